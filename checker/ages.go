@@ -173,7 +173,8 @@ func (a *ages) findLinks(e *epoch) {
 			e.settled[node].set(peer, q == good && lasted(node, peer, a.bounds.Converge))
 			recovered := peer == node || a.latest(age.healed, a.bounds.Converge) <= e.from
 			e.heard[node].set(peer, q == good && recovered)
-			peerStartedLast := q == good && age.booted && age.since == a.age(peer, peer).since && a.age(peer, peer).booted
+			peerStartedLast := q == good && age.booted && age.since == a.age(peer, peer).since &&
+				a.age(peer, peer).booted
 			e.prompt[node].set(peer, e.settled[node].has(peer) ||
 				peerStartedLast)
 		}

@@ -16,7 +16,7 @@ import (
 //	n1 at revision 9         n2 at revision 7         wrong in the end, if n1 was there well before
 //
 // Few reads of a busy store share a revision, so each is also compared with the writes up to its revision.
-func replicasIdentical(_ context.Context, in Input) Verdict {
+func replicasIdentical(_ context.Context, in runInput) Verdict {
 	verdict := Verdict{Property: Alike, Guarantee: fmt.Sprintf(
 		"Replicas at the same revision hold identical data: exactly what was written up to that revision. From %s "+
 			"after the last fault, no replica lags another by more than "+

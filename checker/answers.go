@@ -16,7 +16,7 @@ import (
 )
 
 // answers judges the requests that scripts send, with the model of package apimodel.
-func answers(_ context.Context, in Input) Verdict {
+func answers(_ context.Context, in runInput) Verdict {
 	verdict := Verdict{
 		Property:  Answers,
 		Guarantee: "In a calm cluster, each request that a script sends gets the answer that the API defines.",
@@ -41,7 +41,7 @@ func answers(_ context.Context, in Input) Verdict {
 			m.Ignore(o.Invoked.Service)
 		}
 	}
-	exchanges, coverage, skipped := u.exchanges(in, sent), Coverage{Unit: "request"}, doubt{}
+	exchanges, coverage, skipped := u.exchanges(in, sent), counter{Unit: "request"}, doubt{}
 	for i, result := range m.Judge(exchanges)[:len(sent)] {
 		switch o := sent[i]; {
 		case !coverage.count(result.Unjudged == "") && !skipped.exists():
@@ -55,7 +55,7 @@ func answers(_ context.Context, in Input) Verdict {
 			})
 		}
 	}
-	verdict.Coverage = coverage
+	verdict.Coverage = Coverage(coverage)
 	switch {
 	case len(verdict.Evidence) > 0:
 		return verdict.violated(CauseWrongData, "%s differed from the model",
@@ -94,7 +94,7 @@ func lastWrites(exchanges []apimodel.Exchange, writes []int) (clause string) {
 }
 
 // exchanges returns one exchange for each operation, followed by the ends of the scripts' connections.
-func (u undisturbed) exchanges(in Input, sent []*model.Operation) (all []apimodel.Exchange) {
+func (u undisturbed) exchanges(in runInput, sent []*model.Operation) (all []apimodel.Exchange) {
 	periods := calmPeriods{undisturbed: u, end: firstRiskToData(in)}
 	for _, o := range sent {
 		answer := o.Completed
@@ -134,7 +134,7 @@ func (u undisturbed) keepsConnection(client string) bool {
 }
 
 // firstRiskToData returns the time of the first fault that may lose persistent data. Durable judges what must survive.
-func firstRiskToData(in Input) time.Duration {
+func firstRiskToData(in runInput) time.Duration {
 	for _, s := range in.Plan.Strikes {
 		family, replacesDisk := s.Kind.Family(), s.Kind == run.KindWipeDisk || s.Kind == run.KindRestoreDisk
 		risksData := replacesDisk || family == run.DiskFamily || family == run.MembershipFamily

@@ -12,7 +12,7 @@ import (
 
 // asserted judges the assertions that programs make with the Antithesis SDK. It cannot see one that was never reached:
 // that is a property of many runs, which commands report at their end.
-func asserted(_ context.Context, in Input) Verdict {
+func asserted(_ context.Context, in runInput) Verdict {
 	verdict := Verdict{
 		Property: Asserted, Guarantee: "No Always, AlwaysOrUnreachable or Unreachable assertion of a program fails.",
 	}
@@ -20,7 +20,7 @@ func asserted(_ context.Context, in Input) Verdict {
 		return verdict.undecided(CauseUnsupported,
 			"no simulated program has the assertions of the Antithesis SDK switched on")
 	}
-	excuses := newExcuses(in, "failed assertion", failedDiskCall(in.Plan), stalledWork(in))
+	excuses := newExcuses[run.Assertion](in, Asserted, "failed assertion")
 	excuses.subject = "An assertion"
 	var failed []run.Assertion
 	reached := map[string]bool{}
@@ -34,8 +34,7 @@ func asserted(_ context.Context, in Input) Verdict {
 		if a.Details != "" {
 			evidence.Text += " with " + a.Details
 		}
-		if tolerance := excuses.find(a); tolerance != "" {
-			excuses.count(excusedCase{tolerance: tolerance, op: int64(i)}, evidence)
+		if excuses.excuse(a, excusedCase{op: int64(i)}, evidence) {
 			continue
 		}
 		failed, verdict.Evidence = append(failed, a), append(verdict.Evidence, evidence)
@@ -54,13 +53,13 @@ func asserted(_ context.Context, in Input) Verdict {
 }
 
 // asserts reports whether a program of the run has its assertions switched on.
-func asserts(in Input) bool {
+func asserts(in runInput) bool {
 	return len(in.Assertions) > 0 || slices.ContainsFunc(in.Run.Guests, func(g run.Guest) bool { return g.Asserts })
 }
 
 // assertedByDefault returns what is expected of Asserted if the scenario does not say. A run that provokes a known bug
 // of a released server or of muster's node expects nothing, because the program may notice that bug itself.
-func assertedByDefault(in Input, expected map[Property]Outcome) Outcome {
+func assertedByDefault(in runInput, expected map[Property]Outcome) Outcome {
 	options := in.Run.Options
 	system, _ := systemOf(in.Run)
 	own := system == ownNode && options[run.OptionNode]+options[run.OptionSystem]+options[run.OptionTest] == ""

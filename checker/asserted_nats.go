@@ -6,13 +6,17 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/base/facts"
+	"muster/internal/base/words"
+	"muster/model"
 	"muster/model/run"
 )
 
 // failedDiskCall is the rule of FailedDiskCall.
-func failedDiskCall(plan run.Plan) excuse[run.Assertion] {
+func failedDiskCall(in runInput) []rule[run.Assertion] {
+	plan := in.Plan
 	when := "it reports a failed disk call while that disk is faulty, or discards a log with bit rot"
-	return excuse[run.Assertion]{FailedDiskCall, when, func(a run.Assertion) bool {
+	return []rule[run.Assertion]{{when, func(a run.Assertion) bool {
 		var details natsDetails
 		if json.Unmarshal([]byte(a.Details), &details) != nil {
 			return false
@@ -21,7 +25,7 @@ func failedDiskCall(plan run.Plan) excuse[run.Assertion] {
 		discardedLog := details.Index < details.Commit && hasBitRot(plan, a.Machine, a.T)
 		return callFailed ||
 			discardedLog
-	}}
+	}}}
 }
 
 // natsDetails holds the details by which nats-server's assertions about its disk differ from its others.
@@ -61,4 +65,27 @@ func diskFails(plan run.Plan, machine string, at time.Duration) (fails bool) {
 		}
 	}
 	return fails || hasBitRot(plan, machine, at)
+}
+
+// routeTimeout is how long nats-server keeps a silent route: it pings every 30 s, and allows two without an answer.
+const routeTimeout = 90 * time.Second
+
+// staleRoute is the rule of StaleRoute.
+func staleRoute(in runInput) []rule[*model.Operation] {
+	t := timesOf(in)
+	var stale []span
+	for _, s := range in.Plan.Strikes {
+		cutsTCP := s.Kind.Cuts() && !s.UDP
+		silent := cutsTCP || s.Kind == run.KindCloggedLink || s.Kind == run.KindPause ||
+			facts.CutsPower(s.Kind)
+		if silent && s.Skipped == "" && facts.HitsNode(in.Run, s) { // TCP may wait as long again before it retransmits
+			stale = append(stale, span{From: s.At, To: s.At + min(2*t.periodOf(s).Length(), routeTimeout)})
+		}
+	}
+	stale = joined(stale)
+	when := "it is a read that may have gone to a replica that fell silent in the last " + words.Bound(routeTimeout)
+	return []rule[*model.Operation]{{when, func(o *model.Operation) bool {
+		reads := o.Invoked.Call == model.Query || o.Invoked.Call == model.Observe
+		return reads && facts.Within(stale, o.Invoked.T, o.Invoked.T)
+	}}}
 }

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/base/facts"
 	"muster/internal/base/words"
 	"muster/model"
 	"muster/model/api"
@@ -24,7 +23,7 @@ import (
 //
 // It sees only the requests that clients make. Updates and writes of services may be refused for good reasons, and do
 // not count.
-func available(_ context.Context, in Input) Verdict {
+func available(_ context.Context, in runInput) Verdict {
 	verdict := Verdict{Property: Available, Guarantee: fmt.Sprintf(
 		"No node fails all requests of one kind, or all for one ephemeral instance, for %s. A node must serve local "+
 			"reads while it runs, ephemeral writes %s after its group has lost a node, and linearizable reads %s "+
@@ -34,11 +33,8 @@ func available(_ context.Context, in Input) Verdict {
 	times, members := timesOf(in), survivors(in)
 	f := failures{
 		groups: groupsOf(in), since: map[series]time.Duration{}, reported: map[series]bool{},
-		coverage: Coverage{Unit: "call"},
-		excused: newExcuses(in, "outage", append(slices.Concat(
-			missedRestart(in), peerExcuses(in), brokeInSilence(in), waitsForLogin(in), scriptedPolls(in),
-			expiredTokens(in), startsOnFaultyDisks(in),
-		), withoutMajority(in), staleRoute(in))...),
+		coverage: counter{Unit: "call"},
+		excused:  newExcuses[*model.Operation](in, Available, "outage"),
 	}
 	// The successor does not wait for a timeout, so its election is as fast as one attempt to replicate.
 	f.handovers, f.streaks = handovers(in, in.Bounds.Sync/3), map[string]streak{}
@@ -143,7 +139,7 @@ type failures struct {
 	since    map[series]time.Duration
 	reported map[series]bool
 	evidence []Evidence
-	coverage Coverage
+	coverage counter
 	excused  *excuses[*model.Operation]
 	// lastWrite is when the last write was sent, and lastFailure is the last one that failed. Both count only the
 	// registrations and deregistrations that would be owed an answer at the end of the run.
@@ -175,7 +171,8 @@ func (f *failures) add(o *model.Operation) {
 	}
 	owed := f.coverage.count(f.owes(o, took) && !f.impatient(o, took) && !f.handedOver(o, took))
 	// A node that does not know an instance answers its heartbeat correctly.
-	unknownInstance := o.Invoked.Call == model.Heartbeat && o.Completed.Phase == model.Fail && o.Completed.Status/100 == 2
+	unknownInstance := o.Invoked.Call == model.Heartbeat && o.Completed.Phase == model.Fail &&
+		o.Completed.Status/100 == 2
 	answered := o.Completed.Phase == model.OK ||
 		unknownInstance
 	writes := o.Invoked.Call == model.Register || o.Invoked.Call == model.Deregister
@@ -239,32 +236,6 @@ func (f *failures) handedOver(o *model.Operation, took span) bool {
 		slices.ContainsFunc(f.handovers, func(s span) bool { return s.From <= took.To && took.From <= s.To })
 }
 
-// needsLeader reports whether an operation is a persistent write or a linearizable read.
-func needsLeader(o *model.Operation) bool {
-	writes := o.Invoked.Call == model.Register || o.Invoked.Call == model.Deregister
-	commits := writes && !o.Invoked.Ephemeral
-	return commits || o.Invoked.Read == model.ReadLinearizable
-}
-
-// impatient reports whether an operation failed because its timeout is too short for the delays and losses in force.
-func (g *groups) impatient(o *model.Operation, took span) bool {
-	timeout := g.load.Timeout
-	if o.Invoked.Call == model.Observe || o.Invoked.Client == "auditor-"+nodeOf(o) {
-		timeout = min(timeout, g.load.ObserveInterval)
-	}
-	return g.outOfTime(o, took, timeout)
-}
-
-// outOfTime reports whether an operation ran into a timeout that is too short for the delays and losses in force.
-func (g *groups) outOfTime(o *model.Operation, took span, timeout time.Duration) bool {
-	trips := time.Duration(facts.WriteTrips)
-	if o.Invoked.Instance == nil && o.Invoked.Read != model.ReadLinearizable {
-		trips = facts.ReadTrips
-	}
-	return o.Completed.Phase != model.OK && o.Completed.Status == 0 && 0 < timeout && timeout <= g.needs(took, trips) &&
-		took.To >= g.soonest(took.From, timeout)
-}
-
 func (f *failures) owes(o *model.Operation, period span) bool {
 	exitedInCalm := slices.Contains(f.exited, nodeOf(o)) && f.calm(period)
 	return f.answers(o, period) || exitedInCalm
@@ -280,8 +251,7 @@ func (f *failures) report(s series, o *model.Operation, period span) {
 	}
 	e.Text = fmt.Sprintf("%s from %s to %s: %s", what, words.Seconds(period.From), words.Seconds(period.To),
 		o.Completed.Error)
-	if tolerance := f.excused.find(o); tolerance != "" {
-		f.excused.count(excusedCase{tolerance: tolerance, id: s.instance, client: s.node}, e)
+	if f.excused.excuse(o, excusedCase{id: s.instance, client: s.node}, e) {
 		delete(f.since, s) // the tolerance does not excuse the beginning of a later outage
 		return
 	}

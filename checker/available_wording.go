@@ -23,9 +23,7 @@ func (f *failures) reportMisread(o *model.Operation) {
 		T: o.Completed.T, Client: o.Invoked.Client, Op: o.Invoked.Op, Node: nodeOf(o),
 		Text: fmt.Sprintf("%s refused a valid %s request: %s", nodeOf(o), kind.call, o.Completed.Error),
 	}
-	if tolerance := f.excused.find(o); tolerance != "" {
-		f.excused.count(excusedCase{tolerance: tolerance, client: e.Node}, e)
-	} else if !f.reported[kind] {
+	if !f.excused.excuse(o, excusedCase{client: e.Node}, e) && !f.reported[kind] {
 		f.reported[kind], f.evidence = true, append(f.evidence, e)
 	}
 }

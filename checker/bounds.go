@@ -124,7 +124,7 @@ func (b Bounds) slowerSync() time.Duration { return max(b.Sync-DefaultBounds().S
 // boundsOf returns the bounds of a run, with the defaults for its protocol and size. A short Converge also shortens
 // the default time to notice a node that is dead for good, so that such a run need not last longer than its scenario
 // allows for.
-func boundsOf(in Input) Bounds {
+func boundsOf(in runInput) Bounds {
 	b := in.Bounds.OrDefaults()
 	if of := b.OfConnections(); in.Run.Protocol == string(model.GRPC) {
 		b.UnhealthyAfter = cmp.Or(in.Bounds.UnhealthyAfter, of.UnhealthyAfter)
@@ -138,7 +138,7 @@ func boundsOf(in Input) Bounds {
 		b.Detect = cmp.Or(in.Bounds.Detect, min(b.Detect, 2*b.Converge))
 		b.Elect = cmp.Or(in.Bounds.Elect, min(b.Elect, 2*b.Converge))
 	}
-	if peers := time.Duration(len(firstMembers(in)) - 1); in.Bounds.Detect == 0 && peers > defaultPeers {
+	if peers := time.Duration(len(in.firstMembers()) - 1); in.Bounds.Detect == 0 && peers > defaultPeers {
 		b.Detect = b.Detect * peers / defaultPeers
 	}
 	return b
@@ -155,3 +155,6 @@ func (b Bounds) ToNoticeOutage(probe model.Probe) time.Duration {
 	}
 	return b.ProbedDown
 }
+
+// probeLimit is how long a health check of Nacos may take, and probeTrips how many round trips it needs at most.
+const probeLimit, probeTrips = 500 * time.Millisecond, 2

@@ -11,7 +11,7 @@ import (
 type changeLog map[uint64][]kv.Entry
 
 // changeLogOf collects the writes whose revisions are known, then the changes that only watches reported.
-func changeLogOf(in Input, writes *writeLog) changeLog {
+func changeLogOf(in runInput, writes *writeLog) changeLog {
 	log := changeLog{}
 	add := func(e kv.Entry) {
 		if _, known := log.at(e.Revision, e.Key); !known && e.Revision > 0 {

@@ -3,7 +3,6 @@ package checker
 import (
 	"slices"
 	"sort"
-	"time"
 
 	"muster/internal/base/facts"
 	"muster/model"
@@ -69,11 +68,11 @@ func (c *check) situation() situation {
 // tally holds the classes of one property's checks.
 type tally struct {
 	*listProperty
-	Coverage
+	counter
 	wrong   wrongViews
 	verdict Verdict
 	excused *excuses[*check]
-	rules   []widening
+	rules   []granted[widening]
 	// right holds the instances that had a right check.
 	right map[*instanceModel]bool
 	// early counts the wrong checks that lack the instance, or show it as unhealthy.
@@ -95,17 +94,16 @@ func (all *classes) of(property Property) *tally {
 	return all.tallies[slices.IndexFunc(all.tallies, func(t *tally) bool { return t.property == property })]
 }
 
-// tallyOf returns the tally of a property. Copies of an indexed input share the work.
-func (in Input) tallyOf(property Property) (*tally, *classes) {
-	in = in.indexed()
-	m := in.registry()
-	all := m.classes
-	m.classes = nil
-	if all == nil { // a panic must not leave half of the counts to the next property
+// tallyOf returns the tally of a property. All properties share one pass over the lists.
+func (in runInput) tallyOf(property Property) (*tally, *classes) {
+	type key struct{}
+	m, counted := in.registry(), cached(in, key{}, func(runInput) **classes { return new(*classes) })
+	all := *counted
+	*counted = nil // a panic must not leave half of the counts to the next property
+	if all == nil {
 		all = &classes{}
-		rules := m.widenings(in)
 		for n := range listProperties {
-			all.tallies = append(all.tallies, newTally(in, &listProperties[n], rules))
+			all.tallies = append(all.tallies, newTally(in, &listProperties[n]))
 		}
 		m.classify(in, all, true)
 	}
@@ -114,25 +112,19 @@ func (in Input) tallyOf(property Property) (*tally, *classes) {
 		all.persistent = true
 		m.classify(in, all, false)
 	}
-	m.classes = all
+	*counted = all
 	return t, all
 }
 
-func newTally(in Input, p *listProperty, rules []widening) *tally {
-	t := &tally{listProperty: p, Coverage: Coverage{Unit: p.unit}, right: map[*instanceModel]bool{}}
+func newTally(in runInput, p *listProperty) *tally {
+	t := &tally{listProperty: p, counter: counter{Unit: p.unit}, right: map[*instanceModel]bool{}}
 	t.wrong.verdict = &t.verdict
-	var named []excuse[*check]
-	for _, rule := range rules {
-		if slices.Contains(rule.properties, p.property) {
-			t.rules, named = append(t.rules, rule), append(named, excuse[*check]{rule.tolerance, rule.when, nil})
-		}
-	}
-	t.excused = newExcuses(in, "instance", named...)
+	t.rules, t.excused = widenings(in, p.property, "instance")
 	return t
 }
 
 // classify counts the checks of all lists of ephemeral or of persistent instances.
-func (m *registryModel) classify(in Input, all *classes, ephemeral bool) {
+func (m *registryModel) classify(in runInput, all *classes, ephemeral bool) {
 	r := in.record(ephemeral)
 	views := slices.Concat(r.Views, r.Selections)
 	for _, s := range in.subscriptions() {
@@ -216,17 +208,17 @@ func (t *tally) add(s situation, found mismatch, r *reader) {
 // addMismatch counts a check as excused if the property's tolerances add the state that it shows, and else as wrong.
 func (t *tally) addMismatch(s situation, found mismatch, r *reader) {
 	widened, left := s.allowed, found
-	for _, rule := range t.rules {
-		rule.widen(s.check, &widened)
+	for _, w := range t.rules {
+		w.rule.widen(s.check, &widened)
 		left = s.mismatch(widened)
 		if left&miswritten != 0 {
 			// A late update explains an instance that lingers with its values, and none with other values.
 			left |= found & lingering
 		}
 		if !t.names(s, left) {
-			of := excusedCase{tolerance: rule.tolerance, id: s.id}
+			of := excusedCase{tolerance: w.tolerance, id: s.id}
 			if found&lingering != 0 && s.write != nil && t.property != AsWritten {
-				of.client, of.op, t.excused.nouns[rule.tolerance] = s.write.Client, s.write.Op, "deregistration"
+				of.client, of.op, t.excused.nouns[w.tolerance] = s.write.Client, s.write.Op, "deregistration"
 			}
 			t.Excused++
 			t.excused.count(of, viewEvidence(s.view, s.id, "%s", t.why(s, found, r)))
@@ -241,45 +233,6 @@ func (t *tally) addMismatch(s situation, found mismatch, r *reader) {
 		found = left
 	}
 	t.wrong.add(s.view, s.id, "%s", t.why(s, found, r))
-}
-
-// expiries notes what the lists have shown of silent instances.
-type expiries struct {
-	// unhealthy and removed hold the silences in which an instance was seen so, after the deadline to turn unhealthy.
-	unhealthy, removed map[silence]bool
-	// delayed holds by how much a list was past the deadline that it would have had without faults.
-	delayed map[silence]time.Duration
-}
-
-// silence identifies a silence by the last arrival before it.
-type silence struct {
-	id    instanceID
-	since time.Duration
-}
-
-func (e *expiries) note(s situation, found mismatch) {
-	if s.intent != silent || found&mistimed != 0 {
-		return
-	}
-	if e.removed == nil {
-		*e = expiries{map[silence]bool{}, map[silence]bool{}, map[silence]time.Duration{}}
-	}
-	of, age := silence{s.id, s.lastArrival()}, s.promises.RemovedAfter
-	hides, _ := s.hidden(s.allowed)
-	switch due := s.late(s.allowed, s.promises.UnhealthyAfter); {
-	case s.shown == nil:
-		if due && !hides {
-			e.removed[of] = true
-		}
-		return
-	case s.shown.Healthy && !s.allowed.mayProtect:
-		age = s.promises.UnhealthyAfter
-	case due && !s.shown.Healthy:
-		e.unhealthy[of] = true
-	}
-	if by := s.Asked - s.latest(of.since, age+s.promises.ExpirySlack); by > 0 && !s.origins.empty() {
-		e.delayed[of] = max(e.delayed[of], by)
-	}
 }
 
 // sentBy returns the instance's actions that were sent before the list was answered.

@@ -83,16 +83,16 @@ type linkState struct {
 	delay                                 time.Duration
 }
 
-func newCluster(in Input, of protocol) *cluster {
+func newCluster(in runInput, of protocol) *cluster {
 	c := &cluster{
 		numbers: map[string]int{}, blocked: map[[2]int]int{},
 		bounds: in.Bounds, operated: in.Run.Options[optionTarget] != "",
 	}
-	c.protocol, c.ports, c.failsEarly = of, portsOf(in.Run), in.tolerates(EarlyDiskFault)
+	c.protocol, c.ports, c.failsEarly = of, portsOf(in.Run), in.groupsTolerate(EarlyDiskFault)
 	if len(in.Plan.Strikes) > 0 {
 		c.noteAnswers(in.History)
 	}
-	first := firstMembers(in)
+	first := in.firstMembers()
 	names := slices.Concat(first, in.Run.Nodes())
 	spare := map[string]bool{} // by the first change of the members that names a node
 	for _, s := range slices.Backward(in.Plan.Strikes) {
@@ -148,7 +148,7 @@ func (c *cluster) answersAround(node string, moment time.Duration) span {
 }
 
 // firstMembers returns the members with which a run began.
-func firstMembers(in Input) []string {
+func (in runInput) firstMembers() []string {
 	if len(in.History.Header.Nodes) > 0 {
 		return in.History.Header.Nodes
 	}

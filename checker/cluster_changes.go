@@ -18,7 +18,7 @@ type change struct {
 }
 
 // changes returns the changes that a plan and the operators make, in the order of time.
-func (c *cluster) changes(in Input) []change {
+func (c *cluster) changes(in runInput) []change {
 	plan, all := in.Plan, c.removals(in)
 	steps := slices.DeleteFunc(slices.Clone(plan.Strikes), func(s run.Injection) bool { return s.Skipped != "" })
 	for i, s := range steps {

@@ -24,8 +24,11 @@ type Coverage struct {
 	Unit string `json:"unit"`
 }
 
+// counter is a Coverage that is being counted.
+type counter Coverage
+
 // count adds one to the total, and to what is judged if it was owed. It returns owed.
-func (c *Coverage) count(owed bool) bool {
+func (c *counter) count(owed bool) bool {
 	c.Total++
 	if owed {
 		c.Judged++
@@ -37,9 +40,9 @@ func (c *Coverage) count(owed bool) bool {
 
 // addTo records the coverage in a concluded verdict. The reason mentions it if faults have kept anything from being
 // judged.
-func (c *Coverage) addTo(v Verdict) Verdict {
+func (c *counter) addTo(v Verdict) Verdict {
 	if c.Total > 0 {
-		v.Coverage = *c
+		v.Coverage = Coverage(*c)
 	}
 	if c.Judged < c.Total {
 		v.Reason += fmt.Sprintf("; %d of %s judged, the others fell into a change or a fault",

@@ -223,7 +223,7 @@ func (g *groups) markGaps(views []view) {
 	}
 	series := map[observer][]*view{}
 	for i := range views {
-		if v := &views[i]; v.Call == model.Observe {
+		if v := &views[i]; v.Call == model.Observe && !v.Pushed() {
 			o := observer{place{v.Service, v.Node}, v.Client}
 			series[o] = append(series[o], v)
 		}
@@ -284,4 +284,10 @@ func lookAll(v view, key model.InstanceKey) string {
 		text += " twice"
 	}
 	return text
+}
+
+// viewers returns the viewers of a difference, in sorted order.
+func (d difference) viewers() pair {
+	slices.Sort(d.nodes[:])
+	return pair{viewers: d.nodes, service: d.id.Service}
 }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"muster/internal/base/facts"
 	"muster/internal/base/words"
@@ -26,27 +25,19 @@ import (
 // was the last. Health is not compared, because health checks change it.
 //
 // It cannot see the loss of a write that was overwritten before any list had to reflect it.
-func durability(_ context.Context, in Input) Verdict {
-	during := func(v view) (span, bool) { return v.During(), true }
-	audit := newAudit(in, "list", ofCommits(peerTimeoutsOf(in), during)...)
-	var rules []excuse[deletion]
-	if slices.Contains(TolerancesOf(in.Run), ForcedDelete) && in.registry().deletesServices() {
-		m := in.registry()
-		rules = append(rules, excuse[deletion]{ForcedDelete, deletedWithService, func(d deletion) bool {
-			return m.deletedSince(d.write, d.by)
-		}})
-	}
-	deleted := newExcuses(in, "instance", rules...)
-	return audit.addTo(deleted.addTo(judgeDurability(in, audit, deleted)))
+func durability(_ context.Context, in runInput) Verdict {
+	audit := &audit{counter{Unit: "list"}, newExcuses[view](in, Durable, "instance")}
+	deleted := newExcuses[deletion](in, Durable, "instance")
+	return audit.addTo(audit.excused.addTo(deleted.addTo(judgeDurability(in, audit, deleted))))
 }
 
-// deletion is the absence of an acknowledged write from a list. by is when the list was answered.
-type deletion struct {
-	write action
-	by    time.Duration
+// audit counts the judged and the excused lists.
+type audit struct {
+	counter
+	excused *excuses[view]
 }
 
-func judgeDurability(in Input, audit *audit, deleted *excuses[deletion]) Verdict {
+func judgeDurability(in runInput, audit *audit, deleted *excuses[deletion]) Verdict {
 	verdict := Verdict{Property: Durable, Guarantee: fmt.Sprintf(
 		"An acknowledged persistent write is never lost. Until it is overwritten, every linearizable read shows it, "+
 			"and so does every node that shows a later write. After %s every list in the majority shows it, and a "+
@@ -94,7 +85,7 @@ func judgeDurability(in Input, audit *audit, deleted *excuses[deletion]) Verdict
 // judgeLists adds to wrong each instance whose state in a persistent list contradicts its ledger. It
 // returns how often a list had to show a write.
 func judgeLists(
-	in Input, ledgers map[model.Service]serviceLedger, wrong *wrongViews, audit *audit, deleted *excuses[deletion],
+	in runInput, ledgers map[model.Service]serviceLedger, wrong *wrongViews, audit *audit, deleted *excuses[deletion],
 ) (shown int) {
 	horizons := newHorizons(in)
 	copies := map[model.InstanceKey]int{}
@@ -113,7 +104,7 @@ func judgeLists(
 			if due := l.due(h.at); listed == nil && due != nil && deleted.find(deletion{*due, v.Answered}) != "" {
 				deleted.count(excusedCase{tolerance: ForcedDelete, id: l.id}, viewEvidence(v, l.id, "%s", why))
 			} else if !l.allows(listed, always.at, v.Answered) ||
-				!audit.excuses(v, l.id, viewEvidence(v, l.id, "%s", why)) {
+				!audit.excused.excuse(v, excusedCase{id: l.id}, viewEvidence(v, l.id, "%s", why)) {
 				wrong.add(v, l.id, "%s", why)
 			}
 		}
@@ -142,7 +133,7 @@ func judgeLists(
 // seenInTheEnd counts the instances whose final state was observed at all nodes, after the faults and the last write. A
 // node that never answers may have lost everything, so unheard names such a node, unless the run ended too soon to ask
 // it.
-func seenInTheEnd(in Input, t times, writes map[instanceID][]action, ids []instanceID) (seen int, unheard doubt) {
+func seenInTheEnd(in runInput, t times, writes map[instanceID][]action, ids []instanceID) (seen int, unheard doubt) {
 	observed, _ := byService(in.record(false).Observed())
 	for _, id := range ids {
 		if !slices.ContainsFunc(writes[id], action.Acknowledged) {
@@ -162,18 +153,17 @@ func seenInTheEnd(in Input, t times, writes map[instanceID][]action, ids []insta
 
 // disagreements returns evidence of nodes that kept listing an instance differently, with no fault or write in
 // progress. An unanswered write may take effect at any time, but must do so at all nodes.
-func disagreements(in Input, persistent record, audit *audit) []Evidence {
+func disagreements(in runInput, persistent record, audit *audit) []Evidence {
 	agreed, g := timesOf(in).agreed, groupsOf(in)
 	observed := slices.DeleteFunc(persistent.Observed(), func(v view) bool { return v.Asked < agreed || !g.current(v) })
 	var evidence []Evidence
 	long := func(s span) bool { return s.Length() > g.sync(s.From) }
 	brief := func(d difference) bool { return !long(d.span) }
-	timeouts, granted := peerTimeoutsOf(in), slices.Contains(TolerancesOf(in.Run), PeerTimeout)
-	stalled := joined(slices.Concat(timeouts.lost, timeouts.electing))
+	stalled := newExcuses[disagreement](in, Durable, "instance")
 	for _, d := range oddOneLast(slices.DeleteFunc(differences(observed, persistent.Actions, 0, 0, facts.Showing),
 		brief)) {
-		if granted && !slices.ContainsFunc(d.span.Without(stalled), long) {
-			audit.excused.count(excusedCase{tolerance: PeerTimeout, id: d.id}, d.evidence())
+		if name := stalled.find(disagreement{d, long}); name != "" {
+			audit.excused.count(excusedCase{tolerance: name, id: d.id}, d.evidence())
 		} else {
 			evidence = append(evidence, d.evidence())
 		}

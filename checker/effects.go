@@ -24,9 +24,9 @@ func noEffect(s run.Injection) shortfall {
 
 // idleSteps returns the steps that had to have an effect and had none. An optional fault need not, and in a plan that
 // has one, an undo may find nothing to undo.
-func idleSteps(in Input) (idle []run.Injection) {
+func idleSteps(in runInput) (idle []run.Injection) {
 	var optional []bool
-	for _, step := range scenarioOf(in).Plan {
+	for _, step := range in.scenario().Plan {
 		optional = append(optional, step.Fault.Optional)
 	}
 	for i, s := range in.Plan.Strikes {
@@ -48,7 +48,7 @@ func excused(r run.Run, s run.Injection) bool {
 
 // exposure returns the period in which a call meets a fault: while the fault is active. A fault that is instantaneous
 // or ends a program shows in the recovery after it, too, and a permanent one until the end.
-func exposure(in Input, s run.Injection) span {
+func exposure(in runInput, s run.Injection) span {
 	during := span{From: s.At, To: cmp.Or(s.Until, never)}
 	switch {
 	case s.Until == 0 || s.Kind.Fault().Stays:
@@ -64,9 +64,9 @@ var observers = regexp.MustCompile(`^(observer|auditor|reader|inspector)`)
 
 // unmet returns the faults that no client's call overlapped. Heartbeats count, and so does every step of a script.
 // Observers do not: they continue after the clients have stopped.
-func unmet(in Input, faults []run.Injection) []run.Injection {
+func unmet(in runInput, faults []run.Injection) []run.Injection {
 	scripted := map[string]bool{}
-	load, _ := loadOf(in)
+	load, _ := in.load()
 	for _, s := range load.Scripted {
 		scripted[s.Name] = true
 	}

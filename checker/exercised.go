@@ -37,7 +37,7 @@ func (v Verdict) fallsShort(shortfalls []shortfall) Verdict {
 
 // exercised judges the run itself. A run with little traffic, an ineffective fault or an unmet condition proves nothing
 // about the registry. Such a run is Undecided, never Violated.
-func exercised(_ context.Context, in Input) Verdict {
+func exercised(_ context.Context, in runInput) Verdict {
 	verdict := Verdict{Property: Exercised, Guarantee: fmt.Sprintf(
 		"At least %s succeeded, including a tenth of that number for each kind that the run claims to test. Every "+
 			"planned fault that the stage supports and that is not optional was injected and had an effect, a "+
@@ -47,7 +47,7 @@ func exercised(_ context.Context, in Input) Verdict {
 	report := func(cause Cause, subject string, at time.Duration, text string, arguments ...any) {
 		shortfalls = append(shortfalls, shortfallf(cause, subject, at, text, arguments...))
 	}
-	end := endOf(in)
+	end := in.end()
 	if in.Run.Interrupted != "" {
 		report(CauseInterrupted, "", end, "the run ended early: %s", in.Run.Interrupted)
 	}
@@ -99,7 +99,7 @@ func exercised(_ context.Context, in Input) Verdict {
 // anyFaultEffective judges Exercised for a run whose scenario does not list that property. One fault with an effect is
 // enough, if a call met it: in a random plan some faults hit a node that is down or a link without traffic, and the
 // others still test the system. The ineffective ones are listed as evidence.
-func anyFaultEffective(_ context.Context, in Input) Verdict {
+func anyFaultEffective(_ context.Context, in runInput) Verdict {
 	verdict := Verdict{
 		Property: Exercised, Guarantee: "At least one fault of the plan had an effect, and a client's call met it.",
 	}
@@ -121,7 +121,7 @@ func anyFaultEffective(_ context.Context, in Input) Verdict {
 }
 
 // countOperations counts the operations of each kind. The empty kind has the total, excluding heartbeats and observers.
-func countOperations(in Input) (invoked, succeeded map[Kind]int) {
+func countOperations(in runInput) (invoked, succeeded map[Kind]int) {
 	invoked, succeeded = map[Kind]int{}, map[Kind]int{}
 	count := func(counts map[Kind]int, kind Kind) {
 		counts[kind]++
@@ -191,8 +191,8 @@ func claimed(r run.Run) []Kind {
 }
 
 // conditions holds a check for each condition. It returns why the condition was not met, or "".
-var conditions = map[Condition]func(Input) string{
-	LeaderChanged: func(in Input) string {
+var conditions = map[Condition]func(runInput) string{
+	LeaderChanged: func(in runInput) string {
 		leaders := map[string]bool{}
 		for _, e := range leaderEvents(in.Events) {
 			leaders[e.Machine] = true
@@ -202,7 +202,7 @@ var conditions = map[Condition]func(Input) string{
 		}
 		return fmt.Sprintf("%s logged becoming leader", words.Counted(len(leaders), "node"))
 	},
-	WriteRefused: func(in Input) string {
+	WriteRefused: func(in runInput) string {
 		for _, o := range in.operations() {
 			if kind, ok := KindOf(o.Invoked); ok && kind == PersistentWrite && o.Completed.Phase != model.OK {
 				return ""
@@ -210,23 +210,23 @@ var conditions = map[Condition]func(Input) string{
 		}
 		return "every persistent write was acknowledged"
 	},
-	MemberDown: func(in Input) string {
+	MemberDown: func(in runInput) string {
 		return noEvent(in, "no node saw a peer DOWN", func(e run.NodeEvent) bool {
 			return e.Name == run.EventMemberState && e.Text("state") == "DOWN"
 		})
 	},
-	InstanceExpired: func(in Input) string {
+	InstanceExpired: func(in runInput) string {
 		const missing = "no node expired a silent instance or connection"
 		return noEvent(in, missing, func(e run.NodeEvent) bool {
 			return e.Name == run.EventInstanceExpired || e.Name == run.EventClientExpired
 		})
 	},
-	SnapshotLoaded: func(in Input) string {
+	SnapshotLoaded: func(in runInput) string {
 		return noEvent(in, "no node loaded a snapshot from a peer", func(e run.NodeEvent) bool {
 			return e.Name == run.EventDistroLoaded
 		})
 	},
-	ViewsDiffered: func(in Input) string {
+	ViewsDiffered: func(in runInput) string {
 		found := differences(in.record(true).Observed(), nil, 0, time.Second, look)
 		for _, d := range found {
 			if d.span.Length() > time.Second {
@@ -241,7 +241,7 @@ var conditions = map[Condition]func(Input) string{
 func Conditions() []Condition { return slices.Sorted(maps.Keys(conditions)) }
 
 // missed returns why a condition was not met, or "".
-func missed(condition Condition, in Input) string {
+func missed(condition Condition, in runInput) string {
 	judge, known := conditions[condition]
 	if !known {
 		return fmt.Sprintf("unknown condition; this build supports %v", Conditions())
@@ -249,7 +249,7 @@ func missed(condition Condition, in Input) string {
 	return judge(in)
 }
 
-func noEvent(in Input, none string, matches func(run.NodeEvent) bool) string {
+func noEvent(in runInput, none string, matches func(run.NodeEvent) bool) string {
 	if slices.ContainsFunc(in.Events, matches) {
 		return ""
 	}

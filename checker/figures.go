@@ -130,10 +130,8 @@ type Figure struct {
 	LowerIsBetter bool   `json:"lower_is_better"`
 }
 
-// Measure returns the figures of a run. What did not happen is left out, not zero.
-func Measure(in Input) Figures {
-	in = in.indexed()
-	in.Bounds = boundsOf(in)
+// measure returns the figures of a run. What did not happen is left out, not zero.
+func measure(in runInput) Figures {
 	figures := Figures{Format: FiguresFormat, Failovers: failovers(in), Convergence: convergenceOf(in)}
 	operations := in.operations()
 	figures.Cuts, figures.Silent = cutsOf(in, operations), silentNodes(in)
@@ -156,7 +154,7 @@ func Measure(in Input) Figures {
 }
 
 // operationFigures measures operations of one kind, which must be sorted by invocation.
-func operationFigures(in Input, kind Kind, operations []*model.Operation) OperationFigures {
+func operationFigures(in runInput, kind Kind, operations []*model.Operation) OperationFigures {
 	// The time for which a client was stopped says nothing about the registry's availability.
 	waited := slices.DeleteFunc(slices.Clone(operations), stalledClient(in))
 	figures := OperationFigures{Kind: kind, Unavailable: unavailability(waited)}
@@ -174,7 +172,7 @@ func operationFigures(in Input, kind Kind, operations []*model.Operation) Operat
 	}
 	figures.Latency = latencyOf(latencies)
 	byNode, _ := facts.Grouped(waited, nodeOf, strings.Compare)
-	for _, node := range nodes(in) {
+	for _, node := range in.lastMembers() {
 		if len(byNode[node]) > 0 {
 			figures.NodesUnavailable = append(figures.NodesUnavailable, NodeUnavailability{
 				node, unavailability(byNode[node]),
@@ -240,7 +238,7 @@ func unavailability(operations []*model.Operation) Unavailability {
 }
 
 // failovers measures the recovery from each fault on the leader.
-func failovers(in Input) []Failover {
+func failovers(in runInput) []Failover {
 	elections := leaderEvents(in.Events)
 	var found []Failover
 	for _, fault := range in.Plan.Strikes {
@@ -269,7 +267,7 @@ func failovers(in Input) []Failover {
 }
 
 // firstWrite returns the time from a fault until a persistent write invoked after it was acknowledged, or nil.
-func firstWrite(in Input, injected time.Duration) *float64 {
+func firstWrite(in runInput, injected time.Duration) *float64 {
 	first := never
 	for _, o := range facts.InvokedFrom(in.operations(), injected) {
 		if o.Invoked.T > first {
@@ -286,7 +284,7 @@ func firstWrite(in Input, injected time.Duration) *float64 {
 }
 
 // convergenceOf returns Figures.Convergence.
-func convergenceOf(in Input) *float64 {
+func convergenceOf(in runInput) *float64 {
 	times := timesOf(in)
 	ephemeral := in.record(true)
 	observed := slices.DeleteFunc(ephemeral.Observed(), func(v view) bool { return v.Asked < times.healed })
@@ -294,7 +292,7 @@ func convergenceOf(in Input) *float64 {
 		return nil
 	}
 	at := in.convergedAt(observed, times)
-	_, instances, _ := in.registry().compared(observed, ephemeral.Actions, &Coverage{})
+	_, instances, _ := in.registry().compared(observed, ephemeral.Actions, &counter{})
 	if instances == 0 || unobserved(in, observed, at).exists() {
 		return nil
 	}

@@ -12,7 +12,7 @@ import (
 
 // expiryFigures measures, for each silence that no fault disturbed, when each node was seen to list the instance as
 // unhealthy and to drop it. The times count from the last answered sign of life.
-func expiryFigures(in Input) (all []ExpiryFigures) {
+func expiryFigures(in runInput) (all []ExpiryFigures) {
 	g, t, r := groupsOf(in), timesOf(in), in.record(true)
 	views, _ := byService(r.Observed())
 	actions, ids := r.ByInstance()

@@ -145,9 +145,9 @@ func JudgeFolder(ctx context.Context, folder run.Folder) ([]Verdict, Figures, er
 	if err != nil {
 		return nil, Figures{}, fmt.Errorf("judging %s: %w", folder, err)
 	}
-	in = in.indexed()
-	verdicts, figures := Judge(ctx, in, expected), Measure(in)
-	if err := WriteStory(folder, Tell(in, verdicts), verdicts); err != nil {
+	indexed := in.indexed()
+	verdicts, figures := judge(ctx, indexed, expected, in.Objectives), measure(indexed)
+	if err := WriteStory(folder, storyOf(indexed, verdicts), verdicts); err != nil {
 		return nil, Figures{}, err
 	}
 	return verdicts, figures, WriteFigures(folder, figures)

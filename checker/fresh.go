@@ -17,7 +17,7 @@ import (
 //	put a  [---]  revision 7
 //	put b         [---]  revision 8
 //	get                         [--]  revision 7: stale, if b was acknowledged longer ago than the bound
-func fresh(_ context.Context, in Input) Verdict {
+func fresh(_ context.Context, in runInput) Verdict {
 	verdict := Verdict{Property: Fresh, Guarantee: fmt.Sprintf(
 		"Reads are not stale: a read of a key returns the last write acknowledged at least %s earlier, or a newer one.",
 		words.Bound(in.Bounds.Sync))}

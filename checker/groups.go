@@ -40,8 +40,7 @@ type groups struct {
 	load model.Load
 	// logsIn is set if the cluster has accounts.
 	logsIn bool
-	// pollers holds the subscribers, once Input.registry has been called.
-	// pushLease is how long a node pushes to one after its last poll.
+	// pollers holds the subscribers. pushLease is how long a node pushes to one after its last poll.
 	pollers   map[place]poller
 	pushLease time.Duration
 	// clientLosses are the periods in which clients lose packets, and may not have recovered from that.
@@ -120,30 +119,29 @@ func (e *epoch) linkedToAll(nodes nodeSet) nodeSet {
 	return common
 }
 
-// groupsOf returns the groups of a run. Copies of an indexed input share them.
-func groupsOf(in Input) *groups {
-	in.Bounds = boundsOf(in)
-	if in.index == nil {
-		return newGroups(in)
-	}
-	if in.index.groups == nil || in.index.groups.bounds != in.Bounds {
-		in.index.groups = newGroups(in)
-	}
-	return in.index.groups
+// groupsOf returns the groups of a run. The first call also marks the gaps in the input's views; see markGaps.
+func groupsOf(in runInput) *groups {
+	type key struct{}
+	return cached(in, key{}, newGroups)
 }
 
-func newGroups(in Input) *groups {
+func newGroups(in runInput) *groups {
 	g := groupsFor(in, distro)
 	if slices.ContainsFunc(in.Plan.Strikes, cutsPort) {
 		g.takeMajority(groupsFor(in, raft))
 		g.takeForwarding(groupsFor(in, forwarding))
 	}
 	g.times = newTimes(in, g)
+	if slices.ContainsFunc(in.Plan.Strikes, run.Injection.Harms) {
+		g.markGaps(in.record(true).Views)
+		g.markGaps(in.record(false).Views)
+	}
+	g.pollers, g.pushLease = pollersOf(in, g), pushLeaseOf(in.Run.Profile)
 	return g
 }
 
 // groupsFor returns the groups that the traffic of one protocol forms.
-func groupsFor(in Input, of protocol) *groups {
+func groupsFor(in runInput, of protocol) *groups {
 	c := newCluster(in, of)
 	g := &groups{
 		pace: paceOf(in), bounds: in.Bounds, nodes: c.nodes, numbers: map[string]int{}, homes: map[string]int{},
@@ -158,8 +156,8 @@ func groupsFor(in Input, of protocol) *groups {
 			g.homes[client] = max(c.number(machine)-len(c.nodes), 0)
 		}
 	}
-	g.load, _ = loadOf(in)
-	g.logsIn = scenarioOf(in).Cluster.Accounts != nil
+	g.load, _ = in.load()
+	g.logsIn = in.scenario().Cluster.Accounts != nil
 	for _, s := range g.slowdowns {
 		if s.hitsClients {
 			g.clientLosses = joined(append(g.clientLosses, span{From: s.From, To: g.latest(s.To, g.lossStaleness())}))
@@ -279,9 +277,9 @@ func (g *groups) named(set nodeSet) (names []string) {
 // findSources sets the sources of each started node. It has some if it reaches the same peers without impairment from
 // its start to its first answer. Peers that are starting too have nothing to give. Under UnseenChange they count
 // once they have loaded.
-func (g *groups) findSources(c *cluster, in Input) {
+func (g *groups) findSources(c *cluster, in runInput) {
 	var events []run.NodeEvent
-	if in.tolerates(UnseenChange) {
+	if in.groupsTolerate(UnseenChange) {
 		events = in.Events
 	}
 	ready := make([]time.Duration, len(g.nodes)) // when each node first answered after its last start

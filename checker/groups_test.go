@@ -130,7 +130,7 @@ func TestGroupsOverTime(t *testing.T) {
 			20, all, all, false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			g := groupsOf(c.sketch.input())
+			g := groupsOf(c.sketch.input().indexed())
 			e := g.epochs[g.at(at(c.at))]
 			require.Equal(t, c.stable, strings.Join(g.named(e.stable), " "), "stable")
 			require.Equal(t, c.majority, strings.Join(g.named(e.majority), " "), "majority")
@@ -159,7 +159,7 @@ func TestEveryRunIsCalmAfterItsRecovery(t *testing.T) {
 				s.fault(kind, from, to).on(nodes[first])
 			}
 		}
-		g := groupsOf(s.input())
+		g := groupsOf(s.input().indexed())
 		require.True(t, g.calm(span{From: at(last) + g.bounds.Converge, To: never}), "%+v", s.in.Plan)
 	}
 }

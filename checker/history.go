@@ -35,9 +35,7 @@ func viewEvidence(v view, id instanceID, format string, arguments ...any) Eviden
 // wrongViews counts wrong views. Only the first per instance and node becomes evidence, so that one repeated error
 // does not crowd out others.
 type wrongViews struct {
-	verdict *Verdict
-	// audit, if not nil, may excuse a view.
-	audit    *audit
+	verdict  *Verdict
 	lists    int
 	reported map[instanceAtNode]bool
 }
@@ -47,11 +45,8 @@ type instanceAtNode struct {
 	node string
 }
 
-// add counts a view; see view.evidence.
+// add counts a view; see viewEvidence.
 func (a *wrongViews) add(v view, id instanceID, format string, arguments ...any) {
-	if a.audit != nil && a.audit.excuses(v, id, viewEvidence(v, id, format, arguments...)) {
-		return
-	}
 	a.lists++
 	if at := (instanceAtNode{id, v.Node}); !a.reported[at] {
 		if a.reported == nil {
@@ -60,82 +55,6 @@ func (a *wrongViews) add(v view, id instanceID, format string, arguments ...any)
 		a.reported[at] = true
 		a.verdict.Evidence = append(a.verdict.Evidence, viewEvidence(v, id, format, arguments...))
 	}
-}
-
-// historyIndex caches what all checkers derive from a history. Building it costs more than most checks.
-type historyIndex struct {
-	operations            []*model.Operation
-	ephemeral, persistent record
-	// probes are the writes of the failover probe, which are not among the operations.
-	probes []*model.Operation
-	// model caches registry.
-	model *registryModel
-	// converged caches convergedAt. 0 means not yet computed.
-	converged time.Duration
-	// lists caches followed.
-	lists *facts.Lists
-	// The rest caches endOf, groupsOf and subscriptions.
-	end           time.Duration
-	groups        *groups
-	subscriptions []*subscription
-}
-
-// indexed returns the input with its index built. Copies of the result share it.
-func (in Input) indexed() Input {
-	if in.index == nil {
-		all := sequenced(in.History)
-		operations := make([]*model.Operation, 0, len(all))
-		var probes []*model.Operation
-		for i := range all {
-			if all[i].Invoked.Call == model.ProbeWrite {
-				probes = append(probes, &all[i])
-			} else {
-				operations = append(operations, &all[i])
-			}
-		}
-		slices.SortStableFunc(operations, func(a, b *model.Operation) int {
-			return cmp.Compare(a.Invoked.T, b.Invoked.T)
-		})
-		index := &historyIndex{
-			operations: operations, ephemeral: recordOf(operations, true), persistent: recordOf(operations, false),
-			end: endOf(in), subscriptions: subscriptionsOf(in.History), probes: probes,
-		}
-		if slices.ContainsFunc(in.Plan.Strikes, run.Injection.Harms) {
-			index.groups = groupsOf(in)
-			index.groups.markGaps(index.ephemeral.Views)
-			index.groups.markGaps(index.persistent.Views)
-		}
-		index.ephemeral.Views = append(index.ephemeral.Views, subscriberViews(index.subscriptions)...)
-		in.index = index
-	}
-	return in
-}
-
-// operations returns the history's operations in the order of invocation.
-func (in Input) operations() []*model.Operation { return in.indexed().index.operations }
-
-// subscriptions returns the history's subscriptions, in the order in which they began.
-func (in Input) subscriptions() []*subscription { return in.indexed().index.subscriptions }
-
-// record returns the operations on ephemeral or on persistent instances.
-func (in Input) record(ephemeral bool) record {
-	if ephemeral {
-		return in.indexed().index.ephemeral
-	}
-	return in.indexed().index.persistent
-}
-
-// lists returns every list of ephemeral or of persistent instances that a node sent: answers, filtered or not, and
-// pushes.
-func (in Input) lists(ephemeral bool) []view {
-	r := in.record(ephemeral)
-	views := append(slices.DeleteFunc(slices.Clone(r.Views), view.Pushed), r.Selections...)
-	for _, s := range in.subscriptions() {
-		if s.ephemeral == ephemeral {
-			views = append(views, s.pushes...)
-		}
-	}
-	return views
 }
 
 func recordOf(operations []*model.Operation, ephemeral bool) record {
@@ -230,9 +149,9 @@ func sortedKeys[K comparable, V any](m map[K]V, compare func(a, b K) int) []K {
 	return slices.SortedFunc(maps.Keys(m), compare)
 }
 
-// nodes returns the cluster's members at the end of the run.
-func nodes(in Input) []string {
-	names := firstMembers(in)
+// lastMembers returns the cluster's members at the end of the run.
+func (in runInput) lastMembers() []string {
+	names := in.firstMembers()
 	for _, injection := range in.Plan.Strikes {
 		if injection.Skipped != "" {
 			continue

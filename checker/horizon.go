@@ -45,7 +45,7 @@ type progress struct {
 // shownWrite records that a list answered at one time showed a write invoked at another.
 type shownWrite struct{ answered, invoked time.Duration }
 
-func newHorizons(in Input) horizons {
+func newHorizons(in runInput) horizons {
 	h := horizons{groups: groupsOf(in), faults: map[string][]time.Duration{}, shown: map[place]*progress{}}
 	for _, s := range in.Plan.Strikes {
 		fault := s.Kind.Fault()

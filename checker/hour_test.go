@@ -171,10 +171,10 @@ func BenchmarkJudgeHour(b *testing.B) {
 	b.ReportAllocs()
 	for b.Loop() {
 		taken := in.indexed()
-		for _, verdict := range Judge(context.Background(), taken, expected) {
+		for _, verdict := range judge(context.Background(), taken, expected, Objectives{}) {
 			require.Equal(b, Holds, verdict.Outcome, verdict)
 		}
-		require.NotEmpty(b, Measure(taken).Expiries)
+		require.NotEmpty(b, measure(taken).Expiries)
 	}
 	b.ReportMetric(float64(len(in.History.Operations())), "operations")
 }

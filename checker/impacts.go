@@ -61,7 +61,7 @@ type impactKind struct {
 	// meaning is a noun phrase that says what is measured.
 	meaning string
 	// measure fills in an impact, or says why the run cannot show it.
-	measure func(Input, *Impact) doubt
+	measure func(runInput, *Impact) doubt
 }
 
 // impactKinds are in the order in which reports show them.
@@ -115,14 +115,14 @@ func ImpactMeaning(name Property) string {
 	return ""
 }
 
-func (k impactKind) of(in Input) (Impact, doubt) {
+func (k impactKind) of(in runInput) (Impact, doubt) {
 	impact := Impact{Name: k.name, Unit: k.unit}
 	why := k.measure(in, &impact)
 	return impact, why
 }
 
 // impactsOf returns the impacts that a run shows.
-func impactsOf(in Input) (all []Impact) {
+func impactsOf(in runInput) (all []Impact) {
 	for _, kind := range impactKinds {
 		if impact, why := kind.of(in); !why.exists() {
 			all = append(all, impact)

@@ -16,8 +16,8 @@ import (
 
 // callsByKind returns the clients' calls of some kinds, by kind. It omits those that had just been sent when the run
 // ended.
-func callsByKind(in Input, calls []*model.Operation, kinds []Kind) map[Kind][]*model.Operation {
-	end, of := endOf(in), map[Kind][]*model.Operation{}
+func callsByKind(in runInput, calls []*model.Operation, kinds []Kind) map[Kind][]*model.Operation {
+	end, of := in.end(), map[Kind][]*model.Operation{}
 	for _, o := range calls {
 		kind, ok := KindOf(o.Invoked)
 		cutShort := o.Completed.Phase == model.Unknown && o.Completed.T >= end && end-o.Invoked.T < facts.Noticeable
@@ -37,15 +37,15 @@ func noCalls(noun string) doubt {
 }
 
 // outageOf measures the longest Window of some kinds of calls. Writes include those of the failover probe.
-func outageOf(noun string, kinds ...Kind) func(Input, *Impact) doubt {
-	return func(in Input, i *Impact) doubt {
+func outageOf(noun string, kinds ...Kind) func(runInput, *Impact) doubt {
+	return func(in runInput, i *Impact) doubt {
 		series := callsByKind(in, slices.DeleteFunc(slices.Clone(in.operations()), stalledClient(in)), kinds)
 		all := [][]*model.Operation{}
 		for _, kind := range kinds {
 			all = append(all, series[kind])
 		}
 		if slices.Contains(kinds, PersistentWrite) {
-			all = append(all, in.index.probes)
+			all = append(all, in.probes())
 		}
 		var lastCall time.Duration
 		for _, calls := range all {
@@ -93,8 +93,8 @@ func nounFor(o *model.Operation) string {
 func fromMilliseconds(ms float64) time.Duration { return time.Duration(ms * float64(time.Millisecond)) }
 
 // slowestOf measures the highest 99th percentile of some kinds of calls.
-func slowestOf(noun string, kinds ...Kind) func(Input, *Impact) doubt {
-	return func(in Input, i *Impact) doubt {
+func slowestOf(noun string, kinds ...Kind) func(runInput, *Impact) doubt {
+	return func(in runInput, i *Impact) doubt {
 		series, why := callsByKind(in, in.operations(), kinds), noCalls(noun)
 		for _, kind := range kinds {
 			calls := slices.DeleteFunc(series[kind], func(o *model.Operation) bool {
@@ -124,8 +124,8 @@ func callEvidence(o *model.Operation, format string, arguments ...any) Evidence 
 }
 
 // failuresOf counts the calls of some kinds that did not succeed.
-func failuresOf(noun string, kinds ...Kind) func(Input, *Impact) doubt {
-	return func(in Input, i *Impact) doubt {
+func failuresOf(noun string, kinds ...Kind) func(runInput, *Impact) doubt {
+	return func(in runInput, i *Impact) doubt {
 		series, why := callsByKind(in, in.operations(), kinds), noCalls(noun)
 		for _, kind := range kinds {
 			for _, o := range series[kind] {
@@ -146,7 +146,7 @@ func failuresOf(noun string, kinds ...Kind) func(Input, *Impact) doubt {
 
 // clientsAtNode counts each client at the node that acknowledged its last heartbeat, unless it is dead or has
 // deregistered all the instances for which it sent any.
-func clientsAtNode(in Input, i *Impact) doubt {
+func clientsAtNode(in runInput, i *Impact) doubt {
 	type instance struct {
 		service model.Service
 		key     model.InstanceKey
@@ -174,10 +174,10 @@ func clientsAtNode(in Input, i *Impact) doubt {
 		return noCalls("heartbeat")
 	}
 	counts := map[string]int{}
-	for _, node := range nodes(in) {
+	for _, node := range in.lastMembers() {
 		counts[node] = 0
 	}
-	end := endOf(in)
+	end := in.end()
 	absent := clientAbsences(in, end)
 	for client, node := range at {
 		dead := slices.ContainsFunc(absent[client], func(s span) bool { return s.To >= end })

@@ -12,22 +12,22 @@ import (
 // This file measures the impacts that elections show.
 
 // leaderlessPeriods returns the times without a leader that lasted into the clients' calls.
-func leaderlessPeriods(in Input) []facts.Vacancy {
-	began, end := time.Duration(0), endOf(in)
+func leaderlessPeriods(in runInput) []facts.Vacancy {
+	began, end := time.Duration(0), in.end()
 	for _, o := range in.operations() {
 		if _, ok := KindOf(o.Invoked); ok {
 			began = o.Invoked.T
 			break
 		}
 	}
-	return slices.DeleteFunc(facts.Vacancies(in.Events, in.Plan, nodes(in)), func(v facts.Vacancy) bool {
+	return slices.DeleteFunc(facts.Vacancies(in.Events, in.Plan, in.lastMembers()), func(v facts.Vacancy) bool {
 		shutDown := v.New == "" && !v.Forced && v.Span.From > end-facts.Noticeable // as real processes are in the end
 		return v.Span.To < began || shutDown
 	})
 }
 
 // withLeader says why a run shows no elections.
-func withLeader(in Input) doubt {
+func withLeader(in runInput) doubt {
 	if len(leaderEvents(in.Events)) == 0 {
 		return doubtf(CauseUnsupported, "no node reported that it is the leader; remove this objective if the system "+
 			"has none")
@@ -35,7 +35,7 @@ func withLeader(in Input) doubt {
 	return doubt{}
 }
 
-func electionCount(in Input, i *Impact) doubt {
+func electionCount(in runInput, i *Impact) doubt {
 	for _, v := range leaderlessPeriods(in) {
 		if v.New == "" || v.Resumed {
 			continue
@@ -49,10 +49,10 @@ func electionCount(in Input, i *Impact) doubt {
 	return withLeader(in)
 }
 
-func longestVacancy(in Input, i *Impact) doubt {
+func longestVacancy(in runInput, i *Impact) doubt {
 	for _, v := range leaderlessPeriods(in) {
 		i.AtLeast = i.AtLeast || v.New == ""
-		i.raise(min(v.Span.To, endOf(in))-v.Span.From, func() Evidence {
+		i.raise(min(v.Span.To, in.end())-v.Span.From, func() Evidence {
 			ending := "nobody was elected until the end"
 			if v.Resumed {
 				ending = "resumed at " + words.Tenths(v.Span.To)

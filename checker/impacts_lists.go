@@ -41,7 +41,7 @@ func (i *Impact) raiseTo(l facts.Lapse, from time.Duration, did string) {
 }
 
 // inLists sets the values at nodes and at subscribers to 0 if the run has such lists of ephemeral instances.
-func (i *Impact) inLists(in Input) doubt {
+func (i *Impact) inLists(in runInput) doubt {
 	for _, holders := range in.followed().Held {
 		for _, lists := range holders {
 			if lists[0].Pushed() {
@@ -61,7 +61,7 @@ func (i *Impact) inLists(in Input) doubt {
 var nobodyDied = doubtf(CauseNothingToJudge, "no client of a listed instance died or deregistered it; to decide it, "+
 	"add {client: 1, from: 30s} to load.silences")
 
-func deadListed(in Input, i *Impact) doubt {
+func deadListed(in runInput, i *Impact) doubt {
 	if why := i.inLists(in); why.exists() {
 		return why
 	}
@@ -85,7 +85,7 @@ func deadListed(in Input, i *Impact) doubt {
 	return doubt{}
 }
 
-func deadHealthy(in Input, i *Impact) doubt {
+func deadHealthy(in runInput, i *Impact) doubt {
 	lists := in.followed()
 	if why := i.inLists(in); lists.ServersDown+lists.Deaths+lists.Deregistrations == 0 {
 		return cmp.Or(why, nobodyDied)
@@ -97,8 +97,8 @@ func deadHealthy(in Input, i *Impact) doubt {
 }
 
 // liveWith measures a flaw of live instances. Only changeDelay counts the usual delay of a registration.
-func liveWith(flaw facts.Flaw, did string) func(Input, *Impact) doubt {
-	return func(in Input, i *Impact) doubt {
+func liveWith(flaw facts.Flaw, did string) func(runInput, *Impact) doubt {
+	return func(in runInput, i *Impact) doubt {
 		if why := withLiveInstances(in, i); why.exists() {
 			return why
 		}
@@ -112,14 +112,14 @@ func liveWith(flaw facts.Flaw, did string) func(Input, *Impact) doubt {
 }
 
 // withLiveInstances is like Impact.inLists, but also requires a live instance.
-func withLiveInstances(in Input, i *Impact) doubt {
+func withLiveInstances(in runInput, i *Impact) doubt {
 	if why := i.inLists(in); why.exists() || in.followed().LiveDuring(span{To: never}) > 0 {
 		return why
 	}
 	return doubtf(CauseNothingToJudge, "no ephemeral instance stayed registered for %s", words.Bound(in.Bounds.Sync))
 }
 
-func emptyLists(in Input, i *Impact) doubt {
+func emptyLists(in runInput, i *Impact) doubt {
 	if why := withLiveInstances(in, i); why.exists() {
 		return why
 	}
@@ -149,7 +149,7 @@ func emptyLists(in Input, i *Impact) doubt {
 	return doubt{}
 }
 
-func changeDelay(in Input, i *Impact) doubt {
+func changeDelay(in runInput, i *Impact) doubt {
 	why, persistent := i.inLists(in), in.record(false)
 	if len(persistent.Views) > 0 {
 		why, i.AtNodes = doubt{}, new(0.0)

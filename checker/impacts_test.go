@@ -408,8 +408,10 @@ func TestSummaryLeadsWithWhatNobodyExpects(t *testing.T) {
 			"healthy for 16.0 s. No observer's poll of n1": down("n2").registers("e2", b, 1, 1.1).
 			heartbeats("e2", b, 2, 17).event("e2", model.ClientSilent, 20).
 			observes("n2", 2, 33, a, b).observes("n2", 33, 48, a, sick(b)).observes("n2", 48, 100, a),
-		"From 17.0 s to 22.0 s, 1 live instance was listed as unhealthy at n1, for up to 5.0 s. Such episodes occurred " +
-			"4 times between 17.0 s and 82.0 s, about every 20 s. Clients send a heartbeat only every 20 s, and nodes " +
+		"From 17.0 s to 22.0 s, 1 live instance was listed as unhealthy at n1, for up to 5.0 s. Such episodes " +
+			"occurred " +
+			"4 times between 17.0 s and 82.0 s, about every 20 s. Clients send a heartbeat only every 20 s, and " +
+			"nodes " +
 			"mark an instance as unhealthy after 15 s without one.": flapping.observes("n1", 82, 90, a),
 		"n1 was paused from 20.0 s to 20.1 s. No list lacked": ephemeralSketch(60).registers("e1", a, 1, 1.1).
 			fault(run.KindPause, 20, 20.1).allObserve(2, 60, a),

@@ -10,15 +10,15 @@ import (
 	"muster/internal/base/visible"
 )
 
-// judge adapts a function to Checker.
-type judge struct {
+// guarantee is a property with the function that judges it.
+type guarantee struct {
 	property Property
-	check    func(context.Context, Input) Verdict
+	check    func(context.Context, runInput) Verdict
 }
 
-func (j judge) Property() Property { return j.property }
+func (g guarantee) Property() Property { return g.property }
 
-func (j judge) Check(ctx context.Context, in Input) Verdict { return j.check(ctx, in) }
+func (g guarantee) Check(ctx context.Context, in Input) Verdict { return g.check(ctx, in.indexed()) }
 
 // Judge runs the checkers of the expected properties, in the order of Properties. Zero bounds mean the defaults. An
 // unknown property is Undecided, and so is one that held in an interrupted run, or although all faults were skipped.
@@ -31,33 +31,32 @@ func (j judge) Check(ctx context.Context, in Input) Verdict { return j.check(ctx
 // run of programs that use the Antithesis SDK always gets one on Asserted. The verdicts on the input's Objectives come
 // last.
 func Judge(ctx context.Context, in Input, expected map[Property]Outcome) []Verdict {
-	in = in.indexed()
-	in.Bounds = boundsOf(in)
+	return judge(ctx, in.indexed(), expected, in.Objectives)
+}
+
+func judge(ctx context.Context, in runInput, expected map[Property]Outcome, objectives Objectives) []Verdict {
 	var verdicts []Verdict
 	known := map[Property]bool{}
 	effective, idle := facts.FaultsByEffect(in.Plan)
-	var strict []Input
-	for _, checker := range All() {
-		known[checker.Property()] = true
-		outcome, named := expected[checker.Property()]
+	strict := stricter(in)
+	for _, checker := range guarantees {
+		known[checker.property] = true
+		outcome, named := expected[checker.property]
 		anyExit := serverExited(in) || len(in.DataLoss.Exits)+len(in.DataLoss.AfterRepair) > 0
 		switch hasFaults := len(effective)+len(idle) > 0; {
-		case checker.Property() == Exercised && hasFaults && !named:
-			checker, outcome = judge{Exercised, anyFaultEffective}, Holds
-		case checker.Property() == Exercised && hasFaults && len(effective) == 0:
+		case checker.property == Exercised && hasFaults && !named:
+			checker, outcome = guarantee{Exercised, anyFaultEffective}, Holds
+		case checker.property == Exercised && hasFaults && len(effective) == 0:
 			outcome = Holds // no scenario may expect that its faults do nothing
-		case checker.Property() == Running && outcome == "" &&
+		case checker.property == Running && outcome == "" &&
 			anyExit:
 			outcome = Holds
-		case checker.Property() == Asserted && !named && asserts(in):
+		case checker.property == Asserted && !named && asserts(in):
 			outcome = assertedByDefault(in, expected)
 		case !named:
 			continue
 		}
 		verdict := checkSafely(ctx, checker, in)
-		if strict == nil {
-			strict = stricter(in)
-		}
 		verdict = verdict.withExcusedByGroups(ctx, checker, strict)
 		if in.Run.Interrupted != "" && verdict.Outcome == Holds {
 			verdict = verdict.undecided(CauseInterrupted, "the run was interrupted; until then, %s", verdict.Reason)
@@ -76,7 +75,7 @@ func Judge(ctx context.Context, in Input, expected map[Property]Outcome) []Verdi
 				verdict.undecided(CauseUnsupported, "unknown property; this build supports %v", Properties))
 		}
 	}
-	return append(verdicts, judgeObjectives(ctx, in)...)
+	return append(verdicts, judgeObjectives(ctx, in, objectives)...)
 }
 
 // inSingleLines escapes the newlines that servers have put into the addresses, metadata and errors that a verdict
@@ -90,14 +89,27 @@ func (v Verdict) inSingleLines() Verdict {
 }
 
 // checkSafely runs one checker. If it panics, the verdict is Undecided, and the other checkers still run.
-func checkSafely(ctx context.Context, checker Checker, in Input) (verdict Verdict) {
+func checkSafely(ctx context.Context, checker guarantee, in runInput) (verdict Verdict) {
 	defer func() {
 		if reason := recover(); reason != nil {
-			slog.ErrorContext(ctx, "a checker failed", "property", checker.Property(), "reason", reason,
+			slog.ErrorContext(ctx, "a checker failed", "property", checker.property, "reason", reason,
 				"stack", string(debug.Stack()))
-			verdict = Verdict{Property: checker.Property()}.undecided(CauseCheckerFailed,
+			verdict = Verdict{Property: checker.property}.undecided(CauseCheckerFailed,
 				"the checker itself failed: %v", reason)
 		}
 	}()
-	return checker.Check(ctx, in)
+	return checker.check(ctx, in)
+}
+
+// judgeObjectives returns a verdict for each objective. A met objective holds, and a missed one is violated.
+func judgeObjectives(ctx context.Context, in runInput, objectives Objectives) (verdicts []Verdict) {
+	for _, kind := range impactKinds {
+		if limit, set := objectives.Limit(kind.name); set {
+			check := func(context.Context, runInput) Verdict { return kind.judge(in, limit) }
+			v := checkSafely(ctx, guarantee{kind.name, check}, in)
+			v.Expected, v.Objective = Holds, cmp.Or(v.Objective, &Objective{Limit: limit, Unit: kind.unit})
+			verdicts = append(verdicts, v.inSingleLines())
+		}
+	}
+	return verdicts
 }

@@ -103,14 +103,9 @@ func TestVerdictsNameTheFaultsThatWereSkipped(t *testing.T) {
 	}
 }
 
-// panicking is a checker with a fault of its own.
-type panicking struct{}
-
-func (panicking) Property() Property                   { return Durable }
-func (panicking) Check(context.Context, Input) Verdict { panic("index out of range") }
-
 func TestJudgeSurvivesAPanickingChecker(t *testing.T) {
-	verdict := checkSafely(context.Background(), panicking{}, Input{})
+	panics := func(context.Context, runInput) Verdict { panic("index out of range") }
+	verdict := checkSafely(t.Context(), guarantee{Durable, panics}, runInput{})
 	require.Equal(t, Durable, verdict.Property)
 	require.Equal(t, Undecided, verdict.Outcome)
 	require.Contains(t, verdict.Reason, "index out of range")

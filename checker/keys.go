@@ -21,7 +21,7 @@ import (
 // between its invocation and its answer. An unanswered write may take effect at any later time, or never.
 // Ranges, failed compares and deletes that report what they found are reads, too. If the store has revisions, they must
 // also give one order of all keys (see revisionErrors).
-func keys(ctx context.Context, in Input) Verdict {
+func keys(ctx context.Context, in runInput) Verdict {
 	verdict := Verdict{
 		Property: KeysLinearizable,
 		Guarantee: "Writes and reads of keys behave as if one machine executed them one at a time, in revision " +
@@ -93,7 +93,7 @@ type keyOp struct {
 type unseenWrites struct{ puts, deletes, all int }
 
 // keyOpsOf returns, by key, the operations that matter for linearizability. It also counts the reads.
-func keyOpsOf(in Input, log *writeLog) (ops map[string][]keyOp, reads int) {
+func keyOpsOf(in runInput, log *writeLog) (ops map[string][]keyOp, reads int) {
 	ops = map[string][]keyOp{}
 	unseen := map[string][]*storeWrite{}
 	foundNothing := func(w *storeWrite) bool {

@@ -12,12 +12,13 @@ import (
 	"muster/model"
 )
 
-// followed returns the input's listsIndex. Bounds must have their defaults.
-func (in Input) followed() *facts.Lists {
-	index := in.indexed().index
-	if index.lists != nil {
-		return index.lists
-	}
+// followed returns what clients saw of each instance.
+func (in runInput) followed() *facts.Lists {
+	type key struct{}
+	return cached(in, key{}, followLists)
+}
+
+func followLists(in runInput) *facts.Lists {
 	all := &facts.Lists{
 		Live: map[instanceID][]span{}, Owners: map[instanceID]string{}, Held: heldLists(in, in.record(true).Views),
 	}
@@ -29,12 +30,11 @@ func (in Input) followed() *facts.Lists {
 				strings.Compare(a.Holder, b.Holder), cmp.Compare(a.Flaw, b.Flaw), cmp.Compare(a.Span.To, b.Span.To))
 		})
 	}
-	index.lists = all
 	return all
 }
 
 // heldLists groups lists by service and holder. It omits the lists of nodes that were not members then.
-func heldLists(in Input, views []view) map[model.Service]map[string][]*view {
+func heldLists(in runInput, views []view) map[model.Service]map[string][]*view {
 	members := groupsOf(in)
 	held := map[model.Service]map[string][]*view{}
 	for i := range views {
@@ -53,8 +53,8 @@ func heldLists(in Input, views []view) map[model.Service]map[string][]*view {
 	return held
 }
 
-func followEphemeral(all *facts.Lists, in Input) {
-	end, g := endOf(in), groupsOf(in)
+func followEphemeral(all *facts.Lists, in runInput) {
+	end, g := in.end(), groupsOf(in)
 	actions, ids := in.record(true).ByInstance()
 	offs, absent, heartbeats := deregistrationAttempts(in), clientAbsences(in, end), heartbeatAttempts(in)
 	holders := holdersOf(in, all.Held)
@@ -107,7 +107,7 @@ func followEphemeral(all *facts.Lists, in Input) {
 	}
 }
 
-func followPersistent(all *facts.Lists, in Input) {
+func followPersistent(all *facts.Lists, in runInput) {
 	holders := holdersOf(in, heldLists(in, in.record(false).Views))
 	for service, ledgers := range ledgersOf(in.record(false).ByInstance()) {
 		for _, l := range ledgers.all {
@@ -193,8 +193,8 @@ type holder struct {
 
 // holdersOf returns the holders of each service, in any order. Their longGap is Bounds.Sync, or twice the observers'
 // interval or the median one if lists are rare.
-func holdersOf(in Input, held map[model.Service]map[string][]*view) map[model.Service][]holder {
-	all, end := map[model.Service][]holder{}, endOf(in)
+func holdersOf(in runInput, held map[model.Service]map[string][]*view) map[model.Service][]holder {
+	all, end := map[model.Service][]holder{}, in.end()
 	least := max(in.Bounds.Sync, 2*groupsOf(in).load.ObserveInterval)
 	for service, holders := range held {
 		for name, lists := range holders {

@@ -10,7 +10,7 @@ import (
 
 // oneLeader judges Raft's election safety from the nodes' logs. Two leaders of one term can commit different entries
 // under the same index and term. Clients see that only if both accept a write before they hear from each other.
-func oneLeader(_ context.Context, in Input) Verdict {
+func oneLeader(_ context.Context, in runInput) Verdict {
 	verdict := Verdict{Property: OneLeader, Guarantee: "No two nodes are leader in the same term."}
 	elected := map[float64]run.NodeEvent{}
 	for _, event := range leaderEvents(in.Events) {

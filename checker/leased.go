@@ -22,7 +22,7 @@ import (
 // under way. The next timely one does. A new leader restarts every TTL, so keys must be gone only after a whole TTL
 // without faults and handovers. The end of a lease is atomic and final: all its keys go at once, and it is never
 // renewed again.
-func leased(_ context.Context, in Input) Verdict {
+func leased(_ context.Context, in runInput) Verdict {
 	verdict := Verdict{Property: Leased, Guarantee: fmt.Sprintf("A lease and its keys exist as long as the lease is "+
 		"renewed within its TTL. Within %s after it expires, all of them are removed, atomically and "+
 		"permanently.", words.Bound(in.Bounds.Sync))}
@@ -123,7 +123,7 @@ type storeLease struct {
 }
 
 // leasesOf returns the leases of a run and the answered range reads.
-func leasesOf(in Input) (leases []*storeLease, reads []*model.Operation) {
+func leasesOf(in runInput) (leases []*storeLease, reads []*model.Operation) {
 	numbered, owners := map[int64]*storeLease{}, map[string][]*storeLease{}
 	for _, o := range in.operations() {
 		asked, answered := o.Invoked.Data, o.Completed.Phase == model.OK && o.Completed.Data != nil

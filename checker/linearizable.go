@@ -29,30 +29,29 @@ type serviceOrder struct {
 	needs  func(view) bool
 }
 
-func newLinearizable() Checker {
-	linearizable := func(v view) bool { return v.Read == model.ReadLinearizable }
+// linearizable judges the persistent writes together with the linearizable reads.
+func linearizable(ctx context.Context, in runInput) Verdict {
+	strict := func(v view) bool { return v.Read == model.ReadLinearizable }
 	return serviceOrder{
 		property: Linearizable,
 		guarantee: "Persistent writes and linearizable reads of each service behave as if one machine executed them " +
 			"one at a time, each between its invocation and its response.",
-		judged: linearizable, needed: "linearizable read", needs: linearizable,
-	}
+		judged: strict, needed: "linearizable read", needs: strict,
+	}.check(ctx, in)
 }
 
-func newLocalReads() Checker {
+// localReads judges the persistent writes together with all reads.
+func localReads(ctx context.Context, in runInput) Verdict {
 	return serviceOrder{
 		property:  LocalReads,
 		guarantee: "Local reads of persistent services are as fresh as linearizable ones.",
 		judged:    func(view) bool { return true },
 		needed:    "local read", needs: func(v view) bool { return v.Read != model.ReadLinearizable },
-	}
+	}.check(ctx, in)
 }
 
-// Property returns Linearizable or LocalReads.
-func (c serviceOrder) Property() Property { return c.property }
-
-// Check searches for a linearization of each service's operations.
-func (c serviceOrder) Check(ctx context.Context, in Input) Verdict {
+// check searches for a linearization of each service's operations.
+func (c serviceOrder) check(ctx context.Context, in runInput) Verdict {
 	verdict := Verdict{Property: c.property, Guarantee: c.guarantee}
 	persistent := in.record(false)
 	lists, writes := 0, persistent.AcknowledgedWrites()
@@ -106,7 +105,7 @@ type wrongList struct {
 
 // service judges one service. It returns evidence and the number of lists known to be wrong if there is no order.
 func (c serviceOrder) service(
-	ctx context.Context, in Input, service model.Service, steps []step,
+	ctx context.Context, in runInput, service model.Service, steps []step,
 ) ([]wrongList, int, linearizability.Result) {
 	deadline := time.Now().Add(in.Bounds.Linearize)
 	budget := func(steps int) *linearizability.Budget { return linearizability.NewBudget(ctx, steps, deadline) }
@@ -156,7 +155,7 @@ func (c serviceOrder) service(
 
 // contradicted returns evidence of contradictions, the stalest first. The earliest gets a picture.
 func (c serviceOrder) contradicted(
-	ctx context.Context, in Input, service model.Service, steps []step, found []contradiction,
+	ctx context.Context, in runInput, service model.Service, steps []step, found []contradiction,
 ) []wrongList {
 	var evidence []wrongList
 	picked, drawn := pickContradictions(found, evidencePerService)
@@ -180,7 +179,7 @@ func (c serviceOrder) contradicted(
 
 // disordered returns evidence for the first list that makes the steps non-linearizable.
 func (c serviceOrder) disordered(
-	ctx context.Context, in Input, service model.Service, steps []step, of string,
+	ctx context.Context, in runInput, service model.Service, steps []step, of string,
 ) []wrongList {
 	b := searchBudget(ctx, in.Bounds)
 	culprit, ok := unexplained(steps, b)
@@ -202,7 +201,7 @@ func (c serviceOrder) disordered(
 
 // pictured adds a picture to a piece of evidence.
 func (c serviceOrder) pictured(
-	ctx context.Context, in Input, e Evidence, steps []step, service model.Service,
+	ctx context.Context, in runInput, e Evidence, steps []step, service model.Service,
 ) Evidence {
 	file, err := draw(in, pictureName(c.property, service), steps,
 		linearizability.NewBudget(ctx, pictureSteps, time.Now().Add(pictureDeadline)))

@@ -208,7 +208,7 @@ func TestSearchStopsByItsSteps(t *testing.T) {
 			mayDeregister("c2", instance(1, ""), float64(i)+0.2)
 	}
 	steps := stepsOf(s.lists("c3", 20, 21, instance(1, "1"), instance(1, "1")).lists("c3", 22, 23).input().
-		record(false), s.service, func(view) bool {
+		indexed().record(false), s.service, func(view) bool {
 		return true
 	})
 	small := linearizability.NewBudget(context.Background(), 1000, time.Now().Add(time.Hour))

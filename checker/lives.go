@@ -104,7 +104,7 @@ func (all versions) periodOf(id instanceID) func(*view) span {
 }
 
 // heartbeatAttempts returns when clients sent the heartbeats of each instance, in order. Failed ones count too.
-func heartbeatAttempts(in Input) map[instanceID][]time.Duration {
+func heartbeatAttempts(in runInput) map[instanceID][]time.Duration {
 	attempts := map[instanceID][]time.Duration{}
 	for _, o := range in.operations() {
 		if o.Invoked.Call == model.Heartbeat && o.Invoked.Instance != nil {
@@ -117,7 +117,7 @@ func heartbeatAttempts(in Input) map[instanceID][]time.Duration {
 
 // deregistrationAttempts returns when clients tried to deregister each ephemeral instance, in order. Failed attempts
 // count too, because the client has then stopped its heartbeats.
-func deregistrationAttempts(in Input) map[instanceID][]span {
+func deregistrationAttempts(in runInput) map[instanceID][]span {
 	attempts := map[instanceID][]span{}
 	for _, o := range in.operations() {
 		if o.Invoked.Call == model.Deregister && o.Invoked.Ephemeral && o.Invoked.Instance != nil {
@@ -130,7 +130,7 @@ func deregistrationAttempts(in Input) map[instanceID][]span {
 
 // clientAbsences returns the periods in which each client was dead: silent, or on a machine that was down. A client
 // that is paused or cut off is alive.
-func clientAbsences(in Input, end time.Duration) map[string][]span {
+func clientAbsences(in runInput, end time.Duration) map[string][]span {
 	absent := facts.Silences(in.History, end)
 	stops := slices.DeleteFunc(workloadStops(in), func(s run.Injection) bool { return !facts.NeedsBoot(s.Kind) })
 	if len(stops) == 0 {
@@ -151,7 +151,7 @@ func clientAbsences(in Input, end time.Duration) map[string][]span {
 // withLapses returns the absences of an instance's clients, and adds those gaps in its owner's heartbeats that are
 // lapses: the owner ran for so long that a heartbeat was overdue, and the instance could turn unhealthy. The history
 // has no event for a lapse; see model.Variety.Lapses.
-func withLapses(in Input, absent map[string][]span, owner string, actions []action, gaps []span) map[string][]span {
+func withLapses(in runInput, absent map[string][]span, owner string, actions []action, gaps []span) map[string][]span {
 	all, load := map[string][]span{}, groupsOf(in).load
 	for _, a := range actions {
 		all[a.Client] = slices.Clip(absent[a.Client])

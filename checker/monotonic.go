@@ -2,6 +2,7 @@ package checker
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 	"sort"
@@ -143,4 +144,31 @@ func (i *instanceModel) writesOf(state string) []span {
 		}
 	}
 	return i.states[state]
+}
+
+// monotonicReads judges whether a client ever reads an older state than before; see readers.
+func monotonicReads(_ context.Context, in runInput) Verdict {
+	guarantee := "A client never reads an older state of an instance than it has already read, even at another node."
+	return judgeChecks(in, Verdict{Property: MonotonicReads, Guarantee: guarantee}, concludeMonotonicReads)
+}
+
+var monotonicReadsChecks = listProperty{
+	property: MonotonicReads, persistent: true, unit: "listed instance",
+	concerns: func(_ situation, r *reader) bool { return r != nil },
+	names:    func(_ situation, found mismatch) bool { return found&regressed != 0 },
+	why:      func(_ situation, _ mismatch, r *reader) string { return r.why },
+}
+
+func concludeMonotonicReads(t *tally, all *classes, _ runInput, v Verdict) Verdict {
+	switch r := all.readers; {
+	case t.Wrong > 0:
+		return v.violated(CauseStale, "a client read an older state than before, %s in %s",
+			words.Counted(t.Wrong, "time"), words.Counted(r.reads, "read"))
+	case r.changes == 0:
+		return v.undecided(CauseNothingToJudge, "no client saw an instance change, in %s",
+			words.Counted(r.reads, "read"))
+	default:
+		return v.holds("%s showed %s in order; clients switched nodes %s",
+			words.Counted(r.reads, "read"), words.Counted(r.changes, "change"), words.Counted(r.moves, "time"))
+	}
 }

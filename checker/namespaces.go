@@ -11,7 +11,7 @@ import (
 
 // checkNamespaces compares the lists of namespaces in the majority with the writes that they can reflect. It returns
 // how often a namespace was rightly listed or absent. It ignores namespaces that no client of the run wrote.
-func (m *registryModel) checkNamespaces(in Input, wrong *wrongViews, coverage *Coverage) (right int) {
+func (m *registryModel) checkNamespaces(in runInput, wrong *wrongViews, coverage *counter) (right int) {
 	var writes []action
 	var lists []*model.Operation
 	for _, o := range in.operations() {

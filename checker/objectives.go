@@ -1,8 +1,6 @@
 package checker
 
 import (
-	"cmp"
-	"context"
 	"fmt"
 	"reflect"
 	"slices"
@@ -75,20 +73,7 @@ type Objective struct {
 	Measured *Impact `json:"measured,omitempty"`
 }
 
-// judgeObjectives returns a verdict for each objective. A met objective holds, and a missed one is violated.
-func judgeObjectives(ctx context.Context, in Input) (verdicts []Verdict) {
-	for _, kind := range impactKinds {
-		if limit, set := in.Objectives.Limit(kind.name); set {
-			check := func(context.Context, Input) Verdict { return kind.judge(in, limit) }
-			v := checkSafely(ctx, judge{kind.name, check}, in)
-			v.Expected, v.Objective = Holds, cmp.Or(v.Objective, &Objective{Limit: limit, Unit: kind.unit})
-			verdicts = append(verdicts, v.inSingleLines())
-		}
-	}
-	return verdicts
-}
-
-func (k impactKind) judge(in Input, limit float64) Verdict {
+func (k impactKind) judge(in runInput, limit float64) Verdict {
 	bound := FormatImpact(limit, k.unit)
 	if k.unit == unitTime {
 		bound = words.Bound(fromMilliseconds(limit))

@@ -22,7 +22,7 @@ func TestFewOperationsProveAViolation(t *testing.T) {
 	for seed := range uint64(200) {
 		random := rand.New(rand.NewPCG(seed, 3))
 		d := drawn{services: 1, keys: 1 + random.IntN(3), clients: 2 + random.IntN(4), operations: 80, unknown: 0.05}
-		persistent := Input{History: linearizableHistory(random, d)}.record(false)
+		persistent := Input{History: linearizableHistory(random, d)}.indexed().record(false)
 		steps := stepsOf(persistent, persistent.Services()[0], func(view) bool { return true })
 		var lists []*step
 		for i := range steps {

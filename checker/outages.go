@@ -13,7 +13,7 @@ import (
 // fairCalls returns the calls and polls whose outcome says something about the registry. It omits the calls sent before
 // a node's first start or to a spare that had not joined, the polls of nodes that were not members, and the calls
 // during which the client itself was stopped.
-func fairCalls(in Input) []*model.Operation {
+func fairCalls(in runInput) []*model.Operation {
 	ready := joinTimes(in)
 	for _, e := range slices.Backward(in.Events) {
 		if e.Name == run.EventNodeReady {
@@ -30,7 +30,7 @@ func fairCalls(in Input) []*model.Operation {
 }
 
 // joinTimes returns when each spare node was first added to the cluster, which may be never.
-func joinTimes(in Input) map[string]time.Duration {
+func joinTimes(in runInput) map[string]time.Duration {
 	var scenario struct {
 		Cluster struct{ Nodes, Spares int }
 	}
@@ -55,7 +55,7 @@ func joinTimes(in Input) map[string]time.Duration {
 }
 
 // stalledClient returns a function that reports whether a fault stopped an operation's client while it waited.
-func stalledClient(in Input) func(*model.Operation) bool {
+func stalledClient(in runInput) func(*model.Operation) bool {
 	stops := workloadStops(in)
 	return func(o *model.Operation) bool {
 		for i := range stops {
@@ -70,7 +70,7 @@ func stalledClient(in Input) func(*model.Operation) bool {
 }
 
 // workloadStops returns the faults that stopped a machine of the clients.
-func workloadStops(in Input) []run.Injection {
+func workloadStops(in runInput) []run.Injection {
 	return slices.DeleteFunc(slices.Clone(in.Plan.Strikes), func(s run.Injection) bool {
 		return s.Skipped != "" || !s.Kind.Fault().Stops || !hitsWorkload(in.Run, s)
 	})

@@ -47,7 +47,7 @@ const (
 	maxSlew = 500e-6
 )
 
-func paceOf(in Input) pace {
+func paceOf(in runInput) pace {
 	var all []slowdown
 	if in.Run.ZoneDelay > 0 {
 		all = append(all, slowdown{span: span{To: never / 2}, delay: in.Run.ZoneDelay})
@@ -95,8 +95,8 @@ func paceOf(in Input) pace {
 }
 
 // touchesClients reports whether a fault may affect a link of the clients.
-func touchesClients(in Input, s run.Injection) bool {
-	nodes := slices.Concat(firstMembers(in), in.Run.Nodes())
+func touchesClients(in runInput, s run.Injection) bool {
+	nodes := slices.Concat(in.firstMembers(), in.Run.Nodes())
 	client := func(machine string) bool { return !slices.Contains(nodes, machine) }
 	for from, to := range s.Links {
 		if slices.ContainsFunc(append([]string{from}, to...), client) {

@@ -30,7 +30,7 @@ func pictureName(property Property, service fmt.Stringer) string {
 
 // draw writes porcupine's visualization of non-linearizable steps into the run folder, as a self-contained page. It
 // returns the file name, or "" if there is no folder.
-func draw(in Input, name string, steps []step, b *linearizability.Budget) (string, error) {
+func draw(in runInput, name string, steps []step, b *linearizability.Budget) (string, error) {
 	if in.Folder == "" {
 		return "", nil
 	}
@@ -53,7 +53,7 @@ func draw(in Input, name string, steps []step, b *linearizability.Budget) (strin
 }
 
 // faultAnnotations returns annotations for the faults that overlap the steps.
-func faultAnnotations(in Input, steps []step) []porcupine.Annotation {
+func faultAnnotations(in runInput, steps []step) []porcupine.Annotation {
 	if len(steps) == 0 {
 		return nil
 	}

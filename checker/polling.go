@@ -44,7 +44,7 @@ type poller struct {
 
 // pollersOf returns the subscribers of a run. Only a node that lists no instance makes a poll find none, so a
 // subscriber's wrong empty list excuses nothing for long.
-func pollersOf(in Input, g *groups) map[place]poller {
+func pollersOf(in runInput, g *groups) map[place]poller {
 	all := map[place]poller{}
 	observed, _ := byService(slices.Concat(in.record(true).Observed(), in.record(false).Observed()))
 	type selection struct {

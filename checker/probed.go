@@ -18,32 +18,14 @@ import (
 //	    must be healthy                 must be not                  must be healthy
 //
 // It judges the lists of a stable majority that reaches all servers. The deadlines restart when that changes.
-func probed(_ context.Context, in Input) Verdict {
-	coverage := Coverage{Unit: "list"}
-	excused := newExcuses(in, "instance", probeTimeout(in)...)
+func probed(_ context.Context, in runInput) Verdict {
+	coverage := counter{Unit: "list"}
+	excused := newExcuses[view](in, Probed, "instance")
 	return coverage.addTo(excused.addTo(judgeProbes(in, &coverage, excused)))
 }
 
-// probeLimit is how long a health check of Nacos may take, and probeTrips how many round trips it needs at most.
-const probeLimit, probeTrips = 500 * time.Millisecond, 2
-
-// probeTimeout returns the rule of ProbeTimeout, or none if the links to the servers are never slow enough. The servers
-// run beside the clients.
-func probeTimeout(in Input) []excuse[view] {
-	g := groupsOf(in)
-	failing := joined(slices.Concat(clientsBehind(in, probeLimit, probeTrips), g.clientLosses))
-	if len(failing) == 0 {
-		return nil
-	}
-	when := fmt.Sprintf("it shows the health that checks find if they time out after %s on a slow or lossy link",
-		probeLimit)
-	return []excuse[view]{{ProbeTimeout, when, func(v view) bool {
-		return len(span{From: g.earliest(v.Asked, in.Bounds.ProbedUp), To: v.Answered}.Among(failing)) > 0
-	}}}
-}
-
-func judgeProbes(in Input, coverage *Coverage, excused *excuses[view]) Verdict {
-	load, _ := loadOf(in) // a run without one has the default health check
+func judgeProbes(in runInput, coverage *counter, excused *excuses[view]) Verdict {
+	load, _ := in.load() // a run without one has the default health check
 	down := in.Bounds.ToNoticeOutage(load.Variety.Probe)
 	verdict := Verdict{Property: Probed, Guarantee: fmt.Sprintf(
 		"A persistent instance is listed as unhealthy within %s after its server stops listening, but not before, "+
@@ -136,9 +118,9 @@ type served struct {
 }
 
 // serversOf returns the servers whose registration was acknowledged, sorted by instance.
-func serversOf(in Input, persistent record) []served {
+func serversOf(in runInput, persistent record) []served {
 	byID := map[instanceID]*served{}
-	end := endOf(in)
+	end := in.end()
 	for _, r := range in.History.Records {
 		otherEvent := r.Call != model.ServerListens && r.Call != model.ServerGone
 		if r.Phase != model.Event || r.Instance == nil || otherEvent {

@@ -77,24 +77,54 @@ const (
 	Exercised = verdict.Exercised
 )
 
-// Properties lists them all in the order in which reports show them.
-var Properties = []Property{
-	Linearizable, LocalReads, MonotonicReads, Durable, Converged, NoLoss, Kept, Spread, NoGhost, Expiry, Probed,
-	AsWritten, Scoped, Services, Pushed, NoRepeat, Available, Steady, WellFormed, Answers, OneLeader, Released,
-	Unblocked, Stored, KeysLinearizable, Fresh, Watched, Leased, Alike, Asserted, Running, Exercised,
+// guarantees is the table of properties, in the order in which reports show them.
+var guarantees = []guarantee{
+	{Linearizable, linearizable},
+	{LocalReads, localReads},
+	{MonotonicReads, monotonicReads},
+	{Durable, durability},
+	{Converged, convergence},
+	{NoLoss, noLoss},
+	{Kept, kept},
+	{Spread, spread},
+	{NoGhost, noGhost},
+	{Expiry, expiry},
+	{Probed, probed},
+	{AsWritten, asWritten},
+	{Scoped, scoped},
+	{Services, serviceLists},
+	{Pushed, pushes},
+	{NoRepeat, repeats},
+	{Available, available},
+	{Steady, steady},
+	{WellFormed, wellFormed},
+	{Answers, answers},
+	{OneLeader, oneLeader},
+	{Released, released},
+	{Unblocked, unblocked},
+	{Stored, stored},
+	{KeysLinearizable, keys},
+	{Fresh, fresh},
+	{Watched, watched},
+	{Leased, leased},
+	{Alike, replicasIdentical},
+	{Asserted, asserted},
+	{Running, running},
+	{Exercised, exercised},
 }
 
-// All returns all checkers, in the order of Properties.
-func All() []Checker {
-	return []Checker{
-		newLinearizable(), newLocalReads(), listChecker(MonotonicReads), judge{Durable, durability},
-		judge{Converged, convergence}, listChecker(NoLoss), listChecker(Kept), listChecker(Spread),
-		listChecker(NoGhost), listChecker(Expiry), judge{Probed, probed},
-		listChecker(AsWritten), judge{Scoped, scoped}, judge{Services, serviceLists}, judge{Pushed, pushes},
-		judge{NoRepeat, repeats}, judge{Available, available}, judge{Steady, steady}, judge{WellFormed, wellFormed},
-		judge{Answers, answers}, judge{OneLeader, oneLeader}, judge{Released, released}, judge{Unblocked, unblocked},
-		judge{Stored, stored}, judge{KeysLinearizable, keys}, judge{Fresh, fresh}, judge{Watched, watched},
-		judge{Leased, leased}, judge{Alike, replicasIdentical}, judge{Asserted, asserted},
-		judge{Running, running}, judge{Exercised, exercised},
+// Properties lists them all in the order in which reports show them.
+var Properties = func() (all []Property) {
+	for _, g := range guarantees {
+		all = append(all, g.property)
 	}
+	return all
+}()
+
+// All returns all checkers, in the order of Properties.
+func All() (all []Checker) {
+	for _, g := range guarantees {
+		all = append(all, g)
+	}
+	return all
 }

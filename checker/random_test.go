@@ -156,7 +156,8 @@ func TestLinearizableRandomly(t *testing.T) {
 			operations: 20 + random.IntN(200), unknown: random.Float64() / 4,
 		}
 		h := linearizableHistory(random, d)
-		verdict := newLinearizable().Check(context.Background(), Input{History: h, Bounds: DefaultBounds()})
+		verdict := (guarantee{Linearizable, linearizable}).Check(context.Background(),
+			Input{History: h, Bounds: DefaultBounds()})
 		require.Equal(t, Holds, verdict.Outcome, "seed %d, %+v: %s %+v", seed, d, verdict, verdict.Evidence)
 
 		stale, ok := withStaleList(random, h)
@@ -164,7 +165,8 @@ func TestLinearizableRandomly(t *testing.T) {
 			continue
 		}
 		aged++
-		verdict = newLinearizable().Check(context.Background(), Input{History: stale, Bounds: DefaultBounds()})
+		verdict = (guarantee{Linearizable, linearizable}).Check(context.Background(),
+			Input{History: stale, Bounds: DefaultBounds()})
 		require.Equal(t, Violated, verdict.Outcome, "seed %d, %+v: %s", seed, d, verdict)
 		require.NotEmpty(t, verdict.Evidence)
 	}
@@ -180,7 +182,7 @@ func TestNarrowingChangesNothing(t *testing.T) {
 		h := linearizableHistory(random, drawn{
 			services: 1, keys: 1 + random.IntN(2), clients: 3, operations: 14, unknown: 0.4,
 		})
-		steps := stepsOf(Input{History: h}.record(false),
+		steps := stepsOf(Input{History: h}.indexed().record(false),
 			model.Service{Namespace: "public", Group: "g", Name: "0"}, func(view) bool {
 				return true
 			})
@@ -221,7 +223,7 @@ func TestSpared(t *testing.T) {
 	h := linearizableHistory(rand.New(rand.NewPCG(1, 1)), drawn{
 		services: 1, keys: 6, clients: 5, operations: 300, unknown: 0.3,
 	})
-	steps := stepsOf(Input{History: h}.record(false),
+	steps := stepsOf(Input{History: h}.indexed().record(false),
 		model.Service{Namespace: "public", Group: "g", Name: "0"}, func(view) bool {
 			return true
 		})
@@ -345,7 +347,7 @@ func BenchmarkLinearizable(b *testing.B) {
 				want = Violated
 			}
 			for b.Loop() {
-				require.Equal(b, want, newLinearizable().Check(context.Background(), in).Outcome)
+				require.Equal(b, want, (guarantee{Linearizable, linearizable}).Check(context.Background(), in).Outcome)
 			}
 		})
 	}

@@ -35,10 +35,10 @@ var paced = regexp.MustCompile(`^[ep][0-9]+$`)
 
 // missedRate returns nil if the rate was reached in some period, or if the run is too short to measure it. Faults slow
 // clients down, so the mean would say little.
-func missedRate(in Input) *MissedRate {
-	load, ok := loadOf(in)
+func missedRate(in runInput) *MissedRate {
+	load, ok := in.load()
 	asked := load.OperationsPerSecond
-	busy := min(cmp.Or(load.Stop, endOf(in)), endOf(in)) - load.WarmUp
+	busy := min(cmp.Or(load.Stop, in.end()), in.end()) - load.WarmUp
 	if !ok || in.Run.Interrupted != "" || load.EphemeralClients+load.PersistentClients == 0 ||
 		asked*busy.Seconds() < rateSample {
 		return nil

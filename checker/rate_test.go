@@ -31,9 +31,9 @@ func TestBurstsDoNotReachTheRate(t *testing.T) {
 	burst(1, time.Second, model.Register, "1")
 	burst(2, 30*time.Second, model.Register, "1")
 	burst(4, time.Minute, model.Deregister, "1")
-	assert.Equal(t, &MissedRate{Asked: 2}, missedRate(in))
+	assert.Equal(t, &MissedRate{Asked: 2}, missedRate(in.indexed()))
 	burst(3, 40*time.Second, model.Register, "2")
-	assert.Nil(t, missedRate(in), "these are updates")
+	assert.Nil(t, missedRate(in.indexed()), "these are updates")
 }
 
 func TestMissedRate(t *testing.T) {

@@ -3,7 +3,6 @@ package checker
 import (
 	"fmt"
 	"slices"
-	"sort"
 	"time"
 
 	"muster/internal/base/facts"
@@ -11,9 +10,6 @@ import (
 )
 
 const profileNacos1 = "nacos1"
-
-// retainedAtLeast is Bounds.Retained for nodes that count from different moments.
-func (g *groups) retainedAtLeast() time.Duration { return g.bounds.Retained - 5*time.Second }
 
 // registryModel is what the writes of a history say about a Nacos registry at any moment. allowed.go derives from it
 // what a list may show.
@@ -27,9 +23,8 @@ type registryModel struct {
 	failures map[string][]time.Duration
 	// sightings holds when the nodes began to list each ephemeral instance.
 	sightings map[instanceID][]sighting
-	// classes caches the result of Input.tallyOf, and pairs those of the method together.
-	classes *classes
-	pairs   map[pair][]span
+	// pairs caches the results of the method together.
+	pairs map[pair][]span
 	// nacos1 is true if an update replaces the instance, instead of overriding it.
 	nacos1 bool
 	// retains is true if an override must survive a new registration. Only the clients of a model.Variety rely on that.
@@ -76,17 +71,17 @@ type instanceModel struct {
 	partial map[*action][]*action
 }
 
-// registry returns the model of the history. Copies of an indexed input share it.
-func (in Input) registry() *registryModel {
-	in = in.indexed()
-	if in.index.model != nil && in.index.model.groups == groupsOf(in) {
-		return in.index.model
-	}
+// registry returns the model of the history.
+func (in runInput) registry() *registryModel {
+	type key struct{}
+	return cached(in, key{}, newModel)
+}
+
+func newModel(in runInput) *registryModel {
 	m := &registryModel{
 		groups: groupsOf(in), nacos1: in.Run.Profile == profileNacos1, pairs: map[pair][]span{},
 		services: map[model.Service]*serviceModel{}, failures: map[string][]time.Duration{},
 	}
-	m.pollers, m.pushLease = pollersOf(in, m.groups), pushLeaseOf(in.Run.Profile)
 	m.sightings = m.sightingsOf(in.record(true).Observed())
 	m.unsettled, m.silences = m.troubled(), facts.Silences(in.History, m.times.end)
 	for _, o := range in.operations() {
@@ -143,7 +138,6 @@ func (in Input) registry() *registryModel {
 		s.occupied = joined(s.occupied)
 		s.vacant = vacancies(s.occupied, m.retainedAtLeast())
 	}
-	in.index.model = m
 	return m
 }
 
@@ -261,144 +255,6 @@ func (m *registryModel) has(v view, i *instanceModel) bool {
 	c := m.newCheck(i, m.listOf(v, i.ephemeral))
 	must, _ := c.exists(c.allowed)
 	return must
-}
-
-// vacancy holds the periods in which something may have been unused for long enough that Nacos expires its data.
-type vacancy struct {
-	gaps []span
-	// retained is how long that takes.
-	retained time.Duration
-}
-
-// vacancies returns the gaps in present that last for retained.
-func vacancies(present []span, retained time.Duration) vacancy {
-	short := func(gap span) bool { return gap.Length() < retained }
-	return vacancy{slices.DeleteFunc(span{From: 0, To: never}.Without(present), short), retained}
-}
-
-// mayExpire reports whether one of the gaps reaches into a period, and has lasted long enough by its end. Counting
-// starts no earlier than since.
-func (v vacancy) mayExpire(since time.Duration, during span) bool {
-	first := sort.Search(len(v.gaps), func(i int) bool { return v.gaps[i].To >= during.From })
-	for _, gap := range v.gaps[first:] {
-		if gap.From > during.To {
-			break
-		}
-		if min(gap.To, during.To)-max(gap.From, since) >= v.retained {
-			return true
-		}
-	}
-	return false
-}
-
-// settingsAt returns the settings that a service can have in a period. nil stands for none: they were never set, the
-// service was deleted, or it expired while it was empty.
-func (s *serviceModel) settingsAt(read reading) (all []*model.ServiceSettings) {
-	writes, none := s.settings.possible(read)
-	for _, w := range writes {
-		if w.Call == model.DeleteService {
-			none = true
-			continue
-		}
-		all = append(all, w.Settings)
-		none = none || s.vacant.mayExpire(w.Invoked, span{From: w.Invoked, To: read.To})
-	}
-	if none {
-		all = append(all, nil)
-	}
-	return all
-}
-
-// overridesAt returns the overrides that an instance can have in a period. nil stands for none.
-func (m *registryModel) overridesAt(i *instanceModel, read reading) []*action {
-	return m.overridesBefore(i, read, never)
-}
-
-// overridesBefore is overridesAt without the updates that were sent from a moment on.
-func (m *registryModel) overridesBefore(i *instanceModel, read reading, sent time.Duration) (all []*action) {
-	writes, none := i.overrides.possible(read)
-	writes = slices.DeleteFunc(writes, func(w *action) bool { return w.Invoked >= sent })
-	for _, w := range writes {
-		if read.shows != nil || !m.outlived(i, w, read.From) {
-			all = append(all, m.resultsOf(i, w)...)
-		}
-		replaced := !m.retains && i.writtenSince(w, read.To)
-		none = none || i.vacant.mayExpire(0, span{From: m.replicated(w.Invoked), To: read.To}) ||
-			replaced ||
-			slices.ContainsFunc(m.services[i.id.Service].settings.writes, func(a action) bool {
-				return a.Call == model.DeleteService && a.Invoked <= read.To && a.Effective() >= w.Invoked
-			})
-	}
-	if none {
-		all = append(all, nil)
-	}
-	return all
-}
-
-// resultsOf returns the overrides that an update can leave. A partial one keeps parts of the override that its node
-// had, and that node may lag like one that answers a list.
-func (m *registryModel) resultsOf(i *instanceModel, update *action) []*action {
-	if len(update.Kept) == 0 {
-		return []*action{update}
-	}
-	if i.partial[update] != nil {
-		return i.partial[update]
-	}
-	handled := view{
-		Service: i.id.Service, Client: update.Client, Node: update.Node, Call: model.Query,
-		Asked: update.Invoked, Answered: min(update.Effective(), m.times.end),
-	}
-	var results []*action
-	merged := m.overridesBefore(i, m.reading(handled, false), update.Invoked)
-	for n, later := range i.overrides.writes {
-		if later.Invoked > update.Invoked && later.Invoked < update.Effective() { // it may have overtaken the update
-			merged = append(merged, &i.overrides.writes[n])
-		}
-	}
-	for _, earlier := range merged {
-		result, had := *update, model.Instance{Weight: 1, Enabled: true}
-		if earlier != nil {
-			had = earlier.Instance
-		}
-		result.Instance = update.Instance.Keeping(had, update.Kept)
-		if !slices.ContainsFunc(results, func(r *action) bool { return sameInstance(r.Instance, result.Instance) }) {
-			results = append(results, &result)
-		}
-	}
-	if i.partial == nil {
-		i.partial = map[*action][]*action{}
-	}
-	i.partial[update] = results
-	return results
-}
-
-// writtenSince reports whether another write that was sent by a moment may have followed an override.
-func (i *instanceModel) writtenSince(override *action, by time.Duration) bool {
-	last := facts.Sent(i.published.writes, by) - 1
-	endedLater := last >= 0 && i.published.returned[last] >= override.Invoked
-	stillOpen := len(i.published.open) > 0 && i.published.open[0] <= last
-	return endedLater ||
-		stillOpen
-}
-
-// outlived reports whether an override must have expired by a moment, because its instance was certainly gone for long
-// enough.
-func (m *registryModel) outlived(i *instanceModel, override *action, by time.Duration) bool {
-	if !override.Acknowledged() || by-override.Returned < m.bounds.UnusedOverride {
-		return false
-	}
-	writes := i.published.writes
-	for _, off := range writes[facts.Sent(writes, override.Returned):] {
-		if off.Returned+m.bounds.UnusedOverride >= by {
-			break
-		}
-		gone := span{From: off.Returned + 2*m.sync(off.Returned), To: off.Returned + m.bounds.UnusedOverride}
-		if off.Call == model.Deregister && off.Invoked > m.due(*override) && gone.To < by &&
-			m.calm(span{From: off.Invoked, To: gone.To}) && i.absent(gone) {
-			return true
-		}
-	}
-	return false
 }
 
 // absent reports whether the instance is certainly not registered during a period.

@@ -19,11 +19,11 @@ import (
 //
 // One sample at the level of an idle cluster is enough. It compares sums over the nodes, so it does not matter which
 // node leads. It cannot see a leak that is smaller than the allowances of [facts.Leaks].
-func released(_ context.Context, in Input) Verdict {
+func released(_ context.Context, in runInput) Verdict {
 	verdict := Verdict{Property: Released, Guarantee: "Once faults are over and clients are gone, the nodes' " +
 		"connections, goroutines and memory return to the level of an idle cluster within 5 minutes."}
-	tolerated := slices.Contains(TolerancesOf(in.Run), EndedGoroutines)
-	if tolerated {
+	rules := newExcuses[facts.Resource](in, Released, "resource")
+	if in.tolerates(EndedGoroutines) {
 		verdict.Guarantee += fmt.Sprintf(" The memory that Go keeps for ended goroutines is excused (%s).",
 			EndedGoroutines)
 	}
@@ -36,7 +36,7 @@ func released(_ context.Context, in Input) Verdict {
 		return verdict.undecided(CauseFaultRemains, "a fault was still active at the end: %s", in.Plan.Strikes[i].Text)
 	}
 	for _, node := range slices.Sorted(maps.Keys(drain.Exited)) {
-		verdict.Evidence = append(verdict.Evidence, Evidence{T: endOf(in), Node: node, Text: drain.Exited[node]})
+		verdict.Evidence = append(verdict.Evidence, Evidence{T: in.end(), Node: node, Text: drain.Exited[node]})
 	}
 	if len(drain.Exited) > 0 {
 		return verdict.violated(CauseExited, "a node exited within %s after its clients were gone",
@@ -45,7 +45,7 @@ func released(_ context.Context, in Input) Verdict {
 	var leaked []string
 	var excused string
 	for _, r := range facts.Leaks(drain, in.History.Records) {
-		if tolerated && r.Excess(drain) <= r.Retained {
+		if rules.find(r) != "" {
 			verdict.Excused = []Excuse{{Tolerance: EndedGoroutines, Count: 1, First: leakEvidence(in, r)}}
 			excused = fmt.Sprintf("; %d more %s excused: %s", r.Excess(drain), r.Name, EndedGoroutines)
 			continue
@@ -69,7 +69,7 @@ func released(_ context.Context, in Input) Verdict {
 }
 
 // leakEvidence describes a leak, and points at the node that holds the most.
-func leakEvidence(in Input, r facts.Resource) Evidence {
+func leakEvidence(in runInput, r facts.Resource) Evidence {
 	d := in.Run.Drain
 	largest, each := d.Left[0], []string{}
 	for _, u := range d.Left {
@@ -78,7 +78,7 @@ func leakEvidence(in Input, r facts.Resource) Evidence {
 			largest = u
 		}
 	}
-	return Evidence{T: endOf(in), Node: largest.Node, Text: fmt.Sprintf(
+	return Evidence{T: in.end(), Node: largest.Node, Text: fmt.Sprintf(
 		"%d %s are left (%s); an idle cluster has %d, and %d more are allowed",
 		r.Sum(d.Left), r.Name, strings.Join(each, ", "), r.Sum(d.Idle), r.Allowance)}
 }

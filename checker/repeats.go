@@ -20,7 +20,7 @@ import (
 //
 // A subscriber does not see every change. So subscriptions with a filter are not judged, nor are services with
 // settings, overrides or disabled instances. Clients record repeated pushes only over gRPC.
-func repeats(_ context.Context, in Input) Verdict {
+func repeats(_ context.Context, in runInput) Verdict {
 	verdict := Verdict{Property: NoRepeat, Guarantee: fmt.Sprintf(
 		"Later than %s after a write to its service, a subscriber is pushed an unchanged list at most once, while "+
 			"its node's group is stable.",

@@ -80,7 +80,7 @@ func (l *writeLog) misnumbered(h horizon) (evidence []Evidence) {
 //	put a  [---]        revision 7
 //	put b         [---] must be above 7
 //	range         [---] must be at 7 or above, and hold exactly what the writes up to its revision left
-func revisionErrors(in Input, l *writeLog) []Evidence {
+func revisionErrors(in runInput, l *writeLog) []Evidence {
 	operations := slices.DeleteFunc(slices.Clone(in.operations()), func(o *model.Operation) bool {
 		_, counts := KindOf(o.Invoked)
 		observes := !counts && o.Invoked.Call != model.Grant

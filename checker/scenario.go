@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"muster/model"
+	"muster/model/run"
 )
 
 // scenarioDetails is what checkers read of the scenario in run.json.
@@ -25,26 +26,27 @@ type scenarioDetails struct {
 	} `json:"plan"`
 }
 
-// scenarioOf returns the run's scenario. It is empty for a run without one, such as a Go test's.
-func scenarioOf(in Input) (s scenarioDetails) {
-	if json.Unmarshal(in.Run.Details, &s) != nil {
+func scenarioOf(r run.Run) (s scenarioDetails) {
+	if json.Unmarshal(r.Details, &s) != nil {
 		return scenarioDetails{}
 	}
 	return s
 }
 
-// loadOf returns the load of the run's scenario. ok is false for a run without one, and for the loads of stores, which
+// load returns the load of the run's scenario. ok is false for a run without one, and for the loads of stores, which
 // no scenario file has.
-func loadOf(in Input) (load model.Load, ok bool) {
-	if s := scenarioOf(in); s.Load != nil {
+func (in runInput) load() (load model.Load, ok bool) { return in.scenario().registryLoad() }
+
+func (s scenarioDetails) registryLoad() (load model.Load, ok bool) {
+	if s.Load != nil {
 		return *s.Load, s.Load.Store == ""
 	}
 	return load, false
 }
 
 // lastStep returns the latest time at which a step of the plan came or may come.
-func lastStep(in Input) (last time.Duration) {
-	for _, step := range scenarioOf(in).Plan {
+func lastStep(in runInput) (last time.Duration) {
+	for _, step := range in.scenario().Plan {
 		last = max(last, step.At+step.Within)
 	}
 	for _, s := range in.Plan.Strikes {

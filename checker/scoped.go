@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/base/facts"
 	"muster/internal/base/words"
 	"muster/model"
 )
@@ -15,7 +14,7 @@ import (
 // arbitrarily stale, but must show only what was written to the same scope. So this also applies during faults.
 //
 // It sees a leak only if the two scopes hold different instances, weights or metadata. Clients make sure that they do.
-func scoped(_ context.Context, in Input) Verdict {
+func scoped(_ context.Context, in runInput) Verdict {
 	verdict := Verdict{Property: Scoped, Guarantee: "A list or push shows only instances, values and services that " +
 		"were written to its namespace, group, service and clusters, even during faults."}
 	m := in.registry()
@@ -123,13 +122,4 @@ func (all origins) foreign(id instanceID, instance model.Instance, v view) strin
 	}
 	key := slices.Min(keys)
 	return fmt.Sprintf("nobody had given it the metadata %s: %q there", key, instance.Metadata[key])
-}
-
-// writtenBy reports whether a client had written the service or one of its instances by the given time. s may be nil.
-func (s *serviceModel) writtenBy(moment time.Duration) bool {
-	if s == nil {
-		return false
-	}
-	return facts.Sent(s.settings.writes, moment) > 0 ||
-		slices.ContainsFunc(s.instances, func(i *instanceModel) bool { return facts.Sent(i.actions, moment) > 0 })
 }

@@ -40,9 +40,9 @@ type CallCount struct {
 }
 
 // cutsOf measures each cut that had an effect.
-func cutsOf(in Input, operations []*model.Operation) []CutFigures {
+func cutsOf(in runInput, operations []*model.Operation) []CutFigures {
 	var found []CutFigures
-	all, end := nodes(in), endOf(in)
+	all, end := in.lastMembers(), in.end()
 	for _, s := range in.Plan.Strikes {
 		if !s.Kind.Cuts() || s.Skipped != "" || !s.Bit {
 			continue
@@ -143,7 +143,7 @@ func callsOf(operations []*model.Operation, counts func(*model.Operation) bool) 
 
 // silentNodes returns the nodes that served no client or observer for a second or more although they were called,
 // whether or not a fault targeted them.
-func silentNodes(in Input) (silent []NodeUnavailability) {
+func silentNodes(in runInput) (silent []NodeUnavailability) {
 	outages, names := facts.NodeOutages(fairCalls(in))
 	for _, node := range names {
 		u := NodeUnavailability{Node: node}
@@ -169,7 +169,7 @@ type MissingFigures struct {
 }
 
 // missingOf returns what each node and subscriber failed to list, also during faults, and counts the live instances.
-func missingOf(in Input) (all []MissingFigures, living int) {
+func missingOf(in runInput) (all []MissingFigures, living int) {
 	lists := in.followed()
 	missing := slices.DeleteFunc(slices.Clone(lists.Overdue), func(l facts.Lapse) bool {
 		return l.Flaw != facts.FlawMissing

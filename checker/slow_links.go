@@ -14,8 +14,8 @@ import (
 // delays of one link.
 
 // whileSlowed returns the periods in which a condition holds for the faults in force that only slow things down.
-func whileSlowed(in Input, holds func(from time.Duration, inForce []run.Injection) bool) (all []span) {
-	sync := boundsOf(in).Sync
+func whileSlowed(in runInput, holds func(from time.Duration, inForce []run.Injection) bool) (all []span) {
+	sync := in.Bounds.Sync
 	faults := slices.DeleteFunc(slices.Clone(in.Plan.Strikes), func(s run.Injection) bool {
 		return s.Skipped != "" || !facts.Slows(s, sync)
 	})
@@ -38,8 +38,8 @@ func whileSlowed(in Input, holds func(from time.Duration, inForce []run.Injectio
 }
 
 // linksOf returns the links that a fault affects: those between two nodes, or those between a node and the clients.
-func linksOf(in Input, s run.Injection, amongNodes bool) (links [][2]string) {
-	nodes := slices.Concat(firstMembers(in), in.Run.Nodes())
+func linksOf(in runInput, s run.Injection, amongNodes bool) (links [][2]string) {
+	nodes := slices.Concat(in.firstMembers(), in.Run.Nodes())
 	for from, targets := range s.Links {
 		for _, to := range targets {
 			if amongNodes == (slices.Contains(nodes, from) && slices.Contains(nodes, to)) {
@@ -52,7 +52,7 @@ func linksOf(in Input, s run.Injection, amongNodes bool) (links [][2]string) {
 
 // longestDelay returns the longest delay of one of those links. A run records only the longest delay between two zones,
 // so that counts for every link.
-func longestDelay(in Input, inForce []run.Injection, amongNodes bool) (longest time.Duration) {
+func longestDelay(in runInput, inForce []run.Injection, amongNodes bool) (longest time.Duration) {
 	delays := map[[2]string]time.Duration{}
 	for _, s := range inForce {
 		for _, link := range linksOf(in, s, amongNodes) {
@@ -64,7 +64,7 @@ func longestDelay(in Input, inForce []run.Injection, amongNodes bool) (longest t
 }
 
 // peersBehind returns the periods in which a link between nodes has at least a delay for every packet.
-func peersBehind(in Input, delay time.Duration) []span {
+func peersBehind(in runInput, delay time.Duration) []span {
 	return whileSlowed(in, func(_ time.Duration, inForce []run.Injection) bool {
 		steady := slices.DeleteFunc(inForce, func(s run.Injection) bool { return s.Kind != run.KindSlowLink })
 		return longestDelay(in, steady, true) >= delay
@@ -72,7 +72,7 @@ func peersBehind(in Input, delay time.Duration) []span {
 }
 
 // peersLosing returns the periods in which a link between nodes loses some packets.
-func peersLosing(in Input) []span {
+func peersLosing(in runInput) []span {
 	return whileSlowed(in, func(_ time.Duration, inForce []run.Injection) bool {
 		return slices.ContainsFunc(inForce, func(s run.Injection) bool {
 			return s.Kind == run.KindLossyLink && len(linksOf(in, s, true)) > 0
@@ -82,7 +82,7 @@ func peersLosing(in Input) []span {
 
 // longTails returns the periods in which a long tail between two nodes holds up a packet for at least a time, with a
 // probability of lossRisk or more. The delay of that fault is only the mean of an exponential distribution.
-func longTails(in Input, nodes [2]string, limit time.Duration) []span {
+func longTails(in runInput, nodes [2]string, limit time.Duration) []span {
 	return whileSlowed(in, func(_ time.Duration, inForce []run.Injection) bool {
 		return slices.ContainsFunc(inForce, func(s run.Injection) bool {
 			between := slices.Contains(s.Links[nodes[0]], nodes[1]) || slices.Contains(s.Links[nodes[1]], nodes[0])
@@ -93,7 +93,7 @@ func longTails(in Input, nodes [2]string, limit time.Duration) []span {
 }
 
 // clientsBehind returns the periods in which some round trips on a link of the clients take at least a time.
-func clientsBehind(in Input, limit, trips time.Duration) []span {
+func clientsBehind(in runInput, limit, trips time.Duration) []span {
 	return whileSlowed(in, func(_ time.Duration, inForce []run.Injection) bool {
 		return limit > 0 && 2*trips*longestDelay(in, inForce, false) >= limit
 	})
@@ -101,7 +101,7 @@ func clientsBehind(in Input, limit, trips time.Duration) []span {
 
 // disksBehind returns the periods in which some disks have at least a delay, and the other running nodes are no
 // majority.
-func disksBehind(in Input, delay time.Duration) []span {
+func disksBehind(in runInput, delay time.Duration) []span {
 	g := groupsOf(in)
 	return whileSlowed(in, func(from time.Duration, inForce []run.Injection) bool {
 		var slow nodeSet
@@ -120,7 +120,7 @@ func disksBehind(in Input, delay time.Duration) []span {
 }
 
 // longStalls returns the periods in which the recorded stalls of goroutines can hold up one change for at least a time.
-func longStalls(in Input, limit time.Duration) (all []span) {
+func longStalls(in runInput, limit time.Duration) (all []span) {
 	stalls := longestStalls(in.Delays)
 	for i, s := range in.Plan.Strikes {
 		if stalledSteps*stalls[i+1] >= limit {

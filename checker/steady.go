@@ -15,13 +15,13 @@ import (
 
 // steady judges whether anything fails without a cause. A cluster recovers from a needless election or a single error
 // within the bounds of the other properties, so those cannot see it.
-func steady(_ context.Context, in Input) Verdict {
+func steady(_ context.Context, in runInput) Verdict {
 	verdict := Verdict{Property: Steady, Guarantee: fmt.Sprintf(
 		"After %s of calm, a cluster elects no leader, suspects no running member, and fails no valid request.",
 		words.Bound(in.Bounds.Sync))}
 	u := undisturbedIn(in)
-	coverage := Coverage{Unit: "call"}
-	excused := newExcuses(in, "failed request", slices.Concat(expiredTokens(in), waitsForLogin(in))...)
+	coverage := counter{Unit: "call"}
+	excused := newExcuses[*model.Operation](in, Steady, "failed request")
 	excused.subject = "A failed request"
 	for _, o := range in.operations() {
 		if !u.isValid(o) {
@@ -35,9 +35,7 @@ func steady(_ context.Context, in Input) Verdict {
 			T: took.To, Client: o.Invoked.Client, Op: o.Invoked.Op, Node: nodeOf(o),
 			Text: fmt.Sprintf("%s failed a valid %s request: %s", nodeOf(o), o.Invoked.Call, o.Completed.Error),
 		}
-		if tolerance := excused.find(o); tolerance != "" {
-			excused.count(excusedCase{tolerance: tolerance, client: e.Client, op: e.Op}, e)
-		} else {
+		if !excused.excuse(o, excusedCase{client: e.Client, op: e.Op}, e) {
 			verdict.Evidence = append(verdict.Evidence, e)
 		}
 	}
@@ -63,13 +61,13 @@ type undisturbed struct {
 	explained []span
 }
 
-func undisturbedIn(in Input) undisturbed {
+func undisturbedIn(in runInput) undisturbed {
 	return undisturbed{groupsOf(in), joined(slices.Concat(handovers(in, in.Bounds.Elect), delays(in)))}
 }
 
 // delays returns the periods in which a fault changes the speed of a cluster that may still count as calm, and the time
 // to recover from that. Even short delays can add up to a timeout.
-func delays(in Input) (periods []span) {
+func delays(in runInput) (periods []span) {
 	for _, s := range in.Plan.Strikes {
 		slows := slices.Contains([]run.Family{run.NetworkFamily, run.DiskFamily, run.SchedulingFamily}, s.Kind.Family())
 		changesSpeed := slows || s.Kind == run.KindSlowCPU || s.Kind == run.KindClockDrift
@@ -127,7 +125,7 @@ func (u undisturbed) failed(o *model.Operation) bool {
 }
 
 // failovers returns the elections and suspicions that nothing explains.
-func (u undisturbed) failovers(in Input) (all []Evidence) {
+func (u undisturbed) failovers(in runInput) (all []Evidence) {
 	add := func(e run.NodeEvent, what string, nodes ...string) {
 		if u.covers(span{From: e.T, To: e.T}, append(nodes, e.Machine)...) {
 			all = append(all, Evidence{T: e.T, Node: e.Machine, Text: e.Machine + what + " in a calm cluster"})

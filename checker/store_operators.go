@@ -7,9 +7,8 @@ import (
 	"muster/model"
 )
 
-// operatorCalls returns the calls of some kinds that may have had an effect. It does not use the index of operations,
-// which depends on the removals.
-func operatorCalls(in Input, calls ...model.Call) []model.Operation {
+// operatorCalls returns the calls of some kinds that may have had an effect.
+func operatorCalls(in runInput, calls ...model.Call) []model.Operation {
 	var own model.History
 	for i := range in.History.Records {
 		if r := &in.History.Records[i]; slices.Contains(calls, r.Call) {
@@ -21,7 +20,7 @@ func operatorCalls(in Input, calls ...model.Call) []model.Operation {
 
 // removals returns the changes that a store's operator makes. A node that may have been removed counts as stopped,
 // whatever the plan does to it later. It still counts as a voter, since the call may have had no effect.
-func (c *cluster) removals(in Input) (changes []change) {
+func (c *cluster) removals(in runInput) (changes []change) {
 	for _, o := range operatorCalls(in, model.RemoveMember) {
 		changes = append(changes, change{o.Invoked.T, func() {
 			m := &c.states[c.number(o.Invoked.Node)]
@@ -33,7 +32,7 @@ func (c *cluster) removals(in Input) (changes []change) {
 
 // handovers returns the periods in which an operator's call may have brought a new leader. Each includes the time
 // for an election.
-func handovers(in Input, election time.Duration) (periods []span) {
+func handovers(in runInput, election time.Duration) (periods []span) {
 	for _, o := range operatorCalls(in, model.TransferLeader, model.RemoveMember) {
 		periods = append(periods, span{From: o.Invoked.T, To: max(o.Invoked.T, o.Completed.T) + election})
 	}

@@ -22,7 +22,7 @@ import (
 //
 // A later write may hide the loss of an earlier one from that read, but not from the revisions: a store that lost a
 // write hands out its revision again.
-func stored(_ context.Context, in Input) Verdict {
+func stored(_ context.Context, in runInput) Verdict {
 	verdict := Verdict{Property: Stored, Guarantee: fmt.Sprintf(
 		"An acknowledged write is never lost: from %s after the last fault, a full read returns every acknowledged "+
 			"message in order, the last value written to each key, and nothing else.",
@@ -112,7 +112,7 @@ func stored(_ context.Context, in Input) Verdict {
 }
 
 // acknowledgedWrites returns the acknowledged writes to stores, in the order of invocation.
-func acknowledgedWrites(in Input) []*model.Operation {
+func acknowledgedWrites(in runInput) []*model.Operation {
 	var writes []*model.Operation
 	for _, o := range in.operations() {
 		kind, ok := KindOf(o.Invoked)
@@ -125,7 +125,7 @@ func acknowledgedWrites(in Input) []*model.Operation {
 
 // lastReads returns each node's last full read after faults have settled, in the order of invocation. If the server
 // does not identify itself, reads are grouped by client.
-func lastReads(in Input) []*model.Operation {
+func lastReads(in runInput) []*model.Operation {
 	settled := timesOf(in).agreed
 	last := map[string]*model.Operation{}
 	for _, o := range in.operations() {

@@ -28,9 +28,9 @@ type Edit = story.Edit
 //  4. The failed calls, by cause.
 //  5. What happened to the nodes that were wrong, unless all were.
 //  6. The other faults and elections.
-func Tell(in Input, verdicts []Verdict) []Sentence {
-	in = in.indexed()
-	in.Bounds = boundsOf(in)
+func Tell(in Input, verdicts []Verdict) []Sentence { return storyOf(in.indexed(), verdicts) }
+
+func storyOf(in runInput, verdicts []Verdict) []Sentence {
 	var violations []story.Violation
 	for _, v := range verdicts {
 		if v.Outcome == Violated && len(v.Evidence) > 0 && v.Objective == nil {
@@ -38,31 +38,29 @@ func Tell(in Input, verdicts []Verdict) []Sentence {
 				story.Violation{Property: v.Property, Evidence: v.Evidence, Unexpected: !v.AsExpected()})
 		}
 	}
-	load, _ := loadOf(in)
+	load, _ := in.load()
 	return story.Write(story.Input{
 		Run: in.Run, Plan: in.Plan, History: in.History, Events: in.Events, Delays: in.Delays,
-		Bounds: in.Bounds.forStory(), End: endOf(in), Members: nodes(in),
+		Bounds: in.Bounds.forStory(), End: in.end(), Members: in.lastMembers(),
 		BoundsFor:  func(actions []action) story.Bounds { return groupsOf(in).boundsFor(actions).forStory() },
 		Operations: in.operations(), FairCalls: fairCalls(in),
 		Ephemeral: in.record(true), Persistent: in.record(false), Lists: in.followed(),
 		Vacancies: leaderlessPeriods(in), HeartbeatInterval: load.BeatInterval,
-		Settings: scenarioOf(in).Cluster.Settings,
+		Settings: in.scenario().Cluster.Settings,
 	}, violations)
 }
 
 // Advise returns the change of the run's scenario that is most likely to decide an undecided verdict. It removes one
 // obstacle, so the changed scenario may get further advice. It returns nothing if no change is known to help.
 func Advise(in Input, v Verdict) []Edit {
-	in = in.indexed()
-	in.Bounds = boundsOf(in)
-	return adviceOn(in, v).Edits
+	return adviceOn(in.indexed(), v).Edits
 }
 
-func adviceOn(in Input, v Verdict) story.Advice {
+func adviceOn(in runInput, v Verdict) story.Advice {
 	if v.Outcome != Undecided || in.Run.Interrupted != "" || v.Cause == CauseCheckerFailed || v.Objective != nil {
 		return story.Advice{}
 	}
-	load, ok := loadOf(in)
+	load, ok := in.load()
 	if !ok {
 		return story.Advice{}
 	}

@@ -25,8 +25,8 @@ type Harm struct {
 }
 
 // harmOf returns nil if nobody listed instances or probed.
-func harmOf(in Input) *Harm {
-	if len(in.record(true).Views)+len(in.record(false).Views)+len(in.subscriptions())+len(in.index.probes) == 0 {
+func harmOf(in runInput) *Harm {
+	if len(in.record(true).Views)+len(in.record(false).Views)+len(in.subscriptions())+len(in.probes()) == 0 {
 		return nil
 	}
 	wrong := map[facts.Flaw]time.Duration{}
@@ -38,20 +38,14 @@ func harmOf(in Input) *Harm {
 		Missing: seconds(facts.FlawMissing), Unhealthy: seconds(facts.FlawUnhealthy),
 		Dead: seconds(facts.FlawLingering), Stale: seconds(facts.FlawLost), PushDelay: latencyOf(pushDelays(in)),
 	}
-	if probes := in.index.probes; len(probes) > 0 {
+	if probes := in.probes(); len(probes) > 0 {
 		harm.Probe = new(operationFigures(in, PersistentWrite, probes))
 	}
 	return harm
 }
 
-// probed reports whether the failover probe had written to a service by a moment.
-func (in Input) probed(service model.Service, by time.Duration) bool {
-	probes := in.indexed().index.probes
-	return len(probes) > 0 && probes[0].Invoked.Service == service && probes[0].Invoked.T <= by
-}
-
 // pushDelays returns how long each subscriber waited for each acknowledged write that changed its list.
-func pushDelays(in Input) (delays []time.Duration) {
+func pushDelays(in runInput) (delays []time.Duration) {
 	if len(in.subscriptions()) == 0 {
 		return nil
 	}

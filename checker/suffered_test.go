@@ -53,7 +53,7 @@ func TestProbeIsMeasuredButNotJudged(t *testing.T) {
 		}
 		s.does("failover-n1", model.ProbeWrite, "n1", sent, sent+takes, phase, func(_, _ *model.Record) {})
 	}
-	require.Empty(t, s.input().operations())
+	require.Empty(t, s.input().indexed().operations())
 	require.Equal(t, 2010.0, Measure(s.input()).Harm.Probe.Unavailable.Longest, "the timeout must not count")
 
 	s.does("auditor", model.ListServices, "n1", 30, 31, model.OK, func(invoked, completed *model.Record) {

@@ -50,15 +50,15 @@ func (g *groups) settled() time.Duration {
 
 // survivors returns the names of the nodes on which the end of a run is judged. If there are none, it returns the
 // members.
-func survivors(in Input) []string {
+func survivors(in runInput) []string {
 	if g := groupsOf(in); !g.survivors().empty() {
 		return g.named(g.survivors())
 	}
-	return nodes(in)
+	return in.lastMembers()
 }
 
 // neverSettles explains why no length of the run would show a majority that has recovered.
-func neverSettles(in Input) doubt {
+func neverSettles(in runInput) doubt {
 	if slices.ContainsFunc(in.Plan.Strikes, func(s run.Injection) bool { return s.Kind.Observed() }) {
 		return doubt{} // the run has no plan to change, and what was observed may yet end
 	}
@@ -84,8 +84,8 @@ func neverSettles(in Input) doubt {
 }
 
 // leaderless explains that a run ended without an established leader, while things were slow enough to cause that.
-func leaderless(in Input) doubt {
-	if g, end := groupsOf(in), endOf(in); g.mayDepose(end, g.bounds) && g.epochs[g.at(end)].majority.empty() &&
+func leaderless(in runInput) doubt {
+	if g, end := groupsOf(in), in.end(); g.mayDepose(end, g.bounds) && g.epochs[g.at(end)].majority.empty() &&
 		g.epochs[g.at(end)].stable == g.final().members {
 		return doubtf(CauseFaultRemains, "the cluster is so slow that no leader stays in office")
 	}
@@ -94,7 +94,7 @@ func leaderless(in Input) doubt {
 
 // unsettled explains why a run shows no recovered cluster from a moment on, such as times.settled. There is no doubt if
 // the run continued for Bounds.Sync after that, or was interrupted.
-func unsettled(in Input, from time.Duration) doubt {
+func unsettled(in runInput, from time.Duration) doubt {
 	t, g := timesOf(in), groupsOf(in)
 	recovered := t.settled
 	if from >= t.agreed {
@@ -115,7 +115,7 @@ func unsettled(in Input, from time.Duration) doubt {
 }
 
 // recovers reports whether a long enough run would end in a state in which a property can be judged.
-func recovers(in Input, property Property) bool {
+func recovers(in runInput, property Property) bool {
 	g := groupsOf(in)
 	if slices.Contains([]Property{Durable, Expiry, Probed, Services}, property) {
 		return g.final().hasStableMajority()
@@ -124,7 +124,7 @@ func recovers(in Input, property Property) bool {
 }
 
 // obstacle returns the first fault that is never undone and keeps a property from being judged, or nil.
-func obstacle(in Input, property Property) *run.Injection {
+func obstacle(in runInput, property Property) *run.Injection {
 	for _, s := range in.Plan.Strikes {
 		if s.Skipped != "" || !s.Kind.Lasts() || s.Until != 0 || s.Kind.Observed() {
 			continue
@@ -143,7 +143,7 @@ func obstacle(in Input, property Property) *run.Injection {
 
 // unobserved explains which node was observed too little since from. There is no doubt if every node listed every
 // observed service at least twice. A single list cannot show lasting agreement.
-func unobserved(in Input, observed []view, from time.Duration) doubt {
+func unobserved(in runInput, observed []view, from time.Duration) doubt {
 	looks := map[place]int{}
 	services := map[model.Service]bool{}
 	for _, v := range observed {
@@ -152,20 +152,21 @@ func unobserved(in Input, observed []view, from time.Duration) doubt {
 			services[v.Service] = true
 		}
 	}
-	if len(nodes(in)) == 0 {
+	if len(in.lastMembers()) == 0 {
 		return doubtf(CauseUnobserved, "the run names no nodes")
 	}
 	missed := func(reason string, arguments ...any) doubt {
 		g := groupsOf(in)
 		if timeout := min(g.load.Timeout, g.load.ObserveInterval); 0 < timeout &&
-			timeout <= g.needs(span{From: endOf(in), To: endOf(in)}, facts.ReadTrips) {
+			timeout <= g.needs(span{From: in.end(), To: in.end()}, facts.ReadTrips) {
 			return doubtf(CauseFaultRemains,
-				"the observers give up after %s, which is too soon for the slow links; raise load.observe_interval", timeout)
+				"the observers give up after %s, which is too soon for the slow links; raise load.observe_interval",
+				timeout)
 		}
-		if g.latest(from, 2*g.load.ObserveInterval+g.bounds.Sync) > endOf(in) {
+		if g.latest(from, 2*g.load.ObserveInterval+g.bounds.Sync) > in.end() {
 			return cmp.Or(unsettled(in, from), doubtf(CauseTooShort,
 				"the run ended too early, at %s: the observers need two rounds after %s",
-				words.Seconds(endOf(in)), words.Seconds(from)))
+				words.Seconds(in.end()), words.Seconds(from)))
 		}
 		return cmp.Or(unsettled(in, from), doubtf(CauseUnobserved, reason, arguments...))
 	}

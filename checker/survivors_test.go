@@ -67,7 +67,7 @@ func TestDeadNodesAreJudgedOnTheSurvivors(t *testing.T) {
 				"but a step of kind heal"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			verdict := durability(t.Context(), c.sketch.input())
+			verdict := durability(t.Context(), c.sketch.input().indexed())
 			require.Equal(t, c.outcome, verdict.Outcome, verdict.Reason)
 			require.Contains(t, verdict.Reason, c.reason)
 		})

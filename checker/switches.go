@@ -10,7 +10,7 @@ import (
 
 // checkSwitch compares the reads of a switch in the majority with the writes that they can reflect. The clients of a
 // run use one switch only.
-func (m *registryModel) checkSwitch(in Input, wrong *wrongViews, coverage *Coverage) {
+func (m *registryModel) checkSwitch(in runInput, wrong *wrongViews, coverage *counter) {
 	var writes []action
 	for _, o := range in.operations() {
 		if o.Invoked.Call == model.SetSwitch && o.Invoked.Settings != nil && o.Completed.Phase != model.Fail {

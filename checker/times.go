@@ -41,10 +41,10 @@ var harmlessToTCP = []run.Kind{
 }
 
 // timesOf returns the fault periods of a run.
-func timesOf(in Input) times { return groupsOf(in).times }
+func timesOf(in runInput) times { return groupsOf(in).times }
 
-func newTimes(in Input, g *groups) times {
-	t := times{groups: g, end: endOf(in), nodes: firstMembers(in)}
+func newTimes(in runInput, g *groups) times {
+	t := times{groups: g, end: in.end(), nodes: in.firstMembers()}
 	faults := slices.Clone(in.Plan.Strikes)
 	for _, exit := range in.Plan.Exits {
 		faults = append(faults, run.Injection{At: exit.At, Kind: run.KindKill, Machines: []string{exit.Machine}})
@@ -92,7 +92,7 @@ func asIsolation(s run.Injection, later []run.Injection) run.Injection {
 }
 
 // add records the periods of one fault.
-func (t *times) add(in Input, s run.Injection) {
+func (t *times) add(in runInput, s run.Injection) {
 	fault := t.periodOf(s)
 	stalls := slices.Contains(s.Kind.UndoneBy(), run.KindResume) || s.Kind.Family() == run.SchedulingFamily
 	if facts.HitsNode(in.Run, s) && stalls {
@@ -137,18 +137,6 @@ func (t *times) heldUntil(a action) time.Duration {
 	return until
 }
 
-// endOf returns the run's length, from run.json, the history's header or its last record.
-func endOf(in Input) time.Duration {
-	if in.index != nil {
-		return in.index.end
-	}
-	end := cmp.Or(in.Run.Lasted, in.History.Header.End)
-	for i := range in.History.Records {
-		end = max(end, in.History.Records[i].T)
-	}
-	return end
-}
-
 // retransmitted returns the time by which a request has got past the network faults that delayed it. TCP doubles its
 // backoff, even after the sender has given up. So the next attempt can come as long after a heal as the cut had lasted.
 func (t *times) retransmitted(a action) time.Duration {
@@ -181,49 +169,4 @@ func (t *times) arrival(sign action) time.Duration {
 		return max(t.heldUntil(sign), t.retransmitted(sign))
 	}
 	return t.heldUntil(sign)
-}
-
-// diedBeforeSpread returns the first time at which a holder of an ephemeral write lost its memory before the write was
-// due at all nodes. A write over a connection is not forwarded, so its only holder is the node that was asked.
-func (t *times) diedBeforeSpread(write action) (at time.Duration, died bool) {
-	due, holders := t.groups.due(write), t.groups.named(t.groups.holders(write))
-	if t.groups.usesConnection(write.Client) {
-		holders = t.groups.named(t.groups.asked(write))
-	}
-	for _, delay := range t.delaying {
-		if delay.From > due {
-			break
-		}
-		due = max(due, delay.To)
-	}
-	for _, s := range t.forgetting {
-		held := slices.ContainsFunc(s.Machines, func(node string) bool { return slices.Contains(holders, node) })
-		if held && write.Invoked <= s.At && s.At <= due {
-			return s.At, true
-		}
-	}
-	return 0, false
-}
-
-// allDied reports whether each node lost its memory between two moments. A node that was already down counts if it
-// stayed down until the others had died, so that it could copy nothing.
-func (t *times) allDied(from, to time.Duration) bool {
-	last, returned := from, never
-	for _, node := range t.nodes {
-		died := slices.IndexFunc(t.forgetting, func(s run.Injection) bool {
-			return from <= s.At && s.At <= to && slices.Contains(s.Machines, node)
-		})
-		down := slices.IndexFunc(t.forgetting, func(s run.Injection) bool {
-			return s.At < from && from < cmp.Or(s.Until, never) && slices.Contains(s.Machines, node)
-		})
-		switch {
-		case died >= 0:
-			last = max(last, t.forgetting[died].At)
-		case down >= 0:
-			returned = min(returned, cmp.Or(t.forgetting[down].Until, never))
-		default:
-			return false
-		}
-	}
-	return len(t.nodes) > 0 && last <= returned
 }

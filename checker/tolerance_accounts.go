@@ -6,43 +6,35 @@ import (
 	"time"
 
 	"muster/model"
-	"muster/model/run"
 )
 
 // awaitingAccounts returns the nodes that a request may need, and that may lack their accounts by AccountsNeedLeader.
-func awaitingAccounts(in Input) func(*model.Operation) nodeSet {
-	if !groupsOf(in).logsIn || !slices.Contains(TolerancesOf(in.Run), AccountsNeedLeader) {
+func awaitingAccounts(in runInput) func(*model.Operation) nodeSet {
+	if !groupsOf(in).logsIn || !in.tolerates(AccountsNeedLeader) {
 		return func(*model.Operation) nodeSet { return nodeSet{} }
 	}
 	return startsOf(in).unserved
 }
 
-// withoutAccounts returns the rule of AccountsNeedLeader. awaiting is the result of awaitingAccounts.
-func (g *groups) withoutAccounts(awaiting func(*model.Operation) nodeSet) []excuse[*model.Operation] {
+// withoutAccounts returns the rule of AccountsNeedLeader.
+func withoutAccounts(in runInput) []rule[*model.Operation] {
+	g, awaiting := groupsOf(in), awaitingAccounts(in)
 	if !g.logsIn {
 		return nil
 	}
 	when := "it needs the accounts of a node that is in no majority, and has served no request since its start"
-	return []excuse[*model.Operation]{{AccountsNeedLeader, when, func(o *model.Operation) bool {
+	return []rule[*model.Operation]{{when, func(o *model.Operation) bool {
 		return !g.epochs[g.at(o.Invoked.T)].majority.contains(awaiting(o))
 	}}}
 }
 
-// tokenClocks returns the periods of TokenClock, and their description.
-func (g *groups) tokenClocks(in Input) ([]span, string) {
-	if !g.logsIn || !slices.Contains(TolerancesOf(in.Run), TokenClock) {
-		return nil, ""
-	}
-	return wrongClocks(in, g, func(run.Kind) bool { return true })
-}
-
 // expiredTokens returns the rule of TokenClock, or none if the run cannot need it.
-func expiredTokens(in Input) []excuse[*model.Operation] {
+func expiredTokens(in runInput) []rule[*model.Operation] {
 	wrong, when := groupsOf(in).tokenClocks(in)
 	if len(wrong) == 0 {
 		return nil
 	}
-	return []excuse[*model.Operation]{{TokenClock, "it is forbidden while " + when, func(o *model.Operation) bool {
+	return []rule[*model.Operation]{{"it is forbidden while " + when, func(o *model.Operation) bool {
 		return forbiddenDuring(o, wrong)
 	}}}
 }
@@ -68,8 +60,8 @@ func (g *groups) afterRefusals(of place, _ time.Duration) (all []span) {
 
 // refusedWrites returns the rule of TokenClock for the instances of connections, or none if the run cannot need it. A
 // client that repeats a refused write records no heartbeats, but its connection keeps the earlier registration alive.
-func (m *registryModel) refusedWrites(in Input) []widening {
-	wrong, when := m.tokenClocks(in)
+func refusedWrites(in runInput) []widening {
+	wrong, when := groupsOf(in).tokenClocks(in)
 	refused := map[instanceID][]*model.Operation{}
 	for _, o := range in.operations() {
 		if forbiddenDuring(o, wrong) && o.Invoked.Instance != nil {
@@ -80,7 +72,7 @@ func (m *registryModel) refusedWrites(in Input) []widening {
 	if len(refused) == 0 {
 		return nil
 	}
-	return []widening{{TokenClock, []Property{NoGhost, Expiry, AsWritten},
+	return []widening{{
 		"it is in time when counted from a write over its connection that was forbidden while " + when,
 		func(c *check, s *states) {
 			sign := lastSign(c.actions, c.Answered)

@@ -10,9 +10,29 @@ import (
 
 // This file holds the rules of StaleConnection.
 
-// staleConnection is the rule of StaleConnection. Only the node of a connection can end its instances, or notice their
+// staleConnections lets nodes keep the instances of a connection whose node they have lost:
+//
+//	register at n1    [--]
+//	n1 is cut off           |==================|
+//	deregister at n2            [--]   n2 may still list the copy from n1
+func staleConnections(runInput) []widening {
+	when := "it shows a connection to a node that a fault has cut off, and a silent one for at most 3 minutes"
+	return []widening{{when, (*check).addStranded}}
+}
+
+// unhealthyConnections is like staleConnections for a live instance. An old connection excuses no absence.
+func unhealthyConnections(runInput) []widening {
+	when := "it shows what was registered as unhealthy over a connection to a node that a fault has cut off"
+	return []widening{{when, func(c *check, s *states) {
+		if c.shown != nil {
+			c.addStranded(s)
+		}
+	}}}
+}
+
+// addStranded adds the states of old connections. Only the node of a connection can end its instances, or notice their
 // silence.
-func (c *check) staleConnection(s *states) {
+func (c *check) addStranded(s *states) {
 	last := lastSign(c.actions, c.Answered)
 	overHTTP := c.mayMix() && !c.connected
 	if !c.ephemeral || last == nil || overHTTP {
@@ -80,11 +100,11 @@ func (g *groups) restarted(node int, period span) bool {
 
 // divergedConnection is the rule of StaleConnection for nodes that disagree. Only the node of a connection repairs the
 // copies of it.
-func divergedConnection(in Input) excuse[difference] {
+func divergedConnection(in runInput) []rule[disagreement] {
 	g := groupsOf(in)
 	actions, _ := in.record(true).ByInstance()
 	when := "the instance was registered over a connection to a node that a fault has cut off"
-	return excuse[difference]{StaleConnection, when, func(d difference) bool {
+	return []rule[disagreement]{{when, func(d disagreement) bool {
 		sent := actions[d.id][:facts.Sent(actions[d.id], d.span.To)]
 		return slices.ContainsFunc(d.nodes[:], func(node string) bool {
 			cutOff, unserved := g.stranded(view{Node: node, Asked: d.owed, Answered: d.owed}, sent)
@@ -93,7 +113,7 @@ func divergedConnection(in Input) excuse[difference] {
 			}
 			return !g.mayMix() || g.usesConnection(sent[0].Client)
 		})
-	}}
+	}}}
 }
 
 // mayMix reports whether some clients may use HTTP and others gRPC. Each script chooses its own protocol.

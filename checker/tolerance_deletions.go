@@ -16,6 +16,60 @@ const deletedWithService = "it lacks an instance whose service has been deleted 
 // unpolledDeletion describes the rule of ForcedDelete for subscribers.
 const unpolledDeletion = "its subscriber still lists an instance, and has not polled since the deletion of its service"
 
+// deletedInstances lets a list lack the instances of a deleted service:
+//
+//	register a      [--]
+//	delete service        [--]   a may be gone
+func deletedInstances(in runInput) []widening {
+	if !in.registry().deletesServices() {
+		return nil
+	}
+	return []widening{{deletedWithService, func(c *check, s *states) {
+		deleted := func(w *action) bool { return c.deletedSince(*w, c.Answered) }
+		if c.shown == nil && slices.ContainsFunc(c.allowed.writes, deleted) {
+			s.removed = true
+			s.loseIf(true)
+		}
+	}}}
+}
+
+// deletedWrites is like deletedInstances for Durable.
+func deletedWrites(in runInput) []rule[deletion] {
+	if !in.registry().deletesServices() {
+		return nil
+	}
+	return []rule[deletion]{{deletedWithService, func(d deletion) bool {
+		return in.registry().deletedSince(d.write, d.by)
+	}}}
+}
+
+// unpushedDeletions lets a subscriber keep the instances of a deleted service until its next poll.
+func unpushedDeletions(in runInput) []widening {
+	if !in.registry().deletesServices() {
+		return nil
+	}
+	return []widening{{unpolledDeletion, (*check).heldSinceDeletion}}
+}
+
+// differsSinceDeletion is like unpushedDeletions for a subscriber that disagrees with another viewer.
+func differsSinceDeletion(in runInput) []rule[disagreement] {
+	m := in.registry()
+	if len(m.pollers) == 0 || !m.deletesServices() {
+		return nil
+	}
+	return []rule[disagreement]{{unpolledDeletion, func(d disagreement) bool {
+		absent := slices.Index(d.shows[:], "")
+		if absent < 0 {
+			return false
+		}
+		var behind []span
+		for _, period := range m.afterDeletions(place{d.id.Service, d.nodes[1-absent]}) {
+			behind = append(behind, period)
+		}
+		return d.briefWithout(joined(behind))
+	}}}
+}
+
 // heldSinceDeletion adds the states that a subscriber can have held when its service was deleted. The deletion removes
 // the instances whose deregistration or expiry has yet to reach its node, so nothing is left to push for those.
 func (c *check) heldSinceDeletion(s *states) {
@@ -74,4 +128,10 @@ func (m *registryModel) afterDeletions(of place) iter.Seq2[action, span] {
 			}
 		}
 	}
+}
+
+// deletion is the absence of an acknowledged write from a list. by is when the list was answered.
+type deletion struct {
+	write action
+	by    time.Duration
 }

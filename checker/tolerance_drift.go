@@ -13,7 +13,8 @@ import (
 const agreedAge = 2 * time.Second
 
 // driftedTimers returns the rule of DriftedTimer, or none if no node's clock drifts.
-func (m *registryModel) driftedTimers(in Input) []excuse[difference] {
+func driftedTimers(in runInput) []rule[disagreement] {
+	m := groupsOf(in)
 	var drifts []run.Injection
 	for _, s := range in.Plan.Strikes {
 		if s.Kind == run.KindClockDrift && s.Skipped == "" && facts.HitsNode(in.Run, s) {
@@ -25,7 +26,7 @@ func (m *registryModel) driftedTimers(in Input) []excuse[difference] {
 	}
 	actions, _ := in.record(true).ByInstance()
 	when := "its instance is expiring, and the nodes' clocks have together drifted by 2 s since the last sign of life"
-	return []excuse[difference]{{DriftedTimer, when, func(d difference) bool {
+	return []rule[disagreement]{{when, func(d disagreement) bool {
 		sign := lastSign(actions[d.id], d.span.To)
 		inValues := !d.inHealth && !slices.Contains(d.shows[:], "")
 		if sign == nil || m.usesConnection(sign.Client) || inValues {
@@ -42,4 +43,10 @@ func (m *registryModel) driftedTimers(in Input) []excuse[difference] {
 		return skew > agreedAge && d.span.From >= m.soonest(sign.Invoked, promises.UnhealthyAfter) &&
 			d.span.To <= gone && d.span.Length() <= skew+2*m.bounds.Sync
 	}}}
+}
+
+// wallClock is the rule of WallClock. Any node's clock counts, because any node may be responsible for the instance.
+func wallClock(in runInput) []rule[view] {
+	wrong, when := wrongClocks(in, groupsOf(in), func(kind run.Kind) bool { return kind != run.KindClockDrift })
+	return []rule[view]{{when, func(v view) bool { return len(v.During().Among(wrong)) > 0 }}}
 }

@@ -11,20 +11,13 @@ import (
 // Some tolerances change the groups themselves, and with them every property. So what they excuse is counted by judging
 // the run again without them.
 
-// tolerates reports whether the groups may apply a tolerance.
-func (in Input) tolerates(tolerance Tolerance) bool {
-	return tolerance != in.withheld && slices.Contains(TolerancesOf(in.Run), tolerance)
-}
-
 // stricter returns an input without each of the tolerances that have changed the groups.
-func stricter(in Input) (all []Input) {
-	if in.index.groups == nil { // no property has needed them so far
-		return nil
-	}
-	for _, tolerance := range in.index.groups.tolerated {
-		strict := in
-		strict.index, strict.withheld = nil, tolerance
-		all = append(all, strict.indexed())
+func stricter(in runInput) (all []runInput) {
+	for _, name := range groupsOf(in).tolerated {
+		strict := in.indexed()
+		strict.withheld = name
+		groupsOf(strict)
+		all = append(all, strict)
 	}
 	return all
 }
@@ -33,7 +26,7 @@ func stricter(in Input) (all []Input) {
 var ignoreGroups = []Property{Linearizable, LocalReads, KeysLinearizable}
 
 // withExcusedByGroups adds to a verdict the cases in which a stricter input violates its property.
-func (v Verdict) withExcusedByGroups(ctx context.Context, checker Checker, stricter []Input) Verdict {
+func (v Verdict) withExcusedByGroups(ctx context.Context, checker guarantee, stricter []runInput) Verdict {
 	if v.Outcome == Violated || slices.Contains(ignoreGroups, v.Property) {
 		return v
 	}

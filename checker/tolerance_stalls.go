@@ -9,9 +9,9 @@ import (
 )
 
 // stalledWork is the rule of StalledWork. An assertion says in the detail waited_ms how long its work has been open.
-func stalledWork(in Input) excuse[run.Assertion] {
+func stalledWork(in runInput) []rule[run.Assertion] {
 	when := "it reports overdue work, and a fault has stalled that machine's goroutines, processor or disk meanwhile"
-	return excuse[run.Assertion]{StalledWork, when, func(a run.Assertion) bool {
+	return []rule[run.Assertion]{{when, func(a run.Assertion) bool {
 		var details struct {
 			Waited int32 `json:"waited_ms"`
 		}
@@ -24,7 +24,7 @@ func stalledWork(in Input) excuse[run.Assertion] {
 			return s.Skipped == "" && stallsWork(s, in.Bounds) && slices.Contains(s.Machines, a.Machine) &&
 				s.At <= a.T && feltSince
 		})
-	}}
+	}}}
 }
 
 // briefDelay is the longest delay of a goroutine that is no stall. It is the default of preempt.

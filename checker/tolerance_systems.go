@@ -96,7 +96,7 @@ func SystemTolerances(r run.Run) []Tolerance {
 	if r.Protocol != string(model.GRPC) {
 		distro = append(distro, LostUpdate)
 	}
-	if load, _ := loadOf(Input{Run: r}); r.Protocol == string(model.GRPC) || load.Mixed() {
+	if load, _ := scenarioOf(r).registryLoad(); r.Protocol == string(model.GRPC) || load.Mixed() {
 		distro = append(distro, StaleConnection)
 	}
 	var tolerances []Tolerance

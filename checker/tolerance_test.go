@@ -123,7 +123,7 @@ func TestANodeThatWasDownHasNoCopy(t *testing.T) {
 		return vanished(20, "n1", "n2").fault(run.KindKill, 3, restart).on("n3")
 	}
 	for restart, want := range map[float64]bool{20.5: true, 15: false, 0: true} {
-		times := timesOf(downUntil(restart).in)
+		times := timesOf(downUntil(restart).in.indexed())
 		require.Equal(t, want, times.allDied(at(11), at(34)), "n3 returns at %v s", restart)
 	}
 }

@@ -19,7 +19,8 @@ import (
 //
 // Under a protect threshold, the revival or write of any instance changes the health too, and so does an instance that
 // only one of the two viewers lists, or of which they list different writes. That difference is judged on its own.
-func (m *registryModel) unseenHealth(r record, all []difference) []excuse[difference] {
+func unseenHealth(in runInput) []rule[disagreement] {
+	m, r, all := in.registry(), in.record(true), ephemeralDifferences(in)
 	if !slices.ContainsFunc(m.lasting(all), func(d difference) bool { return d.inHealth }) {
 		return nil
 	}
@@ -44,7 +45,7 @@ func (m *registryModel) unseenHealth(r record, all []difference) []excuse[differ
 	}
 	writes := m.serviceWrites(r.Actions)
 	when := "only its health differs, and that can have changed between two polls, or follows from another instance"
-	return []excuse[difference]{{UnseenChange, when, func(d difference) bool {
+	return []rule[disagreement]{{when, func(d disagreement) bool {
 		s := m.services[d.id.Service]
 		if !d.inHealth || s == nil {
 			return false
@@ -73,7 +74,7 @@ func (m *registryModel) unseenHealth(r record, all []difference) []excuse[differ
 				}
 			}
 		}
-		return m.endsWithout(d, unseen)
+		return m.endsWithout(d.difference, unseen)
 	}}}
 }
 
@@ -82,8 +83,9 @@ func (m *registryModel) unseenHealth(r record, all []difference) []excuse[differ
 //
 //	client     deregister              register
 //	n1 lists       ↑                        ↑       both times with the values of an earlier update
-func (m *registryModel) unseenReturns(r record, all []difference) []excuse[difference] {
-	if len(m.lasting(all)) == 0 {
+func unseenReturns(in runInput) []rule[disagreement] {
+	m, r := in.registry(), in.record(true)
+	if len(m.lasting(ephemeralDifferences(in))) == 0 {
 		return nil
 	}
 	asked := map[place][]span{}
@@ -98,7 +100,7 @@ func (m *registryModel) unseenReturns(r record, all []difference) []excuse[diffe
 	}
 	actions, _ := r.ByInstance()
 	when := "it lasts that long only by a gap between two polls, in which a write may have restored the node's list"
-	return []excuse[difference]{{UnseenChange, when, func(d difference) bool {
+	return []rule[disagreement]{{when, func(d disagreement) bool {
 		var unseen []span
 		for i, viewer := range d.nodes {
 			restoring := model.Register
@@ -113,7 +115,7 @@ func (m *registryModel) unseenReturns(r record, all []difference) []excuse[diffe
 				}
 			}
 		}
-		return m.endsWithout(d, unseen)
+		return m.endsWithout(d.difference, unseen)
 	}}}
 }
 
@@ -124,12 +126,6 @@ func (m *registryModel) endsWithout(d difference, unseen []span) bool {
 		pieces = append(pieces, d)
 	}
 	return len(unseen) > 0 && len(m.lasting(pieces)) == 0
-}
-
-// viewers returns the viewers of a difference, in sorted order.
-func (d difference) viewers() pair {
-	slices.Sort(d.nodes[:])
-	return pair{viewers: d.nodes, service: d.id.Service}
 }
 
 // revivals returns the periods in which a heartbeat that may have found an instance unhealthy reaches the nodes.
@@ -148,7 +144,8 @@ func (m *registryModel) revivals(i *instanceModel) (all []span) {
 
 // unseenLoads returns the rule for the lists of a node that has started while a peer was starting too, or none if no
 // node has. If that peer has had other peers, it may have loaded a poorer copy from them before anyone asked it.
-func (g *groups) unseenLoads() []excuse[view] {
+func unseenLoads(in runInput) []rule[view] {
+	g := groupsOf(in)
 	doubtful, began := map[int][]span{}, make([]time.Duration, len(g.nodes))
 	for i := range g.epochs {
 		e := &g.epochs[i]
@@ -172,7 +169,7 @@ func (g *groups) unseenLoads() []excuse[view] {
 		return nil
 	}
 	when := "its node has just started, and may have loaded from a peer that had just loaded a poorer copy"
-	return []excuse[view]{{UnseenChange, when, func(v view) bool {
+	return []rule[view]{{when, func(v view) bool {
 		node, known := g.numbers[v.Node]
 		return known && facts.Within(doubtful[node], v.Asked, v.Answered)
 	}}}

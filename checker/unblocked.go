@@ -19,7 +19,7 @@ import (
 // A lock is usually still referred to, so waiting for one is judged by time, and only once all faults are over.
 //
 // It cannot see a goroutine that waits in vain for a channel that is still referred to, or for the network.
-func unblocked(_ context.Context, in Input) Verdict {
+func unblocked(_ context.Context, in runInput) Verdict {
 	verdict := Verdict{Property: Unblocked, Guarantee: "In the end, no goroutine of a node is blocked for good."}
 	found := in.Run.Blockage
 	if found == nil || len(found.Machines) == 0 {
@@ -28,12 +28,11 @@ func unblocked(_ context.Context, in Input) Verdict {
 	}
 	verdict.Guarantee = fmt.Sprintf("In the end, no goroutine of a node waits for one lock for %s, or for something "+
 		"that no other goroutine can reach.", words.Bound(found.Patience))
-	tolerated := slices.Contains(TolerancesOf(in.Run), GoroutineLeak)
-	if tolerated {
-		verdict.Guarantee += fmt.Sprintf(" It is excused if it does not wait for a lock (%s).", GoroutineLeak)
-	}
+	rules := newExcuses[run.Blocked](in, Unblocked, "goroutine")
+	rules.subject = "It"
+	verdict = rules.addTo(verdict)
 	active := slices.IndexFunc(in.Plan.Strikes, func(s run.Injection) bool {
-		stallsAtEnd := s.Kind.Family() == run.SchedulingFamily && s.Bit && s.Until >= endOf(in)
+		stallsAtEnd := s.Kind.Family() == run.SchedulingFamily && s.Bit && s.Until >= in.end()
 		return facts.OutlastsRun(s) || stallsAtEnd
 	})
 	var deadlocked, leaked, excused, doubtful []run.Blocked
@@ -43,7 +42,7 @@ func unblocked(_ context.Context, in Input) Verdict {
 			doubtful = append(doubtful, b)
 		case b.Deadlocked():
 			deadlocked = append(deadlocked, b)
-		case tolerated:
+		case rules.find(b) != "":
 			excused = append(excused, b)
 		default:
 			leaked = append(leaked, b)
@@ -80,8 +79,8 @@ func unblocked(_ context.Context, in Input) Verdict {
 	return verdict
 }
 
-func blockedEvidence(in Input, b run.Blocked) Evidence {
-	e := Evidence{T: endOf(in), Text: b.String(), Stack: b.Traceback()}
+func blockedEvidence(in runInput, b run.Blocked) Evidence {
+	e := Evidence{T: in.end(), Text: b.String(), Stack: b.Traceback()}
 	if len(b.Machines) == 1 {
 		e.Node = b.Machines[0]
 	}

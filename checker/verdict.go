@@ -163,10 +163,6 @@ type Input struct {
 	Objectives Objectives
 	// Folder receives pictures of violations. If it is empty, none are drawn.
 	Folder run.Folder
-
-	index *historyIndex
-	// withheld is a tolerance that the groups do not apply, although the run has it.
-	withheld Tolerance
 }
 
 // Checker judges one property.
@@ -201,3 +197,16 @@ func (v Verdict) concluded(outcome Outcome, cause Cause, reason string, argument
 	}
 	return v
 }
+
+// indexed returns the input as the checkers read it.
+func (in Input) indexed() runInput {
+	indexed := runInput{
+		Run: in.Run, Plan: in.Plan, History: in.History, Events: in.Events, Delays: in.Delays, Bounds: in.Bounds,
+		Assertions: in.Assertions, DataLoss: in.DataLoss, Sometimes: in.Sometimes, Folder: in.Folder,
+	}.indexed()
+	groupsOf(indexed) // marks the gaps in the views before a checker copies them
+	return indexed
+}
+
+// Measure returns the figures of a run. What did not happen is left out, not zero.
+func Measure(in Input) Figures { return measure(in.indexed()) }

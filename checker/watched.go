@@ -29,7 +29,7 @@ import (
 //
 // Like those tests, it also rejects a progress notification that goes back, and a watch that falls silent. etcd sets no
 // bound on delays in an unhealthy cluster, so only silence outside faults and the recovery from them counts.
-func watched(_ context.Context, in Input) Verdict {
+func watched(_ context.Context, in runInput) Verdict {
 	verdict := Verdict{Property: Watched, Guarantee: fmt.Sprintf("A watch delivers every change to its keys, "+
 		"starting at the requested revision: exactly once, in order, one whole revision at a time, unaltered, "+
 		"before any progress notification that covers it, and within %s if there is no "+
@@ -236,7 +236,7 @@ const watchSetup = time.Second
 
 // silentWatchesOf returns the watches that failed to deliver a write for longer than Bounds.Sync outside faults. If a
 // client resumes a watch and is still waiting for the same write, the times add up.
-func silentWatchesOf(in Input, watches []*watch, writes *writeLog) (found []silentWatch) {
+func silentWatchesOf(in runInput, watches []*watch, writes *writeLog) (found []silentWatch) {
 	times := timesOf(in)
 	troubled := groupsOf(in).troubled() // the history need not say which node serves a watch
 	for _, cut := range times.lossy {   // TCP may wait as long again before it retransmits

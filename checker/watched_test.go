@@ -114,6 +114,6 @@ func TestWatchedSubjects(t *testing.T) {
 		"reliable/skipped":          receives(5, 7).putsAt(6),
 		"ordered, unique":           receives(5, 8, 8, 7),
 	} {
-		assert.Equal(t, subject, watched(t.Context(), s.input()).Subject)
+		assert.Equal(t, subject, watched(t.Context(), s.input().indexed()).Subject)
 	}
 }

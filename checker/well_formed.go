@@ -10,7 +10,7 @@ import (
 
 // wellFormed judges whether every answer that reports a success has the form of the API. muster's clients count any
 // other as a failure, which a fault may excuse. But an SDK trusts the status, and so takes a lost write for done.
-func wellFormed(_ context.Context, in Input) Verdict {
+func wellFormed(_ context.Context, in runInput) Verdict {
 	verdict := Verdict{
 		Property:  WellFormed,
 		Guarantee: "Every complete answer that reports a success has the form that the API defines.",

@@ -50,7 +50,7 @@ type writeLog struct {
 }
 
 // writeLogOf collects the writes of a run. Reads of the given kinds supply the revisions of unanswered writes.
-func writeLogOf(in Input, reads ...model.Call) *writeLog {
+func writeLogOf(in runInput, reads ...model.Call) *writeLog {
 	l := &writeLog{
 		byValue: map[keyValue][]*storeWrite{}, byRevision: map[uint64][]*storeWrite{}, leased: map[string]bool{},
 		deletes: map[string][]*storeWrite{}, changes: map[string][]*storeWrite{}, vague: map[string]bool{},

@@ -35,7 +35,7 @@ var flawNames = map[facts.Flaw]string{
 }
 
 // wrongListsOf joins the overlapping lapses of each holder and class of flaws.
-func wrongListsOf(in Input) (all []WrongLists) {
+func wrongListsOf(in runInput) (all []WrongLists) {
 	ofHolder, holders := facts.Grouped(in.followed().Overdue, func(l facts.Lapse) string { return l.Holder },
 		strings.Compare)
 	for _, holder := range holders {
