@@ -1,10 +1,6 @@
 package checker
 
-import (
-	"fmt"
-
-	"muster/internal/base/verdict"
-)
+import "muster/internal/base/verdict"
 
 // Cause says why a verdict is Violated or Undecided. Programs decide by it, because a Reason may be reworded. A cause
 // is read together with the property: different kinds of violation of one property have different causes.
@@ -79,38 +75,3 @@ const (
 	// CauseCheckerFailed: the checker panicked.
 	CauseCheckerFailed = verdict.CauseCheckerFailed
 )
-
-// doubt is why a verdict cannot be decided. The zero value means that nothing stands in the way.
-type doubt struct {
-	cause  Cause
-	reason string
-}
-
-func doubtf(cause Cause, reason string, arguments ...any) doubt {
-	return doubt{cause, fmt.Sprintf(reason, arguments...)}
-}
-
-func (d doubt) exists() bool { return d.cause != "" }
-
-// undecidedBy concludes a verdict with a doubt.
-func (v Verdict) undecidedBy(d doubt) Verdict { return v.undecided(d.cause, "%s", d.reason) }
-
-// without qualifies a concluded verdict with a doubt about a part of the run. A verdict that holds says what it could
-// not check. For one that had nothing to judge, the doubt is the better reason. A node that should have answered and
-// did not may hide anything, so that leaves a verdict undecided.
-func (v Verdict) without(d doubt) Verdict {
-	switch {
-	case !d.exists() || v.Outcome == Violated:
-	case v.Outcome == Undecided || d.cause == CauseUnobserved:
-		return v.undecidedBy(d)
-	default:
-		v.Reason, v.Unchecked = v.Reason+"; not checked: "+d.reason, d.reason
-	}
-	return v
-}
-
-// about sets the Subject of a verdict.
-func (v Verdict) about(subject string) Verdict {
-	v.Subject = subject
-	return v
-}

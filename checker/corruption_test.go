@@ -24,45 +24,46 @@ type corruption struct {
 // say which lists it judges, and which edits of them it must notice.
 var forbidden = map[Property][]corruption{
 	Linearizable: slices.Concat(
-		lists{of: persistentRosters, from: 23, to: 61, by: readsIn(model.ReadLinearizable)}.with(wrongContent...),
-		lists{of: persistentRosters, from: 23, to: 27, by: readsIn(model.ReadLinearizable)}.with(goBack, resurrect),
-		lists{of: persistentRosters, from: 84, to: 88, by: readsIn(model.ReadLinearizable)}.with(dropLate, keepEarly)),
+		victims{of: persistentRosters, from: 23, to: 61, by: readsIn(model.ReadLinearizable)}.with(wrongContent...),
+		victims{of: persistentRosters, from: 23, to: 27, by: readsIn(model.ReadLinearizable)}.with(goBack, resurrect),
+		victims{of: persistentRosters, from: 84, to: 88, by: readsIn(model.ReadLinearizable)}.with(dropLate,
+			keepEarly)),
 	LocalReads: slices.Concat(
-		lists{of: persistentRosters, from: 23, to: 61, by: readsIn(model.ReadLocal)}.with(wrongContent...),
-		lists{of: persistentRosters, from: 84, to: 88, by: readsIn(model.ReadLocal)}.with(dropLate, keepEarly)),
+		victims{of: persistentRosters, from: 23, to: 61, by: readsIn(model.ReadLocal)}.with(wrongContent...),
+		victims{of: persistentRosters, from: 84, to: 88, by: readsIn(model.ReadLocal)}.with(dropLate, keepEarly)),
 	Durable: slices.Concat(
-		lists{of: persistentRosters, from: 28, to: 61, by: anyObserver}.with(wrongContent...),
-		lists{of: persistentRosters, from: 28, to: 61, by: readsIn(model.ReadLocal)}.with(wrongContent...),
-		lists{of: persistentRosters, from: 23, to: 27, by: readsIn(model.ReadLinearizable)}.with(wrongContent...),
-		lists{of: persistentRosters, from: 84, to: 88, by: readsIn(model.ReadLinearizable)}.with(dropLate, keepEarly),
+		victims{of: persistentRosters, from: 28, to: 61, by: anyObserver}.with(wrongContent...),
+		victims{of: persistentRosters, from: 28, to: 61, by: readsIn(model.ReadLocal)}.with(wrongContent...),
+		victims{of: persistentRosters, from: 23, to: 27, by: readsIn(model.ReadLinearizable)}.with(wrongContent...),
+		victims{of: persistentRosters, from: 84, to: 88, by: readsIn(model.ReadLinearizable)}.with(dropLate, keepEarly),
 		// During the fault, a node that shows late has the writes before it.
-		lists{of: persistentRosters, from: 90, to: 129, by: homeObserver}.with(drop, goBack, resurrect, duplicate),
-		lists{of: persistentRosters, from: 131, to: 145, by: anyObserver}.with(drop, goBack, dropLate, keepEarly)),
-	Converged: lists{of: ephemeralRosters, from: 131, to: 145, by: anyObserver, all: true}.with(
+		victims{of: persistentRosters, from: 90, to: 129, by: homeObserver}.with(drop, goBack, resurrect, duplicate),
+		victims{of: persistentRosters, from: 131, to: 145, by: anyObserver}.with(drop, goBack, dropLate, keepEarly)),
+	Converged: victims{of: ephemeralRosters, from: 131, to: 145, by: anyObserver, all: true}.with(
 		drop, goBack, resurrect, dropLate, keepEarly, showHidden, leakNamespace, leakGroup, leakCluster,
 		otherScopesVersion, changeWeight, changeMetadata, dropMetadata, changeEnabled, changeHealth, changeCluster,
 		changeEphemeral, duplicate),
 	NoLoss: slices.Concat(
-		lists{of: ephemeralRosters, from: 10, to: 79, by: anyObserver}.with(drop, empty, changeHealth, changeCluster),
-		lists{of: ephemeralRosters, from: 131, to: 145, by: anyObserver}.with(drop, dropLate, changeHealth)),
-	Kept: lists{of: ephemeralRosters, from: 81, to: 129, by: homeObserver}.with(drop, empty, changeHealth,
+		victims{of: ephemeralRosters, from: 10, to: 79, by: anyObserver}.with(drop, empty, changeHealth, changeCluster),
+		victims{of: ephemeralRosters, from: 131, to: 145, by: anyObserver}.with(drop, dropLate, changeHealth)),
+	Kept: victims{of: ephemeralRosters, from: 81, to: 129, by: homeObserver}.with(drop, empty, changeHealth,
 		changeCluster),
-	Spread: lists{of: ephemeralRosters, from: 89, to: 108, by: anyObserver}.with(
+	Spread: victims{of: ephemeralRosters, from: 89, to: 108, by: anyObserver}.with(
 		dropLate, keepEarly, empty, rewind),
 	NoGhost: slices.Concat(
-		lists{of: ephemeralRosters, from: 28, to: 79, by: anyObserver}.with(
+		victims{of: ephemeralRosters, from: 28, to: 79, by: anyObserver}.with(
 			resurrect, rewind, showLateEarly, leakNamespace, leakGroup, leakCluster, changeCluster),
-		lists{of: ephemeralRosters, from: 52, to: 79, by: anyObserver}.with(silentHealthy, silentUnhealthy)),
+		victims{of: ephemeralRosters, from: 52, to: 79, by: anyObserver}.with(silentHealthy, silentUnhealthy)),
 	Expiry: slices.Concat(
-		lists{of: ephemeralRosters, from: 14, to: 24, by: anyObserver}.with(silentUnhealthy, dropSilent),
-		lists{of: ephemeralRosters, from: 25, to: 38, by: anyObserver}.with(dropSilent),
-		lists{of: ephemeralRosters, from: 37, to: 48, by: anyObserver}.with(silentHealthy),
-		lists{of: ephemeralRosters, from: 52, to: 79, by: anyObserver}.with(
+		victims{of: ephemeralRosters, from: 14, to: 24, by: anyObserver}.with(silentUnhealthy, dropSilent),
+		victims{of: ephemeralRosters, from: 25, to: 38, by: anyObserver}.with(dropSilent),
+		victims{of: ephemeralRosters, from: 37, to: 48, by: anyObserver}.with(silentHealthy),
+		victims{of: ephemeralRosters, from: 52, to: 79, by: anyObserver}.with(
 			silentHealthy, silentUnhealthy, drop, changeHealth)),
 	Probed: slices.Concat(
-		lists{of: serverRosters, from: 25, to: 49, by: anyObserver}.with(
+		victims{of: serverRosters, from: 25, to: 49, by: anyObserver}.with(
 			silentHealthy, dropSilent, changeHealth, drop, duplicate, changeCluster),
-		lists{of: serverRosters, from: 71, to: 79, by: anyObserver}.with(silentUnhealthy, dropSilent)),
+		victims{of: serverRosters, from: 71, to: 79, by: anyObserver}.with(silentUnhealthy, dropSilent)),
 	OneLeader: {
 		{"a second node leads in a term", func(_ *testing.T, r *reference) {
 			r.logs(r.about(1), r.survivor(), run.EventRaftState, map[string]any{"state": "leader", "term": 2.0})
@@ -157,8 +158,8 @@ func refuse(calls ...model.Call) corruption {
 	}}
 }
 
-// lists selects the lists to corrupt: a single one, of a random service, in a period given in seconds.
-type lists struct {
+// victims selects the lists to corrupt: a single one, of a random service, in a period given in seconds.
+type victims struct {
 	of       func(*reference) []*roster
 	from, to float64
 	by       func(*roster, model.Record) bool
@@ -167,10 +168,13 @@ type lists struct {
 }
 
 func persistentRosters(r *reference) []*roster { return r.persistent }
-func ephemeralRosters(r *reference) []*roster  { return r.ephemeral }
-func serverRosters(r *reference) []*roster     { return r.servers }
 
-func anyObserver(_ *roster, r model.Record) bool  { return r.Call == model.Observe }
+func ephemeralRosters(r *reference) []*roster { return r.ephemeral }
+
+func serverRosters(r *reference) []*roster { return r.servers }
+
+func anyObserver(_ *roster, r model.Record) bool { return r.Call == model.Observe }
+
 func homeObserver(c *roster, r model.Record) bool { return r.Call == model.Observe && r.Node == c.home }
 
 func readsIn(mode model.ReadMode) func(*roster, model.Record) bool {
@@ -178,7 +182,7 @@ func readsIn(mode model.ReadMode) func(*roster, model.Record) bool {
 }
 
 // with returns a corruption for each edit.
-func (l lists) with(edits ...edit) []corruption {
+func (l victims) with(edits ...edit) []corruption {
 	var all []corruption
 	for _, e := range edits {
 		all = append(all,

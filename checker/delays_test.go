@@ -6,6 +6,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/checker/internal/reach"
+	"muster/internal/base/facts"
 	"muster/model/run"
 )
 
@@ -51,9 +53,9 @@ func TestStoriesOfDelays(t *testing.T) {
 func TestDelayedNodesAreStalled(t *testing.T) {
 	for _, kind := range []run.Kind{run.KindPreempt, run.KindDelay} {
 		for delay, settled := range map[time.Duration]time.Duration{time.Second: 0, 2 * time.Second: at(40)} {
-			times := timesOf(persistentSketch().fault(kind, 10, 20).with(delayed(delay)).input().indexed())
-			require.Equal(t, []span{{From: at(10), To: at(20)}}, times.stalls)
-			require.Equal(t, settled, times.settled, "only a long delay needs a recovery")
+			times := reach.TimesOf(persistentSketch().fault(kind, 10, 20).with(delayed(delay)).input().indexed())
+			require.Equal(t, []facts.Span{{From: at(10), To: at(20)}}, times.Stalls)
+			require.Equal(t, settled, times.Settled, "only a long delay needs a recovery")
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/checker/internal/lists"
 	"muster/model"
 	"muster/model/run"
 )
@@ -121,7 +122,8 @@ func TestConverged(t *testing.T) {
 			"no node says that it leads").allObserve(0, 50, a), Holds, ""},
 	})
 	alone := ephemeralSketch(100).fault("isolate", 10, 40).allObserve(0, 100, a).input()
-	require.Equal(t, Holds, convergence(t.Context(), alone.indexed()).Outcome, "a checker can be asked without Judge")
+	require.Equal(t, Holds, lists.Converged(t.Context(), alone.indexed()).Outcome,
+		"a checker can be asked without Judge")
 }
 
 // skippedFor marks the first fault of a sketch as skipped, with a reason.

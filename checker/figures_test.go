@@ -164,19 +164,19 @@ func TestFiguresAreStable(t *testing.T) {
 	require.JSONEq(t, string(want), string(text))
 
 	require.Equal(t, []Figure{
-		{"persistent_write_latency_p50_ms", 1, "ms", true},
-		{"persistent_write_latency_p95_ms", 2, "ms", true},
-		{"persistent_write_latency_p99_ms", 3, "ms", true},
-		{"persistent_write_latency_max_ms", 4.5, "ms", true},
-		{"persistent_write_ok_count", 100, "operations", false},
-		{"persistent_write_refused_count", 3, "operations", true},
-		{"persistent_write_unavailable_total_ms", 7, "ms", true},
-		{"persistent_write_unavailable_longest_ms", 5, "ms", true},
-		{"election_ms", 5500, "ms", true},
-		{"failover_ms", 6250, "ms", true},
-		{"convergence_ms", 6500, "ms", true},
-		{"expiry_unhealthy_max_ms", 6500, "ms", true},
-		{"expiry_removed_max_ms", 6250, "ms", true},
+		{Name: "persistent_write_latency_p50_ms", Value: 1, Unit: "ms", LowerIsBetter: true},
+		{Name: "persistent_write_latency_p95_ms", Value: 2, Unit: "ms", LowerIsBetter: true},
+		{Name: "persistent_write_latency_p99_ms", Value: 3, Unit: "ms", LowerIsBetter: true},
+		{Name: "persistent_write_latency_max_ms", Value: 4.5, Unit: "ms", LowerIsBetter: true},
+		{Name: "persistent_write_ok_count", Value: 100, Unit: "operations", LowerIsBetter: false},
+		{Name: "persistent_write_refused_count", Value: 3, Unit: "operations", LowerIsBetter: true},
+		{Name: "persistent_write_unavailable_total_ms", Value: 7, Unit: "ms", LowerIsBetter: true},
+		{Name: "persistent_write_unavailable_longest_ms", Value: 5, Unit: "ms", LowerIsBetter: true},
+		{Name: "election_ms", Value: 5500, Unit: "ms", LowerIsBetter: true},
+		{Name: "failover_ms", Value: 6250, Unit: "ms", LowerIsBetter: true},
+		{Name: "convergence_ms", Value: 6500, Unit: "ms", LowerIsBetter: true},
+		{Name: "expiry_unhealthy_max_ms", Value: 6500, Unit: "ms", LowerIsBetter: true},
+		{Name: "expiry_removed_max_ms", Value: 6250, Unit: "ms", LowerIsBetter: true},
 	}, figures.Values())
 	require.Empty(t, Figures{}.Values())
 }
@@ -191,8 +191,8 @@ func TestFiguresOfThePartitionsSides(t *testing.T) {
 		s.reads("p1", node, model.ReadLocal, 5, 5.1)
 	}
 	require.Equal(t, []SideFigures{
-		{Nodes: []string{"n1", "n3"}, Calls: []CallCount{{LocalRead, 2, 2, 0}}},
-		{Nodes: []string{"n2"}, Calls: []CallCount{{LocalRead, 1, 1, 0}}},
+		{Nodes: []string{"n1", "n3"}, Calls: []CallCount{{Kind: LocalRead, OK: 2, Total: 2, Unavailable: 0}}},
+		{Nodes: []string{"n2"}, Calls: []CallCount{{Kind: LocalRead, OK: 1, Total: 1, Unavailable: 0}}},
 	}, Measure(s.input()).Cuts[0].Sides)
 }
 
@@ -226,8 +226,10 @@ func TestFiguresOfAZoneFollowItsClients(t *testing.T) {
 	}
 	in.Run.Clients = map[string][]string{"w1": {"inside"}, "w2": {"outside"}}
 	require.Equal(t, []SideFigures{
-		{Nodes: []string{"n1"}, Off: true, Calls: []CallCount{{PersistentWrite, 1, 1, 1000}}},
-		{Nodes: []string{"n2", "n3"}, Calls: []CallCount{{PersistentWrite, 0, 1, 1000}}},
+		{Nodes: []string{"n1"}, Off: true, Calls: []CallCount{
+			{Kind: PersistentWrite, OK: 1, Total: 1, Unavailable: 1000},
+		}},
+		{Nodes: []string{"n2", "n3"}, Calls: []CallCount{{Kind: PersistentWrite, OK: 0, Total: 1, Unavailable: 1000}}},
 	}, Measure(in).Cuts[0].Sides)
 }
 

@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"fmt"
 
+	"muster/checker/internal/figures"
+	"muster/checker/internal/history"
 	"muster/internal/base/records"
 	"muster/model/run"
 )
@@ -75,7 +77,7 @@ func ReadFigures(folder run.Folder) (Figures, error) {
 // NewInput returns the part of the checkers' input that run.json holds, and the expected outcomes.
 func NewInput(r run.Run) (Input, map[Property]Outcome, error) {
 	in := Input{Run: r}
-	if err := validateTolerances(r); err != nil {
+	if err := history.ValidateTolerances(r); err != nil {
 		return in, nil, err
 	}
 	var judgement Judgement
@@ -146,9 +148,9 @@ func JudgeFolder(ctx context.Context, folder run.Folder) ([]Verdict, Figures, er
 		return nil, Figures{}, fmt.Errorf("judging %s: %w", folder, err)
 	}
 	indexed := in.indexed()
-	verdicts, figures := judge(ctx, indexed, expected, in.Objectives), measure(indexed)
+	verdicts, measured := judge(ctx, indexed, expected, in.Objectives), figures.Measure(indexed)
 	if err := WriteStory(folder, storyOf(indexed, verdicts), verdicts); err != nil {
 		return nil, Figures{}, err
 	}
-	return verdicts, figures, WriteFigures(folder, figures)
+	return verdicts, measured, WriteFigures(folder, measured)
 }

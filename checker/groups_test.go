@@ -8,6 +8,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/checker/internal/history"
+	"muster/checker/internal/reach"
+	"muster/internal/base/facts"
 	"muster/model"
 	"muster/model/run"
 )
@@ -130,11 +133,11 @@ func TestGroupsOverTime(t *testing.T) {
 			20, all, all, false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			g := groupsOf(c.sketch.input().indexed())
-			e := g.epochs[g.at(at(c.at))]
-			require.Equal(t, c.stable, strings.Join(g.named(e.stable), " "), "stable")
-			require.Equal(t, c.majority, strings.Join(g.named(e.majority), " "), "majority")
-			require.Equal(t, c.calm, e.calm, "calm")
+			g := reach.Of(c.sketch.input().indexed())
+			e := g.Epochs[g.At(at(c.at))]
+			require.Equal(t, c.stable, strings.Join(g.Named(e.Stable), " "), "stable")
+			require.Equal(t, c.majority, strings.Join(g.Named(e.Majority), " "), "majority")
+			require.Equal(t, c.calm, e.Calm, "calm")
 		})
 	}
 }
@@ -159,8 +162,8 @@ func TestEveryRunIsCalmAfterItsRecovery(t *testing.T) {
 				s.fault(kind, from, to).on(nodes[first])
 			}
 		}
-		g := groupsOf(s.input().indexed())
-		require.True(t, g.calm(span{From: at(last) + g.bounds.Converge, To: never}), "%+v", s.in.Plan)
+		g := reach.Of(s.input().indexed())
+		require.True(t, g.Calm(facts.Span{From: at(last) + g.Bounds.Converge, To: facts.Never}), "%+v", s.in.Plan)
 	}
 }
 
@@ -255,7 +258,7 @@ func TestWritesAreOwedDuringFaults(t *testing.T) {
 func TestAnswersAreOwedDuringFaults(t *testing.T) {
 	cut := func(s *sketch) *sketch { return s.onLinks(run.KindCut, 10, 0, "n3", "n1", "n2").allObserve(90, 100) }
 	operated := func(s *sketch) *sketch {
-		s.in.Run.Options = map[string]string{optionTarget: "n1,n2,n3"}
+		s.in.Run.Options = map[string]string{history.OptionTarget: "n1,n2,n3"}
 		return s
 	}
 	// forwarded has each heartbeat of one instance fail, at one node after the other, while others succeed.

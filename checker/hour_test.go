@@ -11,6 +11,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/checker/internal/figures"
+	"muster/internal/base/facts"
 	"muster/model"
 	"muster/model/run"
 )
@@ -31,8 +33,8 @@ const (
 func hour(random *rand.Rand) Input {
 	s := newSketch("", true, 3600).fault(run.KindIsolate, 1000, 1030).fault(run.KindIsolate, 2000, 2030)
 	h := &hourOf{
-		random: random, op: map[string]int64{}, listed: map[instanceID]model.Instance{},
-		beat: map[instanceID]time.Duration{},
+		random: random, op: map[string]int64{}, listed: map[facts.InstanceID]model.Instance{},
+		beat: map[facts.InstanceID]time.Duration{},
 	}
 	type action struct {
 		at time.Duration
@@ -46,8 +48,8 @@ func hour(random *rand.Rand) Input {
 	}
 	for number := range hourEphemeral + hourPersistent {
 		client, ephemeral := fmt.Sprintf("c%d", number+1), number < hourEphemeral
-		id := instanceID{Service: hourService(ephemeral, number%hourServices), Key: instance(number+1, "").Key()}
-		silence := span{From: time.Duration(number+1) * 4 * time.Minute,
+		id := facts.InstanceID{Service: hourService(ephemeral, number%hourServices), Key: instance(number+1, "").Key()}
+		silence := facts.Span{From: time.Duration(number+1) * 4 * time.Minute,
 			To: time.Duration(number+1)*4*time.Minute + time.Minute}
 		every(hourActs, func(now time.Duration) {
 			if !ephemeral || !silence.Holds(now) {
@@ -90,12 +92,12 @@ type hourOf struct {
 	random  *rand.Rand
 	records []model.Record
 	op      map[string]int64
-	listed  map[instanceID]model.Instance
-	beat    map[instanceID]time.Duration // the last sign of life of ephemeral instances
+	listed  map[facts.InstanceID]model.Instance
+	beat    map[facts.InstanceID]time.Duration // the last sign of life of ephemeral instances
 }
 
 // act has a client do one of the things that it does besides beating.
-func (h *hourOf) act(now time.Duration, client string, id instanceID) {
+func (h *hourOf) act(now time.Duration, client string, id facts.InstanceID) {
 	_, registered := h.listed[id]
 	switch draw := h.random.IntN(20); {
 	case registered && draw == 0:
@@ -107,7 +109,7 @@ func (h *hourOf) act(now time.Duration, client string, id instanceID) {
 	}
 }
 
-func (h *hourOf) write(now time.Duration, client string, call model.Call, id instanceID) {
+func (h *hourOf) write(now time.Duration, client string, call model.Call, id facts.InstanceID) {
 	ephemeral := id.Service.Name[0] == 'e'
 	i := model.Instance{
 		IP: id.Key.IP, Port: id.Key.Port, Cluster: id.Key.Cluster, Weight: 1, Healthy: true,
@@ -132,7 +134,7 @@ func (h *hourOf) write(now time.Duration, client string, call model.Call, id ins
 func (h *hourOf) list(now time.Duration, client string, call model.Call, node string, service model.Service) {
 	listed := []model.Instance{}
 	for number := range hourEphemeral + hourPersistent {
-		id := instanceID{Service: service, Key: instance(number+1, "").Key()}
+		id := facts.InstanceID{Service: service, Key: instance(number+1, "").Key()}
 		i, registered := h.listed[id]
 		silent := now - h.beat[id]
 		if !registered || i.Ephemeral && silent > 32*time.Second {
@@ -174,7 +176,7 @@ func BenchmarkJudgeHour(b *testing.B) {
 		for _, verdict := range judge(context.Background(), taken, expected, Objectives{}) {
 			require.Equal(b, Holds, verdict.Outcome, verdict)
 		}
-		require.NotEmpty(b, measure(taken).Expiries)
+		require.NotEmpty(b, figures.Measure(taken).Expiries)
 	}
 	b.ReportMetric(float64(len(in.History.Operations())), "operations")
 }

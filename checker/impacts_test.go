@@ -3,7 +3,6 @@ package checker
 import (
 	"fmt"
 	"math/rand/v2"
-	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -363,21 +362,6 @@ func TestWrongListsRecordWhenTheyBegan(t *testing.T) {
 		event("e1", model.ClientSilent, 20).observes("n1", 2, 80, a).observes("n1", 80, 100).input()).WrongLists
 	require.Len(t, wrong, 1)
 	require.Equal(t, []float64{17_000, 58_010, 80_010}, []float64{wrong[0].Since, wrong[0].From, wrong[0].To})
-}
-
-func TestEachImpactHasAnObjective(t *testing.T) {
-	require.Len(t, impactKinds, reflect.TypeFor[Objectives]().NumField())
-	for _, kind := range impactKinds {
-		var o Objectives
-		field := o.field(kind.name)
-		require.True(t, field.IsValid(), kind.name)
-		require.Equal(t, kind.unit == unitTime, field.Type() == reflect.TypeFor[*time.Duration](), kind.name)
-		field.Set(reflect.New(field.Type().Elem()))
-		_, set := o.Limit(kind.name)
-		require.True(t, set, "0 is a limit")
-		require.Equal(t, o, o.Only(kind.name))
-		require.Zero(t, o.Only(NoLoss))
-	}
 }
 
 func TestSummaryLeadsWithWhatNobodyExpects(t *testing.T) {

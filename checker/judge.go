@@ -6,6 +6,11 @@ import (
 	"log/slog"
 	"runtime/debug"
 
+	"muster/checker/internal/conclude"
+	"muster/checker/internal/exercise"
+	"muster/checker/internal/figures"
+	"muster/checker/internal/history"
+	"muster/checker/internal/servers"
 	"muster/internal/base/facts"
 	"muster/internal/base/visible"
 )
@@ -13,7 +18,7 @@ import (
 // guarantee is a property with the function that judges it.
 type guarantee struct {
 	property Property
-	check    func(context.Context, runInput) Verdict
+	check    func(context.Context, history.Input) Verdict
 }
 
 func (g guarantee) Property() Property { return g.property }
@@ -34,7 +39,7 @@ func Judge(ctx context.Context, in Input, expected map[Property]Outcome) []Verdi
 	return judge(ctx, in.indexed(), expected, in.Objectives)
 }
 
-func judge(ctx context.Context, in runInput, expected map[Property]Outcome, objectives Objectives) []Verdict {
+func judge(ctx context.Context, in history.Input, expected map[Property]Outcome, objectives Objectives) []Verdict {
 	var verdicts []Verdict
 	known := map[Property]bool{}
 	effective, idle := facts.FaultsByEffect(in.Plan)
@@ -42,37 +47,37 @@ func judge(ctx context.Context, in runInput, expected map[Property]Outcome, obje
 	for _, checker := range guarantees {
 		known[checker.property] = true
 		outcome, named := expected[checker.property]
-		anyExit := serverExited(in) || len(in.DataLoss.Exits)+len(in.DataLoss.AfterRepair) > 0
+		anyExit := servers.ServerExited(in) || len(in.DataLoss.Exits)+len(in.DataLoss.AfterRepair) > 0
 		switch hasFaults := len(effective)+len(idle) > 0; {
 		case checker.property == Exercised && hasFaults && !named:
-			checker, outcome = guarantee{Exercised, anyFaultEffective}, Holds
+			checker, outcome = guarantee{Exercised, exercise.AnyFaultEffective}, Holds
 		case checker.property == Exercised && hasFaults && len(effective) == 0:
 			outcome = Holds // no scenario may expect that its faults do nothing
-		case checker.property == Running && outcome == "" &&
-			anyExit:
+		case checker.property == Running && outcome == "" && anyExit:
 			outcome = Holds
-		case checker.property == Asserted && !named && asserts(in):
-			outcome = assertedByDefault(in, expected)
+		case checker.property == Asserted && !named && servers.Asserts(in):
+			outcome = servers.AssertedByDefault(in, expected)
 		case !named:
 			continue
 		}
 		verdict := checkSafely(ctx, checker, in)
-		verdict = verdict.withExcusedByGroups(ctx, checker, strict)
+		verdict = withExcusedByGroups(ctx, verdict, checker, strict)
 		if in.Run.Interrupted != "" && verdict.Outcome == Holds {
-			verdict = verdict.undecided(CauseInterrupted, "the run was interrupted; until then, %s", verdict.Reason)
+			verdict = conclude.Undecided(verdict, CauseInterrupted, "the run was interrupted; until then, %s",
+				verdict.Reason)
 		}
 		if verdict.Property != Exercised && len(in.Run.Details) > 0 { // a Go test has no scenario that promises faults
-			verdict = withSkipped(in.Plan, verdict)
+			verdict = exercise.WithSkipped(in.Plan, verdict)
 		}
 		verdict.Expected = outcome
 		verdict.Reason += adviceOn(in, verdict).String()
-		verdicts = append(verdicts, verdict.inSingleLines())
+		verdicts = append(verdicts, inSingleLines(verdict))
 	}
-	for _, property := range sortedKeys(expected, cmp.Compare[Property]) {
+	for _, property := range facts.SortedKeys(expected, cmp.Compare[Property]) {
 		if !known[property] {
 			verdict := Verdict{Property: property, Expected: expected[property]}
 			verdicts = append(verdicts,
-				verdict.undecided(CauseUnsupported, "unknown property; this build supports %v", Properties))
+				conclude.Undecided(verdict, CauseUnsupported, "unknown property; this build supports %v", Properties))
 		}
 	}
 	return append(verdicts, judgeObjectives(ctx, in, objectives)...)
@@ -80,7 +85,7 @@ func judge(ctx context.Context, in runInput, expected map[Property]Outcome, obje
 
 // inSingleLines escapes the newlines that servers have put into the addresses, metadata and errors that a verdict
 // quotes. Every command prints these sentences within its own lines.
-func (v Verdict) inSingleLines() Verdict {
+func inSingleLines(v Verdict) Verdict {
 	v.Reason, v.Unchecked = visible.OneLine(v.Reason), visible.OneLine(v.Unchecked)
 	for i := range v.Evidence {
 		v.Evidence[i].Text = visible.OneLine(v.Evidence[i].Text)
@@ -89,12 +94,12 @@ func (v Verdict) inSingleLines() Verdict {
 }
 
 // checkSafely runs one checker. If it panics, the verdict is Undecided, and the other checkers still run.
-func checkSafely(ctx context.Context, checker guarantee, in runInput) (verdict Verdict) {
+func checkSafely(ctx context.Context, checker guarantee, in history.Input) (verdict Verdict) {
 	defer func() {
 		if reason := recover(); reason != nil {
 			slog.ErrorContext(ctx, "a checker failed", "property", checker.property, "reason", reason,
 				"stack", string(debug.Stack()))
-			verdict = Verdict{Property: checker.property}.undecided(CauseCheckerFailed,
+			verdict = conclude.Undecided(Verdict{Property: checker.property}, CauseCheckerFailed,
 				"the checker itself failed: %v", reason)
 		}
 	}()
@@ -102,13 +107,13 @@ func checkSafely(ctx context.Context, checker guarantee, in runInput) (verdict V
 }
 
 // judgeObjectives returns a verdict for each objective. A met objective holds, and a missed one is violated.
-func judgeObjectives(ctx context.Context, in runInput, objectives Objectives) (verdicts []Verdict) {
-	for _, kind := range impactKinds {
-		if limit, set := objectives.Limit(kind.name); set {
-			check := func(context.Context, runInput) Verdict { return kind.judge(in, limit) }
-			v := checkSafely(ctx, guarantee{kind.name, check}, in)
-			v.Expected, v.Objective = Holds, cmp.Or(v.Objective, &Objective{Limit: limit, Unit: kind.unit})
-			verdicts = append(verdicts, v.inSingleLines())
+func judgeObjectives(ctx context.Context, in history.Input, objectives Objectives) (verdicts []Verdict) {
+	for _, kind := range figures.ImpactKinds {
+		if limit, set := objectives.Limit(kind.Name); set {
+			check := func(context.Context, history.Input) Verdict { return kind.Judge(in, limit) }
+			v := checkSafely(ctx, guarantee{kind.Name, check}, in)
+			v.Expected, v.Objective = Holds, cmp.Or(v.Objective, &Objective{Limit: limit, Unit: kind.Unit})
+			verdicts = append(verdicts, inSingleLines(v))
 		}
 	}
 	return verdicts

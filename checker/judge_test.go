@@ -11,6 +11,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/checker/internal/conclude"
+	"muster/checker/internal/history"
 	"muster/model"
 	"muster/model/run"
 )
@@ -104,8 +106,8 @@ func TestVerdictsNameTheFaultsThatWereSkipped(t *testing.T) {
 }
 
 func TestJudgeSurvivesAPanickingChecker(t *testing.T) {
-	panics := func(context.Context, runInput) Verdict { panic("index out of range") }
-	verdict := checkSafely(t.Context(), guarantee{Durable, panics}, runInput{})
+	panics := func(context.Context, history.Input) Verdict { panic("index out of range") }
+	verdict := checkSafely(t.Context(), guarantee{Durable, panics}, history.Input{})
 	require.Equal(t, Durable, verdict.Property)
 	require.Equal(t, Undecided, verdict.Outcome)
 	require.Contains(t, verdict.Reason, "index out of range")
@@ -119,7 +121,7 @@ func TestVerdictsAreTruncated(t *testing.T) {
 	verdict := s.allObserve(50, 60).judged(t, Durable)
 	require.Equal(t, Violated, verdict.Outcome)
 	require.Contains(t, verdict.Reason, "90 cases")
-	require.Len(t, verdict.Evidence, maximumEvidence)
+	require.Len(t, verdict.Evidence, conclude.MaxEvidence)
 }
 
 func TestBoundsDefaults(t *testing.T) {

@@ -5,11 +5,9 @@ import (
 	"os"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/base/linearizability"
 	"muster/model"
 	"muster/model/run"
 )
@@ -156,7 +154,7 @@ func TestStalestListIsReported(t *testing.T) {
 	require.Contains(t, verdict.Reason, "no order explains 11 lists")
 	require.Empty(t, verdict.Evidence[0].File)
 	require.NotEmpty(t, verdict.Evidence[2].File, "the one that came first is drawn")
-	require.Len(t, verdict.Evidence, evidencePerService)
+	require.Len(t, verdict.Evidence, 3)
 	require.Contains(t, verdict.Evidence[0].Text, "12.000 s before the list was requested")
 	require.Contains(t, verdict.Evidence[1].Text, "3.000 s before the list was requested")
 	require.Contains(t, verdict.Evidence[2].Text, "1.000 s before the list was requested")
@@ -198,20 +196,4 @@ func TestLinearizableGivesUp(t *testing.T) {
 	verdict := Judge(ctx, s.input(), map[Property]Outcome{Linearizable: Holds})[0]
 	require.Equal(t, Undecided, verdict.Outcome, verdict.Reason)
 	require.Contains(t, verdict.Reason, "public/DEFAULT_GROUP/persistent-1")
-}
-
-// TestSearchStopsByItsSteps shows that what explodes is stopped the same way on any machine.
-func TestSearchStopsByItsSteps(t *testing.T) {
-	s := persistentSketch()
-	for i := range 14 {
-		s.registers("c1", instance(1, "1"), float64(i), float64(i)+0.1).
-			mayDeregister("c2", instance(1, ""), float64(i)+0.2)
-	}
-	steps := stepsOf(s.lists("c3", 20, 21, instance(1, "1"), instance(1, "1")).lists("c3", 22, 23).input().
-		indexed().record(false), s.service, func(view) bool {
-		return true
-	})
-	small := linearizability.NewBudget(context.Background(), 1000, time.Now().Add(time.Hour))
-	require.Equal(t, linearizability.GaveUp, search(steps, small))
-	require.False(t, small.Spend(1))
 }

@@ -1,59 +1,12 @@
 package checker
 
 import (
-	"math/rand/v2"
-	"slices"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/base/linearizability"
-	"muster/internal/testing/slow"
 	"muster/model"
 )
-
-// TestFewOperationsProveAViolation damages one list of a correct history. The few operations must have no order, must
-// need each of their lists, and must include the damaged one: leaving out made no violation up.
-func TestFewOperationsProveAViolation(t *testing.T) {
-	slow.Long(t)
-	ample := func() *linearizability.Budget { return searchBudget(t.Context(), Bounds{Linearize: time.Hour}) }
-	violated, explained := 0, 0
-	for seed := range uint64(200) {
-		random := rand.New(rand.NewPCG(seed, 3))
-		d := drawn{services: 1, keys: 1 + random.IntN(3), clients: 2 + random.IntN(4), operations: 80, unknown: 0.05}
-		persistent := Input{History: linearizableHistory(random, d)}.indexed().record(false)
-		steps := stepsOf(persistent, persistent.Services()[0], func(view) bool { return true })
-		var lists []*step
-		for i := range steps {
-			if steps[i].reads {
-				lists = append(lists, &steps[i])
-			}
-		}
-		at := 3 + random.IntN(len(lists)-3)
-		right := *lists[at]
-		lists[at].listing = lists[at-1-random.IntN(3)].listing
-		if search(steps, ample()) != linearizability.Unordered {
-			continue
-		}
-		violated++
-		few := smallest(steps, ample())
-		require.Equal(t, linearizability.Unordered, plainSearch(few, ample()), "seed %d", seed)
-		require.True(t, slices.ContainsFunc(few, func(s step) bool { return s.op == right.op }), "seed %d", seed)
-		for i, s := range few {
-			if s.reads {
-				require.Equal(t, linearizability.Ordered, plainSearch(slices.Concat(few[:i], few[i+1:]), ample()),
-					"seed %d", seed)
-			}
-		}
-		if whyNoOrder(steps, ample()) != "" {
-			explained++
-		}
-	}
-	t.Logf("%d of %d violations are explained", explained, violated)
-	require.Greater(t, violated, 40)
-	require.Greater(t, explained, violated*9/10)
-}
 
 func TestAWriteStillUnderWayIsNotBlamed(t *testing.T) {
 	s := persistentSketch().registers("a", instance(1, "1"), 10, 11).registers("b", instance(1, "2"), 12, 13).

@@ -1,6 +1,14 @@
 package checker
 
-import "muster/internal/base/verdict"
+import (
+	"muster/checker/internal/exercise"
+	"muster/checker/internal/linear"
+	"muster/checker/internal/lists"
+	"muster/checker/internal/requests"
+	"muster/checker/internal/servers"
+	"muster/checker/internal/stores"
+	"muster/internal/base/verdict"
+)
 
 // Property names what a checker judges. Its value is the name in scenario files and reports, such as "no-loss".
 type Property = verdict.Property
@@ -79,38 +87,38 @@ const (
 
 // guarantees is the table of properties, in the order in which reports show them.
 var guarantees = []guarantee{
-	{Linearizable, linearizable},
-	{LocalReads, localReads},
-	{MonotonicReads, monotonicReads},
-	{Durable, durability},
-	{Converged, convergence},
-	{NoLoss, noLoss},
-	{Kept, kept},
-	{Spread, spread},
-	{NoGhost, noGhost},
-	{Expiry, expiry},
-	{Probed, probed},
-	{AsWritten, asWritten},
-	{Scoped, scoped},
-	{Services, serviceLists},
-	{Pushed, pushes},
-	{NoRepeat, repeats},
-	{Available, available},
-	{Steady, steady},
-	{WellFormed, wellFormed},
-	{Answers, answers},
-	{OneLeader, oneLeader},
-	{Released, released},
-	{Unblocked, unblocked},
-	{Stored, stored},
-	{KeysLinearizable, keys},
-	{Fresh, fresh},
-	{Watched, watched},
-	{Leased, leased},
-	{Alike, replicasIdentical},
-	{Asserted, asserted},
-	{Running, running},
-	{Exercised, exercised},
+	{Linearizable, linear.Linearizable},
+	{LocalReads, linear.LocalReads},
+	{MonotonicReads, lists.MonotonicReads},
+	{Durable, lists.Durable},
+	{Converged, lists.Converged},
+	{NoLoss, lists.NoLoss},
+	{Kept, lists.Kept},
+	{Spread, lists.Spread},
+	{NoGhost, lists.NoGhost},
+	{Expiry, lists.Expiry},
+	{Probed, lists.Probed},
+	{AsWritten, lists.AsWritten},
+	{Scoped, lists.Scoped},
+	{Services, lists.Services},
+	{Pushed, lists.Pushed},
+	{NoRepeat, lists.NoRepeat},
+	{Available, requests.Available},
+	{Steady, requests.Steady},
+	{WellFormed, requests.WellFormed},
+	{Answers, requests.Answers},
+	{OneLeader, servers.OneLeader},
+	{Released, servers.Released},
+	{Unblocked, servers.Unblocked},
+	{Stored, stores.Stored},
+	{KeysLinearizable, stores.Linearizable},
+	{Fresh, stores.Fresh},
+	{Watched, stores.Watched},
+	{Leased, stores.Leased},
+	{Alike, stores.ReplicasIdentical},
+	{Asserted, servers.Asserted},
+	{Running, servers.Running},
+	{Exercised, exercise.Exercised},
 }
 
 // Properties lists them all in the order in which reports show them.

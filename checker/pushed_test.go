@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/checker/internal/history"
 	"muster/model"
 	"muster/model/run"
 )
@@ -56,9 +57,9 @@ func TestPushesAreJudged(t *testing.T) {
 func TestASubscriberOfYears(t *testing.T) {
 	for _, end := range []time.Duration{10_000 * time.Hour, math.MaxInt64} {
 		s := ephemeralSketch(60).pushed("s1", 1, instance(1, "v1"))
-		history := model.History{Header: model.Header{End: end}, Records: s.records}
-		views := subscriberViews(subscriptionsOf(history))
-		require.InDelta(t, maxSamples, len(views), 2)
+		s.in.History.Header.End = end
+		views := history.Input{History: s.input().History}.Indexed().Record(true).Views
+		require.InDelta(t, 10_000, len(views), 2)
 		require.Equal(t, end-1, views[len(views)-1].Asked, "what it believed in the end is looked at")
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/base/facts"
 	"muster/model"
 	"muster/model/run"
 )
@@ -192,7 +193,7 @@ func (c *roster) listAt(t float64) []model.Instance {
 		}
 	}
 	listed := []model.Instance{}
-	for _, key := range sortedKeys(last, model.InstanceKey.Compare) {
+	for _, key := range facts.SortedKeys(last, model.InstanceKey.Compare) {
 		if last[key].listed {
 			listed = append(listed, last[key].instance)
 		}

@@ -12,14 +12,14 @@ import (
 // exitsAfterWipe returns a sketch in which n2 exits for a reason after its disk was wiped.
 func exitsAfterWipe(reason string) *sketch {
 	s := persistentSketch().fault(run.KindWipeDisk, 2, 3).on("n2").tolerating(ExitAfterDataLoss)
-	s.in.DataLoss.Exits = []Exit{{run.Exit{At: at(4), Machine: "n2"}, reason}}
+	s.in.DataLoss.Exits = []Exit{{Exit: run.Exit{At: at(4), Machine: "n2"}, Reason: reason}}
 	return s
 }
 
 // exitsAfterRepair returns a sketch in which n3 exits for a reason at 11 s, a second after the repair of its disk.
 func exitsAfterRepair(reason string) *sketch {
 	s := ephemeralSketch(100).fault(run.KindDiskErrors, 5, 10).on("n3").step(run.KindDiskRepair, 10, "n3")
-	s.in.DataLoss.AfterRepair = []Exit{{run.Exit{At: at(11), Machine: "n3"}, reason}}
+	s.in.DataLoss.AfterRepair = []Exit{{Exit: run.Exit{At: at(11), Machine: "n3"}, Reason: reason}}
 	return s
 }
 
@@ -55,7 +55,7 @@ func TestRunning(t *testing.T) {
 		return s
 	}
 	unrecorded := exitsAfterWipe("exit status 1: no log")
-	delete(unrecorded.in.Run.Options, optionTolerances)
+	delete(unrecorded.in.Run.Options, "tolerances")
 	checkExamples(t, Running, []example{
 		{"the run comes to its end", persistentSketch(), Holds, "none of 3 servers"},
 		{"a server panics", ended("n2"), Violated, "panic: no log"},
@@ -71,6 +71,6 @@ func TestRunning(t *testing.T) {
 		{"it quotes a signal", exitsAfterWipe("exit status 13: signal: no log"), Holds, "1 exit excused"},
 		{"muster was killed before it recorded tolerances", unrecorded, Holds, "1 exit excused"},
 		{"etcd refuses", exitsAfterWipe("exit status 2, panic: tocommit(9) is out of range [lastIndex(0)]. " +
-			etcdRefusal), Holds, "1 exit excused"},
+			"Was the raft log corrupted, truncated, or lost?"), Holds, "1 exit excused"},
 	})
 }

@@ -1,6 +1,13 @@
 package checker
 
-import "muster/internal/story"
+import (
+	"muster/checker/internal/exercise"
+	"muster/checker/internal/figures"
+	"muster/checker/internal/history"
+	"muster/checker/internal/reach"
+	"muster/internal/base/facts"
+	"muster/internal/story"
+)
 
 // This file gathers the input of package story, which writes stories and advice.
 
@@ -30,7 +37,7 @@ type Edit = story.Edit
 //  6. The other faults and elections.
 func Tell(in Input, verdicts []Verdict) []Sentence { return storyOf(in.indexed(), verdicts) }
 
-func storyOf(in runInput, verdicts []Verdict) []Sentence {
+func storyOf(in history.Input, verdicts []Verdict) []Sentence {
 	var violations []story.Violation
 	for _, v := range verdicts {
 		if v.Outcome == Violated && len(v.Evidence) > 0 && v.Objective == nil {
@@ -38,15 +45,15 @@ func storyOf(in runInput, verdicts []Verdict) []Sentence {
 				story.Violation{Property: v.Property, Evidence: v.Evidence, Unexpected: !v.AsExpected()})
 		}
 	}
-	load, _ := in.load()
+	load, _ := in.Load()
 	return story.Write(story.Input{
 		Run: in.Run, Plan: in.Plan, History: in.History, Events: in.Events, Delays: in.Delays,
-		Bounds: in.Bounds.forStory(), End: in.end(), Members: in.lastMembers(),
-		BoundsFor:  func(actions []action) story.Bounds { return groupsOf(in).boundsFor(actions).forStory() },
-		Operations: in.operations(), FairCalls: fairCalls(in),
-		Ephemeral: in.record(true), Persistent: in.record(false), Lists: in.followed(),
-		Vacancies: leaderlessPeriods(in), HeartbeatInterval: load.BeatInterval,
-		Settings: in.scenario().Cluster.Settings,
+		Bounds: storyBounds(in.Bounds), End: in.End(), Members: in.LastMembers(),
+		BoundsFor:  func(actions []facts.Action) story.Bounds { return storyBounds(reach.Of(in).BoundsFor(actions)) },
+		Operations: in.Operations(), FairCalls: figures.FairCalls(in),
+		Ephemeral: in.Record(true), Persistent: in.Record(false), Lists: figures.Followed(in),
+		Vacancies: figures.LeaderlessPeriods(in), HeartbeatInterval: load.BeatInterval,
+		Settings: in.Scenario().Cluster.Settings,
 	}, violations)
 }
 
@@ -56,28 +63,28 @@ func Advise(in Input, v Verdict) []Edit {
 	return adviceOn(in.indexed(), v).Edits
 }
 
-func adviceOn(in runInput, v Verdict) story.Advice {
+func adviceOn(in history.Input, v Verdict) story.Advice {
 	if v.Outcome != Undecided || in.Run.Interrupted != "" || v.Cause == CauseCheckerFailed || v.Objective != nil {
 		return story.Advice{}
 	}
-	load, ok := in.load()
+	load, ok := in.Load()
 	if !ok {
 		return story.Advice{}
 	}
-	t, missed := timesOf(in), missedRate(in)
+	t, missed := reach.TimesOf(in), figures.MissedRateOf(in)
 	a := story.Adviser{
 		Property: v.Property, Cause: v.Cause, Subject: v.Subject, Run: in.Run, Plan: in.Plan, Load: load,
-		Bounds: in.Bounds.forStory(), DefaultLinearize: DefaultBounds().Linearize,
-		Nodes: len(t.nodes), End: t.end, LastStep: lastStep(in), Settled: t.settled,
-		Recovers: recovers(in, v.Property), Obstacle: obstacle(in, v.Property),
-		Needed: in.Bounds.needed(Kind(v.Subject)), Saturated: missed != nil && missed.Peak > 0,
+		Bounds: storyBounds(in.Bounds), DefaultLinearize: DefaultBounds().Linearize,
+		Nodes: len(t.Nodes), End: t.End, LastStep: history.LastStep(in), Settled: t.Settled,
+		Recovers: reach.Recovers(in, v.Property), Obstacle: reach.Obstacle(in, v.Property),
+		Needed: exercise.Needed(in.Bounds, Kind(v.Subject)), Saturated: missed != nil && missed.Peak > 0,
 	}
 	a.Bounds.ProbedDown = in.Bounds.ToNoticeOutage(load.Variety.Probe)
-	a.Invoked, a.Succeeded = countOperations(in)
+	a.Invoked, a.Succeeded = exercise.CountOperations(in)
 	return a.Advise()
 }
 
-func (b Bounds) forStory() story.Bounds {
+func storyBounds(b Bounds) story.Bounds {
 	return story.Bounds{
 		Converge: b.Converge, Sync: b.Sync, UnhealthyAfter: b.UnhealthyAfter, RemovedAfter: b.RemovedAfter,
 		ExpirySlack: b.ExpirySlack, ProbedDown: b.ProbedDown, ProbedUp: b.ProbedUp, Linearize: b.Linearize,

@@ -53,7 +53,7 @@ func TestProbeIsMeasuredButNotJudged(t *testing.T) {
 		}
 		s.does("failover-n1", model.ProbeWrite, "n1", sent, sent+takes, phase, func(_, _ *model.Record) {})
 	}
-	require.Empty(t, s.input().indexed().operations())
+	require.Empty(t, s.input().indexed().Operations())
 	require.Equal(t, 2010.0, Measure(s.input()).Harm.Probe.Unavailable.Longest, "the timeout must not count")
 
 	s.does("auditor", model.ListServices, "n1", 30, 31, model.OK, func(invoked, completed *model.Record) {
@@ -67,5 +67,6 @@ func TestFirstElection(t *testing.T) {
 	for i, state := range []string{"candidate", "leader", "leader"} {
 		s.logs(float64(i+1), "n1", run.EventRaftState, map[string]any{"state": state})
 	}
-	require.Equal(t, []Figure{{"first_election_ms", 2000, "ms", true}}, Measure(s.input()).Values())
+	require.Equal(t, []Figure{{Name: "first_election_ms", Value: 2000, Unit: "ms", LowerIsBetter: true}},
+		Measure(s.input()).Values())
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/checker/internal/lists"
 	"muster/model"
 	"muster/model/run"
 )
@@ -67,7 +68,7 @@ func TestDeadNodesAreJudgedOnTheSurvivors(t *testing.T) {
 				"but a step of kind heal"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			verdict := durability(t.Context(), c.sketch.input().indexed())
+			verdict := lists.Durable(t.Context(), c.sketch.input().indexed())
 			require.Equal(t, c.outcome, verdict.Outcome, verdict.Reason)
 			require.Contains(t, verdict.Reason, c.reason)
 		})

@@ -1,83 +1,67 @@
 package checker
 
 import (
-	"fmt"
-	"slices"
-
-	"muster/model/spelling"
+	"muster/checker/internal/history"
+	"muster/internal/base/verdict"
+	"muster/model/run"
 )
 
 // Tolerance names a known weakness of some registries. If the system under test has it, a checker counts
 // the wrong lists that it explains in [Verdict.Excused], and does not report them as violations.
-type Tolerance string
+type Tolerance = verdict.Tolerance
 
 // The tolerances. docs/tolerances.md describes each.
 const (
-	UnreplicatedWrite      Tolerance = "unreplicated-write"
-	MemoryOnly             Tolerance = "memory-only"
-	LateHeartbeat          Tolerance = "late-heartbeat"
-	RetransmittedHeartbeat Tolerance = "retransmitted-heartbeat"
-	LateDeregistration     Tolerance = "late-deregistration"
-	LateUpdate             Tolerance = "late-update"
-	RenewingUpdate         Tolerance = "renewing-update"
-	LostUpdate             Tolerance = "lost-update"
-	StaleConnection        Tolerance = "stale-connection"
-	FormerMember           Tolerance = "former-member"
-	PinnedClient           Tolerance = "pinned-client"
-	ClientTimeout          Tolerance = "client-timeout"
-	ProbeTimeout           Tolerance = "probe-timeout"
-	PeerTimeout            Tolerance = "peer-timeout"
-	EmptyNode              Tolerance = "empty-node"
-	AccountsNeedLeader     Tolerance = "accounts-need-leader"
-	TokenClock             Tolerance = "token-clock"
-	DriftedTimer           Tolerance = "drifted-timer"
-	StartNeedsDisk         Tolerance = "start-needs-disk"
-	EarlyDiskFault         Tolerance = "early-disk-fault"
-	UnseenChange           Tolerance = "unseen-change"
-	ForcedDelete           Tolerance = "forced-delete"
-	ForwardedHeartbeat     Tolerance = "forwarded-heartbeat"
-	WallClock              Tolerance = "wall-clock"
-	ProtectThreshold       Tolerance = "protect-threshold"
-	NeedsMajority          Tolerance = "needs-majority"
-	SlowFailover           Tolerance = "slow-failover"
-	PausedLeader           Tolerance = "paused-leader"
-	StaleRoute             Tolerance = "stale-route"
-	GoroutineLeak          Tolerance = "goroutine-leak"
-	EndedGoroutines        Tolerance = "ended-goroutines"
-	FailedDiskCall         Tolerance = "failed-disk-call"
-	StalledWork            Tolerance = "stalled-work"
-	ExitAfterDataLoss      Tolerance = "exit-after-data-loss"
-	ExitAfterRepair        Tolerance = "exit-after-repair"
+	UnreplicatedWrite      = verdict.UnreplicatedWrite
+	MemoryOnly             = verdict.MemoryOnly
+	LateHeartbeat          = verdict.LateHeartbeat
+	RetransmittedHeartbeat = verdict.RetransmittedHeartbeat
+	LateDeregistration     = verdict.LateDeregistration
+	LateUpdate             = verdict.LateUpdate
+	RenewingUpdate         = verdict.RenewingUpdate
+	LostUpdate             = verdict.LostUpdate
+	StaleConnection        = verdict.StaleConnection
+	FormerMember           = verdict.FormerMember
+	PinnedClient           = verdict.PinnedClient
+	ClientTimeout          = verdict.ClientTimeout
+	ProbeTimeout           = verdict.ProbeTimeout
+	PeerTimeout            = verdict.PeerTimeout
+	EmptyNode              = verdict.EmptyNode
+	AccountsNeedLeader     = verdict.AccountsNeedLeader
+	TokenClock             = verdict.TokenClock
+	DriftedTimer           = verdict.DriftedTimer
+	StartNeedsDisk         = verdict.StartNeedsDisk
+	EarlyDiskFault         = verdict.EarlyDiskFault
+	UnseenChange           = verdict.UnseenChange
+	ForcedDelete           = verdict.ForcedDelete
+	ForwardedHeartbeat     = verdict.ForwardedHeartbeat
+	WallClock              = verdict.WallClock
+	ProtectThreshold       = verdict.ProtectThreshold
+	NeedsMajority          = verdict.NeedsMajority
+	SlowFailover           = verdict.SlowFailover
+	PausedLeader           = verdict.PausedLeader
+	StaleRoute             = verdict.StaleRoute
+	GoroutineLeak          = verdict.GoroutineLeak
+	EndedGoroutines        = verdict.EndedGoroutines
+	FailedDiskCall         = verdict.FailedDiskCall
+	StalledWork            = verdict.StalledWork
+	ExitAfterDataLoss      = verdict.ExitAfterDataLoss
+	ExitAfterRepair        = verdict.ExitAfterRepair
 )
 
 // Tolerances returns all tolerances, in the order in which runs record them.
-func Tolerances() []Tolerance {
-	return []Tolerance{
-		UnreplicatedWrite, MemoryOnly, LateHeartbeat, LateUpdate, LostUpdate, StaleConnection, FormerMember,
-		ForwardedHeartbeat, WallClock, ProtectThreshold, NeedsMajority, SlowFailover, StaleRoute, GoroutineLeak,
-		FailedDiskCall, ExitAfterDataLoss, RenewingUpdate, PausedLeader, ClientTimeout, ProbeTimeout, ExitAfterRepair,
-		PinnedClient, PeerTimeout, EmptyNode, AccountsNeedLeader, ForcedDelete, UnseenChange, RetransmittedHeartbeat,
-		LateDeregistration, TokenClock, DriftedTimer, StartNeedsDisk, EndedGoroutines, StalledWork, EarlyDiskFault,
-	}
-}
-
-// Validate returns an error if the tolerance is unknown.
-func (t Tolerance) Validate() error {
-	if !slices.Contains(Tolerances(), t) {
-		return fmt.Errorf("unknown tolerance %q: %s", t, spelling.Hint(t, Tolerances()))
-	}
-	return nil
-}
+func Tolerances() []Tolerance { return verdict.Tolerances() }
 
 // Excuse counts the cases that would have violated a property without a tolerance.
-type Excuse struct {
-	Tolerance Tolerance `json:"tolerance"`
-	// Count is the number of deregistrations that NoGhost or Spread found undone, of goroutines, for Unblocked, or else
-	// of instances.
-	// Lists is the number of wrong lists that showed them. For Asserted, both count failed assertions,
-	// for Running exits, and for Pushed wrong lists. For Released, Count is the number of resources.
-	Count int `json:"count"`
-	Lists int `json:"lists"`
-	// First is the earliest excused list, or the first excused goroutine.
-	First Evidence `json:"first"`
-}
+type Excuse = verdict.Excuse
+
+// SystemTolerances returns the tolerances of a run's system, for a run that has recorded none. Unknown systems get
+// none. It leaves out those of every system, which a run records only if it can need them.
+func SystemTolerances(r run.Run) []Tolerance { return history.SystemTolerances(r) }
+
+// RecordTolerances stores in r the tolerances by which it is to be judged.
+func RecordTolerances(r *run.Run, tolerances []Tolerance) { history.RecordTolerances(r, tolerances) }
+
+// TolerancesOf returns the tolerances by which a run is judged. A run of an older build, or one whose muster was
+// killed, has recorded none. It gets the tolerances of the system that it tested, and those of every system.
+func TolerancesOf(r run.Run) []Tolerance { return history.TolerancesOf(r) }

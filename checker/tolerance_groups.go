@@ -5,6 +5,9 @@ import (
 	"fmt"
 	"slices"
 
+	"muster/checker/internal/conclude"
+	"muster/checker/internal/history"
+	"muster/checker/internal/reach"
 	"muster/internal/base/words"
 )
 
@@ -12,11 +15,11 @@ import (
 // the run again without them.
 
 // stricter returns an input without each of the tolerances that have changed the groups.
-func stricter(in runInput) (all []runInput) {
-	for _, name := range groupsOf(in).tolerated {
-		strict := in.indexed()
-		strict.withheld = name
-		groupsOf(strict)
+func stricter(in history.Input) (all []history.Input) {
+	for _, name := range reach.Of(in).Tolerated {
+		strict := in.Indexed()
+		strict.Withheld = name
+		reach.Of(strict)
 		all = append(all, strict)
 	}
 	return all
@@ -26,7 +29,7 @@ func stricter(in runInput) (all []runInput) {
 var ignoreGroups = []Property{Linearizable, LocalReads, KeysLinearizable}
 
 // withExcusedByGroups adds to a verdict the cases in which a stricter input violates its property.
-func (v Verdict) withExcusedByGroups(ctx context.Context, checker guarantee, stricter []runInput) Verdict {
+func withExcusedByGroups(ctx context.Context, v Verdict, checker guarantee, stricter []history.Input) Verdict {
 	if v.Outcome == Violated || slices.Contains(ignoreGroups, v.Property) {
 		return v
 	}
@@ -35,18 +38,18 @@ func (v Verdict) withExcusedByGroups(ctx context.Context, checker guarantee, str
 		if strict.Outcome != Violated || len(strict.Evidence) == 0 {
 			continue
 		}
-		at := slices.IndexFunc(v.Excused, func(e Excuse) bool { return e.Tolerance == in.withheld })
+		at := slices.IndexFunc(v.Excused, func(e Excuse) bool { return e.Tolerance == in.Withheld })
 		if at < 0 {
-			at, v.Excused = len(v.Excused), append(v.Excused, Excuse{Tolerance: in.withheld, First: strict.Evidence[0]})
+			at, v.Excused = len(v.Excused), append(v.Excused, Excuse{Tolerance: in.Withheld, First: strict.Evidence[0]})
 		}
 		cases := len(strict.Evidence)
 		v.Excused[at].Count += cases
 		v.Excused[at].Lists += cases
 		counted := words.Counted(cases, "case")
-		if cases == maximumEvidence {
+		if cases == conclude.MaxEvidence {
 			counted = "at least " + counted
 		}
-		v.Reason += fmt.Sprintf("; %s excused: %s", counted, in.withheld)
+		v.Reason += fmt.Sprintf("; %s excused: %s", counted, in.Withheld)
 	}
 	return v
 }

@@ -118,16 +118,6 @@ func TestALaterHeartbeatDoesNotHideTheDeathOfAllNodes(t *testing.T) {
 	checkExamples(t, NoLoss, []example{{"a long lease", s.tolerating(MemoryOnly), Holds, "excused: memory-only"}})
 }
 
-func TestANodeThatWasDownHasNoCopy(t *testing.T) {
-	downUntil := func(restart float64) *sketch {
-		return vanished(20, "n1", "n2").fault(run.KindKill, 3, restart).on("n3")
-	}
-	for restart, want := range map[float64]bool{20.5: true, 15: false, 0: true} {
-		times := timesOf(downUntil(restart).in.indexed())
-		require.Equal(t, want, times.allDied(at(11), at(34)), "n3 returns at %v s", restart)
-	}
-}
-
 func TestAFormerMemberExcusesOnlySubscribers(t *testing.T) {
 	removed := func() *sketch {
 		return ephemeralSketch(60).registers("c1", subject, 1, 1.1).heartbeats("c1", subject, 5, 60).
@@ -340,7 +330,8 @@ func TestEachToleranceExcusesAndCounts(t *testing.T) {
 
 			with := c.sketch.tolerating(c.tolerance).judged(t, c.property)
 			require.Equal(t, c.outcome, with.Outcome, with.Reason)
-			require.Equal(t, []Excuse{{c.tolerance, 1, c.lists, without.Evidence[0]}}, with.Excused)
+			require.Equal(t, []Excuse{{Tolerance: c.tolerance, Count: 1, Lists: c.lists, First: without.Evidence[0]}},
+				with.Excused)
 			require.Contains(t, with.Reason, "; "+c.says+" excused: "+string(c.tolerance))
 			require.Contains(t, with.Guarantee, c.tolerance)
 		})
@@ -468,13 +459,13 @@ func TestTolerancesOfSystems(t *testing.T) {
 	require.Contains(t, TolerancesOf(run.Run{}), LateHeartbeat, "older builds of muster's node")
 	require.Equal(t, append(etcd, ExitAfterDataLoss, ExitAfterRepair, PinnedClient, RetransmittedHeartbeat),
 		TolerancesOf(live("etcd", "3.6.16")))
-	older := run.Run{Options: options{"registry": "etcd@3.6.16", optionTolerances: noTolerances}}
+	older := run.Run{Options: options{"registry": "etcd@3.6.16", "tolerances": "none"}}
 	require.Equal(t, []Tolerance{NeedsMajority}, TolerancesOf(older), "a build that did not judge during faults")
 }
 
 func TestARunWithAnUnknownToleranceIsNotJudged(t *testing.T) {
 	folder := run.Folder(t.TempDir())
-	r := run.Run{Format: run.Format, Options: map[string]string{optionTolerances: "memory-only, slow-start"}}
+	r := run.Run{Format: run.Format, Options: map[string]string{"tolerances": "memory-only, slow-start"}}
 	require.NoError(t, folder.WriteJSON(run.RunFile, r))
 	_, _, err := JudgeFolder(t.Context(), folder)
 	require.ErrorContains(t, err, `unknown tolerance "slow-start"`)

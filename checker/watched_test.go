@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"muster/checker/internal/stores"
 	"muster/model"
 	"muster/model/kv"
 )
@@ -114,6 +115,6 @@ func TestWatchedSubjects(t *testing.T) {
 		"reliable/skipped":          receives(5, 7).putsAt(6),
 		"ordered, unique":           receives(5, 8, 8, 7),
 	} {
-		assert.Equal(t, subject, watched(t.Context(), s.input().indexed()).Subject)
+		assert.Equal(t, subject, stores.Watched(t.Context(), s.input().indexed()).Subject)
 	}
 }

@@ -33,7 +33,8 @@ func describedAs(pairs ...string) func(*model.Instance) {
 }
 
 func switchedOff(i *model.Instance) { i.Enabled = false }
-func inTheEast(i *model.Instance)   { i.Cluster = "east" }
+
+func inTheEast(i *model.Instance) { i.Cluster = "east" }
 
 // provides has c1 register instances at 1 s and keep them alive.
 func provides(lasts float64, instances ...model.Instance) *sketch {

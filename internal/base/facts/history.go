@@ -118,3 +118,14 @@ func Grouped[V any, K comparable](values []V, name func(V) K, compare func(a, b 
 	}
 	return groups, slices.SortedFunc(maps.Keys(groups), compare)
 }
+
+// Percentile returns the nearest-rank percentile of sorted values.
+func Percentile[T any](sorted []T, percent int) T {
+	rank := (len(sorted)*percent + 99) / 100
+	return sorted[max(rank, 1)-1]
+}
+
+// SortedKeys returns the keys of m in the order of compare.
+func SortedKeys[K comparable, V any](m map[K]V, compare func(a, b K) int) []K {
+	return slices.SortedFunc(maps.Keys(m), compare)
+}

@@ -1,8 +1,10 @@
 package facts
 
 import (
+	"cmp"
 	"fmt"
 	"math"
+	"slices"
 	"sort"
 	"time"
 )
@@ -62,4 +64,27 @@ func Between(from, to time.Duration) string {
 		return fmt.Sprintf("%.3f s, no answer", from.Seconds())
 	}
 	return fmt.Sprintf("%.3f–%.3f s", from.Seconds(), to.Seconds())
+}
+
+// Joined sorts spans and merges those that overlap.
+func Joined(spans []Span) []Span {
+	spans = slices.Clone(spans)
+	slices.SortFunc(spans, func(a, b Span) int { return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To)) })
+	var all []Span
+	for _, s := range spans {
+		if n := len(all); n > 0 && s.From < all[n-1].To {
+			all[n-1].To = max(all[n-1].To, s.To)
+		} else {
+			all = append(all, s)
+		}
+	}
+	return all
+}
+
+// Extended returns the joined spans, each with some time added to its end.
+func Extended(spans []Span, after time.Duration) (all []Span) {
+	for _, s := range spans {
+		all = append(all, Span{From: s.From, To: s.To + after})
+	}
+	return Joined(all)
 }

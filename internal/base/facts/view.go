@@ -138,3 +138,14 @@ func StretchesOf(views []View, shown func(*View) string) []Stretch {
 	}
 	return all
 }
+
+// Place identifies a service at a node.
+type Place struct {
+	Service model.Service
+	Node    string
+}
+
+// ByService groups views by service.
+func ByService(views []View) (map[model.Service][]View, []model.Service) {
+	return Grouped(views, func(v View) model.Service { return v.Service }, model.Service.Compare)
+}

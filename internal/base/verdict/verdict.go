@@ -1,5 +1,5 @@
-// Package verdict declares the parts of a verdict that package story reads. Package checker imports story, so they
-// cannot be declared in checker, which exports them under the same names and documents the constants.
+// Package verdict declares a verdict and its parts, for the packages that checker imports. Package checker exports them
+// under the same names.
 package verdict
 
 import (

@@ -1,0 +1,292 @@
+package allowed
+
+import (
+	"maps"
+	"slices"
+	"sort"
+	"time"
+
+	"muster/checker/internal/history"
+	"muster/checker/internal/reach"
+	"muster/internal/base/facts"
+	"muster/model"
+)
+
+// This file is the model of what a node or subscriber may show of an instance. Two things decide it:
+//
+//   - Which writes: the last one that the viewer must know, every later one, and those without an answer.
+//   - Which age: counted from the newest sign of life that must have arrived, up to the newest that can have.
+//
+//	heartbeat [-]                                                            (nothing more is sent)
+//	          |<- UnhealthyAfter ->|<- ExpirySlack ->|
+//	           must be healthy                        must be unhealthy or absent
+//	          |<- RemovedAfter ---------->|<- ExpirySlack ->|
+//	           must be listed                                must be absent
+//
+// A fault widens both, and a tolerance widens them further. Neither switches the comparison off.
+
+// States is a set of states of an instance. A state is absence, or a write's values with a health.
+type States struct {
+	// Writes are the registrations that may be the last, the latest first. Removed is set if there may be none.
+	Writes  []*facts.Action
+	Removed bool
+	// Overrides are the updates that may lie on top of them. nil stands for none.
+	Overrides []*facts.Action
+	// Heard is when the timers of an ephemeral instance may have started. It reaches from LongAgo if no sign of life
+	// must have arrived, to never if no deadline is owed.
+	Heard facts.Span
+	// MayProtect is set if the list may show any instance as healthy, and Twice if it may show two copies.
+	MayProtect, Twice bool
+}
+
+// List is a view, with what the checks of all its instances share.
+type List struct {
+	facts.View
+	// Origins are the nodes whose state it shows.
+	Origins reach.NodeSet
+	// Read says which writes it must know, and committed which overrides and settings.
+	Read, committed Reading
+	// timers is the time from which its nodes must have watched for silent clients; see Groups.TimersStart.
+	timers time.Duration
+	// SurelyHealthy counts the listed instances that are certainly healthy. mustProtect is set if the protect threshold
+	// is certainly reached.
+	SurelyHealthy int
+	mustProtect   bool
+}
+
+func (m *Model) ListOf(v facts.View, ephemeral bool) *List {
+	if v.Pushed() && m.LosesPackets(v.Asked) {
+		v.Asked -= m.LossStaleness()
+	}
+	return &List{
+		View: v, Origins: m.Origins(v), Read: reading(m.Groups, v, ephemeral), committed: reading(m.Groups, v, false),
+		timers: m.TimersStart(v),
+	}
+}
+
+// Check is one instance in one list.
+type Check struct {
+	Groups   *reach.Groups
+	Model    *Model
+	Instance *Instance
+	List     *List
+	// Shown is the listed instance, and Second a further copy. Both may be nil.
+	Shown, Second *model.Instance
+	Allowed       States
+	// Sign is the newest sign of life that must have arrived, or nil.
+	Sign *facts.Action
+}
+
+// NewCheck returns a check with the states that a list may show of an instance, before the protect threshold.
+func (m *Model) NewCheck(i *Instance, l *List) Check {
+	c := Check{Groups: m.Groups, Model: m, Instance: i, List: l}
+	c.Allowed.Overrides = m.overridesAt(i, l.committed)
+	c.Allowed.Add(i.Published.Possible(l.Read))
+	if i.Ephemeral {
+		c.Sign = oldestSign(l.Origins, func(node int) *facts.Action {
+			sign, own := i.leases.Sign(node, l.View), i.OwnLeases.Sign(node, l.View)
+			if SentAt(own) > SentAt(sign) {
+				return own
+			}
+			return sign
+		})
+		c.Allowed.Heard = facts.Span{From: SentAt(c.Sign), To: max(c.LastArrival(), l.timers)}
+	}
+	return c
+}
+
+// SentAt returns when a sign of life was sent, or LongAgo for nil.
+func SentAt(sign *facts.Action) time.Duration {
+	if sign == nil {
+		return reach.LongAgo
+	}
+	return sign.Invoked
+}
+
+// LastArrival returns the latest time at which a node can have heard of the instance, before the list's answer.
+func (c *Check) LastArrival() time.Duration {
+	if sent := facts.Sent(c.Instance.Actions, c.List.Answered); sent > 0 {
+		return c.Instance.arrived[sent-1]
+	}
+	return reach.LongAgo
+}
+
+// Add adds the result of timeline.Possible. An update without an answer changes an instance, and does not create it.
+func (s *States) Add(writes []*facts.Action, unwritten bool) {
+	removes := func(w *facts.Action) bool { return w.Call == model.Deregister }
+	creates := func(w *facts.Action) bool {
+		updated := !removes(w) && w.Acknowledged()
+		return w.Call == model.Register || updated
+	}
+	s.Removed = s.Removed || unwritten || slices.ContainsFunc(writes, removes)
+	if slices.ContainsFunc(writes, creates) {
+		s.Writes = append(slices.DeleteFunc(writes, removes), s.Writes...)
+	}
+}
+
+// Early reports whether the list came before an instance can have reached an age, and late whether it came after the
+// nodes must have noticed that age.
+func (c *Check) Early(s States, age time.Duration) bool {
+	return c.Instance.Ephemeral && c.List.Answered < c.Groups.Soonest(s.Heard.From, age)
+}
+
+func (c *Check) Late(s States, age time.Duration) bool {
+	return c.Instance.Ephemeral && c.List.Asked > c.Groups.Latest(s.Heard.To, age+c.Instance.Promises.ExpirySlack)
+}
+
+// Exists reports whether the instance must and whether it may exist. A lease outweighs a deregistration without an
+// answer, because it begins only with a sign of life that was sent too late for that.
+func (c *Check) Exists(s States) (must, may bool) {
+	may = len(s.Writes) > 0 && !c.Late(s, c.Instance.Promises.RemovedAfter)
+	if c.Instance.Ephemeral {
+		return may && c.Early(s, c.Instance.Promises.RemovedAfter), may
+	}
+	return may && !s.Removed, may
+}
+
+// health returns the true health that the instance may have. Heartbeats and probes heal an instance that was
+// registered as unhealthy, and a connection does not. Probed judges the probes.
+func (c *Check) health(s States) (healthy, unhealthy bool) {
+	written := func(healthy bool) bool {
+		return slices.ContainsFunc(s.Writes, func(w *facts.Action) bool { return w.Instance.Healthy == healthy })
+	}
+	sendsHeartbeats := c.Instance.Ephemeral && !c.Instance.Connected
+	wasHealthy := sendsHeartbeats || c.Instance.probed || written(true)
+	return wasHealthy && !c.Late(s, c.Instance.Promises.UnhealthyAfter),
+		written(false) || !c.Early(s, c.Instance.Promises.UnhealthyAfter)
+}
+
+// Hidden reports whether the list may leave out the instance although it exists, and whether it must.
+func (c *Check) Hidden(s States) (may, must bool) {
+	if !c.List.Filter.Includes(c.Instance.ID.Key.Cluster) {
+		return true, true
+	}
+	if _, unhealthy := c.health(s); c.List.Filter.HealthyOnly && unhealthy {
+		may = true
+	}
+	must = true
+	for _, w := range s.Writes {
+		for _, override := range s.Overrides {
+			enabled := topOf(w, override).Enabled
+			may, must = may || !enabled, must && !enabled
+		}
+	}
+	return may, must
+}
+
+// Constrained reports whether the allowed states exclude either presence or absence.
+func (c *Check) Constrained() bool {
+	mustExist, mayExist := c.Exists(c.Allowed)
+	mayHide, mustHide := c.Hidden(c.Allowed)
+	mustList := mustExist && !mayHide
+	return mustList || !mayExist || mustHide
+}
+
+// Mismatch is a set of ways in which a list differs from all allowed states.
+type Mismatch int
+
+const (
+	// Missing and sickened: the instance is absent or unhealthy too soon.
+	Missing Mismatch = 1 << iota
+	Unhealthy
+	// Lingering: it is listed although it is not registered.
+	Lingering
+	// Overdue and StillHealthy: it is listed, or healthy, for too long after its last sign of life.
+	Overdue
+	StillHealthy
+	// Miswritten: it has values that it may not have, or is listed twice or against the filter.
+	Miswritten
+	// Misjudged: its health contradicts its registration, the filter or the protect threshold.
+	Misjudged
+	// Regressed: its reader has already seen a later write; see reader.
+	Regressed
+
+	TooSoon  = Missing | Unhealthy
+	Mistimed = TooSoon | Overdue | StillHealthy
+)
+
+// Mismatch compares what the list shows with a set of states.
+func (c *Check) Mismatch(s States) (found Mismatch) {
+	must, may := c.Exists(s)
+	if c.Shown == nil {
+		if hides, _ := c.Hidden(s); must && !hides {
+			return Missing
+		}
+		return 0
+	}
+	healthy, unhealthy := c.health(s)
+	mayLookHealthy := healthy || s.MayProtect
+	switch {
+	case len(s.Writes) == 0:
+		return Lingering
+	case !may:
+		found = Overdue
+	case c.Shown.Healthy && mayLookHealthy:
+	case c.Shown.Healthy && c.Late(s, c.Instance.Promises.UnhealthyAfter):
+		found = StillHealthy
+	case !c.Shown.Healthy && !unhealthy:
+		found = Unhealthy
+	case c.Shown.Healthy, c.List.Filter.HealthyOnly, c.List.mustProtect && !s.Twice:
+		found = Misjudged
+	}
+	wrongCopy := c.Second != nil && !(s.Twice && s.Explain(c.Second))
+	if !s.Explain(c.Shown) || wrongCopy || !c.List.Filter.Includes(c.Instance.ID.Key.Cluster) {
+		found |= Miswritten
+	}
+	return found
+}
+
+// Explain reports whether one of the states has the values of a listed instance.
+func (s States) Explain(listed *model.Instance) bool {
+	return slices.ContainsFunc(s.Writes, func(w *facts.Action) bool {
+		return slices.ContainsFunc(s.Overrides, func(override *facts.Action) bool {
+			top, metadata := topOf(w, override), w.Instance.Metadata
+			if !top.Enabled || !listed.Enabled || listed.Weight != top.Weight ||
+				listed.Ephemeral != w.Instance.Ephemeral {
+				return false
+			}
+			if override != nil {
+				metadata = map[string]string{}
+				maps.Copy(metadata, w.Instance.Metadata)
+				maps.Copy(metadata, top.Metadata)
+			}
+			return history.SameMetadata(listed.Metadata, metadata)
+		})
+	})
+}
+
+// topOf returns the values that count, of a registration and an override, which may be nil.
+func topOf(registration, override *facts.Action) *model.Instance {
+	if override != nil {
+		return &override.Instance
+	}
+	return &registration.Instance
+}
+
+// ChecksOf appends a check for each instance that was written to a service or that a list shows.
+func (m *Model) ChecksOf(s *Service, l *List, ephemeral bool, checks []Check) []Check {
+	for _, i := range s.Instances {
+		if i.Ephemeral == ephemeral {
+			checks = append(checks, m.NewCheck(i, l))
+		}
+	}
+	written, next := len(checks), 0
+	for n := range l.Listed {
+		listed := &l.Listed[n]
+		at, known := next, next < written && checks[next].Instance.ID.Key == listed.Key() // lists are usually sorted
+		if !known {
+			at, known = sort.Find(written, func(n int) int { return listed.Key().Compare(checks[n].Instance.ID.Key) })
+		}
+		next = at + 1
+		if !known {
+			unwritten := m.instanceOf(facts.InstanceID{Service: l.Service, Key: listed.Key()}, ephemeral, nil)
+			at, checks = len(checks), append(checks, m.NewCheck(unwritten, l))
+		}
+		if c := &checks[at]; c.Shown == nil {
+			c.Shown = listed
+		} else {
+			c.Second = listed
+		}
+	}
+	return checks
+}

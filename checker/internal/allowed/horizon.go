@@ -1,0 +1,104 @@
+package allowed
+
+import (
+	"slices"
+	"time"
+
+	"muster/checker/internal/history"
+	"muster/checker/internal/reach"
+	"muster/internal/base/facts"
+	"muster/model"
+	"muster/model/run"
+)
+
+// listHorizon says how fresh a list of persistent instances must be: it reflects every write acknowledged before at.
+type listHorizon struct {
+	At time.Duration
+	// reason completes "the write was acknowledged, and".
+	reason string
+}
+
+// horizons computes the horizon of each list, as the latest of three:
+//
+//   - A linearizable read reflects all that was acknowledged before it began.
+//   - A list in the majority is at most Bounds.Sync behind. Other nodes keep what they had; see Groups.Horizon.
+//   - At any time, a node that shows a write has all that were acknowledged before that write was invoked.
+//
+// The last holds for registries that apply the writes of a service in the order of one log, as Nacos, etcd, ZooKeeper,
+// Consul and NATS do. A node that is cut off or replays its log shows an old state, but none with holes. The list
+// itself must show the later write, because NATS answers from any replica. So must an earlier list of the same process,
+// because a ZooKeeper list takes several reads, and a node may load its snapshot piece by piece.
+type horizons struct {
+	Groups *reach.Groups
+	// faults holds the sorted times of each machine's own faults.
+	faults map[string][]time.Duration
+	shown  map[facts.Place]*progress
+}
+
+// progress follows the newest write that a node has shown of a service since its last fault or restart.
+type progress struct {
+	// asked is when the previous list was requested.
+	asked time.Duration
+	// recent are the lists that are not yet applyGrace old. newest covers the older ones.
+	recent []shownWrite
+	newest time.Duration
+}
+
+// shownWrite records that a list answered at one time showed a write invoked at another.
+type shownWrite struct{ answered, invoked time.Duration }
+
+func NewHorizons(in history.Input) horizons {
+	h := horizons{Groups: reach.Of(in), faults: map[string][]time.Duration{}, shown: map[facts.Place]*progress{}}
+	for _, s := range in.Plan.Strikes {
+		fault := s.Kind.Fault()
+		if s.Skipped != "" || s.Kind.Family() == run.NetworkFamily || fault.Harmless {
+			continue
+		}
+		for _, machine := range s.Machines {
+			h.faults[machine] = append(h.faults[machine], s.At)
+		}
+	}
+	for _, times := range h.faults {
+		slices.Sort(times)
+	}
+	return h
+}
+
+// Next returns the horizon of a view that shows a write invoked at newest. always is the part that does not depend
+// on the groups, and that no tolerance excuses. Views must come in the order of their requests.
+func (h *horizons) Next(v facts.View, newest time.Duration) (always, owed listHorizon) {
+	always = listHorizon{min(newest, h.shownBefore(v, newest)), "the node shows a write that was sent after that"}
+	if v.Call == model.Query && v.Read == model.ReadLinearizable && v.Asked >= always.At {
+		always = listHorizon{v.Asked, "the read is linearizable"}
+	}
+	if at := h.Groups.Horizon(v); at >= always.At && h.Groups.Member(v) {
+		return always, listHorizon{at, "no fault excuses the delay"}
+	}
+	return always, always
+}
+
+// shownBefore records a view, and returns the newest write that the node's process showed applyGrace or more before.
+func (h *horizons) shownBefore(v facts.View, newest time.Duration) time.Duration {
+	at := facts.Place{Service: v.Service, Node: v.Node}
+	p := h.shown[at]
+	if p == nil || h.suffered(v.Node, facts.Span{From: p.asked, To: v.Answered}) {
+		p = &progress{}
+		h.shown[at] = p
+	}
+	p.recent = slices.DeleteFunc(p.recent, func(w shownWrite) bool {
+		old := w.answered+facts.ApplyGrace <= v.Asked
+		if old {
+			p.newest = max(p.newest, w.invoked)
+		}
+		return old
+	})
+	p.asked, p.recent = v.Asked, append(p.recent, shownWrite{v.Answered, newest})
+	return p.newest
+}
+
+// suffered reports whether a fault of a node's own was injected during a period.
+func (h *horizons) suffered(node string, during facts.Span) bool {
+	faults := h.faults[node]
+	next, _ := slices.BinarySearch(faults, during.From)
+	return next < len(faults) && faults[next] <= during.To
+}

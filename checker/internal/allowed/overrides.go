@@ -1,0 +1,102 @@
+package allowed
+
+import (
+	"slices"
+	"time"
+
+	"muster/checker/internal/history"
+	"muster/internal/base/facts"
+	"muster/model"
+)
+
+// overridesAt returns the overrides that an instance can have in a period. nil stands for none.
+func (m *Model) overridesAt(i *Instance, read Reading) []*facts.Action {
+	return m.overridesBefore(i, read, facts.Never)
+}
+
+// overridesBefore is overridesAt without the updates that were sent from a moment on.
+func (m *Model) overridesBefore(i *Instance, read Reading, sent time.Duration) (all []*facts.Action) {
+	writes, none := i.Overrides.Possible(read)
+	writes = slices.DeleteFunc(writes, func(w *facts.Action) bool { return w.Invoked >= sent })
+	for _, w := range writes {
+		if read.Shows != nil || !m.outlived(i, w, read.From) {
+			all = append(all, m.resultsOf(i, w)...)
+		}
+		replaced := !m.retains && i.writtenSince(w, read.To)
+		none = none || i.vacant.mayExpire(0, facts.Span{From: m.Replicated(w.Invoked), To: read.To}) || replaced ||
+			slices.ContainsFunc(m.Services[i.ID.Service].Settings.Writes, func(a facts.Action) bool {
+				return a.Call == model.DeleteService && a.Invoked <= read.To && a.Effective() >= w.Invoked
+			})
+	}
+	if none {
+		all = append(all, nil)
+	}
+	return all
+}
+
+// resultsOf returns the overrides that an update can leave. A partial one keeps parts of the override that its node
+// had, and that node may lag like one that answers a list.
+func (m *Model) resultsOf(i *Instance, update *facts.Action) []*facts.Action {
+	if len(update.Kept) == 0 {
+		return []*facts.Action{update}
+	}
+	if i.partial[update] != nil {
+		return i.partial[update]
+	}
+	handled := facts.View{
+		Service: i.ID.Service, Client: update.Client, Node: update.Node, Call: model.Query,
+		Asked: update.Invoked, Answered: min(update.Effective(), m.Times.End),
+	}
+	var results []*facts.Action
+	merged := m.overridesBefore(i, reading(m.Groups, handled, false), update.Invoked)
+	for n, later := range i.Overrides.Writes {
+		if later.Invoked > update.Invoked && later.Invoked < update.Effective() { // it may have overtaken the update
+			merged = append(merged, &i.Overrides.Writes[n])
+		}
+	}
+	for _, earlier := range merged {
+		result, had := *update, model.Instance{Weight: 1, Enabled: true}
+		if earlier != nil {
+			had = earlier.Instance
+		}
+		result.Instance = update.Instance.Keeping(had, update.Kept)
+		if !slices.ContainsFunc(results, func(r *facts.Action) bool {
+			return history.SameInstance(r.Instance, result.Instance)
+		}) {
+			results = append(results, &result)
+		}
+	}
+	if i.partial == nil {
+		i.partial = map[*facts.Action][]*facts.Action{}
+	}
+	i.partial[update] = results
+	return results
+}
+
+// writtenSince reports whether another write that was sent by a moment may have followed an override.
+func (i *Instance) writtenSince(override *facts.Action, by time.Duration) bool {
+	last := facts.Sent(i.Published.Writes, by) - 1
+	endedLater := last >= 0 && i.Published.returned[last] >= override.Invoked
+	stillOpen := len(i.Published.open) > 0 && i.Published.open[0] <= last
+	return endedLater || stillOpen
+}
+
+// outlived reports whether an override must have expired by a moment, because its instance was certainly gone for long
+// enough.
+func (m *Model) outlived(i *Instance, override *facts.Action, by time.Duration) bool {
+	if !override.Acknowledged() || by-override.Returned < m.Bounds.UnusedOverride {
+		return false
+	}
+	writes := i.Published.Writes
+	for _, off := range writes[facts.Sent(writes, override.Returned):] {
+		if off.Returned+m.Bounds.UnusedOverride >= by {
+			break
+		}
+		gone := facts.Span{From: off.Returned + 2*m.Sync(off.Returned), To: off.Returned + m.Bounds.UnusedOverride}
+		if off.Call == model.Deregister && off.Invoked > m.Due(*override) && gone.To < by &&
+			m.Calm(facts.Span{From: off.Invoked, To: gone.To}) && i.absent(gone) {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,45 @@
+package allowed
+
+import (
+	"slices"
+
+	"muster/checker/internal/reach"
+	"muster/internal/base/facts"
+	"muster/model"
+)
+
+// Pair is two viewers of a service. committed is set if they are compared on something that a majority must commit.
+type Pair struct {
+	Viewers   [2]string
+	Service   model.Service
+	Committed bool
+}
+
+// Together returns the periods in which two viewers must agree: two nodes in one stable group, or a subscriber with any
+// viewer while the cluster is calm.
+func (m *Model) Together(p Pair) []facts.Span {
+	if all, cached := m.pairs[p]; cached {
+		return all
+	}
+	a, knownA := m.Numbers[p.Viewers[0]]
+	b, knownB := m.Numbers[p.Viewers[1]]
+	var all, behind []facts.Span
+	for _, viewer := range p.Viewers {
+		if _, known := m.Numbers[viewer]; !known {
+			behind = facts.Joined(slices.Concat(behind, m.CatchingUp(viewer, p.Service), m.ClientLosses))
+		}
+	}
+	for _, period := range m.Periods(func(e *reach.Epoch) bool {
+		if knownA && knownB {
+			canAgree := !p.Committed || e.Commits(a)
+			return e.Stable.Has(a) && e.Reach[a].Has(b) && canAgree
+		}
+		runsA := !knownA || e.Running.Has(a)
+		runsB := !knownB || e.Running.Has(b)
+		return e.Calm && runsA && runsB
+	}) {
+		all = append(all, period.Without(behind)...)
+	}
+	m.pairs[p] = all
+	return all
+}

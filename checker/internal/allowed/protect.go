@@ -1,0 +1,39 @@
+package allowed
+
+import "muster/internal/base/facts"
+
+// Protect applies a service's protect threshold to the checks of a list. Nacos lists all instances as healthy if the
+// share of the healthy ones is at most the threshold.
+func (m *Model) Protect(s *Service, l *List, checks []Check) {
+	maxHealthy := len(l.Listed)
+	for n := range checks {
+		// An instance that should be gone may have either health. Its own check reports it, or counts its excuse.
+		if c := &checks[n]; c.Shown != nil && len(c.Allowed.Writes) > 0 {
+			switch healthy, unhealthy := c.health(c.Allowed); {
+			case !unhealthy:
+				l.SurelyHealthy++
+			case !healthy:
+				maxHealthy--
+			}
+		}
+	}
+	read := l.committed
+	if l.Sampled { // a change of the threshold is not pushed
+		read.Shows = func(facts.Action) bool { return false }
+	}
+	// The list need not hold all that counts: Nacos 1.x counts disabled instances too.
+	partial := l.Filter.HealthyOnly || m.Nacos1
+	may, must := false, !partial
+	for _, settings := range s.SettingsAt(read) {
+		reached := func(healthy int) bool {
+			return settings != nil && float32(healthy)/float32(len(l.Listed)) <= float32(settings.ProtectThreshold)
+		}
+		reachedUnseen := settings != nil && partial && settings.ProtectThreshold > 0
+		may = may || reached(l.SurelyHealthy) || reachedUnseen
+		must = must && reached(maxHealthy)
+	}
+	l.mustProtect = must
+	for n := range checks {
+		checks[n].Allowed.MayProtect = may
+	}
+}

@@ -1,0 +1,58 @@
+package allowed
+
+import (
+	"slices"
+
+	"muster/checker/internal/reach"
+	"muster/internal/base/facts"
+)
+
+// LoseIf adds the states of an instance whose signs of life did not arrive.
+func (s *States) LoseIf(lost bool) {
+	if lost {
+		s.Heard.From = reach.LongAgo
+	}
+}
+
+// Ignoring returns a reading that need not show the lost writes. nil stands for all.
+func (c *Check) Ignoring(read Reading, lost func(facts.Action) bool) Reading {
+	return Reading{read.Span, func(w facts.Action) bool {
+		if lost == nil {
+			return false
+		}
+		required := read.Shows == nil || read.Shows(w)
+		return required && !lost(w)
+	}}
+}
+
+// Undo adds the states that the list may show if some writes were lost.
+func (c *Check) Undo(s *States, lost func(facts.Action) bool) {
+	s.Add(c.Instance.Published.Possible(c.Ignoring(c.List.Read, lost)))
+}
+
+// AddSent adds some of the writes that were sent before the list's answer.
+func (c *Check) AddSent(s *States, chosen func(*facts.Action) bool) {
+	s.Writes = slices.Clip(s.Writes)
+	for n := range c.SentBy() {
+		if chosen(&c.Instance.Actions[n]) {
+			s.Writes = append(s.Writes, &c.Instance.Actions[n])
+		}
+	}
+}
+
+// AddPastOverrides adds every override that the instance has ever had.
+func (c *Check) AddPastOverrides(s *States) {
+	s.Overrides = append(c.Model.overridesAt(c.Instance, c.Ignoring(c.List.committed, nil)), s.Overrides...)
+}
+
+// AddPast adds every state that the instance has ever had, with either health, and also listed twice.
+func (c *Check) AddPast(s *States) {
+	c.Undo(s, func(facts.Action) bool { return true })
+	c.AddPastOverrides(s)
+	s.Heard, s.MayProtect, s.Twice = facts.Span{From: reach.LongAgo, To: facts.Never}, true, true
+}
+
+// SentBy returns the instance's actions that were sent before the list was answered.
+func (c *Check) SentBy() []facts.Action {
+	return c.Instance.Actions[:facts.Sent(c.Instance.Actions, c.List.Answered)]
+}

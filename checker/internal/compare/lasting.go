@@ -1,0 +1,159 @@
+package compare
+
+import (
+	"slices"
+	"time"
+
+	"muster/checker/internal/allowed"
+	"muster/checker/internal/conclude"
+	"muster/checker/internal/history"
+	"muster/checker/internal/reach"
+	"muster/internal/base/facts"
+	"muster/model"
+)
+
+// EphemeralDifferences returns the differences between all viewers of ephemeral instances.
+func EphemeralDifferences(in history.Input) []Difference {
+	type key struct{}
+	return history.Cached(in, key{}, func(in history.Input) []Difference {
+		r := in.Record(true)
+		return withoutProtection(allowed.Of(in),
+			Differences(r.Observed(), r.Actions, 0, in.Bounds.Sync, history.LookAll),
+			r.Actions)
+	})
+}
+
+// withoutProtection cuts the differences that the protect threshold may explain at each write to their service. The
+// threshold lists all instances as healthy when too few are. So a write of another instance, or of the threshold,
+// changes the health that this instance is listed with:
+//
+//	b is registered   ====  ====  ====
+//	n1 lists a            ↑     ↑        as healthy, because no instance is
+//	n2 lists a          ↑     ↑     ↑    as unhealthy, beside b
+func withoutProtection(m *allowed.Model, all []Difference, actions []facts.Action) (found []Difference) {
+	changing := ServiceWrites(m, actions)
+	for _, d := range all {
+		if !d.Protected {
+			found = append(found, d)
+			continue
+		}
+		for _, d.Span = range d.Span.Without(changing[d.ID.Service]) {
+			found = append(found, d)
+		}
+	}
+	return found
+}
+
+// ServiceWrites returns the merged spans of the writes to each service and its instances.
+func ServiceWrites(m *allowed.Model, actions []facts.Action) map[model.Service][]facts.Span {
+	changing := map[model.Service][]facts.Span{}
+	for id, spans := range changingTimes(actions, 0) {
+		changing[id.Service] = append(changing[id.Service], spans...)
+	}
+	for name, s := range m.Services {
+		for _, a := range s.Settings.Writes {
+			changing[name] = append(changing[name], facts.Span{From: a.Invoked, To: a.Returned})
+		}
+		changing[name] = facts.Joined(changing[name])
+	}
+	return changing
+}
+
+// Lasting returns the differences that lasted longer than Bounds.Sync, and into a period in which their viewers had to
+// agree. The time that a group has to converge counts towards that length.
+func Lasting(m *allowed.Model, all []Difference) (found []Difference) {
+	for _, d := range all {
+		if d.Span.Length() <= m.Bounds.Sync {
+			continue
+		}
+		for _, period := range d.Span.Among(
+			m.Together(allowed.Pair{Viewers: d.Nodes, Service: d.ID.Service, Committed: m.DependsOnCommits(d.ID)})) {
+			part := d
+			part.Span = facts.Span{From: max(d.Span.From, period.From-m.Bounds.Converge), To: min(d.Span.To, period.To)}
+			part.Owed = max(part.Span.From, period.From)
+			if part.Span.Length() > m.Sync(part.Span.From) && part.Span.To > part.Owed {
+				found = append(found, part)
+			}
+		}
+	}
+	return found
+}
+
+// ConvergedAt returns when the views converged after the last fault, ignoring changes younger than Bounds.Sync.
+// observed must start at the end of that fault.
+func ConvergedAt(in history.Input, observed []facts.View, t reach.Times) time.Duration {
+	type key struct{}
+	return history.Cached(in, key{}, func(in history.Input) time.Duration {
+		at := t.Healed
+		for _, d := range Differences(observed, in.Record(true).Actions, in.Bounds.Sync, 0, history.Look) {
+			if d.Span.From <= t.Settled || d.Span.Length() > in.Bounds.Sync {
+				at = max(at, d.Span.To)
+			}
+		}
+		return at
+	})
+}
+
+// Comparable counts the instances that could be compared, those among them that could be after the last fault, and all
+// listed ones. That requires a viewer and a node that must agree, and are observed for longer than Bounds.Sync with no
+// write of the instance in flight. The lists of such periods count as judged. A sole survivor agrees with itself.
+func Comparable(
+	m *allowed.Model, observed []facts.View, actions []facts.Action, coverage *conclude.Counter,
+) (instances, late, listed int) {
+	changing, survivors := changingTimes(actions, 0), m.Named(m.Survivors())
+	ofService, services := facts.ByService(observed)
+	for _, service := range services {
+		ofNode, viewers := facts.ByNode(ofService[service])
+		var all []facts.Span
+		for _, viewer := range viewers {
+			var own []facts.Span
+			for _, node := range m.Nodes {
+				a, b := ofNode[viewer], ofNode[node]
+				needsPeer := viewer == node && !slices.Equal(survivors, []string{node})
+				if len(b) == 0 || needsPeer {
+					continue
+				}
+				common := facts.Span{From: max(a[0].Asked, b[0].Asked), To: min(a[len(a)-1].Answered,
+					b[len(b)-1].Answered)}
+				own = append(own, common.Within(
+					m.Together(allowed.Pair{Viewers: [2]string{viewer, node}, Service: service, Committed: false}))...)
+			}
+			own = facts.Joined(own)
+			for _, v := range ofNode[viewer] {
+				coverage.Count(len(v.During().Among(own)) > 0)
+			}
+			all = append(all, own...)
+		}
+		all = facts.Joined(all)
+		for _, key := range history.ListedKeys(ofService[service]) {
+			comparable := func(periods []facts.Span) bool {
+				return slices.ContainsFunc(periods, func(p facts.Span) bool {
+					return slices.ContainsFunc(p.Without(changing[facts.InstanceID{Service: service, Key: key}]),
+						func(s facts.Span) bool { return s.Length() > m.Sync(s.From) })
+				})
+			}
+			listed++
+			if comparable(all) {
+				instances++
+			}
+			if comparable(facts.Span{From: m.Times.Settled, To: facts.Never}.Within(all)) {
+				late++
+			}
+		}
+	}
+	return instances, late, listed
+}
+
+// changingTimes returns, for each instance, the merged spans of its writes, each extended by after.
+func changingTimes(actions []facts.Action, after time.Duration) map[facts.InstanceID][]facts.Span {
+	changing := map[facts.InstanceID][]facts.Span{}
+	for _, a := range actions {
+		if a.Call != model.Heartbeat {
+			changing[a.ID] = append(changing[a.ID], facts.Span{From: a.Invoked, To: a.Returned + after})
+		}
+	}
+	for id, spans := range changing {
+		changing[id] = facts.Joined(spans)
+	}
+	return changing
+}

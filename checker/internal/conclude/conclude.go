@@ -1,0 +1,43 @@
+package conclude
+
+import (
+	"fmt"
+	"regexp"
+
+	"muster/internal/base/verdict"
+)
+
+// About sets the Subject of a verdict.
+func About(v verdict.Verdict, subject string) verdict.Verdict {
+	v.Subject = subject
+	return v
+}
+
+// MaxEvidence is how many pieces of evidence a verdict carries at most.
+const MaxEvidence = 10
+
+func Holds(v verdict.Verdict, reason string, arguments ...any) verdict.Verdict {
+	return concluded(v, verdict.Holds, "", reason, arguments...)
+}
+
+func Violated(v verdict.Verdict, cause verdict.Cause, reason string, arguments ...any) verdict.Verdict {
+	return concluded(v, verdict.Violated, cause, reason, arguments...)
+}
+
+func Undecided(v verdict.Verdict, cause verdict.Cause, reason string, arguments ...any) verdict.Verdict {
+	return concluded(v, verdict.Undecided, cause, reason, arguments...)
+}
+
+// verbs matches fmt verbs.
+var verbs = regexp.MustCompile(`%[-+# 0-9.]*[a-zA-Z]`)
+
+func concluded(
+	v verdict.Verdict, outcome verdict.Outcome, cause verdict.Cause, reason string, arguments ...any,
+) verdict.Verdict {
+	v.Outcome, v.Reason, v.Wording = outcome, fmt.Sprintf(reason, arguments...), verbs.ReplaceAllString(reason, "…")
+	v.Cause = cause
+	if len(v.Evidence) > MaxEvidence {
+		v.Evidence = v.Evidence[:MaxEvidence]
+	}
+	return v
+}

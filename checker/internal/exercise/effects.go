@@ -1,0 +1,139 @@
+package exercise
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+
+	"muster/checker/internal/conclude"
+	"muster/checker/internal/history"
+	"muster/internal/base/facts"
+	"muster/internal/base/verdict"
+	"muster/internal/base/words"
+	"muster/model"
+	"muster/model/run"
+)
+
+// noEffect describes a step of the plan that was skipped or changed nothing.
+func noEffect(s run.Injection) shortfall {
+	if s.Skipped != "" {
+		return shortfallf(verdict.CauseFaultSkipped, string(s.Kind), s.At, "%s at %s was not injected: %s",
+			s.Text, words.Seconds(s.At), s.Skipped)
+	}
+	return shortfallf(verdict.CauseFaultIdle, string(s.Kind), s.At, "%s at %s had no effect: %s",
+		s.Text, words.Seconds(s.At), s.Evidence)
+}
+
+// idleSteps returns the steps that had to have an effect and had none. An optional fault need not, and in a plan that
+// has one, an undo may find nothing to undo.
+func idleSteps(in history.Input) (idle []run.Injection) {
+	var optional []bool
+	for _, step := range in.Scenario().Plan {
+		optional = append(optional, step.Fault.Optional)
+	}
+	for i, s := range in.Plan.Strikes {
+		switch {
+		case i < len(optional) && optional[i], s.Ends() && slices.Contains(optional, true):
+		case s.Skipped == "" && !s.Bit, s.Skipped != "" && !excused(in.Run, s):
+			idle = append(idle, s)
+		}
+	}
+	return idle
+}
+
+// excused reports whether skipping a fault leaves the run meaningful. The live stage may skip what it cannot do: its
+// processes share one clock and cannot lose power. Skipping an undo hides nothing either: a missing fault is judged on
+// its own, and one that continues counts as lasting to the end.
+func excused(r run.Run, s run.Injection) bool {
+	return s.Ends() || r.Stage == "live" && facts.Unsupported(s)
+}
+
+// exposure returns the period in which a call meets a fault: while the fault is active. A fault that is instantaneous
+// or ends a program shows in the recovery after it, too, and a permanent one until the end.
+func exposure(in history.Input, s run.Injection) facts.Span {
+	during := facts.Span{From: s.At, To: cmp.Or(s.Until, facts.Never)}
+	switch {
+	case s.Until == 0 || s.Kind.Fault().Stays:
+		during.To = facts.Never
+	case !s.Kind.Lasts() || facts.NeedsBoot(s.Kind):
+		during.To += in.Bounds.Converge
+	}
+	return during
+}
+
+// observers matches the clients that only poll the nodes for the checkers, in the loads of registries and of stores.
+var observers = regexp.MustCompile(`^(observer|auditor|reader|inspector)`)
+
+// unmet returns the faults that no client's call overlapped. Heartbeats count, and so does every step of a script.
+// Observers do not: they continue after the clients have stopped.
+func unmet(in history.Input, faults []run.Injection) []run.Injection {
+	scripted := map[string]bool{}
+	load, _ := in.Load()
+	for _, s := range load.Scripted {
+		scripted[s.Name] = true
+	}
+	return slices.DeleteFunc(slices.Clone(faults), func(s run.Injection) bool {
+		period := exposure(in, s)
+		return slices.ContainsFunc(in.Operations(), func(o *model.Operation) bool {
+			client := o.Invoked.Client
+			if o.Invoked.T > period.To || period.From > o.Completed.T {
+				return false
+			}
+			observes := o.Invoked.Call == model.Observe || observers.MatchString(client)
+			return scripted[client] || !observes
+		})
+	})
+}
+
+// noneMet returns a shortfall if there are faults, and no client's call met any.
+func noneMet(faults, unmet []run.Injection) []shortfall {
+	if len(faults) == 0 || len(unmet) < len(faults) {
+		return nil
+	}
+	return []shortfall{shortfallf(verdict.CauseFaultUnmet, "", faults[0].At,
+		"no client call met a fault (the first was %s at %s); the observers' polls do not count",
+		faults[0].Text, words.Seconds(faults[0].At))}
+}
+
+// unmetText names the faults that no call met, as the end of a reason.
+func unmetText(unmet []run.Injection) string {
+	if len(unmet) == 0 {
+		return ""
+	}
+	text := fmt.Sprintf("; no client call met %s at %s", unmet[0].Text, words.Seconds(unmet[0].At))
+	if len(unmet) > 1 {
+		text += ", or " + words.Counted(len(unmet)-1, "later fault")
+	}
+	return text
+}
+
+// WithSkipped keeps a verdict that holds from looking like a pass under faults that were not injected. It is undecided
+// if none was, and otherwise names the skipped ones.
+func WithSkipped(plan run.Plan, v verdict.Verdict) verdict.Verdict {
+	effective, idle := facts.FaultsByEffect(plan)
+	var skipped []string
+	var first run.Injection
+	for _, s := range idle {
+		if s.Skipped == "" {
+			continue
+		}
+		if len(skipped) == 0 {
+			first = s
+		}
+		skipped = append(skipped, fmt.Sprintf("%s at %s", s.Text, words.Seconds(s.At)))
+	}
+	const maxNamed = 3
+	switch {
+	case v.Outcome != verdict.Holds || len(skipped) == 0:
+	case len(skipped) == len(effective)+len(idle):
+		v = conclude.Undecided(v, verdict.CauseFaultSkipped, "%s; without any fault, %s", noEffect(first).Text,
+			v.Reason)
+	case len(skipped) > maxNamed:
+		skipped = append(skipped[:maxNamed], words.Counted(len(skipped)-maxNamed, "other fault"))
+		fallthrough
+	default:
+		v.Reason += "; not injected, and so not judged: " + words.ListOf(skipped)
+	}
+	return v
+}

@@ -1,0 +1,71 @@
+package figures
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"muster/checker/internal/conclude"
+	"muster/checker/internal/history"
+	"muster/internal/base/facts"
+	"muster/internal/base/verdict"
+	"muster/internal/base/words"
+)
+
+// This file measures the impacts that elections show.
+
+// LeaderlessPeriods returns the times without a leader that lasted into the clients' calls.
+func LeaderlessPeriods(in history.Input) []facts.Vacancy {
+	began, end := time.Duration(0), in.End()
+	for _, o := range in.Operations() {
+		if _, ok := facts.KindOf(o.Invoked); ok {
+			began = o.Invoked.T
+			break
+		}
+	}
+	return slices.DeleteFunc(facts.Vacancies(in.Events, in.Plan, in.LastMembers()), func(v facts.Vacancy) bool {
+		shutDown := v.New == "" && !v.Forced && v.Span.From > end-facts.Noticeable // as real processes are in the end
+		return v.Span.To < began || shutDown
+	})
+}
+
+// withLeader says why a run shows no elections.
+func withLeader(in history.Input) conclude.Doubt {
+	if len(history.LeaderEvents(in.Events)) == 0 {
+		return conclude.Doubtf(verdict.CauseUnsupported,
+			"no node reported that it is the leader; remove this objective if the system "+
+				"has none")
+	}
+	return conclude.Doubt{}
+}
+
+func electionCount(in history.Input, i *verdict.Impact) conclude.Doubt {
+	for _, v := range LeaderlessPeriods(in) {
+		if v.New == "" || v.Resumed {
+			continue
+		}
+		i.Value++
+		if i.Worst == nil {
+			i.Worst = &verdict.Evidence{T: v.Span.To, Node: v.New,
+				Text: fmt.Sprintf("%s won the first at %s", v.New, words.Tenths(v.Span.To))}
+		}
+	}
+	return withLeader(in)
+}
+
+func longestVacancy(in history.Input, i *verdict.Impact) conclude.Doubt {
+	for _, v := range LeaderlessPeriods(in) {
+		i.AtLeast = i.AtLeast || v.New == ""
+		raise(i, min(v.Span.To, in.End())-v.Span.From, func() verdict.Evidence {
+			ending := "nobody was elected until the end"
+			if v.Resumed {
+				ending = "resumed at " + words.Tenths(v.Span.To)
+			} else if v.New != "" {
+				ending = fmt.Sprintf("%s was elected at %s", v.New, words.Tenths(v.Span.To))
+			}
+			return verdict.Evidence{T: v.Span.From, Node: v.Old,
+				Text: fmt.Sprintf("%s ceased to lead at %s, and %s", v.Old, words.Tenths(v.Span.From), ending)}
+		})
+	}
+	return withLeader(in)
+}

@@ -1,0 +1,358 @@
+package figures
+
+import (
+	"cmp"
+	"iter"
+	"slices"
+	"sort"
+	"strings"
+	"time"
+
+	"muster/checker/internal/allowed"
+	"muster/checker/internal/history"
+	"muster/checker/internal/reach"
+	"muster/internal/base/facts"
+	"muster/model"
+)
+
+// Followed returns what clients saw of each instance.
+func Followed(in history.Input) *facts.Lists {
+	type key struct{}
+	return history.Cached(in, key{}, followLists)
+}
+
+func followLists(in history.Input) *facts.Lists {
+	all := &facts.Lists{
+		Live: map[facts.InstanceID][]facts.Span{}, Owners: map[facts.InstanceID]string{},
+		Held: heldLists(in, in.Record(true).Views),
+	}
+	followEphemeral(all, in)
+	followPersistent(all, in)
+	for _, lapses := range [][]facts.Lapse{all.Lapses, all.Overdue, all.DeadHealthy, all.Outdated} {
+		slices.SortFunc(lapses, func(a, b facts.Lapse) int {
+			return cmp.Or(cmp.Compare(a.Span.From, b.Span.From), facts.CompareIDs(a.ID, b.ID),
+				strings.Compare(a.Holder, b.Holder), cmp.Compare(a.Flaw, b.Flaw), cmp.Compare(a.Span.To, b.Span.To))
+		})
+	}
+	return all
+}
+
+// heldLists groups lists by service and holder. It omits the lists of nodes that were not members then.
+func heldLists(in history.Input, views []facts.View) map[model.Service]map[string][]*facts.View {
+	members := reach.Of(in)
+	held := map[model.Service]map[string][]*facts.View{}
+	for i := range views {
+		if v := &views[i]; members.Member(*v) {
+			if held[v.Service] == nil {
+				held[v.Service] = map[string][]*facts.View{}
+			}
+			held[v.Service][v.Node] = append(held[v.Service][v.Node], v)
+		}
+	}
+	for _, holders := range held {
+		for _, lists := range holders {
+			slices.SortStableFunc(lists, func(a, b *facts.View) int { return cmp.Compare(a.Answered, b.Answered) })
+		}
+	}
+	return held
+}
+
+func followEphemeral(all *facts.Lists, in history.Input) {
+	end, g := in.End(), reach.Of(in)
+	actions, ids := in.Record(true).ByInstance()
+	offs, absent, heartbeats := deregistrationAttempts(in), clientAbsences(in, end), heartbeatAttempts(in)
+	holders := holdersOf(in, all.Held)
+	for _, id := range ids {
+		own := actions[id]
+		first := slices.IndexFunc(own, func(a facts.Action) bool { return a.Call == model.Register })
+		if first < 0 {
+			continue
+		}
+		owner := own[first].Client
+		all.Owners[id] = owner
+		absent := absent
+		if g.Load.Variety.Lapses && !g.UsesConnection(owner) {
+			absent = withLapses(in, absent, owner, own, heartbeatGaps(own, offs[id], heartbeats[id], end))
+		}
+		exact := life{gone: facts.Joined(gonePeriods(own, end, 0))}
+		late := life{gone: facts.Joined(append(gonePeriods(own, end, in.Bounds.Sync),
+			expiredPeriods(own, absent[owner], in.Bounds)...))}
+		if !allowed.Disabled(own) {
+			exact.live = livePeriods(own, offs[id], absent, end, 0)
+			late.live = livePeriods(own, offs[id], absent, end, in.Bounds.Sync)
+			all.Live[id] = late.live
+		}
+		if g.UsesConnection(owner) { // the connection is its sign of life, and outlasts a failed deregistration
+			exact.dead = deadPeriods(own, absent[owner], nil, nil, exact.gone, end)
+		} else {
+			exact.dead = deadPeriods(own, absent[owner], offs[id], heartbeats[id], exact.gone, end)
+		}
+		if len(holders[id.Service]) > 0 {
+			all.Deaths, all.Deregistrations = all.Deaths+len(exact.dead), all.Deregistrations+len(exact.gone)
+		}
+		versions := versionsOf(own)
+		for _, h := range holders[id.Service] {
+			if len(versions) > 1 {
+				for l, before := range h.follow(id, versions.rule(id)) {
+					periodOf := versions.periodOf(id)
+					all.Outdated = append(all.Outdated, byWrite(h.fitted(l, before, periodOf), periodOf)...)
+				}
+			}
+			h.addLapses(all, id, exact.rule(id), late.rule(id), exact.periodOf(id))
+			if len(exact.dead)+len(exact.gone) > 0 {
+				h.addDeadHealthy(all, id, facts.Joined(slices.Concat(exact.dead, exact.gone)), exact.dead)
+			}
+		}
+	}
+	for service, ofService := range holders {
+		for _, h := range ofService {
+			h.addDuplicates(all, service)
+		}
+	}
+}
+
+func followPersistent(all *facts.Lists, in history.Input) {
+	holders := holdersOf(in, heldLists(in, in.Record(false).Views))
+	for service, ledgers := range allowed.LedgersOf(in.Record(false).ByInstance()) {
+		for _, l := range ledgers.All {
+			for _, h := range holders[service] {
+				known, periodOf := len(all.Lapses), func(v *facts.View) facts.Span { return periodOf(l, v) }
+				h.addLapses(all, l.ID, rule(l, 0), rule(l, in.Bounds.Sync), periodOf)
+				for _, lapse := range all.Lapses[known:] {
+					all.Outdated = append(all.Outdated, byWrite(lapse, periodOf)...)
+				}
+			}
+		}
+	}
+	for _, s := range history.ServersOf(in, in.Record(false)) {
+		for _, h := range holders[s.ID.Service] {
+			h.addDeadHealthy(all, s.ID, s.Down, s.Down)
+		}
+		if len(holders[s.ID.Service]) > 0 {
+			all.ServersDown += len(s.Down)
+		}
+	}
+}
+
+// flawRule returns what is wrong with one instance in a list.
+type flawRule func(*facts.View) facts.Flaw
+
+// finder returns a function that returns an instance's entry in a list, or nil. It first tries the place of the last
+// entry, because consecutive lists rarely differ.
+func finder(key model.InstanceKey) func(*facts.View) *model.Instance {
+	at := 0
+	return func(v *facts.View) *model.Instance {
+		at = v.Next(key, at)
+		if at >= len(v.Listed) {
+			at = v.Next(key, 0)
+			if at == len(v.Listed) {
+				return nil
+			}
+		}
+		return &v.Listed[at]
+	}
+}
+
+// rule judges lists by the writes that were acknowledged a time before they were requested. A linearizable read gets no
+// such allowance.
+func rule(l *allowed.Ledger, allowance time.Duration) flawRule {
+	find := finder(l.ID.Key)
+	return func(v *facts.View) facts.Flaw {
+		horizon, listed := v.Asked-allowance, find(v)
+		if v.Call == model.Query && v.Read == model.ReadLinearizable {
+			horizon = v.Asked
+		}
+		switch {
+		case l.Allows(listed, horizon, v.Answered):
+			return facts.FlawNone
+		case listed == nil:
+			return facts.FlawLost
+		}
+		if due := l.Due(horizon); due != nil && due.Call == model.Deregister {
+			return facts.FlawUndeleted
+		}
+		return facts.FlawOutdated
+	}
+}
+
+// periodOf returns the period from the first acknowledged write that a wrong list fails to show.
+func periodOf(l *allowed.Ledger, v *facts.View) facts.Span {
+	listed := finder(l.ID.Key)(v)
+	first := sort.Search(len(l.Acknowledged), func(i int) bool {
+		return !l.Allows(listed, l.Acknowledged[i].Returned+1, v.Answered)
+	})
+	if first == len(l.Acknowledged) || !l.Allows(listed, 0, v.Answered) && listed != nil { // nobody wrote it
+		return facts.Span{From: v.Answered, To: facts.Never}
+	}
+	return facts.Span{From: l.Acknowledged[first].Returned, To: facts.Never}
+}
+
+// holder is a node or subscriber with its lists of one service.
+type holder struct {
+	name  string
+	lists []*facts.View
+	// longGap is the longest time between two lists that does not end a lapse. end is the end of the run.
+	longGap, end time.Duration
+}
+
+// holdersOf returns the holders of each service, in any order. Their longGap is Bounds.Sync, or twice the observers'
+// interval or the median one if lists are rare.
+func holdersOf(in history.Input, held map[model.Service]map[string][]*facts.View) map[model.Service][]holder {
+	all, end := map[model.Service][]holder{}, in.End()
+	least := max(in.Bounds.Sync, 2*reach.Of(in).Load.ObserveInterval)
+	for service, holders := range held {
+		for name, lists := range holders {
+			gaps := []time.Duration{0}
+			for i := 1; i < len(lists); i++ {
+				gaps = append(gaps, lists[i].Answered-lists[i-1].Answered)
+			}
+			slices.Sort(gaps)
+			all[service] = append(all[service], holder{name, lists, max(least, 2*facts.Percentile(gaps, 50)), end})
+		}
+	}
+	return all
+}
+
+// addLapses adds the lapses of one instance. exact allows no time to follow a change, and late allows the registry's
+// bounds. PeriodOf returns the period in which the state of a flawed list is wrong.
+func (h holder) addLapses(
+	all *facts.Lists, id facts.InstanceID, exact, late flawRule, periodOf func(*facts.View) facts.Span,
+) {
+	var lateOnes []facts.Span
+	for l, before := range h.follow(id, exact) {
+		l = h.fitted(l, before, periodOf)
+		l.Late = slices.ContainsFunc(l.Lists, func(v *facts.View) bool { return late(v) != facts.FlawNone })
+		if l.Late {
+			lateOnes = append(lateOnes, l.Span)
+		}
+		all.Lapses = append(all.Lapses, l)
+	}
+	if len(lateOnes) == 0 {
+		return
+	}
+	for l := range h.follow(id, late) {
+		l.Since = l.Span.From
+		if whole := l.Span.Among(lateOnes); len(whole) > 0 {
+			l.Since = min(l.Since, whole[0].From)
+		}
+		all.Overdue = append(all.Overdue, l)
+	}
+}
+
+// addDeadHealthy adds the lapses in which an instance was listed as healthy in some periods. Those that do not begin
+// in one of dead follow a deregistration.
+func (h holder) addDeadHealthy(all *facts.Lists, id facts.InstanceID, periods, dead []facts.Span) {
+	find := finder(id.Key)
+	healthy := func(v *facts.View) facts.Flaw {
+		if listed := find(v); listed != nil && listed.Healthy && facts.Within(periods, v.Asked, v.Answered) {
+			return facts.FlawDead
+		}
+		return facts.FlawNone
+	}
+	for l, before := range h.follow(id, healthy) {
+		l = h.fitted(l, before, func(v *facts.View) facts.Span { return v.During().Among(periods)[0] })
+		if !facts.Within(dead, l.Since, l.Since) {
+			l.Flaw = facts.FlawLingering
+		}
+		all.DeadHealthy = append(all.DeadHealthy, l)
+	}
+}
+
+// addDuplicates adds the lapses in which an instance had several entries.
+func (h holder) addDuplicates(all *facts.Lists, service model.Service) {
+	seen, duplicated := map[model.InstanceKey]bool{}, map[model.InstanceKey]bool{}
+	var last []model.Instance
+	sameKey := func(a, b model.Instance) bool { return a.Key() == b.Key() }
+	for _, v := range h.lists {
+		if v.Sampled || slices.EqualFunc(v.Listed, last, sameKey) {
+			continue
+		}
+		clear(seen)
+		for _, i := range v.Listed {
+			if seen[i.Key()] {
+				duplicated[i.Key()] = true
+			}
+			seen[i.Key()] = true
+		}
+		last = v.Listed
+	}
+	for key := range duplicated {
+		for l := range h.follow(facts.InstanceID{Service: service, Key: key}, func(v *facts.View) facts.Flaw {
+			if v.Next(key, v.Next(key, 0)+1) < len(v.Listed) {
+				return facts.FlawTwice
+			}
+			return facts.FlawNone
+		}) {
+			l.Late = true
+			all.Lapses = append(all.Lapses, l)
+		}
+	}
+}
+
+// fitted moves the start of a lapse back to the change that its lists missed, unless the list before it came later or
+// long before. It ends the lapse where its last list ceases to be wrong.
+func (h holder) fitted(l facts.Lapse, before *facts.View, periodOf func(*facts.View) facts.Span) facts.Lapse {
+	l.Since = periodOf(l.Lists[0]).From
+	l.Pending = before == nil || before.Asked < l.Since
+	if before != nil && l.Pending && l.Span.From-before.Answered <= h.longGap {
+		l.Span.From = l.Since
+	}
+	if until := periodOf(l.Lists[len(l.Lists)-1]).To; until < h.end {
+		l.Span.To, l.ToTheEnd = min(l.Span.To, until), false
+	}
+	return l
+}
+
+// byWrite divides a lapse by the first write that its lists fail to show. The lists of an instance that is written
+// often can be behind all the time, although each write appears soon.
+func byWrite(l facts.Lapse, periodOf func(*facts.View) facts.Span) (parts []facts.Lapse) {
+	part, first := l, 0
+	for i, v := range l.Lists {
+		// A period that begins with its list means that nobody wrote what that shows.
+		if since := periodOf(v).From; since > part.Since && since < v.Answered {
+			part.Lists, part.Span.To, part.ToTheEnd = l.Lists[first:i], v.Answered, false
+			parts, part, first = append(parts, part), l, i
+			part.Since, part.Span.From, part.Pending = since, max(since, l.Span.From), true
+		}
+	}
+	part.Lists = l.Lists[first:]
+	return append(parts, part)
+}
+
+// follow yields the lapses of one instance from their first flawed list, each with the list before it or nil. Nothing
+// is known about a long gap between two lists, so it ends a lapse.
+func (h holder) follow(id facts.InstanceID, flawIn flawRule) iter.Seq2[facts.Lapse, *facts.View] {
+	return func(yield func(facts.Lapse, *facts.View) bool) {
+		var open facts.Lapse
+		var before *facts.View
+		for i, v := range h.lists {
+			found := flawIn(v)
+			if open.Flaw != facts.FlawNone {
+				near := v.Answered-open.Span.To <= h.longGap
+				if near {
+					open.Span.To = v.Answered
+				}
+				if near && found.Class() == open.Flaw.Class() {
+					open.Flaw = found
+					continue
+				}
+				open.Lists = open.Lists[:len(open.Lists)-len(h.lists[i:])]
+				if !yield(open, before) {
+					return
+				}
+			}
+			open.Flaw = found
+			if found != facts.FlawNone {
+				open.ID, open.Holder, open.Lists = id, h.name, h.lists[i:]
+				open.Span, before = (facts.Span{From: v.Answered, To: v.Answered}), nil
+				if i > 0 {
+					before = h.lists[i-1]
+				}
+			}
+		}
+		if open.Flaw != facts.FlawNone {
+			open.ToTheEnd = h.end-open.Span.To <= h.longGap
+			yield(open, before)
+		}
+	}
+}

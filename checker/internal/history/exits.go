@@ -1,0 +1,37 @@
+package history
+
+import (
+	"regexp"
+
+	"muster/model/run"
+)
+
+// DataLoss is the part of plan.json about exits that only a tolerance can excuse. Older builds wrote none.
+type DataLoss struct {
+	// Exits lists every exit of a node whose disk was wiped or restored, or lost synced data, while it had no other
+	// fault. These do not end the run.
+	Exits []Exit `json:"exits_after_data_loss,omitempty"`
+	// AfterRepair lists the exits, other than crashes, up to Bounds.Sync after the repair of a disk whose fault had
+	// taken effect. They do not end the run either.
+	AfterRepair []Exit `json:"exits_after_repair,omitempty"`
+}
+
+// Exit is the end of a node's program, with a reason like that of run.End.
+type Exit struct {
+	run.Exit
+	Reason string `json:"reason"`
+}
+
+// crashed matches the reasons that the stages give for an end that a program did not choose: a panic or a fatal error
+// of Go's runtime, a signal, or a status from 129 to 159. Shells report signals in that range, and simulated machines
+// report a trap (134) and an endless loop (152).
+var crashed = regexp.MustCompile(`^(exit status 2, (panic|fatal error): |signal: |exit status 1(29|[345]\d)\b)`)
+
+// Crashed reports whether the program ended without choosing to, as by a panic or a signal.
+func (e Exit) Crashed() bool { return crashed.MatchString(e.Reason) }
+
+// runtimeError matches the crashes that no program means as its answer to an error, unlike a panic with that error.
+var runtimeError = regexp.MustCompile(`^exit status 2, (panic: runtime error|fatal error): `)
+
+// RuntimeError reports whether Go's runtime has ended the program, as for a nil pointer.
+func (e Exit) RuntimeError() bool { return runtimeError.MatchString(e.Reason) }

@@ -1,0 +1,62 @@
+package history
+
+import (
+	"slices"
+
+	"muster/model/run"
+)
+
+// FirstMembers returns the members with which a run began.
+func (in Input) FirstMembers() []string {
+	if len(in.History.Header.Nodes) > 0 {
+		return in.History.Header.Nodes
+	}
+	return in.Run.Nodes()
+}
+
+// LastMembers returns the cluster's members at the end of the run.
+func (in Input) LastMembers() []string {
+	names := in.FirstMembers()
+	for _, injection := range in.Plan.Strikes {
+		if injection.Skipped != "" {
+			continue
+		}
+		switch injection.Kind {
+		case run.KindAddNode, run.KindRelistNode:
+			names = append(slices.Clone(names), injection.Machines...)
+		case run.KindRemoveNode, run.KindUnlistNode:
+			names = slices.DeleteFunc(slices.Clone(names), func(name string) bool {
+				return slices.Contains(injection.Machines, name)
+			})
+		case run.KindReplaceNode: // the old node, then the new one
+			goes := injection.Machines[:min(1, len(injection.Machines))]
+			names = slices.DeleteFunc(slices.Clone(names), func(name string) bool {
+				return slices.Contains(goes, name)
+			})
+			names = append(names, injection.Machines[len(goes):]...)
+		}
+	}
+	return names
+}
+
+// LeaderEvents returns the events in which a node became leader.
+func LeaderEvents(events []run.NodeEvent) []run.NodeEvent {
+	return slices.DeleteFunc(Leaderships(events), func(e run.NodeEvent) bool { return !Leads(e) })
+}
+
+// Leaderships returns the events in which a node became leader, or in which the latest such node stepped down.
+func Leaderships(events []run.NodeEvent) (all []run.NodeEvent) {
+	for _, e := range events {
+		if e.Name != run.EventRaftState {
+			continue
+		}
+		last := len(all) - 1
+		ofLeader := last >= 0 && Leads(all[last]) && all[last].Machine == e.Machine
+		if Leads(e) || ofLeader {
+			all = append(all, e)
+		}
+	}
+	return all
+}
+
+func Leads(e run.NodeEvent) bool { return e.Text("state") == "leader" }

@@ -1,0 +1,95 @@
+package history
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"muster/internal/base/facts"
+	"muster/model"
+)
+
+func recordOf(operations []*model.Operation, ephemeral bool) facts.Record {
+	of := slices.DeleteFunc(slices.Clone(operations), func(o *model.Operation) bool {
+		return o.Invoked.Ephemeral != ephemeral
+	})
+	r := facts.Record{Views: make([]facts.View, 0, len(of))}
+	for _, o := range of {
+		switch o.Invoked.Call {
+		case model.Query, model.Observe:
+			if o.Completed.Phase == model.OK {
+				r.Views = append(r.Views, ViewOf(o))
+			}
+		case model.Select:
+			if o.Completed.Phase == model.OK {
+				r.Selections = append(r.Selections, ViewOf(o))
+			}
+		case model.Register, model.Deregister, model.Update, model.Heartbeat:
+			if o.Completed.Phase != model.Fail && o.Invoked.Instance != nil {
+				r.Actions = append(r.Actions, ActionOf(o))
+			}
+		}
+	}
+	return r
+}
+
+func ViewOf(o *model.Operation) facts.View {
+	return facts.View{
+		Service: o.Invoked.Service, Client: o.Invoked.Client, Op: o.Invoked.Op, Node: NodeOf(o), Call: o.Invoked.Call,
+		Read: o.Invoked.Read, Asked: o.Invoked.T, Answered: max(o.Invoked.T, o.Completed.T),
+		Listed: inClusters(o.Completed.Instances), Filter: o.Invoked.Filter,
+	}.Summarized()
+}
+
+func ActionOf(o *model.Operation) facts.Action {
+	var instance model.Instance
+	if o.Invoked.Instance != nil {
+		instance = InCluster(*o.Invoked.Instance)
+	}
+	return facts.Action{
+		ID: facts.InstanceID{Service: o.Invoked.Service, Key: instance.Key()}, Call: o.Invoked.Call, Instance: instance,
+		Settings: o.Invoked.Settings, Kept: o.Invoked.Names,
+		Client: o.Invoked.Client, Op: o.Invoked.Op, Node: NodeOf(o),
+		Invoked: o.Invoked.T, Returned: max(o.Invoked.T, o.Completed.T), Phase: o.Completed.Phase,
+	}
+}
+
+// NodeOf returns the node that answered an operation, or else the one that was asked.
+func NodeOf(o *model.Operation) string { return cmp.Or(o.Completed.Node, o.Invoked.Node) }
+
+// LastSign returns the last sign of life of an instance that was sent by a moment; nil if there was none.
+func LastSign(actions []facts.Action, by time.Duration) *facts.Action {
+	for i := facts.Sent(actions, by) - 1; i >= 0; i-- {
+		if facts.SignOfLife(actions[i]) {
+			return &actions[i]
+		}
+	}
+	return nil
+}
+
+// sequenced returns a history's operations. One that a client invoked at the instant of an answer begins a nanosecond
+// later. A simulated client computes in no time, so the two would otherwise count as concurrent, and a read would not
+// have to show the write just before it.
+func sequenced(h model.History) []model.Operation {
+	all, next := h.Operations(), 0
+	answered := map[string]time.Duration{} // by client
+	for i := range h.Records {
+		switch r := &h.Records[i]; r.Phase {
+		case model.OK:
+			answered[r.Client] = r.T
+		case model.Invoke:
+			if at, ever := answered[r.Client]; ever && at == r.T && all[next].Completed.T > r.T {
+				all[next].Invoked.T++
+			}
+			next++
+		}
+	}
+	return all
+}
+
+// NeedsLeader reports whether an operation is a persistent write or a linearizable read.
+func NeedsLeader(o *model.Operation) bool {
+	writes := o.Invoked.Call == model.Register || o.Invoked.Call == model.Deregister
+	commits := writes && !o.Invoked.Ephemeral
+	return commits || o.Invoked.Read == model.ReadLinearizable
+}

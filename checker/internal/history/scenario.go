@@ -1,0 +1,56 @@
+package history
+
+import (
+	"encoding/json"
+	"time"
+
+	"muster/model"
+	"muster/model/run"
+)
+
+// Scenario is what checkers read of the scenario in run.json.
+type Scenario struct {
+	Load    *model.Load `json:"load"`
+	Cluster struct {
+		Settings map[string]string `json:"settings"`
+		// Accounts is not nil if clients must log in.
+		Accounts *struct{} `json:"accounts"`
+	} `json:"cluster"`
+	// Plan has a step for each of Plan.Strikes, in the same order.
+	Plan []struct {
+		At     time.Duration `json:"at_ns"`
+		Within time.Duration `json:"within_ns"`
+		Fault  struct {
+			Optional bool `json:"optional"`
+		} `json:"fault"`
+	} `json:"plan"`
+}
+
+func scenarioOf(r run.Run) (s Scenario) {
+	if json.Unmarshal(r.Details, &s) != nil {
+		return Scenario{}
+	}
+	return s
+}
+
+// Load returns the load of the run's scenario. ok is false for a run without one, and for the loads of stores, which
+// no scenario file has.
+func (in Input) Load() (load model.Load, ok bool) { return in.Scenario().registryLoad() }
+
+func (s Scenario) registryLoad() (load model.Load, ok bool) {
+	if s.Load != nil {
+		return *s.Load, s.Load.Store == ""
+	}
+	return load, false
+}
+
+// LastStep returns the latest time at which a step of the plan came or may come.
+func LastStep(in Input) (last time.Duration) {
+	for _, step := range in.Scenario().Plan {
+		last = max(last, step.At+step.Within)
+	}
+	for _, s := range in.Plan.Strikes {
+		last = max(last, s.At)
+	}
+	return last
+}

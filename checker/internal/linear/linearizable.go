@@ -1,0 +1,241 @@
+package linear
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"muster/checker/internal/conclude"
+	"muster/checker/internal/history"
+	"muster/internal/base/facts"
+	"muster/internal/base/linearizability"
+	"muster/internal/base/verdict"
+	"muster/internal/base/words"
+	"muster/model"
+)
+
+// serviceOrder judges whether persistent services behave as if one machine executed their operations one at a time,
+// each between its invocation and its response. Linearizable and LocalReads differ only in which lists they check.
+//
+// A write of unknown outcome may take effect at any time after its invocation, or never. Failed writes, unanswered
+// lists and observers are left out.
+type serviceOrder struct {
+	property  verdict.Property
+	guarantee string
+	// judged selects the queries to check.
+	judged func(facts.View) bool
+	// needs selects the queries without which the verdict is Undecided. needed names them.
+	needed string
+	needs  func(facts.View) bool
+}
+
+// Linearizable judges the persistent writes together with the linearizable reads.
+func Linearizable(ctx context.Context, in history.Input) verdict.Verdict {
+	strict := func(v facts.View) bool { return v.Read == model.ReadLinearizable }
+	return serviceOrder{
+		property: verdict.Linearizable,
+		guarantee: "Persistent writes and linearizable reads of each service behave as if one machine executed them " +
+			"one at a time, each between its invocation and its response.",
+		judged: strict, needed: "linearizable read", needs: strict,
+	}.check(ctx, in)
+}
+
+// LocalReads judges the persistent writes together with all reads.
+func LocalReads(ctx context.Context, in history.Input) verdict.Verdict {
+	return serviceOrder{
+		property:  verdict.LocalReads,
+		guarantee: "Local reads of persistent services are as fresh as linearizable ones.",
+		judged:    func(facts.View) bool { return true },
+		needed:    "local read", needs: func(v facts.View) bool { return v.Read != model.ReadLinearizable },
+	}.check(ctx, in)
+}
+
+// check searches for a linearization of each service's operations.
+func (c serviceOrder) check(ctx context.Context, in history.Input) verdict.Verdict {
+	result := verdict.Verdict{Property: c.property, Guarantee: c.guarantee}
+	persistent := in.Record(false)
+	lists, writes := 0, persistent.AcknowledgedWrites()
+	for _, v := range persistent.Views {
+		if v.Call == model.Query && c.needs(v) {
+			lists++
+		}
+	}
+	if lists == 0 || writes == 0 {
+		return conclude.Undecided(result, verdict.CauseNothingToJudge,
+			"%s and %s were answered, so there is nothing to order",
+			words.Counted(writes, "persistent write"), words.Counted(lists, c.needed))
+	}
+	var found []wrongList
+	operations, wrong, wrongLists := 0, []string{}, 0
+	var exhausted []string
+	for _, service := range persistent.Services() {
+		steps := stepsOf(persistent, service, c.judged)
+		operations += len(steps)
+		evidence, violations, outcome := c.service(ctx, in, service, steps)
+		switch outcome {
+		case linearizability.Unordered:
+			wrong = append(wrong, service.String())
+			wrongLists += violations
+			found = append(found, evidence...)
+		case linearizability.GaveUp:
+			exhausted = append(exhausted, service.String())
+		}
+	}
+	of := fmt.Sprintf("%s on %s", words.Counted(operations, "operation"),
+		words.Counted(len(persistent.Services()), "service"))
+	switch {
+	case len(wrong) > 0:
+		slices.SortStableFunc(found, func(a, b wrongList) int { return cmp.Compare(b.behind, a.behind) })
+		for _, f := range found {
+			result.Evidence = append(result.Evidence, f.Evidence)
+		}
+		return conclude.Violated(result, verdict.CauseNoOrder, "of %s, no order explains %s of %s",
+			of, atLeast(wrongLists, "list"), strings.Join(wrong, ", "))
+	case len(exhausted) > 0:
+		return conclude.Undecided(result, verdict.CauseTooManyOrders,
+			"of %s, those on %s have too many possible orders to search",
+			of, strings.Join(exhausted, ", "))
+	}
+	return conclude.Holds(result, "%s, including %s, have an order that explains every list", of,
+		words.Counted(lists, c.needed))
+}
+
+// wrongList is evidence of an impossible list. behind is its staleness, if known.
+type wrongList struct {
+	verdict.Evidence
+	behind time.Duration
+}
+
+// service judges one service. It returns evidence and the number of lists known to be wrong if there is no order.
+func (c serviceOrder) service(
+	ctx context.Context, in history.Input, service model.Service, steps []step,
+) ([]wrongList, int, linearizability.Result) {
+	deadline := time.Now().Add(in.Bounds.Linearize)
+	budget := func(steps int) *linearizability.Budget { return linearizability.NewBudget(ctx, steps, deadline) }
+	narrowed := narrow(steps)
+	// Direct contradictions need no search and make the clearest evidence.
+	if found := contradictions(narrowed); len(found) > 0 {
+		return c.contradicted(ctx, in, service, steps, found), len(found), linearizability.Unordered
+	}
+	// Most histories linearize at once, which saves a search per instance.
+	brief := budget(min(linearizability.MaxSteps, briefSteps*len(steps)))
+	if searchNarrowed(narrowed, brief) == linearizability.Ordered {
+		return nil, 0, linearizability.Ordered
+	}
+	// Searching each instance separately keeps unknown outcomes from multiplying.
+	exhausted := false
+	for _, key := range keysOf(steps) {
+		of := only(steps, key)
+		switch search(of, budget(linearizability.MaxSteps)) {
+		case linearizability.Unordered:
+			return c.disordered(ctx, in, service, of, "of "+key.String()), 1, linearizability.Unordered
+		case linearizability.GaveUp:
+			exhausted = true
+		}
+	}
+	if exhausted {
+		return nil, 0, linearizability.GaveUp
+	}
+	// A list shows all instances at one moment, so they must fit together too.
+	switch searchNarrowed(narrowed, budget(linearizability.MaxSteps)) {
+	case linearizability.Ordered:
+		return nil, 0, linearizability.Ordered
+	case linearizability.Unordered:
+		return c.disordered(ctx, in, service, steps, "of all instances together"), 1, linearizability.Unordered
+	}
+	// The search is too large. Try without most writes of unknown outcome: success is a proof, failure is not.
+	spare := map[stepID]bool{}
+	for _, key := range keysOf(steps) {
+		for _, id := range spared(only(steps, key), budget(linearizability.MaxSteps)) {
+			spare[id] = true
+		}
+	}
+	if search(without(steps, spare), budget(linearizability.MaxSteps)) == linearizability.Ordered {
+		return nil, 0, linearizability.Ordered
+	}
+	return nil, 0, linearizability.GaveUp
+}
+
+// contradicted returns evidence of contradictions, the stalest first. The earliest gets a picture.
+func (c serviceOrder) contradicted(
+	ctx context.Context, in history.Input, service model.Service, steps []step, found []contradiction,
+) []wrongList {
+	var evidence []wrongList
+	picked, drawn := pickContradictions(found, evidencePerService)
+	for i, f := range picked {
+		text := fmt.Sprintf("%s %s", f.key, f.why)
+		if f.behind > 0 {
+			text += fmt.Sprintf(", %s before the list was requested", words.Seconds(f.behind))
+		}
+		e := evidenceOf(f.read, service, text)
+		e.Instance = f.key.String()
+		if i == 0 && f.behind > 0 {
+			e.Orders = f.orders(steps, history.SearchBudget(ctx, in.Bounds))
+		}
+		if i == drawn {
+			e = c.pictured(ctx, in, e, until(only(steps, f.key), f.read.returned), service)
+		}
+		evidence = append(evidence, wrongList{e, f.behind})
+	}
+	return evidence
+}
+
+// disordered returns evidence for the first list that makes the steps non-linearizable.
+func (c serviceOrder) disordered(
+	ctx context.Context, in history.Input, service model.Service, steps []step, of string,
+) []wrongList {
+	b := history.SearchBudget(ctx, in.Bounds)
+	culprit, ok := unexplained(steps, b)
+	if !ok {
+		return []wrongList{
+			{Evidence: verdict.Evidence{Service: &service,
+				Text: fmt.Sprintf("no order explains the %d operations %s", len(steps), of)}},
+		}
+	}
+	text := fmt.Sprintf("no order that explains the earlier lists %s also explains this one, which %s",
+		of, culprit.showsOrLacks(instanceNames(steps)))
+	e := evidenceOf(culprit, service, text)
+	e.Orders = whyNoOrder(slices.DeleteFunc(slices.Clone(steps), func(s step) bool {
+		laterList := s.reads && s.returned > culprit.returned
+		return s.invoked > culprit.returned || laterList
+	}), b)
+	return []wrongList{{Evidence: c.pictured(ctx, in, e, until(steps, culprit.returned), service)}}
+}
+
+// pictured adds a picture to a piece of evidence.
+func (c serviceOrder) pictured(
+	ctx context.Context, in history.Input, e verdict.Evidence, steps []step, service model.Service,
+) verdict.Evidence {
+	file, err := draw(in, pictureName(c.property, service), steps,
+		linearizability.NewBudget(ctx, pictureSteps, time.Now().Add(pictureDeadline)))
+	if err != nil {
+		e.Text += fmt.Sprintf(" (no picture: %v)", err)
+	}
+	e.File = file
+	return e
+}
+
+// evidencePerService is how many wrong lists of a service a verdict names.
+const evidencePerService = 3
+
+// evidenceOf returns evidence that points at a list.
+func evidenceOf(read step, service model.Service, text string) verdict.Evidence {
+	mode := "list"
+	if read.mode != "" {
+		mode = string(read.mode) + " read"
+	}
+	return verdict.Evidence{
+		T: read.returned, Client: read.client, Op: read.op, Node: read.node, Service: &service,
+		Text: fmt.Sprintf("%s at %s, %s: %s", mode, read.node, facts.Between(read.invoked, read.returned), text),
+	}
+}
+
+func atLeast(n int, noun string) string {
+	if n == 1 {
+		return "at least 1 " + noun
+	}
+	return words.Counted(n, noun)
+}

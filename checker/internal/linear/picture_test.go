@@ -1,0 +1,15 @@
+package linear
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/model"
+)
+
+// The picture's script puts a state into the page as HTML.
+func TestStatesInPicturesAreText(t *testing.T) {
+	state := model.PersistentService{}.After(model.NewWrite(model.Register, model.Instance{IP: "<img src=x>"}))
+	require.Contains(t, specification().DescribeState(state), "&lt;img src=x&gt;")
+}

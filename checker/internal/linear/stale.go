@@ -1,0 +1,131 @@
+package linear
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"muster/internal/base/linearizability"
+	"muster/internal/base/words"
+	"muster/model"
+)
+
+// contradiction is a list that shows an instance in a state that no order of operations allows.
+type contradiction struct {
+	read step
+	key  model.InstanceKey
+	// why is the explanation. It follows the instance's key.
+	why string
+	// behind is how stale the list was when it was requested; 0 if it shows what nobody wrote.
+	behind time.Duration
+}
+
+// contradictions finds certainly wrong lists without a search. A list must show the effect of a write that was invoked
+// before the list returned, and was not overwritten before the list began:
+//
+//	register v1  [---]
+//	register v2         [---]
+//	list v1                    [---]   wrong: v2 took effect before the list began
+//
+// Most violations are of this kind: stale reads, lost writes and instances that nobody registered. The check is sound
+// but incomplete; the search finds the rest.
+func contradictions(steps []step) []contradiction {
+	writes := writesIn(steps)
+	keys := keysOf(steps)
+	var found []contradiction
+	for _, read := range steps {
+		if !read.reads {
+			continue
+		}
+		for _, key := range keys {
+			on := writes[key]
+			if on == nil {
+				on = &writesOn{}
+			}
+			if on.updated {
+				continue
+			}
+			why, behind := contradict(observation{read.listing.Shows(key), read.invoked, read.returned}, on)
+			if why != "" {
+				found = append(found, contradiction{read, key, why, behind})
+				break
+			}
+		}
+	}
+	return found
+}
+
+// contradict returns why an observation is impossible and how stale it is. why is "" if this check finds nothing.
+func contradict(s observation, on *writesOn) (why string, behind time.Duration) {
+	causes, replaced := on.explain(s)
+	initial := s.shows == "" && replaced == nil
+	if len(causes) > 0 || initial {
+		return "", 0
+	}
+	if s.shows != "" && on.lastShowing(s) == nil {
+		return fmt.Sprintf("shows %s, which nobody had written by then", s.shows), 0
+	}
+	why = "is missing"
+	if s.shows != "" {
+		why = "shows " + s.shows
+	}
+	why += fmt.Sprintf(", but %s by %s had taken effect by %s",
+		replaced.write, replaced.client, words.Seconds(replaced.returned))
+	return why, s.invoked - replaced.returned
+}
+
+// lastShowing returns the last write that matches s and was invoked before s returned, or nil.
+func (of *writesOn) lastShowing(s observation) (last *step) {
+	if of.showing[s.shows] == nil {
+		return nil
+	}
+	for _, w := range of.showing[s.shows].steps {
+		newest := last == nil || w.invoked > last.invoked
+		if w.invoked <= s.returned && newest {
+			last = w
+		}
+	}
+	return last
+}
+
+// orders explains a contradiction order by order. It includes other lists only if they are needed to show when a write
+// took effect.
+func (c contradiction) orders(steps []step, b *linearizability.Budget) string {
+	steps = only(steps, c.key)
+	alone := slices.DeleteFunc(slices.Clone(steps), func(s step) bool {
+		otherList := s.reads && s.id() != c.read.id()
+		return s.invoked > c.read.returned || otherList
+	})
+	if search(alone, b) == linearizability.Unordered {
+		steps = alone
+	}
+	return whyNoOrder(steps, b)
+}
+
+// pickContradictions returns up to limit contradictions: the stalest, then the earliest ones. drawn is the index of
+// the very earliest, which has the smallest picture.
+func pickContradictions(found []contradiction, limit int) (picked []contradiction, drawn int) {
+	byTime := slices.Clone(found)
+	slices.SortStableFunc(byTime, func(a, b contradiction) int { return cmp.Compare(a.read.returned, b.read.returned) })
+	stalest := 0
+	for i, c := range byTime {
+		if c.behind > byTime[stalest].behind {
+			stalest = i
+		}
+	}
+	if stalest > 0 {
+		drawn = 1
+	}
+	first := byTime[stalest]
+	picked = slices.Insert(slices.Delete(byTime, stalest, stalest+1), 0, first)
+	return picked[:min(len(picked), limit)], drawn
+}
+
+// describe returns a short description of the step.
+func (s step) describe() string {
+	if !s.reads {
+		return s.write.String()
+	}
+	return fmt.Sprintf("list at %s", s.node)
+}

@@ -1,0 +1,215 @@
+package lists
+
+import (
+	"slices"
+
+	"muster/checker/internal/allowed"
+	"muster/checker/internal/conclude"
+	"muster/checker/internal/history"
+	"muster/checker/internal/reach"
+	"muster/checker/internal/tolerance"
+	"muster/internal/base/facts"
+	"muster/internal/base/verdict"
+	"muster/model"
+)
+
+// This file compares every list with the model in allowed.go. Each instance of each list is one check, and falls into
+// one class for each property that it concerns: right, unconstrained, excused or wrong.
+
+// intent is what the client of an ephemeral instance wants at the time of a list, whatever the faults.
+type intent int
+
+const (
+	// changing: it has not registered yet, or its last change is not due.
+	changing intent = iota
+	// live: it is registered and sends heartbeats. silent: it is registered and has stopped.
+	live
+	silent
+	// withdrawn: it is deregistered.
+	withdrawn
+)
+
+// situation is a check with the facts by which the properties choose their checks.
+type situation struct {
+	*allowed.Check
+	intent intent
+	// write is the last acknowledged write that is due, or nil.
+	write *facts.Action
+	// recent is set if its last sign of life was sent too lately for it to turn unhealthy, and mute if the client is
+	// silent.
+	recent, mute bool
+}
+
+func situationOf(c *allowed.Check) situation {
+	s := situation{Check: c}
+	if !c.Instance.Ephemeral {
+		return s
+	}
+	writes, unwritten := c.Instance.Published.Possible(allowed.Reading{Span: c.List.During()})
+	removals := 0
+	for _, w := range writes {
+		if w.Call == model.Deregister {
+			removals++
+		}
+		if s.write == nil && w.Acknowledged() && c.Groups.Due(*w) < c.List.Asked {
+			s.write = w
+		}
+	}
+	last := history.LastSign(c.Instance.Actions, c.List.Answered)
+	s.recent = last != nil && c.List.Answered <= last.Invoked+c.Instance.Promises.UnhealthyAfter
+	s.mute = !s.recent || len(c.List.During().Among(c.Model.Silences[last.Client])) > 0
+	switch {
+	case unwritten || last == nil:
+	case removals == len(writes):
+		s.intent = withdrawn
+	case removals == 0 && s.mute:
+		s.intent = silent
+	case removals == 0:
+		s.intent = live
+	}
+	return s
+}
+
+// tally holds the classes of one property's checks.
+type tally struct {
+	*listProperty
+	conclude.Counter
+	wrong   conclude.WrongViews
+	verdict verdict.Verdict
+	excused *tolerance.Excuses[*allowed.Check]
+	rules   []tolerance.Granted[tolerance.Widening]
+	// right holds the instances that had a right check.
+	right map[*allowed.Instance]bool
+	// early counts the wrong checks that lack the instance, or show it as unhealthy.
+	early int
+	// reduced is set if a check was constrained at a node that did not reach all members.
+	reduced bool
+}
+
+// classes holds the tallies of all properties of lists.
+type classes struct {
+	tallies []*tally
+	// persistent is set once the lists of persistent instances are counted. Few properties need them.
+	persistent bool
+	expiries   expiries
+	readers    readers
+}
+
+func (all *classes) of(property verdict.Property) *tally {
+	return all.tallies[slices.IndexFunc(all.tallies, func(t *tally) bool { return t.property == property })]
+}
+
+// tallyOf returns the tally of a property. All properties share one pass over the lists.
+func tallyOf(in history.Input, property verdict.Property) (*tally, *classes) {
+	type key struct{}
+	m, counted := allowed.Of(in), history.Cached(in, key{}, func(history.Input) **classes { return new(*classes) })
+	all := *counted
+	*counted = nil // a panic must not leave half of the counts to the next property
+	if all == nil {
+		all = &classes{}
+		for n := range listProperties {
+			all.tallies = append(all.tallies, newTally(in, &listProperties[n]))
+		}
+		classify(m, in, all, true)
+	}
+	t := all.of(property)
+	if t.persistent && !all.persistent {
+		all.persistent = true
+		classify(m, in, all, false)
+	}
+	*counted = all
+	return t, all
+}
+
+func newTally(in history.Input, p *listProperty) *tally {
+	t := &tally{listProperty: p, Counter: conclude.Counter{Unit: p.unit}, right: map[*allowed.Instance]bool{}}
+	t.wrong.Verdict = &t.verdict
+	t.rules, t.excused = tolerance.Widenings(in, p.property, "instance")
+	return t
+}
+
+// classify counts the checks of all lists of ephemeral or of persistent instances.
+func classify(m *allowed.Model, in history.Input, all *classes, ephemeral bool) {
+	r := in.Record(ephemeral)
+	views := slices.Concat(r.Views, r.Selections)
+	for _, s := range in.Subscriptions() {
+		if s.Ephemeral == ephemeral && !s.Sampled() {
+			views = append(views, s.Pushes...)
+		}
+	}
+	var checks []allowed.Check
+	for n, v := range views {
+		l, service := m.ListOf(v, ephemeral), m.Services[v.Service]
+		if service == nil {
+			service = &allowed.Service{}
+		}
+		checks = m.ChecksOf(service, l, ephemeral, checks[:0])
+		m.Protect(service, l, checks)
+		var reader *reader
+		if n < len(r.Views) {
+			reader = all.readers.next(v, ephemeral)
+		}
+		for number := range checks {
+			s := situationOf(&checks[number])
+			found := s.Mismatch(s.Allowed) | reader.follow(s.Check, number)
+			all.expiries.note(s, found)
+			for _, t := range all.tallies {
+				t.add(s, found, reader)
+			}
+		}
+	}
+}
+
+// add puts a check into its class, if it concerns the property. A mismatch that the property names always does.
+func (t *tally) add(s situation, found allowed.Mismatch, r *reader) {
+	if !s.Instance.Ephemeral && !t.persistent {
+		return
+	}
+	switch {
+	case found != 0 && t.names(s, found):
+		t.Count(true)
+		t.addMismatch(s, found, r)
+	case t.concerns(s, r) && t.Count(t.property == verdict.MonotonicReads || s.Constrained()):
+		if s.Shown != nil || t.property == verdict.NoGhost {
+			t.right[s.Instance] = true
+		}
+		if t.judgesHealth && s.Shown != nil && s.recent && !s.Early(s.Allowed, s.Instance.Promises.UnhealthyAfter) {
+			t.AnyHealth++
+		}
+		if t.property == verdict.Spread && !t.reduced {
+			t.reduced = !s.Groups.Always(s.List.During(), func(e *reach.Epoch) bool {
+				return e.LinkedToAll(s.List.Origins) == e.Members
+			})
+		}
+	}
+}
+
+// addMismatch counts a check as excused if the property's tolerances add the state that it shows, and else as wrong.
+func (t *tally) addMismatch(s situation, found allowed.Mismatch, r *reader) {
+	widened, left := s.Allowed, found
+	for _, w := range t.rules {
+		w.Rule.Widen(s.Check, &widened)
+		left = s.Mismatch(widened)
+		if left&allowed.Miswritten != 0 {
+			// A late update explains an instance that lingers with its values, and none with other values.
+			left |= found & allowed.Lingering
+		}
+		if !t.names(s, left) {
+			of := tolerance.Case{Tolerance: w.Tolerance, ID: s.Instance.ID}
+			if found&allowed.Lingering != 0 && s.write != nil && t.property != verdict.AsWritten {
+				of.Client, of.Op, t.excused.Nouns[w.Tolerance] = s.write.Client, s.write.Op, "deregistration"
+			}
+			t.Excused++
+			t.excused.Count(of, conclude.ViewEvidence(s.List.View, s.Instance.ID, "%s", t.why(s, found, r)))
+			return
+		}
+	}
+	t.Wrong++
+	if found&allowed.TooSoon != 0 {
+		t.early++
+	}
+	if t.property == verdict.NoGhost { // its deregistration may be excused, and its age not
+		found = left
+	}
+	t.wrong.Add(s.List.View, s.Instance.ID, "%s", t.why(s, found, r))
+}

@@ -1,0 +1,56 @@
+package lists
+
+import (
+	"slices"
+	"strings"
+
+	"muster/checker/internal/allowed"
+	"muster/checker/internal/conclude"
+	"muster/checker/internal/history"
+	"muster/internal/base/facts"
+	"muster/internal/base/words"
+	"muster/model"
+)
+
+// checkNamespaces compares the lists of namespaces in the majority with the writes that they can reflect. It returns
+// how often a namespace was rightly listed or absent. It ignores namespaces that no client of the run wrote.
+func checkNamespaces(
+	m *allowed.Model, in history.Input, wrong *conclude.WrongViews, coverage *conclude.Counter,
+) (right int) {
+	var writes []facts.Action
+	var lists []*model.Operation
+	for _, o := range in.Operations() {
+		call, phase := o.Invoked.Call, o.Completed.Phase
+		switch isWrite := call == model.CreateNamespace || call == model.DeleteNamespace; {
+		case isWrite && phase != model.Fail:
+			writes = append(writes, history.ActionOf(o))
+		case call == model.ListNamespaces && phase == model.OK && coverage.Count(m.Current(history.ViewOf(o))):
+			lists = append(lists, o)
+		}
+	}
+	ofNamespace, ids := facts.Grouped(writes, func(a facts.Action) string {
+		return a.ID.Service.Namespace
+	}, strings.Compare)
+	for _, id := range ids {
+		written := allowed.TimelineOf(m.Groups, ofNamespace[id], facts.Action.Effective, nil)
+		for _, o := range lists {
+			v, listed := history.ViewOf(o), slices.Contains(o.Completed.Names, id)
+			possible, unwritten := written.Possible(allowed.Reading{Span: v.During()})
+			explains := func(w *facts.Action) bool { return listed == (w.Call == model.CreateNamespace) }
+			switch scope := ofNamespace[id][0].ID.Service; {
+			case unwritten && !listed:
+			case slices.ContainsFunc(possible, explains):
+				right++
+			case len(possible) == 0:
+				wrong.AddOfService(v, scope, "lists the namespace %s, but nobody had created it yet", id)
+			case listed:
+				wrong.AddOfService(v, scope, "lists the namespace %s, but %s deleted it at %s",
+					id, possible[0].Client, words.Seconds(possible[0].Returned))
+			default:
+				wrong.AddOfService(v, scope, "does not list the namespace %s, but %s created it at %s",
+					id, possible[0].Client, words.Seconds(possible[0].Returned))
+			}
+		}
+	}
+	return right
+}

@@ -1,0 +1,146 @@
+package lists
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"muster/checker/internal/conclude"
+	"muster/checker/internal/history"
+	"muster/checker/internal/reach"
+	"muster/checker/internal/tolerance"
+	"muster/internal/base/facts"
+	"muster/internal/base/verdict"
+	"muster/internal/base/words"
+	"muster/model"
+)
+
+// Probed judges whether the registry's health checks track the servers of persistent instances.
+//
+//	listens          gone                         listens
+//	   |              |<- ProbedDown ->|             |<- ProbedUp ->|
+//	    must be healthy                 must be not                  must be healthy
+//
+// It judges the lists of a stable majority that reaches all servers. The deadlines restart when that changes.
+func Probed(_ context.Context, in history.Input) verdict.Verdict {
+	coverage := conclude.Counter{Unit: "list"}
+	excused := tolerance.For[facts.View](in, verdict.Probed, "instance")
+	return coverage.AddTo(excused.AddTo(judgeProbes(in, &coverage, excused)))
+}
+
+func judgeProbes(in history.Input, coverage *conclude.Counter, excused *tolerance.Excuses[facts.View]) verdict.Verdict {
+	load, _ := in.Load() // a run without one has the default health check
+	down := in.Bounds.ToNoticeOutage(load.Variety.Probe)
+	result := verdict.Verdict{Property: verdict.Probed, Guarantee: fmt.Sprintf(
+		"A persistent instance is listed as unhealthy within %s after its server stops listening, but not before, "+
+			"and as healthy within %s after the server listens again.",
+		words.Bound(down), words.Bound(in.Bounds.ProbedUp))}
+	persistent := in.Record(false)
+	p := probes{reach.Of(in), history.ServersOf(in, persistent)}
+	views, _ := facts.ByService(persistent.Observed())
+	wrong := conclude.WrongViews{Verdict: &result}
+	type noticed struct {
+		id facts.InstanceID
+		facts.Span
+	}
+	downs, ups, healthy := map[noticed]bool{}, map[noticed]bool{}, 0
+	for _, s := range p.servers {
+		for _, v := range views[s.ID.Service] {
+			if v.Answered >= s.Withdrawn ||
+				!coverage.Count(p.Current(v) && p.Always(v.During(), (*reach.Epoch).HasStableMajority)) {
+				continue
+			}
+			gone, mustBeDown := p.judges(v, s.Down, s.Confirmed, down)
+			back, mustBeUp := p.judges(v, s.Up, s.Confirmed, in.Bounds.ProbedUp)
+			instance, listed := v.Find(s.ID.Key)
+			why := ""
+			switch {
+			case !mustBeDown && !mustBeUp:
+			case !listed:
+				wrong.Add(v, s.ID, "does not list %s at %s, which nobody deregistered", s.ID.Key,
+					words.Seconds(v.Answered))
+			case v.Next(s.ID.Key, v.Next(s.ID.Key, 0)+1) < len(v.Listed):
+				wrong.Add(v, s.ID, "lists %s twice at %s", s.ID.Key, words.Seconds(v.Answered))
+			case mustBeDown && !p.unprotected(s, v):
+			case mustBeDown && instance.Healthy:
+				why = fmt.Sprintf("although its server has been down since %s", words.Seconds(gone.From))
+			case mustBeDown:
+				downs[noticed{s.ID, gone}] = true
+			case mustBeUp && !instance.Healthy:
+				why = fmt.Sprintf("although its server has been up since %s", words.Seconds(back.From))
+			case mustBeUp && len(s.Down) > 0 && back.From > s.Down[0].From:
+				ups[noticed{s.ID, back}] = true
+			case mustBeUp:
+				healthy++
+			}
+			if why != "" {
+				health := "unhealthy"
+				if instance.Healthy {
+					health = "healthy"
+				}
+				text := fmt.Sprintf("lists %s as %s at %s, %s", s.ID.Key, health, words.Seconds(v.Answered), why)
+				// If all checks fail, the protect threshold shows every instance as healthy.
+				likeFailedChecks := !instance.Healthy || allHealthy(v)
+				if name := excused.Find(v); name != "" && likeFailedChecks {
+					excused.Count(tolerance.Case{Tolerance: name, ID: s.ID}, conclude.ViewEvidence(v, s.ID, "%s", text))
+				} else {
+					wrong.Add(v, s.ID, "%s", text)
+				}
+			}
+		}
+	}
+	switch {
+	case wrong.Lists > 0:
+		return conclude.Violated(result, verdict.CauseWrongData, "the wrong health is shown in %s",
+			words.Counted(wrong.Lists, "list"))
+	case len(downs) == 0:
+		none := conclude.Doubtf(verdict.CauseNothingToJudge,
+			"of %s, none was down for more than %s while the network was healthy and another server was up",
+			words.Counted(len(p.servers), "server"), down)
+		if healthy+len(ups) == 0 {
+			return conclude.UndecidedBy(result, none)
+		}
+		return conclude.Without(conclude.Holds(result, "no server was listed as unhealthy while it was up"), none)
+	case len(ups) == 0:
+		return conclude.Without(conclude.Holds(result, "%s detected in time, none early",
+			words.Counted(len(downs), "outage")),
+			conclude.Doubtf(verdict.CauseNothingToJudge, "no server was back up for more than %s", in.Bounds.ProbedUp))
+	}
+	return conclude.Holds(result, "%s and %s detected in time, none early",
+		words.Counted(len(downs), "outage"), words.Counted(len(ups), "return"))
+}
+
+// allHealthy reports whether a list shows no instance as unhealthy.
+func allHealthy(v facts.View) bool {
+	return !slices.ContainsFunc(v.Listed, func(i model.Instance) bool { return !i.Healthy })
+}
+
+// probes holds the servers and the bounds for detecting their health.
+type probes struct {
+	*reach.Groups
+	servers []history.Server
+}
+
+// judges returns the span that contains a view, if the registry has had longer than within to notice it.
+func (p probes) judges(v facts.View, spans []facts.Span, confirmed, within time.Duration) (facts.Span, bool) {
+	for _, s := range spans {
+		since := max(s.From, confirmed, p.Since(v.Asked, (*reach.Epoch).HasStableMajority))
+		if v.Asked > p.Latest(since, within) && v.Answered < s.To {
+			return s, true
+		}
+	}
+	return facts.Span{}, false
+}
+
+// unprotected reports whether a view shows true health. Nacos lists all instances as healthy if none is, so another
+// server must certainly be up.
+func (p probes) unprotected(s history.Server, v facts.View) bool {
+	for _, other := range p.servers {
+		_, up := p.judges(v, other.Up, other.Confirmed, p.Bounds.ProbedUp)
+		if up && other.ID != s.ID && other.ID.Service == s.ID.Service {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,41 @@
+package lists
+
+import (
+	"maps"
+	"slices"
+
+	"muster/checker/internal/allowed"
+	"muster/checker/internal/conclude"
+	"muster/checker/internal/history"
+	"muster/internal/base/facts"
+	"muster/internal/base/words"
+	"muster/model"
+)
+
+// checkSwitch compares the reads of a switch in the majority with the writes that they can reflect. The clients of a
+// run use one switch only.
+func checkSwitch(m *allowed.Model, in history.Input, wrong *conclude.WrongViews, coverage *conclude.Counter) {
+	var writes []facts.Action
+	for _, o := range in.Operations() {
+		if o.Invoked.Call == model.SetSwitch && o.Invoked.Settings != nil && o.Completed.Phase != model.Fail {
+			writes = append(writes, history.ActionOf(o))
+		}
+	}
+	written := allowed.TimelineOf(m.Groups, writes, facts.Action.Effective, nil)
+	for _, o := range in.Operations() {
+		if o.Invoked.Call != model.ReadSwitch || o.Completed.Phase != model.OK || o.Completed.Settings == nil {
+			continue
+		}
+		v, shown := history.ViewOf(o), o.Completed.Settings.Metadata
+		possible, unwritten := written.Possible(allowed.Reading{Span: v.During()})
+		explains := func(w *facts.Action) bool { return maps.Equal(w.Settings.Metadata, shown) }
+		if !coverage.Count(m.Current(v)) || unwritten || slices.ContainsFunc(possible, explains) {
+			continue
+		}
+		last := possible[0]
+		for _, name := range slices.Sorted(maps.Keys(shown)) {
+			wrong.AddOfService(v, model.Service{}, "has the switch %s at %s, but %s set it to %s at %s",
+				name, shown[name], last.Client, last.Settings.Metadata[name], words.Seconds(last.Returned))
+		}
+	}
+}

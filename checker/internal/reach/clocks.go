@@ -1,0 +1,30 @@
+package reach
+
+import (
+	"muster/checker/internal/history"
+	"muster/internal/base/facts"
+	"muster/internal/base/verdict"
+	"muster/internal/base/words"
+	"muster/model/run"
+)
+
+// WrongClocks returns the periods of the chosen faults of the nodes' clocks, each with the time to recover, and a
+// description of those periods.
+func WrongClocks(in history.Input, g *Groups, chosen func(run.Kind) bool) (wrong []facts.Span, when string) {
+	for _, s := range in.Plan.Strikes {
+		if s.Skipped == "" && !s.Ends() && s.Kind.Family() == run.ClockFamily && chosen(s.Kind) &&
+			facts.HitsNode(in.Run, s) {
+			wrong = append(wrong, g.Times.PeriodOf(s))
+		}
+	}
+	return facts.Extended(wrong, g.Bounds.Converge),
+		"a node's wall clock is wrong, or was wrong within the last " + words.Bound(g.Bounds.Converge)
+}
+
+// TokenClocks returns the periods of TokenClock, and their description.
+func (g *Groups) TokenClocks(in history.Input) ([]facts.Span, string) {
+	if !g.LogsIn || !in.Tolerates(verdict.TokenClock) {
+		return nil, ""
+	}
+	return WrongClocks(in, g, func(run.Kind) bool { return true })
+}

@@ -1,0 +1,363 @@
+package reach
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"muster/checker/internal/history"
+	"muster/internal/base/facts"
+	"muster/model"
+	"muster/model/run"
+)
+
+// This file is the one place that says what each kind of fault does to a cluster.
+
+// Change is a change of the cluster at one moment.
+type Change struct {
+	At    time.Duration
+	Apply func()
+}
+
+// changes returns the changes that a plan and the operators make, in the order of time.
+func (c *cluster) changes(in history.Input) []Change {
+	plan, all := in.Plan, c.removals(in)
+	steps := slices.DeleteFunc(slices.Clone(plan.Strikes), func(s run.Injection) bool { return s.Skipped != "" })
+	for i, s := range steps {
+		all = append(append(all, c.transition(s)...), c.changesOf(s, steps[i+1:])...)
+	}
+	for _, exit := range plan.Exits {
+		all = append(all, Change{exit.At, func() { c.states[c.number(exit.Machine)].stopped = true }})
+	}
+	slices.SortStableFunc(all, func(a, b Change) int { return cmp.Compare(a.At, b.At) })
+	return all
+}
+
+// transition returns the changes of a step that took more than a moment to inject. Until that is over, its targets or
+// the links that it heals may be in either state.
+func (c *cluster) transition(s run.Injection) []Change {
+	if s.Began == 0 || s.At-s.Began <= facts.MaxDelay(c.bounds.Sync) || facts.LeavesRunning(s) {
+		return nil
+	}
+	meanwhile := run.Injection{At: s.Began, Until: s.At, Machines: s.Machines}
+	if s.Kind == run.KindHeal {
+		return whileInForce(meanwhile, func(n int) { c.healing += n })
+	}
+	return c.lasting(meanwhile, func(machine, n int) { c.states[machine].changing += n })
+}
+
+// changesOf returns the changes that one step makes. A kind that it does not know impairs its targets.
+func (c *cluster) changesOf(s run.Injection, later []run.Injection) []Change {
+	fault := s.Kind.Fault()
+	switch {
+	case facts.LeavesRunning(s):
+		return nil
+	case s.Kind == run.KindWrongMembers:
+		return append(c.lasting(s, c.impair), c.each(s.At, s, c.restartRunning))
+	case s.Kind == run.KindRightMembers:
+		return []Change{c.each(s.At, s, c.restartRunning)}
+	case fault.Family == run.MembershipFamily:
+		return []Change{{s.At, func() { c.changeMembers(s) }}}
+	case s.Kind == run.KindMove:
+		return []Change{c.each(s.At, s, c.start), c.each(s.At, s, c.makeNovice)}
+	case slices.Contains(s.Kind.Undoes(), run.KindKill):
+		return append([]Change{c.each(s.At, s, c.start)}, c.faultsDuringStart(s, later)...)
+	case s.Kind == run.KindResume:
+		return []Change{c.each(s.At, s, c.resume)}
+	case s.Ends():
+		return nil // the faults that it undoes record that
+	case fault.Stops:
+		return c.stops(s, later)
+	case fault.Family == run.NetworkFamily:
+		return append(c.linkChanges(s), c.sideEffects(s)...)
+	case fault.Family == run.DiskFamily:
+		return c.diskChanges(s, later)
+	case fault.Family == run.SchedulingFamily && facts.Slows(s, c.bounds.Sync):
+		return c.lasting(s, c.slowDown)
+	}
+	return c.lasting(s, c.impair)
+}
+
+// ExcusesNothing reports whether a fault is a normal state of a cluster: a wrong clock, or a fault that only
+// moves deadlines.
+func ExcusesNothing(s run.Injection, bounds history.Bounds) bool {
+	return facts.LeavesRunning(s) || facts.Slows(s, bounds.Sync)
+}
+
+// each returns a change of every target of a step.
+func (c *cluster) each(at time.Duration, s run.Injection, apply func(machine int)) Change {
+	return Change{at, func() {
+		for _, name := range s.Machines {
+			apply(c.number(name))
+		}
+	}}
+}
+
+// lasting returns the changes that add 1 for every target when a fault begins, and -1 when it ends.
+func (c *cluster) lasting(s run.Injection, add func(machine, n int)) []Change {
+	return whileInForce(s, func(n int) {
+		for _, name := range s.Machines {
+			add(c.number(name), n)
+		}
+	})
+}
+
+// whileInForce returns the changes that add 1 when a fault begins, and -1 when it ends.
+func whileInForce(s run.Injection, add func(n int)) []Change {
+	changes := []Change{{s.At, func() { add(1) }}}
+	if s.Until > 0 {
+		changes = append(changes, Change{max(s.At+1, s.Until), func() { add(-1) }})
+	}
+	return changes
+}
+
+func (c *cluster) impair(machine, n int) {
+	c.states[machine].impairments += n
+	c.finishShutdown(machine)
+}
+
+func (c *cluster) slowDown(machine, n int) {
+	c.states[machine].slowdowns += n
+	c.finishShutdown(machine)
+}
+
+// finishShutdown ends a shutdown once no fault holds it up.
+func (c *cluster) finishShutdown(machine int) {
+	m := &c.states[machine]
+	m.lingers = m.lingers && m.impairments+m.slowdowns > 0
+}
+
+func (c *cluster) resume(machine int) { c.states[machine].paused = false }
+
+func (c *cluster) start(machine int) {
+	m := &c.states[machine]
+	m.stopped, m.paused, m.lingers, m.returned, m.starts = m.removed, false, false, false, m.starts+1
+	m.stuck = m.diskFaults > 0
+	m.unlisted = machine < len(c.nodes) && !c.members.Has(machine)
+}
+
+func (c *cluster) restartRunning(machine int) {
+	if m := c.states[machine]; !m.stopped && !m.paused {
+		c.start(machine)
+	}
+}
+
+func (c *cluster) makeNovice(machine int) {
+	if machine < len(c.nodes) {
+		c.novices.Set(machine, true)
+	}
+}
+
+// joins reports whether a change of the members adds its target with an index, as opposed to removing it.
+func joins(s run.Injection, target int) bool {
+	isReplacement := s.Kind == run.KindReplaceNode && target > 0
+	return s.Kind == run.KindAddNode || s.Kind == run.KindRelistNode || isReplacement
+}
+
+func (c *cluster) changeMembers(s run.Injection) {
+	c.reconfigured = s.At
+	for i, name := range s.Machines {
+		node := c.number(name)
+		if node >= len(c.nodes) {
+			continue
+		}
+		c.members.Set(node, joins(s, i))
+		c.states[node].unlisted = s.Kind == run.KindUnlistNode
+		switch {
+		case s.Kind == run.KindUnlistNode:
+		case s.Kind == run.KindRelistNode:
+			c.makeNovice(node)
+		case joins(s, i):
+			c.start(node)
+			c.makeNovice(node)
+		default:
+			c.states[node].stopped = true
+		}
+	}
+}
+
+// stops returns the changes of a fault that stops or pauses machines. The steps that undo it bring them back, perhaps
+// one by one. An observed outage has no such step.
+func (c *cluster) stops(s run.Injection, later []run.Injection) []Change {
+	stop, undo := func(machine int) {
+		m := &c.states[machine]
+		m.stopped, m.lingers = true, s.Kind == run.KindTerminate && !m.stopped && m.impairments+m.slowdowns > 0
+	}, c.start
+	if s.Kind == run.KindPause {
+		stop, undo = func(machine int) { c.states[machine].paused = true }, c.resume
+	}
+	if s.Kind.Observed() {
+		undo = func(machine int) {
+			c.start(machine)
+			c.states[machine].returned = true
+		}
+	}
+	changes := []Change{c.each(s.At, s, stop)}
+	undoes := func(step run.Injection) bool {
+		return step.At == s.Until && slices.Contains(s.Kind.UndoneBy(), step.Kind)
+	}
+	endsWithoutStep := s.Kind.Observed() || !slices.ContainsFunc(later, undoes)
+	if s.Until > 0 && endsWithoutStep {
+		changes = append(changes, c.each(max(s.At, s.Until), s, undo))
+	}
+	if s.Kind.Fault().Fells { // it has replaced the node's data
+		changes = append(append(changes, c.each(s.At, s, c.makeNovice)), c.unnoticedExits(s, later)...)
+	}
+	return changes
+}
+
+// diskChanges returns the changes of a disk's fault. It matters only to writes that need a disk, unless the node exits.
+func (c *cluster) diskChanges(s run.Injection, later []run.Injection) []Change {
+	if facts.Slows(s, c.bounds.Sync) {
+		return nil
+	}
+	changes := c.lasting(s, func(machine, n int) {
+		m := &c.states[machine]
+		m.diskFaults, m.stuck = m.diskFaults+n, m.stuck && m.diskFaults+n > 0
+	})
+	if s.Kind.Fault().Fells {
+		changes = append(changes, c.unnoticedExits(s, later)...)
+	}
+	return changes
+}
+
+// faultsDuringStart marks the machines of a start as stuck if their disks fail a moment later, before they have
+// answered. That is the rule of EarlyDiskFault.
+func (c *cluster) faultsDuringStart(start run.Injection, later []run.Injection) (changes []Change) {
+	for _, s := range later {
+		if !c.failsEarly || s.At > start.At+facts.MaxDelay(c.bounds.Sync) {
+			break
+		}
+		if s.Kind.Family() != run.DiskFamily || s.Ends() || ExcusesNothing(s, c.bounds) {
+			continue
+		}
+		for _, name := range s.Machines {
+			if slices.Contains(start.Machines, name) && c.answersAround(name, start.At).To > s.At {
+				c.failedEarly = true
+				changes = append(changes, Change{s.At, func() { c.states[c.number(name)].stuck = true }})
+			}
+		}
+	}
+	return changes
+}
+
+// unnoticedExits impairs each target that may have exited under a fault of its disk, from its last answer on. The plan
+// has the time of such an exit only if the node stayed a member and never ran again. Otherwise a later step starts the
+// node although no step stopped it, or stops or removes it.
+func (c *cluster) unnoticedExits(s run.Injection, later []run.Injection) (changes []Change) {
+	exitsBy := cmp.Or(s.Until, facts.Never)
+	if s.Kind.Fault().Stays {
+		exitsBy = facts.Never
+	}
+	for _, name := range s.Machines {
+		stopped := s.Kind.Fault().Stops
+		for _, step := range later {
+			if !slices.Contains(step.Machines, name) {
+				continue
+			}
+			last, starts := c.answersAround(name, step.At).From, slices.Contains(step.Kind.Undoes(), run.KindKill)
+			if last > exitsBy {
+				break
+			}
+			hidesExit := starts || forgets(step.Kind)
+			if !stopped && hidesExit {
+				suspect := run.Injection{At: max(s.At, last), Until: step.At, Machines: []string{name}}
+				changes = append(changes, c.lasting(suspect, c.impair)...)
+			}
+			staysStopped := stopped && !starts
+			stopped = facts.NeedsBoot(step.Kind) || staysStopped
+		}
+	}
+	return changes
+}
+
+// linkChanges returns the changes of a network fault.
+func (c *cluster) linkChanges(s run.Injection) []Change {
+	links, exact := c.linksOf(s)
+	onLinks := func(add func(link *linkState, n int)) []Change {
+		return whileInForce(s, func(n int) {
+			for _, link := range links {
+				add(link, n)
+			}
+		})
+	}
+	severs := s.Kind.Cuts() || s.Kind == run.KindCloggedLink
+	switch {
+	case s.UDP && c.onlyPushes() && !c.reachesClients(s):
+		return whileInForce(s, func(int) {})
+	case s.Kind == run.KindDuplicatingLink, s.Kind == run.KindReorderingLink, s.UDP && c.onlyPushes():
+		return whileInForce(s, func(n int) { c.scrambled += n })
+	case s.Kind == run.KindSilentResolver, s.Kind == run.KindFailingResolver, s.Kind == run.KindStaleResolver:
+		return onLinks(func(link *linkState, n int) { link.unresolved += n })
+	case s.Kind == run.KindReset:
+		return onLinks(func(link *linkState, _ int) { link.resets++ })[:1]
+	case CutsPort(s) && c.portQuality(s) == good:
+		return whileInForce(s, func(int) {}) // all protocols need the same epochs
+	case CutsPort(s) && c.portQuality(s) == impaired:
+	case exact && s.Period == 0 && severs:
+		return append(onLinks(func(link *linkState, n int) { link.cuts += n }), whileInForce(s, func(n int) {
+			for from, all := range s.Links {
+				for _, to := range all {
+					c.blocked[[2]int{c.number(from), c.number(to)}] += n
+				}
+			}
+		})...)
+	case exact && s.Kind == run.KindSlowLink:
+		return onLinks(func(link *linkState, n int) { link.delay += time.Duration(n) * s.Delay })
+	case facts.Slows(s, c.bounds.Sync):
+		return whileInForce(s, func(int) {}) // the pace changes, so an epoch begins
+	}
+	return onLinks(func(link *linkState, n int) { link.impairments += n })
+}
+
+// sideEffects impairs the links from the clients to the targets of a network fault that a user's command injects. Such
+// a command may block more than the links between nodes.
+func (c *cluster) sideEffects(s run.Injection) []Change {
+	if !c.operated {
+		return nil
+	}
+	return c.lasting(s, func(machine, n int) {
+		for home := len(c.nodes); home < c.machines && machine < len(c.nodes); home++ {
+			c.link(machine, home).impairments += n
+		}
+	})
+}
+
+// linksOf returns the links of a network fault, each once. exact is false if the plan does not record them; they are
+// then all that the fault can have affected.
+func (c *cluster) linksOf(s run.Injection) (links []*linkState, exact bool) {
+	affected := make([]bool, len(c.links))
+	for from, all := range s.Links {
+		for _, to := range all {
+			a, b := c.number(from), c.number(to)
+			affected[min(a, b)*c.machines+max(a, b)] = true
+		}
+	}
+	targets := make([]bool, c.machines)
+	for _, name := range s.Machines {
+		targets[c.number(name)] = true
+	}
+	onlyTargets := s.Kind.Fault().Names == "" || s.Kind == run.KindFailSend // sides may have left machines out
+	for a := range c.machines {
+		for b := a + 1; b < c.machines; b++ {
+			inScope := targets[a] || targets[b] || !onlyTargets
+			presumed := len(s.Links) == 0 && inScope
+			if affected[a*c.machines+b] || presumed {
+				links = append(links, c.link(a, b))
+			}
+		}
+	}
+	return links, len(s.Links) > 0
+}
+
+// removals returns the changes that a store's operator makes. A node that may have been removed counts as stopped,
+// whatever the plan does to it later. It still counts as a voter, since the call may have had no effect.
+func (c *cluster) removals(in history.Input) (changes []Change) {
+	for _, o := range history.OperatorCalls(in, model.RemoveMember) {
+		changes = append(changes, Change{o.Invoked.T, func() {
+			m := &c.states[c.number(o.Invoked.Node)]
+			m.stopped, m.removed = true, true
+		}})
+	}
+	return changes
+}

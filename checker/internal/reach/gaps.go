@@ -1,0 +1,36 @@
+package reach
+
+import (
+	"slices"
+	"time"
+
+	"muster/internal/base/facts"
+	"muster/model"
+)
+
+// markGaps sets view.Resumes for each observer's view that follows the last one by more than two usual intervals, so
+// that it has missed a round, unless the cluster was calm meanwhile.
+func (g *Groups) markGaps(views []facts.View) {
+	type observer struct {
+		facts.Place
+		client string
+	}
+	series := map[observer][]*facts.View{}
+	for i := range views {
+		if v := &views[i]; v.Call == model.Observe && !v.Pushed() {
+			o := observer{facts.Place{Service: v.Service, Node: v.Node}, v.Client}
+			series[o] = append(series[o], v)
+		}
+	}
+	for _, all := range series {
+		gaps := make([]time.Duration, len(all)-1)
+		for i := range gaps {
+			gaps[i] = all[i+1].Asked - all[i].Asked
+		}
+		slices.Sort(gaps)
+		for i, v := range all[1:] {
+			gap := facts.Span{From: all[i].Asked, To: v.Asked}
+			v.Resumes = gap.Length() > 2*facts.Percentile(gaps, 50) && !g.Calm(gap)
+		}
+	}
+}

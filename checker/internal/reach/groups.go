@@ -1,0 +1,218 @@
+package reach
+
+import (
+	"slices"
+	"sort"
+	"time"
+
+	"muster/checker/internal/history"
+	"muster/internal/base/facts"
+	"muster/internal/base/verdict"
+	"muster/model"
+	"muster/model/run"
+)
+
+// Groups says which nodes run and reach each other at each moment of a run. Every property asks it what a node owed.
+//
+// A group is a set of running nodes that all reach each other, and reach no other node. It owes its clients what a
+// cluster without faults owes, once it has had time to notice its last change:
+//
+//	n3 is cut off    |==============================|
+//	n1, n2 stable  ==|<- Detect ->|=================|<- Converge ->|== all three ==
+//	n3 stable      ==|<- Detect ->|=================|
+//	majority       ==|<- Elect ->|==================|<- Converge ->|===============
+//
+// Meanwhile, and where a bridge or an impaired link leaves no such groups, a node still owes what does not depend on
+// the change. See knowledge.go for writes, leases.go for live instances, and serving.go for clients.
+type Groups struct {
+	Pace
+	// Paces holds the pace of each node.
+	Paces   []Pace
+	Times   Times
+	Bounds  history.Bounds
+	Nodes   []string
+	Numbers map[string]int
+	// Epochs cover the run and the time after it. The first begins at 0.
+	Epochs []Epoch
+	// Homes maps clients to their machine's index in Epoch.Reached. The default is 0.
+	Homes map[string]int
+	// Scripts says of each scripted client whether it uses a connection. The others speak protocol.
+	Scripts  map[string]bool
+	protocol model.Protocol
+	// Load is empty for a run without a scenario.
+	Load model.Load
+	// LogsIn is set if the cluster has accounts.
+	LogsIn bool
+	// Pollers holds the subscribers. PushLease is how long a node pushes to one after its last poll.
+	Pollers   map[facts.Place]Poller
+	PushLease time.Duration
+	// ClientLosses are the periods in which clients lose packets, and may not have recovered from that.
+	ClientLosses []facts.Span
+	// Tolerated holds the tolerances that have changed the epochs.
+	Tolerated []verdict.Tolerance
+	// known caches knowledge, and behind CatchingUp.
+	known  map[delivery][]NodeSet
+	behind map[facts.Place][]facts.Span
+}
+
+// Of returns the groups of a run. The first call also marks the gaps in the input's views; see markGaps.
+func Of(in history.Input) *Groups {
+	type key struct{}
+	return history.Cached(in, key{}, newGroups)
+}
+
+func newGroups(in history.Input) *Groups {
+	g := groupsFor(in, distro)
+	if slices.ContainsFunc(in.Plan.Strikes, CutsPort) {
+		g.takeMajority(groupsFor(in, raft))
+		g.takeForwarding(groupsFor(in, forwarding))
+	}
+	g.Times = newTimes(in, g)
+	if slices.ContainsFunc(in.Plan.Strikes, run.Injection.Harms) {
+		g.markGaps(in.Record(true).Views)
+		g.markGaps(in.Record(false).Views)
+	}
+	g.Pollers, g.PushLease = pollersOf(in, g), pushLeaseOf(in.Run.Profile)
+	return g
+}
+
+// groupsFor returns the groups that the traffic of one protocol forms.
+func groupsFor(in history.Input, of protocol) *Groups {
+	c := newCluster(in, of)
+	g := &Groups{
+		Pace: paceOf(in), Bounds: in.Bounds, Nodes: c.nodes, Numbers: map[string]int{}, Homes: map[string]int{},
+		Scripts: map[string]bool{}, protocol: model.Protocol(in.Run.Protocol), known: map[delivery][]NodeSet{},
+		behind: map[facts.Place][]facts.Span{},
+	}
+	for number, name := range c.nodes {
+		g.Numbers[name], g.Paces = number, append(g.Paces, g.of(name))
+	}
+	for machine, clients := range in.Run.Clients {
+		for _, client := range clients {
+			g.Homes[client] = max(c.number(machine)-len(c.nodes), 0)
+		}
+	}
+	g.Load, _ = in.Load()
+	g.LogsIn = in.Scenario().Cluster.Accounts != nil
+	for _, s := range g.Slowdowns {
+		if s.hitsClients {
+			g.ClientLosses = facts.Joined(
+				append(g.ClientLosses, facts.Span{From: s.From, To: g.Latest(s.To, g.LossStaleness())}))
+		}
+	}
+	for _, script := range g.Load.Scripted {
+		g.Scripts[script.Name] = script.Protocol == model.GRPC
+	}
+	changes := c.changes(in)
+	if c.failedEarly {
+		g.Tolerated = append(g.Tolerated, verdict.EarlyDiskFault)
+	}
+	moments := []time.Duration{0}
+	for _, change := range changes {
+		at := min(max(change.At, 0), facts.Never/4)
+		moments = append(moments, at, g.Latest(at, g.Bounds.Converge), g.Latest(at, g.Bounds.Detect),
+			g.Latest(at, g.Bounds.Elect))
+	}
+	elections := history.Leaderships(in.Events)
+	if len(changes) > 0 {
+		for _, event := range elections {
+			moments = append(moments, max(event.T, 0), g.Latest(max(event.T, 0), g.Bounds.Elect))
+		}
+	}
+	slices.Sort(moments)
+	ages := newAges(c, g.Pace, elections)
+	for _, at := range slices.Compact(moments) {
+		for ; len(changes) > 0 && changes[0].At <= at; changes = changes[1:] {
+			changes[0].Apply()
+		}
+		g.Epochs = append(g.Epochs, ages.epochAt(at))
+	}
+	if len(g.Epochs) > 1 {
+		g.findSources(c, in)
+		g.findHorizons()
+	}
+	return g
+}
+
+// At returns the index of the epoch that contains a moment.
+func (g *Groups) At(moment time.Duration) int {
+	return max(sort.Search(len(g.Epochs), func(i int) bool { return g.Epochs[i].From > moment })-1, 0)
+}
+
+// During returns the epochs that a period touches. There is at least one.
+func (g *Groups) During(period facts.Span) []Epoch {
+	first := g.At(period.From)
+	end := first + 1
+	for end < len(g.Epochs) && g.Epochs[end].From <= period.To {
+		end++
+	}
+	return g.Epochs[first:end]
+}
+
+// Always reports whether a condition holds in all epochs of a period.
+func (g *Groups) Always(period facts.Span, holds func(*Epoch) bool) bool {
+	epochs := g.During(period)
+	for i := range epochs {
+		if !holds(&epochs[i]) {
+			return false
+		}
+	}
+	return true
+}
+
+// Periods returns the maximal periods in which a condition holds, in order. The last may end at never.
+func (g *Groups) Periods(holds func(*Epoch) bool) (all []facts.Span) {
+	for i := range g.Epochs {
+		if !holds(&g.Epochs[i]) {
+			continue
+		}
+		to := facts.Never
+		if i+1 < len(g.Epochs) {
+			to = g.Epochs[i+1].From
+		}
+		if n := len(all); n > 0 && all[n-1].To == g.Epochs[i].From {
+			all[n-1].To = to
+		} else {
+			all = append(all, facts.Span{From: g.Epochs[i].From, To: to})
+		}
+	}
+	return all
+}
+
+// Since returns the moment from which a condition has held without a break. It must hold at the given moment.
+func (g *Groups) Since(moment time.Duration, holds func(*Epoch) bool) time.Duration {
+	i := g.At(moment)
+	for i > 0 && holds(&g.Epochs[i-1]) {
+		i--
+	}
+	return g.Epochs[i].From
+}
+
+// Calm reports whether the whole cluster owes everything throughout a period. It then has no fault, except for wrong
+// clocks, slow links and a minority of members that are long dead.
+func (g *Groups) Calm(period facts.Span) bool {
+	return g.Always(period, func(e *Epoch) bool { return e.Calm })
+}
+
+// Member reports whether the node of a view belonged to the cluster when it answered. A subscriber counts as a member.
+func (g *Groups) Member(v facts.View) bool {
+	node, known := g.Numbers[v.Node]
+	return !known || g.Epochs[g.At(v.Answered)].Members.Has(node)
+}
+
+// Troubled returns the periods that are not calm, in order.
+func (g *Groups) Troubled() []facts.Span { return g.Periods(func(e *Epoch) bool { return !e.Calm }) }
+
+// Named returns the names of some nodes.
+func (g *Groups) Named(set NodeSet) (names []string) {
+	for node := range set.All() {
+		names = append(names, g.Nodes[node])
+	}
+	return names
+}
+
+// Absences returns the periods in which a node is stopped, paused or removed. An unknown name has none.
+func (g *Groups) Absences(name string) []facts.Span {
+	node, known := g.Numbers[name]
+	return g.Periods(func(e *Epoch) bool { return known && !e.Running.Has(node) })
+}

@@ -1,0 +1,140 @@
+package reach
+
+import (
+	"time"
+
+	"muster/internal/base/facts"
+)
+
+// This file says which acknowledged writes a node must show.
+
+// Asked returns the node that got a write. Behind a load balancer, that may be any running node.
+func (g *Groups) Asked(write facts.Action) NodeSet {
+	if node, known := g.Numbers[write.Node]; known {
+		return SetOf(node)
+	}
+	return g.Epochs[g.At(write.Invoked)].Running
+}
+
+// Holders returns the nodes that may hold an ephemeral write when it is acknowledged: the node that was asked, and any
+// to which that node can have forwarded it. It returns no node for a node that was not running.
+func (g *Groups) Holders(write facts.Action) (holders NodeSet) {
+	epochs := g.During(facts.Span{From: write.Invoked, To: write.Returned})
+	for i := range epochs {
+		holders = holders.Union(epochs[i].ForwardedFrom(g.Asked(write)))
+	}
+	return holders
+}
+
+// delivery identifies the writes that the same nodes know at the same times.
+type delivery struct {
+	holders NodeSet
+	// due is the epoch that contains the end of Bounds.Sync.
+	due int
+}
+
+// knowledge returns the nodes that must show an ephemeral write, for each epoch from the one in which it is due to
+// last. A node learns the write in one of three ways, and forgets it when it stops:
+//
+//   - It has reached all holders of the write for Bounds.Converge, except the holders that are gone.
+//   - It is in a stable group with a node that knows the write.
+//   - It starts, and all its sources know the write.
+//
+// In a group, all nodes reach all holders. Where n2 is a bridge between n1 and n3, n2 owes all writes, but n1 owes only
+// the writes that it acknowledged itself: n2 may have forwarded any other to n3.
+func (g *Groups) knowledge(d delivery, last int) []NodeSet {
+	all := g.known[d]
+	var known NodeSet
+	if len(all) > 0 {
+		known = all[len(all)-1]
+	}
+	for i := d.due + len(all); i <= last; i++ {
+		e := &g.Epochs[i]
+		before, holders := known, d.holders.Minus(e.Gone)
+		known = known.Minus(e.Forgetful)
+		for node := range e.Running.All() {
+			sources := e.Sources[node]
+			replicated := !holders.Empty() && e.Settled[node].Contains(holders)
+			loaded := !sources.Empty() && before.Contains(sources)
+			if replicated || loaded {
+				known.Set(node, true)
+			}
+		}
+		for node := range e.Stable.Intersection(known).All() {
+			known = known.Union(e.Reach[node])
+		}
+		all = append(all, known)
+	}
+	g.known[d] = all
+	return all[:last-d.due+1]
+}
+
+// Shows reports whether a view must show an acknowledged write, or one that followed it.
+func (g *Groups) Shows(v facts.View, write facts.Action, ephemeral bool) bool {
+	due := g.Due(write)
+	switch {
+	case !write.Acknowledged() || due >= v.Asked:
+		return false
+	case !ephemeral:
+		return write.Returned < g.Horizon(v)
+	case g.Complete(v):
+		return true
+	}
+	origins := g.Origins(v)
+	if origins.Empty() {
+		return false
+	}
+	d := delivery{g.Holders(write), g.At(due)}
+	for _, known := range g.knowledge(d, g.At(v.Answered))[g.At(v.Asked)-d.due:] {
+		if !known.Contains(origins) {
+			return false
+		}
+	}
+	return true
+}
+
+// Complete reports whether a view must show every write that is due.
+func (g *Groups) Complete(v facts.View) bool {
+	return g.Always(v.During(), (*Epoch).Complete) && !g.Origins(v).Empty()
+}
+
+// Horizon returns the time before which a view must show all acknowledged persistent writes; 0 if it need show none.
+func (g *Groups) Horizon(v facts.View) time.Duration {
+	horizon, origins := g.Replicated(v.Asked), g.Origins(v)
+	if origins.Empty() {
+		return 0
+	}
+	for _, e := range g.During(v.During()) {
+		for node := range origins.Minus(e.Majority).All() {
+			horizon = min(horizon, e.horizons[node])
+		}
+	}
+	return horizon
+}
+
+// Current reports whether a view comes from the majority, and so must show all persistent writes within Bounds.Sync.
+func (g *Groups) Current(v facts.View) bool {
+	return g.From(v, func(e *Epoch) NodeSet { return e.Majority })
+}
+
+// Stable reports whether a view comes from a stable group.
+func (g *Groups) Stable(v facts.View) bool {
+	return g.From(v, func(e *Epoch) NodeSet { return e.Stable })
+}
+
+// From reports whether a view comes from nodes that are in a set throughout.
+func (g *Groups) From(v facts.View, set func(*Epoch) NodeSet) bool {
+	origins := g.Origins(v)
+	return !origins.Empty() && g.Always(v.During(), func(e *Epoch) bool { return set(e).Contains(origins) })
+}
+
+// TimersStart returns the time from which the nodes behind a view have watched for silent clients. Timers restart after
+// each change of a group, because a new leader or responsible node cannot know the last heartbeat. It returns never
+// unless the view comes from a stable group.
+func (g *Groups) TimersStart(v facts.View) time.Duration {
+	if !g.Stable(v) {
+		return facts.Never
+	}
+	nodes := g.Origins(v)
+	return g.Since(v.Asked, func(e *Epoch) bool { return e.Stable.Contains(nodes) })
+}

@@ -1,0 +1,203 @@
+package reach
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"time"
+
+	"muster/checker/internal/history"
+	"muster/internal/base/facts"
+	"muster/model/run"
+)
+
+// Pace converts the times that a system promises into true time. Distant zones, slow links, small losses and drifting
+// clocks move a deadline, and do not suspend it:
+//
+//	a delay of 250 ms        |==================|
+//	a write is due       |<- Sync ->|<- 6 round trips ->|              |<- Sync ->|
+type Pace struct {
+	Slowdowns []slowdown
+	// recovery is how long a slowdown may still be felt after its end.
+	recovery time.Duration
+	// trips is how many round trips a change may take.
+	trips time.Duration
+}
+
+// slowdown is what a fault adds to the time that things take, together with the faults that are in force at its start.
+type slowdown struct {
+	facts.Span
+	// delay is added to each message, and backoff once: for retransmissions, or for stalled goroutines.
+	delay, backoff time.Duration
+	// fast and slow are the shares by which a clock gains and loses.
+	fast, slow float64
+	// between holds the ends of its links, if it affects only links between nodes. hitsClients is set if clients lose
+	// packets.
+	between     []string
+	hitsClients bool
+}
+
+const (
+	// stalledSteps is how many goroutines handle a change in turn: they accept it, send it, apply it and push it.
+	stalledSteps = 4
+	// firstBackoff and LongestBackoff limit the pause before a retransmission (Linux: TCP_RTO_MIN and TCP_RTO_MAX).
+	firstBackoff, LongestBackoff = 200 * time.Millisecond, 2 * time.Minute
+	// lossRisk is the probability with which a message on a lossy link misses its moved deadline.
+	lossRisk = 1e-6
+	// maxSlew is the share by which any clock may gain or lose, while NTP corrects it (Linux: MAXFREQ).
+	maxSlew = 500e-6
+)
+
+func paceOf(in history.Input) Pace {
+	var all []slowdown
+	if in.Run.ZoneDelay > 0 {
+		all = append(all, slowdown{Span: facts.Span{To: facts.Never / 2}, delay: in.Run.ZoneDelay})
+	}
+	stalls := longestStalls(in.Delays)
+	for i, s := range in.Plan.Strikes {
+		own := slowdown{Span: facts.Span{From: s.At, To: cmp.Or(s.Until, facts.Never/2)}}
+		switch {
+		case s.Skipped != "" || s.Ends():
+			continue
+		case s.Kind == run.KindClockDrift && facts.HitsNode(in.Run, s):
+			own.fast, own.slow = max(s.Drift, 0)/1e6, max(-s.Drift, 0)/1e6
+		case !facts.Slows(s, in.Bounds.Sync):
+			continue
+		case s.Kind == run.KindLossyLink: // each pause is twice the last, and only one of them outlasts the fault
+			losses := math.Ceil(math.Log(lossRisk) / math.Log(s.Share))
+			own.backoff = min(firstBackoff*time.Duration(math.Exp2(losses)-1), 2*min(own.Length(), LongestBackoff))
+			own.hitsClients = touchesClients(in, s)
+		case s.Kind.Family() == run.SchedulingFamily:
+			own.backoff = stalledSteps * max(stalls[i+1], s.Delay)
+		default:
+			own.delay = s.Delay
+		}
+		if !touchesClients(in, s) {
+			for from, to := range s.Links {
+				own.between = append(append(own.between, from), to...)
+			}
+		}
+		all = append(all, own)
+	}
+	for i := len(all) - 1; i > 0; i-- {
+		for _, earlier := range all[:i] {
+			if s := &all[i]; earlier.To > s.From {
+				s.delay, s.backoff = s.delay+earlier.delay, s.backoff+earlier.backoff
+				s.slow = max(s.slow, earlier.slow)
+				if earlier.between == nil {
+					s.between = nil
+				} else if s.between != nil {
+					s.between = slices.Concat(s.between, earlier.between)
+				}
+			}
+		}
+	}
+	return Pace{all, in.Bounds.Converge, time.Duration(facts.WriteTrips + in.Bounds.ExtraTrips)}
+}
+
+// touchesClients reports whether a fault may affect a link of the clients.
+func touchesClients(in history.Input, s run.Injection) bool {
+	nodes := slices.Concat(in.FirstMembers(), in.Run.Nodes())
+	client := func(machine string) bool { return !slices.Contains(nodes, machine) }
+	for from, to := range s.Links {
+		if slices.ContainsFunc(append([]string{from}, to...), client) {
+			return true
+		}
+	}
+	return len(s.Links) == 0
+}
+
+// longestStalls returns for how long each fault, by its position from 1, held up one goroutine without a break.
+func longestStalls(delays []run.Delay) map[int]time.Duration {
+	type goroutine struct {
+		machine string
+		number  int64
+	}
+	longest, stalls := map[int]time.Duration{}, map[goroutine]facts.Span{}
+	for _, d := range delays {
+		stall := stalls[goroutine{d.Machine, d.Goroutine}]
+		if d.T-stall.To > d.For { // it has run for longer than it now waits
+			stall.From = d.T
+		}
+		stall.To = d.T + d.For
+		stalls[goroutine{d.Machine, d.Goroutine}], longest[d.Fault] = stall, max(longest[d.Fault], stall.Length())
+	}
+	return longest
+}
+
+// of returns the pace of the messages that a node receives from its peers.
+func (p Pace) of(node string) Pace {
+	p.Slowdowns = slices.DeleteFunc(slices.Clone(p.Slowdowns), func(s slowdown) bool {
+		return s.between != nil && !slices.Contains(s.between, node)
+	})
+	return p
+}
+
+// takes returns the most true time that a limit may take under a slowdown, if its work needs some round trips.
+func (s slowdown) takes(limit, trips time.Duration) time.Duration {
+	return time.Duration(float64(limit)/max(1-s.slow, maxSlew)) + 2*trips*s.delay + s.backoff
+}
+
+// Latest returns when a limit that begins at a moment has ended at the latest. A limit that begins at never does not
+// end. Once a slowdown is over, the cluster has either the whole limit or the time for a recovery.
+func (p Pace) Latest(from, limit time.Duration) time.Duration {
+	if from >= facts.Never/2 {
+		return facts.Never
+	}
+	end := from + limit
+	for _, s := range p.Slowdowns {
+		if s.From <= end {
+			end = max(end, min(from+s.takes(limit, p.trips), s.To+max(limit, p.recovery)))
+		}
+	}
+	return end
+}
+
+// Earliest returns when a limit must have begun so that it has ended at a moment.
+func (p Pace) Earliest(end, limit time.Duration) time.Duration {
+	from := end - limit
+	for _, s := range p.Slowdowns {
+		if s.From <= end && end < s.To+max(limit, p.recovery) {
+			from = min(from, end-s.takes(limit, p.trips))
+		}
+	}
+	return from
+}
+
+// Needs returns how much longer a call with some round trips may take during a period.
+func (p Pace) Needs(period facts.Span, trips time.Duration) (longest time.Duration) {
+	for _, s := range p.Slowdowns {
+		if takes := s.takes(0, trips); s.From <= period.To && period.From <= s.To+takes {
+			longest = max(longest, takes)
+		}
+	}
+	return longest
+}
+
+// mayDepose reports whether things are so slow at a moment that a leader may lose its followers. No bound says how
+// patient they are, so that is when the added time alone exceeds half of Bounds.Sync.
+func (p Pace) mayDepose(at time.Duration, b history.Bounds) bool {
+	return 2*p.Needs(facts.Span{From: at, To: at}, facts.WriteTrips) > b.Sync
+}
+
+// Soonest returns when a node's timer that starts at a moment fires at the earliest.
+func (p Pace) Soonest(from, limit time.Duration) time.Duration {
+	fast := 0.0
+	for _, s := range p.Slowdowns {
+		if s.From <= from+limit && from <= s.To {
+			fast = max(fast, s.fast)
+		}
+	}
+	return from + time.Duration(float64(limit)/(1+fast+maxSlew))
+}
+
+// Sync returns the time in which a change at a moment must be replicated.
+func (g *Groups) Sync(at time.Duration) time.Duration { return g.Latest(at, g.Bounds.Sync) - at }
+
+// Replicated returns the time before which all changes must have been replicated at a moment.
+func (g *Groups) Replicated(at time.Duration) time.Duration { return g.Earliest(at, g.Bounds.Sync) }
+
+// Due returns when an acknowledged write must have been replicated.
+func (g *Groups) Due(write facts.Action) time.Duration {
+	return g.Latest(write.Returned, g.Bounds.Sync)
+}

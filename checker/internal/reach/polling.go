@@ -1,0 +1,253 @@
+package reach
+
+import (
+	"net/http"
+	"slices"
+	"time"
+
+	"muster/checker/internal/history"
+	"muster/internal/base/facts"
+	"muster/model"
+)
+
+// This file says when a subscriber has had its last chance to learn, by its own polling and timeouts.
+
+// A Nacos subscriber over HTTP polls after firstPoll, and once a node has answered every PollInterval (HostReactor).
+// Each poll that fails or finds no instance doubles the wait, up to PollLimit.
+const (
+	firstPoll    = time.Second
+	PollInterval = 10 * time.Second
+	PollLimit    = time.Minute
+)
+
+// A Nacos client over gRPC allows setUpLimit for a new connection to be answered, which takes setUpTrips round trips.
+const setUpLimit, setUpTrips = 3 * time.Second, 3
+
+// RedoInterval is the time after which such a client repeats a subscription that has failed (RedoScheduledTask).
+const RedoInterval = 3 * time.Second
+
+// Poller is what a history shows of the polls of one subscriber.
+type Poller struct {
+	// Polls is false if it is known to use a connection instead.
+	Polls bool
+	// empty are the periods in which a poll may have found no instance, and filled the times of the other lists.
+	empty  []facts.Span
+	filled []time.Duration
+	// Lists are the times of all its lists.
+	Lists []time.Duration
+	// Unanswered are the polls that failed before its first instance, or during a fault. TimedOut are the other
+	// polls, or the connections, that failed while its link was too slow, and the connections that failed at a node
+	// that did not serve it. Connections belong to no service.
+	Unanswered, TimedOut []facts.Span
+	// Refused are the times at which it was forbidden while a wrong clock may have made its token expire.
+	Refused []time.Duration
+}
+
+// pollersOf returns the subscribers of a run. Only a node that lists no instance makes a poll find none, so a
+// subscriber's wrong empty list excuses nothing for long.
+func pollersOf(in history.Input, g *Groups) map[facts.Place]Poller {
+	all := map[facts.Place]Poller{}
+	observed, _ := facts.ByService(slices.Concat(in.Record(true).Observed(), in.Record(false).Observed()))
+	type selection struct {
+		service model.Service
+		filter  model.Filter
+	}
+	vacant := map[selection][]facts.Span{}
+	firstFailure := map[facts.Place]time.Duration{}
+	for i := range slices.Backward(in.History.Records) {
+		if r := &in.History.Records[i]; r.Call == model.ClientUnserved {
+			firstFailure[facts.Place{Service: r.Service, Node: r.Client}] = r.T
+		}
+	}
+	for _, s := range in.Subscriptions() {
+		// The request that subscribes is no poll. If it fails, the first list is already the answer to one.
+		subscribed := s.Span.From
+		if failed, ever := firstFailure[facts.Place{Service: s.Service, Node: s.Client}]; ever {
+			subscribed = min(subscribed, failed)
+		}
+		p, of := all[facts.Place{Service: s.Service, Node: s.Client}], selection{s.Service, s.Filter}
+		p.Polls = p.Polls || s.Polls || !g.UsesConnection(s.Client)
+		for i, push := range s.Pushes {
+			p.Lists = append(p.Lists, push.Answered)
+			if len(push.Listed) > 0 {
+				p.filled = append(p.filled, push.Answered)
+				continue
+			}
+			if vacant[of] == nil {
+				vacant[of] = emptyAtNodes(observed[s.Service], s.Filter)
+			}
+			unseen := facts.Span{From: push.Answered, To: push.Answered + g.Load.ObserveInterval + g.Bounds.Sync}
+			held := facts.Span{From: max(push.Answered, subscribed+firstPoll), To: s.Until(i)}
+			p.empty = append(p.empty, held.Within(facts.Joined(append(slices.Clip(held.Among(vacant[of])), unseen)))...)
+		}
+		all[facts.Place{Service: s.Service, Node: s.Client}] = p
+	}
+	// The periods in which the clients' links are too slow for a poll, and for the set-up of a connection.
+	tooSlow := map[bool][]facts.Span{
+		false: ClientsBehind(in, g.Load.Timeout, facts.ReadTrips),
+		true:  ClientsBehind(in, min(g.Load.Timeout, setUpLimit), setUpTrips),
+	}
+	// refusals counts each client's failures at nodes that serve it, since its last push. One may be the end of an idle
+	// connection. After two, it is not waiting for the other nodes.
+	refusals := map[string]int{}
+	expiring, _ := g.TokenClocks(in)
+	for i := range in.History.Records {
+		if r := &in.History.Records[i]; r.Call == model.Pushed {
+			delete(refusals, r.Client)
+		} else if r.Call == model.ClientUnserved {
+			p := all[facts.Place{Service: r.Service, Node: r.Client}]
+			failed := facts.Span{From: r.T, To: r.T + firstPoll}
+			connects := g.UsesConnection(r.Client)
+			polledInFault := !connects && !g.Calm(failed)
+			if len(p.filled) == 0 || r.T < p.filled[0] || g.LosesPackets(r.T) || polledInFault {
+				p.Unanswered = append(p.Unanswered, failed)
+			}
+			if r.Status == http.StatusForbidden && facts.Within(expiring, r.T, r.T) {
+				p.Refused = append(p.Refused, r.T)
+			}
+			waited := facts.Span{From: r.T - g.Load.Timeout, To: r.T}
+			node, known := g.Numbers[r.Node]
+			unserved := known && !g.Epochs[g.At(r.T)].Served[g.Homes[r.Client]].Has(node)
+			if !unserved {
+				refusals[r.Client]++
+			}
+			uncounted := connects || !slices.Contains(p.Unanswered, failed)
+			onSlowLink := len(waited.Among(tooSlow[connects])) > 0 && uncounted
+			atLostNode := connects && unserved && refusals[r.Client] < 2
+			if onSlowLink || atLostNode {
+				p.TimedOut = append(p.TimedOut, failed)
+			}
+			all[facts.Place{Service: r.Service, Node: r.Client}] = p
+		}
+	}
+	return all
+}
+
+// emptyAtNodes returns the periods in which a node may have listed no instance that passes a filter.
+func emptyAtNodes(observed []facts.View, filter model.Filter) []facts.Span {
+	ofNode, nodes := facts.ByNode(slices.DeleteFunc(slices.Clone(observed), facts.View.Pushed))
+	if len(nodes) == 0 {
+		return []facts.Span{{To: facts.Never}}
+	}
+	var all []facts.Span
+	for _, node := range nodes {
+		since, empty := time.Duration(0), true
+		for _, v := range ofNode[node] {
+			was := empty
+			empty = !slices.ContainsFunc(v.Listed, func(i model.Instance) bool { return filter.Includes(i.Cluster) })
+			if was || empty || v.Resumes {
+				all = append(all, facts.Span{From: since, To: v.Answered})
+			}
+			since = v.Asked
+		}
+		if empty {
+			all = append(all, facts.Span{From: since, To: facts.Never})
+		}
+	}
+	return facts.Joined(all)
+}
+
+// LosesPackets reports whether clients lose packets at a moment, or did lately.
+func (g *Groups) LosesPackets(at time.Duration) bool {
+	return len(facts.Span{From: at, To: at}.Among(g.ClientLosses)) > 0
+}
+
+// wait returns the longest wait for the next poll, after polls at an interval have failed during a period.
+func (p Poller) wait(interval time.Duration, failing facts.Span) time.Duration {
+	wait := 2 * interval
+	for range failing.Among(facts.Joined(p.Unanswered)) {
+		wait = min(2*wait, PollLimit)
+	}
+	for left := failing.Length(); left >= wait && wait < PollLimit; wait *= 2 {
+		left -= wait
+	}
+	return min(wait, PollLimit)
+}
+
+// CatchingUp returns the periods in which a subscriber may be behind although its nodes are not. After a fault, a call
+// that began earlier must time out first, and then the next poll must come.
+func (g *Groups) CatchingUp(client string, service model.Service) []facts.Span {
+	at, home := facts.Place{Service: service, Node: client}, g.Homes[client]
+	if all, cached := g.behind[at]; cached {
+		return all
+	}
+	var all []facts.Span
+	add := func(p facts.Span, wait time.Duration) {
+		all = append(all, facts.Span{From: p.From, To: g.Latest(p.To, wait+g.Load.Timeout)})
+	}
+	outages := g.Outages(client)
+	for _, p := range outages {
+		add(p, 0)
+	}
+	if g.UsesConnection(client) {
+		for _, p := range g.Pollers[at].Unanswered {
+			add(p, g.Bounds.Converge)
+		}
+	} else {
+		hindered := func(e *Epoch) bool { return !e.Reached[home].Contains(e.Members.Minus(e.abandoned)) }
+		for _, p := range g.Periods(hindered) {
+			add(p, PollInterval)
+		}
+		// A node that resumes still has its subscribers, and may push an old list before it drops them.
+		for i := 1; i < len(g.Epochs); i++ {
+			before, e := &g.Epochs[i-1], &g.Epochs[i]
+			paused := before.Members.Intersection(before.abandoned).Minus(before.Gone)
+			if !paused.Intersection(e.Running).Minus(e.Started).Empty() {
+				add(facts.Span{From: e.From, To: e.From}, PollInterval)
+			}
+		}
+		failing := facts.Joined(slices.Concat(outages, g.Pollers[at].Unanswered))
+		all = append(all, g.Forgotten(g.Pollers[at], failing, nil)...)
+	}
+	g.behind[at] = facts.Joined(all)
+	return g.behind[at]
+}
+
+// Outages returns the periods in which a client reaches no node for certain.
+func (g *Groups) Outages(client string) []facts.Span {
+	return g.Periods(func(e *Epoch) bool { return e.Reached[g.Homes[client]].Empty() })
+}
+
+// Forgotten returns the periods in which no node may know of a subscriber, because it polls too rarely. A poll that
+// failed during one of the stalls may still arrive at that stall's end.
+func (g *Groups) Forgotten(of Poller, outages, stalls []facts.Span) (all []facts.Span) {
+	failing := facts.Span{From: LongAgo, To: LongAgo} // from the first failure in a row to the next poll
+	for _, p := range facts.Joined(slices.Concat(outages, of.empty)) {
+		if p.From > failing.To {
+			failing.From = p.From
+		}
+		wait := of.wait(PollInterval, facts.Span{From: failing.From, To: p.To})
+		failing.To = g.Latest(p.To, wait+g.Load.Timeout)
+		// Once the pushes for its earlier polls have ended, a list proves that it has polled again.
+		arrived := p.To
+		for _, stall := range p.Among(stalls) {
+			arrived = max(arrived, stall.To)
+		}
+		next, _ := slices.BinarySearch(of.filled, g.Latest(arrived, g.PushLease+g.Load.Timeout))
+		if next < len(of.filled) {
+			failing.To = min(failing.To, of.filled[next]-1)
+		}
+		if len(of.filled) > 0 && p.To < of.Lists[0] { // no node had told it to poll less often
+			polled := g.Latest(p.To, of.wait(firstPoll, facts.Span{From: failing.From, To: p.To})+g.Load.Timeout)
+			failing.To = min(failing.To, max(polled, of.filled[0]))
+		}
+		if len(facts.Span{From: failing.From, To: p.To}.Among(outages)) > 0 {
+			all = append(all, facts.Span{From: p.From, To: failing.To})
+		} else if wait > g.PushLease {
+			all = append(all, facts.Span{From: failing.From + g.PushLease, To: failing.To})
+		}
+	}
+	return all
+}
+
+// LossStaleness returns how much older a subscriber's list may be while it loses packets. A lost datagram is not sent
+// again, and a connection may stall until the client replaces it.
+func (g *Groups) LossStaleness() time.Duration { return g.Bounds.Converge + g.Load.Timeout }
+
+// pushLeaseOf returns for how long the nodes of a profile push to a subscriber after its last poll.
+func pushLeaseOf(profile string) time.Duration {
+	if profile == history.ProfileNacos1 {
+		return PollInterval
+	}
+	return 3 * PollInterval
+}

@@ -1,0 +1,121 @@
+package reach
+
+import (
+	"slices"
+
+	"muster/checker/internal/history"
+	"muster/internal/base/facts"
+	"muster/model"
+)
+
+// This file says what nodes owe to the machines of the clients.
+
+// UsesConnection reports whether a client keeps one gRPC connection, on which its instances and subscriptions depend.
+func (g *Groups) UsesConnection(client string) bool {
+	if connected, scripted := g.Scripts[client]; scripted {
+		return connected
+	}
+	choseGRPC := g.Load.Mixed() && g.Load.ProtocolOf(client) == model.GRPC
+	return g.protocol == model.GRPC || choseGRPC
+}
+
+// Origins returns the nodes whose state a view can show: the node that answered, any running node behind a load
+// balancer, or the nodes that serve a subscriber. It returns none if the view may be arbitrarily old, because that node
+// was not a running member or the subscriber was not served.
+func (g *Groups) Origins(v facts.View) NodeSet {
+	first := &g.Epochs[g.At(v.Asked)]
+	origins, serves := first.Running, func(e *Epoch) bool { return e.Calm }
+	if node, known := g.Numbers[v.Node]; known {
+		origins, serves = SetOf(node), func(e *Epoch) bool { return e.Running.Has(node) }
+	} else if v.Pushed() {
+		origins = g.publishers(first, v)
+		serves = func(e *Epoch) bool {
+			return g.publishers(e, v) == origins && len(v.During().Among(g.CatchingUp(v.Client, v.Service))) == 0
+		}
+	}
+	if !g.Always(v.During(), serves) {
+		return NodeSet{}
+	}
+	return origins
+}
+
+// publishers returns the nodes that keep a subscriber up to date in an epoch, given its last push; none if it is not
+// served. Over a connection that is the node which sent the push. Other subscribers poll any node, and are pushed by
+// all that they have polled.
+func (g *Groups) publishers(e *Epoch, push facts.View) NodeSet {
+	served := e.Served[g.Homes[push.Client]]
+	if node, known := g.Numbers[push.Sender]; known && g.UsesConnection(push.Client) && !e.Calm {
+		return SetOf(node).Intersection(served)
+	}
+	hearsAll := !e.scrambled && served.Contains(e.Members.Minus(e.abandoned))
+	if e.Calm || hearsAll {
+		return e.Running
+	}
+	return NodeSet{}
+}
+
+// Term is the part of a subscription in which the same nodes served it. outside is the rest of its time.
+type Term struct {
+	Nodes           NodeSet
+	Inside, Outside []facts.Span
+}
+
+// TermsOf returns the terms of a subscription in which a condition holds, in the order of their beginnings.
+func (g *Groups) TermsOf(s *history.Subscription, holds func(e *Epoch, publishers NodeSet) bool) (terms []Term) {
+	behind := facts.Joined(slices.Concat(g.CatchingUp(s.Client, s.Service), g.ClientLosses))
+	for i := -1; i < len(s.Pushes); i++ {
+		push := facts.View{Client: s.Client, Node: s.Client, Answered: s.Span.From}
+		if i >= 0 {
+			push = s.Pushes[i]
+		}
+		epochs := g.During(facts.Span{From: push.Answered, To: s.Until(i)})
+		for j := range epochs {
+			e, period := &epochs[j], facts.Span{From: max(push.Answered, epochs[j].From), To: s.Until(i)}
+			if j+1 < len(epochs) {
+				period.To = epochs[j+1].From
+			}
+			if i < 0 && e.Running != e.Members { // its first requests may wait for nodes that are down
+				period.From = max(period.From, s.Span.From+g.Bounds.Converge)
+			}
+			nodes, served := g.publishers(e, push), period.Without(behind)
+			if nodes.Empty() || len(served) == 0 || !holds(e, nodes) {
+				continue
+			}
+			n := slices.IndexFunc(terms, func(t Term) bool { return t.Nodes == nodes })
+			if n < 0 {
+				n, terms = len(terms), append(terms, Term{Nodes: nodes})
+			}
+			terms[n].Inside = append(terms[n].Inside, served...)
+		}
+	}
+	for n := range terms {
+		terms[n].Outside = s.Span.Without(terms[n].Inside)
+	}
+	return terms
+}
+
+// Answers reports whether a node owes a successful answer to an operation throughout a period after Bounds.Start:
+//
+//	a local read                 if it has run, and its client has reached it, for Bounds.Converge
+//	an ephemeral write           if its group is also stable, so that all agree who is responsible
+//	a linearizable read          if its group is the majority
+//	a persistent write           if both; Nacos forwards it to the responsible node first
+func (g *Groups) Answers(o *model.Operation, period facts.Span) bool {
+	node, known := g.Numbers[history.NodeOf(o)]
+	writes := slices.Contains([]model.Call{model.Register, model.Deregister, model.Heartbeat}, o.Invoked.Call)
+	commits := writes && !o.Invoked.Ephemeral
+	agreed := commits || o.Invoked.Read == model.ReadLinearizable
+	return known && period.From >= g.Bounds.Start && g.Always(period, func(e *Epoch) bool {
+		switch {
+		case !e.Served[g.Homes[o.Invoked.Client]].Has(node):
+			return false
+		case writes && agreed:
+			return e.Stable.Has(node) && e.Commits(node)
+		case writes:
+			return e.Stable.Has(node)
+		case agreed:
+			return e.Majority.Has(node)
+		}
+		return true
+	})
+}

@@ -1,0 +1,132 @@
+package reach
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"time"
+
+	"muster/checker/internal/history"
+	"muster/internal/base/facts"
+	"muster/model/run"
+)
+
+// This file says when links, disks and goroutines are too slow for a fixed timeout. Unlike pace, it adds up only the
+// delays of one link.
+
+// whileSlowed returns the periods in which a condition holds for the faults in force that only slow things down.
+func whileSlowed(in history.Input, holds func(from time.Duration, inForce []run.Injection) bool) (all []facts.Span) {
+	sync := in.Bounds.Sync
+	faults := slices.DeleteFunc(slices.Clone(in.Plan.Strikes), func(s run.Injection) bool {
+		return s.Skipped != "" || !facts.Slows(s, sync)
+	})
+	moments := []time.Duration{0, facts.Never / 2}
+	for _, s := range in.Plan.Strikes {
+		moments = append(moments, s.At, s.Until)
+	}
+	slices.Sort(moments)
+	moments = slices.Compact(moments)
+	for i, at := range moments[:len(moments)-1] {
+		inForce := slices.DeleteFunc(slices.Clone(faults), func(s run.Injection) bool {
+			over := 0 < s.Until && s.Until <= at
+			return at < s.At || over
+		})
+		if holds(at, inForce) {
+			all = append(all, facts.Span{From: at, To: moments[i+1]})
+		}
+	}
+	return facts.Joined(all)
+}
+
+// linksOf returns the links that a fault affects: those between two nodes, or those between a node and the clients.
+func linksOf(in history.Input, s run.Injection, amongNodes bool) (links [][2]string) {
+	nodes := slices.Concat(in.FirstMembers(), in.Run.Nodes())
+	for from, targets := range s.Links {
+		for _, to := range targets {
+			if amongNodes == (slices.Contains(nodes, from) && slices.Contains(nodes, to)) {
+				links = append(links, [2]string{from, to})
+			}
+		}
+	}
+	return links
+}
+
+// longestDelay returns the longest delay of one of those links. A run records only the longest delay between two zones,
+// so that counts for every link.
+func longestDelay(in history.Input, inForce []run.Injection, amongNodes bool) (longest time.Duration) {
+	delays := map[[2]string]time.Duration{}
+	for _, s := range inForce {
+		for _, link := range linksOf(in, s, amongNodes) {
+			delays[link] += s.Delay
+			longest = max(longest, delays[link])
+		}
+	}
+	return in.Run.ZoneDelay + longest
+}
+
+// PeersBehind returns the periods in which a link between nodes has at least a delay for every packet.
+func PeersBehind(in history.Input, delay time.Duration) []facts.Span {
+	return whileSlowed(in, func(_ time.Duration, inForce []run.Injection) bool {
+		steady := slices.DeleteFunc(inForce, func(s run.Injection) bool { return s.Kind != run.KindSlowLink })
+		return longestDelay(in, steady, true) >= delay
+	})
+}
+
+// PeersLosing returns the periods in which a link between nodes loses some packets.
+func PeersLosing(in history.Input) []facts.Span {
+	return whileSlowed(in, func(_ time.Duration, inForce []run.Injection) bool {
+		return slices.ContainsFunc(inForce, func(s run.Injection) bool {
+			return s.Kind == run.KindLossyLink && len(linksOf(in, s, true)) > 0
+		})
+	})
+}
+
+// LongTails returns the periods in which a long tail between two nodes holds up a packet for at least a time, with a
+// probability of lossRisk or more. The delay of that fault is only the mean of an exponential distribution.
+func LongTails(in history.Input, nodes [2]string, limit time.Duration) []facts.Span {
+	return whileSlowed(in, func(_ time.Duration, inForce []run.Injection) bool {
+		return slices.ContainsFunc(inForce, func(s run.Injection) bool {
+			between := slices.Contains(s.Links[nodes[0]], nodes[1]) || slices.Contains(s.Links[nodes[1]], nodes[0])
+			return s.Kind == run.KindLongTail && between &&
+				s.Share*math.Exp(-float64(limit)/float64(s.Delay)) >= lossRisk
+		})
+	})
+}
+
+// ClientsBehind returns the periods in which some round trips on a link of the clients take at least a time.
+func ClientsBehind(in history.Input, limit, trips time.Duration) []facts.Span {
+	return whileSlowed(in, func(_ time.Duration, inForce []run.Injection) bool {
+		return limit > 0 && 2*trips*longestDelay(in, inForce, false) >= limit
+	})
+}
+
+// DisksBehind returns the periods in which some disks have at least a delay, and the other running nodes are no
+// majority.
+func DisksBehind(in history.Input, delay time.Duration) []facts.Span {
+	g := Of(in)
+	return whileSlowed(in, func(from time.Duration, inForce []run.Injection) bool {
+		var slow NodeSet
+		for node, name := range g.Nodes {
+			var own time.Duration
+			for _, s := range inForce {
+				if s.Kind == run.KindSlowDisk && slices.Contains(s.Machines, name) {
+					own += s.Delay
+				}
+			}
+			slow.Set(node, own >= delay)
+		}
+		e := &g.Epochs[g.At(from)]
+		return !slow.Empty() && 2*e.Running.Minus(slow).Size() <= e.Members.Size()
+	})
+}
+
+// LongStalls returns the periods in which the recorded stalls of goroutines can hold up one change for at least a time.
+func LongStalls(in history.Input, limit time.Duration) (all []facts.Span) {
+	stalls := longestStalls(in.Delays)
+	for i, s := range in.Plan.Strikes {
+		if stalledSteps*stalls[i+1] >= limit {
+			all = append(all, facts.Span{From: s.At, To: cmp.Or(s.Until, facts.Never/2)})
+		}
+	}
+	return facts.Joined(all)
+}

@@ -1,0 +1,75 @@
+package reach
+
+import (
+	"slices"
+	"time"
+
+	"muster/checker/internal/history"
+	"muster/internal/base/facts"
+	"muster/internal/base/verdict"
+	"muster/model/run"
+)
+
+// findSources sets the sources of each started node. It has some if it reaches the same peers without impairment from
+// its start to its first answer. Peers that are starting too have nothing to give. Under UnseenChange they count
+// once they have loaded.
+func (g *Groups) findSources(c *cluster, in history.Input) {
+	var events []run.NodeEvent
+	if in.GroupsTolerate(verdict.UnseenChange) {
+		events = in.Events
+	}
+	ready := make([]time.Duration, len(g.Nodes)) // when each node first answered after its last start
+	gives := make([]time.Duration, len(g.Nodes)) // like ready, or when it has loaded if that is earlier
+	for i := range g.Epochs {
+		e := &g.Epochs[i]
+		for node := range e.Started.All() {
+			ready[node] = c.answersAround(g.Nodes[node], e.From).To
+			gives[node] = min(ready[node], loadedAfter(events, g.Nodes[node], e.From))
+		}
+		for node := range e.Started.All() {
+			same := func(later *Epoch) bool {
+				noRestart := later == e || later.Started.Intersection(e.Reach[node]).Empty()
+				return later.Linked[node] == e.Reach[node] && later.Reach[node] == e.Reach[node] && noRestart
+			}
+			if e.returned.Has(node) || ready[node] == facts.Never ||
+				!g.Always(facts.Span{From: e.From, To: ready[node]}, same) {
+				continue
+			}
+			for peer := range e.Reach[node].All() {
+				e.Sources[node].Set(peer, gives[peer] < e.From)
+				if gives[peer] < e.From && e.From <= ready[peer] &&
+					!slices.Contains(g.Tolerated, verdict.UnseenChange) {
+					g.Tolerated = append(g.Tolerated, verdict.UnseenChange)
+				}
+			}
+		}
+	}
+}
+
+// loadedAfter returns when a node next reported that it had loaded a peer's instances, or never.
+func loadedAfter(events []run.NodeEvent, node string, moment time.Duration) time.Duration {
+	for _, e := range events {
+		if e.T >= moment && e.Machine == node && e.Name == run.EventDistroLoaded {
+			return e.T
+		}
+	}
+	return facts.Never
+}
+
+// findHorizons sets the horizons of all epochs. A node keeps the one that it had when it left the majority. A started
+// node gets the one of the majority that it joins.
+func (g *Groups) findHorizons() {
+	for i := 1; i < len(g.Epochs); i++ {
+		before, e := &g.Epochs[i-1], &g.Epochs[i]
+		for node := range g.Nodes {
+			joins := !e.Sources[node].Empty() && e.Sources[node] == before.Majority
+			wasCurrent := before.Majority.Has(node) && !e.Forgetful.Has(node)
+			switch {
+			case joins || wasCurrent:
+				e.horizons[node] = max(g.Replicated(e.From), 0)
+			case !e.Forgetful.Has(node):
+				e.horizons[node] = before.horizons[node]
+			}
+		}
+	}
+}

@@ -1,0 +1,190 @@
+package reach
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"muster/checker/internal/conclude"
+	"muster/checker/internal/history"
+	"muster/internal/base/facts"
+	"muster/internal/base/verdict"
+	"muster/internal/base/words"
+	"muster/model"
+	"muster/model/run"
+)
+
+// Final returns the state in which the cluster stays after its last fault, once all time limits have ended.
+func (g *Groups) Final() *Epoch { return &g.Epochs[len(g.Epochs)-1] }
+
+// Survivors returns the nodes on which the end of a run is judged: the majority, or else the largest stable group, or
+// else the nodes whose links are not impaired. It leaves out the nodes that no client reaches.
+func (g *Groups) Survivors() NodeSet {
+	e := g.Final()
+	found := e.Majority.Intersection(e.Stable)
+	for node := range e.Stable.All() {
+		noMajority := e.Majority.Empty() || e.Quorum.Empty()
+		if noMajority && e.Reach[node].Size() > found.Size() {
+			found = e.Reach[node]
+		}
+	}
+	if found.Empty() {
+		found = e.quiet
+	}
+	var served NodeSet
+	for _, nodes := range e.Served {
+		served = served.Union(nodes)
+	}
+	return found.Intersection(served)
+}
+
+// Settled returns the time from which the survivors owe all that they owe in the end.
+func (g *Groups) Settled() time.Duration {
+	final, survivors := g.Final(), g.Survivors()
+	return g.Since(final.From, func(e *Epoch) bool {
+		sameMajority := e.Majority == final.Majority || final.Quorum.Empty()
+		return e.quiet.Contains(survivors) && sameMajority &&
+			e.Calm == final.Calm && e.Stable.Intersection(survivors) == final.Stable.Intersection(survivors) &&
+			slices.EqualFunc(e.Served, final.Served, func(now, last NodeSet) bool {
+				return now.Contains(last.Intersection(survivors))
+			})
+	})
+}
+
+// Survivors returns the names of the nodes on which the end of a run is judged. If there are none, it returns the
+// members.
+func Survivors(in history.Input) []string {
+	if g := Of(in); !g.Survivors().Empty() {
+		return g.Named(g.Survivors())
+	}
+	return in.LastMembers()
+}
+
+// NeverSettles explains why no length of the run would show a majority that has recovered.
+func NeverSettles(in history.Input) conclude.Doubt {
+	if slices.ContainsFunc(in.Plan.Strikes, func(s run.Injection) bool { return s.Kind.Observed() }) {
+		return conclude.Doubt{} // the run has no plan to change, and what was observed may yet end
+	}
+	g := Of(in)
+	for i, s := range in.Plan.Strikes {
+		stopsNodes := s.Kind.Fault().Stops && !history.HitsWorkload(in.Run, s)
+		if s.Skipped == "" && s.Kind.Lasts() && s.Until == 0 && !stopsNodes && !ExcusesNothing(s, g.Bounds) {
+			return conclude.Doubtf(verdict.CauseFaultRemains,
+				"the fault of step %d (%s) is never undone and leaves no stable majority; a longer run would "+
+					"not help, but a step of kind %s in the plan would", i+1, s.Text, s.Kind.UndoneBy()[0])
+		}
+	}
+	members := g.Final().Members.Union(g.Epochs[0].Members)
+	if lost := members.Minus(g.Final().Running); !lost.Empty() {
+		remedy := "a step in the plan that restarts or resumes enough nodes"
+		if lost.Intersection(g.Final().Members).Empty() {
+			remedy = "removing a node only while a majority runs without it"
+		}
+		return conclude.Doubtf(verdict.CauseNoMajority,
+			"no majority survives the loss of %s, of %s; a longer run would not help, "+
+				"but %s would", words.ListOf(g.Named(lost)), words.Counted(members.Size(), "node"), remedy)
+	}
+	return conclude.Doubt{}
+}
+
+// Leaderless explains that a run ended without an established leader, while things were slow enough to cause that.
+func Leaderless(in history.Input) conclude.Doubt {
+	if g, end := Of(in), in.End(); g.mayDepose(end, g.Bounds) && g.Epochs[g.At(end)].Majority.Empty() &&
+		g.Epochs[g.At(end)].Stable == g.Final().Members {
+		return conclude.Doubtf(verdict.CauseFaultRemains, "the cluster is so slow that no leader stays in office")
+	}
+	return conclude.Doubt{}
+}
+
+// Unsettled explains why a run shows no recovered cluster from a moment on, such as Times.Settled. There is no doubt if
+// the run continued for Bounds.Sync after that, or was interrupted.
+func Unsettled(in history.Input, from time.Duration) conclude.Doubt {
+	t, g := TimesOf(in), Of(in)
+	recovered := t.Settled
+	if from >= t.Agreed {
+		recovered = t.Agreed
+	}
+	switch lost := g.Final().Members.Minus(g.Survivors()); {
+	case in.Run.Interrupted != "" || recovered+in.Bounds.Sync <= t.End:
+	case Leaderless(in).Exists():
+		return Leaderless(in)
+	case recovered != g.Settled():
+		return NeverSettles(in)
+	case !lost.Empty():
+		return conclude.Doubtf(verdict.CauseTooShort,
+			"the run ended too early, at %s: the survivors have until %s to notice the loss of %s",
+			words.Seconds(t.End), words.Seconds(recovered), words.ListOf(g.Named(lost)))
+	}
+	return conclude.Doubt{}
+}
+
+// Recovers reports whether a long enough run would end in a state in which a property can be judged.
+func Recovers(in history.Input, property verdict.Property) bool {
+	g := Of(in)
+	if slices.Contains([]verdict.Property{verdict.Durable, verdict.Expiry, verdict.Probed, verdict.Services},
+		property) {
+		return g.Final().HasStableMajority()
+	}
+	return !g.Survivors().Empty()
+}
+
+// Obstacle returns the first fault that is never undone and keeps a property from being judged, or nil.
+func Obstacle(in history.Input, property verdict.Property) *run.Injection {
+	for _, s := range in.Plan.Strikes {
+		if s.Skipped != "" || !s.Kind.Lasts() || s.Until != 0 || s.Kind.Observed() {
+			continue
+		}
+		stopsMinority := s.Kind.Fault().Stops && Of(in).Final().HasStableMajority()
+		survived := ExcusesNothing(s, in.Bounds) || stopsMinority
+		if property == verdict.Released || property == verdict.Unblocked {
+			survived = !facts.OutlastsRun(s) && s.Kind.Family() != run.SchedulingFamily
+		}
+		if !survived {
+			return &s
+		}
+	}
+	return nil
+}
+
+// Unobserved explains which node was observed too little since from. There is no doubt if every node listed every
+// observed service at least twice. A single list cannot show lasting agreement.
+func Unobserved(in history.Input, observed []facts.View, from time.Duration) conclude.Doubt {
+	looks := map[facts.Place]int{}
+	services := map[model.Service]bool{}
+	for _, v := range observed {
+		if v.Asked >= from {
+			looks[facts.Place{Service: v.Service, Node: v.Node}]++
+			services[v.Service] = true
+		}
+	}
+	if len(in.LastMembers()) == 0 {
+		return conclude.Doubtf(verdict.CauseUnobserved, "the run names no nodes")
+	}
+	missed := func(reason string, arguments ...any) conclude.Doubt {
+		g := Of(in)
+		if timeout := min(g.Load.Timeout, g.Load.ObserveInterval); 0 < timeout &&
+			timeout <= g.Needs(facts.Span{From: in.End(), To: in.End()}, facts.ReadTrips) {
+			return conclude.Doubtf(verdict.CauseFaultRemains,
+				"the observers give up after %s, which is too soon for the slow links; raise load.observe_interval",
+				timeout)
+		}
+		if g.Latest(from, 2*g.Load.ObserveInterval+g.Bounds.Sync) > in.End() {
+			return cmp.Or(Unsettled(in, from), conclude.Doubtf(verdict.CauseTooShort,
+				"the run ended too early, at %s: the observers need two rounds after %s",
+				words.Seconds(in.End()), words.Seconds(from)))
+		}
+		return cmp.Or(Unsettled(in, from), conclude.Doubtf(verdict.CauseUnobserved, reason, arguments...))
+	}
+	if len(services) == 0 {
+		return missed("no observer listed a relevant service after %s", words.Seconds(from))
+	}
+	for _, service := range facts.SortedKeys(services, model.Service.Compare) {
+		for _, node := range Survivors(in) {
+			if n := looks[facts.Place{Service: service, Node: node}]; n < 2 {
+				return missed("%s listed %s to its observer %s after %s; at least 2 lists are needed",
+					node, service, words.Counted(n, "time"), words.Seconds(from))
+			}
+		}
+	}
+	return conclude.Doubt{}
+}

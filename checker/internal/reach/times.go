@@ -1,0 +1,174 @@
+package reach
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"muster/checker/internal/history"
+	"muster/internal/base/facts"
+	"muster/model"
+	"muster/model/run"
+)
+
+// Times holds when faults can have delayed or lost a request, and when the last of them is over. What the nodes owe
+// meanwhile is in groups.
+type Times struct {
+	Groups *Groups
+	End    time.Duration
+	// Nodes are the cluster's first members.
+	Nodes []string
+	// holding are the periods in which a fault, or the recovery after it, may hold up a request. They are joined.
+	holding []facts.Span
+	// Lossy are the periods of the faults that lose or hold back TCP's packets. They are joined.
+	Lossy []facts.Span
+	// Delaying are the periods in which a fault, or the recovery after it, may hold up replication.
+	Delaying []facts.Span
+	// Stalls are the periods in which a node was paused, slowed down or preempted. Requests wait meanwhile.
+	Stalls []facts.Span
+	// Forgetting are the faults in which nodes lost their memory.
+	Forgetting []run.Injection
+	// Healed is when the last fault was undone, or began if it stays; 0 if there was none.
+	Healed time.Duration
+	// Settled is when the survivors must have recovered; 0 if no fault needs a recovery. Agreed is the same if they are
+	// a majority. Both lie after the end of the run if that never happens.
+	Settled, Agreed time.Duration
+}
+
+// harmlessToTCP are the network's faults that cause no retransmission.
+var harmlessToTCP = []run.Kind{
+	run.KindDuplicatingLink, run.KindReorderingLink, run.KindSilentResolver, run.KindFailingResolver,
+	run.KindStaleResolver,
+}
+
+// TimesOf returns the fault periods of a run.
+func TimesOf(in history.Input) Times { return Of(in).Times }
+
+func newTimes(in history.Input, g *Groups) Times {
+	t := Times{Groups: g, End: in.End(), Nodes: in.FirstMembers()}
+	faults := slices.Clone(in.Plan.Strikes)
+	for _, exit := range in.Plan.Exits {
+		faults = append(faults, run.Injection{At: exit.At, Kind: run.KindKill, Machines: []string{exit.Machine}})
+	}
+	for i, s := range faults {
+		if s.Kind == run.KindUnlistNode {
+			s = asIsolation(s, faults[i+1:])
+		}
+		if s.Skipped == "" && forgets(s.Kind) && facts.HitsNode(in.Run, s) {
+			t.Forgetting = append(t.Forgetting, s)
+		}
+		if s.Skipped == "" && s.Harms() {
+			t.add(in, s)
+		}
+	}
+	slices.SortStableFunc(t.Delaying, func(a, b facts.Span) int { return cmp.Compare(a.From, b.From) })
+	t.holding, t.Lossy = facts.Joined(t.holding), facts.Joined(t.Lossy)
+	t.Settled = g.Settled()
+	t.Agreed = t.Settled
+	if g.Final().Majority.Intersection(g.Final().Quorum).Intersection(g.Survivors()).Empty() {
+		t.Agreed = max(t.Settled, t.End) + in.Bounds.Converge
+	}
+	if g.Survivors().Empty() {
+		t.Settled = t.Agreed
+	}
+	return t
+}
+
+// asIsolation returns the cut that taking nodes off the member list amounts to. It lasts until they all are listed
+// again or removed.
+func asIsolation(s run.Injection, later []run.Injection) run.Injection {
+	s.Kind, s.Until = run.KindIsolate, 0
+	left := slices.Clone(s.Machines)
+	for _, step := range later {
+		if step.Skipped != "" || step.Kind.Family() != run.MembershipFamily || !step.Kind.Fault().Stays {
+			continue
+		}
+		left = slices.DeleteFunc(left, func(name string) bool { return slices.Contains(step.Machines, name) })
+		if len(left) == 0 {
+			s.Until = step.At
+			break
+		}
+	}
+	return s
+}
+
+// add records the periods of one fault.
+func (t *Times) add(in history.Input, s run.Injection) {
+	fault := t.PeriodOf(s)
+	stalls := slices.Contains(s.Kind.UndoneBy(), run.KindResume) || s.Kind.Family() == run.SchedulingFamily
+	if facts.HitsNode(in.Run, s) && stalls {
+		t.Stalls = append(t.Stalls, fault)
+	}
+	t.Healed = max(t.Healed, s.At, s.Until)
+	if ExcusesNothing(s, in.Bounds) {
+		return
+	}
+	blocks := s.Kind.Cuts() || s.Kind.Fault().Stops
+	if s.Until == 0 && s.Period == 0 && blocks {
+		fault.To = s.At + in.Bounds.Detect // what it holds back never arrives
+	}
+	recovery := facts.Span{From: fault.From, To: fault.To + in.Bounds.Converge}
+	t.holding = append(t.holding, recovery)
+	// A node that is down holds up no other node, but a node that has just returned may miss a write.
+	if facts.NeedsBoot(s.Kind) {
+		recovery.From = fault.To
+	}
+	t.Delaying = append(t.Delaying, recovery)
+	if slices.Contains(s.Kind.UndoneBy(), run.KindHeal) && !slices.Contains(harmlessToTCP, s.Kind) && !s.UDP {
+		t.Lossy = append(t.Lossy, fault)
+	}
+}
+
+// forgets reports whether a kind of step ends a program, so that its memory is lost.
+func forgets(kind run.Kind) bool {
+	removes := kind.Family() == run.MembershipFamily && kind != run.KindAddNode && !kind.OnlyLists()
+	return slices.Contains(kind.UndoneBy(), run.KindRestart) || removes
+}
+
+// PeriodOf returns when a fault was in force.
+func (t *Times) PeriodOf(s run.Injection) facts.Span {
+	return facts.Span{From: s.At, To: cmp.Or(s.Until, t.End)}
+}
+
+// HeldUntil returns the time until which faults may have held up an unanswered request, without the recovery.
+func (t *Times) HeldUntil(a facts.Action) time.Duration {
+	until := t.Groups.Latest(a.Returned, 0)
+	for _, period := range (facts.Span{From: a.Invoked, To: t.Retransmitted(a)}).Among(t.holding) {
+		until = max(until, period.To-t.Groups.Bounds.Converge)
+	}
+	return until
+}
+
+// Retransmitted returns the time by which a request has got past the network faults that delayed it. TCP doubles its
+// backoff, even after the sender has given up. So the next attempt can come as long after a heal as the cut had lasted.
+func (t *Times) Retransmitted(a facts.Action) time.Duration {
+	by := a.Returned
+	for _, fault := range (facts.Span{From: a.Invoked, To: facts.Never}).Among(t.Lossy) {
+		if fault.From > by {
+			break
+		}
+		by = max(by, fault.To+min(fault.To-a.Invoked, LongestBackoff))
+	}
+	return by
+}
+
+// LateUntil returns the latest time at which an ephemeral write can take effect. If its outcome is unknown, a fault may
+// have delayed it until the recovery, or until TCP's next retransmission.
+func (t *Times) LateUntil(a facts.Action) time.Duration {
+	if a.Acknowledged() {
+		return a.Returned
+	}
+	return max(t.HeldUntil(a)+t.Groups.Bounds.Converge, t.Groups.Latest(t.Retransmitted(a), t.Groups.Bounds.Sync))
+}
+
+// Arrival returns the time by which a sign of life has arrived. Only registrations allow for retransmission, because a
+// late heartbeat does not bring back an instance that is gone. See RetransmittedHeartbeat for one that is not gone.
+func (t *Times) Arrival(sign facts.Action) time.Duration {
+	switch {
+	case sign.Acknowledged():
+		return sign.Returned
+	case sign.Call == model.Register:
+		return max(t.HeldUntil(sign), t.Retransmitted(sign))
+	}
+	return t.HeldUntil(sign)
+}

@@ -1,0 +1,270 @@
+package requests
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"muster/checker/internal/conclude"
+	"muster/checker/internal/history"
+	"muster/checker/internal/reach"
+	"muster/checker/internal/tolerance"
+	"muster/internal/base/facts"
+	"muster/internal/base/verdict"
+	"muster/internal/base/words"
+	"muster/model"
+	"muster/model/api"
+	"muster/model/run"
+)
+
+// Available judges whether the nodes serve the requests that they have to; see Groups.Answers. Without it, a
+// cluster that never recovers would only leave the other verdicts undecided.
+//
+//	n3 is cut off   |=====================================|
+//	                |<- Detect ->|
+//	requests at n1   x x x  x  o  x    x  x  x  x  x          of one kind, or for one instance; x failed
+//	                                   |<- Sync ->|           violated
+//
+// It sees only the requests that clients make. Updates and writes of services may be refused for good reasons, and do
+// not count.
+func Available(_ context.Context, in history.Input) verdict.Verdict {
+	result := verdict.Verdict{Property: verdict.Available, Guarantee: fmt.Sprintf(
+		"No node fails all requests of one kind, or all for one ephemeral instance, for %s. A node must serve local "+
+			"reads while it runs, ephemeral writes %s after its group has lost a node, and linearizable reads %s "+
+			"after that if the group is a majority. Persistent writes need both. After a start or a heal it has %s.",
+		words.Bound(in.Bounds.Sync), words.Bound(in.Bounds.Detect), words.Bound(in.Bounds.Elect),
+		words.Bound(in.Bounds.Converge))}
+	times, members := reach.TimesOf(in), reach.Survivors(in)
+	f := failures{
+		Groups: reach.Of(in), since: map[series]time.Duration{}, reported: map[series]bool{},
+		coverage: conclude.Counter{Unit: "call"},
+		excused:  tolerance.For[*model.Operation](in, verdict.Available, "outage"),
+	}
+	// The successor does not wait for a timeout, so its election is as fast as one attempt to replicate.
+	f.handovers, f.streaks = history.Handovers(in, in.Bounds.Sync/3), map[string]streak{}
+	f.excused.Subject = "A failed request"
+	for _, exit := range in.Plan.Exits { // unlike a node that the plan has stopped, it is meant to serve
+		if slices.ContainsFunc(in.Plan.Strikes, func(s run.Injection) bool { return cripples(s, exit) }) ||
+			slices.ContainsFunc(in.DataLoss.Exits, func(lost history.Exit) bool { return lost.Exit == exit }) {
+			continue
+		}
+		f.exited = append(f.exited, exit.Machine)
+		if !slices.Contains(members, exit.Machine) {
+			members = append(members, exit.Machine)
+		}
+	}
+	served, asked := map[string]bool{}, map[string]bool{}
+	for _, o := range in.Operations() {
+		asked[history.NodeOf(o)] = asked[history.NodeOf(o)] || o.Invoked.T >= f.Latest(times.Settled, in.Bounds.Sync)
+		if o.Completed.Phase == model.OK && o.Invoked.T >= times.Settled {
+			served[history.NodeOf(o)] = true
+		}
+		failedAtNode := o.Completed.Error != model.ClosedConnection && o.Completed.T < times.End
+		if o.Completed.Phase == model.OK || failedAtNode {
+			f.add(o) // otherwise the client ended it
+		}
+	}
+	result.Evidence = f.evidence
+	idle := slices.DeleteFunc(slices.Clone(members), func(node string) bool { return served[node] })
+	var ending conclude.Doubt
+	if len(idle) > 0 || len(members) == 0 {
+		cause := verdict.CauseUnobserved
+		if !slices.ContainsFunc(idle, func(node string) bool { return asked[node] }) && f.coverage.Judged > 0 {
+			cause = verdict.CauseLoadStopped
+		}
+		ending = cmp.Or(reach.Unsettled(in, times.Settled),
+			conclude.Doubtf(cause, "%d of %s answered no request after %s",
+				len(idle), words.Counted(len(members), "node"), words.Seconds(times.Settled)))
+	} else if reach.Leaderless(in).Exists() {
+		ending = reach.Leaderless(in)
+	} else if last := f.unrecovered(); last != nil {
+		ending = conclude.Doubtf(verdict.CauseLoadStopped,
+			"writes were still failing at %s, and the clients stopped before the "+
+				"survivors had to serve them", words.Seconds(last.Invoked.T))
+	}
+	switch {
+	case len(f.evidence) > 0:
+		result = conclude.Violated(result, verdict.CauseRefused,
+			"nodes keep failing requests that they must serve, in %s",
+			words.Counted(len(f.evidence), "case"))
+	case ending.Exists() && f.coverage.Judged == 0:
+		result = conclude.UndecidedBy(result, ending)
+	case ending.Exists():
+		result = conclude.Without(conclude.Holds(result, "the nodes served their clients while they had to"), ending)
+	case len(members) == 1:
+		result = conclude.Holds(result, "%s served its clients", members[0])
+	default:
+		result = conclude.Holds(result, "all %s served their clients", words.Counted(len(members), "node"))
+	}
+	return f.coverage.AddTo(f.excused.AddTo(result))
+}
+
+// cripples reports whether a step has left a node that exited without a usable disk: it damaged the data, or is a fault
+// that was never undone.
+func cripples(s run.Injection, exit run.Exit) bool {
+	fault := s.Kind.Fault()
+	permanent := fault.Stays || fault.Stops || s.Until == 0
+	return s.Skipped == "" && fault.Fells && s.At <= exit.At && slices.Contains(s.Machines, exit.Machine) &&
+		permanent
+}
+
+// series identifies requests of which one must succeed now and then: the requests of one kind at one node, or the signs
+// of life and deregistrations of one ephemeral instance at any node. A series of one instance exposes a node that
+// serves most instances, but forwards the rest to a dead peer.
+type series struct {
+	node      string
+	call      model.Call
+	ephemeral bool
+	read      model.ReadMode
+	instance  facts.InstanceID
+	// hasty sets apart the requests that ran into a script's short timeout. Their excuse must not end another series.
+	hasty bool
+}
+
+// seriesOf returns the series that an operation belongs to.
+func seriesOf(o *model.Operation) (all []series) {
+	switch call := o.Invoked.Call; call {
+	case model.Register, model.Deregister, model.Query, model.Observe, model.Select, model.ListServices:
+		all = append(all, series{
+			node: history.NodeOf(o), call: call, ephemeral: o.Invoked.Ephemeral, read: o.Invoked.Read,
+		})
+	}
+	if o.Invoked.Ephemeral && o.Invoked.Instance != nil && o.Invoked.Call != model.Update {
+		all = append(all,
+			series{instance: facts.InstanceID{
+				Service: o.Invoked.Service, Key: history.InCluster(*o.Invoked.Instance).Key(),
+			}})
+	}
+	return all
+}
+
+// failures follows the series of requests that fail although they are owed an answer.
+type failures struct {
+	*reach.Groups
+	// handovers are the periods in which an operator's transfer of the leadership may keep Raft from serving.
+	handovers []facts.Span
+	streaks   map[string]streak
+	// exited are the nodes that stopped on their own. They owe answers whenever the rest of the cluster is calm.
+	exited []string
+	// since holds when the first request was sent of each series that is failing.
+	since    map[series]time.Duration
+	reported map[series]bool
+	evidence []verdict.Evidence
+	coverage conclude.Counter
+	excused  *tolerance.Excuses[*model.Operation]
+	// lastWrite is when the last write was sent, and lastFailure is the last one that failed. Both count only the
+	// registrations and deregistrations that would be owed an answer at the end of the run.
+	lastWrite   time.Duration
+	lastFailure *model.Operation
+}
+
+// unrecovered returns a write that failed just before the clients stopped, if a fault stays and they stopped during its
+// failover. Nothing then shows that the survivors ever serve writes again.
+func (f *failures) unrecovered() *model.Operation {
+	if o := f.lastFailure; o != nil && !f.Final().Calm && f.lastWrite < f.Settled() &&
+		f.lastWrite-o.Invoked.T < f.Bounds.Sync {
+		return o
+	}
+	return nil
+}
+
+func (f *failures) add(o *model.Operation) {
+	all, took := seriesOf(o), facts.Span{From: o.Invoked.T, To: max(o.Invoked.T, o.Completed.T)}
+	if len(all) == 0 {
+		return
+	}
+	if rightlyRefused(f.Groups, o) {
+		f.coverage.Count(false)
+		return
+	}
+	if history.NeedsLeader(o) && o.Completed.Phase == model.OK {
+		delete(f.streaks, history.NodeOf(o))
+	}
+	owed := f.coverage.Count(f.owes(o, took) && !f.Impatient(o, took) && !f.handedOver(o, took))
+	// A node that does not know an instance answers its heartbeat correctly.
+	unknownInstance := o.Invoked.Call == model.Heartbeat && o.Completed.Phase == model.Fail &&
+		o.Completed.Status/100 == 2
+	answered := o.Completed.Phase == model.OK || unknownInstance
+	writes := o.Invoked.Call == model.Register || o.Invoked.Call == model.Deregister
+	if end := f.Final().From; writes && f.Answers(o, facts.Span{From: end, To: end}) {
+		f.lastWrite = took.From
+		if !answered {
+			f.lastFailure = o
+		}
+	}
+	if owed && f.misread(o, took) {
+		f.reportMisread(o)
+	}
+	for _, s := range all {
+		s.hasty = f.ScriptOutOfTime(o)
+		since, failing := f.since[s]
+		switch period := (facts.Span{From: since, To: took.To}); {
+		case answered:
+			delete(f.since, s)
+			s.hasty = true
+			delete(f.since, s)
+		case !owed:
+		case !failing || !f.owes(o, period):
+			f.since[s] = took.From
+		case took.From >= f.Latest(since, f.Bounds.Sync) && !f.reported[s]:
+			f.report(s, o, period)
+		}
+	}
+}
+
+// rightlyRefused reports whether a node has refused a registration that the load made invalid on purpose, with metadata
+// that are longer than the API allows.
+func rightlyRefused(g *reach.Groups, o *model.Operation) bool {
+	return g.Load.Variety.Extremes && o.Completed.Status/100 == 4 && o.Invoked.Call == model.Register &&
+		o.Invoked.Instance != nil && api.MetadataLength(o.Invoked.Instance.Metadata) > api.MaxMetadata
+}
+
+// streak is the calls that need the leader and have failed in a row at one node, although it owed them.
+type streak struct {
+	since time.Duration
+	calls int
+}
+
+// longestStreak is how many calls in a row may each run into another transfer of the leadership by chance.
+const longestStreak = 10
+
+// handedOver reports whether a transfer of the leadership explains the failure of an owed operation. However many
+// transfers follow each other, they explain no outage that is longer than an election.
+func (f *failures) handedOver(o *model.Operation, took facts.Span) bool {
+	if !history.NeedsLeader(o) || o.Completed.Phase == model.OK {
+		return false
+	}
+	s, failing := f.streaks[history.NodeOf(o)]
+	if !failing || !f.owes(o, facts.Span{From: s.since, To: took.To}) {
+		s = streak{since: took.From}
+	}
+	s.calls++
+	f.streaks[history.NodeOf(o)] = s
+	brief := s.calls <= longestStreak || took.From-s.since < f.Bounds.Elect
+	return brief &&
+		slices.ContainsFunc(f.handovers, func(s facts.Span) bool { return s.From <= took.To && took.From <= s.To })
+}
+
+func (f *failures) owes(o *model.Operation, period facts.Span) bool {
+	exitedInCalm := slices.Contains(f.exited, history.NodeOf(o)) && f.Calm(period)
+	return f.Answers(o, period) || exitedInCalm
+}
+
+// report records that a series has failed for too long, up to an operation.
+func (f *failures) report(s series, o *model.Operation, period facts.Span) {
+	e := verdict.Evidence{T: period.To, Client: o.Invoked.Client, Op: o.Invoked.Op, Node: history.NodeOf(o)}
+	what := fmt.Sprintf("no %s request succeeded at %s", s.call, s.node)
+	if s.node == "" {
+		e.Service, e.Instance = &s.instance.Service, s.instance.Key.String()
+		what = fmt.Sprintf("no request for %s succeeded", e.Instance)
+	}
+	e.Text = fmt.Sprintf("%s from %s to %s: %s", what, words.Seconds(period.From), words.Seconds(period.To),
+		o.Completed.Error)
+	if f.excused.Excuse(o, tolerance.Case{ID: s.instance, Client: s.node}, e) {
+		delete(f.since, s) // the tolerance does not excuse the beginning of a later outage
+		return
+	}
+	f.reported[s], f.evidence = true, append(f.evidence, e)
+}

@@ -1,0 +1,76 @@
+package servers
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"muster/checker/internal/conclude"
+	"muster/checker/internal/history"
+	"muster/checker/internal/tolerance"
+	"muster/internal/base/verdict"
+	"muster/internal/base/words"
+	"muster/model/run"
+)
+
+// Asserted judges the assertions that programs make with the Antithesis SDK. It cannot see one that was never reached:
+// that is a property of many runs, which commands report at their end.
+func Asserted(_ context.Context, in history.Input) verdict.Verdict {
+	result := verdict.Verdict{
+		Property:  verdict.Asserted,
+		Guarantee: "No Always, AlwaysOrUnreachable or Unreachable assertion of a program fails.",
+	}
+	if !Asserts(in) {
+		return conclude.Undecided(result, verdict.CauseUnsupported,
+			"no simulated program has the assertions of the Antithesis SDK switched on")
+	}
+	excuses := tolerance.For[run.Assertion](in, verdict.Asserted, "failed assertion")
+	excuses.Subject = "An assertion"
+	var failed []run.Assertion
+	reached := map[string]bool{}
+	for i, a := range in.Assertions {
+		reached[a.Message] = true
+		if !a.Failed {
+			continue
+		}
+		evidence := verdict.Evidence{T: a.T, Node: a.Machine,
+			Text: fmt.Sprintf("%s failed on %s at %s:%d", a.Name(), a.Machine, a.File, a.Line)}
+		if a.Details != "" {
+			evidence.Text += " with " + a.Details
+		}
+		if excuses.Excuse(a, tolerance.Case{Op: int64(i)}, evidence) {
+			continue
+		}
+		failed, result.Evidence = append(failed, a), append(result.Evidence, evidence)
+	}
+	if len(failed) == 0 {
+		return excuses.AddTo(conclude.Holds(result, "%s reached, and none is violated",
+			words.Counted(len(reached), "assertion")))
+	}
+	result = conclude.Violated(result, verdict.CauseAssertion, "%s failed on %s", failed[0].Name(), failed[0].Machine)
+	if len(failed) > 1 {
+		result.Reason += fmt.Sprintf(", the first of %d failures", len(failed))
+	}
+	// The message identifies an assertion, even if its line moves. Later failures often follow from the first.
+	result.Wording, result.Subject = failed[0].Name()+" failed", failed[0].Name()
+	return excuses.AddTo(result)
+}
+
+// Asserts reports whether a program of the run has its assertions switched on.
+func Asserts(in history.Input) bool {
+	return len(in.Assertions) > 0 || slices.ContainsFunc(in.Run.Guests, func(g run.Guest) bool { return g.Asserts })
+}
+
+// AssertedByDefault returns what is expected of Asserted if the scenario does not say. A run that provokes a known bug
+// of a released server or of muster's node expects nothing, because the program may notice that bug itself.
+func AssertedByDefault(in history.Input, expected map[verdict.Property]verdict.Outcome) verdict.Outcome {
+	options := in.Run.Options
+	system, _ := history.SystemOf(in.Run)
+	own := system == history.OwnNode && options[run.OptionNode]+options[run.OptionSystem]+options[run.OptionTest] == ""
+	bugsAreKnown := own || options[history.OptionServer] != ""
+	if bugsAreKnown && slices.Contains(slices.Collect(maps.Values(expected)), verdict.Violated) {
+		return ""
+	}
+	return verdict.Holds
+}

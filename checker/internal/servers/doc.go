@@ -1,0 +1,2 @@
+// Package servers judges the servers' programs: their exits, assertions, elections, leaks and deadlocks.
+package servers

@@ -1,0 +1,289 @@
+package stores
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"muster/checker/internal/conclude"
+	"muster/checker/internal/history"
+	"muster/checker/internal/reach"
+	"muster/internal/base/facts"
+	"muster/internal/base/verdict"
+	"muster/internal/base/words"
+	"muster/model"
+	"muster/model/kv"
+)
+
+// Watched judges watches by the nine rules of etcd's robustness tests. These examples violate them for a watch from
+// revision 5; | separates responses:
+//
+//	ordered        6 5
+//	unique         6 | 6, of one key
+//	atomic         6 | 6, of two keys
+//	reliable       6 8, if 7 is known to be a change
+//	resumable      3; or 6 first, if 5 is known to be a change
+//	bookmarkable   "all up to 7 is sent" | 7
+//	previous       a previous value that the key did not have
+//	created        a key that was there is called new, or the other way round
+//	filtered       a key that was not asked for
+//
+// Like those tests, it also rejects a progress notification that goes back, and a watch that falls silent. etcd sets no
+// bound on delays in an unhealthy cluster, so only silence outside faults and the recovery from them counts.
+func Watched(_ context.Context, in history.Input) verdict.Verdict {
+	result := verdict.Verdict{Property: verdict.Watched,
+		Guarantee: fmt.Sprintf("A watch delivers every change to its keys, "+
+			"starting at the requested revision: exactly once, in order, one whole revision at a time, unaltered, "+
+			"before any progress notification that covers it, and within %s if there is no "+
+			"fault.", words.Bound(in.Bounds.Sync))}
+	broken := map[breach]int{}
+	complain := func(w *watch, r *model.Record, e kv.Entry, rule breach) {
+		broken[rule]++
+		if broken[rule] <= evidencePerRule {
+			result.Evidence = append(result.Evidence,
+				verdict.Evidence{T: r.T, Client: r.Client, Op: r.Op, Text: fmt.Sprintf(
+					"%s is watching from revision %d and has reached %d at %s; revision %d of %s: %s",
+					r.Client, w.asked.Revision, max(w.last, w.progress), words.Seconds(r.T), e.Revision,
+					cmp.Or(e.Key, "the store"), rule), Subject: rule.subject()})
+		}
+	}
+	writes := writeLogOf(in, model.Get, model.Range)
+	log := changeLogOf(in, writes)
+	watches := map[watchKey]*watch{}
+	var order []*watch
+	var compacted uint64
+	changes := 0
+	for i := range in.History.Records {
+		r := &in.History.Records[i]
+		switch w := watches[watchKey{r.Client, r.Op}]; {
+		case r.Call == model.Watch && r.Phase != model.Invoke && w != nil:
+			w.ended = r.T
+		case r.Data == nil:
+		case r.Call == model.Compact && r.Phase == model.Invoke:
+			compacted = max(compacted, r.Data.Revision)
+		case r.Call == model.Watch && r.Phase == model.Invoke:
+			w = &watch{asked: r.Data, received: changeLog{}, began: r, ended: facts.Never}
+			watches[watchKey{r.Client, r.Op}], order = w, append(order, w)
+		case r.Call == model.Watched && w != nil:
+			changes += len(r.Data.Entries)
+			earlier := w.last
+			for _, e := range r.Data.Entries {
+				rule := cmp.Or(w.misplaced(e, earlier), w.untrue(e, log, compacted), inventedChange(e, r.T, writes))
+				if rule != (breach{}) {
+					complain(w, r, e, rule)
+				}
+				w.first, w.last = cmp.Or(w.first, e.Revision), max(w.last, e.Revision)
+				w.received[e.Revision], w.delivered = append(w.received[e.Revision], e), r.T
+			}
+			if len(r.Data.Entries) == 0 && r.Data.Revision > 0 {
+				if r.Data.Revision < max(w.last, w.progress) {
+					complain(w, r, kv.Entry{Revision: r.Data.Revision},
+						breach{"progress", "", "a progress notification goes backwards"})
+				}
+				w.progress = max(w.progress, r.Data.Revision)
+			}
+			w.answer = r
+		}
+	}
+	for _, revision := range facts.SortedKeys(log, cmp.Compare[uint64]) {
+		for _, e := range log[revision] {
+			for _, w := range order {
+				if rule := w.skipped(e); rule != (breach{}) {
+					complain(w, w.answer, e, rule)
+				}
+			}
+		}
+	}
+	for _, s := range silentWatchesOf(in, order, writes) {
+		end := *s.watch.began
+		end.T = s.until
+		complain(s.watch, &end, s.owed.Entry, breach{"live", "", "a watch falls silent although there is no fault"})
+	}
+	switch {
+	case len(broken) > 0:
+		result.Evidence = conclude.EarliestFirst(result.Evidence)
+		var texts, subjects []string
+		for b := range broken {
+			texts, subjects = append(texts, b.String()), append(subjects, b.subject())
+		}
+		slices.Sort(texts)
+		slices.Sort(subjects)
+		return conclude.About(conclude.Violated(result, verdict.CauseWrongData,
+			"among %s delivered, "+words.ListOf(texts),
+			words.Counted(changes, "change")),
+			strings.Join(slices.Compact(subjects), ", "))
+	case changes == 0:
+		return conclude.Undecided(result, verdict.CauseNothingToJudge, "no watch received any change")
+	}
+	return conclude.Holds(result, "%s received %s", words.Counted(len(order), "subscription"),
+		words.Counted(changes, "change"))
+}
+
+// evidencePerRule limits the evidence for each broken rule.
+const evidencePerRule = 3
+
+// earlyProgress describes a progress notification that covers an undelivered change.
+var earlyProgress = breach{"bookmarkable", "", "a progress notification overtakes a change"}
+
+type watchKey struct {
+	client string
+	op     int64
+}
+
+// watch is the state of one watch.
+type watch struct {
+	asked       *kv.Data
+	received    changeLog
+	first, last uint64        // the first and the highest revision delivered
+	progress    uint64        // the highest progress notification
+	answer      *model.Record // the latest
+	began       *model.Record
+	// delivered is when the latest change came.
+	delivered, ended time.Duration
+}
+
+func (w *watch) covers(key string) bool { return w.asked.Key == "" || w.asked.Key == key }
+
+// misplaced returns the rule that delivering e now breaks, if any. earlier is the highest revision of previous
+// responses.
+func (w *watch) misplaced(e kv.Entry, earlier uint64) breach {
+	switch _, again := w.received.at(e.Revision, e.Key); {
+	case !w.covers(e.Key):
+		return breach{"filtered", "", "a key was not requested"}
+	case e.Revision < w.asked.Revision:
+		return breach{"resumable", "too-old", "a change precedes the start revision of its watch"}
+	case again:
+		return breach{"unique", "", "a change is delivered twice"}
+	case e.Revision < w.last:
+		return breach{"ordered", "", "a change is delivered after a newer one"}
+	case e.Revision == earlier:
+		return breach{"atomic", "", "a revision is split across two responses"}
+	case e.Revision <= w.progress:
+		return earlyProgress
+	}
+	return breach{}
+}
+
+// untrue returns how e contradicts the log, if it does. Previous values up to compacted may be missing.
+func (w *watch) untrue(e kv.Entry, log changeLog, compacted uint64) breach {
+	happened, _ := log.at(e.Revision, e.Key)
+	hasPrevious := e.Previous != "" || e.Revision > compacted
+	switch before, known := log.before(e); {
+	case happened.Value != e.Value || happened.Deleted != e.Deleted:
+		return breach{"reliable", "altered", "a change differs from other records of it"}
+	case !w.asked.Detailed || !known:
+	case e.Created != before.Deleted:
+		return breach{"created", "", "a change is wrong about whether its key is new"}
+	case e.Previous != before.Value && hasPrevious:
+		return breach{"previous", "", "a change names a wrong previous value"}
+	}
+	return breach{}
+}
+
+// skipped returns the rule that a finished watch broke by omitting e, if any.
+func (w *watch) skipped(e kv.Entry) breach {
+	what := "a write"
+	if e.Deleted {
+		what = "a deletion"
+	}
+	switch _, received := w.received.at(e.Revision, e.Key); {
+	case received || !w.covers(e.Key) || e.Revision < w.asked.Revision:
+	case e.Revision < w.first && e.Deleted:
+		return breach{"resumable", "missed-deletion", "a watch misses a deletion at its start"}
+	case e.Revision < w.first:
+		return breach{"resumable", "missed-write", "a watch misses a write at its start"}
+	case e.Revision <= w.last:
+		return breach{"reliable", "skipped", what + " is skipped"}
+	case e.Revision <= w.progress:
+		return earlyProgress
+	}
+	return breach{}
+}
+
+// inventedChange returns the broken rule if no client made the change e, which was delivered at the given time.
+// Otherwise it returns none. Changes below the first known revision may be older than the history.
+func inventedChange(e kv.Entry, at time.Duration, writes *writeLog) breach {
+	if len(writes.revisions) == 0 || e.Revision < writes.revisions[0] {
+		return breach{}
+	}
+	deleted := e.Deleted && writes.mayHaveDeleted(e.Key, at)
+	made := deleted || writes.sourceOf(e, at) != nil
+	if owners := writes.byRevision[e.Revision]; len(owners) > 0 {
+		made = slices.ContainsFunc(owners, func(w *storeWrite) bool { return w.Key == e.Key })
+	}
+	if made {
+		return breach{}
+	}
+	return breach{"reliable", "invented", "no client made a delivered change"}
+}
+
+// breach is one way to break a rule of watches. The zero value means that none is broken.
+type breach struct {
+	// way is set if the rule can be broken in several ways. Findings and signatures depend on rule and way.
+	rule, way string
+	text      string
+}
+
+// subject identifies the breach in Verdict.Subject: "unique", "reliable/skipped".
+func (b breach) subject() string { return path.Join(b.rule, b.way) }
+
+func (b breach) String() string { return b.text + " (" + b.rule + ")" }
+
+// silentWatch is a watch that failed to deliver an acknowledged write for too long.
+type silentWatch struct {
+	watch *watch
+	owed  *storeWrite
+	until time.Duration
+}
+
+// watchSetup is the time that a new watch gets before its silence counts.
+const watchSetup = time.Second
+
+// silentWatchesOf returns the watches that failed to deliver a write for longer than Bounds.Sync outside faults. If a
+// client resumes a watch and is still waiting for the same write, the times add up.
+func silentWatchesOf(in history.Input, watches []*watch, writes *writeLog) (found []silentWatch) {
+	times := reach.TimesOf(in)
+	troubled := reach.Of(in).Troubled() // the history need not say which node serves a watch
+	for _, cut := range times.Lossy {   // TCP may wait as long again before it retransmits
+		troubled = append(troubled, facts.Span{From: cut.From, To: cut.To + min(cut.Length(), reach.LongestBackoff)})
+	}
+	last, waited := map[string]silentWatch{}, map[string]time.Duration{} // by client
+	for _, w := range watches {
+		client, s := w.began.Client, silentWatch{w, w.owed(writes), min(w.ended, times.End)}
+		if before := last[client]; before.owed != s.owed || before.until > w.began.T {
+			waited[client] = 0
+		}
+		last[client] = s
+		if s.owed == nil {
+			continue
+		}
+		from := max(w.began.T+watchSetup, w.delivered, s.owed.Completed.T)
+		excused := facts.Joined(slices.Concat(troubled, reach.Of(in).Absences(w.began.Node)))
+		for _, calm := range (facts.Span{From: from, To: s.until}).Without(excused) {
+			waited[client] += calm.Length()
+		}
+		if waited[client] > max(reach.Of(in).Sync(from), reach.Of(in).Sync(s.until)) {
+			found = append(found, s)
+		}
+	}
+	return found
+}
+
+// owed returns the first acknowledged write that a finished watch has not reached, or nil.
+func (w *watch) owed(writes *writeLog) *storeWrite {
+	first, _ := slices.BinarySearch(writes.revisions, max(w.asked.Revision, w.last+1, w.progress+1))
+	for _, revision := range writes.revisions[first:] {
+		for _, write := range writes.byRevision[revision] {
+			// A watch without a revision begins whenever the server sets it up.
+			asked := w.asked.Revision > 0 || w.last > 0 || write.Invoked.T > w.began.T+watchSetup
+			if asked && write.acknowledged() && w.covers(write.Key) {
+				return write
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,97 @@
+package tolerance
+
+import (
+	"net/http"
+	"slices"
+	"time"
+
+	"muster/checker/internal/allowed"
+	"muster/checker/internal/history"
+	"muster/checker/internal/reach"
+	"muster/internal/base/facts"
+	"muster/internal/base/verdict"
+	"muster/model"
+)
+
+// awaitingAccounts returns the nodes that a request may need, and that may lack their accounts by AccountsNeedLeader.
+func awaitingAccounts(in history.Input) func(*model.Operation) reach.NodeSet {
+	if !reach.Of(in).LogsIn || !in.Tolerates(verdict.AccountsNeedLeader) {
+		return func(*model.Operation) reach.NodeSet { return reach.NodeSet{} }
+	}
+	return startsOf(in).unserved
+}
+
+// withoutAccounts returns the rule of AccountsNeedLeader.
+func withoutAccounts(in history.Input) []rule[*model.Operation] {
+	g, awaiting := reach.Of(in), awaitingAccounts(in)
+	if !g.LogsIn {
+		return nil
+	}
+	when := "it needs the accounts of a node that is in no majority, and has served no request since its start"
+	return []rule[*model.Operation]{{when, func(o *model.Operation) bool {
+		return !g.Epochs[g.At(o.Invoked.T)].Majority.Contains(awaiting(o))
+	}}}
+}
+
+// expiredTokens returns the rule of TokenClock, or none if the run cannot need it.
+func expiredTokens(in history.Input) []rule[*model.Operation] {
+	wrong, when := reach.Of(in).TokenClocks(in)
+	if len(wrong) == 0 {
+		return nil
+	}
+	return []rule[*model.Operation]{{"it is forbidden while " + when, func(o *model.Operation) bool {
+		return forbiddenDuring(o, wrong)
+	}}}
+}
+
+// afterRefusals returns the periods of TokenClock for a subscriber: from each refused poll or subscription until a list
+// shows that it is served again, or its next attempt is overdue.
+func afterRefusals(g *reach.Groups, of facts.Place, _ time.Duration) (all []facts.Span) {
+	p := g.Pollers[of]
+	// Within the lease, a list may be a push for an earlier poll.
+	retry, lease := reach.PollLimit, g.PushLease
+	if g.UsesConnection(of.Node) {
+		retry, lease = reach.RedoInterval, 0
+	}
+	for _, at := range p.Refused {
+		period := facts.Span{From: at, To: g.Latest(at, retry+2*g.Load.Timeout)}
+		if next, _ := slices.BinarySearch(p.Lists, g.Latest(at, lease)); next < len(p.Lists) {
+			period.To = min(period.To, p.Lists[next]-1)
+		}
+		all = append(all, period)
+	}
+	return facts.Joined(all)
+}
+
+// refusedWrites returns the rule of TokenClock for the instances of connections, or none if the run cannot need it. A
+// client that repeats a refused write records no heartbeats, but its connection keeps the earlier registration alive.
+func refusedWrites(in history.Input) []Widening {
+	wrong, when := reach.Of(in).TokenClocks(in)
+	refused := map[facts.InstanceID][]*model.Operation{}
+	for _, o := range in.Operations() {
+		if forbiddenDuring(o, wrong) && o.Invoked.Instance != nil {
+			id := facts.InstanceID{Service: o.Invoked.Service, Key: history.InCluster(*o.Invoked.Instance).Key()}
+			refused[id] = append(refused[id], o)
+		}
+	}
+	if len(refused) == 0 {
+		return nil
+	}
+	return []Widening{{
+		"it is in time when counted from a write over its connection that was forbidden while " + when,
+		func(c *allowed.Check, s *allowed.States) {
+			sign := history.LastSign(c.Instance.Actions, c.List.Answered)
+			for _, o := range refused[c.Instance.ID] {
+				if c.Instance.Connected && o.Invoked.T <= c.List.Answered && sign != nil &&
+					sign.Client == o.Invoked.Client && sign.Node == history.NodeOf(o) {
+					s.Heard.To = max(s.Heard.To, o.Completed.T)
+				}
+			}
+		}}}
+}
+
+// forbiddenDuring reports whether a node refused a request's credentials in one of some periods.
+func forbiddenDuring(o *model.Operation, periods []facts.Span) bool {
+	return o.Completed.Status == http.StatusForbidden &&
+		len(facts.Span{From: o.Invoked.T, To: o.Completed.T}.Among(periods)) > 0
+}

@@ -1,0 +1,128 @@
+package tolerance
+
+import (
+	"slices"
+	"time"
+
+	"muster/checker/internal/allowed"
+	"muster/checker/internal/history"
+	"muster/checker/internal/reach"
+	"muster/internal/base/facts"
+	"muster/model"
+)
+
+// This file holds the rules of StaleConnection.
+
+// staleConnections lets nodes keep the instances of a connection whose node they have lost:
+//
+//	register at n1    [--]
+//	n1 is cut off           |==================|
+//	deregister at n2            [--]   n2 may still list the copy from n1
+func staleConnections(history.Input) []Widening {
+	when := "it shows a connection to a node that a fault has cut off, and a silent one for at most 3 minutes"
+	return []Widening{{when, addStranded}}
+}
+
+// unhealthyConnections is like staleConnections for a live instance. An old connection excuses no absence.
+func unhealthyConnections(history.Input) []Widening {
+	when := "it shows what was registered as unhealthy over a connection to a node that a fault has cut off"
+	return []Widening{{when, func(c *allowed.Check, s *allowed.States) {
+		if c.Shown != nil {
+			addStranded(c, s)
+		}
+	}}}
+}
+
+// addStranded adds the states of old connections. Only the node of a connection can end its instances, or notice their
+// silence.
+func addStranded(c *allowed.Check, s *allowed.States) {
+	last := history.LastSign(c.Instance.Actions, c.List.Answered)
+	overHTTP := mayMix(c.Groups) && !c.Instance.Connected
+	if !c.Instance.Ephemeral || last == nil || overHTTP {
+		return
+	}
+	cutOff, unserved := strandedAt(c.Groups, c.List.View, c.SentBy())
+	stranded := cutOff.Union(unserved)
+	c.AddSent(s, func(a *facts.Action) bool {
+		return a.Call == model.Register && stranded.Contains(c.Groups.Asked(*a))
+	})
+	earlier := c.Instance.Published.Writes[:max(facts.Sent(c.Instance.Published.Writes, c.List.Answered)-1, 0)]
+	s.Twice = s.Twice || slices.ContainsFunc(earlier, func(a facts.Action) bool {
+		// A closed connection is recorded as a deregistration without an answer. Peers learn of it only with a sync.
+		closing := a.Call == model.Deregister && !a.Acknowledged() &&
+			c.List.Asked <= c.Groups.Latest(a.Returned, c.Groups.Bounds.Sync)
+		return closing || stranded.Contains(c.Groups.Asked(a))
+	})
+	viewer, known := c.Groups.Numbers[c.List.Node]
+	if known && !restarted(c.Groups, viewer, facts.Span{To: c.List.Answered}) {
+		cutOff.Set(viewer, false) // after a restart it may have loaded a peer's copy of its own connection
+	}
+	whole := c.Groups.Periods(func(e *reach.Epoch) bool { return e.Calm && e.Running == e.Members })
+	removed := slices.ContainsFunc(whole, func(p facts.Span) bool {
+		return min(p.To, c.List.Asked) > c.Groups.Latest(max(p.From, last.Returned),
+			c.Instance.Promises.RemovedAfter+c.Instance.Promises.ExpirySlack)
+	})
+	if !cutOff.Empty() && !removed && s.Heard.To < facts.Never/2 {
+		s.Heard.To = max(s.Heard.To, c.Allowed.Heard.To+c.Groups.Bounds.Orphaned-c.Instance.Promises.RemovedAfter)
+	}
+}
+
+// strandedAt returns the nodes whose connections may still have a registration among some actions, and cannot account
+// for it to a view's nodes. A node that is cutOff is out of touch with them, or was so until lately. Or it has
+// restarted, and a silent member keeps its peers from concluding that no node has the connection. One that is unserved
+// is out of touch with clients.
+func strandedAt(g *reach.Groups, v facts.View, actions []facts.Action) (cutOff, unserved reach.NodeSet) {
+	origins := g.Origins(v)
+	registered := map[int]time.Duration{} // by node, since its last deregistration that the view must show
+	for _, a := range actions {
+		node, known := g.Numbers[a.Node]
+		since, found := registered[node]
+		linked := func(e *reach.Epoch) bool { return e.Linked[node].Contains(origins) }
+		switch {
+		case known && a.Call == model.Register && !found:
+			registered[node] = a.Invoked
+		case known && a.Call == model.Deregister && a.Acknowledged() && g.Due(a) <= v.Asked &&
+			!restarted(g, node, facts.Span{From: since, To: a.Invoked}) &&
+			g.Always(facts.Span{From: a.Invoked, To: g.Due(a)}, linked):
+			delete(registered, node)
+		}
+	}
+	for node, since := range registered {
+		restarted := restarted(g, node, facts.Span{From: since, To: v.Answered})
+		cutOff.Set(node, !g.Always(v.During(), func(e *reach.Epoch) bool {
+			accountedFor := !restarted || e.Reach[node] == e.Members
+			return e.Settled[node].Contains(origins.Union(reach.SetOf(node))) && e.Settled[node] == e.Reach[node] &&
+				accountedFor
+		}))
+		unserved.Set(node, !g.Always(v.During(), func(e *reach.Epoch) bool {
+			return !slices.ContainsFunc(e.Served, func(served reach.NodeSet) bool { return !served.Has(node) })
+		}))
+	}
+	return cutOff, unserved
+}
+
+// restarted reports whether a node has started during a period.
+func restarted(g *reach.Groups, node int, period facts.Span) bool {
+	return !g.Always(period, func(e *reach.Epoch) bool { return e.From <= period.From || !e.Started.Has(node) })
+}
+
+// divergedConnection is the rule of StaleConnection for nodes that disagree. Only the node of a connection repairs the
+// copies of it.
+func divergedConnection(in history.Input) []rule[Disagreement] {
+	g := reach.Of(in)
+	actions, _ := in.Record(true).ByInstance()
+	when := "the instance was registered over a connection to a node that a fault has cut off"
+	return []rule[Disagreement]{{when, func(d Disagreement) bool {
+		sent := actions[d.ID][:facts.Sent(actions[d.ID], d.Span.To)]
+		return slices.ContainsFunc(d.Nodes[:], func(node string) bool {
+			cutOff, unserved := strandedAt(g, facts.View{Node: node, Asked: d.Owed, Answered: d.Owed}, sent)
+			if cutOff.Union(unserved).Empty() {
+				return false
+			}
+			return !mayMix(g) || g.UsesConnection(sent[0].Client)
+		})
+	}}}
+}
+
+// mayMix reports whether some clients may use HTTP and others gRPC. Each script chooses its own protocol.
+func mayMix(g *reach.Groups) bool { return g.Load.Mixed() || len(g.Scripts) > 0 }

@@ -1,0 +1,56 @@
+package tolerance
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"muster/checker/internal/allowed"
+	"muster/checker/internal/history"
+	"muster/checker/internal/reach"
+	"muster/internal/base/facts"
+	"muster/internal/base/words"
+	"muster/model/run"
+)
+
+// pausedLeader returns the rule of PausedLeader, or none if no node resumes from a pause. Any node counts, because a
+// run does not always know its leader. Later registrations do not matter, because a history does not show which of them
+// got a new lease.
+//
+//	n1   heartbeat | paused, until that lease is over | revokes it
+//	n2             | elected   heartbeat   heartbeat  |            the instance is gone
+func pausedLeader(in history.Input) []Widening {
+	m := reach.Of(in)
+	pauses := slices.DeleteFunc(slices.Clone(in.Plan.Strikes), func(s run.Injection) bool {
+		return s.Kind != run.KindPause || s.Skipped != "" || s.Until == 0 || !facts.HitsNode(in.Run, s)
+	})
+	if len(pauses) == 0 {
+		return nil
+	}
+	when := fmt.Sprintf("it lacks an instance whose lease ran out at a paused node, within %s after that node has "+
+		"resumed", words.Bound(m.Bounds.Converge))
+	return []Widening{{when, func(c *allowed.Check, s *allowed.States) {
+		s.LoseIf(c.Shown == nil && slices.ContainsFunc(pauses, func(pause run.Injection) bool {
+			from, resuming, renewed := cmp.Or(pause.Began, pause.At), pause.Until, facts.Never/2
+			if pause.Began > 0 { // a live run records the end only when the command that resumes the node has returned
+				resuming -= m.Bounds.Sync
+			}
+			for _, a := range c.Instance.Actions[:facts.Sent(c.Instance.Actions, from)] {
+				if facts.SignOfLife(a) && a.Acknowledged() && a.Returned <= from {
+					renewed = a.Invoked
+				}
+			}
+			return c.List.During().Overlaps(facts.Span{From: resuming, To: pause.Until + m.Bounds.Converge}) &&
+				m.Soonest(renewed, c.Instance.Promises.RemovedAfter) <= min(pause.Until, c.List.Answered)
+		}))
+	}}}
+}
+
+// etcdRefusal is part of the panic by which etcd's Raft library rejects a log that lacks committed entries.
+const etcdRefusal = "Was the raft log corrupted, truncated, or lost?"
+
+// refusesData is the rule of ExitAfterDataLoss.
+func refusesData(exit history.Exit) bool {
+	return !exit.Crashed() || strings.Contains(exit.Reason, etcdRefusal)
+}

@@ -1,0 +1,96 @@
+package tolerance
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"muster/checker/internal/history"
+	"muster/internal/base/facts"
+	"muster/internal/base/verdict"
+	"muster/internal/base/words"
+)
+
+// Excuses applies the rules of a checker whose tolerances the run has, and counts what they excuse.
+type Excuses[W any] struct {
+	// noun names what is counted, and Subject what is excused.
+	noun, Subject string
+	rules         []Granted[rule[W]]
+	counts        map[verdict.Tolerance]*verdict.Excuse
+	// Nouns replaces noun for some tolerances.
+	Nouns map[verdict.Tolerance]string
+	Seen  map[Case]bool
+}
+
+// Case identifies what Excuse.Count counts. client and op identify a deregistration, or a subscriber
+// and the time of its wrong list.
+type Case struct {
+	Tolerance verdict.Tolerance
+	ID        facts.InstanceID
+	Client    string
+	Op        int64
+}
+
+// For returns the run's rules for a property's mismatches of type W. noun names what it counts.
+func For[W any](in history.Input, property verdict.Property, noun string) *Excuses[W] {
+	return &Excuses[W]{
+		noun: noun, Subject: "A wrong list", rules: rulesFor[rule[W]](in, property),
+		counts: map[verdict.Tolerance]*verdict.Excuse{}, Seen: map[Case]bool{}, Nouns: map[verdict.Tolerance]string{},
+	}
+}
+
+// Excuse reports whether a tolerance explains a mismatch, and then counts it as a case.
+func (e *Excuses[W]) Excuse(wrong W, of Case, evidence verdict.Evidence) bool {
+	of.Tolerance = e.Find(wrong)
+	if of.Tolerance != "" {
+		e.Count(of, evidence)
+	}
+	return of.Tolerance != ""
+}
+
+// Find returns the first tolerance that explains a wrong list, or "".
+func (e *Excuses[W]) Find(wrong W) verdict.Tolerance {
+	for _, r := range e.rules {
+		if r.Rule.applies(wrong) {
+			return r.Tolerance
+		}
+	}
+	return ""
+}
+
+// Count records a list that a tolerance has excused.
+func (e *Excuses[W]) Count(of Case, list verdict.Evidence) {
+	total := e.counts[of.Tolerance]
+	if total == nil {
+		total = &verdict.Excuse{Tolerance: of.Tolerance, First: list}
+		e.counts[of.Tolerance] = total
+	}
+	total.Lists++
+	if list.T < total.First.T {
+		total.First = list
+	}
+	if !e.Seen[of] {
+		e.Seen[of] = true
+		total.Count++
+	}
+}
+
+// AddTo adds the rules to a concluded verdict's guarantee, and the counts to its reason. Wording stays as it is, so
+// that excuses do not make one kind of violation look like two.
+func (e *Excuses[W]) AddTo(v verdict.Verdict) verdict.Verdict {
+	var conditions []string
+	for i, r := range e.rules {
+		conditions = append(conditions, fmt.Sprintf("%s (%s)", r.Rule.when, r.Tolerance))
+		first := slices.IndexFunc(e.rules, func(other Granted[rule[W]]) bool { return other.Tolerance == r.Tolerance })
+		if total := e.counts[r.Tolerance]; total != nil && i == first {
+			noun := cmp.Or(e.Nouns[r.Tolerance], e.noun)
+			v.Excused = append(v.Excused, *total)
+			v.Reason += fmt.Sprintf("; %s excused: %s", words.Counted(total.Count, noun), r.Tolerance)
+		}
+	}
+	if len(conditions) > 0 {
+		v.Guarantee += " " + e.Subject + " is excused if " + strings.Join(conditions, ", or if ") + "."
+	}
+	return v
+}

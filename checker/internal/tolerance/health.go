@@ -1,0 +1,38 @@
+package tolerance
+
+import (
+	"fmt"
+	"slices"
+
+	"muster/checker/internal/allowed"
+	"muster/checker/internal/history"
+	"muster/checker/internal/reach"
+	"muster/internal/base/facts"
+)
+
+// protectThreshold lets a list show all instances as healthy when none is.
+func protectThreshold(history.Input) []Widening {
+	when := "it shows an instance as healthy while no instance of the service is known to be healthy"
+	return []Widening{{when, func(c *allowed.Check, s *allowed.States) {
+		protectable := c.Instance.Ephemeral || c.Model.Nacos1
+		if protectable && c.List.SurelyHealthy == 0 {
+			s.MayProtect = true
+		}
+	}}}
+}
+
+// probeTimeout returns the rule of ProbeTimeout, or none if the links to the servers are never slow enough. The servers
+// run beside the clients.
+func probeTimeout(in history.Input) []rule[facts.View] {
+	g := reach.Of(in)
+	failing := facts.Joined(slices.Concat(reach.ClientsBehind(in, history.ProbeLimit, history.ProbeTrips),
+		g.ClientLosses))
+	if len(failing) == 0 {
+		return nil
+	}
+	when := fmt.Sprintf("it shows the health that checks find if they time out after %s on a slow or lossy link",
+		history.ProbeLimit)
+	return []rule[facts.View]{{when, func(v facts.View) bool {
+		return len(facts.Span{From: g.Earliest(v.Asked, in.Bounds.ProbedUp), To: v.Answered}.Among(failing)) > 0
+	}}}
+}

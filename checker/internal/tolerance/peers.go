@@ -1,0 +1,115 @@
+package tolerance
+
+import (
+	"slices"
+
+	"muster/checker/internal/allowed"
+	"muster/checker/internal/history"
+	"muster/checker/internal/reach"
+	"muster/internal/base/facts"
+	"muster/model"
+)
+
+// listsWithoutPeers returns the rule for all lists, or none if the run cannot need it.
+func listsWithoutPeers(in history.Input) []rule[facts.View] {
+	p := peerTimeoutsOf(in)
+	if len(p.slow)+len(p.lost)+len(p.suspected) == 0 {
+		return nil
+	}
+	when := "messages between the nodes time out, or its node has just started while a link has a delay of 500 ms"
+	return []rule[facts.View]{{when, func(v facts.View) bool {
+		lately := facts.Span{From: p.Earliest(v.Asked, p.Bounds.Converge), To: v.Answered}
+		timedOut := len(v.During().Among(p.lost))+len(v.During().Among(p.suspected)) > 0
+		return timedOut || slices.ContainsFunc(p.During(lately), func(e reach.Epoch) bool {
+			return e.From >= lately.From && !e.Started.Intersection(p.Origins(v)).Empty() &&
+				len(facts.Span{From: e.From, To: e.From}.Among(p.slow)) > 0
+		})
+	}}}
+}
+
+// ofCommits returns the rule for what a leader must commit, or none if the run cannot need it. during returns the
+// period of a wrong list or a request, and whether it depends on a commit.
+func ofCommits[W any](p peerTimeouts, during func(W) (facts.Span, bool)) []rule[W] {
+	if len(p.electing) == 0 {
+		return nil
+	}
+	return []rule[W]{{"it needs a leader, and slow links or disks hold up the election", func(w W) bool {
+		period, commits := during(w)
+		return commits && len(period.Among(p.electing)) > 0
+	}}}
+}
+
+// listsWithoutLeader lets a list of persistent instances be out of date during a slow election.
+func listsWithoutLeader(in history.Input) []rule[facts.View] {
+	return ofCommits(peerTimeoutsOf(in), func(v facts.View) (facts.Span, bool) { return v.During(), true })
+}
+
+// uncommittedWrites lets a list lack persistent writes and overrides during a slow election.
+func uncommittedWrites(in history.Input) (all []Widening) {
+	for _, r := range listsWithoutLeader(in) {
+		all = append(all, Widening{r.when, func(c *allowed.Check, s *allowed.States) {
+			if r.applies(c.List.View) {
+				c.Undo(s, func(facts.Action) bool { return !c.Instance.Ephemeral })
+				c.AddPastOverrides(s)
+			}
+		}})
+	}
+	return all
+}
+
+// uncommittedOverrides lets nodes disagree on the overrides of an ephemeral instance during a slow election.
+func uncommittedOverrides(in history.Input) []rule[Disagreement] {
+	p := peerTimeoutsOf(in)
+	return ofCommits(p, func(d Disagreement) (facts.Span, bool) {
+		return d.Span, allowed.Of(in).DependsOnCommits(d.ID) && d.briefWithout(p.electing)
+	})
+}
+
+// stalledReplication lets nodes disagree on a persistent instance while nothing can be committed.
+func stalledReplication(in history.Input) []rule[Disagreement] {
+	p := peerTimeoutsOf(in)
+	stalled := facts.Joined(slices.Concat(p.lost, p.electing))
+	if len(stalled) == 0 {
+		return nil
+	}
+	return []rule[Disagreement]{
+		{"nothing can be committed", func(d Disagreement) bool { return d.briefWithout(stalled) }},
+	}
+}
+
+// dependsOnLeader returns a function that reports whether a request needs a leader, for its data or for the accounts.
+func dependsOnLeader(in history.Input) func(*model.Operation) bool {
+	awaiting := awaitingAccounts(in)
+	return func(o *model.Operation) bool { return history.NeedsLeader(o) || !awaiting(o).Empty() }
+}
+
+// requestsWithoutPeers lets requests fail while the messages that they need time out.
+func requestsWithoutPeers(in history.Input) []rule[*model.Operation] {
+	p := peerTimeoutsOf(in)
+	took := func(o *model.Operation) facts.Span {
+		return facts.Span{From: o.Invoked.T, To: max(o.Invoked.T, o.Completed.T)}
+	}
+	led := dependsOnLeader(in)
+	rules := ofCommits(p, func(o *model.Operation) (facts.Span, bool) { return took(o), led(o) })
+	if len(p.lost) > 0 {
+		rules = append(rules, rule[*model.Operation]{"it needs other nodes, whose messages time out",
+			func(o *model.Operation) bool {
+				needsPeer := led(o) || o.Invoked.Instance != nil
+				return needsPeer && len(took(o).Among(p.lost)) > 0
+			}})
+	}
+	if len(p.forwarding) > 0 {
+		// The round trips double if a write goes by way of the responsible node, or a connection needs a handshake.
+		rules = append(rules, rule[*model.Operation]{
+			"it needs the leader, and forwarding or a handshake over a slow link takes too long",
+			func(o *model.Operation) bool {
+				forwarded := o.Invoked.Instance != nil && !p.UsesConnection(o.Invoked.Client)
+				timedOut := forwarded && took(o).Length() >= forwardLimit && len(took(o).Among(p.forwarding)) > 0
+				doubled := forwarded || p.LogsIn
+				failedSooner := doubled && len(took(o).Among(p.slow)) > 0
+				tooSlow := timedOut || failedSooner
+				return history.NeedsLeader(o) && tooSlow
+			}})
+	}
+	return rules
+}

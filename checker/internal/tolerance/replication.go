@@ -1,0 +1,143 @@
+package tolerance
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"muster/checker/internal/allowed"
+	"muster/checker/internal/history"
+	"muster/checker/internal/reach"
+	"muster/internal/base/facts"
+	"muster/model"
+	"muster/model/run"
+)
+
+// unreplicatedWrite allows the loss of a write that died with a node:
+//
+//	register at n1  [--]<- Sync ->|
+//	n1 is killed            x          n2 need never list the instance
+func unreplicatedWrite(in history.Input) []Widening {
+	observed := observedByService(in)
+	when := "a node died before the write or heartbeat that contradicts it had reached all nodes"
+	return []Widening{{when, func(c *allowed.Check, s *allowed.States) {
+		unreplicated(c, s, observed[c.List.Service])
+	}}}
+}
+
+// unreplicated is the rule of UnreplicatedWrite. observed are the observers' lists of the service.
+func unreplicated(c *allowed.Check, s *allowed.States, observed []facts.View) {
+	lost := func(a facts.Action) bool {
+		died, found := diedBeforeSpread(&c.Groups.Times, a)
+		switch {
+		case !c.Instance.Ephemeral || !found || died > c.List.Answered:
+			return false
+		case a.Call == model.Deregister:
+			return !reachedAll(c, a, observed, died)
+		}
+		since := c.List.View // a viewer that had it before the death, and has run since, has not lost it
+		since.Asked = min(died-1, c.List.Asked)
+		return !c.Groups.Shows(since, a, true)
+	}
+	c.Undo(s, lost)
+	if c.Sign == nil {
+		return
+	}
+	safe := reach.LongAgo // a single sign that had time to spread keeps the instance alive
+	for _, a := range c.Instance.Actions[:facts.Sent(c.Instance.Actions, min(c.Sign.Invoked, c.List.Asked))] {
+		if facts.SignOfLife(a) && a.Acknowledged() && c.Groups.Due(a) <= c.List.Asked && !lost(a) {
+			safe = a.Invoked
+		}
+	}
+	if slices.ContainsFunc(c.Instance.Actions[facts.Sent(c.Instance.Actions, safe):facts.Sent(c.Instance.Actions,
+		c.List.Asked)], lost) {
+		s.Heard.From = min(s.Heard.From, safe)
+	}
+}
+
+// reachedAll reports whether every node was seen to apply a deregistration by a time: it listed the instance after the
+// last registration, and its latest list, taken after the deregistration, lacks it.
+func reachedAll(c *allowed.Check, off facts.Action, observed []facts.View, by time.Duration) bool {
+	var registered time.Duration
+	for _, a := range c.Instance.Actions[:facts.Sent(c.Instance.Actions, off.Returned)] {
+		if a.Call == model.Register {
+			registered = max(registered, a.Returned)
+		}
+	}
+	had, dropped := map[string]bool{}, map[string]bool{}
+	for _, v := range observed {
+		if v.Asked >= registered && v.Answered <= by {
+			_, listed := v.Find(c.Instance.ID.Key)
+			had[v.Node] = had[v.Node] || listed
+			dropped[v.Node] = had[v.Node] && !listed && v.Asked >= off.Invoked
+		}
+	}
+	return !slices.ContainsFunc(c.Groups.Times.Nodes, func(node string) bool { return !dropped[node] })
+}
+
+// diedBeforeSpread returns the first time at which a holder of an ephemeral write lost its memory before the write was
+// due at all nodes. A write over a connection is not forwarded, so its only holder is the node that was asked.
+func diedBeforeSpread(t *reach.Times, write facts.Action) (at time.Duration, died bool) {
+	due, holders := t.Groups.Due(write), t.Groups.Named(t.Groups.Holders(write))
+	if t.Groups.UsesConnection(write.Client) {
+		holders = t.Groups.Named(t.Groups.Asked(write))
+	}
+	for _, delay := range t.Delaying {
+		if delay.From > due {
+			break
+		}
+		due = max(due, delay.To)
+	}
+	for _, s := range t.Forgetting {
+		held := slices.ContainsFunc(s.Machines, func(node string) bool { return slices.Contains(holders, node) })
+		if held && write.Invoked <= s.At && s.At <= due {
+			return s.At, true
+		}
+	}
+	return 0, false
+}
+
+// memoryOnly allows the loss of an instance that no node has kept:
+//
+//	heartbeats     |    |               |
+//	n1, n2, n3 die         x x x
+//	the instance               may be missing
+func memoryOnly(history.Input) []Widening {
+	when := "all nodes have died since the last sign of life that had time to spread"
+	return []Widening{{when, func(c *allowed.Check, s *allowed.States) {
+		s.LoseIf(c.Sign != nil &&
+			allDied(&c.Groups.Times, signBefore(c, c.Groups.Replicated(c.List.Asked)).Invoked, c.List.Asked))
+	}}}
+}
+
+// allDied reports whether each node lost its memory between two moments. A node that was already down counts if it
+// stayed down until the others had died, so that it could copy nothing.
+func allDied(t *reach.Times, from, to time.Duration) bool {
+	last, returned := from, facts.Never
+	for _, node := range t.Nodes {
+		died := slices.IndexFunc(t.Forgetting, func(s run.Injection) bool {
+			return from <= s.At && s.At <= to && slices.Contains(s.Machines, node)
+		})
+		down := slices.IndexFunc(t.Forgetting, func(s run.Injection) bool {
+			return s.At < from && from < cmp.Or(s.Until, facts.Never) && slices.Contains(s.Machines, node)
+		})
+		switch {
+		case died >= 0:
+			last = max(last, t.Forgetting[died].At)
+		case down >= 0:
+			returned = min(returned, cmp.Or(t.Forgetting[down].Until, facts.Never))
+		default:
+			return false
+		}
+	}
+	return len(t.Nodes) > 0 && last <= returned
+}
+
+// observedByService returns the observers' lists of each service with ephemeral instances.
+func observedByService(in history.Input) map[model.Service][]facts.View {
+	type key struct{}
+	return history.Cached(in, key{}, func(in history.Input) map[model.Service][]facts.View {
+		observed, _ := facts.ByService(in.Record(true).Observed())
+		return observed
+	})
+}

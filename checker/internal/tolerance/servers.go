@@ -1,0 +1,76 @@
+package tolerance
+
+import (
+	"fmt"
+	"slices"
+
+	"muster/checker/internal/history"
+	"muster/internal/base/facts"
+	"muster/internal/base/words"
+	"muster/model"
+	"muster/model/run"
+)
+
+// exitAfterDataLoss lets a node exit that has lost data.
+func exitAfterDataLoss(in history.Input) []rule[history.Exit] {
+	return []rule[history.Exit]{{"the server had lost data that it had synced, and did not crash",
+		func(exit history.Exit) bool {
+			return slices.Contains(in.DataLoss.Exits, exit) && refusesData(exit)
+		}}}
+}
+
+// exitAfterRepair lets a node exit just after the repair of its disk:
+//
+//	disk errors  |=========|<- Sync ->|
+//	n1                  error     exit
+func exitAfterRepair(in history.Input) []rule[history.Exit] {
+	if len(in.DataLoss.AfterRepair) == 0 {
+		return nil
+	}
+	when := fmt.Sprintf("it came within %s after the repair of the server's disk, and was no crash",
+		words.Bound(in.Bounds.Sync))
+	return []rule[history.Exit]{{when, func(exit history.Exit) bool {
+		return !slices.Contains(in.DataLoss.Exits, exit) && !exit.Crashed()
+	}}}
+}
+
+// goroutineLeak lets goroutines wait for ever, unless they wait for a lock.
+func goroutineLeak(history.Input) []rule[run.Blocked] {
+	return []rule[run.Blocked]{{"it does not wait for a lock", func(b run.Blocked) bool { return !b.Deadlocked() }}}
+}
+
+// endedGoroutines lets a heap exceed its allowance by what Go keeps for ended goroutines: 640 bytes each, for the
+// descriptor of 480 bytes and for tables that do not shrink.
+func endedGoroutines(in history.Input) []rule[facts.Resource] {
+	return []rule[facts.Resource]{{"Go keeps that memory for ended goroutines", func(r facts.Resource) bool {
+		return r.Excess(in.Run.Drain) <= r.Retained
+	}}}
+}
+
+// missedRestart returns the rule of ExitAfterRepair for requests, or none if no node missed its restart: a step that
+// came between the repair of its disk and its exit, and so found it running.
+func missedRestart(in history.Input) []rule[*model.Operation] {
+	var missed []run.Exit
+	for _, exit := range in.DataLoss.AfterRepair {
+		repaired := facts.Never
+		for _, s := range in.Plan.Strikes {
+			if s.Skipped == "" && s.Kind == run.KindDiskRepair && s.At <= exit.At &&
+				slices.Contains(s.Machines, exit.Machine) {
+				repaired = s.At
+			}
+		}
+		early := func(s run.Injection) bool { return s.Kind == run.KindRestart && repaired <= s.At && s.At <= exit.At }
+		if slices.Contains(in.Plan.Exits, exit.Exit) && slices.ContainsFunc(in.Plan.Strikes, early) {
+			missed = append(missed, exit.Exit)
+		}
+	}
+	if len(missed) == 0 {
+		return nil
+	}
+	when := "its node exited for an error of its disk just after the step that would have restarted it"
+	return []rule[*model.Operation]{{when, func(o *model.Operation) bool {
+		return slices.ContainsFunc(missed, func(exit run.Exit) bool {
+			return exit.Machine == history.NodeOf(o) && exit.At <= o.Completed.T
+		})
+	}}}
+}

@@ -1,0 +1,152 @@
+package tolerance
+
+import (
+	"slices"
+	"time"
+
+	"muster/checker/internal/history"
+	"muster/checker/internal/reach"
+	"muster/internal/base/facts"
+	"muster/model"
+	"muster/model/run"
+)
+
+// starts says when the nodes have shown that their start is complete.
+type starts struct {
+	*reach.Groups
+	// served holds when each run of a node first served a request.
+	served map[nodeRun]time.Duration
+}
+
+// nodeRun identifies a run of a node by the epoch of its start.
+type nodeRun struct{ node, epoch int }
+
+func startsOf(in history.Input) starts {
+	s := starts{reach.Of(in), map[nodeRun]time.Duration{}}
+	for _, o := range in.Operations() {
+		if node, known := s.Numbers[history.NodeOf(o)]; known && o.Completed.Phase == model.OK {
+			of := s.runOf(node, o.Invoked.T)
+			if first, found := s.served[of]; !found || o.Completed.T < first {
+				s.served[of] = o.Completed.T
+			}
+		}
+	}
+	return s
+}
+
+func (s starts) runOf(node int, at time.Duration) nodeRun {
+	i := s.At(at)
+	for i > 0 && !s.Epochs[i].Started.Has(node) {
+		i--
+	}
+	return nodeRun{node, i}
+}
+
+// unserved returns the nodes that a request may need, and that have served none since their start.
+func (s starts) unserved(o *model.Operation) (waiting reach.NodeSet) {
+	node, known := s.Numbers[history.NodeOf(o)]
+	if !known {
+		return waiting
+	}
+	involved := reach.SetOf(node)
+	if o.Invoked.Instance != nil { // a write may be forwarded
+		involved = involved.Union(s.Epochs[s.At(o.Invoked.T)].ForwardedFrom(involved))
+	}
+	for node := range involved.All() {
+		first, found := s.served[s.runOf(node, o.Invoked.T)]
+		waiting.Set(node, !found || o.Invoked.T < first)
+	}
+	return waiting
+}
+
+// startsOnFaultyDisks returns the rule of StartNeedsDisk, or none if no disk is ever faulty.
+func startsOnFaultyDisks(in history.Input) []rule[*model.Operation] {
+	if !slices.ContainsFunc(reach.Of(in).Epochs, func(e reach.Epoch) bool { return !e.Faulty.Empty() }) {
+		return nil
+	}
+	s := startsOf(in)
+	when := "its node has served no request since its start, and its disk is faulty or was lately"
+	return []rule[*model.Operation]{{when, func(o *model.Operation) bool {
+		node, known := s.Numbers[history.NodeOf(o)]
+		return known && s.Epochs[s.At(o.Invoked.T)].Faulty.Has(node) && s.unserved(o).Has(node)
+	}}}
+}
+
+// emptyNode returns the rule of EmptyNode, or none if no empty node lacks a member.
+func emptyNode(in history.Input) []rule[*model.Operation] {
+	g, joinedAt, led := reach.Of(in), firstLeaders(in), dependsOnLeader(in)
+	// waits reports whether a node, or the majority that it needs, is empty and does not hear from all members.
+	waits := func(node int, at time.Duration) bool {
+		e := &g.Epochs[g.At(at)]
+		var waiting reach.NodeSet
+		for peer := range e.Reach[node].All() {
+			first, ever := joinedAt[g.Nodes[peer]]
+			empty := !ever || first > at
+			waiting.Set(peer, empty && slices.Contains(g.Times.Nodes, g.Nodes[peer]) &&
+				!e.Settled[peer].Contains(e.Members))
+		}
+		lacksMajority := !waiting.Empty() && 2*e.Reach[node].Minus(waiting).Size() <= e.Members.Size()
+		return waiting.Has(node) || lacksMajority
+	}
+	if !slices.ContainsFunc(g.Epochs, func(e reach.Epoch) bool {
+		return slices.ContainsFunc(slices.Collect(e.Running.All()), func(node int) bool { return waits(node, e.From) })
+	}) {
+		return nil
+	}
+	when := "it needs a node that has never known a leader, and does not hear from all members"
+	return []rule[*model.Operation]{{when, func(o *model.Operation) bool {
+		node, known := g.Numbers[history.NodeOf(o)]
+		return known && led(o) && waits(node, o.Invoked.T)
+	}}}
+}
+
+// disturbedStart returns the rule of EmptyNode for a cluster's first start, or none if all members then reach each
+// other. Otherwise a node that waits for its first leader has as long as after any other start.
+func disturbedStart(in history.Input) []rule[*model.Operation] {
+	g := reach.Of(in)
+	if g.Always(facts.Span{To: g.Bounds.Start + g.Bounds.Sync}, func(e *reach.Epoch) bool {
+		return e.Quorum == e.Members
+	}) {
+		return nil
+	}
+	served := map[string]time.Duration{}
+	for _, o := range in.Operations() {
+		at, found := served[history.NodeOf(o)]
+		first := !found || o.Completed.T < at
+		if o.Completed.Phase == model.OK && first {
+			served[history.NodeOf(o)] = o.Completed.T
+		}
+	}
+	when := "its node has yet to serve, after a fault during the cluster's first start"
+	return []rule[*model.Operation]{{when, func(o *model.Operation) bool {
+		at, found := served[history.NodeOf(o)]
+		return found && o.Invoked.T < at && at <= g.Latest(g.Bounds.Start, g.Bounds.Converge)
+	}}}
+}
+
+// firstLeaders returns when each node first knew a leader, by its events. Without such events, the first answer that
+// needed a leader counts for all nodes.
+func firstLeaders(in history.Input) map[string]time.Duration {
+	first := map[string]time.Duration{}
+	note := func(node string, at time.Duration) {
+		if earlier, found := first[node]; !found || at < earlier {
+			first[node] = at
+		}
+	}
+	for _, event := range in.Events {
+		if event.Name == run.EventRaftLeader && event.Text("leader") != "" {
+			note(event.Machine, event.T)
+		}
+	}
+	if len(first) > 0 {
+		return first
+	}
+	for _, o := range in.Operations() {
+		if o.Completed.Phase == model.OK && history.NeedsLeader(o) {
+			for _, node := range in.FirstMembers() {
+				note(node, o.Completed.T)
+			}
+		}
+	}
+	return first
+}

@@ -1,0 +1,83 @@
+package verdict
+
+import (
+	"fmt"
+	"slices"
+
+	"muster/model/spelling"
+)
+
+// Tolerance names a known weakness of some registries. If the system under test has it, a checker counts
+// the wrong lists that it explains in [Verdict.Excused], and does not report them as violations.
+type Tolerance string
+
+// The tolerances. docs/tolerances.md describes each.
+const (
+	UnreplicatedWrite      Tolerance = "unreplicated-write"
+	MemoryOnly             Tolerance = "memory-only"
+	LateHeartbeat          Tolerance = "late-heartbeat"
+	RetransmittedHeartbeat Tolerance = "retransmitted-heartbeat"
+	LateDeregistration     Tolerance = "late-deregistration"
+	LateUpdate             Tolerance = "late-update"
+	RenewingUpdate         Tolerance = "renewing-update"
+	LostUpdate             Tolerance = "lost-update"
+	StaleConnection        Tolerance = "stale-connection"
+	FormerMember           Tolerance = "former-member"
+	PinnedClient           Tolerance = "pinned-client"
+	ClientTimeout          Tolerance = "client-timeout"
+	ProbeTimeout           Tolerance = "probe-timeout"
+	PeerTimeout            Tolerance = "peer-timeout"
+	EmptyNode              Tolerance = "empty-node"
+	AccountsNeedLeader     Tolerance = "accounts-need-leader"
+	TokenClock             Tolerance = "token-clock"
+	DriftedTimer           Tolerance = "drifted-timer"
+	StartNeedsDisk         Tolerance = "start-needs-disk"
+	EarlyDiskFault         Tolerance = "early-disk-fault"
+	UnseenChange           Tolerance = "unseen-change"
+	ForcedDelete           Tolerance = "forced-delete"
+	ForwardedHeartbeat     Tolerance = "forwarded-heartbeat"
+	WallClock              Tolerance = "wall-clock"
+	ProtectThreshold       Tolerance = "protect-threshold"
+	NeedsMajority          Tolerance = "needs-majority"
+	SlowFailover           Tolerance = "slow-failover"
+	PausedLeader           Tolerance = "paused-leader"
+	StaleRoute             Tolerance = "stale-route"
+	GoroutineLeak          Tolerance = "goroutine-leak"
+	EndedGoroutines        Tolerance = "ended-goroutines"
+	FailedDiskCall         Tolerance = "failed-disk-call"
+	StalledWork            Tolerance = "stalled-work"
+	ExitAfterDataLoss      Tolerance = "exit-after-data-loss"
+	ExitAfterRepair        Tolerance = "exit-after-repair"
+)
+
+// Tolerances returns all tolerances, in the order in which runs record them.
+func Tolerances() []Tolerance {
+	return []Tolerance{
+		UnreplicatedWrite, MemoryOnly, LateHeartbeat, LateUpdate, LostUpdate, StaleConnection, FormerMember,
+		ForwardedHeartbeat, WallClock, ProtectThreshold, NeedsMajority, SlowFailover, StaleRoute, GoroutineLeak,
+		FailedDiskCall, ExitAfterDataLoss, RenewingUpdate, PausedLeader, ClientTimeout, ProbeTimeout, ExitAfterRepair,
+		PinnedClient, PeerTimeout, EmptyNode, AccountsNeedLeader, ForcedDelete, UnseenChange, RetransmittedHeartbeat,
+		LateDeregistration, TokenClock, DriftedTimer, StartNeedsDisk, EndedGoroutines, StalledWork, EarlyDiskFault,
+	}
+}
+
+// Validate returns an error if the tolerance is unknown.
+func (t Tolerance) Validate() error {
+	if !slices.Contains(Tolerances(), t) {
+		return fmt.Errorf("unknown tolerance %q: %s", t, spelling.Hint(t, Tolerances()))
+	}
+	return nil
+}
+
+// Excuse counts the cases that would have violated a property without a tolerance.
+type Excuse struct {
+	Tolerance Tolerance `json:"tolerance"`
+	// Count is the number of deregistrations that NoGhost or Spread found undone, of goroutines, for Unblocked, or else
+	// of instances.
+	// Lists is the number of wrong lists that showed them. For Asserted, both count failed assertions,
+	// for Running exits, and for Pushed wrong lists. For Released, Count is the number of resources.
+	Count int `json:"count"`
+	Lists int `json:"lists"`
+	// First is the earliest excused list, or the first excused goroutine.
+	First Evidence `json:"first"`
+}
