@@ -6,7 +6,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker/internal/history"
 	"muster/model/run"
 )
 
@@ -94,7 +93,7 @@ func TestAssertedIsJudgedWithoutBeingAsked(t *testing.T) {
 	s.in.Run.Options = map[string]string{run.OptionNode: "./mine"}
 	require.False(t, judge(s, Violated)[0].AsExpected())
 
-	s.in.Run.Options = map[string]string{history.OptionServer: "nats-server v2.12.3"}
+	s.in.Run.Options = map[string]string{"server": "nats-server v2.12.3"}
 	require.False(t, judge(s, Holds)[0].AsExpected())
 	known := judge(s, Violated)[0]
 	require.Equal(t, Violated, known.Outcome)

@@ -17,8 +17,7 @@ import (
 // stricter returns an input without each of the tolerances that have changed the groups.
 func stricter(in history.Input) (all []history.Input) {
 	for _, name := range reach.Of(in).Tolerated {
-		strict := in.Indexed()
-		strict.Withheld = name
+		strict := in.Without(name)
 		reach.Of(strict)
 		all = append(all, strict)
 	}

@@ -227,7 +227,8 @@ type Record struct {
 	// values that stay as they are: KeepsWeight, KeepsEnabled and KeepsMetadata. Instance then holds what the client
 	// believes them to be.
 	Names []string `json:"names,omitempty"`
-	// Data holds the arguments or results of an operation on a key-value store or stream.
+	// Data holds the arguments or results of an operation on a key-value store or stream. In the result of a
+	// Register, its TTL is the lease that the server has granted, if the client knows that.
 	Data *kv.Data `json:"data,omitempty"`
 	// Status is the HTTP status of the answer, or the error code of one over gRPC (200 for a success); 0 if none came.
 	Status int `json:"status,omitempty"`

@@ -73,6 +73,8 @@ type Facts struct {
 	// fixed list, as a scenario's own list does.
 	Weaknesses *run.Weaknesses
 	Tolerances []string
+	// Traits are those that do not follow from Own and Promises.
+	Traits run.Traits
 	// Ranges are the settings that a search varies, if the registry is Tunable. Each must suit every version.
 	Ranges []Range
 	// Adapter is the folder of the package whose function Connect returns an [Adapter]. It is absolute, or relative to
@@ -145,7 +147,8 @@ type Promises struct {
 	Disk bool
 	// Sync is how long a write may take to reach all nodes. Zero means Nacos's bound.
 	Sync time.Duration
-	// Pushes is set if a watch reports each change within half of Sync. NoWatch is set if clients cannot watch.
+	// Pushes is set if a watch reports each change within half of Sync. Without it, a subscriber may be late, but
+	// neither wrong nor stuck. NoWatch is set if clients cannot watch.
 	Pushes, NoWatch bool
 }
 

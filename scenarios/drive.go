@@ -58,7 +58,7 @@ func newExecution(stage Stage, scenario Scenario, seed uint64, folder run.Folder
 		Interrupted: "unfinished: the run is in progress or was killed", End: run.End{Kind: run.Unfinished},
 		Replay: ReplayCommand(stage.Name(), scenario, seed), Expect: map[string]string{}, Details: details,
 	}
-	e.run.ZoneDelay = scenario.Cluster.longestZoneDelay()
+	e.run.ZoneDelay, e.run.WrittenBounds = scenario.Cluster.longestZoneDelay(), scenario.writtenBounds
 	if stage.Name() != StageSimulated {
 		e.run.Began = time.Now()
 	}
@@ -384,6 +384,9 @@ func (e *Execution) complete(ending Ending, wall time.Duration, interruption err
 	}
 	e.run.Guests, e.run.Versions = ending.Guests, ending.Versions
 	maps.Copy(e.run.Options, ending.Options)
+	if ending.Traits != nil {
+		e.run.Traits = new(ending.Traits.WithProfile(e.run.Profile))
+	}
 	if e.scenario.Tolerances == nil { // only now has the stage named the system
 		tolerances := tolerancesOf(e.run, e.scenario.Load, ending.Weaknesses)
 		common := commonTolerances(e.scenario.Load, e.plan.Strikes, e.recorder.dataLoss())

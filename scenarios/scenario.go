@@ -60,6 +60,8 @@ type Scenario struct {
 	Varied run.Variation `json:"-"`
 
 	open open
+	// writtenBounds becomes run.Run.WrittenBounds.
+	writtenBounds []string
 }
 
 // Profile is a generation of Nacos. It decides the nodes' data model and replication.

@@ -226,6 +226,8 @@ type Ending struct {
 	Flags []string
 	// Weaknesses are what the system under test declares. If they are nil, checker.SystemTolerances applies.
 	Weaknesses *run.Weaknesses
+	// Traits are those of the system, without those of the profile. If they are nil, the run records none.
+	Traits *run.Traits
 	// TraceHash and TraceRecords identify the trace of a simulated run.
 	TraceHash    string
 	TraceRecords uint64

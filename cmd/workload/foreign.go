@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"muster/model"
+	"muster/model/kv"
 	"muster/nodes/client"
 	"muster/registries"
 )
@@ -71,6 +72,14 @@ func (f *foreign) do(ctx context.Context, node int, operation model.Record) ([]m
 		answer.Outcome, answer.Err = lost, err
 	}
 	return listed, answer
+}
+
+// granted returns the result of a registration: the lease that the server has granted, or nil if that is unknown.
+func (f *foreign) granted() *kv.Data {
+	if c, knows := f.Client.(interface{ GrantedLease() time.Duration }); knows {
+		return &kv.Data{TTL: c.GrantedLease()}
+	}
+	return nil
 }
 
 // follow watches the service until ctx ends. A watch that ends counts as a failure.

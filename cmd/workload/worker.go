@@ -155,7 +155,11 @@ func (w *worker) ask(ctx context.Context, node int, operation model.Record) clie
 	default:
 		listed, answer = w.atNode(ctx, node, operation)
 	}
-	complete(model.Record{Instances: listed}, answer)
+	results := model.Record{Instances: listed}
+	if w.foreign != nil && operation.Call == model.Register && operation.Ephemeral && answer.Outcome == model.OK {
+		results.Data = w.foreign.granted()
+	}
+	complete(results, answer)
 	if answer.Outcome == model.OK {
 		w.history.noteSuccess(operation)
 	}
@@ -245,7 +249,7 @@ func (w *worker) invoke(node int, operation model.Record) (complete func(model.R
 		completed := model.Record{
 			Client: w.name, Op: number, Phase: answer.Outcome, Call: operation.Call, Node: w.nodes[answer.Node],
 			Service: operation.Service, Ephemeral: operation.Ephemeral, Status: answer.Status,
-			Instances: results.Instances, Settings: results.Settings, Names: results.Names,
+			Instances: results.Instances, Settings: results.Settings, Names: results.Names, Data: results.Data,
 		}
 		if answer.Err != nil {
 			completed.Error, completed.Malformed = answer.Err.Error(), answer.Malformed

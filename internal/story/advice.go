@@ -116,7 +116,7 @@ var byCause = map[verdict.Cause][]precondition{
 // preconditions lists the preconditions of each property, the most basic first.
 var preconditions = map[verdict.Property][]precondition{
 	verdict.Linearizable: {
-		hasPersistent, hasOperations, hasWrites, hasReads, hasReadMode(model.ReadLinearizable), callsOften,
+		hasReadMode(model.ReadLinearizable), hasPersistent, hasOperations, hasWrites, hasReads, callsOften,
 	},
 	verdict.LocalReads: {hasPersistent, hasOperations, hasWrites, hasReads, hasReadMode(model.ReadLocal),
 		callsOften},

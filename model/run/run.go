@@ -104,6 +104,10 @@ type Run struct {
 	Versions map[string]string   `json:"versions"`
 	// Options holds every option drawn from the seed or given by hand.
 	Options map[string]string `json:"options,omitempty"`
+	// Traits describe the system under test. They are nil in runs of older builds, and in killed runs.
+	Traits *Traits `json:"traits,omitempty"`
+	// WrittenBounds names the bounds that the scenario's file sets. It is nil if that is not known.
+	WrittenBounds []string `json:"written_bounds,omitzero"`
 	// Varied holds the values that --vary gave to the scenario. Details has the scenario with these values.
 	Varied Variation `json:"varied,omitzero"`
 	// Fork is set if the run was forked from a run with another seed.

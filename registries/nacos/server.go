@@ -49,6 +49,7 @@ func (Registry) Facts() registries.Facts {
 		Promises: registries.Promises{
 			Leads: true, Renewal: 5 * time.Second, Persistent: true, Agrees: true,
 		},
+		Traits: run.Traits{RaftPort: run.RaftPort, MembersPort: run.MembersPort},
 		Weaknesses: &run.Weaknesses{
 			Always: []string{
 				"unreplicated-write", "memory-only", "protect-threshold", "late-heartbeat", "wall-clock",

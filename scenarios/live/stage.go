@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"muster/internal/stage/traits"
 	"muster/model"
 	"muster/model/run"
 	"muster/registries/access"
@@ -353,9 +354,12 @@ func (s *Stage) Finish(ctx context.Context) (scenarios.Ending, error) {
 		CPU:        spent,
 		Host:       host,
 		Weaknesses: scenarios.NodeWeaknesses(s.options.Node != ""),
+		Traits:     traits.OfNode(s.options.Node != ""),
 	}
 	if s.asNacos {
 		said.Weaknesses = nacos.Registry{}.Facts().Weaknesses
+		said.Traits = traits.Of(nacos.Registry{}.Facts())
+		said.Traits.KeepsOverrides = true // it is still muster's node
 	}
 	if load := loadAverage(); load != "" {
 		said.Options[OptionLoad] = load
@@ -363,7 +367,7 @@ func (s *Stage) Finish(ctx context.Context) (scenarios.Ending, error) {
 	if release := s.options.Release; release != nil {
 		said.Versions[release.Facts().Name], said.Options[run.OptionNode] = release.Version, release.String()
 		maps.Copy(said.Options, release.Facts().Options)
-		said.Weaknesses = release.Facts().Weaknesses
+		said.Weaknesses, said.Traits = release.Facts().Weaknesses, traits.Of(release.Facts())
 	}
 	if s.api != "" {
 		said.Options[optionAPI] = string(s.api)

@@ -15,6 +15,7 @@ import (
 	"muster/checker"
 	"muster/internal/stage/nacosapi"
 	"muster/internal/stage/ownership"
+	"muster/internal/stage/traits"
 	"muster/model"
 	"muster/model/run"
 	"muster/registries"
@@ -252,6 +253,7 @@ func (t *Target) Finish(ctx context.Context) (scenarios.Ending, error) {
 		CPU:        spent,
 		Host:       host,
 		Weaknesses: t.facts.Weaknesses,
+		Traits:     traits.Of(t.facts),
 	}, errors.Join(append(failed, err)...)
 }
 

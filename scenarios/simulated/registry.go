@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"muster/internal/stage/clients"
+	"muster/internal/stage/traits"
 	"muster/model/run"
 	"muster/registries"
 	"muster/scenarios/foreign"
@@ -51,7 +52,7 @@ func RegistryServer(registry registries.Registry, version string) Server {
 	if maps.Copy(server.Options, facts.Options); len(facts.Flags) > 0 {
 		server.Flags = facts.Flags
 	}
-	server.Weaknesses, server.nacos = facts.Weaknesses, !facts.Own
+	server.Weaknesses, server.traits, server.nacos = facts.Weaknesses, traits.Of(facts), !facts.Own
 	if facts.Own {
 		server.clientArguments = []string{"--registry", facts.Name}
 	}

@@ -38,6 +38,8 @@ type Server struct {
 	Flags []string
 	// Weaknesses are the tolerances that the server's design needs.
 	Weaknesses *run.Weaknesses
+	// traits are nil unless the server is a registry.
+	traits *run.Traits
 
 	// launcher is a Start that can fail. self is the node's index.
 	launcher func(self int, nodes []run.Machine, tuning registries.Tuning) (launch, error)

@@ -18,6 +18,7 @@ import (
 	"muster/internal/host/self"
 	"muster/internal/inspect/assertions"
 	"muster/internal/stage/postmortem"
+	"muster/internal/stage/traits"
 	"muster/model/run"
 	"muster/registries/nacos"
 	"muster/scenarios"
@@ -393,12 +394,15 @@ func (s *Stage) Finish(ctx context.Context) (scenarios.Ending, error) {
 		Options:    s.optionsGiven(),
 		Flags:      s.flagsGiven(),
 		Weaknesses: scenarios.NodeWeaknesses(s.programs.node != ""),
+		Traits:     traits.OfNode(s.programs.node != ""),
 	}
 	if s.asNacos {
 		ending.Weaknesses = nacos.Registry{}.Facts().Weaknesses
+		ending.Traits = traits.Of(nacos.Registry{}.Facts())
+		ending.Traits.KeepsOverrides = true // it is still muster's node
 	}
 	if server := s.programs.server; server != nil {
-		ending.Weaknesses = server.Weaknesses
+		ending.Weaknesses, ending.Traits = server.Weaknesses, cmp.Or(server.traits, &run.Traits{})
 	}
 	if s.world == nil {
 		return ending, nil

@@ -9,6 +9,7 @@ import (
 	"muster/checker/internal/reach"
 	"muster/internal/base/facts"
 	"muster/model"
+	"muster/model/run"
 )
 
 // Model is what the writes of a history say about a Nacos registry at any moment. allowed.go derives from it
@@ -24,11 +25,8 @@ type Model struct {
 	// sightings holds when the nodes began to list each ephemeral instance.
 	sightings map[facts.InstanceID][]sighting
 	// pairs caches the results of the method together.
-	pairs map[Pair][]facts.Span
-	// Nacos1 is true if an update replaces the instance, instead of overriding it.
-	Nacos1 bool
-	// retains is true if an override must survive a new registration. Only the clients of a model.Variety rely on that.
-	retains  bool
+	pairs    map[Pair][]facts.Span
+	Traits   run.Traits
 	Services map[model.Service]*Service
 	// Names are the keys of services, sorted.
 	Names []model.Service
@@ -79,7 +77,7 @@ func Of(in history.Input) *Model {
 
 func newModel(in history.Input) *Model {
 	m := &Model{
-		Groups: reach.Of(in), Nacos1: in.Run.Profile == history.ProfileNacos1, pairs: map[Pair][]facts.Span{},
+		Groups: reach.Of(in), Traits: in.Traits(), pairs: map[Pair][]facts.Span{},
 		Services: map[model.Service]*Service{}, failures: map[string][]time.Duration{},
 	}
 	m.sightings = sightingsOf(m.Groups, in.Record(true).Observed())
@@ -119,7 +117,6 @@ func newModel(in history.Input) *Model {
 	var writes []facts.Action
 	for _, o := range in.Operations() {
 		call := o.Invoked.Call
-		m.retains = m.retains || call == model.Select
 		configures := call == model.CreateService || call == model.UpdateService
 		sets := o.Invoked.Settings != nil && configures
 		isWrite := call == model.DeleteService || sets
@@ -152,7 +149,7 @@ func (m *Model) instanceOf(id facts.InstanceID, ephemeral bool, actions []facts.
 	var published, overrides []facts.Action
 	for _, a := range actions {
 		switch {
-		case a.Call == model.Update && m.Nacos1:
+		case a.Call == model.Update && m.Traits.UpdateReplaces:
 			a.Instance.Healthy = true // an update has no such parameter
 			published = append(published, a)
 		case a.Call == model.Update:
@@ -198,7 +195,8 @@ func (m *Model) followSigns(i *Instance) {
 				arrived = m.lastTraffic(a, arrived)
 			}
 			last = max(last, arrived)
-		} else if last == reach.LongAgo && m.Nacos1 { // the first write registers, even if it is an update
+			// the first write registers, even if it is an update
+		} else if last == reach.LongAgo && m.Traits.UpdateReplaces {
 			last = m.Times.Arrival(a)
 		}
 		i.arrived = append(i.arrived, last)

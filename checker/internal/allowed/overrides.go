@@ -22,7 +22,7 @@ func (m *Model) overridesBefore(i *Instance, read Reading, sent time.Duration) (
 		if read.Shows != nil || !m.outlived(i, w, read.From) {
 			all = append(all, m.resultsOf(i, w)...)
 		}
-		replaced := !m.retains && i.writtenSince(w, read.To)
+		replaced := !m.Traits.KeepsOverrides && i.writtenSince(w, read.To)
 		none = none || i.vacant.mayExpire(0, facts.Span{From: m.Replicated(w.Invoked), To: read.To}) || replaced ||
 			slices.ContainsFunc(m.Services[i.ID.Service].Settings.Writes, func(a facts.Action) bool {
 				return a.Call == model.DeleteService && a.Invoked <= read.To && a.Effective() >= w.Invoked

@@ -22,7 +22,7 @@ func (m *Model) Protect(s *Service, l *List, checks []Check) {
 		read.Shows = func(facts.Action) bool { return false }
 	}
 	// The list need not hold all that counts: Nacos 1.x counts disabled instances too.
-	partial := l.Filter.HealthyOnly || m.Nacos1
+	partial := l.Filter.HealthyOnly || m.Traits.AlwaysProtects
 	may, must := false, !partial
 	for _, settings := range s.SettingsAt(read) {
 		reached := func(healthy int) bool {

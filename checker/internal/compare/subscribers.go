@@ -218,7 +218,7 @@ func healthInDoubt(m *allowed.Model, s *history.Subscription) (doubts []facts.Sp
 	if service := m.Services[s.Service]; service != nil {
 		writes = service.Settings.Writes
 	}
-	mayProtect := m.Nacos1 || len(writes) > 0
+	mayProtect := m.Traits.AlwaysProtects || len(writes) > 0
 	if s.Filter.Clusters != "" && mayProtect {
 		return []facts.Span{s.Span}
 	}

@@ -3,7 +3,6 @@ package exercise
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 
 	"muster/checker/internal/conclude"
@@ -62,9 +61,6 @@ func exposure(in history.Input, s run.Injection) facts.Span {
 	return during
 }
 
-// observers matches the clients that only poll the nodes for the checkers, in the loads of registries and of stores.
-var observers = regexp.MustCompile(`^(observer|auditor|reader|inspector)`)
-
 // unmet returns the faults that no client's call overlapped. Heartbeats count, and so does every step of a script.
 // Observers do not: they continue after the clients have stopped.
 func unmet(in history.Input, faults []run.Injection) []run.Injection {
@@ -80,8 +76,7 @@ func unmet(in history.Input, faults []run.Injection) []run.Injection {
 			if o.Invoked.T > period.To || period.From > o.Completed.T {
 				return false
 			}
-			observes := o.Invoked.Call == model.Observe || observers.MatchString(client)
-			return scripted[client] || !observes
+			return scripted[client] || !history.Observes(o)
 		})
 	})
 }

@@ -38,7 +38,10 @@ type index struct {
 	end                   time.Duration
 	scenario              Scenario
 	tolerances            []verdict.Tolerance
-	derived               map[any]any
+	traits                run.Traits
+	// declared are the bounds without their defaults.
+	declared Bounds
+	derived  map[any]any
 }
 
 // Indexed returns the input with a new index, which its copies share. All other methods need it.
@@ -46,6 +49,7 @@ func (in Input) Indexed() Input {
 	x := &index{
 		end: cmp.Or(in.Run.Lasted, in.History.Header.End), subscriptions: subscriptionsOf(in.History),
 		scenario: scenarioOf(in.Run), tolerances: TolerancesOf(in.Run), derived: map[any]any{},
+		traits: traitsOf(in.Run, in.History), declared: in.Bounds,
 	}
 	for i := range in.History.Records {
 		x.end = max(x.end, in.History.Records[i].T)
@@ -65,8 +69,18 @@ func (in Input) Indexed() Input {
 	x.ephemeral, x.persistent = recordOf(x.operations, true), recordOf(x.operations, false)
 	x.ephemeral.Views = append(x.ephemeral.Views, subscriberViews(x.subscriptions)...)
 	in.index, in.Bounds = x, boundsOf(in)
+	in.Bounds = in.withGrantedLease()
 	return in
 }
+
+// Without returns the input with an index of its own, for groups that do not apply one of the run's tolerances.
+func (in Input) Without(name verdict.Tolerance) Input {
+	in.Bounds, in.Withheld = in.index.declared, name
+	return in.Indexed()
+}
+
+// Traits returns the traits of the system under test.
+func (in Input) Traits() run.Traits { return in.index.traits }
 
 // Cached returns what build derives from a run, and calls build only once for each key. As with the keys of a context,
 // each caller uses a type of its own.

@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -15,9 +16,9 @@ import (
 // Drivers declare their tolerances ([run.Weaknesses]), and runs record them. This function is a frozen copy of the
 // declarations from before that, so that stored runs keep their verdicts. Do not add systems or tolerances to it.
 func SystemTolerances(r run.Run) []verdict.Tolerance {
-	name, version := SystemOf(r)
+	name, version := systemOf(r)
 	distro := []verdict.Tolerance{verdict.UnreplicatedWrite, verdict.MemoryOnly}
-	if name != OwnNode || r.Profile != "nacos2" || r.Options[run.OptionNode] != "" {
+	if name != ownNode || r.Profile != "nacos2" || r.Options[run.OptionNode] != "" {
 		distro = append(distro, verdict.ProtectThreshold)
 	}
 	releasedNacos1 := name == "nacos" && strings.HasPrefix(version, "1.")
@@ -32,7 +33,7 @@ func SystemTolerances(r run.Run) []verdict.Tolerance {
 	}
 	var tolerances []verdict.Tolerance
 	switch name {
-	case OwnNode:
+	case ownNode:
 		return append(distro, verdict.FormerMember, verdict.ForwardedHeartbeat)
 	case "nacos":
 		tolerances = append(distro, verdict.LateHeartbeat, verdict.WallClock)
@@ -62,8 +63,8 @@ func SystemTolerances(r run.Run) []verdict.Tolerance {
 	return tolerances
 }
 
-// OptionServer is the key in run.Run.Options that names the server of a run of muster find.
-const OptionServer = "server"
+// optionServer is the key in run.Run.Options that names the server of a run of muster find.
+const optionServer = "server"
 
 // The keys in run.Run.Options for a cluster that muster did not start: its nodes, and the name of its driver.
 const (
@@ -71,15 +72,15 @@ const (
 	optionTargetRegistry = "target-registry"
 )
 
-// OwnNode is the system of a run of muster's node, or of a program that replaces it (--node).
-const OwnNode = ""
+// ownNode is the system of a run of muster's node, or of a program that replaces it (--node).
+const ownNode = ""
 
-// SystemOf returns the name of the system that a run tested, and its version if that is known.
-func SystemOf(r run.Run) (name, version string) {
+// systemOf returns the name of the system that a run tested, and its version if that is known.
+func systemOf(r run.Run) (name, version string) {
 	system := r.Registry()
 	switch {
-	case r.Options[OptionServer] != "": // a run of muster find
-		system = r.Options[OptionServer]
+	case r.Options[optionServer] != "": // a run of muster find
+		system = r.Options[optionServer]
 	case r.Options[optionTargetRegistry] != "":
 		system = r.Options[optionTargetRegistry]
 	case r.Options[OptionTarget] != "": // older releases name the driver only in the replay command
@@ -93,4 +94,57 @@ func SystemOf(r run.Run) (name, version string) {
 	return name, version
 }
 
-const ProfileNacos1 = "nacos1"
+// traitsOf returns the traits that a run has recorded. For a run without any, it returns those that older builds
+// derived from the system's name and the clients' calls.
+func traitsOf(r run.Run, h model.History) run.Traits {
+	if r.Traits != nil {
+		return *r.Traits
+	}
+	var t run.Traits
+	switch name, _ := systemOf(r); {
+	case name == ownNode && r.Options[run.OptionNode] != "":
+		t.RaftPort = run.RaftPort
+	case name == ownNode, name == "nacos":
+		t.RaftPort, t.MembersPort = run.RaftPort, run.MembersPort
+	}
+	t.KeepsOverrides = slices.ContainsFunc(h.Records, func(r model.Record) bool { return r.Call == model.Select })
+	return t.WithProfile(r.Profile)
+}
+
+// HasKnownBugs reports whether a run tests muster's own node, or a server of muster find.
+func HasKnownBugs(r run.Run) bool {
+	system, _ := systemOf(r)
+	replaced := cmp.Or(r.Options[run.OptionNode], r.Options[run.OptionSystem], r.Options[run.OptionTest]) != ""
+	own := system == ownNode && !replaced
+	return own || r.Options[optionServer] != ""
+}
+
+// TolerancesOf returns the tolerances by which a run is judged. A run of an older build, or one whose muster was
+// killed, has recorded none. It gets the tolerances of the system that it tested, and those of every system.
+func TolerancesOf(r run.Run) []verdict.Tolerance {
+	recorded, found := r.Options[optionTolerances]
+	if !found {
+		tolerances := append(SystemTolerances(r), verdict.ExitAfterDataLoss, verdict.ExitAfterRepair,
+			verdict.PinnedClient,
+			verdict.RetransmittedHeartbeat)
+		if name, _ := systemOf(r); name == ownNode { // it did not yet order deregistrations before heartbeats
+			tolerances = append(tolerances, verdict.LateHeartbeat)
+		}
+		return tolerances
+	}
+	var tolerances []verdict.Tolerance
+	for name := range strings.SplitSeq(recorded, ", ") {
+		if name != noTolerances {
+			tolerances = append(tolerances, verdict.Tolerance(name))
+		}
+	}
+	if r.Options[optionRule] == "" { // its build needed no tolerance for what it did not judge
+		for _, tolerance := range SystemTolerances(r) {
+			forFaults := tolerance == verdict.NeedsMajority || tolerance == verdict.SlowFailover
+			if forFaults && !slices.Contains(tolerances, tolerance) {
+				tolerances = append(tolerances, tolerance)
+			}
+		}
+	}
+	return tolerances
+}

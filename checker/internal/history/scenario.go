@@ -10,6 +10,8 @@ import (
 
 // Scenario is what checkers read of the scenario in run.json.
 type Scenario struct {
+	// File is empty for a scenario of the catalog or of a search.
+	File    string      `json:"file"`
 	Load    *model.Load `json:"load"`
 	Cluster struct {
 		Settings map[string]string `json:"settings"`

@@ -90,7 +90,7 @@ func newCluster(in history.Input, of protocol) *cluster {
 		numbers: map[string]int{}, blocked: map[[2]int]int{},
 		bounds: in.Bounds, operated: in.Run.Options[history.OptionTarget] != "",
 	}
-	c.protocol, c.ports, c.failsEarly = of, portsOf(in.Run), in.GroupsTolerate(verdict.EarlyDiskFault)
+	c.protocol, c.ports, c.failsEarly = of, portsOf(in.Traits()), in.GroupsTolerate(verdict.EarlyDiskFault)
 	if len(in.Plan.Strikes) > 0 {
 		c.noteAnswers(in.History)
 	}

@@ -1,6 +1,7 @@
 package reach
 
 import (
+	"cmp"
 	"slices"
 	"sort"
 	"time"
@@ -72,7 +73,7 @@ func newGroups(in history.Input) *Groups {
 		g.markGaps(in.Record(true).Views)
 		g.markGaps(in.Record(false).Views)
 	}
-	g.Pollers, g.PushLease = pollersOf(in, g), pushLeaseOf(in.Run.Profile)
+	g.Pollers, g.PushLease = pollersOf(in, g), cmp.Or(in.Traits().PushLease, 3*PollInterval)
 	return g
 }
 

@@ -1,13 +1,13 @@
 package reach
 
 import (
+	"maps"
 	"slices"
 
-	"muster/checker/internal/history"
 	"muster/model/run"
 )
 
-// A Nacos node has a port for Raft, and one for its other messages to members. A cut of one of them gives the
+// A node may have a port for Raft, and one for its other messages to members. A cut of one of them gives the
 // protocols different groups. So the faults are replayed once for each, and the majority is the one that Raft has.
 
 // protocol is the traffic between nodes for which a cluster replays the faults.
@@ -22,21 +22,16 @@ const (
 // CutsPort reports whether a step is a cut that is limited to a port, or to the ports of UDP.
 func CutsPort(s run.Injection) bool { return s.Partial() && s.Skipped == "" }
 
-// portsOf returns the protocols of the ports whose use is known. A --node may have its Raft on the members' port.
-func portsOf(r run.Run) map[int]protocol {
-	switch name, _ := history.SystemOf(r); {
-	case name == history.OwnNode && r.Options[run.OptionNode] != "":
-		return map[int]protocol{run.RaftPort: raft}
-	case name == history.OwnNode, name == "nacos":
-		return map[int]protocol{run.RaftPort: raft, run.MembersPort: distro}
-	}
-	return nil
+// portsOf returns the protocols of the ports whose use is known.
+func portsOf(t run.Traits) map[int]protocol {
+	ports := map[int]protocol{t.RaftPort: raft, t.MembersPort: distro}
+	delete(ports, 0)
+	return ports
 }
 
 // onlyPushes reports whether UDP is known to carry nothing but the pushes to subscribers.
 func (c *cluster) onlyPushes() bool {
-	_, known := c.ports[run.MembersPort]
-	return known
+	return slices.Contains(slices.Collect(maps.Values(c.ports)), distro)
 }
 
 // reachesClients reports whether a cut blocks what is sent to or from a machine of the clients.

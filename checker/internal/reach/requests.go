@@ -12,7 +12,7 @@ import (
 // Impatient reports whether an operation failed because its timeout is too short for the delays and losses in force.
 func (g *Groups) Impatient(o *model.Operation, took facts.Span) bool {
 	timeout := g.Load.Timeout
-	if o.Invoked.Call == model.Observe || o.Invoked.Client == "auditor-"+history.NodeOf(o) {
+	if history.PollsOneNode(o) {
 		timeout = min(timeout, g.Load.ObserveInterval)
 	}
 	return g.outOfTime(o, took, timeout)

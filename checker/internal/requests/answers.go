@@ -25,8 +25,9 @@ func Answers(_ context.Context, in history.Input) verdict.Verdict {
 		Property:  verdict.Answers,
 		Guarantee: "In a calm cluster, each request that a script sends gets the answer that the API defines.",
 	}
-	if in.Run.Profile == "nacos1" {
-		return conclude.Undecided(result, verdict.CauseNothingToJudge, "the model does not describe the profile nacos1")
+	if in.Traits().OtherAnswers {
+		return conclude.Undecided(result, verdict.CauseNothingToJudge, "the model does not describe the profile %s",
+			in.Run.Profile)
 	}
 	u := undisturbedIn(in)
 	b := u.BoundsOverHTTP()

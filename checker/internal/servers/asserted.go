@@ -65,11 +65,7 @@ func Asserts(in history.Input) bool {
 // AssertedByDefault returns what is expected of Asserted if the scenario does not say. A run that provokes a known bug
 // of a released server or of muster's node expects nothing, because the program may notice that bug itself.
 func AssertedByDefault(in history.Input, expected map[verdict.Property]verdict.Outcome) verdict.Outcome {
-	options := in.Run.Options
-	system, _ := history.SystemOf(in.Run)
-	own := system == history.OwnNode && options[run.OptionNode]+options[run.OptionSystem]+options[run.OptionTest] == ""
-	bugsAreKnown := own || options[history.OptionServer] != ""
-	if bugsAreKnown && slices.Contains(slices.Collect(maps.Values(expected)), verdict.Violated) {
+	if history.HasKnownBugs(in.Run) && slices.Contains(slices.Collect(maps.Values(expected)), verdict.Violated) {
 		return ""
 	}
 	return verdict.Holds

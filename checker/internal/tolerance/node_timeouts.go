@@ -23,9 +23,9 @@ const forwardLimit = 2 * time.Second
 // about this delay, a leader that needs a distant node for its majority also begins to lose its lease of 500 ms.
 const farPeers = forwardLimit / (2 * 5)
 
-// farPeersNacos1 is that delay in the profile nacos1, where the responsible node then waits until the write is visible.
+// farPeersIfWaiting is that delay if the responsible node then waits until the write is visible.
 // That takes one more round trip to the leader, and two to a majority.
-const farPeersNacos1 = forwardLimit / (2 * 8)
+const farPeersIfWaiting = forwardLimit / (2 * 8)
 
 // peerLimit is how long a node waits for the answer to a report or a sync.
 const peerLimit = 3 * time.Second
@@ -63,8 +63,8 @@ func findPeerTimeouts(in history.Input) peerTimeouts {
 	}
 	p.far, p.slow = recovering(reach.PeersBehind(in, farPeers)), recovering(reach.PeersBehind(in, slowPeers))
 	p.lost, p.forwarding = recovering(reach.PeersBehind(in, lostPeers)), p.far
-	if in.Run.Profile == history.ProfileNacos1 {
-		p.forwarding = recovering(reach.PeersBehind(in, farPeersNacos1))
+	if in.Traits().WaitsUntilVisible {
+		p.forwarding = recovering(reach.PeersBehind(in, farPeersIfWaiting))
 	}
 	if v := g.Load.Variety; v.Ballast && v.Batchers > 0 { // each of a message's hundreds of packets can be lost
 		p.lost = recovering(append(reach.PeersBehind(in, lostPeers), reach.PeersLosing(in)...))

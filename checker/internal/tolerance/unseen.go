@@ -54,7 +54,7 @@ func unseenHealth(in history.Input) []rule[Disagreement] {
 		if !d.InHealth || s == nil {
 			return false
 		}
-		hasThreshold := m.Nacos1 || len(s.Settings.Writes) > 0
+		hasThreshold := m.Traits.AlwaysProtects || len(s.Settings.Writes) > 0
 		looksProtected := d.Protected || slices.ContainsFunc(d.Nodes[:], func(viewer string) bool {
 			return len(d.Span.Among(allHealthy[facts.Place{Service: d.ID.Service, Node: viewer}])) > 0
 		})

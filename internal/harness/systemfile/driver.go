@@ -48,8 +48,9 @@ func (f *File) Facts() registries.Facts {
 		Starts: f.Startup + 30*time.Second, Restarts: f.Startup, Startup: f.Startup, StartInterval: f.StartInterval,
 		// Whatever speaks Nacos's API may probe, unless a flag switches that off.
 		Probes:   f.Probes || f.Adapter == "" && !f.startsAsNode() && f.Promises.Persistent,
-		Promises: f.promises(), Unpromised: names(f.Promises.Except), Tolerances: names(f.tolerances()),
-		ParseLog: f.logParser(), Ranges: f.Ranges,
+		Promises: f.promises(), Traits: run.Traits{Promised: f.Promises.stated()}, Unpromised: names(f.Promises.Except),
+		Tolerances: names(f.tolerances()),
+		ParseLog:   f.logParser(), Ranges: f.Ranges,
 		Flags:   []string{"--system", f.Path},
 		Options: map[string]string{run.OptionSystem: f.Path, run.OptionSystemHash: f.StartHash()},
 	}

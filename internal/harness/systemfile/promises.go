@@ -9,6 +9,7 @@ import (
 
 	"muster/checker"
 	"muster/internal/stage/timescale"
+	"muster/internal/stage/traits"
 	"muster/model/document"
 	"muster/model/spelling"
 	"muster/registries"
@@ -58,6 +59,13 @@ func (f *File) promises() registries.Promises {
 	return all
 }
 
+// stated returns the bounds that the file itself promises, without their defaults.
+func (p Promises) stated() map[string]time.Duration {
+	return traits.Promised(registries.Promises{
+		Converges: p.Converge, Sync: p.Sync, Lease: p.Lease, Slack: p.ExpirySlack, Pushes: p.Pushes,
+	})
+}
+
 // tolerances returns the file's tolerances, or those that follow from its design.
 func (f *File) tolerances() []checker.Tolerance {
 	all := slices.Clone(f.Tolerances)
@@ -74,7 +82,8 @@ func (f *File) tolerances() []checker.Tolerance {
 		all = []checker.Tolerance{checker.UnreplicatedWrite, checker.MemoryOnly}
 	}
 	return append(all,
-		checker.ExitAfterDataLoss, checker.ExitAfterRepair, checker.PinnedClient, checker.RetransmittedHeartbeat)
+		checker.ExitAfterDataLoss, checker.ExitAfterRepair, checker.EarlyDiskFault, checker.PinnedClient,
+		checker.RetransmittedHeartbeat)
 }
 
 func (f *File) checkPromises(d *document.Document) {

@@ -47,6 +47,8 @@ type client struct {
 	suspended bool
 	// leases holds the lease of each registered instance, by key.
 	leases map[string]clientv3.LeaseID
+	// granted is the length of the last lease.
+	granted time.Duration
 }
 
 // Connect implements registries.Connector.
@@ -194,8 +196,15 @@ func (c *client) prepareLease(ctx context.Context, at *clientv3.Client, key stri
 	}
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	c.leases[key] = granted.ID
+	c.leases[key], c.granted = granted.ID, time.Duration(granted.TTL)*time.Second
 	return false, nil
+}
+
+// GrantedLease returns the length of the last lease. etcd raises a lease that is short for its election timeout.
+func (c *client) GrantedLease() time.Duration {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	return c.granted
 }
 
 // lease returns a key's lease, or clientv3.NoLease if it has none.

@@ -73,6 +73,9 @@ func pollersOf(in history.Input, g *Groups) map[facts.Place]Poller {
 				p.filled = append(p.filled, push.Answered)
 				continue
 			}
+			if in.Traits().Watches {
+				continue
+			}
 			if vacant[of] == nil {
 				vacant[of] = emptyAtNodes(observed[s.Service], s.Filter)
 			}
@@ -243,11 +246,3 @@ func (g *Groups) Forgotten(of Poller, outages, stalls []facts.Span) (all []facts
 // LossStaleness returns how much older a subscriber's list may be while it loses packets. A lost datagram is not sent
 // again, and a connection may stall until the client replaces it.
 func (g *Groups) LossStaleness() time.Duration { return g.Bounds.Converge + g.Load.Timeout }
-
-// pushLeaseOf returns for how long the nodes of a profile push to a subscriber after its last poll.
-func pushLeaseOf(profile string) time.Duration {
-	if profile == history.ProfileNacos1 {
-		return PollInterval
-	}
-	return 3 * PollInterval
-}

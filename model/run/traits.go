@@ -1,0 +1,40 @@
+package run
+
+import "time"
+
+// Traits are the facts about a system's design that checkers need. The system declares them and a run records them, so
+// that no rule depends on a system's name.
+type Traits struct {
+	// UpdateReplaces is set if an update registers the instance again. Otherwise it overrides the registered values.
+	UpdateReplaces bool `json:"update_replaces,omitempty"`
+	// KeepsOverrides is set if an override must survive later registrations. Otherwise either may be listed.
+	KeepsOverrides bool `json:"keeps_overrides,omitempty"`
+	// AlwaysProtects is set if every service has a protect threshold, which counts disabled instances too.
+	AlwaysProtects bool `json:"always_protects,omitempty"`
+	// WaitsUntilVisible is set if a node that forwards a persistent write waits until it lists that write itself.
+	WaitsUntilVisible bool `json:"waits_until_visible,omitempty"`
+	// OtherAnswers is set if the model of the API does not describe the system's answers.
+	OtherAnswers bool `json:"other_answers,omitempty"`
+	// OnlyLocalReads is set if the system has no linearizable reads.
+	OnlyLocalReads bool `json:"only_local_reads,omitempty"`
+	// Watches is set if subscribers do not back off while their service is empty, as those that poll over HTTP do.
+	Watches bool `json:"watches,omitempty"`
+	// UntimedPushes is set if the system promises no time in which subscribers learn of a change.
+	UntimedPushes bool `json:"untimed_pushes,omitempty"`
+	// PushLease is how long a node pushes to a subscriber after its last poll. Zero means three intervals of polls.
+	PushLease time.Duration `json:"push_lease_ns,omitempty"`
+	// RaftPort carries only Raft, and MembersPort all other replication. Each is 0 if it is unknown.
+	RaftPort    int `json:"raft_port,omitempty"`
+	MembersPort int `json:"members_port,omitempty"`
+	// Promised holds the bounds that the system promises, by their keys in a scenario file, such as "converge".
+	Promised map[string]time.Duration `json:"promised_ns,omitempty"`
+}
+
+// WithProfile returns the traits with those of a Run.Profile added.
+func (t Traits) WithProfile(profile string) Traits {
+	if profile == "nacos1" {
+		t.UpdateReplaces, t.AlwaysProtects, t.WaitsUntilVisible, t.OtherAnswers = true, true, true, true
+		t.PushLease = 10 * time.Second
+	}
+	return t
+}
