@@ -77,7 +77,8 @@ func TestDurable(t *testing.T) {
 		{"a failed write does not count",
 			persistentSketch().registers("c1", a("1"), 1, 2).writes("c1", model.Register, a("2"), 3, 4, model.Fail).
 				allObserve(50, 60, a("2")), Violated, ""},
-		{"after an update any content may be listed", updated(a("2")).allObserve(50, 60, a("3")), Holds, "1 instance"},
+		{"after an update no other content may be listed", updated(a("2")).allObserve(50, 60,
+			a("3")), Violated, "but update"},
 		{"an updated instance is lost", updated(a("2")).allObserve(50, 60), Violated, "does not list"},
 		{"an update hides an instance", updated(hidden).allObserve(50, 60), Holds, ""},
 		{"an updated instance outlives its deregistration",

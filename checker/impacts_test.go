@@ -19,7 +19,7 @@ import (
 func (s *sketch) receives(subscriber string, t float64, listed ...model.Instance) *sketch {
 	s.records = append(s.records, model.Record{
 		T: at(t), Client: subscriber, Phase: model.Event, Call: model.Pushed, Node: "n1", Ephemeral: true,
-		Service: s.service, Instances: append([]model.Instance{}, listed...),
+		Service: s.service, Instances: append([]model.Instance{}, s.ofKind(listed)...),
 	})
 	return s
 }

@@ -30,7 +30,8 @@ func (g guarantee) Check(ctx context.Context, in Input) Verdict { return g.check
 // The reason of an undecided verdict ends with the change of the scenario that would decide it (see Advise).
 //
 // A run with faults always gets a verdict on Exercised, so that it cannot pass if none of them had an effect or
-// met a call. If Exercised is not among the expected properties, that is all it requires.
+// met a call. If Exercised is not among the expected properties, that is all it requires, besides the injection of
+// each step of a scenario file's plan.
 //
 // A run in which a server exited unexpectedly, or exited after losing its data, always gets a verdict on Running. A
 // run of programs that use the Antithesis SDK always gets one on Asserted. The verdicts on the input's Objectives come
@@ -43,12 +44,12 @@ func judge(ctx context.Context, in history.Input, expected map[Property]Outcome,
 	var verdicts []Verdict
 	known := map[Property]bool{}
 	effective, idle := facts.FaultsByEffect(in.Plan)
-	strict := stricter(in)
+	strict, skipsSteps := stricter(in), len(exercise.SkippedSteps(in)) > 0
 	for _, checker := range guarantees {
 		known[checker.property] = true
 		outcome, named := expected[checker.property]
 		anyExit := servers.ServerExited(in) || len(in.DataLoss.Exits)+len(in.DataLoss.AfterRepair) > 0
-		switch hasFaults := len(effective)+len(idle) > 0; {
+		switch hasFaults := len(effective)+len(idle) > 0 || skipsSteps; {
 		case checker.property == Exercised && hasFaults && !named:
 			checker, outcome = guarantee{Exercised, exercise.AnyFaultEffective}, Holds
 		case checker.property == Exercised && hasFaults && len(effective) == 0:

@@ -16,7 +16,7 @@ import (
 func (s *sketch) pushed(client string, when float64, listed ...model.Instance) *sketch {
 	s.records = append(s.records,
 		model.Record{T: at(when), Client: client, Phase: model.Event, Call: model.Pushed, Node: "n1",
-			Service: s.service, Ephemeral: true, Instances: listed})
+			Service: s.service, Ephemeral: true, Instances: s.ofKind(listed)})
 	return s
 }
 

@@ -31,3 +31,6 @@ const (
 
 // Verdict is a checker's result for one property of one run.
 type Verdict = verdict.Verdict
+
+// Exemption counts the checks that a property leaves out for one reason, such as "short-timeout".
+type Exemption = verdict.Exemption

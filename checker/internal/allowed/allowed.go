@@ -1,6 +1,7 @@
 package allowed
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"sort"
@@ -161,9 +162,15 @@ func (c *Check) Hidden(s States) (may, must bool) {
 	if !c.List.Filter.Includes(c.Instance.ID.Key.Cluster) {
 		return true, true
 	}
-	if _, unhealthy := c.health(s); c.List.Filter.HealthyOnly && unhealthy {
-		may = true
+	may, must = s.disabled()
+	if c.List.Filter.HealthyOnly && !may {
+		_, may = c.health(s)
 	}
+	return may, must
+}
+
+// disabled reports whether some of the states that exist are disabled, and whether all are.
+func (s States) disabled() (may, must bool) {
 	must = true
 	for _, w := range s.Writes {
 		for _, override := range s.Overrides {
@@ -263,8 +270,11 @@ func topOf(registration, override *facts.Action) *model.Instance {
 	return &registration.Instance
 }
 
-// ChecksOf appends a check for each instance that was written to a service or that a list shows.
-func (m *Model) ChecksOf(s *Service, l *List, ephemeral bool, checks []Check) []Check {
+// ChecksOf returns a check for each instance that was written to a view's service or that the view shows. It reuses the
+// memory of checks, which may be nil.
+func (m *Model) ChecksOf(v facts.View, ephemeral bool, checks []Check) []Check {
+	l, s := m.ListOf(v, ephemeral), cmp.Or(m.Services[v.Service], &Service{})
+	checks = checks[:0]
 	for _, i := range s.Instances {
 		if i.Ephemeral == ephemeral {
 			checks = append(checks, m.NewCheck(i, l))
@@ -288,5 +298,6 @@ func (m *Model) ChecksOf(s *Service, l *List, ephemeral bool, checks []Check) []
 			c.Second = listed
 		}
 	}
+	m.protect(s, l, checks)
 	return checks
 }

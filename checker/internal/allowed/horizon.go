@@ -7,15 +7,14 @@ import (
 	"muster/checker/internal/history"
 	"muster/checker/internal/reach"
 	"muster/internal/base/facts"
-	"muster/model"
 	"muster/model/run"
 )
 
-// listHorizon says how fresh a list of persistent instances must be: it reflects every write acknowledged before at.
-type listHorizon struct {
+// Horizon says how fresh a list of persistent instances must be: it reflects every write acknowledged before at.
+type Horizon struct {
 	At time.Duration
-	// reason completes "the write was acknowledged, and".
-	reason string
+	// Reason completes "the write was acknowledged, and".
+	Reason string
 }
 
 // horizons computes the horizon of each list, as the latest of three:
@@ -66,13 +65,13 @@ func NewHorizons(in history.Input) horizons {
 
 // Next returns the horizon of a view that shows a write invoked at newest. always is the part that does not depend
 // on the groups, and that no tolerance excuses. Views must come in the order of their requests.
-func (h *horizons) Next(v facts.View, newest time.Duration) (always, owed listHorizon) {
-	always = listHorizon{min(newest, h.shownBefore(v, newest)), "the node shows a write that was sent after that"}
-	if v.Call == model.Query && v.Read == model.ReadLinearizable && v.Asked >= always.At {
-		always = listHorizon{v.Asked, "the read is linearizable"}
+func (h *horizons) Next(v facts.View, newest time.Duration) (always, owed Horizon) {
+	always = Horizon{min(newest, h.shownBefore(v, newest)), "the node shows a write that was sent after that"}
+	if v.Linearizable() && v.Asked >= always.At {
+		always = Horizon{v.Asked, "the read is linearizable"}
 	}
 	if at := h.Groups.Horizon(v); at >= always.At && h.Groups.Member(v) {
-		return always, listHorizon{at, "no fault excuses the delay"}
+		return always, Horizon{at, "no fault excuses the delay"}
 	}
 	return always, always
 }

@@ -83,7 +83,9 @@ func (m *Model) grantLeases(i *Instance, failures []time.Duration) {
 	l.lastDue = make([]*facts.Action, len(m.Nodes))
 	var changes []reach.Change
 	for e := range m.Epochs[1:] {
-		changes = append(changes, reach.Change{At: m.Epochs[e+1].From, Apply: func() { l.regroup(&m.Epochs[e+1]) }})
+		changes = append(changes, reach.Change{At: m.Epochs[e+1].From, Apply: func() {
+			l.regroup(&m.Epochs[e], &m.Epochs[e+1])
+		}})
 	}
 	for _, at := range failures {
 		changes = append(changes, reach.Change{At: at, Apply: func() { l.withdraw(at, at) }})
@@ -261,12 +263,19 @@ func (l *lessor) keep(sign *facts.Action) {
 	}
 }
 
-// regroup applies a new epoch. A node that starts inherits the shortest lease of its sources.
-func (l *lessor) regroup(e *reach.Epoch) {
+// regroup applies a new epoch. A node that starts inherits the shortest lease of its sources, also for a
+// connection at a node that it does not reach. It cannot lose touch with that node, so it has no reason to drop the
+// copy:
+//
+//	n2 and n3 are cut   |==========================
+//	heartbeats at n2       |    |    |    |    |
+//	n3 loads from n1              ^<- timeout ->|
+func (l *lessor) regroup(before, e *reach.Epoch) {
 	for node := range l.Nodes {
 		held := l.leases.open(node)
-		lostConnection := held != nil && l.lost(e, node, held.sign)
-		if e.Forgetful.Has(node) || lostConnection {
+		broke := held != nil && !l.connects(e, held.sign)
+		lostTouch := held != nil && l.lost(e, node, held.sign) && !l.lost(before, node, held.sign)
+		if e.Forgetful.Has(node) || broke || lostTouch {
 			l.leases.end(node, e.From)
 		}
 		last, hit := l.series[node].last, !e.Linked[node].Has(node) || e.Forgetful.Has(node)
@@ -279,7 +288,7 @@ func (l *lessor) regroup(e *reach.Epoch) {
 	for node := range e.Started.All() {
 		if sign := oldestSign(e.Sources[node], func(source int) *facts.Action {
 			return l.leases.Sign(source, facts.View{Node: l.Nodes[source], Asked: e.From, Answered: facts.Never})
-		}); sign != nil && !l.lost(e, node, sign) {
+		}); sign != nil && l.connects(e, sign) {
 			l.grant(l.leases, node, sign, e.From)
 		}
 	}

@@ -1,7 +1,9 @@
 package allowed
 
 import (
+	"cmp"
 	"fmt"
+	"iter"
 	"slices"
 	"time"
 
@@ -19,6 +21,8 @@ type Model struct {
 	// unsettled are the periods in which the cluster is not calm. Silences holds those of each client.
 	unsettled []facts.Span
 	Silences  map[string][]facts.Span
+	// deaths holds the joined periods in which each client was dead; see Alive.
+	deaths map[string][]facts.Span
 	// failures holds the times at which each client with a connection may have lost it: it hung up, or began a call
 	// that a fault made fail.
 	failures map[string][]time.Duration
@@ -52,12 +56,17 @@ type Instance struct {
 	// Promises are the bounds of its expiry.
 	Promises history.Bounds
 	Actions  []facts.Action
+	// acknowledged holds the times at which its writes were acknowledged, in order.
+	acknowledged []time.Duration
 	// arrived[i] is the latest time at which a sign of life among actions[:i+1] can have arrived.
 	arrived []time.Duration
 	// leases are those that its group gives each node, and OwnLeases those that a node takes on by its own answers.
 	leases, OwnLeases leases
 	// states caches WritesOf.
 	states map[string][]facts.Span
+	// described and description cache the last call of State.
+	described   *model.Instance
+	description string
 	// Published holds its registrations and deregistrations. Lossy holds the same, but assumes that an ephemeral write
 	// affected by a fault may have been lost.
 	Published, Lossy Timeline
@@ -80,6 +89,7 @@ func newModel(in history.Input) *Model {
 		Groups: reach.Of(in), Traits: in.Traits(), pairs: map[Pair][]facts.Span{},
 		Services: map[model.Service]*Service{}, failures: map[string][]time.Duration{},
 	}
+	m.deaths = clientDeaths(in)
 	m.sightings = sightingsOf(m.Groups, in.Record(true).Observed())
 	m.unsettled, m.Silences = m.Troubled(), facts.Silences(in.History, m.Times.End)
 	for _, o := range in.Operations() {
@@ -137,6 +147,29 @@ func newModel(in history.Input) *Model {
 	return m
 }
 
+// Instances yields the ephemeral or the persistent instances that clients have written, in a fixed order.
+func (m *Model) Instances(ephemeral bool) iter.Seq[*Instance] {
+	return func(yield func(*Instance) bool) {
+		for _, name := range m.Names {
+			for _, i := range m.Services[name].Instances {
+				if i.Ephemeral == ephemeral && !yield(i) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// Instance returns an instance, which has no writes if no client has written it.
+func (m *Model) Instance(id facts.InstanceID, ephemeral bool) *Instance {
+	for _, i := range cmp.Or(m.Services[id.Service], &Service{}).Instances {
+		if i.ID == id && i.Ephemeral == ephemeral {
+			return i
+		}
+	}
+	return m.instanceOf(id, ephemeral, nil)
+}
+
 // service finds or adds a service.
 func (m *Model) service(name model.Service) *Service {
 	if m.Services[name] == nil {
@@ -170,6 +203,10 @@ func (m *Model) instanceOf(id facts.InstanceID, ephemeral bool, actions []facts.
 		return ephemeral && !m.Always(facts.Span{From: a.Invoked, To: m.Due(a)}, (*reach.Epoch).Complete) &&
 			!m.Stable(afterwards)
 	})
+	for _, a := range slices.Concat(i.Published.answers, i.Overrides.answers) {
+		i.acknowledged = append(i.acknowledged, a.at)
+	}
+	slices.Sort(i.acknowledged)
 	if ephemeral {
 		m.followSigns(i)
 	}

@@ -9,6 +9,9 @@ import (
 	"muster/model"
 )
 
+// noOverride is the result for most instances, which would otherwise allocate it for each list.
+var noOverride = []*facts.Action{nil}
+
 // overridesAt returns the overrides that an instance can have in a period. nil stands for none.
 func (m *Model) overridesAt(i *Instance, read Reading) []*facts.Action {
 	return m.overridesBefore(i, read, facts.Never)
@@ -16,6 +19,9 @@ func (m *Model) overridesAt(i *Instance, read Reading) []*facts.Action {
 
 // overridesBefore is overridesAt without the updates that were sent from a moment on.
 func (m *Model) overridesBefore(i *Instance, read Reading, sent time.Duration) (all []*facts.Action) {
+	if len(i.Overrides.Writes) == 0 {
+		return noOverride
+	}
 	writes, none := i.Overrides.Possible(read)
 	writes = slices.DeleteFunc(writes, func(w *facts.Action) bool { return w.Invoked >= sent })
 	for _, w := range writes {

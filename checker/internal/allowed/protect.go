@@ -2,9 +2,9 @@ package allowed
 
 import "muster/internal/base/facts"
 
-// Protect applies a service's protect threshold to the checks of a list. Nacos lists all instances as healthy if the
+// protect applies a service's protect threshold to the checks of a list. Nacos lists all instances as healthy if the
 // share of the healthy ones is at most the threshold.
-func (m *Model) Protect(s *Service, l *List, checks []Check) {
+func (m *Model) protect(s *Service, l *List, checks []Check) {
 	maxHealthy := len(l.Listed)
 	for n := range checks {
 		// An instance that should be gone may have either health. Its own check reports it, or counts its excuse.

@@ -1,12 +1,13 @@
 package allowed
 
 import (
+	"cmp"
+	"slices"
 	"sort"
 	"time"
 
 	"muster/checker/internal/reach"
 	"muster/internal/base/facts"
-	"muster/model"
 )
 
 // Timeline holds the writes of one value, and determines which of them a lagging read can show:
@@ -27,6 +28,14 @@ type Timeline struct {
 	ended, returned []time.Duration
 	// open are the indices of the writes that can take effect at any time.
 	open []int
+	// answers holds the acknowledged writes, in the order of their answers.
+	answers []answer
+}
+
+// answer is the time of an acknowledgement, with the highest index of the writes that were acknowledged by then.
+type answer struct {
+	at   time.Duration
+	last int
 }
 
 // TimelineOf indexes writes. ended gives the latest time at which a write can take effect. An acknowledged write
@@ -50,6 +59,13 @@ func TimelineOf(
 		}
 		l.returned = append(l.returned, returned)
 	}
+	for _, i := range l.final {
+		l.answers = append(l.answers, answer{writes[i].Returned, i})
+	}
+	slices.SortStableFunc(l.answers, func(a, b answer) int { return cmp.Compare(a.at, b.at) })
+	for i := 1; i < len(l.answers); i++ {
+		l.answers[i].last = max(l.answers[i].last, l.answers[i-1].last)
+	}
 	return l
 }
 
@@ -57,6 +73,10 @@ func TimelineOf(
 type Reading struct {
 	facts.Span
 	Shows func(facts.Action) bool
+	// immediate is set if the read gets no time for replication, and must show all that was acknowledged before it.
+	immediate bool
+	// intended is set if an acknowledged write also replaces the earlier ones without an answer, as their client means.
+	intended bool
 }
 
 // reading returns a view as a read of ephemeral writes, or of writes that a majority commits.
@@ -64,23 +84,33 @@ func reading(g *reach.Groups, v facts.View, ephemeral bool) Reading {
 	if g.Complete(v) {
 		return Reading{Span: v.During()}
 	}
-	return Reading{v.During(), func(write facts.Action) bool { return g.Shows(v, write, ephemeral) }}
+	return Reading{Span: v.During(), Shows: func(write facts.Action) bool { return g.Shows(v, write, ephemeral) }}
+}
+
+// required returns the index of the last write that a read must know, or -1.
+func (l Timeline) required(read Reading) int {
+	if read.immediate {
+		if n := sort.Search(len(l.answers), func(i int) bool { return l.answers[i].at >= read.From }); n > 0 {
+			return l.answers[n-1].last
+		}
+		return -1
+	}
+	due := sort.Search(len(l.due), func(i int) bool { return l.due[i] >= read.From })
+	for _, i := range slices.Backward(l.final[:due]) {
+		if read.Shows == nil || read.Shows(l.Writes[i]) {
+			return i
+		}
+	}
+	return -1
 }
 
 // Possible returns the writes that a read can show, the latest first. unwritten is true if it can also show none.
 func (l Timeline) Possible(read Reading) (writes []*facts.Action, unwritten bool) {
-	first := 0
-	due := sort.Search(len(l.due), func(i int) bool { return l.due[i] >= read.From })
-	for read.Shows != nil && due > 0 && !read.Shows(l.Writes[l.final[due-1]]) {
-		due--
-	}
-	if due > 0 {
-		first = l.final[due-1]
-	}
-	for i := facts.Sent(l.Writes, read.To) - 1; i >= first; i-- {
+	first := l.required(read)
+	for i := facts.Sent(l.Writes, read.To) - 1; i >= max(first, 0); i-- {
 		writes = append(writes, &l.Writes[i])
 	}
-	if due == 0 {
+	if first < 0 {
 		return writes, true
 	}
 	final := l.Writes[first]
@@ -95,36 +125,10 @@ func (l Timeline) Possible(read Reading) (writes []*facts.Action, unwritten bool
 	for _, i := range l.open[:sort.SearchInts(l.open, first)] {
 		writes = append(writes, &l.Writes[i])
 	}
-	return writes, false
-}
-
-// WritesOf returns the periods in which a write may have established a state, in the order of invocation. The instance
-// is absent before the run, and while it is disabled.
-func (i *Instance) WritesOf(state string) []facts.Span {
-	if i.states == nil {
-		i.states = map[string][]facts.Span{"": {{From: -1, To: -1}}}
-		var overrides []string // they outlive the instance, and return with its next registration
-		for _, a := range i.Actions {
-			written, period := "", facts.Span{From: a.Invoked, To: a.Effective()}
-			setsValues := a.Call == model.Register || a.Call == model.Update
-			if setsValues && a.Instance.Enabled {
-				written = facts.Showing(facts.View{Listed: []model.Instance{a.Instance}}, i.ID.Key)
-			}
-			if a.Call != model.Heartbeat {
-				i.states[written] = append(i.states[written], period)
-			}
-			switch {
-			case a.Call == model.Register:
-				for _, state := range overrides {
-					i.states[state] = append(i.states[state], period)
-				}
-			case a.Call != model.Update || len(i.Overrides.Writes) == 0:
-			case a.Acknowledged():
-				overrides = []string{written}
-			default:
-				overrides = append(overrides, written)
-			}
-		}
+	if read.intended {
+		writes = slices.DeleteFunc(writes, func(w *facts.Action) bool {
+			return !w.Acknowledged() && w.Returned <= final.Invoked
+		})
 	}
-	return i.states[state]
+	return writes, false
 }

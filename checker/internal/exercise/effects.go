@@ -27,13 +27,15 @@ func noEffect(s run.Injection) shortfall {
 // idleSteps returns the steps that had to have an effect and had none. An optional fault need not, and in a plan that
 // has one, an undo may find nothing to undo.
 func idleSteps(in history.Input) (idle []run.Injection) {
-	var optional []bool
-	for _, step := range in.Scenario().Plan {
-		optional = append(optional, step.Fault.Optional)
+	anyOptional := false
+	for i := range in.Plan.Strikes {
+		anyOptional = anyOptional || optional(in, i)
 	}
 	for i, s := range in.Plan.Strikes {
 		switch {
-		case i < len(optional) && optional[i], s.Ends() && slices.Contains(optional, true):
+		case wronglySkipped(in, i):
+			idle = append(idle, s)
+		case optional(in, i), s.Ends() && anyOptional:
 		case s.Skipped == "" && !s.Bit, s.Skipped != "" && !excused(in.Run, s):
 			idle = append(idle, s)
 		}
@@ -41,11 +43,50 @@ func idleSteps(in history.Input) (idle []run.Injection) {
 	return idle
 }
 
-// excused reports whether skipping a fault leaves the run meaningful. The live stage may skip what it cannot do: its
-// processes share one clock and cannot lose power. Skipping an undo hides nothing either: a missing fault is judged on
-// its own, and one that continues counts as lasting to the end.
+// optional reports whether the scenario marks the step with an index as optional.
+func optional(in history.Input, step int) bool {
+	plan := in.Scenario().Plan
+	return step < len(plan) && plan[step].Fault.Optional
+}
+
+// SkippedSteps returns the steps of a user's own plan that had to be injected, and were not. The run is then not the
+// one that the user asked about.
+func SkippedSteps(in history.Input) (skipped []run.Injection) {
+	for i, s := range in.Plan.Strikes {
+		if wronglySkipped(in, i) {
+			skipped = append(skipped, s)
+		}
+	}
+	return skipped
+}
+
+// wronglySkipped reports whether the step with an index is one of SkippedSteps. A plan cannot know whether an optional
+// fault happens, or whether a node exits on a faulty disk. So their undo may be skipped, unless it leaves a fault in
+// force that the plan never undoes.
+func wronglySkipped(in history.Input, step int) bool {
+	s, written := in.Plan.Strikes[step], in.Scenario().File != ""
+	if s.Skipped == "" || !written || optional(in, step) {
+		return false
+	}
+	precaution := false
+	for i, earlier := range in.Plan.Strikes[:step] {
+		undoes := slices.Contains(s.Kind.Undoes(), earlier.Kind)
+		switch {
+		case undoes && earlier.Skipped == "" && earlier.Until == 0:
+			return true
+		case undoes && optional(in, i), s.Kind == run.KindRestart && earlier.Kind.Fault().Fells:
+			precaution = true
+		}
+	}
+	return !precaution
+}
+
+// excused reports whether a plan of the catalog or of a search may skip a step. The live stage may skip what it cannot
+// do: its processes share one clock and cannot lose power. Skipping an undo hides nothing either: a missing fault is
+// judged on its own, and one that continues counts as lasting to the end.
 func excused(r run.Run, s run.Injection) bool {
-	return s.Ends() || r.Stage == "live" && facts.Unsupported(s)
+	impossible := r.Stage == "live" && facts.Unsupported(s)
+	return s.Ends() || impossible
 }
 
 // exposure returns the period in which a call meets a fault: while the fault is active. A fault that is instantaneous

@@ -112,6 +112,13 @@ func AnyFaultEffective(_ context.Context, in history.Input) verdict.Verdict {
 	for _, s := range idle {
 		result.Evidence = append(result.Evidence, noEffect(s).Evidence)
 	}
+	var skipped []shortfall
+	for _, s := range SkippedSteps(in) {
+		skipped = append(skipped, noEffect(s))
+	}
+	if len(skipped) > 0 {
+		return fallsShort(result, skipped)
+	}
 	if len(effective) == 0 {
 		first := noEffect(idle[0])
 		return conclude.Undecided(result, first.cause,

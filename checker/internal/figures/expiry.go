@@ -16,12 +16,13 @@ import (
 // expiryFigures measures, for each silence that no fault disturbed, when each node was seen to list the instance as
 // unhealthy and to drop it. The times count from the last answered sign of life.
 func expiryFigures(in history.Input) (all []ExpiryFigures) {
-	g, t, r := reach.Of(in), reach.TimesOf(in), in.Record(true)
+	m, t, r := allowed.Of(in), reach.TimesOf(in), in.Record(true)
 	views, _ := facts.ByService(r.Observed())
-	actions, ids := r.ByInstance()
-	for _, id := range ids {
-		for _, s := range gapsOf(actions[id], t, g.BoundsFor(actions[id])) {
-			if allowed.Disabled(actions[id]) || !g.Calm(facts.Span{From: s.answered, To: s.To}) {
+	for i := range m.Instances(true) {
+		id := i.ID
+		for _, s := range gapsOf(i.Actions, t, i.Promises) {
+			written := m.Intended(i, s.answered+1, s.To-1)
+			if written.MayBeDisabled() || written.MayBeUnhealthy() || !m.Calm(facts.Span{From: s.answered, To: s.To}) {
 				continue
 			}
 			ofNode, nodes := facts.ByNode(views[id.Service])

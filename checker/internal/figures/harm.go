@@ -56,16 +56,17 @@ func pushDelays(in history.Input) (delays []time.Duration) {
 	},
 		model.Service.Compare)
 	for _, ephemeral := range []bool{true, false} {
-		actions, ids := in.Record(ephemeral).ByInstance()
-		for _, id := range ids {
-			writes := slices.DeleteFunc(actions[id], func(a facts.Action) bool { return a.Call == model.Heartbeat })
-			// An operator's update overrides later registrations, so their effect on a list is not known.
-			if at := slices.IndexFunc(writes, func(a facts.Action) bool { return a.Call == model.Update }); at >= 0 {
-				writes = writes[:at+1]
+		for i := range allowed.Of(in).Instances(ephemeral) {
+			id := i.ID
+			writes := slices.DeleteFunc(slices.Clone(i.Actions), func(a facts.Action) bool {
+				return a.Call == model.Heartbeat
+			})
+			after := func(write *facts.Action) allowed.States {
+				return allowed.Of(in).Intended(i, write.Returned+1, write.Returned)
 			}
 			for _, s := range subscribers[id.Service] {
 				if s.Ephemeral == ephemeral && s.Filter.Includes(id.Key.Cluster) {
-					delays = append(delays, delaysOf(s, writes)...)
+					delays = append(delays, delaysOf(s, writes, after)...)
 				}
 			}
 		}
@@ -75,23 +76,20 @@ func pushDelays(in history.Input) (delays []time.Duration) {
 
 // delaysOf returns how long the subscriber waited for the writes of one instance. The wait for a write that never
 // arrives ends with the next write, or with the subscription. Concurrent writes have no known result, and are left out.
-func delaysOf(s *history.Subscription, writes []facts.Action) (delays []time.Duration) {
+func delaysOf(
+	s *history.Subscription, writes []facts.Action, after func(*facts.Action) allowed.States,
+) (delays []time.Duration) {
 	for i := facts.Sent(writes, s.Span.From); i < len(writes) && writes[i].Invoked < s.Span.To; i++ {
 		write, end := &writes[i], s.Span.To
 		if i+1 < len(writes) {
 			end = min(end, writes[i+1].Invoked)
 		}
-		if write.Call == model.Update || write.Effective() >= end || i > 0 && writes[i-1].Effective() > write.Invoked {
+		concurrent := i > 0 && writes[i-1].Effective() > write.Invoked
+		if concurrent || write.Effective() >= end {
 			continue
 		}
-		shows := func(push int) bool {
-			listed, ok := s.Pushes[push].Find(write.ID.Key)
-			if !ok {
-				return allowed.Leaves(write, nil)
-			}
-			listed.Ephemeral = false // leaves is about persistent instances
-			return allowed.Leaves(write, &listed)
-		}
+		states := after(write)
+		shows := func(push int) bool { return states.Admit(s.Pushes[push].Entry(write.ID.Key)) }
 		next := sort.Search(len(s.Pushes), func(i int) bool { return s.Pushes[i].Answered > write.Invoked })
 		if next > 0 && shows(next-1) {
 			continue

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/checker/internal/allowed"
 	"muster/checker/internal/conclude"
 	"muster/checker/internal/history"
 	"muster/internal/base/facts"
@@ -182,10 +183,8 @@ func clientsAtNode(in history.Input, i *verdict.Impact) conclude.Doubt {
 		counts[node] = 0
 	}
 	end := in.End()
-	absent := clientAbsences(in, end)
 	for client, node := range at {
-		dead := slices.ContainsFunc(absent[client], func(s facts.Span) bool { return s.To >= end })
-		if len(kept[client]) > 0 && !dead {
+		if len(kept[client]) > 0 && allowed.Of(in).Alive(client, facts.Span{From: end, To: end}) {
 			counts[node]++
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"iter"
 	"slices"
-	"sort"
 	"strings"
 	"time"
 
@@ -58,49 +57,26 @@ func heldLists(in history.Input, views []facts.View) map[model.Service]map[strin
 }
 
 func followEphemeral(all *facts.Lists, in history.Input) {
-	end, g := in.End(), reach.Of(in)
-	actions, ids := in.Record(true).ByInstance()
-	offs, absent, heartbeats := deregistrationAttempts(in), clientAbsences(in, end), heartbeatAttempts(in)
-	holders := holdersOf(in, all.Held)
-	for _, id := range ids {
-		own := actions[id]
-		first := slices.IndexFunc(own, func(a facts.Action) bool { return a.Call == model.Register })
-		if first < 0 {
+	m, holders := allowed.Of(in), holdersOf(in, all.Held)
+	for i := range m.Instances(true) {
+		owner, exact, bounded := allowed.LivesOf(in, i)
+		if owner == "" {
 			continue
 		}
-		owner := own[first].Client
-		all.Owners[id] = owner
-		absent := absent
-		if g.Load.Variety.Lapses && !g.UsesConnection(owner) {
-			absent = withLapses(in, absent, owner, own, heartbeatGaps(own, offs[id], heartbeats[id], end))
-		}
-		exact := life{gone: facts.Joined(gonePeriods(own, end, 0))}
-		late := life{gone: facts.Joined(append(gonePeriods(own, end, in.Bounds.Sync),
-			expiredPeriods(own, absent[owner], in.Bounds)...))}
-		if !allowed.Disabled(own) {
-			exact.live = livePeriods(own, offs[id], absent, end, 0)
-			late.live = livePeriods(own, offs[id], absent, end, in.Bounds.Sync)
-			all.Live[id] = late.live
-		}
-		if g.UsesConnection(owner) { // the connection is its sign of life, and outlasts a failed deregistration
-			exact.dead = deadPeriods(own, absent[owner], nil, nil, exact.gone, end)
-		} else {
-			exact.dead = deadPeriods(own, absent[owner], offs[id], heartbeats[id], exact.gone, end)
-		}
+		id, missed := i.ID, sinceMissedWrite(m, i)
+		all.Owners[id], all.Live[id] = owner, bounded.Live
 		if len(holders[id.Service]) > 0 {
-			all.Deaths, all.Deregistrations = all.Deaths+len(exact.dead), all.Deregistrations+len(exact.gone)
+			all.Deaths, all.Deregistrations = all.Deaths+len(exact.Dead), all.Deregistrations+len(exact.Gone)
 		}
-		versions := versionsOf(own)
 		for _, h := range holders[id.Service] {
-			if len(versions) > 1 {
-				for l, before := range h.follow(id, versions.rule(id)) {
-					periodOf := versions.periodOf(id)
-					all.Outdated = append(all.Outdated, byWrite(h.fitted(l, before, periodOf), periodOf)...)
+			if len(i.Published.Writes)+len(i.Overrides.Writes) > 1 {
+				for l, before := range h.follow(id, againstValues(m, i)) {
+					all.Outdated = append(all.Outdated, byWrite(h.fitted(l, before, missed), missed)...)
 				}
 			}
-			h.addLapses(all, id, exact.rule(id), late.rule(id), exact.periodOf(id))
-			if len(exact.dead)+len(exact.gone) > 0 {
-				h.addDeadHealthy(all, id, facts.Joined(slices.Concat(exact.dead, exact.gone)), exact.dead)
+			h.addLapses(all, id, againstLife(exact, id), againstLife(bounded, id), periodOfLife(exact, id))
+			if len(exact.Dead)+len(exact.Gone) > 0 {
+				h.addDeadHealthy(all, id, facts.Joined(slices.Concat(exact.Dead, exact.Gone)), exact.Dead)
 			}
 		}
 	}
@@ -113,14 +89,13 @@ func followEphemeral(all *facts.Lists, in history.Input) {
 
 func followPersistent(all *facts.Lists, in history.Input) {
 	holders := holdersOf(in, heldLists(in, in.Record(false).Views))
-	for service, ledgers := range allowed.LedgersOf(in.Record(false).ByInstance()) {
-		for _, l := range ledgers.All {
-			for _, h := range holders[service] {
-				known, periodOf := len(all.Lapses), func(v *facts.View) facts.Span { return periodOf(l, v) }
-				h.addLapses(all, l.ID, rule(l, 0), rule(l, in.Bounds.Sync), periodOf)
-				for _, lapse := range all.Lapses[known:] {
-					all.Outdated = append(all.Outdated, byWrite(lapse, periodOf)...)
-				}
+	m := allowed.Of(in)
+	for i := range m.Instances(false) {
+		for _, h := range holders[i.ID.Service] {
+			known, missed := len(all.Lapses), sinceMissedWrite(m, i)
+			h.addLapses(all, i.ID, againstWrites(m, i, 0), againstWrites(m, i, in.Bounds.Sync), missed)
+			for _, lapse := range all.Lapses[known:] {
+				all.Outdated = append(all.Outdated, byWrite(lapse, missed)...)
 			}
 		}
 	}
@@ -132,59 +107,6 @@ func followPersistent(all *facts.Lists, in history.Input) {
 			all.ServersDown += len(s.Down)
 		}
 	}
-}
-
-// flawRule returns what is wrong with one instance in a list.
-type flawRule func(*facts.View) facts.Flaw
-
-// finder returns a function that returns an instance's entry in a list, or nil. It first tries the place of the last
-// entry, because consecutive lists rarely differ.
-func finder(key model.InstanceKey) func(*facts.View) *model.Instance {
-	at := 0
-	return func(v *facts.View) *model.Instance {
-		at = v.Next(key, at)
-		if at >= len(v.Listed) {
-			at = v.Next(key, 0)
-			if at == len(v.Listed) {
-				return nil
-			}
-		}
-		return &v.Listed[at]
-	}
-}
-
-// rule judges lists by the writes that were acknowledged a time before they were requested. A linearizable read gets no
-// such allowance.
-func rule(l *allowed.Ledger, allowance time.Duration) flawRule {
-	find := finder(l.ID.Key)
-	return func(v *facts.View) facts.Flaw {
-		horizon, listed := v.Asked-allowance, find(v)
-		if v.Call == model.Query && v.Read == model.ReadLinearizable {
-			horizon = v.Asked
-		}
-		switch {
-		case l.Allows(listed, horizon, v.Answered):
-			return facts.FlawNone
-		case listed == nil:
-			return facts.FlawLost
-		}
-		if due := l.Due(horizon); due != nil && due.Call == model.Deregister {
-			return facts.FlawUndeleted
-		}
-		return facts.FlawOutdated
-	}
-}
-
-// periodOf returns the period from the first acknowledged write that a wrong list fails to show.
-func periodOf(l *allowed.Ledger, v *facts.View) facts.Span {
-	listed := finder(l.ID.Key)(v)
-	first := sort.Search(len(l.Acknowledged), func(i int) bool {
-		return !l.Allows(listed, l.Acknowledged[i].Returned+1, v.Answered)
-	})
-	if first == len(l.Acknowledged) || !l.Allows(listed, 0, v.Answered) && listed != nil { // nobody wrote it
-		return facts.Span{From: v.Answered, To: facts.Never}
-	}
-	return facts.Span{From: l.Acknowledged[first].Returned, To: facts.Never}
 }
 
 // holder is a node or subscriber with its lists of one service.

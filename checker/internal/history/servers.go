@@ -1,18 +1,16 @@
 package history
 
 import (
-	"time"
-
 	"muster/internal/base/facts"
 	"muster/model"
 )
 
 // Server is a persistent instance with its server's up and down periods.
 type Server struct {
-	ID        facts.InstanceID
-	Up, Down  []facts.Span
-	Confirmed time.Duration // when its registration was acknowledged; never if it was not
-	Withdrawn time.Duration // when the first write that removes or disables it was sent; never if none was
+	ID       facts.InstanceID
+	Up, Down []facts.Span
+	// registered is set if a registration was acknowledged.
+	registered bool
 }
 
 // ServersOf returns the servers whose registration was acknowledged, sorted by instance.
@@ -27,7 +25,7 @@ func ServersOf(in Input, persistent facts.Record) []Server {
 		id := facts.InstanceID{Service: r.Service, Key: InCluster(*r.Instance).Key()}
 		s := byID[id]
 		if s == nil {
-			s = &Server{ID: id, Confirmed: facts.Never, Withdrawn: facts.Never}
+			s = &Server{ID: id}
 			byID[id] = s
 		}
 		began, ended := &s.Up, &s.Down
@@ -40,17 +38,13 @@ func ServersOf(in Input, persistent facts.Record) []Server {
 		*began = append(*began, facts.Span{From: r.T, To: end})
 	}
 	for _, a := range persistent.Actions {
-		switch s := byID[a.ID]; {
-		case s == nil:
-		case a.Call == model.Deregister || !a.Instance.Enabled:
-			s.Withdrawn = min(s.Withdrawn, a.Invoked)
-		case a.Call == model.Register:
-			s.Confirmed = min(s.Confirmed, a.Effective())
+		if s := byID[a.ID]; s != nil && a.Call == model.Register && a.Acknowledged() {
+			s.registered = true
 		}
 	}
 	var servers []Server
 	for _, id := range facts.SortedKeys(byID, facts.CompareIDs) {
-		if byID[id].Confirmed < facts.Never {
+		if byID[id].registered {
 			servers = append(servers, *byID[id])
 		}
 	}

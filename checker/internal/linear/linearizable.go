@@ -99,9 +99,19 @@ func (c serviceOrder) check(ctx context.Context, in history.Input) verdict.Verdi
 			"of %s, those on %s have too many possible orders to search",
 			of, strings.Join(exhausted, ", "))
 	}
-	return conclude.Holds(result, "%s, including %s, have an order that explains every list", of,
+	result = conclude.Holds(result, "%s, including %s, have an order that explains every list", of,
 		words.Counted(lists, c.needed))
+	updated := map[facts.InstanceID]bool{}
+	for _, a := range persistent.Actions {
+		if a.Call == model.Update {
+			updated[a.ID] = true
+		}
+	}
+	return afterUpdate.AddTo(result, len(updated), "instance")
 }
+
+// afterUpdate is a limit of model.PersistentService. Durable and AsWritten judge such instances.
+var afterUpdate = conclude.Exemption{Name: "updated", Text: "after an operator's update"}
 
 // wrongList is evidence of an impossible list. behind is its staleness, if known.
 type wrongList struct {

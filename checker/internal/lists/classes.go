@@ -35,8 +35,8 @@ type situation struct {
 	intent intent
 	// write is the last acknowledged write that is due, or nil.
 	write *facts.Action
-	// recent is set if its last sign of life was sent too lately for it to turn unhealthy, and mute if the client is
-	// silent.
+	// recent is set if its last sign of life was sent too lately for it to turn unhealthy, and mute if that is not so
+	// or its client is dead.
 	recent, mute bool
 }
 
@@ -57,7 +57,7 @@ func situationOf(c *allowed.Check) situation {
 	}
 	last := history.LastSign(c.Instance.Actions, c.List.Answered)
 	s.recent = last != nil && c.List.Answered <= last.Invoked+c.Instance.Promises.UnhealthyAfter
-	s.mute = !s.recent || len(c.List.During().Among(c.Model.Silences[last.Client])) > 0
+	s.mute = !s.recent || !c.Model.Alive(last.Client, c.List.During())
 	switch {
 	case unwritten || last == nil:
 	case removals == len(writes):
@@ -122,7 +122,7 @@ func tallyOf(in history.Input, property verdict.Property) (*tally, *classes) {
 }
 
 func newTally(in history.Input, p *listProperty) *tally {
-	t := &tally{listProperty: p, Counter: conclude.Counter{Unit: p.unit}, right: map[*allowed.Instance]bool{}}
+	t := &tally{listProperty: p, Counter: conclude.Counting(p.unit), right: map[*allowed.Instance]bool{}}
 	t.wrong.Verdict = &t.verdict
 	t.rules, t.excused = tolerance.Widenings(in, p.property, "instance")
 	return t
@@ -139,12 +139,7 @@ func classify(m *allowed.Model, in history.Input, all *classes, ephemeral bool) 
 	}
 	var checks []allowed.Check
 	for n, v := range views {
-		l, service := m.ListOf(v, ephemeral), m.Services[v.Service]
-		if service == nil {
-			service = &allowed.Service{}
-		}
-		checks = m.ChecksOf(service, l, ephemeral, checks[:0])
-		m.Protect(service, l, checks)
+		checks = m.ChecksOf(v, ephemeral, checks)
 		var reader *reader
 		if n < len(r.Views) {
 			reader = all.readers.next(v, ephemeral)

@@ -44,7 +44,7 @@ func Converged(_ context.Context, in history.Input) verdict.Verdict {
 			result.Evidence = append(result.Evidence, evidence)
 		}
 	}
-	coverage := conclude.Counter{Unit: "list"}
+	coverage := conclude.Counting("list")
 	result = concludeConverged(in, result, &coverage)
 	return coverage.AddTo(outdated.AddTo(excused.AddTo(result)))
 }

@@ -16,7 +16,6 @@ import (
 	"muster/internal/base/facts"
 	"muster/internal/base/verdict"
 	"muster/internal/base/words"
-	"muster/model"
 )
 
 // Durable judges every list of a persistent service against the writes that it must reflect; see horizons. For each
@@ -33,51 +32,118 @@ import (
 //
 // It cannot see the loss of a write that was overwritten before any list had to reflect it.
 func Durable(_ context.Context, in history.Input) verdict.Verdict {
-	audit := &audit{conclude.Counter{Unit: "list"}, tolerance.For[facts.View](in, verdict.Durable, "instance")}
-	deleted := tolerance.For[tolerance.Deletion](in, verdict.Durable, "instance")
-	return audit.AddTo(audit.excused.AddTo(deleted.AddTo(judgeDurability(in, audit, deleted))))
-}
-
-// audit counts the judged and the excused lists.
-type audit struct {
-	conclude.Counter
-	excused *tolerance.Excuses[facts.View]
-}
-
-func judgeDurability(in history.Input, audit *audit, deleted *tolerance.Excuses[tolerance.Deletion]) verdict.Verdict {
 	result := verdict.Verdict{Property: verdict.Durable, Guarantee: fmt.Sprintf(
 		"An acknowledged persistent write is never lost. Until it is overwritten, every linearizable read shows it, "+
 			"and so does every node that shows a later write. After %s every list in the majority shows it, and a "+
 			"node that restarts into a majority shows it from its first answer. A node that is cut off keeps what "+
 			"it had. In the end all nodes of the majority agree.",
 		words.Bound(in.Bounds.Sync))}
-	times := reach.TimesOf(in)
-	persistent := in.Record(false)
-	acknowledged := persistent.AcknowledgedWrites()
-	if acknowledged == 0 {
-		return conclude.Undecided(result, verdict.CauseNothingToJudge,
-			"no persistent write was acknowledged, so there is nothing to check")
+	a := &durableAudit{
+		coverage: conclude.Counting("list"), wrong: conclude.WrongViews{Verdict: &result},
+		excused: tolerance.For[facts.View](in, verdict.Durable, "instance"),
+		deleted: tolerance.For[tolerance.Deletion](in, verdict.Durable, "instance"),
 	}
+	if in.Record(false).AcknowledgedWrites() == 0 {
+		result = conclude.Undecided(result, verdict.CauseNothingToJudge,
+			"no persistent write was acknowledged, so there is nothing to check")
+	} else {
+		a.checkLists(in)
+		a.checkAgreement(in)
+		result = a.word(in, result)
+	}
+	return a.coverage.AddTo(a.excused.AddTo(a.deleted.AddTo(result)))
+}
+
+// durableAudit counts the right, excused and wrong lists of persistent instances.
+type durableAudit struct {
+	coverage conclude.Counter
+	wrong    conclude.WrongViews
+	excused  *tolerance.Excuses[facts.View]
+	deleted  *tolerance.Excuses[tolerance.Deletion]
+	// required counts how often a list had to show a write, and parted how often nodes disagreed in the end.
+	required, parted int
+}
+
+// checkLists compares each instance of each list with the writes before that list's horizon.
+func (a *durableAudit) checkLists(in history.Input) {
+	m, horizons := allowed.Of(in), allowed.NewHorizons(in)
+	var checks []allowed.Check
+	for _, v := range in.Record(false).Views {
+		checks = m.ChecksOf(v, false, checks)
+		always, owed := horizons.Next(v, allowed.NewestShown(checks))
+		a.coverage.Count(owed.At >= m.Replicated(v.Asked))
+		for n := range checks {
+			c := &checks[n]
+			if c.Instance.Required(owed.At) != nil {
+				a.required++
+			}
+			if c.Second != nil || !c.Written(owed.At).Admit(c.Shown) {
+				a.addMismatch(c, always, owed)
+			}
+		}
+	}
+}
+
+// addMismatch counts a check as excused or as wrong. No delay explains a list that misses the horizon always.
+func (a *durableAudit) addMismatch(c *allowed.Check, always, owed allowed.Horizon) {
+	v, id, why := c.List.View, c.Instance.ID, undurableText(c, owed)
+	of, evidence := tolerance.Case{ID: id}, conclude.ViewEvidence(v, id, "%s", why)
+	required := c.Instance.Required(owed.At)
+	if c.Shown == nil && required != nil &&
+		a.deleted.Excuse(tolerance.Deletion{Write: *required, By: v.Answered}, of, evidence) {
+		return
+	}
+	delayed := c.Written(always.At)
+	c.AddPastOverrides(&delayed)
+	mayBeDelayed := c.Second == nil && delayed.Admit(c.Shown)
+	if mayBeDelayed && a.excused.Excuse(v, of, evidence) {
+		return
+	}
+	a.wrong.Add(v, id, "%s", why)
+}
+
+// checkAgreement finds the nodes that kept listing an instance differently, with no fault or write in
+// progress. An unanswered write may take effect at any time, but must do so at all nodes.
+func (a *durableAudit) checkAgreement(in history.Input) {
+	persistent := in.Record(false)
+	agreed, g := reach.TimesOf(in).Agreed, reach.Of(in)
+	observed := slices.DeleteFunc(persistent.Observed(), func(v facts.View) bool {
+		return v.Asked < agreed || !g.Current(v)
+	})
+	long := func(s facts.Span) bool { return s.Length() > g.Sync(s.From) }
+	brief := func(d compare.Difference) bool { return !long(d.Span) }
+	stalled := tolerance.For[tolerance.Disagreement](in, verdict.Durable, "instance")
+	all := compare.Differences(observed, persistent.Actions, 0, 0, facts.Showing)
+	for _, d := range compare.OddOneLast(slices.DeleteFunc(all, brief)) {
+		if name := stalled.Find(tolerance.Disagreement{Difference: d, TooLong: long}); name != "" {
+			a.excused.Count(tolerance.Case{Tolerance: name, ID: d.ID}, d.Evidence())
+		} else {
+			a.parted++
+			a.wrong.Verdict.Evidence = append(a.wrong.Verdict.Evidence, d.Evidence())
+		}
+	}
+}
+
+// word concludes the verdict from the counts.
+func (a *durableAudit) word(in history.Input, result verdict.Verdict) verdict.Verdict {
+	times, persistent := reach.TimesOf(in), in.Record(false)
+	acknowledged := persistent.AcknowledgedWrites()
 	writes, ids := persistent.ByInstance()
-	wrong := conclude.WrongViews{Verdict: &result}
-	shown := judgeLists(in, allowed.LedgersOf(writes, ids), &wrong, audit, deleted)
-	parted := disagreements(in, persistent, audit)
-	result.Evidence = append(result.Evidence, parted...)
 	judged, unheard := seenInTheEnd(in, times, writes, ids)
 	switch {
-	case wrong.Lists > 0:
+	case a.wrong.Lists > 0:
 		return conclude.Violated(result, verdict.CauseWrongData,
-			"nodes contradict acknowledged writes, in %s", words.Counted(len(wrong.Reported), "case"))
-	case len(parted) > 0:
+			"nodes contradict acknowledged writes, in %s", words.Counted(len(a.wrong.Reported), "case"))
+	case a.parted > 0:
 		return conclude.Violated(result, verdict.CauseDiverged,
 			"nodes disagree on persistent instances %s, each time for longer than %s, after all faults and writes "+
 				"have ended",
-			words.Counted(len(parted), "time"), in.Bounds.Sync)
+			words.Counted(a.parted, "time"), in.Bounds.Sync)
 	case unheard.Exists() || judged == 0:
 		ending := cmp.Or(unheard, reach.Unsettled(in, times.Agreed), conclude.Doubtf(verdict.CauseTooShort,
 			"the run ended too early, at %s: it must continue for %s after the last fault and %s after the last write",
 			words.Seconds(times.End), in.Bounds.Converge, in.Bounds.Sync))
-		if shown == 0 {
+		if a.required == 0 {
 			return conclude.UndecidedBy(result, ending)
 		}
 		return conclude.Without(conclude.Holds(result, "%s acknowledged, and none contradicted in %s",
@@ -88,57 +154,6 @@ func judgeDurability(in history.Input, audit *audit, deleted *tolerance.Excuses[
 		words.Counted(acknowledged, "write"), words.Counted(len(persistent.Views), "list"), words.Counted(judged,
 			"instance"),
 		strings.Join(reach.Survivors(in), ", "))
-}
-
-// judgeLists adds to wrong each instance whose state in a persistent list contradicts its ledger. It
-// returns how often a list had to show a write.
-func judgeLists(
-	in history.Input, ledgers map[model.Service]allowed.ServiceLedger, wrong *conclude.WrongViews, audit *audit,
-	deleted *tolerance.Excuses[tolerance.Deletion],
-) (shown int) {
-	horizons := allowed.NewHorizons(in)
-	copies := map[model.InstanceKey]int{}
-	for _, v := range in.Record(false).Views {
-		service := ledgers[v.Service]
-		always, h := horizons.Next(v, service.NewestShown(v))
-		audit.Count(h.At >= horizons.Groups.Replicated(v.Asked))
-		judge := func(l *allowed.Ledger, listed *model.Instance) {
-			if l.Due(h.At) != nil {
-				shown++
-			}
-			if l.Allows(listed, h.At, v.Answered) {
-				return
-			}
-			why := l.Contradiction(v, h)
-			if due := l.Due(h.At); listed == nil && due != nil &&
-				deleted.Find(tolerance.Deletion{Write: *due, By: v.Answered}) != "" {
-				deleted.Count(tolerance.Case{Tolerance: verdict.ForcedDelete, ID: l.ID},
-					conclude.ViewEvidence(v, l.ID, "%s", why))
-			} else if !l.Allows(listed, always.At, v.Answered) ||
-				!audit.excused.Excuse(v, tolerance.Case{ID: l.ID}, conclude.ViewEvidence(v, l.ID, "%s", why)) {
-				wrong.Add(v, l.ID, "%s", why)
-			}
-		}
-		clear(copies)
-		for _, listed := range v.Listed {
-			id := facts.InstanceID{Service: v.Service, Key: listed.Key()}
-			copies[id.Key]++
-			switch l := service.ByKey[id.Key]; {
-			case copies[id.Key] > 1:
-				wrong.Add(v, id, "lists %s twice", id.Key)
-			case l == nil:
-				wrong.Add(v, id, "lists %s, which no client registered in this service", id.Key)
-			default:
-				judge(l, &listed)
-			}
-		}
-		for _, l := range service.All {
-			if copies[l.ID.Key] == 0 {
-				judge(l, nil)
-			}
-		}
-	}
-	return shown
 }
 
 // seenInTheEnd counts the instances whose final state was observed at all nodes, after the faults and the last write. A
@@ -162,27 +177,4 @@ func seenInTheEnd(
 		}
 	}
 	return seen, unheard
-}
-
-// disagreements returns evidence of nodes that kept listing an instance differently, with no fault or write in
-// progress. An unanswered write may take effect at any time, but must do so at all nodes.
-func disagreements(in history.Input, persistent facts.Record, audit *audit) []verdict.Evidence {
-	agreed, g := reach.TimesOf(in).Agreed, reach.Of(in)
-	observed := slices.DeleteFunc(persistent.Observed(), func(v facts.View) bool {
-		return v.Asked < agreed || !g.Current(v)
-	})
-	var evidence []verdict.Evidence
-	long := func(s facts.Span) bool { return s.Length() > g.Sync(s.From) }
-	brief := func(d compare.Difference) bool { return !long(d.Span) }
-	stalled := tolerance.For[tolerance.Disagreement](in, verdict.Durable, "instance")
-	for _, d := range compare.OddOneLast(
-		slices.DeleteFunc(compare.Differences(observed, persistent.Actions, 0, 0, facts.Showing),
-			brief)) {
-		if name := stalled.Find(tolerance.Disagreement{Difference: d, TooLong: long}); name != "" {
-			audit.excused.Count(tolerance.Case{Tolerance: name, ID: d.ID}, d.Evidence())
-		} else {
-			evidence = append(evidence, d.Evidence())
-		}
-	}
-	return evidence
 }

@@ -136,3 +136,29 @@ func outcomeOf(a facts.Action) string {
 	}
 	return "not acknowledged"
 }
+
+// undurableText describes what a list shows of a persistent instance, and what it should have shown.
+func undurableText(c *allowed.Check, h allowed.Horizon) string {
+	key := c.Instance.ID.Key
+	switch {
+	case c.Second != nil:
+		return fmt.Sprintf("lists %s twice", key)
+	case len(c.Instance.Actions) == 0:
+		return fmt.Sprintf("lists %s, which no client registered in this service", key)
+	}
+	shown := history.Look(c.List.View, key)
+	if c.Shown != nil && c.Shown.Ephemeral {
+		shown += " ephemeral"
+	}
+	text := fmt.Sprintf("%s at %s", history.ListsAs(key, shown), words.Seconds(c.List.Answered))
+	last := c.Instance.Required(h.At)
+	if last == nil {
+		return text + ", which no client had written"
+	}
+	if override := c.Allowed.Overrides[0]; override != nil && last.Call != model.Deregister &&
+		last.Invoked < override.Invoked && override.Effective() < h.At {
+		last = override
+	}
+	return fmt.Sprintf("%s, but %s by %s was acknowledged at %s, and %s",
+		text, model.NewWrite(last.Call, last.Instance), last.Client, words.Seconds(last.Returned), h.Reason)
+}

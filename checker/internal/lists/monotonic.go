@@ -84,15 +84,13 @@ func (r *reader) follow(c *allowed.Check, number int) (found allowed.Mismatch) {
 	if number == len(r.instances) {
 		r.instances = append(r.instances, position{since: -1, list: &allowed.List{}})
 	}
-	p, state := &r.instances[number], ""
+	p := &r.instances[number]
 	sameEntry := c.Shown != nil && p.shown != nil && history.SameInstance(*c.Shown, *p.shown)
 	if c.Shown == p.shown || sameEntry {
 		p.list = c.List
 		return 0
 	}
-	if c.Shown != nil {
-		state = facts.Showing(facts.View{Listed: []model.Instance{*c.Shown}}, c.Instance.ID.Key)
-	}
+	state := c.Instance.State(c.Shown)
 	writes := c.Instance.WritesOf(state)
 	writes = writes[:sort.Search(len(writes), func(i int) bool { return writes[i].From > c.List.Answered })]
 	if p.appeared == nil {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/checker/internal/allowed"
 	"muster/checker/internal/conclude"
 	"muster/checker/internal/history"
 	"muster/checker/internal/reach"
@@ -24,7 +25,7 @@ import (
 //
 // It judges the lists of a stable majority that reaches all servers. The deadlines restart when that changes.
 func Probed(_ context.Context, in history.Input) verdict.Verdict {
-	coverage := conclude.Counter{Unit: "list"}
+	coverage := conclude.Counting("list")
 	excused := tolerance.For[facts.View](in, verdict.Probed, "instance")
 	return coverage.AddTo(excused.AddTo(judgeProbes(in, &coverage, excused)))
 }
@@ -37,7 +38,7 @@ func judgeProbes(in history.Input, coverage *conclude.Counter, excused *toleranc
 			"and as healthy within %s after the server listens again.",
 		words.Bound(down), words.Bound(in.Bounds.ProbedUp))}
 	persistent := in.Record(false)
-	p := probes{reach.Of(in), history.ServersOf(in, persistent)}
+	p := probesOf(in)
 	views, _ := facts.ByService(persistent.Observed())
 	wrong := conclude.WrongViews{Verdict: &result}
 	type noticed struct {
@@ -47,12 +48,12 @@ func judgeProbes(in history.Input, coverage *conclude.Counter, excused *toleranc
 	downs, ups, healthy := map[noticed]bool{}, map[noticed]bool{}, 0
 	for _, s := range p.servers {
 		for _, v := range views[s.ID.Service] {
-			if v.Answered >= s.Withdrawn ||
+			if !facts.Within(p.listed[s.ID], v.Asked, v.Answered) ||
 				!coverage.Count(p.Current(v) && p.Always(v.During(), (*reach.Epoch).HasStableMajority)) {
 				continue
 			}
-			gone, mustBeDown := p.judges(v, s.Down, s.Confirmed, down)
-			back, mustBeUp := p.judges(v, s.Up, s.Confirmed, in.Bounds.ProbedUp)
+			gone, mustBeDown := p.judges(v, s.Down, s.ID, down)
+			back, mustBeUp := p.judges(v, s.Up, s.ID, in.Bounds.ProbedUp)
 			instance, listed := v.Find(s.ID.Key)
 			why := ""
 			switch {
@@ -120,10 +121,28 @@ func allHealthy(v facts.View) bool {
 type probes struct {
 	*reach.Groups
 	servers []history.Server
+	// listed holds the periods in which each instance is certainly registered and enabled.
+	listed map[facts.InstanceID][]facts.Span
+}
+
+func probesOf(in history.Input) probes {
+	m := allowed.Of(in)
+	p := probes{m.Groups, history.ServersOf(in, in.Record(false)), map[facts.InstanceID][]facts.Span{}}
+	for _, s := range p.servers {
+		i := m.Instance(s.ID, false)
+		p.listed[s.ID] = i.Periods(0, func(horizon, answered time.Duration) bool {
+			return !m.Written(i, horizon, answered).Admit(nil)
+		})
+	}
+	return p
 }
 
 // judges returns the span that contains a view, if the registry has had longer than within to notice it.
-func (p probes) judges(v facts.View, spans []facts.Span, confirmed, within time.Duration) (facts.Span, bool) {
+func (p probes) judges(v facts.View, spans []facts.Span, id facts.InstanceID, within time.Duration) (facts.Span, bool) {
+	if !facts.Within(p.listed[id], v.Asked, v.Answered) {
+		return facts.Span{}, false
+	}
+	confirmed := v.During().Among(p.listed[id])[0].From
 	for _, s := range spans {
 		since := max(s.From, confirmed, p.Since(v.Asked, (*reach.Epoch).HasStableMajority))
 		if v.Asked > p.Latest(since, within) && v.Answered < s.To {
@@ -137,7 +156,7 @@ func (p probes) judges(v facts.View, spans []facts.Span, confirmed, within time.
 // server must certainly be up.
 func (p probes) unprotected(s history.Server, v facts.View) bool {
 	for _, other := range p.servers {
-		_, up := p.judges(v, other.Up, other.Confirmed, p.Bounds.ProbedUp)
+		_, up := p.judges(v, other.Up, other.ID, p.Bounds.ProbedUp)
 		if up && other.ID != s.ID && other.ID.Service == s.ID.Service {
 			return true
 		}

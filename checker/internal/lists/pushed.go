@@ -42,7 +42,7 @@ func Pushed(_ context.Context, in history.Input) verdict.Verdict {
 		}
 	}
 
-	coverage := conclude.Counter{Unit: "subscription"}
+	coverage := conclude.Counting("subscription")
 	for _, s := range in.Subscriptions() {
 		if found.TooLong(s.Span) {
 			coverage.Count(found.Judged[s])

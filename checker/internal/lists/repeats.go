@@ -1,9 +1,11 @@
 package lists
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"muster/checker/internal/allowed"
 	"muster/checker/internal/conclude"
@@ -24,20 +26,21 @@ import (
 //	                         |      allowed once
 //	                         explained by the write
 //
-// A subscriber does not see every change. So subscriptions with a filter are not judged, nor are services with
-// settings, overrides or disabled instances. Clients record repeated pushes only over gRPC.
+// A subscriber does not see every change. So subscriptions with a filter are only counted, and so are those from
+// the first settings or overrides of their service. Clients record repeated pushes only over gRPC.
 func NoRepeat(_ context.Context, in history.Input) verdict.Verdict {
 	result := verdict.Verdict{Property: verdict.NoRepeat, Guarantee: fmt.Sprintf(
 		"Later than %s after a write to its service, a subscriber is pushed an unchanged list at most once, while "+
 			"its node's group is stable.",
 		words.Bound(in.Bounds.Sync))}
 	m := allowed.Of(in)
-	judged, wrong := 0, conclude.WrongViews{Verdict: &result}
+	coverage, wrong := conclude.Counting("subscription"), conclude.WrongViews{Verdict: &result}
 	for _, s := range in.Subscriptions() {
-		explained, transparent := writeTimes(m.Services[s.Service], m.Groups)
-		if !transparent || s.Filter != (model.Filter{}) || len(s.Pushes) == 0 {
+		if s.Filter != (model.Filter{}) {
+			coverage.Exempt(filtered)
 			continue
 		}
+		explained, configured := unseenChanges(m, cmp.Or(m.Services[s.Service], &allowed.Service{}))
 		var stable []facts.Span
 		for _, t := range m.TermsOf(s, func(e *reach.Epoch, nodes reach.NodeSet) bool {
 			return e.Stable.Contains(nodes)
@@ -46,8 +49,10 @@ func NoRepeat(_ context.Context, in history.Input) verdict.Verdict {
 		}
 		explained = facts.Joined(slices.Concat(explained, s.Span.Without(facts.Joined(stable)),
 			[]facts.Span{{From: s.Span.From, To: m.Latest(s.Span.From, m.Bounds.Sync)}}))
-		if len(s.Span.Without(explained)) > 0 {
-			judged++
+		if configured < s.Span.To {
+			coverage.Exempt(withSettings)
+		} else {
+			coverage.Count(len(s.Pushes) > 0 && len(s.Span.Without(explained)) > 0)
 		}
 		for i := 2; i < len(s.Pushes); i++ {
 			first, second, third := s.Pushes[i-2], s.Pushes[i-1], s.Pushes[i]
@@ -61,34 +66,46 @@ func NoRepeat(_ context.Context, in history.Input) verdict.Verdict {
 	}
 	switch {
 	case wrong.Lists > 0:
-		return conclude.Violated(result, verdict.CauseRepeated,
+		result = conclude.Violated(result, verdict.CauseRepeated,
 			"an unchanged list was pushed repeatedly, in %s", words.Counted(wrong.Lists, "case"))
-	case judged == 0:
-		return conclude.Undecided(result, verdict.CauseNothingToJudge,
+	case coverage.Judged == 0:
+		result = conclude.Undecided(result, verdict.CauseNothingToJudge,
 			"no subscription that shows every change outlasted the writes and faults")
+	default:
+		result = conclude.Holds(result, "%s got no repeated pushes", words.Counted(coverage.Judged, "subscription"))
 	}
-	return conclude.Holds(result, "%s got no repeated pushes", words.Counted(judged, "subscription"))
+	return coverage.AddTo(result)
 }
 
-// writeTimes returns the periods in which a write to the service may cause a push. transparent is false if the service
-// can change without a change of its list. s may be nil.
-func writeTimes(s *allowed.Service, g *reach.Groups) (periods []facts.Span, transparent bool) {
-	if s == nil || len(s.Settings.Writes) > 0 {
-		return nil, false
+// The subscriptions that do not see every change of their service.
+var (
+	filtered     = conclude.Exemption{Name: "filtered", Text: "with a filter"}
+	withSettings = conclude.Exemption{Name: "configured", Text: "after a write of settings or overrides"}
+)
+
+// unseenChanges returns the periods in which a service may cause a push without a change of its list. configured is
+// when it first got settings or overrides, which may expire at any later time, or never.
+func unseenChanges(m *allowed.Model, s *allowed.Service) (periods []facts.Span, configured time.Duration) {
+	configured = facts.Never
+	for _, w := range s.Settings.Writes {
+		configured = min(configured, w.Invoked)
 	}
 	for _, i := range s.Instances {
-		if len(i.Overrides.Writes) > 0 || allowed.Disabled(i.Actions) {
-			return nil, false
+		for _, w := range i.Overrides.Writes {
+			configured = min(configured, w.Invoked)
 		}
 		for _, w := range i.Published.Writes {
-			period := facts.Span{From: w.Invoked, To: facts.Never}
-			if w.Acknowledged() {
-				period.To = g.Due(w)
+			ended := w.Effective()
+			if i.Ephemeral {
+				ended = m.Times.LateUntil(w)
 			}
-			periods = append(periods, period)
+			periods = append(periods, facts.Span{From: w.Invoked, To: m.Latest(ended, m.Bounds.Sync)})
 		}
+		periods = append(periods, i.Periods(m.Bounds.Sync, func(horizon, answered time.Duration) bool {
+			return m.Written(i, horizon, answered).MayBeDisabled()
+		})...)
 	}
-	return periods, true
+	return append(periods, facts.Span{From: configured, To: facts.Never}), configured
 }
 
 // sameList reports whether two views list all instances identically.

@@ -28,7 +28,7 @@ func Services(_ context.Context, in history.Input) verdict.Verdict {
 			"Namespaces are listed from their creation to their deletion, within the same bounds.",
 		words.Bound(in.Bounds.Sync), words.Bound(in.Bounds.EmptyService))}
 	m := allowed.Of(in)
-	a := &serviceAudit{m: m, coverage: conclude.Counter{Unit: "list"}, wrong: conclude.WrongViews{Verdict: &result}}
+	a := &serviceAudit{m: m, coverage: conclude.Counting("list"), wrong: conclude.WrongViews{Verdict: &result}}
 	a.rules, a.excused = tolerance.Widenings(in, verdict.Services, "service")
 	for _, o := range in.Operations() {
 		switch o.Invoked.Call {

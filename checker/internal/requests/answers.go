@@ -46,7 +46,7 @@ func Answers(_ context.Context, in history.Input) verdict.Verdict {
 			m.Ignore(o.Invoked.Service)
 		}
 	}
-	exchanges, coverage, skipped := u.exchanges(in, sent), conclude.Counter{Unit: "request"}, conclude.Doubt{}
+	exchanges, coverage, skipped := u.exchanges(in, sent), conclude.Counting("request"), conclude.Doubt{}
 	for i, outcome := range m.Judge(exchanges)[:len(sent)] {
 		switch o := sent[i]; {
 		case !coverage.Count(outcome.Unjudged == "") && !skipped.Exists():
@@ -62,7 +62,7 @@ func Answers(_ context.Context, in history.Input) verdict.Verdict {
 			})
 		}
 	}
-	result.Coverage = verdict.Coverage(coverage)
+	result.Coverage = coverage.Coverage
 	switch {
 	case len(result.Evidence) > 0:
 		return conclude.Violated(result, verdict.CauseWrongData, "%s differed from the model",

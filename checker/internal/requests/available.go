@@ -39,7 +39,7 @@ func Available(_ context.Context, in history.Input) verdict.Verdict {
 	times, members := reach.TimesOf(in), reach.Survivors(in)
 	f := failures{
 		Groups: reach.Of(in), since: map[series]time.Duration{}, reported: map[series]bool{},
-		coverage: conclude.Counter{Unit: "call"},
+		coverage: conclude.Counting("call"),
 		excused:  tolerance.For[*model.Operation](in, verdict.Available, "outage"),
 	}
 	// The successor does not wait for a timeout, so its election is as fast as one attempt to replicate.
@@ -176,13 +176,13 @@ func (f *failures) add(o *model.Operation) {
 		return
 	}
 	if rightlyRefused(f.Groups, o) {
-		f.coverage.Count(false)
+		f.coverage.Exempt(invalidRequest)
 		return
 	}
 	if history.NeedsLeader(o) && o.Completed.Phase == model.OK {
 		delete(f.streaks, history.NodeOf(o))
 	}
-	owed := f.coverage.Count(f.owes(o, took) && !f.Impatient(o, took) && !f.handedOver(o, took))
+	owed := f.count(o, took)
 	// A node that does not know an instance answers its heartbeat correctly.
 	unknownInstance := o.Invoked.Call == model.Heartbeat && o.Completed.Phase == model.Fail &&
 		o.Completed.Status/100 == 2
@@ -212,6 +212,28 @@ func (f *failures) add(o *model.Operation) {
 			f.report(s, o, period)
 		}
 	}
+}
+
+// The reasons for which a call may fail although its node must serve it.
+var (
+	invalidRequest = conclude.Exemption{Name: "invalid-request", Text: "with metadata that the API forbids"}
+	shortTimeout   = conclude.Exemption{Name: "short-timeout", Text: "with a timeout that is too short for the delays"}
+	leaderTransfer = conclude.Exemption{Name: "leader-transfer", Text: "during a transfer of the leadership"}
+)
+
+// count counts an operation, and reports whether it must succeed.
+func (f *failures) count(o *model.Operation, took facts.Span) bool {
+	switch {
+	case !f.owes(o, took):
+		f.coverage.Count(false)
+	case f.Impatient(o, took):
+		f.coverage.Exempt(shortTimeout)
+	case f.handedOver(o, took):
+		f.coverage.Exempt(leaderTransfer)
+	default:
+		return f.coverage.Count(true)
+	}
+	return false
 }
 
 // rightlyRefused reports whether a node has refused a registration that the load made invalid on purpose, with metadata

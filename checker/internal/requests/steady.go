@@ -26,7 +26,7 @@ func Steady(_ context.Context, in history.Input) verdict.Verdict {
 		"After %s of calm, a cluster elects no leader, suspects no running member, and fails no valid request.",
 		words.Bound(in.Bounds.Sync))}
 	u := undisturbedIn(in)
-	coverage := conclude.Counter{Unit: "call"}
+	coverage := conclude.Counting("call")
 	excused := tolerance.For[*model.Operation](in, verdict.Steady, "failed request")
 	excused.Subject = "A failed request"
 	for _, o := range in.Operations() {

@@ -52,6 +52,17 @@ func (v View) Pushed() bool { return v.Node == v.Client }
 // Received reports whether a client other than an observer got the list at that moment: in a look-up or a push.
 func (v View) Received() bool { return v.Call == model.Query || v.Pushed() && !v.Sampled }
 
+// Linearizable reports whether a view answers a linearizable read.
+func (v View) Linearizable() bool { return v.Call == model.Query && v.Read == model.ReadLinearizable }
+
+// Entry is like Find, but returns nil if the instance is not listed.
+func (v *View) Entry(key model.InstanceKey) *model.Instance {
+	if at := v.Next(key, 0); at < len(v.Listed) {
+		return &v.Listed[at]
+	}
+	return nil
+}
+
 // During returns the period in which a view was taken.
 func (v View) During() Span { return Span{v.Asked, v.Answered} }
 

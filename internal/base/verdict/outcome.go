@@ -56,6 +56,8 @@ type Verdict struct {
 	Unchecked string `json:"unchecked,omitempty"`
 	// Coverage says how much was judged despite the faults. It is zero for the properties that do not count.
 	Coverage Coverage `json:"coverage,omitzero"`
+	// Exempt counts what was not judged for another reason than a change or a fault. Reason says so, too.
+	Exempt []Exemption `json:"exempt,omitempty"`
 	// Objective is nil unless the verdict is about one of the scenario's Objectives. Property is then its key.
 	Objective *Objective `json:"objective,omitempty"`
 }
@@ -91,3 +93,10 @@ func (v Verdict) WordAndExpected() string {
 
 // String returns a verdict in a line: "durable: holds (312 writes acknowledged…)".
 func (v Verdict) String() string { return fmt.Sprintf("%s: %s (%s)", v.Property, v.Word(), v.Reason) }
+
+// Exemption counts the checks that a property leaves out for one reason.
+type Exemption struct {
+	// Name identifies the reason, such as "short-timeout". docs/obligations.md lists the names.
+	Name  string `json:"name"`
+	Count int    `json:"count"`
+}
