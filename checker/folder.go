@@ -25,18 +25,21 @@ type Judgement struct {
 type verdictsFile struct {
 	Format int `json:"format"`
 	// Story is what happened, in words; verdicts of older builds have none.
-	Story    []Sentence `json:"story,omitempty"`
-	Verdicts []Verdict  `json:"verdicts"`
+	Story []Sentence `json:"story,omitempty"`
+	// Incidents are those of all verdicts together.
+	Incidents []Incident `json:"incidents,omitempty"`
+	Verdicts  []Verdict  `json:"verdicts"`
 }
 
 // WriteVerdicts writes verdicts.json.
 func WriteVerdicts(folder run.Folder, verdicts []Verdict) error {
-	return folder.WriteJSON(run.VerdictsFile, verdictsFile{Format: VerdictsFormat, Verdicts: verdicts})
+	return WriteStory(folder, nil, verdicts)
 }
 
 // WriteStory is like WriteVerdicts, but also writes the run's story.
 func WriteStory(folder run.Folder, sketch []Sentence, verdicts []Verdict) error {
-	return folder.WriteJSON(run.VerdictsFile, verdictsFile{Format: VerdictsFormat, Story: sketch, Verdicts: verdicts})
+	return folder.WriteJSON(run.VerdictsFile,
+		verdictsFile{Format: VerdictsFormat, Story: sketch, Incidents: Incidents(verdicts), Verdicts: verdicts})
 }
 
 // ReadVerdicts reads verdicts.json. Its error wraps fs.ErrNotExist if the run was not judged.

@@ -10,6 +10,7 @@ import (
 	"muster/checker/internal/exercise"
 	"muster/checker/internal/figures"
 	"muster/checker/internal/history"
+	"muster/checker/internal/incident"
 	"muster/checker/internal/servers"
 	"muster/internal/base/facts"
 	"muster/internal/base/visible"
@@ -23,7 +24,9 @@ type guarantee struct {
 
 func (g guarantee) Property() Property { return g.property }
 
-func (g guarantee) Check(ctx context.Context, in Input) Verdict { return g.check(ctx, in.indexed()) }
+func (g guarantee) Check(ctx context.Context, in Input) Verdict {
+	return incident.Complete(g.check(ctx, in.indexed()))
+}
 
 // Judge runs the checkers of the expected properties, in the order of Properties. Zero bounds mean the defaults. An
 // unknown property is Undecided, and so is one that held in an interrupted run, or although all faults were skipped.
@@ -91,6 +94,9 @@ func inSingleLines(v Verdict) Verdict {
 	for i := range v.Evidence {
 		v.Evidence[i].Text = visible.OneLine(v.Evidence[i].Text)
 	}
+	for i := range v.Incidents {
+		v.Incidents[i].Evidence.Text = visible.OneLine(v.Incidents[i].Evidence.Text)
+	}
 	return v
 }
 
@@ -104,7 +110,7 @@ func checkSafely(ctx context.Context, checker guarantee, in history.Input) (verd
 				"the checker itself failed: %v", reason)
 		}
 	}()
-	return checker.check(ctx, in)
+	return incident.Complete(checker.check(ctx, in))
 }
 
 // judgeObjectives returns a verdict for each objective. A met objective holds, and a missed one is violated.

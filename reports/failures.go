@@ -17,6 +17,8 @@ type Failure struct {
 	Outcome  checker.Outcome
 	// Kind describes the failure without what differs from run to run: counts, times, addresses and names.
 	Kind string
+	// Incident is the worst kind of incident in each of the runs. It is empty if they have none.
+	Incident checker.IncidentKind
 	// Runs counts the runs.
 	Runs int
 	// Shortest are up to three runs that show it soonest.
@@ -34,24 +36,31 @@ type Sighting struct {
 // maxSightings limits Failure.Shortest.
 const maxSightings = 3
 
-// Failures groups the failures of many runs. A failure without a cause, from an older build, joins the one that has
-// the same text, unless several do. The zero value is ready to use.
+// Failures groups the failures of many runs. A failure of an older build may lack its cause or its incidents. It joins
+// the one that is otherwise the same, unless several do. The zero value is ready to use.
 type Failures struct {
 	all map[signature.Signature]*Failure
-	// causes maps a signature by text to the signatures by cause that were seen with that text.
+	// causes maps a signature of an older build to the more exact signatures that were seen for it.
 	causes map[signature.Signature]*[]signature.Signature
 }
 
 // Add records a run. It returns the failures not seen before, and whether the run is now in any Failure.Shortest.
 func (f *Failures) Add(r Result) (fresh []Failure, shortest bool) {
 	for _, failure := range signature.Failures(r.Run, r.Judged, r.Verdicts) {
-		s, causes := failure.Signature, entryOf(&f.causes, failure.ByText)
-		known := f.all[f.groupOf(s)] != nil || len(*causes) == 0 && f.all[failure.ByText] != nil
-		if s != failure.ByText && !slices.Contains(*causes, s) {
-			*causes = append(*causes, s)
+		s, byCause := failure.Signature, failure.Signature
+		byCause.Incident = ""
+		known := f.all[f.groupOf(s)] != nil
+		for _, older := range []signature.Signature{failure.ByText, byCause} {
+			causes := entryOf(&f.causes, older)
+			if len(*causes) == 0 && f.all[older] != nil {
+				known = true
+			}
+			if s != older && !slices.Contains(*causes, s) {
+				*causes = append(*causes, s)
+			}
 		}
 		have := entryOf(&f.all, s)
-		have.Property, have.Outcome, have.Kind = s.Property, s.Outcome, s.Kind
+		have.Property, have.Outcome, have.Kind, have.Incident = s.Property, s.Outcome, s.Kind, s.Incident
 		have.Runs++
 		shortest = have.keep(Sighting{failure.T, failure.Text, r}) || shortest
 		if !known {
@@ -97,7 +106,7 @@ func (f *Failures) List() []Failure {
 	for s, one := range f.all {
 		s = f.groupOf(s)
 		group := entryOf(&groups, s)
-		group.Property, group.Outcome, group.Kind = s.Property, s.Outcome, s.Kind
+		group.Property, group.Outcome, group.Kind, group.Incident = s.Property, s.Outcome, s.Kind, s.Incident
 		group.Runs += one.Runs
 		for _, seen := range one.Shortest {
 			group.keep(seen)
@@ -109,7 +118,7 @@ func (f *Failures) List() []Failure {
 	}
 	slices.SortFunc(list, func(a, b Failure) int {
 		return cmp.Or(-cmp.Compare(a.Runs, b.Runs), cmp.Compare(a.Property, b.Property),
-			cmp.Compare(a.Outcome, b.Outcome), cmp.Compare(a.Kind, b.Kind))
+			cmp.Compare(a.Outcome, b.Outcome), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Incident, b.Incident))
 	})
 	return list
 }

@@ -160,6 +160,9 @@ func (s *junitSuite) add(r Result, v checker.Verdict) {
 func explain(r Result, v checker.Verdict) string {
 	var text strings.Builder
 	fmt.Fprintf(&text, "%s\n%s\n", v.Guarantee, v.Reason)
+	for _, line := range showIncidents([]checker.Verdict{v}).lines() {
+		fmt.Fprintln(&text, line)
+	}
 	if described := r.storyOf(v.Property); described != "" {
 		fmt.Fprintln(&text, described)
 	}

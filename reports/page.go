@@ -18,10 +18,10 @@ var templateFiles embed.FS
 
 // pages holds the templates of all pages.
 var pages = template.Must(template.New("pages").Funcs(template.FuncMap{
-	"moment":   words.Seconds,
-	"seconds":  seconds,
-	"plural":   words.Plural,
-	"symbol":   symbol,
+	"moment":  words.Seconds,
+	"seconds": seconds,
+	"plural":  words.Plural,
+	"symbol":  symbol, "incident": incidentText,
 	"mood":     runMood,
 	"inline":   func(p plots.Picture) template.HTML { return template.HTML(p.Inline()) },
 	"unmarked": func(p *plots.Picture) shownPicture { return shownPicture{Picture: *p} },

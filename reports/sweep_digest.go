@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/internal/results/signature"
 	"muster/model/run"
 )
 
@@ -36,6 +37,8 @@ type DigestVerdict struct {
 	Wording  string           `json:"wording,omitempty"`
 	Cause    checker.Cause    `json:"cause,omitempty"`
 	Subject  string           `json:"subject,omitempty"`
+	// Incident is the worst kind of incident. Older builds wrote none.
+	Incident checker.IncidentKind `json:"incident,omitempty"`
 }
 
 // sweptTimes names the figures of a digest, in the order in which they are shown.
@@ -61,7 +64,7 @@ func (r Result) Digest() Digest {
 		if !v.AsExpected() {
 			seen := r.firstEvidence(v)
 			short.T, short.Says, short.Wording = seen.T, seen.Says, v.Wording
-			short.Cause, short.Subject = v.Cause, v.Subject
+			short.Cause, short.Subject, short.Incident = v.Cause, v.Subject, signature.Of(v).Incident
 		}
 		d.Verdicts = append(d.Verdicts, short)
 	}
@@ -84,6 +87,11 @@ func (d Digest) Result() Result {
 		if !v.AsExpected() {
 			v.Evidence, v.Wording = []checker.Evidence{{T: short.T, Text: short.Says}}, short.Wording
 			v.Cause, v.Subject = short.Cause, short.Subject
+			if short.Incident != "" {
+				v.Incidents = []checker.Incident{
+					{Kind: short.Incident, Properties: []checker.Property{v.Property}, Evidence: v.Evidence[0]},
+				}
+			}
 		}
 		r.Verdicts = append(r.Verdicts, v)
 	}

@@ -40,6 +40,7 @@ func Table(w io.Writer, results []Result, colour bool) error {
 			lines = append(lines, unexpectedLines(g.title(), r, colour)...)
 			if r.Judged && described < maxDescribedRuns && (len(results) <= maxDescribedRuns || !r.AsExpected()) {
 				described++
+				lines = append(lines, showIncidents(r.Unexpected()).lines()...)
 				lines = append(lines, describeRun(g, r, len(results) == 1)...)
 			}
 		}

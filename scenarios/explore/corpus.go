@@ -44,6 +44,8 @@ type Failure struct {
 	// Cause is the failure's signature. It is the same for all failures of one kind. It is empty in the corpus of an
 	// older build, and if the clients exited.
 	Cause string `json:"cause,omitempty"`
+	// Incident is the worst kind of incident. Older builds wrote none.
+	Incident checker.IncidentKind `json:"incident,omitempty"`
 	// Wording is the signature by the text. It identifies a failure that has no Cause.
 	Wording string `json:"wording,omitempty"`
 	Reason  string `json:"reason"`

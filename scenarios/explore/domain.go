@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"muster/internal/harness/search"
+	"muster/internal/results/signature"
 )
 
 // JournalFile holds the corpus in a search's folder: a header, then the entries of each round on a line.
@@ -30,9 +31,13 @@ func (domain) Summarize(e Entry) search.Summary[Case] {
 func (domain) SameFailure(a, b Entry) bool {
 	f, other := a.Failure, b.Failure
 	if f.Cause != "" && other.Cause != "" {
-		return f.Property == other.Property && f.Cause == other.Cause
+		return f.signature().Matches(other.signature())
 	}
 	return f.Property == other.Property && f.Wording == other.Wording
+}
+
+func (f *Failure) signature() signature.Signature {
+	return signature.Signature{Property: f.Property, Kind: f.Cause, Incident: f.Incident}
 }
 
 func (domain) CheckCase(c Case) error { return c.validate() }

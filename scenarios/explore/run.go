@@ -106,7 +106,7 @@ func entryOf(
 	failure := func(v checker.Verdict) *Failure {
 		return &Failure{
 			Property: v.Property, Cause: signature.Of(v).Kind, Wording: signature.OfText(v).Kind, Reason: v.Reason,
-			TraceHash: result.Run.TraceHash,
+			Incident: signature.Of(v).Incident, TraceHash: result.Run.TraceHash,
 		}
 	}
 	switch v, judged := result.Verdict(checker.Running); result.Run.Ending().Kind {

@@ -207,7 +207,7 @@ func livePeriods(
 	for client, periods := range registered {
 		var excused []facts.Span
 		for _, s := range absent[client] {
-			excused = append(excused, facts.Span{From: s.From, To: heardAgain(actions, s.To) + allowance})
+			excused = append(excused, facts.Span{From: s.From, To: HeardAgain(actions, s.To) + allowance})
 		}
 		excused = facts.Joined(excused)
 		for _, period := range facts.Joined(periods) {
@@ -288,9 +288,9 @@ func nextSign(actions []facts.Action, after time.Duration) time.Duration {
 	return facts.Never
 }
 
-// heardAgain returns when the registry first answered a sign of life of an instance after a moment; far in the future
+// HeardAgain returns when the registry first answered a sign of life of an instance after a moment; far in the future
 // if it did not.
-func heardAgain(actions []facts.Action, after time.Duration) time.Duration {
+func HeardAgain(actions []facts.Action, after time.Duration) time.Duration {
 	first := facts.Never / 2 // so that adding a bound does not overflow
 	for _, a := range actions[facts.Sent(actions, after-1):] {
 		if a.Invoked >= first {

@@ -1,6 +1,7 @@
 package allowed
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -135,4 +136,20 @@ func (s *Service) SettingsAt(read Reading) (all []*model.ServiceSettings) {
 		all = append(all, nil)
 	}
 	return all
+}
+
+// LastDue returns when the last write of a service or of its instances was acknowledged that is due at a moment, or 0.
+func (m *Model) LastDue(service model.Service, at time.Duration) (last time.Duration) {
+	s, horizon := cmp.Or(m.Services[service], &Service{}), m.Replicated(at)
+	for _, a := range s.Settings.answers {
+		if a.at < horizon {
+			last = a.at
+		}
+	}
+	for _, i := range s.Instances {
+		if n, _ := slices.BinarySearch(i.acknowledged, horizon); n > 0 {
+			last = max(last, i.acknowledged[n-1])
+		}
+	}
+	return last
 }

@@ -56,3 +56,10 @@ func (c *Check) AddPast(s *States) {
 func (c *Check) SentBy() []facts.Action {
 	return c.Instance.Actions[:facts.Sent(c.Instance.Actions, c.List.Answered)]
 }
+
+// Invented reports whether the list shows the instance in a state that it has never had.
+func (c *Check) Invented() bool {
+	past := c.Allowed
+	c.AddPast(&past)
+	return c.Mismatch(past)&(Miswritten|Lingering) != 0
+}

@@ -33,6 +33,8 @@ type SubscriberComparison struct {
 type subscriberDifference struct {
 	Difference
 	Of *history.Subscription
+	// Node is one of the nodes that agreed.
+	Node string
 }
 
 // polledInstance is what the observers saw of one instance. Its maps are by node.
@@ -149,7 +151,7 @@ func (c *SubscriberComparison) compareTerm(
 		c.Judged[s] = true
 		if exceeds(d) {
 			d.ID = i.id
-			c.confirmed[s], c.Differences = true, append(c.Differences, subscriberDifference{d, s})
+			c.confirmed[s], c.Differences = true, append(c.Differences, subscriberDifference{d, s, nodes[0]})
 		}
 	}
 }

@@ -31,16 +31,20 @@ type InstanceAtNode struct {
 	Node string
 }
 
-// Add counts a view; see ViewEvidence.
-func (a *WrongViews) Add(v facts.View, id facts.InstanceID, format string, arguments ...any) {
+// Add counts a view, and returns its ViewEvidence.
+func (a *WrongViews) Add(v facts.View, id facts.InstanceID, format string, arguments ...any) verdict.Evidence {
+	return a.add(id, ViewEvidence(v, id, format, arguments...))
+}
+
+func (a *WrongViews) add(id facts.InstanceID, e verdict.Evidence) verdict.Evidence {
 	a.Lists++
-	if at := (InstanceAtNode{id, v.Node}); !a.Reported[at] {
+	if at := (InstanceAtNode{id, e.Node}); !a.Reported[at] {
 		if a.Reported == nil {
 			a.Reported = map[InstanceAtNode]bool{}
 		}
-		a.Reported[at] = true
-		a.Verdict.Evidence = append(a.Verdict.Evidence, ViewEvidence(v, id, format, arguments...))
+		a.Reported[at], a.Verdict.Evidence = true, append(a.Verdict.Evidence, e)
 	}
+	return e
 }
 
 // EarliestFirst sorts evidence by time, and returns it.
@@ -49,14 +53,15 @@ func EarliestFirst(evidence []verdict.Evidence) []verdict.Evidence {
 	return evidence
 }
 
-// AddOfService is like add for a view that is wrong about a whole service, or about none.
-func (a *WrongViews) AddOfService(v facts.View, service model.Service, format string, arguments ...any) {
-	before := len(a.Verdict.Evidence)
-	a.Add(v, facts.InstanceID{Service: service}, format, arguments...)
-	if len(a.Verdict.Evidence) > before {
-		a.Verdict.Evidence[before].Instance = ""
-		if service == (model.Service{}) {
-			a.Verdict.Evidence[before].Service = nil
-		}
+// AddOfService is like Add for a view that is wrong about a whole service, or about none.
+func (a *WrongViews) AddOfService(
+	v facts.View, service model.Service, format string, arguments ...any,
+) verdict.Evidence {
+	id := facts.InstanceID{Service: service}
+	e := ViewEvidence(v, id, format, arguments...)
+	e.Instance = ""
+	if service == (model.Service{}) {
+		e.Service = nil
 	}
+	return a.add(id, e)
 }

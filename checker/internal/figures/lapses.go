@@ -200,7 +200,7 @@ func (h holder) addDuplicates(all *facts.Lists, service model.Service) {
 	}
 	for key := range duplicated {
 		for l := range h.follow(facts.InstanceID{Service: service, Key: key}, func(v *facts.View) facts.Flaw {
-			if v.Next(key, v.Next(key, 0)+1) < len(v.Listed) {
+			if v.ListsTwice(key) {
 				return facts.FlawTwice
 			}
 			return facts.FlawNone

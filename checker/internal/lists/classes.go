@@ -6,6 +6,7 @@ import (
 	"muster/checker/internal/allowed"
 	"muster/checker/internal/conclude"
 	"muster/checker/internal/history"
+	"muster/checker/internal/incident"
 	"muster/checker/internal/reach"
 	"muster/checker/internal/tolerance"
 	"muster/internal/base/facts"
@@ -78,6 +79,8 @@ type tally struct {
 	verdict verdict.Verdict
 	excused *tolerance.Excuses[*allowed.Check]
 	rules   []tolerance.Granted[tolerance.Widening]
+	// mismatches are the wrong checks.
+	mismatches []incident.Mismatch
 	// right holds the instances that had a right check.
 	right map[*allowed.Instance]bool
 	// early counts the wrong checks that lack the instance, or show it as unhealthy.
@@ -206,5 +209,18 @@ func (t *tally) addMismatch(s situation, found allowed.Mismatch, r *reader) {
 	if t.property == verdict.NoGhost { // its deregistration may be excused, and its age not
 		found = left
 	}
-	t.wrong.Add(s.List.View, s.Instance.ID, "%s", t.why(s, found, r))
+	m := mismatchOf(s.Check, t.wrong.Add(s.List.View, s.Instance.ID, "%s", t.why(s, found, r)))
+	if t.property == verdict.MonotonicReads {
+		m.Impossible = "showed a client an older state than it had read before"
+	}
+	t.mismatches = append(t.mismatches, m)
+}
+
+// mismatchOf returns what incidents need to know of a wrong check.
+func mismatchOf(c *allowed.Check, e verdict.Evidence) incident.Mismatch {
+	v := c.List.View
+	if v.Pushed() { // the model dates it back while packets are lost
+		v.Asked = v.Answered
+	}
+	return incident.Mismatch{View: v, ID: c.Instance.ID, Ephemeral: c.Instance.Ephemeral, Evidence: e}
 }

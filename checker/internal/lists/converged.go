@@ -10,6 +10,7 @@ import (
 	"muster/checker/internal/compare"
 	"muster/checker/internal/conclude"
 	"muster/checker/internal/history"
+	"muster/checker/internal/incident"
 	"muster/checker/internal/reach"
 	"muster/checker/internal/tolerance"
 	"muster/internal/base/facts"
@@ -42,6 +43,7 @@ func Converged(_ context.Context, in history.Input) verdict.Verdict {
 		if !excused.Excuse(tolerance.Disagreement{Difference: d, TooLong: tooLong}, of, evidence) &&
 			!slices.ContainsFunc(d.Nodes[:], mayBeOutdated) {
 			result.Evidence = append(result.Evidence, evidence)
+			result.Incidents = append(result.Incidents, incident.OfDifference(in, d, true, facts.BoundSync, evidence))
 		}
 	}
 	coverage := conclude.Counting("list")

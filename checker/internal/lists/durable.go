@@ -11,6 +11,7 @@ import (
 	"muster/checker/internal/compare"
 	"muster/checker/internal/conclude"
 	"muster/checker/internal/history"
+	"muster/checker/internal/incident"
 	"muster/checker/internal/reach"
 	"muster/checker/internal/tolerance"
 	"muster/internal/base/facts"
@@ -48,6 +49,7 @@ func Durable(_ context.Context, in history.Input) verdict.Verdict {
 			"no persistent write was acknowledged, so there is nothing to check")
 	} else {
 		a.checkLists(in)
+		result.Incidents = incident.OfLists(in, a.mismatches)
 		a.checkAgreement(in)
 		result = a.word(in, result)
 	}
@@ -56,10 +58,11 @@ func Durable(_ context.Context, in history.Input) verdict.Verdict {
 
 // durableAudit counts the right, excused and wrong lists of persistent instances.
 type durableAudit struct {
-	coverage conclude.Counter
-	wrong    conclude.WrongViews
-	excused  *tolerance.Excuses[facts.View]
-	deleted  *tolerance.Excuses[tolerance.Deletion]
+	coverage   conclude.Counter
+	wrong      conclude.WrongViews
+	excused    *tolerance.Excuses[facts.View]
+	deleted    *tolerance.Excuses[tolerance.Deletion]
+	mismatches []incident.Mismatch
 	// required counts how often a list had to show a write, and parted how often nodes disagreed in the end.
 	required, parted int
 }
@@ -99,7 +102,15 @@ func (a *durableAudit) addMismatch(c *allowed.Check, always, owed allowed.Horizo
 	if mayBeDelayed && a.excused.Excuse(v, of, evidence) {
 		return
 	}
-	a.wrong.Add(v, id, "%s", why)
+	m := mismatchOf(c, a.wrong.Add(v, id, "%s", why))
+	switch {
+	case mayBeDelayed || c.Second != nil || c.Invented():
+	case v.Linearizable():
+		m.Impossible = incident.StaleRead
+	default:
+		m.Impossible = "lacked an acknowledged write, but showed a later one"
+	}
+	a.mismatches = append(a.mismatches, m)
 }
 
 // checkAgreement finds the nodes that kept listing an instance differently, with no fault or write in
@@ -119,7 +130,9 @@ func (a *durableAudit) checkAgreement(in history.Input) {
 			a.excused.Count(tolerance.Case{Tolerance: name, ID: d.ID}, d.Evidence())
 		} else {
 			a.parted++
-			a.wrong.Verdict.Evidence = append(a.wrong.Verdict.Evidence, d.Evidence())
+			v := a.wrong.Verdict
+			v.Evidence = append(v.Evidence, d.Evidence())
+			v.Incidents = append(v.Incidents, incident.OfDifference(in, d, false, facts.BoundSync, d.Evidence()))
 		}
 	}
 }
@@ -130,7 +143,12 @@ func (a *durableAudit) word(in history.Input, result verdict.Verdict) verdict.Ve
 	acknowledged := persistent.AcknowledgedWrites()
 	writes, ids := persistent.ByInstance()
 	judged, unheard := seenInTheEnd(in, times, writes, ids)
+	onlyLate := !slices.ContainsFunc(result.Incidents, func(i verdict.Incident) bool { return i.Kind != verdict.Late })
 	switch {
+	case a.wrong.Lists > 0 && onlyLate:
+		return conclude.Violated(result, verdict.CauseWrongData,
+			"nodes showed acknowledged writes late, in %s, and then caught up",
+			words.Counted(len(a.wrong.Reported), "case"))
 	case a.wrong.Lists > 0:
 		return conclude.Violated(result, verdict.CauseWrongData,
 			"nodes contradict acknowledged writes, in %s", words.Counted(len(a.wrong.Reported), "case"))

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"muster/checker/internal/allowed"
-	"muster/checker/internal/conclude"
 	"muster/checker/internal/history"
 	"muster/internal/base/facts"
 	"muster/internal/base/words"
@@ -14,9 +13,8 @@ import (
 
 // checkNamespaces compares the lists of namespaces in the majority with the writes that they can reflect. It returns
 // how often a namespace was rightly listed or absent. It ignores namespaces that no client of the run wrote.
-func checkNamespaces(
-	m *allowed.Model, in history.Input, wrong *conclude.WrongViews, coverage *conclude.Counter,
-) (right int) {
+func (a *serviceAudit) checkNamespaces() (right int) {
+	m, in := a.m, a.in
 	var writes []facts.Action
 	var lists []*model.Operation
 	for _, o := range in.Operations() {
@@ -24,7 +22,7 @@ func checkNamespaces(
 		switch isWrite := call == model.CreateNamespace || call == model.DeleteNamespace; {
 		case isWrite && phase != model.Fail:
 			writes = append(writes, history.ActionOf(o))
-		case call == model.ListNamespaces && phase == model.OK && coverage.Count(m.Current(history.ViewOf(o))):
+		case call == model.ListNamespaces && phase == model.OK && a.coverage.Count(m.Current(history.ViewOf(o))):
 			lists = append(lists, o)
 		}
 	}
@@ -41,13 +39,16 @@ func checkNamespaces(
 			case unwritten && !listed:
 			case slices.ContainsFunc(possible, explains):
 				right++
+				a.addRight(v, scope)
 			case len(possible) == 0:
-				wrong.AddOfService(v, scope, "lists the namespace %s, but nobody had created it yet", id)
+				a.addWrong(v, scope, "lists the namespace %s, but nobody had created it yet", id)
 			case listed:
-				wrong.AddOfService(v, scope, "lists the namespace %s, but %s deleted it at %s",
+				a.addStale(v, scope, possible[len(possible)-1].Returned,
+					"lists the namespace %s, but %s deleted it at %s",
 					id, possible[0].Client, words.Seconds(possible[0].Returned))
 			default:
-				wrong.AddOfService(v, scope, "does not list the namespace %s, but %s created it at %s",
+				a.addStale(v, scope, possible[len(possible)-1].Returned,
+					"does not list the namespace %s, but %s created it at %s",
 					id, possible[0].Client, words.Seconds(possible[0].Returned))
 			}
 		}

@@ -9,6 +9,7 @@ import (
 	"muster/checker/internal/allowed"
 	"muster/checker/internal/conclude"
 	"muster/checker/internal/history"
+	"muster/checker/internal/incident"
 	"muster/checker/internal/reach"
 	"muster/checker/internal/tolerance"
 	"muster/internal/base/facts"
@@ -45,6 +46,8 @@ func judgeProbes(in history.Input, coverage *conclude.Counter, excused *toleranc
 		id facts.InstanceID
 		facts.Span
 	}
+	var delays incident.Tracker[conclude.InstanceAtNode]
+	var mismatches []incident.Mismatch
 	downs, ups, healthy := map[noticed]bool{}, map[noticed]bool{}, 0
 	for _, s := range p.servers {
 		for _, v := range views[s.ID.Service] {
@@ -59,10 +62,12 @@ func judgeProbes(in history.Input, coverage *conclude.Counter, excused *toleranc
 			switch {
 			case !mustBeDown && !mustBeUp:
 			case !listed:
-				wrong.Add(v, s.ID, "does not list %s at %s, which nobody deregistered", s.ID.Key,
+				e := wrong.Add(v, s.ID, "does not list %s at %s, which nobody deregistered", s.ID.Key,
 					words.Seconds(v.Answered))
-			case v.Next(s.ID.Key, v.Next(s.ID.Key, 0)+1) < len(v.Listed):
-				wrong.Add(v, s.ID, "lists %s twice at %s", s.ID.Key, words.Seconds(v.Answered))
+				mismatches = append(mismatches, incident.Mismatch{View: v, ID: s.ID, Evidence: e})
+			case v.ListsTwice(s.ID.Key):
+				e := wrong.Add(v, s.ID, "lists %s twice at %s", s.ID.Key, words.Seconds(v.Answered))
+				mismatches = append(mismatches, incident.Mismatch{View: v, ID: s.ID, Evidence: e})
 			case mustBeDown && !p.unprotected(s, v):
 			case mustBeDown && instance.Healthy:
 				why = fmt.Sprintf("although its server has been down since %s", words.Seconds(gone.From))
@@ -75,10 +80,15 @@ func judgeProbes(in history.Input, coverage *conclude.Counter, excused *toleranc
 			case mustBeUp:
 				healthy++
 			}
+			at := conclude.InstanceAtNode{ID: s.ID, Node: v.Node}
+			if listed && instance.Healthy == facts.Within(s.Up, v.Asked, v.Answered) {
+				delays.Right(at, v.Answered)
+			}
 			if why != "" {
-				health := "unhealthy"
+				health, deadline := "unhealthy", incident.After(in, "it came up", back.From, facts.BoundProbedUp)
 				if instance.Healthy {
-					health = "healthy"
+					health, deadline = "healthy", incident.After(in, "it went down", gone.From, facts.BoundProbedDown)
+					deadline.Bound.Limit = down
 				}
 				text := fmt.Sprintf("lists %s as %s at %s, %s", s.ID.Key, health, words.Seconds(v.Answered), why)
 				// If all checks fail, the protect threshold shows every instance as healthy.
@@ -86,11 +96,12 @@ func judgeProbes(in history.Input, coverage *conclude.Counter, excused *toleranc
 				if name := excused.Find(v); name != "" && likeFailedChecks {
 					excused.Count(tolerance.Case{Tolerance: name, ID: s.ID}, conclude.ViewEvidence(v, s.ID, "%s", text))
 				} else {
-					wrong.Add(v, s.ID, "%s", text)
+					delays.BehindOrUndone(at, deadline, "listed a server as "+health, wrong.Add(v, s.ID, "%s", text))
 				}
 			}
 		}
 	}
+	result.Incidents = append(delays.Incidents(), incident.OfLists(in, mismatches)...)
 	switch {
 	case wrong.Lists > 0:
 		return conclude.Violated(result, verdict.CauseWrongData, "the wrong health is shown in %s",

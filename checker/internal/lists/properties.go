@@ -8,6 +8,7 @@ import (
 	"muster/checker/internal/allowed"
 	"muster/checker/internal/conclude"
 	"muster/checker/internal/history"
+	"muster/checker/internal/incident"
 	"muster/checker/internal/reach"
 	"muster/internal/base/verdict"
 	"muster/internal/base/words"
@@ -37,7 +38,7 @@ func judgeChecks(
 	in history.Input, v verdict.Verdict, word func(*tally, *classes, history.Input, verdict.Verdict) verdict.Verdict,
 ) verdict.Verdict {
 	t, all := tallyOf(in, v.Property)
-	v.Evidence = slices.Clone(t.verdict.Evidence)
+	v.Evidence, v.Incidents = slices.Clone(t.verdict.Evidence), incident.OfLists(in, t.mismatches)
 	slices.SortStableFunc(v.Evidence, func(a, b verdict.Evidence) int { return cmp.Compare(a.T, b.T) })
 	v = word(t, all, in, v)
 	if t.AnyHealth > 0 && v.Outcome == verdict.Holds && reach.Of(in).Sync(in.End()) >= in.Bounds.UnhealthyAfter {

@@ -4,12 +4,16 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
+	"muster/checker/internal/allowed"
 	"muster/checker/internal/compare"
 	"muster/checker/internal/conclude"
 	"muster/checker/internal/history"
+	"muster/checker/internal/incident"
 	"muster/checker/internal/reach"
 	"muster/checker/internal/tolerance"
+	"muster/internal/base/facts"
 	"muster/internal/base/verdict"
 	"muster/internal/base/words"
 )
@@ -22,6 +26,9 @@ import (
 //	subscriber   a a a a a a b b b b b b b b
 //	                     |<-->| at most Bounds.Push
 //
+// If the system promises no time and the scenario sets none, a late subscriber is only counted. A wrong or a stuck one
+// is still a violation.
+//
 // It cannot see a push that is missed if the next one follows in time, nor a wrong list that begins and ends between
 // two polls of its nodes.
 func Pushed(_ context.Context, in history.Input) verdict.Verdict {
@@ -30,15 +37,41 @@ func Pushed(_ context.Context, in history.Input) verdict.Verdict {
 		"A subscriber's list differs for at most %s from the list on which its nodes agree, once it has reached them "+
 			"for %s.",
 		words.Bound(limit), words.Bound(in.Bounds.Converge))}
+	timed := !in.Traits().UntimedPushes || in.Bounds.Push > 0
+	if !timed {
+		result.Guarantee = fmt.Sprintf(
+			"A subscriber gets only what was written, and does not end with a list that has "+
+				"differed from its nodes' for more than %s. The system promises no time, so a delay is only measured.",
+			words.Bound(in.Bounds.Sync))
+	}
 	found := compare.Subscribers(in, limit)
 
 	excused := tolerance.For[tolerance.Disagreement](in, verdict.Pushed, "wrong list")
 	wrong := map[*history.Subscription]bool{}
+	add := func(s *history.Subscription, i verdict.Incident, e verdict.Evidence) {
+		if !wrong[s] {
+			wrong[s], result.Evidence = true, append(result.Evidence, e)
+		}
+		result.Incidents = append(result.Incidents, i)
+	}
+	late := map[*history.Subscription]bool{}
 	for _, d := range found.Differences {
-		if !wrong[d.Of] &&
-			!excusePush(excused, tolerance.Disagreement{Difference: d.Difference, TooLong: found.TooLong}) {
-			wrong[d.Of] = true
-			result.Evidence = append(result.Evidence, d.Evidence())
+		if excusePush(excused, tolerance.Disagreement{Difference: d.Difference, TooLong: found.TooLong}) {
+			continue
+		}
+		evidence := d.Evidence()
+		d.Nodes[0] = d.Node
+		i := incident.OfDifference(in, d.Difference, d.Of.Ephemeral, facts.BoundPush, evidence)
+		stuck := i.Kind == verdict.Stuck && d.Span.Length() > reach.Of(in).Sync(d.Span.From)
+		if timed || stuck || i.Kind == verdict.Wrong {
+			add(d.Of, i, evidence)
+		} else {
+			late[d.Of] = true
+		}
+	}
+	for _, s := range in.Subscriptions() {
+		if evidence, invented := inventedPush(in, s); invented {
+			add(s, incident.Of(verdict.Wrong, evidence), evidence)
 		}
 	}
 
@@ -48,7 +81,35 @@ func Pushed(_ context.Context, in history.Input) verdict.Verdict {
 			coverage.Count(found.Judged[s])
 		}
 	}
-	return coverage.AddTo(excused.AddTo(concludePushed(in, result, found, len(wrong))))
+	result = unpromisedDelay.AddTo(concludePushed(in, result, found, len(wrong)), len(late), "subscription")
+	return coverage.AddTo(excused.AddTo(result))
+}
+
+var unpromisedDelay = conclude.Exemption{
+	Name: "unpromised-delay", Text: "with a delay that no promise limits (see the figure change_delay)",
+}
+
+// inventedPush returns the first push of an entry that nobody wrote and no node listed, however soon another follows.
+func inventedPush(in history.Input, s *history.Subscription) (e verdict.Evidence, found bool) {
+	var checks []allowed.Check
+	for _, push := range s.Pushes {
+		checks = allowed.Of(in).ChecksOf(push, s.Ephemeral, checks)
+		for n := range checks {
+			c := &checks[n]
+			if c.Shown == nil || c.Allowed.Explain(c.Shown) || !c.Invented() {
+				continue
+			}
+			id := c.Instance.ID
+			fromNode := func(v facts.View) bool {
+				return v.Service == id.Service && !v.Pushed() && facts.Showing(v, id.Key) == facts.Showing(push, id.Key)
+			}
+			if !slices.ContainsFunc(in.Record(s.Ephemeral).Views, fromNode) {
+				return conclude.ViewEvidence(push, id, "was pushed %s with %s, which nobody had written", id.Key,
+					history.Look(push, id.Key)), true
+			}
+		}
+	}
+	return e, false
 }
 
 // concludePushed words the verdict. wrong counts the subscriptions that violate the property.
@@ -57,6 +118,9 @@ func concludePushed(
 ) verdict.Verdict {
 	all, judged, limit := in.Subscriptions(), found.Judged, found.Limit
 	switch {
+	case wrong > 0 && len(found.Differences) == 0:
+		result = conclude.Violated(result, verdict.CauseWrongData, "%s of %d got an instance that nobody had written",
+			words.Counted(wrong, "subscription"), len(all))
 	case wrong > 0:
 		result = conclude.Violated(result, verdict.CauseStale, "%s of %d held a wrong list for longer than %s",
 			words.Counted(wrong, "subscription"), len(all), words.Bound(limit))

@@ -4,10 +4,12 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"muster/checker/internal/allowed"
 	"muster/checker/internal/conclude"
 	"muster/checker/internal/history"
+	"muster/checker/internal/incident"
 	"muster/checker/internal/reach"
 	"muster/checker/internal/tolerance"
 	"muster/internal/base/facts"
@@ -28,7 +30,8 @@ func Services(_ context.Context, in history.Input) verdict.Verdict {
 			"Namespaces are listed from their creation to their deletion, within the same bounds.",
 		words.Bound(in.Bounds.Sync), words.Bound(in.Bounds.EmptyService))}
 	m := allowed.Of(in)
-	a := &serviceAudit{m: m, coverage: conclude.Counting("list"), wrong: conclude.WrongViews{Verdict: &result}}
+	a := &serviceAudit{
+		in: in, m: m, coverage: conclude.Counting("list"), wrong: conclude.WrongViews{Verdict: &result}}
 	a.rules, a.excused = tolerance.Widenings(in, verdict.Services, "service")
 	for _, o := range in.Operations() {
 		switch o.Invoked.Call {
@@ -40,7 +43,7 @@ func Services(_ context.Context, in history.Input) verdict.Verdict {
 	}
 	for _, service := range m.Names {
 		if first, second := m.Services[service].CreatedTwice(); second != nil {
-			a.wrong.AddOfService(facts.View{
+			a.addWrong(facts.View{
 				Node: second.Node, Client: second.Client, Op: second.Op, Answered: second.Returned,
 			},
 				service, "let %s create %s, which %s had created at %s",
@@ -48,15 +51,18 @@ func Services(_ context.Context, in history.Input) verdict.Verdict {
 		}
 	}
 	a.wrongServices = a.wrong.Lists
-	a.namespaces = checkNamespaces(m, in, &a.wrong, &a.coverage)
+	a.namespaces = a.checkNamespaces()
 	a.wrongNamespaces = a.wrong.Lists - a.wrongServices
-	checkSwitch(m, in, &a.wrong, &a.coverage)
+	a.checkSwitch()
+	result.Incidents = append(result.Incidents, a.delays.Incidents()...)
 	return a.coverage.AddTo(a.excused.AddTo(a.word(result)))
 }
 
 // serviceAudit counts the right, excused and wrong answers about services.
 type serviceAudit struct {
+	in       history.Input
 	m        *allowed.Model
+	delays   incident.Tracker[serviceRead]
 	coverage conclude.Counter
 	wrong    conclude.WrongViews
 	// rules are the tolerances for a missing instance.
@@ -100,6 +106,32 @@ func (a *serviceAudit) excusesAbsence(service model.Service, v facts.View) bool 
 	return last >= 0
 }
 
+// serviceRead identifies one node's answers to one call about a service, a namespace or the switch.
+type serviceRead struct {
+	call  model.Call
+	node  string
+	about model.Service
+}
+
+func (a *serviceAudit) addRight(v facts.View, about model.Service) {
+	a.delays.Right(serviceRead{v.Call, v.Node, about}, v.Asked)
+}
+
+// addStale counts an answer that misses a write, which was acknowledged at the given time.
+func (a *serviceAudit) addStale(
+	v facts.View, about model.Service, written time.Duration, format string, arguments ...any,
+) {
+	deadline := incident.After(a.in, "a write", written, facts.BoundSync).OrRecovery(a.in, v.Asked)
+	a.delays.BehindOrUndone(serviceRead{v.Call, v.Node, about}, deadline, "served old services or settings",
+		a.wrong.AddOfService(v, about, format, arguments...))
+}
+
+// addWrong counts an answer that no delay explains.
+func (a *serviceAudit) addWrong(v facts.View, about model.Service, format string, arguments ...any) {
+	e := a.wrong.AddOfService(v, about, format, arguments...)
+	a.wrong.Verdict.Incidents = append(a.wrong.Verdict.Incidents, incident.Of(verdict.Wrong, e))
+}
+
 // checkRead checks a list or a description of services, if it comes from a stable majority.
 func (a *serviceAudit) checkRead(o *model.Operation) {
 	m, v := a.m, history.ViewOf(o)
@@ -110,13 +142,18 @@ func (a *serviceAudit) checkRead(o *model.Operation) {
 	case o.Completed.Phase != model.OK:
 		refused := o.Completed.Status != 0 // a request without an answer is for Available
 		if refused && s != nil && m.Exists(s, v) != "" && !a.excusesAbsence(v.Service, v) {
-			a.wrong.AddOfService(v, v.Service, "does not describe the service, but %s: %s",
+			a.addStale(v, v.Service, m.LastDue(v.Service, v.Asked), "does not describe the service, but %s: %s",
 				m.Exists(s, v), o.Completed.Error)
 		}
 	case o.Invoked.Call == model.DescribeService:
 		a.described++
-		if why := s.WrongSettings(o.Completed.Settings, v.During()); why != "" {
-			a.wrong.AddOfService(v, v.Service, "%s", why)
+		switch why := s.WrongSettings(o.Completed.Settings, v.During()); {
+		case why == "":
+			a.addRight(v, v.Service)
+		case s.WrongSettings(o.Completed.Settings, facts.Span{To: v.Answered}) != "": // it never had these settings
+			a.addWrong(v, v.Service, "%s", why)
+		default:
+			a.addStale(v, v.Service, m.LastDue(v.Service, v.Asked), "%s", why)
 		}
 	default:
 		a.checkList(v, o.Completed.Names)
@@ -134,16 +171,25 @@ func (a *serviceAudit) checkList(v facts.View, names []string) {
 		exists, ended := m.Exists(s, v), m.Ended(s, v.During())
 		switch {
 		case at >= 0 && slices.Contains(names[at+1:], service.Name):
-			a.wrong.AddOfService(v, service, "lists the service %s twice", service)
+			a.addWrong(v, service, "lists the service %s twice", service)
 		case at < 0 && exists != "" && a.excusesAbsence(service, v):
 		case at < 0 && exists != "":
-			a.wrong.AddOfService(v, service, "does not list the service %s, but %s", service, exists)
+			a.addStale(v, service, m.LastDue(service, v.Asked), "does not list the service %s, but %s", service, exists)
 		case at >= 0 && ended != "":
-			a.wrong.AddOfService(v, service, "lists the service %s, but %s", service, ended)
+			bound := facts.BoundSync
+			if len(s.Instances) > 0 {
+				bound = facts.BoundEmptyService
+			}
+			a.delays.BehindOrUndone(serviceRead{v.Call, v.Node, service},
+				incident.After(a.in, "its last write", m.LastDue(service, v.Asked), bound),
+				"listed a service that had ended",
+				a.wrong.AddOfService(v, service, "lists the service %s, but %s", service, ended))
 		case exists != "":
 			a.found++
+			a.addRight(v, service)
 		case ended != "":
 			a.gone++
+			a.addRight(v, service)
 		}
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"muster/checker/internal/allowed"
-	"muster/checker/internal/conclude"
 	"muster/checker/internal/history"
 	"muster/internal/base/facts"
 	"muster/internal/base/words"
@@ -14,7 +13,8 @@ import (
 
 // checkSwitch compares the reads of a switch in the majority with the writes that they can reflect. The clients of a
 // run use one switch only.
-func checkSwitch(m *allowed.Model, in history.Input, wrong *conclude.WrongViews, coverage *conclude.Counter) {
+func (a *serviceAudit) checkSwitch() {
+	m, in := a.m, a.in
 	var writes []facts.Action
 	for _, o := range in.Operations() {
 		if o.Invoked.Call == model.SetSwitch && o.Invoked.Settings != nil && o.Completed.Phase != model.Fail {
@@ -29,12 +29,17 @@ func checkSwitch(m *allowed.Model, in history.Input, wrong *conclude.WrongViews,
 		v, shown := history.ViewOf(o), o.Completed.Settings.Metadata
 		possible, unwritten := written.Possible(allowed.Reading{Span: v.During()})
 		explains := func(w *facts.Action) bool { return maps.Equal(w.Settings.Metadata, shown) }
-		if !coverage.Count(m.Current(v)) || unwritten || slices.ContainsFunc(possible, explains) {
+		if !a.coverage.Count(m.Current(v)) {
+			continue
+		}
+		if unwritten || slices.ContainsFunc(possible, explains) {
+			a.addRight(v, model.Service{})
 			continue
 		}
 		last := possible[0]
 		for _, name := range slices.Sorted(maps.Keys(shown)) {
-			wrong.AddOfService(v, model.Service{}, "has the switch %s at %s, but %s set it to %s at %s",
+			a.addStale(v, model.Service{}, possible[len(possible)-1].Returned,
+				"has the switch %s at %s, but %s set it to %s at %s",
 				name, shown[name], last.Client, last.Settings.Metadata[name], words.Seconds(last.Returned))
 		}
 	}

@@ -73,3 +73,8 @@ func (g *Groups) findHorizons() {
 		}
 	}
 }
+
+// Restarted reports whether a node has started during a period.
+func (g *Groups) Restarted(node int, period facts.Span) bool {
+	return !g.Always(period, func(e *Epoch) bool { return e.From <= period.From || !e.Started.Has(node) })
+}

@@ -9,6 +9,7 @@ import (
 
 	"muster/checker/internal/conclude"
 	"muster/checker/internal/history"
+	"muster/checker/internal/incident"
 	"muster/checker/internal/reach"
 	"muster/checker/internal/tolerance"
 	"muster/internal/base/facts"
@@ -38,7 +39,7 @@ func Available(_ context.Context, in history.Input) verdict.Verdict {
 		words.Bound(in.Bounds.Converge))}
 	times, members := reach.TimesOf(in), reach.Survivors(in)
 	f := failures{
-		Groups: reach.Of(in), since: map[series]time.Duration{}, reported: map[series]bool{},
+		in: in, Groups: reach.Of(in), since: map[series]time.Duration{}, reported: map[series]bool{},
 		coverage: conclude.Counting("call"),
 		excused:  tolerance.For[*model.Operation](in, verdict.Available, "outage"),
 	}
@@ -66,7 +67,7 @@ func Available(_ context.Context, in history.Input) verdict.Verdict {
 			f.add(o) // otherwise the client ended it
 		}
 	}
-	result.Evidence = f.evidence
+	result.Evidence, result.Incidents = f.evidence, append(f.outages.Incidents(), f.misreads...)
 	idle := slices.DeleteFunc(slices.Clone(members), func(node string) bool { return served[node] })
 	var ending conclude.Doubt
 	if len(idle) > 0 || len(members) == 0 {
@@ -151,6 +152,10 @@ type failures struct {
 	// since holds when the first request was sent of each series that is failing.
 	since    map[series]time.Duration
 	reported map[series]bool
+	// outages follows the reported series until they succeed. misreads are the incidents of reportMisread.
+	in       history.Input
+	outages  incident.Tracker[series]
+	misreads []verdict.Incident
 	evidence []verdict.Evidence
 	coverage conclude.Counter
 	excused  *tolerance.Excuses[*model.Operation]
@@ -202,13 +207,17 @@ func (f *failures) add(o *model.Operation) {
 		since, failing := f.since[s]
 		switch period := (facts.Span{From: since, To: took.To}); {
 		case answered:
-			delete(f.since, s)
-			s.hasty = true
-			delete(f.since, s)
+			for _, s.hasty = range []bool{false, true} {
+				delete(f.since, s)
+				if f.reported[s] {
+					f.outages.Right(s, took.To)
+				}
+			}
 		case !owed:
+			f.outages.StillBehind(s, took.To)
 		case !failing || !f.owes(o, period):
 			f.since[s] = took.From
-		case took.From >= f.Latest(since, f.Bounds.Sync) && !f.reported[s]:
+		case took.From >= f.Latest(since, f.Bounds.Sync):
 			f.report(s, o, period)
 		}
 	}
@@ -288,5 +297,9 @@ func (f *failures) report(s series, o *model.Operation, period facts.Span) {
 		delete(f.since, s) // the tolerance does not excuse the beginning of a later outage
 		return
 	}
-	f.reported[s], f.evidence = true, append(f.evidence, e)
+	deadline := incident.After(f.in, "the first failure that no fault explains", period.From, facts.BoundSync)
+	f.outages.Behind(s, deadline, "failed requests", e)
+	if !f.reported[s] {
+		f.reported[s], f.evidence = true, append(f.evidence, e)
+	}
 }

@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"muster/checker/internal/history"
+	"muster/checker/internal/incident"
 	"muster/checker/internal/tolerance"
 	"muster/internal/base/facts"
 	"muster/internal/base/verdict"
@@ -29,5 +30,6 @@ func (f *failures) reportMisread(o *model.Operation) {
 	}
 	if !f.excused.Excuse(o, tolerance.Case{Client: e.Node}, e) && !f.reported[kind] {
 		f.reported[kind], f.evidence = true, append(f.evidence, e)
+		f.misreads = append(f.misreads, incident.Of(verdict.Wrong, e))
 	}
 }

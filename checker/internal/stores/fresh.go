@@ -9,6 +9,8 @@ import (
 
 	"muster/checker/internal/conclude"
 	"muster/checker/internal/history"
+	"muster/checker/internal/incident"
+	"muster/internal/base/facts"
 	"muster/internal/base/verdict"
 	"muster/internal/base/words"
 	"muster/model"
@@ -32,6 +34,8 @@ func Fresh(_ context.Context, in history.Input) verdict.Verdict {
 			writes[w.Key] = append(writes[w.Key], w)
 		}
 	}
+	type keyAtNode struct{ key, node string }
+	var delays incident.Tracker[keyAtNode]
 	var invented []verdict.Evidence
 	reads, stale, longest := 0, 0, time.Duration(0)
 	for _, read := range in.Operations() {
@@ -47,7 +51,9 @@ func Fresh(_ context.Context, in history.Input) verdict.Verdict {
 			}
 		}
 		missed := missedWrite(read, writes[key], log, in.Bounds.Sync)
+		of := keyAtNode{key, read.Completed.Node}
 		if missed == nil {
+			delays.Right(of, read.Completed.T)
 			continue
 		}
 		stale++
@@ -64,6 +70,12 @@ func Fresh(_ context.Context, in history.Input) verdict.Verdict {
 				read.Invoked.Client, key, words.Seconds(read.Completed.T), read.Completed.Data.Revision,
 				what, missed.Invoked.Client, words.Seconds(missed.Completed.T), words.Seconds(behind)),
 		})
+		delays.Behind(of, incident.After(in, "a write", missed.Completed.T, facts.BoundSync), "served old values",
+			result.Evidence[stale-1])
+	}
+	result.Incidents = delays.Incidents()
+	for _, e := range invented {
+		result.Incidents = append(result.Incidents, incident.Of(verdict.Wrong, e))
 	}
 	switch {
 	case stale > 0:

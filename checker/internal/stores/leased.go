@@ -9,6 +9,7 @@ import (
 
 	"muster/checker/internal/conclude"
 	"muster/checker/internal/history"
+	"muster/checker/internal/incident"
 	"muster/checker/internal/reach"
 	"muster/internal/base/facts"
 	"muster/internal/base/verdict"
@@ -35,6 +36,7 @@ func Leased(_ context.Context, in history.Input) verdict.Verdict {
 	leases, reads := leasesOf(in)
 	g, moved := reach.Of(in), history.Handovers(in, in.Bounds.Elect)
 	var kept, expired int
+	var delays incident.Tracker[*storeLease]
 	broken := map[leaseRule][]verdict.Evidence{}
 	for _, l := range leases {
 		reported := map[leaseRule]bool{}
@@ -69,12 +71,18 @@ func Leased(_ context.Context, in history.Input) verdict.Verdict {
 			alive := l.grant.Completed.T < read.Invoked.T && read.Completed.T < l.until
 			idle := facts.Span{From: since, To: read.Invoked.T}
 			dead := l.touched < since && g.Always(idle, (*reach.Epoch).HasStableMajority) && len(idle.Among(moved)) == 0
+			if found == 0 {
+				delays.Right(l, read.Completed.T)
+			}
 			switch {
 			case alive && found < all:
 				complain(leaseEarly, &read.Completed, "has lost keys, %s", promised+words.Seconds(l.until))
 			case dead && found > 0:
 				complain(leaseLate, &read.Completed, "still has keys, although nobody has renewed it since %s",
 					words.Seconds(l.touched))
+				deadline := incident.After(in, "its end", l.touched+l.grant.Invoked.Data.TTL, facts.BoundSync)
+				delays.Behind(l, deadline, "kept the keys of a lease", broken[leaseLate][len(broken[leaseLate])-1])
+				delays.StillBehind(l, read.Completed.T)
 			case found > 0 && ended != nil && ended.T < read.Invoked.T:
 				complain(leaseRevived, &read.Completed, "has keys, although it had ended by %s", words.Seconds(ended.T))
 			case found > 0 && found < all:
@@ -85,6 +93,10 @@ func Leased(_ context.Context, in history.Input) verdict.Verdict {
 				expired++
 			}
 		}
+	}
+	result.Incidents = delays.Incidents()
+	for _, e := range slices.Concat(broken[leaseEarly], broken[leaseDenied], broken[leaseRevived], broken[leaseTorn]) {
+		result.Incidents = append(result.Incidents, incident.Of(verdict.Wrong, e))
 	}
 	of := words.Counted(len(leases), "lease")
 	for _, rule := range []leaseRule{leaseEarly, leaseDenied, leaseLate, leaseRevived, leaseTorn} {

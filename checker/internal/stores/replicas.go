@@ -8,6 +8,7 @@ import (
 
 	"muster/checker/internal/conclude"
 	"muster/checker/internal/history"
+	"muster/checker/internal/incident"
 	"muster/checker/internal/reach"
 	"muster/internal/base/facts"
 	"muster/internal/base/verdict"
@@ -84,6 +85,9 @@ func ReplicasIdentical(_ context.Context, in history.Input) verdict.Verdict {
 				behind = append(behind, node)
 				complain(read, "although %s had reached revision %d at "+
 					"%s", other.Invoked.Node, ahead, words.Seconds(other.Completed.T))
+				deadline := incident.After(in, "the last fault", reach.TimesOf(in).Healed, facts.BoundConverge)
+				result.Incidents = append(result.Incidents, deadline.Missed("lagged behind another replica",
+					result.Evidence[len(behind)-1], read.Completed.T, false))
 				break
 			}
 		}

@@ -10,6 +10,7 @@ import (
 
 	"muster/checker/internal/conclude"
 	"muster/checker/internal/history"
+	"muster/checker/internal/incident"
 	"muster/checker/internal/reach"
 	"muster/internal/base/facts"
 	"muster/internal/base/verdict"
@@ -49,11 +50,12 @@ func Stored(_ context.Context, in history.Input) verdict.Verdict {
 	}
 	missing := map[*model.Operation]int{} // in how many of the last reads
 	judged, absent := 0, 0
+	var behind []verdict.Incident // the replicas that lack only their latest writes
 	for _, read := range last {
 		if read.Completed.Data.Absent {
 			absent++
 		}
-		finds, lacked := newFinding(read), 0
+		finds, lacked, holes := newFinding(read), 0, read.Completed.Data.Absent
 		for _, write := range writes {
 			if write.Completed.T > read.Invoked.T {
 				continue
@@ -62,6 +64,7 @@ func Stored(_ context.Context, in history.Input) verdict.Verdict {
 			if finds.lacks(write, log) {
 				missing[write]++
 				lacked++
+				holes = holes || finds.newest >= resultOf(write).Revision
 			}
 		}
 		if lacked > 0 {
@@ -69,6 +72,11 @@ func Stored(_ context.Context, in history.Input) verdict.Verdict {
 				T: read.Completed.T, Client: read.Invoked.Client, Op: read.Invoked.Op, Node: read.Completed.Node,
 				Text: foundIn(read, lacked),
 			})
+			if !holes {
+				deadline := incident.After(in, "the last fault", reach.TimesOf(in).Healed, facts.BoundConverge)
+				behind = append(behind, deadline.Missed("lacked acknowledged writes",
+					result.Evidence[len(result.Evidence)-1], read.Completed.T, false))
+			}
 		}
 	}
 	if len(missing) == 0 {
@@ -89,6 +97,7 @@ func Stored(_ context.Context, in history.Input) verdict.Verdict {
 		return conclude.Holds(result, "%s acknowledged, and all found in the final reads by %s",
 			words.Counted(len(writes), "write"), readersOf(last))
 	}
+	onlyBehind := len(behind) == len(result.Evidence) && len(reused) == 0
 	var lost []*model.Operation
 	everywhere := 0
 	for _, write := range writes {
@@ -110,6 +119,9 @@ func Stored(_ context.Context, in history.Input) verdict.Verdict {
 				"exist",
 			len(lost), len(writes), last[0].Invoked.Data.Store)
 	case everywhere == 0:
+		if onlyBehind {
+			result.Incidents = behind
+		}
 		return conclude.Violated(result, verdict.CauseDiverged,
 			"%d of %d acknowledged writes are missing at some nodes but not at others: the replicas have diverged",
 			len(lost), len(writes))
@@ -191,13 +203,15 @@ type finding struct {
 	values   map[keyValue]bool
 	keys     map[string]kv.Entry
 	answered time.Duration
+	// newest is the highest revision among the entries.
+	newest uint64
 }
 
 func newFinding(read *model.Operation) finding {
-	f := finding{map[keyValue]bool{}, map[string]kv.Entry{}, read.Completed.T}
+	f := finding{map[keyValue]bool{}, map[string]kv.Entry{}, read.Completed.T, 0}
 	for _, entry := range read.Completed.Data.Entries {
 		f.values[keyValue{entry.Key, entry.Value}] = true
-		f.keys[entry.Key] = entry
+		f.keys[entry.Key], f.newest = entry, max(f.newest, entry.Revision)
 	}
 	return f
 }

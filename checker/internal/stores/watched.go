@@ -11,7 +11,7 @@ import (
 
 	"muster/checker/internal/conclude"
 	"muster/checker/internal/history"
-	"muster/checker/internal/reach"
+	"muster/checker/internal/incident"
 	"muster/internal/base/facts"
 	"muster/internal/base/verdict"
 	"muster/internal/base/words"
@@ -98,10 +98,14 @@ func Watched(_ context.Context, in history.Input) verdict.Verdict {
 			}
 		}
 	}
+	for _, e := range result.Evidence {
+		result.Incidents = append(result.Incidents, incident.Of(verdict.Wrong, e))
+	}
 	for _, s := range silentWatchesOf(in, order, writes) {
 		end := *s.watch.began
 		end.T = s.until
 		complain(s.watch, &end, s.owed.Entry, breach{"live", "", "a watch falls silent although there is no fault"})
+		result.Incidents = append(result.Incidents, s.incident(in, order))
 	}
 	switch {
 	case len(broken) > 0:
@@ -232,58 +236,3 @@ type breach struct {
 func (b breach) subject() string { return path.Join(b.rule, b.way) }
 
 func (b breach) String() string { return b.text + " (" + b.rule + ")" }
-
-// silentWatch is a watch that failed to deliver an acknowledged write for too long.
-type silentWatch struct {
-	watch *watch
-	owed  *storeWrite
-	until time.Duration
-}
-
-// watchSetup is the time that a new watch gets before its silence counts.
-const watchSetup = time.Second
-
-// silentWatchesOf returns the watches that failed to deliver a write for longer than Bounds.Sync outside faults. If a
-// client resumes a watch and is still waiting for the same write, the times add up.
-func silentWatchesOf(in history.Input, watches []*watch, writes *writeLog) (found []silentWatch) {
-	times := reach.TimesOf(in)
-	troubled := reach.Of(in).Troubled() // the history need not say which node serves a watch
-	for _, cut := range times.Lossy {   // TCP may wait as long again before it retransmits
-		troubled = append(troubled, facts.Span{From: cut.From, To: cut.To + min(cut.Length(), reach.LongestBackoff)})
-	}
-	last, waited := map[string]silentWatch{}, map[string]time.Duration{} // by client
-	for _, w := range watches {
-		client, s := w.began.Client, silentWatch{w, w.owed(writes), min(w.ended, times.End)}
-		if before := last[client]; before.owed != s.owed || before.until > w.began.T {
-			waited[client] = 0
-		}
-		last[client] = s
-		if s.owed == nil {
-			continue
-		}
-		from := max(w.began.T+watchSetup, w.delivered, s.owed.Completed.T)
-		excused := facts.Joined(slices.Concat(troubled, reach.Of(in).Absences(w.began.Node)))
-		for _, calm := range (facts.Span{From: from, To: s.until}).Without(excused) {
-			waited[client] += calm.Length()
-		}
-		if waited[client] > max(reach.Of(in).Sync(from), reach.Of(in).Sync(s.until)) {
-			found = append(found, s)
-		}
-	}
-	return found
-}
-
-// owed returns the first acknowledged write that a finished watch has not reached, or nil.
-func (w *watch) owed(writes *writeLog) *storeWrite {
-	first, _ := slices.BinarySearch(writes.revisions, max(w.asked.Revision, w.last+1, w.progress+1))
-	for _, revision := range writes.revisions[first:] {
-		for _, write := range writes.byRevision[revision] {
-			// A watch without a revision begins whenever the server sets it up.
-			asked := w.asked.Revision > 0 || w.last > 0 || write.Invoked.T > w.began.T+watchSetup
-			if asked && write.acknowledged() && w.covers(write.Key) {
-				return write
-			}
-		}
-	}
-	return nil
-}

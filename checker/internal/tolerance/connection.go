@@ -54,7 +54,7 @@ func addStranded(c *allowed.Check, s *allowed.States) {
 		return closing || stranded.Contains(c.Groups.Asked(a))
 	})
 	viewer, known := c.Groups.Numbers[c.List.Node]
-	if known && !restarted(c.Groups, viewer, facts.Span{To: c.List.Answered}) {
+	if known && !c.Groups.Restarted(viewer, facts.Span{To: c.List.Answered}) {
 		cutOff.Set(viewer, false) // after a restart it may have loaded a peer's copy of its own connection
 	}
 	whole := c.Groups.Periods(func(e *reach.Epoch) bool { return e.Calm && e.Running == e.Members })
@@ -82,13 +82,13 @@ func strandedAt(g *reach.Groups, v facts.View, actions []facts.Action) (cutOff, 
 		case known && a.Call == model.Register && !found:
 			registered[node] = a.Invoked
 		case known && a.Call == model.Deregister && a.Acknowledged() && g.Due(a) <= v.Asked &&
-			!restarted(g, node, facts.Span{From: since, To: a.Invoked}) &&
+			!g.Restarted(node, facts.Span{From: since, To: a.Invoked}) &&
 			g.Always(facts.Span{From: a.Invoked, To: g.Due(a)}, linked):
 			delete(registered, node)
 		}
 	}
 	for node, since := range registered {
-		restarted := restarted(g, node, facts.Span{From: since, To: v.Answered})
+		restarted := g.Restarted(node, facts.Span{From: since, To: v.Answered})
 		cutOff.Set(node, !g.Always(v.During(), func(e *reach.Epoch) bool {
 			accountedFor := !restarted || e.Reach[node] == e.Members
 			return e.Settled[node].Contains(origins.Union(reach.SetOf(node))) && e.Settled[node] == e.Reach[node] &&
@@ -99,11 +99,6 @@ func strandedAt(g *reach.Groups, v facts.View, actions []facts.Action) (cutOff, 
 		}))
 	}
 	return cutOff, unserved
-}
-
-// restarted reports whether a node has started during a period.
-func restarted(g *reach.Groups, node int, period facts.Span) bool {
-	return !g.Always(period, func(e *reach.Epoch) bool { return e.From <= period.From || !e.Started.Has(node) })
 }
 
 // divergedConnection is the rule of StaleConnection for nodes that disagree. Only the node of a connection repairs the

@@ -63,6 +63,11 @@ func (v *View) Entry(key model.InstanceKey) *model.Instance {
 	return nil
 }
 
+// ListsTwice reports whether an instance has several entries.
+func (v *View) ListsTwice(key model.InstanceKey) bool {
+	return v.Next(key, v.Next(key, 0)+1) < len(v.Listed)
+}
+
 // During returns the period in which a view was taken.
 func (v View) During() Span { return Span{v.Asked, v.Answered} }
 

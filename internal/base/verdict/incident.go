@@ -1,6 +1,64 @@
 package verdict
 
-import "time"
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	"muster/internal/base/words"
+)
+
+// IncidentKind says whether a delay explains an incident, and whether it ended.
+type IncidentKind string
+
+// The kinds of incident, from the worst.
+const (
+	// Wrong: no delay explains it, as with a value that nobody wrote, a write that was undone or an early expiry.
+	Wrong IncidentKind = "wrong"
+	// Stuck: a viewer was still out of date when it was last seen.
+	Stuck IncidentKind = "stuck"
+	// Late: a viewer was out of date beyond a bound, and then right.
+	Late IncidentKind = "late"
+)
+
+// Incident is a series of mismatches that belong together: they have one kind, the same viewers and overlapping times.
+type Incident struct {
+	Kind IncidentKind `json:"kind"`
+	// Properties are those that it violates.
+	Properties []Property `json:"properties"`
+	// Viewers are the nodes or subscribers that showed it, as far as they are known.
+	Viewers []string `json:"viewers,omitempty"`
+	// From is the time of its first mismatch. To is when the viewers were right again, or else were last seen.
+	From time.Duration `json:"from_ns"`
+	To   time.Duration `json:"to_ns"`
+	// What follows the viewers in a sentence: "served old persistent instances". It is empty if Evidence says all.
+	What string `json:"what,omitempty"`
+	// Duration is how long the worst case took if the incident is late, and how long muster waited if it is stuck. It
+	// counts from the event that After names, such as "the heal".
+	Duration time.Duration `json:"duration_ns,omitempty"`
+	After    string        `json:"after,omitempty"`
+	// Bound is the limit that a late incident exceeds. It is nil for the other kinds.
+	Bound *Bound `json:"bound,omitempty"`
+	// Evidence is the first mismatch of the worst case.
+	Evidence Evidence `json:"evidence"`
+}
+
+// String describes the incident in one or two sentences, without its kind and its properties.
+func (i Incident) String() string {
+	who := cmp.Or(words.ListOf(i.Viewers), "A node")
+	switch {
+	case i.What == "":
+		return fmt.Sprintf("At %s: %s.", words.Tenths(i.Evidence.T), strings.TrimSuffix(i.Evidence.Text, "."))
+	case i.Kind == Stuck:
+		return fmt.Sprintf("%s still %s when last seen at %s, %s after %s.",
+			who, i.What, words.Tenths(i.To), words.Tenths(i.Duration), i.After)
+	case i.Bound != nil:
+		return fmt.Sprintf("%s %s until %s after %s, and had recovered by %s. %s",
+			who, i.What, words.Tenths(i.Duration), i.After, words.Tenths(i.To), i.Bound)
+	}
+	return fmt.Sprintf("%s %s, first at %s.", who, i.What, words.Tenths(i.From))
+}
 
 // Bound is a time limit, with its source.
 type Bound struct {
@@ -20,3 +78,17 @@ const (
 	OriginSystem  Origin = "system"
 	OriginDefault Origin = "default"
 )
+
+// String states the bound in a sentence.
+func (b Bound) String() string {
+	source := "muster's default for bounds." + b.Name + ", not a promise of the system"
+	switch {
+	case b.Name == "":
+		return "muster requires a node that restarts to be up to date from its first answer."
+	case b.Origin == OriginFile:
+		source = "bounds." + b.Name + " in the scenario file"
+	case b.Origin == OriginSystem:
+		source = "the system's promise for bounds." + b.Name
+	}
+	return fmt.Sprintf("The limit is %s: %s.", words.Bound(b.Limit), source)
+}

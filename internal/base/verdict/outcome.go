@@ -45,6 +45,8 @@ type Verdict struct {
 	// Subject distinguishes violations with one cause: the assertion that failed, the function that leaks, or the rules
 	// that a watch broke. Most causes need none.
 	Subject string `json:"subject,omitempty"`
+	// Incidents group the mismatches of a violated property, the worst kind first. Older builds wrote none.
+	Incidents []Incident `json:"incidents,omitempty"`
 	// Evidence holds the first few places to look.
 	Evidence []Evidence `json:"evidence,omitempty"`
 	// Wording is Reason with counts and names replaced by ellipses. It identifies the kind of a violation that has no

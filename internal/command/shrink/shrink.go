@@ -138,7 +138,7 @@ func (s *reduction) progress(what string) {
 }
 
 // sameFailure reports whether two verdicts have the same signature.
-func sameFailure(a, b checker.Verdict) bool { return signature.Of(a) == signature.Of(b) }
+func sameFailure(a, b checker.Verdict) bool { return signature.Of(a).Matches(signature.Of(b)) }
 
 // sizeOf describes a scenario's size.
 func sizeOf(s scenarios.Scenario) string {

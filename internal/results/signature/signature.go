@@ -19,6 +19,16 @@ type Signature struct {
 	Outcome  checker.Outcome
 	// Kind tells failures of one property apart. It omits counts, times, addresses and names.
 	Kind string
+	// Incident is the worst kind among the verdict's incidents. It is empty if there are none, as in older builds.
+	Incident checker.IncidentKind `json:",omitempty"`
+}
+
+// Matches is like == for signatures that an older build may have stored: one without an Incident matches any.
+func (s Signature) Matches(other Signature) bool {
+	if s.Incident == "" || other.Incident == "" {
+		s.Incident = other.Incident
+	}
+	return s == other
 }
 
 // Of returns a verdict's signature. Its Kind is the verdict's cause and subject, so it does not depend on the words of
@@ -33,7 +43,11 @@ func Of(v checker.Verdict) Signature {
 	case v.Subject != "":
 		kind += ": " + v.Subject
 	}
-	return Signature{v.Property, v.Outcome, kind}
+	s := Signature{Property: v.Property, Outcome: v.Outcome, Kind: kind}
+	if len(v.Incidents) > 0 {
+		s.Incident = v.Incidents[0].Kind
+	}
+	return s
 }
 
 // OfText returns the signature that builds without causes gave a verdict. Its Kind is the checker's wording where that
@@ -44,7 +58,7 @@ func OfText(v checker.Verdict) Signature {
 		_, text := FirstEvidence(run.Run{}, v)
 		kind = normalize(text)
 	}
-	return Signature{v.Property, v.Outcome, kind}
+	return Signature{Property: v.Property, Outcome: v.Outcome, Kind: kind}
 }
 
 // OfEarlyEnd returns the signature of a run that ended early or was never judged.

@@ -1,0 +1,45 @@
+package checker
+
+import (
+	"muster/checker/internal/incident"
+	"muster/internal/base/verdict"
+)
+
+// Incident is a series of mismatches that belong together. It has one Kind, and says which Properties its Viewers
+// violated From when To when. A late one has a Duration and a Bound. Its String method describes it.
+type Incident = verdict.Incident
+
+// IncidentKind says whether a delay explains an incident, and whether it ended.
+type IncidentKind = verdict.IncidentKind
+
+// The kinds of incident, from the worst.
+const (
+	// Wrong: no delay explains it, as with a value that nobody wrote, a write that was undone or an early expiry.
+	Wrong = verdict.Wrong
+	// Stuck: a viewer was still out of date when it was last seen.
+	Stuck = verdict.Stuck
+	// Late: a viewer was out of date beyond a bound, and then right.
+	Late = verdict.Late
+)
+
+// Bound is the limit that a late incident exceeds: its Name in a scenario file, its Limit and its Origin.
+type Bound = verdict.Bound
+
+// Origin says who has set a bound.
+type Origin = verdict.Origin
+
+// The origins: the scenario's file, a promise of the system under test, or muster's default.
+const (
+	OriginFile    = verdict.OriginFile
+	OriginSystem  = verdict.OriginSystem
+	OriginDefault = verdict.OriginDefault
+)
+
+// Incidents returns the incidents of some verdicts, the worst kind first. One that violates several properties appears
+// once.
+func Incidents(verdicts []Verdict) (all []Incident) {
+	for _, v := range verdicts {
+		all = append(all, v.Incidents...)
+	}
+	return incident.Group(all)
+}

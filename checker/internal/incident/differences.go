@@ -1,0 +1,72 @@
+package incident
+
+import (
+	"slices"
+	"sort"
+	"time"
+
+	"muster/checker/internal/compare"
+	"muster/checker/internal/history"
+	"muster/internal/base/facts"
+	"muster/internal/base/verdict"
+)
+
+// OfDifference returns the incident of two viewers that disagreed for longer than one of facts.BoundNames. If the model
+// shows which of them is at fault, it is that viewer's incident. Otherwise it lasts until they agree again.
+func OfDifference(
+	in history.Input, d compare.Difference, ephemeral bool, bound string, e verdict.Evidence,
+) verdict.Incident {
+	other, odd := trackOf(in, subject{d.Nodes[0], d.ID, ephemeral}), trackOf(in, subject{d.Nodes[1], d.ID, ephemeral})
+	from := max(e.T, d.Span.From+in.Bound(bound).Limit)
+	for _, t := range []*track{odd, other} {
+		if v := t.firstMismatch(facts.Span{From: e.T, To: d.Span.To}); v != nil {
+			e.Node = t.viewer
+			i := t.incident(Mismatch{View: *v, Evidence: e})
+			i.From = v.Answered
+			return i
+		}
+	}
+	until, agreed := agreement(odd, other, d.Span.To)
+	deadline := After(in, "the difference began", d.Span.From, bound).OrRecovery(in, from)
+	i := deadline.Missed("disagreed with "+other.viewer, e, until, agreed)
+	i.From = min(from, i.To)
+	return i
+}
+
+// firstMismatch returns the viewer's first list in a period from which on the model rejects its entry, or nil. The
+// entry must not change in that period.
+func (t *track) firstMismatch(period facts.Span) *facts.View {
+	n := t.at(period.To - 1)
+	if n < 0 {
+		return nil
+	}
+	lists := slices.DeleteFunc(slices.Clone(t.phases[n].lists), func(v *facts.View) bool {
+		return !period.Overlaps(v.During())
+	})
+	first := sort.Search(len(lists), func(i int) bool {
+		c := t.check(*lists[i])
+		return c.Mismatch(c.Allowed) != 0
+	})
+	if first == len(lists) {
+		return nil
+	}
+	return lists[first]
+}
+
+// agreement returns when the first viewer next changed its entry after a moment, or the second came to list the same.
+// If neither happens, it returns when the first was last seen.
+func agreement(odd, other *track, after time.Duration) (at time.Duration, agreed bool) {
+	n := odd.at(after - 1)
+	at, agreed = after, n+1 < len(odd.phases)
+	if agreed {
+		at = odd.phases[n+1].lists[0].Answered
+	} else if n >= 0 {
+		at = odd.phases[n].last().Answered
+	}
+	for _, p := range other.phases[other.at(after-1)+1:] {
+		if n >= 0 && p.lists[0].Answered < at && sameEntry(p.entry, odd.phases[n].entry) {
+			return p.lists[0].Answered, true
+		}
+	}
+	return at, agreed
+}

@@ -1,0 +1,113 @@
+package incident
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"muster/checker/internal/conclude"
+	"muster/internal/base/verdict"
+	"muster/internal/base/words"
+)
+
+// severity orders the kinds, from 0 for the worst.
+func severity(kind verdict.IncidentKind) int {
+	return slices.Index([]verdict.IncidentKind{verdict.Wrong, verdict.Stuck, verdict.Late}, kind)
+}
+
+func worstFirst(a, b verdict.Incident) int {
+	return cmp.Or(cmp.Compare(severity(a.Kind), severity(b.Kind)), cmp.Compare(a.From, b.From))
+}
+
+// together is by how much the starts and the ends of two viewers' incidents may differ if they are one event. Observers
+// poll each node on their own schedule.
+const together = 2500 * time.Millisecond
+
+// Group joins incidents of one kind, and returns them with the worst kind first. It joins those that overlap at a
+// viewer, and then those that several viewers had together.
+func Group(all []verdict.Incident) []verdict.Incident {
+	all = joinIf(all, func(a, b verdict.Incident) bool {
+		shared := slices.ContainsFunc(a.Viewers, func(viewer string) bool { return slices.Contains(b.Viewers, viewer) })
+		sameViewer := shared || len(a.Viewers)+len(b.Viewers) == 0
+		return sameViewer && b.From <= a.To
+	})
+	return joinIf(all, func(a, b verdict.Incident) bool {
+		return a.What != "" && a.What == b.What && b.From-a.From <= together && (a.To-b.To).Abs() <= together
+	})
+}
+
+// joinIf joins each incident with the last earlier one of its kind to which it belongs.
+func joinIf(all []verdict.Incident, belongs func(earlier, later verdict.Incident) bool) (joined []verdict.Incident) {
+	for _, next := range slices.SortedStableFunc(slices.Values(all), worstFirst) {
+		at := len(joined) - 1
+		for at >= 0 && !(joined[at].Kind == next.Kind && belongs(joined[at], next)) {
+			at--
+		}
+		if at < 0 {
+			joined = append(joined, next)
+		} else {
+			joined[at] = join(joined[at], next)
+		}
+	}
+	return joined
+}
+
+// join returns an incident that covers both, and describes the one that exceeds its bound by more.
+func join(a, b verdict.Incident) verdict.Incident {
+	both := a
+	if excess(b) > excess(a) {
+		both = b
+	}
+	both.From, both.To = min(a.From, b.From), max(a.To, b.To)
+	both.Viewers, both.Properties = words.SortedNames(union(a.Viewers, b.Viewers)), union(a.Properties, b.Properties)
+	return both
+}
+
+func excess(i verdict.Incident) time.Duration {
+	if i.Bound == nil {
+		return i.Duration
+	}
+	return i.Duration - i.Bound.Limit
+}
+
+func union[T comparable](a, b []T) []T {
+	return slices.Concat(a, slices.DeleteFunc(slices.Clone(b), func(e T) bool { return slices.Contains(a, e) }))
+}
+
+// Complete groups the incidents that a checker has added to a violated verdict, and puts the evidence of the worst
+// first. A checker that compares no times adds none. Its verdict gets one, which is wrong unless something is blocked
+// or leaked.
+func Complete(v verdict.Verdict) verdict.Verdict {
+	if v.Outcome != verdict.Violated || v.Objective != nil {
+		v.Incidents = nil
+		return v
+	}
+	if len(v.Incidents) == 0 {
+		kind, evidence := verdict.Wrong, append(slices.Clip(v.Evidence), verdict.Evidence{Text: v.Reason})
+		if v.Cause == verdict.CauseDeadlock || v.Cause == verdict.CauseLeak {
+			kind = verdict.Stuck
+		}
+		v.Incidents = []verdict.Incident{Of(kind, evidence[0])}
+	}
+	v.Incidents = Group(v.Incidents)
+	for n := range v.Incidents {
+		v.Incidents[n].Properties = []verdict.Property{v.Property}
+	}
+	if worst := v.Incidents[0]; worst.Kind != v.Incidents[len(v.Incidents)-1].Kind {
+		rest := slices.DeleteFunc(v.Evidence, func(e verdict.Evidence) bool {
+			return e.T == worst.Evidence.T && e.Text == worst.Evidence.Text
+		})
+		v.Evidence = append([]verdict.Evidence{worst.Evidence}, rest[:min(len(rest), conclude.MaxEvidence-1)]...)
+	}
+	return v
+}
+
+// Of returns an incident that consists of one piece of evidence.
+func Of(kind verdict.IncidentKind, e verdict.Evidence) verdict.Incident {
+	e.Orders, e.Stack = "", "" // they are long, and the verdict has them
+	i := verdict.Incident{Kind: kind, From: e.T, To: e.T, Evidence: e}
+	if e.Node != "" {
+		i.Viewers = []string{e.Node}
+	}
+	return i
+}

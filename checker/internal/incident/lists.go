@@ -1,0 +1,168 @@
+package incident
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"muster/checker/internal/allowed"
+	"muster/checker/internal/history"
+	"muster/internal/base/facts"
+	"muster/internal/base/verdict"
+	"muster/internal/base/words"
+	"muster/model"
+)
+
+// Mismatch is one instance in one list that violates a property.
+type Mismatch struct {
+	View      facts.View
+	ID        facts.InstanceID
+	Ephemeral bool
+	Evidence  verdict.Evidence
+	// Impossible is the Incident.What if the property knows that no delay explains the list, and otherwise empty.
+	Impossible string
+}
+
+// OfLists returns the incidents of some mismatches, before they are grouped. Those that belong to one phase of a viewer
+// give one incident.
+func OfLists(in history.Input, mismatches []Mismatch) (all []verdict.Incident) {
+	type series struct {
+		subject
+		impossible string
+	}
+	mismatches = slices.SortedStableFunc(slices.Values(mismatches), func(a, b Mismatch) int {
+		return cmp.Compare(a.View.Asked, b.View.Asked)
+	})
+	covered := map[series]time.Duration{}
+	for _, m := range mismatches {
+		of := series{subject{m.View.Node, m.ID, m.Ephemeral}, m.Impossible}
+		if until, found := covered[of]; found && m.View.Answered < until {
+			continue
+		}
+		t := trackOf(in, of.subject)
+		i := t.incident(m)
+		all, covered[of] = append(all, i), i.To
+		if next := t.at(m.View.Asked) + 1; next < len(t.phases) { // it may be worse
+			covered[of] = min(i.To, t.phases[next].lists[0].Answered)
+		}
+	}
+	return all
+}
+
+// incident returns the incident that begins with a mismatch.
+func (t *track) incident(m Mismatch) verdict.Incident {
+	c, n := t.check(m.View), t.at(m.View.Asked)
+	until, recovered := t.recovery(c, n)
+	if what := cmp.Or(m.Impossible, t.impossible(c, n)); what != "" {
+		return wrong(what, m.Evidence, until)
+	}
+	if recovered && t.overwrittenUnseen(c) {
+		return wrong("lost an acknowledged write, which no node ever listed", m.Evidence, until)
+	}
+	what, deadline := t.delay(c, n)
+	return deadline.Missed(what, m.Evidence, until, recovered)
+}
+
+// recovery returns the time of the first list that ends the mismatch of a check in phase n. Without one, it returns
+// that of the viewer's last list.
+func (t *track) recovery(c *allowed.Check, n int) (at time.Duration, recovered bool) {
+	at = c.List.Answered
+	for _, p := range t.phases[max(n, 0):] {
+		for _, v := range p.lists {
+			if v.Asked <= c.List.Asked {
+				continue
+			}
+			at = v.Answered
+			if t.ends(c, v, p.entry) {
+				return at, true
+			}
+		}
+	}
+	return at, false
+}
+
+// ends reports whether a later list with an entry ends the mismatch of a check.
+func (t *track) ends(c *allowed.Check, later *facts.View, entry *model.Instance) bool {
+	if c.Second != nil {
+		return !later.ListsTwice(t.id.Key)
+	}
+	// A list that missed a write must show that write or a later one.
+	written, missed := t.model.FirstMissed(t.instance, c.Shown, c.List.Answered)
+	if missed && !c.Allowed.Admit(c.Shown) {
+		if t.model.Written(t.instance, written+1, later.Answered).Admit(entry) {
+			return true
+		}
+	}
+	unchanged := t.instance.State(entry) == t.instance.State(c.Shown)
+	ofHealth := c.Mismatch(c.Allowed)&^(allowed.Unhealthy|allowed.StillHealthy|allowed.Misjudged) == 0
+	if ofHealth {
+		unchanged = sameEntry(entry, c.Shown)
+	}
+	if unchanged && !t.model.Calm(later.During()) { // a fault only suspends what the viewer must show
+		return false
+	}
+	again := t.check(*later)
+	return again.Mismatch(again.Allowed) == 0
+}
+
+// delay says in what way a check in phase n is out of date, and which deadline it has missed.
+func (t *track) delay(c *allowed.Check, n int) (what string, d Deadline) {
+	found, at := c.Mismatch(c.Allowed), c.List.Asked
+	if found&(allowed.Overdue|allowed.StillHealthy) != 0 {
+		return t.overdue(c, found)
+	}
+	written, missed := t.model.FirstMissed(t.instance, c.Shown, c.List.Answered)
+	if !missed {
+		written = t.model.LastDue(t.id.Service, at)
+	}
+	d = After(t.in, "a write", written, facts.BoundSync)
+	switch {
+	case c.Second != nil:
+		what = "listed instances twice"
+	case !t.ephemeral:
+		what = "served old persistent instances"
+	case found&allowed.Missing != 0:
+		what = "lacked live instances"
+	case found&allowed.Unhealthy != 0:
+		what = "listed live instances as unhealthy"
+	case found&allowed.Lingering != 0:
+		what = "listed deregistered instances"
+	default:
+		what = "served old ephemeral instances"
+	}
+	if t.ephemeral && found&allowed.TooSoon != 0 && n > 0 { // only the next sign of life undoes an expiry
+		heard := allowed.HeardAgain(t.instance.Actions, t.phases[n].lists[0].Asked)
+		if sign := After(t.in, "a sign of life", heard, facts.BoundSync); heard > written && sign.end() <= at {
+			d = sign
+		}
+	}
+	if started, lately := t.startBefore(at); lately && d.end() < started {
+		return what, Deadline{"the restart", started, verdict.Bound{Origin: verdict.OriginDefault}}
+	}
+	return what, d.OrRecovery(t.in, at)
+}
+
+// overdue is delay for a silent instance.
+func (t *track) overdue(c *allowed.Check, found allowed.Mismatch) (what string, d Deadline) {
+	what, age := "listed silent instances as healthy", t.instance.Promises.UnhealthyAfter
+	if found&allowed.Overdue != 0 {
+		what, age = "listed expired instances", t.instance.Promises.RemovedAfter
+	}
+	d = After(t.in, "their timeout of "+words.Bound(age), c.Allowed.Heard.To+age, facts.BoundExpirySlack)
+	// its client has another protocol than the load
+	if slack := t.instance.Promises.ExpirySlack; slack != d.Bound.Limit {
+		d.Bound.Limit, d.Bound.Origin = slack, verdict.OriginDefault
+	}
+	return what, d
+}
+
+// startBefore returns the viewer's last start, if that lies less than Bounds.Converge before a moment.
+func (t *track) startBefore(at time.Duration) (started time.Duration, found bool) {
+	node, known := t.model.Numbers[t.viewer]
+	for _, e := range t.model.During(facts.Span{From: at - t.in.Bounds.Converge, To: at}) {
+		if known && e.Started.Has(node) && e.From > at-t.in.Bounds.Converge {
+			started, found = e.From, true
+		}
+	}
+	return started, found
+}
