@@ -180,7 +180,7 @@ func Promises(registry registries.Registry, property checker.Property) bool {
 	case checker.OneLeader:
 		return promises.Terms
 	case checker.Pushed:
-		return promises.Pushes
+		return !promises.NoWatch // without a promised time, only wrong and stuck subscribers count
 	case checker.NoGhost:
 		// A client that does not know whether it registered does not deregister. If none does, there is nothing to
 		// judge.
