@@ -98,7 +98,11 @@ func (c *client) known(node int, otherwise connection) (had connection, there bo
 // dial connects to a node, and creates the bucket if it does not exist. Automatic reconnection is off, because the
 // library could switch to a node other than the one that a call names.
 func (c *client) dial(ctx context.Context, node int) (connection, error) {
-	options := append([]natsgo.Option{natsgo.NoReconnect(), natsgo.Timeout(c.options.Timeout)}, c.login...)
+	options := append([]natsgo.Option{
+		natsgo.NoReconnect(), natsgo.Timeout(c.options.Timeout),
+		// With the library's defaults, a watch would wait for minutes at a server that has lost power.
+		natsgo.PingInterval(model.DefaultKeepalive), natsgo.MaxPingsOutstanding(1),
+	}, c.login...)
 	socket, err := natsgo.Connect(c.options.Nodes[node], options...)
 	if err != nil {
 		return connection{}, refused(err)
