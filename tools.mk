@@ -44,9 +44,9 @@ api: $(released_api) ## fail if the exported API is incompatible with the last r
 	@git grep '^type .* = ' -- '*/former_names.go' | sed -E \
 	  's,^(.*)/former_names.go:type (.*) = (.*),s;(muster/\1\\.|[ (*])\2([^[:alnum:]]|$$);\\1\3\\2;g,' > build/api.sed
 	@git grep -E '^type [A-Z][[:alnum:]]* = [a-z]+\.' -- '*.go' ':!internal' | sed -En \
-	  's,^(.*)/[^/]*:type (.*) = (.*)\.\2$$,s;muster/(\1|internal/[a-z/]*)\\.\2([^[:alnum:]]|$$);\2\\2;g,p' \
+	  's,^(.*)/[^/]*:type (.*) = (.*)\.\2$$,s;muster/(\1|[a-z/]*internal/[a-z/]*)\\.\2([^[:alnum:]]|$$);\2\\2;g,p' \
 	  >> build/api.sed
-	@echo 's;muster/internal/([a-z]+/)*;;g' >> build/api.sed
+	@echo 's;muster/([a-z]+/)*internal/([a-z]+/)*;;g' >> build/api.sed
 	@sed -E -f build/api.sed build/api.txt > build/api-renamed.txt
 	@! grep '^- ' build/api-renamed.txt | grep -v ': changed from \(.*\) to \1$$' | \
 	  grep -Ev "^- (\./|package [^ ]*/)(cmd/|conformance/differential)|^- package $$($(GO) list -m): removed"

@@ -6,9 +6,18 @@
 // A verdict is Holds, Violated or Undecided, quotes the guarantee in one sentence, and carries evidence. A checker that
 // found nothing to check says Undecided, never Holds.
 //
-// Faults switch no property off. One table says which nodes reach each other at each moment (groups.go), and one
-// model says what a list may then show of an instance (allowed.go). Seven properties are names for mismatches with that
-// model (list_properties.go), and each of the others has its own file. [Coverage] counts what was constrained.
+// Faults switch no property off. A run goes through these steps, each in a package below checker/internal:
+//
+//	history     what the run has recorded, with its bounds, tolerances and traits
+//	reach       who reaches whom at each moment, and so what a node must know
+//	allowed     the model: the states in which a list may show an instance
+//	compare     where two viewers differ
+//	tolerance   the table of tolerances, which excuse some mismatches
+//	incident    whether the other mismatches are wrong, stuck or late
+//	conclude    the outcome, the reason and the counts; see [Coverage]
+//
+// The table in property.go names the function of each guarantee. They are in the packages lists, linear, requests,
+// stores, servers and exercise. Package figures measures with the same model.
 //
 // A subscriber's last push is judged like a node's list, so a lost push counts like a stale node. The package must not
 // import the simulator, the node or scenarios.

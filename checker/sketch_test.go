@@ -198,6 +198,7 @@ func checkExamples(t *testing.T, property Property, examples []example) {
 			require.Contains(t, text, c.says)
 			require.NotEmpty(t, verdict.Guarantee)
 			require.NotEmpty(t, verdict.Reason)
+			require.Equal(t, c.want == Violated, len(verdict.Incidents) > 0, "exactly the violations have incidents")
 			if c.want == Violated {
 				require.NotEmpty(t, verdict.Evidence, "a violation says where to look")
 			}

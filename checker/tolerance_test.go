@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"net/http"
 	"slices"
 	"testing"
 	"time"
@@ -266,6 +267,57 @@ func TestOnlyAMissedDeregistrationComesLate(t *testing.T) {
 	})
 }
 
+type toleranceCase struct {
+	property Property
+	sketch   *sketch
+}
+
+// furtherCases returns a history that needs each of the tolerances whose counts other tests check.
+func furtherCases() map[Tolerance]toleranceCase {
+	withAccounts := func(s *sketch) *sketch {
+		s.in.Run.Details = []byte(`{"cluster": {"accounts": {}}}`)
+		return s
+	}
+	refuses := func(node string) *sketch {
+		return ephemeralSketch(100).failsEach(node, model.Query, 60, 70).allObserve(95, 100)
+	}
+	forbids := withAccounts(refuses("n3").fault(run.KindClockOffset, 10, 75))
+	for i := range forbids.records {
+		if r := &forbids.records[i]; r.Phase == model.Unknown {
+			r.Status = http.StatusForbidden
+		}
+	}
+	overdue := asserting().fault(run.KindSlowCPU, 10, 21).fails(30, "late")
+	overdue.in.Assertions[0].Details = `{"waited_ms":10000}`
+	heap := persistentSketch()
+	heap.in.Run.Drain = &run.Drain{
+		Idle: []run.Resources{{Node: "n1", Heap: 1 << 20}},
+		Left: []run.Resources{{Node: "n1", Heap: 4 << 20, Ended: 10_000}},
+	}
+	return map[Tolerance]toleranceCase{
+		GoroutineLeak: {
+			Unblocked, persistentSketch().blocking(blockedIn("x.org/shop.watch", "chan receive", true, 1)),
+		},
+		EndedGoroutines: {Released, heap},
+		StalledWork:     {Asserted, overdue},
+		TokenClock:      {Available, forbids},
+		StartNeedsDisk:  {Available, refuses("n3").fault(run.KindFullDisk, 0, 72).on("n3")},
+		EmptyNode: {Available, persistentSketch().fault(run.KindCrash, 1.4, 6.5).on("n2").
+			failsEach("n1", model.Query, 0, 6).observes("n1", 7, 60).allObserve(60, 70)},
+		AccountsNeedLeader: {Available, withAccounts(refuses("n3").
+			onLinks(run.KindIsolate, 20, 0, "n3", "n1", "n2").fault(run.KindKill, 29, 30).on("n3"))},
+		EarlyDiskFault: {NoGhost, leaving(100).fault(run.KindKill, 10, 11).on("n3").step(run.KindRestart, 11, "n3").
+			fault(run.KindFullDisk, 11.1, 60).on("n3").observes("n3", 35, 36, subject).allObserve(90, 100)},
+		DriftedTimer: {Converged, ephemeralSketch(120).fault(run.KindClockDrift, 30, 55).on("n2").
+			with(func(s *run.Injection) { s.Drift = 320_000 }).registers("c1", subject, 1, 1.1).
+			heartbeats("c1", subject, 5, 40).allObserve(7, 67, subject).observes("n2", 68, 78).
+			observes("n1", 68, 77, subject).allObserve(78, 120)},
+		UnseenChange: {Converged, ephemeralSketch(60).deregisters("c1", subject, 19, 19.1).
+			registers("c1", subject, 28, 28.1).allObserve(0, 19, subject).observes("n1", 19, 21, subject).
+			observes("n2", 20, 28).observes("n3", 20, 28).allObserve(29, 60, subject)},
+	}
+}
+
 func TestEachToleranceExcusesAndCounts(t *testing.T) {
 	changed := instance(1, "2")
 	tested := map[Tolerance]bool{}
@@ -336,15 +388,20 @@ func TestEachToleranceExcusesAndCounts(t *testing.T) {
 			require.Contains(t, with.Guarantee, c.tolerance)
 		})
 	}
-	tested[GoroutineLeak] = true                                // in TestUnblocked
-	tested[EmptyNode] = true                                    // in tolerance_peers_test.go
-	tested[AccountsNeedLeader], tested[TokenClock] = true, true // in tolerance_accounts_test.go
-	tested[DriftedTimer] = true                                 // in tolerance_drift_test.go
-	tested[EndedGoroutines] = true                              // in released_test.go
-	tested[StartNeedsDisk] = true                               // in tolerance_starts_test.go
-	tested[StalledWork] = true                                  // in tolerance_stalls_test.go
-	tested[EarlyDiskFault] = true                               // in tolerance_groups_test.go
-	tested[UnseenChange] = true                                 // in TestConverged
+	for name, c := range furtherCases() {
+		tested[name] = true
+		t.Run(string(name), func(t *testing.T) {
+			// Two broad tolerances of other systems would excuse some of these cases too.
+			others := slices.DeleteFunc(Tolerances(), func(other Tolerance) bool {
+				return other == name || other == NeedsMajority || other == StaleRoute
+			})
+			require.Equal(t, Violated, c.sketch.tolerating(others...).judged(t, c.property).Outcome)
+			with := c.sketch.tolerating(name).judged(t, c.property)
+			require.Equal(t, Holds, with.Outcome, with.Reason)
+			require.Len(t, with.Excused, 1)
+			require.Equal(t, name, with.Excused[0].Tolerance)
+		})
+	}
 	require.Len(t, tested, len(Tolerances()))
 }
 

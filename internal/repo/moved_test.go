@@ -2,7 +2,15 @@ package repo
 
 import (
 	"context"
+	"fmt"
+	"os"
+	"reflect"
+	"regexp"
+	"strings"
+	"testing"
 	"time"
+
+	"github.com/stretchr/testify/require"
 
 	"muster/checker"
 	"muster/model"
@@ -30,3 +38,32 @@ var (
 	_ func() error                                                           = new(shrink.Forks).Close
 	_ func(context.Context, scenarios.Scenario, run.Folder) (run.Run, error) = new(shrink.Forks).Drive
 )
+
+// testdata/checker-api.txt lists the released fields and methods of these types.
+func TestTheCheckersMovedTypesKeepTheirMembers(t *testing.T) {
+	var members []string
+	for _, value := range []any{
+		checker.Verdict{}, checker.Coverage{}, checker.Excuse{}, checker.Objective{}, checker.Impact{},
+		checker.Outcome(""), checker.Tolerance(""), checker.Condition(""), checker.Bounds{}, checker.DataLoss{},
+		checker.Exit{}, checker.Objectives{}, checker.Figures{}, checker.Figure{}, checker.OperationFigures{},
+		checker.Latency{}, checker.Unavailability{}, checker.Window{}, checker.NodeUnavailability{}, checker.Failover{},
+		checker.ExpiryFigures{}, checker.CutFigures{}, checker.SideFigures{}, checker.CallCount{},
+		checker.MissingFigures{}, checker.MissedRate{}, checker.Harm{}, checker.WrongLists{},
+	} {
+		of := reflect.TypeOf(value)
+		members = append(members, fmt.Sprintf("%s: %s, comparable %t", of.Name(), of.Kind(), of.Comparable()))
+		for method := range of.Methods() {
+			members = append(members, fmt.Sprintf("%s.%s %s", of.Name(), method.Name, method.Type))
+		}
+		if of.Kind() == reflect.Struct {
+			for field := range of.Fields() {
+				members = append(members, fmt.Sprintf("%s.%s %s", of.Name(), field.Name, field.Type))
+			}
+		}
+	}
+	// packages may change
+	all := regexp.MustCompile(`\b[a-z]+\.`).ReplaceAllString(strings.Join(members, "\n")+"\n", "")
+	released, err := os.ReadFile("testdata/checker-api.txt")
+	require.NoError(t, err)
+	require.Subset(t, strings.Split(all, "\n"), strings.Split(string(released), "\n"))
+}

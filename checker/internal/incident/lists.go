@@ -33,7 +33,7 @@ func OfLists(in history.Input, mismatches []Mismatch) (all []verdict.Incident) {
 	mismatches = slices.SortedStableFunc(slices.Values(mismatches), func(a, b Mismatch) int {
 		return cmp.Compare(a.View.Asked, b.View.Asked)
 	})
-	covered := map[series]time.Duration{}
+	covered, wrongUntil := map[series]time.Duration{}, map[subject]time.Duration{}
 	for _, m := range mismatches {
 		of := series{subject{m.View.Node, m.ID, m.Ephemeral}, m.Impossible}
 		if until, found := covered[of]; found && m.View.Answered < until {
@@ -41,12 +41,33 @@ func OfLists(in history.Input, mismatches []Mismatch) (all []verdict.Incident) {
 		}
 		t := trackOf(in, of.subject)
 		i := t.incident(m)
-		all, covered[of] = append(all, i), i.To
-		if next := t.at(m.View.Asked) + 1; next < len(t.phases) { // it may be worse
-			covered[of] = min(i.To, t.phases[next].lists[0].Answered)
+		covered[of] = min(i.To, t.nextChange(m.View)) // the next phase may be worse
+		if i.Kind == verdict.Wrong {
+			wrongUntil[of.subject] = i.To
+		}
+		if i.Kind == verdict.Wrong || i.To > wrongUntil[of.subject] { // otherwise it only continues a wrong one
+			all = append(all, i)
 		}
 	}
 	return all
+}
+
+// IsLate reports whether a mismatch belongs to a late incident.
+func IsLate(in history.Input, m Mismatch) bool {
+	t := trackOf(in, subject{m.View.Node, m.ID, m.Ephemeral})
+	if last := &t.lastLate; m.View.Answered < last.From || m.View.Answered >= last.To {
+		i := t.incident(m)
+		last.From, last.To, last.late = m.View.Answered, min(i.To, t.nextChange(m.View)), i.Kind == verdict.Late
+	}
+	return t.lastLate.late
+}
+
+// nextChange returns when the phase after that of a list begins, or never.
+func (t *track) nextChange(v facts.View) time.Duration {
+	if next := t.at(v.Asked) + 1; next < len(t.phases) {
+		return t.phases[next].lists[0].Answered
+	}
+	return facts.Never
 }
 
 // incident returns the incident that begins with a mismatch.

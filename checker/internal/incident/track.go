@@ -27,6 +27,11 @@ type track struct {
 	instance *allowed.Instance
 	// phases are in the order of time.
 	phases []phase
+	// lastLate caches the period that IsLate has looked at last, and its result.
+	lastLate struct {
+		facts.Span
+		late bool
+	}
 }
 
 // phase is a series of lists with the same entry, or with none.

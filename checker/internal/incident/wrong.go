@@ -50,7 +50,10 @@ const StaleRead = "answered a linearizable read with an old state"
 // undone reports whether a step back has undone a write. After a restart that may be a delay instead, unless the write
 // is lost: no node shows it from then on.
 func (t *track) undone(p *phase) bool {
-	if t.keptState(facts.Span{From: p.undoes.Asked, To: p.lists[0].Answered}) {
+	period := facts.Span{From: p.undoes.Asked, To: p.lists[0].Answered}
+	// After a fault, old overrides may arrive later than a new registration.
+	inOrder := len(t.instance.Overrides.Writes) == 0 || t.model.Calm(period)
+	if inOrder && t.keptState(period) {
 		return true
 	}
 	shown := t.instance.State(p.undoes.Entry(t.id.Key))

@@ -73,6 +73,7 @@ func situationOf(c *allowed.Check) situation {
 
 // tally holds the classes of one property's checks.
 type tally struct {
+	in history.Input
 	*listProperty
 	conclude.Counter
 	wrong   conclude.WrongViews
@@ -125,7 +126,7 @@ func tallyOf(in history.Input, property verdict.Property) (*tally, *classes) {
 }
 
 func newTally(in history.Input, p *listProperty) *tally {
-	t := &tally{listProperty: p, Counter: conclude.Counting(p.unit), right: map[*allowed.Instance]bool{}}
+	t := &tally{in: in, listProperty: p, Counter: conclude.Counting(p.unit), right: map[*allowed.Instance]bool{}}
 	t.wrong.Verdict = &t.verdict
 	t.rules, t.excused = tolerance.Widenings(in, p.property, "instance")
 	return t
@@ -165,7 +166,6 @@ func (t *tally) add(s situation, found allowed.Mismatch, r *reader) {
 	}
 	switch {
 	case found != 0 && t.names(s, found):
-		t.Count(true)
 		t.addMismatch(s, found, r)
 	case t.concerns(s, r) && t.Count(t.property == verdict.MonotonicReads || s.Constrained()):
 		if s.Shown != nil || t.property == verdict.NoGhost {
@@ -197,11 +197,18 @@ func (t *tally) addMismatch(s situation, found allowed.Mismatch, r *reader) {
 			if found&allowed.Lingering != 0 && s.write != nil && t.property != verdict.AsWritten {
 				of.Client, of.Op, t.excused.Nouns[w.Tolerance] = s.write.Client, s.write.Op, "deregistration"
 			}
+			t.Count(true)
 			t.Excused++
 			t.excused.Count(of, conclude.ViewEvidence(s.List.View, s.Instance.ID, "%s", t.why(s, found, r)))
 			return
 		}
 	}
+	mayBeLate := s.List.Pushed() && t.property != verdict.MonotonicReads && subscribersMayBeLate(t.in)
+	if mayBeLate && incident.IsLate(t.in, mismatchOf(s.Check, verdict.Evidence{})) {
+		t.Exempt(unpromisedDelay)
+		return
+	}
+	t.Count(true)
 	t.Wrong++
 	if found&allowed.TooSoon != 0 {
 		t.early++

@@ -33,6 +33,8 @@ func Converged(_ context.Context, in history.Input) verdict.Verdict {
 	excused := tolerance.For[tolerance.Disagreement](in, verdict.Converged, "instance")
 	outdated := tolerance.For[facts.View](in, verdict.Converged, "instance")
 	tooLong := func(s facts.Span) bool { return s.Length() > m.Sync(s.From) }
+	isSubscriber := func(viewer string) bool { return !slices.Contains(m.Nodes, viewer) }
+	late := 0
 	for _, d := range compare.OddOneLast(compare.Lasting(m, compare.EphemeralDifferences(in))) {
 		evidence, of := d.Evidence(), tolerance.Case{ID: d.ID}
 		evidence.T = d.Owed                           // until then a correct registry may differ, too
@@ -40,14 +42,19 @@ func Converged(_ context.Context, in history.Input) verdict.Verdict {
 		mayBeOutdated := func(node string) bool {
 			return outdated.Excuse(facts.View{Node: node, Asked: d.Owed, Answered: d.Owed}, of, evidence)
 		}
-		if !excused.Excuse(tolerance.Disagreement{Difference: d, TooLong: tooLong}, of, evidence) &&
-			!slices.ContainsFunc(d.Nodes[:], mayBeOutdated) {
-			result.Evidence = append(result.Evidence, evidence)
-			result.Incidents = append(result.Incidents, incident.OfDifference(in, d, true, facts.BoundSync, evidence))
+		if excused.Excuse(tolerance.Disagreement{Difference: d, TooLong: tooLong}, of, evidence) ||
+			slices.ContainsFunc(d.Nodes[:], mayBeOutdated) {
+			continue
 		}
+		i := incident.OfDifference(in, d, true, facts.BoundSync, evidence)
+		if i.Kind == verdict.Late && subscribersMayBeLate(in) && slices.ContainsFunc(d.Nodes[:], isSubscriber) {
+			late++
+			continue
+		}
+		result.Evidence, result.Incidents = append(result.Evidence, evidence), append(result.Incidents, i)
 	}
 	coverage := conclude.Counting("list")
-	result = concludeConverged(in, result, &coverage)
+	result = unpromisedDelay.AddTo(concludeConverged(in, result, &coverage), late, "difference")
 	return coverage.AddTo(outdated.AddTo(excused.AddTo(result)))
 }
 

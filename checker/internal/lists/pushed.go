@@ -37,7 +37,7 @@ func Pushed(_ context.Context, in history.Input) verdict.Verdict {
 		"A subscriber's list differs for at most %s from the list on which its nodes agree, once it has reached them "+
 			"for %s.",
 		words.Bound(limit), words.Bound(in.Bounds.Converge))}
-	timed := !in.Traits().UntimedPushes || in.Bounds.Push > 0
+	timed := pushesAreTimed(in)
 	if !timed {
 		result.Guarantee = fmt.Sprintf(
 			"A subscriber gets only what was written, and does not end with a list that has "+
@@ -85,8 +85,17 @@ func Pushed(_ context.Context, in history.Input) verdict.Verdict {
 	return coverage.AddTo(excused.AddTo(result))
 }
 
+// pushesAreTimed reports whether the system or the scenario limits the delay of a subscriber.
+func pushesAreTimed(in history.Input) bool { return !in.Traits().UntimedPushes || in.Bounds.Push > 0 }
+
+// subscribersMayBeLate reports whether the run judges its subscribers by Pushed, and without a limit. The other
+// properties then do not impose the nodes' bounds on them either.
+func subscribersMayBeLate(in history.Input) bool {
+	return !pushesAreTimed(in) && in.Run.Expect[string(verdict.Pushed)] != ""
+}
+
 var unpromisedDelay = conclude.Exemption{
-	Name: "unpromised-delay", Text: "with a delay that no promise limits (see the figure change_delay)",
+	Name: "unpromised-delay", Text: "with a delay of pushes, which no promise limits",
 }
 
 // inventedPush returns the first push of an entry that nobody wrote and no node listed, however soon another follows.

@@ -1,0 +1,161 @@
+package checker
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/model"
+	"muster/model/run"
+)
+
+// rejoins has n3 cut off from 12 s to 39 s, and a second version written meanwhile. n3 keeps the first until a time.
+func rejoins(until float64) *sketch {
+	return persistentSketch().registers("c1", subject, 1, 1.1).registers("c1", second, 20, 20.1).
+		onLinks(run.KindIsolate, 12, 39, "n3", "n1", "n2").observes("n3", 2, until, subject).
+		observes("n1", 21, 66, second).observes("n2", 21, 66, second).observes("n3", until, 66, second)
+}
+
+var second = instance(1, "2")
+
+// rewritten has a second version written at 20 s, without a fault.
+func rewritten() *sketch {
+	return persistentSketch().registers("c1", subject, 1, 1.1).registers("c1", second, 20, 20.1).allObserve(2, 20,
+		subject)
+}
+
+func TestKindsOfIncident(t *testing.T) {
+	third := instance(1, "3")
+	restarts := func(nodes ...string) *sketch {
+		return rewritten().allObserve(21, 30, second).fault(run.KindKill, 30, 50).on(nodes...)
+	}
+	for name, c := range map[string]struct {
+		property Property
+		sketch   *sketch
+		kinds    []IncidentKind
+		says     string
+	}{
+		"a replica catches up": {Durable, rejoins(64), []IncidentKind{
+			Late,
+		}, "n3 served old persistent instances until 25.0 s after the heal"},
+		"it never does": {Durable, rejoins(100), []IncidentKind{Stuck}, "at 99.5 s, 60.5 s after the heal"},
+		"only its health changes": {
+			Durable, rejoins(70).observes("n3", 70, 100, sick(subject)), []IncidentKind{Stuck}, "n3 still",
+		},
+		"a second fault hides it": {
+			Durable, rejoins(100).onLinks(run.KindIsolate, 62, 0, "n3", "n1", "n2"), []IncidentKind{Stuck}, "n3 still",
+		},
+		"a late replica precedes an undone write": {AsWritten,
+			rejoins(64).allObserve(66, 68, subject).allObserve(68, 100, second),
+			[]IncidentKind{Wrong, Late}, "n1, n2 and n3 undid an acknowledged write, first at 66.0 s"},
+		"a write is late": {Durable, rewritten().allObserve(20, 28, subject).allObserve(28, 30,
+			second), []IncidentKind{Late}, "7.9 s after a write"},
+		"it is undone before it is due": {Durable, rewritten().observes("n2", 21, 22, second).observes("n2", 22, 28,
+			subject).allObserve(28, 30, second), []IncidentKind{Wrong}, "n2 undid"},
+		"a later write hides its loss": {Durable, rewritten().allObserve(20, 40, subject).registers("c1", third, 40,
+			40.1).allObserve(41, 50, third), []IncidentKind{Wrong}, "no node ever listed"},
+		"a node replays its log": {Durable, restarts("n3").observes("n3", 51, 53, subject).allObserve(53, 60,
+			second), []IncidentKind{Late}, "3.0 s after the restart"},
+		"all nodes have lost it": {
+			Durable, restarts("n1", "n2", "n3").allObserve(51, 100, subject), []IncidentKind{Wrong}, "undid",
+		},
+		"nobody wrote it": {AsWritten, rewritten().observes("n1", 30, 31, third), []IncidentKind{
+			Wrong,
+		}, "nobody had written"},
+		"a linearizable read": {Durable, rewritten().lists("c2", 21, 22, subject), []IncidentKind{
+			Wrong,
+		}, "linearizable read"},
+		"no order": {Linearizable, rewritten().lists("c2", 21, 22, subject), []IncidentKind{Wrong}, "At 22.0 s"},
+		"an early expiry": {NoLoss, alive(60).allObserve(2, 30, subject).observes("n2", 30, 32).allObserve(32, 60,
+			subject), []IncidentKind{Wrong}, "n2 dropped an instance"},
+		"a late return from a right expiry": {NoLoss, alive(120).onLinks(run.KindIsolate, 10, 60, "n3", "n1", "n2").
+			allObserve(2, 45, subject).observes("n3", 45, 85).allObserve(85, 120, subject), []IncidentKind{Late},
+			"25.0 s after the heal"},
+		"a late expiry": {NoGhost, ephemeralSketch(60).registers("c1", subject, 1, 1.1).allObserve(2, 45,
+			subject).allObserve(45, 60), []IncidentKind{Late}, "bounds.expiry_slack"},
+		"nodes differ": {Converged, alive(60).observes("n1", 2, 60, subject).observes("n2", 2, 60), []IncidentKind{
+			Stuck,
+		}, "n2 still lacked"},
+		"an outage ends": {Available, persistentSketch().failsEach("n2", model.Query, 30, 40).reads("c1", "n2", "", 41,
+			42), []IncidentKind{Late}, "n2 failed requests until 12.0 s"},
+		"it does not end": {Available, persistentSketch().failsEach("n2", model.Query, 30, 99), []IncidentKind{
+			Stuck,
+		}, "at 99.1 s"},
+		"a deadlock": {Unblocked, persistentSketch().blocking(blockedIn("x.put", "sync.Mutex.Lock", true,
+			1)), []IncidentKind{Stuck}, "x.put"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			v := c.sketch.tolerating().judged(t, c.property)
+			var kinds []IncidentKind
+			for _, i := range v.Incidents {
+				kinds = append(kinds, i.Kind)
+				require.Equal(t, i.Kind == Late, i.Bound != nil && i.Duration > i.Bound.Limit, i)
+			}
+			require.Equal(t, c.kinds, kinds, "%v", v.Incidents)
+			require.Contains(t, v.Incidents[0].String(), c.says)
+			if len(kinds) > 1 {
+				require.Equal(t, v.Incidents[0].Evidence, v.Evidence[0], "the worst comes first")
+			}
+		})
+	}
+}
+
+func TestALateIncidentNamesTheOriginOfItsBound(t *testing.T) {
+	promises := &run.Traits{Promised: map[string]time.Duration{"converge": 20 * time.Second}}
+	for _, c := range []struct {
+		written []string
+		traits  *run.Traits
+		want    Origin
+	}{
+		{[]string{"sync"}, nil, OriginDefault},
+		{[]string{}, promises, OriginSystem},
+		{[]string{"converge"}, promises, OriginFile},
+	} {
+		s := rejoins(64)
+		s.in.Run.WrittenBounds, s.in.Run.Traits = c.written, c.traits
+		require.Equal(t, &Bound{Name: "converge", Limit: 20 * time.Second, Origin: c.want},
+			s.judged(t, Durable).Incidents[0].Bound)
+	}
+}
+
+func TestOneIncidentViolatesSeveralProperties(t *testing.T) {
+	folder := run.Folder(t.TempDir())
+	verdicts := Judge(t.Context(), rejoins(64).input(), map[Property]Outcome{Durable: Holds, AsWritten: Holds})
+	require.NoError(t, WriteVerdicts(folder, verdicts))
+	var file verdictsFile
+	require.NoError(t, folder.ReadJSON(run.VerdictsFile, &file))
+	require.Len(t, file.Incidents, 1)
+	require.Equal(t, []Property{Durable, AsWritten}, file.Incidents[0].Properties)
+	require.Equal(t, file.Incidents, Incidents(file.Verdicts))
+}
+
+func TestSubscribersWithoutAPromisedTime(t *testing.T) {
+	// watches has a second version written at a time.
+	watches := func(written float64) *sketch {
+		s := alive(60).registers("e1", second, written, written+0.1).allObserve(2, written, subject).
+			allObserve(written+0.5, 60, second).pushed("s1", 2, subject)
+		s.in.Run.Traits = &run.Traits{UntimedPushes: true, Watches: true}
+		return s
+	}
+	for _, property := range []Property{AsWritten, Converged} {
+		late, stuck := watches(20).pushed("s1", 40, second), watches(20).claiming(Pushed)
+		require.Equal(t, Violated, late.judged(t, property).Outcome, "no other property judges the subscriber")
+		v := late.claiming(Pushed).judged(t, property)
+		require.Equal(t, Holds, v.Outcome)
+		require.Equal(t, "unpromised-delay", v.Exempt[0].Name)
+		require.Equal(t, Violated, stuck.judged(t, property).Outcome)
+	}
+	bounded := watches(20).pushed("s1", 40, second)
+	bounded.in.Bounds.Push = 10 * time.Second
+	checkExamples(t, Pushed, []example{
+		{"late", watches(20).pushed("s1", 40, second), Holds, "1 subscription with a delay"},
+		{"late for the scenario's bound", bounded, Violated, "longer than 10 s"},
+		{"stuck", watches(20), Violated, "s1"},
+		{"the run ends too soon to say that", watches(55), Holds, "1 subscription with a delay"},
+		{"a step back", watches(20).pushed("s1", 21, second).pushed("s1", 30, subject).pushed("s1", 40,
+			second), Violated, "s1"},
+		{"an invented value", watches(20).pushed("s1", 21, instance(1, "x")).pushed("s1", 21.1,
+			second), Violated, "nobody had written"},
+	})
+}
