@@ -66,7 +66,8 @@ func TestARestartedNodeKeepsWhatItHasLoaded(t *testing.T) {
 func TestAServerIsProbedAgainAfterItsReturn(t *testing.T) {
 	s := persistentSketch().serves(subject, model.ServerListens, 1).registers("v1", subject, 1, 2).
 		deregisters("v1", subject, 5, 6).registers("v1", subject, 10, 11).allObserve(50, 60, sick(subject))
-	checkExamples(t, Probed, []example{{"it stays unhealthy", s, Violated, "has been up"}})
+	require.Equal(t, Violated, s.judged(t, Probed).Outcome)
+	require.Equal(t, Violated, s.mayDeregister("v1", subject, 3).judged(t, Probed).Outcome)
 }
 
 func TestRepeatedPushesCountAgainAfterAnInstanceIsEnabled(t *testing.T) {

@@ -55,6 +55,23 @@ func TestKindsOfIncident(t *testing.T) {
 			subject).allObserve(28, 30, second), []IncidentKind{Wrong}, "n2 undid"},
 		"a later write hides its loss": {Durable, rewritten().allObserve(20, 40, subject).registers("c1", third, 40,
 			40.1).allObserve(41, 50, third), []IncidentKind{Wrong}, "no node ever listed"},
+		"and that of two writes": {Durable, rewritten().registers("c1", third, 21, 21.1).allObserve(20, 60, subject).
+			deregisters("c1", subject, 60, 60.1).allObserve(61, 70), []IncidentKind{Wrong}, "no node ever listed"},
+		"a linearizable read saw it": {Durable, rewritten().lists("c2", 22, 22.1, second).allObserve(20, 28, subject).
+			registers("c1", third, 27, 27.1).allObserve(28, 40, third), []IncidentKind{Late}, "after a write"},
+		"a second deregistration hides the loss of the first": {Durable,
+			rewritten().deregisters("c1", subject, 21, 21.1).
+				allObserve(22, 30).fault(run.KindKill, 30, 50).on("n1", "n2", "n3").allObserve(51, 80, second).
+				deregisters("c1", subject, 80, 80.1).allObserve(81, 90), []IncidentKind{Wrong}, "undid"},
+		"an update is undone during a cut": {Durable, rewritten().overrides(third, 22).allObserve(23, 45, third).
+			onLinks(run.KindIsolate, 40, 60, "n3", "n1", "n2").observes("n3", 45, 55, second).allObserve(55, 60, third),
+			[]IncidentKind{Wrong}, "n3 undid"},
+		"nodes never agree": {Durable, persistentSketch().registers("c1", subject, 1, 1.1).mayRegister("c1", second, 3).
+			mayRegister("c1", third, 5).observes("n1", 2, 100, subject).observes("n3", 7, 97, second).observes("n3", 97,
+			100, third), []IncidentKind{Stuck}, "disagreed"},
+		"checks begin with the registration": {Probed, persistentSketch().serves(subject, model.ServerListens, 1).
+			registers("v1", subject, 30, 31).allObserve(32, 70, sick(subject)).allObserve(70, 80, subject),
+			[]IncidentKind{Late}, "39.0 s after"},
 		"a node replays its log": {Durable, restarts("n3").observes("n3", 51, 53, subject).allObserve(53, 60,
 			second), []IncidentKind{Late}, "3.0 s after the restart"},
 		"all nodes have lost it": {
@@ -146,11 +163,21 @@ func TestSubscribersWithoutAPromisedTime(t *testing.T) {
 		require.Equal(t, "unpromised-delay", v.Exempt[0].Name)
 		require.Equal(t, Violated, stuck.judged(t, property).Outcome)
 	}
+	// misses has another instance come and go, which the subscriber never gets.
+	misses := func() *sketch {
+		s := alive(60).registers("e2", bystander, 10, 10.1).heartbeats("e2", bystander, 15, 40).
+			deregisters("e2", bystander, 41, 41.1).allObserve(11, 20, subject, bystander).pushed("s1", 2, subject)
+		s.in.Run.Traits = &run.Traits{UntimedPushes: true, Watches: true}
+		return s
+	}
 	bounded := watches(20).pushed("s1", 40, second)
 	bounded.in.Bounds.Push = 10 * time.Second
 	checkExamples(t, Pushed, []example{
 		{"late", watches(20).pushed("s1", 40, second), Holds, "1 subscription with a delay"},
 		{"late for the scenario's bound", bounded, Violated, "longer than 10 s"},
+		{"a lost event", misses().registers("e1", second, 20, 20.1).pushed("s1", 20.5, second).
+			allObserve(21, 41, second, bystander).allObserve(42, 60, second).pushed("s1", 50, second), Violated, "s1"},
+		{"a dead watch whose list is right again", misses().allObserve(42, 60, subject), Violated, "s1"},
 		{"stuck", watches(20), Violated, "s1"},
 		{"the run ends too soon to say that", watches(55), Holds, "1 subscription with a delay"},
 		{"a step back", watches(20).pushed("s1", 21, second).pushed("s1", 30, subject).pushed("s1", 40,

@@ -28,7 +28,8 @@ func (g guarantee) Check(ctx context.Context, in Input) Verdict {
 	return incident.Complete(g.check(ctx, in.indexed()))
 }
 
-// Judge runs the checkers of the expected properties, in the order of Properties. Zero bounds mean the defaults. An
+// Judge runs the checkers of the expected properties, in the order of Properties. Zero bounds mean the defaults, and
+// [TolerancesOf] says which tolerances apply. An
 // unknown property is Undecided, and so is one that held in an interrupted run, or although all faults were skipped.
 // The reason of an undecided verdict ends with the change of the scenario that would decide it (see Advise).
 //

@@ -27,13 +27,14 @@ const (
 	Durable = verdict.Durable
 	// Converged: the nodes of each stable group list the same ephemeral instances.
 	Converged = verdict.Converged
-	// NoLoss: every node eventually lists an acknowledged registration whose client still sends heartbeats.
+	// NoLoss: once it must know of it, every node lists an acknowledged registration whose client still sends
+	// heartbeats.
 	NoLoss = verdict.NoLoss
 	// Kept: a node lists the instances whose heartbeats it acknowledges, even during faults.
 	Kept = verdict.Kept
 	// Spread: an ephemeral write reaches the rest of its group within Bounds.Sync, even while other nodes are down.
 	Spread = verdict.Spread
-	// NoGhost: an instance whose client deregistered it, or died, is listed by no node in the end.
+	// NoGhost: an instance whose client deregistered it, or died, is listed by no node after its deadline.
 	NoGhost = verdict.NoGhost
 	// Expiry: a silent client's instance turns unhealthy and is removed, neither early nor late.
 	Expiry = verdict.Expiry

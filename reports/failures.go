@@ -132,5 +132,8 @@ func (f Failure) String() string {
 	if f.Property == "" {
 		return "ended early: " + says
 	}
+	if f.Incident == checker.Late || f.Incident == checker.Stuck {
+		says += " (" + string(f.Incident) + ")"
+	}
 	return string(f.Property) + " " + string(f.Outcome) + ": " + says
 }

@@ -61,7 +61,7 @@ func TestOneRunIsListedWithWhatItsPropertiesMean(t *testing.T) {
   check                     verdict                    requirement
   linearizable              ✓ holds                    Persistent writes and linearizable reads fit one order.
   local-reads-linearizable  ✗ violated, as expected    Persistent writes and local reads fit one order.
-  durable                   ✓ holds                    No acknowledged persistent write is lost.
+  durable                   ✓ holds                    Every acknowledged persistent write appears in time, and stays.
   converged                 ✗ violated                 Connected nodes come to list the same ephemeral instances.
   no-loss                   ? undecided                A live client's ephemeral instance stays listed and healthy.
   expiry                    ? undecided, not required  A silent instance expires neither too early nor too late.

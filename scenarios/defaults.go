@@ -93,7 +93,6 @@ func (s *Scenario) fillDefaults(given func(path string) bool) {
 	s.open = open{
 		warmUp: !given("load.warm_up"), stop: !given("load.stop"), lasts: !given("lasts"), expect: !given("expect"),
 	}
-	s.writtenBounds = slices.DeleteFunc(facts.BoundNames(), func(name string) bool { return !given("bounds." + name) })
 	s.fillLoad(func(field string) bool { return given("load." + field) })
 	*s = s.WithDefaultsFor(nil)
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"muster/checker"
+	"muster/internal/base/facts"
 	"muster/model/document"
 	"muster/model/spelling"
 	"muster/model/text"
@@ -91,7 +92,11 @@ func decodeDocument(path string, d *document.Document) (found []Scenario, err er
 				d.Errorf(within+field, format, arguments...)
 			}
 		}
-		if given := func(field string) bool { return d.Has(within + field) }; !forAll(completing, given) {
+		given := func(field string) bool { return d.Has(within + field) }
+		s.writtenBounds = slices.DeleteFunc(facts.BoundNames(), func(name string) bool {
+			return !given("bounds." + name)
+		})
+		if !forAll(completing, given) {
 			if !slices.ContainsFunc([]string{"plan", "draw", "load"}, given) {
 				d.Errorf(strings.TrimSuffix(within, "."), "the scenario has no plan, draw or load; %s", planHint)
 				errs++

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/internal/base/facts"
 	"muster/internal/base/pick"
 	"muster/internal/stage/timescale"
 	"muster/model"
@@ -242,7 +243,7 @@ func (s Space) ignore(c *Case) {
 func newCase(random *rand.Rand) Case {
 	until := faultsFrom + seconds(random, 6, shortFaults)
 	c := Case{Seed: 1 + random.Uint64N(999_999), Until: until, Scenario: scenarios.Scenario{
-		Name:     "explored",
+		Name:     facts.SearchedScenario,
 		Claim:    "The registry keeps its promises under these faults, and recovers from them.",
 		Source:   "Drawn by muster explore.",
 		Profiles: []scenarios.Profile{scenarios.Nacos2},

@@ -24,6 +24,8 @@ import (
 //	          |<- RemovedAfter ---------->|<- ExpirySlack ->|
 //	           must be listed                                must be absent
 //
+// The earliest times count from the heartbeat's request, and the deadlines from its answer.
+//
 // A fault widens both, and a tolerance widens them further. Neither switches the comparison off.
 
 // States is a set of states of an instance. A state is absence, or a write's values with a health.
@@ -55,6 +57,7 @@ type List struct {
 	mustProtect   bool
 }
 
+// ListOf returns a view of ephemeral or of persistent instances as a List.
 func (m *Model) ListOf(v facts.View, ephemeral bool) *List {
 	if v.Pushed() && m.LosesPackets(v.Asked) {
 		v.Asked -= m.LossStaleness()
@@ -112,7 +115,7 @@ func (c *Check) LastArrival() time.Duration {
 	return reach.LongAgo
 }
 
-// Add adds the result of timeline.Possible. An update without an answer changes an instance, and does not create it.
+// Add adds the result of Timeline.Possible. An update without an answer changes an instance, and does not create it.
 func (s *States) Add(writes []*facts.Action, unwritten bool) {
 	removes := func(w *facts.Action) bool { return w.Call == model.Deregister }
 	creates := func(w *facts.Action) bool {
@@ -125,12 +128,12 @@ func (s *States) Add(writes []*facts.Action, unwritten bool) {
 	}
 }
 
-// Early reports whether the list came before an instance can have reached an age, and late whether it came after the
-// nodes must have noticed that age.
+// Early reports whether the list came before an instance can have reached an age.
 func (c *Check) Early(s States, age time.Duration) bool {
 	return c.Instance.Ephemeral && c.List.Answered < c.Groups.Soonest(s.Heard.From, age)
 }
 
+// Late reports whether the list came after the nodes must have noticed an age.
 func (c *Check) Late(s States, age time.Duration) bool {
 	return c.Instance.Ephemeral && c.List.Asked > c.Groups.Latest(s.Heard.To, age+c.Instance.Promises.ExpirySlack)
 }
@@ -193,7 +196,7 @@ func (c *Check) Constrained() bool {
 type Mismatch int
 
 const (
-	// Missing and sickened: the instance is absent or unhealthy too soon.
+	// Missing and Unhealthy: the instance is absent or unhealthy too soon.
 	Missing Mismatch = 1 << iota
 	Unhealthy
 	// Lingering: it is listed although it is not registered.
@@ -205,7 +208,7 @@ const (
 	Miswritten
 	// Misjudged: its health contradicts its registration, the filter or the protect threshold.
 	Misjudged
-	// Regressed: its reader has already seen a later write; see reader.
+	// Regressed: its reader has already seen a later write. Only package lists, which follows readers, sets it.
 	Regressed
 
 	TooSoon  = Missing | Unhealthy

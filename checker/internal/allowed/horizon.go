@@ -10,14 +10,14 @@ import (
 	"muster/model/run"
 )
 
-// Horizon says how fresh a list of persistent instances must be: it reflects every write acknowledged before at.
+// Horizon says how fresh a list of persistent instances must be: it reflects every write acknowledged before At.
 type Horizon struct {
 	At time.Duration
 	// Reason completes "the write was acknowledged, and".
 	Reason string
 }
 
-// horizons computes the horizon of each list, as the latest of three:
+// Horizons computes the horizon of each list, as the latest of three:
 //
 //   - A linearizable read reflects all that was acknowledged before it began.
 //   - A list in the majority is at most Bounds.Sync behind. Other nodes keep what they had; see Groups.Horizon.
@@ -27,7 +27,7 @@ type Horizon struct {
 // Consul and NATS do. A node that is cut off or replays its log shows an old state, but none with holes. The list
 // itself must show the later write, because NATS answers from any replica. So must an earlier list of the same process,
 // because a ZooKeeper list takes several reads, and a node may load its snapshot piece by piece.
-type horizons struct {
+type Horizons struct {
 	Groups *reach.Groups
 	// faults holds the sorted times of each machine's own faults.
 	faults map[string][]time.Duration
@@ -38,7 +38,7 @@ type horizons struct {
 type progress struct {
 	// asked is when the previous list was requested.
 	asked time.Duration
-	// recent are the lists that are not yet applyGrace old. newest covers the older ones.
+	// recent are the lists that are not yet facts.ApplyGrace old. newest covers the older ones.
 	recent []shownWrite
 	newest time.Duration
 }
@@ -46,8 +46,9 @@ type progress struct {
 // shownWrite records that a list answered at one time showed a write invoked at another.
 type shownWrite struct{ answered, invoked time.Duration }
 
-func NewHorizons(in history.Input) horizons {
-	h := horizons{Groups: reach.Of(in), faults: map[string][]time.Duration{}, shown: map[facts.Place]*progress{}}
+// NewHorizons returns the horizons of a run, before its first list.
+func NewHorizons(in history.Input) Horizons {
+	h := Horizons{Groups: reach.Of(in), faults: map[string][]time.Duration{}, shown: map[facts.Place]*progress{}}
 	for _, s := range in.Plan.Strikes {
 		fault := s.Kind.Fault()
 		if s.Skipped != "" || s.Kind.Family() == run.NetworkFamily || fault.Harmless {
@@ -63,21 +64,22 @@ func NewHorizons(in history.Input) horizons {
 	return h
 }
 
-// Next returns the horizon of a view that shows a write invoked at newest. always is the part that does not depend
+// Next returns the horizon of a view that shows a write invoked at newest. strict is the part that does not depend
 // on the groups, and that no tolerance excuses. Views must come in the order of their requests.
-func (h *horizons) Next(v facts.View, newest time.Duration) (always, owed Horizon) {
-	always = Horizon{min(newest, h.shownBefore(v, newest)), "the node shows a write that was sent after that"}
-	if v.Linearizable() && v.Asked >= always.At {
-		always = Horizon{v.Asked, "the read is linearizable"}
+func (h *Horizons) Next(v facts.View, newest time.Duration) (strict, owed Horizon) {
+	strict = Horizon{min(newest, h.shownBefore(v, newest)), "the node shows a write that was sent after that"}
+	if v.Linearizable() && v.Asked >= strict.At {
+		strict = Horizon{v.Asked, "the read is linearizable"}
 	}
-	if at := h.Groups.Horizon(v); at >= always.At && h.Groups.Member(v) {
-		return always, Horizon{at, "no fault excuses the delay"}
+	if at := h.Groups.Horizon(v); at >= strict.At && h.Groups.Member(v) {
+		return strict, Horizon{at, "no fault excuses the delay"}
 	}
-	return always, always
+	return strict, strict
 }
 
-// shownBefore records a view, and returns the newest write that the node's process showed applyGrace or more before.
-func (h *horizons) shownBefore(v facts.View, newest time.Duration) time.Duration {
+// shownBefore records a view, and returns the newest write that the node's process showed facts.ApplyGrace or more
+// before.
+func (h *Horizons) shownBefore(v facts.View, newest time.Duration) time.Duration {
 	at := facts.Place{Service: v.Service, Node: v.Node}
 	p := h.shown[at]
 	if p == nil || h.suffered(v.Node, facts.Span{From: p.asked, To: v.Answered}) {
@@ -96,7 +98,7 @@ func (h *horizons) shownBefore(v facts.View, newest time.Duration) time.Duration
 }
 
 // suffered reports whether a fault of a node's own was injected during a period.
-func (h *horizons) suffered(node string, during facts.Span) bool {
+func (h *Horizons) suffered(node string, during facts.Span) bool {
 	faults := h.faults[node]
 	next, _ := slices.BinarySearch(faults, during.From)
 	return next < len(faults) && faults[next] <= during.To

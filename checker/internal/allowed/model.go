@@ -28,11 +28,11 @@ type Model struct {
 	failures map[string][]time.Duration
 	// sightings holds when the nodes began to list each ephemeral instance.
 	sightings map[facts.InstanceID][]sighting
-	// pairs caches the results of the method together.
+	// pairs caches the results of Together.
 	pairs    map[Pair][]facts.Span
 	Traits   run.Traits
 	Services map[model.Service]*Service
-	// Names are the keys of services, sorted.
+	// Names are the keys of Services, sorted.
 	Names []model.Service
 }
 
@@ -58,7 +58,7 @@ type Instance struct {
 	Actions  []facts.Action
 	// acknowledged holds the times at which its writes were acknowledged, in order.
 	acknowledged []time.Duration
-	// arrived[i] is the latest time at which a sign of life among actions[:i+1] can have arrived.
+	// arrived[i] is the latest time at which a sign of life among Actions[:i+1] can have arrived.
 	arrived []time.Duration
 	// leases are those that its group gives each node, and OwnLeases those that a node takes on by its own answers.
 	leases, OwnLeases leases
@@ -232,8 +232,8 @@ func (m *Model) followSigns(i *Instance) {
 				arrived = m.lastTraffic(a, arrived)
 			}
 			last = max(last, arrived)
-			// the first write registers, even if it is an update
 		} else if last == reach.LongAgo && m.Traits.UpdateReplaces {
+			// The first write registers, even if it is an update.
 			last = m.Times.Arrival(a)
 		}
 		i.arrived = append(i.arrived, last)

@@ -106,3 +106,21 @@ func (m *Model) outlived(i *Instance, override *facts.Action, by time.Duration) 
 	}
 	return false
 }
+
+// MayBeOverridden reports whether an entry may have the values of an override that was sent by a moment.
+func (i *Instance) MayBeOverridden(listed *model.Instance, by time.Duration) bool {
+	return slices.ContainsFunc(i.Overrides.Writes[:facts.Sent(i.Overrides.Writes, by)], func(w facts.Action) bool {
+		switch {
+		case len(w.Kept) > 0:
+			return true
+		case listed == nil:
+			return !w.Instance.Enabled
+		}
+		for key, value := range w.Instance.Metadata {
+			if listed.Metadata[key] != value {
+				return false
+			}
+		}
+		return listed.Weight == w.Instance.Weight
+	})
+}

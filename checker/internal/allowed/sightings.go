@@ -42,8 +42,8 @@ func (l *lessor) sighted(seen sighting) {
 		return
 	}
 	// Unless it must know of the last deregistration, it may have got a copy from before that.
-	if l.off != nil && !l.Shows(facts.View{Node: l.Nodes[seen.node], Asked: seen.From, Answered: seen.To}, *l.off,
-		true) {
+	then := facts.View{Node: l.Nodes[seen.node], Asked: seen.From, Answered: seen.To}
+	if l.off != nil && !l.Shows(then, *l.off, true) {
 		return
 	}
 	l.grant(l.leases, seen.node, l.first, seen.To)

@@ -69,7 +69,7 @@ func TimelineOf(
 	return l
 }
 
-// Reading is a read in a period. If shows is not nil, the read need show only the writes for which it returns true.
+// Reading is a read in a period. If Shows is not nil, the read need show only the writes for which it returns true.
 type Reading struct {
 	facts.Span
 	Shows func(facts.Action) bool

@@ -82,7 +82,8 @@ func (m *Model) FirstMissed(
 ) (at time.Duration, found bool) {
 	end, _ := slices.BinarySearch(i.acknowledged, answered+1)
 	misses := func(n int) bool { return !m.Written(i, i.acknowledged[n]+1, answered).Admit(listed) }
-	// An early horizon admits many writes and is expensive, so the search begins with the latest.
+	// An early horizon admits many writes and is expensive, so the search goes back from the latest in
+	// steps that double. A horizon one nanosecond after an acknowledgement is the first to require that write.
 	from := end - 1
 	for from >= 0 && misses(from) {
 		from -= end - from
@@ -126,8 +127,7 @@ func NewestShown(checks []Check) (newest time.Duration) {
 	for n := range checks {
 		c := &checks[n]
 		// its values then date no registration
-		overridden := facts.Sent(c.Instance.Overrides.Writes, c.List.Answered) > 0
-		if c.Shown == nil || overridden {
+		if c.Shown == nil || c.Instance.MayBeOverridden(c.Shown, c.List.Answered) { // an override dates no registration
 			continue
 		}
 		writes := c.Instance.WritesOf(c.Instance.State(c.Shown))

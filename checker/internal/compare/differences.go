@@ -23,7 +23,7 @@ type Difference struct {
 	Shows [2]string
 	// Span excludes the times at which a write of the instance was in flight.
 	Span facts.Span
-	// Owed is when the nodes first had to agree. Only lasting sets it.
+	// Owed is when the nodes first had to agree. Differences leaves it 0.
 	Owed time.Duration
 	// InHealth is true if only the health differs, and Protected if one node also listed all instances of the service
 	// as healthy.
@@ -39,9 +39,8 @@ func OddOneLast(all []Difference) []Difference {
 		}
 	}
 	for i, d := range all {
-		if count[conclude.InstanceAtNode{ID: d.ID, Node: d.Nodes[0]}] > count[conclude.InstanceAtNode{
-			ID: d.ID, Node: d.Nodes[1],
-		}] {
+		differing := func(n int) int { return count[conclude.InstanceAtNode{ID: d.ID, Node: d.Nodes[n]}] }
+		if differing(0) > differing(1) {
 			slices.Reverse(all[i].Nodes[:])
 			slices.Reverse(all[i].Shows[:])
 		}
@@ -187,7 +186,7 @@ func overlapping(a, b []facts.Stretch) iter.Seq2[facts.Stretch, facts.Stretch] {
 }
 
 // changesByNode groups views by node, in the order of their requests, and returns the sorted nodes. Of a series of
-// identical lists it keeps the first and the last, which is all that stretchesOf needs.
+// identical lists it keeps the first and the last, which is all that facts.StretchesOf needs.
 func changesByNode(views []facts.View) (map[string][]facts.View, []string) {
 	ofNode, names := facts.ByNode(views)
 	for node, all := range ofNode {

@@ -66,8 +66,8 @@ func Lasting(m *allowed.Model, all []Difference) (found []Difference) {
 		if d.Span.Length() <= m.Bounds.Sync {
 			continue
 		}
-		for _, period := range d.Span.Among(
-			m.Together(allowed.Pair{Viewers: d.Nodes, Service: d.ID.Service, Committed: m.DependsOnCommits(d.ID)})) {
+		pair := allowed.Pair{Viewers: d.Nodes, Service: d.ID.Service, Committed: m.DependsOnCommits(d.ID)}
+		for _, period := range d.Span.Among(m.Together(pair)) {
 			part := d
 			part.Span = facts.Span{From: max(d.Span.From, period.From-m.Bounds.Converge), To: min(d.Span.To, period.To)}
 			part.Owed = max(part.Span.From, period.From)

@@ -199,7 +199,7 @@ type aspect struct {
 	doubts map[*history.Subscription][]facts.Span
 }
 
-// content is like look, without health.
+// content is like Look, without health.
 func content(v facts.View, key model.InstanceKey) string {
 	var texts string
 	for at := v.Next(key, 0); at < len(v.Listed); at = v.Next(key, at+1) {
@@ -269,7 +269,7 @@ func agreement(
 const noList = "nothing, because it has received no list"
 
 // compared returns what the nodes and the subscriber showed of an instance, in each period in which neither changed.
-// The periods leave out the excluded spans, which must come from joined.
+// The periods leave out the excluded spans, which must come from facts.Joined.
 func compared(s *history.Subscription,
 	key model.InstanceKey, shows func(facts.View, model.InstanceKey) string, agreed []facts.Stretch,
 	excluded []facts.Span,

@@ -16,14 +16,17 @@ func About(v verdict.Verdict, subject string) verdict.Verdict {
 // MaxEvidence is how many pieces of evidence a verdict carries at most.
 const MaxEvidence = 10
 
+// Holds concludes that a property holds, with a formatted reason.
 func Holds(v verdict.Verdict, reason string, arguments ...any) verdict.Verdict {
 	return concluded(v, verdict.Holds, "", reason, arguments...)
 }
 
+// Violated concludes that a property is violated.
 func Violated(v verdict.Verdict, cause verdict.Cause, reason string, arguments ...any) verdict.Verdict {
 	return concluded(v, verdict.Violated, cause, reason, arguments...)
 }
 
+// Undecided concludes that the run cannot decide a property.
 func Undecided(v verdict.Verdict, cause verdict.Cause, reason string, arguments ...any) verdict.Verdict {
 	return concluded(v, verdict.Undecided, cause, reason, arguments...)
 }

@@ -12,10 +12,12 @@ type Doubt struct {
 	reason string
 }
 
+// Doubtf returns a doubt with a formatted reason.
 func Doubtf(cause verdict.Cause, reason string, arguments ...any) Doubt {
 	return Doubt{cause, fmt.Sprintf(reason, arguments...)}
 }
 
+// Exists reports whether anything stands in the way.
 func (d Doubt) Exists() bool { return d.cause != "" }
 
 // UndecidedBy concludes a verdict with a doubt.

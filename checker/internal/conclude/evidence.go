@@ -26,6 +26,7 @@ type WrongViews struct {
 	Reported map[InstanceAtNode]bool
 }
 
+// InstanceAtNode identifies an instance in the lists of one viewer.
 type InstanceAtNode struct {
 	ID   facts.InstanceID
 	Node string

@@ -64,7 +64,8 @@ func SkippedSteps(in history.Input) (skipped []run.Injection) {
 // fault happens, or whether a node exits on a faulty disk. So their undo may be skipped, unless it leaves a fault in
 // force that the plan never undoes.
 func wronglySkipped(in history.Input, step int) bool {
-	s, written := in.Plan.Strikes[step], in.Scenario().File != ""
+	s := in.Plan.Strikes[step]
+	written := in.Scenario().File != "" && in.Run.Scenario != facts.SearchedScenario
 	if s.Skipped == "" || !written || optional(in, step) {
 		return false
 	}

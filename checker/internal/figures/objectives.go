@@ -68,6 +68,7 @@ func (o Objectives) Only(name verdict.Property) (only Objectives) {
 	return only
 }
 
+// Judge compares the impact with a limit in its unit.
 func (k impactKind) Judge(in history.Input, limit float64) verdict.Verdict {
 	bound := verdict.FormatImpact(limit, k.Unit)
 	if k.Unit == verdict.UnitTime {

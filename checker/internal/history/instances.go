@@ -20,6 +20,7 @@ func SharedList(a, b []model.Instance) bool {
 	return len(a) == 0 || &a[0] == &b[0]
 }
 
+// SameInstance reports whether two entries are equal in all that a list shows.
 func SameInstance(a, b model.Instance) bool {
 	return a.Key() == b.Key() && a.Weight == b.Weight && a.Healthy == b.Healthy && a.Enabled == b.Enabled &&
 		a.Ephemeral == b.Ephemeral && SameMetadata(a.Metadata, b.Metadata)
@@ -57,7 +58,7 @@ func Look(v facts.View, key model.InstanceKey) string {
 	return strings.Join(texts, " ")
 }
 
-// LookAll is like look, for a list of ephemeral instances. It also marks an instance that is persistent or listed
+// LookAll is like Look, for a list of ephemeral instances. It also marks an instance that is persistent or listed
 // twice.
 func LookAll(v facts.View, key model.InstanceKey) string {
 	text, first := Look(v, key), v.Next(key, 0)

@@ -59,4 +59,5 @@ func Leaderships(events []run.NodeEvent) (all []run.NodeEvent) {
 	return all
 }
 
+// Leads reports whether a node became leader in an event of its Raft state.
 func Leads(e run.NodeEvent) bool { return e.Text("state") == "leader" }

@@ -33,6 +33,7 @@ func recordOf(operations []*model.Operation, ephemeral bool) facts.Record {
 	return r
 }
 
+// ViewOf returns the list that an operation got.
 func ViewOf(o *model.Operation) facts.View {
 	return facts.View{
 		Service: o.Invoked.Service, Client: o.Invoked.Client, Op: o.Invoked.Op, Node: NodeOf(o), Call: o.Invoked.Call,
@@ -41,6 +42,7 @@ func ViewOf(o *model.Operation) facts.View {
 	}.Summarized()
 }
 
+// ActionOf returns the write or the heartbeat that an operation sent.
 func ActionOf(o *model.Operation) facts.Action {
 	var instance model.Instance
 	if o.Invoked.Instance != nil {

@@ -33,7 +33,7 @@ func (in Input) Bound(name string) verdict.Bound {
 	if name == facts.BoundPush {
 		b.Limit = cmp.Or(b.Limit, in.Bounds.Sync/2)
 	}
-	// A file that sets all fields, as muster writes them, does not record which bounds its author chose.
+	// Older runs, and those made from another run, do not record which bounds the file sets.
 	presumed := in.Run.WrittenBounds == nil && in.Scenario().File != "" && in.index.declared.named(name) > 0
 	switch {
 	case slices.Contains(in.Run.WrittenBounds, name):
@@ -56,7 +56,7 @@ func (in Input) withGrantedLease() Bounds {
 		}
 	}
 	b := in.Bounds
-	if len(granted) == 0 || in.Bound(facts.BoundRemovedAfter).Origin == verdict.OriginFile {
+	if len(granted) == 0 || slices.Contains(in.Run.WrittenBounds, facts.BoundRemovedAfter) {
 		return b
 	}
 	shortest := slices.Min(granted)

@@ -10,7 +10,7 @@ import (
 
 // Scenario is what checkers read of the scenario in run.json.
 type Scenario struct {
-	// File is empty for a scenario of the catalog or of a search.
+	// File is empty for a scenario of the catalog, and during a search.
 	File    string      `json:"file"`
 	Load    *model.Load `json:"load"`
 	Cluster struct {

@@ -30,12 +30,12 @@ func (d Deadline) end() time.Duration { return d.Since + d.Bound.Limit }
 //
 //	a write   |<- Sync ->|
 //	a cut   |===============|<- Converge ->|
-//	                                         ^ the mismatch counts from the heal
+//	                                         ^ this mismatch exceeds Converge
 func (d Deadline) OrRecovery(in history.Input, at time.Duration) Deadline {
 	g := reach.Of(in)
 	var recoveries []Deadline
-	for n := g.At(at); n > 0 &&
-		g.Epochs[n].From+max(g.Bounds.Converge, g.Bounds.Detect, g.Bounds.Elect) > d.end(); n-- {
+	longest := max(g.Bounds.Converge, g.Bounds.Detect, g.Bounds.Elect)
+	for n := g.At(at); n > 0 && g.Epochs[n].From+longest > d.end(); n-- {
 		recoveries = append(recoveries, recoveriesFrom(in, &g.Epochs[n-1], &g.Epochs[n])...)
 	}
 	for _, r := range recoveries {

@@ -53,20 +53,26 @@ func (t *track) firstMismatch(period facts.Span) *facts.View {
 	return lists[first]
 }
 
-// agreement returns when the first viewer next changed its entry after a moment, or the second came to list the same.
-// If neither happens, it returns when the first was last seen.
+// agreement returns when two viewers next listed the same after a moment. If they never do, it returns when the first
+// was last seen.
 func agreement(odd, other *track, after time.Duration) (at time.Duration, agreed bool) {
-	n := odd.at(after - 1)
-	at, agreed = after, n+1 < len(odd.phases)
-	if agreed {
-		at = odd.phases[n+1].lists[0].Answered
-	} else if n >= 0 {
-		at = odd.phases[n].last().Answered
-	}
-	for _, p := range other.phases[other.at(after-1)+1:] {
-		if n >= 0 && p.lists[0].Answered < at && sameEntry(p.entry, odd.phases[n].entry) {
-			return p.lists[0].Answered, true
+	at = after
+	for _, p := range odd.phases[max(odd.at(after-1), 0):] {
+		at = p.last().Answered
+		if p.last().Pushed() && p.lists[0].Answered < after {
+			pushedLater := slices.ContainsFunc(p.lists, func(v *facts.View) bool {
+				return !v.Sampled && v.Answered >= after
+			})
+			if !pushedLater { // see recovery
+				continue
+			}
+		}
+		for _, q := range other.phases[max(other.at(after-1), 0):] {
+			from := max(after, p.lists[0].Answered, q.lists[0].Answered)
+			if sameEntry(p.entry, q.entry) && from <= min(odd.nextChange(*p.last()), other.nextChange(*q.last())) {
+				return from, true
+			}
 		}
 	}
-	return at, agreed
+	return at, false
 }

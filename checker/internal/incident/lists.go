@@ -77,7 +77,7 @@ func (t *track) incident(m Mismatch) verdict.Incident {
 	if what := cmp.Or(m.Impossible, t.impossible(c, n)); what != "" {
 		return wrong(what, m.Evidence, until)
 	}
-	if recovered && t.overwrittenUnseen(c) {
+	if recovered && t.overwrittenUnseen(c, until) {
 		return wrong("lost an acknowledged write, which no node ever listed", m.Evidence, until)
 	}
 	what, deadline := t.delay(c, n)
@@ -88,13 +88,21 @@ func (t *track) incident(m Mismatch) verdict.Incident {
 // that of the viewer's last list.
 func (t *track) recovery(c *allowed.Check, n int) (at time.Duration, recovered bool) {
 	at = c.List.Answered
+	// A later write may make the list of a dead subscription right again. Only a push shows that it lives.
+	alive := !c.List.Pushed()
 	for _, p := range t.phases[max(n, 0):] {
 		for _, v := range p.lists {
 			if v.Asked <= c.List.Asked {
 				continue
 			}
+			alive = alive || !v.Sampled
+			ended := alive && t.ends(c, v, p.entry)
+			node, known := t.model.Numbers[t.viewer]
+			if ended && known && t.model.Restarted(node, facts.Span{From: at, To: v.Asked}) {
+				return at, false // it never caught up by itself
+			}
 			at = v.Answered
-			if t.ends(c, v, p.entry) {
+			if ended {
 				return at, true
 			}
 		}
@@ -157,6 +165,7 @@ func (t *track) delay(c *allowed.Check, n int) (what string, d Deadline) {
 			d = sign
 		}
 	}
+	// A node that restarts must show the writes that were due before from its first answer, so no time limit applies.
 	if started, lately := t.startBefore(at); lately && d.end() < started {
 		return what, Deadline{"the restart", started, verdict.Bound{Origin: verdict.OriginDefault}}
 	}
@@ -170,7 +179,10 @@ func (t *track) overdue(c *allowed.Check, found allowed.Mismatch) (what string, 
 		what, age = "listed expired instances", t.instance.Promises.RemovedAfter
 	}
 	d = After(t.in, "their timeout of "+words.Bound(age), c.Allowed.Heard.To+age, facts.BoundExpirySlack)
-	// its client has another protocol than the load
+	if c.Allowed.Heard.To > c.LastArrival() {
+		d.Event += " (which a fault had restarted)"
+	}
+	// A client with another protocol than the load's has that protocol's default slack.
 	if slack := t.instance.Promises.ExpirySlack; slack != d.Bound.Limit {
 		d.Bound.Limit, d.Bound.Origin = slack, verdict.OriginDefault
 	}

@@ -69,7 +69,7 @@ func (t *Tracker[K]) Incidents() (all []verdict.Incident) {
 	for _, d := range t.all {
 		i := d.deadline.Missed(d.what, d.first, d.until, d.recovered)
 		if d.undone {
-			i = wrong("", d.first, d.until)
+			i = wrong(d.what+" after a right answer", d.first, d.until)
 		}
 		all = append(all, i)
 	}

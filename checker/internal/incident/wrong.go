@@ -2,6 +2,7 @@ package incident
 
 import (
 	"slices"
+	"time"
 
 	"muster/checker/internal/allowed"
 	"muster/internal/base/facts"
@@ -20,6 +21,8 @@ func (t *track) impossible(c *allowed.Check, n int) string {
 		return "listed an unhealthy instance against the filter"
 	case c.List.Linearizable() && !t.ephemeral:
 		return StaleRead
+	case t.skipped(c, n):
+		return "missed a change, but got a later one"
 	case n <= 0 || !sameEntry(t.phases[n].entry, c.Shown):
 		return ""
 	}
@@ -52,12 +55,12 @@ const StaleRead = "answered a linearizable read with an old state"
 func (t *track) undone(p *phase) bool {
 	period := facts.Span{From: p.undoes.Asked, To: p.lists[0].Answered}
 	// After a fault, old overrides may arrive later than a new registration.
-	inOrder := len(t.instance.Overrides.Writes) == 0 || t.model.Calm(period)
+	inOrder := !t.instance.MayBeOverridden(p.entry, period.To) || t.model.Calm(period)
 	if inOrder && t.keptState(period) {
 		return true
 	}
 	shown := t.instance.State(p.undoes.Entry(t.id.Key))
-	return !t.anyShows(func(other *phase) bool {
+	return !t.anyShows(period.To, func(other *phase) bool {
 		current := other.undoes == nil && other.lists[0].Answered <= p.lists[0].Asked &&
 			!sameEntry(other.entry, p.entry)
 		hasWrite := current || t.instance.State(other.entry) == shown
@@ -65,23 +68,71 @@ func (t *track) undone(p *phase) bool {
 	})
 }
 
-// overwrittenUnseen reports whether a check misses the instance's latest write, and no node has ever listed that write.
-// The mismatch then ended only because a further write replaced it, and not because the viewer caught up.
-func (t *track) overwrittenUnseen(c *allowed.Check) bool {
+// overwrittenUnseen reports whether the writes that a check misses are lost: one of them stayed the latest for longer
+// than Bounds.Sync, and no node has listed any. The mismatch then ended at until only because a further write replaced
+// them.
+func (t *track) overwrittenUnseen(c *allowed.Check, until time.Duration) bool {
 	written, missed := t.model.FirstMissed(t.instance, c.Shown, c.List.Answered)
-	sentSince := c.SentBy()[min(facts.Sent(t.instance.Actions, written), len(c.SentBy())):]
-	if !missed || slices.ContainsFunc(sentSince, func(a facts.Action) bool { return a.Call != model.Heartbeat }) {
+	due := t.model.Latest(written, t.in.Bounds.Sync)
+	for _, a := range t.instance.Actions[facts.Sent(t.instance.Actions, written):] {
+		if a.Call != model.Heartbeat && a.Invoked <= due {
+			due = t.model.Due(a)
+		}
+	}
+	if !missed || until <= due {
 		return false
 	}
-	states := t.model.Written(t.instance, written+1, c.List.Answered)
-	return !t.anyShows(func(p *phase) bool { return p.last().Answered >= written && states.Admit(p.entry) })
+	by := max(due, c.List.Answered)
+	states := t.model.Written(t.instance, written+1, by)
+	read := slices.ContainsFunc(t.in.Record(t.ephemeral).Views, func(v facts.View) bool {
+		return v.Linearizable() && v.Service == t.id.Service && written <= v.Asked && v.Answered <= by &&
+			states.Admit(v.Entry(t.id.Key))
+	})
+	return !read && !t.anyShows(by, func(p *phase) bool {
+		return p.last().Answered >= written && states.Admit(p.entry)
+	})
 }
 
-// anyShows reports whether the viewer or any node has a phase of the instance that meets a condition.
-func (t *track) anyShows(meets func(*phase) bool) bool {
+// skipped reports whether a subscriber has lost an event. It then misses a write that all nodes show, and has received
+// one that was sent after that write was due.
+func (t *track) skipped(c *allowed.Check, n int) bool {
+	written, missed := t.model.FirstMissed(t.instance, c.Shown, c.List.Answered)
+	if !c.List.Pushed() || !missed || n < 0 {
+		return false
+	}
+	for _, v := range t.phases[n].lists {
+		if v.Sampled || v.Asked < written || !t.model.Calm(facts.Span{From: written, To: v.Answered}) {
+			continue
+		}
+		later := t.check(*v)
+		if later.Mismatch(later.Allowed) == 0 ||
+			t.anyNodeLists(later.Shown, facts.Span{From: t.model.Replicated(v.Asked), To: v.Answered}) {
+			continue
+		}
+		if allowed.NewestShown(t.model.ChecksOf(*v, t.ephemeral, nil)) > t.model.Latest(written, t.in.Bounds.Sync) {
+			return true
+		}
+	}
+	return false
+}
+
+// anyNodeLists reports whether a node listed an entry at some time in a period.
+func (t *track) anyNodeLists(entry *model.Instance, period facts.Span) bool {
+	return slices.ContainsFunc(t.model.Nodes, func(node string) bool {
+		return slices.ContainsFunc(trackOf(t.in, subject{node, t.id, t.ephemeral}).phases, func(p phase) bool {
+			return sameEntry(p.entry, entry) &&
+				period.Overlaps(facts.Span{From: p.lists[0].Asked, To: p.last().Answered})
+		})
+	})
+}
+
+// anyShows reports whether the viewer or any node has a phase of the instance that meets a condition. It ignores
+// a phase that a write which was sent after a moment can explain, such as a second deregistration.
+func (t *track) anyShows(by time.Duration, meets func(*phase) bool) bool {
 	for _, viewer := range append([]string{t.viewer}, t.model.Nodes...) {
 		for _, p := range trackOf(t.in, subject{viewer, t.id, t.ephemeral}).phases {
-			if meets(&p) {
+			rewritten := func(w facts.Span) bool { return by < w.From && w.From <= p.lists[0].Answered }
+			if meets(&p) && !slices.ContainsFunc(t.instance.WritesOf(t.instance.State(p.entry)), rewritten) {
 				return true
 			}
 		}

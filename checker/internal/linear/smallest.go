@@ -68,7 +68,9 @@ func thinned(steps []step, from, to int) (fewer []step) {
 		}
 	}
 	for i, s := range steps {
-		if i < from || i >= to || !s.reads && (seen[&steps[i]] || writes[s.write.Key()].updated) {
+		matters := func() bool { return seen[&steps[i]] || writes[s.write.Key()].updated }
+		neededWrite := !s.reads && matters()
+		if i < from || i >= to || neededWrite {
 			fewer = append(fewer, s)
 		}
 	}

@@ -11,7 +11,8 @@ import (
 	"muster/internal/base/words"
 )
 
-// AsWritten judges whether lists show the values that were written:
+// AsWritten judges whether lists show the values that were written. A missing live instance and a deregistered one
+// that is listed contradict the writes too:
 //
 //	register v1  [--]
 //	register v2        [--]<- Sync ->|

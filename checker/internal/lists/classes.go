@@ -14,8 +14,8 @@ import (
 	"muster/model"
 )
 
-// This file compares every list with the model in allowed.go. Each instance of each list is one check, and falls into
-// one class for each property that it concerns: right, unconstrained, excused or wrong.
+// This file compares every list with the model of package allowed. Each instance of each list is one check, and falls
+// into one class for each property that it concerns: right, unconstrained, excused or wrong.
 
 // intent is what the client of an ephemeral instance wants at the time of a list, whatever the faults.
 type intent int
@@ -36,9 +36,10 @@ type situation struct {
 	intent intent
 	// write is the last acknowledged write that is due, or nil.
 	write *facts.Action
-	// recent is set if its last sign of life was sent too lately for it to turn unhealthy, and mute if that is not so
-	// or its client is dead.
-	recent, mute bool
+	// recent is set if its last sign of life is at most UnhealthyAfter old.
+	recent bool
+	// mute is set if that sign is older, or its client is dead.
+	mute bool
 }
 
 func situationOf(c *allowed.Check) situation {
@@ -93,6 +94,8 @@ type tally struct {
 // classes holds the tallies of all properties of lists.
 type classes struct {
 	tallies []*tally
+	// complete is set unless a pass over the lists is in progress.
+	complete bool
 	// persistent is set once the lists of persistent instances are counted. Few properties need them.
 	persistent bool
 	expiries   expiries
@@ -106,22 +109,20 @@ func (all *classes) of(property verdict.Property) *tally {
 // tallyOf returns the tally of a property. All properties share one pass over the lists.
 func tallyOf(in history.Input, property verdict.Property) (*tally, *classes) {
 	type key struct{}
-	m, counted := allowed.Of(in), history.Cached(in, key{}, func(history.Input) **classes { return new(*classes) })
-	all := *counted
-	*counted = nil // a panic must not leave half of the counts to the next property
-	if all == nil {
-		all = &classes{}
+	all := history.Cached(in, key{}, func(history.Input) *classes { return &classes{} })
+	if !all.complete { // this is the first call, or a panic has left half of the counts
+		*all = classes{}
 		for n := range listProperties {
 			all.tallies = append(all.tallies, newTally(in, &listProperties[n]))
 		}
-		classify(m, in, all, true)
+		classify(allowed.Of(in), in, all, true)
 	}
 	t := all.of(property)
 	if t.persistent && !all.persistent {
-		all.persistent = true
-		classify(m, in, all, false)
+		all.persistent, all.complete = true, false
+		classify(allowed.Of(in), in, all, false)
 	}
-	*counted = all
+	all.complete = true
 	return t, all
 }
 

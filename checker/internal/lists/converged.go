@@ -62,7 +62,7 @@ func Converged(_ context.Context, in history.Input) verdict.Verdict {
 func concludeConverged(in history.Input, result verdict.Verdict, coverage *conclude.Counter) verdict.Verdict {
 	m, ephemeral := allowed.Of(in), in.Record(true)
 	times, observed := m.Times, ephemeral.Observed()
-	instances, late, listed := compare.Comparable(m, observed, ephemeral.Actions, coverage)
+	instances, afterFaults, listed := compare.Comparable(m, observed, ephemeral.Actions, coverage)
 	observed = slices.DeleteFunc(observed, func(v facts.View) bool {
 		return v.Asked < min(times.Healed, times.Settled)
 	})
@@ -72,7 +72,7 @@ func concludeConverged(in history.Input, result verdict.Verdict, coverage *concl
 	case !m.Final().Stable.Contains(m.Survivors()):
 		ending = cmp.Or(reach.NeverSettles(in),
 			conclude.Doubtf(verdict.CauseFaultRemains, "no group of nodes is stable"))
-	case late == 0 && instances > 0:
+	case afterFaults == 0 && instances > 0:
 		ending = conclude.Doubtf(verdict.CauseNothingToJudge, "no instance went unchanged for %s after %s",
 			in.Bounds.Sync,
 			words.Seconds(times.Settled))

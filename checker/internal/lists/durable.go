@@ -19,8 +19,8 @@ import (
 	"muster/internal/base/words"
 )
 
-// Durable judges every list of a persistent service against the writes that it must reflect; see horizons. For each
-// instance, the list must show the last of these writes, or a write that may have followed it:
+// Durable judges every list of a persistent service against the writes that it must reflect; see allowed.Horizons. For
+// each instance, the list must show the last of these writes, or a write that may have followed it:
 //
 //	register v1  [---]  acknowledged
 //	register v2     [------ - -  no answer
@@ -73,7 +73,7 @@ func (a *durableAudit) checkLists(in history.Input) {
 	var checks []allowed.Check
 	for _, v := range in.Record(false).Views {
 		checks = m.ChecksOf(v, false, checks)
-		always, owed := horizons.Next(v, allowed.NewestShown(checks))
+		strict, owed := horizons.Next(v, allowed.NewestShown(checks))
 		a.coverage.Count(owed.At >= m.Replicated(v.Asked))
 		for n := range checks {
 			c := &checks[n]
@@ -81,14 +81,14 @@ func (a *durableAudit) checkLists(in history.Input) {
 				a.required++
 			}
 			if c.Second != nil || !c.Written(owed.At).Admit(c.Shown) {
-				a.addMismatch(c, always, owed)
+				a.addMismatch(c, strict, owed)
 			}
 		}
 	}
 }
 
-// addMismatch counts a check as excused or as wrong. No delay explains a list that misses the horizon always.
-func (a *durableAudit) addMismatch(c *allowed.Check, always, owed allowed.Horizon) {
+// addMismatch counts a check as excused or as wrong. No delay explains a list that misses the strict horizon.
+func (a *durableAudit) addMismatch(c *allowed.Check, strict, owed allowed.Horizon) {
 	v, id, why := c.List.View, c.Instance.ID, undurableText(c, owed)
 	of, evidence := tolerance.Case{ID: id}, conclude.ViewEvidence(v, id, "%s", why)
 	required := c.Instance.Required(owed.At)
@@ -96,7 +96,7 @@ func (a *durableAudit) addMismatch(c *allowed.Check, always, owed allowed.Horizo
 		a.deleted.Excuse(tolerance.Deletion{Write: *required, By: v.Answered}, of, evidence) {
 		return
 	}
-	delayed := c.Written(always.At)
+	delayed := c.Written(strict.At)
 	c.AddPastOverrides(&delayed)
 	mayBeDelayed := c.Second == nil && delayed.Admit(c.Shown)
 	if mayBeDelayed && a.excused.Excuse(v, of, evidence) {
@@ -104,7 +104,7 @@ func (a *durableAudit) addMismatch(c *allowed.Check, always, owed allowed.Horizo
 	}
 	m := mismatchOf(c, a.wrong.Add(v, id, "%s", why))
 	switch {
-	case mayBeDelayed || c.Second != nil || c.Invented():
+	case mayBeDelayed || c.Second != nil || c.Invented(): // package incident distinguishes these
 	case v.Linearizable():
 		m.Impossible = incident.StaleRead
 	default:

@@ -27,8 +27,8 @@ func Expiry(_ context.Context, in history.Input) verdict.Verdict {
 		rule = fmt.Sprintf("is removed %s after its last sign of life. This", words.Bound(b.RemovedAfter))
 	}
 	guarantee := fmt.Sprintf(
-		"A silent client's instance %s may happen up to %s late, but never early. %s The deadlines "+
-			"then restart.", rule, words.Bound(b.ExpirySlack), underFaults(b))
+		"A silent client's instance %s may happen up to %s late, but never early. %s After that time, the "+
+			"deadlines restart.", rule, words.Bound(b.ExpirySlack), underFaults(b))
 	return judgeChecks(in, verdict.Verdict{Property: verdict.Expiry, Guarantee: guarantee}, concludeExpiry)
 }
 

@@ -22,7 +22,7 @@ import (
 func NoGhost(_ context.Context, in history.Input) verdict.Verdict {
 	b := in.Bounds
 	guarantee := fmt.Sprintf("No node lists an ephemeral instance %s after its deregistration was acknowledged, or %s "+
-		"after its client's last sign of life. %s The silence timer then restarts.",
+		"after its client's last sign of life. %s After that time, the silence timer restarts.",
 		words.Bound(b.Sync), words.Bound(b.RemovedAfter+b.ExpirySlack), underFaults(b))
 	return judgeChecks(in, verdict.Verdict{Property: verdict.NoGhost, Guarantee: guarantee}, concludeNoGhost)
 }

@@ -39,7 +39,7 @@ func judgeProbes(in history.Input, coverage *conclude.Counter, excused *toleranc
 			"and as healthy within %s after the server listens again.",
 		words.Bound(down), words.Bound(in.Bounds.ProbedUp))}
 	persistent := in.Record(false)
-	p := probesOf(in)
+	m, p := allowed.Of(in), probesOf(in)
 	views, _ := facts.ByService(persistent.Observed())
 	wrong := conclude.WrongViews{Verdict: &result}
 	type noticed struct {
@@ -61,6 +61,7 @@ func judgeProbes(in history.Input, coverage *conclude.Counter, excused *toleranc
 			why := ""
 			switch {
 			case !mustBeDown && !mustBeUp:
+			case !listed && m.Written(m.Instance(s.ID, false), v.Asked, v.Answered).Admit(nil): // a late deregistration
 			case !listed:
 				e := wrong.Add(v, s.ID, "does not list %s at %s, which nobody deregistered", s.ID.Key,
 					words.Seconds(v.Answered))
@@ -85,9 +86,12 @@ func judgeProbes(in history.Input, coverage *conclude.Counter, excused *toleranc
 				delays.Right(at, v.Answered)
 			}
 			if why != "" {
-				health, deadline := "unhealthy", incident.After(in, "it came up", back.From, facts.BoundProbedUp)
+				health := "unhealthy"
+				deadline := incident.After(in, "checks could find it up", p.checkedSince(v, s.ID, back),
+					facts.BoundProbedUp)
 				if instance.Healthy {
-					health, deadline = "healthy", incident.After(in, "it went down", gone.From, facts.BoundProbedDown)
+					health, deadline = "healthy", incident.After(in, "checks could find it down",
+						p.checkedSince(v, s.ID, gone), facts.BoundProbedDown)
 					deadline.Bound.Limit = down
 				}
 				text := fmt.Sprintf("lists %s as %s at %s, %s", s.ID.Key, health, words.Seconds(v.Answered), why)
@@ -132,7 +136,7 @@ func allHealthy(v facts.View) bool {
 type probes struct {
 	*reach.Groups
 	servers []history.Server
-	// listed holds the periods in which each instance is certainly registered and enabled.
+	// listed holds the periods in which each instance is meant to be registered and enabled.
 	listed map[facts.InstanceID][]facts.Span
 }
 
@@ -142,7 +146,7 @@ func probesOf(in history.Input) probes {
 	for _, s := range p.servers {
 		i := m.Instance(s.ID, false)
 		p.listed[s.ID] = i.Periods(0, func(horizon, answered time.Duration) bool {
-			return !m.Written(i, horizon, answered).Admit(nil)
+			return !m.Intended(i, horizon, answered).Admit(nil)
 		})
 	}
 	return p
@@ -153,14 +157,17 @@ func (p probes) judges(v facts.View, spans []facts.Span, id facts.InstanceID, wi
 	if !facts.Within(p.listed[id], v.Asked, v.Answered) {
 		return facts.Span{}, false
 	}
-	confirmed := v.During().Among(p.listed[id])[0].From
 	for _, s := range spans {
-		since := max(s.From, confirmed, p.Since(v.Asked, (*reach.Epoch).HasStableMajority))
-		if v.Asked > p.Latest(since, within) && v.Answered < s.To {
+		if v.Asked > p.Latest(p.checkedSince(v, id, s), within) && v.Answered < s.To {
 			return s, true
 		}
 	}
 	return facts.Span{}, false
+}
+
+// checkedSince returns since when the registry has been able to check a server in one of its states.
+func (p probes) checkedSince(v facts.View, id facts.InstanceID, state facts.Span) time.Duration {
+	return max(state.From, v.During().Among(p.listed[id])[0].From, p.Since(v.Asked, (*reach.Epoch).HasStableMajority))
 }
 
 // unprotected reports whether a view shows true health. Nacos lists all instances as healthy if none is, so another
@@ -168,7 +175,7 @@ func (p probes) judges(v facts.View, spans []facts.Span, id facts.InstanceID, wi
 func (p probes) unprotected(s history.Server, v facts.View) bool {
 	for _, other := range p.servers {
 		_, up := p.judges(v, other.Up, other.ID, p.Bounds.ProbedUp)
-		if up && other.ID != s.ID && other.ID.Service == s.ID.Service {
+		if up && other.ID != s.ID && other.ID.Service == s.ID.Service && v.Entry(other.ID.Key) != nil {
 			return true
 		}
 	}

@@ -19,8 +19,8 @@ import (
 )
 
 // Pushed judges whether subscribers hold the right list. The right list is the one on which the nodes that serve a
-// subscriber agree (see groups.publishers), reduced to its clusters. Whether the nodes are right is for other checkers
-// to say.
+// subscriber agree (see reach.Groups.TermsOf), reduced to its clusters. Whether the nodes are right is for other
+// checkers to say.
 //
 //	n1, n2, n3   a a a a b b b b b b b b b b
 //	subscriber   a a a a a a b b b b b b b b
@@ -130,6 +130,9 @@ func concludePushed(
 	case wrong > 0 && len(found.Differences) == 0:
 		result = conclude.Violated(result, verdict.CauseWrongData, "%s of %d got an instance that nobody had written",
 			words.Counted(wrong, "subscription"), len(all))
+	case wrong > 0 && !pushesAreTimed(in):
+		result = conclude.Violated(result, verdict.CauseStale,
+			"%s of %d got a wrong list, or kept an old one to the end", words.Counted(wrong, "subscription"), len(all))
 	case wrong > 0:
 		result = conclude.Violated(result, verdict.CauseStale, "%s of %d held a wrong list for longer than %s",
 			words.Counted(wrong, "subscription"), len(all), words.Bound(limit))

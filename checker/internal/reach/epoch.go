@@ -20,18 +20,18 @@ func (e *Epoch) grouped() (all NodeSet) {
 // Epoch is a period in which the cluster does not change, and no time limit ends. Its slices have an element per node.
 type Epoch struct {
 	From time.Duration
-	// Running are the members that are neither stopped nor paused. Started have begun to run at from, with an empty
-	// memory. Forgetful are the started and the stopped nodes. Gone are the nodes that have been stopped for
-	// Bounds.Detect.
+	// Running are the members that are neither stopped nor paused. Started have begun to run at the start of the epoch,
+	// with an empty memory. Forgetful are the started and the stopped nodes. Gone are the nodes that have been stopped
+	// for Bounds.Detect.
 	Members, Running, Started, Forgetful, Gone NodeSet
 	// abandoned are the nodes that have been stopped or paused for Bounds.Detect, so that their clients have moved on.
 	abandoned NodeSet
 	// returned are the started nodes that may have been paused or cut off instead, and so may be behind.
 	returned NodeSet
 	// Reach holds the nodes that a node may reach, itself included. Linked holds the nodes that it certainly reaches,
-	// and settled the nodes that it has reached for Bounds.Converge.
+	// and Settled the nodes that it has reached for Bounds.Converge.
 	Reach, Linked, Settled []NodeSet
-	// forwards is like reach for forwarded requests. It is nil if no port is ever cut.
+	// forwards is like Reach for forwarded requests. It is nil if no port is ever cut.
 	forwards []NodeSet
 	// Heard holds the linked nodes whose links have not just healed. Prompt holds the nodes whose new writes reach it
 	// within Bounds.Sync: the settled ones, and any that started after it, and so cannot have given up on it.
@@ -45,14 +45,14 @@ type Epoch struct {
 	Quorum, Majority NodeSet
 	// Faulty are the nodes whose disks have a fault, or had one in the last Bounds.Converge.
 	Faulty NodeSet
-	// horizons holds, for the nodes outside majority, when they last had all acknowledged persistent writes; 0 if that
+	// horizons holds, for the nodes outside Majority, when they last had all acknowledged persistent writes; 0 if that
 	// is unknown.
 	horizons []time.Duration
 	// Sources holds, for each started node, the peers whose state it must show from its first answer.
 	Sources []NodeSet
 	// Reached has an element per machine of the clients: the nodes that it certainly reaches. Served holds the nodes
-	// that it has reached for Bounds.Converge. Connected is like reached for the connections that it has, which need
-	// no resolver. Dropped holds the nodes to which it has lost its connections at from.
+	// that it has reached for Bounds.Converge. Connected is like Reached for the connections that it has, which need
+	// no resolver. Dropped holds the nodes to which it has lost its connections at the start of the epoch.
 	Reached, Served, Connected, Dropped []NodeSet
 	// scrambled is set while datagrams are duplicated, reordered or cut, and for Bounds.Converge afterwards.
 	scrambled bool

@@ -8,7 +8,7 @@ import (
 	"muster/model"
 )
 
-// markGaps sets view.Resumes for each observer's view that follows the last one by more than two usual intervals, so
+// markGaps sets View.Resumes for each observer's view that follows the last one by more than two usual intervals, so
 // that it has missed a round, unless the cluster was calm meanwhile.
 func (g *Groups) markGaps(views []facts.View) {
 	type observer struct {

@@ -24,7 +24,7 @@ import (
 //	majority       ==|<- Elect ->|==================|<- Converge ->|===============
 //
 // Meanwhile, and where a bridge or an impaired link leaves no such groups, a node still owes what does not depend on
-// the change. See knowledge.go for writes, leases.go for live instances, and serving.go for clients.
+// the change. See knowledge.go for writes, package allowed for live instances, and serving.go for clients.
 type Groups struct {
 	Pace
 	// Paces holds the pace of each node.

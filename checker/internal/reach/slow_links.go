@@ -11,7 +11,7 @@ import (
 	"muster/model/run"
 )
 
-// This file says when links, disks and goroutines are too slow for a fixed timeout. Unlike pace, it adds up only the
+// This file says when links, disks and goroutines are too slow for a fixed timeout. Unlike Pace, it adds up only the
 // delays of one link.
 
 // whileSlowed returns the periods in which a condition holds for the faults in force that only slow things down.

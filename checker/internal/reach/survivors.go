@@ -121,8 +121,8 @@ func Unsettled(in history.Input, from time.Duration) conclude.Doubt {
 // Recovers reports whether a long enough run would end in a state in which a property can be judged.
 func Recovers(in history.Input, property verdict.Property) bool {
 	g := Of(in)
-	if slices.Contains([]verdict.Property{verdict.Durable, verdict.Expiry, verdict.Probed, verdict.Services},
-		property) {
+	switch property {
+	case verdict.Durable, verdict.Expiry, verdict.Probed, verdict.Services:
 		return g.Final().HasStableMajority()
 	}
 	return !g.Survivors().Empty()

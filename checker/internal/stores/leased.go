@@ -80,7 +80,8 @@ func Leased(_ context.Context, in history.Input) verdict.Verdict {
 			case dead && found > 0:
 				complain(leaseLate, &read.Completed, "still has keys, although nobody has renewed it since %s",
 					words.Seconds(l.touched))
-				deadline := incident.After(in, "its end", l.touched+l.grant.Invoked.Data.TTL, facts.BoundSync)
+				deadline := incident.After(in, "its end", l.touched+l.grant.Invoked.Data.TTL,
+					facts.BoundSync).OrRecovery(in, read.Invoked.T)
 				delays.Behind(l, deadline, "kept the keys of a lease", broken[leaseLate][len(broken[leaseLate])-1])
 				delays.StillBehind(l, read.Completed.T)
 			case found > 0 && ended != nil && ended.T < read.Invoked.T:

@@ -72,7 +72,7 @@ func (s silentWatch) incident(in history.Input, watches []*watch) verdict.Incide
 	client, until, resumed := s.watch.began.Client, s.until, false
 	for _, w := range watches {
 		if w.began.Client == client && w.began.T >= s.until && w.last >= s.owed.Revision {
-			until, resumed = w.began.T, true
+			until, resumed = w.firstDelivered, true
 			break
 		}
 	}

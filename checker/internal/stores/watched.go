@@ -76,6 +76,7 @@ func Watched(_ context.Context, in history.Input) verdict.Verdict {
 				if rule != (breach{}) {
 					complain(w, r, e, rule)
 				}
+				w.firstDelivered = cmp.Or(w.firstDelivered, r.T)
 				w.first, w.last = cmp.Or(w.first, e.Revision), max(w.last, e.Revision)
 				w.received[e.Revision], w.delivered = append(w.received[e.Revision], e), r.T
 			}
@@ -146,8 +147,8 @@ type watch struct {
 	progress    uint64        // the highest progress notification
 	answer      *model.Record // the latest
 	began       *model.Record
-	// delivered is when the latest change came.
-	delivered, ended time.Duration
+	// firstDelivered and delivered are when the first and the latest change came.
+	firstDelivered, delivered, ended time.Duration
 }
 
 func (w *watch) covers(key string) bool { return w.asked.Key == "" || w.asked.Key == key }

@@ -23,7 +23,7 @@ type Excuses[W any] struct {
 	Seen  map[Case]bool
 }
 
-// Case identifies what Excuse.Count counts. client and op identify a deregistration, or a subscriber
+// Case identifies what Excuse.Count counts. Client and Op identify a deregistration, or a subscriber
 // and the time of its wrong list.
 type Case struct {
 	Tolerance verdict.Tolerance

@@ -89,7 +89,7 @@ func overtaken(c *allowed.Check, off facts.Action) bool {
 	})
 }
 
-// signBefore returns the last sign of life that was sent by a moment, up to c.sign. c.sign must not be nil, and may be
+// signBefore returns the last sign of life that was sent by a moment, up to c.Sign. c.Sign must not be nil, and may be
 // a later renewal of the same lease.
 func signBefore(c *allowed.Check, moment time.Duration) *facts.Action {
 	return cmp.Or(history.LastSign(c.Instance.Actions, min(c.Sign.Invoked, moment)), c.Sign)

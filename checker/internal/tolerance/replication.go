@@ -17,6 +17,8 @@ import (
 //
 //	register at n1  [--]<- Sync ->|
 //	n1 is killed            x          n2 need never list the instance
+//
+// Likewise, all nodes may keep an instance whose deregistration died, and count its age without a heartbeat that died.
 func unreplicatedWrite(in history.Input) []Widening {
 	observed := observedByService(in)
 	when := "a node died before the write or heartbeat that contradicts it had reached all nodes"
@@ -49,8 +51,8 @@ func unreplicated(c *allowed.Check, s *allowed.States, observed []facts.View) {
 			safe = a.Invoked
 		}
 	}
-	if slices.ContainsFunc(c.Instance.Actions[facts.Sent(c.Instance.Actions, safe):facts.Sent(c.Instance.Actions,
-		c.List.Asked)], lost) {
+	sent := c.Instance.Actions[:facts.Sent(c.Instance.Actions, c.List.Asked)]
+	if slices.ContainsFunc(sent[facts.Sent(sent, safe):], lost) {
 		s.Heard.From = min(s.Heard.From, safe)
 	}
 }

@@ -39,7 +39,7 @@ func (d Disagreement) briefWithout(periods []facts.Span) bool {
 
 // binding applies rules to properties.
 type binding struct {
-	// rules is a func(Input) []R, where R is a widening or a rule. It returns the rules that a run can need.
+	// rules is a func(history.Input) []R, where R is a Widening or a rule. It returns the rules that a run can need.
 	rules      any
 	properties []verdict.Property
 }

@@ -71,8 +71,8 @@ func unseenHealth(in history.Input) []rule[Disagreement] {
 			unseen = slices.Concat(d.Span.Among(writes[d.ID.Service]), unequal[d.Viewers()])
 		}
 		for _, viewer := range d.Nodes {
-			for _, gap := range d.Span.Among(
-				facts.Span{To: facts.Never}.Without(asked[facts.Place{Service: d.ID.Service, Node: viewer}])) {
+			gaps := facts.Span{To: facts.Never}.Without(asked[facts.Place{Service: d.ID.Service, Node: viewer}])
+			for _, gap := range d.Span.Among(gaps) {
 				if gap.Length() > m.Bounds.Sync && len(gap.Among(revivals)) > 0 {
 					unseen = append(unseen, gap)
 				}

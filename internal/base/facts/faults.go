@@ -43,3 +43,6 @@ func HitsNode(r run.Run, s run.Injection) bool {
 		})
 	})
 }
+
+// SearchedScenario is the name of the scenarios whose plans a search has drawn, also in the files that it saves.
+const SearchedScenario = "explored"

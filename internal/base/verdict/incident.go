@@ -88,7 +88,7 @@ func (b Bound) String() string {
 	case b.Origin == OriginFile:
 		source = "bounds." + b.Name + " in the scenario file"
 	case b.Origin == OriginSystem:
-		source = "the system's promise for bounds." + b.Name
+		source = "the promise for bounds." + b.Name + " in the system's driver or file"
 	}
 	return fmt.Sprintf("The limit is %s: %s.", words.Bound(b.Limit), source)
 }

@@ -164,6 +164,9 @@ func label(v checker.Verdict) string {
 	if _, line, _ := strings.Cut(v.Subject, ": "); json.Unmarshal([]byte(line), &lastWords) == nil {
 		kind = cmp.Or(lastWords.Msg, kind) // the server has a log in JSON
 	}
+	if incident := signature.Of(v).Incident; incident == checker.Late {
+		kind += ", " + string(incident)
+	}
 	text := []rune(string(v.Property) + ": " + visible.OneLine(strings.TrimPrefix(kind, "exit status …, ")))
 	if len(text) > width {
 		text = append(text[:width-1], '…')

@@ -108,7 +108,8 @@ log: {leader: 'leads in (?P<term>\d+)', follower: follows}`, false)
 	facts := f.Facts()
 	require.Equal(t, []string{"1.2.3"}, facts.Versions)
 	require.Equal(t, []string{
-		"needs-majority", "exit-after-data-loss", "exit-after-repair", "pinned-client", "retransmitted-heartbeat",
+		"needs-majority", "exit-after-data-loss", "exit-after-repair", "early-disk-fault", "pinned-client",
+		"retransmitted-heartbeat",
 	}, facts.Tolerances)
 	require.Equal(t, registries.Promises{
 		Leads: true, Terms: true, Agrees: true, NoWatch: true, Lease: 90 * time.Second, Renewal: 30 * time.Second,

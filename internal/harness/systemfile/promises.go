@@ -22,6 +22,7 @@ type Promises struct {
 	Disk             bool               `json:"disk"`
 	Linearizable     bool               `json:"linearizable"`
 	Pushes           bool               `json:"pushes"`
+	Watches          bool               `json:"watches"`
 	Sessions         bool               `json:"sessions"`
 	SelfPreservation bool               `json:"self_preservation"`
 	Heartbeat        time.Duration      `json:"heartbeat"`
@@ -47,7 +48,7 @@ func (f *File) promises() registries.Promises {
 	p := f.Promises
 	all := registries.Promises{
 		Leads: p.Leader, Persistent: p.Persistent, Disk: p.Disk, Linearizable: p.Linearizable, Sessions: p.Sessions,
-		Pushes: p.Pushes, NoWatch: !p.Pushes, Preserves: p.SelfPreservation, Agrees: true,
+		Pushes: p.Pushes, NoWatch: !p.Pushes && !p.Watches, Preserves: p.SelfPreservation, Agrees: true,
 		Lease: p.Lease, Renewal: cmp.Or(p.Heartbeat, (p.Lease / 3).Truncate(time.Millisecond), nacosHeartbeat),
 	}
 	usual, factor := checker.DefaultBounds(), timescale.Factor(all)

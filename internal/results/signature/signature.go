@@ -12,7 +12,7 @@ import (
 	"muster/model/run"
 )
 
-// Signature identifies a kind of failure. Compare signatures with ==.
+// Signature identifies a kind of failure. Compare those of one build with ==, and stored ones with Matches.
 type Signature struct {
 	// Property is empty for a run that ended early although no server exited.
 	Property checker.Property

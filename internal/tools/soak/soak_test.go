@@ -48,11 +48,6 @@ func TestFormerAlarmsViolateNothing(t *testing.T) {
 		"forbidden-subscription.yaml": {checker.NoGhost},
 		"ring-from-the-start.yaml":    {checker.Linearizable, checker.Exercised},
 		"lease-across-zones.yaml":     {checker.Linearizable, checker.Durable, checker.Exercised},
-
-		// A step of each of these finds no follower, because the earlier faults have left no leader.
-		"candidate-with-leader.yaml":       {checker.Exercised},
-		"close-writes-across-a-cut.yaml":   {checker.Exercised},
-		"deregistration-after-a-heal.yaml": {checker.Exercised},
 	}
 	node, err := system.Open(t.Context(), system.Spec{}, t.Output())
 	require.NoError(t, err)
