@@ -152,3 +152,13 @@ func requireLateWrite(t *testing.T, i *idealInstance, write string, seconds floa
 		i.requireFigure(t, "dead_healthy", seconds)
 	}
 }
+
+func TestFiguresOfCopiesWithDifferentValues(t *testing.T) {
+	first := instance(0, "1") // it moves the copies within the list
+	s := alive(60).registers("e1", second, 10, 10.1).registers("e1", instance(1, "3"), 12, 12.1).
+		observes("n1", 13, 15, second, subject).observes("n1", 15, 16, subject).observes("n1", 16, 17,
+		instance(1, "3")).
+		observes("n2", 13, 15, first, subject).observes("n2", 15, 16, instance(1, "3")).
+		observes("n2", 16, 17, second, subject).observes("n2", 17, 18, subject).observes("n2", 18, 19, instance(1, "3"))
+	require.Equal(t, "2.0 s", s.impacts()["listed_twice"])
+}

@@ -68,9 +68,8 @@ func periodOfLife(l allowed.Life, id facts.InstanceID) func(*facts.View) facts.S
 
 // againstValues finds the lists that show an ephemeral instance in a state that an acknowledged write has replaced.
 func againstValues(m *allowed.Model, i *allowed.Instance) flawRule {
-	find := finder(i.ID.Key)
 	return func(v *facts.View) facts.Flaw {
-		listed := find(v)
+		listed := v.Entry(i.ID.Key)
 		if listed == nil {
 			return facts.FlawNone
 		}
@@ -106,9 +105,9 @@ func againstWrites(m *allowed.Model, i *allowed.Instance, allowance time.Duratio
 // sinceMissedWrite returns the period from the first acknowledged write that a wrong list fails to show. If nobody
 // wrote what the list shows, the period begins with the list.
 func sinceMissedWrite(m *allowed.Model, i *allowed.Instance) func(*facts.View) facts.Span {
-	find := finder(i.ID.Key)
 	return func(v *facts.View) facts.Span {
-		if at, found := m.FirstMissed(i, find(v), v.Answered); found {
+		// Unlike a finder, Entry always chooses the same of two copies.
+		if at, found := m.FirstMissed(i, v.Entry(i.ID.Key), v.Answered); found {
 			return facts.Span{From: at, To: facts.Never}
 		}
 		return facts.Span{From: v.Answered, To: facts.Never}

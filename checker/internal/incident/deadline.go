@@ -35,11 +35,13 @@ func (d Deadline) OrRecovery(in history.Input, at time.Duration) Deadline {
 	g := reach.Of(in)
 	var recoveries []Deadline
 	longest := max(g.Bounds.Converge, g.Bounds.Detect, g.Bounds.Elect)
-	for n := g.At(at); n > 0 && g.Epochs[n].From+longest > d.end(); n-- {
+	for n := g.At(at); n > 0 && g.Epochs[n].From+longest > d.Since; n-- {
 		recoveries = append(recoveries, recoveriesFrom(in, &g.Epochs[n-1], &g.Epochs[n])...)
 	}
-	for _, r := range recoveries {
-		if d.end() < r.end() && r.end() <= at {
+	for _, r := range slices.Backward(recoveries) {
+		heldUp := r.Bound.Name == facts.BoundConverge && d.Since < r.Since // the fault was still in force
+		decides := heldUp || d.end() < r.end()
+		if decides && r.end() <= at {
 			d = r
 		}
 	}

@@ -18,12 +18,19 @@ func OfDifference(
 ) verdict.Incident {
 	other, odd := trackOf(in, subject{d.Nodes[0], d.ID, ephemeral}), trackOf(in, subject{d.Nodes[1], d.ID, ephemeral})
 	from := max(e.T, d.Span.From+in.Bound(bound).Limit)
-	for _, t := range []*track{odd, other} {
+	suspects := []*track{odd, other}
+	if bound == facts.BoundPush {
+		suspects = suspects[:1]
+	}
+	for _, t := range suspects {
 		if v := t.firstMismatch(facts.Span{From: e.T, To: d.Span.To}); v != nil {
-			e.Node = t.viewer
-			i := t.incident(Mismatch{View: *v, Evidence: e})
+			m := Mismatch{View: *v, Evidence: e}
+			m.Evidence.Node = t.viewer
+			i := t.incident(m)
 			i.From = v.Answered
-			return i
+			if bound != facts.BoundPush || i.Kind == verdict.Wrong { // a push is late by its own bound
+				return i
+			}
 		}
 	}
 	until, agreed := agreement(odd, other, d.Span.To)

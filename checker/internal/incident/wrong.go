@@ -33,6 +33,10 @@ func (t *track) impossible(c *allowed.Check, n int) string {
 	if !t.keptState(facts.Span{From: before.last().Asked, To: p.lists[0].Answered}) {
 		return ""
 	}
+	lately := facts.Span{From: t.model.Replicated(p.lists[0].Asked), To: p.lists[0].Answered}
+	if c.List.Pushed() && t.anyNodeLists(p.entry, lately) { // that node's own incident says whether it is wrong
+		return ""
+	}
 	// An expiry that was allowed when it happened, as during a cut, may be repaired late.
 	change := t.check(*p.lists[0])
 	atChange := change.Mismatch(change.Allowed) & found

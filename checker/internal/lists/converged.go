@@ -47,7 +47,7 @@ func Converged(_ context.Context, in history.Input) verdict.Verdict {
 			continue
 		}
 		i := incident.OfDifference(in, d, true, facts.BoundSync, evidence)
-		if i.Kind == verdict.Late && subscribersMayBeLate(in) && slices.ContainsFunc(d.Nodes[:], isSubscriber) {
+		if i.Kind == verdict.Late && subscribersMayBeLate(in) && slices.ContainsFunc(i.Viewers, isSubscriber) {
 			late++
 			continue
 		}

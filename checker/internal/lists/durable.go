@@ -34,7 +34,8 @@ import (
 // It cannot see the loss of a write that was overwritten before any list had to reflect it.
 func Durable(_ context.Context, in history.Input) verdict.Verdict {
 	result := verdict.Verdict{Property: verdict.Durable, Guarantee: fmt.Sprintf(
-		"An acknowledged persistent write is never lost. Until it is overwritten, every linearizable read shows it, "+
+		"An acknowledged persistent write appears in time, and is never lost. Until it is overwritten, every "+
+			"linearizable read shows it, "+
 			"and so does every node that shows a later write. After %s every list in the majority shows it, and a "+
 			"node that restarts into a majority shows it from its first answer. A node that is cut off keeps what "+
 			"it had. In the end all nodes of the majority agree.",

@@ -142,6 +142,9 @@ func concludePushed(
 		result = conclude.Undecided(result, verdict.CauseNothingToJudge,
 			"none of %s lasted for %s while its nodes served it and agreed",
 			words.Counted(len(all), "subscription"), words.Bound(limit))
+	case !pushesAreTimed(in):
+		result = conclude.Holds(result, "%s of %d lasted long enough to check, and none was wrong or stuck",
+			words.Counted(len(judged), "subscription"), len(all))
 	default:
 		result = conclude.Holds(result, "%s of %d lasted long enough to check, and matched the nodes' list",
 			words.Counted(len(judged), "subscription"), len(all))

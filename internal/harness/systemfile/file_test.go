@@ -122,6 +122,12 @@ log: {leader: 'leads in (?P<term>\d+)', follower: follows}`, false)
 	}
 	_, ok := facts.ParseLog("it sleeps")
 	require.False(t, ok)
+	require.NotContains(t, facts.Traits.Promised, "converge", "a default is no promise")
+
+	f, err = read(t, named+"promises: {lease: 90s, converge: 1m, watches: true}", false)
+	require.NoError(t, err)
+	require.False(t, f.Facts().Promises.NoWatch || f.Facts().Promises.Pushes)
+	require.Equal(t, time.Minute, f.Facts().Traits.Promised["converge"])
 }
 
 func TestRanges(t *testing.T) {
