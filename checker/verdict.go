@@ -29,7 +29,9 @@ const (
 	Undecided = verdict.Undecided
 )
 
-// Verdict is a checker's result for one property of one run.
+// Verdict is a checker's result for one Property of one run: its Outcome, the Expected one, the Guarantee, and why it
+// is so, in Reason and Cause. A violation has Evidence and Incidents. Excused, Exempt, Unchecked and Coverage say what
+// was excused or not judged.
 type Verdict = verdict.Verdict
 
 // Exemption counts the checks that a property leaves out for one reason, such as "short-timeout".

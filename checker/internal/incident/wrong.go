@@ -56,6 +56,9 @@ const StaleRead = "answered a linearizable read with an old state"
 
 // undone reports whether a step back has undone a write. After a restart that may be a delay instead, unless the write
 // is lost: no node shows it from then on.
+//
+//	n3 lists   v2 v2 | restart | v1 v1 v2    late, if another node has v2
+//	all list   v2 v2 | restart | v1 v1 v3    wrong
 func (t *track) undone(p *phase) bool {
 	period := facts.Span{From: p.undoes.Asked, To: p.lists[0].Answered}
 	// After a fault, old overrides may arrive later than a new registration.

@@ -33,6 +33,10 @@ type serviceOrder struct {
 }
 
 // Linearizable judges the persistent writes together with the linearizable reads.
+//
+//	register v2   [------------]
+//	read            [--] v2
+//	read                  [--] v1: violated, although the write is still open
 func Linearizable(ctx context.Context, in history.Input) verdict.Verdict {
 	strict := func(v facts.View) bool { return v.Read == model.ReadLinearizable }
 	return serviceOrder{

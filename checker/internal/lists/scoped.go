@@ -19,6 +19,9 @@ import (
 // arbitrarily stale, but must show only what was written to the same scope. So this also applies during faults.
 //
 // It sees a leak only if the two scopes hold different instances, weights or metadata. Clients make sure that they do.
+//
+//	register a in staging  [--]
+//	list of public               [--] a: violated
 func Scoped(_ context.Context, in history.Input) verdict.Verdict {
 	result := verdict.Verdict{Property: verdict.Scoped,
 		Guarantee: "A list or push shows only instances, values and services that " +

@@ -22,6 +22,9 @@ import (
 // while it has an instance, and for a minute after it was created or changed. It must be gone once it was deleted, or
 // has been empty for over two minutes. In between, either is right. Of two clients that create a service, only one may
 // succeed. Namespaces and switches are judged too; see checkNamespaces and checkSwitch.
+//
+//	its instances   |========|<- EmptyService ->|
+//	the service      listed       either          gone
 func Services(_ context.Context, in history.Input) verdict.Verdict {
 	result := verdict.Verdict{Property: verdict.Services, Guarantee: fmt.Sprintf(
 		"Within %s after a write, every node lists the services that have instances or were created, with their "+

@@ -21,6 +21,9 @@ import (
 
 // Steady judges whether anything fails without a cause. A cluster recovers from a needless election or a single error
 // within the bounds of the other properties, so those cannot see it.
+//
+//	a fault      |=====|<- Converge ->|<- Sync ->|
+//	an election       allowed                       violated
 func Steady(_ context.Context, in history.Input) verdict.Verdict {
 	result := verdict.Verdict{Property: verdict.Steady, Guarantee: fmt.Sprintf(
 		"After %s of calm, a cluster elects no leader, suspects no running member, and fails no valid request.",

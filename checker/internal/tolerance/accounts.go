@@ -22,6 +22,10 @@ func awaitingAccounts(in history.Input) func(*model.Operation) reach.NodeSet {
 }
 
 // withoutAccounts returns the rule of AccountsNeedLeader.
+//
+//	n3 is cut off   |=====================
+//	n3 restarts          ^
+//	requests at n3         x  x  x  x  x    excused, until one succeeds
 func withoutAccounts(in history.Input) []rule[*model.Operation] {
 	g, awaiting := reach.Of(in), awaitingAccounts(in)
 	if !g.LogsIn {
@@ -34,6 +38,9 @@ func withoutAccounts(in history.Input) []rule[*model.Operation] {
 }
 
 // expiredTokens returns the rule of TokenClock, or none if the run cannot need it.
+//
+//	n1's clock is wrong  |=========|<- Converge ->|
+//	status 403              excused      excused      violated
 func expiredTokens(in history.Input) []rule[*model.Operation] {
 	wrong, when := reach.Of(in).TokenClocks(in)
 	if len(wrong) == 0 {
@@ -65,6 +72,9 @@ func afterRefusals(g *reach.Groups, of facts.Place, _ time.Duration) (all []fact
 
 // refusedWrites returns the rule of TokenClock for the instances of connections, or none if the run cannot need it. A
 // client that repeats a refused write records no heartbeats, but its connection keeps the earlier registration alive.
+//
+//	heartbeat      |
+//	register, 403       |<- RemovedAfter + ExpirySlack ->| must be gone
 func refusedWrites(in history.Input) []Widening {
 	wrong, when := reach.Of(in).TokenClocks(in)
 	refused := map[facts.InstanceID][]*model.Operation{}

@@ -15,6 +15,11 @@ import (
 const agreedAge = 2 * time.Second
 
 // driftedTimers returns the rule of DriftedTimer, or none if no node's clock drifts.
+//
+//	last heartbeat   |
+//	n2, a fast clock  a a a a a a - - - - - -
+//	n1                a a a a a a a a a a - -
+//	                              |<----->| at most the drift, plus twice Sync
 func driftedTimers(in history.Input) []rule[Disagreement] {
 	m := reach.Of(in)
 	var drifts []run.Injection
@@ -48,6 +53,9 @@ func driftedTimers(in history.Input) []rule[Disagreement] {
 }
 
 // wallClock is the rule of WallClock. Any node's clock counts, because any node may be responsible for the instance.
+//
+//	n2's clock is wrong  |=========|<- Converge ->|
+//	may be out of date   |========================|
 func wallClock(in history.Input) []rule[facts.View] {
 	wrong, when := reach.WrongClocks(in, reach.Of(in), func(kind run.Kind) bool { return kind != run.KindClockDrift })
 	return []rule[facts.View]{{when, func(v facts.View) bool { return len(v.During().Among(wrong)) > 0 }}}

@@ -103,6 +103,10 @@ func strandedAt(g *reach.Groups, v facts.View, actions []facts.Action) (cutOff, 
 
 // divergedConnection is the rule of StaleConnection for nodes that disagree. Only the node of a connection repairs the
 // copies of it.
+//
+//	n3, with the connection   register v2 | cut off
+//	n1 has got it             v1  v2  v2  v2  v2
+//	n2 has not                v1  v1  v1  v1  v1
 func divergedConnection(in history.Input) []rule[Disagreement] {
 	g := reach.Of(in)
 	actions, _ := in.Record(true).ByInstance()

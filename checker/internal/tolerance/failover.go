@@ -8,6 +8,10 @@ import (
 )
 
 // listsWithoutMajority lets a node keep its old lists while it is in a minority, or the majority's disks fail.
+//
+//	n3 is cut off     |=============|
+//	register v2 at n1    [--]
+//	n3 lists          v1 v1 v1 v1 v1
 func listsWithoutMajority(in history.Input) []rule[facts.View] {
 	g := reach.Of(in)
 	return []rule[facts.View]{{"its node does not reach a majority whose disks work", func(v facts.View) bool {
@@ -32,6 +36,9 @@ func slowFailover(in history.Input) []rule[facts.View] {
 }
 
 // withoutMajority is the rule of NeedsMajority for requests.
+//
+//	n3 is cut off   |==========|<- Converge ->|<- Sync ->|
+//	requests at n3    x  x  x  x  x  x  x  x  x  x  x  x    excused
 func withoutMajority(in history.Input) []rule[*model.Operation] {
 	g := reach.Of(in)
 	when := "its node is not in a majority that has had time to elect a leader"

@@ -11,6 +11,9 @@ import (
 )
 
 // protectThreshold lets a list show all instances as healthy when none is.
+//
+//	true health   a and b   only a   neither
+//	listed so     a and b   only a   a and b
 func protectThreshold(history.Input) []Widening {
 	when := "it shows an instance as healthy while no instance of the service is known to be healthy"
 	return []Widening{{when, func(c *allowed.Check, s *allowed.States) {
@@ -23,6 +26,9 @@ func protectThreshold(history.Input) []Widening {
 
 // probeTimeout returns the rule of ProbeTimeout, or none if the links to the servers are never slow enough. The servers
 // run beside the clients.
+//
+//	a slow link             |========|<- ProbedUp ->|
+//	a live server may seem   down ...................
 func probeTimeout(in history.Input) []rule[facts.View] {
 	g := reach.Of(in)
 	failing := facts.Joined(slices.Concat(reach.ClientsBehind(in, history.ProbeLimit, history.ProbeTrips),

@@ -16,6 +16,10 @@ import (
 // This file holds the rules for heartbeats that arrive late, or at the wrong node.
 
 // forwardedHeartbeat returns the rule of ForwardedHeartbeat.
+//
+//	heartbeats at n1   |    |    |    the last one is forwarded to n3
+//	n3 is cut off                 |============
+//	n1 may count from       ^
 func forwardedHeartbeat(in history.Input) []Widening {
 	m := reach.Of(in)
 	var cuts []facts.Span

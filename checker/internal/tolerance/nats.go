@@ -15,6 +15,9 @@ import (
 )
 
 // failedDiskCall is the rule of FailedDiskCall.
+//
+//	disk errors           |=========|
+//	"a write has failed"    excused    violated
 func failedDiskCall(in history.Input) []rule[run.Assertion] {
 	plan := in.Plan
 	when := "it reports a failed disk call while that disk is faulty, or discards a log with bit rot"
@@ -72,6 +75,9 @@ func diskFails(plan run.Plan, machine string, at time.Duration) (fails bool) {
 const routeTimeout = 90 * time.Second
 
 // staleRoute is the rule of StaleRoute.
+//
+//	n1 is cut off  |=======|<- as long again ->|    at most routeTimeout in all
+//	reads at n2      x  x  x  x  x  x  x  x  x      excused
 func staleRoute(in history.Input) []rule[*model.Operation] {
 	t := reach.TimesOf(in)
 	var stale []facts.Span

@@ -11,6 +11,9 @@ import (
 )
 
 // listsWithoutPeers returns the rule for all lists, or none if the run cannot need it.
+//
+//	a delay of 1 s      |=========|<- Converge ->|
+//	may be out of date  |========================|
 func listsWithoutPeers(in history.Input) []rule[facts.View] {
 	p := peerTimeoutsOf(in)
 	if len(p.slow)+len(p.lost)+len(p.suspected) == 0 {
@@ -40,6 +43,10 @@ func ofCommits[W any](p peerTimeouts, during func(W) (facts.Span, bool)) []rule[
 }
 
 // listsWithoutLeader lets a list of persistent instances be out of date during a slow election.
+//
+//	slow links or disks  |==========================|
+//	an election              |========|<- Sync ->|
+//	may be out of date       |===================|
 func listsWithoutLeader(in history.Input) []rule[facts.View] {
 	return ofCommits(peerTimeoutsOf(in), func(v facts.View) (facts.Span, bool) { return v.During(), true })
 }

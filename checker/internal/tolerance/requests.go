@@ -11,6 +11,10 @@ import (
 
 // brokeInSilence returns the rule of ClientTimeout for the first requests after a silence, or none if no client is ever
 // silent. A silent client cannot notice that its connection has broken.
+//
+//	the client is silent  |==========|<- Converge ->|
+//	its node restarts          ^
+//	its requests                       x   x   x      excused
 func brokeInSilence(in history.Input) []rule[*model.Operation] {
 	g := reach.Of(in)
 	silences := facts.Silences(in.History, g.Times.End)
@@ -40,6 +44,10 @@ func brokeInSilence(in history.Input) []rule[*model.Operation] {
 
 // waitsForLogin returns the rule of ClientTimeout for logins, or none if the cluster has no accounts. A client logs in
 // at one node after another. Over gRPC that counts towards a request's timeout, so each silent node costs one request.
+//
+//	n3 is down      |==========================
+//	requests at n1     [timeout]   [timeout]
+//	                    excused     violated
 func waitsForLogin(in history.Input) []rule[*model.Operation] {
 	g := reach.Of(in)
 	if !g.LogsIn {

@@ -49,6 +49,10 @@ func endedGoroutines(in history.Input) []rule[facts.Resource] {
 
 // missedRestart returns the rule of ExitAfterRepair for requests, or none if no node missed its restart: a step that
 // came between the repair of its disk and its exit, and so found it running.
+//
+//	disk errors  |======|
+//	restart               ^ finds n1 running
+//	n1 exits                ^ and stays down
 func missedRestart(in history.Input) []rule[*model.Operation] {
 	var missed []run.Exit
 	for _, exit := range in.DataLoss.AfterRepair {

@@ -11,6 +11,9 @@ import (
 )
 
 // stalledWork is the rule of StalledWork. An assertion says in the detail waited_ms how long its work has been open.
+//
+//	a slow processor  |========|
+//	the work               |<- waited_ms ->| fails its assertion, which is excused
 func stalledWork(in history.Input) []rule[run.Assertion] {
 	when := "it reports overdue work, and a fault has stalled that machine's goroutines, processor or disk meanwhile"
 	return []rule[run.Assertion]{{when, func(a run.Assertion) bool {

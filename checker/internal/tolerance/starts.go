@@ -60,6 +60,10 @@ func (s starts) unserved(o *model.Operation) (waiting reach.NodeSet) {
 }
 
 // startsOnFaultyDisks returns the rule of StartNeedsDisk, or none if no disk is ever faulty.
+//
+//	n3's disk is full  |==========|<- Converge ->|
+//	n3 starts             ^
+//	requests at n3          x  x  x  x  x  x  x    excused, until one succeeds
 func startsOnFaultyDisks(in history.Input) []rule[*model.Operation] {
 	if !slices.ContainsFunc(reach.Of(in).Epochs, func(e reach.Epoch) bool { return !e.Faulty.Empty() }) {
 		return nil
@@ -73,6 +77,10 @@ func startsOnFaultyDisks(in history.Input) []rule[*model.Operation] {
 }
 
 // emptyNode returns the rule of EmptyNode, or none if no empty node lacks a member.
+//
+//	n2 is down                 |================
+//	n3 has never known a leader  ===============
+//	persistent writes              x  x  x  x     excused: n1 has no majority without n3
 func emptyNode(in history.Input) []rule[*model.Operation] {
 	g, joinedAt, led := reach.Of(in), firstLeaders(in), dependsOnLeader(in)
 	// waits reports whether a node, or the majority that it needs, is empty and does not hear from all members.
@@ -102,6 +110,10 @@ func emptyNode(in history.Input) []rule[*model.Operation] {
 
 // disturbedStart returns the rule of EmptyNode for a cluster's first start, or none if all members then reach each
 // other. Otherwise a node that waits for its first leader has as long as after any other start.
+//
+//	the run begins  |<- Start ->|<- Converge ->|
+//	n2 crashes        ^
+//	requests at n1    x  x  x  x  x  o             excused, if the first success is in time
 func disturbedStart(in history.Input) []rule[*model.Operation] {
 	g := reach.Of(in)
 	if g.Always(facts.Span{To: g.Bounds.Start + g.Bounds.Sync}, func(e *reach.Epoch) bool {

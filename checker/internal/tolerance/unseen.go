@@ -148,6 +148,10 @@ func revivalsOf(m *allowed.Model, i *allowed.Instance) (all []facts.Span) {
 
 // unseenLoads returns the rule for the lists of a node that has started while a peer was starting too, or none if no
 // node has. If that peer has had other peers, it may have loaded a poorer copy from them before anyone asked it.
+//
+//	n1, which lacks a   =====| cut off
+//	n2                    starts, and loads from n1
+//	n3                          starts, and loads from n2, although n4 has a
 func unseenLoads(in history.Input) []rule[facts.View] {
 	g := reach.Of(in)
 	doubtful, began := map[int][]facts.Span{}, make([]time.Duration, len(g.Nodes))
