@@ -116,7 +116,8 @@ var byCause = map[verdict.Cause][]precondition{
 // preconditions lists the preconditions of each property, the most basic first.
 var preconditions = map[verdict.Property][]precondition{
 	verdict.Linearizable: {
-		hasReadMode(model.ReadLinearizable), hasPersistent, hasOperations, hasWrites, hasReads, callsOften,
+		offersLinearizableReads, hasPersistent, hasOperations, hasWrites, hasReads, hasReadMode(model.ReadLinearizable),
+		callsOften,
 	},
 	verdict.LocalReads: {hasPersistent, hasOperations, hasWrites, hasReads, hasReadMode(model.ReadLocal),
 		callsOften},

@@ -57,14 +57,15 @@ func callsMeetFaults(a Adviser) Advice {
 
 // sources lists what a load needs to make operations of each kind.
 var sources = map[facts.Kind][]precondition{
-	"":                     {hasOperations},
-	facts.PersistentWrite:  {hasPersistent, hasOperations, hasWrites},
-	facts.LinearizableRead: {hasPersistent, hasOperations, hasReads, hasReadMode(model.ReadLinearizable)},
-	facts.LocalRead:        {hasPersistent, hasOperations, hasReads, hasReadMode(model.ReadLocal)},
-	facts.EphemeralWrite:   {hasEphemeral, hasOperations, hasWrites},
-	facts.Heartbeat:        {hasEphemeral},
-	facts.StoreWrite:       {hasStore},
-	facts.StoreRead:        {hasStore},
+	"":                    {hasOperations},
+	facts.PersistentWrite: {hasPersistent, hasOperations, hasWrites},
+	facts.LinearizableRead: {offersLinearizableReads, hasPersistent, hasOperations, hasReads,
+		hasReadMode(model.ReadLinearizable)},
+	facts.LocalRead:      {hasPersistent, hasOperations, hasReads, hasReadMode(model.ReadLocal)},
+	facts.EphemeralWrite: {hasEphemeral, hasOperations, hasWrites},
+	facts.Heartbeat:      {hasEphemeral},
+	facts.StoreWrite:     {hasStore},
+	facts.StoreRead:      {hasStore},
 }
 
 func hasStore(Adviser) Advice {

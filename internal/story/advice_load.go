@@ -94,17 +94,22 @@ func hasReads(a Adviser) Advice {
 
 func hasReadMode(mode model.ReadMode) precondition {
 	return func(a Adviser) Advice {
-		if traits := a.Run.Traits; mode == model.ReadLinearizable && traits != nil && traits.OnlyLocalReads {
-			system, _, _ := strings.Cut(a.Run.Registry(), "@")
-			return Advice{
-				suspicion: cmp.Or(system, "this system") + " has no linearizable reads",
-				Edits:     []Edit{{Field: "expect." + string(verdict.Linearizable)}},
-			}
-		}
 		if len(a.Load.ReadModes) == 0 { // the default must stay, for the other properties
 			return unless(mode == model.ReadLinearizable, setTo("load.read_modes", "[linearizable, local]"))
 		}
 		return unless(slices.Contains(a.Load.ReadModes, mode), addTo("load.read_modes", "%s", mode))
+	}
+}
+
+// offersLinearizableReads advises against expecting the property of a system whose reads are all local.
+func offersLinearizableReads(a Adviser) Advice {
+	if traits := a.Run.Traits; traits == nil || !traits.OnlyLocalReads {
+		return Advice{}
+	}
+	system, _, _ := strings.Cut(a.Run.Registry(), "@")
+	return Advice{
+		suspicion: cmp.Or(system, "this system") + " has no linearizable reads",
+		Edits:     []Edit{{Field: "expect." + string(verdict.Linearizable)}},
 	}
 }
 
