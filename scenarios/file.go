@@ -93,10 +93,10 @@ func decodeDocument(path string, d *document.Document) (found []Scenario, err er
 			}
 		}
 		given := func(field string) bool { return d.Has(within + field) }
-		s.writtenBounds = slices.DeleteFunc(facts.BoundNames(), func(name string) bool {
-			return !given("bounds." + name)
-		})
 		if !forAll(completing, given) {
+			s.writtenBounds = slices.DeleteFunc(facts.BoundNames(), func(name string) bool {
+				return !given("bounds." + name)
+			})
 			if !slices.ContainsFunc([]string{"plan", "draw", "load"}, given) {
 				d.Errorf(strings.TrimSuffix(within, "."), "the scenario has no plan, draw or load; %s", planHint)
 				errs++

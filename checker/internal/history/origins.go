@@ -33,7 +33,8 @@ func (in Input) Bound(name string) verdict.Bound {
 	if name == facts.BoundPush {
 		b.Limit = cmp.Or(b.Limit, in.Bounds.Sync/2)
 	}
-	// Older runs, and those made from another run, do not record which bounds the file sets.
+	// A file that takes no defaults sets every bound that it declares. The same is presumed of older runs and of those
+	// made from another run, which do not record what the file sets.
 	presumed := in.Run.WrittenBounds == nil && in.Scenario().File != "" && in.index.declared.named(name) > 0
 	switch {
 	case slices.Contains(in.Run.WrittenBounds, name):
