@@ -27,7 +27,7 @@ type Widening struct {
 // Disagreement is a difference between two viewers that has lasted too long.
 type Disagreement struct {
 	compare.Difference
-	// TooLong reports whether a part of it would exceed the bound by itself.
+	// TooLong reports whether a period of the difference exceeds the bound.
 	TooLong func(facts.Span) bool
 }
 
