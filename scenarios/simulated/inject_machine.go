@@ -85,16 +85,17 @@ func crashWriting(_ context.Context, s *Stage, now *injected, m *sim.Machine) er
 	if err := m.SetDiskFaults(slow); err != nil {
 		return err
 	}
-	for end := s.world.Now() + awaitsWrites; s.world.Now() < end && m.Disk().Unsynced() == 0; {
+	var old int64 // bytes that may be in a file which a server never syncs
+	if s.programs != nil && s.programs.server != nil {
+		old = m.Disk().Tearable()
+	}
+	for end := s.world.Now() + awaitsWrites; s.world.Now() < end && m.Disk().Tearable() <= old; {
+		old = m.Disk().Tearable()
 		if err := s.world.Run(time.Millisecond); err != nil {
 			return err
 		}
 		s.reportExits() // the next step may end the fault that excuses the exits
 	}
-	now.hits += int(m.Disk().Unsynced())
-	tail := disk.GarbleTail
-	if m.Disk().Mode() == disk.Strict {
-		tail = disk.AnyTail
-	}
-	return errors.Join(m.CrashWith(tail), m.SetDiskFaults(before))
+	now.hits += int(m.Disk().Tearable())
+	return errors.Join(m.CrashWith(disk.BreakTail), m.SetDiskFaults(before))
 }

@@ -189,6 +189,16 @@ func (d *Disk) tearSectors(f *file, tail Tail, stream *random.Stream) {
 	if tail != KeepTail {
 		cut = begin + stream.Int64N((cut-begin)/sectorBytes+1)*sectorBytes
 	}
+	f.revertFrom(cut)
+	if tail == TearTail {
+		d.resize(f, max(f.syncedSize, min(cut, f.size)))
+	}
+	d.seal()
+	f.keep()
+}
+
+// revertFrom restores the durable content of a file from the offset cut on.
+func (f *file) revertFrom(cut int64) {
 	for i := int(cut / blockBytes); i < len(f.blocks); i++ {
 		kept := f.durableBlock(i)
 		if within := cut - int64(i)*blockBytes; within > 0 {
@@ -197,9 +207,4 @@ func (d *Disk) tearSectors(f *file, tail Tail, stream *random.Stream) {
 		}
 		f.blocks[i] = kept
 	}
-	if tail == TearTail {
-		d.resize(f, max(f.syncedSize, min(cut, f.size)))
-	}
-	d.seal()
-	f.keep()
 }

@@ -94,7 +94,7 @@ func TestPreallocatedFilesTearBetweenSectors(t *testing.T) {
 	m.WriteAt(i, bytes.Repeat([]byte("x"), unsynced), synced, 1)
 	require.GreaterOrEqual(t, m.Unsynced(), int64(unsynced))
 	for tail, outcomes := range map[disk.Tail]int{disk.LoseTail: 1, disk.KeepTail: 1, disk.TearTail: 12,
-		disk.GarbleTail: 12} {
+		disk.GarbleTail: 12, disk.BreakTail: 10} {
 		lengths := map[int]bool{}
 		for seed := range uint64(80) {
 			d, stream := m.Clone(), random.New(seed).Stream("crash")

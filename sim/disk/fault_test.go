@@ -262,3 +262,18 @@ func TestFailedLinksAreCounted(t *testing.T) {
 	require.Equal(t, disk.EIO, err)
 	require.Equal(t, disk.Counters{Calls: 3, Failed: 2}, d.Counters())
 }
+
+func TestABrokenTailIsNeverWholeOrAbsent(t *testing.T) {
+	stream, short := random.New(1).Stream("crash"), map[bool]int{}
+	for range 100 {
+		m := newMachine(t)
+		m.append(m.synced("log", "old"), "new record")
+		require.EqualValues(t, len("new record"), m.Tearable())
+		m.Crash(disk.BreakTail, &stream)
+		content, _ := m.ReadFile("log")
+		require.Equal(t, "old", string(content[:3]))
+		require.NotContains(t, []string{"", "new record"}, string(content[3:]))
+		short[len(content) < len("oldnew record")]++
+	}
+	require.Len(t, short, 2, "some are cut short, and some keep their length")
+}
