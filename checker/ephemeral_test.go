@@ -30,7 +30,17 @@ func TestConverged(t *testing.T) {
 			observes("n2", 38.5, 39, a).allObserve(40, 50, a).tolerating(UnseenChange)
 	}
 	a.Ephemeral = true
+	// cameAndWent has n2 list a from 12 s to 20 s, and n1 lack it in a list at each of some times.
+	cameAndWent := func(polls ...float64) *sketch {
+		s := ephemeralSketch(70).registers("c1", a, 10, 10.1).deregisters("c1", a, 21, 21.1)
+		for _, t := range polls {
+			s.observes("n1", t, t+0.5)
+		}
+		return s.observes("n2", 12, 20, a).allObserve(30, 70)
+	}
 	checkExamples(t, Converged, []example{
+		{"not polled while it was registered", cameAndWent(8, 23), Holds, "listed identically"},
+		{"polled while it was registered", cameAndWent(8, 19, 23), Violated, "n1 does not list it"},
 		// fault  |=====|
 		// n1,n2  a a a a a a
 		// n3     - - - - a a

@@ -2,6 +2,7 @@ package compare
 
 import (
 	"slices"
+	"sort"
 	"time"
 
 	"muster/checker/internal/allowed"
@@ -17,9 +18,34 @@ func EphemeralDifferences(in history.Input) []Difference {
 	type key struct{}
 	return history.Cached(in, key{}, func(in history.Input) []Difference {
 		r := in.Record(true)
-		return withoutProtection(allowed.Of(in),
-			Differences(r.Observed(), r.Actions, 0, in.Bounds.Sync, history.LookAll),
-			r.Actions)
+		all := Differences(r.Observed(), r.Actions, 0, in.Bounds.Sync, history.LookAll)
+		return withoutProtection(allowed.Of(in), withoutUnpolled(in, all), r.Actions)
+	})
+}
+
+// withoutUnpolled removes the long differences that lie between two writes with no list of one viewer in between. Its
+// lists before and after may be equal only because the second write has undone the first:
+//
+//	writes          register         deregister
+//	n1 lists    -                                  -
+//	n2 lists               a     a
+func withoutUnpolled(in history.Input, all []Difference) []Difference {
+	r := in.Record(true)
+	changing := changingTimes(r.Actions, 0)
+	ofService, _ := facts.ByService(r.Observed())
+	return slices.DeleteFunc(all, func(d Difference) bool {
+		writes := changing[d.ID]
+		next := sort.Search(len(writes), func(i int) bool { return writes[i].From >= d.Span.To })
+		if d.Span.Length() <= in.Bounds.Sync || next == 0 || next == len(writes) {
+			return false
+		}
+		between := facts.Span{From: writes[next-1].From, To: writes[next].To}
+		polled := func(viewer string) bool {
+			return slices.ContainsFunc(ofService[d.ID.Service], func(v facts.View) bool {
+				return v.Node == viewer && v.During().Overlaps(between)
+			})
+		}
+		return !polled(d.Nodes[0]) || !polled(d.Nodes[1])
 	})
 }
 

@@ -72,7 +72,7 @@ func (t *track) nextChange(v facts.View) time.Duration {
 
 // incident returns the incident that begins with a mismatch.
 func (t *track) incident(m Mismatch) verdict.Incident {
-	c, n := t.check(m.View), t.at(m.View.Asked)
+	c, n := t.check(m.View), t.phaseOf(m.View)
 	until, recovered := t.recovery(c, n)
 	if what := cmp.Or(m.Impossible, t.impossible(c, n)); what != "" {
 		return wrong(what, m.Evidence, until)

@@ -121,6 +121,17 @@ func (t *track) at(moment time.Duration) int {
 	return sort.Search(len(t.phases), func(n int) bool { return t.phases[n].lists[0].Asked > moment }) - 1
 }
 
+// phaseOf is like at for the time of a list. A watch may deliver several lists at one moment.
+func (t *track) phaseOf(v facts.View) int {
+	last := t.at(v.Asked)
+	for n := last; n >= 0 && t.phases[n].last().Asked >= v.Asked; n-- {
+		if sameEntry(t.phases[n].entry, v.Entry(t.id.Key)) {
+			return n
+		}
+	}
+	return last
+}
+
 // check compares one of the viewer's lists with the model.
 func (t *track) check(v facts.View) *allowed.Check {
 	c := t.model.NewCheck(t.instance, t.model.ListOf(v, t.ephemeral))
@@ -142,7 +153,10 @@ func (t *track) check(v facts.View) *allowed.Check {
 // node that lets any replica answer.
 func (t *track) keptState(period facts.Span) bool {
 	node, known := t.model.Numbers[t.viewer]
-	if !known || t.in.Tolerates(verdict.StaleRoute) {
+	if t.in.Tolerates(verdict.StaleRoute) { // any earlier fault may have left that replica behind
+		return t.model.Calm(facts.Span{From: min(period.From, t.model.Bounds.Start), To: period.To})
+	}
+	if !known {
 		return t.model.Calm(period)
 	}
 	return !t.model.Restarted(node, period)

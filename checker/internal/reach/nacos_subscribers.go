@@ -30,6 +30,8 @@ const RedoInterval = 3 * time.Second
 type Poller struct {
 	// Polls is false if it is known to use a connection instead.
 	Polls bool
+	// watches is set for a client that has a working watch whenever it gets a list.
+	watches bool
 	// empty are the periods in which a poll may have found no instance, and filled the times of the other lists.
 	empty  []facts.Span
 	filled []time.Duration
@@ -66,6 +68,7 @@ func pollersOf(in history.Input, g *Groups) map[facts.Place]Poller {
 			subscribed = min(subscribed, failed)
 		}
 		p, of := all[facts.Place{Service: s.Service, Node: s.Client}], selection{s.Service, s.Filter}
+		p.watches = in.Traits().Watches
 		p.Polls = p.Polls || s.Polls || !g.UsesConnection(s.Client)
 		for i, push := range s.Pushes {
 			p.Lists = append(p.Lists, push.Answered)
@@ -73,7 +76,7 @@ func pollersOf(in history.Input, g *Groups) map[facts.Place]Poller {
 				p.filled = append(p.filled, push.Answered)
 				continue
 			}
-			if in.Traits().Watches {
+			if p.watches {
 				continue
 			}
 			if vacant[of] == nil {
@@ -229,6 +232,9 @@ func (g *Groups) Forgotten(of Poller, outages, stalls []facts.Span) (all []facts
 		next, _ := slices.BinarySearch(of.filled, g.Latest(arrived, g.PushLease+g.Load.Timeout))
 		if next < len(of.filled) {
 			failing.To = min(failing.To, of.filled[next]-1)
+		}
+		if next, _ := slices.BinarySearch(of.Lists, p.To-firstPoll+1); of.watches && next < len(of.Lists) {
+			failing.To = min(failing.To, g.Latest(max(p.To, of.Lists[next]), g.Load.Timeout))
 		}
 		if len(of.filled) > 0 && p.To < of.Lists[0] { // no node had told it to poll less often
 			polled := g.Latest(p.To, of.wait(firstPoll, facts.Span{From: failing.From, To: p.To})+g.Load.Timeout)
