@@ -28,6 +28,8 @@ type EtcdClient struct {
 	Keepalives       *bool         `json:"keepalives,omitempty"`
 	KeepaliveTime    time.Duration `json:"keepalive_time_ns,omitempty"`
 	KeepaliveTimeout time.Duration `json:"keepalive_timeout_ns,omitempty"`
+	// NewLeases makes a client take a new lease whenever it registers an instance again. The old one expires.
+	NewLeases bool `json:"new_leases,omitempty"`
 }
 
 // DefaultKeepalive is the default of an EtcdClient's times. gRPC allows no shorter KeepaliveTime.

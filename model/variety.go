@@ -15,6 +15,11 @@ type Variety struct {
 	// names, and their instances over clusters. Some persistent instances are registered as disabled. If gRPC
 	// clients have several instances each, all ephemeral services stay in one namespace.
 	Scopes bool `json:"scopes,omitempty"`
+	// Basic limits the clients below to what any registry offers: they register, renew, deregister, list and watch
+	// healthy and enabled instances, in one scope and cluster. Ballast is spread over two keys.
+	Basic bool `json:"basic,omitempty"`
+	// EphemeralOnly leaves out the persistent shared services.
+	EphemeralOnly bool `json:"ephemeral_only,omitempty"`
 	// Providers each register one address in several of the shared services, of which three are ephemeral and two
 	// persistent. They change, override, disable and deregister their instances, singly and in bursts, and never touch
 	// some of them again. Over gRPC they also reconnect.

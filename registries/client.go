@@ -51,6 +51,7 @@ type Adapter interface {
 type Client interface {
 	Adapter
 	// Watch calls learned with a service's instances, now and after each change, until ctx ends or the node fails.
+	// learned may block for some seconds, as a busy subscriber does. A client may have several watches.
 	Watch(ctx context.Context, node int, service model.Service, learned func([]model.Instance)) error
 	// Suspend drops all connections and stops sending until Resume, as if the process had died.
 	Suspend()

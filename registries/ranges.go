@@ -19,6 +19,11 @@ type Range struct {
 	Values []string `json:"values"`
 	// Common is set if all nodes must have the same value.
 	Common bool `json:"common"`
+	// Compacts is set if the values make the server take snapshots or drop its history within seconds. Such settings
+	// work only together, so most cases of a search get all of them.
+	Compacts bool `json:"compacts,omitempty"`
+	// Always is set if every case gets a value, because the default does not suit the bounds of a search.
+	Always bool `json:"always,omitempty"`
 }
 
 // Draw returns a value. A third of the numbers are Min. The others are as often small as large, in proportion.

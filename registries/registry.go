@@ -95,6 +95,8 @@ type Facts struct {
 type Guest struct {
 	// Module is the Go module whose main package is the server.
 	Module string
+	// Sibling, if not empty, is a module that Module requires at its own version, and so tells that of a checkout.
+	Sibling string
 	// Oldest is the first version that works with the driver and its clients. Every later one can be tested too.
 	// If it is empty, only Facts.Versions can.
 	Oldest string
@@ -141,10 +143,15 @@ type Promises struct {
 	// Sessions is set if a client holds one session, which stays at a node until that fails, and never reads an older
 	// state than it has read before.
 	Sessions bool
+	// ReplacesLeases is set if its clients follow model.EtcdClient.NewLeases.
+	ReplacesLeases bool
 	// Terms is set if nodes report their terms, and no term has two leaders.
 	Terms bool
 	// Disk is set if nodes write to their disks although Persistent is not set.
 	Disk bool
+	// HaltsOnDiskErrors is set if, by design, a failed disk call stops a replica but not its process, until an operator
+	// restarts that. A search then lets no disk call fail.
+	HaltsOnDiskErrors bool
 	// Sync is how long a write may take to reach all nodes. Zero means Nacos's bound.
 	Sync time.Duration
 	// Pushes is set if a watch reports each change within half of Sync. Without it, a subscriber may be late, but

@@ -10,6 +10,8 @@ type Tuning struct {
 	Arguments []string
 	// Lease is the lease that clients ask for. Zero means Promises.Lease.
 	Lease time.Duration
+	// Version is that of the server, or the folder of its checkout. It is empty if it is unknown.
+	Version string
 	// Simulated is set if the nodes run on simulated machines.
 	Simulated bool
 	// Instances and Writes estimate the load's ephemeral instances and its writes, so that a driver can make room for

@@ -14,11 +14,13 @@ type canary struct {
 	service model.Service
 	first   time.Time
 	read    model.ReadMode
+	healthy bool
 }
 
 func (c *canary) work(ctx context.Context) {
 	instance := model.Instance{
 		IP: addressOf(5, c.preferred+1), Port: 8080, Cluster: model.DefaultCluster, Weight: 1, Enabled: true,
+		Healthy: c.healthy,
 	}
 	next, read := c.first, model.Record{Call: model.Query, Service: c.service, Read: c.read}
 	for _, operation := range []model.Record{

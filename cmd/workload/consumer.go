@@ -28,6 +28,13 @@ type following struct {
 	// mu orders pushes with the end of the subscription.
 	mu    sync.Mutex
 	ended bool
+	// The remaining fields are for a driver's watch. stop ends it. If returns is set, it keeps trying its first node.
+	stop    func()
+	returns bool
+	// stalls holds for how long the subscriber is busy with each of its next lists.
+	stalls []time.Duration
+	// held records the latest list. It is nil except during a stall.
+	held func()
 }
 
 // work runs sessions until one lasts to the end.
@@ -57,10 +64,16 @@ func (c *consumer) session(ctx context.Context) error {
 	var subscriptions []*following
 	for _, service := range services {
 		f := &following{sharedService: service, filter: model.Filter{Clusters: drawClusters(c.random)}}
+		if c.shared.load.Variety.Basic {
+			f.filter = model.Filter{}
+		}
+		if c.foreign != nil {
+			f.stalls = drawStalls(c.random)
+		}
 		c.subscribe(ctx, f)
 		subscriptions = append(subscriptions, f)
 	}
-	if c.connection != nil {
+	if c.connection != nil && !c.shared.load.Variety.Basic {
 		c.selectSome(ctx, services[0])
 		c.listServices(ctx, services[0].Service, c.shared.load.Variety.Extremes)
 	}
@@ -88,6 +101,10 @@ func (c *consumer) session(ctx context.Context) error {
 func (c *consumer) open(namespace string) (err error) {
 	node := c.anyNode()
 	c.preferred = node
+	if c.foreign != nil {
+		c.foreign.Close()
+		return c.shared.drive(c.worker, c.foreign.timeout)
+	}
 	if c.shared.overGRPC(c.worker) && c.random.IntN(3) > 0 {
 		return c.shared.connect(c.worker, namespace, nil)
 	}
@@ -98,6 +115,10 @@ func (c *consumer) open(namespace string) (err error) {
 // subscribe starts a subscription. Both kinds of client retry by themselves.
 func (w *worker) subscribe(ctx context.Context, f *following) {
 	w.announce(model.Subscribed, f)
+	if w.foreign != nil {
+		w.startWatch(ctx, f)
+		return
+	}
 	pushed := func(node int, instances []model.Instance) {
 		f.mu.Lock()
 		defer f.mu.Unlock()
@@ -127,11 +148,11 @@ func (w *worker) followOwn(ctx context.Context, load model.Load, service sharedS
 
 // unsubscribe ends a subscription. Unless orderly is true, the registry only notices when the session ends.
 func (w *worker) unsubscribe(ctx context.Context, f *following, orderly bool) {
-	f.mu.Lock()
-	f.ended = true
-	f.mu.Unlock()
+	f.end()
 	w.announce(model.Unsubscribed, f)
 	switch {
+	case w.foreign != nil:
+		f.stop()
 	case w.asking != nil:
 		w.asking.Unsubscribe(f.Service, f.filter.Clusters)
 	case orderly:
@@ -148,4 +169,11 @@ func (w *worker) announce(event model.Call, f *following) {
 		record.Node = w.nodes[node]
 	}
 	w.history.print(record)
+}
+
+// end stops the recording of a subscription.
+func (f *following) end() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.ended = true
 }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"muster/model"
@@ -22,6 +21,15 @@ type foreign struct {
 	timeout time.Duration
 	// session is set if the client stays at one node until that fails (registries.Promises.Sessions).
 	session bool
+	closed  bool
+}
+
+// Close closes the client once. An adapter need not expect a second call.
+func (f *foreign) Close() {
+	if !f.closed {
+		f.closed = true
+		f.Client.Close()
+	}
 }
 
 // driverOf returns the client driver of the named registry.
@@ -80,31 +88,6 @@ func (f *foreign) granted() *kv.Data {
 		return &kv.Data{TTL: c.GrantedLease()}
 	}
 	return nil
-}
-
-// follow watches the service until ctx ends. A watch that ends counts as a failure.
-func (s *subscriber) follow(ctx context.Context) {
-	for {
-		node := s.preferred
-		var served atomic.Bool
-		err := s.foreign.Watch(ctx, node, s.service, func(instances []model.Instance) {
-			served.Store(true)
-			s.learned(node, s.service, true, byAddress(instances))
-		})
-		if ctx.Err() != nil {
-			return
-		}
-		if err != nil {
-			s.unserved(s.nodes[node], s.service, err)
-		}
-		if served.Load() {
-			s.failures = 0
-		}
-		s.moveOn()
-		if !s.until(ctx, s.retryAt(retryDelay)) {
-			return
-		}
-	}
 }
 
 // byAddress returns a sorted copy of an adapter's list.

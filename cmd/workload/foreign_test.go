@@ -1,14 +1,19 @@
 package main
 
 import (
+	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"math/rand/v2"
+	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"muster/model"
@@ -81,4 +86,71 @@ func TestASessionReadsAtOneNodeUntilItFails(t *testing.T) {
 		w.query(t.Context(), model.Service{Name: "orders"}, true, model.ReadLocal)
 	}
 	require.Equal(t, []int{1, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2}, driver.asked)
+}
+
+// counting is a registry's client whose watches get a list with the next weight each second, until a last one. A list
+// waits for a subscriber that is busy. Node 0 is down until a time.
+type counting struct {
+	registries.Client
+	last int
+	up   time.Time
+}
+
+func (c counting) List(_ context.Context, node int, _ model.Service, _ model.ReadMode) ([]model.Instance, error) {
+	if node == 0 && time.Now().Before(c.up) {
+		return nil, io.EOF
+	}
+	return nil, nil
+}
+
+func (c counting) Watch(ctx context.Context, node int, s model.Service, learned func([]model.Instance)) error {
+	if _, err := c.List(ctx, node, s, model.ReadLocal); err != nil {
+		return err
+	}
+	for n, began := 0, time.Now(); n <= c.last; n++ {
+		time.Sleep(time.Until(began.Add(time.Duration(n) * time.Second)))
+		learned([]model.Instance{{IP: "10.0.0.1", Port: 80, Weight: float64(n)}})
+	}
+	<-ctx.Done()
+	return ctx.Err()
+}
+
+func TestWatchesOfADriver(t *testing.T) {
+	for name, test := range map[string]struct {
+		following *following
+		last      int
+		down      time.Duration
+		want      string
+	}{
+		"steady": {&following{}, 1, 0, "subscribed, n1 0, n1 1, unsubscribed"},
+		"behind": {&following{stalls: []time.Duration{
+			2500 * time.Millisecond,
+		}}, 4, 0, "subscribed, unsubscribed, subscribed, n1 3, n1 4, unsubscribed"},
+		"failover": {&following{}, 0, 5 * time.Second, "subscribed, unserved, n2 0, unsubscribed"},
+		"return":   {&following{returns: true}, 0, 5 * time.Second, "subscribed, unserved, n2 0, n1 0, unsubscribed"},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			var output bytes.Buffer
+			w := &worker{
+				name: "c", nodes: []string{"n1", "n2"}, history: newHistory(&output, nil),
+				foreign: &foreign{Client: counting{
+					last: test.last, up: time.Now().Add(test.down),
+				}, timeout: time.Second},
+			}
+			w.subscribe(t.Context(), test.following)
+			time.Sleep(time.Minute)
+			w.unsubscribe(t.Context(), test.following, true)
+			var events []string
+			for line := range bytes.Lines(output.Bytes()) {
+				var r model.Record
+				require.NoError(t, json.Unmarshal(line, &r))
+				if r.Call == model.Pushed {
+					events = append(events, fmt.Sprint(r.Node, " ", r.Instances[0].Weight))
+				} else {
+					events = append(events, string(r.Call))
+				}
+			}
+			assert.Equal(t, test.want, strings.Join(events, ", "), name)
+		})
+	}
 }

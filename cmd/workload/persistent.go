@@ -52,6 +52,8 @@ type persistentClient struct {
 	scopes  bool
 	// pads is set if its metadata have the greatest length.
 	pads bool
+	// basic is model.Variety.Basic.
+	basic bool
 	// writeAt is when it writes again after it has abandoned a write.
 	writeAt time.Time
 	// rewriteAll is model.Load.RewriteAll.
@@ -87,7 +89,7 @@ func newPersistentClient(w *worker, load model.Load, clients, number int, servic
 		worker: w, service: service, ip: addressOf(2, number), pace: paceOf(load, clients),
 		share: load.ReadShare, reads: load.ReadModes, scopes: load.Variety.Scopes, oncePause: onceEvery,
 		rewriteAll: load.RewriteAll, opening: openingWritesOf(load, load.PersistentClients, number),
-		opensAt: w.at(load.WarmUp), pads: load.Variety.Ballast && load.Variety.Batchers == 0,
+		opensAt: w.at(load.WarmUp), pads: load.Variety.Ballast && load.Variety.Batchers == 0, basic: load.Variety.Basic,
 	}
 	if len(c.reads) == 0 {
 		c.reads = []model.ReadMode{model.ReadLinearizable}
@@ -148,6 +150,9 @@ func (c *persistentClient) draw() openWrite {
 	if !c.owned[at].registered || c.random.Float64() < registerShare {
 		operation.Call = model.Register
 		instance.Metadata = map[string]string{versionKey: fmt.Sprintf("%s-%d", c.name, c.number())}
+		if c.pads && c.basic {
+			instance.Metadata["filler"] = padded("", api.MaxMetadata/2) // Consul allows no longer value
+		}
 		if c.pads {
 			instance.Metadata = paddedTo(instance.Metadata, api.MaxMetadata)
 		}

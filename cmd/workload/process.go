@@ -192,7 +192,8 @@ func (p process) newActors(printer *history) (actors []actor, err error) {
 	if p.load.Variety.CanaryAt > 0 && len(persistent) > 0 {
 		for i, n := range p.nodes {
 			join("canary-"+n.Name, i, p.load.Timeout, func(w *worker) (actor, error) {
-				return &canary{w, persistent[0], w.at(p.load.Variety.CanaryAt), strongestRead(p.load)}, nil
+				v := p.load.Variety
+				return &canary{w, persistent[0], w.at(v.CanaryAt), strongestRead(p.load), v.Basic}, nil
 			})
 		}
 	}
@@ -318,13 +319,18 @@ func (p process) worker(printer *history, began time.Time, name string, timeout 
 		w.retry = oneOf(habits, retryPolicies...)
 	}
 	if p.driver != nil {
-		driven, err := p.connectDriver(timeout)
-		if err != nil {
-			return nil, err
-		}
+		err = p.drive(w, timeout)
+	}
+	return w, err
+}
+
+// drive gives a worker a new client of the driver.
+func (p process) drive(w *worker, timeout time.Duration) error {
+	driven, err := p.connectDriver(timeout)
+	if err == nil {
 		w.foreign = &foreign{Client: driven, timeout: timeout, session: p.driver.Facts().Promises.Sessions}
 	}
-	return w, nil
+	return err
 }
 
 // connectDriver returns a new client of the driver.

@@ -71,6 +71,9 @@ func newProvider(w *worker, s shared, number int) *provider {
 				Ephemeral: service.ephemeral,
 			},
 		}
+		if s.load.Variety.Basic {
+			o.instance.Cluster = model.DefaultCluster
+		}
 		if s.load.Variety.Extremes {
 			placeAtLimits(&o.instance, number)
 		}
@@ -240,7 +243,7 @@ func (p *provider) change(ctx context.Context, o *offer) {
 		p.writeAgain(ctx, o)
 	case !o.wanted || draw < 5:
 		p.register(ctx, o, version)
-	case draw < 8:
+	case draw < 8 || p.shared.load.Variety.Basic:
 		p.write(ctx, o, model.Deregister)
 	case o.edited:
 		p.edit(ctx, o, version)
@@ -292,6 +295,9 @@ func (p *provider) redraw(o *offer, version string) {
 	i.Weight, i.Enabled = drawWeight(p.random), p.random.IntN(6) > 0
 	i.Metadata = p.shared.drawMetadata(p.random, version)
 	i.Healthy = i.Ephemeral && (!p.shared.overGRPC(p.worker) || p.random.IntN(4) > 0)
+	if p.shared.load.Variety.Basic {
+		i.Enabled, i.Healthy = true, true
+	}
 	p.redrawUnusual(i)
 	switch {
 	case before.Metadata == nil || !p.changesLittle(p.shared.load):

@@ -57,7 +57,7 @@ func (r *rival) read(ctx context.Context) {
 func (r *rival) write(ctx context.Context) model.Phase {
 	instance := model.Instance{
 		IP: addressOf(6, oneOf(r.random, 1, 1, 1, 2)), Port: 8080, Cluster: model.DefaultCluster, Weight: 1,
-		Enabled: true,
+		Enabled: true, Healthy: r.load.Variety.Basic,
 	}
 	operation := model.Record{Call: model.Deregister, Service: r.service, Instance: &instance}
 	if r.removalOpen || r.random.IntN(8) > 0 {

@@ -27,8 +27,22 @@ type sharedService struct {
 	transient bool
 }
 
-// shared draws the shared services. Services of one name differ only in their namespace or their group.
+// shared returns the shared services that the load asks for.
 func (p process) shared() shared {
+	s := p.sharedInScopes()
+	if p.load.Variety.Basic { // one name is a prefix of others, to expose sloppy matching
+		for i, name := range []string{"orders", "orders-2", "orders-stock", "prices", "prices-2"} {
+			s.services[i].Service = p.named(name)
+		}
+	}
+	if p.load.Variety.EphemeralOnly {
+		s.services = slices.DeleteFunc(s.services, func(service sharedService) bool { return !service.ephemeral })
+	}
+	return s
+}
+
+// sharedInScopes draws all shared services. Services of one name differ only in their namespace or their group.
+func (p process) sharedInScopes() shared {
 	random := p.stream("shared services")
 	order := random.Perm(4)
 	orders, stock := p.named("orders"), p.named("orders-stock")
@@ -92,7 +106,7 @@ func (s shared) newActors(join joiner) {
 			return &operator{worker: w, shared: s, number: i + 1}, nil
 		})
 	}
-	if s.load.ObserveInterval == 0 {
+	if s.load.ObserveInterval == 0 || variety.Basic {
 		return
 	}
 	for i, n := range s.nodes {
@@ -180,7 +194,11 @@ func (s shared) drawRound(random *rand.Rand, at time.Duration) round {
 // drawMetadata draws metadata that identify a write. The other keys come and go, and their values need escaping.
 func (s shared) drawMetadata(random *rand.Rand, version string) map[string]string {
 	metadata := map[string]string{versionKey: version}
-	for _, key := range []string{"zone", "owner.team"} {
+	keys := []string{"zone", "owner.team"}
+	if s.load.Variety.Basic {
+		keys[1] = "owner" // Consul allows no dot
+	}
+	for _, key := range keys {
 		if random.IntN(2) == 0 {
 			metadata[key] = oneOf(random, "a", "b,c=d", `"quoted" \ & + %41`, "grün 北", "")
 		}

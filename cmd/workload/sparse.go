@@ -35,7 +35,7 @@ func (s *sparseWriter) work(ctx context.Context) {
 		service := s.services[turn%len(s.services)]
 		instance := model.Instance{
 			IP: addressOf(8, 1+turn%model.MaxClients), Port: 8080 + turn/model.MaxClients,
-			Cluster: model.DefaultCluster, Weight: drawWeight(s.random), Enabled: true,
+			Cluster: model.DefaultCluster, Weight: drawWeight(s.random), Enabled: true, Healthy: s.load.Variety.Basic,
 		}
 		operation := model.Record{Call: model.Register, Service: service, Instance: &instance}
 		if old := registered[service]; s.random.IntN(2) < len(old) {

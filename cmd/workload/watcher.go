@@ -51,6 +51,13 @@ func (w *watcher) work(ctx context.Context) {
 
 // session subscribes, and stays until ctx ends or the watcher can return to its own node.
 func (w *watcher) session(ctx context.Context) (err error) {
+	if w.foreign != nil {
+		for _, service := range w.services {
+			w.subscribe(ctx, &following{sharedService: service, returns: true})
+		}
+		<-ctx.Done()
+		return nil
+	}
 	var server func() (int, bool)
 	if w.process.overGRPC(w.worker) {
 		err = w.process.connect(w.worker, w.services[0].Namespace, nil)

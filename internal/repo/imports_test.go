@@ -68,7 +68,7 @@ var only = map[string][]string{
 	"sim":        {}, // it knows nothing of registries
 	"sweep":      {}, // the queue distributes work without knowing what it is
 	"nodes":      {"model"},
-	"registries": {"model", "internal/base/serverlog"},
+	"registries": {"model", "internal/base/checkout", "internal/base/serverlog"},
 	// Checkers and reports read what a run has recorded, whatever the stage.
 	"checker":          {"model", "internal/base", "internal/story"},
 	"internal/story":   {"model", "internal/base", "checker"},

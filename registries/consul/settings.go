@@ -53,9 +53,9 @@ const maxSimulated = 5000
 
 // ranges are the settings that a search varies.
 var ranges = []registries.Range{
-	{Setting: "raft_snapshot_threshold", Min: 2, Max: 100},
-	{Setting: "raft_snapshot_interval", Min: 1, Max: 30, Unit: "s"},
-	{Setting: "raft_trailing_logs", Min: 10, Max: 1000},
+	{Setting: "raft_snapshot_threshold", Min: 2, Max: 100, Compacts: true},
+	{Setting: "raft_snapshot_interval", Min: 1, Max: 30, Unit: "s", Compacts: true},
+	{Setting: "raft_trailing_logs", Min: 10, Max: 1000, Compacts: true},
 	{Setting: "gossip_lan.gossip_nodes", Min: 1, Max: 3},
 }
 

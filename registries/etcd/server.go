@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/mod/semver"
 
+	"muster/internal/base/checkout"
 	"muster/model/run"
 	"muster/registries"
 	"muster/registries/fetch"
@@ -23,6 +24,9 @@ type Registry struct{}
 
 // module is what Fetch builds, and program is the name of the executable.
 const module, program = "go.etcd.io/etcd/server/v3", "etcd"
+
+// apiModule always has the version of module.
+const apiModule = "go.etcd.io/etcd/api/v3"
 
 // Indexes into Facts.Ports.
 const (
@@ -46,15 +50,17 @@ func (Registry) Facts() registries.Facts {
 		Own:      true,
 		Adapter:  "registries/etcd/etcdclient",
 		Guest: &registries.Guest{
-			Module: module, Oldest: "3.5.0", Hear: parseLog, NodeArguments: staggerElections,
+			Module: module, Sibling: apiModule, Oldest: "3.5.0", Hear: parseLog, NodeArguments: staggerElections,
 			Environment: []string{
 				"ETCD_UNSUPPORTED_ARCH=wasm", // required on processors that etcd is not tested on
-				"ETCD_VERIFY=all",            // etcd checks its own invariants, and panics if one is broken
+				// etcd checks its own invariants, and panics if one is broken. With "all" it would also open its
+				// database when it exits, and after a failed start wait for its own lock for ever.
+				"ETCD_VERIFY=assert",
 			},
 		},
 		Promises: registries.Promises{
 			Leads: true, Lease: 15 * time.Second, Slack: 4 * time.Second, Renewal: 5 * time.Second,
-			Persistent: true, Linearizable: true, Agrees: true,
+			Persistent: true, Linearizable: true, Agrees: true, ReplacesLeases: true,
 		},
 		Weaknesses: &run.Weaknesses{Always: []string{"needs-majority", "paused-leader", "goroutine-leak"}},
 	}
@@ -85,10 +91,19 @@ func (Registry) Command(fetched string, members []registries.Member, self int,
 // staggerElections implements Guest.NodeArguments. Before 3.6, election timeouts are seeded by the clock. Members that
 // start in the same nanosecond, as only simulated ones do, would split their votes for ever.
 func staggerElections(version string, self int) []string {
-	if semver.Compare("v"+version, "v3.6") >= 0 {
+	if version != "" && !before36(version) {
 		return nil
 	}
 	return []string{"--election-timeout", strconv.Itoa(1000 + 100*self)}
+}
+
+// before36 reports whether a version or a checkout is known to be older than 3.6.
+func before36(version string) bool {
+	tag := checkout.Tag(version)
+	if checkout.Is(version) {
+		tag = checkout.Required(version, apiModule)
+	}
+	return semver.IsValid(tag) && semver.Compare(semver.MajorMinor(tag), "v3.6") < 0
 }
 
 // Ask queries the node's status.

@@ -35,10 +35,15 @@ var settings = manual.Manual{
 
 const leaseAdvice = "clients choose their lease, with load.lease"
 
+// catchUp is the number of entries that a snapshot leaves in the log. It is new in 3.6.
+const catchUp = "snapshot-catchup-entries"
+
 // ranges are the settings that a search varies.
 var ranges = []registries.Range{
 	{Setting: "election-timeout", Min: 1000, Max: 1600},
-	{Setting: "snapshot-count", Min: 2, Max: 100},
+	{Setting: "snapshot-count", Min: 8, Max: 60, Compacts: true},
+	{Setting: catchUp, Min: 1, Max: 10, Compacts: true},
+	{Setting: "auto-compaction-retention", Min: 2, Max: 10, Unit: "s", Compacts: true},
 	{Setting: "max-snapshots", Min: 1, Max: 5},
 	{Setting: "backend-batch-limit", Min: 1, Max: 100},
 	{Setting: "backend-batch-interval", Min: 20, Max: 1000, Unit: "ms"},
@@ -49,8 +54,11 @@ var ranges = []registries.Range{
 // rounded down to whole heartbeat intervals.
 func (registry Registry) Assess(tuning registries.Tuning) (registries.Effect, error) {
 	known := settings
+	known.Ignored = maps.Clone(known.Ignored)
+	if before36(tuning.Version) {
+		known.Ignored[catchUp] = "it needs etcd 3.6"
+	}
 	if tuning.Simulated {
-		known.Ignored = maps.Clone(known.Ignored)
 		given := settings.Read(tuning).Values
 		const fromLog = "muster finds the leader of simulated nodes in their usual log"
 		known.Ignored["log-outputs"], known.Ignored["log-format"] = fromLog, fromLog
@@ -83,6 +91,10 @@ func (registry Registry) TunedCommand(
 	tuning registries.Tuning, fetched string, members []registries.Member, self int, data string,
 ) (registries.Command, error) {
 	command, err := registry.Command(fetched, members, self, data)
+	if before36(tuning.Version) { // a search draws the same cases for all versions
+		tuning.Settings = maps.Clone(tuning.Settings)
+		delete(tuning.Settings, catchUp)
+	}
 	flags := settings.Each(tuning, func(name, value string) string { return "--" + name + "=" + value })
 	room, environment := forSize(tuning)
 	command.Arguments = slices.Concat(command.Arguments, room, tuning.Arguments, flags)

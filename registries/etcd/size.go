@@ -25,7 +25,7 @@ func forSize(tuning registries.Tuning) (arguments, environment []string) {
 	}
 	quota := min(max(tuning.Writes, minSimulatedQuota/writeBytes), maxSimulatedQuota/writeBytes) * writeBytes
 	if tuning.Instances > maxVerified {
-		environment = []string{"ETCD_VERIFY=storage_wal"}
+		environment = []string{"ETCD_VERIFY=none"}
 	}
 	return []string{"--quota-backend-bytes", strconv.Itoa(quota)}, environment
 }

@@ -15,14 +15,22 @@ import (
 	"slices"
 	"strings"
 
+	"muster/internal/base/checkout"
 	"muster/registries"
 )
 
 // Registry returns the folder in which a version is installed. It installs it if necessary, and reports progress.
 // If another call or process is installing that version, it waits for the result. A version that is an absolute path is
-// a folder that the user has filled.
+// a folder that the user has filled or, for a registry with a Guest, a checkout that every call builds again.
 func Registry(ctx context.Context, registry registries.Registry, version string,
 	progress func(string)) (string, error) {
+	if facts := registry.Facts(); checkout.Is(version) && facts.Guest != nil {
+		folder, _, err := cached(facts.Name + "-" + checkout.Word(version))
+		if err != nil {
+			return "", err
+		}
+		return folder, registry.Fetch(ctx, version, folder, progress)
+	}
 	if filepath.IsAbs(version) {
 		if registry.Facts().Java {
 			return version, requireProgram("java", installJava)
@@ -81,18 +89,23 @@ func cached(name string) (folder string, there bool, err error) {
 }
 
 // Go builds a main package, at a version of its module, into a folder. It uses a temporary main module, since go
-// install refuses modules with replace directives.
+// install refuses modules with replace directives. A version that is an absolute path is a checkout of the module.
 func Go(ctx context.Context, progress func(string), folder, main, version, program string) error {
 	if err := requireProgram("go", "install Go from https://go.dev/dl"); err != nil {
 		return err
+	}
+	// The linker drops the debug information, so the compiler need not make it.
+	own := []string{"GOFLAGS=-buildvcs=false -gcflags=all=-dwarf=false", "GOGC=400"}
+	build := []string{"build", "-v", "-trimpath", "-ldflags=-s -w", "-o", filepath.Join(folder, program), main}
+	if checkout.Is(version) {
+		return execute(ctx, progress, version, own, "go", build...)
 	}
 	sources := filepath.Join(folder, "sources")
 	if err := os.Mkdir(sources, 0o777); err != nil {
 		return err
 	}
 	defer os.RemoveAll(sources)
-	// The linker drops the debug information, so the compiler need not make it.
-	own := []string{"GOFLAGS=-buildvcs=false -gcflags=all=-dwarf=false", "GOWORK=off", "GOGC=400"}
+	own = append(own, "GOWORK=off")
 	packages, built := 0, 0
 	for _, step := range []struct {
 		onLine    func(string)
@@ -104,7 +117,7 @@ func Go(ctx context.Context, progress func(string), folder, main, version, progr
 		{func(string) {
 			built++
 			progress(fmt.Sprintf("compiling, %d of %d packages", built, packages))
-		}, []string{"build", "-v", "-trimpath", "-ldflags=-s -w", "-o", filepath.Join(folder, program), main}},
+		}, build},
 	} {
 		switch err := execute(ctx, step.onLine, sources, own, "go", step.arguments...); {
 		case err != nil && step.arguments[0] == "get" && ctx.Err() == nil:

@@ -3,12 +3,12 @@ package known
 
 import (
 	"fmt"
-	"os"
 	"strings"
 
 	"golang.org/x/mod/module"
 	"golang.org/x/mod/semver"
 
+	"muster/internal/base/checkout"
 	"muster/registries"
 	"muster/registries/consul"
 	"muster/registries/etcd"
@@ -31,7 +31,8 @@ func All() []registries.Registry {
 // abbreviated: etcd@3.6. A registry with a Guest.Oldest also takes any other full version: etcd@3.5.7 or etcd@v3.5.7.
 // Whether that was ever released shows only when it is fetched.
 //
-// nacos@FOLDER names an unpacked official release. Its version is the folder's absolute path.
+// nacos@FOLDER names an unpacked official release. For a registry with a Guest, NAME@FOLDER names a checkout of its
+// repository or its module. The version is then the absolute path of the release or the module.
 func Find(text string) (registries.Registry, string, error) {
 	name, wanted, versioned := strings.Cut(text, "@")
 	name = strings.ToLower(name)
@@ -45,8 +46,15 @@ func Find(text string) (registries.Registry, string, error) {
 			return registry, facts.Versions[0], nil
 		}
 		version, err := resolve(facts, wanted)
+		switch {
+		case err == nil || facts.Guest == nil:
+		case checkout.Meant(wanted):
+			version, err = checkout.Find(facts.Guest.Module, wanted)
+		default:
+			err = fmt.Errorf("%w, or the folder of a checkout", err)
+		}
 		if _, isNacos := registry.(nacos.Registry); isNacos && err != nil {
-			if _, missing := os.Stat(wanted); missing != nil && !strings.Contains(wanted, "/") {
+			if !checkout.Meant(wanted) {
 				return nil, "", fmt.Errorf("%w, or the folder of an unpacked release", err)
 			}
 			version, err = nacos.FindRelease(wanted)

@@ -64,10 +64,14 @@ func (Registry) Facts() registries.Facts {
 		Own:      true,
 		Adapter:  "registries/nats/natsclient",
 		// Leases need per-message TTLs, which are new in 2.11.
-		Guest: &registries.Guest{Module: module, Oldest: "2.11.0", Hear: parseLog},
+		Guest: &registries.Guest{
+			Module: module, Oldest: "2.11.0", Hear: parseLog,
+			// Each route with compression allocates megabytes, and a simulated machine has 512 MiB.
+			Environment: []string{"GOMEMLIMIT=384MiB"},
+		},
 		Promises: registries.Promises{
 			Leads: true, Lease: 15 * time.Second, Slack: 4 * time.Second, Renewal: 5 * time.Second,
-			Breaks: true, Persistent: true, Agrees: true,
+			Breaks: true, Persistent: true, Agrees: true, HaltsOnDiskErrors: true,
 		},
 		Weaknesses: &run.Weaknesses{Always: []string{
 			"needs-majority", "slow-failover", "failed-disk-call", "goroutine-leak",

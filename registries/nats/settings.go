@@ -30,6 +30,8 @@ var known = manual.Manual{
 
 // ranges are the settings that a search varies.
 var ranges = []registries.Range{
+	// By default a silent route stays for 90 s, and then waits for TCP to retransmit.
+	{Setting: "cluster.ping_interval", Min: 3, Max: 5, Unit: "s", Always: true},
 	{Setting: "cluster.pool_size", Min: 1, Max: 3, Common: true},
 	{Setting: "cluster.compression", Values: []string{"off", "s2_fast"}},
 	{Setting: "jetstream.max_outstanding_catchup", Min: 4096, Max: 1 << 20},

@@ -64,21 +64,18 @@ func Takes(kind run.Kind) error {
 
 // onlyOurs returns why a scenario does not fit a registry, or "" if it does.
 func onlyOurs(scenario scenarios.Scenario, facts registries.Facts) string {
+	ownFlags := len(scenario.Cluster.Arguments) > 0 && scenario.File == "" && !onlyShortensLog(scenario, facts)
 	switch load := scenario.Load; {
 	case scenario.Cluster.Accounts != nil:
 		return "its clients log in with Nacos accounts"
-	case len(scenario.Cluster.Arguments) > 0 && scenario.File == "" || len(scenario.Cluster.Failpoints) > 0:
+	case ownFlags || len(scenario.Cluster.Failpoints) > 0:
 		return "it starts its nodes with flags or defects that only muster's own node has"
 	case load.Protocol == model.GRPC && facts.Own:
 		return "its clients use Nacos's gRPC protocol"
 	case load.Servers > 0:
 		return "it needs the registry to probe its instances"
-	case load.Variety.Shares():
-		return "its clients rely on the services, filters and overrides of muster's own node"
-	case load.Variety.AddsClients():
-		return "the clients of its variety need muster's own node"
 	case len(load.Scripted) > 0:
 		return "its clients follow scripts written for Nacos"
 	}
-	return ""
+	return unfitVariety(scenario, facts)
 }

@@ -43,7 +43,9 @@ func judgedAsNacos(scenario scenarios.Scenario) scenarios.Scenario {
 	bare.Cluster = scenarios.Nodes(scenario.Cluster.Nodes).WithSpares(scenario.Cluster.Spares)
 	bare.Cluster.Zones, bare.Cluster.ZoneLinks = scenario.Cluster.Zones, scenario.Cluster.ZoneLinks // they decide times
 	bare.Cluster.ZoneDelay = scenario.Cluster.ZoneDelay
-	if fitted, err := Fit(bare, nacos.Registry{}); err == nil && Inapplicable(bare, nacos.Registry{}) == "" {
+	// Real Nacos gets only the basic form of a variety's clients, so fitting would drop checks of the others.
+	unchanged := !bare.Load.Variety.AddsClients() && Inapplicable(bare, nacos.Registry{}) == ""
+	if fitted, err := Fit(bare, nacos.Registry{}); err == nil && unchanged {
 		fitted.Cluster = scenario.Cluster
 		fitted.Load.BeatInterval, fitted.Load.Variety = scenario.Load.BeatInterval, scenario.Load.Variety
 		return fitted

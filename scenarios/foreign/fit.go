@@ -28,6 +28,9 @@ func Fit(scenario scenarios.Scenario, registry registries.Registry) (scenarios.S
 	if !fromFile {
 		scenario = timescale.For(scenario, facts).Scenario(scenario)
 	}
+	if onlyShortensLog(scenario, facts) {
+		scenario.Cluster.Arguments, scenario.Cluster.Settings = nil, shortLog(facts)
+	}
 	fitLoad(&scenario, promises)
 	fitExpectations(&scenario, registry)
 	fitBounds(&scenario, registry)
@@ -62,8 +65,9 @@ const nacosInterval = 5 * time.Second
 
 func fitLoad(scenario *scenarios.Scenario, promises registries.Promises) {
 	load := &scenario.Load
+	load.Variety = fitVariety(load.Variety, promises)
 	// The catalog's interval is that of Nacos's clients, and files copy it. Any other is a choice.
-	if load.Variety = (model.Variety{}); cmp.Or(load.BeatInterval, nacosInterval) == nacosInterval && load.Lease == 0 {
+	if cmp.Or(load.BeatInterval, nacosInterval) == nacosInterval && load.Lease == 0 {
 		load.BeatInterval = promises.Renewal
 	}
 	if !promises.Linearizable {

@@ -68,6 +68,8 @@ type Program struct {
 	Compiled string
 	// Release is the path of the released module that the guest serves to test, if package release has built it.
 	Release string
+	// Shims lists the files in the user's folder of shims, relative to it and separated by commas.
+	Shims string
 
 	from origin // zero if it was not built
 }
@@ -163,7 +165,7 @@ func build(ctx context.Context, o Options) (Program, error) {
 
 // program describes the job's module.
 func (j *job) program(sum string, size int64) Program {
-	return Program{Name: j.name, Path: j.module, SHA256: sum, Size: size, from: j.from}
+	return Program{Name: j.name, Path: j.module, SHA256: sum, Size: size, Shims: j.listShims(), from: j.from}
 }
 
 // markUsed protects a file from pruning, by this process or another. Not all file systems record reads.

@@ -44,6 +44,18 @@ func (j *job) shimsOf(importPath string) string {
 	return filepath.Join(j.shims, filepath.FromSlash(importPath))
 }
 
+// listShims returns Program.Shims.
+func (j *job) listShims() string {
+	var names []string
+	_ = fs.WalkDir(os.DirFS(j.shims), ".", func(name string, entry fs.DirEntry, err error) error {
+		if err == nil && !entry.IsDir() && path.Ext(name) == ".go" { // the folder need not exist
+			names = append(names, name)
+		}
+		return nil
+	})
+	return strings.Join(names, ", ")
+}
+
 // usersShims returns the user's shims for a package.
 func (j *job) usersShims(importPath string) (port.Files, error) {
 	files, err := port.Read(j.shimsOf(importPath))

@@ -43,7 +43,12 @@ func (c client) Deregister(ctx context.Context, node int, s model.Service, i mod
 func (c client) List(ctx context.Context, node int, s model.Service, _ model.ReadMode) ([]model.Instance, error) {
 	var found naming.InstancesInfo
 	err := c.call(ctx, node, "GET", "fetch", s, model.Instance{}, &found, nil)
-	all := make([]model.Instance, len(found.Instances["zone"]))
+	all, malformed := decode(found)
+	return all, errors.Join(err, malformed)
+}
+
+func decode(found naming.InstancesInfo) (all []model.Instance, err error) {
+	all = make([]model.Instance, len(found.Instances["zone"]))
 	for n, i := range found.Instances["zone"] {
 		err = errors.Join(err, json.Unmarshal([]byte(i.Version), &all[n]))
 	}

@@ -67,6 +67,9 @@ func (s Scale) Scenario(scenario scenarios.Scenario) scenarios.Scenario {
 	load.WarmUp, load.Stop = load.WarmUp+s.startup, s.At(load.Stop)
 	load.OperationsPerSecond /= float64(s.factor)
 	load.ObserveInterval *= s.factor
+	v := &load.Variety
+	v.CanaryAt, v.QuietFrom, v.QuietFor = s.At(v.CanaryAt), s.At(v.QuietFrom), v.QuietFor*s.factor
+	v.Pace, v.RivalPace = v.Pace*s.factor, v.RivalPace*s.factor
 	load.Silences = slices.Clone(load.Silences)
 	for i, silence := range load.Silences {
 		load.Silences[i].From, load.Silences[i].For = s.At(silence.From), silence.For*s.factor

@@ -13,7 +13,6 @@ import (
 	"sync"
 	"time"
 
-	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/client/v3/naming/endpoints"
@@ -47,6 +46,10 @@ type client struct {
 	suspended bool
 	// leases holds the lease of each registered instance, by key.
 	leases map[string]clientv3.LeaseID
+	// earlier holds a key's previous lease, until the key is known to have the present one.
+	earlier map[string]clientv3.LeaseID
+	// unsure is set once a write has failed. It may still arrive with its lease, so no lease is replaced after that.
+	unsure bool
 	// granted is the length of the last lease.
 	granted time.Duration
 }
@@ -61,6 +64,7 @@ func Connect(options registries.Options) (registries.Client, error) {
 	return &client{
 		options: options, login: &login{name: options.Access.Username, password: options.Access.Password},
 		nodes: map[int]*clientv3.Client{}, leases: map[string]clientv3.LeaseID{},
+		earlier: map[string]clientv3.LeaseID{},
 	}, nil
 }
 
@@ -168,84 +172,15 @@ func (c *client) Register(ctx context.Context, node int, service model.Service, 
 	if err != nil {
 		return err
 	}
+	if renewed && c.options.Etcd.NewLeases {
+		c.replaceLease(ctx, at, key)
+	}
 	err = manager.AddEndpoint(ctx, key, endpoint, clientv3.WithLease(c.lease(key)))
+	c.noteWrite(key, err)
 	if err != nil && renewed {
 		return fmt.Errorf("write the key after renewing its lease: %v", err)
 	}
 	return explain(err)
-}
-
-// prepareLease renews a key's lease, which writing the key would not do. It grants one if there is none.
-func (c *client) prepareLease(ctx context.Context, at *clientv3.Client, key string) (renewed bool, err error) {
-	if c.lease(key) != clientv3.NoLease {
-		// A renewal that times out may have taken effect, and a read cannot. Reading first keeps the outcome certain
-		// at a node that has no quorum.
-		if _, err := at.Get(ctx, key, clientv3.WithCountOnly()); err != nil {
-			return false, fmt.Errorf("%w: reach a quorum: %v", registries.ErrNotDone, err)
-		}
-	}
-	switch err := c.renew(ctx, at, key); {
-	case err == nil:
-		return true, nil
-	case !errors.Is(err, registries.ErrNotRegistered):
-		return false, fmt.Errorf("renew the lease: %w", err)
-	}
-	granted, err := at.Grant(ctx, int64(c.options.Lease/time.Second))
-	if err != nil {
-		return false, fmt.Errorf("%w: grant a lease: %w", registries.ErrNotDone, denied(err))
-	}
-	c.mutex.Lock()
-	defer c.mutex.Unlock()
-	c.leases[key], c.granted = granted.ID, time.Duration(granted.TTL)*time.Second
-	return false, nil
-}
-
-// GrantedLease returns the length of the last lease. etcd raises a lease that is short for its election timeout.
-func (c *client) GrantedLease() time.Duration {
-	c.mutex.Lock()
-	defer c.mutex.Unlock()
-	return c.granted
-}
-
-// lease returns a key's lease, or clientv3.NoLease if it has none.
-func (c *client) lease(key string) clientv3.LeaseID {
-	c.mutex.Lock()
-	defer c.mutex.Unlock()
-	return c.leases[key]
-}
-
-func (c *client) Renew(ctx context.Context, node int, service model.Service, instance model.Instance) error {
-	at, err := c.at(node)
-	if err != nil {
-		return err
-	}
-	return c.renew(ctx, at, keyOf(service, instance))
-}
-
-// renew sends one keep-alive. The client library's KeepAliveOnce would keep retrying a node that is down.
-func (c *client) renew(ctx context.Context, at *clientv3.Client, key string) error {
-	lease := c.lease(key)
-	if lease == clientv3.NoLease {
-		return registries.ErrNotRegistered
-	}
-	return explain(c.login.retry(func() error { return keepAlive(ctx, at, lease) }))
-}
-
-func keepAlive(ctx context.Context, at *clientv3.Client, lease clientv3.LeaseID) error {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	stream, err := etcdserverpb.NewLeaseClient(at.ActiveConnection()).LeaseKeepAlive(ctx, grpc.WaitForReady(false))
-	if err != nil {
-		return err
-	}
-	if err := stream.Send(&etcdserverpb.LeaseKeepAliveRequest{ID: int64(lease)}); err != nil {
-		return err
-	}
-	answer, err := stream.Recv()
-	if err == nil && answer.TTL <= 0 {
-		err = rpctypes.ErrLeaseNotFound
-	}
-	return err
 }
 
 // Deregister deletes the key. Its lease is left to expire.

@@ -226,13 +226,16 @@ func (c *client) Watch(ctx context.Context, node int, service model.Service, lea
 	if err != nil {
 		return err
 	}
+	late.Stop()
+	list := registries.Sorted(instances)
+	learned(list)
+	late.Reset(c.options.Timeout)
 	watcher, err := at.bucket.Watch(ctx, keysOf(service), jetstream.ResumeFromRevision(revision+1))
 	if err != nil {
 		return err
 	}
 	late.Stop()
-	list := registries.Sorted(instances)
-	learned(list)
+
 	for entry := range watcher.Updates() {
 		switch {
 		case entry == nil: // the library's mark for the end of the initial values

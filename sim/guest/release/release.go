@@ -28,7 +28,8 @@ type Release struct {
 	Name string
 	// Module is the module's path: "github.com/nats-io/nats-server/v2".
 	Module string
-	// Version is the module's version, such as "v2.12.3".
+	// Version is the module's version, such as "v2.12.3". Unless Main is set, it may be the absolute folder of
+	// a checkout of the module, which is built with its own go.mod.
 	Version string
 	// Package is the main package's import path; the module's own if empty.
 	Package string
@@ -78,6 +79,9 @@ func (r Release) pack() string {
 
 // fetch atomically creates a module that requires the release, and returns its folder.
 func (r Release) fetch(ctx context.Context, cache string) (string, error) {
+	if filepath.IsAbs(r.Version) && r.Main == "" {
+		return r.Version, nil
+	}
 	if err := module.Check(r.Module, r.Version); err != nil {
 		return "", err
 	}
