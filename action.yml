@@ -7,6 +7,8 @@ inputs:
     description: System file of your registry, if it has its own protocol or promises
   scenarios:
     description: Scenario names or files, separated by spaces; defaults to the whole catalog
+  known:
+    description: File of the failures that your team has accepted; they are shown, and do not fail the job
   seeds:
     description: Number of seeds for each scenario
     default: "1"
@@ -52,6 +54,7 @@ runs:
         NODE: ${{ inputs.node }}
         MUSTER_SYSTEM: ${{ inputs.system }}
         SCENARIOS: ${{ inputs.scenarios }}
+        KNOWN: ${{ inputs.known }}
         SEEDS: ${{ inputs.seeds }}
         AGAINST: ${{ inputs.against }}
         FAIL_ON_DIFFERENCE: ${{ inputs.fail-on-difference }}

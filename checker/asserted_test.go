@@ -57,7 +57,7 @@ func TestAsserted(t *testing.T) {
 		{"nothing is reached", asserting(), Holds, "0 assertions reached"},
 		{"a Sometimes is false", unmet, Holds, "1 assertion reached"},
 		{"one fails", asserting().fails(5, "lost commits"), Violated,
-			`Unreachable "lost commits" failed on n1 at server/raft.go:5 with {"index":7}`},
+			`an assertion failed on n1: it found that "lost commits", at server/raft.go:5 with {"index":7}`},
 
 		{"the disk is full", faulty(run.KindFullDisk, 20).fails(20, writeError), Holds, excused},
 		{"the disk fails to the end", faulty(run.KindDiskErrors, 0).fails(30, writeError), Holds, excused},

@@ -22,6 +22,9 @@ const (
 	Late = verdict.Late
 )
 
+// Before holds the Faults and Events that preceded an incident or a missed objective.
+type Before = verdict.Before
+
 // Bound is the limit that a late incident exceeds: its Name in a scenario file, its Limit and its Origin.
 type Bound = verdict.Bound
 

@@ -39,7 +39,7 @@ func (g guarantee) Check(ctx context.Context, in Input) Verdict {
 //
 // A run in which a server exited unexpectedly, or exited after losing its data, always gets a verdict on Running. A
 // run of programs that use the Antithesis SDK always gets one on Asserted. The verdicts on the input's Objectives come
-// last.
+// last. The known failures of the input's Run set Verdict.Known and Incident.Known.
 func Judge(ctx context.Context, in Input, expected map[Property]Outcome) []Verdict {
 	return judge(ctx, in.indexed(), expected, in.Objectives)
 }
@@ -85,7 +85,10 @@ func judge(ctx context.Context, in history.Input, expected map[Property]Outcome,
 				conclude.Undecided(verdict, CauseUnsupported, "unknown property; this build supports %v", Properties))
 		}
 	}
-	return append(verdicts, judgeObjectives(ctx, in, objectives)...)
+	verdicts = append(verdicts, judgeObjectives(ctx, in, objectives)...)
+	addPrecedents(in, verdicts)
+	incident.MarkKnown(in.Run, in.Plan, verdicts)
+	return verdicts
 }
 
 // inSingleLines escapes the newlines that servers have put into the addresses, metadata and errors that a verdict

@@ -27,7 +27,7 @@ func TestLinearizable(t *testing.T) {
 		{"a list after a write misses it", persistentSketch().registers("c1", a("1"), 1, 2).lists("c2", 3, 4),
 			Violated,
 			"10.0.0.1:80#DEFAULT is missing, but register 10.0.0.1:80#DEFAULT weight 1 {version: \"1\"} " +
-				"by c1 had taken effect by 2.000 s"},
+				"by c1 must have taken effect by 2.000 s"},
 		// c1 [w1] [w2]
 		// c2           [r1]
 		{"a list shows what was replaced",

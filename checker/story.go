@@ -1,9 +1,12 @@
 package checker
 
 import (
+	"slices"
+
 	"muster/checker/internal/exercise"
 	"muster/checker/internal/figures"
 	"muster/checker/internal/history"
+	"muster/checker/internal/incident"
 	"muster/checker/internal/reach"
 	"muster/internal/base/facts"
 	"muster/internal/story"
@@ -55,6 +58,25 @@ func storyOf(in history.Input, verdicts []Verdict) []Sentence {
 		Vacancies: figures.LeaderlessPeriods(in), HeartbeatInterval: load.BeatInterval,
 		Settings: in.Scenario().Cluster.Settings,
 	}, violations)
+}
+
+// addPrecedents sets the Before of each incident and missed objective.
+func addPrecedents(in history.Input, verdicts []Verdict) {
+	if !slices.ContainsFunc(verdicts, func(v Verdict) bool { return v.Outcome == Violated }) {
+		return
+	}
+	precedents := story.NewPrecedents(story.Input{
+		Run: in.Run, Plan: in.Plan, Events: in.Events, Delays: in.Delays, Bounds: storyBounds(in.Bounds),
+		End: in.End(), Operations: in.Operations(),
+	})
+	for n, v := range verdicts {
+		for m, i := range v.Incidents {
+			v.Incidents[m].Before = precedents.Of(i)
+		}
+		if v.Objective != nil && v.Outcome == Violated && len(v.Evidence) > 0 {
+			verdicts[n].Before = precedents.Of(incident.Of(Late, v.Evidence[0]))
+		}
+	}
 }
 
 // Advise returns the change of the run's scenario that is most likely to decide an undecided verdict. It removes one

@@ -3,8 +3,6 @@ package findings_test
 import (
 	"errors"
 	"os"
-	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -63,13 +61,17 @@ func TestNATSMayAssertAboutAFaultyDisk(t *testing.T) {
 	require.Equal(t, checker.Violated, checker.Judge(t.Context(), in, nil)[0].Outcome)
 }
 
-func TestEtcdVerifiesItsDataAtShutdown(t *testing.T) {
+// With ETCD_VERIFY=all, it would wait for the lock of its own database instead.
+func TestEtcdExitsAfterAFailedStart(t *testing.T) {
 	slow.Test(t, "it builds etcd")
+	node := scenarios.Node(1)
 	folder := runHunt(t, "etcd", "v"+etcd.Registry{}.Facts().Versions[0],
-		scenarios.At(10*time.Second, scenarios.Terminate(scenarios.Node(1))))
+		scenarios.At(10*time.Second, scenarios.Kill(node)), scenarios.At(11*time.Second, scenarios.Restart(node)),
+		scenarios.At(11*time.Second, scenarios.FailCall(node, "write in fileutil.IsDirWriteable")))
 	lines, err := folder.ReadLogs("n1")
 	require.NoError(t, err)
-	require.True(t, slices.ContainsFunc(lines, func(line run.LogLine) bool {
-		return strings.Contains(line.Text, "verification of persisted state successful")
-	}), "%v", lines[max(len(lines)-10, 0):])
+	require.Contains(t, lines[len(lines)-1].Text, `"level":"fatal"`)
+	for _, line := range lines {
+		require.NotContains(t, line.Text, "verification of persisted state")
+	}
 }

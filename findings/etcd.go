@@ -62,7 +62,7 @@ func ofEtcd() []Finding {
 	return []Finding{
 		etcdEarlyAnswer(), etcdRevokedLeases(), etcdEarlyProgress(), etcdRepeatedChanges(),
 		etcdCompactedDeletion(), etcdOldChanges(), etcdLowerRevision(), etcdRepeatedRead(), etcdSlowWatch(),
-		etcdEarlyIndex(), etcdPartialTransaction(), etcdMissingPrevious(), etcdUnsyncedFolders(),
+		etcdEarlyIndex(), etcdPartialTransaction(), etcdMissingPrevious(), etcdUnsyncedFolders(), etcdSlowRejoin(),
 	}
 }
 
@@ -288,5 +288,23 @@ func etcdUnsyncedFolders() Finding {
 		Has:      Build{etcd{}, "v3.7.4", ""},
 		Property: checker.Stored, Symptom: "writes are gone",
 		matches: lostWrites, needs: func(s scenarios.Scenario) bool { return s.Cluster.UnsyncedStart },
+	}.in(s)
+}
+
+func etcdSlowRejoin() Finding {
+	s := writing("A member that was cut off catches up soon after the network has healed.", 56*time.Second)
+	s.Load.OperationsPerSecond, s.Load.Stop, s.Bounds.Converge = 4, 30*time.Second, 15*time.Second
+	// TCP retransmits after 26 s and then after 52 s.
+	s.Plan = scenarios.Plan{
+		scenarios.At(5*time.Second, scenarios.Isolate(scenarios.Leader)),
+		scenarios.At(33*time.Second, scenarios.Heal()),
+	}
+	return Finding{
+		Name: "etcd#rejoin", Source: "https://github.com/etcd-io/etcd/pull/1770",
+		fixedIn: []string{"v3.5.37", "v3.6.18", "v3.7.5"},
+		Lost:    "a member: after a partition it stays behind until TCP retransmits, for up to as long again",
+		Has:     Build{etcd{}, "v3.6.16", ""}, Mended: Build{etcd{}, "v3.6.18", ""},
+		Property: checker.Alike, Symptom: "behind",
+		matches: causedBy(checker.CauseStale), needs: withFault(run.KindIsolate, run.KindPartition, run.KindCut),
 	}.in(s)
 }

@@ -42,6 +42,6 @@ func TestEtcdVerifiesItselfOnlyInHunts(t *testing.T) {
 	for name, want := range map[string]bool{"etcd": true, "etcd#20221": false} {
 		finding, err := findings.Find(name)
 		require.NoError(t, err)
-		require.Equal(t, want, slices.Contains(finding.Server(finding.Has).Env, "ETCD_VERIFY=all"), name)
+		require.Equal(t, want, slices.Contains(finding.Server(finding.Has).Env, "ETCD_VERIFY=assert"), name)
 	}
 }

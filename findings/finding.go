@@ -199,11 +199,8 @@ func (f Finding) flags(build Build) []string {
 	return []string{"--release", build.Version}
 }
 
-// Options in run.json that say what the nodes ran.
-const (
-	optionServer  = "server"
-	optionVersion = "server-version"
-)
+// optionServer describes the build in run.json.
+const optionServer = "server"
 
 // Programs builds the server and its clients for simulated machines, from muster's source tree at root. The results are
 // cached (guest.Options.Cache).
@@ -232,7 +229,7 @@ func (f Finding) Server(build Build) simulated.Server {
 		server.Env = slices.DeleteFunc(server.Env, func(v string) bool { return strings.HasPrefix(v, "ETCD_VERIFY=") })
 	}
 	server.Flags = append(f.flags(build), f.preempting.Flags()...)
-	server.Options = map[string]string{optionServer: build.String(), optionVersion: build.Version}
+	server.Options = map[string]string{optionServer: build.String(), run.OptionServerVersion: build.Version}
 	// One harmless leak would fail every run of a hunt. The weaknesses of a server as a registry do not apply, since
 	// they would excuse the bugs that are to be found.
 	weaknesses := *cmp.Or(server.Weaknesses, &run.Weaknesses{})
@@ -244,7 +241,7 @@ func (f Finding) Server(build Build) simulated.Server {
 // Of returns the finding that a run belongs to, and the build that its nodes ran; ok is false for other runs.
 func Of(r run.Run) (f Finding, build Build, ok bool) {
 	f, err := Find(strings.TrimSuffix(r.Scenario, words.ShrunkSuffix))
-	version := r.Options[optionVersion]
+	version := r.Options[run.OptionServerVersion]
 	switch {
 	case err != nil || version == "":
 		return Finding{}, Build{}, false

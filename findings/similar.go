@@ -7,6 +7,7 @@ import (
 	"golang.org/x/mod/semver"
 
 	"muster/checker"
+	"muster/internal/base/checkout"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -36,6 +37,8 @@ func (f Finding) mayBeFixed(build Build) bool {
 	case f.Mended.Version == f.Has.Version:
 		setting := strings.TrimLeft(strings.TrimPrefix(f.Mended.Settings, f.Has.Settings), ", ")
 		return strings.Contains(build.Settings, setting)
+	case checkout.Is(build.Version):
+		return true
 	case len(f.fixedIn) == 0: // any later release may be the first with the fix, and other branches may have got it
 		return !sameBranch(f.Has.Version) || semver.Compare(build.Version, f.Has.Version) > 0
 	}

@@ -189,16 +189,18 @@ func TestOthersCI(t *testing.T) {
 	t.Parallel()
 	project := t.TempDir()
 	summary := filepath.Join(project, "summary.md")
+	known := filepath.Join(root(t), "internal", "tools", "soak", "testdata", "known", "known.yaml")
 	for _, c := range []struct {
-		scenarios, want string
-		code            int
+		scenarios, known, want string
+		code                   int
 	}{
-		{"calm", "| ✅ | calm, seed 1<br>`calm-seed1/report.html` |", 0},
-		{"calm\nnonsense", "Nothing could be run", 2},
+		{"calm", known, "known failures that matched nothing: ", 0},
+		{"calm", "", "| ✅ | calm, seed 1<br>`calm-seed1/report.html` |", 0},
+		{"calm\nnonsense", "", "Nothing could be run", 2},
 	} {
 		command := exec.Command("bash", "-e", filepath.Join(root(t), "packaging", "ci"))
 		command.Dir = project
-		command.Env = append(os.Environ(), "SCENARIOS="+c.scenarios, "GITHUB_STEP_SUMMARY="+summary)
+		command.Env = append(os.Environ(), "SCENARIOS="+c.scenarios, "KNOWN="+c.known, "GITHUB_STEP_SUMMARY="+summary)
 		said, _ := command.CombinedOutput()
 		require.Equal(t, c.code, command.ProcessState.ExitCode(), "%s", said)
 		written, err := os.ReadFile(summary)

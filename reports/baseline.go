@@ -96,6 +96,9 @@ func (v *VerdictSet) count(verdict checker.Verdict, seed uint64) {
 	if !verdict.AsExpected() {
 		v.UnexpectedSeeds = append(v.UnexpectedSeeds, seed)
 	}
+	if verdict.Known { // it is no regression, and must not make a new violation look familiar
+		verdict.Outcome = cmp.Or(verdict.Expected, verdict.Outcome)
+	}
 	switch verdict.Outcome {
 	case checker.Holds:
 		v.Holds++

@@ -47,6 +47,8 @@ func (c Changes) shown() shownChanges {
 	switch {
 	case c.Outcome == regression.Worse:
 		s.Headline, s.Mood = s.Headline+", "+words.Counted(len(findings), "regression"), "bad"
+	case c.Outcome == regression.NoWorse && c.Exact.Untested():
+		s.Headline, s.Noticed = untested(c.Exact)+", so these runs say nothing about the change", nil
 	case c.Outcome == regression.NoWorse && c.Exact.Same():
 		s.Headline, s.Mood, s.Noticed = c.sameness(), "good", nil
 	case c.Outcome == regression.NoWorse && c.Cases == 0 && len(c.Exact.Differences) == 0:
@@ -70,6 +72,8 @@ func (c Changes) shown() shownChanges {
 	}
 	if c.Outcome != regression.Undecided {
 		s.Decide = ""
+	} else if c.Exact.Untested() {
+		s.Headline = untested(c.Exact) + "; " + s.Headline
 	} else if len(c.Exact.Differences) > 0 {
 		s.Headline = "different; whether it is worse is " + s.Headline
 	}
@@ -83,7 +87,7 @@ func (c Changes) shown() shownChanges {
 	s.Further = furtherKinds(c.Exact.Differences[n:])
 	s.Headline = strings.Join(append([]string{s.Headline}, c.Caveats...), "; ")
 	for _, f := range findings {
-		f.Evidence = words.Truncated(f.Evidence, 200)
+		f.Evidence = words.Elided(f.Evidence, 200)
 		s.Findings = append(s.Findings, shownFinding{Finding: f})
 	}
 	base, changed := cmp.Or(c.Base, "the base"), cmp.Or(c.Changed, "the changed build")
@@ -117,6 +121,8 @@ func (c Changes) result() string {
 	case c.Outcome == regression.Worse:
 	case len(c.Exact.Differences) > 0:
 		return "different"
+	case c.Outcome == regression.NoWorse && c.Exact.Untested():
+		return "not tested"
 	case c.Outcome == regression.NoWorse && (c.Exact.Same() || c.Cases == 0):
 		return "the same"
 	}
@@ -202,7 +208,7 @@ func (c Changes) junit() junitSuites {
 	for _, f := range c.Regressions {
 		suite.Failures++
 		add(junitCase{Name: f.Case, Failure: &junitResult{
-			Message: words.Truncated(f.Cause(), longestMessage), Type: string(c.Outcome),
+			Message: words.Elided(f.Cause(), longestMessage), Type: string(c.Outcome),
 			Text: fmt.Sprintf("%s\n%s\nreplay: %s\n", f.Sentence(), f.Evidence, f.Replay),
 		}})
 	}
@@ -210,14 +216,14 @@ func (c Changes) junit() junitSuites {
 	_ = c.WriteText(&text) // a Builder returns no error
 	if c.Exact.Fails() {
 		suite.Failures++
-		message := words.Truncated(s.Differences[0].Title(), longestMessage)
+		message := words.Elided(s.Differences[0].Title(), longestMessage)
 		add(junitCase{Name: "the same as the base", Failure: &junitResult{message, "different", text.String()}})
 	}
 	const name = "no worse than the base"
 	switch c.Outcome {
 	case regression.Undecided:
 		suite.Errors++
-		message := words.Truncated(s.Headline, longestMessage)
+		message := words.Elided(s.Headline, longestMessage)
 		add(junitCase{Name: name, Error: &junitResult{message, "undecided", text.String()}})
 	case regression.NoWorse:
 		add(junitCase{Name: name, Output: text.String()})

@@ -49,6 +49,14 @@ func (c Changes) sameness() string {
 	return text
 }
 
+// untested begins the headline if no run has reached the change.
+func untested(e regression.Exact) string {
+	if e.Unmeasured > 0 {
+		return "no changed line is known to have run"
+	}
+	return "no changed line ran"
+}
+
 // differentIn is the headline of builds that differ and are no worse.
 func differentIn(e regression.Exact) string {
 	ways := "different in " + words.Counted(len(e.Differences), "way")

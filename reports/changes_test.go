@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -110,25 +111,35 @@ func TestTheSummaryOfAPullRequestFitsOneScreen(t *testing.T) {
 	require.Contains(t, read("xml"), `<property name="line" value="node.go:7-9 in start"`)
 }
 
-func TestALongStoryIsToldOnce(t *testing.T) {
-	story := strings.Repeat("Something happened. ", 30) + "The end."
-	r := Result{
-		Folder: "out/run", Judged: true, Story: []checker.Sentence{{Property: checker.Durable, Text: story}},
-		Verdicts: []checker.Verdict{
-			{Property: checker.Durable, Outcome: checker.Violated, Expected: checker.Holds, Reason: "a write was lost"},
-		},
-	}
+func TestAFailureOfSeveralRunsHasOneScreen(t *testing.T) {
+	r := Result{Folder: "out/run", Judged: true, Verdicts: []checker.Verdict{{
+		Property: checker.Durable, Outcome: checker.Violated, Expected: checker.Holds, Reason: "a write was lost",
+		Evidence: []checker.Evidence{{T: time.Second, Text: "n2 lacked the instance"}},
+	}}}
 	var text strings.Builder
-	require.NoError(t, WriteMarkdown(&text, []Result{r, r, r}, "out", ""))
-	require.Equal(t, 1, strings.Count(text.String(), "The end."))
+	require.NoError(t, Table(&text, []Result{r, r, r}, false))
+	require.Equal(t, 1, strings.Count(text.String(), "n2 lacked the instance"), text.String())
 
 	var suite junitSuite
 	suite.add(r, r.Verdicts[0])
 	require.Equal(t, "violated, expected holds: a write was lost", suite.Cases[0].Failure.Message)
-	require.Contains(t, suite.Cases[0].Failure.Text, story)
+	require.Contains(t, suite.Cases[0].Failure.Text, "n2 lacked the instance")
 }
 
 func TestUndecidedAlwaysHasAReason(t *testing.T) {
 	changes := Changes{Outcome: regression.Undecided, Size: regression.Size{Cases: 1}}
 	require.Equal(t, "undecided, the builds have no measure in common", changes.shown().Headline)
+}
+
+func TestAChangeThatNeverRanIsNotTheSame(t *testing.T) {
+	c := Changes{Outcome: regression.NoWorse, Size: regression.Size{Cases: 8}, Exact: regression.Exact{
+		Identical: 8, Lines: 3,
+	}}
+	var text strings.Builder
+	require.NoError(t, c.WriteText(&text))
+	require.Regexp(t, "^Result: no changed line ran", text.String())
+	require.NotContains(t, text.String(), "the same")
+	require.Equal(t, "not tested", c.result())
+	c.Exact.Reached = 1
+	require.Equal(t, "the same", c.result())
 }

@@ -205,6 +205,8 @@ func (c *conformance) add(r Result, column int, link string) {
 		switch {
 		case !judged:
 			continue
+		case v.Outcome == checker.Violated && v.Known:
+			violated = append(violated, string(v.Property)+" (known)")
 		case v.Outcome == checker.Violated:
 			violated = append(violated, string(v.Property))
 		case idle:

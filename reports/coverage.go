@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"muster/checker"
+	"muster/internal/results/brief"
 )
 
 // coverageNote says what share of their checks the verdicts of some runs have judged. It leaves out the properties that
@@ -18,7 +19,7 @@ func coverageNote(results []Result) string {
 			v, _ := r.verdict(property)
 			judged, total = judged+v.Coverage.Judged, total+v.Coverage.Total
 		}
-		if judged < total && property != checker.Answers { // it has other causes, which uncheckedNotes gives
+		if judged < total && property != checker.Answers { // it has other causes, which partlyChecked gives
 			shares = append(shares, fmt.Sprintf("%s %d%%", property, 100*judged/total))
 		}
 	}
@@ -28,9 +29,9 @@ func coverageNote(results []Result) string {
 	return "share of the checks that no fault or recent write left open: " + strings.Join(shares, ", ")
 }
 
-// uncheckedNotes names the properties that hold although a part of them could not be checked. For a single run it gives
+// partlyChecked names the properties that hold although a part of them could not be checked. For a single run it gives
 // the reasons.
-func uncheckedNotes(results []Result) (notes []string) {
+func partlyChecked(results []Result) (notes []brief.Note) {
 	var reasons, all []string
 	properties, runs := map[string][]string{}, 0
 	for _, r := range results {
@@ -52,12 +53,12 @@ func uncheckedNotes(results []Result) (notes []string) {
 		}
 	}
 	if runs > 0 && len(results) > 1 {
-		return []string{fmt.Sprintf("checked only in part in %d of %d runs, whose reports say why: %s",
-			runs, len(results), strings.Join(all, ", "))}
+		return []brief.Note{{Text: fmt.Sprintf("checked only in part in %d of %d runs, whose reports say why: %s",
+			runs, len(results), strings.Join(all, ", "))}}
 	}
 	for _, reason := range reasons {
 		names := strings.Join(properties[reason], ", ")
-		notes = append(notes, fmt.Sprintf("checked only in part: %s (%s)", names, reason))
+		notes = append(notes, brief.Note{Label: "checked only in part", Text: names, Why: reason})
 	}
 	return notes
 }

@@ -28,10 +28,9 @@ func TestVerdictsThatAreCheckedInPartAreNamed(t *testing.T) {
 		{Property: checker.NoLoss, Outcome: checker.Holds, Unchecked: "it is too short"},
 		{Property: checker.Expiry, Outcome: checker.Holds, Unchecked: "no removal was due"},
 	}}
-	require.Empty(t, uncheckedNotes([]Result{whole, whole}))
-	require.Equal(t, []string{
-		"checked only in part: durable, no-loss (it is too short)", "checked only in part: expiry (no removal was due)",
-	}, uncheckedNotes([]Result{brief}))
-	require.Equal(t, []string{"checked only in part in 1 of 2 runs, whose reports say why: durable, no-loss, expiry"},
-		uncheckedNotes([]Result{whole, brief}))
+	require.Empty(t, commonNotes([]Result{whole, whole}))
+	require.Equal(t, "checked only in part: durable, no-loss (it is too short)\n"+
+		"checked only in part: expiry (no removal was due)\n", commonNotes([]Result{brief}))
+	require.Equal(t, "checked only in part in 1 of 2 runs, whose reports say why: durable, no-loss, expiry\n",
+		commonNotes([]Result{whole, brief}))
 }

@@ -27,11 +27,11 @@ func violatedBy(kinds ...checker.IncidentKind) checker.Verdict {
 func TestEachKindOfIncidentIsShown(t *testing.T) {
 	v := violatedBy(checker.Late, checker.Wrong, checker.Wrong, checker.Wrong, checker.Stuck)
 	require.Equal(t, []string{
-		"  wrong  At 60.0 s: n1 erred. Violates durable.",
-		"  stuck  At 240.0 s: n1 erred. Violates durable.",
-		"  late   At 0.0 s: n1 erred. Violates durable.",
-		"  2 more incidents in verdicts.json",
-	}, showIncidents([]checker.Verdict{v}).lines())
+		"wrong: At 60.0 s: n1 erred. Violates durable.",
+		"stuck: At 240.0 s: n1 erred. Violates durable.",
+		"late: At 0.0 s: n1 erred. Violates durable.",
+	}, Result{}.briefOf(v).Texts())
+	require.Equal(t, 2, Result{}.briefOf(v).More)
 }
 
 func TestFailuresDifferByTheirWorstIncident(t *testing.T) {

@@ -94,7 +94,7 @@ func indexOf(out string, results []Result) (indexPage, error) {
 	if err != nil {
 		return indexPage{}, err
 	}
-	p := indexPage{Omitted: omitted.lines()}
+	p := indexPage{Omitted: append(omitted.lines(), knownOf(results...).Lines()...)}
 	for _, column := range overview {
 		p.Columns = append(p.Columns, column.title)
 	}

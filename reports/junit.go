@@ -63,8 +63,8 @@ const longestMessage = 160
 const anyProperty = "any property"
 
 // WriteJUnit writes a test suite for each scenario and a test case for each property of each run. An unexpected verdict
-// is a failure, or an error if it is Undecided. An Undecided verdict without an expectation is skipped. So is
-// whatever the runs left out, in a suite of its own.
+// is a failure, or an error if it is Undecided. An Undecided verdict without an expectation is skipped. So is a
+// known failure, and whatever the runs left out, in a suite of its own.
 func WriteJUnit(w io.Writer, folders []run.Folder) error {
 	results, err := ReadResults(folders)
 	if err != nil {
@@ -139,11 +139,18 @@ func (s *junitSuite) add(r Result, v checker.Verdict) {
 			one.Output += fmt.Sprintf("measured: %v\n", o.Measured.Value)
 		}
 	}
-	message := words.Truncated(v.WordAndExpected()+": "+v.Reason, longestMessage)
+	message := words.Elided(v.WordAndExpected()+": "+v.Reason, longestMessage)
+	if len(v.Incidents) > 0 {
+		message = words.Elided(fmt.Sprintf("%s: %s", v.Incidents[0].Kind, v.Incidents[0].Harm()), longestMessage)
+	}
 	s.Tests++
 	switch {
 	case v.Outcome == checker.Undecided && v.Expected == "":
 		one.Skipped = &junitResult{Message: message, Text: v.Reason}
+		s.Skipped++
+	case v.Known:
+		text := r.briefOf(v).String()
+		one.Skipped = &junitResult{Message: words.Elided(text, longestMessage), Text: text}
 		s.Skipped++
 	case v.AsExpected():
 	case v.Outcome == checker.Undecided:
@@ -158,25 +165,13 @@ func (s *junitSuite) add(r Result, v checker.Verdict) {
 
 // explain returns the details of a verdict for a reader who sees only the CI page.
 func explain(r Result, v checker.Verdict) string {
-	var text strings.Builder
-	fmt.Fprintf(&text, "%s\n%s\n", v.Guarantee, v.Reason)
-	for _, line := range showIncidents([]checker.Verdict{v}).lines() {
-		fmt.Fprintln(&text, line)
-	}
-	if described := r.storyOf(v.Property); described != "" {
-		fmt.Fprintln(&text, described)
-	}
+	text := r.screen(r.title(), r.briefOf(v))
 	for _, e := range v.Evidence {
-		fmt.Fprintf(&text, "  at %s: %s\n", words.Seconds(e.T), e.Text)
-		for line := range strings.Lines(e.Stack) {
-			fmt.Fprintf(&text, "    %s\n", strings.TrimSuffix(line, "\n"))
+		if e.Stack != "" {
+			text += fmt.Sprintf("\n%s\n%s\n", e.Text, e.Stack)
 		}
 	}
-	if defects := r.Defects(); defects != "" {
-		fmt.Fprintf(&text, "enabled defects: %s\n", defects)
-	}
-	fmt.Fprintf(&text, "report: %s\nreplay: %s\n", r.Folder.Path(run.ReportFile), r.Run.Replay)
-	return text.String()
+	return text
 }
 
 func junitTime(d time.Duration) string { return strconv.FormatFloat(d.Seconds(), 'f', 3, 64) }

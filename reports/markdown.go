@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"muster/checker"
 	"muster/internal/base/markdown"
+	"muster/internal/results/brief"
 	"muster/model/run"
 )
 
@@ -18,21 +18,13 @@ import (
 func WriteMarkdown(w io.Writer, results []Result, out, linked string) error {
 	var good, bad []string
 	for _, g := range groups(results) {
-		narrated := map[checker.Property]bool{}
 		for _, r := range g.results {
-			// The story of a violation is long, so only the first seed that has it shows it.
-			r.Story = slices.DeleteFunc(slices.Clone(r.Story), func(s checker.Sentence) bool {
-				return narrated[s.Property]
-			})
-			for _, v := range r.Unexpected() {
-				narrated[v.Property] = narrated[v.Property] || v.Outcome == checker.Violated
-			}
 			page, err := relative(out, r.Folder.Path(run.ReportFile))
 			if err != nil {
 				return fmt.Errorf("the summary in %s cannot link to the page of %s: %w", out, r.Folder, err)
 			}
 			row := r.markdownRow(g.title(), page, linked)
-			if len(r.unexpectedTexts()) > 0 {
+			if r.failed() {
 				bad = append(bad, row)
 			} else {
 				good = append(good, row)
@@ -44,7 +36,8 @@ func WriteMarkdown(w io.Writer, results []Result, out, linked string) error {
 		return err
 	}
 	headline, _ := countRuns(results).headline()
-	table := fmt.Sprintf("## muster: %s\n\n%s%s%s\n", headline, markdownList(omitted.lines()),
+	table := fmt.Sprintf("## muster: %s\n\n%s%s%s\n", headline,
+		markdownList(append(omitted.lines(), knownOf(results...).Lines()...)),
 		markdown.Header("", "run", "what happened", "figures", "replay"), strings.Join(slices.Concat(bad, good), ""))
 	_, err = io.WriteString(w, bounded(table, codeSpan(IndexFile)+" lists all runs."))
 	return err
@@ -53,8 +46,10 @@ func WriteMarkdown(w io.Writer, results []Result, out, linked string) error {
 // markdownRow returns a run's row in the table of WriteMarkdown.
 func (r Result) markdownRow(title, page, linked string) string {
 	sign, happened := "✅", r.unexpectedTexts()
-	if len(happened) > 0 {
+	if r.failed() {
 		sign = "❌"
+	} else if len(happened) > 0 {
+		sign = "⚠️"
 	} else if r.Unchecked() {
 		sign, happened = "⚠️", []string{nothingChecked}
 	} else if len(r.Story) > 0 {
@@ -75,23 +70,16 @@ func (r Result) markdownRow(title, page, linked string) string {
 	return markdown.Row(sign, name, cells(happened), cells(figures), codeCell(r.Run.Replay))
 }
 
-// unexpectedTexts returns a line for each unexpected verdict. If the run ended early, the undecided ones share a line.
+// unexpectedTexts returns a line for each item of the run's brief, and one for its other undecided verdicts.
 func (r Result) unexpectedTexts() []string {
-	var described []string
-	early := r.EndedEarly()
-	switch {
-	case early != "":
-		described = append(described, "ended early: "+early)
-	case !r.Judged:
+	if !r.Judged && r.Run.Interrupted == "" {
 		return []string{"not judged"}
 	}
-	for _, v := range r.Unexpected() {
-		if early == "" || v.Outcome != checker.Undecided {
-			described = append(described,
-				fmt.Sprintf("%s is %s: %s", v.Property, v.WordAndExpected(), r.happened(v)))
-		}
+	texts := r.brief().Texts()
+	for _, note := range brief.Of(r.Run, r.Verdicts).Notes {
+		texts = append(texts, note.Short())
 	}
-	return described
+	return texts
 }
 
 // cells puts lines into one cell of a Markdown table.

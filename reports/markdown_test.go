@@ -29,11 +29,11 @@ func TestMarkdown(t *testing.T) {
 		require.Regexp(t, `^- not injected: .* \(this stage cannot cut one way\)$`, lines[2])
 		rows := lines[6:9] // what failed comes first
 		require.Contains(t, rows[0], "| ❌ | ")
-		require.Contains(t, rows[0], "ended early: n1 could not bind \\| its port |", "once, not for each property")
+		require.Contains(t, rows[0], "ended early: n1 could not bind \\| its port.<br>undecided: converged, no-loss |",
+			"once, not for each property")
 		require.Contains(t, rows[1], "| ❌ | "+c.name)
 		require.Contains(t, rows[1],
-			"converged is violated, expected holds: n3 lists 8 of 10.<br>no-loss is undecided, expected holds: "+
-				"No registration outlived")
+			"n3 lists 8 of 10. Violates converged.<br>undecided: no-loss |")
 		require.Contains(t, rows[1], "first write after losing the leader: ")
 		require.Contains(t, rows[1], "| `make simulate SCENARIO=leader-isolated SEED=12` |")
 		require.Contains(t, rows[2], "| ✅ | ")

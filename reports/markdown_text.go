@@ -12,7 +12,7 @@ import (
 const longestCell = 2000
 
 // cell escapes a text for Markdown, in a table or outside.
-func cell(plain string) string { return text.Markdown(words.Truncated(plain, longestCell)) }
+func cell(plain string) string { return text.Markdown(words.Elided(plain, longestCell)) }
 
 // codeSpan returns a text as code, outside a table.
 func codeSpan(plain string) string { return text.MarkdownCode(plain) }

@@ -47,6 +47,8 @@ func headline(r Result) (text, mood string) {
 		return "Not judged", "unsure"
 	case len(unexpected) > 0:
 		return "Undecided: " + named(unexpected, checker.Undecided, "has no verdict", "have no verdict"), "unsure"
+	case r.hasKnown() && !r.cutShort():
+		return "Passed, with known failures", "quiet"
 	case r.Unchecked():
 		return "Undecided: " + nothingChecked, "unsure"
 	case len(violated) > 0 && violated[0].Expected == "":
@@ -111,15 +113,12 @@ func (r Result) violated() []checker.Verdict {
 // maxOpening is the number of sentences on the first screen.
 const maxOpening = 3
 
-// opening returns the sentences of the first screen: the story's summary. That explains only violations with evidence,
-// so the reason for any other result that needs attention precedes it.
+// opening returns the sentences of the first screen of a run without a brief: the story's summary. That explains only
+// violations with evidence, so the reason for any other result that needs attention precedes it.
 func (r Result) opening(whole []checker.Sentence) []checker.Sentence {
 	sentences := r.summary(whole)
 	if verdicts := r.byUrgency(); len(verdicts) > 0 && urgency(verdicts[0]) < routine {
-		if v := verdicts[0]; v.Objective != nil {
-			text := fmt.Sprintf("The objective %s is %s: %s.", v.Property, v.Word(), v.Reason)
-			sentences = slices.Insert(sentences, 0, checker.Sentence{Text: text})
-		} else if len(sentences) == 0 || v.Outcome != checker.Violated || len(v.Evidence) == 0 {
+		if v := verdicts[0]; len(sentences) == 0 || v.Outcome != checker.Violated || len(v.Evidence) == 0 {
 			sentences = slices.Insert(sentences, 0, checker.Sentence{Text: string(v.Property) + ": " + v.Reason})
 		}
 	}

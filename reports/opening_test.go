@@ -63,9 +63,7 @@ func TestPageOpensWithTheSummaryAndTheViolations(t *testing.T) {
 	require.NoError(t, err)
 	whole := r.wholeStory()
 	require.NotEmpty(t, narrative.Summary(whole))
-	for _, sentence := range narrative.Summary(whole) {
-		require.Contains(t, textOf(byID(t, root, "summary")), sentence.Text)
-	}
+	require.Contains(t, textOf(byID(t, root, "brief")), "At 55.0 s: n3 lists 8 of 10")
 	require.Contains(t, r.opening(whole)[0].Text, "n3 lists 8 of 10", "the violation that the headline names")
 	r.Story = []checker.Sentence{{Text: "An older build wrote this.", About: checker.AboutClients}}
 	require.Equal(t, r.opening(whole), r.opening(r.Story))

@@ -18,10 +18,10 @@ var templateFiles embed.FS
 
 // pages holds the templates of all pages.
 var pages = template.Must(template.New("pages").Funcs(template.FuncMap{
-	"moment":  words.Seconds,
-	"seconds": seconds,
-	"plural":  words.Plural,
-	"symbol":  symbol, "incident": incidentText,
+	"moment":   words.Seconds,
+	"seconds":  seconds,
+	"plural":   words.Plural,
+	"symbol":   symbol,
 	"mood":     runMood,
 	"inline":   func(p plots.Picture) template.HTML { return template.HTML(p.Inline()) },
 	"unmarked": func(p *plots.Picture) shownPicture { return shownPicture{Picture: *p} },
@@ -58,7 +58,7 @@ func script() (template.JS, error) {
 // mood returns the CSS class that colours a verdict.
 func mood(v checker.Verdict) string {
 	switch {
-	case v.Expected == "":
+	case v.Expected == "", v.Known:
 		return "quiet"
 	case v.AsExpected():
 		return "good"
@@ -84,6 +84,8 @@ const nothingChecked = "no property was checked"
 type runCount struct {
 	// unchecked counts the runs that did not fail but are Unchecked.
 	runs, failed, unchecked int
+	// known counts the runs that passed only because their failures are known.
+	known int
 }
 
 // countRuns counts the results.
@@ -97,8 +99,10 @@ func countRuns(results []Result) (c runCount) {
 func (c *runCount) add(r Result) {
 	c.runs++
 	switch {
-	case !r.AsExpected() || r.Run.Interrupted != "":
+	case r.failed():
 		c.failed++
+	case r.hasKnown():
+		c.known++
 	case r.Unchecked():
 		c.unchecked++
 	}
@@ -116,6 +120,8 @@ func (c runCount) headline() (text, mood string) {
 		return runs + ", but " + nothingChecked, "unsure"
 	case c.unchecked > 0:
 		return fmt.Sprintf("%d of %s as expected", c.runs-c.unchecked, runs) + c.uncheckedNote(), "unsure"
+	case c.known > 0:
+		return fmt.Sprintf("%s passed, %d with known failures", runs, c.known), "good"
 	}
 	return runs + ", every verdict as expected", "good"
 }

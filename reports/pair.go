@@ -76,8 +76,13 @@ func writeViolations(text *strings.Builder, a, b *story) {
 func (s *story) violationsInWords() (all []string) {
 	for _, v := range s.Verdicts {
 		if v.Outcome == checker.Violated {
-			happened := strings.TrimPrefix(s.happened(v), v.Reason)
-			all = append(all, strings.TrimSpace(fmt.Sprintf("%s is violated: %s. %s", v.Property, v.Reason, happened)))
+			v.Expected = checker.Holds // even an expected violation is described
+			b := s.briefOf(v)
+			text := fmt.Sprintf("%s. %s", v.Reason, b)
+			if len(v.Incidents) == 0 { // its one item has the reason
+				text = b.Items[0].Text
+			}
+			all = append(all, fmt.Sprintf("%s is violated: %s", v.Property, text))
 		}
 	}
 	return all

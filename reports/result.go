@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/internal/base/checkout"
 	"muster/model/run"
 )
 
@@ -201,6 +202,13 @@ func (r Result) Nodes() string {
 			apart = append(apart, option+": "+shortName(program))
 		}
 	}
+	if folder := r.Run.Options[run.OptionServerVersion]; checkout.Is(folder) {
+		apart = append(apart, "server: "+folder)
+	}
+
+	if shims := r.Run.Options[run.OptionShims]; shims != "" {
+		apart = append(apart, "shims: "+shims)
+	}
 	if tags := r.Run.Options[run.OptionTags]; tags != "" {
 		apart = append(apart, "build tags: "+tags)
 	}
@@ -210,9 +218,18 @@ func (r Result) Nodes() string {
 	return strings.Join(apart, "; ")
 }
 
+// namesFolder reports whether a registry is written as NAME@FOLDER.
+func namesFolder(registry string) bool {
+	_, version, _ := strings.Cut(registry, "@")
+	return checkout.Is(version)
+}
+
 // shortName returns the last element of a program's path. Below a cmd folder it keeps the project's name too, because
 // two checkouts of one registry would otherwise look the same.
 func shortName(program string) string {
+	if namesFolder(program) {
+		return program
+	}
 	parts := strings.Split(filepath.ToSlash(program), "/")
 	if n := len(parts); n >= 3 && parts[n-2] == "cmd" {
 		return strings.Join(parts[n-3:], "/")
@@ -226,12 +243,4 @@ func seconds(d time.Duration) string {
 		return fmt.Sprintf("%.1f s", d.Seconds())
 	}
 	return fmt.Sprintf("%.0f s", d.Seconds())
-}
-
-// explainable reports whether the run has an unexpected violation that muster explain can examine.
-func (r Result) explainable() bool {
-	return r.Run.TraceHash != "" && r.Run.Fork == nil &&
-		slices.ContainsFunc(r.Unexpected(), func(v checker.Verdict) bool {
-			return v.Outcome == checker.Violated && v.Objective == nil
-		})
 }

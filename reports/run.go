@@ -57,7 +57,7 @@ func writePictures(ctx context.Context, folder run.Folder, pictures []shownPictu
 
 // runPage is what the template run.html shows.
 type runPage struct {
-	Incidents       shownIncidents
+	Brief           shownBrief
 	Run             run.Run
 	Subject         string
 	Headline, Mood  string
@@ -142,7 +142,7 @@ func (s *story) page() (runPage, error) {
 	_, objectives := splitObjectives(s.Verdicts)
 	p.HasObjectives, p.Impacts = len(objectives) > 0, impactsOf(s.Result)
 	p.Headline, p.Mood = headline(s.Result)
-	p.Incidents = showIncidents(s.Verdicts)
+	p.Brief = s.showBrief()
 	whole := s.wholeStory()
 	p.Summary, p.Overviews = s.opening(whole), []shownOverview{s.showOverview(false), s.showOverview(true)}
 	p.Story, p.Shown = clauses(whole)

@@ -266,10 +266,10 @@ func TestARunOfBrokenNodesSaysSo(t *testing.T) {
 	require.NoError(t, err)
 	var table, junit strings.Builder
 	require.NoError(t, Table(&table, []Result{result}, false))
-	require.Contains(t, table.String(), "enabled defects: liveness/neverExpire")
+	require.Contains(t, table.String(), "broken on purpose: liveness/neverExpire")
 	require.NoError(t, WriteJUnit(&junit, []run.Folder{folder}))
 	require.Contains(t, junit.String(), "&#xA;defects: liveness/neverExpire")
-	require.Contains(t, junit.String(), "enabled defects: liveness/neverExpire",
+	require.Contains(t, junit.String(), "[broken on purpose: liveness/neverExpire] seed 1: FAILED",
 		"a failure's text must name the defects")
 }
 

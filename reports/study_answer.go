@@ -38,6 +38,8 @@ func (c combination) remarks() (all []remark) {
 				add(symbol(v.Outcome)+"! "+name, name+" holds unexpectedly", mood(v))
 			case !v.AsExpected():
 				add(symbol(v.Outcome)+"! "+name, clause, mood(v))
+			case v.Known:
+				add(symbol(v.Outcome)+" "+name, clause+" (a known failure)", mood(v))
 			case v.Outcome != checker.Holds:
 				add(symbol(v.Outcome)+" "+name, clause+" (as the scenario allows)", mood(v))
 			}

@@ -26,16 +26,14 @@ func WhatIf(w io.Writer, results []Result, colour bool) (answers string, err err
 	var out strings.Builder
 	all := studies(results)
 	for _, s := range all {
-		out.WriteString(s.table(colour) + s.notes(colour) + s.worstMiss())
+		out.WriteString(s.table(colour) + s.notes() + s.worstMiss())
 		answer, _ := s.answer()
 		if len(all) > 1 {
 			answer = s.title + ": " + answer
 		}
 		answers += escaped(answer) + "\n"
 	}
-	for _, line := range append(uncheckedNotes(results), omissionsOf(results...).lines()...) {
-		out.WriteString(wrapped(line))
-	}
+	out.WriteString(commonNotes(results))
 	_, err = io.WriteString(w, out.String())
 	return answers, err
 }
@@ -138,26 +136,19 @@ func wrapValue(value string) string {
 
 // notes returns the lines below a study's table. They explain the first run with each unexpected verdict, except a
 // missed objective; see worstMiss.
-func (s study) notes(colour bool) string {
-	var notes strings.Builder
-	explained, legend := map[string]bool{}, ""
-	for _, r := range s.results() {
+func (s study) notes() (legend string) {
+	results := slices.Clone(s.results())
+	for i, r := range results {
 		if slices.ContainsFunc(r.Verdicts, func(v checker.Verdict) bool {
 			return v.Objective == nil && (v.Outcome != checker.Holds || !v.AsExpected())
 		}) {
 			legend = symbolsLegend
 		}
-		r.Verdicts = slices.DeleteFunc(r.Unexpected(), func(v checker.Verdict) bool {
-			kind := fmt.Sprint(v.Property, v.Outcome)
-			known := explained[kind] || v.Objective != nil && v.Outcome == checker.Violated
-			explained[kind] = true
-			return known
+		results[i].Verdicts = slices.DeleteFunc(slices.Clone(r.Verdicts), func(v checker.Verdict) bool {
+			return v.Objective != nil && v.Outcome == checker.Violated
 		})
-		for _, line := range unexpectedLines(r.Run.Varied.String(), r, colour) {
-			notes.WriteString(line + "\n")
-		}
 	}
-	return legend + notes.String()
+	return legend + screens(results)
 }
 
 // worstMiss returns the summary of the run with the highest value of the first objective that is missed, or "".

@@ -79,10 +79,22 @@ lease  dead_listed                   properties
 1m     ✗ 60.0 s / 61.0 s / 1 of 3    ✓
 2m     ✗ 122.0 s / 125.0 s / 0 of 3  ✓
 ✓ holds   ✗ violated   ? undecided   ! not what the scenario expects
-lease=5s seed 3: no-loss is VIOLATED, expected holds: n2 lacked e1
-    out/lease=5s-seed3
-lease=45s seed 3: the objective dead_listed is UNDECIDED: raise lasts
-    out/lease=45s-seed3
+
+lost [lease=5s] seed 3: FAILED
+
+  violated  n2 lacked e1. Violates no-loss.
+
+  1 other check holds.
+  report  out/lease=5s-seed3/report.html
+
+lost [lease=45s] seed 3: UNDECIDED
+
+  undecided  dead_listed: raise lasts.
+
+  1 other check holds.
+  report  out/lease=45s-seed3/report.html
+
+1 more run that did not pass is not described here.
 `, table)
 }
 

@@ -54,9 +54,7 @@ func TestTheWidestTablesFitATerminal(t *testing.T) {
 }
 
 func TestOneRunIsListedWithWhatItsPropertiesMean(t *testing.T) {
-	var text strings.Builder
-	require.NoError(t, Table(&text, resultsOf(t, newFixture(7)), false))
-	first, _, _ := strings.Cut(text.String(), "leader-isolated seed 7: ")
+	first := listVerdicts("leader-isolated", resultsOf(t, newFixture(7))[0], false)
 	require.Equal(t, `leader-isolated seed 7 lasted 60 s
   check                     verdict                    requirement
   linearizable              ✓ holds                    Persistent writes and linearizable reads fit one order.
@@ -102,8 +100,10 @@ leader-isolated     7    60 s  ✗ local-reads-linearizable: violated, as expect
 	require.Contains(t, text.String(), "\nconverged: "+meanings[checker.Converged]+"\n")
 	require.Contains(t, text.String(), "\nproperties that hold wherever they were judged: linearizable, durable\n")
 	require.Contains(t, text.String(),
-		"leader-isolated seed 7: converged is VIOLATED, expected holds: n3 lacked 2 instances until the end.\n")
-	require.Contains(t, text.String(), "leader-isolated seed 12: no-loss is UNDECIDED, expected holds")
+		"leader-isolated seed 7: FAILED\n\n  violated  n3 lacked 2 instances until the end. At 55.0 s: n3 lists 8 of "+
+			"10. ")
+	require.Contains(t, text.String(), "undecided: no-loss")
+	require.Contains(t, text.String(), "1 more run that did not pass is not described here.")
 	require.Contains(t, text.String(), "3 runs, 2 of them not as expected; 12 simulated seconds per CPU second\n")
 
 	var colourful strings.Builder
@@ -134,8 +134,8 @@ func TestTableOfARunThatNobodyJudged(t *testing.T) {
 	require.False(t, results[0].AsExpected())
 	var text strings.Builder
 	require.NoError(t, Table(&text, results, false))
-	require.Contains(t, text.String(), "leader-isolated seed 5 was not judged\n")
-	require.Contains(t, text.String(), "1 run, 1 of them not as expected")
+	require.Contains(t, text.String(), "this run has not been judged yet.\n")
+	require.Contains(t, text.String(), "leader-isolated seed 5: UNDECIDED")
 }
 
 func TestResultsNameEveryBrokenFolder(t *testing.T) {
@@ -194,8 +194,8 @@ func TestJUnit(t *testing.T) {
 	require.Equal(t, "muster.leader-isolated", passed.Classname)
 	require.Contains(t, passed.Output, "seed: 7\n")
 	require.Equal(t, "violated, expected holds: n3 lacked 2 instances until the end.", failed.Failure.Message)
-	require.Contains(t, failed.Failure.Text, "at 55.000 s: n3 lists 8 of 10")
-	require.Contains(t, failed.Failure.Text, "replay: make simulate SCENARIO=leader-isolated SEED=7")
+	require.Contains(t, failed.Failure.Text, "At 55.0 s: n3 lists 8 of 10")
+	require.Contains(t, failed.Output, "replay: make simulate SCENARIO=leader-isolated SEED=7")
 	require.NotNil(t, undecided.Error)
 	require.NotNil(t, skipped.Skipped)
 }
@@ -385,9 +385,8 @@ func TestTableOfARunThatEndedEarly(t *testing.T) {
 		Scenario: "calm", Seed: 1,
 		Interrupted: "the program on n1 ended: exit status 3 (what it said is in logs/n1.jsonl)",
 	}}
-	early := "calm seed 1 ended early, with %s undecided: the program on n1 ended: " +
-		"exit status 3 (what it said is in out/calm-seed1/logs/n1.jsonl)\n" +
-		"    out/calm-seed1\n"
+	const early = "The run ended early: the program on n1 ended: exit status 3 " +
+		"(what it said is in out/calm-seed1/logs/n1.jsonl)."
 	for name, test := range map[string]struct {
 		verdicts []checker.Verdict
 		want     []string
@@ -395,19 +394,20 @@ func TestTableOfARunThatEndedEarly(t *testing.T) {
 	}{
 		"all undecided": {
 			[]checker.Verdict{verdict(checker.Durable, checker.Undecided), verdict(checker.NoLoss, checker.Undecided)},
-			[]string{fmt.Sprintf(early, "2 properties")}, "UNDECIDED",
+			[]string{early, "calm seed 1: UNDECIDED", "undecided: durable, no-loss (the run ended early)"},
+			"of durable",
 		},
 		"one violated": {
 			[]checker.Verdict{verdict(checker.Durable, checker.Violated), verdict(checker.NoLoss, checker.Undecided)},
-			[]string{fmt.Sprintf(early, "1 property"), "durable is VIOLATED, expected holds: of durable"}, "UNDECIDED",
+			[]string{early, "calm seed 1: FAILED", "of durable. Violates durable.", "undecided: no-loss"}, "UNDECIDED",
 		},
-		"none undecided": {[]checker.Verdict{verdict(checker.Durable, checker.Holds)}, nil, "ended early"},
+		"none undecided": {[]checker.Verdict{verdict(checker.Durable, checker.Holds)}, []string{early}, "undecided: "},
 	} {
 		result.Verdicts = test.verdicts
 		var text strings.Builder
 		require.NoError(t, Table(&text, []Result{result}, false), name)
 		for _, want := range test.want {
-			require.Contains(t, text.String(), want, name)
+			require.Contains(t, strings.Join(strings.Fields(text.String()), " "), want, name)
 		}
 		require.NotContains(t, text.String(), test.never, name)
 	}

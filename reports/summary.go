@@ -3,7 +3,6 @@ package reports
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"muster/checker"
 	"muster/internal/results/narrative"
@@ -55,40 +54,4 @@ func (r Result) missing() string {
 		return "none"
 	}
 	return "–"
-}
-
-// storyOf returns the brief story without other properties' violations, or "" if it does not explain this one.
-func (r Result) storyOf(property checker.Property) string {
-	isAbout := func(s checker.Sentence) bool { return s.Property == property }
-	if !slices.ContainsFunc(r.Story, isAbout) {
-		return ""
-	}
-	var text []string
-	for _, s := range narrative.Brief(r.Story) {
-		if s.Property == "" || s.Property == property {
-			text = append(text, s.Text)
-		}
-	}
-	return strings.Join(text, " ")
-}
-
-// happened explains an unexpected verdict.
-func (r Result) happened(v checker.Verdict) string {
-	described := r.storyOf(v.Property)
-	switch {
-	case described != "":
-		return described
-	case len(v.Evidence) > 0 && v.Objective == nil:
-		return v.Evidence[0].Text + "."
-	}
-	return v.Reason
-}
-
-// example explains an unexpected verdict and adds the replay command.
-func (r Result) example(v checker.Verdict) string {
-	happened := r.happened(v)
-	if r.Run.Replay != "" {
-		happened = strings.TrimSpace(happened + " Replay: `" + r.Run.Replay + "`")
-	}
-	return happened
 }

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"muster/checker"
+	"muster/internal/results/knownfile"
 	"muster/model/run"
 )
 
@@ -17,6 +18,10 @@ type Sweep struct {
 	// Runs is how many were added, and Failed how many of them were not as expected.
 	Runs, Failed int
 
+	// Known holds the failures with which the runs are judged.
+	Known run.Known
+
+	known     knownfile.Tally
 	count     runCount
 	failures  Failures
 	omitted   omissions
@@ -59,10 +64,11 @@ func (s *Sweep) Add(d Digest) (fresh []Failure) {
 	r, scenario := d.Result(), entryOf(&s.scenarios, d.Scenario)
 	scenario.title = max(scenario.title, d.Title) // a run that never started has only the scenario's name
 	s.count.add(r)
+	s.known.Add(s.Known, d.Known)
 	s.omitted.addRun(d.Omitted)
 	scenario.add(r)
 	s.Runs, s.Failed = s.count.runs, s.count.failed
-	if !d.Judged || d.Interrupted != "" {
+	if !d.Judged || r.cutShort() {
 		scenario.endedEarly.add(Sighting{d.Lasted, d.Interrupted, r})
 	}
 	for _, v := range r.Verdicts {
@@ -105,8 +111,8 @@ func entryOf[K comparable, V any](in *map[K]*V, key K) *V {
 // Skip records the scenarios that the sweep was asked for and does not run.
 func (s *Sweep) Skip(notRun []run.Omission) { s.omitted.add(notRun) }
 
-// Omissions returns lines that say what the sweep has left out, and why.
-func (s *Sweep) Omissions() []string { return s.omitted.lines() }
+// Omissions returns lines that say what the sweep has left out and why, and which known failures it has accepted.
+func (s *Sweep) Omissions() []string { return append(s.omitted.lines(), s.known.Lines()...) }
 
 // Failures returns the failures, the most frequent first.
 func (s *Sweep) Failures() []Failure { return s.failures.List() }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/internal/results/knownfile"
 	"muster/internal/results/signature"
 	"muster/model/run"
 )
@@ -22,6 +23,8 @@ type Digest struct {
 	Judged      bool            `json:"judged"`
 	Verdicts    []DigestVerdict `json:"verdicts"`
 	Omitted     []run.Omission  `json:"omitted,omitempty"`
+	// Known counts the incidents of each known failure, by its name.
+	Known map[string]int `json:"known,omitempty"`
 	// Times are the figures whose distributions a sweep shows, in milliseconds, by their names.
 	Times map[string]float64 `json:"times,omitempty"`
 }
@@ -39,6 +42,9 @@ type DigestVerdict struct {
 	Subject  string           `json:"subject,omitempty"`
 	// Incident is the worst kind of incident. Older builds wrote none.
 	Incident checker.IncidentKind `json:"incident,omitempty"`
+	// Example is that incident, or the last one of a Known verdict. Older builds wrote neither.
+	Example *checker.Incident `json:"example,omitempty"`
+	Known   bool              `json:"known,omitempty"`
 }
 
 // sweptTimes names the figures of a digest, in the order in which they are shown.
@@ -57,10 +63,15 @@ func (r Result) Digest() Digest {
 	d := Digest{
 		Scenario: r.Run.Scenario, Title: groups([]Result{r})[0].title(), Seed: r.Run.Seed, Replay: r.Run.Replay,
 		Lasted: r.Run.Lasted, Interrupted: r.Run.Interrupted, End: r.Run.End, Judged: r.Judged,
-		Omitted: r.Omitted, Times: map[string]float64{},
+		Omitted: r.Omitted, Known: knownfile.Count(r.Verdicts), Times: map[string]float64{},
 	}
 	for _, v := range r.Verdicts {
-		short := DigestVerdict{Property: v.Property, Outcome: v.Outcome, Expected: v.Expected}
+		short := DigestVerdict{Property: v.Property, Outcome: v.Outcome, Expected: v.Expected, Known: v.Known}
+		if n := len(v.Incidents); n > 0 && v.Known {
+			short.Example = &v.Incidents[n-1] // it may have ended the run
+		} else if n > 0 && !v.AsExpected() {
+			short.Example = &v.Incidents[0]
+		}
 		if !v.AsExpected() {
 			seen := r.firstEvidence(v)
 			short.T, short.Says, short.Wording = seen.T, seen.Says, v.Wording
@@ -83,7 +94,9 @@ func (d Digest) Result() Result {
 		Scenario: d.Scenario, Seed: d.Seed, Replay: d.Replay, Lasted: d.Lasted, Interrupted: d.Interrupted, End: d.End,
 	}}
 	for _, short := range d.Verdicts {
-		v := checker.Verdict{Property: short.Property, Outcome: short.Outcome, Expected: short.Expected}
+		v := checker.Verdict{
+			Property: short.Property, Outcome: short.Outcome, Expected: short.Expected, Known: short.Known,
+		}
 		if !v.AsExpected() {
 			v.Evidence, v.Wording = []checker.Evidence{{T: short.T, Text: short.Says}}, short.Wording
 			v.Cause, v.Subject = short.Cause, short.Subject
@@ -92,6 +105,9 @@ func (d Digest) Result() Result {
 					{Kind: short.Incident, Properties: []checker.Property{v.Property}, Evidence: v.Evidence[0]},
 				}
 			}
+		}
+		if short.Example != nil {
+			v.Incidents = []checker.Incident{*short.Example}
 		}
 		r.Verdicts = append(r.Verdicts, v)
 	}

@@ -48,13 +48,13 @@ func (s *sweptScenario) suite() junitSuite {
 		one, v := suite.newCase(string(property)), s.verdicts[property]
 		outcomes := fmt.Sprintf("expected %s; holds in %d, violated in %d, undecided in %d",
 			v.Expected, v.Holds, v.Violated, v.Undecided)
-		wrong := v.unexpected.result(s.runs, outcomes)
+
 		switch {
 		case v.refuted:
-			one.Failure = wrong
+			one.Failure = v.unexpected.result(s.runs, outcomes)
 			suite.Failures++
 		case v.unexpected.runs > 0:
-			one.Error = wrong
+			one.Error = v.unexpected.result(s.runs, outcomes)
 			suite.Errors++
 		}
 	}
@@ -71,7 +71,6 @@ func (s *junitSuite) newCase(name string) *junitCase {
 func (s occurrences) result(runs int, what string) *junitResult {
 	return &junitResult{
 		Message: fmt.Sprintf("%d of %s: %s", s.runs, words.Counted(runs, "run"), what),
-		Text: fmt.Sprintf("at %s: %s\nreplay: %s\n",
-			words.Seconds(s.shortest.T), s.shortest.Says, s.shortest.Run.Run.Replay),
+		Text:    s.shortest.Run.Screen(""),
 	}
 }

@@ -67,6 +67,8 @@ func outcomeText(v checker.Verdict) string {
 		return word + ", unexpectedly"
 	case v.Outcome == checker.Holds:
 		return word
+	case v.Known:
+		return word + ", known"
 	case v.Expected == "":
 		return word + ", not required"
 	case v.AsExpected():

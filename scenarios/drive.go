@@ -54,7 +54,7 @@ func newExecution(stage Stage, scenario Scenario, seed uint64, folder run.Folder
 	}
 	e.run = run.Run{
 		Format: run.Format, Scenario: scenario.Name, Claim: scenario.Claim, Seed: seed, Stage: stage.Name(),
-		Profile: e.header.Profile, Options: map[string]string{}, Varied: scenario.Varied,
+		Profile: e.header.Profile, Options: map[string]string{}, Varied: scenario.Varied, Known: scenario.Known,
 		Interrupted: "unfinished: the run is in progress or was killed", End: run.End{Kind: run.Unfinished},
 		Replay: ReplayCommand(stage.Name(), scenario, seed), Expect: map[string]string{}, Details: details,
 	}
@@ -118,7 +118,7 @@ func ReplayCommand(stage string, scenario Scenario, seed uint64) string {
 	for _, defect := range scenario.Cluster.Defects() {
 		words = append(words, "--defect", defect)
 	}
-	return run.CommandLine(words...)
+	return run.CommandLine(append(words, scenario.Known.Flags()...)...)
 }
 
 // deployment returns what the stage is to start.

@@ -185,7 +185,8 @@ func clearFolder(folder run.Folder) error {
 // runFiles are the fixed names in a run folder. run.json is removed last.
 var runFiles = []string{
 	run.PlanFile, run.HistoryFile, run.TraceFile, run.FullTraceFile, run.OlderFullTraceFile, run.ClocksFile,
-	run.DelaysFile, run.VerdictsFile, run.FiguresFile, run.ReportFile, run.LogsFolder, run.PlotsFolder,
+	run.DelaysFile, run.EditedFile,
+	run.VerdictsFile, run.FiguresFile, run.ReportFile, run.LogsFolder, run.PlotsFolder,
 	run.AssertionsFile, run.OmittedFile, run.RerunFile, run.CompressedHistoryFile, run.CheckpointsFolder, run.RunFile,
 }
 

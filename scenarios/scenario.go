@@ -58,6 +58,8 @@ type Scenario struct {
 	Tolerances []checker.Tolerance `json:"tolerances,omitzero"`
 	// Varied holds the values that --vary has given to the scenario, for the titles and commands of its runs.
 	Varied run.Variation `json:"-"`
+	// Known holds the failures that its runs may have without failing. It does not affect what happens in a run.
+	Known run.Known `json:"-"`
 
 	open open
 	// writtenBounds becomes run.Run.WrittenBounds.

@@ -15,7 +15,7 @@ func requireAssertions(t *testing.T, test string, seeds ...string) {
 	require.NoError(t, err)
 	output := project(t)("go test -v -muster.tags leaky -run "+test, "PROGRAM="+program)
 	for _, want := range append(seeds,
-		`Always "few files are open" failed on n1`, "$' -muster.tags=leaky",
+		`an assertion failed on n1: "few files are open" is false`, "$' -muster.tags=leaky",
 		`never true: Sometimes "a file is closed twice"`, `never reached: Reachable "it has arguments"`,
 	) {
 		require.Contains(t, output, want)
@@ -30,4 +30,16 @@ func TestAssertionsFailASeed(t *testing.T) {
 func TestAssertionsFailTheCatalog(t *testing.T) {
 	slow.Test(t, "it loads muster's clients")
 	requireAssertions(t, "TestCatalogAsserts", "--- FAIL: TestCatalogAsserts/calm/seed=1")
+}
+
+func TestTheCatalogAcceptsAKnownFailure(t *testing.T) {
+	slow.Test(t, "it loads muster's clients")
+	program, err := filepath.Abs("../cmd/muster/testdata/asserts")
+	require.NoError(t, err)
+	const known = "[{name: leak, reason: later, kind: wrong, properties: [asserted], " +
+		`subject: Always "few files are open"}]`
+	output := project(t)(`mkdir -p testdata/simtest && echo "$KNOWN" >testdata/simtest/known.yaml && `+
+		"go test -v -muster.tags leaky -run TestCatalogAsserts", "PROGRAM="+program, "KNOWN="+known)
+	require.Contains(t, output, "known failure leak, ")
+	require.NotContains(t, output, "Violates asserted")
 }

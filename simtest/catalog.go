@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -12,9 +13,12 @@ import (
 
 	"muster/checker"
 	"muster/internal/base/pool"
+	"muster/internal/base/verdict"
+	"muster/internal/base/visible"
 	"muster/internal/harness/runner"
 	"muster/internal/harness/runs"
 	"muster/internal/harness/system"
+	"muster/internal/results/brief"
 	"muster/model/document"
 	"muster/model/run"
 	"muster/scenarios"
@@ -30,6 +34,9 @@ import (
 //
 // Runs are judged exactly as by muster simulate. A scenario is skipped if it is not applicable, or needs a flag which
 // the program rejects. A scenario runs on its own disk with every seed, unless -muster.disk is given.
+//
+// The failures in testdata/simtest/known.yaml, or in the file that -muster.known names, are logged and do not fail the
+// test. Neither do those that a system file names; see docs/known-failures.md.
 func Catalog(t *testing.T, program string, names ...string) {
 	t.Helper()
 	refuseNesting(t, "simtest.Catalog")
@@ -44,6 +51,7 @@ func Catalog(t *testing.T, program string, names ...string) {
 	}
 	var all skips
 	var asserted coverage
+	var known knownFailures
 	pool.Each(parallel(), chosen, func(s scenarios.Scenario) {
 		t.Run(s.Name, func(t *testing.T) {
 			defer all.count(t)
@@ -51,12 +59,15 @@ func Catalog(t *testing.T, program string, names ...string) {
 			var seeds skips
 			each(t, ".", newFailureKinds(), func(t *testing.T, a *attempt) {
 				defer seeds.count(t)
-				judge(t, registry, a.onDisk(s), a, &asserted)
+				judge(t, registry, a.onDisk(s), a, &asserted, &known)
 			})
 			seeds.skipIfAll(t)
 		})
 	})
-	if report := registry.Unreached(t.Context(), asserted.reached); report != "" {
+	for _, line := range known.tally.Lines() {
+		t.Log(visible.Line(line))
+	}
+	if report := registry.Unreached(t.Context(), asserted.reached); report != "" && (testing.Verbose() || !t.Failed()) {
 		t.Log(report)
 	}
 	all.skipIfAll(t)
@@ -113,11 +124,13 @@ func chooseScenarios(names []string, short bool) ([]scenarios.Scenario, error) {
 var registries once[*system.System]
 
 func openRegistry(ctx context.Context, program string) (*system.System, error) {
-	return registries.get(program, func() (*system.System, error) {
+	known := knownPath()
+	return registries.get(program+"\n"+known, func() (*system.System, error) {
 		spec := system.Spec{Node: program, Tags: buildTags}
 		if document.HasExtension(program) {
 			spec = system.Spec{System: program}
 		}
+		spec.Known.File = known
 		spec, err := spec.Resolve()
 		if err != nil {
 			return nil, err
@@ -157,7 +170,10 @@ func fit(t *testing.T, registry *system.System, s scenarios.Scenario) scenarios.
 
 // judge runs one scenario with one seed. The test fails where muster simulate would exit with 1, and if the run
 // cannot finish.
-func judge(t *testing.T, registry *system.System, s scenarios.Scenario, a *attempt, asserted *coverage) {
+func judge(
+	t *testing.T, registry *system.System, s scenarios.Scenario, a *attempt, asserted *coverage, known *knownFailures,
+) {
+	s.Known = registry.Spec.Known
 	job := scenarios.Job{Scenario: s, Seed: a.seed, Folder: runs.Folder(t.ArtifactDir(), a.seed, s.Name)}
 	result := runner.Runner{System: registry}.One(t.Context(), job)
 	if result.Err != nil {
@@ -168,6 +184,7 @@ func judge(t *testing.T, registry *system.System, s scenarios.Scenario, a *attem
 		t.Fatal(err)
 	}
 	asserted.add(records)
+	known.add(result)
 	var undecided []string
 	var failures []checker.Verdict
 	for _, v := range result.Verdicts {
@@ -182,23 +199,36 @@ func judge(t *testing.T, registry *system.System, s scenarios.Scenario, a *attem
 	if len(failures) > 0 && !a.claim(t, failures) {
 		return
 	}
-	for _, v := range failures {
-		t.Errorf("%s is %s: %s\n%s%s", v.Property, v.Outcome, v.Reason, v.Guarantee, evidence(v))
-	}
 	switch {
-	case t.Failed():
-		t.Log("for a report of this run: " + result.Run.Replay)
-	case result.Run.Ending().Kind != run.Completed:
+	case len(failures) > 0:
+		t.Error(screenOf(result, a.keepFolder(t, job.Folder)))
+	case result.Run.Ending().Kind != run.Completed && !verdict.EndedByKnown(result.Run, result.Verdicts):
 		t.Fatal(result.Run.Interrupted)
 	case len(undecided) > 0:
 		t.Skip("undecided: " + strings.Join(undecided, "; "))
 	}
 }
 
-func evidence(v checker.Verdict) string {
-	var text strings.Builder
-	for _, e := range v.Evidence {
-		fmt.Fprintf(&text, "\n%11s %s", e.T, e.Text)
+// screenOf describes a failed run. folder holds it, unless it is empty. A test links no plots, so it writes no report.
+func screenOf(result runner.Result, folder run.Folder) string {
+	b := brief.Of(result.Run, result.Verdicts)
+	report := brief.Row{Label: "report", Text: "the next command writes it"}
+	next := brief.Row{Label: "next", Text: brief.Next(folder, result.Run, result.Verdicts)}
+	return "\n" + strings.Join(b.Screen(result.Job.String(), report, next), "\n")
+}
+
+// keepFolder copies a failed run to where it outlives the test, and returns that folder, or "" after an error.
+func (a *attempt) keepFolder(t *testing.T, folder run.Folder) run.Folder {
+	if keepsArtifacts() {
+		return folder
 	}
-	return text.String()
+	kept, err := a.runFolder(t)
+	if err == nil {
+		err = errors.Join(os.RemoveAll(string(kept)), os.CopyFS(string(kept), os.DirFS(string(folder))))
+	}
+	if err != nil {
+		t.Logf("keeping the run folder: %v", err)
+		return ""
+	}
+	return kept
 }

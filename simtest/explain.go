@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"muster/internal/base/explanation"
 	"muster/internal/harness/simtestcore"
@@ -15,17 +14,17 @@ import (
 	"muster/model/run"
 )
 
-var explainFor = flag.Duration("muster.explain", 0,
-	"the CPU `time` to spend on finding the cause of a failure, such as 2m")
+var (
+	explainFor = flag.Duration("muster.explain", 0,
+		"the CPU `time` to spend on finding the cause of a failure, such as 2m")
+	guess = flag.Bool("muster.guess", false, "with -muster.explain: also rank source lines by their coverage")
+)
 
 // findCause applies -muster.explain to a failure whose run folder has been written.
 func (s *session) findCause(t *testing.T, a *attempt, failed simtestcore.Result, folder run.Folder) {
 	t.Helper()
-	if a.repeats {
-		return
-	}
-	if *explainFor <= 0 {
-		t.Log("to find its cause: " + run.CommandLine("muster", "explain", string(folder)))
+	if a.repeats || *explainFor <= 0 {
+		t.Log("for its cause and a report: " + run.CommandLine("muster", "explain", string(folder)))
 		return
 	}
 	packages, err := code.ParsePackages(*coverPackages)
@@ -33,7 +32,9 @@ func (s *session) findCause(t *testing.T, a *attempt, failed simtestcore.Result,
 		t.Errorf("-muster.coverpkg: %v", err)
 		return
 	}
-	found, reduced, err := s.causeOf(t, a, failed, *explainFor, packages)
+	defer t.Log("for a report with a timeline: " + run.CommandLine("muster", "report", string(folder)))
+	asked := simtestcore.Recording{ExplainFor: *explainFor, Guess: *guess || len(packages) > 0, Packages: packages}
+	found, reduced, err := s.causeOf(t, a, failed, asked)
 	if err == nil && reduced.TraceHash != failed.TraceHash {
 		beside := folder + explanation.ReducedSuffix
 		found.Reduced, err = filepath.Base(string(beside)), a.writeFolder(beside, reduced)
@@ -49,7 +50,7 @@ func (s *session) findCause(t *testing.T, a *attempt, failed simtestcore.Result,
 
 // causeOf explains a failure; see simtestcore.Explainer.
 func (s *session) causeOf(
-	t *testing.T, a *attempt, failed simtestcore.Result, budget time.Duration, packages code.Packages,
+	t *testing.T, a *attempt, failed simtestcore.Result, asked simtestcore.Recording,
 ) (*explanation.Explanation, simtestcore.Result, error) {
 	ctx := t.Context()
 	if deadline, ok := s.outer.Deadline(); ok {
@@ -63,7 +64,7 @@ func (s *session) causeOf(
 		seeds += " -muster.tags=" + strings.Join(buildTags, ",")
 	}
 	explainer := simtestcore.Explainer{
-		Failed: failed, Packages: packages, Test: a.test, Seeds: seeds,
+		Failed: failed, Guess: asked.Guess, Packages: asked.Packages, Test: a.test, Seeds: seeds,
 		Execute: func(
 			c simtestcore.Case, x *simtestcore.Experiment, what simtestcore.Recording,
 		) (simtestcore.Result, simtestcore.Response) {
@@ -72,7 +73,7 @@ func (s *session) causeOf(
 			return r, e.response
 		},
 	}
-	found, reduced, err := explainer.Explain(ctx, budget)
+	found, reduced, err := explainer.Explain(ctx, asked.ExplainFor)
 	if err != nil && ctx.Err() != nil {
 		err = fmt.Errorf("%w; give go test a longer -timeout", err)
 	}

@@ -93,7 +93,6 @@ func (s *session) show(t *testing.T, a *attempt, failed simtestcore.Result, head
 		return
 	}
 	s.findCause(t, a, failed, folder)
-	t.Log("for a report with a timeline: " + run.CommandLine("muster", "report", string(folder)))
 }
 
 // runFolder returns where a failure is left: among the test's artifacts if go test keeps them, and otherwise in the

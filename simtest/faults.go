@@ -153,8 +153,8 @@ func (w *World) crashAtCall(fault scenarios.Fault) error {
 // awaitsWrite is how long a torn crash waits for a write at most.
 const awaitsWrite = 2 * time.Second
 
-// awaitWrite waits until the machine has unsynced appends, and reports whether it has. The stage would wait too, but
-// without the test's clients.
+// awaitWrite waits until the machine has a write that can tear, and reports whether it has. The stage would wait too,
+// but without the test's clients.
 func (m *Machine) awaitWrite(latest time.Duration) bool {
 	const writeTakes = 5 * time.Millisecond
 	w, disk := m.world, m.machine.Disk()
@@ -167,7 +167,7 @@ func (m *Machine) awaitWrite(latest time.Duration) bool {
 		slowBy(writeTakes)
 		defer slowBy(0)
 	}
-	writing := func() bool { return disk.Unsynced() > 0 }
+	writing := func() bool { return disk.Tearable() > 0 }
 	return w.until("write "+m.Name(), latest, writing) && writing()
 }
 

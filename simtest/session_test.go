@@ -91,7 +91,7 @@ func TestSession(t *testing.T) {
 	require.Equal(t, 2, strings.Count(output, "the function was called"), "searching and shrinking are quiet")
 	require.Equal(t, []string{"3", "3.json"}, saved())
 
-	left := run.Folder(regexp.MustCompile(`muster report (\S+)`).FindStringSubmatch(output)[1])
+	left := run.Folder(regexp.MustCompile(`muster explain (\S+)`).FindStringSubmatch(output)[1])
 	require.True(t, strings.HasPrefix(string(left), cache), left)
 	in, _, err := checker.ReadInput(left)
 	require.NoError(t, err)
@@ -101,7 +101,7 @@ func TestSession(t *testing.T) {
 	output = test("loses", false, "-muster.seeds=4", "-test.artifacts", "-test.outputdir="+cache)
 	require.Contains(t, output, "3.json still fails")
 	require.Contains(t, output, "fails in the same way as seed 3: ")
-	require.Equal(t, 2, strings.Count(output, "muster report "+filepath.Join(cache, "_artifacts")))
+	require.Equal(t, 2, strings.Count(output, "muster explain "+filepath.Join(cache, "_artifacts")))
 	require.Equal(t, []string{"3", "3.json"}, saved())
 	require.Contains(t, test("fixed", true), "replaying "+filepath.Join(seedFolder(t.Name()), "3.json"))
 

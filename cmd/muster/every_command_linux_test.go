@@ -226,8 +226,8 @@ func TestTerminalGetsOnlyMustersOwnEscapes(t *testing.T) {
 	slow.Test(t, "it builds another guest")
 	t.Parallel()
 	for own, arguments := range map[string][]string{
-		"\x1b[31;1mVIOLATED\x1b[0m": {"check", hostileRun(t)},
-		"\x1b[36mn1\x1b[0m":         {"run", panickingNode, "--", "--hostile"},
+		"\x1b[31;1mFAILED\x1b[0m": {"check", hostileRun(t)},
+		"\x1b[36mn1\x1b[0m":       {"run", panickingNode, "--", "--hostile"},
 	} {
 		shown := onTerminal(t, arguments...)
 		require.Contains(t, shown, own)

@@ -16,15 +16,18 @@ import (
 )
 
 const explainHelp = `Takes a simulated run that violated a property, and looks for the cause with the same build. It
-shrinks the case and names the faults that are needed. It makes similar passing and failing runs, finds the moment from
-which the failure is certain, and ranks the source lines and log lines that separate these runs. It also says how many
-clean seeds would confirm a fix, and where its evidence is weak.
+shrinks the case, unless muster shrink has left RUN_FOLDER-shrunk. It calls a fault a cause only if the failure goes
+away without it. It also finds the moment from which the failure is certain, and says how many clean seeds would confirm
+a fix.
 
-If you know a revision without the failure, name it with --against. The explanation then begins with the first answer
-that differs from that build's, and with the changed line that ran before it. That replaces the ranking.
+If you know a revision without the failure, name it with --against; for uncommitted edits, that is HEAD. The explanation
+then begins with the first answer that differs from that build's, and with the changed line that ran before it.
 
-The result is printed, and added to the top of the run's report with a diagram of the messages. Its times are those of
-the reduced run, which replaces RUN_FOLDER-reduced. Lines are ranked in the server's own module, or in --coverpkg.
+--guess ranks the source lines and log lines by how well they separate similar passing and failing runs. These are only
+leads. They come from the server's own module, or from --coverpkg, which implies --guess.
+
+The result is printed, and added to the run's report with a diagram of the messages. Its times are those of the reduced
+run, which replaces RUN_FOLDER-reduced.
 
 With --jobs, runs start ahead of their turn. That gives the same result sooner, but the runs that prove needless also
 use the budget.
@@ -37,9 +40,10 @@ func newExplainCommand() *cobra.Command {
 	var property, against string
 	var budget time.Duration
 	var jobs int
+	var guess bool
 	command := &cobra.Command{
 		Use:         "explain RUN_FOLDER",
-		Short:       "Find the faults and the moment that cause a failure, and suggest source lines",
+		Short:       "Find the changed line, the faults and the moment that cause a failure",
 		Annotations: simulating,
 		Long:        explainHelp,
 		Example: `  muster explain runs/leader-isolated-leaseReads-seed1
@@ -61,6 +65,7 @@ func newExplainCommand() *cobra.Command {
 			err = explain.Request{
 				Folder: run.Folder(folder), Reduced: run.Folder(reduced), Property: checker.Property(property),
 				Against: against, Budget: budget, Jobs: jobs, Packages: covered.packages,
+				Guess:  guess || len(covered.packages) > 0,
 				Stdout: command.OutOrStdout(), Stderr: command.ErrOrStderr(),
 			}.Run(command.Context())
 			if err != nil {
@@ -76,6 +81,8 @@ func newExplainCommand() *cobra.Command {
 	command.Flags().DurationVar(&budget, "budget", 2*time.Minute,
 		"the CPU `time` for runs, without builds; it stops sooner if the evidence is clear")
 	countFlag(command, &jobs, "jobs", "j", 1, "how many runs to simulate in parallel")
+	command.Flags().BoolVar(&guess, "guess", false,
+		"also rank source lines by their coverage in failing and passing runs")
 	completeProperty(command)
 	return command
 }

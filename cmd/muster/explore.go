@@ -20,7 +20,8 @@ Many short runs fail, stall or interrupt a single system call, and some send gen
 
 The search ends at the first failure, at the time limit, or when runs stop showing new behaviour. Each kind of failure
 leaves a scenario file and an ordinary run folder, for muster replay and muster shrink. An index page and a JUnit file
-list them. With --node, each failing case also runs on muster's own node, to show whether it fails too.
+list them. If the server's sources have uncommitted edits, each failing case also runs on the last commit. Otherwise,
+with another implementation in --node, it runs on muster's own node. A failure in --known does not end the search.
 
 The corpus and the results are in OUT/explore. Options that change what is tested add words to that name. Repeat the
 command to resume, even after Ctrl-C or a kill. If the programs have changed, the search first runs the cases of its
@@ -55,6 +56,7 @@ func newExploreCommand() *cobra.Command {
 		RunE: func(command *cobra.Command, _ []string) error {
 			s.Seed, s.Queue, s.Login = given(command, "seed", &seed), queue.Address, queue.Login
 			s.Stdout, s.Stderr = command.OutOrStdout(), command.ErrOrStderr()
+			s.Verbose = isVerbose(command) || s.ListReached
 			covered, _ := command.Context().Value(coveringKey{}).(covering)
 			s.Packages, s.Profile = covered.packages, covered.profile
 			defer endAtSecondSignal(s.Stderr)()

@@ -18,10 +18,10 @@ import (
 	"muster/scenarios/explore"
 )
 
-// foundIn returns the folder that a search offers to shrink, and checks that it replays.
+// foundIn returns the folder that a search offers to explain, and checks that it replays.
 func foundIn(t *testing.T, stdout string) string {
 	t.Helper()
-	found := regexp.MustCompile(`muster shrink (\S+)`).FindStringSubmatch(stdout)
+	found := regexp.MustCompile(`muster explain (\S+)`).FindStringSubmatch(stdout)
 	require.NotNil(t, found, stdout)
 	code, _, stderr := invoke(t, "replay", found[1])
 	require.Equal(t, exit.OK, code, stderr)
@@ -35,13 +35,14 @@ func TestExploreFindsADefect(t *testing.T) {
 	code, stdout, stderr := invoke(t, "explore", "--defect", "consensus/readBeforeApply", "--for", "24h",
 		"--runs", "500", "--jobs", "2", "--out", t.TempDir())
 	require.Equal(t, exit.Unexpected, code, stderr)
-	require.Contains(t, stdout, "linearizable is violated")
+	require.Regexp(t, `Violates[^.]*linearizable`, stdout)
+	require.LessOrEqual(t, strings.Count(stdout, "\n"), 25)
 	require.NotContains(t, stdout, "muster's own node")
 	folder := foundIn(t, stdout)
-	require.True(t, strings.HasSuffix(stdout, "muster shrink "+folder+"\n"), stdout)
+	require.Regexp(t, `next +muster explain .*\n$`, stdout)
 	junit, err := os.ReadFile(filepath.Join(filepath.Dir(folder), simulate.JUnitFile))
 	require.NoError(t, err)
-	require.Contains(t, string(junit), "operations have no valid order")
+	require.Contains(t, string(junit), `<failure message="wrong: `)
 	code, stdout, _ = invoke(t, "simulate", folder+runs.ScenarioExtension, "--out", t.TempDir())
 	require.Equal(t, exit.Unexpected, code)
 	require.Contains(t, stdout, "seed "+folder[strings.LastIndex(folder, "seed")+len("seed"):])
@@ -55,9 +56,9 @@ func TestExploreFindsANodeThatExits(t *testing.T) {
 		"--jobs", "1", "--out", t.TempDir())
 	require.Equal(t, exit.Unexpected, code, stderr)
 	require.Contains(t, stderr, "skipped: the cases that need the flag --snapshot-every")
-	require.Contains(t, stdout, "running is violated: the server on n1 exited unexpectedly")
-	require.Contains(t, stdout, "  your node          6 failed in the same way, 0 passed\n"+
-		"  muster's own node  0 failed in the same way, 6 passed\nOnly your node fails this case")
+	require.Contains(t, stdout, "the program on n1 ended")
+	require.Contains(t, strings.Join(strings.Fields(stdout), " "), "your node: 6 failed in the same way, 0 passed. "+
+		"On muster's own node: 0 failed in the same way, 6 passed. So the cause is probably in your node.")
 	code, stdout, stderr = invoke(t, "shrink", foundIn(t, stdout))
 	require.Equal(t, exit.OK, code, stderr)
 	require.Contains(t, stdout, `"nodes": 1`)

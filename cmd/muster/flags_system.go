@@ -26,8 +26,8 @@ func systemFlags(command *cobra.Command, spec *system.Spec, unsupported ...strin
 		registries, unpacked = system.Registries(), "; nacos@FOLDER runs an unpacked release"
 	}
 	flags.StringVar(&spec.Registry, "registry", "",
-		"test this registry (`NAME` or NAME@VERSION) instead of muster's node: "+strings.Join(registries, ", ")+
-			unpacked)
+		"test this registry (`NAME`, NAME@VERSION or NAME@FOLDER) instead of muster's node: "+
+			strings.Join(registries, ", ")+unpacked)
 	flags.StringVar(&spec.System, "system", "", "test the registry that this system `FILE` describes")
 	flags.StringVar(&spec.Node, "node", "",
 		"test this main `package` instead of muster's node, or of the server of --system")
@@ -38,7 +38,7 @@ func systemFlags(command *cobra.Command, spec *system.Spec, unsupported ...strin
 	for _, hunt := range findings.Hunts() {
 		hunts = append(hunts, hunt.Name)
 	}
-	flags.Func("hunt", "test this server (`NAME` or NAME@VERSION) as a store, under random faults: "+
+	flags.Func("hunt", "test this server (`NAME`, NAME@VERSION or NAME@FOLDER) as a store, under random faults: "+
 		strings.Join(hunts, ", "), func(text string) error {
 		if name, _, _ := strings.Cut(text, "@"); !slices.Contains(hunts, name) {
 			return fmt.Errorf("choose one of %s", strings.Join(hunts, ", "))
@@ -54,6 +54,8 @@ func systemFlags(command *cobra.Command, spec *system.Spec, unsupported ...strin
 	flags.StringVar(&spec.Profile, "profile", "",
 		"the Nacos `version` that nodes imitate: nacos1 or nacos2 (default: the first that the scenario lists)")
 
+	knownFlag(command, &spec.Known.File)
+	verboseFlag(command)
 	var defects []string
 	for _, defect := range scenarios.Defects() {
 		defects = append(defects, defect.Name)
@@ -67,6 +69,28 @@ func systemFlags(command *cobra.Command, spec *system.Spec, unsupported ...strin
 	if !spec.Live {
 		refuseFlag(command, "target", "simulated machines cannot reach a running cluster; use muster live --target")
 	}
+}
+
+// knownFlag adds --known.
+func knownFlag(command *cobra.Command, file *string) {
+	usage := "accept the failures that this `FILE` lists (see docs/known-failures.md)"
+	command.Flags().Func("known", usage, func(path string) error {
+		if *file != "" && *file != path {
+			return errors.New("may be given only once; put all entries into one file")
+		}
+		*file = path
+		return nil
+	})
+}
+
+// verboseFlag adds --verbose, which isVerbose reads.
+func verboseFlag(command *cobra.Command) {
+	command.Flags().BoolP("verbose", "v", false, "also print the counts of checks, excuses and coverage")
+}
+
+func isVerbose(command *cobra.Command) bool {
+	verbose, _ := command.Flags().GetBool("verbose") // some commands lack the flag
+	return verbose
 }
 
 // preemptFlag adds --preempt to a command that draws its faults.
@@ -119,5 +143,7 @@ func given[T any](command *cobra.Command, name string, value *T) *T {
 
 // newBatch returns a batch that writes to a command's output.
 func newBatch(command *cobra.Command, r runner.Runner) simulate.Batch {
-	return simulate.Batch{Runner: r, Stdout: command.OutOrStdout(), Stderr: command.ErrOrStderr()}
+	return simulate.Batch{
+		Runner: r, Verbose: isVerbose(command), Stdout: command.OutOrStdout(), Stderr: command.ErrOrStderr(),
+	}
 }

@@ -65,7 +65,7 @@ func TestCommandsOpenTheRunOfAGoTest(t *testing.T) {
 	serve.Handler(runs, t.TempDir(), execute).ServeHTTP(served,
 		httptest.NewRequest(http.MethodGet, "http://127.0.0.1/runs/one/", nil))
 	for _, page := range []string{string(page), served.Body.String()} {
-		require.Regexp(t, `(?s)n1 lost power.*have no valid order.*<section id="timeline" data-packed="\w`, page)
+		require.Regexp(t, `(?s)have no valid order.*n1 lost power.*<section id="timeline" data-packed="\w`, page)
 		require.NotContains(t, page, `id="untold"`)
 	}
 	_, stdout, stderr := invoke(t, "trace", folder)
@@ -85,7 +85,7 @@ func TestTheRunOfAGoTestCanBeInspected(t *testing.T) {
 	log, _ := exec.Command("go", "test", "-vet=off", "-artifacts", "-outputdir", out, "./testdata/failing").
 		CombinedOutput()
 	require.Regexp(t, `— crash n1\n +1s — on n1, /log vanished \(4 bytes\)`, string(log))
-	folder := strings.Trim(string(regexp.MustCompile(`muster report (.*)`).FindSubmatch(log)[1]), "'")
+	folder := strings.Trim(string(regexp.MustCompile(`muster explain (.*)`).FindSubmatch(log)[1]), "'")
 	sentences, _, err := checker.ReadStory(run.Folder(folder))
 	require.NoError(t, err)
 	require.Contains(t, sentences[1].Text, "n1 lost power at 1.0 s and stayed down. On n1, /log vanished (4 bytes).")
@@ -101,7 +101,7 @@ func TestTheRunOfAGoTestCanBeInspected(t *testing.T) {
 	expect(exit.OK, `(?s)n1 +\S+ +crashed +1 +00:00:01.500.*Active faults\n  crash n1`, "replay", "--until=1.5s")
 	expect(exit.OK, `(?s)c1 +> test .*GET /tea.*404`, "trace", "--messages")
 	expect(exit.Failed, "must be a new or empty folder", "replay", "--out", out)
-	expect(exit.OK, `(?s)Likely cause.*clean seeds of the test.*report.html`, "explain")
+	expect(exit.OK, `(?s)What experiments show.*clean seeds of the test.*report.html`, "explain")
 	t.Setenv("CHANGED", "2")
 	expect(exit.Failed, "the test does not reproduce", "replay", "--until=1s")
 	t.Chdir(out)

@@ -85,7 +85,9 @@ the run with the outages that it saw. --commands injects a scenario's faults thr
 				return err
 			}
 			if operated.selected() {
-				session := livecmd.Session{Spec: spec, Scenario: scenario, Seed: seed, Out: out}
+				session := livecmd.Session{
+					Spec: spec, Scenario: scenario, Seed: seed, Out: out, Verbose: isVerbose(command),
+				}
 				return operated.run(command, session, addresses)
 			}
 			chosen := []scenarios.Scenario{scenario}

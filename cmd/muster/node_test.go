@@ -2,6 +2,7 @@ package main
 
 import (
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -59,7 +60,8 @@ func TestAnExitQuotesTheRejectedFlag(t *testing.T) {
 	}
 	file := scenarioFile(t, upgrade)
 	_, stdout, stderr := invoke(t, "simulate", file, "--node-next", "./testdata/idle", "--out", t.TempDir())
-	require.Contains(t, stdout+stderr, "exit status 2: flag provided but not defined: -snapshot-every")
+	require.Contains(t, strings.Join(strings.Fields(stdout+stderr), " "),
+		"exit status 2: flag provided but not defined: -snapshot-every")
 }
 
 // Nodes are upgraded to the package in --node-next, and a replay finds that package again.

@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -46,5 +47,6 @@ func TestRejectedFlagIsNoViolation(t *testing.T) {
 	code, stdout, stderr := invoke(t, "live", scenarioFile(t, short()), "--node", "./testdata/idle", "--loopback",
 		"--out", t.TempDir())
 	require.Equal(t, exit.Failed, code, stdout+stderr)
-	require.Contains(t, stderr, "idle does not accept the flag --health-checks=false")
+	require.Contains(t, strings.Join(strings.Fields(stdout), " "),
+		"idle does not accept the flag --health-checks=false")
 }

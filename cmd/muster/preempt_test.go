@@ -98,7 +98,7 @@ func TestADeadlockViolatesUnblocked(t *testing.T) {
 	parent := t.TempDir()
 	code, out, stderr := invoke(t, "simulate", scenarioFile(t, all, once), "--node", "./testdata/racy", "--out", parent)
 	require.Equal(t, exit.Unexpected, code, out+stderr)
-	require.Contains(t, out, "a deadlock in main blocks 2 goroutines")
+	require.Contains(t, out, "n2: 2 goroutines are deadlocked (sync.Mutex.Lock) in main.cross")
 
 	folders, err := run.Find(parent)
 	require.NoError(t, err)

@@ -45,9 +45,10 @@ func TestSimulatedConsul(t *testing.T) {
 		{[]string{"simulate", "leader-isolated", "--registry", "consul", "--out", out}, exit.OK, "as expected"},
 		{[]string{"replay", filepath.Join(out, "leader-isolated-consul-1.12.9-seed1")}, exit.OK, "bit for bit"},
 		{[]string{"simulate", "power-cut", "--registry", "consul", "--out", out}, exit.OK, "as expected"},
-		{[]string{"explore", "--registry", "consul", "--runs", "1", "-j", "1", "--out", out}, exit.OK, "failed none"},
+		// A known bug can end a run that cuts the power. The second run is a split case, which never does.
+		{[]string{"explore", "--registry", "consul", "--runs", "2", "-j", "1", "--out", out}, exit.OK, "failed none"},
 		{[]string{"simulate", "testdata/wiped.yaml", "--registry", "consul", "--out", out}, exit.Unexpected,
-			"durable is VIOLATED"},
+			"Violates durable"},
 		{[]string{"shrink", filepath.Join(out, "wiped-consul-1.12.9-seed1")}, exit.OK, `"kind": "wipe-disk"`},
 	} {
 		code, stdout, stderr := invoke(t, step.arguments...)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"html"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -37,6 +38,9 @@ func TestMain(m *testing.M) {
 //	exits CODE muster ARGS…   runs a command, which must exit with CODE
 //	session CODE FILE         runs each line of FILE that begins with "$ ", which must exit with CODE, and prints the
 //	                          lines with their output; follow it with "cmp stdout FILE"
+//	fits LINES                checks that the last output has at most LINES lines of 120 columns
+//	next CODE                 runs the one next command of the last output, which must exit with CODE
+//	accept REPORT FILE        appends the known failures that a report offers to FILE
 //	mask REGEXP REPLACEMENT   rewrites the output of later sessions, to hide what depends on the seed or the host
 //
 // The conditions [short] and [slow] name the tier. A script starts in a folder with the scenarios brief.json and
@@ -51,7 +55,9 @@ func TestScripts(t *testing.T) {
 	isSlow := slow.Enabled(t)
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata/script", UpdateScripts: *update, RequireUniqueNames: true, Setup: setUpScript,
-		Cmds: map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "session": session, "mask": mask},
+		Cmds: map[string]func(*testscript.TestScript, bool, []string){
+			"exits": exits, "session": session, "mask": mask, "fits": fits, "next": runNext, "accept": accept,
+		},
 		Condition: func(name string) (bool, error) {
 			if name != "slow" {
 				return false, fmt.Errorf("unknown condition %q", name)
@@ -172,4 +178,31 @@ func shellWords(text string) []string {
 		}
 	}
 	return words
+}
+
+func fits(ts *testscript.TestScript, _ bool, args []string) {
+	limit, err := strconv.Atoi(args[0])
+	ts.Check(err)
+	if out := ts.ReadFile("stdout"); strings.Count(out, "\n") > limit || regexp.MustCompile(".{121}").MatchString(out) {
+		ts.Fatalf("the output exceeds %d lines of 120 columns", limit)
+	}
+}
+
+func runNext(ts *testscript.TestScript, _ bool, args []string) {
+	found := regexp.MustCompile(`(?m)^  next +(.*)`).FindAllStringSubmatch(ts.ReadFile("stdout")+ts.ReadFile("stderr"),
+		-1)
+	if len(found) != 1 {
+		ts.Fatalf("the output has %d next commands, want 1", len(found))
+	}
+	exits(ts, false, []string{args[0], "sh", "-c", found[0][1]})
+}
+
+func accept(ts *testscript.TestScript, _ bool, args []string) {
+	pages, _ := filepath.Glob(ts.MkAbs(args[0]))
+	if len(pages) == 0 {
+		ts.Fatalf("there is no %s", args[0])
+	}
+	_, offer, _ := strings.Cut(ts.ReadFile(pages[0]), `<pre id="known">`)
+	offer, _, _ = strings.Cut(offer, "</pre>")
+	ts.Check(os.WriteFile(ts.MkAbs(args[1]), []byte(ts.ReadFile(args[1])+html.UnescapeString(offer)), 0o666))
 }

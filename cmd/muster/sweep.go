@@ -44,6 +44,7 @@ func newSweepCommand() *cobra.Command {
 				return err
 			}
 			s.Version, s.Stdout, s.Stderr = version(), command.OutOrStdout(), command.ErrOrStderr()
+			s.Verbose = isVerbose(command)
 			defer endAtSecondSignal(s.Stderr)()
 			return s.Run(command.Context())
 		},

@@ -93,8 +93,10 @@ func TestSystemFileWithEachCommand(t *testing.T) {
 	withCode(t, exit.OK, "explain", failing, "--budget", "2s")
 	require.Contains(t, withCode(t, exit.OK, "replay", failing), "the same run, bit for bit")
 	require.Contains(t, withCode(t, exit.OK, "shrink", failing), "--system "+wrong)
-	require.Contains(t, withCode(t, exit.Unexpected, "explore", "--runs", "5", "-j1", "--system", wrong, "--out",
-		t.TempDir()), "--system "+wrong)
+	said = withCode(t, exit.Unexpected, "explore", "--runs", "5", "-j1", "--system", wrong, "--out", t.TempDir())
+	found, err := run.Folder(regexp.MustCompile(`muster explain (\S+)`).FindStringSubmatch(said)[1]).ReadRun()
+	require.NoError(t, err)
+	require.Contains(t, found.Replay, "--system "+wrong)
 	withCode(t, exit.Unexpected, "simulate", "calm", "--system", wrong, "--against", right, "--out", t.TempDir())
 	code, stdout, stderr := sweepWithAWorker(t, t.TempDir(), "calm", "--system", right)
 	require.Equal(t, exit.OK, code, stdout+stderr)

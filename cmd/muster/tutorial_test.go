@@ -96,7 +96,7 @@ func quotePattern(quote string) *regexp.Regexp {
 	return regexp.MustCompile(pattern)
 }
 
-// copyOfCheckout returns a folder with the files of the work tree, and with this binary as build/muster.
+// copyOfCheckout returns a repository with the files of the work tree, and with this binary as build/muster.
 func copyOfCheckout(t *testing.T) string {
 	files, err := exec.Command("git", "-C", "../..", "ls-files", "-z", "-c", "-o", "--exclude-standard").Output()
 	require.NoError(t, err)
@@ -116,6 +116,11 @@ func copyOfCheckout(t *testing.T) string {
 	require.NoError(t, err)
 	require.NoError(t, os.Mkdir(filepath.Join(folder, "build"), 0o777))
 	require.NoError(t, os.Symlink(muster, filepath.Join(folder, "build", "muster")))
+	commit := exec.Command("sh", "-c", "git init -q && git add -A && "+
+		"git -c user.name=test -c user.email=test@example.org -c commit.gpgsign=false commit -qm all")
+	commit.Dir = folder
+	output, err := commit.CombinedOutput()
+	require.NoError(t, err, "%s", output)
 	return folder
 }
 

@@ -21,6 +21,8 @@ type event struct {
 	// during is when it may have had an effect.
 	during span
 	role   role
+	// kind is that of a fault, and otherwise empty.
+	kind run.Kind
 }
 
 // role says whether an event can explain a harm.
@@ -49,7 +51,7 @@ func loggedEvent(e run.NodeEvent, class, what string) event {
 		shown += ": " + state
 	}
 	logged := stating(claim.Logged{Node: e.Machine, Event: e.Name, At: e.T, Did: what}, shown)
-	h := event{sentence(e.T, "", logged), class, []string{e.Machine}, span{From: e.T, To: e.T}, stateChange}
+	h := event{sentence(e.T, "", logged), class, []string{e.Machine}, span{From: e.T, To: e.T}, stateChange, ""}
 	if e.Name == run.EventRaftState {
 		h.role = background
 	}
@@ -128,7 +130,7 @@ func faultEvents(in Input) (all []event) {
 		if s.Skipped != "" || merged[i] || impliedByFaults(in.Plan, s) {
 			continue
 		}
-		h := event{class: string(s.Kind) + " fault", machines: s.Machines, during: inForce(s)}
+		h := event{class: string(s.Kind) + " fault", machines: s.Machines, during: inForce(s), kind: s.Kind}
 		if s.Bit && s.Harms() {
 			h.role = disturbance
 		}
@@ -152,7 +154,8 @@ func faultEvents(in Input) (all []event) {
 			all = append(all, h)
 		}
 		for _, one := range each {
-			all = append(all, event{one, "delay", s.Machines, span{From: one.T - delaysAfter, To: one.T}, disturbance})
+			all = append(all, event{one, "delay", s.Machines, span{From: one.T - delaysAfter, To: one.T},
+				disturbance, s.Kind})
 		}
 	}
 	return all

@@ -37,6 +37,8 @@ const (
 	PlotsFolder        = "plots"
 	// RerunFile holds what repeats a simulated run on an edited program.
 	RerunFile = "rerun.json"
+	// EditedFile is written for a failing run of sources with uncommitted edits. It names the revision without them.
+	EditedFile = "edited.json"
 	// CheckpointsFolder holds snapshots from which a simulated run can resume.
 	CheckpointsFolder = "checkpoints"
 )
@@ -63,6 +65,10 @@ const (
 	OptionNext = "node-next"
 	// OptionTags lists the build tags of the packages in OptionNode and OptionNext, separated by commas.
 	OptionTags = "tags"
+	// OptionServerVersion is the version of the server in a hunt or a finding, or the folder of its checkout.
+	OptionServerVersion = "server-version"
+	// OptionShims lists the shims of the user's with which the nodes' program was built.
+	OptionShims = "shims"
 	// OptionRegistry names a simulated third-party registry. Use Run.Registry, which also covers live runs.
 	OptionRegistry = "registry"
 	// OptionSystem is the path of the system file that describes the registry. OptionSystemHash identifies how that
@@ -110,6 +116,8 @@ type Run struct {
 	WrittenBounds []string `json:"written_bounds,omitzero"`
 	// Varied holds the values that --vary gave to the scenario. Details has the scenario with these values.
 	Varied Variation `json:"varied,omitzero"`
+	// Known holds the accepted failures with which the run is judged.
+	Known Known `json:"known,omitzero"`
 	// Fork is set if the run was forked from a run with another seed.
 	Fork *Fork `json:"fork,omitempty"`
 	// Replay is the command that repeats this run.

@@ -88,11 +88,11 @@ func (c *countedConn) Write(bytes []byte) (int, error) {
 	return n, err
 }
 
-// quote shows the beginning of an answer in an error.
+// quote shows an answer in an error. It keeps both ends of a long one, because the cause often comes last.
 func quote(body []byte) string {
-	const shown = 200
-	if len(body) > shown {
-		return strconv.Quote(string(body[:shown])) + "…"
+	const half = 300
+	if len(body) > 2*half {
+		return strconv.Quote(string(body[:half]) + "…" + string(body[len(body)-half:]))
 	}
 	return strconv.Quote(string(body))
 }

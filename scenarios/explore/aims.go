@@ -28,6 +28,15 @@ var (
 	aimings  = []aiming{atEvents, atDelays, atCalls}
 )
 
+// callAiming returns atCalls, with fewer forks for a Registry. There they find the least for their time.
+func (s Space) callAiming() aiming {
+	a := atCalls
+	if s.Registry != nil {
+		a.branches = 3
+	}
+	return a
+}
+
 // targets holds the passed runs from which a search can fork, with the moments that it may aim at.
 type targets struct {
 	parents []Entry

@@ -7,9 +7,11 @@ import (
 	"slices"
 	"time"
 
+	"muster/checker"
 	"muster/internal/harness/search"
 	"muster/model/run"
 	"muster/scenarios"
+	"muster/scenarios/foreign"
 	"muster/scenarios/simulated"
 )
 
@@ -54,6 +56,21 @@ func (g *Generator) Draw(random *rand.Rand) Case {
 	return g.space.preempt(g.space.planner(c, g.roles, random).finish(c.from()), random)
 }
 
+// Next returns the new case with a number, from 0. It is a special case as often as in a Search, and otherwise that
+// of Draw.
+func (g *Generator) Next(number int, random *rand.Rand) Case {
+	s := g.search()
+	if turn, special := s.turnOf(number); special {
+		return s.special(turn, random)
+	}
+	return g.Draw(random)
+}
+
+// search returns a search that has no runs, for drawing special cases.
+func (g *Generator) search() *Search {
+	return &Search{options: Options{Space: g.space}, corpus: newCorpus(), roles: g.roles}
+}
+
 // cheap returns a case without faults. It prefers cheap ones, because a comparison may repeat a case twenty times.
 func (g *Generator) cheap(random *rand.Rand) Case {
 	c, other := g.space.draw(random), g.space.draw(random)
@@ -64,14 +81,24 @@ func (g *Generator) cheap(random *rand.Rand) Case {
 }
 
 // Around returns a variation of a case in whose run something of interest happened at a time. It keeps either the
-// faults that led there, or their kinds. It adds the clients that show an effect without hiding any.
+// faults that led there, or their kinds. It adds the clients that show an effect without hiding any. The parts
+// of a special case depend on each other, so its variation is another of its kind.
 func (g *Generator) Around(parent Case, at time.Duration, random *rand.Rand) Case {
+	if parent.Special != "" {
+		return g.search().specialNamed(parent.Special, random)
+	}
 	c := g.vary(parent, at, random)
 	c.Scenario.Expect = maps.Clone(c.Scenario.Expect)
 	for _, u := range usages {
 		if u.witness && c.Hunt == nil && g.space.has(u.needs...) {
 			u.add(&c, random)
 		}
+	}
+	if registry := g.space.Registry; registry != nil { // the case was fitted without these clients
+		c.variety().Basic = true
+		maps.DeleteFunc(c.Scenario.Expect, func(p checker.Property, _ checker.Outcome) bool {
+			return !foreign.Promises(registry, p)
+		})
 	}
 	g.space.ignore(&c)
 	return c

@@ -10,6 +10,7 @@ import (
 	"muster/checker"
 	"muster/internal/testing/slow"
 	"muster/registries/etcd"
+	"muster/scenarios"
 )
 
 func TestVariationsAroundAMomentAreValid(t *testing.T) {
@@ -26,12 +27,23 @@ func TestVariationsAroundAMomentAreValid(t *testing.T) {
 				varied := g.Around(c, time.Duration(random.Int64N(int64(c.Scenario.Lasts))), random)
 				require.NoError(t, varied.validate(), varied.Scenario.Text())
 				require.Equal(t, before, c.Scenario.Text(), "the parent must not change")
-				require.Equal(t, space.Registry == nil, varied.variety().Watchers && varied.variety().Sparse)
+				require.True(t, varied.variety().Watchers && varied.variety().Sparse)
+				require.Equal(t, space.Registry != nil, varied.variety().Basic)
 				for _, property := range space.Ignored {
 					require.NotContains(t, varied.Scenario.Expect, property)
 				}
 				c = varied
 			}
 		}
+	}
+}
+
+func TestAGeneratorDrawsEachSpecialCase(t *testing.T) {
+	g, random := Generator{roles: []scenarios.Role{scenarios.Any}}, rand.New(rand.NewPCG(1, 1))
+	for number, kind := range specials {
+		require.Empty(t, g.Next(number*2, random).Special)
+		c := g.Next(number*2+1, random)
+		require.Equal(t, kind.name, c.Special)
+		require.NoError(t, g.Around(c, c.Until, random).Scenario.Validate())
 	}
 }

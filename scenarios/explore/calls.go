@@ -113,6 +113,9 @@ func afterCall(fault scenarios.Fault, nodes int, at, end time.Duration, random *
 // aimAtCall returns a variation of a survey with a fault at one call. All faults end soon after it.
 func (s *Search) aimAtCall(parent Case, m Moment, random *rand.Rand) (branch, bool) {
 	c, fault := parent.before(m.At), faultAtCall(m, s.corpus.targets.calls[withoutStack(m.Label)], random)
+	if fault.Kind == run.KindFailCall && !s.options.Space.has(diskErrors) {
+		fault = scenarios.CrashBeforeCall(fault.On[0], m.Label)
+	}
 	at := (m.At - 1).Truncate(time.Millisecond)
 	if plan := c.Scenario.Plan; len(plan) > 0 {
 		at = max(at, plan[len(plan)-1].At)

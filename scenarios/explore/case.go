@@ -39,6 +39,8 @@ type Space struct {
 	lacks []string
 	// otherNode is set by Open if the nodes do not run muster's own program.
 	otherNode bool
+	// unfitted is set while a special case is drawn that is fitted to the Registry later, together with its plan.
+	unfitted bool
 }
 
 // The optional flags of a node.
@@ -57,6 +59,12 @@ const (
 	someGRPC      = "clients that may use gRPC"
 	anyProfile    = "a free choice of the profile"
 	anyProtocol   = "a free choice of the protocol"
+
+	persistence   = "persistent instances"
+	subscriptions = "subscriptions"
+	sharing       = "shared services"
+	largeValues   = "large values"
+	diskErrors    = "recovery from failed disk calls"
 )
 
 // has reports whether the space offers all that is needed.
@@ -70,13 +78,15 @@ func (s Space) has(needs ...string) bool {
 }
 
 func (s Space) offers(need string) bool {
-	if s.Registry != nil { // a driver offers only the basic calls
-		return false
+	if s.Registry != nil {
+		return declares(s.Registry.Facts().Promises, need)
 	}
 	switch need {
+	case largeValues:
+		return s.offers(extremeValues)
 	case someGRPC:
 		return s.Protocol != model.HTTP
-	case serviceRoutes:
+	case serviceRoutes, sharing:
 		return !slices.Contains(s.Ignored, checker.Services)
 	case anyProfile:
 		return s.Profile == "" && s.Protocol != model.GRPC
@@ -84,6 +94,19 @@ func (s Space) offers(need string) bool {
 		return s.Protocol == ""
 	}
 	return !slices.Contains(s.lacks, need)
+}
+
+// declares reports whether a registry's promises cover a need.
+func declares(promises registries.Promises, need string) bool {
+	switch need {
+	case persistence, largeValues:
+		return promises.Persistent
+	case diskErrors:
+		return !promises.HaltsOnDiskErrors
+	case subscriptions:
+		return !promises.NoWatch
+	}
+	return need == sharing
 }
 
 // Case describes one run of a search.
@@ -171,7 +194,11 @@ func (s Space) withClients(c Case, mix mix, random *rand.Rand) (Case, bool) {
 
 // maybeUse adds a usage to a case by its chance, if it fits.
 func (s Space) maybeUse(c *Case, u usage, m mix, random *rand.Rand) {
-	if random.Float64() < m.chance(u) && s.has(u.needs...) && (u.fits == nil || u.fits(c)) {
+	chance := m.chance(u)
+	if factor := registryOdds[u.name]; factor > 0 && s.Registry != nil {
+		chance = factor * chance / (factor*chance + 1 - chance)
+	}
+	if random.Float64() < chance && s.has(u.needs...) && (u.fits == nil || u.fits(c)) {
 		u.add(c, random)
 	}
 }
@@ -197,12 +224,18 @@ func (s Space) useProtocol(c *Case, random *rand.Rand) {
 // impossible, or leaves nothing to judge.
 func (s Space) complete(c *Case, random *rand.Rand) bool {
 	c.schedule()
+	return s.unfitted || s.fit(c, random)
+}
+
+// fit is complete for a case that has its times.
+func (s Space) fit(c *Case, random *rand.Rand) bool {
 	c.Scenario.Cluster.Disk = scenarios.DiskOf(c.Seed)
 	// A sync of all names at the start would hide that a node omits the sync of a folder.
 	c.Scenario.Cluster.UnsyncedStart = s.Registry == nil
 	if s.Registry != nil {
 		// The faults come later. Fit must expect them, or it would judge the registry as in a calm run.
 		c.Scenario.Draw = &scenarios.Draw{}
+		c.load().Etcd.NewLeases = s.Registry.Facts().Promises.ReplacesLeases && c.provides() && random.IntN(2) == 0
 		scale := timescale.For(c.Scenario, s.Registry.Facts())
 		c.Until, c.Background = scale.At(c.Until), scale.Plan(c.Background)
 		c.Stretch = int(timescale.Factor(s.Registry.Facts().Promises))
@@ -412,7 +445,10 @@ func (c *Case) services() int {
 		services++
 	}
 	if c.shares() {
-		services += 10 // five are observed, and about as many are audited
+		services += 5
+	}
+	if c.shares() && !load.Variety.Basic {
+		services += 5 // those that are audited
 	}
 	if load.Variety.Sparse {
 		services += 3

@@ -23,6 +23,8 @@ type Entry struct {
 	Undecided []checker.Property `json:"undecided,omitempty"`
 	// Excused counts the cases that each tolerance excused.
 	Excused map[checker.Tolerance]int `json:"excused,omitempty"`
+	// Known counts the incidents of each known failure, by its name.
+	Known map[string]int `json:"known,omitempty"`
 	// Assertions holds the Sometimes and Reachable assertions that the run reached.
 	Assertions assertions.Coverage `json:"assertions,omitempty"`
 	// Failure is the run's failure, or nil.
@@ -77,6 +79,8 @@ type Progress struct {
 	Findings []Finding
 	// Excused counts the cases that each tolerance excused, in all runs.
 	Excused map[checker.Tolerance]int
+	// Known holds the Entry.Known of each run that has any.
+	Known []map[string]int
 	// Assertions is the union of Entry.Assertions.
 	Assertions assertions.Coverage
 	// Coverage is the union of Entry.Coverage, and Reaches has the first run for each of its probes.
@@ -121,6 +125,9 @@ func (c *corpus) count(e Entry, novel []Feature) {
 	}
 	for tolerance, count := range e.Excused {
 		p.Excused[tolerance] += count
+	}
+	if len(e.Known) > 0 {
+		p.Known = append(p.Known, e.Known)
 	}
 	p.Assertions.Merge(e.Assertions)
 	if e.Idle != "" {

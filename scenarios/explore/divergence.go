@@ -67,7 +67,7 @@ func (s Space) drawBacklog(random *rand.Rand) (Case, bool) {
 		c.load().Stop = returns + time.Second
 	})
 	c.load().OperationsPerSecond, c.load().ReadShare = 40, 0.1
-	c.variety().Ballast = s.has(extremeValues) && random.IntN(4) > 0
+	c.variety().Ballast = s.has(largeValues) && random.IntN(4) > 0
 	order := random.Perm(c.Scenario.Cluster.Nodes)
 	behind, other := scenarios.Node(order[0]+1), scenarios.Node(order[1]+1)
 	c.Scenario.Plan = c.withBackground(scenarios.Plan{
@@ -75,6 +75,12 @@ func (s Space) drawBacklog(random *rand.Rand) (Case, bool) {
 		scenarios.At(returns, scenarios.Heal()),
 		scenarios.At(c.Until-2*time.Second, scenarios.Crash(other)), scenarios.At(c.Until, scenarios.Restart(other)),
 	})
+	if s.Registry != nil && random.IntN(3) > 0 { // some servers shorten their logs only when they shut down
+		c.Scenario.Plan = c.Scenario.Plan.With(scenarios.Plan{
+			scenarios.At(returns-time.Second, scenarios.Terminate(other, scenarios.Node(order[2]+1))),
+			scenarios.At(returns, scenarios.Restart(scenarios.Victims)),
+		})
+	}
 	return c, valid
 }
 
@@ -89,6 +95,9 @@ func (s Space) drawRestarts(random *rand.Rand) (Case, bool) {
 	})
 	c.Background, c.Resets = nil, false
 	kind := pick.One(random, run.KindCrash, run.KindKill)
+	if s.Registry != nil && random.IntN(3) == 0 { // some servers write snapshots and indexes only then
+		kind = run.KindTerminate
+	}
 	for i := range c.Scenario.Cluster.Nodes {
 		at, node := first+time.Duration(i)*pace, scenarios.Node(i+1)
 		c.Scenario.Plan = c.Scenario.Plan.With(scenarios.Plan{

@@ -34,13 +34,28 @@ const (
 
 // next plans the round with the given number. The result depends only on the options and the corpus.
 func (s *Search) next(number int, random *rand.Rand) round {
+	turn, special := s.turnOf(number)
+	if special {
+		return round{trunk: s.special(turn, random)}
+	}
+	return s.ordinary(turn, random)
+}
+
+// turnOf reports whether a round is special, and returns its number among those that are, or among the others.
+// docs/measurements.md has the finds for each CPU second from which the shares follow.
+func (s *Search) turnOf(number int) (turn int, special bool) {
+	following := 1 // the special rounds after each ordinary one
 	switch {
 	case !s.hasSpecials():
-		return s.ordinary(number, random)
-	case number%specialEvery == specialEvery-1:
-		return round{trunk: s.special(number/specialEvery, random)}
+		following = 0
+	case s.options.Space.Registry != nil:
+		following = 2
 	}
-	return s.ordinary(number-number/specialEvery, random)
+	cycle, within := number/(following+1), number%(following+1)
+	if within == 0 {
+		return cycle, false
+	}
+	return cycle*following + within - 1, true
 }
 
 // ordinary plans a round by its number among those that are not special.
@@ -65,7 +80,7 @@ func (s *Search) ordinary(number int, random *rand.Rand) round {
 			return round{trunk: s.improve(survey, random)}
 		}
 	case number%(varyEvery/2) == callsRound:
-		if varied := s.vary(0, random, atCalls); len(varied.branches) > 0 {
+		if varied := s.vary(0, random, space.callAiming()); len(varied.branches) > 0 {
 			return varied
 		}
 	case random.IntN(3) > 0: // the rest stay as drawn, because some bugs need few faults and a long calm after them
@@ -105,6 +120,9 @@ func (s *Search) fresh(random *rand.Rand) Case {
 
 // planner returns a planner that targets leaders and followers, unless the nodes do not log who leads.
 func (s *Search) planner(c Case, random *rand.Rand) *planner {
+	if s.roles != nil {
+		return s.options.Space.planner(c, s.roles, random)
+	}
 	roles := []scenarios.Role{scenarios.Any}
 	logsLeader := s.corpus.Runs == 0 || s.corpus.Reached[search.Event{Label: elected}.Feature()] > 0
 	if c.Scenario.Cluster.Nodes > 1 && logsLeader {

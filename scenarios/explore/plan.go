@@ -22,7 +22,7 @@ func (s Space) planner(c Case, roles []scenarios.Role, random *rand.Rand) *plann
 	stores, ports := c.writes() || c.Fuzz, []int{run.RaftPort, run.MembersPort}
 	if s.Registry != nil {
 		facts := s.Registry.Facts()
-		if stores = stores || facts.Promises.Disk; facts.Own {
+		if stores = stores && facts.Promises.Persistent || facts.Promises.Disk; facts.Own {
 			ports = facts.Ports
 		}
 	}
@@ -34,6 +34,8 @@ func (s Space) planner(c Case, roles []scenarios.Role, random *rand.Rand) *plann
 			return false // the standing fault would be left out
 		case kind.Family() == run.ClockFamily && c.logsIn():
 			return false // tokens expire by the wall clock
+		case kind.Family() == run.DiskFamily && kind.Fault().Fells && !s.has(diskErrors):
+			return false
 		case kind == run.KindWipeDisk && s.otherNode:
 			return false // Raft itself promises nothing; muster's node votes again only as a new member
 		case kind == run.KindWrongMembers && (s.otherNode || c.provides()),

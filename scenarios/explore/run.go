@@ -5,9 +5,12 @@ import (
 	"context"
 	"errors"
 	"reflect"
+	"slices"
 
 	"muster/checker"
+	"muster/internal/base/verdict"
 	"muster/internal/harness/runner"
+	"muster/internal/results/knownfile"
 	"muster/internal/results/signature"
 	"muster/model/run"
 	"muster/scenarios"
@@ -65,6 +68,7 @@ func (s *Search) run(ctx context.Context, r round) ([]Entry, error) {
 
 func (s *Search) begin(ctx context.Context, c Case, folder run.Folder) (*scenarios.Execution, error) {
 	stage := simulated.New(s.programs, simulated.Options{Trace: trace.None, CallSites: c.Survey})
+	c.Scenario.Known = s.options.Known
 	return scenarios.Begin(ctx, stage, c.Scenario, c.Seed, folder)
 }
 
@@ -78,6 +82,7 @@ func (s *Search) fork(
 	if trunk.Now() > b.at { // a torn crash has waited for a write
 		return s.begin(ctx, b.Case, to)
 	}
+	b.Scenario.Known = s.options.Known
 	return trunk.Fork(b.Scenario, b.Seed, to)
 }
 
@@ -100,7 +105,7 @@ func conclude(
 func entryOf(
 	running *scenarios.Execution, c Case, known Coverage, result runner.Result, in checker.Input,
 ) (Entry, error) {
-	entry := Entry{Case: c, missed: c.missedCall(in.Plan)}
+	entry := Entry{Case: c, Known: knownfile.Count(result.Verdicts), missed: c.missedCall(in.Plan)}
 	entry.Coverage = coverageOf(running).without(known)
 	entry.Assertions.Add(in.Assertions...)
 	failure := func(v checker.Verdict) *Failure {
@@ -112,11 +117,18 @@ func entryOf(
 	switch v, judged := result.Verdict(checker.Running); result.Run.Ending().Kind {
 	case run.Completed:
 	case run.Exited:
+		if verdict.EndedByKnown(result.Run, result.Verdicts) {
+			isNew := func(v checker.Verdict) bool { return v.Outcome == checker.Violated && !v.Known }
+			if at := slices.IndexFunc(result.Verdicts, isNew); at >= 0 {
+				entry.Failure = failure(result.Verdicts[at])
+			}
+			return entry, nil
+		}
 		entry.Failure = &Failure{ // the clients exited
 			Wording: signature.OfEarlyEnd(result.Run).Kind, Reason: result.Run.Interrupted,
 			TraceHash: result.Run.TraceHash,
 		}
-		if judged && v.Outcome == checker.Violated {
+		if judged && v.Outcome == checker.Violated && !v.Known {
 			entry.Failure = failure(v)
 		}
 		return entry, nil
@@ -145,7 +157,7 @@ func entryOf(
 			entry.Held = append(entry.Held, v.Property)
 		case v.Outcome == checker.Undecided:
 			entry.Undecided = append(entry.Undecided, v.Property)
-		case entry.Failure == nil:
+		case entry.Failure == nil && !v.Known:
 			entry.Failure = failure(v)
 		}
 	}

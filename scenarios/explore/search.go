@@ -10,6 +10,7 @@ import (
 	"muster/checker"
 	"muster/internal/harness/search"
 	"muster/model"
+	"muster/model/run"
 	"muster/model/spelling"
 	"muster/scenarios"
 	"muster/scenarios/foreign"
@@ -24,6 +25,8 @@ type Options struct {
 	Jobs int
 	// Unguided draws every case at random, without feedback. It is the baseline for measuring guidance.
 	Unguided bool
+	// Known holds the failures that are counted, and are no findings.
+	Known run.Known
 	// Exchange, if not nil, shares the corpus with searches that use other seeds.
 	Exchange Exchange
 }
@@ -33,6 +36,8 @@ type Search struct {
 	programs *simulated.Programs
 	options  Options
 	corpus   *corpus
+	// roles, if not nil, are the targets of faults. Otherwise the corpus decides them.
+	roles []scenarios.Role
 }
 
 // Open starts a search in a folder, or resumes the one there, which must have the same Space. If that search used other
@@ -60,7 +65,8 @@ func OpenContext(ctx context.Context, folder string, programs *simulated.Program
 		return nil, fmt.Errorf("the node does not know the flag %s, which %s needs", profileFlag, scenarios.Nacos1)
 	}
 	s := &Search{programs: programs, options: options, corpus: newCorpus()}
-	if err := s.corpus.Open(folder, build+probesID(programs.Node().Probes())); err != nil {
+	// With other known failures, the stored results are as outdated as those of another build.
+	if err := s.corpus.Open(folder, build+probesID(programs.Node().Probes())+options.Known.Hash()); err != nil {
 		return nil, err
 	}
 	return s, nil

@@ -37,8 +37,10 @@ func (s Space) drawSettings(c *Case, random *rand.Rand) error {
 	if random.IntN(3) == 0 {
 		share, draw = 0.8, registries.Range.DrawLarge
 	}
+	compacts := s.Registry != nil && random.IntN(3) > 0
 	for _, r := range ranges {
-		if random.Float64() >= share || c.variety().Ballast && r.Setting == limitsFlag[len("--"):] {
+		drawn := random.Float64() < share || r.Always || r.Compacts && compacts
+		if !drawn || c.variety().Ballast && r.Setting == limitsFlag[len("--"):] {
 			continue // the ballast would take a message for each instance
 		}
 		settings[r.Setting] = draw(r, random) // a spare has this value too

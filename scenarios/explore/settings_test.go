@@ -2,12 +2,14 @@ package explore
 
 import (
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"muster/internal/harness/tuning"
+	"muster/registries"
 	"muster/registries/consul"
 	"muster/registries/etcd"
 	"muster/registries/nats"
@@ -22,9 +24,10 @@ func TestEachSettingIsDrawnAndDiffersBetweenNodes(t *testing.T) {
 		random, common, own, usual := rand.New(rand.NewPCG(1, 1)), map[string]int{}, map[string]int{}, 0
 		for range cases {
 			s := space.draw(random).Scenario
-			if len(s.Cluster.Settings) == 0 {
+			if !slices.ContainsFunc(ranges, func(r registries.Range) bool {
+				return !r.Always && !r.Compacts && s.Cluster.Settings[r.Setting] != ""
+			}) {
 				usual++
-				continue
 			}
 			effect, err := tuning.Assess(s, true, assess)
 			require.NoError(t, err)

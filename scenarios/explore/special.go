@@ -10,15 +10,16 @@ import (
 )
 
 // Some bugs need a case that independent choices hardly ever give, or that would be too expensive with an ordinary
-// load. One round in specialEvery is such a case.
-const specialEvery = 2
+// load. Search.turnOf says which rounds are such cases.
 
-// specials are the kinds of special cases, in the order in which they take turns. draw returns false if the space does
-// not have its kind.
-var specials = []struct {
+// specialKind is a kind of special case. draw returns false if the space does not have it.
+type specialKind struct {
 	name string
 	draw func(*Search, *rand.Rand) (Case, bool)
-}{
+}
+
+// specials are the kinds of special cases, in the order in which they take turns.
+var specials = []specialKind{
 	{"fuzz", (*Search).fuzz},
 	{"whole API", ofSpace(Space.drawWholeAPI)},
 	{modeledCase, ofSpace(Space.drawModeled)},
@@ -38,27 +39,56 @@ var specials = []struct {
 	{"crowd", ofSpace(Space.drawCrowd)},
 }
 
+// registrySpecials names the kinds that a Space.Registry gets, in their order. The others need Nacos's API.
+var registrySpecials = []string{
+	"split", "restart", "contest", "crash loop", "whole API", "wear", "split", "backlog", "restart", "wear",
+	"crash loop", "whole API", "long outage",
+}
+
 // ofSpace adapts a kind that does not depend on the corpus.
 func ofSpace(draw func(Space, *rand.Rand) (Case, bool)) func(*Search, *rand.Rand) (Case, bool) {
 	return func(s *Search, random *rand.Rand) (Case, bool) { return draw(s.options.Space, random) }
 }
 
-// hasSpecials reports whether the search has special rounds. They need Nacos's API, and rely on the node's audits,
+// hasSpecials reports whether the search has special rounds. On muster's node they rely on its audits,
 // which a defect switches off.
 func (s *Search) hasSpecials() bool {
 	space := s.options.Space
-	return !s.options.Unguided && !space.thirdParty() && !space.AsNacos && len(space.Defects) == 0 &&
+	return !s.options.Unguided && space.Hunt == nil && !space.AsNacos && len(space.Defects) == 0 &&
 		space.Preempting != scenarios.PreemptAll
 }
 
-// special returns the special case with a number, from 0, or an ordinary one if the space does not have it.
+// special returns the special case with a number, from 0.
 func (s *Search) special(number int, random *rand.Rand) Case {
-	kind := specials[number%len(specials)]
-	if c, possible := kind.draw(s, random); possible {
-		c.Special = kind.name
-		return c
+	if s.options.Space.Registry != nil {
+		return s.specialNamed(registrySpecials[number%len(registrySpecials)], random)
+	}
+	return s.specialOf(specials[number%len(specials)], random)
+}
+
+// specialNamed is like specialOf for the first kind with a name.
+func (s *Search) specialNamed(name string, random *rand.Rand) Case {
+	for _, kind := range specials {
+		if kind.name == name {
+			return s.specialOf(kind, random)
+		}
 	}
 	return s.fresh(random)
+}
+
+// specialOf returns a case of a kind, or an ordinary one if the space does not have that kind.
+func (s *Search) specialOf(kind specialKind, random *rand.Rand) Case {
+	space, drawing := s.options.Space, *s
+	drawing.options.Space.unfitted = space.Registry != nil
+	c, possible := kind.draw(&drawing, random)
+	if possible && space.Registry != nil {
+		possible = space.fit(&c, random)
+	}
+	if !possible {
+		return s.fresh(random)
+	}
+	c.Special = kind.name
+	return c
 }
 
 // planned is the mix of a case that sets its own times and plan, for three nodes.
@@ -150,6 +180,11 @@ func (s Space) drawContest(random *rand.Rand) (Case, bool) {
 		c.Scenario.Plan = append(c.Scenario.Plan,
 			scenarios.At(at, scenarios.SlowLink(scenarios.Node(i+1), scenarios.Others, delay)),
 			scenarios.At(at+turn, scenarios.Heal()))
+		if node := scenarios.Node(i + 1); s.Registry != nil && random.IntN(2) == 0 { // it also applies writes late
+			c.Scenario.Plan = c.Scenario.Plan.With(scenarios.Plan{
+				scenarios.At(at, scenarios.SlowDisk(node, delay)), scenarios.At(at+turn, scenarios.DiskRepair(node)),
+			})
+		}
 	}
 	return c, valid
 }

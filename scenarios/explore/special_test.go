@@ -36,7 +36,7 @@ func TestSpecialRoundsTakeTurns(t *testing.T) {
 	}
 	kindsOf := func(space Space) map[string]int {
 		s, kinds := dry(Options{Space: space}), map[string]int{}
-		for number := specialEvery - 1; number < 2*len(specials)*specialEvery; number += specialEvery {
+		for number := 1; number < 2*len(specials)*2; number += 2 {
 			c := s.planned(number).trunk
 			require.NoError(t, c.validate())
 			requireHealed(t, c)

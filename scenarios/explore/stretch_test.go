@@ -2,9 +2,11 @@ package explore
 
 import (
 	"math/rand/v2"
+	"slices"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"muster/internal/harness/systemfile"
@@ -33,5 +35,36 @@ func TestCasesFollowThePromises(t *testing.T) {
 			}
 		}
 		require.Greater(t, longest, lease, "some faults outlast the lease")
+	}
+}
+
+func TestASearchUsesWhatASystemDeclares(t *testing.T) {
+	everywhere := []string{"providers", "shared services", "lapses", "latency", "split", "restart", "wear"}
+	watching := []string{"consumers", "watchers"}
+	storing := []string{"rivals", "sparse writes", "ballast", "sync time", "contest", "crash loop", "backlog"}
+	for _, promises := range []systemfile.Promises{
+		{Lease: 15 * time.Second}, {Lease: 90 * time.Second, Watches: true}, {Lease: time.Minute, Persistent: true},
+	} {
+		file := &systemfile.File{
+			Settings: systemfile.Settings{Adapter: "/adapter", Startup: time.Minute, Promises: promises},
+		}
+		g, random := Generator{Space{Registry: file}, []scenarios.Role{scenarios.Any}}, rand.New(rand.NewPCG(1, 2))
+		used := map[string]bool{}
+		for number := range 200 {
+			c := g.Next(number, random)
+			require.NoError(t, c.validate())
+			require.Greater(t, c.Scenario.Lasts, c.Until+c.Scenario.Bounds.Converge)
+			for _, step := range c.Scenario.Plan {
+				require.Greater(t, step.At, time.Minute, c.Special)
+			}
+			for _, name := range append(c.uses(), c.Special) {
+				used[name] = true
+			}
+		}
+		for _, name := range slices.Concat(everywhere, watching, storing, []string{"operators", "servers", "fuzz"}) {
+			want := slices.Contains(everywhere, name) || promises.Watches && slices.Contains(watching, name) ||
+				promises.Persistent && slices.Contains(storing, name)
+			assert.Equal(t, want, used[name], "%s with %+v", name, promises)
+		}
 	}
 }

@@ -50,6 +50,12 @@ var checkup = mix{3, map[string]int{
 
 var mixes = []mix{{density: 1}, {density: 1}, {density: 3}, {density: 9}, checkup}
 
+// registryOdds multiplies the odds of some usages for a Space.Registry. Without audits of its own, a server shows a
+// missed push or expiry only to the clients that wait for one.
+var registryOdds = map[string]float64{
+	"shared services": 2, "consumers": 4, "watchers": 3, "providers": 2, "silences": 3,
+}
+
 // with returns a mix in which some more chances are replaced.
 func (m mix) with(percents map[string]int) mix {
 	m.percents = maps.Clone(m.percents)
@@ -85,25 +91,25 @@ var usages = []usage{
 	{name: "lost answers", percent: 30, add: func(c *Case, _ *rand.Rand) { c.Resets = true },
 		in: func(c *Case) bool { return c.Resets }},
 
-	{name: "writers", percent: 33, mixes: true, add: writers,
+	{name: "writers", percent: 33, mixes: true, needs: []string{persistence}, add: writers,
 		in: func(c *Case) bool { return c.load().PersistentClients > 0 }},
 	{name: "providers", percent: 45, mixes: true, add: providers, in: (*Case).heartbeats},
-	{name: "shared services", percent: 24, mixes: true, needs: []string{serviceRoutes}, add: sharedServices,
+	{name: "shared services", percent: 24, mixes: true, needs: []string{sharing}, add: sharedServices,
 		in: (*Case).shares},
-	{name: "consumers", percent: 70, mixes: true, fits: (*Case).shares, add: consumers,
+	{name: "consumers", percent: 70, mixes: true, needs: []string{subscriptions}, fits: (*Case).shares, add: consumers,
 		in: func(c *Case) bool { return c.variety().Consumers > 0 }},
-	{name: "operators", percent: 70, mixes: true, fits: (*Case).shares, add: operators,
+	{name: "operators", percent: 70, mixes: true, needs: []string{nacosAPI}, fits: (*Case).shares, add: operators,
 		in: func(c *Case) bool { return c.variety().Operators > 0 }},
 	{name: "servers", percent: 16, mixes: true, needs: []string{nacosAPI}, add: servers, in: (*Case).probes},
-	{name: "rivals", percent: 35, mixes: true, needs: []string{nacosAPI}, add: rivals,
+	{name: "rivals", percent: 35, mixes: true, needs: []string{persistence}, add: rivals,
 		in: func(c *Case) bool { return c.variety().Rivals > 0 }},
 	{name: "batches", percent: 35, mixes: true, needs: []string{someGRPC, batchRequests}, add: batchers,
 		in:   (*Case).batches,
 		fits: func(c *Case) bool { return c.nacos2() && c.heartbeats() }},
 	option("ballast", 12, (*Case).batches, func(v *model.Variety) *bool { return &v.Ballast }, largeBatches),
-	{name: "watchers", percent: 60, mixes: true, witness: true, needs: []string{serviceRoutes}, add: watchers,
+	{name: "watchers", percent: 60, mixes: true, witness: true, needs: []string{sharing, subscriptions}, add: watchers,
 		in: func(c *Case) bool { return c.variety().Watchers }},
-	{name: "sparse writes", percent: 40, mixes: true, witness: true, needs: []string{nacosAPI}, add: sparseWriter,
+	{name: "sparse writes", percent: 40, mixes: true, witness: true, needs: []string{persistence}, add: sparseWriter,
 		in: func(c *Case) bool { return c.variety().Sparse }},
 	{name: "maintenance", percent: 25, needs: []string{raftRoute}, add: maintenance,
 		in: func(c *Case) bool { return c.variety().Maintenance > 0 }},
@@ -119,8 +125,8 @@ var usages = []usage{
 	api(2, 25, version2),
 	api(3, 45, version2, version3),
 	mixing(option("scopes", 58, nil, func(v *model.Variety) *bool { return &v.Scopes })),
-	mixing(option("retries", 50, nil, func(v *model.Variety) *bool { return &v.Retries }, nacosAPI)),
-	option("roaming", 35, nil, func(v *model.Variety) *bool { return &v.Roaming }, nacosAPI),
+	mixing(option("retries", 50, nil, func(v *model.Variety) *bool { return &v.Retries })),
+	option("roaming", 35, nil, func(v *model.Variety) *bool { return &v.Roaming }),
 	mixing(option("subscribing", 50, (*Case).connects,
 		func(v *model.Variety) *bool { return &v.Subscribing }, nacosAPI)),
 	option("small changes", 60, func(c *Case) bool { return c.shares() || c.batches() },
@@ -145,7 +151,7 @@ var usages = []usage{
 		in: (*Case).logsIn},
 	{name: "short timeouts", percent: 50, fits: func(c *Case) bool { return !c.provides() }, add: shortTimeouts,
 		in: func(c *Case) bool { return c.load().Timeout < usualTimeout }},
-	{name: "long timeouts", percent: 25, needs: []string{nacosAPI},
+	{name: "long timeouts", percent: 25,
 		fits: func(c *Case) bool { return c.writes() && c.load().Timeout == usualTimeout },
 		add:  func(c *Case, _ *rand.Rand) { c.load().Timeout = longTimeout },
 		in:   func(c *Case) bool { return c.load().Timeout == longTimeout }},
@@ -153,10 +159,11 @@ var usages = []usage{
 		in: func(c *Case) bool { return c.load().Stop <= c.Until }},
 	{name: "late work", percent: 35, fits: func(c *Case) bool { return c.load().Stop > c.Until }, add: lateWork,
 		in: func(c *Case) bool { return c.load().Stop > c.settled() }},
-	{name: "long quiet", percent: 6, fits: (*Case).shares, add: longQuiet,
+	{name: "long quiet", percent: 6, needs: []string{nacosAPI}, fits: (*Case).shares, add: longQuiet,
 		in: func(c *Case) bool { return c.variety().QuietFor > 0 }},
-	{name: "long aftermath", percent: 8, fits: func(c *Case) bool { return !c.heals() && c.provides() },
-		add: longAftermath, in: func(c *Case) bool { return !c.heals() && c.outlastsTimers() }},
+	{name: "long aftermath", percent: 8, needs: []string{nacosAPI},
+		fits: func(c *Case) bool { return !c.heals() && c.provides() },
+		add:  longAftermath, in: func(c *Case) bool { return !c.heals() && c.outlastsTimers() }},
 	{name: "low rate", percent: 20, add: lowRate, in: func(c *Case) bool { return c.rate() <= 3 }},
 	{name: "canary", percent: 65, mixes: true, fits: (*Case).writes, add: canary,
 		in: func(c *Case) bool { return c.variety().CanaryAt > 0 }},
@@ -183,12 +190,13 @@ var usages = []usage{
 
 	{name: "resegmenting", percent: 35, add: func(c *Case, _ *rand.Rand) { c.Scenario.Cluster.Resegment = true },
 		in: func(c *Case) bool { return c.Scenario.Cluster.Resegment }},
-	{name: "latency", percent: 50, needs: []string{nacosAPI}, add: latency, in: hasBackground(run.KindSlowLink)},
-	{name: "scrambled datagrams", percent: 20, add: scrambledDatagrams, in: hasBackground(run.KindDuplicatingLink),
+	{name: "latency", percent: 50, add: latency, in: hasBackground(run.KindSlowLink)},
+	{name: "scrambled datagrams", percent: 20, needs: []string{nacosAPI}, add: scrambledDatagrams,
+		in: hasBackground(run.KindDuplicatingLink),
 		fits: func(c *Case) bool {
 			return c.variety().Consumers > 0 || c.variety().Watchers && c.load().Protocol != model.GRPC
 		}},
-	{name: "sync time", percent: 40, needs: []string{nacosAPI}, add: syncTime, in: hasBackground(run.KindSlowDisk)},
+	{name: "sync time", percent: 40, needs: []string{persistence}, add: syncTime, in: hasBackground(run.KindSlowDisk)},
 	{name: "clock jumps", percent: 50, needs: []string{nacosAPI}, add: clockJumps, in: hasBackground(run.KindClockJump),
 		fits: func(c *Case) bool { return !c.logsIn() }},
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"muster/internal/base/pick"
+	"muster/model/run"
 	"muster/scenarios"
 )
 
@@ -47,13 +48,16 @@ func (s Space) drawCrashLoop(random *rand.Rand) (Case, bool) {
 	for range crashes {
 		node = pick.One(random, node, scenarios.Node(1+random.IntN(3)))
 		at += time.Duration(1+random.IntN(pick.One(random, 100, 1000, 3000))) * time.Millisecond
-		plan = append(plan, scenarios.At(at, pick.One(random, scenarios.Crash, scenarios.Kill)(node)))
+		fault := pick.One(random, scenarios.Crash, scenarios.Kill, scenarios.TornCrash)(node)
+		if plan = append(plan, scenarios.At(at, fault)); fault.Kind == run.KindTornCrash {
+			at += 2 * time.Second // it waits for a write
+		}
 		at += pick.One[time.Duration](random, 100, 2000, 5000) * time.Millisecond
 		plan = append(plan, scenarios.At(at, scenarios.Restart(node)))
 	}
 	c, valid := s.drawFrom(crashLoop, random, func(c *Case) { c.endFaultsAfter(at - faultsFrom) })
 	c.load().OperationsPerSecond, c.load().ReadShare = pick.One(random, 2.0, 4), 0.2
-	c.variety().Ballast = s.has(extremeValues) && random.IntN(2) == 0 // an entry then spans sectors
+	c.variety().Ballast = s.has(largeValues) && random.IntN(2) == 0 // an entry then spans sectors
 	c.Background, c.Scenario.Plan = nil, plan
 	return c, valid
 }

@@ -157,6 +157,9 @@ func (s *Stage) optionsGiven() map[string]string {
 	if s.programs.next.name != "" {
 		given[run.OptionNext] = s.programs.next.name
 	}
+	if shims := s.programs.registry.Guest().Shims; shims != "" && !s.programs.OwnNode() {
+		given[run.OptionShims] = shims
+	}
 	if s.programs.tags != "" {
 		given[run.OptionTags] = s.programs.tags
 	}

@@ -8,6 +8,7 @@ import (
 	"net/netip"
 	"slices"
 
+	"muster/internal/base/checkout"
 	"muster/internal/stage/clients"
 	"muster/internal/stage/traits"
 	"muster/model/run"
@@ -31,7 +32,7 @@ func RegistryPrograms(
 		return nil, fmt.Errorf("%s does not run on simulated machines", facts.Name)
 	}
 	server := RegistryServer(registry, version)
-	released := release.Release{Name: facts.Name, Module: facts.Guest.Module, Version: "v" + version}
+	released := release.Release{Name: facts.Name, Module: facts.Guest.Module, Version: checkout.Tag(version)}
 	var err error
 	if server.Program, err = release.Build(ctx, released, cache, notes); err != nil {
 		return nil, err
@@ -73,7 +74,7 @@ func ServerOf(registry registries.Registry, version string) Server {
 		if more := facts.Guest.NodeArguments; more != nil {
 			arguments = slices.Concat(arguments, more(version, self))
 		}
-		tuning.Arguments = slices.Concat(arguments, tuning.Arguments)
+		tuning.Arguments, tuning.Version = slices.Concat(arguments, tuning.Arguments), version
 		command, err := registries.TunedCommand(registry, tuning, "", members, self, dataFolder)
 		if err != nil {
 			return launch{}, fmt.Errorf("command of %s: %w", nodes[self].Name, err)

@@ -28,7 +28,7 @@ func Replay(
 	if err != nil {
 		return nil, err
 	}
-	if scenario.Varied = before.Varied; before.Fork == nil {
+	if scenario.Varied, scenario.Known = before.Varied, before.Known; before.Fork == nil {
 		return scenarios.Begin(ctx, New(programs, options), scenario, before.Seed, folder)
 	}
 	scratch, err := os.MkdirTemp("", "muster-past-")

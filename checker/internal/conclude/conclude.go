@@ -13,7 +13,7 @@ func About(v verdict.Verdict, subject string) verdict.Verdict {
 	return v
 }
 
-// MaxEvidence is how many pieces of evidence a verdict carries at most.
+// MaxEvidence is how many pieces of evidence a verdict carries at most, once its incidents are complete.
 const MaxEvidence = 10
 
 // Holds concludes that a property holds, with a formatted reason.
@@ -39,8 +39,6 @@ func concluded(
 ) verdict.Verdict {
 	v.Outcome, v.Reason, v.Wording = outcome, fmt.Sprintf(reason, arguments...), verbs.ReplaceAllString(reason, "…")
 	v.Cause = cause
-	if len(v.Evidence) > MaxEvidence {
-		v.Evidence = v.Evidence[:MaxEvidence]
-	}
+
 	return v
 }

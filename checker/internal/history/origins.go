@@ -41,7 +41,7 @@ func (in Input) Bound(name string) verdict.Bound {
 		b.Origin = verdict.OriginFile
 	case in.Traits().Promised[name] == b.Limit:
 		b.Origin = verdict.OriginSystem
-	case presumed:
+	case presumed && !facts.IsSearched(in.Run.Scenario): // muster has written that file
 		b.Origin = verdict.OriginFile
 	}
 	return b

@@ -40,7 +40,7 @@ func Group(all []verdict.Incident) []verdict.Incident {
 func joinIf(all []verdict.Incident, belongs func(earlier, later verdict.Incident) bool) (joined []verdict.Incident) {
 	for _, next := range slices.SortedStableFunc(slices.Values(all), worstFirst) {
 		at := len(joined) - 1
-		for at >= 0 && !(joined[at].Kind == next.Kind && belongs(joined[at], next)) {
+		for at >= 0 && !(sameSort(joined[at], next) && belongs(joined[at], next)) {
 			at--
 		}
 		if at < 0 {
@@ -50,6 +50,11 @@ func joinIf(all []verdict.Incident, belongs func(earlier, later verdict.Incident
 		}
 	}
 	return joined
+}
+
+// sameSort reports whether two incidents may be joined at all.
+func sameSort(a, b verdict.Incident) bool {
+	return a.Kind == b.Kind && a.Subject == b.Subject && a.Known == b.Known
 }
 
 // join returns an incident that covers both, and describes the one that exceeds its bound by more.
@@ -75,37 +80,64 @@ func union[T comparable](a, b []T) []T {
 }
 
 // Complete groups the incidents that a checker has added to a violated verdict, and puts the evidence of the worst
-// first. A checker that compares no times adds none. Its verdict gets one, which is wrong unless something is blocked
-// or leaked.
+// first. A checker that compares no times adds none. Its verdict gets them from its evidence.
 func Complete(v verdict.Verdict) verdict.Verdict {
+	if v.Outcome == verdict.Violated && len(v.Incidents) == 0 {
+		v.Incidents = ofEvidence(v)
+	}
+	v.Evidence = v.Evidence[:min(len(v.Evidence), conclude.MaxEvidence)]
 	if v.Outcome != verdict.Violated || v.Objective != nil {
 		v.Incidents = nil
 		return v
-	}
-	if len(v.Incidents) == 0 {
-		kind, evidence := verdict.Wrong, append(slices.Clip(v.Evidence), verdict.Evidence{Text: v.Reason})
-		if v.Cause == verdict.CauseDeadlock || v.Cause == verdict.CauseLeak {
-			kind = verdict.Stuck
-		}
-		v.Incidents = []verdict.Incident{Of(kind, evidence[0])}
 	}
 	v.Incidents = Group(v.Incidents)
 	for n := range v.Incidents {
 		v.Incidents[n].Properties = []verdict.Property{v.Property}
 	}
 	if worst := v.Incidents[0]; worst.Kind != v.Incidents[len(v.Incidents)-1].Kind {
-		rest := slices.DeleteFunc(v.Evidence, func(e verdict.Evidence) bool {
-			return e.T == worst.Evidence.T && e.Text == worst.Evidence.Text
-		})
-		v.Evidence = append([]verdict.Evidence{worst.Evidence}, rest[:min(len(rest), conclude.MaxEvidence-1)]...)
+		v.Evidence = withFirst(v.Evidence, worst.Evidence)
 	}
 	return v
+}
+
+// withFirst moves or adds one piece of evidence to the front.
+func withFirst(all []verdict.Evidence, first verdict.Evidence) []verdict.Evidence {
+	rest := slices.Clone(all)
+	at := slices.IndexFunc(all, func(e verdict.Evidence) bool { return e.T == first.T && e.Text == first.Text })
+	if at >= 0 {
+		first, rest = all[at], slices.Delete(rest, at, at+1)
+	}
+	return append([]verdict.Evidence{first}, rest[:min(len(rest), conclude.MaxEvidence-1)]...)
+}
+
+// ofEvidence returns an incident for each episode of a verdict's evidence. It is wrong unless something has leaked.
+func ofEvidence(v verdict.Verdict) (all []verdict.Incident) {
+	kind, evidence := verdict.Wrong, v.Evidence
+	if v.Cause == verdict.CauseLeak {
+		kind = verdict.Stuck
+	}
+	if len(evidence) == 0 {
+		evidence = []verdict.Evidence{{Text: v.Reason}}
+	}
+	for _, e := range evidence {
+		i := Of(kind, e)
+		i.Subject = cmp.Or(e.Subject, v.Subject)
+		all = append(all, i)
+	}
+	return joinIf(all, func(a, b verdict.Incident) bool { return b.From-a.To <= 2*together })
+}
+
+// About is like Of for an incident with a subject.
+func About(subject string, kind verdict.IncidentKind, e verdict.Evidence) verdict.Incident {
+	i := Of(kind, e)
+	i.Subject = subject
+	return i
 }
 
 // Of returns an incident that consists of one piece of evidence.
 func Of(kind verdict.IncidentKind, e verdict.Evidence) verdict.Incident {
 	e.Orders, e.Stack = "", "" // they are long, and the verdict has them
-	i := verdict.Incident{Kind: kind, From: e.T, To: e.T, Evidence: e}
+	i := verdict.Incident{Kind: kind, From: e.T, To: e.T, Evidence: e, Subject: e.Subject}
 	if e.Node != "" {
 		i.Viewers = []string{e.Node}
 	}

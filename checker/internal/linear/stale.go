@@ -70,7 +70,7 @@ func contradict(s observation, on *writesOn) (why string, behind time.Duration) 
 	if s.shows != "" {
 		why = "shows " + s.shows
 	}
-	why += fmt.Sprintf(", but %s by %s had taken effect by %s",
+	why += fmt.Sprintf(", but %s by %s must have taken effect by %s",
 		replaced.write, replaced.client, words.Seconds(replaced.returned))
 	return why, s.invoked - replaced.returned
 }

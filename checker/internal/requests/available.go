@@ -297,7 +297,7 @@ func (f *failures) report(s series, o *model.Operation, period facts.Span) {
 		delete(f.since, s) // the tolerance does not excuse the beginning of a later outage
 		return
 	}
-	deadline := incident.After(f.in, "the first failure that no fault explains", period.From, facts.BoundSync)
+	deadline := incident.After(f.in, "the first request that had to succeed", period.From, facts.BoundSync)
 	f.outages.Behind(s, deadline, "failed requests", e)
 	if !f.reported[s] {
 		f.reported[s], f.evidence = true, append(f.evidence, e)

@@ -8,6 +8,7 @@ import (
 
 	"muster/checker/internal/conclude"
 	"muster/checker/internal/history"
+	"muster/checker/internal/incident"
 	"muster/checker/internal/tolerance"
 	"muster/internal/base/verdict"
 	"muster/internal/base/words"
@@ -34,27 +35,39 @@ func Asserted(_ context.Context, in history.Input) verdict.Verdict {
 		if !a.Failed {
 			continue
 		}
-		evidence := verdict.Evidence{T: a.T, Node: a.Machine,
-			Text: fmt.Sprintf("%s failed on %s at %s:%d", a.Name(), a.Machine, a.File, a.Line)}
-		if a.Details != "" {
-			evidence.Text += " with " + a.Details
-		}
+		evidence := verdict.Evidence{T: a.T, Node: a.Machine, Text: describeAssertion(a)}
 		if excuses.Excuse(a, tolerance.Case{Op: int64(i)}, evidence) {
 			continue
 		}
 		failed, result.Evidence = append(failed, a), append(result.Evidence, evidence)
+		result.Incidents = append(result.Incidents, incident.About(a.Name(), verdict.Wrong, evidence))
 	}
 	if len(failed) == 0 {
 		return excuses.AddTo(conclude.Holds(result, "%s reached, and none is violated",
 			words.Counted(len(reached), "assertion")))
 	}
-	result = conclude.Violated(result, verdict.CauseAssertion, "%s failed on %s", failed[0].Name(), failed[0].Machine)
+	result = conclude.Violated(result, verdict.CauseAssertion, "the assertion %s failed on %s",
+		failed[0].Name(), failed[0].Machine)
 	if len(failed) > 1 {
 		result.Reason += fmt.Sprintf(", the first of %d failures", len(failed))
 	}
 	// The message identifies an assertion, even if its line moves. Later failures often follow from the first.
 	result.Wording, result.Subject = failed[0].Name()+" failed", failed[0].Name()
 	return excuses.AddTo(result)
+}
+
+// describeAssertion says what a failed assertion has found. The message of an Unreachable states the problem, and that
+// of the others what should be true.
+func describeAssertion(a run.Assertion) string {
+	found := fmt.Sprintf("%q is false", a.Message)
+	if a.Kind == "Unreachable" {
+		found = fmt.Sprintf("it found that %q", a.Message)
+	}
+	text := fmt.Sprintf("an assertion failed on %s: %s, at %s:%d", a.Machine, found, a.File, a.Line)
+	if a.Details != "" {
+		text += " with " + a.Details
+	}
+	return text
 }
 
 // Asserts reports whether a program of the run has its assertions switched on.

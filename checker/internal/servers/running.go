@@ -7,6 +7,7 @@ import (
 
 	"muster/checker/internal/conclude"
 	"muster/checker/internal/history"
+	"muster/checker/internal/incident"
 	"muster/checker/internal/tolerance"
 	"muster/internal/base/verdict"
 	"muster/internal/base/words"
@@ -40,6 +41,10 @@ func Running(_ context.Context, in history.Input) verdict.Verdict {
 		wrong = append(wrong, history.Exit{Exit: run.Exit{Machine: end.Machine}, Reason: end.Reason})
 		result.Evidence = append(result.Evidence,
 			verdict.Evidence{T: in.End(), Node: end.Machine, Text: in.Run.Interrupted})
+	}
+	for n, exit := range wrong {
+		result.Incidents = append(result.Incidents,
+			incident.About(words.Generalized(exit.Reason), verdict.Wrong, result.Evidence[n]))
 	}
 	if len(wrong) > 0 {
 		result = conclude.Violated(result, verdict.CauseExited, "the server on %s exited unexpectedly: %s",

@@ -10,6 +10,7 @@ import (
 
 	"muster/checker/internal/conclude"
 	"muster/checker/internal/history"
+	"muster/checker/internal/incident"
 	"muster/checker/internal/tolerance"
 	"muster/internal/base/facts"
 	"muster/internal/base/verdict"
@@ -56,6 +57,13 @@ func Unblocked(_ context.Context, in history.Input) verdict.Verdict {
 	}
 	for _, b := range slices.Concat(deadlocked, leaked, doubtful) {
 		result.Evidence = append(result.Evidence, blockedEvidence(in, b))
+	}
+	for n, b := range slices.Concat(deadlocked, leaked) {
+		place := b.Caller.Function
+		if b.Deadlocked() {
+			place = packageOf([]run.Blocked{b})
+		}
+		result.Incidents = append(result.Incidents, incident.About(place, verdict.Stuck, result.Evidence[n]))
 	}
 	// The place is the subject and part of the wording, so that different bugs have different signatures.
 	literal := strings.NewReplacer("%", "%%").Replace

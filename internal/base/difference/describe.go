@@ -54,8 +54,21 @@ func contrast(was, is model.Record) (a Answer, differs bool) {
 		}
 	}
 	a.Kind, a.contents = subject(was)+" "+change, [2]string{a.Base, a.Changed}
-	a.Base, a.Changed = words.Truncated(a.Base, maxSide), words.Truncated(a.Changed, maxSide)
+	a.Base, a.Changed = shortened(a.Base, a.Changed)
 	return a, true
+}
+
+// shortened returns two texts with at most maxSide characters each. Their first difference stays visible.
+func shortened(base, changed string) (_, _ string) {
+	const context = maxSide / 4
+	was, is, same := []rune(base), []rune(changed), 0
+	for same < min(len(was), len(is)) && was[same] == is[same] {
+		same++
+	}
+	if max(len(was), len(is)) > maxSide && same > context {
+		base, changed = "…"+string(was[same-context:]), "…"+string(is[same-context:])
+	}
+	return words.Elided(base, maxSide), words.Elided(changed, maxSide)
 }
 
 func hasFailed(r model.Record) bool {
@@ -217,5 +230,5 @@ func gist(r model.Record) string {
 	if r.Error != "" {
 		parts = append(parts, r.Error)
 	}
-	return words.Truncated(cmp.Or(strings.Join(parts, ", "), "an event"), maxSide)
+	return words.Elided(cmp.Or(strings.Join(parts, ", "), "an event"), maxSide)
 }

@@ -23,7 +23,7 @@ type Explanation struct {
 	// TraceHash identifies the run that was explained.
 	TraceHash string `json:"trace_hash"`
 	Property  string `json:"property"`
-	// Change is nil unless the run passes on a base. Its times are those of the run itself.
+	// Change is nil unless the run passes on a base. Its times are those of the run itself, unless it says otherwise.
 	Change *Change `json:"change,omitempty"`
 	// Reduced is the name of the reduced run's folder, beside this one. It is empty if this is the reduced run.
 	Reduced string `json:"reduced,omitempty"`
@@ -31,7 +31,7 @@ type Explanation struct {
 	Nodes Share `json:"nodes,omitzero"`
 	// Settings are those that the reduced run has in place of the defaults, as NAME=VALUE or NODE/NAME=VALUE.
 	Settings []string `json:"settings,omitempty"`
-	// Losses say what the reduced run's crashes did to files before the failure showed.
+	// Losses say what the needed faults did to files.
 	Losses []string `json:"losses,omitempty"`
 	// Shown is when the failure showed, and Symptom how.
 	Shown   time.Duration `json:"shown_ns"`
@@ -61,6 +61,9 @@ type Change struct {
 
 // Text introduces the rows of the difference.
 func (c Change) Text() string {
+	if c.Kind == "" {
+		return fmt.Sprintf("The run passes on %s.", c.Against)
+	}
 	return fmt.Sprintf("The run passes on %s. The first difference is that %s, %s.", c.Against, c.Kind, c.Where)
 }
 
@@ -88,8 +91,9 @@ type Fault struct {
 	Without Share `json:"without"`
 }
 
-// Needed reports whether the fault was left out, and the failure then never occurred.
-func (f Fault) Needed() bool { return f.Without.Of > 0 && f.Without.Count == 0 }
+// Needed reports whether the fault was left out in several runs, and the failure never occurred in them. One
+// run may pass by its timing.
+func (f Fault) Needed() bool { return f.Without.Of > 1 && f.Without.Count == 0 }
 
 // Moment is when a failure became certain.
 type Moment struct {

@@ -25,7 +25,7 @@ func (e Explanation) FaultsText() string {
 		switch {
 		case f.Needed():
 			needed = append(needed, f.Text)
-		case f.Without.Of > 0:
+		case f.Without.Count > 0:
 			optional++
 		default:
 			untested = append(untested, f.Text)
@@ -42,9 +42,14 @@ func (e Explanation) FaultsText() string {
 			" without which the failure occurred too.")
 	}
 	if len(untested) > 0 {
-		sentences = append(sentences, "Not tested: "+words.SomeOf(untested)+".")
+		sentences = append(sentences, "Not known to matter: "+words.SomeOf(untested)+".")
 	}
 	return strings.Join(sentences, " ")
+}
+
+// SettingsText names the settings that shrinking has left.
+func (e Explanation) SettingsText() string {
+	return "The reduced run still has " + words.SomeOf(e.Settings) + "."
 }
 
 // MomentText says when the failure became certain.
@@ -115,12 +120,7 @@ func (e Explanation) NodesText() string {
 // String returns the explanation for a terminal, without the messages.
 func (e Explanation) String() string {
 	var text strings.Builder
-	source := fmt.Sprintf("%d failing and %d passing runs", e.Runs.Count, e.Runs.Of-e.Runs.Count)
-	if e.Change != nil && len(e.Change.Lines) > 0 {
-		source = "the same run on " + visible.OneLine(e.Change.Against)
-	}
-	fmt.Fprintf(&text, "Likely cause of the violation of %s, from %s (%.0f CPU s):\n", e.Property, source,
-		e.CPU.Seconds())
+	fmt.Fprintf(&text, "What experiments show about the violation of %s (%.0f CPU s):\n", e.Property, e.CPU.Seconds())
 	table, last := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0), ""
 	row := func(heading, content string) {
 		if heading == last {
@@ -140,15 +140,15 @@ func (e Explanation) String() string {
 		row("Run", "The following times and machines are those of "+e.Reduced+e.NodesText()+".")
 	}
 	row("Faults", e.FaultsText())
-	for _, setting := range e.Settings {
-		row("Settings", setting)
+	if len(e.Settings) > 0 {
+		row("Settings", e.SettingsText())
 	}
 	for _, loss := range e.Losses {
 		row("Disk", loss)
 	}
 	row("Moment", e.MomentText())
 	for i, s := range e.TopLines() {
-		row("Code", fmt.Sprintf("%d. %s\t%s\t%s", i+1, s.Place(), s.Function, s.Counts()))
+		row("Guess", fmt.Sprintf("%d. %s\t%s\t%s", i+1, s.Place(), s.Function, s.Counts()))
 	}
 	for _, s := range e.Logs {
 		row("Logs", fmt.Sprintf("%s at %s: %q %s", s.Machine, words.Tenths(s.At), s.Text, s.Counts()))

@@ -1,6 +1,7 @@
 package facts
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -46,3 +47,8 @@ func HitsNode(r run.Run, s run.Injection) bool {
 
 // SearchedScenario is the name of the scenarios whose plans a search has drawn, also in the files that it saves.
 const SearchedScenario = "explored"
+
+// IsSearched reports whether a name is that of a scenario from a search or a comparison, also after shrinking.
+func IsSearched(name string) bool { return searchedName.MatchString(name) }
+
+var searchedName = regexp.MustCompile(`^(` + SearchedScenario + `|case-[0-9a-f]{4,})(-shrunk|-reduced)*$`)

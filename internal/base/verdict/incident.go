@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"muster/internal/base/words"
+	"muster/model/run"
 )
 
 // IncidentKind says whether a delay explains an incident, and whether it ended.
@@ -42,10 +43,44 @@ type Incident struct {
 	Bound *Bound `json:"bound,omitempty"`
 	// Evidence is the first mismatch of the worst case.
 	Evidence Evidence `json:"evidence"`
+	// Subject names the assertion, the cause of an exit, the blocked code or the rule of watches. Most have none.
+	Subject string `json:"subject,omitempty"`
+	// Before holds what preceded it. Older builds wrote none.
+	Before Before `json:"before,omitzero"`
+	// Known is the name of the known failure that accepts it, if any.
+	Known string `json:"known,omitempty"`
 }
+
+// Before holds the faults and operators' actions that preceded a failure. They are related to it only by time.
+type Before struct {
+	// Faults are the kinds that were in force shortly before it, the most disruptive first.
+	Faults []run.Kind `json:"faults,omitempty"`
+	// Events describe a few faults and actions, the most relevant first. Others counts the remaining ones.
+	Events []Event `json:"events,omitempty"`
+	Others int     `json:"others,omitempty"`
+	// Calm is set if no node or link had a fault until then.
+	Calm bool `json:"calm,omitempty"`
+}
+
+// Event is a sentence about something that began at T.
+type Event struct {
+	T    time.Duration `json:"t"`
+	Text string        `json:"text"`
+}
+
+// Lasted returns the Duration of an incident that has one, and otherwise the time from its start to its end.
+func (i Incident) Lasted() time.Duration { return cmp.Or(i.Duration, i.To-i.From) }
 
 // String describes the incident in one or two sentences, without its kind and its properties.
 func (i Incident) String() string {
+	if i.Bound != nil && i.What != "" {
+		return i.Harm() + " " + i.Bound.String()
+	}
+	return i.Harm()
+}
+
+// Harm is like String, without the bound.
+func (i Incident) Harm() string {
 	who := cmp.Or(words.ListOf(i.Viewers), "A node")
 	switch {
 	case i.What == "":
@@ -54,8 +89,8 @@ func (i Incident) String() string {
 		return fmt.Sprintf("%s still %s when last seen at %s, %s after %s.",
 			who, i.What, words.Tenths(i.To), words.Tenths(i.Duration), i.After)
 	case i.Bound != nil:
-		return fmt.Sprintf("%s %s until %s after %s, and had recovered by %s. %s",
-			who, i.What, words.Tenths(i.Duration), i.After, words.Tenths(i.To), i.Bound)
+		return fmt.Sprintf("%s %s until %s after %s, and had recovered by %s.",
+			who, i.What, words.Tenths(i.Duration), i.After, words.Tenths(i.To))
 	}
 	return fmt.Sprintf("%s %s, first at %s.", who, i.What, words.Tenths(i.From))
 }

@@ -1,6 +1,11 @@
 package verdict
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+
+	"muster/model/run"
+)
 
 // Coverage says how much of a run a verdict has judged.
 type Coverage struct {
@@ -45,8 +50,14 @@ type Verdict struct {
 	// Subject distinguishes violations with one cause: the assertion that failed, the function that leaks, or the rules
 	// that a watch broke. Most causes need none.
 	Subject string `json:"subject,omitempty"`
-	// Incidents group the mismatches of a violated property, the worst kind first. Older builds wrote none.
+	// Incidents group the mismatches of a violated property, the worst kind first and the known ones last. Older
+	// builds wrote none.
 	Incidents []Incident `json:"incidents,omitempty"`
+	// Known is set if known failures accept all its incidents, or if it is undecided because a known exit ended the
+	// run.
+	Known bool `json:"known,omitempty"`
+	// Before holds what preceded the worst case of a missed objective. An incident has its own.
+	Before Before `json:"before,omitzero"`
 	// Evidence holds the first few places to look.
 	Evidence []Evidence `json:"evidence,omitempty"`
 	// Wording is Reason with counts and names replaced by ellipses. It identifies the kind of a violation that has no
@@ -71,8 +82,8 @@ func (v Verdict) SameKind(other Verdict) bool {
 	return v.Property == other.Property && v.Outcome == other.Outcome && v.Wording == other.Wording
 }
 
-// AsExpected reports whether the verdict is the one that the scenario expects.
-func (v Verdict) AsExpected() bool { return v.Expected == "" || v.Outcome == v.Expected }
+// AsExpected reports whether the verdict is the one that the scenario expects, or is Known.
+func (v Verdict) AsExpected() bool { return v.Expected == "" || v.Outcome == v.Expected || v.Known }
 
 // Word returns the outcome for people: an objective is "met" or "missed".
 func (v Verdict) Word() string {
@@ -101,4 +112,13 @@ type Exemption struct {
 	// Name identifies the reason, such as "short-timeout". docs/obligations.md lists the names.
 	Name  string `json:"name"`
 	Count int    `json:"count"`
+}
+
+// EndedByKnown reports whether a run has ended early because a server exited, and that exit is a known failure.
+func EndedByKnown(r run.Run, verdicts []Verdict) bool {
+	end := r.Ending()
+	endsRun := func(i Incident) bool { return slices.Contains(i.Viewers, end.Machine) && i.To >= r.Lasted }
+	return end.Kind == run.Exited && slices.ContainsFunc(verdicts, func(v Verdict) bool {
+		return v.Property == Running && v.Known && slices.ContainsFunc(v.Incidents, endsRun)
+	})
 }

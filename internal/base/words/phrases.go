@@ -3,6 +3,7 @@ package words
 import (
 	"fmt"
 	"strings"
+	"unicode"
 
 	"muster/model"
 )
@@ -46,4 +47,33 @@ func Truncated(text string, maxLength int) string {
 		return string(runes[:maxLength]) + "…"
 	}
 	return text
+}
+
+// Generalized replaces every sequence of words that contain a digit or a slash with an ellipsis. Double quotes separate
+// words too, so that a JSON log line keeps its message. The name of a function, which ends in (), stays.
+func Generalized(text string) string {
+	var kind []string
+	for word := range strings.FieldsSeq(strings.ReplaceAll(text, `"`, " ")) {
+		bare := strings.TrimRight(word, ",;:.)")
+		varies := strings.ContainsFunc(bare, unicode.IsDigit) || strings.Contains(bare, "/")
+		if varies && !strings.HasSuffix(word, "()") {
+			word = "…" + word[len(bare):]
+		}
+		if n := len(kind); n > 0 && strings.HasPrefix(word, "…") && strings.HasPrefix(kind[n-1], "…") {
+			kind[n-1] = word
+			continue
+		}
+		kind = append(kind, word)
+	}
+	return strings.Join(kind, " ")
+}
+
+// Elided is like Truncated, but cuts out the middle. Use it for an error, which ends with its cause.
+func Elided(text string, maxLength int) string {
+	runes := []rune(text)
+	if len(runes) <= maxLength {
+		return text
+	}
+	head := maxLength / 2
+	return string(runes[:head]) + "…" + string(runes[len(runes)-(maxLength-head):])
 }

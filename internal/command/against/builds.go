@@ -9,6 +9,7 @@ import (
 	"muster/checker"
 	"muster/internal/harness/exact"
 	"muster/internal/harness/system"
+	"muster/internal/results/knownfile"
 	"muster/internal/results/regression"
 	"muster/model/run"
 	"muster/scenarios"
@@ -35,6 +36,7 @@ type outcome struct {
 	Run        exact.Run `json:"run"`
 
 	hits           []sim.Hit
+	known          map[string]int
 	exited, cached bool
 }
 
@@ -64,6 +66,7 @@ func (b *builds) identical() bool {
 
 // runChanged runs a case on the new build.
 func (b *builds) runChanged(ctx context.Context, s scenarios.Scenario, seed uint64) (*outcome, error) {
+	s.Known = b.changed.Spec.KnownFor(s)
 	return measure(ctx, b.Changed, b.WithDefects(s), seed)
 }
 
@@ -72,7 +75,8 @@ func (b *builds) runBase(ctx context.Context, s scenarios.Scenario, seed uint64)
 	if defect, err := b.unknownDefect(s); defect != "" || err != nil {
 		return &outcome{Unable: "the base lacks the defect " + defect}, err
 	}
-	key := []any{b.baseKey, b.base.Spec.Flags(), s, seed}
+	s.Known = b.changed.Spec.KnownFor(s)
+	key := []any{b.baseKey, b.base.Spec.Flags(), s, s.Known.Hash(), seed}
 	cacheable := !slices.Contains(s.Plan.Kinds(), run.KindUpgrade) // the key lacks the program that nodes upgrade to
 	if o := (outcome{cached: true}); cacheable && b.cache.read(key, &o) {
 		return &o, nil
@@ -127,5 +131,6 @@ func measure(ctx context.Context, programs *simulated.Programs, s scenarios.Scen
 	return &outcome{
 		Sample: regression.NewSample(made.Run, made.Verdicts, checker.Measure(made.Input)), Run: made.Exact,
 		Unplayable: ending == run.InjectionFailed, exited: ending == run.Exited, hits: made.Hits,
+		known: knownfile.Count(made.Verdicts),
 	}, nil
 }

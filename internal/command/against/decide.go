@@ -106,7 +106,7 @@ func (c *comparison) commandFor(limit time.Duration, name string, spec system.Sp
 		}
 	}
 	command := slices.Concat([]string{"muster", name}, slices.Concat(arguments...), flags, spec.Variant.Flags(),
-		[]string{"--against", c.named.Argument})
+		spec.Known.Flags(), []string{"--against", c.named.Argument})
 	if c.FailOnDifference {
 		command = append(command, "--fail-on-difference")
 	}

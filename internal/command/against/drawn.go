@@ -74,8 +74,8 @@ func (d *drawn) next(started, suspects []*candidate) *candidate {
 		}
 	}
 	if len(d.waiting) == 0 {
-		for range drawnAtOnce {
-			d.waiting = append(d.waiting, d.candidate(d.generator.Draw(d.fresh)))
+		for number := range drawnAtOnce {
+			d.waiting = append(d.waiting, d.candidate(d.generator.Next(number, d.fresh)))
 		}
 		d.aim.order(d.waiting, d.earlier)
 	}
@@ -119,7 +119,10 @@ func (d *drawn) variation(started, suspects []*candidate) (_ explore.Case, found
 
 // candidate names a case after its content.
 func (d *drawn) candidate(of explore.Case) *candidate {
-	c := &candidate{scenario: of.Scenario.WithFailoverProbe(), seed: of.Seed}
+	c := &candidate{scenario: of.Scenario, seed: of.Seed}
+	if of.Special == "" { // a special case has no room for further clients
+		c.scenario = c.scenario.WithFailoverProbe()
+	}
 	c.scenario.Name = fmt.Sprintf("case-%.4x", sha256.Sum256(fmt.Append(nil, of.Scenario.Text(), of.Seed)))
 	d.cases[c] = of
 	return c

@@ -14,6 +14,7 @@ import (
 	"muster/internal/harness/runner"
 	"muster/internal/harness/system"
 	"muster/internal/host/progress"
+	"muster/internal/results/knownfile"
 	"muster/internal/results/regression"
 	"muster/scenarios"
 )
@@ -90,6 +91,8 @@ type comparison struct {
 	test  regression.Sequential
 	pairs pairs
 	api   api
+	// known counts the known failures of the new build.
+	known knownfile.Tally
 	// listed holds all cases of muster simulate, and started the cases that the source has provided.
 	listed, started []*candidate
 	// due holds the first runs that await the base.
@@ -276,12 +279,14 @@ func (c *comparison) record(t task) {
 		}
 	}
 	if c.runs++; !t.paired {
+		c.known.Add(c.Spec.KnownInSearches(), t.changed.known)
 		c.screen(t)
 		return
 	}
 	t.unanswered = nil
 	if t.finished++; t.finished > 1 {
 		c.runs++ // the first seed has a task for each build
+		c.known.Add(c.Spec.KnownInSearches(), t.changed.known)
 	}
 	if t.base.cached {
 		c.cached++

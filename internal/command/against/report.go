@@ -63,6 +63,9 @@ func (c *comparison) report(ctx context.Context, ended error) error {
 	}
 	c.describeReach(&r)
 	r.Repeat = c.repeat()
+	for _, line := range c.known.Lines() {
+		r.Notes = append(r.Notes, words.Capitalized(line))
+	}
 	r.Notes = append(r.Notes, fmt.Sprintf("%s of %s took %v; %d came from the cache.",
 		words.Counted(c.runs, "run"), words.Counted(c.aim.cases, "case"), took.Round(time.Second), c.cached))
 	return c.write(r, errors.Join(ended, unsaved))
@@ -132,7 +135,8 @@ func (c *comparison) keep(ctx context.Context, of *candidate, seed uint64) (repl
 			command = append(command, "--failover-probe")
 		}
 		spec := c.specOfFiles()
-		return run.CommandLine(slices.Concat(command, spec.Flags(), spec.Variant.Flags())...), "", err
+		return run.CommandLine(slices.Concat(command, spec.Flags(), spec.Variant.Flags(), spec.Known.Flags())...), "",
+			err
 	}
 	c.reruns++
 	j := c.job(of, seed)
@@ -224,7 +228,7 @@ func (c *comparison) describeReach(r *regression.Report) {
 	}
 	missed, unreached := c.aim.Unreached(c.aim.reached)
 	r.Exact.Lines, r.Exact.Reached, r.Unreached = c.aim.Lines(), c.aim.Lines()-missed, unreached
-	if c.aim.Unmeasured > 0 {
+	if r.Exact.Unmeasured = c.aim.Unmeasured; c.aim.Unmeasured > 0 {
 		r.Notes = append(r.Notes, fmt.Sprintf("Coverage cannot show whether %s ran.",
 			words.Counted(c.aim.Unmeasured, "further changed line")))
 	}

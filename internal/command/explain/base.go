@@ -1,76 +1,130 @@
 package explain
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"time"
 
 	"muster/checker"
+	"muster/internal/base/difference"
 	"muster/internal/base/explanation"
 	"muster/internal/base/words"
 	"muster/internal/command/shrink"
+	"muster/internal/harness/control"
 	"muster/internal/harness/exact"
 	"muster/internal/harness/system"
+	"muster/internal/results/signature"
 	"muster/model/run"
 	"muster/scenarios"
 )
 
-// compareWithBase repeats a failure on the base that r.Against names. If it passes there, the result is the first
-// difference. Otherwise it is nil. The doubts say what the comparison could not show.
-func (r Request) compareWithBase(
-	ctx context.Context, f shrink.Failure,
-) (_ *explanation.Change, doubts []string, _ error) {
+// base is the build of --against, beside the one that has failed.
+type base struct {
+	*system.System
+	name    string
+	builds  exact.Builds
+	failure shrink.Failure
+	// unlocated says why the changed lines are unknown.
+	unlocated error
+}
+
+// openBase builds the base that r.Against names. It returns nil if there is none, or if it is the same program.
+func (r Request) openBase(ctx context.Context, f shrink.Failure) (*base, error) {
+	if r.Against == "" {
+		return nil, nil
+	}
 	named, err := f.System.Spec.Base(ctx, r.Against)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	base, err := f.System.OpenBase(ctx, named, r.Stderr)
-	if err != nil {
-		return nil, nil, err
+	b := &base{name: named.Name, failure: f}
+	if b.System, err = f.System.OpenBase(ctx, named, r.Stderr); err != nil {
+		return nil, err
 	}
-	builds := exact.Builds{Base: base.Programs, Changed: f.System.Programs, Defects: defectsOf(f.Original)}
 	for _, note := range named.Notes {
 		fmt.Fprintln(r.Stderr, note)
 	}
-	unlocated := builds.Locate(ctx)
-	scenario, seed := builds.WithoutDefects(f.Original), f.Run.Seed
-	was, err := exact.Make(ctx, builds.Base, scenario, seed)
+	b.builds = exact.Builds{Base: b.Programs, Changed: f.System.Programs, Defects: defectsOf(f.Original)}
+	if len(b.builds.Defects) > 0 {
+		b.name += " without " + words.ListOf(b.builds.Defects)
+	} else if control.SameProgram(ctx, f.System, b.System) {
+		fmt.Fprintf(r.Stderr, "--against %s is the same program, so nothing is compared\n", named.Name)
+		return nil, nil
+	}
+	b.unlocated = b.builds.Locate(ctx)
+	return b, nil
+}
+
+// comparison is the result of repeating a failing case on the base.
+type comparison struct {
+	// change is nil unless the case passes there. doubts say what the comparison could not show.
+	change *explanation.Change
+	doubts []string
+	// exact is set if the runs were identical until one of the change's lines had an effect.
+	exact bool
+}
+
+// best compares a further case, unless an earlier comparison was exact, and returns the better of the two. where names
+// the case, as in "in the reduced run, ". A nil base returns the earlier one.
+func (b *base) best(ctx context.Context, earlier comparison, s scenarios.Scenario, where string) (comparison, error) {
+	if b == nil || earlier.exact {
+		return earlier, nil
+	}
+	later, err := b.compare(ctx, s, where)
+	if later.change == nil && len(earlier.doubts) > 0 {
+		return earlier, err
+	}
+	return later, err
+}
+
+func (b *base) compare(ctx context.Context, failing scenarios.Scenario, where string) (c comparison, _ error) {
+	f := b.failure
+	scenario, seed := b.builds.WithoutDefects(failing), f.Run.Seed
+	is, err := exact.Make(ctx, b.builds.Changed, failing, seed)
+	violated, _ := is.Verdict(f.Property)
+	if err != nil || violated.Outcome != checker.Violated { // the caller finds that the failure does not reproduce
+		return c, err
+	}
+	moved := control.WithMovedLines(ctx, b.System, scenario, f.Folder)
+	was, err := exact.Make(ctx, b.builds.Base, moved, seed)
 	if err != nil {
-		return nil, nil, fmt.Errorf("--against %s: %w", named.Name, err)
+		return c, fmt.Errorf("--against %s: %w", b.name, err)
 	}
-	name := named.Name
-	if len(builds.Defects) > 0 {
-		name += " without " + words.ListOf(builds.Defects)
-	}
-	if doubt, err := unusable(ctx, base, scenario, was, f.Property); doubt != "" || err != nil {
-		return nil, []string{fmt.Sprintf("There is no comparison with %s, because %s.", name, doubt)}, err
-	}
-	is, err := exact.Make(ctx, builds.Changed, f.Original, seed)
-	if err != nil {
-		return nil, nil, err
+	if doubt, err := unusable(ctx, b.System, scenario, was, f.Property); doubt != "" || err != nil {
+		c.doubts = []string{fmt.Sprintf("There is no comparison with %s, because %s.", b.name, doubt)}
+		return c, err
 	}
 	pair := exact.Compare(was.Exact, is.Exact)
 	if pair.Class == exact.Doubtful {
-		if pair, err = builds.Confirm(ctx, scenario, seed, pair); err != nil {
-			return nil, nil, err
+		if pair, err = b.builds.ConfirmEach(ctx, moved, scenario, seed, pair); err != nil {
+			return c, err
 		}
 	}
-	passes := "The run passes on " + name
+	c.change, c.exact = &explanation.Change{Against: b.name, Difference: pair.Difference(where)}, pair.Diverged()
 	switch {
-	case pair.Class == exact.Rescheduled:
-		return nil, []string{passes + ", but preemption or a slow CPU schedules it differently there."}, nil
-	case !pair.Diverged():
-		return nil, []string{passes + ", although its nodes send and store the same there."}, nil
 	case pair.Class == exact.Doubtful:
-		doubts = append(doubts, "The first difference did not recur with other network latencies. "+named.Name+
-			" may pass by chance, and have the bug too.")
+		c.doubts = []string{"The first difference did not recur with other network latencies. " + b.name +
+			" may pass by chance, and have the bug too."}
+	case pair.Class == exact.Rescheduled:
+		c.doubts = []string{
+			"Preemption or a slow CPU schedules the run differently on " + b.name + ", which may pass by chance.",
+		}
+	case !pair.Diverged():
+		c.doubts = []string{"The nodes of both builds send and store the same, so the order of the lines is uncertain."}
 	}
-	change := &explanation.Change{Against: name, Difference: pair.Difference("")}
-	if change.Lines, err = builds.Suspects(ctx, scenario, seed, pair, exact.Evidence{}); unlocated != nil {
-		doubts = append(doubts, fmt.Sprintf("The changed lines were not found: %v.", unlocated))
-	} else if len(change.Lines) == 0 {
-		doubts = append(doubts, "No changed line is known to have run before "+words.Seconds(pair.Machines.To)+".")
+	if !c.exact { // any changed line that ran before the failure may have caused it
+		at, _ := signature.FirstEvidence(is.Run, violated)
+		pair.Machines = exact.Interval{From: at, To: cmp.Or(at, is.Run.Lasted) + time.Millisecond}
+		c.change.Difference = difference.Difference{}
 	}
-	return change, doubts, err
+	if c.change.Lines, err = b.builds.Suspects(ctx, scenario, seed, pair, exact.Evidence{}); b.unlocated != nil {
+		c.doubts = append(c.doubts, fmt.Sprintf("The changed lines were not found: %v.", b.unlocated))
+	} else if len(c.change.Lines) == 0 {
+		c.exact = false
+		c.doubts = append(c.doubts, "No changed line is known to have run before "+words.Seconds(pair.Machines.To)+".")
+	}
+	return c, err
 }
 
 // unusable says why the base's run does not show that the base is free of a failure, or returns "".
@@ -83,6 +137,7 @@ func unusable(
 		}
 	}
 	switch v, judged := made.Verdict(property); {
+	case v.Outcome == checker.Violated && v.Known:
 	case v.Outcome == checker.Violated:
 		return "the run fails there too; try an older revision", nil
 	case made.Run.Interrupted != "":

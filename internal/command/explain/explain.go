@@ -11,7 +11,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"muster/checker"
@@ -43,7 +42,8 @@ type Request struct {
 	Budget time.Duration
 	// Jobs is how many runs of a scenario are made at a time.
 	Jobs int
-	// Packages selects the code whose lines are ranked.
+	// Guess ranks the lines of Packages by their coverage in failing and passing runs.
+	Guess          bool
 	Packages       coverage.Packages
 	Stdout, Stderr io.Writer
 }
@@ -61,26 +61,24 @@ func (r Request) Run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	var change *explanation.Change
-	var doubts []string
-	if r.Against != "" {
-		if change, doubts, err = r.compareWithBase(ctx, failure); err != nil {
-			return err
-		}
-		// The rest may take minutes.
-		if change != nil && len(change.Lines) > 0 {
-			fmt.Fprintf(r.Stderr, "the run first differs from %s after %s\n", change.Against, change.Lines[0])
-		} else {
-			fmt.Fprintln(r.Stderr, strings.Join(doubts, " "))
-		}
+	base, err := r.openBase(ctx, failure)
+	if err != nil {
+		return err
 	}
-	s, err := newSubject(ctx, failure, r.Packages, r.Jobs, string(r.Reduced)+runs.ScenarioExtension)
+	compared, err := base.best(ctx, comparison{}, failure.Original, "")
+	if err != nil {
+		return err
+	}
+	if compared.exact { // the rest may take minutes
+		fmt.Fprintf(r.Stderr, "the run first differs from %s after %s\n", base.name, compared.change.Lines[0])
+	}
+	s, err := r.newSubject(ctx, failure)
 	if err != nil {
 		return err
 	}
 	began := self.CPUTime()
 	result, err := diagnose.Explain(ctx, s, diagnose.Options{
-		Code: &s.code, Budget: r.Budget, Jobs: r.Jobs, Unranked: change != nil && len(change.Lines) > 0,
+		Code: &s.code, Budget: r.Budget, Jobs: r.Jobs, Unranked: !r.Guess,
 		Progress: func(stage string) {
 			fmt.Fprintf(r.Stderr, "%3.0f CPU s: %s …\n", (self.CPUTime() - began).Seconds(), stage)
 		},
@@ -88,7 +86,10 @@ func (r Request) Run(ctx context.Context) error {
 	if err := errors.Join(err, s.close()); err != nil {
 		return err
 	}
-	result.Change, result.Doubts = change, append(doubts, result.Doubts...)
+	if compared, err = base.best(ctx, compared, cases.Scenario(result.Case), "in the reduced run, "); err != nil {
+		return err
+	}
+	result.Change, result.Doubts = compared.change, append(compared.doubts, result.Doubts...)
 	job := scenarios.Job{Scenario: cases.Scenario(result.Case), Seed: before.Seed, Folder: r.Reduced}
 	for _, name := range slices.Sorted(maps.Keys(job.Scenario.Cluster.Settings)) {
 		result.Settings = append(result.Settings, name+"="+job.Scenario.Cluster.Settings[name])
@@ -130,7 +131,7 @@ func (r Request) explainTest(ctx context.Context, before run.Run) error {
 	}
 	defer os.RemoveAll(scratch)
 	made := filepath.Join(scratch, "run")
-	what := simtestcore.Recording{ExplainFor: r.Budget, Packages: r.Packages}
+	what := simtestcore.Recording{ExplainFor: r.Budget, Guess: r.Guess, Packages: r.Packages}
 	response, err := replay.ReproduceTest(ctx, r.Folder, before, what, run.Folder(made), r.Stderr)
 	if err != nil {
 		return err
@@ -156,6 +157,9 @@ func (r Request) save(ctx context.Context, e explanation.Explanation) error {
 	}
 	if err := reports.WriteRun(ctx, r.Folder); err != nil {
 		return err
+	}
+	if !r.Guess && e.Change == nil {
+		fmt.Fprintln(r.Stdout, "For source lines, add --against and a revision that passes, or --guess.")
 	}
 	_, err := fmt.Fprintln(r.Stdout, "report:", r.Folder.Path(run.ReportFile))
 	return err

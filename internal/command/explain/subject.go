@@ -17,7 +17,7 @@ import (
 	"muster/internal/harness/diagnose"
 	"muster/internal/harness/reduce"
 	"muster/internal/harness/runner"
-	"muster/internal/inspect/coverage"
+	"muster/internal/harness/runs"
 	"muster/internal/results/signature"
 	"muster/model/run"
 	"muster/scenarios"
@@ -34,6 +34,8 @@ type (
 // subject implements diagnose.Subject for a scenario.
 type subject struct {
 	failure shrinkcmd.Failure
+	// shrunk is set if muster shrink has reduced the failure already.
+	shrunk bool
 	// file will hold the reduced scenario.
 	file     string
 	newStage func() scenarios.Stage
@@ -44,23 +46,27 @@ type subject struct {
 	first *checker.Verdict
 }
 
-func newSubject(
-	ctx context.Context, f shrinkcmd.Failure, packages coverage.Packages, jobs int, file string,
-) (*subject, error) {
-	probed, err := f.System.Programs.Probed(ctx, packages...)
-	if err != nil {
-		return nil, err
+func (r Request) newSubject(ctx context.Context, f shrinkcmd.Failure) (*subject, error) {
+	s := &subject{file: string(r.Reduced) + runs.ScenarioExtension, idle: make(chan *reduce.Forks, max(r.Jobs, 1))}
+	if s.failure, s.shrunk = f.Shrunk(); s.failure.Folder != f.Folder {
+		fmt.Fprintf(r.Stderr, "reusing the shrunk run %s\n", s.failure.Folder)
 	}
-	if probed.Node().Probes() == nil && len(packages) > 0 {
-		return nil, errors.New("--coverpkg selects no code of the server; give import paths that it uses")
+	built := f.System.Programs
+	if r.Guess {
+		probed, err := built.Probed(ctx, r.Packages...)
+		if err != nil {
+			return nil, err
+		}
+		if probed.Node().Probes() == nil && len(r.Packages) > 0 {
+			return nil, errors.New("--coverpkg selects no code of the server; give import paths that it uses")
+		}
+		built = probed.WithSteps()
 	}
-	probed = probed.WithSteps()
-	s := &subject{failure: f, file: file, idle: make(chan *reduce.Forks, max(jobs, 1))}
-	s.newStage = func() scenarios.Stage { return simulated.New(probed, simulated.Options{Trace: trace.None}) }
+	s.newStage = func() scenarios.Stage { return simulated.New(built, simulated.Options{Trace: trace.None}) }
 	for range cap(s.idle) {
 		s.idle <- &reduce.Forks{Seed: f.Run.Seed, NewStage: s.newStage}
 	}
-	return s, s.code.Add(ctx, probed.Node())
+	return s, s.code.Add(ctx, built.Node())
 }
 
 // close releases the paused runs.
@@ -103,8 +109,10 @@ func (s *subject) Shrink(ctx context.Context, observe func(diagnose.Run) bool) (
 		return candidate{}, err
 	}
 	count(shrinker.Best)
-	if err := reduce.Scenario(ctx, &shrinker); err != nil && !errors.Is(err, reduce.ErrBudget) {
-		return candidate{}, err
+	if !s.shrunk {
+		if err := reduce.Scenario(ctx, &shrinker); err != nil && !errors.Is(err, reduce.ErrBudget) {
+			return candidate{}, err
+		}
 	}
 	longer := shrinker.Best.Clone()
 	longer.Phases[0].Lasts += slack
@@ -169,7 +177,7 @@ func (s *subject) Checks(reduced candidate) []diagnose.Check {
 	small := check("the reduced scenario", cases.Scenario(reduced))
 	small.Command = func(seeds int) string {
 		words := []string{"muster", "simulate", s.file, "--seeds", strconv.Itoa(seeds)}
-		return run.CommandLine(append(words, spec.Flags()...)...)
+		return run.CommandLine(slices.Concat(words, spec.Flags(), spec.Known.Flags())...)
 	}
 	return []diagnose.Check{small, original}
 }
@@ -192,14 +200,14 @@ func (s *subject) conclude(ctx context.Context, running *scenarios.Execution) (r
 	if end == run.Completed || end == s.failure.Run.Ending().Kind {
 		r.verdict, _ = result.Verdict(s.failure.Property)
 	}
-	violated, outcome := r.verdict.Outcome == checker.Violated, diagnose.Passes
+	violated, outcome := r.verdict.Outcome == checker.Violated && !r.verdict.Known, diagnose.Passes
 	if s.first == nil {
 		if s.first = new(r.verdict); !violated {
 			return r, fmt.Errorf("%w: %s is not violated (muster replay shows whether the run has changed)",
 				diagnose.ErrNotRepeated, s.failure.Property)
 		}
 	}
-	if signature.Of(r.verdict) == signature.Of(*s.first) {
+	if violated && signature.Of(r.verdict) == signature.Of(*s.first) {
 		outcome = diagnose.Fails
 	} else if violated || end != run.Completed {
 		return r, nil

@@ -7,7 +7,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"muster/internal/command/simulate"
 	"muster/internal/harness/runs"
@@ -57,22 +56,21 @@ func (r *report) showCoverage(p explore.Progress) error {
 	var whole bytes.Buffer
 	summary.Print(&whole)
 	fmt.Fprintf(&whole, "  Runs without faults: %d\n", p.Calm)
-	all := summary.Total()
-	fmt.Fprintf(r.Stdout, "  code     %d %% of the blocks ran, %d of them only under faults; see %s\n",
-		all.Percent(), all.UnderFaults, path)
+	if all := summary.Total(); !r.terse(p) {
+		fmt.Fprintf(r.Stdout, "  code     %d %% of the blocks ran, %d of them only under faults; see %s\n",
+			all.Percent(), all.UnderFaults, path)
+	}
 	if r.ListReached {
 		fmt.Fprintf(r.Stdout, "\n%s\n", &whole)
 	}
 	return os.WriteFile(path, whole.Bytes(), 0o666)
 }
 
-// showUnreached prints the assertions that no run has reached. After a failure, their number is enough.
+// showUnreached prints the assertions that no run has reached.
 func (r *report) showUnreached(ctx context.Context, p explore.Progress) {
-	text := r.on.UnreachedBySearch(ctx, p.Assertions)
-	if count, list, _ := strings.Cut(text, "\n"); list != "" && len(p.Findings) > 0 && !r.ListReached {
-		text = count + " (--reached lists the others)\n"
+	if !r.terse(p) {
+		fmt.Fprint(r.Stdout, r.on.UnreachedBySearch(ctx, p.Assertions))
 	}
-	fmt.Fprint(r.Stdout, text)
 }
 
 // saveReach repeats the first run that reached the line of Reach into a run folder. It fails if there is none.

@@ -43,6 +43,8 @@ type Search struct {
 	Login sweep.Login
 	// ListReached prints every feature, the whole coverage and every unreached assertion at the end.
 	ListReached bool
+	// Verbose prints the counts and the coverage even after a failure.
+	Verbose bool
 	// Out receives the search's folder.
 	Out            string
 	Stdout, Stderr io.Writer
@@ -63,6 +65,7 @@ func (s Search) Run(ctx context.Context) (err error) {
 	if s.Spec, err = s.Spec.Resolve(); err != nil {
 		return err
 	}
+	s.Spec.Known = s.Spec.KnownInSearches()
 	options, err := s.options()
 	if err != nil {
 		return err
@@ -106,7 +109,7 @@ func (s Search) options() (explore.Options, error) {
 	for _, name := range s.Ignored {
 		space.Ignored = append(space.Ignored, checker.Property(name))
 	}
-	options := explore.Options{Space: space, Seed: 1, Jobs: s.Jobs}
+	options := explore.Options{Space: space, Seed: 1, Jobs: s.Jobs, Known: s.Spec.Known}
 	if s.Seed != nil {
 		options.Seed = *s.Seed
 	}
@@ -143,7 +146,7 @@ func (s Search) share(ctx context.Context, queue *sweep.Queue, on *system.System
 	}
 	s.Spec.Node, s.Spec.System = "", "" // the build identifies it, wherever its sources are
 	// The packages decide the numbers of the probes.
-	task := strings.Join(append([]string{s.name()}, s.Packages...), " ")
+	task := strings.Join(append([]string{s.name()}, s.Packages...), " ") + s.Spec.Known.Hash()
 	board, err := queue.Board(ctx, sweep.Build{Hash: build}, sweep.Task(task))
 	if err != nil {
 		return err

@@ -60,29 +60,28 @@ func TestControlBlamesANodeOnlyOnEvidence(t *testing.T) {
 		failed           checker.Property
 		other, own, want string
 	}{
-		{checker.NoGhost, "FFFFF.", "......", "(?s)node +5 failed in the same way, 1 passed.*probably in your node"},
-		{checker.NoGhost, "FFFFK.", "......", "(?s)4 failed in the same way, 1 in another way, 1 passed.*node first"},
-		{checker.NoGhost, "F.....", "......", "own node +0 failed in the same way, 6 passed\n.*own seed, 7, your"},
-		{checker.NoGhost, "FFFFFF", "ux....", "2 undecided, 4 passed\nThese runs do not show"},
-		{checker.NoGhost, "F.....", "....ux", "own seed, 7, your node fails and muster's own node passes"},
-		{checker.NoGhost, "FFFFFF", ".....F", "fails this case too.*: no-ghost is violated: why"},
-		{checker.NoGhost, "FFFFFF", ".....K", "fails this case too.*: kept is violated"},
+		{checker.NoGhost, "FFFFF.", "......", "your node: 5 .*1 passed.*probably in your node"},
+		{checker.NoGhost, "FFFFK.", "......", "your node: 4 .*1 passed.*does not show"},
+		{checker.NoGhost, "F.....", "......", "own node: .*6 passed.*does not show"},
+		{checker.NoGhost, "FFFFFF", "ux....", "2 undecided, 4 passed.*does not show"},
+		{checker.NoGhost, "FFFFFF", ".....F", "may be the case or the protocol"},
+		{checker.NoGhost, "FFFFFF", ".....K", "does not show"},
 		{"", "EEEEEE", "......", "probably in your node"},
-		{"", "EEEEEE", ".....E", "1 failed in the same way, 5 passed\n.*too.*: the clients exited"},
+		{"", "EEEEEE", ".....E", "5 passed.*may be the case or the protocol"},
 	} {
-		require.Regexp(t, c.want, describeControl(7, count(c.failed, c.other), count(c.failed, c.own)), c)
+		require.Regexp(t, c.want, describeOwnNode(count(c.failed, c.other), count(c.failed, c.own)), c)
 	}
 }
 
 func TestASearchNamesWhatItHasNotJudged(t *testing.T) {
 	s := Search{Spec: system.Spec{Registry: "consul"}, Ignored: []string{"expiry"}}
 	why := map[string]string{}
-	for _, o := range s.unjudged(explore.Progress{Held: map[checker.Property]int{checker.Durable: 1}}) {
+	for _, o := range s.unjudged(explore.Progress{Held: map[checker.Property]int{checker.Durable: 1}}, nil) {
 		why[o.What] = o.Why
 	}
 	require.Subset(t, why, map[string]string{
 		"expiry": "--ignore", "kept": "muster knows of no such promise by consul",
-		"no-loss": "it held in no run so far",
+		"no-loss": "consul promises it, but it held in no run so far",
 	})
 	require.NotContains(t, why, "durable")
 }

@@ -10,9 +10,12 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/internal/base/words"
 	"muster/internal/command/simulate"
+	"muster/internal/harness/control"
 	"muster/internal/harness/runs"
 	"muster/internal/harness/system"
+	"muster/internal/results/knownfile"
 	"muster/internal/results/narrative"
 	"muster/model"
 	"muster/model/run"
@@ -33,11 +36,13 @@ type report struct {
 	runs, reached int
 	// saved are the failures so far.
 	saved []savedFailure
-	// own is muster's node. It is loaded for the first failure of another node.
-	own *system.System
+	// violated holds the properties that those runs violate.
+	violated map[checker.Property]bool
+	// control is loaded for the first failure. It is nil if there is no different program.
+	control *control.Control
 }
 
-// savedFailure is a failing run in its folder. text tells what happened in it, and ends with the commands to run next.
+// savedFailure is a failing run in its folder. text describes it.
 type savedFailure struct {
 	folder run.Folder
 	text   string
@@ -48,7 +53,9 @@ func newReport(s Search, on *system.System, folder string, search *explore.Searc
 	p := search.Progress()
 	fmt.Fprintf(s.Stderr, "exploring in %s, from run %d\n", folder, p.Runs+1)
 	if cases := search.Inherited(); cases > 0 {
-		fmt.Fprintf(s.Stderr, "the programs have changed, so %d cases of the corpus run again first\n", cases)
+		fmt.Fprintf(s.Stderr,
+			"the programs or the known failures have changed, so the corpus runs again first: %s\n",
+			words.Counted(cases, "case"))
 	}
 	for _, lacked := range search.Lacks() {
 		if strings.HasPrefix(lacked, "--") {
@@ -57,14 +64,17 @@ func newReport(s Search, on *system.System, folder string, search *explore.Searc
 		fmt.Fprintf(s.Stderr, "skipped: the cases that need %s, which the node does not accept\n", lacked)
 	}
 	return &report{
-		Search: s, on: on, folder: folder,
+		Search: s, on: on, folder: folder, violated: map[checker.Property]bool{},
 		began: time.Now(), printed: time.Now(), runs: p.Runs, reached: len(p.Reached),
 	}
 }
 
-// update saves new failures. It writes a line of progress every 5 s at first, and less often later.
+// update saves new failures. It writes a line of progress after 15 s, and then at growing intervals, so that a
+// find and all that precedes it fit one screen.
 func (r *report) update(ctx context.Context, p explore.Progress) error {
-	if age := time.Since(r.began); p.Runs > r.runs && time.Since(r.printed) >= max(5*time.Second, age/20) {
+	age := time.Since(r.began)
+	interval := min(max(15*time.Second, age*2/3), 5*time.Minute)
+	if p.Runs > r.runs && time.Since(r.printed) >= interval {
 		fmt.Fprintf(r.Stderr, "%7v  runs %d, corpus %d, reached %d (%.1f new per run), failures %d\n",
 			age.Round(time.Second), p.Runs, p.Novel, len(p.Reached),
 			float64(len(p.Reached)-r.reached)/float64(p.Runs-r.runs), len(p.Findings))
@@ -94,46 +104,36 @@ func (r *report) save(ctx context.Context, finding explore.Finding, folder run.F
 		return result.Err
 	}
 	if result.Run.TraceHash != failure.TraceHash {
-		return fmt.Errorf("the run did not reproduce: its trace hash is %s, but the corpus has %s; was the corpus edited?",
+		return fmt.Errorf(
+			"the run did not reproduce: its trace hash is %s, but the corpus has %s; was the corpus edited?",
 			result.Run.TraceHash, failure.TraceHash)
 	}
-	story, _, err := checker.ReadStory(folder)
+	saved, err := reports.ReadResult(folder)
 	if err := cmp.Or(err, simulate.WriteOverview(ctx, r.folder, []run.Folder{folder})); err != nil {
 		return err
 	}
-	headline := failure.Reason
-	next := []string{folder.Path(run.ReportFile), run.CommandLine("muster", "serve", r.folder), result.Run.Replay}
-	if failure.Property != "" {
-		headline = fmt.Sprintf("%s is violated: %s", failure.Property, failure.Reason)
-		next = append(next, run.CommandLine("muster", "explain", string(folder)),
-			run.CommandLine("muster", "shrink", string(folder)))
+	for _, v := range saved.Verdicts {
+		r.violated[v.Property] = r.violated[v.Property] || v.Outcome == checker.Violated
 	}
-	for _, v := range result.Verdicts {
-		if v.Outcome == checker.Violated && v.Property != failure.Property {
-			headline += fmt.Sprintf("\n%s is also violated: %s", v.Property, v.Reason)
-		}
+	compared, err := r.compareWithControl(ctx, finding, result)
+	if err != nil {
+		return fmt.Errorf("repeating the run on %s: %w", r.control.Name, err)
 	}
-	if r.Spec.Node != "" {
-		control, err := r.compareWithOwnNode(ctx, finding, result)
-		if err != nil {
-			return fmt.Errorf("comparing with muster's own node: %w", err)
-		}
-		headline += "\n" + control
-	}
-	lines := narrative.Lines(story)
+	title := fmt.Sprintf("Run %d of the search", finding.Run)
 	if finding.Special != "" {
-		lines = append(lines, narrative.Section("Case", fmt.Sprintf("This is a special case of the kind %q; see "+
-			"docs/explore.md.", finding.Special))...)
+		title += fmt.Sprintf(" (a %s case)", finding.Special)
 	}
-	if finding.Aim != "" {
-		lines = append(lines, narrative.Section("Search", "The search tried "+finding.Aim+".")...)
+	if nodes := saved.Nodes(); nodes != "" {
+		title += " [" + nodes + "]"
 	}
 	var text strings.Builder
-	if len(lines) > 0 {
-		fmt.Fprintf(&text, "\nWhat happened in run %d:\n%s\n", finding.Run, strings.Join(lines, "\n"))
+	if r.Verbose {
+		_ = reports.Details(&text, []reports.Result{saved}) // a Builder returns no error
+		if finding.Aim != "" {
+			fmt.Fprintf(&text, "The search tried %s.\n", finding.Aim)
+		}
 	}
-	fmt.Fprintf(&text, "\nRun %d: %s\n\n  %s\n", finding.Run, headline, strings.Join(next, "\n  "))
-	r.saved = append(r.saved, savedFailure{folder, text.String()})
+	r.saved = append(r.saved, savedFailure{folder, "\n" + text.String() + saved.Screen(title, compared)})
 	return nil
 }
 
@@ -144,15 +144,52 @@ func (r *report) showFailures() {
 	}
 }
 
-// conclude prints why the search ended and what it reached.
+// conclude prints why the search ended, what it has not judged, and the known failures that it met.
 func (r *report) conclude(p explore.Progress, why string) {
+	lines := []string{fmt.Sprintf("The search ended after %s: %s.", words.Counted(p.Runs, "run"), why)}
+	if source := r.on.Source(); source != "" && len(r.saved) == 0 { // a failure's title has it
+		lines = append(lines, "It tested "+source+".")
+	}
+	unjudged := r.unjudged(p, r.violated)
+	if registry, _ := r.Spec.Driver(); registry != nil && r.terse(p) {
+		unjudged = slices.DeleteFunc(unjudged, func(o run.Omission) bool {
+			return !foreign.Promises(registry, checker.Property(o.What))
+		})
+	}
+	if r.terse(p) && len(unjudged) > 0 {
+		var names []string
+		for _, o := range unjudged {
+			names = append(names, o.What)
+		}
+		lines = append(lines, "not judged in any run: "+strings.Join(names, ", "))
+	} else {
+		lines = append(lines, reports.OmissionLines(unjudged)...)
+	}
+	var known knownfile.Tally
+	known.Add(r.Spec.Known, nil)
+	for _, counts := range p.Known {
+		known.Add(r.Spec.Known, counts)
+	}
+	for _, line := range append(lines, known.Lines()...) {
+		fmt.Fprintln(r.Stdout, strings.Join(narrative.Wrapped(line, narrative.Width), "\n"))
+	}
+	if !r.terse(p) {
+		r.showCounts(p)
+	}
+}
+
+// terse reports whether the counts and the coverage give way to a failure.
+func (r *report) terse(p explore.Progress) bool { return len(p.Findings) > 0 && !r.Verbose }
+
+// showCounts prints what the search has reached.
+func (r *report) showCounts(p explore.Progress) {
 	w, ofSort := r.Stdout, map[string]int{}
 	for _, feature := range slices.Sorted(maps.Keys(p.Reached)) {
 		if ofSort[feature.Sort()]++; r.ListReached {
 			fmt.Fprintf(w, "%6d  %s\n", p.Reached[feature], feature)
 		}
 	}
-	fmt.Fprintf(w, "\nThe search ended: %s.\n", why)
+
 	fmt.Fprintf(w, "  runs     %d: %d reached something new, %d had an aimed fault, %d had an impossible fault\n",
 		p.Runs, p.Novel, p.Aimed, p.Unplayable)
 	if p.Idle > 0 {
@@ -166,9 +203,7 @@ func (r *report) conclude(p explore.Progress, why string) {
 		return p.Held[property] == 0 && (r.Spec.Finding != "" || !slices.Contains(explore.Properties, property))
 	})
 	fmt.Fprintf(w, "  held     runs per property: %s\n", cmp.Or(countsOf(judged, p.Held), "none"))
-	for _, line := range reports.OmissionLines(r.unjudged(p)) {
-		fmt.Fprintf(w, "           %s\n", line)
-	}
+
 	excused := slices.DeleteFunc(checker.Tolerances(), func(t checker.Tolerance) bool { return p.Excused[t] == 0 })
 	fmt.Fprintf(w, "  excused  %s\n", cmp.Or(countsOf(excused, p.Excused), "nothing"))
 	for i, failure := range r.saved {
@@ -179,21 +214,25 @@ func (r *report) conclude(p explore.Progress, why string) {
 	}
 }
 
-// unjudged returns the properties that a search may judge, and that no run of this one has decided.
-func (s Search) unjudged(p explore.Progress) (omitted []run.Omission) {
+// unjudged returns the properties that a search may judge, and that no run of this one has decided. violated holds
+// those of the saved runs.
+func (s Search) unjudged(p explore.Progress, violated map[checker.Property]bool) (omitted []run.Omission) {
 	registry, _ := s.Spec.Driver()
 	for _, property := range checker.Properties {
 		failed := slices.ContainsFunc(p.Findings,
 			func(f explore.Finding) bool { return f.Failure.Property == property })
+		promised := registry != nil && property != checker.Exercised && foreign.Promises(registry, property)
 		var why string
 		switch {
-		case p.Held[property] > 0 || failed:
+		case p.Held[property] > 0 || failed || violated[property]:
 			continue
 		case slices.Contains(s.Ignored, string(property)):
 			why = "--ignore"
+		case promised:
+			why = registry.Facts().Name + " promises it, but it held in no run so far"
 		case s.Spec.Finding != "" || !slices.Contains(explore.Properties, property):
 			continue
-		case registry != nil && !foreign.Promises(registry, property):
+		case registry != nil:
 			why = system.Unpromised(registry.Facts())
 		case property == checker.Kept && s.Spec.Protocol == string(model.GRPC):
 			why = "gRPC clients send no heartbeats"

@@ -48,6 +48,8 @@ type Session struct {
 	Hurry <-chan struct{}
 	// Stdout gets the results, and Stderr the progress.
 	Stdout, Stderr io.Writer
+	// Verbose is as in simulate.Batch.
+	Verbose bool
 }
 
 // Hosts returns the host:port of each base URL.
@@ -184,7 +186,7 @@ func (s Session) Run(ctx context.Context) (err error) {
 			}
 		}()
 	}
-	b := simulate.Batch{Runner: runner.Runner{System: on}, Stdout: s.Stdout, Stderr: log}
+	b := simulate.Batch{Runner: runner.Runner{System: on}, Verbose: s.Verbose, Stdout: s.Stdout, Stderr: log}
 	return b.Report(ctx, s.Out, []scenarios.Job{job})
 }
 

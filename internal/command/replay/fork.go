@@ -105,6 +105,7 @@ func (f Fork) jobs(before run.Run) (jobs []scenarios.Job, _ error) {
 	if err != nil {
 		return nil, err
 	}
+	scenario.Known = before.Known
 	absolute, err := filepath.Abs(string(f.Folder)) // resolves "." to a name
 	if err != nil {
 		return nil, err

@@ -70,7 +70,8 @@ func withObjectives(all map[string]note) map[string]note {
 // notes holds a note for each field, by path.
 var notes = withObjectives(map[string]note{
 	"name": {pattern: `^[a-z][a-z0-9]*(-[a-z0-9]+)*$`,
-		says: "Lower-case letters, digits and single hyphens. It must differ from the catalog's names. Random choices " +
+		says: "Lower-case letters, digits and single hyphens. It must differ from the catalog's names. Random " +
+			"choices " +
 			"depend on the name as well as the seed.", usual: "the file's name"},
 	"claim":   {positive: true, says: "One sentence on what the scenario shows.", usual: "one that names the faults"},
 	"source":  {says: "What motivates it, such as a link to an incident report."},
@@ -173,9 +174,12 @@ var notes = withObjectives(map[string]note{
 	"load.retry.attempts_per_node": withDefault("How often a client tries a node before it moves to the next.", 1),
 	"load.etcd":                    {says: "Options of etcd's client library, whose own default is both switches off."},
 	"load.etcd.require_leader":     withDefault("A watch ends when its member has no leader.", true),
-	"load.etcd.keepalives":         withDefault("Clients ping idle connections, and close silent ones.", true),
-	"load.etcd.keepalive_time":     withDefault("The idle time before a ping, 10s or more.", model.DefaultKeepalive),
-	"load.etcd.keepalive_timeout":  withDefault("How long a client waits for the answer.", model.DefaultKeepalive),
+	"load.etcd.new_leases": {
+		says: "A client that registers again takes a new lease, and lets the old one expire.",
+	},
+	"load.etcd.keepalives":        withDefault("Clients ping idle connections, and close silent ones.", true),
+	"load.etcd.keepalive_time":    withDefault("The idle time before a ping, 10s or more.", model.DefaultKeepalive),
+	"load.etcd.keepalive_timeout": withDefault("How long a client waits for the answer.", model.DefaultKeepalive),
 	"load.heartbeat_interval": {usual: "5s, but at most a third of `unhealthy_after` or `lease`",
 		says: "The time between heartbeats; Nacos's clients use 5s. Ephemeral clients need it.",
 	},
@@ -269,6 +273,10 @@ var notes = withObjectives(map[string]note{
 		"services. They need `providers`."},
 	"load.variety.pace": withDefault("The mean time between two changes of the shared services, at least 10ms.",
 		model.DefaultPace),
+	"load.variety.basic": {says: "These clients only register, renew, deregister, list and watch. " +
+		"`--registry` and `--system` set it."},
+	"load.variety.ephemeral_only": {says: "Leaves out the two persistent shared services. It is set for a system " +
+		"that stores no data."},
 	"load.variety.quiet_from": {says: "The start of a phase with only heartbeats, subscriptions and observers."},
 	"load.variety.quiet_for": {
 		says: "The length of that phase. 200s outlast every timer of muster's node."},
@@ -301,7 +309,8 @@ var notes = withObjectives(map[string]note{
 	"load.variety.patches": {
 		says: "Providers also use partial updates and batches of metadata. It needs `nacos2`."},
 	"load.variety.probe": {
-		says: "How `load.servers` are checked: `tcp` (the default), `http`, `busy`, `mixed` or `none`. `busy` is like " +
+		says: "How `load.servers` are checked: `tcp` (the default), `http`, `busy`, `mixed` or `none`. `busy` is " +
+			"like " +
 			"`http`, but in an outage they answer 503 or not at all, which adds 12s to `bounds.probed_down`. `mixed` " +
 			"checks them as `busy` in the first namespace, and by TCP in the one that `load.servers_also_in` names. " +
 			"With `none`, which needs `nacos2`, they report their own health."},

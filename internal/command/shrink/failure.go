@@ -10,10 +10,12 @@ import (
 	"strings"
 
 	"muster/checker"
+	"muster/internal/base/verdict"
 	"muster/internal/base/words"
 	"muster/internal/command/replay"
 	"muster/internal/harness/cases"
 	"muster/internal/harness/reduce"
+	"muster/internal/harness/runner"
 	"muster/internal/harness/runs"
 	"muster/internal/harness/system"
 	"muster/model/run"
@@ -23,6 +25,7 @@ import (
 
 // Failure is a stored failing run that can be reduced.
 type Failure struct {
+	Folder run.Folder
 	Run    run.Run
 	System *system.System
 	// Property must stay violated.
@@ -36,6 +39,7 @@ type Failure struct {
 func OpenFailure(
 	ctx context.Context, folder run.Folder, wanted checker.Property, verb string, log io.Writer,
 ) (f Failure, err error) {
+	f.Folder = folder
 	if f.Run, err = runs.Read(folder); err != nil {
 		return f, err
 	}
@@ -46,8 +50,12 @@ func OpenFailure(
 		return f, fmt.Errorf("the run was forked from seed %d at %s, but shrinking needs one seed from the start",
 			f.Run.Fork.Seed, runs.Seconds(f.Run.Fork.At))
 	}
-	if f.Property, err = property(folder, f.Run, wanted, verb); err != nil {
+	violated, err := violation(folder, f.Run, wanted, verb)
+	if err != nil {
 		return f, err
+	}
+	if f.Property = violated.Property; violated.Known { // the user asks about the known failure itself
+		f.Run.Known = run.Known{}
 	}
 	injected, err := folder.ReadPlan()
 	if err != nil {
@@ -56,48 +64,12 @@ func OpenFailure(
 	if f.Original, err = scenarios.Parse(f.Run.Details); err != nil {
 		return f, err
 	}
+	f.Original.Known = f.Run.Known
 	if f.System, err = system.Open(ctx, system.Of(f.Run), log); err != nil {
 		return f, err
 	}
 	f.Scenario = f.first(f.Original, injected)
 	return f, nil
-}
-
-// property returns the property that must stay violated.
-func property(folder run.Folder, before run.Run, wanted checker.Property, verb string) (checker.Property, error) {
-	if finding, _, ok := system.Of(before).Bug(); ok {
-		wanted = cmp.Or(wanted, finding.Property)
-	}
-	// Older builds stored no verdict for an exit.
-	if slices.Contains(before.Nodes(), before.Ending().Machine) && (wanted == "" || wanted == checker.Running) {
-		return checker.Running, nil
-	}
-	result, err := reports.ReadResult(folder)
-	if err != nil {
-		return "", err
-	}
-	if !result.Judged {
-		return "", fmt.Errorf("the run has no verdicts; first run %s",
-			run.CommandLine("muster", "check", string(folder)))
-	}
-	var violated []string
-	for _, v := range result.Verdicts {
-		if v.Outcome != checker.Violated {
-			continue
-		}
-		if v.Property == wanted || wanted == "" && !v.AsExpected() {
-			return v.Property, nil
-		}
-		violated = append(violated, string(v.Property))
-	}
-	switch {
-	case len(violated) == 0:
-		return "", errors.New("the run violated no property, so there is nothing to " + verb)
-	case wanted == "":
-		return "", fmt.Errorf("the scenario expects its violations; to %s one anyway, add --property %s",
-			verb, violated[0])
-	}
-	return "", fmt.Errorf("the run did not violate %s; choose one of %s", wanted, strings.Join(violated, ", "))
 }
 
 // first returns the first scenario of the search: the run's own, renamed, with the faults as they were injected.
@@ -147,4 +119,68 @@ func (f Failure) Trial(c candidate, verdict, first checker.Verdict, recorded []r
 		}
 	}
 	return t
+}
+
+// violation returns the verdict on the property that must stay violated.
+func violation(
+	folder run.Folder, before run.Run, wanted checker.Property, verb string,
+) (none checker.Verdict, _ error) {
+	if finding, _, ok := system.Of(before).Bug(); ok {
+		wanted = cmp.Or(wanted, finding.Property)
+	}
+	result, err := reports.ReadResult(folder)
+	// Older builds stored no verdict for an exit.
+	exited := slices.Contains(before.Nodes(), before.Ending().Machine) && !verdict.EndedByKnown(before, result.Verdicts)
+	if exited && (wanted == "" || wanted == checker.Running) {
+		return checker.Verdict{Property: checker.Running}, nil
+	}
+	if err != nil {
+		return none, err
+	}
+	if !result.Judged {
+		return none, fmt.Errorf("the run has no verdicts; first run %s",
+			run.CommandLine("muster", "check", string(folder)))
+	}
+	var violated []string
+	for _, v := range result.Verdicts {
+		if v.Outcome != checker.Violated {
+			continue
+		}
+		if v.Property == wanted || wanted == "" && !v.AsExpected() {
+			return v, nil
+		}
+		violated = append(violated, string(v.Property))
+	}
+	switch {
+	case len(violated) == 0:
+		return none, errors.New("the run violated no property, so there is nothing to " + verb)
+	case wanted == "":
+		return none, fmt.Errorf("the violations are expected or known; to %s one anyway, add --property %s",
+			verb, violated[0])
+	}
+	return none, fmt.Errorf("the run did not violate %s; choose one of %s", wanted, strings.Join(violated, ", "))
+}
+
+// Shrunk returns what muster shrink has made of the failure: itself, or the run beside it if that has the same
+// programs, seed and kind of failure.
+func (f Failure) Shrunk() (_ Failure, found bool) {
+	if strings.HasSuffix(f.Run.Scenario, words.ShrunkSuffix) {
+		return f, true
+	}
+	both, err := reports.ReadResults([]run.Folder{f.Folder, f.Folder + words.ShrunkSuffix})
+	if err != nil {
+		return f, false
+	}
+	small := both[1]
+	sameRun := small.Run.Scenario == f.Scenario.Name && small.Run.Seed == f.Run.Seed &&
+		slices.Equal(small.Run.Guests, f.Run.Guests) && small.Run.Known.Hash() == f.Run.Known.Hash()
+	scenario, err := scenarios.Parse(small.Run.Details)
+	was, _ := runner.Result{Verdicts: both[0].Verdicts}.Verdict(f.Property)
+	is, _ := runner.Result{Verdicts: small.Verdicts}.Verdict(f.Property)
+	if err != nil || !sameRun || !sameFailure(was, is) {
+		return f, false
+	}
+	scenario.Known, scenario.File, scenario.Command = f.Run.Known, "", f.Scenario.Command
+	f.Folder, f.Scenario = small.Folder, scenario
+	return f, true
 }

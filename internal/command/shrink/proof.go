@@ -4,13 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
 	"muster/checker"
 	"muster/internal/base/visible"
 	"muster/internal/harness/reduce"
-	"muster/internal/results/narrative"
+	"muster/internal/results/brief"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -51,13 +52,9 @@ func (s *reduction) prove(ctx context.Context, smallest scenarios.Scenario) (pro
 	if err != nil {
 		return proof{}, err
 	}
-	verdict, story := r.verdict, r.story
-	p := proof{verdict: verdict}
-	p.lines = []string{fmt.Sprintf("%s: %s is %s: %s.", s.again(), s.failure.Property, verdict.Outcome, verdict.Reason)}
-	if story != nil {
-		for _, paragraph := range narrative.Paragraphs(narrative.Brief(story())) {
-			p.lines = append(p.lines, visible.OneLine(paragraph.Heading+": "+paragraph.Text()))
-		}
+	p := proof{verdict: r.verdict, lines: []string{s.again()}}
+	for _, text := range brief.Of(run.Run{}, []checker.Verdict{r.verdict}).Texts() {
+		p.lines = append(p.lines, visible.OneLine(text))
 	}
 	type control struct {
 		what     string
@@ -76,20 +73,20 @@ func (s *reduction) prove(ctx context.Context, smallest scenarios.Scenario) (pro
 		healthy.Cluster.AsNacos = false
 		controls = append(controls, control{"Without --as-nacos", s.main, healthy})
 	}
-	if s.own != nil {
-		own, err := newWorker(s.own, s.failure.Run.Seed)
+	if s.control != nil {
+		other, err := newWorker(s.control.System, s.failure.Run.Seed)
 		if err != nil {
 			return proof{}, err
 		}
-		defer own.close()
-		controls = append(controls, control{"With muster's own node", own, healthy})
+		defer other.close()
+		controls = append(controls, control{"With " + s.control.Name, other, s.control.Adapt(ctx, smallest, s.Folder)})
 	}
 	for _, c := range controls {
 		r, err := s.try(ctx, c.worker, c.scenario)
 		if err != nil {
 			return proof{}, err
 		}
-		if r.verdict.Outcome != checker.Holds {
+		if r.verdict.Outcome != checker.Holds && !r.verdict.Known {
 			p.unproven++
 		}
 		p.lines = append(p.lines, fmt.Sprintf("%s: %s %s.", c.what, s.failure.Property, describe(r.verdict)))
@@ -103,13 +100,16 @@ func (s *reduction) again() string {
 		return run.CommandLine("muster", "replay", string(s.Out))
 	}
 	words := []string{"muster", "simulate", "THIS_FILE", "--seed", strconv.FormatUint(s.failure.Run.Seed, 10)}
-	return run.CommandLine(append(words, s.failure.System.Spec.Flags()...)...)
+	return run.CommandLine(slices.Concat(words, s.failure.System.Spec.Flags(), s.failure.Scenario.Known.Flags())...)
 }
 
 // describe returns the outcome of a verdict, with the reason if it is undecided.
 func describe(v checker.Verdict) string {
 	if v.Outcome == checker.Undecided {
 		return fmt.Sprintf("is undecided: %s", v.Reason)
+	}
+	if v.Known {
+		return "has only known failures"
 	}
 	if v.Outcome == checker.Violated {
 		return "is still violated"
@@ -134,7 +134,7 @@ func (s *reduction) withOtherSeeds(ctx context.Context, smallest scenarios.Scena
 		if err := errors.Join(err, w.close()); err != nil {
 			return "", err
 		}
-		if records += r.records; r.verdict.Outcome == checker.Violated {
+		if records += r.records; r.verdict.Outcome == checker.Violated && !r.verdict.Known {
 			failed++
 		}
 	}

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"path/filepath"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -17,9 +16,10 @@ import (
 	"muster/checker"
 	"muster/internal/command/simulate"
 	"muster/internal/harness/cases"
+	"muster/internal/harness/control"
 	"muster/internal/harness/reduce"
 	"muster/internal/harness/runs"
-	"muster/internal/harness/system"
+	"muster/internal/results/brief"
 	"muster/internal/results/exit"
 	"muster/internal/results/signature"
 	"muster/model/run"
@@ -47,10 +47,8 @@ func (r Request) Run(ctx context.Context) error {
 		return err
 	}
 	s := reduction{Request: r, failure: failure}
-	if failure.System.Spec.Node != "" {
-		if s.own, err = system.Open(ctx, system.Spec{}, r.Stderr); err != nil {
-			return err
-		}
+	if len(failure.Scenario.Cluster.Defects()) == 0 { // otherwise the control is the run without them
+		s.control = control.Open(ctx, failure.System, r.Stderr)
 	}
 	return s.shrink(ctx, failure.Scenario)
 }
@@ -59,8 +57,8 @@ func (r Request) Run(ctx context.Context) error {
 type reduction struct {
 	Request
 	failure Failure
-	// own is muster's node, if the run had another node in its place.
-	own *system.System
+	// control is nil if there is no different program.
+	control *control.Control
 	// main makes the first run and the runs of the proof.
 	main     *worker
 	shrinker reduce.Shrinker[cases.Setup, struct{}]
@@ -121,14 +119,8 @@ func (s *reduction) keep(ctx context.Context, scenario scenarios.Scenario) error
 		return result.Err
 	}
 	s.progress("the reduced run is in " + string(s.Out))
-	fmt.Fprintf(s.Stderr, "to repeat it:\n  %s\n", result.Run.Replay)
-	if s.own != nil && len(scenario.Cluster.Failpoints) == 0 {
-		own := filepath.Join(filepath.Dir(string(s.Out)), "own")
-		fmt.Fprintf(s.Stderr, "to see where muster's own node behaves differently:\n  %s\n  %s\n",
-			run.CommandLine("muster", "simulate", result.Job.Scenario.File, "--out", own),
-			run.CommandLine("muster", "compare", "--messages",
-				string(runs.Folder(own, s.failure.Run.Seed, scenario.Name)), string(s.Out)))
-	}
+	fmt.Fprintf(s.Stderr, "  report  %s\n  next    %s\n", s.Out.Path(run.ReportFile),
+		brief.Next(s.Out, result.Run, result.Verdicts))
 	return nil
 }
 
@@ -138,12 +130,15 @@ func (s *reduction) progress(what string) {
 }
 
 // sameFailure reports whether two verdicts have the same signature.
-func sameFailure(a, b checker.Verdict) bool { return signature.Of(a).Matches(signature.Of(b)) }
+func sameFailure(a, b checker.Verdict) bool {
+	return a.Known == b.Known && signature.Of(a).Matches(signature.Of(b))
+}
 
 // sizeOf describes a scenario's size.
 func sizeOf(s scenarios.Scenario) string {
+	v := s.Load.Variety
 	clients := s.Load.EphemeralClients + s.Load.PersistentClients + s.Load.Subscribers + s.Load.Servers +
-		len(s.Load.Scripted)
+		len(s.Load.Scripted) + v.Providers + v.Consumers + v.Operators + v.Rivals + v.Batchers
 	faults, sites := len(s.Load.Silences)+len(s.Load.Outages), 0
 	for _, step := range s.Plan {
 		if step.Fault.Kind == run.KindPreempt {

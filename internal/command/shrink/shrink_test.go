@@ -91,15 +91,15 @@ func TestShrink(t *testing.T) {
 					Out: folder + "-shrunk", Property: c.property, Jobs: 2,
 					Stdout: &printed, Stderr: &progress,
 				},
-				failure: Failure{Run: before.Run, System: on, Property: c.property}, own: on,
+				failure: Failure{Run: before.Run, System: on, Property: c.property},
 			}
 			require.NoError(t, s.shrink(t.Context(), s.failure.first(scenario, injected)))
 			t.Log(progress.String(), printed.String())
-			require.Contains(t, printed.String(),
-				"// muster simulate THIS_FILE --seed 1: "+string(c.property)+" is violated: ")
+			require.Regexp(t, `(?s)^// muster simulate THIS_FILE --seed 1\n.*Violates[\s/]+`+string(c.property),
+				printed.String())
 			require.Contains(t, printed.String(),
 				"Without the defect "+c.defect+": "+string(c.property)+" holds.")
-			require.Contains(t, printed.String(), "With muster's own node: "+string(c.property)+" holds.")
+			require.NotContains(t, printed.String(), "muster's own node", "that would be the same program")
 			require.Regexp(t, `With other seeds it is violated in [1-8] of 8 runs\.`, printed.String())
 			require.NotContains(t, printed.String(), "still violated")
 			file := filepath.Join(t.TempDir(), "small.json")
@@ -110,9 +110,9 @@ func TestShrink(t *testing.T) {
 			require.Equal(t, new(uint64(1)), small[0].Seed)
 			c.want(t, small[0])
 
-			property, err := property(s.Out, before.Run, "", "shrink")
+			violated, err := violation(s.Out, before.Run, "", "shrink")
 			require.NoError(t, err)
-			require.Equal(t, c.property, property, "the reduced run is kept and judged")
+			require.Equal(t, c.property, violated.Property, "the reduced run is kept and judged")
 			require.FileExists(t, s.Out.Path(run.ReportFile))
 			require.FileExists(t, string(s.Out)+".json")
 		})

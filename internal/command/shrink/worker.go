@@ -35,8 +35,6 @@ func (w *worker) close() error { return errors.Join(w.forks.Close(), os.RemoveAl
 type judged struct {
 	// verdict is that of the property that must stay violated.
 	verdict checker.Verdict
-	// story returns the run's story until the worker's next run. It is nil if the run ended early.
-	story   func() []checker.Sentence
 	records uint64
 }
 
@@ -53,12 +51,12 @@ func (s *reduction) try(ctx context.Context, w *worker, scenario scenarios.Scena
 		r.verdict = checker.Verdict{Outcome: checker.Undecided, Reason: ended.Error()}
 		return r, nil
 	}
-	result, in := runner.Evaluate(ctx, scenarios.Job{Scenario: scenario, Seed: w.forks.Seed, Folder: w.scratch}, ended)
+	result, _ := runner.Evaluate(ctx, scenarios.Job{Scenario: scenario, Seed: w.forks.Seed, Folder: w.scratch}, ended)
 	r.verdict, _ = result.Verdict(s.failure.Property)
 	exercised, judged := result.Verdict(checker.Exercised)
 	if judged && r.verdict.Outcome == checker.Holds && exercised.Outcome != checker.Holds {
 		r.verdict = exercised
 	}
-	r.story = func() []checker.Sentence { return checker.Tell(in, result.Verdicts) }
+
 	return r, result.Err
 }

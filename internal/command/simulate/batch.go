@@ -11,11 +11,11 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"muster/internal/harness/runner"
 	"muster/internal/host/terminal"
 	"muster/internal/inspect/assertions"
+	"muster/internal/results/brief"
 	"muster/internal/results/exit"
 	"muster/model/run"
 	"muster/reports"
@@ -29,6 +29,8 @@ type Batch struct {
 	Resume bool
 	// InGroups starts Runner.Jobs runs at the same moment, and waits for all of them before it starts more.
 	InGroups bool
+	// Verbose also prints each verdict with its counts, and the stories of failed runs.
+	Verbose bool
 	// Stdout gets the results, and Stderr the progress.
 	Stdout, Stderr io.Writer
 }
@@ -103,7 +105,8 @@ func (b Batch) Report(ctx context.Context, out string, jobs []scenarios.Job) err
 	err = cmp.Or(err, unrecorded)
 	switch {
 	case full != nil:
-		return exit.Failedf("the disk is full after %d of %d runs (%w); free some space and repeat the command to resume",
+		return exit.Failedf(
+			"the disk is full after %d of %d runs (%w); free some space and repeat the command to resume",
 			len(folders), len(jobs), full)
 	case err != nil:
 		return err
@@ -119,14 +122,23 @@ func (b Batch) show(ctx context.Context, out string, folders []run.Folder) (int,
 	if len(results) == 0 || unread != nil {
 		return exit.OK, unread
 	}
-	unprinted := b.printUnreached(ctx, folders) // first, so that the output ends with the verdicts
+	var unprinted error
+	if b.Verbose {
+		unprinted = reports.Details(b.Stdout, results)
+	}
+	if b.Verbose || !slices.ContainsFunc(results, func(r reports.Result) bool { return !r.AsExpected() }) {
+		// first, so that the output ends with the verdicts
+		unprinted = cmp.Or(unprinted, b.printUnreached(ctx, folders))
+	}
 	code, answers, err := printResults(b.Stdout, results, reports.Varies(results))
 	if err = cmp.Or(err, WriteOverview(ctx, out, folders), unprinted); err == nil {
 		page := filepath.Join(out, reports.IndexFile)
 		if len(folders) == 1 {
 			page = folders[0].Path(run.ReportFile)
 		}
-		fmt.Fprintln(b.Stdout, page)
+		if !reports.OneScreen(results) {
+			fmt.Fprintln(b.Stdout, page)
+		}
 		err = b.writeConformance(out, results)
 	}
 	fmt.Fprint(b.Stdout, answers)
@@ -168,7 +180,10 @@ func printResults(w io.Writer, results []reports.Result, whatIf bool) (code int,
 	} else {
 		err = reports.Table(table, results, screen != nil)
 	}
-	return code, answers, cmp.Or(err, printMissedRates(w, results))
+	if !reports.OneScreen(results) {
+		err = cmp.Or(err, printMissedRates(w, results))
+	}
+	return code, answers, err
 }
 
 // printMissedRates prints a line for each scenario whose clients never reached its rate in some run.
@@ -209,18 +224,17 @@ func describe(result runner.Result) string {
 	switch {
 	case result.Err != nil:
 		return cmp.Or(runner.DiskFull(result.Err), result.Err).Error()
-	case result.Run.Ending().Kind != run.Completed:
+	case !result.Judged:
 		return summary.EndedEarly()
 	}
-	var verdicts []string
-	for _, v := range summary.Unexpected() {
-		verdicts = append(verdicts, fmt.Sprintf("%s is %s: %s", v.Property, v.WordAndExpected(), v.Reason))
+	if b := brief.Of(result.Run, result.Verdicts); len(b.Items) > 0 {
+		return b.Result()
 	}
 	passed := "as expected"
 	if summary.Unchecked() {
 		passed = "no property was checked"
 	}
-	text := cmp.Or(strings.Join(verdicts, "; "), fmt.Sprintf("%s, %.0f s", passed, result.Run.Lasted.Seconds()))
+	text := fmt.Sprintf("%s, %.0f s", passed, result.Run.Lasted.Seconds())
 	if speed := summary.Speed(); speed > 0 {
 		text += fmt.Sprintf(" (%.1f simulated seconds per CPU second)", speed)
 	}

@@ -4,19 +4,34 @@ package stored
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
+	"slices"
 
 	"muster/internal/command/simulate"
 	"muster/internal/results/exit"
+	"muster/internal/results/knownfile"
 	"muster/model/run"
 	"muster/reports"
 )
 
 // Check judges the runs at or below paths, rewrites their reports, and prints the table of verdicts. The error has the
-// exit code of the worst verdict or failure.
-func Check(ctx context.Context, paths []string, out io.Writer) error {
+// exit code of the worst verdict or failure. If knownFile is not empty, its failures replace those that the runs
+// have recorded. verbose is as in simulate.Batch.
+func Check(ctx context.Context, paths []string, knownFile string, verbose bool, out io.Writer) (err error) {
+	known := run.Known{File: knownFile}
+	if knownFile != "" {
+		if known.Failures, err = knownfile.Read(knownFile); err != nil {
+			return fmt.Errorf("--known: %w", err)
+		}
+	}
 	var results []reports.Result
 	failed := simulate.EachRun(ctx, paths, func(folder run.Folder) error {
+		if knownFile != "" {
+			if err := recordKnown(folder, known); err != nil {
+				return err
+			}
+		}
 		result, err := simulate.Check(ctx, folder)
 		if err == nil {
 			results = append(results, result)
@@ -26,7 +41,23 @@ func Check(ctx context.Context, paths []string, out io.Writer) error {
 	if len(results) == 0 {
 		return failed
 	}
+	if verbose {
+		failed = errors.Join(failed, reports.Details(out, results))
+	}
 	code, err := simulate.Table(out, results)
 	failed = errors.Join(failed, err)
 	return exit.With(exit.Worse(code, exit.Code(failed)), failed)
+}
+
+// recordKnown replaces the user's known failures of a run, so that muster shrink and explain judge it the same way.
+func recordKnown(folder run.Folder, known run.Known) error {
+	r, err := folder.ReadRun()
+	known = known.WithReleased(slices.DeleteFunc(slices.Clone(r.Known.Failures), func(f run.KnownFailure) bool {
+		return !slices.Contains(r.Known.Released, f.Name)
+	}))
+	if err != nil || r.Known.Equal(known) {
+		return err
+	}
+	r.Known = known
+	return folder.WriteJSON(run.RunFile, r)
 }

@@ -38,6 +38,8 @@ type Sweep struct {
 	// Queue is an existing queue. Without an address, the sweep starts its own, which accepts workers at Listen.
 	Queue  Queue
 	Listen string
+	// Verbose lists the unreached assertions even after a failure.
+	Verbose bool
 	// Version is muster's, for the message to a worker of another build.
 	Version string
 	// Out receives the results and the queue's data.
@@ -106,6 +108,7 @@ func (s Sweep) Run(interrupt context.Context) error {
 	}
 	w.systems[bundle] = on
 	t := newTally(s.Stderr, s.Out, len(tasks)*s.Seeds, s.StopAfter)
+	t.sum.Known = on.Spec.KnownInSearches() // a scenario may come from a search
 	t.sum.Skip(on.NotRun)
 	t.fetch = func(ctx context.Context, r run.Run) (run.Folder, error) {
 		packed, err := queue.Kept(ctx, w.build, sweep.Job{Task: tasks[r.Scenario], Seed: r.Seed})
@@ -117,7 +120,7 @@ func (s Sweep) Run(interrupt context.Context) error {
 	}
 	plan := sweep.Plan{Build: w.build, Groups: together(chosen, tasks), First: s.Seed, Seeds: s.Seeds, Files: files}
 	swept := s.sweep(ctx, plan, w, t)
-	if t.sum.Runs > 0 {
+	if t.sum.Runs > 0 && (t.sum.Failed == 0 || s.Verbose) {
 		fmt.Fprint(s.Stdout, on.Unreached(ctx, t.reached))
 	}
 	return t.end(interrupt, s.Stdout, swept)

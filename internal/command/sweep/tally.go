@@ -7,12 +7,14 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"strings"
 	"sync"
 	"time"
 
 	"muster/internal/harness/runner"
 	"muster/internal/inspect/assertions"
 	"muster/internal/results/exit"
+	"muster/internal/results/narrative"
 	"muster/model/run"
 	"muster/reports"
 	"muster/sweep"
@@ -68,8 +70,8 @@ func (t *tally) take(r sweep.Result) bool {
 	t.mutex.Lock()
 	defer t.mutex.Unlock()
 	t.reached.Merge(digest.Assertions)
-	for _, failure := range t.sum.Add(digest.Digest) {
-		fmt.Fprintf(t.to, "%s seed %d: %s\n", digest.Scenario, digest.Seed, failure)
+	if fresh := t.sum.Add(digest.Digest); len(fresh) > 0 {
+		fmt.Fprintf(t.to, "%s seed %d: a new kind of failure (%s)\n", digest.Scenario, digest.Seed, nameOf(fresh[0]))
 	}
 	result := digest.Result()
 	status := exit.ForRun(result.Run, result.Judged, result.Verdicts)
@@ -168,16 +170,14 @@ func (t *tally) write(ctx context.Context, progress string) error {
 func (t *tally) end(interrupt context.Context, to io.Writer, swept error) error {
 	fmt.Fprintln(t.to, t.progress(false))
 	if t.sum.Runs > 0 {
-		for _, failure := range t.sum.Failures() {
-			fmt.Fprintf(to, "%d of %d runs: %s\n  shortest: %s\n",
-				failure.Runs, t.sum.Runs, failure, failure.Shortest[0].Run.Run.Replay)
-		}
+		unwritten := t.write(context.WithoutCancel(interrupt), "")
+		t.printFailures(to)
 		for _, line := range t.sum.Omissions() {
-			fmt.Fprintln(to, line)
+			fmt.Fprintln(to, strings.Join(narrative.Wrapped(line, narrative.Width), "\n"))
 		}
 		fmt.Fprintln(to, t.sum.Headline())
-		if err := t.write(context.WithoutCancel(interrupt), ""); err != nil {
-			swept = errors.Join(swept, err)
+		if unwritten != nil {
+			swept = errors.Join(swept, unwritten)
 		} else {
 			fmt.Fprintln(to, filepath.Join(t.out, reports.IndexFile))
 		}

@@ -15,12 +15,13 @@ type task struct {
 	Scenario scenarios.Scenario `json:"scenario"`
 	System   system.Bundle      `json:"nodes,omitzero"`
 	Omitted  []run.Omission     `json:"omitted,omitempty"`
+	Known    run.Known          `json:"known,omitzero"`
 }
 
 // job returns the task's run with a seed, without a folder.
 func (t task) job(seed uint64) scenarios.Job {
 	j := t.System.Spec().Job("", t.Scenario, seed)
-	j.Folder, j.Omitted = "", t.Omitted
+	j.Folder, j.Omitted, j.Scenario.Known = "", t.Omitted, t.Known
 	return j
 }
 
@@ -28,7 +29,7 @@ func (t task) job(seed uint64) scenarios.Job {
 func tasksOf(on *system.System, chosen []scenarios.Scenario, bundle system.Bundle) (map[string]sweep.Task, error) {
 	tasks := map[string]sweep.Task{}
 	for _, s := range chosen {
-		text, err := json.Marshal(task{s, bundle, on.Omitted(s)})
+		text, err := json.Marshal(task{s, bundle, on.Omitted(s), on.Spec.KnownFor(s)})
 		if err != nil {
 			return nil, fmt.Errorf("scenario %s: %w", s.Name, err)
 		}

@@ -10,7 +10,6 @@ import (
 
 	"muster/internal/base/explanation"
 	"muster/internal/base/pool"
-	"muster/internal/base/words"
 	"muster/internal/harness/cases"
 	"muster/internal/host/self"
 )
@@ -35,7 +34,7 @@ type Options struct {
 	Budget time.Duration
 	// Jobs is how many calls of Subject.Run and Check.Run may overlap; 0 means 1.
 	Jobs int
-	// Unranked omits the ranking of lines, for a caller that has better evidence.
+	// Unranked omits the ranking of lines, which is only a guess.
 	Unranked bool
 	// Progress, if not nil, is called with the name of each stage.
 	Progress func(string)
@@ -204,11 +203,6 @@ func (q *inquiry[L]) shrink() {
 	}
 	q.runCost = self.CPUTime() - began
 	q.Shown, q.Symptom = q.Reference.Symptom.T, q.Reference.Symptom.Text
-	for _, f := range q.Reference.Faults {
-		if f.Losses != "" && f.At <= q.Shown {
-			q.Losses = append(q.Losses, "At "+words.Tenths(f.At)+" "+f.Losses+".")
-		}
-	}
 }
 
 // compare ranks the lines. It adds rounds of variations from before the moment, until the first lines stay the same.

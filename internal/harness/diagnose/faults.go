@@ -18,6 +18,8 @@ type Control[L cases.Load[L]] struct {
 	// Text describes the fault. Until At, the run equals the one with the fault.
 	Text string
 	At   time.Duration
+	// losses says what the fault did to files.
+	losses string
 }
 
 // controlSeeds is the number of runs without each fault. With one, a fault would count as needed if it only happens to
@@ -53,6 +55,11 @@ func (q *inquiry[L]) testFaults() {
 		}
 		q.seeds++
 	}
+	for i, c := range controls {
+		if c.losses != "" && q.Faults[i].Needed() {
+			q.Losses = append(q.Losses, c.losses)
+		}
+	}
 }
 
 // withoutEachFault returns the controls of a case whose run had these injections, and the other injections.
@@ -72,7 +79,10 @@ func withoutEachFault[L cases.Load[L]](
 				actual = injected[index]
 				injected = slices.Delete(injected, index, index+1)
 			}
-			control := Control[L]{c.Clone(), actual.Text + " at " + words.Tenths(actual.At), at}
+			control := Control[L]{Case: c.Clone(), Text: actual.Text + " at " + words.Tenths(actual.At), At: at}
+			if actual.Losses != "" {
+				control.losses = "At " + words.Tenths(actual.At) + " " + actual.Losses + "."
+			}
 			if lasted := (actual.Until - actual.At).Round(time.Millisecond); lasted > 0 {
 				control.Text += " for " + words.Bound(lasted)
 			}

@@ -80,9 +80,14 @@ const controls, finalists = 5, 4
 // differs in the same way each time, the result is Different and has only such answers. Otherwise it is unchanged. The
 // scenario lacks the defects.
 func (b *Builds) Confirm(ctx context.Context, s scenarios.Scenario, seed uint64, p Pair) (Pair, error) {
+	return b.ConfirmEach(ctx, s, s, seed, p)
+}
+
+// ConfirmEach is like Confirm for a base that has its own form of the scenario, with faults at other lines.
+func (b *Builds) ConfirmEach(ctx context.Context, onBase, s scenarios.Scenario, seed uint64, p Pair) (Pair, error) {
 	return confirm(p, func(control uint64, until time.Duration) ([]difference.Answer, error) {
 		during := Interval{p.Machines.From, until + patience(s)}
-		base, err := jittered(ctx, b.Base, s, seed, seed+control, during)
+		base, err := jittered(ctx, b.Base, onBase, seed, seed+control, during)
 		if err != nil {
 			return nil, err
 		}

@@ -25,6 +25,7 @@ func withoutKindsOfClients(s scenarios.Scenario) []scenarios.Scenario {
 		withLoad(s, func(l *model.Load) { l.Servers, l.Outages, l.ServersAlsoIn = 0, nil, "" }),
 		withLoad(s, func(l *model.Load) { l.Leaving = 0 }),
 		withLoad(s, func(l *model.Load) { l.CompactInterval = 0 }),
+		withLoad(s, func(l *model.Load) { l.Etcd.NewLeases = false }),
 		withLoad(s, func(l *model.Load) { l.StoreFeatures.Transactions, l.StoreFeatures.PastReads = false, false }),
 		withLoad(s, func(l *model.Load) { l.StoreFeatures.DefragmentInterval = 0 }),
 		withLoad(s, func(l *model.Load) { l.StoreFeatures.TransferInterval = 0 }),

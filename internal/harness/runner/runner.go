@@ -14,6 +14,7 @@ import (
 	"muster/checker"
 	"muster/internal/base/pool"
 	"muster/internal/harness/system"
+	"muster/internal/results/brief"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -124,7 +125,7 @@ func (r Runner) Family(ctx context.Context, jobs []scenarios.Job, f scenarios.Fa
 func (r Runner) Finished(ctx context.Context, j scenarios.Job) bool {
 	made, err := j.Folder.ReadRun()
 	if err != nil || made.Seed != j.Seed || made.Ending().Kind != run.Completed || r.System.Made == nil ||
-		!made.Varied.Equal(j.Scenario.Varied) {
+		!made.Varied.Equal(j.Scenario.Varied) || !made.Known.Equal(j.Scenario.Known) {
 		return false
 	}
 	_, unjudged := checker.ReadVerdicts(j.Folder)
@@ -136,6 +137,9 @@ func (r Runner) conclude(ctx context.Context, j scenarios.Job, err error) Result
 	result := Judge(ctx, j, err)
 	if result.Run.Scenario != "" && len(j.Omitted) > 0 { // otherwise the folder may be somebody else's
 		result.Err = errors.Join(result.Err, j.Folder.WriteOmissions(run.OmittedFile, j.Omitted))
+	}
+	if r.System != nil && brief.Explainable(result.Run, result.Verdicts) && r.System.Edited(ctx) {
+		result.Err = errors.Join(result.Err, brief.RecordEdits(j.Folder, system.LastCommit))
 	}
 	if r.Verify && result.Err == nil {
 		result.Err = r.verify(ctx, result)

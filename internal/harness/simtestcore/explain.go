@@ -22,7 +22,8 @@ type Explainer struct {
 	Failed Result
 	// Execute runs a case, and calls the experiment's methods as it does.
 	Execute func(Case, *Experiment, Recording) (Result, Response)
-	// Packages selects the code whose lines are ranked.
+	// Guess ranks the lines of Packages.
+	Guess    bool
 	Packages coverage.Packages
 	// Test is the test's name. Seeds is the command that runs the test with all its seeds.
 	Test, Seeds string
@@ -38,7 +39,7 @@ type Explainer struct {
 func (e *Explainer) Explain(ctx context.Context, budget time.Duration) (*explanation.Explanation, Result, error) {
 	e.probed = map[string]sim.Program{}
 	e.observe(e.Failed.Case(), &Experiment{explainer: e}) // adding probes is a build, and so outside the budget
-	result, err := diagnose.Explain(ctx, e, diagnose.Options{Code: &e.code, Budget: budget})
+	result, err := diagnose.Explain(ctx, e, diagnose.Options{Code: &e.code, Budget: budget, Unranked: !e.Guess})
 	if err != nil {
 		return nil, Result{}, err
 	}
@@ -127,6 +128,9 @@ func (x *Experiment) Advance(now time.Duration) {
 // Probe returns the program to boot in place of p.
 func (x *Experiment) Probe(ctx context.Context, p sim.Program) sim.Program {
 	e := x.explainer
+	if !e.Guess {
+		return p
+	}
 	if _, known := e.probed[p.SHA256]; !known {
 		probed, err := e.Packages.Probe(ctx, p)
 		if err != nil {

@@ -79,10 +79,12 @@ type Recording struct {
 	ViewAt *time.Duration
 	// CaptureUntil, if not 0, is the end of Response.Capture.
 	CaptureUntil time.Duration
-	// ExplainFor, if not 0, is the CPU time for Response.Explanation, which ranks the code in Packages. The new run
+	// ExplainFor, if not 0, is the CPU time for Response.Explanation, which can rank the code in Packages. The new run
 	// folder then holds the reduced run.
 	ExplainFor time.Duration
-	Packages   coverage.Packages
+	// Guess asks for that ranking.
+	Guess    bool
+	Packages coverage.Packages
 }
 
 // Request asks a test to repeat a run.

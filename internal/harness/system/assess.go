@@ -10,7 +10,8 @@ import (
 
 // assess returns what a tuning does to the system.
 func (s Spec) assess(tuning registries.Tuning) (registries.Effect, error) {
-	if registry, _ := s.Driver(); registry != nil {
+	if registry, version := s.Driver(); registry != nil {
+		tuning.Version = version
 		return registries.Assess(registry, tuning)
 	}
 	if s.Node == "" {

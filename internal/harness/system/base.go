@@ -12,8 +12,6 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/mod/semver"
-
 	"muster/internal/harness/programs"
 	"muster/internal/harness/systemfile"
 	"muster/internal/host/progress"
@@ -39,7 +37,7 @@ type Base struct {
 
 // Base finds the base of a resolved spec. It builds nothing. For a registry, against is a version. For a node, it is a
 // git revision, a folder, or anything else that --node accepts; for PACKAGE@VERSION also a version. The same goes
-// for the server of a system file, whose base may also be another such file.
+// for the server of a system file, whose base may also be another such file, and for the checkout of a registry.
 func (s Spec) Base(ctx context.Context, against string) (b Base, err error) {
 	b = Base{Name: against, Argument: against, Spec: s}
 	b.Spec.Defects = nil
@@ -48,6 +46,8 @@ func (s Spec) Base(ctx context.Context, against string) (b Base, err error) {
 		err = errors.New("must name a git revision, a folder or a version")
 	case s.Finding != "":
 		err = errors.New("cannot be combined with --hunt; muster find --release tries another version")
+	case s.Checkout() != "":
+		err = b.findInCheckout(ctx, s.Checkout())
 	case s.Registry != "":
 		err = b.findVersion(ctx)
 	case s.Node != "":
@@ -67,7 +67,7 @@ func (s Spec) Base(ctx context.Context, against string) (b Base, err error) {
 	if err != nil {
 		return b, fmt.Errorf("--against: %w", err)
 	}
-	if s.Node != "" || s.file != nil {
+	if s.ThirdParty() {
 		b.Notes = append(b.Notes, environmentNotes()...)
 	}
 	return b, nil
@@ -108,7 +108,7 @@ func (b *Base) findInFile(ctx context.Context, file *systemfile.File) (string, e
 	against, local := b.Argument, file.Version() == systemfile.Local
 	_, version, _ := strings.Cut(against, "@")
 	if !local && strings.Contains(against, ".") &&
-		semver.IsValid("v"+strings.TrimPrefix(cmp.Or(version, against), "v")) {
+		isVersion(cmp.Or(version, against)) {
 		return against, nil
 	}
 	earlier, found, err := b.earlierFile(ctx, file)

@@ -42,6 +42,7 @@ type Module struct {
 	Package string `json:"package"`
 	Name    string `json:"name"`
 	SHA256  string `json:"sha256"`
+	Shims   string `json:"shims,omitempty"`
 }
 
 // Bundle returns the description of a simulated system, and the content of its modules by hash.
@@ -64,7 +65,9 @@ func (s *System) Bundle() (Bundle, map[string][]byte, error) {
 			return Bundle{}, nil, err
 		}
 	}
-	module := func(pack string, built guest.Program) Module { return Module{pack, built.Name, built.SHA256} }
+	module := func(pack string, built guest.Program) Module {
+		return Module{pack, built.Name, built.SHA256, built.Shims}
+	}
 	return Bundle{
 		Node: module(s.Spec.Node, s.modules.node), Next: module(s.Spec.Next, s.modules.next), Tags: s.Spec.tagList(),
 		Registry: s.Spec.Registry, Finding: s.Spec.Finding, Release: s.Spec.Release, Preempting: s.Spec.Preempting,
@@ -134,6 +137,6 @@ func (m Module) save(ctx context.Context, from Source, folder string) (guest.Pro
 		return guest.Program{}, err
 	}
 	path := filepath.Join(folder, runs.Word(m.SHA256)+".wasm")
-	saved := guest.Program{Name: m.Name, Path: path, SHA256: m.SHA256, Size: int64(len(content))}
+	saved := guest.Program{Name: m.Name, Path: path, SHA256: m.SHA256, Size: int64(len(content)), Shims: m.Shims}
 	return saved, renameio.WriteFile(path, content, 0o666)
 }

@@ -58,19 +58,22 @@ func (s Spec) fileConflict() error {
 // File returns the system file of a resolved spec, or nil.
 func (s Spec) File() *systemfile.File { return s.file }
 
-// version returns another version of a resolved spec's registry. For a built-in one, text is a version. For a system
-// file it is another such file, a package that replaces the server, or a version of a released server.
+// version returns another version of a resolved spec's registry. For a built-in one, text is a version or a folder. For
+// a system file it is another such file, a package that replaces the server, or a version of a released server.
 func (s Spec) version(text string) (Spec, error) {
 	other := Spec{Variant: s.Variant, Preempting: s.Preempting, Live: s.Live, Loopback: s.Loopback}
 	name, _, _ := strings.Cut(s.Registry, "@")
 	number := strings.TrimPrefix(strings.TrimPrefix(text, name+"@"), "v")
-	isVersion := number != "" && number[0] >= '0' && number[0] <= '9'
+	numeric := number != "" && number[0] >= '0' && number[0] <= '9'
 	_, statErr := os.Stat(text)
 	switch {
 	case s.file == nil && strings.HasPrefix(text, name+"@"):
 		other.Registry = text
-	case s.file == nil && !isVersion:
-		return s, fmt.Errorf("must be a version of %s, got %q; muster registries compares different registries",
+	case s.file == nil && (statErr == nil || filepath.IsAbs(text) || strings.HasPrefix(text, ".")):
+		other.Registry = name + "@" + text
+	case s.file == nil && !numeric:
+		return s, fmt.Errorf("must be a version of %s, got %q; to compare revisions, name a checkout as %[1]s@FOLDER; "+
+			"muster registries compares different registries",
 			name, text)
 	case s.file == nil:
 		other.Registry = name + "@" + number
@@ -79,7 +82,7 @@ func (s Spec) version(text string) (Spec, error) {
 	default:
 		other.System, other.Node = s.System, programs.Absolute(text)
 		pack, _, released := strings.Cut(s.file.Server, "@")
-		if released && !filepath.IsAbs(pack) && isVersion && statErr != nil {
+		if released && !filepath.IsAbs(pack) && numeric && statErr != nil {
 			other.Node = pack + "@v" + number
 		}
 	}
@@ -126,6 +129,9 @@ func (s Spec) inAdapter(err error) error {
 // Sources returns the files and folders on which the runs of a system file depend, like programs.Sources.
 func (s Spec) Sources(ctx context.Context) ([]string, error) {
 	all, err := programs.Sources(ctx, s.file.Server, s.file.Tags...)
+	if s.file.Known != "" {
+		all = append(all, s.file.Known)
+	}
 	if all = append(all, s.file.Sources()...); err != nil || s.file.Adapter == "" {
 		return all, err
 	}

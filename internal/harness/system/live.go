@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"sync/atomic"
 
+	"muster/internal/base/checkout"
 	"muster/internal/harness/programs"
 	"muster/internal/harness/target"
 	"muster/internal/host/progress"
@@ -61,7 +62,9 @@ func openLive(ctx context.Context, spec Spec, upgrades bool, log io.Writer) (*Sy
 	default:
 		system.NewStage = func(simulated.Options) scenarios.Stage { return live.New(options) }
 		system.Made = func(_ context.Context, r run.Run, j scenarios.Job, _ simulated.Options) bool {
-			return options.Programs.Made(r) && (spec.file == nil || spec.ranAsWritten(r, j))
+			mayHaveChanged := spec.Checkout() != "" || spec.next != nil && spec.next.Checkout() != ""
+			return !mayHaveChanged && options.Programs.Made(r) &&
+				(spec.file == nil || spec.ranAsWritten(r, j))
 		}
 	}
 	return system, nil
@@ -171,10 +174,14 @@ func (s Spec) ranAsWritten(r run.Run, j scenarios.Job) bool {
 // Fetch downloads or builds a registry's server for this host, unless it is cached.
 func Fetch(ctx context.Context, registry registries.Registry, version string, log io.Writer) (*live.Release, error) {
 	release := &live.Release{Registry: registry, Version: version}
+	verb := "fetching"
+	if checkout.Is(version) {
+		verb = "building"
+	}
 	var step atomic.Value
 	step.Store("")
 	defer progress.IfSlow(log,
-		fmt.Sprintf("fetching %s; the first time takes %s …", release, registry.Facts().Fetching),
+		fmt.Sprintf("%s %s; the first time takes %s …", verb, release, registry.Facts().Fetching),
 		func() string { return step.Load().(string) })()
 	var err error
 	release.Fetched, err = fetch.Registry(ctx, registry, version, func(now string) { step.Store(now) })

@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"reflect"
 	"slices"
+	"strings"
 	"time"
 
 	"muster/checker"
@@ -42,6 +44,9 @@ func omitted(before, after scenarios.Scenario, why reasons) (all []run.Omission)
 		}
 	}
 	lost := lostFields(before, after)
+	for _, field := range lostVariety(before.Load.Variety, after.Load.Variety) {
+		all = append(all, run.Omission{Kind: run.NotApplied, What: field, Why: cmp.Or(why[fieldVariety], why[""])})
+	}
 	for _, field := range slices.Sorted(maps.Keys(lost)) {
 		if lost[field] {
 			add(run.NotApplied, field)
@@ -68,7 +73,6 @@ func lostFields(before, after scenarios.Scenario) map[string]bool {
 		fieldPersistent:  after.Load.PersistentClients < before.Load.PersistentClients,
 		fieldReadModes:   after.Load.PersistentClients > 0 && readsLinearizably(before) && !readsLinearizably(after),
 		fieldHeartbeats:  before.Load.EphemeralClients > 0 && after.Load.BeatInterval != before.Load.BeatInterval,
-		fieldVariety:     after.Load.Variety != before.Load.Variety,
 		fieldSubscribers: after.Load.Subscribers < before.Load.Subscribers,
 		fieldRoles:       aimsAtRoles(before) && !aimsAtRoles(after) && len(after.Plan) == len(before.Plan),
 		// The catalog's bounds describe muster's node, and are meant to be replaced by the system's bounds.
@@ -82,6 +86,18 @@ func lostFields(before, after scenarios.Scenario) map[string]bool {
 		"cluster.zones":      len(is.Zones) < len(was.Zones),
 		"cluster.spares":     is.Spares < was.Spares,
 	}
+}
+
+// lostVariety returns the fields of a variety that were set and no longer are.
+func lostVariety(before, after model.Variety) (fields []string) {
+	was, is := reflect.ValueOf(before), reflect.ValueOf(after)
+	for i := range was.NumField() {
+		if !was.Field(i).IsZero() && is.Field(i).IsZero() {
+			name, _, _ := strings.Cut(was.Type().Field(i).Tag.Get("json"), ",")
+			fields = append(fields, fieldVariety+"."+strings.TrimSuffix(name, "_ns"))
+		}
+	}
+	return fields
 }
 
 func readsLinearizably(s scenarios.Scenario) bool {
@@ -130,13 +146,14 @@ func Unpromised(facts registries.Facts) string {
 // registryReasons explains what foreign.Fit leaves out.
 func registryReasons(facts registries.Facts) reasons {
 	why := reasons{
-		"":               Unpromised(facts),
-		fieldPersistent:  facts.Name + " stores no data, so these clients register ephemeral instances",
-		fieldReadModes:   facts.Name + " offers no linearizable reads",
-		fieldHeartbeats:  fmt.Sprintf("the clients of %s renew every %v", facts.Name, facts.Promises.Renewal),
-		fieldVariety:     "it needs muster's own node",
-		fieldSubscribers: facts.Name + " promises no pushes",
-		fieldRoles:       facts.Name + " has no leader, so any node takes their place",
+		"":                  Unpromised(facts),
+		fieldPersistent:     facts.Name + " stores no data, so these clients register ephemeral instances",
+		fieldReadModes:      facts.Name + " offers no linearizable reads",
+		fieldHeartbeats:     fmt.Sprintf("the clients of %s renew every %v", facts.Name, facts.Promises.Renewal),
+		fieldVariety:        "the clients of " + facts.Name + " do not offer it",
+		"cluster.arguments": "they are flags of muster's own node",
+		fieldSubscribers:    facts.Name + " promises no pushes",
+		fieldRoles:          facts.Name + " has no leader, so any node takes their place",
 	}
 	if !facts.Promises.Persistent {
 		why[string(checker.Durable)] = facts.Name + " stores no data"

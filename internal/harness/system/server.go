@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 
+	"muster/internal/base/checkout"
 	"muster/internal/harness/programs"
 	"muster/internal/host/progress"
 	"muster/internal/stage/clients"
@@ -73,7 +74,7 @@ func (s Spec) buildServer(ctx context.Context, cache string, log io.Writer) (gue
 	}
 	registry, version := s.Driver()
 	facts := registry.Facts()
-	released := release.Release{Name: facts.Name, Module: facts.Guest.Module, Version: "v" + version}
+	released := release.Release{Name: facts.Name, Module: facts.Guest.Module, Version: checkout.Tag(version)}
 	return release.Build(ctx, released, cache, log)
 }
 

@@ -20,7 +20,7 @@ type modules struct{ node, next, server, clients guest.Program }
 func Simulated(spec Spec, built *simulated.Programs) *System {
 	server, clients := built.ServerModules()
 	return &System{
-		Spec: spec, Programs: built, modules: modules{server: server, clients: clients},
+		Spec: spec, Programs: built, modules: modules{server: server, clients: clients}, edits: new(edits),
 		NewStage: func(options simulated.Options) scenarios.Stage { return simulated.New(built, options) },
 		Made: func(ctx context.Context, r run.Run, j scenarios.Job, options simulated.Options) bool {
 			return built.Repeats(ctx, r, j.Scenario, options)

@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"muster/findings"
+	"muster/internal/base/checkout"
 	"muster/internal/harness/programs"
 	"muster/internal/harness/runs"
 	"muster/internal/harness/systemfile"
@@ -33,7 +34,7 @@ type Spec struct {
 	Node, Next string
 	// Tags are the build tags of Node and Next, from programs.ParseTags.
 	Tags []string
-	// Registry is NAME or NAME@VERSION of a third-party registry.
+	// Registry is NAME, NAME@VERSION or NAME@FOLDER of a third-party registry.
 	Registry string
 	// System is the path of a system file. Node replaces its server. Resolve moves Node into the file, and sets
 	// Registry.
@@ -44,6 +45,9 @@ type Spec struct {
 	Fixed            bool
 	// Preempting says which runs of a search or a hunt have preemption.
 	Preempting scenarios.Preempting
+
+	// Known holds the accepted failures. Resolve reads them from its File, and adds those of a system file.
+	Known run.Known
 
 	// Live selects real processes. Loopback keeps them out of network namespaces.
 	Live, Loopback bool
@@ -62,10 +66,18 @@ type Spec struct {
 	next *Spec
 	// tried is set if the system has run before, and so needs no first check.
 	tried bool
+	// knownRead is set once Known has its failures.
+	knownRead bool
 }
 
 // Of returns the system of a simulated run. The variant is part of the run's scenario, and is left zero.
 func Of(r run.Run) Spec {
+	s := programsOf(r)
+	s.Known, s.knownRead = r.Known, true
+	return s
+}
+
+func programsOf(r run.Run) Spec {
 	if finding, build, ok := findings.Of(r); ok {
 		return OfFinding(finding, build)
 	}
@@ -105,6 +117,15 @@ func OfFinding(finding findings.Finding, build findings.Build) Spec {
 // Resolve returns the spec with full versions and absolute paths, so that a system has one name however it was written.
 // It returns an error, with the reason, for a combination that cannot work. It builds nothing.
 func (s Spec) Resolve() (Spec, error) {
+	resolved, err := s.resolvePrograms()
+	resolved.Known, resolved.knownRead = s.Known, true
+	if err == nil && !s.knownRead {
+		resolved.Known.Failures, err = resolved.readKnown()
+	}
+	return resolved, err
+}
+
+func (s Spec) resolvePrograms() (Spec, error) {
 	if err := cmp.Or(s.Variant.check(), s.imitationConflict(), s.conflict()); err != nil {
 		return s, err
 	}
@@ -165,6 +186,10 @@ func (s Spec) resolveFinding() (Spec, error) {
 		return s, fmt.Errorf("--fixed: no fix is known for %s; use --release to try a version", finding.Name)
 	case s.Fixed:
 		build = finding.Mended
+	case checkout.Meant(version) && !isVersion(version):
+		if build, err = inCheckout(finding, version); err != nil {
+			return s, err
+		}
 	case strings.Contains(version, ".") && !strings.HasPrefix(version, "v"):
 		build = finding.Release("v" + version)
 	case version != "":
@@ -186,8 +211,9 @@ func (s Spec) resolveRegistry() (Spec, error) {
 	facts := registry.Facts()
 	switch {
 	case !s.Live && facts.Guest == nil:
-		return s, fmt.Errorf("%s cannot run on simulated machines; use muster live --registry %[1]s, or choose one of %s",
-			s.Registry, strings.Join(SimulatedRegistries(), ", "))
+		return s,
+			fmt.Errorf("%s cannot run on simulated machines; use muster live --registry %[1]s, or choose one of %s",
+				s.Registry, strings.Join(SimulatedRegistries(), ", "))
 	case facts.Own && s.Protocol != "" && !s.Live:
 		return s, fmt.Errorf("--protocol selects one of Nacos's protocols, but %s has its own", facts.Name)
 	case len(s.Target) > 0 && !facts.Own:
@@ -222,6 +248,10 @@ func SimulatedRegistries() (names []string) {
 func (s Spec) Driver() (registries.Registry, string) {
 	if s.file != nil {
 		return s.file, s.file.Version()
+	}
+	if name, folder, _ := strings.Cut(s.Registry, "@"); checkout.Is(folder) { // a sweep's worker lacks the folder
+		registry, _, _ := known.Find(name)
+		return registry, folder
 	}
 	registry, version, _ := known.Find(s.Registry)
 	return registry, version
@@ -279,6 +309,10 @@ func (s Spec) Slug() string {
 	if s.file != nil && s.System != "" { // two files may have the same name
 		s.Registry = fmt.Sprintf("%s-%.3x", s.file.Name, sha256.Sum256([]byte(s.System+"\n"+s.file.Server)))
 	}
+	if folder := s.Checkout(); folder != "" {
+		s.Registry = strings.Replace(s.Registry, folder, checkout.Word(folder), 1)
+		s.Release = strings.Replace(s.Release, folder, checkout.Word(folder), 1)
+	}
 	words := []string{
 		word(s.Live, "live"), runs.Word(s.Registry), s.Protocol, s.Profile, word(s.AsNacos, "as-nacos"),
 		s.defectsWord(), packageWord("node", s.Node), packageWord("next", s.Next), word(s.Fixed, "mended"),
@@ -310,6 +344,7 @@ func (s Spec) Job(out string, scenario scenarios.Scenario, seed uint64) scenario
 		}
 		scenario = finding.On(build, seed)
 	}
+	scenario.Known = s.KnownFor(scenario)
 	folder := runs.Folder(out, seed, name, s.Slug(), runs.VariationWord(scenario.Varied))
 	return scenarios.Job{Scenario: scenario, Seed: seed, Folder: folder}
 }

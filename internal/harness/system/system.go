@@ -29,6 +29,8 @@ type System struct {
 	modules modules
 	// workload is the path of the clients' program, for a live system.
 	workload string
+	// edits caches the result of Edited. It is nil for a live system.
+	edits *edits
 }
 
 // Omitted returns what Prepare has removed from a scenario.

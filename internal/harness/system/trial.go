@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"muster/internal/base/visible"
+	"muster/internal/base/words"
 	"muster/internal/host/progress"
 	"muster/model/run"
 	"muster/scenarios"
@@ -121,7 +122,7 @@ func excerpt(lines []run.LogLine) string {
 	const maxLines = 8
 	var text strings.Builder
 	for _, line := range lines[:min(len(lines), maxLines)] {
-		fmt.Fprintf(&text, "\n    %.200s", line.Text)
+		fmt.Fprintf(&text, "\n    %s", words.Elided(line.Text, 200))
 	}
 	return text.String()
 }

@@ -12,7 +12,9 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/internal/results/knownfile"
 	"muster/model/document"
+	"muster/model/run"
 	"muster/registries"
 )
 
@@ -34,6 +36,7 @@ type Settings struct {
 	Promises      Promises            `json:"promises"`
 	Tolerances    []checker.Tolerance `json:"tolerances"`
 	Ranges        []registries.Range  `json:"ranges"`
+	Known         string              `json:"known,omitempty"`
 }
 
 // Log holds regular expressions for the lines in which a node announces its role.
@@ -49,6 +52,8 @@ type File struct {
 	Path string
 	// Templates holds the text of each of Files, by its path on the node.
 	Templates map[string]string
+	// KnownFailures is the content of the file that Known names.
+	KnownFailures []run.KnownFailure `json:"-"`
 	// Node is set if Server comes from --node.
 	Node bool
 	// Live is set if the nodes are real processes.
@@ -98,6 +103,13 @@ func (f *File) decode(d *document.Document, node string) error {
 	}
 	if f.Adapter != "" {
 		f.Adapter = f.beside(f.Adapter)
+	}
+	if f.Known != "" {
+		f.Known = f.beside(f.Known)
+		var err error
+		if f.KnownFailures, err = knownfile.Read(f.Known); err != nil {
+			d.Errorf("known", "%w", err)
+		}
 	}
 	f.check(d)
 	return d.Err()

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"muster/checker"
+	"muster/internal/base/verdict"
 	"muster/model/run"
 )
 
@@ -80,13 +81,14 @@ func Worse(a, b int) int {
 }
 
 // ForRun returns the exit code for a run and its verdicts. A run that ended early or was not judged never earns OK,
-// unless its scenario expects a server to exit.
+// unless its scenario expects a server to exit, or that exit is a known failure.
 func ForRun(r run.Run, judged bool, verdicts []checker.Verdict) int {
 	expectedExit := slices.ContainsFunc(verdicts, func(v checker.Verdict) bool {
 		return v.Property == checker.Running && v.Outcome == checker.Violated && v.Expected == checker.Violated
 	})
 	code := OK
-	if !judged || r.Ending().Kind != run.Completed && !expectedExit {
+	endedWell := r.Ending().Kind == run.Completed || expectedExit || verdict.EndedByKnown(r, verdicts)
+	if !judged || !endedWell {
 		code = Failed
 	}
 	for _, v := range verdicts {

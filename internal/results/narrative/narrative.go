@@ -125,8 +125,8 @@ func Lines(sentences []checker.Sentence) (lines []string) {
 	return lines
 }
 
-// width is that of a terminal, in columns.
-const width = 120
+// Width is that of a terminal, in columns.
+const Width = 120
 
 // Indent precedes the lines below a heading.
 const Indent = "    "
@@ -140,7 +140,7 @@ func Section(heading string, texts ...string) []string {
 	}
 	for _, one := range texts {
 		prefix := first
-		for _, line := range Wrapped(one, width-len(first)) {
+		for _, line := range Wrapped(one, Width-len(first)) {
 			lines, prefix = append(lines, prefix+line), others
 		}
 	}
@@ -150,11 +150,17 @@ func Section(heading string, texts ...string) []string {
 // word matches a word, or a number of seconds with its unit.
 var word = regexp.MustCompile(`\S*\d s\b\S*|\S+`)
 
-// Wrapped breaks text into lines of at most the given number of characters. A longer word gets a line of its own.
+// Wrapped breaks text into lines of at most the given number of characters. A longer word is broken too.
 // Newlines become spaces, and other control characters are escaped, so that they count with their visible width.
 func Wrapped(text string, width int) []string {
 	lines := []string{""}
 	for _, w := range word.FindAllString(visible.Text(text), -1) {
+		for runes := []rune(w); len(runes) > width; w = string(runes) {
+			if lines[len(lines)-1] == "" {
+				lines = lines[:len(lines)-1]
+			}
+			lines, runes = append(lines, string(runes[:width]), ""), runes[width:]
+		}
 		switch last := &lines[len(lines)-1]; {
 		case *last == "":
 			*last = w

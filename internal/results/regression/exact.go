@@ -15,6 +15,8 @@ type Exact struct {
 	Forbidden bool
 	// Reached counts the changed lines that ran, of all Lines whose execution can be measured.
 	Reached, Lines int
+	// Unmeasured counts the other changed lines.
+	Unmeasured int
 }
 
 // Difference is the smallest example of a kind of difference.
@@ -26,8 +28,13 @@ type Difference struct {
 	Repeat string
 }
 
-// Same reports whether most pairs were compared exactly, and no client saw a difference in them.
-func (e Exact) Same() bool { return e.Identical > e.Rescheduled && e.Unequal+len(e.Differences) == 0 }
+// Untested reports whether none of the changed lines is known to have run, and nothing has shown their effect.
+func (e Exact) Untested() bool { return e.Lines > 0 && e.Reached == 0 && len(e.Differences) == 0 }
+
+// Same reports whether the change was tested, most pairs were compared exactly, and no client saw a difference in them.
+func (e Exact) Same() bool {
+	return !e.Untested() && e.Identical > e.Rescheduled && e.Unequal+len(e.Differences) == 0
+}
 
 // Fails reports whether there is a difference although that is forbidden.
 func (e Exact) Fails() bool { return e.Forbidden && len(e.Differences) > 0 }

@@ -9,6 +9,8 @@ import (
 	"unicode"
 
 	"muster/checker"
+	"muster/internal/base/verdict"
+	"muster/internal/base/words"
 	"muster/model/run"
 )
 
@@ -39,7 +41,7 @@ func Of(v checker.Verdict) Signature {
 	case v.Cause == "":
 		return OfText(v)
 	case v.Cause == checker.CauseExited && v.Subject != "":
-		kind += ": " + normalize(v.Subject)
+		kind += ": " + words.Generalized(v.Subject)
 	case v.Subject != "":
 		kind += ": " + v.Subject
 	}
@@ -56,14 +58,14 @@ func OfText(v checker.Verdict) Signature {
 	kind := v.Wording
 	if v.Property == checker.Running || !strings.ContainsFunc(kind, unicode.IsLetter) {
 		_, text := FirstEvidence(run.Run{}, v)
-		kind = normalize(text)
+		kind = words.Generalized(text)
 	}
 	return Signature{Property: v.Property, Outcome: v.Outcome, Kind: kind}
 }
 
 // OfEarlyEnd returns the signature of a run that ended early or was never judged.
 func OfEarlyEnd(r run.Run) Signature {
-	return Signature{Outcome: checker.Undecided, Kind: normalize(r.Interrupted)}
+	return Signature{Outcome: checker.Undecided, Kind: words.Generalized(r.Interrupted)}
 }
 
 // Failure is one occurrence of a signature.
@@ -80,9 +82,9 @@ type Failure struct {
 // Verdicts that are undecided only because the run ended early are left out.
 func Failures(r run.Run, judged bool, verdicts []checker.Verdict) []Failure {
 	early := r.Ending().Kind != run.Completed
-	// A server's exit is either a failure of its own, or what the scenario expects.
-	explained := slices.ContainsFunc(verdicts, func(v checker.Verdict) bool {
-		return v.Property == checker.Running && v.Outcome == checker.Violated
+	// A server's exit is either a failure of its own, known, or what the scenario expects.
+	explained := verdict.EndedByKnown(r, verdicts) || slices.ContainsFunc(verdicts, func(v checker.Verdict) bool {
+		return v.Property == checker.Running && v.Outcome == checker.Violated && !v.Known
 	})
 	var failures []Failure
 	for _, v := range verdicts {
@@ -114,27 +116,8 @@ func Label(line run.LogLine) string {
 	if event, ok := run.ParseNodeEvent("", line); ok {
 		text = event.Name + " " + event.Text("state") + " " + event.Text("change")
 	}
-	words := slices.DeleteFunc(strings.Fields(text), func(word string) bool {
+	plain := slices.DeleteFunc(strings.Fields(text), func(word string) bool {
 		return strings.ContainsFunc(word, unicode.IsDigit)
 	})
-	return strings.ToValidUTF8(strings.Join(words[:min(len(words), maxWords)], " "), "?")
-}
-
-// normalize replaces every sequence of words that contain a digit or a slash with an ellipsis. Double quotes separate
-// words too, so that a JSON log line keeps its message. The name of a function, which ends in (), stays.
-func normalize(text string) string {
-	var kind []string
-	for word := range strings.FieldsSeq(strings.ReplaceAll(text, `"`, " ")) {
-		bare := strings.TrimRight(word, ",;:.)")
-		varies := strings.ContainsFunc(bare, unicode.IsDigit) || strings.Contains(bare, "/")
-		if varies && !strings.HasSuffix(word, "()") {
-			word = "…" + word[len(bare):]
-		}
-		if n := len(kind); n > 0 && strings.HasPrefix(word, "…") && strings.HasPrefix(kind[n-1], "…") {
-			kind[n-1] = word
-			continue
-		}
-		kind = append(kind, word)
-	}
-	return strings.Join(kind, " ")
+	return strings.ToValidUTF8(strings.Join(plain[:min(len(plain), maxWords)], " "), "?")
 }

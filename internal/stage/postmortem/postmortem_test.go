@@ -52,3 +52,14 @@ func TestPanicSite(t *testing.T) {
 		require.Equal(t, want, PanicSite(strings.Split(output, "\n")), output)
 	}
 }
+
+func TestCause(t *testing.T) {
+	for want, output := range map[string][]string{
+		"bye":                 {"bye"},
+		"[ERROR] no snapshot": {"[ERROR] no snapshot", "[INFO] Exit code: 1"},
+		"no such file":        {"[ERROR] earlier", "no such file"},
+		"level=INFO stopped":  {"level=INFO started", "level=INFO stopped"},
+	} {
+		require.Equal(t, want, Cause(output))
+	}
+}

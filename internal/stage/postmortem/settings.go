@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"muster/internal/base/words"
 )
 
 // complains matches the words of an error message.
@@ -15,13 +17,13 @@ var complains = regexp.MustCompile(
 // RefusedSettings returns the error for a node that has exited while it started with an operator's arguments, in any
 // form. It quotes the line of the output that is most likely to say why.
 func RefusedSettings(node string, arguments, output []string) error {
-	var words []string
+	var given []string
 	for _, argument := range arguments {
 		name, _, _ := strings.Cut(strings.TrimPrefix(argument, "-D"), "=")
-		words = append(words, strings.FieldsFunc(strings.TrimLeft(name, "-"), func(r rune) bool { return r == '.' })...)
+		given = append(given, strings.FieldsFunc(strings.TrimLeft(name, "-"), func(r rune) bool { return r == '.' })...)
 	}
 	names := func(line string) bool {
-		return slices.ContainsFunc(words, func(w string) bool { return len(w) > 3 && strings.Contains(line, w) })
+		return slices.ContainsFunc(given, func(w string) bool { return len(w) > 3 && strings.Contains(line, w) })
 	}
 	reason, best := "it printed nothing", 0
 	for _, line := range output {
@@ -42,5 +44,6 @@ func RefusedSettings(node string, arguments, output []string) error {
 	if json.Unmarshal([]byte(reason), &structured) == nil && structured.Error != "" {
 		reason = structured.Error
 	}
-	return fmt.Errorf("%s does not start with these cluster.settings and cluster.arguments: %.500s", node, reason)
+	return fmt.Errorf("%s does not start with these cluster.settings and cluster.arguments: %s", node,
+		words.Elided(reason, 500))
 }

@@ -34,7 +34,7 @@ func (s soak) explored(ctx context.Context, node *system.System) (*tally, error)
 	return t, each(ctx, s.jobs, (s.runs+s.perSearch-1)/s.perSearch, func(ctx context.Context, i int) error {
 		w := &witness{soak: s, tally: t, seed: s.seed*searchSeeds + uint64(i)}
 		w.wanted = min(s.perSearch, s.runs-i*s.perSearch)
-		return w.search(ctx, probed)
+		return w.search(ctx, probed, node.Spec.Known)
 	})
 }
 
@@ -50,14 +50,14 @@ type witness struct {
 	judged, wanted int
 }
 
-func (w *witness) search(ctx context.Context, programs *simulated.Programs) error {
+func (w *witness) search(ctx context.Context, programs *simulated.Programs, known run.Known) error {
 	folder := filepath.Join(w.soak.out, fmt.Sprintf("search-%d", w.seed))
 	w.scratch = filepath.Join(folder, "round")
 	if err := cmp.Or(os.RemoveAll(folder), os.MkdirAll(filepath.Join(w.soak.out, "explored"), 0o755)); err != nil {
 		return err
 	}
 	defer os.RemoveAll(folder)
-	search, err := explore.OpenContext(ctx, folder, programs, explore.Options{Seed: w.seed})
+	search, err := explore.OpenContext(ctx, folder, programs, explore.Options{Seed: w.seed, Known: known})
 	if err != nil {
 		return err
 	}

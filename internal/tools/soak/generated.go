@@ -51,6 +51,7 @@ func simulate(ctx context.Context, node *system.System, file string, folder run.
 	if err != nil {
 		return runner.Result{}, err
 	}
+	scenario.Known = node.Spec.Known
 	r := runner.Runner{System: node, Options: simulated.Options{Trace: trace.None}}
 	result := r.One(ctx, scenarios.Job{Scenario: scenario, Seed: *scenario.Seed, Folder: folder})
 	return result, cmp.Or(ctx.Err(), runner.DiskFull(result.Err))

@@ -15,6 +15,8 @@ import (
 	"muster/checker"
 	"muster/internal/harness/runner"
 	"muster/internal/harness/system"
+	"muster/internal/results/exit"
+	"muster/internal/results/knownfile"
 	"muster/internal/testing/slow"
 	"muster/model/run"
 	"muster/scenarios/explore"
@@ -138,5 +140,18 @@ func TestTotalsDecideTheResult(t *testing.T) {
 		explored = newTally(io.Discard)
 		explored.add("run", result)
 		assert.Contains(t, failure(newTally(io.Discard), explored), "failed")
+	}
+}
+
+// Once a bug is fixed, remove its entry, and move its scenario to the former alarms.
+func TestEachKnownFailureHasAReproducer(t *testing.T) {
+	slow.Test(t, "it simulates long scenarios")
+	node, err := soak{known: "testdata/known/known.yaml", log: t.Output()}.openNode(t.Context())
+	require.NoError(t, err)
+	for _, f := range node.Spec.Known.Failures {
+		result, err := simulate(t.Context(), node, "testdata/known/"+f.Name+".yaml", run.Folder(t.TempDir()))
+		require.NoError(t, err)
+		assert.Equal(t, exit.OK, result.ExitCode(), f.Name)
+		assert.Contains(t, knownfile.Count(result.Verdicts), f.Name)
 	}
 }

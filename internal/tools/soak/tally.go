@@ -9,7 +9,9 @@ import (
 	"sync"
 
 	"muster/checker"
+	"muster/internal/base/verdict"
 	"muster/internal/harness/runner"
+	"muster/internal/results/knownfile"
 	"muster/model/run"
 )
 
@@ -42,6 +44,7 @@ type tally struct {
 	explored bool
 	runs     [violated + 1]int
 	findings map[finding]int
+	known    knownfile.Tally
 	// constrained and checks sum up the coverage of no-loss.
 	constrained, checks int
 }
@@ -64,12 +67,12 @@ func (t *tally) add(name string, result runner.Result) (worst class) {
 		note(broken, "error", result.Err.Error())
 	case ending == run.InjectionFailed && t.explored:
 		note(undecided, string(ending), result.Run.Interrupted)
-	case ending != run.Completed:
+	case ending != run.Completed && !verdict.EndedByKnown(result.Run, result.Verdicts):
 		note(broken, string(ending), result.Run.Interrupted)
 	}
 	for _, v := range result.Verdicts {
 		switch what := fmt.Sprintf("%s (%s)", v.Property, v.Cause); {
-		case v.Outcome == checker.Violated:
+		case v.Outcome == checker.Violated && !v.Known:
 			note(violated, what, v.Reason)
 		case v.Outcome == checker.Undecided && !v.AsExpected():
 			note(undecided, what, v.Reason)
@@ -79,6 +82,7 @@ func (t *tally) add(name string, result runner.Result) (worst class) {
 		}
 	}
 	t.runs[worst]++
+	t.known.Add(result.Run.Known, knownfile.Count(result.Verdicts))
 	return worst
 }
 
@@ -99,6 +103,9 @@ func (t *tally) print(w io.Writer, campaign string) {
 		return cmp.Or(cmp.Compare(b.class, a.class), t.findings[b]-t.findings[a], cmp.Compare(a.what, b.what))
 	}) {
 		fmt.Fprintf(w, "  %5d %-9s %s\n", t.findings[f], f.class, f.what)
+	}
+	for _, line := range t.known.Lines() {
+		fmt.Fprintln(w, "  "+line)
 	}
 	fmt.Fprintf(w, "  %s constrained %d of %d checks (%.1f %%)\n", checker.NoLoss, t.constrained, t.checks,
 		percent(t.constrained, t.checks))

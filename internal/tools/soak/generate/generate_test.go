@@ -23,14 +23,16 @@ const files = 900
 
 // neverWritten gives the reason for each documented field that no generated file has. It includes the fields within.
 var neverWritten = map[string]string{
-	"file":               "muster writes it",
-	"command":            "muster writes it",
-	"bounds":             "the defaults must suit every scenario",
-	"objectives":         "a correct node may miss them",
-	"tolerances":         "the node is correct only with its own",
-	"cluster.as_nacos":   "it switches on the weaknesses of Nacos",
-	"load.etcd":          "the node's clients have no such options",
-	"cluster.failpoints": "the node must be undamaged",
+	"load.variety.basic":          "muster sets it for other registries",
+	"load.variety.ephemeral_only": "muster sets it for other registries",
+	"file":                        "muster writes it",
+	"command":                     "muster writes it",
+	"bounds":                      "the defaults must suit every scenario",
+	"objectives":                  "a correct node may miss them",
+	"tolerances":                  "the node is correct only with its own",
+	"cluster.as_nacos":            "it switches on the weaknesses of Nacos",
+	"load.etcd":                   "the node's clients have no such options",
+	"cluster.failpoints":          "the node must be undamaged",
 }
 
 func TestFilesAreValid(t *testing.T) {

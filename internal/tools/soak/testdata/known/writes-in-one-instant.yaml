@@ -1,4 +1,5 @@
 # Two nodes that are cut off from each other serve a registration and its deregistration within milliseconds.
+# muster simulate writes-in-one-instant.yaml --known known.yaml
 name: explored
 claim: The registry keeps its promises under these faults, and recovers from them.
 source: Drawn by muster explore.
@@ -37,7 +38,6 @@ expect:
   available: holds
   converged: holds
   durable: holds
-  linearizable: holds
   no-ghost: holds
   no-loss: holds
   one-leader: holds

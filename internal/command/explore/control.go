@@ -6,11 +6,12 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 
 	"muster/checker"
+	"muster/internal/base/verdict"
+	"muster/internal/harness/control"
 	"muster/internal/harness/runner"
 	"muster/internal/harness/system"
 	"muster/model/run"
@@ -29,38 +30,29 @@ const (
 	failsRegularly = 5
 )
 
-// compareWithOwnNode runs a case that another node has failed with several seeds, on that node and on muster's own, and
-// describes the results. found is the result of the failing run.
-func (r *report) compareWithOwnNode(
-	ctx context.Context, finding explore.Finding, found runner.Result,
-) (_ string, err error) {
-	if r.own == nil {
-		if r.own, err = system.Open(ctx, system.Spec{}, r.Stderr); err != nil {
-			return "", err
-		}
+// compareWithControl repeats a failing case on the control, and describes the result. It returns "" if there is no
+// control. found is the result of the failing run.
+func (r *report) compareWithControl(ctx context.Context, finding explore.Finding, found runner.Result) (string, error) {
+	if len(r.saved) == 0 && len(r.Spec.Defects) == 0 { // a defect would fail on the control too
+		r.control = control.Open(ctx, r.on, r.Stderr)
 	}
+	if r.control == nil {
+		return "", nil
+	}
+	scenario, property := found.Job.Scenario, finding.Failure.Property
 	first, last := finding.Seed, finding.Seed+controlSeeds-1
-	other, err := r.runSeeds(ctx, r.on, finding.Scenario, first+1, last)
+	if r.control.IsLastCommit { // its run is the same until an edit has an effect
+		last = first
+	}
+	results, err := r.runSeeds(ctx, r.control.System, r.control.Adapt(ctx, scenario, found.Job.Folder), first, last)
 	if err != nil {
 		return "", err
 	}
-	own, err := r.runSeeds(ctx, r.own, withoutSites(finding.Scenario), first, last)
-	if err != nil {
-		return "", err
+	if r.control.IsLastCommit {
+		return describeLastCommit(tallyOf(property, results)), nil
 	}
-	property := finding.Failure.Property
-	return fmt.Sprintf("The same case with the seeds %d to %d:\n%s", first, last,
-		describeControl(first, tallyOf(property, append(other, found)), tallyOf(property, own))), nil
-}
-
-// withoutSites returns a scenario whose faults at call sites match any call of their kind. Another program lacks the
-// sites, and would pass because the faults never occur.
-func withoutSites(s scenarios.Scenario) scenarios.Scenario {
-	s.Plan = slices.Clone(s.Plan)
-	for i, step := range s.Plan {
-		s.Plan[i].Fault.Call, _, _ = step.Fault.CallSite()
-	}
-	return s
+	other, err := r.runSeeds(ctx, r.on, scenario, first+1, last)
+	return describeOwnNode(tallyOf(property, append(other, found)), tallyOf(property, results)), err
 }
 
 // runSeeds runs a scenario with a range of seeds, and keeps no folders.
@@ -77,8 +69,8 @@ func (r *report) runSeeds(
 		folder := run.Folder(filepath.Join(scratch, strconv.FormatUint(seed, 10)))
 		jobs = append(jobs, scenarios.Job{Scenario: scenario, Seed: seed, Folder: folder})
 	}
-	control := runner.Runner{System: on, Options: simulated.Options{Trace: trace.None}, Jobs: r.Jobs}
-	results, err := control.All(ctx, jobs)
+	batch := runner.Runner{System: on, Options: simulated.Options{Trace: trace.None}, Jobs: r.Jobs}
+	results, err := batch.All(ctx, jobs)
 	for _, result := range results {
 		err = cmp.Or(err, result.Err)
 	}
@@ -89,25 +81,21 @@ func (r *report) runSeeds(
 type tally struct {
 	// same counts the runs that failed like the one that was found, and otherwise the other failing runs.
 	same, otherwise, undecided, passed int
-	// firstPassed is set if the run with the first seed passed.
-	firstPassed bool
-	// example describes the first failure.
-	example string
 }
 
 // tallyOf counts results. failed is the property that was found violated, or "" if the clients exited.
 func tallyOf(failed checker.Property, results []runner.Result) (t tally) {
-	for i, result := range results {
+	for _, result := range results {
 		failures := map[checker.Property]bool{}
 		for _, v := range result.Verdicts {
-			if v.Outcome == checker.Violated {
+			if v.Outcome == checker.Violated && !v.Known {
 				failures[v.Property] = true
-				t.example = cmp.Or(t.example, fmt.Sprintf("%s is violated: %s", v.Property, v.Reason))
+
 			}
 		}
 		ending := result.Run.Ending().Kind
-		if ending == run.Exited && !failures[checker.Running] {
-			failures[""], t.example = true, cmp.Or(t.example, result.Run.Interrupted)
+		if ending == run.Exited && !failures[checker.Running] && !verdict.EndedByKnown(result.Run, result.Verdicts) {
+			failures[""] = true
 		}
 		switch v, _ := result.Verdict(failed); {
 		case failures[failed]:
@@ -118,7 +106,7 @@ func tallyOf(failed checker.Property, results []runner.Result) (t tally) {
 			t.undecided++
 		default:
 			t.passed++
-			t.firstPassed = t.firstPassed || i == 0
+
 		}
 	}
 	return t
@@ -136,18 +124,28 @@ func (t tally) String() string {
 	return strings.Join(append(parts, fmt.Sprintf("%d passed", t.passed)), ", ")
 }
 
-// describeControl gives the counts of both nodes, and what follows from them. seed is that of the failing run.
-func describeControl(seed uint64, other, own tally) string {
-	conclusion := "These runs do not show whether the cause is in your node."
+// describeLastCommit describes the one run of the last commit.
+func describeLastCommit(t tally) string {
 	switch {
-	case own.same+own.otherwise > 0:
-		conclusion = "muster's own node fails this case too, so the cause may be the case or the protocol: " +
-			own.example
-	case own.passed == controlSeeds && other.same >= failsRegularly:
-		conclusion = "Only your node fails this case, so the cause is probably in your node."
-	case own.firstPassed:
-		conclusion = fmt.Sprintf("With the failure's own seed, %d, your node fails and muster's own node passes. "+
-			"That is weak evidence, but look at your node first.", seed)
+	case t.same > 0:
+		return "Without your uncommitted edits, this run fails the same check."
+	case t.otherwise > 0:
+		return "Without your uncommitted edits, this run fails another check."
+	case t.undecided > 0:
+		return "Without your uncommitted edits, this run is undecided."
 	}
-	return fmt.Sprintf("  your node          %s\n  muster's own node  %s\n%s", other, own, conclusion)
+	return "Without your uncommitted edits, this run passes."
+}
+
+// describeOwnNode gives the counts of both nodes, and what follows from them.
+func describeOwnNode(other, own tally) string {
+	conclusion := "That does not show whether the cause is in your node."
+	switch {
+	case own.same > 0:
+		conclusion = "So the cause may be the case or the protocol."
+	case own.passed == controlSeeds && other.same >= failsRegularly:
+		conclusion = "So the cause is probably in your node."
+	}
+	return fmt.Sprintf("This case with %d seeds on your node: %s. On muster's own node: %s. %s", controlSeeds, other,
+		own, conclusion)
 }

@@ -1,0 +1,72 @@
+package system
+
+import (
+	"context"
+	"io"
+	"path/filepath"
+	"sync"
+
+	"muster/internal/harness/programs"
+	"muster/internal/host/revision"
+	"muster/scenarios"
+)
+
+// LastCommit is the revision with which a work tree with edits is compared.
+const LastCommit = "HEAD"
+
+// edits holds the last commit of a system's sources, if they differ from it.
+type edits struct {
+	once sync.Once
+	base *Base
+}
+
+// Edited reports whether the sources of a simulated server have uncommitted edits, so that LastCommit is a base for it.
+// It builds nothing. Without git or without sources, it reports false.
+func (s *System) Edited(ctx context.Context) bool {
+	if s.edits == nil {
+		return false
+	}
+	s.edits.once.Do(func() {
+		if !s.Spec.hasEdits(ctx) {
+			return
+		}
+		if base, err := s.Spec.Base(ctx, LastCommit); err == nil { // the commit may lack the whole program
+			s.edits.base = &base
+		}
+	})
+	return s.edits.base != nil
+}
+
+// OpenLastCommit builds the system without its edits. Edited must have reported true.
+func (s *System) OpenLastCommit(ctx context.Context, log io.Writer) (*System, error) {
+	return s.OpenBase(ctx, *s.edits.base, log)
+}
+
+func (s Spec) hasEdits(ctx context.Context) bool {
+	pack, tags := s.Node, s.Tags
+	var sources []string
+	switch {
+	case s.file != nil:
+		pack, tags, sources = s.file.Server, s.file.Tags, s.file.Sources()
+	case s.Checkout() != "":
+		pack = s.Checkout()
+	case !s.ThirdParty():
+		root, err := scenarios.ModuleRoot(".")
+		if err != nil {
+			return false
+		}
+		pack = filepath.Join(root, "cmd", "registry")
+	case pack == "":
+		return false
+	}
+	folder, _, err := packageFolder(ctx, pack)
+	if err != nil {
+		return false
+	}
+	edits, err := revision.Uncommitted(ctx, folder)
+	if err != nil || len(edits) == 0 {
+		return false
+	}
+	built, err := programs.Sources(ctx, pack, tags...)
+	return err == nil && edits.Touch(append(sources, built...))
+}

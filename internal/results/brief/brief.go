@@ -1,0 +1,231 @@
+// Package brief is the one presentation of a failed run: for terminals, Go tests, JUnit files and the top of reports.
+// It says what clients suffered, which limit that exceeds, what came before, and what to do next.
+package brief
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"muster/checker"
+	"muster/internal/base/facts"
+	"muster/internal/base/words"
+	"muster/internal/results/signature"
+	"muster/model"
+	"muster/model/run"
+)
+
+// Brief says what went wrong in one run.
+type Brief struct {
+	// Items come in the order of importance. More counts the incidents that were left out.
+	Items []Item
+	More  int
+	// Holding counts the other checks that hold. It is empty if there are none.
+	Holding string
+	// Notes say what was asked for and not judged.
+	Notes []Note
+}
+
+// Item is an incident, a missed objective, or a reason why a verdict is not the expected one.
+type Item struct {
+	// Label is the kind of an incident, Known, Missed, Undecided or Holds.
+	Label string
+	// At is when it began, or 0.
+	At time.Duration
+	// Text says what clients suffered. Example, Limit and Violates are further sentences, and may be empty.
+	Text, Example, Limit, Violates string
+	Before                         checker.Before
+}
+
+// The labels of items, besides the kinds of incident.
+const (
+	Known     = "known"
+	Missed    = "missed"
+	Undecided = "undecided"
+	Holds     = "holds"
+)
+
+// Note is a short statement. Its reason is left out if space is short.
+type Note struct{ Label, Text, Why string }
+
+// Short returns the note without its reason.
+func (n Note) Short() string { return strings.TrimPrefix(n.Label+": "+n.Text, ": ") }
+
+func (n Note) String() string {
+	if n.Why == "" {
+		return n.Short()
+	}
+	return n.Short() + " (" + n.Why + ")"
+}
+
+// Of returns the brief of a run. It has no items if all verdicts are as expected, and none has a known failure.
+func Of(r run.Run, verdicts []checker.Verdict) (b Brief) {
+	var violated, undecided []checker.Verdict
+	holding := 0
+	for _, v := range verdicts {
+		switch {
+		case v.Outcome == checker.Holds && v.AsExpected():
+			holding++
+		case v.AsExpected() && !v.Known:
+		case v.Outcome == checker.Undecided:
+			undecided = append(undecided, v)
+		case len(v.Incidents) > 0:
+			violated = append(violated, v)
+		default:
+			b.Items = append(b.Items, ofVerdict(v))
+		}
+	}
+	b.addIncidents(r.Known, checker.Incidents(violated))
+	b.addUndecided(r, undecided, slices.ContainsFunc(verdicts, func(v checker.Verdict) bool {
+		return v.Property == checker.Running && v.Outcome == checker.Violated
+	}))
+	if holding > 0 {
+		b.Holding = words.Plural(holding, "other check holds.", "other checks hold.")
+	}
+	return b
+}
+
+// Result returns the outcome in a few words.
+func (b Brief) Result() string {
+	switch {
+	case slices.ContainsFunc(b.Items, Item.Fails):
+		return "FAILED"
+	case slices.ContainsFunc(b.Items, func(i Item) bool { return i.Label == Undecided }):
+		return "UNDECIDED"
+	}
+	return "passed, with known failures"
+}
+
+// Fails reports whether the item fails its run.
+func (i Item) Fails() bool { return i.Label != Known && i.Label != Undecided }
+
+// ofVerdict describes an unexpected verdict without incidents. Older builds and Go tests write such violations.
+func ofVerdict(v checker.Verdict) Item {
+	at, evidence := signature.FirstEvidence(run.Run{}, v)
+	switch {
+	case v.Outcome == checker.Holds:
+		return Item{Label: Holds, Text: fmt.Sprintf("%s holds, but the scenario expects it to be %s.", v.Property,
+			v.Expected)}
+	case slices.Contains(checker.ImpactNames(), v.Property):
+		text := fmt.Sprintf("Your objective %s: %s", v.Property, cmp.Or(v.Reason, evidence))
+		return Item{Label: Missed, At: at, Text: sentence(text), Before: v.Before}
+	}
+	if at > 0 {
+		evidence = "At " + words.Tenths(at) + ": " + evidence
+	}
+	if v.Reason != "" && !strings.Contains(evidence, v.Reason) {
+		evidence = sentence(v.Reason) + " " + evidence
+	}
+	return Item{
+		Label: string(v.Outcome), At: at, Text: sentence(evidence), Violates: "Violates " + string(v.Property) + ".",
+	}
+}
+
+// maxIncidents is how many new incidents a brief describes. verdicts.json has all.
+const maxIncidents = 3
+
+// addIncidents describes the first incident of each sort, and of each known failure.
+func (b *Brief) addIncidents(known run.Known, all []checker.Incident) {
+	var ofClients, ofServers, accepted []Item
+	type sort struct {
+		kind          checker.IncidentKind
+		what, subject string
+	}
+	seen, counts := map[sort]bool{}, map[string]int{}
+	for _, i := range all {
+		counts[i.Known]++
+		switch s := (sort{i.Kind, cmp.Or(i.What, fmt.Sprint(i.Properties)), i.Subject}); {
+		case i.Known != "" || seen[s]:
+		case seenByClients(i):
+			seen[s], ofClients = true, append(ofClients, ofIncident(i))
+		default:
+			seen[s], ofServers = true, append(ofServers, ofIncident(i))
+		}
+	}
+	for _, f := range known.Failures {
+		if at := slices.IndexFunc(all, func(i checker.Incident) bool { return i.Known == f.Name }); at >= 0 {
+			text := fmt.Sprintf("%s, %s: %s", f.Name, words.Counted(counts[f.Name], f.Kind+" incident"), f.Reason)
+			accepted = append(accepted,
+				Item{Label: Known, At: all[at].From, Text: sentence(text), Example: ofIncident(all[at]).Text})
+		}
+	}
+	// What clients suffered comes first, but a server's own finding is the best lead.
+	first := min(1, len(ofClients))
+	shown := slices.Concat(ofClients[:first], ofServers, ofClients[first:])
+	shown = shown[:min(len(shown), maxIncidents)]
+	for n := 1; n < len(shown); n++ {
+		shown[n].Example = ""
+	}
+	if len(ofClients)+len(accepted)+len(b.Items) == 0 && len(ofServers) > 0 {
+		b.Notes = append(b.Notes,
+			Note{Text: "Only a look inside the servers shows this: no check of what clients saw has failed."})
+	}
+	b.Items, b.More = slices.Concat(b.Items, shown, accepted), counts[""]-len(shown)
+}
+
+// seenByClients is false for an incident that only a look inside the servers has shown.
+func seenByClients(i checker.Incident) bool {
+	inside := []checker.Property{checker.Asserted, checker.Unblocked, checker.Released, checker.OneLeader}
+	return slices.ContainsFunc(i.Properties, func(p checker.Property) bool { return !slices.Contains(inside, p) })
+}
+
+// longValue matches a quoted word that would fill a line, such as the padding of metadata.
+var longValue = regexp.MustCompile(`("\w{8})\w{100,}"`)
+
+func ofIncident(i checker.Incident) Item {
+	var names []string
+	for _, property := range i.Properties {
+		names = append(names, string(property))
+	}
+	i.Evidence.Text = strings.ReplaceAll(i.Evidence.Text, "#"+model.DefaultCluster, "")
+	i.Evidence.Text = longValue.ReplaceAllString(i.Evidence.Text, `$1…"`)
+	item := Item{
+		Label: string(i.Kind), At: i.From, Text: i.Harm(), Before: i.Before,
+		Violates: "Violates " + words.ListOf(names) + ".",
+	}
+	if i.What != "" {
+		item.Example = sentence("Example: " + i.Evidence.Text)
+	}
+	if i.Bound != nil {
+		item.Limit = i.Bound.String()
+	}
+	return item
+}
+
+// addUndecided says why verdicts are undecided. Beside a failure, their names are enough. exited is set if a verdict
+// is about a server's exit.
+func (b *Brief) addUndecided(r run.Run, undecided []checker.Verdict, exited bool) {
+	names := func(verdicts []checker.Verdict) string {
+		var all []string
+		for _, v := range verdicts {
+			all = append(all, string(v.Property))
+		}
+		return strings.Join(all, ", ")
+	}
+	early := r.Interrupted != ""
+	if described := exited && r.Ending().Kind == run.Exited; early && !described {
+		b.Items = append(b.Items,
+			Item{Label: Undecided, At: r.Lasted, Text: sentence("The run ended early: " + r.Interrupted)})
+	}
+	switch {
+	case len(undecided) == 0:
+	case early:
+		b.Notes = append(b.Notes, Note{Undecided, names(undecided), "the run ended early"})
+	case slices.ContainsFunc(b.Items, Item.Fails):
+		b.Notes = append(b.Notes, Note{Undecided, names(undecided), "the report says why"})
+	default:
+		reason := func(v checker.Verdict) string {
+			_, evidence := signature.FirstEvidence(r, v)
+			return cmp.Or(v.Reason, evidence)
+		}
+		with, reasons := facts.Grouped(undecided, reason, strings.Compare)
+		for _, why := range reasons {
+			b.Items = append(b.Items, Item{Label: Undecided, Text: sentence(names(with[why]) + ": " + why)})
+		}
+	}
+}
+
+func sentence(text string) string { return strings.TrimSuffix(strings.TrimSpace(text), ".") + "." }

@@ -1,0 +1,110 @@
+// Package knownfile reads the file of --known, offers entries for it, and counts what they have accepted. Package
+// checker decides which incidents match.
+package knownfile
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"muster/checker"
+	"muster/model/document"
+	"muster/model/run"
+	"muster/model/spelling"
+)
+
+// maxFailures limits the entries of a file.
+const maxFailures = 1000
+
+// Read reads and checks a file. One without entries is valid. Errors name the file, the line and the column.
+func Read(path string) ([]run.KnownFailure, error) {
+	d, err := document.ReadFile(path)
+	if errors.Is(err, document.ErrEmpty) {
+		return nil, nil
+	} else if err != nil {
+		return nil, err
+	}
+	failures, err := decode(d)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	return failures, nil
+}
+
+func decode(d *document.Document) (failures []run.KnownFailure, _ error) {
+	if !d.IsList() {
+		d.Errorf("", `must be a list of known failures; begin each with "- name: …"`)
+		return nil, d.Err()
+	}
+	if err := d.Decode(&failures); err != nil {
+		return nil, err
+	}
+	if len(failures) > maxFailures {
+		d.Errorf("", "may have at most %d entries, got %d", maxFailures, len(failures))
+		return nil, d.Err()
+	}
+	named := map[string]bool{}
+	for n, f := range failures {
+		entry := fmt.Sprintf("[%d].", n)
+		switch {
+		case strings.TrimSpace(f.Name) == "":
+			d.Errorf(entry+"name", "is required; give the failure a short name, such as slow-rejoin")
+		case named[f.Name]:
+			d.Errorf(entry+"name", "must differ from the names of earlier entries, got %q again", f.Name)
+		}
+		named[f.Name] = true
+		check(d, entry, f)
+	}
+	return failures, d.Err()
+}
+
+// check records the mistakes of one entry. entry begins the paths of its fields.
+func check(d *document.Document, entry string, f run.KnownFailure) {
+	if strings.TrimSpace(f.Reason) == "" {
+		d.Errorf(entry+"reason", "is required; say why the failure is accepted, or where its bug is tracked")
+	}
+	if !slices.Contains([]checker.IncidentKind{checker.Wrong, checker.Stuck, checker.Late},
+		checker.IncidentKind(f.Kind)) {
+		d.Errorf(entry+"kind", "must be wrong, stuck or late, got %q", f.Kind)
+	}
+	if len(f.Properties) == 0 {
+		d.Errorf(entry+"properties", "is required; list what the failure violates, such as [durable]")
+	}
+	for n, name := range f.Properties {
+		switch at, property := fmt.Sprintf("%sproperties[%d]", entry, n), checker.Property(name); {
+		case slices.Contains(checker.ImpactNames(), property):
+			d.Errorf(at, "%s is an objective; to accept more, raise its limit in the scenario", name)
+		case !slices.Contains(checker.Properties, property):
+			d.Errorf(at, "unknown property %q; %s", name, spelling.Hint(property, checker.Properties))
+		case f.Subject == "" && (property == checker.Asserted || property == checker.Unblocked):
+			d.Errorf(at, "%s needs a subject; copy the entry from the report of a failing run", name)
+		}
+	}
+	checkFaults(d, entry+"after", f.After)
+	checkFaults(d, entry+"since.faults", f.Since.Faults)
+	if d.Has(entry+"since") && (len(f.Since.Faults) == 0 || f.Since.AtLeast < 0) {
+		d.Errorf(entry+"since", "needs faults and no negative time, as in {faults: [isolate], at_least: 30s}")
+	}
+	if f.MaxNodes != nil && *f.MaxNodes < 0 {
+		d.Errorf(entry+"max_nodes", "must be 0 or more, got %d", *f.MaxNodes)
+	}
+	if !slices.Contains([]string{"", "ext4", "strict"}, f.Disk) {
+		d.Errorf(entry+"disk", "must be ext4 or strict, got %q", f.Disk)
+	}
+	if d.Has(entry+"at_most") && f.AtMost <= 0 {
+		d.Errorf(entry+"at_most", "must be positive, such as 60s, got %v; leave it out for no limit", f.AtMost)
+	}
+}
+
+// checkFaults records the mistakes in the list of faults at a path.
+func checkFaults(d *document.Document, path string, kinds []run.Kind) {
+	for n, kind := range kinds {
+		switch at := fmt.Sprintf("%s[%d]", path, n); {
+		case !kind.Known():
+			d.Errorf(at, "unknown kind of fault %q; %s", kind, spelling.Hint(kind, run.Kinds()))
+		case !run.Injection{Kind: kind}.Harms():
+			d.Errorf(at, "%s only ends or prepares a fault; name the fault itself, such as isolate or crash", kind)
+		}
+	}
+}

@@ -1,0 +1,28 @@
+package knownfile
+
+import (
+	"embed"
+
+	"muster/model/document"
+	"muster/model/run"
+)
+
+// released holds a file NAME@VERSION.yaml for the bugs that searches have met in one release of a registry, and
+// NAME.yaml for those that no release has fixed.
+//
+//go:embed released
+var released embed.FS
+
+// OfRelease returns the known failures of a registry, given as NAME or NAME@VERSION. Most have none.
+func OfRelease(registry string) ([]run.KnownFailure, error) {
+	name := "released/" + registry + ".yaml"
+	text, err := released.ReadFile(name)
+	if err != nil {
+		return nil, nil
+	}
+	d, err := document.Parse(name, text)
+	if err != nil {
+		return nil, err
+	}
+	return decode(d)
+}

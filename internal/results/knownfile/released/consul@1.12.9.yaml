@@ -1,0 +1,14 @@
+- name: consul#snapshot-state
+  reason: Raft does not sync the names of a snapshot's files, and cannot start if a power cut loses state.bin.
+  kind: wrong
+  properties: [running]
+  subject: >-
+    exit status … [ERROR] agent: Error starting agent: error= Failed to start Consul server: Failed to start Raft:
+    failed to load any existing snapshots
+  disk: strict
+- name: consul#snapshot-meta
+  reason: The same bug as consul#snapshot-state, if the power cut loses meta.json.
+  kind: wrong
+  properties: [running]
+  subject: "exit status …, panic: log not found, in raft.NewRaft()"
+  disk: strict

@@ -1,0 +1,28 @@
+- name: etcd#20426
+  reason: A check that only ETCD_VERIFY turns on fails when a leader sends a snapshot.
+  kind: wrong
+  properties: [running]
+  subject: "exit status …, panic: …) isn't equal to snapshot index …) [recovered], in zapcore.CheckWriteAction.OnWrite()"
+- name: etcd#snapshot-rename
+  reason: A member does not sync the rename of a received database, so a power cut can bring the old one back.
+  kind: wrong
+  properties: [linearizable, durable, converged, no-loss, no-ghost, as-written]
+  since: {faults: [crash, torn-crash]}
+  max_nodes: 1
+  disk: strict
+- name: etcd#snapshot-rename-stays
+  reason: The same bug as etcd#snapshot-rename. That member never gets the missing writes.
+  kind: stuck
+  properties: [durable, converged, no-loss, no-ghost, expiry, as-written]
+  since: {faults: [crash, torn-crash]}
+  max_nodes: 1
+  disk: strict
+- name: etcd#snapshot-file
+  reason: A member does not sync the name of a snapshot's file, and cannot read its log if a power cut loses that.
+  kind: wrong
+  properties: [running]
+  subject: >-
+    exit status …: { level : fatal , ts : … , caller : … , msg : failed to read WAL, cannot be repaired , error : wal:
+    slice bounds out of range, snapshot[Index: …, Term: …, current entry[Index: …, Term: …, len(ents): … ,
+    stacktrace : … }
+  disk: strict

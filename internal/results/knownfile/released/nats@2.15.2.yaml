@@ -1,0 +1,12 @@
+- name: nats#catch-up
+  reason: A former leader discards one uncommitted entry about every 2 s, and serves old values until it is done.
+  kind: late
+  properties: [durable, converged, no-loss, kept, spread, expiry, as-written, available]
+  after: [isolate, partition, cut, clogged-link]
+  at_most: 4m
+- name: nats#silent-watch
+  reason: A watch at a server that was cut off can stay silent, without an error, after that server has caught up.
+  kind: stuck
+  properties: [no-loss, spread, expiry, as-written, pushed]
+  since: {faults: [isolate, partition, cut, clogged-link], at_least: 15s}
+  max_nodes: 0

@@ -1,0 +1,173 @@
+package story
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"muster/internal/base/verdict"
+	"muster/internal/base/visible"
+	"muster/internal/base/words"
+	"muster/model"
+	"muster/model/run"
+)
+
+// Precedents finds the faults and operators' actions that preceded the incidents of one run.
+type Precedents struct {
+	in      Input
+	faults  []event
+	actions []*model.Operation
+	leaders *diagnosis
+}
+
+// NewPrecedents indexes a run. It needs neither the input's history nor its lists.
+func NewPrecedents(in Input) Precedents {
+	p := Precedents{in: in, leaders: newDiagnosis(in)}
+	p.faults = slices.DeleteFunc(faultEvents(in), func(h event) bool { return h.role != disturbance })
+	for _, o := range in.Operations {
+		if o.Completed.Phase != model.Fail && operatorAction(o.Invoked) != "" {
+			p.actions = append(p.actions, o)
+		}
+	}
+	return p
+}
+
+// maxPrecedents is how many faults are described for an incident.
+const maxPrecedents = 3
+
+// Of returns what preceded an incident.
+func (p Precedents) Of(i verdict.Incident) (before verdict.Before) {
+	// A fault is recent if the cluster was still allowed to recover from it when the incident or its delay began.
+	recent := span{From: min(i.From, i.To-i.Duration) - p.in.Bounds.Converge, To: i.From}
+	if i.Evidence.T == 0 { // it is about the whole run
+		recent.To = p.in.End
+	}
+	faults := slices.DeleteFunc(slices.Clone(p.faults), func(h event) bool { return h.T > recent.To })
+	relevance := func(h event) (score int) {
+		for _, met := range []bool{disrupts(h.kind), h.during.Overlaps(recent), shareName(h.machines, i.Viewers)} {
+			if score *= 2; met {
+				score++
+			}
+		}
+		return score
+	}
+	slices.SortStableFunc(faults, func(a, b event) int {
+		return cmp.Or(relevance(b)-relevance(a), cmp.Compare(b.T, a.T))
+	})
+	faults = kindsFirst(faults)
+	for n, h := range faults {
+		if n < maxPrecedents && disrupts(h.kind) == disrupts(faults[0].kind) {
+			before.Events = append(before.Events, verdict.Event{T: h.T, Text: p.describe(h)})
+		}
+		if h.during.Overlaps(recent) && !slices.Contains(before.Faults, h.kind) {
+			before.Faults = append(before.Faults, h.kind)
+		}
+	}
+	for _, s := range p.leaders.faults { // a story merges some steps, such as a crash and a wipe
+		if inForce(s).Overlaps(recent) && !slices.Contains(before.Faults, s.Kind) {
+			before.Faults = append(before.Faults, s.Kind)
+		}
+	}
+	before.Others, before.Calm = len(faults)-len(before.Events), len(faults) == 0
+	if action, others := p.lastAction(i.Evidence, recent); action.Text != "" {
+		before.Events = slices.Insert(before.Events, min(1, len(before.Events)), action)
+		before.Others += others
+	}
+	return before
+}
+
+// kindsFirst moves the first disruptive fault of each kind to the front, so that one frequent kind hides no other.
+func kindsFirst(faults []event) []event {
+	var first, rest []event
+	for _, h := range faults {
+		if disrupts(h.kind) && !slices.ContainsFunc(first, func(f event) bool { return f.kind == h.kind }) {
+			first = append(first, h)
+		} else {
+			rest = append(rest, h)
+		}
+	}
+	return append(first, rest...)
+}
+
+// disrupts is false for the kinds of fault that mostly change timing. A search adds them to many runs.
+func disrupts(kind run.Kind) bool {
+	return !slices.Contains([]run.Kind{
+		run.KindPreempt, run.KindSlowDisk, run.KindSlowLink, run.KindSlowCPU, run.KindDuplicatingLink,
+		run.KindReorderingLink, run.KindReset,
+	}, kind)
+}
+
+// describe returns the sentence about a fault, and says if its only target was the leader.
+func (p Precedents) describe(h event) string {
+	text := h.Clauses[0].Text
+	term := p.leaders.termDuring(span{From: h.T, To: h.T})
+	if term < 0 || !slices.Equal(h.machines, []string{p.leaders.terms[term].leader}) {
+		return text
+	}
+	if rest, isSubject := strings.CutPrefix(text, h.machines[0]+" "); isSubject {
+		return h.machines[0] + ", the leader, " + rest
+	}
+	return text
+}
+
+// lastAction describes the last action in a period that may concern some evidence, and counts the earlier ones. It
+// prefers one on the evidence's own service to one on the whole cluster.
+func (p Precedents) lastAction(e verdict.Evidence, during span) (last verdict.Event, others int) {
+	var general, own []model.Record
+	for _, o := range p.actions {
+		r := o.Invoked
+		ofService := e.Service != nil && r.Service == *e.Service
+		ofInstance := r.Instance == nil || r.Instance.Key().String() == e.Instance
+		switch {
+		case !during.Holds(r.T):
+		case r.Service.Name == "" || r.Call == model.Send:
+			general = append(general, r)
+		case ofService && ofInstance:
+			own = append(own, r)
+		}
+	}
+	all := append(general, own...)
+	if len(all) == 0 {
+		return last, 0
+	}
+	r := all[len(all)-1]
+	text := fmt.Sprintf("%s %s at %s.", r.Client, operatorAction(r), words.Tenths(r.T))
+	return verdict.Event{T: r.T, Text: visible.OneLine(text)}, len(all) - 1
+}
+
+// operatorAction describes a call with which an operator changes a cluster or a service. It returns "" for others.
+func operatorAction(r model.Record) string {
+	const maxRequest = 140
+	switch {
+	case r.Call == model.Send && len(r.Names) > 0 && !strings.HasPrefix(r.Names[0], "GET "):
+		return "sent " + words.Elided(strings.Join(r.Names, " "), maxRequest)
+	case r.Call == model.SetSwitch && r.Settings != nil:
+		var values []string
+		for _, name := range slices.Sorted(maps.Keys(r.Settings.Metadata)) {
+			values = append(values, name+"="+r.Settings.Metadata[name])
+		}
+		return "asked to set the switch " + words.ListOf(values)
+	case r.Call == model.Update && r.Instance != nil && !r.Instance.Enabled:
+		return "asked to take " + r.Instance.Address() + " offline"
+	case operatorRequests[r.Call] == "":
+		return ""
+	}
+	object := cmp.Or(words.ListOf(r.Names), r.Service.Name, r.Service.Namespace, r.Node)
+	return "asked to " + operatorRequests[r.Call] + " " + object
+}
+
+// operatorRequests holds the words that precede the name of a node, a service or a namespace.
+var operatorRequests = map[model.Call]string{
+	model.UpdateService:   "change the settings of the service",
+	model.DeleteService:   "delete the service",
+	model.DeleteNamespace: "delete the namespace",
+	model.SetProbe:        "change the health check of",
+	model.SetHealth:       "set the health of an instance of",
+	model.TransferLeader:  "hand the leadership to",
+	model.TakeSnapshot:    "take a snapshot on",
+	model.Compact:         "compact the history at",
+	model.Defragment:      "defragment",
+	model.RemoveMember:    "remove a member at",
+}

@@ -1,0 +1,77 @@
+package run
+
+import (
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"time"
+)
+
+// Known holds the failures that a team has accepted. docs/known-failures.md describes their file.
+type Known struct {
+	// File is the argument of --known. It is empty if only a system file has named the failures.
+	File     string         `json:"file,omitempty"`
+	Failures []KnownFailure `json:"failures"`
+	// Released names those of Failures that muster has added for the server's version.
+	Released []string `json:"released,omitempty"`
+}
+
+// KnownFailure describes the incidents of one bug that is not fixed yet. An incident must match all its fields.
+type KnownFailure struct {
+	Name   string `json:"name"`
+	Reason string `json:"reason"`
+	// Kind is wrong, stuck or late.
+	Kind string `json:"kind"`
+	// Properties are those that the incident may violate.
+	Properties []string `json:"properties"`
+	// Subject names the assertion, the cause of an exit or the blocked code. Most incidents have none.
+	Subject string `json:"subject,omitempty"`
+	// After, if not empty, requires that one of these faults has preceded the incident.
+	After []Kind `json:"after,omitempty"`
+	// AtMost, if not 0, limits the incident's duration.
+	AtMost time.Duration `json:"at_most_ns,omitempty"`
+	// Since is like After, for a bug whose damage can show much later.
+	Since EarlierFault `json:"since,omitzero"`
+	// Disk, if not empty, is the mode that the nodes' disks must have: ext4 or strict.
+	Disk string `json:"disk,omitempty"`
+	// MaxNodes, if not nil, limits the nodes that showed the incident. With 0, only subscribers may.
+	MaxNodes *int `json:"max_nodes,omitempty"`
+}
+
+// EarlierFault requires that one of some faults began at any time before an incident, and lasted for at least some
+// time. The zero value requires nothing.
+type EarlierFault struct {
+	Faults  []Kind        `json:"faults"`
+	AtLeast time.Duration `json:"at_least_ns,omitempty"`
+}
+
+// WithReleased returns k with those failures of a server's version whose names it lacks.
+func (k Known) WithReleased(failures []KnownFailure) Known {
+	for _, f := range failures {
+		if !slices.ContainsFunc(k.Failures, func(own KnownFailure) bool { return own.Name == f.Name }) {
+			k.Failures, k.Released = append(slices.Clip(k.Failures), f), append(slices.Clip(k.Released), f.Name)
+		}
+	}
+	return k
+}
+
+// Flags returns the flag that names the file, if there is one.
+func (k Known) Flags() []string {
+	if k.File == "" {
+		return nil
+	}
+	return []string{"--known", k.File}
+}
+
+// Equal reports whether both accept the same failures, from the same file.
+func (k Known) Equal(other Known) bool { return k.File == other.File && k.Hash() == other.Hash() }
+
+// Hash identifies the failures. It is empty if there are none.
+func (k Known) Hash() string {
+	if len(k.Failures) == 0 {
+		return ""
+	}
+	text, _ := json.Marshal(k.Failures) // plain data always encodes
+	return fmt.Sprintf("%.8x", sha256.Sum256(text))
+}

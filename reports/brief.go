@@ -1,0 +1,161 @@
+package reports
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"muster/checker"
+	"muster/internal/base/facts"
+	"muster/internal/base/verdict"
+	"muster/internal/base/words"
+	"muster/internal/results/brief"
+	"muster/internal/results/knownfile"
+	"muster/internal/results/signature"
+	"muster/model/run"
+)
+
+// brief returns what went wrong in the run, with all that it has left out.
+func (r Result) brief() brief.Brief {
+	r.Run.Interrupted = r.EndedEarly()
+	b := brief.Of(r.Run, r.Verdicts)
+	if facts.IsSearched(r.Run.Scenario) { // nobody has asked for its steps
+		r.Omitted = slices.DeleteFunc(slices.Clone(r.Omitted), func(o run.Omission) bool {
+			return o.Kind == run.NotInjected
+		})
+	}
+	omissionsOf(r).each(func(key omissionKey, names, _ string) {
+		b.Notes = append(b.Notes, brief.Note{Label: string(key.kind), Text: names, Why: key.why})
+	})
+	b.Notes = append(b.Notes, partlyChecked([]Result{r})...)
+	if r.Run.Options[run.OptionAsNacos] != "" {
+		b.Notes = append(b.Notes, brief.Note{Text: "--as-nacos only imitates Nacos", Why: "see docs/timings.md"})
+	}
+	return b
+}
+
+// title names the run: "calm [registry: etcd@3.6.16] seed 1".
+func (r Result) title() string { return groups([]Result{r})[0].title() + " seed " + r.Seed() }
+
+// screen returns a brief of the run for a terminal, with its report and the next command.
+func (r Result) screen(title string, b brief.Brief) string {
+	rows := []brief.Row{{Label: "next", Text: brief.Next(r.Folder, r.Run, r.Verdicts)}}
+	if r.Folder != "" {
+		rows = slices.Insert(rows, 0, brief.Row{Label: "report", Text: r.Folder.Path(run.ReportFile)})
+	}
+	return strings.Join(b.Screen(title, rows...), "\n") + "\n"
+}
+
+// Screen describes a failed run for a terminal: what clients suffered, what came before, where the report is, and
+// what to run next. An empty title stands for the run's own. The notes precede the last two lines.
+func (r Result) Screen(title string, notes ...string) string {
+	b := r.brief()
+	for _, note := range notes {
+		if note != "" {
+			b.Notes = append(b.Notes, brief.Note{Text: note})
+		}
+	}
+	return r.screen(cmp.Or(title, r.title()), b)
+}
+
+// briefOf returns the brief of one verdict.
+func (r Result) briefOf(v checker.Verdict) brief.Brief {
+	if v.Outcome != checker.Undecided { // another verdict explains an early end
+		r.Run.Interrupted = ""
+	}
+	return brief.Of(r.Run, []checker.Verdict{v})
+}
+
+// example explains an unexpected verdict and adds the replay command.
+func (r Result) example(v checker.Verdict) string {
+	happened := r.briefOf(v).String()
+	if r.Run.Replay != "" {
+		happened += " Replay: `" + r.Run.Replay + "`"
+	}
+	return happened
+}
+
+// cutShort reports whether the run ended early, other than by a known failure.
+func (r Result) cutShort() bool {
+	return r.Run.Interrupted != "" && !verdict.EndedByKnown(r.Run, r.Verdicts)
+}
+
+// failed reports whether the run is not as expected, or was cut short.
+func (r Result) failed() bool { return !r.AsExpected() || r.cutShort() }
+
+// hasKnown reports whether a known failure has decided one of the run's verdicts.
+func (r Result) hasKnown() bool {
+	return slices.ContainsFunc(r.Verdicts, func(v checker.Verdict) bool { return v.Known })
+}
+
+// knownOf counts the known failures of some runs.
+func knownOf(results ...Result) (t knownfile.Tally) {
+	for _, r := range results {
+		t.Add(r.Run.Known, knownfile.Count(r.Verdicts))
+	}
+	return t
+}
+
+// screens describes the first run with each set of failures, up to maxDescribedRuns of them.
+func screens(results []Result) (text string) {
+	seen, others := map[string]bool{}, 0
+	var inOrder []Result
+	for _, g := range groups(results) {
+		inOrder = append(inOrder, g.results...)
+	}
+	for _, r := range inOrder {
+		var kinds []signature.Signature
+		for _, f := range signature.Failures(r.Run, r.Judged, r.Verdicts) {
+			kinds = append(kinds, f.Signature)
+		}
+		switch key := fmt.Sprint(kinds); {
+		case len(kinds) == 0:
+		case seen[key] || len(seen) == maxDescribedRuns:
+			others++
+		default:
+			r.Omitted = nil // the caller names them once for all runs
+			seen[key], text = true, text+"\n"+r.Screen("")
+		}
+	}
+	if others > 0 {
+		text += fmt.Sprintf("\n%s not described here.",
+			words.Plural(others, "more run that did not pass is", "more runs that did not pass are"))
+	}
+	if text != "" {
+		text += "\n"
+	}
+	return text
+}
+
+// maxListedIncidents limits the incidents on a page. verdicts.json has all.
+const maxListedIncidents = 50
+
+// shownBrief is a brief with what else the page says of a run's incidents.
+type shownBrief struct {
+	brief.Brief
+	// Next is a command, and Offer holds entries for a file of known failures.
+	Next, Offer string
+	// Incidents are all but the Unlisted ones.
+	Incidents []checker.Incident
+	Unlisted  int
+	// Complete is set if the brief replaces the summary of the story. That of a Go test lacks the faults.
+	Complete bool
+}
+
+func (r Result) showBrief() shownBrief {
+	all := checker.Incidents(r.Verdicts)
+	listed := min(len(all), maxListedIncidents)
+	shown := shownBrief{Incidents: all[:listed], Unlisted: len(all) - listed}
+	if r.Judged {
+		shown.Brief = brief.Of(r.Run, r.Verdicts)
+	}
+	shown.Complete = len(shown.Items) > 0 && !r.fromTest()
+	if brief.Explainable(r.Run, r.Verdicts) {
+		shown.Next = brief.Next(r.Folder, r.Run, r.Verdicts)
+	}
+	if !r.fromTest() {
+		shown.Offer = knownfile.Offer(r.Run, r.Verdicts)
+	}
+	return shown
+}
