@@ -226,6 +226,11 @@ searches = $(GO) run ./internal/tools/bench $(1) -seed $(SEED) -limit $(or $(LIM
 bugs: $(fast) ## search for each bug that the search was not tuned on (LIMIT=2m SEED=1)
 	$(call searches,bugs) internal/tools/patches/bugs
 
+.PHONY: server-bugs
+server-bugs: build/muster ## search for bugs planted in etcd, NATS and the example registry (LIMIT=3m SEED=1 ONLY=nats)
+	GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/bench servers -seed $(SEED) -limit $(or $(LIMIT),3m) \
+		-only '$(ONLY)' internal/tools/patches/servers
+
 defects: $(fast) ## search for each built-in defect (LIMIT=2m SEED=1)
 	$(slow_test) -run TestRareDefects ./scenarios
 	$(call searches,defects)

@@ -77,7 +77,8 @@ func (b *bench) explanationOf(ctx context.Context, bug bug) (e explanation.Expla
 		if err := bug.provoke(ctx, spec, folder); err != nil {
 			return err
 		}
-		if _, err := outputOf("", b.muster, "explain", string(folder), "--budget", b.limit.String()); err != nil {
+		_, err := outputOf("", b.muster, "explain", string(folder), "--guess", "--budget", b.limit.String())
+		if err != nil {
 			return err
 		}
 		return folder.ReadJSON(explanation.File, &e)

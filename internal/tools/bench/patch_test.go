@@ -12,7 +12,7 @@ import (
 func TestPatchesFitTheNode(t *testing.T) {
 	tree := t.TempDir()
 	require.NoError(t, os.CopyFS(filepath.Join(tree, "nodes"), os.DirFS("../../../nodes")))
-	for _, folder := range []string{"bugs", "regressions", "harmless", "neutral", "unseen"} {
+	for _, folder := range []string{"bugs", "regressions", "harmless", "neutral", "unseen", "contributed"} {
 		all, err := patchesIn(filepath.Join("../../..", patchFolder, folder))
 		require.NoError(t, err)
 		for _, patch := range all {
@@ -43,4 +43,17 @@ func TestFaultyLines(t *testing.T) {
 	}
 	_, err = parseLines("a.go")
 	require.ErrorContains(t, err, "must be a file and lines")
+}
+
+func TestEditsOfAServerUseThePositionsOfTheRelease(t *testing.T) {
+	folder := t.TempDir()
+	source, bug := filepath.Join(folder, "a.go"), filepath.Join(folder, "bug.json")
+	require.NoError(t, os.WriteFile(source, []byte("one\ntwo\n"), 0o666))
+	require.NoError(t, os.WriteFile(bug, []byte(`{"edits": [{"file": "a.go", "line": 1, "column": 1, "insert": "0\n"},
+		{"file": "a.go", "line": 2, "column": 2, "delete": 2, "insert": "en"}]}`), 0o666))
+	require.NoError(t, plant(bug, folder))
+	edited, err := os.ReadFile(source)
+	require.NoError(t, err)
+	require.Equal(t, "0\none\nten\n", string(edited))
+	require.ErrorContains(t, serverEdit{Line: 9, Column: 1}.apply(source), "is not within the file")
 }
