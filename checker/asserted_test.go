@@ -51,6 +51,11 @@ func TestAsserted(t *testing.T) {
 		return asserting().tolerating(FailedDiskCall).fault(kind, 10, until)
 	}
 	rotten := func(message string) *sketch { return faulty(run.KindBitRot, 10).fails(30, message) }
+	detailed := func(details string) *sketch {
+		s := asserting().fails(5, "lost commits")
+		s.in.Assertions[0].Details = details
+		return s
+	}
 	const excused = "1 failed assertion excused: failed-disk-call"
 	checkExamples(t, Asserted, []example{
 		{"no SDK", persistentSketch(), Undecided, "Antithesis SDK"},
@@ -58,6 +63,10 @@ func TestAsserted(t *testing.T) {
 		{"a Sometimes is false", unmet, Holds, "1 assertion reached"},
 		{"one fails", asserting().fails(5, "lost commits"), Violated,
 			`an assertion failed on n1: it found that "lost commits", at server/raft.go:5 with {"index":7}`},
+		{"it names its harm", detailed(`{"harm":"a write is lost","index":7}`), Violated,
+			`raft.go:5 with {"index":7}. The risk to clients: a write is lost`},
+		{"only its harm", detailed(`{"harm":"a write is lost"}`), Violated, "raft.go:5. The risk to clients: a write"},
+		{"a harm that is no text", detailed(`{"harm":3}`), Violated, `raft.go:5 with {"harm":3}`},
 
 		{"the disk is full", faulty(run.KindFullDisk, 20).fails(20, writeError), Holds, excused},
 		{"the disk fails to the end", faulty(run.KindDiskErrors, 0).fails(30, writeError), Holds, excused},

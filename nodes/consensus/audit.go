@@ -28,10 +28,12 @@ func (n *Node) Auditor(peers func() []string) func() {
 			differs = []checks.Task{{Name: "the member list"}}
 		}
 		if late := unlisted.Overdue(differs); late != nil {
-			assert.Unreachable("Raft does not learn of a new member list", late)
+			assert.Unreachable("Raft does not learn of a new member list", checks.Harm(late,
+				"new members get no persistent instances, and a failure can stop all persistent writes"))
 		}
 		if late := unchanged.Overdue(changes); late != nil {
-			assert.Unreachable("the leader stops trying to make the listed members the voters", late)
+			assert.Unreachable("the leader stops trying to make the listed members the voters",
+				checks.Harm(late, "the wrong nodes vote, so one failure can stop all persistent writes"))
 		}
 	}
 }
@@ -39,7 +41,8 @@ func (n *Node) Auditor(peers func() []string) func() {
 // DeleteRange implements raft.LogStore. It asserts that no applied entry is replaced.
 func (l *raftLog) DeleteRange(low, high uint64) error {
 	if r := l.raft.Load(); checks.On && r != nil && low > l.compacted()+1 && low <= r.AppliedIndex() {
-		assert.Unreachable("an applied entry conflicts with the leader's", map[string]any{"index": low})
+		assert.Unreachable("an applied entry conflicts with the leader's",
+			checks.Harm(map[string]any{"index": low}, "a persistent write that clients have seen is undone"))
 	}
 	err := l.LogCache.DeleteRange(low, high)
 	if checks.On && err == nil && low <= high {
@@ -55,7 +58,9 @@ type auditedMachine struct{ *machine }
 func (m auditedMachine) Apply(entry *raft.Log) any {
 	answer := m.machine.Apply(entry)
 	if checks.On && m.applied != entry.Index { // only this goroutine writes it
-		assert.Unreachable("the applied index is not that of the last command", map[string]any{"index": entry.Index})
+		assert.Unreachable("the applied index is not that of the last command",
+			checks.Harm(map[string]any{"index": entry.Index},
+				"persistent writes are skipped, repeated or waited for in vain"))
 	}
 	return answer
 }
@@ -63,7 +68,8 @@ func (m auditedMachine) Apply(entry *raft.Log) any {
 // assertRead asserts that a read barrier which ends without an error has applied its index. It returns err.
 func (n *Node) assertRead(read readIndex, err error) error {
 	if checks.On && err == nil && n.machine.index() < read.index {
-		assert.Unreachable("a linearizable read precedes a committed command", map[string]any{"index": read.index})
+		assert.Unreachable("a linearizable read precedes a committed command",
+			checks.Harm(map[string]any{"index": read.index}, "a linearizable list lacks an acknowledged write"))
 	}
 	return err
 }

@@ -55,7 +55,9 @@ func (l *raftLog) StoreLogs(entries []*raft.Log) error {
 func (l *raftLog) assertAbsent(indexes ...uint64) {
 	for _, index := range indexes {
 		if err := l.LogCache.GetLog(index, new(raft.Log)); !errors.Is(err, raft.ErrLogNotFound) {
-			assert.Unreachable("the log does not report a deleted entry as missing", map[string]any{"index": index})
+			assert.Unreachable("the log does not report a deleted entry as missing",
+				checks.Harm(map[string]any{"index": index},
+					"a node that is behind never catches up, and lists old persistent instances"))
 		}
 	}
 }
@@ -83,6 +85,7 @@ func (a *logAudit) read(entry *raft.Log, err error) {
 
 func (a *logAudit) assertUnchanged(entry *raft.Log) {
 	if s := a.sums[entry.Index%recentEntries]; s.index == entry.Index && s.term == entry.Term && s != sumOf(entry) {
-		assert.Unreachable("an entry of the log changes after it was stored", map[string]any{"index": entry.Index})
+		assert.Unreachable("an entry of the log changes after it was stored",
+			checks.Harm(map[string]any{"index": entry.Index}, "acknowledged persistent writes are lost or altered"))
 	}
 }

@@ -63,7 +63,8 @@ func (n *Node) AssertSameState(peer, checksum string) {
 	theirPlace, theirs, _ := strings.Cut(checksum, " ")
 	if place, own, _ := strings.Cut(n.Checksum(), " "); place == theirPlace && own != "" {
 		assert.Always(own == theirs, "members at the same Raft index have the same state",
-			map[string]any{"peer": peer, "index": n.machine.index()})
+			checks.Harm(map[string]any{"peer": peer, "index": n.machine.index()},
+				"nodes list different persistent instances for ever"))
 	}
 }
 
@@ -78,7 +79,8 @@ func (m *machine) restoring(content io.Reader) (_ io.Reader, restored func()) {
 		if state, err := m.inner.Snapshot(); err == nil {
 			again := append(binary.LittleEndian.AppendUint64(nil, m.index()), state...)
 			assert.AlwaysOrUnreachable(bytes.Equal(again, read.Bytes()),
-				"a member that has restored a snapshot has its index and its state", map[string]any{"index": m.index()})
+				"a member that has restored a snapshot has its index and its state",
+				checks.Harm(map[string]any{"index": m.index()}, "that node lists wrong persistent instances for ever"))
 		}
 	}
 }

@@ -130,7 +130,8 @@ func (a *auditor) audit() {
 		a.with(t, func(r *traffic) {
 			if r.lost != "" {
 				assert.Unreachable("a change is neither delivered to a peer nor queued",
-					map[string]any{"peer": t.peer, "client": r.lost})
+					checks.Harm(map[string]any{"peer": t.peer, "client": r.lost},
+						"other nodes list old ephemeral instances until the next verification"))
 			}
 			if !up || r.calls > 0 {
 				return
@@ -146,13 +147,16 @@ func (a *auditor) audit() {
 		})
 	}
 	if late := a.untargeted.Overdue(untargeted); late != nil {
-		assert.Unreachable("the targets of syncs are not the peers", late)
+		assert.Unreachable("the targets of syncs are not the peers",
+			checks.Harm(late, "a member misses the changes of ephemeral instances"))
 	}
 	if late := a.unsent.Overdue(unsent); late != nil {
-		assert.Unreachable("a peer that is UP gets no syncs", late)
+		assert.Unreachable("a peer that is UP gets no syncs",
+			checks.Harm(late, "that peer lists old ephemeral instances"))
 	}
 	if late := a.silent.Overdue(silent); late != nil {
-		assert.Unreachable("a peer that is UP gets no verifications", late)
+		assert.Unreachable("a peer that is UP gets no verifications",
+			checks.Harm(late, "that peer drops live instances, or keeps wrong copies"))
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()

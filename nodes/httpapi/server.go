@@ -15,6 +15,7 @@ import (
 
 	"muster/nodes/auth"
 	"muster/nodes/balancer"
+	"muster/nodes/internal/checks"
 	"muster/nodes/liveness"
 	"muster/nodes/paramcheck"
 	"muster/nodes/push"
@@ -147,7 +148,8 @@ func (s *Server) Shutdown(ctx context.Context) error {
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	defer func() {
 		if cause := recover(); cause != nil {
-			assert.Unreachable("the handler of an HTTP request panics", map[string]any{"path": r.URL.Path})
+			assert.Unreachable("the handler of an HTTP request panics",
+				checks.Harm(map[string]any{"path": r.URL.Path}, "a client's request fails"))
 			s.options.Log.Error("request failed", "method", r.Method, "path", r.URL.Path,
 				"cause", cause, "stack", string(debug.Stack()))
 			exception("caused: the node failed to answer;").write(w, r)

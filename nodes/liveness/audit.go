@@ -36,7 +36,7 @@ func (l *Liveness) Auditor(changes func() int64) func() {
 			}
 		}
 		if late := silent.Overdue(tasks); late != nil {
-			assert.Unreachable("a silent instance does not expire", late)
+			assert.Unreachable("a silent instance does not expire", checks.Harm(late, "dead instances stay listed"))
 		}
 	}
 }
@@ -56,7 +56,8 @@ func nextTimeout(p registry.Publication, keepsSilent bool) (_ time.Duration, exp
 	}
 	if shown.Timeout(key) != p.Timeout(key) || shown.Exempt() != p.Exempt() {
 		assert.Unreachable("an instance's timeouts are not those that lists show",
-			map[string]any{"client": p.ClientID, "service": p.Service.String()})
+			checks.Harm(map[string]any{"client": p.ClientID, "service": p.Service.String()},
+				"live instances expire early, or dead ones late"))
 	}
 	timeout := max(shown.Timeout(key), 0)
 	return timeout, timeout < time.Hour && !shown.Exempt() && (p.Healthy || !keepsSilent)

@@ -90,7 +90,9 @@ func (a *auditor) audit() {
 	members, servers := slices.Clone(m.members), m.servers
 	m.mu.RUnlock()
 	if wrong := m.config.wrongMember(members, servers); wrong != "" {
-		assert.Unreachable("a member's place, state or share contradicts its record", map[string]any{"member": wrong})
+		assert.Unreachable("a member's place, state or share contradicts its record",
+			checks.Harm(map[string]any{"member": wrong},
+				"instances have no responsible node or two, and expire wrongly"))
 	}
 	round := time.Duration(len(members)-1) * (m.config.ReportEvery + m.config.ReportTimeout)
 	var silent, misjudged []checks.Task
@@ -112,10 +114,12 @@ func (a *auditor) audit() {
 	}
 	a.mu.Unlock()
 	if late := a.silent.Overdue(silent); late != nil {
-		assert.Unreachable("a peer gets no reports", late)
+		assert.Unreachable("a peer gets no reports",
+			checks.Harm(late, "its failure or return goes unnoticed, so its dead instances stay listed"))
 	}
 	if late := a.misjudged.Overdue(misjudged); late != nil {
-		assert.Unreachable("a member's record ignores the outcome of a report", late)
+		assert.Unreachable("a member's record ignores the outcome of a report",
+			checks.Harm(late, "requests go to a dead node, or a live one gets no changes"))
 	}
 }
 

@@ -123,13 +123,16 @@ func (a *auditor) audit() {
 		}
 	})
 	if late := a.unchecked.Overdue(unchecked); late != nil {
-		assert.Unreachable("a persistent instance is not checked", late)
+		assert.Unreachable("a persistent instance is not checked",
+			checks.Harm(late, "its listed health stays wrong when it dies or recovers"))
 	}
 	if late := a.contradicted.Overdue(contradicted); late != nil {
-		assert.Unreachable("the health of a persistent instance contradicts its checks", late)
+		assert.Unreachable("the health of a persistent instance contradicts its checks",
+			checks.Harm(late, "a dead instance is listed as healthy, or a live one as unhealthy"))
 	}
 	if late := a.unclosed.Overdue(unclosed); late != nil {
-		assert.Unreachable("the connection of a health check stays open", late)
+		assert.Unreachable("the connection of a health check stays open",
+			checks.Harm(late, "sockets leak, until checks and requests fail"))
 	}
 }
 

@@ -83,7 +83,8 @@ func (p *Pusher) Auditor(delay time.Duration) func() {
 			}
 		}
 		if late := unrepeated.Overdue(tasks); late != nil {
-			assert.Unreachable("a push over gRPC is neither acknowledged nor repeated", late)
+			assert.Unreachable("a push over gRPC is neither acknowledged nor repeated",
+				checks.Harm(late, "a subscriber keeps an old list"))
 		}
 	}
 }
@@ -98,7 +99,8 @@ func (p *Pusher) assertSent(view *registry.View, audience []registry.Subscriber)
 		d.mu.Unlock()
 		if !sent && p.connections.Connection(to.ID) != nil && !defect.Used() {
 			assert.Unreachable("a view is not sent to a gRPC subscriber",
-				map[string]any{"client": to.ID, "service": view.Service.String()})
+				checks.Harm(map[string]any{"client": to.ID, "service": view.Service.String()},
+					"that subscriber keeps an old list"))
 		}
 	}
 }
@@ -122,7 +124,8 @@ func (d *Datagrams) Auditor(state *registry.Registry) func() {
 		}
 		d.mu.Unlock()
 		if late := waiting.Overdue(tasks); late != nil {
-			assert.Unreachable("a push over UDP is neither repeated nor given up", late)
+			assert.Unreachable("a push over UDP is neither repeated nor given up",
+				checks.Harm(late, "a subscriber keeps an old list until it polls"))
 		}
 	}
 }
@@ -138,7 +141,8 @@ func (d *Datagrams) assertSent(view *registry.View, audience []registry.Subscrib
 		}
 		if push.audited {
 			assert.Unreachable("a view is not sent to a UDP subscriber",
-				map[string]any{"client": to.ID, "service": view.Service.String()})
+				checks.Harm(map[string]any{"client": to.ID, "service": view.Service.String()},
+					"that subscriber keeps an old list until it polls"))
 		}
 		push.audited = true
 	}

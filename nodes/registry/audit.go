@@ -17,16 +17,21 @@ func (r *Registry) Audit() {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	wrong := r.wrongPublishers()
-	assert.Always(wrong == nil, "the services index exactly the clients that publish in them", details(wrong))
+	assert.Always(wrong == nil, "the services index exactly the clients that publish in them",
+		checks.Harm(details(wrong), "lists lack live instances, or have removed ones"))
 	wrong = r.wrongSubscribers()
-	assert.Always(wrong == nil, "the services index exactly the clients that subscribe to them", details(wrong))
+	assert.Always(wrong == nil, "the services index exactly the clients that subscribe to them",
+		checks.Harm(details(wrong), "subscribers miss changes, or get pushes after they have left"))
 	wrong = r.wrongRevisions()
-	assert.Always(wrong == nil, "a client's revision follows what it publishes", details(wrong))
+	assert.Always(wrong == nil, "a client's revision follows what it publishes",
+		checks.Harm(details(wrong), "nodes do not notice that their copies differ, and keep wrong lists"))
 	wrong = r.unpushed()
-	assert.Always(wrong == nil, "each change of a service is pushed, or a push is scheduled", details(wrong))
+	assert.Always(wrong == nil, "each change of a service is pushed, or a push is scheduled",
+		checks.Harm(details(wrong), "subscribers keep an old list"))
 	size := r.size()
 	assert.Always(r.kept == size, "the memory that counts against the limit is that of the state",
-		map[string]any{"counted": r.kept, "state": size})
+		checks.Harm(map[string]any{"counted": r.kept, "state": size},
+			"the node refuses valid writes, or runs out of memory"))
 }
 
 // details names the first of the things that break an invariant.
@@ -144,14 +149,16 @@ func assertCompared(c *client, old *publication, instances []Published) {
 	theirs := publication{Published: instances[0], more: instances[1:], service: old.service}
 	if old.publishes(instances) != (old.digest == theirs.content()) {
 		assert.Unreachable("instances are equal although their digests differ, or the reverse",
-			map[string]any{"client": c.id, "service": old.service.String()})
+			checks.Harm(map[string]any{"client": c.id, "service": old.service.String()},
+				"other nodes or subscribers miss a change of an instance"))
 	}
 }
 
 // assertForward asserts that a timestamp is not before an earlier one, and records it.
 func (r *Registry) assertForward(earlier, stamp int64) {
 	if stamp < earlier {
-		assert.Unreachable("the timestamp of a list goes back", map[string]any{"from": earlier, "to": stamp})
+		assert.Unreachable("the timestamp of a list goes back",
+			checks.Harm(map[string]any{"from": earlier, "to": stamp}, "clients take a new list for an old one"))
 	}
 	r.stamped.Store(stamp)
 }

@@ -26,17 +26,19 @@ func (r *Registry) Auditor(connected func(clientID string) bool, cleanEvery time
 		ids := r.matching(func(c *client) bool { return c.connection != nil })
 		r.mu.RUnlock()
 		if late := views.Overdue(unpushed); late != nil {
-			assert.Unreachable("a view is overdue", late)
+			assert.Unreachable("a view is overdue", checks.Harm(late, "subscribers keep an old list"))
 		}
 		if late := garbage.Overdue(unused); late != nil {
-			assert.Unreachable("unused data are not removed", late)
+			assert.Unreachable("unused data are not removed",
+				checks.Harm(late, "empty services stay listed, and memory grows"))
 		}
 		var closed []checks.Task
 		for _, id := range slices.DeleteFunc(ids, connected) {
 			closed = append(closed, checks.Task{Name: id})
 		}
 		if late := connections.Overdue(closed); late != nil {
-			assert.Unreachable("a client outlives its connection", late)
+			assert.Unreachable("a client outlives its connection",
+				checks.Harm(late, "the instances of a dead client stay listed"))
 		}
 	}
 }

@@ -24,7 +24,7 @@ func (r *Registry) assertApplied(c Command) {
 	}
 	if r.commands++; !r.shows(c) {
 		assert.Unreachable("a command has succeeded without its effect",
-			map[string]any{"kind": c.Kind, "service": c.Service.String()})
+			checks.Harm(map[string]any{"kind": c.Kind, "service": c.Service.String()}, "an acknowledged write is lost"))
 	}
 }
 
@@ -69,7 +69,8 @@ func (r *Registry) assertUnlisted(s *service, metadataID string) {
 	for _, h := range r.compute(s).Hosts {
 		if h.metadataID() == metadataID {
 			assert.Unreachable("the operator's metadata of a listed instance expire",
-				map[string]any{"service": s.key.String(), "instance": metadataID})
+				checks.Harm(map[string]any{"service": s.key.String(), "instance": metadataID},
+					"an operator's change is undone, so an offline instance gets calls again"))
 		}
 	}
 }
@@ -92,7 +93,9 @@ func (a *snapshotAudit) audit(r *Registry) {
 		err = New(Options{Profile: r.options.Profile}).copyTo(restored)
 	}
 	if err != nil {
-		assert.Unreachable("a snapshot does not restore the replicated state", map[string]any{"error": err.Error()})
+		assert.Unreachable("a snapshot does not restore the replicated state",
+			checks.Harm(map[string]any{"error": err.Error()},
+				"a node that restarts or catches up lists wrong persistent data"))
 	}
 }
 

@@ -17,6 +17,7 @@ import (
 	"google.golang.org/grpc/keepalive"
 	"google.golang.org/grpc/peer"
 
+	"muster/nodes/internal/checks"
 	"muster/nodes/jackson"
 )
 
@@ -195,7 +196,8 @@ func (s *Server) dispatch(ctx context.Context, in *Payload) (response any, err e
 	name := in.GetMetadata().GetType()
 	defer func() {
 		if cause := recover(); cause != nil {
-			assert.Unreachable("the handler of a gRPC request panics", map[string]any{"type": name})
+			assert.Unreachable("the handler of a gRPC request panics",
+				checks.Harm(map[string]any{"type": name}, "a client's request fails"))
 			s.logger.Error("a handler panicked", "type", name, "cause", cause, "stack", string(debug.Stack()))
 			err = &Error{CodeServer, fmt.Sprintf("the handler of %s panicked", name)}
 		}

@@ -2,6 +2,7 @@ package servers
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -64,10 +65,27 @@ func describeAssertion(a run.Assertion) string {
 		found = fmt.Sprintf("it found that %q", a.Message)
 	}
 	text := fmt.Sprintf("an assertion failed on %s: %s, at %s:%d", a.Machine, found, a.File, a.Line)
-	if a.Details != "" {
-		text += " with " + a.Details
+	harm, details := splitHarm(a.Details)
+	if details != "" {
+		text += " with " + details
+	}
+	if harm != "" {
+		text += ". The risk to clients: " + harm
 	}
 	return text
+}
+
+// splitHarm separates the detail "harm", in which an assertion's author says what it guards against, from the others.
+func splitHarm(details string) (harm, others string) {
+	var fields map[string]json.RawMessage
+	if json.Unmarshal([]byte(details), &fields) != nil || json.Unmarshal(fields["harm"], &harm) != nil {
+		return "", details
+	}
+	if delete(fields, "harm"); len(fields) == 0 {
+		return harm, ""
+	}
+	rest, _ := json.Marshal(fields) // the values are valid JSON
+	return harm, string(rest)
 }
 
 // Asserts reports whether a program of the run has its assertions switched on.
