@@ -132,6 +132,14 @@ func ReadInput(folder run.Folder) (Input, map[Property]Outcome, error) {
 	if err != nil {
 		return in, nil, err
 	}
+	if r.Known.NeedsLogs() {
+		in.Logs = map[string][]run.LogLine{}
+		for _, node := range r.Nodes() {
+			if in.Logs[node], err = folder.ReadLogs(node); err != nil {
+				return in, nil, err
+			}
+		}
+	}
 	in.Delays, err = folder.Delays()
 	if err != nil {
 		return in, nil, err

@@ -54,6 +54,8 @@ type Input struct {
 	Bounds  Bounds
 	// Assertions are the assertions that programs made, in the order of time.
 	Assertions []run.Assertion
+	// Logs holds the output of each node. It may be nil unless the run's known failures need it.
+	Logs map[string][]run.LogLine
 	// DataLoss is what Running judges besides the end of the run.
 	DataLoss DataLoss
 	// Sometimes are the conditions that Exercised asks for.
@@ -68,7 +70,7 @@ type Input struct {
 func (in Input) indexed() history.Input {
 	indexed := history.Input{
 		Run: in.Run, Plan: in.Plan, History: in.History, Events: in.Events, Delays: in.Delays, Bounds: in.Bounds,
-		Assertions: in.Assertions, DataLoss: in.DataLoss, Sometimes: in.Sometimes, Folder: in.Folder,
+		Assertions: in.Assertions, DataLoss: in.DataLoss, Sometimes: in.Sometimes, Folder: in.Folder, Logs: in.Logs,
 	}.Indexed()
 	reach.Of(indexed) // marks the gaps in the views before a checker copies them
 	return indexed

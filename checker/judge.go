@@ -87,7 +87,7 @@ func judge(ctx context.Context, in history.Input, expected map[Property]Outcome,
 	}
 	verdicts = append(verdicts, judgeObjectives(ctx, in, objectives)...)
 	addPrecedents(in, verdicts)
-	incident.MarkKnown(in.Run, in.Plan, verdicts)
+	incident.MarkKnown(in, verdicts)
 	return verdicts
 }
 

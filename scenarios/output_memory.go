@@ -81,6 +81,9 @@ func (e *Execution) Input() (checker.Input, map[checker.Property]checker.Outcome
 	in.Plan, in.DataLoss = e.wholePlan(), e.recorder.dataLoss()
 	in.History = model.History{Header: e.header, Records: o.history.All()}
 	in.Delays, in.Assertions = o.delays.All(), o.assertions
+	if e.run.Known.NeedsLogs() {
+		in.Logs = o.logs
+	}
 	for _, node := range e.run.Nodes() {
 		in.Events = append(in.Events, o.events[node]...)
 	}

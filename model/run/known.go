@@ -33,6 +33,9 @@ type KnownFailure struct {
 	AtMost time.Duration `json:"at_most_ns,omitempty"`
 	// Since is like After, for a bug whose damage can show much later.
 	Since EarlierFault `json:"since,omitzero"`
+	// Logged, if not empty, is a text that a node must have logged by the end of the incident. If nodes showed the
+	// incident, it must be one of them.
+	Logged string `json:"logged,omitempty"`
 	// Disk, if not empty, is the mode that the nodes' disks must have: ext4 or strict.
 	Disk string `json:"disk,omitempty"`
 	// MaxNodes, if not nil, limits the nodes that showed the incident. With 0, only subscribers may.
@@ -54,6 +57,11 @@ func (k Known) WithReleased(failures []KnownFailure) Known {
 		}
 	}
 	return k
+}
+
+// NeedsLogs reports whether any of the failures depends on the logs of the nodes.
+func (k Known) NeedsLogs() bool {
+	return slices.ContainsFunc(k.Failures, func(f KnownFailure) bool { return f.Logged != "" })
 }
 
 // Flags returns the flag that names the file, if there is one.

@@ -19,6 +19,7 @@ type Input struct {
 	Events     []run.NodeEvent
 	Delays     []run.Delay
 	Assertions []run.Assertion
+	Logs       map[string][]run.LogLine
 	DataLoss   DataLoss
 	Sometimes  []Condition
 	Folder     run.Folder

@@ -63,6 +63,9 @@ func join(a, b verdict.Incident) verdict.Incident {
 	if excess(b) > excess(a) {
 		both = b
 	}
+	if longest := max(a.Longest, a.Duration, b.Longest, b.Duration); longest > both.Duration {
+		both.Longest = longest
+	}
 	both.From, both.To = min(a.From, b.From), max(a.To, b.To)
 	both.Viewers, both.Properties = words.SortedNames(union(a.Viewers, b.Viewers)), union(a.Properties, b.Properties)
 	return both
@@ -111,7 +114,7 @@ func withFirst(all []verdict.Evidence, first verdict.Evidence) []verdict.Evidenc
 }
 
 // ofEvidence returns an incident for each episode of a verdict's evidence. It is wrong unless something has leaked.
-func ofEvidence(v verdict.Verdict) (all []verdict.Incident) {
+func ofEvidence(v verdict.Verdict) []verdict.Incident {
 	kind, evidence := verdict.Wrong, v.Evidence
 	if v.Cause == verdict.CauseLeak {
 		kind = verdict.Stuck
@@ -119,10 +122,13 @@ func ofEvidence(v verdict.Verdict) (all []verdict.Incident) {
 	if len(evidence) == 0 {
 		evidence = []verdict.Evidence{{Text: v.Reason}}
 	}
+	return Episodes(kind, v.Subject, evidence)
+}
+
+// Episodes returns an incident for each series of evidence without a pause. subject is for evidence that has none.
+func Episodes(kind verdict.IncidentKind, subject string, evidence []verdict.Evidence) (all []verdict.Incident) {
 	for _, e := range evidence {
-		i := Of(kind, e)
-		i.Subject = cmp.Or(e.Subject, v.Subject)
-		all = append(all, i)
+		all = append(all, About(cmp.Or(e.Subject, subject), kind, e))
 	}
 	return joinIf(all, func(a, b verdict.Incident) bool { return b.From-a.To <= 2*together })
 }

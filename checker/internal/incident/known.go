@@ -4,14 +4,17 @@ import (
 	"cmp"
 	"encoding/json"
 	"slices"
+	"strings"
 	"time"
 
+	"muster/checker/internal/history"
 	"muster/internal/base/verdict"
 	"muster/model/run"
 )
 
 // MarkKnown applies a run's known failures to its unexpected violations, whose incidents must have their Before.
-func MarkKnown(r run.Run, plan run.Plan, verdicts []verdict.Verdict) {
+func MarkKnown(in history.Input, verdicts []verdict.Verdict) {
+	r := in.Run
 	var scenario struct{ Cluster struct{ Disk string } }
 	_ = json.Unmarshal(r.Details, &scenario) // a run without a scenario has the default disk
 	possible := slices.DeleteFunc(slices.Clone(r.Known.Failures), func(f run.KnownFailure) bool {
@@ -19,7 +22,7 @@ func MarkKnown(r run.Run, plan run.Plan, verdicts []verdict.Verdict) {
 	})
 	for n := range verdicts {
 		if v := &verdicts[n]; !v.AsExpected() && len(v.Incidents) > 0 {
-			markKnown(possible, plan, r.Nodes(), v)
+			markKnown(in, possible, v)
 		}
 	}
 	knownExit := verdict.EndedByKnown(r, verdicts)
@@ -32,15 +35,14 @@ func MarkKnown(r run.Run, plan run.Plan, verdicts []verdict.Verdict) {
 
 // markKnown marks the incidents of one verdict. If some remain, the verdict is then about the worst of those, so that
 // searches and shrinking follow the new failure.
-func markKnown(accepted []run.KnownFailure, plan run.Plan, nodes []string, v *verdict.Verdict) {
+func markKnown(in history.Input, accepted []run.KnownFailure, v *verdict.Verdict) {
 	var known, others []verdict.Incident
 	for _, i := range v.Incidents {
-		showing := slices.DeleteFunc(slices.Clone(nodes), func(node string) bool {
-			return !slices.Contains(i.Viewers, node)
-		})
+		showing := slices.DeleteFunc(in.Run.Nodes(), func(node string) bool { return !slices.Contains(i.Viewers, node) })
 		at := slices.IndexFunc(accepted, func(f run.KnownFailure) bool {
 			fewEnough := f.MaxNodes == nil || len(showing) <= *f.MaxNodes
-			return fewEnough && accepts(f, v.Property, i) && occurred(f.Since, plan, i.From)
+			return fewEnough && accepts(f, v.Property, i) && occurred(f.Since, in.Plan, i.From) &&
+				logged(in, f.Logged, showing, i.To)
 		})
 		if at >= 0 {
 			i.Known = accepted[at].Name
@@ -70,4 +72,15 @@ func occurred(required run.EarlierFault, plan run.Plan, by time.Duration) bool {
 		lasted := min(cmp.Or(s.Until, by), by) - s.At // negative for a later fault
 		return s.Skipped == "" && slices.Contains(required.Faults, s.Kind) && lasted >= required.AtLeast
 	})
+}
+
+// logged reports whether one of some nodes has logged a text by a time. No nodes stand for all. The empty text needs no
+// line.
+func logged(in history.Input, text string, nodes []string, by time.Duration) bool {
+	if len(nodes) == 0 {
+		nodes = in.Run.Nodes()
+	}
+	hasText := func(line run.LogLine) bool { return line.T <= by && strings.Contains(line.Text, text) }
+	return text == "" ||
+		slices.ContainsFunc(nodes, func(node string) bool { return slices.ContainsFunc(in.Logs[node], hasText) })
 }

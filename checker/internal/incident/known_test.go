@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"muster/checker/internal/history"
 	"muster/checker/internal/incident"
 	"muster/internal/base/verdict"
 	"muster/model/run"
@@ -50,7 +51,7 @@ func TestOnlyTheDescribedIncidentIsKnown(t *testing.T) {
 		"without any incident": {violation(verdict.Durable), false},
 	} {
 		verdicts := []verdict.Verdict{c.Verdict}
-		incident.MarkKnown(r, run.Plan{}, verdicts)
+		incident.MarkKnown(history.Input{Run: r}, verdicts)
 		assert.Equal(t, c.known, verdicts[0].AsExpected(), name)
 		assert.Equal(t, verdict.Violated, verdicts[0].Outcome, name)
 	}
@@ -61,9 +62,9 @@ func TestAPartlyKnownVerdictIsAboutItsNewIncident(t *testing.T) {
 		return incident.About(subject, verdict.Wrong, verdict.Evidence{T: time.Second, Node: "n1", Text: subject})
 	}
 	verdicts := []verdict.Verdict{incident.Complete(violation(verdict.Asserted, failed("old"), failed("new")))}
-	incident.MarkKnown(run.Run{Known: run.Known{Failures: []run.KnownFailure{
+	incident.MarkKnown(history.Input{Run: run.Run{Known: run.Known{Failures: []run.KnownFailure{
 		{Name: "old", Kind: "wrong", Properties: []string{"asserted"}, Subject: "old"},
-	}}}, run.Plan{}, verdicts)
+	}}}}, verdicts)
 	v := verdicts[0]
 	require.False(t, v.Known)
 	require.Equal(t, []string{"new", "new", "", "old"},
@@ -86,7 +87,7 @@ func TestOnlyAKnownExitExcusesAnEarlyEnd(t *testing.T) {
 			violation(verdict.Running, incident.About("tea", verdict.Wrong, verdict.Evidence{T: r.Lasted, Node: "n1"})),
 			{Property: verdict.Durable, Outcome: verdict.Undecided, Expected: verdict.Holds},
 		}
-		incident.MarkKnown(r, run.Plan{}, verdicts)
+		incident.MarkKnown(history.Input{Run: r}, verdicts)
 		assert.Equal(t, want, verdict.EndedByKnown(r, verdicts), machine)
 	}
 }
@@ -115,7 +116,7 @@ func TestAKnownFailureCanNeedADiskAndAnEarlierFault(t *testing.T) {
 		verdicts := []verdict.Verdict{
 			violation(verdict.Durable, incident.Of(verdict.Wrong, verdict.Evidence{T: time.Hour})),
 		}
-		incident.MarkKnown(r, plan, verdicts)
+		incident.MarkKnown(history.Input{Run: r, Plan: plan}, verdicts)
 		assert.Equal(t, test.want, verdicts[0].Known, "%+v", test)
 	}
 }
@@ -127,7 +128,52 @@ func TestAKnownFailureCanLimitItsNodes(t *testing.T) {
 		verdicts := []verdict.Verdict{
 			violation(verdict.NoLoss, incident.Of(verdict.Stuck, verdict.Evidence{Node: viewer})),
 		}
-		incident.MarkKnown(r, run.Plan{}, verdicts)
+		incident.MarkKnown(history.Input{Run: r}, verdicts)
 		assert.Equal(t, want, verdicts[0].Known, viewer)
+	}
+}
+
+func TestAKnownFailureCanNeedALineOfALog(t *testing.T) {
+	in := history.Input{Logs: map[string][]run.LogLine{"n1": {{T: time.Minute, Text: "info: applying snapshot 7"}}}}
+	in.Run.Machines = []run.Machine{{Name: "n1", Role: "node"}, {Name: "n2", Role: "node"}}
+	for _, test := range []struct {
+		text, viewer string
+		at           time.Duration
+		want         bool
+	}{
+		{"applying snapshot", "n1", time.Hour, true},
+		{"applying snapshot", "watcher-1", time.Hour, true},
+		{"applying snapshot", "n2", time.Hour, false},
+		{"applying snapshot", "n1", time.Second, false},
+		{"sending snapshot", "n1", time.Hour, false},
+	} {
+		in.Run.Known.Failures = []run.KnownFailure{
+			{Name: "a", Kind: "wrong", Properties: []string{"durable"}, Logged: test.text},
+		}
+		verdicts := []verdict.Verdict{
+			violation(verdict.Durable, incident.Of(verdict.Wrong, verdict.Evidence{T: test.at, Node: test.viewer})),
+		}
+		incident.MarkKnown(in, verdicts)
+		assert.Equal(t, test.want, verdicts[0].Known, "%+v", test)
+	}
+}
+
+// The joined incident describes the delay that exceeds its bound by more, which is the shorter one here.
+func TestAtMostLimitsEachDelayOfAJoinedIncident(t *testing.T) {
+	late := func(lasted, limit time.Duration) verdict.Incident {
+		return verdict.Incident{
+			Kind: verdict.Late, Viewers: []string{"n1"}, To: time.Minute, Duration: lasted,
+			Bound: &verdict.Bound{Limit: limit},
+		}
+	}
+	for atMost, want := range map[time.Duration]bool{15 * time.Second: false, 25 * time.Second: true} {
+		r := run.Run{Known: run.Known{Failures: []run.KnownFailure{
+			{Name: "a", Kind: "late", Properties: []string{"durable"}, AtMost: atMost},
+		}}}
+		verdicts := []verdict.Verdict{incident.Complete(violation(verdict.Durable,
+			late(25*time.Second, 20*time.Second), late(10*time.Second, 2*time.Second)))}
+		require.Len(t, verdicts[0].Incidents, 1)
+		incident.MarkKnown(history.Input{Run: r}, verdicts)
+		assert.Equal(t, want, verdicts[0].Known, atMost)
 	}
 }

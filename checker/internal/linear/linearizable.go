@@ -10,6 +10,7 @@ import (
 
 	"muster/checker/internal/conclude"
 	"muster/checker/internal/history"
+	"muster/checker/internal/incident"
 	"muster/internal/base/facts"
 	"muster/internal/base/linearizability"
 	"muster/internal/base/verdict"
@@ -93,9 +94,13 @@ func (c serviceOrder) check(ctx context.Context, in history.Input) verdict.Verdi
 	switch {
 	case len(wrong) > 0:
 		slices.SortStableFunc(found, func(a, b wrongList) int { return cmp.Compare(b.behind, a.behind) })
+		var all []verdict.Evidence
 		for _, f := range found {
-			result.Evidence = append(result.Evidence, f.Evidence)
+			if all = append(all, f.Evidence); !f.unnamed {
+				result.Evidence = append(result.Evidence, f.Evidence)
+			}
 		}
+		result.Incidents = incident.Episodes(verdict.Wrong, "", all)
 		return conclude.Violated(result, verdict.CauseNoOrder, "of %s, no order explains %s of %s",
 			of, atLeast(wrongLists, "list"), strings.Join(wrong, ", "))
 	case len(exhausted) > 0:
@@ -121,6 +126,8 @@ var afterUpdate = conclude.Exemption{Name: "updated", Text: "after an operator's
 type wrongList struct {
 	verdict.Evidence
 	behind time.Duration
+	// unnamed is set if it only counts for the incidents, because the verdict names enough others.
+	unnamed bool
 }
 
 // service judges one service. It returns evidence and the number of lists known to be wrong if there is no order.
@@ -180,21 +187,29 @@ func (c serviceOrder) contradicted(
 	var evidence []wrongList
 	picked, drawn := pickContradictions(found, evidencePerService)
 	for i, f := range picked {
-		text := fmt.Sprintf("%s %s", f.key, f.why)
-		if f.behind > 0 {
-			text += fmt.Sprintf(", %s before the list was requested", words.Seconds(f.behind))
-		}
-		e := evidenceOf(f.read, service, text)
-		e.Instance = f.key.String()
+		e := f.evidence(service)
 		if i == 0 && f.behind > 0 {
 			e.Orders = f.orders(steps, history.SearchBudget(ctx, in.Bounds))
 		}
 		if i == drawn {
 			e = c.pictured(ctx, in, e, until(only(steps, f.key), f.read.returned), service)
 		}
-		evidence = append(evidence, wrongList{e, f.behind})
+		evidence = append(evidence, wrongList{Evidence: e, behind: f.behind})
+	}
+	for _, f := range found {
+		evidence = append(evidence, wrongList{f.evidence(service), f.behind, true})
 	}
 	return evidence
+}
+
+func (f contradiction) evidence(service model.Service) verdict.Evidence {
+	text := fmt.Sprintf("%s %s", f.key, f.why)
+	if f.behind > 0 {
+		text += fmt.Sprintf(", %s before the list was requested", words.Seconds(f.behind))
+	}
+	e := evidenceOf(f.read, service, text)
+	e.Instance = f.key.String()
+	return e
 }
 
 // disordered returns evidence for the first list that makes the steps non-linearizable.

@@ -67,7 +67,8 @@ func Available(_ context.Context, in history.Input) verdict.Verdict {
 			f.add(o) // otherwise the client ended it
 		}
 	}
-	result.Evidence, result.Incidents = f.evidence, append(f.outages.Incidents(), f.misreads...)
+	result.Evidence = f.evidence
+	result.Incidents = append(f.outages.Incidents(), incident.Episodes(verdict.Wrong, "", f.misreads)...)
 	idle := slices.DeleteFunc(slices.Clone(members), func(node string) bool { return served[node] })
 	var ending conclude.Doubt
 	if len(idle) > 0 || len(members) == 0 {
@@ -155,7 +156,7 @@ type failures struct {
 	// outages follows the reported series until they succeed. misreads are the incidents of reportMisread.
 	in       history.Input
 	outages  incident.Tracker[series]
-	misreads []verdict.Incident
+	misreads []verdict.Evidence
 	evidence []verdict.Evidence
 	coverage conclude.Counter
 	excused  *tolerance.Excuses[*model.Operation]

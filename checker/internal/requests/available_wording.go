@@ -5,7 +5,6 @@ import (
 	"net/http"
 
 	"muster/checker/internal/history"
-	"muster/checker/internal/incident"
 	"muster/checker/internal/tolerance"
 	"muster/internal/base/facts"
 	"muster/internal/base/verdict"
@@ -21,15 +20,17 @@ func (f *failures) misread(o *model.Operation, took facts.Span) bool {
 		o.Invoked.Call != model.Register && f.Calm(took)
 }
 
-// reportMisread records the first misread request of each kind.
+// reportMisread records a misread request. The first of each kind becomes evidence.
 func (f *failures) reportMisread(o *model.Operation) {
 	kind := series{call: o.Invoked.Call}
 	e := verdict.Evidence{
 		T: o.Completed.T, Client: o.Invoked.Client, Op: o.Invoked.Op, Node: history.NodeOf(o),
 		Text: fmt.Sprintf("%s refused a valid %s request: %s", history.NodeOf(o), kind.call, o.Completed.Error),
 	}
-	if !f.excused.Excuse(o, tolerance.Case{Client: e.Node}, e) && !f.reported[kind] {
+	if f.excused.Excuse(o, tolerance.Case{Client: e.Node}, e) {
+		return
+	}
+	if f.misreads = append(f.misreads, e); !f.reported[kind] {
 		f.reported[kind], f.evidence = true, append(f.evidence, e)
-		f.misreads = append(f.misreads, incident.Of(verdict.Wrong, e))
 	}
 }

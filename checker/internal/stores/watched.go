@@ -41,14 +41,15 @@ func Watched(_ context.Context, in history.Input) verdict.Verdict {
 			"before any progress notification that covers it, and within %s if there is no "+
 			"fault.", words.Bound(in.Bounds.Sync))}
 	broken := map[breach]int{}
+	var all []verdict.Evidence
 	complain := func(w *watch, r *model.Record, e kv.Entry, rule breach) {
-		broken[rule]++
-		if broken[rule] <= evidencePerRule {
-			result.Evidence = append(result.Evidence,
-				verdict.Evidence{T: r.T, Client: r.Client, Op: r.Op, Text: fmt.Sprintf(
-					"%s is watching from revision %d and has reached %d at %s; revision %d of %s: %s",
-					r.Client, w.asked.Revision, max(w.last, w.progress), words.Seconds(r.T), e.Revision,
-					cmp.Or(e.Key, "the store"), rule), Subject: rule.subject()})
+		evidence := verdict.Evidence{T: r.T, Client: r.Client, Op: r.Op, Subject: rule.subject(), Text: fmt.Sprintf(
+			"%s is watching from revision %d and has reached %d at %s; revision %d of %s: %s",
+			r.Client, w.asked.Revision, max(w.last, w.progress), words.Seconds(r.T), e.Revision,
+			cmp.Or(e.Key, "the store"), rule)}
+		all = append(all, evidence)
+		if broken[rule]++; broken[rule] <= evidencePerRule {
+			result.Evidence = append(result.Evidence, evidence)
 		}
 	}
 	writes := writeLogOf(in, model.Get, model.Range)
@@ -99,9 +100,7 @@ func Watched(_ context.Context, in history.Input) verdict.Verdict {
 			}
 		}
 	}
-	for _, e := range result.Evidence {
-		result.Incidents = append(result.Incidents, incident.Of(verdict.Wrong, e))
-	}
+	result.Incidents = incident.Episodes(verdict.Wrong, "", all)
 	for _, s := range silentWatchesOf(in, order, writes) {
 		end := *s.watch.began
 		end.T = s.until

@@ -51,4 +51,4 @@ const SearchedScenario = "explored"
 // IsSearched reports whether a name is that of a scenario from a search or a comparison, also after shrinking.
 func IsSearched(name string) bool { return searchedName.MatchString(name) }
 
-var searchedName = regexp.MustCompile(`^(` + SearchedScenario + `|case-[0-9a-f]{4,})(-shrunk|-reduced)*$`)
+var searchedName = regexp.MustCompile(`^(` + SearchedScenario + `|case-[0-9a-f]{8})(-shrunk|-reduced)*$`)

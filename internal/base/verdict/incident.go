@@ -39,6 +39,8 @@ type Incident struct {
 	// counts from the event that After names, such as "the heal".
 	Duration time.Duration `json:"duration_ns,omitempty"`
 	After    string        `json:"after,omitempty"`
+	// Longest is set if another of its cases, which has a higher bound, took longer than Duration.
+	Longest time.Duration `json:"longest_ns,omitempty"`
 	// Bound is the limit that a late incident exceeds. It is nil for the other kinds.
 	Bound *Bound `json:"bound,omitempty"`
 	// Evidence is the first mismatch of the worst case.
@@ -68,8 +70,8 @@ type Event struct {
 	Text string        `json:"text"`
 }
 
-// Lasted returns the Duration of an incident that has one, and otherwise the time from its start to its end.
-func (i Incident) Lasted() time.Duration { return cmp.Or(i.Duration, i.To-i.From) }
+// Lasted returns the longest delay of an incident that has one, and otherwise the time from its start to its end.
+func (i Incident) Lasted() time.Duration { return cmp.Or(i.Longest, i.Duration, i.To-i.From) }
 
 // String describes the incident in one or two sentences, without its kind and its properties.
 func (i Incident) String() string {

@@ -51,7 +51,9 @@ func Check(ctx context.Context, folder run.Folder) (reports.Result, error) {
 // folder.
 // A scenario of the catalog gets no file; its replay command names it.
 func RunAndSave(ctx context.Context, on *system.System, j scenarios.Job) runner.Result {
-	j.Scenario.Known = on.Spec.Known
+	if len(j.Scenario.Known.Failures) == 0 {
+		j.Scenario.Known = on.Spec.Known
+	}
 	text, hasFile := j.Scenario.Text(), on.Spec.Finding == ""
 	if hasFile && InCatalog(j.Scenario) {
 		hasFile = false

@@ -89,6 +89,9 @@ func check(d *document.Document, entry string, f run.KnownFailure) {
 	if f.MaxNodes != nil && *f.MaxNodes < 0 {
 		d.Errorf(entry+"max_nodes", "must be 0 or more, got %d", *f.MaxNodes)
 	}
+	if d.Has(entry+"logged") && (strings.TrimSpace(f.Logged) == "" || strings.Contains(f.Logged, "\n")) {
+		d.Errorf(entry+"logged", "must be a part of one line of a node's log, got %q", f.Logged)
+	}
 	if !slices.Contains([]string{"", "ext4", "strict"}, f.Disk) {
 		d.Errorf(entry+"disk", "must be ext4 or strict, got %q", f.Disk)
 	}

@@ -57,6 +57,7 @@ func TestAMistakeNamesItsLine(t *testing.T) {
 		{"isolate", "heal", "line 5, .*name the fault itself"},
 		{"60s", "0s", "line 6, .*must be positive"},
 		{"60s", "60", "line 6, "},
+		{"at_most: 60s", `logged: "two\nlines"`, "line 6, .*one line"},
 		{"at_most", "atmost", "line 6, .*at_most"},
 		{valid, valid + valid, "line 7, .*again"},
 		{"- name", "  name", "line 1, .*must be a list"},
@@ -64,6 +65,23 @@ func TestAMistakeNamesItsLine(t *testing.T) {
 		_, err := read(t, strings.Replace(valid, c.old, c.new, 1))
 		assert.Regexp(t, "known.yaml: "+c.want, err, c.new)
 	}
+}
+
+func TestAnOfferKeepsTheDelaysOfDifferentFaultsApart(t *testing.T) {
+	late := func(property checker.Property, fault run.Kind, lasted time.Duration) checker.Verdict {
+		return checker.Verdict{
+			Property: property, Outcome: checker.Violated, Expected: checker.Holds, Incidents: []checker.Incident{
+				{Kind: checker.Late, Duration: lasted, Before: checker.Before{Faults: []run.Kind{fault}}},
+			},
+		}
+	}
+	failures, err := read(t, Offer(run.Run{}, []checker.Verdict{
+		late(checker.NoGhost, run.KindIsolate, 4*time.Second), late(checker.Durable, run.KindCrash, 200*time.Second),
+	}))
+	require.NoError(t, err)
+	require.Len(t, failures, 2)
+	assert.Equal(t, []run.Kind{run.KindIsolate}, failures[0].After)
+	assert.Equal(t, 6*time.Second, failures[0].AtMost)
 }
 
 // Whatever a program has put into a subject, the offered entry is valid and has that subject.

@@ -40,19 +40,17 @@ func Offer(r run.Run, verdicts []checker.Verdict) string {
 
 // cover widens the entry for incidents like i so that it accepts i, or adds one.
 func cover(entries []run.KnownFailure, property checker.Property, i checker.Incident) []run.KnownFailure {
-	afterFault := len(i.Before.Faults) > 0
+	after := i.Before.Faults[:min(len(i.Before.Faults), 1)] // the most disruptive
 	at := slices.IndexFunc(entries, func(f run.KnownFailure) bool {
-		return f.Kind == string(i.Kind) && f.Subject == i.Subject && (len(f.After) > 0) == afterFault
+		return f.Kind == string(i.Kind) && f.Subject == i.Subject && slices.Equal(f.After, after)
 	})
 	if at < 0 {
-		at, entries = len(entries), append(entries, run.KnownFailure{Kind: string(i.Kind), Subject: i.Subject})
+		at = len(entries)
+		entries = append(entries, run.KnownFailure{Kind: string(i.Kind), Subject: i.Subject, After: after})
 	}
 	f := &entries[at]
 	if !slices.Contains(f.Properties, string(property)) {
 		f.Properties = append(f.Properties, string(property))
-	}
-	if afterFault && !slices.Contains(f.After, i.Before.Faults[0]) {
-		f.After = append(f.After, i.Before.Faults[0])
 	}
 	if i.Kind == checker.Late { // another seed may take a little longer
 		f.AtMost = max(f.AtMost, (i.Lasted()*5/4).Truncate(time.Second)+time.Second)
@@ -60,7 +58,7 @@ func cover(entries []run.KnownFailure, property checker.Property, i checker.Inci
 	return entries
 }
 
-// format returns an entry as YAML, which has the escapes of Go's quoted strings.
+// format returns an entry of cover as YAML, which has the escapes of Go's quoted strings.
 func format(f run.KnownFailure) string {
 	text := fmt.Sprintf("- name: %s\n  reason: %q\n  kind: %s\n  properties: [%s]\n",
 		f.Name, f.Reason, f.Kind, strings.Join(f.Properties, ", "))
@@ -68,10 +66,10 @@ func format(f run.KnownFailure) string {
 		text += fmt.Sprintf("  subject: %q\n", f.Subject)
 	}
 	if len(f.After) > 0 {
-		text += "  after: " + strings.ReplaceAll(fmt.Sprint(f.After), " ", ", ") + "\n"
+		text += fmt.Sprintf("  after: [%s]\n", f.After[0])
 	}
 	if f.Subject == "" && len(f.After) == 0 && f.AtMost == 0 {
-		text += "  # This accepts every such incident. Narrow it with since, disk, max_nodes or at_most.\n"
+		text += "  # This accepts every such incident. Narrow it with since, logged, disk, max_nodes or at_most.\n"
 	}
 	if f.AtMost > 0 {
 		text += fmt.Sprintf("  at_most: %.0fs\n", f.AtMost.Seconds())

@@ -8,13 +8,15 @@
   kind: wrong
   properties: [linearizable, durable, converged, no-loss, no-ghost, as-written]
   since: {faults: [crash, torn-crash]}
+  logged: applying snapshot
   max_nodes: 1
   disk: strict
-- name: etcd#snapshot-rename-stays
+- name: etcd#snapshot-rename/stays
   reason: The same bug as etcd#snapshot-rename. That member never gets the missing writes.
   kind: stuck
   properties: [durable, converged, no-loss, no-ghost, expiry, as-written]
   since: {faults: [crash, torn-crash]}
+  logged: applying snapshot
   max_nodes: 1
   disk: strict
 - name: etcd#snapshot-file
@@ -26,3 +28,15 @@
     slice bounds out of range, snapshot[Index: …, Term: …, current entry[Index: …, Term: …, len(ents): … ,
     stacktrace : … }
   disk: strict
+- name: etcd#rejoin
+  reason: Raft streams have no read timeout, so a member rejoins only when TCP retransmits.
+  kind: late
+  properties: [durable, converged, no-loss, no-ghost, kept, spread, expiry, as-written, available]
+  since: {faults: [isolate, partition, cut, clogged-link], at_least: 25s}
+  at_most: 2m
+- name: etcd#rejoin/unfinished
+  reason: The same bug as etcd#rejoin, after a cut so long that the run ends first.
+  kind: stuck
+  properties: [durable, converged, no-loss, no-ghost, kept, spread, expiry, as-written, available]
+  since: {faults: [isolate, partition, cut, clogged-link], at_least: 50s}
+  max_nodes: 2
