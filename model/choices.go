@@ -29,6 +29,7 @@ type EtcdClient struct {
 	KeepaliveTime    time.Duration `json:"keepalive_time_ns,omitempty"`
 	KeepaliveTimeout time.Duration `json:"keepalive_timeout_ns,omitempty"`
 	// NewLeases makes a client take a new lease whenever it registers an instance again. The old one expires.
+	// After a failed write, the instance keeps its lease for as long as that lives.
 	NewLeases bool `json:"new_leases,omitempty"`
 }
 

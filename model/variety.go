@@ -48,7 +48,8 @@ type Variety struct {
 	// Batchers each keep a changing set of instances in an ephemeral service, with gRPC's batch registration.
 	Batchers int `json:"batchers,omitempty"`
 	// Ballast adds disabled instances to the batches of the first batcher, until they exceed 1 MiB. Without batchers,
-	// it pads the metadata of the persistent clients to the limit of the API.
+	// it pads the metadata of the persistent clients to the limit of the API. With Basic, it also pads half of
+	// the providers' writes.
 	Ballast bool `json:"ballast,omitempty"`
 	// Sparse adds a client that writes three persistent services, each about every nine seconds.
 	Sparse bool `json:"sparse,omitempty"`
@@ -221,8 +222,8 @@ func (v Variety) problems(l Load) (wrong fieldErrors) {
 		{"rival_pace", v.RivalPace, v.RivalPace == 0 || v.RivalPace >= fastestPace, "be 0 or at least 10ms"},
 		{"maintenance", v.Maintenance, v.Maintenance == 0 || v.Maintenance >= fastestPace, "be 0 or at least 10ms"},
 		{"batchers", v.Batchers, v.Batchers <= 0 || l.EphemeralClients > 0, "be 0 without ephemeral_clients"},
-		{"ballast", v.Ballast, !v.Ballast || v.Batchers > 0 || l.PersistentClients > 0,
-			"be false without batchers or persistent_clients"},
+		{"ballast", v.Ballast, !v.Ballast || v.Batchers > 0 || l.PersistentClients > 0 || v.Basic && v.Shares(),
+			"be false without batchers, persistent_clients or basic providers"},
 		{"patches", v.Patches, !v.Patches || v.Shares(), "be false without providers"},
 		{"extremes", v.Extremes, !v.Extremes || v.Shares(), "be false without providers"},
 		{"lapses", v.Lapses, !v.Lapses || v.Shares(), "be false without providers"},

@@ -29,5 +29,5 @@ func TestAVarietyNamesItsInvalidField(t *testing.T) {
 		require.ErrorContains(t, load.Validate(), want)
 	}
 	load := Load{EphemeralClients: 1, EphemeralServices: 1, Timeout: time.Second, Variety: Variety{Ballast: true}}
-	require.ErrorContains(t, load.Validate(), "variety.ballast must be false without batchers or persistent_clients")
+	require.ErrorContains(t, load.Validate(), "variety.ballast must be false without batchers, persistent_clients")
 }

@@ -22,7 +22,7 @@ type Range struct {
 	// Compacts is set if the values make the server take snapshots or drop its history within seconds. Such settings
 	// work only together, so most cases of a search get all of them.
 	Compacts bool `json:"compacts,omitempty"`
-	// Always is set if every case gets a value, because the default does not suit the bounds of a search.
+	// Always is set if every case gets a value, because the default does not suit a search.
 	Always bool `json:"always,omitempty"`
 }
 

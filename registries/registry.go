@@ -143,6 +143,8 @@ type Promises struct {
 	// Sessions is set if a client holds one session, which stays at a node until that fails, and never reads an older
 	// state than it has read before.
 	Sessions bool
+	// RenewsOnRequest is set if its clients send heartbeats only in Renew, although they have a Suspend method.
+	RenewsOnRequest bool
 	// ReplacesLeases is set if its clients follow model.EtcdClient.NewLeases.
 	ReplacesLeases bool
 	// Terms is set if nodes report their terms, and no term has two leaders.

@@ -12,6 +12,8 @@ type Tuning struct {
 	Lease time.Duration
 	// Version is that of the server, or the folder of its checkout. It is empty if it is unknown.
 	Version string
+	// LargeValues is set if instances may have a kilobyte of metadata.
+	LargeValues bool
 	// Simulated is set if the nodes run on simulated machines.
 	Simulated bool
 	// Instances and Writes estimate the load's ephemeral instances and its writes, so that a driver can make room for

@@ -38,6 +38,16 @@ func (a adapted[A]) Connect(options registries.Options) (registries.Client, erro
 	return completed{connected}, nil
 }
 
+// mayRenewItself reports whether a client may keep its instances alive without calls of Renew. An adapter shows that by
+// its method Suspend.
+func mayRenewItself(client registries.Client, promises registries.Promises) bool {
+	suspends := true
+	if partial, ok := client.(completed); ok {
+		_, suspends = partial.Adapter.(interface{ Suspend() })
+	}
+	return suspends && !promises.RenewsOnRequest
+}
+
 // completed supplies the methods of registries.Client that an adapter lacks.
 type completed struct{ registries.Adapter }
 

@@ -70,7 +70,9 @@ func (c *consumer) session(ctx context.Context) error {
 		if c.foreign != nil {
 			f.stalls = drawStalls(c.random)
 		}
-		c.subscribe(ctx, f)
+		if c.subscribe(ctx, f); f.stop != nil {
+			defer f.stop()
+		}
 		subscriptions = append(subscriptions, f)
 	}
 	if c.connection != nil && !c.shared.load.Variety.Basic {

@@ -21,7 +21,9 @@ type foreign struct {
 	timeout time.Duration
 	// session is set if the client stays at one node until that fails (registries.Promises.Sessions).
 	session bool
-	closed  bool
+	// renewsItself is the result of mayRenewItself.
+	renewsItself bool
+	closed       bool
 }
 
 // Close closes the client once. An adapter need not expect a second call.

@@ -154,3 +154,25 @@ func TestWatchesOfADriver(t *testing.T) {
 		})
 	}
 }
+
+// suspending is an adapter that has only the optional method Suspend.
+type suspending struct{ registries.Adapter }
+
+func (suspending) Suspend() {}
+
+func TestOnlyAClientThatRenewsOnRequestHasLapses(t *testing.T) {
+	for name, test := range map[string]struct {
+		client    registries.Client
+		onRequest bool
+		want      bool
+	}{
+		"a plain adapter":            {completed{}, false, true},
+		"an adapter with Suspend":    {completed{suspending{}}, false, false},
+		"a client with all methods":  {counting{}, false, false},
+		"one that renews on request": {counting{}, true, true},
+	} {
+		renews := mayRenewItself(test.client, registries.Promises{RenewsOnRequest: test.onRequest})
+		p := provider{worker: &worker{foreign: &foreign{renewsItself: renews}}}
+		assert.Equal(t, test.want, p.canLapse(), name)
+	}
+}

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"muster/model"
-	"muster/model/api"
 )
 
 const (
@@ -150,11 +149,8 @@ func (c *persistentClient) draw() openWrite {
 	if !c.owned[at].registered || c.random.Float64() < registerShare {
 		operation.Call = model.Register
 		instance.Metadata = map[string]string{versionKey: fmt.Sprintf("%s-%d", c.name, c.number())}
-		if c.pads && c.basic {
-			instance.Metadata["filler"] = padded("", api.MaxMetadata/2) // Consul allows no longer value
-		}
 		if c.pads {
-			instance.Metadata = paddedTo(instance.Metadata, api.MaxMetadata)
+			instance.Metadata = withBallast(instance.Metadata, c.basic)
 		}
 		if c.scopes {
 			instance.Weight = drawWeight(c.random)

@@ -328,7 +328,11 @@ func (p process) worker(printer *history, began time.Time, name string, timeout 
 func (p process) drive(w *worker, timeout time.Duration) error {
 	driven, err := p.connectDriver(timeout)
 	if err == nil {
-		w.foreign = &foreign{Client: driven, timeout: timeout, session: p.driver.Facts().Promises.Sessions}
+		promises := p.driver.Facts().Promises
+		w.foreign = &foreign{
+			Client: driven, timeout: timeout, session: promises.Sessions,
+			renewsItself: mayRenewItself(driven, promises),
+		}
 	}
 	return err
 }

@@ -17,8 +17,9 @@ import (
 const (
 	// A churn has a write in each churnPace. It lasts for longer than the default bound of a sync.
 	churnPace, churnLasts = 300 * time.Millisecond, 7 * time.Second
-	// A lapse may end before the instance is unhealthy, or after it is removed.
-	shortestLapse, longestLapse = 10 * time.Second, 50 * time.Second
+	// A lapse may end before the instance is unhealthy, or after it is removed. Rarer heartbeats than usualHeartbeat
+	// make it longer.
+	shortestLapse, longestLapse, usualHeartbeat = 10 * time.Second, 50 * time.Second, 5 * time.Second
 	// On average, one in lapseEvery heartbeats is followed by a lapse.
 	lapseEvery = 12
 	// patchAfter is when every node should have an update, so that it is certain what the next one keeps.
@@ -39,6 +40,16 @@ func paddedTo(metadata map[string]string, length int) map[string]string {
 	longer[paddingKey] = ""
 	longer[paddingKey] = padded("", length-api.MetadataLength(longer))
 	return longer
+}
+
+// withBallast returns a copy of metadata with the greatest length. For model.Variety.Basic it has two long values,
+// because Consul limits each.
+func withBallast(metadata map[string]string, basic bool) map[string]string {
+	if basic {
+		metadata = maps.Clone(metadata)
+		metadata["filler"] = padded("", api.MaxMetadata/2)
+	}
+	return paddedTo(metadata, api.MaxMetadata)
 }
 
 // awkwardName draws a name for a service beside "orders". It differs from that only in case, or contains separators.
@@ -81,6 +92,9 @@ func (p *provider) redrawUnusual(i *model.Instance) {
 	if v.Omissions && p.random.IntN(8) == 0 {
 		i.Metadata = map[string]string{}
 	}
+	if v.Basic && v.Ballast && p.random.IntN(2) == 0 {
+		i.Metadata = withBallast(i.Metadata, true)
+	}
 	if v.Extremes && p.random.IntN(4) == 0 {
 		i.Weight = oneOf(p.random, 0, api.MinWeight, api.MaxWeight)
 	}
@@ -113,11 +127,17 @@ func (p *provider) churn(ctx context.Context, o *offer) {
 func (p *provider) afterHeartbeat(ctx context.Context, o *offer) {
 	switch v := p.shared.load.Variety; {
 	case !p.isWorking():
-	case v.Lapses && p.connection == nil && p.random.IntN(lapseEvery) == 0:
-		o.due = time.Now().Add(shortestLapse + time.Duration(p.random.Int64N(int64(longestLapse-shortestLapse))))
+	case v.Lapses && p.canLapse() && p.random.IntN(lapseEvery) == 0:
+		lapse := shortestLapse + time.Duration(p.random.Int64N(int64(longestLapse-shortestLapse)))
+		o.due = time.Now().Add(lapse * max(p.shared.load.BeatInterval/usualHeartbeat, 1))
 	case v.Omissions && v.Patches && !o.edited && p.free(o) && time.Since(o.overridden) > patchAfter:
 		p.override(ctx, o, p.version())
 	}
+}
+
+// canLapse reports whether an instance gets no sign of life but the provider's heartbeats.
+func (p *provider) canLapse() bool {
+	return p.connection == nil && (p.foreign == nil || !p.foreign.renewsItself)
 }
 
 // drawKept returns the parts that an update leaves out; see model.Record.Names. A part that has its default would not

@@ -53,7 +53,9 @@ func (w *watcher) work(ctx context.Context) {
 func (w *watcher) session(ctx context.Context) (err error) {
 	if w.foreign != nil {
 		for _, service := range w.services {
-			w.subscribe(ctx, &following{sharedService: service, returns: true})
+			f := &following{sharedService: service, returns: true}
+			w.subscribe(ctx, f)
+			defer f.stop()
 		}
 		<-ctx.Done()
 		return nil

@@ -56,7 +56,7 @@ func (Registry) Facts() registries.Facts {
 		Promises: registries.Promises{
 			Leads: true, Lease: 15 * time.Second, Slack: 4 * time.Second, Renewal: 5 * time.Second, Bound: true,
 			Breaks: true, Persistent: true, Linearizable: true, Agrees: true, Converges: 50 * time.Second,
-			MayOmit: true, MayLag: true,
+			MayOmit: true, MayLag: true, RenewsOnRequest: true,
 		},
 		Weaknesses: &run.Weaknesses{Always: []string{"needs-majority", "slow-failover", "goroutine-leak"}},
 	}

@@ -60,7 +60,7 @@ func (Registry) Facts() registries.Facts {
 		},
 		Promises: registries.Promises{
 			Leads: true, Lease: 15 * time.Second, Slack: 4 * time.Second, Renewal: 5 * time.Second,
-			Persistent: true, Linearizable: true, Agrees: true, ReplacesLeases: true,
+			Persistent: true, Linearizable: true, Agrees: true, RenewsOnRequest: true, ReplacesLeases: true,
 		},
 		Weaknesses: &run.Weaknesses{Always: []string{"needs-majority", "paused-leader", "goroutine-leak"}},
 	}

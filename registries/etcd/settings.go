@@ -18,7 +18,7 @@ var settings = manual.Manual{
 		snapshot-catchup-entries max-snapshots max-wals quota-backend-bytes backend-batch-interval backend-batch-limit
 		max-txn-ops max-request-bytes max-concurrent-streams grpc-keepalive-min-time grpc-keepalive-interval
 		grpc-keepalive-timeout raft-read-timeout raft-write-timeout strict-reconfig-check auto-compaction-mode
-		auto-compaction-retention watch-progress-notify-interval unsafe-no-fsync feature-gates log-level`),
+		auto-compaction-retention watch-progress-notify-interval unsafe-no-fsync feature-gates log-level verify`),
 	Ignored: manual.Ignoring(map[string]string{
 		manual.Reserved: `name data-dir wal-dir config-file listen-client-urls listen-peer-urls advertise-client-urls
 			initial-advertise-peer-urls initial-cluster initial-cluster-state`,
@@ -38,6 +38,9 @@ const leaseAdvice = "clients choose their lease, with load.lease"
 // catchUp is the number of entries that a snapshot leaves in the log. It is new in 3.6.
 const catchUp = "snapshot-catchup-entries"
 
+// verify selects etcd's checks of its own invariants. It is a variable, and has no flag.
+const verify = "ETCD_VERIFY"
+
 // ranges are the settings that a search varies.
 var ranges = []registries.Range{
 	{Setting: "election-timeout", Min: 1000, Max: 1600},
@@ -47,6 +50,8 @@ var ranges = []registries.Range{
 	{Setting: "max-snapshots", Min: 1, Max: 5},
 	{Setting: "backend-batch-limit", Min: 1, Max: 100},
 	{Setting: "backend-batch-interval", Min: 20, Max: 1000, Unit: "ms"},
+	// The checks take a third of a run's time.
+	{Setting: verify, Values: []string{"assert", "none", "none", "none"}, Common: true, Always: true},
 }
 
 // Assess implements registries.Tunable. A round of an election takes up to two timeouts, and a split vote needs a
@@ -91,12 +96,16 @@ func (registry Registry) TunedCommand(
 	tuning registries.Tuning, fetched string, members []registries.Member, self int, data string,
 ) (registries.Command, error) {
 	command, err := registry.Command(fetched, members, self, data)
-	if before36(tuning.Version) { // a search draws the same cases for all versions
-		tuning.Settings = maps.Clone(tuning.Settings)
-		delete(tuning.Settings, catchUp)
-	}
-	flags := settings.Each(tuning, func(name, value string) string { return "--" + name + "=" + value })
 	room, environment := forSize(tuning)
+	if level, set := settings.Read(tuning).Values[settings.Folded(verify)]; set {
+		environment = []string{verify + "=" + level}
+	}
+	tuning.Settings = maps.Clone(tuning.Settings)
+	maps.DeleteFunc(tuning.Settings, func(name, _ string) bool {
+		tooNew := settings.Folded(name) == catchUp && before36(tuning.Version) // a search draws it for all versions
+		return tooNew || settings.Folded(name) == settings.Folded(verify)
+	})
+	flags := settings.Each(tuning, func(name, value string) string { return "--" + name + "=" + value })
 	command.Arguments = slices.Concat(command.Arguments, room, tuning.Arguments, flags)
 	command.Environment = append(command.Environment, environment...)
 	return command, err

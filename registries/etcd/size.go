@@ -12,6 +12,8 @@ const (
 	minSimulatedQuota, maxSimulatedQuota = 4 << 20, 128 << 20
 	// writeBytes is more than an instance takes, with its lease and the free space of pages.
 	writeBytes = 1 << 10
+	// largeWrite is the factor for registries.Tuning.LargeValues. Such an instance may need a page of its own.
+	largeWrite = 4
 )
 
 // maxVerified is the number of leases up to which a simulated node runs etcd's assertions. One of them compares all
@@ -23,9 +25,13 @@ func forSize(tuning registries.Tuning) (arguments, environment []string) {
 	if !tuning.Simulated {
 		return nil, nil
 	}
-	quota := min(max(tuning.Writes, minSimulatedQuota/writeBytes), maxSimulatedQuota/writeBytes) * writeBytes
+	writes := tuning.Writes
+	if tuning.LargeValues {
+		writes *= largeWrite
+	}
+	quota := min(max(writes, minSimulatedQuota/writeBytes), maxSimulatedQuota/writeBytes) * writeBytes
 	if tuning.Instances > maxVerified {
-		environment = []string{"ETCD_VERIFY=none"}
+		environment = []string{verify + "=none"}
 	}
 	return []string{"--quota-backend-bytes", strconv.Itoa(quota)}, environment
 }

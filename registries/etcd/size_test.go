@@ -20,6 +20,8 @@ func TestASimulatedNodeHasRoomForItsLoad(t *testing.T) {
 		{registries.Tuning{Instances: 5000, Writes: 9000}, "--initial-cluster-state new", true},
 		{registries.Tuning{Simulated: true, Instances: 200, Writes: 900}, "--quota-backend-bytes 4194304", true},
 		{registries.Tuning{Simulated: true, Instances: 201, Writes: 8192}, "--quota-backend-bytes 8388608", false},
+		{registries.Tuning{Simulated: true, Writes: 2048, LargeValues: true}, "--quota-backend-bytes 8388608", true},
+		{registries.Tuning{Settings: map[string]string{"ETCD_VERIFY": "none"}}, "--initial-cluster-state new", false},
 		{registries.Tuning{Simulated: true, Writes: 1e7}, "--quota-backend-bytes 134217728", true},
 		{
 			registries.Tuning{Simulated: true, Writes: 1e7, Settings: map[string]string{"quota-backend-bytes": "9"}},

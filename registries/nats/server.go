@@ -71,7 +71,7 @@ func (Registry) Facts() registries.Facts {
 		},
 		Promises: registries.Promises{
 			Leads: true, Lease: 15 * time.Second, Slack: 4 * time.Second, Renewal: 5 * time.Second,
-			Breaks: true, Persistent: true, Agrees: true, HaltsOnDiskErrors: true,
+			Breaks: true, Persistent: true, Agrees: true, RenewsOnRequest: true, HaltsOnDiskErrors: true,
 		},
 		Weaknesses: &run.Weaknesses{Always: []string{
 			"needs-majority", "slow-failover", "failed-disk-call", "goroutine-leak",

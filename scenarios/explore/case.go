@@ -60,6 +60,7 @@ const (
 	anyProfile    = "a free choice of the profile"
 	anyProtocol   = "a free choice of the protocol"
 
+	basicCalls    = "clients that make only the basic calls"
 	persistence   = "persistent instances"
 	subscriptions = "subscriptions"
 	sharing       = "shared services"
@@ -82,6 +83,8 @@ func (s Space) offers(need string) bool {
 		return declares(s.Registry.Facts().Promises, need)
 	}
 	switch need {
+	case basicCalls:
+		return false
 	case largeValues:
 		return s.offers(extremeValues)
 	case someGRPC:
@@ -99,14 +102,14 @@ func (s Space) offers(need string) bool {
 // declares reports whether a registry's promises cover a need.
 func declares(promises registries.Promises, need string) bool {
 	switch need {
-	case persistence, largeValues:
+	case persistence:
 		return promises.Persistent
 	case diskErrors:
 		return !promises.HaltsOnDiskErrors
 	case subscriptions:
 		return !promises.NoWatch
 	}
-	return need == sharing
+	return need == sharing || need == largeValues || need == basicCalls
 }
 
 // Case describes one run of a search.

@@ -39,11 +39,14 @@ var specials = []specialKind{
 	{"crowd", ofSpace(Space.drawCrowd)},
 }
 
-// registrySpecials names the kinds that a Space.Registry gets, in their order. The others need Nacos's API.
+// registrySpecials names the kinds that a Space.Registry gets, in their order. The others need Nacos's API, except
+// for the crowd. That costs a released server as much as ten other cases, so it takes one turn in crowdEvery.
 var registrySpecials = []string{
 	"split", "restart", "contest", "crash loop", "whole API", "wear", "split", "backlog", "restart", "wear",
 	"crash loop", "whole API", "long outage",
 }
+
+const crowdEvery = 60
 
 // ofSpace adapts a kind that does not depend on the corpus.
 func ofSpace(draw func(Space, *rand.Rand) (Case, bool)) func(*Search, *rand.Rand) (Case, bool) {
@@ -60,10 +63,13 @@ func (s *Search) hasSpecials() bool {
 
 // special returns the special case with a number, from 0.
 func (s *Search) special(number int, random *rand.Rand) Case {
-	if s.options.Space.Registry != nil {
-		return s.specialNamed(registrySpecials[number%len(registrySpecials)], random)
+	switch {
+	case s.options.Space.Registry == nil:
+		return s.specialOf(specials[number%len(specials)], random)
+	case number%crowdEvery == crowdEvery-1:
+		return s.specialNamed("crowd", random)
 	}
-	return s.specialOf(specials[number%len(specials)], random)
+	return s.specialNamed(registrySpecials[number%len(registrySpecials)], random)
 }
 
 // specialNamed is like specialOf for the first kind with a name.

@@ -39,9 +39,12 @@ func TestCasesFollowThePromises(t *testing.T) {
 }
 
 func TestASearchUsesWhatASystemDeclares(t *testing.T) {
-	everywhere := []string{"providers", "shared services", "lapses", "latency", "split", "restart", "wear"}
+	everywhere := []string{
+		"providers", "shared services", "lapses", "latency", "split", "restart", "wear",
+		"large values", "crash loop", "crowd",
+	}
 	watching := []string{"consumers", "watchers"}
-	storing := []string{"rivals", "sparse writes", "ballast", "sync time", "contest", "crash loop", "backlog"}
+	storing := []string{"rivals", "sparse writes", "sync time", "contest", "backlog"}
 	for _, promises := range []systemfile.Promises{
 		{Lease: 15 * time.Second}, {Lease: 90 * time.Second, Watches: true}, {Lease: time.Minute, Persistent: true},
 	} {

@@ -51,9 +51,10 @@ var checkup = mix{3, map[string]int{
 var mixes = []mix{{density: 1}, {density: 1}, {density: 3}, {density: 9}, checkup}
 
 // registryOdds multiplies the odds of some usages for a Space.Registry. Without audits of its own, a server shows a
-// missed push or expiry only to the clients that wait for one.
+// missed push or expiry only to the clients that wait for one. Released servers are expensive even when idle.
 var registryOdds = map[string]float64{
 	"shared services": 2, "consumers": 4, "watchers": 3, "providers": 2, "silences": 3,
+	"long quiet": 0.3, "long aftermath": 0.3,
 }
 
 // with returns a mix in which some more chances are replaced.
@@ -107,6 +108,9 @@ var usages = []usage{
 		in:   (*Case).batches,
 		fits: func(c *Case) bool { return c.nacos2() && c.heartbeats() }},
 	option("ballast", 12, (*Case).batches, func(v *model.Variety) *bool { return &v.Ballast }, largeBatches),
+	{name: "large values", percent: 20, needs: []string{basicCalls}, fits: (*Case).shares,
+		add: func(c *Case, _ *rand.Rand) { c.variety().Ballast = true },
+		in:  func(c *Case) bool { return c.variety().Ballast && c.variety().Basic }},
 	{name: "watchers", percent: 60, mixes: true, witness: true, needs: []string{sharing, subscriptions}, add: watchers,
 		in: func(c *Case) bool { return c.variety().Watchers }},
 	{name: "sparse writes", percent: 40, mixes: true, witness: true, needs: []string{persistence}, add: sparseWriter,
@@ -159,11 +163,10 @@ var usages = []usage{
 		in: func(c *Case) bool { return c.load().Stop <= c.Until }},
 	{name: "late work", percent: 35, fits: func(c *Case) bool { return c.load().Stop > c.Until }, add: lateWork,
 		in: func(c *Case) bool { return c.load().Stop > c.settled() }},
-	{name: "long quiet", percent: 6, needs: []string{nacosAPI}, fits: (*Case).shares, add: longQuiet,
+	{name: "long quiet", percent: 6, fits: (*Case).shares, add: longQuiet,
 		in: func(c *Case) bool { return c.variety().QuietFor > 0 }},
-	{name: "long aftermath", percent: 8, needs: []string{nacosAPI},
-		fits: func(c *Case) bool { return !c.heals() && c.provides() },
-		add:  longAftermath, in: func(c *Case) bool { return !c.heals() && c.outlastsTimers() }},
+	{name: "long aftermath", percent: 8, fits: func(c *Case) bool { return !c.heals() && c.provides() },
+		add: longAftermath, in: func(c *Case) bool { return !c.heals() && c.outlastsTimers() }},
 	{name: "low rate", percent: 20, add: lowRate, in: func(c *Case) bool { return c.rate() <= 3 }},
 	{name: "canary", percent: 65, mixes: true, fits: (*Case).writes, add: canary,
 		in: func(c *Case) bool { return c.variety().CanaryAt > 0 }},

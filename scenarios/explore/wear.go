@@ -55,7 +55,11 @@ func (s Space) drawCrashLoop(random *rand.Rand) (Case, bool) {
 		at += pick.One[time.Duration](random, 100, 2000, 5000) * time.Millisecond
 		plan = append(plan, scenarios.At(at, scenarios.Restart(node)))
 	}
-	c, valid := s.drawFrom(crashLoop, random, func(c *Case) { c.endFaultsAfter(at - faultsFrom) })
+	clients := crashLoop
+	if !s.has(persistence) {
+		clients = clients.with(map[string]int{"shared services": 100})
+	}
+	c, valid := s.drawFrom(clients, random, func(c *Case) { c.endFaultsAfter(at - faultsFrom) })
 	c.load().OperationsPerSecond, c.load().ReadShare = pick.One(random, 2.0, 4), 0.2
 	c.variety().Ballast = s.has(largeValues) && random.IntN(2) == 0 // an entry then spans sectors
 	c.Background, c.Scenario.Plan = nil, plan

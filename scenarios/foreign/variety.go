@@ -17,8 +17,8 @@ func fitVariety(v model.Variety, promises registries.Promises) model.Variety {
 	}
 	if promises.Persistent {
 		kept.Rivals, kept.RivalPace, kept.Sparse, kept.CanaryAt = v.Rivals, v.RivalPace, v.Sparse, v.CanaryAt
-		kept.Ballast = v.Ballast && v.Batchers == 0
 	}
+	kept.Ballast = v.Ballast && v.Batchers == 0 && (promises.Persistent || kept.Shares())
 	if !promises.Bound && !promises.Sessions { // otherwise a client stays at its node
 		kept.Roaming, kept.Repeats = v.Roaming, v.Repeats
 	}

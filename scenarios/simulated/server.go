@@ -74,7 +74,7 @@ func (s Server) launch(self int, nodes []run.Machine, d scenarios.Deployment) (l
 	case s.Start == nil:
 		return s.launcher(self, nodes, registries.Tuning{
 			Settings: c.SettingsOf(nodes[self].Name), Arguments: more,
-			Simulated: true, Instances: load.Instances(), Writes: load.Writes(),
+			Simulated: true, Instances: load.Instances(), Writes: load.Writes(), LargeValues: d.Load.Variety.Ballast,
 		})
 	case len(c.Settings) > 0:
 		return l, errors.New("a server with its own Start takes no cluster.settings; use cluster.arguments")

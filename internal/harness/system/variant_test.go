@@ -26,7 +26,7 @@ func TestAsNacosIsJudgedLikeRealNacos(t *testing.T) {
 		}
 		real, err := released.Fit(scenario)
 		require.NoError(t, err)
-		if real.Load.Variety.Basic { // the node gets more clients, and their checks
+		if real.Load.Variety.Basic { // the node gets more clients, and keeps their checks, reads and bounds
 			require.Subset(t, imitated.Expect, real.Expect, scenario.Name)
 			continue
 		}

@@ -24,7 +24,8 @@ func Assess(scenario scenarios.Scenario, simulated bool, assess Assessor) (all r
 	c, load := scenario.Cluster, size.Run{Load: scenario.Load, Lasts: scenario.Lasts}
 	tuning := registries.Tuning{
 		Lease: scenario.Load.Lease, Simulated: simulated, Instances: load.Instances(), Writes: load.Writes(),
-		ZoneDelay: c.ZoneDelay,
+		LargeValues: scenario.Load.Variety.Ballast,
+		ZoneDelay:   c.ZoneDelay,
 	}
 	for _, link := range c.ZoneLinks {
 		tuning.ZoneDelay = max(tuning.ZoneDelay, link.Delay)

@@ -48,8 +48,9 @@ type client struct {
 	leases map[string]clientv3.LeaseID
 	// earlier holds a key's previous lease, until the key is known to have the present one.
 	earlier map[string]clientv3.LeaseID
-	// unsure is set once a write has failed. It may still arrive with its lease, so no lease is replaced after that.
-	unsure bool
+	// unsure holds the keys of which a write has failed. That may still arrive with its lease, so the lease is not
+	// replaced before it has expired.
+	unsure map[string]bool
 	// granted is the length of the last lease.
 	granted time.Duration
 }
@@ -64,7 +65,7 @@ func Connect(options registries.Options) (registries.Client, error) {
 	return &client{
 		options: options, login: &login{name: options.Access.Username, password: options.Access.Password},
 		nodes: map[int]*clientv3.Client{}, leases: map[string]clientv3.LeaseID{},
-		earlier: map[string]clientv3.LeaseID{},
+		earlier: map[string]clientv3.LeaseID{}, unsure: map[string]bool{},
 	}, nil
 }
 

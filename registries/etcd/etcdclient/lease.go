@@ -36,6 +36,9 @@ func (c *client) prepareLease(ctx context.Context, at *clientv3.Client, key stri
 	}
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
+	if c.earlier[key] == clientv3.NoLease { // otherwise the present lease may still be alive
+		delete(c.unsure, key)
+	}
 	delete(c.earlier, key)
 	c.leases[key], c.granted = granted.ID, time.Duration(granted.TTL)*time.Second
 	return false, nil
@@ -101,10 +104,16 @@ func keepAlive(ctx context.Context, at *clientv3.Client, lease clientv3.LeaseID)
 
 // replaceLease gives a key a new lease for its next write. If that fails, the key keeps its lease.
 func (c *client) replaceLease(ctx context.Context, at *clientv3.Client, key string) {
+	c.mutex.Lock()
+	unsure := c.unsure[key]
+	c.mutex.Unlock()
+	if unsure {
+		return
+	}
 	granted, err := at.Grant(ctx, int64(c.options.Lease/time.Second))
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	if err == nil && !c.unsure {
+	if err == nil {
 		c.earlier[key], c.leases[key] = c.leases[key], granted.ID
 	}
 }
@@ -113,7 +122,9 @@ func (c *client) replaceLease(ctx context.Context, at *clientv3.Client, key stri
 func (c *client) noteWrite(key string, err error) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	if c.unsure = c.unsure || err != nil; err == nil {
+	if err != nil {
+		c.unsure[key] = true
+	} else {
 		delete(c.earlier, key)
 	}
 }
