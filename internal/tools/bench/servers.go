@@ -15,7 +15,6 @@ import (
 	"time"
 
 	"muster/checker"
-	"muster/internal/results/exit"
 	"muster/model/run"
 	"muster/reports"
 )
@@ -87,12 +86,15 @@ func (b *bench) searchServer(ctx context.Context, file string, r *result) error 
 		return fmt.Errorf("%s: %w", file, err)
 	}
 	explore := append(s.edited(tree), "--seed", fmt.Sprint(r.seed), "--jobs", "1", "--out", out)
-	if _, _, err := b.runMuster(ctx, "explore", append(explore, "--for", "1ms")); err != nil { // it only builds
+	if _, err := b.runMuster(ctx, "explore", append(explore, "--for", "1ms")); err != nil { // it only builds
 		return err
+	}
+	if begun, _ := filepath.Glob(filepath.Join(out, "*")); len(begun) == 0 { // the pattern is valid
+		return fmt.Errorf("%s: the server does not build with these edits", file)
 	}
 	for seen := map[string]bool{}; r.cpu < b.limit; {
 		limits := []string{"--for", (b.limit - r.cpu).String(), "--stop-after", fmt.Sprint(len(seen) + 1)}
-		_, cpu, err := b.runMuster(ctx, "explore", append(limits, explore...))
+		cpu, err := b.runMuster(ctx, "explore", append(limits, explore...))
 		r.cpu += cpu
 		saved, _ := filepath.Glob(filepath.Join(out, "*", "run*.json")) // the pattern is valid
 		saved = slices.DeleteFunc(saved, func(scenario string) bool { return seen[scenario] })
@@ -100,12 +102,33 @@ func (b *bench) searchServer(ctx context.Context, file string, r *result) error 
 			return err
 		}
 		seen[saved[0]] = true
+		if err := os.RemoveAll(out + "-release"); err != nil {
+			return err
+		}
 		control := slices.Concat(s.flags, []string{saved[0], "--seeds", "3", "--jobs", "1", "--out", out + "-release"})
-		if fails, _, err := b.runMuster(ctx, "simulate", control); err != nil || !fails {
+		if _, err := b.runMuster(ctx, "simulate", control); err != nil {
+			return err
+		}
+		if cleared, err := clears(out + "-release"); err != nil || cleared {
 			return cmp.Or(err, r.describe(run.Folder(strings.TrimSuffix(saved[0], ".json"))))
 		}
 	}
 	return nil
+}
+
+// clears reports whether the runs in a folder clear the release: none has a new violation, and at least one is as
+// expected. Another seed may leave a property undecided.
+func clears(out string) (passed bool, _ error) {
+	files, _ := filepath.Glob(filepath.Join(out, "*", run.VerdictsFile)) // the pattern is valid
+	for _, file := range files {
+		made, err := reports.ReadResult(run.Folder(filepath.Dir(file)))
+		violated := func(v checker.Verdict) bool { return v.Outcome == checker.Violated }
+		if err != nil || slices.ContainsFunc(made.Unexpected(), violated) {
+			return false, err
+		}
+		passed = passed || made.AsExpected()
+	}
+	return passed, nil
 }
 
 // describe sets the failure and the number of runs from a run that a search has saved.
@@ -125,15 +148,12 @@ func (r *result) describe(folder run.Folder) error {
 	return err
 }
 
-// runMuster runs a command, and reports whether it has found a failure. Its output goes to the log, which also shows
-// why it was undecided or could not work.
-func (b *bench) runMuster(
-	ctx context.Context, name string, arguments []string,
-) (fails bool, cpu time.Duration, _ error) {
+// runMuster runs a command, and returns its CPU time. Its output goes to the log, which also shows why it has failed.
+func (b *bench) runMuster(ctx context.Context, name string, arguments []string) (time.Duration, error) {
 	command := exec.CommandContext(ctx, b.muster, append([]string{name}, arguments...)...)
 	command.Stdout, command.Stderr = os.Stderr, os.Stderr
 	if err := command.Run(); command.ProcessState == nil {
-		return false, 0, err
+		return 0, err
 	}
-	return command.ProcessState.ExitCode() == exit.Unexpected, cpuTime(command.ProcessState), ctx.Err()
+	return cpuTime(command.ProcessState), ctx.Err()
 }
