@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"strings"
 	"sync"
 
 	"muster/model/run"
@@ -157,7 +158,11 @@ func (s *Stage) optionsGiven() map[string]string {
 	if s.programs.next.name != "" {
 		given[run.OptionNext] = s.programs.next.name
 	}
-	if shims := s.programs.registry.Guest().Shims; shims != "" && !s.programs.OwnNode() {
+	shims := s.programs.registry.Guest().Shims
+	if next := s.programs.next.server; next != nil && next.Program.Shims != "" && next.Program.Shims != shims {
+		shims = strings.TrimPrefix(shims+"; after an upgrade "+next.Program.Shims, "; ")
+	}
+	if shims != "" && !s.programs.OwnNode() {
 		given[run.OptionShims] = shims
 	}
 	if s.programs.tags != "" {

@@ -57,6 +57,9 @@ func (b *Base) findInCheckout(ctx context.Context, folder string) error {
 // muster's node.
 func (s *System) Source() string {
 	source := cmp.Or(s.Spec.System, s.Spec.Registry, s.Spec.Node)
+	if s.Spec.file != nil && s.Spec.file.Node {
+		source += " with the server " + s.Spec.file.Server
+	}
 	if _, build, hunts := s.Spec.Bug(); hunts {
 		source = build.Kind.Release(build.Version).String()
 	}
