@@ -2,9 +2,9 @@ package live
 
 import (
 	"cmp"
-	"fmt"
 	"os"
 
+	"muster/internal/base/words"
 	"muster/internal/stage/postmortem"
 	"muster/model/run"
 )
@@ -27,7 +27,7 @@ type output struct {
 func (o *output) add(line run.LogLine) {
 	text := line.Text
 	if len(text) > quotedMax {
-		text = fmt.Sprintf("%.*s…", quotedMax, text)
+		text = words.Elided(postmortem.Cause([]string{text}), quotedMax)
 	}
 	if len(o.first) < firstLines {
 		o.first = append(o.first, text)
@@ -44,7 +44,7 @@ func (o *output) add(line run.LogLine) {
 	}
 }
 
-// quotedMax is the length at which a line is cut off in a message.
+// quotedMax is the greatest length of a line in a message.
 const quotedMax = 1000
 
 // last returns the last line, preferably of standard error.
@@ -59,7 +59,7 @@ func (o *output) reason(arguments []string, exit *os.ProcessState) string {
 		}
 		return exit.String() + ", " + o.panicked
 	case code > 0 && o.last() != "":
-		return exit.String() + ": " + cmp.Or(postmortem.BeforeUsage(arguments, o.first), o.last())
+		return exit.String() + ": " + cmp.Or(postmortem.BeforeUsage(arguments, o.first), postmortem.Cause([]string{o.last()}))
 	}
 	return exit.String()
 }

@@ -73,19 +73,3 @@ func BeforeUsage(arguments, output []string) string {
 	}
 	return line
 }
-
-// Levels of log lines, as text or as JSON.
-var (
-	infoLevel  = regexp.MustCompile(`\[INFO?\]|(?i:\blevel"?[:=]"?info\b)`)
-	errorLevel = regexp.MustCompile(`\[(ERR|ERROR|FTL|FATAL)\]|(?i:\blevel"?[:=]"?(error|fatal)\b)`)
-)
-
-// Cause returns the line that best explains an exit: the last one, or the error before it if that line only informs.
-// The output must not be empty.
-func Cause(output []string) string {
-	last := len(output) - 1
-	if last > 0 && infoLevel.MatchString(output[last]) && errorLevel.MatchString(output[last-1]) {
-		return output[last-1]
-	}
-	return output[last]
-}

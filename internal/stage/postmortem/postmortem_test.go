@@ -55,10 +55,12 @@ func TestPanicSite(t *testing.T) {
 
 func TestCause(t *testing.T) {
 	for want, output := range map[string][]string{
-		"bye":                 {"bye"},
-		"[ERROR] no snapshot": {"[ERROR] no snapshot", "[INFO] Exit code: 1"},
-		"no such file":        {"[ERROR] earlier", "no such file"},
-		"level=INFO stopped":  {"level=INFO started", "level=INFO stopped"},
+		"no log: bad sum":             {`{"level":"fatal","msg":"no log","error":"bad sum","stacktrace":"main.main"}`},
+		`{"msg":"no log","file":"a"}`: {`{"msg":"no log","file":"a"}`},
+		"bye":                         {"bye"},
+		"[ERROR] no snapshot":         {"[ERROR] no snapshot", "[INFO] Exit code: 1"},
+		"no such file":                {"[ERROR] earlier", "no such file"},
+		"level=INFO stopped":          {"level=INFO started", "level=INFO stopped"},
 	} {
 		require.Equal(t, want, Cause(output))
 	}

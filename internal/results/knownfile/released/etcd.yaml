@@ -24,9 +24,8 @@
   kind: wrong
   properties: [running]
   subject: >-
-    exit status …: { level : fatal , ts : … , caller : … , msg : failed to read WAL, cannot be repaired , error : wal:
-    slice bounds out of range, snapshot[Index: …, Term: …, current entry[Index: …, Term: …, len(ents): … ,
-    stacktrace : … }
+    exit status …: failed to read WAL, cannot be repaired: wal: slice bounds out of range, snapshot[Index: …, Term: …,
+    current entry[Index: …, Term: …, len(ents): …
   disk: strict
 - name: etcd#rejoin
   reason: Raft streams have no read timeout, so a member rejoins only when TCP retransmits.
@@ -40,3 +39,10 @@
   properties: [durable, converged, no-loss, no-ghost, kept, spread, expiry, as-written, available]
   since: {faults: [isolate, partition, cut, clogged-link], at_least: 50s}
   max_nodes: 2
+- name: etcd#torn-twice
+  reason: A repaired log is no longer preallocated, so a second torn write can end in noise. etcd repairs only zeros.
+  kind: wrong
+  properties: [running]
+  subject: "exit status …: discovery failed: walpb: crc mismatch: expected: … computed: …: in file … at position: …"
+  since: {faults: [crash, torn-crash]}
+  logged: repaired WAL

@@ -10,3 +10,15 @@
   properties: [no-loss, spread, expiry, as-written, pushed]
   since: {faults: [isolate, partition, cut, clogged-link], at_least: 15s}
   max_nodes: 0
+- name: nats#log-folder
+  reason: A server does not sync the name of a new file of its Raft log, so a power cut can lose acknowledged writes.
+  kind: wrong
+  properties: [durable, converged, no-loss, as-written]
+  since: {faults: [crash, torn-crash]}
+  disk: strict
+- name: nats#log-folder/stays
+  reason: The same bug as nats#log-folder. A replica keeps what the others have lost, or lacks what they have.
+  kind: stuck
+  properties: [durable, converged, no-loss, as-written]
+  since: {faults: [crash, torn-crash]}
+  disk: strict
