@@ -3,6 +3,7 @@ package reports
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -38,33 +39,37 @@ func (r Result) brief() brief.Brief {
 // title names the run: "calm [registry: etcd@3.6.16] seed 1".
 func (r Result) title() string { return groups([]Result{r})[0].title() + " seed " + r.Seed() }
 
-// screen returns a brief of the run for a terminal, with its report and the next command.
-func (r Result) screen(title string, b brief.Brief) string {
+// screen returns a brief of the run for a terminal, with its report and the next command. room is as in
+// ScreenWithin.
+func (r Result) screen(room int, title string, b brief.Brief) string {
 	rows := []brief.Row{{Label: "next", Text: brief.Next(r.Folder, r.Run, r.Verdicts)}}
 	if r.Folder != "" {
 		rows = slices.Insert(rows, 0, brief.Row{Label: "report", Text: r.Folder.Path(run.ReportFile)})
 	}
-	return strings.Join(b.Screen(title, rows...), "\n") + "\n"
+	return strings.Join(b.ScreenWithin(room, title, rows...), "\n") + "\n"
 }
 
 // Screen describes a failed run for a terminal: what clients suffered, what came before, where the report is, and
 // what to run next. An empty title stands for the run's own. The notes precede the last two lines.
 func (r Result) Screen(title string, notes ...string) string {
+	return r.ScreenWithin(math.MaxInt, title, notes...)
+}
+
+// ScreenWithin is like Screen, if there is room for only some lines. It may always use as many as one incident needs.
+func (r Result) ScreenWithin(room int, title string, notes ...string) string {
 	b := r.brief()
 	for _, note := range notes {
 		if note != "" {
 			b.Notes = append(b.Notes, brief.Note{Text: note})
 		}
 	}
-	return r.screen(cmp.Or(title, r.title()), b)
+	return r.screen(room, cmp.Or(title, r.title()), b)
 }
 
 // briefOf returns the brief of one verdict.
 func (r Result) briefOf(v checker.Verdict) brief.Brief {
-	if v.Outcome != checker.Undecided { // another verdict explains an early end
-		r.Run.Interrupted = ""
-	}
-	return brief.Of(r.Run, []checker.Verdict{v})
+	r.Run.Interrupted = r.EndedEarly()
+	return brief.OfOne(r.Run, r.Verdicts, v)
 }
 
 // example explains an unexpected verdict and adds the replay command.

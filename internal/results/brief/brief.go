@@ -12,6 +12,7 @@ import (
 
 	"muster/checker"
 	"muster/internal/base/facts"
+	"muster/internal/base/verdict"
 	"muster/internal/base/words"
 	"muster/internal/results/signature"
 	"muster/model"
@@ -27,6 +28,9 @@ type Brief struct {
 	Holding string
 	// Notes say what was asked for and not judged.
 	Notes []Note
+
+	// ofRun is the Result of the whole run, if the brief describes only one of its verdicts.
+	ofRun string
 }
 
 // Item is an incident, a missed objective, or a reason why a verdict is not the expected one.
@@ -62,7 +66,36 @@ func (n Note) String() string {
 }
 
 // Of returns the brief of a run. It has no items if all verdicts are as expected, and none has a known failure.
-func Of(r run.Run, verdicts []checker.Verdict) (b Brief) {
+func Of(r run.Run, verdicts []checker.Verdict) Brief { return describe(r, verdicts, verdicts) }
+
+// OfOne returns the brief of one verdict. Its result and its notes are true of the whole run, which has all verdicts.
+func OfOne(r run.Run, all []checker.Verdict, v checker.Verdict) Brief {
+	if !slices.ContainsFunc(all, func(other checker.Verdict) bool { return other.Property == v.Property }) {
+		all = append(slices.Clip(all), v)
+	}
+	result := Of(r, all).Result()
+	if v.Outcome != checker.Undecided { // another verdict explains an early end
+		r.Interrupted = ""
+	}
+	b := describe(r, []checker.Verdict{v}, all)
+	b.ofRun = result
+	var others []string
+	for _, other := range all {
+		if fails(other) && other.Property != v.Property {
+			others = append(others, string(other.Property))
+		}
+	}
+	if len(others) > 0 {
+		b.Notes = append(b.Notes, Note{Label: "other checks that failed", Text: strings.Join(others, ", ")})
+	}
+	return b
+}
+
+// fails reports whether a verdict fails its run.
+func fails(v checker.Verdict) bool { return !v.AsExpected() && v.Outcome != checker.Undecided }
+
+// describe returns the brief of some of all verdicts of a run.
+func describe(r run.Run, verdicts, all []checker.Verdict) (b Brief) {
 	var violated, undecided []checker.Verdict
 	holding := 0
 	for _, v := range verdicts {
@@ -79,9 +112,12 @@ func Of(r run.Run, verdicts []checker.Verdict) (b Brief) {
 		}
 	}
 	b.addIncidents(r.Known, checker.Incidents(violated))
-	b.addUndecided(r, undecided, slices.ContainsFunc(verdicts, func(v checker.Verdict) bool {
-		return v.Property == checker.Running && v.Outcome == checker.Violated
-	}))
+	if slices.ContainsFunc(violated, fails) && !slices.ContainsFunc(all, failsForClients) {
+		b.Notes = append(b.Notes,
+			Note{Text: "Only a look inside the servers shows this: no check of what clients saw has failed."})
+	}
+	b.addEarlyEnd(r, verdicts)
+	b.addUndecided(r, undecided)
 	if holding > 0 {
 		b.Holding = words.Plural(holding, "other check holds.", "other checks hold.")
 	}
@@ -91,6 +127,10 @@ func Of(r run.Run, verdicts []checker.Verdict) (b Brief) {
 // Result returns the outcome in a few words.
 func (b Brief) Result() string {
 	switch {
+	case b.ofRun != "":
+		return b.ofRun
+	case len(b.Items) == 0:
+		return "as expected"
 	case slices.ContainsFunc(b.Items, Item.Fails):
 		return "FAILED"
 	case slices.ContainsFunc(b.Items, func(i Item) bool { return i.Label == Undecided }):
@@ -101,6 +141,9 @@ func (b Brief) Result() string {
 
 // Fails reports whether the item fails its run.
 func (i Item) Fails() bool { return i.Label != Known && i.Label != Undecided }
+
+// isIncident reports whether the item is a violation of a property, known or not.
+func (i Item) isIncident() bool { return i.Label != Missed && i.Label != Undecided && i.Label != Holds }
 
 // ofVerdict describes an unexpected verdict without incidents. Older builds and Go tests write such violations.
 func ofVerdict(v checker.Verdict) Item {
@@ -159,16 +202,19 @@ func (b *Brief) addIncidents(known run.Known, all []checker.Incident) {
 	for n := 1; n < len(shown); n++ {
 		shown[n].Example = ""
 	}
-	if len(ofClients)+len(accepted)+len(b.Items) == 0 && len(ofServers) > 0 {
-		b.Notes = append(b.Notes,
-			Note{Text: "Only a look inside the servers shows this: no check of what clients saw has failed."})
-	}
 	b.Items, b.More = slices.Concat(b.Items, shown, accepted), counts[""]-len(shown)
+}
+
+// inside holds the properties that only a look inside the servers can judge.
+var inside = []checker.Property{checker.Asserted, checker.Unblocked, checker.Released, checker.OneLeader}
+
+// failsForClients reports whether a check of what clients saw has failed, if only by a known failure.
+func failsForClients(v checker.Verdict) bool {
+	return !slices.Contains(inside, v.Property) && (fails(v) || v.Known && v.Outcome == checker.Violated)
 }
 
 // seenByClients is false for an incident that only a look inside the servers has shown.
 func seenByClients(i checker.Incident) bool {
-	inside := []checker.Property{checker.Asserted, checker.Unblocked, checker.Released, checker.OneLeader}
 	return slices.ContainsFunc(i.Properties, func(p checker.Property) bool { return !slices.Contains(inside, p) })
 }
 
@@ -195,9 +241,25 @@ func ofIncident(i checker.Incident) Item {
 	return item
 }
 
-// addUndecided says why verdicts are undecided. Beside a failure, their names are enough. exited is set if a verdict
-// is about a server's exit.
-func (b *Brief) addUndecided(r run.Run, undecided []checker.Verdict, exited bool) {
+// addEarlyEnd says why the run ended early, unless the incident of a server's exit does.
+func (b *Brief) addEarlyEnd(r run.Run, verdicts []checker.Verdict) {
+	exitedExpecting := func(expected checker.Outcome) bool {
+		return r.Ending().Kind == run.Exited && slices.ContainsFunc(verdicts, func(v checker.Verdict) bool {
+			return v.Property == checker.Running && v.Outcome == checker.Violated && v.Expected == expected && !v.Known
+		})
+	}
+	switch {
+	case r.Interrupted == "", exitedExpecting(checker.Holds), verdict.EndedByKnown(r, verdicts):
+	case exitedExpecting(checker.Violated):
+		b.Notes = append(b.Notes, Note{Text: sentence("The run ended early, as expected: " + r.Interrupted)})
+	default:
+		b.Items = append(b.Items,
+			Item{Label: Undecided, At: r.Lasted, Text: sentence("The run ended early: " + r.Interrupted)})
+	}
+}
+
+// addUndecided says why verdicts are undecided. Beside a failure, their names are enough.
+func (b *Brief) addUndecided(r run.Run, undecided []checker.Verdict) {
 	names := func(verdicts []checker.Verdict) string {
 		var all []string
 		for _, v := range verdicts {
@@ -205,14 +267,9 @@ func (b *Brief) addUndecided(r run.Run, undecided []checker.Verdict, exited bool
 		}
 		return strings.Join(all, ", ")
 	}
-	early := r.Interrupted != ""
-	if described := exited && r.Ending().Kind == run.Exited; early && !described {
-		b.Items = append(b.Items,
-			Item{Label: Undecided, At: r.Lasted, Text: sentence("The run ended early: " + r.Interrupted)})
-	}
 	switch {
 	case len(undecided) == 0:
-	case early:
+	case r.Interrupted != "":
 		b.Notes = append(b.Notes, Note{Undecided, names(undecided), "the run ended early"})
 	case slices.ContainsFunc(b.Items, Item.Fails):
 		b.Notes = append(b.Notes, Note{Undecided, names(undecided), "the report says why"})

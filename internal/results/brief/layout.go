@@ -17,10 +17,11 @@ import (
 // MaxLines limits the screen of a run with one incident. It leaves room for a line of progress within 15.
 const MaxLines = 14
 
-// maxOfSeveral limits the screen of a run with several items.
+// maxOfSeveral limits the screen of other runs with several items.
 const maxOfSeveral = 17
 
-// Row is a labelled line that ends a screen, such as the path of the report. It is never wrapped or cut.
+// Row is a labelled line that ends a screen, such as the path of the report. It is never wrapped or cut, so
+// that it can be copied.
 type Row struct{ Label, Text string }
 
 // detail says how much of a brief is shown.
@@ -42,28 +43,110 @@ var details = []detail{
 	{events: 1, length: 100, items: 1},
 }
 
+// lastResort is the detail of a screen that fits with none of details. Its longest paragraphs then lose their middles.
+var lastResort = detail{events: 1, length: 400, items: 1}
+
 // Screen returns the lines for a terminal, with control characters escaped. title names the run. It leaves out details
-// until the lines fit, but never an item or the names in a note.
-func (b Brief) Screen(title string, rows ...Row) (lines []string) {
-	limit := MaxLines
-	if len(b.Items) > 1 {
-		limit = maxOfSeveral
+// until the lines fit. Only if that is not enough does it join items and cut the names in notes.
+func (b Brief) Screen(title string, rows ...Row) []string {
+	return b.ScreenWithin(maxOfSeveral, title, rows...)
+}
+
+// ScreenWithin is like Screen, if there is room for only some lines. It may always use MaxLines.
+func (b Brief) ScreenWithin(room int, title string, rows ...Row) []string {
+	var last []string
+	for _, row := range rows {
+		if row.Text != "" {
+			last = append(last, fmt.Sprintf("  %-6s  %s", row.Label, visible.Line(row.Text)))
+		}
 	}
+	incidents := len(slices.DeleteFunc(slices.Clone(b.Items), func(i Item) bool { return !i.isIncident() }))
+	limit := min(max(room, MaxLines), maxOfSeveral)
+	if incidents == 1 || len(b.Items) <= 1 {
+		limit = MaxLines
+	}
+	onlyAdvice := incidents == 0 && !slices.ContainsFunc(b.Items, Item.Fails) // it is useful only if it is whole
 	for _, d := range details {
-		lines = slices.Concat(narrative.Wrapped(title+": "+b.Result(), narrative.Width), []string{""}, b.body(d))
-		for _, row := range rows {
-			if row.Text != "" {
-				lines = append(lines, fmt.Sprintf("  %-6s  %s", row.Label, visible.Line(row.Text)))
-			}
+		if lines := linesOf(b.blocks(title, d)); len(lines)+len(last) <= limit || onlyAdvice {
+			return append(lines, last...)
 		}
-		if len(lines) <= limit || !slices.ContainsFunc(b.Items, Item.Fails) { // advice is useful only if it is whole
-			break
-		}
+	}
+	return append(linesOf(shortened(b.joined().blocks(title, lastResort), limit-len(last))), last...)
+}
+
+// block is a paragraph of a screen. prefix begins its first line, and the other lines are indented as far.
+type block struct {
+	prefix, text string
+	// maxLines, if not 0, limits its lines. The text then loses its middle.
+	maxLines int
+}
+
+func (b block) lines() []string {
+	width := narrative.Width - len(b.prefix)
+	lines := narrative.Wrapped(b.text, width)
+	for length := b.maxLines * width; b.maxLines > 0 && len(lines) > b.maxLines; length -= length/20 + 1 {
+		lines = narrative.Wrapped(words.Elided(b.text, length), width)
+	}
+	prefix := b.prefix
+	for n, line := range lines {
+		lines[n], prefix = prefix+line, strings.Repeat(" ", len(prefix))
 	}
 	return lines
 }
 
-func (b Brief) body(d detail) (lines []string) {
+func linesOf(blocks []block) (lines []string) {
+	for _, b := range blocks {
+		lines = append(lines, b.lines()...)
+	}
+	return lines
+}
+
+// shortened takes lines from the longest blocks, until all fit a limit or each has one line. Of equally long ones, the
+// last loses a line first.
+func shortened(blocks []block, limit int) []block {
+	total := 0
+	for n, b := range blocks {
+		blocks[n].maxLines = len(b.lines())
+		total += blocks[n].maxLines
+	}
+	for ; total > max(limit, len(blocks)); total-- {
+		longest := 0
+		for n, b := range blocks {
+			if b.maxLines >= blocks[longest].maxLines {
+				longest = n
+			}
+		}
+		blocks[longest].maxLines--
+	}
+	return blocks
+}
+
+// joined returns the brief in few paragraphs. Items with the same label become one, except new incidents, and so do
+// all notes. With one incident, at most eight paragraphs remain.
+func (b Brief) joined() Brief {
+	joined := Brief{ofRun: b.ofRun}
+	for _, item := range b.Items {
+		// In a paragraph of its own, Violates cannot displace the cause at the end of an error.
+		item.Limit, item.Violates = strings.TrimSpace(item.Limit+" "+item.Violates), ""
+		at := slices.IndexFunc(joined.Items, func(other Item) bool { return other.Label == item.Label })
+		if at >= 0 && (item.Label == Known || !item.isIncident()) {
+			joined.Items[at].Text += " " + item.Text
+		} else {
+			joined.Items = append(joined.Items, item)
+		}
+	}
+	texts := append([]string{b.Counts()}, b.notes(lastResort)...)
+	texts = slices.DeleteFunc(texts, func(text string) bool { return text == "" })
+	for n, text := range texts {
+		texts[n] = sentence(text)
+	}
+	joined.Notes = []Note{{Text: strings.Join(texts, " ")}}
+	return joined
+}
+
+// blocks returns the screen without its rows.
+func (b Brief) blocks(title string, d detail) []block {
+	blocks := []block{{text: title + ": " + b.Result()}, {}}
 	width := 0
 	for _, item := range b.Items {
 		width = max(width, len(item.Label))
@@ -71,39 +154,36 @@ func (b Brief) body(d detail) (lines []string) {
 	for n, paragraphs := range b.paragraphs(d) {
 		prefix := fmt.Sprintf("  %-*s  ", width, visible.Line(b.Items[n].Label))
 		for _, text := range paragraphs {
-			for _, line := range narrative.Wrapped(text, narrative.Width-len(prefix)) {
-				lines, prefix = append(lines, prefix+line), strings.Repeat(" ", len(prefix))
-			}
+			blocks, prefix = append(blocks, block{prefix: prefix, text: text}), strings.Repeat(" ", len(prefix))
 		}
 	}
-
-	lines = append(lines, "")
+	if len(b.Items) > 0 {
+		blocks = append(blocks, block{})
+	}
 	for _, text := range append([]string{b.Counts()}, b.notes(d)...) {
-		for _, line := range narrative.Wrapped(text, narrative.Width-2) {
-			if line != "" {
-				lines = append(lines, "  "+line)
-			}
+		if strings.TrimSpace(text) != "" {
+			blocks = append(blocks, block{prefix: "  ", text: text})
 		}
 	}
-	return lines
+	return blocks
 }
 
 // notes returns the texts of the notes. Those that lose their reasons share one.
 func (b Brief) notes(d detail) (texts []string) {
-	var shortened strings.Builder
+	var shared strings.Builder
 	for n, note := range b.Notes {
 		switch {
 		case d.reasons || note.Why == "":
 			texts = append(texts, note.String())
-		case shortened.Len() == 0:
-			shortened.WriteString(note.Short())
+		case shared.Len() == 0:
+			shared.WriteString(note.Short())
 		case note.Label != "" && note.Label == b.Notes[n-1].Label:
-			shortened.WriteString(", " + note.Text)
+			shared.WriteString(", " + note.Text)
 		default:
-			shortened.WriteString("; " + note.Short())
+			shared.WriteString("; " + note.Short())
 		}
 	}
-	return slices.Insert(texts, 0, shortened.String())
+	return slices.Insert(texts, 0, shared.String())
 }
 
 // Counts returns the sentences about the incidents and checks that are not described.
@@ -129,14 +209,14 @@ func (b Brief) String() string { return strings.Join(b.Texts(), " ") }
 
 // paragraphs returns the texts of each item. What preceded several items is said once.
 func (b Brief) paragraphs(d detail) (all [][]string) {
-	said := map[string]bool{}
+	said, firstIncident := map[string]bool{}, slices.IndexFunc(b.Items, Item.isIncident)
 	for n, item := range b.Items {
 		harm := words.Elided(item.Text, d.length)
 		if d.examples && item.Example != "" {
 			harm += " " + words.Elided(item.Example, d.length/2)
 		}
 		before := ""
-		if n < d.items {
+		if n < d.items || n == firstIncident {
 			before = describeBefore(item.Before, d, said)
 		}
 		texts := []string{harm, item.Limit, before}
