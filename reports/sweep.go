@@ -33,8 +33,10 @@ type sweptScenario struct {
 	title string
 	runCount
 	endedEarly occurrences
-	verdicts   map[checker.Property]*sweptVerdict
-	times      map[string]*histogram
+	// endedByKnown counts the other runs that ended early.
+	endedByKnown acceptances
+	verdicts     map[checker.Property]*sweptVerdict
+	times        map[string]*histogram
 }
 
 // sweptVerdict counts the outcomes of a property.
@@ -45,6 +47,26 @@ type sweptVerdict struct {
 	unexpected                 occurrences
 	// refuted is set if an unexpected outcome was other than Undecided.
 	refuted bool
+	// known counts the runs in which known failures have violated it, or have left it undecided.
+	known acceptances
+}
+
+// acceptances counts runs with known failures, and keeps the names of those failures.
+type acceptances struct {
+	runs  int
+	names []string
+}
+
+// add counts a run. Its digest has one incident of each known verdict.
+func (a *acceptances) add(r Result, property checker.Property) {
+	a.runs++
+	for _, v := range r.Verdicts {
+		if v.Property == property {
+			a.names = slices.AppendSeq(a.names, maps.Keys(knownfile.Count([]checker.Verdict{v})))
+		}
+	}
+	slices.Sort(a.names)
+	a.names = slices.Compact(a.names)
 }
 
 // occurrences counts runs that went wrong, and keeps the shortest.
@@ -70,6 +92,8 @@ func (s *Sweep) Add(d Digest) (fresh []Failure) {
 	s.Runs, s.Failed = s.count.runs, s.count.failed
 	if !d.Judged || r.cutShort() {
 		scenario.endedEarly.add(Sighting{d.Lasted, d.Interrupted, r})
+	} else if d.Interrupted != "" {
+		scenario.endedByKnown.add(r, checker.Running)
 	}
 	for _, v := range r.Verdicts {
 		entryOf(&scenario.verdicts, v.Property).add(r, v)
@@ -91,7 +115,12 @@ func (s *sweptVerdict) add(r Result, v checker.Verdict) {
 	default:
 		s.Undecided++
 	}
-	if !v.AsExpected() {
+	switch {
+	case v.Known && v.Outcome == checker.Undecided:
+		s.known.add(r, checker.Running)
+	case v.Known:
+		s.known.add(r, v.Property)
+	case !v.AsExpected():
 		s.unexpected.add(r.firstEvidence(v))
 		s.refuted = s.refuted || v.Outcome != checker.Undecided
 	}

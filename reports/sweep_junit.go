@@ -2,18 +2,20 @@ package reports
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 
 	"muster/internal/base/words"
+	"muster/model/run"
 )
 
 // junit returns a suite for each scenario, with a case for each property over all seeds and the distributions as its
-// properties. Names hold no counts, so that CI can follow a case from sweep to sweep. A sweep that is not complete has
-// one more case, which is skipped.
+// properties. Names hold no counts, so that CI can follow a case from sweep to sweep. A case with only known failures
+// is skipped. A sweep that is not complete has one more case, which is skipped too.
 func (s *Sweep) junit(unfinished string) junitSuites {
 	all := junitSuites{Name: "muster", Time: junitTime(0)}
 	for _, scenario := range s.sorted() {
-		all.add(scenario.suite())
+		all.add(scenario.suite(s.Known))
 	}
 	s.omitted.addTo(&all)
 	if unfinished != "" {
@@ -24,7 +26,7 @@ func (s *Sweep) junit(unfinished string) junitSuites {
 	return all
 }
 
-func (s *sweptScenario) suite() junitSuite {
+func (s *sweptScenario) suite(known run.Known) junitSuite {
 	suite := junitSuite{Name: s.title, Time: junitTime(0), Properties: []junitProperty{{"runs", strconv.Itoa(s.runs)}}}
 	for _, name := range sweptTimes {
 		if h := s.times[name]; h != nil {
@@ -37,6 +39,9 @@ func (s *sweptScenario) suite() junitSuite {
 	if whole := suite.newCase("no run ends early"); s.endedEarly.runs > 0 {
 		whole.Error = s.endedEarly.result(s.runs, "ended early")
 		suite.Errors++
+	} else if s.endedByKnown.runs > 0 {
+		whole.Skipped = s.endedByKnown.result(s.runs, known)
+		suite.Skipped++
 	}
 	if s.unchecked > 0 {
 		suite.newCase(anyProperty).Skipped = &junitResult{
@@ -56,6 +61,9 @@ func (s *sweptScenario) suite() junitSuite {
 		case v.unexpected.runs > 0:
 			one.Error = v.unexpected.result(s.runs, outcomes)
 			suite.Errors++
+		case v.known.runs > 0:
+			one.Skipped = v.known.result(s.runs, known)
+			suite.Skipped++
 		}
 	}
 	return suite
@@ -73,4 +81,15 @@ func (s occurrences) result(runs int, what string) *junitResult {
 		Message: fmt.Sprintf("%d of %s: %s", s.runs, words.Counted(runs, "run"), what),
 		Text:    s.shortest.Run.Screen(""),
 	}
+}
+
+func (a acceptances) result(runs int, known run.Known) *junitResult {
+	message := fmt.Sprintf("known: %s, in %d of %s", words.ListOf(a.names), a.runs, words.Counted(runs, "run"))
+	result := &junitResult{Message: words.Elided(message, longestMessage)}
+	for _, f := range known.Failures {
+		if slices.Contains(a.names, f.Name) {
+			result.Text += f.Name + ": " + f.Reason + "\n"
+		}
+	}
+	return result
 }
