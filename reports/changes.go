@@ -47,6 +47,8 @@ func (c Changes) shown() shownChanges {
 	switch {
 	case c.Outcome == regression.Worse:
 		s.Headline, s.Mood = s.Headline+", "+words.Counted(len(findings), "regression"), "bad"
+	case c.Outcome == regression.NoWorse && c.Exact.Untested() && c.Exact.MayHaveRun():
+		s.Headline, s.Noticed = untested(c.Exact)+", so these runs may say nothing about the change", nil
 	case c.Outcome == regression.NoWorse && c.Exact.Untested():
 		s.Headline, s.Noticed = untested(c.Exact)+", so these runs say nothing about the change", nil
 	case c.Outcome == regression.NoWorse && c.Exact.Same():

@@ -51,7 +51,7 @@ func (c Changes) sameness() string {
 
 // untested begins the headline if no run has reached the change.
 func untested(e regression.Exact) string {
-	if e.Unmeasured > 0 {
+	if e.MayHaveRun() {
 		return "no changed line is known to have run"
 	}
 	return "no changed line ran"

@@ -143,3 +143,22 @@ func TestAChangeThatNeverRanIsNotTheSame(t *testing.T) {
 	c.Exact.Reached = 1
 	require.Equal(t, "the same", c.result())
 }
+
+func TestAChangeThatCannotBeMeasuredIsNotTheSame(t *testing.T) {
+	const unknown = "no changed line is known to have run, so these runs may say nothing about the change"
+	for name, c := range map[string]struct {
+		exact            regression.Exact
+		headline, result string
+	}{
+		"a deletion":      {regression.Exact{Unmeasured: 3}, unknown, "not tested"},
+		"without sources": {regression.Exact{Unlocated: true}, unknown, "not tested"},
+		"with an effect":  {regression.Exact{Unmeasured: 3, Unequal: 1}, "no worse", "no worse"},
+		"only comments":   {regression.Exact{}, "the same: no client saw a difference in 8 cases", "the same"},
+	} {
+		c.exact.Identical = 8
+		changes := Changes{Outcome: regression.NoWorse, Size: regression.Size{Cases: 8}, Exact: c.exact}
+		require.Equal(t, c.headline, changes.shown().Headline, name)
+		require.Equal(t, c.result, changes.result(), name)
+		require.Zero(t, changes.junit().Failures+changes.junit().Errors, name)
+	}
+}

@@ -25,6 +25,8 @@ type aim struct {
 	// cases counts the cases that have run, and reaching counts them for each block of Targets.
 	cases    int
 	reaching map[*coverage.Block]int
+	// unlocated is set if the changed lines were not found.
+	unlocated bool
 }
 
 // visit says when a run first reached a block of Targets.
@@ -43,7 +45,7 @@ func (c *comparison) locateChanges(ctx context.Context) {
 		err = c.builds.Locate(ctx)
 	}
 	c.aim = aim{Targets: c.builds.Targets, blocks: c.builds.Blocks, reaching: map[*coverage.Block]int{}}
-	if err != nil {
+	if c.aim.unlocated = err != nil; c.aim.unlocated {
 		if ctx.Err() != nil {
 			err = errors.New(outOfTime)
 		}

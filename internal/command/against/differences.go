@@ -132,7 +132,7 @@ const maxShown = 3
 func (c *comparison) describeDifferences(ctx context.Context, r *regression.Report) (err error) {
 	e := &r.Exact
 	e.Forbidden, e.Identical = c.FailOnDifference, len(c.pairs.of(exact.Identical))
-	e.Rescheduled = len(c.pairs.of(exact.Rescheduled))
+	e.Rescheduled, e.Unlocated = len(c.pairs.of(exact.Rescheduled)), c.aim.unlocated
 	e.Unequal = len(c.pairs.all) - e.Identical - e.Rescheduled
 	if e.Rescheduled > 0 {
 		r.Caveats = append(r.Caveats, words.Plural(e.Rescheduled, "run with preemption or a slow CPU was",

@@ -17,6 +17,8 @@ type Exact struct {
 	Reached, Lines int
 	// Unmeasured counts the other changed lines.
 	Unmeasured int
+	// Unlocated is set if the changed lines are unknown, as for a build without sources.
+	Unlocated bool
 }
 
 // Difference is the smallest example of a kind of difference.
@@ -29,7 +31,14 @@ type Difference struct {
 }
 
 // Untested reports whether none of the changed lines is known to have run, and nothing has shown their effect.
-func (e Exact) Untested() bool { return e.Lines > 0 && e.Reached == 0 && len(e.Differences) == 0 }
+// An edit of comments or settings changes no line.
+func (e Exact) Untested() bool {
+	unnoticed := e.Identical+e.Rescheduled > 0 && e.Unequal == 0
+	return e.Reached == 0 && len(e.Differences) == 0 && (e.Lines > 0 || e.MayHaveRun() && unnoticed)
+}
+
+// MayHaveRun reports whether a changed line may have run although Reached does not count it.
+func (e Exact) MayHaveRun() bool { return e.Unmeasured > 0 || e.Unlocated }
 
 // Same reports whether the change was tested, most pairs were compared exactly, and no client saw a difference in them.
 func (e Exact) Same() bool {
