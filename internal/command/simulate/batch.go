@@ -78,6 +78,8 @@ func (b Batch) Report(ctx context.Context, out string, jobs []scenarios.Job) err
 	for _, j := range jobs {
 		if judged[j.Folder] = b.Resume && ctx.Err() == nil && b.Runner.Finished(ctx, j); !judged[j.Folder] {
 			pending = append(pending, j)
+		} else if err := RefreshNext(ctx, j.Folder); err != nil {
+			return err
 		}
 	}
 	if kept := len(jobs) - len(pending); kept > 0 {
@@ -114,6 +116,15 @@ func (b Batch) Report(ctx context.Context, out string, jobs []scenarios.Job) err
 		return exit.Failedf("interrupted: %d of %d runs finished%s", len(folders), len(jobs), unfinishedNote(results))
 	}
 	return exit.With(exit.Worse(code, shown), errors.Join(failed...))
+}
+
+// RefreshNext updates the next command of a run that is kept, also in its report; see runner.RefreshEdits.
+func RefreshNext(ctx context.Context, folder run.Folder) error {
+	changed, err := runner.RefreshEdits(ctx, folder)
+	if !changed || err != nil {
+		return err
+	}
+	return reports.WriteRun(ctx, folder)
 }
 
 // show prints the table of judged runs and writes the overview. It returns their exit code.

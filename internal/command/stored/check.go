@@ -6,9 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
+	"strings"
 
 	"muster/internal/command/simulate"
+	"muster/internal/harness/runner"
 	"muster/internal/results/exit"
 	"muster/internal/results/knownfile"
 	"muster/model/run"
@@ -32,6 +35,9 @@ func Check(ctx context.Context, paths []string, knownFile string, verbose bool, 
 				return err
 			}
 		}
+		if _, err := runner.RefreshEdits(ctx, folder); err != nil {
+			return err
+		}
 		result, err := simulate.Check(ctx, folder)
 		if err == nil {
 			results = append(results, result)
@@ -49,7 +55,8 @@ func Check(ctx context.Context, paths []string, knownFile string, verbose bool, 
 	return exit.With(exit.Worse(code, exit.Code(failed)), failed)
 }
 
-// recordKnown replaces the user's known failures of a run, so that muster shrink and explain judge it the same way.
+// recordKnown replaces the user's known failures of a run, so that muster shrink, muster explain and its replay command
+// judge it the same way.
 func recordKnown(folder run.Folder, known run.Known) error {
 	r, err := folder.ReadRun()
 	known = known.WithReleased(slices.DeleteFunc(slices.Clone(r.Known.Failures), func(f run.KnownFailure) bool {
@@ -58,6 +65,18 @@ func recordKnown(folder run.Folder, known run.Known) error {
 	if err != nil || r.Known.Equal(known) {
 		return err
 	}
-	r.Known = known
+	r.Known, r.Replay = known, withKnown(r.Replay, known)
 	return folder.WriteJSON(run.RunFile, r)
+}
+
+// knownFlag matches --known with its argument, as run.CommandLine writes them.
+var knownFlag = regexp.MustCompile(` --known (?:\\'|'[^']*'|[^ '])+`)
+
+// withKnown returns a replay command that names the file of known. It leaves the commands that do not accept --known,
+// such as muster fork, which takes the known failures from its parent's folder.
+func withKnown(replay string, known run.Known) string {
+	if !strings.HasPrefix(replay, "muster simulate ") && !strings.HasPrefix(replay, "muster live ") {
+		return replay
+	}
+	return knownFlag.ReplaceAllLiteralString(replay, "") + " " + run.CommandLine(known.Flags()...)
 }

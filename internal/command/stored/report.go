@@ -9,6 +9,7 @@ import (
 
 	"muster/internal/command/simulate"
 	"muster/internal/command/trace"
+	"muster/internal/harness/runner"
 	"muster/internal/harness/runs"
 	"muster/model/run"
 	"muster/reports"
@@ -23,6 +24,9 @@ func RewriteReports(ctx context.Context, paths []string, messagesAround *runs.Mo
 			if err != nil {
 				return fmt.Errorf("messages of %s: %w", folder, err)
 			}
+		}
+		if _, err := runner.RefreshEdits(ctx, folder); err != nil {
+			return err
 		}
 		if err := reports.WriteRun(ctx, folder); err != nil {
 			return fmt.Errorf("report of %s: %w", folder, err)

@@ -2,12 +2,14 @@ package sweep
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"io"
 	"slices"
 	"strings"
 
 	"muster/internal/base/words"
+	"muster/internal/command/simulate"
 	"muster/internal/results/signature"
 	"muster/reports"
 )
@@ -19,7 +21,7 @@ func nameOf(f reports.Failure) string { return cmp.Or(string(f.Property), "an ea
 const maxScreens = 5
 
 // printFailures describes the shortest run of the most frequent failures. One run often stands for several.
-func (t *tally) printFailures(to io.Writer) {
+func (t *tally) printFailures(ctx context.Context, to io.Writer) {
 	var shown []reports.Result
 	var counts [][]string
 	others := 0
@@ -36,6 +38,8 @@ func (t *tally) printFailures(to io.Writer) {
 	}
 	for i, r := range shown {
 		if folder := t.folders[runKey{r.Run.Scenario, r.Run.Seed}]; folder != "" {
+			// The failure is shown even if its folder cannot be written.
+			_ = simulate.RefreshNext(ctx, folder)
 			if whole, err := reports.ReadResult(folder); err == nil { // otherwise the digest must do
 				r, r.Omitted = whole, nil
 			}

@@ -171,7 +171,7 @@ func (t *tally) end(interrupt context.Context, to io.Writer, swept error) error 
 	fmt.Fprintln(t.to, t.progress(false))
 	if t.sum.Runs > 0 {
 		unwritten := t.write(context.WithoutCancel(interrupt), "")
-		t.printFailures(to)
+		t.printFailures(context.WithoutCancel(interrupt), to)
 		for _, line := range t.sum.Omissions() {
 			fmt.Fprintln(to, strings.Join(narrative.Wrapped(line, narrative.Width), "\n"))
 		}

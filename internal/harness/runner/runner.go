@@ -139,7 +139,7 @@ func (r Runner) conclude(ctx context.Context, j scenarios.Job, err error) Result
 		result.Err = errors.Join(result.Err, j.Folder.WriteOmissions(run.OmittedFile, j.Omitted))
 	}
 	if r.System != nil && brief.Explainable(result.Run, result.Verdicts) && r.System.Edited(ctx) {
-		result.Err = errors.Join(result.Err, brief.RecordEdits(j.Folder, system.LastCommit))
+		result.Err = errors.Join(result.Err, brief.RecordEdits(j.Folder, r.System.Edits()))
 	}
 	if r.Verify && result.Err == nil {
 		result.Err = r.verify(ctx, result)

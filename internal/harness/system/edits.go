@@ -8,6 +8,7 @@ import (
 
 	"muster/internal/harness/programs"
 	"muster/internal/host/revision"
+	"muster/internal/results/brief"
 	"muster/scenarios"
 )
 
@@ -18,6 +19,8 @@ const LastCommit = "HEAD"
 type edits struct {
 	once sync.Once
 	base *Base
+	// commit is its hash, in the repository that contains folder.
+	commit, folder string
 }
 
 // Edited reports whether the sources of a simulated server have uncommitted edits, so that LastCommit is a base for it.
@@ -27,14 +30,21 @@ func (s *System) Edited(ctx context.Context) bool {
 		return false
 	}
 	s.edits.once.Do(func() {
-		if !s.Spec.hasEdits(ctx) {
+		folder, edited := s.Spec.findEdits(ctx)
+		if !edited {
 			return
 		}
+		last, _ := revision.Find(ctx, folder, LastCommit)          // without a commit, there is no base either
 		if base, err := s.Spec.Base(ctx, LastCommit); err == nil { // the commit may lack the whole program
-			s.edits.base = &base
+			s.edits.base, s.edits.commit, s.edits.folder = &base, last.Commit, folder
 		}
 	})
 	return s.edits.base != nil
+}
+
+// Edits describes the edits for a run folder. Edited must have reported true.
+func (s *System) Edits() brief.Edits {
+	return brief.Edits{Against: LastCommit, Commit: s.edits.commit, Folder: programs.Absolute(s.edits.folder)}
 }
 
 // OpenLastCommit builds the system without its edits. Edited must have reported true.
@@ -42,7 +52,8 @@ func (s *System) OpenLastCommit(ctx context.Context, log io.Writer) (*System, er
 	return s.OpenBase(ctx, *s.edits.base, log)
 }
 
-func (s Spec) hasEdits(ctx context.Context) bool {
+// findEdits returns the folder of the server, and whether its sources have uncommitted edits.
+func (s Spec) findEdits(ctx context.Context) (folder string, edited bool) {
 	pack, tags := s.Node, s.Tags
 	var sources []string
 	switch {
@@ -53,20 +64,20 @@ func (s Spec) hasEdits(ctx context.Context) bool {
 	case !s.ThirdParty():
 		root, err := scenarios.ModuleRoot(".")
 		if err != nil {
-			return false
+			return "", false
 		}
 		pack = filepath.Join(root, "cmd", "registry")
 	case pack == "":
-		return false
+		return "", false
 	}
 	folder, _, err := packageFolder(ctx, pack)
 	if err != nil {
-		return false
+		return "", false
 	}
 	edits, err := revision.Uncommitted(ctx, folder)
 	if err != nil || len(edits) == 0 {
-		return false
+		return "", false
 	}
 	built, err := programs.Sources(ctx, pack, tags...)
-	return err == nil && edits.Touch(append(sources, built...))
+	return folder, err == nil && edits.Touch(append(sources, built...))
 }

@@ -64,6 +64,20 @@ func TestOneIncidentFitsAndKeepsTheCauseOfAnError(t *testing.T) {
 	}
 }
 
+func TestAnEarlyEndKeepsItsCause(t *testing.T) {
+	r := run.Run{Interrupted: "n1 panicked", End: run.End{Kind: run.Exited, Machine: "n1"}, Lasted: time.Minute}
+	known := checker.Incident{Kind: checker.Wrong, Viewers: []string{"n2"}, Known: "tea"}
+	for want, v := range map[string]checker.Verdict{
+		"t: as expected\n\n  The run ended early, as expected: n1 panicked.": {Expected: checker.Violated},
+		"t: UNDECIDED\n\n  undecided  The run ended early: n1 panicked.\n": {
+			Expected: checker.Holds, Known: true, Incidents: []checker.Incident{known}, // another exit is known
+		},
+	} {
+		v.Property, v.Outcome = checker.Running, checker.Violated
+		assert.Equal(t, want, strings.Join(Of(r, []checker.Verdict{v}).Screen("t"), "\n"))
+	}
+}
+
 func TestNext(t *testing.T) {
 	folder, failed := run.Folder(t.TempDir()), []checker.Verdict{late()}
 	live := run.Run{Replay: "again"}
@@ -71,6 +85,6 @@ func TestNext(t *testing.T) {
 	require.Empty(t, Next(folder, simulated, nil))
 	require.Equal(t, "again", Next(folder, live, failed))
 	require.Equal(t, "muster explain "+string(folder), Next(folder, simulated, failed))
-	require.NoError(t, RecordEdits(folder, "HEAD"))
+	require.NoError(t, RecordEdits(folder, Edits{Against: "HEAD"}))
 	require.Equal(t, "muster explain "+string(folder)+" --against HEAD", Next(folder, simulated, failed))
 }

@@ -8,14 +8,22 @@ import (
 	"muster/model/run"
 )
 
-// edited is the content of run.EditedFile.
-type edited struct {
+// Edits is the content of run.EditedFile. It says that the sources of a run had uncommitted edits.
+type Edits struct {
+	// Against is the revision that lacks the edits.
 	Against string `json:"against"`
+	// Commit is the hash of that revision, in the repository that contains Folder. Older builds wrote neither.
+	Commit string `json:"commit,omitempty"`
+	Folder string `json:"folder,omitempty"`
 }
 
-// RecordEdits notes in a run's folder that its sources have edits which a revision lacks.
-func RecordEdits(folder run.Folder, revision string) error {
-	return folder.WriteJSON(run.EditedFile, edited{revision})
+// RecordEdits notes the edits in a run's folder.
+func RecordEdits(folder run.Folder, e Edits) error { return folder.WriteJSON(run.EditedFile, e) }
+
+// ReadEdits returns the edits that a run's folder records, and whether there are any.
+func ReadEdits(folder run.Folder) (e Edits, found bool) {
+	err := folder.ReadJSON(run.EditedFile, &e)
+	return e, err == nil
 }
 
 // Explainable reports whether a run has an unexpected violation that muster explain can examine.
@@ -37,8 +45,7 @@ func Next(folder run.Folder, r run.Run, verdicts []checker.Verdict) string {
 		return r.Replay
 	}
 	command := []string{"muster", "explain", string(folder)}
-	var e edited
-	if folder.ReadJSON(run.EditedFile, &e) == nil {
+	if e, found := ReadEdits(folder); found {
 		command = append(command, "--against", e.Against)
 	}
 	return run.CommandLine(command...)
