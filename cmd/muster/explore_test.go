@@ -55,7 +55,7 @@ func TestExploreFindsANodeThatExits(t *testing.T) {
 	code, stdout, stderr := invoke(t, "explore", "--node", "./testdata/mortal", "--for", "24h", "--runs", "3",
 		"--jobs", "1", "--out", t.TempDir())
 	require.Equal(t, exit.Unexpected, code, stderr)
-	require.Contains(t, stderr, "skipped: the cases that need the flag --snapshot-every")
+	require.Regexp(t, "skipped: the cases that need what the node refuses: .*--snapshot-every", stderr)
 	require.Contains(t, stdout, "the program on n1 ended")
 	require.Contains(t, strings.Join(strings.Fields(stdout), " "), "your node: 6 failed in the same way, 0 passed. "+
 		"On muster's own node: 0 failed in the same way, 6 passed. So the cause is probably in your node.")

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"muster/checker"
+	"muster/internal/harness/control"
 	"muster/internal/harness/exact"
 	"muster/internal/harness/system"
 	"muster/internal/results/knownfile"
@@ -37,6 +38,7 @@ type outcome struct {
 
 	hits           []sim.Hit
 	known          map[string]int
+	decided        []checker.Property
 	exited, cached bool
 }
 
@@ -55,14 +57,7 @@ func (c *comparison) openBuilds(ctx context.Context, changed *system.System) (b 
 }
 
 // identical reports whether all runs would be the same on both builds.
-func (b *builds) identical() bool {
-	if b.changed.Spec.File() != nil { // its settings and its adapter may differ too
-		key, err := b.changed.Programs.Build()
-		return err == nil && key == b.baseKey
-	}
-	return len(b.changed.Spec.Defects) == 0 &&
-		b.base.Programs.Guests()[0].SHA256 == b.changed.Programs.Guests()[0].SHA256
-}
+func (b *builds) identical() bool { return len(b.Defects) == 0 && control.Identical(b.base, b.changed) }
 
 // runChanged runs a case on the new build.
 func (b *builds) runChanged(ctx context.Context, s scenarios.Scenario, seed uint64) (*outcome, error) {
@@ -127,10 +122,16 @@ func measure(ctx context.Context, programs *simulated.Programs, s scenarios.Scen
 	if err != nil {
 		return nil, err
 	}
+	var decided []checker.Property
+	for _, v := range made.Verdicts {
+		if v.Outcome != checker.Undecided {
+			decided = append(decided, v.Property)
+		}
+	}
 	ending := made.Run.Ending().Kind
 	return &outcome{
 		Sample: regression.NewSample(made.Run, made.Verdicts, checker.Measure(made.Input)), Run: made.Exact,
 		Unplayable: ending == run.InjectionFailed, exited: ending == run.Exited, hits: made.Hits,
-		known: knownfile.Count(made.Verdicts),
+		known: knownfile.Count(made.Verdicts), decided: decided,
 	}, nil
 }

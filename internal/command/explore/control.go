@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -11,6 +12,7 @@ import (
 
 	"muster/checker"
 	"muster/internal/base/verdict"
+	"muster/internal/base/words"
 	"muster/internal/harness/control"
 	"muster/internal/harness/runner"
 	"muster/internal/harness/system"
@@ -30,23 +32,46 @@ const (
 	failsRegularly = 5
 )
 
-// compareWithControl repeats a failing case on the control, and describes the result. It returns "" if there is no
+// controlNote says what the control shows about a failing case, or why it shows nothing. It returns "" if there is no
 // control. found is the result of the failing run.
-func (r *report) compareWithControl(ctx context.Context, finding explore.Finding, found runner.Result) (string, error) {
+func (r *report) controlNote(ctx context.Context, finding explore.Finding, found runner.Result) (note string) {
+	var err error
 	if len(r.saved) == 0 && len(r.Spec.Defects) == 0 { // a defect would fail on the control too
-		r.control = control.Open(ctx, r.on, r.Stderr)
+		log := io.Discard // a long build would fill the lines that the find needs
+		if r.status.Overwrites() || r.Verbose {
+			log = r.Stderr
+		}
+		r.control, err = control.Open(ctx, r.on, log)
 	}
-	if r.control == nil {
-		return "", nil
+	if r.control != nil {
+		note, err = r.compareWithControl(ctx, finding, found)
 	}
+	switch {
+	case err == nil:
+		return note
+	case ctx.Err() != nil:
+		return ""
+	}
+	return "There is no control: " + words.Elided(err.Error(), maxControlError)
+}
+
+// maxControlError limits the characters of an error in a note, so that it does not displace the failure.
+const maxControlError = 200
+
+// compareWithControl repeats a failing case on the control, and describes the result.
+func (r *report) compareWithControl(ctx context.Context, finding explore.Finding, found runner.Result) (string, error) {
 	scenario, property := found.Job.Scenario, finding.Failure.Property
 	first, last := finding.Seed, finding.Seed+controlSeeds-1
 	if r.control.IsLastCommit { // its run is the same until an edit has an effect
 		last = first
 	}
-	results, err := r.runSeeds(ctx, r.control.System, r.control.Adapt(ctx, scenario, found.Job.Folder), first, last)
+	adapted := r.control.Adapt(ctx, scenario, found.Job.Folder)
+	results, err := r.runSeeds(ctx, r.control.System, adapted, first, last)
 	if err != nil {
-		return "", err
+		return "", fmt.Errorf("repeating the run on %s: %w", r.control.Name, err)
+	}
+	if flag, err := control.RefusedFlag(ctx, r.control.System, adapted, results[0].Run); flag != "" || err != nil {
+		return fmt.Sprintf("There is no control: %s does not accept the flag %s.", r.control.Name, flag), err
 	}
 	if r.control.IsLastCommit {
 		return describeLastCommit(tallyOf(property, results)), nil
@@ -90,7 +115,6 @@ func tallyOf(failed checker.Property, results []runner.Result) (t tally) {
 		for _, v := range result.Verdicts {
 			if v.Outcome == checker.Violated && !v.Known {
 				failures[v.Property] = true
-
 			}
 		}
 		ending := result.Run.Ending().Kind
@@ -106,7 +130,6 @@ func tallyOf(failed checker.Property, results []runner.Result) (t tally) {
 			t.undecided++
 		default:
 			t.passed++
-
 		}
 	}
 	return t

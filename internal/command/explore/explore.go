@@ -93,7 +93,9 @@ func (s Search) Run(ctx context.Context) (err error) {
 		return err
 	}
 	defer search.Close()
-	return s.untilEnough(ctx, search, newReport(s, on, folder, search))
+	r := newReport(s, on, folder, search.Progress())
+	r.begin(search.Inherited(), search.Lacks())
+	return s.untilEnough(ctx, search, r)
 }
 
 // options returns the options of package explore, or an error if nothing can be drawn.
@@ -159,14 +161,17 @@ func (s Search) share(ctx context.Context, queue *sweep.Queue, on *system.System
 }
 
 func (s Search) untilEnough(ctx context.Context, search *explore.Search, r *report) error {
+	ctx = scenarios.WithProgress(ctx, func(string, time.Duration, time.Duration) {}) // the report shows the progress
 	limited, cancel := context.WithTimeout(ctx, s.Limit)
 	defer cancel()
 	var why string
 	var unsaved error
 	err := search.Run(limited, func(p explore.Progress) bool {
-		why, unsaved = s.enough(p), r.update(ctx, p)
+		r.showProgress(p)
+		why, unsaved = s.enough(p), r.saveFindings(ctx, p)
 		return why == "" && unsaved == nil
 	})
+	r.status.Clear()
 	switch err = errors.Join(err, unsaved); {
 	case ctx.Err() != nil:
 		why, err = "it was interrupted", exit.Failedf("interrupted: repeat the command to resume")
@@ -178,7 +183,7 @@ func (s Search) untilEnough(ctx context.Context, search *explore.Search, r *repo
 	}
 	p := search.Progress()
 	if err == nil {
-		err = r.update(ctx, p) // the time may have run out between a failure and its report
+		err = r.saveFindings(ctx, p) // the time may have run out between a failure and its report
 	}
 	r.conclude(p, why)
 	err = cmp.Or(err, r.showCoverage(p))

@@ -1,12 +1,16 @@
 package explore
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"fmt"
+	"io"
 	"maps"
+	"math"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"muster/checker"
@@ -15,6 +19,7 @@ import (
 	"muster/internal/harness/control"
 	"muster/internal/harness/runs"
 	"muster/internal/harness/system"
+	"muster/internal/host/terminal"
 	"muster/internal/results/knownfile"
 	"muster/internal/results/narrative"
 	"muster/model"
@@ -31,9 +36,12 @@ type report struct {
 	on     *system.System
 	folder string
 	began  time.Time
-	// printed is when the last line of progress was written, and runs and reached are what it counted.
-	printed       time.Time
+	status *terminal.Status
+	// due is when the next line of progress is shown, and runs and reached are what the last one counted.
+	due           time.Time
 	runs, reached int
+	// lines counts what Stdout and Stderr have received.
+	lines *atomic.Int64
 	// saved are the failures so far.
 	saved []savedFailure
 	// violated holds the properties that those runs violate.
@@ -42,45 +50,91 @@ type report struct {
 	control *control.Control
 }
 
-// savedFailure is a failing run in its folder. text describes it.
+// savedFailure is a failing run in its folder.
 type savedFailure struct {
-	folder run.Folder
-	text   string
+	reports.Result
+	// details precede its screen, and note ends it. Both may be empty.
+	details, title, note string
 }
 
-// newReport prints where a search begins.
-func newReport(s Search, on *system.System, folder string, search *explore.Search) *report {
-	p := search.Progress()
-	fmt.Fprintf(s.Stderr, "exploring in %s, from run %d\n", folder, p.Runs+1)
-	if cases := search.Inherited(); cases > 0 {
-		fmt.Fprintf(s.Stderr,
+// maxLines limits the output of a search that ends with one find within ten minutes.
+const maxLines = 25
+
+// Without a terminal, progress takes two lines in the first ten minutes.
+const (
+	firstProgress         = 30 * time.Second
+	progressEvery         = 5 * time.Minute
+	terminalProgressEvery = 2 * time.Second
+)
+
+// lineCounter counts the lines that are written to a destination.
+type lineCounter struct {
+	to    io.Writer
+	lines *atomic.Int64
+}
+
+func (c lineCounter) Write(text []byte) (int, error) {
+	c.lines.Add(int64(bytes.Count(text, []byte("\n"))))
+	return c.to.Write(text)
+}
+
+// Unwrap lets package terminal find the destination.
+func (c lineCounter) Unwrap() io.Writer { return c.to }
+
+// newReport returns the report of a search that begins now, after the runs of p.
+func newReport(s Search, on *system.System, folder string, p explore.Progress) *report {
+	lines := new(atomic.Int64)
+	s.Stdout, s.Stderr = lineCounter{s.Stdout, lines}, lineCounter{s.Stderr, lines}
+	r := &report{
+		Search: s, on: on, folder: folder, began: time.Now(), status: terminal.NewStatus(s.Stderr), lines: lines,
+		runs: p.Runs, reached: len(p.Reached), violated: map[checker.Property]bool{},
+	}
+	r.progressIn(firstProgress)
+	return r
+}
+
+// begin prints where the search begins. inherited counts the cases that run again first, and lacked names what the
+// node does not accept.
+func (r *report) begin(inherited int, lacked []string) {
+	fmt.Fprintf(r.Stderr, "exploring in %s, from run %d\n", r.folder, r.runs+1)
+	if inherited > 0 {
+		fmt.Fprintf(r.Stderr,
 			"the programs or the known failures have changed, so the corpus runs again first: %s\n",
-			words.Counted(cases, "case"))
+			words.Counted(inherited, "case"))
 	}
-	for _, lacked := range search.Lacks() {
-		if strings.HasPrefix(lacked, "--") {
-			lacked = "the flag " + lacked
-		}
-		fmt.Fprintf(s.Stderr, "skipped: the cases that need %s, which the node does not accept\n", lacked)
-	}
-	return &report{
-		Search: s, on: on, folder: folder, violated: map[checker.Property]bool{},
-		began: time.Now(), printed: time.Now(), runs: p.Runs, reached: len(p.Reached),
+	if len(lacked) > 0 {
+		printWrapped(r.Stderr, "skipped: the cases that need what the node refuses: "+strings.Join(lacked, ", "))
 	}
 }
 
-// update saves new failures. It writes a line of progress after 15 s, and then at growing intervals, so that a
-// find and all that precedes it fit one screen.
-func (r *report) update(ctx context.Context, p explore.Progress) error {
-	age := time.Since(r.began)
-	interval := min(max(15*time.Second, age*2/3), 5*time.Minute)
-	if p.Runs > r.runs && time.Since(r.printed) >= interval {
-		fmt.Fprintf(r.Stderr, "%7v  runs %d, corpus %d, reached %d (%.1f new per run), failures %d\n",
-			age.Round(time.Second), p.Runs, p.Novel, len(p.Reached),
-			float64(len(p.Reached)-r.reached)/float64(p.Runs-r.runs), len(p.Findings))
-		r.printed, r.runs, r.reached = time.Now(), p.Runs, len(p.Reached)
+func printWrapped(to io.Writer, text string) {
+	fmt.Fprintln(to, strings.Join(narrative.Wrapped(text, narrative.Width), "\n"))
+}
+
+// progressIn schedules the next line of progress. On a terminal it comes sooner, because it takes no room.
+func (r *report) progressIn(wait time.Duration) {
+	if r.status.Overwrites() {
+		wait = terminalProgressEvery
 	}
+	r.due = time.Now().Add(wait)
+}
+
+// showProgress shows a line of progress, if one is due.
+func (r *report) showProgress(p explore.Progress) {
+	if p.Runs <= r.runs || time.Now().Before(r.due) {
+		return
+	}
+	r.status.Show(fmt.Sprintf("%7v  runs %d, corpus %d, reached %d (%.1f new per run), failures %d",
+		time.Since(r.began).Round(time.Second), p.Runs, p.Novel, len(p.Reached),
+		float64(len(p.Reached)-r.reached)/float64(p.Runs-r.runs), len(p.Findings)))
+	r.runs, r.reached = p.Runs, len(p.Reached)
+	r.progressIn(progressEvery)
+}
+
+// saveFindings saves the new failures.
+func (r *report) saveFindings(ctx context.Context, p explore.Progress) error {
 	for _, finding := range p.Findings[len(r.saved):] {
+		r.status.Clear()
 		folder := runs.Folder(r.folder, finding.Seed, fmt.Sprintf("run%d", finding.Run))
 		if err := r.save(ctx, finding, folder); err != nil {
 			return fmt.Errorf("%s: %w", folder, err)
@@ -115,10 +169,6 @@ func (r *report) save(ctx context.Context, finding explore.Finding, folder run.F
 	for _, v := range saved.Verdicts {
 		r.violated[v.Property] = r.violated[v.Property] || v.Outcome == checker.Violated
 	}
-	compared, err := r.compareWithControl(ctx, finding, result)
-	if err != nil {
-		return fmt.Errorf("repeating the run on %s: %w", r.control.Name, err)
-	}
 	title := fmt.Sprintf("Run %d of the search", finding.Run)
 	if finding.Special != "" {
 		title += fmt.Sprintf(" (a %s case)", finding.Special)
@@ -133,14 +183,19 @@ func (r *report) save(ctx context.Context, finding explore.Finding, folder run.F
 			fmt.Fprintf(&text, "The search tried %s.\n", finding.Aim)
 		}
 	}
-	r.saved = append(r.saved, savedFailure{folder, "\n" + text.String() + saved.Screen(title, compared)})
+	r.saved = append(r.saved, savedFailure{saved, text.String(), title, r.controlNote(ctx, finding, result)})
 	return nil
 }
 
 // showFailures prints the saved failures. They end the output.
 func (r *report) showFailures() {
 	for _, failure := range r.saved {
-		fmt.Fprint(r.Stdout, failure.text)
+		fmt.Fprint(r.Stdout, "\n", failure.details)
+		room := math.MaxInt
+		if len(r.saved) == 1 && !r.Verbose {
+			room = maxLines - int(r.lines.Load())
+		}
+		fmt.Fprint(r.Stdout, failure.ScreenWithin(room, failure.title, failure.note))
 	}
 }
 
@@ -165,17 +220,30 @@ func (r *report) conclude(p explore.Progress, why string) {
 	} else {
 		lines = append(lines, reports.OmissionLines(unjudged)...)
 	}
-	var known knownfile.Tally
-	known.Add(r.Spec.Known, nil)
-	for _, counts := range p.Known {
-		known.Add(r.Spec.Known, counts)
-	}
-	for _, line := range append(lines, known.Lines()...) {
-		fmt.Fprintln(r.Stdout, strings.Join(narrative.Wrapped(line, narrative.Width), "\n"))
+	for _, line := range append(lines, r.knownLines(p)...) {
+		printWrapped(r.Stdout, line)
 	}
 	if !r.terse(p) {
 		r.showCounts(p)
 	}
+}
+
+// knownLines describes the known failures. Beside a find, they share one line without their reasons.
+func (r *report) knownLines(p explore.Progress) []string {
+	var known knownfile.Tally
+	known.Add(r.Spec.Known, nil)
+	runsWith := map[string]int{}
+	for _, counts := range p.Known {
+		known.Add(r.Spec.Known, counts)
+		for name := range counts {
+			runsWith[name]++
+		}
+	}
+	if !r.terse(p) || len(runsWith) == 0 {
+		return known.Lines()
+	}
+	met := "runs with known failures: " + countsOf(slices.Sorted(maps.Keys(runsWith)), runsWith)
+	return []string{strings.Join(append([]string{met}, known.Unmatched()...), "; ")}
 }
 
 // terse reports whether the counts and the coverage give way to a failure.
@@ -207,7 +275,7 @@ func (r *report) showCounts(p explore.Progress) {
 	excused := slices.DeleteFunc(checker.Tolerances(), func(t checker.Tolerance) bool { return p.Excused[t] == 0 })
 	fmt.Fprintf(w, "  excused  %s\n", cmp.Or(countsOf(excused, p.Excused), "nothing"))
 	for i, failure := range r.saved {
-		fmt.Fprintf(w, "  failed   %d like %s\n", p.Findings[i].Count, failure.folder)
+		fmt.Fprintf(w, "  failed   %d like %s\n", p.Findings[i].Count, failure.Folder)
 	}
 	if len(p.Findings) == 0 {
 		fmt.Fprintln(w, "  failed   none")

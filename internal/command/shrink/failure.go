@@ -3,6 +3,7 @@ package shrink
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
@@ -161,8 +162,25 @@ func violation(
 	return none, fmt.Errorf("the run did not violate %s; choose one of %s", wanted, strings.Join(violated, ", "))
 }
 
-// Shrunk returns what muster shrink has made of the failure: itself, or the run beside it if that has the same
-// programs, seed and kind of failure.
+// parentFile holds the parent of a shrunk run, in that run's folder. Older builds wrote none.
+const parentFile = "parent.json"
+
+// parent identifies the run from which a run was shrunk.
+type parent struct {
+	TraceHash string `json:"trace_hash"`
+	// ScenarioHash also covers what leaves no trace, such as the bounds.
+	ScenarioHash string `json:"scenario_hash"`
+	// ShrunkTraceHash is that of the shrunk run, which another run may replace in its folder.
+	ShrunkTraceHash string `json:"shrunk_trace_hash"`
+}
+
+// parentOf returns the failure as the parent of a run.
+func (f Failure) parentOf(shrunk run.Run) parent {
+	return parent{f.Run.TraceHash, fmt.Sprintf("%.8x", sha256.Sum256(f.Run.Details)), shrunk.TraceHash}
+}
+
+// Shrunk returns what muster shrink has made of the failure: itself, or the run beside it if that was shrunk from this
+// very run, and has the same programs and kind of failure.
 func (f Failure) Shrunk() (_ Failure, found bool) {
 	if strings.HasSuffix(f.Run.Scenario, words.ShrunkSuffix) {
 		return f, true
@@ -172,6 +190,10 @@ func (f Failure) Shrunk() (_ Failure, found bool) {
 		return f, false
 	}
 	small := both[1]
+	var recorded parent
+	if small.Folder.ReadJSON(parentFile, &recorded) != nil || recorded != f.parentOf(small.Run) {
+		return f, false
+	}
 	sameRun := small.Run.Scenario == f.Scenario.Name && small.Run.Seed == f.Run.Seed &&
 		slices.Equal(small.Run.Guests, f.Run.Guests) && small.Run.Known.Hash() == f.Run.Known.Hash()
 	scenario, err := scenarios.Parse(small.Run.Details)

@@ -10,6 +10,7 @@ import (
 
 	"muster/checker"
 	"muster/internal/base/visible"
+	"muster/internal/harness/control"
 	"muster/internal/harness/reduce"
 	"muster/internal/results/brief"
 	"muster/model/run"
@@ -56,22 +57,22 @@ func (s *reduction) prove(ctx context.Context, smallest scenarios.Scenario) (pro
 	for _, text := range brief.Of(run.Run{}, []checker.Verdict{r.verdict}).Texts() {
 		p.lines = append(p.lines, visible.OneLine(text))
 	}
-	type control struct {
+	type variant struct {
 		what     string
 		worker   *worker
 		scenario scenarios.Scenario
 	}
-	var controls []control
+	var controls []variant
 	if fewer, what := reduce.WithoutLastFault(smallest); what != "" {
-		controls = append(controls, control{"Without its last fault, " + what, s.main, fewer})
+		controls = append(controls, variant{"Without its last fault, " + what, s.main, fewer})
 	}
 	healthy := smallest
 	healthy.Cluster.Failpoints = nil
 	if defects := smallest.Cluster.Defects(); len(defects) > 0 {
-		controls = append(controls, control{"Without the defect " + strings.Join(defects, ", "), s.main, healthy})
+		controls = append(controls, variant{"Without the defect " + strings.Join(defects, ", "), s.main, healthy})
 	} else if healthy.Cluster.AsNacos {
 		healthy.Cluster.AsNacos = false
-		controls = append(controls, control{"Without --as-nacos", s.main, healthy})
+		controls = append(controls, variant{"Without --as-nacos", s.main, healthy})
 	}
 	if s.control != nil {
 		other, err := newWorker(s.control.System, s.failure.Run.Seed)
@@ -79,12 +80,18 @@ func (s *reduction) prove(ctx context.Context, smallest scenarios.Scenario) (pro
 			return proof{}, err
 		}
 		defer other.close()
-		controls = append(controls, control{"With " + s.control.Name, other, s.control.Adapt(ctx, smallest, s.Folder)})
+		controls = append(controls, variant{"With " + s.control.Name, other, s.control.Adapt(ctx, smallest, s.Folder)})
 	}
 	for _, c := range controls {
 		r, err := s.try(ctx, c.worker, c.scenario)
 		if err != nil {
 			return proof{}, err
+		}
+		if flag, err := control.RefusedFlag(ctx, c.worker.on, c.scenario, r.made); err != nil {
+			return proof{}, err
+		} else if flag != "" {
+			p.lines = append(p.lines, c.what+": no result, because the node does not accept the flag "+flag+".")
+			continue
 		}
 		if r.verdict.Outcome != checker.Holds && !r.verdict.Known {
 			p.unproven++
@@ -134,7 +141,7 @@ func (s *reduction) withOtherSeeds(ctx context.Context, smallest scenarios.Scena
 		if err := errors.Join(err, w.close()); err != nil {
 			return "", err
 		}
-		if records += r.records; r.verdict.Outcome == checker.Violated && !r.verdict.Known {
+		if records += r.made.TraceRecords; r.verdict.Outcome == checker.Violated && !r.verdict.Known {
 			failed++
 		}
 	}

@@ -48,7 +48,7 @@ func (s *reduction) smallest(
 				return trial{}, err
 			}
 			t, err := s.trialOf(c, r.verdict, first, w.scratch)
-			if t.Cost = r.records; s.Runs > 0 {
+			if t.Cost = r.made.TraceRecords; s.Runs > 0 {
 				t.Cost = 1
 			}
 			return t, err

@@ -48,7 +48,9 @@ func (r Request) Run(ctx context.Context) error {
 	}
 	s := reduction{Request: r, failure: failure}
 	if len(failure.Scenario.Cluster.Defects()) == 0 { // otherwise the control is the run without them
-		s.control = control.Open(ctx, failure.System, r.Stderr)
+		if s.control, err = control.Open(ctx, failure.System, r.Stderr); err != nil && ctx.Err() == nil {
+			fmt.Fprintf(r.Stderr, "there is no control: %v\n", err)
+		}
 	}
 	return s.shrink(ctx, failure.Scenario)
 }
@@ -117,6 +119,9 @@ func (s *reduction) keep(ctx context.Context, scenario scenarios.Scenario) error
 	result := simulate.RunAndSave(ctx, s.failure.System, job)
 	if result.Err != nil {
 		return result.Err
+	}
+	if err := s.Out.WriteJSON(parentFile, s.failure.parentOf(result.Run)); err != nil {
+		return err
 	}
 	s.progress("the reduced run is in " + string(s.Out))
 	fmt.Fprintf(s.Stderr, "  report  %s\n  next    %s\n", s.Out.Path(run.ReportFile),

@@ -17,6 +17,7 @@ import (
 
 // worker runs one scenario at a time, on one system with one seed.
 type worker struct {
+	on    *system.System
 	forks reduce.Forks
 	// scratch is the folder of its latest run.
 	scratch run.Folder
@@ -24,9 +25,8 @@ type worker struct {
 
 func newWorker(on *system.System, seed uint64) (*worker, error) {
 	scratch, err := os.MkdirTemp("", "muster-shrink-")
-	return &worker{scratch: run.Folder(scratch), forks: reduce.Forks{Seed: seed, NewStage: func() scenarios.Stage {
-		return on.NewStage(simulated.Options{Trace: trace.None})
-	}}}, err
+	newStage := func() scenarios.Stage { return on.NewStage(simulated.Options{Trace: trace.None}) }
+	return &worker{on: on, scratch: run.Folder(scratch), forks: reduce.Forks{Seed: seed, NewStage: newStage}}, err
 }
 
 func (w *worker) close() error { return errors.Join(w.forks.Close(), os.RemoveAll(string(w.scratch))) }
@@ -35,7 +35,7 @@ func (w *worker) close() error { return errors.Join(w.forks.Close(), os.RemoveAl
 type judged struct {
 	// verdict is that of the property that must stay violated.
 	verdict checker.Verdict
-	records uint64
+	made    run.Run
 }
 
 // try runs a scenario and judges it. A run that ends early is undecided, unless a program exited in it and in the
@@ -43,7 +43,7 @@ type judged struct {
 func (s *reduction) try(ctx context.Context, w *worker, scenario scenarios.Scenario) (judged, error) {
 	made, ended := w.forks.Drive(ctx, scenario, w.scratch)
 	s.cpu.Add(int64(made.Cost.CPU - made.Cost.Shared))
-	r := judged{records: made.TraceRecords}
+	r := judged{made: made}
 	switch {
 	case ctx.Err() != nil || runner.IsHostError(ended):
 		return r, errors.Join(ctx.Err(), ended)
@@ -57,6 +57,5 @@ func (s *reduction) try(ctx context.Context, w *worker, scenario scenarios.Scena
 	if judged && r.verdict.Outcome == checker.Holds && exercised.Outcome != checker.Holds {
 		r.verdict = exercised
 	}
-
 	return r, result.Err
 }

@@ -3,14 +3,8 @@ package control
 
 import (
 	"context"
-	"fmt"
-	"go/parser"
-	"go/token"
 	"io"
-	"maps"
-	"path"
 	"slices"
-	"strings"
 
 	"muster/internal/harness/system"
 	"muster/internal/inspect/changes"
@@ -30,16 +24,13 @@ type Control struct {
 }
 
 // Open builds the control of a simulated system: the last commit if the sources have edits, and otherwise muster's
-// own node for a system with another. It returns nil if that would be the same program, or cannot be built.
-func Open(ctx context.Context, s *system.System, log io.Writer) *Control {
+// own node for a system with another. It returns nil if there is none, or if that would be the same program.
+func Open(ctx context.Context, s *system.System, log io.Writer) (*Control, error) {
 	control, err := open(ctx, s, log)
-	if err != nil && ctx.Err() == nil {
-		fmt.Fprintf(log, "there is no control: %v\n", err)
-	}
 	if err != nil || control == nil || SameProgram(ctx, s, control.System) {
-		return nil
+		return nil, err
 	}
-	return control
+	return control, nil
 }
 
 func open(ctx context.Context, s *system.System, log io.Writer) (*Control, error) {
@@ -57,40 +48,44 @@ func open(ctx context.Context, s *system.System, log io.Writer) (*Control, error
 	return &Control{own, "muster's own node", false}, err
 }
 
-// SameProgram reports whether two simulated systems start the same code in the same way. Their hashes may still
-// differ, by comments or by the failpoints of muster's node.
+// Identical reports whether two simulated systems start the same bytes in the same way, so that all their runs are the
+// same.
+func Identical(s, other *system.System) bool {
+	return sameStart(s, other) && slices.EqualFunc(s.Programs.Guests(), other.Programs.Guests(),
+		func(a, b run.Guest) bool { return a.SHA256 == b.SHA256 })
+}
+
+// SameProgram is like Identical, but also accepts nodes and clients whose sources differ only in comments, or that are
+// built from the same sources in another way. Such a system is no control, although its runs may differ.
 func SameProgram(ctx context.Context, s, other *system.System) bool {
-	if a, b := s.Spec.File(), other.Spec.File(); a != nil && b != nil && a.StartHash() != b.StartHash() {
-		return false
-	}
-	one, another := s.Programs.Node().Guest(), other.Programs.Node().Guest()
+	_, clients := s.Programs.ServerModules()
+	_, otherClients := other.Programs.ServerModules()
+	return sameStart(s, other) && sameCode(ctx, clients, otherClients) &&
+		sameCode(ctx, s.Programs.Node().Guest(), other.Programs.Node().Guest())
+}
+
+// sameStart reports whether the system files, if there are any, start their nodes in the same way.
+func sameStart(s, other *system.System) bool {
+	a, b := s.Spec.File(), other.Spec.File()
+	return a == b || a != nil && b != nil && a.StartHash() == b.StartHash()
+}
+
+func sameCode(ctx context.Context, one, another guest.Program) bool {
 	if one.SHA256 == another.SHA256 {
 		return true
 	}
 	was, _ := another.Sources(ctx) // without sources, the hashes decide
 	is, _ := one.Sources(ctx)
-	if len(was) == 0 || len(is) == 0 || one.Shims+another.Shims != "" || !maps.Equal(stdImports(was), stdImports(is)) {
-		return false
-	}
-	found, err := changes.Between(was, is, nil)
-	return err == nil && found.None()
+	return one.Shims+another.Shims == "" && changes.OnlyComments(was, is)
 }
 
-// stdImports returns the standard packages that the files of each name import. Other packages are among the sources.
-func stdImports(sources []guest.Source) map[[2]string]bool {
-	all := map[[2]string]bool{}
-	for _, source := range sources {
-		file, err := parser.ParseFile(token.NewFileSet(), source.Path, nil, parser.ImportsOnly)
-		if err != nil {
-			continue // changes.Between fails too
-		}
-		for _, spec := range file.Imports {
-			if top, _, _ := strings.Cut(spec.Path.Value, "/"); !strings.Contains(top, ".") && top != `"muster` {
-				all[[2]string{path.Base(source.Name), spec.Path.Value}] = true
-			}
-		}
+// RefusedFlag returns the flag of a scenario that has made a system's nodes exit, or "". made is the system's run of
+// that scenario. Such a run says nothing about a failure.
+func RefusedFlag(ctx context.Context, on *system.System, s scenarios.Scenario, made run.Run) (string, error) {
+	if made.Ending().Kind != run.Exited {
+		return "", nil
 	}
-	return all
+	return on.Programs.RefusedFlagContext(ctx, s)
 }
 
 // Adapt returns a scenario as the control runs it. folder holds the failing run from which the scenario derives.

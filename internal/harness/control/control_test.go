@@ -7,6 +7,8 @@ import (
 
 	"muster/internal/harness/system"
 	"muster/internal/testing/slow"
+	"muster/scenarios/simulated"
+	"muster/sim/guest"
 )
 
 // muster's own node has another hash when it is named by --node, but is no different program.
@@ -16,7 +18,31 @@ func TestMustersNodeIsNoControlForItself(t *testing.T) {
 	require.NoError(t, err)
 	named, err := system.Open(t.Context(), spec, t.Output())
 	require.NoError(t, err)
-	if c := Open(t.Context(), named, t.Output()); c != nil {
-		require.True(t, c.IsLastCommit, "only edits of this checkout give it a control")
+	own, err := system.Open(t.Context(), system.Spec{}, t.Output())
+	require.NoError(t, err)
+	require.True(t, SameProgram(t.Context(), named, own))
+	c, err := Open(t.Context(), named, t.Output())
+	require.NoError(t, err)
+	require.True(t, c == nil || c.IsLastCommit && named.Edited(t.Context()), "only edits give it a control")
+}
+
+// The clients contain a system file's adapter.
+func TestOtherClientsMakeAnotherProgram(t *testing.T) {
+	slow.Long(t)
+	build := func(pack string) guest.Program {
+		built, err := guest.Build(t.Context(), guest.Options{Package: pack, Cache: "../../../build/guests"})
+		require.NoError(t, err)
+		return built
 	}
+	one, another := build("../../../cmd/muster/testdata/panics"), build("../../../cmd/muster/testdata/idle")
+	with := func(clients guest.Program) *system.System {
+		programs, err := simulated.ServerPrograms(t.Context(), simulated.Server{Program: one}, clients)
+		require.NoError(t, err)
+		return system.Simulated(system.Spec{}, programs)
+	}
+	s, same, other := with(one), with(one), with(another)
+	require.True(t, Identical(s, same))
+	require.True(t, SameProgram(t.Context(), s, same))
+	require.False(t, Identical(s, other))
+	require.False(t, SameProgram(t.Context(), s, other))
 }

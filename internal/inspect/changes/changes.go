@@ -124,6 +124,3 @@ func (c *Changes) Packages() (paths []string) {
 	slices.Sort(paths)
 	return slices.Compact(paths)
 }
-
-// None reports whether both builds have the same code.
-func (c *Changes) None() bool { return len(c.edited)+c.deleted == 0 }

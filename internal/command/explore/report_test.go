@@ -1,0 +1,65 @@
+package explore
+
+import (
+	"errors"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/checker"
+	"muster/internal/base/verdict"
+	"muster/internal/harness/control"
+	"muster/internal/harness/runner"
+	"muster/internal/harness/runner/runnertest"
+	"muster/internal/harness/system"
+	"muster/model/run"
+	"muster/reports"
+	"muster/scenarios/explore"
+)
+
+func TestTenMinutesAndAFindFitOneScreen(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var out strings.Builder
+		s := Search{Stdout: &out, Stderr: &out}
+		p := explore.Progress{Known: []map[string]int{{"a": 1, "b": 2, "c": 1}}}
+		for _, name := range []string{"a", "b", "c", "fixed"} {
+			s.Spec.Known.Failures = append(s.Spec.Known.Failures, run.KnownFailure{Name: name})
+		}
+		r := newReport(s, &system.System{}, "runs/explore", p)
+		r.begin(7, []string{"--profile", "--snapshot-every", "--members-file", "--sync-bytes"})
+		for range 600 {
+			time.Sleep(time.Second)
+			p.Runs++
+			r.showProgress(p)
+		}
+
+		v := checker.Verdict{Property: checker.Durable, Outcome: checker.Violated, Expected: checker.Holds}
+		for _, kind := range []checker.IncidentKind{checker.Wrong, checker.Stuck, checker.Late} {
+			text := strings.Repeat(string(kind)+" list ", 25)
+			v.Incidents = append(v.Incidents, checker.Incident{
+				Kind: kind, Properties: []checker.Property{v.Property}, Evidence: checker.Evidence{Text: text},
+				Before: checker.Before{Events: []verdict.Event{{Text: text}}},
+			})
+		}
+		found := reports.Result{Folder: "f", Judged: true, Run: run.Run{Replay: "n"}, Verdicts: []checker.Verdict{v}}
+		p.Findings = []explore.Finding{{Entry: explore.Entry{Failure: &explore.Failure{Property: v.Property}}}}
+		r.saved = []savedFailure{{Result: found, note: "It passes elsewhere."}}
+		r.conclude(p, "a run failed")
+		r.showFailures()
+		require.LessOrEqual(t, strings.Count(out.String(), "\n"), maxLines, out.String())
+		require.Equal(t, 2, strings.Count(out.String(), "new per run"))
+		require.Contains(t, out.String(), "a 1, b 1, c 1; known failures that matched nothing: fixed")
+		require.Regexp(t, `(?s)  wrong  .*  stuck  .*  late  .*It passes elsewhere.*  next  `, out.String())
+	})
+}
+
+func TestAnErrorOfTheControlIsANote(t *testing.T) {
+	broken := runnertest.System(func() *runnertest.Stage { return &runnertest.Stage{CloseFails: errors.New("no tea")} })
+	r := &report{saved: make([]savedFailure, 1), control: &control.Control{System: broken, Name: "the base"}}
+	finding := explore.Finding{Entry: explore.Entry{Failure: &explore.Failure{}}}
+	note := r.controlNote(t.Context(), finding, runner.Result{Job: runnertest.Jobs(t.TempDir(), 1)[0]})
+	require.Regexp(t, "^There is no control: repeating the run on the base: .*no tea$", note)
+}
