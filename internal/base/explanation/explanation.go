@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"muster/internal/base/difference"
+	"muster/internal/base/words"
 	"muster/model/run"
 )
 
@@ -23,7 +24,7 @@ type Explanation struct {
 	// TraceHash identifies the run that was explained.
 	TraceHash string `json:"trace_hash"`
 	Property  string `json:"property"`
-	// Change is nil unless the run passes on a base. Its times are those of the run itself, unless it says otherwise.
+	// Change is nil unless the run passes on a base. Its times are those of the run that it has compared.
 	Change *Change `json:"change,omitempty"`
 	// Reduced is the name of the reduced run's folder, beside this one. It is empty if this is the reduced run.
 	Reduced string `json:"reduced,omitempty"`
@@ -56,15 +57,28 @@ type Explanation struct {
 // Change is the first difference between a failing run and the same run on a base, where it passes.
 type Change struct {
 	Against string `json:"against"`
+	// Reduced is set if the reduced run was compared, instead of the original one.
+	Reduced bool `json:"reduced,omitempty"`
+	// Others names the other checks that the run fails on the base. It then passes only the explained one.
+	Others []string `json:"others,omitempty"`
 	difference.Difference
 }
 
 // Text introduces the rows of the difference.
 func (c Change) Text() string {
-	if c.Kind == "" {
-		return fmt.Sprintf("The run passes on %s.", c.Against)
+	subject := "The run"
+	if c.Reduced {
+		subject = "The reduced run"
 	}
-	return fmt.Sprintf("The run passes on %s. The first difference is that %s, %s.", c.Against, c.Kind, c.Where)
+	text := fmt.Sprintf("%s passes on %s.", subject, c.Against)
+	if len(c.Others) > 0 {
+		text = fmt.Sprintf("%s passes this check on %s, but fails %s there.", subject, c.Against,
+			words.ListOf(c.Others))
+	}
+	if c.Kind == "" {
+		return text
+	}
+	return fmt.Sprintf("%s The first difference is that %s, %s.", text, c.Kind, c.Where)
 }
 
 // Share counts those with some trait among a number of runs or nodes.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"muster/checker"
@@ -15,7 +16,6 @@ import (
 	"muster/internal/harness/exact"
 	"muster/internal/harness/system"
 	"muster/internal/results/signature"
-	"muster/model/run"
 	"muster/scenarios"
 )
 
@@ -61,24 +61,51 @@ type comparison struct {
 	// change is nil unless the case passes there. doubts say what the comparison could not show.
 	change *explanation.Change
 	doubts []string
-	// exact is set if the runs were identical until one of the change's lines had an effect.
+	// exact is set if the runs were identical until the change had an effect, and no other case can show more.
 	exact bool
 }
 
-// best compares a further case, unless an earlier comparison was exact, and returns the better of the two. where names
-// the case, as in "in the reduced run, ". A nil base returns the earlier one.
-func (b *base) best(ctx context.Context, earlier comparison, s scenarios.Scenario, where string) (comparison, error) {
-	if b == nil || earlier.exact {
-		return earlier, nil
+// firstLine returns the changed line after which the runs first differ, if that is known.
+func (c comparison) firstLine() (_ difference.Lines, known bool) {
+	if !c.exact || len(c.change.Lines) == 0 {
+		return difference.Lines{}, false
 	}
-	later, err := b.compare(ctx, s, where)
-	if later.change == nil && len(earlier.doubts) > 0 {
-		return earlier, err
-	}
-	return later, err
+	return c.change.Lines[0], true
 }
 
-func (b *base) compare(ctx context.Context, failing scenarios.Scenario, where string) (c comparison, _ error) {
+// compareOriginal repeats the failing run on the base. A nil base compares nothing.
+func (b *base) compareOriginal(ctx context.Context) (comparison, error) {
+	if b == nil {
+		return comparison{}, nil
+	}
+	return b.compare(ctx, b.failure.Original, false)
+}
+
+// compareReduced also compares the reduced case, unless the original's comparison is exact. It returns the better one.
+func (b *base) compareReduced(ctx context.Context, original comparison, s scenarios.Scenario) (comparison, error) {
+	if b == nil || original.exact {
+		return original, nil
+	}
+	reduced, err := b.compare(ctx, s, true)
+	return better(original, reduced), err
+}
+
+// better returns the comparison that shows more. If only one of the cases passes on the base, it keeps the doubt that
+// says why the other does not.
+func better(original, reduced comparison) comparison {
+	switch {
+	case original.change == nil && reduced.change != nil:
+		reduced.doubts = slices.Concat(original.doubts, reduced.doubts)
+	case original.change != nil && reduced.change == nil:
+		original.doubts = slices.Concat(original.doubts, reduced.doubts)
+		return original
+	case original.change == nil && len(original.doubts) > 0:
+		return original
+	}
+	return reduced
+}
+
+func (b *base) compare(ctx context.Context, failing scenarios.Scenario, reduced bool) (c comparison, _ error) {
 	f := b.failure
 	scenario, seed := b.builds.WithoutDefects(failing), f.Run.Seed
 	is, err := exact.Make(ctx, b.builds.Changed, failing, seed)
@@ -92,7 +119,11 @@ func (b *base) compare(ctx context.Context, failing scenarios.Scenario, where st
 		return c, fmt.Errorf("--against %s: %w", b.name, err)
 	}
 	if doubt, err := unusable(ctx, b.System, scenario, was, f.Property); doubt != "" || err != nil {
-		c.doubts = []string{fmt.Sprintf("There is no comparison with %s, because %s.", b.name, doubt)}
+		which := "original"
+		if reduced {
+			which = "reduced"
+		}
+		c.doubts = []string{fmt.Sprintf("The %s run is not compared with %s, because %s.", which, b.name, doubt)}
 		return c, err
 	}
 	pair := exact.Compare(was.Exact, is.Exact)
@@ -101,7 +132,10 @@ func (b *base) compare(ctx context.Context, failing scenarios.Scenario, where st
 			return c, err
 		}
 	}
-	c.change, c.exact = &explanation.Change{Against: b.name, Difference: pair.Difference(where)}, pair.Diverged()
+	c.change = &explanation.Change{
+		Against: b.name, Reduced: reduced, Others: failedChecks(was.Verdicts), Difference: pair.Difference(""),
+	}
+	c.exact = pair.Diverged()
 	switch {
 	case pair.Class == exact.Doubtful:
 		c.doubts = []string{"The first difference did not recur with other network latencies. " + b.name +
@@ -127,21 +161,29 @@ func (b *base) compare(ctx context.Context, failing scenarios.Scenario, where st
 	return c, err
 }
 
+// failedChecks returns the properties and objectives that fail a run.
+func failedChecks(verdicts []checker.Verdict) (names []string) {
+	for _, v := range verdicts {
+		if !v.AsExpected() && v.Outcome != checker.Undecided {
+			names = append(names, string(v.Property))
+		}
+	}
+	return names
+}
+
 // unusable says why the base's run does not show that the base is free of a failure, or returns "".
 func unusable(
 	ctx context.Context, base *system.System, s scenarios.Scenario, made exact.Made, property checker.Property,
 ) (string, error) {
-	if made.Run.Ending().Kind == run.Exited {
-		if flag, err := base.Programs.RefusedFlagContext(ctx, s); flag != "" || err != nil {
-			return "it does not accept the flag " + flag + "; try a newer revision", err
-		}
+	if flag, err := control.RefusedFlag(ctx, base, s, made.Run); flag != "" || err != nil {
+		return "that build does not accept the flag " + flag + "; try a newer revision", err
 	}
 	switch v, judged := made.Verdict(property); {
 	case v.Outcome == checker.Violated && v.Known:
 	case v.Outcome == checker.Violated:
-		return "the run fails there too; try an older revision", nil
+		return "it fails there too; try an older revision", nil
 	case made.Run.Interrupted != "":
-		return "the run ends early there: " + made.Run.Interrupted, nil
+		return "it ends early there: " + made.Run.Interrupted, nil
 	case judged && v.Outcome != checker.Holds:
 		return fmt.Sprintf("%s is undecided there", property), nil
 	}

@@ -65,12 +65,12 @@ func (r Request) Run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	compared, err := base.best(ctx, comparison{}, failure.Original, "")
+	compared, err := base.compareOriginal(ctx)
 	if err != nil {
 		return err
 	}
-	if compared.exact { // the rest may take minutes
-		fmt.Fprintf(r.Stderr, "the run first differs from %s after %s\n", base.name, compared.change.Lines[0])
+	if line, known := compared.firstLine(); known { // the rest may take minutes
+		fmt.Fprintf(r.Stderr, "the run first differs from %s after %s\n", base.name, line)
 	}
 	s, err := r.newSubject(ctx, failure)
 	if err != nil {
@@ -86,7 +86,7 @@ func (r Request) Run(ctx context.Context) error {
 	if err := errors.Join(err, s.close()); err != nil {
 		return err
 	}
-	if compared, err = base.best(ctx, compared, cases.Scenario(result.Case), "in the reduced run, "); err != nil {
+	if compared, err = base.compareReduced(ctx, compared, cases.Scenario(result.Case)); err != nil {
 		return err
 	}
 	result.Change, result.Doubts = compared.change, append(compared.doubts, result.Doubts...)
