@@ -199,22 +199,20 @@ func judge(
 	if len(failures) > 0 && !a.claim(t, failures) {
 		return
 	}
+	cutShort := result.Run.Ending().Kind != run.Completed && !verdict.EndedByKnown(result.Run, result.Verdicts)
 	switch {
-	case len(failures) > 0:
-		t.Error(screenOf(result, a.keepFolder(t, job.Folder)))
-	case result.Run.Ending().Kind != run.Completed && !verdict.EndedByKnown(result.Run, result.Verdicts):
-		t.Fatal(result.Run.Interrupted)
+	case len(failures) > 0 || cutShort:
+		t.Fail()
+		a.failure = &screen{job.String(), brief.Of(result.Run, result.Verdicts)}
+		if !brief.Explainable(result.Run, result.Verdicts) {
+			return // go test repeats it, because the run's own replay command lacks flags such as -muster.disk
+		}
+		if kept := a.keepFolder(t, job.Folder); kept != "" {
+			a.next = brief.Next(kept, result.Run, result.Verdicts)
+		}
 	case len(undecided) > 0:
 		t.Skip("undecided: " + strings.Join(undecided, "; "))
 	}
-}
-
-// screenOf describes a failed run. folder holds it, unless it is empty. A test links no plots, so it writes no report.
-func screenOf(result runner.Result, folder run.Folder) string {
-	b := brief.Of(result.Run, result.Verdicts)
-	report := brief.Row{Label: "report", Text: "the next command writes it"}
-	next := brief.Row{Label: "next", Text: brief.Next(folder, result.Run, result.Verdicts)}
-	return "\n" + strings.Join(b.Screen(result.Job.String(), report, next), "\n")
 }
 
 // keepFolder copies a failed run to where it outlives the test, and returns that folder, or "" after an error.

@@ -20,11 +20,11 @@ var (
 	guess = flag.Bool("muster.guess", false, "with -muster.explain: also rank source lines by their coverage")
 )
 
-// findCause applies -muster.explain to a failure whose run folder has been written.
+// findCause applies -muster.explain to a failure whose run folder has been written, and chooses the next command.
 func (s *session) findCause(t *testing.T, a *attempt, failed simtestcore.Result, folder run.Folder) {
 	t.Helper()
+	a.next = run.CommandLine("muster", "explain", string(folder))
 	if a.repeats || *explainFor <= 0 {
-		t.Log("for its cause and a report: " + run.CommandLine("muster", "explain", string(folder)))
 		return
 	}
 	packages, err := code.ParsePackages(*coverPackages)
@@ -32,7 +32,7 @@ func (s *session) findCause(t *testing.T, a *attempt, failed simtestcore.Result,
 		t.Errorf("-muster.coverpkg: %v", err)
 		return
 	}
-	defer t.Log("for a report with a timeline: " + run.CommandLine("muster", "report", string(folder)))
+	a.next = run.CommandLine("muster", "report", string(folder))
 	asked := simtestcore.Recording{ExplainFor: *explainFor, Guess: *guess || len(packages) > 0, Packages: packages}
 	found, reduced, err := s.causeOf(t, a, failed, asked)
 	if err == nil && reduced.TraceHash != failed.TraceHash {

@@ -1,11 +1,13 @@
 package simtest
 
 import (
+	"cmp"
 	"context"
 	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -14,6 +16,7 @@ import (
 	"muster/checker"
 	"muster/internal/harness/runs"
 	"muster/internal/harness/simtestcore"
+	"muster/internal/results/brief"
 	"muster/internal/results/signature"
 	"muster/model/run"
 )
@@ -50,6 +53,25 @@ func (a *attempt) claim(t *testing.T, failures []checker.Verdict) bool {
 
 func newFailureKinds() *failureKinds { return &failureKinds{first: map[signature.Signature]uint64{}} }
 
+// screen describes the failure of a seed. title names its run.
+type screen struct {
+	title string
+	brief.Brief
+}
+
+// ending returns the end of a failing seed's log: its failure, unless another seed has shown that, and one command.
+// Without a run folder to examine, the command repeats the seed.
+func (a *attempt) ending() string {
+	rows := []brief.Row{{Label: "next", Text: cmp.Or(a.next, a.command())}}
+	if a.failure == nil || a.repeats {
+		return "next    " + rows[0].Text
+	}
+	if a.next != "" { // a test links no plots, so it writes no report
+		rows = slices.Insert(rows, 0, brief.Row{Label: "report", Text: "the next command writes it"})
+	}
+	return "\n" + strings.Join(a.failure.Screen(a.failure.title, rows...), "\n")
+}
+
 // shrink shrinks, saves and shows a failure.
 func (s *session) shrink(t *testing.T, a *attempt, failed simtestcore.Result) {
 	t.Helper()
@@ -75,12 +97,13 @@ func (s *session) shrink(t *testing.T, a *attempt, failed simtestcore.Result) {
 	}
 }
 
-// show writes the run folder of a failure. If there is a heading, it also logs the story.
+// show describes a failure, and writes its run folder. If there is a heading, it also logs the story.
 func (s *session) show(t *testing.T, a *attempt, failed simtestcore.Result, heading string) {
 	t.Helper()
 	if a.blameless || !failed.Closed {
 		return
 	}
+	a.failure = &screen{fmt.Sprintf("%s seed %d", a.test, a.seed), failed.Brief()}
 	if heading != "" {
 		t.Logf("%s:\n%s", heading, failed.Story())
 	}

@@ -57,11 +57,11 @@ func TestFailingSeedIsKeptAndComesFirst(t *testing.T) {
 		"--- PASS: TestSeedTwoFails/seed=1", "--- FAIL: TestSeedTwoFails/seed=2", "--- PASS: TestSeedTwoFails/seed=3",
 	},
 		results(output), output)
-	again := regexp.MustCompile(`repeat it with: (.*)`).FindStringSubmatch(output)
-	require.NotNil(t, again, output)
-	require.Equal(t, "go test example.com/project -run '^TestSeedTwoFails$/^seed=2$' -muster.disk=strict", again[1])
-	require.Equal(t, again[1]+"\n", run("cat testdata/simtest/TestSeedTwoFails/2"))
-	require.Equal(t, []string{"--- FAIL: TestSeedTwoFails/seed=2"}, results(run(again[1]+" -v")))
+	require.Regexp(t, `(?s)TestSeedTwoFails seed 2: FAILED.*  next    muster explain `, output)
+	require.Equal(t, 1, strings.Count(output, " next    "), output)
+	const again = "go test example.com/project -run '^TestSeedTwoFails$/^seed=2$' -muster.disk=strict"
+	require.Equal(t, again+"\n", run("cat testdata/simtest/TestSeedTwoFails/2"))
+	require.Equal(t, []string{"--- FAIL: TestSeedTwoFails/seed=2"}, results(run(again+" -v")))
 
 	output = run("go test -v -short -parallel 1 -run TestSeedTwoFails -muster.seeds 3", "FIXED=yes")
 	require.Equal(t,
@@ -103,6 +103,8 @@ func TestWhatFailsIsNamed(t *testing.T) {
 			for _, want := range c.want {
 				require.Contains(t, output, want)
 			}
+			commands := regexp.MustCompile(`muster explain |go test \S+ -run `).FindAllString(output, -1)
+			require.LessOrEqual(t, len(commands), 1, output)
 			require.Equal(t, c.kept, run("ls testdata/simtest/"+c.test+" | grep -v rerun") == "1\n", output)
 		})
 	}

@@ -15,6 +15,7 @@ import (
 
 	"muster/internal/base/pool"
 	"muster/internal/harness/simtestcore"
+	"muster/model/run"
 	"muster/model/text"
 	"muster/sim/disk"
 )
@@ -45,6 +46,10 @@ type attempt struct {
 	blameless bool // the test failed before the seed mattered
 	kinds     *failureKinds
 	repeats   bool // another seed has failed in the same way
+	// failure is nil unless the seed's failure has been described. next, if not empty, is a command that writes the
+	// report of its run folder.
+	failure *screen
+	next    string
 }
 
 // maxSeeds limits -muster.seeds. Package testing keeps every subtest in memory.
@@ -167,12 +172,18 @@ func (a *attempt) file() string {
 	return filepath.Join(seedFolder(a.test), strconv.FormatUint(a.seed, 10))
 }
 
-// command returns the command that repeats the seed.
+// command returns the command that repeats the seed, and judges it in the same way. The disk's mode comes last.
 func (a *attempt) command() string {
 	pattern := strings.ReplaceAll(simtestcore.Pattern(a.test), "'", `'\''`)
 	again := fmt.Sprintf("go test %s -run '%s/^seed=%d$'", a.pack, pattern, a.seed)
 	if len(buildTags) > 0 {
 		again += " -muster.tags=" + strings.Join(buildTags, ",")
+	}
+	if testing.Short() {
+		again += " -short"
+	}
+	if *knownFile != "" {
+		again += " " + run.CommandLine("-muster.known="+*knownFile)
 	}
 	if a.chosen && (a.disk != disk.Ext4 || disk.ModeOf(a.seed) != disk.Ext4) {
 		again += diskFlag + a.disk.String()
@@ -187,17 +198,16 @@ func (a *attempt) save() error {
 	return os.WriteFile(a.file(), []byte(a.command()+"\n"), 0o644)
 }
 
-// keep logs the command that repeats a failing seed, and saves the seed unless its kind of failure has one.
+// keep saves a failing seed unless its kind of failure has one, and ends its log with the next command.
 func (a *attempt) keep(t *testing.T) {
-	t.Log("repeat it with: " + a.command())
-	if a.repeats {
-		return
+	if !a.repeats {
+		if err := a.save(); err != nil {
+			t.Logf("saving the seed: %v", err)
+		} else {
+			t.Log("go test now runs this seed first, because it is saved in " + a.file())
+		}
 	}
-	if err := a.save(); err != nil {
-		t.Logf("saving the seed: %v", err)
-	} else {
-		t.Log("go test now runs this seed first, because it is saved in " + a.file())
-	}
+	t.Log(a.ending())
 }
 
 // seedOf returns the seed that a saved file belongs to.

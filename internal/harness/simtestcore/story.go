@@ -8,7 +8,9 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/internal/base/verdict"
 	"muster/internal/base/words"
+	"muster/internal/results/brief"
 	"muster/model/run"
 )
 
@@ -87,6 +89,22 @@ func (r Result) Story() string {
 	}
 	fmt.Fprintf(&text, "%9.3f s  %s", end.Seconds(), strings.ReplaceAll(Describe(failure), "\n", "\n"+margin))
 	return text.String()
+}
+
+// Brief describes a failed execution, with the faults that preceded its first failure.
+func (r Result) Brief() brief.Brief {
+	b := brief.Of(run.Run{}, r.verdictsByProperty())
+	if len(b.Items) == 0 || len(b.Items[0].Before.Events) > 0 {
+		return b
+	}
+	end, before := r.timeOf(r.Failures()[0]), &b.Items[0].Before
+	for _, s := range slices.Backward(r.Strikes) {
+		if s.At <= end && s.Bit && s.Skipped == "" {
+			text := fmt.Sprintf("At %s: %s.", words.Tenths(s.At), s.Text)
+			before.Events = append(before.Events, verdict.Event{T: s.At, Text: text})
+		}
+	}
+	return b
 }
 
 // DescribeInjection returns the text of a step, and says so if it had no effect.

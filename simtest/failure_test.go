@@ -1,0 +1,40 @@
+package simtest
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/checker"
+	"muster/internal/harness/simtestcore"
+	"muster/model/run"
+	"muster/sim/disk"
+)
+
+func TestAFailingSeedEndsWithOneCommand(t *testing.T) {
+	defer func(given string) { *knownFile = given }(*knownFile)
+	*knownFile = "my known.yaml"
+	a := &attempt{pack: "p", test: "T", seed: 2, disk: disk.Strict, chosen: true}
+	require.Regexp(t, `^next    go test p -run \S+( -short)? '-muster.known=my known.yaml' -muster.disk=strict$`,
+		a.ending())
+	require.Equal(t, testing.Short(), strings.Contains(a.ending(), " -short"))
+
+	failed := simtestcore.Result{
+		Verdicts: []checker.Verdict{checker.Verdict(violated(simtestcore.Test, "", "", 3*time.Second, "it is lost"))},
+		Strikes: []run.Injection{
+			{At: time.Second, Text: "crash n1", Bit: true}, {At: 2 * time.Second, Text: "pause n2"},
+			{At: 4 * time.Second, Text: "kill n3", Bit: true},
+		},
+	}
+	a.failure, a.next = &screen{"T seed 2", failed.Brief()}, "muster explain f"
+	require.Equal(t, `
+T seed 2: FAILED
+
+  violated  At 3.0 s: it is lost.
+            Before: At 1.0 s: crash n1. Violates test.
+
+  report  the next command writes it
+  next    muster explain f`, a.ending())
+}
