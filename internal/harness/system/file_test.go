@@ -6,6 +6,9 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"muster/model/run"
+	"muster/scenarios"
 )
 
 func TestOtherVersionsOfASystemFile(t *testing.T) {
@@ -42,4 +45,29 @@ func TestNextVersionOfARegistry(t *testing.T) {
 	require.Equal(t, []string{"--registry", "etcd@3.5.7", "--node-next", "etcd@3.6.1"}, spec.Flags())
 	_, err = Spec{Registry: "etcd", Next: "nats"}.Resolve()
 	require.ErrorContains(t, err, "--node-next: must be a version of etcd")
+}
+
+func TestASystemFileNamesKnownFailures(t *testing.T) {
+	t.Chdir(t.TempDir())
+	require.NoError(t, os.Mkdir("test", 0o777))
+	for name, text := range map[string]string{
+		"test/system.yaml": "name: book\nserver: example.com/book@v1.0.0\nknown: known.yaml",
+		"test/known.yaml": `- {name: slow, reason: of the file, kind: late, properties: [durable]}
+- {name: lost, reason: of the file, kind: wrong, properties: [durable]}`,
+		"known.yaml": "- {name: lost, reason: of the flag, kind: wrong, properties: [durable]}",
+	} {
+		require.NoError(t, os.WriteFile(name, []byte(text), 0o666))
+	}
+	for flag, want := range map[string][]string{
+		"":           {"slow of the file", "lost of the file"},
+		"known.yaml": {"lost of the flag", "slow of the file"},
+	} {
+		spec, err := Spec{System: "test/system.yaml", Known: run.Known{File: flag}}.Resolve()
+		require.NoError(t, err)
+		var got []string
+		for _, f := range spec.Job("runs", scenarios.Catalog()[0], 1).Scenario.Known.Failures {
+			got = append(got, f.Name+" "+f.Reason)
+		}
+		require.Equal(t, want, got)
+	}
 }
