@@ -186,3 +186,20 @@ func TestSubscribersWithoutAPromisedTime(t *testing.T) {
 			second), Violated, "nobody had written"},
 	})
 }
+
+func TestAWatchThatDeliversItsBacklogAtOneMomentIsLate(t *testing.T) {
+	s := alive(60).registers("e2", bystander, 15, 15.1).heartbeats("e2", bystander, 20, 60).
+		registers("e1", second, 20, 20.1).allObserve(2, 15, subject).allObserve(15.5, 20, subject, bystander).
+		allObserve(20.5, 60, second, bystander)
+	s.records = append(s.records, model.Record{
+		T: at(1.5), Client: "s1", Phase: model.Event, Call: model.Subscribed, Node: "n1", Service: s.service,
+		Ephemeral: true,
+	})
+	s.pushed("s1", 2, subject).pushed("s1", 40, subject, bystander).pushed("s1", 40, second, bystander)
+	s.in.Run.Traits = &run.Traits{UntimedPushes: true, Watches: true}
+	incidents := s.judged(t, AsWritten).Incidents
+	require.Len(t, incidents, 1)
+	require.Equal(t, Late, incidents[0].Kind)
+	require.Equal(t, 40*time.Second, incidents[0].To)
+	require.Equal(t, Holds, s.claiming(Pushed).judged(t, AsWritten).Outcome)
+}

@@ -59,7 +59,8 @@ func (o *output) reason(arguments []string, exit *os.ProcessState) string {
 		}
 		return exit.String() + ", " + o.panicked
 	case code > 0 && o.last() != "":
-		return exit.String() + ": " + cmp.Or(postmortem.BeforeUsage(arguments, o.first), postmortem.Cause([]string{o.last()}))
+		cause := postmortem.Cause([]string{o.last()})
+		return exit.String() + ": " + cmp.Or(postmortem.BeforeUsage(arguments, o.first), cause)
 	}
 	return exit.String()
 }

@@ -38,7 +38,8 @@ func MarkKnown(in history.Input, verdicts []verdict.Verdict) {
 func markKnown(in history.Input, accepted []run.KnownFailure, v *verdict.Verdict) {
 	var known, others []verdict.Incident
 	for _, i := range v.Incidents {
-		showing := slices.DeleteFunc(in.Run.Nodes(), func(node string) bool { return !slices.Contains(i.Viewers, node) })
+		isNoViewer := func(node string) bool { return !slices.Contains(i.Viewers, node) }
+		showing := slices.DeleteFunc(in.Run.Nodes(), isNoViewer)
 		at := slices.IndexFunc(accepted, func(f run.KnownFailure) bool {
 			fewEnough := f.MaxNodes == nil || len(showing) <= *f.MaxNodes
 			return fewEnough && accepts(f, v.Property, i) && occurred(f.Since, in.Plan, i.From) &&

@@ -64,7 +64,7 @@ func IsLate(in history.Input, m Mismatch) bool {
 
 // nextChange returns when the phase after that of a list begins, or never.
 func (t *track) nextChange(v facts.View) time.Duration {
-	if next := t.at(v.Asked) + 1; next < len(t.phases) {
+	if next := t.phaseOf(v) + 1; next < len(t.phases) {
 		return t.phases[next].lists[0].Answered
 	}
 	return facts.Never
@@ -90,9 +90,10 @@ func (t *track) recovery(c *allowed.Check, n int) (at time.Duration, recovered b
 	at = c.List.Answered
 	// A later write may make the list of a dead subscription right again. Only a push shows that it lives.
 	alive := !c.List.Pushed()
-	for _, p := range t.phases[max(n, 0):] {
+	for after, p := range t.phases[max(n, 0):] {
 		for _, v := range p.lists {
-			if v.Asked <= c.List.Asked {
+			sameBacklog := after > 0 && v.Asked == c.List.Asked // a watch may deliver several lists at one moment
+			if v.Asked <= c.List.Asked && !sameBacklog {
 				continue
 			}
 			alive = alive || !v.Sampled

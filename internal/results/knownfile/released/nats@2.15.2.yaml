@@ -4,12 +4,6 @@
   properties: [durable, converged, no-loss, kept, spread, expiry, as-written, available]
   after: [isolate, partition, cut, clogged-link]
   at_most: 4m
-- name: nats#silent-watch
-  reason: A watch at a server that was cut off can stay silent, without an error, after that server has caught up.
-  kind: stuck
-  properties: [no-loss, spread, expiry, as-written, pushed]
-  since: {faults: [isolate, partition, cut, clogged-link], at_least: 15s}
-  max_nodes: 0
 - name: nats#log-folder
   reason: A server does not sync the name of a new file of its Raft log, so a power cut can lose acknowledged writes.
   kind: wrong
