@@ -93,6 +93,8 @@ type comparison struct {
 	api   api
 	// known counts the known failures of the new build.
 	known knownfile.Tally
+	// decided holds the properties that a run of the new build has decided.
+	decided []checker.Property
 	// listed holds all cases of muster simulate, and started the cases that the source has provided.
 	listed, started []*candidate
 	// due holds the first runs that await the base.
@@ -272,6 +274,11 @@ func (c *comparison) find(name string) *candidate {
 func (c *comparison) record(t task) {
 	for _, hit := range t.changed.hits {
 		c.aim.reached.Add(hit.Probe)
+	}
+	for _, property := range t.changed.decided {
+		if !slices.Contains(c.decided, property) {
+			c.decided = append(c.decided, property)
+		}
 	}
 	for _, f := range t.changed.Sample.Failures {
 		if _, known := c.failing[f.String()]; !known && f.Broken() {

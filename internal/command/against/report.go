@@ -14,6 +14,7 @@ import (
 
 	"github.com/google/renameio/v2"
 
+	"muster/checker"
 	"muster/internal/base/words"
 	"muster/internal/command/simulate"
 	"muster/internal/harness/runs"
@@ -23,6 +24,7 @@ import (
 	"muster/model/run"
 	"muster/reports"
 	"muster/scenarios"
+	"muster/scenarios/foreign"
 )
 
 const (
@@ -62,6 +64,9 @@ func (c *comparison) report(ctx context.Context, ended error) error {
 		unsaved = cmp.Or(unsaved, err)
 	}
 	c.describeReach(&r)
+	if unjudged := c.unjudged(); len(unjudged) > 0 && r.Outcome != regression.Worse {
+		r.Caveats = append(r.Caveats, "no run has judged "+words.ListOf(unjudged))
+	}
 	r.Repeat = c.repeat()
 	for _, line := range c.known.Lines() {
 		r.Notes = append(r.Notes, words.Capitalized(line))
@@ -69,6 +74,21 @@ func (c *comparison) report(ctx context.Context, ended error) error {
 	r.Notes = append(r.Notes, fmt.Sprintf("%s of %s took %v; %d came from the cache.",
 		words.Counted(c.runs, "run"), words.Counted(c.aim.cases, "case"), took.Round(time.Second), c.cached))
 	return c.write(r, errors.Join(ended, unsaved))
+}
+
+// unjudged returns the promises of a registry that none of the drawn cases has decided.
+func (c *comparison) unjudged() (names []string) {
+	registry, _ := c.Spec.Driver()
+	if registry == nil || c.listed != nil {
+		return nil
+	}
+	for _, property := range checker.Properties {
+		promised := property != checker.Exercised && foreign.Promises(registry, property)
+		if promised && !slices.Contains(c.decided, property) {
+			names = append(names, string(property))
+		}
+	}
+	return names
 }
 
 // reportIdentical reports on two builds that need no run.
@@ -101,7 +121,7 @@ func (c *comparison) job(of *candidate, seed uint64) scenarios.Job {
 	j := scenarios.Job{
 		Scenario: c.builds.WithDefects(of.scenario), Seed: seed, Folder: runs.Folder(c.folder, seed, of.scenario.Name),
 	}
-	j.Scenario.Seed = &seed
+	j.Scenario.Seed, j.Scenario.Known = &seed, c.Spec.KnownFor(of.scenario)
 	return j
 }
 
@@ -229,7 +249,7 @@ func (c *comparison) describeReach(r *regression.Report) {
 	missed, unreached := c.aim.Unreached(c.aim.reached)
 	r.Exact.Lines, r.Exact.Reached, r.Unreached = c.aim.Lines(), c.aim.Lines()-missed, unreached
 	if r.Exact.Unmeasured = c.aim.Unmeasured; c.aim.Unmeasured > 0 {
-		r.Notes = append(r.Notes, fmt.Sprintf("Coverage cannot show whether %s ran.",
-			words.Counted(c.aim.Unmeasured, "further changed line")))
+		r.Notes = append(r.Notes, fmt.Sprintf("Coverage cannot show whether %d of the changed lines ran.",
+			c.aim.Unmeasured))
 	}
 }
