@@ -1,6 +1,8 @@
 package system
 
 import (
+	"bytes"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -11,8 +13,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/internal/base/facts"
+	"muster/internal/harness/systemfile"
 	"muster/internal/testing/slow"
 	"muster/scenarios"
+	"muster/sim/guest"
 )
 
 func TestACheckoutStandsInForAVersion(t *testing.T) {
@@ -21,8 +25,11 @@ func TestACheckoutStandsInForAVersion(t *testing.T) {
 		require.NoError(t, os.MkdirAll(filepath.Dir(filepath.Join(root, name)), 0o777))
 		require.NoError(t, os.WriteFile(filepath.Join(root, name), []byte(text), 0o666))
 	}
-	write("server/go.mod", "module go.etcd.io/etcd/server/v3\ngo 1.24\n")
-	write("server/main.go", "package main\nfunc main() {}\n")
+	write("server/go.mod", "module go.etcd.io/etcd/server/v3\ngo 1.24\nrequire go.etcd.io/etcd/api/v3 v3.6.16\n"+
+		"replace go.etcd.io/etcd/api/v3 => ../api\n")
+	write("server/main.go", `package main; import "go.etcd.io/etcd/api/v3"; func main() { println(api.Name) }`)
+	write("api/go.mod", "module go.etcd.io/etcd/api/v3\ngo 1.24\n")
+	write("api/api.go", `package api; const Name = "as committed"`)
 	server := filepath.Join(root, "server")
 
 	spec, err := Spec{Registry: "etcd@" + root}.Resolve()
@@ -43,26 +50,55 @@ func TestACheckoutStandsInForAVersion(t *testing.T) {
 	require.NoError(t, err)
 	assert.Equal(t, "etcd@3.6.16", base.Spec.Registry)
 
-	slow.Test(t, "the base of a revision needs git and the go command")
+	slow.Test(t, "it needs git, and builds the checkout for both stages")
 	commit := exec.Command("sh", "-c",
 		"git init -q && git add . && git -c user.name=a -c user.email=a@example.com commit -qm a")
 	commit.Dir = root
 	require.NoError(t, commit.Run())
-	write("server/main.go", "package main\nfunc main() { println() }\n")
+	write("api/api.go", `package api; const Name = "as edited"`)
 	base, err = spec.Base(t.Context(), "HEAD")
 	require.NoError(t, err)
-	source, err := os.ReadFile(filepath.Join(base.Spec.Checkout(), "main.go"))
-	require.NoError(t, err)
-	assert.NotContains(t, string(source), "println")
+	_, edited := spec.findEdits(t.Context())
+	assert.True(t, edited, "an edit of a replaced module counts")
+
+	for want, of := range map[string]Spec{"as edited": spec, "as committed": base.Spec} {
+		simulated, err := of.buildServer(t.Context(), t.TempDir(), io.Discard)
+		require.NoError(t, err)
+		module, err := os.ReadFile(simulated.Path)
+		require.NoError(t, err)
+		assert.True(t, bytes.Contains(module, []byte(want)), "the simulated server is not built %s", want)
+
+		registry, version := of.Driver()
+		folder := t.TempDir()
+		require.NoError(t, registry.Fetch(t.Context(), version, folder, func(string) {}))
+		printed, err := exec.Command(filepath.Join(folder, "etcd")).CombinedOutput()
+		require.NoError(t, err)
+		assert.Equal(t, want+"\n", string(printed))
+	}
+}
+
+func TestSourceNamesWhatWasBuilt(t *testing.T) {
+	shimmed := modules{server: guest.Program{Shims: "os/user.go"}}
+	replaced := &systemfile.File{Settings: systemfile.Settings{Server: "/src/edited"}, Node: true}
+	for want, s := range map[string]*System{
+		"": {},
+		"etcd@/src/server, with your shims os/user.go": {Spec: Spec{Registry: "etcd@/src/server"}, modules: shimmed},
+		"system.yaml with the server /src/edited":      {Spec: Spec{System: "system.yaml", file: replaced}},
+	} {
+		assert.Equal(t, want, s.Source())
+	}
 }
 
 func TestOnlySearchesAcceptTheBugsOfARelease(t *testing.T) {
-	for registry, want := range map[string]bool{"etcd@3.6.16": true, "etcd@/src/server": true, "etcd@3.6.18": false} {
+	for registry, want := range map[string]bool{
+		"etcd@3.5.21": true, "etcd@3.6.16": true, "etcd@3.7.4": true, "etcd@/src/server": true,
+		"etcd@3.5.37": false, "etcd@3.6.18": false, "etcd@3.8.0": false,
+	} {
 		spec := Spec{Registry: registry}
 		known := func(name string) bool {
 			return slices.Contains(spec.KnownFor(scenarios.Scenario{Name: name}).Released, "etcd#rejoin")
 		}
 		assert.Equal(t, want, known(facts.SearchedScenario), registry)
-		assert.False(t, known("mine"), registry)
+		assert.False(t, known("mine") || known("case-1234"), registry)
 	}
 }
