@@ -156,7 +156,7 @@ func (a *auditor) audit() {
 	}
 	if late := a.silent.Overdue(silent); late != nil {
 		assert.Unreachable("a peer that is UP gets no verifications",
-			checks.Harm(late, "that peer drops live instances, or keeps wrong copies"))
+			checks.Harm(late, "a list that is wrong at that peer stays wrong, and its copies can expire"))
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()

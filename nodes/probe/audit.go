@@ -3,6 +3,7 @@ package probe
 import (
 	"context"
 	"net"
+	"slices"
 	"sync"
 	"time"
 
@@ -127,8 +128,11 @@ func (a *auditor) audit() {
 			checks.Harm(late, "its listed health stays wrong when it dies or recovers"))
 	}
 	if late := a.contradicted.Overdue(contradicted); late != nil {
-		assert.Unreachable("the health of a persistent instance contradicts its checks",
-			checks.Harm(late, "a dead instance is listed as healthy, or a live one as unhealthy"))
+		harm := "a live instance is listed as unhealthy"
+		if slices.ContainsFunc(duties, func(d duty) bool { return d.Name == late["task"] && d.healthy }) {
+			harm = "a dead instance is listed as healthy"
+		}
+		assert.Unreachable("the health of a persistent instance contradicts its checks", checks.Harm(late, harm))
 	}
 	if late := a.unclosed.Overdue(unclosed); late != nil {
 		assert.Unreachable("the connection of a health check stays open",

@@ -16,22 +16,28 @@ func (r *Registry) Audit() {
 	}
 	r.mu.RLock()
 	defer r.mu.RUnlock()
-	wrong := r.wrongPublishers()
-	assert.Always(wrong == nil, "the services index exactly the clients that publish in them",
-		checks.Harm(details(wrong), "lists lack live instances, or have removed ones"))
-	wrong = r.wrongSubscribers()
-	assert.Always(wrong == nil, "the services index exactly the clients that subscribe to them",
-		checks.Harm(details(wrong), "subscribers miss changes, or get pushes after they have left"))
-	wrong = r.wrongRevisions()
+	missing, extra := r.wrongPublishers()
+	assert.Always(missing == nil, "a service indexes each client that publishes in it",
+		checks.Harm(details(missing), "lists lack live instances"))
+	assert.Always(extra == nil, "a service indexes only clients that publish in it",
+		checks.Harm(details(extra), "lists have instances that were removed"))
+	missing, extra = r.wrongSubscribers()
+	assert.Always(missing == nil, "a service indexes each client that subscribes to it",
+		checks.Harm(details(missing), "subscribers miss changes"))
+	assert.Always(extra == nil, "only present subscriptions are indexed and counted",
+		checks.Harm(details(extra), "clients get pushes after they have left, and new subscribers find no room"))
+	wrong := r.wrongRevisions()
 	assert.Always(wrong == nil, "a client's revision follows what it publishes",
 		checks.Harm(details(wrong), "nodes do not notice that their copies differ, and keep wrong lists"))
 	wrong = r.unpushed()
 	assert.Always(wrong == nil, "each change of a service is pushed, or a push is scheduled",
 		checks.Harm(details(wrong), "subscribers keep an old list"))
-	size := r.size()
+	size, harm := r.size(), "the node refuses valid writes although it has room"
+	if r.kept < size {
+		harm = "the node can run out of memory"
+	}
 	assert.Always(r.kept == size, "the memory that counts against the limit is that of the state",
-		checks.Harm(map[string]any{"counted": r.kept, "state": size},
-			"the node refuses valid writes, or runs out of memory"))
+		checks.Harm(map[string]any{"counted": r.kept, "state": size}, harm))
 }
 
 // details names the first of the things that break an invariant.
@@ -42,30 +48,30 @@ func details(wrong []string) map[string]any {
 	return map[string]any{"first": slices.Min(wrong), "count": len(wrong)}
 }
 
-func (r *Registry) wrongPublishers() (wrong []string) {
+func (r *Registry) wrongPublishers() (missing, extra []string) {
 	for id, c := range r.clients {
 		for _, p := range c.published {
 			if s := r.services[*p.service]; s == nil || s.publishers[id] != c {
-				wrong = append(wrong, id+" in "+p.service.String())
+				missing = append(missing, id+" in "+p.service.String())
 			}
 		}
 	}
 	for key, s := range r.services {
 		for id, c := range s.publishers {
 			if r.clients[id] != c || c.published.of(key) == nil {
-				wrong = append(wrong, id+" in "+key.String())
+				extra = append(extra, id+" in "+key.String())
 			}
 		}
 	}
-	return wrong
+	return missing, extra
 }
 
-func (r *Registry) wrongSubscribers() (wrong []string) {
+func (r *Registry) wrongSubscribers() (missing, extra []string) {
 	overUDP := 0
 	for id, c := range r.clients {
 		for key := range c.subscribed {
 			if r.subscribers[key][id] != c {
-				wrong = append(wrong, id+" of "+key.String())
+				missing = append(missing, id+" of "+key.String())
 			}
 			if c.connection == nil {
 				overUDP++
@@ -75,14 +81,14 @@ func (r *Registry) wrongSubscribers() (wrong []string) {
 	for key, subscribers := range r.subscribers {
 		for id, c := range subscribers {
 			if _, subscribes := c.subscribed[key]; r.clients[id] != c || !subscribes {
-				wrong = append(wrong, id+" of "+key.String())
+				extra = append(extra, id+" of "+key.String())
 			}
 		}
 	}
 	if overUDP != r.overUDP {
-		wrong = append(wrong, "the number of subscriptions over UDP")
+		extra = append(extra, "the number of subscriptions over UDP")
 	}
-	return wrong
+	return missing, extra
 }
 
 // wrongRevisions checks a revision only if this node has computed it. A copy keeps its sender's, although it may lack

@@ -14,7 +14,9 @@ import (
 func TestAuditNoticesDamage(t *testing.T) {
 	key := model.Service{Namespace: "public", Group: "g", Name: "orders"}
 	wrong := func(r *Registry) []string {
-		return slices.Concat(r.wrongPublishers(), r.wrongSubscribers(), r.wrongRevisions(), r.unpushed())
+		unlisted, removed := r.wrongPublishers()
+		unserved, left := r.wrongSubscribers()
+		return slices.Concat(unlisted, removed, unserved, left, r.wrongRevisions(), r.unpushed())
 	}
 	for name, damage := range map[string]func(*Registry){
 		"a publisher is not indexed":  func(r *Registry) { clear(r.services[key].publishers) },
