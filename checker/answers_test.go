@@ -3,6 +3,8 @@ package checker
 import (
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"muster/model"
 	"muster/model/run"
 )
@@ -22,6 +24,8 @@ func TestAnswers(t *testing.T) {
 	shared := createsTwice(200).does("c2", model.DeleteService, "n1", 30, 31, model.OK, func(invoked, _ *model.Record) {
 		invoked.Service.Name = "jobs"
 	})
+	harm := createsTwice(200).judged(t, Answers).Incidents[0].Harm()
+	require.Regexp(t, `: it succeeded, although the service exists\.$`, harm, "the cause ends an incident")
 	checkExamples(t, Answers, []example{
 		{"a right refusal", createsTwice(400), Holds, "2 of 2 requests judged"},
 		{"a wrong success", createsTwice(200), Violated,

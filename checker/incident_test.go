@@ -85,7 +85,7 @@ func TestKindsOfIncident(t *testing.T) {
 		}, "linearizable read"},
 		"no order": {Linearizable, rewritten().lists("c2", 21, 22, subject), []IncidentKind{Wrong}, "At 22.0 s"},
 		"an early expiry": {NoLoss, alive(60).allObserve(2, 30, subject).observes("n2", 30, 32).allObserve(32, 60,
-			subject), []IncidentKind{Wrong}, "n2 dropped an instance"},
+			subject), []IncidentKind{Wrong}, "n2 stopped listing an instance"},
 		"a late return from a right expiry": {NoLoss, alive(120).onLinks(run.KindIsolate, 10, 60, "n3", "n1", "n2").
 			allObserve(2, 45, subject).observes("n3", 45, 85).allObserve(85, 120, subject), []IncidentKind{Late},
 			"25.0 s after the heal"},
@@ -202,4 +202,15 @@ func TestAWatchThatDeliversItsBacklogAtOneMomentIsLate(t *testing.T) {
 	require.Equal(t, Late, incidents[0].Kind)
 	require.Equal(t, 40*time.Second, incidents[0].To)
 	require.Equal(t, Holds, s.claiming(Pushed).judged(t, AsWritten).Outcome)
+}
+
+func TestASubscriberThatMovesToANodeThatIsBehindIsLate(t *testing.T) {
+	for sender, want := range map[string]IncidentKind{"n1": Wrong, "n3": Late} {
+		s := alive(60).registers("e1", second, 20, 20.1).allObserve(2, 20, subject).allObserve(20.5, 60, second).
+			pushed("s1", 2, subject).pushed("s1", 21, second).pushed("s1", 30, subject)
+		s.records[len(s.records)-1].Node = sender
+		incidents := s.pushed("s1", 40, second).judged(t, AsWritten).Incidents
+		require.Len(t, incidents, 1, sender)
+		require.Equal(t, want, incidents[0].Kind, sender)
+	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"net/http"
 	"slices"
 	"strings"
 
@@ -141,7 +142,7 @@ func (p Precedents) lastAction(e verdict.Evidence, during span) (last verdict.Ev
 func operatorAction(r model.Record) string {
 	const maxRequest = 140
 	switch {
-	case r.Call == model.Send && len(r.Names) > 0 && !strings.HasPrefix(r.Names[0], "GET "):
+	case r.Call == model.Send && len(r.Names) > 0 && mayWrite(r.Names[0]):
 		return "sent " + words.Elided(strings.Join(r.Names, " "), maxRequest)
 	case r.Call == model.SetSwitch && r.Settings != nil:
 		var values []string
@@ -156,6 +157,14 @@ func operatorAction(r model.Record) string {
 	}
 	object := cmp.Or(words.ListOf(r.Names), r.Service.Name, r.Service.Namespace, r.Node)
 	return "asked to " + operatorRequests[r.Call] + " " + object
+}
+
+// mayWrite reports whether a script's request can change something. It is given as "METHOD PATH" or as a type of gRPC.
+func mayWrite(request string) bool {
+	if method, _, overHTTP := strings.Cut(request, " "); overHTTP {
+		return method != http.MethodGet
+	}
+	return strings.HasSuffix(request, "InstanceRequest")
 }
 
 // operatorRequests holds the words that precede the name of a node, a service or a namespace.

@@ -25,7 +25,8 @@ type KnownFailure struct {
 	Kind string `json:"kind"`
 	// Properties are those that the incident may violate.
 	Properties []string `json:"properties"`
-	// Subject names the assertion, the cause of an exit or the blocked code. Most incidents have none.
+	// Subject names the assertion, the cause of an exit or the blocked code. Most incidents have none. After
+	// some text, a final * stands for any further text.
 	Subject string `json:"subject,omitempty"`
 	// After, if not empty, requires that one of these faults has preceded the incident.
 	After []Kind `json:"after,omitempty"`

@@ -67,7 +67,10 @@ func join(a, b verdict.Incident) verdict.Incident {
 		both.Longest = longest
 	}
 	both.From, both.To = min(a.From, b.From), max(a.To, b.To)
-	both.Viewers, both.Properties = words.SortedNames(union(a.Viewers, b.Viewers)), union(a.Properties, b.Properties)
+	both.Properties = union(a.Properties, b.Properties)
+	if a.What == b.What || both.What == "" { // What must be true of each viewer
+		both.Viewers = words.SortedNames(union(a.Viewers, b.Viewers))
+	}
 	return both
 }
 

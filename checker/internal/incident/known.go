@@ -60,7 +60,9 @@ func markKnown(in history.Input, accepted []run.KnownFailure, v *verdict.Verdict
 }
 
 func accepts(f run.KnownFailure, property verdict.Property, i verdict.Incident) bool {
-	same := f.Kind == string(i.Kind) && f.Subject == i.Subject && slices.Contains(f.Properties, string(property))
+	start, isPrefix := strings.CutSuffix(f.Subject, "*")
+	sameSubject := f.Subject == i.Subject || isPrefix && start != "" && strings.HasPrefix(i.Subject, start)
+	same := f.Kind == string(i.Kind) && sameSubject && slices.Contains(f.Properties, string(property))
 	preceded := len(f.After) == 0 ||
 		slices.ContainsFunc(f.After, func(kind run.Kind) bool { return slices.Contains(i.Before.Faults, kind) })
 	shortEnough := f.AtMost == 0 || i.Lasted() <= f.AtMost

@@ -177,3 +177,16 @@ func TestAtMostLimitsEachDelayOfAJoinedIncident(t *testing.T) {
 		assert.Equal(t, want, verdicts[0].Known, atMost)
 	}
 }
+
+func TestASubjectMayEndInAStar(t *testing.T) {
+	for subject, want := range map[string]bool{"no log: *": true, "no log: ": false, "no disk: *": false, "*": false} {
+		r := run.Run{Known: run.Known{Failures: []run.KnownFailure{
+			{Name: "a", Kind: "wrong", Properties: []string{"running"}, Subject: subject},
+		}}}
+		verdicts := []verdict.Verdict{
+			violation(verdict.Running, incident.About("no log: bad sum", verdict.Wrong, verdict.Evidence{})),
+		}
+		incident.MarkKnown(history.Input{Run: r}, verdicts)
+		assert.Equal(t, want, verdicts[0].Known, subject)
+	}
+}

@@ -42,7 +42,7 @@ func (t *track) impossible(c *allowed.Check, n int) string {
 	atChange := change.Mismatch(change.Allowed) & found
 	switch {
 	case atChange&allowed.Missing != 0 && t.ephemeral && c.Allowed.Explain(before.entry):
-		return "dropped an instance before it could expire"
+		return "stopped listing an instance before it could expire"
 	case atChange&allowed.Unhealthy != 0 && before.entry != nil && before.entry.Healthy:
 		return "listed an instance as unhealthy too early"
 	case atChange&allowed.Overdue != 0 && before.entry == nil && n > 1:
@@ -54,8 +54,8 @@ func (t *track) impossible(c *allowed.Check, n int) string {
 // StaleRead is the Incident.What of a linearizable read that misses a write.
 const StaleRead = "answered a linearizable read with an old state"
 
-// undone reports whether a step back has undone a write. After a restart that may be a delay instead, unless the write
-// is lost: no node shows it from then on.
+// undone reports whether a step back has undone a write. After a restart, or at a subscriber's next node, that may be
+// a delay instead, unless the write is lost: no node shows it from then on.
 //
 //	n3 lists   v2 v2 | restart | v1 v1 v2    late, if another node has v2
 //	all list   v2 v2 | restart | v1 v1 v3    wrong
@@ -63,7 +63,8 @@ func (t *track) undone(p *phase) bool {
 	period := facts.Span{From: p.undoes.Asked, To: p.lists[0].Answered}
 	// After a fault, old overrides may arrive later than a new registration.
 	inOrder := !t.instance.MayBeOverridden(p.entry, period.To) || t.model.Calm(period)
-	if inOrder && t.keptState(period) {
+	movedOn := p.undoes.Sender != p.lists[0].Sender // a subscriber's next node may be behind, and has its own incident
+	if inOrder && !movedOn && t.keptState(period) {
 		return true
 	}
 	shown := t.instance.State(p.undoes.Entry(t.id.Key))

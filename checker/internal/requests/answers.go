@@ -11,6 +11,7 @@ import (
 
 	"muster/checker/internal/conclude"
 	"muster/checker/internal/history"
+	"muster/checker/internal/incident"
 	"muster/internal/base/apimodel"
 	"muster/internal/base/facts"
 	"muster/internal/base/verdict"
@@ -39,6 +40,7 @@ func Answers(_ context.Context, in history.Input) verdict.Verdict {
 		Retained: b.Retained, UnusedOverride: b.UnusedOverride,
 	})
 	var sent []*model.Operation
+	var concise []verdict.Evidence
 	for _, o := range in.Operations() {
 		if o.Invoked.Call == model.Send && len(o.Invoked.Names) > 0 {
 			sent = append(sent, o)
@@ -54,15 +56,18 @@ func Answers(_ context.Context, in history.Input) verdict.Verdict {
 				"the first request that is not judged is %s, because %s",
 				describeExchange(exchanges[i]), outcome.Unjudged)
 		case outcome.Problem != "":
-			result.Evidence = append(result.Evidence, verdict.Evidence{
-				T: o.Completed.T, Client: o.Invoked.Client, Op: o.Invoked.Op, Node: history.NodeOf(o),
-				Text: fmt.Sprintf("%s gave a wrong answer to %s: %s%s",
-					history.NodeOf(o), describeRequest(exchanges[i]), outcome.Problem,
-					lastWrites(exchanges, outcome.Writes)),
-			})
+			e := verdict.Evidence{T: o.Completed.T, Client: o.Invoked.Client, Op: o.Invoked.Op, Node: history.NodeOf(o)}
+			describe := func(request string) string {
+				return fmt.Sprintf("%s gave a wrong answer to %s: %s", e.Node, request, outcome.Problem)
+			}
+			request := describeRequest(exchanges[i])
+			e.Text = describe(request) + lastWrites(exchanges, outcome.Writes)
+			result.Evidence = append(result.Evidence, e)
+			e.Text = describe(words.Truncated(request, maxInIncident))
+			concise = append(concise, e)
 		}
 	}
-	result.Coverage = coverage.Coverage
+	result.Coverage, result.Incidents = coverage.Coverage, incident.Episodes(verdict.Wrong, "", concise)
 	switch {
 	case len(result.Evidence) > 0:
 		return conclude.Violated(result, verdict.CauseWrongData, "%s differed from the model",
@@ -74,6 +79,10 @@ func Answers(_ context.Context, in history.Input) verdict.Verdict {
 	return conclude.Without(conclude.Holds(result, "the answers agreed with the model; %d of %s judged",
 		coverage.Judged, words.Counted(coverage.Total, "request")), skipped)
 }
+
+// maxInIncident limits the request in an incident, which also lacks the earlier writes. A screen then has room for
+// what was wrong.
+const maxInIncident = 120
 
 // describeRequest returns a request without the escapes of a query or a form.
 func describeRequest(e apimodel.Exchange) string {

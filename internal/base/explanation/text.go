@@ -38,8 +38,8 @@ func (e Explanation) FaultsText() string {
 		sentences = append(sentences, "Needed: "+strings.Join(needed, "; ")+".")
 	}
 	if optional > 0 {
-		sentences = append(sentences, words.Plural(optional, "fault remains", "faults remain")+
-			" without which the failure occurred too.")
+		sentences = append(sentences,
+			words.Plural(optional, "other fault of the run is", "other faults of the run are")+" not needed.")
 	}
 	if len(untested) > 0 {
 		sentences = append(sentences, "Not known to matter: "+words.SomeOf(untested)+".")

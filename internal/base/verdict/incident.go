@@ -86,7 +86,7 @@ func (i Incident) Harm() string {
 	who := cmp.Or(words.ListOf(i.Viewers), "A node")
 	switch {
 	case i.What == "":
-		return fmt.Sprintf("At %s: %s.", words.Tenths(i.Evidence.T), strings.TrimSuffix(i.Evidence.Text, "."))
+		return fmt.Sprintf("At %s: %s.", words.Tenths(i.Evidence.T), strings.TrimRight(i.Evidence.Text, ". "))
 	case i.Kind == Stuck:
 		return fmt.Sprintf("%s still %s when last seen at %s, %s after %s.",
 			who, i.What, words.Tenths(i.To), words.Tenths(i.Duration), i.After)

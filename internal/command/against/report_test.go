@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -176,4 +177,18 @@ func TestCommandsNameAScenarioOfTheCatalog(t *testing.T) {
 	_, text := s.result(t)
 	require.Contains(t, text, " muster simulate split --seed 1 --failover-probe --protocol grpc\n")
 	require.Contains(t, text, " muster simulate split --seed 2 --seeds 16 --protocol grpc --against main")
+}
+
+func TestAComparisonNamesThePromisesThatNoRunHasJudged(t *testing.T) {
+	s := stage(t)
+	s.Spec.Registry = "etcd@3.6.16"
+	judged := slices.DeleteFunc(slices.Clone(checker.Properties), func(p checker.Property) bool {
+		return p == checker.Pushed || p == checker.Services // etcd does not promise the second
+	})
+	changed := took(2000)
+	changed.decided = judged
+	s.first(named("drawn")[0], took(2000), changed)
+	_, printed := s.result(t)
+	headline, _, _ := strings.Cut(printed, "\n\n")
+	require.Regexp(t, `no run has judged\s+pushed\s*(;|\n|$)`, headline)
 }

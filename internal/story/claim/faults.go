@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"muster/internal/base/facts"
 	"muster/internal/base/words"
@@ -29,6 +30,8 @@ func (c Fault) String() string {
 		when += " and stayed down until " + words.Tenths(s.Until)
 	case phrased && s.Until == 0:
 		when += " and stayed down"
+	case s.Until > s.At && words.Tenths(s.At) == words.Tenths(s.Until):
+		when += " for " + words.Bound(max((s.Until-s.At).Round(time.Millisecond), time.Millisecond))
 	case s.Until > s.At:
 		when = fmt.Sprintf("from %s to %s", words.Tenths(s.At), words.Tenths(s.Until))
 	case s.Kind.Lasts() && s.Until == 0:
