@@ -212,6 +212,10 @@ func (c *client) List(ctx context.Context, node int, service model.Service,
 		return nil, err
 	}
 	instances, _, err := list(ctx, at, service, read)
+	// An idle connection to a node that has lost power fails only at its next use. The library repeats such a read too.
+	if status.Code(err) == codes.Unavailable && !errors.Is(err, registries.ErrNotDone) {
+		instances, _, err = list(ctx, at, service, read)
+	}
 	return instances, err
 }
 
