@@ -12,3 +12,15 @@
   properties: [running]
   subject: "exit status …, panic: log not found, in raft.NewRaft()"
   disk: strict
+- name: consul#agent-files
+  reason: An agent does not sync the folder of its services, so a power cut can bring an earlier registration back.
+  kind: wrong
+  properties: [no-ghost, as-written]
+  since: {faults: [crash, torn-crash]}
+  disk: strict
+- name: consul#agent-files/stays
+  reason: The same bug as consul#agent-files. The agent keeps that registration until its client writes again.
+  kind: stuck
+  properties: [no-ghost, as-written]
+  since: {faults: [crash, torn-crash]}
+  disk: strict

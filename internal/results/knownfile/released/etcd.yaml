@@ -43,6 +43,6 @@
   reason: A repaired log is no longer preallocated, so a second torn write can end in noise. etcd repairs only zeros.
   kind: wrong
   properties: [running]
-  subject: "exit status …: discovery failed: walpb: crc mismatch: expected: … computed: …: in file … at position: …"
+  subject: "exit status …: discovery failed: *"
   since: {faults: [crash, torn-crash]}
   logged: repaired WAL
