@@ -90,7 +90,7 @@ func (b *bench) searchServer(ctx context.Context, file string, r *result) error 
 		return err
 	}
 	if begun, _ := filepath.Glob(filepath.Join(out, "*")); len(begun) == 0 { // the pattern is valid
-		return fmt.Errorf("%s: the server does not build with these edits", file)
+		return s.whyNoSearch(tree, r)
 	}
 	for seen := map[string]bool{}; r.cpu < b.limit; {
 		limits := []string{"--for", (b.limit - r.cpu).String(), "--stop-after", fmt.Sprint(len(seen) + 1)}
@@ -113,6 +113,19 @@ func (b *bench) searchServer(ctx context.Context, file string, r *result) error 
 			return cmp.Or(err, r.describe(run.Folder(strings.TrimSuffix(saved[0], ".json"))))
 		}
 	}
+	return nil
+}
+
+// whyNoSearch explains a search that has not begun. If a system file's server compiles, the check before the search has
+// found the bug. Otherwise it returns an error.
+func (s server) whyNoSearch(tree string, r *result) error {
+	if !slices.Contains(s.flags, "--system") {
+		return fmt.Errorf("%s: the server does not build with these edits", r.name)
+	}
+	if _, err := outputOf(filepath.Join(tree, s.main), "go", "build", "./..."); err != nil {
+		return fmt.Errorf("%s: %w", r.name, err)
+	}
+	r.failure = "the system file's first check"
 	return nil
 }
 
