@@ -15,7 +15,7 @@ import (
 func TestAVarietyKeepsWhatARegistryDeclares(t *testing.T) {
 	all := model.Variety{
 		Providers: 4, Consumers: 3, Watchers: true, Rivals: 2, Sparse: true, Ballast: true, Roaming: true,
-		Operators: 2, Scopes: true, Patches: true,
+		Lapses: true, Operators: 2, Scopes: true, Patches: true,
 	}
 	for name, test := range map[string]struct {
 		promises registries.Promises
@@ -23,9 +23,9 @@ func TestAVarietyKeepsWhatARegistryDeclares(t *testing.T) {
 	}{
 		"all basic calls": {registries.Promises{Persistent: true}, model.Variety{
 			Basic: true, Providers: 4, Consumers: 3, Watchers: true, Rivals: 2, Sparse: true, Ballast: true,
-			Roaming: true,
+			Roaming: true, Lapses: true,
 		}},
-		"the least": {registries.Promises{NoWatch: true, Bound: true}, model.Variety{
+		"the least": {registries.Promises{NoWatch: true, Bound: true, Preserves: true}, model.Variety{
 			Basic: true, EphemeralOnly: true, Providers: 4, Ballast: true,
 		}},
 	} {

@@ -10,8 +10,9 @@ import (
 func fitVariety(v model.Variety, promises registries.Promises) model.Variety {
 	kept := model.Variety{
 		Providers: v.Providers, Pace: v.Pace, QuietFrom: v.QuietFrom, QuietFor: v.QuietFor, Retries: v.Retries,
-		SmallChanges: v.SmallChanges, Lapses: v.Lapses,
+		SmallChanges: v.SmallChanges,
 	}
+	kept.Lapses = v.Lapses && !promises.Preserves // otherwise each node decides when it removes a silent instance
 	if !promises.NoWatch {
 		kept.Consumers, kept.Watchers = v.Consumers, v.Watchers
 	}
