@@ -205,12 +205,27 @@ func TestAWatchThatDeliversItsBacklogAtOneMomentIsLate(t *testing.T) {
 }
 
 func TestASubscriberThatMovesToANodeThatIsBehindIsLate(t *testing.T) {
-	for sender, want := range map[string]IncidentKind{"n1": Wrong, "n3": Late} {
-		s := alive(60).registers("e1", second, 20, 20.1).allObserve(2, 20, subject).allObserve(20.5, 60, second).
-			pushed("s1", 2, subject).pushed("s1", 21, second).pushed("s1", 30, subject)
-		s.records[len(s.records)-1].Node = sender
-		incidents := s.pushed("s1", 40, second).judged(t, AsWritten).Incidents
-		require.Len(t, incidents, 1, sender)
-		require.Equal(t, want, incidents[0].Kind, sender)
+	for name, test := range map[string]struct {
+		sender   string
+		catchUp  float64
+		wantKind IncidentKind
+	}{
+		"it stays at its node":     {"n1", 40, Wrong},
+		"its next node is behind":  {"n3", 40, Late},
+		"its next node is current": {"n3", 20.5, Wrong},
+	} {
+		s := alive(60).registers("e1", second, 20, 20.1).observes("n3", 2, test.catchUp-0.5, subject).
+			observes("n3", test.catchUp, 60, second)
+		for _, node := range []string{"n1", "n2"} {
+			s.observes(node, 2, 20, subject).observes(node, 20.5, 60, second)
+		}
+		s.in.Run.Traits = &run.Traits{UntimedPushes: true, Watches: true}
+		s.records = append(s.records, model.Record{ // a driver's watch does not announce its node
+			T: at(1.5), Client: "s1", Phase: model.Event, Call: model.Subscribed, Service: s.service, Ephemeral: true,
+		})
+		s.pushed("s1", 2, subject).pushed("s1", 21, second).pushed("s1", 30, subject)
+		s.records[len(s.records)-1].Node = test.sender
+		worst := s.pushed("s1", 40, second).judged(t, AsWritten).Incidents[0]
+		require.Equal(t, test.wantKind, worst.Kind, name)
 	}
 }

@@ -48,10 +48,11 @@ type index struct {
 // Indexed returns the input with a new index, which its copies share. All other methods need it.
 func (in Input) Indexed() Input {
 	x := &index{
-		end: cmp.Or(in.Run.Lasted, in.History.Header.End), subscriptions: subscriptionsOf(in.History),
+		end:      cmp.Or(in.Run.Lasted, in.History.Header.End),
 		scenario: scenarioOf(in.Run), tolerances: TolerancesOf(in.Run), derived: map[any]any{},
 		traits: traitsOf(in.Run, in.History), declared: in.Bounds,
 	}
+	x.subscriptions = subscriptionsOf(in.History, x.traits.Watches)
 	for i := range in.History.Records {
 		x.end = max(x.end, in.History.Records[i].T)
 	}

@@ -40,8 +40,9 @@ func (s *Subscription) Until(push int) time.Duration {
 // Sampled reports whether the subscriber stays for the whole run, so that its lists are among the views of the record.
 func (s *Subscription) Sampled() bool { return s.Ephemeral && !s.announced }
 
-// subscriptionsOf returns the subscriptions of a history, in the order in which they began.
-func subscriptionsOf(h model.History) []*Subscription {
+// subscriptionsOf returns the subscriptions of a history, in the order in which they began. With watches, each list
+// comes from one node, even if the announcement names none.
+func subscriptionsOf(h model.History, watches bool) []*Subscription {
 	var all []*Subscription
 	open := map[facts.Place]*Subscription{}
 	end := h.Header.End
@@ -71,7 +72,7 @@ func subscriptionsOf(h model.History) []*Subscription {
 				Service: r.Service, Client: r.Client, Node: r.Client, Call: model.Observe, Asked: r.T, Answered: r.T,
 				Listed: inClusters(r.Instances), Filter: s.Filter,
 			}.Summarized())
-			if !s.Polls {
+			if !s.Polls || watches {
 				s.Pushes[len(s.Pushes)-1].Sender = r.Node
 			}
 		}

@@ -24,12 +24,13 @@ func worstFirst(a, b verdict.Incident) int {
 const together = 2500 * time.Millisecond
 
 // Group joins incidents of one kind, and returns them with the worst kind first. It joins those that overlap at a
-// viewer, and then those that several viewers had together.
+// viewer, unless the result could not name all viewers, and then those that several viewers had together.
 func Group(all []verdict.Incident) []verdict.Incident {
 	all = joinIf(all, func(a, b verdict.Incident) bool {
 		shared := slices.ContainsFunc(a.Viewers, func(viewer string) bool { return slices.Contains(b.Viewers, viewer) })
 		sameViewer := shared || len(a.Viewers)+len(b.Viewers) == 0
-		return sameViewer && b.From <= a.To
+		keepsViewers := func() bool { return len(join(a, b).Viewers) == len(union(a.Viewers, b.Viewers)) }
+		return sameViewer && b.From <= a.To && keepsViewers()
 	})
 	return joinIf(all, func(a, b verdict.Incident) bool {
 		return a.What != "" && a.What == b.What && b.From-a.From <= together && (a.To-b.To).Abs() <= together

@@ -1,6 +1,7 @@
 package incident_test
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -8,6 +9,7 @@ import (
 
 	"muster/checker/internal/incident"
 	"muster/internal/base/verdict"
+	"muster/internal/base/words"
 )
 
 func TestAJoinedIncidentSaysOnlyWhatEachOfItsViewersDid(t *testing.T) {
@@ -16,12 +18,14 @@ func TestAJoinedIncidentSaysOnlyWhatEachOfItsViewersDid(t *testing.T) {
 	}
 	old := stuck("served old values", 30*time.Second, "n2", "n3")
 	for want, other := range map[string]verdict.Incident{
-		"n2 and n3 still served old values":     stuck("failed requests", time.Second, "n1", "n2"),
-		"n1, n2 and n3 still served old values": stuck("served old values", time.Second, "n1", "n2"),
-		"n1 and n2 still failed requests":       stuck("failed requests", time.Hour, "n1", "n2"),
+		"n2 and n3: served old values; n1 and n2: failed requests": stuck("failed requests", time.Second, "n1", "n2"),
+		"n2 and n3: served old values":                             stuck("failed requests", time.Second, "n2"),
+		"n1, n2 and n3: served old values":                         stuck("served old values", time.Second, "n1", "n2"),
 	} {
-		joined := incident.Group([]verdict.Incident{old, other})
-		require.Len(t, joined, 1)
-		require.Regexp(t, "^"+want, joined[0].Harm())
+		var got []string
+		for _, i := range incident.Group([]verdict.Incident{old, other}) {
+			got = append(got, words.ListOf(i.Viewers)+": "+i.What)
+		}
+		require.Equal(t, want, strings.Join(got, "; "))
 	}
 }

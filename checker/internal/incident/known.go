@@ -3,12 +3,14 @@ package incident
 import (
 	"cmp"
 	"encoding/json"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"muster/checker/internal/history"
 	"muster/internal/base/verdict"
+	"muster/internal/base/words"
 	"muster/model/run"
 )
 
@@ -38,15 +40,20 @@ func MarkKnown(in history.Input, verdicts []verdict.Verdict) {
 func markKnown(in history.Input, accepted []run.KnownFailure, v *verdict.Verdict) {
 	var known, others []verdict.Incident
 	for _, i := range v.Incidents {
-		isNoViewer := func(node string) bool { return !slices.Contains(i.Viewers, node) }
-		showing := slices.DeleteFunc(in.Run.Nodes(), isNoViewer)
-		at := slices.IndexFunc(accepted, func(f run.KnownFailure) bool {
-			fewEnough := f.MaxNodes == nil || len(showing) <= *f.MaxNodes
-			return fewEnough && accepts(f, v.Property, i) && occurred(f.Since, in.Plan, i.From) &&
-				logged(in, f.Logged, showing, i.To)
-		})
-		if at >= 0 {
-			i.Known = accepted[at].Name
+		for _, f := range accepted {
+			if !isAbout(f, v.Property, i) {
+				continue
+			}
+			why := mismatch(in, f, i)
+			if why == "" {
+				i.Known, i.Unlike = f.Name, ""
+				break
+			}
+			if i.Unlike == "" && !slices.Contains(in.Run.Known.Released, f.Name) {
+				i.Unlike = fmt.Sprintf("It is not the known failure %s, %s.", f.Name, why)
+			}
+		}
+		if i.Known != "" {
 			known = append(known, i)
 		} else {
 			others = append(others, i)
@@ -59,14 +66,33 @@ func markKnown(in history.Input, accepted []run.KnownFailure, v *verdict.Verdict
 	}
 }
 
-func accepts(f run.KnownFailure, property verdict.Property, i verdict.Incident) bool {
+// isAbout reports whether a known failure has the property and the subject of an incident.
+func isAbout(f run.KnownFailure, property verdict.Property, i verdict.Incident) bool {
 	start, isPrefix := strings.CutSuffix(f.Subject, "*")
 	sameSubject := f.Subject == i.Subject || isPrefix && start != "" && strings.HasPrefix(i.Subject, start)
-	same := f.Kind == string(i.Kind) && sameSubject && slices.Contains(f.Properties, string(property))
-	preceded := len(f.After) == 0 ||
-		slices.ContainsFunc(f.After, func(kind run.Kind) bool { return slices.Contains(i.Before.Faults, kind) })
-	shortEnough := f.AtMost == 0 || i.Lasted() <= f.AtMost
-	return same && preceded && shortEnough
+	return sameSubject && slices.Contains(f.Properties, string(property))
+}
+
+// mismatch returns a clause about the first further key of a known failure that an incident does not match, or "".
+func mismatch(in history.Input, f run.KnownFailure, i verdict.Incident) string {
+	isNoViewer := func(node string) bool { return !slices.Contains(i.Viewers, node) }
+	showing := slices.DeleteFunc(in.Run.Nodes(), isNoViewer)
+	preceded := func(kind run.Kind) bool { return slices.Contains(i.Before.Faults, kind) }
+	switch {
+	case f.Kind != string(i.Kind):
+		return "which is " + f.Kind
+	case len(f.After) > 0 && !slices.ContainsFunc(f.After, preceded):
+		return "whose faults under after did not precede it"
+	case !occurred(f.Since, in.Plan, i.From):
+		return "whose fault under since did not occur"
+	case !logged(in, f.Logged, showing, i.To):
+		return "whose text under logged is missing"
+	case f.MaxNodes != nil && len(showing) > *f.MaxNodes:
+		return fmt.Sprintf("whose max_nodes is %d", *f.MaxNodes)
+	case f.AtMost > 0 && i.Lasted() > f.AtMost:
+		return fmt.Sprintf("whose at_most of %s is less than its %s", words.Bound(f.AtMost), words.Tenths(i.Lasted()))
+	}
+	return ""
 }
 
 // occurred reports whether a plan has the required fault by a time.

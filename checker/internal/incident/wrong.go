@@ -63,8 +63,7 @@ func (t *track) undone(p *phase) bool {
 	period := facts.Span{From: p.undoes.Asked, To: p.lists[0].Answered}
 	// After a fault, old overrides may arrive later than a new registration.
 	inOrder := !t.instance.MayBeOverridden(p.entry, period.To) || t.model.Calm(period)
-	movedOn := p.undoes.Sender != p.lists[0].Sender // a subscriber's next node may be behind, and has its own incident
-	if inOrder && !movedOn && t.keptState(period) {
+	if inOrder && !t.movedBehind(p) && t.keptState(period) {
 		return true
 	}
 	shown := t.instance.State(p.undoes.Entry(t.id.Key))
@@ -74,6 +73,14 @@ func (t *track) undone(p *phase) bool {
 		hasWrite := current || t.instance.State(other.entry) == shown
 		return hasWrite && other.last().Asked >= p.lists[0].Asked
 	})
+}
+
+// movedBehind reports whether a subscriber's step back came with a move to a node that listed the same. That node's own
+// incident says whether it is wrong.
+func (t *track) movedBehind(p *phase) bool {
+	first := p.lists[0]
+	lately := facts.Span{From: t.model.Replicated(first.Asked), To: first.Answered}
+	return first.Sender != p.undoes.Sender && t.anyNodeLists(p.entry, lately)
 }
 
 // overwrittenUnseen reports whether the writes that a check misses are lost: one of them stayed the latest for longer

@@ -42,7 +42,7 @@ func (e Explanation) FaultsText() string {
 			words.Plural(optional, "other fault of the run is", "other faults of the run are")+" not needed.")
 	}
 	if len(untested) > 0 {
-		sentences = append(sentences, "Not known to matter: "+words.SomeOf(untested)+".")
+		sentences = append(sentences, "Not tested: "+words.SomeOf(untested)+".")
 	}
 	return strings.Join(sentences, " ")
 }

@@ -51,6 +51,8 @@ type Incident struct {
 	Before Before `json:"before,omitzero"`
 	// Known is the name of the known failure that accepts it, if any.
 	Known string `json:"known,omitempty"`
+	// Unlike is a sentence that says why a user's known failure of the same property and subject does not accept it.
+	Unlike string `json:"unlike,omitempty"`
 }
 
 // Before holds the faults and operators' actions that preceded a failure. They are related to it only by time.

@@ -230,7 +230,7 @@ func ofIncident(i checker.Incident) Item {
 	i.Evidence.Text = longValue.ReplaceAllString(i.Evidence.Text, `$1…"`)
 	item := Item{
 		Label: string(i.Kind), At: i.From, Text: i.Harm(), Before: i.Before,
-		Violates: "Violates " + words.ListOf(names) + ".",
+		Violates: strings.TrimSpace("Violates " + words.ListOf(names) + ". " + i.Unlike),
 	}
 	if i.What != "" {
 		item.Example = sentence("Example: " + i.Evidence.Text)

@@ -64,7 +64,9 @@ func check(d *document.Document, entry string, f run.KnownFailure) {
 	if strings.TrimSpace(f.Reason) == "" {
 		d.Errorf(entry+"reason", "is required; say why the failure is accepted, or where its bug is tracked")
 	}
-	if !slices.Contains([]checker.IncidentKind{checker.Wrong, checker.Stuck, checker.Late},
+	if f.Kind == "" {
+		d.Errorf(entry+"kind", "is required; write wrong, stuck or late, as the failure is labelled")
+	} else if !slices.Contains([]checker.IncidentKind{checker.Wrong, checker.Stuck, checker.Late},
 		checker.IncidentKind(f.Kind)) {
 		d.Errorf(entry+"kind", "must be wrong, stuck or late, got %q", f.Kind)
 	}

@@ -43,6 +43,13 @@
   reason: A repaired log is no longer preallocated, so a second torn write can end in noise. etcd repairs only zeros.
   kind: wrong
   properties: [running]
-  subject: "exit status …: discovery failed: *"
+  subject: "exit status …: discovery failed: walpb: crc mismatch*"
+  since: {faults: [crash, torn-crash]}
+  logged: repaired WAL
+- name: etcd#torn-twice/proto
+  reason: The same as etcd#torn-twice, if the noise begins before the record's data.
+  kind: wrong
+  properties: [running]
+  subject: "exit status …: discovery failed: proto: *"
   since: {faults: [crash, torn-crash]}
   logged: repaired WAL
