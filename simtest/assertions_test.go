@@ -13,7 +13,8 @@ import (
 func requireAssertions(t *testing.T, test string, seeds ...string) {
 	program, err := filepath.Abs("../cmd/muster/testdata/asserts")
 	require.NoError(t, err)
-	output := project(t)("go test -v -muster.tags leaky -run "+test, "PROGRAM="+program)
+	const savedCommand = "; grep -rh '^go test' testdata/simtest"
+	output := project(t)("go test -v -muster.tags leaky -run "+test+savedCommand, "PROGRAM="+program)
 	for _, want := range append(seeds,
 		`an assertion failed on n1: "few files are open" is false`, "$' -muster.tags=leaky",
 		`never true: Sometimes "a file is closed twice"`, `never reached: Reachable "it has arguments"`,

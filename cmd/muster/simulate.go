@@ -54,8 +54,8 @@ muster's own garbage collection.
 ` + varyHelp + "\n\n" + againstHelp + "\n\n" + verdictExitCodes
 
 const againstHelp = `--against runs the same cases on another build of the system, and compares what clients saw (see docs/ci.md). The
-base is a git revision or a folder; with --registry it is a version. Uncommitted changes and --defect count for the new
-build only. The exit code is then 0 for the same, different or no worse, 1 for worse, and 2 for undecided.`
+base is a git revision or a folder; for a released registry it is a version. Uncommitted changes and --defect count for
+the new build only. The exit code is then 0 for the same, different or no worse, 1 for worse, and 2 for undecided.`
 
 // simulateFlags holds the flags of muster simulate that also apply with --against.
 type simulateFlags struct {

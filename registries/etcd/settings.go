@@ -97,7 +97,7 @@ func (registry Registry) TunedCommand(
 ) (registries.Command, error) {
 	command, err := registry.Command(fetched, members, self, data)
 	room, environment := forSize(tuning)
-	if level, set := settings.Read(tuning).Values[settings.Folded(verify)]; set {
+	if level, set := settings.Read(tuning).Values[settings.Folded(verify)]; set && len(environment) == 0 {
 		environment = []string{verify + "=" + level}
 	}
 	tuning.Settings = maps.Clone(tuning.Settings)

@@ -64,6 +64,9 @@ func Find(text string) (registries.Registry, string, error) {
 		}
 		return registry, version, nil
 	}
+	if strings.Contains(name, "/") {
+		return nil, "", fmt.Errorf("%q is a folder, and needs the name of its registry, as in etcd@%[1]s", name)
+	}
 	return nil, "", fmt.Errorf("unknown registry %q; choose one of %s", name, strings.Join(names, ", "))
 }
 

@@ -56,6 +56,7 @@ func TestFindLocatesTheModuleInACheckout(t *testing.T) {
 	}
 	for text, want := range map[string]string{
 		"etcd@nats":        "nats holds the module github.com/nats-io/nats-server/v2; name the folder of go.etcd.io",
+		"./nats":           "as in etcd@./nats",
 		"etcd@two":         "two has no go.mod",
 		"consul@two":       "two has several copies",
 		"nats@missing":     "or the folder of a checkout",

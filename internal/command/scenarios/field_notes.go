@@ -175,7 +175,8 @@ var notes = withObjectives(map[string]note{
 	"load.etcd":                    {says: "Options of etcd's client library, whose own default is both switches off."},
 	"load.etcd.require_leader":     withDefault("A watch ends when its member has no leader.", true),
 	"load.etcd.new_leases": {
-		says: "A client that registers again takes a new lease, and lets the old one expire.",
+		says: "A client that registers again takes a new lease, and lets the old one expire. After a failed " +
+			"write, the instance keeps its lease.",
 	},
 	"load.etcd.keepalives":        withDefault("Clients ping idle connections, and close silent ones.", true),
 	"load.etcd.keepalive_time":    withDefault("The idle time before a ping, 10s or more.", model.DefaultKeepalive),
@@ -289,7 +290,8 @@ var notes = withObjectives(map[string]note{
 		says: "Clients that register batches over gRPC. They need `ephemeral_clients` and `nacos2`."},
 	"load.variety.ballast": {
 		says: "Makes the batches of the first batcher larger than 1 MiB, so that nodes replicate them in parts. " +
-			"Without `batchers`, it pads the metadata of `persistent_clients` to 1,024 characters."},
+			"Without `batchers`, it pads the metadata of `persistent_clients` to 1,024 characters. With `basic`, " +
+			"as on a registry with a driver, it also pads half of the writes of `providers`."},
 	"load.variety.sparse": {
 		says: "Adds a client that writes three persistent services rarely, so that no later write hides a missed " +
 			"push."},
@@ -325,7 +327,8 @@ var notes = withObjectives(map[string]note{
 			"sizes, and change an instance without a pause. Some metadata are too long, and may be refused. Names " +
 			"and metadata contain characters that need escaping."},
 	"load.variety.lapses": {
-		says: "Providers that use HTTP stop the heartbeats of one instance for a while, and continue the others."},
+		says: "Providers that use HTTP stop the heartbeats of one instance for a while, and continue the others. " +
+			"The pause grows with `heartbeat_interval`. A driver's clients do so only if they never renew on their own."},
 	"load.variety.repeats": {
 		says: "Providers and rivals repeat earlier writes, consumers subscribe twice on one connection, and batchers " +
 			"send empty batches. That exposes a node that wrongly takes a request for redundant."},

@@ -7,9 +7,11 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/google/renameio/v2"
 
+	"muster/internal/base/explanation"
 	"muster/internal/harness/runner"
 	"muster/internal/harness/runs"
 	"muster/internal/harness/system"
@@ -146,7 +148,8 @@ func withEarlier(out string, folders []run.Folder) []run.Folder {
 		return all
 	}
 	for _, folder := range found {
-		if slices.Contains(folders, folder) {
+		explains := strings.HasSuffix(string(folder), explanation.ReducedSuffix) // its run's report links to it
+		if explains || slices.Contains(folders, folder) {
 			continue
 		}
 		if earlier, err := reports.ReadResult(folder); err == nil && earlier.Judged {
