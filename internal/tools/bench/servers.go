@@ -89,8 +89,8 @@ func (b *bench) searchServer(ctx context.Context, file string, r *result) error 
 	if _, err := b.runMuster(ctx, "explore", append(explore, "--for", "1ms")); err != nil { // it only builds
 		return err
 	}
-	if begun, _ := filepath.Glob(filepath.Join(out, "*")); len(begun) == 0 { // the pattern is valid
-		return s.whyNoSearch(tree, r)
+	if !hasBegun(out) {
+		return b.whyNoSearch(ctx, s, tree, r)
 	}
 	for seen := map[string]bool{}; r.cpu < b.limit; {
 		limits := []string{"--for", (b.limit - r.cpu).String(), "--stop-after", fmt.Sprint(len(seen) + 1)}
@@ -116,17 +116,25 @@ func (b *bench) searchServer(ctx context.Context, file string, r *result) error 
 	return nil
 }
 
-// whyNoSearch explains a search that has not begun. If a system file's server compiles, the check before the search has
-// found the bug. Otherwise it returns an error.
-func (s server) whyNoSearch(tree string, r *result) error {
-	if !slices.Contains(s.flags, "--system") {
-		return fmt.Errorf("%s: the server does not build with these edits", r.name)
-	}
+// whyNoSearch explains a search that has not begun. If a system file's server compiles with the bug, and a search of
+// the release begins, the check before the search has found the bug. Otherwise it returns an error.
+func (b *bench) whyNoSearch(ctx context.Context, s server, tree string, r *result) error {
 	if _, err := outputOf(filepath.Join(tree, s.main), "go", "build", "./..."); err != nil {
 		return fmt.Errorf("%s: %w", r.name, err)
 	}
+	out := filepath.Join(b.out, r.name) + "-release"
+	_, err := b.runMuster(ctx, "explore", slices.Concat(s.flags, []string{"--for", "1ms", "--out", out}))
+	if err != nil || !slices.Contains(s.flags, "--system") || !hasBegun(out) {
+		return cmp.Or(err, fmt.Errorf("%s: the search does not begin; its output says why", r.name))
+	}
 	r.failure = "the system file's first check"
 	return nil
+}
+
+// hasBegun reports whether a search has made its folder in out.
+func hasBegun(out string) bool {
+	found, _ := filepath.Glob(filepath.Join(out, "explore*")) // the pattern is valid
+	return len(found) > 0
 }
 
 // clears reports whether the runs in a folder clear the release: none has a new violation, and at least one is as
