@@ -2,9 +2,11 @@ package incident
 
 import (
 	"slices"
+	"sort"
 	"time"
 
 	"muster/checker/internal/allowed"
+	"muster/checker/internal/history"
 	"muster/internal/base/facts"
 	"muster/model"
 )
@@ -75,12 +77,31 @@ func (t *track) undone(p *phase) bool {
 	})
 }
 
-// movedBehind reports whether a subscriber's step back came with a move to a node that listed the same. That node's own
-// incident says whether it is wrong.
+// movedBehind reports whether a subscriber has moved to a node that is behind, after it had got the write that a phase
+// undoes. It then follows that node's replay. The node's own incident says whether that is wrong.
+//
+//	from n1   v1 v2 v3
+//	from n3            v1 v2 v3   late, if observers saw another list at n3 just before
 func (t *track) movedBehind(p *phase) bool {
-	first := p.lists[0]
-	lately := facts.Span{From: t.model.Replicated(first.Asked), To: first.Answered}
-	return first.Sender != p.undoes.Sender && t.anyNodeLists(p.entry, lately)
+	now := p.lists[0]
+	var left, arrived *facts.View // the lists around its last move
+	for _, earlier := range t.phases {
+		for _, v := range earlier.lists {
+			switch {
+			case v.Asked > now.Asked:
+			case v.Sender != now.Sender:
+				left, arrived = v, nil
+			case arrived == nil:
+				arrived = v
+			}
+		}
+	}
+	if left == nil || arrived == nil || !sameEntry(left.Entry(t.id.Key), p.undoes.Entry(t.id.Key)) {
+		return false
+	}
+	polls := listsByViewer(t.in, t.ephemeral)[facts.Place{Service: t.id.Service, Node: now.Sender}]
+	last := sort.Search(len(polls), func(i int) bool { return polls[i].Asked > arrived.Asked }) - 1
+	return last >= 0 && !slices.EqualFunc(polls[last].Listed, left.Listed, history.SameInstance)
 }
 
 // overwrittenUnseen reports whether the writes that a check misses are lost: one of them stayed the latest for longer
