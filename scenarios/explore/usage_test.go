@@ -29,6 +29,10 @@ func TestUsagesMeetEachOtherAndAreSometimesAbsent(t *testing.T) {
 		}
 	}
 	for _, a := range usages {
+		if slices.Contains(a.needs, basicCalls) { // TestASearchUsesWhatASystemDeclares requires it of registries
+			require.Zero(t, met[[2]string{a.name, a.name}], a.name)
+			continue
+		}
 		require.Greater(t, met[[2]string{a.name, a.name}], cases/50, a.name)
 		require.Less(t, met[[2]string{a.name, a.name}], cases*4/5, a.name)
 		for _, b := range usages {
