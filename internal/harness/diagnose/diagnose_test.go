@@ -54,8 +54,8 @@ func (timeout) Shrink(context.Context, func(Run) bool) (scenarioCase, error) {
 func (s timeout) Run(_ context.Context, c scenarioCase, _ time.Duration, seed uint64) (Run, error) {
 	r, fails := Run{Outcome: Passes, Lasted: c.End(), Steps: []Step{{0, "n1", 0}}}, s.always
 	r.Faults = []run.Injection{
-		{Kind: run.KindRestart, Losses: "on n1, /log vanished"},
-		{Kind: run.KindRestart, Losses: "after the failure", At: 10 * second},
+		{Kind: run.KindPause, Text: "pause node:2", At: second, Losses: "of a fault that is not needed"},
+		{Kind: run.KindIsolate, Text: "isolate node:1", At: 3 * second, Losses: "on n1, /log vanished"},
 	}
 	var cut time.Duration
 	for _, f := range c.Faults() {
@@ -109,7 +109,7 @@ func TestExplain(t *testing.T) {
 	require.Equal(t, explanation.Narrow, r.Grade())
 	r.Lines = append(r.Lines, r.Lines[0])
 	require.Contains(t, r.String(), "Broad: failing and passing runs differ clearly at #1, and at 1 more line")
-	require.Regexp(t, `Disk +At 0.0 s on n1, /log vanished.\n +Moment`, r.String())
+	require.Regexp(t, `Disk +At 3.0 s on n1, /log vanished.\n +Moment`, r.String())
 }
 
 func TestJobsChangeNothing(t *testing.T) {
