@@ -58,8 +58,11 @@ func (k InstanceKey) Compare(other InstanceKey) int {
 		strings.Compare(k.Cluster, other.Cluster))
 }
 
-// String returns "ip:port#cluster".
+// String returns "ip:port#cluster". A provider of Applications has only a name, in place of the IP address.
 func (k InstanceKey) String() string {
+	if k.Port == 0 && k.Cluster == "" {
+		return k.IP
+	}
 	return net.JoinHostPort(k.IP, strconv.Itoa(k.Port)) + "#" + k.Cluster
 }
 

@@ -97,7 +97,7 @@ type Load struct {
 	StoreFeatures StoreFeatures `json:"store_features,omitzero"`
 	// WatchFor is roughly how long a subscriber of a Store stays with one server. 0 means until its watch breaks.
 	WatchFor time.Duration `json:"watch_for_ns,omitempty"`
-	// CompactInterval is how often a Store's history is compacted. 0: never.
+	// CompactInterval is how often the history of a Store, or of etcd beside Applications, is compacted. 0: never.
 	CompactInterval time.Duration `json:"compact_interval_ns,omitempty"`
 	// Padding is how many bytes etcd's clients add to each value that they put or swap. The history omits them.
 	Padding int `json:"padding,omitempty"`

@@ -62,6 +62,8 @@ type Facts struct {
 	// Own is set if the registry has a custom protocol, so clients need a Connector. Otherwise they speak Nacos's
 	// protocols.
 	Own bool
+	// Compacts is set if the registry has the API of etcd for discarding the history that watches resume from.
+	Compacts bool
 	// Java is set if nodes run on a JVM, whose wall clock libfaketime can move. Go programs bypass the C library.
 	Java bool
 	// Guest describes how the registry runs on simulated machines. It is nil if it runs live only.

@@ -10,8 +10,10 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/base/applications"
 	"muster/internal/harness/dependency"
 	"muster/model/run"
+	"muster/registries/entries"
 	"muster/sim"
 	"muster/sim/disk"
 )
@@ -143,7 +145,7 @@ func (r *Registry) serves(node *Machine) bool {
 func (r *Registry) Endpoints() string {
 	var addresses []string
 	for _, m := range r.machines {
-		addresses = append(addresses, fmt.Sprintf("%s:%d", m.ip(), r.kind.Server.Port))
+		addresses = append(addresses, r.addressOf(m))
 	}
 	return strings.Join(addresses, ",")
 }
@@ -162,7 +164,12 @@ func (r *Registry) Lists(service string, provider *Machine) bool {
 func (r *Registry) entries(node *Machine, service string) ([]string, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), askLimit)
 	defer cancel()
-	return r.kind.Entries(ctx, r.world.DialContext, node.ip(), service)
+	return r.kind.Entries(ctx, r.world.DialContext, r.addressOf(node), service)
+}
+
+// addressOf returns a node's address for clients.
+func (r *Registry) addressOf(node *Machine) string {
+	return fmt.Sprintf("%s:%d", node.ip(), r.kind.Server.Port)
 }
 
 // Compact discards the history of etcd, after a change of an unrelated key. A watch that has to reconnect then fails,
@@ -174,7 +181,7 @@ func (r *Registry) Compact() error {
 	err := errors.New("no member is running")
 	for _, node := range r.world.running(r.machines) {
 		ctx, cancel := context.WithTimeout(context.Background(), askLimit)
-		err = dependency.Compact(ctx, r.world.DialContext, node.ip())
+		err = entries.CompactEtcd(ctx, r.world.DialContext, r.addressOf(node))
 		if cancel(); err == nil {
 			break
 		}
@@ -192,5 +199,5 @@ func (m *Machine) ip() string { return m.machine.Address().String() }
 
 // isIn reports whether a text about a service mentions the machine.
 func (m *Machine) isIn(text, service string) bool {
-	return dependency.Host{Name: m.Name(), IP: m.ip()}.In(text, service)
+	return applications.Mentions(text, service, run.Machine{Name: m.Name(), Address: m.ip()})
 }

@@ -87,3 +87,7 @@ func ParseNodeEvent(machine string, line LogLine) (event NodeEvent, ok bool) {
 // EventTrial is logged by clients that have only tried each call, as the first check of a system file. Its field
 // "problem" is empty if all calls worked.
 const EventTrial = "workload.trial"
+
+// EventOtherEntries {names} is logged by clients that find no entry of the applications' service at a node. It names
+// the services or keys that the node has instead.
+const EventOtherEntries = "workload.other-entries"

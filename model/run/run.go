@@ -136,6 +136,8 @@ type Run struct {
 	Drain *Drain `json:"drain,omitempty"`
 	// Blockage is set in a simulated run that expects a verdict on the property unblocked.
 	Blockage *Blockage `json:"blockage,omitempty"`
+	// ApplicationBlockage is set in a simulated run that ends while a provider or a consumer is out of date.
+	ApplicationBlockage *Blockage `json:"application_blockage,omitempty"`
 	// Cost is the host time that the run took. It differs from run to run.
 	Cost Cost `json:"cost,omitzero"`
 	// Host is how busy the host was during a live run. It is nil in simulated runs, in runs of older builds, and on
@@ -152,7 +154,7 @@ type Run struct {
 type Machine struct {
 	Name    string `json:"name"`
 	Address string `json:"address"`
-	// Role is "node" or "workload".
+	// Role is "node", "workload", RoleProvider or RoleConsumer.
 	Role string `json:"role"`
 	// Beside is the node that this workload's clients contact first. A zone fault cuts them off together. It is empty
 	// if all clients share one machine.

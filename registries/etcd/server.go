@@ -48,6 +48,7 @@ func (Registry) Facts() registries.Facts {
 		Starts:   time.Minute,
 		Remains:  "the clients' empty leases until they expire, and old revisions until it is compacted",
 		Own:      true,
+		Compacts: true,
 		Adapter:  "registries/etcd/etcdclient",
 		Guest: &registries.Guest{
 			Module: module, Sibling: apiModule, Oldest: "3.5.0", Hear: parseLog, NodeArguments: staggerElections,

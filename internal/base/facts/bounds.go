@@ -13,12 +13,13 @@ const (
 	BoundProbedDown     = "probed_down"
 	BoundProbedUp       = "probed_up"
 	BoundEmptyService   = "empty_service"
+	BoundRecover        = "recover"
 )
 
 // BoundNames returns all of those keys.
 func BoundNames() []string {
 	return []string{
 		BoundConverge, BoundDetect, BoundElect, BoundSync, BoundPush, BoundUnhealthyAfter, BoundRemovedAfter,
-		BoundExpirySlack, BoundProbedDown, BoundProbedUp, BoundEmptyService,
+		BoundExpirySlack, BoundProbedDown, BoundProbedUp, BoundEmptyService, BoundRecover,
 	}
 }

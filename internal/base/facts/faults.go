@@ -36,11 +36,12 @@ func Unsupported(s run.Injection) bool {
 // NeedsBoot reports whether a kind of fault ends a machine's program.
 func NeedsBoot(kind run.Kind) bool { return slices.Contains(kind.UndoneBy(), run.KindRestart) }
 
-// HitsNode reports whether a fault affects a machine other than the clients'.
+// HitsNode reports whether a fault affects a machine other than those of the clients and the applications.
 func HitsNode(r run.Run, s run.Injection) bool {
 	return slices.ContainsFunc(s.Machines, func(name string) bool {
 		return !slices.ContainsFunc(r.Machines, func(m run.Machine) bool {
-			return m.Name == name && m.Role == "workload"
+			isClient := m.Role == "workload" || m.IsApplication()
+			return m.Name == name && isClient
 		})
 	})
 }

@@ -45,8 +45,14 @@ type Incident struct {
 	Bound *Bound `json:"bound,omitempty"`
 	// Evidence is the first mismatch of the worst case.
 	Evidence Evidence `json:"evidence"`
-	// Subject names the assertion, the cause of an exit, the blocked code or the rule of watches. Most have none.
+	// Subject names the assertion, the cause of an exit, the blocked code, the rule of watches or the party at fault.
+	// Most have none.
 	Subject string `json:"subject,omitempty"`
+	// AtFault is set for an incident of a team's own applications. Because is a clause that says why.
+	AtFault Party  `json:"at_fault,omitempty"`
+	Because string `json:"because,omitempty"`
+	// Blocked is a sentence about the goroutines that were blocked for good in a stuck application, if there were any.
+	Blocked string `json:"blocked,omitempty"`
 	// Before holds what preceded it. Older builds wrote none.
 	Before Before `json:"before,omitzero"`
 	// Known is the name of the known failure that accepts it, if any.
@@ -75,15 +81,23 @@ type Event struct {
 // Lasted returns the longest delay of an incident that has one, and otherwise the time from its start to its end.
 func (i Incident) Lasted() time.Duration { return cmp.Or(i.Longest, i.Duration, i.To-i.From) }
 
-// String describes the incident in one or two sentences, without its kind and its properties.
+// String describes the incident in a few sentences, without its kind and its properties.
 func (i Incident) String() string {
 	if i.Bound != nil && i.What != "" {
-		return i.Harm() + " " + i.Bound.String()
+		return strings.TrimSpace(i.Harm() + " " + i.Bound.String() + " " + i.Blame())
 	}
-	return i.Harm()
+	return strings.TrimSpace(i.Harm() + " " + i.Blame())
 }
 
-// Harm is like String, without the bound.
+// Blame says in a sentence who is at fault. It returns "" if that is not known.
+func (i Incident) Blame() string {
+	if i.AtFault == "" {
+		return ""
+	}
+	return strings.TrimSpace(fmt.Sprintf("At fault: %s, because %s. %s", i.AtFault, i.Because, i.Blocked))
+}
+
+// Harm is like String, without the bound and the blame.
 func (i Incident) Harm() string {
 	who := cmp.Or(words.ListOf(i.Viewers), "A node")
 	switch {

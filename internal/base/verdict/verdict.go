@@ -48,6 +48,7 @@ const (
 	Scoped           Property = "scoped"
 	Services         Property = "services"
 	Pushed           Property = "pushed"
+	Listed           Property = "listed"
 	NoRepeat         Property = "no-repeat"
 	Available        Property = "available"
 	Steady           Property = "steady"

@@ -6,11 +6,14 @@ package dependency
 import (
 	"context"
 	"os"
-	"regexp"
 
 	"muster/internal/harness/programs"
 	"muster/internal/host/progress"
 	"muster/registries"
+	"muster/registries/consul"
+	"muster/registries/entries"
+	"muster/registries/etcd"
+	"muster/registries/nats"
 	"muster/scenarios/simulated"
 	"muster/sim/guest"
 	"muster/sim/guest/release"
@@ -26,16 +29,21 @@ type Registry struct {
 	Server simulated.Server
 	// Serves reports whether the node at an IP address is ready for clients.
 	Serves func(ctx context.Context, dial registries.Dial, ip string) bool
-	// Entries returns the text of each of a service's entries at a node. See Host.In for what an entry lists.
-	Entries func(ctx context.Context, dial registries.Dial, ip, service string) ([]string, error)
+	// Entries reads a service's entries at a node.
+	Entries entries.Reader
 }
 
-// released returns the default version of a third-party registry, without Entries.
+// Etcd, Consul and NATS return these registries. NATS has JetStream.
+func Etcd() Registry   { return released(etcd.Registry{}) }
+func Consul() Registry { return released(consul.Registry{}) }
+func NATS() Registry   { return released(nats.Registry{}) }
+
+// released returns the default version of a third-party registry.
 func released(driver registries.Registry) Registry {
 	facts := driver.Facts()
 	version := facts.Versions[0]
 	return Registry{
-		Name: facts.Name, Server: simulated.ServerOf(driver, version),
+		Name: facts.Name, Server: simulated.ServerOf(driver, version), Entries: entries.Of(facts.Name),
 		Build: func(ctx context.Context) (guest.Program, error) {
 			cache, err := programs.Cache()
 			if err != nil {
@@ -51,18 +59,4 @@ func released(driver registries.Registry) Registry {
 			return err == nil && state.Serves
 		},
 	}
-}
-
-// Host is a machine that may provide a service.
-type Host struct{ Name, IP string }
-
-// In reports whether a text about a service, in any format, contains the host's IP address or name. A name that is also
-// a word of the service's name counts only with a port, because keys and messages contain the service's name anyway.
-func (h Host) In(text, service string) bool {
-	name := `(^|[^\w-])` + regexp.QuoteMeta(h.Name)
-	end := `($|[^\w-])`
-	if regexp.MustCompile(name + end).MatchString(service) {
-		end = `:\d`
-	}
-	return regexp.MustCompile(`(^|\D)` + regexp.QuoteMeta(h.IP) + `($|\D)|` + name + end).MatchString(text)
 }

@@ -71,17 +71,17 @@ func requiredSources(ctx context.Context) (string, error) {
 	return "", fmt.Errorf("the sources of the node are missing; run go mod download %s in the test's module", module)
 }
 
-func askNacos(ctx context.Context, dial registries.Dial, ip, path string, into any) error {
-	address := fmt.Sprintf("http://%s:%d/nacos/v1/ns/%s", ip, nacosPort, path)
-	return registries.AskJSON(ctx, dial, http.MethodGet, address, "", into)
+func askNacos(ctx context.Context, dial registries.Dial, address, path string, into any) error {
+	return registries.AskJSON(ctx, dial, http.MethodGet, "http://"+address+"/nacos/v1/ns/"+path, "", into)
 }
 
 func nacosServes(ctx context.Context, dial registries.Dial, ip string) bool {
 	var metrics struct{ Status string }
-	return askNacos(ctx, dial, ip, "operator/metrics", &metrics) == nil && metrics.Status == "UP"
+	address := fmt.Sprintf("%s:%d", ip, nacosPort)
+	return askNacos(ctx, dial, address, "operator/metrics", &metrics) == nil && metrics.Status == "UP"
 }
 
-func nacosEntries(ctx context.Context, dial registries.Dial, ip, service string) (entries []string, _ error) {
+func nacosEntries(ctx context.Context, dial registries.Dial, address, service string) (entries []string, _ error) {
 	query := url.Values{"serviceName": {service}, "healthyOnly": {"true"}}
 	if namespace, name, ok := strings.Cut(service, "##"); ok {
 		query.Set("namespaceId", namespace)
@@ -93,7 +93,7 @@ func nacosEntries(ctx context.Context, dial registries.Dial, ip, service string)
 			Port int
 		}
 	}
-	err := askNacos(ctx, dial, ip, "instance/list?"+query.Encode(), &list)
+	err := askNacos(ctx, dial, address, "instance/list?"+query.Encode(), &list)
 	for _, host := range list.Hosts {
 		entries = append(entries, fmt.Sprintf("%s:%d", host.IP, host.Port))
 	}

@@ -1,4 +1,4 @@
-package dependency
+package entries
 
 import (
 	"bufio"
@@ -13,19 +13,10 @@ import (
 	"strings"
 
 	"muster/registries"
-	"muster/registries/nats"
 )
 
-// NATS returns nats-server with JetStream. A service's entries are the keys of all key-value buckets that have its name
-// between dots in BUCKET.KEY, with their values.
-func NATS() Registry {
-	r := released(nats.Registry{})
-	r.Entries = natsEntries
-	return r
-}
-
-func natsEntries(ctx context.Context, dial registries.Dial, ip, service string) (entries []string, _ error) {
-	conn, err := dial(ctx, "tcp", fmt.Sprintf("%s:%d", ip, nats.Registry{}.Facts().Ports[0]))
+func readNATS(ctx context.Context, dial registries.Dial, address, service string) (entries []string, _ error) {
+	conn, err := dial(ctx, "tcp", address)
 	if err != nil {
 		return nil, err
 	}
@@ -34,8 +25,9 @@ func natsEntries(ctx context.Context, dial registries.Dial, ip, service string) 
 	if err := conn.SetDeadline(deadline); err != nil {
 		return nil, err
 	}
-	api := jetStream{conn, bufio.NewReader(conn)}
-	if _, err := fmt.Fprintf(conn, "CONNECT {\"verbose\":false}\r\nSUB _INBOX.%s 1\r\n", inbox); err != nil {
+	// Readers at other nodes would get the responses to a shared subject.
+	api := jetStream{conn, bufio.NewReader(conn), fmt.Sprintf("_INBOX.%x", conn.LocalAddr().String()+address)}
+	if _, err := fmt.Fprintf(conn, "CONNECT {\"verbose\":false}\r\nSUB %s 1\r\n", api.inbox); err != nil {
 		return nil, err
 	}
 	var names struct{ Streams []string }
@@ -52,13 +44,12 @@ func natsEntries(ctx context.Context, dial registries.Dial, ip, service string) 
 	return entries, nil
 }
 
-// inbox is the last token of the subject for responses.
-const inbox = "simtest"
-
 // jetStream makes requests to JetStream's API, one at a time, in NATS's text protocol.
 type jetStream struct {
 	to   io.Writer
 	from *bufio.Reader
+	// inbox is the subject for responses.
+	inbox string
 }
 
 // entries returns a service's entries in the stream of one bucket.
@@ -71,7 +62,10 @@ func (j jetStream) entries(stream, service string) (entries []string, _ error) {
 	}
 	for _, subject := range slices.Sorted(maps.Keys(info.State.Subjects)) {
 		key := strings.TrimPrefix(subject, "$KV.")
-		if !hasPart(key, service, ".") {
+		if service == "" {
+			entries = append(entries, key)
+		}
+		if service == "" || !HasPart(key, service, ".") {
 			continue
 		}
 		var last struct {
@@ -90,7 +84,7 @@ func (j jetStream) entries(stream, service string) (entries []string, _ error) {
 }
 
 func (j jetStream) request(method, body string, into any) error {
-	_, err := fmt.Fprintf(j.to, "PUB $JS.API.%s _INBOX.%s %d\r\n%s\r\n", method, inbox, len(body), body)
+	_, err := fmt.Fprintf(j.to, "PUB $JS.API.%s %s %d\r\n%s\r\n", method, j.inbox, len(body), body)
 	if err != nil {
 		return err
 	}

@@ -1,0 +1,53 @@
+package applications
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// maxFile limits a file that is copied to an application's machine, in bytes.
+const maxFile = 1 << 20
+
+// Package returns the program as a Go package, given the folder in which relative paths begin. A path becomes
+// absolute, and an import path stays as it is.
+func (c Command) Package(folder string) string {
+	path := c.Program
+	if !filepath.IsAbs(path) {
+		path = filepath.Join(folder, path)
+	}
+	if _, err := os.Stat(path); err != nil && !strings.HasPrefix(c.Program, ".") {
+		return c.Program
+	}
+	if absolute, err := filepath.Abs(path); err == nil {
+		return absolute
+	}
+	return path
+}
+
+// Files returns the content of each file below a folder that an argument or a variable names by a relative path, such
+// as etc/shop.yaml in -f=etc/shop.yaml. The keys are those paths. It fails if such a file is too large or unreadable.
+func (c Command) Files(folder string) (map[string]string, error) {
+	files := map[string]string{}
+	for _, word := range slices.Concat(c.Environment, c.Arguments) {
+		_, value, _ := strings.Cut(word, "=")
+		for _, path := range []string{word, value} {
+			info, err := os.Stat(filepath.Join(folder, path))
+			if err != nil || !filepath.IsLocal(path) || !info.Mode().IsRegular() {
+				continue
+			}
+			if info.Size() > maxFile {
+				return nil, fmt.Errorf("%s has %d bytes, but a file for an application's machine may have only %d",
+					path, info.Size(), maxFile)
+			}
+			content, err := os.ReadFile(filepath.Join(folder, path))
+			if err != nil {
+				return nil, err
+			}
+			files[filepath.Clean(path)] = string(content)
+		}
+	}
+	return files, nil
+}

@@ -1,0 +1,125 @@
+package applications
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"muster/model"
+)
+
+// State is what the records of a history say about the applications so far. It is plain data, and the zero value is
+// the state before the first record.
+type State struct {
+	// Providers and Consumers hold the programs that have been started, and Nodes the running nodes that were polled.
+	Providers, Consumers map[string]Program
+	Nodes                map[string]Node
+	// Open holds the present mismatches, in the order of their beginning.
+	Open []Mismatch
+	// Own is what is known of muster's own clients.
+	Own OwnClients
+}
+
+// Program is the state of a provider or a consumer.
+type Program struct {
+	Stopped, Paused bool
+	// List holds the providers in a consumer's list. HasList is false until it has shown one since its start.
+	List    []string
+	HasList bool
+}
+
+// Runs reports whether the program is neither stopped nor paused.
+func (p Program) Runs() bool { return !p.Stopped && !p.Paused }
+
+// Node is the result of the last poll of a node.
+type Node struct {
+	List []string
+	// Error is empty if the node has answered.
+	Error string
+}
+
+// Clone returns a copy that can change on its own. Lists are shared, because they are replaced and never changed.
+func (s State) Clone() State {
+	s.Providers, s.Consumers, s.Nodes = maps.Clone(s.Providers), maps.Clone(s.Consumers), maps.Clone(s.Nodes)
+	s.Open = slices.Clone(s.Open)
+	return s
+}
+
+// Apply updates the state with the next record of a history, and returns the mismatches that it has ended.
+func (s *State) Apply(r model.Record) (ended []Mismatch) {
+	switch r.Call {
+	case model.ProviderStarted:
+		set(&s.Providers, r.Client, Program{})
+	case model.ConsumerStarted:
+		set(&s.Consumers, r.Client, Program{})
+	case model.ProgramStopped:
+		delete(s.Nodes, r.Client)
+		s.change(r.Client, func(p *Program) { *p = Program{Stopped: true} })
+	case model.ProgramPaused, model.ProgramResumed:
+		s.change(r.Client, func(p *Program) { p.Paused = r.Call == model.ProgramPaused })
+	case model.ConsumerListed:
+		s.change(r.Client, func(p *Program) { p.List, p.HasList = r.Names, !p.Stopped })
+	case model.NodeListed:
+		set(&s.Nodes, r.Node, Node{r.Names, r.Error})
+	default:
+		s.Own.apply(r)
+		return nil
+	}
+	return s.update(r.T)
+}
+
+func set[V any](m *map[string]V, key string, value V) {
+	if *m == nil {
+		*m = map[string]V{}
+	}
+	(*m)[key] = value
+}
+
+// change changes the provider or the consumer with a name, if there is one.
+func (s *State) change(name string, change func(*Program)) {
+	for _, programs := range []map[string]Program{s.Providers, s.Consumers} {
+		if p, found := programs[name]; found {
+			change(&p)
+			programs[name] = p
+		}
+	}
+}
+
+// update replaces Open by the mismatches at a moment. Those that continue keep their beginning.
+func (s *State) update(now time.Duration) (ended []Mismatch) {
+	present := s.mismatches()
+	var open []Mismatch
+	for _, m := range s.Open {
+		if slices.Contains(present, m.Difference) {
+			open = append(open, m)
+		} else {
+			ended = append(ended, m)
+		}
+	}
+	for _, d := range present {
+		if !slices.ContainsFunc(open, func(m Mismatch) bool { return m.Difference == d }) {
+			open = append(open, Mismatch{d, now})
+		}
+	}
+	s.Open = open
+	return ended
+}
+
+// Listing returns the nodes that answered their last poll, divided by whether they list a provider.
+func (s *State) Listing(provider string) (with, without []string) {
+	for _, name := range slices.Sorted(maps.Keys(s.Nodes)) {
+		switch node := s.Nodes[name]; {
+		case node.Error != "":
+		case slices.Contains(node.List, provider):
+			with = append(with, name)
+		default:
+			without = append(without, name)
+		}
+	}
+	return with, without
+}
+
+// Overdue reports whether a mismatch has lasted for a limit. Only the time since calm counts.
+func (s *State) Overdue(now, calm, limit time.Duration) bool {
+	return len(s.Open) > 0 && now-max(s.Open[0].Since, calm) >= limit
+}
