@@ -22,6 +22,16 @@ const (
 	Late = verdict.Late
 )
 
+// Party is who is at fault for an incident of a team's own applications; see Incident.AtFault.
+type Party = verdict.Party
+
+// The parties.
+const (
+	ProviderLibrary = verdict.ProviderLibrary
+	Registry        = verdict.Registry
+	ConsumerLibrary = verdict.ConsumerLibrary
+)
+
 // Before holds the Faults and Events that preceded an incident or a missed objective.
 type Before = verdict.Before
 

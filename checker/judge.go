@@ -52,7 +52,7 @@ func judge(ctx context.Context, in history.Input, expected map[Property]Outcome,
 	for _, checker := range guarantees {
 		known[checker.property] = true
 		outcome, named := expected[checker.property]
-		anyExit := servers.ServerExited(in) || len(in.DataLoss.Exits)+len(in.DataLoss.AfterRepair) > 0
+		anyExit := servers.ExitEndedRun(in) || len(in.DataLoss.Exits)+len(in.DataLoss.AfterRepair) > 0
 		switch hasFaults := len(effective)+len(idle) > 0 || skipsSteps; {
 		case checker.property == Exercised && hasFaults && !named:
 			checker, outcome = guarantee{Exercised, exercise.AnyFaultEffective}, Holds

@@ -1,7 +1,11 @@
 package checker
 
 import (
+	"context"
+
+	"muster/checker/internal/discovery"
 	"muster/checker/internal/exercise"
+	"muster/checker/internal/history"
 	"muster/checker/internal/linear"
 	"muster/checker/internal/lists"
 	"muster/checker/internal/requests"
@@ -46,7 +50,10 @@ const (
 	Scoped = verdict.Scoped
 	// Services: lists of services and namespaces, and the settings of each service, are what clients wrote.
 	Services = verdict.Services
-	// Pushed: every subscriber holds the list that the nodes agree on.
+	// Listed: every running provider of a team's own applications is listed again after faults.
+	Listed = verdict.Listed
+	// Pushed: every subscriber holds the list that the nodes agree on. In a run with applications, the subscribers are
+	// the consumers.
 	Pushed = verdict.Pushed
 	// NoRepeat: a subscriber is not pushed the same list again and again while nothing changes.
 	NoRepeat = verdict.NoRepeat
@@ -102,7 +109,8 @@ var guarantees = []guarantee{
 	{AsWritten, lists.AsWritten},
 	{Scoped, lists.Scoped},
 	{Services, lists.Services},
-	{Pushed, lists.Pushed},
+	{Listed, discovery.Listed},
+	{Pushed, pushed},
 	{NoRepeat, lists.NoRepeat},
 	{Available, requests.Available},
 	{Steady, requests.Steady},
@@ -120,6 +128,14 @@ var guarantees = []guarantee{
 	{Asserted, servers.Asserted},
 	{Running, servers.Running},
 	{Exercised, exercise.Exercised},
+}
+
+// pushed judges the consumers of a run with applications, and otherwise muster's own subscribers.
+func pushed(ctx context.Context, in history.Input) Verdict {
+	if in.HasApplications() {
+		return discovery.Pushed(ctx, in)
+	}
+	return lists.Pushed(ctx, in)
 }
 
 // Properties lists them all in the order in which reports show them.

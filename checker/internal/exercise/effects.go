@@ -104,8 +104,11 @@ func exposure(in history.Input, s run.Injection) facts.Span {
 }
 
 // unmet returns the faults that no client's call overlapped. Heartbeats count, and so does every step of a script.
-// Observers do not: they continue after the clients have stopped.
+// Observers do not: they continue after the clients have stopped. Applications run to the end, and so meet every fault.
 func unmet(in history.Input, faults []run.Injection) []run.Injection {
+	if in.HasApplications() {
+		return nil
+	}
 	scripted := map[string]bool{}
 	load, _ := in.Load()
 	for _, s := range load.Scripted {

@@ -29,7 +29,10 @@ func raiseTo(i *verdict.Impact, l facts.Lapse, from time.Duration, did string) {
 	i.AtLeast = i.AtLeast || stillGrowing
 	side, name := &i.AtNodes, cmp.Or(l.Holder, "a node")
 	if l.Lists[0].Pushed() {
-		side, name = &i.AtSubscribers, "subscriber "+l.Holder
+		side = &i.AtSubscribers
+	}
+	if isApplication := l.ID.Key.Port == 0; l.Lists[0].Pushed() && !isApplication {
+		name = "subscriber " + l.Holder
 	}
 	*side = larger(*side, new(milliseconds(l.Span.To-from)))
 	raise(i, l.Span.To-from, func() verdict.Evidence {

@@ -14,19 +14,21 @@ import (
 	"muster/model"
 )
 
-// Followed returns what clients saw of each instance.
+// Followed returns what clients saw of each instance. In a run with applications, the instances are the providers.
 func Followed(in history.Input) *facts.Lists {
 	type key struct{}
 	return history.Cached(in, key{}, followLists)
 }
 
 func followLists(in history.Input) *facts.Lists {
-	all := &facts.Lists{
-		Live: map[facts.InstanceID][]facts.Span{}, Owners: map[facts.InstanceID]string{},
-		Held: heldLists(in, in.Record(true).Views),
+	all := &facts.Lists{Live: map[facts.InstanceID][]facts.Span{}, Owners: map[facts.InstanceID]string{}}
+	if in.HasApplications() {
+		followApplications(all, in)
+	} else {
+		all.Held = heldLists(in.Record(true).Views, reach.Of(in).Member)
+		followEphemeral(all, in)
+		followPersistent(all, in)
 	}
-	followEphemeral(all, in)
-	followPersistent(all, in)
 	for _, lapses := range [][]facts.Lapse{all.Lapses, all.Overdue, all.DeadHealthy, all.Outdated} {
 		slices.SortFunc(lapses, func(a, b facts.Lapse) int {
 			return cmp.Or(cmp.Compare(a.Span.From, b.Span.From), facts.CompareIDs(a.ID, b.ID),
@@ -36,12 +38,11 @@ func followLists(in history.Input) *facts.Lists {
 	return all
 }
 
-// heldLists groups lists by service and holder. It omits the lists of nodes that were not members then.
-func heldLists(in history.Input, views []facts.View) map[model.Service]map[string][]*facts.View {
-	members := reach.Of(in)
+// heldLists groups lists by service and holder. It omits those for which counts returns false.
+func heldLists(views []facts.View, counts func(facts.View) bool) map[model.Service]map[string][]*facts.View {
 	held := map[model.Service]map[string][]*facts.View{}
 	for i := range views {
-		if v := &views[i]; members.Member(*v) {
+		if v := &views[i]; counts(*v) {
 			if held[v.Service] == nil {
 				held[v.Service] = map[string][]*facts.View{}
 			}
@@ -88,7 +89,7 @@ func followEphemeral(all *facts.Lists, in history.Input) {
 }
 
 func followPersistent(all *facts.Lists, in history.Input) {
-	holders := holdersOf(in, heldLists(in, in.Record(false).Views))
+	holders := holdersOf(in, heldLists(in.Record(false).Views, reach.Of(in).Member))
 	m := allowed.Of(in)
 	for i := range m.Instances(false) {
 		for _, h := range holders[i.ID.Service] {

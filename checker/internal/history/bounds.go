@@ -30,6 +30,7 @@ import (
 //	ProbedDown 10 s        7 s between the first two checks, 5 s later, at most; 0.5 s for the check, 1 s for Raft,
 //	                       0.5 s view
 //	ProbedUp 18 s          three checks 5 s apart at most, and the same
+//	Recover 180 s          gRPC waits up to 144 s before it reconnects, and TCP up to 120 s before it retransmits
 //	MinOperations 100      fewer say nothing about a cluster
 //	Linearize 60 s         typical services take milliseconds; a search that explodes is stopped by its number of
 //	                       steps long before (a million), so that slow machines reach the same verdict
@@ -48,13 +49,14 @@ func DefaultBounds() Bounds {
 		UnusedOverride: 75 * time.Second,
 		ProbedDown:     10 * time.Second,
 		ProbedUp:       18 * time.Second,
+		Recover:        3 * time.Minute,
 		MinOperations:  100,
 		Linearize:      time.Minute,
 	}
 }
 
 // OrDefaults fills in the default wherever a bound is zero. A system that converges more slowly than the default also
-// gets that much longer for Detect and Elect.
+// gets that much longer for Detect, Elect and Recover.
 func (b Bounds) OrDefaults() Bounds {
 	defaults := DefaultBounds()
 	slower := max(b.Converge-defaults.Converge, 0)
@@ -75,6 +77,7 @@ func (b Bounds) OrDefaults() Bounds {
 		ExtraTrips:     b.ExtraTrips,
 		ProbedDown:     cmp.Or(b.ProbedDown, defaults.ProbedDown),
 		ProbedUp:       cmp.Or(b.ProbedUp, defaults.ProbedUp),
+		Recover:        cmp.Or(b.Recover, defaults.Recover+slower),
 		MinOperations:  cmp.Or(b.MinOperations, defaults.MinOperations),
 		Linearize:      cmp.Or(b.Linearize, defaults.Linearize),
 	}
@@ -163,6 +166,8 @@ type Bounds struct {
 	// to 7 s, and needs one refused connection or three successful ones.
 	ProbedDown time.Duration `json:"probed_down_ns,omitempty"`
 	ProbedUp   time.Duration `json:"probed_up_ns,omitempty"`
+	// Recover: how long a team's own provider may stay unlisted, or its consumer out of date, without a fault.
+	Recover time.Duration `json:"recover_ns,omitempty"`
 	// MinOperations is how many operations must succeed for Exercised. Each kind in the load needs a tenth of it.
 	MinOperations int `json:"min_operations,omitempty"`
 	// Linearize limits the wall time of the search for one service. After it the verdict is Undecided.

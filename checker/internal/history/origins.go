@@ -23,6 +23,7 @@ func (b Bounds) named(name string) time.Duration {
 		facts.BoundExpirySlack:    b.ExpirySlack,
 		facts.BoundProbedDown:     b.ProbedDown,
 		facts.BoundProbedUp:       b.ProbedUp,
+		facts.BoundRecover:        b.Recover,
 		facts.BoundEmptyService:   b.EmptyService,
 	}[name]
 }

@@ -2,6 +2,7 @@ package history
 
 import (
 	"encoding/json"
+	"slices"
 	"time"
 
 	"muster/model"
@@ -11,9 +12,11 @@ import (
 // Scenario is what checkers read of the scenario in run.json.
 type Scenario struct {
 	// File is empty for a scenario of the catalog, and during a search.
-	File    string      `json:"file"`
-	Load    *model.Load `json:"load"`
-	Cluster struct {
+	File string      `json:"file"`
+	Load *model.Load `json:"load"`
+	// Applications are zero if there are none, and in a Go test.
+	Applications model.Applications `json:"applications"`
+	Cluster      struct {
 		Settings map[string]string `json:"settings"`
 		// Accounts is not nil if clients must log in.
 		Accounts *struct{} `json:"accounts"`
@@ -55,4 +58,9 @@ func LastStep(in Input) (last time.Duration) {
 		last = max(last, s.At)
 	}
 	return last
+}
+
+// HasApplications reports whether a team's own providers and consumers take the place of muster's clients.
+func (in Input) HasApplications() bool {
+	return slices.ContainsFunc(in.Run.Machines, run.Machine.IsApplication)
 }

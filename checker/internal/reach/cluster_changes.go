@@ -22,7 +22,12 @@ type Change struct {
 // changes returns the changes that a plan and the operators make, in the order of time.
 func (c *cluster) changes(in history.Input) []Change {
 	plan, all := in.Plan, c.removals(in)
-	steps := slices.DeleteFunc(slices.Clone(plan.Strikes), func(s run.Injection) bool { return s.Skipped != "" })
+	var steps []run.Injection
+	for _, s := range plan.Strikes {
+		if s, remains := withoutApplications(in, s); remains && s.Skipped == "" {
+			steps = append(steps, s)
+		}
+	}
 	for i, s := range steps {
 		all = append(append(all, c.transition(s)...), c.changesOf(s, steps[i+1:])...)
 	}
@@ -31,6 +36,24 @@ func (c *cluster) changes(in history.Input) []Change {
 	}
 	slices.SortStableFunc(all, func(a, b Change) int { return cmp.Compare(a.At, b.At) })
 	return all
+}
+
+// withoutApplications returns the part of a step that affects the nodes and muster's own clients, and whether there is
+// one.
+func withoutApplications(in history.Input, s run.Injection) (_ run.Injection, remains bool) {
+	if !in.HasApplications() || len(s.Machines) == 0 {
+		return s, true
+	}
+	others := func(names []string) []string { return slices.DeleteFunc(slices.Clone(names), in.Run.HasApplication) }
+	links := map[string][]string{}
+	for from, to := range s.Links {
+		if to = others(to); len(to) > 0 && !in.Run.HasApplication(from) {
+			links[from] = to
+		}
+	}
+	lostLinks := len(s.Links) > 0 && len(links) == 0
+	s.Machines, s.Links = others(s.Machines), links
+	return s, len(s.Machines) > 0 && !lostLinks
 }
 
 // transition returns the changes of a step that took more than a moment to inject. Until that is over, its targets or

@@ -21,6 +21,9 @@ func Running(_ context.Context, in history.Input) verdict.Verdict {
 		Property:  verdict.Running,
 		Guarantee: "No server exits unexpectedly, and each restarts from what it left on its disk.",
 	}
+	if in.HasApplications() {
+		result.Guarantee += " No provider or consumer exits unexpectedly either."
+	}
 	lost, all := in.DataLoss.Exits, slices.Concat(in.DataLoss.Exits, in.DataLoss.AfterRepair)
 	excused := tolerance.For[history.Exit](in, verdict.Running, "exit")
 	excused.Subject = "An exit"
@@ -37,27 +40,35 @@ func Running(_ context.Context, in history.Input) verdict.Verdict {
 		}
 		wrong, result.Evidence = append(wrong, exit), append(result.Evidence, evidence)
 	}
-	if end := in.Run.Ending(); ServerExited(in) {
+	if end := in.Run.Ending(); ExitEndedRun(in) {
 		wrong = append(wrong, history.Exit{Exit: run.Exit{Machine: end.Machine}, Reason: end.Reason})
 		result.Evidence = append(result.Evidence,
 			verdict.Evidence{T: in.End(), Node: end.Machine, Text: in.Run.Interrupted})
 	}
 	for n, exit := range wrong {
-		result.Incidents = append(result.Incidents,
-			incident.About(words.Generalized(exit.Reason), verdict.Wrong, result.Evidence[n]))
+		i := incident.About(words.Generalized(exit.Reason), verdict.Wrong, result.Evidence[n])
+		for _, m := range in.Run.Applications() {
+			if m.Name == exit.Machine {
+				i.AtFault, i.Because = verdict.Party(m.Role), "the "+m.Role+" gave up, or crashed"
+			}
+		}
+		result.Incidents = append(result.Incidents, i)
 	}
 	if len(wrong) > 0 {
-		result = conclude.Violated(result, verdict.CauseExited, "the server on %s exited unexpectedly: %s",
-			wrong[0].Machine, wrong[0].Reason)
+		reason := "the server on %s exited unexpectedly: %s"
+		if in.Run.HasApplication(wrong[0].Machine) {
+			reason = "the application on %s exited unexpectedly: %s"
+		}
+		result = conclude.Violated(result, verdict.CauseExited, reason, wrong[0].Machine, wrong[0].Reason)
 		return excused.AddTo(conclude.About(result, wrong[0].Reason))
 	}
 	return excused.AddTo(
 		conclude.Holds(result, "none of %s exited unexpectedly", words.Counted(len(in.History.Header.Nodes), "server")))
 }
 
-// ServerExited reports whether the run ended because a node exited, as opposed to the clients.
-func ServerExited(in history.Input) bool {
+// ExitEndedRun reports whether the run ended because a node or an application exited, as opposed to muster's clients.
+func ExitEndedRun(in history.Input) bool {
 	end := in.Run.Ending()
-	return end.Kind == run.Exited &&
-		slices.Contains(slices.Concat(in.History.Header.Nodes, in.Run.Nodes(), in.LastMembers()), end.Machine)
+	isNode := slices.Contains(slices.Concat(in.History.Header.Nodes, in.Run.Nodes(), in.LastMembers()), end.Machine)
+	return end.Kind == run.Exited && (isNode || in.Run.HasApplication(end.Machine))
 }

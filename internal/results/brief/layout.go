@@ -219,7 +219,7 @@ func (b Brief) paragraphs(d detail) (all [][]string) {
 		if n < d.items || n == firstIncident {
 			before = describeBefore(item.Before, d, said)
 		}
-		texts := []string{harm, item.Limit, before}
+		texts := []string{harm, item.Limit, item.Blame, before}
 		texts = slices.DeleteFunc(texts, func(text string) bool { return text == "" })
 		if last := len(texts) - 1; item.Violates != "" {
 			texts[last] += " " + item.Violates

@@ -80,6 +80,7 @@ func (s Scale) Scenario(scenario scenarios.Scenario) scenarios.Scenario {
 			Converge: b.Converge * s.factor, Sync: scenario.Bounds.Sync, MinOperations: scenario.Bounds.MinOperations,
 			RemovedAfter: b.RemovedAfter * s.factor, ExpirySlack: b.ExpirySlack * s.factor, Push: b.Push,
 			EmptyService: scenario.Bounds.EmptyService, UnusedOverride: scenario.Bounds.UnusedOverride,
+			Recover: scenario.Bounds.Recover,
 		}
 	}
 	return scenario
