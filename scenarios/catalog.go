@@ -276,7 +276,7 @@ func withLocalReads(load model.Load) model.Load {
 // Find returns the catalog's scenario with a name. If there is none, the error suggests similar names.
 func Find(name string) (Scenario, error) {
 	var names []string
-	for _, s := range Catalog() {
+	for _, s := range slices.Concat(Catalog(), ApplicationCatalog()) {
 		if s.Name == name {
 			return s, nil
 		}

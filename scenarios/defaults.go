@@ -21,7 +21,13 @@ import (
 var completing = []string{"name", "claim", "profiles", "cluster.nodes", "load.timeout", "lasts", "expect"}
 
 // open records which of the defaults that depend on the system under test a scenario has.
-type open struct{ warmUp, stop, lasts, silences, subscribers, expect bool }
+type open struct {
+	warmUp, stop, lasts, silences, subscribers, expect bool
+	// clients is set if the file names none, so that applications replace the default ones.
+	clients bool
+	// applications is set while the applications are those of the file.
+	applications bool
+}
 
 // WithDefaultsFor returns the scenario with its default times, silence, subscribers and expectations computed again,
 // for its present bounds and load, and for a system that promises the given properties. A nil promised stands for
@@ -93,8 +99,24 @@ func (s *Scenario) fillDefaults(given func(path string) bool) {
 	s.open = open{
 		warmUp: !given("load.warm_up"), stop: !given("load.stop"), lasts: !given("lasts"), expect: !given("expect"),
 	}
+	s.fillApplications(given)
 	s.fillLoad(func(field string) bool { return given("load." + field) })
 	*s = s.WithDefaultsFor(nil)
+}
+
+// fillApplications makes muster's clients stand in for the applications that a plan names, and gives a scenario with
+// applications the small load that suits them.
+func (s *Scenario) fillApplications(given func(path string) bool) {
+	a, l, witness := &s.Applications, &s.Load, witnessLoad()
+	if s.Plan.names(Role.isApplication) && a.Provider+a.Consumer == "" {
+		a.Service = cmp.Or(a.Service, standInService)
+	}
+	if !a.Any() || l.EphemeralClients+l.PersistentClients+len(l.Scripted) > 0 {
+		return
+	}
+	fill(&l.EphemeralClients, given("load.ephemeral_clients"), witness.EphemeralClients)
+	fill(&l.Subscribers, given("load.subscribers"), witness.Subscribers)
+	s.open.subscribers = !given("load.subscribers")
 }
 
 // notInNames matches what a file's name may have, but a scenario's may not.
@@ -110,7 +132,8 @@ func defaultName(path string, number int) string {
 	if number > 0 {
 		name = strings.TrimPrefix(fmt.Sprintf("%s-%d", name, number), "-")
 	}
-	if _, err := Find(name); err == nil || !nameForm.MatchString(name) {
+	if inCatalog := func(s Scenario) bool { return s.Name == name }; slices.ContainsFunc(Catalog(), inCatalog) ||
+		!nameForm.MatchString(name) {
 		return strings.TrimSuffix("own-"+name, "-")
 	}
 	return name
@@ -144,7 +167,7 @@ func (s Scenario) defaultNodes() int {
 	}
 	nodes := 3
 	for _, step := range s.Plan {
-		roles := slices.DeleteFunc(step.Fault.roles(), func(r Role) bool { return r == Clients })
+		roles := slices.DeleteFunc(step.Fault.roles(), Role.isClient)
 		nodes = max(nodes, step.Fault.Kind.Fault().Nodes, len(roles))
 		for _, role := range roles {
 			nodes = max(nodes, role.number(nodePrefix))
@@ -202,13 +225,16 @@ func (s *Scenario) fillLoad(given func(field string) bool) {
 		fill(&l.EphemeralClients, given("ephemeral_clients"), max(8, ephemeral, l.Leaving))
 		fill(&l.PersistentClients, given("persistent_clients"), max(4, persistent))
 		fill(&l.Subscribers, given("subscribers"), min(l.EphemeralClients, subscribersOver))
-		s.open.subscribers = !given("subscribers")
+		s.open.subscribers, s.open.clients = !given("subscribers"), true
 		s.open.silences = !given("silences") && l.EphemeralClients > 0
 	}
 	fill(&l.EphemeralServices, given("ephemeral_services"),
 		max(servicesFor(l.EphemeralInstances()), min(l.Subscribers, 1), l.InstancesPerClient))
 	fill(&l.PersistentServices, given("persistent_services"), servicesFor(l.PersistentClients))
-	if l.EphemeralClients+l.PersistentClients > 0 {
+	switch {
+	case s.Applications.Any():
+		fill(&l.OperationsPerSecond, given("operations_per_second"), witnessLoad().OperationsPerSecond)
+	case l.EphemeralClients+l.PersistentClients > 0:
 		fill(&l.OperationsPerSecond, given("operations_per_second"), 20)
 		fill(&l.ReadShare, given("read_share"), 0.5)
 	}

@@ -13,6 +13,9 @@ import (
 
 // decidable returns the properties for which the scenario's load and plan can give a verdict.
 func (s Scenario) decidable() (properties []checker.Property) {
+	if s.Applications.Any() {
+		return s.ofApplications()
+	}
 	var (
 		l          = s.Load
 		end        = s.outlook()
@@ -133,7 +136,7 @@ func (f Fault) loses(nodes int, sync time.Duration) (lost int, clean bool) {
 		if slices.Contains(roles, All) || slices.Contains(roles, Others) {
 			return nodes - (len(f.roles()) - len(roles))
 		}
-		return len(slices.DeleteFunc(slices.Clone(roles), func(r Role) bool { return r == Clients }))
+		return len(slices.DeleteFunc(slices.Clone(roles), Role.isClient))
 	}
 	step := run.Injection{Kind: f.Kind, Delay: f.Delay, Share: f.Share, Drift: f.Drift}
 	switch kind := f.Kind.Fault(); {

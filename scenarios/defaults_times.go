@@ -49,6 +49,11 @@ func (s Scenario) travel() time.Duration { return 2 * facts.WriteTrips * s.Clust
 // fillTimes computes the default silence, stop and length. expires says whether the system expires silent instances.
 func (s *Scenario) fillTimes(expires bool) {
 	l, o, bounds := &s.Load, s.Objectives, s.Bounds.OrDefaults()
+	if s.Applications.Any() { // the run waits for them
+		fill(&l.Stop, !s.open.stop, 0)
+		fill(&s.Lasts, !s.open.lasts, max(s.lastEvent(), l.Stop)+time.Second)
+		return
+	}
 	if s.open.silences {
 		l.Silences = nil
 		silence := model.Silence{Client: 1, From: s.recovered()}

@@ -118,7 +118,7 @@ func ReplayCommand(stage string, scenario Scenario, seed uint64) string {
 	for _, defect := range scenario.Cluster.Defects() {
 		words = append(words, "--defect", defect)
 	}
-	return run.CommandLine(append(words, scenario.Known.Flags()...)...)
+	return run.CommandLine(slices.Concat(words, scenario.applicationFlags(), scenario.Known.Flags())...)
 }
 
 // deployment returns what the stage is to start.
@@ -126,6 +126,7 @@ func (e *Execution) deployment() Deployment {
 	return Deployment{
 		Scenario: e.scenario.Name, Profile: e.scenario.Profiles[0], Seed: e.seed, Cluster: e.scenario.Cluster,
 		Load: e.scenario.Load, Faults: e.scenario.Plan.Kinds(), Lasts: e.scenario.Lasts, Folder: e.folder,
+		Applications: e.scenario.Applications,
 	}
 }
 
@@ -142,14 +143,19 @@ func (e *Execution) boot(ctx context.Context) error {
 	}
 	e.run.Machines = machines
 	e.recorder.machines(machines)
+	e.recorder.watch(e.scenario.Applications, e.run.Applications())
 	return e.writeState()
 }
 
 // runUntil advances to until and injects the faults due before it.
 func (e *Execution) runUntil(ctx context.Context, until time.Duration) error {
+	err := e.advanceTo(ctx, runsPlan, until)
+	if isStarting := e.hasApplications() && e.progress.Phase < runsPlan; err != nil || isStarting {
+		return err
+	}
 	for done := len(e.plan.Strikes); done < len(e.scenario.Plan); done++ {
 		step := e.scenario.Plan[done]
-		at := e.draw(done+1, step) + e.postponed()
+		at := e.draw(done+1, step) + e.postponed() + e.startDelay()
 		if at >= until {
 			break
 		}
@@ -162,6 +168,9 @@ func (e *Execution) runUntil(ctx context.Context, until time.Duration) error {
 		if err := e.writeState(); err != nil {
 			return err
 		}
+	}
+	if e.hasApplications() {
+		return e.advanceTo(ctx, finished, until)
 	}
 	return e.advance(ctx, until)
 }
@@ -215,6 +224,11 @@ func (e *Execution) advance(ctx context.Context, until time.Duration) error {
 		if err := e.died(); err != nil {
 			return err
 		}
+		if next%tick == 0 {
+			if err := e.tendApplications(ctx); err != nil {
+				return err
+			}
+		}
 	}
 	return nil
 }
@@ -222,13 +236,16 @@ func (e *Execution) advance(ctx context.Context, until time.Duration) error {
 // ErrDied is wrapped by the error of a run in which a program exited unexpectedly.
 var ErrDied = errors.New("no fault explains it")
 
-// died returns an error if a node exited unexpectedly or a workload failed.
+// died returns an error if a node or an application exited unexpectedly, or a workload failed.
 func (e *Execution) died() error {
 	exits := e.recorder.ended()
 	for ; e.seen < len(exits); e.seen++ {
 		exited := exits[e.seen]
 		if exited.orderly && e.isWorkload(exited.machine) {
 			continue
+		}
+		if e.run.HasApplication(exited.machine) {
+			return e.applicationExit(exited)
 		}
 		return exitError{exited}
 	}
@@ -266,7 +283,7 @@ func (e *Execution) inject(ctx context.Context, number int, fault Fault) error {
 	default:
 		e.gather(injection.Undone, true)
 		began := record.At
-		record.At, err = e.stage.Strike(ctx, injection)
+		record.At, err = e.strike(ctx, injection)
 		if e.stage.Name() != StageSimulated || record.At > began && len(record.Machines) > 1 {
 			record.Began = began
 		}

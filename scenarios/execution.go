@@ -37,6 +37,8 @@ type Execution struct {
 	seen int
 	// flapping holds the intermittent cuts in force.
 	flapping []flapping
+	// progress is used only in a run with applications.
+	progress progress
 	// began is the wall time of the start.
 	began time.Time
 	// interruption is the error that ended the run early.
@@ -93,14 +95,14 @@ func (e *Execution) Next() (time.Duration, bool) {
 	if done >= len(e.scenario.Plan) {
 		return 0, false
 	}
-	return e.draw(done+1, e.scenario.Plan[done]), true
+	return e.draw(done+1, e.scenario.Plan[done]) + e.startDelay(), true
 }
 
 // To advances the run to until, injecting the faults due strictly before it. It returns the error that interrupted the
 // run, now or earlier.
 func (e *Execution) To(ctx context.Context, until time.Duration) error {
 	if e.interruption == nil {
-		e.interruption = e.runUntil(ctx, min(until, e.scenario.Lasts))
+		e.interruption = e.runUntil(ctx, min(until, e.longest()))
 	}
 	return e.interruption
 }
@@ -111,12 +113,12 @@ func (e *Execution) End(ctx context.Context) (run.Run, error) {
 	if stage, external := e.stage.(externalStage); external {
 		interruption = e.runUntilOver(ctx, stage)
 	} else {
-		interruption = e.To(ctx, e.scenario.Lasts)
+		interruption = e.To(ctx, e.longest())
 	}
-	if stage, may := e.stage.(Delayer); may && interruption == nil {
+	if stage, may := e.stage.(Delayer); may && interruption == nil && !e.hasApplications() {
 		interruption = e.advance(ctx, e.scenario.Lasts+stage.Delay())
 	}
-	if overrun := e.restartOverrun(); overrun > 0 && interruption == nil {
+	if overrun := e.restartOverrun(); overrun > 0 && interruption == nil && !e.hasApplications() {
 		interruption = e.advance(ctx, e.scenario.Lasts+overrun)
 	}
 	if interruption == nil {
@@ -190,7 +192,8 @@ func (e *Execution) fork(scenario Scenario, seed uint64, folder run.Folder) (*Ex
 		return nil, err
 	}
 	f.run.Machines, f.seen, f.flapping = slices.Clone(e.run.Machines), e.seen, slices.Clone(e.flapping)
-	f.plan.Strikes = slices.Clone(e.plan.Strikes)
+	f.plan.Strikes, f.progress = slices.Clone(e.plan.Strikes), e.progress
+	f.run.ApplicationBlockage = e.run.ApplicationBlockage
 	for i := range f.plan.Strikes {
 		f.plan.Strikes[i].Machines = slices.Clone(f.plan.Strikes[i].Machines)
 		for _, option := range []string{faultOption(i + 1), faultTimeOption(i + 1)} {
@@ -232,7 +235,8 @@ func FirstInjection(scenario Scenario, seed uint64) time.Duration {
 // SameBeginning reports whether two scenarios, run with one seed, are identical until the first fault.
 func SameBeginning(one, other Scenario) bool {
 	return one.Profiles[0] == other.Profiles[0] && slices.Equal(one.Plan.needs(), other.Plan.needs()) &&
-		reflect.DeepEqual(one.Cluster, other.Cluster) && reflect.DeepEqual(one.Load, other.Load)
+		reflect.DeepEqual(one.Cluster, other.Cluster) && reflect.DeepEqual(one.Load, other.Load) &&
+		one.Applications == other.Applications
 }
 
 // samePlan reports whether the first steps of two plans are equal.
@@ -261,6 +265,9 @@ type checkpoint struct {
 	Repaired map[string]time.Duration `json:"repaired,omitempty"`
 	// LeaderAt is roster.leaderAt.
 	LeaderAt map[int]string `json:"leader_at,omitempty"`
+	// Progress and Watch are set in a run with applications.
+	Progress progress         `json:"progress,omitzero"`
+	Watch    applicationWatch `json:"watch,omitzero"`
 	checker.DataLoss
 }
 
@@ -278,7 +285,7 @@ func (e *Execution) Keep(w io.Writer) error {
 	}
 	state := checkpoint{
 		Machines: e.run.Machines, Strikes: e.plan.Strikes, Options: e.run.Options,
-		Flapping: e.flapping, Fork: e.run.Fork,
+		Flapping: e.flapping, Fork: e.run.Fork, Progress: e.progress,
 	}
 	e.recorder.keep(&state)
 	if err := json.NewEncoder(w).Encode(state); err != nil {
@@ -316,6 +323,7 @@ func Restore(
 	}
 	e.run.Machines, e.run.Fork, e.plan.Strikes, e.flapping = state.Machines, state.Fork, state.Strikes, state.Flapping
 	maps.Copy(e.run.Options, state.Options)
+	e.progress = state.Progress
 	deployment := e.deployment()
 	deployment.Past = past
 	err = e.recorder.restore(state, past)

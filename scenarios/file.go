@@ -3,6 +3,7 @@ package scenarios
 import (
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -97,7 +98,7 @@ func decodeDocument(path string, d *document.Document) (found []Scenario, err er
 			s.writtenBounds = slices.DeleteFunc(facts.BoundNames(), func(name string) bool {
 				return !given("bounds." + name)
 			})
-			if !slices.ContainsFunc([]string{"plan", "draw", "load"}, given) {
+			if !slices.ContainsFunc([]string{"plan", "draw", "load", "applications"}, given) {
 				d.Errorf(strings.TrimSuffix(within, "."), "the scenario has no plan, draw or load; %s", planHint)
 				errs++
 				continue
@@ -111,6 +112,7 @@ func decodeDocument(path string, d *document.Document) (found []Scenario, err er
 				s.fillDefaults(given)
 			}
 		}
+		s.locateApplications(path)
 		wrong := s.problems()
 		if len(wrong) == 0 {
 			wrong = s.sizeProblems()
@@ -145,4 +147,17 @@ func decodeDocument(path string, d *document.Document) (found []Scenario, err er
 		return nil, errors.Join(d.Err(), errors.New("and more errors"))
 	}
 	return found, d.Err()
+}
+
+// locateApplications makes the relative paths in the applications' commands begin at the file at path, if there is one.
+func (s *Scenario) locateApplications(path string) {
+	a := &s.Applications
+	s.open.applications = a.Any() && path != ""
+	if path == "" || a.Provider+a.Consumer == "" || filepath.IsAbs(a.Folder) {
+		return
+	}
+	a.Folder = filepath.Join(filepath.Dir(path), a.Folder)
+	if absolute, err := filepath.Abs(a.Folder); err == nil {
+		a.Folder = absolute
+	}
 }

@@ -48,6 +48,8 @@ var limits = map[string]Limit{
 	"cluster.zones.nodes":          {Most: MaxNodes},
 	"cluster.zone_delay":           zoneDelay,
 	"cluster.zone_links.delay":     zoneDelay,
+	"applications.providers":       {Most: 20},
+	"applications.consumers":       {Most: 20},
 	"load.ephemeral_clients":       {Most: model.MaxClients},
 	"load.ephemeral_services":      {Most: model.MaxClients},
 	"load.instances_per_client":    {Most: model.MaxInstancesPerClient},

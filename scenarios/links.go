@@ -74,7 +74,7 @@ func (c *roster) resolveLinksBetween(injection *Injection) error {
 		return nil // it targets machines, or is a heal
 	case len(injection.Sides) == 0:
 		injection.Everywhere = true
-		injection.Machines = slices.Concat(c.members(), c.workloads)
+		injection.Machines = slices.Concat(c.members(), c.clients())
 		for _, machine := range injection.Machines {
 			injection.Sides = append(injection.Sides, []string{machine})
 		}

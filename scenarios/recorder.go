@@ -21,6 +21,7 @@ type Recorder struct {
 	// clients holds the sorted names of the clients seen so far, by workload machine.
 	clients map[string][]string
 	roster  *roster
+	watched applicationWatch
 	parser  records.Parser
 	output  output
 	exits   []exit
@@ -82,6 +83,7 @@ func (r *Recorder) fork(folder run.Folder, header model.Header) (*Recorder, erro
 	f := &Recorder{
 		workloads: maps.Clone(r.workloads), clients: map[string][]string{}, output: copied, recorded: r.recorded,
 		roster: r.roster.clone(seeding{header.Seed, header.Scenario}), exits: slices.Clone(r.exits),
+		watched: r.watched.clone(),
 	}
 	for machine, names := range r.clients {
 		f.clients[machine] = slices.Clone(names)
@@ -95,7 +97,7 @@ func (r *Recorder) keep(state *checkpoint) {
 	defer r.mutex.Unlock()
 	state.Names, state.Serving, state.Removals = r.roster.names, r.roster.serving, r.roster.removals
 	state.Leader, state.Term, state.Suffering = r.roster.leader, r.roster.term, r.roster.inForce
-	state.LeaderAt = r.roster.leaderAt
+	state.LeaderAt, state.Watch = r.roster.leaderAt, r.watched
 	state.Taken = r.output.(*fileOutput).lineCounts()
 	state.Clients, state.DataLoss, state.Repaired = r.clients, r.roster.tolerable, r.roster.repaired
 }
@@ -112,34 +114,78 @@ func (r *Recorder) restore(state checkpoint, past run.Folder) error {
 	r.roster.leader, r.roster.term, r.roster.inForce = state.Leader, state.Term, state.Suffering
 	maps.Copy(r.roster.leaderAt, state.LeaderAt)
 	maps.Copy(r.roster.repaired, state.Repaired)
-	r.roster.tolerable, r.roster.removals = state.DataLoss, state.Removals
+	r.roster.tolerable, r.roster.removals, r.watched = state.DataLoss, state.Removals, state.Watch
 	r.recorded = state.Taken.History - 1 // the header
 	return r.output.(*fileOutput).resume(state.Taken, past)
 }
 
 // Printed records a line of a program's output. History records on a workload's standard output go into the history,
-// with the line's time. Everything else goes into the machine's log.
+// with the line's time. Everything else goes into the machine's log. A consumer's list goes into both.
 func (r *Recorder) Printed(machine string, line run.LogLine) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	if r.workloads[machine] && line.Stream == 1 {
 		if record, ok := r.parseRecord(line.Text); ok {
 			record.T = line.T
-			r.recorded++
 			r.roster.recorded(record)
 			if at, known := slices.BinarySearch(r.clients[machine], record.Client); !known {
 				r.clients[machine] = slices.Insert(r.clients[machine], at, record.Client)
 			}
-			r.note(r.output.record(record))
+			if record, belongs := r.watched.observed(record, r.roster.serves); belongs {
+				r.record(record)
+			}
 			return
+		}
+	}
+	if r.watched.roleOf(machine) != "" {
+		if record, found := r.watched.printed(machine, line); found {
+			r.record(record)
 		}
 	}
 	var logged *run.NodeEvent
 	if event, ok := run.ParseNodeEvent(machine, line); ok {
 		r.roster.logged(event)
+		r.watched.logged(event)
 		logged = &event
 	}
 	r.note(r.output.log(machine, line, logged))
+}
+
+// record appends a record to the history. The caller holds the mutex.
+func (r *Recorder) record(record model.Record) {
+	r.recorded++
+	if len(r.watched.Machines) > 0 {
+		r.watched.State.Apply(record)
+	}
+	r.note(r.output.record(record))
+}
+
+// watch makes the recorder follow the applications on some machines, if there are any.
+func (r *Recorder) watch(a model.Applications, machines []run.Machine) {
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	if len(machines) > 0 {
+		r.watched = applicationWatch{
+			Applications: a.WithDefaults(), Machines: machines,
+			Output: map[string][]string{}, ListErrors: map[string]string{},
+		}
+	}
+}
+
+// applications returns a copy of what is known of the applications.
+func (r *Recorder) applications() applicationWatch {
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	return r.watched.clone()
+}
+
+// affected records that a step starts, stops, pauses or resumes applications, if it does.
+func (r *Recorder) affected(injection Injection, at time.Duration) {
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	for _, event := range r.watched.eventsOf(injection, at) {
+		r.record(event)
+	}
 }
 
 // Delayed records that a fault delayed a goroutine.

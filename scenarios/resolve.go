@@ -192,6 +192,9 @@ func (r *resolution) find(role Role) ([]string, error) {
 	if nodes, known := c.zones[role]; known {
 		return r.inZone(role, nodes)
 	}
+	if role.isApplication() {
+		return r.applications(role)
+	}
 	switch role {
 	case Leader:
 		if c.leader == "" || c.down(c.leader) {
@@ -243,6 +246,29 @@ func (r *resolution) find(role Role) ([]string, error) {
 	return nil, fmt.Errorf("unknown role %q", role)
 }
 
+// applications returns the providers or the consumers that a role names, and to which the fault can apply.
+func (r *resolution) applications(role Role) ([]string, error) {
+	machineRole, number := role.application()
+	machines := slices.Clone(r.roster.applications[machineRole])
+	if machineRole == run.RoleProvider && len(machines) > 0 {
+		machines = machines[:len(machines)-1] // it starts after the plan
+	}
+	switch {
+	case number > 0 && number <= len(machines):
+		return machines[number-1 : number], nil
+	case number != 0:
+		machines = nil
+	case len(r.kind.Undoes()) > 0:
+		machines = without(machines, without(machines, r.victims()))
+	case r.kind.Fault().Stops:
+		machines = slices.DeleteFunc(machines, r.off)
+	}
+	if len(machines) == 0 {
+		return nil, fmt.Errorf("%s applies to no machine with the role %s", r.kind, role)
+	}
+	return machines, nil
+}
+
 // inZone returns the nodes of a zone to which the fault can apply. As with All, a step that undoes faults affects only
 // those that have one, and a step that stops nodes only those that run.
 func (r *resolution) inZone(role Role, nodes []string) ([]string, error) {
@@ -282,7 +308,7 @@ func (r *resolution) formerHolders(role Role) (nodes []string) {
 		if !slices.Contains(r.kind.Undoes(), injection.Kind) {
 			continue
 		}
-		for _, node := range without(injection.Machines, slices.Concat(r.taken, r.roster.workloads)) {
+		for _, node := range without(injection.Machines, slices.Concat(r.taken, r.roster.clients())) {
 			leader := r.roster.leaderAt[injection.Number]
 			held := map[Role]bool{Any: true, Leader: node == leader, Follower: leader != "" && node != leader}
 			if held[role] {

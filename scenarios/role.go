@@ -63,8 +63,8 @@ func (r Role) validate(nodes int) error {
 	case Leader, Follower, Any, All, Others, Victims, Clients:
 		return nil
 	}
-	if r.isZone() {
-		return nil // see Scenario.zoneProblems
+	if r.isZone() || r.isApplication() {
+		return nil // see Scenario.zoneProblems and Scenario.applicationProblems
 	}
 	if text, ok := strings.CutPrefix(string(r), nodePrefix); ok {
 		number, err := strconv.Atoi(text)
@@ -89,6 +89,7 @@ func (r Role) validate(nodes int) error {
 	}
 	words := []Role{
 		Leader, Follower, Any, All, Others, Victims, Clients, Node(1), ResponsibleFor("10.1.0.1:8080"), NodeOf("e3"),
+		Providers, Consumers, Provider(1), Consumer(1),
 	}
 	return fmt.Errorf("role %q: %s", r, spelling.Hint(r, words))
 }

@@ -22,6 +22,8 @@ type roster struct {
 	seeding   seeding
 	nodes     []string
 	workloads []string
+	// applications holds the providers and the consumers by run.Machine.Role. Clones share it.
+	applications map[string][]string
 	// named holds the machines whose names are roles, for an Injector.
 	named []string
 	// beside maps each workload machine to the node in its zone, if there are zones.
@@ -67,7 +69,7 @@ func (c *roster) clone(seeding seeding) *roster {
 
 // machines records the machines of the run.
 func (c *roster) machines(machines []run.Machine) {
-	c.zones = map[Role][]string{}
+	c.zones, c.applications = map[Role][]string{}, map[string][]string{}
 	for _, machine := range machines {
 		switch machine.Role {
 		case roleNode:
@@ -75,6 +77,8 @@ func (c *roster) machines(machines []run.Machine) {
 			if zone := InZone(machine.Zone); machine.Zone != "" {
 				c.zones[zone] = append(c.zones[zone], machine.Name)
 			}
+		case run.RoleProvider, run.RoleConsumer:
+			c.applications[machine.Role] = append(c.applications[machine.Role], machine.Name)
 		case roleWorkload:
 			c.workloads = append(c.workloads, machine.Name)
 			if machine.Beside != "" {
@@ -158,6 +162,14 @@ func (c *roster) down(node string) bool {
 	})
 }
 
+// serves reports whether a node is a member that no fault has stopped.
+func (c *roster) serves(node string) bool { return slices.Contains(c.members(), node) && !c.down(node) }
+
+// clients returns the machines of the workload and of the applications.
+func (c *roster) clients() []string {
+	return slices.Concat(c.workloads, c.applications[run.RoleProvider], c.applications[run.RoleConsumer])
+}
+
 // excuseExit reports whether a disk fault explains a node's exit: nodes stop rather than use a disk that loses or
 // corrupts data. If so, it records the node as killed, so that a later restart starts it.
 func (c *roster) excuseExit(node string, at time.Duration, reason string) bool {
@@ -224,12 +236,12 @@ func (c *roster) exited(node string) bool {
 	return slices.ContainsFunc(c.exits(), func(e run.Exit) bool { return e.Machine == node })
 }
 
-// mayEnd reports whether a node was terminated or removed from the cluster.
+// mayEnd reports whether a machine's program was terminated, or its node removed from the cluster.
 func (c *roster) mayEnd(node string) bool {
-	return !slices.Contains(c.workloads, node) && !slices.Contains(c.members(), node) && !c.unlisted(node) ||
-		slices.ContainsFunc(c.inForce, func(s Injection) bool {
-			return s.Kind == run.KindTerminate && slices.Contains(s.Machines, node)
-		})
+	wasRemoved := !slices.Contains(c.clients(), node) && !slices.Contains(c.members(), node) && !c.unlisted(node)
+	return wasRemoved || slices.ContainsFunc(c.inForce, func(s Injection) bool {
+		return s.Kind == run.KindTerminate && slices.Contains(s.Machines, node)
+	})
 }
 
 // injected records a fault that was injected.

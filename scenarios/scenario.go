@@ -39,6 +39,9 @@ type Scenario struct {
 	Cluster Cluster `json:"cluster"`
 	// Load is what the clients do.
 	Load model.Load `json:"load"`
+	// Applications, if there are any, are what the run judges. Load then only shows whether the registry works. The plan
+	// waits until they have started, and the run continues after Lasts until their lists have followed a last change.
+	Applications model.Applications `json:"applications,omitzero"`
 	// Plan lists the faults in chronological order.
 	Plan Plan `json:"plan,omitempty"`
 	// Draw generates the plan from the run's seed instead.
@@ -337,7 +340,8 @@ func (s Scenario) problems() []problem {
 		complain("load.variety.quiet_from", "load: the quiet phase starts at %v, but the run lasts only %v",
 			from, s.Lasts)
 	}
-	wrong = slices.Concat(wrong, s.Cluster.settingProblems(), s.zoneProblems(), s.planProblems())
+	wrong = slices.Concat(wrong, s.Cluster.settingProblems(), s.zoneProblems(), s.planProblems(),
+		s.applicationProblems())
 	if s.Draw != nil {
 		if len(s.Plan) > 0 {
 			complain("draw", "plan and draw cannot both be set")

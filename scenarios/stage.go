@@ -93,6 +93,8 @@ type Deployment struct {
 	Seed     uint64
 	Cluster  Cluster
 	Load     model.Load
+	// Applications run besides the workload; see ApplicationMachines.
+	Applications model.Applications
 	// Faults are the kinds that the stage must prepare for.
 	Faults []run.Kind
 	// Lasts is the planned length of the run.

@@ -21,6 +21,8 @@ type history struct {
 	failed func(error)
 	// redact, if not nil, removes secrets from errors. A server may repeat a request in its answer.
 	redact func(string) string
+	// observe, if not nil, is called with each record.
+	observe func(model.Record)
 }
 
 func newHistory(output io.Writer, failed func(error)) *history {
@@ -35,6 +37,9 @@ func (h *history) print(record model.Record) {
 	}
 	if h.redact != nil && record.Error != "" {
 		record.Error = h.redact(record.Error)
+	}
+	if h.observe != nil {
+		h.observe(record)
 	}
 	var err error
 	if h.line, err = record.AppendJSON(h.line[:0]); err == nil {

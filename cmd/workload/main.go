@@ -50,6 +50,7 @@ func command(ctx context.Context, arguments []string, stdout, stderr io.Writer) 
 		defer cancel()
 	}
 	p := given.process
+	p.log = log
 	if given.clean != "" || given.check != "" {
 		if given.check != "" {
 			err = p.check(ctx, given.check, given.persistent, stdout, log)
@@ -124,6 +125,9 @@ func parse(arguments []string, usage io.Writer) (options, error) {
 	persistent := flags.Bool("persistent", false, "with --check and --registry, try a persistent instance")
 	withdraws := flags.Bool("withdraw", false, "with --registry, deregister all ephemeral instances before exiting")
 	patience := flags.Duration("trial", 0, "make each call once, wait this long for its effect, and exit")
+	applications := flags.String("applications", "", "also observe these providers: `JSON` of model.Applications")
+	consumers := flags.String("consumers", "", "with --applications, poll the lists at these addresses: `NAME=URL,…`")
+	standIn := flags.String("stand-in", "", "with --applications, only be a provider at this `IP`, or a consumer")
 	if err := flags.Parse(arguments); err != nil {
 		return options{}, err
 	}
@@ -135,7 +139,7 @@ func parse(arguments []string, usage io.Writer) (options, error) {
 	}
 	p := process{
 		seed: *seed, beside: *beside, balanced: *balanced, pushes: new(pushPorts).open, listen: listenFor,
-		withdraws: *withdraws, patience: *patience, part: share,
+		withdraws: *withdraws, patience: *patience, part: share, standIn: *standIn,
 	}
 	var err error
 	if *driver != "" {
@@ -145,6 +149,9 @@ func parse(arguments []string, usage io.Writer) (options, error) {
 	}
 	if p.nodes, err = parseNodes(*nodes); err != nil {
 		return options{}, fmt.Errorf("--nodes: %w", err)
+	}
+	if err := p.parseApplications(*applications, *consumers); err != nil {
+		return options{}, err
 	}
 	if *unstarted < 0 || *unstarted >= len(p.nodes) {
 		return options{}, fmt.Errorf("--spares %d: must be 0 to %d, fewer than the nodes", *unstarted, len(p.nodes)-1)
@@ -180,6 +187,21 @@ func parse(arguments []string, usage io.Writer) (options, error) {
 		return options{}, fmt.Errorf("--load: %w", err)
 	}
 	return options{process: p, length: *length, clean: *cleaned}, nil
+}
+
+// parseApplications reads the values of --applications and --consumers, which may be empty.
+func (p *process) parseApplications(applications, consumers string) (err error) {
+	if applications != "" {
+		if err := json.Unmarshal([]byte(applications), &p.applications); err != nil {
+			return fmt.Errorf("--applications: %w", err)
+		}
+	}
+	if consumers != "" {
+		if p.consumers, err = parseNodes(consumers); err != nil {
+			return fmt.Errorf("--consumers: %w", err)
+		}
+	}
+	return nil
 }
 
 func parseNodes(text string) ([]node, error) {

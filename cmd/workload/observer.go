@@ -34,14 +34,8 @@ func (p process) withScripted(services []model.Service, ephemeral bool) []model.
 	return services
 }
 
-// work polls at a fixed interval. It skips the rounds that it misses because of a slow node.
 func (o *observer) work(ctx context.Context) {
-	for round := o.first; o.until(ctx, round); {
-		o.observe(ctx)
-		for now := time.Now(); !round.After(now); {
-			round = round.Add(o.interval)
-		}
-	}
+	periodic{o.worker, o.first.Sub(o.began), o.interval, o.observe}.work(ctx)
 }
 
 // observe lists each service once. It ends the round early if the node does not answer.
@@ -57,6 +51,23 @@ func (o *observer) observe(ctx context.Context) {
 			if ctx.Err() != nil || answer.Outcome != model.OK && answer.Status == 0 {
 				return
 			}
+		}
+	}
+}
+
+// periodic is a client that does one thing at an interval, from a time after the start on. It skips the rounds that
+// it misses because of a slow node.
+type periodic struct {
+	*worker
+	from, interval time.Duration
+	do             func(context.Context)
+}
+
+func (c periodic) work(ctx context.Context) {
+	for round := c.at(c.from); c.until(ctx, round); {
+		c.do(ctx)
+		for now := time.Now(); !round.After(now); {
+			round = round.Add(c.interval)
 		}
 	}
 }

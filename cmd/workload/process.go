@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"hash/fnv"
 	"io"
+	"log/slog"
 	"math/rand/v2"
 	"net"
 	"net/url"
@@ -59,6 +60,12 @@ type process struct {
 	written []model.Record
 	// alsoIn, if not empty, is a second namespace in which the clean-up may revert writes.
 	alsoIn string
+	// applications are observed besides the load. consumers holds the URLs at which they serve their lists, if they do.
+	applications model.Applications
+	consumers    []node
+	// standIn, if not empty, makes the process one of the applications instead; see standInConsumer.
+	standIn string
+	log     *slog.Logger
 }
 
 // actor is a client. Its work returns when it has nothing left to do or ctx ends.
@@ -143,6 +150,10 @@ func (p process) newActors(printer *history) (actors []actor, err error) {
 		}
 		actors = append(actors, a)
 	}
+	if p.standIn != "" {
+		p.joinStandIn(join, printer)
+		return actors, err
+	}
 	ephemeral := p.services("ephemeral", p.load.EphemeralServices)
 	persistent := p.services("persistent", p.load.PersistentServices)
 	for i := range p.load.EphemeralClients {
@@ -220,6 +231,7 @@ func (p process) newActors(printer *history) (actors []actor, err error) {
 			return newObserver(w, p.load, ephemeral, persistent), nil
 		})
 	}
+	p.joinApplicationObservers(join)
 	return actors, err
 }
 

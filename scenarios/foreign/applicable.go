@@ -24,7 +24,7 @@ func Inapplicable(scenario scenarios.Scenario, registry registries.Registry) str
 		}
 	}
 	for property := range scenario.Expect {
-		if property != checker.Exercised && Promises(registry, property) {
+		if promised := property != checker.Exercised && Promises(registry, property); promised || property == checker.Listed {
 			return ""
 		}
 	}

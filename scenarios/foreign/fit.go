@@ -90,7 +90,8 @@ func judges(registry registries.Registry, scenario *scenarios.Scenario, property
 	// Without faults, every registry lists live instances, and drops dead ones unless it preserves them.
 	obvious := property == checker.NoLoss ||
 		property == checker.NoGhost && (len(scenario.Load.Silences) == 0 || !facts.Promises.Preserves)
-	return Promises(registry, property) ||
+	ofApplications := scenario.Applications.Any() && (property == checker.Listed || property == checker.Pushed)
+	return Promises(registry, property) || ofApplications ||
 		obvious && isCalm(scenario) && !slices.Contains(facts.Unpromised, string(property))
 }
 
@@ -107,10 +108,11 @@ func fitExpectations(scenario *scenarios.Scenario, registry registries.Registry)
 	}
 	// The catalog's scenarios do not name this property, since muster's node does not promise it.
 	_, named := expect[checker.MonotonicReads]
-	if Promises(registry, checker.MonotonicReads) && !named && load.OperationsPerSecond > 0 {
+	operates := load.OperationsPerSecond > 0 && !scenario.Applications.Any()
+	if Promises(registry, checker.MonotonicReads) && !named && operates {
 		expect[checker.MonotonicReads] = checker.Holds
 	}
-	if !fromFile && load.Subscribers > 0 && Promises(registry, checker.Pushed) {
+	if !fromFile && load.Subscribers > 0 && !scenario.Applications.Any() && Promises(registry, checker.Pushed) {
 		expect[checker.Pushed] = checker.Holds
 	}
 	if !fromFile && expect[checker.Converged] == checker.Holds && Promises(registry, checker.OneLeader) &&

@@ -110,6 +110,8 @@ func probing(reason string) error {
 type loopback struct {
 	host      string
 	addresses map[string]string
+	// applications is the subnet of the providers and consumers.
+	applications string
 	// reason is why namespaces are not used.
 	reason string
 }
@@ -119,7 +121,7 @@ var portOffsets = []int{0, 1000, 1001, -1000}
 
 // newLoopback finds free ports for the nodes.
 func newLoopback(nodes []string, reason string) (*loopback, error) {
-	l := &loopback{host: ownLoopback(), addresses: map[string]string{}, reason: reason}
+	l := &loopback{host: ownLoopback(), addresses: map[string]string{}, applications: ownNetwork(), reason: reason}
 	port := 18848
 	for _, name := range nodes {
 		for ; !l.portsFree(port); port += 10 {
@@ -156,7 +158,7 @@ func newLoopbackPlaces(nodes []string, facts registries.Facts, reason string) (*
 	if err != nil {
 		return nil, err
 	}
-	l := &loopback{host: "127.0.0.1", addresses: map[string]string{}, reason: reason}
+	l := &loopback{host: "127.0.0.1", addresses: map[string]string{}, applications: ownNetwork(), reason: reason}
 	for i, name := range nodes {
 		l.addresses[name] = places[i].Address(0)
 	}
@@ -180,6 +182,12 @@ func (l *loopback) address(machine string) string {
 		return address
 	}
 	return l.host
+}
+
+// another returns an IP address of the loopback interface for the application with an index. A provider is known by
+// its address, so each needs its own.
+func (l *loopback) another(index int) string {
+	return fmt.Sprintf("%s.%d", l.applications, index+1)
 }
 
 func (l *loopback) dial(string) registries.Dial { return new(net.Dialer).DialContext }

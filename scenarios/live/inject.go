@@ -247,7 +247,7 @@ func (s *Stage) Strike(ctx context.Context, injection scenarios.Injection) (time
 func (s *Stage) recover(ctx context.Context) error {
 	began := s.Now()
 	for _, name := range sortedNames(s.processes) {
-		if p := s.processes[name]; !slices.Contains(s.workloads, name) && p.running() {
+		if p := s.processes[name]; s.isNode(name) && p.running() {
 			if err := p.awaitReady(ctx); err != nil && ctx.Err() != nil {
 				return err
 			}
@@ -428,7 +428,7 @@ func (s *Stage) list(members []string) error {
 	changed := !slices.Equal(members, s.members)
 	s.members = members
 	for _, name := range sortedNames(s.processes) {
-		if slices.Contains(s.workloads, name) {
+		if !s.isNode(name) {
 			continue
 		}
 		if err := s.writeMembers(name); err != nil {

@@ -51,12 +51,16 @@ type process struct {
 	starts  time.Duration
 	printed func(run.LogLine)
 	exited  func(t time.Duration, reason string, orderly bool)
+	// guarded is set if the program and its children must end with muster, even if that is killed.
+	guarded bool
 	// untilAccepts, if not nil, waits until the program accepts connections. It is then ready, whatever it logs.
 	untilAccepts func(context.Context) error
 
 	mutex   sync.Mutex
 	boot    int
 	command *exec.Cmd
+	// streams are its standard output and standard error.
+	streams []io.Closer
 	// done is closed when the program has exited and all its output is recorded.
 	done chan struct{}
 	// spoke is closed at the first line on standard error, and ready at run.EventNodeReady. See also untilAccepts.
@@ -101,17 +105,26 @@ func (p *process) start() error {
 	if err := command.Start(); err != nil {
 		return fmt.Errorf("start %s: %w", p.name, err)
 	}
-	p.boot++
+	release := func() {}
+	if p.guarded {
+		if release, err = guard(command.Process.Pid); err != nil {
+			return errors.Join(fmt.Errorf("start %s: %w", p.name, err), command.Process.Kill(), command.Wait())
+		}
+	}
+	p.boot, p.streams = p.boot+1, []io.Closer{stdout, stderr}
 	p.command, p.done, p.expected, p.output = command, make(chan struct{}), false, output{}
 	p.spoke, p.spokeOnce = make(chan struct{}), new(sync.Once)
 	p.ready, p.readyOnce = make(chan struct{}), new(sync.Once)
-	go p.supervise(command, p.boot, stdout, stderr, p.done)
+	go func(boot int, done chan struct{}) {
+		defer close(done)
+		defer release()
+		p.supervise(command, boot, stdout, stderr)
+	}(p.boot, p.done)
 	return nil
 }
 
 // supervise records the output and the exit of one boot of the program.
-func (p *process) supervise(command *exec.Cmd, boot int, stdout, stderr io.Reader, done chan struct{}) {
-	defer close(done)
+func (p *process) supervise(command *exec.Cmd, boot int, stdout, stderr io.Reader) {
 	ctx, gone := context.WithCancel(context.Background())
 	var pumps, probe sync.WaitGroup
 	if p.untilAccepts != nil {
@@ -255,7 +268,7 @@ func (p *process) firstLines() []string {
 
 // restart stops the program, which may still be shutting down, and starts it again.
 func (p *process) restart() error {
-	if err := p.end(orderlyEnd); err != nil {
+	if err := p.end(orderlyEnd); err != nil && (!p.guarded || p.running()) { // an application may ignore SIGTERM
 		return err
 	}
 	return p.start()
@@ -289,13 +302,20 @@ func (p *process) kill() error {
 		return nil
 	}
 	p.expected = true
-	done := p.done
+	done, streams := p.done, p.streams
 	err := p.send(syscall.SIGKILL)
 	p.mutex.Unlock()
 	if err != nil && !errors.Is(err, os.ErrProcessDone) {
 		return err
 	}
-	<-done
+	select {
+	case <-done:
+	case <-time.After(orderlyEnd): // a child in a session of its own keeps the output open; the run's mark finds it
+		for _, stream := range streams {
+			stream.Close()
+		}
+		<-done
+	}
 	return nil
 }
 

@@ -38,6 +38,8 @@ type Options struct {
 	Node, Next string
 	// Tags are their comma-separated build tags, which are recorded too.
 	Tags string
+	// Applications holds the executable of each provider or consumer that is a Go package, by that package.
+	Applications map[string]string
 	// Loopback keeps all processes on the loopback interface even where network namespaces could be made.
 	Loopback bool
 }
@@ -51,8 +53,8 @@ type Stage struct {
 	recorder *scenarios.Recorder
 	stopwatch
 	processes map[string]*process
-	// workloads are the machines that the clients run on.
-	workloads []string
+	// workloads are the machines that muster's clients run on, and applications those of the providers and consumers.
+	workloads, applications []string
 	// news delays calls of the recorder until the driver knows all machines.
 	news news
 	// waited is the total time spent waiting for nodes to recover from faults.
@@ -107,7 +109,8 @@ func (s *Stage) Boot(
 	}
 	s.asNacos = deployment.Cluster.AsNacos
 	workloads := deployment.Workloads()
-	s.host, err = newHost(ctx, s.mark.Name, names, namesOf(workloads), s.options.Release, s.options.Loopback)
+	clients := namesOf(slices.Concat(workloads, deployment.ApplicationMachines()))
+	s.host, err = newHost(ctx, s.mark.Name, names, clients, s.options.Release, s.options.Loopback)
 	if err != nil {
 		return nil, fmt.Errorf("live stage: %w", err)
 	}
@@ -153,8 +156,13 @@ func (s *Stage) Boot(
 		}
 		s.began = time.Now() // some registries take longer to start than a scenario lasts
 	}
+	applications, err := s.prepareApplications(deployment, machines[:deployment.Cluster.Nodes], urls)
+	if err != nil {
+		return nil, err
+	}
+	machines = append(machines, applications...)
 	for _, clients := range workloads {
-		if err := s.startWorkload(deployment, clients, urls); err != nil {
+		if err := s.startWorkload(deployment, clients, urls, applications); err != nil {
 			return nil, err
 		}
 		clients.Address = s.host.address(clients.Name)
@@ -216,23 +224,31 @@ func (s *Stage) startNodes(ctx context.Context, deployment scenarios.Deployment,
 }
 
 // startWorkload starts the clients of one machine. urls lists the nodes as NAME=URL.
-func (s *Stage) startWorkload(deployment scenarios.Deployment, clients run.Machine, urls []string) error {
+func (s *Stage) startWorkload(
+	deployment scenarios.Deployment, clients run.Machine, urls []string, applications []run.Machine,
+) error {
 	arguments, err := deployment.WorkloadArguments(clients, urls)
 	if err != nil {
 		return fmt.Errorf("live stage: %w", err)
 	}
+	p := s.newWorkload(deployment, clients.Name, append(arguments, deployment.ObserverArguments(applications)...))
+	s.processes[clients.Name] = p
+	s.workloads = append(s.workloads, clients.Name)
+	return p.start()
+}
+
+// newWorkload returns a process of muster's clients, not yet started.
+func (s *Stage) newWorkload(deployment scenarios.Deployment, machine string, arguments []string) *process {
 	if s.options.Release.needsDriver() {
 		arguments = append(arguments, "--registry", s.options.Release.Facts().Name)
 	}
 	if s.api != "" {
 		arguments = append(arguments, "--api", string(s.api))
 	}
-	p := s.newProcess(clients.Name, append([]string{s.options.Programs.Workload}, arguments...))
+	p := s.newProcess(machine, append([]string{s.options.Programs.Workload}, arguments...))
 	p.environment = slices.Concat(environment(deployment.Cluster.Login()),
 		deployment.Cluster.FailpointEnvironment(), []string{s.mark.Environment()})
-	s.processes[clients.Name] = p
-	s.workloads = append(s.workloads, clients.Name)
-	return p.start()
+	return p
 }
 
 func namesOf(machines []run.Machine) []string {
@@ -327,6 +343,9 @@ func (s *Stage) Finish(ctx context.Context) (scenarios.Ending, error) {
 		failed = append(failed, s.processes[name].end(orderlyEnd))
 	}
 	s.ended.Store(int64(s.Now()))
+	for _, name := range s.applications { // before the nodes, whose end would change their lists
+		failed = append(failed, s.processes[name].kill())
+	}
 	s.watches.end()
 	var ending sync.WaitGroup
 	errs := make([]error, len(s.processes))

@@ -141,7 +141,7 @@ func (s *Stage) Restore(r io.Reader, deployment scenarios.Deployment, recorder *
 		return fmt.Errorf("the checkpoint was written by build %.12s of this program, but this is build %.12s",
 			c.Build, build)
 	}
-	programs := []sim.Program{s.programs.registry, s.programs.workload}
+	programs := append([]sim.Program{s.programs.registry, s.programs.workload}, s.programs.Applications()...)
 	if slices.Contains(deployment.Faults, run.KindUpgrade) {
 		next, _, err := s.programs.next.get(context.Background())
 		if err != nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"slices"
 	"strings"
 	"sync"
 
@@ -18,7 +19,7 @@ import (
 func (p *Programs) Clone() *Programs {
 	return &Programs{
 		registry: p.registry, workload: p.workload, node: p.node, tags: p.tags, server: p.server,
-		clients: p.clients, guests: p.Guests(),
+		clients: p.clients, guests: slices.Clone(p.guests), applications: slices.Clone(p.applications),
 		next: nextBuild{name: p.next.name, server: p.next.server, build: p.next.build},
 	}
 }

@@ -25,6 +25,7 @@ type Programs struct {
 	server             *Server       // from ServerPrograms, or nil
 	clients            guest.Program // from ServerPrograms
 	guests             []run.Guest
+	applications       []application // from UseApplication
 	next               nextBuild
 	idle               sync.Map // the results of idleUsage
 }
@@ -86,8 +87,8 @@ func FindPrograms(ctx context.Context, root string, had []run.Guest) (*Programs,
 	return p, nil
 }
 
-// Guests returns the name, hash and size of the node and the workload.
-func (p *Programs) Guests() []run.Guest { return slices.Clone(p.guests) }
+// Guests returns the name, hash and size of the node, the workload and any applications.
+func (p *Programs) Guests() []run.Guest { return slices.Concat(p.guests, p.applicationGuests()) }
 
 // loader compiles a guest, like sim.Load.
 type loader func(context.Context, guest.Program) (sim.Program, error)

@@ -73,7 +73,7 @@ func (p *Programs) Build() (string, error) {
 	if _, err := self.BuildHash(); err != nil {
 		return "", fmt.Errorf("hashing this executable: %w", err)
 	}
-	parts := []any{versions(), p.guests}
+	parts := []any{versions(), p.Guests()}
 	if hash := p.systemHash(); hash != "" {
 		parts = append(parts, hash)
 	}

@@ -13,7 +13,11 @@ import (
 
 // Built returns the programs that the machines boot, without the upgrade target.
 func (p *Programs) Built() []guest.Program {
-	return []guest.Program{p.registry.Guest(), p.workload.Guest()}
+	built := []guest.Program{p.registry.Guest(), p.workload.Guest()}
+	for _, application := range p.Applications() {
+		built = append(built, application.Guest())
+	}
+	return built
 }
 
 // writeRerun adds the file with which the run can be repeated on an edited program, if the run has a folder.

@@ -157,3 +157,11 @@ func (p *Programs) scheme() string {
 	}
 	return "http"
 }
+
+// clientArguments returns the further arguments of muster's clients.
+func (p *Programs) clientArguments() []string {
+	if p.server != nil {
+		return p.server.clientArguments
+	}
+	return nil
+}

@@ -1,0 +1,124 @@
+package scenarios
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"muster/internal/base/applications"
+	"muster/internal/base/words"
+	"muster/model"
+	"muster/model/run"
+)
+
+// applicationWatch turns what applications and their observers print into records of the history. It is plain data,
+// and part of a Recorder.
+type applicationWatch struct {
+	// Applications have their defaults.
+	Applications model.Applications
+	Machines     []run.Machine
+	State        applications.State
+	// Entries are the service's entries in the last answer of a node. Others are the services or keys that a node had
+	// instead.
+	Entries, Others []string
+	// Output holds the last lines of each application, and ListErrors why the last poll of a consumer's URL failed.
+	Output     map[string][]string
+	ListErrors map[string]string
+}
+
+// keptLines is how many lines of an application's output an error quotes, and keptLength how much of each.
+const keptLines, keptLength = 3, 200
+
+func (w applicationWatch) clone() applicationWatch {
+	w.State, w.Output, w.ListErrors = w.State.Clone(), maps.Clone(w.Output), maps.Clone(w.ListErrors)
+	return w
+}
+
+// roleOf returns the run.Machine.Role of an application, or "" for any other machine.
+func (w *applicationWatch) roleOf(machine string) string {
+	if at := slices.IndexFunc(w.Machines, func(m run.Machine) bool { return m.Name == machine }); at >= 0 {
+		return w.Machines[at].Role
+	}
+	return ""
+}
+
+// event returns an event of an application or a node.
+func (w *applicationWatch) event(at time.Duration, machine string, call model.Call) model.Record {
+	return model.Record{T: at, Client: machine, Phase: model.Event, Call: call, Service: w.Applications.Scoped()}
+}
+
+// providersIn returns the providers that some texts mention.
+func (w *applicationWatch) providersIn(texts ...string) []string {
+	return applications.Named(strings.Join(texts, "\n"), w.Applications.Service, w.Machines)
+}
+
+// printed notes a line of an application. It returns a record if the line holds a consumer's list.
+func (w *applicationWatch) printed(machine string, line run.LogLine) (_ model.Record, found bool) {
+	if strings.TrimSpace(line.Text) != "" {
+		earlier := w.Output[machine]
+		w.Output[machine] = append(slices.Clone(earlier[max(0, len(earlier)-keptLines+1):]),
+			words.Elided(strings.ToValidUTF8(line.Text, "\uFFFD"), keptLength))
+	}
+	_, list, found := strings.Cut(line.Text, w.Applications.List)
+	record := w.event(line.T, machine, model.ConsumerListed)
+	record.Names = w.providersIn(list)
+	return record, found && w.roleOf(machine) == run.RoleConsumer && w.Applications.ListURL("") == ""
+}
+
+// observed rewrites a record of the workload for the history, and reports whether it belongs there. Observers print
+// texts in place of providers, and do not know which nodes run.
+func (w *applicationWatch) observed(r model.Record, runs func(node string) bool) (_ model.Record, belongs bool) {
+	switch r.Call {
+	case model.NodeListed:
+		if !runs(r.Node) {
+			_, polled := w.State.Nodes[r.Node]
+			return w.event(r.T, r.Node, model.ProgramStopped), polled
+		}
+		if r.Error == "" {
+			w.Entries = r.Names
+		}
+		r.Names = w.providersIn(r.Names...)
+	case model.ConsumerListed:
+		w.ListErrors[r.Client] = r.Error
+		r.Names = w.providersIn(r.Names...)
+		held, started := w.State.Consumers[r.Client]
+		isNew := !held.HasList || !slices.Equal(held.List, r.Names)
+		return r, r.Error == "" && started && !held.Stopped && isNew
+	}
+	return r, true
+}
+
+// logged notes what a workload has found in place of the service.
+func (w *applicationWatch) logged(event run.NodeEvent) {
+	if event.Name != run.EventOtherEntries {
+		return
+	}
+	names, _ := event.Attributes["names"].([]any)
+	w.Others = nil
+	for _, name := range names {
+		if text, isText := name.(string); isText {
+			w.Others = append(w.Others, text)
+		}
+	}
+}
+
+// eventsOf returns the events that a step causes at the applications among its targets.
+func (w *applicationWatch) eventsOf(injection Injection, at time.Duration) (events []model.Record) {
+	for _, machine := range injection.Machines {
+		switch role := w.roleOf(machine); {
+		case role == "":
+		case boots(injection.Kind) && role == run.RoleProvider:
+			events = append(events, w.event(at, machine, model.ProviderStarted))
+		case boots(injection.Kind):
+			events = append(events, w.event(at, machine, model.ConsumerStarted))
+		case injection.Kind == run.KindPause:
+			events = append(events, w.event(at, machine, model.ProgramPaused))
+		case injection.Kind == run.KindResume:
+			events = append(events, w.event(at, machine, model.ProgramResumed))
+		case injection.Kind.Fault().Stops:
+			events = append(events, w.event(at, machine, model.ProgramStopped))
+		}
+	}
+	return events
+}

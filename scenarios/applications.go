@@ -1,0 +1,266 @@
+package scenarios
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"muster/checker"
+	"muster/internal/base/applications"
+	"muster/model"
+	"muster/model/run"
+)
+
+// This file says what a team's own applications mean for a scenario. application_phases.go runs them.
+
+// The roles of applications; see also Provider and Consumer. As with All, a step that undoes faults affects only those
+// that have such a fault, and a step that stops programs only those that run.
+const (
+	// Providers are the providers that run from the start.
+	Providers Role = "providers"
+	// Consumers are all consumers.
+	Consumers Role = "consumers"
+)
+
+// Provider returns the role of one provider, counted from 1.
+func Provider(number int) Role { return Role(run.RoleProvider + ":" + strconv.Itoa(number)) }
+
+// Consumer returns the role of one consumer, counted from 1.
+func Consumer(number int) Role { return Role(run.RoleConsumer + ":" + strconv.Itoa(number)) }
+
+// application returns the run.Machine.Role of the applications that a role names, or "". number is 0 for all of them,
+// and negative if it is invalid.
+func (r Role) application() (machineRole string, number int) {
+	for _, machineRole := range []string{run.RoleProvider, run.RoleConsumer} {
+		if string(r) == machineRole+"s" {
+			return machineRole, 0
+		}
+		if strings.HasPrefix(string(r), machineRole+":") {
+			return machineRole, cmp.Or(r.number(machineRole+":"), -1)
+		}
+	}
+	return "", 0
+}
+
+func (r Role) isApplication() bool {
+	machineRole, _ := r.application()
+	return machineRole != ""
+}
+
+// isClient reports whether a role names no node, but muster's clients or applications.
+func (r Role) isClient() bool { return r == Clients || r.isApplication() }
+
+// NamesConsumers reports whether a fault is aimed at a consumer.
+func (p Plan) NamesConsumers() bool {
+	return p.names(func(r Role) bool {
+		machineRole, _ := r.application()
+		return machineRole == run.RoleConsumer
+	})
+}
+
+func (p Plan) names(matches func(Role) bool) bool {
+	return slices.ContainsFunc(p, func(s Step) bool { return slices.ContainsFunc(s.Fault.roles(), matches) })
+}
+
+// standInService is the service of muster's own clients when they take the place of applications.
+const standInService = "shop"
+
+// witnessLoad is the load beside applications. Its clients show whether the registry works, and cost little.
+func witnessLoad() model.Load {
+	return model.Load{
+		EphemeralClients: 2, EphemeralServices: 1, Subscribers: 1, OperationsPerSecond: 0.2,
+		Timeout: 3 * time.Second, BeatInterval: 5 * time.Second, ObserveInterval: time.Second, WarmUp: warmUp,
+	}
+}
+
+// WithApplications returns the scenario with other applications. Each field of theirs that is not zero replaces the
+// scenario's. Unless its file names clients, the load becomes a small one that shows whether the registry works.
+func (s Scenario) WithApplications(given model.Applications) Scenario {
+	if !given.Any() {
+		return s
+	}
+	hadAny, a := s.Applications.Any(), &s.Applications
+	s.open.applications = false
+	if given.Provider+given.Consumer != "" { // the commands share a folder, so they are replaced together
+		a.Provider, a.Consumer, a.Folder = given.Provider, given.Consumer, given.Folder
+	}
+	a.Service, a.List = cmp.Or(given.Service, a.Service), cmp.Or(given.List, a.List)
+	a.Providers, a.Consumers = cmp.Or(given.Providers, a.Providers), cmp.Or(given.Consumers, a.Consumers)
+	a.StartsWithin = cmp.Or(given.StartsWithin, a.StartsWithin)
+	if !hadAny && (s.File == "" || s.open.clients) {
+		load := witnessLoad()
+		load.Protocol, load.WarmUp, load.Timeout = s.Load.Protocol, s.Load.WarmUp, s.Load.Timeout
+		load.CompactInterval, load.Namespace, load.Prefix = s.Load.CompactInterval, s.Load.Namespace, s.Load.Prefix
+		s.Load, s.Sometimes, s.open.silences = load, nil, false
+	}
+	return s
+}
+
+// HeartbeatProperties are the properties whose checkers must see the heartbeats of the instances' clients.
+var HeartbeatProperties = []checker.Property{checker.NoLoss, checker.Kept, checker.NoGhost, checker.Expiry}
+
+// JudgingApplications returns a scenario that has applications with the expectations and the length that suit them.
+// What its file expects of muster's own clients stays, except for HeartbeatProperties.
+func (s Scenario) JudgingApplications() Scenario {
+	if !s.Applications.Any() {
+		return s
+	}
+	expect := Expect{}
+	for _, property := range s.ofApplications() {
+		expect[property] = checker.Holds
+	}
+	if s.File != "" && !s.open.expect {
+		expect = expect.With(s.Expect)
+	}
+	for _, property := range HeartbeatProperties {
+		delete(expect, property)
+	}
+	s.Expect = expect
+	if s.File == "" || s.open.lasts {
+		s.Lasts = max(s.lastEvent(), s.Load.Stop) + time.Second
+	}
+	return s
+}
+
+// ofApplications returns the properties that judge the scenario's applications.
+func (s Scenario) ofApplications() []checker.Property {
+	if s.Applications.WithDefaults().Consumers == 0 {
+		return []checker.Property{checker.Listed}
+	}
+	return []checker.Property{checker.Listed, checker.Pushed}
+}
+
+// applicationProblems returns what is wrong with the applications, and with the faults that are aimed at them.
+func (s Scenario) applicationProblems() (wrong []problem) {
+	for _, err := range each(s.Applications.Validate()) {
+		invalid, _ := errors.AsType[*model.FieldError](err)
+		wrong = append(wrong, problem{"applications." + invalid.Field, err})
+	}
+	for _, command := range [][2]string{{"provider", s.Applications.Provider}, {"consumer", s.Applications.Consumer}} {
+		if _, err := applications.Parse(command[1]); err != nil && command[1] != "" {
+			wrong = append(wrong, problem{"applications." + command[0], fmt.Errorf("%s: %w", command[0], err)})
+		}
+	}
+	if s.Applications.Any() && s.Load.ObserveInterval == 0 {
+		wrong = append(wrong, problem{"load.observe_interval",
+			errors.New("observe_interval must be above 0, because observers show what the providers have registered")})
+	}
+	for i, step := range s.Plan {
+		for _, role := range step.Fault.roles() {
+			if err := role.validateApplication(step.Fault.Kind, s.Applications); err != nil && len(wrong) <= maxProblems {
+				wrong = append(wrong, problem{fmt.Sprintf("plan[%d].fault", i), fmt.Errorf("step %d: %w", i+1, err)})
+			}
+		}
+	}
+	return wrong
+}
+
+// validateApplication checks that a scenario has the applications that a role names, and that a kind suits them.
+func (r Role) validateApplication(kind run.Kind, a model.Applications) error {
+	machineRole, number := r.application()
+	a = a.WithDefaults()
+	count := map[string]int{run.RoleProvider: a.Providers, run.RoleConsumer: a.Consumers}[machineRole]
+	switch {
+	case machineRole == "":
+	case count == 0:
+		return fmt.Errorf("role %q: there is no %s; give one with --%[2]s, or under applications", r, machineRole)
+	case number < 0 || number > count:
+		return fmt.Errorf("role %q: the %s must be 1 to %d; applications.%[2]ss sets that number", r, machineRole, count)
+	case !suitsApplications(kind):
+		return fmt.Errorf("%s cannot have the role %s; aim it at nodes, or use kill, pause or isolate", kind, r)
+	}
+	return nil
+}
+
+// suitsApplications reports whether a kind of fault can be aimed at an application.
+func suitsApplications(kind run.Kind) bool {
+	switch kind {
+	case run.KindCrash, run.KindKill, run.KindTerminate, run.KindRestart, run.KindPause, run.KindSlowCPU,
+		run.KindResume:
+		return true
+	case run.KindZone, run.KindBridge, run.KindBlindBalancer, run.KindFailSend:
+		return false
+	}
+	return slices.Contains([]run.Family{run.NetworkFamily, run.ClockFamily, run.SchedulingFamily}, kind.Family())
+}
+
+// ApplicationMachines returns the machines of the providers and the consumers, without addresses. A stage starts none
+// of their programs in Boot; the execution does that with a restart. The last provider starts only at the end.
+func (d Deployment) ApplicationMachines() (machines []run.Machine) {
+	a := d.Applications.WithDefaults()
+	for number := 1; a.Any() && number <= a.Providers+1; number++ {
+		machines = append(machines, run.Machine{Name: run.RoleProvider + strconv.Itoa(number), Role: run.RoleProvider})
+	}
+	for number := 1; number <= a.Consumers; number++ {
+		machines = append(machines, run.Machine{Name: run.RoleConsumer + strconv.Itoa(number), Role: run.RoleConsumer})
+	}
+	return machines
+}
+
+// CommandOf returns the command of an application's machine. It is empty if muster's own client stands in.
+func (d Deployment) CommandOf(m run.Machine) string {
+	if m.Role == run.RoleProvider {
+		return d.Applications.Provider
+	}
+	return d.Applications.Consumer
+}
+
+// StandInArguments is like WorkloadArguments for a workload in the place of the application on a machine, which must
+// have its address.
+func (d Deployment) StandInArguments(m run.Machine, nodes []string) ([]string, error) {
+	d.Load = model.Load{
+		EphemeralClients: 1, EphemeralServices: 1, Protocol: d.Load.Protocol, Timeout: d.Load.Timeout,
+		BeatInterval: cmp.Or(d.Load.BeatInterval, witnessLoad().BeatInterval), Lease: d.Load.Lease,
+		UnhealthyAfter: d.Load.UnhealthyAfter, Retry: d.Load.Retry, Etcd: d.Load.Etcd,
+	}
+	arguments, err := d.WorkloadArguments(run.Machine{}, nodes)
+	if m.Role == run.RoleProvider {
+		return slices.Concat(arguments, d.ObserverArguments(nil), []string{"--stand-in", m.Address}), err
+	}
+	return slices.Concat(arguments, d.ObserverArguments(nil), []string{"--stand-in", run.RoleConsumer}), err
+}
+
+// ObserverArguments returns the further arguments of a workload that observes the applications on some machines, which
+// must have their addresses.
+func (d Deployment) ObserverArguments(machines []run.Machine) []string {
+	if !d.Applications.Any() {
+		return nil
+	}
+	// The observers need to know only whether there is a provider. Its command would put paths into the trace.
+	observed := model.Applications{Service: d.Applications.Service}
+	if d.Applications.Provider != "" {
+		observed.Provider = run.RoleProvider
+	}
+	text, _ := json.Marshal(observed) // it has only strings
+	var urls []string
+	for _, m := range machines {
+		if url := d.Applications.ListURL(m.Address); url != "" && m.Role == run.RoleConsumer {
+			urls = append(urls, m.Name+"="+url)
+		}
+	}
+	if len(urls) > 0 {
+		return []string{"--applications", string(text), "--consumers", strings.Join(urls, ",")}
+	}
+	return []string{"--applications", string(text)}
+}
+
+// applicationFlags returns the flags that give the scenario its applications.
+func (s Scenario) applicationFlags() (flags []string) {
+	a := s.Applications
+	if onlyStandIns := a.Provider+a.Consumer == "" && a.Service == standInService; onlyStandIns || s.open.applications {
+		return nil
+	}
+	for _, flag := range [][2]string{
+		{"--service", a.Service}, {"--provider", a.Provider}, {"--consumer", a.Consumer}, {"--consumer-list", a.List},
+	} {
+		if flag[1] != "" {
+			flags = append(flags, flag[:]...)
+		}
+	}
+	return flags
+}

@@ -1,0 +1,110 @@
+package live
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"syscall"
+
+	"muster/internal/base/applications"
+	"muster/model/run"
+	"muster/scenarios"
+)
+
+// prepareApplications creates the processes of the providers and consumers, and returns their machines. It starts none.
+// urls lists the nodes as NAME=URL.
+func (s *Stage) prepareApplications(d scenarios.Deployment, nodes []run.Machine, urls []string) ([]run.Machine, error) {
+	machines := d.ApplicationMachines()
+	for i := range machines {
+		m := &machines[i]
+		m.Address = s.host.address(m.Name)
+		if shared, is := s.host.(*loopback); is {
+			m.Address = shared.another(i)
+		}
+		var p *process
+		var err error
+		if d.CommandOf(*m) == "" {
+			var arguments []string
+			arguments, err = d.StandInArguments(*m, urls)
+			p = s.newWorkload(d, m.Name, arguments)
+		} else {
+			p, err = s.newApplication(d, *m, applications.PlaceOf(*m, i, d.Applications.Service, nodes))
+		}
+		if err != nil {
+			return nil, fmt.Errorf("live stage: %s: %w", m.Role, err)
+		}
+		p.guarded, s.processes[m.Name] = true, p
+		s.applications = append(s.applications, m.Name)
+	}
+	return machines, nil
+}
+
+// newApplication returns the process of a team's own command. A Go package runs in a folder of its own, as it does on a
+// simulated machine. Any other command runs where its relative paths begin.
+func (s *Stage) newApplication(d scenarios.Deployment, m run.Machine, place applications.Place) (*process, error) {
+	command, err := applications.Parse(d.CommandOf(m))
+	if err != nil {
+		return nil, err
+	}
+	place.Data = s.dataFolder(m.Name)
+	if err := os.MkdirAll(place.Data, 0o777); err != nil {
+		return nil, err
+	}
+	folder := d.Applications.Folder
+	if built, isPackage := s.options.Applications[command.Package(folder)]; isPackage {
+		if err := copyFiles(command, folder, place); err != nil {
+			return nil, err
+		}
+		command.Program, folder = built, place.Data
+	}
+	command = command.At(place)
+	p := s.newProcess(m.Name, append([]string{command.Program}, command.Arguments...),
+		// Python would otherwise keep a consumer's list in a buffer.
+		append([]string{"PYTHONUNBUFFERED=1"}, command.Environment...)...)
+	p.folder = folder
+	return p, nil
+}
+
+// copyFiles copies the files that a command names to the application's own folder.
+func copyFiles(command applications.Command, from string, to applications.Place) error {
+	files, err := command.Files(from)
+	if err != nil {
+		return err
+	}
+	for _, name := range sortedNames(files) {
+		path := filepath.Join(to.Data, name)
+		if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
+			return err
+		}
+		if err := os.WriteFile(path, []byte(to.Fill(files[name])), 0o600); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// isNode reports whether a machine runs neither muster's clients nor an application.
+func (s *Stage) isNode(name string) bool {
+	return !slices.Contains(s.workloads, name) && !slices.Contains(s.applications, name)
+}
+
+// guard starts a process that kills a process group when release is called, or when muster ends in any way. An
+// application that prints nothing would not notice that muster has been killed.
+func guard(group int) (release func(), _ error) {
+	command := exec.Command("/bin/sh", "-c", `read -r line; kill -s KILL -- "-$0"`, strconv.Itoa(group))
+	command.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
+	input, err := command.StdinPipe()
+	if err != nil {
+		return nil, err
+	}
+	if err := command.Start(); err != nil {
+		return nil, err
+	}
+	return func() {
+		input.Close()
+		_ = command.Wait() // kill fails if the group is gone
+	}, nil
+}
