@@ -53,7 +53,7 @@ func systemFlags(command *cobra.Command, spec *system.Spec, unsupported ...strin
 	flags.StringVar(&spec.Protocol, "protocol", "", "the clients' `protocol`: http or grpc (default: the scenario's)")
 	flags.StringVar(&spec.Profile, "profile", "",
 		"the Nacos `version` that nodes imitate: nacos1 or nacos2 (default: the first that the scenario lists)")
-
+	applicationFlags(command, &spec.Applications)
 	knownFlag(command, &spec.Known.File)
 	verboseFlag(command)
 	var defects []string
@@ -69,6 +69,20 @@ func systemFlags(command *cobra.Command, spec *system.Spec, unsupported ...strin
 	if !spec.Live {
 		refuseFlag(command, "target", "simulated machines cannot reach a running cluster; use muster live --target")
 	}
+}
+
+// applicationFlagNames are the flags of applicationFlags.
+var applicationFlagNames = []string{"provider", "consumer", "service", "consumer-list"}
+
+// applicationFlags adds the flags for a team's own providers and consumers.
+func applicationFlags(command *cobra.Command, a *model.Applications) {
+	flags := command.Flags()
+	flags.StringVar(&a.Provider, "provider", "",
+		"judge the provider that this `COMMAND` starts, with {servers} and {ip} (see docs/applications.md)")
+	flags.StringVar(&a.Consumer, "consumer", "", "judge the consumer that this `COMMAND` starts, with {servers}")
+	flags.StringVar(&a.Service, "service", "", "the `NAME` under which the providers register")
+	flags.StringVar(&a.List, "consumer-list", "",
+		"a consumer prints its list after this `TEXT`, or serves it at a URL such as :8080/list (default providers:)")
 }
 
 // knownFlag adds --known.

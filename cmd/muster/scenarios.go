@@ -72,6 +72,9 @@ Pass the file, or a folder of such files, to muster simulate in place of a name.
 			if len(names) == 0 {
 				chosen = scenarios.Catalog()
 			}
+			if len(names) == 0 && !asJSON && !asYAML {
+				chosen = append(chosen, scenarios.ApplicationCatalog()...)
+			}
 			switch out := command.OutOrStdout(); {
 			case err != nil:
 				return err
@@ -100,7 +103,7 @@ Pass the file, or a folder of such files, to muster simulate in place of a name.
 // completeScenarios offers the catalog's names, with their claims, to the shell.
 func completeScenarios(_ *cobra.Command, given []string, start string) ([]string, cobra.ShellCompDirective) {
 	var offers []string
-	for _, s := range scenarios.Catalog() {
+	for _, s := range slices.Concat(scenarios.Catalog(), scenarios.ApplicationCatalog()) {
 		if !slices.Contains(given, s.Name) && strings.HasPrefix(s.Name, start) {
 			offers = append(offers, s.Name+"\t"+s.Claim)
 		}

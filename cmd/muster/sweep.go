@@ -56,7 +56,7 @@ func newSweepCommand() *cobra.Command {
 		"how many runs to simulate in parallel on this computer; 0 leaves all runs to other computers")
 	command.Flags().Lookup("jobs").DefValue = onePerCPU
 	command.Flags().StringVarP(&s.Out, "out", "o", "sweep", "folder `OUT` for the results and the queue")
-	systemFlags(command, &s.Spec)
+	systemFlags(command, &s.Spec, applicationFlagNames...)
 	preemptFlag(command, &s.Spec, "of --hunt")
 	countFlag(command, &s.StopAfter, "stop-after", "", 0,
 		"stop after this many unexpected results; those of earlier commands do not count")

@@ -55,7 +55,8 @@ reason, or a node exited unexpectedly; 2 an experiment could not be run.`,
 	command.Flags().StringVarP(&m.Out, "out", "o", filepath.Join("runs", "timings"),
 		"folder `OUT` for the run folders, the table and the plots")
 	renamedFlag(command, &m.NoRun, "no-run", "left", "run nothing, and measure the runs that are already in OUT")
-	systemFlags(command, &m.Spec, "registry", "system", "hunt", "node-next", "protocol", "profile", "known", "verbose")
+	systemFlags(command, &m.Spec, append(applicationFlagNames,
+		"registry", "system", "hunt", "node-next", "protocol", "profile", "known", "verbose")...)
 	return command
 }
 

@@ -26,6 +26,9 @@ type Generator struct {
 // lack. It runs the nodes to find out. They may be an earlier version of muster's node.
 func NewGenerator(ctx context.Context, programs *simulated.Programs, space Space) (*Generator, []string, error) {
 	err := space.Validate()
+	if space.Applications != nil {
+		return &Generator{space: space}, nil, err
+	}
 	if space.otherNode = !programs.OwnNode(); err == nil && !space.thirdParty() {
 		space.lacks, err = lacking(ctx, programs)
 	}
@@ -52,6 +55,9 @@ func NewGenerator(ctx context.Context, programs *simulated.Programs, space Space
 
 // Draw returns a new case.
 func (g *Generator) Draw(random *rand.Rand) Case {
+	if g.space.Applications != nil {
+		return g.space.drawApplications(random.IntN(1<<20), random)
+	}
 	c := g.cheap(random)
 	return g.space.preempt(g.space.planner(c, g.roles, random).finish(c.from()), random)
 }
@@ -59,6 +65,9 @@ func (g *Generator) Draw(random *rand.Rand) Case {
 // Next returns the new case with a number, from 0. It is a special case as often as in a Search, and otherwise that
 // of Draw.
 func (g *Generator) Next(number int, random *rand.Rand) Case {
+	if g.space.Applications != nil {
+		return g.space.drawApplications(number, random)
+	}
 	s := g.search()
 	if turn, special := s.turnOf(number); special {
 		return s.special(turn, random)
@@ -84,6 +93,10 @@ func (g *Generator) cheap(random *rand.Rand) Case {
 // faults that led there, or their kinds. It adds the clients that show an effect without hiding any. The parts
 // of a special case depend on each other, so its variation is another of its kind.
 func (g *Generator) Around(parent Case, at time.Duration, random *rand.Rand) Case {
+	if parent.Special == applicationCase {
+		parent.Seed = 1 + random.Uint64N(999_999)
+		return parent
+	}
 	if parent.Special != "" {
 		return g.search().specialNamed(parent.Special, random)
 	}

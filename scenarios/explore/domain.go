@@ -65,6 +65,9 @@ func (domain) CheckEntry(e Entry) error {
 // validate returns an error for a case that a search could not vary.
 func (c *Case) validate() error {
 	s, fewest := c.Scenario, 3
+	if c.Special == applicationCase { // it is never varied
+		return s.Validate()
+	}
 	if c.Hunt != nil {
 		if err := c.validateHunt(); err != nil {
 			return err

@@ -50,7 +50,7 @@ func (e *Entry) observe(ended *scenarios.Execution, in checker.Input) error {
 			events = append(events, search.Event{At: line.T, Machine: node, Label: label, Notable: notable(label)})
 		}
 	}
-	varies := !e.Survey && !e.Runbook && e.Special != modeledCase
+	varies := !e.Survey && !e.Runbook && e.Special != modeledCase && e.Special != applicationCase
 	injectable := func(event search.Event) bool {
 		return varies && event.At >= e.from() && event.At+search.JustAfter < e.Until &&
 			!leaving(in.Plan, event.Machine, event.At)

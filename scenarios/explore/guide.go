@@ -34,6 +34,9 @@ const (
 
 // next plans the round with the given number. The result depends only on the options and the corpus.
 func (s *Search) next(number int, random *rand.Rand) round {
+	if space := s.options.Space; space.Applications != nil {
+		return round{trunk: space.drawApplications(number, random)}
+	}
 	turn, special := s.turnOf(number)
 	if special {
 		return round{trunk: s.special(turn, random)}

@@ -3,6 +3,7 @@ package explore
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"time"
@@ -28,6 +29,9 @@ func (s Space) drawHunted(random *rand.Rand) Case {
 
 // ignorable returns the properties that a search judges unless they are ignored.
 func (s Space) ignorable() []checker.Property {
+	if s.Applications != nil {
+		return slices.Sorted(maps.Keys(s.Applications.Expect))
+	}
 	if s.Hunt == nil {
 		return Properties
 	}

@@ -56,12 +56,13 @@ func OpenContext(ctx context.Context, folder string, programs *simulated.Program
 		return nil, err
 	}
 	options.Space.otherNode = !programs.OwnNode()
-	if options.Space.thirdParty() {
+	if options.Space.thirdParty() || options.Space.Applications != nil {
 		options.Space.lacks = []string{profileFlag, snapshotFlag, membersFlag, limitsFlag}
 	} else if options.Space.lacks, err = lacking(ctx, programs); err != nil {
 		return nil, err
 	}
-	if options.Space.Profile == scenarios.Nacos1 && !options.Space.has(profileFlag) {
+	drawsProfile := options.Space.Profile == scenarios.Nacos1 && options.Space.Applications == nil
+	if drawsProfile && !options.Space.has(profileFlag) {
 		return nil, fmt.Errorf("the node does not know the flag %s, which %s needs", profileFlag, scenarios.Nacos1)
 	}
 	s := &Search{programs: programs, options: options, corpus: newCorpus()}
@@ -83,9 +84,13 @@ func (s Space) Validate() error {
 	if !slices.ContainsFunc(ignorable, func(p checker.Property) bool {
 		return !slices.Contains(s.Ignored, p) && (p != checker.Kept || s.Protocol != model.GRPC) &&
 			p != checker.Steady && p != checker.WellFormed && p != checker.Answers && // ordinary cases need others
-			(s.Registry == nil || foreign.Promises(s.Registry, p))
+			(s.Registry == nil || s.Applications != nil || foreign.Promises(s.Registry, p))
 	}) {
 		return errors.New("all properties are ignored; at least one must be judged")
+	}
+	if s.Applications != nil && s.Preempting == scenarios.PreemptAll {
+		return errors.New("--preempt looks for races in servers, so it cannot be combined with applications; " +
+			"a scenario file can aim the fault preempt at providers or consumers")
 	}
 	if s.Protocol == model.GRPC && s.Profile == scenarios.Nacos1 {
 		return fmt.Errorf("the profile %s does not support %s; use %s", s.Profile, s.Protocol, model.HTTP)
@@ -131,8 +136,8 @@ func (s *Search) Progress() Progress { return s.corpus.progress() }
 
 // Lacks returns the optional flags and parts of the API that the node lacks. The search leaves out what needs them.
 func (s *Search) Lacks() []string {
-	if s.options.Space.thirdParty() {
-		return nil // such a server is not expected to know any
+	if space := s.options.Space; space.thirdParty() || space.Applications != nil {
+		return nil // such a search needs none
 	}
 	return s.options.Space.lacks
 }

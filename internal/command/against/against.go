@@ -23,6 +23,7 @@ import (
 	"muster/internal/harness/runs"
 	"muster/internal/harness/system"
 	"muster/scenarios"
+	"muster/scenarios/explore"
 )
 
 // Options configure a comparison.
@@ -76,6 +77,9 @@ func (o Options) Explore(ctx context.Context, ignored []string, limit int) error
 	}
 	c.ignored, c.maxCases = ignored, limit
 	space := spaceOf(c.named.Spec, ignored)
+	if space.Applications, err = c.named.Spec.Searched(explore.ApplicationScenario()); err != nil {
+		return err
+	}
 	if err := space.Validate(); err != nil {
 		return err
 	}

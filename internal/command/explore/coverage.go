@@ -23,6 +23,10 @@ const coverageFile = "coverage.txt"
 // probe sets the programs with probes, their blocks, and the block of Reach. A search that asks nothing about coverage
 // continues without it if it cannot be measured.
 func (s *Search) probe(ctx context.Context, programs *simulated.Programs) (err error) {
+	if s.Spec.Applications.Any() && s.Reach == "" && len(s.Packages) == 0 { // coverage does not guide such a search
+		s.probed = programs
+		return nil
+	}
 	if s.probed, err = programs.Probed(ctx, s.Packages...); err == nil {
 		s.blocks, err = coverage.BlocksOf(ctx, s.probed.Node())
 	}

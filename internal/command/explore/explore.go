@@ -111,6 +111,10 @@ func (s Search) options() (explore.Options, error) {
 	for _, name := range s.Ignored {
 		space.Ignored = append(space.Ignored, checker.Property(name))
 	}
+	var err error
+	if space.Applications, err = s.Spec.Searched(explore.ApplicationScenario()); err != nil {
+		return explore.Options{}, err
+	}
 	options := explore.Options{Space: space, Seed: 1, Jobs: s.Jobs, Known: s.Spec.Known}
 	if s.Seed != nil {
 		options.Seed = *s.Seed

@@ -43,9 +43,9 @@ type Measurement struct {
 
 // Run measures, and writes the table and the page. Its error carries the exit code.
 func (m Measurement) Run(ctx context.Context) (err error) {
-	if s := m.Spec; s.Registry+s.System+s.Finding+s.Next+s.Protocol+s.Profile != "" {
+	if s := m.Spec; s.Registry+s.System+s.Finding+s.Next+s.Protocol+s.Profile != "" || s.Applications.Any() {
 		return errors.New("the experiments repeat fixed requests that were measured on Nacos, so they cannot be combined " +
-			"with --registry, --system, --hunt, --node-next, --protocol or --profile")
+			"with --registry, --system, --hunt, --node-next, --protocol, --profile or --provider")
 	}
 	if m.Spec, err = m.Spec.Resolve(); err != nil {
 		return err

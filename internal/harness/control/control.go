@@ -11,6 +11,7 @@ import (
 	"muster/internal/stage/rerun"
 	"muster/model/run"
 	"muster/scenarios"
+	"muster/sim"
 	"muster/sim/guest"
 )
 
@@ -38,7 +39,7 @@ func open(ctx context.Context, s *system.System, log io.Writer) (*Control, error
 		base, err := s.OpenLastCommit(ctx, log)
 		return &Control{base, "the last commit", true}, err
 	}
-	if s.Spec.Node == "" {
+	if s.Spec.Node == "" || s.Spec.HasApplications() {
 		return nil, nil
 	}
 	own, err := system.Open(ctx, system.Spec{}, log)
@@ -60,7 +61,9 @@ func Identical(s, other *system.System) bool {
 func SameProgram(ctx context.Context, s, other *system.System) bool {
 	_, clients := s.Programs.ServerModules()
 	_, otherClients := other.Programs.ServerModules()
-	return sameStart(s, other) && sameCode(ctx, clients, otherClients) &&
+	sameApplications := slices.EqualFunc(s.Programs.Applications(), other.Programs.Applications(),
+		func(a, b sim.Program) bool { return sameCode(ctx, a.Guest(), b.Guest()) })
+	return sameStart(s, other) && sameApplications && sameCode(ctx, clients, otherClients) &&
 		sameCode(ctx, s.Programs.Node().Guest(), other.Programs.Node().Guest())
 }
 

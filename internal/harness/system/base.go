@@ -37,7 +37,8 @@ type Base struct {
 
 // Base finds the base of a resolved spec. It builds nothing. For a registry, against is a version. For a node, it is a
 // git revision, a folder, or anything else that --node accepts; for PACKAGE@VERSION also a version. The same goes
-// for the server of a system file, whose base may also be another such file, and for the checkout of a registry.
+// for the server of a system file, whose base may also be another such file, and for the checkout of a registry. With
+// applications, it is their revision or checkout, unless it is NAME@VERSION of the registry.
 func (s Spec) Base(ctx context.Context, against string) (b Base, err error) {
 	b = Base{Name: against, Argument: against, Spec: s}
 	b.Spec.Defects = nil
@@ -46,6 +47,9 @@ func (s Spec) Base(ctx context.Context, against string) (b Base, err error) {
 		err = errors.New("must name a git revision, a folder or a version")
 	case s.Finding != "":
 		err = errors.New("cannot be combined with --hunt; muster find --release tries another version")
+	case s.HasApplications() && !s.namesVersion(against):
+		b.Spec = b.Spec.withPackagesOf(s.Applications)
+		err = b.findApplications(ctx)
 	case s.Checkout() != "":
 		err = b.findInCheckout(ctx, s.Checkout())
 	case s.Registry != "":
@@ -73,6 +77,12 @@ func (s Spec) Base(ctx context.Context, against string) (b Base, err error) {
 	return b, nil
 }
 
+// namesVersion reports whether the argument of --against is a version of the spec's registry, such as etcd@3.5.21.
+func (s Spec) namesVersion(against string) bool {
+	name, _, _ := strings.Cut(s.Registry, "@")
+	return name != "" && strings.HasPrefix(against, name+"@")
+}
+
 // checkOwnRevision refuses a revision of the working directory's repository for muster's node in another. Otherwise a
 // user who forgot --node would be told that muster's node has not changed.
 func checkOwnRevision(ctx context.Context, root, against string) error {
@@ -98,7 +108,7 @@ func (b *Base) findVersion(ctx context.Context) (err error) {
 	if b.Spec, err = b.Spec.version(other); s.file == nil {
 		b.Name = b.Spec.Registry
 	}
-	b.Spec.Next, b.Spec.next = s.Next, s.next
+	b.Spec.Next, b.Spec.next, b.Spec.packages = s.Next, s.next, s.packages
 	return err
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"path/filepath"
 
@@ -47,6 +48,10 @@ type Module struct {
 
 // Bundle returns the description of a simulated system, and the content of its modules by hash.
 func (s *System) Bundle() (Bundle, map[string][]byte, error) {
+	if s.Spec.HasApplications() {
+		return Bundle{}, nil, errors.New("other computers cannot run your providers and consumers; " +
+			"use muster simulate --seeds, or muster explore")
+	}
 	files := map[string][]byte{}
 	for _, built := range []guest.Program{s.modules.node, s.modules.next, s.modules.server, s.modules.clients} {
 		if built.SHA256 == "" {

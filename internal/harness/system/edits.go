@@ -52,8 +52,16 @@ func (s *System) OpenLastCommit(ctx context.Context, log io.Writer) (*System, er
 	return s.OpenBase(ctx, *s.edits.base, log)
 }
 
-// findEdits returns the folder of the server, and whether its sources have uncommitted edits.
+// findEdits returns the folder of the applications or else the server, and whether its sources have uncommitted edits.
 func (s Spec) findEdits(ctx context.Context) (folder string, edited bool) {
+	for _, pack := range s.packages {
+		if folder, edited = editsOf(ctx, pack, nil, nil); edited {
+			break
+		}
+	}
+	if len(s.packages) > 0 {
+		return folder, edited
+	}
 	pack, tags := s.Node, s.Tags
 	var sources []string
 	switch {
@@ -70,6 +78,11 @@ func (s Spec) findEdits(ctx context.Context) (folder string, edited bool) {
 	case pack == "":
 		return "", false
 	}
+	return editsOf(ctx, pack, tags, sources)
+}
+
+// editsOf is findEdits for one package, and for further sources.
+func editsOf(ctx context.Context, pack string, tags, sources []string) (folder string, edited bool) {
 	folder, _, err := packageFolder(ctx, pack)
 	if err != nil {
 		return "", false

@@ -42,6 +42,9 @@ func Prepare(
 	if spec.Next != "" && !slices.ContainsFunc(fitted.scenarios, upgrades) {
 		return nil, nil, errors.New("--node-next needs a scenario that upgrades nodes, such as rolling-upgrade")
 	}
+	for _, scenario := range fitted.scenarios {
+		spec = spec.withPackagesOf(scenario.Applications)
+	}
 	system, err := open(ctx, spec, slices.ContainsFunc(fitted.scenarios, upgrades), log)
 	if err != nil {
 		return nil, nil, err
@@ -90,7 +93,10 @@ func (s Spec) fitAll(chosen []scenarios.Scenario) (selection, error) {
 		return all, errors.New("--preempt needs --hunt; to preempt in a scenario, add a step of the kind preempt")
 	}
 	wholeCatalog := len(chosen) == 0
-	if wholeCatalog {
+	switch {
+	case wholeCatalog && s.Applications.Any():
+		chosen = scenarios.ApplicationCatalog()
+	case wholeCatalog:
 		chosen = scenarios.Catalog()
 	}
 	for _, scenario := range chosen {
@@ -114,6 +120,9 @@ func (s Spec) fitAll(chosen []scenarios.Scenario) (selection, error) {
 func (s Spec) Skips(scenario scenarios.Scenario) string {
 	if s.Profile != "" && !slices.Contains(scenario.Profiles, scenarios.Profile(s.Profile)) {
 		return "they do not support the profile " + s.Profile
+	}
+	if a := s.Applications; a.Provider != "" && a.Consumer == "" && scenario.Plan.NamesConsumers() {
+		return "they need a --consumer"
 	}
 	registry, _ := s.Driver()
 	if registry == nil {
@@ -182,6 +191,11 @@ func (s Spec) Adapt(scenario scenarios.Scenario) (_ scenarios.Scenario, removed 
 		return scenario, nil, err
 	}
 	removed = append(removed, ignored...)
+	if scenario.Applications.Any() {
+		judged := s.judgeApplications(scenario)
+		scenario, removed = judged, append(removed, omitted(scenario, judged, applicationReasons())...)
+		removed = withHeartbeatOmission(removed)
+	}
 	if err := scenario.CheckSize(); err != nil && scenario.File != "" {
 		return scenario, nil, fmt.Errorf("%s, with the length that this system and its settings need: %w",
 			scenario.File, err)
@@ -206,7 +220,9 @@ type step struct {
 
 // steps returns the changes that fit a scenario to the system, in order.
 func (s Spec) steps() []step {
-	all := []step{{s.vary, protocolReasons(s.Protocol)}, {s.imitate, imitationReasons()}}
+	all := []step{
+		{s.useApplications, applicationReasons()}, {s.vary, protocolReasons(s.Protocol)}, {s.imitate, imitationReasons()},
+	}
 	if s.Live {
 		all = append(all, step{forRealProcesses, reasons{
 			"": "only simulated nodes can be measured", "cluster.disk": "real processes cannot lose power",

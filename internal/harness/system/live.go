@@ -44,6 +44,9 @@ func openLive(ctx context.Context, spec Spec, upgrades bool, log io.Writer) (*Sy
 	if options.Programs, err = buildLive(ctx, spec, upgrades, log); err != nil {
 		return nil, err
 	}
+	if options.Applications, err = spec.buildApplications(ctx); err != nil {
+		return nil, err
+	}
 	if spec.file != nil {
 		options.Programs.Registry = options.Release.Fetched // so that runs record its hash
 	}
@@ -63,7 +66,8 @@ func openLive(ctx context.Context, spec Spec, upgrades bool, log io.Writer) (*Sy
 		system.NewStage = func(simulated.Options) scenarios.Stage { return live.New(options) }
 		system.Made = func(_ context.Context, r run.Run, j scenarios.Job, _ simulated.Options) bool {
 			mayHaveChanged := spec.Checkout() != "" || spec.next != nil && spec.next.Checkout() != ""
-			return !mayHaveChanged && options.Programs.Made(r) &&
+			hasCommands := j.Scenario.Applications.Provider+j.Scenario.Applications.Consumer != ""
+			return !mayHaveChanged && !hasCommands && options.Programs.Made(r) &&
 				(spec.file == nil || spec.ranAsWritten(r, j))
 		}
 	}

@@ -62,6 +62,7 @@ const (
 	fieldHeartbeats  = "load.heartbeat_interval"
 	fieldVariety     = "load.variety"
 	fieldSubscribers = "load.subscribers"
+	fieldCompaction  = "load.compact_interval"
 	fieldAsNacos     = "cluster.as_nacos"
 	fieldRoles       = "the roles leader and follower"
 )
@@ -73,6 +74,7 @@ func lostFields(before, after scenarios.Scenario) map[string]bool {
 		fieldPersistent:  after.Load.PersistentClients < before.Load.PersistentClients,
 		fieldReadModes:   after.Load.PersistentClients > 0 && readsLinearizably(before) && !readsLinearizably(after),
 		fieldHeartbeats:  before.Load.EphemeralClients > 0 && after.Load.BeatInterval != before.Load.BeatInterval,
+		fieldCompaction:  after.Load.CompactInterval < before.Load.CompactInterval,
 		fieldSubscribers: after.Load.Subscribers < before.Load.Subscribers,
 		fieldRoles:       aimsAtRoles(before) && !aimsAtRoles(after) && len(after.Plan) == len(before.Plan),
 		// The catalog's bounds describe muster's node, and are meant to be replaced by the system's bounds.

@@ -32,7 +32,7 @@ func Simulated(spec Spec, built *simulated.Programs) *System {
 // and still cached. Otherwise it builds the current sources, like Open.
 func Reopen(ctx context.Context, r run.Run, log io.Writer) (*System, error) {
 	spec := Of(r)
-	if !spec.ThirdParty() && spec.Next == "" {
+	if !spec.ThirdParty() && spec.Next == "" && !spec.HasApplications() {
 		root, err := scenarios.ModuleRoot(".")
 		if err != nil {
 			return nil, err

@@ -8,6 +8,7 @@ package system
 import (
 	"cmp"
 	"crypto/sha256"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -18,6 +19,7 @@ import (
 	"muster/internal/harness/programs"
 	"muster/internal/harness/runs"
 	"muster/internal/harness/systemfile"
+	"muster/model"
 	"muster/model/run"
 	"muster/registries"
 	"muster/registries/access"
@@ -64,6 +66,9 @@ type Spec struct {
 	// file is the content of System, and next the resolved Next of a registry.
 	file *systemfile.File
 	next *Spec
+	// packages are the Go packages of the scenarios' applications. substitutes holds those that a base builds instead.
+	packages    []string
+	substitutes map[string]string
 	// tried is set if the system has run before, and so needs no first check.
 	tried bool
 	// knownRead is set once Known has its failures.
@@ -74,7 +79,9 @@ type Spec struct {
 func Of(r run.Run) Spec {
 	s := programsOf(r)
 	s.Known, s.knownRead = r.Known, true
-	return s
+	var scenario struct{ Applications model.Applications }
+	_ = json.Unmarshal(r.Details, &scenario) // a run without a scenario has no applications
+	return s.withPackagesOf(scenario.Applications)
 }
 
 func programsOf(r run.Run) Spec {
@@ -117,6 +124,10 @@ func OfFinding(finding findings.Finding, build findings.Build) Spec {
 // Resolve returns the spec with full versions and absolute paths, so that a system has one name however it was written.
 // It returns an error, with the reason, for a combination that cannot work. It builds nothing.
 func (s Spec) Resolve() (Spec, error) {
+	s, err := s.resolveApplications()
+	if err != nil {
+		return s, err
+	}
 	resolved, err := s.resolvePrograms()
 	resolved.Known, resolved.knownRead = s.Known, true
 	if err == nil && !s.knownRead {
@@ -318,6 +329,7 @@ func (s Spec) Slug() string {
 		s.defectsWord(), packageWord("node", s.Node), packageWord("next", s.Next), word(s.Fixed, "mended"),
 		runs.Word(s.Release),
 		word(len(s.Tags) > 0, "tags"), runs.Word(s.tagList()), word(s.Loopback, "loopback"), string(s.Preempting),
+		s.applicationsWord(),
 	}
 	if len(s.Target) > 0 {
 		words = append(words, "target", runs.Word(s.Target[0][strings.LastIndex(s.Target[0], "/")+1:]))

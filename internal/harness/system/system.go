@@ -48,15 +48,15 @@ func (s *System) Job(out string, scenario scenarios.Scenario, seed uint64) scena
 // Open fetches and builds the programs of a resolved spec. That takes about a second if they are cached, and minutes if
 // not. It writes its progress to log. A system file must also pass a short check of each call.
 func Open(ctx context.Context, spec Spec, log io.Writer) (*System, error) {
-	return open(ctx, spec, spec.Next != "", log)
+	return open(ctx, spec.withPackagesOf(spec.Applications), spec.Next != "", log)
 }
 
 // open is Open for scenarios that may upgrade nodes. Only live systems build the next version in advance.
 func open(ctx context.Context, spec Spec, upgrades bool, log io.Writer) (system *System, err error) {
 	if spec.Live {
 		system, err = openLive(ctx, spec, upgrades, log)
-	} else {
-		system, err = openSimulated(ctx, spec, log)
+	} else if system, err = openSimulated(ctx, spec, log); err == nil {
+		err = system.addApplications(ctx, log)
 	}
 	if err == nil && spec.System != "" && !spec.tried {
 		err = system.try(ctx, log)

@@ -22,6 +22,8 @@ type Variant struct {
 	Defects []string
 	// AsNacos makes muster's node behave as Nacos does, and judges it like Nacos.
 	AsNacos bool
+	// Applications are a team's own providers and consumers. Their fields replace those of the scenario.
+	Applications model.Applications
 }
 
 func (v Variant) check() error {
