@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"testing"
 
 	"muster/internal/harness/simtestcore"
 	"muster/model/text"
@@ -44,12 +45,44 @@ func (a *attempt) savedCases() (cases []savedCase, err error) {
 	return cases, nil
 }
 
+// The files of one failure, which users commit, are its seed, its case and its record. Together they have at most
+// maxSaved bytes. The record can be cut and the case cannot, so the record gets what the other two leave.
+const (
+	maxSaved     = 96_000
+	maxSavedCase = 64_000
+)
+
+// saveFailure saves the case of a failure after shrinking, with its record. Shrinking lists the clients' calls, which
+// the original case leaves to the seed. So the original is saved instead if only that is small enough.
+func (a *attempt) saveFailure(t testing.TB, shrunk, original simtestcore.Result) {
+	t.Helper()
+	saved := shrunk
+	encoded, fits := simtestcore.EncodeWithin(saved.Case(), maxSavedCase)
+	if !fits {
+		saved = original
+		if encoded, fits = simtestcore.EncodeWithin(saved.Case(), maxSavedCase); !fits {
+			t.Log("the case is too large to save, and the seed alone may not repeat it; " +
+				"give -muster.shrink more time, or shorten the test")
+			return
+		}
+		t.Log("the shrunk case has too many calls to save, so it is replaced by the original; " +
+			"give -muster.shrink more time")
+	}
+	file, err := a.saveCase(encoded)
+	if err != nil {
+		t.Logf("saving the case: %v", err)
+		return
+	}
+	t.Log("its faults and calls are saved in " + file)
+	a.saveRecord(t, file, saved, maxSaved-len(encoded))
+}
+
 // saveCase saves a case beside the seed's earlier cases, which guard against other bugs. It returns the file.
-func (a *attempt) saveCase(c simtestcore.Case) (string, error) {
+func (a *attempt) saveCase(encoded []byte) (string, error) {
 	file := a.file() + ".json"
 	for number := 2; ; number++ {
 		if _, err := os.Stat(file); err != nil {
-			return file, os.WriteFile(file, simtestcore.Encode(c), 0o644)
+			return file, os.WriteFile(file, encoded, 0o644)
 		}
 		file = fmt.Sprintf("%s.%d.json", a.file(), number)
 	}

@@ -77,7 +77,7 @@ func (s *session) shrink(t *testing.T, a *attempt, failed simtestcore.Result) {
 	t.Helper()
 	if a.blameless || len(failed.Actual.Phases)+len(failed.Actual.Load) == 0 {
 		if !a.blameless && a.save() == nil { // keep reports an error
-			saveRecord(t, a.file(), failed)
+			a.saveRecord(t, a.file(), failed, maxSaved)
 		}
 		s.show(t, a, failed, "")
 		return
@@ -89,12 +89,7 @@ func (s *session) shrink(t *testing.T, a *attempt, failed simtestcore.Result) {
 		return s.execute(a, &execution{TB: t, given: c, quiet: true})
 	})
 	s.show(t, a, shrunk.Result, shrunk.Summary(failed))
-	if file, err := a.saveCase(shrunk.Case()); err != nil {
-		t.Logf("saving the case: %v", err)
-	} else {
-		saveRecord(t, file, shrunk.Result)
-		t.Log("its faults and calls are saved in " + file)
-	}
+	a.saveFailure(t, shrunk.Result, failed)
 }
 
 // show describes a failure, and writes its run folder. If there is a heading, it also logs the story.

@@ -13,20 +13,23 @@ import (
 // recordFile returns where the record of a saved seed or case is: 7.rerun for the seed 7, and 7.json.rerun for 7.json.
 func recordFile(saved string) string { return saved + ".rerun" }
 
-// savedSums limits the fingerprint of a record in testdata, which users commit.
-const savedSums = 512
-
-// saveRecord saves what repeats a failure on an edited program, beside its saved seed or case.
-func saveRecord(t *testing.T, saved string, failed simtestcore.Result) {
+// saveRecord saves what repeats a failure on an edited program, beside its saved seed or case. The record and
+// the seed's file together have at most limit bytes.
+func (a *attempt) saveRecord(t testing.TB, saved string, failed simtestcore.Result, limit int) {
 	t.Helper()
 	if !failed.Closed || len(failed.Built) == 0 {
 		return
 	}
-	failed.Fingerprint = failed.Fingerprint.AtMost(savedSums)
+	var sites []string
+	for _, f := range failed.Actual.Faults() {
+		sites = append(sites, f.Sites()...)
+	}
 	record := failed.Record(t.Context())
 	record.SetDelays(failed.Delays)
-	if err := record.Write(recordFile(saved)); err != nil {
+	if note, err := record.Save(recordFile(saved), limit-len(a.command()+"\n"), sites); err != nil {
 		t.Logf("saving the record of the run: %v", err)
+	} else if note != "" {
+		t.Log(note)
 	}
 }
 

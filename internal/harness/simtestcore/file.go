@@ -9,18 +9,24 @@ import (
 	"io"
 	"time"
 
+	"muster/internal/base/packed"
 	"muster/internal/harness/cases"
 	"muster/scenarios"
 )
 
-// caseFormat is the version of the files that Encode writes.
-const caseFormat = 1
+// The versions of a case's file. Encode writes the first, and EncodeWithin writes either.
+const (
+	plainFormat  = 1
+	packedFormat = 2
+)
 
 // caseFile is a Case as it is saved. The file's name has the seed.
 type caseFile struct {
 	Format int         `json:"format"`
 	Phases []phaseFile `json:"phases,omitempty"`
 	Calls  [][]Call    `json:"calls,omitempty"`
+	// Packed replaces Phases and Calls in packedFormat. It holds a compressed file of plainFormat.
+	Packed []byte `json:"packed,omitempty"`
 }
 
 type phaseFile struct {
@@ -67,7 +73,7 @@ func (c *Call) UnmarshalText(text []byte) error {
 
 // Encode returns a case as JSON, without its seed.
 func Encode(c Case) []byte {
-	file := caseFile{Format: caseFormat}
+	file := caseFile{Format: plainFormat}
 	for _, p := range c.Phases {
 		phase := phaseFile{Lasts: duration(p.Lasts), Faults: []faultFile{}}
 		for _, f := range p.Faults {
@@ -82,19 +88,42 @@ func Encode(c Case) []byte {
 	return append(text, '\n')
 }
 
-// Decode reads what Encode returns. The parameters and machines of faults are checked when they are injected.
-func Decode(text []byte, seed uint64) (Case, error) {
-	var file caseFile
+// EncodeWithin is like Encode, but compresses a case that would exceed limit bytes. It reports whether the case fits.
+func EncodeWithin(c Case, limit int) (text []byte, fits bool) {
+	if text = Encode(c); len(text) > limit {
+		text, _ = json.Marshal(caseFile{Format: packedFormat, Packed: packed.Pack(text)})
+		text = append(text, '\n')
+	}
+	return text, len(text) <= limit
+}
+
+// decodeFile parses a file of a format up to newest.
+func decodeFile(text []byte, newest int) (file caseFile, _ error) {
 	decoder := json.NewDecoder(bytes.NewReader(text))
 	decoder.DisallowUnknownFields()
 	err := decoder.Decode(&file)
 	switch {
-	case file.Format > caseFormat || err == nil && file.Format < 1:
-		return Case{}, fmt.Errorf("unsupported format %d; this build reads formats 1 to %d", file.Format, caseFormat)
+	case file.Format > newest || err == nil && file.Format < 1:
+		return file, fmt.Errorf("unsupported format %d; this build reads formats 1 to %d", file.Format, newest)
 	case err != nil:
-		return Case{}, locate(text, err)
+		return file, locate(text, err)
 	case decoder.More():
-		return Case{}, errors.New("there is text after the case")
+		return file, errors.New("there is text after the case")
+	case file.Format == plainFormat:
+		return file, nil
+	}
+	if text, err = packed.Unpack(file.Packed); err != nil {
+		return file, err
+	}
+	return decodeFile(text, plainFormat)
+}
+
+// Decode reads what Encode or EncodeWithin returns. The parameters and machines of faults are checked when they are
+// injected.
+func Decode(text []byte, seed uint64) (Case, error) {
+	file, err := decodeFile(text, packedFormat)
+	if err != nil {
+		return Case{}, err
 	}
 	c := Case{Seed: seed}
 	for _, p := range file.Phases {

@@ -29,7 +29,8 @@ func TestDecode(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, example, decoded)
 	for text, want := range map[string]string{
-		`{"format":2,"more":1}`:                   "unsupported format 2",
+		`{"format":3,"more":1}`:                   "unsupported format 3",
+		`{"format":2,"packed":"AAAA"}`:            "the compressed data is damaged",
 		`{}`:                                      "unsupported format 0",
 		`{"format":1,"faults":[]}`:                "unknown field",
 		`{"format":1} {}`:                         "text after",

@@ -24,8 +24,11 @@ import (
 	"muster/sim/trace"
 )
 
-// format is the version of the files that Write makes.
-const format = 1
+// The versions of a record's file. Write makes the first, and Save makes either.
+const (
+	plainFormat  = 1
+	packedFormat = 2
+)
 
 // Record is what a run leaves so that it can be repeated on an edited program.
 type Record struct {
@@ -42,6 +45,8 @@ type Record struct {
 	Delays sim.Recorded `json:"delays"`
 	// Followed is set if the run was itself a repetition, and took its delays from an earlier one.
 	Followed *sim.Recorded `json:"followed,omitempty"`
+	// Complete is set in a partial record only. It is the hash of the complete one; see Save.
+	Complete []byte `json:"complete,omitempty"`
 }
 
 // SetDelays sets those of the run.
@@ -73,13 +78,18 @@ type Run struct {
 // Record returns the run's record, without its delays.
 func (r Run) Record(ctx context.Context) Record {
 	record := Record{
-		Format: format, Programs: hashesOf(r.Programs), Step: r.Fingerprint.Step,
+		Format: plainFormat, Programs: hashesOf(r.Programs),
 		Anchors: AnchorsOf(ctx, r.Programs, r.Sites), Delays: sim.Recorded{Until: r.Lasted}, Followed: r.Followed,
 	}
-	for _, sum := range r.Fingerprint.Sums {
-		record.Sums = binary.LittleEndian.AppendUint32(record.Sums, sum)
-	}
+	record.setFingerprint(r.Fingerprint)
 	return record
+}
+
+func (r *Record) setFingerprint(f trace.Fingerprint) {
+	r.Step, r.Sums = f.Step, nil
+	for _, sum := range f.Sums {
+		r.Sums = binary.LittleEndian.AppendUint32(r.Sums, sum)
+	}
 }
 
 func hashesOf(programs []guest.Program) (hashes []string) {
@@ -100,9 +110,11 @@ func (r Record) Fingerprint() trace.Fingerprint {
 }
 
 // Write writes the record to a file.
-func (r Record) Write(file string) error {
+func (r Record) Write(file string) error { return renameio.WriteFile(file, r.encode(), 0o666) }
+
+func (r Record) encode() []byte {
 	encoded, _ := json.Marshal(r) // it has no floating-point numbers
-	return renameio.WriteFile(file, append(encoded, '\n'), 0o666)
+	return append(encoded, '\n')
 }
 
 // The limits of a record's file.
@@ -111,7 +123,7 @@ const (
 	maxSums  = 1 << 16
 )
 
-// Read reads what Write wrote. It returns nil if there is no such file.
+// Read reads what Write or Save wrote. It returns nil if there is no such file.
 func Read(file string) (*Record, error) {
 	encoded, err := text.ReadAtMost(file, maxBytes)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -124,16 +136,28 @@ func Read(file string) (*Record, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w; without that file, the run repeats by its seed alone", file, err)
 	}
-	return &r, nil
+	return new(r.completed()), nil
 }
 
-func decode(encoded []byte) (r Record, err error) {
+func decode(encoded []byte) (Record, error) {
 	if len(bytes.TrimSpace(encoded)) == 0 {
-		return r, errors.New("the file is empty")
+		return Record{}, errors.New("the file is empty")
 	}
+	r, err := decodePlain(encoded)
+	if r.Format != packedFormat {
+		return r, err
+	}
+	var file packedFile
+	if err := json.Unmarshal(encoded, &file); err != nil {
+		return Record{}, err
+	}
+	return unpack(file.Packed)
+}
+
+func decodePlain(encoded []byte) (r Record, err error) {
 	switch err = json.Unmarshal(encoded, &r); {
-	case r.Format > format || err == nil && r.Format < 1:
-		return r, fmt.Errorf("unsupported format %d; this build reads formats 1 to %d", r.Format, format)
+	case r.Format > plainFormat || err == nil && r.Format < 1:
+		return r, fmt.Errorf("unsupported format %d; this build reads formats 1 to %d", r.Format, packedFormat)
 	case err != nil:
 		return r, err
 	case r.Step%time.Millisecond != 0 || bits.OnesCount64(uint64(r.Step/time.Millisecond)) != 1:
@@ -184,7 +208,11 @@ func (r *Record) Plan(ctx context.Context, programs []guest.Program) Plan {
 	if !slices.ContainsFunc(programs, edited) {
 		return Plan{Follow: r.Followed}
 	}
-	plan := Plan{Edited: true, Follow: &sim.Recorded{Until: r.Delays.Until}, moves: r.Anchors.Find(ctx, programs)}
+	plan := Plan{Edited: true, moves: r.Anchors.Find(ctx, programs)}
+	if r.Partial() {
+		return plan
+	}
+	plan.Follow = &sim.Recorded{Until: r.Delays.Until}
 	for machine, delays := range r.Delays.Machines {
 		for _, d := range delays {
 			now := plan.moves.Of(sim.Frame{File: d.File, Line: d.Line})
@@ -223,7 +251,13 @@ func (r Record) Compare(later trace.Fingerprint) (sentence string, same bool) {
 	case !differs:
 		return "the run stayed the same: its messages, disk writes and faults are identical", true
 	case from == 0:
-		return fmt.Sprintf("the run differs from its start, within the first %v", to), false
+		sentence = fmt.Sprintf("the run differs from its start, within the first %v", to)
+	default:
+		sentence = fmt.Sprintf("the run stayed the same until %v, and differs within the next %v", from, to-from)
 	}
-	return fmt.Sprintf("the run stayed the same until %v, and differs within the next %v", from, to-from), false
+	if r.Partial() {
+		sentence += "; its recorded delays were too large to commit and are not in this computer's cache, " +
+			"so the seed chose the delays, and a pass does not show a fix; search again"
+	}
+	return sentence, false
 }

@@ -39,7 +39,8 @@ func TestRecordIsReadAsWritten(t *testing.T) {
 
 var damaged = map[string]string{
 	``:                                "the file is empty",
-	`{"format": 2, "sums": 1}`:        "unsupported format 2",
+	`{"format": 3, "sums": 1}`:        "unsupported format 3",
+	`{"format": 2, "packed": "AAAA"}`: "the compressed data is damaged",
 	`{"format": 1}`:                   "step_ns must be a power of two of milliseconds",
 	`{"format": 1, "step_ns": 3e6}`:   "step_ns",
 	`{"format":1,"step_ns":-1000000}`: "step_ns must be",
