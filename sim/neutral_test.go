@@ -145,9 +145,10 @@ func TestSeedDrawsDelaysOnceARecordedOneIsMissed(t *testing.T) {
 		follow sim.Recorded
 		drawn  bool
 	}{
-		"none is missed":  {sim.Recorded{Until: time.Hour}, false},
-		"a line is gone":  {sim.Recorded{Until: time.Hour, Machines: missed}, true},
-		"the run is over": {sim.Recorded{Until: first.At}, true},
+		"none is missed":   {sim.Recorded{Until: time.Hour}, false},
+		"a line is gone":   {sim.Recorded{Until: time.Hour, Machines: missed}, true},
+		"the run is over":  {sim.Recorded{Until: first.At}, true},
+		"left to the seed": {sim.Recorded{Until: time.Hour, Drawn: []string{"n1"}}, true},
 	} {
 		delays := runNeutral(t, sim.Options{Seed: 1, Follow: &c.follow}, true, 0).delays.Machines["n1"]
 		assert.Equal(t, c.drawn, len(delays) > 0, name)

@@ -44,6 +44,8 @@ type Recorded struct {
 	Machines map[string][]RecordedDelay `json:"machines,omitempty"`
 	// Forks holds the seeds with which that run was forked. A fork with any other seed draws its own delays.
 	Forks []uint64 `json:"forks,omitempty"`
+	// Drawn names the machines whose delays the seed draws all the same, because their programs have not changed.
+	Drawn []string `json:"drawn,omitempty"`
 }
 
 // RecordedDelay is a Delay of an earlier run.

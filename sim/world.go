@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+	"slices"
 	"strings"
 	"time"
 
@@ -170,7 +171,7 @@ func (w *World) prepare(name string) (*Machine, error) {
 		clock:   clock.New(w.queue.Now()),
 	}
 	m.seed(w.streams)
-	if earlier := w.options.Follow; earlier != nil {
+	if earlier := w.options.Follow; earlier != nil && !slices.Contains(earlier.Drawn, name) {
 		m.preempter.Follow(earlier.Machines[name], earlier.Until)
 	}
 	return m, nil

@@ -26,7 +26,8 @@ func (a *attempt) saveRecord(t testing.TB, saved string, failed simtestcore.Resu
 	}
 	record := failed.Record(t.Context())
 	record.SetDelays(failed.Delays)
-	if note, err := record.Save(recordFile(saved), limit-len(a.command()+"\n"), sites); err != nil {
+	limit -= len(a.command() + "\n")
+	if note, err := record.Save(recordFile(saved), limit, sites, failed.Dependencies); err != nil {
 		t.Logf("saving the record of the run: %v", err)
 	} else if note != "" {
 		t.Log(note)

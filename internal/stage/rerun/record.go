@@ -212,7 +212,7 @@ func (r *Record) Plan(ctx context.Context, programs []guest.Program) Plan {
 	if r.Partial() {
 		return plan
 	}
-	plan.Follow = &sim.Recorded{Until: r.Delays.Until}
+	plan.Follow = &sim.Recorded{Until: r.Delays.Until, Drawn: r.Delays.Drawn}
 	for machine, delays := range r.Delays.Machines {
 		for _, d := range delays {
 			now := plan.moves.Of(sim.Frame{File: d.File, Line: d.Line})

@@ -17,11 +17,11 @@ import (
 	"muster/sim/prune"
 )
 
-// Users commit the record of a Go test, so its size is limited. But preemption causes up to hundreds of delays a second,
+// Users commit the record of a Go test, so its size is limited. But preemption can cause 300 delays a second,
 // and their times are random, so no encoding bounds them. Save writes the first of these that fits:
 //
 //  1. the record as Write writes it,
-//  2. the record, compressed,
+//  2. the record without the delays that the seed is sure to draw again, compressed,
 //  3. a partial record without the delays, compressed,
 //  4. a partial record that has only the fingerprint, compressed.
 //
@@ -41,14 +41,16 @@ const (
 )
 
 // Save writes the record to a file of at most limit bytes, which must be 4 kB or more. faults holds the sites of the
-// run's faults. Save returns a sentence if the file has only a part of the record.
-func (r Record) Save(file string, limit int, faults []string) (note string, _ error) {
+// run's faults, and fixed the machines whose programs cannot be edited. Save returns a sentence if the file has only a
+// part of the record.
+func (r Record) Save(file string, limit int, faults, fixed []string) (note string, _ error) {
 	r.setFingerprint(r.Fingerprint().AtMost(savedSums))
 	encoded := r.encode()
 	if len(encoded) <= limit {
 		return "", renameio.WriteFile(file, encoded, 0o666)
 	}
-	complete := packed.Pack(encoded)
+	r.leaveToSeed(fixed)
+	complete := packed.Pack(r.encode())
 	if encoded = wrap(complete); len(encoded) <= limit {
 		return "", renameio.WriteFile(file, encoded, 0o666)
 	}
@@ -63,6 +65,18 @@ func (r Record) Save(file string, limit int, faults []string) (note string, _ er
 		encoded = wrap(packed.Pack(r.encode()))
 	}
 	return note, renameio.WriteFile(file, encoded, 0o666)
+}
+
+// leaveToSeed removes the delays of machines whose programs cannot be edited. For as long as a run stays the same, the
+// seed draws those delays again, unless the recorded run did not draw them either.
+func (r *Record) leaveToSeed(fixed []string) {
+	r.Delays.Machines = maps.Clone(r.Delays.Machines)
+	for _, machine := range fixed {
+		if r.Followed == nil || slices.Contains(r.Followed.Drawn, machine) {
+			delete(r.Delays.Machines, machine)
+			r.Delays.Drawn = append(r.Delays.Drawn, machine)
+		}
+	}
 }
 
 // wrap returns the file for a compressed record.

@@ -28,7 +28,8 @@ func TestSavedRecordKeepsWhatFits(t *testing.T) {
 	for line := 1; line <= 400; line++ {
 		sites = append(sites, fmt.Sprint("store.go:", line))
 		record.Anchors["shop/"+sites[line-1]] = Anchor{Text: random.Uint32(), Before: random.Uint32()}
-		record.SetDelays([]run.Delay{{T: time.Duration(random.Int64()), Machine: "n1", File: "shop/store.go", Line: line}})
+		at := time.Duration(random.Int64())
+		record.SetDelays([]run.Delay{{T: at, Machine: "n1", File: "shop/store.go", Line: line}})
 	}
 	record.Followed = &record.Delays
 	for name, c := range map[string]struct {
@@ -46,7 +47,7 @@ func TestSavedRecordKeepsWhatFits(t *testing.T) {
 			cache, file := t.TempDir(), filepath.Join(t.TempDir(), "7.rerun")
 			t.Setenv("HOME", cache)
 			t.Setenv("XDG_CACHE_HOME", cache)
-			note, err := record.Save(file, c.limit, sites[:c.faults])
+			note, err := record.Save(file, c.limit, sites[:c.faults], nil)
 			require.NoError(t, err)
 			require.Equal(t, c.partial, note != "", note)
 			info, err := os.Stat(file)
@@ -70,6 +71,24 @@ func TestSavedRecordKeepsWhatFits(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestSavedRecordLeavesTheDelaysOfARegistryToTheSeed(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 2))
+	record := Run{Fingerprint: trace.Fingerprint{Step: time.Millisecond, Sums: []uint32{1}}}.Record(t.Context())
+	record.SetDelays([]run.Delay{{T: 1, Machine: "shop"}})
+	for range 1000 {
+		record.SetDelays([]run.Delay{{T: time.Duration(random.Int64()), Machine: "etcd1"}})
+	}
+	file := filepath.Join(t.TempDir(), "7.rerun")
+	note, err := record.Save(file, 4000, nil, []string{"etcd1"})
+	require.NoError(t, err)
+	require.Empty(t, note)
+	read, err := Read(file)
+	require.NoError(t, err)
+	require.Equal(t,
+		&sim.Recorded{Machines: map[string][]sim.RecordedDelay{"shop": {{At: 1}}}, Drawn: []string{"etcd1"}},
+		read.Plan(t.Context(), []guest.Program{{SHA256: "edited"}}).Follow)
 }
 
 func TestRecordOfFormat1IsRead(t *testing.T) {
