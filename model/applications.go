@@ -26,9 +26,12 @@ type Applications struct {
 	// Folder is where the relative paths in the commands begin.
 	Folder string `json:"folder,omitempty"`
 	// StartsWithin is how long a provider may take to be listed at first, and a consumer to show the right list. 0
-	// means 90 s.
+	// means DefaultStartsWithin.
 	StartsWithin time.Duration `json:"starts_within_ns,omitempty"`
 }
+
+// DefaultStartsWithin allows for a JVM on a busy host.
+const DefaultStartsWithin = 90 * time.Second
 
 // The events of Applications. All have the phase Event. Providers appear by the names of their machines.
 const (
@@ -58,7 +61,7 @@ func (a Applications) WithDefaults() Applications {
 	if a.Consumer != "" || a.Provider == "" {
 		a.Consumers = cmp.Or(a.Consumers, 1)
 	}
-	a.StartsWithin = cmp.Or(a.StartsWithin, 90*time.Second)
+	a.StartsWithin = cmp.Or(a.StartsWithin, DefaultStartsWithin)
 	return a
 }
 

@@ -199,3 +199,15 @@ func (e *Execution) longest() time.Duration {
 	}
 	return e.scenario.Lasts
 }
+
+// expectedEnd estimates when the run ends.
+func (e *Execution) expectedEnd() time.Duration {
+	if !e.hasApplications() {
+		return e.scenario.Lasts
+	}
+	bounds := e.scenario.Bounds.OrDefaults()
+	if soonest := e.scenario.Lasts + e.startDelay() + bounds.RemovedAfter + bounds.ExpirySlack; e.Now() < soonest {
+		return soonest
+	}
+	return max(e.Now(), e.progress.Since+bounds.Recover)
+}

@@ -3,6 +3,7 @@ package scenarios
 import (
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -150,13 +151,19 @@ func decodeDocument(path string, d *document.Document) (found []Scenario, err er
 }
 
 // locateApplications makes the relative paths in the applications' commands begin at the file at path, if there is one.
+// A case that muster has saved on another computer names a folder that is missing here. Its paths then begin at the
+// working directory.
 func (s *Scenario) locateApplications(path string) {
 	a := &s.Applications
 	s.open.applications = a.Any() && path != ""
-	if path == "" || a.Provider+a.Consumer == "" || filepath.IsAbs(a.Folder) {
+	switch _, missing := os.Stat(a.Folder); {
+	case path == "" || a.Provider+a.Consumer == "":
 		return
+	case !filepath.IsAbs(a.Folder):
+		a.Folder = filepath.Join(filepath.Dir(path), a.Folder)
+	case missing != nil:
+		a.Folder = "."
 	}
-	a.Folder = filepath.Join(filepath.Dir(path), a.Folder)
 	if absolute, err := filepath.Abs(a.Folder); err == nil {
 		a.Folder = absolute
 	}

@@ -19,7 +19,6 @@ func (e *Execution) reportProgress(ctx context.Context) {
 		return // nobody knows when the run ends
 	}
 	if advanced, ok := ctx.Value(progressKey{}).(func(string, time.Duration, time.Duration)); ok {
-		lasts := e.scenario.Lasts + e.startDelay() // a run with applications then continues until they have recovered
-		advanced(Job{Scenario: e.scenario, Seed: e.seed}.String(), e.stage.Now(), max(e.stage.Now(), lasts))
+		advanced(Job{Scenario: e.scenario, Seed: e.seed}.String(), e.stage.Now(), e.expectedEnd())
 	}
 }

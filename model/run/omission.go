@@ -41,6 +41,8 @@ const (
 	NotRun OmissionKind = "not run"
 	// NotMeasured is an experiment.
 	NotMeasured OmissionKind = "not measured"
+	// MeasuredWith is the client that the figures of objectives describe. No other client was measured.
+	MeasuredWith OmissionKind = "measured with"
 )
 
 // omissionsFormat is the version of OmittedFile and NotRunFile that this code writes.

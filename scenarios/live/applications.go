@@ -1,12 +1,14 @@
 package live
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 	"syscall"
 
 	"muster/internal/base/applications"
@@ -62,10 +64,21 @@ func (s *Stage) newApplication(d scenarios.Deployment, m run.Machine, place appl
 	}
 	command = command.At(place)
 	p := s.newProcess(m.Name, append([]string{command.Program}, command.Arguments...),
-		// Python would otherwise keep a consumer's list in a buffer.
-		append([]string{"PYTHONUNBUFFERED=1"}, command.Environment...)...)
+		environmentOf(command, place.Data)...)
 	p.folder = folder
 	return p, nil
+}
+
+// environmentOf returns the variables that a command gets besides muster's own. Libraries keep their caches in the home
+// folder, so each application gets its own, unless the command sets HOME.
+func environmentOf(command applications.Command, home string) []string {
+	variables := []string{"PYTHONUNBUFFERED=1"} // Python would keep a consumer's list in a buffer
+	if !slices.ContainsFunc(command.Environment, func(v string) bool { return strings.HasPrefix(v, "HOME=") }) {
+		installed := cmp.Or(os.Getenv("PYTHONUSERBASE"), filepath.Join(os.Getenv("HOME"), ".local"))
+		javaOptions := strings.TrimSpace(fmt.Sprintf("%s '-Duser.home=%s'", os.Getenv("JAVA_TOOL_OPTIONS"), home))
+		variables = append(variables, "HOME="+home, "PYTHONUSERBASE="+installed, "JAVA_TOOL_OPTIONS="+javaOptions)
+	}
+	return append(variables, command.Environment...)
 }
 
 // copyFiles copies the files that a command names to the application's own folder.

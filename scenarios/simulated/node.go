@@ -20,7 +20,8 @@ func (p *Programs) Clone() *Programs {
 	return &Programs{
 		registry: p.registry, workload: p.workload, node: p.node, tags: p.tags, server: p.server,
 		clients: p.clients, guests: slices.Clone(p.guests), applications: slices.Clone(p.applications),
-		next: nextBuild{name: p.next.name, server: p.next.server, build: p.next.build},
+		examining: p.examining,
+		next:      nextBuild{name: p.next.name, server: p.next.server, build: p.next.build},
 	}
 }
 

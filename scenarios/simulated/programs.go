@@ -26,6 +26,7 @@ type Programs struct {
 	clients            guest.Program // from ServerPrograms
 	guests             []run.Guest
 	applications       []application // from UseApplication
+	examining          string        // from Examining
 	next               nextBuild
 	idle               sync.Map // the results of idleUsage
 }

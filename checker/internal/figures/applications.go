@@ -113,7 +113,7 @@ func (a applicationRecord) samplesOf(name string, l life, startsWithin, end time
 // followApplications is followLists for a run with applications.
 func followApplications(all *facts.Lists, in history.Input) {
 	a := applicationsOf(in)
-	startsWithin := cmp.Or(in.Scenario().Applications, model.Applications{Service: "any"}).WithDefaults().StartsWithin
+	startsWithin := cmp.Or(in.Scenario().Applications.StartsWithin, model.DefaultStartsWithin)
 	views := a.polls
 	for _, name := range slices.Sorted(maps.Keys(a.consumers)) {
 		for _, l := range a.consumers[name] {

@@ -92,6 +92,11 @@ func (s stream) compare(t stream) int {
 	return cmp.Or(cmp.Compare(s.client, t.client), cmp.Compare(s.event, t.event), s.service.Compare(t.service))
 }
 
+// comparedEvents are the events that tell a client something.
+var comparedEvents = []model.Call{
+	model.Pushed, model.Watched, model.ClientUnserved, model.NodeListed, model.ConsumerListed,
+}
+
 // streamsOf splits a history. An event is an operation with only a completion.
 func streamsOf(h model.History) map[stream][]model.Operation {
 	streams := map[stream][]model.Operation{}
@@ -100,7 +105,7 @@ func streamsOf(h model.History) map[stream][]model.Operation {
 		streams[name] = append(streams[name], o)
 	}
 	for _, r := range h.Records {
-		if r.Call == model.Pushed || r.Call == model.Watched || r.Call == model.ClientUnserved {
+		if slices.Contains(comparedEvents, r.Call) {
 			name := stream{r.Client, r.Call, r.Service}
 			streams[name] = append(streams[name], model.Operation{Completed: r})
 		}

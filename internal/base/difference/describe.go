@@ -158,8 +158,10 @@ func otherField(path string, was, is any) (field, base, changed string) {
 // subject names a kind of answer: "a list".
 func subject(r model.Record) string {
 	switch r.Call {
-	case model.Query, model.Observe, model.Select:
+	case model.Query, model.Observe, model.Select, model.NodeListed:
 		return "a list"
+	case model.ConsumerListed:
+		return "a consumer's list"
 	case model.Pushed:
 		return "a push"
 	case model.Watched:
@@ -172,7 +174,7 @@ func subject(r model.Record) string {
 
 func callName(call model.Call) string {
 	switch call {
-	case model.Query, model.Observe, model.Select:
+	case model.Query, model.Observe, model.Select, model.NodeListed, model.ConsumerListed:
 		return "list"
 	case model.Pushed:
 		return "subscription to"
@@ -220,6 +222,9 @@ func gist(r model.Record) string {
 	}
 	if r.Instances != nil {
 		parts = append(parts, words.Counted(len(r.Instances), "instance"))
+	}
+	if ofProviders := r.Call == model.NodeListed || r.Call == model.ConsumerListed; ofProviders && r.Error == "" {
+		parts = append(parts, cmp.Or(words.ListOf(r.Names), "no provider"))
 	}
 	if r.Data != nil && r.Data.Entries != nil {
 		parts = append(parts, words.Plural(len(r.Data.Entries), "entry", "entries"))

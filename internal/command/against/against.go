@@ -50,6 +50,9 @@ type Options struct {
 // Simulate compares the builds in scenarios, or in the catalog if there are none. Each gets at least seeds seeds; with
 // 0, that number depends on the number of scenarios. The error carries the exit code.
 func (o Options) Simulate(ctx context.Context, chosen []scenarios.Scenario, seeds int) error {
+	for _, s := range chosen {
+		o.Spec = o.Spec.WithPackagesOf(s)
+	}
 	c, err := o.resolve(ctx, "simulate")
 	if err != nil {
 		return err

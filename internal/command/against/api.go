@@ -47,6 +47,9 @@ const (
 // openAPI prepares the comparison by generated requests, if the system has Nacos's API. It returns the function that
 // ends it.
 func (c *comparison) openAPI() (end func()) {
+	if c.builds.Changed.ChangedApplication(c.builds.Base) != "" { // the registry is the same
+		return func() {}
+	}
 	opened, err := apidiff.New(apidiff.Options{
 		Base: c.builds.Base, Changed: c.builds.Changed, Defects: c.Spec.Defects,
 		Profile: scenarios.Profile(c.Spec.Profile), Protocol: model.Protocol(c.Spec.Protocol),

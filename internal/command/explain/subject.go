@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/internal/base/applications"
 	shrinkcmd "muster/internal/command/shrink"
 	"muster/internal/harness/cases"
 	"muster/internal/harness/diagnose"
@@ -51,14 +52,14 @@ func (r Request) newSubject(ctx context.Context, f shrinkcmd.Failure) (*subject,
 	if s.failure, s.shrunk = f.Shrunk(); s.failure.Folder != f.Folder {
 		fmt.Fprintf(r.Stderr, "reusing the shrunk run %s\n", s.failure.Folder)
 	}
-	built := f.System.Programs
+	built := f.System.Programs.Examining(packageAtFault(f))
 	if r.Guess {
 		probed, err := built.Probed(ctx, r.Packages...)
 		if err != nil {
 			return nil, err
 		}
-		if probed.Node().Probes() == nil && len(r.Packages) > 0 {
-			return nil, errors.New("--coverpkg selects no code of the server; give import paths that it uses")
+		if probed.Examined().Probes() == nil && len(r.Packages) > 0 {
+			return nil, errors.New("--coverpkg selects no code of the program at fault; give import paths that it uses")
 		}
 		built = probed.WithSteps()
 	}
@@ -66,7 +67,20 @@ func (r Request) newSubject(ctx context.Context, f shrinkcmd.Failure) (*subject,
 	for range cap(s.idle) {
 		s.idle <- &reduce.Forks{Seed: f.Run.Seed, NewStage: s.newStage}
 	}
-	return s, s.code.Add(ctx, built.Node())
+	return s, s.code.Add(ctx, built.Examined())
+}
+
+// packageAtFault returns the package of the application that has caused a failure, or "".
+func packageAtFault(f shrinkcmd.Failure) string {
+	verdicts, _ := checker.ReadVerdicts(f.Folder) // without them, the node is examined
+	a := f.Scenario.Applications
+	for _, i := range checker.Incidents(verdicts) {
+		text := map[checker.Party]string{checker.ProviderLibrary: a.Provider, checker.ConsumerLibrary: a.Consumer}
+		if command, err := applications.Parse(text[i.AtFault]); err == nil && slices.Contains(i.Properties, f.Property) {
+			return command.Package(a.Folder)
+		}
+	}
+	return ""
 }
 
 // close releases the paused runs.
@@ -213,7 +227,11 @@ func (s *subject) conclude(ctx context.Context, running *scenarios.Execution) (r
 		return r, nil
 	}
 	var lines []sim.Line
-	for _, node := range result.Run.Nodes() {
+	machines := result.Run.Nodes()
+	for _, m := range result.Run.Applications() {
+		machines = append(machines, m.Name)
+	}
+	for _, node := range machines {
 		logged, _ := running.Logs(node) // they are in memory
 		for _, line := range logged {
 			lines = append(lines, sim.Line{At: line.T, Machine: node, Text: line.Text})

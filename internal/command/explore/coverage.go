@@ -3,6 +3,7 @@ package explore
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -23,7 +24,11 @@ const coverageFile = "coverage.txt"
 // probe sets the programs with probes, their blocks, and the block of Reach. A search that asks nothing about coverage
 // continues without it if it cannot be measured.
 func (s *Search) probe(ctx context.Context, programs *simulated.Programs) (err error) {
-	if s.Spec.Applications.Any() && s.Reach == "" && len(s.Packages) == 0 { // coverage does not guide such a search
+	switch asks := s.Reach != "" || len(s.Packages) > 0 || s.Profile != nil; {
+	case s.Spec.Applications.Any() && asks:
+		return errors.New("a search with applications measures no coverage; leave out --reach, --coverpkg and " +
+			"--coverprofile")
+	case s.Spec.Applications.Any():
 		s.probed = programs
 		return nil
 	}

@@ -170,7 +170,7 @@ func (r *report) save(ctx context.Context, finding explore.Finding, folder run.F
 		r.violated[v.Property] = r.violated[v.Property] || v.Outcome == checker.Violated
 	}
 	title := fmt.Sprintf("Run %d of the search", finding.Run)
-	if finding.Special != "" {
+	if finding.Special != "" && !r.Spec.Applications.Any() {
 		title += fmt.Sprintf(" (a %s case)", finding.Special)
 	}
 	if nodes := saved.Nodes(); nodes != "" {
@@ -206,7 +206,7 @@ func (r *report) conclude(p explore.Progress, why string) {
 		lines = append(lines, "It tested "+source+".")
 	}
 	unjudged := r.unjudged(p, r.violated)
-	if registry, _ := r.Spec.Driver(); registry != nil && r.terse(p) {
+	if registry, _ := r.Spec.Driver(); registry != nil && r.terse(p) && !r.Spec.Applications.Any() {
 		unjudged = slices.DeleteFunc(unjudged, func(o run.Omission) bool {
 			return !foreign.Promises(registry, checker.Property(o.What))
 		})
@@ -285,6 +285,12 @@ func (r *report) showCounts(p explore.Progress) {
 // unjudged returns the properties that a search may judge, and that no run of this one has decided. violated holds
 // those of the saved runs.
 func (s Search) unjudged(p explore.Progress, violated map[checker.Property]bool) (omitted []run.Omission) {
+	if s.Spec.Applications.Any() {
+		for _, property := range s.Ignored {
+			omitted = append(omitted, run.Omission{Kind: run.NotJudged, What: property, Why: "--ignore"})
+		}
+		return append(omitted, system.HeartbeatOmission())
+	}
 	registry, _ := s.Spec.Driver()
 	for _, property := range checker.Properties {
 		failed := slices.ContainsFunc(p.Findings,

@@ -50,10 +50,11 @@ var (
 	bounds    = checker.DefaultBounds()
 	// roles are the roles without an argument, and rolePattern matches the others.
 	roles = spelled(scenarios.Leader, scenarios.Follower, scenarios.Any, scenarios.All, scenarios.Others,
-		scenarios.Victims, scenarios.Clients)
+		scenarios.Victims, scenarios.Clients, scenarios.Providers, scenarios.Consumers)
 )
 
-const rolePattern = `^(node:[1-9][0-9]*|node-of:[ep][1-9][0-9]*|zone:[a-z][a-z0-9-]*|responsible-for:.+)$`
+const rolePattern = `^((node|provider|consumer):[1-9][0-9]*|` +
+	`node-of:[ep][1-9][0-9]*|zone:[a-z][a-z0-9-]*|responsible-for:.+)$`
 
 func withDefault(says string, value any) note {
 	return note{says: fmt.Sprintf("%s The default is %v.", says, value)}
@@ -225,9 +226,23 @@ var notes = withObjectives(map[string]note{
 	"load.store":            {internal: true},
 	"load.store_features":   {internal: true},
 	"load.watch_for":        {internal: true},
-	"load.compact_interval": {internal: true},
+	"load.compact_interval": {says: "How often etcd's history is compacted in a run with `applications`. 0 means never."},
 	"load.padding":          {internal: true},
 	"load.direct_reads":     {internal: true},
+
+	"applications": {says: "Your own providers and consumers; see [Applications](applications.md)."},
+	"applications.service": {says: "The name under which the providers register. On Nacos it may be " +
+		"`NAMESPACE##GROUP@@NAME`."},
+	"applications.provider": {says: "The command that starts a provider.", usual: "muster's own client"},
+	"applications.consumer": {says: "The command that starts a consumer.",
+		usual: "none with a `provider`, and otherwise muster's own client"},
+	"applications.providers": {says: "How many providers run from the start. One more starts at the end.", usual: "2"},
+	"applications.consumers": {says: "How many consumers run.", usual: "1"},
+	"applications.list": {usual: "`providers:`",
+		says: "The text after which a consumer prints its list, or the URL at which it serves it: `:8080/providers`."},
+	"applications.folder": {says: "Where the relative paths in the commands begin.", usual: "the file's folder"},
+	"applications.starts_within": withDefault("How long a provider may take to be listed at first, and a consumer "+
+		"to show its list.", model.DefaultStartsWithin),
 
 	"load.scripted.name":     {required: true, positive: true, says: "The client's name in the history."},
 	"load.scripted.protocol": {values: protocols, says: "The default is `http`."},
@@ -389,6 +404,8 @@ var notes = withObjectives(map[string]note{
 	"bounds.retained": withDefault("How long nodes keep an empty service, and the overrides of a departed instance, "+
 		"at least.", bounds.Retained),
 	"bounds.empty_service": withDefault("How long nodes keep an empty service at most.", bounds.EmptyService),
+	"bounds.recover": withDefault("How long a provider may stay unlisted, or a consumer out of date, without a fault.",
+		bounds.Recover),
 	"bounds.unused_override": withDefault("How long nodes keep the overrides of a departed instance at most.",
 		bounds.UnusedOverride),
 	"bounds.push": {usual: "half of `sync`", says: "How long a subscriber may lag behind the nodes that serve it."},

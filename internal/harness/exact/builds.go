@@ -28,14 +28,16 @@ type Builds struct {
 	Blocks  coverage.Blocks
 }
 
-// Locate finds the changed lines, and gives the changed build probes for them. After an error, the builds can still be
-// compared, but no line is named.
+// Locate finds the changed lines of an application, or else of the node, and gives the changed build probes for them.
+// After an error, the builds can still be compared, but no line is named.
 func (b *Builds) Locate(ctx context.Context) error {
-	was, err := b.Base.Node().Guest().Sources(ctx)
+	changed := b.Changed.ChangedApplication(b.Base)
+	b.Base, b.Changed = b.Base.Examining(changed), b.Changed.Examining(changed)
+	was, err := b.Base.Examined().Guest().Sources(ctx)
 	if err != nil {
 		return err
 	}
-	is, err := b.Changed.Node().Guest().Sources(ctx)
+	is, err := b.Changed.Examined().Guest().Sources(ctx)
 	if err != nil || len(was) == 0 || len(is) == 0 {
 		return cmp.Or(err, errors.New("the sources of a build are missing"))
 	}
@@ -49,7 +51,7 @@ func (b *Builds) Locate(ctx context.Context) error {
 			return err
 		}
 	}
-	blocks, err := coverage.BlocksOf(ctx, probed.Node())
+	blocks, err := coverage.BlocksOf(ctx, probed.Examined())
 	if err == nil {
 		b.Changed, b.Blocks, b.Targets = probed, blocks, found.Targets(blocks)
 	}

@@ -74,7 +74,7 @@ func (b *Builds) Suspects(
 	stepped := b.Changed.WithSteps()
 	err := partly(ctx, stepped, b.WithDefects(s), seed, func(running *scenarios.Execution, world *sim.World) error {
 		_ = running.To(ctx, p.Machines.To) // an early end leaves the steps until then
-		steps = world.Steps(stepped.Node())
+		steps = world.Steps(stepped.Examined())
 		return nil
 	})
 	return b.rank(steps, p.Machines, e), err

@@ -146,18 +146,51 @@ func applicationReasons() reasons {
 	}
 }
 
-// withHeartbeatOmission replaces the omissions of the properties that need heartbeats by one that names them all.
-func withHeartbeatOmission(omitted []run.Omission) []run.Omission {
+// HeartbeatOmission names the properties that no run with applications judges.
+func HeartbeatOmission() run.Omission {
 	var names []string
 	for _, property := range scenarios.HeartbeatProperties {
 		names = append(names, string(property))
 	}
+	return run.Omission{
+		Kind: run.NotJudged, What: strings.Join(names, ", "), Why: "muster cannot see the heartbeats of applications",
+	}
+}
+
+// withHeartbeatOmission replaces the omissions of the properties that need heartbeats by HeartbeatOmission.
+func withHeartbeatOmission(omitted []run.Omission) []run.Omission {
 	omitted = slices.DeleteFunc(omitted, func(o run.Omission) bool {
 		return o.Kind == run.NotJudged && slices.Contains(scenarios.HeartbeatProperties, checker.Property(o.What))
 	})
-	return slices.Insert(omitted, 0, run.Omission{
-		Kind: run.NotJudged, What: words.ListOf(names), Why: "muster cannot see the heartbeats of applications",
-	})
+	return slices.Insert(omitted, 0, HeartbeatOmission())
+}
+
+// describeClients says whose experience the figures of a scenario describe.
+func describeClients(scenario scenarios.Scenario) run.Omission {
+	const own = "muster's own client"
+	a, o := scenario.Applications, run.Omission{Kind: run.MeasuredWith}
+	switch {
+	case a.Provider+a.Consumer == "":
+		o.What, o.Why = own, "your library may recover more slowly; give it with --provider and --consumer"
+		return o
+	case a.Provider == "":
+		o.What = "your consumer, and " + own + " as the provider"
+	case a.Consumer == "":
+		o.What = "your provider"
+	default:
+		o.What = "your provider and consumer"
+	}
+	o.Why = "in the figures of lists; those of calls describe " + own
+	return o
+}
+
+// WithPackagesOf returns a spec that also builds the Go packages of a scenario's applications, unless the flags replace
+// them.
+func (s Spec) WithPackagesOf(scenario scenarios.Scenario) Spec {
+	if s.Applications.Provider+s.Applications.Consumer != "" {
+		return s
+	}
+	return s.withPackagesOf(scenario.Applications)
 }
 
 // withPackagesOf returns a spec that also builds the Go packages of some applications.

@@ -196,6 +196,9 @@ func (s Spec) Adapt(scenario scenarios.Scenario) (_ scenarios.Scenario, removed 
 		scenario, removed = judged, append(removed, omitted(scenario, judged, applicationReasons())...)
 		removed = withHeartbeatOmission(removed)
 	}
+	if scenario.Objectives != (checker.Objectives{}) {
+		removed = append(removed, describeClients(scenario))
+	}
 	if err := scenario.CheckSize(); err != nil && scenario.File != "" {
 		return scenario, nil, fmt.Errorf("%s, with the length that this system and its settings need: %w",
 			scenario.File, err)
