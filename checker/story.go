@@ -38,14 +38,18 @@ type Edit = story.Edit
 //  4. The failed calls, by cause.
 //  5. What happened to the nodes that were wrong, unless all were.
 //  6. The other faults and elections.
+//
+// In a run with applications, the lists are those of the providers and consumers, and a violation says who is at fault.
+// Each sentence about muster's own clients says so. The events end with the start and the end of the last provider.
 func Tell(in Input, verdicts []Verdict) []Sentence { return storyOf(in.indexed(), verdicts) }
 
 func storyOf(in history.Input, verdicts []Verdict) []Sentence {
 	var violations []story.Violation
 	for _, v := range verdicts {
 		if v.Outcome == Violated && len(v.Evidence) > 0 && v.Objective == nil {
-			violations = append(violations,
-				story.Violation{Property: v.Property, Evidence: v.Evidence, Unexpected: !v.AsExpected()})
+			violations = append(violations, story.Violation{
+				Property: v.Property, Evidence: v.Evidence, Unexpected: !v.AsExpected(), Blamed: blamedIn(v),
+			})
 		}
 	}
 	load, _ := in.Load()
@@ -58,6 +62,17 @@ func storyOf(in history.Input, verdicts []Verdict) []Sentence {
 		Vacancies: figures.LeaderlessPeriods(in), HeartbeatInterval: load.BeatInterval,
 		Settings: in.Scenario().Cluster.Settings,
 	}, violations)
+}
+
+// blamedIn returns the incident of a verdict's best evidence, if it says who is at fault.
+func blamedIn(v Verdict) *Incident {
+	best := v.Evidence[0]
+	for _, i := range v.Incidents {
+		if i.AtFault != "" && i.Evidence.T == best.T && i.Evidence.Node == best.Node {
+			return &i
+		}
+	}
+	return nil
 }
 
 // addPrecedents sets the Before of each incident and missed objective.

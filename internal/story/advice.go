@@ -84,6 +84,9 @@ type Adviser struct {
 
 // Advise returns the advice of the first precondition that the scenario does not meet.
 func (a Adviser) Advise() Advice {
+	if a.judgesApplications() {
+		return a.onApplications()
+	}
 	return a.first(slices.Concat(byCause[a.Cause], preconditions[a.Property], []precondition{nodesAnswer})...)
 }
 
@@ -138,6 +141,7 @@ var preconditions = map[verdict.Property][]precondition{
 	verdict.AsWritten:  {hasObservers, hasOperations, hasWrites, faultsEnd, outlastsRecovery, observedOften},
 	verdict.Scoped:     {hasObservers, hasOperations, hasWrites, observedOften},
 	verdict.Services:   {hasOperators, hasObservers, faultsEnd, outlastsRecovery, loadStops},
+	verdict.Listed:     {otherwiseRemove("add applications with a provider")},
 	verdict.Pushed:     {hasSubscribers, hasObservers, faultsEnd, outlastsRecovery, observedOften, loadStops},
 	verdict.NoRepeat:   {hasSubscribers, faultsEnd, outlastsRecovery, loadStops},
 	verdict.Available:  {faultsEnd, outlastsRecovery, hasObservers, observedOften},
@@ -193,6 +197,11 @@ func (a Adviser) targets(undo run.Kind, s run.Injection) string {
 		role := "clients"
 		if facts.HitsNode(a.Run, run.Injection{Machines: []string{machine}}) {
 			role = `"node:` + strings.TrimPrefix(machine, "n") + `"`
+		}
+		for _, m := range a.Run.Applications() {
+			if m.Name == machine {
+				role = `"` + m.Role + ":" + strings.TrimPrefix(machine, m.Role) + `"`
+			}
 		}
 		roles = append(roles, role)
 	}

@@ -14,13 +14,13 @@ import (
 
 // incident says where and when something went wrong.
 type incident struct {
-	// nodes are the nodes that were wrong. It is empty if the evidence names none.
+	// nodes are the nodes or applications that were wrong. It is empty if the evidence names none.
 	nodes []string
 	// since is the time of the write that was mishandled, or 0. onset is when lists first showed it. at is the time of
 	// the evidence.
 	since, onset, at time.Duration
-	// violation is false for a mere harm.
-	violation bool
+	// violation is false for a mere harm. blamed is set if it is known who is at fault.
+	violation, blamed bool
 }
 
 // focus selects the events that a story describes.

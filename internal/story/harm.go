@@ -19,7 +19,7 @@ type harm struct {
 	clauses, circumstances []clause
 	explained              bool
 	span                   span
-	// nodes are the nodes that were wrong, if the harm shows any. secondary is set if other nodes were more so.
+	// nodes are the nodes and consumers that were wrong, if any. secondary is set if others were more so.
 	nodes     []string
 	secondary bool
 	// lapses are the wrong lists that it consists of, if any.
@@ -74,10 +74,14 @@ const maxHarms = 3
 // harmsOf returns what clients suffered: first what a violation belongs to, then wrong lists, then outages, elections
 // and deaths. An expiry precedes the wrong lists that it caused, unless the client was dead.
 func harmsOf(d *diagnosis, violations []verdict.Evidence) []harm {
-	wrongly, rightly := expiryHarms(d.in)
-	all := slices.Concat(wrongly, listHarms(d.in, violations), outageHarms(d), electionHarms(d.in),
-		deathHarms(d.in, violations), rightly)
-	var decisive, others []harm
+	var all, decisive, others []harm
+	if d.in.hasApplications() {
+		all = harmsWithApplications(d, violations)
+	} else {
+		wrongly, rightly := expiryHarms(d.in)
+		all = slices.Concat(wrongly, listHarms(d.in, violations), outageHarms(d), electionHarms(d.in),
+			worst(silences(d.in)), deathHarms(d.in, violations), rightly)
+	}
 	for _, h := range all {
 		if h.decisive {
 			decisive = append(decisive, h)

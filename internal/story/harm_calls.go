@@ -179,10 +179,11 @@ func (d *diagnosis) describeCalls() (count []clause, causes []Sentence) {
 	for i, c := range all {
 		if i == maxCauses && len(all) > maxCauses+1 {
 			others := claim.OtherCauses{Calls: all[i:].Calls(), Causes: len(all) - i}
-			causes = append(causes, about(AboutFailedCalls, 0, stating(others, shown)))
+			causes = append(causes, about(AboutFailedCalls, 0, d.in.ofOwnClients(stating(others, shown))))
 			break
 		}
-		causes = append(causes, about(AboutFailedCalls, c.During.From, stating(c, shown)))
+		causes = append(causes, about(AboutFailedCalls, c.During.From, d.in.ofOwnClients(stating(c, shown))))
 	}
-	return []clause{stating(claim.Calls{Succeeded: total - len(failed), Total: total}, shown)}, causes
+	calls := stating(claim.Calls{Succeeded: total - len(failed), Total: total}, shown)
+	return []clause{d.in.ofOwnClients(calls)}, causes
 }

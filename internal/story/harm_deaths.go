@@ -13,7 +13,7 @@ import (
 	"muster/internal/story/claim"
 )
 
-// deathHarms describes for how long the instances of dead clients stayed listed, and which clients fell silent.
+// deathHarms describes for how long the instances of dead clients stayed listed.
 func deathHarms(in Input, violations []verdict.Evidence) []harm {
 	dead := slices.DeleteFunc(slices.Clone(in.Lists.Lapses), func(l facts.Lapse) bool {
 		return l.Flaw != facts.FlawDead
@@ -44,8 +44,11 @@ func deathHarms(in Input, violations []verdict.Evidence) []harm {
 		c.Healthy = healthyFor(in, e.span)
 		h.clauses = []clause{stating(c, fmt.Sprintf("the longest: %s, last in %s", longest.ID.Key,
 			citeView(longest.Lists[len(longest.Lists)-1])))}
-		h.consistsOf(e.parts, violations)
+		h.consistsOf(in, e.parts, violations)
 		h.explained = h.rank != deadOverdue
+		if in.hasApplications() {
+			h.asDeadProviders(in, c, longest)
+		}
 		if h.topic = "in time"; h.rank == deadOverdue {
 			h.topic = "overdue"
 		}
@@ -53,7 +56,7 @@ func deathHarms(in Input, violations []verdict.Evidence) []harm {
 			harms = append(harms, h)
 		}
 	}
-	return append(worst(silences(in)), worst(harms)...)
+	return worst(harms)
 }
 
 // healthyFor returns the longest time for which an instance was listed as healthy after a death in a period.

@@ -23,7 +23,7 @@ func expiryHarms(in Input) (wrongly, rightly []harm) {
 	}
 	idOf := func(e run.NodeEvent) instanceID { return ids[[2]string{e.Text("service"), e.Text("instance")}] }
 	for _, e := range loggedEpisodes(in, run.EventInstanceExpired) {
-		h := expiredInstances(lists, e, idOf)
+		h := expiredInstances(in, e, idOf)
 		if slices.ContainsFunc(e.parts, func(e run.NodeEvent) bool {
 			return facts.Within(lists.Live[idOf(e)], e.T, e.T)
 		}) {
@@ -55,23 +55,29 @@ func loggedEpisodes(in Input, name string) []episode[run.NodeEvent] {
 }
 
 // expiredInstances describes an episode of expiries, and when the instances were listed again.
-func expiredInstances(lists *facts.Lists, e episode[run.NodeEvent], idOf func(run.NodeEvent) instanceID) harm {
+func expiredInstances(in Input, e episode[run.NodeEvent], idOf func(run.NodeEvent) instanceID) harm {
 	of, names := facts.Grouped(e.parts, func(e run.NodeEvent) string {
 		return e.Text("service") + " " + e.Text("instance")
 	}, strings.Compare)
 	var silent time.Duration
 	var last *view
+	var providers []string
 	back := 0
 	for _, name := range names {
 		expiry := of[name][len(of[name])-1]
+		if owner := in.Lists.Owners[idOf(expiry)]; in.Run.HasApplication(owner) {
+			providers = append(providers, owner)
+		}
 		silent = max(silent, time.Duration(expiry.Number("silent_ms"))*time.Millisecond)
-		if v := listedAgain(lists, idOf(expiry), expiry); v != nil {
+		if v := listedAgain(in.Lists, idOf(expiry), expiry); v != nil {
 			if back++; last == nil || v.Answered > last.Answered {
 				last = v
 			}
 		}
 	}
-	expired := claim.Expired{During: e.span, Instances: len(names), Nodes: machinesOf(e.parts), Silent: silent}
+	expired := claim.Expired{
+		During: e.span, Instances: len(names), Providers: providers, Nodes: machinesOf(e.parts), Silent: silent,
+	}
 	clauses := []clause{stating(expired, citeEvents(e.parts))}
 	if back > 0 {
 		clauses = append(clauses, stating(claim.Back{Instances: back, Of: len(names), By: last.Answered},

@@ -31,10 +31,8 @@ func listHarms(in Input, violations []verdict.Evidence) (all []harm) {
 		})
 		var harms []harm
 		for _, e := range episodesOf(lapses, in.Bounds.Sync, func(l facts.Lapse) span { return l.Span }) {
-			h := newHarm(flaws.rank, e.span, slices.Concat(
-				[]clause{stating(wrongLists(in, e), citeLapses(e.parts, in.Bounds))},
-				whichInstances(in, e), remaining(e.parts), whoGotThem(e.parts))...)
-			h.consistsOf(e.parts, violations)
+			h := newHarm(flaws.rank, e.span, describeLapses(in, e)...)
+			h.consistsOf(in, e.parts, violations)
 			if cause := rareHeartbeats(in, e.parts[0]); cause != nil {
 				h.clauses, h.circumstances, h.explained = slices.Insert(h.clauses, 1, cause...), cause, true
 			}
@@ -51,13 +49,23 @@ func listHarms(in Input, violations []verdict.Evidence) (all []harm) {
 	return all
 }
 
+// describeLapses describes an episode of one class of flaws. Providers can only be missing.
+func describeLapses(in Input, e episode[facts.Lapse]) []clause {
+	if in.hasApplications() {
+		return missingProviders(in, e)
+	}
+	return slices.Concat([]clause{stating(wrongLists(in, e), citeLapses(e.parts, in.Bounds))},
+		whichInstances(in, e), remaining(e.parts), whoGotThem(e.parts))
+}
+
 // consistsOf sets what follows from the wrong lists of a harm.
-func (h *harm) consistsOf(lapses []facts.Lapse, violations []verdict.Evidence) {
+func (h *harm) consistsOf(in Input, lapses []facts.Lapse, violations []verdict.Evidence) {
 	h.weight, h.lapses = 0, lapses
 	h.decisive = slices.ContainsFunc(violations, h.shows)
 	for _, l := range lapses {
 		h.weight += l.Span.Length()
-		if l.Late && !l.Lists[0].Pushed() && !slices.Contains(h.nodes, l.Holder) {
+		isMachine := !l.Lists[0].Pushed() || in.Run.HasApplication(l.Holder)
+		if l.Late && isMachine && !slices.Contains(h.nodes, l.Holder) {
 			h.nodes = append(h.nodes, l.Holder)
 		}
 	}
@@ -69,7 +77,7 @@ func rareHeartbeats(in Input, l facts.Lapse) []clause {
 	if c.Removes = l.Flaw == facts.FlawMissing; c.Removes {
 		c.Limit = in.Bounds.RemovedAfter
 	}
-	if l.Flaw > facts.FlawUnhealthy || c.Every < c.Limit {
+	if l.Flaw > facts.FlawUnhealthy || c.Every < c.Limit || in.hasApplications() {
 		return nil
 	}
 	return []clause{stating(c, "load.heartbeat_interval and the bounds in "+run.RunFile)}
@@ -207,6 +215,10 @@ func noneMissing(in Input) []clause {
 	if live == 0 || slices.ContainsFunc(in.Lists.Lapses, lacks) {
 		return nil
 	}
+	if in.hasApplications() {
+		return []clause{stating(claim.NoProviderMissing{EndedEarly: in.Run.Interrupted != ""},
+			"all lists of nodes and consumers; "+providerRule(in.Bounds))}
+	}
 	return []clause{stating(claim.NoneMissing{Live: live, EndedEarly: in.Run.Interrupted != ""},
 		"all look-ups, polls and pushes of ephemeral services; "+liveRule(in.Bounds))}
 }
@@ -215,6 +227,9 @@ func noneMissing(in Input) []clause {
 func citeView(v *view) string {
 	if v.Pushed() {
 		return fmt.Sprintf("the list of %s that %s held at %s", v.Service, v.Client, words.Seconds(v.Answered))
+	}
+	if len(v.Listed) > 0 && v.Op == 0 && v.Listed[0].Port == 0 { // a poll of providers is no operation
+		return fmt.Sprintf("the list of %s at %s at %s", v.Service, v.Node, words.Seconds(v.Answered))
 	}
 	return fmt.Sprintf("operation %d of %s, a list of %s at %s, %s",
 		v.Op, v.Client, v.Service, v.Node, facts.Between(v.Asked, v.Answered))

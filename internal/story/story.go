@@ -54,6 +54,8 @@ type Violation struct {
 	Evidence []verdict.Evidence
 	// Unexpected is set if it fails the run.
 	Unexpected bool
+	// Blamed is the incident of the best evidence, if it says who is at fault.
+	Blamed *verdict.Incident
 }
 
 // Short names for the facts that most files use.
@@ -158,7 +160,8 @@ func Write(in Input, violated []Violation) []Sentence {
 			if h.rank == deadOverdue { // its cause may come at any time before the removal was due
 				began += in.Bounds.RemovedAfter
 			}
-			h.circumstances = incident{nodes: h.nodes, onset: began, at: began}.circumstances(in, events, began, 1)
+			one := incident{nodes: h.involved(in), onset: began, at: began}
+			h.circumstances = one.circumstances(in, events, began, 1)
 		}
 		suffered = append(suffered, about(AboutClients, h.span.From, h.clauses...))
 	}
@@ -173,7 +176,7 @@ func Write(in Input, violated []Violation) []Sentence {
 		first := max(0, slices.IndexFunc(violated, func(v Violation) bool { return v.Unexpected }))
 		summary = summarizeViolation(in, violated[first], f.incidents[first], harms, events)
 	}
-	all := slices.Concat(summary, violations, suffered, failedCalls, f.describe(in, events))
+	all := slices.Concat(summary, violations, suffered, failedCalls, f.describe(in, events), describeClosingChange(in))
 	if f.violated {
 		all = append(all, describeSettings(in.Settings)...)
 	}
@@ -195,12 +198,12 @@ func focusOn(harms []harm) (f focus) {
 
 // describeViolations returns a sentence for each violation, and the focus on their evidence.
 func describeViolations(in Input, violated []Violation) (sentences []Sentence, f focus) {
-	machines := slices.Concat(in.History.Header.Nodes, in.Run.Nodes(), in.Members)
+	machines := slices.Concat(in.History.Header.Nodes, in.Run.Nodes(), in.Members, in.applicationNames())
 	lives := map[string]time.Duration{} // since when each instance was followed
 	ordered := map[string]bool{}
 	for _, v := range violated {
 		e := v.Evidence[0]
-		one := incident{onset: e.T, at: e.T, violation: true}
+		one := incident{onset: e.T, at: e.T, violation: true, blamed: v.Blamed != nil}
 		if slices.Contains(machines, e.Node) {
 			one.nodes = []string{e.Node}
 		}
@@ -211,6 +214,11 @@ func describeViolations(in Input, violated []Violation) (sentences []Sentence, f
 		}
 		if at := slices.IndexFunc(in.Lists.Overdue, func(l facts.Lapse) bool { return lapseShows(l, e) }); at >= 0 {
 			one.onset = in.Lists.Overdue[at].Span.From
+		}
+		if v.Blamed != nil {
+			sentences = append(sentences, sentence(e.T, v.Property, describeBlame(*v.Blamed)...))
+			f.incidents, f.violated = append(f.incidents, one), true
+			continue
 		}
 		var clauses []clause
 		began := e.T

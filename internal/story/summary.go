@@ -73,6 +73,9 @@ func summarizeViolation(in Input, v Violation, one incident, harms []harm, event
 			words.Tenths(e.T), cmp.Or(e.Node, "the system")), citeEvidence(e))
 	}
 	summary := []Sentence{about(AboutSummary, began, what)}
+	if v.Blamed != nil {
+		summary[0], began = about(AboutSummary, e.T, blameOf(*v.Blamed)...), e.T
+	}
 	if e.T > 0 { // otherwise the evidence is about the whole run
 		summary = append(summary, one.suspects(in, e, events, began)...)
 	}
@@ -89,6 +92,7 @@ func summarizeViolation(in Input, v Violation, one incident, harms []harm, event
 // suspects says in at most two sentences what may have caused a violation.
 func (one incident) suspects(in Input, e verdict.Evidence, events []event, began time.Duration) (summary []Sentence) {
 	preceded, why := precededBy(in, e.T), one.circumstances(in, events, began, 2)
+	preceded.Blamed = one.blamed
 	noisy := preceded.Faults > maxSuspects || preceded.Delays > maxDelays
 	if noisy {
 		why = one.circumstances(in, slices.DeleteFunc(slices.Clone(events), func(h event) bool {

@@ -4,6 +4,8 @@ package claim
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"muster/internal/base/facts"
@@ -42,6 +44,10 @@ func (c Lesser) String() string {
 		what = "Subscriptions also failed"
 	case DeadListed:
 		what = "Dead instances also stayed listed"
+	case ProvidersMissing:
+		what = "Live providers were also missing"
+	case DeadProviders:
+		what = "Stopped providers also stayed listed"
 	case Leaderless:
 		what = "The cluster also had no leader"
 	default:
@@ -72,6 +78,24 @@ func period(s facts.Span) string {
 		return "at " + words.Tenths(s.From)
 	}
 	return fmt.Sprintf("from %s to %s", words.Tenths(s.From), words.Tenths(s.To))
+}
+
+// lasting is like period for something that may have lasted until the end.
+func lasting(s facts.Span, toTheEnd bool) string {
+	if toTheEnd {
+		return fmt.Sprintf("from %s until the end", words.Tenths(s.From))
+	}
+	return period(s)
+}
+
+// continuing returns a sentence as the rest of another. A name at its beginning keeps its case.
+func continuing(text string) string {
+	ordinary := []string{"The", "From", "At", "No", "Every", "All", "Calls", "Clients", "Heartbeats", "Nodes",
+		"Subscriptions"}
+	if first, _, _ := strings.Cut(text, " "); slices.Contains(ordinary, first) {
+		return strings.ToLower(first) + text[len(first):]
+	}
+	return text
 }
 
 // amid formats when several things occurred: "between 15.0 s and 36.0 s", or "at 15.0 s".

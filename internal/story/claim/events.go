@@ -2,7 +2,6 @@ package claim
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -82,10 +81,7 @@ type Circumstance struct {
 }
 
 func (c Circumstance) String() string {
-	text := c.Event.String()
-	if first, _, _ := strings.Cut(text, " "); slices.Contains([]string{"The", "From", "At"}, first) {
-		text = strings.ToLower(first) + text[len(first):]
-	}
+	text := continuing(c.Event.String())
 	if c.Earlier {
 		return "Before that, " + text
 	}
@@ -105,13 +101,19 @@ type Preceded struct {
 	Faults, Delays int
 	// Shrinkable is set if muster shrink can reduce the run.
 	Shrinkable bool
+	// Blamed is set if it is known who is at fault, so that only the trigger is in doubt.
+	Blamed bool
 }
 
 func (c Preceded) String() string {
 	if c.Faults == 0 {
 		return "No node or link had a fault before that."
 	}
-	text := "The cause is not clear from this run, which had " + words.Counted(c.Faults, "fault")
+	unclear := "The cause"
+	if c.Blamed {
+		unclear = "The trigger"
+	}
+	text := unclear + " is not clear from this run, which had " + words.Counted(c.Faults, "fault")
 	if c.Delays > 0 {
 		text += " and " + words.Plural(c.Delays, "delay of a goroutine", "delays of goroutines")
 	}

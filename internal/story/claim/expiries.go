@@ -12,14 +12,21 @@ import (
 type Expired struct {
 	During    facts.Span
 	Instances int
+	// Providers name the instances, if they are those of applications.
+	Providers []string
 	Nodes     []string
 	// Silent is the longest time without a heartbeat that a node measured, or 0.
 	Silent time.Duration
 }
 
 func (c Expired) String() string {
-	text := fmt.Sprintf("%s expired %s on %s",
-		words.Counted(c.Instances, "instance"), amid(c.During), words.SomeOf(c.Nodes))
+	subject := words.Counted(c.Instances, "instance")
+	if len(c.Providers) == 1 {
+		subject = "The instance of " + c.Providers[0]
+	} else if len(c.Providers) > 1 {
+		subject = "The instances of " + words.SomeOf(c.Providers)
+	}
+	text := fmt.Sprintf("%s expired %s on %s", subject, amid(c.During), words.SomeOf(c.Nodes))
 	if c.Silent > 0 {
 		text += fmt.Sprintf(", after up to %s without a heartbeat", words.Tenths(c.Silent))
 	}

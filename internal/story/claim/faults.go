@@ -102,9 +102,17 @@ func inPassive(r run.Run, s run.Injection) (text string, ok bool) {
 
 // targetsOf names a fault's targets as the subject of a sentence, and returns its grammatical number.
 func targetsOf(r run.Run, s run.Injection) (subject string, number int) {
+	workloads := slices.DeleteFunc(slices.Clone(s.Machines), r.HasApplication)
 	switch {
-	case len(s.Machines) == 0 || facts.HitsNode(r, s):
+	case len(workloads) == 0 || facts.HitsNode(r, s):
 		return words.ListOf(s.Machines), len(s.Machines)
+	case len(r.Applications()) > 0:
+		own := "muster's own clients"
+		if len(r.Clients) > 0 {
+			own += " on " + words.ListOf(workloads)
+		}
+		isWorkload := func(machine string) bool { return !r.HasApplication(machine) }
+		return words.ListOf(append(slices.DeleteFunc(slices.Clone(s.Machines), isWorkload), own)), 2
 	case len(r.Clients) == 0:
 		return "The clients", 2
 	}

@@ -59,10 +59,7 @@ func (c WrongLists) String() string {
 			state = states[flaw]
 		}
 	}
-	when, subject, length := period(c.During), words.Counted(n, noun), ""
-	if c.ToTheEnd {
-		when = fmt.Sprintf("from %s until the end", words.Tenths(c.During.From))
-	}
+	when, subject, length := lasting(c.During, c.ToTheEnd), words.Counted(n, noun), ""
 	if c.Live > 0 {
 		subject = share(n, c.Live, noun)
 	}
