@@ -7,7 +7,7 @@ import (
 	"gonum.org/v1/plot/vg"
 )
 
-// State is the state of a node in its lane.
+// State is the state of a node or an application in its lane.
 type State int
 
 // The states. Running is a node that is up but has not logged its Raft role.
@@ -20,11 +20,28 @@ const (
 	Paused
 )
 
-var states = []struct {
+// The further states of applications. For them, Running means that there is no list of a node to compare with.
+const (
+	NotStarted State = Paused + 1 + iota
+	// Listed, PartlyListed and Unlisted: all, some or none of the nodes that answer list a running provider.
+	Listed
+	PartlyListed
+	Unlisted
+	DownButListed
+	// UpToDate, OutOfDate and NoList describe the list of a running consumer.
+	UpToDate
+	OutOfDate
+	NoList
+)
+
+// stateLook is how a state is drawn.
+type stateLook struct {
 	state     State
 	label     string
 	hue, text hue
-}{
+}
+
+var states = []stateLook{
 	{Leader, "leader", good, paper},
 	{Candidate, "candidate", unsure, paper},
 	{Follower, "follower", quiet, ink},
@@ -48,11 +65,13 @@ type Belief struct {
 	Leader int
 }
 
-// Lane is one node's history.
+// Lane is the history of one node or application.
 type Lane struct {
 	Node      string
 	Stretches []Stretch
 	Beliefs   []Belief
+	// Faults are those that were aimed at an application, in order.
+	Faults []Window
 }
 
 // Lanes shows leadership over time: each node's Raft state and term, whether its machine was up, and which node it

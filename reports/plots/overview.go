@@ -38,9 +38,11 @@ type Violation struct {
 	Node string
 }
 
-// Block is one node in an Overview.
+// Block is one node or application in an Overview.
 type Block struct {
 	Lane
+	// Application is set for a provider or a consumer.
+	Application bool
 	// Address is shown next to the node's name, if it is not empty.
 	Address    string
 	Operations []Operation
@@ -136,7 +138,16 @@ func (o Overview) blockRows() (rows []overviewRow) {
 		if !o.Narrow {
 			head.remark = b.Address
 		}
+		if b.Application {
+			head.draw = func(s strip) { s.applicationStates(b.Stretches) }
+		}
 		rows = append(rows, overviewRow{height: blockGap}, head)
+		if len(b.Faults) > 0 {
+			rows = append(rows, overviewRow{
+				name: "faults", node: b.Node, minor: true, height: stripHeight + 1,
+				draw: func(s strip) { s.faults(b.Faults) },
+			})
+		}
 		for _, kind := range o.Kinds {
 			if len(b.Operations) > 0 {
 				rows = append(rows, overviewRow{

@@ -88,9 +88,13 @@ func (s strip) fault(l placedLabel) {
 	s.link(Area{At: w.From, Label: w.Label}, l.from, l.until)
 }
 
-// faultsOf draws the faults of one family. Each label ends at the next fault.
+// faultsOf draws the faults of one family.
 func (s strip) faultsOf(family run.Family) {
-	faults := slices.DeleteFunc(slices.Clone(s.sheet.Windows), func(w Window) bool { return w.Family != family })
+	s.faults(slices.DeleteFunc(slices.Clone(s.sheet.Windows), func(w Window) bool { return w.Family != family }))
+}
+
+// faults draws some faults in one row. Each label ends at the next fault.
+func (s strip) faults(faults []Window) {
 	for i, w := range faults {
 		label, next := s.sheet.scale.over(w).bare(), s.Max.X
 		if i+1 < len(faults) {
