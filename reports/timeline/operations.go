@@ -16,14 +16,16 @@ import (
 // operation is a client's operation or event. For an event both records are the same.
 type operation struct{ invoked, completed *model.Record }
 
-// withEvents returns the operations of a history with its events between them.
+// withEvents returns the operations of a history with its clients' events between them.
 func withEvents(joined []model.Operation, h model.History) (all []operation) {
 	for i := range h.Records {
 		switch r := &h.Records[i]; r.Phase {
 		case model.Invoke:
 			all, joined = append(all, operation{r, &joined[0].Completed}), joined[1:]
 		case model.Event:
-			all = append(all, operation{r, r})
+			if !IsOfApplications(*r) {
+				all = append(all, operation{r, r})
+			}
 		}
 	}
 	return all

@@ -21,8 +21,10 @@ import (
 // Run is what a timeline shows.
 type Run struct {
 	plots.Timeline
-	Nodes   []plots.Lane
-	History model.History
+	Nodes []plots.Lane
+	// Applications are the lanes of the providers and consumers.
+	Applications []plots.Lane
+	History      model.History
 	// Operations are what History.Operations returns.
 	Operations []model.Operation
 	Log        []Line
@@ -34,14 +36,14 @@ type Run struct {
 	Addresses map[string]string
 }
 
-// Line is something that a node logged.
+// Line is something that a node logged, or that an application printed.
 type Line struct {
 	T                time.Duration
 	Node, Name, Text string
 }
 
-// limits caps the operations, log lines and messages of a timeline.
-type limits struct{ operations, lines, messages int }
+// limits caps the operations, log lines, messages and lists of providers of a timeline.
+type limits struct{ operations, lines, messages, lists int }
 
 // few is the count to which log lines and messages are reduced before any operations are dropped.
 const few = 5000
@@ -51,9 +53,13 @@ const few = 5000
 // first violation or the first fault. The timeline then says that it is partial.
 func Pack(r Run, room int) ([]byte, error) {
 	operations, kept, all := r.fewerServices(withEvents(r.Operations, r.History))
-	maximum := limits{min(len(operations), 250_000), min(len(r.Log), 50_000), min(len(r.Messages.Messages), 60_000)}
+	lists := listChanges(r.History)
+	maximum := limits{
+		min(len(operations), 250_000), min(len(r.Log), 50_000), min(len(r.Messages.Messages), 60_000),
+		min(len(lists), 50_000),
+	}
 	for {
-		t := r.tables(operations, maximum)
+		t := r.tables(operations, lists, maximum)
 		t.Services = [2]int{kept, all}
 		text, err := t.encode()
 		switch {
@@ -64,7 +70,9 @@ func Pack(r Run, room int) ([]byte, error) {
 		case maximum.lines > few:
 			maximum.lines /= 2
 		default:
-			maximum = limits{maximum.operations * 2 / 3, maximum.lines * 2 / 3, maximum.messages * 2 / 3}
+			maximum = limits{
+				maximum.operations * 2 / 3, maximum.lines * 2 / 3, maximum.messages * 2 / 3, maximum.lists * 2 / 3,
+			}
 		}
 	}
 }
@@ -91,6 +99,8 @@ type tables struct {
 	Services [2]int `json:"services"`
 	// Lists hold version numbers, delta-encoded.
 	Lists [][]int64 `json:"lists"`
+	// Applications is nil if the run has none.
+	Applications *applicationTables `json:"applications,omitempty"`
 
 	texts, lists map[string]int64
 	versions     map[version]int64
@@ -129,7 +139,7 @@ func (t *tables) encode() ([]byte, error) {
 	return base64.StdEncoding.AppendEncode(nil, packed.Bytes()), err
 }
 
-func (r Run) tables(operations []operation, maximum limits) *tables {
+func (r Run) tables(operations []operation, lists []heldList, maximum limits) *tables {
 	t := &tables{
 		Lasted: r.Lasted.Microseconds(), Nodes: []string{}, Lists: [][]int64{}, Partial: map[string][2]int64{},
 		texts: map[string]int64{}, lists: map[string]int64{}, versions: map[version]int64{},
@@ -148,10 +158,7 @@ func (r Run) tables(operations []operation, maximum limits) *tables {
 	}
 	for _, lane := range r.Nodes {
 		t.Nodes = append(t.Nodes, lane.Node)
-		for _, s := range lane.Stretches {
-			t.Roles.add(s.From.Microseconds(), s.Until.Microseconds(), t.text(lane.Node), int64(s.State),
-				t.text(s.Text))
-		}
+		t.addRoles(lane)
 	}
 	focus := cmp.Or(r.Messages.Around, t.addEvidence(r.Verdicts))
 	if focus == 0 && len(r.Windows) > 0 {
@@ -160,6 +167,8 @@ func (r Run) tables(operations []operation, maximum limits) *tables {
 	for _, l := range nearest(t, "log lines", r.Log, maximum.lines, focus, func(l Line) time.Duration { return l.T }) {
 		t.Lines.add(l.T.Microseconds(), t.text(l.Node), t.text(l.Name), t.text(l.Text))
 	}
+	changed := func(l heldList) time.Duration { return l.t }
+	t.addApplications(r, nearest(t, "lists of providers", lists, maximum.lists, focus, changed))
 	invoked := func(o operation) time.Duration { return o.invoked.T }
 	t.addOperations(nearest(t, "operations", operations, maximum.operations, focus, invoked))
 	if m := r.Messages; len(m.Messages) > 0 && m.Until-m.From < r.Lasted {
@@ -168,6 +177,12 @@ func (r Run) tables(operations []operation, maximum limits) *tables {
 	sent := func(m run.Message) time.Duration { return m.Sent }
 	t.addMessages(nearest(t, "messages", r.Messages.Messages, maximum.messages, focus, sent))
 	return t
+}
+
+func (t *tables) addRoles(lane plots.Lane) {
+	for _, s := range lane.Stretches {
+		t.Roles.add(s.From.Microseconds(), s.Until.Microseconds(), t.text(lane.Node), int64(s.State), t.text(s.Text))
+	}
 }
 
 // addEvidence adds the evidence of violations, and returns the time of the first piece.

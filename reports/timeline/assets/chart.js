@@ -4,6 +4,9 @@ const OUTCOME_HUES = { ok: "good", fail: "bad", unknown: "unsure", event: "ink" 
 const ROLE_HUES = {
   running: ["absent", "ink"], follower: ["quiet", "ink"], candidate: ["unsure", "paper"],
   leader: ["good", "paper"], down: ["gone", "paper"], paused: ["fault-clock", "paper"],
+  "not started": ["absent", "faint"], listed: ["calm", "ink"], "partly listed": ["unsure", "paper"],
+  "not listed": ["bad", "paper"], "down, but listed": ["outage", "paper"], "up to date": ["calm", "ink"],
+  "out of date": ["unsure", "paper"], "no list": ["bad", "paper"],
 };
 const nodeHue = (index) => `node-${(index % 7) + 1}`;
 
@@ -22,6 +25,8 @@ class Chart {
 
   // band returns where in its lane a mark lies: [top, height].
   band(lane, mark) {
+    if (mark.kind === "held") return [lane.kind === "node" ? 19 : lane.height - 9, 6];
+    if (lane.kind === "application") return { role: [2, 15], fault: [18, 14], line: [lane.height - 9, 6] }[mark.kind];
     if (lane.kind === "node") return { role: [2, 15], line: [19, 6], operation: [27, 5], message: [33, 4] }[mark.kind];
     if (lane.kind !== "item") return [3, lane.height - 6];
     if (mark.kind === "evidence") return [2, 10];
@@ -162,7 +167,8 @@ class Chart {
       this.drawMark(lane, mark);
       reached.set(mark.look, end);
     }
-    this.labelFaults(marks.filter((mark) => mark.kind === "fault"), this.y(lane) + lane.height / 2);
+    const middleOfFaults = lane.kind === "application" ? 25 : lane.height / 2;
+    this.labelFaults(marks.filter((mark) => mark.kind === "fault"), this.y(lane) + middleOfFaults);
     const { selected } = this.state;
     if (!lane.marks.includes(selected) || !this.visible(selected)) return;
     const [top, height] = this.band(lane, selected);
@@ -198,6 +204,7 @@ class Chart {
       case "fault": return this.box(`fault-${mark.family}`, x, y, Math.max(width, 4), height, width > 4 ? 0.4 : 1);
       case "role": return labelled(...ROLE_HUES[mark.role], roleText(mark));
       case "evidence": return this.shape("bad", `M${x} ${y + height / 2 - 5}l5 5l-5 5l-5 -5z`);
+      case "held": return this.shape("wrong", `M${x - 3} ${y + 3}a3 3 0 1 0 6 0a3 3 0 1 0 -6 0`);
       case "line": return this.box("ink", x, y, 2, height, 0.7);
       case "message": return this.box(mark.lost ? "bad" : lane.item ? "ink" : "quiet", x, y + 1, 2, 3, 0.7);
     }

@@ -5,7 +5,10 @@ const WRITES = new Set(["register", "update", "put", "swap", "publish", "grant"]
 const REMOVALS = new Set(["deregister", "delete"]);
 const LISTINGS = new Set(["query", "observe", "range", "consume", "inspect"]);
 const ANY = "any node"; // used when a client does not know which node answered
-const ROLES = ["running", "follower", "candidate", "leader", "down", "paused"]; // in the order of plots.State
+const ROLES = [ // in the order of plots.State
+  "running", "follower", "candidate", "leader", "down", "paused",
+  "not started", "listed", "partly listed", "not listed", "down, but listed", "up to date", "out of date", "no list",
+];
 
 const section = document.getElementById("timeline");
 // A registry lists instances, and a store returns values.
@@ -63,6 +66,7 @@ function readRun(tables) {
     ({ kind: "role", t, end, node: texts[node], role: ROLES[role], text: texts[text] }));
   run.lines = rows(tables.lines, (t, node, name, text) =>
     ({ kind: "line", t, end: t, node: texts[node], name: texts[name], text: texts[text] }));
+  readApplications(run, tables);
   const unattributed = rows(tables.operations, (t, took, client, step, call, node, service, outcome) =>
     reads(texts[call]) && !texts[node] && texts[outcome] === "ok");
   run.viewers = unattributed.includes(true) ? [...nodes, ANY] : nodes;
@@ -190,9 +194,11 @@ function title(mark) {
     case "message":
       return `${mark.from} → ${mark.to} ${mark.protocol} ${mark.summary}${mark.lost ? " (never arrived)" : ""}`;
     case "line":
-      return `${mark.node} logged ${mark.name} ${mark.text}`;
+      return `${mark.node} ${mark.ofApplication ? "printed" : `logged ${mark.name}`} ${mark.text}`;
+    case "held":
+      return `${mark.node} ${heldText(mark)}`;
     case "role":
-      return `${mark.node} is ${roleText(mark)}`;
+      return `${mark.node} ${mark.role === "no list" ? "shows" : "is"} ${roleText(mark)}`;
     case "evidence":
       return `${mark.property} is violated${mark.item ? ` by ${mark.item.service.name} ${mark.item.name}` : ""}`;
     default:

@@ -89,7 +89,8 @@ class Details {
 
   of(mark) {
     const when = withClock(this.run, mark.t, 6) + (mark.end > mark.t ? `, for ${duration(mark.end - mark.t)}` : "");
-    const faults = this.run.faults.filter((fault) => fault !== mark && fault.t <= mark.end && fault.end >= mark.t);
+    const faults = this.run.faults
+      .filter((fault) => fault !== (mark.original ?? mark) && fault.t <= mark.end && fault.end >= mark.t);
     const behind = this[mark.kind]?.(mark) ?? this.moment(mark.t);
     const facts = [when, mark.number && `operation ${mark.number}`, mark.note].filter(Boolean).join(" · ");
     return [element("h3", {}, title(mark)), aside(facts), behind, this.list("Active faults", faults)];
@@ -98,11 +99,16 @@ class Details {
   moment(t) {
     const { operations, lines, messages } = this.run;
     return [
+      this.list("Lists of providers that changed within a second", between(this.run.held, t - SOON, t + SOON)),
       this.list("Operations in progress", operations.filter((op) => op.t <= t && op.end >= t)),
       this.list("Logged within a second", between(lines, t - SOON, t + SOON)),
       this.messages("Messages, starting 10 ms earlier", t, between(messages, t - 1e4, t + SOON)),
     ];
   }
+
+  role({ t, end, node, ofApplication }) { return ofApplication ? applicationDetails(this, node, t, end) : undefined; }
+
+  held({ t, node }) { return applicationDetails(this, node, t - SOON, t + SOON); }
 
   change({ t, item, node, was, version, before, after }) {
     const earlier = between(item.operations, 0, t);
@@ -203,7 +209,10 @@ class Details {
     ].filter(Boolean).sort(byTime);
   }
 
-  evidence({ t, op, node, item, text, orders }) {
+  evidence({ t, op, node, item, text, orders, property }) {
+    if (this.run.applications.length && ["listed", "pushed"].includes(property)) {
+      return [element("p", {}, text), applicationDetails(this, node, t, this.run.lasted)];
+    }
     const life = item ? this.life(item, t) : [];
     const now = countUntil(life, t);
     const written = item?.operations.findLast((each) => writes(each) && each.outcome === "ok" && each.end <= t);
@@ -228,11 +237,13 @@ class Details {
       element("small", {}, roles.findLast((role) => role.node === node && role.t <= t && role.end >= t)?.role)));
     const parts = services.map((service) => this.serviceAt(t, service, first.item)).filter(({ rows }) => rows[1]);
     parts.sort((a, b) => (b.service === first.service) - (a.service === first.service) || b.differs - a.differs);
-    if (!parts.length) return aside(`No node's last answer ${LISTS} anything.`);
+    const besideApplications = this.run.applications.length > 0;
+    if (!parts.length) return !besideApplications && aside(`No node's last answer ${LISTS} anything.`);
     const body = element("tbody");
     const row = ([className, name, cells]) => element("tr", { className },
       element("th", { scope: "row" }, name), columns(cells()).map((cell) => element("td", {}, cell)));
     return [
+      besideApplications && aside("The services of muster's own load:"),
       element("table", {}, element("thead", {}, element("tr", {}, element("td"), head)), body),
       paged(body, parts.flatMap((part) => part.rows), 60, row),
       parts.some((part) => part.differs) && aside("≠ nodes disagree; ≈ a write between their answers explains it"),

@@ -8,9 +8,13 @@ const MOST_FIRST = 4; // how many items may precede the nodes
 function groupsOf(run) {
   const lane = (kind, name, height, marks, more) => ({ kind, name, height, marks: marks.sort(byTime), ...more });
   const nodes = run.nodes.map((node) => lane("node", node, 38, [
-    ...[...run.roles, ...run.lines, ...run.operations].filter((mark) => mark.node === node),
+    ...[...run.roles, ...run.lines, ...run.held, ...run.operations].filter((mark) => mark.node === node),
     ...run.messages.filter((m) => m.from === node || (m.to === node && !m.internal)),
   ]));
+  const applications = run.applications.map((name) => {
+    const marks = [...run.roles, ...run.aimed, ...run.held, ...run.lines].filter((mark) => mark.node === name);
+    return lane("application", name, marks.some((mark) => mark.kind === "fault") ? 43 : 28, marks);
+  });
   const itemLane = (item) => lane("item", item.name, ABOVE_STRIPS + STRIP * run.viewers.length + 3, [
     ...item.operations, ...item.changes.flat(), ...item.messages.filter((m) => m.internal && !routine(m)),
     ...run.evidence.filter((evidence) => evidence.item === item),
@@ -37,10 +41,14 @@ function groupsOf(run) {
   }
   return [
     { lanes: [...faults, lane("run", "violations", 20, [...run.evidence])] },
+    { name: `Applications of ${run.applicationService}`, lanes: applications },
     ...byService(first, violating.length ? ": in a violation" : ": wrong for longest"),
     { name: "Nodes", lanes: nodes },
-    ...byService(others),
-    { name: "Clients", lanes: sorted([...clients].map(([name, marks]) => lane("client", name, 18, marks))) },
+    ...byService(others, applications.length ? ": muster's own load" : ""),
+    {
+      name: applications.length ? "muster's own clients" : "Clients",
+      lanes: sorted([...clients].map(([name, marks]) => lane("client", name, 18, marks))),
+    },
   ];
 }
 

@@ -75,7 +75,7 @@ class Timeline {
     const services = sorted([...run.services.values()]).filter(({ name }) => name === (state.filters.service || name));
     const wrong = run.wrong.find((period) => period.t <= at && at <= period.end);
     const subject = [selected, run.evidence[0], wrong].find((mark) => mark?.item || mark?.service);
-    fill("lists", details.listsAt(at, services, {
+    fill("lists", heldAt(details, at), details.listsAt(at, services, {
       node: selected?.node || selected?.to || run.evidence[0]?.node || wrong?.node,
       service: subject?.item?.service ?? subject?.service, item: subject?.item,
     }));
@@ -199,7 +199,7 @@ function answerControls(timeline) {
   const { run, chart } = timeline;
   const offer = (name, values) => part(name).append(...[...new Set(values)].sort(byName).map((v) => new Option(v)));
   offer("service", run.services.keys());
-  offer("node", run.nodes);
+  offer("node", [...run.nodes, ...run.applications]);
   offer("call", run.operations.map((op) => op.call));
   offer("call", run.messages.map((message) => message.protocol));
   for (const name of FILTERS) part(name).onchange = () => timeline.filter();
