@@ -17,8 +17,9 @@ type shownOperations struct {
 	NodesUnavailable, Times string
 }
 
-// shownImpact is a row of the table of impacts. Limit and Mood are empty without an objective.
-type shownImpact struct{ Name, Value, Limit, Mood, AtNodes, AtSubscribers, Meaning, Worst string }
+// shownImpact is a row of the table of impacts. Limit and Mood are empty without an objective. Only the page of a run
+// with applications shows Describes.
+type shownImpact struct{ Name, Value, Limit, Mood, AtNodes, AtSubscribers, Meaning, Worst, Describes string }
 
 func impactsOf(r Result) (rows []shownImpact) {
 	for _, impact := range r.Figures.Impacts {
@@ -30,7 +31,7 @@ func impactsOf(r Result) (rows []shownImpact) {
 		}
 		row := shownImpact{
 			Name: string(impact.Name), Value: impact.String(), AtNodes: optional(impact.AtNodes),
-			AtSubscribers: optional(impact.AtSubscribers),
+			AtSubscribers: optional(impact.AtSubscribers), Describes: describedBy(impact.Name),
 		}
 		if meaning := checker.ImpactMeaning(impact.Name); meaning != "" {
 			row.Meaning = words.Capitalized(meaning)

@@ -18,6 +18,7 @@ var meanings = map[checker.Property]string{
 	checker.AsWritten:        "Lists show the values that clients wrote.",
 	checker.Scoped:           "No list shows data of another namespace, group or service.",
 	checker.Services:         "Services and namespaces are listed exactly while they exist.",
+	checker.Listed:           "The registry lists every running provider again after faults.",
 	checker.Pushed:           "Subscribers learn of changes, within any promised time.",
 	checker.NoRepeat:         "Subscribers do not keep getting pushes that change nothing.",
 	checker.Available:        "A node that must answer does not keep failing requests.",

@@ -36,7 +36,8 @@ func (s *story) showOverview(narrow bool) shownOverview {
 	return shown
 }
 
-// These limits keep the overview on the first screen: the number of nodes, and the rows of calls of all nodes together.
+// These limits keep the overview on the first screen: the number of nodes, that of applications, and the rows of calls
+// of all nodes together.
 const maxBlocks, maxCallRows, maxNarrowCallRows = 7, 12, 6
 
 // The blocks for what belongs to no node.
@@ -57,6 +58,12 @@ func (s *story) overview(narrow bool) plots.Overview {
 		o.Blocks = append(maxAffected(o.Blocks[:nodes], o.Violations), o.Blocks[nodes:]...)
 		o.Note = fmt.Sprintf("The %d most affected of %d nodes.", maxBlocks, nodes)
 	}
+	applications := s.applicationBlocks()
+	if count := len(applications); count > maxBlocks {
+		applications = maxAffected(applications, o.Violations)
+		o.Note = strings.TrimSpace(fmt.Sprintf("The %d most affected of %d applications. %s", maxBlocks, count, o.Note))
+	}
+	o.Blocks = append(applications, o.Blocks...)
 	rows := maxCallRows
 	if narrow {
 		rows = maxNarrowCallRows
@@ -106,7 +113,10 @@ func (s *story) blocks() (all []plots.Block) {
 			})
 		}
 	}
-	wrong, blocks := facts.Grouped(s.wrongLists, func(w checker.WrongLists) int {
+	ofOthers := slices.DeleteFunc(slices.Clone(s.wrongLists), func(w checker.WrongLists) bool {
+		return s.Run.HasApplication(w.Holder)
+	})
+	wrong, blocks := facts.Grouped(ofOthers, func(w checker.WrongLists) int {
 		if w.Subscriber {
 			return nodes + 1
 		}
@@ -117,6 +127,17 @@ func (s *story) blocks() (all []plots.Block) {
 	}
 	empty := func(b plots.Block) bool { return len(b.Operations)+len(b.WrongLists) == 0 }
 	return append(all[:nodes], slices.DeleteFunc(all[nodes:], empty)...)
+}
+
+// applicationBlocks returns a block for each provider and consumer.
+func (s *story) applicationBlocks() (all []plots.Block) {
+	for _, lane := range s.applications {
+		wrong := slices.DeleteFunc(slices.Clone(s.wrongLists), func(w checker.WrongLists) bool {
+			return w.Holder != lane.Node
+		})
+		all = append(all, plots.Block{Lane: lane, Application: true, WrongLists: wrongPeriods(wrong)})
+	}
+	return all
 }
 
 // experienced returns an operation's outcome for its client. A success after a long wait is no sign of health, and a
@@ -225,7 +246,8 @@ func maxAffected(blocks []plots.Block, violations []plots.Violation) []plots.Blo
 			switch s.State {
 			case plots.Leader:
 				rank[b.Node] = 1
-			case plots.Down, plots.Paused:
+			case plots.Down, plots.Paused, plots.DownButListed, plots.PartlyListed, plots.Unlisted, plots.OutOfDate,
+				plots.NoList:
 				trouble[b.Node] += s.Until - s.From
 			}
 		}

@@ -27,6 +27,9 @@ func outcomeOf(phase model.Phase) plots.Outcome {
 // pictures draws every plot for which the folder has data.
 func (s *story) pictures() []plots.Picture {
 	var all []plots.Picture
+	if len(s.applications) > 0 {
+		all = append(all, plots.Applications(s.timeline, s.applications))
+	}
 	var timed []plots.Operation
 	for _, o := range s.operations() {
 		if kind, ok := checker.KindOf(o.Invoked); ok {

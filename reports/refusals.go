@@ -36,11 +36,14 @@ type shownRefusals struct {
 	Total, RowsLeftOut, LeftOut int
 	// ClientsStay: the run had cuts, and all of them were between nodes.
 	ClientsStay bool
+	// BesideApplications is set if the operations could be mistaken for those of providers and consumers.
+	BesideApplications bool
 }
 
 // refusals returns the refused operations, the most frequent first.
 func (s *story) refusals() shownRefusals {
 	shown := shownRefusals{Rows: refusalsOf(s.operations()), ClientsStay: cutsSpareClients(s.Run, s.plan)}
+	shown.BesideApplications = len(s.applications) > 0
 	for i, row := range shown.Rows {
 		shown.Total += row.Count
 		if i >= refusalsShown {

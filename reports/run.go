@@ -86,6 +86,8 @@ type runPage struct {
 	Untold          []string
 	Omitted         []string
 	Length          time.Duration
+	// Applications is nil if the run has none.
+	Applications *shownApplications
 	// KeyValue is set if the page must speak of keys and values instead of services and instances.
 	KeyValue bool
 	// Served is set if muster serve shows the page. NextSeed is the seed that it suggests for a fork.
@@ -98,6 +100,8 @@ type pair struct{ Name, Value string }
 type shownVerdict struct {
 	checker.Verdict
 	Evidence []shownEvidence
+	// Stacks is the evidence about the blocked goroutines of applications. It is not in Evidence.
+	Stacks []checker.Evidence
 	// Routine is set if one line is enough.
 	Routine bool
 }
@@ -137,7 +141,7 @@ func (s *story) page() (runPage, error) {
 		Run: s.Run, Figures: keyFigures(s.Figures), Operations: operationsOf(s.Figures), Refusals: s.refusals(),
 		Sides: s.sides(), Length: s.timeline.Lasted, Identity: s.identity(),
 		Options: pairs(s.Run.Options), Subject: s.subject().Value, MissedRate: s.Figures.MissedRate,
-		Addresses: s.addresses(), KeyValue: s.keyValue(),
+		Addresses: s.addresses(), KeyValue: s.keyValue(), Applications: s.showApplications(),
 	}
 	_, objectives := splitObjectives(s.Verdicts)
 	p.HasObjectives, p.Impacts = len(objectives) > 0, impactsOf(s.Result)
@@ -170,14 +174,18 @@ func (s *story) showVerdicts(p *runPage) {
 	for _, v := range s.byUrgency() {
 		shown := shownVerdict{Verdict: v, Routine: urgency(v) == routine}
 		for _, e := range v.Evidence {
-			one := shownEvidence{Evidence: e, Property: v.Property, Clock: p.Clock(e.T), Where: where(e)}
+			if e.Stack != "" && s.Run.HasApplication(e.Node) {
+				shown.Stacks = append(shown.Stacks, e)
+				continue
+			}
+			one := shownEvidence{Evidence: e, Property: v.Property, Clock: p.Clock(e.T), Where: s.where(e)}
 			if v.Objective != nil {
 				one.Text = "" // the reason has it
 			}
 			if e.File != "" && filepath.IsLocal(e.File) {
 				one.Linked = filepath.ToSlash(e.File)
 			}
-			if picture := p.picture(pictureOf(v.Property)); picture != nil && e.T > 0 {
+			if picture := p.picture(s.pictureOf(v.Property)); picture != nil && e.T > 0 {
 				number++
 				one.Mark = number
 				picture.Marks = append(picture.Marks, shownMark{
@@ -193,11 +201,16 @@ func (s *story) showVerdicts(p *runPage) {
 }
 
 // pictureOf returns the name of the picture that best shows a property.
-func pictureOf(property checker.Property) string {
+func (s *story) pictureOf(property checker.Property) string {
+	if len(s.applications) > 0 && isShownByApplications(property) {
+		return "applications"
+	}
+	if slices.Contains(figuresOfLists, property) {
+		return "views"
+	}
 	switch property {
 	case checker.Converged, checker.NoLoss, checker.Kept, checker.Spread, checker.NoGhost, checker.Expiry,
-		checker.Probed, "dead_listed", "dead_healthy", "live_missing", "live_unhealthy", "listed_twice", "empty_lists",
-		"change_delay":
+		checker.Probed:
 		return "views"
 	}
 	return "latency"
@@ -216,7 +229,7 @@ func (p *runPage) picture(name string) *shownPicture {
 	return nil
 }
 
-func where(e checker.Evidence) string {
+func (s *story) where(e checker.Evidence) string {
 	var parts []string
 	if e.Client != "" {
 		operation := "client " + e.Client
@@ -225,7 +238,9 @@ func where(e checker.Evidence) string {
 		}
 		parts = append(parts, operation)
 	}
-	if e.Node != "" {
+	if s.Run.HasApplication(e.Node) {
+		parts = append(parts, e.Node)
+	} else if e.Node != "" {
 		parts = append(parts, "node "+e.Node)
 	}
 	if e.Service != nil && *e.Service != (model.Service{}) {

@@ -39,10 +39,13 @@ func (r Result) sides() (shown shownSides) {
 		cuts = cuts[:maxCuts]
 		slices.SortStableFunc(cuts, func(a, b checker.CutFigures) int { return cmp.Compare(a.From, b.From) })
 	}
-	sides := 0
+	sides, calls := 0, "calls"
+	if len(r.Run.Applications()) > 0 {
+		calls = "calls of muster's own clients"
+	}
 	for _, cut := range cuts {
 		sides += max(0, len(cut.Sides)-maxSides)
-		shown.Cuts = append(shown.Cuts, showCut(cut))
+		shown.Cuts = append(shown.Cuts, showCut(cut, calls))
 	}
 	if sides > 0 {
 		omitted = append(omitted, words.Counted(sides, "more side"))
@@ -53,9 +56,9 @@ func (r Result) sides() (shown shownSides) {
 	return shown
 }
 
-func showCut(cut checker.CutFigures) shownCut {
+func showCut(cut checker.CutFigures, calls string) shownCut {
 	shown := shownCut{
-		Title: fmt.Sprintf("Successful calls from %.1f s to %.1f s (%s)", cut.From/1000, cut.To/1000, cut.Text),
+		Title: fmt.Sprintf("Successful %s from %.1f s to %.1f s (%s)", calls, cut.From/1000, cut.To/1000, cut.Text),
 		Head:  []string{"side"},
 	}
 	sides := cut.Sides[:min(len(cut.Sides), maxSides)]

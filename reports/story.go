@@ -25,13 +25,14 @@ type story struct {
 	history model.History
 	joined  []model.Operation // see operations
 	// absentFiles names the files that the folder lacks and that a picture or table would need.
-	absentFiles []string
-	events      []run.NodeEvent
-	clocks      []run.ClockSample
-	delays      []run.Delay
-	wrongLists  []checker.WrongLists
-	timeline    plots.Timeline
-	names       map[string]string // node names by address
+	absentFiles  []string
+	events       []run.NodeEvent
+	clocks       []run.ClockSample
+	delays       []run.Delay
+	wrongLists   []checker.WrongLists
+	timeline     plots.Timeline
+	applications []plots.Lane
+	names        map[string]string // node names by address
 }
 
 // readStory reads a run folder. It requires run.json, a finished run's plan.json and every file with a checksum. Other
@@ -74,6 +75,7 @@ func readStory(ctx context.Context, folder run.Folder) (*story, error) {
 	}
 	s.timeline = plots.Timeline{Lasted: s.lasted(), Began: s.Run.Began}
 	s.timeline.Windows = windows(s.plan, s.timeline.Lasted)
+	s.applications = s.applicationLanes()
 	s.names, s.wrongLists = s.nodeNames(), s.readWrongLists()
 	return s, nil
 }
@@ -88,6 +90,9 @@ func (s *story) operations() []model.Operation {
 
 // keyValue reports whether the run's clients used keys and values, and no services.
 func (s *story) keyValue() bool {
+	if len(s.applications) > 0 {
+		return false
+	}
 	return s.fromTest() || len(s.history.Records) > 0 &&
 		!slices.ContainsFunc(s.history.Records, func(r model.Record) bool { return r.Service != model.Service{} })
 }
@@ -148,21 +153,27 @@ func hostOf(address string) string {
 func windows(plan run.Plan, lasted time.Duration) []plots.Window {
 	var all []plots.Window
 	for i, injection := range plan.Strikes {
-		if injection.Ends() || injection.Skipped != "" {
-			continue
+		if isDrawn(injection) {
+			all = append(all, windowOf(plan, i, lasted))
 		}
-		w := plots.Window{
-			From: injection.At, Until: endOf(plan, i, lasted), Label: injection.Text, Family: injection.Kind.Family(),
-		}
-		if w.Label == "" {
-			w.Label = string(injection.Kind)
-		}
-		if !injection.Bit {
-			w.Label += " (no effect)"
-		}
-		all = append(all, w)
 	}
 	return all
+}
+
+// isDrawn is false for a step that was skipped, or that only ends faults.
+func isDrawn(injection run.Injection) bool { return !injection.Ends() && injection.Skipped == "" }
+
+// windowOf returns the time in which the i-th injected fault was in force.
+func windowOf(plan run.Plan, i int, lasted time.Duration) plots.Window {
+	injection := plan.Strikes[i]
+	w := plots.Window{
+		From: injection.At, Until: endOf(plan, i, lasted), Label: cmp.Or(injection.Text, string(injection.Kind)),
+		Family: injection.Kind.Family(),
+	}
+	if !injection.Bit {
+		w.Label += " (no effect)"
+	}
+	return w
 }
 
 // endOf returns when the i-th injected fault ended. Without an Until, that is the next fault that undoes it, or the end

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"muster/internal/base/words"
 	"muster/model/run"
 	"muster/reports/timeline"
 )
@@ -25,15 +26,13 @@ func (s *story) render(shown runPage) ([]byte, error) {
 	}
 	r := timeline.Run{
 		Timeline: s.timeline, Nodes: s.lanes(), History: s.history, Operations: s.operations(),
-		Verdicts: s.byUrgency(), WrongLists: s.wrongLists, Addresses: shown.Addresses,
+		Verdicts: s.byUrgency(), WrongLists: s.wrongLists, Addresses: shown.Addresses, Applications: s.applications,
 	}
 	for _, e := range s.events {
 		r.Log = append(r.Log, timeline.Line{T: e.T, Node: e.Machine, Name: e.Name, Text: s.attributes(e)})
 	}
-	if s.fromTest() {
-		if r.Log, err = s.withPlainLines(r.Log); err != nil {
-			return nil, err
-		}
+	if r.Log, err = s.withPlainLines(r.Log); err != nil {
+		return nil, err
 	}
 	r.Log = withDelays(r.Log, s.delays)
 	if r.Messages, err = s.Folder.ReadMessages(s.Run); err != nil {
@@ -48,17 +47,28 @@ func (s *story) render(shown runPage) ([]byte, error) {
 	return slices.Concat(before, place, packed, after), nil
 }
 
-// withPlainLines adds the nodes' output that is not an event, in order of time. A test's programs rarely log events.
+// maxOutput limits one line of an application's output in the timeline, in characters.
+const maxOutput = 2000
+
+// withPlainLines adds the output of applications, in order of time. For a Go test, whose programs rarely log events, it
+// also adds the nodes' output that is not an event.
 func (s *story) withPlainLines(log []timeline.Line) ([]timeline.Line, error) {
-	for _, node := range s.Run.Nodes() {
-		lines, err := s.Folder.ReadLogs(node)
+	for _, m := range s.Run.Machines {
+		isNodeOfTest := s.fromTest() && slices.Contains(s.Run.Nodes(), m.Name)
+		if !isNodeOfTest && !m.IsApplication() {
+			continue
+		}
+		lines, err := s.Folder.ReadLogs(m.Name)
 		if err != nil {
 			return nil, err
 		}
 		for _, line := range lines {
-			if _, isEvent := run.ParseNodeEvent(node, line); !isEvent {
-				log = append(log, timeline.Line{T: line.T, Node: node, Name: "output", Text: line.Text})
+			if m.IsApplication() {
+				line.Text = words.Elided(line.Text, maxOutput)
+			} else if _, isEvent := run.ParseNodeEvent(m.Name, line); isEvent {
+				continue
 			}
+			log = append(log, timeline.Line{T: line.T, Node: m.Name, Name: "output", Text: line.Text})
 		}
 	}
 	slices.SortStableFunc(log, func(a, b timeline.Line) int { return cmp.Compare(a.T, b.T) })
