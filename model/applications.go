@@ -45,7 +45,8 @@ const (
 	ProgramResumed Call = "program-resumed"
 	// NodeListed: a Node offered the providers in Names as healthy, or else failed with an Error.
 	NodeListed Call = "node-listed"
-	// ConsumerListed: the list of the consumer Client has the providers in Names.
+	// ConsumerListed: the list of the consumer Client has the providers in Names. A Go test records every poll of a
+	// consumer's URL, with a Status or an Error.
 	ConsumerListed Call = "consumer-listed"
 )
 

@@ -22,16 +22,16 @@ func Listed(_ context.Context, in history.Input) verdict.Verdict {
 		"After %s without a fault, every running node answers, and lists every running provider.",
 		words.Bound(in.Bounds.Recover))}
 	c := courseOf(in)
-	if len(c.last.Providers) == 0 || c.polls == 0 {
+	judged := judge(in, result, func(kind applications.Kind) bool { return !kind.OfConsumer() })
+	if isEmpty := len(c.last.Providers) == 0 || c.polls == 0; isEmpty && judged.Outcome != verdict.Violated {
 		return conclude.Undecided(result, verdict.CauseNothingToJudge,
 			"no provider has run beside a node that answered; give one with --provider")
 	}
-	result = judge(in, result, func(kind applications.Kind) bool { return !kind.OfConsumer() })
-	if result.Outcome == "" {
+	if judged.Outcome == "" {
 		return conclude.Holds(result, "no running provider of %d stayed unlisted, in %s", len(c.last.Providers),
 			words.Counted(c.polls, "poll"))
 	}
-	return result
+	return judged
 }
 
 // Pushed judges whether the consumers follow the registry's list. It is the property of that name for a run with

@@ -35,6 +35,8 @@ type course struct {
 	calm []facts.Span
 	// polls counts the lists of nodes. changes counts those that differ from the node's last answer.
 	polls, changes int
+	// firstPoll is when a node was first polled.
+	firstPoll time.Duration
 }
 
 // courseOf follows the applications through a run's history.
@@ -45,6 +47,9 @@ func courseOf(in history.Input) *course {
 
 func follow(in history.Input) *course {
 	c := &course{calm: applications.Calm(in.Run, in.Plan.Strikes)}
+	if in.IsGoTest() { // it polls only once it has declared that its faults are over
+		c.calm = []facts.Span{{To: facts.Never}}
+	}
 	open, answered := map[applications.Difference]*episode{}, map[string][]string{}
 	markOverdue := func(now time.Duration) {
 		for _, m := range c.last.Open {
@@ -55,11 +60,14 @@ func follow(in history.Input) *course {
 	}
 	for _, r := range in.History.Records {
 		markOverdue(r.T)
+		if r.Call == model.NodeListed && !c.last.Polled {
+			c.service, c.firstPoll = r.Service, r.T
+		}
 		if r.Call == model.NodeListed && r.Error == "" {
 			if before, polled := answered[r.Node]; polled && !slices.Equal(before, r.Names) {
 				c.changes++
 			}
-			c.service, c.polls, answered[r.Node] = r.Service, c.polls+1, r.Names
+			c.polls, answered[r.Node] = c.polls+1, r.Names
 		}
 		for _, m := range c.last.Apply(r) {
 			open[m.Difference].until, open[m.Difference].open = r.T, false

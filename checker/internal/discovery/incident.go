@@ -34,7 +34,7 @@ func (e *episode) incident(in history.Input) verdict.Incident {
 		T: e.Since, Node: subject, Instance: e.Provider, Service: &courseOf(in).service, Text: e.example(),
 		Subject: string(e.atFault),
 	}
-	i := incident.After(in, e.trigger(), e.calmSince, facts.BoundRecover).Missed(what, evidence, e.until, !e.open)
+	i := incident.After(in, e.trigger(in), e.calmSince, facts.BoundRecover).Missed(what, evidence, e.until, !e.open)
 	i.AtFault, i.Because = e.atFault, e.because
 	if blocked := blockedIn(in, subject); e.open && len(blocked) > 0 {
 		i.Blocked = describeBlocked(blocked)
@@ -43,11 +43,13 @@ func (e *episode) incident(in history.Input) verdict.Incident {
 }
 
 // trigger names the event from which an episode's time counts.
-func (e *episode) trigger() string {
+func (e *episode) trigger(in history.Input) string {
 	switch {
+	case in.IsGoTest() && e.Since == courseOf(in).firstPoll:
+		return "the call of Recovers"
 	case e.calmSince > e.Since:
 		return "the last fault"
-	case e.Kind == applications.NoList:
+	case e.Kind == applications.NoList && e.seen.Consumers[e.Viewer].Error == "":
 		return "its start"
 	case e.Kind == applications.Lacks:
 		return "the registry had listed " + e.Provider
@@ -77,6 +79,9 @@ func (e *episode) example() string {
 	case applications.Diverged:
 		return fmt.Sprintf("%s listed %s, but %s", e.Viewer, list(e.seen.Nodes[e.Viewer].List), registry)
 	case applications.NoList:
+		if failure := e.seen.Consumers[e.Viewer].Error; failure != "" {
+			return fmt.Sprintf("%s failed: %s", e.Viewer, failure)
+		}
 		return fmt.Sprintf("%s had shown no list since its start, but %s", e.Viewer, registry)
 	}
 	return fmt.Sprintf("%s had %s, but %s", e.Viewer, list(e.seen.Consumers[e.Viewer].List), registry)

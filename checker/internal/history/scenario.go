@@ -60,6 +60,9 @@ func LastStep(in Input) (last time.Duration) {
 	return last
 }
 
+// IsGoTest reports whether a test with package simtest has made the run.
+func (in Input) IsGoTest() bool { return in.Run.Options[run.OptionTest] != "" }
+
 // HasApplications reports whether a team's own providers and consumers take the place of muster's clients.
 func (in Input) HasApplications() bool {
 	return slices.ContainsFunc(in.Run.Machines, run.Machine.IsApplication)

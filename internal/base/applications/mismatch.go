@@ -19,7 +19,7 @@ const (
 	// Unlisted: no node lists a running provider. Diverged: the node Viewer does not, although another does.
 	Unlisted Kind = "unlisted"
 	Diverged Kind = "diverged"
-	// NoList: the consumer Viewer has shown no list since its start.
+	// NoList: the consumer Viewer has shown no list since its start, or fails to serve it.
 	NoList Kind = "no-list"
 	// Lacks: the consumer Viewer lacks a running provider that all nodes list. Keeps: it has a dead one that none does.
 	Lacks Kind = "lacks"
@@ -46,6 +46,9 @@ type Mismatch struct {
 
 // mismatches returns the present differences, in a fixed order.
 func (s *State) mismatches() (all []Difference) {
+	if !s.Polled {
+		return nil
+	}
 	anyListed := false
 	for _, name := range slices.Sorted(maps.Keys(s.Nodes)) {
 		if s.Nodes[name].Error != "" {

@@ -14,6 +14,8 @@ type State struct {
 	// Providers and Consumers hold the programs that have been started, and Nodes the running nodes that were polled.
 	Providers, Consumers map[string]Program
 	Nodes                map[string]Node
+	// Polled is set once a node has been polled. Until then nothing is known of the registry, so there is no mismatch.
+	Polled bool
 	// Open holds the present mismatches, in the order of their beginning.
 	Open []Mismatch
 	// Own is what is known of muster's own clients.
@@ -26,6 +28,8 @@ type Program struct {
 	// List holds the providers in a consumer's list. HasList is false until it has shown one since its start.
 	List    []string
 	HasList bool
+	// Error is set, and HasList is false, if the last request for its list has failed.
+	Error string
 }
 
 // Runs reports whether the program is neither stopped nor paused.
@@ -58,9 +62,12 @@ func (s *State) Apply(r model.Record) (ended []Mismatch) {
 	case model.ProgramPaused, model.ProgramResumed:
 		s.change(r.Client, func(p *Program) { p.Paused = r.Call == model.ProgramPaused })
 	case model.ConsumerListed:
-		s.change(r.Client, func(p *Program) { p.List, p.HasList = r.Names, !p.Stopped })
+		s.change(r.Client, func(p *Program) {
+			p.List, p.HasList, p.Error = r.Names, !p.Stopped && r.Error == "", r.Error
+		})
 	case model.NodeListed:
 		set(&s.Nodes, r.Node, Node{r.Names, r.Error})
+		s.Polled = true
 	default:
 		s.Own.apply(r)
 		return nil
