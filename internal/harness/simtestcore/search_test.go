@@ -2,6 +2,7 @@ package simtestcore
 
 import (
 	"context"
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/checker"
 	"muster/internal/harness/cases"
 	"muster/internal/harness/chaos"
 	"muster/internal/harness/search"
@@ -77,6 +79,26 @@ func TestSearchAimsAtRareEventsAndResumes(t *testing.T) {
 		draws, failed := searched(t, folder, build, 5000)
 		require.NotNil(t, failed)
 		require.Equal(t, []Draw{found}, draws, "a known failure comes first, for build %s", build)
+	}
+}
+
+// Older builds stored a failure of Recovers under the property eventually.
+func TestAFailureThatACorpusNamesOtherwiseComesFirst(t *testing.T) {
+	const journal = `{"format":1,"build":"old"}
+[{"seed":7,"failure":{"Property":"eventually","Outcome":"violated","Kind":"stale: consumer"}}]
+`
+	for _, build := range []string{"old", "new"} {
+		folder, s := t.TempDir(), NewSearch()
+		require.NoError(t, os.WriteFile(filepath.Join(folder, search.JournalFile), []byte(journal), 0o666))
+		require.NoError(t, s.Open(folder, build))
+		var seeds []uint64
+		failed, err := Search(t.Context(), s, 1, 1, func(d Draw) Result {
+			seeds = append(seeds, d.Seed)
+			return failing(checker.Pushed, func(Case) string { return "stale" })(example)
+		})
+		require.NoError(t, errors.Join(err, s.Close()))
+		require.Equal(t, uint64(7), seeds[0], build)
+		require.Equal(t, checker.Pushed, failed.Signature().Property)
 	}
 }
 
