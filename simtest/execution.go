@@ -59,6 +59,9 @@ func (e *execution) execute(outer *testing.T, a *attempt, f func(*World)) simtes
 			e.TB.Error(simtestcore.Describe(v))
 		}
 	}
+	if len(r.Applications.Events) > 0 && !r.Failed() && !e.quiet {
+		fmt.Fprintln(e.Output(), r.DiscoveryFigures(outer.Name()))
+	}
 	return r
 }
 
@@ -105,9 +108,14 @@ func (e *execution) add(args ...any) {
 			v = own
 		}
 	}
+	e.keep(checker.Verdict(v))
+}
+
+// keep adds a verdict without reporting it.
+func (e *execution) keep(v checker.Verdict) {
 	e.mutex.Lock()
 	defer e.mutex.Unlock()
-	e.verdicts = append(e.verdicts, checker.Verdict(v))
+	e.verdicts = append(e.verdicts, v)
 }
 
 // testLine returns the innermost line of a test file among the callers, or "" if there is none. It tells failures apart

@@ -56,8 +56,10 @@ func (w *World) delayed(d sim.Delay) {
 // faultKinds are the kinds of trace records that show a fault.
 var faultKinds, _ = trace.ParseKinds("fault") // the name is valid
 
-// changed logs and records the faults that the test injects through World.Sim.
+// changed notes the starts and ends of programs. It logs and records the faults that the test injects through
+// World.Sim.
 func (w *World) changed(r trace.Record) {
+	w.observeProgram(r)
 	if r.Kind == trace.DiskLoss {
 		w.lost(r)
 		return
@@ -117,13 +119,7 @@ func (w *World) close() {
 	r := w.record
 	r.Closed, r.Lasted, r.Strikes = true, w.Now(), w.injector.Injections()
 	r.TraceHash, r.TraceRecords, r.Fingerprint = world.TraceHash(), world.TraceRecords(), world.Fingerprint()
-	for _, m := range world.Machines() {
-		machine := run.Machine{Name: m.Name(), Address: m.Address().String(), Role: "workload"}
-		if w.program(m.Name()) != nil {
-			machine.Role = "node"
-		}
-		r.Machines = append(r.Machines, machine)
-	}
+	r.Machines, r.Applications.Events = w.runMachines(), w.applicationEvents()
 	for _, h := range r.Histories {
 		h.Calm = w.calm()
 	}
@@ -135,6 +131,18 @@ func (w *World) close() {
 	w.execution.mutex.Lock()
 	defer w.execution.mutex.Unlock()
 	w.execution.recorded = r
+}
+
+// runMachines returns the world's machines as a run lists them.
+func (w *World) runMachines() (all []run.Machine) {
+	for _, m := range w.scheduler.sim.Machines() {
+		machine := run.Machine{Name: m.Name(), Address: m.Address().String(), Role: "workload"}
+		if w.program(m.Name()) != nil {
+			machine.Role = "node"
+		}
+		all = append(all, machine)
+	}
+	return all
 }
 
 // noteIneffective logs the faults that are over, or else all, if they had no effect. It logs each once.

@@ -3,15 +3,11 @@ package simtest
 import (
 	"errors"
 	"fmt"
-	"io"
-	"net/http"
-	"slices"
 	"strings"
 	"time"
 
-	"muster/checker"
-	"muster/internal/harness/simtestcore"
-	"muster/model/run"
+	"muster/internal/base/applications"
+	"muster/model"
 	"muster/scenarios"
 )
 
@@ -29,36 +25,40 @@ type Service struct {
 
 // Recovers checks that service discovery works again after faults. Call it once they are undone. It lets the time d
 // pass, and ends the test with a failure unless then
-//   - every running node of the registry lists every running provider, and
-//   - every running consumer has the same providers in its list as the registry.
+//   - every running node of the registry answers, and lists every running provider (listed), and
+//   - every running consumer lists these providers, and no dead one that the registry has dropped (pushed).
+//
+// A mismatch that begins during that time also gets d to end, so Recovers may wait longer. A failure says who is at
+// fault, and shows the goroutines that are blocked for good in that program.
 //
 // A list that no longer changes may happen to be right. So if there are consumers, Recovers then kills the first
 // running provider, and later restarts it. Each time, the lists must follow within d.
 //
 // An empty list of the registry is not compared, because clients such as nacos-sdk-go keep their last one on purpose.
 // It therefore takes two providers to detect a list that no longer changes.
+//
+// A test that passes logs how long a dead provider stayed listed, and how long a live one was missing.
 func (r *Registry) Recovers(d time.Duration, s Service) {
 	w := r.world
 	w.Helper()
 	if err := s.validate(d); err != nil {
 		w.Fatalf("checking the recovery of %q: %v", s.Name, err)
 	}
-	w.Run(d)
-	r.await(s, 0, fmt.Sprintf("after %v without faults", d), nil)
+	w.Sim()
+	c := &recovery{registry: r, service: s, limit: d}
+	c.reader = newEventReader(w, []watchedService{w.watchService(s)}, c)
+	c.await("after the faults", func() bool { return false })
 	providers := w.running(s.Providers)
-	if len(providers) == 0 {
+	switch {
+	case len(providers) == 0:
 		w.Fatalf("checking the recovery of %q: none of its providers is running", s.Name)
-	}
-	if len(s.Consumers) == 0 {
-		return
-	} else if len(w.running(s.Consumers)) == 0 {
+	case len(s.Consumers) == 0:
+	case len(w.running(s.Consumers)) == 0:
 		w.Fatalf("checking the recovery of %q: none of its consumers is running", s.Name)
+	default:
+		c.change(providers[0])
 	}
-	changed := providers[0]
-	w.must(scenarios.Kill(changed.role()), "kill "+changed.Name()+", to see whether the lists follow", nil)
-	r.await(s, d, fmt.Sprintf("%v after %s was killed", d, changed.Name()), changed)
-	changed.Restart()
-	r.await(s, d, fmt.Sprintf("%v after %s was restarted", d, changed.Name()), nil)
+	c.conclude()
 }
 
 func (s Service) validate(d time.Duration) error {
@@ -75,126 +75,85 @@ func (s Service) validate(d time.Duration) error {
 	return nil
 }
 
-// await waits up to d until the lists are right, and the registry has dropped the provider gone, if that is not nil.
-// A registration may have no lease, so only wrong lists are a failure. when describes the end of the wait.
-func (r *Registry) await(s Service, d time.Duration, when string, gone *Machine) {
-	w := r.world
+// recovery is one call of Recovers.
+type recovery struct {
+	registry *Registry
+	service  Service
+	limit    time.Duration
+	// when names the present phase in a failure.
+	when string
+	// events are those that reader has returned so far, and state is what they amount to.
+	reader *eventReader
+	events []model.Record
+	state  applications.State
+	// entries are the service's entries in the last answer of a node.
+	entries []string
+}
+
+// change kills and restarts a provider, and waits each time until the lists have followed.
+func (c *recovery) change(provider *Machine) {
+	w, name := c.registry.world, provider.Name()
 	w.Helper()
-	for end := w.Now() + d; ; w.Run(min(time.Second, max(end-w.Now(), 0))) {
-		late := w.Now() >= end
-		listed, wrong := r.compare(s)
+	isDropped := func() bool {
+		listing, _ := c.state.Listing(name)
+		return len(listing) == 0
+	}
+	w.must(scenarios.Kill(provider.role()), "kill "+name+", to see whether the lists follow", nil)
+	if c.await("after "+name+" was killed", isDropped); !isDropped() { // its registration may have no lease
+		w.note(c.registry.kind.Name, "still lists", name,
+			fmt.Sprintf("%v after %s was killed, so the consumers had no change to follow", c.limit, name))
+	}
+	provider.Restart()
+	c.await("after "+name+" was restarted", func() bool { return true })
+}
+
+const (
+	// listsEvery is the longest interval between two polls of the lists.
+	listsEvery = time.Second
+	// lastPoll is how long before a deadline the lists are polled once more. At the deadline it would be too late.
+	lastPoll = time.Millisecond
+)
+
+// await polls the lists until there is no mismatch, and either the limit has passed or isDone returns true. It ends the
+// test if a mismatch lasts for the limit, or if new ones keep appearing.
+func (c *recovery) await(when string, isDone func() bool) {
+	w := c.registry.world
+	w.Helper()
+	c.when = when
+	end, hopeless := w.Now()+c.limit, w.Now()+3*c.limit
+	deadline := func() time.Duration {
+		if len(c.state.Open) > 0 {
+			return c.state.Open[0].Since + c.limit
+		}
+		return end
+	}
+	runUntil := func(at time.Duration) { w.Run(max(at-w.Now(), 0)) }
+	for {
+		polled := c.poll()
+		if c.update(); polled >= deadline()-lastPoll {
+			runUntil(deadline())
+			c.update()
+		}
+		isRight, isOver := len(c.state.Open) == 0, w.Now() >= end
+		isFinished := isOver || isDone()
 		switch {
-		case wrong == nil && !slices.Contains(listed, gone):
+		case isOver && len(w.running(c.registry.machines)) == 0:
+			w.Fatalf("checking the recovery of %q: no node of %s is running", c.service.Name, c.registry.kind.Name)
+		case isRight && isFinished:
 			return
-		case wrong == nil && late:
-			w.note(r.kind.Name, "still lists", gone.Name(), when+", so the consumers had no change to follow")
+		case c.state.Overdue(w.Now(), 0, c.limit) || w.Now() >= hopeless:
+			c.conclude()
 			return
-		case late:
-			v := violated(simtestcore.Eventually,
-				"Some time after the last fault, every living provider is listed, and every consumer's list equals "+
-					"the registry's.", wrong.kind, w.Now(), when+", "+wrong.text)
-			v.Cause = wrong.cause
-			w.Fatal(v)
 		}
+		runUntil(min(polled+min(listsEvery, c.limit/2), deadline()-lastPoll))
 	}
 }
 
-// discrepancy is a reason why discovery does not work. kind is the same for all of its sort.
-type discrepancy struct {
-	cause      checker.Cause
-	kind, text string
-}
-
-// compare returns the providers that the registry lists, and the first thing that is wrong, if any.
-func (r *Registry) compare(s Service) (listed []*Machine, _ *discrepancy) {
-	w := r.world
-	nodes := w.running(r.machines)
-	if len(nodes) == 0 {
-		return nil, &discrepancy{checker.CauseRefused, "registry", "no node of " + r.kind.Name + " is running"}
+// update applies the events since its last call.
+func (c *recovery) update() {
+	c.registry.world.Sim()
+	for _, event := range c.reader.read() {
+		c.events = append(c.events, event)
+		c.state.Apply(event)
 	}
-	for i, node := range nodes {
-		entries, err := r.entries(node, s.Name)
-		if err != nil {
-			return nil, &discrepancy{checker.CauseRefused, "registry",
-				fmt.Sprintf("the registry fails: %s: %v", node.Name(), err)}
-		}
-		own := s.providersIn(strings.Join(entries, "\n"))
-		for _, m := range w.running(s.Providers) {
-			if !slices.Contains(own, m) {
-				return nil, &discrepancy{checker.CauseMissing, "provider",
-					fmt.Sprintf("%s (%s) is running, but is not listed: "+
-						"the entries of %q on %s are %q", m.Name(), m.ip(), s.Name, node.Name(), entries)}
-			}
-		}
-		if i > 0 && !slices.Equal(own, listed) {
-			return nil, &discrepancy{checker.CauseDiverged, "registry",
-				fmt.Sprintf("the registry is inconsistent: %s lists %v, but %s %v",
-					nodes[0].Name(), namesOf(listed), node.Name(), namesOf(own))}
-		}
-		listed = own
-	}
-	if len(listed) == 0 {
-		return nil, nil
-	}
-	for _, m := range w.running(s.Consumers) {
-		text, err := s.listOf(m)
-		if err != nil {
-			return nil, &discrepancy{checker.CauseRefused, "no list",
-				fmt.Sprintf("%s shows no list: %v", m.Name(), err)}
-		}
-		if own := s.providersIn(text); !slices.Equal(own, listed) {
-			return nil, &discrepancy{checker.CauseStale, "consumer",
-				fmt.Sprintf("%s has a stale list: it has %v, but %s lists %v%s",
-					m.Name(), namesOf(own), r.kind.Name, namesOf(listed), r.compactionHint())}
-		}
-	}
-	return listed, nil
-}
-
-// compactionHint explains a stale list if Chaos has compacted etcd.
-func (r *Registry) compactionHint() string {
-	r.world.Sim()
-	compacted := func(s run.Injection) bool { return s.Kind == compaction && s.Bit }
-	if !slices.ContainsFunc(r.world.injector.Injections(), compacted) {
-		return ""
-	}
-	return " (etcd's client does not resume a compacted watch: its caller must read the list again)"
-}
-
-func (s Service) providersIn(text string) []*Machine {
-	return slices.DeleteFunc(slices.Clone(s.Providers), func(m *Machine) bool { return !m.isIn(text, s.Name) })
-}
-
-// longestList limits the response that holds a consumer's list, in bytes.
-const longestList = 1 << 20
-
-// listOf returns the text in which a consumer shows its list.
-func (s Service) listOf(consumer *Machine) (string, error) {
-	w := consumer.world
-	if s.Log != "" {
-		w.Sim()
-		for _, line := range slices.Backward(w.record.Lines) {
-			if line.Machine != consumer.Name() || line.Boot != consumer.machine.BootNumber() {
-				continue
-			}
-			if _, list, ok := strings.Cut(line.Text, s.Log); ok {
-				return list, nil
-			}
-		}
-		return "", fmt.Errorf("it has printed no line with %q since its start", s.Log)
-	}
-	client := w.HTTP()
-	client.Timeout = askLimit
-	defer client.CloseIdleConnections()
-	address := "http://" + consumer.Name() + s.URL
-	response, err := client.Get(address)
-	if err != nil {
-		return "", err
-	}
-	defer response.Body.Close()
-	if response.StatusCode != http.StatusOK {
-		return "", fmt.Errorf("GET %s: %s", address, response.Status)
-	}
-	list, err := io.ReadAll(io.LimitReader(response.Body, longestList))
-	return string(list), err
 }

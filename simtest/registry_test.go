@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/checker"
 	"muster/internal/harness/simtestcore"
 	"muster/internal/testing/slow"
 	"muster/model/run"
@@ -28,13 +29,18 @@ func TestRecovers(t *testing.T) {
 		log, url           string
 		want               string // in the failure
 	}{
-		"correct, by the log":   {providers: 2, log: "providers:"},
-		"correct, by a URL":     {providers: 2, url: "/list"},
-		"keeps the last list":   {providers: 1, consumer: "-keep", log: "providers:"},
-		"never registers again": {providers: 1, provider: "-fragile", url: "/list", want: "but is not listed"},
+		"correct, by the log": {providers: 2, log: "providers:"},
+		"correct, by a URL":   {providers: 2, url: "/list"},
+		"keeps the last list": {providers: 1, consumer: "-keep", log: "providers:"},
+		"never registers again": {
+			providers: 1, provider: "-fragile", url: "/list",
+			want: "after the faults, n1 ran without being listed for more than 40 s; at fault: the provider's library " +
+				`(the entries of "shop" are []):` + "\n  n1 was running, but nacos1 listed no provider",
+		},
 		"list is right by chance": {
 			providers: 2, consumer: "-fragile", url: ":80/list",
-			want: "after n1 was killed, front has a stale list: it has [n1 n2], but nacos lists [n2]",
+			want: "after n1 was killed, front had an old list for more than 40 s; at fault: the consumer's library:" +
+				"\n  front had n1 and n2, but nacos1 listed n2",
 		},
 		"wrong log":     {providers: 1, log: "backends:", want: `printed no line with "backends:"`},
 		"wrong URL":     {providers: 1, url: "/backends", want: "404 Not Found"},
@@ -59,10 +65,11 @@ func TestRecovers(t *testing.T) {
 			})
 			if test.want == "" {
 				require.Empty(t, r.Failures(), log)
+				require.Regexp(t, `\ndiscovery: dead_listed \d\d\.\d s, live_missing \d[\d.]* m?s\n$`, log)
 				return
 			}
 			require.Len(t, r.Failures(), 1, log)
-			require.Contains(t, r.Failures()[0].Reason, test.want)
+			require.Contains(t, simtestcore.Describe(r.Failures()[0]), test.want)
 		})
 	}
 }
@@ -150,7 +157,9 @@ func TestRegistryEtcd(t *testing.T) {
 	}
 	first, log := execute(t, simtestcore.Case{Seed: 1}, f)
 	require.Len(t, first.Failures(), 1, log)
-	require.Contains(t, first.Failures()[0].Reason, "the registry fails: etcd1")
+	require.Contains(t, simtestcore.Describe(first.Failures()[0]),
+		"etcd1 failed to list the service for more than 1 s; at fault: the registry:\n  etcd1 failed: ")
+	require.Equal(t, checker.CauseRefused, first.Failures()[0].Cause)
 	require.True(t, slices.ContainsFunc(first.Strikes,
 		func(s run.Injection) bool { return s.Kind == "compact" && s.Bit }))
 

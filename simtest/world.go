@@ -52,6 +52,9 @@ type World struct {
 	held      []string
 	// ineffective holds the indexes of the faults whose lack of effect was logged.
 	ineffective map[int]bool
+	// observations and services are what Registry.Recovers makes its events from.
+	observations []*observation
+	services     []watchedService
 	// events counts the invocations and returns of operations.
 	events int64
 	record simtestcore.Result

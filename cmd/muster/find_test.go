@@ -103,7 +103,8 @@ func TestExamplesOfClientBugs(t *testing.T) {
 	out := t.TempDir()
 	code, stdout, stderr := invoke(t, "find", "go-zero#3774", "--out", out)
 	require.Equal(t, exit.OK, code, "%s%s", stdout, stderr)
-	require.Regexp(t, `(?s)shrunk:.*inject compact on etcd1.*stale list.*On go-zero v1.6.1, nothing is`, stdout)
+	require.Regexp(t, `(?s)shrunk:.*inject compact on etcd1.*had an old list.*at fault: the consumer's library.*`+
+		`On go-zero v1.6.1, nothing is`, stdout)
 	reports, err := filepath.Glob(filepath.Join(out, "go-zero-3774-seed*", "report.html"))
 	require.NoError(t, err)
 	require.Len(t, reports, 1)

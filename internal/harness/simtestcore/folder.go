@@ -22,7 +22,7 @@ import (
 // WriteFolder writes an execution as a judged run folder, in place of whatever is there. test is the test's name, and
 // replay the command that repeats it.
 func (r Result) WriteFolder(folder run.Folder, test, replay string) error {
-	in := r.input(test, replay)
+	in := r.Applications.addedTo(r.input(test, replay))
 	verdicts := r.verdictsByProperty()
 	for _, v := range verdicts {
 		in.Run.Expect[string(v.Property)] = string(checker.Holds)
@@ -48,7 +48,7 @@ func (r Result) WriteFolder(folder run.Folder, test, replay string) error {
 	return folder.WriteJSON(run.RunFile, in.Run)
 }
 
-// input returns the execution as checkers and reports see a run.
+// input returns the execution as checkers and reports see a run. Every machine with a program is a node in it.
 func (r Result) input(test, replay string) checker.Input {
 	const profile = "go test"
 	in := checker.Input{Plan: run.Plan{Format: run.Format, Strikes: append([]run.Injection{}, r.Strikes...)}}

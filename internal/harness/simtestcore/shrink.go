@@ -85,7 +85,7 @@ func (s *shrinker) failure(r Result) (checker.Verdict, bool) {
 // calls.
 func (s *shrinker) tryWithControl(ctx context.Context, c Case) (trial, error) {
 	t := s.try(c)
-	own := []checker.Property{Test, Always, Eventually, checker.Exercised}
+	own := []checker.Property{Test, Always, Eventually, checker.Exercised, checker.Listed, checker.Pushed}
 	lighter := c.End() < s.Best.End() || c.Load != nil && c.Load.calls() < s.Best.Result.Actual.Load.calls()
 	if t.Fails && lighter && slices.Contains(own, s.target.Property) {
 		if err := ctx.Err(); err != nil {

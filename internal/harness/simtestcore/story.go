@@ -130,6 +130,12 @@ func Describe(v checker.Verdict) string {
 		for _, e := range v.Evidence {
 			lines = append(append(lines, e.Text), strings.Split(e.Stack, "\n")...)
 		}
+	case len(v.Incidents) > 0 && v.Incidents[0].AtFault != "":
+		for _, e := range v.Evidence {
+			if lines = append(lines, e.Text); e.Stack != "" {
+				lines = append(lines, strings.Split(e.Stack, "\n")...)
+			}
+		}
 	case v.Evidence[0].Orders != "":
 		for _, e := range append(slices.Clone(v.Evidence[1:]), v.Evidence[0]) {
 			lines = append(lines, e.Text)

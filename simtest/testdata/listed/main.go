@@ -8,6 +8,7 @@ import (
 	"log"
 	"net/http"
 	"strings"
+	"sync"
 	"time"
 )
 
@@ -16,7 +17,12 @@ func main() {
 	ip := flag.String("register", "", "register this address; without it, consume")
 	fragile := flag.Bool("fragile", false, "stop working at the first error")
 	keep := flag.Bool("keep", false, "ignore an empty list")
+	consumes := flag.Bool("consumes", false, "consume also with -register")
+	service := flag.String("service", "shop", "the service to register")
+	after := flag.Duration("after", 0, "wait for this time first")
+	deadlock := flag.Bool("deadlock", false, "with -fragile, stop in a deadlock")
 	flag.Parse()
+	time.Sleep(*after)
 	server, _, _ := strings.Cut(*servers, ",")
 	base := "http://" + server + "/nacos/v1/ns/instance"
 	client := &http.Client{Timeout: 2 * time.Second}
@@ -29,7 +35,13 @@ func main() {
 		var response *http.Response
 		var err error
 		if *ip != "" {
-			response, err = client.Post(base+"?serviceName=shop&port=80&ip="+*ip, "", nil)
+			response, err = client.Post(base+"?serviceName="+*service+"&port=80&ip="+*ip, "", nil)
+			if err == nil {
+				response.Body.Close()
+			}
+		}
+		if *ip != "" && !*consumes {
+			// It only provides.
 		} else if response, err = client.Get(base + "/list?serviceName=shop&healthyOnly=true"); err == nil {
 			decoded := json.NewDecoder(response.Body).Decode(&list) == nil
 			if now := fmt.Sprint(list.Hosts); decoded && now != known && (len(list.Hosts) > 0 || !*keep) {
@@ -40,7 +52,16 @@ func main() {
 		if err == nil {
 			response.Body.Close()
 		} else if *fragile {
+			if *deadlock {
+				go lockTwice()
+			}
 			select {}
 		}
 	}
+}
+
+func lockTwice() {
+	var mutex sync.Mutex
+	mutex.Lock()
+	mutex.Lock()
 }
