@@ -22,7 +22,8 @@ type applicationWatch struct {
 	// Entries are the service's entries in the last answer of a node. Others are the services or keys that a node had
 	// instead.
 	Entries, Others []string
-	// Output holds the last lines of each application, and ListErrors why the last poll of a consumer's URL failed.
+	// Output holds the last lines of each application that are not indented. ListErrors says why the last poll of a
+	// consumer's URL failed.
 	Output     map[string][]string
 	ListErrors map[string]string
 }
@@ -55,8 +56,9 @@ func (w *applicationWatch) providersIn(texts ...string) []string {
 
 // printed notes a line of an application. It returns a record if the line holds a consumer's list.
 func (w *applicationWatch) printed(machine string, line run.LogLine) (_ model.Record, found bool) {
-	if strings.TrimSpace(line.Text) != "" {
-		earlier := w.Output[machine]
+	earlier := w.Output[machine]
+	isStackFrame := len(earlier) > 0 && strings.TrimLeft(line.Text, " \t") != line.Text
+	if strings.TrimSpace(line.Text) != "" && !isStackFrame {
 		w.Output[machine] = append(slices.Clone(earlier[max(0, len(earlier)-keptLines+1):]),
 			words.Elided(strings.ToValidUTF8(line.Text, "\uFFFD"), keptLength))
 	}

@@ -152,7 +152,8 @@ func (s Scenario) applicationProblems() (wrong []problem) {
 	}
 	for i, step := range s.Plan {
 		for _, role := range step.Fault.roles() {
-			if err := role.validateApplication(step.Fault.Kind, s.Applications); err != nil && len(wrong) <= maxProblems {
+			err := role.validateApplication(step.Fault.Kind, s.Applications)
+			if err != nil && len(wrong) <= maxProblems {
 				wrong = append(wrong, problem{fmt.Sprintf("plan[%d].fault", i), fmt.Errorf("step %d: %w", i+1, err)})
 			}
 		}
@@ -170,7 +171,7 @@ func (r Role) validateApplication(kind run.Kind, a model.Applications) error {
 	case count == 0:
 		return fmt.Errorf("role %q: there is no %s; give one with --%[2]s, or under applications", r, machineRole)
 	case number < 0 || number > count:
-		return fmt.Errorf("role %q: the %s must be 1 to %d; applications.%[2]ss sets that number", r, machineRole, count)
+		return fmt.Errorf("role %q: the %s must be 1 to %d; applications.%[2]ss sets that", r, machineRole, count)
 	case !suitsApplications(kind):
 		return fmt.Errorf("%s cannot have the role %s; aim it at nodes, or use kill, pause or isolate", kind, r)
 	}

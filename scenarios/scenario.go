@@ -39,8 +39,8 @@ type Scenario struct {
 	Cluster Cluster `json:"cluster"`
 	// Load is what the clients do.
 	Load model.Load `json:"load"`
-	// Applications, if there are any, are what the run judges. Load then only shows whether the registry works. The plan
-	// waits until they have started, and the run continues after Lasts until their lists have followed a last change.
+	// Applications, if there are any, are what the run judges. Load then only shows whether the registry works. The
+	// plan waits until they have started, and the run continues after Lasts until they have followed a last change.
 	Applications model.Applications `json:"applications,omitzero"`
 	// Plan lists the faults in chronological order.
 	Plan Plan `json:"plan,omitempty"`

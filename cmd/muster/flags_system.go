@@ -71,6 +71,9 @@ func systemFlags(command *cobra.Command, spec *system.Spec, unsupported ...strin
 	}
 }
 
+const applicationsHelp = `--provider and --consumer judge your own programs in place of muster's clients, and say who is at
+fault: one of their libraries, or the registry. They register and follow the --service (see docs/applications.md).`
+
 // applicationFlagNames are the flags of applicationFlags.
 var applicationFlagNames = []string{"provider", "consumer", "service", "consumer-list"}
 

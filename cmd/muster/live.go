@@ -44,7 +44,7 @@ There are two ways to test the failover of such a cluster (see docs/your-cluster
 you work on it by hand, and needs no SCENARIO. Ctrl-C stops the load; muster waits for the cluster to settle, and judges
 the run with the outages that it saw. --commands injects a scenario's faults through your own commands, and undoes them.
 
-` + varyHelp + "\n\n" + verdictExitCodes,
+` + applicationsHelp + "\n\n" + varyHelp + "\n\n" + verdictExitCodes,
 		Example: `  muster live leader-killed
   muster live leader-killed --registry etcd                     # what etcd's clients see
   muster live leader-killed --node ../other/registry            # your own registry

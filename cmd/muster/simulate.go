@@ -42,6 +42,8 @@ protocol (see docs/system-files.md). The catalog adapts to the promises, and OUT
 --registry runs a released server and its official client, both unmodified, and checks the guarantees that this
 server gives and whatever a scenario file expects. It names what it does not judge. The first build takes a few minutes.
 
+` + applicationsHelp + `
+
 Runs with the same seed, cluster and load are identical until their first fault, so that prefix is simulated only once.
 This does not affect the results; --alone turns it off.
 

@@ -11,7 +11,7 @@ import (
 // A stand-in is one of muster's own clients in the place of a team's provider or consumer. Like these, it prints no
 // history.
 
-// standInConsumer is the value of --stand-in for a consumer. Any other value is the IP address that a provider registers.
+// standInConsumer is the value of --stand-in for a consumer. Any other value is a provider's IP address.
 const standInConsumer = "consumer"
 
 // joinStandIn adds the only client of a stand-in. A consumer writes each list to output.

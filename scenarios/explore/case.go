@@ -24,8 +24,8 @@ type Space struct {
 	// Hunt, if not nil, returns the case of a seed in place of a registry's: a cluster, a load and expectations. Its
 	// Draw says when faults may occur, and of which kinds.
 	Hunt func(seed uint64) scenarios.Scenario
-	// Applications, if not nil, is the scenario of every case, without its plan: [ApplicationScenario] with a team's own
-	// providers and consumers. It has its defects and its variant already.
+	// Applications, if not nil, is the scenario of every case, without its plan: [ApplicationScenario] with a team's
+	// own providers and consumers. It has its defects and its variant already.
 	Applications *scenarios.Scenario
 	// Defects are switched on in every run.
 	Defects []string

@@ -24,7 +24,8 @@ func Inapplicable(scenario scenarios.Scenario, registry registries.Registry) str
 		}
 	}
 	for property := range scenario.Expect {
-		if promised := property != checker.Exercised && Promises(registry, property); promised || property == checker.Listed {
+		promised := property != checker.Exercised && Promises(registry, property)
+		if promised || property == checker.Listed {
 			return ""
 		}
 	}

@@ -3,6 +3,7 @@ package live
 import (
 	"cmp"
 	"os"
+	"strings"
 
 	"muster/internal/base/words"
 	"muster/internal/stage/postmortem"
@@ -18,7 +19,8 @@ const panicCode = 2
 // output holds the lines of one boot of a program that may explain its exit.
 type output struct {
 	first []string
-	// panicked is the first line of a panic. stdout and stderr are the last line of each stream that is not empty.
+	// panicked is the first line of a panic. stdout and stderr are the last line of each stream that is not empty,
+	// nor a frame of a stack.
 	panicked, stdout, stderr string
 	// traceback holds the first lines from panicked on.
 	traceback []string
@@ -36,7 +38,10 @@ func (o *output) add(line run.LogLine) {
 		o.stdout = cmp.Or(text, o.stdout)
 		return
 	}
-	if o.stderr = cmp.Or(text, o.stderr); o.panicked == "" && postmortem.IsPanic(text) {
+	if isStackFrame := strings.HasPrefix(text, "\t") && o.stderr != ""; !isStackFrame {
+		o.stderr = cmp.Or(text, o.stderr)
+	}
+	if o.panicked == "" && postmortem.IsPanic(text) {
 		o.panicked = text
 	}
 	if o.panicked != "" && len(o.traceback) < firstLines {

@@ -165,6 +165,7 @@ func (a applicationRecord) follow(all *facts.Lists, in history.Input) {
 		id := facts.InstanceID{Service: a.service, Key: model.InstanceKey{IP: name}}
 		exact := lifeOf(lives, startsWithin, in.End(), 0, 0)
 		bounded := lifeOf(lives, startsWithin, in.End(), in.Bounds.Sync, in.Bounds.RemovedAfter+in.Bounds.ExpirySlack)
+		bounded.Gone, bounded.Dead = bounded.Dead, nil // beyond its lease, a dead provider lingers
 		all.Owners[id], all.Live[id], all.Deaths = name, bounded.Live, all.Deaths+len(exact.Dead)
 		for _, h := range holders {
 			h.addLapses(all, id, againstLife(exact, id), againstLife(bounded, id), periodOfLife(exact, id))

@@ -107,6 +107,10 @@ func deadHealthy(in history.Input, i *verdict.Impact) conclude.Doubt {
 // liveWith measures a flaw of live instances. Only changeDelay counts the usual delay of a registration.
 func liveWith(flaw facts.Flaw, did string) func(history.Input, *verdict.Impact) conclude.Doubt {
 	return func(in history.Input, i *verdict.Impact) conclude.Doubt {
+		if in.HasApplications() && flaw != facts.FlawMissing {
+			return conclude.Doubtf(verdict.CauseUnobserved,
+				"the lists of applications show only which providers are offered as healthy; use live_missing")
+		}
 		if why := withLiveInstances(in, i); why.Exists() {
 			return why
 		}
@@ -168,11 +172,14 @@ func changeDelay(in history.Input, i *verdict.Impact) conclude.Doubt {
 		return conclude.Doubtf(verdict.CauseNothingToJudge, "no write was acknowledged")
 	}
 	ofPersistent := func(l facts.Lapse) bool { return l.Flaw.Class() == facts.FlawLost } // Outdated has their parts
-	lists := Followed(in)
+	lists, did := Followed(in), "did not show an acknowledged write of"
+	if in.HasApplications() {
+		did = "did not show the registration of"
+	}
 	for _, l := range append(slices.DeleteFunc(slices.Clone(lists.Lapses), ofPersistent), lists.Outdated...) {
 		awaitsWrite := l.Flaw != facts.FlawDead && l.Pending
 		if l.Flaw.Class() == facts.FlawLost || awaitsWrite {
-			raiseTo(i, l, l.Span.From, "did not show an acknowledged write of")
+			raiseTo(i, l, l.Span.From, did)
 		}
 	}
 	return why

@@ -17,5 +17,10 @@
       <artifactId>nacos-client</artifactId>
       <version>${nacos.version}</version>
     </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+      <version>1.7.36</version>
+    </dependency>
   </dependencies>
 </project>

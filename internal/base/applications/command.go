@@ -59,9 +59,8 @@ func split(text string) (words []string, _ error) {
 	inWord := false
 	for i := 0; i < len(text); i++ {
 		c := text[i]
-		escapes := c == '\\' && i+1 < len(text) && (quote == 0 || quote == '"' && strings.Contains(`"\$`, text[i+1:i+2]))
 		switch {
-		case escapes:
+		case c == '\\' && i+1 < len(text) && canEscape(text[i+1], quote):
 			i++
 			word, inWord = append(word, text[i]), true
 		case quote != 0 && c == quote:
@@ -75,7 +74,7 @@ func split(text string) (words []string, _ error) {
 				words, word, inWord = append(words, string(word)), nil, false
 			}
 		case strings.IndexByte("|&<>", c) >= 0 && !inWord:
-			return nil, fmt.Errorf("no shell runs the command, so %c must be quoted; for a pipeline, write sh -c '…'", c)
+			return nil, fmt.Errorf("no shell runs the command, so %c must be quoted; for a pipe, write sh -c '…'", c)
 		default:
 			word, inWord = append(word, c), true
 		}
@@ -87,6 +86,14 @@ func split(text string) (words []string, _ error) {
 		words = append(words, string(word))
 	}
 	return words, nil
+}
+
+// canEscape reports whether a backslash escapes a character inside a quote, which is 0 outside of quotes.
+func canEscape(c, quote byte) bool {
+	if quote == '"' {
+		return strings.IndexByte(`"\$`, c) >= 0
+	}
+	return quote == 0
 }
 
 // Place holds the values of the placeholders for one application.

@@ -76,7 +76,8 @@ func packageAtFault(f shrinkcmd.Failure) string {
 	a := f.Scenario.Applications
 	for _, i := range checker.Incidents(verdicts) {
 		text := map[checker.Party]string{checker.ProviderLibrary: a.Provider, checker.ConsumerLibrary: a.Consumer}
-		if command, err := applications.Parse(text[i.AtFault]); err == nil && slices.Contains(i.Properties, f.Property) {
+		command, err := applications.Parse(text[i.AtFault])
+		if err == nil && slices.Contains(i.Properties, f.Property) {
 			return command.Package(a.Folder)
 		}
 	}

@@ -226,7 +226,7 @@ var notes = withObjectives(map[string]note{
 	"load.store":            {internal: true},
 	"load.store_features":   {internal: true},
 	"load.watch_for":        {internal: true},
-	"load.compact_interval": {says: "How often etcd's history is compacted in a run with `applications`. 0 means never."},
+	"load.compact_interval": {says: "With `applications`: how often etcd's history is compacted. 0 means never."},
 	"load.padding":          {internal: true},
 	"load.direct_reads":     {internal: true},
 

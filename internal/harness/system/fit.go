@@ -224,7 +224,8 @@ type step struct {
 // steps returns the changes that fit a scenario to the system, in order.
 func (s Spec) steps() []step {
 	all := []step{
-		{s.useApplications, applicationReasons()}, {s.vary, protocolReasons(s.Protocol)}, {s.imitate, imitationReasons()},
+		{s.useApplications, applicationReasons()}, {s.vary, protocolReasons(s.Protocol)},
+		{s.imitate, imitationReasons()},
 	}
 	if s.Live {
 		all = append(all, step{forRealProcesses, reasons{
