@@ -30,7 +30,8 @@ func (w *applicationWatch) notStarted() error {
 		return fmt.Errorf("%w: %s did not list the service within %s: %s", ErrNotStarted, machine, within,
 			w.State.Nodes[machine].Error)
 	case applications.Diverged:
-		problem = fmt.Sprintf("%s did not list %s within %s, but another node did", machine, first.Provider, within)
+		return fmt.Errorf("%w: %s did not list %s within %s, but another node did, so the registry is at fault",
+			ErrNotStarted, machine, first.Provider, within)
 	case applications.Unlisted:
 		problem = fmt.Sprintf("%s was not listed within %s", w.withAddress(machine), within)
 		advice = "It must connect to {servers}, and register {ip} under the name of --service."

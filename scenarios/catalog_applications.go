@@ -13,9 +13,10 @@ func ApplicationCatalog() []Scenario {
 	const s = time.Second
 	provider, compacting := Provider(1), witnessLoad()
 	compacting.CompactInterval = 5 * s
+	// Where connections cannot be reset, the cut must outlast a client's keepalive and its next attempt to connect.
 	reconnect := func(at time.Duration) Plan {
 		return Plan{
-			At(at, ResetConnections(Side(Consumers), Side(All))), At(at, Isolate(Consumers)), At(at+30*s, Heal()),
+			At(at, ResetConnections(Side(Consumers), Side(All))), At(at, Isolate(Consumers)), At(at+45*s, Heal()),
 		}
 	}
 	all := []Scenario{
@@ -65,8 +66,8 @@ func ApplicationCatalog() []Scenario {
 			Name:   "leaderless-reconnects",
 			Claim:  "A consumer that reconnects twice while the registry has no leader follows the list afterwards.",
 			Source: "A library that reads the list again after each reconnect then does so twice at once.",
-			Plan: Plan{At(15*s, Kill(Node(1), Node(2))), At(130*s, Restart(Victims))}.
-				With(reconnect(30 * s)).With(reconnect(80 * s)),
+			Plan: Plan{At(15*s, Kill(Node(1), Node(2))), At(150*s, Restart(Victims))}.
+				With(reconnect(20 * s)).With(reconnect(85 * s)),
 		},
 	}
 	for i, scenario := range all {

@@ -22,7 +22,7 @@ type Command struct {
 
 var (
 	assignment  = regexp.MustCompile(`^[A-Za-z_]\w*=`)
-	placeholder = regexp.MustCompile(`\$?\{[a-z]+\}`)
+	placeholder = regexp.MustCompile(`\$?\{[A-Za-z]+\}`)
 )
 
 // Parse reads a command. As in a shell, it may begin with NAME=value, and quotes and backslashes keep a word together.
@@ -44,7 +44,8 @@ func Parse(text string) (c Command, _ error) {
 		names = append(names, pair[0])
 	}
 	for _, found := range placeholder.FindAllString(text, -1) {
-		if !strings.HasPrefix(found, "$") && !slices.Contains(names, found) {
+		isLikeOurs := found == strings.ToLower(found) || slices.Contains(names, strings.ToLower(found))
+		if isLikeOurs && !strings.HasPrefix(found, "$") && !slices.Contains(names, found) {
 			return c, fmt.Errorf("unknown placeholder %s: %s", found, spelling.Hint(found, names))
 		}
 	}

@@ -143,6 +143,7 @@ func (s Spec) judgeApplications(scenario scenarios.Scenario) scenarios.Scenario 
 func applicationReasons() reasons {
 	return reasons{
 		"": "the applications take the place of muster's clients", fieldCompaction: "this registry has no history",
+		string(checker.Pushed): "there is no consumer",
 	}
 }
 
