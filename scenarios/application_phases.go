@@ -132,8 +132,8 @@ func (e *Execution) phaseIsOver(watch applicationWatch) (bool, error) {
 			return false, watch.notStarted()
 		}
 		return isRight, nil
-	case runsPlan:
-		return len(e.plan.Strikes) == len(e.scenario.Plan) && now >= e.scenario.Lasts+e.startDelay(), nil
+	case runsPlan: // a longer scenario may be forked at Lasts, so this one must not have moved on by then
+		return len(e.plan.Strikes) == len(e.scenario.Plan) && now > e.scenario.Lasts+e.startDelay(), nil
 	case awaitsRecovery:
 		return isSettled, nil
 	case awaitsArrival:

@@ -85,10 +85,11 @@ func (s Scenario) WithApplications(given model.Applications) Scenario {
 		return s
 	}
 	hadAny, a := s.Applications.Any(), &s.Applications
-	s.open.applications = false
 	if given.Provider+given.Consumer != "" { // the commands share a folder, so they are replaced together
 		a.Provider, a.Consumer, a.Folder = given.Provider, given.Consumer, given.Folder
+		s.open.applications = false
 	}
+	s.open.serviceFlag, s.open.listFlag = given.Service, given.List
 	a.Service, a.List = cmp.Or(given.Service, a.Service), cmp.Or(given.List, a.List)
 	a.Providers, a.Consumers = cmp.Or(given.Providers, a.Providers), cmp.Or(given.Consumers, a.Consumers)
 	a.StartsWithin = cmp.Or(given.StartsWithin, a.StartsWithin)
@@ -241,7 +242,7 @@ func (d Deployment) ObserverArguments(machines []run.Machine) []string {
 	var urls []string
 	for _, m := range machines {
 		if url := d.Applications.ListURL(m.Address); url != "" && m.Role == run.RoleConsumer {
-			urls = append(urls, m.Name+"="+url)
+			urls = append(urls, m.Name+"="+strings.ReplaceAll(url, ",", "%2C"))
 		}
 	}
 	if len(urls) > 0 {
@@ -253,8 +254,11 @@ func (d Deployment) ObserverArguments(machines []run.Machine) []string {
 // applicationFlags returns the flags that give the scenario its applications.
 func (s Scenario) applicationFlags() (flags []string) {
 	a := s.Applications
-	if onlyStandIns := a.Provider+a.Consumer == "" && a.Service == standInService; onlyStandIns || s.open.applications {
+	if onlyStandIns := a.Provider+a.Consumer == "" && a.Service == standInService; onlyStandIns {
 		return nil
+	}
+	if s.open.applications {
+		a = model.Applications{Service: s.open.serviceFlag, List: s.open.listFlag}
 	}
 	for _, flag := range [][2]string{
 		{"--service", a.Service}, {"--provider", a.Provider}, {"--consumer", a.Consumer}, {"--consumer-list", a.List},

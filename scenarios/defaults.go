@@ -25,8 +25,10 @@ type open struct {
 	warmUp, stop, lasts, silences, subscribers, expect bool
 	// clients is set if the file names none, so that applications replace the default ones.
 	clients bool
-	// applications is set while the applications are those of the file.
-	applications bool
+	// applications is set while the applications' commands are those of the file. serviceFlag and listFlag are the
+	// values with which the command line has replaced others.
+	applications          bool
+	serviceFlag, listFlag string
 }
 
 // WithDefaultsFor returns the scenario with its default times, silence, subscribers and expectations computed again,

@@ -30,6 +30,7 @@ func (e *Execution) awaitRestarts(ctx context.Context, record *run.Injection, un
 	for i, s := range append(slices.Clone(e.plan.Strikes), *record) {
 		switch {
 		case s.Skipped != "":
+		case s.Kind.Fault().Stops && e.hasApplications() && !facts.HitsNode(e.run, s):
 		case s.Kind.Lasts() && s.Until == 0 && !slices.Contains(undone, i+1):
 			return nil
 		case boots(s.Kind) && facts.HitsNode(e.run, s):

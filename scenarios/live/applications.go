@@ -121,3 +121,9 @@ func guard(group int) (release func(), _ error) {
 		_ = command.Wait() // kill fails if the group is gone
 	}, nil
 }
+
+// hindersNodes reports whether a fault in force may keep the nodes from serving. A dead application does not.
+func (s *Stage) hindersNodes(fault scenarios.Injection) bool {
+	isOther := func(name string) bool { return !slices.Contains(s.applications, name) }
+	return !fault.Kind.Fault().Stops || len(fault.Machines) == 0 || slices.ContainsFunc(fault.Machines, isOther)
+}

@@ -234,7 +234,7 @@ func (s *Stage) Strike(ctx context.Context, injection scenarios.Injection) (time
 		}
 		return 0, err
 	}
-	if s.options.Release != nil && injection.Kind.Ends() && len(s.inForce) == 0 {
+	if s.options.Release != nil && injection.Kind.Ends() && !slices.ContainsFunc(s.inForce, s.hindersNodes) {
 		if err := s.recover(ctx); err != nil {
 			return 0, fmt.Errorf("%s: %w", injection.Kind, err)
 		}

@@ -31,6 +31,9 @@ func (p *Programs) Repeats(ctx context.Context, r run.Run, scenario scenarios.Sc
 	if !maps.Equal(recorded, versions()) || !maps.Equal(optionsOf(r, given), given) {
 		return false
 	}
+	if r.Options[optionApplicationFiles] != hashOfFiles(scenario.Applications) {
+		return false
+	}
 	before, err := scenarios.Parse(r.Details)
 	if err != nil {
 		return false

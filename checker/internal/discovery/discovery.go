@@ -11,6 +11,7 @@ import (
 	"muster/internal/base/applications"
 	"muster/internal/base/verdict"
 	"muster/internal/base/words"
+	"muster/model/run"
 )
 
 // Listed judges whether the registry lists the running providers.
@@ -19,7 +20,8 @@ import (
 // keep a dead one. The figures live_missing and dead_listed measure both.
 func Listed(_ context.Context, in history.Input) verdict.Verdict {
 	result := verdict.Verdict{Property: verdict.Listed, Guarantee: fmt.Sprintf(
-		"After %s without a fault, every running node answers, and lists every running provider.",
+		"After %s without a fault, every running node answers, and lists every running provider. The nodes agree "+
+			"on the dead ones.",
 		words.Bound(in.Bounds.Recover))}
 	c := courseOf(in)
 	judged := judge(in, result, func(kind applications.Kind) bool { return !kind.OfConsumer() })
@@ -51,6 +53,9 @@ func Pushed(_ context.Context, in history.Input) verdict.Verdict {
 	case len(c.last.Open) > 0:
 		return conclude.Undecided(result, verdict.CauseUnobserved,
 			"the registry's own list was not right in the end; see %s", verdict.Listed)
+	case in.Scenario().Applications.Any() && !hasLastChange(in, c):
+		return conclude.Undecided(result, verdict.CauseUnobserved,
+			"the lists did not stay right for long enough to start and stop the last provider")
 	case c.changes == 0:
 		return conclude.Undecided(result, verdict.CauseNothingToJudge, "the registry's list never changed")
 	}
@@ -63,6 +68,17 @@ func Pushed(_ context.Context, in history.Input) verdict.Verdict {
 		}
 	}
 	return result
+}
+
+// hasLastChange reports whether a scenario's last provider, which starts after the plan, has run and stopped.
+func hasLastChange(in history.Input, c *course) bool {
+	last := ""
+	for _, m := range in.Run.Machines {
+		if m.Role == run.RoleProvider {
+			last = m.Name
+		}
+	}
+	return c.last.Providers[last].Stopped
 }
 
 // judge concludes a verdict from the episodes of some kinds. It leaves the outcome empty if they all ended in time.
@@ -99,6 +115,7 @@ var causes = map[applications.Kind]verdict.Cause{
 	applications.NoAnswer: verdict.CauseRefused, applications.Unlisted: verdict.CauseMissing,
 	applications.Diverged: verdict.CauseDiverged, applications.NoList: verdict.CauseRefused,
 	applications.Lacks: verdict.CauseStale, applications.Keeps: verdict.CauseStale,
+	applications.Lingers: verdict.CauseDiverged,
 }
 
 // violated concludes a verdict with an incident for each episode.

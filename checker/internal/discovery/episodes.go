@@ -46,7 +46,7 @@ func courseOf(in history.Input) *course {
 }
 
 func follow(in history.Input) *course {
-	c := &course{calm: applications.Calm(in.Run, in.Plan.Strikes)}
+	c := &course{calm: applications.Calm(in.Run, in.Scenario().Applications, in.Plan.Strikes)}
 	if in.IsGoTest() { // it polls only once it has declared that its faults are over
 		c.calm = []facts.Span{{To: facts.Never}}
 	}

@@ -21,6 +21,7 @@ func (e *episode) words() (subject, what string) {
 		applications.NoAnswer: "failed to list the service",
 		applications.Unlisted: "ran without being listed",
 		applications.Diverged: "lacked a running provider",
+		applications.Lingers:  "listed a dead provider",
 		applications.NoList:   "showed no list",
 		applications.Lacks:    "had an old list",
 		applications.Keeps:    "had an old list",
@@ -53,6 +54,8 @@ func (e *episode) trigger(in history.Input) string {
 		return "its start"
 	case e.Kind == applications.Lacks:
 		return "the registry had listed " + e.Provider
+	case e.Kind == applications.Lingers:
+		return "another node had dropped " + e.Provider
 	case e.Kind == applications.Keeps:
 		return "the registry had dropped " + e.Provider
 	}
@@ -65,8 +68,9 @@ func (e *episode) example() string {
 	registry := "no node answered"
 	for _, name := range slices.Sorted(maps.Keys(e.seen.Nodes)) {
 		node := e.seen.Nodes[name]
-		contradicts := e.Kind != applications.Diverged || slices.Contains(node.List, e.Provider)
-		if node.Error == "" && contradicts {
+		viewer, isAtNode := e.seen.Nodes[e.Viewer]
+		agrees := isAtNode && slices.Contains(node.List, e.Provider) == slices.Contains(viewer.List, e.Provider)
+		if node.Error == "" && !agrees {
 			registry = name + " listed " + list(node.List)
 			break
 		}
@@ -76,7 +80,7 @@ func (e *episode) example() string {
 		return fmt.Sprintf("%s failed: %s", e.Viewer, e.seen.Nodes[e.Viewer].Error)
 	case applications.Unlisted:
 		return fmt.Sprintf("%s was running, but %s", e.Provider, registry)
-	case applications.Diverged:
+	case applications.Diverged, applications.Lingers:
 		return fmt.Sprintf("%s listed %s, but %s", e.Viewer, list(e.seen.Nodes[e.Viewer].List), registry)
 	case applications.NoList:
 		if failure := e.seen.Consumers[e.Viewer].Error; failure != "" {

@@ -31,7 +31,7 @@ func raiseTo(i *verdict.Impact, l facts.Lapse, from time.Duration, did string) {
 	if l.Lists[0].Pushed() {
 		side = &i.AtSubscribers
 	}
-	if isApplication := l.ID.Key.Port == 0; l.Lists[0].Pushed() && !isApplication {
+	if isApplication := l.ID.Key.String() == l.ID.Key.IP; l.Lists[0].Pushed() && !isApplication {
 		name = "subscriber " + l.Holder
 	}
 	*side = larger(*side, new(milliseconds(l.Span.To-from)))

@@ -22,11 +22,13 @@ type Command struct {
 
 var (
 	assignment  = regexp.MustCompile(`^[A-Za-z_]\w*=`)
+	quoted      = regexp.MustCompile(`'[^']*'|"[^"]*"`)
 	placeholder = regexp.MustCompile(`\$?\{[A-Za-z]+\}`)
 )
 
 // Parse reads a command. As in a shell, it may begin with NAME=value, and quotes and backslashes keep a word together.
-// No shell runs it, so Parse refuses pipes and redirections. It also refuses an unknown placeholder.
+// No shell runs it, so Parse refuses pipes and redirections. It also refuses an unknown placeholder outside of
+// quotes.
 func Parse(text string) (c Command, _ error) {
 	words, err := split(text)
 	if err != nil {
@@ -43,7 +45,7 @@ func Parse(text string) (c Command, _ error) {
 	for pair := range slices.Chunk(known, 2) {
 		names = append(names, pair[0])
 	}
-	for _, found := range placeholder.FindAllString(text, -1) {
+	for _, found := range placeholder.FindAllString(quoted.ReplaceAllString(text, " "), -1) {
 		isLikeOurs := found == strings.ToLower(found) || slices.Contains(names, strings.ToLower(found))
 		if isLikeOurs && !strings.HasPrefix(found, "$") && !slices.Contains(names, found) {
 			return c, fmt.Errorf("unknown placeholder %s: %s", found, spelling.Hint(found, names))

@@ -6,8 +6,9 @@
 //	runs           no, nor muster's client                  anything                the registry
 //	runs           only some, or one does not answer        anything                the registry
 //	runs           yes                                      no                      the consumer's library
+//	is dead        only some                                anything                the registry
 //	is dead        no                                       yes                     the consumer's library
 //
-// A consumer is not at fault if muster's own subscriber is out of date too. A dead provider that the registry still
-// lists is only measured: without its heartbeats, its lease is unknown.
+// A consumer is not at fault if muster's own subscriber is out of date too. A dead provider that all nodes still
+// list is only measured: without its heartbeats, its lease is unknown.
 package applications

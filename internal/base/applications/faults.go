@@ -2,15 +2,22 @@ package applications
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"muster/internal/base/facts"
+	"muster/model"
 	"muster/model/run"
 )
 
 // Calm returns the periods of a run in which discovery must recover, in order. Each step ends one. None overlaps a
-// fault, unless that has only stopped applications or a minority of the nodes for good, or changes a clock.
-func Calm(r run.Run, steps []run.Injection) []facts.Span {
+// fault, unless that has only stopped applications or a minority of the nodes for good. Applications that know only one
+// node need them all.
+func Calm(r run.Run, a model.Applications, steps []run.Injection) []facts.Span {
+	spare := (len(r.Nodes()) - 1) / 2
+	if strings.Contains(a.Provider+a.Consumer, "{server}") {
+		spare = 0
+	}
 	var disturbed []facts.Span
 	var stopped []string
 	for _, s := range steps {
@@ -24,7 +31,7 @@ func Calm(r run.Run, steps []run.Injection) []facts.Span {
 		if facts.OutlastsRun(s) && facts.NeedsBoot(s.Kind) {
 			stopped = append(stopped, slices.DeleteFunc(slices.Clone(s.Machines), r.HasApplication)...)
 		}
-		isSurvivable := facts.NeedsBoot(s.Kind) && 2*len(stopped) < len(r.Nodes())
+		isSurvivable := facts.NeedsBoot(s.Kind) && len(stopped) <= spare
 		if facts.OutlastsRun(s) && !isSurvivable {
 			period.To = facts.Never
 		}

@@ -12,8 +12,11 @@ import (
 const maxFile = 1 << 20
 
 // Package returns the program as a Go package, given the folder in which relative paths begin. A path becomes
-// absolute, and an import path stays as it is.
+// absolute. An import path stays as it is, and so does a name without a slash, which is no package.
 func (c Command) Package(folder string) string {
+	if !strings.Contains(c.Program, "/") && c.Program != "." {
+		return c.Program
+	}
 	path := c.Program
 	if !filepath.IsAbs(path) {
 		path = filepath.Join(folder, path)
@@ -38,7 +41,9 @@ func (c Command) Files(folder string) (map[string]string, error) {
 			if err != nil || !filepath.IsLocal(path) || !info.Mode().IsRegular() {
 				continue
 			}
-			if info.Size() > maxFile {
+			if isLarge := info.Size() > maxFile; isLarge && info.Mode()&0o111 != 0 {
+				continue // a program that happens to have the name of the service, say
+			} else if isLarge {
 				return nil, fmt.Errorf("%s has %d bytes, but a file for an application's machine may have only %d",
 					path, info.Size(), maxFile)
 			}

@@ -19,6 +19,8 @@ const (
 	// Unlisted: no node lists a running provider. Diverged: the node Viewer does not, although another does.
 	Unlisted Kind = "unlisted"
 	Diverged Kind = "diverged"
+	// Lingers: the node Viewer lists a provider that does not run, although another node has dropped it.
+	Lingers Kind = "lingers"
 	// NoList: the consumer Viewer has shown no list since its start, or fails to serve it.
 	NoList Kind = "no-list"
 	// Lacks: the consumer Viewer lacks a running provider that all nodes list. Keeps: it has a dead one that none does.
@@ -84,12 +86,16 @@ func (s *State) mismatchesOf(provider string, consumers []string) (all []Differe
 		for _, node := range without {
 			all = append(all, Difference{Diverged, node, provider})
 		}
+	case len(without) > 0:
+		for _, node := range with {
+			all = append(all, Difference{Lingers, node, provider})
+		}
 	}
 	for _, consumer := range consumers {
 		switch has := slices.Contains(s.Consumers[consumer].List, provider); {
 		case p.Runs() && len(without) == 0 && !has:
 			all = append(all, Difference{Lacks, consumer, provider})
-		case p.Stopped && len(with) == 0 && has:
+		case !p.Runs() && len(with) == 0 && has:
 			all = append(all, Difference{Keeps, consumer, provider})
 		}
 	}
@@ -98,15 +104,13 @@ func (s *State) mismatchesOf(provider string, consumers []string) (all []Differe
 
 // Blame returns who is at fault for a difference that has lasted until now, and a clause that says why.
 func (s *State) Blame(d Difference, now time.Duration) (party verdict.Party, because string) {
-	has := func(kind Kind) bool {
-		return slices.ContainsFunc(s.Open, func(m Mismatch) bool { return m.Kind == kind })
-	}
+	isLastingSilence := func(m Mismatch) bool { return m.Kind == NoAnswer && now-m.Since > patience }
 	switch {
 	case d.Kind == NoAnswer:
 		return verdict.Registry, "a node runs, but does not serve"
-	case d.Kind == Diverged:
+	case d.Kind == Diverged || d.Kind == Lingers:
 		return verdict.Registry, "its nodes disagree"
-	case has(NoAnswer):
+	case slices.ContainsFunc(s.Open, isLastingSilence):
 		return verdict.Registry, "one of its nodes did not answer muster either"
 	case d.Kind == Unlisted && s.Own.unlisted(now):
 		return verdict.Registry, "it did not list muster's own clients either"

@@ -34,7 +34,8 @@ func Choose(names []string) ([]scenarios.Scenario, error) {
 
 // named returns the catalog's scenario with that name, or the scenarios in that file or folder.
 func named(name string) ([]scenarios.Scenario, error) {
-	if _, err := scenarios.Find(name); err != nil && runs.HoldsScenarios(name) {
+	// A folder may be older than the scenario for applications that has its name.
+	if s, err := scenarios.Find(name); (err != nil || s.Applications.Any()) && runs.HoldsScenarios(name) {
 		return runs.ReadScenarios(name)
 	}
 	if systemfile.Is(name) {

@@ -56,11 +56,42 @@ func (s Spec) useApplications(scenario scenarios.Scenario) (scenarios.Scenario, 
 		return scenario, fmt.Errorf("%s cannot run with applications, because %s; muster scenarios lists those for "+
 			"providers and consumers", scenario.Name, why)
 	}
-	scenario = scenario.WithApplications(s.Applications).JudgingApplications()
+	if err := s.replacesBothCommands(scenario); err != nil {
+		return scenario, err
+	}
+	scenario = scenario.WithApplications(s.Applications)
+	if s.witnessesOverGRPC(scenario) {
+		scenario = scenario.Over(model.GRPC)
+	}
+	scenario = scenario.JudgingApplications()
 	if scenario.Applications.Service == "" {
 		return scenario, errNoService
 	}
 	return scenario, cmp.Or(s.refusesApplications(scenario), scenario.Validate())
+}
+
+// replacesBothCommands returns an error if the flags would drop one of a file's commands. The commands share a folder,
+// so they are replaced together.
+func (s Spec) replacesBothCommands(scenario scenarios.Scenario) error {
+	given, written := s.Applications, scenario.Applications
+	switch {
+	case given.Provider != "" && given.Consumer == "" && written.Consumer != "":
+		return fmt.Errorf("--provider replaces both commands of %s; give --consumer too", scenario.Name)
+	case given.Consumer != "" && given.Provider == "" && written.Provider != "":
+		return fmt.Errorf("--consumer replaces both commands of %s; give --provider too", scenario.Name)
+	}
+	return nil
+}
+
+// witnessesOverGRPC reports whether muster's clients should use gRPC beside a team's applications on muster's node.
+// Most libraries do, and only then does muster's subscriber show whether their pushes work.
+func (s Spec) witnessesOverGRPC(scenario scenarios.Scenario) bool {
+	a, load := scenario.Applications, scenario.Load
+	registry, _ := s.Driver()
+	isChosen := s.Protocol+s.Profile+s.Node != "" || load.Protocol != "" || len(scenario.Cluster.Arguments) > 0 ||
+		slices.Index(scenario.Profiles, scenarios.Nacos1) == 0
+	onlyWitnesses := len(load.Scripted)+len(load.Silences)+load.PersistentClients == 0
+	return registry == nil && a.Provider+a.Consumer != "" && !isChosen && onlyWitnesses
 }
 
 var errNoService = errors.New("--service is missing; give the name under which the providers register")
@@ -105,13 +136,12 @@ func (s Spec) refusesApplications(scenario scenarios.Scenario) error {
 // checkProgram returns an error unless the stage can run the program of a command.
 func (s Spec) checkProgram(command applications.Command, folder string) error {
 	_, missing := exec.LookPath(command.Package(folder))
-	if !strings.Contains(command.Program, "/") {
-		_, missing = exec.LookPath(command.Program)
-	}
 	switch {
 	case isPackage(command.Package(folder)):
 		_, err := command.Files(folder)
 		return err
+	case missing != nil && !strings.Contains(command.Program, "/"):
+		return fmt.Errorf("%s is not in PATH; for a folder or a file in %s, write ./%[1]s", command.Program, folder)
 	case missing != nil:
 		return fmt.Errorf("%s is neither the folder of a Go package nor an executable; relative paths begin at %s",
 			command.Program, folder)
@@ -167,10 +197,13 @@ func withHeartbeatOmission(omitted []run.Omission) []run.Omission {
 }
 
 // describeClients says whose experience the figures of a scenario describe.
-func describeClients(scenario scenarios.Scenario) run.Omission {
+func (s Spec) describeClients(scenario scenarios.Scenario) run.Omission {
 	const own = "muster's own client"
 	a, o := scenario.Applications, run.Omission{Kind: run.MeasuredWith}
 	switch {
+	case len(s.Target) > 0:
+		o.What, o.Why = own, "your library may recover more slowly"
+		return o
 	case a.Provider+a.Consumer == "":
 		o.What, o.Why = own, "your library may recover more slowly; give it with --provider and --consumer"
 		return o
@@ -267,9 +300,6 @@ func (b *Base) findApplications(ctx context.Context) error {
 func (s Spec) Searched(base scenarios.Scenario) (*scenarios.Scenario, error) {
 	if !s.Applications.Any() {
 		return nil, nil
-	}
-	if registry, _ := s.Driver(); registry == nil && s.Protocol+s.Profile+s.Node == "" {
-		s.Protocol = string(model.GRPC) // as most libraries do, so that a subscriber shows whether its pushes work
 	}
 	fitted, err := s.Fit(base)
 	return &fitted, err

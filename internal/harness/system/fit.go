@@ -197,7 +197,7 @@ func (s Spec) Adapt(scenario scenarios.Scenario) (_ scenarios.Scenario, removed 
 		removed = withHeartbeatOmission(removed)
 	}
 	if scenario.Objectives != (checker.Objectives{}) {
-		removed = append(removed, describeClients(scenario))
+		removed = append(removed, s.describeClients(scenario))
 	}
 	if err := scenario.CheckSize(); err != nil && scenario.File != "" {
 		return scenario, nil, fmt.Errorf("%s, with the length that this system and its settings need: %w",

@@ -1,4 +1,4 @@
-// Gozero-reload shows that a subscriber of go-zero's discov stops following its service if it reconnects twice while
+// Gozero-reload shows that a subscriber of go-zero's discov stops following its service if it reconnects while
 // etcd has no leader.
 //
 // It starts two unmodified members of etcd on the loopback interface, and stops one for a while. The subscriber reaches
@@ -27,10 +27,10 @@ import (
 const patience = 30 * time.Second
 
 func main() {
-	reconnects := flag.Int("reconnects", 2, "how often the subscriber reconnects while there is no leader")
+	reconnects := flag.Int("reconnects", 1, "how often the subscriber reconnects while there is no leader")
 	flag.Parse()
 	logx.Disable()
-	log.SetOutput(os.Stderr)
+	log.SetOutput(os.Stderr) // logx has taken it over
 	folder, err := os.MkdirTemp("", "gozero-reload")
 	check(err)
 	list, follows := run(folder, *reconnects)

@@ -1,0 +1,24 @@
+package scenarios_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"muster/checker"
+	"muster/scenarios"
+)
+
+func TestOwnClientPassesTheScenariosForApplications(t *testing.T) {
+	for _, scenario := range scenarios.ApplicationCatalog() {
+		t.Run(scenario.Name, func(t *testing.T) {
+			t.Parallel()
+			require.NoError(t, scenario.Validate())
+			verdicts := judged(t, scenario, 1)
+			for _, property := range []checker.Property{checker.Listed, checker.Pushed} {
+				assert.Equal(t, checker.Holds, verdicts[property].Outcome, verdicts[property].String())
+			}
+		})
+	}
+}
