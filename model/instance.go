@@ -60,7 +60,7 @@ func (k InstanceKey) Compare(other InstanceKey) int {
 
 // String returns "ip:port#cluster". A provider of Applications has only a name, in place of the IP address.
 func (k InstanceKey) String() string {
-	if k.Port == 0 && k.Cluster == "" {
+	if k.Port == 0 && k.Cluster == "" && k.IP != "" && net.ParseIP(k.IP) == nil {
 		return k.IP
 	}
 	return net.JoinHostPort(k.IP, strconv.Itoa(k.Port)) + "#" + k.Cluster

@@ -7,6 +7,7 @@ import (
 
 	"muster/internal/base/applications"
 	"muster/internal/base/words"
+	"muster/model"
 	"muster/model/run"
 	"muster/reports/plots"
 	"muster/reports/timeline"
@@ -23,15 +24,24 @@ func (s *story) applicationLanes() (lanes []plots.Lane) {
 			Node: m.Name, Stretches: []plots.Stretch{{Until: end, State: plots.NotStarted}}, Faults: s.faultsAt(m.Name),
 		})
 	}
-	var state applications.State
+	// A Go test can check several services. A machine's lane follows the first one in which it takes part.
+	states, followed := map[model.Service]*applications.State{}, map[string]*applications.State{}
 	for _, r := range s.history.Records {
 		if !timeline.IsOfApplications(r) {
 			continue
 		}
+		state := cmp.Or(states[r.Service], new(applications.State))
+		states[r.Service] = state
 		state.Apply(r)
+		if r.Call == model.ProviderStarted || r.Call == model.ConsumerStarted {
+			followed[r.Client] = cmp.Or(followed[r.Client], state)
+		}
 		for i, m := range machines {
+			if followed[m.Name] != state {
+				continue
+			}
 			now := plots.Stretch{From: min(r.T, end), Until: end}
-			now.State, now.Text = stateOf(&state, m)
+			now.State, now.Text = stateOf(state, m)
 			lanes[i].Stretches = continued(lanes[i].Stretches, now)
 		}
 	}

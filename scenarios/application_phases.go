@@ -145,8 +145,8 @@ func (e *Execution) phaseIsOver(watch applicationWatch) (bool, error) {
 	return isRight && hasLeft && now >= applications.LastChange(e.plan.Strikes)+lease, nil
 }
 
-// isHopeless reports whether waiting longer would not change the verdict: a mismatch is a violation by now, or new ones
-// keep appearing.
+// isHopeless reports whether waiting longer would not change the verdict: each mismatch is a violation by now, or new
+// ones keep appearing.
 func (e *Execution) isHopeless(watch applicationWatch) bool {
 	bounds := e.scenario.Bounds.OrDefaults()
 	longest := 3*bounds.Recover + bounds.RemovedAfter + bounds.ExpirySlack

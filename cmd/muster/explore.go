@@ -30,7 +30,10 @@ corpus again, beginning with those that failed.
 Searches on several computers share their corpus and their failures through --queue. Each search needs its own seed, and
 picks a random one unless you give --seed.
 
-` + applicationsHelp + "\n\n" + againstHelp + `
+` + applicationsHelp + `
+Such a search draws faults that hurt clients, and is not guided.
+
+` + againstHelp + `
 
 Exit codes: 0 no run failed; 1 a run failed; 2 the search was interrupted, could not run, or could judge no run.`
 

@@ -117,7 +117,7 @@ func TestAStorySaysWhoIsAtFault(t *testing.T) {
 	s.polls(298, 300, "provider1")
 	_, text := s.told(t)
 	assert.True(t, strings.HasPrefix(text, "From 3.0 s until the end, consumer1 showed no list. At fault: the "+
-		"consumer's library, because all nodes had the right list meanwhile.\n"), text)
+		"consumer's library, because the nodes listed providers meanwhile.\n"), text)
 	assert.NotRegexp(t, `empty list|muster started`, text)
 
 	s = newShop("consumer1")

@@ -3,6 +3,7 @@ package explore
 import (
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -25,8 +26,9 @@ func TestCasesForApplicationsAreValidAndVaried(t *testing.T) {
 			for _, step := range s.Plan {
 				kind, on := step.Fault.Kind, step.Fault.On
 				kinds[kind] = true
-				ofApplications := slices.Contains(on, scenarios.Consumers) || slices.Contains(on, scenarios.Providers) ||
-					slices.Contains(on, scenarios.Provider(1)) || slices.Contains(on, scenarios.Provider(2))
+				ofApplications := slices.ContainsFunc(on, func(r scenarios.Role) bool {
+					return r == scenarios.Consumers || strings.HasPrefix(string(r), "provider")
+				})
 				switch {
 				case ofApplications:
 					require.False(t, kind == run.KindRestart && nodesDown, "case %d starts one too early", number)

@@ -35,6 +35,9 @@ func (e *episode) incident(in history.Input) verdict.Incident {
 		T: e.Since, Node: subject, Instance: e.Provider, Service: &courseOf(in).service, Text: e.example(),
 		Subject: string(e.atFault),
 	}
+	if load := in.Scenario().Load; load != nil && load.CompactInterval > 0 && e.atFault == verdict.ConsumerLibrary {
+		evidence.Text += fmt.Sprintf(" (etcd's history was compacted every %s)", words.Bound(load.CompactInterval))
+	}
 	i := incident.After(in, e.trigger(in), e.calmSince, facts.BoundRecover).Missed(what, evidence, e.until, !e.open)
 	i.AtFault, i.Because = e.atFault, e.because
 	if blocked := blockedIn(in, subject); e.open && len(blocked) > 0 {

@@ -12,7 +12,8 @@ import (
 )
 
 func TestParse(t *testing.T) {
-	place := Place{Servers: []string{"a:1", "b:1"}, Server: "b:1", Name: "provider1", IP: "10.0.0.4", Service: "my {ip}"}
+	place := Place{Servers: []string{"a:1", "b:1"}, Server: "b:1", Name: "provider1", IP: "10.0.0.4"}
+	place.Service = "my {ip}"
 	for text, want := range map[string]Command{
 		"./shop":                           {Program: "./shop"},
 		"A=1 B={ip} ./shop C=2":            {[]string{"A=1", "B=10.0.0.4"}, "./shop", []string{"C=2"}},

@@ -120,6 +120,10 @@ func (s *State) Blame(d Difference, now time.Duration) (party verdict.Party, bec
 		return verdict.ProviderLibrary, "all nodes answered meanwhile"
 	case s.Own.subscriberIsBehind(now):
 		return verdict.Registry, "muster's own subscriber was out of date too"
+	case d.Kind == Lacks:
+		return verdict.ConsumerLibrary, "all nodes listed " + d.Provider + " meanwhile"
+	case d.Kind == Keeps:
+		return verdict.ConsumerLibrary, "no node listed " + d.Provider + " meanwhile"
 	}
-	return verdict.ConsumerLibrary, "all nodes had the right list meanwhile"
+	return verdict.ConsumerLibrary, "the nodes listed providers meanwhile"
 }

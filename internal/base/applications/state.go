@@ -126,7 +126,8 @@ func (s *State) Listing(provider string) (with, without []string) {
 	return with, without
 }
 
-// Overdue reports whether a mismatch has lasted for a limit. Only the time since calm counts.
+// Overdue reports whether there are mismatches, and each has lasted for a limit, so that one bug cannot hide another
+// that began later. Only the time since calm counts.
 func (s *State) Overdue(now, calm, limit time.Duration) bool {
-	return len(s.Open) > 0 && now-max(s.Open[0].Since, calm) >= limit
+	return len(s.Open) > 0 && now-max(s.Open[len(s.Open)-1].Since, calm) >= limit
 }

@@ -268,7 +268,8 @@ func (r *report) showCounts(p explore.Progress) {
 	}
 	fmt.Fprintf(w, "  reached  %s\n", countsOf(explore.Sorts, ofSort))
 	judged := slices.DeleteFunc(slices.Clone(checker.Properties), func(property checker.Property) bool {
-		return p.Held[property] == 0 && (r.Spec.Finding != "" || !slices.Contains(explore.Properties, property))
+		isUsual := r.Spec.Finding == "" && !r.Spec.Applications.Any() && slices.Contains(explore.Properties, property)
+		return p.Held[property] == 0 && !isUsual
 	})
 	fmt.Fprintf(w, "  held     runs per property: %s\n", cmp.Or(countsOf(judged, p.Held), "none"))
 
