@@ -100,7 +100,7 @@ func (e *Execution) applicationExit(exited exit) error {
 	watch := e.recorder.applications()
 	circumstances := watch.circumstances(exited.machine)
 	if e.progress.Phase < runsPlan {
-		return fmt.Errorf("%w: %s exited at %s (%s). %s It must keep running until it is stopped.", ErrNotStarted,
+		return fmt.Errorf("%w: %s exited at %s (%s). %s It must keep running until it is stopped", ErrNotStarted,
 			exited.machine, words.Tenths(exited.t), exited.reason, circumstances)
 	}
 	return fmt.Errorf("%w. %s", exitError{exited}, circumstances)

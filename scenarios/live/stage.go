@@ -38,8 +38,8 @@ type Options struct {
 	Node, Next string
 	// Tags are their comma-separated build tags, which are recorded too.
 	Tags string
-	// Applications holds the executable of each provider or consumer that is a Go package, by that package.
-	Applications map[string]string
+	// Applications may be nil if no provider or consumer is a Go package. As a pointer, it keeps Options comparable.
+	Applications *Executables
 	// Loopback keeps all processes on the loopback interface even where network namespaces could be made.
 	Loopback bool
 }

@@ -21,6 +21,7 @@ import (
 	"muster/model"
 	"muster/model/run"
 	"muster/scenarios"
+	"muster/scenarios/live"
 )
 
 // This file adds a team's own providers and consumers to a system.
@@ -260,14 +261,14 @@ func (s *System) addApplications(ctx context.Context, log io.Writer) error {
 }
 
 // buildApplications builds the applications' packages for this host, and returns their executables.
-func (s Spec) buildApplications(ctx context.Context) (_ map[string]string, err error) {
-	executables := map[string]string{}
+func (s Spec) buildApplications(ctx context.Context) (_ *live.Executables, err error) {
+	executables := live.Executables{}
 	for _, pack := range s.packages {
 		if executables[pack], err = buildNative(ctx, "the application", pack, nil); err != nil {
 			return nil, err
 		}
 	}
-	return executables, nil
+	return &executables, nil
 }
 
 // applicationsWord identifies the applications of the flags in a folder's name.
