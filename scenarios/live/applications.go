@@ -4,12 +4,9 @@ import (
 	"cmp"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
-	"syscall"
 
 	"muster/internal/base/applications"
 	"muster/model/run"
@@ -48,7 +45,7 @@ func (s *Stage) prepareApplications(d scenarios.Deployment, nodes []run.Machine,
 		if err != nil {
 			return nil, fmt.Errorf("live stage: %s: %w", m.Role, err)
 		}
-		p.guarded, s.processes[m.Name] = true, p
+		p.isApplication, s.processes[m.Name] = true, p
 		s.applications = append(s.applications, m.Name)
 	}
 	return machines, nil
@@ -112,24 +109,6 @@ func copyFiles(command applications.Command, from string, to applications.Place)
 // isNode reports whether a machine runs neither muster's clients nor an application.
 func (s *Stage) isNode(name string) bool {
 	return !slices.Contains(s.workloads, name) && !slices.Contains(s.applications, name)
-}
-
-// guard starts a process that kills a process group when release is called, or when muster ends in any way. An
-// application that prints nothing would not notice that muster has been killed.
-func guard(group int) (release func(), _ error) {
-	command := exec.Command("/bin/sh", "-c", `read -r line; kill -s KILL -- "-$0"`, strconv.Itoa(group))
-	command.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
-	input, err := command.StdinPipe()
-	if err != nil {
-		return nil, err
-	}
-	if err := command.Start(); err != nil {
-		return nil, err
-	}
-	return func() {
-		input.Close()
-		_ = command.Wait() // kill fails if the group is gone
-	}, nil
 }
 
 // hindersNodes reports whether a fault in force may keep the nodes from serving. A dead application does not.

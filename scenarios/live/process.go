@@ -51,8 +51,8 @@ type process struct {
 	starts  time.Duration
 	printed func(run.LogLine)
 	exited  func(t time.Duration, reason string, orderly bool)
-	// guarded is set if the program and its children must end with muster, even if that is killed.
-	guarded bool
+	// isApplication is set for a provider or a consumer.
+	isApplication bool
 	// untilAccepts, if not nil, waits until the program accepts connections. It is then ready, whatever it logs.
 	untilAccepts func(context.Context) error
 
@@ -105,11 +105,9 @@ func (p *process) start() error {
 	if err := command.Start(); err != nil {
 		return fmt.Errorf("start %s: %w", p.name, err)
 	}
-	release := func() {}
-	if p.guarded {
-		if release, err = guard(command.Process.Pid); err != nil {
-			return errors.Join(fmt.Errorf("start %s: %w", p.name, err), command.Process.Kill(), command.Wait())
-		}
+	release, err := guard(command.Process.Pid)
+	if err != nil {
+		return errors.Join(fmt.Errorf("start %s: %w", p.name, err), command.Process.Kill(), command.Wait())
 	}
 	p.boot, p.streams = p.boot+1, []io.Closer{stdout, stderr}
 	p.command, p.done, p.expected, p.output = command, make(chan struct{}), false, output{}
@@ -268,7 +266,7 @@ func (p *process) firstLines() []string {
 
 // restart stops the program, which may still be shutting down, and starts it again.
 func (p *process) restart() error {
-	if err := p.end(orderlyEnd); err != nil && (!p.guarded || p.running()) { // an application may ignore SIGTERM
+	if err := p.end(orderlyEnd); err != nil && (!p.isApplication || p.running()) { // it may ignore SIGTERM
 		return err
 	}
 	return p.start()
