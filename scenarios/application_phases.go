@@ -160,14 +160,15 @@ func (e *Execution) operate(ctx context.Context, kind run.Kind, machines []strin
 		return nil
 	}
 	// A stage knows a fault by its number. Those of the plan are positive.
-	if _, err := e.strike(ctx, Injection{Number: -int(e.progress.Phase), Kind: kind, Machines: machines}); err != nil {
+	injection := Injection{Number: -int(e.progress.Phase), Kind: kind, Machines: machines}
+	if _, err := e.injectOnStage(ctx, injection); err != nil {
 		return fmt.Errorf("at %v: %w", e.Now(), err)
 	}
 	return nil
 }
 
-// strike injects a fault on the stage, and records what it does to applications.
-func (e *Execution) strike(ctx context.Context, injection Injection) (at time.Duration, err error) {
+// injectOnStage injects a fault, and records what it does to applications.
+func (e *Execution) injectOnStage(ctx context.Context, injection Injection) (at time.Duration, err error) {
 	if boots(injection.Kind) { // a real process may print its list at once
 		e.recorder.affected(injection, e.Now())
 	}

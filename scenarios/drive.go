@@ -283,7 +283,7 @@ func (e *Execution) inject(ctx context.Context, number int, fault Fault) error {
 	default:
 		e.gather(injection.Undone, true)
 		began := record.At
-		record.At, err = e.strike(ctx, injection)
+		record.At, err = e.injectOnStage(ctx, injection)
 		if e.stage.Name() != StageSimulated || record.At > began && len(record.Machines) > 1 {
 			record.Began = began
 		}

@@ -236,7 +236,8 @@ func (s Spec) withPackagesOf(a model.Applications) Spec {
 			continue // there is none
 		}
 		// A simulated run needs a package, so a folder that is gone is reported when it is built.
-		if pack := command.Package(a.Folder); !slices.Contains(s.packages, pack) && (!s.Live || isPackage(pack)) {
+		pack := command.Package(a.Folder)
+		if needsBuild := !s.Live || isPackage(pack); needsBuild && !slices.Contains(s.packages, pack) {
 			s.packages = append(slices.Clip(s.packages), pack)
 		}
 	}
