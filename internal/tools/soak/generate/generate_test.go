@@ -33,6 +33,8 @@ var neverWritten = map[string]string{
 	"cluster.as_nacos":            "it switches on the weaknesses of Nacos",
 	"load.etcd":                   "the node's clients have no such options",
 	"cluster.failpoints":          "the node must be undamaged",
+	"applications":                "they are a user's programs, and a search draws their cases",
+	"load.compact_interval":       "the node has no history to compact",
 }
 
 func TestFilesAreValid(t *testing.T) {
