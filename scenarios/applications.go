@@ -93,7 +93,7 @@ func (s Scenario) WithApplications(given model.Applications) Scenario {
 	a.Service, a.List = cmp.Or(given.Service, a.Service), cmp.Or(given.List, a.List)
 	a.Providers, a.Consumers = cmp.Or(given.Providers, a.Providers), cmp.Or(given.Consumers, a.Consumers)
 	a.StartsWithin = cmp.Or(given.StartsWithin, a.StartsWithin)
-	if !hadAny && (s.File == "" || s.open.clients) {
+	if hasDefaultClients := s.File == "" || s.open.clients; hasDefaultClients && !hadAny {
 		load := witnessLoad()
 		load.Protocol, load.WarmUp, load.Timeout = s.Load.Protocol, s.Load.WarmUp, s.Load.Timeout
 		load.CompactInterval, load.Namespace, load.Prefix = s.Load.CompactInterval, s.Load.Namespace, s.Load.Prefix

@@ -266,7 +266,8 @@ func (p *process) firstLines() []string {
 
 // restart stops the program, which may still be shutting down, and starts it again.
 func (p *process) restart() error {
-	if err := p.end(orderlyEnd); err != nil && (!p.isApplication || p.running()) { // it may ignore SIGTERM
+	err := p.end(orderlyEnd)
+	if wasKilled := p.isApplication && !p.running(); err != nil && !wasKilled { // an application may ignore SIGTERM
 		return err
 	}
 	return p.start()

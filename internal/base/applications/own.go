@@ -29,9 +29,10 @@ type OwnClients struct {
 }
 
 func (o *OwnClients) apply(r model.Record) {
+	isFirstSubscriber := o.Subscriber == "" || o.Subscriber == r.Client
 	switch {
 	case !r.Ephemeral:
-	case r.Call == model.Pushed && (o.Subscriber == "" || o.Subscriber == r.Client):
+	case r.Call == model.Pushed && isFirstSubscriber:
 		if held := digest(r.Instances); o.Subscriber == "" || held != o.Held {
 			o.Service, o.Subscriber, o.Held, o.AgreedAt = r.Service, r.Client, held, r.T
 		}
