@@ -36,7 +36,7 @@ endif
 build/muster test test-slow test-race: export GOFLAGS += $(fast_flags)
 install dist: export GOFLAGS += $(patched_flags) $(parallel)
 
-# Compiling without debug information is faster (docs/performance.md). For a debugger, build with the go command.
+# Compiling without debug information is faster (docs/reference/performance.md). For a debugger, build with the go command.
 lean := -gcflags=all=-dwarf=false -ldflags=-w
 # The go command compiles every package again for other flags, so the tools and the other modules use these too.
 stock_flags = $(lean) -tags=minimal$(tier)

@@ -196,7 +196,7 @@ timings-table: timings ## the same, and name the file with the table
 predicted := internal/tools/bench/prediction
 REAL      ?= $(OUT)/prediction/real
 .PHONY: prediction
-prediction: build/muster ## compare --as-nacos with real Nacos; writes docs/timings.md; reuses real runs (REAL=folder)
+prediction: build/muster ## compare --as-nacos with real Nacos; writes docs/reference/timings.md; reuses real runs (REAL=folder)
 	for file in $(predicted)/*.yaml; do for seed in 1 2; do \
 	  ls -d $(REAL)/$$(basename $$file .yaml)-live-nacos-*-seed$$seed 2>/dev/null || \
 	  build/muster live $$file --registry nacos --seed $$seed --out $(REAL) || true; done; done
@@ -248,8 +248,8 @@ bench-explain: build/muster ## count the bugs that muster explain locates (LIMIT
 mutants: $(fast) ## count the mutants of the node that are caught (LIMIT=10s ONLY=survivors JOBS=2)
 	$(GO) run ./internal/tools/mutants -seed $(SEED) $(if $(LIMIT),-limit $(LIMIT)) $(if $(JOBS),-jobs $(JOBS)) run $(ONLY)
 
-programs: $(fast) ## compare widely used programs with their native runs; updates docs/programs.md (PROGRAM=pebble)
-	$(GO) run ./internal/tools/compatibility -page docs/programs.md $(PROGRAM)
+programs: $(fast) ## compare widely used programs with their native runs; updates docs/reference/programs.md (PROGRAM=pebble)
+	$(GO) run ./internal/tools/compatibility -page docs/reference/programs.md $(PROGRAM)
 
 screenshot = chromium --headless --no-sandbox --disable-gpu --disable-quic --no-first-run --disable-sync \
   --disable-background-networking --disable-component-update --user-data-dir=build/picture/browser \
@@ -269,7 +269,7 @@ picture: build/muster ## redraw the pictures of the README and the docs; needs c
 	  cat build/picture/what-if/index.html - > build/picture/what-if.html
 	$(screenshot) --window-size=1200,720 --screenshot=docs/lost-host.png 'file://$(CURDIR)/build/picture/what-if.html'
 	build/muster registries muster etcd consul nats --stage simulated --seeds 3 --out build/picture/registries \
-	  --scenario leader-killed,zone-cut-off,silent-clients --page docs/registries.md
+	  --scenario leader-killed,zone-cut-off,silent-clients --page docs/reference/registries.md
 	echo '<style>header, section > :not(figure), .file { display: none }</style>' | \
 	  cat build/picture/registries/registries.html - > build/picture/registries.html
 	$(screenshot) --window-size=1200,560 --screenshot=docs/registries.png 'file://$(CURDIR)/build/picture/registries.html'

@@ -17,8 +17,8 @@ const lasts = 130 * time.Second
 
 var idealService = model.Service{Namespace: "public", Group: "DEFAULT_GROUP", Name: "ephemeral-1"}
 
-// world is a simulation of an ideal registry, its clients and a plan of faults. It follows docs/obligations.md and
-// shares no code with the checkers, so that each can test the other.
+// world is a simulation of an ideal registry, its clients and a plan of faults. It follows
+// docs/reference/obligations.md and shares no code with the checkers, so that each can test the other.
 type world struct {
 	dice
 	seed uint64

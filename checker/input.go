@@ -21,7 +21,7 @@ type Exit = history.Exit
 func Conditions() []Condition { return exercise.Conditions() }
 
 // Bounds are the limits that a scenario sets, in true time. Zero values mean the defaults of DefaultBounds.
-// docs/fields.md describes its fields, such as Converge and Sync.
+// docs/reference/fields.md describes its fields, such as Converge and Sync.
 type Bounds = history.Bounds
 
 // Condition is something that must occur at least once for a run to be meaningful, like Antithesis's Sometimes

@@ -10,7 +10,7 @@ import (
 // the wrong lists that it explains in [Verdict.Excused], and does not report them as violations.
 type Tolerance = verdict.Tolerance
 
-// The tolerances. docs/tolerances.md describes each.
+// The tolerances. docs/reference/tolerances.md describes each.
 const (
 	UnreplicatedWrite      = verdict.UnreplicatedWrite
 	MemoryOnly             = verdict.MemoryOnly

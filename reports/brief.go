@@ -31,7 +31,8 @@ func (r Result) brief() brief.Brief {
 	})
 	b.Notes = append(b.Notes, partlyChecked([]Result{r})...)
 	if r.Run.Options[run.OptionAsNacos] != "" {
-		b.Notes = append(b.Notes, brief.Note{Text: "--as-nacos only imitates Nacos", Why: "see docs/timings.md"})
+		b.Notes = append(b.Notes,
+			brief.Note{Text: "--as-nacos only imitates Nacos", Why: "see docs/reference/timings.md"})
 	}
 	return b
 }

@@ -3,7 +3,8 @@ package scenarios
 import "slices"
 
 // NacosSwitches returns the behaviours of Nacos 2.5 that Cluster.AsNacos makes muster's node imitate. Each is also a
-// name for Cluster.With, which sets that behaviour alone. docs/timings.md says how well they predict a real cluster.
+// name for Cluster.With, which sets that behaviour alone. docs/reference/timings.md says how well they predict a real
+// cluster.
 func NacosSwitches() []string {
 	names := append(slices.Clone(firstSwitches), "openapi/versionTwoStaysLocal")
 	for _, d := range nacosDefects {

@@ -25,8 +25,8 @@ import (
 )
 
 // Catalog runs muster's scenarios against a registry and fails the test if a property is violated. program is a system
-// file (see docs/system-files.md), or a main package that speaks Nacos's API and accepts --addr, --members, --data and
-// --insecure.
+// file (see docs/reference/system-files.md), or a main package that speaks Nacos's API and accepts --addr, --members,
+// --data and --insecure.
 //
 // It runs the named scenarios, or else all of them, or a few with -short. Each is a subtest with seeds as in [Run]. A
 // run with an undecided verdict is skipped, with the reason; so is one in which no fault had an effect. If no run of
@@ -36,7 +36,7 @@ import (
 // the program rejects. A scenario runs on its own disk with every seed, unless -muster.disk is given.
 //
 // The failures in testdata/simtest/known.yaml, or in the file that -muster.known names, are logged and do not fail the
-// test. Neither do those that a system file names; see docs/known-failures.md.
+// test. Neither do those that a system file names; see docs/reference/known-failures.md.
 func Catalog(t *testing.T, program string, names ...string) {
 	t.Helper()
 	refuseNesting(t, "simtest.Catalog")

@@ -15,7 +15,7 @@ import (
 //go:generate go test -vet=off -run ^TestCommandsPageIsCurrent$ . -update
 
 func TestCommandsPageIsCurrent(t *testing.T) {
-	const file = "../../docs/commands.md"
+	const file = "../../docs/reference/commands.md"
 	want := commandsPage(newRoot())
 	if *update {
 		require.NoError(t, os.WriteFile(file, []byte(want), 0o666))
@@ -100,7 +100,7 @@ func helpAsMarkdown(help string) string {
 	tables := indentedLines.FindAllString(help, -1)
 	for i, prose := range indentedLines.Split(help, -1) {
 		prose = flagInHelp.ReplaceAllString(markup.ReplaceAllString(prose, `\$0`), "`$0`")
-		text.WriteString(pageInHelp.ReplaceAllString(prose, "[$1]($1)"))
+		text.WriteString(pageInHelp.ReplaceAllString(prose, "[$1](../$1)"))
 		if i < len(tables) {
 			text.WriteString("```text\n" + tables[i] + "```\n")
 		}

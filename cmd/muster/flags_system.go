@@ -49,7 +49,7 @@ func systemFlags(command *cobra.Command, spec *system.Spec, unsupported ...strin
 	flags.StringArrayVar(&spec.Defects, "defect", nil,
 		"switch on this deliberate `DEFECT` (repeatable; muster scenarios --defects lists them)")
 	flags.BoolVar(&spec.AsNacos, "as-nacos", false,
-		"make muster's node behave as Nacos does, to predict a real cluster (see docs/timings.md)")
+		"make muster's node behave as Nacos does, to predict a real cluster (see docs/reference/timings.md)")
 	fileFlag(command, &spec.Settings, "settings", "put all settings into one file",
 		"run with the safe settings of this `FILE`, which your server reads (see docs/settings.md)")
 	flags.StringVar(&spec.Protocol, "protocol", "", "the clients' `protocol`: http or grpc (default: the scenario's)")
@@ -93,7 +93,7 @@ func applicationFlags(command *cobra.Command, a *model.Applications) {
 // knownFlag adds --known.
 func knownFlag(command *cobra.Command, file *string) {
 	fileFlag(command, file, "known", "put all entries into one file",
-		"accept the failures that this `FILE` lists (see docs/known-failures.md)")
+		"accept the failures that this `FILE` lists (see docs/reference/known-failures.md)")
 }
 
 // fileFlag adds a flag that takes one file. advice is for a user who gives two.

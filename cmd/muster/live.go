@@ -33,7 +33,7 @@ one. Each option that changes what is tested adds a word to its name.
 --registry runs a third-party registry (muster up --help lists them). A package manager fetches it on first use. muster
 checks the guarantees that this registry gives and whatever a scenario file expects, and names what it does not judge.
 
---node builds your own registry for this host and runs it (see docs/conformance.md).
+--node builds your own registry for this host and runs it (see docs/reference/conformance.md).
 
 --target points the clients at a running cluster. By default it is not harmed, and faults are refused. The clients
 change only what the run has created, and remove it at the end. If the cluster is not Nacos, name it with --registry.

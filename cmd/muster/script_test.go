@@ -23,7 +23,7 @@ import (
 	"muster/sim/machine"
 )
 
-var update = flag.Bool("update", false, "rewrite the expected output in testdata/script, and docs/commands.md")
+var update = flag.Bool("update", false, "rewrite the expected output in testdata/script, and the page of commands")
 
 // TestMain puts this binary into PATH as muster.
 func TestMain(m *testing.M) {

@@ -30,17 +30,19 @@ liveness/beatWrongInstance with silent-clients, or probe/neverProbe with servers
 few seeds of far-leader, since it depends on the timing of a write. muster scenarios --defects lists them all.
 
 --as-nacos predicts a real Nacos cluster. muster's node elects leaders and recovers from cuts faster than Nacos on
-purpose; with this flag it behaves as Nacos does, and is judged like it. docs/timings.md says how well that agrees.
+purpose; with this flag it behaves as Nacos does, and is judged like it. docs/reference/timings.md says how well
+that agrees.
 
 --settings reads the file that your server reads, such as application.properties or consul.hcl. It takes the settings
 for timing and limits, and none of its addresses, paths, commands or secrets (see docs/settings.md).
 
 --node replaces muster's node with any main package that serves the Nacos Open API and accepts --addr IP:PORT,
 --members IP:PORT,…, --data FOLDER and --insecure. Faults aimed at a role, such as the leader, need the node to log
-its role (see docs/conformance.md). The clients' history is judged even if it logs none.
+its role (see docs/reference/conformance.md). The clients' history is judged even if it logs none.
 
 --system tests any registry. The file says how its nodes start and what it promises, and names a small adapter for its
-protocol (see docs/system-files.md). The catalog adapts to the promises, and OUT/conformance.html summarizes the result.
+protocol (see docs/reference/system-files.md). The catalog adapts to the promises, and OUT/conformance.html
+summarizes the result.
 
 --registry runs a released server and its official client, both unmodified, and checks the guarantees that this
 server gives and whatever a scenario file expects. It names what it does not judge. The first build takes a few minutes.

@@ -20,7 +20,8 @@ The sweep starts a NATS server as its work queue, which stores the results in OU
 after Ctrl-C, a crash or a full disk. You can add seeds or scenarios when you do. If muster or the tested programs
 have changed, the sweep starts over.
 
-With --listen, or your own NATS server in --queue, other computers can join with muster worker. See docs/sweeps.md.
+With --listen, or your own NATS server in --queue, other computers can join with muster worker. See
+docs/reference/sweeps.md.
 
 ` + verdictExitCodes
 

@@ -43,7 +43,7 @@ One node of three; start the other two with their own --addr and --data and the 
 
   registry --addr 127.0.0.1:8848 --members 127.0.0.1:8848,127.0.0.1:8858,127.0.0.1:8868 --data data/a
 
-With Nacos's settings and members (docs/node.md lists the supported properties and Docker variables):
+With Nacos's settings and members (docs/reference/node.md lists the supported properties and Docker variables):
 
   registry --config conf/application.properties --members-file conf/cluster.conf
 
@@ -117,7 +117,7 @@ func parseFlags(arguments []string, out io.Writer) (settings, error) {
 			"persistent) or nacos2 (2.5: gRPC too, each service ephemeral or persistent); the same on all members")
 	imitate := flags.String("imitate", os.Getenv(imitateVariable),
 		"`behaviours` of Nacos 2.5 to take on, to predict a real cluster: nacos for all, or names from\n"+
-			"docs/timings.md, separated by commas; also $"+imitateVariable)
+			"docs/reference/timings.md, separated by commas; also $"+imitateVariable)
 	healthChecks := flags.Bool("health-checks", true,
 		"probe persistent instances over the network, according to their clusters' settings")
 	flags.StringVar(&accounts, "accounts", "",

@@ -146,7 +146,8 @@ var update = flag.Bool("update", false, "regenerate the manual's table of settin
 
 // The manual has the table that the code has.
 func TestManualListsSettings(t *testing.T) {
-	const path, from, to = "../../docs/node.md", "<!-- settings: go test ./cmd/registry -run Manual -update -->\n",
+	const path = "../../docs/reference/node.md"
+	const from, to = "<!-- settings: go test ./cmd/registry -run Manual -update -->\n",
 		"<!-- end of settings -->"
 	manual, err := os.ReadFile(path)
 	require.NoError(t, err)

@@ -124,22 +124,22 @@ func TestMakeTargetsInDocsExist(t *testing.T) {
 
 func TestArchitectureListsEveryFolder(t *testing.T) {
 	t.Chdir(root)
-	architecture := readText(t, "docs/architecture.md")
+	architecture := readText(t, "docs/reference/architecture.md")
 	for _, folder := range slices.Concat(layers...) {
-		assert.True(t, strings.Contains(architecture, "](../"+folder+")") ||
-			strings.Contains(architecture, "](../"+folder+"/doc.go)"), "docs/architecture.md does not name %s", folder)
+		assert.True(t, strings.Contains(architecture, "](../../"+folder+")") ||
+			strings.Contains(architecture, "](../../"+folder+"/doc.go)"), "the architecture does not name %s", folder)
 	}
 }
 
 func TestArchitectureListsTheHarnessAndTheCommands(t *testing.T) {
 	t.Chdir(root)
-	architecture := readText(t, "docs/architecture.md")
+	architecture := readText(t, "docs/reference/architecture.md")
 	for _, folder := range []string{"internal/harness", "internal/command"} {
 		packages, err := os.ReadDir(folder)
 		require.NoError(t, err)
 		for _, p := range packages {
-			assert.True(t, strings.Contains(architecture, "](../"+folder+"/"+p.Name()+")"),
-				"docs/architecture.md does not name %s/%s", folder, p.Name())
+			assert.True(t, strings.Contains(architecture, "](../../"+folder+"/"+p.Name()+")"),
+				"docs/reference/architecture.md does not name %s/%s", folder, p.Name())
 		}
 	}
 }

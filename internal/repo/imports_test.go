@@ -191,7 +191,7 @@ func TestImportsGoDown(t *testing.T) {
 			})
 			if i < 0 {
 				t.Errorf("%s imports %s, which is not below it; move the shared code down, or make the call from a "+
-					"higher layer (docs/architecture.md#packages)", file.path, imported)
+					"higher layer (docs/reference/architecture.md#packages)", file.path, imported)
 				continue
 			}
 			used[file.pack], used[file.path] = true, true

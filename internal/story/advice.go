@@ -147,7 +147,7 @@ var preconditions = map[verdict.Property][]precondition{
 	verdict.Available:  {faultsEnd, outlastsRecovery, hasObservers, observedOften},
 	verdict.Steady:     {faultsEnd, outlastsRecovery, hasObservers, observedOften},
 	verdict.WellFormed: {hasObservers, observedOften, otherwiseRemove("use a node with Nacos's API")},
-	verdict.Answers:    {otherwiseRemove("let a script send requests that docs/properties.md says are judged")},
+	verdict.Answers:    {otherwiseRemove("let a script send judged requests (see docs/reference/properties.md)")},
 	verdict.OneLeader:  {outlastsElection, otherwiseRemove("use a node that logs its elections")},
 	verdict.Released:   {otherwiseRemove("use muster simulate")},
 	verdict.Unblocked:  {otherwiseRemove("use muster simulate")},

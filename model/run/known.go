@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// Known holds the failures that a team has accepted. docs/known-failures.md describes their file.
+// Known holds the failures that a team has accepted. docs/reference/known-failures.md describes their file.
 type Known struct {
 	// File is the argument of --known. It is empty if only a system file has named the failures.
 	File     string         `json:"file,omitempty"`

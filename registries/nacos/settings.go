@@ -143,7 +143,7 @@ func read(m manual.Manual, tuning registries.Tuning, likeNacos bool) *manual.Rea
 func AssessNode(tuning registries.Tuning) (registries.Effect, error) {
 	node := known
 	node.Server, node.Names = "muster's node", slices.Concat(shared, nodeFlags)
-	node.Unknown = "muster's node does not have this setting; docs/node.md lists those that it has"
+	node.Unknown = "muster's node does not have this setting; docs/reference/node.md lists those that it has"
 	node.Ignored = manual.Ignoring(map[string]string{manual.Reserved: reserved, node.Unknown: onlyNacos})
 	node.Parse = func(arguments []string) (name, value string, length int) {
 		if strings.HasPrefix(arguments[0], "-D") {

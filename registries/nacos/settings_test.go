@@ -17,7 +17,7 @@ import (
 
 // The table in the manual is generated from the node's own.
 func TestSharedSettingsAreThoseOfTheNode(t *testing.T) {
-	page, err := os.ReadFile("../../docs/node.md")
+	page, err := os.ReadFile("../../docs/reference/node.md")
 	require.NoError(t, err)
 	var listed []string
 	for _, row := range regexp.MustCompile("(?m)^\\| (`[a-z]+\\.[^|]*) \\|").FindAllStringSubmatch(string(page), -1) {

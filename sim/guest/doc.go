@@ -4,7 +4,7 @@
 // Linux: a plan selects them, and an overlay presents them to the go command. Only Go's runtime is wasip1's. Package
 // graft replaces some declarations of the standard library with declarations from _library. As a result, system calls
 // reach the simulator, clocks read memory that the simulator writes, and an idle program returns to the simulator.
-// docs/machines.md has the rules of selection.
+// docs/reference/machines.md has the rules of selection.
 //
 // A test binary is built in the same way, with the test files as part of the tested package. GoTest brings it closer to
 // the binary of go test: its flags, and its files for the user's own packages.

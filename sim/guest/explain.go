@@ -102,7 +102,7 @@ func (j *job) advice(importPath string) string {
 		where = fmt.Sprintf("FOLDER/%s, and set %s=FOLDER", importPath, shimsVariable)
 	}
 	return "\nTo supply what is missing, put a Go file into " + where +
-		" (see Shims in muster's docs/machines.md)."
+		" (see Shims in muster's docs/reference/machines.md)."
 }
 
 // undefined matches the name in a message about something that is missing.

@@ -29,7 +29,8 @@ var (
 	subscribed = []verdict.Property{verdict.NoLoss, verdict.NoGhost, verdict.Expiry, verdict.AsWritten}
 )
 
-// table defines all tolerances, and generates docs/tolerances.md. A mismatch is counted for the first that explains it.
+// table defines all tolerances, and generates docs/reference/tolerances.md. A mismatch is counted for the first that
+// explains it.
 var table = []definition{{
 	name:     verdict.UnreplicatedWrite,
 	weakness: "A node acknowledges an ephemeral write or heartbeat before it has replicated it.",

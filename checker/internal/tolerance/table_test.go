@@ -15,7 +15,7 @@ import (
 
 //go:generate go test . -run TestThePageHasTheTable -update
 
-var update = flag.Bool("update", false, "rewrite the table in docs/tolerances.md")
+var update = flag.Bool("update", false, "rewrite the table in docs/reference/tolerances.md")
 
 func TestTheTableDefinesEachToleranceOnce(t *testing.T) {
 	var names []verdict.Tolerance
@@ -30,7 +30,8 @@ func TestTheTableDefinesEachToleranceOnce(t *testing.T) {
 }
 
 func TestThePageHasTheTable(t *testing.T) {
-	const path, header = "../../../docs/tolerances.md", "| tolerance | the weakness | what it allows | properties |\n"
+	const path = "../../../docs/reference/tolerances.md"
+	const header = "| tolerance | the weakness | what it allows | properties |\n"
 	rows := "|---|---|---|---|"
 	for _, d := range table {
 		var properties []string

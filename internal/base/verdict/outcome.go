@@ -109,7 +109,7 @@ func (v Verdict) String() string { return fmt.Sprintf("%s: %s (%s)", v.Property,
 
 // Exemption counts the checks that a property leaves out for one reason.
 type Exemption struct {
-	// Name identifies the reason, such as "short-timeout". docs/obligations.md lists the names.
+	// Name identifies the reason, such as "short-timeout". docs/reference/obligations.md lists the names.
 	Name  string `json:"name"`
 	Count int    `json:"count"`
 }

@@ -11,7 +11,7 @@ import (
 // the wrong lists that it explains in [Verdict.Excused], and does not report them as violations.
 type Tolerance string
 
-// The tolerances. docs/tolerances.md describes each.
+// The tolerances. docs/reference/tolerances.md describes each.
 const (
 	UnreplicatedWrite      Tolerance = "unreplicated-write"
 	MemoryOnly             Tolerance = "memory-only"

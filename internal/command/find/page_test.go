@@ -15,10 +15,10 @@ import (
 
 //go:generate go test -vet=off -run ^TestManualListsEveryBug$ . -update
 
-var update = flag.Bool("update", false, "rewrite the tables of bugs in docs/findings.md")
+var update = flag.Bool("update", false, "rewrite the tables of bugs in docs/reference/findings.md")
 
 func TestManualListsEveryBug(t *testing.T) {
-	const file = "../../../docs/findings.md"
+	const file = "../../../docs/reference/findings.md"
 	servers := markdown.Header("`muster find`", "what users lost", "affected", "fixed")
 	for _, bug := range findings.All() {
 		servers += serverRow(bug)

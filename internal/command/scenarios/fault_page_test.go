@@ -14,7 +14,7 @@ import (
 func TestPageIsCurrentAndHasAllFaults(t *testing.T) {
 	var page strings.Builder
 	require.NoError(t, WriteFaultPage(&page))
-	written, err := os.ReadFile("../../../docs/faults.md")
+	written, err := os.ReadFile("../../../docs/reference/faults.md")
 	require.NoError(t, err)
 	require.Equal(t, page.String(), strings.ReplaceAll(string(written), "\r\n", "\n"),
 		"regenerate it: go generate ./internal/command/scenarios")

@@ -84,7 +84,7 @@ var notes = withObjectives(map[string]note{
 		says: "The generations of Nacos that it suits. The first is the default of `--profile`."},
 	"cluster": {says: "The nodes."},
 	"load":    {says: "The clients."},
-	"plan":    {says: "The faults and [routine operations](scenarios.md#routine-operations), in order of time."},
+	"plan":    {says: "The faults and [routine operations](../scenarios.md#routine-operations), in order of time."},
 	"draw":    {says: "Lets the seed choose the faults. It excludes `plan`."},
 	"lasts": {usual: "long enough for the recovery and a full expiry", positive: true,
 		says: "The length of the run. Leave about 30 s after the last fault, or the recovery is not checked."},
@@ -111,14 +111,14 @@ var notes = withObjectives(map[string]note{
 	"cluster.failpoints": {says: "Defects that are on from the start, as with `--defect`: " +
 		"`{\"muster/nodes/distro/skipSync\": \"return(true)\"}`."},
 	"cluster.arguments": {says: "Further command-line arguments for every node."},
-	"cluster.settings": {says: "The server's own [settings](settings.md#single-settings), by the names in its " +
+	"cluster.settings": {says: "The server's own [settings](../settings.md#single-settings), by the names in its " +
 		"manual: `{election-timeout: 5000}`. Objects may be nested. Write `n2/election-timeout` for one node."},
-	"cluster.settings_file": {says: "[The file that the server reads](settings.md), as with `--settings`. A relative " +
-		"path begins at the scenario's file."},
+	"cluster.settings_file": {says: "[The file that the server reads](../settings.md), as with `--settings`. A " +
+		"relative path begins at the scenario's file."},
 	"cluster.defaults": {values: spelled(scenarios.ServerDefaults, scenarios.MusterDefaults),
-		says: "[What the settings start from](settings.md#what-muster-changes). With objectives or a settings " +
+		says: "[What the settings start from](../settings.md#what-muster-changes). With objectives or a settings " +
 			"file, the default is `server`."},
-	"cluster.zones": {says: "The [sites](scenarios.md#zones) of the nodes. Each node and spare must be in one."},
+	"cluster.zones": {says: "The [sites](../scenarios.md#zones) of the nodes. Each node and spare must be in one."},
 	"cluster.zones.name": {required: true, pattern: `^[a-z][a-z0-9]*(-[a-z0-9]+)*$`,
 		says: "Its name in the role `zone:NAME`."},
 	"cluster.zones.nodes":        {required: true, positive: true, says: "The numbers of its nodes."},
@@ -235,7 +235,7 @@ var notes = withObjectives(map[string]note{
 	"load.padding":          {internal: true},
 	"load.direct_reads":     {internal: true},
 
-	"applications": {says: "Your own providers and consumers; see [Applications](applications.md)."},
+	"applications": {says: "Your own providers and consumers; see [Applications](../applications.md)."},
 	"applications.service": {says: "The name under which the providers register. On Nacos it may be " +
 		"`NAMESPACE##GROUP@@NAME`."},
 	"applications.provider": {says: "The command that starts a provider.", usual: "muster's own client"},
@@ -278,7 +278,7 @@ var notes = withObjectives(map[string]note{
 	"load.scripted.actions.request": {
 		says: "With `send`: a method and a path with its query, such as `GET /nacos/v1/ns/operator/switches`, or the " +
 			"type of a gRPC request. Only the property `answers` knows its effect, unless it is a " +
-			"[routine operation](scenarios.md#routine-operations)."},
+			"[routine operation](../scenarios.md#routine-operations)."},
 	"load.scripted.actions.body": {says: "With `send`: an encoded form, or the JSON of a gRPC request."},
 	"load.scripted.actions.freeze": {
 		says: "With `send` over gRPC: for how long afterwards the client neither reads nor writes."},

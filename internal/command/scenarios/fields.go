@@ -10,7 +10,7 @@ import (
 )
 
 //go:generate sh -c "go run ../../../cmd/muster scenarios --schema > new.tmp && mv new.tmp ../../../docs/scenario.schema.json"
-//go:generate sh -c "go run ../../../cmd/muster scenarios --fields > new.tmp && mv new.tmp ../../../docs/fields.md"
+//go:generate sh -c "go run ../../../cmd/muster scenarios --fields > new.tmp && mv new.tmp ../../../docs/reference/fields.md"
 
 // nanoseconds is the suffix of the key under which a duration is a number.
 const nanoseconds = "_ns"

@@ -26,7 +26,7 @@ import (
 
 func TestFilesAreCurrent(t *testing.T) {
 	for name, write := range map[string]func(io.Writer) error{
-		"scenario.schema.json": WriteSchema, "fields.md": WriteFieldPage,
+		"scenario.schema.json": WriteSchema, "reference/fields.md": WriteFieldPage,
 	} {
 		var want strings.Builder
 		require.NoError(t, write(&want))

@@ -1,5 +1,5 @@
 // Package apidiff sends two builds of a node the same generated requests, without faults, and compares their answers
-// and pushes. See docs/comparing.md.
+// and pushes. See docs/reference/comparing.md.
 //
 //	sequences ──► side by side on each build ──► first difference of each ──► confirm alone ──► reduce
 //

@@ -124,7 +124,8 @@ func (s Spec) inAdapter(err error) error {
 		return err
 	}
 	return fmt.Errorf("%s: adapter: %w\nAn adapter is a package with "+
-		"func Connect(registries.Options) (registries.Adapter, error); see docs/system-files.md", s.System, err)
+		"func Connect(registries.Options) (registries.Adapter, error); see docs/reference/system-files.md",
+		s.System, err)
 }
 
 // Sources returns the files and folders on which the runs of a system file depend, like programs.Sources.

@@ -18,7 +18,7 @@ import (
 	"muster/registries"
 )
 
-// Settings are the keys of a system file, which docs/system-files.md describes.
+// Settings are the keys of a system file, which docs/reference/system-files.md describes.
 type Settings struct {
 	Name          string              `json:"name"`
 	Server        string              `json:"server"`

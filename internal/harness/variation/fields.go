@@ -177,7 +177,7 @@ func (all fields) mistake(name string, anyWord bool) error {
 	if len(similar) == 0 && !inField && (anyWord || !oneWord) && settingForm.MatchString(name) {
 		return nil
 	}
-	hint := "docs/fields.md lists them all."
+	hint := "docs/reference/fields.md lists them all."
 	if len(similar) > 0 {
 		hint = "did you mean " + similar.examples() + "?"
 	}

@@ -17,7 +17,7 @@ import (
 const tableBegins = "<!-- written by make prediction -->\n"
 
 // prediction compares runs of real Nacos with runs of muster simulate --as-nacos, and writes the table of
-// docs/timings.md. It ignores runs that were overloaded or ended early.
+// docs/reference/timings.md. It ignores runs that were overloaded or ended early.
 func (b *bench) prediction(context.Context) error {
 	if len(b.arguments) == 0 {
 		return errors.New("needs folders with judged runs")
@@ -27,7 +27,7 @@ func (b *bench) prediction(context.Context) error {
 		return err
 	}
 	text := predictionTable(all)
-	return markdown.Update("docs/timings.md", tableBegins, func(string) string { return text })
+	return markdown.Update("docs/reference/timings.md", tableBegins, func(string) string { return text })
 }
 
 // readSides returns the runs of real Nacos and the simulated runs as Nacos below some folders, by scenario.

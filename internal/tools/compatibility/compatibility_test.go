@@ -62,7 +62,7 @@ func TestFirstDifference(t *testing.T) {
 func TestTableKeepsOtherRowsAndShowsFailures(t *testing.T) {
 	chosen, err := choose([]string{"wal", "flock", "bbolt"})
 	require.NoError(t, err)
-	table := "| [gone](../internal/tools/compatibility/programs/gone/main.go) | v1 | nothing | passes | | |\n"
+	table := "| [gone](../../internal/tools/compatibility/programs/gone/main.go) | v1 | nothing | passes | | |\n"
 	for _, r := range []result{
 		{program: chosen[0], smoke: errors.New("fixed since")},
 		{program: chosen[1], smoke: errors.New("does not build:\n  a | <b>\nmore")},
@@ -90,7 +90,7 @@ func TestUnknownNameListsThePrograms(t *testing.T) {
 func TestPageIsCurrent(t *testing.T) {
 	m, err := openModule()
 	require.NoError(t, err)
-	text, err := os.ReadFile("../../../docs/programs.md")
+	text, err := os.ReadFile("../../../docs/reference/programs.md")
 	require.NoError(t, err)
 	var files []string
 	for _, p := range catalog {

@@ -1,5 +1,5 @@
 // Compatibility runs the smoke tests of widely used Go programs natively and on simulated machines, and writes the
-// table of docs/programs.md, which describes the method.
+// table of docs/reference/programs.md, which describes the method.
 //
 //	compatibility [-page FILE] [NAME...]
 //

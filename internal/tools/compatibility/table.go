@@ -20,7 +20,7 @@ const (
 
 // link returns the first cell of a program's row.
 func link(p program) string {
-	return fmt.Sprintf("[%s](../internal/tools/compatibility/programs/%[1]s/main.go)", p.name)
+	return fmt.Sprintf("[%s](../../internal/tools/compatibility/programs/%[1]s/main.go)", p.name)
 }
 
 // row returns the line of the table for a result.

@@ -1,7 +1,8 @@
 // Package generate writes random scenario files, as users who follow the manual might. A correct node must pass them.
 //
-// Its ranges and expectations come from docs/fields.md, docs/faults.md and docs/properties.md. It shares no code with
-// the draws of the search, and knows nothing of how the checkers decide, so that it can test both.
+// Its ranges and expectations come from docs/reference/fields.md, docs/reference/faults.md and
+// docs/reference/properties.md. It shares no code with the draws of the search, and knows nothing of how the checkers
+// decide, so that it can test both.
 package generate
 
 import (

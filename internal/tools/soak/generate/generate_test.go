@@ -120,9 +120,9 @@ func collect(written map[string]bool, path string, value any) {
 	}
 }
 
-// documentedFields returns the paths of the fields in docs/fields.md, which is generated from the schema.
+// documentedFields returns the paths of the fields in docs/reference/fields.md, which is generated from the schema.
 func documentedFields(t *testing.T) (fields []string) {
-	page, err := os.ReadFile("../../../../docs/fields.md")
+	page, err := os.ReadFile("../../../../docs/reference/fields.md")
 	require.NoError(t, err)
 	heading, row := regexp.MustCompile("^## `(.+)`"), regexp.MustCompile("^\\| \\**`([a-z_]+)`")
 	within := ""

@@ -2,8 +2,8 @@ package generate
 
 import "fmt"
 
-// tunables are the node's settings in docs/node.md that an operator tunes, up to many times their defaults. None
-// goes down to a value that gives up a guarantee.
+// tunables are the node's settings in docs/reference/node.md that an operator tunes, up to many times their defaults.
+// None goes down to a value that gives up a guarantee.
 var tunables = []struct {
 	name      string
 	low, high int
