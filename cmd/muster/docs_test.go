@@ -24,7 +24,7 @@ func documentedCommands(page string) (commands [][]string) {
 	}
 	ignored := regexp.MustCompile("(?s)`|'[^']*'| # .*| -- .*")
 	separator := regexp.MustCompile(`&&|[;|]`)
-	invocation := regexp.MustCompile(`(?s)^\s*(?:\w+=\S+\s+)*(?:build/|go tool )?muster\s+(\S.*)`)
+	invocation := regexp.MustCompile(`(?s)^\s*(?:\$ )?(?:\w+=\S+\s+)*(?:build/|go tool )?muster\s+(\S.*)`)
 	for _, line := range code {
 		for _, command := range separator.Split(ignored.ReplaceAllString(line, ""), -1) {
 			if found := invocation.FindStringSubmatch(command); found != nil {
@@ -38,7 +38,7 @@ func documentedCommands(page string) (commands [][]string) {
 func TestDocumentedCommands(t *testing.T) {
 	page := "Run `muster replay\nRUN --until 3s`, as muster says.\n```\n" +
 		"A=b build/muster run . --with 'x --y' \\\n --for 1s -- --z # muster no\n" +
-		"muster up etcd && go tool muster find\n```\n"
+		"$ muster up etcd && go tool muster find\n```\n"
 	require.Equal(t, [][]string{
 		{"replay", "RUN", "--until", "3s"}, {"run", ".", "--with", "--for", "1s"}, {"up", "etcd"}, {"find"},
 	}, documentedCommands(page))

@@ -19,29 +19,41 @@ import (
 	"muster/sim/machine"
 )
 
-// TestTutorials follows each tutorial in a copy of the checkout. It reads the code blocks that are marked "console":
+// TestTutorials follows the README and some guides in a copy of the checkout. It reads their "console" code blocks:
 //
 //	$ COMMAND                    runs in bash, and must exit with 0; variables last until the end of the page
 //	$ COMMAND   # exits with 1   must exit with that code
 //	other lines                  must be in the command's output, in this order; see quotePattern
 //
+// A command continues on the next line after a backslash.
 // Output whose words depend on the seed belongs in a block of another kind.
 func TestTutorials(t *testing.T) {
 	slow.Test(t, "it builds etcd, and the node with and without a bug")
 	t.Parallel()
-	for _, page := range []string{"tutorial.md", "tutorial-etcd.md", "tutorial-operator.md"} {
-		t.Run(page, func(t *testing.T) {
+	// Pages share a copy if they need the same programs, and edit nothing.
+	for name, pages := range map[string][]string{
+		"tutorial": {"docs/tutorial.md"},
+		"settings": {"docs/settings.md"},
+		"etcd":     {"README.md", "docs/debugging.md"},
+	} {
+		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			text, err := os.ReadFile("../../docs/" + page)
-			require.NoError(t, err)
-			steps := tutorialSteps(string(text))
-			require.NotEmpty(t, steps)
-			require.Len(t, steps, strings.Count(string(text), "\n$ "), "each command must be in a console block")
 			checkout := copyOfCheckout(t)
-			for _, step := range steps {
-				step.check(t, checkout)
+			for _, page := range pages {
+				followPage(t, page, checkout)
 			}
 		})
+	}
+}
+
+func followPage(t *testing.T, page, checkout string) {
+	text, err := os.ReadFile("../../" + page)
+	require.NoError(t, err)
+	steps := tutorialSteps(string(text))
+	require.NotEmpty(t, steps, page)
+	require.Len(t, steps, strings.Count(string(text), "\n$ "), "each command of %s must be in a console block", page)
+	for _, step := range steps {
+		step.check(t, checkout)
 	}
 }
 
@@ -49,6 +61,7 @@ func TestTutorials(t *testing.T) {
 type tutorialStep struct{ command, code, quote string }
 
 func tutorialSteps(page string) (steps []tutorialStep) {
+	page = strings.ReplaceAll(page, "\\\n", "")
 	for _, block := range regexp.MustCompile("(?ms)^```console(\n.*?)^```").FindAllStringSubmatch(page, -1) {
 		for _, text := range strings.Split(block[1], "\n$ ")[1:] {
 			line, quote, _ := strings.Cut(text, "\n")
@@ -125,7 +138,8 @@ func copyOfCheckout(t *testing.T) string {
 }
 
 func TestTutorialSteps(t *testing.T) {
-	page := "```console\n$ a=1\n$ b c   # exits with 1\none\ntwo\n```\n```text\nother\n```\n```console\n$ d\n```\n"
+	page := "```console\n$ a=1\n$ b \\\nc   # exits with 1\none\ntwo\n```\n" +
+		"```text\nother\n```\n```console\n$ d\n```\n"
 	require.Equal(t, []tutorialStep{{"a=1", "0", ""}, {"b c", "1", "one\ntwo"}, {"d", "0", ""}}, tutorialSteps(page))
 }
 

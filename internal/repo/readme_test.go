@@ -14,7 +14,7 @@ func TestFiguresOfTheReadmeAreOnTheirPages(t *testing.T) {
 	t.Chdir(root)
 	readme, err := os.ReadFile("README.md")
 	require.NoError(t, err)
-	link := regexp.MustCompile(`\[(\d[\d.,]*(?: of \d[\d,]*)?(?: \(\d+ %\))?)[^]]*\]\(([^)#]+)`)
+	link := regexp.MustCompile(`\[(\d[\d.,]*(?: of \d[\d,]*)?(?: %| \(\d+ %\))?)[^]]*\]\(([^)#]+)`)
 	figures := link.FindAllStringSubmatch(string(readme), -1)
 	require.NotEmpty(t, figures)
 	for _, figure := range figures {
