@@ -15,7 +15,7 @@ import (
 // docs returns the text of each page of the documentation, by path.
 func docs(t *testing.T) map[string]string {
 	pages := map[string]string{}
-	for _, pattern := range []string{"*.md", "docs/*.md", "docs/*/*.md", "examples/*.md"} {
+	for _, pattern := range []string{"*.md", "docs/*.md", "docs/*/*.md", "examples/*.md", "examples/*/*.md"} {
 		paths, err := filepath.Glob(pattern)
 		require.NoError(t, err)
 		require.NotEmpty(t, paths, pattern)
@@ -76,12 +76,17 @@ func linkedFiles(page, text string) (paths []string) {
 
 func TestIndexListsEveryPage(t *testing.T) {
 	t.Chdir(root)
-	const index = "docs/README.md"
-	listed := linkedFiles(index, readText(t, index))
+	const manual, reference = "docs/README.md", "docs/reference/README.md"
 	for page := range docs(t) {
-		if strings.HasPrefix(page, "docs/") && page != index {
-			assert.True(t, slices.Contains(listed, page), "%s does not list %s", index, page)
+		if !strings.HasPrefix(page, "docs/") || page == manual {
+			continue
 		}
+		index := manual
+		if strings.HasPrefix(page, "docs/reference/") && page != reference {
+			index = reference
+		}
+		listed := linkedFiles(index, readText(t, index))
+		assert.True(t, slices.Contains(listed, page), "%s does not list %s", index, page)
 	}
 }
 
