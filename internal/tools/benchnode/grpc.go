@@ -5,11 +5,11 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"net"
 	"strings"
 	"time"
 
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/protobuf/types/known/anypb"
 
 	"muster/model"
@@ -20,11 +20,7 @@ import (
 const setupTime = 30 * time.Second
 
 // grpcConn is an SDK connection after its setup.
-type grpcConn struct {
-	transport *grpc.ClientConn
-	stream    grpc.ClientStream
-	cancel    context.CancelFunc
-}
+type grpcConn struct{ *grpc.ClientConn }
 
 // dialGRPC connects and sets up a connection. pushed, if not nil, receives each push on one goroutine.
 func dialGRPC(ctx context.Context, address string, pushed func([]byte)) (*grpcConn, error) {
@@ -32,76 +28,47 @@ func dialGRPC(ctx context.Context, address string, pushed func([]byte)) (*grpcCo
 	if err != nil {
 		return nil, err
 	}
-	transport, err := grpc.NewClient("passthrough:///"+at,
-		grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithNoProxy(),
-		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(rpc.MaxMessage), grpc.ForceCodecV2(rpc.NewCodec())))
+	transport, err := rpc.DialOnce(at, new(net.Dialer).DialContext,
+		grpc.WithDefaultCallOptions(grpc.ForceCodecV2(rpc.NewCodec())))
 	if err != nil {
 		return nil, fmt.Errorf("connect: %w", err)
 	}
-	streaming, cancel := context.WithCancel(ctx)
-	c := &grpcConn{transport: transport, cancel: cancel}
-	ready := make(chan error, 1)
-	err = c.open(streaming, func(err error) { ready <- err }, pushed)
-	if err == nil {
-		select {
-		case err = <-ready:
-		case <-time.After(setupTime):
-			err = fmt.Errorf("the node did not acknowledge the setup within %v", setupTime)
-		}
-	}
-	if err != nil {
+	c := &grpcConn{transport}
+	if err := c.setUp(ctx, pushed); err != nil {
 		c.Close()
 		return nil, fmt.Errorf("set up a connection: %w", err)
 	}
 	return c, nil
 }
 
-// open opens the stream, sends the setup request and starts listen.
-func (c *grpcConn) open(ctx context.Context, ready func(error), pushed func([]byte)) (err error) {
-	c.stream, err = c.transport.NewStream(ctx, &grpc.StreamDesc{ServerStreams: true, ClientStreams: true},
-		"/BiRequestStream/requestBiStream")
+// setUp sets up the connection. From then on, the node's requests are answered.
+func (c *grpcConn) setUp(ctx context.Context, pushed func([]byte)) error {
+	stream, err := rpc.OpenStream(c.ClientConn)
 	if err != nil {
 		return err
 	}
-	hello, err := payload("ConnectionSetupRequest", map[string]any{
+	ended := make(chan struct{})
+	go func() {
+		defer close(ended)
+		// If the stream ends, the row fails at its next request or push.
+		_ = stream.Listen(func(in *rpc.Payload) {
+			name, body := in.GetMetadata().GetType(), in.GetBody().GetValue()
+			if name == "NotifySubscriberRequest" && pushed != nil {
+				pushed(body)
+			}
+			if name != "SetupAckRequest" {
+				_ = stream.Send(payload(strings.TrimSuffix(name, "Request")+"Response",
+					map[string]any{"requestId": requestID(body), "resultCode": rpc.ResultSuccess, "success": true}))
+			}
+		})
+	}()
+	if err := stream.Send(payload("ConnectionSetupRequest", map[string]any{
 		"clientVersion": "Nacos-Go-Client:v2.3.2", "labels": map[string]string{"source": "sdk", "module": "naming"},
 		"abilityTable": map[string]bool{},
-	})
-	if err != nil {
+	})); err != nil {
 		return err
 	}
-	if err := c.stream.SendMsg(hello); err != nil {
-		return err
-	}
-	go func() { ready(c.listen(func() { ready(nil) }, pushed)) }()
-	return nil
-}
-
-// listen answers the node's requests until the stream ends.
-func (c *grpcConn) listen(ready func(), pushed func([]byte)) error {
-	for {
-		in := new(rpc.Payload)
-		if err := c.stream.RecvMsg(in); err != nil {
-			return err
-		}
-		name := in.GetMetadata().GetType()
-		switch {
-		case name == "SetupAckRequest":
-			ready()
-			continue
-		case name == "NotifySubscriberRequest" && pushed != nil:
-			pushed(in.GetBody().GetValue())
-		}
-		answer, err := payload(strings.TrimSuffix(name, "Request")+"Response", map[string]any{
-			"requestId": requestID(in.GetBody().GetValue()), "resultCode": rpc.ResultSuccess, "success": true,
-		})
-		if err != nil {
-			return err
-		}
-		if err := c.stream.SendMsg(answer); err != nil {
-			return err
-		}
-	}
+	return stream.AwaitSetup(ctx, true, setupTime, ended)
 }
 
 // requestID extracts a request's id without parsing the instance list after it. The benchmark shares the CPU with the
@@ -112,25 +79,18 @@ func requestID(body []byte) string {
 	return string(id)
 }
 
-func payload(name string, message any) (*rpc.Payload, error) {
-	body, err := json.Marshal(message)
-	if err != nil {
-		return nil, fmt.Errorf("encode %s: %w", name, err)
-	}
-	return &rpc.Payload{Metadata: &rpc.Metadata{Type: name, ClientIp: "127.0.0.1"}, Body: &anypb.Any{Value: body}}, nil
+func payload(name string, message map[string]any) *rpc.Payload {
+	body, _ := json.Marshal(message) // it holds only strings, integers and booleans
+	return &rpc.Payload{Metadata: &rpc.Metadata{Type: name, ClientIp: "127.0.0.1"}, Body: &anypb.Any{Value: body}}
 }
 
 // succeeded is the prefix of a successful response.
 var succeeded = fmt.Appendf(nil, `{"resultCode":%d,`, rpc.ResultSuccess)
 
 // ask sends a request and returns the body of a successful response.
-func (c *grpcConn) ask(ctx context.Context, name string, message any) ([]byte, error) {
-	in, err := payload(name, message)
-	if err != nil {
-		return nil, err
-	}
+func (c *grpcConn) ask(ctx context.Context, name string, message map[string]any) ([]byte, error) {
 	out := new(rpc.Payload)
-	if err := c.transport.Invoke(ctx, "/Request/request", in, out); err != nil {
+	if err := c.Invoke(ctx, rpc.RequestMethod, payload(name, message), out); err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
 	body := out.GetBody().GetValue()
@@ -194,9 +154,4 @@ func (c *grpcConn) subscribe(ctx context.Context, service model.Service) error {
 	request["subscribe"], request["clusters"] = true, ""
 	_, err := c.ask(ctx, "SubscribeServiceRequest", request)
 	return err
-}
-
-func (c *grpcConn) Close() error {
-	c.cancel()
-	return c.transport.Close()
 }

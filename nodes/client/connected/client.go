@@ -26,9 +26,8 @@ const (
 	// checkTimeout limits one health check or server check. healthChecks is how many may fail in a row.
 	checkTimeout = 3 * time.Second
 	healthChecks = 4
-	// ackTime limits the wait for a SetupAckRequest. setupPause is the wait for a node that sends none.
-	ackTime    = 5 * time.Second
-	setupPause = 100 * time.Millisecond
+	// ackTime limits the wait for a SetupAckRequest.
+	ackTime = 5 * time.Second
 	// redoEvery is the interval of the redo loop.
 	redoEvery = 3 * time.Second
 	// The pause between connection attempts is turnDelay times the rounds over all nodes, at most turnLimit.

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/peer"
 
 	"muster/nodes/jsonscan"
@@ -22,7 +21,6 @@ import (
 var (
 	errReplaced = errors.New("the connection was replaced by a new one")
 	errClosed   = errors.New("the client was closed")
-	errSecond   = errors.New("refusing to redial: the new connection would not be set up")
 )
 
 // connection is a connection to one node.
@@ -32,22 +30,19 @@ type connection struct {
 	id        string
 	transport *grpc.ClientConn
 	// stream is the newest one.
-	stream atomic.Pointer[grpc.ClientStream]
+	stream atomic.Pointer[rpc.ClientStream]
 	// local is the local IP address, which is sent with each message.
 	local atomic.Value
-	// sending serializes sends on the stream.
-	sending sync.Mutex
 	// active is when the node last sent something, in Unix nanoseconds.
 	active atomic.Int64
 	// doubt requests a health check after an unanswered request.
 	doubt chan struct{}
 	// redirect receives the node's request to reconnect elsewhere.
 	redirect chan rpc.ConnectResetRequest
-	// acknowledged signals a SetupAckRequest, which the node sends if it negotiates.
-	acknowledged chan struct{}
-	negotiates   bool
-	ending       sync.Once
-	ended        chan struct{}
+	// negotiates is set if the node acknowledges a setup.
+	negotiates bool
+	ending     sync.Once
+	ended      chan struct{}
 	// reason may be read once ended is closed.
 	reason error
 }
@@ -57,7 +52,7 @@ type connection struct {
 func (c *Client) connect(ctx context.Context, server int, address string) (*connection, error) {
 	n := &connection{
 		client: c, server: server, doubt: make(chan struct{}, 1), redirect: make(chan rpc.ConnectResetRequest, 1),
-		acknowledged: make(chan struct{}, 1), ended: make(chan struct{}),
+		ended: make(chan struct{}),
 	}
 	if err := n.dial(address); err != nil {
 		return nil, fmt.Errorf("connect to %s: %w", address, err)
@@ -70,27 +65,18 @@ func (c *Client) connect(ctx context.Context, server int, address string) (*conn
 }
 
 func (n *connection) dial(address string) (err error) {
-	var dialled atomic.Bool
-	n.transport, err = grpc.NewClient("passthrough:///"+address,
-		grpc.WithTransportCredentials(insecure.NewCredentials()),
-		grpc.WithDisableServiceConfig(),
-		grpc.WithIdleTimeout(0),
-		grpc.WithNoProxy(),
-		grpc.WithStaticStreamWindowSize(rpc.Window), grpc.WithStaticConnWindowSize(rpc.Window),
-		grpc.WithContextDialer(func(ctx context.Context, address string) (net.Conn, error) {
-			if dialled.Swap(true) {
-				return nil, errSecond
-			}
-			conn, err := n.client.options.Dial(ctx, "tcp", address)
-			if err != nil {
-				return nil, err
-			}
-			if host, _, err := net.SplitHostPort(conn.LocalAddr().String()); err == nil {
-				n.local.Store(host)
-			}
-			return conn, nil
-		}),
-		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(rpc.MaxMessage), grpc.MaxCallSendMsgSize(rpc.MaxMessage)))
+	dial := func(ctx context.Context, network, address string) (net.Conn, error) {
+		conn, err := n.client.options.Dial(ctx, network, address)
+		if err != nil {
+			return nil, err
+		}
+		if host, _, err := net.SplitHostPort(conn.LocalAddr().String()); err == nil {
+			n.local.Store(host)
+		}
+		return conn, nil
+	}
+	n.transport, err = rpc.DialOnce(address, dial,
+		grpc.WithStaticStreamWindowSize(rpc.Window), grpc.WithStaticConnWindowSize(rpc.Window))
 	return err
 }
 
@@ -107,18 +93,12 @@ func (n *connection) setUp(ctx context.Context) error {
 
 // openStream opens a stream, sends the setup request and waits for its acknowledgement.
 func (n *connection) openStream(ctx context.Context) error {
-	streaming, stop := context.WithCancel(context.Background())
-	both := &grpc.StreamDesc{ClientStreams: true, ServerStreams: true}
-	stream, err := n.transport.NewStream(streaming, both, "/BiRequestStream/requestBiStream")
+	stream, err := rpc.OpenStream(n.transport)
 	if err != nil {
-		stop()
 		return err
 	}
-	n.stream.Store(&stream)
-	go func() {
-		defer stop()
-		n.listen(stream)
-	}()
+	n.stream.Store(stream)
+	go n.listen(stream)
 	labels := map[string]string{"source": "sdk", "module": "naming"}
 	if n.client.options.App != "" {
 		labels["AppName"] = n.client.options.App
@@ -127,24 +107,7 @@ func (n *connection) openStream(ctx context.Context) error {
 	if err := n.send(setup); err != nil {
 		return err
 	}
-	wait, acknowledged := ackTime, n.acknowledged
-	if !n.negotiates {
-		wait, acknowledged = setupPause, nil
-	}
-	timer := time.NewTimer(wait)
-	defer timer.Stop()
-	select {
-	case <-acknowledged:
-	case <-timer.C:
-		if acknowledged != nil {
-			return fmt.Errorf("no acknowledgement within %v", wait)
-		}
-	case <-n.ended:
-		return errors.New("the node ended the stream")
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-	return nil
+	return stream.AwaitSetup(ctx, n.negotiates, ackTime, n.ended)
 }
 
 // call sends a request and reads its response. It fails as rpc.Pool.Call does.
@@ -172,7 +135,7 @@ func (n *connection) callWith(ctx context.Context, token string, request any, re
 	}
 	var reached peer.Peer
 	answer := new(rpc.Payload)
-	if err := n.transport.Invoke(ctx, "/Request/request", payload, answer, grpc.Peer(&reached)); err != nil {
+	if err := n.transport.Invoke(ctx, rpc.RequestMethod, payload, answer, grpc.Peer(&reached)); err != nil {
 		if ctx.Err() != nil {
 			err = fmt.Errorf("no answer before the request ended: %w", ctx.Err())
 		}
@@ -197,12 +160,8 @@ func (n *connection) send(message any) error {
 	if err != nil {
 		return err
 	}
-	n.sending.Lock()
-	defer n.sending.Unlock()
-	return n.currentStream().SendMsg(payload)
+	return n.stream.Load().Send(payload)
 }
-
-func (n *connection) currentStream() grpc.ClientStream { return *n.stream.Load() }
 
 func (n *connection) encode(message any) (*rpc.Payload, error) {
 	payload, err := rpc.Encode(message)
@@ -213,24 +172,18 @@ func (n *connection) encode(message any) (*rpc.Payload, error) {
 }
 
 // listen handles the node's requests until the stream ends.
-func (n *connection) listen(stream grpc.ClientStream) {
-	for {
-		in := new(rpc.Payload)
-		err := stream.RecvMsg(in)
-		n.client.gate.pass()
-		if err != nil {
-			if stream == n.currentStream() {
-				n.end(fmt.Errorf("the stream ended: %w", err))
-			}
-			return
-		}
-		n.active.Store(time.Now().UnixNano())
-		n.handle(in)
+func (n *connection) listen(stream *rpc.ClientStream) {
+	err := stream.Listen(n.handle)
+	n.client.gate.pass()
+	if stream == n.stream.Load() {
+		n.end(fmt.Errorf("the stream ended: %w", err))
 	}
 }
 
 // handle handles a request from the node. Malformed and unknown requests get no response.
 func (n *connection) handle(in *rpc.Payload) {
+	n.client.gate.pass()
+	n.active.Store(time.Now().UnixNano())
 	body := in.GetBody().GetValue()
 	var ask struct {
 		RequestID   string          `json:"requestId"`
@@ -244,11 +197,7 @@ func (n *connection) handle(in *rpc.Payload) {
 	done.RequestID = ask.RequestID
 	var err error
 	switch name := in.GetMetadata().GetType(); name {
-	case rpc.TypeName(rpc.SetupAckRequest{}):
-		select {
-		case n.acknowledged <- struct{}{}:
-		default:
-		}
+	case rpc.TypeName(rpc.SetupAckRequest{}): // it needs no response
 	case rpc.TypeName(rpc.ClientDetectionRequest{}):
 		err = n.send(ClientDetectionResponse{done})
 	case rpc.TypeName(rpc.ConnectResetRequest{}):

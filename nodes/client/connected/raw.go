@@ -27,7 +27,7 @@ func (c *Client) Send(ctx context.Context, name, body string) client.Answer {
 
 // replaceStream sets up a new stream, and then ends the old one.
 func (n *connection) replaceStream(ctx context.Context) error {
-	old := n.currentStream()
+	old := n.stream.Load()
 	if err := n.openStream(ctx); err != nil {
 		n.end(err) // the node may use either stream
 		return fmt.Errorf("set up another stream: %w", err)

@@ -16,7 +16,6 @@ import (
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/anypb"
@@ -28,12 +27,11 @@ import (
 const (
 	// callTime is how long a unary call may take.
 	callTime = 15 * time.Second
-	// ackTime bounds the wait for a setup's acknowledgement. unackedTime is the pause if none is expected.
-	ackTime     = 3 * time.Second
-	unackedTime = 100 * time.Millisecond
-	setupAck    = "SetupAckRequest"
-	detection   = "ClientDetectionRequest"
-	maxMessage  = 32 << 20
+	// ackTime bounds the wait for a setup's acknowledgement.
+	ackTime    = 3 * time.Second
+	setupAck   = "SetupAckRequest"
+	detection  = "ClientDetectionRequest"
+	maxMessage = 32 << 20
 )
 
 // connection is a gRPC client with one transport and at most one stream.
@@ -45,10 +43,8 @@ type connection struct {
 	token     func() (string, error)
 	transport *grpc.ClientConn
 	socket    net.Conn
-	cancel    context.CancelFunc
-	stream    grpc.ClientStream
-	// sending serializes replies and the case's own messages.
-	sending sync.Mutex
+	// stream returns the stream, which it opens on first use.
+	stream func() (*rpc.ClientStream, error)
 
 	mu sync.Mutex
 	// inbox holds what the server sent and no step has taken.
@@ -70,19 +66,10 @@ func dialOnce(address, here string) (*connection, error) {
 	if err != nil {
 		return nil, err
 	}
-	unused := make(chan net.Conn, 1)
-	unused <- c.socket
-	c.transport, err = grpc.NewClient("passthrough:///"+at, grpc.WithTransportCredentials(insecure.NewCredentials()),
-		grpc.WithDisableServiceConfig(), grpc.WithIdleTimeout(0),
-		grpc.WithDefaultCallOptions(grpc.MaxCallSendMsgSize(maxMessage), grpc.MaxCallRecvMsgSize(maxMessage)),
-		grpc.WithContextDialer(func(context.Context, string) (net.Conn, error) {
-			select {
-			case socket := <-unused:
-				return socket, nil
-			default:
-				return nil, errors.New("the connection is closed")
-			}
-		}))
+	c.stream = sync.OnceValues(c.openStream)
+	dialled := func(context.Context, string, string) (net.Conn, error) { return c.socket, nil }
+	c.transport, err = rpc.DialOnce(at, dialled,
+		grpc.WithDefaultCallOptions(grpc.MaxCallSendMsgSize(maxMessage), grpc.MaxCallRecvMsgSize(maxMessage)))
 	return c, err
 }
 
@@ -130,11 +117,10 @@ func (p *attempt) open(s step, raw []byte) []golden.Difference {
 	var stated struct {
 		Abilities json.RawMessage `json:"abilityTable"`
 	}
-	if json.Unmarshal(setup, &stated) != nil || stated.Abilities == nil {
-		time.Sleep(unackedTime)
-		return found
-	}
-	c.await(ackTime, func() bool { return slices.ContainsFunc(c.inbox, ofType(setupAck)) })
+	negotiates := json.Unmarshal(setup, &stated) == nil && stated.Abilities != nil
+	stream, _ := c.stream() // send has opened it
+	// Only a later step knows whether the setup should have been acknowledged.
+	_ = stream.AwaitSetup(context.Background(), negotiates, ackTime, nil)
 	return found
 }
 
@@ -163,7 +149,7 @@ func (m message) payload(here string) *rpc.Payload {
 func (c *connection) invoke(m message) (*rpc.Payload, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), callTime)
 	defer cancel()
-	method := cmp.Or(m.Method, "/Request/request")
+	method := cmp.Or(m.Method, rpc.RequestMethod)
 	token, err := c.token()
 	if err != nil {
 		return nil, err
@@ -217,47 +203,42 @@ func codeName(code codes.Code) string {
 	return strings.ToUpper(name.String())
 }
 
-// send sends a message on the stream, which it opens on first use.
+// send sends a message on the stream.
 func (c *connection) send(m message) error {
-	c.sending.Lock()
-	defer c.sending.Unlock()
-	if c.stream == nil {
-		ctx, cancel := context.WithCancel(context.Background())
-		stream, err := c.transport.NewStream(ctx, &grpc.StreamDesc{ClientStreams: true, ServerStreams: true},
-			"/BiRequestStream/requestBiStream")
-		if err != nil {
-			cancel()
-			return err
-		}
-		c.stream, c.cancel = stream, cancel
-		go c.receive(stream)
+	stream, err := c.stream()
+	if err != nil {
+		return err
 	}
-	return c.stream.SendMsg(m.payload(c.here))
+	return stream.Send(m.payload(c.here))
 }
 
-// receive collects the server's messages and acknowledges them.
-func (c *connection) receive(stream grpc.ClientStream) {
-	for {
-		got := new(rpc.Payload)
-		err := stream.RecvMsg(got)
-		c.mu.Lock()
-		if err != nil {
-			c.over = status.New(codes.OK, "")
-			if !errors.Is(err, io.EOF) {
-				c.over = status.Convert(err)
-			}
-		} else {
-			c.inbox = append(c.inbox, got)
-		}
-		close(c.changed)
-		c.changed = make(chan struct{})
-		ended := c.over != nil
-		c.mu.Unlock()
-		if ended {
-			return
-		}
-		c.reply(got)
+// openStream opens the stream. From then on, the server's messages are collected and acknowledged.
+func (c *connection) openStream() (*rpc.ClientStream, error) {
+	stream, err := rpc.OpenStream(c.transport)
+	if err != nil {
+		return nil, err
 	}
+	go func() {
+		err := stream.Listen(func(got *rpc.Payload) {
+			c.update(func() { c.inbox = append(c.inbox, got) })
+			c.reply(got)
+		})
+		over := status.Convert(err)
+		if errors.Is(err, io.EOF) {
+			over = status.New(codes.OK, "")
+		}
+		c.update(func() { c.over = over })
+	}()
+	return stream, nil
+}
+
+// update makes a change with the lock held, and wakes the callers of await.
+func (c *connection) update(change func()) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	change()
+	close(c.changed)
+	c.changed = make(chan struct{})
 }
 
 func (c *connection) reply(to *rpc.Payload) {
@@ -355,15 +336,14 @@ func (c *connection) ended(want ending, limit time.Duration) []golden.Difference
 
 func (c *connection) close() {
 	_ = c.transport.Close() // it may be closed already
-	if c.cancel != nil {
-		c.cancel()
-	}
 }
 
 func (c *connection) halfClose() error {
-	c.sending.Lock()
-	defer c.sending.Unlock()
-	return c.stream.CloseSend()
+	stream, err := c.stream()
+	if err != nil {
+		return err
+	}
+	return stream.CloseSend()
 }
 
 // abort resets the transport.

@@ -94,7 +94,7 @@ func (c *connection) registered() {
 		if err != nil || got.GetMetadata().GetType() == rpc.TypeName(rpc.HealthCheckResponse{}) {
 			return
 		}
-		time.Sleep(unackedTime)
+		time.Sleep(time.Second / 10)
 	}
 }
 
