@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"muster/internal/testing/native"
 	"muster/nodes/loopback"
 )
 
@@ -79,7 +80,7 @@ func holds(ctx context.Context, n *node, want int) error {
 
 // boot measures the startup time with persistent instances on disk.
 func boot(ctx context.Context, s settings) (f figure, err error) {
-	address, err := freeAddress()
+	addresses, err := loopback.Addresses(1)
 	if err != nil {
 		return f, err
 	}
@@ -91,11 +92,13 @@ func boot(ctx context.Context, s settings) (f figure, err error) {
 			return holds(ctx, n, count)
 		},
 	} {
-		n, err := startNode(ctx, s.registry, address, s.folder)
+		n, err := startNode(ctx, s.registry, addresses[0], s.folder)
 		if err != nil {
 			return f, err
 		}
-		if err := errors.Join(work(n), n.stop()); err != nil {
+		err = work(n)
+		n.stop()
+		if err != nil {
 			return f, err
 		}
 	}
@@ -116,7 +119,7 @@ func syncing(ctx context.Context, s settings) (f figure, err error) {
 	defer func() {
 		for _, n := range nodes {
 			if n != nil {
-				err = errors.Join(err, n.stop())
+				n.stop()
 			}
 		}
 	}()
@@ -132,9 +135,7 @@ func syncing(ctx context.Context, s settings) (f figure, err error) {
 
 // restarted stops the second node, fills the first, and times the second's restart.
 func restarted(ctx context.Context, s settings, nodes []*node, start func(int) error) (figure, error) {
-	if err := nodes[1].stop(); err != nil {
-		return figure{}, err
-	}
+	nodes[1].stop()
 	return withGRPC(ctx, nodes[0], connections, nil, func(conns []*grpcConn) (f figure, err error) {
 		count := s.times(held)
 		const batch = 500
@@ -151,23 +152,8 @@ func restarted(ctx context.Context, s settings, nodes []*node, start func(int) e
 		if err := start(1); err != nil {
 			return f, err
 		}
-		for {
-			has, err := counted(ctx, nodes[1])
-			if err != nil {
-				return f, err
-			}
-			if has == want {
-				f.Seconds = time.Since(began).Seconds()
-				return f, nil
-			}
-			select {
-			case <-ctx.Done():
-				return f, ctx.Err()
-			case <-time.After(10 * time.Millisecond):
-			}
-			if time.Since(began) > startTime {
-				return f, fmt.Errorf("after %v the node has only %d of %d instances", startTime, has, want)
-			}
-		}
+		loaded := func(ctx context.Context) error { return holds(ctx, nodes[1], want) }
+		err = native.Await(ctx, startTime, 10*time.Millisecond, loaded, nodes[1].server)
+		return figure{Seconds: time.Since(began).Seconds()}, err
 	})
 }

@@ -1,25 +1,18 @@
 package main
 
 import (
-	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"net"
-	"os"
-	"os/exec"
-	"path/filepath"
-	"strings"
-	"syscall"
 	"time"
 
-	"muster/nodes/loopback"
+	"muster/internal/testing/native"
 	"muster/nodes/rpc"
 
 	"github.com/prometheus/procfs"
 )
 
-// startTime is how long a node has to answer.
+// startTime is how long a node has to answer, and to exit.
 const startTime = 60 * time.Second
 
 // node is a node's process.
@@ -28,82 +21,38 @@ type node struct {
 	address string
 	// started is how long it took until it answered clients.
 	started time.Duration
-	command *exec.Cmd
-	// ended is closed when the process has ended.
-	ended chan struct{}
-	log   string
+	server  *native.Server
 }
 
 // startNode starts a node with a data folder, alone or as one of several members, and waits until it serves clients.
 func startNode(ctx context.Context, program, address, folder string, members ...string) (*node, error) {
-	if err := os.MkdirAll(folder, 0o777); err != nil {
-		return nil, err
-	}
-	log, err := os.Create(filepath.Join(folder, "log"))
+	grpcAddress, err := rpc.Offset(address, rpc.SDKOffset)
 	if err != nil {
 		return nil, err
 	}
-	defer log.Close()
-	arguments := []string{"--addr", address, "--data", filepath.Join(folder, "data"), "--health-checks=false"}
-	if len(members) > 0 {
-		arguments = append(arguments, "--members", strings.Join(members, ","))
-	}
-	n := &node{
-		address: address, command: exec.Command(program, arguments...), ended: make(chan struct{}), log: log.Name(),
-	}
-	n.command.Stderr = log
 	began := time.Now()
-	if err := n.command.Start(); err != nil {
-		return nil, fmt.Errorf("start a node: %w", err)
+	server, err := native.StartNode(program, folder, address, members, "--health-checks=false")
+	if err != nil {
+		return nil, err
 	}
-	go func() {
-		defer close(n.ended)
-		_ = n.command.Wait() // the node's log shows why it exited
-	}()
-	if err := n.ready(ctx); err != nil {
-		return nil, errors.Join(err, n.stop())
+	n := &node{address: address, server: server}
+	accepts := func(ctx context.Context) error { // the node opens its clients' ports last, gRPC's after HTTP's
+		conn, err := new(net.Dialer).DialContext(ctx, "tcp", grpcAddress)
+		if err != nil {
+			return err
+		}
+		return conn.Close()
+	}
+	if err := native.Await(ctx, startTime, 5*time.Millisecond, accepts, server); err != nil {
+		n.stop()
+		return nil, fmt.Errorf("wait for the node at %s: %w", address, err)
 	}
 	n.started = time.Since(began)
 	return n, nil
 }
 
-// ready waits until clients can connect: the node opens their ports last, gRPC's after HTTP's.
-func (n *node) ready(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, startTime)
-	defer cancel()
-	at, err := rpc.Offset(n.address, rpc.SDKOffset)
-	if err != nil {
-		return err
-	}
-	for {
-		conn, err := new(net.Dialer).DialContext(ctx, "tcp", at)
-		if err == nil {
-			return conn.Close()
-		}
-		select {
-		case <-ctx.Done():
-			return fmt.Errorf("the node at %s does not answer; see %s: %w", n.address, n.log, err)
-		case <-n.ended:
-			text, _ := os.ReadFile(n.log) // the message is useful even without the log
-			return fmt.Errorf("the node at %s exited: %s", n.address, bytes.TrimSpace(text))
-		case <-time.After(5 * time.Millisecond):
-		}
-	}
-}
-
-// stop sends SIGTERM, and kills the node if it does not exit in time.
-func (n *node) stop() error {
-	if err := n.command.Process.Signal(syscall.SIGTERM); err != nil && !errors.Is(err, os.ErrProcessDone) {
-		return fmt.Errorf("stop the node: %w", err)
-	}
-	select {
-	case <-n.ended:
-	case <-time.After(startTime):
-		_ = n.command.Process.Kill() // this fails only if the node has just exited
-		<-n.ended
-	}
-	return nil
-}
+// stop ends the process. Its exit status affects no figure.
+func (n *node) stop() { _ = n.server.Stop(startTime) }
 
 func (n *node) processor() (time.Duration, error) {
 	stat, err := n.stat()
@@ -118,18 +67,9 @@ func (n *node) memory() (int64, error) {
 
 // stat reads the node's /proc/PID/stat.
 func (n *node) stat() (procfs.ProcStat, error) {
-	process, err := procfs.NewProc(n.command.Process.Pid)
+	process, err := procfs.NewProc(n.server.Command.Process.Pid)
 	if err != nil {
 		return procfs.ProcStat{}, fmt.Errorf("read the node's process statistics (requires Linux): %w", err)
 	}
 	return process.Stat()
-}
-
-// freeAddress returns where a node can listen.
-func freeAddress() (string, error) {
-	addresses, err := loopback.Addresses(1)
-	if err != nil {
-		return "", err
-	}
-	return addresses[0], nil
 }

@@ -10,6 +10,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"muster/model"
+	"muster/nodes/loopback"
 )
 
 // The workload at scale 1.
@@ -60,15 +61,15 @@ func (s settings) times(usual int) int { return max(connections, int(float64(usu
 
 // onNode runs measure on a fresh node.
 func onNode(ctx context.Context, s settings, measure func(*node) (figure, error)) (f figure, err error) {
-	address, err := freeAddress()
+	addresses, err := loopback.Addresses(1)
 	if err != nil {
 		return f, err
 	}
-	n, err := startNode(ctx, s.registry, address, s.folder)
+	n, err := startNode(ctx, s.registry, addresses[0], s.folder)
 	if err != nil {
 		return f, err
 	}
-	defer func() { err = errors.Join(err, n.stop()) }()
+	defer n.stop()
 	return measure(n)
 }
 

@@ -12,9 +12,9 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
-	"syscall"
 	"time"
 
+	"muster/internal/testing/native"
 	"muster/registries"
 	"muster/registries/fetch"
 	"muster/registries/nacos"
@@ -54,10 +54,13 @@ func startNacos(ctx context.Context, folder, address string) error {
 	if err != nil {
 		return err
 	}
-	if err := start(ctx, folder, command.Arguments[0], command.Arguments[1:]...); err != nil {
+	java := exec.Command(command.Arguments[0], command.Arguments[1:]...)
+	java.Dir = folder
+	server, err := native.Start(java, folder)
+	if err != nil {
 		return err
 	}
-	return await(ctx, address, statusPath, `"UP"`)
+	return supervise(ctx, server, address)
 }
 
 // startNode runs a single node with fresh data, until the context ends.
@@ -66,57 +69,38 @@ func startNode(ctx context.Context, folder, program, profile, address string) er
 	if err != nil {
 		return err
 	}
-	data := filepath.Join(folder, "data") // created by the node
-	if err := os.RemoveAll(data); err != nil {
+	if err := os.RemoveAll(filepath.Join(folder, "data")); err != nil {
 		return err
 	}
-	if err := start(ctx, folder, program, "--addr", address, "--data", "data", "--log-level", "ERROR",
-		"--profile", profile, "--health-checks=false"); err != nil {
+	server, err := native.StartNode(program, folder, address, nil,
+		"--log-level", "ERROR", "--profile", profile, "--health-checks=false")
+	if err != nil {
 		return err
 	}
-	return await(ctx, address, statusPath, `"UP"`)
+	return supervise(ctx, server, address)
 }
 
 // running counts the server processes.
 var running sync.WaitGroup
 
-// start runs a program until the context ends. Its output goes to a file in folder.
-func start(ctx context.Context, folder, program string, arguments ...string) error {
-	if err := os.MkdirAll(folder, 0o755); err != nil {
-		return err
-	}
-	log, err := os.Create(filepath.Join(folder, filepath.Base(program)+".log"))
-	if err != nil {
-		return err
-	}
-	command := exec.CommandContext(ctx, program, arguments...)
-	command.Dir, command.Stdout, command.Stderr = folder, log, log
-	command.Cancel = func() error { return command.Process.Signal(syscall.SIGTERM) }
-	command.WaitDelay = stopTime
-	if err := command.Start(); err != nil {
-		return fmt.Errorf("start %s: %w", program, err)
-	}
+// supervise waits until a server is ready, and has it stopped when the context ends.
+func supervise(ctx context.Context, server *native.Server, address string) error {
 	running.Go(func() {
-		_ = command.Wait() // either it was stopped on purpose, or the next request to it reports the failure
-		log.Close()
+		<-ctx.Done()
+		_ = server.Stop(stopTime) // if it had failed before, a request has reported that
 	})
-	return nil
+	return await(ctx, address, statusPath, `"UP"`, server)
 }
 
-// await waits until a server's answer at a path contains a text.
-func await(ctx context.Context, address, path, want string) error {
-	ctx, cancel := context.WithTimeout(ctx, startTime)
-	defer cancel()
-	for {
-		if text, err := send(ctx, http.MethodGet, address, path); err == nil && strings.Contains(text, want) {
-			return nil
+// await waits until the answer at a path contains a text. It fails if one of the started servers exits.
+func await(ctx context.Context, address, path, want string, started ...*native.Server) error {
+	return native.Await(ctx, startTime, time.Second/4, func(ctx context.Context) error {
+		text, err := send(ctx, http.MethodGet, address, path)
+		if err == nil && !strings.Contains(text, want) {
+			return fmt.Errorf("%s%s does not answer with %s", address, path, want)
 		}
-		select {
-		case <-ctx.Done():
-			return fmt.Errorf("%s%s never answered with %s; see the server's log: %w", address, path, want, ctx.Err())
-		case <-time.After(time.Second / 4):
-		}
-	}
+		return err
+	}, started...)
 }
 
 // disableHealthChecks stops a server's probes and expiry: the generated instances do not exist and send no heartbeats.

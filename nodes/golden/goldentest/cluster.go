@@ -1,22 +1,24 @@
 package goldentest
 
 import (
-	"bytes"
-	"math/rand/v2"
+	"context"
+	"fmt"
 	"net/http"
 	"os/exec"
 	"path/filepath"
 	"strconv"
-	"strings"
-	"syscall"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/native"
 	"muster/nodes/golden/replay"
 	"muster/nodes/loopback"
 )
+
+// patience is how long a cluster has to elect a leader, and a node to exit.
+const patience = 2 * time.Minute
 
 // StartCluster runs three node processes with additional arguments until the test ends, and returns their addresses. It
 // prefers the recorded addresses.
@@ -26,55 +28,36 @@ func StartCluster(t *testing.T, arguments ...string) []string {
 	require.NoError(t, err, "%s", output)
 	nodes := replay.Recorded()
 	if !loopback.AllFree(nodes) {
-		nodes = freeAddresses(t)
+		nodes, err = loopback.AddressesOn("127.0.0.1", len(nodes)) // answers contain the recorded host
+		require.NoError(t, err)
 	}
+	var servers []*native.Server
 	for _, address := range nodes {
-		command := exec.Command(binary, append([]string{
-			"--addr", address, "--members", strings.Join(nodes, ","), "--data", t.TempDir(),
-		}, arguments...)...)
-		var log bytes.Buffer
-		command.Stderr = &log
-		require.NoError(t, command.Start())
+		server, err := native.StartNode(binary, t.TempDir(), address, nodes, arguments...)
+		require.NoError(t, err)
+		servers = append(servers, server)
 		t.Cleanup(func() {
-			require.NoError(t, command.Process.Signal(syscall.SIGTERM))
-			require.NoError(t, command.Wait(), "%s did not shut down cleanly:\n%s", address, log.String())
-			require.NotContains(t, log.String(), "panicked", "at %s", address)
+			require.NoError(t, server.Stop(patience), "%s did not shut down cleanly:\n%s", address, server.Log())
+			require.NotContains(t, server.Log(), "panicked", "at %s", address)
 		})
 	}
-	require.Eventually(t, func() bool { return ready(nodes) }, 2*time.Minute, 100*time.Millisecond,
-		"the cluster has no leader")
+	hasLeader := func(context.Context) error { return createServices(nodes) }
+	require.NoError(t, native.Await(t.Context(), patience, 100*time.Millisecond, hasLeader, servers...))
 	return nodes
 }
 
-// ready reports whether every node can create a service.
-func ready(nodes []string) bool {
+// createServices creates a service at every node, which needs a leader.
+func createServices(nodes []string) error {
 	for i, address := range nodes {
 		url := "http://" + address + "/nacos/v1/ns/service?namespaceId=ready&serviceName=n" + strconv.Itoa(i)
 		response, err := http.Post(url, "", nil)
 		if err != nil {
-			return false
+			return err
 		}
 		response.Body.Close()
 		if response.StatusCode >= http.StatusInternalServerError {
-			return false
+			return fmt.Errorf("%s has no leader: %s", address, response.Status)
 		}
 	}
-	return true
-}
-
-// freeAddresses returns three addresses with free ports below the ephemeral range. They use the recorded host, which
-// appears in answers.
-func freeAddresses(t *testing.T) []string {
-	for range 100 {
-		base := 12000 + rand.IntN(19000)
-		var addresses []string
-		for i := range 3 {
-			addresses = append(addresses, "127.0.0.1:"+strconv.Itoa(base+10*i))
-		}
-		if loopback.AllFree(addresses) {
-			return addresses
-		}
-	}
-	require.Fail(t, "no free ports")
 	return nil
 }
