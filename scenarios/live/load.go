@@ -6,7 +6,6 @@ import (
 	"math"
 	"os"
 	"runtime"
-	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -94,25 +93,16 @@ func usedBy(processes []*process) (used time.Duration) {
 	return used
 }
 
-// busyColumns are the columns user, nice, system, irq, softirq and steal of /proc/stat (proc_stat(5)).
-var busyColumns = []int{1, 2, 3, 6, 7, 8}
-
 // parseHostStat returns the busy time and the number of processors in the text of /proc/stat.
 func parseHostStat(text string) (sample, error) {
 	total, _, _ := strings.Cut(text, "\n")
-	fields := strings.Fields(total)
-	found := sample{processors: strings.Count(text, "\ncpu")}
-	if found.processors == 0 || len(fields) <= busyColumns[len(busyColumns)-1] {
+	const user, nice, system, irq, softirq, steal = 1, 2, 3, 6, 7, 8 // the columns of proc_stat(5)
+	busy, err := sumTicks(strings.Fields(total), user, nice, system, irq, softirq, steal)
+	processors := strings.Count(text, "\ncpu")
+	if err != nil || processors == 0 {
 		return sample{}, fmt.Errorf("/proc/stat: unexpected format %q", total)
 	}
-	for _, column := range busyColumns {
-		ticks, err := strconv.ParseInt(fields[column], 10, 64)
-		if err != nil {
-			return sample{}, fmt.Errorf("/proc/stat: %w", err)
-		}
-		found.busy += time.Duration(ticks) * statTick
-	}
-	return found, nil
+	return sample{busy: busy, processors: processors}, nil
 }
 
 // usage returns how many processors the run and the others used between two samples, to two decimals.

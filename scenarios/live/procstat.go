@@ -45,19 +45,27 @@ const (
 
 func parseProcStat(text string) (procStat, error) {
 	fields := strings.Fields(text[strings.LastIndexByte(text, ')')+1:])
-	if len(fields) <= statSystem {
-		return procStat{}, fmt.Errorf("/proc/PID/stat %q: must have at least %d fields after the name",
-			text, statSystem+1)
+	used, err := sumTicks(fields, statUser, statSystem)
+	if err != nil {
+		return procStat{}, fmt.Errorf("/proc/PID/stat %q: %w", text, err)
 	}
-	found := procStat{stopped: fields[statState] == "T"}
-	for _, field := range fields[statUser : statSystem+1] {
-		ticks, err := strconv.ParseInt(field, 10, 64)
-		if err != nil {
-			return procStat{}, fmt.Errorf("/proc/PID/stat %q: processor time: %w", text, err)
+	return procStat{stopped: fields[statState] == "T", used: used}, nil
+}
+
+// sumTicks adds the processor times in some columns of a line from /proc. prometheus/procfs could read these files, but
+// every user would have to compile it before the first simulation.
+func sumTicks(fields []string, columns ...int) (sum time.Duration, _ error) {
+	for _, column := range columns {
+		if column >= len(fields) {
+			return 0, fmt.Errorf("must have at least %d fields, got %d", column+1, len(fields))
 		}
-		found.used += time.Duration(ticks) * statTick
+		ticks, err := strconv.ParseInt(fields[column], 10, 64)
+		if err != nil {
+			return 0, err
+		}
+		sum += time.Duration(ticks) * statTick
 	}
-	return found, nil
+	return sum, nil
 }
 
 // hold is the baseline of a program's counters when it is paused or throttled.
