@@ -13,6 +13,7 @@ import (
 	"muster/internal/harness/tuning"
 	"muster/model"
 	"muster/model/run"
+	"muster/registries"
 	"muster/scenarios"
 )
 
@@ -21,135 +22,236 @@ import (
 // include those of a server's file.
 func (s Spec) tune(
 	scenario scenarios.Scenario, written checker.Bounds, fromFile bool,
-) (_ scenarios.Scenario, omitted []run.Omission, _ error) {
-	omit := func(what, why string) {
-		omitted = append(omitted, run.Omission{Kind: run.NotApplied, What: what, Why: why})
-	}
-	cluster, load := &scenario.Cluster, &scenario.Load
-	name, own := "muster's node", false
-	var usualLease time.Duration
-	if registry, _ := s.Driver(); registry != nil {
-		name, own, usualLease = registry.Facts().Name, registry.Facts().Own, registry.Facts().Promises.Lease
-	} else if s.Node != "" || len(s.Target) > 0 {
-		name = cmp.Or(s.Node, "the target")
-	}
-	dropChoices(load, name, own, omit)
-	judged := scenario.Expect[checker.AsWritten]+scenario.Expect[checker.NoLoss] != ""
-	if facts.AmbiguousScripts(load.Scripted) && !judged {
-		omitted = append(omitted, run.Omission{Kind: run.NotJudged, What: "the lists' instances",
-			Why: "scripts mix kinds of instance in a service, share an address, or repeat a registration over gRPC"})
-	}
-	effect, err := tuning.Assess(scenario, !s.Live, s.assess)
+) (scenarios.Scenario, []run.Omission, error) {
+	t := s.newTuner(scenario, written)
+	t.dropChoices()
+	t.noteAmbiguousScripts()
+	effect, err := tuning.Assess(t.scenario, !s.Live, s.assess)
 	if err != nil {
-		return scenario, nil, fmt.Errorf("%s: %w", cmp.Or(scenario.File, scenario.Name), err)
+		return t.scenario, nil, fmt.Errorf("%s: %w", cmp.Or(scenario.File, scenario.Name), err)
 	}
+	t.effect, t.keepsSilent = effect, effect.Keeps && hasHeartbeats(t.scenario)
+	t.dropIgnoredSettings(fromFile)
+	t.dropVariety()
+	t.fitLease()
+	t.fitUnhealthyAfter()
+	t.moveBounds()
+	t.excuseEmptyServices()
+	t.excuseSilentInstances()
+	return t.scenario, t.omitted, nil
+}
+
+// tuner holds a scenario while Spec.tune changes it.
+type tuner struct {
+	spec     Spec
+	scenario scenarios.Scenario
+	written  checker.Bounds
+	// system is the name of the system in messages.
+	system string
+	// customProtocol is set if the system does not speak Nacos's protocols.
+	customProtocol bool
+	// usualLease is the lease that the system's driver promises. It is 0 without a driver.
+	usualLease time.Duration
+	// effect is what the scenario's settings do to the system.
+	effect registries.Effect
+	// keepsSilent is set if the system may keep an instance of this load after its heartbeats have stopped.
+	keepsSilent bool
+	omitted     []run.Omission
+}
+
+func (s Spec) newTuner(scenario scenarios.Scenario, written checker.Bounds) *tuner {
+	t := &tuner{spec: s, scenario: scenario, written: written, system: "muster's node"}
+	if registry, _ := s.Driver(); registry != nil {
+		driver := registry.Facts()
+		t.system, t.customProtocol, t.usualLease = driver.Name, driver.Own, driver.Promises.Lease
+	} else if s.Node != "" || len(s.Target) > 0 {
+		t.system = cmp.Or(s.Node, "the target")
+	}
+	return t
+}
+
+func (t *tuner) notApplied(what, why string) {
+	t.omitted = append(t.omitted, run.Omission{Kind: run.NotApplied, What: what, Why: why})
+}
+
+func (t *tuner) notChecked(what, why string) {
+	t.omitted = append(t.omitted, run.Omission{Kind: run.NotChecked, What: what, Why: why})
+}
+
+func (t *tuner) notJudged(what, why string) {
+	t.omitted = append(t.omitted, run.Omission{Kind: run.NotJudged, What: what, Why: why})
+}
+
+// judges reports whether a scenario expects a verdict for any of the properties.
+func judges(scenario scenarios.Scenario, properties ...checker.Property) bool {
+	return slices.ContainsFunc(properties, func(p checker.Property) bool { return scenario.Expect[p] != "" })
+}
+
+// noteAmbiguousScripts says so if the scripts keep the checkers from judging lists.
+func (t *tuner) noteAmbiguousScripts() {
+	if facts.AmbiguousScripts(t.scenario.Load.Scripted) && !judges(t.scenario, checker.AsWritten, checker.NoLoss) {
+		t.notJudged("the lists' instances",
+			"scripts mix kinds of instance in a service, share an address, or repeat a registration over gRPC")
+	}
+}
+
+// dropIgnoredSettings removes the settings that have no effect, and names those whose effect muster cannot check.
+func (t *tuner) dropIgnoredSettings(fromFile bool) {
+	cluster, effect := &t.scenario.Cluster, t.effect
+	predictsNacos := cluster.AsNacos || fromFile
 	for _, setting := range slices.Sorted(maps.Keys(effect.Ignored)) {
 		why := effect.Ignored[setting]
-		if predictsNacos := cluster.AsNacos || fromFile; predictsNacos {
-			why = cmp.Or(s.notImitated(scenario, setting), why)
+		if predictsNacos {
+			why = cmp.Or(t.spec.notImitated(t.scenario, setting), why)
 		}
-		omit(setting, why)
+		t.notApplied(setting, why)
 	}
 	if len(effect.Ignored) > 0 {
 		cluster.Settings, cluster.Arguments = effect.Applied.Settings, effect.Applied.Arguments
 	}
 	for _, setting := range effect.Unchecked {
-		omitted = append(omitted, run.Omission{Kind: run.NotChecked, What: setting,
-			Why: "muster does not know this setting, and " + name + " would ignore a wrong name without an error"})
+		t.notChecked(setting,
+			"muster does not know this setting, and "+t.system+" would ignore a wrong name without an error")
 	}
 	for _, setting := range slices.Sorted(maps.Keys(effect.Uncertain)) {
-		omitted = append(omitted, run.Omission{Kind: run.NotChecked, What: setting, Why: effect.Uncertain[setting]})
+		t.notChecked(setting, effect.Uncertain[setting])
 	}
-	if s.Live && s.Registry != "" {
-		effect.Startup = 0 // such a run begins when all nodes serve
+}
+
+// hasHeartbeats reports whether any instance of a scenario may depend on heartbeats. One that was registered over gRPC
+// does not, because it ends with its connection.
+func hasHeartbeats(scenario scenarios.Scenario) bool {
+	needsHeartbeats := func(c model.Scripted) bool {
+		hasInstance := c.Ephemeral && c.Number != 0
+		mayRegister := c.Sends() && judges(scenario, checker.Answers)
+		registers := hasInstance || mayRegister
+		return registers && c.Protocol != model.GRPC
 	}
-	overHTTP := func(c model.Scripted) bool {
-		modeled := c.Sends() && scenario.Expect[checker.Answers] != ""
-		return (c.Ephemeral && c.Number != 0 || modeled) && c.Protocol != model.GRPC
+	return scenario.Load.Protocol != model.GRPC || slices.ContainsFunc(scenario.Load.Scripted, needsHeartbeats)
+}
+
+// whyNoLease explains why the clients' leases have no effect on a system that keeps silent instances.
+func (t *tuner) whyNoLease() string {
+	if t.effect.MaxLease > 0 {
+		return fmt.Sprintf("%s removes every silent instance after %v with these settings", t.system, t.effect.MaxLease)
 	}
-	keeps := effect.Keeps && (load.Protocol != model.GRPC || slices.ContainsFunc(load.Scripted, overHTTP))
+	return t.system + " removes no silent instance with these settings"
+}
+
+// dropVariety switches off the options of the load that the settings defeat.
+func (t *tuner) dropVariety() {
 	switchOff := func(option *bool, field, why string) {
 		if *option {
-			omit("load.variety."+field, name+why)
+			t.notApplied("load.variety."+field, why)
 			*option = false
 		}
 	}
-	removesNone := " removes no silent instance with these settings"
-	if effect.MaxLease > 0 {
-		removesNone = fmt.Sprintf(" removes every silent instance after %v with these settings", effect.MaxLease)
+	variety := &t.scenario.Load.Variety
+	if t.keepsSilent {
+		switchOff(&variety.Leases, "leases", t.whyNoLease())
 	}
-	if keeps {
-		switchOff(&load.Variety.Leases, "leases", removesNone)
+	if t.effect.ShortMetadata {
+		why := t.system + " refuses such long metadata with these settings"
+		switchOff(&variety.Extremes, "extremes", why)
+		switchOff(&variety.Ballast, "ballast", why)
 	}
-	if effect.ShortMetadata {
-		const refuses = " refuses such long metadata with these settings"
-		switchOff(&load.Variety.Extremes, "extremes", refuses)
-		switchOff(&load.Variety.Ballast, "ballast", refuses)
-	}
+}
+
+// fitLease says so if the clients will not get the lease that they ask for. With Nacos's protocols it also removes the
+// request, because the checkers would believe the lease in an instance's metadata.
+func (t *tuner) fitLease() {
+	load, effect := &t.scenario.Load, t.effect
 	switch {
-	case keeps && !own && load.Lease > 0:
-		omit(fieldLease, name+removesNone)
+	case t.keepsSilent && !t.customProtocol && load.Lease > 0:
+		t.notApplied(fieldLease, t.whyNoLease())
 		load.Lease = 0
 	case effect.MaxLease > 0 && load.Lease > effect.MaxLease:
-		omit(fieldLease, fmt.Sprintf("%s removes a silent instance after at most %v", name, effect.MaxLease))
+		t.notApplied(fieldLease,
+			fmt.Sprintf("%s removes a silent instance after at most %v", t.system, effect.MaxLease))
 	case effect.Lease > 0 && load.Lease > 0 && effect.Lease != load.Lease:
-		omit(fieldLease, fmt.Sprintf("%s grants a lease of %v with its settings", name, effect.Lease))
-		if !own { // the checkers would believe the instances' metadata
+		t.notApplied(fieldLease, fmt.Sprintf("%s grants a lease of %v with its settings", t.system, effect.Lease))
+		if !t.customProtocol {
 			load.Lease = 0
 		}
-	case own && load.EphemeralClients > 0 && load.Lease == 0 && effect.Lease > usualLease:
-		omit(fmt.Sprintf("the clients' lease of %v", usualLease),
-			fmt.Sprintf("%s raises it to %v with its settings", name, effect.Lease))
+	case t.customProtocol && load.EphemeralClients > 0 && load.Lease == 0 && effect.Lease > t.usualLease:
+		t.notApplied(fmt.Sprintf("the clients' lease of %v", t.usualLease),
+			fmt.Sprintf("%s raises it to %v with its settings", t.system, effect.Lease))
 	}
-	if effect.UnhealthyAfter > 0 && load.Lease+load.UnhealthyAfter > 0 {
-		if load.UnhealthyAfter > 0 && load.UnhealthyAfter != effect.UnhealthyAfter {
-			omit(fieldUnhealthy, fmt.Sprintf("%s has a limit of %v for all instances", name, effect.UnhealthyAfter))
-		}
-		load.Lease, load.UnhealthyAfter = 0, 0
+}
+
+// fitUnhealthyAfter removes the clients' timeouts if the settings impose one on all instances.
+func (t *tuner) fitUnhealthyAfter() {
+	load, imposed := &t.scenario.Load, t.effect.UnhealthyAfter
+	if imposed <= 0 {
+		return
 	}
-	if own { // the instances of Nacos carry their lease, and only some clients ask for it
-		effect.Lease = cmp.Or(effect.Lease, load.Lease)
+	if load.UnhealthyAfter > 0 && load.UnhealthyAfter != imposed {
+		t.notApplied(fieldUnhealthy, fmt.Sprintf("%s has a limit of %v for all instances", t.system, imposed))
 	}
-	staysCold := effect.Warmup > 0 && mayStartWithoutPeer(scenario)
+	load.Lease, load.UnhealthyAfter = 0, 0
+}
+
+// moveBounds derives the bounds from the settings and the clients' choices that remain.
+func (t *tuner) moveBounds() {
+	effect := t.effect
+	if t.spec.Live && t.spec.Registry != "" {
+		effect.Startup = 0 // such a run begins when all nodes serve
+	}
+	if t.customProtocol { // the instances of Nacos carry their lease, and only some clients ask for it
+		effect.Lease = cmp.Or(effect.Lease, t.scenario.Load.Lease)
+	}
+	staysCold := effect.Warmup > 0 && mayStartWithoutPeer(t.scenario)
 	if staysCold {
 		effect.Recovery += effect.Warmup
 	}
-	scenario = scenario.WithBounds(tuning.Bounds(scenario, effect, written))
+	t.scenario = t.scenario.WithBounds(tuning.Bounds(t.scenario, effect, t.written))
 	if staysCold {
-		excused, notes := excuseWarmup(scenario, name)
-		scenario, omitted = excused, append(omitted, notes...)
+		excused, notes := excuseWarmup(t.scenario, t.system)
+		t.scenario, t.omitted = excused, append(t.omitted, notes...)
 	}
-	if effect.KeepsServices && written.EmptyService == 0 && scenario.Expect[checker.Services] != "" {
-		omitted = append(omitted, run.Omission{Kind: run.NotJudged, What: "the removal of empty services",
-			Why: name + " may keep them with these settings"})
-		scenario.Bounds.EmptyService = scenario.Lasts
+}
+
+// excuseEmptyServices lets empty services stay until the end of the run, if the settings may keep them.
+func (t *tuner) excuseEmptyServices() {
+	if t.effect.KeepsServices && t.written.EmptyService == 0 && judges(t.scenario, checker.Services) {
+		t.notJudged("the removal of empty services", t.system+" may keep them with these settings")
+		t.scenario.Bounds.EmptyService = t.scenario.Lasts
 	}
-	if !keeps || expectsRemovals(scenario) {
-		return scenario, omitted, nil
+}
+
+// excuseSilentInstances lets silent instances stay until the end of the run, if the settings may keep them.
+func (t *tuner) excuseSilentInstances() {
+	if !t.keepsSilent || expectsRemovals(t.scenario) {
+		return
 	}
-	why := " may keep them with these settings; the figure dead_listed says for how long"
-	if load.Protocol == model.GRPC {
-		why = " may keep those of HTTP scripts with these settings, and both protocols share expiry_slack"
+	t.noteSilentInstances()
+	bounds := &t.scenario.Bounds
+	if t.customProtocol || t.effect.Differs || t.scenario.Load.Protocol == model.GRPC {
+		bounds.ExpirySlack = cmp.Or(t.written.ExpirySlack, t.scenario.Lasts)
+	} else {
+		bounds.RemovedAfter = cmp.Or(t.written.RemovedAfter, t.scenario.Lasts)
 	}
-	capped := effect.MaxLease > 0 && !effect.Differs && load.Protocol != model.GRPC
-	if capped {
-		why = fmt.Sprintf(" keeps them for %v with these settings, which is beyond the run's end", effect.MaxLease)
+}
+
+// noteSilentInstances says why the removal of silent instances is not judged. It is still judged if all nodes have a
+// maximum lease that can end within the run.
+func (t *tuner) noteSilentInstances() {
+	const removal = "the removal of silent instances"
+	load, maxLease := t.scenario.Load, t.effect.MaxLease
+	firstDue := firstSilence(load) + maxLease + t.scenario.Bounds.OrDefaults().ExpirySlack
+	leaseIsNamed := slices.ContainsFunc(t.omitted, func(o run.Omission) bool { return o.What == fieldLease })
+	switch {
+	case load.Protocol == model.GRPC:
+		t.notJudged(removal,
+			t.system+" may keep those of HTTP scripts with these settings, and both protocols share expiry_slack")
+	case maxLease <= 0 || t.effect.Differs:
+		t.notJudged(removal, t.system+" may keep them with these settings; the figure dead_listed says for how long")
+	case firstDue >= t.scenario.Lasts:
+		t.notJudged(removal,
+			fmt.Sprintf("%s keeps them for %v with these settings, which is beyond the run's end", t.system, maxLease))
+	case !leaseIsNamed:
+		t.notApplied("the clients' lease", t.whyNoLease())
 	}
-	due := firstSilence(*load) + effect.MaxLease + scenario.Bounds.OrDefaults().ExpirySlack
-	leaseIsNamed := slices.ContainsFunc(omitted, func(o run.Omission) bool { return o.What == fieldLease })
-	if !capped || due >= scenario.Lasts {
-		omitted = append(omitted,
-			run.Omission{Kind: run.NotJudged, What: "the removal of silent instances", Why: name + why})
-	} else if !leaseIsNamed {
-		omit("the clients' lease", name+removesNone)
-	}
-	switch bounds := &scenario.Bounds; {
-	case own || effect.Differs || load.Protocol == model.GRPC:
-		bounds.ExpirySlack = cmp.Or(written.ExpirySlack, scenario.Lasts)
-	default:
-		bounds.RemovedAfter = cmp.Or(written.RemovedAfter, scenario.Lasts)
-	}
-	return scenario, omitted, nil
 }
 
 // firstSilence returns the earliest time at which a load lets a client fall silent. Without a planned silence, or with
@@ -163,8 +265,8 @@ func firstSilence(load model.Load) time.Duration {
 
 // expectsRemovals reports whether a scenario's file itself names a property that needs silent instances to be removed.
 func expectsRemovals(scenario scenarios.Scenario) bool {
-	written := scenario.WithDefaultsFor(func(checker.Property) bool { return false }).Expect
-	return scenario.File != "" && written[checker.NoGhost]+written[checker.Expiry] != ""
+	written := scenario.WithDefaultsFor(func(checker.Property) bool { return false })
+	return scenario.File != "" && judges(written, checker.NoGhost, checker.Expiry)
 }
 
 // The clients' choices that a system may ignore.
@@ -173,28 +275,30 @@ const (
 	fieldUnhealthy = "load.unhealthy_after"
 )
 
-// dropChoices removes the choices that a system's clients do not have. own is registries.Facts.Own.
-func dropChoices(load *model.Load, name string, own bool, omit func(what, why string)) {
-	connected := load.Protocol == model.GRPC && !load.Mixed()
-	const lives = "over gRPC an instance lives as long as its connection"
-	if connected && load.Lease > 0 {
-		omit(fieldLease, lives)
+// dropChoices removes the choices that a system's clients do not have.
+func (t *tuner) dropChoices() {
+	load := &t.scenario.Load
+	onlyGRPC := load.Protocol == model.GRPC && !load.Mixed()
+	const noTimeouts = "over gRPC an instance lives as long as its connection"
+	if onlyGRPC && load.Lease > 0 {
+		t.notApplied(fieldLease, noTimeouts)
 		load.Lease = 0
 	}
-	if load.UnhealthyAfter > 0 && (connected || own) {
-		why := lives
-		if own {
-			why = "the instances of " + name + " are healthy until their lease ends"
+	neverUnhealthy := onlyGRPC || t.customProtocol
+	if load.UnhealthyAfter > 0 && neverUnhealthy {
+		why := noTimeouts
+		if t.customProtocol {
+			why = "the instances of " + t.system + " are healthy until their lease ends"
 		}
-		omit(fieldUnhealthy, why)
+		t.notApplied(fieldUnhealthy, why)
 		load.UnhealthyAfter = 0
 	}
-	if connected && load.Retry != (model.Retry{}) {
-		omit("load.retry", "a gRPC connection reconnects and repeats its writes as Nacos's SDK does")
+	if onlyGRPC && load.Retry != (model.Retry{}) {
+		t.notApplied("load.retry", "a gRPC connection reconnects and repeats its writes as Nacos's SDK does")
 		load.Retry = model.Retry{}
 	}
-	if name != "etcd" && load.Etcd != (model.EtcdClient{}) {
-		omit("load.etcd", "these clients do not use etcd's library")
+	if t.system != "etcd" && load.Etcd != (model.EtcdClient{}) {
+		t.notApplied("load.etcd", "these clients do not use etcd's library")
 		load.Etcd = model.EtcdClient{}
 	}
 }
@@ -209,7 +313,8 @@ func (s *System) checkStarts(
 		c := scenario.Cluster
 		key := fmt.Sprintf("%q %q", c.Arguments, c.Settings)
 		// A user's own node that crashes with some arguments is a finding, and not a mistake in the file.
-		exempt := len(c.Settings) == 0 && (scenario.File == "" || s.Spec.Node != "")
+		argumentsAreExempt := scenario.File == "" || s.Spec.Node != ""
+		exempt := len(c.Settings) == 0 && argumentsAreExempt
 		if s.Programs == nil || tried[key] || !c.Tuned() || exempt {
 			continue
 		}
