@@ -208,7 +208,7 @@ func (a *audit) wrongLists(c claim.WrongLists) {
 	a.says(c.ToTheEnd, len(a.left()) > 0)
 	a.says(c.Longest, longest)
 	a.flaws(c.Flaws)
-	if c.Class <= facts.FlawUnhealthy {
+	if c.Class.HidesLive() {
 		a.says(c.Live, a.liveIn(a.episode[0].from, end))
 	}
 	for _, place := range c.Places {

@@ -14,7 +14,7 @@ import (
 	"muster/model/run"
 )
 
-// flawRanks holds the classes of flaws, in the order in which a story has them.
+// flawRanks holds the classes of flaws, in the order in which a story describes them.
 var flawRanks = []struct {
 	class facts.Flaw
 	rank  rank
@@ -58,7 +58,8 @@ func describeLapses(in Input, e episode[facts.Lapse]) []clause {
 		whichInstances(in, e), remaining(e.parts), whoGotThem(e.parts))
 }
 
-// consistsOf sets what follows from the wrong lists of a harm.
+// consistsOf records the lapses of a harm. Their total length is its weight. It names the nodes and applications whose
+// lists were late, but not muster's own subscribers.
 func (h *harm) consistsOf(in Input, lapses []facts.Lapse, violations []verdict.Evidence) {
 	h.weight, h.lapses = 0, lapses
 	h.decisive = slices.ContainsFunc(violations, h.shows)
@@ -71,13 +72,14 @@ func (h *harm) consistsOf(in Input, lapses []facts.Lapse, violations []verdict.E
 	}
 }
 
-// rareHeartbeats returns the cause of a lapse if it is that the load's heartbeats are too far apart.
+// rareHeartbeats explains a lapse by the load's heartbeats, if they are too far apart to keep an instance listed or
+// healthy. Otherwise it returns nil.
 func rareHeartbeats(in Input, l facts.Lapse) []clause {
 	c := claim.RareHeartbeats{Every: in.HeartbeatInterval, Limit: in.Bounds.UnhealthyAfter}
 	if c.Removes = l.Flaw == facts.FlawMissing; c.Removes {
 		c.Limit = in.Bounds.RemovedAfter
 	}
-	if l.Flaw > facts.FlawUnhealthy || c.Every < c.Limit || in.hasApplications() {
+	if !l.Flaw.HidesLive() || c.Every < c.Limit || in.hasApplications() {
 		return nil
 	}
 	return []clause{stating(c, "load.heartbeat_interval and the bounds in "+run.RunFile)}
@@ -89,7 +91,8 @@ func lapseShows(l facts.Lapse, e verdict.Evidence) bool {
 		e.Instance == l.ID.Key.String()
 }
 
-// wrongLists says when, where and for how long how many instances had a flaw.
+// wrongLists summarizes an episode: its period, the number of instances with a flaw at each holder, and the longest
+// lapse.
 func wrongLists(in Input, e episode[facts.Lapse]) claim.WrongLists {
 	c := claim.WrongLists{
 		Class: e.parts[0].Flaw.Class(), During: e.span, Flaws: countFlaws(e.parts), Places: placesOf(e.parts),
@@ -97,7 +100,7 @@ func wrongLists(in Input, e episode[facts.Lapse]) claim.WrongLists {
 	for _, l := range e.parts {
 		c.Longest, c.ToTheEnd = max(c.Longest, l.Span.Length()), c.ToTheEnd || l.ToTheEnd
 	}
-	if c.Class <= facts.FlawUnhealthy {
+	if c.Class.HidesLive() {
 		c.Live = in.Lists.LiveDuring(e.span)
 	}
 	return c
@@ -107,10 +110,10 @@ func wrongLists(in Input, e episode[facts.Lapse]) claim.WrongLists {
 func placesOf(lapses []facts.Lapse) (places []claim.Place) {
 	ofHolder, names := facts.Grouped(lapses, func(l facts.Lapse) string { return l.Holder }, strings.Compare)
 	count := func(name string) int { return len(facts.FirstLapses(ofHolder[name])) }
-	with, counts := facts.Grouped(names, count, func(a, b int) int { return cmp.Compare(b, a) })
+	holdersWith, counts := facts.Grouped(names, count, func(a, b int) int { return cmp.Compare(b, a) })
 	for _, n := range counts {
 		p := claim.Place{Instances: n}
-		for _, name := range with[n] {
+		for _, name := range holdersWith[n] {
 			if ofHolder[name][0].Lists[0].Pushed() {
 				p.Subscribers = append(p.Subscribers, name)
 			} else {
@@ -141,11 +144,12 @@ func whichInstances(in Input, e episode[facts.Lapse]) []clause {
 	}
 	flaws := countFlaws(e.parts)
 	shown := "the instances: " + words.SomeOf(names)
-	switch flaw := first[0].Flaw; {
-	case len(flaws) > 1:
+	if len(flaws) > 1 {
 		return []clause{stating(flaws, shown)}
-	case flaw >= facts.FlawLost,
-		flaw <= facts.FlawUnhealthy && len(first) > 1 && len(first) == in.Lists.LiveDuring(e.span):
+	}
+	flaw := first[0].Flaw
+	affectsAllLive := flaw.HidesLive() && len(first) > 1 && len(first) == in.Lists.LiveDuring(e.span)
+	if flaw.OfPersistent() || affectsAllLive {
 		return nil
 	}
 	return []clause{stating(claim.Owners(owners), shown)}
@@ -241,7 +245,7 @@ func citeLapses(lapses []facts.Lapse, bounds Bounds) string {
 	rule := liveRule(bounds)
 	if l.Flaw == facts.FlawTwice {
 		rule = "its address, port and cluster have several entries"
-	} else if l.Flaw >= facts.FlawLingering {
+	} else if !l.Flaw.HidesLive() {
 		rule = fmt.Sprintf("a list other than a linearizable read is mentioned once it is %s behind",
 			words.Bound(bounds.Sync))
 	}

@@ -29,7 +29,18 @@ const (
 )
 
 // Class returns FlawLost for all flaws of persistent instances, and any other flaw unchanged.
-func (f Flaw) Class() Flaw { return min(f, FlawLost) }
+func (f Flaw) Class() Flaw {
+	if f.OfPersistent() {
+		return FlawLost
+	}
+	return f
+}
+
+// OfPersistent reports whether the flaw is one of a persistent instance.
+func (f Flaw) OfPersistent() bool { return f == FlawLost || f == FlawUndeleted || f == FlawOutdated }
+
+// HidesLive reports whether the flaw keeps clients from using a live ephemeral instance.
+func (f Flaw) HidesLive() bool { return f == FlawMissing || f == FlawUnhealthy }
 
 // Lapse is a period in which the lists of a node or subscriber had one class of flaw for one instance. It ends with the
 // next correct list, or else with the last flawed one. It begins with the first flawed list, or with the write or the
