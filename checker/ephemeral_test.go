@@ -169,7 +169,7 @@ func TestNoLoss(t *testing.T) {
 			observes("n3", 6, 35, a).observes("n3", 35, 55).observes("n3", 60, 100, a), Holds, ""},
 		{"but not for ever", living(100).fault("isolate", 10, 40).observes("n1", 6, 100, a).observes("n2", 6, 100, a).
 			observes("n3", 6, 100), Violated, "n3 does not list"},
-		{"a return after a lapse takes a moment", returning(44), Holds, "84 of 117 listed instances judged"},
+		{"a return after a gap takes a moment", returning(44), Holds, "84 of 117 listed instances judged"},
 		{"but no longer", returning(47), Violated, "does not list"},
 		{"a registration takes a moment", living(50).allObserve(0, 5).allObserve(5, 50, a), Holds, ""},
 		{"deregistered", living(50).deregisters("c1", a, 30, 30.1).allObserve(6, 30, a).allObserve(30, 50), Holds, ""},

@@ -75,8 +75,8 @@ func TestImpacts(t *testing.T) {
 		return s
 	}
 	led := func() *sketch { return writing(func(float64) bool { return false }).becomes(0.5, "n1", "leader") }
-	// lapsing has the heartbeats of b end at a time, without an event. The nodes remove it at 48 s.
-	lapsing := func(last float64) *sketch {
+	// skipping ends the heartbeats of b at a time, without an event. The nodes remove it at 48 s.
+	skipping := func(last float64) *sketch {
 		s := under(`{"load": {"variety": {"providers": 1, "lapses": true}}}`, both())
 		s.in.Run.Machines = append(s.in.Run.Machines, run.Machine{Name: "clients", Role: "workload"})
 		return s.heartbeats("e1", a, 2, 99).heartbeats("e2", b, 2, last).
@@ -91,18 +91,18 @@ func TestImpacts(t *testing.T) {
 			dies().allObserve(2, 33, a, b).allObserve(33, 48, a, sick(b)).allObserve(48, 100, a),
 			map[Property]string{"dead_listed": "31.0 s", "dead_healthy": "16.0 s", "live_missing": "0 s"},
 		},
-		"an instance whose heartbeats lapse is dead": {
-			lapsing(18), map[Property]string{"dead_listed": "31.0 s", "live_missing": "0 s", "live_unhealthy": "0 s"},
+		"an instance whose heartbeats are skipped is dead": {
+			skipping(18), map[Property]string{"dead_listed": "31.0 s", "live_missing": "0 s", "live_unhealthy": "0 s"},
 		},
-		"a short pause does not hide the lapse": {
-			lapsing(18).fault(run.KindPause, 25, 26).on("clients"), map[Property]string{"live_missing": "0 s"},
+		"a short pause does not hide the skipped heartbeats": {
+			skipping(18).fault(run.KindPause, 25, 26).on("clients"), map[Property]string{"live_missing": "0 s"},
 		},
-		"a long pause is no lapse": {
-			lapsing(18).allObserve(60, 100, a, b).fault(run.KindPause, 20, 99).on("clients"),
+		"a long pause does not count as skipped heartbeats": {
+			skipping(18).allObserve(60, 100, a, b).fault(run.KindPause, 20, 99).on("clients"),
 			map[Property]string{"live_missing": "12.0 s"},
 		},
 		"one with heartbeats is live under the same load": {
-			lapsing(99).allObserve(60, 100, a, b), map[Property]string{"live_missing": "12.0 s"},
+			skipping(99).allObserve(60, 100, a, b), map[Property]string{"live_missing": "12.0 s"},
 		},
 		"a connection is alive until its client dies": {
 			connected.allObserve(2, 48, a, b).allObserve(48, 100, a), map[Property]string{"dead_listed": "28.0 s"},

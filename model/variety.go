@@ -89,7 +89,7 @@ type Variety struct {
 	// smallest and largest weights, ports and pages, and changes without a pause. Some metadata are one character too
 	// long. Names and metadata also contain characters that need escaping.
 	Extremes bool `json:"extremes,omitempty"`
-	// Lapses lets providers stop the heartbeats of one instance for a while, and continue those of the others.
+	// Lapses lets providers leave a gap in the heartbeats of one instance, and continue those of the others.
 	Lapses bool `json:"lapses,omitempty"`
 	// Repeats lets clients send requests that a node may take for redundant. Providers and rivals repeat earlier
 	// writes, consumers subscribe to a service twice on one connection, and batchers send empty batches.

@@ -160,7 +160,7 @@ type suspending struct{ registries.Adapter }
 
 func (suspending) Suspend() {}
 
-func TestOnlyAClientThatRenewsOnRequestHasLapses(t *testing.T) {
+func TestOnlyAClientThatRenewsOnRequestSkipsHeartbeats(t *testing.T) {
 	for name, test := range map[string]struct {
 		client    registries.Client
 		onRequest bool
@@ -173,6 +173,6 @@ func TestOnlyAClientThatRenewsOnRequestHasLapses(t *testing.T) {
 	} {
 		renews := mayRenewItself(test.client, registries.Promises{RenewsOnRequest: test.onRequest})
 		p := provider{worker: &worker{foreign: &foreign{renewsItself: renews}}}
-		assert.Equal(t, test.want, p.canLapse(), name)
+		assert.Equal(t, test.want, p.canSkipHeartbeats(), name)
 	}
 }

@@ -17,11 +17,11 @@ import (
 const (
 	// A churn has a write in each churnPace. It lasts for longer than the default bound of a sync.
 	churnPace, churnLasts = 300 * time.Millisecond, 7 * time.Second
-	// A lapse may end before the instance is unhealthy, or after it is removed. Rarer heartbeats than usualHeartbeat
-	// make it longer.
-	shortestLapse, longestLapse, usualHeartbeat = 10 * time.Second, 50 * time.Second, 5 * time.Second
-	// On average, one in lapseEvery heartbeats is followed by a lapse.
-	lapseEvery = 12
+	// A gap in the heartbeats may end before the instance is unhealthy, or after it is removed. Rarer heartbeats than
+	// usualHeartbeat make it longer.
+	shortestGap, longestGap, usualHeartbeat = 10 * time.Second, 50 * time.Second, 5 * time.Second
+	// On average, one in gapEvery heartbeats is followed by a gap.
+	gapEvery = 12
 	// patchAfter is when every node should have an update, so that it is certain what the next one keeps.
 	patchAfter = 6 * time.Second
 	// paddingKey holds what brings metadata to a length.
@@ -127,16 +127,16 @@ func (p *provider) churn(ctx context.Context, o *offer) {
 func (p *provider) afterHeartbeat(ctx context.Context, o *offer) {
 	switch v := p.shared.load.Variety; {
 	case !p.isWorking():
-	case v.Lapses && p.canLapse() && p.random.IntN(lapseEvery) == 0:
-		lapse := shortestLapse + time.Duration(p.random.Int64N(int64(longestLapse-shortestLapse)))
-		o.due = time.Now().Add(lapse * max(p.shared.load.BeatInterval/usualHeartbeat, 1))
+	case v.Lapses && p.canSkipHeartbeats() && p.random.IntN(gapEvery) == 0:
+		gap := shortestGap + time.Duration(p.random.Int64N(int64(longestGap-shortestGap)))
+		o.due = time.Now().Add(gap * max(p.shared.load.BeatInterval/usualHeartbeat, 1))
 	case v.Omissions && v.Patches && !o.edited && p.free(o) && time.Since(o.overridden) > patchAfter:
 		p.override(ctx, o, p.version())
 	}
 }
 
-// canLapse reports whether an instance gets no sign of life but the provider's heartbeats.
-func (p *provider) canLapse() bool {
+// canSkipHeartbeats reports whether an instance gets no sign of life but the provider's heartbeats.
+func (p *provider) canSkipHeartbeats() bool {
 	return p.connection == nil && (p.foreign == nil || !p.foreign.renewsItself)
 }
 

@@ -48,7 +48,7 @@ type Options struct {
 	Draw func(n int) int
 	// Steady, if not zero, is a fixed interval between polls, in place of the node's and of the backoff. The client
 	// then also ignores pushes from any node but the one that answered its last poll. It polls that node
-	// first, because waiting for a dead one each time would let its subscription lapse.
+	// first, because waiting for a dead one each time would let its subscription expire.
 	Steady time.Duration
 	// OnRefusal, if not nil, is called when a poll fails, with the index of the last node tried. Polling continues.
 	OnRefusal func(node int, service model.Service, err error)
