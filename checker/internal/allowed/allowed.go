@@ -178,7 +178,8 @@ func (s States) disabled() (may, must bool) {
 	for _, w := range s.Writes {
 		for _, override := range s.Overrides {
 			enabled := topOf(w, override).Enabled
-			may, must = may || !enabled, must && !enabled
+			may = may || !enabled
+			must = must && !enabled
 		}
 	}
 	return may, must

@@ -25,7 +25,8 @@ func Listed(_ context.Context, in history.Input) verdict.Verdict {
 		words.Bound(in.Bounds.Recover))}
 	c := courseOf(in)
 	judged := judge(in, result, func(kind applications.Kind) bool { return !kind.OfConsumer() })
-	if isEmpty := len(c.last.Providers) == 0 || c.polls == 0; isEmpty && judged.Outcome != verdict.Violated {
+	isEmpty := len(c.last.Providers) == 0 || c.polls == 0
+	if isEmpty && judged.Outcome != verdict.Violated {
 		return conclude.Undecided(result, verdict.CauseNothingToJudge,
 			"no provider has run beside a node that answered; give one with --provider")
 	}

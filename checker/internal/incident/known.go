@@ -69,7 +69,8 @@ func markKnown(in history.Input, accepted []run.KnownFailure, v *verdict.Verdict
 // isAbout reports whether a known failure has the property and the subject of an incident.
 func isAbout(f run.KnownFailure, property verdict.Property, i verdict.Incident) bool {
 	start, isPrefix := strings.CutSuffix(f.Subject, "*")
-	sameSubject := f.Subject == i.Subject || isPrefix && start != "" && strings.HasPrefix(i.Subject, start)
+	matchesPrefix := isPrefix && start != "" && strings.HasPrefix(i.Subject, start)
+	sameSubject := f.Subject == i.Subject || matchesPrefix
 	return sameSubject && slices.Contains(f.Properties, string(property))
 }
 

@@ -165,7 +165,8 @@ func observationsOf(steps []step, key model.InstanceKey) []observation {
 func pinBefore(writes *writesOn, observations []observation) {
 	for _, s := range observations {
 		causes, replaced := writes.explain(s)
-		if unwritten := s.shows == "" && replaced == nil; len(causes) != 1 || unwritten {
+		unwritten := s.shows == "" && replaced == nil
+		if len(causes) != 1 || unwritten {
 			continue
 		}
 		w := causes[0]

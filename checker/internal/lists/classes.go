@@ -165,10 +165,11 @@ func (t *tally) add(s situation, found allowed.Mismatch, r *reader) {
 	if !s.Instance.Ephemeral && !t.persistent {
 		return
 	}
+	constrained := func() bool { return t.property == verdict.MonotonicReads || s.Constrained() }
 	switch {
 	case found != 0 && t.names(s, found):
 		t.addMismatch(s, found, r)
-	case t.concerns(s, r) && t.Count(t.property == verdict.MonotonicReads || s.Constrained()):
+	case t.concerns(s, r) && t.Count(constrained()):
 		if s.Shown != nil || t.property == verdict.NoGhost {
 			t.right[s.Instance] = true
 		}

@@ -70,5 +70,6 @@ func Running(_ context.Context, in history.Input) verdict.Verdict {
 func ExitEndedRun(in history.Input) bool {
 	end := in.Run.Ending()
 	isNode := slices.Contains(slices.Concat(in.History.Header.Nodes, in.Run.Nodes(), in.LastMembers()), end.Machine)
-	return end.Kind == run.Exited && (isNode || in.Run.HasApplication(end.Machine))
+	isUnderTest := isNode || in.Run.HasApplication(end.Machine)
+	return end.Kind == run.Exited && isUnderTest
 }
