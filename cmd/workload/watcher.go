@@ -12,8 +12,9 @@ import (
 	"muster/nodes/client/beating"
 )
 
-// watcher subscribes to all services of a namespace at one node. Whichever node misses a push of whichever service,
-// a watcher is left with the old list. After a failover it returns, because a node that recovers has most to push.
+// watcher subscribes to all services of a namespace at one node, its preferred one. Every node has watchers, so any
+// missed push leaves some watcher with an old list. After a failover, a watcher returns to its preferred node, because
+// a node that recovers has the most changes to push.
 type watcher struct {
 	*worker
 	process  process
@@ -25,16 +26,16 @@ func (p process) joinWatchers(join joiner, ephemeral, persistent []model.Service
 	if !p.load.Variety.Watchers {
 		return
 	}
-	in := map[string][]sharedService{}
+	byNamespace := map[string][]sharedService{}
 	for i, service := range slices.Concat(ephemeral, persistent) {
 		watched := sharedService{Service: service, ephemeral: i < len(ephemeral)}
-		in[service.Namespace] = append(in[service.Namespace], watched)
+		byNamespace[service.Namespace] = append(byNamespace[service.Namespace], watched)
 	}
-	for i, namespace := range slices.Sorted(maps.Keys(in)) {
+	for i, namespace := range slices.Sorted(maps.Keys(byNamespace)) {
 		for node := range p.nodes {
 			name := fmt.Sprintf("watcher-%d", i*len(p.nodes)+node+1)
 			join(name, node, p.load.Timeout, func(w *worker) (actor, error) {
-				return &watcher{w, p, in[namespace]}, nil
+				return &watcher{w, p, byNamespace[namespace]}, nil
 			})
 		}
 	}
@@ -49,26 +50,13 @@ func (w *watcher) work(ctx context.Context) {
 	}
 }
 
-// session subscribes, and stays until ctx ends or the watcher can return to its own node.
-func (w *watcher) session(ctx context.Context) (err error) {
+// session subscribes, and returns when ctx ends or when the watcher has disconnected to return to its preferred node.
+func (w *watcher) session(ctx context.Context) error {
 	if w.foreign != nil {
-		for _, service := range w.services {
-			f := &following{sharedService: service, returns: true}
-			w.subscribe(ctx, f)
-			defer f.stop()
-		}
-		<-ctx.Done()
+		w.watchThroughDriver(ctx)
 		return nil
 	}
-	var server func() (int, bool)
-	if w.process.overGRPC(w.worker) {
-		err = w.process.connect(w.worker, w.services[0].Namespace, nil)
-		server = w.connection.Server
-	} else {
-		options := beating.Options{Steady: steadyPoll, Draw: func(int) int { return w.preferred }}
-		w.asking, err = w.process.polling(w.worker, options)
-		server = w.asking.Server
-	}
+	currentNode, err := w.connectToPreferred()
 	if err != nil {
 		return err
 	}
@@ -77,7 +65,7 @@ func (w *watcher) session(ctx context.Context) (err error) {
 		subscriptions[i].sharedService = service
 		w.subscribe(ctx, &subscriptions[i])
 	}
-	if w.awaitReturn(ctx, server) {
+	if w.awaitReturn(ctx, currentNode) {
 		for i := range subscriptions {
 			w.unsubscribe(ctx, &subscriptions[i], false)
 		}
@@ -87,10 +75,34 @@ func (w *watcher) session(ctx context.Context) (err error) {
 	return nil
 }
 
-// awaitReturn waits until another node serves the watcher although its own answers. It returns false if ctx ends first.
-func (w *watcher) awaitReturn(ctx context.Context, server func() (int, bool)) bool {
+// watchThroughDriver subscribes with the client of a registry's driver until ctx ends. Each such subscription returns
+// to the preferred node on its own.
+func (w *watcher) watchThroughDriver(ctx context.Context) {
+	for _, service := range w.services {
+		f := &following{sharedService: service, returns: true}
+		w.subscribe(ctx, f)
+		defer f.stop()
+	}
+	<-ctx.Done()
+}
+
+// connectToPreferred starts a client of one of Nacos's protocols. currentNode returns the node that serves the client,
+// or false if none does.
+func (w *watcher) connectToPreferred() (currentNode func() (int, bool), err error) {
+	if w.process.overGRPC(w.worker) {
+		err = w.process.connect(w.worker, w.services[0].Namespace, nil)
+		return w.connection.Server, err
+	}
+	options := beating.Options{Steady: steadyPoll, Draw: func(int) int { return w.preferred }}
+	w.asking, err = w.process.polling(w.worker, options)
+	return w.asking.Server, err
+}
+
+// awaitReturn waits until the watcher should return: another node serves it, but the preferred node answers again. It
+// returns false if ctx ends first.
+func (w *watcher) awaitReturn(ctx context.Context, currentNode func() (int, bool)) bool {
 	for w.until(ctx, time.Now().Add(time.Second)) {
-		if node, served := server(); served && node != w.preferred {
+		if node, served := currentNode(); served && node != w.preferred {
 			_, answer := w.registry.List(ctx, client.Only(w.preferred), w.services[0].Service, model.ReadLocal)
 			if answer.Outcome == model.OK {
 				return true

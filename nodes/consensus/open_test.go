@@ -16,7 +16,8 @@ import (
 	"muster/nodes/storage"
 )
 
-// openAlone opens a folder as the node 127.0.0.1:8848, or as change makes it.
+// openAlone opens a cluster of one node, 127.0.0.1:8848, on a data folder. change may edit the configuration, or be
+// nil. It returns the node, its state machine and its log.
 func openAlone(t *testing.T, folder string, change func(*Config)) (*Node, *list, *bytes.Buffer) {
 	t.Helper()
 	machine, logged := &list{}, &bytes.Buffer{}
@@ -30,7 +31,7 @@ func openAlone(t *testing.T, folder string, change func(*Config)) (*Node, *list,
 	return node, machine, logged
 }
 
-// tryAlone opens a folder, if that can be done; if not, it makes sure that the port is given back.
+// tryAlone is like openAlone, but returns the error of Open. After an error, it checks that the listener is closed.
 func tryAlone(t *testing.T, folder string, change func(*Config)) (*Node, error) {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
@@ -45,6 +46,11 @@ func tryAlone(t *testing.T, folder string, change func(*Config)) (*Node, error) 
 		require.ErrorIs(t, closed, net.ErrClosed)
 	}
 	return node, err
+}
+
+func awaitLeadership(t *testing.T, node *Node) {
+	t.Helper()
+	require.Eventually(t, func() bool { return node.Status().State == "leader" }, patience, time.Millisecond)
 }
 
 func TestOpenRefuses(t *testing.T) {
@@ -83,15 +89,17 @@ func TestOpenRefuses(t *testing.T) {
 	require.ErrorContains(t, err, filepath.Join(used, "stable")+" is damaged")
 }
 
-func TestBeginsAgainWherePowerFailedWhileBeginning(t *testing.T) {
+// A power failure can interrupt the bootstrap of a new cluster at any step. The next start must bootstrap again.
+func TestBootstrapsAgainAfterAPowerFailure(t *testing.T) {
 	t.Parallel()
 	for _, test := range []struct {
 		name string
-		left func(t *testing.T, folder string)
+		// prepare writes what the power failure has left in the folder.
+		prepare func(t *testing.T, folder string)
 	}{
 		{"before the term", func(*testing.T, string) {}},
 		{"before the first entry", storeTerm(1)},
-		{"while beginning again", storeTerm(0)},
+		{"during a second bootstrap", storeTerm(0)},
 		{"within the first entry", func(t *testing.T, folder string) {
 			storeTerm(1)(t, folder)
 			require.NoError(t,
@@ -100,12 +108,10 @@ func TestBeginsAgainWherePowerFailedWhileBeginning(t *testing.T) {
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			folder := t.TempDir()
-			test.left(t, folder)
+			test.prepare(t, folder)
 			for _, command := range []string{"1", "2"} {
 				node, machine, _ := openAlone(t, folder, nil)
-				require.Eventually(t, func() bool {
-					return node.Status().State == "leader"
-				}, patience, time.Millisecond)
+				awaitLeadership(t, node)
 				_, err := node.Apply(t.Context(), []byte(command))
 				require.NoError(t, err)
 				require.Equal(t, command, machine.all()[len(machine.all())-1])
@@ -116,7 +122,7 @@ func TestBeginsAgainWherePowerFailedWhileBeginning(t *testing.T) {
 }
 
 // A folder whose log is gone after an election must not bootstrap again: it may have voted.
-func TestDoesNotBeginAgainAfterAnElection(t *testing.T) {
+func TestDoesNotBootstrapAgainAfterAnElection(t *testing.T) {
 	t.Parallel()
 	folder := t.TempDir()
 	storeTerm(2)(t, folder)
@@ -131,7 +137,7 @@ func TestDoesNotBeginAgainAfterAnElection(t *testing.T) {
 	require.NoError(t, node.Close(t.Context()))
 }
 
-// storeTerm leaves a folder that holds a term and nothing else.
+// storeTerm returns a function that writes a Raft term, and nothing else, into a data folder.
 func storeTerm(term uint64) func(*testing.T, string) {
 	return func(t *testing.T, folder string) {
 		store, err := storage.Open(folder, slog.New(slog.DiscardHandler), newRaftLogger(slog.New(slog.DiscardHandler)))
@@ -141,10 +147,10 @@ func storeTerm(term uint64) func(*testing.T, string) {
 	}
 }
 
-func TestAloneNeedsNobody(t *testing.T) {
+func TestLoneNodeCommitsAndLogsItsStates(t *testing.T) {
 	t.Parallel()
 	node, machine, logged := openAlone(t, t.TempDir(), nil)
-	require.Eventually(t, func() bool { return node.Status().State == "leader" }, patience, time.Millisecond)
+	awaitLeadership(t, node)
 	_, err := node.Apply(t.Context(), []byte("1"))
 	require.NoError(t, err)
 	require.NoError(t, node.ReadBarrier(t.Context()))
@@ -156,7 +162,8 @@ func TestAloneNeedsNobody(t *testing.T) {
 	require.Contains(t, logged.String(), `"msg":"raft.state","state":"shutdown"`)
 }
 
-// A node that is alone leads as soon as it runs, also when it comes back, and what its snapshot holds is read once.
+// A lone node becomes leader without waiting for an election timeout, also after a restart. It restores its snapshot
+// only once.
 func TestLoneNodeLeadsAtOnce(t *testing.T) {
 	t.Parallel()
 	folder := t.TempDir()
@@ -164,7 +171,7 @@ func TestLoneNodeLeadsAtOnce(t *testing.T) {
 		node, machine, _ := openAlone(t, folder, func(c *Config) {
 			c.ElectionTimeout, c.SnapshotEvery, c.SnapshotCheck = time.Hour, 1, 5*time.Millisecond
 		})
-		require.Eventually(t, func() bool { return node.Status().State == "leader" }, patience, time.Millisecond)
+		awaitLeadership(t, node)
 		_, err := node.Apply(t.Context(), []byte("entry"))
 		require.NoError(t, err)
 		if start == 0 {
@@ -182,7 +189,7 @@ func TestCommandsAreAppliedOnceAfterAReset(t *testing.T) {
 	t.Parallel()
 	folder := t.TempDir()
 	node, _, _ := openAlone(t, folder, nil)
-	require.Eventually(t, func() bool { return node.Status().State == "leader" }, patience, time.Millisecond)
+	awaitLeadership(t, node)
 	_, err := node.Apply(t.Context(), []byte("1"))
 	require.NoError(t, err)
 	require.NoError(t, node.Close(t.Context()))

@@ -27,7 +27,7 @@ func TestACopyWithALateHeartbeatIsRefused(t *testing.T) {
 		a, b := lateBeat(t)
 		var atA, atB changes
 		atA.of(a)
-		require.ErrorIs(t, tell(t, b, a), registry.ErrStale)
+		require.ErrorIs(t, replicate(t, b, a), registry.ErrStale)
 		require.Equal(t, changes{removed: 1}, atA, "a corrects b")
 		require.Empty(t, hosts(a))
 
@@ -62,10 +62,10 @@ func TestHeartbeatsCountForARegistrationThatArrivesAfterThem(t *testing.T) {
 
 			var atB changes
 			atB.of(b)
-			require.NoError(t, tell(t, a, b))
+			require.NoError(t, replicate(t, a, b))
 			require.Zero(t, b.Silent(client))
 			require.Equal(t, changes{changed: 1}, atB, "b corrects a")
-			require.NoError(t, tell(t, b, a))
+			require.NoError(t, replicate(t, b, a))
 			require.True(t, hosts(a)[0].Healthy && hosts(b)[0].Healthy)
 			time.Sleep(time.Second) // for the view's timer
 		})
@@ -138,9 +138,9 @@ func TestARequestForAnotherServiceDoesNotUndoACloseDeregistration(t *testing.T) 
 		time.Sleep(10 * time.Second)
 		require.NoError(t, b.RegisterEphemeral(model.Service{Name: "other"}, instance()))
 
-		require.ErrorIs(t, tell(t, b, a), registry.ErrStale)
+		require.ErrorIs(t, replicate(t, b, a), registry.ErrStale)
 		b.ApplyDeregistration(client, a.Deregistrations(client)[0])
-		require.NoError(t, tell(t, b, a))
+		require.NoError(t, replicate(t, b, a))
 		require.Empty(t, append(hosts(a), hosts(b)...))
 		time.Sleep(time.Second) // for the view's timer
 	})
@@ -191,7 +191,7 @@ func TestAMergeTakesARegistrationThatFollowedADeregistration(t *testing.T) {
 		require.NoError(t, a.RegisterEphemeral(orders, instance()))
 		time.Sleep(time.Second)
 		require.NoError(t, b.RegisterEphemeral(model.Service{Name: "other"}, instance()))
-		require.ErrorIs(t, tell(t, a, b), registry.ErrStale, "b has heard from the client last")
+		require.ErrorIs(t, replicate(t, a, b), registry.ErrStale, "b has heard from the client last")
 		require.Len(t, hosts(b), 1)
 		time.Sleep(time.Second) // for the view's timer
 	})
@@ -249,7 +249,7 @@ func TestAnEarlierDeregistrationDoesNotHideALaterOne(t *testing.T) {
 		stock := model.Service{Namespace: orders.Namespace, Group: orders.Group, Name: "stock"}
 		a, b := twoNodes(t)
 		require.NoError(t, a.RegisterEphemeral(stock, instance()))
-		require.NoError(t, tell(t, a, b))
+		require.NoError(t, replicate(t, a, b))
 		time.Sleep(3 * time.Second)
 		require.True(t, b.Deregister(orders, client))
 		time.Sleep(4 * time.Second)
@@ -259,8 +259,8 @@ func TestAnEarlierDeregistrationDoesNotHideALaterOne(t *testing.T) {
 		time.Sleep(time.Second)
 
 		a.ApplyDeregistration(client, b.Deregistrations(client)[0])
-		require.ErrorIs(t, tell(t, b, a), registry.ErrStale)
-		require.NoError(t, tell(t, a, b))
+		require.ErrorIs(t, replicate(t, b, a), registry.ErrStale)
+		require.NoError(t, replicate(t, a, b))
 		for _, node := range []*registry.Registry{a, b} {
 			_, known := node.Snapshot(client)
 			require.False(t, known)
@@ -286,7 +286,7 @@ func TestSerialsOfDifferentNodesOrderNothing(t *testing.T) {
 		require.True(t, a.Deregister(orders, client))
 		c := registry.New(registry.Options{Self: "c"})
 		require.NoError(t, c.RegisterEphemeral(orders, instance()))
-		require.NoError(t, tell(t, c, b))
+		require.NoError(t, replicate(t, c, b))
 		b.ApplyDeregistration(client, a.Deregistrations(client)[0])
 		require.Len(t, hosts(b), 1, "the client has registered again")
 		time.Sleep(time.Second) // for the view's timer
@@ -312,13 +312,13 @@ func TestANodeRefusesTheEchoOfARegistrationThatItHasRemoved(t *testing.T) {
 				require.NoError(t, c.ApplySync(sent))
 				time.Sleep(500 * time.Millisecond)
 				require.True(t, b.Deregister(orders, client))
-				require.NoError(t, tell(t, b, a))
+				require.NoError(t, replicate(t, b, a))
 				a.ApplyDeregistration(client, b.Deregistrations(client)[0])
 				time.Sleep(2 * time.Second)
 				if test.beat {
 					require.True(t, c.Beat(orders, client))
 				}
-				require.ErrorIs(t, tell(t, c, a), test.want)
+				require.ErrorIs(t, replicate(t, c, a), test.want)
 				require.Equal(t, test.beat, len(hosts(a)) == 1)
 				time.Sleep(time.Second) // for the view's timer
 			})

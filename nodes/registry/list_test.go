@@ -79,7 +79,8 @@ func TestLists(t *testing.T) {
 		require.Len(t, clients, 1)
 		theirs := map[string]bool{clients[0].ID: true}
 		drop := func(from string) []string {
-			return dropped(peer.DropOthers(from, []registry.List{list}, theirs, 15*time.Second))
+			dropped, _ := peer.DropOthers(from, []registry.List{list}, theirs, 15*time.Second)
+			return dropped
 		}
 		require.Empty(t, drop("a:1"), "they may disagree about who is responsible")
 		time.Sleep(36 * time.Second)

@@ -26,7 +26,7 @@ func instance() registry.Published {
 	return registry.Published{IP: "10.1.0.1", Port: 80, Cluster: "DEFAULT", Healthy: true, Weight: 1, Enabled: true}
 }
 
-// changes notes what a registry reports.
+// changes counts the changes and removals of clients that a registry reports for replication.
 type changes struct{ changed, removed int }
 
 func (c *changes) of(r *registry.Registry) {
@@ -39,8 +39,8 @@ func (c *changes) of(r *registry.Registry) {
 	})
 }
 
-// tell carries a client from one node to another, as Distro does.
-func tell(t *testing.T, from, to *registry.Registry) error {
+// replicate sends one node's state of the client, or its removal, to another node, as Distro does.
+func replicate(t *testing.T, from, to *registry.Registry) error {
 	data, known := from.Snapshot(client)
 	if !known {
 		return to.RemoveSynced(client, from.Silent(client))
@@ -52,7 +52,7 @@ func tell(t *testing.T, from, to *registry.Registry) error {
 	return to.ApplySync(received)
 }
 
-// verify asks a node whether it has a client as another has it.
+// verify sends one node's revision of the client to another node, and reports whether that node has the same one.
 func verify(t *testing.T, from, to *registry.Registry) bool {
 	revision, known := from.Revision(client)
 	require.True(t, known)
@@ -61,11 +61,11 @@ func verify(t *testing.T, from, to *registry.Registry) bool {
 
 func hosts(r *registry.Registry) []*registry.Host { return r.FreshView(orders).Hosts }
 
-// twoNodes are a and b; the client lives at a, and b has its copy.
+// twoNodes returns a node a at which the client has registered, and a node b that has a copy of the client.
 func twoNodes(t *testing.T) (a, b *registry.Registry) {
 	a, b = registry.New(registry.Options{Self: nodeA}), registry.New(registry.Options{Self: nodeB})
 	require.NoError(t, a.RegisterEphemeral(orders, instance()))
-	require.NoError(t, tell(t, a, b))
+	require.NoError(t, replicate(t, a, b))
 	require.Len(t, hosts(b), 1)
 	return a, b
 }
@@ -75,30 +75,30 @@ func TestPeersAgree(t *testing.T) {
 	require.True(t, verify(t, a, b))
 	require.Equal(t, hosts(a), hosts(b))
 
-	unlike := instance()
-	unlike.Cluster = "other"
-	require.NoError(t, a.RegisterEphemeral(orders, unlike))
+	moved := instance()
+	moved.Cluster = "other"
+	require.NoError(t, a.RegisterEphemeral(orders, moved))
 	require.False(t, verify(t, a, b), "a change of the cluster alone changes the revision")
-	require.NoError(t, tell(t, a, b))
+	require.NoError(t, replicate(t, a, b))
 	require.Equal(t, hosts(a), hosts(b))
 
 	require.True(t, a.DeregisterEphemeral(orders, "10.1.0.1", 80))
-	require.NoError(t, tell(t, a, b))
+	require.NoError(t, replicate(t, a, b))
 	require.Empty(t, hosts(b))
 }
 
-// While the link between the nodes is cut the client beats at b; a hears nothing. Nacos lets a's news win when the cut
-// heals.
+// While the nodes are partitioned, the client sends its heartbeats to b, and a receives none. After the heal, b's state
+// must win. In Nacos, a's does.
 func TestLatestHeartbeatWins(t *testing.T) {
 	cases := map[string]struct {
-		// cut is what a does after hearing nothing for so long.
+		// giveUp is what a does after it has received no heartbeat for the length of silence.
 		silence time.Duration
-		cut     func(*registry.Registry, registry.Publication) bool
+		giveUp  func(*registry.Registry, registry.Publication) bool
 	}{
-		"a removed what lives at b": {31 * time.Second, func(a *registry.Registry, p registry.Publication) bool {
+		"a has removed the instance": {31 * time.Second, func(a *registry.Registry, p registry.Publication) bool {
 			return a.Expire(orders, client, p.Beat)
 		}},
-		"a marked unhealthy what beats at b": {16 * time.Second,
+		"a has marked the instance unhealthy": {16 * time.Second,
 			func(a *registry.Registry, p registry.Publication) bool {
 				return a.MarkUnhealthy(orders, client, p.Beat)
 			}},
@@ -109,13 +109,13 @@ func TestLatestHeartbeatWins(t *testing.T) {
 				a, b := twoNodes(t)
 				time.Sleep(c.silence)
 				require.True(t, b.Beat(orders, registry.ClientID("10.1.0.1", 80, true)))
-				require.True(t, c.cut(a, a.Publications(client)[0]))
+				require.True(t, c.giveUp(a, a.Publications(client)[0]))
 				var atB changes
 				atB.of(b)
 
-				require.ErrorIs(t, tell(t, a, b), registry.ErrStale)
-				require.Equal(t, changes{changed: 1}, atB, "b makes known what it knows")
-				require.NoError(t, tell(t, b, a))
+				require.ErrorIs(t, replicate(t, a, b), registry.ErrStale)
+				require.Equal(t, changes{changed: 1}, atB, "b replicates its newer state")
+				require.NoError(t, replicate(t, b, a))
 				require.Len(t, hosts(a), 1)
 				require.True(t, hosts(a)[0].Healthy)
 				require.True(t, verify(t, a, b))
@@ -135,7 +135,7 @@ func TestAFormerOwnerReportsAHeartbeatThatTheNewOneLacks(t *testing.T) {
 			require.True(t, verify(t, b, a))
 			require.Equal(t, reports, reported.changed, "after %s", silence)
 
-			require.NoError(t, tell(t, a, b))
+			require.NoError(t, replicate(t, a, b))
 			require.Zero(t, b.Silent(client))
 			require.True(t, verify(t, b, a))
 			require.Equal(t, reports, reported.changed, "once is enough")
@@ -143,13 +143,14 @@ func TestAFormerOwnerReportsAHeartbeatThatTheNewOneLacks(t *testing.T) {
 	}
 }
 
-// Only a heard one instance's last heartbeat. b has since heard from the client about another instance.
+// The last heartbeat of one instance reached only node a. Since then, b has received one for the client's other
+// instance.
 func TestAFormerOwnerReportsTheHeartbeatOfOneInstance(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		stock := model.Service{Namespace: "public", Group: "DEFAULT_GROUP", Name: "stock"}
 		a, b := twoNodes(t)
 		require.NoError(t, a.RegisterEphemeral(stock, instance()))
-		require.NoError(t, tell(t, a, b))
+		require.NoError(t, replicate(t, a, b))
 		time.Sleep(10 * time.Second)
 		require.True(t, a.Beat(orders, client))
 		time.Sleep(3 * time.Second)
@@ -161,7 +162,7 @@ func TestAFormerOwnerReportsTheHeartbeatOfOneInstance(t *testing.T) {
 		require.True(t, a.ApplySummary(client, summary))
 		require.Equal(t, 1, reported.changed)
 
-		_ = tell(t, a, b) // b merges the copy, whether or not it calls it stale
+		_ = replicate(t, a, b) // b merges the copy, whether or not it calls it stale
 		summary, _ = b.Summary(client)
 		require.Equal(t, []time.Duration{3 * time.Second, 0}, summary.Lags)
 		require.True(t, a.ApplySummary(client, summary))
@@ -169,17 +170,19 @@ func TestAFormerOwnerReportsTheHeartbeatOfOneInstance(t *testing.T) {
 	})
 }
 
-// b took a heartbeat while it thought that it was responsible. a, which is, never learned of that one.
+// Node b accepted a heartbeat while it wrongly considered itself responsible. The responsible node, a, never learned of
+// that heartbeat.
 func TestAnOverdueHeartbeatHealsNothing(t *testing.T) {
 	for name, c := range map[string]struct {
-		// age is that of the heartbeat when a gives up. It reached b through a peer if secondHand is set.
+		// age is the heartbeat's age when a marks the instance unhealthy. With secondHand, b learned of the heartbeat
+		// from a peer, so a later one may exist that b does not know of yet.
 		age                 time.Duration
 		secondHand, healthy bool
 	}{
-		"in time":                  {14 * time.Second, false, true},
-		"overdue":                  {16 * time.Second, false, false},
-		"the next may be untold":   {19 * time.Second, true, true},
-		"overdue even with a next": {21 * time.Second, true, false},
+		"in time":                    {14 * time.Second, false, true},
+		"overdue":                    {16 * time.Second, false, false},
+		"a later one may exist":      {19 * time.Second, true, true},
+		"a later one is overdue too": {21 * time.Second, true, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -193,8 +196,8 @@ func TestAnOverdueHeartbeatHealsNothing(t *testing.T) {
 				time.Sleep(c.age)
 				require.True(t, a.MarkUnhealthy(orders, client, a.Publications(client)[0].Beat))
 
-				require.ErrorIs(t, tell(t, a, b), registry.ErrStale)
-				require.NoError(t, tell(t, b, a))
+				require.ErrorIs(t, replicate(t, a, b), registry.ErrStale)
+				require.NoError(t, replicate(t, b, a))
 				require.Equal(t, c.healthy, hosts(a)[0].Healthy)
 				require.Equal(t, hosts(a), hosts(b))
 				require.Equal(t, c.age, a.Silent(client))
@@ -203,17 +206,18 @@ func TestAnOverdueHeartbeatHealsNothing(t *testing.T) {
 	}
 }
 
-// The copy at b is as fresh as a third node's verification; a, that was cut off from that node, must not remove it.
+// A third node has just verified the copy at b. Node a was cut off from the third node and has expired the client, but
+// that must not remove the copy.
 func TestFreshCopiesOutliveStaleNews(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a, b := twoNodes(t)
 		third := registry.New(registry.Options{Self: "10.0.0.3:8848"})
-		require.NoError(t, tell(t, a, third))
+		require.NoError(t, replicate(t, a, third))
 		time.Sleep(31 * time.Second)
 		require.True(t, third.Beat(orders, registry.ClientID("10.1.0.1", 80, true)))
 		require.True(t, verify(t, third, b))
 		require.True(t, a.Expire(orders, client, a.Publications(client)[0].Beat))
-		require.ErrorIs(t, tell(t, a, b), registry.ErrStale)
+		require.ErrorIs(t, replicate(t, a, b), registry.ErrStale)
 		require.Len(t, hosts(b), 1)
 	})
 }
@@ -228,14 +232,14 @@ func TestDeregisteredStaysGone(t *testing.T) {
 		var atA changes
 		atA.of(a)
 		late.Silent += time.Second
-		require.ErrorIs(t, a.ApplySync(late), registry.ErrStale, "news from before the deregistration")
+		require.ErrorIs(t, a.ApplySync(late), registry.ErrStale, "a copy from before the deregistration")
 		require.Equal(t, changes{removed: 1}, atA)
 		require.Empty(t, hosts(a))
 
-		require.NoError(t, tell(t, a, b))
+		require.NoError(t, replicate(t, a, b))
 		require.Empty(t, hosts(b))
 		require.NoError(t, b.RegisterEphemeral(orders, instance()))
-		require.NoError(t, tell(t, b, a), "a registration after it")
+		require.NoError(t, replicate(t, b, a), "a registration after it")
 		require.Len(t, hosts(a), 1)
 	})
 }
@@ -252,30 +256,32 @@ func TestExpiryIsRefusedAfterAHeartbeat(t *testing.T) {
 	})
 }
 
-// everyID is what a peer spoke of that spoke of all its clients.
-func everyID(string) bool { return true }
-
-// dropped returns the first result of DropUnlisted.
-func dropped(ids, _ []string) []string { return ids }
-
+// Node b has a copy of a client for which a is responsible. When a reports its clients without that one, b drops the
+// copy, but only once the client must have expired.
 func TestDropUnlisted(t *testing.T) {
 	const grace = 15 * time.Second
 	synctest.Test(t, func(t *testing.T) {
-		owner := nodeA
-		b := registry.New(registry.Options{Self: nodeB, Owner: func(string) string { return owner }})
+		b := registry.New(registry.Options{Self: nodeB, Owner: func(string) string { return nodeA }})
 		a, _ := twoNodes(t)
-		require.NoError(t, tell(t, a, b))
-		require.Empty(t, dropped(b.DropUnlisted(nodeA, nil, everyID, grace)), "verified just now")
+		require.NoError(t, replicate(t, a, b))
+		// droppedAfter gives b a peer's report, which covers a range of client ids and lists some of them.
+		droppedAfter := func(peer string, listed map[string]bool, covers func(id string) bool) []string {
+			dropped, _ := b.DropUnlisted(peer, listed, covers, grace)
+			return dropped
+		}
+		allIDs := func(string) bool { return true }
+		laterIDs := func(id string) bool { return id > client }
+
+		require.Empty(t, droppedAfter(nodeA, nil, allIDs), "the copy has just arrived")
 		time.Sleep(grace + time.Second)
-		require.Empty(t, dropped(b.DropUnlisted(nodeA, nil, everyID, grace)), "not expired")
+		require.Empty(t, droppedAfter(nodeA, nil, allIDs), "the client has not expired")
 		time.Sleep(grace)
-		require.Empty(t, dropped(b.DropUnlisted(nodeA, nil, everyID, grace)), "it may have beaten once more")
+		require.Empty(t, droppedAfter(nodeA, nil, allIDs), "the client may have sent one more heartbeat")
 		time.Sleep(registry.Untold)
-		require.Empty(t, dropped(b.DropUnlisted(nodeA, map[string]bool{client: true}, everyID, grace)), "listed")
-		require.Empty(t, dropped(b.DropUnlisted("10.0.0.3:8848", nil, everyID, grace)), "another node's client")
-		require.Empty(t, dropped(b.DropUnlisted(nodeA, nil, func(id string) bool { return id > client }, grace)),
-			"nothing was said of it")
-		require.Equal(t, []string{client}, dropped(b.DropUnlisted(nodeA, nil, everyID, grace)))
+		require.Empty(t, droppedAfter(nodeA, map[string]bool{client: true}, allIDs), "the report lists the client")
+		require.Empty(t, droppedAfter("10.0.0.3:8848", nil, allIDs), "this peer is not responsible for the client")
+		require.Empty(t, droppedAfter(nodeA, nil, laterIDs), "the report does not cover the client's id")
+		require.Equal(t, []string{client}, droppedAfter(nodeA, nil, allIDs))
 		require.Empty(t, hosts(b))
 	})
 }
@@ -364,7 +370,7 @@ func TestAnExpiryIsTakenDespiteDrift(t *testing.T) {
 		here, there time.Duration // the silence, as this node and its peer know it
 		want        error
 	}{
-		"the same beat":        {29800 * time.Millisecond, 30100 * time.Millisecond, nil},
+		"the same heartbeat":   {29800 * time.Millisecond, 30100 * time.Millisecond, nil},
 		"previous heartbeat":   {26 * time.Second, 31 * time.Second, registry.ErrStale},
 		"a fresh registration": {time.Second, 1300 * time.Millisecond, registry.ErrStale},
 	} {
@@ -386,7 +392,7 @@ func TestAnOldRemovalSparesACopyThatMayLive(t *testing.T) {
 			hasty := instance()
 			hasty.Metadata = map[string]string{registry.DeleteTimeoutKey: "3000"}
 			require.NoError(t, owner.RegisterEphemeral(orders, hasty))
-			require.NoError(t, tell(t, owner, peer))
+			require.NoError(t, replicate(t, owner, peer))
 			time.Sleep(age)
 			require.ErrorIs(t, peer.RemoveSynced(client, time.Minute), want, "a copy of %v ago", age)
 			time.Sleep(time.Second) // for the view's timer
@@ -408,7 +414,7 @@ func TestAnExpiryKeepsLaterNewsAgainstOldCopies(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		owner, peer := registry.New(registry.Options{Self: nodeA}), registry.New(registry.Options{Self: nodeB})
 		require.NoError(t, owner.RegisterEphemeral(orders, instance()))
-		require.NoError(t, tell(t, owner, peer))
+		require.NoError(t, replicate(t, owner, peer))
 		old, _ := owner.Snapshot(client)
 		time.Sleep(38 * time.Second)
 		require.NoError(t, peer.RemoveSynced(client, 46*time.Second))
@@ -418,12 +424,12 @@ func TestAnExpiryKeepsLaterNewsAgainstOldCopies(t *testing.T) {
 	})
 }
 
-// A subscriber is replicated although nobody hears from it. If its copy survived the removal, it would return to the
-// responsible node each time.
+// A subscriber is replicated although it sends no heartbeats. If its copy survived a removal, the copy would be sent
+// back to the responsible node after each one.
 func TestTheCopyOfAClientWithoutInstancesIsRemoved(t *testing.T) {
 	a, b := registry.New(registry.Options{Self: nodeA}), registry.New(registry.Options{Self: nodeB})
 	require.NoError(t, b.ApplySync(registry.ClientData{ID: client, Revision: 1, Silent: time.Hour}))
-	require.NoError(t, tell(t, a, b))
+	require.NoError(t, replicate(t, a, b))
 	clients, _ := b.Entries()
 	require.Zero(t, clients)
 }

@@ -11,11 +11,11 @@ import (
 	"muster/scenarios"
 )
 
-// standingEvery is the number of cases among which one has a fault that stays.
+// One in standingEvery cases has a standing fault, which is never undone.
 const standingEvery = 4
 
-// drawStanding gives a case a fault that is never undone: a node's wrong clock, death or cut, or the death of all other
-// nodes. The clients then work until the end, because the rest of the cluster must serve them.
+// drawStanding gives a case a standing fault: one node gets a wrong clock, dies or is cut off, or all nodes but one
+// die. The clients then work until the end, because the rest of the cluster must serve them.
 func (c *Case) drawStanding(random *rand.Rand) {
 	var nodes []scenarios.Role
 	for _, i := range random.Perm(c.Scenario.Cluster.Nodes) {
@@ -39,22 +39,34 @@ func (c *Case) drawStanding(random *rand.Rand) {
 // longAftermath lets a standing fault outlast every timer of a node. Clients then only keep their instances alive.
 func longAftermath(c *Case, _ *rand.Rand) { c.Scenario.Lasts = c.settled() + scenarios.LongQuiet }
 
-// withStanding returns a plan that ends with the case's standing fault, after all others were undone. The nodes that
-// the fault names may be gone after a change of the members, so such a plan stays as it is. But a single change has had
-// time to complete, and c.Standing then becomes the death of any member: only that shows who really votes.
+// withStanding appends the case's standing fault to a plan, after all other faults were undone.
+//
+// If the plan changes the members, the nodes that the fault names may be gone by then, so the plan gets no standing
+// fault. The exception is a single change that has had time to complete. Then c.Standing is replaced by the death of
+// any member, because only a death shows which nodes really vote.
 func (c *Case) withStanding(plan scenarios.Plan) scenarios.Plan {
-	changes := slices.ContainsFunc(plan, func(s scenarios.Step) bool {
-		return s.Fault.Kind.Fault().Stays || s.Fault.Kind.Needs(run.NeedsMembersFile)
-	})
-	completed := c.Single && c.Aim == "" && slices.ContainsFunc(plan, func(s scenarios.Step) bool {
-		kinds := []run.Kind{run.KindAddNode, run.KindRemoveNode, run.KindReplaceNode}
-		return slices.Contains(kinds, s.Fault.Kind) && s.At+checker.DefaultBounds().Detect < c.Until
-	})
-	switch {
-	case c.Standing == nil || changes && !completed:
+	if c.Standing == nil {
 		return plan
-	case changes:
+	}
+	if slices.ContainsFunc(plan, mayChangeMembers) {
+		if !c.completesSingleChange(plan) {
+			return plan
+		}
 		c.Standing = new(scenarios.Kill(scenarios.Any))
 	}
 	return plan.With(scenarios.Plan{scenarios.At(c.Until, *c.Standing)})
+}
+
+// mayChangeMembers reports whether a step has a permanent effect or edits a list of members.
+func mayChangeMembers(s scenarios.Step) bool {
+	return s.Fault.Kind.Fault().Stays || s.Fault.Kind.Needs(run.NeedsMembersFile)
+}
+
+// completesSingleChange reports whether the case's only fault adds, removes or replaces a node, early enough for all
+// nodes to notice that before c.Until. It is false for a case with an aimed fault.
+func (c *Case) completesSingleChange(plan scenarios.Plan) bool {
+	changes := []run.Kind{run.KindAddNode, run.KindRemoveNode, run.KindReplaceNode}
+	return c.Single && c.Aim == "" && slices.ContainsFunc(plan, func(s scenarios.Step) bool {
+		return slices.Contains(changes, s.Fault.Kind) && s.At+checker.DefaultBounds().Detect < c.Until
+	})
 }

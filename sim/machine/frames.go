@@ -13,8 +13,9 @@ const (
 	// ofCache marks code whose number of atomic operations depends on addresses or on garbage collection. It has no
 	// preemption points.
 	ofCache = 1 << 2
-	// ofIncidental marks code that logs or unlocks. Its points are delayed only if an order names their line, so that
-	// a new log line or a deferred unlock changes no site. A delay at the goroutine's next point does as well.
+	// ofIncidental marks code that logs or unlocks. Random preemption skips its points, so that adding a log line or
+	// deferring an unlock does not change which sites are delayed. Little is lost, because a delay at the goroutine's
+	// next preemption point has nearly the same effect. A delay that names the line of such a point still applies.
 	ofIncidental = 1 << 3
 )
 
@@ -27,36 +28,57 @@ var (
 	}
 )
 
-// describeFrame returns the fields of a guest's knownFrame. inlined holds the functions that share the frame, innermost
-// first. generated is true if the outermost is a wrapper that the compiler has made.
-func describeFrame(inlined []Frame, generated bool) [8]uint32 {
-	last := len(inlined) - 1
-	if last < 0 {
-		return [8]uint32{ofRuntime}
+// knownFrame describes a stack frame to the guest, which uses it to recognize the site of a preemption point. The guest
+// has a struct of the same name. Functions, packages and lines are hashes of their names, and 0 means none.
+type knownFrame struct {
+	// origin is ofProgram, ofLibrary or ofRuntime, plus the flags above.
+	origin int
+	// outer is the function that owns the frame, and pack is its package. inner is the innermost function that is
+	// inlined in it.
+	outer, inner, pack uint32
+	// site is the frame's innermost function that is not in the standard library, and line is its current line. callee
+	// is the function that it calls there, and caller the one that called it, if they share the frame.
+	site, line, callee, caller uint32
+}
+
+// fields returns the frame in the layout of the guest's struct.
+func (k knownFrame) fields() [8]uint32 {
+	return [...]uint32{uint32(k.origin), k.outer, k.inner, k.pack, k.site, k.line, k.callee, k.caller}
+}
+
+// describeFrame describes one frame. inlined holds the functions that share it, innermost first. generated is true if
+// the outermost is a wrapper that the compiler has made. Such a wrapper counts as library code, and is never the site.
+func describeFrame(inlined []Frame, generated bool) knownFrame {
+	if len(inlined) == 0 {
+		return knownFrame{origin: ofRuntime}
 	}
-	origin := ofLibrary
-	if !generated {
-		origin = originOf(inlined[last].File)
+	outermost := inlined[len(inlined)-1]
+	k := knownFrame{
+		origin: ofLibrary, outer: hashOfName(outermost.Function), inner: hashOfName(inlined[0].Function),
+		pack: hashOfName(packageOf(outermost.Function)),
 	}
-	var site, line, callee, caller uint32
-	for i, f := range inlined {
-		if origin == ofRuntime || generated && i == last {
-			break
-		}
+	candidates := inlined
+	if generated {
+		candidates = inlined[:len(inlined)-1]
+	} else {
+		k.origin = originOf(outermost.File)
+	}
+	if k.origin == ofRuntime {
+		return k
+	}
+	for i, f := range candidates {
 		if f.Standard() {
-			origin |= flagsOf(f.Function)
-			callee = hashOfName(f.Function)
+			k.origin |= flagsOf(f.Function)
+			k.callee = hashOfName(f.Function)
 			continue
 		}
-		site, line = hashOfName(f.Function), uint32(xxhash.Sum64String(f.Site()))
-		if i < last {
-			caller = hashOfName(inlined[i+1].Function)
+		k.site, k.line = hashOfName(f.Function), uint32(xxhash.Sum64String(f.Site()))
+		if i+1 < len(inlined) {
+			k.caller = hashOfName(inlined[i+1].Function)
 		}
 		break
 	}
-	outer, inner := hashOfName(inlined[last].Function), hashOfName(inlined[0].Function)
-	pack := hashOfName(packageOf(inlined[last].Function))
-	return [...]uint32{uint32(origin), outer, inner, pack, site, line, callee, caller}
+	return k
 }
 
 func packageOf(function string) string {
@@ -65,6 +87,7 @@ func packageOf(function string) string {
 	return folder + name
 }
 
+// flagsOf returns ofCache, ofIncidental or 0 for a function of the standard library.
 func flagsOf(function string) int {
 	begins := func(prefix string) bool { return strings.HasPrefix(function, prefix) }
 	switch {
@@ -76,8 +99,8 @@ func flagsOf(function string) int {
 	return 0
 }
 
-// hashOfName returns a number other than 0. It ignores digits, which number a function's closures, and type arguments,
-// which can spell out a struct's fields.
+// hashOfName returns a hash of a function's name that is never 0. So that unrelated edits do not change it, it ignores
+// digits, which number a function's closures, and type arguments, which can spell out a struct's fields.
 func hashOfName(function string) uint32 {
 	return uint32(xxhash.Sum64String(strings.Map(func(r rune) rune {
 		if '0' <= r && r <= '9' {

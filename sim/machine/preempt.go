@@ -367,7 +367,7 @@ func exportScheduleCalls(e exporter) {
 		return 0
 	})
 	e.export("describe", "ii", "", func(p *Process, a arguments) uint64 {
-		for i, field := range describeFrame(p.takeStack(), a[1] != 0) {
+		for i, field := range describeFrame(p.takeStack(), a[1] != 0).fields() {
 			p.putUint32(a[0]+4*uint64(i), field)
 		}
 		return 0

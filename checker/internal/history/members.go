@@ -25,18 +25,18 @@ func (in Input) LastMembers() []string {
 		case run.KindAddNode, run.KindRelistNode:
 			names = append(slices.Clone(names), injection.Machines...)
 		case run.KindRemoveNode, run.KindUnlistNode:
-			names = slices.DeleteFunc(slices.Clone(names), func(name string) bool {
-				return slices.Contains(injection.Machines, name)
-			})
-		case run.KindReplaceNode: // the old node, then the new one
-			goes := injection.Machines[:min(1, len(injection.Machines))]
-			names = slices.DeleteFunc(slices.Clone(names), func(name string) bool {
-				return slices.Contains(goes, name)
-			})
-			names = append(names, injection.Machines[len(goes):]...)
+			names = without(names, injection.Machines)
+		case run.KindReplaceNode: // it names the old node, and then the new one
+			old := injection.Machines[:min(1, len(injection.Machines))]
+			names = append(without(names, old), injection.Machines[len(old):]...)
 		}
 	}
 	return names
+}
+
+// without returns a copy of names that lacks the removed ones.
+func without(names, removed []string) []string {
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(removed, name) })
 }
 
 // LeaderEvents returns the events in which a node became leader.

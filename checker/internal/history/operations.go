@@ -9,12 +9,14 @@ import (
 	"muster/model"
 )
 
+// recordOf sorts the operations on ephemeral or on persistent instances into lists and writes. It omits reads without
+// an answer, and writes that certainly failed.
 func recordOf(operations []*model.Operation, ephemeral bool) facts.Record {
-	of := slices.DeleteFunc(slices.Clone(operations), func(o *model.Operation) bool {
+	selected := slices.DeleteFunc(slices.Clone(operations), func(o *model.Operation) bool {
 		return o.Invoked.Ephemeral != ephemeral
 	})
-	r := facts.Record{Views: make([]facts.View, 0, len(of))}
-	for _, o := range of {
+	r := facts.Record{Views: make([]facts.View, 0, len(selected))}
+	for _, o := range selected {
 		switch o.Invoked.Call {
 		case model.Query, model.Observe:
 			if o.Completed.Phase == model.OK {
@@ -69,18 +71,23 @@ func LastSign(actions []facts.Action, by time.Duration) *facts.Action {
 	return nil
 }
 
-// sequenced returns a history's operations. One that a client invoked at the instant of an answer begins a nanosecond
-// later. A simulated client computes in no time, so the two would otherwise count as concurrent, and a read would not
-// have to show the write just before it.
+// sequenced returns a history's operations, with the operations of each client in sequence.
+//
+// A simulated client computes in no time, so it can invoke an operation at the instant at which the previous one was
+// answered. The two would count as concurrent, and a read would not have to show the write just before it. Such an
+// invocation is therefore moved one nanosecond later.
 func sequenced(h model.History) []model.Operation {
-	all, next := h.Operations(), 0
-	answered := map[string]time.Duration{} // by client
+	all := h.Operations()
+	next := 0                                // the index in all of the next invocation
+	lastAnswer := map[string]time.Duration{} // by client
 	for i := range h.Records {
 		switch r := &h.Records[i]; r.Phase {
 		case model.OK:
-			answered[r.Client] = r.T
+			lastAnswer[r.Client] = r.T
 		case model.Invoke:
-			if at, ever := answered[r.Client]; ever && at == r.T && all[next].Completed.T > r.T {
+			at, wasAnswered := lastAnswer[r.Client]
+			followsAtOnce := wasAnswered && at == r.T
+			if followsAtOnce && all[next].Completed.T > r.T {
 				all[next].Invoked.T++
 			}
 			next++

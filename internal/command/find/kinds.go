@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math/bits"
 	"slices"
 	"strconv"
 	"strings"
@@ -36,7 +37,8 @@ func groupFailures(attempts []attempt) (groups []group) {
 		kind := signature.Of(a.violations[0])
 		at := slices.IndexFunc(groups, func(g group) bool { return g.kind == kind })
 		if at < 0 {
-			at, groups = len(groups), append(groups, group{kind: kind})
+			at = len(groups)
+			groups = append(groups, group{kind: kind})
 		}
 		groups[at].runs = append(groups[at].runs, a)
 	}
@@ -45,7 +47,7 @@ func groupFailures(attempts []attempt) (groups []group) {
 }
 
 // summarize prints a table of the kinds of failure, and writes a report for the first run of each. A search that has
-// stopped at a failure tells that run's story first.
+// stopped at a failure first explains that run.
 func (f Finder) summarize(ctx context.Context, groups []group, done []attempt) (err error) {
 	last := done[len(done)-1]
 	explained := last.found && !f.KeepGoing
@@ -76,26 +78,34 @@ func (f Finder) summarize(ctx context.Context, groups []group, done []attempt) (
 func (f Finder) printKinds(groups []group) error {
 	table := tabwriter.NewWriter(f.Stdout, 0, 0, 2, ' ', 0)
 	fmt.Fprint(table, "\nruns\tfirst violation\tseeds\tall have\tsimilar known bugs\n")
-	listed := map[signature.Signature]bool{}
 	for _, g := range groups {
-		listed[g.kind] = true
 		fmt.Fprintf(table, "%4d\t%s\t%s\t%s\t%s\n", len(g.runs), label(g.runs[0].violations[0]), seedsOf(g.runs, 3),
 			cmp.Or(strings.Join(g.shared(), " "), "-"), cmp.Or(strings.Join(f.similar(g), " "), "-"))
 	}
-	var later []string
+	fmt.Fprintln(table)
+	if later := neverFirst(groups); len(later) > 0 {
+		fmt.Fprintf(table, "Seen only after another violation: %s\n", strings.Join(later, "; "))
+	}
+	return table.Flush()
+}
+
+// neverFirst names each kind of violation that has no group of its own, with one seed that shows it.
+func neverFirst(groups []group) (names []string) {
+	listed := map[signature.Signature]bool{}
+	for _, g := range groups {
+		listed[g.kind] = true
+	}
 	for _, g := range groups {
 		for _, a := range g.runs {
 			for _, v := range a.violations {
 				if kind := signature.Of(v); !listed[kind] {
-					listed[kind], later = true, append(later, fmt.Sprintf("%s (seed %d)", label(v), a.Job.Seed))
+					listed[kind] = true
+					names = append(names, fmt.Sprintf("%s (seed %d)", label(v), a.Job.Seed))
 				}
 			}
 		}
 	}
-	if fmt.Fprintln(table); len(later) > 0 {
-		fmt.Fprintf(table, "Seen only after another violation: %s\n", strings.Join(later, "; "))
-	}
-	return table.Flush()
+	return names
 }
 
 // shared returns the traits that all runs of a group have, as a hint at its cause. Fewer than three runs share too
@@ -138,7 +148,8 @@ func traitsOf(s scenarios.Scenario) (traits []string) {
 // the later violations, it considers only lost or diverged data, which clients often notice before a full read does.
 func (f Finder) similar(g group) (names []string) {
 	finding, build, _ := f.Spec.Bug()
-	runs := map[string]int{}
+	half := (len(g.runs) + 1) / 2
+	runsWith := map[string]int{} // by the name of a bug
 	for _, a := range g.runs {
 		var shown []string
 		for i, v := range a.violations {
@@ -148,7 +159,8 @@ func (f Finder) similar(g group) (names []string) {
 		}
 		slices.Sort(shown)
 		for _, name := range slices.Compact(shown) {
-			if runs[name]++; runs[name] == (len(g.runs)+1)/2 {
+			runsWith[name]++
+			if runsWith[name] == half {
 				names = append(names, name)
 			}
 		}
@@ -195,7 +207,8 @@ func (p progress) report(w io.Writer, done []attempt) {
 		p[signature.Of(a.violations[0])] = true
 		fmt.Fprintf(w, "  seed %d: %s\n", a.Job.Seed, label(a.violations[0]))
 	}
-	if n := len(done); n >= 16 && n&(n-1) == 0 {
+	isPowerOfTwo := bits.OnesCount(uint(len(done))) == 1
+	if len(done) >= 16 && isPowerOfTwo {
 		fmt.Fprintf(w, "  so far: %s\n", effortOf(done))
 	}
 }
