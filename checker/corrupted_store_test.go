@@ -117,7 +117,8 @@ func entryCorruptions(
 			if !there || !s.unambiguous(o, e.Key) {
 				return false
 			}
-			if *e = older; o.call == model.Get {
+			*e = older
+			if o.call == model.Get {
 				o.answer.Revision = e.Revision
 			}
 			return true
@@ -134,7 +135,8 @@ func entryCorruptions(
 		{"key", func(_ *referenceStore, _ *storeOp, e *kv.Entry) bool { e.Key = "z"; return true }},
 		{"value", func(_ *referenceStore, _ *storeOp, e *kv.Entry) bool { e.Value += "'"; return true }},
 		{"revision", func(_ *referenceStore, o *storeOp, e *kv.Entry) bool {
-			if e.Revision++; o.call == model.Get {
+			e.Revision++
+			if o.call == model.Get {
 				o.answer.Revision++
 			}
 			return true
@@ -317,7 +319,8 @@ func freshCorruptions() []storeCorruption {
 			if !chosen(missed, there) || !there && deleted != nil || !s.unambiguous(missed, key) {
 				return false
 			}
-			if o.answer = (kv.Data{}); there {
+			o.answer = kv.Data{}
+			if there {
 				o.answer = kv.Data{Revision: e.Revision, Entries: []kv.Entry{e}}
 			}
 			return true

@@ -156,7 +156,8 @@ func TestEveryRunIsCalmAfterItsRecovery(t *testing.T) {
 		s, last := ephemeralSketch(200), 0.0
 		for from := 1.0; from < 60; from += float64(random.IntN(20)) {
 			kind, to, first := kinds[random.IntN(len(kinds))], from+1+float64(random.IntN(40)), random.IntN(3)
-			if last = max(last, to); kind.Family() == run.NetworkFamily {
+			last = max(last, to)
+			if kind.Family() == run.NetworkFamily {
 				s.onLinks(kind, from, to, nodes[first], nodes[(first+1)%3])
 			} else {
 				s.fault(kind, from, to).on(nodes[first])

@@ -212,7 +212,8 @@ func (o *owner) act() {
 
 func (o *owner) fallSilent() {
 	o.happened(model.ClientSilent)
-	if o.silence.Client = 0; o.silence.For > 0 {
+	o.silence.Client = 0
+	if o.silence.For > 0 {
 		o.after(o.silence.From+o.silence.For-o.now, func() {
 			o.happened(model.ClientResumed)
 			o.act()
@@ -257,7 +258,8 @@ func (o *owner) heartbeat() {
 		}
 		return answer{phase: model.Fail, missing: true}
 	}, func(a answer) {
-		if o.settled = !a.missing; a.phase == model.OK {
+		o.settled = !a.missing
+		if a.phase == model.OK {
 			o.heartbeatAt = o.now + o.load.BeatInterval
 		}
 		o.proceed(a)
@@ -334,7 +336,8 @@ func (s *subscriber) unsubscribe() {
 
 // disconnect is called when its node dies. Over HTTP it notices that only at its next poll.
 func (s *subscriber) disconnect() {
-	if s.unsubscribe(); s.overGRPC() {
+	s.unsubscribe()
+	if s.overGRPC() {
 		s.poll()
 	}
 }
@@ -352,7 +355,8 @@ func (s *subscriber) pushIfDue() {
 // send delivers a list that has changed, after those that were sent before.
 func (s *subscriber) send(listed []model.Instance) {
 	transit, arrives := s.transit(s.source.name, clientsMachine)
-	if s.due = 0; !arrives || s.sent != nil && sameList(listed, s.sent) {
+	s.due = 0
+	if !arrives || s.sent != nil && sameList(listed, s.sent) {
 		return
 	}
 	r := model.Record{

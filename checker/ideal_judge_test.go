@@ -85,7 +85,8 @@ func TestIdealHistoriesAreAccepted(t *testing.T) {
 			if violated(v) {
 				t.Errorf("a right history is rejected; %v%s", w, describe(v))
 			}
-			if judged[v.Property]++; v.Outcome == checker.Holds {
+			judged[v.Property]++
+			if v.Outcome == checker.Holds {
 				held[v.Property]++
 			}
 		}

@@ -102,7 +102,8 @@ func (n *node) die(f run.Injection) {
 	for _, s := range slices.Clone(n.subscribers) {
 		s.disconnect()
 	}
-	if n.ready = lasts; f.Until > 0 {
+	n.ready = lasts
+	if f.Until > 0 {
 		n.ready = f.Until + n.between(time.Millisecond, 2*time.Second)
 		n.after(n.ready-n.now, n.catchUp)
 	}
@@ -210,7 +211,8 @@ func (n *node) list(seen *session) []model.Instance {
 		if e.write == seen[i].write && e.exists() && !seen[i].exists() {
 			n.monotonicUntil = min(n.monotonicUntil, n.now)
 		}
-		if seen[i] = e; e.exists() && e.value.Enabled {
+		seen[i] = e
+		if e.exists() && e.value.Enabled {
 			listed = append(listed, *e.value)
 			listed[len(listed)-1].Healthy = e.decay == fresh
 		}

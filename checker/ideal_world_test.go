@@ -88,7 +88,8 @@ func (w *world) drawLoad() {
 }
 
 func (w *world) drawBounds() {
-	if b := &w.written; w.chance(0.6) {
+	b := &w.written
+	if w.chance(0.6) {
 		b.Sync, b.Converge = w.between(2*time.Second, 6*time.Second), w.between(15*time.Second, 25*time.Second)
 		b.Detect = w.between(15*time.Second, 30*time.Second)
 		if !w.overGRPC() {
@@ -97,7 +98,8 @@ func (w *world) drawBounds() {
 			b.RemovedAfter = b.UnhealthyAfter + b.ExpirySlack + w.between(5*time.Second, 9*time.Second)
 		}
 	}
-	if w.promised = w.written.OrDefaults(); w.overGRPC() {
+	w.promised = w.written.OrDefaults()
+	if w.overGRPC() {
 		w.promised = w.promised.OfConnections()
 		if w.chance(0.5) { // as the catalog does, and a user's file does not
 			w.written = w.written.OfConnections()

@@ -65,7 +65,8 @@ func TestRunWhoseFaultsHadNoEffectNeverPasses(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s, expected := busy(10), map[Property]Outcome{Linearizable: Holds} // too little traffic, if it counted
-			if s.in.Plan.Strikes = c.injections; c.named != "" {
+			s.in.Plan.Strikes = c.injections
+			if c.named != "" {
 				s.in.Bounds.MinOperations, expected[Exercised] = 1, c.named
 			}
 			verdicts := Judge(t.Context(), s.input(), expected)

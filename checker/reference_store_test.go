@@ -104,7 +104,8 @@ func (s *referenceStore) commit(changes ...kv.Entry) uint64 {
 	for i, e := range changes {
 		old, there := state[e.Key]
 		e.Revision = revision
-		if state[e.Key] = e; e.Deleted {
+		state[e.Key] = e
+		if e.Deleted {
 			delete(state, e.Key)
 		}
 		e.Created, e.Previous = !there, old.Value
@@ -139,7 +140,8 @@ func (s *referenceStore) work(client, value string) {
 		o = s.begin(client, model.Publish, kv.Data{Key: key, Value: value})
 	case chance < 3:
 		o = s.begin(client, model.Get, kv.Data{Key: key})
-		if o.answer.Current = s.revision(); there {
+		o.answer.Current = s.revision()
+		if there {
 			o.answer.Revision, o.answer.Entries = old.Revision, []kv.Entry{old}
 		}
 		return
@@ -164,7 +166,8 @@ func (s *referenceStore) work(client, value string) {
 			o.answer.Current = s.revision()
 		}
 	default:
-		if o.phase, o.answer = model.Unknown, (kv.Data{}); fate < 4 {
+		o.phase, o.answer = model.Unknown, (kv.Data{})
+		if fate < 4 {
 			s.apply(write)
 		} else if fate < 6 && o.call != model.Swap {
 			s.delayed = append(s.delayed, write)
@@ -272,7 +275,8 @@ func (s *referenceStore) sketch() *sketch {
 			})
 		default:
 			recorded.does(o.client, o.call, o.node, o.from, o.to, o.phase, func(invoked, completed *model.Record) {
-				if invoked.Data, completed.Error = &o.asked, o.err; o.phase == model.OK || answer.Mismatch {
+				invoked.Data, completed.Error = &o.asked, o.err
+				if o.phase == model.OK || answer.Mismatch {
 					completed.Data = &answer
 				}
 			})

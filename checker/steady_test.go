@@ -16,7 +16,8 @@ func TestSteady(t *testing.T) {
 	}
 	answers := func(call model.Call, status int, after float64) *sketch {
 		return calm().does("c1", call, "n2", 60, 60+after, model.Fail, func(request, answer *model.Record) {
-			if request.Instance, answer.Status = new(instance(1, "a")), status; status == 500 {
+			request.Instance, answer.Status = new(instance(1, "a")), status
+			if status == 500 {
 				answer.Phase = model.Unknown
 			}
 		})

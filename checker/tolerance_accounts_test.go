@@ -13,7 +13,8 @@ func TestANodeWithAccountsServesOnlyAfterALeader(t *testing.T) {
 	refuses := func(cluster string, restart float64) *sketch {
 		s := ephemeralSketch(100).onLinks(run.KindIsolate, 20, 0, "n3", "n1", "n2").allObserve(90, 100).
 			observes("n3", 5, 6).failsEach("n3", model.Query, 70, 80)
-		if s.in.Run.Details = []byte(`{"cluster": {` + cluster + `}}`); restart > 0 {
+		s.in.Run.Details = []byte(`{"cluster": {` + cluster + `}}`)
+		if restart > 0 {
 			s.fault(run.KindKill, restart-1, restart).on("n3")
 		}
 		return s.tolerating(AccountsNeedLeader)

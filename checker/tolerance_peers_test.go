@@ -78,7 +78,8 @@ func TestNodesThatCannotReachEachOtherInTime(t *testing.T) {
 		return fails().fault(run.KindSlowDisk, 3, 0).on("n1", "n2").with(delayed(delay))
 	}
 	elects := func(s *sketch, until float64) *sketch {
-		if s.becomes(20, "n2", "candidate"); until > 0 {
+		s.becomes(20, "n2", "candidate")
+		if until > 0 {
 			s.becomes(until, "n2", "leader")
 		}
 		return s

@@ -95,7 +95,8 @@ func deadListed(in history.Input, i *verdict.Impact) conclude.Doubt {
 
 func deadHealthy(in history.Input, i *verdict.Impact) conclude.Doubt {
 	lists := Followed(in)
-	if why := inLists(i, in); lists.ServersDown+lists.Deaths+lists.Deregistrations == 0 {
+	why := inLists(i, in)
+	if lists.ServersDown+lists.Deaths+lists.Deregistrations == 0 {
 		return cmp.Or(why, nobodyDied)
 	}
 	for _, l := range lists.DeadHealthy {

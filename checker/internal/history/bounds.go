@@ -97,7 +97,8 @@ func (b Bounds) OfConnections() Bounds {
 // allows for.
 func boundsOf(in Input) Bounds {
 	b := in.Bounds.OrDefaults()
-	if of := b.OfConnections(); in.Run.Protocol == string(model.GRPC) {
+	of := b.OfConnections()
+	if in.Run.Protocol == string(model.GRPC) {
 		b.UnhealthyAfter = cmp.Or(in.Bounds.UnhealthyAfter, of.UnhealthyAfter)
 		b.RemovedAfter = cmp.Or(in.Bounds.RemovedAfter, of.RemovedAfter)
 		b.ExpirySlack = cmp.Or(in.Bounds.ExpirySlack, of.ExpirySlack)

@@ -67,7 +67,8 @@ func subscriptionsOf(h model.History, watches bool) []*Subscription {
 			}
 			all = append(all, open[at])
 		}
-		if s := open[at]; r.Call == model.Pushed {
+		if r.Call == model.Pushed {
+			s := open[at]
 			s.Pushes = append(s.Pushes, facts.View{
 				Service: r.Service, Client: r.Client, Node: r.Client, Call: model.Observe, Asked: r.T, Answered: r.T,
 				Listed: inClusters(r.Instances), Skipped: inClusters(r.Skipped), Filter: s.Filter,

@@ -175,7 +175,8 @@ func TestAtMostLimitsEachDelayOfAJoinedIncident(t *testing.T) {
 		require.Len(t, verdicts[0].Incidents, 1)
 		incident.MarkKnown(history.Input{Run: r}, verdicts)
 		assert.Equal(t, want, verdicts[0].Known, atMost)
-		if unlike := verdicts[0].Incidents[0].Unlike; want {
+		unlike := verdicts[0].Incidents[0].Unlike
+		if want {
 			assert.Empty(t, unlike)
 		} else {
 			assert.Equal(t, "It is not the known failure a, whose at_most of 15 s is less than its 25.0 s.", unlike)

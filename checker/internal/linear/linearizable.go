@@ -96,7 +96,8 @@ func (c serviceOrder) check(ctx context.Context, in history.Input) verdict.Verdi
 		slices.SortStableFunc(found, func(a, b wrongList) int { return cmp.Compare(b.behind, a.behind) })
 		var all []verdict.Evidence
 		for _, f := range found {
-			if all = append(all, f.Evidence); !f.unnamed {
+			all = append(all, f.Evidence)
+			if !f.unnamed {
 				result.Evidence = append(result.Evidence, f.Evidence)
 			}
 		}

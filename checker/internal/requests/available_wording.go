@@ -30,7 +30,8 @@ func (f *failures) reportMisread(o *model.Operation) {
 	if f.excused.Excuse(o, tolerance.Case{Client: e.Node}, e) {
 		return
 	}
-	if f.misreads = append(f.misreads, e); !f.reported[kind] {
+	f.misreads = append(f.misreads, e)
+	if !f.reported[kind] {
 		f.reported[kind], f.evidence = true, append(f.evidence, e)
 	}
 }

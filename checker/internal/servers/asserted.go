@@ -81,7 +81,8 @@ func splitHarm(details string) (harm, others string) {
 	if json.Unmarshal([]byte(details), &fields) != nil || json.Unmarshal(fields["harm"], &harm) != nil {
 		return "", details
 	}
-	if delete(fields, "harm"); len(fields) == 0 {
+	delete(fields, "harm")
+	if len(fields) == 0 {
 		return harm, ""
 	}
 	rest, _ := json.Marshal(fields) // the values are valid JSON

@@ -40,7 +40,8 @@ func Running(_ context.Context, in history.Input) verdict.Verdict {
 		}
 		wrong, result.Evidence = append(wrong, exit), append(result.Evidence, evidence)
 	}
-	if end := in.Run.Ending(); ExitEndedRun(in) {
+	end := in.Run.Ending()
+	if ExitEndedRun(in) {
 		wrong = append(wrong, history.Exit{Exit: run.Exit{Machine: end.Machine}, Reason: end.Reason})
 		result.Evidence = append(result.Evidence,
 			verdict.Evidence{T: in.End(), Node: end.Machine, Text: in.Run.Interrupted})

@@ -167,7 +167,8 @@ func (t *keyOp) compare(needs keyCondition, log *writeLog) {
 	if expected == nil {
 		return
 	}
-	if change, _ := log.at(t.key, *expected); *expected == 0 {
+	change, _ := log.at(t.key, *expected)
+	if *expected == 0 {
 		t.needs = needs
 	} else if change.leaves() == *expected {
 		t.needs, t.operand = needs, change.Value

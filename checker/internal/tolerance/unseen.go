@@ -94,7 +94,8 @@ func unseenReturns(in history.Input) []rule[Disagreement] {
 	}
 	asked := map[facts.Place][]facts.Span{}
 	for _, v := range r.Observed() {
-		if at := (facts.Place{Service: v.Service, Node: v.Node}); !v.Pushed() {
+		if !v.Pushed() {
+			at := facts.Place{Service: v.Service, Node: v.Node}
 			asked[at] = append(asked[at], v.During())
 		}
 	}
