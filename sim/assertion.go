@@ -178,7 +178,8 @@ func (r *sdkGuidance) decode() (Assertion, error) {
 		return Assertion{}, fmt.Errorf("guidance_data: %w", err)
 	}
 	a := r.as(Guidance)
-	if a.Margin = sides.Left - sides.Right; r.Maximize {
+	a.Margin = sides.Left - sides.Right
+	if r.Maximize {
 		a.Margin = sides.Right - sides.Left
 	}
 	a.Margin = max(-math.MaxFloat64, min(a.Margin, math.MaxFloat64)) // the difference may overflow

@@ -33,7 +33,8 @@ func (t *tap) Record(index uint64, r trace.Record) {
 	}
 	if r.Kind == trace.Send {
 		local, remote := t.world.Machine(r.Machine).process.Addresses(int32(r.Number))
-		if r.Source = local; !r.Destination.IsValid() {
+		r.Source = local
+		if !r.Destination.IsValid() {
 			r.Destination = remote
 		}
 	}

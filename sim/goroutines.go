@@ -76,7 +76,8 @@ func parseTraceback(lines []string) (all []Goroutine) {
 		call := lines[i-1]
 		frame := Frame{Function: call[:max(0, strings.LastIndex(call, "("))], File: found[1]}
 		frame.Line, _ = strconv.Atoi(found[2])
-		if g := &all[len(all)-1]; !strings.HasPrefix(call, "created by ") && !inRuntime(frame) {
+		if !strings.HasPrefix(call, "created by ") && !inRuntime(frame) {
+			g := &all[len(all)-1]
 			g.Stack = append(g.Stack, frame)
 		}
 	}

@@ -170,7 +170,8 @@ func (w *World) reseed(seed uint64) {
 	w.network.Reseed(w.streams)
 	leaves := w.options.Follow != nil && !slices.Contains(w.options.Follow.Forks, seed)
 	for _, m := range w.machines {
-		if m.seed(w.streams); leaves {
+		m.seed(w.streams)
+		if leaves {
 			m.preempter.StopFollowing()
 		}
 	}

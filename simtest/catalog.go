@@ -87,7 +87,8 @@ type skips struct{ subtests, skipped atomic.Int64 }
 
 // count counts a subtest that has ended.
 func (s *skips) count(subtest *testing.T) {
-	if s.subtests.Add(1); subtest.Skipped() {
+	s.subtests.Add(1)
+	if subtest.Skipped() {
 		s.skipped.Add(1)
 	}
 }

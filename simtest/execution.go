@@ -55,7 +55,8 @@ func (e *execution) execute(outer *testing.T, a *attempt, f func(*World)) simtes
 	r.Actual.Seed, r.Skipped, r.Verdicts = a.seed, skipped, slices.Clone(e.verdicts)
 	e.mutex.Unlock()
 	for _, v := range r.Judge(outer.Context()) {
-		if r.Verdicts = append(r.Verdicts, v); !v.AsExpected() && !e.quiet {
+		r.Verdicts = append(r.Verdicts, v)
+		if !v.AsExpected() && !e.quiet {
 			e.TB.Error(simtestcore.Describe(v))
 		}
 	}
@@ -142,7 +143,8 @@ func (e *execution) Failed() bool {
 }
 
 func (e *execution) Log(args ...any) {
-	if e.Helper(); !e.quiet {
+	e.Helper()
+	if !e.quiet {
 		e.TB.Log(args...)
 	}
 }

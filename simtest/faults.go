@@ -40,7 +40,8 @@ func (w *World) Inject(fault scenarios.Fault) {
 // Cut drops all packets between two machines, in both directions, until Heal.
 func (w *World) Cut(a, b string) {
 	w.Helper()
-	if w.Sim(); w.find(a) != w.find(b) {
+	w.Sim()
+	if w.find(a) != w.find(b) {
 		w.must(scenarios.Partition(chaos.Roles(a), chaos.Roles(b)), "cut "+a+" "+b, nil)
 	}
 }
@@ -219,7 +220,8 @@ func (w *World) flap(next time.Duration) {
 	w.Go(func() {
 		for more := true; more && w.until("flap", next, nil) && w.inBackground("an intermittent cut"); {
 			var err error
-			if w.unlogged(func() { next, more, err = w.injector.Toggle(context.Background()) }); err != nil {
+			w.unlogged(func() { next, more, err = w.injector.Toggle(context.Background()) })
+			if err != nil {
 				w.Fatal(err)
 			}
 		}

@@ -64,7 +64,8 @@ func NewHistory[R Check | porcupine.Model](w *World, rule R) *History {
 	case porcupine.Model:
 		h.history.Check, err = history.Linearizable(rule)
 	case Check:
-		if h.history.Check = checks[rule]; h.history.Calls == nil {
+		h.history.Check = checks[rule]
+		if h.history.Calls == nil {
 			err = fmt.Errorf("unknown check %d; use a constant such as simtest.Registers", rule)
 		}
 	}
@@ -226,7 +227,8 @@ func (h *History) record(c *Client, o *history.Op, do func() error) error {
 
 // newValue returns a value that no other operation has. In a call of Clients, it does not depend on the other calls.
 func (c *Client) newValue() string {
-	if c.values++; c.round == 0 {
+	c.values++
+	if c.round == 0 {
 		return fmt.Sprintf("%s-%d", c.machine.Name(), c.values)
 	} else if c.values > 1 {
 		return fmt.Sprintf("%s-%d.%d", c.machine.Name(), c.round, c.values)

@@ -103,7 +103,8 @@ func (g *clientGroup) run(c *Client, f func(*Client)) {
 
 // stop stops a group of clients, and waits for its calls. Calls that were given are all made first.
 func (w *World) stop(g *clientGroup) {
-	if w.Sim(); g.stopping {
+	w.Sim()
+	if g.stopping {
 		return
 	}
 	g.stopping = true

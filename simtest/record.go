@@ -40,7 +40,8 @@ func (w *World) note(what ...string) {
 
 // asserted records an assertion of a program. It is judged in the end.
 func (w *World) asserted(a sim.Assertion) {
-	if w.record.Assertions = append(w.record.Assertions, assertions.Record(a)); a.Failed() {
+	w.record.Assertions = append(w.record.Assertions, assertions.Record(a))
+	if a.Failed() {
 		w.note(a.String())
 	}
 }
@@ -48,7 +49,8 @@ func (w *World) asserted(a sim.Assertion) {
 // delayed records the delay of a goroutine. The log shows only the delays that were ordered one by one.
 func (w *World) delayed(d sim.Delay) {
 	delay := w.stage.Delayed(d)
-	if w.record.Delays = append(w.record.Delays, delay); w.stage.single[delay.Fault] {
+	w.record.Delays = append(w.record.Delays, delay)
+	if w.stage.single[delay.Fault] {
 		w.note(delay.String())
 	}
 }

@@ -99,7 +99,8 @@ func (c *recovery) change(provider *Machine) {
 		return len(listing) == 0
 	}
 	w.must(scenarios.Kill(provider.role()), "kill "+name+", to see whether the lists follow", nil)
-	if c.await("after "+name+" was killed", isDropped); !isDropped() { // its registration may have no lease
+	c.await("after "+name+" was killed", isDropped)
+	if !isDropped() { // its registration may have no lease
 		w.note(c.registry.kind.Name, "still lists", name,
 			fmt.Sprintf("%v after %s was killed, so the consumers had no change to follow", c.limit, name))
 	}
@@ -130,7 +131,8 @@ func (c *recovery) await(when string, isDone func() bool) {
 	runUntil := func(at time.Duration) { w.Run(max(at-w.Now(), 0)) }
 	for {
 		polled := c.poll()
-		if c.update(); polled >= deadline()-lastPoll {
+		c.update()
+		if polled >= deadline()-lastPoll {
 			runUntil(deadline())
 			c.update()
 		}

@@ -169,7 +169,8 @@ func (r *eventReader) readChange(o *observation) {
 	case o.call == model.ProviderStarted:
 		r.readStart(o, isConsumer)
 	case isApplication:
-		if r.add(o.at, o.machine, o.call, ""); o.call == model.ProgramStopped {
+		r.add(o.at, o.machine, o.call, "")
+		if o.call == model.ProgramStopped {
 			delete(r.printed, o.machine)
 		}
 	case r.polled[o.machine]: // a paused node is not polled either
@@ -188,7 +189,8 @@ func (r *eventReader) readStart(o *observation, isConsumer bool) {
 	}
 	r.add(o.at, o.machine, model.ProviderStarted, "")
 	hasMoved := provider.Address != "" && provider.Address != o.text
-	if provider.Address = o.text; hasMoved { // a list with its old address no longer has it
+	provider.Address = o.text
+	if hasMoved { // a list with its old address no longer has it
 		for _, consumer := range slices.Sorted(maps.Keys(r.printed)) {
 			r.add(o.at, consumer, model.ConsumerListed, r.printed[consumer])
 		}

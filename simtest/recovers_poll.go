@@ -21,7 +21,8 @@ func (c *recovery) poll() (began time.Duration) {
 		return polls
 	}
 	polls := observe(model.NodeListed, c.registry.machines)
-	if began = w.Now(); s.URL != "" {
+	began = w.Now()
+	if s.URL != "" {
 		polls = append(polls, observe(model.ConsumerListed, s.Consumers)...)
 	}
 	for _, o := range polls {

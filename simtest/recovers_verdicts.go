@@ -63,7 +63,8 @@ func (c *recovery) blockage() *run.Blockage {
 // explained adds to a failure what only the test knows: the phase, and a hint.
 func (c *recovery) explained(v checker.Verdict) violation {
 	hint := c.hint(v)
-	if v.Reason = c.when + ", " + v.Reason + hint; len(v.Incidents) > 0 {
+	v.Reason = c.when + ", " + v.Reason + hint
+	if len(v.Incidents) > 0 {
 		v.Incidents[0].Evidence.Text += hint
 	}
 	return violation(v)

@@ -182,7 +182,8 @@ func (r *Registry) Compact() error {
 	for _, node := range r.world.running(r.machines) {
 		ctx, cancel := context.WithTimeout(context.Background(), askLimit)
 		err = entries.CompactEtcd(ctx, r.world.DialContext, r.addressOf(node))
-		if cancel(); err == nil {
+		cancel()
+		if err == nil {
 			break
 		}
 	}

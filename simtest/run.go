@@ -167,7 +167,8 @@ func (s *session) explain() {
 func (s *session) count(r simtestcore.Result) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	if s.runs++; r.Actual.Seed == *firstSeed && s.build == "" {
+	s.runs++
+	if r.Actual.Seed == *firstSeed && s.build == "" {
 		s.build = fmt.Sprint(r.Programs, r.TraceHash)
 	}
 	for name, at := range r.Sometimes {

@@ -50,7 +50,8 @@ func (b *bubble) watch(ended <-chan struct{}) {
 		if before := rounds; b.rounds.Load() == before {
 			culprit = b.stalling()
 		}
-		if rounds, stalled = b.rounds.Load(), stalled+interval; culprit.id == 0 {
+		rounds, stalled = b.rounds.Load(), stalled+interval
+		if culprit.id == 0 {
 			stalled = 0
 		}
 		switch hint, limit := stallHint(culprit); {
@@ -117,7 +118,8 @@ func (b *bubble) await(done <-chan struct{}) {
 			return
 		case <-ticker.C:
 		}
-		if quiet += waitLimit; b.openWaits.Load() > 0 || b.endedWaits.Load() != waits {
+		quiet += waitLimit
+		if b.openWaits.Load() > 0 || b.endedWaits.Load() != waits {
 			quiet = 0
 			continue
 		}

@@ -74,7 +74,8 @@ func (d *Disk) Lookup(directory Inode, name string) Inode {
 	if f.node == nil || !f.node.directory {
 		return 0
 	}
-	if d.step(&f, name); f.node == nil {
+	d.step(&f, name)
+	if f.node == nil {
 		return 0
 	}
 	return f.node.number

@@ -61,7 +61,8 @@ func (b *inbox) addMessage(content []byte, from socketAddress) {
 func (b *inbox) take(into []byte, size int, peek bool) int {
 	n := copy(into, b.bytes[b.read:][:size])
 	if !peek {
-		if b.read += size; b.size() == 0 {
+		b.read += size
+		if b.size() == 0 {
 			b.bytes, b.read = b.bytes[:0], 0
 		}
 	}

@@ -100,7 +100,8 @@ type pendingSync struct {
 // synced traces a sync that ended with err, and returns its result for the descriptor.
 func (p *Process) synced(d *descriptor, err disk.Errno) errno {
 	p.kernel.note(trace.Record{Kind: trace.Sync, Number: int64(d.inode)})
-	if reported := d.failures; err != disk.EBADF {
+	reported := d.failures
+	if err != disk.EBADF {
 		d.failures = p.kernel.Disk.SyncFailures(d.inode)
 		if d.failures != reported {
 			err = disk.EIO // another descriptor's sync has failed meanwhile

@@ -125,7 +125,8 @@ func (n *Interceptor) reach(call CallHit, boot int) {
 		s.boot, s.firsts = boot, append(slices.Clip(s.firsts), call.At)
 	}
 	slot := s.calls
-	if s.calls++; slot >= len(s.sample) {
+	s.calls++
+	if slot >= len(s.sample) {
 		slot = int(mix(uint64(call.At), uint64(s.calls)) % uint64(s.calls))
 	}
 	if slot < len(s.sample) {

@@ -143,7 +143,8 @@ var linuxCalls = sync.OnceValue(func() (calls []linuxCall) {
 		digits, name, _ := strings.Cut(field, ":")
 		number, _ := strconv.Atoi(digits)
 		calls = append(calls, make([]linuxCall, number+1-len(calls))...)
-		if calls[number] = intercepted(name, table[name]); table[name] == nil {
+		calls[number] = intercepted(name, table[name])
+		if table[name] == nil {
 			calls[number] = func(p *Process, r *request) (int64, errno) { return p.unimplemented(r, name, enosys) }
 		}
 		delete(table, name)

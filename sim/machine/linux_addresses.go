@@ -71,7 +71,8 @@ func (p *Process) putAddress(at, sizeAt uint64, a socketAddress) errno {
 	case familyIPv6:
 		size, *(*[16]byte)(b[8:]) = sizeIPv6, a.inet.Addr().As16()
 	case familyUnix:
-		if size = 2 + copy(b[2:], a.path); b[2] != 0 {
+		size = 2 + copy(b[2:], a.path)
+		if b[2] != 0 {
 			size++ // the zero that ends a path
 		}
 	case familyNetlink:

@@ -173,7 +173,8 @@ func number(b bool) int64 {
 }
 
 func (d *descriptor) setFlag(flag uint16, on bool) {
-	if d.flags &^= flag; on {
+	d.flags &^= flag
+	if on {
 		d.flags |= flag
 	}
 }

@@ -82,7 +82,8 @@ func linuxReadPiecesAt(p *Process, r *request) (total int64, err errno) {
 		if err != ok && total == 0 {
 			return 0, err
 		}
-		if total += n; n < int64(len(piece)) {
+		total += n
+		if n < int64(len(piece)) {
 			break
 		}
 	}
@@ -204,7 +205,8 @@ func (p *Process) writeEntryAt(r *request, d *descriptor, offset *int64, pieces 
 		if err != ok && (n > 0 || total == 0) { // with n > 0, the sync has failed
 			return 0, err
 		}
-		if total += int64(n); n < len(piece) {
+		total += int64(n)
+		if n < len(piece) {
 			break
 		}
 	}

@@ -131,11 +131,13 @@ func (p *Process) replaceLocks(wanted recordLock) {
 		case held.mode == wanted.mode:
 			wanted.first, wanted.last = min(wanted.first, held.first), max(wanted.last, held.last)
 		default:
-			if before := held; held.first < wanted.first {
+			before := held
+			if held.first < wanted.first {
 				before.last = wanted.first - 1
 				locks = append(locks, before)
 			}
-			if after := held; held.last > wanted.last {
+			after := held
+			if held.last > wanted.last {
 				after.first = wanted.last + 1
 				locks = append(locks, after)
 			}

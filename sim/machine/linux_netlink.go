@@ -168,7 +168,8 @@ func (i netInterface) routeMessage(to netip.Prefix) []byte {
 	const mainTable, byKernel, unicast = 254, 2, 1
 	scope := byte(scopeLink * number(to.Bits() > 0))
 	b := appendInts([]byte{familyIPv4, byte(to.Bits()), 0, 0, mainTable, byKernel, scope, unicast}, 0)
-	if own := i.address.Addr().As4(); to.Bits() == 0 {
+	own := i.address.Addr().As4()
+	if to.Bits() == 0 {
 		b = appendAttribute(b, gateway, []byte{own[0], own[1], 255, 254})
 	} else {
 		b = appendAttribute(appendAttribute(b, destination, to.Addr().AsSlice()), source, own[:])

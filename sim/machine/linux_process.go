@@ -138,7 +138,8 @@ func defineTimeCalls(t linuxTable) {
 		return 0, err
 	}
 	t["gettimeofday"] = func(p *Process, r *request) (int64, errno) {
-		if now, _ := p.clockTime(0); r.at(0) != 0 {
+		now, _ := p.clockTime(0)
+		if r.at(0) != 0 {
 			p.putUint64(r.at(0), uint64(now/1e9))
 			p.putUint64(r.at(0)+8, uint64(now%1e9/1e3))
 		}

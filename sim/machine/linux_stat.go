@@ -78,7 +78,8 @@ func (p *Process) statusOf(n node) status {
 		s.Stat = disk.Stat{Inode: disk.Inode(p.numberOf(n)), Names: 1, Accessed: booted, Modified: booted}
 		s.Attributes = disk.Attributes{Mode: n.mode, Created: booted, Changed: booted}
 		v := p.virtualFile(n.virtual)
-		if s.device = v.device; s.mount == 0 && v.content != nil { // the files of /proc and /sys have no size
+		s.device = v.device
+		if s.mount == 0 && v.content != nil { // the files of /proc and /sys have no size
 			s.Size = int64(len(v.content(p)))
 		}
 		if key, _ := p.treePath(n.virtual); key == "/proc/self/fd" {

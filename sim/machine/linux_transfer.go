@@ -74,7 +74,8 @@ func (p *Process) pieces(at, count uint64) ([][]byte, errno) {
 		if size < 0 {
 			return nil, einval
 		}
-		if left -= size; size > 0 {
+		left -= size
+		if size > 0 {
 			p.scratch.pieces = append(p.scratch.pieces, p.bytes(uint64(p.int64(at+16*i)), uint64(size)))
 		}
 	}
@@ -155,7 +156,8 @@ func (p *Process) readPieces(r *request, d *descriptor, pieces [][]byte) (int64,
 		case err != ok:
 			return 0, err
 		}
-		if total += n; n < int64(len(piece)) {
+		total += n
+		if n < int64(len(piece)) {
 			break
 		}
 	}

@@ -315,7 +315,8 @@ func (p *Process) receiveUnix(e *endpoint, into []byte, with *envelope) (int, er
 		return 0, e.takeError()
 	case len(e.inbox.messages) > 0:
 		size, from = e.inbox.messages[0].size, e.inbox.messages[0].from
-		if with.original = size; !peek {
+		with.original = size
+		if !peek {
 			e.inbox.messages = e.inbox.messages[1:]
 		}
 	case e.inbox.size() > 0:

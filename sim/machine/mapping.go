@@ -150,7 +150,8 @@ func (p *Process) changedPages(m mapping, memory []byte) (changed []int) {
 	var stored []int
 	for offset, block := range p.kernel.Disk.Blocks(m.inode, m.offset, int64(len(memory))) {
 		at := int(offset - m.offset)
-		if stored = append(stored, at); differs(at, block) {
+		stored = append(stored, at)
+		if differs(at, block) {
 			changed = append(changed, at)
 		}
 	}

@@ -10,7 +10,8 @@ import (
 func exportPollCalls(e exporter) {
 	e.export("words", "i", "", func(p *Process, a arguments) uint64 {
 		p.words = a[0]
-		if p.setWords(); p.revision >= revision2 { // the machine may have waited since Start, and drawn its uptime
+		p.setWords()
+		if p.revision >= revision2 { // the machine may have waited since Start, and drawn its uptime
 			p.self.started = time.Duration(p.mono())
 		}
 		return 0

@@ -284,7 +284,8 @@ func (p *Process) hit(v visit) (delay time.Duration, skip int64) {
 
 // count notes a delayed visit.
 func (s *preempted) count(v visit) {
-	if s.visit = v.number; v.line == 0 || s.delayed[v.line] {
+	s.visit = v.number
+	if v.line == 0 || s.delayed[v.line] {
 		return
 	}
 	if s.delayed == nil {

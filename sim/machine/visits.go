@@ -81,7 +81,8 @@ func (t *TestProbe) visit(v visit, at point) (delay time.Duration, skip int64) {
 	if site.Visits == maxVisits {
 		return 0, math.MaxInt64
 	}
-	if site.Visits++; len(t.order) < MaxOrdered {
+	site.Visits++
+	if len(t.order) < MaxOrdered {
 		t.order = append(t.order, site.index)
 	}
 	for _, d := range site.delays {

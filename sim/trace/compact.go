@@ -224,14 +224,16 @@ func (c *compactReader) next() (index *uint64, r Record, end footer, err error) 
 		switch {
 		case c.err != nil:
 		case tag == footerTag:
-			if m := c.mark(); c.err == nil {
+			m := c.mark()
+			if c.err == nil {
 				return nil, r, footer{Hash: FormatHash(m.Hash), Records: m.Records}, io.EOF
 			}
 		case tag == resetTag:
 			c.compact = *newCompact()
 			continue
 		case tag == markTag:
-			if m := c.mark(); c.err == nil {
+			m := c.mark()
+			if c.err == nil {
 				c.marks = append(c.marks, m)
 			}
 			continue
