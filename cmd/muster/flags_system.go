@@ -125,7 +125,8 @@ func preemptFlag(command *cobra.Command, spec *system.Spec, where string) {
 		if err != nil {
 			return errors.New("must be true or false")
 		}
-		if spec.Preempting = scenarios.PreemptNone; all {
+		spec.Preempting = scenarios.PreemptNone
+		if all {
 			spec.Preempting = scenarios.PreemptAll
 		}
 		return nil

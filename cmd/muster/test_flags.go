@@ -161,7 +161,8 @@ func applyDefaults(command *cobra.Command, c *test.Command, defaults []string) e
 		}
 		// The user has not typed it for muster, so it must not prevent the run.
 		if reason, refused := errors.AsType[refusal](err); refused {
-			if flag.Changed, c.Ignored = true, append(c.Ignored, "-"+name); !c.JSON {
+			flag.Changed, c.Ignored = true, append(c.Ignored, "-"+name)
+			if !c.JSON {
 				fmt.Fprintf(command.ErrOrStderr(), "muster: ignoring %s in GOFLAGS: %v\n", word, reason)
 			}
 		} else if err != nil {

@@ -41,7 +41,8 @@ func command(arguments []string) int {
 // runNode runs the node until a signal stops it or a part of it breaks.
 func runNode(s settings, caught signals) error {
 	ctx := caught.stop
-	if s.Reload = caught.members; s.MembersFile == "" && s.failpoints == "" {
+	s.Reload = caught.members
+	if s.MembersFile == "" && s.failpoints == "" {
 		caught.releaseHangup()
 	}
 	s.Log.Info(run.EventNodeStart, "members", s.Members, "build", version)

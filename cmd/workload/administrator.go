@@ -116,7 +116,8 @@ func (a *administrator) read(ctx context.Context) {
 	a.preferred = a.nodeFrom(a.preferred + 1)
 	complete := a.invoke(a.preferred, model.Record{Call: model.ListNamespaces})
 	names, answer := a.registry.ListNamespaces(ctx, client.Only(a.preferred))
-	if complete(model.Record{Names: names}, answer); answer.Status == 0 {
+	complete(model.Record{Names: names}, answer)
+	if answer.Status == 0 {
 		return
 	}
 	complete = a.invoke(a.preferred, model.Record{Call: model.ReadSwitch})

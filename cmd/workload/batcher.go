@@ -100,7 +100,8 @@ func (b *batcher) redraw() []model.Instance {
 	only := -1 // the one instance that may change
 	if b.changesLittle(b.load) {
 		only = b.random.IntN(batchPorts)
-		if certain = -1; len(b.batch) <= 1 {
+		certain = -1
+		if len(b.batch) <= 1 {
 			certain = only
 		}
 	}
@@ -141,7 +142,8 @@ func (b *batcher) record(node int, call model.Call) func(client.Answer) {
 				b.invoke(node, model.Record{Call: call, Service: b.service, Ephemeral: true, Instance: &instance}))
 		}
 	}
-	if invoke(call, b.batch); call == model.Register {
+	invoke(call, b.batch)
+	if call == model.Register {
 		invoke(model.Deregister, b.dropped)
 	}
 	return func(answer client.Answer) {

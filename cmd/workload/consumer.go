@@ -70,7 +70,8 @@ func (c *consumer) session(ctx context.Context) error {
 		if c.foreign != nil {
 			f.stalls = drawStalls(c.random)
 		}
-		if c.subscribe(ctx, f); f.stop != nil {
+		c.subscribe(ctx, f)
+		if f.stop != nil {
 			defer f.stop()
 		}
 		subscriptions = append(subscriptions, f)

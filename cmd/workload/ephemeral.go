@@ -108,7 +108,8 @@ func newEphemeralClient(w *worker, load model.Load, clients, number int, service
 	}
 	slices.SortStableFunc(c.silences, func(a, b model.Silence) int { return cmp.Compare(a.From, b.From) })
 	if chosen, substitute := departing(load); number == chosen {
-		if c.substitute = substitute; !substitute {
+		c.substitute = substitute
+		if !substitute {
 			c.planDeparture()
 		}
 	}
@@ -209,7 +210,8 @@ func (c *ephemeralClient) stop(ctx context.Context) {
 	c.stopAt, c.hasStopped = time.Time{}, true
 	leaves := c.leaves || c.substitute && !c.history.hasDeregistered.Load()
 	for _, one := range c.all {
-		if one.operateAt = (time.Time{}); leaves {
+		one.operateAt = time.Time{}
+		if leaves {
 			one.leave(ctx)
 		}
 	}
@@ -325,7 +327,8 @@ func (c *ephemeralClient) heartbeat(ctx context.Context) client.Answer {
 	}
 	answer := c.ask(ctx, c.preferred, c.operation(model.Heartbeat))
 	for i, other := range others {
-		if completions[i](model.Record{}, answer); answer.Outcome == model.OK {
+		completions[i](model.Record{}, answer)
+		if answer.Outcome == model.OK {
 			other.aliveAt = c.nextHeartbeat()
 		}
 	}

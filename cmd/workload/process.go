@@ -148,7 +148,8 @@ func (p process) newActors(printer *history) (actors []actor, err error) {
 		}
 		w.preferred = preferred
 		var a actor
-		if a, err = become(w); preferred >= p.members() {
+		a, err = become(w)
+		if preferred >= p.members() {
 			a = atSpare{a, p.spares, preferred}
 		}
 		actors = append(actors, a)
@@ -336,7 +337,8 @@ func (p process) worker(printer *history, began time.Time, name string, timeout 
 	if p.access.API == access.GRPCOnly {
 		w.pinned = p.newPinned(w, timeout)
 	}
-	if w.retry = retryPolicyOf(p.load.Retry); p.load.Variety.Retries {
+	w.retry = retryPolicyOf(p.load.Retry)
+	if p.load.Variety.Retries {
 		w.retry = oneOf(habits, retryPolicies...)
 	}
 	if p.driver != nil {

@@ -28,7 +28,8 @@ func (p *provider) writeAgain(ctx context.Context, o *offer) {
 func (r *rival) writeAgain(ctx context.Context, registration model.Record) model.Phase {
 	r.until(ctx, time.Now().Add(oneOf(r.random, 0, r.jitter(retryDelay/5))))
 	outcome := r.ask(ctx, r.preferred, registration).Outcome
-	if r.repeatOpen = outcome == model.Unknown; outcome == model.OK {
+	r.repeatOpen = outcome == model.Unknown
+	if outcome == model.OK {
 		r.read(ctx)
 	}
 	return outcome
@@ -40,7 +41,8 @@ func (c *consumer) subscribeBefore(ctx context.Context, services []sharedService
 	for _, service := range services {
 		clusters := drawClusters(c.random)
 		answer := c.connection.Subscribe(ctx, service.Service, clusters, nil)
-		if c.connection.Forget(service.Service, clusters); answer.Outcome == model.OK && c.random.IntN(3) == 0 {
+		c.connection.Forget(service.Service, clusters)
+		if answer.Outcome == model.OK && c.random.IntN(3) == 0 {
 			answer = c.connection.Unsubscribe(ctx, service.Service, clusters)
 		}
 		if answer.Outcome != model.OK {

@@ -87,7 +87,8 @@ func (s *server) answer(connection net.Conn) {
 		if err != nil {
 			return
 		}
-		if s.answerOne(connection, request); request.Close {
+		s.answerOne(connection, request)
+		if request.Close {
 			return
 		}
 	}

@@ -35,7 +35,8 @@ func stepTowards(random *rand.Rand, from, goal model.Instance) model.Instance {
 		add(had != has || was != value, func(i *model.Instance) {
 			i.Metadata = map[string]string{}
 			maps.Copy(i.Metadata, from.Metadata)
-			if i.Metadata[key] = value; !has {
+			i.Metadata[key] = value
+			if !has {
 				delete(i.Metadata, key)
 			}
 		})

@@ -175,7 +175,8 @@ func (w *worker) ask(ctx context.Context, node int, operation model.Record) clie
 		w.history.noteSuccess(operation)
 	}
 	if answer.Outcome == model.OK && operation.Instance != nil {
-		if w.failures = 0; w.roams {
+		w.failures = 0
+		if w.roams {
 			w.preferred = w.anyNode()
 		}
 	}
@@ -345,7 +346,8 @@ func (w *worker) query(ctx context.Context, service model.Service, ephemeral boo
 		return
 	}
 	node := w.preferred
-	if anywhere := w.anyNode(); w.random.IntN(2) == 0 {
+	anywhere := w.anyNode()
+	if w.random.IntN(2) == 0 {
 		node = anywhere
 	}
 	for range w.nodes {

@@ -145,7 +145,8 @@ func (c *comparison) run(ctx context.Context, changed *system.System, open func(
 	c.began = time.Now()
 	limited, cancel := context.WithDeadline(ctx, c.began.Add(c.Limit))
 	defer cancel()
-	if c.locateChanges(limited); ctx.Err() != nil {
+	c.locateChanges(limited)
+	if ctx.Err() != nil {
 		return ctx.Err()
 	}
 	if c.source, err = open(); err != nil {

@@ -285,7 +285,8 @@ func (c *comparison) record(t task) {
 			c.failing[f.String()] = t
 		}
 	}
-	if c.runs++; !t.paired {
+	c.runs++
+	if !t.paired {
 		c.known.Add(c.Spec.KnownInSearches(), t.changed.known)
 		c.screen(t)
 		return

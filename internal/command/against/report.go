@@ -169,7 +169,8 @@ func (c *comparison) keepFindings(ctx context.Context, r *regression.Report) (er
 	for _, findings := range [][]regression.Finding{r.Regressions, r.Suspicions} {
 		for i, f := range findings {
 			replay, page, unsaved := c.keep(ctx, c.find(f.Case), f.Seed)
-			if findings[i].Replay, err = "", cmp.Or(err, unsaved); unsaved == nil {
+			findings[i].Replay, err = "", cmp.Or(err, unsaved)
+			if unsaved == nil {
 				findings[i].Replay, findings[i].Page = replay, page
 			}
 		}
@@ -211,7 +212,8 @@ func (c *comparison) describeOmissions(r *regression.Report, ended string) (unfi
 		}
 		if why == "" && s.finished < s.minimum && r.Outcome != regression.Worse {
 			unfinished, named = append(unfinished, s), named || s.named
-			if why = ended; s.finished > 0 {
+			why = ended
+			if s.finished > 0 {
 				why, short = "", append(short, fmt.Sprintf("%s has %d of %d", s.scenario.Name, s.finished, s.minimum))
 			}
 		}
@@ -226,7 +228,8 @@ func (c *comparison) describeOmissions(r *regression.Report, ended string) (unfi
 	count := 0
 	for _, why := range slices.Sorted(maps.Keys(byReason)) {
 		names := slices.Sorted(slices.Values(byReason[why]))
-		if count += len(names); len(names) > maxNames {
+		count += len(names)
+		if len(names) > maxNames {
 			names = append(names[:maxNames], fmt.Sprintf("and %d more", len(names)-maxNames))
 		}
 		r.Notes = append(r.Notes, fmt.Sprintf("Not compared, because %s: %s.", why, strings.Join(names, ", ")))
@@ -248,7 +251,8 @@ func (c *comparison) describeReach(r *regression.Report) {
 	}
 	missed, unreached := c.aim.Unreached(c.aim.reached)
 	r.Exact.Lines, r.Exact.Reached, r.Unreached = c.aim.Lines(), c.aim.Lines()-missed, unreached
-	if r.Exact.Unmeasured = c.aim.Unmeasured; c.aim.Unmeasured > 0 {
+	r.Exact.Unmeasured = c.aim.Unmeasured
+	if c.aim.Unmeasured > 0 {
 		r.Notes = append(r.Notes, fmt.Sprintf("Coverage cannot show whether %d of the changed lines ran.",
 			c.aim.Unmeasured))
 	}

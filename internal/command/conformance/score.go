@@ -75,7 +75,8 @@ func (c Check) score(results []golden.Result, deliberate map[string]string) erro
 func (c Check) printInapplicable(results []golden.Result) (total int) {
 	cases, inapplicable, apis := map[string]int{}, map[string]int{}, map[string]bool{}
 	for _, r := range results {
-		if cases[r.File]++; r.Needs != "" {
+		cases[r.File]++
+		if r.Needs != "" {
 			inapplicable[r.File]++
 			apis[r.Needs] = true
 			total++

@@ -152,7 +152,8 @@ func (b *base) compare(ctx context.Context, failing scenarios.Scenario, reduced 
 		pair.Machines = exact.Interval{From: at, To: cmp.Or(at, is.Run.Lasted) + time.Millisecond}
 		c.change.Difference = difference.Difference{}
 	}
-	if c.change.Lines, err = b.builds.Suspects(ctx, scenario, seed, pair, exact.Evidence{}); b.unlocated != nil {
+	c.change.Lines, err = b.builds.Suspects(ctx, scenario, seed, pair, exact.Evidence{})
+	if b.unlocated != nil {
 		c.doubts = append(c.doubts, fmt.Sprintf("The changed lines were not found: %v.", b.unlocated))
 	} else if len(c.change.Lines) == 0 {
 		c.exact = false

@@ -133,7 +133,8 @@ func (s *subject) Shrink(ctx context.Context, observe func(diagnose.Run) bool) (
 	longer.Phases[0].Lasts += slack
 	if s.key(longer) != "" {
 		t, err := try(ctx, longer)
-		if count(t); err != nil || t.Fails {
+		count(t)
+		if err != nil || t.Fails {
 			return longer, err
 		}
 	}
@@ -217,7 +218,8 @@ func (s *subject) conclude(ctx context.Context, running *scenarios.Execution) (r
 	}
 	violated, outcome := r.verdict.Outcome == checker.Violated && !r.verdict.Known, diagnose.Passes
 	if s.first == nil {
-		if s.first = new(r.verdict); !violated {
+		s.first = new(r.verdict)
+		if !violated {
 			return r, fmt.Errorf("%w: %s is not violated (muster replay shows whether the run has changed)",
 				diagnose.ErrNotRepeated, s.failure.Property)
 		}

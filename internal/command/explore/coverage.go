@@ -65,7 +65,8 @@ func (r *report) showCoverage(p explore.Progress) error {
 	var whole bytes.Buffer
 	summary.Print(&whole)
 	fmt.Fprintf(&whole, "  Runs without faults: %d\n", p.Calm)
-	if all := summary.Total(); !r.terse(p) {
+	all := summary.Total()
+	if !r.terse(p) {
 		fmt.Fprintf(r.Stdout, "  code     %d %% of the blocks ran, %d of them only under faults; see %s\n",
 			all.Percent(), all.UnderFaults, path)
 	}

@@ -166,7 +166,8 @@ func (s Search) share(ctx context.Context, queue *sweep.Queue, on *system.System
 	if err != nil {
 		return err
 	}
-	if options.Exchange = board.Exchange; s.Seed == nil {
+	options.Exchange = board.Exchange
+	if s.Seed == nil {
 		options.Seed = rand.Uint64()
 	}
 	fmt.Fprintf(s.Stderr, "sharing with the searches of build %s, with seed %d\n", build, options.Seed)

@@ -254,7 +254,8 @@ func (r *report) terse(p explore.Progress) bool { return len(p.Findings) > 0 && 
 func (r *report) showCounts(p explore.Progress) {
 	w, ofSort := r.Stdout, map[string]int{}
 	for _, feature := range slices.Sorted(maps.Keys(p.Reached)) {
-		if ofSort[feature.Sort()]++; r.ListReached {
+		ofSort[feature.Sort()]++
+		if r.ListReached {
 			fmt.Fprintf(w, "%6d  %s\n", p.Reached[feature], feature)
 		}
 	}

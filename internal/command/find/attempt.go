@@ -47,7 +47,8 @@ func (f Finder) attempts(ctx context.Context, on *system.System) iter.Seq2[attem
 				return
 			}
 			a := attemptOf(result, finding)
-			if cost := a.Run.Cost.CPU.Seconds(); !f.KeepGoing {
+			cost := a.Run.Cost.CPU.Seconds()
+			if !f.KeepGoing {
 				fmt.Fprintf(f.Stdout, "  seed %d: %s (%.1f CPU s)\n", a.Job.Seed, a.describe(), cost)
 			}
 			if !yield(a, nil) || f.Limit > 0 && time.Since(began) >= f.Limit {
@@ -63,7 +64,8 @@ func (f Finder) untilFound(ctx context.Context, on *system.System) (done []attem
 		if err == nil && len(done) > 0 {
 			err = done[len(done)-1].discard()
 		}
-		if done = append(done, a); err != nil || a.found {
+		done = append(done, a)
+		if err != nil || a.found {
 			return done, err
 		}
 	}
@@ -90,7 +92,8 @@ func attemptOf(result runner.Result, finding findings.Finding) attempt {
 		case v.Property == checker.Exercised && v.Outcome == checker.Holds:
 			a.unexercised = ""
 		case v.Property == checker.Exercised:
-			if a.unexercised = v.Reason; len(v.Evidence) > 1 {
+			a.unexercised = v.Reason
+			if len(v.Evidence) > 1 {
 				a.unexercised = v.Evidence[0].Text + ", and more"
 			}
 		case slices.Index(worse, v.Outcome) > slices.Index(worse, a.worst.Outcome):

@@ -80,7 +80,8 @@ func (f Finder) runClient(
 			outcome = "failed, but not by this bug: " + strings.SplitN(r.Failure.Reason, "\n", 2)[0]
 		}
 		fmt.Fprintf(f.Stdout, "  seed %d: %s\n", r.Seed, outcome)
-		if results = append(results, r); isLast(r) || f.Limit > 0 && time.Since(began) >= f.Limit {
+		results = append(results, r)
+		if isLast(r) || f.Limit > 0 && time.Since(began) >= f.Limit {
 			break
 		}
 	}
@@ -165,7 +166,8 @@ func (f Finder) tabulateClient(ctx context.Context, file string, searches int, b
 	lengths, length, limit := []int{}, 0, f.Seeds
 	f.Seeds *= searches
 	results, err := f.runClient(ctx, search, func(r discovery.Result) bool {
-		if length++; r.Found {
+		length++
+		if r.Found {
 			lengths, length = append(lengths, length), 0
 		}
 		return len(lengths) == searches || length == limit

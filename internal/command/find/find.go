@@ -81,7 +81,8 @@ func (f Finder) Select(name string) (Finder, error) {
 		}
 		return f, err
 	}
-	if f.Scenario = f.finding().Scenario; earlier != nil {
+	f.Scenario = f.finding().Scenario
+	if earlier != nil {
 		f.Scenario = *earlier
 	}
 	return f, nil

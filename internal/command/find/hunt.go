@@ -32,7 +32,8 @@ func (f Finder) Hunt(ctx context.Context) error {
 		if failed = err; failed != nil {
 			break
 		}
-		if done = append(done, a); a.found && !f.KeepGoing {
+		done = append(done, a)
+		if a.found && !f.KeepGoing {
 			break
 		}
 		if f.KeepGoing {

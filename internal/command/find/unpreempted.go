@@ -25,7 +25,8 @@ func (f Finder) preempts() bool { return slices.ContainsFunc(f.Scenario.Plan, sc
 // job returns the job of a seed.
 func (f Finder) job(seed uint64) scenarios.Job {
 	job := f.Spec.Job(f.Out, f.Scenario, seed)
-	if s := &job.Scenario; f.unpreempted {
+	s := &job.Scenario
+	if f.unpreempted {
 		s.Plan = slices.DeleteFunc(slices.Clone(s.Plan), schedules)
 		s.Expect = s.Expect.With(scenarios.Expect{f.finding().Property: checker.Holds})
 		job.Folder = runs.Folder(f.Out, seed, s.Name, "unpreempted")

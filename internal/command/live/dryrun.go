@@ -113,7 +113,8 @@ func (r *rehearsal) Advance(ctx context.Context, until time.Duration) error {
 }
 
 func (r *rehearsal) Strike(ctx context.Context, injection scenarios.Injection) (time.Duration, error) {
-	if r.step = injection.Number; injection.Kind.Fault().Stops {
+	r.step = injection.Number
+	if injection.Kind.Fault().Stops {
 		r.stopped = append(r.stopped, injection.Machines...)
 	} else if injection.Kind.Ends() {
 		r.stopped = slices.DeleteFunc(r.stopped,

@@ -154,7 +154,8 @@ func (s *stage) undoAll(ctx context.Context) error {
 				if state, err := p.poll(ctx); err == nil && state.Serves {
 					return
 				}
-				if time.Sleep(pollEvery); ctx.Err() != nil {
+				time.Sleep(pollEvery)
+				if ctx.Err() != nil {
 					s.say("%s does not serve, although all faults are undone", p.name)
 					return
 				}

@@ -67,7 +67,8 @@ func newTracker(names []string, say func(string, ...any)) *tracker {
 func (t *tracker) observed(name string, at time.Duration, failure string) {
 	t.mutex.Lock()
 	defer t.mutex.Unlock()
-	if n := t.nodes[name]; failure == "" {
+	n := t.nodes[name]
+	if failure == "" {
 		n.listed, n.unlisted = at, nil
 	} else {
 		n.unlisted = errors.New(failure)

@@ -155,7 +155,8 @@ func (s Session) Run(ctx context.Context) (err error) {
 		return err
 	}
 	job := on.Job(s.Out, fitted[0], s.Seed)
-	if job.Scenario.Plan = scenario.Plan; noStatus {
+	job.Scenario.Plan = scenario.Plan
+	if noStatus {
 		job = withoutLeaderChange(job)
 	}
 	st.scenario = job.Scenario

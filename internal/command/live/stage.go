@@ -172,7 +172,8 @@ func (s *stage) Advance(ctx context.Context, until time.Duration) error {
 		return errHurried
 	case s.stopped > 0:
 	case s.stopAt() > 0 && now >= s.stopAt() || watches && closed(s.interrupted):
-		if s.stopped = now; watches {
+		s.stopped = now
+		if watches {
 			s.say("the load has stopped; waiting %.0f s for the cluster to settle (a second Ctrl-C skips that)",
 				(settled(s.scenario, now, s.tracker.all()) - now).Seconds())
 		}

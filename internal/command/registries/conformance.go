@@ -29,7 +29,8 @@ func (c Comparison) tested(ctx context.Context, e entry) (reports.Tested, error)
 		if err != nil {
 			return tested, err
 		}
-		if all = append(all, jobs...); !hasTable {
+		all = append(all, jobs...)
+		if !hasTable {
 			missing = append(missing, absent...)
 		}
 	}

@@ -82,7 +82,8 @@ func (c Comparison) entries(ctx context.Context) (all []entry, _ error) {
 		if err != nil {
 			return nil, err
 		}
-		if candidates = append(candidates, described...); len(described) == 1 &&
+		candidates = append(candidates, described...)
+		if len(described) == 1 &&
 			!slices.Contains(c.Stages, scenarios.StageLive) {
 			offStage = append(offStage, path)
 		}

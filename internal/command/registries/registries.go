@@ -158,7 +158,8 @@ func (c Comparison) rows(ctx context.Context, e entry) (rows, publishable []comp
 			absent = append(absent, row.Scenario)
 			continue
 		}
-		if rows = append(rows, row); c.Publish == "" {
+		rows = append(rows, row)
+		if c.Publish == "" {
 			continue
 		}
 		if err := e.withheld(ctx, measured); err != nil {
@@ -184,7 +185,8 @@ func (c Comparison) jobs(ctx context.Context, e entry, s scenarios.Scenario) (al
 	for n := range uint64(c.Seeds) {
 		j := e.spec.Job(c.Out, s, c.Seed+n)
 		j.Omitted = omitted
-		if all = append(all, j); !c.NoRun && !e.current(ctx, j, c.Publish != "") {
+		all = append(all, j)
+		if !c.NoRun && !e.current(ctx, j, c.Publish != "") {
 			missing = append(missing, j)
 		}
 	}
@@ -211,7 +213,8 @@ func (c Comparison) run(ctx context.Context, e entry, jobs []scenarios.Job) erro
 	results, full := b.Run(ctx, jobs)
 	failed := []error{full}
 	for _, result := range results {
-		if end := result.Run.Ending().Kind; result.Err != nil {
+		end := result.Run.Ending().Kind
+		if result.Err != nil {
 			failed = append(failed, fmt.Errorf("%s: %w", result.Job, result.Err))
 		} else if end != run.Completed {
 			failed = append(failed,

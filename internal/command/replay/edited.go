@@ -56,7 +56,8 @@ func compare(
 	if err != nil {
 		return "", err
 	}
-	if notes = append(notes, verdicts...); same {
+	notes = append(notes, verdicts...)
+	if same {
 		notes = append(notes, compareLogs(original, again, before, kept)...)
 	}
 	report := strings.Join(append([]string{"with the changed program, " + sentence}, notes...), "\n  ")

@@ -129,7 +129,8 @@ func parseFault(text string, machines []machine) (fault, error) {
 
 // parseScheduling parses what follows the machines: DURATION:SITE for a delay, and any sites for a preempt.
 func parseScheduling(kind run.Kind, text string) (m scenarios.Parameters, err error) {
-	if m.Site = text; kind == run.KindDelay {
+	m.Site = text
+	if kind == run.KindDelay {
 		var length string
 		length, m.Site, _ = strings.Cut(text, ":")
 		m.Delay, err = time.ParseDuration(length)

@@ -50,7 +50,8 @@ func (s Simulation) reportRunning(world *sim.World) {
 		if !isAlive(m) {
 			continue
 		}
-		if names = append(names, m.Name()); s.Goroutines {
+		names = append(names, m.Name())
+		if s.Goroutines {
 			s.printGoroutines(m)
 		}
 	}

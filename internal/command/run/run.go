@@ -88,7 +88,8 @@ func (s Simulation) Run(ctx context.Context) error {
 			return fmt.Errorf("--trace: %w", err)
 		}
 		defer file.Close()
-		if options.Trace = trace.NewCompactWriter(file, trace.Full, s.Seed); s.TraceLast > 0 {
+		options.Trace = trace.NewCompactWriter(file, trace.Full, s.Seed)
+		if s.TraceLast > 0 {
 			options.Trace = trace.NewRingWriter(file, trace.Full, s.Seed, s.TraceLast)
 		}
 	}
@@ -113,7 +114,8 @@ func (s Simulation) Run(ctx context.Context) error {
 	stage := simulated.On(world)
 	world.SetContext(ctx)
 	world.SetDelayed(func(d sim.Delay) {
-		if stage.Delayed(d); s.Delays {
+		stage.Delayed(d)
+		if s.Delays {
 			out.addDelay(d)
 		}
 	})

@@ -56,7 +56,8 @@ func (f field) isDuration() bool { return f.typ == reflect.TypeFor[time.Duration
 // spellings returns all keys that set the field.
 func (f field) spellings() (keys []string) {
 	for _, key := range append([]string{f.key}, f.former...) {
-		if keys = append(keys, key); f.isDuration() {
+		keys = append(keys, key)
+		if f.isDuration() {
 			keys = append(keys, key+nanoseconds)
 		}
 	}

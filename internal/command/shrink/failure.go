@@ -55,7 +55,8 @@ func OpenFailure(
 	if err != nil {
 		return f, err
 	}
-	if f.Property = violated.Property; violated.Known { // the user asks about the known failure itself
+	f.Property = violated.Property
+	if violated.Known { // the user asks about the known failure itself
 		f.Run.Known = run.Known{}
 	}
 	injected, err := folder.ReadPlan()

@@ -141,7 +141,8 @@ func (s *reduction) withOtherSeeds(ctx context.Context, smallest scenarios.Scena
 		if err := errors.Join(err, w.close()); err != nil {
 			return "", err
 		}
-		if records += r.made.TraceRecords; r.verdict.Outcome == checker.Violated && !r.verdict.Known {
+		records += r.made.TraceRecords
+		if r.verdict.Outcome == checker.Violated && !r.verdict.Known {
 			failed++
 		}
 	}

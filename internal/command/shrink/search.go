@@ -48,7 +48,8 @@ func (s *reduction) smallest(
 				return trial{}, err
 			}
 			t, err := s.trialOf(c, r.verdict, first, w.scratch)
-			if t.Cost = r.made.TraceRecords; s.Runs > 0 {
+			t.Cost = r.made.TraceRecords
+			if s.Runs > 0 {
 				t.Cost = 1
 			}
 			return t, err

@@ -54,7 +54,8 @@ func (b Batch) Run(ctx context.Context, jobs []scenarios.Job) (results []runner.
 	for group := range slices.Chunk(jobs, max(size, 1)) {
 		var some []runner.Result
 		some, full = b.Runner.All(ctx, group)
-		if results = append(results, some...); full != nil {
+		results = append(results, some...)
+		if full != nil {
 			break
 		}
 	}

@@ -42,7 +42,8 @@ func Check(ctx context.Context, folder run.Folder) (reports.Result, error) {
 		return reports.Result{}, fmt.Errorf("cannot check %s: %w", folder, runs.NotFromTest(r))
 	}
 	result := runner.Judge(ctx, scenarios.Job{Folder: folder}, nil)
-	if writeReport(ctx, &result); result.Err != nil {
+	writeReport(ctx, &result)
+	if result.Err != nil {
 		return reports.Result{}, result.Err
 	}
 	return reports.ReadResult(folder)
@@ -59,8 +60,10 @@ func RunAndSave(ctx context.Context, on *system.System, j scenarios.Job) runner.
 	text, hasFile := j.Scenario.Text(), on.Spec.Finding == ""
 	if hasFile && InCatalog(j.Scenario) {
 		hasFile = false
-	} else if j.Scenario.File = string(j.Folder); hasFile {
-		j.Scenario.File, j.Scenario.Command = j.Scenario.File+runs.ScenarioExtension, "simulate"
+	} else if hasFile {
+		j.Scenario.File, j.Scenario.Command = string(j.Folder)+runs.ScenarioExtension, "simulate"
+	} else {
+		j.Scenario.File = string(j.Folder)
 	}
 	result := runner.Runner{System: on, Options: simulated.Options{Trace: trace.Normal}, Done: writeReport}.One(ctx, j)
 	if result.Err == nil && hasFile {
@@ -130,7 +133,8 @@ func (b Batch) recordNotRun(out string, jobs []scenarios.Job, judged map[run.Fol
 		missing := run.Omission{
 			Kind: run.NotRun, What: j.Scenario.Name, Why: "muster failed or was interrupted in at least one seed",
 		}
-		if asked[missing.What] = true; !judged[j.Folder] && !slices.Contains(notRun, missing) {
+		asked[missing.What] = true
+		if !judged[j.Folder] && !slices.Contains(notRun, missing) {
 			notRun = append(notRun, missing)
 		}
 	}

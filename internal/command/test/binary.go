@@ -151,7 +151,8 @@ func (b *Binary) execute(ctx context.Context, s Selection, c Case, patience time
 		if l.Stream == 1 || l.At > e.lasted {
 			release()
 		}
-		if e.lasted = l.At; l.Stream == 1 {
+		e.lasted = l.At
+		if l.Stream == 1 {
 			e.add(b.withFullPath(l.Text), l.At, func() bool { return probe.Inside(errorFunctions...) })
 		} else {
 			last = append(last, l.Text)
@@ -176,7 +177,8 @@ func (b *Binary) execute(ctx context.Context, s Selection, c Case, patience time
 		}
 		e.abort(e.lasted, hung, last)
 	case e.complete && failed && exit.Code == 1, exit.Code == 0 && (e.complete || len(e.tests) == 0):
-		if release(); !e.complete {
+		release()
+		if !e.complete {
 			e.main.Status = Skip // TestMain has not run the tests
 		}
 	case exit.At >= b.Timeout:

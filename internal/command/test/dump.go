@@ -63,7 +63,8 @@ func cutDump(t *Test) (d dump) {
 			}
 			g.frames, i = append(g.frames, frame{line(i + 1), line(i + 2)}), i+2
 		}
-		if d = append(d, g); heading[4] != "" && strings.TrimSpace(line(i+1)) == "]" {
+		d = append(d, g)
+		if heading[4] != "" && strings.TrimSpace(line(i+1)) == "]" {
 			i++
 		}
 	}
@@ -83,7 +84,8 @@ func (d dump) lines(whole bool) (lines []string) {
 	for _, g := range shown {
 		lines = append(lines, "", g.heading)
 		for _, f := range g.frames {
-			if lines = append(lines, strings.TrimPrefix(f.call, g.indent)); f.position != "" {
+			lines = append(lines, strings.TrimPrefix(f.call, g.indent))
+			if f.position != "" {
 				lines = append(lines, strings.TrimPrefix(f.position, g.indent))
 			}
 		}

@@ -178,11 +178,13 @@ func (s *searching) count(ctx context.Context, tried entry, t *Test, e *executio
 			return err
 		}
 	}
-	if s.rate.Runs++; t.Status != Fail {
+	s.rate.Runs++
+	if t.Status != Fail {
 		return nil
 	}
 	before, known := s.gentlest[tried.kind]
-	if s.rate.Failed++; known && before <= tried.level || s.reports == maxFlakes {
+	s.rate.Failed++
+	if known && before <= tried.level || s.reports == maxFlakes {
 		return nil
 	}
 	s.doing("it has failed; reducing the delays")

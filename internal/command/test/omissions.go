@@ -83,7 +83,8 @@ func (r *packageRun) reportExcluded(tests []excludedTest) {
 	}
 	for _, e := range tests {
 		t := &Test{Name: e.name, Status: Skip}
-		if t.Logf("muster: not run: %s is left out", e.file); !r.out.verbose {
+		t.Logf("muster: not run: %s is left out", e.file)
+		if !r.out.verbose {
 			r.out.result(t, "")
 			r.out.line(t.Name, "%s", t.Output[0].Text)
 		}

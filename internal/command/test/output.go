@@ -151,7 +151,8 @@ var (
 func (s *transcript) add(line string, at time.Duration, isError func() bool) {
 	// A frame follows text that did not end its line.
 	if i := strings.LastIndexByte(line, framing); i == 0 || i > 0 && line[i-1] != escape {
-		if before := s.active(); s.frame(line[i+1:], at) {
+		before := s.active()
+		if s.frame(line[i+1:], at) {
 			if i > 0 {
 				s.print(before, line[:i])
 			}

@@ -100,7 +100,8 @@ func (c *Command) listLinked(ctx context.Context, variables []string, patterns .
 	seen := map[string]bool{}
 	for _, p := range all {
 		// A package precedes its variants for tests, unless it exists only as a variant.
-		if p.ImportPath, _, _ = strings.Cut(p.ImportPath, " "); !p.Standard && !seen[p.Dir] {
+		p.ImportPath, _, _ = strings.Cut(p.ImportPath, " ")
+		if !p.Standard && !seen[p.Dir] {
 			seen[p.Dir], packages = true, append(packages, p)
 		}
 	}

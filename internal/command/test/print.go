@@ -54,7 +54,8 @@ func (p *printer) end(test string, status Status, elapsed time.Duration) {
 
 // buildFailed reports a package that does not compile. step is "build" or "setup".
 func (p *printer) buildFailed(step, output string, stderr io.Writer) {
-	if output = strings.TrimSpace(output) + "\n"; p.json {
+	output = strings.TrimSpace(output) + "\n"
+	if p.json {
 		p.emit(event{Action: "build-output", ImportPath: p.pack, Output: output})
 		p.emit(event{Action: "build-fail", ImportPath: p.pack})
 	} else {
@@ -83,7 +84,8 @@ func (p *printer) test(t *Test) {
 // progress prints what go test -v prints while a test runs.
 func (p *printer) progress(t *Test) {
 	p.begin(t)
-	if p.output(t, p.progress); p.json {
+	p.output(t, p.progress)
+	if p.json {
 		p.finish(t)
 	}
 }

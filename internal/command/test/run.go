@@ -123,7 +123,8 @@ func (r *packageRun) test(ctx context.Context) (passed bool, _ error) {
 	compare := r.followEdits(ctx)
 	plan, stop := r.watched()
 	results, err := r.binary.Run(ctx, plan)
-	if stop(); results == nil {
+	stop()
+	if results == nil {
 		return false, err
 	}
 	if results.Failed() {
@@ -178,7 +179,8 @@ func (r *packageRun) report(o *Outcome) {
 		}
 	}
 	if lacked != "" {
-		if r.omitted.tests++; !r.out.verbose {
+		r.omitted.tests++
+		if !r.out.verbose {
 			r.out.result(skipped, "")
 			r.out.line(skipped.Name, "    muster: %s", needs(lacked))
 		}
@@ -224,7 +226,8 @@ func (r *packageRun) conclude(results *Results, took time.Duration) error {
 		suffix += " [no tests to run]"
 	}
 	if r.out.verbose || status == Fail {
-		if r.out.line("", "%s", status); covered != "" {
+		r.out.line("", "%s", status)
+		if covered != "" {
 			r.out.line("", "%s", covered)
 		}
 	}

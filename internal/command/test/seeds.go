@@ -98,7 +98,8 @@ func (b *Binary) Run(ctx context.Context, plan Plan) (*Results, error) {
 		if len(p.processes) == 0 {
 			continue
 		}
-		if r.add(p.seed, p.processes); plan.FailFast && r.Failed() {
+		r.add(p.seed, p.processes)
+		if plan.FailFast && r.Failed() {
 			break
 		}
 	}
@@ -106,7 +107,8 @@ func (b *Binary) Run(ctx context.Context, plan Plan) (*Results, error) {
 		r.Main.excuse(r.Main.Test)
 	}
 	for _, o := range r.Tests {
-		if err := b.isolate(ctx, o, r.Only(plan.Selection, o), plan.Delays); ctx.Err() != nil {
+		err := b.isolate(ctx, o, r.Only(plan.Selection, o), plan.Delays)
+		if ctx.Err() != nil {
 			o.excuse(o.Test)
 		} else if err != nil {
 			return nil, err
@@ -220,8 +222,10 @@ func (o *Outcome) add(t *Test, seed uint64, p process) {
 	if o.Test == nil || t.Status == Fail && o.Failed == 0 {
 		o.Test, o.Seed, o.Selection = t, seed, p.selection
 	}
-	if o.Ran++; t.Status == Fail {
-		if o.Failed++; t.kind() == o.kind() {
+	o.Ran++
+	if t.Status == Fail {
+		o.Failed++
+		if t.kind() == o.kind() {
 			o.same++
 		}
 	}

@@ -85,7 +85,8 @@ func (s Search) shrink(ctx context.Context, failed entry) (Flake, error) {
 // merge tries each delay alone, as long as all together. A missed deadline needs only their sum.
 func merge(all Delays, adopt func(Delays) bool) {
 	for _, d := range all {
-		if d.For = all.Total(); len(all) == 1 || adopt(Delays{d}) {
+		d.For = all.Total()
+		if len(all) == 1 || adopt(Delays{d}) {
 			return
 		}
 	}

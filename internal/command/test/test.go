@@ -85,7 +85,8 @@ func (c *Command) Run(ctx context.Context) error {
 	if failed && !c.JSON && len(c.Patterns) > 0 {
 		fmt.Fprintln(c.Stdout, "FAIL")
 	}
-	if c.summarize(); failed {
+	c.summarize()
+	if failed {
 		return exit.With(exit.Unexpected, nil)
 	}
 	return nil

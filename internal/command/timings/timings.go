@@ -161,7 +161,8 @@ func (m Measurement) report(
 		if at := slices.IndexFunc(refused, func(o run.Omission) bool { return o.What == e.Name }); at >= 0 {
 			missing.Why = refused[at].Why
 		}
-		if shown.Omitted = append(shown.Omitted, missing); len(m.Experiments) > 0 {
+		shown.Omitted = append(shown.Omitted, missing)
+		if len(m.Experiments) > 0 {
 			code = exit.Worse(code, exit.Failed) // the user named it
 		}
 	}

@@ -35,7 +35,8 @@ func (t Trace) printMessages(ctx context.Context, filter trace.Filter) error {
 	var selected []run.Message
 	for _, m := range kept.Messages {
 		record := &trace.Record{At: m.Sent, Machine: m.From, Peer: m.To}
-		if known.add(record); filter.Wants(record) {
+		known.add(record)
+		if filter.Wants(record) {
 			selected = append(selected, m)
 		}
 	}

@@ -195,7 +195,8 @@ func (s Search) run(ctx context.Context, first uint64, count int, yield func(Res
 					return fmt.Errorf("seed %d: %w; the test has printed:\n%s", first, err, strings.Join(last, ""))
 				}
 			}
-			if first, count = first+1, count-1; !yield(result) {
+			first, count = first+1, count-1
+			if !yield(result) {
 				return nil
 			}
 		}

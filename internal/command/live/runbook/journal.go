@@ -149,7 +149,8 @@ func Abandoned() (journals []*Journal, _ error) {
 			failed = append(failed, lock.Close())
 			continue
 		}
-		if j.lock = lock; len(j.Undo) == 0 {
+		j.lock = lock
+		if len(j.Undo) == 0 {
 			failed = append(failed, j.Close())
 		} else {
 			journals = append(journals, j)
