@@ -57,7 +57,8 @@ func (s Scenario) WithDefaultsFor(promised func(checker.Property) bool) Scenario
 // the end of a scenario from the catalog. A default expectation that can no longer be decided is dropped.
 func (s Scenario) WithBounds(bounds checker.Bounds) Scenario {
 	before, after := s, s
-	if after.Bounds = bounds; s.File == "" {
+	after.Bounds = bounds
+	if s.File == "" {
 		before.open = open{stop: s.Load.Stop > 0, lasts: true}
 		before.Load.Lease, after.open = 0, before.open
 	}
@@ -95,7 +96,8 @@ func (s *Scenario) fillDefaults(given func(path string) bool) {
 	if !given("cluster.nodes") {
 		s.Cluster.Nodes = s.defaultNodes()
 	}
-	if _, last := s.Plan.spares(); !given("cluster.spares") {
+	_, last := s.Plan.spares()
+	if !given("cluster.spares") {
 		s.Cluster.Spares = max(0, last-s.Cluster.Nodes)
 	}
 	s.open = open{

@@ -86,7 +86,8 @@ func decodeDocument(path string, d *document.Document) (found []Scenario, err er
 	errs := 0
 	for i := 0; i < len(found) && errs <= maxProblems; i++ {
 		s, within := &found[i], ""
-		if s.File = path; d.IsList() {
+		s.File = path
+		if d.IsList() {
 			within = fmt.Sprintf("[%d].", i)
 		}
 		complain := func(field, format string, arguments ...any) {

@@ -145,7 +145,8 @@ func (o *fileOutput) writers() []*lineWriter {
 
 func (o *fileOutput) flush() (first error) {
 	for _, w := range o.writers() {
-		if err := w.flush(); first == nil {
+		err := w.flush()
+		if first == nil {
 			first = err
 		}
 	}

@@ -76,7 +76,8 @@ func (c *roster) machines(machines []run.Machine) {
 		switch machine.Role {
 		case roleNode:
 			c.names[machine.Address] = machine.Name
-			if zone := InZone(machine.Zone); machine.Zone != "" {
+			zone := InZone(machine.Zone)
+			if machine.Zone != "" {
 				c.zones[zone] = append(c.zones[zone], machine.Name)
 			}
 		case run.RoleProvider, run.RoleConsumer:

@@ -363,7 +363,8 @@ func (s Scenario) problems() []problem {
 		}
 	}
 	for _, bound := range membersOf(reflect.ValueOf(s.Bounds)) {
-		if key := strings.Trim(bound.key, `"`); bound.value.Int() < 0 {
+		if bound.value.Int() < 0 {
+			key := strings.Trim(bound.key, `"`)
 			complain("bounds."+key, "%s must be above 0, or 0 for the default, got %v", key, bound.value)
 		}
 	}

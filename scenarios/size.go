@@ -25,7 +25,8 @@ func spreadOver(places []run.Machine, members int, load model.Load) (machines []
 	for _, place := range places {
 		for number := 1; number <= parts; number++ {
 			machine := place
-			if machine.Part = fmt.Sprintf("%d/%d", number, parts); number > 1 {
+			machine.Part = fmt.Sprintf("%d/%d", number, parts)
+			if number > 1 {
 				machine.Name = fmt.Sprintf("%s-%d", place.Name, number)
 			}
 			machines = append(machines, machine)

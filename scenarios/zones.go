@@ -141,7 +141,8 @@ func (s Scenario) zoneProblems() (wrong []problem) {
 			complain(field+".name", "a zone needs a name of its own, of lowercase letters, digits and hyphens, got %q",
 				zone.Name)
 		}
-		if names = appendNew(names, zone.Name); len(zone.Nodes) == 0 {
+		names = appendNew(names, zone.Name)
+		if len(zone.Nodes) == 0 {
 			complain(field, "the zone %s has no nodes; list their numbers, as in nodes: [1, 2]", zone.Name)
 		}
 		for _, number := range zone.Nodes {

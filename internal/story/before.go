@@ -49,7 +49,8 @@ func (p Precedents) Of(i verdict.Incident) (before verdict.Before) {
 	faults := slices.DeleteFunc(slices.Clone(p.faults), func(h event) bool { return h.T > recent.To })
 	relevance := func(h event) (score int) {
 		for _, met := range []bool{disrupts(h.kind), h.during.Overlaps(recent), shareName(h.machines, i.Viewers)} {
-			if score *= 2; met {
+			score *= 2
+			if met {
 				score++
 			}
 		}

@@ -20,7 +20,8 @@ func (e Edit) String() string {
 	if list, ok := strings.CutSuffix(e.Field, "[]"); ok {
 		return fmt.Sprintf("add %s to %s", e.Value, list)
 	}
-	if parent, name, _ := strings.Cut(e.Field, "."); e.Value == "" {
+	parent, name, _ := strings.Cut(e.Field, ".")
+	if e.Value == "" {
 		return fmt.Sprintf("remove %s from %s", name, parent)
 	}
 	return fmt.Sprintf("set %s to %s", e.Field, e.Value)

@@ -129,7 +129,8 @@ func nodeEvents(in Input, watched func(node string) bool) (all []event) {
 				return s.Skipped == "" && last < began && began <= e.T && slices.Contains(s.Machines, e.Machine) &&
 					slices.ContainsFunc(s.Kind.Undoes(), facts.NeedsBoot)
 			}
-			if started[e.Machine] = e.T; again && !slices.ContainsFunc(in.Plan.Strikes, planned) {
+			started[e.Machine] = e.T
+			if again && !slices.ContainsFunc(in.Plan.Strikes, planned) {
 				all = append(all, loggedEvent(e, "restart", "started again"))
 			}
 		case e.Name == run.EventRaftHalt:

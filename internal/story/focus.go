@@ -131,7 +131,8 @@ func (one incident) decisive(all []event) (found []int) {
 		if _, again := first[h.class]; !again && one.since > 0 {
 			first[h.class] = i
 		}
-		if last[h.class] = i; h.during.From <= one.onset {
+		last[h.class] = i
+		if h.during.From <= one.onset {
 			beforeOnset[h.class] = i
 		}
 	}

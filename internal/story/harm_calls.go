@@ -84,7 +84,8 @@ func distinct(calls []*model.Operation, field func(*model.Record) string) []stri
 
 // outageHarm completes an outage with the causes of its failed calls.
 func (d *diagnosis) outageHarm(rank rank, o claim.Outage, failed []*model.Operation) harm {
-	if o.Causes = d.causesOf(failed); needsLeader(o.Kind) {
+	o.Causes = d.causesOf(failed)
+	if needsLeader(o.Kind) {
 		d.addSuccessors(o.Causes)
 	}
 	h := newHarm(rank, o.During, stating(o, citeCalls(failed)))
@@ -166,7 +167,8 @@ func (d *diagnosis) describeCalls() (count []clause, causes []Sentence) {
 	var failed []*model.Operation
 	for _, o := range d.in.Operations {
 		if _, ok := facts.KindOf(o.Invoked); ok || o.Invoked.Call == model.Send {
-			if total++; o.Completed.Phase != model.OK {
+			total++
+			if o.Completed.Phase != model.OK {
 				failed = append(failed, o)
 			}
 		}

@@ -49,7 +49,8 @@ func deathHarms(in Input, violations []verdict.Evidence) []harm {
 		if in.hasApplications() {
 			h.asDeadProviders(in, c, longest)
 		}
-		if h.topic = "in time"; h.rank == deadOverdue {
+		h.topic = "in time"
+		if h.rank == deadOverdue {
 			h.topic = "overdue"
 		}
 		if h.rank != unranked { // a short silence harms nobody

@@ -70,7 +70,8 @@ func expiredInstances(in Input, e episode[run.NodeEvent], idOf func(run.NodeEven
 		}
 		silent = max(silent, time.Duration(expiry.Number("silent_ms"))*time.Millisecond)
 		if v := listedAgain(in.Lists, idOf(expiry), expiry); v != nil {
-			if back++; last == nil || v.Answered > last.Answered {
+			back++
+			if last == nil || v.Answered > last.Answered {
 				last = v
 			}
 		}

@@ -26,7 +26,8 @@ func afterDeath(history model.History, operations []model.Operation) (lingered t
 	}
 	for instance := range orphans {
 		stayed, cameBack := instance.follow(operations)
-		if lingered = max(lingered, stayed); cameBack {
+		lingered = max(lingered, stayed)
+		if cameBack {
 			returned++
 		}
 	}

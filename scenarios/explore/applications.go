@@ -183,7 +183,8 @@ func (s Space) drawApplications(number int, random *rand.Rand) Case {
 		registryTroubles[registry%len(registryTroubles)](&e, func() { meanwhile(&e) })
 		e.wait(30, 40)
 	}
-	if turn := number - number/4; number%4 == 3 {
+	turn := number - number/4
+	if number%4 == 3 {
 		e.restart()
 	} else {
 		troubled(turn+1, turn) // the lengths of the two lists have no common divisor

@@ -29,7 +29,8 @@ func NewGenerator(ctx context.Context, programs *simulated.Programs, space Space
 	if space.Applications != nil {
 		return &Generator{space: space}, nil, err
 	}
-	if space.otherNode = !programs.OwnNode(); err == nil && !space.thirdParty() {
+	space.otherNode = !programs.OwnNode()
+	if err == nil && !space.thirdParty() {
 		space.lacks, err = lacking(ctx, programs)
 	}
 	if err != nil {

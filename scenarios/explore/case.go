@@ -274,7 +274,8 @@ func (s Space) fit(c *Case, random *rand.Rand) bool {
 // ignore removes the ignored properties from a case.
 func (s Space) ignore(c *Case) {
 	for _, property := range s.Ignored {
-		if delete(c.Scenario.Expect, property); property == checker.Available {
+		delete(c.Scenario.Expect, property)
+		if property == checker.Available {
 			delete(c.Scenario.Expect, checker.Steady) // it would report the same requests
 		}
 	}

@@ -24,7 +24,8 @@ type Coverage struct {
 func coverageOf(ended *scenarios.Execution) (c Coverage) {
 	faults := ended.Injections()
 	for _, hit := range ended.Stage().(*simulated.Stage).Hits() {
-		if c.Reached.Add(hit.Probe); len(faults) == 0 || hit.At < faults[0].At {
+		c.Reached.Add(hit.Probe)
+		if len(faults) == 0 || hit.At < faults[0].At {
 			c.Calm.Add(hit.Probe)
 		}
 	}

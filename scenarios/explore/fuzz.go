@@ -38,7 +38,8 @@ func (s *Search) fuzz(random *rand.Rand) (Case, bool) {
 // drawFuzzRace returns a fuzz case whose requests race each other.
 func (s Space) drawFuzzRace(random *rand.Rand) (Case, bool) {
 	c, possible := s.drawFuzz(true, random)
-	if c.Background = nil; possible && s.Preempting != scenarios.PreemptNone {
+	c.Background = nil
+	if possible && s.Preempting != scenarios.PreemptNone {
 		c = preemptAlone(c, random)
 	}
 	return c, possible
@@ -128,7 +129,8 @@ func drawToggles(c *Case, random *rand.Rand) (all []model.Scripted) {
 	}
 	for i, toggle := range toggles {
 		// Each write replaces all switches, so two must not overlap.
-		if turn := time.Duration(i) * time.Second / 2; random.IntN(3) > 0 {
+		turn := time.Duration(i) * time.Second / 2
+		if random.IntN(3) > 0 {
 			all = append(all, model.Scripted{
 				Name: fmt.Sprint("toggle-", i+1), Protocol: model.HTTP, Node: 1, Deeds: []model.Action{
 					set(warmUp+turn, toggle, "false"), set(c.Until+5*time.Second+2*turn, toggle, "true"),

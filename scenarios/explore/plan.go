@@ -22,7 +22,8 @@ func (s Space) planner(c Case, roles []scenarios.Role, random *rand.Rand) *plann
 	stores, ports := c.writes() || c.Fuzz, []int{run.RaftPort, run.MembersPort}
 	if s.Registry != nil {
 		facts := s.Registry.Facts()
-		if stores = stores && facts.Promises.Persistent || facts.Promises.Disk; facts.Own {
+		stores = stores && facts.Promises.Persistent || facts.Promises.Disk
+		if facts.Own {
 			ports = facts.Ports
 		}
 	}

@@ -59,7 +59,8 @@ func (s *Search) run(ctx context.Context, r round) ([]Entry, error) {
 		if err != nil {
 			return nil, err
 		}
-		if entries = append(entries, entry); entry.Failure != nil {
+		entries = append(entries, entry)
+		if entry.Failure != nil {
 			break
 		}
 	}

@@ -106,7 +106,8 @@ func (r *runbook) change(at time.Duration, kind run.Kind, two bool) time.Duratio
 		r.add(at, scenarios.ReplaceNode(node, r.join()))
 	case run.KindRemoveNode:
 		r.members = r.members[1:]
-		if r.add(at, scenarios.RemoveNode(node)); two {
+		r.add(at, scenarios.RemoveNode(node))
+		if two {
 			return r.change(at, kind, false)
 		}
 	case run.KindUnlistNode:

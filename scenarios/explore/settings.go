@@ -89,7 +89,8 @@ func (c *Case) followSettings(assess tuning.Assessor) error {
 		}
 		bounds := tuning.Bounds(s, effect, checker.Bounds{})
 		more := bounds.OrDefaults().Converge - c.Scenario.Bounds.OrDefaults().Converge
-		if c.Scenario.Bounds = bounds; more <= 0 {
+		c.Scenario.Bounds = bounds
+		if more <= 0 {
 			return nil
 		}
 		c.waitLonger(more)
@@ -99,7 +100,8 @@ func (c *Case) followSettings(assess tuning.Assessor) error {
 // waitLonger postpones what follows the recovery.
 func (c *Case) waitLonger(by time.Duration) {
 	load := c.load()
-	if c.Scenario.Lasts += by; load.Stop > c.Until+c.stretched(workAfter) {
+	c.Scenario.Lasts += by
+	if load.Stop > c.Until+c.stretched(workAfter) {
 		load.Stop += by
 	}
 	if load.Variety.CanaryAt > 0 {

@@ -35,7 +35,8 @@ func (s *Search) share(ctx context.Context) error {
 			return fmt.Errorf("decoding an entry from another search: %w", err)
 		}
 		for _, e := range entries {
-			if e.Taken = true; !s.corpus.Lacks(e) {
+			e.Taken = true
+			if !s.corpus.Lacks(e) {
 				continue
 			}
 			if err := s.corpus.Record([]Entry{e}); err != nil {

@@ -186,7 +186,8 @@ func (s Space) drawContest(random *rand.Rand) (Case, bool) {
 		c.Scenario.Plan = append(c.Scenario.Plan,
 			scenarios.At(at, scenarios.SlowLink(scenarios.Node(i+1), scenarios.Others, delay)),
 			scenarios.At(at+turn, scenarios.Heal()))
-		if node := scenarios.Node(i + 1); s.Registry != nil && random.IntN(2) == 0 { // it also applies writes late
+		node := scenarios.Node(i + 1)
+		if s.Registry != nil && random.IntN(2) == 0 { // it also applies writes late
 			c.Scenario.Plan = c.Scenario.Plan.With(scenarios.Plan{
 				scenarios.At(at, scenarios.SlowDisk(node, delay)), scenarios.At(at+turn, scenarios.DiskRepair(node)),
 			})

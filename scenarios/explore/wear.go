@@ -49,7 +49,8 @@ func (s Space) drawCrashLoop(random *rand.Rand) (Case, bool) {
 		node = pick.One(random, node, scenarios.Node(1+random.IntN(3)))
 		at += time.Duration(1+random.IntN(pick.One(random, 100, 1000, 3000))) * time.Millisecond
 		fault := pick.One(random, scenarios.Crash, scenarios.Kill, scenarios.TornCrash)(node)
-		if plan = append(plan, scenarios.At(at, fault)); fault.Kind == run.KindTornCrash {
+		plan = append(plan, scenarios.At(at, fault))
+		if fault.Kind == run.KindTornCrash {
 			at += 2 * time.Second // it waits for a write
 		}
 		at += pick.One[time.Duration](random, 100, 2000, 5000) * time.Millisecond

@@ -50,7 +50,8 @@ func judgedAsNacos(scenario scenarios.Scenario) scenarios.Scenario {
 		fitted.Load.BeatInterval, fitted.Load.Variety = scenario.Load.BeatInterval, scenario.Load.Variety
 		return fitted
 	}
-	if rest := scenario.Expect.Without(checker.Linearizable); scenario.File == "" {
+	rest := scenario.Expect.Without(checker.Linearizable)
+	if scenario.File == "" {
 		if len(rest) == 0 { // it tests nothing else
 			return scenario
 		}

@@ -74,7 +74,8 @@ func fitLoad(scenario *scenarios.Scenario, promises registries.Promises) {
 		load.ReadModes = []model.ReadMode{model.ReadLocal}
 	}
 	if !promises.Persistent {
-		if load.EphemeralClients += load.PersistentClients; load.EphemeralServices == 0 {
+		load.EphemeralClients += load.PersistentClients
+		if load.EphemeralServices == 0 {
 			load.EphemeralServices = load.PersistentServices
 		}
 		load.PersistentClients, load.PersistentServices = 0, 0

@@ -376,7 +376,8 @@ func changeMembers(_ context.Context, s *Stage, now *injected) error {
 	if err := s.list(members); err != nil {
 		return err
 	}
-	if now.done = len(members); now.injection.Kind.OnlyLists() {
+	now.done = len(members)
+	if now.injection.Kind.OnlyLists() {
 		return nil
 	}
 	for _, name := range goes {
@@ -403,7 +404,8 @@ func mislead(s *Stage, now *injected, p *process) error {
 			return err
 		}
 	}
-	if delete(s.misled, p.name); now.injection.Kind == run.KindWrongMembers {
+	delete(s.misled, p.name)
+	if now.injection.Kind == run.KindWrongMembers {
 		for _, name := range now.injection.Machines {
 			s.misled[p.name] = append(s.misled[p.name], s.host.address(name))
 		}

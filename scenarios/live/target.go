@@ -66,7 +66,8 @@ func ParseTargets(text string) ([]string, error) {
 // local reads.
 func ForTarget(scenario scenarios.Scenario, nodes int) scenarios.Scenario {
 	scenario.Load.ReadModes = []model.ReadMode{model.ReadLocal}
-	if scenario.Expect = scenario.Expect.Without(checker.Linearizable); scenario.File == "" {
+	scenario.Expect = scenario.Expect.Without(checker.Linearizable)
+	if scenario.File == "" {
 		delete(scenario.Expect, checker.LocalReads)
 	}
 	return OnRunningNodes(scenario, nodes)

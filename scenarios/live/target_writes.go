@@ -79,7 +79,8 @@ func (w *writes) toRevert(scope ownership.Scope) ([]byte, error) {
 			continue
 		}
 		r := model.Record{Phase: model.Invoke, Call: write.call, Service: write.service, Ephemeral: write.ephemeral}
-		if key := write.instance; write.call == model.Register {
+		key := write.instance
+		if write.call == model.Register {
 			r.Instance = &model.Instance{IP: key.IP, Port: key.Port, Cluster: key.Cluster, Ephemeral: write.ephemeral}
 		}
 		line, err := json.Marshal(r)

@@ -59,7 +59,8 @@ func groupBlocked(goroutines []sim.Blocked) (groups []run.Blocked) {
 			one.Caller = run.Frame(g.Caller())
 			at, groups = len(groups), append(groups, one)
 		}
-		if groups[at].Goroutines++; !slices.Contains(groups[at].Machines, g.Machine) {
+		groups[at].Goroutines++
+		if !slices.Contains(groups[at].Machines, g.Machine) {
 			groups[at].Machines = append(groups[at].Machines, g.Machine)
 		}
 	}

@@ -39,7 +39,8 @@ func (p *Programs) Refusal(ctx context.Context, scenario scenarios.Scenario) (fl
 
 // Starts boots a scenario's nodes. It returns an error with a node's own words if that exits before it listens.
 func (p *Programs) Starts(ctx context.Context, scenario scenarios.Scenario) error {
-	if c := &scenario.Cluster; p.server == nil { // the spares of other servers never start
+	c := &scenario.Cluster
+	if p.server == nil { // the spares of other servers never start
 		c.Nodes, c.Spares = c.Nodes+c.Spares, 0
 	}
 	failed, err := p.failedStart(ctx, scenario)

@@ -47,7 +47,8 @@ func (s *Stage) writeMembers(m *sim.Machine) error {
 var misleading = translation{evidence: hits("%d nodes got the list"),
 	each: func(_ context.Context, s *Stage, now *injected, m *sim.Machine) error {
 		now.hits++
-		if delete(s.misled, m.Name()); now.injection.Kind == run.KindWrongMembers {
+		delete(s.misled, m.Name())
+		if now.injection.Kind == run.KindWrongMembers {
 			s.misled[m.Name()] = now.injection.Machines
 		}
 		if err := s.writeMembers(m); err != nil {
@@ -96,7 +97,8 @@ func changeMembers(s *Stage, now *injected) error {
 	if err := s.list(members); err != nil {
 		return err
 	}
-	if now.hits = len(members); now.injection.Kind.OnlyLists() {
+	now.hits = len(members)
+	if now.injection.Kind.OnlyLists() {
 		return nil
 	}
 	for _, name := range goes {

@@ -50,7 +50,8 @@ func RegistryServer(registry registries.Registry, version string) Server {
 	facts := registry.Facts()
 	server, name := ServerOf(registry, version), facts.Name+"@"+version
 	server.Options, server.Flags = map[string]string{run.OptionRegistry: name}, []string{"--registry", name}
-	if maps.Copy(server.Options, facts.Options); len(facts.Flags) > 0 {
+	maps.Copy(server.Options, facts.Options)
+	if len(facts.Flags) > 0 {
 		server.Flags = facts.Flags
 	}
 	server.Weaknesses, server.traits, server.nacos = facts.Weaknesses, traits.Of(facts), !facts.Own

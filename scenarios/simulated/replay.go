@@ -28,7 +28,8 @@ func Replay(
 	if err != nil {
 		return nil, err
 	}
-	if scenario.Varied, scenario.Known = before.Varied, before.Known; before.Fork == nil {
+	scenario.Varied, scenario.Known = before.Varied, before.Known
+	if before.Fork == nil {
 		return scenarios.Begin(ctx, New(programs, options), scenario, before.Seed, folder)
 	}
 	scratch, err := os.MkdirTemp("", "muster-past-")

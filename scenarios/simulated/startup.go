@@ -30,7 +30,8 @@ func startupOf(d scenarios.Deployment) startup {
 // runFor runs the world for at most d. It stops at the end of the startup, so that this moment does not depend on the
 // steps in which a caller advances.
 func (s *Stage) runFor(d time.Duration) error {
-	if s.endStartup(s.startup.latest); s.startup.pending {
+	s.endStartup(s.startup.latest)
+	if s.startup.pending {
 		d = min(d, s.startup.latest-s.world.Now())
 	}
 	for len(s.waiting) > 0 {

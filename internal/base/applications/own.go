@@ -37,7 +37,8 @@ func (o *OwnClients) apply(r model.Record) {
 			o.Service, o.Subscriber, o.Held, o.AgreedAt = r.Service, r.Client, held, r.T
 		}
 	case r.Call == model.Observe && r.Phase == model.OK:
-		if o.Polled = true; len(r.Instances) > 0 {
+		o.Polled = true
+		if len(r.Instances) > 0 {
 			o.ListedAt = r.T
 		}
 		if r.Service != o.Service {

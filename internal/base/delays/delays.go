@@ -131,7 +131,8 @@ func replacements(suspects, all []run.Delay) (lists [][]run.Delay) {
 	first := suspects[0]
 	var pairs [][]run.Delay
 	for i, d := range suspects[:min(len(suspects), closest)] {
-		if lists = append(lists, exact[i:i+1], []run.Delay{wide(d)}); i > 0 {
+		lists = append(lists, exact[i:i+1], []run.Delay{wide(d)})
+		if i > 0 {
 			pairs = append(pairs, []run.Delay{exact[0], exact[i]}, []run.Delay{wide(first), wide(d)})
 		}
 	}

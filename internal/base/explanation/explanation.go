@@ -89,7 +89,8 @@ type Share struct {
 
 // Add adds a run.
 func (s *Share) Add(counts bool) {
-	if s.Of++; counts {
+	s.Of++
+	if counts {
 		s.Count++
 	}
 }

@@ -159,7 +159,8 @@ func (e Explanation) String() string {
 	for _, note := range e.CountNotes() {
 		row("Evidence", note)
 	}
-	if row("Confirm", e.Check.Text()); e.Check.Command != "" {
+	row("Confirm", e.Check.Text())
+	if e.Check.Command != "" {
 		row("Confirm", e.Check.Command)
 	}
 	for _, doubt := range e.Doubts {

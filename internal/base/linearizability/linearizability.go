@@ -86,7 +86,8 @@ func PartialOrders(
 func limited(model porcupine.Model, b *Budget, check func(porcupine.Model)) {
 	var problem any
 	catch := func() {
-		if recovered := recover(); problem == nil {
+		recovered := recover()
+		if problem == nil {
 			problem = recovered
 		}
 	}
@@ -111,7 +112,8 @@ func limited(model porcupine.Model, b *Budget, check func(porcupine.Model)) {
 			return model.Hash(state)
 		}
 	}
-	if check(guarded); problem != nil {
+	check(guarded)
+	if problem != nil {
 		panic(problem)
 	}
 }

@@ -38,7 +38,8 @@ func ListAhead[T any](items []T, without func(items []T, from, to int) []T, firs
 			failed := first(func(yield func([]T) bool) {
 				for to := next; to > 0; to -= size {
 					if fewer := without(items, max(to-size, 0), to); len(fewer) < len(items) {
-						if ends = append(ends, to); !yield(fewer) {
+						ends = append(ends, to)
+						if !yield(fewer) {
 							return
 						}
 					}

@@ -157,7 +157,8 @@ func (p *parser) instance() (i model.Instance) {
 	if p.skip(`,"metadata":{`) {
 		i.Metadata = p.pairs()
 	}
-	if p.expect(`}`); p.known != nil && p.rest != nil {
+	p.expect(`}`)
+	if p.known != nil && p.rest != nil {
 		p.known[string(start[:len(start)-len(p.rest)])] = i
 	}
 	return i
@@ -268,7 +269,8 @@ func (p *parser) small() int {
 // decimal reads a number without a sign or an exponent.
 func (p *parser) decimal() float64 {
 	start := p.rest
-	if whole := p.integer(); !p.skip(`.`) {
+	whole := p.integer()
+	if !p.skip(`.`) {
 		return float64(whole)
 	}
 	count := p.digits()

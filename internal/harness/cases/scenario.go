@@ -26,7 +26,8 @@ func Scenario(c Case[Setup]) scenarios.Scenario {
 	s := scenarios.Scenario(c.Load)
 	var remedies scenarios.Plan
 	for _, f := range c.Faults() {
-		if s.Plan = append(s.Plan, scenarios.At(f.At, f.Fault)); f.Until > 0 {
+		s.Plan = append(s.Plan, scenarios.At(f.At, f.Fault))
+		if f.Until > 0 {
 			remedy := scenarios.Fault{Kind: f.Kind.UndoneBy()[0]}
 			if remedy.Kind != run.KindHeal {
 				remedy.On = scenarios.Side(scenarios.Victims)

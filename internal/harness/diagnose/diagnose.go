@@ -168,7 +168,8 @@ func (q *inquiry[L]) each(count int, next func(i int) experiment) iter.Seq2[int,
 			if q.err = cmp.Or(q.err, r.err); q.err != nil {
 				return
 			}
-			if q.add(r.Run); !yield(i, r.Run) {
+			q.add(r.Run)
+			if !yield(i, r.Run) {
 				return
 			}
 			i++
@@ -181,7 +182,8 @@ func (q *inquiry[L]) eachSeed(count int, next func(i int, seed uint64) experimen
 	return func(yield func(int, Run) bool) {
 		first := q.Case.Seed + q.seeds + 1
 		for i, r := range q.each(count, func(i int) experiment { return next(i, first+uint64(i)) }) {
-			if q.seeds++; !yield(i, r) {
+			q.seeds++
+			if !yield(i, r) {
 				return
 			}
 		}
@@ -198,7 +200,8 @@ func (q *inquiry[L]) shrink() {
 	}
 	began := self.CPUTime()
 	q.Reference, q.err = q.resembling(q.Case, 0, q.Case.Seed)(q.ctx)
-	if q.add(q.Reference); q.err == nil && q.Reference.Outcome != Fails {
+	q.add(q.Reference)
+	if q.err == nil && q.Reference.Outcome != Fails {
 		q.err = ErrNotRepeated
 	}
 	q.runCost = self.CPUTime() - began

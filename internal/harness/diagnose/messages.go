@@ -101,7 +101,8 @@ func Writes(capture *trace.Capture) (all []run.Message) {
 			m.Sent, m.Arrived = flow.Times(write.Bytes)
 			line, _, _ := strings.Cut(strings.TrimSpace(string(flow.Bytes[from:write.Bytes])), "\n")
 			binary := func(r rune) bool { return r == unicode.ReplacementChar || unicode.IsControl(r) }
-			if m.Summary = printable(line); line == "" || strings.ContainsFunc(strings.TrimSpace(line), binary) {
+			m.Summary = printable(line)
+			if line == "" || strings.ContainsFunc(strings.TrimSpace(line), binary) {
 				m.Summary = fmt.Sprintf("%s, %d B", protocol, write.Bytes-from)
 			}
 			all, from = append(all, m), write.Bytes

@@ -20,7 +20,8 @@ func (q *inquiry[L]) findMoment() {
 	for at, confirming, probes := time.Duration(0), false, 0; probes < maxProbes && q.more(); probes++ {
 		usable := len(q.variations)
 		passed := q.vary(true, at)
-		if q.Moment = momentOf(q.variations, q.Shown); confirming && !passed {
+		q.Moment = momentOf(q.variations, q.Shown)
+		if confirming && !passed {
 			return
 		}
 		m := cmp.Or(q.Moment, &explanation.Moment{Certain: q.Shown})

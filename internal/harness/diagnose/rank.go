@@ -117,7 +117,8 @@ func (c comparison) judgeFunction(sites []int, t tallies, signals []signal) (bes
 	strongest, statements := make([]float64, len(signals)), 0.0
 	for _, site := range sites {
 		executed, count := t.untilFailure.failing[site].Rate(), c.Code.Sites[site].Statements
-		if statements += executed * float64(count); executed < minRate || count == 0 {
+		statements += executed * float64(count)
+		if executed < minRate || count == 0 {
 			continue
 		}
 		score := 0.0

@@ -24,7 +24,8 @@ func (q *inquiry[L]) countSeeds() {
 			return func(ctx context.Context) (Run, error) { return check.Run(ctx, seed) }
 		}
 		for _, r := range q.eachSeed(maxSeeds, seeded) {
-			if failed.Add(r.Outcome == Fails); failed.Count >= enoughFailures {
+			failed.Add(r.Outcome == Fails)
+			if failed.Count >= enoughFailures {
 				break
 			}
 		}

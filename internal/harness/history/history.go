@@ -77,7 +77,8 @@ func (h *History) Lacks(minOperations int) string {
 		}
 		succeeded++
 		if slices.Contains(h.changes, o.Call) && !o.Refused {
-			if changed = true; o.Invoked <= h.Calm {
+			changed = true
+			if o.Invoked <= h.Calm {
 				unobserved[o.Key] = true
 			}
 		}
@@ -128,7 +129,8 @@ func (h *History) Judge(ctx context.Context) checker.Verdict {
 	var undecided error
 	for _, key := range slices.Sorted(maps.Keys(byKey)) {
 		found, err := h.judge(ctx, h, byKey[key])
-		if undecided = cmp.Or(undecided, err); found != nil && (first == nil || found.culprit.To < first.culprit.To) {
+		undecided = cmp.Or(undecided, err)
+		if found != nil && (first == nil || found.culprit.To < first.culprit.To) {
 			first = found
 		}
 	}

@@ -157,7 +157,8 @@ func (o *Op) records() (invoked, completed model.Record) {
 			entry(value)
 		}
 	case Read, Take:
-		if answered.Entries = []kv.Entry{}; o.Value != "" {
+		answered.Entries = []kv.Entry{}
+		if o.Value != "" {
 			entry(o.Value)
 		}
 	case Count, Acquire:
@@ -191,7 +192,8 @@ func Records(ops []*Op) []model.Record {
 	var events []event
 	for _, o := range ops {
 		invoked, completed := o.records()
-		if events = append(events, event{o.From, invoked}); o.To != 0 {
+		events = append(events, event{o.From, invoked})
+		if o.To != 0 {
 			events = append(events, event{o.To, completed})
 		}
 	}

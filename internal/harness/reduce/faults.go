@@ -97,7 +97,8 @@ func milder(m scenarios.Parameters) []scenarios.Parameters {
 	var all []scenarios.Parameters
 	add := func(change func(*scenarios.Parameters)) {
 		weaker := m
-		if change(&weaker); weaker != m {
+		change(&weaker)
+		if weaker != m {
 			all = append(all, weaker)
 		}
 	}

@@ -65,7 +65,8 @@ func (f *Forks) Branch(
 	if err != nil {
 		return nil, err
 	}
-	if f.advance(ctx, running, s, at); seed == f.Seed || running.To(ctx, at) != nil {
+	f.advance(ctx, running, s, at)
+	if seed == f.Seed || running.To(ctx, at) != nil {
 		return running, nil
 	}
 	defer running.Stage().Close()

@@ -160,14 +160,16 @@ func (s *Shrinker[L, R]) find(candidates iter.Seq[cases.Case[L]], again bool) (i
 		return -1, Trial[L, R]{}
 	}
 	for a := range pool.Ordered(s.ctx, s.Jobs, 1, untried, run) {
-		if s.err = a.err; a.err != nil {
+		s.err = a.err
+		if a.err != nil {
 			break
 		}
 		s.failed[a.key], s.spent = a.Fails, s.spent+a.Cost
 		if s.Counted != nil {
 			s.Counted(a.Trial)
 		}
-		if s.Runs++; a.Fails {
+		s.Runs++
+		if a.Fails {
 			return a.index, a.Trial
 		}
 		if s.stopped() {

@@ -151,7 +151,8 @@ func withFewerDefects(s scenarios.Scenario) []scenarios.Scenario {
 	for _, name := range slices.Sorted(maps.Keys(s.Cluster.Failpoints)) {
 		fewer := s
 		fewer.Cluster.Failpoints = maps.Clone(s.Cluster.Failpoints)
-		if delete(fewer.Cluster.Failpoints, name); len(fewer.Cluster.Failpoints) > 0 {
+		delete(fewer.Cluster.Failpoints, name)
+		if len(fewer.Cluster.Failpoints) > 0 {
 			simpler = append(simpler, fewer)
 		}
 	}

@@ -18,7 +18,8 @@ func Settled(s scenarios.Scenario, seed uint64, actual run.Plan) scenarios.Scena
 	for i, step := range s.Plan {
 		at = max(at, step.At)
 		if i < len(actual.Strikes) {
-			if at = beginning(step, at, actual.Strikes[i]); actual.Strikes[i].Skipped == "" {
+			at = beginning(step, at, actual.Strikes[i])
+			if actual.Strikes[i].Skipped == "" {
 				step.Fault = settledFault(step.Fault, actual.Strikes[i].Machines)
 			}
 		}

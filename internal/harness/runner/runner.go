@@ -61,7 +61,8 @@ func (r Runner) All(ctx context.Context, jobs []scenarios.Job) ([]Result, error)
 			return
 		}
 		r.Family(ctx, jobs, family, func(i int, result Result) {
-			if results[i] = result; DiskFull(result.Err) != nil {
+			results[i] = result
+			if DiskFull(result.Err) != nil {
 				stop(result.Err)
 			}
 		})
@@ -95,7 +96,8 @@ func (r Runner) Stream(ctx context.Context, jobs iter.Seq[scenarios.Job]) iter.S
 			return result
 		}
 		for result := range pool.Ordered(ctx, r.Jobs, streamAhead, jobs, one) {
-			if unclaimed.Delete(result.Job.Folder); !yield(result) {
+			unclaimed.Delete(result.Job.Folder)
+			if !yield(result) {
 				return
 			}
 		}
@@ -105,7 +107,8 @@ func (r Runner) Stream(ctx context.Context, jobs iter.Seq[scenarios.Job]) iter.S
 // Families groups the jobs that share a prefix, if Share is set. The groups are small enough to keep all workers busy.
 func (r Runner) Families(jobs []scenarios.Job) []scenarios.Family {
 	largest := 1
-	if workers := max(r.Jobs, 1); r.Share && !r.Checkpoints {
+	workers := max(r.Jobs, 1)
+	if r.Share && !r.Checkpoints {
 		largest = (len(jobs) + workers - 1) / workers
 	}
 	return scenarios.Families(jobs, largest)

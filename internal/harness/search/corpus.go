@@ -76,7 +76,8 @@ func (c *Corpus[C, E]) add(entries []E) {
 		if c.Adding != nil {
 			c.Adding(e, kept.Novel)
 		}
-		if c.Runs, c.Quiet = c.Runs+1, c.Quiet+1; len(kept.Novel) > 0 {
+		c.Runs, c.Quiet = c.Runs+1, c.Quiet+1
+		if len(kept.Novel) > 0 {
 			c.Novel, c.Quiet = c.Novel+1, 0
 		}
 		for _, feature := range s.Features {

@@ -61,7 +61,8 @@ func (r reached) add(sort, format string, arguments ...any) {
 func Features(in checker.Input, events []Event) []Feature {
 	features, notable := reached{}, map[string][]Event{}
 	for _, e := range events {
-		if features[e.Feature()] = true; e.Notable {
+		features[e.Feature()] = true
+		if e.Notable {
 			notable[e.Machine] = append(notable[e.Machine], e)
 		}
 	}

@@ -132,7 +132,8 @@ func readLine(r *bufio.Reader) ([]byte, error) {
 	var parts [][]byte
 	for size := 0; size <= maxLineBytes; {
 		part, err := r.ReadSlice('\n')
-		if parts, size = append(parts, bytes.Clone(part)), size+len(part); !errors.Is(err, bufio.ErrBufferFull) {
+		parts, size = append(parts, bytes.Clone(part)), size+len(part)
+		if !errors.Is(err, bufio.ErrBufferFull) {
 			return bytes.Join(parts, nil), err
 		}
 	}

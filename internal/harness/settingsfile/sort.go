@@ -113,7 +113,8 @@ func normalized(leaves []document.Leaf, rules *registries.SettingsFile) map[stri
 		if rules.Normalize != nil {
 			name, value = rules.Normalize(name, value)
 		}
-		if settings[name] = value; value == "" {
+		settings[name] = value
+		if value == "" {
 			delete(settings, name)
 		}
 	}

@@ -35,7 +35,8 @@ func (r Result) Judge(ctx context.Context) (verdicts []checker.Verdict) {
 	for _, h := range r.Histories {
 		verdicts = append(verdicts, h.Judge(ctx))
 	}
-	if r.Verdicts = slices.Concat(r.Verdicts, verdicts); r.Failed() || !r.Complete || r.FixedCalls {
+	r.Verdicts = slices.Concat(r.Verdicts, verdicts)
+	if r.Failed() || !r.Complete || r.FixedCalls {
 		return verdicts
 	}
 	for _, h := range r.Histories {

@@ -168,7 +168,8 @@ func (domain) Summarize(e Entry) search.Summary[Draw] {
 	s := search.Summary[Draw]{
 		Case: e.Draw, Features: e.Features, Failed: e.Failure != nil, Variable: len(e.Moments) > 0,
 	}
-	if s.Traits = []string{newSeed}; len(e.Aims) > 0 {
+	s.Traits = []string{newSeed}
+	if len(e.Aims) > 0 {
 		s.Traits = []string{e.Aims[len(e.Aims)-1].Label}
 	}
 	return s

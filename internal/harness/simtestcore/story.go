@@ -132,7 +132,8 @@ func Describe(v checker.Verdict) string {
 		}
 	case len(v.Incidents) > 0 && v.Incidents[0].AtFault != "":
 		for _, e := range v.Evidence {
-			if lines = append(lines, e.Text); e.Stack != "" {
+			lines = append(lines, e.Text)
+			if e.Stack != "" {
 				lines = append(lines, strings.Split(e.Stack, "\n")...)
 			}
 		}

@@ -105,7 +105,8 @@ func (b *Base) findVersion(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	if b.Spec, err = b.Spec.version(other); s.file == nil {
+	b.Spec, err = b.Spec.version(other)
+	if s.file == nil {
 		b.Name = b.Spec.Registry
 	}
 	b.Spec.Next, b.Spec.next, b.Spec.packages = s.Next, s.next, s.packages

@@ -104,7 +104,8 @@ func (s Spec) resolveNext() (Spec, error) {
 	if was, is := from.Facts().Ports, to.Facts().Ports; !slices.Equal(was, is) {
 		return s, fmt.Errorf("--node-next: the ports must stay %v, got %v", was, is)
 	}
-	if s.next = &next; s.file == nil {
+	s.next = &next
+	if s.file == nil {
 		s.Next = next.Registry
 	}
 	return s, nil
@@ -134,7 +135,8 @@ func (s Spec) Sources(ctx context.Context) ([]string, error) {
 	if s.file.Known != "" {
 		all = append(all, s.file.Known)
 	}
-	if all = append(all, s.file.Sources()...); err != nil || s.file.Adapter == "" {
+	all = append(all, s.file.Sources()...)
+	if err != nil || s.file.Adapter == "" {
 		return all, err
 	}
 	generated, err := s.generateClients(ctx)

@@ -37,7 +37,8 @@ func (f *File) command(v values, program string, members []registries.Member, se
 	e := expansion{values: v}
 	for i, m := range members {
 		n := node{Name: m.Name, Number: i + 1, Host: m.Host, ports: m.Ports}
-		if e.Nodes = append(e.Nodes, n); i == self {
+		e.Nodes = append(e.Nodes, n)
+		if i == self {
 			e.node = n
 		} else {
 			e.Peers = append(e.Peers, n)

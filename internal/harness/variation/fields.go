@@ -53,7 +53,8 @@ func (all *fields) addParts(f field) {
 	}
 	switch v := f.value; v.Kind() {
 	case reflect.Pointer:
-		if f.value = v.Elem(); v.IsNil() {
+		f.value = v.Elem()
+		if v.IsNil() {
 			f.value, f.absent = reflect.Zero(v.Type().Elem()), true
 		}
 		all.addParts(f)

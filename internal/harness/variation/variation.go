@@ -138,7 +138,8 @@ func (a Axes) expand(spec system.Spec, s scenarios.Scenario, log io.Writer) (all
 		var fit scenarios.Scenario
 		var omitted []run.Omission
 		edited, err := s.Edited(edits)
-		if edited.Varied = variation; err == nil {
+		edited.Varied = variation
+		if err == nil {
 			fit, omitted, err = spec.Adapt(edited)
 		}
 		if err != nil {

@@ -185,7 +185,8 @@ func sharedNotes(was, is listing) []string {
 func versionNotes(was, is listing) (notes []string) {
 	released := func(p listed) bool { return p.downloaded() || p.vendored() }
 	origin := func(p listed) string {
-		if m := cmp.Or(p.Module.Replace, p.Module); released(p) {
+		m := cmp.Or(p.Module.Replace, p.Module)
+		if released(p) {
 			return strings.TrimSuffix(m.Path+"@"+m.Version, "@")
 		}
 		return "a local folder"

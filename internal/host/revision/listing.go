@@ -79,7 +79,8 @@ func (p Program) list(ctx context.Context, environment ...string) (all listing, 
 	text, err := output(command, "go list")
 	for decoder := json.NewDecoder(strings.NewReader(text)); err == nil && decoder.More(); {
 		var pack listed
-		if err = decoder.Decode(&pack); !pack.Standard {
+		err = decoder.Decode(&pack)
+		if !pack.Standard {
 			all = append(all, pack)
 		}
 	}

@@ -128,7 +128,8 @@ func declarationsOf(source guest.Source) (all []*declaration, _ error) {
 		switch top := top.(type) {
 		case *ast.FuncDecl:
 			d := add(top, top.Name)
-			if d.function = true; top.Recv.NumFields() > 0 {
+			d.function = true
+			if top.Recv.NumFields() > 0 {
 				d.receiver = types.ExprString(top.Recv.List[0].Type)
 			}
 			d.inert = d.receiver == "" && top.Name.Name != "init"
@@ -141,7 +142,8 @@ func declarationsOf(source guest.Source) (all []*declaration, _ error) {
 				case *ast.ValueSpec:
 					d := add(spec, spec.Names...)
 					d.inert = top.Tok == token.CONST
-					if first := &d.lines[0]; len(spec.Values) > 0 {
+					first := &d.lines[0]
+					if len(spec.Values) > 0 {
 						repeated = first.tokens[1:]
 					} else if top.Tok == token.CONST { // it repeats an expression, with another iota
 						first.tokens = append(slices.Concat(first.tokens, repeated), strconv.Itoa(i))

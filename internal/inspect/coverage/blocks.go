@@ -128,7 +128,8 @@ func (s *source) measurable(name string, lines []probedLine) (blocks Blocks) {
 		for entry.after != nil {
 			entry = entry.after
 		}
-		if block.File = name; len(block.probes) > 0 || len(entry.probes) == 0 {
+		block.File = name
+		if len(block.probes) > 0 || len(entry.probes) == 0 {
 			blocks = append(blocks, block)
 		}
 	}

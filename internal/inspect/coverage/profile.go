@@ -151,7 +151,8 @@ func (p *Profile) Write() error {
 	}
 	add(p.idle, nil)
 	for probes, program := range p.programs {
-		if program.update(probes); len(program.reached) > 0 {
+		program.update(probes)
+		if len(program.reached) > 0 {
 			add(program.blocks, program.reached)
 		}
 	}

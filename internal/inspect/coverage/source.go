@@ -101,7 +101,8 @@ func (s *source) function(header *ast.FuncType, body *ast.BlockStmt, first Block
 	results := header.Results
 	s.canFail = results.NumFields() > 0 && namesError(results.List[len(results.List)-1].Type)
 	count, line := len(s.blocks), s.position(header.Pos()).Line
-	if s.list(body.List, first); len(s.blocks) > count {
+	s.list(body.List, first)
+	if len(s.blocks) > count {
 		s.byEntry[line] = s.blocks[count]
 	}
 }

@@ -40,7 +40,8 @@ func (bs Blocks) Summarize(calm, reached Set) (s Summary) {
 		case b.In(reached):
 			row.UnderFaults++
 		default:
-			if row.Missed++; b.Error && b.after != nil && b.after.In(reached) {
+			row.Missed++
+			if b.Error && b.after != nil && b.after.In(reached) {
 				missed[row.Package] = append(missed[row.Package], b)
 			}
 		}

@@ -221,7 +221,8 @@ func (b Brief) paragraphs(d detail) (all [][]string) {
 		}
 		texts := []string{harm, item.Limit, item.Blame, before}
 		texts = slices.DeleteFunc(texts, func(text string) bool { return text == "" })
-		if last := len(texts) - 1; item.Violates != "" {
+		last := len(texts) - 1
+		if item.Violates != "" {
 			texts[last] += " " + item.Violates
 		}
 		all = append(all, texts)

@@ -171,7 +171,8 @@ func (b *Batch) TestAcross(cases []Seeded, answer func(Answer)) (t Trend, tested
 	if !scores.vary() {
 		return t, false
 	}
-	if t.Cases = len(all); len(changes) > 0 {
+	t.Cases = len(all)
+	if len(changes) > 0 {
 		t.Change = stats.Median(changes)
 	}
 	relevant := math.Abs(t.Change) >= b.RelevantShare

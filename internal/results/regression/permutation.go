@@ -80,7 +80,8 @@ func permutationTest(tests []scores, changed int, level float64) []pValues {
 		for i, sum := range sums {
 			size := max(sum, -sum)
 			strength := float64(sum*size) / (variances[i] + float64(tests[i].bound*size))
-			if strengths[i] = strength; strength > highest {
+			strengths[i] = strength
+			if strength > highest {
 				highest = strength
 			}
 			if strength < lowest {
@@ -106,7 +107,8 @@ func permutationTest(tests []scores, changed int, level float64) []pValues {
 	var asHigh, asLow float64
 	for split := range splits {
 		high, low := rate(split)
-		if highs, lows = append(highs, high), append(lows, low); observed == nil {
+		highs, lows = append(highs, high), append(lows, low)
+		if observed == nil {
 			observed = slices.Clone(strengths)
 		}
 		if high >= highs[0] {

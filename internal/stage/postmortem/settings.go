@@ -32,7 +32,8 @@ func RefusedSettings(node string, arguments, output []string) error {
 		}
 		score := 1
 		if complains.MatchString(line) {
-			if score = 2; names(line) {
+			score = 2
+			if names(line) {
 				score = 3
 			}
 		}

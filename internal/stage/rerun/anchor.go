@@ -36,11 +36,13 @@ func anchorsOf(source string) []Anchor {
 			continue
 		}
 		a := &anchors[i]
-		if a.Text = crc32.ChecksumIEEE([]byte(lines[i])); strings.HasPrefix(line, "func ") {
+		a.Text = crc32.ChecksumIEEE([]byte(lines[i]))
+		if strings.HasPrefix(line, "func ") {
 			function = a.Text
 		}
 		seen[[2]uint32{function, a.Text}]++
-		if a.Function, a.Nth = function, seen[[2]uint32{function, a.Text}]; last >= 0 {
+		a.Function, a.Nth = function, seen[[2]uint32{function, a.Text}]
+		if last >= 0 {
 			a.Before, anchors[last].After = anchors[last].Text, a.Text
 		}
 		last = i

@@ -94,7 +94,8 @@ func (c DeadListed) String() string {
 	longest := words.Tenths(c.Longest.Length())
 	text := fmt.Sprintf("%s stayed listed for %s%s after the client's last sign of life (%s to %s)",
 		subject, about, longest, words.Tenths(c.Longest.From), until)
-	if nodes, subscribers := words.Tenths(c.AtNodes), words.Tenths(c.AtSubscribers); c.AtNodes > 0 &&
+	nodes, subscribers := words.Tenths(c.AtNodes), words.Tenths(c.AtSubscribers)
+	if c.AtNodes > 0 &&
 		c.AtSubscribers > 0 && (c.AtNodes-c.AtSubscribers).Abs() >= facts.Noticeable {
 		text += fmt.Sprintf(": %s at nodes and %s at subscribers", nodes, subscribers)
 	}

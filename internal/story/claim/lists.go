@@ -55,7 +55,8 @@ func (c WrongLists) String() string {
 	noun, state := describeClass(c.Class)
 	n := 0
 	for flaw, count := range c.Flaws {
-		if n += count; len(c.Flaws) == 1 {
+		n += count
+		if len(c.Flaws) == 1 {
 			state = states[flaw]
 		}
 	}

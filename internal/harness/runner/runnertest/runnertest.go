@@ -48,7 +48,8 @@ func (s *Stage) Advance(ctx context.Context, until time.Duration) error {
 	if s.Fails != nil {
 		return s.Fails
 	}
-	if s.now = until; s.Exit != "" {
+	s.now = until
+	if s.Exit != "" {
 		s.recorder.Exited("n1", until, s.Exit, false)
 	}
 	if s.Advanced != nil {

@@ -11,7 +11,8 @@ import (
 // zones stay close together if the file states the run's length or expectations, which are already drawn.
 func (d *draft) drawChoices(own dice) {
 	const share = 0.06
-	if c := &d.Cluster; !d.omits.cluster {
+	c := &d.Cluster
+	if !d.omits.cluster {
 		if (own.chance(share) || d.omits.lasts && d.omits.expect && own.chance(0.3)) && c.Nodes > 1 {
 			c.Zones = []scenarios.ClusterZone{{Name: "east"}, {Name: "west"}}
 			for node := range c.Nodes + c.Spares {
@@ -21,7 +22,8 @@ func (d *draft) drawChoices(own dice) {
 			if d.omits.lasts && d.omits.expect {
 				longest = time.Second
 			}
-			if c.ZoneDelay = own.scaledDuration(time.Millisecond, longest); own.chance(0.5) {
+			c.ZoneDelay = own.scaledDuration(time.Millisecond, longest)
+			if own.chance(0.5) {
 				c.ZoneLinks = []scenarios.ZoneLink{{Between: []string{"east", "west"}, Delay: c.ZoneDelay / 2}}
 			}
 		}
