@@ -210,7 +210,8 @@ func (l Listing) Without(key InstanceKey) Listing { return l.part(key, false) }
 // part returns the entries with the key if have is set, and otherwise all other entries.
 func (l Listing) part(key InstanceKey, have bool) (part Listing) {
 	for _, e := range l.entries {
-		if n := len(part.entries); (e.key == key) == have {
+		n := len(part.entries)
+		if (e.key == key) == have {
 			part.twice = part.twice || n > 0 && part.entries[n-1].key == e.key
 			part.entries = append(part.entries, e)
 		}

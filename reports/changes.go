@@ -56,7 +56,8 @@ func (c Changes) shown() shownChanges {
 	case c.Outcome == regression.NoWorse && c.Cases == 0 && len(c.Exact.Differences) == 0:
 		s.Headline, s.Mood = "the same", "good"
 	case c.Outcome == regression.NoWorse:
-		if s.Mood = "good"; len(c.Exact.Differences) > 0 {
+		s.Mood = "good"
+		if len(c.Exact.Differences) > 0 {
 			s.Headline, s.Mood = differentIn(c.Exact), "unsure"
 		}
 		if len(c.Noticed) > 0 {

@@ -53,7 +53,8 @@ func (c Changes) markdown(more string) string {
 			earlier := fmt.Sprintf("%d steps, which %s has", skipped, ComparisonFile)
 			d.Requests = append([]string{earlier}, d.Requests[skipped:]...)
 		}
-		if writeCode(to, d.block()...); d.Repeat != "" && d.Repeat != command {
+		writeCode(to, d.block()...)
+		if d.Repeat != "" && d.Repeat != command {
 			fmt.Fprintf(&rest, "To repeat that %s: %s\n\n", cell(d.Kind), codeSpan(d.Repeat))
 		}
 	}

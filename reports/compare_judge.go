@@ -105,7 +105,8 @@ func (c *Comparison) judgeVerdict(batch *regression.Batch, v *VerdictChange) {
 		v.Judgement = Same
 	default:
 		batch.TestGrades(onePerSeed(both.before, before), onePerSeed(both.now, now), func(a regression.Answer) {
-			if v.Judgement, v.Because = c.judgement(a); v.unprecedented() {
+			v.Judgement, v.Because = c.judgement(a)
+			if v.unprecedented() {
 				v.Because = worst + ", and never in the baseline's runs of this scenario; " + v.Because
 			}
 		})

@@ -83,7 +83,8 @@ type guaranteeCell struct {
 var worstLast = []checker.Outcome{checker.Undecided, checker.Holds, checker.Violated}
 
 func (c *guaranteeCell) add(outcome checker.Outcome, link string) {
-	if c.Runs++; slices.Index(worstLast, outcome) > slices.Index(worstLast, c.Outcome) {
+	c.Runs++
+	if slices.Index(worstLast, outcome) > slices.Index(worstLast, c.Outcome) {
 		c.Outcome, c.Link, c.Count = outcome, link, 0
 	}
 	if outcome == c.Outcome {
@@ -212,7 +213,8 @@ func (c *conformance) add(r Result, column int, link string) {
 		case idle:
 			v.Outcome = checker.Undecided
 		}
-		if row.Cells[column].add(v.Outcome, link); row.Guarantee == "" || c.Families[column] != noFaults {
+		row.Cells[column].add(v.Outcome, link)
+		if row.Guarantee == "" || c.Families[column] != noFaults {
 			row.Guarantee = cmp.Or(v.Guarantee, row.Guarantee) // calm runs may have shorter bounds
 		}
 		for _, excuse := range v.Excused {

@@ -40,7 +40,8 @@ func partlyChecked(results []Result) (notes []brief.Note) {
 			if v.Unchecked == "" || v.Outcome != checker.Holds {
 				continue
 			}
-			if partly = true; properties[v.Unchecked] == nil {
+			partly = true
+			if properties[v.Unchecked] == nil {
 				reasons = append(reasons, v.Unchecked)
 			}
 			if name := string(v.Property); !slices.Contains(all, name) {

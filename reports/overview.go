@@ -195,7 +195,8 @@ func mergeKinds(blocks []plots.Block, rows int, narrow bool) (kinds []string) {
 			if renamed[row.names[0]] == "" {
 				continue
 			}
-			if renamed[row.names[0]] = row.names[level]; !slices.Contains(kinds, row.names[level]) {
+			renamed[row.names[0]] = row.names[level]
+			if !slices.Contains(kinds, row.names[level]) {
 				kinds = append(kinds, row.names[level])
 			}
 		}

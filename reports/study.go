@@ -145,7 +145,8 @@ func compareValues(a, b []run.Value) int {
 		y, bIsNumber := magnitude(b.Text)
 		order := cmp.Compare(x, y)
 		if aIsNumber != bIsNumber {
-			if order = 1; aIsNumber {
+			order = 1
+			if aIsNumber {
 				order = -1
 			}
 		}
@@ -272,7 +273,8 @@ func (o overSeeds) parts(severalSeeds bool) (parts []string) {
 	if o.objective == nil {
 		return parts
 	}
-	if parts[0] = symbol(o.outcome()) + " " + parts[0]; severalSeeds {
+	parts[0] = symbol(o.outcome()) + " " + parts[0]
+	if severalSeeds {
 		parts = append(parts, strconv.Itoa(o.met)+" of "+strconv.Itoa(o.runs))
 	}
 	return parts

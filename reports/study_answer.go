@@ -96,14 +96,16 @@ func (s study) answer() (sentence, mood string) {
 	var caveats []string
 	meeting := map[string][]combination{}
 	for _, c := range s.combinations {
-		if caveat := c.caveat(); len(s.unmet(c)) == 0 {
+		if len(s.unmet(c)) == 0 {
+			caveat := c.caveat()
 			if meeting[caveat] = append(meeting[caveat], c); len(meeting[caveat]) == 1 && caveat != "" {
 				caveats = append(caveats, caveat)
 			}
 		}
 	}
 	var clauses []string
-	if mood = "unsure"; len(meeting[""]) > 0 {
+	mood = "unsure"
+	if len(meeting[""]) > 0 {
 		clauses, mood = []string{s.naming(meeting[""])}, "good"
 	}
 	for _, caveat := range caveats {

@@ -36,7 +36,8 @@ func (s *sweptScenario) suite(known run.Known) junitSuite {
 			}
 		}
 	}
-	if whole := suite.newCase("no run ends early"); s.endedEarly.runs > 0 {
+	whole := suite.newCase("no run ends early")
+	if s.endedEarly.runs > 0 {
 		whole.Error = s.endedEarly.result(s.runs, "ended early")
 		suite.Errors++
 	} else if s.endedByKnown.runs > 0 {

@@ -98,7 +98,8 @@ func (s *story) views() []plots.NodeViews {
 			// A view for each node and answer would grow with the square of the nodes.
 			if seen := all[i].Views; len(seen) > 0 {
 				last := seen[len(seen)-1]
-				if last.At = now.At; last == now {
+				last.At = now.At
+				if last == now {
 					continue
 				}
 			}

@@ -177,7 +177,8 @@ func (s *script) listed(node int, service, want string) error {
 	var last string
 	err = await("node "+strconv.Itoa(node), func() bool {
 		all, err := client.SelectAllInstances(vo.SelectAllInstancesParam{ServiceName: service})
-		if last = show(all); err != nil {
+		last = show(all)
+		if err != nil {
 			last = err.Error()
 		}
 		return last == want || want == "nothing" && strings.Contains(last, "instance list is empty")

@@ -125,7 +125,8 @@ func (p *workload) run() error {
 		for i := range role.count {
 			w := p.newWorker(role.name, i)
 			var err error
-			if w.client = p.servers[w.at]; role.roams {
+			w.client = p.servers[w.at]
+			if role.roams {
 				w.client, err = p.connect(w.name, slices.Concat(p.urls[w.at:], p.urls[:w.at]), p.load)
 			}
 			if err != nil {

@@ -144,7 +144,8 @@ func (d *Document) decodeNumber(from *value, into reflect.Value, path string) {
 	}
 	number, err := strconv.ParseFloat(text, 64)
 	if signed, intErr := strconv.ParseInt(text, 0, 64); intErr == nil {
-		if number, err = float64(signed), nil; into.CanInt() && !into.OverflowInt(signed) {
+		number, err = float64(signed), nil
+		if into.CanInt() && !into.OverflowInt(signed) {
 			into.SetInt(signed)
 			return
 		}

@@ -223,7 +223,8 @@ type cursor struct {
 
 func (c *cursor) at(offset int) position {
 	for _, r := range c.text[c.offset:offset] {
-		if c.columns++; r == '\n' {
+		c.columns++
+		if r == '\n' {
 			c.lines, c.columns = c.lines+1, 0
 		}
 	}

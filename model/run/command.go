@@ -13,7 +13,8 @@ var bareWord = regexp.MustCompile(`^[a-zA-Z0-9_@%+=:,./-]+$`)
 func CommandLine(words ...string) string {
 	written := make([]string, len(words))
 	for i, word := range words {
-		if written[i] = word; !bareWord.MatchString(word) {
+		written[i] = word
+		if !bareWord.MatchString(word) {
 			written[i] = "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
 		}
 	}

@@ -69,7 +69,8 @@ func DelaysBySite(delays []Delay) (sites []SiteDelays) {
 			index[d.Site()] = at
 		}
 		site := &sites[at]
-		if site.Count++; d.For > site.Longest.For {
+		site.Count++
+		if d.For > site.Longest.For {
 			site.Longest = d
 		}
 		if i, listed := slices.BinarySearch(site.Machines, d.Machine); !listed {

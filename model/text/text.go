@@ -175,7 +175,8 @@ func (l *Lines) read() (line []byte, err error) {
 		if len(line)+len(part) > cap(line) {
 			line = slices.Grow(line, max(len(line), len(part))) // append alone would copy a long line too often
 		}
-		if line = append(line, part...); !errors.Is(err, bufio.ErrBufferFull) {
+		line = append(line, part...)
+		if !errors.Is(err, bufio.ErrBufferFull) {
 			return line, err
 		}
 	}

@@ -99,7 +99,8 @@ func (a Access) expectsTLS() string {
 func (a Access) probeTLS(plain net.Conn, config *tls.Config, address string) (problem string) {
 	own, asked := forHost(config, address), false
 	own.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
-		if asked = true; len(own.Certificates) == 0 {
+		asked = true
+		if len(own.Certificates) == 0 {
 			return new(tls.Certificate), nil
 		}
 		return &own.Certificates[0], nil

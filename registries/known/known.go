@@ -39,7 +39,8 @@ func Find(text string) (registries.Registry, string, error) {
 	var names []string
 	for _, registry := range All() {
 		facts := registry.Facts()
-		if names = append(names, facts.Name); facts.Name != name {
+		names = append(names, facts.Name)
+		if facts.Name != name {
 			continue
 		}
 		if !versioned {

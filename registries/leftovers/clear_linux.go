@@ -46,7 +46,8 @@ func (m *Mark) kill() (_ int, spared bool, _ error) {
 		left := 0
 		for _, path := range paths {
 			signalled, daemon := m.killOne(filepath.Base(path))
-			if spared = spared || daemon; signalled {
+			spared = spared || daemon
+			if signalled {
 				killed[path] = true
 				left++
 			}

@@ -118,7 +118,8 @@ func Holds(t *testing.T, registry registries.Connector, nodes []string, lease ti
 		again := time.Now()
 		c.must(c.client.Register, 0, one)
 		time.Sleep(c.lease / 2)
-		if list := c.list(0); time.Since(again) < c.lease { // otherwise the machine was too slow for this check
+		list := c.list(0)
+		if time.Since(again) < c.lease { // otherwise the machine was too slow for this check
 			require.Equal(c.t, text(one), list, "registering again must count as a heartbeat")
 		}
 	})

@@ -53,7 +53,8 @@ func (r failedRow) Plot(c draw.Canvas, p *plot.Plot) {
 			Min: vg.Point{X: toX(float64(i) + 0.08), Y: toY(r.y) - 7},
 			Max: vg.Point{X: toX(float64(i) + 0.92), Y: toY(r.y) + 7},
 		}
-		if c.SetColor(calm.solid()); failed > 0 {
+		c.SetColor(calm.solid())
+		if failed > 0 {
 			c.SetColor(bad.solid())
 		}
 		c.Fill(box.Path())

@@ -257,7 +257,8 @@ func (s *sheet) Plot(c draw.Canvas, p *plot.Plot) {
 	for _, r := range s.rows {
 		one := strip{Canvas: c, sheet: s, node: r.node}
 		one.Min.Y, one.Max.Y = top-r.height+1.5, top
-		if top -= r.height; r.draw == nil {
+		top -= r.height
+		if r.draw == nil {
 			continue
 		}
 		one.name(r)

@@ -58,7 +58,8 @@ func (r Response) Picture(name, title string) Picture {
 			for _, run := range reading.Runs {
 				top, open = max(top, run.Value), open || run.AtLeast
 			}
-			if unmeasured = unmeasured || len(reading.Runs) == 0; reading.Limit != nil {
+			unmeasured = unmeasured || len(reading.Runs) == 0
+			if reading.Limit != nil {
 				top, limits[*reading.Limit] = max(top, *reading.Limit), true
 			}
 		}
@@ -107,7 +108,8 @@ func (r Response) positions() (xs []float64, toScale bool) {
 		toScale = r.Sizes[i]-r.Sizes[i-1] > min(smallestGap, 0.9/float64(n))*(r.Sizes[n-1]-r.Sizes[0])
 	}
 	for i := range n {
-		if xs = append(xs, float64(i)/float64(n-1)); toScale {
+		xs = append(xs, float64(i)/float64(n-1))
+		if toScale {
 			xs[i] = (r.Sizes[i] - r.Sizes[0]) / (r.Sizes[n-1] - r.Sizes[0])
 		}
 	}
@@ -183,7 +185,8 @@ func (r responseCurve) Plot(c draw.Canvas, p *plot.Plot) {
 		var values []float64
 		var exact, open vg.Path
 		for _, run := range reading.Runs {
-			if values = append(values, run.Value); run.AtLeast {
+			values = append(values, run.Value)
+			if run.AtLeast {
 				cross.path(&open, vg.Point{X: x, Y: toY(run.Value)})
 			} else {
 				triangle.path(&exact, vg.Point{X: x, Y: toY(run.Value)})

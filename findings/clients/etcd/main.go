@@ -64,7 +64,8 @@ func (c client) Do(ctx context.Context, call model.Call, asked kv.Data) (answer 
 	switch call {
 	case model.Get:
 		answer, err = c.read(ctx, asked.Key)
-		if answer.Current, answer.Revision = answer.Revision, 0; len(answer.Entries) > 0 {
+		answer.Current, answer.Revision = answer.Revision, 0
+		if len(answer.Entries) > 0 {
 			answer.Revision = answer.Entries[0].Revision
 		}
 		return answer, "", err

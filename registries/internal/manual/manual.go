@@ -180,7 +180,8 @@ func (r *Reading) Time(name string, unit, usual time.Duration) time.Duration {
 		var count int64
 		count, err = strconv.ParseInt(text, 10, 32)
 		length = time.Duration(count) * unit
-		if form = "a whole number of milliseconds"; unit == time.Second {
+		form = "a whole number of milliseconds"
+		if unit == time.Second {
 			form = "a whole number of seconds"
 		}
 	}

@@ -47,7 +47,8 @@ func (c *loginConn) Read(into []byte) (int, error) {
 		// After the version and the timeout comes the session's ID, which is zero if the session has expired.
 		if len(answer) >= 16 && binary.BigEndian.Uint64(answer[8:]) != 0 {
 			err = c.logIn()
-			if c.done(err); err != nil {
+			c.done(err)
+			if err != nil {
 				return 0, err
 			}
 		}

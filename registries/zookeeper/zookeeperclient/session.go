@@ -123,7 +123,8 @@ func (s *session) dial(network, _ string, timeout time.Duration) (net.Conn, erro
 	if err == nil && s.suspended {
 		err = errors.Join(errSuspended, wire.Close())
 	}
-	if s.failed = err; err != nil {
+	s.failed = err
+	if err != nil {
 		return nil, err
 	}
 	s.wire, s.wired = wire, server
@@ -140,7 +141,8 @@ const handshakeTime = 3 * time.Second
 func (s *session) loggedIn(err error) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	if s.denied = nil; errors.Is(err, access.ErrDenied) {
+	s.denied = nil
+	if errors.Is(err, access.ErrDenied) {
 		s.denied = err
 	}
 }
@@ -165,7 +167,8 @@ func (s *session) cut() {
 func (s *session) suspend(suspended bool) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	if s.suspended = suspended; suspended {
+	s.suspended = suspended
+	if suspended {
 		s.cut()
 	} else {
 		s.failed = nil
