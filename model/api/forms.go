@@ -19,20 +19,17 @@ var defaults = map[string][]string{
 }
 
 // defaultsOf returns the defaults of a route's optional parameters.
-func defaultsOf(method, path string, marked []string) map[string][]string {
-	own := map[string][]string{}
-	for _, each := range marked {
-		name := strings.TrimRight(each, "?")
+func defaultsOf(r Route) map[string][]string {
+	own, path := map[string][]string{}, r.Path
+	for _, p := range r.Parameters {
 		// The mark on the namespace only keeps sequences apart.
-		if each == "namespaceId!" && strings.Contains(path, "/ns/") {
-			name = "namespaceId"
-		}
-		if defaults[name] != nil {
-			own[name] = defaults[name]
+		isolates := p == Parameter{"namespaceId", Required} && strings.Contains(path, "/ns/")
+		if p.Mark == Rare || p.Mark == Optional || isolates {
+			own[p.Name] = defaults[p.Name]
 		}
 	}
 	switch {
-	case method == http.MethodPatch || strings.HasSuffix(path, "/partial"): // an absent value stays as it is
+	case r.Method == http.MethodPatch || strings.HasSuffix(path, "/partial"): // an absent value stays as it is
 		maps.DeleteFunc(own, func(name string, _ []string) bool {
 			return name == "weight" || name == "enabled" || name == "metadata"
 		})
@@ -44,23 +41,20 @@ func defaultsOf(method, path string, marked []string) map[string][]string {
 	return own
 }
 
-// route is what a client may vary in the requests of a route.
-type route struct {
+// leeway is what a client may vary in the requests of a route.
+type leeway struct {
 	defaults map[string][]string
 	// splits is set if the group may be given apart from the service's name.
 	splits bool
 }
 
-// routesByName holds the routes by method and path, such as "GET /nacos/v1/ns/instance".
-var routesByName = sync.OnceValue(func() map[string]route {
-	all := map[string]route{}
-	for _, text := range slices.Backward(Routes) { // the first line of a route has all its parameters
-		fields := strings.Fields(text)
-		method, path, marked := fields[1], fields[2], fields[3:]
-		all[method+" /nacos"+path] = route{
-			defaults: defaultsOf(method, path, marked),
-			splits:   slices.Contains(marked, "serviceName!") && slices.Contains(marked, "groupName?"),
-		}
+// leeways holds the leeway of each route, by its Name.
+var leeways = sync.OnceValue(func() map[string]leeway {
+	all := map[string]leeway{}
+	for _, line := range slices.Backward(Routes) { // the first line of a route has all its parameters
+		r := parseRoute(line)
+		splits := r.Parameters.Has("serviceName", Required) && r.Parameters.Has("groupName", Optional)
+		all[r.Name()] = leeway{defaultsOf(r), splits}
 	}
 	return all
 })
@@ -69,7 +63,7 @@ var routesByName = sync.OnceValue(func() map[string]route {
 // it could make: to leave out a parameter that has its default, to give the group apart from the name, and to write
 // metadata as pairs. It never changes a slice of values in place.
 func Reword(method, path string, parameters url.Values, toss func() bool) {
-	r := routesByName()[method+" "+path]
+	r := leeways()[method+" "+path]
 	if group, name, grouped := strings.Cut(parameters.Get("serviceName"), "@@"); grouped && r.splits {
 		if toss() {
 			parameters.Set("groupName", group)

@@ -1,17 +1,17 @@
 // Package api describes the API of Nacos's naming service: its routes, their optional parameters with their defaults,
-// and its limits. muster diff generates sequences of requests from it, and the workload varies its requests by it.
+// and its limits. Searches and comparisons with --against generate requests from it, and the workload varies its
+// requests by it.
 //
 // It is not internal, because the workload is also built within the modules of users' adapters.
 package api
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 )
 
-// Nacos2Routes lists weight, method, path and parameters. A parameter marked ! is nearly always given, ? sometimes,
-// and an unmarked one rarely. = always gives the first usual value, without which the answer would depend on other
-// sequences. @ is like !, for a service's name that must include its group.
+// Nacos2Routes lists weight, method, path and parameters, each with its [Mark]. [Weighted] parses such a table.
 //
 // Routes that stop or move a node, change global settings or report the machine's load are left out.
 var Nacos2Routes = []string{
@@ -143,14 +143,12 @@ func IsMetrics(route string) bool { return strings.Contains(route, "/metrics") }
 
 // shared returns the routes that a later version has in common with version 2, below its prefix and with less weight.
 func shared(prefix string) (list []string) {
-	for _, route := range Nacos2Routes {
-		fields := strings.Fields(route)
-		method := fields[1]
-		switch path, _ := strings.CutPrefix(fields[2], "/v2"); {
-		case path == "/ns/instance" && method != "GET" && method != "PATCH", path == "/ns/instance/metadata/batch",
+	for _, line := range Nacos2Routes {
+		r := parseRoute(line)
+		switch path := strings.TrimPrefix(r.Path, "/v2"); {
+		case path == "/ns/instance" && r.Method != "GET" && r.Method != "PATCH", path == "/ns/instance/metadata/batch",
 			path == "/ns/service", strings.HasPrefix(path, "/ns/client"), strings.HasPrefix(path, "/core/cluster/"):
-			fields[0], fields[2] = string('0'+(route[0]-'0'+1)/2), prefix+path
-			list = append(list, strings.Join(fields, " "))
+			list = append(list, strconv.Itoa((r.Weight+1)/2)+strings.Replace(line[1:], "/v2", prefix, 1))
 		}
 	}
 	return list

@@ -147,7 +147,7 @@ func (m *Model) listServices(r request) answer {
 			names = append(names, name.Name)
 		}
 	}
-	field := map[byte]string{version1: "doms", version2: "services", overGRPC: "serviceNames"}[r.api]
+	field := map[part]string{version1: "doms", version2: "services", overGRPC: "serviceNames"}[r.api]
 	return r.enveloped(fields{"count": float64(len(names)), field: r.page(names)})
 }
 

@@ -9,12 +9,13 @@ import (
 	"strings"
 
 	"muster/model"
+	"muster/model/api"
 )
 
 // request is a decoded exchange.
 type request struct {
 	Exchange
-	api    byte
+	api    part
 	method string
 	// reads is set if it cannot change what the model describes.
 	reads bool
@@ -69,7 +70,7 @@ func parse(e Exchange) request {
 		return r
 	}
 	route, hasGroup := r.find(name), strings.Contains(r.parameters["serviceName"], "@@")
-	switch grouped := route != nil && route.grouped; {
+	switch grouped := route != nil && route.parameters.Has("serviceName", api.Grouped); {
 	case hasGroup && !grouped && r.api != version1: // only version 1 takes a name with or without its group
 		r.service = model.Service{}
 	case route != nil && (hasGroup || !grouped) && r.readValues():
@@ -93,9 +94,9 @@ func (r *request) readHTTP() string {
 			return ""
 		}
 	}
-	for prefix, api := range prefixes {
+	for prefix, part := range prefixes {
 		if rest, has := strings.CutPrefix(path, prefix); has {
-			r.api = api
+			r.api = part
 			return method + " " + rest
 		}
 	}

@@ -2,30 +2,37 @@ package apimodel
 
 import (
 	"slices"
-	"strings"
+
+	"muster/model/api"
 )
 
-// The parts of the API.
+// part is a part of the API, or a set of them.
+type part byte
+
 const (
-	version1, version2, admin3, client3, overGRPC byte = '1', '2', 'a', 'c', 'g'
+	version1 part = 1 << iota
+	version2
+	admin3
+	client3
+	overGRPC
+	allVersions = version1 | version2 | admin3
 )
 
-var prefixes = map[string]byte{
+var prefixes = map[string]part{
 	"/nacos/v1/ns": version1, "/nacos/v2/ns": version2, "/nacos/v3/admin/ns": admin3, "/nacos/v3/client/ns": client3,
 }
 
 // route is a request that the model describes.
 type route struct {
-	// name is a method and a path below the prefix, or the type of a gRPC request. apis lists the parts that have it.
-	name, apis string
-	// needs and allows list the parameters besides the namespace and the group. The model describes no others.
-	needs, allows string
+	// name is a method and a path below the prefix of its parts, or the type of a gRPC request.
+	name  string
+	parts part
+	// parameters are all that the model describes. A request must have those that are not optional.
+	parameters api.Parameters
 	// One of these returns the answer. ofService also applies the request.
 	ofService func(*service, request) answer
 	ofCluster func(*Model, request) answer
-	// grouped is set if the service's name must include its group.
-	grouped bool
-	kind    kind
+	kind      kind
 }
 
 // kind marks the routes that some rules single out.
@@ -48,78 +55,77 @@ func (r route) as(k kind) route {
 func (r request) publishes() bool { return r.route != nil && r.route.kind == publishing }
 
 const (
-	address  = "serviceName ip port"
-	state    = "clusterName ephemeral weight enabled healthy metadata"
-	settings = "protectThreshold metadata"
-	paging   = "pageNo pageSize"
+	address  = "serviceName! ip! port! clusterName?"
+	state    = " ephemeral? weight? enabled? healthy? metadata?"
+	settings = "serviceName! protectThreshold? metadata?"
+	single   = "serviceName! instance!"
+	// scope holds the parameters that every route allows.
+	scope = " namespaceId? groupName?"
 )
 
-func on(name, apis, needs, allows string, do func(*service, request) answer) route {
-	return route{name: name, apis: apis, needs: needs, allows: allows, ofService: do}
+func on(name string, parts part, parameters string, do func(*service, request) answer) route {
+	return route{name: name, parts: parts, parameters: api.ParseParameters(parameters + scope), ofService: do}
 }
 
-func grouped(r route) route {
-	r.grouped = true
-	return r
+func across(name string, parts part, parameters string, do func(*Model, request) answer) route {
+	return route{name: name, parts: parts, parameters: api.ParseParameters(parameters + scope), ofCluster: do}
 }
 
 var routes = []route{
-	on("POST /instance", "12ac", address, state, (*service).register).as(publishing),
-	on("DELETE /instance", "12ac", address, "clusterName ephemeral", (*service).deregister).as(publishing),
-	on("PUT /instance", "12a", address, state, (*service).update),
-	on("PATCH /instance", "1", address, "clusterName weight enabled metadata", (*service).patch),
-	grouped(on("PATCH /instance", "2", address+" weight enabled metadata", "cluster", (*service).patch)),
-	on("PUT /instance/partial", "a", address, "clusterName weight enabled metadata", (*service).patch),
-	grouped(on("PUT /instance/beat", "12", address, "clusterName beat", (*service).heartbeat).as(renewing)),
-	grouped(on("PUT /instance/beat", "1", "serviceName beat", "clusterName", (*service).heartbeat).as(renewing)),
-	on("PUT /instance/metadata/batch", "12a", "serviceName metadata", "instances", (*service).editMetadata),
-	on("DELETE /instance/metadata/batch", "12a", "serviceName metadata", "instances", (*service).editMetadata),
-	on("PUT /health", "12", address+" healthy", "clusterName", (*service).setHealth).as(settingHealth),
-	on("PUT /health/instance", "12a", address+" healthy", "clusterName", (*service).setHealth).as(settingHealth),
-	on("POST /service", "1", "serviceName", settings, (*service).createService),
-	on("POST /service", "2a", "serviceName", settings+" ephemeral", (*service).createService),
-	on("PUT /service", "1", "serviceName protectThreshold", "metadata", (*service).updateService),
-	on("PUT /service", "2a", "serviceName", settings, (*service).updateService),
-	on("DELETE /service", "12a", "serviceName", "", (*service).deleteService),
-	on("PUT /cluster", "1a", "serviceName clusterName checkPort useInstancePort4Check healthChecker", "metadata",
+	on("POST /instance", allVersions|client3, address+state, (*service).register).as(publishing),
+	on("DELETE /instance", allVersions|client3, address+" ephemeral?", (*service).deregister).as(publishing),
+	on("PUT /instance", allVersions, address+state, (*service).update),
+	on("PATCH /instance", version1, address+" weight? enabled? metadata?", (*service).patch),
+	on("PATCH /instance", version2, "serviceName@ ip! port! cluster? weight! enabled! metadata!", (*service).patch),
+	on("PUT /instance/partial", admin3, address+" weight? enabled? metadata?", (*service).patch),
+	on("PUT /instance/beat", version1|version2, "serviceName@ ip! port! clusterName? beat?",
+		(*service).heartbeat).as(renewing),
+	on("PUT /instance/beat", version1, "serviceName@ clusterName? beat!", (*service).heartbeat).as(renewing),
+	on("PUT /instance/metadata/batch", allVersions, "serviceName! metadata! instances?", (*service).editMetadata),
+	on("DELETE /instance/metadata/batch", allVersions, "serviceName! metadata! instances?", (*service).editMetadata),
+	on("PUT /health", version1|version2, address+" healthy!", (*service).setHealth).as(settingHealth),
+	on("PUT /health/instance", allVersions, address+" healthy!", (*service).setHealth).as(settingHealth),
+	on("POST /service", version1, settings, (*service).createService),
+	on("POST /service", version2|admin3, settings+" ephemeral?", (*service).createService),
+	on("PUT /service", version1, "serviceName! protectThreshold! metadata?", (*service).updateService),
+	on("PUT /service", version2|admin3, settings, (*service).updateService),
+	on("DELETE /service", allVersions, "serviceName!", (*service).deleteService),
+	on("PUT /cluster", version1|admin3, "serviceName! clusterName! checkPort! useInstancePort4Check! healthChecker! metadata?",
 		(*service).updateCluster),
 
-	on("GET /instance", "12a", address, "clusterName", (*service).describeInstance),
-	on("GET /instance/list", "1", "serviceName", "clusters healthyOnly", (*service).list).as(listing),
-	on("GET /instance/list", "2", "serviceName", "clusterName healthyOnly", (*service).list).as(listing),
-	on("GET /instance/list", "c", "serviceName", "clusterName", (*service).list).as(listing),
-	on("GET /instance/list", "a", "serviceName", "clusterName", (*service).listCluster),
-	grouped(on("GET /catalog/instances", "1", "serviceName clusterName "+paging, "", (*service).listCluster)),
-	on("GET /service", "12a", "serviceName", "", (*service).describe),
-	on("GET /catalog/service", "1", "serviceName", "", (*service).describeInCatalog),
-	{name: "GET /service/list", apis: "1", needs: paging, ofCluster: (*Model).listServices},
-	{name: "GET /service/list", apis: "2", allows: paging, ofCluster: (*Model).listServices},
+	on("GET /instance", allVersions, address, (*service).describeInstance),
+	on("GET /instance/list", version1, "serviceName! clusters? healthyOnly?", (*service).list).as(listing),
+	on("GET /instance/list", version2, "serviceName! clusterName? healthyOnly?", (*service).list).as(listing),
+	on("GET /instance/list", client3, "serviceName! clusterName?", (*service).list).as(listing),
+	on("GET /instance/list", admin3, "serviceName! clusterName?", (*service).listCluster),
+	on("GET /catalog/instances", version1, "serviceName@ clusterName! pageNo! pageSize!", (*service).listCluster),
+	on("GET /service", allVersions, "serviceName!", (*service).describe),
+	on("GET /catalog/service", version1, "serviceName!", (*service).describeInCatalog),
+	across("GET /service/list", version1, "pageNo! pageSize!", (*Model).listServices),
+	across("GET /service/list", version2, "pageNo? pageSize?", (*Model).listServices),
 
-	on("InstanceRequest registerInstance", "g", "serviceName instance", "", (*service).register).as(publishing),
-	on("InstanceRequest deregisterInstance", "g", "serviceName instance", "", (*service).deregister).as(publishing),
-	on("PersistentInstanceRequest registerInstance", "g", "serviceName instance", "",
+	on("InstanceRequest registerInstance", overGRPC, single, (*service).register).as(publishing),
+	on("InstanceRequest deregisterInstance", overGRPC, single, (*service).deregister).as(publishing),
+	on("PersistentInstanceRequest registerInstance", overGRPC, single, (*service).register).as(publishing),
+	on("PersistentInstanceRequest deregisterInstance", overGRPC, single, (*service).deregister).as(publishing),
+	on("BatchInstanceRequest batchRegisterInstance", overGRPC, "serviceName! instances!",
 		(*service).register).as(publishing),
-	on("PersistentInstanceRequest deregisterInstance", "g", "serviceName instance", "",
-		(*service).deregister).as(publishing),
-	on("BatchInstanceRequest batchRegisterInstance", "g", "serviceName instances", "",
-		(*service).register).as(publishing),
-	on("ServiceQueryRequest", "g", "serviceName", "cluster healthyOnly", (*service).list).as(listing),
-	on("SubscribeServiceRequest", "g", "serviceName subscribe", "clusters", (*service).list).as(listing),
-	{name: "ServiceListRequest", apis: "g", needs: paging, ofCluster: (*Model).listServices},
-	{name: "ConnectionSetupRequest", apis: "g", ofCluster: func(*Model, request) answer { return success }},
+	on("ServiceQueryRequest", overGRPC, "serviceName! cluster? healthyOnly?", (*service).list).as(listing),
+	on("SubscribeServiceRequest", overGRPC, "serviceName! subscribe! clusters?", (*service).list).as(listing),
+	across("ServiceListRequest", overGRPC, "pageNo! pageSize!", (*Model).listServices),
+	across("ConnectionSetupRequest", overGRPC, "", func(*Model, request) answer { return success }),
 }
 
 // find returns the route that a request's parameters fit, or nil.
 func (r request) find(name string) *route {
+	missing := func(p api.Parameter) bool { return p.Mark != api.Optional && !r.has(p.Name) }
 	for i, route := range routes {
-		if route.name != name || strings.IndexByte(route.apis, r.api) < 0 {
+		if route.name != name || route.parts&r.api == 0 {
 			continue
 		}
-		needs := strings.Fields(route.needs)
-		known := slices.Concat(needs, strings.Fields(route.allows), []string{"namespaceId", "groupName"})
-		fits := !slices.ContainsFunc(needs, func(name string) bool { return !r.has(name) })
-		for name := range r.parameters {
-			fits = fits && slices.Contains(known, name)
+		fits := !slices.ContainsFunc(route.parameters, missing)
+		for given := range r.parameters {
+			fits = fits && route.parameters.Has(given, api.Optional, api.Required, api.Grouped)
 		}
 		if fits {
 			return &routes[i]

@@ -2,12 +2,9 @@ package modeled
 
 import (
 	"encoding/json"
-	"fmt"
 	"math/rand/v2"
 	"net/http"
 	"net/url"
-	"slices"
-	"strconv"
 	"strings"
 	"sync"
 
@@ -27,7 +24,7 @@ type topic struct {
 	leased    bool
 	instances []model.InstanceKey
 	// writes holds the routes that it writes with. last is the path of the last one that it drew.
-	writes [][]string
+	writes []api.Route
 	last   string
 }
 
@@ -37,21 +34,31 @@ type drawn struct {
 	grpc          bool
 }
 
-// namingRoutes returns the method, path and parameters of the routes of naming, each as often as its weight says.
-var namingRoutes = sync.OnceValues(func() (reads, writes [][]string) {
-	for _, route := range api.Routes {
-		fields := strings.Fields(route)
-		weight, _ := strconv.Atoi(fields[0])
-		switch copies := slices.Repeat([][]string{fields[1:]}, weight); {
-		case !strings.Contains(fields[2], "/ns/"):
-		case fields[1] == http.MethodGet:
-			reads = append(reads, copies...)
+// namingRoutes returns the routes of naming, each as often as its weight says.
+var namingRoutes = sync.OnceValues(func() (reads, writes []api.Route) {
+	for _, route := range api.Weighted(api.Routes) {
+		switch {
+		case !strings.Contains(route.Path, "/ns/"):
+		case route.Method == http.MethodGet:
+			reads = append(reads, route)
 		default:
-			writes = append(writes, copies...)
+			writes = append(writes, route)
 		}
 	}
 	return reads, writes
 })
+
+// The parameters and the members of JSON objects that package api does not list.
+var (
+	ofService      = api.ParseParameters("serviceName! groupName? namespaceId!")
+	ofLightBeat    = api.ParseParameters("serviceName@ namespaceId! ip! port! clusterName?")
+	ofFullBeat     = api.ParseParameters("ip! port! cluster? weight! metadata?")
+	ofBatchItem    = api.ParseParameters("ip! port! clusterName? ephemeral?")
+	ofInstance     = api.ParseParameters("ip! port! clusterName? ephemeral? weight? enabled? healthy? metadata?")
+	ofPage         = api.ParseParameters("pageNo! pageSize!")
+	ofSubscription = api.ParseParameters("subscribe! clusters?")
+	ofQuery        = api.ParseParameters("cluster? healthyOnly?")
+)
 
 var topicClusters = []string{model.DefaultCluster, model.DefaultCluster, "east", "east-2"}
 
@@ -70,8 +77,8 @@ func newTopic(random *rand.Rand, service model.Service, grpc bool) *topic {
 	_, writes := namingRoutes()
 	used := map[string]bool{"POST instance": true}
 	for _, route := range writes {
-		_, path, _ := strings.Cut(route[1], "/ns/")
-		kind := route[0] + " " + path
+		_, path, _ := strings.Cut(route.Path, "/ns/")
+		kind := route.Method + " " + path
 		if _, decided := used[kind]; !decided {
 			used[kind] = t.chance(60)
 		}
@@ -87,32 +94,30 @@ func (t *topic) chance(percent int) bool { return t.random.IntN(100) < percent }
 func (t *topic) write() drawn {
 	if !t.chance(t.grpcPercent) {
 		route := pick.One(t.random, t.writes...)
-		t.last = route[1]
+		t.last = route.Path
 		return t.overHTTP(route, t.values(t.instance()))
 	}
 	t.last = ""
 	v := t.values(t.instance())
 	members := map[string]any{
 		"type":     pick.One(t.random, "registerInstance", "registerInstance", "deregisterInstance"),
-		"instance": t.object(v, instanceMembers),
+		"instance": t.object(v, ofInstance),
 	}
 	switch {
 	case v["ephemeral"] == false:
 		return t.overGRPC("PersistentInstanceRequest", members)
 	case t.chance(35):
 		return t.overGRPC("BatchInstanceRequest",
-			map[string]any{"type": "batchRegisterInstance", "instances": t.several(instanceMembers)})
+			map[string]any{"type": "batchRegisterInstance", "instances": t.several(ofInstance)})
 	}
 	return t.overGRPC("InstanceRequest", members)
 }
-
-const instanceMembers = "ip! port! clusterName? ephemeral? weight? enabled? healthy? metadata?"
 
 // heartbeats returns light heartbeats. Their gaps sometimes let an instance expire.
 func (t *topic) heartbeats() (all []drawn) {
 	for _, key := range t.instances {
 		if t.ephemeral && !t.leased && t.chance(60) {
-			route := strings.Fields("PUT /v1/ns/instance/beat serviceName@ namespaceId! ip! port! clusterName?")
+			route := api.Route{Method: http.MethodPut, Path: "/v1/ns/instance/beat", Parameters: ofLightBeat}
 			all = append(all, t.overHTTP(route, t.values(key)))
 		}
 	}
@@ -125,8 +130,7 @@ func (t *topic) readBack() drawn {
 	if strings.HasSuffix(t.last, "/service") || strings.HasSuffix(t.last, "/cluster") {
 		path = pick.One(t.random, "/v2/ns/service", "/v1/ns/catalog/service")
 	}
-	route := []string{http.MethodGet, path, "serviceName!", "groupName?", "namespaceId!"}
-	return t.overHTTP(route, t.values(t.instance()))
+	return t.overHTTP(api.Route{Method: http.MethodGet, Path: path, Parameters: ofService}, t.values(t.instance()))
 }
 
 func (t *topic) read() drawn {
@@ -136,11 +140,11 @@ func (t *topic) read() drawn {
 	}
 	switch v["cluster"] = v["clusters"]; t.random.IntN(5) {
 	case 0:
-		return t.overGRPC("ServiceListRequest", t.object(v, "pageNo! pageSize!"))
+		return t.overGRPC("ServiceListRequest", t.object(v, ofPage))
 	case 1, 2:
-		return t.overGRPC("SubscribeServiceRequest", t.object(v, "subscribe! clusters?"))
+		return t.overGRPC("SubscribeServiceRequest", t.object(v, ofSubscription))
 	}
-	return t.overGRPC("ServiceQueryRequest", t.object(v, "cluster? healthyOnly?"))
+	return t.overGRPC("ServiceQueryRequest", t.object(v, ofQuery))
 }
 
 // instance returns one of the instances, and rarely its address in another cluster.
@@ -153,7 +157,7 @@ func (t *topic) instance() model.InstanceKey {
 }
 
 // several returns objects for some of the instances.
-func (t *topic) several(members string) (all []any) {
+func (t *topic) several(members api.Parameters) (all []any) {
 	for _, n := range t.random.Perm(len(t.instances))[:1+t.random.IntN(len(t.instances))] {
 		all = append(all, t.object(t.values(t.instances[n]), members))
 	}
@@ -197,38 +201,43 @@ var implied = map[string]any{
 	"cluster": model.DefaultCluster, "ephemeral": true,
 }
 
-// object chooses among parameters that are marked as in api.Routes. It keeps those that say which instance is meant.
-func (t *topic) object(values map[string]any, marked string) map[string]any {
+// object chooses among parameters. It keeps those that say which instance is meant.
+func (t *topic) object(values map[string]any, parameters api.Parameters) map[string]any {
 	chosen := map[string]any{}
-	for each := range strings.FieldsSeq(marked) {
-		name := strings.TrimRight(each, "!?=@")
-		usual, identifies := implied[name]
-		optional := strings.HasSuffix(each, "?") || name == "namespaceId" || name == "beat"
-		needed := identifies && usual != values[name] && t.chance(95) || name == "metadata" && t.leased && t.chance(70)
-		if values[name] != nil && name != each && (!optional || needed || t.chance(55)) {
-			chosen[name] = values[name]
+	for _, p := range parameters {
+		usual, identifies := implied[p.Name]
+		optional := p.Mark == api.Optional || p.Name == "namespaceId" || p.Name == "beat"
+		needed := identifies && usual != values[p.Name] && t.chance(95)
+		leases := p.Name == "metadata" && t.leased && t.chance(70)
+		if values[p.Name] == nil || p.Mark == api.Rare {
+			continue
+		}
+		if !optional || needed || leases || t.chance(55) {
+			chosen[p.Name] = values[p.Name]
 		}
 	}
 	return chosen
 }
 
-func (t *topic) overHTTP(route []string, values map[string]any) drawn {
-	method, path, marked := route[0], route[1], route[2:]
-	if slices.Contains(marked, "serviceName@") || strings.HasPrefix(path, "/v1/") && t.chance(50) {
+func (t *topic) overHTTP(r api.Route, values map[string]any) drawn {
+	mustGroup := r.Parameters.Has("serviceName", api.Grouped)
+	choosesGroup := !mustGroup && strings.HasPrefix(r.Path, "/v1/") && t.chance(50)
+	if mustGroup || choosesGroup {
 		values["serviceName"] = t.service.GroupedName()
 	}
-	values["beat"] = t.object(values, "ip! port! cluster? weight! metadata?")
-	if slices.Contains(marked, "instances?") {
-		values["instances"] = t.several("ip! port! clusterName? ephemeral?")
+	values["beat"] = t.object(values, ofFullBeat)
+	if r.Parameters.Has("instances", api.Optional) {
+		values["instances"] = t.several(ofBatchItem)
 	}
 	form := url.Values{}
-	for name, value := range t.object(values, strings.Join(marked, " ")) {
+	for name, value := range t.object(values, r.Parameters) {
 		form.Set(name, parameterText(value))
 	}
-	if (method == http.MethodPost || method == http.MethodPut) && t.chance(50) {
-		return drawn{request: method + " /nacos" + path, body: form.Encode()}
+	takesForm := r.Method == http.MethodPost || r.Method == http.MethodPut
+	if takesForm && t.chance(50) {
+		return drawn{request: r.Name(), body: form.Encode()}
 	}
-	return drawn{request: fmt.Sprintf("%s /nacos%s?%s", method, path, form.Encode())}
+	return drawn{request: r.Name() + "?" + form.Encode()}
 }
 
 func (t *topic) overGRPC(name string, members map[string]any) drawn {

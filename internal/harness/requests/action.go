@@ -1,103 +1,113 @@
 package requests
 
 import (
-	"regexp"
+	"slices"
 	"strings"
+
+	"muster/model/api"
 )
 
-// closing is the action that closes a gRPC connection.
+// action is a request to a route, a gRPC request, or closing. The zero action does nothing.
+type action struct {
+	api.Route
+	// rpc is the type of a gRPC request, or closing.
+	rpc string
+}
+
+// closing stands for closing a gRPC connection.
 const closing = "close"
 
-// repertoire holds actions, weighted by repetition. An action is a route, the type of a gRPC request, or closing.
-type repertoire struct{ reads, writes []string }
+// repertoire holds actions, weighted by repetition.
+type repertoire struct{ reads, writes []action }
 
-func (r *repertoire) add(action string) {
-	if reads(action) {
-		r.reads = append(r.reads, action)
+func (r *repertoire) add(a action) {
+	if a.reads() {
+		r.reads = append(r.reads, a)
 	} else {
-		r.writes = append(r.writes, action)
+		r.writes = append(r.writes, a)
 	}
 }
 
+func (a action) overHTTP() bool { return a.Path != "" }
+func (a action) isZero() bool   { return a.Path == "" && a.rpc == "" }
+
+// under reports whether the path contains one of these parts, and at whether it ends with one.
+func (a action) under(parts ...string) bool {
+	return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(a.Path, part) })
+}
+
+func (a action) at(ends ...string) bool {
+	return slices.ContainsFunc(ends, func(end string) bool { return strings.HasSuffix(a.Path, end) })
+}
+
 // reads reports whether an action has no effect that later requests must wait for.
-func reads(action string) bool {
-	return strings.HasPrefix(action, "GET ") && !subscribes(action) && !strings.Contains(action, "/reload") ||
-		strings.HasPrefix(action, "OPTIONS ") || strings.HasPrefix(action, "Service") || action == "HealthCheckRequest"
+func (a action) reads() bool {
+	gets := a.Method == "GET" && !a.subscribes() && !a.under("/reload")
+	return gets || a.Method == "OPTIONS" || strings.HasPrefix(a.rpc, "Service") || a.rpc == "HealthCheckRequest"
 }
 
-func subscribes(action string) bool {
-	return action == "SubscribeServiceRequest" || strings.Contains(action, " udpPort=")
+func (a action) subscribes() bool {
+	return a.rpc == "SubscribeServiceRequest" || a.Parameters.Has("udpPort", api.Fixed)
 }
 
-func registers(action string) bool {
-	return strings.HasSuffix(action, "InstanceRequest") ||
-		strings.HasPrefix(action, "POST ") && topic(action) == "instance" && !beats(action)
+func (a action) registers() bool {
+	posts := a.Method == "POST" && a.topic() == "instance" && !a.beats()
+	return posts || strings.HasSuffix(a.rpc, "InstanceRequest")
 }
 
-func beats(action string) bool {
-	return strings.Contains(action, "/beat ") || strings.Contains(action, " heartBeat=")
-}
-
-func overHTTP(action string) bool { return strings.Contains(action, " ") }
+func (a action) beats() bool      { return a.at("/beat") || a.Parameters.Has("heartBeat", api.Fixed) }
+func (a action) setsHealth() bool { return a.Method == "PUT" && a.under("/ns/health") }
 
 // topic returns what an action changes or shows.
-func topic(action string) string {
-	path := nameOf(action)
+func (a action) topic() string {
 	switch {
-	case !overHTTP(action):
-		return "connection"
-	case strings.Contains(path, "/ns/instance"), strings.Contains(path, "/catalog/instances"),
-		strings.Contains(path, "/prometheus"), strings.Contains(path, "/srvIPXT"):
+	case a.under("/ns/instance", "/catalog/instances", "/prometheus", "/srvIPXT"):
 		return "instance"
-	case strings.Contains(path, "/ns/client"), strings.Contains(path, "/subscribers"):
+	case !a.overHTTP(), a.under("/ns/client", "/subscribers"):
 		return "connection"
-	case strings.Contains(path, "/ns/service"), strings.Contains(path, "/catalog/"),
-		strings.Contains(path, "/ns/cluster"), strings.HasPrefix(path, "PUT") && strings.Contains(path, "/ns/health"):
+	case a.under("/ns/service", "/catalog/", "/ns/cluster"), a.setsHealth():
 		return "service"
-	case strings.Contains(path, "/namespace"):
+	case a.under("/namespace"):
 		return "namespace"
 	}
 	return "node"
 }
 
-// The reads that show most fields of an instance, even of a disabled one; of a service; and of a namespace.
-var (
-	showsInstance  = regexp.MustCompile(`/catalog/instances |/admin/ns/instance/list `)
-	showsService   = regexp.MustCompile(`/(ns|catalog)/service `)
-	showsNamespace = regexp.MustCompile(`/namespaces? (show= )?namespaceId`)
-)
+// showsInstance reports whether a read shows most fields of an instance, even of a disabled one.
+func (a action) showsInstance() bool { return a.at("/catalog/instances", "/admin/ns/instance/list") }
 
-// witness returns what matches the reads that best show the effect of a write.
-func witness(write string) *regexp.Regexp {
+// shownBy reports whether a read is among those that best show the effect of a write.
+func (a action) shownBy(read action) bool {
 	switch {
-	case topic(write) == "service" && !strings.Contains(write, "/ns/health"):
-		return showsService
-	case topic(write) == "namespace":
-		return showsNamespace
+	case a.topic() == "service" && !a.setsHealth():
+		return read.at("/ns/service", "/catalog/service")
+	case a.topic() == "namespace":
+		return read.at("/namespace", "/namespaces") && read.Parameters.Has("namespaceId", api.Required)
 	}
-	return showsInstance
+	return read.showsInstance()
+}
+
+// sends returns a test for a method and the end of a path.
+func sends(method string, ends ...string) func(action) bool {
+	return func(a action) bool { return a.Method == method && a.at(ends...) }
 }
 
 // preparations are writes without which others rarely have a visible effect.
 var preparations = []struct {
 	// before matches the favourites that need the route, with these parameters, in this percentage of episodes.
-	before, route *regexp.Regexp
+	before, route func(action) bool
 	parameters    map[string]string
 	percent       int
 }{
 	{ // only then can health be set
-		regexp.MustCompile(`^PUT \S+/ns/health`), regexp.MustCompile(`^PUT \S+/ns/cluster `),
-		map[string]string{"healthChecker": `{"type":"NONE"}`}, 80,
+		action.setsHealth, sends("PUT", "/ns/cluster"), map[string]string{"healthChecker": `{"type":"NONE"}`}, 80,
 	},
 	{
-		regexp.MustCompile(`^(PUT|DELETE) \S+/namespace`), regexp.MustCompile(`^POST \S+/namespace`), nil, 80,
+		func(a action) bool { return a.Method != "POST" && a.topic() == "namespace" },
+		sends("POST", "/namespace", "/namespaces"), nil, 80,
 	},
 	{ // an operator's settings, which later writes must keep or replace
-		regexp.MustCompile(`^\S+ \S+/ns/instance|InstanceRequest`), regexp.MustCompile(`^PUT \S+/ns/instance `),
-		nil, 35,
+		func(a action) bool { return a.under("/ns/instance") || a.registers() }, sends("PUT", "/ns/instance"), nil, 35,
 	},
-	{
-		regexp.MustCompile(``), regexp.MustCompile(`^PUT \S+/ns/service `),
-		map[string]string{"protectThreshold": "0.5"}, 20,
-	},
+	{func(action) bool { return true }, sends("PUT", "/ns/service"), map[string]string{"protectThreshold": "0.5"}, 20},
 }

@@ -3,7 +3,6 @@ package requests
 import (
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"time"
 
 	"muster/model/api"
@@ -33,35 +32,28 @@ type Cluster struct {
 // Routes returns all routes that a Cluster can use, each as a method and a path, such as "GET /nacos/v1/ns/instance".
 func Routes() []string {
 	var list []string
-	for _, route := range weigh(slices.Concat(api.Routes, api.GlobalRoutes)) {
-		list = append(list, nameOf(route))
+	for _, route := range api.Weighted(slices.Concat(api.Routes, api.GlobalRoutes)) {
+		list = append(list, route.Name())
 	}
 	slices.Sort(list)
 	return slices.Compact(list)
 }
 
-// nameOf returns a route's element of Routes.
-func nameOf(route string) string {
-	method, rest, _ := strings.Cut(route, " ")
-	path, _, _ := strings.Cut(rest, " ")
-	return method + " /nacos" + path
-}
-
 // Sequences generates count sequences. It returns none if there is neither a route nor gRPC.
 func (c Cluster) Sequences(seed uint64, count int) []Sequence {
-	unserved := func(route string) bool { return !slices.Contains(c.Routes, nameOf(route)) }
+	unserved := func(route api.Route) bool { return !slices.Contains(c.Routes, route.Name()) }
 	var offered, global repertoire
-	for _, route := range slices.DeleteFunc(weigh(api.Routes), unserved) {
-		offered.add(route)
+	for _, route := range slices.DeleteFunc(api.Weighted(api.Routes), unserved) {
+		offered.add(action{Route: route})
 	}
 	if c.GRPC {
 		for _, kind := range slices.Repeat(slices.Concat(messages, []string{closing}), 3) {
-			offered.add(kind)
+			offered.add(action{rpc: kind})
 		}
 	}
 	if c.Alone {
-		for _, route := range slices.DeleteFunc(weigh(api.GlobalRoutes), unserved) {
-			global.add(route)
+		for _, route := range slices.DeleteFunc(api.Weighted(api.GlobalRoutes), unserved) {
+			global.add(action{Route: route})
 		}
 	}
 	if len(offered.reads)+len(offered.writes) == 0 {
@@ -78,12 +70,12 @@ func (c Cluster) Sequences(seed uint64, count int) []Sequence {
 }
 
 // deal draws count writes, each about as often as its weight says, which independent draws would not ensure. Every
-// sequence registers instances, so registrations count less. Without writes, it returns empty strings.
-func (d *draw) deal(writes []string, count int) []string {
-	deck := slices.DeleteFunc(slices.Clone(writes), func(action string) bool {
-		return overHTTP(action) && registers(action) && d.chance(60)
+// sequence registers instances, so registrations count less. Without writes, it returns zero actions.
+func (d *draw) deal(writes []action, count int) []action {
+	deck := slices.DeleteFunc(slices.Clone(writes), func(a action) bool {
+		return a.overHTTP() && a.registers() && d.chance(60)
 	})
-	dealt, offset := make([]string, count), d.Float64()
+	dealt, offset := make([]action, count), d.Float64()
 	for i := 0; i < count && len(deck) > 0; i++ {
 		dealt[i] = deck[int((float64(i)+offset)*float64(len(deck))/float64(count))%len(deck)]
 	}

@@ -80,21 +80,11 @@ func (g Grammar) Sequence(number uint64) Sequence {
 const Nacos1 = "nacos1"
 
 var (
-	weighted       = weigh(api.Nacos2Routes)
-	weightedNacos1 = slices.DeleteFunc(weigh(api.Nacos2Routes), func(route string) bool {
-		return !strings.Contains(route, " /v1/") || api.IsMetrics(route)
+	weighted       = api.Weighted(api.Nacos2Routes)
+	weightedNacos1 = slices.DeleteFunc(slices.Clone(weighted), func(r api.Route) bool {
+		return !strings.HasPrefix(r.Path, "/v1/") || api.IsMetrics(r.Path)
 	})
 )
-
-// weigh repeats each route by its weight.
-func weigh(routes []string) []string {
-	var list []string
-	for _, route := range routes {
-		often, rest, _ := strings.Cut(route, " ")
-		list = append(list, slices.Repeat([]string{rest}, int(often[0]-'0'))...)
-	}
-	return list
-}
 
 func pick[T any](d *draw, list []T) T { return list[d.IntN(len(list))] }
 
@@ -122,13 +112,12 @@ func (d *draw) settle() {
 const settleMillis = 700
 
 // request adds an HTTP request.
-func (d *draw) request(route string) {
-	fields := strings.Fields(route)
-	method, path := fields[0], fields[1]
+func (d *draw) request(route api.Route) {
+	method, path := route.Method, route.Path
 	if d.chance(d.oddPercent/4) && path != "/v1/console/namespaces" { // a plain GET there lists all namespaces
 		method = pick(d, []string{"GET", "POST", "PUT", "DELETE", "PATCH"})
 	}
-	given := d.parameters(path, fields[2:])
+	given := d.parameters(route)
 	if method == "POST" && strings.Trim(given["serviceName"], " \t\u00a0") == "" {
 		delete(given, "serviceName") // after it has created a nameless service, Nacos cannot list any
 	}
@@ -165,24 +154,24 @@ func (d *draw) headers(given map[string]string) map[string]string {
 }
 
 // parameters draws values for some of a route's parameters.
-func (d *draw) parameters(path string, marked []string) map[string]string {
+func (d *draw) parameters(route api.Route) map[string]string {
 	given := map[string]string{}
-	for _, each := range marked {
-		name := strings.TrimRight(each, "=!@?")
-		percent := map[string]int{"!": 97, "@": 97, "?": d.optionalPercent, "": 4}[each[len(name):]]
-		if each == "namespaceId!" {
+	percents := map[api.Mark]int{api.Required: 97, api.Grouped: 97, api.Optional: d.optionalPercent, api.Rare: 4}
+	for _, p := range route.Parameters {
+		percent := percents[p.Mark]
+		if p.Name == "namespaceId" && p.Mark == api.Required {
 			percent = 85
 		} else if d.plain && percent > 50 {
 			percent = 100
 		}
-		if strings.HasSuffix(each, "=") {
-			given[name] = slices.Concat(values[name], moreValues[name])[0]
+		if p.Mark == api.Fixed {
+			given[p.Name] = slices.Concat(values[p.Name], moreValues[p.Name])[0]
 		} else if d.chance(percent) {
-			given[name] = d.value(name)
+			given[p.Name] = d.value(p.Name)
 		}
 	}
 	if d.subject != nil {
-		d.address(path, marked, given)
+		d.address(route, given)
 	}
 	return given
 }

@@ -30,9 +30,9 @@ func TestSameSeedSameSequences(t *testing.T) {
 func TestEveryParameterHasValues(t *testing.T) {
 	d := &draw{Rand: rand.New(rand.NewPCG(1, 1)), subject: &subject{}}
 	*d.subject = d.newSubject()
-	for _, route := range weigh(slices.Concat(api.GlobalRoutes, api.Routes)) {
-		for _, parameter := range strings.Fields(route)[2:] {
-			require.NotPanics(t, func() { d.value(strings.TrimRight(parameter, "=!@?")) }, route)
+	for _, route := range api.Weighted(slices.Concat(api.GlobalRoutes, api.Routes)) {
+		for _, parameter := range route.Parameters {
+			require.NotPanics(t, func() { d.value(parameter.Name) }, route.Name())
 		}
 	}
 }

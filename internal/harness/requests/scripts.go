@@ -50,7 +50,7 @@ func (s Sequence) WithFewerReads(random *rand.Rand) Sequence {
 	return slices.DeleteFunc(slices.Clone(s), func(text json.RawMessage) bool {
 		step := decodeStep(string(text))
 		isRead := step.Request != nil && step.Request.Method == "GET" && step.Request.Query["udpPort"] == "" ||
-			step.GRPC != nil && reads(step.GRPC.Type)
+			step.GRPC != nil && action{rpc: step.GRPC.Type}.reads()
 		return isRead && random.IntN(4) > 0
 	})
 }

@@ -3,7 +3,6 @@ package requests
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 )
 
@@ -16,7 +15,7 @@ type session struct {
 	subjects []subject
 	// favourites are the writes that this sequence repeats, beginning with its theme. A few of them interact more often
 	// than many would.
-	favourites []string
+	favourites []action
 	// connected is set if the sequence prefers gRPC, and listens once it has subscribed over UDP.
 	connected, listens bool
 	// now is the time that the steps take, and unsettled lists the periods in which answers depend on timing.
@@ -36,25 +35,25 @@ var unsettledAges = []period{
 const plain, sparse, mixed, rich = 0, 25, 50, 90
 
 // generate returns a sequence that tests a write, its theme.
-func (s *session) generate(theme string) Sequence {
+func (s *session) generate(theme action) Sequence {
 	s.oddPercent = pick(s.draw, []int{0, 0, 0, 0, 0, 2, 5, 10})
 	main := s.newSubject()
-	if isHealth := strings.Contains(theme, "/ns/health"); isHealth || beats(theme) {
+	if isHealth := theme.setsHealth(); isHealth || theme.beats() {
 		main.ephemeral = !isHealth == s.chance(90)
 	}
 	s.subjects = []subject{main}
 	for range pick(s.draw, []int{0, 1, 1, 1, 2}) {
 		s.subjects = append(s.subjects, s.neighbour(main))
 	}
-	s.connected = !overHTTP(theme) || s.chance(10)
-	s.favourites = []string{theme}
+	s.connected = !theme.overHTTP() || s.chance(10)
+	s.favourites = []action{theme}
 	for range 1 + s.IntN(2) {
 		related := s.chance(70)
-		s.favourites = append(s.favourites, s.choose(s.offered.writes, func(action string) bool {
-			return !related || topic(action) == topic(theme)
+		s.favourites = append(s.favourites, s.choose(s.offered.writes, func(a action) bool {
+			return !related || a.topic() == theme.topic()
 		}))
 	}
-	for _, usual := range []func(string) bool{registers, beats} { // they must keep what the others have changed
+	for _, usual := range []func(action) bool{action.registers, action.beats} { // they must keep the others' changes
 		if s.chance(25) && !s.connected {
 			s.favourites = append(s.favourites, s.choose(s.offered.writes, usual))
 		}
@@ -63,7 +62,7 @@ func (s *session) generate(theme string) Sequence {
 		s.favourites[0] = pick(s.draw, s.global.writes)
 	}
 	if s.chance(25) {
-		s.write(s.choose(s.offered.writes, subscribes), main, sparse)
+		s.write(s.choose(s.offered.writes, action.subscribes), main, sparse)
 	}
 	s.register()
 	s.prepare()
@@ -80,14 +79,14 @@ func (s *session) generate(theme string) Sequence {
 	return s.steps
 }
 
-// choose draws an action that suits, or any if none does or suits is nil. It returns "" if there are no actions.
-func (s *session) choose(actions []string, suits func(string) bool) string {
+// choose draws an action that suits, or any if none does. Without actions, it returns the zero action.
+func (s *session) choose(actions []action, suits func(action) bool) action {
 	if len(actions) == 0 {
-		return ""
+		return action{}
 	}
 	for range 200 {
-		if action := pick(s.draw, actions); suits == nil || suits(action) {
-			return action
+		if a := pick(s.draw, actions); suits(a) {
+			return a
 		}
 	}
 	return pick(s.draw, actions)
@@ -105,9 +104,9 @@ func (s *session) someSubject() subject {
 func (s *session) register() {
 	for _, each := range s.subjects {
 		if each.absent = true; s.chance(92) {
-			s.write(s.choose(s.offered.writes, func(action string) bool {
-				return registers(action) && overHTTP(action) != s.connected &&
-					(overHTTP(action) || (action == "PersistentInstanceRequest") != each.ephemeral)
+			s.write(s.choose(s.offered.writes, func(a action) bool {
+				return a.registers() && a.overHTTP() != s.connected &&
+					(a.overHTTP() || (a.rpc == "PersistentInstanceRequest") != each.ephemeral)
 			}), each, pick(s.draw, []int{sparse, mixed, mixed, rich}))
 		}
 	}
@@ -116,9 +115,9 @@ func (s *session) register() {
 // prepare adds some of the preparations that the favourites need.
 func (s *session) prepare() {
 	for _, p := range preparations {
-		if slices.ContainsFunc(s.favourites, p.before.MatchString) && s.chance(p.percent) {
+		if slices.ContainsFunc(s.favourites, p.before) && s.chance(p.percent) {
 			s.fixed = p.parameters
-			s.write(s.choose(s.offered.writes, p.route.MatchString), s.subjects[0], rich)
+			s.write(s.choose(s.offered.writes, p.route), s.subjects[0], rich)
 			s.fixed = nil
 		}
 	}
@@ -134,11 +133,11 @@ func (s *session) vary(writes int) {
 
 // pass lets time pass, with or without heartbeats of the main subject, and reads.
 func (s *session) pass() {
-	beat := s.choose(s.offered.writes, beats)
+	beat := s.choose(s.offered.writes, action.beats)
 	switch {
 	case s.Patient:
 		s.wait(unsettledAges[2].from)
-	case beats(beat) && s.subjects[0].ephemeral && !s.connected && s.chance(40):
+	case beat.beats() && s.subjects[0].ephemeral && !s.connected && s.chance(40):
 		for i := range 4 {
 			if i > 0 {
 				s.pause(8 * time.Second)
@@ -149,7 +148,7 @@ func (s *session) pass() {
 	default:
 		s.wait(pick(s.draw, []time.Duration{10 * time.Second, 25 * time.Second}))
 	}
-	s.act(s.choose(s.offered.reads, showsInstance.MatchString), s.subjects[0], plain)
+	s.act(s.choose(s.offered.reads, action.showsInstance), s.subjects[0], plain)
 	s.readAll()
 }
 
@@ -178,19 +177,19 @@ func (s *session) pause(d time.Duration) {
 }
 
 // write adds a write and the reads that are likely to show its effect, unless their answers would depend on timing.
-func (s *session) write(action string, about subject, optionalPercent int) {
-	if read := s.now + s.Settle; action == "" || s.settledFrom(read) != read {
+func (s *session) write(a action, about subject, optionalPercent int) {
+	if read := s.now + s.Settle; a.isZero() || s.settledFrom(read) != read {
 		return
 	}
 	for i, age := range unsettledAges {
-		if i > 0 || about.ephemeral && overHTTP(action) && (registers(action) || beats(action)) {
+		if i > 0 || about.ephemeral && a.overHTTP() && (a.registers() || a.beats()) {
 			s.unsettled = append(s.unsettled, period{s.now + age.from, s.now + age.to})
 		}
 	}
-	s.act(action, about, optionalPercent)
+	s.act(a, about, optionalPercent)
 	about.absent = false
-	s.act(s.choose(s.offered.reads, witness(action).MatchString), about, plain)
-	s.read(about, pick(s.draw, []string{"instance", topic(action)}))
+	s.act(s.choose(s.offered.reads, a.shownBy), about, plain)
+	s.read(about, pick(s.draw, []string{"instance", a.topic()}))
 	s.gather()
 }
 
@@ -207,11 +206,11 @@ func (s *session) readAll() {
 
 // read adds a read of a topic, or of any if that is empty.
 func (s *session) read(about subject, of string) {
-	s.act(s.choose(s.offered.reads, func(action string) bool {
-		if !overHTTP(action) {
-			return (s.connected || len(s.open) > 0) && (of != "service" || action == "ServiceListRequest")
+	s.act(s.choose(s.offered.reads, func(a action) bool {
+		if !a.overHTTP() {
+			return (s.connected || len(s.open) > 0) && (of != "service" || a.rpc == "ServiceListRequest")
 		}
-		return topic(action) == cmp.Or(of, topic(action))
+		return a.topic() == cmp.Or(of, a.topic())
 	}), about, pick(s.draw, []int{plain, sparse, mixed, mixed}))
 }
 
@@ -225,8 +224,8 @@ func (s *session) gather() {
 	}
 }
 
-// act adds the steps of an action, if it is not empty.
-func (s *session) act(action string, about subject, optionalPercent int) {
+// act adds the steps of an action, unless it is zero.
+func (s *session) act(a action, about subject, optionalPercent int) {
 	s.subject, s.optionalPercent = &about, optionalPercent
 	s.plain, s.rich = optionalPercent == plain, optionalPercent == rich
 	if usual := s.oddPercent; s.plain {
@@ -234,20 +233,20 @@ func (s *session) act(action string, about subject, optionalPercent int) {
 		defer func() { s.oddPercent = usual }()
 	}
 	switch {
-	case action == "", action == closing && len(s.open) == 0:
+	case a.isZero(), a.rpc == closing && len(s.open) == 0:
 		return
-	case action == closing:
+	case a.rpc == closing:
 		name := pick(s.draw, s.open)
 		is := func(other string) bool { return other == name }
 		s.open, s.pushed = slices.DeleteFunc(s.open, is), slices.DeleteFunc(s.pushed, is)
 		s.add(map[string]any{"conn": name, "close": true})
-	case overHTTP(action):
-		s.listens = s.listens || subscribes(action)
-		s.request(action)
+	case a.overHTTP():
+		s.listens = s.listens || a.subscribes()
+		s.request(a.Route)
 	default:
-		s.rpc(action)
+		s.rpc(a.rpc)
 	}
-	if last := len(s.steps) - 1; !reads(action) || s.wrote {
+	if last := len(s.steps) - 1; !a.reads() || s.wrote {
 		s.steps[last] = edited(s.steps[last], func(step map[string]any) { step["settle_ms"] = s.Settle.Milliseconds() })
 		s.now, s.wrote = s.now+s.Settle, false
 	}

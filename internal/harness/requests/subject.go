@@ -1,9 +1,10 @@
 package requests
 
 import (
-	"slices"
 	"strconv"
 	"strings"
+
+	"muster/model/api"
 )
 
 const defaultGroup = "DEFAULT_GROUP"
@@ -81,15 +82,15 @@ func (s *subject) names() map[string]string {
 }
 
 // address completes the drawn parameters of a route, so that nearly all requests find their subject.
-func (d *draw) address(path string, marked []string, given map[string]string) {
-	s, names := d.subject, d.subject.names()
+func (d *draw) address(route api.Route, given map[string]string) {
+	s, names, path := d.subject, d.subject.names(), route.Path
 	// For a list, these select among the instances.
 	filters := strings.HasSuffix(path, "/list") || strings.HasSuffix(path, "/v2/ns/catalog/instances")
-	for _, each := range marked {
-		name := strings.TrimRight(each, "!?")
+	for _, p := range route.Parameters {
+		name := p.Name
 		usual, optional := defaults[name]
 		_, drawn := given[name]
-		if optional && !drawn && name != each && names[name] != usual && (!filters || name != "clusterName") &&
+		if optional && !drawn && p.Mark != api.Rare && names[name] != usual && (!filters || name != "clusterName") &&
 			(d.plain || d.chance(98)) {
 			given[name] = names[name]
 		}
@@ -98,7 +99,7 @@ func (d *draw) address(path string, marked []string, given map[string]string) {
 		}
 	}
 	if given["serviceName"] == s.service &&
-		(slices.Contains(marked, "serviceName@") || strings.HasPrefix(path, "/v1/") && d.chance(10)) {
+		(route.Parameters.Has("serviceName", api.Grouped) || strings.HasPrefix(path, "/v1/") && d.chance(10)) {
 		given["serviceName"] = names["dom"]
 		delete(given, "groupName")
 	}
