@@ -15,6 +15,7 @@ import (
 	"muster/internal/testing/salt"
 	"muster/internal/testing/slow"
 	"muster/model"
+	"muster/model/api"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
 	"muster/sim"
@@ -103,8 +104,9 @@ func TestFindsAndReducesADefect(t *testing.T) {
 func TestPushesAreCompared(t *testing.T) {
 	slow.Long(t)
 	const service = `"namespace":"public","groupName":"DEFAULT_GROUP","serviceName":"s","clusters":""`
-	s := single(`{"node":0,"conn":"a","open":{"setup":{"labels":{"source":"sdk","module":"naming"}}}}`)
-	for _, step := range []string{
+	s := sequenceOf()
+	for _, text := range []string{
+		`{"node":0,"conn":"a","open":{"setup":{"labels":{"source":"sdk","module":"naming"}}}}`,
 		`{"conn":"a","grpc":{"type":"SubscribeServiceRequest","json":{"subscribe":true,` + service + `}}}`,
 		`{"node":1,"request":{"method":"GET","path":"/nacos/v1/ns/instance/list",` +
 			`"query":{"serviceName":"s","udpPort":"${port:u}"},"headers":{"User-Agent":"Nacos-Java-Client:v1.4.1"}}}`,
@@ -113,7 +115,9 @@ func TestPushesAreCompared(t *testing.T) {
 		`{"conn":"a","gather_ms":0}`, `{"udp":"u","gather_ms":0}`,
 		`{"node":0,"request":{"method":"GET","path":"/nacos/v2/ns/client","query":{"clientId":"${conn:a}"}}}`,
 	} {
-		s.steps = append(s.steps, []byte(step))
+		var step api.Step
+		require.NoError(t, api.Decode([]byte(text), &step))
+		s.steps = append(s.steps, step)
 	}
 	first, second, err := open(t, Options{}).play(t.Context(), trial{}, []named{s})
 	require.NoError(t, err)

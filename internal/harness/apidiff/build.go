@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"muster/model/api"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
 	"muster/sim"
@@ -52,8 +53,10 @@ const clientMachine = "client"
 
 // lenientChecks keeps health checks from changing persistent instances. Nothing answers at their addresses, and the
 // checks would notice that at random times. Switching the checks off would also stop the expiry of ephemeral instances.
-var lenientChecks = single(`{"request":{"method":"PUT","path":"/nacos/v1/ns/operator/switches",` +
-	`"query":{"entry":"healthCheckTimes","value":"1000000"}},"settle_ms":1000}`)
+var lenientChecks = sequenceOf(api.Step{Settle: 1000, Request: &api.Request{
+	Method: "PUT", Path: "/nacos/v1/ns/operator/switches",
+	Query: api.Values{"entry": "healthCheckTimes", "value": "1000000"},
+}})
 
 // boot returns a trial's cluster, and boots it on first use.
 func (b *build) boot(ctx context.Context, t trial) (_ *booted, err error) {

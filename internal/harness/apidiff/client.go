@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"muster/model/api"
 	"muster/scenarios/simulated"
 	"muster/sim"
 )
@@ -133,14 +134,13 @@ func (c *client) run(due time.Duration, t *transcript, answers *[]answer) {
 			return
 		}
 		// A slow answer does not shorten the pause by more than a little.
-		pause := time.Duration(s.Wait+s.Settle) * time.Millisecond
-		due = max(due+pause, c.world.Now()+pause-5*slot)
+		due = max(due, c.world.Now()-5*slot) + s.Pause()
 	}
 	_ = c.await(due, nil) // a node may exit while it replicates the last write
 }
 
 // perform runs one step.
-func (c *client) perform(s step) (answer, error) {
+func (c *client) perform(s api.Step) (answer, error) {
 	switch {
 	case s.Request != nil:
 		return c.ask(s.Node, *s.Request)

@@ -14,6 +14,8 @@ import (
 	"golang.org/x/net/http2"
 	"golang.org/x/net/http2/hpack"
 	"google.golang.org/protobuf/encoding/protowire"
+
+	"muster/model/api"
 )
 
 const (
@@ -47,7 +49,7 @@ type connection struct {
 type call struct {
 	// received holds the bytes of incomplete messages.
 	received []byte
-	response *message
+	response *api.Message
 	// status is the gRPC status, and done is set when the stream has ended.
 	status string
 	done   bool
@@ -72,7 +74,7 @@ func (c *client) open(name string, node int, setup json.RawMessage) (answer, err
 		return answer{}, io.EOF
 	}
 	c.start(open.receive)
-	checked, err := open.call(message{"ServerCheckRequest", []byte("{}")})
+	checked, err := open.call(api.Message{Type: "ServerCheckRequest", JSON: []byte("{}")})
 	if err != nil {
 		return answer{}, err
 	}
@@ -82,7 +84,7 @@ func (c *client) open(name string, node int, setup json.RawMessage) (answer, err
 	}
 	c.alias(strconv.Itoa(int(stream.socket.Local().Port())), portAlias(name))
 	if open.duplex, err = open.begin("/BiRequestStream/requestBiStream"); err == nil {
-		err = open.send(open.duplex, message{"ConnectionSetupRequest", setup}, false)
+		err = open.send(open.duplex, api.Message{Type: "ConnectionSetupRequest", JSON: setup}, false)
 	}
 	if err == nil && errors.Is(c.await(c.world.Now()+setupTime, nil), errStopped) {
 		err = errStopped
@@ -106,14 +108,14 @@ func (c *connection) begin(method string) (id uint32, err error) {
 }
 
 // send sends a message on a stream. The grammar's messages fit into one frame.
-func (c *connection) send(id uint32, m message, last bool) error {
-	payload := m.payload(c.socket.Local().Addr())
+func (c *connection) send(id uint32, m api.Message, last bool) error {
+	payload := payloadOf(m, c.socket.Local().Addr())
 	prefix := binary.BigEndian.AppendUint32([]byte{0}, uint32(len(payload)))
 	return c.framer.WriteData(id, last, append(prefix, payload...))
 }
 
 // call makes a unary call.
-func (c *connection) call(m message) (answer, error) {
+func (c *connection) call(m api.Message) (answer, error) {
 	if c.ended {
 		return answer{}, io.EOF
 	}
@@ -184,7 +186,7 @@ func (c *connection) receive() {
 }
 
 // nextMessage removes and returns the first complete message, or returns nil.
-func (c *call) nextMessage() *message {
+func (c *call) nextMessage() *api.Message {
 	if len(c.received) < prefixSize {
 		return nil
 	}
@@ -195,17 +197,18 @@ func (c *call) nextMessage() *message {
 	payload := c.received[prefixSize:end]
 	c.received = c.received[end:]
 	metadata, body := field(payload, metadataField), field(payload, bodyField)
-	return &message{string(field(metadata, typeField)), field(body, valueField)}
+	return &api.Message{Type: string(field(metadata, typeField)), JSON: field(body, valueField)}
 }
 
 // pushed acknowledges a request of the node, and keeps it unless it only maintains the connection.
-func (c *connection) pushed(m message) {
+func (c *connection) pushed(m api.Message) {
 	if m.Type == "SetupAckRequest" {
 		return
 	}
 	push := decodeObject(m.JSON)
 	ack := encode(map[string]any{"resultCode": 200, "success": true, "requestId": push["requestId"]})
-	_ = c.send(c.duplex, message{strings.TrimSuffix(m.Type, "Request") + "Response", []byte(ack)}, false)
+	kind := strings.TrimSuffix(m.Type, "Request") + "Response"
+	_ = c.send(c.duplex, api.Message{Type: kind, JSON: []byte(ack)}, false)
 	if m.Type != "ClientDetectionRequest" {
 		delete(push, "requestId") // the node counts its pushes
 		push["type"] = m.Type
@@ -220,8 +223,8 @@ const (
 	valueField               = 2
 )
 
-// payload encodes the message as a Payload from a client's address.
-func (m message) payload(from netip.Addr) []byte {
+// payloadOf encodes a message as a Payload from a client's address.
+func payloadOf(m api.Message, from netip.Addr) []byte {
 	with := func(b []byte, number protowire.Number, value []byte) []byte {
 		return protowire.AppendBytes(protowire.AppendTag(b, number, protowire.BytesType), value)
 	}

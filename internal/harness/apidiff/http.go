@@ -7,10 +7,11 @@ import (
 	"io"
 	"maps"
 	"net/http"
-	"net/url"
 	"slices"
 	"strings"
 	"time"
+
+	"muster/model/api"
 )
 
 // webConnection is an HTTP connection to a node.
@@ -28,7 +29,7 @@ const maxIdle = 10 * time.Second
 var transportHeaders = []string{"Date", "Content-Length", "Connection", "Keep-Alive"}
 
 // ask sends an HTTP request to a node.
-func (c *client) ask(node int, r request) (answer, error) {
+func (c *client) ask(node int, r api.Request) (answer, error) {
 	if r.Query["udpPort"]+r.Form["udpPort"] != "" || strings.Contains(r.Path, "udpPort=") {
 		if err := c.listen(); err != nil {
 			return answer{}, err
@@ -47,7 +48,7 @@ func (c *client) ask(node int, r request) (answer, error) {
 		c.web[node] = web
 	}
 	web.used, web.deadline = c.world.Now(), c.world.Now()+patience
-	got, reusable, err := web.exchange(r.encode(c.nodes[node].String()))
+	got, reusable, err := web.exchange(encodeRequest(r, c.nodes[node].String()))
 	if !reusable {
 		web.close()
 	}
@@ -76,28 +77,17 @@ func (web *webConnection) exchange(request []byte) (_ answer, reusable bool, _ e
 	return got, !response.Close && len(body) < maxBody, nil
 }
 
-// encode returns the request as HTTP/1.1. Unlike net/http, it sends a malformed query as it is.
-func (r request) encode(host string) []byte {
-	escape := func(parameters map[string]string) string {
-		values := url.Values{}
-		for name, value := range parameters {
-			values.Set(name, value)
-		}
-		return values.Encode()
-	}
+// encodeRequest returns a request as HTTP/1.1. Unlike net/http, it sends a malformed query as it is.
+func encodeRequest(r api.Request, host string) []byte {
 	var text bytes.Buffer
-	text.WriteString(r.Method + " " + r.Path)
-	if len(r.Query) > 0 {
-		text.WriteString("?" + escape(r.Query))
-	}
-	fmt.Fprintf(&text, " HTTP/1.1\r\nHost: %s\r\n", host)
+	fmt.Fprintf(&text, "%s %s HTTP/1.1\r\nHost: %s\r\n", r.Method, r.Target(), host)
 	for _, name := range slices.Sorted(maps.Keys(r.Headers)) {
 		fmt.Fprintf(&text, "%s: %s\r\n", name, r.Headers[name])
 	}
 	if r.Form != nil {
 		text.WriteString("Content-Type: application/x-www-form-urlencoded\r\n")
 	}
-	body := escape(r.Form)
+	body := r.Form.Encode()
 	fmt.Fprintf(&text, "Content-Length: %d\r\n\r\n%s", len(body), body)
 	return text.Bytes()
 }

@@ -1,7 +1,6 @@
 package apidiff
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"net/http"
@@ -11,6 +10,7 @@ import (
 
 	"muster/internal/harness/requests"
 	"muster/model"
+	"muster/model/api"
 	"muster/scenarios"
 )
 
@@ -29,12 +29,11 @@ func (c *Comparison) served(ctx context.Context) (requests.Cluster, error) {
 		routes = requests.Routes()
 	}
 	// A route exists if a request without parameters is answered differently than for an unknown path.
-	probes := []named{single(`{"conn":"a","open":{"setup":{}}}`)}
+	probes := []named{sequenceOf(api.Step{Connection: "a", Open: &api.Opening{Setup: []byte("{}")}})}
 	for _, route := range routes {
 		method, path, _ := strings.Cut(route, " ")
-		probe := single(fmt.Sprintf(`{"request":{"method":%q,"path":%q}}`, method, path+unknown))
-		probe.steps = append(probe.steps, bytes.Replace(probe.steps[0], []byte(unknown), nil, 1))
-		probes = append(probes, probe)
+		ask := func(path string) api.Step { return api.Step{Request: &api.Request{Method: method, Path: path}} }
+		probes = append(probes, sequenceOf(ask(path+unknown), ask(path)))
 	}
 	base, changed, err := c.play(ctx, trial{}, probes)
 	if err != nil {
@@ -70,7 +69,5 @@ func exists(answers []answer) bool {
 		strings.ReplaceAll(answers[0].summary(), unknown, "") != answers[1].summary()
 }
 
-// single returns the sequence of one step.
-func single(step string) named {
-	return named{steps: requests.Sequence{[]byte(step)}, token: firstToken}
-}
+// sequenceOf returns a sequence without placeholders.
+func sequenceOf(steps ...api.Step) named { return named{steps: steps, token: firstToken} }

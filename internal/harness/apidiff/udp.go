@@ -6,7 +6,7 @@ import (
 	"encoding/json"
 	"io"
 
-	"muster/internal/harness/requests"
+	"muster/model/api"
 )
 
 // datagrams holds the pushes that a sequence gets as a 1.x client.
@@ -54,8 +54,8 @@ func decodeDatagram(content []byte) map[string]any {
 
 // decodeObject decodes a JSON object. Anything else becomes the member "malformed".
 func decodeObject(text json.RawMessage) map[string]any {
-	object, err := requests.Members(text)
-	if err != nil || object == nil {
+	var object map[string]any
+	if api.Decode(text, &object) != nil || object == nil {
 		return map[string]any{"malformed": string(text)}
 	}
 	return object

@@ -11,11 +11,7 @@ import (
 // Cluster holds the settings that determine the sequences for simulated nodes.
 //
 // Such a sequence registers a few instances and changes them, and reads after each write. It may then wait until they
-// have expired, and begin again. Besides the steps of recordings, it has these:
-//
-//	{…, "settle_ms": 2000}              a write, and the pause in which all nodes learn of it
-//	{"conn": "a", "gather_ms": 0}       the pushes that have arrived on a connection
-//	{"udp": "u", "gather_ms": 0}        the same for the UDP socket whose port is ${port:u}
+// have expired, and begin again.
 type Cluster struct {
 	Nodes int
 	// Settle is the longest time until a write shows at all nodes and subscribers.

@@ -20,9 +20,17 @@ import (
 	"muster/model/api"
 )
 
-// Sequence is a list of steps as the recordings of package golden have them, without answers. In its names, ${run}
-// stands for a token that is unique to the sequence. Its instances have the addresses Host+"1" and Host+"2".
-type Sequence []json.RawMessage
+// Sequence is a list of steps. In its names, ${run} stands for a token that is unique to the sequence. Its instances
+// have the addresses Host+"1" and Host+"2".
+type Sequence []api.Step
+
+// JSON returns the steps as the recordings of package golden have them, without answers.
+func (s Sequence) JSON() (steps []json.RawMessage) {
+	for _, step := range s {
+		steps = append(steps, encode(step))
+	}
+	return steps
+}
 
 // draw holds the state of generating one random sequence.
 type draw struct {
@@ -90,12 +98,12 @@ func pick[T any](d *draw, list []T) T { return list[d.IntN(len(list))] }
 
 func (d *draw) chance(percent int) bool { return d.IntN(100) < percent }
 
-func (d *draw) add(step map[string]any) { d.steps = append(d.steps, encode(step)) }
+func (d *draw) add(step api.Step) { d.steps = append(d.steps, step) }
 
-func encode(step any) json.RawMessage {
-	text, err := json.Marshal(step)
+func encode(value any) json.RawMessage {
+	text, err := json.Marshal(value)
 	if err != nil {
-		panic(err) // step holds only strings and numbers
+		panic(err) // value holds only strings and numbers
 	}
 	return text
 }
@@ -103,7 +111,7 @@ func encode(step any) json.RawMessage {
 // settle adds a pause after writes. In a sequence with a subject, each write has its own pause.
 func (d *draw) settle() {
 	if d.wrote && d.subject == nil {
-		d.add(map[string]any{"wait_ms": settleMillis})
+		d.add(api.Step{Wait: settleMillis})
 		d.wrote = false
 	}
 }
@@ -122,24 +130,22 @@ func (d *draw) request(route api.Route) {
 		delete(given, "serviceName") // after it has created a nameless service, Nacos cannot list any
 	}
 	anyNamespace := isolate(path, given)
-	request := map[string]any{"method": method, "path": "/nacos" + path}
+	request := &api.Request{Method: method, Path: "/nacos" + path}
 	switch {
 	case d.chance(d.oddPercent / 2):
-		request["path"] = "/nacos" + path + "?" + d.rawQuery(given, anyNamespace)
+		request.Path += "?" + d.rawQuery(given, anyNamespace)
 	case method != "GET" && d.chance(30):
-		request["form"] = given
+		request.Form = given
 	default:
-		request["query"] = given
+		request.Query = given
 	}
-	if headers := d.headers(given); headers != nil {
-		request["headers"] = headers
-	}
+	request.Headers = d.headers(given)
 	if method == "GET" || method == "OPTIONS" {
 		d.settle()
 	} else {
 		d.wrote = true
 	}
-	d.add(map[string]any{"node": d.IntN(d.nodes), "request": request})
+	d.add(api.Step{Node: d.IntN(d.nodes), Request: request})
 }
 
 // headers draws a request's headers, or returns nil. Nodes push over UDP only to agents that they know.
@@ -286,13 +292,7 @@ func number(text string) any {
 }
 
 // written mutates a value and encodes it as JSON.
-func (d *draw) written(value any) string {
-	text, err := json.Marshal(d.mutate(value))
-	if err != nil {
-		panic(err)
-	}
-	return string(text)
-}
+func (d *draw) written(value any) string { return string(encode(d.mutate(value))) }
 
 // mutate randomly replaces, drops and adds parts of a JSON value.
 func (d *draw) mutate(value any) any {
@@ -329,16 +329,14 @@ func (d *draw) mutate(value any) any {
 func (d *draw) addFinalReads(onlyV1 bool) {
 	d.settle()
 	for _, name := range d.pushed {
-		d.add(map[string]any{"conn": name, "gather_ms": settleMillis})
+		d.add(api.Step{Connection: name, Gather: new(settleMillis)})
 	}
 	read := func(path string, query ...string) {
 		parameters := map[string]string{"namespaceId": "n-${run}"}
 		for i := 0; i < len(query); i += 2 {
 			parameters[query[i]] = query[i+1]
 		}
-		d.add(map[string]any{
-			"node": 0, "request": map[string]any{"method": "GET", "path": "/nacos" + path, "query": parameters},
-		})
+		d.add(api.Step{Request: &api.Request{Method: "GET", Path: "/nacos" + path, Query: parameters}})
 	}
 	read("/v1/ns/catalog/services", "pageNo", "1", "pageSize", "100", "withInstances", "false")
 	if !onlyV1 {

@@ -4,6 +4,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"muster/model/api"
 )
 
 // setups are connection setups, weighted by repetition.
@@ -50,9 +52,7 @@ func (d *draw) rpc(kind string) {
 		if d.subject != nil && d.chance(70) {
 			setup = usual
 		}
-		d.add(map[string]any{
-			"node": d.IntN(d.nodes), "conn": name, "open": map[string]any{"setup": setup, "await": true},
-		})
+		d.add(api.Step{Node: d.IntN(d.nodes), Connection: name, Open: &api.Opening{Setup: encode(setup), Await: true}})
 		d.open = append(d.open, name)
 	}
 	service := map[string]any{
@@ -120,7 +120,7 @@ func (d *draw) rpc(kind string) {
 	if in := body["namespace"]; in != nil && !own(in) && (kind == "ServiceListRequest" || !own(body["serviceName"])) {
 		body["namespace"] = "n-${run}" // see isolate
 	}
-	d.add(map[string]any{"conn": name, "grpc": map[string]any{"type": kind, "json": body}})
+	d.add(api.Step{Connection: name, Call: &api.Message{Type: kind, JSON: encode(body)}})
 }
 
 // mutateMembers is like mutate, but the result stays an object.

@@ -1,12 +1,13 @@
 package requests
 
 import (
-	"bytes"
 	"encoding/json"
 	"maps"
+	"reflect"
 	"slices"
 
 	"muster/internal/base/minimize"
+	"muster/model/api"
 )
 
 // FewerSteps returns s without the steps that shows does not need, apart from waits. The other steps keep their times,
@@ -14,7 +15,7 @@ import (
 func FewerSteps(s Sequence, shows func(Sequence) bool) Sequence {
 	var kept []int
 	for i, step := range s {
-		if !isWait(step) {
+		if step.Wait == 0 {
 			kept = append(kept, i)
 		}
 	}
@@ -29,8 +30,7 @@ func FewerSteps(s Sequence, shows func(Sequence) bool) Sequence {
 	}
 	// Most steps are reads, of which usually only the last matters.
 	essential := slices.DeleteFunc(slices.Clone(kept), func(i int) bool {
-		step, _ := Members(s[i]) // a malformed step has no members
-		return i < len(s)-1 && step["settle_ms"] == nil && step["open"] == nil
+		return i < len(s)-1 && s[i].Settle == 0 && s[i].Open == nil
 	})
 	if len(essential) < len(kept) && suffice(essential) {
 		kept = essential
@@ -42,25 +42,12 @@ func FewerSteps(s Sequence, shows func(Sequence) bool) Sequence {
 	return reduced
 }
 
-// pauses are the times that a step takes, in ms.
-type pauses struct {
-	Wait   int `json:"wait_ms"`
-	Settle int `json:"settle_ms"`
-}
-
-func pausesOf(step json.RawMessage) (p pauses) {
-	_ = json.Unmarshal(step, &p) // a malformed step takes no time
-	return p
-}
-
-func isWait(step json.RawMessage) bool { return pausesOf(step).Wait > 0 }
-
 // only returns the steps with these indexes. Waits replace the others, unless they came first.
 func (s Sequence) only(indexes []int) (kept Sequence) {
 	wait := 0
 	flush := func() {
 		if wait > 0 && len(kept) > 0 {
-			kept = append(kept, encode(map[string]int{"wait_ms": wait}))
+			kept = append(kept, api.Step{Wait: wait})
 		}
 		wait = 0
 	}
@@ -69,8 +56,7 @@ func (s Sequence) only(indexes []int) (kept Sequence) {
 			flush()
 			kept = append(kept, step)
 		} else {
-			p := pausesOf(step)
-			wait += p.Wait + p.Settle
+			wait += step.Wait + step.Settle
 		}
 	}
 	flush()
@@ -81,13 +67,13 @@ func (s Sequence) only(indexes []int) (kept Sequence) {
 func FewerWaits(s Sequence, shows func(Sequence) bool) Sequence {
 	var waits []int
 	for i, step := range s {
-		if isWait(step) {
+		if step.Wait > 0 {
 			waits = append(waits, i)
 		}
 	}
 	with := func(waits []int) (kept Sequence) {
 		for i, step := range s {
-			if !isWait(step) || slices.Contains(waits, i) {
+			if step.Wait == 0 || slices.Contains(waits, i) {
 				kept = append(kept, step)
 			}
 		}
@@ -101,22 +87,21 @@ func FewerWaits(s Sequence, shows func(Sequence) bool) Sequence {
 func FewerParameters(s Sequence, shows func(Sequence) bool) Sequence {
 	for _, simplify := range jointly {
 		simpler := make(Sequence, len(s))
-		for i, raw := range s {
-			simpler[i] = edited(raw, simplify)
+		for i, step := range s {
+			simpler[i] = copied(step)
+			simplify(&simpler[i])
 		}
-		same := func(a, b json.RawMessage) bool { return bytes.Equal(a, b) }
-		if !slices.EqualFunc(s, simpler, same) && shows(simpler) {
+		if !reflect.DeepEqual(s, simpler) && shows(simpler) {
 			s = simpler
 		}
 	}
 	for number := range s {
 		for at := 0; ; {
-			step, left := without(s[number], at)
-			if !left {
+			shorter := slices.Clone(s)
+			shorter[number] = copied(s[number])
+			if !remove(shorter[number], at) {
 				break
 			}
-			shorter := slices.Clone(s)
-			shorter[number] = step
 			if shows(shorter) {
 				s = shorter
 			} else {
@@ -128,98 +113,72 @@ func FewerParameters(s Sequence, shows func(Sequence) bool) Sequence {
 }
 
 // jointly lists the simplifications that work only if all steps get them, because the steps refer to the same thing.
-var jointly = []func(step map[string]any){
-	func(step map[string]any) {
-		if step["node"] != nil {
-			step["node"] = 0
-		}
-	},
-	func(step map[string]any) { reset(step, "namespaceId", "namespace", "public") },
-	func(step map[string]any) { reset(step, "groupName", "groupName", defaultGroup) },
-	func(step map[string]any) { reset(step, "clusterName", "", "") },
-	func(step map[string]any) { reset(step, "ephemeral", "", "") },
+var jointly = []func(step *api.Step){
+	func(step *api.Step) { step.Node = 0 },
+	func(step *api.Step) { reset(step, "namespaceId", "namespace", "public") },
+	func(step *api.Step) { reset(step, "groupName", "groupName", defaultGroup) },
+	func(step *api.Step) { reset(step, "clusterName", "", "") },
+	func(step *api.Step) { reset(step, "ephemeral", "", "") },
 }
 
 // reset removes a parameter of an HTTP request. A gRPC request has no defaults, so its member gets a value.
-func reset(step map[string]any, parameter, member, value string) {
-	delete(partOf(step, "request", "query"), parameter)
-	delete(partOf(step, "request", "form"), parameter)
-	if body := partOf(step, "grpc", "json"); body[member] != nil {
+func reset(step *api.Step, parameter, member, value string) {
+	if step.Request != nil {
+		delete(step.Request.Query, parameter)
+		delete(step.Request.Form, parameter)
+	}
+	var body map[string]any
+	if step.Call != nil && api.Decode(step.Call.JSON, &body) == nil && body[member] != nil {
 		body[member] = value
+		step.Call.JSON = encode(body)
 	}
 }
 
-// partOf returns the object step[outer][inner], or nil.
-func partOf(step map[string]any, outer, inner string) map[string]any {
-	object, _ := step[outer].(map[string]any)
-	part, _ := object[inner].(map[string]any)
-	return part
-}
-
-// edited returns a step after an edit. A malformed step stays as it is.
-func edited(raw json.RawMessage, edit func(step map[string]any)) json.RawMessage {
-	step, err := Members(raw)
-	if err != nil {
-		return raw
+// remove removes the nth parameter, header, member or item of what a step sends. It returns false if there are fewer.
+func remove(step api.Step, number int) bool {
+	switch {
+	case step.Call != nil:
+		return removeFromJSON(&step.Call.JSON, number)
+	case step.Open != nil:
+		return removeFromJSON(&step.Open.Setup, number)
+	case step.Request != nil:
+		for _, part := range []map[string]string{step.Request.Query, step.Request.Form, step.Request.Headers} {
+			if number < len(part) {
+				delete(part, slices.Sorted(maps.Keys(part))[number])
+				return true
+			}
+			number -= len(part)
+		}
 	}
-	edit(step)
-	return encode(step)
+	return false
 }
 
-// Members decodes a step and preserves the form of numbers: 1.0 is not 1.
-func Members(raw json.RawMessage) (map[string]any, error) {
-	var step map[string]any
-	decoder := json.NewDecoder(bytes.NewReader(raw))
-	decoder.UseNumber()
-	return step, decoder.Decode(&step)
-}
-
-// without returns a step without its nth removable member or item, or false if there are fewer.
-func without(raw json.RawMessage, number int) (json.RawMessage, bool) {
-	step, err := Members(raw)
-	if err != nil {
-		return nil, false
-	}
-	var cut func(value any) (any, bool)
-	cut = func(value any) (any, bool) {
+func removeFromJSON(text *json.RawMessage, number int) bool {
+	// cut counts number down, depth first. It is negative once a member or an item has been removed.
+	var cut func(value any) any
+	cut = func(value any) any {
 		switch value := value.(type) {
 		case map[string]any:
 			for _, name := range slices.Sorted(maps.Keys(value)) {
-				if number == 0 {
+				if number--; number == -1 {
 					delete(value, name)
-					return value, true
+					break
 				}
-				number--
-				if inner, done := cut(value[name]); done {
-					value[name] = inner
-					return value, true
-				}
+				value[name] = cut(value[name])
 			}
 		case []any:
 			for i := range value {
-				if number == 0 {
-					return slices.Delete(value, i, i+1), true
+				if number--; number == -1 {
+					return slices.Delete(value, i, i+1)
 				}
-				number--
-				if inner, done := cut(value[i]); done {
-					value[i] = inner
-					return value, true
-				}
+				value[i] = cut(value[i])
 			}
 		}
-		return value, false
+		return value
 	}
-	for _, place := range [][]string{
-		{"request", "query"}, {"request", "form"}, {"request", "headers"}, {"grpc", "json"}, {"open", "setup"},
-	} {
-		outer, is := step[place[0]].(map[string]any)
-		if !is || outer[place[1]] == nil {
-			continue
-		}
-		if inner, done := cut(outer[place[1]]); done {
-			outer[place[1]] = inner
-			return encode(step), true
-		}
+	var value any
+	if api.Decode(*text, &value) == nil {
+		*text = encode(cut(value))
 	}
-	return nil, false
+	return number < 0
 }

@@ -1,8 +1,6 @@
 package requests
 
 import (
-	"encoding/json"
-	"fmt"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -20,7 +18,7 @@ func TestSameSeedSameSequences(t *testing.T) {
 	}
 	require.NotEqual(t, (Grammar{7, "", 0, 6}).Sequence(1), (Grammar{8, "", 0, 6}).Sequence(1))
 	for _, step := range (Grammar{7, "http", 0, 6}).Sequence(1) {
-		require.NotContains(t, string(step), `"conn"`)
+		require.Empty(t, step.Connection)
 	}
 	c := Cluster{Nodes: 3, Settle: 2 * time.Second, Routes: Routes(), GRPC: true, Alone: true}
 	require.Equal(t, c.Sequences(7, 20), c.Sequences(7, 20))
@@ -48,7 +46,7 @@ func TestClusterUsesOnlyWhatIsServed(t *testing.T) {
 		{Cluster{Routes: Routes()}, `/v3/`, `/switches`},
 	} {
 		test.served.Nodes, test.served.Settle = 3, time.Second
-		text := fmt.Sprintf("%s", test.served.Sequences(1, 10))
+		text := string(encode(test.served.Sequences(1, 10)))
 		require.Contains(t, text, test.has)
 		require.NotContains(t, text, test.hasNot)
 	}
@@ -56,25 +54,20 @@ func TestClusterUsesOnlyWhatIsServed(t *testing.T) {
 
 // No single step can lose its namespace, because the two would then disagree.
 func TestReducerSimplifiesStepsJointly(t *testing.T) {
-	step := json.RawMessage(`{"node":2,"request":{"query":{"ip":"a","namespaceId":"n","weight":"2"}}}`)
+	step := api.Step{Node: 2, Request: &api.Request{Query: api.Values{"ip": "a", "namespaceId": "n", "weight": "2"}}}
 	reduced := FewerParameters(Sequence{step, step}, func(s Sequence) bool {
-		text := fmt.Sprintf("%s", s)
+		text := string(encode(s))
 		return strings.Count(text, "namespaceId") != 1 && strings.Count(text, `"ip"`) == 2
 	})
-	for _, step := range reduced {
-		require.JSONEq(t, `{"node":0,"request":{"query":{"ip":"a"}}}`, string(step))
-	}
+	want := api.Step{Request: &api.Request{Query: api.Values{"ip": "a"}}}
+	require.Equal(t, Sequence{want, want}, reduced)
 }
 
 func TestRemainingStepsKeepTheirTimes(t *testing.T) {
-	var s Sequence
-	for _, step := range []string{
-		`{"settle_ms":1}`, `{"a":1,"settle_ms":2}`, `{"settle_ms":4}`, `{"wait_ms":8}`, `{"a":2}`, `{"wait_ms":16}`,
-	} {
-		s = append(s, []byte(step))
-	}
-	s = FewerSteps(s, func(s Sequence) bool { return strings.Count(fmt.Sprintf("%s", s), `"a"`) == 2 })
-	require.Equal(t, `[{"a":1,"settle_ms":2} {"wait_ms":12} {"a":2} {"wait_ms":16}]`, fmt.Sprintf("%s", s))
-	s = FewerWaits(s, func(s Sequence) bool { return isWait(s[1]) })
-	require.Equal(t, `[{"a":1,"settle_ms":2} {"wait_ms":12} {"a":2}]`, fmt.Sprintf("%s", s))
+	write, read := api.Step{Connection: "a", Settle: 2}, api.Step{Connection: "a"}
+	s := Sequence{{Settle: 1}, write, {Settle: 4}, {Wait: 8}, read, {Wait: 16}}
+	s = FewerSteps(s, func(s Sequence) bool { return strings.Count(string(encode(s)), `"a"`) == 2 })
+	require.Equal(t, Sequence{write, {Wait: 12}, read, {Wait: 16}}, s)
+	s = FewerWaits(s, func(s Sequence) bool { return s[1].Wait > 0 })
+	require.Equal(t, Sequence{write, {Wait: 12}, read}, s)
 }

@@ -4,53 +4,50 @@ import (
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
-	"net/url"
 	"slices"
 	"strings"
 	"time"
 
 	"muster/model"
+	"muster/model/api"
 )
-
-// scriptStep holds the parts of a step that a scripted client can perform.
-type scriptStep struct {
-	Node    int
-	Request *struct {
-		Method, Path string
-		Query, Form  map[string]string
-	}
-	Conn  string
-	Open  json.RawMessage
-	Close bool
-	GRPC  *struct {
-		Type string
-		JSON json.RawMessage
-	}
-	Wait   int64 `json:"wait_ms"`
-	Settle int64 `json:"settle_ms"`
-}
 
 const (
 	// stepPause keeps the steps of a sequence in order, although different clients perform them.
 	stepPause = 10 * time.Millisecond
 	// closedPort is where the scripts ask for pushes over UDP. Nothing acknowledges those.
-	closedPort = "9"
+	closedPort = 9
 )
 
-func decodeStep(text string) (step scriptStep) {
-	if err := json.Unmarshal([]byte(text), &step); err != nil {
-		panic(err) // this package has encoded it
+// Expand returns a step of a Cluster's sequence with values for its placeholders: the sequence's token, from 0 to 255,
+// the port of its UDP socket, and the ids of its connections by name.
+func Expand(step api.Step, token, udpPort int, ids map[string]string) api.Step {
+	pairs := []string{
+		"${run}", fmt.Sprint(token), Host, fmt.Sprintf("198.18.%d.", token),
+		"${port:" + udpSocket + "}", fmt.Sprint(udpPort),
 	}
-	return step
+	for name, id := range ids { // no placeholder begins with another, so their order does not matter
+		quoted := encode(id)
+		pairs = append(pairs, "${conn:"+name+"}", string(quoted[1:len(quoted)-1]))
+	}
+	return copied(step, pairs...)
+}
+
+// copied returns a deep copy of a step, in whose JSON it has replaced pairs of texts.
+func copied(step api.Step, pairs ...string) (made api.Step) {
+	if err := json.Unmarshal([]byte(strings.NewReplacer(pairs...).Replace(string(encode(step)))), &made); err != nil {
+		panic(err) // the replacements are valid within strings
+	}
+	return made
 }
 
 // WithFewerReads returns a Cluster's sequence without three in four of its reads, for a caller that compares no
 // answers.
 func (s Sequence) WithFewerReads(random *rand.Rand) Sequence {
-	return slices.DeleteFunc(slices.Clone(s), func(text json.RawMessage) bool {
-		step := decodeStep(string(text))
-		isRead := step.Request != nil && step.Request.Method == "GET" && step.Request.Query["udpPort"] == "" ||
-			step.GRPC != nil && action{rpc: step.GRPC.Type}.reads()
+	return slices.DeleteFunc(slices.Clone(s), func(step api.Step) bool {
+		gets := step.Request != nil && step.Request.Method == "GET" && step.Request.Query["udpPort"] == ""
+		queries := step.Call != nil && action{rpc: step.Call.Type}.reads()
+		isRead := gets || queries
 		return isRead && random.IntN(4) > 0
 	})
 }
@@ -60,8 +57,6 @@ func (s Sequence) WithFewerReads(random *rand.Rand) Sequence {
 // services and addresses. Headers and unusual setups of connections are left out, and a request that names a connection
 // names an unknown one.
 func (s Sequence) Scripts(name string, token int, at time.Duration) (scripts []model.Scripted) {
-	placeholders := strings.NewReplacer("${run}", fmt.Sprint(token), Host, fmt.Sprintf("198.18.%d.", token),
-		"${port:"+udpSocket+"}", closedPort)
 	index := map[string]int{}
 	begin := func(key string, protocol model.Protocol, node int) {
 		index[key] = len(scripts)
@@ -72,32 +67,23 @@ func (s Sequence) Scripts(name string, token int, at time.Duration) (scripts []m
 		action.At, at = at, at+stepPause
 		scripts[index[key]].Deeds = append(scripts[index[key]].Deeds, action)
 	}
-	for _, text := range s {
-		step := decodeStep(placeholders.Replace(string(text)))
+	for _, step := range s {
+		step = Expand(step, token, closedPort, nil)
 		switch r := step.Request; {
 		case r != nil:
 			key := fmt.Sprint(step.Node)
 			if _, begun := index[key]; !begun {
 				begin(key, model.HTTP, step.Node)
 			}
-			line := strings.TrimSuffix(r.Method+" "+r.Path+"?"+encodeForm(r.Query), "?")
-			add(key, model.Action{Do: model.Send, Request: line, Body: encodeForm(r.Form)})
+			add(key, model.Action{Do: model.Send, Request: r.Method + " " + r.Target(), Body: r.Form.Encode()})
 		case step.Open != nil:
-			begin(step.Conn, model.GRPC, step.Node)
-		case step.GRPC != nil:
-			add(step.Conn, model.Action{Do: model.Send, Request: step.GRPC.Type, Body: string(step.GRPC.JSON)})
+			begin(step.Connection, model.GRPC, step.Node)
+		case step.Call != nil:
+			add(step.Connection, model.Action{Do: model.Send, Request: step.Call.Type, Body: string(step.Call.JSON)})
 		case step.Close:
-			add(step.Conn, model.Action{Do: model.ClientSilent, HangUp: true})
+			add(step.Connection, model.Action{Do: model.ClientSilent, HangUp: true})
 		}
-		at += time.Duration(step.Wait+step.Settle) * time.Millisecond
+		at += step.Pause()
 	}
 	return slices.DeleteFunc(scripts, func(script model.Scripted) bool { return !script.Sends() })
-}
-
-func encodeForm(given map[string]string) string {
-	form := url.Values{}
-	for name, value := range given {
-		form.Set(name, value)
-	}
-	return form.Encode()
 }

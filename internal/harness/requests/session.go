@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"time"
+
+	"muster/model/api"
 )
 
 // session holds the state of generating one sequence for a Cluster.
@@ -171,7 +173,7 @@ func (s *session) settledFrom(at time.Duration) time.Duration {
 
 func (s *session) pause(d time.Duration) {
 	if d > 0 {
-		s.add(map[string]any{"wait_ms": d.Milliseconds()})
+		s.add(api.Step{Wait: int(d.Milliseconds())})
 		s.now += d
 	}
 }
@@ -217,10 +219,10 @@ func (s *session) read(about subject, of string) {
 // gather adds the steps that collect pushes.
 func (s *session) gather() {
 	for _, name := range s.pushed {
-		s.add(map[string]any{"conn": name, "gather_ms": 0})
+		s.add(api.Step{Connection: name, Gather: new(0)})
 	}
 	if s.listens {
-		s.add(map[string]any{"udp": udpSocket, "gather_ms": 0})
+		s.add(api.Step{UDP: udpSocket, Gather: new(0)})
 	}
 }
 
@@ -239,15 +241,15 @@ func (s *session) act(a action, about subject, optionalPercent int) {
 		name := pick(s.draw, s.open)
 		is := func(other string) bool { return other == name }
 		s.open, s.pushed = slices.DeleteFunc(s.open, is), slices.DeleteFunc(s.pushed, is)
-		s.add(map[string]any{"conn": name, "close": true})
+		s.add(api.Step{Connection: name, Close: true})
 	case a.overHTTP():
 		s.listens = s.listens || a.subscribes()
 		s.request(a.Route)
 	default:
 		s.rpc(a.rpc)
 	}
-	if last := len(s.steps) - 1; !a.reads() || s.wrote {
-		s.steps[last] = edited(s.steps[last], func(step map[string]any) { step["settle_ms"] = s.Settle.Milliseconds() })
+	if !a.reads() || s.wrote {
+		s.steps[len(s.steps)-1].Settle = int(s.Settle.Milliseconds())
 		s.now, s.wrote = s.now+s.Settle, false
 	}
 }

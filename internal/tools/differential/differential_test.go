@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/internal/harness/requests"
+	"muster/model/api"
 	"muster/nodes/golden/replay"
 )
 
@@ -43,9 +44,10 @@ func TestFindsAndReduces(t *testing.T) {
 			return fmt.Sprintf(`{"weight":%q,"lastRefTime":%d}`, weights[ip], len(weights))
 		})
 	}
-	step := func(method string, query string) json.RawMessage {
-		return json.RawMessage(`{"node":0,"request":{"method":"` + method +
-			`","path":"/nacos/v1/ns/instance","query":` + query + `}}`)
+	step := func(method string, query string) api.Step {
+		request := &api.Request{Method: method, Path: "/nacos/v1/ns/instance"}
+		require.NoError(t, json.Unmarshal([]byte(query), &request.Query))
+		return api.Step{Request: request}
 	}
 	h := newHunt(1, nil, func(uint64) requests.Sequence {
 		return requests.Sequence{
@@ -64,15 +66,15 @@ func TestFindsAndReduces(t *testing.T) {
 	require.Equal(t, 3, kinds[0].Count)
 	require.True(t, h.reduce(kinds[0]))
 	require.Len(t, kinds[0].Shortest, 2)
-	require.JSONEq(t, string(step("POST", `{"ip":"198.18.0.1","weight":"2"}`)), string(kinds[0].Shortest[0]))
-	require.JSONEq(t, string(step("GET", `{"ip":"198.18.0.1"}`)), string(kinds[0].Shortest[1]))
+	require.Equal(t, step("POST", `{"ip":"198.18.0.1","weight":"2"}`), kinds[0].Shortest[0])
+	require.Equal(t, step("GET", `{"ip":"198.18.0.1"}`), kinds[0].Shortest[1])
 }
 
 // Ctrl-C stops the servers. Their answers after that do not count as differences.
 func TestInterruptIsNotADifference(t *testing.T) {
 	ctx, interrupt := context.WithCancel(t.Context())
 	h := newHunt(1, nil, func(uint64) requests.Sequence {
-		return requests.Sequence{[]byte(`{"node":0,"request":{"method":"GET","path":"/nacos/v1/ns/instance"}}`)}
+		return requests.Sequence{{Request: &api.Request{Method: "GET", Path: "/nacos/v1/ns/instance"}}}
 	})
 	h.theirs = playerOf(t, func(*http.Request) string { return "ok" })
 	h.ours = playerOf(t, func(*http.Request) string { interrupt(); return "shutting down" })
@@ -84,12 +86,12 @@ func TestInterruptIsNotADifference(t *testing.T) {
 func TestKnownDifferencesAreNarrow(t *testing.T) {
 	const beat = "PUT /nacos/v1/ns/instance/beat: status 200 recorded, got 400"
 	const lost = "a push NotifySubscriberRequest: no push arrived"
-	emptyBatch := requests.Sequence{
+	emptyBatch := []json.RawMessage{
 		[]byte(`{"grpc":{"json":{"instances":[]}},"response":{"type":"BatchInstanceResponse"}}`),
 	}
 	for _, test := range []struct {
 		kind, step string
-		earlier    requests.Sequence
+		earlier    []json.RawMessage
 		known      bool
 	}{
 		{beat, `got "Param 'ip' is required."`, nil, true},

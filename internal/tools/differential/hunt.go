@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -63,13 +64,13 @@ type kind struct {
 	Step int
 	Text string
 	// Recorded holds the steps up to the differing step, with the answers of Nacos.
-	Recorded requests.Sequence
+	Recorded []json.RawMessage
 	// Again is set if the difference recurred during reduction.
 	Again bool
 }
 
-// fresh returns a sequence with unused instance addresses, and with token in its names.
-func (h *hunt) fresh(s requests.Sequence, token string) requests.Sequence {
+// fresh returns steps with unused instance addresses, and with token in their names.
+func (h *hunt) fresh(s []json.RawMessage, token string) []json.RawMessage {
 	const pairs = 1 << 16 // of addresses in 198.18.0.0/15, which is reserved for tests
 	n := 2 * (h.addresses.Add(1) % pairs)
 	replace := []string{"${run}", token}
@@ -79,7 +80,7 @@ func (h *hunt) fresh(s requests.Sequence, token string) requests.Sequence {
 			fmt.Sprintf("198.%d.%d.%d", 18+at>>16, at>>8&0xff, at&0xff))
 	}
 	replacer := strings.NewReplacer(replace...)
-	made := make(requests.Sequence, len(s))
+	made := make([]json.RawMessage, len(s))
 	for i, step := range s {
 		made[i] = []byte(replacer.Replace(string(step)))
 	}
@@ -92,7 +93,7 @@ type found struct {
 	// Kind is the text without its variable parts.
 	Kind string
 	// Recorded holds the steps up to the differing step, with the answers of Nacos.
-	Recorded requests.Sequence
+	Recorded []json.RawMessage
 	// Reason is empty for an unknown difference.
 	Reason string
 }
@@ -101,7 +102,7 @@ func (f found) unknown() bool { return f.Reason == "" }
 
 // differ runs a sequence against both servers and returns the differences and the number of answers.
 func (h *hunt) differ(s requests.Sequence) ([]found, int, error) {
-	recorded, err := h.theirs.Record(h.fresh(s, fmt.Sprintf("r%07x", rand.Uint32N(1<<28))))
+	recorded, err := h.theirs.Record(h.fresh(s.JSON(), fmt.Sprintf("r%07x", rand.Uint32N(1<<28))))
 	if err != nil {
 		return nil, 0, err
 	}

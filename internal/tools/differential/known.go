@@ -4,8 +4,6 @@ import (
 	"encoding/json"
 	"regexp"
 	"slices"
-
-	"muster/internal/harness/requests"
 )
 
 // knownDifference is a deliberate difference from Nacos. The lists in nodes/golden/recordings describe them for users.
@@ -30,7 +28,7 @@ func (k knownDifference) after(cause string) knownDifference {
 }
 
 // reason returns why a difference is deliberate, or "" if it is unknown.
-func reason(known []knownDifference, kind, step string, earlier requests.Sequence) string {
+func reason(known []knownDifference, kind, step string, earlier []json.RawMessage) string {
 	for _, each := range known {
 		causes := func(step json.RawMessage) bool { return each.cause.Match(step) }
 		if each.kind.MatchString(kind) && each.step.MatchString(step) &&

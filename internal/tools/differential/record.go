@@ -7,7 +7,7 @@ import (
 	"os"
 	"strings"
 
-	"muster/internal/harness/requests"
+	"muster/model/api"
 	"muster/nodes/golden/replay"
 	"muster/nodes/jackson"
 )
@@ -74,11 +74,11 @@ func (h *hunt) record(path string) error {
 func quoted(text string) []byte { return jackson.AppendText(nil, text) }
 
 // unanswered strips answers and pushes from steps, so that they can be recorded again.
-func unanswered(steps []json.RawMessage) (requests.Sequence, error) {
-	var asked requests.Sequence
+func unanswered(steps []json.RawMessage) ([]json.RawMessage, error) {
+	var asked []json.RawMessage
 	for _, raw := range steps {
-		step, err := requests.Members(raw)
-		if err != nil {
+		var step map[string]any
+		if err := api.Decode(raw, &step); err != nil {
 			return nil, err
 		}
 		if step["push"] != nil {
@@ -101,8 +101,8 @@ func unanswered(steps []json.RawMessage) (requests.Sequence, error) {
 
 // forClusters relaxes a step for replay in a cluster. A forwarded write has another content type, and reads may lag.
 func forClusters(raw json.RawMessage) (json.RawMessage, error) {
-	step, err := requests.Members(raw)
-	if err != nil {
+	var step map[string]any
+	if err := api.Decode(raw, &step); err != nil {
 		return nil, err
 	}
 	request, isHTTP := step["request"].(map[string]any)

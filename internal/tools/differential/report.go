@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -9,7 +10,6 @@ import (
 
 	"muster/internal/base/markdown"
 	"muster/internal/base/pool"
-	"muster/internal/harness/requests"
 )
 
 // report reduces the most frequent kinds, prints a summary, and writes the sequences to a file.
@@ -27,9 +27,9 @@ func (h *hunt) report(ctx context.Context, path string, shortest int) error {
 	text.WriteString(summary)
 	for _, k := range kinds {
 		fmt.Fprintf(&text, "\n## %d × %.300s\n\n%s\nsequence %d\n", k.Count, k.Name, k.Text, k.Number)
-		theirs, ours := k.Recorded, requests.Sequence(nil)
+		theirs, ours := k.Recorded, []json.RawMessage(nil)
 		if k.Again {
-			last := h.fresh(k.Shortest, "${run}")
+			last := h.fresh(k.Shortest.JSON(), "${run}")
 			theirs, _ = h.theirs.Record(last)
 			ours, _ = h.ours.Record(last)
 		}

@@ -1,13 +1,13 @@
 package replay
 
 import (
-	"bytes"
 	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
+	"muster/model/api"
 	"muster/nodes/golden"
 )
 
@@ -37,21 +37,15 @@ func allMinor(found []golden.Difference) bool {
 // json compares JSON with the recording. Differences outside acted are minor.
 func (c comparing) json(want, got []byte, acted fields) []golden.Difference {
 	var wanted, found any
-	if err := decodeNumbers(want, &wanted); err != nil {
+	if err := api.Decode(want, &wanted); err != nil {
 		return failed(err)
 	}
-	if err := decodeNumbers(got, &found); err != nil {
+	if err := api.Decode(got, &found); err != nil {
 		return differ("JSON recorded, got %.200q", got)
 	}
 	both := comparison{comparing: c, acted: acted}
 	both.values(wanted, found, "")
 	return both.found
-}
-
-func decodeNumbers(text []byte, into any) error {
-	decoder := json.NewDecoder(bytes.NewReader(text))
-	decoder.UseNumber()
-	return decoder.Decode(into)
 }
 
 // comparison gathers the differences between two JSON values.

@@ -8,6 +8,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/protobuf/proto"
 
+	"muster/model/api"
 	"muster/nodes/golden"
 )
 
@@ -94,7 +95,7 @@ func TestCompareHTTP(t *testing.T) {
 		{"what a tool may read", "/nacos/v1/ns/operator/switches", answer{Status: 200, JSON: []byte(`{"x":1}`)}, 200,
 			`{"x":2}`, golden.Different},
 	} {
-		s := step{Request: &httpRequest{Path: test.path}, Response: test.want}
+		s := step{Step: api.Step{Request: &api.Request{Path: test.path}}, Response: test.want}
 		found := s.compareHTTP(&http.Response{StatusCode: test.status}, []byte(test.body))
 		switch test.outcome {
 		case golden.Strict:
@@ -121,7 +122,7 @@ func TestNames(t *testing.T) {
 func TestPayloadSize(t *testing.T) {
 	for _, size := range []int{100, 127 + 20, 128 + 20, 16400, 10 << 20} {
 		require.Equal(t, size,
-			proto.Size(message{Type: "X", JSON: []byte("{}"), PayloadBytes: size}.payload(recordedHost)))
+			proto.Size(payload(message{Type: "X", JSON: []byte("{}"), PayloadBytes: size}, recordedHost)))
 	}
 }
 

@@ -125,7 +125,7 @@ func (p *attempt) open(s step, raw []byte) []golden.Difference {
 }
 
 // payload encodes a message from the client address here, padded to PayloadBytes.
-func (m message) payload(here string) *rpc.Payload {
+func payload(m message, here string) *rpc.Payload {
 	body := []byte(m.JSON)
 	if m.Body != nil {
 		body = []byte(*m.Body)
@@ -158,7 +158,7 @@ func (c *connection) invoke(m message) (*rpc.Payload, error) {
 		m.Headers = map[string]string{"accessToken": token}
 	}
 	got := new(rpc.Payload)
-	return got, c.transport.Invoke(ctx, method, m.payload(c.here), got)
+	return got, c.transport.Invoke(ctx, method, payload(m, c.here), got)
 }
 
 // call makes a step's unary call once.
@@ -209,7 +209,7 @@ func (c *connection) send(m message) error {
 	if err != nil {
 		return err
 	}
-	return stream.Send(m.payload(c.here))
+	return stream.Send(payload(m, c.here))
 }
 
 // openStream opens the stream. From then on, the server's messages are collected and acknowledged.

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"net/url"
 	"strings"
 
+	"muster/model/api"
 	"muster/nodes/golden"
 )
 
@@ -24,7 +24,7 @@ func (p *attempt) ask(s step) []golden.Difference {
 
 // fetch sends a step's HTTP request once and reads the body.
 func (p *attempt) fetch(s step) (*http.Response, []byte, error) {
-	request, err := s.Request.on(p.player.node(s.Node))
+	request, err := httpRequest(s.Request, p.player.node(s.Node))
 	if err != nil {
 		return nil, nil, err
 	}
@@ -44,19 +44,15 @@ func (p *attempt) fetch(s step) (*http.Response, []byte, error) {
 	return response, body, err
 }
 
-func (r httpRequest) on(node string) (*http.Request, error) {
-	target := "http://" + node + r.Path
-	if len(r.Query) > 0 {
-		target += "?" + encode(r.Query)
-	}
+func httpRequest(r *api.Request, node string) (*http.Request, error) {
 	var body io.Reader
 	kind := ""
 	if r.Form != nil {
-		body, kind = strings.NewReader(encode(r.Form)), "application/x-www-form-urlencoded"
+		body, kind = strings.NewReader(r.Form.Encode()), "application/x-www-form-urlencoded"
 	} else if r.Body != nil {
 		body = strings.NewReader(*r.Body)
 	}
-	request, err := http.NewRequest(r.Method, target, body)
+	request, err := http.NewRequest(r.Method, "http://"+node+r.Target(), body)
 	if err != nil {
 		return nil, err
 	}
@@ -67,14 +63,6 @@ func (r httpRequest) on(node string) (*http.Request, error) {
 		request.Header.Set(name, value)
 	}
 	return request, nil
-}
-
-func encode(given parameters) string {
-	values := url.Values{}
-	for name, value := range given {
-		values.Set(name, value)
-	}
-	return values.Encode()
 }
 
 func (s step) compareHTTP(response *http.Response, body []byte) []golden.Difference {

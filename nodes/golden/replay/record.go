@@ -11,6 +11,7 @@ import (
 
 	"google.golang.org/grpc/status"
 
+	"muster/model/api"
 	"muster/nodes/rpc"
 )
 
@@ -20,9 +21,6 @@ var (
 	setNames      = fieldsOf("hosts list ips data doms services serviceNames subscribers",
 		"instances serviceList updated clusters META-INF/services")
 )
-
-// gatherKey marks a step that only Record accepts.
-const gatherKey = "gather_ms"
 
 // Record runs steps and returns them with the cluster's answers and the rules for comparing answers. A step {"conn":
 // "a", "gather_ms": 900} becomes the pushes that arrive before 900 ms of silence.
@@ -47,7 +45,7 @@ func (p *Player) Record(steps []json.RawMessage) ([]json.RawMessage, error) {
 // record runs one step and returns its recorded form.
 func (p *attempt) record(s step, raw json.RawMessage) ([]json.RawMessage, error) {
 	var written map[string]any
-	if err := decodeNumbers(raw, &written); err != nil {
+	if err := api.Decode(raw, &written); err != nil {
 		return nil, err
 	}
 	if s.Connection != "" && s.Open == nil && p.connections[s.Connection] == nil {
@@ -72,8 +70,8 @@ func (p *attempt) record(s step, raw json.RawMessage) ([]json.RawMessage, error)
 		}}
 	case s.Call != nil:
 		err = p.recordCall(s, written)
-	case written[gatherKey] != nil:
-		return p.gather(s, written)
+	case s.Gather != nil:
+		return p.gather(s)
 	default:
 		_, failures := p.step(s, raw)
 		if len(failures) > 0 {
@@ -127,16 +125,11 @@ func (p *attempt) recordCall(s step, written map[string]any) error {
 }
 
 // gather records each arriving push as a step.
-func (p *attempt) gather(s step, written map[string]any) ([]json.RawMessage, error) {
-	c := p.connections[s.Connection]
-	maximum, _ := written[gatherKey].(json.Number)
-	limit, err := maximum.Int64()
-	if err != nil {
-		return nil, fmt.Errorf("%s must be an integer number of milliseconds", gatherKey)
-	}
+func (p *attempt) gather(s step) ([]json.RawMessage, error) {
+	c, limit := p.connections[s.Connection], *s.Gather
 	var steps []json.RawMessage
 	for {
-		got := c.take(milliseconds(int(limit)), isPush)
+		got := c.take(milliseconds(limit), isPush)
 		step := map[string]any{"conn": s.Connection}
 		if got == nil {
 			step["quiet_ms"] = limit
@@ -158,7 +151,7 @@ func (p *attempt) gather(s step, written map[string]any) ([]json.RawMessage, err
 func (p *attempt) value(body []byte, into, step map[string]any) bool {
 	var value any
 	text := bytes.TrimSpace([]byte(p.withPlaceholders(string(body))))
-	if len(text) == 0 || text[0] != '{' && text[0] != '[' || decodeNumbers(text, &value) != nil {
+	if len(text) == 0 || text[0] != '{' && text[0] != '[' || api.Decode(text, &value) != nil {
 		return false
 	}
 	into["json"] = value

@@ -6,26 +6,21 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"strings"
+
+	"muster/model/api"
 )
 
-// step is one of: a time to wait, an HTTP request with its answer, something on a gRPC connection, or on a UDP socket.
+// step adds to a client's step what only recordings have, above all the expected answer.
 type step struct {
-	Wait int `json:"wait_ms"`
-	Node int `json:"node"`
-	// UDP names a socket. Such a step uses only Datagrams and comparing.
-	UDP       string     `json:"udp"`
+	api.Step
+	// Datagrams is set for a step on a UDP socket, which uses no other fields but UDP and comparing.
 	Datagrams *datagrams `json:"-"`
-	// Request is an HTTP request.
-	Request *httpRequest `json:"request"`
-	// Connection names the gRPC connection for the following fields.
-	Connection string          `json:"conn"`
-	Open       *opening        `json:"open"`
-	Call       *message        `json:"grpc"`
-	Send       *message        `json:"send"`
-	Push       *message        `json:"push"`
-	Quiet      int             `json:"quiet_ms"`
-	Ended      *ending         `json:"ended"`
-	Close      json.RawMessage `json:"close"`
+	// These fields are for a gRPC connection. Close may also be "half" or "abort".
+	Send  *message        `json:"send"`
+	Push  *message        `json:"push"`
+	Quiet int             `json:"quiet_ms"`
+	Ended *ending         `json:"ended"`
+	Close json.RawMessage `json:"close"`
 
 	Response     answer `json:"response"`
 	TextVolatile bool   `json:"text_volatile"`
@@ -41,67 +36,10 @@ type comparing struct {
 	Unordered []string `json:"unordered"`
 }
 
-type httpRequest struct {
-	Method  string            `json:"method"`
-	Path    string            `json:"path"`
-	Query   parameters        `json:"query"`
-	Form    parameters        `json:"form"`
-	Headers map[string]string `json:"headers"`
-	Body    *string           `json:"body"`
-}
-
-// parameters are a query or form.
-type parameters map[string]string
-
-// UnmarshalJSON also accepts numbers, and keeps their text.
-func (p *parameters) UnmarshalJSON(text []byte) error {
-	var values map[string]any
-	if err := decodeNumbers(text, &values); err != nil {
-		return err
-	}
-	if values == nil {
-		return nil
-	}
-	*p = make(parameters, len(values))
-	for name, value := range values {
-		switch value := value.(type) {
-		case string:
-			(*p)[name] = value
-		case json.Number:
-			(*p)[name] = value.String()
-		default:
-			return fmt.Errorf("parameter %q must be a string or a number, got %T", name, value)
-		}
-	}
-	return nil
-}
-
-// opening describes how a client connects.
-type opening struct {
-	// Setup is its ConnectionSetupRequest: usualSetup if absent; null: neither setup nor stream.
-	Setup json.RawMessage `json:"setup"`
-	// Silent are the types of requests that it does not answer; * for all.
-	Silent []string `json:"silent"`
-	// Await polls until the server has accepted a setup that it does not acknowledge.
-	Await bool `json:"await"`
-}
-
 const usualSetup = `{"clientVersion":"Nacos-Java-Client:v2.5.1","tenant":"","labels":{"source":"sdk",` +
 	`"module":"naming"},"abilityTable":{}}`
 
-// message is a gRPC payload.
-type message struct {
-	Type string          `json:"type"`
-	JSON json.RawMessage `json:"json"`
-	// Body is sent as it is instead of JSON.
-	Body         *string           `json:"body"`
-	ClientIP     string            `json:"client_ip"`
-	Headers      map[string]string `json:"headers"`
-	NoMetadata   bool              `json:"no_metadata"`
-	PayloadBytes int               `json:"payload_bytes"`
-	// Method is /Request/request if empty.
-	Method string `json:"method"`
-}
+type message = api.Message
 
 type ending struct {
 	Code string `json:"code"`
@@ -142,7 +80,7 @@ func (n names) read(raw json.RawMessage) (step, error) {
 		comparing
 	}
 	err := json.Unmarshal([]byte(text), &kind)
-	s := step{UDP: kind.UDP, comparing: kind.comparing}
+	s := step{Step: api.Step{UDP: kind.UDP}, comparing: kind.comparing}
 	var into any = &s
 	if s.UDP != "" {
 		s.Datagrams = new(datagrams)
