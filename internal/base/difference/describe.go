@@ -4,16 +4,15 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"maps"
-	"slices"
 	"strings"
 
 	"muster/internal/base/words"
 	"muster/model"
+	"muster/model/api"
 )
 
-// maxSide limits the description of one side, in characters.
-const maxSide = 160
+// MaxSide limits the description of one side, in characters.
+const MaxSide = 160
 
 // Sides describes the first of each side's records, and the part in which their contents differ.
 func Sides(base, changed []model.Record) (was, is string) {
@@ -49,26 +48,27 @@ func contrast(was, is model.Record) (a Answer, differs bool) {
 	default:
 		if change, a.Base, a.Changed = otherInstance(was.Instances, is.Instances); change == "" {
 			var field string
-			field, a.Base, a.Changed = otherField("", generic(was), generic(is))
+			field, a.Base, a.Changed = otherField(was, is)
 			change = "differs in " + field
 		}
 	}
 	a.Kind, a.contents = subject(was)+" "+change, [2]string{a.Base, a.Changed}
-	a.Base, a.Changed = shortened(a.Base, a.Changed)
+	a.Base, a.Changed = Focused(a.Base, a.Changed)
+	a.Base, a.Changed = words.Elided(a.Base, MaxSide), words.Elided(a.Changed, MaxSide)
 	return a, true
 }
 
-// shortened returns two texts with at most maxSide characters each. Their first difference stays visible.
-func shortened(base, changed string) (_, _ string) {
-	const context = maxSide / 4
+// Focused cuts off the common beginning of two long texts, so that their first difference comes well before MaxSide.
+func Focused(base, changed string) (_, _ string) {
+	const context = MaxSide / 4
 	was, is, same := []rune(base), []rune(changed), 0
 	for same < min(len(was), len(is)) && was[same] == is[same] {
 		same++
 	}
-	if max(len(was), len(is)) > maxSide && same > context {
-		base, changed = "…"+string(was[same-context:]), "…"+string(is[same-context:])
+	if max(len(was), len(is)) > MaxSide && same > context {
+		return "…" + string(was[same-context:]), "…" + string(is[same-context:])
 	}
-	return words.Elided(base, maxSide), words.Elided(changed, maxSide)
+	return base, changed
 }
 
 func hasFailed(r model.Record) bool {
@@ -99,7 +99,7 @@ func otherInstance(was, is []model.Instance) (change, base, changed string) {
 		return "has " + anInstance(is[at]) + " that the base lacks", base, changed
 	}
 	for i := range was {
-		if field, base, changed := otherField("", generic(was[i]), generic(is[i])); field != "" {
+		if field, base, changed := otherField(was[i], is[i]); field != "" {
 			name := was[i].Address() + " has "
 			return fmt.Sprintf("differs in %s of %s", field, anInstance(was[i])), name + base, name + changed
 		}
@@ -117,42 +117,30 @@ func anInstance(i model.Instance) string {
 // generic returns a value as JSON's maps and slices. Numbers keep all their digits.
 func generic(value any) (decoded any) {
 	text, _ := json.Marshal(value) // it came from a history
-	decoder := json.NewDecoder(strings.NewReader(string(text)))
-	decoder.UseNumber()
-	_ = decoder.Decode(&decoded)
+	_ = api.Decode(text, &decoded)
 	return decoded
 }
 
 // otherField returns the quoted name of the first field that differs, and both sides as "path value". The name is
 // empty if the values are equal. It does not descend into metadata, whose keys are the user's.
-func otherField(path string, was, is any) (field, base, changed string) {
-	before, isObject := was.(map[string]any)
-	if now, both := is.(map[string]any); isObject && both && !strings.HasSuffix(path, "metadata") {
-		names := slices.Concat(slices.Collect(maps.Keys(before)), slices.Collect(maps.Keys(now)))
-		for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
-			field, base, changed = otherField(strings.TrimPrefix(path+"."+name, "."), before[name], now[name])
-			if field != "" {
-				break
-			}
+func otherField(was, is any) (field, base, changed string) {
+	for _, f := range (Rules{Whole: "metadata"}).Fields("", generic(was), generic(is)) {
+		show := func(value any) string {
+			text, _ := json.Marshal(value) // it was decoded from JSON
+			return f.Path + " " + string(text)
 		}
-		return field, base, changed
+		if show(f.Base) == show(f.Changed) {
+			continue // null on one side, and absent on the other
+		}
+		// A long list would hide its differing element behind the limit on the length.
+		a, _ := f.Base.([]any)
+		b, _ := f.Changed.([]any)
+		for same := 1; same <= min(len(a), len(b)) && show(a[same-1]) == show(b[same-1]); same++ {
+			base, f.Base, f.Changed = fmt.Sprintf("after %d equal, ", same), a[same:], b[same:]
+		}
+		return fmt.Sprintf("%q", f.Path), base + show(f.Base), base + show(f.Changed)
 	}
-	show := func(value any) string {
-		text, _ := json.Marshal(value) // it was decoded from JSON
-		return path + " " + string(text)
-	}
-	if show(was) == show(is) {
-		return "", "", ""
-	}
-	// A long list would hide its differing element behind the limit on the length.
-	listed, isList := was.([]any)
-	lists, both := is.([]any)
-	for same := 1; isList && both && min(len(listed), len(lists)) > 0 && show(listed[0]) == show(lists[0]); same++ {
-		listed, lists = listed[1:], lists[1:]
-		base = fmt.Sprintf("after %d equal, ", same)
-		was, is = listed, lists
-	}
-	return fmt.Sprintf("%q", path), base + show(was), base + show(is)
+	return "", "", ""
 }
 
 // subject names a kind of answer: "a list".
@@ -235,5 +223,5 @@ func gist(r model.Record) string {
 	if r.Error != "" {
 		parts = append(parts, r.Error)
 	}
-	return words.Elided(cmp.Or(strings.Join(parts, ", "), "an event"), maxSide)
+	return words.Elided(cmp.Or(strings.Join(parts, ", "), "an event"), MaxSide)
 }

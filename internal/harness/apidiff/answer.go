@@ -1,17 +1,18 @@
 package apidiff
 
 import (
-	"bytes"
+	"cmp"
 	"encoding/json"
-	"maps"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"muster/internal/base/difference"
 	"muster/internal/base/visible"
 	"muster/internal/base/words"
+	"muster/model/api"
 )
 
 // answer is what a client got for a step.
@@ -52,7 +53,7 @@ func mismatches(base, changed answer) (found []mismatch) {
 	if base.body != changed.body {
 		found = compare("", parse(base.body), parse(changed.body))
 	}
-	for _, name := range union(base.headers, changed.headers) {
+	for _, name := range difference.Keys(base.headers, changed.headers) {
 		if a, b := base.headers[name], changed.headers[name]; a != b {
 			found = append(found, mismatch{"header " + name, strconv.Quote(a), strconv.Quote(b)})
 		}
@@ -66,9 +67,9 @@ func (a answer) summary() string {
 	case a.failure != "":
 		return a.failure
 	case a.status != 0:
-		return strconv.Itoa(a.status) + " " + encode(parse(a.body))
+		return strconv.Itoa(a.status) + " " + difference.Encode(parse(a.body))
 	}
-	return encode(parse(a.body))
+	return difference.Encode(parse(a.body))
 }
 
 // volatile names the members whose values the API leaves open: times, the machine's load, and the state of Raft.
@@ -83,9 +84,7 @@ var times = regexp.MustCompile(`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?|\w{3} 
 // parse returns a body as a JSON value, or as a string if it is not JSON. It masks what the API leaves open.
 func parse(body string) any {
 	var value any
-	decoder := json.NewDecoder(strings.NewReader(body))
-	decoder.UseNumber()
-	if !json.Valid([]byte(body)) || decoder.Decode(&value) != nil {
+	if !json.Valid([]byte(body)) || api.Decode([]byte(body), &value) != nil {
 		value = body
 	}
 	return mask(value)
@@ -109,64 +108,31 @@ func mask(value any) any {
 		for i := range value {
 			value[i] = mask(value[i])
 		}
-		slices.SortFunc(value, func(a, b any) int { return strings.Compare(encode(a), encode(b)) })
+		slices.SortFunc(value, func(a, b any) int { return cmp.Compare(difference.Encode(a), difference.Encode(b)) })
 	}
 	return value
 }
 
-// absent stands for a member or an item that only the other side has.
-const absent = "(absent)"
-
 // compare returns how two masked values differ. path leads to them.
 func compare(path string, base, changed any) (found []mismatch) {
-	switch a := base.(type) {
-	case map[string]any:
-		if b, both := changed.(map[string]any); both {
-			return compareObjects(path, a, b)
-		}
-	case []any:
-		if b, both := changed.([]any); both {
-			return compareArrays(path+"[]", a, b)
-		}
-	}
-	if path == "" {
-		path = "body"
-	}
-	if a, b := encode(base), encode(changed); a != b {
-		return []mismatch{{path, a, b}}
-	}
-	return nil
-}
-
-// derived names the members that follow from others, and so explain less.
-var derived = []string{"checksum"}
-
-func compareObjects(path string, base, changed map[string]any) (found []mismatch) {
-	var last []mismatch
-	for _, name := range union(base, changed) {
-		field := strings.TrimPrefix(path+"."+name, ".")
-		a, inBase := base[name]
-		b, inChanged := changed[name]
-		switch {
-		case !inBase:
-			found = append(found, mismatch{field, absent, encode(b)})
-		case !inChanged:
-			found = append(found, mismatch{field, encode(a), absent})
-		case slices.Contains(derived, name):
-			last = append(last, compare(field, a, b)...)
-		default:
-			found = append(found, compare(field, a, b)...)
+	for _, f := range (difference.Rules{Derived: "checksum"}).Fields(path, base, changed) {
+		a, isArray := f.Base.([]any)
+		if b, both := f.Changed.([]any); isArray && both {
+			found = append(found, compareArrays(f.Path+"[]", a, b)...)
+		} else {
+			was, is := difference.Encode(f.Base), difference.Encode(f.Changed)
+			found = append(found, mismatch{cmp.Or(f.Path, "body"), was, is})
 		}
 	}
-	return append(found, last...)
+	return found
 }
 
 // compareArrays compares the items that have no equal on the other side.
 func compareArrays(path string, base, changed []any) []mismatch {
 	changed = slices.Clone(changed)
 	base = slices.DeleteFunc(slices.Clone(base), func(item any) bool {
-		text := encode(item)
-		i := slices.IndexFunc(changed, func(other any) bool { return encode(other) == text })
+		text := difference.Encode(item)
+		i := slices.IndexFunc(changed, func(other any) bool { return difference.Encode(other) == text })
 		if i >= 0 {
 			changed = slices.Delete(changed, i, i+1)
 		}
@@ -176,9 +142,9 @@ func compareArrays(path string, base, changed []any) []mismatch {
 	case len(base) == 0 && len(changed) == 0:
 		return nil
 	case len(base) == 0:
-		return []mismatch{{path, absent, encode(changed[0])}}
+		return compare(path, difference.Absent, changed[0])
 	case len(changed) == 0:
-		return []mismatch{{path, encode(base[0]), absent}}
+		return compare(path, base[0], difference.Absent)
 	}
 	var closest []mismatch
 	for _, other := range changed {
@@ -189,23 +155,8 @@ func compareArrays(path string, base, changed []any) []mismatch {
 	return closest
 }
 
-// union returns the sorted keys of two maps.
-func union[V any](a, b map[string]V) []string {
-	keys := slices.AppendSeq(slices.Collect(maps.Keys(a)), maps.Keys(b))
-	slices.Sort(keys)
-	return slices.Compact(keys)
-}
-
-func encode(value any) string {
-	var text bytes.Buffer
-	encoder := json.NewEncoder(&text)
-	encoder.SetEscapeHTML(false)
-	_ = encoder.Encode(value) // it was decoded from JSON
-	return strings.TrimSuffix(text.String(), "\n")
-}
-
 // The maximum lengths, in characters, of a line and of a value within it. They include the ellipsis of a cut.
-const maxLine, maxValue = 400, 160
+const maxLine, maxValue = 400, difference.MaxSide
 
 // line returns a text as one printable line.
 func line(text string) string {
@@ -214,13 +165,6 @@ func line(text string) string {
 
 // excerpts returns short lines of two values, which include the first character in which they differ.
 func excerpts(base, changed string) (string, string) {
-	a, b := []rune(base), []rune(changed)
-	common := 0
-	for common < min(len(a), len(b)) && a[common] == b[common] {
-		common++
-	}
-	if skip := common - maxValue/4; skip > 0 && max(len(a), len(b)) > maxValue {
-		base, changed = "…"+string(a[skip:]), "…"+string(b[skip:])
-	}
+	base, changed = difference.Focused(base, changed)
 	return words.Truncated(line(base), maxValue-1), words.Truncated(line(changed), maxValue-1)
 }

@@ -14,10 +14,10 @@ func TestMismatches(t *testing.T) {
 	}{
 		"times":       {`{"lastBeat":1,"a":"2026-01-01T00:00:01"}`, `{"lastBeat":2,"a":"2026-01-01T00:00:02"}`, nil},
 		"order":       {`{"a":[{"b":1},{"b":2}],"c":1}`, `{"c":1,"a":[{"b":2},{"b":1}]}`, nil},
-		"a lost time": {`{"lastRefTime":1}`, `{}`, []mismatch{{"lastRefTime", `"*"`, absent}}},
+		"a lost time": {`{"lastRefTime":1}`, `{}`, []mismatch{{"lastRefTime", `"*"`, "(absent)"}}},
 		"a number":    {`{"a":1.0}`, `{"a":1}`, []mismatch{{"a", "1.0", "1"}}},
 		"text":        {`ok`, `ok `, []mismatch{{"body", `"ok"`, `"ok "`}}},
-		"a duplicate": {`{"a":[1]}`, `{"a":[1,1]}`, []mismatch{{"a[]", absent, "1"}}},
+		"a duplicate": {`{"a":[1]}`, `{"a":[1,1]}`, []mismatch{{"a[]", "(absent)", "1"}}},
 		"one of two items": {
 			`{"hosts":[{"enabled":false,"ip":"b"},{"enabled":true,"ip":"a"}]}`,
 			`{"hosts":[{"enabled":true,"ip":"a"},{"enabled":true,"ip":"b"}]}`,

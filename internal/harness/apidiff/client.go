@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/base/difference"
 	"muster/model/api"
 	"muster/scenarios/simulated"
 	"muster/sim"
@@ -189,11 +190,11 @@ func (b *inbox) take() answer {
 		pushes = append(pushes, b.latest[subject])
 	}
 	clear(b.latest)
-	return answer{body: encode(map[string]any{"pushes": pushes})}
+	return answer{body: difference.Encode(map[string]any{"pushes": pushes})}
 }
 
 // subjectOf returns which subscription a list of instances belongs to.
 func subjectOf(list any) string {
 	members, _ := list.(map[string]any)
-	return encode([]any{members["groupName"], members["name"], members["clusters"]})
+	return difference.Encode([]any{members["groupName"], members["name"], members["clusters"]})
 }

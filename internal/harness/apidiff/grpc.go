@@ -15,6 +15,7 @@ import (
 	"golang.org/x/net/http2/hpack"
 	"google.golang.org/protobuf/encoding/protowire"
 
+	"muster/internal/base/difference"
 	"muster/model/api"
 )
 
@@ -206,13 +207,13 @@ func (c *connection) pushed(m api.Message) {
 		return
 	}
 	push := decodeObject(m.JSON)
-	ack := encode(map[string]any{"resultCode": 200, "success": true, "requestId": push["requestId"]})
+	ack := difference.Encode(map[string]any{"resultCode": 200, "success": true, "requestId": push["requestId"]})
 	kind := strings.TrimSuffix(m.Type, "Request") + "Response"
 	_ = c.send(c.duplex, api.Message{Type: kind, JSON: []byte(ack)}, false)
 	if m.Type != "ClientDetectionRequest" {
 		delete(push, "requestId") // the node counts its pushes
 		push["type"] = m.Type
-		c.put(m.Type+encode(push["namespace"])+subjectOf(push["serviceInfo"]), push)
+		c.put(m.Type+difference.Encode(push["namespace"])+subjectOf(push["serviceInfo"]), push)
 	}
 }
 

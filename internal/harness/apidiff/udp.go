@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"io"
 
+	"muster/internal/base/difference"
 	"muster/model/api"
 )
 
@@ -31,7 +32,7 @@ func (c *client) listen() error {
 			}
 			push := decodeDatagram(content[:n])
 			ack := map[string]any{"type": "push-ack", "lastRefTime": push["lastRefTime"], "data": ""}
-			_, _ = socket.WriteTo([]byte(encode(ack)), from) // a lost acknowledgement only repeats the push
+			_, _ = socket.WriteTo([]byte(difference.Encode(ack)), from) // a lost acknowledgement only repeats the push
 			c.datagrams.put(subjectOf(push["data"]), push)
 		}
 	})
