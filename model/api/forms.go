@@ -18,43 +18,30 @@ var defaults = map[string][]string{
 	"healthyOnly": {"false"}, "protectThreshold": {"0"},
 }
 
-// defaultsOf returns the defaults of a route's optional parameters.
-func defaultsOf(r Route) map[string][]string {
-	own, path := map[string][]string{}, r.Path
-	for _, p := range r.Parameters {
-		// The mark on the namespace only keeps sequences apart.
-		isolates := p == Parameter{"namespaceId", Required} && strings.Contains(path, "/ns/")
-		if p.Mark == Rare || p.Mark == Optional || isolates {
-			own[p.Name] = defaults[p.Name]
-		}
-	}
+// defaultOf returns what it means if a request omits a parameter, or nil if it must not.
+func (r Route) defaultOf(name string) []string {
+	// The mark on the namespace only keeps sequences apart.
+	isolates := name == "namespaceId" && strings.Contains(r.Path, "/ns/") && r.Parameters.Has(name, Required)
+	patches := r.Method == http.MethodPatch || strings.HasSuffix(r.Path, "/partial")
 	switch {
-	case r.Method == http.MethodPatch || strings.HasSuffix(path, "/partial"): // an absent value stays as it is
-		maps.DeleteFunc(own, func(name string, _ []string) bool {
-			return name == "weight" || name == "enabled" || name == "metadata"
-		})
-	case strings.HasSuffix(path, "/ns/service") && own["ephemeral"] != nil:
-		own["ephemeral"] = []string{"false"}
-	case strings.HasSuffix(path, "/instance/list") && own["clusterName"] != nil: // here it is a filter
-		own["clusterName"] = []string{""}
+	case !isolates && !r.Parameters.Has(name, Rare, Optional):
+		return nil
+	case patches && slices.Contains([]string{"weight", "enabled", "metadata"}, name): // an absent value stays as it is
+		return nil
+	case name == "ephemeral" && strings.HasSuffix(r.Path, "/ns/service"):
+		return []string{"false"}
+	case name == "clusterName" && strings.HasSuffix(r.Path, "/instance/list"): // here it is a filter
+		return []string{""}
 	}
-	return own
+	return defaults[name]
 }
 
-// leeway is what a client may vary in the requests of a route.
-type leeway struct {
-	defaults map[string][]string
-	// splits is set if the group may be given apart from the service's name.
-	splits bool
-}
-
-// leeways holds the leeway of each route, by its Name.
-var leeways = sync.OnceValue(func() map[string]leeway {
-	all := map[string]leeway{}
+// routesByName holds the routes by their Name.
+var routesByName = sync.OnceValue(func() map[string]Route {
+	all := map[string]Route{}
 	for _, line := range slices.Backward(Routes) { // the first line of a route has all its parameters
 		r := parseRoute(line)
-		splits := r.Parameters.Has("serviceName", Required) && r.Parameters.Has("groupName", Optional)
-		all[r.Name()] = leeway{defaultsOf(r), splits}
+		all[r.Name()] = r
 	}
 	return all
 })
@@ -63,8 +50,9 @@ var leeways = sync.OnceValue(func() map[string]leeway {
 // it could make: to leave out a parameter that has its default, to give the group apart from the name, and to write
 // metadata as pairs. It never changes a slice of values in place.
 func Reword(method, path string, parameters url.Values, toss func() bool) {
-	r := leeways()[method+" "+path]
-	if group, name, grouped := strings.Cut(parameters.Get("serviceName"), "@@"); grouped && r.splits {
+	r := routesByName()[method+" "+path]
+	splits := r.Parameters.Has("serviceName", Required) && r.Parameters.Has("groupName", Optional)
+	if group, name, grouped := strings.Cut(parameters.Get("serviceName"), "@@"); grouped && splits {
 		if toss() {
 			parameters.Set("groupName", group)
 			parameters.Set("serviceName", name)
@@ -73,7 +61,7 @@ func Reword(method, path string, parameters url.Values, toss func() bool) {
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(parameters)) {
-		if usual := r.defaults[name]; usual != nil && slices.Equal(parameters[name], usual) && toss() {
+		if usual := r.defaultOf(name); usual != nil && slices.Equal(parameters[name], usual) && toss() {
 			parameters.Del(name)
 		}
 	}

@@ -90,7 +90,8 @@ var routes = []route{
 	on("PUT /service", version1, "serviceName! protectThreshold! metadata?", (*service).updateService),
 	on("PUT /service", version2|admin3, settings, (*service).updateService),
 	on("DELETE /service", allVersions, "serviceName!", (*service).deleteService),
-	on("PUT /cluster", version1|admin3, "serviceName! clusterName! checkPort! useInstancePort4Check! healthChecker! metadata?",
+	on("PUT /cluster", version1|admin3,
+		"serviceName! clusterName! checkPort! useInstancePort4Check! healthChecker! metadata?",
 		(*service).updateCluster),
 
 	on("GET /instance", allVersions, address, (*service).describeInstance),
