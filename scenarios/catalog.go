@@ -63,6 +63,9 @@ var expectKept = expectCorrect.With(Expect{checker.Kept: checker.Holds})
 var tightBounds = checker.Bounds{Converge: 15 * time.Second}
 
 // Catalog returns all scenarios, in the order in which they are listed and run.
+//
+// To add a scenario, append it to the list of its family, with a Name, a Claim and a Source, and try it with eight
+// seeds. Omitted fields default to three nodes, the usual load and the verdicts of a correct registry.
 func Catalog() []Scenario {
 	all := slices.Concat(everydayScenarios(), networkScenarios(), clockScenarios(), machineScenarios(), diskScenarios(),
 		clientScenarios(), varietyScenarios(), replicationScenarios(), recoveryScenarios(), incidentScenarios(),

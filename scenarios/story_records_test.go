@@ -15,7 +15,7 @@ import (
 	"muster/model/run"
 )
 
-// records holds a run's records for auditStory. It applies the definitions in docs/reference/results.md to each list,
+// records holds a run's records for auditStory. It applies the terms of package internal/story to each list,
 // and shares no code with the checkers. It knows neither changes of membership nor updates of persistent instances.
 type records struct {
 	checker.Input

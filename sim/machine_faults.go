@@ -81,7 +81,8 @@ func (m *Machine) down() error {
 // advances, output is delayed and input waits. With 0, the default, computation takes no time.
 //
 // Work is counted deterministically but in chunks (restructure.Meter), so a short burst may take no time. A program
-// built with guest.Options.AsCompiled is not metered and is never slow.
+// built with guest.Options.AsCompiled is not metered and is never slow. The count covers loops and system calls, so
+// cache misses, large copies and recursion take too little time.
 func (m *Machine) SetSlowdown(times float64) error {
 	err := m.usable()
 	if !(0 <= times && times <= 1e6) {

@@ -30,6 +30,12 @@ func (m *Machine) configure(s *chaosSettings)    { s.singles = append(s.singles,
 
 // Only limits chaos to some kinds of faults, such as "crash" and "partition", or families: "network", "machine",
 // "clock", "disk" and "scheduling".
+//
+//	network     isolate, partition, cut, clogged-link, slow-link, long-tail, lossy-link, reset-connections
+//	machine     crash, torn-crash, kill, terminate, pause, slow-cpu
+//	clock       clock-offset, clock-drift, clock-jump, clock-freeze, clock-strobe
+//	disk        slow-disk, disk-errors, full-disk
+//	scheduling  preempt
 func Only(kinds ...run.Kind) ChaosOption {
 	return chaosOption(func(s *chaosSettings) { s.only = append(s.only, kinds...) })
 }
@@ -54,6 +60,9 @@ func LongOutages() ChaosOption { return chaosOption(func(s *chaosSettings) { s.l
 // exits while its disk fails or is full is restarted after the repair. Any other exit fails the test as usual.
 //
 // If the test fails, its faults are shrunk and saved; see [Run].
+//
+// Undoing its faults may also heal the test's own cuts. A program that still runs when a terminate ends is killed. If
+// a program takes long to shut down after a disk error, use Except("disk-errors", "full-disk").
 func (w *World) Chaos(d time.Duration, options ...ChaosOption) {
 	w.Helper()
 	w.Sim()

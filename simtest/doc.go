@@ -46,4 +46,20 @@
 //   - The seed does not control how the test's goroutines interact outside the world.
 //
 // Waiting for a sync.Mutex does not let time advance. Do not hold a contended mutex while waiting for the world.
+//
+// # Mistakes that end the test binary
+//
+// Most mistakes fail only their seed, with a hint. A stuck world then stays in memory until the test binary ends. Go
+// cannot recover from the following, so they mostly save no seed:
+//   - a panic in a goroutine that a go statement has started; use [World.Go]
+//   - os.Exit, log.Fatal, and fatal errors of the runtime, such as concurrent map writes
+//   - using a channel, timer, sync.WaitGroup or context of one world in another or outside it, as a global client does
+//   - two seeds that look up one name in the real DNS at once, because they share a channel
+//   - failing a World after the test that called [Run] has ended
+//
+// A failure through the outer t saves no seed either. A World is no *testing.T, so helpers must take a testing.TB.
+//
+// For its hints, the package adds hooks to http.DefaultTransport and net.DefaultResolver, which work as usual outside
+// worlds. Inside, the transport reaches only real servers on loopback. The package also adds tracebacklabels=1 to
+// GODEBUG, so that stack traces name the seed.
 package simtest

@@ -29,6 +29,8 @@ import (
 //
 // A TornCrash waits up to two seconds for an append to a file, and is a plain crash if none comes. A program that exits
 // while its disk fails or is full does not fail the test.
+//
+// Zones, load balancers, changes of members and failpoints exist only in scenarios.
 func (w *World) Inject(fault scenarios.Fault) {
 	w.Helper()
 	w.Sim()

@@ -13,6 +13,9 @@ import (
 )
 
 // Check is a ready-made rule for a [History]. It judges each key separately.
+//
+// No check sees the order across keys. Nor do they see a count that goes down within its bounds, the loss of values
+// that are still queued at the end, or the refusal of a lease that is free.
 type Check int
 
 // The checks, with the methods of [History] that they understand.
@@ -49,6 +52,8 @@ var checks = map[Check]history.Check{
 //
 // The test also fails if the history shows too little: if no change succeeded, if no read did after the last fault, or
 // if [World.Clients] made fewer than 20 successful operations.
+// Sets, logs, queues and counters need such a read of each changed key. If the search for a valid order gives up, use
+// more keys or fewer clients.
 type History struct {
 	world   *World
 	history *history.History

@@ -47,6 +47,7 @@ type clientGroup struct {
 // The clients run until stop is called, which waits for the calls in progress. Otherwise they go on after the test's
 // function has returned, so that they see the system recover: for two seconds, or up to a minute if a history needs
 // more.
+// If replicas converge slowly, call stop, wait, and make the last reads with World.Client.
 func (w *World) Clients(n int, f func(c *Client)) (stop func()) {
 	w.Helper()
 	if n < 1 {

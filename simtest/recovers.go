@@ -38,6 +38,9 @@ type Service struct {
 // It therefore takes two providers to detect a list that no longer changes.
 //
 // A test that passes logs how long a dead provider stayed listed, and how long a live one was missing.
+//
+// Providers are identified by machine, not by port, and the registry need not remove dead ones. Nodes and URLs are
+// polled only during the call, once a second. For earlier times, the logged figures rest on Service.Log alone.
 func (r *Registry) Recovers(d time.Duration, s Service) {
 	w := r.world
 	w.Helper()

@@ -31,6 +31,7 @@ type Registry struct {
 // [World.Chaos] also draws the fault "compact" for it, which calls [Registry.Compact].
 //
 // The server is fetched and built on first use, which takes a few minutes. The test's go.mod does not change.
+// Its version is fixed, its disks are in mode disk.Ext4, and its output is only in the logs of a failure's run folder.
 func (w *World) Etcd(n int) *Registry {
 	w.Helper()
 	r := w.registry(dependency.Etcd(), n)
@@ -57,6 +58,8 @@ func (w *World) NATS(n int) *Registry {
 
 // Consul is like [World.Etcd] for Consul servers, which are also the agents that services register with. The machines
 // are named consul1, consul2 and so on. A service's entries are its instances whose checks all pass.
+//
+// No agent runs on a service's machine. Register at one of the Endpoints, with the service's own address.
 func (w *World) Consul(n int) *Registry {
 	w.Helper()
 	return w.registry(dependency.Consul(), n)
@@ -152,6 +155,8 @@ func (r *Registry) Endpoints() string {
 
 // Lists reports whether the registry lists a machine as a provider of a service: one of the service's entries contains
 // its IP address or its name, in any format. It asks one node after the other, and returns false if none answers.
+//
+// If a machine is named like the service, its entry must include a port, as in shop:80.
 func (r *Registry) Lists(service string, provider *Machine) bool {
 	for _, node := range r.world.running(r.machines) {
 		if entries, err := r.entries(node, service); err == nil {

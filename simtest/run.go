@@ -34,6 +34,10 @@ var (
 //
 // A seed also fails if a program fails an assertion of the Antithesis SDK. After the last seed, Run logs the assertions
 // that none has reached. -muster.tags gives the programs build tags.
+//
+// Shrinking removes no machine and no step of the test's own, such as a fault of [World.Inject]. A failure that depends
+// on exact timing may stay large. A saved case skips the faults and calls that no longer fit the test, and fails if
+// that skips all of its faults or all of its calls. It keeps the disk mode in which it failed.
 func Run(t *testing.T, f func(w *World)) {
 	t.Helper()
 	refuseNesting(t, "simtest.Run")

@@ -109,6 +109,9 @@ func (w *World) SetDisk(mode disk.Mode) { w.disk = mode }
 //	example.com/shop/cmd/server@v1.4.0  a release, built with its own go.mod
 //	example.com/shop/cmd/server         an import path, built with the test's go.mod
 //	server.wasm                         a file that muster build -o has written
+//
+// Prefer a fixed version of a release. go test keeps a cached result when @latest or a branch moves, and a seed repeats
+// only with the same program. A release's vendor folder is ignored, and so are replacements by folders in its go.mod.
 func (w *World) Boot(name, program string, arguments ...string) *Machine {
 	w.Helper()
 	return w.boot(name, w.load(program), arguments)

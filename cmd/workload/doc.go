@@ -12,6 +12,9 @@
 // stamps them with true time. Diagnostics go to standard error as JSON lines. All choices come from the seed, so the
 // same responses lead to the same requests.
 //
+// A client makes one call at a time. Over HTTP, a heartbeat that times out therefore delays those of its other
+// instances.
+//
 // If MUSTER_USERNAME and MUSTER_PASSWORD are set, each client logs in, and renews its token before it expires.
 // registries/access has the other variables, for TLS and for the logins of other registries.
 //

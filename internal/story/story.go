@@ -1,5 +1,14 @@
 // Package story writes for people: the story of a run ([Write]), and advice on an undecided verdict ([Adviser]). It
 // reads verdicts, and never decides one. Package checker gathers its input in checker/story.go.
+//
+// # Terms
+//
+//   - A live instance is an ephemeral one, from its registration until its client dies or tries to deregister it.
+//   - A list is stale if it lacks a persistent write that was acknowledged Bounds.Sync earlier. A linearizable read is
+//     stale if it lacks any earlier write.
+//   - "No call succeeded" means that five or more calls or polls failed or hung during at least 1 s, or three during at
+//     least 5 s. A paused client's calls do not count. "Heartbeats failed" means the same for one client's heartbeats.
+//   - "Meanwhile" and "Before that" name the nearest fault, restart or restored snapshot. That is a lead, not a proof.
 package story
 
 import (

@@ -1,5 +1,11 @@
 // Package access holds what clients need to reach a running cluster: its TLS settings and a login. [Read] takes them
 // from the environment variables of the registry's own command-line client, and from MUSTER_* variables.
+//
+// Certificates are read only at the start. There are no NATS contexts and no access keys of Alibaba Cloud. NATS_JWT and
+// NATS_SEED are ignored: put both into a file for NATS_CREDS.
+//
+// In two cases muster uses TLS where the registry's own client uses plain text: with CONSUL_CACERT or another
+// certificate and an address without a scheme, and with ETCDCTL_INSECURE_TRANSPORT=false and http://.
 package access
 
 import (

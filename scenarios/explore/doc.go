@@ -8,4 +8,17 @@
 //
 // A case is an ordinary scenario and a seed. It needs no triggers: runs repeat exactly, so the time of an event in one
 // run is its time in every run with the same beginning.
+//
+// # What a search leaves out
+//
+// docs/limits.md has the main gaps, and Space.planner says which faults suit a case. Further gaps:
+//   - Drawn settings raise bounds and never tighten them, so short timers do not shorten a run.
+//   - The intervals at which muster's node checks heartbeats and idle connections are not drawn. Nor is the number of
+//     concurrent health checks, which no case reaches. A node's file of members is always readable and complete.
+//   - Faults are aimed only at the call sites that persistent writes and their recovery reach, and not at those of a
+//     node's first start.
+//   - Upgrades and failing resolvers occur only in the catalog. Only a hunt that lists bit-rot draws that.
+//   - Nodes are preempted, but clients are not. A hunt's clients do not act in lockstep.
+//   - A node that has just resumed need not answer. A program that hangs in its shutdown is killed at its restart, and
+//     only the trace shows that.
 package explore

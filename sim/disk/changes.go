@@ -3,7 +3,7 @@ package disk
 // Event is a kind of Change. The values come from inotify(7).
 type Event uint32
 
-// The events of a file. They are also reported to the directories that list it.
+// The events of a file. They are also reported to all directories that list it, whichever name opened it.
 const (
 	EventRead        Event = 0x1
 	EventWritten     Event = 0x2

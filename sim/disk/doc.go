@@ -32,4 +32,6 @@
 // [Disk.Watch] collects a file's changes, whoever makes them, in the order in which inotify(7) reports them.
 //
 // All hard links of a file become durable together, whichever name or directory is synced.
+//
+// Unlike on a real disk, a write with O_SYNC is never torn, and reading a file does not change its access time.
 package disk

@@ -11,4 +11,14 @@
 // the heap.
 //
 // The package knows nothing of other machines or of scheduling. Package sim does that.
+//
+// # Differences from Linux
+//
+// docs/limits.md has those that most programs may meet. These are the rarer ones:
+//   - Floating-point results can differ where Go allows it, as in the last digit of math.Exp.
+//   - Garbage is collected only when the program allocates or asks for it, and not every two minutes.
+//   - System calls move their arguments to the heap, so testing.AllocsPerRun counts more.
+//   - Package unsafe can write near address 0 without a fault.
+//   - There are no real-time signals, and no SIGSTOP. See [Signal] for those that a test can send.
+//   - sendfile cannot copy from a descriptor to itself.
 package machine

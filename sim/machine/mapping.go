@@ -11,6 +11,9 @@ import (
 
 // A mapping of a file is a copy in the program's memory. Writes to the file are copied into its shared mappings at
 // once. Stores cannot be observed, so they are found by comparison, whenever the file's content is needed.
+//
+// So a store reaches other mappings and inotify only when the file is next read, synced or mapped. Mappings do not see
+// what a test writes from outside, and a writable one undoes it. A private mapping does not see later writes.
 
 // guestPage is the size of a page, as the program knows it.
 const guestPage = 4 << 10

@@ -38,6 +38,8 @@ type serviceOrder struct {
 //	register v2   [------------]
 //	read            [--] v2
 //	read                  [--] v1: violated, although the write is still open
+//
+// It cannot see a wrong health status, because health checks may change that at any time.
 func Linearizable(ctx context.Context, in history.Input) verdict.Verdict {
 	strict := func(v facts.View) bool { return v.Read == model.ReadLinearizable }
 	return serviceOrder{

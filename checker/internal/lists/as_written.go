@@ -17,6 +17,8 @@ import (
 //	register v1  [--]
 //	register v2        [--]<- Sync ->|
 //	n2 may list  v1    v1 or v2       v2, and never v3
+//
+// It does not judge the health of a persistent instance that was registered as healthy. The property probed does.
 func AsWritten(_ context.Context, in history.Input) verdict.Verdict {
 	b := in.Bounds
 	guarantee := fmt.Sprintf("Within %s after a write, every list shows each field of the instance as it was written, "+

@@ -31,7 +31,8 @@ import (
 // No list may show what nobody wrote, or an instance twice. After the faults, all nodes must also agree on which write
 // was the last. Health is not compared, because health checks change it.
 //
-// It cannot see the loss of a write that was overwritten before any list had to reflect it.
+// It cannot see the loss of a write that was overwritten before any list had to reflect it. Nor can it see a
+// linearizable read that misses an update of the last Sync.
 func Durable(_ context.Context, in history.Input) verdict.Verdict {
 	result := verdict.Verdict{Property: verdict.Durable, Guarantee: fmt.Sprintf(
 		"An acknowledged persistent write appears in time, and is never lost. Until it is overwritten, every "+

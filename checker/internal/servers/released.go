@@ -22,7 +22,8 @@ import (
 //	|#####|    |       sample   sample   …   last sample, after 5 minutes
 //
 // One sample at the level of an idle cluster is enough. It compares sums over the nodes, so it does not matter which
-// node leads. It cannot see a leak that is smaller than the allowances of [facts.Leaks].
+// node leads. It cannot see a leak that is smaller than the allowances of [facts.Leaks], nor leaked timers that
+// hold no memory.
 func Released(_ context.Context, in history.Input) verdict.Verdict {
 	result := verdict.Verdict{Property: verdict.Released,
 		Guarantee: "Once faults are over and clients are gone, the nodes' " +

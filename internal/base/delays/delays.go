@@ -66,6 +66,8 @@ func Narrow(failed Run, try Try) (Run, error) {
 
 // Pin returns a failing run in which as few and as short single delays as it can find replace the preemption. If it
 // finds none, the run's preemption ends as early as possible. It works best after Narrow, and takes about 30 tries.
+//
+// It finds none if the failure needs the shuffled run queue, or the later of two visits to a site at the same instant.
 func Pin(failed Run, try Try) (Run, error) {
 	s := newSearch(failed, try)
 	if !failed.Schedule.Preempt || s.adopt(Schedule{}) {

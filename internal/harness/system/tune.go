@@ -120,6 +120,7 @@ func (t *tuner) dropIgnoredSettings(fromFile bool) {
 
 // hasHeartbeats reports whether any instance of a scenario may depend on heartbeats. One that was registered over gRPC
 // does not, because it ends with its connection.
+// If nodes keep silent instances and a script uses HTTP in a gRPC load, neither protocol's expiry has a deadline.
 func hasHeartbeats(scenario scenarios.Scenario) bool {
 	needsHeartbeats := func(c model.Scripted) bool {
 		hasInstance := c.Ephemeral && c.Number != 0
