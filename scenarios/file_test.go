@@ -239,7 +239,7 @@ func TestFilesAsPeopleSaveThem(t *testing.T) {
 
 // What the manual shows can be run as it stands there.
 func TestTheManualsScenario(t *testing.T) {
-	manual, err := os.ReadFile("../docs/scenarios.md")
+	manual, err := os.ReadFile("../docs/reference/scenarios.md")
 	require.NoError(t, err)
 	_, after, found := strings.Cut(string(manual), "```json\n")
 	require.True(t, found)

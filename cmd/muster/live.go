@@ -38,7 +38,7 @@ checks the guarantees that this registry gives and whatever a scenario file expe
 --target points the clients at a running cluster. By default it is not harmed, and faults are refused. The clients
 change only what the run has created, and remove it at the end. If the cluster is not Nacos, name it with --registry.
 Some instances have no lease, and stay if muster is killed. For TLS and logins, set the variables of the registry's own
-client, such as ETCDCTL_CACERT, or MUSTER_CACERT and the others in docs/your-cluster.md.
+client, such as ETCDCTL_CACERT, or MUSTER_CACERT and the others in docs/reference/live-clusters.md.
 
 There are two ways to test the failover of such a cluster (see docs/your-cluster.md). --watch runs the clients while
 you work on it by hand, and needs no SCENARIO. Ctrl-C stops the load; muster waits for the cluster to settle, and judges

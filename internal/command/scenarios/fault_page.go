@@ -16,7 +16,7 @@ import (
 const faultsIntroduction = `# Faults and defects
 
 This page lists every fault that a scenario can inject, and every deliberate defect in muster's node.
-[Scenarios](../scenarios.md) shows complete files. ` + "`muster scenarios --faults`" + ` prints this page.
+[The guide](../scenarios.md) shows how to use them. ` + "`muster scenarios --faults`" + ` prints this page.
 
 Each step of a plan gives a time, the kind of fault, the machines that it targets, and its parameters:
 
@@ -24,7 +24,7 @@ Each step of a plan gives a time, the kind of fault, the machines that it target
 {"at": "15s", "fault": {"kind": "slow-link", "sides": [["leader"], ["others"]], "delay": "150ms"}}
 ` + "```" + `
 
-Targets are given in ` + "`on`, a list of [roles](../scenarios.md#roles), or in `sides`" + `, a list of such lists.
+Targets are given in ` + "`on`, a list of [roles](scenarios.md#roles), or in `sides`" + `, a list of such lists.
 A lasting fault stays active until a later step undoes it. A run whose faults had no effect does not count as passed.
 
 All faults work on simulated machines, and [most on real processes](#on-real-processes).
@@ -67,7 +67,7 @@ const disksNote = "\n" +
 	"twice the load's `warm_up` (at least 5 s), or at the first fault after the warm-up if that is earlier.\n"
 
 const operationsNote = "\n" +
-	"[These steps](../scenarios.md#routine-operations) are no faults, and excuse nothing. Those that name clients need\n" +
+	"[These steps](scenarios.md#routine-operations) are no faults, and excuse nothing. Those that name clients need\n" +
 	"Nacos's API.\n"
 
 const liveHeading = `

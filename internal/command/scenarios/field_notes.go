@@ -84,7 +84,7 @@ var notes = withObjectives(map[string]note{
 		says: "The generations of Nacos that it suits. The first is the default of `--profile`."},
 	"cluster": {says: "The nodes."},
 	"load":    {says: "The clients."},
-	"plan":    {says: "The faults and [routine operations](../scenarios.md#routine-operations), in order of time."},
+	"plan":    {says: "The faults and [routine operations](scenarios.md#routine-operations), in order of time."},
 	"draw":    {says: "Lets the seed choose the faults. It excludes `plan`."},
 	"lasts": {usual: "long enough for the recovery and a full expiry", positive: true,
 		says: "The length of the run. Leave about 30 s after the last fault, or the recovery is not checked."},
@@ -118,7 +118,7 @@ var notes = withObjectives(map[string]note{
 	"cluster.defaults": {values: spelled(scenarios.ServerDefaults, scenarios.MusterDefaults),
 		says: "[What the settings start from](../settings.md#what-muster-changes). With objectives or a settings " +
 			"file, the default is `server`."},
-	"cluster.zones": {says: "The [sites](../scenarios.md#zones) of the nodes. Each node and spare must be in one."},
+	"cluster.zones": {says: "The [sites](scenarios.md#zones) of the nodes. Each node and spare must be in one."},
 	"cluster.zones.name": {required: true, pattern: `^[a-z][a-z0-9]*(-[a-z0-9]+)*$`,
 		says: "Its name in the role `zone:NAME`."},
 	"cluster.zones.nodes":        {required: true, positive: true, says: "The numbers of its nodes."},
@@ -278,7 +278,7 @@ var notes = withObjectives(map[string]note{
 	"load.scripted.actions.request": {
 		says: "With `send`: a method and a path with its query, such as `GET /nacos/v1/ns/operator/switches`, or the " +
 			"type of a gRPC request. Only the property `answers` knows its effect, unless it is a " +
-			"[routine operation](../scenarios.md#routine-operations)."},
+			"[routine operation](scenarios.md#routine-operations)."},
 	"load.scripted.actions.body": {says: "With `send`: an encoded form, or the JSON of a gRPC request."},
 	"load.scripted.actions.freeze": {
 		says: "With `send` over gRPC: for how long afterwards the client neither reads nor writes."},

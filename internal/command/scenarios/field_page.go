@@ -13,18 +13,18 @@ import (
 
 const fieldsIntroduction = `# Fields of scenario files
 
-This page lists every field of a [scenario file](../scenarios.md#scenario-files).
+This page lists every field of a [scenario file](scenarios.md).
 ` + "`muster scenarios --fields`" + ` prints it.
 
 A file needs a plan, a draw or a load. Within an object, the fields in bold are required. An omitted field is 0, false
 or empty, unless the table says otherwise. The defaults in italics do not apply to a
-[complete file](../scenarios.md#defaults).
+[complete file](scenarios.md#defaults).
 
 A duration is text such as ` + "`15s`, `1m30s` or `250ms`, or a number of nanoseconds under the key with `_ns`" + `
 appended. Unless its range is given, it is 0 to 365 days. The times of the load count from the start of the clients,
 which on simulated machines is the start of the run.
 
-See also the [kinds of faults](faults.md), [roles](../scenarios.md#roles), [properties](properties.md),
+See also the [kinds of faults](faults.md), [roles](scenarios.md#roles), [properties](properties.md),
 [tolerances](tolerances.md) and [bounds on input](../limits.md#bounds-on-input).
 `
 

@@ -112,6 +112,9 @@ func TestSchemaAcceptsTheCatalogAndTheExamples(t *testing.T) {
 
 	pages, err := filepath.Glob("../../../docs/*.md")
 	require.NoError(t, err)
+	reference, err := filepath.Glob("../../../docs/reference/*.md")
+	require.NoError(t, err)
+	pages = append(pages, reference...)
 	block, shown := regexp.MustCompile("(?ms)^```(json|yaml)c?\n(.*?)^```"), 0
 	for _, page := range append(pages, "../../../README.md") {
 		text, err := os.ReadFile(page)

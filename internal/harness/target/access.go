@@ -144,7 +144,7 @@ func (c Cluster) DeniesPersistent(ctx context.Context, workload string, log io.W
 	failures, err := c.runCheck(ctx, workload, model.HTTP, log, "--persistent")
 	for _, f := range failures {
 		if f.Denied {
-			return "the login may not write without a lease, see docs/your-cluster.md: " + f.Error, nil
+			return "the login may not write without a lease, see docs/reference/live-clusters.md: " + f.Error, nil
 		}
 	}
 	return "", err
