@@ -231,6 +231,8 @@ func etcdSlowWatch() Finding {
 	}.in(s)
 }
 
+// etcdEarlyIndex is a race: an entry's index is recorded before the entry is applied, and a periodic commit in between
+// saves only the index.
 func etcdEarlyIndex() Finding {
 	s := writing("Members that are killed under load apply every write when they return.", 27*time.Second)
 	s.Load.PersistentClients, s.Load.PersistentServices, s.Load.OperationsPerSecond = 12, 50, 100

@@ -15,6 +15,9 @@ import (
 
 // Hunts returns a search for unknown bugs for each server, named after the server. Has is a recent release, configured
 // to avoid its known bugs where a setting can. Source documents the server's guarantees.
+//
+// Hunts do not check that a client without a login is refused. A run is undecided if a server takes too long to exit
+// after SIGTERM.
 func Hunts() []Finding {
 	return []Finding{natsHunt(), etcdHunt(), raftHunt(), serfHunt(), consulHunt()}
 }

@@ -138,6 +138,8 @@ func natsKilled() Finding {
 	}.in(s)
 }
 
+// natsNestedLock is a race: a direct get holds the stream's read lock and takes it again, and a writer queues in
+// between.
 func natsNestedLock() Finding {
 	s := streaming("A bucket serves batched direct gets while clients write.", 13*time.Second, 15*time.Second)
 	s.Cluster, s.Load.Store, s.Load.DirectReads = scenarios.Nodes(1), model.Keys, true
@@ -151,6 +153,8 @@ func natsNestedLock() Finding {
 	}.in(s)
 }
 
+// natsLostInterest is a race: an unsubscription updates the count of subscribers and later notifies the routes, and a
+// subscription overtakes it. Stored reports the forgotten subscription as a write that one server lacks.
 func natsLostInterest() Finding {
 	s := streaming("A subscriber gets requests from all servers, even if its predecessor unsubscribed just then.",
 		13*time.Second, 21*time.Second)
@@ -167,6 +171,8 @@ func natsLostInterest() Finding {
 	}.in(s)
 }
 
+// natsPurgedMessage is a race: a compaction finds that all messages can go, unlocks the store, and locks it again to
+// purge it.
 func natsPurgedMessage() Finding {
 	s := streaming("A stream with interest retention keeps a message until it is consumed.",
 		20*time.Second, 30*time.Second)

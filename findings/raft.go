@@ -77,6 +77,11 @@ func raftHoleInLog() Finding {
 	}.in(s)
 }
 
+// raftStuckPipeline makes a follower reject an append, after which it gets heartbeats but no more entries.
+//
+// The library's pipelineDecode returns at the first rejection, and nobody reads the pipeline's answers after that. If
+// pipelineReplicate is sending meanwhile, it blocks in AppendEntries. It never sees finishCh, so its deferred Close
+// never runs. https://github.com/grafana/pyroscope/pull/5518 has the details.
 func raftStuckPipeline() Finding {
 	s := failingFollower("A follower catches up after some of its disk writes have failed.", 45*time.Second)
 	s.Bounds.Converge = 30 * time.Second // longer than the transport's timeout and the longest backoff together
@@ -89,6 +94,16 @@ func raftStuckPipeline() Finding {
 	}.in(s)
 }
 
+// raftEndlessSnapshot makes a follower install the same snapshot for ever. hashicorp/raft#704 proposes a fix.
+//
+// The library's installSnapshot does not discard a log that conflicts with the snapshot, and appendEntries compares the
+// previous entry with the snapshot only if the log ends before it. There are two triggers. In that of the issue, the
+// follower has an entry of an older term at the snapshot's index, and logs "previous log term mis-match". In the other,
+// that entry has been compacted away, and it logs "failed to get previous log". This needs a follower that is at least
+// TrailingLogs entries ahead of the snapshot, 10,240 by default. hashicorp/raft#86 is a related report.
+//
+// With a MonotonicLogStore the follower discards its log even if that matches, and can panic with "log not found".
+// nodes/consensus/log_test.go reproduces each case with a few messages.
 func raftEndlessSnapshot() Finding {
 	s := writing("A former leader catches up even if its log extends past the new leader's snapshot.", 48*time.Second)
 	// The isolated leader appends a write of each client. The load stops before the new leader's log gets as long.
@@ -109,6 +124,8 @@ func raftEndlessSnapshot() Finding {
 	}.in(s)
 }
 
+// raftBorrowedTerm is a race: the main loop has checked that it leads, and the transport's goroutine then takes a
+// heartbeat and raises the term.
 func raftBorrowedTerm() Finding {
 	s := writing("A former leader appends nothing in its successor's term.", 30*time.Second)
 	// The wrong entry stays only if the former leader has no other that its successor lacks, so writes are sparse.

@@ -36,6 +36,16 @@ func tagging(claim string, stop time.Duration) scenarios.Scenario {
 
 func ofSerf() []Finding { return []Finding{serfStuckLeaving()} }
 
+// serfStuckLeaving lets members leave and return, after which others list a running one as leaving for ever.
+//
+// hashicorp/serf#663 describes the same cause. These steps come from the source, and are confirmed neither with its
+// patch nor on real machines. hashicorp/consul#13379 reports the symptom, but its cause is not known.
+//
+//  1. For each member that a peer lists as left, MergeRemoteState creates a leave intent, one Lamport tick past the
+//     peer's.
+//  2. A node that lists the member as alive marks it as leaving. The intent is not gossiped, so the member does not
+//     refute it.
+//  3. Only a join intent with a later time undoes that. State syncs spread the same time, and never a later one.
 func serfStuckLeaving() Finding {
 	s := tagging("Members that leave and return are seen as alive by all others.", 20*time.Second)
 	s.Cluster = scenarios.Nodes(5)

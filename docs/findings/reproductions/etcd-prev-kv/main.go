@@ -3,6 +3,10 @@
 // It starts an unmodified etcd on the loopback interface. Writers overwrite one key, which is never deleted or
 // compacted, and watchers open one watch after another. It exits with 1 if an event lacks PrevKv, and with 2 on an
 // error.
+//
+// Suggested fix: in v3rpc/watch.go of v3.7.4, lock sws.mu before line 340, and unlock it after line 355. With that, 0
+// of 220,164 watches lacked the value. etcd's own tests were not run on this change, and the new order of locks needs a
+// review. The bug matters to Kubernetes, which treats such an event as an error (kubernetes/kubernetes#76675).
 package main
 
 import (

@@ -1,5 +1,8 @@
 // Gocron-restart shows that gocron can ignore a Start that follows a successful StopJobs. It restarts schedulers until
 // one says that it is already started, and then checks that this one runs no job. It exits with 1 if so.
+//
+// Suggested fix: exchange lines 334 and 335 of scheduler.go. With that, all of 2,860,292 restarts worked. gocron's own
+// tests were not run on this change.
 package main
 
 import (

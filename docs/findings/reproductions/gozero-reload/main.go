@@ -4,6 +4,9 @@
 // It starts two unmodified members of etcd on the loopback interface, and stops one for a while. The subscriber reaches
 // the other through a relay, which the program closes and opens. It exits with 1 if the subscriber then misses a new
 // provider, and with 2 on an error.
+//
+// Suggested fix: let reload release c.lock during its wait, and let only one reload run at a time. With that, the
+// program passed with one and with two reconnects. go-zero's own tests were not run on this change.
 package main
 
 import (

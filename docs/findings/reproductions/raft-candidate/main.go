@@ -1,5 +1,7 @@
 // This program shows that two of three servers of hashicorp/raft can stay without a leader for ever. It only drops
 // messages, and exits with 1 if the bug shows.
+//
+// Suggested fix: call r.setLeader("", "") at the top of runCandidate. The two servers then elect a leader.
 package main
 
 import (

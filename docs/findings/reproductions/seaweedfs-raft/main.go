@@ -1,6 +1,9 @@
 // Command tornlog shows that seaweedfs/raft loses the entries that it appends after it has recovered from a torn log.
 //
 // It runs a single server without a network. It exits with 1 if an acknowledged write is lost, and with 2 on an error.
+//
+// Suggested fix: call l.file.Seek(readBytes, io.SeekStart) after the truncation in Log.open. No write is lost then.
+// etcd merged goraft/raft#225 into its own copy of the library (etcd-io/etcd#830).
 package main
 
 import (

@@ -111,6 +111,7 @@ func (b Bug) Control() string {
 func All() []Bug {
 	return []Bug{
 		{
+			// The client leaves a compacted watch to its caller (etcd#8668), and naming/resolver only logs the error.
 			Name: "etcd-resolver", Source: "https://pkg.go.dev/go.etcd.io/etcd/client/v3/naming/resolver",
 			Lost:    "all later changes of the list: the gRPC resolver ends when its watch meets a compaction",
 			Library: etcdNaming, Affected: "v3.6.16", Trigger: "compact", Cause: checker.CauseStale,
@@ -136,6 +137,7 @@ func All() []Bug {
 			Env: []string{"KITEX_ETCD_REGISTRY_LEASE_TTL=10"}, Chaos: 50 * time.Second,
 		},
 		{
+			// The SDK drops a list whose timestamp is not later than the last one's, and by default never asks again.
 			Name: "nacos-sdk-go-clock", Source: "https://github.com/alibaba/nacos/issues/9937",
 			Lost:    "a change of the list: a consumer drops it if the server's clock was set back",
 			Library: nacosSDK, Affected: "v2.3.2", Workaround: "ASYNC_UPDATE_SERVICE=1", Cause: checker.CauseStale,

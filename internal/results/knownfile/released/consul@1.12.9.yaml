@@ -1,3 +1,4 @@
+# hashicorp/raft syncs the files of a snapshot, but not their folder. This is a remainder of raft#229.
 - name: consul#snapshot-state
   reason: Raft does not sync the names of a snapshot's files, and cannot start if a power cut loses state.bin.
   kind: wrong
@@ -12,6 +13,8 @@
   properties: [running]
   subject: "exit status …, panic: log not found, in raft.NewRaft()"
   disk: strict
+# An agent renames and removes the files in its folder services without syncing it. After a start, it writes what it
+# finds there to the catalog. consul#2240 mentions that sync.
 - name: consul#agent-files
   reason: An agent does not sync the folder of its services, so a power cut can bring an earlier registration back.
   kind: wrong
