@@ -20,6 +20,7 @@ var catalog = []program{
 		"mapped memtable and value log, folder lock, conflict, backup and restore", true},
 	{"bbolt", "go.etcd.io/bbolt", "a growing mapping, exclusive and shared locks, rollback, backup", true},
 	{"buntdb", "github.com/tidwall/buntdb", "append-only log, its rewrite, expiry", true},
+	// The version is a commit after v1.0.0, which does not sync a new manifest (syndtr/goleveldb#351).
 	{"goleveldb", "github.com/syndtr/goleveldb", "lock, batch, snapshot, compaction, recovery from the tables", true},
 	{"pebble", "github.com/cockroachdb/pebble/v2",
 		"lock, preallocated logs, checkpoint by hard links, compaction, disk usage", true},

@@ -4,6 +4,9 @@
 //	compatibility [-page FILE] [NAME...]
 //
 // Without names it runs all. The exit code is 1 if a program fails, and 2 for any other error.
+//
+// To add a program, add a folder under programs and a row to catalog.go. Call smoke.Run or smoke.RunStorage, and print
+// no ports, times or absolute paths.
 package main
 
 import (
