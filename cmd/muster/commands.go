@@ -8,6 +8,15 @@ import (
 	"github.com/spf13/cobra"
 )
 
+// addCommands adds every command to root. Before you add one, check whether a flag of an existing command would do.
+//
+//  1. Put its logic in internal/command/NAME. Call system.Prepare, make jobs with System.Job, and pass them to
+//     Runner.All or Runner.Stream.
+//  2. Parse its flags in a file like sweep.go, with the same build constraint. If it simulates, set Annotations to
+//     simulating.
+//  3. Print only to the command's own writers, which escape control characters. Pass a server's value that stands
+//     within a line through visible.OneLine.
+//  4. List it here, in docs/reference/architecture.md and in every_command_linux_test.go. Run make generate.
 func addCommands(root *cobra.Command) {
 	cobra.EnableCommandSorting = false // each group lists its commands in the order of use
 	for _, group := range []struct {

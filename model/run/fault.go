@@ -3,6 +3,17 @@ package run
 import "slices"
 
 // Kind names a fault, or an action that undoes faults. [Faults] describes each kind.
+//
+// To add a kind:
+//
+//  1. Declare it here, and add its row to faults.go.
+//  2. Inject it in scenarios/simulated/inject_*.go, and report whether it had an effect.
+//  3. Do the same for real processes in scenarios/live/inject.go, or give a reason in Cannot.
+//  4. If it does less than impair its targets, say so in checker/internal/reach/cluster_changes.go.
+//  5. Add a constructor to scenarios/fault_*.go, and use it in a scenario of the catalog.
+//  6. To let searches draw it, add a row to scenarios/drawings.go. This changes what each seed draws.
+//  7. If simtest's Chaos draws it, document that. If it has no parameters, add it to the help of muster run.
+//  8. Add an example to the tests that require every kind, in scenarios, both stages and simtest. Run make generate.
 type Kind string
 
 // Kinds of faults of the network.
