@@ -111,12 +111,12 @@ var notes = withObjectives(map[string]note{
 	"cluster.failpoints": {says: "Defects that are on from the start, as with `--defect`: " +
 		"`{\"muster/nodes/distro/skipSync\": \"return(true)\"}`."},
 	"cluster.arguments": {says: "Further command-line arguments for every node."},
-	"cluster.settings": {says: "The server's own [settings](../settings.md#single-settings), by the names in its " +
+	"cluster.settings": {says: "The server's own [settings](settings.md#single-settings), by the names in its " +
 		"manual: `{election-timeout: 5000}`. Objects may be nested. Write `n2/election-timeout` for one node."},
 	"cluster.settings_file": {says: "[The file that the server reads](../settings.md), as with `--settings`. A " +
 		"relative path begins at the scenario's file."},
 	"cluster.defaults": {values: spelled(scenarios.ServerDefaults, scenarios.MusterDefaults),
-		says: "[What the settings start from](../settings.md#what-muster-changes). With objectives or a settings " +
+		says: "[What the settings start from](settings.md#what-muster-changes). With objectives or a settings " +
 			"file, the default is `server`."},
 	"cluster.zones": {says: "The [sites](scenarios.md#zones) of the nodes. Each node and spare must be in one."},
 	"cluster.zones.name": {required: true, pattern: `^[a-z][a-z0-9]*(-[a-z0-9]+)*$`,
