@@ -35,6 +35,8 @@ type Search struct {
 	// Seed seeds the search. If it is nil, it is 1, or random in a search that shares its corpus.
 	Seed *uint64
 	Jobs int
+	// Unguided draws every case at random. It is the baseline for measuring guidance.
+	Unguided bool
 	// The search ends after Limit, after Runs runs in total (if not 0), after Patience runs in a row that reach nothing
 	// new, or at StopAfter kinds of failure.
 	Limit                     time.Duration
@@ -121,7 +123,7 @@ func (s Search) options() (explore.Options, error) {
 	if space.Applications, err = s.Spec.Searched(explore.ApplicationScenario()); err != nil {
 		return explore.Options{}, err
 	}
-	options := explore.Options{Space: space, Seed: 1, Jobs: s.Jobs, Known: s.Spec.Known}
+	options := explore.Options{Space: space, Seed: 1, Jobs: s.Jobs, Known: s.Spec.Known, Unguided: s.Unguided}
 	if s.Seed != nil {
 		options.Seed = *s.Seed
 	}
