@@ -1,4 +1,5 @@
-// Package stats computes medians. The three definitions differ only for an even number of values.
+// Package stats computes medians, and the limits that chance sets to a count. The three definitions of a median differ
+// only for an even number of values.
 package stats
 
 import (

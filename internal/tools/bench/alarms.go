@@ -14,6 +14,7 @@ import (
 	"slices"
 
 	"muster/internal/base/markdown"
+	"muster/internal/base/stats"
 	"muster/internal/command/compare"
 	"muster/internal/harness/runs"
 	"muster/internal/results/exit"
@@ -22,9 +23,42 @@ import (
 	"muster/reports"
 )
 
-// Each row of the table has perRow comparisons. At most maxAlarms may find a build worse than itself, and at least
-// minFound must find the regression.
-const perRow, maxAlarms, minFound = 200, 2, 190
+// perRow is the number of comparisons in each row of the table.
+const perRow = 200
+
+// maxErrors is the number of wrong comparisons that a row may have. If the comparison errs at the rate that it claims,
+// one of the rows with a limit exceeds this in at most 1 of 100 measurements.
+//
+// The comparisons of a row share their runs, but their count is binomial all the same. Each draws its seeds afresh,
+// and deals them to the two sides at random. The tests rest on that symmetry alone, so their rate holds for any pool.
+var maxErrors = func() int {
+	const limitedRows, risk = 7, 0.01
+	return stats.MaxByChance(perRow, regression.FalseAlarm, risk/limitedRows)
+}()
+
+// outcomes counts the comparisons of a row.
+type outcomes map[regression.Outcome]int
+
+// fewAlarms is the limit for equal builds.
+func fewAlarms(count outcomes) error {
+	if worse := count[regression.Worse]; worse > maxErrors {
+		return fmt.Errorf("%d are worse, but chance explains at most %d", worse, maxErrors)
+	}
+	return nil
+}
+
+// fewMisses is the limit for a large regression, which must not pass. The comparison claims no rate at which it
+// confirms one. That depends on the pool, in which one unusual run can leave many comparisons undecided, so only a
+// majority is required.
+func fewMisses(count outcomes) error {
+	if missed := count[regression.NoWorse]; missed > maxErrors {
+		return fmt.Errorf("%d are no worse, but at most %d may be", missed, maxErrors)
+	}
+	if worse := count[regression.Worse]; 2*worse <= perRow {
+		return fmt.Errorf("%d are worse, but more than %d must be", worse, perRow/2)
+	}
+	return nil
+}
 
 // seedCounts are numbers of seeds for the base and for the changed build.
 var seedCounts = [][2]int{{1, 1}, {3, 3}, {5, 5}, {6, 6}, {8, 8}, {12, 12}, {12, 4}, {4, 12}, {20, 3}, {20, 6}}
@@ -67,24 +101,24 @@ func (b *bench) alarms(ctx context.Context) error {
 		base, changed      *pool
 		counts             [][2]int
 		draw               func(drawing, context.Context) (regression.Outcome, error)
-		// minWorse and maxWorse limit the comparisons that end as worse.
-		minWorse, maxWorse int
+		// limit is nil for a row that is only measured.
+		limit func(outcomes) error
 	}{
-		{"the node, twice", finished, sound, sound, seedCounts, drawing.otherSeeds, 0, maxAlarms},
-		{"the node, twice", shared, sound, sound, seedCounts, drawing.sharedSeeds, 0, maxAlarms},
-		{"the node, twice", sequential, sound, sound, [][2]int{{13, 13}}, drawing.sequential, 0, maxAlarms},
-		{"a flaky node, twice", finished, flaky, flaky, seedCounts, drawing.otherSeeds, 0, maxAlarms},
+		{"the node, twice", finished, sound, sound, seedCounts, drawing.otherSeeds, fewAlarms},
+		{"the node, twice", shared, sound, sound, seedCounts, drawing.sharedSeeds, fewAlarms},
+		{"the node, twice", sequential, sound, sound, [][2]int{{13, 13}}, drawing.sequential, fewAlarms},
+		{"a flaky node, twice", finished, flaky, flaky, seedCounts, drawing.otherSeeds, fewAlarms},
 		// A failure with a seed that the base passes is worse without a test, so nothing limits this row.
-		{"a flaky node, twice", shared, flaky, flaky, seedCounts, drawing.sharedSeeds, 0, perRow},
-		{"a flaky node, twice", sequential, flaky, flaky, [][2]int{{13, 13}}, drawing.sequential, 0, maxAlarms},
-		{"slower elections", finished, sound, slow, [][2]int{{8, 8}}, drawing.otherSeeds, minFound, perRow},
-		{"slower elections", sequential, sound, slow, [][2]int{{12, 12}}, drawing.sequential, minFound, perRow},
+		{"a flaky node, twice", shared, flaky, flaky, seedCounts, drawing.sharedSeeds, nil},
+		{"a flaky node, twice", sequential, flaky, flaky, [][2]int{{13, 13}}, drawing.sequential, fewAlarms},
+		{"slower elections", finished, sound, slow, [][2]int{{8, 8}}, drawing.otherSeeds, fewMisses},
+		{"slower elections", sequential, sound, slow, [][2]int{{12, 12}}, drawing.sequential, fewMisses},
 	} {
 		name := row.builds + ": " + row.comparison
 		if !b.only.MatchString(name) {
 			continue
 		}
-		random, count := rand.New(rand.NewPCG(b.seed, uint64(i))), map[regression.Outcome]int{}
+		random, count := rand.New(rand.NewPCG(b.seed, uint64(i))), outcomes{}
 		for n := range perRow {
 			d := newDrawing(random, row.base, row.changed, row.counts[n%len(row.counts)], b.out)
 			outcome, err := row.draw(d, ctx)
@@ -95,9 +129,11 @@ func (b *bench) alarms(ctx context.Context) error {
 		}
 		worse, undecided := count[regression.Worse], count[regression.Undecided]
 		fmt.Print(markdown.Row(row.builds, row.comparison, worse, undecided, count[regression.NoWorse]))
-		if worse < row.minWorse || worse > row.maxWorse {
-			failed = append(failed,
-				fmt.Errorf("%s: %d are worse, but %d to %d must be", name, worse, row.minWorse, row.maxWorse))
+		if row.limit == nil {
+			continue
+		}
+		if err := row.limit(count); err != nil {
+			failed = append(failed, fmt.Errorf("%s: %w", name, err))
 		}
 	}
 	return errors.Join(failed...)

@@ -133,6 +133,11 @@ func TestTotalsDecideTheResult(t *testing.T) {
   no-loss constrained 60 of 80 checks (75.0 %)
 `, printed.String())
 
+	// At a rate of 5 %, more than 4 of 23 or 24 scenarios are undecided in less than 1 of 100 soaks.
+	for range 3 {
+		generated.add("run", finished(checker.Undecided, checker.CauseTooShort))
+	}
+	assert.Empty(t, failure(generated, explored))
 	generated.add("run", finished(checker.Undecided, checker.CauseTooShort))
 	assert.Contains(t, failure(generated, explored), "undecided")
 
