@@ -5,7 +5,7 @@ RELEASE  := f019f2e3
 API_BASE := $(RELEASE)
 
 # These targets run simulations through the go command.
-conformance generated soak examples doors simulate-releases upgrade fuzz bench bench-explain bench-explore bench-sweep bugs defects mutants programs guests: export GOFLAGS += $(fast_flags)
+conformance generated soak examples doors simulate-releases upgrade fuzz bench bench-explain bench-sweep defects programs guests: export GOFLAGS += $(fast_flags)
 
 # These targets run their tests in full.
 campaigns conformance generated examples doors releases defects: export MUSTER_CAMPAIGNS := 1
@@ -148,7 +148,7 @@ sweep-examples: ## validate examples/sweep; needs kubernetes-validate, actionlin
 
 # Measurements
 
-.PHONY: bench bench-against bench-alarms bench-edits bench-node bench-size bench-sweep timings timings-table
+.PHONY: bench bench-alarms bench-edits bench-node bench-size bench-sweep timings timings-table
 
 # The baseline for the cost of preemption points is a guest as built by the last release that had none. A checkout
 # without that commit skips the benchmark. The guest takes minutes to build, so it is left out unless ONLY selects that.
@@ -167,10 +167,6 @@ build/raft-without-points.wasm: $(wildcard sim/testdata/raft/*.go)
 	cp sim/testdata/raft/*.go build/without-points/sim/testdata/raft
 	cd build/without-points && GOFLAGS= $(GO) run ./sim/guest/prebuild -cache guests ./sim/testdata/raft
 	rm build/without-points/guests/*.compiled.wasm && mv build/without-points/guests/raft-*.wasm $@ && rm -rf build/without-points
-
-bench-against: build/muster ## try --against on known regressions and harmless changes (LIMIT=3m ONLY=harmless SEED=1 PATCHES=dir)
-	GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/bench against -limit $(or $(LIMIT),3m) -seed $(SEED) \
-	  -only '$(ONLY)' $(PATCHES)
 
 bench-alarms: build/muster ## count the false alarms of comparisons, on real runs (SEED=1 ONLY=sequential JOBS=2)
 	GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/bench alarms -seed $(SEED) -only '$(ONLY)' -- $(jobs)
@@ -204,9 +200,46 @@ prediction: build/muster ## compare --as-nacos with real Nacos; writes docs/refe
 	-build/muster simulate $(predicted) --as-nacos --seeds 5 --out $(OUT)/prediction/simulated $(jobs)
 	$(GO) run ./internal/tools/bench prediction $(REAL) $(OUT)/prediction/simulated
 
+.PHONY: bench-flaky bench-explain
+bench-flaky: build/muster ## try muster test on public fixes of flaky tests (LIMIT=1m ONLY=TestClose)
+	GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/bench flaky -limit $(or $(LIMIT),1m) -only '$(ONLY)'
+
+bench-explain: build/muster ## count the bugs that muster explain locates (LIMIT=2m ONLY=etcd)
+	rm -rf build/bench-explain
+	$(GO) run ./internal/tools/bench explain -limit $(or $(LIMIT),2m) -only '$(ONLY)'
+
+# Detection of changes. internal/tools/detect describes the methods, the sets of changes, and the words of ONLY.
+
+.PHONY: bugs server-bugs defects mutants bench-explore bench-against
+
+# $(call detect,METHOD,LIMIT) is the command with a default for LIMIT. A target adds its flags and its set.
+detect = GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/detect $(1) -limit $(or $(LIMIT),$(2)) -seed $(SEED) \
+  -only '$(ONLY)'
+
+bugs: build/muster ## search for each bug that the search was not tuned on (LIMIT=2m SEED=1 ONLY=probe)
+	$(call detect,search,2m) -out build/bugs internal/tools/patches/bugs
+
+server-bugs: build/muster ## search for bugs planted in etcd, NATS and the example registry (LIMIT=3m SEED=1 ONLY=nats)
+	$(call detect,search,3m) -out build/bench-servers servers
+
+defects: build/muster ## search for each built-in defect; without ONLY, also test the rare ones (LIMIT=2m SEED=1 ONLY=distro)
+	$(if $(ONLY),,$(slow_test) -run TestRareDefects ./scenarios)
+	$(call detect,search,2m) -out build/defects defects
+
+mutants: build/muster ## search for each of 100 mutants of the node (LIMIT=1m SEED=1 ONLY=survivors JOBS=2)
+	$(call detect,search,1m) $(jobs) -out build/mutants mutants
+
+# The guidance is tuned on these defects. Each needs different faults to show.
+bench-explore: ONLY ?= /ackOnStepDown$$ /wallClockLease$$ /snapshotTwice$$ /neverSync$$ /redoUnwanted$$
+bench-explore: build/muster ## compare guided with random search (SEARCHES=20 LIMIT=2m SEED=1 ONLY=neverSync)
+	$(call detect,guidance,2m) -searches $(or $(SEARCHES),20) -out build/bench-explore defects
+
+bench-against: build/muster ## try --against on known regressions and harmless changes (LIMIT=3m ONLY=harmless SEED=1 PATCHES=dir)
+	$(call detect,against,3m) -out build/bench-against $(or $(PATCHES),known)
+
 # Generated files and tables
 
-.PHONY: generate findings registries bugs defects bench-explain bench-explore mutants programs picture
+.PHONY: generate findings registries programs picture
 
 generate: ## regenerate the generated files; the node's protobuf code only if protoc is installed
 	$(GO) generate $(if $(shell command -v protoc),,-skip protoc) ./...
@@ -219,34 +252,6 @@ findings: build/muster ## reproduce the known bugs; writes build/findings.md (BU
 registries: stamp := -buildvcs=false
 registries: build/muster ## compare registries; writes runs/registries (REGISTRY=etcd SEEDS=3)
 	build/muster registries $(REGISTRY) --seed $(SEED) --seeds $(call seeds,3) --out $(OUT)/registries
-
-# $(call searches,NAME) is the command of a measurement of searches.
-searches = $(GO) run ./internal/tools/bench $(1) -seed $(SEED) -limit $(or $(LIMIT),2m) -out build/bench-explore
-bugs: $(fast) ## search for each bug that the search was not tuned on (LIMIT=2m SEED=1)
-	$(call searches,bugs) internal/tools/patches/bugs
-
-.PHONY: server-bugs
-server-bugs: build/muster ## search for bugs planted in etcd, NATS and the example registry (LIMIT=3m SEED=1 ONLY=nats)
-	GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/bench servers -seed $(SEED) -limit $(or $(LIMIT),3m) \
-		-only '$(ONLY)' internal/tools/patches/servers
-
-defects: $(fast) ## search for each built-in defect (LIMIT=2m SEED=1)
-	$(slow_test) -run TestRareDefects ./scenarios
-	$(call searches,defects)
-
-bench-explore: $(fast) ## compare guided with random search (SEARCHES=20 LIMIT=2m SEED=1)
-	$(call searches,guidance) -searches $(or $(SEARCHES),20)
-
-.PHONY: bench-flaky
-bench-flaky: build/muster ## try muster test on public fixes of flaky tests (LIMIT=1m ONLY=TestClose)
-	GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/bench flaky -limit $(or $(LIMIT),1m) -only '$(ONLY)'
-
-bench-explain: build/muster ## count the bugs that muster explain locates (LIMIT=2m ONLY=etcd)
-	rm -rf build/bench-explain
-	$(GO) run ./internal/tools/bench explain -limit $(or $(LIMIT),2m) -only '$(ONLY)'
-
-mutants: $(fast) ## count the mutants of the node that are caught (LIMIT=10s ONLY=survivors JOBS=2)
-	$(GO) run ./internal/tools/mutants -seed $(SEED) $(if $(LIMIT),-limit $(LIMIT)) $(if $(JOBS),-jobs $(JOBS)) run $(ONLY)
 
 programs: $(fast) ## compare widely used programs with their native runs; updates docs/reference/programs.md (PROGRAM=pebble)
 	$(GO) run ./internal/tools/compatibility -page docs/reference/programs.md $(PROGRAM)

@@ -11,6 +11,7 @@ import (
 	"muster/checker"
 	"muster/internal/harness/runner"
 	"muster/internal/testing/slow"
+	"muster/internal/tools/patches"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
 )
@@ -58,7 +59,7 @@ func TestEachShortcutOfANodeViolatesItsProperty(t *testing.T) {
 		}
 	}
 	requireAll(checker.Holds)
-	require.NoError(t, patchFile(patch).While(tree, func() error {
+	require.NoError(t, patches.File(patch).While(tree, func() error {
 		requireAll(checker.Violated)
 		return nil
 	}))
@@ -82,7 +83,7 @@ func requireFailedAssertions(t *testing.T, name string, want ...string) {
 		return messages
 	}
 	require.Empty(t, failed())
-	require.NoError(t, patchFile(patch).While(tree, func() error {
+	require.NoError(t, patches.File(patch).While(tree, func() error {
 		require.ElementsMatch(t, want, failed())
 		return nil
 	}))

@@ -13,6 +13,7 @@ import (
 	"muster/internal/base/markdown"
 	"muster/internal/harness/runs"
 	"muster/internal/results/exit"
+	"muster/internal/tools/patches"
 	"muster/model/run"
 )
 
@@ -33,11 +34,11 @@ func (s survivors) row(name string, runs uint64) string {
 // edits applies each patch that changes no logic to a copy of HEAD, and counts the clients' histories that stay
 // identical. It fails if a run without preemption has changed.
 func (b *bench) edits(ctx context.Context) error {
-	all, err := patchesIn(filepath.Join(patchFolder, "neutral"))
+	all, err := patches.In(filepath.Join(patches.Folder, "neutral"))
 	if err != nil {
 		return err
 	}
-	tree, err := copyHead(ctx, filepath.Join(b.out, "_tree"))
+	tree, err := patches.CopyHead(ctx, filepath.Join(b.out, "_tree"))
 	if err != nil {
 		return err
 	}

@@ -16,6 +16,7 @@ import (
 	"muster/internal/harness/runner"
 	"muster/internal/harness/runs"
 	"muster/internal/harness/system"
+	"muster/internal/tools/patches"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -87,16 +88,16 @@ func (b *bench) explanationOf(ctx context.Context, bug bug) (e explanation.Expla
 		err := measure()
 		return e, err
 	}
-	patch, err := filepath.Abs(filepath.Join(patchFolder, "regressions", bug.name))
+	patch, err := filepath.Abs(filepath.Join(patches.Folder, "regressions", bug.name))
 	if err != nil {
 		return e, err
 	}
-	tree, err := copyHead(ctx, filepath.Join(b.out, "tree"))
+	tree, err := patches.CopyHead(ctx, filepath.Join(b.out, "tree"))
 	if err != nil {
 		return e, err
 	}
 	if spec.Node, err = filepath.Abs(filepath.Join(tree, "cmd", "registry")); err == nil {
-		err = patchFile(patch).While(tree, measure)
+		err = patches.File(patch).While(tree, measure)
 	}
 	return e, err
 }

@@ -1,4 +1,5 @@
-package main
+// Package patches applies the patches in its subfolders to a copy of the repository. README.md describes the batches.
+package patches
 
 import (
 	"context"
@@ -12,17 +13,17 @@ import (
 	"muster/internal/host/revision"
 )
 
-// patchFolder is where the patches are, relative to the root of the repository.
-const patchFolder = "internal/tools/patches"
+// Folder is where the batches are, relative to the root of the repository.
+const Folder = "internal/tools/patches"
 
-// patchFile is the absolute path of a patch.
-type patchFile string
+// File is the absolute path of a patch.
+type File string
 
 // Name returns the name of the patch's file, without its extension.
-func (p patchFile) Name() string { return strings.TrimSuffix(filepath.Base(string(p)), ".patch") }
+func (p File) Name() string { return strings.TrimSuffix(filepath.Base(string(p)), ".patch") }
 
-// patchesIn returns the patches in a folder, sorted by name. It fails if there are none.
-func patchesIn(folder string) (all []patchFile, _ error) {
+// In returns the patches in a folder, sorted by name. It fails if there are none.
+func In(folder string) (all []File, _ error) {
 	folder, err := filepath.Abs(folder)
 	if err != nil {
 		return nil, err
@@ -30,7 +31,7 @@ func patchesIn(folder string) (all []patchFile, _ error) {
 	files, err := os.ReadDir(folder)
 	for _, file := range files {
 		if filepath.Ext(file.Name()) == ".patch" {
-			all = append(all, patchFile(filepath.Join(folder, file.Name())))
+			all = append(all, File(filepath.Join(folder, file.Name())))
 		}
 	}
 	if err == nil && len(all) == 0 {
@@ -39,8 +40,8 @@ func patchesIn(folder string) (all []patchFile, _ error) {
 	return all, err
 }
 
-// copyHead returns a new copy of HEAD below a folder, whose earlier content it removes.
-func copyHead(ctx context.Context, folder string) (tree string, err error) {
+// CopyHead returns a new copy of HEAD below a folder, whose earlier content it removes.
+func CopyHead(ctx context.Context, folder string) (tree string, err error) {
 	head, err := revision.Find(ctx, ".", "HEAD")
 	if err == nil {
 		err = os.RemoveAll(folder)
@@ -52,14 +53,14 @@ func copyHead(ctx context.Context, folder string) (tree string, err error) {
 }
 
 // While applies the patch to a tree, calls do, and restores the tree.
-func (p patchFile) While(tree string, do func() error) error {
+func (p File) While(tree string, do func() error) error {
 	if err := p.apply(tree); err != nil {
 		return err
 	}
 	return errors.Join(do(), p.apply(tree, "--reverse"))
 }
 
-func (p patchFile) apply(tree string, flags ...string) error {
+func (p File) apply(tree string, flags ...string) error {
 	command := exec.Command("git", append(append([]string{"apply"}, flags...), string(p))...)
 	// Below the root of another work tree, git would silently skip all files.
 	command.Dir, command.Env = tree, append(os.Environ(), "GIT_DIR="+os.DevNull)

@@ -1,0 +1,139 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"muster/internal/results/exit"
+	"muster/internal/tools/patches"
+	"muster/scenarios"
+)
+
+// system says how muster is started for one build of a server.
+type system struct {
+	// tree is the working directory, whose node muster builds. It is empty for other servers.
+	tree  string
+	flags []string
+}
+
+// change is a difference between two builds of a server.
+type change struct {
+	name             string
+	changed, control system
+	// while makes the change, calls do, and undoes what would affect the next change.
+	while func(do func() error) error
+	// index is the position in the whole set. A search's seed follows from it, so -only does not change the search.
+	index int
+	// server is the folder of the changed main package, if a system file describes the system.
+	server string
+	// defect is set if the change is a built-in defect. The cases of its search then switch it on.
+	defect bool
+	// unnoticeable is set for a mutant that no client could notice.
+	unnoticeable bool
+	// exits is the exit code that a comparison should have, or nil if the change is only measured.
+	exits *int
+}
+
+// changesOf returns the changes of a set, as the package's comment lists them.
+func (d *detector) changesOf(ctx context.Context, set string) ([]change, error) {
+	switch set {
+	case "servers":
+		return serverBugs(ctx, filepath.Join(patches.Folder, "servers"), filepath.Join(d.out, "checkouts"))
+	case "defects":
+		root, err := scenarios.ModuleRoot(".")
+		var all []change
+		for _, defect := range scenarios.Defects() {
+			if defect.Violates() {
+				all = append(all, node{root, root}.withDefect(defect.Name))
+			}
+		}
+		return all, err
+	}
+	changed, changedErr := patches.CopyHead(ctx, filepath.Join(d.out, "_changed"))
+	control, controlErr := patches.CopyHead(ctx, filepath.Join(d.out, "_control"))
+	if err := errors.Join(changedErr, controlErr); err != nil {
+		return nil, err
+	}
+	n := node{changed, control}
+	switch set {
+	case "mutants":
+		return n.mutants(d.seed)
+	case "known":
+		slower := n.withDefect("consensus/patientElections")
+		slower.name, slower.exits = "regressions/patient-elections", new(exit.Unexpected)
+		regressions, regressionsErr := n.withPatches(filepath.Join(patches.Folder, "regressions"), slower.exits)
+		harmless, harmlessErr := n.withPatches(filepath.Join(patches.Folder, "harmless"), new(exit.OK))
+		return slices.Concat([]change{slower}, regressions, harmless), errors.Join(regressionsErr, harmlessErr)
+	}
+	return n.withPatches(set, nil)
+}
+
+// node holds two source trees of muster's node, of which only the first is edited.
+type node struct{ changed, control string }
+
+func (n node) change(name string, while func(do func() error) error) change {
+	return change{name: name, changed: system{tree: n.changed}, control: system{tree: n.control}, while: while}
+}
+
+func (n node) withDefect(name string) change {
+	c := n.change(name, func(do func() error) error { return do() })
+	c.changed.flags, c.defect = []string{"--defect", name}, true
+	return c
+}
+
+func (n node) withPatches(folder string, exits *int) (all []change, _ error) {
+	found, err := patches.In(folder)
+	for _, patch := range found {
+		name := path.Join(filepath.Base(filepath.Dir(string(patch))), patch.Name())
+		c := n.change(name, func(do func() error) error { return patch.While(n.changed, do) })
+		c.exits = exits
+		all = append(all, c)
+	}
+	return all, err
+}
+
+// choose returns the changes that match one of the words of -only, or all if there is none.
+func (d *detector) choose(all []change, only string) (chosen []change, _ error) {
+	var tests []func(change) bool
+	for _, word := range strings.Fields(only) {
+		pattern, err := regexp.Compile(word)
+		switch {
+		case err != nil:
+			return nil, fmt.Errorf("-only: %w", err)
+		case word == "survivors":
+			tests = append(tests, func(c change) bool { return !d.wasFound(c) })
+		case word == "noticeable":
+			tests = append(tests, func(c change) bool { return !c.unnoticeable })
+		default:
+			tests = append(tests, func(c change) bool { return pattern.MatchString(c.name) })
+		}
+	}
+	for i, c := range all {
+		c.index = i
+		if len(tests) == 0 || slices.ContainsFunc(tests, func(matches func(change) bool) bool { return matches(c) }) {
+			chosen = append(chosen, c)
+		}
+	}
+	if len(chosen) == 0 {
+		return nil, fmt.Errorf("none of the %d changes matches %q", len(all), only)
+	}
+	return chosen, nil
+}
+
+// folder returns the folder for the runs of a change.
+func (d *detector) folder(c change) string { return filepath.Join(d.out, c.name) }
+
+// foundFile is in the folder of a change that its last search found. It names the failure.
+const foundFile = "found.txt"
+
+func (d *detector) wasFound(c change) bool {
+	_, err := os.Stat(filepath.Join(d.folder(c), foundFile))
+	return err == nil
+}

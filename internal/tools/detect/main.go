@@ -1,0 +1,92 @@
+// Command detect measures how many changes of a system muster notices within a budget. It runs the muster command as a
+// user would, and prints a Markdown table. Run it in the root of the repository.
+//
+//	detect search   [flags] SET   one search for each change, until a failure passes the control (control.go)
+//	detect guidance [flags] SET   several such searches for each change, guided and at random
+//	detect against  [flags] SET   muster explore --against, between each change of the node and the node without it
+//
+// A SET names the changes, and with them the system:
+//
+//	FOLDER     its *.patch files, for muster's node at HEAD
+//	servers    the bugs in internal/tools/patches/servers, for etcd, NATS and the example registry's system file
+//	defects    the built-in defects that can violate a property, in the node of the work tree
+//	mutants    100 mechanical changes of the node at HEAD, drawn by the seed (mutants.go)
+//	known      the regressions and harmless changes on which the comparison is tuned; against checks their results
+//
+// Each change leaves its runs and muster's output in a folder of its name below -out.
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"log"
+	"os"
+	"os/signal"
+	"path/filepath"
+	"syscall"
+	"time"
+)
+
+// detector holds the settings of a measurement.
+type detector struct {
+	// muster is the absolute path of the program to measure, and out that of the folder for copies and runs.
+	muster, out string
+	seed        uint64
+	// limit is the budget for one change: the time of a core, divided among jobs cores.
+	limit time.Duration
+	jobs  int
+	// searches is the number of searches of each kind with which guidance is measured.
+	searches int
+}
+
+var methods = map[string]func(*detector, context.Context, []change) error{
+	"search": (*detector).searchAll, "guidance": (*detector).guidance, "against": (*detector).against,
+}
+
+const usage = "usage: detect search|guidance|against [flags] FOLDER|servers|defects|mutants|known"
+
+func main() {
+	log.SetFlags(0)
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	defer stop()
+	if err := detect(ctx, os.Args[1:]); err != nil {
+		log.Fatalf("detect: %v", err)
+	}
+}
+
+func detect(ctx context.Context, arguments []string) error {
+	if len(arguments) == 0 || methods[arguments[0]] == nil {
+		return errors.New(usage)
+	}
+	d, flags := &detector{}, flag.NewFlagSet("detect "+arguments[0], flag.ExitOnError)
+	muster := flags.String("muster", "build/muster", "the `program` to measure")
+	out := flags.String("out", "build/detect", "the `folder` for copies of the sources, runs and reports")
+	only := flags.String("only", "", "measure only the changes that match one of these `words`: a regular expression "+
+		"for their names, survivors for those that the last search missed, or noticeable (see unnoticeable.txt)")
+	flags.Uint64Var(&d.seed, "seed", 1, "the first seed")
+	flags.DurationVar(&d.limit, "limit", 2*time.Minute, "the `time` of one core for each search or comparison")
+	flags.IntVar(&d.jobs, "jobs", 1, "the `number` of cores that share this time")
+	flags.IntVar(&d.searches, "searches", 20, "the `number` of searches of each kind for each change (guidance only)")
+	_ = flags.Parse(arguments[1:]) // it exits on an error
+	if flags.NArg() != 1 {
+		return errors.New(usage)
+	}
+	if d.limit <= 0 || d.jobs < 1 || d.searches < 1 {
+		return errors.New("-limit, -jobs and -searches must be positive")
+	}
+	var musterErr, outErr error
+	d.muster, musterErr = filepath.Abs(*muster)
+	d.out, outErr = filepath.Abs(*out)
+	if err := errors.Join(musterErr, outErr); err != nil {
+		return err
+	}
+	changes, err := d.changesOf(ctx, flags.Arg(0))
+	if err != nil {
+		return err
+	}
+	if changes, err = d.choose(changes, *only); err != nil {
+		return err
+	}
+	return methods[arguments[0]](d, ctx, changes)
+}

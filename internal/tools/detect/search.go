@@ -1,0 +1,135 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"muster/internal/base/markdown"
+	"muster/internal/results/exit"
+	"muster/model/run"
+	"muster/reports"
+)
+
+// result is the outcome of one search.
+type result struct {
+	// failure names what failed, and runs is the number of that run. They are zero if the change was not found.
+	failure string
+	runs    int
+	// dismissed counts the failures that the control rejected.
+	dismissed int
+	// cpu includes loading the programs and saving failures, but neither the builds nor the control.
+	cpu time.Duration
+}
+
+// searchAll searches once for each change. A search without a result is an error, and counts as a miss.
+func (d *detector) searchAll(ctx context.Context, changes []change) error {
+	fmt.Print(markdown.Header("change", "seed:", "first failure", "in run:", "dismissed by the control:", "CPU s:"))
+	var problems []error
+	found, searched := 0, 0
+	for _, c := range changes {
+		var r result
+		seed := d.seed + uint64(c.index)
+		err := c.while(func() (err error) { r, err = d.search(ctx, c, seed); return err })
+		if ctx.Err() != nil {
+			problems = append(problems, errors.New("interrupted"))
+			break
+		}
+		var failingRun any
+		searched++
+		switch {
+		case err != nil:
+			r.failure, problems = "*no result*", append(problems, fmt.Errorf("%s: %w", c.name, err))
+		case r.failure == "":
+			r.failure = "*not found*"
+		default:
+			found, failingRun = found+1, r.runs
+		}
+		fmt.Print(markdown.Row("`"+c.name+"`", seed, r.failure, failingRun, r.dismissed, wholeSeconds(r.cpu)))
+	}
+	fmt.Printf("\nFound: %d of %d. A search gave up after %v of one core.\n", found, searched, d.limit)
+	return errors.Join(problems...)
+}
+
+// search searches for a change that has been made, and records in its folder whether it was found.
+func (d *detector) search(ctx context.Context, c change, seed uint64, flags ...string) (r result, _ error) {
+	if err := os.RemoveAll(d.folder(c)); err != nil {
+		return r, err
+	}
+	begun, err := d.begin(ctx, c, c.changed, d.folder(c))
+	switch {
+	case err != nil:
+	case begun:
+		r, err = d.untilConfirmed(ctx, c, seed, flags)
+	default:
+		r.failure, err = d.whyNoSearch(ctx, c)
+	}
+	if err != nil || r.failure == "" {
+		return r, err
+	}
+	return r, os.WriteFile(filepath.Join(d.folder(c), foundFile), []byte(r.failure+"\n"), 0o666)
+}
+
+// begin builds a system, outside the budget. It reports whether muster has begun a search in out, which has no runs.
+func (d *detector) begin(ctx context.Context, c change, on system, out string) (bool, error) {
+	_, err := d.run(ctx, c, on, nil, "explore", "--for", "1ns", "--out", out)
+	folders, _ := filepath.Glob(filepath.Join(out, "explore*")) // the pattern is valid
+	return len(folders) > 0, err
+}
+
+// whyNoSearch explains a search that has not begun. If a system file's server builds with the change, and a search of
+// the control begins, the check before the search has found the change. Otherwise it returns an error.
+func (d *detector) whyNoSearch(ctx context.Context, c change) (failure string, _ error) {
+	problem := d.seeOutput(c, "the search does not begin")
+	build := exec.CommandContext(ctx, "go", "build", "-C", c.server, "-o", os.DevNull)
+	if c.server == "" || build.Run() != nil {
+		return "", problem
+	}
+	if begun, err := d.begin(ctx, c, c.control, filepath.Join(d.folder(c), "control")); err != nil || !begun {
+		return "", cmp.Or(err, problem)
+	}
+	return "the system file's first check", nil
+}
+
+// untilConfirmed resumes a search until the control confirms a failure, or the budget is spent.
+func (d *detector) untilConfirmed(ctx context.Context, c change, seed uint64, flags []string) (r result, _ error) {
+	for seen := map[string]bool{}; r.cpu < d.limit; r.dismissed++ {
+		// Only the budget or a new kind of failure may end the search.
+		limits := []string{"--stop-after", fmt.Sprint(len(seen) + 1), "--patience", "1000000000"}
+		ended, err := d.explore(ctx, c, seed, d.limit-r.cpu, append(limits, flags...)...)
+		if err != nil {
+			return r, err
+		}
+		r.cpu += cpuTime(ended)
+		saved, _ := filepath.Glob(filepath.Join(d.folder(c), "explore*", "run*.json")) // the pattern is valid
+		saved = slices.DeleteFunc(saved, func(scenario string) bool { return seen[scenario] })
+		if len(saved) == 0 && len(seen) == 0 && ended.ExitCode() != exit.OK {
+			return r, d.seeOutput(c, "the search has no result")
+		}
+		if len(saved) == 0 {
+			break
+		}
+		seen[saved[0]] = true
+		failed, err := reports.ReadResult(run.Folder(strings.TrimSuffix(saved[0], ".json")))
+		if err != nil {
+			return r, err
+		}
+		controls, err := d.runControls(ctx, c, saved[0])
+		if err != nil {
+			return r, err
+		}
+		if confirms(controls, failed) {
+			r.failure = cmp.Or(strings.Join(violated(failed), ", "), "the clients exit")
+			_, err = fmt.Sscanf(filepath.Base(saved[0]), "run%d", &r.runs)
+			return r, err
+		}
+	}
+	return r, nil
+}
