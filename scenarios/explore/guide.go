@@ -45,7 +45,8 @@ func (s *Search) next(number int, random *rand.Rand) round {
 }
 
 // turnOf reports whether a round is special, and returns its number among those that are, or among the others.
-// docs/measurements.md has the finds for each CPU second from which the shares follow.
+// Other registries get more special rounds, and few forks. In a small sample, with seven bugs planted in etcd, special
+// cases failed 9 times a minute, ordinary cases and aimed faults 4 times, and surveys with their forks once.
 func (s *Search) turnOf(number int) (turn int, special bool) {
 	following := 1 // the special rounds after each ordinary one
 	switch {

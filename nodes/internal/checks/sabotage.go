@@ -7,7 +7,7 @@ import (
 	"muster/nodes/imitation"
 )
 
-// Sabotaged reports whether a defect or a mutant is on, or has been. A failpoint that only sets a behaviour of package
+// Sabotaged reports whether a defect is on, or has been. A failpoint that only sets a behaviour of package
 // imitation does not count.
 func Sabotaged() bool {
 	return slices.ContainsFunc(defect.Listed(), func(name defect.Name) bool {
