@@ -63,6 +63,7 @@ func (p *Programs) OwnNode() bool { return p.node == "" && p.server == nil }
 // and must print history records.
 func (p *Programs) UseWorkload(ctx context.Context, workload guest.Program) (err error) {
 	p.workload, p.guests[1], err = compile(ctx, workload, sim.Load)
+	p.workload.Env = guestEnv
 	return err
 }
 

@@ -52,6 +52,7 @@ func Connect(options registries.Options) (registries.Client, error) {
 		transport: &http.Transport{
 			DialContext:     (&net.Dialer{Timeout: options.Timeout}).DialContext,
 			TLSClientConfig: options.Access.TLS, TLSHandshakeTimeout: options.Timeout,
+			DisableCompression: true, // compressing each list would take a sixth of a simulated run
 		},
 	}
 	for _, node := range options.Nodes {

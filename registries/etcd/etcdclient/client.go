@@ -5,7 +5,6 @@ package etcdclient
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -239,22 +238,6 @@ func list(ctx context.Context, at *clientv3.Client, service model.Service,
 		instances = append(instances, instance)
 	}
 	return instances, answer.Header.Revision, nil
-}
-
-// parse reads what package endpoints writes.
-func parse(value []byte) (model.Instance, error) {
-	var endpoint struct {
-		Addr     string
-		Metadata metadata
-	}
-	if err := json.Unmarshal(value, &endpoint); err != nil {
-		return model.Instance{}, fmt.Errorf("value must be the JSON of an endpoint: %w", err)
-	}
-	about := endpoint.Metadata
-	return registries.InstanceAt(endpoint.Addr, model.Instance{
-		Cluster: about.Cluster, Weight: about.Weight, Metadata: about.Metadata,
-		Ephemeral: !about.Lasting, Healthy: true, Enabled: true,
-	})
 }
 
 // Watch reports the list, and reports it again after each change. It ends if the client loses its connection, or

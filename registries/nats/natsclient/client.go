@@ -102,6 +102,7 @@ func (c *client) dial(ctx context.Context, node int) (connection, error) {
 		natsgo.NoReconnect(), natsgo.Timeout(c.options.Timeout),
 		// With the library's defaults, a watch would wait for minutes at a server that has lost power.
 		natsgo.PingInterval(model.DefaultKeepalive), natsgo.MaxPingsOutstanding(1),
+		natsgo.SyncQueueLen(snapshotQueue),
 	}, c.login...)
 	socket, err := natsgo.Connect(c.options.Nodes[node], options...)
 	if err != nil {

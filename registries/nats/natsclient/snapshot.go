@@ -17,6 +17,10 @@ import (
 // subjectPrefix turns a key into its subject in the bucket's stream.
 const subjectPrefix = "$KV." + nats.Bucket + "."
 
+// snapshotQueue is the room for the replies to a snapshot. A server sends at most 1,024 and a status. The library's
+// default would allocate half a megabyte for each list.
+const snapshotQueue = 2048
+
 // snapshot returns the instances whose keys match a pattern, by key, and the newest revision among those keys.
 //
 // It uses a direct get of the last message of each subject, which the server isolates from writes. The library lists
