@@ -41,7 +41,12 @@ var guestEnv = []string{"GOGC=200"}
 // BuildPrograms builds the node and the workload of the source tree at root as guests. It caches them under
 // scenarios.BuildFolder, and builds only what has changed.
 func BuildPrograms(ctx context.Context, root string) (*Programs, error) {
-	return build(ctx, root, guest.Options{}, sim.Load)
+	return build(ctx, root, guest.Options{}, sim.Load, true)
+}
+
+// BuildClients is like BuildPrograms, but leaves out muster's node. Call UseNode before a run.
+func BuildClients(ctx context.Context, root string) (*Programs, error) {
+	return build(ctx, root, guest.Options{}, sim.Load, false)
 }
 
 // BuildSlowPrograms builds the same guests without restructuring, and compiles them with the caller's engine. They are
@@ -50,7 +55,7 @@ func BuildSlowPrograms(ctx context.Context, root string, engine *machine.Engine,
 	how := guest.Options{AsCompiled: true, PlainLibrary: plainLibrary}
 	return build(ctx, root, how, func(ctx context.Context, built guest.Program) (sim.Program, error) {
 		return sim.LoadWith(ctx, engine, built)
-	})
+	}, true)
 }
 
 // FindPrograms loads a run's guests from the cache of BuildPrograms without building. It fails if they have been
@@ -114,8 +119,8 @@ func buildOwn(ctx context.Context, options guest.Options, load loader) (sim.Prog
 	return program, named, err
 }
 
-// build builds the node and the workload. how holds the options common to both.
-func build(ctx context.Context, root string, how guest.Options, load loader) (*Programs, error) {
+// build builds the workload and, if withNode is set, the node. how holds the options common to both.
+func build(ctx context.Context, root string, how guest.Options, load loader, withNode bool) (*Programs, error) {
 	folder, err := scenarios.BuildFolder(root)
 	if err != nil {
 		return nil, err
@@ -133,10 +138,12 @@ func build(ctx context.Context, root string, how guest.Options, load loader) (*P
 	}
 	// Build both concurrently: linking and most later steps use only one processor.
 	group, ctx := errgroup.WithContext(ctx)
-	group.Go(func() (err error) {
-		p.registry, p.guests[0], err = build(ctx, "registry", cache)
-		return err
-	})
+	if withNode {
+		group.Go(func() (err error) {
+			p.registry, p.guests[0], err = build(ctx, "registry", cache)
+			return err
+		})
+	}
 	group.Go(func() (err error) {
 		p.workload, p.guests[1], err = build(ctx, "workload", cache)
 		return err

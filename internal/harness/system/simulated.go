@@ -61,7 +61,11 @@ func openSimulated(ctx context.Context, spec Spec, log io.Writer) (*System, erro
 		return nil, err
 	}
 	stop := progress.IfSlow(log, "building and loading the programs for simulated machines …")
-	built, err := simulated.BuildPrograms(ctx, root)
+	build := simulated.BuildPrograms
+	if spec.Node != "" {
+		build = simulated.BuildClients
+	}
+	built, err := build(ctx, root)
 	stop()
 	if err != nil {
 		return nil, err
