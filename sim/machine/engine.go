@@ -154,6 +154,26 @@ func (e *Engine) fit(m *linearMemory) checking {
 // prune bounds the cache, which works even if that fails.
 func (e *Engine) prune() { _ = prune.To(e.cache, maxCached, spareCached, time.Now()) }
 
+// store writes a file of the cache. The parts must include a checksum, because the file is not synced. It ignores
+// errors, which only cost the next process some time.
+func (e *Engine) store(path string, parts ...[]byte) {
+	if os.MkdirAll(filepath.Dir(path), 0o755) != nil {
+		return
+	}
+	file, err := os.CreateTemp(filepath.Dir(path), "new-")
+	if err != nil {
+		return
+	}
+	for _, part := range parts {
+		_, failed := file.Write(part)
+		err = errors.Join(err, failed)
+	}
+	if errors.Join(err, file.Close()) != nil || os.Rename(file.Name(), path) != nil {
+		_ = os.Remove(file.Name())
+	}
+	e.prune()
+}
+
 // Load compiles a program or returns its cached code. It keeps wasm, which must not be changed afterwards.
 func (e *Engine) Load(ctx context.Context, wasm []byte) (*Code, error) {
 	return e.LoadHashed(ctx, wasm, sha256.Sum256(wasm))

@@ -1,7 +1,6 @@
 package machine
 
 import (
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -58,31 +57,21 @@ func (c *Code) translate() {
 		}
 		return
 	}
+	c.translated.FinishWith(c.finishBody())
 	if saved, err := os.ReadFile(c.savedPath()); err == nil {
 		_ = c.translated.Restore(saved) // save replaces a damaged file
 	}
 }
 
 func (c *Code) savedPath() string {
-	return filepath.Join(c.engine.cache, "translated", c.SHA256()+"-"+jit.Revision()[:16])
+	return filepath.Join(c.engine.cache, "translated", c.cacheName()+"-"+jit.Revision()[:16])
 }
 
-// save caches the code that has been translated. It ignores errors, which only cost the next process some time.
+// save caches the code that has been translated.
 func (c *Code) save() {
-	saved, path := c.translated.Save(), c.savedPath()
-	if saved == nil || os.MkdirAll(filepath.Dir(path), 0o755) != nil {
-		return
+	if saved := c.translated.Save(); saved != nil {
+		c.engine.store(c.savedPath(), saved)
 	}
-	// The file has a checksum, so it need not be synced.
-	file, err := os.CreateTemp(filepath.Dir(path), "new-")
-	if err != nil {
-		return
-	}
-	_, err = file.Write(saved)
-	if errors.Join(err, file.Close()) != nil || os.Rename(file.Name(), path) != nil {
-		_ = os.Remove(file.Name())
-	}
-	c.engine.prune()
 }
 
 var allFunctions = sync.OnceValue(functions)

@@ -3,6 +3,7 @@
 package machine
 
 import (
+	"bytes"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -13,6 +14,7 @@ import (
 
 	"muster/internal/testing/slow"
 	"muster/sim/guest"
+	"muster/sim/guest/restructure"
 	"muster/sim/internal/wasm"
 )
 
@@ -109,4 +111,30 @@ func TestLittleAddressSpace(t *testing.T) {
 	state, used := runOnce(t, cache, module)
 	require.Equal(t, State{Until: state.Until}, state)
 	require.IsType(t, &wazeroInstance{}, used)
+}
+
+func TestFinishedModuleIsCached(t *testing.T) {
+	module := helloModule(t)
+	parsed, err := wasm.Parse(module)
+	require.NoError(t, err)
+	code := &Code{engine: &Engine{cache: t.TempDir()}, wasm: module, parsed: parsed}
+	finish := func() ([]byte, string, os.FileInfo) {
+		finished, err := code.forWazero()
+		require.NoError(t, err)
+		path := filepath.Join(code.engine.cache, "finished", code.cacheName())
+		info, err := os.Stat(path)
+		require.NoError(t, err)
+		return finished, path, info
+	}
+	want, path, first := finish()
+	finisher, err := restructure.NewFinisher(want)
+	require.NoError(t, err)
+	require.Nil(t, finisher, "no function is pending")
+	cached, _, second := finish()
+	require.True(t, os.SameFile(first, second) && bytes.Equal(want, cached))
+
+	require.NoError(t, os.Truncate(path, first.Size()/2))
+	again, _, third := finish()
+	require.True(t, bytes.Equal(want, again))
+	require.Equal(t, first.Size(), third.Size(), "a damaged file is replaced")
 }

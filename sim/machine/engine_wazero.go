@@ -57,7 +57,11 @@ func (c *Code) module(ctx context.Context, as checking) (wazero.CompiledModule, 
 	if as == unchecked {
 		ctx = withoutChecks(ctx)
 	}
-	module, err := runtime.CompileModule(ctx, c.withoutData())
+	finished, err := c.forWazero()
+	if err != nil {
+		return nil, err
+	}
+	module, err := runtime.CompileModule(ctx, finished)
 	if err != nil {
 		return nil, err
 	}

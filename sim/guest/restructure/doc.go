@@ -33,6 +33,7 @@
 //	structured.go  writes the new body
 //	masks.go       avoids a pattern that the engine compiles wrongly
 //	meter.go       counts the work of loops, at the places that paths.go chooses
+//	deferred.go    postpones these steps for each function until an engine needs it
 //	blocks.go      records where the basic blocks are, so that probes.go can add coverage probes later
 //
 // A function of any other form is left unchanged. The package knows only WebAssembly and the Go compiler's code

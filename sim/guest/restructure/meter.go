@@ -47,29 +47,46 @@ func (m *module) metered(first func(r *rewriter, function int)) ([]byte, error) 
 	if err != nil {
 		return nil, fmt.Errorf("metering a WebAssembly module: %w", err)
 	}
-	var overtime []byte
-	isOvertime := func(i wasm.Import) bool { return i.Module == "schedule" && i.Name == "overtime" }
-	if index := slices.IndexFunc(imports, isOvertime); index >= 0 {
-		overtime = wasm.AppendU32([]byte{wasm.Call}, index)
-	}
-	names := m.Names(len(imports))
-	calls := callCosts(len(imports), names)
-	m.rewrite(func(r *rewriter, i int) {
-		if first(r, i); r.err != nil {
-			return
-		}
-		call := overtime
-		// A call makes a loop slower even if it is never taken. The runtime's loops are hot, and they all end.
-		if bytes.HasPrefix(names[i], []byte("runtime.")) || bytes.HasPrefix(names[i], []byte("internal_")) {
-			call = nil
-		}
-		// Nothing decodes the result again.
-		r.body = r.metered(len(m.signature(i).Parameters), m.signature(i) == wasm.GoSignature, call, calls)
+	meter := m.newMetering(imports)
+	m.rewrite(func(r *rewriter, function int) {
+		first(r, function)
+		meter.apply(r, function)
 	})
 	if err := m.declareMeter(); err != nil {
 		return nil, fmt.Errorf("metering a WebAssembly module: %w", err)
 	}
 	return m.Encode(), nil
+}
+
+// metering holds what the meter must know of a whole module.
+type metering struct {
+	module   *module
+	names    [][]byte
+	calls    []int32 // from callCosts
+	overtime []byte  // the call of schedule.overtime, or nil
+}
+
+func (m *module) newMetering(imports []wasm.Import) metering {
+	names := m.Names(len(imports))
+	meter := metering{module: m, names: names, calls: callCosts(len(imports), names)}
+	isOvertime := func(i wasm.Import) bool { return i.Module == "schedule" && i.Name == "overtime" }
+	if index := slices.IndexFunc(imports, isOvertime); index >= 0 {
+		meter.overtime = wasm.AppendU32([]byte{wasm.Call}, index)
+	}
+	return meter
+}
+
+// apply meters the rewriter's function. It is the last step, so nothing decodes the result again.
+func (m metering) apply(r *rewriter, function int) {
+	if r.err != nil {
+		return
+	}
+	overtime, name, signature := m.overtime, m.names[function], m.module.signature(function)
+	// A call makes a loop slower even if it is never taken. The runtime's loops are hot, and they all end.
+	if bytes.HasPrefix(name, []byte("runtime.")) || bytes.HasPrefix(name, []byte("internal_")) {
+		overtime = nil
+	}
+	r.body = r.metered(len(signature.Parameters), signature == wasm.GoSignature, overtime, m.calls)
 }
 
 // declareMeter exports the address of the work counter.

@@ -30,8 +30,8 @@ type Line struct {
 }
 
 // Probed adds a probe to each basic block that has code from a selected file. It returns the new module and each
-// probe's lines, or nothing if there is no such block. Only a result of Module or Metered has blocks. Probes do not
-// count as work.
+// probe's lines, or nothing if there is no such block. Only a result of Module, Metered or Deferred has blocks.
+// Probes do not count as work.
 //
 // selects is called once for each file, and also gets the file of the function main. Probed fails if it selects more
 // blocks than there is room for.
@@ -56,13 +56,24 @@ func (m *module) addProbes(selects func(file, main string) bool) (probes [][]Lin
 	if err != nil {
 		return nil, err
 	}
+	finisher, err := m.finisher()
+	if err != nil {
+		return nil, err
+	}
 	selected := m.selection(table, selects)
 	for function, encoded := range m.takeBlocks() {
+		if !table.HasFile(function, selected) {
+			continue
+		}
+		blocks := decodeBlocks(nil, encoded, len(m.Bodies[function]))
+		if finisher != nil {
+			blocks = finisher.finish(function)
+		}
 		body, copied := m.Bodies[function], 0
 		_, file, first := table.Function(function)
 		positions := table.Positions(function)
 		var out []byte
-		for _, b := range decodeBlocks(nil, encoded, len(body)) {
+		for _, b := range blocks {
 			lines := b.lines(positions, functab.Position{File: file, Line: first}, selected)
 			if len(lines) > 0 {
 				out = append(append(out, body[copied:b.at]...), wasm.I32Const, 0, wasm.I32Const, 1, wasm.I32Store8, 0)
@@ -72,6 +83,9 @@ func (m *module) addProbes(selects func(file, main string) bool) (probes [][]Lin
 		if out != nil {
 			m.Bodies[function] = append(out, body[copied:]...)
 		}
+	}
+	if finisher != nil {
+		m.storePending(finisher.pending)
 	}
 	if len(probes) > room {
 		return nil, fmt.Errorf("the selected code has %d blocks, but there is room for %d; select fewer packages",

@@ -1,6 +1,9 @@
 package functab
 
-import "encoding/binary"
+import (
+	"encoding/binary"
+	"iter"
+)
 
 // Position is a source line. For inlined code it is that of the inlined function.
 type Position struct {
@@ -22,6 +25,16 @@ func (t Table) Positions(function int) []Position {
 	return positions
 }
 
+// HasFile reports whether a function has code from a file that selected accepts. It is much quicker than Positions.
+func (t Table) HasFile(function int, selected func(file string) bool) bool {
+	for number := range t.runs(function, fileAt) {
+		if selected(t.fileName(function, number)) {
+			return true
+		}
+	}
+	return false
+}
+
 // fileName returns the name of a file with a number from a function's table of files.
 func (t Table) fileName(function int, number int64) string {
 	inUnit := t.field(function, unitAt) + uint64(number)
@@ -30,16 +43,27 @@ func (t Table) fileName(function int, number int64) string {
 
 // values is like value, for all PC_Bs.
 func (t Table) values(function int, at uint64) (all []int64) {
-	changes := t.from(t.number(valuesAt) + t.field(function, at))
-	for value := int64(-1); ; {
-		change, n := binary.Varint(changes)
-		distance, m := binary.Uvarint(changes[max(n, 0):])
-		if n <= 0 || m <= 0 || change == 0 && len(all) > 0 || distance > uint64(1<<16-len(all)) {
-			return all
-		}
-		value, changes = value+change, changes[n+m:]
-		for range distance {
+	for value, length := range t.runs(function, at) {
+		for range length {
 			all = append(all, value)
+		}
+	}
+	return all
+}
+
+// runs yields each value of a function's table, with the number of consecutive PC_Bs that have it.
+func (t Table) runs(function int, at uint64) iter.Seq2[int64, uint64] {
+	return func(yield func(int64, uint64) bool) {
+		changes := t.from(t.number(valuesAt) + t.field(function, at))
+		for value, total := int64(-1), uint64(0); ; {
+			change, n := binary.Varint(changes)
+			length, m := binary.Uvarint(changes[max(n, 0):])
+			ended, damaged := change == 0 && total > 0, n <= 0 || m <= 0 || length > 1<<16-total
+			value, total = value+change, total+length
+			if ended || damaged || !yield(value, length) {
+				return
+			}
+			changes = changes[n+m:]
 		}
 	}
 }

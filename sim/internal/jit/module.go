@@ -17,6 +17,10 @@ type Import func(host any, stack []uint64)
 // Resolver returns the function for an import, or nil if there is none of that type.
 type Resolver func(module, name string, signature wasm.Signature) Import
 
+// Finisher returns the body to translate for a function, by its index among those that have one. It is never called
+// concurrently.
+type Finisher func(function int) ([]byte, error)
+
 // Module is a program whose functions are translated on demand. Its instances share the code, and may run concurrently.
 type Module struct {
 	types    []wasm.Signature
@@ -24,6 +28,7 @@ type Module struct {
 	globals  []wasm.Global
 	elements []int32 // the function at each index of the table, or one of the values below
 	start    int
+	finish   Finisher
 
 	// mutex guards the remaining fields.
 	mutex     sync.Mutex
@@ -79,6 +84,9 @@ func Load(source *wasm.Module, resolve Resolver) (*Module, error) {
 	}
 	return m, nil
 }
+
+// FinishWith makes the module take the bodies of functions from finish. It must come before Instantiate.
+func (m *Module) FinishWith(finish Finisher) { m.finish = finish }
 
 // link reads the types, imports, functions and globals, and finds _start.
 func (m *Module) link(source *wasm.Module, resolve Resolver) error {

@@ -114,6 +114,12 @@ func (t *translation) element(at int, e entry) (uintptr, error) {
 func (t *translation) translate(index int) error {
 	m := t.module
 	f, g := &t.functions[index], &m.generator
+	if m.finish != nil {
+		var err error
+		if m.functions[index].body, err = m.finish(index); err != nil {
+			return err
+		}
+	}
 	if err := m.parser.parse(m, &m.functions[index]); err != nil {
 		return err
 	}
