@@ -1,6 +1,7 @@
 package findings
 
 import (
+	"muster/internal/stage/released"
 	consulserver "muster/registries/consul"
 	"muster/scenarios/simulated"
 	"muster/sim/guest/release"
@@ -10,7 +11,7 @@ import (
 type consul struct{}
 
 func (consul) Release(version string) release.Release {
-	return release.Release{Module: consulserver.Registry{}.Facts().Guest.Module, Version: version}
+	return released.Server(consulserver.Registry{}.Facts(), version)
 }
 
 func (consul) Clients() string { return "findings/clients/consul" }

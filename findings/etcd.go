@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/internal/stage/released"
 	"muster/model"
 	"muster/model/run"
 	etcdserver "muster/registries/etcd"
@@ -18,7 +19,7 @@ import (
 type etcd struct{}
 
 func (etcd) Release(version string) release.Release {
-	return release.Release{Name: "etcd", Module: etcdserver.Registry{}.Facts().Guest.Module, Version: version}
+	return released.Server(etcdserver.Registry{}.Facts(), version)
 }
 
 func (etcd) Clients() string { return "findings/clients/etcd" }
@@ -36,6 +37,10 @@ func (etcd) Server(settings string) simulated.Server {
 	}
 	return server
 }
+
+// etcdVerifies makes etcd check its own invariants, and panic if one is broken. With "all" it would also open its
+// database when it exits, and after a failed start wait for its own lock for ever.
+const etcdVerifies = "ETCD_VERIFY=assert"
 
 // lagging makes the leader send a snapshot to a member that was away for some seconds. By default that takes 5,000
 // missed writes.

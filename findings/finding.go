@@ -224,9 +224,9 @@ func (f Finding) Programs(
 // Server returns how the nodes of a build start, without their Program.
 func (f Finding) Server(build Build) simulated.Server {
 	server := build.Kind.Server(build.Settings)
-	if !f.IsHunt() {
-		// A known bug is shown as users met it. etcd's own checks would turn some into panics.
-		server.Env = slices.DeleteFunc(server.Env, func(v string) bool { return strings.HasPrefix(v, "ETCD_VERIFY=") })
+	// A known bug is shown as users met it. etcd's own checks would turn some into panics.
+	if _, isEtcd := build.Kind.(etcd); isEtcd && f.IsHunt() {
+		server.Env = append(server.Env, etcdVerifies)
 	}
 	server.Flags = append(f.flags(build), f.preempting.Flags()...)
 	server.Options = map[string]string{optionServer: build.String(), run.OptionServerVersion: build.Version}

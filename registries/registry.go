@@ -107,6 +107,9 @@ type Guest struct {
 	Oldest string
 	// Arguments and Environment are added to what Command returns.
 	Arguments, Environment []string
+	// StandIns replace code that simulated machines do not need, to shorten the build. See Reduction in package
+	// sim/guest for their form. A run must name them among its changes.
+	StandIns map[string]string
 	// NodeArguments, if not nil, returns further arguments for the node with index self. If version is empty, they must
 	// suit every version.
 	NodeArguments func(version string, self int) []string

@@ -1,20 +1,20 @@
 package scenarios
 
 import (
-	"bytes"
 	"context"
 	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path"
 	"path/filepath"
 	"reflect"
 	"runtime"
 	"slices"
 	"strings"
+
+	"muster/internal/host/gocommand"
 
 	"golang.org/x/mod/modfile"
 )
@@ -111,10 +111,9 @@ func BuildProgram(ctx context.Context, root, pack, file string, flags ...string)
 	case <-ctx.Done():
 		return fmt.Errorf("build %s: %w", filepath.Base(file), ctx.Err())
 	}
-	build := exec.CommandContext(ctx, "go", slices.Concat([]string{"build"}, flags, []string{"-o", into, pack})...)
-	build.Dir = root
-	if said, err := build.CombinedOutput(); err != nil {
-		return fmt.Errorf("build %s: %w\n%s", filepath.Base(file), err, bytes.TrimSpace(said))
+	build := gocommand.New(ctx, root, nil, slices.Concat([]string{"build"}, flags, []string{"-o", into, pack})...)
+	if err := gocommand.Build(ctx, filepath.Base(file), build); err != nil {
+		return fmt.Errorf("build %s: %w", filepath.Base(file), err)
 	}
 	return nil
 }

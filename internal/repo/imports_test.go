@@ -65,10 +65,11 @@ var exceptions = []exception{
 
 // only narrows what the packages of a folder may import besides that folder.
 var only = map[string][]string{
-	"sim":        {}, // it knows nothing of registries
+	// It knows nothing of registries.
+	"sim":        {"internal/base/filelock", "internal/host/gocommand", "internal/host/progress"},
 	"sweep":      {}, // the queue distributes work without knowing what it is
 	"nodes":      {"model"},
-	"registries": {"model", "internal/base/checkout", "internal/base/serverlog"},
+	"registries": {"model", "internal/base/checkout", "internal/base/filelock", "internal/base/serverlog"},
 	// Checkers and reports read what a run has recorded, whatever the stage.
 	"checker":          {"model", "internal/base", "internal/story"},
 	"internal/story":   {"model", "internal/base", "checker"},
@@ -179,7 +180,8 @@ func TestImportsGoDown(t *testing.T) {
 					file.path, imported)
 			}
 			other, otherLayer := place(imported)
-			if file.pack == "scenarios" && !strings.HasSuffix(file.path, "_test.go") {
+			buildsPrograms := file.path == "scenarios/module.go" && imported == "internal/host/gocommand"
+			if file.pack == "scenarios" && !buildsPrograms && !strings.HasSuffix(file.path, "_test.go") {
 				assert.Contains(t, []string{"model", "internal/testing", "internal/base", "checker"}, other,
 					"%s imports %s, but scenarios must be the same on every stage", file.path, imported)
 			}

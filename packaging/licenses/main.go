@@ -7,16 +7,19 @@ package main
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"maps"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
+
+	"muster/internal/host/gocommand"
 )
 
 func main() {
@@ -37,14 +40,13 @@ type linked struct {
 }
 
 func write(to io.Writer, programs []string) error {
-	command := exec.Command("go", append([]string{"list", "-deps", "-json=Dir,Root,Standard,Module"}, programs...)...)
-	command.Stderr = os.Stderr
-	out, err := command.Output()
+	out, err := gocommand.Output(gocommand.New(context.Background(), "", nil,
+		append([]string{"list", "-deps", "-json=Dir,Root,Standard,Module"}, programs...)...))
 	if err != nil {
-		return fmt.Errorf("go list: %w", err)
+		return err
 	}
 	texts := map[string]map[string]bool{} // by module
-	for decoder := json.NewDecoder(bytes.NewReader(out)); ; {
+	for decoder := json.NewDecoder(strings.NewReader(out)); ; {
 		var p linked
 		if err := decoder.Decode(&p); errors.Is(err, io.EOF) {
 			break

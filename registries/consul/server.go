@@ -46,7 +46,7 @@ func (Registry) Facts() registries.Facts {
 		Remains:  "the run's instances whose checks are critical, until their agents remove them",
 		Own:      true,
 		Adapter:  "registries/consul/consulclient",
-		Guest:    &registries.Guest{Module: module, Hear: parseLog, NodeArguments: fixNodeID},
+		Guest:    &registries.Guest{Module: module, Hear: parseLog, NodeArguments: fixNodeID, StandIns: standIns},
 		Promises: registries.Promises{
 			Leads: true, Lease: 15 * time.Second, Slack: 4 * time.Second, Renewal: 5 * time.Second, Bound: true,
 			Breaks: true, Persistent: true, Linearizable: true, Agrees: true, Converges: 50 * time.Second,

@@ -96,6 +96,9 @@ func (Registry) Assess(tuning registries.Tuning) (registries.Effect, error) {
 	probes := 1 + 6*min(r.Number(suspicion, 4), maxSuspicion)
 	gossip := r.Time(probeInterval, 0, time.Second)*time.Duration(probes) - (1+6*4)*time.Second
 	r.Startup = raft
+	if tuning.Simulated {
+		r.Changes = append(r.Changes, reducedBuild)
+	}
 	r.Recovery = raft + max(0, gossip) + r.Longer(retryInterval, 0, time.Second)
 	return r.Result()
 }

@@ -51,12 +51,7 @@ func (Registry) Facts() registries.Facts {
 		Adapter:  "registries/etcd/etcdclient",
 		Guest: &registries.Guest{
 			Module: module, Sibling: apiModule, Oldest: "3.5.0", Hear: parseLog, NodeArguments: staggerElections,
-			Environment: []string{
-				"ETCD_UNSUPPORTED_ARCH=wasm", // required on processors that etcd is not tested on
-				// etcd checks its own invariants, and panics if one is broken. With "all" it would also open its
-				// database when it exits, and after a failed start wait for its own lock for ever.
-				"ETCD_VERIFY=assert",
-			},
+			Environment: []string{"ETCD_UNSUPPORTED_ARCH=wasm"}, // required on processors that etcd is not tested on
 		},
 		Promises: registries.Promises{
 			Leads: true, Lease: 15 * time.Second, Slack: 4 * time.Second, Renewal: 5 * time.Second,

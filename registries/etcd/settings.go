@@ -2,6 +2,7 @@ package etcd
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -54,7 +55,7 @@ var ranges = []registries.Range{
 	{Setting: "max-snapshots", Min: 1, Max: 5},
 	{Setting: "backend-batch-limit", Min: 1, Max: 100},
 	{Setting: "backend-batch-interval", Min: 20, Max: 1000, Unit: "ms"},
-	// The checks take a third of a run's time.
+	// The checks make a run half as long again, so only a quarter of a search's cases have them.
 	{Setting: verify, Values: []string{"assert", "none", "none", "none"}, Common: true, Always: true},
 }
 
@@ -79,8 +80,12 @@ func (registry Registry) Assess(tuning registries.Tuning) (registries.Effect, er
 			known.Ignored[quota] = "a simulated machine has memory for a quota of at most 128 MiB"
 		}
 	}
+	if tooLargeToVerify(tuning) && verification(tuning) != "" {
+		known.Ignored[settings.Folded(verify)] = fmt.Sprintf("etcd's assertions are too slow with more than %d leases",
+			maxVerified)
+	}
 	r := known.Read(tuning)
-	if err := assessSize(tuning, r.Ignored); err != nil {
+	if err := checkSize(tuning); err != nil {
 		return r.Effect, err
 	}
 	r.Changes = changes(tuning, r)
@@ -109,14 +114,21 @@ func changes(tuning registries.Tuning, r *manual.Reading) (all []run.Change) {
 	return all
 }
 
+// verification returns the level of etcd's checks that a tuning asks for, or "" if it asks for none.
+func verification(tuning registries.Tuning) string {
+	if level := settings.Read(tuning).Values[settings.Folded(verify)]; level != "none" {
+		return level
+	}
+	return ""
+}
+
 // TunedCommand implements registries.Tunable. Each setting becomes a flag.
 func (registry Registry) TunedCommand(
 	tuning registries.Tuning, fetched string, members []registries.Member, self int, data string,
 ) (registries.Command, error) {
 	command, err := registry.Command(fetched, members, self, data)
-	room, environment := forSize(tuning)
-	if level, set := settings.Read(tuning).Values[settings.Folded(verify)]; set && len(environment) == 0 {
-		environment = []string{verify + "=" + level}
+	if level := verification(tuning); level != "" && !tooLargeToVerify(tuning) {
+		command.Environment = append(command.Environment, verify+"="+level)
 	}
 	tuning.Settings = maps.Clone(tuning.Settings)
 	maps.DeleteFunc(tuning.Settings, func(name, _ string) bool {
@@ -127,8 +139,7 @@ func (registry Registry) TunedCommand(
 	if tuning.Simulated && before36(tuning.Version) {
 		flags = append(flags, restagger(tuning, self)...)
 	}
-	command.Arguments = slices.Concat(command.Arguments, room, tuning.Arguments, flags)
-	command.Environment = append(command.Environment, environment...)
+	command.Arguments = slices.Concat(command.Arguments, forSize(tuning), tuning.Arguments, flags)
 	return command, err
 }
 

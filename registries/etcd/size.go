@@ -16,19 +16,21 @@ const (
 	largeWrite = 4
 )
 
-// maxVerified is the number of leases up to which a simulated node runs etcd's assertions. One of them compares all
+// maxVerified is the number of leases up to which a simulated node can run etcd's assertions. One of them compares all
 // leases after every write, so its cost grows with the square of their number.
 const maxVerified = 200
 
-// forSize returns the arguments and variables that fit a simulated node to its load.
-func forSize(tuning registries.Tuning) (arguments, environment []string) {
+// tooLargeToVerify reports whether a simulated node has too many leases for etcd's assertions.
+func tooLargeToVerify(tuning registries.Tuning) bool {
+	return tuning.Simulated && tuning.Instances > maxVerified
+}
+
+// forSize returns the arguments that fit a simulated node to its load.
+func forSize(tuning registries.Tuning) []string {
 	if !tuning.Simulated {
-		return nil, nil
+		return nil
 	}
-	if tuning.Instances > maxVerified {
-		environment = []string{verify + "=none"}
-	}
-	return []string{"--" + quota, strconv.Itoa(simulatedQuota(tuning))}, environment
+	return []string{"--" + quota, strconv.Itoa(simulatedQuota(tuning))}
 }
 
 // simulatedQuota returns the size in bytes of a database that has room for the load.
@@ -40,16 +42,12 @@ func simulatedQuota(tuning registries.Tuning) int {
 	return min(max(writes, minSimulatedQuota/writeBytes), maxSimulatedQuota/writeBytes) * writeBytes
 }
 
-// assessSize adds what forSize switches off to ignored. It returns an error if the instances cannot fit.
-func assessSize(tuning registries.Tuning, ignored map[string]string) error {
+// checkSize returns an error if the instances cannot fit.
+func checkSize(tuning registries.Tuning) error {
 	const maxInstances = maxSimulatedQuota / writeBytes
-	switch {
-	case !tuning.Simulated:
-	case tuning.Instances > maxInstances:
+	if tuning.Simulated && tuning.Instances > maxInstances {
 		return fmt.Errorf("the load has %d instances, but a simulated etcd has room for %d; use fewer, or muster live",
 			tuning.Instances, maxInstances)
-	case tuning.Instances > maxVerified:
-		ignored["etcd's own assertions"] = fmt.Sprintf("they are too slow with more than %d leases", maxVerified)
 	}
 	return nil
 }

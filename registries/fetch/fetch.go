@@ -16,6 +16,7 @@ import (
 	"strings"
 
 	"muster/internal/base/checkout"
+	"muster/internal/base/filelock"
 	"muster/registries"
 )
 
@@ -45,7 +46,8 @@ func Registry(ctx context.Context, registry registries.Registry, version string,
 	if err := os.MkdirAll(filepath.Dir(folder), 0o777); err != nil {
 		return "", fmt.Errorf("fetch %s: %w", name, err)
 	}
-	unlock, err := lock(ctx, folder+".lock", func() { progress("waiting for another process that fetches it") })
+	waiting := func() { progress("waiting for another process that fetches it") }
+	unlock, err := filelock.Lock(ctx, folder+".lock", waiting)
 	if err != nil {
 		return "", fmt.Errorf("fetch %s: %w", name, err)
 	}

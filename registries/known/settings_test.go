@@ -87,12 +87,14 @@ func TestNoSettingIsHidden(t *testing.T) {
 		} {
 			effect, err := registries.Assess(registry, tuning)
 			require.NoError(t, err)
-			recorded := map[string]bool{"hcl": true, "TieredStopAtLevel": true, "ETCD_VERIFY": true} // see the stage
+			recorded := map[string]bool{"hcl": true, "TieredStopAtLevel": true}
 			for _, change := range effect.Changes {
 				recorded[leaf(change.Name)] = true
 				assert.NotEmpty(t, change.Why, change.Name)
 				assert.False(t, change.Optional && tuning.ServerDefaults, "%s: %s", facts.Name, change.Name)
 			}
+			reduced := tuning.Simulated && len(facts.Guest.StandIns) > 0
+			assert.Equal(t, reduced, recorded["build"], "%s must record its stand-ins", facts.Name)
 			text := flagAndValue.ReplaceAllString(started(t, registry, tuning), "$1=")
 			for _, found := range assigned.FindAllStringSubmatch(text, -1) {
 				assert.True(t, recorded[leaf(found[1])] || placing.MatchString(found[1]),

@@ -8,8 +8,8 @@ import (
 	"net/netip"
 	"slices"
 
-	"muster/internal/base/checkout"
 	"muster/internal/stage/clients"
+	"muster/internal/stage/released"
 	"muster/internal/stage/traits"
 	"muster/model/run"
 	"muster/registries"
@@ -32,9 +32,8 @@ func RegistryPrograms(
 		return nil, fmt.Errorf("%s does not run on simulated machines", facts.Name)
 	}
 	server := RegistryServer(registry, version)
-	released := release.Release{Name: facts.Name, Module: facts.Guest.Module, Version: checkout.Tag(version)}
 	var err error
-	if server.Program, err = release.Build(ctx, released, cache, notes); err != nil {
+	if server.Program, err = release.Build(ctx, released.Server(facts, version), cache, notes); err != nil {
 		return nil, err
 	}
 	built, err := clients.Guest(ctx, facts, guest.Options{Dir: root, Cache: cache, Notes: notes, Tags: Tags})

@@ -12,14 +12,15 @@ import (
 	"os/exec"
 	"path"
 	"path/filepath"
-	"runtime"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/google/renameio/v2"
 
+	"muster/internal/base/filelock"
+	"muster/internal/host/gocommand"
+	"muster/internal/host/progress"
 	"muster/sim/guest/restructure"
 	"muster/sim/prune"
 )
@@ -47,6 +48,8 @@ type Options struct {
 	// PlainLibrary omits the standard library changes that exist only for speed. The guest behaves the same, except for
 	// positions in stack traces and the timing of garbage collection, which depends on stack frame sizes.
 	PlainLibrary bool
+	// Reduction, if not nil, leaves parts of the program out.
+	Reduction *Reduction
 	// Packed loads a prebuilt guest and its machine code from Cache instead of building it.
 	Packed bool
 	// Notes receives a line if a fetched Go is used instead of the user's, or if the program's assertions cannot be
@@ -140,25 +143,48 @@ func build(ctx context.Context, o Options) (Program, error) {
 	if program, ok := j.upToDate(); ok {
 		return program, nil
 	}
-	_ = prune.To(cache, maxCached, spareCached, time.Now()) // a cache that cannot be pruned still works
+	unlock, waited, err := j.lock(ctx)
+	if err != nil {
+		return Program{}, err
+	}
+	defer unlock()
+	if waited {
+		if program, ok := j.upToDate(); ok {
+			return program, nil
+		}
+	}
+	return j.build(ctx)
+}
+
+// lock waits until no other call or process builds the program.
+func (j *job) lock(ctx context.Context) (unlock func(), waited bool, err error) {
+	var stop func()
+	unlock, err = filelock.Lock(ctx, j.stem+".lock", func() {
+		stop = progress.Track(func() string { return "waiting for another build of the same program" })
+	})
+	if stop != nil {
+		stop()
+	}
+	return unlock, stop != nil, err
+}
+
+// build builds the program. The caller holds its lock.
+func (j *job) build(ctx context.Context) (Program, error) {
+	_ = prune.To(j.cache, maxCached, spareCached, time.Now()) // a cache that cannot be pruned still works
 	content, r, err := j.compileWithFallback(ctx)
 	if err != nil {
 		return Program{}, err
 	}
 	var sum string
-	if o.AsCompiled {
+	if j.module == j.compiled() {
 		sum = hashOf(content)
-	} else if content, sum, err = restructured(ctx, j.anonymous(content), j.module); err != nil {
-		if ctx.Err() == nil {
-			_ = os.Remove(j.compiled()) // the go command would take a damaged module for up to date again
-		}
+	} else if content, sum, err = storeDeferred(j.anonymous(content), j.module); err != nil {
+		_ = os.Remove(j.compiled()) // the go command would take a damaged module for up to date again
 		return Program{}, err
 	}
 	markUsed(j.module)
 	if r != nil {
-		// The receipt has no stamp, since another process may have replaced the file already.
-		r.SHA256 = sum
-		_ = writeJSON(receiptOf(j.module), r) // it only saves the next call a build
+		j.issue(r, content, sum)
 	}
 	return j.program(sum, int64(len(content))), nil
 }
@@ -174,7 +200,7 @@ func markUsed(file string) {
 	_ = os.Chtimes(file, now, now)
 }
 
-// noteOf returns the file that holds the hashes of a restructured module's input and of the module.
+// noteOf returns the file that holds a word for the origin of a module, and its hash.
 func noteOf(module string) string { return strings.TrimSuffix(module, ".wasm") + ".made" }
 
 // noted reports whether a module's note has this hash for it.
@@ -206,10 +232,7 @@ func Find(cache, name, sum string) (Program, error) {
 
 // Quick is an environment that saves the Go compiler a seventh of its CPU time. It turns garbage collection off below a
 // limit that few packages reach.
-var Quick = []string{"GOGC=off", "GOMEMLIMIT=512MiB"}
-
-// fewCores is how many cores the packages of a build keep busy. Compilers with several threads would only compete.
-const fewCores = 2
+var Quick = gocommand.Quick
 
 // building serializes go build. Concurrent builds would each compile the uncached packages that they share, which is
 // most of the work.
@@ -244,18 +267,12 @@ func (j *job) compile(ctx context.Context, p *plan, flags ...string) ([]byte, er
 	product := filepath.Join(work, filepath.Base(file))
 	_ = os.Link(file, product) // without it, the program is linked again
 
-	command := j.buildCommand(ctx, p, product, flags...)
-	command.Env = append(command.Env, Quick...)
-	if cores := runtime.GOMAXPROCS(0); cores <= fewCores {
-		command.Args = slices.Insert(command.Args, 2, "-p", strconv.Itoa(cores))
-		command.Env = append(command.Env, "GOMAXPROCS=1")
-	}
 	select {
 	case building <- struct{}{}:
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
-	_, err = output(command)
+	err = gocommand.Build(ctx, p.Packages.main(), j.buildCommand(ctx, p, product, flags...))
 	<-building
 	if err != nil {
 		return nil, err
@@ -274,50 +291,35 @@ func (j *job) compile(ctx context.Context, p *plan, flags ...string) ([]byte, er
 	return content, os.Rename(product, file)
 }
 
-// restructured restructures and meters a module, caches the result in file, and returns it with its hash.
-func restructured(ctx context.Context, compiled []byte, file string) (_ []byte, sum string, _ error) {
-	hash := sha256.New()
-	hash.Write([]byte(restructure.Revision()))
-	hash.Write(compiled)
-	from := hex.EncodeToString(hash.Sum(nil))
-
-	note, _ := os.ReadFile(noteOf(file))
-	if sum, same := strings.CutPrefix(strings.TrimSpace(string(note)), from+" "); same {
-		if made, err := os.ReadFile(file); err == nil && hashOf(made) == sum {
-			return made, sum, nil
-		}
-	}
-	// This may take seconds and has no side effects, so an interrupted build need not wait for it.
-	var made []byte
-	var err error
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		made, err = restructure.Metered(compiled)
-	}()
-	select {
-	case <-ctx.Done():
-		return nil, "", ctx.Err()
-	case <-done:
-	}
-	if err == nil {
-		err = renameio.WriteFile(file, made, 0o644)
-	}
-	if err != nil {
+// storeDeferred writes a module in the form that engines restructure and meter, unless the file has that content
+// already. It returns that form and its hash.
+func storeDeferred(compiled []byte, file string) (module []byte, sum string, err error) {
+	if module, err = restructure.Deferred(compiled); err != nil {
 		return nil, "", err
 	}
-	sum = hashOf(made)
-	return made, sum, renameio.WriteFile(noteOf(file), []byte(from+" "+sum+"\n"), 0o644)
+	sum = hashOf(module)
+	if noted(file, sum) && hasContent(file, module) {
+		return module, sum, nil
+	}
+	if err := renameio.WriteFile(file, module, 0o644); err != nil {
+		return nil, "", err
+	}
+	return module, sum, renameio.WriteFile(noteOf(file), []byte("built "+sum+"\n"), 0o644)
 }
 
-// output runs a go command and returns its standard output. Its error includes standard error and the subcommand, but
-// not the other arguments, which name internal files.
-func output(command *exec.Cmd) ([]byte, error) {
-	var stderr bytes.Buffer
-	command.Stderr = &stderr
-	out, err := command.Output()
+// hasContent compares a file with content. It reads in pieces, because a module may have a hundred megabytes.
+func hasContent(path string, content []byte) bool {
+	file, err := os.Open(path)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w\n%s", strings.Join(command.Args[:2], " "), err, bytes.TrimSpace(stderr.Bytes()))
+		return false
 	}
-	return out, nil
+	defer file.Close()
+	piece := make([]byte, 256<<10)
+	for {
+		n, err := file.Read(piece)
+		var same bool
+		if content, same = bytes.CutPrefix(content, piece[:n]); !same || err != nil {
+			return same && err == io.EOF && len(content) == 0
+		}
+	}
 }

@@ -14,6 +14,7 @@ import (
 	"muster/internal/testing/slow"
 	"muster/sim/guest"
 	"muster/sim/guest/restructure"
+	"muster/sim/internal/wasm"
 )
 
 func writeSource(t *testing.T, dir, name, source string) {
@@ -148,6 +149,24 @@ func TestRestructuredOnce(t *testing.T) {
 	require.NoError(t, err)
 	require.Greater(t, stats.Structured, 1000)
 	require.Less(t, stats.Left, 5, "what the Go compiler makes is understood")
+
+	// Probes finish only the functions that they select, and are the same as in a module that is finished.
+	metered, err := restructure.Metered(read(t, plain))
+	require.NoError(t, err)
+	selects := func(file, _ string) bool { return strings.HasPrefix(file, "runtime/c") }
+	want, wantLines, err := restructure.Probed(metered, selects)
+	require.NoError(t, err)
+	probed, lines, err := restructure.Probed(read(t, first), selects)
+	require.NoError(t, err)
+	require.NotEmpty(t, lines)
+	require.Equal(t, wantLines, lines)
+	finisher, err := restructure.NewFinisher(probed)
+	require.NoError(t, err)
+	parsed, err := wasm.Parse(want)
+	require.NoError(t, err)
+	for function, body := range parsed.Bodies {
+		require.Equal(t, body, finisher.Body(function))
+	}
 
 	// It is not written again, unless it is not what it was.
 	file := func() os.FileInfo {

@@ -20,7 +20,8 @@ type job struct {
 	tags  []string
 	tools toolchain
 
-	goTest GoTest
+	goTest    GoTest
+	reduction *Reduction
 
 	given   string // Options.Dir, as an absolute path
 	dir     string // the same folder, by a path outside the module cache
@@ -58,9 +59,9 @@ func newJob(ctx context.Context, o Options) (*job, error) {
 	if j.test {
 		j.name += ".test"
 	}
-	j.goTest = o.GoTest.in(j.given)
+	j.goTest, j.reduction = o.GoTest.in(j.given), o.Reduction
 	configuration := strings.Join(append([]string{j.given, o.Package, j.tools.Version}, o.Tags...), "\n")
-	key := sha256.Sum256([]byte(configuration + j.goTest.key()))
+	key := sha256.Sum256([]byte(configuration + j.goTest.key() + j.reduction.key()))
 	j.stem = filepath.Join(j.cache, j.name+"-"+hex.EncodeToString(key[:4]))
 	if o.PlainLibrary {
 		j.stem += "-plain"
@@ -68,7 +69,7 @@ func newJob(ctx context.Context, o Options) (*job, error) {
 	if j.module = j.stem + ".wasm"; o.AsCompiled {
 		j.module = j.compiled()
 	}
-	j.from = origin{o.Package, j.given, j.cache, strings.Join(o.Tags, " "), j.goTest.key(), o.Test}
+	j.from = origin{o.Package, j.given, j.cache, strings.Join(o.Tags, " "), j.goTest.key(), j.reduction.key(), o.Test}
 	j.tags, j.oldSDK = o.tags()
 
 	j.dir = j.given

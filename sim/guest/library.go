@@ -25,6 +25,7 @@ import (
 	"github.com/google/renameio/v2"
 	"golang.org/x/mod/semver"
 
+	"muster/internal/host/gocommand"
 	"muster/sim/graft"
 	"muster/sim/internal/port"
 )
@@ -109,11 +110,11 @@ func findToolchain(ctx context.Context, dir, named string) (toolchain, error) {
 	command := exec.CommandContext(ctx, "go", "env", "-json", "GOROOT", "GOVERSION", "GOMODCACHE", "GOMOD", "GOWORK")
 	command.Dir = dir
 	command.Env = append(found.environment(dir), "PWD="+dir)
-	out, err := output(command)
+	out, err := gocommand.Output(command)
 	if err != nil {
 		return toolchain{}, err
 	}
-	if err := json.Unmarshal(out, &found); err != nil {
+	if err := json.Unmarshal([]byte(out), &found); err != nil {
 		return toolchain{}, fmt.Errorf("parsing the output of go env: %w", err)
 	}
 	return found, nil

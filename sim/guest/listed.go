@@ -1,7 +1,6 @@
 package guest
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -9,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"muster/internal/host/gocommand"
 	"muster/sim/internal/port"
 )
 
@@ -71,14 +71,14 @@ func (p *listed) tracePath() string {
 
 // list returns the packages of the program under an overlay, dependencies first.
 func (j *job) list(ctx context.Context, overlay string) ([]*listed, error) {
-	out, err := output(j.command(ctx, "list", overlay, "-e", "-deps", "-test="+strconv.FormatBool(j.test),
+	out, err := gocommand.Output(j.command(ctx, "list", overlay, "-e", "-deps", "-test="+strconv.FormatBool(j.test),
 		"-json=ImportPath,Name,Dir,Standard,DepOnly,Imports,InvalidGoFiles,Module,"+
 			"EmbedPatterns,TestEmbedPatterns,XTestEmbedPatterns"))
 	if err != nil {
 		return nil, err
 	}
 	var all []*listed
-	for decoder := json.NewDecoder(bytes.NewReader(out)); decoder.More(); {
+	for decoder := json.NewDecoder(strings.NewReader(out)); decoder.More(); {
 		var p struct {
 			listed
 			TestEmbedPatterns, XTestEmbedPatterns []string

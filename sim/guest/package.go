@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"os/exec"
 	"strings"
+
+	"muster/internal/host/gocommand"
 )
 
 // CheckPackage returns an error if Options.Package does not exist or is not a main package. It builds nothing and
@@ -19,7 +21,7 @@ func CheckPackage(ctx context.Context, o Options) error {
 	command := exec.CommandContext(ctx, "go", "list", "-e", "-find", "-tags", strings.Join(tags, ","),
 		"-json=Name,Error", o.Package)
 	command.Dir, command.Env = o.Dir, toolchain{}.environment(o.Dir)
-	out, err := output(command)
+	out, err := gocommand.Output(command)
 	if err != nil {
 		return fmt.Errorf("looking for the package %s: %w", o.Package, err)
 	}
@@ -27,7 +29,7 @@ func CheckPackage(ctx context.Context, o Options) error {
 		Name  string
 		Error *struct{ Err string }
 	}
-	if err := json.Unmarshal(out, &found); err != nil {
+	if err := json.Unmarshal([]byte(out), &found); err != nil {
 		return fmt.Errorf("looking for the package %s: parsing the output of go list: %w", o.Package, err)
 	}
 	switch {

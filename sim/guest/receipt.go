@@ -45,6 +45,17 @@ func (j *job) watch(p *plan) func() *receipt {
 // receiptOf returns the file of a module's receipt.
 func receiptOf(module string) string { return strings.TrimSuffix(module, ".wasm") + ".receipt" }
 
+// issue completes a receipt with the module that has just been stored, and writes it.
+func (j *job) issue(r *receipt, module []byte, sum string) {
+	r.SHA256 = sum
+	// Where locks do not work, another process may have replaced the file already.
+	if stamp := stampOf(j.module); hasContent(j.module, module) {
+		r.Stamp = stamp
+		verified.LoadOrStore(verification{sum, stamp}, &mapping{})
+	}
+	_ = writeJSON(receiptOf(j.module), r) // it only saves the next call a build
+}
+
 // upToDate returns the result of the last build, if another would give the same.
 func (j *job) upToDate() (Program, bool) {
 	var r receipt

@@ -65,7 +65,8 @@ func (j *job) usersShims(importPath string) (port.Files, error) {
 	return files, err
 }
 
-// shim returns a package's files with muster's shims and the user's, as grafted for a system.
+// shim returns a package's files with muster's shims and the user's, as grafted for a system. A package
+// without shims gets its stand-ins.
 func (j *job) shim(p *listed, files port.Files, system port.System) (port.Files, error) {
 	shims := fstest.MapFS{}
 	folder := path.Join(shimsName, p.ImportPath)
@@ -83,7 +84,7 @@ func (j *job) shim(p *listed, files port.Files, system port.System) (port.Files,
 		shims[name] = &fstest.MapFile{Data: source}
 	}
 	if len(shims) == 0 {
-		return files, nil
+		return j.reduction.apply(p, files), nil
 	}
 	made, err := graft.Scion{Ours: shims, Systems: []string{system.String()}, Tags: system.Tags}.Into(p.Dir,
 		system.Release)

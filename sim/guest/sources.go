@@ -21,6 +21,7 @@ type Source struct {
 type origin struct {
 	pack, dir, cache, tags string
 	goTest                 string // GoTest.key
+	reduction              string // Reduction.key
 	test                   bool
 }
 
@@ -44,6 +45,7 @@ func (p Program) sources(ctx context.Context, wanted func(*listed) bool) (packag
 	from := p.from
 	o := Options{Package: from.pack, Test: from.test, Dir: from.dir, Cache: from.cache, Tags: strings.Fields(from.tags)}
 	_ = json.Unmarshal([]byte(from.goTest), &o.GoTest) // it is empty if nothing was set
+	_ = json.Unmarshal([]byte(from.reduction), &o.Reduction)
 	_, plan, err := planOf(ctx, o)
 	if err != nil {
 		return nil, fmt.Errorf("listing the sources of %s: %w", p.Name, err)

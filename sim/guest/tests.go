@@ -1,7 +1,6 @@
 package guest
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"os"
@@ -10,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"muster/internal/host/gocommand"
 	"muster/sim/internal/port"
 )
 
@@ -118,14 +118,14 @@ const (
 // a test with a mistake could be skipped as one that machines cannot run.
 func (e *CompileError) tryLinux(ctx context.Context) {
 	j := e.job
-	cgo, err := output(j.linuxCommand(ctx, "env", "CGO_ENABLED"))
-	if hasCgo := bytes.HasPrefix(cgo, []byte("1")); err != nil || !hasCgo && e.involvesC() {
+	cgo, err := gocommand.Output(j.linuxCommand(ctx, "env", "CGO_ENABLED"))
+	if hasCgo := cgo == "1"; err != nil || !hasCgo && e.involvesC() {
 		return // the outcome stays unknown
 	}
 	e.onLinux = compiles
 	command := j.linuxCommand(ctx, "test", "-c", "-vet=off", "-o", os.DevNull, "-tags", strings.Join(j.tags, ","))
 	command.Args = slices.Concat(command.Args, j.goTest.moduleFlags(), []string{j.pack})
-	if _, err := output(command); err != nil {
+	if _, err := gocommand.Output(command); err != nil {
 		e.onLinux, e.err = failsToCompile, err
 	}
 }
@@ -149,14 +149,11 @@ func (e *CompileError) involvesC() bool {
 // linuxCommand returns the user's go command for Linux on this host's processor.
 func (j *job) linuxCommand(ctx context.Context, arguments ...string) *exec.Cmd {
 	// Keep only the user's flags that select entries of the build cache. Other flags could allow edits of go.mod.
-	flags := "GOFLAGS=-buildvcs=false"
+	flags := gocommand.NoFlags
 	for flag := range strings.FieldsSeq(os.Getenv("GOFLAGS")) {
 		if flag == "-trimpath" || strings.HasPrefix(flag, "-gcflags=") {
 			flags += " " + flag
 		}
 	}
-	command := exec.CommandContext(ctx, "go", arguments...)
-	command.Dir = j.given
-	command.Env = append(command.Environ(), flags, "GOOS=linux", "GOARCH="+runtime.GOARCH)
-	return command
+	return gocommand.New(ctx, j.given, []string{flags, "GOOS=linux", "GOARCH=" + runtime.GOARCH}, arguments...)
 }

@@ -14,9 +14,9 @@ import (
 	"slices"
 	"strings"
 
+	"muster/internal/host/gocommand"
 	"muster/internal/host/progress"
 	"muster/scenarios"
-	"muster/sim/guest"
 	"muster/sim/machine"
 	"muster/sim/machine/unchecked"
 )
@@ -65,12 +65,10 @@ func build(ctx context.Context, sources string, log io.Writer) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	command := exec.CommandContext(ctx, "go",
-		slices.Concat([]string{"build", "-buildvcs=false"}, flags, []string{"-o", target, "./cmd/muster"})...)
-	command.Dir = sources
-	command.Env = slices.Concat(os.Environ(), guest.Quick, []string{"GOFLAGS=", "GOOS=", "GOARCH="})
-	if output, err := command.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("go build: %w\n%s", err, strings.TrimSpace(string(output)))
+	command := gocommand.New(ctx, sources, []string{gocommand.NoFlags, "GOOS=", "GOARCH="},
+		slices.Concat([]string{"build"}, flags, []string{"-o", target, "./cmd/muster"})...)
+	if err := gocommand.Build(ctx, "muster", command); err != nil {
+		return "", err
 	}
 	return path, os.Rename(target, path)
 }

@@ -6,13 +6,12 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
 	"os/exec"
 	"regexp"
 	"slices"
 	"strings"
 
-	"muster/internal/host/self"
+	"muster/internal/host/gocommand"
 	"muster/sim/guest"
 )
 
@@ -46,7 +45,7 @@ func (c *Command) ReadGoEnv(ctx context.Context) (flags []string, _ error) {
 }
 
 func goOutput(ctx context.Context, arguments ...string) ([]byte, error) {
-	output, err := exec.CommandContext(ctx, "go", arguments...).Output()
+	output, err := gocommand.New(ctx, "", nil, arguments...).Output()
 	if errors.Is(err, exec.ErrNotFound) {
 		return nil, errors.New("cannot build the tests: the go command is not in PATH")
 	}
@@ -110,10 +109,10 @@ func ImportPaths(list string) string {
 		if !strings.HasPrefix(pattern, ".") || pattern == "./..." { // that one means the user's own modules
 			continue
 		}
-		command := exec.Command("go", "list", "-e", "-find", "-f", "{{if not .Error}}{{.ImportPath}}{{end}}", pattern)
-		command.Env = append(os.Environ(), self.NoGoFlags)
-		if paths, _ := command.Output(); len(bytes.TrimSpace(paths)) > 0 { // otherwise it is checked as it was given
-			patterns[i] = strings.Join(strings.Fields(string(paths)), ",")
+		command := gocommand.New(context.Background(), "", []string{gocommand.NoFlags},
+			"list", "-e", "-find", "-f", "{{if not .Error}}{{.ImportPath}}{{end}}", pattern)
+		if paths, _ := gocommand.Output(command); paths != "" { // otherwise it is checked as it was given
+			patterns[i] = strings.Join(strings.Fields(paths), ",")
 		}
 	}
 	return strings.Join(patterns, ",")

@@ -14,8 +14,7 @@ import (
 	"strconv"
 	"strings"
 
-	"muster/internal/host/self"
-	"muster/sim/guest"
+	"muster/internal/host/gocommand"
 )
 
 // listed is a package, as go list describes it.
@@ -43,10 +42,8 @@ var withCgo = []string{"GOOS=linux", "CGO_ENABLED=1"}
 
 // goCommand returns a go command with the build flags. They include those of GOFLAGS, whose test flags must not apply.
 func (c *Command) goCommand(ctx context.Context, verb string, arguments ...string) *exec.Cmd {
-	command := exec.CommandContext(ctx, "go",
+	return gocommand.New(ctx, "", slices.Concat(gocommand.Quick, []string{gocommand.NoFlags}),
 		slices.Concat([]string{verb, "-tags=" + strings.Join(c.Tags, ",")}, c.BuildFlags, arguments)...)
-	command.Env = slices.Concat(guest.Quick, os.Environ(), []string{self.NoGoFlags})
-	return command
 }
 
 // list runs go list, with further environment variables.

@@ -9,6 +9,7 @@ import (
 
 	"muster/internal/harness/programs"
 	"muster/internal/host/progress"
+	"muster/internal/stage/released"
 	"muster/registries"
 	"muster/registries/consul"
 	"muster/registries/entries"
@@ -34,12 +35,12 @@ type Registry struct {
 }
 
 // Etcd, Consul and NATS return these registries. NATS has JetStream.
-func Etcd() Registry   { return released(etcd.Registry{}) }
-func Consul() Registry { return released(consul.Registry{}) }
-func NATS() Registry   { return released(nats.Registry{}) }
+func Etcd() Registry   { return defaultVersion(etcd.Registry{}) }
+func Consul() Registry { return defaultVersion(consul.Registry{}) }
+func NATS() Registry   { return defaultVersion(nats.Registry{}) }
 
-// released returns the default version of a third-party registry.
-func released(driver registries.Registry) Registry {
+// defaultVersion returns the default version of a third-party registry.
+func defaultVersion(driver registries.Registry) Registry {
 	facts := driver.Facts()
 	version := facts.Versions[0]
 	return Registry{
@@ -51,8 +52,7 @@ func released(driver registries.Registry) Registry {
 			}
 			defer progress.IfSlow(os.Stderr, "building "+facts.Name+" for simulated machines; the first time takes "+
 				"a few minutes …")()
-			server := release.Release{Name: facts.Name, Module: facts.Guest.Module, Version: "v" + version}
-			return release.Build(ctx, server, cache, os.Stderr)
+			return release.Build(ctx, released.Server(facts, version), cache, os.Stderr)
 		},
 		Serves: func(ctx context.Context, dial registries.Dial, ip string) bool {
 			state, err := driver.Ask(ctx, dial, registries.Member{Name: ip, Host: ip, Ports: facts.Ports})

@@ -6,12 +6,12 @@ import (
 	"net/http"
 	"net/url"
 	"os"
-	"os/exec"
 	"path"
 	"path/filepath"
 	"reflect"
 	"strings"
 
+	"muster/internal/host/gocommand"
 	"muster/internal/host/progress"
 	"muster/model/run"
 	"muster/registries"
@@ -62,10 +62,8 @@ func buildNode(ctx context.Context) (guest.Program, error) {
 // requiredSources returns the folder of the muster that the current module requires.
 func requiredSources(ctx context.Context) (string, error) {
 	module := path.Dir(reflect.TypeFor[scenarios.Scenario]().PkgPath())
-	list := exec.CommandContext(ctx, "go", "list", "-mod=readonly", "-m", "-f", "{{.Dir}}", module)
-	list.Env = append(os.Environ(), "GOFLAGS=")
-	out, err := list.Output()
-	if root := strings.TrimSpace(string(out)); err == nil && root != "" {
+	list := gocommand.New(ctx, "", []string{"GOFLAGS="}, "list", "-mod=readonly", "-m", "-f", "{{.Dir}}", module)
+	if root, err := gocommand.Output(list); err == nil && root != "" {
 		return root, nil
 	}
 	return "", fmt.Errorf("the sources of the node are missing; run go mod download %s in the test's module", module)

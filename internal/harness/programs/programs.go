@@ -21,8 +21,8 @@ import (
 
 	"golang.org/x/mod/module"
 
+	"muster/internal/host/gocommand"
 	"muster/internal/host/progress"
-	"muster/internal/host/self"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
 	"muster/sim"
@@ -215,25 +215,21 @@ func Native(ctx context.Context, pack, name string, tags ...string) (string, err
 		return "", err
 	}
 	executable := filepath.Join(filepath.Dir(options.Cache), "native", name)
-	goCommand := func(arguments ...string) (string, error) {
-		command := exec.CommandContext(ctx, "go",
+	goCommand := func(arguments ...string) *exec.Cmd {
+		return gocommand.New(ctx, options.Dir, []string{gocommand.NoFlags},
 			append(arguments, "-tags", strings.Join(tags, ","), "--", options.Package)...)
-		command.Dir, command.Env = options.Dir, slices.Concat(guest.Quick, os.Environ(), []string{self.NoGoFlags})
-		var stderr strings.Builder
-		command.Stderr = &stderr
-		output, err := command.Output()
-		if err != nil {
-			return "", fmt.Errorf("building %s: %w\n%s", pack, err, strings.TrimSpace(stderr.String()))
-		}
-		return strings.TrimSpace(string(output)), nil
 	}
-	if name, err := goCommand("list", "-f", "{{.Name}}"); err != nil {
-		return "", err
-	} else if name != "main" {
-		return "", fmt.Errorf("%s must be a main package, but is package %s", pack, name)
+	clause, err := gocommand.Output(goCommand("list", "-f", "{{.Name}}"))
+	if err == nil && clause != "main" {
+		return "", fmt.Errorf("%s must be a main package, but is package %s", pack, clause)
 	}
-	_, err = goCommand("build", "-o", executable)
-	return executable, err
+	if err == nil {
+		err = gocommand.Build(ctx, pack, goCommand("build", "-o", executable))
+	}
+	if err != nil {
+		return "", fmt.Errorf("building %s: %w", pack, err)
+	}
+	return executable, nil
 }
 
 // Sources returns the absolute paths of the files and folders that a program is built from. A folder stands for the

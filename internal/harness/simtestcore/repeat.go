@@ -10,13 +10,13 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"time"
 
 	"muster/internal/base/explanation"
+	"muster/internal/host/gocommand"
 	"muster/internal/inspect/coverage"
 	"muster/internal/inspect/worldview"
 	"muster/model/run"
@@ -146,8 +146,9 @@ func Repeat(ctx context.Context, folder run.Folder, before run.Run, what Recordi
 		return Response{}, err
 	}
 	// The folder may come from elsewhere, and must not make the tests of a dependency run on this computer.
-	own, err := exec.CommandContext(ctx, "go", "list", "-find", "-f", "{{.Module.Main}}", "--", origin.Package).Output()
-	if err != nil || string(own) != "true\n" {
+	own, err := gocommand.Output(
+		gocommand.New(ctx, "", nil, "list", "-find", "-f", "{{.Module.Main}}", "--", origin.Package))
+	if err != nil || own != "true" {
 		return Response{}, cmp.Or(ctx.Err(), fmt.Errorf("%s is not a package of this module; "+
 			"run muster in that test's module, with its build tags in GOFLAGS", origin.Package))
 	}
@@ -163,7 +164,7 @@ func Repeat(ctx context.Context, folder run.Folder, before run.Run, what Recordi
 	if err := cmp.Or(errFrom, errTo, exchange.WriteJSON(requestFile, request)); err != nil {
 		return Response{}, err
 	}
-	command := exec.CommandContext(ctx, "go", "test", origin.Package, "-count=1", "-vet=off", "-run="+Pattern(test),
+	command := gocommand.New(ctx, "", nil, "test", origin.Package, "-count=1", "-vet=off", "-run="+Pattern(test),
 		"-timeout=0", fmt.Sprint("-short=", origin.Short), "-"+RepeatFlag+"="+scratch, "-muster.disk="+origin.Disk)
 	if len(origin.Tags) > 0 {
 		command.Args = append(command.Args, "-muster.tags="+strings.Join(origin.Tags, ","))

@@ -7,16 +7,15 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"muster/internal/harness/programs"
 	"muster/internal/harness/systemfile"
+	"muster/internal/host/gocommand"
 	"muster/internal/host/progress"
 	"muster/internal/host/revision"
-	"muster/internal/host/self"
 	"muster/model/document"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -260,8 +259,7 @@ func packageFolder(ctx context.Context, pack string) (folder string, dependency 
 		return pack, false, nil
 	}
 	const format = "{{with .Module}}{{.Main}}{{end}} {{.Dir}}"
-	list := exec.CommandContext(ctx, "go", "list", "-find", "-f", format, "--", pack)
-	list.Env = append(os.Environ(), self.NoGoFlags)
+	list := gocommand.New(ctx, "", []string{gocommand.NoFlags}, "list", "-find", "-f", format, "--", pack)
 	found, err := list.Output()
 	if err != nil {
 		return "", false, fmt.Errorf("a revision needs the sources of --node, but there is no package at %s", pack)

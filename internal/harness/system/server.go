@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"io"
 
-	"muster/internal/base/checkout"
 	"muster/internal/harness/programs"
 	"muster/internal/host/progress"
 	"muster/internal/stage/clients"
+	"muster/internal/stage/released"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
 	"muster/sim/guest"
@@ -73,9 +73,7 @@ func (s Spec) buildServer(ctx context.Context, cache string, log io.Writer) (gue
 		return buildNode(ctx, s.System+": server", s.file.Server, s.file.Tags, io.Discard)
 	}
 	registry, version := s.Driver()
-	facts := registry.Facts()
-	released := release.Release{Name: facts.Name, Module: facts.Guest.Module, Version: checkout.Tag(version)}
-	return release.Build(ctx, released, cache, log)
+	return release.Build(ctx, released.Server(registry.Facts(), version), cache, log)
 }
 
 // withServers returns the system of a registry whose modules are built.

@@ -228,7 +228,10 @@ func TestWhatHasNoEffectIsNamed(t *testing.T) {
 		{Spec{}, "load: {protocol: grpc, lease: 5s}", "load.lease", run.NotApplied},
 		{Spec{}, "load: {protocol: grpc, retry: {pause: 1s}}", "load.retry", run.NotApplied},
 		{Spec{Registry: "nats"}, "load: {etcd: {keepalives: false}}", "load.etcd", run.NotApplied},
-		{Spec{Registry: "etcd"}, "load: {ephemeral_clients: 201}", "etcd's own assertions", run.NotApplied},
+		{
+			Spec{Registry: "etcd"}, "{load: {ephemeral_clients: 201}, cluster: {settings: {ETCD_VERIFY: assert}}}",
+			"ETCD_VERIFY", run.NotApplied,
+		},
 		{Spec{Registry: "etcd"}, "load: {unhealthy_after: 5s}", "load.unhealthy_after", run.NotApplied},
 		{Spec{Registry: "zookeeper", Live: true}, "load: {lease: 60s}", "load.lease", run.NotApplied},
 		{Spec{Registry: "r-nacos", Live: true}, "load: {lease: 60s}", "load.lease", run.NotApplied},

@@ -5,6 +5,7 @@ package progress
 import (
 	"fmt"
 	"io"
+	"strings"
 	"time"
 )
 
@@ -15,7 +16,7 @@ const (
 )
 
 // IfSlow prints line unless stop is called within a second. It then prints the elapsed time periodically, followed by
-// the results of details.
+// the results of details and the progress of any [Track]ed work.
 func IfSlow(to io.Writer, line string, details ...func() string) (stop func()) {
 	stopped, done := make(chan struct{}), make(chan struct{})
 	began := time.Now()
@@ -33,6 +34,9 @@ func IfSlow(to io.Writer, line string, details ...func() string) (stop func()) {
 				text := fmt.Sprintf("… %v so far", time.Since(began).Round(time.Second))
 				for _, detail := range details {
 					text += ": " + detail()
+				}
+				if work := tracked(); len(work) > 0 {
+					text += ": " + strings.Join(work, "; ")
 				}
 				fmt.Fprintln(to, text)
 			case <-stopped:

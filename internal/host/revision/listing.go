@@ -3,13 +3,11 @@ package revision
 import (
 	"context"
 	"encoding/json"
-	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 
-	"muster/internal/host/self"
+	"muster/internal/host/gocommand"
 )
 
 // Program is a main package, and the tags that it is built with.
@@ -71,11 +69,10 @@ type listing []listed
 
 // list asks the go command what it reads for a program, with the selection of files that simulated machines prefer.
 func (p Program) list(ctx context.Context, environment ...string) (all listing, _ error) {
-	command := exec.CommandContext(ctx, "go", "list", "-e", "-deps", "-tags", strings.Join(p.Tags, ","),
+	variables := slices.Concat(environment,
+		[]string{gocommand.NoFlags, "GOOS=linux", "GOARCH=riscv64", "CGO_ENABLED=0"})
+	command := gocommand.New(ctx, p.Folder, variables, "list", "-e", "-deps", "-tags", strings.Join(p.Tags, ","),
 		"-json=ImportPath,Dir,Standard,Module,Error,GoFiles,SFiles,HFiles,SysoFiles,EmbedFiles,EmbedPatterns")
-	command.Dir = p.Folder
-	command.Env = slices.Concat(os.Environ(), environment,
-		[]string{self.NoGoFlags, "GOOS=linux", "GOARCH=riscv64", "CGO_ENABLED=0", "PWD=" + p.Folder})
 	text, err := output(command, "go list")
 	for decoder := json.NewDecoder(strings.NewReader(text)); err == nil && decoder.More(); {
 		var pack listed

@@ -7,12 +7,11 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"os/exec"
 	"slices"
 	"strings"
 	"sync"
 
-	"muster/internal/host/self"
+	"muster/internal/host/gocommand"
 	"muster/sim"
 	"muster/sim/guest"
 )
@@ -168,8 +167,7 @@ func (p *Profile) Write() error {
 
 // mainModules returns the path of the module that holds the working directory, or those of its workspace.
 func mainModules() []string {
-	command := exec.Command("go", "list", "-m")
-	command.Env = append(os.Environ(), self.NoGoFlags)
-	paths, _ := command.Output() // without them, files are named by their paths, which works too
-	return strings.Fields(string(paths))
+	list := gocommand.New(context.Background(), "", []string{gocommand.NoFlags}, "list", "-m")
+	paths, _ := gocommand.Output(list) // without them, files are named by their paths, which works too
+	return strings.Fields(paths)
 }

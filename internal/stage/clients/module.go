@@ -1,7 +1,6 @@
 package clients
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -9,16 +8,15 @@ import (
 	"go/version"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path"
 	"path/filepath"
 	"strings"
 
+	"muster/internal/host/gocommand"
+
 	"golang.org/x/mod/modfile"
 	"golang.org/x/mod/module"
 	"golang.org/x/mod/semver"
-
-	"muster/internal/host/self"
 )
 
 // mainModule is the generated module.
@@ -34,7 +32,7 @@ type mainModule struct {
 
 // newModule returns a copy of the module of the adapter in folder, which requires that module and muster's sources.
 func newModule(ctx context.Context, folder, sources string) (*mainModule, error) {
-	found, err := goCommand(ctx, folder, nil, "env", "GOMOD", "GOWORK")
+	found, err := gocommand.Output(gocommand.New(ctx, folder, []string{gocommand.NoFlags}, "env", "GOMOD", "GOWORK"))
 	if err != nil {
 		return nil, err
 	}
@@ -163,7 +161,8 @@ const (
 // resolve completes the go.mod and go.sum in a folder.
 func resolve(ctx context.Context, folder string) error {
 	edit := func(arguments ...string) (string, error) {
-		return goCommand(ctx, folder, []string{"GOFLAGS=-mod=mod -buildvcs=false", "GOWORK=off"}, arguments...)
+		variables := []string{"GOFLAGS=-mod=mod -buildvcs=false", "GOWORK=off"}
+		return gocommand.Output(gocommand.New(ctx, folder, variables, arguments...))
 	}
 	_, err := edit("list", "-deps", "./"+workload)
 	if err == nil {
@@ -177,18 +176,4 @@ func resolve(ctx context.Context, folder string) error {
 		_, err = edit("list", "-deps", "./"+workload)
 	}
 	return err
-}
-
-// goCommand runs the go command in a folder, and returns its output.
-func goCommand(ctx context.Context, folder string, environment []string, arguments ...string) (string, error) {
-	command := exec.CommandContext(ctx, "go", arguments...)
-	command.Dir = folder
-	command.Env = append(append(command.Environ(), self.NoGoFlags), environment...)
-	var stderr bytes.Buffer
-	command.Stderr = &stderr
-	out, err := command.Output()
-	if err != nil {
-		return "", fmt.Errorf("go %s: %w\n%s", arguments[0], err, bytes.TrimSpace(stderr.Bytes()))
-	}
-	return strings.TrimSpace(string(out)), nil
 }

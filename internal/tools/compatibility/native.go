@@ -7,22 +7,18 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 
-	"muster/sim/guest"
+	"muster/internal/host/gocommand"
 )
 
 // runNatively builds and runs a smoke test on this computer, and returns the lines of its standard output.
 func (m module) runNatively(ctx context.Context, p program) ([]string, error) {
 	binary := filepath.Join(m.build, "programs", p.name)
-	build := exec.CommandContext(ctx, "go", "build", "-trimpath", "-gcflags=all=-dwarf=false", "-ldflags=-w",
-		"-o", binary, "./"+p.name)
-	build.Dir = m.folder
-	// The Makefile's GOFLAGS name the go.mod of another module.
-	build.Env = slices.Concat(os.Environ(), guest.Quick, []string{"GOFLAGS=-buildvcs=false", "CGO_ENABLED=0"})
-	if said, err := build.CombinedOutput(); err != nil {
-		return nil, fmt.Errorf("building it natively: %w\n%s", err, bytes.TrimSpace(said))
+	build := gocommand.New(ctx, m.folder, []string{gocommand.NoFlags, "CGO_ENABLED=0"},
+		"build", "-trimpath", "-gcflags=all=-dwarf=false", "-ldflags=-w", "-o", binary, "./"+p.name)
+	if err := gocommand.Build(ctx, p.name, build); err != nil {
+		return nil, fmt.Errorf("building it natively: %w", err)
 	}
 
 	folder, err := os.MkdirTemp("", "muster-program-")

@@ -6,13 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
 	"muster/internal/base/markdown"
+	"muster/internal/host/gocommand"
 	"muster/internal/results/exit"
 	"muster/model/run"
 	"muster/reports"
@@ -88,7 +88,7 @@ func (d *detector) begin(ctx context.Context, c change, on system, out string) (
 // the control begins, the check before the search has found the change. Otherwise it returns an error.
 func (d *detector) whyNoSearch(ctx context.Context, c change) (failure string, _ error) {
 	problem := d.seeOutput(c, "the search does not begin")
-	build := exec.CommandContext(ctx, "go", "build", "-C", c.server, "-o", os.DevNull)
+	build := gocommand.New(ctx, c.server, nil, "build", "-o", os.DevNull)
 	if c.server == "" || build.Run() != nil {
 		return "", problem
 	}

@@ -3,7 +3,6 @@
 package release
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"crypto/sha256"
@@ -12,13 +11,13 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path"
 	"path/filepath"
 	"strings"
 
 	"golang.org/x/mod/module"
 
+	"muster/internal/host/gocommand"
 	"muster/sim/guest"
 )
 
@@ -37,6 +36,8 @@ type Release struct {
 	Main string
 	// Imports lists the other modules that Main needs, as space-separated PATH@VERSION.
 	Imports string
+	// Reduction, if not nil, leaves parts of the program out.
+	Reduction *guest.Reduction
 }
 
 // defaultLanguage is the go directive for Release.Main and for a module that has none.
@@ -52,7 +53,7 @@ func Build(ctx context.Context, r Release, cache string, notes io.Writer) (guest
 	if err != nil {
 		return guest.Program{}, fmt.Errorf("fetching %s %s: %w", r.Module, r.Version, err)
 	}
-	options := guest.Options{Package: r.pack(), Dir: folder, Cache: cache, Notes: notes}
+	options := guest.Options{Package: r.pack(), Dir: folder, Cache: cache, Notes: notes, Reduction: r.Reduction}
 	program, err := guest.Build(ctx, options)
 	if err != nil {
 		return guest.Program{}, guest.Explain(ctx, options, err)
@@ -152,14 +153,6 @@ func (r Release) require(ctx context.Context, work string) error {
 
 // run runs the go command in a folder and returns what it prints, also if it fails.
 func run(ctx context.Context, folder string, arguments ...string) (string, error) {
-	command := exec.CommandContext(ctx, "go", arguments...)
-	command.Dir = folder
-	command.Env = append(os.Environ(), "GOFLAGS=-mod=mod", "GOWORK=off", "GOOS=", "GOARCH=", "PWD="+folder)
-	var complaints bytes.Buffer
-	command.Stderr = &complaints
-	out, err := command.Output()
-	if err != nil {
-		err = fmt.Errorf("go %s: %w\n%s", arguments[0], err, bytes.TrimSpace(complaints.Bytes()))
-	}
-	return strings.TrimSpace(string(out)), err
+	variables := []string{"GOFLAGS=-mod=mod", "GOWORK=off", "GOOS=", "GOARCH="}
+	return gocommand.Output(gocommand.New(ctx, folder, variables, arguments...))
 }

@@ -1,7 +1,6 @@
 package unchecked
 
 import (
-	"bytes"
 	"context"
 	"crypto/sha256"
 	"embed"
@@ -9,13 +8,13 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 
 	"github.com/google/renameio/v2"
 	"golang.org/x/mod/modfile"
 
+	"muster/internal/host/gocommand"
 	"muster/sim/graft"
 )
 
@@ -140,11 +139,10 @@ func graftWazero(original string) (graft.Result, error) {
 
 // findWazero returns the folder of the wazero that the module in dir requires, and its version.
 func findWazero(ctx context.Context, dir string) (folder, version string, err error) {
-	out, err := run(ctx, dir, "list", "-m", "-f", "{{.Version}}", wazeroPath)
+	version, err = run(ctx, dir, "list", "-m", "-f", "{{.Version}}", wazeroPath)
 	if err != nil {
 		return "", "", err
 	}
-	version = strings.TrimSpace(string(out))
 	folder, err = download(ctx, dir, version)
 	return folder, version, err
 }
@@ -156,7 +154,7 @@ func download(ctx context.Context, dir, version string) (string, error) {
 		return "", err
 	}
 	var module struct{ Dir string }
-	return module.Dir, json.Unmarshal(out, &module)
+	return module.Dir, json.Unmarshal([]byte(out), &module)
 }
 
 // copySources copies the files that a build needs, without tests and test data.
@@ -216,16 +214,7 @@ func writeModFile(ctx context.Context, dir, modFile, wazero string) error {
 	return renameio.WriteFile(modFile, requirements, 0o644)
 }
 
-// run runs the go command in dir.
-func run(ctx context.Context, dir string, arguments ...string) ([]byte, error) {
-	command := exec.CommandContext(ctx, "go", arguments...)
-	command.Dir = dir
-	command.Env = append(os.Environ(), "GOFLAGS=") // it must read go.mod, not fast.mod
-	var stderr bytes.Buffer
-	command.Stderr = &stderr
-	out, err := command.Output()
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w\n%s", strings.Join(command.Args, " "), err, stderr.Bytes())
-	}
-	return out, nil
+// run runs the go command in dir. It must read go.mod, not the fast.mod that GOFLAGS may name.
+func run(ctx context.Context, dir string, arguments ...string) (string, error) {
+	return gocommand.Output(gocommand.New(ctx, dir, []string{"GOFLAGS="}, arguments...))
 }

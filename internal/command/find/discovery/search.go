@@ -22,10 +22,10 @@ import (
 	"muster/internal/harness/dependency"
 	"muster/internal/harness/programs"
 	"muster/internal/harness/runs"
+	"muster/internal/host/gocommand"
 	"muster/internal/host/progress"
 	"muster/model/run"
 	"muster/scenarios"
-	"muster/sim/guest"
 	"muster/sim/machine"
 	"muster/sim/machine/unchecked"
 )
@@ -98,10 +98,10 @@ func (s *Search) Build(ctx context.Context, log io.Writer) error {
 		}
 		arguments = append(arguments, flags...)
 	}
-	build := exec.CommandContext(ctx, "go", append(arguments, "./internal/command/find/discovery")...)
-	build.Dir, build.Env = root, slices.Concat(guest.Quick, os.Environ(), []string{"GOOS=", "GOARCH="})
-	if output, err := build.CombinedOutput(); err != nil {
-		return fmt.Errorf("building the test: %w\n%s", err, strings.TrimSpace(string(output)))
+	build := gocommand.New(ctx, root, []string{"GOOS=", "GOARCH="},
+		append(arguments, "./internal/command/find/discovery")...)
+	if err := gocommand.Build(ctx, "the test", build); err != nil {
+		return fmt.Errorf("building the test: %w", err)
 	}
 	return nil
 }

@@ -1,6 +1,6 @@
 //go:build linux || darwin
 
-package fetch
+package filelock
 
 import (
 	"context"
@@ -11,11 +11,9 @@ import (
 	"time"
 )
 
-// lock locks a file, and calls waiting once if it has to wait for that. It fails only if ctx ends: the lock merely
+// Lock locks a file, and calls waiting once if it has to wait for that. It fails only if ctx ends: the lock merely
 // saves a second build, so the caller may continue where locks do not work.
-//
-// It uses no library, because simtest imports this package, and a further module would be missing from users' go.sum.
-func lock(ctx context.Context, path string, waiting func()) (unlock func(), _ error) {
+func Lock(ctx context.Context, path string, waiting func()) (unlock func(), _ error) {
 	file, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR, 0o666)
 	if err != nil {
 		return func() {}, nil
