@@ -143,8 +143,17 @@ help: ## list these targets; make help-all adds those for maintainers
 build/muster: $(fast)
 build/muster build/registry build/workload:
 	@mkdir -p build
-	@[ -f $@ ] || echo "building $@; the first time takes a minute or two …" >&2
-	@$(quick) $(GO) build $(parallel) $(only_simulate) $(stamp) -o $@ ./cmd/$(@F)
+	@if [ -f $@ ]; then $(go_build) -o $@ ./cmd/$(@F); else $(first_build); fi
+
+go_build = $(quick) $(GO) build $(parallel) $(only_simulate) $(stamp)
+# With -v, the go command names each package that is not cached. Its other lines have spaces. The pipe hides its exit
+# code, but the program did not exist before.
+first_build = echo "building $@; the first time takes a minute or two …" >&2; \
+  begun=0 total=$$($(GO) list -e $(only_simulate) -deps -f '{{if .Stale}}stale{{end}}' ./cmd/$(@F) | wc -l); \
+  $(go_build) -v -o $@ ./cmd/$(@F) 2>&1 | while IFS= read -r line; do case $$line in \
+    *[[:space:]]*) printf '%s\n' "$$line" ;; \
+    *) begun=$$((begun + 1)); [ $$((begun % 100)) != 0 ] || echo "… $@, compiling package $$begun of" $$total ;; \
+  esac; done >&2; [ -f $@ ]
 
 build/fast.mod: go.mod go.sum $(shell find sim/machine/unchecked sim/graft -type f)
 	@echo "preparing the WebAssembly runtime …" >&2
