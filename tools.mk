@@ -148,7 +148,7 @@ sweep-examples: ## validate examples/sweep; needs kubernetes-validate, actionlin
 
 # Measurements
 
-.PHONY: bench bench-alarms bench-edits bench-node bench-size bench-sweep timings timings-table
+.PHONY: bench bench-alarms bench-edits bench-node bench-size bench-sweep bench-waiting timings timings-table
 
 # The baseline for the cost of preemption points is a guest as built by the last release that had none. A checkout
 # without that commit skips the benchmark. The guest takes minutes to build, so it is left out unless ONLY selects that.
@@ -179,6 +179,9 @@ bench-node: build/registry ## measure the node's CPU time and memory; writes bui
 
 bench-size: build/muster ## measure runs with 10,000 clients and 50,000 instances (SEED=1 ONLY=clients-grpc)
 	GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/bench size -seed $(SEED) -only '$(ONLY)'
+
+bench-waiting: ## measure edits, released servers and a first build, of HEAD (ONLY=edit ROUNDS=5 AGAINST=main)
+	GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/bench waiting -rounds $(or $(ROUNDS),5) -only '$(ONLY)' $(AGAINST)
 
 bench-sweep: build/muster ## measure the overhead and scaling of sweeps, on Linux (ONLY=Workers SEEDS=20)
 	$(GO) test -timeout 30m -run '^$$' -bench 'Sweep/$(ONLY)' -benchtime 1x ./cmd/queue -seeds $(call seeds,20)

@@ -7,84 +7,41 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"muster/internal/tools/patches"
 )
-
-// server is a third-party server that bugs are written for.
-type server struct {
-	// modules maps the folders of its checkout to their modules. Bugs edit the one in the folder main.
-	modules       map[string]string
-	main, version string
-	// systemFile describes a server that is not a --registry, and command is then the folder of its main package.
-	systemFile, command string
-}
-
-const etcd = "go.etcd.io/etcd/"
-
-// servers maps the names of the folders with bugs to their servers.
-var servers = map[string]server{
-	"etcd": {main: "server", version: "v3.6.16", modules: map[string]string{
-		"server": etcd + "server/v3", "api": etcd + "api/v3", "pkg": etcd + "pkg/v3",
-		"client/pkg": etcd + "client/pkg/v3", "client/v3": etcd + "client/v3",
-	}},
-	"nats": {version: "v2.15.2", modules: map[string]string{".": "github.com/nats-io/nats-server/v2"}},
-	"discovery": {
-		version: "v1.2.0", modules: map[string]string{".": "github.com/bilibili/discovery"},
-		systemFile: "examples/discovery/system.yaml", command: "cmd/discovery",
-	},
-}
 
 // serverBugs returns the bugs in FOLDER/SERVER/NAME.json. Each is planted in a new checkout of its server's release.
 func serverBugs(ctx context.Context, folder, checkouts string) (all []change, _ error) {
 	files, err := filepath.Glob(filepath.Join(folder, "*", "*.json"))
 	for _, file := range files {
 		name := filepath.Base(filepath.Dir(file))
-		s, known := servers[name]
+		s, known := patches.Servers[name]
 		if !known {
 			return nil, fmt.Errorf("%s: unknown server %q; choose etcd, nats or discovery", file, name)
 		}
 		tree := filepath.Join(checkouts, name)
 		c := change{name: name + "/" + strings.TrimSuffix(filepath.Base(file), ".json")}
 		c.while = func(do func() error) error {
-			if err := cmp.Or(s.checkOut(ctx, tree), plant(file, filepath.Join(tree, s.main))); err != nil {
+			if err := cmp.Or(s.CheckOut(ctx, tree), plant(file, filepath.Join(tree, s.Main))); err != nil {
 				return err
 			}
 			return do()
 		}
-		if s.systemFile == "" {
+		if s.SystemFile == "" {
 			c.changed.flags = []string{"--registry", name + "@" + tree}
-			c.control.flags = []string{"--registry", name + "@" + strings.TrimPrefix(s.version, "v")}
+			c.control.flags = []string{"--registry", name + "@" + strings.TrimPrefix(s.Version, "v")}
 		} else {
-			c.server = filepath.Join(tree, s.command)
-			c.changed.flags = []string{"--system", s.systemFile, "--node", c.server}
-			c.control.flags = []string{"--system", s.systemFile}
+			c.server = filepath.Join(tree, s.Command)
+			c.changed.flags = []string{"--system", s.SystemFile, "--node", c.server}
+			c.control.flags = []string{"--system", s.SystemFile}
 		}
 		all = append(all, c)
 	}
 	return all, err
-}
-
-// checkOut replaces a folder by a copy of the server's release.
-func (s server) checkOut(ctx context.Context, tree string) error {
-	if err := os.RemoveAll(tree); err != nil {
-		return err
-	}
-	for folder, module := range s.modules {
-		var downloaded struct{ Dir string }
-		command := exec.CommandContext(ctx, "go", "mod", "download", "-json", module+"@"+s.version)
-		command.Dir, command.Stderr = os.TempDir(), os.Stderr
-		output, err := command.Output()
-		if err := cmp.Or(err, json.Unmarshal(output, &downloaded)); err != nil {
-			return fmt.Errorf("%v: %w\n%s", command, err, output)
-		}
-		if err := os.CopyFS(filepath.Join(tree, folder), os.DirFS(downloaded.Dir)); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // serverEdit replaces Delete bytes at a position of a released file. Unlike a patch, it holds none of that file's code.
