@@ -24,6 +24,8 @@ type Range struct {
 	Compacts bool `json:"compacts,omitempty"`
 	// Always is set if every case gets a value, because the default does not suit a search.
 	Always bool `json:"always,omitempty"`
+	// Checks is set if the setting only makes the server check itself. A search draws it even with an operator's file.
+	Checks bool `json:"-"`
 }
 
 // Draw returns a value. A third of the numbers are Min. The others are as often small as large, in proportion.

@@ -60,8 +60,11 @@ func (w *World) NATS(n int) *Registry {
 // are named consul1, consul2 and so on. A service's entries are its instances whose checks all pass.
 //
 // No agent runs on a service's machine. Register at one of the Endpoints, with the service's own address.
+//
+// The servers are built without cloud auto-join, Kubernetes logins and the extensions of Envoy. The test's log says so.
 func (w *World) Consul(n int) *Registry {
 	w.Helper()
+	w.note("consul", "is built without cloud auto-join, Kubernetes logins and the extensions of Envoy")
 	return w.registry(dependency.Consul(), n)
 }
 

@@ -44,8 +44,9 @@ its role (see docs/reference/conformance.md). The clients' history is judged eve
 protocol (see docs/reference/system-files.md). The catalog adapts to the promises, and OUT/conformance.html
 summarizes the result.
 
---registry runs a released server and its official client, both unmodified, and checks the guarantees that this
-server gives and whatever a scenario file expects. It names what it does not judge. The first build takes a few minutes.
+--registry runs a released server and its official client, and checks the guarantees that this server gives and
+whatever a scenario file expects. It names what it does not judge, and the parts of Consul that it leaves out. The first
+build takes a few minutes.
 
 ` + applicationsHelp + `
 

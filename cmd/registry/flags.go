@@ -117,7 +117,7 @@ func parseFlags(arguments []string, out io.Writer) (settings, error) {
 			"persistent) or nacos2 (2.5: gRPC too, each service ephemeral or persistent); the same on all members")
 	imitate := flags.String("imitate", os.Getenv(imitateVariable),
 		"`behaviours` of Nacos 2.5 to take on, to predict a real cluster: nacos for all, or names from\n"+
-			"docs/reference/timings.md, separated by commas; also $"+imitateVariable)
+			"muster scenarios --defects, separated by commas; also $"+imitateVariable)
 	healthChecks := flags.Bool("health-checks", true,
 		"probe persistent instances over the network, according to their clusters' settings")
 	flags.StringVar(&accounts, "accounts", "",

@@ -9,7 +9,7 @@ type Change struct {
 	// Default is the server's own value. It is empty if there is none, or if muster does not know it.
 	Default string `json:"default,omitempty"`
 	Why     string `json:"why"`
-	// Notable is set if it affects timing, membership or durability. Summaries name such a change.
+	// Notable is set if it affects timing, membership, durability or features. Summaries name such a change.
 	Notable bool `json:"notable,omitempty"`
 	// Optional is set if a run that starts from the server's own defaults does not have it.
 	Optional bool `json:"optional,omitempty"`

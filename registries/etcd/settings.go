@@ -56,7 +56,7 @@ var ranges = []registries.Range{
 	{Setting: "backend-batch-limit", Min: 1, Max: 100},
 	{Setting: "backend-batch-interval", Min: 20, Max: 1000, Unit: "ms"},
 	// The checks make a run half as long again, so only a quarter of a search's cases have them.
-	{Setting: verify, Values: []string{"assert", "none", "none", "none"}, Common: true, Always: true},
+	{Setting: verify, Values: []string{"assert", "none", "none", "none"}, Common: true, Always: true, Checks: true},
 }
 
 // Assess implements registries.Tunable. A round of an election takes up to two timeouts, and a split vote needs a
@@ -80,7 +80,7 @@ func (registry Registry) Assess(tuning registries.Tuning) (registries.Effect, er
 			known.Ignored[quota] = "a simulated machine has memory for a quota of at most 128 MiB"
 		}
 	}
-	if tooLargeToVerify(tuning) && verification(tuning) != "" {
+	if tooLargeToVerify(tuning) && settings.Read(tuning).Values[settings.Folded(verify)] != "none" {
 		known.Ignored[settings.Folded(verify)] = fmt.Sprintf("etcd's assertions are too slow with more than %d leases",
 			maxVerified)
 	}
@@ -114,20 +114,16 @@ func changes(tuning registries.Tuning, r *manual.Reading) (all []run.Change) {
 	return all
 }
 
-// verification returns the level of etcd's checks that a tuning asks for, or "" if it asks for none.
-func verification(tuning registries.Tuning) string {
-	if level := settings.Read(tuning).Values[settings.Folded(verify)]; level != "none" {
-		return level
-	}
-	return ""
-}
-
 // TunedCommand implements registries.Tunable. Each setting becomes a flag.
 func (registry Registry) TunedCommand(
 	tuning registries.Tuning, fetched string, members []registries.Member, self int, data string,
 ) (registries.Command, error) {
 	command, err := registry.Command(fetched, members, self, data)
-	if level := verification(tuning); level != "" && !tooLargeToVerify(tuning) {
+	level := settings.Read(tuning).Values[settings.Folded(verify)]
+	if tooLargeToVerify(tuning) {
+		level = "none" // also in a hunt, which switches the checks on
+	}
+	if level != "" {
 		command.Environment = append(command.Environment, verify+"="+level)
 	}
 	tuning.Settings = maps.Clone(tuning.Settings)

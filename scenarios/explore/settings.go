@@ -27,10 +27,11 @@ func (s Space) ranges() ([]registries.Range, tuning.Assessor) {
 // drawSettings gives the nodes of a complete case values from some of their ranges. It moves the bounds that follow
 // from those, and lengthens the run for them. An error means that the nodes would refuse the values.
 func (s Space) drawSettings(c *Case, random *rand.Rand) error {
+	ranges, assess := s.ranges()
 	if s.Configure != nil {
+		c.drawChecks(ranges, random)
 		return c.configure(s.Configure)
 	}
-	ranges, assess := s.ranges()
 	if len(ranges) == 0 {
 		return nil
 	}
@@ -61,6 +62,19 @@ func (s Space) drawSettings(c *Case, random *rand.Rand) error {
 	}
 	c.Scenario.Cluster.Settings = settings
 	return c.followSettings(assess)
+}
+
+// drawChecks draws only the settings that make a server check itself.
+func (c *Case) drawChecks(ranges []registries.Range, random *rand.Rand) {
+	settings := map[string]string{}
+	for _, r := range ranges {
+		if r.Checks {
+			settings[r.Setting] = r.Draw(random)
+		}
+	}
+	if len(settings) > 0 {
+		c.Scenario.Cluster.Settings = settings
+	}
 }
 
 // configure gives a case the settings and the bounds of an operator's file, and lengthens the run for them.

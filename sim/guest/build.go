@@ -140,15 +140,16 @@ func build(ctx context.Context, o Options) (Program, error) {
 			fmt.Sprintf("muster: assertions are switched off: the program requires the Antithesis SDK %s, "+
 				"which needs cgo; releases after %s do not", j.oldSDK, lastSDKWithC))
 	}
+	before := stampOf(receiptOf(j.module))
 	if program, ok := j.upToDate(); ok {
 		return program, nil
 	}
-	unlock, waited, err := j.lock(ctx)
+	unlock, err := j.lock(ctx)
 	if err != nil {
 		return Program{}, err
 	}
 	defer unlock()
-	if waited {
+	if stampOf(receiptOf(j.module)) != before { // another build has ended meanwhile
 		if program, ok := j.upToDate(); ok {
 			return program, nil
 		}
@@ -157,15 +158,14 @@ func build(ctx context.Context, o Options) (Program, error) {
 }
 
 // lock waits until no other call or process builds the program.
-func (j *job) lock(ctx context.Context) (unlock func(), waited bool, err error) {
-	var stop func()
-	unlock, err = filelock.Lock(ctx, j.stem+".lock", func() {
+func (j *job) lock(ctx context.Context) (unlock func(), _ error) {
+	file, stop := j.stem+".lock", func() {}
+	unlock, err := filelock.Lock(ctx, file, func() {
 		stop = progress.Track(func() string { return "waiting for another build of the same program" })
 	})
-	if stop != nil {
-		stop()
-	}
-	return unlock, stop != nil, err
+	stop()
+	markUsed(file)
+	return unlock, err
 }
 
 // build builds the program. The caller holds its lock.
@@ -209,6 +209,16 @@ func noted(module, sum string) bool {
 	return err == nil && strings.HasSuffix(strings.TrimSpace(string(note)), " "+sum)
 }
 
+// deferredBy begins the note of a deferred module, and is followed by the restructure.Revision that it was made for.
+const deferredBy = "deferred:"
+
+// finishesAsBefore reports whether engines would still make the same code of a module.
+func finishesAsBefore(module string) bool {
+	note, _ := os.ReadFile(noteOf(module)) // noted has read it
+	revision, deferred := strings.CutPrefix(string(note), deferredBy)
+	return !deferred || strings.HasPrefix(revision, restructure.Revision()+" ")
+}
+
 // Find returns the guest with this name and SHA-256 hash from a cache.
 func Find(cache, name, sum string) (Program, error) {
 	files, err := filepath.Glob(filepath.Join(cache, name+"-*.wasm"))
@@ -217,7 +227,7 @@ func Find(cache, name, sum string) (Program, error) {
 	}
 	for _, file := range files {
 		// The note holds the hash, which saves reading every module. Program.Read verifies it.
-		if !noted(file, sum) {
+		if !noted(file, sum) || !finishesAsBefore(file) {
 			continue
 		}
 		info, err := os.Stat(file)
@@ -272,7 +282,9 @@ func (j *job) compile(ctx context.Context, p *plan, flags ...string) ([]byte, er
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
-	err = gocommand.Build(ctx, p.Packages.main(), j.buildCommand(ctx, p, product, flags...))
+	command := j.buildCommand(ctx, p, product, flags...)
+	command.Env = append(command.Env, Quick...) // make sets GOGC for the tests that call this
+	err = gocommand.Build(ctx, p.Packages.main(), command)
 	<-building
 	if err != nil {
 		return nil, err
@@ -304,7 +316,7 @@ func storeDeferred(compiled []byte, file string) (module []byte, sum string, err
 	if err := renameio.WriteFile(file, module, 0o644); err != nil {
 		return nil, "", err
 	}
-	return module, sum, renameio.WriteFile(noteOf(file), []byte("built "+sum+"\n"), 0o644)
+	return module, sum, renameio.WriteFile(noteOf(file), []byte(deferredBy+restructure.Revision()+" "+sum+"\n"), 0o644)
 }
 
 // hasContent compares a file with content. It reads in pieces, because a module may have a hundred megabytes.

@@ -168,6 +168,15 @@ func TestRestructuredOnce(t *testing.T) {
 		require.Equal(t, body, finisher.Body(function))
 	}
 
+	// A module for another revision of package restructure would run as another program.
+	_, err = guest.Find(cache, first.Name, first.SHA256)
+	require.NoError(t, err)
+	t.Run("outdated", func(t *testing.T) {
+		change(t, strings.TrimSuffix(first.Path, ".wasm")+".made", []byte("deferred:0 "+first.SHA256+"\n"))
+		_, err = guest.Find(cache, first.Name, first.SHA256)
+		require.Error(t, err)
+	})
+
 	// It is not written again, unless it is not what it was.
 	file := func() os.FileInfo {
 		info, err := os.Stat(first.Path)

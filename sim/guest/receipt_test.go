@@ -3,6 +3,7 @@ package guest_test
 import (
 	"bytes"
 	"context"
+	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -13,6 +14,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/base/filelock"
 	"muster/internal/testing/slow"
 	"muster/sim/guest"
 )
@@ -310,4 +312,34 @@ func TestABuildOutsideAModuleGetsNoReceipt(t *testing.T) {
 	require.NoError(t, err)
 	_, err = guest.Build(withoutGo(t), o)
 	require.ErrorIs(t, err, context.Canceled)
+}
+
+func TestABuildWaitsForAnotherAndTakesItsResult(t *testing.T) {
+	slow.Test(t, "it builds a program of its own")
+	options := guest.Options{Package: ".", Dir: module(t, hello), Cache: newCache(t)}
+	built := settledBuild(t, options)
+
+	// The test stands for another process, which has the lock and has yet to write its receipt.
+	stem := strings.TrimSuffix(built.Path, ".wasm")
+	receipt := contentOf(t, stem+".receipt")
+	require.NoError(t, errors.Join(os.Remove(stem+".receipt"), os.Remove(stem+".compiled.wasm")))
+	unlock, err := filelock.Lock(t.Context(), stem+".lock", func() {})
+	require.NoError(t, err)
+	var second guest.Program
+	ended := make(chan struct{})
+	go func() {
+		defer close(ended)
+		second, err = guest.Build(t.Context(), options)
+	}()
+	select {
+	case <-ended:
+		t.Fatal("the build has not waited")
+	case <-time.After(2 * time.Second):
+	}
+	require.NoError(t, os.WriteFile(stem+".receipt", receipt, 0o644))
+	unlock()
+	<-ended
+	require.NoError(t, err)
+	require.Equal(t, built, second)
+	require.NoFileExists(t, stem+".compiled.wasm", "go build has run")
 }

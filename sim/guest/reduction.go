@@ -35,11 +35,11 @@ func (r *Reduction) apply(p *listed, files port.Files) port.Files {
 	files = maps.Clone(files)
 	for _, pattern := range slices.Sorted(maps.Keys(r.StandIns)) {
 		standIn := fmt.Appendf(nil, "package %s\n%s", p.Name, r.StandIns[pattern])
+		if whole, _ := path.Match(pattern, p.ImportPath); whole {
+			return port.Files{"stand_in.go": standIn}
+		}
 		if path.Ext(pattern) != ".go" {
-			if whole, _ := path.Match(pattern, p.ImportPath); whole {
-				return port.Files{"stand_in.go": standIn}
-			}
-			continue
+			continue // a star would match the files of the package above
 		}
 		for name := range files {
 			if matches, _ := path.Match(pattern, p.ImportPath+"/"+name); matches {

@@ -119,7 +119,7 @@ func TestFinishedModuleIsCached(t *testing.T) {
 	require.NoError(t, err)
 	code := &Code{engine: &Engine{cache: t.TempDir()}, wasm: module, parsed: parsed}
 	finish := func() ([]byte, string, os.FileInfo) {
-		finished, err := code.forWazero()
+		finished, err := code.forWazero(t.Context())
 		require.NoError(t, err)
 		path := filepath.Join(code.engine.cache, "finished", code.cacheName())
 		info, err := os.Stat(path)

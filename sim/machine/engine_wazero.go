@@ -57,7 +57,7 @@ func (c *Code) module(ctx context.Context, as checking) (wazero.CompiledModule, 
 	if as == unchecked {
 		ctx = withoutChecks(ctx)
 	}
-	finished, err := c.forWazero()
+	finished, err := c.forWazero(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -1,6 +1,7 @@
 package machine
 
 import (
+	"context"
 	"encoding/binary"
 	"hash/crc32"
 	"os"
@@ -29,7 +30,7 @@ func (c *Code) finishBody() jit.Finisher {
 
 // forWazero returns the module with all functions finished, and without the data segments that are in its initial
 // image. wazero needs it even to find its cached machine code, so it is cached too.
-func (c *Code) forWazero() ([]byte, error) {
+func (c *Code) forWazero(ctx context.Context) ([]byte, error) {
 	path := filepath.Join(c.engine.cache, "finished", c.cacheName())
 	if saved, err := os.ReadFile(path); err == nil && len(saved) > crc32.Size {
 		module, sum := saved[:len(saved)-crc32.Size], saved[len(saved)-crc32.Size:]
@@ -42,7 +43,13 @@ func (c *Code) forWazero() ([]byte, error) {
 	if finisher == nil {
 		return module, err
 	}
-	module = finisher.Module()
+	finished := make(chan []byte, 1)
+	go func() { finished <- finisher.Module() }() // it has no side effects, so an interrupt need not wait for it
+	select {
+	case module = <-finished:
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
 	c.engine.store(path, module, binary.LittleEndian.AppendUint32(nil, crc32.ChecksumIEEE(module)))
 	return module, nil
 }

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"io"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -77,9 +78,12 @@ func keySchema(f field, key string) object {
 		says += ` A duration such as "15s", "1m30s" or "250ms".`
 		schema = object{"anyOf": []object{{"type": "string", "pattern": sign + duration}, {"const": 0}}}
 	}
-	schema["description"] = says
+	schema["description"] = link.ReplaceAllString(says, "$1")
 	return schema
 }
+
+// link matches a link of the page of fields, and captures its text. In an editor, its relative path leads nowhere.
+var link = regexp.MustCompile(`\[([^]]+)\]\([^)]+\)`)
 
 func structSchema(t reflect.Type, path string) object {
 	properties, dependencies := object{}, object{}

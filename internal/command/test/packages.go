@@ -42,8 +42,10 @@ var withCgo = []string{"GOOS=linux", "CGO_ENABLED=1"}
 
 // goCommand returns a go command with the build flags. They include those of GOFLAGS, whose test flags must not apply.
 func (c *Command) goCommand(ctx context.Context, verb string, arguments ...string) *exec.Cmd {
-	return gocommand.New(ctx, "", slices.Concat(gocommand.Quick, []string{gocommand.NoFlags}),
+	command := gocommand.New(ctx, "", []string{gocommand.NoFlags},
 		slices.Concat([]string{verb, "-tags=" + strings.Join(c.Tags, ",")}, c.BuildFlags, arguments)...)
+	command.Env = slices.Concat(gocommand.Quick, command.Env) // the user's own values win
+	return command
 }
 
 // list runs go list, with further environment variables.

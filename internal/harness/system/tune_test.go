@@ -229,7 +229,7 @@ func TestWhatHasNoEffectIsNamed(t *testing.T) {
 		{Spec{}, "load: {protocol: grpc, retry: {pause: 1s}}", "load.retry", run.NotApplied},
 		{Spec{Registry: "nats"}, "load: {etcd: {keepalives: false}}", "load.etcd", run.NotApplied},
 		{
-			Spec{Registry: "etcd"}, "{load: {ephemeral_clients: 201}, cluster: {settings: {ETCD_VERIFY: assert}}}",
+			Spec{Registry: "etcd"}, "load: {ephemeral_clients: 201}\ncluster: {settings: {ETCD_VERIFY: assert}}",
 			"ETCD_VERIFY", run.NotApplied,
 		},
 		{Spec{Registry: "etcd"}, "load: {unhealthy_after: 5s}", "load.unhealthy_after", run.NotApplied},

@@ -27,7 +27,7 @@ func Build(ctx context.Context, name string, command *exec.Cmd) error {
 	list := listingOf(command)
 	defer progress.Track(func() string { return name + ", " + countPackages(counting, list) })()
 
-	command.Env = append(command.Environ(), Quick...)
+	command.Env = slices.Concat(Quick, command.Environ()) // the user's own values win
 	if cores := runtime.GOMAXPROCS(0); cores <= fewCores {
 		command.Args = slices.Insert(command.Args, 2, "-p", strconv.Itoa(cores))
 		command.Env = append(command.Env, "GOMAXPROCS=1")

@@ -10,6 +10,7 @@ import (
 
 	"muster/internal/testing/slow"
 	"muster/sim/guest"
+	"muster/sim/guest/restructure"
 	"muster/sim/internal/wasm"
 )
 
@@ -19,7 +20,9 @@ func realModule(t testing.TB) []byte {
 	require.NoError(t, err)
 	module, err := built.Read()
 	require.NoError(t, err)
-	return module
+	finisher, err := restructure.NewFinisher(module)
+	require.NoError(t, err)
+	return finisher.Module()
 }
 
 func translateAll(t testing.TB, m *Module) {
