@@ -26,15 +26,23 @@ import (
 // perRow is the number of comparisons in each row of the table.
 const perRow = 200
 
-// maxErrors is the number of wrong comparisons that a row may have. If the comparison errs at the rate that it claims,
-// one of the rows with a limit exceeds this in at most 1 of 100 measurements.
+// rowRisk is the probability with which chance may break the limit of one row. One of the 7 rows with a limit then
+// breaks it in about 1 of 100 measurements.
+const rowRisk = 0.01 / 7
+
+// maxErrors is the number of wrong comparisons that a row may have, if the comparison errs at the rate that it claims.
 //
 // The comparisons of a row share their runs, but their count is binomial all the same. Each draws its seeds afresh,
 // and deals them to the two sides at random. The tests rest on that symmetry alone, so their rate holds for any pool.
-var maxErrors = func() int {
-	const limitedRows, risk = 7, 0.01
-	return stats.MaxByChance(perRow, regression.FalseAlarm, risk/limitedRows)
-}()
+var maxErrors = stats.MaxByChance(perRow, regression.FalseAlarm, rowRisk)
+
+// detectionRate is the share of comparisons that are required to confirm a large regression. It is a goal, and the
+// lowest rate that has been measured. Unlike the rate of false alarms, it depends on the pool.
+const detectionRate = 0.95
+
+// minConfirmed is the number of comparisons of a row that must confirm a large regression: the binomial limit for
+// detectionRate.
+var minConfirmed = perRow - stats.MaxByChance(perRow, 1-detectionRate, rowRisk)
 
 // outcomes counts the comparisons of a row.
 type outcomes map[regression.Outcome]int
@@ -47,15 +55,13 @@ func fewAlarms(count outcomes) error {
 	return nil
 }
 
-// fewMisses is the limit for a large regression, which must not pass. The comparison claims no rate at which it
-// confirms one. That depends on the pool, in which one unusual run can leave many comparisons undecided, so only a
-// majority is required.
+// fewMisses is the limit for a large regression, which must not pass, and may only rarely stay undecided.
 func fewMisses(count outcomes) error {
 	if missed := count[regression.NoWorse]; missed > maxErrors {
 		return fmt.Errorf("%d are no worse, but at most %d may be", missed, maxErrors)
 	}
-	if worse := count[regression.Worse]; 2*worse <= perRow {
-		return fmt.Errorf("%d are worse, but more than %d must be", worse, perRow/2)
+	if worse := count[regression.Worse]; worse < minConfirmed {
+		return fmt.Errorf("%d are worse, but at least %d must be", worse, minConfirmed)
 	}
 	return nil
 }

@@ -36,7 +36,7 @@ func TestOnlyABrokenComparisonExceedsTheLimitOfAlarms(t *testing.T) {
 }
 
 func TestALargeRegressionMustBeConfirmed(t *testing.T) {
-	require.NoError(t, fewMisses(outcomes{regression.Worse: 170, regression.Undecided: 30}))
+	require.NoError(t, fewMisses(outcomes{regression.Worse: 180, regression.Undecided: 20}))
+	require.ErrorContains(t, fewMisses(outcomes{regression.Worse: 179, regression.Undecided: 21}), "at least 180")
 	require.ErrorContains(t, fewMisses(outcomes{regression.Worse: 190, regression.NoWorse: 10}), "no worse")
-	require.ErrorContains(t, fewMisses(outcomes{regression.Worse: 80, regression.Undecided: 120}), "must be")
 }
