@@ -52,8 +52,8 @@ func (d *detector) compare(ctx context.Context, c change) (*os.ProcessState, err
 	return ended, err
 }
 
-// checkComparisons returns an error if a known regression passes, or if chance does not explain the other wrong
-// results: more false alarms than the comparison's rate allows, or more than one change that its time left undecided.
+// checkComparisons returns an error if a known regression is not found worse, or if chance does not explain the results
+// of the harmless changes: more false alarms than the comparison's rate allows, or more than one that is undecided.
 func checkComparisons(all []comparison) error {
 	var missed, alarms, undecided []string
 	harmless := 0
@@ -63,7 +63,7 @@ func checkComparisons(all []comparison) error {
 		}
 		switch {
 		case c.exits == nil || c.code == *c.exits:
-		case c.code == exit.OK:
+		case *c.exits == exit.Unexpected:
 			missed = append(missed, c.name)
 		case c.code == exit.Unexpected:
 			alarms = append(alarms, c.name)
@@ -77,6 +77,7 @@ func checkComparisons(all []comparison) error {
 		}
 		return fmt.Errorf("%s, of which %d may occur: %s", what, limit, strings.Join(names, ", "))
 	}
-	return errors.Join(atMost(0, "missed regressions", missed), atMost(1, "undecided changes", undecided),
+	return errors.Join(atMost(0, "missed or undecided regressions", missed),
+		atMost(1, "undecided harmless changes", undecided),
 		atMost(stats.MaxByChance(harmless, regression.FalseAlarm, 0.01), "false alarms", alarms))
 }

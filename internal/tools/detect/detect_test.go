@@ -106,10 +106,23 @@ func TestKnownChangesFailOnlyBeyondChance(t *testing.T) {
 	check := func(others ...[]comparison) error {
 		return checkComparisons(append(slices.Concat(others...), right...))
 	}
-	require.NoError(t, check(compared(1, ok, worse), compared(1, worse, undecided)))
+	require.NoError(t, check(compared(1, ok, worse), compared(1, ok, undecided)))
 	require.ErrorContains(t, check(compared(2, ok, worse)), "false alarms")
-	require.ErrorContains(t, check(compared(2, worse, undecided)), "undecided")
+	require.ErrorContains(t, check(compared(2, ok, undecided)), "undecided harmless")
+	require.ErrorContains(t, check(compared(1, worse, undecided)), "undecided regressions")
 	require.ErrorContains(t, check(compared(1, worse, ok)), "missed")
+}
+
+// scripted returns a detector that runs a shell script instead of muster.
+func scripted(t *testing.T, limit time.Duration, script string) *detector {
+	d := &detector{muster: filepath.Join(t.TempDir(), "muster"), out: t.TempDir(), limit: limit, jobs: 1}
+	require.NoError(t, os.WriteFile(d.muster, []byte("#!/bin/sh\n"+script+"\n"), 0o777))
+	return d
+}
+
+func TestAKilledComparisonIsAnError(t *testing.T) {
+	_, err := scripted(t, time.Minute, "kill -9 $$").compare(t.Context(), node{".", "."}.change("a", nil))
+	require.ErrorContains(t, err, "muster explore ended with signal: killed")
 }
 
 func TestEditsOfAServerUseThePositionsOfTheRelease(t *testing.T) {

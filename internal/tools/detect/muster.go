@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"slices"
 	"time"
+
+	"muster/internal/results/exit"
 )
 
 // outputFile is in the folder of a change. It has every command that ran, with its output.
@@ -16,7 +18,8 @@ const outputFile = "output.txt"
 // grace is how long a command may exceed the budget, for builds, controls and reports. A changed server can hang.
 const grace = 30 * time.Minute
 
-// run runs muster on one system of a change. An exit code is no error, but a command that does not end is.
+// run runs muster on one system of a change. It is an error if the command does not end, or ends without one of
+// muster's exit codes, as when it is killed.
 func (d *detector) run(
 	ctx context.Context, c change, on system, environment []string, arguments ...string,
 ) (*os.ProcessState, error) {
@@ -34,10 +37,17 @@ func (d *detector) run(
 	command.Dir, command.Env = on.tree, append(os.Environ(), environment...)
 	command.Stdout, command.Stderr = output, output
 	fmt.Fprintln(output, "$", command)
-	if err := command.Run(); command.ProcessState == nil {
+	err = command.Run()
+	ended := command.ProcessState
+	switch {
+	case ended == nil:
 		return nil, err
+	case ctx.Err() != nil:
+		return nil, ctx.Err()
+	case !slices.Contains([]int{exit.OK, exit.Unexpected, exit.Failed}, ended.ExitCode()):
+		return nil, fmt.Errorf("muster %s ended with %v; %s has its output", arguments[0], ended, output.Name())
 	}
-	return command.ProcessState, ctx.Err()
+	return ended, nil
 }
 
 // explore runs muster explore on the changed system, for some time of one core. The garbage collector gets no core of
