@@ -120,6 +120,29 @@ func scripted(t *testing.T, limit time.Duration, script string) *detector {
 	return d
 }
 
+// work is a shell command that takes some CPU time, and no longer than that.
+const work = `i=0; while [ $i -lt 5000 ]; do i=$((i+1)); done`
+
+func TestTheBudgetOfASearchIsCPUTime(t *testing.T) {
+	search := func(limit time.Duration, script string) (result, error) {
+		return scripted(t, limit, script).untilConfirmed(t.Context(), change{name: "a"}, 1, nil)
+	}
+	once, err := search(time.Nanosecond, work)
+	require.NoError(t, err)
+
+	resumed, err := search(3*once.cpu, work)
+	require.NoError(t, err)
+	require.GreaterOrEqual(t, resumed.cpu, 3*once.cpu)
+
+	_, err = search(time.Hour, "true")
+	require.ErrorContains(t, err, "makes no progress")
+
+	// The seventh argument is the value of --out. Counting this failure would be an error, because it has no run.
+	late, err := search(time.Millisecond, work+`; sleep 0.05; mkdir "$7/explore" && touch "$7/explore/run1.json"`)
+	require.NoError(t, err)
+	require.Empty(t, late.failure)
+}
+
 func TestAKilledComparisonIsAnError(t *testing.T) {
 	_, err := scripted(t, time.Minute, "kill -9 $$").compare(t.Context(), node{".", "."}.change("a", nil))
 	require.ErrorContains(t, err, "muster explore ended with signal: killed")

@@ -33,7 +33,8 @@ type detector struct {
 	// muster is the absolute path of the program to measure, and out that of the folder for copies and runs.
 	muster, out string
 	seed        uint64
-	// limit is the budget for one change: the time of a core, divided among jobs cores.
+	// limit is the budget for one change: the CPU time of a search, or the time of one core for a comparison. jobs cores
+	// share it.
 	limit time.Duration
 	jobs  int
 	// searches is the number of searches of each kind with which guidance is measured.
@@ -65,7 +66,7 @@ func detect(ctx context.Context, arguments []string) error {
 	only := flags.String("only", "", "measure only the changes that match one of these `words`: a regular expression "+
 		"for their names, survivors for those that the last search missed, or noticeable (see unnoticeable.txt)")
 	flags.Uint64Var(&d.seed, "seed", 1, "the first seed")
-	flags.DurationVar(&d.limit, "limit", 2*time.Minute, "the `time` of one core for each search or comparison")
+	flags.DurationVar(&d.limit, "limit", 2*time.Minute, "the CPU `time` for each search or comparison")
 	flags.IntVar(&d.jobs, "jobs", 1, "the `number` of cores that share this time")
 	flags.IntVar(&d.searches, "searches", 20, "the `number` of searches of each kind for each change (guidance only)")
 	_ = flags.Parse(arguments[1:]) // it exits on an error

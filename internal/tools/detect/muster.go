@@ -57,7 +57,7 @@ func (d *detector) explore(
 ) (*os.ProcessState, error) {
 	command := []string{
 		"explore", "--seed", fmt.Sprint(seed), "--jobs", fmt.Sprint(d.jobs), "--out", d.folder(c),
-		"--for", (budget / time.Duration(d.jobs)).String(),
+		"--for", max(budget/time.Duration(d.jobs), 1).String(),
 	}
 	return d.run(ctx, c, c.changed, []string{fmt.Sprint("GOMAXPROCS=", d.jobs)}, append(command, flags...)...)
 }

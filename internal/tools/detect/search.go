@@ -25,7 +25,8 @@ type result struct {
 	runs    int
 	// dismissed counts the failures that the control rejected.
 	dismissed int
-	// cpu includes loading the programs and saving failures, but neither the builds nor the control.
+	// cpu includes loading the programs and saving failures, but neither the builds nor the runs of runControls. On a
+	// busy machine, it also includes a part of the control that muster explore itself runs, as it does with --node.
 	cpu time.Duration
 }
 
@@ -54,7 +55,7 @@ func (d *detector) searchAll(ctx context.Context, changes []change) error {
 		}
 		fmt.Print(markdown.Row("`"+c.name+"`", seed, r.failure, failingRun, r.dismissed, wholeSeconds(r.cpu)))
 	}
-	fmt.Printf("\nFound: %d of %d. A search gave up after %v of one core.\n", found, searched, d.limit)
+	fmt.Printf("\nFound: %d of %d. A search gave up after %v of CPU time.\n", found, searched, d.limit)
 	return errors.Join(problems...)
 }
 
@@ -98,38 +99,68 @@ func (d *detector) whyNoSearch(ctx context.Context, c change) (failure string, _
 	return "the system file's first check", nil
 }
 
-// untilConfirmed resumes a search until the control confirms a failure, or the budget is spent.
+const (
+	// overrun is the share of the budget by which a failure may exceed it, because saving it repeats its run.
+	overrun = 0.1
+	// minShare is the share of its CPU time that a command must use if it finds nothing. With less, it is stalled.
+	minShare = 0.05
+)
+
+// untilConfirmed resumes a search until the control confirms a failure, or the CPU time is spent. muster limits a
+// search by the wall clock, so a busy machine needs several commands.
 func (d *detector) untilConfirmed(ctx context.Context, c change, seed uint64, flags []string) (r result, _ error) {
-	for seen := map[string]bool{}; r.cpu < d.limit; r.dismissed++ {
-		// Only the budget or a new kind of failure may end the search.
+	for seen := map[string]bool{}; r.cpu < d.limit; {
+		// Only the time or a new kind of failure may end the search.
 		limits := []string{"--stop-after", fmt.Sprint(len(seen) + 1), "--patience", "1000000000"}
-		ended, err := d.explore(ctx, c, seed, d.limit-r.cpu, append(limits, flags...)...)
+		began, left := time.Now(), d.limit-r.cpu
+		ended, err := d.explore(ctx, c, seed, left, append(limits, flags...)...)
 		if err != nil {
 			return r, err
 		}
-		r.cpu += cpuTime(ended)
 		saved, _ := filepath.Glob(filepath.Join(d.folder(c), "explore*", "run*.json")) // the pattern is valid
 		saved = slices.DeleteFunc(saved, func(scenario string) bool { return seen[scenario] })
-		if len(saved) == 0 && len(seen) == 0 && ended.ExitCode() != exit.OK {
-			return r, d.seeOutput(c, "the search has no result")
-		}
 		if len(saved) == 0 {
+			r.cpu += cpuTime(ended)
+			switch {
+			case len(seen) == 0 && ended.ExitCode() != exit.OK:
+				return r, d.seeOutput(c, "the search has no result")
+			case cpuTime(ended).Seconds() <= minShare*left.Seconds():
+				return r, d.seeOutput(c, "the search makes no progress")
+			}
+			continue
+		}
+		file, err := os.Stat(saved[0])
+		if err != nil {
+			return r, err
+		}
+		// muster saves a failure before it runs its own control, and until then it cannot have used more than this.
+		untilSaved := time.Duration(d.jobs) * max(file.ModTime().Sub(began), 0)
+		r.cpu += min(cpuTime(ended), untilSaved)
+		if r.cpu.Seconds() > (1+overrun)*d.limit.Seconds() {
 			break
 		}
 		seen[saved[0]] = true
-		failed, err := reports.ReadResult(run.Folder(strings.TrimSuffix(saved[0], ".json")))
-		if err != nil {
+		if r.failure, err = d.confirm(ctx, c, saved[0]); err != nil {
 			return r, err
 		}
-		controls, err := d.runControls(ctx, c, saved[0])
-		if err != nil {
-			return r, err
-		}
-		if confirms(controls, failed) {
-			r.failure = cmp.Or(strings.Join(violated(failed), ", "), "the clients exit")
+		if r.failure != "" {
 			_, err = fmt.Sscanf(filepath.Base(saved[0]), "run%d", &r.runs)
 			return r, err
 		}
+		r.dismissed++
 	}
 	return r, nil
+}
+
+// confirm names what failed in a saved scenario file, or returns "" if the control does not confirm the failure.
+func (d *detector) confirm(ctx context.Context, c change, saved string) (failure string, _ error) {
+	failed, err := reports.ReadResult(run.Folder(strings.TrimSuffix(saved, ".json")))
+	if err != nil {
+		return "", err
+	}
+	controls, err := d.runControls(ctx, c, saved)
+	if err != nil || !confirms(controls, failed) {
+		return "", err
+	}
+	return cmp.Or(strings.Join(violated(failed), ", "), "the clients exit"), nil
 }
