@@ -1,16 +1,17 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 
+	"muster/internal/host/revision"
 	"muster/internal/results/exit"
 	"muster/internal/tools/patches"
 	"muster/scenarios"
@@ -25,7 +26,9 @@ type system struct {
 
 // change is a difference between two builds of a server.
 type change struct {
-	name             string
+	name string
+	// folder names the change's folder, if its name does not.
+	folder           string
 	changed, control system
 	// while makes the change, calls do, and undoes what would affect the next change.
 	while func(do func() error) error
@@ -35,6 +38,8 @@ type change struct {
 	server string
 	// defect is set if the change is a built-in defect. The cases of its search then switch it on.
 	defect bool
+	// commit is set if the change's sources depend on nothing but this commit, so that its result can be reused.
+	commit string
 	// unnoticeable is set for a mutant that no client could notice.
 	unnoticeable bool
 	// exits is the exit code that a comparison should have, or nil if the change is only measured.
@@ -64,7 +69,12 @@ func (d *detector) changesOf(ctx context.Context, set string) ([]change, error) 
 	n := node{changed, control}
 	switch set {
 	case "mutants":
-		return n.mutants(d.seed)
+		head, headErr := revision.Find(ctx, ".", "HEAD")
+		drawn, err := n.mutants(d.seed)
+		for i := range drawn {
+			drawn[i].commit = head.Commit
+		}
+		return drawn, errors.Join(headErr, err)
 	case "known":
 		slower := n.withDefect("consensus/patientElections")
 		slower.name, slower.exits = "regressions/patient-elections", new(exit.Unexpected)
@@ -108,7 +118,7 @@ func (d *detector) choose(all []change, only string) (chosen []change, _ error) 
 		case err != nil:
 			return nil, fmt.Errorf("-only: %w", err)
 		case word == "survivors":
-			tests = append(tests, func(c change) bool { return !d.wasFound(c) })
+			tests = append(tests, func(c change) bool { return d.stored(c).Failure == "" })
 		case word == "noticeable":
 			tests = append(tests, func(c change) bool { return !c.unnoticeable })
 		default:
@@ -128,12 +138,4 @@ func (d *detector) choose(all []change, only string) (chosen []change, _ error) 
 }
 
 // folder returns the folder for the runs of a change.
-func (d *detector) folder(c change) string { return filepath.Join(d.out, c.name) }
-
-// foundFile is in the folder of a change that its last search found. It names the failure.
-const foundFile = "found.txt"
-
-func (d *detector) wasFound(c change) bool {
-	_, err := os.Stat(filepath.Join(d.folder(c), foundFile))
-	return err == nil
-}
+func (d *detector) folder(c change) string { return filepath.Join(d.out, cmp.Or(c.folder, c.name)) }

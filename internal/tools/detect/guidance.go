@@ -44,8 +44,8 @@ func (d *detector) guidanceRow(name string, kinds ...[]result) string {
 		found, seconds := 0, make([]float64, len(results))
 		for i, r := range results {
 			seconds[i] = math.Inf(1)
-			if r.failure != "" {
-				found, seconds[i] = found+1, r.cpu.Seconds()
+			if r.Failure != "" {
+				found, seconds[i] = found+1, r.CPU.Seconds()
 			}
 		}
 		median := "above " + wholeSeconds(d.limit)

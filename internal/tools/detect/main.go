@@ -13,17 +13,21 @@
 //	mutants    100 mechanical changes of the node at HEAD, drawn by the seed (mutants.go)
 //	known      the regressions and harmless changes on which the comparison is tuned; against checks their results
 //
-// Each change leaves its runs and muster's output in a folder of its name below -out.
+// Each change leaves its runs and muster's output in a folder of its name below -out; for a mutant, the name's last six
+// letters. A mutant is not searched again with the same HEAD, program, seed and limit, unless its folder is removed.
 package main
 
 import (
 	"context"
+	"crypto/sha256"
 	"errors"
 	"flag"
+	"fmt"
 	"log"
 	"os"
 	"os/signal"
 	"path/filepath"
+	"runtime"
 	"syscall"
 	"time"
 )
@@ -32,7 +36,9 @@ import (
 type detector struct {
 	// muster is the absolute path of the program to measure, and out that of the folder for copies and runs.
 	muster, out string
-	seed        uint64
+	// musterHash is the SHA-256 of that program.
+	musterHash string
+	seed       uint64
 	// limit is the budget for one change: the CPU time of a search, or the time of one core for a comparison. jobs cores
 	// share it.
 	limit time.Duration
@@ -67,11 +73,14 @@ func detect(ctx context.Context, arguments []string) error {
 		"for their names, survivors for those that the last search missed, or noticeable (see unnoticeable.txt)")
 	flags.Uint64Var(&d.seed, "seed", 1, "the first seed")
 	flags.DurationVar(&d.limit, "limit", 2*time.Minute, "the CPU `time` for each search or comparison")
-	flags.IntVar(&d.jobs, "jobs", 1, "the `number` of cores that share this time")
+	flags.IntVar(&d.jobs, "jobs", 0, "the `number` of cores that share this time (default 1, and more for mutants)")
 	flags.IntVar(&d.searches, "searches", 20, "the `number` of searches of each kind for each change (guidance only)")
 	_ = flags.Parse(arguments[1:]) // it exits on an error
 	if flags.NArg() != 1 {
 		return errors.New(usage)
+	}
+	if d.jobs == 0 {
+		d.jobs = defaultJobs(flags.Arg(0), d.limit)
 	}
 	if d.limit <= 0 || d.jobs < 1 || d.searches < 1 {
 		return errors.New("-limit, -jobs and -searches must be positive")
@@ -82,6 +91,11 @@ func detect(ctx context.Context, arguments []string) error {
 	if err := errors.Join(musterErr, outErr); err != nil {
 		return err
 	}
+	program, err := os.ReadFile(d.muster)
+	if err != nil {
+		return err
+	}
+	d.musterHash = fmt.Sprintf("%x", sha256.Sum256(program))
 	changes, err := d.changesOf(ctx, flags.Arg(0))
 	if err != nil {
 		return err
@@ -90,4 +104,14 @@ func detect(ctx context.Context, arguments []string) error {
 		return err
 	}
 	return methods[arguments[0]](d, ctx, changes)
+}
+
+// defaultJobs returns the number of cores for a set. The many mutants get all, as long as each core has the time to
+// finish several runs: a run that the limit interrupts is lost.
+func defaultJobs(set string, limit time.Duration) int {
+	const minPerCore = 15 * time.Second
+	if set != "mutants" {
+		return 1
+	}
+	return max(1, min(runtime.GOMAXPROCS(0), int(limit/minPerCore)))
 }

@@ -81,7 +81,7 @@ func (m mutant) while(tree string, do func() error) error {
 }
 
 // mutants returns the mutants that rank first for a seed. Their names begin with their place, as in
-// push/udp.go-31-negated-abcdef.
+// push/udp.go-31-negated-abcdef. Their folders have only the letters, which survive edits that move the line.
 func (n node) mutants(seed uint64) (drawn []change, _ error) {
 	guest := build.Default
 	guest.GOOS, guest.GOARCH = "wasip1", "wasm"
@@ -107,13 +107,14 @@ func (n node) mutants(seed uint64) (drawn []change, _ error) {
 		line := 1 + strings.Count(sources[m.file][:m.from], "\n")
 		name := fmt.Sprintf("%s-%d-%s-%s", strings.TrimPrefix(m.file, "nodes/"), line, m.kind(), m.name())
 		c := n.change(name, func(do func() error) error { return m.while(n.changed, do) })
+		c.folder = m.name()
 		c.unnoticeable = strings.Contains(unnoticeable, "\n"+m.name()+" ")
 		drawn = append(drawn, c)
 	}
 	return drawn, nil
 }
 
-// kind returns the change as a word for the name of a folder.
+// kind returns the change as one word.
 func (m mutant) kind() string {
 	if m.change == "deleted" || m.change == "negated" {
 		return m.change

@@ -57,6 +57,7 @@ func TestTheSeedDrawsTheMutants(t *testing.T) {
 		drawn, err := node{changed: "../../.."}.mutants(seed)
 		require.NoError(t, err)
 		for _, c := range drawn {
+			require.Regexp(t, `^[a-z]{6}$`, c.folder, "the folder must not depend on the line")
 			names = append(names, c.name)
 		}
 		return names

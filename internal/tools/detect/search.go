@@ -18,27 +18,14 @@ import (
 	"muster/reports"
 )
 
-// result is the outcome of one search.
-type result struct {
-	// failure names what failed, and runs is the number of that run. They are zero if the change was not found.
-	failure string
-	runs    int
-	// dismissed counts the failures that the control rejected.
-	dismissed int
-	// cpu includes loading the programs and saving failures, but neither the builds nor the runs of runControls. On a
-	// busy machine, it also includes a part of the control that muster explore itself runs, as it does with --node.
-	cpu time.Duration
-}
-
 // searchAll searches once for each change. A search without a result is an error, and counts as a miss.
 func (d *detector) searchAll(ctx context.Context, changes []change) error {
 	fmt.Print(markdown.Header("change", "seed:", "first failure", "in run:", "dismissed by the control:", "CPU s:"))
 	var problems []error
 	found, searched := 0, 0
 	for _, c := range changes {
-		var r result
 		seed := d.seed + uint64(c.index)
-		err := c.while(func() (err error) { r, err = d.search(ctx, c, seed); return err })
+		r, err := d.searchOnce(ctx, c, seed)
 		if ctx.Err() != nil {
 			problems = append(problems, errors.New("interrupted"))
 			break
@@ -47,19 +34,30 @@ func (d *detector) searchAll(ctx context.Context, changes []change) error {
 		searched++
 		switch {
 		case err != nil:
-			r.failure, problems = "*no result*", append(problems, fmt.Errorf("%s: %w", c.name, err))
-		case r.failure == "":
-			r.failure = "*not found*"
+			r.Failure, problems = "*no result*", append(problems, fmt.Errorf("%s: %w", c.name, err))
+		case r.Failure == "":
+			r.Failure = "*not found*"
 		default:
-			found, failingRun = found+1, r.runs
+			found, failingRun = found+1, r.Runs
 		}
-		fmt.Print(markdown.Row("`"+c.name+"`", seed, r.failure, failingRun, r.dismissed, wholeSeconds(r.cpu)))
+		fmt.Print(markdown.Row("`"+c.name+"`", seed, r.Failure, failingRun, r.Dismissed, wholeSeconds(r.CPU)))
 	}
 	fmt.Printf("\nFound: %d of %d. A search gave up after %v of CPU time.\n", found, searched, d.limit)
 	return errors.Join(problems...)
 }
 
-// search searches for a change that has been made, and records in its folder whether it was found.
+// searchOnce makes a change and searches for it, unless its stored result still holds. So an interrupted campaign
+// resumes.
+func (d *detector) searchOnce(ctx context.Context, c change, seed uint64) (result, error) {
+	if stored := d.stored(c); c.commit != "" && stored.Inputs == d.inputs(c, seed) {
+		return stored, nil
+	}
+	var r result
+	err := c.while(func() (err error) { r, err = d.search(ctx, c, seed); return err })
+	return r, err
+}
+
+// search searches for a change that has been made, and stores the result in its folder.
 func (d *detector) search(ctx context.Context, c change, seed uint64, flags ...string) (r result, _ error) {
 	if err := os.RemoveAll(d.folder(c)); err != nil {
 		return r, err
@@ -70,12 +68,13 @@ func (d *detector) search(ctx context.Context, c change, seed uint64, flags ...s
 	case begun:
 		r, err = d.untilConfirmed(ctx, c, seed, flags)
 	default:
-		r.failure, err = d.whyNoSearch(ctx, c)
+		r.Failure, err = d.whyNoSearch(ctx, c)
 	}
-	if err != nil || r.failure == "" {
+	if err != nil {
 		return r, err
 	}
-	return r, os.WriteFile(filepath.Join(d.folder(c), foundFile), []byte(r.failure+"\n"), 0o666)
+	r.Inputs = d.inputs(c, seed)
+	return r, d.store(c, r)
 }
 
 // begin builds a system, outside the budget. It reports whether muster has begun a search in out, which has no runs.
@@ -109,10 +108,10 @@ const (
 // untilConfirmed resumes a search until the control confirms a failure, or the CPU time is spent. muster limits a
 // search by the wall clock, so a busy machine needs several commands.
 func (d *detector) untilConfirmed(ctx context.Context, c change, seed uint64, flags []string) (r result, _ error) {
-	for seen := map[string]bool{}; r.cpu < d.limit; {
+	for seen := map[string]bool{}; r.CPU < d.limit; {
 		// Only the time or a new kind of failure may end the search.
 		limits := []string{"--stop-after", fmt.Sprint(len(seen) + 1), "--patience", "1000000000"}
-		began, left := time.Now(), d.limit-r.cpu
+		began, left := time.Now(), d.limit-r.CPU
 		ended, err := d.explore(ctx, c, seed, left, append(limits, flags...)...)
 		if err != nil {
 			return r, err
@@ -120,7 +119,7 @@ func (d *detector) untilConfirmed(ctx context.Context, c change, seed uint64, fl
 		saved, _ := filepath.Glob(filepath.Join(d.folder(c), "explore*", "run*.json")) // the pattern is valid
 		saved = slices.DeleteFunc(saved, func(scenario string) bool { return seen[scenario] })
 		if len(saved) == 0 {
-			r.cpu += cpuTime(ended)
+			r.CPU += cpuTime(ended)
 			switch {
 			case len(seen) == 0 && ended.ExitCode() != exit.OK:
 				return r, d.seeOutput(c, "the search has no result")
@@ -135,19 +134,19 @@ func (d *detector) untilConfirmed(ctx context.Context, c change, seed uint64, fl
 		}
 		// muster saves a failure before it runs its own control, and until then it cannot have used more than this.
 		untilSaved := time.Duration(d.jobs) * max(file.ModTime().Sub(began), 0)
-		r.cpu += min(cpuTime(ended), untilSaved)
-		if r.cpu.Seconds() > (1+overrun)*d.limit.Seconds() {
+		r.CPU += min(cpuTime(ended), untilSaved)
+		if r.CPU.Seconds() > (1+overrun)*d.limit.Seconds() {
 			break
 		}
 		seen[saved[0]] = true
-		if r.failure, err = d.confirm(ctx, c, saved[0]); err != nil {
+		if r.Failure, err = d.confirm(ctx, c, saved[0]); err != nil {
 			return r, err
 		}
-		if r.failure != "" {
-			_, err = fmt.Sscanf(filepath.Base(saved[0]), "run%d", &r.runs)
+		if r.Failure != "" {
+			_, err = fmt.Sscanf(filepath.Base(saved[0]), "run%d", &r.Runs)
 			return r, err
 		}
-		r.dismissed++
+		r.Dismissed++
 	}
 	return r, nil
 }
