@@ -23,13 +23,14 @@ const mutantCount = 100
 
 var mutated = []string{"registry", "distro", "liveness", "push", "consensus", "storage"}
 
-// Logging, assertions and the deliberate defects are not mutated. These patterns match their files, their functions,
-// and the calls and conditions that belong to them.
+// Logging, assertions, and the branches of deliberate defects and imitations are not mutated. These patterns match
+// their files, their functions, and the calls and conditions that belong to them.
 var (
 	skippedFile     = regexp.MustCompile(`^(defects|jraft.*|logger|events|describe|recorded|audit.*)\.go$`)
 	skippedFunction = regexp.MustCompile(`^(Error|Describe.*|log[A-Z].*)$`)
 	skippedCall     = regexp.MustCompile(`^(panic|assert\.\w+|.*\.(Debug|Info|Warn|Error|Log)|(.*\.)?log[A-Z]\w*)$`)
-	skippedCode     = regexp.MustCompile(`\b(defect|checks)\.`)
+	assertionCode   = regexp.MustCompile(`\bchecks\.`)
+	defectSwitch    = regexp.MustCompile(`(?i)\b(defect\.On|Imitates|imitate\.Has|broken\.\w+)$`)
 )
 
 // replacements maps each operator to the one that a mutant uses instead.
@@ -162,6 +163,14 @@ func (f *finder) visit(node ast.Node) bool {
 	case *ast.CommClause:
 		f.deleteEach(node.Body)
 	case *ast.IfStmt:
+		if f.skipsBranch(node.Cond) {
+			for _, normal := range []ast.Stmt{node.Init, node.Else} {
+				if normal != nil {
+					ast.Inspect(normal, f.visit)
+				}
+			}
+			return false
+		}
 		f.add(node.Cond, "negated", "!("+f.text(node.Cond)+")")
 	case *ast.BinaryExpr:
 		if other, ok := replacements[node.Op]; ok {
@@ -172,17 +181,41 @@ func (f *finder) visit(node ast.Node) bool {
 	return true
 }
 
-// skips reports whether a node belongs to logging, an assertion or a defect.
+// skips reports whether a node belongs to logging, an assertion, a defect or an imitation.
 func (f *finder) skips(node ast.Node) bool {
 	switch node := node.(type) {
 	case *ast.ExprStmt:
 		return f.skips(node.X)
 	case *ast.CallExpr:
 		return skippedCall.MatchString(f.text(node.Fun))
-	case *ast.IfStmt:
-		return skippedCode.MatchString(f.text(node.Cond))
+	case *ast.CaseClause:
+		isNormal := func(condition ast.Expr) bool { return !f.skipsBranch(condition) }
+		return len(node.List) > 0 && !slices.ContainsFunc(node.List, isNormal)
 	case *ast.BinaryExpr:
-		return skippedCode.MatchString(f.text(node))
+		return f.skipsBranch(node)
+	}
+	return false
+}
+
+// skipsBranch reports whether a condition, and with it the branch that it guards, is not mutated.
+func (f *finder) skipsBranch(condition ast.Expr) bool {
+	return assertionCode.MatchString(f.text(condition)) || f.needsDefect(condition)
+}
+
+// needsDefect reports whether a condition is false unless a defect or an imitation is on. It does not follow variables.
+func (f *finder) needsDefect(condition ast.Expr) bool {
+	switch e := ast.Unparen(condition).(type) {
+	case *ast.CallExpr:
+		return f.needsDefect(e.Fun)
+	case *ast.SelectorExpr:
+		return defectSwitch.MatchString(f.text(e))
+	case *ast.BinaryExpr:
+		switch e.Op {
+		case token.LAND:
+			return f.needsDefect(e.X) || f.needsDefect(e.Y)
+		case token.LOR:
+			return f.needsDefect(e.X) && f.needsDefect(e.Y)
+		}
 	}
 	return false
 }

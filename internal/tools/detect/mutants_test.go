@@ -3,9 +3,11 @@ package main
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -50,6 +52,44 @@ func TestMutantsChangeOnlyLogic(t *testing.T) {
 	moved, err := mutantsOf("p.go", "// A comment moves all lines.\n"+sample)
 	require.NoError(t, err)
 	require.Equal(t, all[0].name(), moved[0].name())
+}
+
+func TestOnlyBranchesThatNeedADefectAreSkipped(t *testing.T) {
+	all, err := mutantsOf("p.go", `package p
+
+func f() {
+	if a && defect.On(x) { skipped() } else { otherwise() }
+	if r.Imitates(x) || n.broken.read { skipped() } else if b { next() }
+	if !defect.On(x) { usual() }
+	if c || config.Imitate.Has(x) { either() }
+	switch {
+	case a && r.imitate.Has(x): skipped()
+	case defect.On(x), d: shared()
+	default: last()
+	}
+}`)
+	require.NoError(t, err)
+	var got []string
+	for _, m := range all {
+		got = append(got, m.change+": "+m.code)
+	}
+	require.Equal(t, []string{
+		"deleted: otherwise()", "negated: b", "deleted: next()", "negated: !defect.On(x)", "deleted: usual()",
+		"negated: c || config.Imitate.Has(x)", "|| to &&: c || config.Imitate.Has(x)", "deleted: either()",
+		"deleted: shared()", "deleted: last()",
+	}, got)
+}
+
+func TestEachUnnoticeableMutantIsDrawn(t *testing.T) {
+	drawn, err := node{changed: "../../.."}.mutants(1)
+	require.NoError(t, err)
+	for line := range strings.Lines(unnoticeable) {
+		if name, _, labelled := strings.Cut(line, " "); labelled && name != "#" {
+			isLabelled := func(c change) bool { return c.folder == name && c.unnoticeable }
+			assert.True(t, slices.ContainsFunc(drawn, isLabelled),
+				"seed 1 no longer draws %s; remove its line from unnoticeable.txt", name)
+		}
+	}
 }
 
 func TestTheSeedDrawsTheMutants(t *testing.T) {
