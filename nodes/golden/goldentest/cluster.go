@@ -41,16 +41,20 @@ func StartCluster(t *testing.T, arguments ...string) []string {
 			require.NotContains(t, server.Log(), "panicked", "at %s", address)
 		})
 	}
-	hasLeader := func(context.Context) error { return createServices(nodes) }
+	hasLeader := func(ctx context.Context) error { return createServices(ctx, nodes) }
 	require.NoError(t, native.Await(t.Context(), patience, 100*time.Millisecond, hasLeader, servers...))
 	return nodes
 }
 
 // createServices creates a service at every node, which needs a leader.
-func createServices(nodes []string) error {
+func createServices(ctx context.Context, nodes []string) error {
 	for i, address := range nodes {
 		url := "http://" + address + "/nacos/v1/ns/service?namespaceId=ready&serviceName=n" + strconv.Itoa(i)
-		response, err := http.Post(url, "", nil)
+		request, err := http.NewRequestWithContext(ctx, http.MethodPost, url, nil)
+		if err != nil {
+			return err
+		}
+		response, err := http.DefaultClient.Do(request)
 		if err != nil {
 			return err
 		}
