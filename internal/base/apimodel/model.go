@@ -238,7 +238,8 @@ func (m *Model) during(name model.Service, r request) (*service, string) {
 	if !r.reads { // a timer may fire at a node that the write has not reached
 		until += m.bounds.Sync
 	}
-	if s = s.clone(); !s.age(r.From, until) {
+	s = s.clone()
+	if !s.age(r.From, until) {
 		return nil, "an instance, or the empty service, may be expiring"
 	}
 	return s, ""
@@ -252,7 +253,8 @@ func (m *Model) hangUp(r request) (answer, changes) {
 			continue
 		}
 		s, _ := m.during(name, r)
-		if after[name] = s; s == nil {
+		after[name] = s
+		if s == nil {
 			want = unspecified
 			continue
 		}

@@ -41,7 +41,8 @@ func (s *service) list(r request) answer {
 	})
 	doubtful := slices.ContainsFunc(listed, hasAnyHealth)
 	if r.flag("healthyOnly", false) {
-		if listed = slices.DeleteFunc(listed, isUnhealthy); doubtful {
+		listed = slices.DeleteFunc(listed, isUnhealthy)
+		if doubtful {
 			return unspecified
 		}
 	}

@@ -90,7 +90,8 @@ func (r *request) readHTTP() string {
 		return ""
 	}
 	for name, given := range values {
-		if r.parameters[name] = given[0]; len(given) > 1 {
+		r.parameters[name] = given[0]
+		if len(given) > 1 {
 			return ""
 		}
 	}

@@ -15,7 +15,8 @@ const (
 	admin3
 	client3
 	overGRPC
-	allVersions = version1 | version2 | admin3
+	// adminParts have the routes for operators. Only version 3 keeps those of clients apart.
+	adminParts = version1 | version2 | admin3
 )
 
 var prefixes = map[string]part{
@@ -72,35 +73,35 @@ func across(name string, parts part, parameters string, do func(*Model, request)
 }
 
 var routes = []route{
-	on("POST /instance", allVersions|client3, address+state, (*service).register).as(publishing),
-	on("DELETE /instance", allVersions|client3, address+" ephemeral?", (*service).deregister).as(publishing),
-	on("PUT /instance", allVersions, address+state, (*service).update),
+	on("POST /instance", adminParts|client3, address+state, (*service).register).as(publishing),
+	on("DELETE /instance", adminParts|client3, address+" ephemeral?", (*service).deregister).as(publishing),
+	on("PUT /instance", adminParts, address+state, (*service).update),
 	on("PATCH /instance", version1, address+" weight? enabled? metadata?", (*service).patch),
 	on("PATCH /instance", version2, "serviceName@ ip! port! cluster? weight! enabled! metadata!", (*service).patch),
 	on("PUT /instance/partial", admin3, address+" weight? enabled? metadata?", (*service).patch),
 	on("PUT /instance/beat", version1|version2, "serviceName@ ip! port! clusterName? beat?",
 		(*service).heartbeat).as(renewing),
 	on("PUT /instance/beat", version1, "serviceName@ clusterName? beat!", (*service).heartbeat).as(renewing),
-	on("PUT /instance/metadata/batch", allVersions, "serviceName! metadata! instances?", (*service).editMetadata),
-	on("DELETE /instance/metadata/batch", allVersions, "serviceName! metadata! instances?", (*service).editMetadata),
+	on("PUT /instance/metadata/batch", adminParts, "serviceName! metadata! instances?", (*service).editMetadata),
+	on("DELETE /instance/metadata/batch", adminParts, "serviceName! metadata! instances?", (*service).editMetadata),
 	on("PUT /health", version1|version2, address+" healthy!", (*service).setHealth).as(settingHealth),
-	on("PUT /health/instance", allVersions, address+" healthy!", (*service).setHealth).as(settingHealth),
+	on("PUT /health/instance", adminParts, address+" healthy!", (*service).setHealth).as(settingHealth),
 	on("POST /service", version1, settings, (*service).createService),
 	on("POST /service", version2|admin3, settings+" ephemeral?", (*service).createService),
 	on("PUT /service", version1, "serviceName! protectThreshold! metadata?", (*service).updateService),
 	on("PUT /service", version2|admin3, settings, (*service).updateService),
-	on("DELETE /service", allVersions, "serviceName!", (*service).deleteService),
+	on("DELETE /service", adminParts, "serviceName!", (*service).deleteService),
 	on("PUT /cluster", version1|admin3,
 		"serviceName! clusterName! checkPort! useInstancePort4Check! healthChecker! metadata?",
 		(*service).updateCluster),
 
-	on("GET /instance", allVersions, address, (*service).describeInstance),
+	on("GET /instance", adminParts, address, (*service).describeInstance),
 	on("GET /instance/list", version1, "serviceName! clusters? healthyOnly?", (*service).list).as(listing),
 	on("GET /instance/list", version2, "serviceName! clusterName? healthyOnly?", (*service).list).as(listing),
 	on("GET /instance/list", client3, "serviceName! clusterName?", (*service).list).as(listing),
 	on("GET /instance/list", admin3, "serviceName! clusterName?", (*service).listCluster),
 	on("GET /catalog/instances", version1, "serviceName@ clusterName! pageNo! pageSize!", (*service).listCluster),
-	on("GET /service", allVersions, "serviceName!", (*service).describe),
+	on("GET /service", adminParts, "serviceName!", (*service).describe),
 	on("GET /catalog/service", version1, "serviceName!", (*service).describeInCatalog),
 	across("GET /service/list", version1, "pageNo! pageSize!", (*Model).listServices),
 	across("GET /service/list", version2, "pageNo? pageSize?", (*Model).listServices),

@@ -130,7 +130,8 @@ func (s *service) remove(by publisher, when interval) {
 	removed := s.published[by]
 	delete(s.published, by)
 	for _, i := range removed {
-		if s.used = max(s.used, when.from); len(s.find(i.Key())) == 0 {
+		s.used = max(s.used, when.from)
+		if len(s.find(i.Key())) == 0 {
 			s.left[i.Key()] = when
 		}
 	}

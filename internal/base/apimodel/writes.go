@@ -30,7 +30,8 @@ func (s *service) register(r request) answer {
 	if slices.ContainsFunc(r.instances, hasBadWeight) {
 		return badWeight
 	}
-	if s.create(r, ephemeral); s.ephemeral != ephemeral {
+	s.create(r, ephemeral)
+	if s.ephemeral != ephemeral {
 		return refused("a service has either ephemeral or persistent instances")
 	}
 	by := r.publisher(ephemeral)
@@ -139,7 +140,8 @@ func (s *service) editMetadata(r request) answer {
 	})
 	for _, i := range targets {
 		s.edit(i.Key(), r, func(o *override) {
-			if o.metadata = merged(o.metadata, r.metadata); r.method == http.MethodDelete {
+			o.metadata = merged(o.metadata, r.metadata)
+			if r.method == http.MethodDelete {
 				maps.DeleteFunc(o.metadata, func(key, _ string) bool { _, named := r.metadata[key]; return named })
 			}
 		})

@@ -46,7 +46,8 @@ func contrast(was, is model.Record) (a Answer, differs bool) {
 	case failed && gist(was) != gist(is):
 		change, a.Base, a.Changed = "is another failure", gist(was), gist(is)
 	default:
-		if change, a.Base, a.Changed = otherInstance(was.Instances, is.Instances); change == "" {
+		change, a.Base, a.Changed = otherInstance(was.Instances, is.Instances)
+		if change == "" {
 			var field string
 			field, a.Base, a.Changed = otherField(was, is)
 			change = "differs in " + field

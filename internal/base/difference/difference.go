@@ -53,7 +53,8 @@ func (d Difference) Rows() (rows []Row) {
 			rows, first = append(rows, Row{first, text}), later
 		}
 	}
-	if add("request", "then", d.Requests...); len(d.Requests) > 0 {
+	add("request", "then", d.Requests...)
+	if len(d.Requests) > 0 {
 		rows = append(rows, Row{"base", d.Base}, Row{"changed", d.Changed})
 	}
 	var lines []string

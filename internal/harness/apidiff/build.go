@@ -109,7 +109,8 @@ func (b *build) play(ctx context.Context, t trial, group []named) (_ *transcript
 	if err != nil {
 		return nil, err
 	}
-	if played.hits = world.Hits(b.programs.Node()); t.stepped {
+	played.hits = world.Hits(b.programs.Node())
+	if t.stepped {
 		played.hits = hitsAfter(world.Steps(b.programs.Node()), ready.snapshot.Now())
 	}
 	return played, nil

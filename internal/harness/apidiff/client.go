@@ -61,7 +61,8 @@ func run(world *sim.World, nodes []netip.AddrPort, delay time.Duration, group []
 				return t, nil
 			}
 		}
-		if s.runTasks(); running == 0 {
+		s.runTasks()
+		if running == 0 {
 			return t, nil
 		}
 		if err := s.advance(); err != nil {

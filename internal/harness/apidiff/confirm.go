@@ -91,7 +91,8 @@ func (c *Comparison) confirm(ctx context.Context, s named, kind string) (*Differ
 		}
 		exits := mismatches[0].field == exitField // maybe some steps after its cause
 		if n == 0 {
-			if steady = mismatches; !exits {
+			steady = mismatches
+			if !exits {
 				s = s.until(at)
 			}
 		}

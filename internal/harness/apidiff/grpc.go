@@ -173,11 +173,13 @@ func (c *connection) receive() {
 		case *http2.RSTStreamFrame:
 			to.done = true
 		case *http2.DataFrame:
-			if to.received = append(to.received, frame.Data()...); len(to.received) > maxBody {
+			to.received = append(to.received, frame.Data()...)
+			if len(to.received) > maxBody {
 				return
 			}
 			for m := to.nextMessage(); m != nil; m = to.nextMessage() {
-				if to.response = m; frame.StreamID == c.duplex {
+				to.response = m
+				if frame.StreamID == c.duplex {
 					c.pushed(*m)
 				}
 			}

@@ -84,7 +84,8 @@ func (s *scheduler) runTasks() {
 func (s *scheduler) advance() error {
 	d := idleTick
 	for _, t := range s.tasks {
-		if d = min(d, t.deadline-s.world.Now()); t.ready != nil && t.deadline != never {
+		d = min(d, t.deadline-s.world.Now())
+		if t.ready != nil && t.deadline != never {
 			d = min(d, tick)
 		}
 	}

@@ -117,7 +117,8 @@ func (l *Load) changeConnection() {
 	if len(l.open) == 0 {
 		return
 	}
-	switch which := l.random.IntN(len(l.open)); l.random.IntN(6) {
+	which := l.random.IntN(len(l.open))
+	switch l.random.IntN(6) {
 	case 0:
 		l.plan(l.open[which], model.Action{Do: model.Send, Request: "ConnectionSetupRequest"})
 	case 1:

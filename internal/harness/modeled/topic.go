@@ -135,10 +135,12 @@ func (t *topic) readBack() drawn {
 
 func (t *topic) read() drawn {
 	v := t.values(t.instance())
-	if reads, _ := namingRoutes(); !t.chance(t.grpcPercent) {
+	if !t.chance(t.grpcPercent) {
+		reads, _ := namingRoutes()
 		return t.overHTTP(pick.One(t.random, reads...), v)
 	}
-	switch v["cluster"] = v["clusters"]; t.random.IntN(5) {
+	v["cluster"] = v["clusters"]
+	switch t.random.IntN(5) {
 	case 0:
 		return t.overGRPC("ServiceListRequest", t.object(v, ofPage))
 	case 1, 2:

@@ -160,7 +160,8 @@ func removeFromJSON(text *json.RawMessage, number int) bool {
 		switch value := value.(type) {
 		case map[string]any:
 			for _, name := range slices.Sorted(maps.Keys(value)) {
-				if number--; number == -1 {
+				number--
+				if number == -1 {
 					delete(value, name)
 					break
 				}
@@ -168,7 +169,8 @@ func removeFromJSON(text *json.RawMessage, number int) bool {
 			}
 		case []any:
 			for i := range value {
-				if number--; number == -1 {
+				number--
+				if number == -1 {
 					return slices.Delete(value, i, i+1)
 				}
 				value[i] = cut(value[i])

@@ -105,7 +105,8 @@ func (s *session) someSubject() subject {
 // register registers most subjects.
 func (s *session) register() {
 	for _, each := range s.subjects {
-		if each.absent = true; s.chance(92) {
+		each.absent = true
+		if s.chance(92) {
 			s.write(s.choose(s.offered.writes, func(a action) bool {
 				return a.registers() && a.overHTTP() != s.connected &&
 					(a.overHTTP() || (a.rpc == "PersistentInstanceRequest") != each.ephemeral)
@@ -156,7 +157,8 @@ func (s *session) pass() {
 
 // wait lets at least d pass, and more until the answers no longer depend on timing.
 func (s *session) wait(d time.Duration) {
-	if d = s.settledFrom(s.now+d) - s.now; s.Patient || d < unsettledAges[2].from {
+	d = s.settledFrom(s.now+d) - s.now
+	if s.Patient || d < unsettledAges[2].from {
 		s.pause(d)
 	}
 }
@@ -230,7 +232,8 @@ func (s *session) gather() {
 func (s *session) act(a action, about subject, optionalPercent int) {
 	s.subject, s.optionalPercent = &about, optionalPercent
 	s.plain, s.rich = optionalPercent == plain, optionalPercent == rich
-	if usual := s.oddPercent; s.plain {
+	if s.plain {
+		usual := s.oddPercent
 		s.oddPercent = 0
 		defer func() { s.oddPercent = usual }()
 	}

@@ -95,8 +95,8 @@ func (c DeadListed) String() string {
 	text := fmt.Sprintf("%s stayed listed for %s%s after the client's last sign of life (%s to %s)",
 		subject, about, longest, words.Tenths(c.Longest.From), until)
 	nodes, subscribers := words.Tenths(c.AtNodes), words.Tenths(c.AtSubscribers)
-	if c.AtNodes > 0 &&
-		c.AtSubscribers > 0 && (c.AtNodes-c.AtSubscribers).Abs() >= facts.Noticeable {
+	atBoth := c.AtNodes > 0 && c.AtSubscribers > 0
+	if atBoth && (c.AtNodes-c.AtSubscribers).Abs() >= facts.Noticeable {
 		text += fmt.Sprintf(": %s at nodes and %s at subscribers", nodes, subscribers)
 	}
 	if healthy := words.Tenths(c.Healthy); healthy != longest {

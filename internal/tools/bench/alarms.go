@@ -235,7 +235,8 @@ func (d drawing) sharedSeeds(ctx context.Context) (regression.Outcome, error) {
 	changed, identical := d.take(d.changed, d.changedSeeds), d.random.Float64()
 	for i, r := range changed {
 		if at := slices.Index(d.changedSeeds, r.Run.Seed); at < len(d.baseSeeds) {
-			if changed[i].Run.Seed = d.baseSeeds[at]; d.random.Float64() < identical {
+			changed[i].Run.Seed = d.baseSeeds[at]
+			if d.random.Float64() < identical {
 				changed[i] = d.base.results[poolKey{r.Run.Scenario, d.baseSeeds[at]}]
 			}
 		}

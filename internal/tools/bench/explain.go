@@ -34,7 +34,8 @@ func (b *bench) explain(ctx context.Context) error {
 			return fmt.Errorf("%s: %w", bug.name, err)
 		}
 		rank, place, first := bug.rank(e.Lines), "–", ""
-		if hit := rank > 0 && rank <= explanation.Top; bug.scenario == "" {
+		hit := rank > 0 && rank <= explanation.Top
+		if bug.scenario == "" {
 			known.Add(hit)
 		} else {
 			defects.Add(hit)

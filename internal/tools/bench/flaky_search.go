@@ -77,7 +77,8 @@ func (s checkout) search(muster string, level, limit time.Duration) (r testResul
 			return r, err
 		}
 		log = append(log, output...)
-		if r.read(output, s.fix); !r.ran {
+		r.read(output, s.fix)
+		if !r.ran {
 			break
 		}
 		// Leave a fifth of the remaining time for shrinking.
@@ -93,7 +94,8 @@ func (r *testResult) read(events []byte, f fix) {
 	for line := range bytes.Lines(events) {
 		var e struct{ Action, Test, Output, Key, Value string }
 		_ = json.Unmarshal(line, &e) // other lines are messages of the go command
-		switch text = append(text, e.Output...); {
+		text = append(text, e.Output...)
+		switch {
 		case e.Key == "muster.level":
 			level, _ = time.ParseDuration(e.Value)
 		case e.Key == "muster.cause":

@@ -75,7 +75,8 @@ func predictionTable(all map[string]sides) string {
 // add compares the two sides of a scenario.
 func (c *score) add(s sides) {
 	for property := range s.real[0].verdicts {
-		if c.verdicts++; usual(s.real, property) == usual(s.simulated, property) {
+		c.verdicts++
+		if usual(s.real, property) == usual(s.simulated, property) {
 			c.agreed++
 		}
 		seeds := countOutcome(s.simulated, property, checker.Violated)
@@ -90,7 +91,8 @@ func (c *score) add(s sides) {
 	}
 	for _, outage := range outages {
 		if was, is := medianOutage(s.real, outage), medianOutage(s.simulated, outage); max(was, is) >= noticeable {
-			if c.outages++; math.Abs(is-was) <= tolerance*was {
+			c.outages++
+			if math.Abs(is-was) <= tolerance*was {
 				c.near++
 			}
 		}

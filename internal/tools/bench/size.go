@@ -68,7 +68,8 @@ func (b *bench) sizeOf(ctx context.Context, name, file string) error {
 		if err != nil {
 			return err
 		}
-		if total += info.Size(); entry.Name() == run.ReportFile {
+		total += info.Size()
+		if entry.Name() == run.ReportFile {
 			report = info.Size()
 		}
 		return nil

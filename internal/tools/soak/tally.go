@@ -71,7 +71,8 @@ func (t *tally) add(name string, result runner.Result) (worst class) {
 		note(broken, string(ending), result.Run.Interrupted)
 	}
 	for _, v := range result.Verdicts {
-		switch what := fmt.Sprintf("%s (%s)", v.Property, v.Cause); {
+		what := fmt.Sprintf("%s (%s)", v.Property, v.Cause)
+		switch {
 		case v.Outcome == checker.Violated && !v.Known:
 			note(violated, what, v.Reason)
 		case v.Outcome == checker.Undecided && !v.AsExpected():

@@ -22,7 +22,8 @@ func File(seed uint64, number int) string {
 	d.Seed = new(uint64(d.between(1, 1_000_000)))
 	d.omits = drawOmissions(dice{rand.New(rand.NewPCG(seed, ^uint64(number)))})
 	d.scale = drawScale(dice{rand.New(rand.NewPCG(^seed, ^uint64(number)))})
-	if d.tuned = (dice{rand.New(rand.NewPCG(uint64(number), seed<<32))}).chance(0.08); d.tuned {
+	d.tuned = dice{rand.New(rand.NewPCG(uint64(number), seed<<32))}.chance(0.08)
+	if d.tuned {
 		d.omits.cluster, d.omits.lasts, d.omits.expect = false, true, true
 	}
 	d.drawCluster()
