@@ -23,7 +23,7 @@ var layers = [][]string{
 	{"internal/base"},
 	{"internal/host"},
 	{"sim", "nodes", "registries", "sweep"},
-	{"internal/inspect"},
+	{"internal/inspect", "internal/sdkclient"},
 	{"scenarios"},
 	{"internal/stage"},
 	{"scenarios/foreign"},
@@ -87,8 +87,16 @@ var only = map[string][]string{
 	"findings/clients":   {"model"},
 }
 
+// plumbing maps an internal package to the public packages that may import it, whatever the other rules say. They share
+// it with the harness or a tool, and it must not become a public API. None of them is a part of the node's program.
+var plumbing = map[string][]string{
+	"internal/base/apiroute": {"model/api"},
+	"internal/base/apistep":  {"nodes/golden/replay"},
+	"internal/sdkclient":     {"nodes/client/connected", "nodes/golden/replay"},
+}
+
 // knowNode lists the folders that may import muster's node. To all others it is one registry among many.
-var knowNode = []string{"nodes", "conformance", "internal/command", "internal/tools", "cmd"}
+var knowNode = []string{"nodes", "conformance", "internal/sdkclient", "internal/command", "internal/tools", "cmd"}
 
 // within reports whether a package is in a folder or one of its subfolders.
 func within(pack, folder string) bool { return strings.HasPrefix(pack+"/", folder+"/") }
@@ -168,6 +176,9 @@ func TestImportsGoDown(t *testing.T) {
 		folder, layer := place(file.pack)
 		require.NotEmpty(t, folder, "%s is in a new folder; add it to layers", file.pack)
 		for _, imported := range file.imports() {
+			if slices.Contains(plumbing[imported], file.pack) {
+				continue
+			}
 			for narrowed, allowed := range only {
 				permits := func(folder string) bool { return within(imported, folder) }
 				if within(file.pack, narrowed) && !permits(narrowed) && !permits("internal/testing") {
@@ -212,6 +223,15 @@ func TestImportsGoDown(t *testing.T) {
 			assert.True(t, used[from], "%s no longer imports %s; remove the exception", from, e.to)
 		}
 	}
+}
+
+// TestTheNodeBuildsAlone lets users copy model, nodes and cmd/registry into a module of their own.
+func TestTheNodeBuildsAlone(t *testing.T) {
+	t.Chdir(root)
+	output, err := exec.Command("go", "list", "-deps", "./cmd/registry").Output()
+	require.NoError(t, err, "go list")
+	require.Contains(t, string(output), "\nmuster/nodes/rpc\n")
+	require.NotContains(t, string(output), "\nmuster/internal/", "the node must not need a package of plumbing")
 }
 
 // TestOnlyMainParsesFlags keeps command lines out of the packages that do the work.

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"muster/internal/base/apiroute"
 )
 
 // defaults holds what an optional parameter means if it is absent, as clients write it.
@@ -19,12 +21,12 @@ var defaults = map[string][]string{
 }
 
 // defaultOf returns what it means if a request omits a parameter, or nil if it must not.
-func (r Route) defaultOf(name string) []string {
+func defaultOf(r apiroute.Route, name string) []string {
 	// The mark on the namespace only keeps sequences apart.
-	isolates := name == "namespaceId" && strings.Contains(r.Path, "/ns/") && r.Parameters.Has(name, Required)
+	isolates := name == "namespaceId" && strings.Contains(r.Path, "/ns/") && r.Parameters.Has(name, apiroute.Required)
 	patches := r.Method == http.MethodPatch || strings.HasSuffix(r.Path, "/partial")
 	switch {
-	case !isolates && !r.Parameters.Has(name, Rare, Optional):
+	case !isolates && !r.Parameters.Has(name, apiroute.Rare, apiroute.Optional):
 		return nil
 	case patches && slices.Contains([]string{"weight", "enabled", "metadata"}, name): // an absent value stays as it is
 		return nil
@@ -37,10 +39,10 @@ func (r Route) defaultOf(name string) []string {
 }
 
 // routesByName holds the routes by their Name.
-var routesByName = sync.OnceValue(func() map[string]Route {
-	all := map[string]Route{}
+var routesByName = sync.OnceValue(func() map[string]apiroute.Route {
+	all := map[string]apiroute.Route{}
 	for _, line := range slices.Backward(Routes) { // the first line of a route has all its parameters
-		r := parseRoute(line)
+		r := apiroute.Parse(line)
 		all[r.Name()] = r
 	}
 	return all
@@ -51,7 +53,7 @@ var routesByName = sync.OnceValue(func() map[string]Route {
 // metadata as pairs. It never changes a slice of values in place.
 func Reword(method, path string, parameters url.Values, toss func() bool) {
 	r := routesByName()[method+" "+path]
-	splits := r.Parameters.Has("serviceName", Required) && r.Parameters.Has("groupName", Optional)
+	splits := r.Parameters.Has("serviceName", apiroute.Required) && r.Parameters.Has("groupName", apiroute.Optional)
 	if group, name, grouped := strings.Cut(parameters.Get("serviceName"), "@@"); grouped && splits {
 		if toss() {
 			parameters.Set("groupName", group)
@@ -61,7 +63,7 @@ func Reword(method, path string, parameters url.Values, toss func() bool) {
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(parameters)) {
-		if usual := r.defaultOf(name); usual != nil && slices.Equal(parameters[name], usual) && toss() {
+		if usual := defaultOf(r, name); usual != nil && slices.Equal(parameters[name], usual) && toss() {
 			parameters.Del(name)
 		}
 	}

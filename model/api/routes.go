@@ -9,9 +9,13 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"muster/internal/base/apiroute"
 )
 
-// Nacos2Routes lists weight, method, path and parameters, each with its [Mark]. [Weighted] parses such a table.
+// Nacos2Routes lists weight, method, path and parameters. A parameter marked ! is nearly always given, ? sometimes,
+// and an unmarked one rarely. = always gives the first usual value, without which the answer would depend on other
+// sequences. @ is like !, for a service's name that must include its group.
 //
 // Routes that stop or move a node, change global settings or report the machine's load are left out.
 var Nacos2Routes = []string{
@@ -144,7 +148,7 @@ func IsMetrics(route string) bool { return strings.Contains(route, "/metrics") }
 // shared returns the routes that a later version has in common with version 2, below its prefix and with less weight.
 func shared(prefix string) (list []string) {
 	for _, line := range Nacos2Routes {
-		r := parseRoute(line)
+		r := apiroute.Parse(line)
 		switch path := strings.TrimPrefix(r.Path, "/v2"); {
 		case path == "/ns/instance" && r.Method != "GET" && r.Method != "PATCH", path == "/ns/instance/metadata/batch",
 			path == "/ns/service", strings.HasPrefix(path, "/ns/client"), strings.HasPrefix(path, "/core/cluster/"):

@@ -23,13 +23,11 @@ const (
 var offsets = []int{0, rpc.SDKOffset, rpc.ClusterOffset, rpc.RaftOffset}
 
 // Addresses returns count "ip:port" addresses on one host. All ports that the nodes need are free.
-func Addresses(count int) ([]string, error) { return AddressesOn(ownHost(), count) }
-
-// AddressesOn is like Addresses, for a given host.
-func AddressesOn(host string, count int) ([]string, error) {
+func Addresses(count int) ([]string, error) {
 	if count < 1 || count > maxNodes {
 		return nil, fmt.Errorf("cannot find addresses for %d nodes; the count must be 1 to %d", count, maxNodes)
 	}
+	host := ownHost()
 	for range attempts {
 		addresses, port := make([]string, count), lowestPort+rand.IntN(highestPort-lowestPort-apart*count)
 		for i := range addresses {

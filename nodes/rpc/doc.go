@@ -6,7 +6,7 @@
 //
 // An [SDK] is a Server for SDK clients. Each client opens one stream, /BiRequestStream/requestBiStream, and sets up its
 // connection there. The server sends its own requests on that stream. An idle client is probed, and disconnected if it
-// does not answer. [DialOnce] and [ClientStream] are the client's side.
+// does not answer.
 //
 // A server limits the total size of partly received messages. Beyond the limit it closes the connection that holds the
 // most (inflow.go, unfinished.go).

@@ -98,7 +98,7 @@ func (p *Pool) Call(ctx context.Context, to string, request any, response Respon
 	waits := connection.GetState() != connectivity.Ready
 	var reached peer.Peer
 	answer := new(Payload)
-	err = connection.Invoke(ctx, RequestMethod, payload, answer, grpc.Peer(&reached))
+	err = connection.Invoke(ctx, "/Request/request", payload, answer, grpc.Peer(&reached))
 	if err != nil {
 		refused := strings.Contains(err.Error(), syscall.ECONNREFUSED.Error()) // gRPC keeps only the error's text
 		err = fmt.Errorf("%s to %s: %w", TypeName(request), to, contextError(err))

@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
+	"muster/internal/base/apiroute"
 	"muster/model"
-	"muster/model/api"
 )
 
 // request is a decoded exchange.
@@ -70,7 +70,7 @@ func parse(e Exchange) request {
 		return r
 	}
 	route, hasGroup := r.find(name), strings.Contains(r.parameters["serviceName"], "@@")
-	switch grouped := route != nil && route.parameters.Has("serviceName", api.Grouped); {
+	switch grouped := route != nil && route.parameters.Has("serviceName", apiroute.Grouped); {
 	case hasGroup && !grouped && r.api != version1: // only version 1 takes a name with or without its group
 		r.service = model.Service{}
 	case route != nil && (hasGroup || !grouped) && r.readValues():

@@ -3,7 +3,7 @@ package apimodel
 import (
 	"slices"
 
-	"muster/model/api"
+	"muster/internal/base/apiroute"
 )
 
 // part is a part of the API, or a set of them.
@@ -29,7 +29,7 @@ type route struct {
 	name  string
 	parts part
 	// parameters are all that the model describes. A request must have those that are not optional.
-	parameters api.Parameters
+	parameters apiroute.Parameters
 	// One of these returns the answer. ofService also applies the request.
 	ofService func(*service, request) answer
 	ofCluster func(*Model, request) answer
@@ -65,11 +65,11 @@ const (
 )
 
 func on(name string, parts part, parameters string, do func(*service, request) answer) route {
-	return route{name: name, parts: parts, parameters: api.ParseParameters(parameters + scope), ofService: do}
+	return route{name: name, parts: parts, parameters: apiroute.ParseParameters(parameters + scope), ofService: do}
 }
 
 func across(name string, parts part, parameters string, do func(*Model, request) answer) route {
-	return route{name: name, parts: parts, parameters: api.ParseParameters(parameters + scope), ofCluster: do}
+	return route{name: name, parts: parts, parameters: apiroute.ParseParameters(parameters + scope), ofCluster: do}
 }
 
 var routes = []route{
@@ -120,14 +120,14 @@ var routes = []route{
 
 // find returns the route that a request's parameters fit, or nil.
 func (r request) find(name string) *route {
-	missing := func(p api.Parameter) bool { return p.Mark != api.Optional && !r.has(p.Name) }
+	missing := func(p apiroute.Parameter) bool { return p.Mark != apiroute.Optional && !r.has(p.Name) }
 	for i, route := range routes {
 		if route.name != name || route.parts&r.api == 0 {
 			continue
 		}
 		fits := !slices.ContainsFunc(route.parameters, missing)
 		for given := range r.parameters {
-			fits = fits && route.parameters.Has(given, api.Optional, api.Required, api.Grouped)
+			fits = fits && route.parameters.Has(given, apiroute.Optional, apiroute.Required, apiroute.Grouped)
 		}
 		if fits {
 			return &routes[i]

@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"strings"
 
+	"muster/internal/base/apistep"
 	"muster/internal/base/words"
 	"muster/model"
-	"muster/model/api"
 )
 
 // MaxSide limits the description of one side, in characters.
@@ -118,7 +118,7 @@ func anInstance(i model.Instance) string {
 // generic returns a value as JSON's maps and slices. Numbers keep all their digits.
 func generic(value any) (decoded any) {
 	text, _ := json.Marshal(value) // it came from a history
-	_ = api.Decode(text, &decoded)
+	_ = apistep.Decode(text, &decoded)
 	return decoded
 }
 

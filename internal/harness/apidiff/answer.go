@@ -9,10 +9,10 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/base/apistep"
 	"muster/internal/base/difference"
 	"muster/internal/base/visible"
 	"muster/internal/base/words"
-	"muster/model/api"
 )
 
 // answer is what a client got for a step.
@@ -84,7 +84,7 @@ var times = regexp.MustCompile(`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?|\w{3} 
 // parse returns a body as a JSON value, or as a string if it is not JSON. It masks what the API leaves open.
 func parse(body string) any {
 	var value any
-	if !json.Valid([]byte(body)) || api.Decode([]byte(body), &value) != nil {
+	if !json.Valid([]byte(body)) || apistep.Decode([]byte(body), &value) != nil {
 		value = body
 	}
 	return mask(value)

@@ -11,11 +11,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/base/apistep"
 	"muster/internal/base/visible"
 	"muster/internal/testing/salt"
 	"muster/internal/testing/slow"
 	"muster/model"
-	"muster/model/api"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
 	"muster/sim"
@@ -115,8 +115,8 @@ func TestPushesAreCompared(t *testing.T) {
 		`{"conn":"a","gather_ms":0}`, `{"udp":"u","gather_ms":0}`,
 		`{"node":0,"request":{"method":"GET","path":"/nacos/v2/ns/client","query":{"clientId":"${conn:a}"}}}`,
 	} {
-		var step api.Step
-		require.NoError(t, api.Decode([]byte(text), &step))
+		var step apistep.Step
+		require.NoError(t, apistep.Decode([]byte(text), &step))
 		s.steps = append(s.steps, step)
 	}
 	first, second, err := open(t, Options{}).play(t.Context(), trial{}, []named{s})

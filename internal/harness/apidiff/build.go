@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"muster/model/api"
+	"muster/internal/base/apistep"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
 	"muster/sim"
@@ -53,9 +53,9 @@ const clientMachine = "client"
 
 // lenientChecks keeps health checks from changing persistent instances. Nothing answers at their addresses, and the
 // checks would notice that at random times. Switching the checks off would also stop the expiry of ephemeral instances.
-var lenientChecks = sequenceOf(api.Step{Settle: 1000, Request: &api.Request{
+var lenientChecks = sequenceOf(apistep.Step{Settle: 1000, Request: &apistep.Request{
 	Method: "PUT", Path: "/nacos/v1/ns/operator/switches",
-	Query: api.Values{"entry": "healthCheckTimes", "value": "1000000"},
+	Query: apistep.Values{"entry": "healthCheckTimes", "value": "1000000"},
 }})
 
 // boot returns a trial's cluster, and boots it on first use.

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/base/apistep"
 	"muster/internal/base/difference"
-	"muster/model/api"
 	"muster/scenarios/simulated"
 	"muster/sim"
 )
@@ -142,7 +142,7 @@ func (c *client) run(due time.Duration, t *transcript, answers *[]answer) {
 }
 
 // perform runs one step.
-func (c *client) perform(s api.Step) (answer, error) {
+func (c *client) perform(s apistep.Step) (answer, error) {
 	switch {
 	case s.Request != nil:
 		return c.ask(s.Node, *s.Request)

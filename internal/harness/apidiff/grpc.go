@@ -15,8 +15,8 @@ import (
 	"golang.org/x/net/http2/hpack"
 	"google.golang.org/protobuf/encoding/protowire"
 
+	"muster/internal/base/apistep"
 	"muster/internal/base/difference"
-	"muster/model/api"
 )
 
 const (
@@ -50,7 +50,7 @@ type connection struct {
 type call struct {
 	// received holds the bytes of incomplete messages.
 	received []byte
-	response *api.Message
+	response *apistep.Message
 	// status is the gRPC status, and done is set when the stream has ended.
 	status string
 	done   bool
@@ -75,7 +75,7 @@ func (c *client) open(name string, node int, setup json.RawMessage) (answer, err
 		return answer{}, io.EOF
 	}
 	c.start(open.receive)
-	checked, err := open.call(api.Message{Type: "ServerCheckRequest", JSON: []byte("{}")})
+	checked, err := open.call(apistep.Message{Type: "ServerCheckRequest", JSON: []byte("{}")})
 	if err != nil {
 		return answer{}, err
 	}
@@ -85,7 +85,7 @@ func (c *client) open(name string, node int, setup json.RawMessage) (answer, err
 	}
 	c.alias(strconv.Itoa(int(stream.socket.Local().Port())), portAlias(name))
 	if open.duplex, err = open.begin("/BiRequestStream/requestBiStream"); err == nil {
-		err = open.send(open.duplex, api.Message{Type: "ConnectionSetupRequest", JSON: setup}, false)
+		err = open.send(open.duplex, apistep.Message{Type: "ConnectionSetupRequest", JSON: setup}, false)
 	}
 	if err == nil && errors.Is(c.await(c.world.Now()+setupTime, nil), errStopped) {
 		err = errStopped
@@ -109,14 +109,14 @@ func (c *connection) begin(method string) (id uint32, err error) {
 }
 
 // send sends a message on a stream. The grammar's messages fit into one frame.
-func (c *connection) send(id uint32, m api.Message, last bool) error {
+func (c *connection) send(id uint32, m apistep.Message, last bool) error {
 	payload := payloadOf(m, c.socket.Local().Addr())
 	prefix := binary.BigEndian.AppendUint32([]byte{0}, uint32(len(payload)))
 	return c.framer.WriteData(id, last, append(prefix, payload...))
 }
 
 // call makes a unary call.
-func (c *connection) call(m api.Message) (answer, error) {
+func (c *connection) call(m apistep.Message) (answer, error) {
 	if c.ended {
 		return answer{}, io.EOF
 	}
@@ -189,7 +189,7 @@ func (c *connection) receive() {
 }
 
 // nextMessage removes and returns the first complete message, or returns nil.
-func (c *call) nextMessage() *api.Message {
+func (c *call) nextMessage() *apistep.Message {
 	if len(c.received) < prefixSize {
 		return nil
 	}
@@ -200,18 +200,18 @@ func (c *call) nextMessage() *api.Message {
 	payload := c.received[prefixSize:end]
 	c.received = c.received[end:]
 	metadata, body := field(payload, metadataField), field(payload, bodyField)
-	return &api.Message{Type: string(field(metadata, typeField)), JSON: field(body, valueField)}
+	return &apistep.Message{Type: string(field(metadata, typeField)), JSON: field(body, valueField)}
 }
 
 // pushed acknowledges a request of the node, and keeps it unless it only maintains the connection.
-func (c *connection) pushed(m api.Message) {
+func (c *connection) pushed(m apistep.Message) {
 	if m.Type == "SetupAckRequest" {
 		return
 	}
 	push := decodeObject(m.JSON)
 	ack := difference.Encode(map[string]any{"resultCode": 200, "success": true, "requestId": push["requestId"]})
 	kind := strings.TrimSuffix(m.Type, "Request") + "Response"
-	_ = c.send(c.duplex, api.Message{Type: kind, JSON: []byte(ack)}, false)
+	_ = c.send(c.duplex, apistep.Message{Type: kind, JSON: []byte(ack)}, false)
 	if m.Type != "ClientDetectionRequest" {
 		delete(push, "requestId") // the node counts its pushes
 		push["type"] = m.Type
@@ -227,7 +227,7 @@ const (
 )
 
 // payloadOf encodes a message as a Payload from a client's address.
-func payloadOf(m api.Message, from netip.Addr) []byte {
+func payloadOf(m apistep.Message, from netip.Addr) []byte {
 	with := func(b []byte, number protowire.Number, value []byte) []byte {
 		return protowire.AppendBytes(protowire.AppendTag(b, number, protowire.BytesType), value)
 	}

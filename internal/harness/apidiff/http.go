@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"muster/model/api"
+	"muster/internal/base/apistep"
 )
 
 // webConnection is an HTTP connection to a node.
@@ -29,7 +29,7 @@ const maxIdle = 10 * time.Second
 var transportHeaders = []string{"Date", "Content-Length", "Connection", "Keep-Alive"}
 
 // ask sends an HTTP request to a node.
-func (c *client) ask(node int, r api.Request) (answer, error) {
+func (c *client) ask(node int, r apistep.Request) (answer, error) {
 	if r.Query["udpPort"]+r.Form["udpPort"] != "" || strings.Contains(r.Path, "udpPort=") {
 		if err := c.listen(); err != nil {
 			return answer{}, err
@@ -78,7 +78,7 @@ func (web *webConnection) exchange(request []byte) (_ answer, reusable bool, _ e
 }
 
 // encodeRequest returns a request as HTTP/1.1. Unlike net/http, it sends a malformed query as it is.
-func encodeRequest(r api.Request, host string) []byte {
+func encodeRequest(r apistep.Request, host string) []byte {
 	var text bytes.Buffer
 	fmt.Fprintf(&text, "%s %s HTTP/1.1\r\nHost: %s\r\n", r.Method, r.Target(), host)
 	for _, name := range slices.Sorted(maps.Keys(r.Headers)) {

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/base/apistep"
 	"muster/internal/harness/requests"
 	"muster/model"
-	"muster/model/api"
 	"muster/scenarios"
 )
 
@@ -29,10 +29,12 @@ func (c *Comparison) served(ctx context.Context) (requests.Cluster, error) {
 		routes = requests.Routes()
 	}
 	// A route exists if a request without parameters is answered differently than for an unknown path.
-	probes := []named{sequenceOf(api.Step{Connection: "a", Open: &api.Opening{Setup: []byte("{}")}})}
+	probes := []named{sequenceOf(apistep.Step{Connection: "a", Open: &apistep.Opening{Setup: []byte("{}")}})}
 	for _, route := range routes {
 		method, path, _ := strings.Cut(route, " ")
-		ask := func(path string) api.Step { return api.Step{Request: &api.Request{Method: method, Path: path}} }
+		ask := func(path string) apistep.Step {
+			return apistep.Step{Request: &apistep.Request{Method: method, Path: path}}
+		}
 		probes = append(probes, sequenceOf(ask(path+unknown), ask(path)))
 	}
 	base, changed, err := c.play(ctx, trial{}, probes)
@@ -70,4 +72,4 @@ func exists(answers []answer) bool {
 }
 
 // sequenceOf returns a sequence without placeholders.
-func sequenceOf(steps ...api.Step) named { return named{steps: steps, token: firstToken} }
+func sequenceOf(steps ...apistep.Step) named { return named{steps: steps, token: firstToken} }

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
+	"muster/internal/base/apistep"
 	"muster/internal/base/words"
 	"muster/internal/harness/requests"
-	"muster/model/api"
 )
 
 // named is a sequence with the token that makes its names unique. The names decide which node is responsible, so a
@@ -29,7 +29,7 @@ func (s named) until(last int) named { return named{s.steps[:last+1], s.token} }
 func (s named) udpPort() uint16 { return uint16(20000 + s.token) }
 
 // step returns a step with the sequence's names. ids holds the ids of its connections, by name.
-func (s named) step(at int, ids map[string]string) api.Step {
+func (s named) step(at int, ids map[string]string) apistep.Step {
 	return requests.Expand(s.steps[at], s.token, int(s.udpPort()), ids)
 }
 
@@ -65,7 +65,7 @@ func (s named) describe() []string {
 	return lines
 }
 
-func describeStep(s api.Step) string {
+func describeStep(s apistep.Step) string {
 	node := fmt.Sprintf("n%d: ", s.Node+1)
 	switch {
 	case s.Request != nil:
@@ -85,7 +85,7 @@ func describeStep(s api.Step) string {
 }
 
 // describeRequest returns the request for people, so its parameters are not escaped.
-func describeRequest(r *api.Request) string {
+func describeRequest(r *apistep.Request) string {
 	pairs := func(before string, values map[string]string, equals, and string) (text string) {
 		for _, name := range slices.Sorted(maps.Keys(values)) {
 			text, before = text+before+name+equals+words.Truncated(values[name], maxValue-1), and

@@ -6,8 +6,8 @@ import (
 	"encoding/json"
 	"io"
 
+	"muster/internal/base/apistep"
 	"muster/internal/base/difference"
-	"muster/model/api"
 )
 
 // datagrams holds the pushes that a sequence gets as a 1.x client.
@@ -56,7 +56,7 @@ func decodeDatagram(content []byte) map[string]any {
 // decodeObject decodes a JSON object. Anything else becomes the member "malformed".
 func decodeObject(text json.RawMessage) map[string]any {
 	var object map[string]any
-	if api.Decode(text, &object) != nil || object == nil {
+	if apistep.Decode(text, &object) != nil || object == nil {
 		return map[string]any{"malformed": string(text)}
 	}
 	return object

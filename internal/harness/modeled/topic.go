@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 
+	"muster/internal/base/apiroute"
 	"muster/internal/base/pick"
 	"muster/model"
 	"muster/model/api"
@@ -24,7 +25,7 @@ type topic struct {
 	leased    bool
 	instances []model.InstanceKey
 	// writes holds the routes that it writes with. last is the path of the last one that it drew.
-	writes []api.Route
+	writes []apiroute.Route
 	last   string
 }
 
@@ -35,8 +36,8 @@ type drawn struct {
 }
 
 // namingRoutes returns the routes of naming, each as often as its weight says.
-var namingRoutes = sync.OnceValues(func() (reads, writes []api.Route) {
-	for _, route := range api.Weighted(api.Routes) {
+var namingRoutes = sync.OnceValues(func() (reads, writes []apiroute.Route) {
+	for _, route := range apiroute.Weighted(api.Routes) {
 		switch {
 		case !strings.Contains(route.Path, "/ns/"):
 		case route.Method == http.MethodGet:
@@ -50,14 +51,14 @@ var namingRoutes = sync.OnceValues(func() (reads, writes []api.Route) {
 
 // The parameters and the members of JSON objects that package api does not list.
 var (
-	ofService      = api.ParseParameters("serviceName! groupName? namespaceId!")
-	ofLightBeat    = api.ParseParameters("serviceName@ namespaceId! ip! port! clusterName?")
-	ofFullBeat     = api.ParseParameters("ip! port! cluster? weight! metadata?")
-	ofBatchItem    = api.ParseParameters("ip! port! clusterName? ephemeral?")
-	ofInstance     = api.ParseParameters("ip! port! clusterName? ephemeral? weight? enabled? healthy? metadata?")
-	ofPage         = api.ParseParameters("pageNo! pageSize!")
-	ofSubscription = api.ParseParameters("subscribe! clusters?")
-	ofQuery        = api.ParseParameters("cluster? healthyOnly?")
+	ofService      = apiroute.ParseParameters("serviceName! groupName? namespaceId!")
+	ofLightBeat    = apiroute.ParseParameters("serviceName@ namespaceId! ip! port! clusterName?")
+	ofFullBeat     = apiroute.ParseParameters("ip! port! cluster? weight! metadata?")
+	ofBatchItem    = apiroute.ParseParameters("ip! port! clusterName? ephemeral?")
+	ofInstance     = apiroute.ParseParameters("ip! port! clusterName? ephemeral? weight? enabled? healthy? metadata?")
+	ofPage         = apiroute.ParseParameters("pageNo! pageSize!")
+	ofSubscription = apiroute.ParseParameters("subscribe! clusters?")
+	ofQuery        = apiroute.ParseParameters("cluster? healthyOnly?")
 )
 
 var topicClusters = []string{model.DefaultCluster, model.DefaultCluster, "east", "east-2"}
@@ -117,7 +118,7 @@ func (t *topic) write() drawn {
 func (t *topic) heartbeats() (all []drawn) {
 	for _, key := range t.instances {
 		if t.ephemeral && !t.leased && t.chance(60) {
-			route := api.Route{Method: http.MethodPut, Path: "/v1/ns/instance/beat", Parameters: ofLightBeat}
+			route := apiroute.Route{Method: http.MethodPut, Path: "/v1/ns/instance/beat", Parameters: ofLightBeat}
 			all = append(all, t.overHTTP(route, t.values(key)))
 		}
 	}
@@ -130,7 +131,7 @@ func (t *topic) readBack() drawn {
 	if strings.HasSuffix(t.last, "/service") || strings.HasSuffix(t.last, "/cluster") {
 		path = pick.One(t.random, "/v2/ns/service", "/v1/ns/catalog/service")
 	}
-	return t.overHTTP(api.Route{Method: http.MethodGet, Path: path, Parameters: ofService}, t.values(t.instance()))
+	return t.overHTTP(apiroute.Route{Method: http.MethodGet, Path: path, Parameters: ofService}, t.values(t.instance()))
 }
 
 func (t *topic) read() drawn {
@@ -159,7 +160,7 @@ func (t *topic) instance() model.InstanceKey {
 }
 
 // several returns objects for some of the instances.
-func (t *topic) several(members api.Parameters) (all []any) {
+func (t *topic) several(members apiroute.Parameters) (all []any) {
 	for _, n := range t.random.Perm(len(t.instances))[:1+t.random.IntN(len(t.instances))] {
 		all = append(all, t.object(t.values(t.instances[n]), members))
 	}
@@ -204,14 +205,14 @@ var implied = map[string]any{
 }
 
 // object chooses among parameters. It keeps those that say which instance is meant.
-func (t *topic) object(values map[string]any, parameters api.Parameters) map[string]any {
+func (t *topic) object(values map[string]any, parameters apiroute.Parameters) map[string]any {
 	chosen := map[string]any{}
 	for _, p := range parameters {
 		usual, identifies := implied[p.Name]
-		optional := p.Mark == api.Optional || p.Name == "namespaceId" || p.Name == "beat"
+		optional := p.Mark == apiroute.Optional || p.Name == "namespaceId" || p.Name == "beat"
 		needed := identifies && usual != values[p.Name] && t.chance(95)
 		leases := p.Name == "metadata" && t.leased && t.chance(70)
-		if values[p.Name] == nil || p.Mark == api.Rare {
+		if values[p.Name] == nil || p.Mark == apiroute.Rare {
 			continue
 		}
 		if !optional || needed || leases || t.chance(55) {
@@ -221,14 +222,14 @@ func (t *topic) object(values map[string]any, parameters api.Parameters) map[str
 	return chosen
 }
 
-func (t *topic) overHTTP(r api.Route, values map[string]any) drawn {
-	mustGroup := r.Parameters.Has("serviceName", api.Grouped)
+func (t *topic) overHTTP(r apiroute.Route, values map[string]any) drawn {
+	mustGroup := r.Parameters.Has("serviceName", apiroute.Grouped)
 	choosesGroup := !mustGroup && strings.HasPrefix(r.Path, "/v1/") && t.chance(50)
 	if mustGroup || choosesGroup {
 		values["serviceName"] = t.service.GroupedName()
 	}
 	values["beat"] = t.object(values, ofFullBeat)
-	if r.Parameters.Has("instances", api.Optional) {
+	if r.Parameters.Has("instances", apiroute.Optional) {
 		values["instances"] = t.several(ofBatchItem)
 	}
 	form := url.Values{}

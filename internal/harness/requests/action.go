@@ -4,12 +4,12 @@ import (
 	"slices"
 	"strings"
 
-	"muster/model/api"
+	"muster/internal/base/apiroute"
 )
 
 // action is a request to a route, a gRPC request, or closing. The zero action does nothing.
 type action struct {
-	api.Route
+	apiroute.Route
 	// rpc is the type of a gRPC request, or closing.
 	rpc string
 }
@@ -47,7 +47,7 @@ func (a action) reads() bool {
 }
 
 func (a action) subscribes() bool {
-	return a.rpc == "SubscribeServiceRequest" || a.Parameters.Has("udpPort", api.Fixed)
+	return a.rpc == "SubscribeServiceRequest" || a.Parameters.Has("udpPort", apiroute.Fixed)
 }
 
 func (a action) registers() bool {
@@ -55,7 +55,7 @@ func (a action) registers() bool {
 	return posts || strings.HasSuffix(a.rpc, "InstanceRequest")
 }
 
-func (a action) beats() bool      { return a.at("/beat") || a.Parameters.Has("heartBeat", api.Fixed) }
+func (a action) beats() bool      { return a.at("/beat") || a.Parameters.Has("heartBeat", apiroute.Fixed) }
 func (a action) setsHealth() bool { return a.Method == "PUT" && a.under("/ns/health") }
 
 // topic returns what an action changes or shows.
@@ -82,7 +82,7 @@ func (a action) shownBy(read action) bool {
 	case a.topic() == "service" && !a.setsHealth():
 		return read.at("/ns/service", "/catalog/service")
 	case a.topic() == "namespace":
-		return read.at("/namespace", "/namespaces") && read.Parameters.Has("namespaceId", api.Required)
+		return read.at("/namespace", "/namespaces") && read.Parameters.Has("namespaceId", apiroute.Required)
 	}
 	return read.showsInstance()
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/base/apiroute"
 	"muster/model/api"
 )
 
@@ -28,7 +29,7 @@ type Cluster struct {
 // Routes returns all routes that a Cluster can use, each as a method and a path, such as "GET /nacos/v1/ns/instance".
 func Routes() []string {
 	var list []string
-	for _, route := range api.Weighted(slices.Concat(api.Routes, api.GlobalRoutes)) {
+	for _, route := range apiroute.Weighted(slices.Concat(api.Routes, api.GlobalRoutes)) {
 		list = append(list, route.Name())
 	}
 	slices.Sort(list)
@@ -37,9 +38,9 @@ func Routes() []string {
 
 // Sequences generates count sequences. It returns none if there is neither a route nor gRPC.
 func (c Cluster) Sequences(seed uint64, count int) []Sequence {
-	unserved := func(route api.Route) bool { return !slices.Contains(c.Routes, route.Name()) }
+	unserved := func(route apiroute.Route) bool { return !slices.Contains(c.Routes, route.Name()) }
 	var offered, global repertoire
-	for _, route := range slices.DeleteFunc(api.Weighted(api.Routes), unserved) {
+	for _, route := range slices.DeleteFunc(apiroute.Weighted(api.Routes), unserved) {
 		offered.add(action{Route: route})
 	}
 	if c.GRPC {
@@ -48,7 +49,7 @@ func (c Cluster) Sequences(seed uint64, count int) []Sequence {
 		}
 	}
 	if c.Alone {
-		for _, route := range slices.DeleteFunc(api.Weighted(api.GlobalRoutes), unserved) {
+		for _, route := range slices.DeleteFunc(apiroute.Weighted(api.GlobalRoutes), unserved) {
 			global.add(action{Route: route})
 		}
 	}

@@ -17,12 +17,14 @@ import (
 	"slices"
 	"strings"
 
+	"muster/internal/base/apiroute"
+	"muster/internal/base/apistep"
 	"muster/model/api"
 )
 
 // Sequence is a list of steps. In its names, ${run} stands for a token that is unique to the sequence. Its instances
 // have the addresses Host+"1" and Host+"2".
-type Sequence []api.Step
+type Sequence []apistep.Step
 
 // JSON returns the steps as the recordings of package golden have them, without answers.
 func (s Sequence) JSON() (steps []json.RawMessage) {
@@ -88,8 +90,8 @@ func (g Grammar) Sequence(number uint64) Sequence {
 const Nacos1 = "nacos1"
 
 var (
-	weighted       = api.Weighted(api.Nacos2Routes)
-	weightedNacos1 = slices.DeleteFunc(slices.Clone(weighted), func(r api.Route) bool {
+	weighted       = apiroute.Weighted(api.Nacos2Routes)
+	weightedNacos1 = slices.DeleteFunc(slices.Clone(weighted), func(r apiroute.Route) bool {
 		return !strings.HasPrefix(r.Path, "/v1/") || api.IsMetrics(r.Path)
 	})
 )
@@ -98,7 +100,7 @@ func pick[T any](d *draw, list []T) T { return list[d.IntN(len(list))] }
 
 func (d *draw) chance(percent int) bool { return d.IntN(100) < percent }
 
-func (d *draw) add(step api.Step) { d.steps = append(d.steps, step) }
+func (d *draw) add(step apistep.Step) { d.steps = append(d.steps, step) }
 
 func encode(value any) json.RawMessage {
 	text, err := json.Marshal(value)
@@ -111,7 +113,7 @@ func encode(value any) json.RawMessage {
 // settle adds a pause after writes. In a sequence with a subject, each write has its own pause.
 func (d *draw) settle() {
 	if d.wrote && d.subject == nil {
-		d.add(api.Step{Wait: settleMillis})
+		d.add(apistep.Step{Wait: settleMillis})
 		d.wrote = false
 	}
 }
@@ -120,7 +122,7 @@ func (d *draw) settle() {
 const settleMillis = 700
 
 // request adds an HTTP request.
-func (d *draw) request(route api.Route) {
+func (d *draw) request(route apiroute.Route) {
 	method, path := route.Method, route.Path
 	if d.chance(d.oddPercent/4) && path != "/v1/console/namespaces" { // a plain GET there lists all namespaces
 		method = pick(d, []string{"GET", "POST", "PUT", "DELETE", "PATCH"})
@@ -130,7 +132,7 @@ func (d *draw) request(route api.Route) {
 		delete(given, "serviceName") // after it has created a nameless service, Nacos cannot list any
 	}
 	anyNamespace := isolate(path, given)
-	request := &api.Request{Method: method, Path: "/nacos" + path}
+	request := &apistep.Request{Method: method, Path: "/nacos" + path}
 	switch {
 	case d.chance(d.oddPercent / 2):
 		request.Path += "?" + d.rawQuery(given, anyNamespace)
@@ -145,7 +147,7 @@ func (d *draw) request(route api.Route) {
 	} else {
 		d.wrote = true
 	}
-	d.add(api.Step{Node: d.IntN(d.nodes), Request: request})
+	d.add(apistep.Step{Node: d.IntN(d.nodes), Request: request})
 }
 
 // headers draws a request's headers, or returns nil. Nodes push over UDP only to agents that they know.
@@ -160,17 +162,19 @@ func (d *draw) headers(given map[string]string) map[string]string {
 }
 
 // parameters draws values for some of a route's parameters.
-func (d *draw) parameters(route api.Route) map[string]string {
+func (d *draw) parameters(route apiroute.Route) map[string]string {
 	given := map[string]string{}
-	percents := map[api.Mark]int{api.Required: 97, api.Grouped: 97, api.Optional: d.optionalPercent, api.Rare: 4}
+	percents := map[apiroute.Mark]int{
+		apiroute.Required: 97, apiroute.Grouped: 97, apiroute.Optional: d.optionalPercent, apiroute.Rare: 4,
+	}
 	for _, p := range route.Parameters {
 		percent := percents[p.Mark]
-		if p.Name == "namespaceId" && p.Mark == api.Required {
+		if p.Name == "namespaceId" && p.Mark == apiroute.Required {
 			percent = 85
 		} else if d.plain && percent > 50 {
 			percent = 100
 		}
-		if p.Mark == api.Fixed {
+		if p.Mark == apiroute.Fixed {
 			given[p.Name] = slices.Concat(values[p.Name], moreValues[p.Name])[0]
 		} else if d.chance(percent) {
 			given[p.Name] = d.value(p.Name)
@@ -329,14 +333,14 @@ func (d *draw) mutate(value any) any {
 func (d *draw) addFinalReads(onlyV1 bool) {
 	d.settle()
 	for _, name := range d.pushed {
-		d.add(api.Step{Connection: name, Gather: new(settleMillis)})
+		d.add(apistep.Step{Connection: name, Gather: new(settleMillis)})
 	}
 	read := func(path string, query ...string) {
 		parameters := map[string]string{"namespaceId": "n-${run}"}
 		for i := 0; i < len(query); i += 2 {
 			parameters[query[i]] = query[i+1]
 		}
-		d.add(api.Step{Request: &api.Request{Method: "GET", Path: "/nacos" + path, Query: parameters}})
+		d.add(apistep.Step{Request: &apistep.Request{Method: "GET", Path: "/nacos" + path, Query: parameters}})
 	}
 	read("/v1/ns/catalog/services", "pageNo", "1", "pageSize", "100", "withInstances", "false")
 	if !onlyV1 {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"muster/model/api"
+	"muster/internal/base/apistep"
 )
 
 // setups are connection setups, weighted by repetition.
@@ -52,7 +52,8 @@ func (d *draw) rpc(kind string) {
 		if d.subject != nil && d.chance(70) {
 			setup = usual
 		}
-		d.add(api.Step{Node: d.IntN(d.nodes), Connection: name, Open: &api.Opening{Setup: encode(setup), Await: true}})
+		opening := &apistep.Opening{Setup: encode(setup), Await: true}
+		d.add(apistep.Step{Node: d.IntN(d.nodes), Connection: name, Open: opening})
 		d.open = append(d.open, name)
 	}
 	service := map[string]any{
@@ -120,7 +121,7 @@ func (d *draw) rpc(kind string) {
 	if in := body["namespace"]; in != nil && !own(in) && (kind == "ServiceListRequest" || !own(body["serviceName"])) {
 		body["namespace"] = "n-${run}" // see isolate
 	}
-	d.add(api.Step{Connection: name, Call: &api.Message{Type: kind, JSON: encode(body)}})
+	d.add(apistep.Step{Connection: name, Call: &apistep.Message{Type: kind, JSON: encode(body)}})
 }
 
 // mutateMembers is like mutate, but the result stays an object.

@@ -6,8 +6,8 @@ import (
 	"reflect"
 	"slices"
 
+	"muster/internal/base/apistep"
 	"muster/internal/base/minimize"
-	"muster/model/api"
 )
 
 // FewerSteps returns s without the steps that shows does not need, apart from waits. The other steps keep their times,
@@ -47,7 +47,7 @@ func (s Sequence) only(indexes []int) (kept Sequence) {
 	wait := 0
 	flush := func() {
 		if wait > 0 && len(kept) > 0 {
-			kept = append(kept, api.Step{Wait: wait})
+			kept = append(kept, apistep.Step{Wait: wait})
 		}
 		wait = 0
 	}
@@ -113,29 +113,29 @@ func FewerParameters(s Sequence, shows func(Sequence) bool) Sequence {
 }
 
 // jointly lists the simplifications that work only if all steps get them, because the steps refer to the same thing.
-var jointly = []func(step *api.Step){
-	func(step *api.Step) { step.Node = 0 },
-	func(step *api.Step) { reset(step, "namespaceId", "namespace", "public") },
-	func(step *api.Step) { reset(step, "groupName", "groupName", defaultGroup) },
-	func(step *api.Step) { reset(step, "clusterName", "", "") },
-	func(step *api.Step) { reset(step, "ephemeral", "", "") },
+var jointly = []func(step *apistep.Step){
+	func(step *apistep.Step) { step.Node = 0 },
+	func(step *apistep.Step) { reset(step, "namespaceId", "namespace", "public") },
+	func(step *apistep.Step) { reset(step, "groupName", "groupName", defaultGroup) },
+	func(step *apistep.Step) { reset(step, "clusterName", "", "") },
+	func(step *apistep.Step) { reset(step, "ephemeral", "", "") },
 }
 
 // reset removes a parameter of an HTTP request. A gRPC request has no defaults, so its member gets a value.
-func reset(step *api.Step, parameter, member, value string) {
+func reset(step *apistep.Step, parameter, member, value string) {
 	if step.Request != nil {
 		delete(step.Request.Query, parameter)
 		delete(step.Request.Form, parameter)
 	}
 	var body map[string]any
-	if step.Call != nil && api.Decode(step.Call.JSON, &body) == nil && body[member] != nil {
+	if step.Call != nil && apistep.Decode(step.Call.JSON, &body) == nil && body[member] != nil {
 		body[member] = value
 		step.Call.JSON = encode(body)
 	}
 }
 
 // remove removes the nth parameter, header, member or item of what a step sends. It returns false if there are fewer.
-func remove(step api.Step, number int) bool {
+func remove(step apistep.Step, number int) bool {
 	switch {
 	case step.Call != nil:
 		return removeFromJSON(&step.Call.JSON, number)
@@ -179,7 +179,7 @@ func removeFromJSON(text *json.RawMessage, number int) bool {
 		return value
 	}
 	var value any
-	if api.Decode(*text, &value) == nil {
+	if apistep.Decode(*text, &value) == nil {
 		*text = encode(cut(value))
 	}
 	return number < 0

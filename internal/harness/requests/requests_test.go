@@ -9,6 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/base/apiroute"
+	"muster/internal/base/apistep"
 	"muster/model/api"
 )
 
@@ -28,7 +30,7 @@ func TestSameSeedSameSequences(t *testing.T) {
 func TestEveryParameterHasValues(t *testing.T) {
 	d := &draw{Rand: rand.New(rand.NewPCG(1, 1)), subject: &subject{}}
 	*d.subject = d.newSubject()
-	for _, route := range api.Weighted(slices.Concat(api.GlobalRoutes, api.Routes)) {
+	for _, route := range apiroute.Weighted(slices.Concat(api.GlobalRoutes, api.Routes)) {
 		for _, parameter := range route.Parameters {
 			require.NotPanics(t, func() { d.value(parameter.Name) }, route.Name())
 		}
@@ -54,17 +56,18 @@ func TestClusterUsesOnlyWhatIsServed(t *testing.T) {
 
 // No single step can lose its namespace, because the two would then disagree.
 func TestReducerSimplifiesStepsJointly(t *testing.T) {
-	step := api.Step{Node: 2, Request: &api.Request{Query: api.Values{"ip": "a", "namespaceId": "n", "weight": "2"}}}
+	query := apistep.Values{"ip": "a", "namespaceId": "n", "weight": "2"}
+	step := apistep.Step{Node: 2, Request: &apistep.Request{Query: query}}
 	reduced := FewerParameters(Sequence{step, step}, func(s Sequence) bool {
 		text := string(encode(s))
 		return strings.Count(text, "namespaceId") != 1 && strings.Count(text, `"ip"`) == 2
 	})
-	want := api.Step{Request: &api.Request{Query: api.Values{"ip": "a"}}}
+	want := apistep.Step{Request: &apistep.Request{Query: apistep.Values{"ip": "a"}}}
 	require.Equal(t, Sequence{want, want}, reduced)
 }
 
 func TestRemainingStepsKeepTheirTimes(t *testing.T) {
-	write, read := api.Step{Connection: "a", Settle: 2}, api.Step{Connection: "a"}
+	write, read := apistep.Step{Connection: "a", Settle: 2}, apistep.Step{Connection: "a"}
 	s := Sequence{{Settle: 1}, write, {Settle: 4}, {Wait: 8}, read, {Wait: 16}}
 	s = FewerSteps(s, func(s Sequence) bool { return strings.Count(string(encode(s)), `"a"`) == 2 })
 	require.Equal(t, Sequence{write, {Wait: 12}, read, {Wait: 16}}, s)

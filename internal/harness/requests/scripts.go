@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/base/apistep"
 	"muster/model"
-	"muster/model/api"
 )
 
 const (
@@ -21,7 +21,7 @@ const (
 
 // Expand returns a step of a Cluster's sequence with values for its placeholders: the sequence's token, from 0 to 255,
 // the port of its UDP socket, and the ids of its connections by name.
-func Expand(step api.Step, token, udpPort int, ids map[string]string) api.Step {
+func Expand(step apistep.Step, token, udpPort int, ids map[string]string) apistep.Step {
 	pairs := []string{
 		"${run}", fmt.Sprint(token), Host, fmt.Sprintf("198.18.%d.", token),
 		"${port:" + udpSocket + "}", fmt.Sprint(udpPort),
@@ -34,7 +34,7 @@ func Expand(step api.Step, token, udpPort int, ids map[string]string) api.Step {
 }
 
 // copied returns a deep copy of a step, in whose JSON it has replaced pairs of texts.
-func copied(step api.Step, pairs ...string) (made api.Step) {
+func copied(step apistep.Step, pairs ...string) (made apistep.Step) {
 	if err := json.Unmarshal([]byte(strings.NewReplacer(pairs...).Replace(string(encode(step)))), &made); err != nil {
 		panic(err) // the replacements are valid within strings
 	}
@@ -44,7 +44,7 @@ func copied(step api.Step, pairs ...string) (made api.Step) {
 // WithFewerReads returns a Cluster's sequence without three in four of its reads, for a caller that compares no
 // answers.
 func (s Sequence) WithFewerReads(random *rand.Rand) Sequence {
-	return slices.DeleteFunc(slices.Clone(s), func(step api.Step) bool {
+	return slices.DeleteFunc(slices.Clone(s), func(step apistep.Step) bool {
 		gets := step.Request != nil && step.Request.Method == "GET" && step.Request.Query["udpPort"] == ""
 		queries := step.Call != nil && action{rpc: step.Call.Type}.reads()
 		isRead := gets || queries

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"muster/model/api"
+	"muster/internal/base/apistep"
 )
 
 // session holds the state of generating one sequence for a Cluster.
@@ -175,7 +175,7 @@ func (s *session) settledFrom(at time.Duration) time.Duration {
 
 func (s *session) pause(d time.Duration) {
 	if d > 0 {
-		s.add(api.Step{Wait: int(d.Milliseconds())})
+		s.add(apistep.Step{Wait: int(d.Milliseconds())})
 		s.now += d
 	}
 }
@@ -221,10 +221,10 @@ func (s *session) read(about subject, of string) {
 // gather adds the steps that collect pushes.
 func (s *session) gather() {
 	for _, name := range s.pushed {
-		s.add(api.Step{Connection: name, Gather: new(0)})
+		s.add(apistep.Step{Connection: name, Gather: new(0)})
 	}
 	if s.listens {
-		s.add(api.Step{UDP: udpSocket, Gather: new(0)})
+		s.add(apistep.Step{UDP: udpSocket, Gather: new(0)})
 	}
 }
 
@@ -244,7 +244,7 @@ func (s *session) act(a action, about subject, optionalPercent int) {
 		name := pick(s.draw, s.open)
 		is := func(other string) bool { return other == name }
 		s.open, s.pushed = slices.DeleteFunc(s.open, is), slices.DeleteFunc(s.pushed, is)
-		s.add(api.Step{Connection: name, Close: true})
+		s.add(apistep.Step{Connection: name, Close: true})
 	case a.overHTTP():
 		s.listens = s.listens || a.subscribes()
 		s.request(a.Route)

@@ -4,7 +4,7 @@ import (
 	"strconv"
 	"strings"
 
-	"muster/model/api"
+	"muster/internal/base/apiroute"
 )
 
 const defaultGroup = "DEFAULT_GROUP"
@@ -82,7 +82,7 @@ func (s *subject) names() map[string]string {
 }
 
 // address completes the drawn parameters of a route, so that nearly all requests find their subject.
-func (d *draw) address(route api.Route, given map[string]string) {
+func (d *draw) address(route apiroute.Route, given map[string]string) {
 	s, names, path := d.subject, d.subject.names(), route.Path
 	// For a list, these select among the instances.
 	filters := strings.HasSuffix(path, "/list") || strings.HasSuffix(path, "/v2/ns/catalog/instances")
@@ -90,8 +90,8 @@ func (d *draw) address(route api.Route, given map[string]string) {
 		name := p.Name
 		usual, optional := defaults[name]
 		_, drawn := given[name]
-		if optional && !drawn && p.Mark != api.Rare && names[name] != usual && (!filters || name != "clusterName") &&
-			(d.plain || d.chance(98)) {
+		omitted, isFilter := optional && !drawn && p.Mark != apiroute.Rare, filters && name == "clusterName"
+		if omitted && names[name] != usual && !isFilter && (d.plain || d.chance(98)) {
 			given[name] = names[name]
 		}
 		if all, paging := firstPage[name]; paging && (d.plain || !drawn && d.chance(50)) {
@@ -99,7 +99,7 @@ func (d *draw) address(route api.Route, given map[string]string) {
 		}
 	}
 	if given["serviceName"] == s.service &&
-		(route.Parameters.Has("serviceName", api.Grouped) || strings.HasPrefix(path, "/v1/") && d.chance(10)) {
+		(route.Parameters.Has("serviceName", apiroute.Grouped) || strings.HasPrefix(path, "/v1/") && d.chance(10)) {
 		given["serviceName"] = names["dom"]
 		delete(given, "groupName")
 	}

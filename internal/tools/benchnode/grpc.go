@@ -12,6 +12,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/protobuf/types/known/anypb"
 
+	"muster/internal/sdkclient"
 	"muster/model"
 	"muster/nodes/rpc"
 )
@@ -28,7 +29,7 @@ func dialGRPC(ctx context.Context, address string, pushed func([]byte)) (*grpcCo
 	if err != nil {
 		return nil, err
 	}
-	transport, err := rpc.DialOnce(at, new(net.Dialer).DialContext,
+	transport, err := sdkclient.DialOnce(at, new(net.Dialer).DialContext,
 		grpc.WithDefaultCallOptions(grpc.ForceCodecV2(rpc.NewCodec())))
 	if err != nil {
 		return nil, fmt.Errorf("connect: %w", err)
@@ -43,7 +44,7 @@ func dialGRPC(ctx context.Context, address string, pushed func([]byte)) (*grpcCo
 
 // setUp sets up the connection. From then on, the node's requests are answered.
 func (c *grpcConn) setUp(ctx context.Context, pushed func([]byte)) error {
-	stream, err := rpc.OpenStream(c.ClientConn)
+	stream, err := sdkclient.OpenStream(c.ClientConn)
 	if err != nil {
 		return err
 	}
@@ -90,7 +91,7 @@ var succeeded = fmt.Appendf(nil, `{"resultCode":%d,`, rpc.ResultSuccess)
 // ask sends a request and returns the body of a successful response.
 func (c *grpcConn) ask(ctx context.Context, name string, message map[string]any) ([]byte, error) {
 	out := new(rpc.Payload)
-	if err := c.Invoke(ctx, rpc.RequestMethod, payload(name, message), out); err != nil {
+	if err := c.Invoke(ctx, sdkclient.RequestMethod, payload(name, message), out); err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
 	body := out.GetBody().GetValue()

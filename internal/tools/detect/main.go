@@ -39,8 +39,8 @@ type detector struct {
 	// musterHash is the SHA-256 of that program.
 	musterHash string
 	seed       uint64
-	// limit is the budget for one change: the CPU time of a search, or the time of one core for a comparison. jobs cores
-	// share it.
+	// limit is the budget for one change: the CPU time of a search, or the time of one core for a comparison.
+	// It is divided among jobs cores.
 	limit time.Duration
 	jobs  int
 	// searches is the number of searches of each kind with which guidance is measured.

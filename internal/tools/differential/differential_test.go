@@ -12,8 +12,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/base/apistep"
 	"muster/internal/harness/requests"
-	"muster/model/api"
 	"muster/nodes/golden/replay"
 )
 
@@ -44,10 +44,10 @@ func TestFindsAndReduces(t *testing.T) {
 			return fmt.Sprintf(`{"weight":%q,"lastRefTime":%d}`, weights[ip], len(weights))
 		})
 	}
-	step := func(method string, query string) api.Step {
-		request := &api.Request{Method: method, Path: "/nacos/v1/ns/instance"}
+	step := func(method string, query string) apistep.Step {
+		request := &apistep.Request{Method: method, Path: "/nacos/v1/ns/instance"}
 		require.NoError(t, json.Unmarshal([]byte(query), &request.Query))
-		return api.Step{Request: request}
+		return apistep.Step{Request: request}
 	}
 	h := newHunt(1, nil, func(uint64) requests.Sequence {
 		return requests.Sequence{
@@ -74,7 +74,7 @@ func TestFindsAndReduces(t *testing.T) {
 func TestInterruptIsNotADifference(t *testing.T) {
 	ctx, interrupt := context.WithCancel(t.Context())
 	h := newHunt(1, nil, func(uint64) requests.Sequence {
-		return requests.Sequence{{Request: &api.Request{Method: "GET", Path: "/nacos/v1/ns/instance"}}}
+		return requests.Sequence{{Request: &apistep.Request{Method: "GET", Path: "/nacos/v1/ns/instance"}}}
 	})
 	h.theirs = playerOf(t, func(*http.Request) string { return "ok" })
 	h.ours = playerOf(t, func(*http.Request) string { interrupt(); return "shutting down" })

@@ -7,7 +7,7 @@ import (
 	"os"
 	"strings"
 
-	"muster/model/api"
+	"muster/internal/base/apistep"
 	"muster/nodes/golden/replay"
 	"muster/nodes/jackson"
 )
@@ -78,7 +78,7 @@ func unanswered(steps []json.RawMessage) ([]json.RawMessage, error) {
 	var asked []json.RawMessage
 	for _, raw := range steps {
 		var step map[string]any
-		if err := api.Decode(raw, &step); err != nil {
+		if err := apistep.Decode(raw, &step); err != nil {
 			return nil, err
 		}
 		if step["push"] != nil {
@@ -102,7 +102,7 @@ func unanswered(steps []json.RawMessage) ([]json.RawMessage, error) {
 // forClusters relaxes a step for replay in a cluster. A forwarded write has another content type, and reads may lag.
 func forClusters(raw json.RawMessage) (json.RawMessage, error) {
 	var step map[string]any
-	if err := api.Decode(raw, &step); err != nil {
+	if err := apistep.Decode(raw, &step); err != nil {
 		return nil, err
 	}
 	request, isHTTP := step["request"].(map[string]any)

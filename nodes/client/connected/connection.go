@@ -13,6 +13,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/peer"
 
+	"muster/internal/sdkclient"
 	"muster/nodes/jsonscan"
 	"muster/nodes/rpc"
 )
@@ -30,7 +31,7 @@ type connection struct {
 	id        string
 	transport *grpc.ClientConn
 	// stream is the newest one.
-	stream atomic.Pointer[rpc.ClientStream]
+	stream atomic.Pointer[sdkclient.Stream]
 	// local is the local IP address, which is sent with each message.
 	local atomic.Value
 	// active is when the node last sent something, in Unix nanoseconds.
@@ -75,7 +76,7 @@ func (n *connection) dial(address string) (err error) {
 		}
 		return conn, nil
 	}
-	n.transport, err = rpc.DialOnce(address, dial,
+	n.transport, err = sdkclient.DialOnce(address, dial,
 		grpc.WithStaticStreamWindowSize(rpc.Window), grpc.WithStaticConnWindowSize(rpc.Window))
 	return err
 }
@@ -93,7 +94,7 @@ func (n *connection) setUp(ctx context.Context) error {
 
 // openStream opens a stream, sends the setup request and waits for its acknowledgement.
 func (n *connection) openStream(ctx context.Context) error {
-	stream, err := rpc.OpenStream(n.transport)
+	stream, err := sdkclient.OpenStream(n.transport)
 	if err != nil {
 		return err
 	}
@@ -135,7 +136,7 @@ func (n *connection) callWith(ctx context.Context, token string, request any, re
 	}
 	var reached peer.Peer
 	answer := new(rpc.Payload)
-	if err := n.transport.Invoke(ctx, rpc.RequestMethod, payload, answer, grpc.Peer(&reached)); err != nil {
+	if err := n.transport.Invoke(ctx, sdkclient.RequestMethod, payload, answer, grpc.Peer(&reached)); err != nil {
 		if ctx.Err() != nil {
 			err = fmt.Errorf("no answer before the request ended: %w", ctx.Err())
 		}
@@ -172,7 +173,7 @@ func (n *connection) encode(message any) (*rpc.Payload, error) {
 }
 
 // listen handles the node's requests until the stream ends.
-func (n *connection) listen(stream *rpc.ClientStream) {
+func (n *connection) listen(stream *sdkclient.Stream) {
 	err := stream.Listen(n.handle)
 	n.client.gate.pass()
 	if stream == n.stream.Load() {

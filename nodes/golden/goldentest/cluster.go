@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"net/netip"
 	"os/exec"
 	"path/filepath"
 	"strconv"
@@ -26,11 +27,7 @@ func StartCluster(t *testing.T, arguments ...string) []string {
 	binary := filepath.Join(t.TempDir(), "registry")
 	output, err := exec.Command("go", "build", "-o", binary, "muster/cmd/registry").CombinedOutput()
 	require.NoError(t, err, "%s", output)
-	nodes := replay.Recorded()
-	if !loopback.AllFree(nodes) {
-		nodes, err = loopback.AddressesOn("127.0.0.1", len(nodes)) // answers contain the recorded host
-		require.NoError(t, err)
-	}
+	nodes := freeAddresses(t)
 	var servers []*native.Server
 	for _, address := range nodes {
 		server, err := native.StartNode(binary, t.TempDir(), address, nodes, arguments...)
@@ -43,6 +40,22 @@ func StartCluster(t *testing.T, arguments ...string) []string {
 	}
 	hasLeader := func(ctx context.Context) error { return createServices(ctx, nodes) }
 	require.NoError(t, native.Await(t.Context(), patience, 100*time.Millisecond, hasLeader, servers...))
+	return nodes
+}
+
+// freeAddresses returns the recorded addresses, or others if those are taken. It keeps the recorded host, which appears
+// in answers.
+func freeAddresses(t *testing.T) []string {
+	nodes := replay.Recorded()
+	for attempt := 0; !loopback.AllFree(nodes); attempt++ {
+		require.Less(t, attempt, 100, "no free ports for %d nodes", len(nodes))
+		elsewhere, err := loopback.Addresses(len(nodes))
+		require.NoError(t, err)
+		for i := range nodes {
+			host, port := netip.MustParseAddrPort(nodes[i]).Addr(), netip.MustParseAddrPort(elsewhere[i]).Port()
+			nodes[i] = netip.AddrPortFrom(host, port).String()
+		}
+	}
 	return nodes
 }
 

@@ -20,6 +20,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/anypb"
 
+	"muster/internal/sdkclient"
 	"muster/nodes/golden"
 	"muster/nodes/rpc"
 )
@@ -44,7 +45,7 @@ type connection struct {
 	transport *grpc.ClientConn
 	socket    net.Conn
 	// stream returns the stream, which it opens on first use.
-	stream func() (*rpc.ClientStream, error)
+	stream func() (*sdkclient.Stream, error)
 
 	mu sync.Mutex
 	// inbox holds what the server sent and no step has taken.
@@ -68,7 +69,7 @@ func dialOnce(address, here string) (*connection, error) {
 	}
 	c.stream = sync.OnceValues(c.openStream)
 	dialled := func(context.Context, string, string) (net.Conn, error) { return c.socket, nil }
-	c.transport, err = rpc.DialOnce(at, dialled,
+	c.transport, err = sdkclient.DialOnce(at, dialled,
 		grpc.WithDefaultCallOptions(grpc.MaxCallSendMsgSize(maxMessage), grpc.MaxCallRecvMsgSize(maxMessage)))
 	return c, err
 }
@@ -149,7 +150,7 @@ func payload(m message, here string) *rpc.Payload {
 func (c *connection) invoke(m message) (*rpc.Payload, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), callTime)
 	defer cancel()
-	method := cmp.Or(m.Method, rpc.RequestMethod)
+	method := cmp.Or(m.Method, sdkclient.RequestMethod)
 	token, err := c.token()
 	if err != nil {
 		return nil, err
@@ -213,8 +214,8 @@ func (c *connection) send(m message) error {
 }
 
 // openStream opens the stream. From then on, the server's messages are collected and acknowledged.
-func (c *connection) openStream() (*rpc.ClientStream, error) {
-	stream, err := rpc.OpenStream(c.transport)
+func (c *connection) openStream() (*sdkclient.Stream, error) {
+	stream, err := sdkclient.OpenStream(c.transport)
 	if err != nil {
 		return nil, err
 	}

@@ -1,4 +1,6 @@
-package api
+// Package apistep describes what a client of Nacos's API does, step by step. Generated sequences and recordings share
+// these types.
+package apistep
 
 import (
 	"bytes"

@@ -1,11 +1,13 @@
-package api
+// Package apiroute parses the tables of routes in package api.
+package apiroute
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 )
 
-// Route is a parsed element of Routes, Nacos2Routes or GlobalRoutes.
+// Route is a parsed element of api.Routes, api.Nacos2Routes or api.GlobalRoutes.
 type Route struct {
 	// Weight, from 1 to 9, says how often to draw the route. Path lacks the prefix /nacos.
 	Weight       int
@@ -48,15 +50,24 @@ func (list Parameters) Has(name string, marks ...Mark) bool {
 	return slices.ContainsFunc(list, func(p Parameter) bool { return p.Name == name && slices.Contains(marks, p.Mark) })
 }
 
-func parseRoute(line string) Route {
-	fields := strings.SplitN(line+" ", " ", 4)
-	return Route{int(line[0] - '0'), fields[1], fields[2], ParseParameters(fields[3])}
+// Parse parses a line such as "3 GET /v1/ns/service serviceName! groupName?". It returns the zero route for a line that
+// does not begin with a weight, a method and a path.
+func Parse(line string) Route {
+	fields := strings.Fields(line)
+	if len(fields) < 3 {
+		return Route{}
+	}
+	weight, err := strconv.Atoi(fields[0])
+	if err != nil || weight < 1 || weight > 9 {
+		return Route{}
+	}
+	return Route{weight, fields[1], fields[2], ParseParameters(strings.Join(fields[3:], " "))}
 }
 
-// Weighted parses a table of this package, and repeats each route by its weight.
+// Weighted parses a table, and repeats each route by its weight. So it leaves out malformed lines.
 func Weighted(table []string) (routes []Route) {
 	for _, line := range table {
-		r := parseRoute(line)
+		r := Parse(line)
 		routes = append(routes, slices.Repeat([]Route{r}, r.Weight)...)
 	}
 	return routes
