@@ -25,11 +25,12 @@ type Step struct {
 	// Gather, if set, collects the pushes that arrive before a silence of this many ms.
 	Gather *int `json:"gather_ms,omitzero"`
 	// Wait is a step of its own, and Settle the pause after a write in which all nodes learn of it. Both are in ms.
+	// Only simulated clusters use Settle. The replay of recordings ignores it.
 	Wait   int `json:"wait_ms,omitzero"`
 	Settle int `json:"settle_ms,omitzero"`
 }
 
-// Pause returns the time between this step and the next.
+// Pause returns the time between this step and the next on a simulated cluster.
 func (s Step) Pause() time.Duration { return time.Duration(s.Wait+s.Settle) * time.Millisecond }
 
 // Request is an HTTP request. Path may include a query, which need not be well-formed.
