@@ -79,6 +79,9 @@ slow_packages += ./sim/internal/jit ./sim/guest/restructure ./sim/guest/release 
 # Each of these links most of muster, for the unit tests of one further command.
 slow_packages += $(addprefix ./internal/command/,against explore shrink sweep test trace)
 slow_packages += $(addprefix ./internal/harness/,apidiff dependency diagnose exact history reduce)
+slow_packages += $(addprefix ./internal/,command/explain command/stored harness/control harness/settingsfile)
+slow_packages += $(addprefix ./internal/,results/brief results/knownfile stage/ownership testing/native)
+slow_packages += ./registries/cluster ./registries/entries
 # The tag noslow leaves out single files whose imports take long to compile, and which make test does not need.
 noslow := ,noslow
 test: tier = $(if $(MUSTER_SLOW)$(PACKAGES),,$(noslow))
