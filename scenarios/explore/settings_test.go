@@ -1,6 +1,8 @@
 package explore
 
 import (
+	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -13,6 +15,7 @@ import (
 	"muster/registries/consul"
 	"muster/registries/etcd"
 	"muster/registries/nats"
+	"muster/scenarios"
 )
 
 func TestEachSettingIsDrawnAndDiffersBetweenNodes(t *testing.T) {
@@ -57,5 +60,20 @@ func TestSomeNodesKeepTheirDefaults(t *testing.T) {
 		for range 50 {
 			require.Empty(t, space.draw(random).Scenario.Cluster.Settings)
 		}
+	}
+}
+
+func TestASettingsFileLeavesOnlyTheChecksToDraw(t *testing.T) {
+	for registry, want := range map[registries.Registry][]string{
+		etcd.Registry{}: {"map[ETCD_VERIFY:assert]", "map[ETCD_VERIFY:none]"},
+		nats.Registry{}: {"map[]"},
+	} {
+		keep := func(s scenarios.Scenario) (scenarios.Scenario, error) { return s, nil }
+		g := Generator{Space{Registry: registry, Configure: keep}, []scenarios.Role{scenarios.Any}}
+		drawn, random := map[string]bool{}, rand.New(rand.NewPCG(1, 2))
+		for range 60 {
+			drawn[fmt.Sprint(g.Draw(random).Scenario.Cluster.Settings)] = true
+		}
+		require.Equal(t, want, slices.Sorted(maps.Keys(drawn)))
 	}
 }

@@ -4,6 +4,7 @@ package consulclient
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net"
@@ -21,6 +22,7 @@ import (
 	"muster/registries"
 	"muster/registries/access"
 	"muster/registries/consul"
+	"muster/registries/internal/decoded"
 )
 
 // Registry is Consul with its clients.
@@ -302,7 +304,7 @@ func (c *client) ListAll(ctx context.Context, node int, service model.Service,
 // list is like ListAll, but also returns the catalog's index.
 func (c *client) list(ctx context.Context, node int, service model.Service,
 	options *api.QueryOptions) (listing registries.Listing, index uint64, _ error) {
-	entries, about, err := c.nodes[node].Health().Service(nameOf(service), "", false, options.WithContext(ctx))
+	entries, about, err := c.health(node, service, options.WithContext(ctx))
 	if err != nil {
 		return listing, 0, explain(err)
 	}
@@ -327,6 +329,21 @@ func (c *client) list(ctx context.Context, node int, service model.Service,
 	}
 	listing.Instances = registries.Sorted(instances)
 	return listing, about.LastIndex, nil
+}
+
+// serviceEntries holds the entries of recent lists, for all clients of the process.
+var serviceEntries decoded.Cache[api.ServiceEntry]
+
+// health sends the request of api.Health.Service. The caller must not change the entries.
+func (c *client) health(node int, service model.Service,
+	options *api.QueryOptions) ([]*api.ServiceEntry, *api.QueryMeta, error) {
+	var texts []json.RawMessage
+	about, err := c.nodes[node].Raw().Query("/v1/health/service/"+nameOf(service), &texts, options)
+	entries := make([]*api.ServiceEntry, len(texts))
+	for i := 0; i < len(texts) && err == nil; i++ {
+		entries[i], err = serviceEntries.Unmarshal(texts[i])
+	}
+	return entries, about, err
 }
 
 func parse(entry *api.ServiceEntry) (model.Instance, error) {

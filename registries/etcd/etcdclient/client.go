@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -26,6 +27,7 @@ import (
 	"muster/registries"
 	"muster/registries/access"
 	"muster/registries/etcd"
+	"muster/registries/internal/decoded"
 )
 
 // Registry is etcd with its clients.
@@ -238,6 +240,25 @@ func list(ctx context.Context, at *clientv3.Client, service model.Service,
 		instances = append(instances, instance)
 	}
 	return instances, answer.Header.Revision, nil
+}
+
+// endpointValues holds what package endpoints has written, for all clients of the process.
+var endpointValues decoded.Cache[struct {
+	Addr     string
+	Metadata metadata
+}]
+
+// parse reads what package endpoints writes.
+func parse(value []byte) (model.Instance, error) {
+	endpoint, err := endpointValues.Unmarshal(value)
+	if err != nil {
+		return model.Instance{}, fmt.Errorf("value must be the JSON of an endpoint: %w", err)
+	}
+	about := endpoint.Metadata
+	return registries.InstanceAt(endpoint.Addr, model.Instance{
+		Cluster: about.Cluster, Weight: about.Weight, Metadata: maps.Clone(about.Metadata),
+		Ephemeral: !about.Lasting, Healthy: true, Enabled: true,
+	})
 }
 
 // Watch reports the list, and reports it again after each change. It ends if the client loses its connection, or
