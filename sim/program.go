@@ -5,11 +5,11 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
-	"strings"
 	"sync"
 	"sync/atomic"
 
 	"muster/sim/guest"
+	"muster/sim/internal/wasm"
 	"muster/sim/machine"
 )
 
@@ -55,18 +55,16 @@ func LoadWith(ctx context.Context, engine *machine.Engine, g guest.Program) (Pro
 	if g.Compiled != "" {
 		engine.Adopt(g.Compiled)
 	}
-	wasm, err := g.Read()
+	module, err := g.Read()
 	if err != nil {
 		return Program{}, err
 	}
 	sum, _ := hex.DecodeString(g.SHA256) // Read has verified it
-	code, err := engine.LoadHashed(ctx, wasm, [sha256.Size]byte(sum))
+	code, err := engine.LoadHashed(ctx, module, [sha256.Size]byte(sum))
 	if err != nil {
 		return Program{}, err
 	}
-	// A search stops at each occurrence of its first byte, and that of the whole name is the commonest opcode.
-	_, tail, _ := strings.Cut(assertionsVariable, "SDK")
-	asserts := bytes.Contains(wasm, []byte(tail)) && bytes.Contains(wasm, []byte(assertionsVariable))
+	asserts := bytes.Contains(wasm.DataOf(module), []byte(assertionsVariable))
 	program := Program{Name: g.Name, SHA256: g.SHA256, guest: g, code: code, asserts: asserts}
 	if change := afterLoad.Load(); change != nil && *change != nil {
 		return (*change)(ctx, program)

@@ -97,6 +97,17 @@ func Parse(module []byte) (*Module, error) {
 	return m, nil
 }
 
+// DataOf returns the data section of a module, without reading the others. It returns nil if there is none.
+func DataOf(module []byte) []byte {
+	r := Reader{Data: module}
+	for valid := r.Skip(Header); valid && r.More(); {
+		if id, data := r.Byte(), r.Sized(); id == DataSection {
+			return data
+		}
+	}
+	return nil
+}
+
 func (m *Module) readType(r *Reader) {
 	if form := r.Byte(); form != 0x60 {
 		r.Fail(fmt.Errorf("type %d is not a function type (form 0x%02x)", len(m.Types), form))
