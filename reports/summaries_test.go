@@ -70,7 +70,7 @@ live instances missing: 98 at n3 for 57 s, whether or not a fault excuses that
 func TestAnObjectiveIsListedWithItsLimitAndFigure(t *testing.T) {
 	for want, figure := range map[string]*checker.Impact{
 		".":                 nil,
-		"; measured 3.0 s.": {Value: 3000, Unit: "ms", AtSubscribers: new(3000.0)},
+		"; measured 3.0 s.": {Value: 3000, Unit: "ms", AtSubscribers: new(2990.0)},
 		"; measured 3.0 s, but 0 s at subscribers.": {Value: 3000, Unit: "ms", AtSubscribers: new(0.0)},
 	} {
 		objective := &checker.Objective{Limit: 2000, Unit: "ms", Measured: figure}

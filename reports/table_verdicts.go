@@ -53,8 +53,10 @@ func requirement(v checker.Verdict) string {
 	if figure == nil {
 		return limit + "."
 	}
-	if at := figure.AtSubscribers; at != nil && *at != figure.Value {
-		return limit + "; " + measuredText(v) + ", but " + checker.FormatImpact(*at, figure.Unit) + " at subscribers."
+	if at := figure.AtSubscribers; at != nil {
+		if text := checker.FormatImpact(*at, figure.Unit); text != checker.FormatImpact(figure.Value, figure.Unit) {
+			return limit + "; " + measuredText(v) + ", but " + text + " at subscribers."
+		}
 	}
 	return limit + "; " + measuredText(v) + "."
 }

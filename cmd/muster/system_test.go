@@ -164,7 +164,7 @@ func TestNodeStatesPromises(t *testing.T) {
 	require.NoError(t, err)
 	require.Subset(t, result.Omitted, []run.Omission{
 		{Kind: run.NotJudged, What: "kept", Why: "mine does not promise it"},
-		{Kind: run.NotJudged, What: "durable", Why: "mine stores no data"},
+		{Kind: run.NotJudged, What: "durable", Why: "mine promises no persistence"},
 	})
 	withCode(t, exit.OK, "replay", string(result.Folder))
 }

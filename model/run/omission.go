@@ -18,7 +18,7 @@ type Omission struct {
 	Kind OmissionKind `json:"kind"`
 	// What names the property, condition, field, kind of fault or scenario.
 	What string `json:"what"`
-	// Why is the reason: "eureka stores no data".
+	// Why is the reason: "eureka promises no persistence".
 	Why string `json:"why"`
 	// OfSettings is set if it belongs to the summary of a server's settings file.
 	OfSettings bool `json:"of_settings,omitempty"`

@@ -46,7 +46,7 @@ func ineffective(fault scenarios.Fault, facts registries.Facts) string {
 	case facts.Promises.Persistent || facts.Promises.Disk:
 	case kind.Family() == run.DiskFamily || kind == run.KindTornCrash || kind == run.KindWipeDisk ||
 		kind == run.KindRestoreDisk:
-		return "it injects disk faults, and " + facts.Name + " stores no data"
+		return "it injects disk faults, and " + facts.Name + " promises no persistence"
 	}
 	return ""
 }
@@ -78,7 +78,7 @@ func onlyOurs(scenario scenarios.Scenario, facts registries.Facts) string {
 	case len(load.Scripted) > 0 && facts.Own:
 		return "its scripts use Nacos's API"
 	case slices.ContainsFunc(load.Scripted, registersPersistent) && !facts.Promises.Persistent:
-		return "its scripts register persistent instances, and " + facts.Name + " stores no data"
+		return "its scripts register persistent instances, and " + facts.Name + " promises no persistence"
 	}
 	for _, kind := range scenario.Plan.Kinds() {
 		if kind.Fault().Names == run.NamesClients && facts.Own {

@@ -37,7 +37,7 @@ func unfitVariety(scenario scenarios.Scenario, facts registries.Facts) string {
 	case writtenOperators || v.Batchers > 0 || v.Maintenance > 0 || v.Administration:
 		return "the operators, batchers, maintenance and administration of load.variety need muster's own node"
 	case v.Rivals > 0 && !facts.Promises.Persistent:
-		return "its rivals write persistent instances, and " + facts.Name + " stores no data"
+		return "its rivals write persistent instances, and " + facts.Name + " promises no persistence"
 	}
 	return ""
 }

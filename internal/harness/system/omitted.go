@@ -149,7 +149,7 @@ func Unpromised(facts registries.Facts) string {
 func registryReasons(facts registries.Facts) reasons {
 	why := reasons{
 		"":                  Unpromised(facts),
-		fieldPersistent:     facts.Name + " stores no data, so these clients register ephemeral instances",
+		fieldPersistent:     facts.Name + " promises no persistence, so these clients register ephemeral instances",
 		fieldReadModes:      facts.Name + " offers no linearizable reads",
 		fieldHeartbeats:     fmt.Sprintf("the clients of %s renew every %v", facts.Name, facts.Promises.Renewal),
 		fieldVariety:        "the clients of " + facts.Name + " do not offer it",
@@ -158,7 +158,7 @@ func registryReasons(facts registries.Facts) reasons {
 		fieldRoles:          facts.Name + " has no leader, so any node takes their place",
 	}
 	if !facts.Promises.Persistent {
-		why[string(checker.Durable)] = facts.Name + " stores no data"
+		why[string(checker.Durable)] = facts.Name + " promises no persistence"
 	}
 	if p := facts.Promises; p.Preserves && p.Agrees && !slices.Contains(facts.Unpromised, string(checker.Converged)) {
 		why[string(checker.Converged)] = "with self-preservation, nodes may disagree on dead instances"

@@ -155,9 +155,15 @@ func (s Spec) notImitated(scenario scenarios.Scenario, key string) string {
 		command = append(command, "--protocol", s.Protocol)
 	}
 	for _, value := range scenario.Varied.Values {
-		command = append(command, "--vary", value.String())
+		if strings.HasPrefix(value.String(), key+"=") { // the others would give each run a reason of its own
+			command = append(command, "--vary", value.String())
+		}
 	}
-	return "muster's node does not imitate it; to try it, run: " + run.CommandLine(command...)
+	advice := "run: "
+	if slices.ContainsFunc(scenario.Plan, func(step scenarios.Step) bool { return step.Fault.Kind == run.KindCrash }) {
+		advice = "replace crash by kill, and run: "
+	}
+	return "muster's node does not imitate it; to try it, " + advice + run.CommandLine(command...)
 }
 
 // Configurer returns the function with which a search gives its cases the file of --settings, or nil without one.

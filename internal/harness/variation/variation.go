@@ -77,7 +77,7 @@ func (a Axes) targets(spec system.Spec, s scenarios.Scenario, log io.Writer) (ta
 			return nil, fmt.Errorf("--vary %s: %w", axis.name, err)
 		}
 		if guessed {
-			fmt.Fprintf(log, "%s is not a field of scenarios, so the server gets it as a setting\n", axis.name)
+			fmt.Fprintf(log, "varying %s as a setting of the server\n", axis.name)
 		}
 		if f.path == "load.protocol" && spec.Protocol != "" {
 			return nil, fmt.Errorf("--vary %s cannot be combined with --protocol", axis.name)

@@ -252,7 +252,7 @@ func describeBefore(before checker.Before, d detail, said map[string]bool) strin
 	case !first:
 		return "Also before: " + strings.Join(texts, " ")
 	case others > 0:
-		texts = append(texts, fmt.Sprintf("The report has %d more.", others))
+		texts = append(texts, fmt.Sprintf("The report has %s.", words.Counted(others, "more event")))
 	}
 	return "Before: " + strings.Join(texts, " ")
 }
