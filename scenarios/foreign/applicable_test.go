@@ -31,7 +31,8 @@ func slowRegistry(unpromised ...string) described {
 
 func TestInapplicable(t *testing.T) {
 	for name, why := range map[string]string{
-		"leader-killed": "^$", "rolling-upgrade": "^$", "torn-write": "promises no persistence", "members-change": "members",
+		"leader-killed": "^$", "rolling-upgrade": "^$", "torn-write": "promises no persistence",
+		"members-change":   "members",
 		"raft-port-closed": "Nacos's ports", "datagrams": "UDP", "accounts": "accounts", "defect-for-a-while": "defect",
 		"routine-operations": "take-offline uses Nacos's API",
 		"minority-down":      "judges only what slow does not promise",

@@ -159,7 +159,7 @@ func TestASettingOfOneWordIsAnnounced(t *testing.T) {
 	all, err := axes.Expand(system.Spec{Registry: "consul", Live: true}, read(t, lostLeader), &log)
 	require.NoError(t, err)
 	assert.Equal(t, map[string]string{"raft_multiplier": "5"}, all[1].Cluster.Settings)
-	assert.Contains(t, log.String(), "raft_multiplier is not a field")
+	assert.Contains(t, log.String(), "varying raft_multiplier as a setting")
 }
 
 func TestAFieldMayMatterForOnlySomeValuesOfTheOther(t *testing.T) {
