@@ -228,10 +228,12 @@ func TestImportsGoDown(t *testing.T) {
 // TestTheNodeBuildsAlone lets users copy model, nodes and cmd/registry into a module of their own.
 func TestTheNodeBuildsAlone(t *testing.T) {
 	t.Chdir(root)
-	output, err := exec.Command("go", "list", "-deps", "./cmd/registry").Output()
+	// Folders do not depend on the module's path, which make module changes.
+	const ownFolder = "{{if and .Module .Module.Main}}{{slice .Dir (len .Module.Dir)}}{{end}}"
+	output, err := exec.Command("go", "list", "-deps", "-f", ownFolder, "./cmd/registry").Output()
 	require.NoError(t, err, "go list")
-	require.Contains(t, string(output), "\nmuster/nodes/rpc\n")
-	require.NotContains(t, string(output), "\nmuster/internal/", "the node must not need a package of plumbing")
+	require.Contains(t, string(output), "\n/nodes/rpc\n")
+	require.NotRegexp(t, "(?m)^/internal/", string(output), "the node must not need a package of plumbing")
 }
 
 // TestOnlyMainParsesFlags keeps command lines out of the packages that do the work.
