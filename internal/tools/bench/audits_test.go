@@ -19,7 +19,7 @@ import (
 // copyOfNode returns a folder with the sources of the node and the workload.
 func copyOfNode(t *testing.T) string {
 	tree := t.TempDir()
-	for _, folder := range []string{"cmd", "model", "nodes", "registries"} {
+	for _, folder := range []string{"cmd", "model", "nodes", "registries", "internal/base", "internal/sdkclient"} {
 		require.NoError(t, os.CopyFS(filepath.Join(tree, folder), os.DirFS("../../../"+folder)))
 	}
 	for _, name := range []string{"go.mod", "go.sum"} {
