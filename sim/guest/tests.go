@@ -119,7 +119,8 @@ const (
 func (e *CompileError) tryLinux(ctx context.Context) {
 	j := e.job
 	cgo, err := gocommand.Output(j.linuxCommand(ctx, "env", "CGO_ENABLED"))
-	if hasCgo := cgo == "1"; err != nil || !hasCgo && e.involvesC() {
+	lacksCgo := cgo != "1" && e.involvesC()
+	if err != nil || lacksCgo {
 		return // the outcome stays unknown
 	}
 	e.onLinux = compiles

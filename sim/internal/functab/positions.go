@@ -58,7 +58,8 @@ func (t Table) runs(function int, at uint64) iter.Seq2[int64, uint64] {
 		for value, total := int64(-1), uint64(0); ; {
 			change, n := binary.Varint(changes)
 			length, m := binary.Uvarint(changes[max(n, 0):])
-			ended, damaged := change == 0 && total > 0, n <= 0 || m <= 0 || length > 1<<16-total
+			ended := change == 0 && total > 0
+			damaged := n <= 0 || m <= 0 || length > 1<<16-total
 			value, total = value+change, total+length
 			if ended || damaged || !yield(value, length) {
 				return
