@@ -159,7 +159,7 @@ func JudgeFolder(ctx context.Context, folder run.Folder) ([]Verdict, Figures, er
 		return nil, Figures{}, fmt.Errorf("judging %s: %w", folder, err)
 	}
 	indexed := in.indexed()
-	verdicts, measured := judge(ctx, indexed, expected, in.Objectives), figures.Measure(indexed)
+	verdicts, measured := judge(ctx, indexed, expected, in.Objectives), figures.Measure(indexed.Measured())
 	if err := WriteStory(folder, storyOf(indexed, verdicts), verdicts); err != nil {
 		return nil, Figures{}, err
 	}

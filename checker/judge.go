@@ -122,7 +122,7 @@ func checkSafely(ctx context.Context, checker guarantee, in history.Input) (verd
 func judgeObjectives(ctx context.Context, in history.Input, objectives Objectives) (verdicts []Verdict) {
 	for _, kind := range figures.ImpactKinds {
 		if limit, set := objectives.Limit(kind.Name); set {
-			check := func(context.Context, history.Input) Verdict { return kind.Judge(in, limit) }
+			check := func(context.Context, history.Input) Verdict { return kind.Judge(in.Measured(), limit) }
 			v := checkSafely(ctx, guarantee{kind.Name, check}, in)
 			v.Expected, v.Objective = Holds, cmp.Or(v.Objective, &Objective{Limit: limit, Unit: kind.Unit})
 			verdicts = append(verdicts, inSingleLines(v))

@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"cmp"
 	"slices"
 
 	"muster/checker/internal/exercise"
@@ -10,6 +11,7 @@ import (
 	"muster/checker/internal/reach"
 	"muster/internal/base/facts"
 	"muster/internal/story"
+	"muster/model"
 )
 
 // This file gathers the input of package story, which writes stories and advice.
@@ -53,6 +55,14 @@ func storyOf(in history.Input, verdicts []Verdict) []Sentence {
 		}
 	}
 	load, _ := in.Load()
+	ofRollCall := func(v story.Violation) bool {
+		return slices.ContainsFunc(v.Evidence, func(e Evidence) bool {
+			return load.OfRollCall(e.Client, *cmp.Or(e.Service, &model.Service{}))
+		})
+	}
+	if !slices.ContainsFunc(violations, ofRollCall) {
+		in = in.Measured()
+	}
 	return story.Write(story.Input{
 		Run: in.Run, Plan: in.Plan, History: in.History, Events: in.Events, Delays: in.Delays,
 		Bounds: storyBounds(in.Bounds), End: in.End(), Members: in.LastMembers(),

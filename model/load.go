@@ -67,6 +67,10 @@ type Load struct {
 	// Stop is when clients stop invoking operations, from the start of the workload. 0 means never. Heartbeats and
 	// observers continue, and a client still registers again when a heartbeat finds its instance gone.
 	Stop time.Duration `json:"stop_ns"`
+	// RollCalls show that each node works. They are in the order of time.
+	RollCalls []RollCall `json:"roll_calls,omitempty"`
+	// Lulls are the periods in which the load is light.
+	Lulls []Lull `json:"lulls,omitempty"`
 	// Lockstep, if not 0, makes clients wait for the next multiple of this time before they act, so that their requests
 	// arrive together and contend.
 	Lockstep time.Duration `json:"lockstep_ns,omitempty"`
@@ -266,6 +270,7 @@ func (l Load) Validate() error {
 				l.BeatInterval, scripted.Name)
 		}
 	}
+	wrong = append(wrong, l.scheduleProblems()...)
 	return errors.Join(slices.Concat(wrong, l.choiceProblems(), l.validatePauses(), l.Variety.problems(l))...)
 }
 

@@ -93,6 +93,8 @@ func (s Scenario) WithApplications(given model.Applications) Scenario {
 	a.Service, a.List = cmp.Or(given.Service, a.Service), cmp.Or(given.List, a.List)
 	a.Providers, a.Consumers = cmp.Or(given.Providers, a.Providers), cmp.Or(given.Consumers, a.Consumers)
 	a.StartsWithin = cmp.Or(given.StartsWithin, a.StartsWithin)
+	fill(&s.Load.RollCalls, !s.open.rollCalls, nil)
+	fill(&s.Load.Lulls, !s.open.lulls, nil)
 	if hasDefaultClients := s.File == "" || s.open.clients; hasDefaultClients && !hadAny {
 		load := witnessLoad()
 		load.Protocol, load.WarmUp, load.Timeout = s.Load.Protocol, s.Load.WarmUp, s.Load.Timeout

@@ -11,17 +11,15 @@ import (
 	"muster/model/spelling"
 )
 
-// All scenarios of the catalog share a schedule. Clients wait while the cluster boots and elects a leader, then apply
-// load. Faults are injected in the middle, at slightly random times. Clients stop before the end, so that the nodes can
-// settle.
+// The catalog's clients wait while the cluster boots and elects a leader. Faults are injected at slightly random times.
+// All later times follow from the bounds; see defaults_times.go.
 const (
 	warmUp = 8 * time.Second
 	// In most scenarios the first fault is injected up to injectWithin after injectFrom.
 	injectFrom   = 15 * time.Second
 	injectWithin = 2 * time.Second
-	// calmFrom is when the clients stop in most scenarios. Scenarios with the same cluster and load are identical until
-	// the first fault, so that part is simulated only once.
-	calmFrom = 45 * time.Second
+	// afterRollCall stands for the time of a step that waits for the bound of the step before it, and for a roll call.
+	afterRollCall = time.Duration(-1)
 	// firstInstance is what the first ephemeral client of a workload provides.
 	firstInstance = "10.1.0.1:8080"
 	// firstService is the service of firstInstance. In nacos1 its name decides which node is responsible.
@@ -31,14 +29,14 @@ const (
 // bothProfiles is for the scenarios that suit both generations of Nacos.
 var bothProfiles = []Profile{Nacos2, Nacos1}
 
-// defaultLoad returns the default load: six ephemeral and four persistent clients. They stop at the given time, and two
-// ephemeral clients deregister then. The services have equal names in different scopes.
-func defaultLoad(stop time.Duration) model.Load {
+// defaultLoad returns the default load: six ephemeral and four persistent clients. Two ephemeral clients
+// deregister when they stop. The services have equal names in different scopes.
+func defaultLoad() model.Load {
 	return model.Load{
 		EphemeralClients: 6, PersistentClients: 4, EphemeralServices: 3, PersistentServices: 2,
 		OperationsPerSecond: 40, ReadShare: 0.5, ReadModes: []model.ReadMode{model.ReadLinearizable},
 		Timeout: 3 * time.Second, BeatInterval: 5 * time.Second, ObserveInterval: 500 * time.Millisecond,
-		WarmUp: warmUp, Stop: stop, Leaving: 2, Variety: model.Variety{Scopes: true},
+		WarmUp: warmUp, Leaving: 2, Variety: model.Variety{Scopes: true},
 	}
 }
 
@@ -49,6 +47,8 @@ var expectCorrect = Expect{
 	checker.Converged:    checker.Holds,
 	checker.NoLoss:       checker.Holds,
 	checker.NoGhost:      checker.Holds,
+	checker.Expiry:       checker.Holds,
+	checker.Pushed:       checker.Holds,
 	checker.AsWritten:    checker.Holds,
 	checker.Scoped:       checker.Holds,
 	checker.Available:    checker.Holds,
@@ -76,7 +76,7 @@ func Catalog() []Scenario {
 	return all
 }
 
-// withDefaults fills in the catalog's defaults: three nacos2 nodes, defaultLoad and expectCorrect.
+// withDefaults fills in the catalog's defaults: three nacos2 nodes, defaultLoad, expectCorrect and the schedule.
 func withDefaults(s Scenario) Scenario {
 	if s.Profiles == nil {
 		s.Profiles = []Profile{Nacos2}
@@ -85,12 +85,18 @@ func withDefaults(s Scenario) Scenario {
 		s.Cluster = Nodes(3)
 	}
 	if s.Load.Timeout == 0 {
-		s.Load = defaultLoad(calmFrom)
+		s.Load = defaultLoad()
 	}
 	if s.Expect == nil {
 		s.Expect = expectCorrect
 	}
-	return s
+	s.Plan = slices.Clone(s.Plan)
+	for i, step := range s.Plan {
+		if step.At == afterRollCall {
+			s.Plan[i].At = s.heldUntil(s.Plan[i-1])
+		}
+	}
+	return s.scheduled(allTimes)
 }
 
 // everydayScenarios returns the scenarios of the most common faults.
@@ -101,7 +107,6 @@ func everydayScenarios() []Scenario {
 			Claim:    "With no faults, nothing is lost, no live instance expires and all nodes agree.",
 			Source:   "The baseline that all other scenarios are compared with.",
 			Profiles: bothProfiles,
-			Lasts:    55 * time.Second,
 		},
 		{
 			Name:  "leader-isolated",
@@ -109,8 +114,7 @@ func everydayScenarios() []Scenario {
 			Source: "Ongaro, Consensus: Bridging Theory and Practice, 6.2: a deposed leader must stop answering. A " +
 				"Nacos node reports itself as leader until it hears of another.",
 			Profiles:  bothProfiles,
-			Plan:      oneFault(Isolate(Leader), 36*time.Second, Heal()),
-			Lasts:     58 * time.Second,
+			Plan:      heldFault(Isolate(Leader), Heal()),
 			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.LeaderChanged, checker.WriteRefused, checker.MemberDown},
 		},
@@ -122,8 +126,7 @@ func everydayScenarios() []Scenario {
 				"afterwards.",
 			Profiles: bothProfiles,
 			Cluster:  Nodes(5),
-			Plan:     oneFault(Partition(Side(Leader, Follower), Side(Others)), 36*time.Second, Heal()),
-			Lasts:    58 * time.Second,
+			Plan:     heldFault(Partition(Side(Leader, Follower), Side(Others)), Heal()),
 			Bounds:   tightBounds,
 			Expect:   expectKept,
 			Sometimes: []checker.Condition{
@@ -138,7 +141,6 @@ func everydayScenarios() []Scenario {
 				"circles; Cloudflare's outage of 2020-11-02 was such a cut.",
 			Profiles:  bothProfiles,
 			Plan:      oneFault(Cut(Leader, Follower), 36*time.Second, Heal()),
-			Lasts:     58 * time.Second,
 			Bounds:    tightBounds,
 			Expect:    expectKept,
 			Sometimes: []checker.Condition{checker.MemberDown, checker.WriteRefused},
@@ -150,9 +152,7 @@ func everydayScenarios() []Scenario {
 			Source: "Healing a cut of 60 s removed 4 to 6 of 9 live instances from all nodes of a Nacos 2.5.1 " +
 				"cluster for up to 8.6 s: each side had expired the other's.",
 			Profiles:  bothProfiles,
-			Load:      defaultLoad(72 * time.Second),
-			Plan:      oneFault(Isolate(Follower), 58*time.Second, Heal()),
-			Lasts:     85 * time.Second,
+			Plan:      heldFault(Isolate(Follower), Heal()),
 			Expect:    expectKept,
 			Sometimes: []checker.Condition{checker.WriteRefused, checker.MemberDown, checker.ViewsDiffered},
 		},
@@ -163,7 +163,7 @@ func everydayScenarios() []Scenario {
 			Source: "Each node times heartbeats by its own clock; nacos-sdk-go drops pushes whose lastRefTime is " +
 				"older than its list.",
 			Profiles: bothProfiles,
-			Load: silent(defaultLoad(50*time.Second),
+			Load: silent(defaultLoad(),
 				model.Silence{Client: 1, From: 18 * time.Second},
 				model.Silence{Client: 4, From: 18 * time.Second, For: 21 * time.Second}),
 			Plan: Plan{
@@ -171,9 +171,7 @@ func everydayScenarios() []Scenario {
 				At(14*time.Second, ClockDrift(ResponsibleFor(firstInstance), 10_000)),
 				At(44*time.Second, ClockReset(Victims)),
 			},
-			Lasts:     68 * time.Second,
 			Bounds:    tightBounds,
-			Expect:    expectCorrect.With(Expect{checker.Expiry: checker.Holds}),
 			Sometimes: []checker.Condition{checker.InstanceExpired},
 		},
 		{
@@ -183,7 +181,6 @@ func everydayScenarios() []Scenario {
 				"the instances of live clients.",
 			Profiles:  bothProfiles,
 			Plan:      oneFault(Crash(Follower), 27*time.Second, Restart(Victims)),
-			Lasts:     57 * time.Second,
 			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.SnapshotLoaded},
 		},
@@ -192,9 +189,7 @@ func everydayScenarios() []Scenario {
 			Claim:     "A rolling restart, as in an upgrade, loses no acknowledged write and no live instance.",
 			Source:    "alibaba/nacos#15857: after several nodes restart, live clients keep only some of their services.",
 			Profiles:  bothProfiles,
-			Load:      defaultLoad(62 * time.Second),
 			Plan:      rolling(run.KindKill, run.KindRestart, 15*time.Second, 3*time.Second),
-			Lasts:     75 * time.Second,
 			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.LeaderChanged, checker.SnapshotLoaded},
 		},
@@ -205,8 +200,7 @@ func everydayScenarios() []Scenario {
 			Source: "A killed leader of a Nacos 2.5.1 cluster was replaced after 5.6 to 8.4 s; " +
 				"alibaba/nacos#11950: clusters that never found a leader again.",
 			Profiles:  bothProfiles,
-			Plan:      oneFault(Kill(Leader), 36*time.Second, Restart(Victims)),
-			Lasts:     58 * time.Second,
+			Plan:      heldFault(Kill(Leader), Restart(Victims)),
 			Bounds:    tightBounds,
 			Expect:    expectKept,
 			Sometimes: []checker.Condition{checker.LeaderChanged, checker.MemberDown, checker.SnapshotLoaded},
@@ -222,7 +216,6 @@ func everydayScenarios() []Scenario {
 				Around(injectFrom, injectWithin, Pause(Leader)),
 				Around(28*time.Second, injectWithin, Resume(Victims)),
 			},
-			Lasts:     57 * time.Second,
 			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.LeaderChanged},
 		},
@@ -233,9 +226,8 @@ func everydayScenarios() []Scenario {
 			Source: "An isolated node of a Nacos 2.5.1 cluster kept listing 21 instances, with status 200, while the " +
 				"majority had 307.",
 			Profiles:  bothProfiles,
-			Load:      withLocalReads(defaultLoad(calmFrom)),
+			Load:      withLocalReads(defaultLoad()),
 			Plan:      oneFault(Isolate(Follower), 36*time.Second, Heal()),
-			Lasts:     58 * time.Second,
 			Bounds:    tightBounds,
 			Expect:    expectCorrect.With(Expect{checker.LocalReads: checker.Violated}),
 			Sometimes: []checker.Condition{checker.WriteRefused, checker.MemberDown},
@@ -247,12 +239,10 @@ func everydayScenarios() []Scenario {
 			Source: "Nacos's own guarantee (preserved.heart.beat.timeout, preserved.ip.delete.timeout); " +
 				"alibaba/nacos#5169: nodes expired instances that they did not own.",
 			Profiles: bothProfiles,
-			Load: silent(defaultLoad(50*time.Second),
+			Load: silent(defaultLoad(),
 				model.Silence{Client: 1, From: 14 * time.Second},
 				model.Silence{Client: 2, From: 16 * time.Second},
 				model.Silence{Client: 3, From: 15 * time.Second, For: 21 * time.Second}),
-			Lasts:     62 * time.Second,
-			Expect:    expectCorrect.With(Expect{checker.Expiry: checker.Holds}),
 			Sometimes: []checker.Condition{checker.InstanceExpired},
 		},
 	}
@@ -262,6 +252,9 @@ func everydayScenarios() []Scenario {
 func oneFault(fault Fault, until time.Duration, remedy Fault) Plan {
 	return Plan{Around(injectFrom, injectWithin, fault), At(until, remedy)}
 }
+
+// heldFault is like oneFault for a scenario about failover. The rest of the cluster must serve before the remedy comes.
+func heldFault(fault, remedy Fault) Plan { return oneFault(fault, afterRollCall, remedy) }
 
 // silent returns the load with silences.
 func silent(load model.Load, silences ...model.Silence) model.Load {

@@ -12,7 +12,7 @@ import (
 // to a protocol.
 func clientScenarios() []Scenario {
 	over := func(s Scenario) Scenario { return withDefaults(s).Over(model.GRPC) }
-	public := defaultLoad(calmFrom)
+	public := defaultLoad()
 	public.Variety.Scopes = false // the clients' account has access to one namespace
 	return []Scenario{
 		{
@@ -24,8 +24,7 @@ func clientScenarios() []Scenario {
 			Profiles:  bothProfiles,
 			Cluster:   Nodes(3).WithAccounts(),
 			Load:      public,
-			Plan:      oneFault(Kill(Leader), 36*time.Second, Restart(Victims)),
-			Lasts:     58 * time.Second,
+			Plan:      heldFault(Kill(Leader), Restart(Victims)),
 			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.LeaderChanged, checker.MemberDown},
 		},
@@ -35,12 +34,10 @@ func clientScenarios() []Scenario {
 				"removed from every node, and no sooner.",
 			Source: "NacosRuntimeConnectionEjector; alibaba/nacos#10909, #11876, #12095: from 2.2.0 to 2.2.4 such " +
 				"instances stayed forever.",
-			Load: silent(defaultLoad(50*time.Second),
+			Load: silent(defaultLoad(),
 				model.Silence{Client: 1, From: 14 * time.Second},
 				model.Silence{Client: 2, From: 16 * time.Second},
 				model.Silence{Client: 3, From: 15 * time.Second, For: 33 * time.Second}),
-			Lasts:     62 * time.Second,
-			Expect:    expectCorrect.With(Expect{checker.Expiry: checker.Holds}),
 			Sometimes: []checker.Condition{checker.InstanceExpired},
 		}),
 		over(Scenario{
@@ -49,8 +46,7 @@ func clientScenarios() []Scenario {
 				"registrations are not listed beside them.",
 			Source: "alibaba/nacos#11602: instances were listed twice for three minutes; nacos-sdk-go#583, #736: " +
 				"some were never registered again.",
-			Plan:      oneFault(Kill(Follower), 36*time.Second, Restart(Victims)),
-			Lasts:     58 * time.Second,
+			Plan:      heldFault(Kill(Follower), Restart(Victims)),
 			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.MemberDown, checker.SnapshotLoaded},
 		}),
@@ -59,9 +55,7 @@ func clientScenarios() []Scenario {
 			Claim: "In a rolling restart, gRPC clients lose no instance and subscribers miss no update.",
 			Source: "alibaba/nacos#15857: after several nodes restart, live clients keep only some of their " +
 				"services; #6384, #7219: clients that did not reconnect.",
-			Load:      defaultLoad(62 * time.Second),
 			Plan:      rolling(run.KindKill, run.KindRestart, 15*time.Second, 3*time.Second),
-			Lasts:     75 * time.Second,
 			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.LeaderChanged, checker.SnapshotLoaded},
 		}),
@@ -71,13 +65,8 @@ func clientScenarios() []Scenario {
 				"the heal.",
 			Source: "alibaba/nacos#11984 and #15812: a client silently stops reconnecting; nacos-sdk-go#587: it " +
 				"reconnects but registers nothing.",
-			Load:   defaultLoad(62 * time.Second),
-			Plan:   oneFault(Isolate(Clients), 50*time.Second, Heal()),
-			Lasts:  75 * time.Second,
-			Bounds: tightBounds,
-			// Whether clients deregister in the end depends on their last request before the cut, so no-ghost may have
-			// nothing to judge.
-			Expect:    expectCorrect.Without(checker.NoGhost),
+			Plan:      oneFault(Isolate(Clients), 50*time.Second, Heal()),
+			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.InstanceExpired},
 		}),
 		{
@@ -87,19 +76,17 @@ func clientScenarios() []Scenario {
 			Source: "TcpHealthCheckProcessor and HealthCheckCommonV2: one refused connection marks it unhealthy, " +
 				"three successful ones healthy; only the responsible node probes.",
 			Profiles: bothProfiles,
-			Load: withServers(defaultLoad(60*time.Second), 3,
+			Load: withServers(defaultLoad(), 3,
 				model.Outage{Server: 1, From: 14 * time.Second, For: 14 * time.Second},
 				model.Outage{Server: 2, From: 30 * time.Second, For: 14 * time.Second},
 				model.Outage{Server: 3, From: 50 * time.Second}),
-			Lasts:  70 * time.Second,
 			Expect: expectCorrect.With(Expect{checker.Probed: checker.Holds}),
 		},
 		{
 			Name:   "pushes-over-udp",
 			Claim:  "Subscribers of 1.x poll only every 10 s, but learn of changes within seconds through UDP pushes.",
 			Source: "UdpConnector and HostReactor; alibaba/nacos#10386: the handling of unacknowledged pushes.",
-			Load:   withSubscribers(defaultLoad(35 * time.Second)),
-			Lasts:  45 * time.Second,
+			Load:   withSubscribers(defaultLoad()),
 		},
 	}
 }

@@ -16,7 +16,7 @@ func clockScenarios() []Scenario {
 				"of them do, and no write or push is lost.",
 			Source: "Leap seconds, ntpd's steps and resumed virtual machines; Nacos stamps heartbeats and revisions " +
 				"with System.currentTimeMillis().",
-			Load: silent(withSubscribers(defaultLoad(50*time.Second)), model.Silence{Client: 1, From: 18 * time.Second},
+			Load: silent(withSubscribers(defaultLoad()), model.Silence{Client: 1, From: 18 * time.Second},
 				model.Silence{Client: 4, From: 20 * time.Second}),
 			Plan: Plan{
 				Around(12*time.Second, injectWithin, ClockJump(ResponsibleFor(firstInstance), time.Hour)),
@@ -25,10 +25,21 @@ func clockScenarios() []Scenario {
 				Around(24*time.Second, injectWithin, ClockFreeze(Any)),
 				At(44*time.Second, ClockReset(Victims)),
 			},
-			Lasts:     68 * time.Second,
 			Bounds:    tightBounds,
-			Expect:    expectCorrect.With(Expect{checker.Expiry: checker.Holds, checker.Pushed: checker.Holds}),
 			Sometimes: []checker.Condition{checker.InstanceExpired},
+		},
+		{
+			Name:  "drift-then-partition",
+			Claim: "When a leader whose clock has long run 10 % slow is cut off, the others lose no live instance.",
+			Source: "A virtual machine with a wrong clock source. Drift adds up in any age that two nodes compute " +
+				"from each other's clocks.",
+			Profiles: bothProfiles,
+			Plan: Plan{
+				At(10*time.Second, ClockDrift(Leader, -100_000)),
+				Around(LongQuiet, injectWithin, Isolate(Leader)),
+				At(afterRollCall, Heal()),
+			},
+			Sometimes: []checker.Condition{checker.LeaderChanged, checker.MemberDown},
 		},
 	}
 }

@@ -15,7 +15,6 @@ func diskScenarios() []Scenario {
 			Source: "Noisy neighbours and worn drives; etcd's most common cause of lost leaders (its tuning guide: " +
 				"disk latency).",
 			Plan:   oneFault(SlowDisk(Leader, 400*time.Millisecond), 30*time.Second, DiskRepair(Victims)),
-			Lasts:  56 * time.Second,
 			Bounds: tightBounds,
 		},
 		{
@@ -29,7 +28,6 @@ func diskScenarios() []Scenario {
 				At(28*time.Second, DiskRepair(Victims)),
 				At(29*time.Second, Restart(Victims)), // in case the node exited
 			},
-			Lasts:  56 * time.Second,
 			Bounds: tightBounds,
 		},
 		{
@@ -42,7 +40,6 @@ func diskScenarios() []Scenario {
 				At(28*time.Second, DiskRepair(Victims)),
 				At(29*time.Second, Restart(Victims)), // in case the node exited
 			},
-			Lasts:  56 * time.Second,
 			Bounds: tightBounds,
 		},
 		{
@@ -62,7 +59,6 @@ func diskScenarios() []Scenario {
 				At(28*time.Second, CrashAfterCall(Leader, "sync")),
 				At(30*time.Second, Restart(Victims)),
 			},
-			Lasts:  56 * time.Second,
 			Bounds: tightBounds,
 		},
 		{
@@ -76,7 +72,6 @@ func diskScenarios() []Scenario {
 				At(28*time.Second, Restart(Victims)),
 				At(29*time.Second, DiskRepair(Victims)),
 			},
-			Lasts:  56 * time.Second,
 			Bounds: tightBounds,
 		},
 		{
@@ -91,7 +86,6 @@ func diskScenarios() []Scenario {
 				At(30*time.Second, Restart(Victims)),
 				At(31*time.Second, DiskRepair(Victims)),
 			},
-			Lasts:  57 * time.Second,
 			Bounds: tightBounds,
 			Expect: expectCorrect.
 				With(Expect{checker.Linearizable: checker.Violated, checker.Durable: checker.Violated}).
@@ -110,7 +104,6 @@ func diskScenarios() []Scenario {
 				At(22*time.Second, Restart(Victims)),
 				At(28*time.Second, ReplaceNode(Node(2), Node(4))),
 			},
-			Lasts:  56 * time.Second,
 			Bounds: tightBounds,
 		},
 		{
@@ -122,7 +115,6 @@ func diskScenarios() []Scenario {
 				Around(10*time.Second, injectWithin, Failpoint("distro/skipSync", Node(1), Node(2), Node(3))),
 				At(28*time.Second, FailpointOff(Victims)),
 			},
-			Lasts:  56 * time.Second,
 			Bounds: tightBounds,
 		},
 	}

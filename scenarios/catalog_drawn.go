@@ -21,9 +21,7 @@ func drawnScenarios() []Scenario {
 				"all recover afterwards.",
 			Source: "TigerBeetle's simulator: a safety phase in which anything may break, then a liveness phase in " +
 				"which the remaining nodes must recover.",
-			Load:   defaultLoad(70 * time.Second),
 			Draw:   anything,
-			Lasts:  86 * time.Second,
 			Bounds: tightBounds,
 		},
 		{
@@ -32,9 +30,7 @@ func drawnScenarios() []Scenario {
 				"all recover afterwards.",
 			Source:  "Like anything-goes, with a cluster that keeps its majority when two nodes are down.",
 			Cluster: Nodes(5),
-			Load:    defaultLoad(70 * time.Second),
 			Draw:    anything,
-			Lasts:   86 * time.Second,
 			Bounds:  tightBounds,
 		},
 	}

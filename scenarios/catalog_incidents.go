@@ -9,10 +9,8 @@ import (
 // incidentScenarios returns the scenarios of mistakes and losses in operation.
 func incidentScenarios() []Scenario {
 	// A light load keeps these runs cheap. They depend on the order of the faults, not on races with requests.
-	load := defaultLoad(36 * time.Second)
+	load := defaultLoad()
 	load.OperationsPerSecond, load.ObserveInterval = 12, time.Second
-	late := load
-	late.Stop = 50 * time.Second
 	lost := Expect{checker.Linearizable: checker.Violated, checker.Durable: checker.Violated}
 	mayRefuse := expectCorrect.Without(checker.Available) // a node that has lost data may refuse to start
 	return []Scenario{
@@ -21,9 +19,8 @@ func incidentScenarios() []Scenario {
 			Claim: "When the leader loses power and never returns, the two survivors lose nothing and agree.",
 			Source: "A machine that fails for good, before anybody has replaced it. Raft needs only a majority, and " +
 				"Distro hands the dead node's clients to the others.",
-			Load:      late,
+			Load:      load,
 			Plan:      Plan{Around(injectFrom, injectWithin, Crash(Leader))},
-			Lasts:     68 * time.Second,
 			Sometimes: []checker.Condition{checker.LeaderChanged, checker.MemberDown},
 		},
 		{
@@ -33,7 +30,6 @@ func incidentScenarios() []Scenario {
 				"must rejoin as a new one, or refuse to start.",
 			Load:      load,
 			Plan:      oneFault(WipeDisk(Leader), 22*time.Second, Restart(Victims)),
-			Lasts:     62 * time.Second, // enough to judge the survivors if the node refuses to start
 			Bounds:    tightBounds,
 			Expect:    mayRefuse,
 			Sometimes: []checker.Condition{checker.LeaderChanged, checker.SnapshotLoaded},
@@ -49,7 +45,6 @@ func incidentScenarios() []Scenario {
 				Around(19*time.Second, injectWithin, RestoreDisk(Follower)),
 				At(24*time.Second, Restart(Victims)),
 			},
-			Lasts:  64 * time.Second, // likewise
 			Bounds: tightBounds,
 			Expect: mayRefuse,
 		},
@@ -68,7 +63,6 @@ func incidentScenarios() []Scenario {
 				At(27*time.Second, Heal()),
 				At(27*time.Second, Restart(Node(2))),
 			},
-			Lasts:  46 * time.Second,
 			Bounds: tightBounds,
 			Expect: lost.With(Expect{checker.Exercised: checker.Holds}),
 		},
@@ -80,7 +74,6 @@ func incidentScenarios() []Scenario {
 				"itself to be responsible for all ephemeral instances.",
 			Load:   load,
 			Plan:   oneFault(WrongMembers(Leader), 26*time.Second, RightMembers(Victims)),
-			Lasts:  48 * time.Second,
 			Bounds: tightBounds,
 		},
 		{
@@ -95,7 +88,6 @@ func incidentScenarios() []Scenario {
 				At(19*time.Second, Restart(Victims)),
 				At(28*time.Second, RightMembers(Victims)),
 			},
-			Lasts:  68 * time.Second,
 			Bounds: tightBounds,
 			Expect: lost.With(Expect{checker.Converged: checker.Holds, checker.Exercised: checker.Holds}),
 		},
@@ -111,7 +103,6 @@ func incidentScenarios() []Scenario {
 				At(21*time.Second, Move(Victims)),
 				At(30*time.Second, Heal()),
 			},
-			Lasts:  52 * time.Second,
 			Bounds: tightBounds,
 		},
 		{
@@ -122,7 +113,6 @@ func incidentScenarios() []Scenario {
 				"cluster kept answering lists with status 200.",
 			Load:      withLocalReads(load),
 			Plan:      oneFault(BlindBalancer(Follower), 30*time.Second, Heal()),
-			Lasts:     52 * time.Second,
 			Bounds:    tightBounds,
 			Expect:    expectCorrect.With(Expect{checker.LocalReads: checker.Violated}),
 			Sometimes: []checker.Condition{checker.WriteRefused},

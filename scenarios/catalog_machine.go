@@ -30,9 +30,7 @@ func machineScenarios() []Scenario {
 			Claim: "A rolling upgrade with graceful shutdowns loses no acknowledged write and no live instance.",
 			Source: "The usual way to upgrade a cluster (kubectl rollout); alibaba/nacos#15857: clients lose " +
 				"services when several nodes restart.",
-			Load:      defaultLoad(58 * time.Second),
 			Plan:      rolling(run.KindTerminate, run.KindUpgrade, 14*time.Second, 4*time.Second),
-			Lasts:     72 * time.Second,
 			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.LeaderChanged, checker.SnapshotLoaded},
 		},
@@ -43,7 +41,6 @@ func machineScenarios() []Scenario {
 			Source: "Pods and autoscaling groups; alibaba/nacos: " +
 				"a node whose address changed needs its protocol folder deleted before it finds its group again.",
 			Plan:      oneFault(Kill(Follower), 22*time.Second, Move(Victims)),
-			Lasts:     56 * time.Second,
 			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.SnapshotLoaded},
 		},
@@ -58,7 +55,6 @@ func machineScenarios() []Scenario {
 				Around(injectFrom, injectWithin, AddNode(Node(4))),
 				Around(30*time.Second, injectWithin, RemoveNode(Leader)),
 			},
-			Lasts:     57 * time.Second,
 			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.LeaderChanged, checker.SnapshotLoaded},
 		},
@@ -68,7 +64,6 @@ func machineScenarios() []Scenario {
 				"catches up when it is listed again.",
 			Source: "Ongaro, Consensus: Bridging Theory and Practice, 4.2.3: removed servers can disrupt a cluster.",
 			Plan:   Plan{At(10*time.Second, UnlistNode(Node(1))), At(34*time.Second, RelistNode(Node(1)))},
-			Lasts:  58 * time.Second,
 			Bounds: tightBounds,
 		},
 		{
@@ -78,7 +73,6 @@ func machineScenarios() []Scenario {
 			Source: "Ongaro's 2015 bug in single-server changes needed a leader to fail during one; " +
 				"alibaba/nacos#11950: groups that never found a leader again.",
 			Cluster: Nodes(3).WithSpares(2),
-			Load:    defaultLoad(56 * time.Second),
 			Plan: Plan{
 				At(15*time.Second, AddNode(Node(4))),
 				Around(15100*time.Millisecond, 3*time.Second, Crash(Leader)),
@@ -90,7 +84,6 @@ func machineScenarios() []Scenario {
 				Around(44100*time.Millisecond, 3*time.Second, TornCrash(Any)),
 				At(51*time.Second, Restart(Victims)),
 			},
-			Lasts:     78 * time.Second,
 			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.LeaderChanged, checker.SnapshotLoaded},
 		},
@@ -100,7 +93,6 @@ func machineScenarios() []Scenario {
 			Source: "CPU quotas of containers and noisy neighbours: a node too slow to lead, but not slow enough to " +
 				"be considered dead.",
 			Plan:   oneFault(SlowCPU(Leader, 0.005), 32*time.Second, Resume(Victims)),
-			Lasts:  56 * time.Second,
 			Bounds: tightBounds,
 		},
 		{
@@ -117,7 +109,6 @@ func machineScenarios() []Scenario {
 				At(25*time.Second, Restart(Victims)),
 				At(32*time.Second, PreemptOff(Victims)),
 			},
-			Lasts:  56 * time.Second,
 			Bounds: tightBounds,
 			Expect: expectCorrect.With(Expect{checker.Unblocked: checker.Holds}),
 		},
@@ -128,7 +119,6 @@ func machineScenarios() []Scenario {
 			Source: "A power failure in a rack or data centre; Raft survives it only if every node synced what it " +
 				"acknowledged.",
 			Plan:      oneFault(Crash(Leader, Others), 22*time.Second, Restart(Victims)),
-			Lasts:     56 * time.Second,
 			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.WriteRefused},
 		},
@@ -139,7 +129,6 @@ func machineScenarios() []Scenario {
 			Source: "A deployment that restarts all pods together, " +
 				"or an operator who restarts a cluster that is stuck.",
 			Plan:      oneFault(Kill(Leader, Others), 22*time.Second, Restart(Victims)),
-			Lasts:     56 * time.Second,
 			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.WriteRefused},
 		},
@@ -152,8 +141,7 @@ func machineScenarios() []Scenario {
 				EphemeralClients: 24, EphemeralServices: 2, OperationsPerSecond: 12, Timeout: time.Second,
 				BeatInterval: 5 * time.Second, ObserveInterval: 500 * time.Millisecond, WarmUp: warmUp,
 			},
-			Plan:  Plan{Around(injectFrom, injectWithin, Pause(Follower, Follower))},
-			Lasts: 40 * time.Second,
+			Plan: Plan{Around(injectFrom, injectWithin, Pause(Follower, Follower))},
 			// A Nacos 2.5.1 cluster listed a change everywhere within 2 s.
 			Bounds: checker.Bounds{Sync: 3 * time.Second},
 			Expect: Expect{checker.Spread: checker.Holds, checker.Exercised: checker.Holds},
@@ -170,7 +158,6 @@ func machineScenarios() []Scenario {
 				Around(28*time.Second, injectWithin, TornCrash(Follower)),
 				At(35*time.Second, Restart(Victims)),
 			},
-			Lasts:  57 * time.Second,
 			Bounds: tightBounds,
 		},
 	}

@@ -12,13 +12,22 @@ import (
 func networkScenarios() []Scenario {
 	return []Scenario{
 		{
+			Name:  "follower-isolated",
+			Claim: "While a follower is cut off, the other nodes keep accepting persistent writes.",
+			Source: "Raft needs only a majority. Nacos first forwards each write to the responsible node, so it gets " +
+				"the time to notice the loss.",
+			Profiles:  bothProfiles,
+			Plan:      heldFault(Isolate(Follower), Heal()),
+			Bounds:    tightBounds,
+			Sometimes: []checker.Condition{checker.MemberDown},
+		},
+		{
 			Name: "zone-cut-off",
 			Claim: "When a zone is cut off for 20 s, no acknowledged write is lost, and all live instances are " +
 				"listed after the heal.",
 			Source: "What operators ask about zone failures. Unlike those of an isolated node, a zone's clients " +
 				"cannot fail over to other nodes.",
 			Plan:      oneFault(Zone(Leader), 36*time.Second, Heal()),
-			Lasts:     58 * time.Second,
 			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.LeaderChanged, checker.MemberDown, checker.WriteRefused},
 		},
@@ -28,9 +37,8 @@ func networkScenarios() []Scenario {
 			Source: "Firewalls that open the ports above a node's own, and miss the one below it.",
 			Plan: Plan{
 				At(10*time.Second, OnPort(Isolate(All), run.RaftPort)),
-				At(36*time.Second, Heal()),
+				At(afterRollCall, Heal()),
 			},
-			Lasts:     58 * time.Second,
 			Bounds:    tightBounds,
 			Expect:    expectCorrect.With(Expect{checker.Kept: checker.Holds}),
 			Sometimes: []checker.Condition{checker.WriteRefused},
@@ -39,8 +47,7 @@ func networkScenarios() []Scenario {
 			Name:   "members-port-closed",
 			Claim:  "With only the members' gRPC port closed between nodes, Raft still commits and answers reads.",
 			Source: "Firewalls that were set up for Nacos 1.x, and lack the further ports of 2.x.",
-			Plan:   oneFault(OnPort(Isolate(All), run.MembersPort), 36*time.Second, Heal()),
-			Lasts:  58 * time.Second,
+			Plan:   heldFault(OnPort(Isolate(All), run.MembersPort), Heal()),
 			Bounds: tightBounds,
 		},
 		{
@@ -51,7 +58,6 @@ func networkScenarios() []Scenario {
 				"members that see each other differently.",
 			Cluster:   Nodes(5),
 			Plan:      oneFault(Bridge(Any), 36*time.Second, Heal()),
-			Lasts:     58 * time.Second,
 			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.MemberDown},
 		},
@@ -63,7 +69,6 @@ func networkScenarios() []Scenario {
 				"partial partitions stall Raft groups.",
 			Cluster:   Nodes(5),
 			Plan:      oneFault(MajorityRing(), 36*time.Second, Heal()),
-			Lasts:     58 * time.Second,
 			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.MemberDown},
 		},
@@ -73,7 +78,6 @@ func networkScenarios() []Scenario {
 				"cluster settles after the heal.",
 			Source:    "A loose cable or a failing switch; alibaba/nacos#11950: clusters that elect over and over.",
 			Plan:      oneFault(Flapping(Isolate(Leader), 6*time.Second), 36*time.Second, Heal()),
-			Lasts:     58 * time.Second,
 			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.LeaderChanged},
 		},
@@ -83,8 +87,7 @@ func networkScenarios() []Scenario {
 				"write or live instance is lost.",
 			Source: "A wrong security group or iptables -j REJECT: unlike a dead link it answers at once, and " +
 				"clients of a node behind it must still get correct answers.",
-			Plan:      oneFault(Rejecting(Isolate(Follower)), 36*time.Second, Heal()),
-			Lasts:     58 * time.Second,
+			Plan:      heldFault(Rejecting(Isolate(Follower)), Heal()),
 			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.MemberDown, checker.WriteRefused},
 		},
@@ -98,7 +101,6 @@ func networkScenarios() []Scenario {
 				Around(20*time.Second, injectWithin, ResetConnections(Side(Clients), Side(Others))),
 				Around(26*time.Second, injectWithin, ResetConnections(Side(Follower), Side(Others, Clients))),
 			},
-			Lasts:  56 * time.Second,
 			Bounds: tightBounds,
 		},
 		{
@@ -113,7 +115,6 @@ func networkScenarios() []Scenario {
 				Around(24*time.Second, injectWithin, NarrowLink(Everywhere, 60_000)),
 				At(36*time.Second, Heal()),
 			},
-			Lasts:  58 * time.Second,
 			Bounds: tightBounds,
 		},
 		{
@@ -128,7 +129,6 @@ func networkScenarios() []Scenario {
 				Around(24*time.Second, injectWithin, CloggedLink(Between(Side(Leader), Side(Others)))),
 				At(34*time.Second, Heal()),
 			},
-			Lasts:     57 * time.Second,
 			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.LeaderChanged},
 		},
@@ -145,7 +145,6 @@ func networkScenarios() []Scenario {
 				Around(32*time.Second, time.Second, ResetConnections(Side(Clients), Side(Others))),
 				At(36*time.Second, Heal()),
 			},
-			Lasts:  58 * time.Second,
 			Bounds: tightBounds,
 		},
 		{
@@ -154,14 +153,13 @@ func networkScenarios() []Scenario {
 				"poll.",
 			Source: "Nacos 1.x pushes over UDP and repeats unacknowledged pushes (UdpPushService, after 10 s); " +
 				"clients drop pushes that are older than their list.",
-			Load: withSubscribers(defaultLoad(42 * time.Second)),
+			Load: withSubscribers(defaultLoad()),
 			Plan: Plan{
 				Around(12*time.Second, injectWithin, ReorderingLink(Everywhere, 0.3)),
 				Around(15*time.Second, injectWithin, DuplicatingLink(Everywhere, 0.3)),
 				Around(18*time.Second, injectWithin, LossyLink(Everywhere, 0.05)),
 				At(30*time.Second, Heal()),
 			},
-			Lasts:  58 * time.Second,
 			Bounds: tightBounds,
 		},
 	}

@@ -2,13 +2,11 @@ package scenarios
 
 import (
 	"time"
-
-	"muster/checker"
 )
 
 // operationScenarios returns the scenarios of routine operations.
 func operationScenarios() []Scenario {
-	load := defaultLoad(calmFrom)
+	load := defaultLoad()
 	load.OperationsPerSecond, load.ObserveInterval, load.Subscribers = 12, time.Second, 3
 	return []Scenario{{
 		Name: "routine-operations",
@@ -25,7 +23,5 @@ func operationScenarios() []Scenario {
 			At(31*time.Second, UndrainNode(Victims)),
 			At(35*time.Second, BringOnline(Client("e1"), Client("p1"))),
 		},
-		Lasts:  55 * time.Second,
-		Expect: expectCorrect.With(Expect{checker.Pushed: checker.Holds}),
 	}}
 }

@@ -8,18 +8,17 @@ import (
 	"muster/model/run"
 )
 
-// expectUnderLightLoad holds the verdicts of a correct registry under lightLoad. No instance leaves there, so no-ghost
-// has nothing to judge.
-var expectUnderLightLoad = expectCorrect.Without(checker.NoGhost).With(Expect{checker.OneLeader: checker.Holds})
+// expectUnderLightLoad holds the verdicts of a correct registry under lightLoad.
+var expectUnderLightLoad = expectCorrect.With(Expect{checker.OneLeader: checker.Holds})
 
 // lightLoad returns a load of three persistent clients, and one unchanging ephemeral instance for each of three nodes.
 // The instances' clients use only the first node.
-func lightLoad(stop time.Duration, more ...model.Scripted) model.Load {
+func lightLoad(more ...model.Scripted) model.Load {
 	steady := atEachNode("steady", 1, registers)
 	for i := range steady {
 		steady[i].Node = 1
 	}
-	load := scriptedLoad(stop, steady, more)
+	load := scriptedLoad(steady, more)
 	load.PersistentClients, load.PersistentServices = 3, 1
 	load.OperationsPerSecond, load.ReadShare = 8, 0.5
 	return load
@@ -29,13 +28,13 @@ func lightLoad(stop time.Duration, more ...model.Scripted) model.Load {
 func recoveryScenarios() []Scenario {
 	snapshotting := []string{"--snapshot-every", "16"}
 	bounds := checker.Bounds{Converge: tightBounds.Converge, MinOperations: 10}
-	batches := lightLoad(26 * time.Second)
+	batches := lightLoad()
 	batches.PersistentClients, batches.PersistentServices = 8, 2
 	batches.OperationsPerSecond, batches.ReadShare = 20, 0.2
-	alone := withServers(defaultLoad(20*time.Second), 2,
+	alone := withServers(defaultLoad(), 2,
 		model.Outage{Server: 1, From: 26 * time.Second, For: 14 * time.Second})
 	alone.OperationsPerSecond, alone.ObserveInterval = 10, 2*time.Second
-	polled := lightLoad(20 * time.Second)
+	polled := lightLoad()
 	polled.ObserveInterval = 250 * time.Millisecond
 	return []Scenario{
 		{
@@ -44,7 +43,6 @@ func recoveryScenarios() []Scenario {
 			Source:  "Nacos's standalone mode. With three nodes, work that one leaves undone may be done by another.",
 			Cluster: Nodes(1),
 			Load:    alone,
-			Lasts:   64 * time.Second,
 			Bounds:  checker.Bounds{MinOperations: 10},
 			Expect:  expectCorrect.With(Expect{checker.Probed: checker.Holds}),
 		},
@@ -54,12 +52,11 @@ func recoveryScenarios() []Scenario {
 			Source: "A starting node loads a snapshot from a peer (DistroLoadDataTask). Raft's retries back off to " +
 				"10 s during an outage.",
 			Profiles: bothProfiles,
-			Load:     lightLoad(35 * time.Second),
+			Load:     lightLoad(),
 			Plan: Plan{
 				Around(12*time.Second, time.Second/2, Kill(Node(3))),
 				At(25500*time.Millisecond, Restart(Victims)),
 			},
-			Lasts:     40 * time.Second,
 			Bounds:    checker.Bounds{Converge: 2 * time.Second, Sync: promptSync, MinOperations: 10},
 			Expect:    expectUnderLightLoad,
 			Sometimes: []checker.Condition{checker.SnapshotLoaded},
@@ -76,7 +73,6 @@ func recoveryScenarios() []Scenario {
 				At(17*time.Second, SlowLink(Node(3), Others, 150*time.Millisecond)),
 				At(18*time.Second, Restart(Victims)),
 			},
-			Lasts:     42 * time.Second,
 			Bounds:    bounds,
 			Expect:    expectUnderLightLoad,
 			Sometimes: []checker.Condition{checker.SnapshotLoaded},
@@ -86,9 +82,8 @@ func recoveryScenarios() []Scenario {
 			Claim:     "A new cluster with one unreachable node forms as soon as all three reach each other.",
 			Source:    "Machines and firewall rules of a new deployment come up in any order.",
 			Profiles:  bothProfiles,
-			Load:      lightLoad(33 * time.Second),
+			Load:      lightLoad(),
 			Plan:      Plan{At(0, Rejecting(Isolate(Node(3)))), Around(12*time.Second, injectWithin, Heal())},
-			Lasts:     38 * time.Second,
 			Bounds:    bounds,
 			Expect:    expectUnderLightLoad,
 			Sometimes: []checker.Condition{checker.WriteRefused},
@@ -99,13 +94,12 @@ func recoveryScenarios() []Scenario {
 				"of their own.",
 			Source:  "Nacos bootstraps a Raft group with any majority of the listed members.",
 			Cluster: Nodes(1).WithSpares(2),
-			Load:    lightLoad(40 * time.Second),
+			Load:    lightLoad(),
 			Plan: Plan{
 				At(11*time.Second, Rejecting(Partition(Side(Node(1)), Side(Node(2), Node(3))))),
 				At(12*time.Second, Fault{Kind: run.KindAddNode, On: []Role{Node(2), Node(3)}}),
 				Around(23*time.Second, injectWithin, Heal()),
 			},
-			Lasts:  48 * time.Second,
 			Bounds: bounds,
 			Expect: expectUnderLightLoad,
 		},
@@ -115,9 +109,8 @@ func recoveryScenarios() []Scenario {
 				"write and accept new ones.",
 			Source:  "A cluster that is restored from its volumes in another network.",
 			Cluster: Cluster{Nodes: 3, Arguments: append([]string{"--reset-members"}, snapshotting...)},
-			Load:    lightLoad(36 * time.Second),
+			Load:    lightLoad(),
 			Plan:    oneFault(Kill(Leader, Others), 18*time.Second, Move(Victims)),
-			Lasts:   41 * time.Second,
 			Bounds:  bounds,
 			Expect:  expectUnderLightLoad,
 		},
@@ -129,9 +122,8 @@ func recoveryScenarios() []Scenario {
 				"Unlike a restart, this starts from a state that is not empty.",
 			Profiles: bothProfiles,
 			Cluster:  Cluster{Nodes: 3, Arguments: snapshotting},
-			Load:     lightLoad(30*time.Second, namespaceClients(16*time.Second, 45*time.Second)...),
+			Load:     lightLoad(namespaceClients(16*time.Second, 45*time.Second)...),
 			Plan:     Plan{At(11*time.Second, Rejecting(Isolate(Node(3)))), At(24*time.Second, Heal())},
-			Lasts:    46 * time.Second,
 			Bounds:   bounds,
 			Expect:   expectUnderLightLoad.With(Expect{checker.Services: checker.Holds}),
 		},
@@ -144,7 +136,6 @@ func recoveryScenarios() []Scenario {
 			Cluster: Cluster{Nodes: 3, Disk: StrictDisk, UnsyncedStart: true},
 			Load:    batches,
 			Plan:    tornRepeatedly(Node(3), 10*time.Second, 6),
-			Lasts:   48 * time.Second,
 			Bounds:  bounds,
 			Expect:  expectUnderLightLoad,
 		},

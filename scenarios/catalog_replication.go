@@ -24,10 +24,9 @@ func replicationScenarios() []Scenario {
 		Name:   "prompt-changes",
 		Claim:  "With no faults, every kind of change reaches all nodes and subscribers within 3 s.",
 		Source: "Verification repairs a change that was never sent within 5 s, which hides it from looser bounds.",
-		Load:   variedLoad(22 * time.Second),
-		Lasts:  29 * time.Second,
+		Load:   variedLoad(),
 		Bounds: checker.Bounds{Sync: promptSync, MinOperations: 20},
-		Expect: expectUnderVariedLoad.Without(checker.Released).Without(checker.NoGhost),
+		Expect: expectUnderVariedLoad.Without(checker.Released),
 	}
 	prompt.Load.Variety.Pace = time.Second / 2
 	promptConnections := withDefaults(prompt).Over(model.GRPC)
@@ -40,7 +39,7 @@ func replicationScenarios() []Scenario {
 
 // lostChanges returns the scenario in which each kind of change is a client's last, and its sync is lost.
 func lostChanges(protocol model.Protocol) Scenario {
-	const at, lasts = 32 * time.Second, 55 * time.Second
+	const at = 32 * time.Second
 	changes := func(change model.Action) model.Action {
 		change.At, change.Do = at, model.Register
 		return change
@@ -62,7 +61,6 @@ func lostChanges(protocol model.Protocol) Scenario {
 			At(at-time.Second, Failpoint(skipSync, Node(1), Node(2), Node(3))),
 			At(at+3*time.Second, FailpointOff(Victims)),
 		},
-		Lasts:     lasts,
 		Bounds:    checker.Bounds{Converge: 13 * time.Second, MinOperations: fewOperations},
 		Expect:    expectEphemeral,
 		Sometimes: []checker.Condition{checker.ViewsDiffered},
@@ -70,14 +68,14 @@ func lostChanges(protocol model.Protocol) Scenario {
 	if protocol == model.GRPC {
 		clients = append(clients, atEachNode("dies", 16, registers, hangsUp(at))...)
 		s.Name, s.Profiles = "connections-"+s.Name, nil
-		s.Load = scriptedLoad(at, overConnections(lasts, clients...))
+		s.Load = scriptedLoad(overConnections(clients...))
 		s.Load.Protocol = model.GRPC
 		return s
 	}
 	// One address leaves one of its two services. Another address is unhealthy by then, and recovers.
 	leaves := script("leaves", 1, 1, 16, registers, does(at, model.Deregister))
 	stays := script("stays", 1, 2, 16, registers)
-	s.Load = scriptedLoad(at, clients, []model.Scripted{leaves, stays},
+	s.Load = scriptedLoad(clients, []model.Scripted{leaves, stays},
 		atEachNode("fades", 17, registers, does(warmUp+time.Second/2, model.ClientSilent)),
 		atEachNode("recovers", 17, does(at, model.Register)))
 	return s
@@ -109,23 +107,21 @@ func writesOnBothSides() Scenario {
 		Source: "alibaba/nacos#10808: each side of a partition takes over the other's clients, so both have changes " +
 			"to merge.",
 		Profiles: bothProfiles,
-		Load:     scriptedLoad(50*time.Second, clients, atEachNode("steady", 6, registers)),
+		Load:     scriptedLoad(clients, atEachNode("steady", 6, registers)),
 		Plan: Plan{
 			At(10*time.Second, Rejecting(Isolate(Node(1)))),
 			At(at-time.Second, Failpoint(skipSync, Node(2), Node(3))),
 			At(at+3*time.Second, FailpointOff(Victims)),
 			At(at+3*time.Second, Heal()),
 		},
-		Lasts:     92 * time.Second,
 		Bounds:    checker.Bounds{MinOperations: fewOperations},
-		Expect:    expectEphemeral.With(Expect{checker.Expiry: checker.Holds}),
+		Expect:    expectEphemeral,
 		Sometimes: []checker.Condition{checker.MemberDown, checker.ViewsDiffered},
 	}
 }
 
 // connectionsClose returns the scenario of connections that begin and end at all phases of the verifications.
 func connectionsClose() Scenario {
-	const lasts = 32 * time.Second
 	var clients []model.Scripted
 	for i, name := range []string{"a", "b", "c", "d", "e"} {
 		later := time.Duration(i) * time.Second
@@ -143,10 +139,9 @@ func connectionsClose() Scenario {
 		Claim: "An instance appears and disappears with its connection at all nodes within 3 s, and stays while " +
 			"another connection publishes it.",
 		Source: "alibaba/nacos#11602: a client's old and new connection publish the same instance for a while.",
-		Load:   scriptedLoad(21*time.Second, overConnections(lasts, clients...)),
-		Lasts:  lasts,
+		Load:   scriptedLoad(overConnections(clients...)),
 		Bounds: checker.Bounds{Sync: promptSync, MinOperations: fewOperations},
-		Expect: expectEphemeral.Without(checker.NoGhost),
+		Expect: expectEphemeral,
 	}
 	s.Load.Protocol, s.Load.ObserveInterval = model.GRPC, time.Second/2
 	return s
@@ -154,20 +149,16 @@ func connectionsClose() Scenario {
 
 // pushedOnce returns the scenario in which subscribers follow an instance until it has expired.
 func pushedOnce() Scenario {
-	const lasts = 50 * time.Second
 	return Scenario{
 		Name:   "pushed-once",
 		Claim:  "Subscribers are pushed each step of an instance's expiry, and no unchanged lists in between.",
 		Source: "A node checks heartbeats every 5 s. A push at every check would multiply by the subscribers.",
-		Load: scriptedLoad(warmUp+2*time.Second,
+		Load: scriptedLoad(
 			atEachNode("steady", 1, registers),
 			atEachNode("dies", 4, registers, does(warmUp+time.Second, model.ClientSilent)),
-			overConnections(lasts, atEachNode("subscriber", 7, does(warmUp+time.Second, model.Pushed))...)),
-		Lasts:  lasts,
+			overConnections(atEachNode("subscriber", 7, does(warmUp+time.Second, model.Pushed))...)),
 		Bounds: checker.Bounds{MinOperations: fewOperations},
-		Expect: expectEphemeral.With(Expect{
-			checker.Expiry: checker.Holds, checker.Pushed: checker.Holds, checker.NoRepeat: checker.Holds,
-		}),
+		Expect: expectEphemeral.With(Expect{checker.NoRepeat: checker.Holds}),
 	}
 }
 
@@ -190,9 +181,8 @@ func serviceRecreated() Scenario {
 		Claim:    "Subscribers of a service that is deleted and at once used again are pushed its later changes.",
 		Source:   "A deployment that removes its service and starts again. Nacos 1.x does not push the deletion.",
 		Profiles: bothProfiles,
-		Load:     scriptedLoad(24*time.Second, clients),
-		Lasts:    32 * time.Second,
+		Load:     scriptedLoad(clients),
 		Bounds:   checker.Bounds{MinOperations: fewOperations},
-		Expect:   expectEphemeral.Without(checker.NoGhost).With(Expect{checker.Pushed: checker.Holds}),
+		Expect:   expectEphemeral,
 	}
 }

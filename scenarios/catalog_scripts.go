@@ -17,11 +17,11 @@ const scriptedServices = 3
 // heartbeatEvery is the interval of the scripted clients' heartbeats.
 const heartbeatEvery = 5 * time.Second
 
-// scriptedLoad returns a load of scripted clients, and observers of their services. Scripts should end by stop.
-func scriptedLoad(stop time.Duration, clients ...[]model.Scripted) model.Load {
+// scriptedLoad returns a load of scripted clients, and observers of their services.
+func scriptedLoad(clients ...[]model.Scripted) model.Load {
 	return model.Load{
 		Scripted: slices.Concat(clients...), EphemeralServices: scriptedServices, Timeout: 3 * time.Second,
-		BeatInterval: heartbeatEvery, ObserveInterval: time.Second, WarmUp: warmUp, Stop: stop,
+		BeatInterval: heartbeatEvery, ObserveInterval: time.Second, WarmUp: warmUp,
 	}
 }
 
@@ -48,15 +48,15 @@ func atEachNode(name string, first int, actions ...model.Action) (clients []mode
 	return clients
 }
 
-// overConnections returns the clients with gRPC connections. A client that stays registered sends heartbeats until end.
-func overConnections(end time.Duration, clients ...model.Scripted) []model.Scripted {
+// overConnections returns the clients with gRPC connections. A client that stays registered sends heartbeats.
+func overConnections(clients ...model.Scripted) []model.Scripted {
 	clients = slices.Clone(clients)
 	for i := range clients {
 		c := &clients[i]
 		c.Protocol, c.Pinned = model.GRPC, true
 		var actions []model.Action
 		for j, action := range c.Deeds {
-			until := end
+			until := time.Hour // beyond the end of the run
 			if j+1 < len(c.Deeds) {
 				until = c.Deeds[j+1].At
 			}

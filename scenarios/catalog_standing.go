@@ -10,7 +10,7 @@ import (
 // standingScenarios returns the scenarios of faults that are never undone. The rest of the cluster must serve.
 func standingScenarios() []Scenario {
 	// A light load keeps these runs cheap. They depend on the state of the cluster, not on races with requests.
-	load := defaultLoad(50 * time.Second)
+	load := defaultLoad()
 	load.OperationsPerSecond, load.ObserveInterval = 12, time.Second
 	return []Scenario{
 		{
@@ -20,7 +20,6 @@ func standingScenarios() []Scenario {
 			Profiles: bothProfiles,
 			Load:     load,
 			Plan:     Plan{Around(10*time.Second, injectWithin, ClockOffset(Node(2), time.Minute))},
-			Lasts:    60 * time.Second,
 		},
 		{
 			Name: "standing-one-way-cut",
@@ -32,7 +31,6 @@ func standingScenarios() []Scenario {
 			Load:     load,
 			Plan: Plan{Around(injectFrom, injectWithin,
 				Fault{Kind: run.KindCut, Sides: Between(Side(Follower), Side(Others))})},
-			Lasts:     60 * time.Second,
 			Sometimes: []checker.Condition{checker.MemberDown},
 		},
 	}

@@ -10,19 +10,19 @@ import (
 // LongQuiet outlasts every lease and timer of a Nacos node. The longest, for copies and tombstones, is three minutes.
 const LongQuiet = 200 * time.Second
 
-// variedLoad returns a load whose clients use all features of the registry. They stop at the given time.
-func variedLoad(stop time.Duration) model.Load {
+// variedLoad returns a load whose clients use all features of the registry.
+func variedLoad() model.Load {
 	return model.Load{
 		Variety: model.Variety{Providers: 6, Consumers: 6, Operators: 2, Pace: time.Second},
 		Timeout: 3 * time.Second, BeatInterval: 5 * time.Second, ObserveInterval: time.Second,
-		WarmUp: warmUp, Stop: stop,
+		WarmUp: warmUp,
 	}
 }
 
 // quietLoad returns a varied load that does nothing new for LongQuiet.
 func quietLoad() model.Load {
 	const from = 40 * time.Second
-	load := variedLoad(from + LongQuiet + 20*time.Second)
+	load := variedLoad()
 	load.Variety.QuietFrom, load.Variety.QuietFor, load.ObserveInterval = from, LongQuiet, 4*time.Second
 	return load
 }
@@ -30,7 +30,7 @@ func quietLoad() model.Load {
 // expectUnderVariedLoad holds the verdicts of a correct registry under a varied load, which has no linearizable reads.
 // NoLoss skips instances that were ever disabled, as most are here; AsWritten demands that they are listed.
 var expectUnderVariedLoad = expectCorrect.With(Expect{
-	checker.Services: checker.Holds, checker.Pushed: checker.Holds, checker.Released: checker.Holds,
+	checker.Services: checker.Holds, checker.Released: checker.Holds,
 }).
 	Without(checker.Linearizable).Without(checker.NoLoss)
 
@@ -45,13 +45,12 @@ func varietyScenarios() []Scenario {
 				"in its own scope, also after each node has restarted.",
 			Source:  "Each data path has its own encoding: replication, snapshots, lists and pushes.",
 			Cluster: snapshotting,
-			Load:    variedLoad(85 * time.Second),
+			Load:    variedLoad(),
 			Plan: Plan{
 				At(30*time.Second, Kill(Node(1))), At(32*time.Second, Restart(Victims)),
 				At(38*time.Second, Kill(Node(2))), At(40*time.Second, Restart(Victims)),
 				At(46*time.Second, Kill(Node(3))), At(48*time.Second, Restart(Victims)),
 			},
-			Lasts:     97 * time.Second,
 			Sometimes: []checker.Condition{checker.SnapshotLoaded},
 		},
 		{
@@ -60,8 +59,7 @@ func varietyScenarios() []Scenario {
 				"overrides of departed instances expire.",
 			Source: "Nacos's leases and cleaners: 30 s for UDP subscriptions, " +
 				"60 s for empty services and overrides, 180 s for copies of clients.",
-			Load:  quietLoad(),
-			Lasts: 292 * time.Second,
+			Load: quietLoad(),
 		},
 	} {
 		s.Expect = expectUnderVariedLoad

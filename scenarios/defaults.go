@@ -22,7 +22,9 @@ var completing = []string{"name", "claim", "profiles", "cluster.nodes", "load.ti
 
 // open records which of the defaults that depend on the system under test a scenario has.
 type open struct {
-	warmUp, stop, lasts, silences, subscribers, expect bool
+	// any is set for every file that is not complete.
+	any                                                                  bool
+	warmUp, stop, lasts, rollCalls, lulls, silences, subscribers, expect bool
 	// clients is set if the file names none, so that applications replace the default ones.
 	clients bool
 	// applications is set while the applications' commands are those of the file. serviceFlag and listFlag are the
@@ -41,7 +43,7 @@ func (s Scenario) WithDefaultsFor(promised func(checker.Property) bool) Scenario
 	if s.open.subscribers && !promised(checker.Pushed) {
 		s.Load.Subscribers = 0 // their lists would still be compared with the nodes'
 	}
-	s.fillTimes(promised(checker.Expiry))
+	s.fillTimes(promised)
 	if s.open.expect {
 		s.Expect = Expect{}
 		for _, property := range s.decidable() {
@@ -58,6 +60,9 @@ func (s Scenario) WithDefaultsFor(promised func(checker.Property) bool) Scenario
 func (s Scenario) WithBounds(bounds checker.Bounds) Scenario {
 	before, after := s, s
 	after.Bounds = bounds
+	if s.followsSchedule() {
+		return after.Rescheduled(s)
+	}
 	if s.File == "" {
 		before.open = open{stop: s.Load.Stop > 0, lasts: true}
 		before.Load.Lease, after.open = 0, before.open
@@ -68,11 +73,17 @@ func (s Scenario) WithBounds(bounds checker.Bounds) Scenario {
 	if after.open.warmUp {
 		after.Load.WarmUp = max(s.Load.WarmUp, after.defaultWarmUp())
 	}
-	before.fillTimes(len(s.Load.Silences) > 0)
-	after.fillTimes(len(s.Load.Silences) > 0)
+	push, expiry := s.hasRollCall()
+	witnessed := map[checker.Property]bool{checker.Pushed: push, checker.Expiry: expiry || len(s.Load.Silences) > 0}
+	promised := func(p checker.Property) bool { return witnessed[p] }
+	before.fillTimes(promised)
+	after.fillTimes(promised)
 	// Fitting may have added to the default times, so they move by the difference.
 	after.Lasts, after.open = s.Lasts+max(0, after.Lasts-before.Lasts), s.open
 	after.Load.Stop = min(after.Lasts, max(0, s.Load.Stop+after.Load.Stop-before.Load.Stop))
+	if s.open.rollCalls && min(len(s.Load.RollCalls), len(before.Load.RollCalls), len(after.Load.RollCalls)) > 0 {
+		after.finalRollCall().From += max(0, s.finalRollCall().From-before.finalRollCall().From)
+	}
 	for property := range s.Expect {
 		if s.open.expect && !slices.Contains(after.decidable(), property) {
 			after.Expect = after.Expect.Without(property)
@@ -101,10 +112,16 @@ func (s *Scenario) fillDefaults(given func(path string) bool) {
 		s.Cluster.Spares = max(0, last-s.Cluster.Nodes)
 	}
 	s.open = open{
+		any:    true,
 		warmUp: !given("load.warm_up"), stop: !given("load.stop"), lasts: !given("lasts"), expect: !given("expect"),
 	}
 	s.fillApplications(given)
 	s.fillLoad(func(field string) bool { return given("load." + field) })
+	// Scripts on their own may change what any other client relies on.
+	s.open.rollCalls = !given("load.roll_calls") && !s.Load.OnlyScripted()
+	// Objectives count calls, and need exact times.
+	ownPace := given("load.operations_per_second") || given("load.observe_interval")
+	s.open.lulls = !given("load.lulls") && !ownPace && s.Objectives == checker.Objectives{}
 	*s = s.WithDefaultsFor(nil)
 }
 

@@ -26,7 +26,8 @@ func (s Scenario) decidable() (properties []checker.Property) {
 		strong     = len(l.ReadModes) == 0 || slices.Contains(l.ReadModes, model.ReadLinearizable)
 		settles    = observed && end.group
 		heartbeats = l.EphemeralClients > 0 && l.Protocol != model.GRPC && !s.scattersHeartbeats()
-		subscribed = l.Subscribers+l.Variety.Consumers > 0
+		pushes, _  = s.hasRollCall()
+		subscribed = l.Subscribers+l.Variety.Consumers > 0 || pushes
 		ambiguous  = facts.AmbiguousScripts(l.Scripted)
 		departs    = l.Leaving > 0 && l.Stop > 0 || s.showsExpiry()
 	)
@@ -54,6 +55,37 @@ func (s Scenario) decidable() (properties []checker.Property) {
 		}
 	}
 	return properties
+}
+
+// Undecidable returns the properties that a file's default expectations lack only because of its own times, or of the
+// faults that it never undoes.
+func (s Scenario) Undecidable() (all []run.Omission) {
+	if !s.open.expect || s.Applications.Any() {
+		return nil
+	}
+	long := s
+	long.open.stop = true
+	long.open.lasts = true
+	calm := long
+	calm.Plan = slices.DeleteFunc(slices.Clone(s.Plan), func(step Step) bool { return !step.Fault.Kind.IsOperation() })
+	s = s.WithDefaultsFor(nil)
+	long = long.WithDefaultsFor(nil)
+	calm = calm.WithDefaultsFor(nil)
+	for _, property := range checker.Properties {
+		omission := run.Omission{Kind: run.NotJudged, What: string(property)}
+		switch {
+		case s.expects(property) || property == checker.Exercised:
+			continue
+		case long.expects(property):
+			omission.Why = "the file's own lasts or load.stop leaves too little time"
+		case calm.expects(property):
+			omission.Why = "a fault that the plan never undoes keeps the cluster or its clients from settling"
+		default:
+			continue
+		}
+		all = append(all, omission)
+	}
+	return all
 }
 
 // scattersHeartbeats reports whether a load balancer spreads so few clients over the nodes that no node is likely to
@@ -123,11 +155,7 @@ func (s Scenario) outlook() (o outlook) {
 		if len(kind.UndoneBy) == 0 && !kind.Fells {
 			continue
 		}
-		until, stays := s.Lasts, true
-		undoes := func(later Step) bool { return slices.Contains(kind.UndoneBy, later.Fault.Kind) }
-		if j := slices.IndexFunc(s.Plan[i+1:], undoes); j >= 0 {
-			until, stays = s.Plan[i+1+j].At, false
-		}
+		until, stays := s.undoneAt(i)
 		out, clean := s.Cluster.byNodes(step.Fault).loses(nodes, s.Bounds.OrDefaults().Sync)
 		minority := clean && !kind.Fells && out > 0 && 2*out < nodes
 		if !o.reduced && minority && nodes-lost-out > 1 && until-step.At >= longEnough {
@@ -148,6 +176,17 @@ func (s Scenario) outlook() (o outlook) {
 	o.lost = lost > 0
 	o.survivors, o.group, o.majority = lost < nodes, !impaired && lost < nodes, !impaired && 2*lost < nodes
 	return o
+}
+
+// undoneAt returns when the fault of the step with an index is undone. If it stays, that is the end of the run.
+func (s Scenario) undoneAt(step int) (at time.Duration, stays bool) {
+	remedies := s.Plan[step].Fault.Kind.UndoneBy()
+	for _, later := range s.Plan[step+1:] {
+		if slices.Contains(remedies, later.Fault.Kind) {
+			return later.At, false
+		}
+	}
+	return s.Lasts, true
 }
 
 // loses returns how many of the nodes a fault takes from the largest group. clean is false if the fault leaves no clear

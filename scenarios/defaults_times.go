@@ -5,11 +5,13 @@ import (
 	"slices"
 	"time"
 
+	"muster/checker"
 	"muster/internal/base/facts"
 	"muster/model"
 )
 
-// The default times of a scenario file follow from its last fault and its bounds:
+// The times of the catalog, and the default times of a file, follow from the last fault and the bounds. rollcall.go
+// adds the roll calls.
 //
 //	warm_up    faults       recovery     stop         lasts
 //	|--------|=========|---------------|---|--quiet--|
@@ -46,14 +48,27 @@ func (s Scenario) defaultWarmUp() time.Duration {
 // travel returns how much the distance between the zones adds to each bound.
 func (s Scenario) travel() time.Duration { return 2 * facts.WriteTrips * s.Cluster.longestZoneDelay() }
 
-// fillTimes computes the default silence, stop and length. expires says whether the system expires silent instances.
-func (s *Scenario) fillTimes(expires bool) {
-	l, o, bounds := &s.Load, s.Objectives, s.Bounds.OrDefaults()
-	if s.Applications.Any() { // the run waits for them
+// fillTimes computes the times that are open, for a system that promises some properties.
+func (s *Scenario) fillTimes(promised func(checker.Property) bool) {
+	if l := &s.Load; s.Applications.Any() { // the run waits for them
+		fill(&l.RollCalls, !s.open.rollCalls, nil)
+		fill(&l.Lulls, !s.open.lulls, nil)
 		fill(&l.Stop, !s.open.stop, 0)
 		fill(&s.Lasts, !s.open.lasts, max(s.lastEvent(), l.Stop)+time.Second)
 		return
 	}
+	s.fillEnd(promised(checker.Expiry))
+	if s.open.rollCalls {
+		s.fillRollCalls(func(p checker.Property) bool { return promised(p) && (s.open.expect || s.expects(p)) })
+	}
+	if s.open.lulls {
+		s.fillLulls()
+	}
+}
+
+// fillEnd computes the default silence, stop and length. expires says whether the system expires silent instances.
+func (s *Scenario) fillEnd(expires bool) {
+	l, o, bounds := &s.Load, s.Objectives, s.Bounds.OrDefaults()
 	if s.open.silences {
 		l.Silences = nil
 		silence := model.Silence{Client: max(s.firstOnline(), 1), From: s.recovered()}
@@ -83,6 +98,11 @@ func (s *Scenario) fillTimes(expires bool) {
 			s.Lasts = max(s.Lasts, silence.From+s.lease()+bounds.Orphaned+quiet)
 		}
 	}
+	for _, call := range l.RollCalls {
+		if !s.open.rollCalls {
+			s.Lasts = max(s.Lasts, call.From+max(call.Wait+quiet, s.rollCallLength(call.Expiry)))
+		}
+	}
 	if s.outlook().failing {
 		s.Lasts += time.Minute // the node may exit late, and the others must then recover
 	}
@@ -103,11 +123,14 @@ func longestLimit(limits ...*time.Duration) (longest time.Duration) {
 	return min(longest, 10*time.Minute)
 }
 
+// end returns the latest time at which a step takes effect.
+func (s Step) end() time.Duration { return s.At + s.Within + s.Fault.Delay }
+
 // lastFault returns the latest time of a step, or of the clients' start.
 func (s Scenario) lastFault() time.Duration {
 	last := s.Load.WarmUp
 	for _, step := range s.Plan {
-		last = max(last, step.At+step.Within+step.Fault.Delay)
+		last = max(last, step.end())
 	}
 	if s.Draw != nil {
 		last = max(last, s.Draw.Until)
@@ -121,7 +144,10 @@ func (s Scenario) lastEvent() time.Duration {
 	last := max(s.lastFault(), variety.CanaryAt, variety.QuietFrom+variety.QuietFor)
 	for _, client := range s.Load.Scripted {
 		for _, action := range client.Deeds {
-			last = max(last, action.At, action.Until)
+			last = max(last, action.At)
+			if action.Do != model.Heartbeat || s.open.any { // those of the catalog never end
+				last = max(last, action.Until)
+			}
 		}
 	}
 	if !s.open.silences {
@@ -134,8 +160,13 @@ func (s Scenario) lastEvent() time.Duration {
 
 // recovered returns the time by which the cluster must be stable after its last fault.
 func (s Scenario) recovered() time.Duration {
+	return max(s.lastFault()+s.recovery(), s.Bounds.Start) + s.travel()
+}
+
+// recovery returns the longest time that the cluster may take to adapt to a change.
+func (s Scenario) recovery() time.Duration {
 	bounds := s.Bounds.OrDefaults()
-	return max(s.lastFault()+max(bounds.Converge, bounds.Detect, bounds.Elect), bounds.Start) + s.travel()
+	return max(bounds.Converge, bounds.Detect, bounds.Elect)
 }
 
 // lease returns the time after which a silent instance must be gone.
@@ -168,7 +199,8 @@ func (s Scenario) mayOrphan(silence model.Silence) bool {
 
 // showsExpiry reports whether a silence and the run are long enough for an instance to expire.
 func (s Scenario) showsExpiry() bool {
-	return slices.ContainsFunc(s.Load.Silences, func(silence model.Silence) bool {
+	_, inRollCall := s.hasRollCall()
+	return inRollCall || slices.ContainsFunc(s.Load.Silences, func(silence model.Silence) bool {
 		return s.expired(silence) <= min(s.Lasts, silence.From+cmp.Or(silence.For, s.Lasts))
 	})
 }

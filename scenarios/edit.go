@@ -5,6 +5,7 @@ import (
 	"maps"
 	"reflect"
 	"slices"
+	"strings"
 
 	"muster/model/document"
 )
@@ -16,7 +17,8 @@ const protocolField = "load.protocol"
 // "plan[1].at", and the values are YAML. Defaults follow the values, and the result is validated as in [ReadFile].
 //
 // s must come from ReadFile or from the catalog. A scenario of the catalog is edited like the complete file that
-// [Scenario.Text] returns, except that it adapts to another protocol as in [Scenario.Over].
+// [Scenario.Text] returns, except that its other times follow the values, and that it adapts to another protocol as in
+// [Scenario.Over].
 func (s Scenario) Edited(values map[string]string) (Scenario, error) {
 	d, index, err := s.document()
 	if err != nil {
@@ -31,7 +33,13 @@ func (s Scenario) Edited(values map[string]string) (Scenario, error) {
 			return s, err
 		}
 	}
-	found, err := decodeDocument(s.File, d)
+	unedited := func(field string) bool {
+		return forAll(slices.Collect(maps.Keys(values)), func(path string) bool { return !strings.HasPrefix(path, field) })
+	}
+	found, err := decodeDocument(s.File, d, open{
+		stop: unedited("load.stop"), lasts: unedited("lasts"), rollCalls: unedited("load.roll_calls"),
+		lulls: unedited("load.lulls"),
+	})
 	if err != nil {
 		return s, err
 	}

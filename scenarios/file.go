@@ -20,6 +20,7 @@ import (
 var unreserved = []string{
 	"members-port-closed", "raft-port-closed", "unlisted-node",
 	"faults-at-calls", "first-answers", "standing-one-way-cut", "standing-skew", "routine-operations",
+	"follower-isolated", "drift-then-partition",
 }
 
 // ReadFile reads a scenario, or a list of them, in the format of `muster scenarios --json`. The file is YAML, or JSON
@@ -62,11 +63,12 @@ func decodeFile(path string, written []byte) ([]Scenario, error) {
 	} else if err != nil {
 		return nil, err
 	}
-	return decodeDocument(path, d)
+	return decodeDocument(path, d, open{})
 }
 
-// decodeDocument decodes and validates the scenarios of the file at path. An empty path stands for the catalog.
-func decodeDocument(path string, d *document.Document) (found []Scenario, err error) {
+// decodeDocument decodes and validates the scenarios of the file at path. An empty path stands for the catalog,
+// whose scenarios get the times that derived names from the schedule.
+func decodeDocument(path string, d *document.Document, derived open) (found []Scenario, err error) {
 	if d.IsList() {
 		err = d.Decode(&found)
 	} else {
@@ -113,6 +115,9 @@ func decodeDocument(path string, d *document.Document) (found []Scenario, err er
 			if len(s.limitProblems()) == 0 { // sums of times beyond the limits could overflow
 				s.fillDefaults(given)
 			}
+		}
+		if path == "" && !s.Applications.Any() && len(s.limitProblems()) == 0 {
+			*s = s.scheduled(derived)
 		}
 		s.locateApplications(path)
 		s.Cluster.resolveSettings(path)

@@ -19,6 +19,7 @@ func (s Scenario) Over(protocol model.Protocol) Scenario {
 	if s.Load.OnlyScripted() {
 		return s
 	}
+	before := s
 	if s.Load.Protocol != model.GRPC && protocol == model.GRPC {
 		s.Bounds = s.Bounds.OfConnections()
 	}
@@ -32,7 +33,7 @@ func (s Scenario) Over(protocol model.Protocol) Scenario {
 		s.Plan = slices.DeleteFunc(slices.Clone(s.Plan), func(step Step) bool {
 			return step.Fault.Kind == run.KindDuplicatingLink || step.Fault.Kind == run.KindReorderingLink
 		})
-		if slices.ContainsFunc(s.Plan, s.crashesAll) {
+		if slices.ContainsFunc(s.Plan, s.crashesAll) && len(s.Load.RollCalls) == 0 {
 			// After such a crash, a client with a redo of unknown outcome does not deregister in the end. If no client
 			// does, no-ghost has nothing to judge.
 			s.Expect = s.Expect.Without(checker.NoGhost)
@@ -41,7 +42,8 @@ func (s Scenario) Over(protocol model.Protocol) Scenario {
 	if protocol == model.GRPC && s.Load.Subscribers == 0 && s.Load.EphemeralServices > 0 {
 		s.Load.Subscribers = subscribersOver
 	}
-	return s
+	before.Plan = s.Plan
+	return s.Rescheduled(before)
 }
 
 // crashesAll reports whether a step crashes all nodes at once.

@@ -14,6 +14,7 @@ func (p process) sweepAsClient(ctx context.Context, w *worker) error {
 	services := slices.Concat(
 		p.withScripted(p.services("ephemeral", p.load.EphemeralServices), true),
 		p.withScripted(p.services("persistent", p.load.PersistentServices), false),
+		p.rollCallServices(true), p.rollCallServices(false),
 		[]model.Service{p.service("probed", 0), p.named(model.FailoverService)},
 	)
 	found, err := w.deregisterAll(ctx, w.preferred, services)

@@ -26,7 +26,7 @@ func (p process) cleanWithDriver(ctx context.Context, namespace string, log *slo
 	p.load.Namespace = namespace
 	hasPersistentWriters := p.load.PersistentClients > 0 || p.load.FailoverProbe > 0
 	if hasPersistentWriters || slices.ContainsFunc(p.written, isPersistentInstance) {
-		services := p.services("persistent", p.load.PersistentServices)
+		services := append(p.services("persistent", p.load.PersistentServices), p.rollCallServices(false)...)
 		if p.load.FailoverProbe > 0 {
 			services = append(services, p.named(model.FailoverService))
 		}
@@ -34,7 +34,8 @@ func (p process) cleanWithDriver(ctx context.Context, namespace string, log *slo
 	}
 	// A client's withdrawal can fail, or overtake a registration that a slow node still holds. One attempt is enough,
 	// because these instances expire.
-	if err := p.cleanOnce(ctx, p.services("ephemeral", p.load.EphemeralServices), map[string]bool{}); err != nil {
+	ephemeral := append(p.services("ephemeral", p.load.EphemeralServices), p.rollCallServices(true)...)
+	if err := p.cleanOnce(ctx, ephemeral, map[string]bool{}); err != nil {
 		log.Warn("workload.left-to-expire", "namespace", namespace, "error", p.redacted(toExpire(err)))
 	}
 	if err == nil {

@@ -361,7 +361,7 @@ func (c *ephemeralClient) deregister(ctx context.Context) {
 
 // operate does one operation of the load.
 func (c *ephemeralClient) operate(ctx context.Context) {
-	c.operateAt = c.operateAt.Add(c.jitter(c.pace))
+	c.operateAt = c.operateAt.Add(c.load.PauseAt(c.operateAt.Sub(c.began), c.jitter(c.pace)))
 	read := c.random.Float64() < c.share
 	if c.opening > 0 && c.registered {
 		c.opening, read = c.opening-1, false

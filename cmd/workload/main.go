@@ -72,6 +72,9 @@ func command(ctx context.Context, arguments []string, stdout, stderr io.Writer) 
 		return statusTried
 	}
 	p.stopped = stopSignal(ctx)
+	if p.operations == "" && len(p.load.RollCalls) > 0 {
+		p.cues = cueSignal()
+	}
 	log.Info("workload.start", "seed", p.seed, "nodes", p.nodes, "load", p.load)
 	operations, err := p.run(ctx, stdout)
 	if err != nil {

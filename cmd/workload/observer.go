@@ -12,14 +12,16 @@ import (
 type observer struct {
 	*worker
 	ephemeral, persistent []model.Service
-	interval              time.Duration
-	first                 time.Time
+	load                  model.Load
+	first                 time.Duration
+	// calls, if not nil, has services that it lists from the first roll call on.
+	calls *rollCalls
 }
 
 func newObserver(w *worker, load model.Load, ephemeral, persistent []model.Service) *observer {
 	// Stagger the observers, so that one of them sees a fault soon.
 	turn := load.ObserveInterval * time.Duration(w.preferred) / time.Duration(len(w.nodes))
-	return &observer{w, ephemeral, persistent, load.ObserveInterval, w.at(load.WarmUp + turn)}
+	return &observer{worker: w, ephemeral: ephemeral, persistent: persistent, load: load, first: load.WarmUp + turn}
 }
 
 // withScripted adds the services in which scripted clients register instances of one kind.
@@ -35,11 +37,16 @@ func (p process) withScripted(services []model.Service, ephemeral bool) []model.
 }
 
 func (o *observer) work(ctx context.Context) {
-	periodic{o.worker, o.first.Sub(o.began), o.interval, o.observe}.work(ctx)
+	o.repeat(ctx, o.first, o.load.ObserveIntervalAt, o.observe)
 }
 
 // observe lists each service once. It ends the round early if the node does not answer.
 func (o *observer) observe(ctx context.Context) {
+	if o.calls != nil && o.calls.hasBegun() {
+		o.ephemeral = slices.Concat(o.ephemeral, o.calls.ephemeral)
+		o.persistent = slices.Concat(o.persistent, o.calls.persistent)
+		o.calls = nil
+	}
 	for _, kind := range []struct {
 		ephemeral bool
 		services  []model.Service
@@ -55,8 +62,7 @@ func (o *observer) observe(ctx context.Context) {
 	}
 }
 
-// periodic is a client that does one thing at an interval, from a time after the start on. It skips the rounds that
-// it misses because of a slow node.
+// periodic is a client that does one thing at an interval, from a time after the start on.
 type periodic struct {
 	*worker
 	from, interval time.Duration
@@ -64,10 +70,17 @@ type periodic struct {
 }
 
 func (c periodic) work(ctx context.Context) {
-	for round := c.at(c.from); c.until(ctx, round); {
-		c.do(ctx)
-		for now := time.Now(); !round.After(now); {
-			round = round.Add(c.interval)
+	c.repeat(ctx, c.from, func(time.Duration) time.Duration { return c.interval }, c.do)
+}
+
+// repeat calls do in rounds, from a time after the start on. It skips the rounds that it misses because of a slow node.
+func (w *worker) repeat(
+	ctx context.Context, from time.Duration, intervalAt func(time.Duration) time.Duration, do func(context.Context),
+) {
+	for round := from; w.until(ctx, w.at(round)); {
+		do(ctx)
+		for now := time.Since(w.began); round <= now; {
+			round += intervalAt(round)
 		}
 	}
 }

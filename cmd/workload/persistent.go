@@ -39,6 +39,7 @@ const (
 // Most addresses are written again and again, which would hide a lost write. So some are written only once.
 type persistentClient struct {
 	*worker
+	load    *model.Load
 	service model.Service
 	ip      string        // of all its instances
 	pace    time.Duration // mean time between operations; 0: no operations
@@ -85,7 +86,7 @@ type openWrite struct {
 
 func newPersistentClient(w *worker, load model.Load, clients, number int, service model.Service) *persistentClient {
 	c := &persistentClient{
-		worker: w, service: service, ip: addressOf(2, number), pace: paceOf(load, clients),
+		worker: w, load: &load, service: service, ip: addressOf(2, number), pace: paceOf(load, clients),
 		share: load.ReadShare, reads: load.ReadModes, scopes: load.Variety.Scopes, oncePause: onceEvery,
 		rewriteAll: load.RewriteAll, opening: openingWritesOf(load, load.PersistentClients, number),
 		opensAt: w.at(load.WarmUp), pads: load.Variety.Ballast && load.Variety.Batchers == 0, basic: load.Variety.Basic,
@@ -117,7 +118,7 @@ func (c *persistentClient) work(ctx context.Context) {
 			return
 		}
 		c.operate(ctx)
-		moment = moment.Add(c.jitter(c.pace))
+		moment = moment.Add(c.load.PauseAt(moment.Sub(c.began), c.jitter(c.pace)))
 		if now := time.Now(); moment.Before(now) {
 			moment = now
 		}

@@ -10,6 +10,7 @@ import (
 	"math/rand/v2"
 	"net"
 	"net/url"
+	"os"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -55,6 +56,8 @@ type process struct {
 	driver driver
 	// stopped, if not nil, is set to stop the clients before Load.Stop.
 	stopped *atomic.Bool
+	// cues, if not nil, delivers a signal when the next roll call is to begin before its time.
+	cues <-chan os.Signal
 	// withdraws makes a driver's clients deregister their instances at the end.
 	withdraws bool
 	// patience, if not 0, selects a trial, which waits this long for the effect of a write.
@@ -150,7 +153,7 @@ func (p process) newActors(printer *history) (actors []actor, err error) {
 		var a actor
 		a, err = become(w)
 		if preferred >= p.members() {
-			a = atSpare{a, p.spares, preferred}
+			a = deferred{a, p.spares.started[preferred-p.members()]}
 		}
 		actors = append(actors, a)
 	}
@@ -232,13 +235,19 @@ func (p process) newActors(printer *history) (actors []actor, err error) {
 			actors = append(actors, c)
 		}
 	}
+	calls := p.joinRollCalls(join, began)
+	if len(p.load.RollCalls) > 0 {
+		actors = append(actors, calls)
+	}
 	if p.load.ObserveInterval == 0 {
 		return actors, err
 	}
 	ephemeral, persistent = p.withScripted(ephemeral, true), p.withScripted(persistent, false)
 	for i, n := range p.nodes {
 		join("observer-"+n.Name, i, min(p.load.Timeout, p.load.ObserveInterval), func(w *worker) (actor, error) {
-			return newObserver(w, p.load, ephemeral, persistent), nil
+			o := newObserver(w, p.load, ephemeral, persistent)
+			o.calls = calls
+			return o, nil
 		})
 	}
 	p.joinApplicationObservers(join)
@@ -274,9 +283,10 @@ func (p process) connect(w *worker, namespace string, onRedo func(connected.Redo
 	if !p.overGRPC(w) {
 		return nil
 	}
+	absent := func(node int) bool { return w.neverMoves || p.spares.absent(node) }
 	var err error
 	w.connection, err = connected.New(connected.Options{
-		Servers: p.hosts(), First: w.preferred, Absent: p.spares.absent, Delay: p.connectDelay(w),
+		Servers: p.hosts(), First: w.preferred, Absent: absent, Delay: p.connectDelay(w),
 		Namespace: namespace, App: w.name, Drained: w.isDrained,
 		Timeout: p.load.Timeout, Dial: p.grpcDial(), OnRedo: onRedo, Session: w.session, Rewrite: w.wording.grpc,
 		OnRefusal: func(server int, err error) { p.unconnected(w, server, err) },

@@ -43,7 +43,8 @@ func (p process) roams(w *worker) bool {
 
 // moveOn counts a failure, and prefers the next node unless the client tries this one again.
 func (w *worker) moveOn() {
-	if w.failures++; w.failures%max(w.retry.attempts, 1) == 0 {
+	w.failures++
+	if !w.neverMoves && w.failures%max(w.retry.attempts, 1) == 0 {
 		w.preferred = w.nodeFrom(w.preferred + 1)
 	}
 }

@@ -29,15 +29,7 @@ func newSpares(first, count int) spares {
 
 // absent reports whether a node is a spare that has not started.
 func (s spares) absent(node int) bool {
-	if len(s.started) == 0 || node < s.first {
-		return false
-	}
-	select {
-	case <-s.started[node-s.first]:
-		return false
-	default:
-		return true
-	}
+	return len(s.started) > 0 && node >= s.first && !isClosed(s.started[node-s.first])
 }
 
 // watchSpares tries to connect to each spare until that succeeds or ctx ends. start starts a goroutine.
@@ -76,24 +68,6 @@ func poll(ctx context.Context, done func() bool) {
 
 // members returns the number of nodes that run from the start. They are the first ones.
 func (p process) members() int { return len(p.nodes) - len(p.spares.started) }
-
-// atSpare is a client that belongs to one spare, such as its observer. It begins when the spare has started.
-type atSpare struct {
-	actor
-	spares spares
-	node   int
-}
-
-func (a atSpare) work(ctx context.Context) {
-	if a.spares.absent(a.node) {
-		select {
-		case <-a.spares.started[a.node-a.spares.first]:
-		case <-ctx.Done():
-			return
-		}
-	}
-	a.actor.work(ctx)
-}
 
 // nodeFrom returns the first available node, from an index on. The first node follows the last.
 func (w *worker) nodeFrom(node int) int {

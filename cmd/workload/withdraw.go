@@ -15,6 +15,9 @@ func withdraw(actors []actor) {
 	defer cancel()
 	var working sync.WaitGroup
 	for _, a := range actors {
+		if silent, ok := a.(silentProvider); ok {
+			a = silent.ephemeralClient
+		}
 		if c, ok := a.(*ephemeralClient); ok && c.foreign != nil {
 			working.Go(func() {
 				for _, one := range c.all {

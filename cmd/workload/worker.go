@@ -71,6 +71,8 @@ type worker struct {
 	// retry is how it repeats requests. failures counts those that failed at preferred nodes since the last success.
 	retry    retryPolicy
 	failures int
+	// neverMoves is set if it never fails over.
+	neverMoves bool
 	// roams is set if it prefers a random node after each successful write or heartbeat.
 	roams bool
 	// announces is set while it registers with full heartbeats. These change no known instance, so it is cleared by

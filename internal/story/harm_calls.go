@@ -133,7 +133,8 @@ func (d *diagnosis) subscriptionHarms() (all []harm) {
 	at := func(r *model.Record) span { return span{From: r.T, To: r.T} }
 	for i := range d.in.History.Records {
 		r := &d.in.History.Records[i]
-		if r.Call == model.ClientUnserved && r.Service != (model.Service{}) &&
+		ofRollCall := strings.HasPrefix(r.Client, model.RollCallPrefix)
+		if r.Call == model.ClientUnserved && r.Service != (model.Service{}) && !ofRollCall &&
 			d.stopped(r.Node, span{From: r.T - facts.LongOutage, To: r.T}) == "" {
 			failures = append(failures, r)
 		}

@@ -133,7 +133,8 @@ func (g *Generator) vary(parent Case, at time.Duration, random *rand.Rand) Case 
 		return g.space.planner(parent.before(at), g.roles, random).finish(at + time.Millisecond)
 	case way == 1 && at > parent.from() && at < parent.load().Stop && parent.variety().QuietFor == 0:
 		// No later write hides what happened.
-		parent.load().Stop, parent.variety().CanaryAt = max(parent.from(), at-time.Second), 0
+		parent.load().Stop = max(parent.from(), at-time.Second)
+		parent.callRoll()
 		return parent
 	case way == 2:
 		parent = g.similar(parent, random)

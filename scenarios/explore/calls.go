@@ -35,7 +35,6 @@ func (s Space) drawSurvey(random *rand.Rand) (Case, bool) {
 	if s.has(snapshotFlag) && random.IntN(4) > 0 {
 		snapshots(&c, random)
 	}
-	canary(&c, random)
 	s.useProtocol(&c, random)
 	return c, s.complete(&c, random)
 }

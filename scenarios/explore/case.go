@@ -231,6 +231,9 @@ func (s Space) useProtocol(c *Case, random *rand.Rand) {
 // complete fits a case with all its clients to the nodes, and draws their settings. It returns false if that is
 // impossible, or leaves nothing to judge.
 func (s Space) complete(c *Case, random *rand.Rand) bool {
+	if c.provides() && s.has(subscriptions) {
+		c.expect(checker.Pushed) // of the roll call
+	}
 	c.schedule()
 	return s.unfitted || s.fit(c, random)
 }
@@ -265,6 +268,7 @@ func (s Space) fit(c *Case, random *rand.Rand) bool {
 		return false // the values do not go together
 	}
 	s.ignore(c)
+	c.callRoll()
 	if slices.Contains(s.Ignored, checker.Linearizable) { // Durable relies on such reads, too
 		c.Scenario.Load.ReadModes = []model.ReadMode{model.ReadLocal}
 	}
@@ -304,7 +308,7 @@ func newCase(random *rand.Rand) Case {
 // schedule makes the run last until the effects of its last event are due, and slows the clients of a long run.
 func (c *Case) schedule() {
 	load, bounds := c.load(), checker.DefaultBounds()
-	due := max(c.Scenario.Lasts, c.settled(), load.Stop+time.Second, load.Variety.CanaryAt)
+	due := max(c.Scenario.Lasts, c.settled(), load.Stop+time.Second)
 	if load.Variety.Leases {
 		bounds.RemovedAfter += 10 * time.Second // the longest that clients draw
 	}

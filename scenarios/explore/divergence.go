@@ -50,7 +50,7 @@ func absence(node scenarios.Role, from, to time.Duration, random *rand.Rand) sce
 
 // backlog has only persistent writers.
 var backlog = planned.with(map[string]int{
-	"writers": 100, "canary": 100, "snapshots": 30, "short timeouts": 100, "gRPC": 0, "roaming": 0, "watchers": 20,
+	"writers": 100, "snapshots": 30, "short timeouts": 100, "gRPC": 0, "roaming": 0, "watchers": 20,
 	"providers": 0, "shared services": 0, "rivals": 0, "servers": 0, "sparse writes": 0, "maintenance": 0,
 	"low rate": 0, "leak check": 0, "logins": 0, "latency": 0,
 })

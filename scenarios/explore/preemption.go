@@ -40,9 +40,7 @@ func preemptAlone(c Case, random *rand.Rand) Case {
 	if c.Hunt == nil && !c.slow() {
 		const more = 20 * time.Second
 		c.Until, s.Load.Stop, s.Lasts = c.Until+more, s.Load.Stop+more, s.Lasts+more
-		if s.Load.Variety.CanaryAt > 0 {
-			s.Load.Variety.CanaryAt += more
-		}
+		c.callRoll()
 	}
 	s.Cluster.Spares, c.Background, s.Plan = 0, nil, scenarios.Plan{
 		scenarios.At(c.from(), scenarios.Preempt(scenarios.Others)),

@@ -118,7 +118,4 @@ func (c *Case) waitLonger(by time.Duration) {
 	if load.Stop > c.Until+c.stretched(workAfter) {
 		load.Stop += by
 	}
-	if load.Variety.CanaryAt > 0 {
-		load.Variety.CanaryAt += by
-	}
 }

@@ -37,13 +37,14 @@ var specials = []specialKind{
 	{"runbook", ofSpace(Space.drawRunbook)},
 	{modeledCase, ofSpace(Space.drawModeled)},
 	{"crowd", ofSpace(Space.drawCrowd)},
+	{"drift", ofSpace(Space.drawDrift)},
 }
 
 // registrySpecials names the kinds that a Space.Registry gets, in their order. The others need Nacos's API, except
 // for the crowd. That costs a released server as much as ten other cases, so it takes one turn in crowdEvery.
 var registrySpecials = []string{
 	"split", "restart", "contest", "crash loop", "whole API", "wear", "split", "backlog", "restart", "wear",
-	"crash loop", "whole API", "long outage",
+	"crash loop", "whole API", "long outage", "drift",
 }
 
 const crowdEvery = 60
@@ -121,7 +122,7 @@ func (s Space) drawWholeAPI(random *rand.Rand) (Case, bool) {
 // light has a few slow clients of both kinds, for a case that lasts for minutes. It keeps the case's frame.
 var light = mix{1, map[string]int{
 	"long faults": 0, "single fault": 0, "more nodes": 0, "standing fault": 0, "long aftermath": 0, "logins": 0,
-	"providers": 100, "writers": 100, "low rate": 100, "canary": 100, "watchers": 30, "snapshots": 50,
+	"providers": 100, "writers": 100, "low rate": 100, "watchers": 30, "snapshots": 50,
 	"shared services": 0, "rivals": 0, "sparse writes": 0, "maintenance": 0, "administration": 0, "ballast": 0,
 	"visitors": 0, "silences": 20, "early stop": 0,
 }}
@@ -192,6 +193,23 @@ func (s Space) drawContest(random *rand.Rand) (Case, bool) {
 				scenarios.At(at, scenarios.SlowDisk(node, delay)), scenarios.At(at+turn, scenarios.DiskRepair(node)),
 			})
 		}
+	}
+	return c, valid
+}
+
+// drawDrift returns a case in which a node's clock drifts for minutes, and a node is then cut off.
+func (s Space) drawDrift(random *rand.Rand) (Case, bool) {
+	c, valid := s.drawLight(random, func(c *Case) { c.endFaultsAfter(seconds(random, 150, 260)) })
+	nodes := random.Perm(c.Scenario.Cluster.Nodes)
+	drifts := scenarios.Node(1 + nodes[0])
+	cutOff := pick.One(random, drifts, drifts, scenarios.Node(1+nodes[1]))
+	c.Background = nil
+	c.Resets = false // a variation would add them to the steps that it shares with this plan
+	c.Scenario.Plan = scenarios.Plan{
+		scenarios.At(faultsFrom, scenarios.ClockDrift(drifts, pick.One[float64](random, -100_000, -50_000, 100_000))),
+		scenarios.At(c.Until-seconds(random, 20, 45), scenarios.Isolate(cutOff)),
+		scenarios.At(c.Until, scenarios.Heal()),
+		scenarios.At(c.Until, scenarios.ClockReset(drifts)),
 	}
 	return c, valid
 }

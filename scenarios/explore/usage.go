@@ -168,8 +168,6 @@ var usages = []usage{
 	{name: "long aftermath", percent: 8, fits: func(c *Case) bool { return !c.heals() && c.provides() },
 		add: longAftermath, in: func(c *Case) bool { return !c.heals() && c.outlastsTimers() }},
 	{name: "low rate", percent: 20, add: lowRate, in: func(c *Case) bool { return c.rate() <= 3 }},
-	{name: "canary", percent: 65, mixes: true, fits: (*Case).writes, add: canary,
-		in: func(c *Case) bool { return c.variety().CanaryAt > 0 }},
 
 	{name: "departures", percent: 75, mixes: true, fits: (*Case).heartbeats, add: departures,
 		in: func(c *Case) bool { return c.load().Leaving > 0 }},
@@ -390,14 +388,6 @@ func lowRate(c *Case, random *rand.Rand) {
 	load.Variety.RivalPace = 2 * time.Duration(load.Variety.Rivals) * time.Second
 	if c.shares() {
 		load.Variety.Pace = time.Duration(load.Variety.Providers) * time.Second
-	}
-}
-
-// canary writes at each node after the recovery. In a case with an early stop it waits until stale lists were judged.
-func canary(c *Case, _ *rand.Rand) {
-	c.variety().CanaryAt = c.settled() + time.Second/10
-	if c.load().Stop <= c.Until {
-		c.variety().CanaryAt += judgedFor
 	}
 }
 

@@ -24,12 +24,18 @@ func AsNacos(scenario scenarios.Scenario) scenarios.Scenario {
 }
 
 // WithRestarts gives a scenario that may restart nodes extra time, in which its clients keep working. planned is its
-// length before [Fit], whose extension counts towards that time.
+// length before [Fit], whose extension counts towards that time unless the scenario ends with a roll call.
 func WithRestarts(scenario scenarios.Scenario, planned, extra time.Duration) scenarios.Scenario {
 	load, kinds := &scenario.Load, scenario.Plan.Kinds()
 	if scenario.Draw != nil || slices.Contains(kinds, run.KindRestart) || slices.Contains(kinds, run.KindUpgrade) {
 		if load.Stop > 0 {
 			load.Stop += extra
+		}
+		if last := len(load.RollCalls) - 1; last >= 0 && load.RollCalls[last].For == 0 {
+			load.RollCalls = slices.Clone(load.RollCalls)
+			load.RollCalls[last].From += extra
+			scenario.Lasts += extra
+			return scenario
 		}
 		scenario.Lasts = max(scenario.Lasts, planned+extra, load.Stop)
 	}

@@ -25,6 +25,7 @@ func Fit(scenario scenarios.Scenario, registry registries.Registry) (scenarios.S
 		return scenario, fmt.Errorf("%s cannot run on %s: %s", scenario.Name, facts.Name, why)
 	}
 	promises, fromFile := facts.Promises, scenario.File != ""
+	before := scenario
 	if !fromFile {
 		scenario = timescale.For(scenario, facts).Scenario(scenario)
 	}
@@ -33,7 +34,7 @@ func Fit(scenario scenarios.Scenario, registry registries.Registry) (scenarios.S
 	}
 	fitLoad(&scenario, promises)
 	fitExpectations(&scenario, registry)
-	fitBounds(&scenario, registry)
+	fitBounds(&scenario, before, registry)
 	if scenario.Tolerances == nil {
 		for _, name := range facts.Tolerances {
 			scenario.Tolerances = append(scenario.Tolerances, checker.Tolerance(name))
@@ -123,8 +124,9 @@ func fitExpectations(scenario *scenarios.Scenario, registry registries.Registry)
 	scenario.Expect = expect
 }
 
-// fitBounds sets the bounds that a scenario file leaves open, and lengthens the run for them.
-func fitBounds(scenario *scenarios.Scenario, registry registries.Registry) {
+// fitBounds sets the bounds that a scenario file leaves open, and lengthens the run for them. before is the
+// scenario as it was written.
+func fitBounds(scenario *scenarios.Scenario, before scenarios.Scenario, registry registries.Registry) {
 	promises := registry.Facts().Promises
 	var written checker.Bounds
 	if scenario.File != "" {
@@ -154,7 +156,7 @@ func fitBounds(scenario *scenarios.Scenario, registry registries.Registry) {
 	if _, judged := scenario.Expect[checker.NoGhost]; judged && promises.Converges > 0 && scenario.File == "" {
 		leaveAfterRecovery(scenario)
 	}
-	*scenario = scenario.WithDefaultsFor(func(p checker.Property) bool {
+	*scenario = scenario.Rescheduled(before).WithDefaultsFor(func(p checker.Property) bool {
 		return p == checker.Running || judges(registry, scenario, p)
 	})
 	if promises.Preserves && promises.Agrees { // its lists are judged, but no expiry is ever due

@@ -30,7 +30,11 @@ func (g *Groups) markGaps(views []facts.View) {
 		slices.Sort(gaps)
 		for i, v := range all[1:] {
 			gap := facts.Span{From: all[i].Asked, To: v.Asked}
-			v.Resumes = gap.Length() > 2*facts.Percentile(gaps, 50) && !g.Calm(gap)
+			usual := facts.Percentile(gaps, 50)
+			if len(g.Load.Lulls) > 0 {
+				usual = max(g.Load.ObserveIntervalAt(gap.From-g.Load.ObserveInterval), g.Load.ObserveIntervalAt(gap.To))
+			}
+			v.Resumes = gap.Length() > 2*usual && !g.Calm(gap)
 		}
 	}
 }

@@ -28,8 +28,8 @@ import (
 //	requests at n1   x x x  x  o  x    x  x  x  x  x          of one kind, or for one instance; x failed
 //	                                   |<- Sync ->|           violated
 //
-// It sees only the requests that clients make. Updates and writes of services may be refused for good reasons, and do
-// not count.
+// It sees only the requests that clients make; witness.go says what their absence means. Updates and writes of
+// services may be refused for good reasons, and do not count.
 func Available(_ context.Context, in history.Input) verdict.Verdict {
 	result := verdict.Verdict{Property: verdict.Available, Guarantee: fmt.Sprintf(
 		"No node fails all requests of one kind, or all for one ephemeral instance, for %s. A node must serve local "+
@@ -40,8 +40,8 @@ func Available(_ context.Context, in history.Input) verdict.Verdict {
 	times, members := reach.TimesOf(in), reach.Survivors(in)
 	f := failures{
 		in: in, Groups: reach.Of(in), since: map[series]time.Duration{}, reported: map[series]bool{},
-		coverage: conclude.Counting("call"),
-		excused:  tolerance.For[*model.Operation](in, verdict.Available, "outage"),
+		coverage: conclude.Counting("call"), witnesses: newWitnesses(in),
+		excused: tolerance.For[*model.Operation](in, verdict.Available, "outage"),
 	}
 	// The successor does not wait for a timeout, so its election is as fast as one attempt to replicate.
 	f.handovers, f.streaks = history.Handovers(in, in.Bounds.Sync/3), map[string]streak{}
@@ -81,16 +81,16 @@ func Available(_ context.Context, in history.Input) verdict.Verdict {
 				len(idle), words.Counted(len(members), "node"), words.Seconds(times.Settled)))
 	} else if reach.Leaderless(in).Exists() {
 		ending = reach.Leaderless(in)
-	} else if last := f.unrecovered(); last != nil {
-		ending = conclude.Doubtf(verdict.CauseLoadStopped,
-			"writes were still failing at %s, and the clients stopped before the "+
-				"survivors had to serve them", words.Seconds(last.Invoked.T))
 	}
+	unrecovered, untried := f.missingWitnesses()
+	ending = cmp.Or(ending, untried)
 	switch {
 	case len(f.evidence) > 0:
 		result = conclude.Violated(result, verdict.CauseRefused,
 			"nodes keep failing requests that they must serve, in %s",
 			words.Counted(len(f.evidence), "case"))
+	case unrecovered.Exists():
+		result = conclude.UndecidedBy(result, unrecovered)
 	case ending.Exists() && f.coverage.Judged == 0:
 		result = conclude.UndecidedBy(result, ending)
 	case ending.Exists():
@@ -154,26 +154,13 @@ type failures struct {
 	since    map[series]time.Duration
 	reported map[series]bool
 	// outages follows the reported series until they succeed. misreads are the incidents of reportMisread.
-	in       history.Input
-	outages  incident.Tracker[series]
-	misreads []verdict.Evidence
-	evidence []verdict.Evidence
-	coverage conclude.Counter
-	excused  *tolerance.Excuses[*model.Operation]
-	// lastWrite is when the last write was sent, and lastFailure is the last one that failed. Both count only the
-	// registrations and deregistrations that would be owed an answer at the end of the run.
-	lastWrite   time.Duration
-	lastFailure *model.Operation
-}
-
-// unrecovered returns a write that failed just before the clients stopped, if a fault stays and they stopped during its
-// failover. Nothing then shows that the survivors ever serve writes again.
-func (f *failures) unrecovered() *model.Operation {
-	if o := f.lastFailure; o != nil && !f.Final().Calm && f.lastWrite < f.Settled() &&
-		f.lastWrite-o.Invoked.T < f.Bounds.Sync {
-		return o
-	}
-	return nil
+	in        history.Input
+	outages   incident.Tracker[series]
+	misreads  []verdict.Evidence
+	evidence  []verdict.Evidence
+	coverage  conclude.Counter
+	excused   *tolerance.Excuses[*model.Operation]
+	witnesses witnesses
 }
 
 func (f *failures) add(o *model.Operation) {
@@ -193,13 +180,7 @@ func (f *failures) add(o *model.Operation) {
 	unknownInstance := o.Invoked.Call == model.Heartbeat && o.Completed.Phase == model.Fail &&
 		o.Completed.Status/100 == 2
 	answered := o.Completed.Phase == model.OK || unknownInstance
-	writes := o.Invoked.Call == model.Register || o.Invoked.Call == model.Deregister
-	if end := f.Final().From; writes && f.Answers(o, facts.Span{From: end, To: end}) {
-		f.lastWrite = took.From
-		if !answered {
-			f.lastFailure = o
-		}
-	}
+	f.noteAttempt(o, took, answered)
 	if owed && f.misread(o, took) {
 		f.reportMisread(o)
 	}

@@ -100,6 +100,7 @@ func (s Session) fit() (system.Spec, scenarios.Scenario, error) {
 // remove again.
 func (s Session) toFit() scenarios.Scenario {
 	if s.Commands == nil {
+		s.Scenario = s.Scenario.WithoutRollCalls() // it has no bounds to wait for
 		s.Scenario.Plan = scenarios.Plan{scenarios.At(0, scenarios.Kill(scenarios.Any))}
 	}
 	return s.Scenario
@@ -155,10 +156,13 @@ func (s Session) Run(ctx context.Context) (err error) {
 		return err
 	}
 	job := on.Job(s.Out, fitted[0], s.Seed)
-	job.Scenario.Plan = scenario.Plan
+	if s.Commands == nil {
+		job.Scenario.Plan = nil // see toFit
+	}
 	if noStatus {
 		job = withoutLeaderChange(job)
 	}
+	job.Scenario.Load.Lulls = nil // the clients cannot know when the faults come
 	st.scenario = job.Scenario
 	for _, line := range reports.OmissionLines(job.Omitted) { // the verdicts may be hours away
 		fmt.Fprintln(log, line)

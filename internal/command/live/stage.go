@@ -46,6 +46,8 @@ type stage struct {
 	faults    map[int]*fault
 	failed    []run.Injection
 	postponed time.Duration
+	// rollCalls counts those that have begun.
+	rollCalls int
 }
 
 // reportEvery is how often a watch prints that it is still running.
@@ -72,6 +74,10 @@ func (s *stage) Boot(
 		s.Listen(s.trackObservers)
 	}
 	deployment.Load.Stop = 0 // see Advance
+	deployment.Load.RollCalls = slices.Clone(deployment.Load.RollCalls)
+	for i := range deployment.Load.RollCalls {
+		deployment.Load.RollCalls[i].From += MaxWatch
+	}
 	machines, err := s.Target.Boot(ctx, deployment, recorder)
 	if err != nil {
 		return nil, err
@@ -160,13 +166,20 @@ func (s *stage) stopAt() time.Duration {
 	return s.scenario.Load.Stop + s.postponed
 }
 
-// Advance sleeps until a true time. It also stops the load when the time has come, because the clients cannot know that
-// time in advance.
+// Advance sleeps until a true time. It also begins the roll calls and stops the load, because the clients cannot know
+// those times in advance.
 func (s *stage) Advance(ctx context.Context, until time.Duration) error {
 	if err := s.Target.Advance(ctx, until); err != nil {
 		return err
 	}
 	now, watches := s.Now(), s.watches()
+	if calls := s.scenario.Load.RollCalls[s.rollCalls:]; len(calls) > 0 && now >= calls[0].From+s.postponed {
+		s.rollCalls++
+		s.say("roll call: trying every kind of call at each node")
+		if err := s.CallRoll(); err != nil {
+			return err
+		}
+	}
 	switch {
 	case watches && closed(s.session.Hurry):
 		return errHurried

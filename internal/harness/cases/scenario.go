@@ -53,6 +53,14 @@ func (s Setup) Moved(to func(time.Duration) time.Duration) Setup {
 	for i := range l.Outages {
 		pause(&l.Outages[i].From, &l.Outages[i].For)
 	}
+	l.RollCalls = slices.Clone(l.RollCalls)
+	for i := range l.RollCalls {
+		pause(&l.RollCalls[i].From, &l.RollCalls[i].For)
+	}
+	l.Lulls = slices.Clone(l.Lulls)
+	for i := range l.Lulls {
+		pause(&l.Lulls[i].From, &l.Lulls[i].For)
+	}
 	l.Scripted = slices.Clone(l.Scripted)
 	for i := range l.Scripted {
 		actions := slices.Clone(l.Scripted[i].Deeds)

@@ -19,6 +19,8 @@ func withLoad(s scenarios.Scenario, change func(*model.Load)) scenarios.Scenario
 // withoutKindsOfClients leaves out all clients of a kind.
 func withoutKindsOfClients(s scenarios.Scenario) []scenarios.Scenario {
 	return []scenarios.Scenario{
+		withLoad(s, func(l *model.Load) { l.RollCalls = nil }),
+		withLoad(s, func(l *model.Load) { l.Lulls = nil }),
 		withLoad(s, func(l *model.Load) { ephemeral(l, 0) }),
 		withLoad(s, func(l *model.Load) { persistent(l, 0) }),
 		withLoad(s, func(l *model.Load) { l.Subscribers = 0 }),

@@ -75,6 +75,15 @@ func (s Scale) Scenario(scenario scenarios.Scenario) scenarios.Scenario {
 	for i, silence := range load.Silences {
 		load.Silences[i].From, load.Silences[i].For = s.At(silence.From), silence.For*s.factor
 	}
+	load.RollCalls = slices.Clone(load.RollCalls)
+	for i, call := range load.RollCalls {
+		load.RollCalls[i].From = s.At(call.From)
+		load.RollCalls[i].For *= s.factor
+	}
+	load.Lulls = slices.Clone(load.Lulls)
+	for i, lull := range load.Lulls {
+		load.Lulls[i] = model.Lull{From: s.At(lull.From), For: lull.For * s.factor}
+	}
 	load.Scripted = slices.Clone(load.Scripted)
 	for i := range load.Scripted {
 		actions := slices.Clone(load.Scripted[i].Deeds)

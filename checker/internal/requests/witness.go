@@ -1,0 +1,166 @@
+package requests
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"muster/checker/internal/conclude"
+	"muster/checker/internal/history"
+	"muster/checker/internal/reach"
+	"muster/checker/internal/tolerance"
+	"muster/internal/base/facts"
+	"muster/internal/base/verdict"
+	"muster/internal/base/words"
+	"muster/model"
+)
+
+// Only a call that succeeds shows that a node has recovered. For each kind of call at each node that must serve it in
+// the end:
+//
+//	                  last change |<- bound ->|
+//	x x x x x x x x x x x x x x x x x x x x x x x x x    stuck; see available.go
+//	x x x x x x x x x x x x x x x x x                    undecided
+//	x x                                                  not checked, if the clients were then served elsewhere
+//	x x                                          o       recovered
+
+// witnesses holds the last attempts of each kind of call.
+type witnesses struct {
+	// changed is when a fault that needs a recovery last began or ended.
+	changed time.Duration
+	// uses are in the order of their first attempts.
+	uses []*use
+}
+
+// use is one kind of call.
+type use struct {
+	name string
+	// example is any such call. served is when the last one that succeeded at any node was sent.
+	example *model.Operation
+	served  time.Duration
+	at      map[string]*attempts
+}
+
+// attempts are the calls of one kind at one node.
+type attempts struct {
+	// served is the last that succeeded. first and last are the failures since then. Each may be nil.
+	served, first, last *model.Operation
+	// witnessed is set if one succeeded after the bound, or in a roll call after the last change.
+	witnessed bool
+}
+
+func newWitnesses(in history.Input) (w witnesses) {
+	for _, s := range in.Plan.Strikes {
+		if s.Skipped == "" && s.Harms() && !reach.ExcusesNothing(s, in.Bounds) {
+			w.changed = max(w.changed, s.At, s.Until)
+		}
+	}
+	for _, exit := range in.Plan.Exits {
+		w.changed = max(w.changed, exit.At)
+	}
+	return w
+}
+
+// useOf names the kind of a call that belongs to a series.
+func useOf(o *model.Operation) string {
+	switch r := &o.Invoked; {
+	case r.Call == model.Heartbeat:
+		return "heartbeats"
+	case r.Instance != nil && r.Ephemeral:
+		return "ephemeral writes"
+	case r.Instance != nil:
+		return "persistent writes"
+	case r.Read == model.ReadLinearizable:
+		return "linearizable reads"
+	}
+	return "local reads"
+}
+
+// noteAttempt adds an operation to the witnesses, unless its failure says nothing about the node.
+func (f *failures) noteAttempt(o *model.Operation, took facts.Span, answered bool) {
+	_, scripted := f.Scripts[o.Invoked.Client]
+	mayBeInvalid := scripted && o.Completed.Status/100 == 4
+	if mayBeInvalid || f.Impatient(o, took) {
+		return
+	}
+	w, name := &f.witnesses, useOf(o)
+	i := slices.IndexFunc(w.uses, func(u *use) bool { return u.name == name })
+	if i < 0 {
+		i = len(w.uses)
+		w.uses = append(w.uses, &use{name: name, example: o, at: map[string]*attempts{}})
+	}
+	u, node := w.uses[i], history.NodeOf(o)
+	if u.at[node] == nil {
+		u.at[node] = &attempts{}
+	}
+	a := u.at[node]
+	if !answered {
+		a.first = cmp.Or(a.first, o)
+		a.last = o
+		return
+	}
+	inRollCall := took.From >= w.changed && f.Load.OfRollCall(o.Invoked.Client, o.Invoked.Service)
+	*a = attempts{served: o, witnessed: a.witnessed || inRollCall || took.From >= f.Times.Settled}
+	u.served = took.From
+}
+
+// missingWitnesses returns the first kind of call whose last attempts failed at a node that must serve it in the end.
+// untried names those that nobody made at such a node after the recovery.
+func (f *failures) missingWitnesses() (unrecovered, untried conclude.Doubt) {
+	var names, nodes []string
+	for _, u := range f.witnesses.uses {
+		for _, node := range f.Nodes {
+			a := cmp.Or(u.at[node], &attempts{})
+			switch {
+			case !f.owesInTheEnd(*cmp.Or(a.last, a.served, u.example), node):
+			case f.witnesses.endedFailing(u, a):
+				unrecovered = cmp.Or(unrecovered, f.unrecovered(u, a.last))
+			case !a.witnessed && f.Times.Settled > 0:
+				names = append(names, u.name)
+				nodes = append(nodes, node)
+			}
+		}
+	}
+	if len(names) > 0 {
+		slices.Sort(names)
+		slices.Sort(nodes)
+		untried = conclude.Doubtf(verdict.CauseLoadStopped, "the recovery of %s: clients did not try them at %s after %s",
+			words.ListOf(slices.Compact(names)), words.ListOf(slices.Compact(nodes)), words.Seconds(f.Times.Settled))
+	}
+	return unrecovered, untried
+}
+
+// owesInTheEnd reports whether a node would have to serve an operation once all bounds have passed.
+func (f *failures) owesInTheEnd(o model.Operation, node string) bool {
+	o.Invoked.Node = node
+	o.Completed.Node = node
+	end := max(f.Final().From, f.Bounds.Start)
+	return f.Answers(&o, facts.Span{From: end, To: end})
+}
+
+// endedFailing reports whether the last attempts at a node have failed, and nothing shows that they would succeed.
+func (w *witnesses) endedFailing(u *use, a *attempts) bool {
+	switch {
+	case a.last == nil:
+		return false
+	case a.last.Invoked.T < w.changed:
+		return u.served < a.last.Invoked.T
+	case a.served != nil && a.served.Invoked.T >= w.changed:
+		// It had recovered. Calls that fail together are one attempt, as when the end of a run cancels them.
+		return a.last.Invoked.T-a.first.Invoked.T >= time.Second
+	}
+	return true
+}
+
+// unrecovered describes the last failure of a kind at a node, unless a tolerance excuses it.
+func (f *failures) unrecovered(u *use, last *model.Operation) conclude.Doubt {
+	e := verdict.Evidence{
+		T: last.Completed.T, Client: last.Invoked.Client, Op: last.Invoked.Op, Node: history.NodeOf(last),
+	}
+	e.Text = u.name + " were still failing at " + e.Node + " when clients last tried, at " +
+		words.Seconds(last.Invoked.T)
+	if f.excused.Excuse(last, tolerance.Case{Client: e.Node}, e) {
+		return conclude.Doubt{}
+	}
+	return conclude.Doubtf(verdict.CauseLoadStopped, "%s, so nothing shows that it recovers", e.Text)
+}

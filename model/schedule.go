@@ -1,0 +1,119 @@
+package model
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+)
+
+// RollCall is a period in which further clients use each node in every way that the load uses the registry. They stay
+// at their node and repeat each call until it succeeds, so the history shows whether that node works:
+//
+//	persistent  read, register twice, read |<- Wait ->| deregister one, read
+//	ephemeral   read, register, heartbeat  |<- Wait ->| deregister
+//	Expiry      a client that has been registered since the warm-up sends nothing for the whole period
+//
+// They have services of their own, and work even after Load.Stop. The properties judge them like other clients, but the
+// figures leave them out.
+type RollCall struct {
+	// From is counted from the start of the workload.
+	From time.Duration `json:"from_ns"`
+	// For is how long it lasts. 0: to the end of the run.
+	For time.Duration `json:"for_ns,omitempty"`
+	// Wait is how long an instance stays registered.
+	Wait time.Duration `json:"wait_ns"`
+	// Push adds a subscriber at each node, which stays to the end of the run.
+	Push bool `json:"push,omitempty"`
+	// Expiry adds a silent instance for each node.
+	Expiry bool `json:"expiry,omitempty"`
+}
+
+// RollCallPrefix starts the names of the clients of roll calls. After Load.Prefix, it starts those of their services.
+const RollCallPrefix = "roll-call-"
+
+// OfRollCall reports whether a client or a service belongs to the load's roll calls.
+func (l Load) OfRollCall(client string, service Service) bool {
+	// A run on a shared cluster adds a prefix of its own to the load's.
+	named := strings.HasPrefix(client, RollCallPrefix) || strings.Contains(service.Name, RollCallPrefix)
+	return len(l.RollCalls) > 0 && named
+}
+
+// Registers reports whether any of the load's clients registers ephemeral instances, or else persistent ones.
+func (l Load) Registers(ephemeral bool) bool {
+	scripted := slices.ContainsFunc(l.Scripted, func(s Scripted) bool {
+		return s.Ephemeral == ephemeral && slices.ContainsFunc(s.Deeds, func(a Action) bool { return a.Do == Register })
+	})
+	if ephemeral {
+		return scripted || l.EphemeralClients > 0 || l.Variety.Shares()
+	}
+	shared := l.Variety.Shares() && !l.Variety.EphemeralOnly
+	return scripted || shared || l.PersistentClients+l.Variety.Rivals > 0
+}
+
+// Lull is a period in which the cluster only waits for a timer. The clients then make a tenth of
+// Load.OperationsPerSecond, and the observers list at most every 2 s.
+type Lull struct {
+	// From is counted from the start of the workload.
+	From time.Duration `json:"from_ns"`
+	// For is how long it lasts. 0: to the end of the run.
+	For time.Duration `json:"for_ns,omitempty"`
+}
+
+// The effects of a Lull.
+const (
+	lullSlowdown        = 10
+	lullObserveInterval = 2 * time.Second
+)
+
+// PauseAt returns how long a client pauses from a time on, if it would pause for usual outside a lull.
+func (l Load) PauseAt(at, usual time.Duration) time.Duration {
+	return l.slowed(at, usual, lullSlowdown*usual)
+}
+
+// ObserveIntervalAt returns the time from the observers' round at a time to their next one.
+func (l Load) ObserveIntervalAt(at time.Duration) time.Duration {
+	return l.slowed(at, l.ObserveInterval, max(l.ObserveInterval, lullObserveInterval))
+}
+
+// slowed returns slow during a lull, and otherwise usual. A pause outlasts its lull by less than usual.
+func (l Load) slowed(at, usual, slow time.Duration) time.Duration {
+	for _, lull := range l.Lulls {
+		switch left := lull.From + lull.For - at; {
+		case at < lull.From:
+		case lull.For == 0:
+			return slow
+		case left > 0:
+			return min(slow, left.Truncate(usual)+usual)
+		}
+	}
+	return usual
+}
+
+// scheduleProblems validates the roll calls and the lulls.
+func (l Load) scheduleProblems() (wrong fieldErrors) {
+	if l.Store != "" && len(l.RollCalls) > 0 {
+		wrong.add("roll_calls", "roll_calls is set, but store is %q; a roll call needs a registry", l.Store)
+	}
+	for i, call := range l.RollCalls {
+		field := fmt.Sprintf("roll_calls[%d]", i)
+		before := l.RollCalls[max(i-1, 0)]
+		overlaps := before.For == 0 || before.From+before.For > call.From
+		switch {
+		case call.From < 0 || call.For < 0:
+			wrong.add(field, "roll call from %v for %v: times must not be negative", call.From, call.For)
+		case call.Wait <= 0:
+			wrong.add(field+".wait", "the wait of a roll call must be positive, such as 7s, got %v", call.Wait)
+		case i > 0 && overlaps:
+			wrong.add(field, "the roll call from %v must begin after the end of the one from %v",
+				call.From, before.From)
+		}
+	}
+	for i, lull := range l.Lulls {
+		if lull.From < 0 || lull.For < 0 {
+			wrong.add(fmt.Sprintf("lulls[%d]", i), "lull from %v for %v: times must not be negative",
+				lull.From, lull.For)
+		}
+	}
+	return wrong
+}
