@@ -65,7 +65,9 @@ func clientScenarios() []Scenario {
 				"the heal.",
 			Source: "alibaba/nacos#11984 and #15812: a client silently stops reconnecting; nacos-sdk-go#587: it " +
 				"reconnects but registers nothing.",
-			Plan:      oneFault(Isolate(Clients), 50*time.Second, Heal()),
+			Plan: oneFault(Isolate(Clients), 50*time.Second, Heal()),
+			// TCP may deliver a sign of life as long after the heal as the cut has lasted, so no later expiry is due.
+			Expect:    expectCorrect.Without(checker.Expiry),
 			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.InstanceExpired},
 		}),

@@ -17,7 +17,7 @@ func networkScenarios() []Scenario {
 			Source: "Raft needs only a majority. Nacos first forwards each write to the responsible node, so it gets " +
 				"the time to notice the loss.",
 			Profiles:  bothProfiles,
-			Plan:      heldFault(Isolate(Follower), Heal()),
+			Plan:      oneFault(Isolate(Follower), 36*time.Second, Heal()),
 			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.MemberDown},
 		},

@@ -13,6 +13,7 @@ import (
 func (s *Scenario) fillLulls() {
 	const lead, shortest = 2 * time.Second, 10 * time.Second
 	l := &s.Load
+	bounds := s.Bounds.OrDefaults()
 	busy := []facts.Span{{To: l.WarmUp}}
 	if s.Draw != nil {
 		busy[0].To = s.Draw.Until
@@ -24,6 +25,9 @@ func (s *Scenario) fillLulls() {
 		if step.Fault.keepsChanging() {
 			span.To, _ = s.undoneAt(i)
 		}
+		if !step.Fault.Kind.Ends() { // the figures of a failover need frequent calls
+			span.To = max(span.To, step.At+bounds.Elect-2*bounds.Sync)
+		}
 		busy = append(busy, span)
 	}
 	for _, client := range l.Scripted {
@@ -33,7 +37,7 @@ func (s *Scenario) fillLulls() {
 	}
 	for i := range busy {
 		busy[i].From -= lead
-		busy[i].To += s.Bounds.OrDefaults().Elect
+		busy[i].To += 2 * bounds.Sync
 	}
 	l.Lulls = nil
 	for _, idle := range (facts.Span{To: s.Lasts}).Without(facts.Joined(busy)) {

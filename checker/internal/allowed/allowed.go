@@ -109,10 +109,37 @@ func SentAt(sign *facts.Action) time.Duration {
 
 // LastArrival returns the latest time at which a node can have heard of the instance, before the list's answer.
 func (c *Check) LastArrival() time.Duration {
-	if sent := facts.Sent(c.Instance.Actions, c.List.Answered); sent > 0 {
-		return c.Instance.arrived[sent-1]
+	i := c.Instance
+	sent := facts.Sent(i.Actions, c.List.Answered)
+	if sent == 0 {
+		return reach.LongAgo
 	}
-	return reach.LongAgo
+	stillHeld := i.arrived[sent-1] > c.List.Answered && c.List.timers < c.List.Asked
+	silent := i.Actions[sent-1].Invoked+i.Promises.UnhealthyAfter < c.List.Asked
+	if !stillHeld || !silent || i.Connected {
+		return i.arrived[sent-1]
+	}
+	last := i.arrived[0]
+	for _, a := range i.Actions[:sent] {
+		switch {
+		case c.isHeldOutside(a):
+			last = max(last, c.List.timers)
+		case facts.SignOfLife(a):
+			last = max(last, c.Groups.Times.Arrival(a))
+		}
+	}
+	return last
+}
+
+// isHeldOutside reports whether an unanswered heartbeat has either arrived before the list's group became stable, or
+// waits behind a fault that still keeps it from that group.
+func (c *Check) isHeldOutside(a facts.Action) bool {
+	if a.Call != model.Heartbeat || a.Acknowledged() || a.Returned >= c.List.timers {
+		return false
+	}
+	return c.Groups.Always(facts.Span{From: a.Invoked, To: c.List.Answered}, func(e *reach.Epoch) bool {
+		return e.Faulty.Empty() && e.Connected[c.Groups.Homes[a.Client]].Contains(e.Running)
+	})
 }
 
 // Add adds the result of Timeline.Possible. An update without an answer changes an instance, and does not create it.

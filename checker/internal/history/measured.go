@@ -5,6 +5,7 @@ import (
 
 	"muster/internal/base/facts"
 	"muster/model"
+	"muster/model/run"
 )
 
 // Measured returns the input without the roll calls, except in its History. Their clients insist on nodes that are
@@ -28,6 +29,9 @@ func (in Input) Measured() Input {
 			r.Actions = omitting(r.Actions, action)
 			r.Views = omitting(r.Views, view)
 		}
+		in.Events = omitting(in.Events, func(e run.NodeEvent) bool {
+			return e.Name == run.EventInstanceExpired && load.OfRollCall("", model.Service{Name: e.Text("service")})
+		})
 		in.index = &x
 		x.derived = map[any]any{key{}: in}
 		return in
