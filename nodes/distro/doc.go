@@ -17,7 +17,8 @@
 // Every message states how long the client has been silent. A receiver with more recent information refuses it (see
 // package registry). Nacos applies every message and so loses live instances when a partition heals; this package's
 // defects reproduce that. A message's time in transit also counts as silence. To measure that time, a process repeats
-// its first message to each peer (late.go).
+// its first message to each peer, and any message that seems late or early (late.go). Durations from a peer whose clock
+// drifts are converted to the receiver's clock (drift.go).
 //
 // Nacos 1.x syncs whole lists, where this package sends only the changed instances. A list cannot say when an absent
 // instance was last heard from, so it drops live instances after a partition. It also sends n² instances for n

@@ -7,24 +7,34 @@ import (
 	"time"
 )
 
-// creep is the tolerated clock drift: one part in 1000.
-const creep = 1000
+const (
+	// creep is the clock drift that a baseline follows without a round trip: one part in 1000.
+	creep = 1000
+	// maxDeviation is how far a message on a fast link may be from the baseline before it must be repeated.
+	maxDeviation = 100 * time.Millisecond
+	// maxRoundTrip limits what a slow link adds to maxDeviation.
+	maxRoundTrip = 2 * time.Second
+)
 
 // delays estimates how late messages are. A message can wait in a socket during a partition, or in a paused process.
 // The silence that it reports would then seem shorter than it is.
 //
 // Each message carries its sender's uptime. Lateness is measured against that sender's quickest message. Clock offsets
-// therefore do not matter, and drift is tolerated up to creep.
+// therefore do not matter.
 //
 // A sender's first message has nothing to be measured against. So the receiver ignores its content, starts a baseline,
 // and responds with a ticket that identifies the baseline. The sender repeats the message with that ticket, which it
 // can know only from a timely response.
+//
+// A message that is far from the baseline is repeated in the same way, because its delay cannot be told from clock
+// drift. A ticket holds the time of its issue, and the repetition was sent between that time and its arrival. Both are
+// readings of the receiver's clock, so they correct the baseline to within one round trip, whatever the drift is.
 type delays struct {
 	mu      sync.Mutex
 	began   time.Time
 	senders map[string]sender
-	// issued counts this node's tickets. tickets holds the tickets that peers have issued to it.
-	issued  int64
+	// issued is this node's uptime at its last ticket. tickets holds the tickets that peers have issued to it.
+	issued  time.Duration
 	tickets map[string]int64
 }
 
@@ -52,29 +62,92 @@ func (d *delays) keep(peer string, ticket int64) {
 type sender struct {
 	// boot identifies one run of the peer's process.
 	boot int64
-	// ticket identifies this baseline. It is unique across restarts of this node.
-	ticket int64
+	// The tickets from first to last belong to this baseline. used is the latest one that a message has carried.
+	first, last, used int64
+	// roundTrip is the time from the issue of a ticket to the repeated message, as last measured.
+	roundTrip time.Duration
+	clock     peerClock
 	// quickest is the smallest difference between this node's uptime and the sender's, as of seen.
 	quickest time.Duration
 	seen     time.Time
 }
 
-// of returns the delay of a message that has just arrived, and the ticket that the message must carry for the delay to
-// be valid.
+// of returns the delay of a message that has just arrived, by the baseline alone, and a ticket of that baseline.
 func (d *delays) of(source string, boot int64, running time.Duration) (late time.Duration, ticket int64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	known, deviation := d.observe(source, boot, running)
+	d.senders[source] = known
+	return max(deviation, 0), known.last
+}
+
+// observe returns a sender's state after a message, and how much later than expected the message has arrived. That is
+// negative if the message has lowered the baseline.
+func (d *delays) observe(source string, boot int64, running time.Duration) (known sender, deviation time.Duration) {
 	now := time.Now()
 	took := now.Sub(d.began) - running
 	known, ok := d.senders[source]
 	if !ok || known.boot != boot {
-		d.issued++
-		known = sender{boot: boot, ticket: d.boot() + d.issued, quickest: took, seen: now}
+		ticket := d.issue()
+		known = sender{boot: boot, first: ticket, last: ticket, quickest: took, seen: now}
 	}
-	known.quickest = min(took, known.quickest+now.Sub(known.seen)/creep)
+	expected := known.quickest + now.Sub(known.seen)/creep
+	known.quickest = min(took, expected)
 	known.seen = now
-	d.senders[source] = known
-	return took - known.quickest, known.ticket
+	return known, took - expected
+}
+
+// issue returns a new ticket: the sum of this node's boot and its uptime.
+func (d *delays) issue() int64 {
+	d.issued = max(d.issued+1, time.Since(d.began))
+	return d.boot() + int64(d.issued)
+}
+
+// measure returns the age of a request's content, or else a ticket with which the request must be repeated. Unless
+// followDrift is set, only a request without a valid ticket is repeated.
+func (d *delays) measure(request *DistroDataRequest, followDrift bool) (late time.Duration, ticket int64) {
+	waited := milliseconds(request.WaitedMillis)
+	sent := older(milliseconds(request.RunningMillis), waited)
+	if request.DataOperation == Snapshot || request.Ticket == 0 {
+		late, _ = d.of(request.Source, request.Boot, sent)
+		return older(late, waited), 0
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	known, deviation := d.observe(request.Source, request.Boot, sent)
+	defer func() { d.senders[request.Source] = known }()
+
+	valid := known.first <= request.Ticket && request.Ticket <= known.last
+	ticketAge := time.Since(d.began) - time.Duration(request.Ticket-d.boot())
+	// On a fast link, the wait before a repetition rounds to zero.
+	repeated := request.Ticket > known.used && (waited > 0 || ticketAge <= maxDeviation)
+	doubtful := followDrift && !repeated && deviation.Abs() > maxDeviation+known.roundTrip
+	if !valid || doubtful {
+		known.last = d.issue()
+		return 0, known.last
+	}
+	known.used = max(known.used, request.Ticket)
+	if repeated {
+		known.roundTrip = min(ticketAge, maxRoundTrip)
+	}
+	late = max(deviation, 0)
+	if followDrift {
+		drift := max(late-max(ticketAge, 0), 0) // no message is older than its ticket
+		late -= drift
+		known.quickest += drift
+		known.clock = known.clock.with(reading{uptime: sent, offset: known.quickest})
+		if known.clock.drifts() {
+			waited = known.clock.convert(waited)
+		}
+	}
+	return older(late, waited), 0
+}
+
+// clockOf returns what is known of a peer's clock.
+func (d *delays) clockOf(peer string) peerClock {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.senders[peer].clock
 }
 
 // forget drops the state of a former peer.

@@ -29,7 +29,7 @@ type DistroDataRequest struct {
 	// detect late messages.
 	Boot          int64 `json:"boot"`
 	RunningMillis int64 `json:"runningMillis"`
-	// WaitedMillis is how long after RunningMillis a message was repeated with a new ticket. Older nodes send none.
+	// WaitedMillis is how long after RunningMillis the message was sent or repeated. Older nodes send none.
 	WaitedMillis int64 `json:"waitedMillis,omitempty"`
 	// Ticket is the one that the receiver has issued, or noTicket. Older nodes send none.
 	Ticket   int64                 `json:"ticket,omitempty"`
