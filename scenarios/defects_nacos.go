@@ -108,8 +108,9 @@ var nacosDefects = []Defect{
 	},
 	{
 		"openapi/skipsUnknownAddress",
-		"a node that does not know a persistent address acknowledges its deregistration without Raft",
-		"Nacos 2.5 (InstanceOperatorClientImpl.removeInstance)",
+		"a node that does not know a persistent address acknowledges its deregistration without Raft; " +
+			"version 1 of the API forwards persistent writes to the Distro owner",
+		"Nacos 2.5 (InstanceOperatorClientImpl.removeInstance, DistroFilter)",
 		"muster simulate --as-nacos: an instance stays that was deregistered at a lagging node",
 	},
 	{

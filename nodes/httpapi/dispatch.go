@@ -185,7 +185,7 @@ func (s *Server) beforeV1Naming(req *request, route route) (answer, *failure) {
 		req.inSets()
 	}
 	if route.routed {
-		if answer, failed := s.forward(req); answer != nil || failed != nil {
+		if answer, failed := s.forward(req, route); answer != nil || failed != nil {
 			return answer, failed
 		}
 	}

@@ -54,14 +54,15 @@ func dialPeer(ctx context.Context, network, address string) (net.Conn, error) {
 }
 
 // forward sends a request of version 1 to the responsible node (Nacos: DistroFilter). It returns nil if this node is
-// responsible.
-func (s *Server) forward(r *request) (*relayed, *failure) {
+// responsible, or if the request goes directly to Raft.
+func (s *Server) forward(r *request, route route) (*relayed, *failure) {
 	tag, failed := s.tag(r)
 	if failed != nil {
 		return nil, failed
 	}
 	owner, away := s.away(tag)
-	if !away {
+	r.direct = s.goesDirectly(r, route)
+	if !away || r.direct {
 		return nil, nil
 	}
 	if from, loop := r.fromPeer(); loop {

@@ -7,6 +7,9 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"muster/nodes/imitation"
+	"muster/nodes/registry"
 )
 
 // The owner reads a write on a pooled connection, which then breaks. The write may have taken effect.
@@ -31,7 +34,10 @@ func TestForwardingOverAConnectionThatBreaks(t *testing.T) {
 			}))
 			defer owner.Close()
 			address := owner.Listener.Addr().String()
-			n := newNode(t, func(o *Options) { o.Owner = func(string) string { return address } })
+			n := newNode(t, func(o *Options) {
+				o.Owner = func(string) string { return address }
+				o.Registry = registry.New(registry.Options{Imitate: imitation.Nacos()}) // forwards both kinds
+			})
 			for _, want := range []int{200, c.want} {
 				status, body := n.ask(t, "POST", instancePath, "serviceName=s", "ip=10.0.0.1", "port=80", c.kind)
 				require.Equal(t, want, status, body)

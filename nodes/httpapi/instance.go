@@ -187,6 +187,9 @@ func (s *Server) update(r *request, service model.Service, p registry.Published,
 		return failed
 	}
 	if _, known := s.options.Registry.Service(service); !known {
+		s.catchUpIfDirect(r)
+	}
+	if _, known := s.options.Registry.Service(service); !known {
 		return badRequest(fmt.Sprintf(
 			"service not found, namespace: %s, service: Service{namespace='%s', group='%s', name='%s', "+
 				"ephemeral=%t, revision=0}",

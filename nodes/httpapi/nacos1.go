@@ -13,10 +13,11 @@ func (s *Server) nacos1() bool { return s.options.Profile == registry.Nacos1 }
 func (s *Server) tableNacos1() routeTable {
 	const ns = "/v1/ns/"
 	table := routeTable{
-		ns + "instance":      {patch: routed(s.patchNacos1)},
+		ns + "instance":      {patch: routed(s.afterEarlierWrites(s.patchNacos1)).unless(s.directPatch)},
 		ns + "instance/beat": {put: routed(s.beatNacos1)},
 		ns + "instance/metadata/batch": {
-			put: routed(s.batchNacos1(addMetadata)), del: routed(s.batchNacos1(dropMetadata)),
+			put: routed(s.afterEarlierWrites(s.batchNacos1(addMetadata))).unless(s.directBatch),
+			del: routed(s.afterEarlierWrites(s.batchNacos1(dropMetadata))).unless(s.directBatch),
 		},
 		ns + "api/srvIPXT":        {get: secured(domNamed(s.list))},
 		ns + "api/allDomNames":    {anyVerb: secured(s.allNamesNacos1)},

@@ -52,6 +52,9 @@ func (s *Server) publishNacos1(r *request, service model.Service, p registry.Pub
 	if p.Weight > 0 {
 		p.Weight = min(max(p.Weight, minWeight), maxWeight)
 	}
+	if p.Metadata[registry.IDGeneratorKey] == "snowflake" {
+		s.catchUpIfDirect(r) // the id depends on the other instances
+	}
 	p.InstanceID = s.instanceIDNacos1(service, p, ephemeral)
 	if ephemeral {
 		if err := s.options.Registry.RegisterEphemeral(service, p); err != nil {
@@ -112,6 +115,7 @@ func (s *Server) instanceIDNacos1(service model.Service, p registry.Published, e
 // updateNacos1 registers an instance again. For Java clients from 1.0.0 on it must already exist.
 func (s *Server) updateNacos1(r *request, service model.Service, p registry.Published, ephemeral bool) *failure {
 	if push.KnowsGroups(r.agent()) {
+		s.catchUpIfDirect(r)
 		view := s.options.Registry.View(service)
 		if !view.Known {
 			return exception("service not found, namespace: " + service.Namespace +

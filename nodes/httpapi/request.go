@@ -28,6 +28,8 @@ type request struct {
 	dialect dialect
 	// routed is copied from the route.
 	routed bool
+	// direct is true if the request bypasses the responsible node.
+	direct bool
 	// escapes is set if errors outside the naming API are HTML-escaped, as in Nacos 2.x.
 	escapes bool
 	// values holds the query's parameters, then the form's. See repeated.go.

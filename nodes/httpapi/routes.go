@@ -15,6 +15,8 @@ type route struct {
 	// routed forwards requests to the responsible node (Nacos: @CanDistro). Version 2 does so after parsing, and only
 	// for ephemeral instances.
 	routed bool
+	// direct, if not nil, selects the requests of version 1 that are not forwarded, because they need only Raft.
+	direct func(*request) bool
 	// check is the parameter check, nil for none.
 	check func(*request) *failure
 	// result selects the envelope of version 2 (Nacos: @NacosApi).
@@ -95,8 +97,10 @@ func (s *Server) commonV1() routeTable {
 	const ns, cluster = "/v1/ns/", "/v1/core/cluster/"
 	table := routeTable{
 		ns + "instance": {
-			post: routed(s.withInstance(s.publish)), put: routed(s.withInstance(s.update)),
-			del: routed(s.withInstance(s.deregister)), get: secured(s.get),
+			post: routed(s.withInstance(s.publish)).unless(s.namesPersistent),
+			put:  routed(s.withInstance(s.update)).unless(s.directUpdate),
+			del:  routed(s.withInstance(s.deregister)).unless(s.namesPersistent),
+			get:  secured(s.get),
 		},
 		ns + "service": {
 			post: secured(s.createService), put: secured(s.updateService),
@@ -106,8 +110,8 @@ func (s *Server) commonV1() routeTable {
 		ns + "instance/statuses": {get: secured(s.statuses)},
 		ns + "service/list":      {get: secured(s.serviceList)},
 		subscribersPath:          {get: secured(s.serviceSubscribers)},
-		ns + "health":            {put: routed(s.setHealth)},
-		ns + "health/instance":   {put: routed(s.setHealth)},
+		ns + "health":            {put: routed(s.afterEarlierWrites(s.setHealth)).unless(s.directHealth)},
+		ns + "health/instance":   {put: routed(s.afterEarlierWrites(s.setHealth)).unless(s.directHealth)},
 		ns + "catalog/instances": {get: secured(s.catalogInstances)},
 		ns + "catalog/service":   {get: secured(s.catalogService)},
 		ns + "catalog/services":  {get: secured(s.catalogServices)},
@@ -134,11 +138,11 @@ func (s *Server) tableV1() routeTable {
 	const ns, cluster = "/v1/ns/", "/v1/core/cluster/"
 	console := func(handle handler) route { return secured(handle).checked((*request).checkConsole) }
 	table := routeTable{
-		ns + "instance":      {patch: routed(s.patch)},
+		ns + "instance":      {patch: routed(s.afterEarlierWrites(s.patch)).unless(s.directPatch)},
 		ns + "instance/beat": {put: routed(s.beat).checked((*request).checkBeat)},
 		ns + "instance/metadata/batch": {
-			put: routed(s.batch(addMetadata)).checked((*request).checkBatch),
-			del: routed(s.batch(dropMetadata)).checked((*request).checkBatch),
+			put: routed(s.afterEarlierWrites(s.batch(addMetadata))).unless(s.directBatch).checked((*request).checkBatch),
+			del: routed(s.afterEarlierWrites(s.batch(dropMetadata))).unless(s.directBatch).checked((*request).checkBatch),
 		},
 		ns + "service/names":          {get: secured(s.serviceNames)},
 		ns + "service/selector/types": {get: open(constant(result(selectorTypes)))},

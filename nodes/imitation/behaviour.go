@@ -80,7 +80,8 @@ const (
 	// VersionTwoStaysLocal does not route version 2 of the API to the responsible node (alibaba/nacos#14992).
 	VersionTwoStaysLocal Behaviour = "openapi/versionTwoStaysLocal"
 	// SkipsUnknownAddress acknowledges a persistent deregistration without Raft if this node does not know the address
-	// (InstanceOperatorClientImpl.removeInstance).
+	// (InstanceOperatorClientImpl.removeInstance). That relies on one node seeing all writes of an address, so version
+	// 1 of the API also forwards the writes that need only Raft to the responsible node (DistroFilter).
 	SkipsUnknownAddress Behaviour = "openapi/skipsUnknownAddress"
 	// RefusesHealth refuses to set the health of a persistent instance by hand (alibaba/nacos#14600).
 	RefusesHealth Behaviour = "openapi/refusesHealth"
