@@ -109,7 +109,8 @@ var nacosDefects = []Defect{
 	{
 		"openapi/skipsUnknownAddress",
 		"a node that does not know a persistent address acknowledges its deregistration without Raft; " +
-			"version 1 of the API forwards persistent writes to the Distro owner",
+			"version 1 of the API forwards persistent writes to the Distro owner; " +
+			"a service's kind is checked without asking the peers",
 		"Nacos 2.5 (InstanceOperatorClientImpl.removeInstance, DistroFilter)",
 		"muster simulate --as-nacos: an instance stays that was deregistered at a lagging node",
 	},

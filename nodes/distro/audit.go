@@ -78,9 +78,11 @@ func (a *auditor) changed(clientID string, _ bool) {
 
 // Call implements Caller.
 func (a *auditor) Call(ctx context.Context, to string, message any, response rpc.Response) error {
-	request, targets := message.(DistroDataRequest), a.d.targets()
+	request, isData := message.(DistroDataRequest)
+	replicates := isData && request.DataOperation != Snapshot
+	targets := a.d.targets()
 	at := slices.IndexFunc(targets, func(t *target) bool { return t.peer == to })
-	if at < 0 || request.DataOperation == Snapshot || ctx.Err() != nil {
+	if at < 0 || !replicates || ctx.Err() != nil {
 		return a.Caller.Call(ctx, to, message, response)
 	}
 	t := targets[at]

@@ -12,6 +12,7 @@
 //     that differs is sent whole, and the peer drops its extra instances. Syncs are batched for a further second.
 //   - Load. A starting node fetches a snapshot from its peers, page by page. If none answers, it tries again
 //     after ever longer pauses, or as soon as a peer verifies.
+//   - Kind. Before the first registration in a service, a node asks its peers for instances of the other kind.
 //   - Size. No message exceeds rpc.MaxMessage. A large client is sent in parts and reassembled.
 //
 // Every message states how long the client has been silent. A receiver with more recent information refuses it (see

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"sync"
 
+	"muster/model"
 	"muster/nodes/auth"
 	"muster/nodes/paramcheck"
 	"muster/nodes/registry"
@@ -24,6 +25,9 @@ type Options struct {
 	Propose func(context.Context, registry.Command) error
 	// Auth authorizes requests. Nil permits everything.
 	Auth *auth.Guard
+	// CheckKind, if not nil, is called before a registration. It returns a registry.KindError if another node has
+	// instances of the other kind in the service.
+	CheckKind func(ctx context.Context, service model.Service, ephemeral bool) error
 	// Barrier returns when this node has applied everything that was acknowledged before the call. Nil: no linearizable
 	// reads.
 	Barrier func(context.Context) error

@@ -72,10 +72,23 @@ func (h handlers) instance(ctx context.Context, r *InstanceRequest) (InstanceRes
 
 // publish replaces the caller's instances of a service.
 func (h handlers) publish(ctx context.Context, service model.Service, instances ...registry.Published) error {
+	if err := h.checkKind(ctx, service, true); err != nil {
+		return err
+	}
 	client := rpc.CallerOf(ctx).ConnectionID
 	return h.writeUnlessAbandoned(ctx, func() error {
 		return h.options.Registry.PublishConnected(client, service, instances...)
 	})
+}
+
+// checkKind returns a KindError if the service is of the other kind, at another node or here.
+func (h handlers) checkKind(ctx context.Context, service model.Service, ephemeral bool) error {
+	if h.options.CheckKind != nil {
+		if err := h.options.CheckKind(ctx, service, ephemeral); err != nil {
+			return err
+		}
+	}
+	return h.options.Registry.CheckKind(service, ephemeral)
 }
 
 // writeUnlessAbandoned calls write, or returns the context's error if the client has canceled the request. Requests run
@@ -120,7 +133,7 @@ func (h handlers) persistent(ctx context.Context, request *PersistentInstanceReq
 		Instance: &registry.Published{IP: instance.IP, Port: instance.Port}, MakesService: true,
 	}
 	if *r.Type == registerInstance {
-		if err := h.options.Registry.CheckKind(r.key(), false); err != nil {
+		if err := h.checkKind(ctx, r.key(), false); err != nil {
 			return InstanceResponse{}, translated(err, "")
 		}
 		command = registry.Command{Kind: registry.RegisterPersistent, Service: r.key(), Instance: &instance}

@@ -110,6 +110,9 @@ func (s *Server) publish(r *request, service model.Service, instance registry.Pu
 	if failed := legal(instance); failed != nil {
 		return failed
 	}
+	if failed := s.checkKind(r, service, ephemeral); failed != nil {
+		return failed
+	}
 	var err error
 	if ephemeral {
 		err = s.options.Registry.RegisterEphemeral(service, instance)
@@ -122,6 +125,21 @@ func (s *Server) publish(r *request, service model.Service, instance registry.Pu
 	}
 	if err != nil {
 		return overLimit(err)
+	}
+	return nil
+}
+
+// checkKind calls Options.CheckKind.
+func (s *Server) checkKind(r *request, service model.Service, ephemeral bool) *failure {
+	if s.options.CheckKind == nil {
+		return nil
+	}
+	err := s.options.CheckKind(r.Context(), service, ephemeral)
+	if kind := (registry.KindError{}); errors.As(err, &kind) {
+		return wrongKind(kind)
+	}
+	if err != nil {
+		return internalError(err)
 	}
 	return nil
 }

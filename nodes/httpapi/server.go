@@ -13,6 +13,7 @@ import (
 
 	"github.com/antithesishq/antithesis-sdk-go/assert"
 
+	"muster/model"
 	"muster/nodes/auth"
 	"muster/nodes/balancer"
 	"muster/nodes/internal/checks"
@@ -57,6 +58,9 @@ type Options struct {
 	// Propose submits a command to Raft and returns when it is applied. A registry.ErrService… means that it was
 	// rejected. After any other error it may still be applied.
 	Propose func(context.Context, registry.Command) error
+	// CheckKind, if not nil, is called before a registration. It returns a registry.KindError if another node has
+	// instances of the other kind in the service.
+	CheckKind func(ctx context.Context, service model.Service, ephemeral bool) error
 	// Barrier returns when this node has applied everything that was acknowledged before the call.
 	Barrier func(context.Context) error
 	// Operate runs one of RaftOperations. value names members by their Raft addresses.

@@ -82,6 +82,7 @@ const (
 	// SkipsUnknownAddress acknowledges a persistent deregistration without Raft if this node does not know the address
 	// (InstanceOperatorClientImpl.removeInstance). That relies on one node seeing all writes of an address, so version
 	// 1 of the API also forwards the writes that need only Raft to the responsible node (DistroFilter).
+	// A service's kind is likewise checked against this node's state alone.
 	SkipsUnknownAddress Behaviour = "openapi/skipsUnknownAddress"
 	// RefusesHealth refuses to set the health of a persistent instance by hand (alibaba/nacos#14600).
 	RefusesHealth Behaviour = "openapi/refusesHealth"

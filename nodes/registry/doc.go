@@ -2,6 +2,7 @@
 // that queries return. It follows the object model of Nacos 2.x (naming/core/v2):
 //
 //   - A service is identified by namespace, group and name. Its first registration makes it ephemeral or persistent.
+//     If different nodes have accepted different kinds, it lists both, and counts as persistent.
 //   - A client owns what it publishes: one instance or batch per service. An HTTP client is identified by its
 //     instance's address, as "ip:port#true" (ephemeral) or "ip:port#false" (persistent).
 //   - Operators' metadata are stored apart from published values and override ("cover") them in the view. For an
