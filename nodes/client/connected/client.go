@@ -61,6 +61,11 @@ type Options struct {
 	Session *login.Session
 	// Cache is the folder of the failover cache. Empty means no cache.
 	Cache cache.Folder
+	// QuerySubscribed makes the client query each subscribed service periodically, which repairs a list whose push was
+	// lost (Java: namingAsyncQuerySubscribeService). The first query comes after a second. The pause is then six times
+	// the list's cacheMillis, at most a minute, and a query is skipped if a push has arrived during it. After a failure
+	// or an empty list, the pause starts at two seconds and doubles.
+	QuerySubscribed bool
 	// Log receives connection events. It may be nil.
 	Log *slog.Logger
 	// Dial opens connections. The default is plain TCP.
@@ -92,8 +97,10 @@ type Client struct {
 	addresses []string
 	log       *slog.Logger
 	gate      gate
-	cancel    context.CancelFunc
-	working   sync.WaitGroup
+	// lifetime ends with Close, which calls cancel.
+	lifetime context.Context
+	cancel   context.CancelFunc
+	working  sync.WaitGroup
 
 	mu sync.Mutex
 	// current is nil while there is none.
@@ -136,6 +143,7 @@ func New(options Options) (*Client, error) {
 		c.addresses = append(c.addresses, address)
 	}
 	ctx, cancel := context.WithCancel(context.Background())
+	c.lifetime = ctx
 	c.cancel = cancel
 	for _, loop := range []func(context.Context){c.stayConnected, c.redoLoop} {
 		c.working.Go(func() {
@@ -150,7 +158,9 @@ func New(options Options) (*Client, error) {
 
 // Close ends the connection. The node then removes the client's instances.
 func (c *Client) Close() {
+	c.mu.Lock() // so that no subscription starts polling afterwards
 	c.cancel()
+	c.mu.Unlock()
 	c.gate.open()
 	c.working.Wait()
 }

@@ -6,6 +6,7 @@
 //   - It sends a health check after five idle seconds and leaves a node that does not answer.
 //   - Every three seconds it redoes the registrations and subscriptions that a lost connection took with it. It never
 //     redoes what was deregistered.
+//   - With [Options.QuerySubscribed], it also queries its subscribed services periodically.
 //
 // Unlike the Java client, it retries a request only if it certainly was not sent. Checkers can therefore rely on a
 // failed request having no effect.
