@@ -34,7 +34,7 @@ type Failover = figures.Failover
 // and to drop it. A time that was not observed is nil.
 type ExpiryFigures = figures.ExpiryFigures
 
-// Figure is one number of a run, for comparing it with others.
+// Figure is one number of a run, for comparing it with others. An outage that never ended has the value 1e12 ms.
 type Figure = figures.Figure
 
 // ImpactNames returns the names of all impacts, in the order in which reports show them.

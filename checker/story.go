@@ -10,6 +10,7 @@ import (
 	"muster/checker/internal/reach"
 	"muster/internal/base/facts"
 	"muster/internal/story"
+	"muster/model"
 )
 
 // This file gathers the input of package story, which writes stories and advice.
@@ -61,6 +62,12 @@ func storyOf(in history.Input, verdicts []Verdict) []Sentence {
 		Ephemeral: in.Record(true), Persistent: in.Record(false), Lists: figures.Followed(in),
 		Vacancies: figures.LeaderlessPeriods(in), HeartbeatInterval: load.BeatInterval,
 		VoterChanges: reach.Of(in).VoterChanges, Settings: in.Scenario().Cluster.Settings,
+		NeverRecovered: func(calls []*model.Operation, ofOneNode bool) bool {
+			if ofOneNode {
+				return figures.NodeNeverRecovered(in, calls)
+			}
+			return figures.NeverRecovered(in, calls)
+		},
 	}, violations)
 }
 

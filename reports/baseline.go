@@ -12,6 +12,7 @@ import (
 	"slices"
 
 	"muster/checker"
+	"muster/internal/base/verdict"
 	"muster/model/run"
 	"muster/model/text"
 )
@@ -60,6 +61,8 @@ type FigureSet struct {
 	Unit          string    `json:"unit"`
 	LowerIsBetter bool      `json:"lower_is_better"`
 	Values        []float64 `json:"values"`
+	// NeverRecovered counts the runs whose outage never ended. Each has the value 1e12, which is worse than any time.
+	NeverRecovered int `json:"never_recovered,omitempty"`
 }
 
 // NewSet summarizes results.
@@ -116,6 +119,9 @@ func (s *ScenarioSet) measure(f checker.Figure) {
 		s.Figures = append(s.Figures, FigureSet{Name: f.Name, Unit: f.Unit, LowerIsBetter: f.LowerIsBetter})
 	}
 	s.Figures[at].Values = append(s.Figures[at].Values, f.Value)
+	if verdict.IsNever(f.Value) {
+		s.Figures[at].NeverRecovered++
+	}
 }
 
 func (s ScenarioSet) title() string {

@@ -255,11 +255,26 @@ func (c Changes) WriteFiles(dir string) error {
 }
 
 func plotSeries(s regression.Series) plots.Picture {
-	if s.Failure != nil {
-		return plots.FailedRuns(s.Clause(), s.Base, s.Changed)
+	if failed, ok := asFailures(s); ok {
+		return plots.FailedRuns(s.Clause(), failed.Base, failed.Changed)
 	}
 	unit, base, changed := inReadableUnit(s)
 	return plots.Builds(s.Clause(), unit, base, changed)
+}
+
+// asFailures returns the series with 1 for each run that failed or never recovered, and 0 for the others. ok is false
+// for a figure whose values all fit on an axis.
+func asFailures(s regression.Series) (_ regression.Series, ok bool) {
+	if regression.Unrecovered(s.Base)+regression.Unrecovered(s.Changed) == 0 {
+		return s, s.Failure != nil
+	}
+	marks := func(values []float64) []float64 {
+		failed := regression.Unrecovered(values)
+		return append(slices.Repeat([]float64{1}, failed), make([]float64, len(values)-failed)...)
+	}
+	s.Base = marks(s.Base)
+	s.Changed = marks(s.Changed)
+	return s, true
 }
 
 // inReadableUnit returns the values of a figure, in seconds if they are many milliseconds.

@@ -126,7 +126,7 @@ func writeList(to *strings.Builder, code []string) {
 // textPlot draws the runs of both builds with characters, because a job's summary cannot show a picture of that job.
 func textPlot(s regression.Series) []string {
 	const width = 50
-	if s.Failure != nil {
+	if s, ok := asFailures(s); ok {
 		row := func(runs []float64) string {
 			var marks strings.Builder
 			for _, failed := range slices.Backward(slices.Sorted(slices.Values(runs))) {

@@ -80,6 +80,9 @@ type FigureTendency struct {
 	Change    float64
 	Judgement Judgement
 	Because   string
+
+	// unrecovered counts the scenarios in which some current run never recovered.
+	unrecovered int
 }
 
 // Comparison is the result of Compare.

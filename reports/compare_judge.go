@@ -49,6 +49,9 @@ func (c *Comparison) judge() {
 		if tested {
 			c.Tendencies = append(c.Tendencies,
 				FigureTendency{Name: name, Scenarios: t.Cases, Worse: t.Worse, Change: t.Change})
+			for _, s := range byName[name] {
+				c.Tendencies[at].unrecovered += min(1, regression.Unrecovered(s.Changed))
+			}
 		}
 	}
 	if enough := batch.Decide(); !enough && c.BaselineWants+c.CurrentWants > 0 {

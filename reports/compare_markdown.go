@@ -9,6 +9,7 @@ import (
 
 	"muster/internal/base/markdown"
 	"muster/internal/base/stats"
+	"muster/internal/base/verdict"
 	"muster/internal/base/words"
 )
 
@@ -154,6 +155,9 @@ func (f FigureSet) summary() string {
 
 // summary formats the change: "worse by a median of 21 %; worse in 38 of them".
 func (t FigureTendency) summary() string {
+	if t.unrecovered > 0 && t.Change > 0 {
+		return fmt.Sprintf("worse in %d of them; %s in %d", t.Worse, verdict.NeverRecovered, t.unrecovered)
+	}
 	if t.Change < 0 {
 		return fmt.Sprintf("better by a median of %.3g %%", -100*t.Change)
 	}
@@ -168,6 +172,10 @@ func (f FigureChange) change() string {
 	switch {
 	case was == is:
 		return "0"
+	case verdict.IsNever(is):
+		return verdict.NeverRecovered
+	case verdict.IsNever(was):
+		return "recovers"
 	case was == 0:
 		text := quantity(is-was, f.Baseline.Unit)
 		if is > was {
@@ -181,6 +189,9 @@ func (f FigureChange) change() string {
 
 // quantity formats a value with its unit, to about four digits.
 func quantity(value float64, unit string) string {
+	if verdict.IsNever(value) {
+		return verdict.NeverRecovered
+	}
 	text := fmt.Sprintf("%.4g", value)
 	if value >= 1000 || value <= -1000 {
 		text = fmt.Sprintf("%.0f", value)

@@ -8,6 +8,7 @@ import (
 
 	"muster/checker"
 	"muster/internal/base/stats"
+	"muster/internal/base/verdict"
 	"muster/internal/base/words"
 	"muster/reports/plots"
 )
@@ -20,22 +21,23 @@ func distributions(samplesOf func(figure string) []plots.Sample, oneRun string) 
 	const failover = "How long a failover takes"
 	const counted = "Time from the fault on the leader until a persistent write is acknowledged again, for the runs " +
 		"of each scenario that had a failover. "
-	if samples := samplesOf("failover_ms"); len(samples) > plots.MostCurves {
+	samples, never := recovered(samplesOf("failover_ms"))
+	if len(samples) > plots.MostCurves {
 		shown, note := longest(samples)
-		show(plots.Strip("failover", failover, counted+oneRun+note, "seconds", shown))
+		show(plots.Strip("failover", failover, counted+oneRun+note+never, "seconds", shown))
 	} else if len(samples) > 0 {
 		show(plots.Cumulative("failover", failover,
-			counted+"Each curve is a cumulative distribution over the runs.", "seconds", samples))
+			counted+"Each curve is a cumulative distribution over the runs."+never, "seconds", samples))
 	}
 	for _, kind := range checker.Kinds {
-		samples := samplesOf(string(kind) + "_unavailable_total_ms")
+		samples, never := recovered(samplesOf(string(kind) + "_unavailable_total_ms"))
 		samples = slices.DeleteFunc(samples, func(s plots.Sample) bool { return slices.Max(s.Values) == 0 })
 		if len(samples) > 0 {
 			shown, note := longest(samples)
 			name := kindName(kind)
 			show(plots.Strip("unavailable-"+strings.ReplaceAll(name, " ", "-"), "How long "+name+" were unavailable",
 				"Total time per run in which some were attempted and none succeeded; scenarios without an outage are "+
-					"left out. "+oneRun+note,
+					"left out. "+oneRun+note+never,
 				"seconds", shown))
 		}
 	}
@@ -45,6 +47,26 @@ func distributions(samplesOf func(figure string) []plots.Sample, oneRun string) 
 			"Measured from the end of the last fault. "+oneRun+note, "seconds", shown))
 	}
 	return all
+}
+
+// recovered returns the samples without the outages that never ended, and a note if there were any.
+func recovered(samples []plots.Sample) (shown []plots.Sample, note string) {
+	var names []string
+	for _, s := range samples {
+		ended := slices.DeleteFunc(slices.Clone(s.Values), func(seconds float64) bool {
+			return verdict.IsNever(1000 * seconds)
+		})
+		if len(ended) < len(s.Values) {
+			names = append(names, s.Name)
+		}
+		if len(ended) > 0 {
+			shown = append(shown, plots.Sample{Name: s.Name, Values: ended})
+		}
+	}
+	if len(names) > 0 {
+		note = " Not shown: the runs of " + words.SomeOf(names) + " that never recovered."
+	}
+	return shown, note
 }
 
 const everyRun = "Each triangle is one run; the number after a name is the number of runs."

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"muster/checker"
+	"muster/internal/base/verdict"
 	"muster/internal/base/words"
 )
 
@@ -56,9 +57,12 @@ func keyFigures(f checker.Figures) []pair {
 			key = append(key, pair{"first write after " + failover.Text, milliseconds(*failover.Write)})
 		}
 	}
+	for _, fault := range f.FailedFailovers {
+		key = append(key, pair{"writes after " + fault, verdict.NeverRecovered})
+	}
 	for _, o := range f.Operations {
 		if o.Unavailable.Total > 0 {
-			key = append(key, pair{kindName(o.Kind) + " unavailable", milliseconds(o.Unavailable.Total)})
+			key = append(key, pair{kindName(o.Kind) + " unavailable", totalOutage(o.Unavailable)})
 		}
 	}
 	if f.Convergence != nil {
@@ -73,7 +77,7 @@ func keyFigures(f checker.Figures) []pair {
 // harmFigures returns the harm that occurred.
 func harmFigures(h checker.Harm) (key []pair) {
 	if h.Probe != nil {
-		key = append(key, pair{"longest outage of the failover probe", milliseconds(h.Probe.Unavailable.Longest)})
+		key = append(key, pair{"longest outage of the failover probe", longestOutage(h.Probe.Unavailable)})
 	}
 	if h.PushDelay != nil {
 		key = append(key, pair{"median delay of a push", milliseconds(h.PushDelay.P50)})
@@ -100,13 +104,14 @@ func operationsOf(f checker.Figures) []shownOperations {
 			row.P99, row.Max = milliseconds(o.Latency.P99), milliseconds(o.Latency.Max)
 		}
 		if n := len(o.Unavailable.Windows); n > 0 {
-			row.Unavailable, row.Longest = milliseconds(o.Unavailable.Total), milliseconds(o.Unavailable.Longest)
+			row.Unavailable = totalOutage(o.Unavailable)
+			row.Longest = longestOutage(o.Unavailable)
 			row.Times = times(n)
 		}
 		var nodes []string
 		for _, node := range o.NodesUnavailable {
 			if node.Total > 0 {
-				nodes = append(nodes, fmt.Sprintf("%s\u00a0%s", node.Node, milliseconds(node.Total)))
+				nodes = append(nodes, fmt.Sprintf("%s\u00a0%s", node.Node, totalOutage(node.Unavailability)))
 			}
 		}
 		row.NodesUnavailable = strings.Join(nodes, ", ")
@@ -115,9 +120,19 @@ func operationsOf(f checker.Figures) []shownOperations {
 	return rows
 }
 
+func totalOutage(u checker.Unavailability) string {
+	return milliseconds(verdict.OrNever(u.Total, u.NeverRecovered))
+}
+
+func longestOutage(u checker.Unavailability) string {
+	return milliseconds(verdict.OrNever(u.Longest, u.NeverRecovered))
+}
+
 // milliseconds formats a time with a non-breaking space before the unit. From 1 s on the unit is seconds.
 func milliseconds(ms float64) string {
 	switch {
+	case verdict.IsNever(ms):
+		return verdict.NeverRecovered
 	case ms == 0:
 		return "0\u00a0s"
 	case ms >= 1000:

@@ -136,7 +136,9 @@ func (s *junitSuite) add(r Result, v checker.Verdict) {
 	}
 	if o := v.Objective; o != nil {
 		one.Output += fmt.Sprintf("limit: %v\nunit: %s\n", o.Limit, o.Unit)
-		if o.Measured != nil {
+		if o.Measured != nil && o.Measured.NeverRecovered {
+			one.Output += fmt.Sprintf("measured: %s\n", o.Measured)
+		} else if o.Measured != nil {
 			one.Output += fmt.Sprintf("measured: %v\n", o.Measured.Value)
 		}
 	}

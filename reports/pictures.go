@@ -95,6 +95,7 @@ func (s *story) availability(operations []plots.Operation) []plots.Available {
 		}
 		for _, figures := range s.Figures.Operations {
 			if figures.Kind == kind {
+				available.NeverRecovered = figures.Unavailable.NeverRecovered
 				for _, w := range figures.Unavailable.Windows {
 					available.Outages = append(available.Outages, plots.Outage{
 						From: fromMilliseconds(w.From), Until: fromMilliseconds(w.To),

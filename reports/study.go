@@ -167,7 +167,7 @@ func magnitude(text string) (float64, bool) {
 
 // overSeeds sums up one figure in the runs of a combination.
 type overSeeds struct {
-	// measured is sorted by value. It lacks the runs that could not measure the figure.
+	// measured is sorted by rank. It lacks the runs that could not measure the figure.
 	measured []checker.Impact
 	// worstRun has the greatest value, or else is the first run.
 	worstRun Result
@@ -200,8 +200,8 @@ func (c combination) overSeeds(name checker.Property) overSeeds {
 		if measured == nil {
 			continue
 		}
-		at, _ := slices.BinarySearchFunc(o.measured, measured.Value,
-			func(i checker.Impact, value float64) int { return cmp.Compare(i.Value, value) })
+		at, _ := slices.BinarySearchFunc(o.measured, verdict.Rank(*measured),
+			func(i checker.Impact, value float64) int { return cmp.Compare(verdict.Rank(i), value) })
 		if at == len(o.measured) {
 			o.worstRun = r
 		}
@@ -235,10 +235,11 @@ func stillGrowing(i checker.Impact) bool { return i.AtLeast }
 func (o overSeeds) median() checker.Impact {
 	var values []float64
 	for _, i := range o.measured {
-		values = append(values, i.Value)
+		values = append(values, verdict.Rank(i))
 	}
 	median := o.measured[0]
 	median.Value, median.AtLeast = stats.Median(values), slices.ContainsFunc(o.measured[:len(values)/2+1], stillGrowing)
+	median.NeverRecovered = o.measured[len(values)/2].NeverRecovered
 	return median
 }
 
@@ -251,7 +252,7 @@ func (o overSeeds) worst() checker.Impact {
 
 // impactCell formats an impact for a table: "181.0 s", or "≥45.0 s" for a lower bound.
 func impactCell(i checker.Impact) string {
-	if i.AtLeast {
+	if i.AtLeast && !i.NeverRecovered {
 		return "≥" + checker.FormatImpact(i.Value, i.Unit)
 	}
 	return i.String()

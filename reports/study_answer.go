@@ -178,7 +178,9 @@ func (s study) closest() string {
 		unmet, excess := s.unmet(c), 0.0
 		for _, name := range unmet {
 			// A limit may be 0, so the scale is the worst value of the study. No measurement counts as worse than that.
-			if o := c.overSeeds(name); o.missed > 0 && len(o.measured) > 0 && worst[name] > 0 {
+			o := c.overSeeds(name)
+			hasValue := len(o.measured) > 0 && !o.worst().NeverRecovered
+			if o.missed > 0 && hasValue && worst[name] > 0 {
 				excess += (o.worst().Value - o.objective.Limit) / worst[name]
 			} else {
 				excess += 2
@@ -202,7 +204,9 @@ func (s study) closest() string {
 func (s study) shortfall(c combination) string {
 	var clauses []string
 	for _, name := range s.unmet(c) {
-		if o := c.overSeeds(name); o.missed > 0 && len(o.measured) > 0 {
+		if o := c.overSeeds(name); len(o.measured) > 0 && o.worst().NeverRecovered {
+			clauses = append(clauses, fmt.Sprintf("%s %s", name, o.worst()))
+		} else if o.missed > 0 && len(o.measured) > 0 {
 			clauses = append(clauses, fmt.Sprintf("%s reaches %s (limit %s)", name, o.worst(),
 				checker.FormatImpact(o.objective.Limit, o.worst().Unit)))
 		} else {

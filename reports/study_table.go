@@ -11,6 +11,7 @@ import (
 	"github.com/jedib0t/go-pretty/v6/text"
 
 	"muster/checker"
+	"muster/internal/base/verdict"
 	"muster/internal/base/words"
 	"muster/internal/results/narrative"
 )
@@ -159,8 +160,9 @@ func (s study) worstMiss() string {
 		for _, r := range s.results() {
 			for _, v := range r.Verdicts {
 				if v.Property == name && v.Outcome == checker.Violated && v.Objective.Measured != nil &&
-					v.Objective.Measured.Value > highest {
-					worst, highest = r, v.Objective.Measured.Value
+					verdict.Rank(*v.Objective.Measured) > highest {
+					worst = r
+					highest = verdict.Rank(*v.Objective.Measured)
 				}
 			}
 		}

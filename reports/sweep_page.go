@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"muster/internal/base/markdown"
+	"muster/internal/base/verdict"
 	"muster/model/run"
 	"muster/reports/plots"
 )
@@ -103,6 +104,8 @@ func (s *sweptScenario) section() sweepSection {
 // roundedTime formats milliseconds to the three digits that a histogram keeps.
 func roundedTime(ms float64) string {
 	switch ms = threeDigits(ms); {
+	case verdict.IsNever(ms):
+		return verdict.NeverRecovered
 	case ms >= 100_000:
 		return fmt.Sprintf("%.0f\u00a0s", ms/1000)
 	case ms >= 10_000:

@@ -84,6 +84,9 @@ func measuredText(v checker.Verdict) string {
 	if v.Objective == nil || v.Objective.Measured == nil {
 		return ""
 	}
+	if v.Objective.Measured.NeverRecovered {
+		return v.Objective.Measured.String()
+	}
 	return "measured " + impactCell(*v.Objective.Measured)
 }
 

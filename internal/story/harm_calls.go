@@ -85,12 +85,31 @@ func distinct(calls []*model.Operation, field func(*model.Record) string) []stri
 // outageHarm completes an outage with the causes of its failed calls.
 func (d *diagnosis) outageHarm(rank rank, o claim.Outage, failed []*model.Operation) harm {
 	o.Causes = d.causesOf(failed)
+	o.NeverRecovered = d.neverRecovered(o)
 	if needsLeader(o.Kind) {
 		d.addSuccessors(o.Causes)
 	}
 	h := newHarm(rank, o.During, stating(o, citeCalls(failed)))
 	h.explained = o.Causes[0].State != ""
 	return h
+}
+
+// neverRecovered reports whether an outage lasted to the last of its calls, at nodes that should recover.
+func (d *diagnosis) neverRecovered(outage claim.Outage) bool {
+	var since []*model.Operation
+	for _, o := range facts.InvokedFrom(d.in.FairCalls, outage.During.From) {
+		kind, _ := facts.KindOf(o.Invoked)
+		otherKind := outage.Kind != "" && kind != outage.Kind
+		otherNode := outage.Node != "" && o.Invoked.Node != outage.Node
+		if otherKind || otherNode {
+			continue
+		}
+		if o.Completed.Phase == model.OK {
+			return false
+		}
+		since = append(since, o)
+	}
+	return d.in.NeverRecovered != nil && d.in.NeverRecovered(since, outage.Node != "")
 }
 
 // heartbeatHarms describes outages of heartbeats client by client. Heartbeats are rare and failed ones are repeated, so

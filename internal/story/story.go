@@ -41,6 +41,8 @@ type Input struct {
 	// Operations are in the order of invocation. FairCalls are the operations whose outcome says something about the
 	// registry.
 	Operations, FairCalls []*model.Operation
+	// NeverRecovered reports whether some calls end in failures at nodes that should recover. It may be nil.
+	NeverRecovered        func(calls []*model.Operation, ofOneNode bool) bool
 	Routine               []facts.Routine
 	Ephemeral, Persistent record
 	Lists                 *facts.Lists

@@ -20,6 +20,8 @@ type Available struct {
 	Kind    string
 	Seconds []Second
 	Outages []Outage
+	// NeverRecovered is set if the last outage never ended.
+	NeverRecovered bool
 }
 
 // longRun is the length from which a second is narrower than a pixel. Pictures then omit what could not be seen.
@@ -85,7 +87,7 @@ func Availability(t Timeline, kinds []Available) Picture {
 		}
 		if len(outages) > 0 {
 			p.add(spans{boxes: outages, hue: outage})
-			p.legend = append(p.legend, entry{describe(kind.Outages), outage, block})
+			p.legend = append(p.legend, entry{describe(kind.Outages, kind.NeverRecovered), outage, block})
 		}
 		panels = append(panels, p)
 	}
@@ -95,7 +97,10 @@ func Availability(t Timeline, kinds []Available) Picture {
 		newFaultLabels(t), panels...)
 }
 
-func describe(outages []Outage) string {
+func describe(outages []Outage, neverRecovered bool) string {
+	if neverRecovered {
+		return "unavailable, never recovered"
+	}
 	var total, longest time.Duration
 	for _, o := range outages {
 		total += o.Until - o.From

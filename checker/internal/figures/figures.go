@@ -29,6 +29,9 @@ type Figures struct {
 	Operations []OperationFigures `json:"operations,omitempty"`
 	// Failovers has an entry for each fault on the leader after which another node was elected.
 	Failovers []Failover `json:"failovers,omitempty"`
+	// FailedFailovers describes each fault on the leader after which persistent writes never recovered, whether or not
+	// another node was elected. Older builds wrote none.
+	FailedFailovers []string `json:"failed_failovers,omitempty"`
 	// Convergence is the time from the last fault until all nodes listed the same ephemeral instances. It is nil
 	// without a fault, or if convergence was not observed.
 	Convergence *float64 `json:"convergence_ms,omitempty"`
@@ -80,6 +83,9 @@ type Latency struct {
 type Unavailability struct {
 	Total   float64 `json:"total_ms"`
 	Longest float64 `json:"longest_ms"`
+	// NeverRecovered is set if the last attempts failed at nodes that should recover. Total and Longest are then lower
+	// bounds. Older builds never set it.
+	NeverRecovered bool `json:"never_recovered,omitempty"`
 	// Windows are sorted by time.
 	Windows []Window `json:"windows,omitempty"`
 }
@@ -129,7 +135,8 @@ type ExpiryFigures struct {
 // Figure is one number of a run, for comparing it with others.
 type Figure struct {
 	// Name is stable and ends in the unit: "persistent_write_latency_p99_ms".
-	Name  string  `json:"name"`
+	Name string `json:"name"`
+	// Value is 1e12 for an outage that never ended, which is worse than any time.
 	Value float64 `json:"value"`
 	// Unit is "ms", "operations" or "instance-seconds".
 	Unit          string `json:"unit"`
@@ -138,7 +145,7 @@ type Figure struct {
 
 // Measure returns the figures of a run. What did not happen is left out, not zero.
 func Measure(in history.Input) Figures {
-	figures := Figures{Format: FiguresFormat, Failovers: failovers(in), Convergence: convergenceOf(in)}
+	figures := Figures{Format: FiguresFormat, Convergence: convergenceOf(in)}
 	operations := in.Operations()
 	figures.Cuts, figures.Silent = cutsOf(in, operations), silentNodes(in)
 	figures.Missing, figures.Living = missingOf(in)
@@ -155,6 +162,7 @@ func Measure(in history.Input) Figures {
 			figures.Operations = append(figures.Operations, operationFigures(in, kind, all[kind]))
 		}
 	}
+	figures.addFailovers(in)
 	figures.Expiries, figures.Impacts = expiryFigures(in), impactsOf(in)
 	return figures
 }
@@ -164,6 +172,7 @@ func operationFigures(in history.Input, kind facts.Kind, operations []*model.Ope
 	// The time for which a client was stopped says nothing about the registry's availability.
 	waited := slices.DeleteFunc(slices.Clone(operations), history.StalledClient(in))
 	figures := OperationFigures{Kind: kind, Unavailable: unavailability(waited)}
+	figures.Unavailable.NeverRecovered = NeverRecovered(in, waited)
 	var latencies []time.Duration
 	for _, o := range operations {
 		switch o.Completed.Phase {
@@ -179,10 +188,11 @@ func operationFigures(in history.Input, kind facts.Kind, operations []*model.Ope
 	figures.Latency = latencyOf(latencies)
 	byNode, _ := facts.Grouped(waited, history.NodeOf, strings.Compare)
 	for _, node := range in.LastMembers() {
-		if len(byNode[node]) > 0 {
-			figures.NodesUnavailable = append(figures.NodesUnavailable, NodeUnavailability{
-				node, unavailability(byNode[node]),
-			})
+		if calls := byNode[node]; len(calls) > 0 {
+			u := NodeUnavailability{node, unavailability(calls)}
+			withAllOthers := figures.Unavailable.NeverRecovered && NeverRecovered(in, calls)
+			u.NeverRecovered = withAllOthers || NodeNeverRecovered(in, calls)
+			figures.NodesUnavailable = append(figures.NodesUnavailable, u)
 		}
 	}
 	return figures
@@ -237,10 +247,12 @@ func unavailability(operations []*model.Operation) Unavailability {
 	return all
 }
 
-// failovers measures the recovery from each fault on the leader.
-func failovers(in history.Input) []Failover {
+// addFailovers measures the recovery from each fault on the leader. It needs f.Operations.
+func (f *Figures) addFailovers(in history.Input) {
 	elections := history.LeaderEvents(in.Events)
-	var found []Failover
+	stuck := slices.ContainsFunc(f.Operations, func(o OperationFigures) bool {
+		return o.Kind == facts.PersistentWrite && o.Unavailable.NeverRecovered
+	})
 	for _, fault := range in.Plan.Strikes {
 		if fault.Skipped != "" || !fault.Harms() {
 			continue
@@ -253,17 +265,20 @@ func failovers(in history.Input) []Failover {
 		if leader == "" || !slices.Contains(fault.Machines, leader) {
 			continue
 		}
+		write := firstWrite(in, fault.At)
+		if write == nil && stuck {
+			f.FailedFailovers = append(f.FailedFailovers, fault.Text)
+		}
 		for _, e := range elections[next:] {
 			if e.Machine != leader {
-				found = append(found, Failover{
+				f.Failovers = append(f.Failovers, Failover{
 					At: milliseconds(fault.At), Text: fault.Text, Elected: milliseconds(e.T - fault.At),
-					Write: firstWrite(in, fault.At),
+					Write: write,
 				})
 				break
 			}
 		}
 	}
-	return found
 }
 
 // firstWrite returns the time from a fault until a persistent write invoked after it was acknowledged, or nil.
@@ -316,12 +331,16 @@ func (f Figures) Values() []Figure {
 		}
 		add(float64(o.OK), "operations", false, "%s_ok_count", o.Kind)
 		add(float64(o.Failed+o.Unknown), "operations", true, "%s_refused_count", o.Kind)
-		add(o.Unavailable.Total, "ms", true, "%s_unavailable_total_ms", o.Kind)
-		add(o.Unavailable.Longest, "ms", true, "%s_unavailable_longest_ms", o.Kind)
+		never := o.Unavailable.NeverRecovered
+		add(verdict.OrNever(o.Unavailable.Total, never), "ms", true, "%s_unavailable_total_ms", o.Kind)
+		add(verdict.OrNever(o.Unavailable.Longest, never), "ms", true, "%s_unavailable_longest_ms", o.Kind)
 	}
 	var elected, written, unhealthy, removed *float64
 	for _, failover := range f.Failovers {
 		elected, written = larger(elected, &failover.Elected), larger(written, failover.Write)
+	}
+	if len(f.FailedFailovers) > 0 {
+		written = new(verdict.Never)
 	}
 	for _, e := range f.Expiries {
 		unhealthy, removed = larger(unhealthy, e.Unhealthy), larger(removed, e.Removed)

@@ -8,6 +8,7 @@ import (
 	"muster/checker/internal/allowed"
 	"muster/checker/internal/history"
 	"muster/internal/base/facts"
+	"muster/internal/base/verdict"
 	"muster/model"
 )
 
@@ -116,9 +117,9 @@ func (f Figures) harmValues() (values []Figure) {
 	addNodes := func(name string, nodes []NodeUnavailability) {
 		total := 0.0 // a sum, because the seed decides which node a fault hits
 		for _, node := range nodes {
-			total += node.Total
+			total += verdict.OrNever(node.Total, node.NeverRecovered)
 		}
-		add(name, rounded(total), "ms")
+		add(name, min(rounded(total), verdict.Never), "ms")
 	}
 	add("missing_instance_seconds", h.Missing, "instance-seconds")
 	add("unhealthy_instance_seconds", h.Unhealthy, "instance-seconds")
@@ -129,7 +130,8 @@ func (f Figures) harmValues() (values []Figure) {
 		add("push_delay_max_ms", h.PushDelay.Max, "ms")
 	}
 	if h.Probe != nil {
-		add("probe_outage_longest_ms", h.Probe.Unavailable.Longest, "ms")
+		outage := h.Probe.Unavailable
+		add("probe_outage_longest_ms", verdict.OrNever(outage.Longest, outage.NeverRecovered), "ms")
 		addNodes("probe_outage_nodes_ms", h.Probe.NodesUnavailable)
 	}
 	addNodes("silent_nodes_ms", f.Silent)

@@ -21,11 +21,10 @@ import (
 // callsByKind returns the clients' calls of some kinds, by kind. It omits those that had just been sent when the run
 // ended.
 func callsByKind(in history.Input, calls []*model.Operation, kinds []facts.Kind) map[facts.Kind][]*model.Operation {
-	end, of := in.End(), map[facts.Kind][]*model.Operation{}
+	of := map[facts.Kind][]*model.Operation{}
 	for _, o := range calls {
 		kind, ok := facts.KindOf(o.Invoked)
-		cutShort := o.Completed.Phase == model.Unknown && o.Completed.T >= end && end-o.Invoked.T < facts.Noticeable
-		if ok && slices.Contains(kinds, kind) && !cutShort {
+		if ok && slices.Contains(kinds, kind) && !cutShort(in, o) {
 			of[kind] = append(of[kind], o)
 		}
 	}
@@ -65,10 +64,12 @@ func outageOf(noun string, kinds ...facts.Kind) measureFunc {
 				from, to := fromMilliseconds(w.From), fromMilliseconds(w.To)
 				neverEnded := w.To > milliseconds(lastSuccess) && to-from >= facts.Noticeable
 				i.AtLeast = i.AtLeast || neverEnded
-				raise(i, to-from, func() verdict.Evidence {
-					return verdict.Evidence{T: from, Text: fmt.Sprintf("no %s succeeded from %s to %s",
-						nounFor(calls[0]), words.Tenths(from), words.Tenths(to))}
-				})
+				raise(i, to-from, func() verdict.Evidence { return outageEvidence(calls[0], w) })
+			}
+		}
+		for _, calls := range all {
+			if NeverRecovered(in, calls) {
+				markUnrecovered(i, calls)
 			}
 		}
 		if lastCall == 0 {
@@ -84,6 +85,20 @@ func outageOf(noun string, kinds ...facts.Kind) measureFunc {
 		}
 		return conclude.Doubt{}
 	}
+}
+
+// markUnrecovered makes the last outage of some calls the worst case, even if an earlier one was longer.
+func markUnrecovered(i *verdict.Impact, calls []*model.Operation) {
+	if windows := unavailability(calls).Windows; len(windows) > 0 && !i.NeverRecovered {
+		i.NeverRecovered = true
+		i.Worst = new(outageEvidence(calls[0], windows[len(windows)-1]))
+	}
+}
+
+func outageEvidence(like *model.Operation, w Window) verdict.Evidence {
+	from := fromMilliseconds(w.From)
+	return verdict.Evidence{T: from, Text: fmt.Sprintf("no %s succeeded from %s to %s",
+		nounFor(like), words.Tenths(from), words.Tenths(fromMilliseconds(w.To)))}
 }
 
 // nounFor names the kind of a call.

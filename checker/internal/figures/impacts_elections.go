@@ -54,6 +54,9 @@ func electionCount(in history.Input, i *verdict.Impact) conclude.Doubt {
 func longestVacancy(in history.Input, i *verdict.Impact) conclude.Doubt {
 	for _, v := range LeaderlessPeriods(in) {
 		i.AtLeast = i.AtLeast || v.New == ""
+		if g := reach.Of(in); v.New == "" && in.End()-v.Span.From > in.Bounds.Elect {
+			i.NeverRecovered = !g.Epochs[g.At(in.End())].Majority.Empty()
+		}
 		raise(i, min(v.Span.To, in.End())-v.Span.From, func() verdict.Evidence {
 			ending := "nobody was elected until the end"
 			if v.Resumed {

@@ -88,7 +88,8 @@ func (k impactKind) Judge(in history.Input, limit float64) verdict.Verdict {
 	}
 	v.Objective.Measured = &impact
 	measured := fmt.Sprintf("%s, for a limit of %s", impact, bound)
-	if impact.Value > limit && verdict.FormatImpact(impact.Value, k.Unit) == verdict.FormatImpact(limit, k.Unit) {
+	looksEqual := verdict.FormatImpact(impact.Value, k.Unit) == verdict.FormatImpact(limit, k.Unit)
+	if impact.Value > limit && looksEqual && !impact.NeverRecovered {
 		measured = fmt.Sprintf("%s, for a limit of %s", words.Bound(fromMilliseconds(impact.Value)), bound)
 	}
 	if impact.Worst != nil {

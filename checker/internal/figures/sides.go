@@ -138,13 +138,16 @@ func callsOf(operations []*model.Operation, counts func(*model.Operation) bool) 
 // silentNodes returns the nodes that served no client or observer for a second or more although they were called,
 // whether or not a fault targeted them.
 func silentNodes(in history.Input) (silent []NodeUnavailability) {
-	outages, names := facts.NodeOutages(FairCalls(in))
+	calls := FairCalls(in)
+	outages, names := facts.NodeOutages(calls)
+	byNode, _ := facts.Grouped(calls, history.NodeOf, strings.Compare)
 	for _, node := range names {
 		u := NodeUnavailability{Node: node}
 		for _, o := range outages[node] {
 			u.add(o.Span)
 		}
 		if len(u.Windows) > 0 {
+			u.NeverRecovered = NodeNeverRecovered(in, byNode[node])
 			silent = append(silent, u)
 		}
 	}

@@ -15,6 +15,8 @@ type Impact struct {
 	Unit string `json:"unit"`
 	// AtLeast is set if the value was still growing when the run or the load ended, or if no call met some fault.
 	AtLeast bool `json:"at_least,omitempty"`
+	// NeverRecovered is set for an outage that never ended, at nodes that should recover. Value is then a lower bound.
+	NeverRecovered bool `json:"never_recovered,omitempty"`
 	// AtNodes and AtSubscribers are the values in the lists of nodes and of subscribers alone. Each is nil if the
 	// impact is not about lists, or the run has no such lists.
 	AtNodes       *float64 `json:"at_nodes,omitempty"`
@@ -29,8 +31,32 @@ const (
 	UnitCount = "count"
 )
 
-// String returns the value with its unit: "181.0 s", "at least 45.0 s", "3".
+// Never stands for the milliseconds of an outage that never ended. It exceeds any measured time, so it ranks as the
+// worst. Unlike infinity, it survives arithmetic and JSON. Baselines store it, so it must not change.
+const Never = 1e12
+
+// NeverRecovered is what people read in place of Never.
+const NeverRecovered = "never recovered"
+
+// IsNever reports whether a value is Never, or a median between a time and Never.
+func IsNever(ms float64) bool { return ms >= Never/2 }
+
+// OrNever returns Never if never is set, and otherwise ms.
+func OrNever(ms float64, never bool) float64 {
+	if never {
+		return Never
+	}
+	return ms
+}
+
+// Rank returns the value by which an impact is compared with others of its name.
+func Rank(i Impact) float64 { return OrNever(i.Value, i.NeverRecovered) }
+
+// String returns the value with its unit: "181.0 s", "at least 45.0 s", "never recovered", "3".
 func (i Impact) String() string {
+	if i.NeverRecovered {
+		return NeverRecovered
+	}
 	if i.AtLeast {
 		return "at least " + FormatImpact(i.Value, i.Unit)
 	}

@@ -72,6 +72,21 @@ var measures = func() map[string]measure {
 	return all
 }()
 
+// outageSubject names what a figure of an outage is about: "failover", "persistent writes at some node".
+func outageSubject(name string) string {
+	subject := "failover"
+	if kind, _, found := strings.Cut(name, "_unavailable_"); found {
+		subject = strings.ReplaceAll(kind, "_", " ") + "s"
+	}
+	switch {
+	case name == "silent_nodes_ms":
+		return "some node"
+	case strings.HasSuffix(name, "_nodes_ms"):
+		return subject + " at some node"
+	}
+	return subject
+}
+
 // amount formats a value of a figure to two or three digits: "9.8 s", "120 ms", "14 instance-seconds".
 func amount(value float64, unit string) string {
 	switch {

@@ -24,7 +24,7 @@ func noticed(all []Series, size Size) (changes []string) {
 		var margins []float64
 		var unit string
 		for _, s := range all {
-			if s.Name == m.name && len(s.Base) > 0 && len(s.Changed) > 0 {
+			if s.Name == m.name && len(s.Base) > 0 && len(s.Changed) > 0 && Unrecovered(s.Base) == 0 {
 				margins, unit = append(margins, s.margin()), s.Unit
 			}
 		}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"muster/internal/base/stats"
+	"muster/internal/base/verdict"
 	"muster/internal/base/words"
 )
 
@@ -36,6 +37,9 @@ func (s Series) measure() measure {
 		return measure{topic: "failure", step: 0.25, order: len(measures)}
 	}
 	if m, known := measures[s.Name]; known {
+		if s.newlyUnrecovered() {
+			m.order -= 1000 // it comes before all else, because it explains the failures
+		}
 		return m
 	}
 	return measure{phrase: strings.ReplaceAll(s.Name, "%", "%%") + " is %s, was %s", order: len(measures)}
@@ -72,6 +76,21 @@ func (s Series) MedianWorse() bool {
 // newlyBroken reports whether the series counts a bug that only the changed build has shown.
 func (s Series) newlyBroken() bool {
 	return s.Failure != nil && s.Failure.Broken() && mean(s.Base) == 0 && mean(s.Changed) > 0
+}
+
+// Unrecovered counts the runs whose outage never ended.
+func Unrecovered(values []float64) (runs int) {
+	for _, value := range values {
+		if verdict.IsNever(value) {
+			runs++
+		}
+	}
+	return runs
+}
+
+// newlyUnrecovered reports whether only the changed build has an outage that never ended.
+func (s Series) newlyUnrecovered() bool {
+	return len(s.Base) > 0 && Unrecovered(s.Base) == 0 && Unrecovered(s.Changed) > 0
 }
 
 // suspect reports whether the changed build looks so much worse that the case deserves more runs. Times have
@@ -124,7 +143,8 @@ func (s Series) exceeds(multiple, minDominance float64, minRuns int) bool {
 	case s.Failure != nil:
 		was, is = mean(low), mean(high)
 	}
-	if s.newlyBroken() || is >= plusMargin(was) && s.dominance() >= minDominance {
+	clearlyWorse := is >= plusMargin(was) && s.dominance() >= minDominance
+	if s.newlyBroken() || s.newlyUnrecovered() || clearlyWorse {
 		return true
 	}
 	beyond, far := 0, plusMargin(plusMargin(slices.Max(low)))
@@ -172,12 +192,26 @@ func (s Series) Clause() string {
 		}
 		return fmt.Sprintf("%s, was %.0f of %d", text, sum(s.Base), len(s.Base))
 	}
+	if Unrecovered(s.Base)+Unrecovered(s.Changed) > 0 {
+		return s.unrecoveredClause()
+	}
 	base, changed := s.typical()
 	was := amount(base, "")
 	if s.Unit == "ms" {
 		was = amount(base, s.Unit)
 	}
 	return fmt.Sprintf(s.measure().phrase, amount(changed, s.Unit), was)
+}
+
+// unrecoveredClause is Clause for an outage that some run never ended: "failover never recovered in 3 of 8 runs, was an
+// outage of 2.5 s".
+func (s Series) unrecoveredClause() string {
+	was := "an outage of " + amount(stats.Median(s.Base), s.Unit)
+	if runs := Unrecovered(s.Base); runs > 0 {
+		was = fmt.Sprintf("%d of %d", runs, len(s.Base))
+	}
+	return fmt.Sprintf("%s %s in %d of %s, was %s", outageSubject(s.Name), verdict.NeverRecovered,
+		Unrecovered(s.Changed), words.Counted(len(s.Changed), "run"), was)
 }
 
 // value returns the measure's value in a run, and whether the run has one. For a failure it also returns the evidence.

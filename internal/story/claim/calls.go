@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"muster/internal/base/facts"
+	"muster/internal/base/verdict"
 	"muster/internal/base/words"
 )
 
@@ -27,6 +28,8 @@ type Outage struct {
 	Node   string
 	// Polls is set if only observers tried, whose polls Calls does not count.
 	Polls bool
+	// NeverRecovered is set if no later call succeeded either, at nodes that should recover.
+	NeverRecovered bool
 	// Clients are those that tried meanwhile, and Of counts all that ever made a call of the Kind. Both need a Kind.
 	Clients []string
 	Of      int
@@ -43,8 +46,11 @@ func (c Outage) String() string {
 	if len(c.Clients) < c.Of {
 		who = fmt.Sprintf(", which affected %s (%s)", share(len(c.Clients), c.Of, "client"), words.SomeOf(c.Clients))
 	}
-	return fmt.Sprintf("No %s succeeded %s (%s)%s: %s.",
-		which, period(c.During), words.Tenths(c.During.Length()), who, c.Causes.describe())
+	length := words.Tenths(c.During.Length())
+	if c.NeverRecovered {
+		length = verdict.NeverRecovered
+	}
+	return fmt.Sprintf("No %s succeeded %s (%s)%s: %s.", which, period(c.During), length, who, c.Causes.describe())
 }
 
 // MissedHeartbeats states that each of some clients had a period without a successful heartbeat.
