@@ -57,7 +57,7 @@ func storyOf(in history.Input, verdicts []Verdict) []Sentence {
 	load, _ := in.Load()
 	ofRollCall := func(v story.Violation) bool {
 		return slices.ContainsFunc(v.Evidence, func(e Evidence) bool {
-			return load.OfRollCall(e.Client, *cmp.Or(e.Service, &model.Service{}))
+			return model.OfRollCall(e.Client, *cmp.Or(e.Service, &model.Service{}))
 		})
 	}
 	if !slices.ContainsFunc(violations, ofRollCall) {

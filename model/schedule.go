@@ -32,11 +32,10 @@ type RollCall struct {
 // RollCallPrefix starts the names of the clients of roll calls. After Load.Prefix, it starts those of their services.
 const RollCallPrefix = "roll-call-"
 
-// OfRollCall reports whether a client or a service belongs to the load's roll calls.
-func (l Load) OfRollCall(client string, service Service) bool {
-	// A run on a shared cluster adds a prefix of its own to the load's.
-	named := strings.HasPrefix(client, RollCallPrefix) || strings.Contains(service.Name, RollCallPrefix)
-	return len(l.RollCalls) > 0 && named
+// OfRollCall reports whether a client or a service belongs to roll calls.
+func OfRollCall(client string, service Service) bool {
+	return strings.HasPrefix(client, RollCallPrefix) || strings.HasSuffix(service.Name, RollCallPrefix+"ephemeral") ||
+		strings.HasSuffix(service.Name, RollCallPrefix+"persistent")
 }
 
 // Registers reports whether any of the load's clients registers ephemeral instances, or else persistent ones.

@@ -76,7 +76,7 @@ func (s *story) overview(narrow bool) plots.Overview {
 func (s *story) withSilences(faults []plots.Window) []plots.Window {
 	w, clients := plots.Window{Family: run.MachineFamily}, map[string]bool{}
 	for i := range s.history.Records {
-		if r := &s.history.Records[i]; r.Call == model.ClientSilent {
+		if r := &s.history.Records[i]; r.Call == model.ClientSilent && !model.OfRollCall(r.Client, r.Service) {
 			w.From, w.Until, clients[r.Client] = cmp.Or(w.From, r.T), r.T, true
 		}
 	}
@@ -103,7 +103,7 @@ func (s *story) blocks() (all []plots.Block) {
 		}
 		return nodes
 	}
-	operations := s.operations()
+	operations := s.measured()
 	for i := range operations {
 		o := &operations[i]
 		if kind := s.callKind(o); kind != "" {

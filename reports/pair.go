@@ -220,7 +220,7 @@ func (s *story) eventCounts() map[string]string {
 // lastLists returns each node's last whole list of each service or store.
 func (s *story) lastLists() map[string]model.Record {
 	last := map[string]model.Record{}
-	for _, o := range s.operations() {
+	for _, o := range s.measured() {
 		call := o.Invoked.Call
 		if o.Completed.Phase == model.OK && (call == model.Observe || call == model.Range || call == model.Consume) {
 			last[collectionOf(o.Invoked)+" at "+cmp.Or(o.Completed.Node, o.Invoked.Node, "any node")] = o.Completed

@@ -31,7 +31,7 @@ func (s *story) pictures() []plots.Picture {
 		all = append(all, plots.Applications(s.timeline, s.applications))
 	}
 	var timed []plots.Operation
-	for _, o := range s.operations() {
+	for _, o := range s.measured() {
 		if kind, ok := checker.KindOf(o.Invoked); ok {
 			timed = append(timed, plots.Operation{
 				Kind: kindName(kind), Invoked: o.Invoked.T, Took: o.Completed.T - o.Invoked.T,

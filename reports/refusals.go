@@ -42,7 +42,7 @@ type shownRefusals struct {
 
 // refusals returns the refused operations, the most frequent first.
 func (s *story) refusals() shownRefusals {
-	shown := shownRefusals{Rows: refusalsOf(s.operations()), ClientsStay: cutsSpareClients(s.Run, s.plan)}
+	shown := shownRefusals{Rows: refusalsOf(s.measured()), ClientsStay: cutsSpareClients(s.Run, s.plan)}
 	shown.BesideApplications = len(s.applications) > 0
 	for i, row := range shown.Rows {
 		shown.Total += row.Count

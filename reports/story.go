@@ -24,6 +24,7 @@ type story struct {
 	plan    run.Plan
 	history model.History
 	joined  []model.Operation // see operations
+	counted []model.Operation // see measured
 	// absentFiles names the files that the folder lacks and that a picture or table would need.
 	absentFiles  []string
 	events       []run.NodeEvent
@@ -86,6 +87,16 @@ func (s *story) operations() []model.Operation {
 		s.joined = s.history.Operations()
 	}
 	return s.joined
+}
+
+// measured returns the operations that the figures count, which are those outside the roll calls.
+func (s *story) measured() []model.Operation {
+	if s.counted == nil {
+		s.counted = slices.DeleteFunc(slices.Clone(s.operations()), func(o model.Operation) bool {
+			return model.OfRollCall(o.Invoked.Client, o.Invoked.Service)
+		})
+	}
+	return s.counted
 }
 
 // keyValue reports whether the run's clients used keys and values, and no services.

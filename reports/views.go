@@ -65,7 +65,7 @@ func (s *story) views() []plots.NodeViews {
 		*model.Operation
 		node int
 	}
-	nodes, operations := s.Run.Nodes(), s.operations()
+	nodes, operations := s.Run.Nodes(), s.measured()
 	var answers []answer
 	for i := range operations {
 		if o := &operations[i]; o.Invoked.Call == model.Observe && o.Invoked.Ephemeral {

@@ -10,7 +10,7 @@ import (
 )
 
 func TestOnlyBusyScenariosWithFaultsGetAFailoverProbe(t *testing.T) {
-	busy := Scenario{Load: defaultLoad(time.Minute), Draw: &Draw{}}
+	busy := Scenario{Load: defaultLoad(), Draw: &Draw{}}
 	require.NotZero(t, busy.WithFailoverProbe().Load.FailoverProbe)
 	for name, change := range map[string]func(*Scenario){
 		"no faults":      func(s *Scenario) { s.Draw = nil },

@@ -152,7 +152,7 @@ func (d *diagnosis) subscriptionHarms() (all []harm) {
 	at := func(r *model.Record) span { return span{From: r.T, To: r.T} }
 	for i := range d.in.History.Records {
 		r := &d.in.History.Records[i]
-		ofRollCall := strings.HasPrefix(r.Client, model.RollCallPrefix)
+		ofRollCall := model.OfRollCall(r.Client, r.Service)
 		if r.Call == model.ClientUnserved && r.Service != (model.Service{}) && !ofRollCall &&
 			d.stopped(r.Node, span{From: r.T - facts.LongOutage, To: r.T}) == "" {
 			failures = append(failures, r)

@@ -171,7 +171,6 @@ func clientsByNode(in history.Input) map[string]int {
 		service model.Service
 		key     model.InstanceKey
 	}
-	load, _ := in.Load()
 	at, kept := map[string]string{}, map[string]map[instance]bool{}
 	for j := range in.History.Records {
 		r := &in.History.Records[j]
@@ -180,7 +179,7 @@ func clientsByNode(in history.Input) map[string]int {
 			own = instance{r.Service, history.InCluster(*r.Instance).Key()}
 		}
 		switch {
-		case load.OfRollCall(r.Client, r.Service):
+		case model.OfRollCall(r.Client, r.Service):
 		case r.Call == model.Heartbeat && r.Phase == model.Invoke:
 			if kept[r.Client] == nil {
 				kept[r.Client] = map[instance]bool{}

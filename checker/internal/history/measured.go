@@ -17,10 +17,10 @@ func (in Input) Measured() Input {
 		return in
 	}
 	return Cached(in, key{}, func(in Input) Input {
-		operation := func(o *model.Operation) bool { return load.OfRollCall(o.Invoked.Client, o.Invoked.Service) }
-		action := func(a facts.Action) bool { return load.OfRollCall(a.Client, a.ID.Service) }
-		view := func(v facts.View) bool { return load.OfRollCall(v.Client, v.Service) }
-		subscription := func(s *Subscription) bool { return load.OfRollCall(s.Client, s.Service) }
+		operation := func(o *model.Operation) bool { return model.OfRollCall(o.Invoked.Client, o.Invoked.Service) }
+		action := func(a facts.Action) bool { return model.OfRollCall(a.Client, a.ID.Service) }
+		view := func(v facts.View) bool { return model.OfRollCall(v.Client, v.Service) }
+		subscription := func(s *Subscription) bool { return model.OfRollCall(s.Client, s.Service) }
 		x := *in.index
 		x.operations = omitting(x.operations, operation)
 		x.effects = omitting(x.effects, operation)
@@ -30,7 +30,7 @@ func (in Input) Measured() Input {
 			r.Views = omitting(r.Views, view)
 		}
 		in.Events = omitting(in.Events, func(e run.NodeEvent) bool {
-			return e.Name == run.EventInstanceExpired && load.OfRollCall("", model.Service{Name: e.Text("service")})
+			return e.Name == run.EventInstanceExpired && model.OfRollCall("", model.Service{Name: e.Text("service")})
 		})
 		in.index = &x
 		x.derived = map[any]any{key{}: in}

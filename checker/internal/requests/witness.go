@@ -99,7 +99,7 @@ func (f *failures) noteAttempt(o *model.Operation, took facts.Span, answered boo
 		a.last = o
 		return
 	}
-	inRollCall := took.From >= w.changed && f.Load.OfRollCall(o.Invoked.Client, o.Invoked.Service)
+	inRollCall := took.From >= w.changed && model.OfRollCall(o.Invoked.Client, o.Invoked.Service)
 	*a = attempts{served: o, witnessed: a.witnessed || inRollCall || took.From >= f.Times.Settled}
 	u.served = took.From
 }
