@@ -141,8 +141,10 @@ func (s *Server) tableV1() routeTable {
 		ns + "instance":      {patch: routed(s.afterEarlierWrites(s.patch)).unless(s.directPatch)},
 		ns + "instance/beat": {put: routed(s.beat).checked((*request).checkBeat)},
 		ns + "instance/metadata/batch": {
-			put: routed(s.afterEarlierWrites(s.batch(addMetadata))).unless(s.directBatch).checked((*request).checkBatch),
-			del: routed(s.afterEarlierWrites(s.batch(dropMetadata))).unless(s.directBatch).checked((*request).checkBatch),
+			put: routed(s.afterEarlierWrites(s.batch(addMetadata))).unless(s.directBatch).
+				checked((*request).checkBatch),
+			del: routed(s.afterEarlierWrites(s.batch(dropMetadata))).unless(s.directBatch).
+				checked((*request).checkBatch),
 		},
 		ns + "service/names":          {get: secured(s.serviceNames)},
 		ns + "service/selector/types": {get: open(constant(result(selectorTypes)))},
