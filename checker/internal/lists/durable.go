@@ -29,7 +29,8 @@ import (
 //	list                         ^horizon  [--]   v2, v3 or v4; v1 and nothing are wrong
 //
 // No list may show what nobody wrote, or an instance twice. After the faults, all nodes must also agree on which write
-// was the last. Health is not compared, because health checks change it.
+// was the last. Health checks change the health, so that is compared only between nodes; see healthDifferences. No
+// list may show a write that was not committed; see dirtyReads.
 //
 // It cannot see the loss of a write that was overwritten before any list had to reflect it. Nor can it see a
 // linearizable read that misses an update of the last Sync.
@@ -39,7 +40,8 @@ func Durable(_ context.Context, in history.Input) verdict.Verdict {
 			"linearizable read shows it, "+
 			"and so does every node that shows a later write. After %s every list in the majority shows it, and a "+
 			"node that restarts into a majority shows it from its first answer. A node that is cut off keeps what "+
-			"it had. In the end all nodes of the majority agree.",
+			"it had, and shows no uncommitted write. A stable majority agrees on health. In the end all nodes of the "+
+			"majority agree.",
 		words.Bound(in.Bounds.Sync))}
 	a := &durableAudit{
 		coverage: conclude.Counting("list"), wrong: conclude.WrongViews{Verdict: &result},
@@ -52,6 +54,7 @@ func Durable(_ context.Context, in history.Input) verdict.Verdict {
 	} else {
 		a.checkLists(in)
 		result.Incidents = incident.OfLists(in, a.mismatches)
+		a.addUncommitted(&result)
 		a.checkAgreement(in)
 		result = a.word(in, result)
 	}
@@ -65,13 +68,18 @@ type durableAudit struct {
 	excused    *tolerance.Excuses[facts.View]
 	deleted    *tolerance.Excuses[tolerance.Deletion]
 	mismatches []incident.Mismatch
+	// uncommitted describes the lists that showed a write which was not committed.
+	uncommitted []verdict.Evidence
 	// required counts how often a list had to show a write, and parted how often nodes disagreed in the end.
 	required, parted int
+	// inHealth is the part of parted in which only the health differed.
+	inHealth int
 }
 
 // checkLists compares each instance of each list with the writes before that list's horizon.
 func (a *durableAudit) checkLists(in history.Input) {
 	m, horizons := allowed.Of(in), allowed.NewHorizons(in)
+	dirty := newDirtyReads(in)
 	var checks []allowed.Check
 	for _, v := range in.Record(false).Views {
 		checks = m.ChecksOf(v, false, checks)
@@ -84,6 +92,8 @@ func (a *durableAudit) checkLists(in history.Input) {
 			}
 			if c.Second != nil || !c.Written(owed.At).Admit(c.Shown) {
 				a.addMismatch(c, strict, owed)
+			} else {
+				a.checkCommitted(dirty, c, owed.At)
 			}
 		}
 	}
@@ -127,11 +137,15 @@ func (a *durableAudit) checkAgreement(in history.Input) {
 	brief := func(d compare.Difference) bool { return !long(d.Span) }
 	stalled := tolerance.For[tolerance.Disagreement](in, verdict.Durable, "instance")
 	all := compare.Differences(observed, persistent.Actions, 0, 0, facts.Showing)
+	all = append(all, healthDifferences(in)...)
 	for _, d := range compare.OddOneLast(slices.DeleteFunc(all, brief)) {
 		if name := stalled.Find(tolerance.Disagreement{Difference: d, TooLong: long}); name != "" {
 			a.excused.Count(tolerance.Case{Tolerance: name, ID: d.ID}, d.Evidence())
 		} else {
 			a.parted++
+			if d.InHealth {
+				a.inHealth++
+			}
 			v := a.wrong.Verdict
 			v.Evidence = append(v.Evidence, d.Evidence())
 			v.Incidents = append(v.Incidents, incident.OfDifference(in, d, false, facts.BoundSync, d.Evidence()))
@@ -154,11 +168,19 @@ func (a *durableAudit) word(in history.Input, result verdict.Verdict) verdict.Ve
 	case a.wrong.Lists > 0:
 		return conclude.Violated(result, verdict.CauseWrongData,
 			"nodes contradict acknowledged writes, in %s", words.Counted(len(a.wrong.Reported), "case"))
-	case a.parted > 0:
+	case a.parted > a.inHealth:
 		return conclude.Violated(result, verdict.CauseDiverged,
 			"nodes disagree on persistent instances %s, each time for longer than %s, after all faults and writes "+
 				"have ended",
-			words.Counted(a.parted, "time"), in.Bounds.Sync)
+			words.Counted(a.parted-a.inHealth, "time"), in.Bounds.Sync)
+	case len(a.uncommitted) > 0:
+		return conclude.Violated(result, verdict.CauseWrongData, "nodes show writes that were not committed, in %s",
+			words.Counted(len(a.uncommitted), "case"))
+	case a.inHealth > 0:
+		return conclude.Violated(result, verdict.CauseDiverged,
+			"nodes of a stable majority disagree on the health of persistent instances %s, each time for "+
+				"longer than %s",
+			words.Counted(a.inHealth, "time"), in.Bounds.Sync)
 	case unheard.Exists() || judged == 0:
 		ending := cmp.Or(unheard, reach.Unsettled(in, times.Agreed), conclude.Doubtf(verdict.CauseTooShort,
 			"the run ended too early, at %s: it must continue for %s after the last fault and %s after the last write",
