@@ -11,6 +11,7 @@ import (
 	"muster/internal/base/facts"
 	"muster/internal/base/verdict"
 	"muster/internal/base/words"
+	"muster/model"
 )
 
 // This file measures the impacts that elections show.
@@ -54,9 +55,7 @@ func electionCount(in history.Input, i *verdict.Impact) conclude.Doubt {
 func longestVacancy(in history.Input, i *verdict.Impact) conclude.Doubt {
 	for _, v := range LeaderlessPeriods(in) {
 		i.AtLeast = i.AtLeast || v.New == ""
-		if g := reach.Of(in); v.New == "" && in.End()-v.Span.From > in.Bounds.Elect {
-			i.NeverRecovered = !g.Epochs[g.At(in.End())].Majority.Empty()
-		}
+		i.NeverRecovered = i.NeverRecovered || neverElected(in, v)
 		raise(i, min(v.Span.To, in.End())-v.Span.From, func() verdict.Evidence {
 			ending := "nobody was elected until the end"
 			if v.Resumed {
@@ -69,4 +68,13 @@ func longestVacancy(in history.Input, i *verdict.Impact) conclude.Doubt {
 		})
 	}
 	return withLeader(in)
+}
+
+// neverElected reports whether a vacancy lasted to the end, although a majority had its time to elect a leader. A call
+// that needs a leader and succeeds shows that there was one, whatever the logs say.
+func neverElected(in history.Input, v facts.Vacancy) bool {
+	g := reach.Of(in)
+	overdue := in.End()-v.Span.From > in.Bounds.Elect && !g.Epochs[g.At(in.End())].Majority.Empty()
+	led := func(o *model.Operation) bool { return history.NeedsLeader(o) && o.Completed.Phase == model.OK }
+	return v.New == "" && overdue && !slices.ContainsFunc(facts.InvokedFrom(in.Operations(), v.Span.From), led)
 }
