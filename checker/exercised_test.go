@@ -77,14 +77,15 @@ func TestARestartAloneTestsNothing(t *testing.T) {
 	for name, c := range map[string]struct {
 		sketch *sketch
 		want   Outcome
+		count  int
 	}{
-		"alone":          {busy(50), Undecided},
-		"beside a fault": {busy(50).fault("isolate", 1, 2), Holds},
+		"alone":          {busy(50), Undecided, 2},
+		"beside a fault": {busy(50).fault("isolate", 1, 2), Holds, 3}, // with running
 	} {
 		in := under("{}", c.sketch).input()
 		in.Plan.Strikes = append(in.Plan.Strikes, restart)
 		verdicts := Judge(t.Context(), in, map[Property]Outcome{Linearizable: Holds})
-		assert.Len(t, verdicts, 2, name)
+		assert.Len(t, verdicts, c.count, name)
 		for _, v := range verdicts {
 			assert.Equal(t, c.want, v.Outcome, "%s: %v", name, v)
 		}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"log/slog"
 	"runtime/debug"
+	"slices"
 
 	"muster/checker/internal/conclude"
 	"muster/checker/internal/exercise"
@@ -37,6 +38,10 @@ func (g guarantee) Check(ctx context.Context, in Input) Verdict {
 // met a call. If Exercised is not among the expected properties, that is all it requires, besides the injection of
 // each step of a scenario file's plan.
 //
+// A run of a scenario also gets verdicts on Running, OneLeader, WellFormed and Scoped where they apply, unless the
+// scenario ignores them or the system does not promise them. These verdicts follow those on the other properties, and
+// are left out if they are undecided.
+//
 // A run in which a server exited unexpectedly, or exited after losing its data, always gets a verdict on Running. A
 // run of programs that use the Antithesis SDK always gets one on Asserted. The verdicts on the input's Objectives come
 // last. The known failures of the input's Run set Verdict.Known and Incident.Known.
@@ -45,13 +50,14 @@ func Judge(ctx context.Context, in Input, expected map[Property]Outcome) []Verdi
 }
 
 func judge(ctx context.Context, in history.Input, expected map[Property]Outcome, objectives Objectives) []Verdict {
-	var verdicts []Verdict
+	var verdicts, unnamed []Verdict
 	known := map[Property]bool{}
 	effective, idle := facts.FaultsByEffect(in.Plan)
 	strict, skipsSteps := stricter(in), len(exercise.SkippedSteps(in)) > 0
 	for _, checker := range guarantees {
 		known[checker.property] = true
 		outcome, named := expected[checker.property]
+		isDefault := false
 		anyExit := servers.ExitEndedRun(in) || len(in.DataLoss.Exits)+len(in.DataLoss.AfterRepair) > 0
 		switch hasFaults := len(effective)+len(idle) > 0 || skipsSteps; {
 		case checker.property == Exercised && hasFaults && !named:
@@ -63,7 +69,10 @@ func judge(ctx context.Context, in history.Input, expected map[Property]Outcome,
 		case checker.property == Asserted && !named && servers.Asserts(in):
 			outcome = servers.AssertedByDefault(in, expected)
 		case !named:
-			continue
+			if checker, isDefault = byDefault(in, checker, expected); !isDefault {
+				continue
+			}
+			outcome = Holds
 		}
 		verdict := checkSafely(ctx, checker, in)
 		verdict = withExcusedByGroups(ctx, verdict, checker, strict)
@@ -77,7 +86,11 @@ func judge(ctx context.Context, in history.Input, expected map[Property]Outcome,
 		verdict = exercise.WithStoppedWriters(in, verdict)
 		verdict.Expected = outcome
 		verdict.Reason += adviceOn(in, verdict).String()
-		verdicts = append(verdicts, inSingleLines(verdict))
+		if !isDefault {
+			verdicts = append(verdicts, inSingleLines(verdict))
+		} else if verdict.Outcome != Undecided {
+			unnamed = append(unnamed, inSingleLines(verdict))
+		}
 	}
 	for _, property := range facts.SortedKeys(expected, cmp.Compare[Property]) {
 		if !known[property] {
@@ -86,7 +99,12 @@ func judge(ctx context.Context, in history.Input, expected map[Property]Outcome,
 				conclude.Undecided(verdict, CauseUnsupported, "unknown property; this build supports %v", Properties))
 		}
 	}
-	verdicts = append(verdicts, judgeObjectives(ctx, in, objectives)...)
+	limits := judgeObjectives(ctx, in, objectives)
+	decided := func(v Verdict) bool { return v.Property != Exercised && v.Outcome != Undecided }
+	if !slices.ContainsFunc(slices.Concat(verdicts, limits), decided) { // the run must still count as unchecked
+		unnamed = slices.DeleteFunc(unnamed, func(v Verdict) bool { return v.Outcome == Holds })
+	}
+	verdicts = slices.Concat(verdicts, unnamed, limits)
 	addPrecedents(in, verdicts)
 	incident.MarkKnown(in, verdicts)
 	return verdicts

@@ -169,7 +169,8 @@ func TestJudgeFolder(t *testing.T) {
 
 	verdicts, figures, err := JudgeFolder(context.Background(), folder)
 	require.NoError(t, err)
-	require.Len(t, verdicts, 3)
+	require.Len(t, verdicts, 4)
+	require.Equal(t, Running, verdicts[3].Property)
 	for _, verdict := range verdicts {
 		require.True(t, verdict.AsExpected(), verdict)
 	}

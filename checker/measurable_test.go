@@ -70,6 +70,7 @@ func TestAnObjectiveThatCannotBeMissedIsNotMet(t *testing.T) {
 		"nobody reads":    {calm(plain), Objectives{ReadOutage: &second}, "undecided (clients sent no read"},
 	} {
 		c.sketch.in.Objectives = c.objectives
-		require.Contains(t, Judge(t.Context(), c.sketch.input(), nil)[0].String(), c.want, name)
+		verdicts := Judge(t.Context(), c.sketch.input(), nil)
+		require.Contains(t, verdicts[len(verdicts)-1].String(), c.want, name)
 	}
 }

@@ -136,7 +136,7 @@ func promised(r Result, property checker.Property) (checker.Verdict, bool) {
 			return v, true
 		}
 	}
-	// Every run tests that nodes keep running, but only one with an exit has that verdict.
+	// Every run tests that nodes keep running, but older builds gave that verdict only after an exit.
 	return checker.Verdict{Property: property, Outcome: checker.Holds, Guarantee: "No node exits without a fault."},
 		property == checker.Running && r.Judged && r.Run.Ending().Kind == run.Completed
 }

@@ -45,7 +45,7 @@ func (s Scenario) WithDefaultsFor(promised func(checker.Property) bool) Scenario
 	if s.open.expect {
 		s.Expect = Expect{}
 		for _, property := range s.decidable() {
-			if promised(property) {
+			if promised(property) && !slices.Contains(s.Ignore, property) {
 				s.Expect[property] = checker.Holds
 			}
 		}

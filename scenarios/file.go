@@ -10,6 +10,7 @@ import (
 
 	"muster/checker"
 	"muster/internal/base/facts"
+	"muster/internal/base/verdict"
 	"muster/model/document"
 	"muster/model/spelling"
 	"muster/model/text"
@@ -127,6 +128,12 @@ func decodeDocument(path string, d *document.Document) (found []Scenario, err er
 			if all := s.Cluster.Nodes + s.Cluster.Spares; max(client.Node, client.Owner) > all {
 				complain(fmt.Sprintf("load.scripted[%d]", j), "node and owner must be at most %d, the number of nodes "+
 					"and spares, got %d and %d", all, client.Node, client.Owner)
+			}
+		}
+		for j, property := range s.Ignore {
+			if errs <= maxProblems && !slices.Contains(verdict.Ignorable, property) {
+				complain(fmt.Sprintf("ignore[%d]", j), "%q cannot be ignored: %s", property,
+					spelling.Hint(property, verdict.Ignorable))
 			}
 		}
 		for j, condition := range s.Sometimes {

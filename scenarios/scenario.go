@@ -48,8 +48,10 @@ type Scenario struct {
 	Draw *Draw `json:"draw,omitempty"`
 	// Lasts is the run's length in true time.
 	Lasts time.Duration `json:"lasts_ns"`
-	// Expect holds the expected verdicts. Other properties are not judged.
+	// Expect holds the expected verdicts. Of the other properties, only the safety checks that apply are judged.
 	Expect Expect `json:"expect"`
+	// Ignore switches off safety checks that are judged by default: scoped, well-formed or one-leader.
+	Ignore []checker.Property `json:"ignore,omitempty"`
 	// Objectives are limits on what clients experience. A run that exceeds one fails.
 	Objectives checker.Objectives `json:"objectives,omitzero"`
 	// Bounds are the checkers' limits. Zero values mean the defaults.

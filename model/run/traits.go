@@ -30,6 +30,10 @@ type Traits struct {
 	// RaftPort carries only Raft, and MembersPort all other replication. Each is 0 if it is unknown.
 	RaftPort    int `json:"raft_port,omitempty"`
 	MembersPort int `json:"members_port,omitempty"`
+	// LogsTerms is set if muster reads each leader's term from its log, even on real processes.
+	LogsTerms bool `json:"logs_terms,omitempty"`
+	// Unpromised names properties that the system does not promise. None of them is judged by default.
+	Unpromised []string `json:"unpromised,omitempty"`
 	// Shows is nil in runs of older builds. All their figures count as measurable.
 	Shows *Shows `json:"shows,omitempty"`
 	// Promised holds the bounds that the system promises, by their keys in a scenario file, such as "converge".

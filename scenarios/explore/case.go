@@ -10,6 +10,7 @@ import (
 	"muster/checker"
 	"muster/internal/base/facts"
 	"muster/internal/base/pick"
+	"muster/internal/base/verdict"
 	"muster/internal/stage/timescale"
 	"muster/model"
 	"muster/registries"
@@ -275,6 +276,9 @@ func (s Space) fit(c *Case, random *rand.Rand) bool {
 func (s Space) ignore(c *Case) {
 	for _, property := range s.Ignored {
 		delete(c.Scenario.Expect, property)
+		if slices.Contains(verdict.Ignorable, property) && !slices.Contains(c.Scenario.Ignore, property) {
+			c.Scenario.Ignore = append(slices.Clip(c.Scenario.Ignore), property)
+		}
 		if property == checker.Available {
 			delete(c.Scenario.Expect, checker.Steady) // it would report the same requests
 		}

@@ -21,9 +21,7 @@ func (s Space) drawHunted(random *rand.Rand) Case {
 	c.Hunt, c.Scenario.Draw = c.Scenario.Draw, nil
 	// As in all other cases, it is enough that some of the faults have an effect.
 	c.Until, c.Scenario.Expect = c.Hunt.Until, c.Scenario.Expect.Without(checker.Exercised)
-	for _, property := range s.Ignored {
-		delete(c.Scenario.Expect, property)
-	}
+	s.ignore(&c)
 	return c
 }
 
@@ -36,7 +34,8 @@ func (s Space) ignorable() []checker.Property {
 		return Properties
 	}
 	const samples = 64 // what a hunt expects depends on the load that it draws
-	expected := scenarios.Expect{}
+	// OneLeader is judged by default.
+	expected := scenarios.Expect{checker.OneLeader: checker.Holds}
 	for seed := range uint64(samples) {
 		expected = expected.With(s.Hunt(seed + 1).Expect)
 	}

@@ -172,5 +172,7 @@ func expiresByDefault(ctx context.Context, in checker.Input) bool {
 		}
 	}
 	verdicts := checker.Judge(ctx, in, scenarios.Expect{checker.Expiry: checker.Holds})
-	return !slices.ContainsFunc(verdicts, func(v checker.Verdict) bool { return v.Outcome == checker.Violated })
+	return !slices.ContainsFunc(verdicts, func(v checker.Verdict) bool {
+		return v.Property == checker.Expiry && v.Outcome == checker.Violated
+	})
 }

@@ -14,6 +14,8 @@ type Scenario struct {
 	// File is empty for a scenario of the catalog, and during a search.
 	File string      `json:"file"`
 	Load *model.Load `json:"load"`
+	// Ignore names the safety properties that are not judged by default.
+	Ignore []string `json:"ignore"`
 	// Applications are zero if there are none, and in a Go test.
 	Applications model.Applications `json:"applications"`
 	Cluster      struct {

@@ -106,3 +106,6 @@ const (
 	CauseInterrupted     Cause = "interrupted"
 	CauseCheckerFailed   Cause = "checker-failed"
 )
+
+// Ignorable lists the safety properties that are judged by default, and that a scenario may ignore.
+var Ignorable = []Property{Scoped, WellFormed, OneLeader}

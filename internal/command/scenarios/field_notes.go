@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 
 	"muster/checker"
+	"muster/internal/base/verdict"
 	"muster/model"
 	"muster/model/run"
 	"muster/scenarios"
@@ -93,6 +94,8 @@ var notes = withObjectives(map[string]note{
 		values: spelled(checker.Holds, checker.Violated, checker.Undecided),
 		says: "The expected outcome of each property that is to be judged. Only a file with `objectives` may leave " +
 			"it empty."},
+	"ignore": {values: spelled(verdict.Ignorable...),
+		says: "Safety checks to switch off. Otherwise they are judged where they apply, even if `expect` omits them."},
 	"objectives": {says: "[Limits](objectives.md) on what clients experience. A run that exceeds one fails."},
 	"bounds":     {says: "The times and counts that checkers allow."},
 	"sometimes": {values: spelled(checker.Conditions()...),

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"muster/internal/base/facts"
+	"muster/internal/base/verdict"
 	"muster/model/run"
 	"muster/registries"
 )
@@ -27,6 +28,8 @@ func Of(registry registries.Facts) *run.Traits {
 	t, promises := registry.Traits, registry.Promises
 	t.UpdateReplaces = t.UpdateReplaces || registry.Own // an adapter has no call for an update
 	t.Watches, t.UntimedPushes, t.OnlyLocalReads = registry.Own, !promises.Pushes, !promises.Linearizable
+	t.LogsTerms = promises.Terms
+	t.Unpromised = append([]string{string(verdict.WellFormed)}, registry.Unpromised...) // Promises never implies it
 	if t.Promised == nil {
 		t.Promised = Promised(promises)
 	}

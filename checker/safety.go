@@ -1,0 +1,54 @@
+package checker
+
+import (
+	"context"
+	"slices"
+
+	"muster/checker/internal/history"
+	"muster/checker/internal/servers"
+	"muster/internal/base/facts"
+	"muster/model"
+	"muster/model/run"
+)
+
+// byDefault returns the check of a safety property that the scenario does not name, and whether it applies to the run.
+// These checks need nothing of the load, and no promise of a time or of a level of consistency.
+func byDefault(in history.Input, g guarantee, expected map[Property]Outcome) (_ guarantee, applies bool) {
+	hasScenario := len(in.Run.Details) > 0 && !in.IsGoTest()
+	name := string(g.property)
+	if !hasScenario || slices.Contains(in.Scenario().Ignore, name) || slices.Contains(in.Traits().Unpromised, name) {
+		return g, false
+	}
+	switch g.property {
+	case Running:
+		return g, in.Run.Options[history.OptionTarget] == "" // muster cannot see the processes of a target
+	case OneLeader:
+		durable, named := expected[Durable]
+		mayLoseVotes := named && durable != Holds
+		return guarantee{OneLeader, oneLeaderWhereCertain}, !mayLoseVotes
+	case WellFormed:
+		return g, true
+	case Scoped:
+		return g, knowsAllWrites(in)
+	}
+	return g, false
+}
+
+// oneLeaderWhereCertain judges the elections before any node may have lost its vote. It leaves out the roles that
+// muster has polled from real processes, because an answer may combine one term's leader with another term's number.
+func oneLeaderWhereCertain(ctx context.Context, in history.Input) Verdict {
+	until := in.ConsensusUntil()
+	mayPoll := in.Run.Stage == "live" && !in.Traits().LogsTerms
+	in.Events = slices.DeleteFunc(history.LeaderEvents(in.Events), func(e run.NodeEvent) bool {
+		polled := mayPoll && e.Text("by") == "muster"
+		return polled || e.T >= until
+	})
+	return servers.OneLeader(ctx, in)
+}
+
+// knowsAllWrites reports whether the history says which instances were written, and of which kind.
+func knowsAllWrites(in history.Input) bool {
+	load, ofRegistry := in.Load()
+	sends := slices.ContainsFunc(in.Operations(), func(o *model.Operation) bool { return o.Invoked.Call == model.Send })
+	return ofRegistry && !sends && !in.HasApplications() && !facts.MixesKinds(load.Scripted)
+}
