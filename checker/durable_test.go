@@ -159,3 +159,51 @@ func TestDurableBeforeTheEnd(t *testing.T) {
 		{"a list has a stranger", crashed().observes("n1", 15, 16, instance(9, "1")), Violated, "no client registered"},
 	})
 }
+
+// In each history n1 is cut off from 10 s to 40 s, and version 3 hides in the end what happened meanwhile.
+func TestUncommittedWrites(t *testing.T) {
+	a1, a2, a3 := instance(1, "1"), instance(1, "2"), instance(1, "3")
+	leaderless := func() *sketch {
+		return persistentSketch().fault(run.KindIsolate, 10, 40).registers("c1", a1, 1, 2).allObserve(3, 9, a1).
+			registers("c1", a3, 50, 51).allObserve(70, 80, a3)
+	}
+	cut := func() *sketch { return leaderless().leadsTerm("n1", 0.5, 2).leadsTerm("n2", 12, 3) }
+	shows := func(s *sketch, sent float64) *sketch { return s.mayRegister("c2", a2, sent).observes("n1", 20, 36, a2) }
+	bothWays := func(s *sketch) *sketch {
+		s.in.Plan.Strikes[0].Links = map[string][]string{"n1": {"n2", "n3"}, "n2": {"n1"}, "n3": {"n1"}}
+		return s
+	}
+	checkExamples(t, Durable, []example{
+		{"sent during the cut", bothWays(shows(cut(), 15)), Violated, "cut off from any majority"},
+		{"a deregistration", bothWays(cut().mayDeregister("c2", a1, 15).observes("n1", 20, 36)),
+			Violated, "n1 does not list"},
+		{"one client's read", bothWays(cut().mayRegister("c2", a2, 15).reads("c3", "n1", model.ReadLocal, 20, 21, a2)),
+			Violated, "not committed"},
+		{"a later retry commits", bothWays(shows(cut(), 15).registers("c2", a2, 22, 23).observes("n2", 23, 39, a2)),
+			Violated, "not committed"},
+		{"the node still hears the others", shows(cut(), 15), Holds, ""},
+		{"sent before the cut", bothWays(shows(cut(), 9.9)), Holds, ""},
+		{"the majority lacks it", shows(cut(), 9.9).observes("n2", 10, 39, a1), Violated, "still showed an older"},
+		{"the majority has it after its election",
+			shows(cut(), 9.9).observes("n2", 10, 14, a1).observes("n2", 14, 39, a2), Holds, ""},
+		{"the majority has overwritten it",
+			shows(cut(), 9.9).registers("c1", a3, 13, 14).observes("n2", 14, 39, a3), Holds, ""},
+		{"committed after the heal", bothWays(cut().mayRegister("c2", a2, 15).allObserve(41, 49, a2)), Holds, ""},
+		{"a system without a leader", bothWays(shows(leaderless(), 15)), Holds, ""},
+	})
+}
+
+func TestAgreementOnPersistentHealth(t *testing.T) {
+	a := instance(1, "1")
+	differs := func(from, to float64) *sketch {
+		return persistentSketch().registers("c1", a, 1, 2).observes("n2", 3, 99, a).observes("n3", 3, 99, a).
+			observes("n1", 3, from, a).observes("n1", from, to, sick(a)).observes("n1", to, 99, a)
+	}
+	checkExamples(t, Durable, []example{
+		{"to the end", differs(51, 99), Violated, "disagree on the health"},
+		{"before a fault", differs(25, 35).fault(run.KindIsolate, 40, 50), Violated, "unhealthy"},
+		{"while a change spreads", differs(30, 34), Holds, ""},
+		{"during the first health checks", differs(5, 20), Holds, ""},
+		{"while the node is cut off", differs(30, 65).fault(run.KindIsolate, 30, 60), Holds, ""},
+	})
+}

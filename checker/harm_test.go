@@ -76,12 +76,12 @@ func TestStoryOfWhatClientsSuffered(t *testing.T) {
 		},
 		"a spare that does not answer once it is added": {
 			silent("n3").hasSpare(run.Injection{At: at(30), Kind: run.KindAddNode, Machines: []string{"n3"}}),
-			`No observer's poll of n3 succeeded from 30.0 s to 59.0 s (29.0 s): ` +
+			`No observer's poll of n3 succeeded from 30.0 s to 59.0 s (never recovered): ` +
 				`the error at n3 was "no reason given" (30 calls).`,
 		},
 		"a member that never answers": {
 			silent("n2").hasSpare(),
-			`No observer's poll of n2 succeeded from 2.0 s to 59.0 s (57.0 s): ` +
+			`No observer's poll of n2 succeeded from 2.0 s to 59.0 s (never recovered): ` +
 				`the error at n2 was "no reason given" (58 calls).`,
 		},
 		"clients that were paused": {

@@ -206,7 +206,7 @@ func TestImpacts(t *testing.T) {
 			},
 		},
 		"an outage until the load stops": {
-			writing(func(t float64) bool { return t >= 40 }), map[Property]string{"write_outage": "at least 9.1 s"},
+			writing(func(t float64) bool { return t >= 40 }), map[Property]string{"write_outage": "never recovered"},
 		},
 		"writes that end before the fault": {
 			writing(func(float64) bool { return false }).fault(run.KindKill, 60, 0),
