@@ -79,7 +79,7 @@ func TestHuntsIgnoreOnlyTheirOwnProperties(t *testing.T) {
 	for want, ignored := range map[string][]checker.Property{
 		`cannot ignore "durable"; choose one of `: {checker.Durable},
 		`cannot ignore "running"`:                 {checker.Running},
-		"all properties are ignored":              {checker.Stored, checker.Alike},
+		"all properties are ignored":              {checker.Stored, checker.Alike, checker.OneLeader},
 	} {
 		require.ErrorContains(t, Space{Hunt: hunt, Ignored: ignored}.Validate(), want)
 	}
