@@ -27,6 +27,7 @@ func TestOutagesThatNeverEnd(t *testing.T) {
 		s := persistentSketch().leadsTerm("n1", 0.5, 2).fault(run.KindIsolate, 10, 30).allObserve(1, 99)
 		return writes(writes(s, "n1", 1, 9, model.OK), node, 11, until, model.Unknown)
 	}
+	probed := fails("n2", 40).does("probe", model.ProbeWrite, "n2", 60, 60.1, model.OK, func(_, _ *model.Record) {})
 	for name, c := range map[string]struct {
 		sketch        *sketch
 		cluster, node bool
@@ -38,6 +39,7 @@ func TestOutagesThatNeverEnd(t *testing.T) {
 		"clients leave the lost node":   {writes(fails("n1", 33), "n2", 13, 90, model.OK), false, false},
 		"the lost node stays useless":   {writes(fails("n1", 80), "n2", 13, 90, model.OK), false, true},
 		"no majority remains":           {fails("n2", 40).fault(run.KindKill, 15, 0).on("n1", "n3"), false, false},
+		"another series succeeds":       {probed, false, false},
 		"one last failure":              {fails("n2", 11), false, false},
 	} {
 		t.Run(name, func(t *testing.T) {

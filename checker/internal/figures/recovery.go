@@ -21,7 +21,7 @@ import (
 func NeverRecovered(in history.Input, calls []*model.Operation) bool {
 	return endsInFailures(in, calls, func(e *reach.Epoch, home int) reach.NodeSet {
 		return e.Quorum.Intersection(e.Reached[home])
-	})
+	}) && !succeededLater(in, calls[len(calls)-1], "")
 }
 
 // NodeNeverRecovered is like NeverRecovered for the calls to one node. Clients leave a node that fails and need not
@@ -29,6 +29,22 @@ func NeverRecovered(in history.Input, calls []*model.Operation) bool {
 func NodeNeverRecovered(in history.Input, calls []*model.Operation) bool {
 	return endsInFailures(in, calls, func(e *reach.Epoch, home int) reach.NodeSet {
 		return e.Majority.Intersection(e.Stable).Intersection(e.Served[home])
+	}) && !succeededLater(in, calls[len(calls)-1], history.NodeOf(calls[len(calls)-1]))
+}
+
+// succeededLater reports whether a later call of the same kind succeeded at a node, or at any if node is empty. It
+// reads the whole history, because calls that the figures leave out show a recovery too.
+func succeededLater(in history.Input, last *model.Operation, node string) bool {
+	kindOf := func(o *model.Operation) facts.Kind {
+		if o.Invoked.Call == model.ProbeWrite {
+			return facts.PersistentWrite
+		}
+		kind, _ := facts.KindOf(o.Invoked)
+		return kind
+	}
+	return slices.ContainsFunc(in.History.Operations(), func(o model.Operation) bool {
+		there := node == "" || history.NodeOf(&o) == node
+		return there && o.Completed.Phase == model.OK && o.Invoked.T > last.Invoked.T && kindOf(&o) == kindOf(last)
 	})
 }
 
