@@ -65,7 +65,8 @@ var tightBounds = checker.Bounds{Converge: 15 * time.Second}
 // Catalog returns all scenarios, in the order in which they are listed and run.
 //
 // To add a scenario, append it to the list of its family, with a Name, a Claim and a Source, and try it with eight
-// seeds. Omitted fields default to three nodes, the usual load and the verdicts of a correct registry.
+// seeds. Omitted fields default to three nodes, the usual load and the verdicts of a correct registry. Each part of
+// the claim needs a row in internal/tools/patches/blunt/claims.txt.
 func Catalog() []Scenario {
 	all := slices.Concat(everydayScenarios(), networkScenarios(), clockScenarios(), machineScenarios(), diskScenarios(),
 		clientScenarios(), varietyScenarios(), replicationScenarios(), recoveryScenarios(), incidentScenarios(),
@@ -96,7 +97,12 @@ func withDefaults(s Scenario) Scenario {
 			s.Plan[i].At = s.heldUntil(s.Plan[i-1])
 		}
 	}
-	return s.scheduled(allTimes)
+	s = s.scheduled(allTimes)
+	if s.Load.Variety.QuietFor > 0 {
+		s.Load.Stop += afterQuiet
+		s.Lasts += afterQuiet
+	}
+	return s
 }
 
 // everydayScenarios returns the scenarios of the most common faults.
@@ -140,7 +146,7 @@ func everydayScenarios() []Scenario {
 			Source: "alibaba/nacos#5020 and #10808: nodes that see each other differently forward requests in " +
 				"circles; Cloudflare's outage of 2020-11-02 was such a cut.",
 			Profiles:  bothProfiles,
-			Plan:      oneFault(Cut(Leader, Follower), 36*time.Second, Heal()),
+			Plan:      heldFault(Cut(Leader, Follower), Heal()),
 			Bounds:    tightBounds,
 			Expect:    expectKept,
 			Sometimes: []checker.Condition{checker.MemberDown, checker.WriteRefused},
@@ -169,7 +175,7 @@ func everydayScenarios() []Scenario {
 			Plan: Plan{
 				Around(12*time.Second, injectWithin, ClockOffset(ResponsibleFor(firstInstance), 40*time.Second)),
 				At(14*time.Second, ClockDrift(ResponsibleFor(firstInstance), 10_000)),
-				At(44*time.Second, ClockReset(Victims)),
+				At(afterRollCall, ClockReset(Victims)),
 			},
 			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.InstanceExpired},
@@ -259,6 +265,14 @@ func heldFault(fault, remedy Fault) Plan { return oneFault(fault, afterRollCall,
 // silent returns the load with silences.
 func silent(load model.Load, silences ...model.Silence) model.Load {
 	load.Silences = silences
+	return load
+}
+
+// withManyWriters returns the load with more persistent clients, at the same total rate. A client leaves a node when a
+// call fails. So it takes many for some write to reach a leader between its isolation and its resignation.
+func withManyWriters(load model.Load) model.Load {
+	load.PersistentClients = 18
+	load.ReadShare = 0.3
 	return load
 }
 

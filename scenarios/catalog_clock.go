@@ -23,7 +23,7 @@ func clockScenarios() []Scenario {
 				Around(16*time.Second, injectWithin, ClockStrobe(Leader, 30*time.Second, 2*time.Second)),
 				Around(20*time.Second, injectWithin, ClockJump(Any, -20*time.Minute)),
 				Around(24*time.Second, injectWithin, ClockFreeze(Any)),
-				At(44*time.Second, ClockReset(Victims)),
+				At(afterRollCall, ClockReset(Victims)),
 			},
 			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.InstanceExpired},

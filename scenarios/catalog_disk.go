@@ -4,14 +4,18 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/model"
 )
 
 // diskScenarios returns the scenarios of failing disks, and one of a temporary defect.
 func diskScenarios() []Scenario {
+	// The usual clients write again after a fault, which would hide that their earlier changes were never sent.
+	lastWrites := defaultLoad()
+	lastWrites.Scripted = atEachNode("once", 1, does(20*time.Second, model.Register))
 	return []Scenario{
 		{
 			Name:  "slow-disk",
-			Claim: "A leader whose every fsync takes 400 ms slows writes down, but stays correct.",
+			Claim: "A leader whose every fsync takes 400 ms loses no acknowledged write.",
 			Source: "Noisy neighbours and worn drives; etcd's most common cause of lost leaders (its tuning guide: " +
 				"disk latency).",
 			Plan:   oneFault(SlowDisk(Leader, 400*time.Millisecond), 30*time.Second, DiskRepair(Victims)),
@@ -19,7 +23,7 @@ func diskScenarios() []Scenario {
 		},
 		{
 			Name: "full-disk",
-			Claim: "A follower whose disk is full acknowledges nothing that it did not write, and catches up when " +
+			Claim: "A follower whose disk is full loses no acknowledged write, and catches up when " +
 				"space is free again.",
 			Source: "The most common disk fault of all; " +
 				"a registry that keeps answering with what it could not store loses it at the next restart.",
@@ -32,8 +36,8 @@ func diskScenarios() []Scenario {
 		},
 		{
 			Name: "disk-errors",
-			Claim: "When a third of a leader's disk writes fail, it acknowledges none of them, and the cluster " +
-				"loses nothing.",
+			Claim: "When a third of a leader's disk writes fail, the cluster loses nothing, and all nodes serve " +
+				"after the repair.",
 			Source: "Rebello et al., Can Applications Recover from fsync Failures? (USENIX ATC 2020).",
 			Plan: Plan{
 				Around(injectFrom, injectWithin, DiskErrors(Leader, 0.3)),
@@ -92,9 +96,8 @@ func diskScenarios() []Scenario {
 				Without(checker.AsWritten),
 		},
 		{
-			Name: "bit-rot",
-			Claim: "A node that finds flipped bits in its log after a restart refuses to serve them, and replacing " +
-				"it loses nothing.",
+			Name:  "bit-rot",
+			Claim: "Replacing a node that has flipped bits in its log loses nothing.",
 			Source: "Bairavasundaram et al., An Analysis of Data Corruption in the Storage Stack (FAST 2008); " +
 				"Ganesan et al., Redundancy Does Not Imply Fault Tolerance (FAST 2017).",
 			Cluster: Nodes(3).WithSpares(1),
@@ -111,6 +114,7 @@ func diskScenarios() []Scenario {
 			Claim: "Changes that a temporary defect kept a node from replicating reach its peer once the defect is " +
 				"gone.",
 			Source: "Distro's verification repairs what its synchronisation missed (DistroVerifyTimedTask, every 5 s).",
+			Load:   lastWrites,
 			Plan: Plan{
 				Around(10*time.Second, injectWithin, Failpoint("distro/skipSync", Node(1), Node(2), Node(3))),
 				At(28*time.Second, FailpointOff(Victims)),

@@ -12,7 +12,6 @@ func incidentScenarios() []Scenario {
 	load := defaultLoad()
 	load.OperationsPerSecond, load.ObserveInterval = 12, time.Second
 	lost := Expect{checker.Linearizable: checker.Violated, checker.Durable: checker.Violated}
-	mayRefuse := expectCorrect.Without(checker.Available) // a node that has lost data may refuse to start
 	return []Scenario{
 		{
 			Name:  "two-survivors",
@@ -24,20 +23,20 @@ func incidentScenarios() []Scenario {
 			Sometimes: []checker.Condition{checker.LeaderChanged, checker.MemberDown},
 		},
 		{
-			Name:  "rejoin-after-wipe",
-			Claim: "A leader that restarts with an empty disk gets all data back from its peers, and nothing is lost.",
+			Name: "rejoin-after-wipe",
+			Claim: "A leader that restarts with an empty disk either exits or gets all data back from its peers, " +
+				"and nothing is lost.",
 			Source: "A pod without a persistent volume, or a replaced drive. A member that has forgotten its votes " +
 				"must rejoin as a new one, or refuse to start.",
 			Load:      load,
 			Plan:      oneFault(WipeDisk(Leader), 22*time.Second, Restart(Victims)),
 			Bounds:    tightBounds,
-			Expect:    mayRefuse,
 			Sometimes: []checker.Condition{checker.LeaderChanged, checker.SnapshotLoaded},
 		},
 		{
 			Name: "follower-from-backup",
-			Claim: "A follower that is restored from an earlier backup catches up, and nothing is lost as long as " +
-				"the leader stays.",
+			Claim: "A follower that is restored from an earlier backup either exits or catches up, and nothing is " +
+				"lost as long as the leader stays.",
 			Source: "A virtual machine or a volume that is rolled back to a snapshot.",
 			Load:   load,
 			Plan: Plan{
@@ -46,7 +45,6 @@ func incidentScenarios() []Scenario {
 				At(24*time.Second, Restart(Victims)),
 			},
 			Bounds: tightBounds,
-			Expect: mayRefuse,
 		},
 		{
 			Name: "backup-outvotes",
@@ -78,7 +76,7 @@ func incidentScenarios() []Scenario {
 		},
 		{
 			Name: "alone-then-refused",
-			Claim: "A node that has run alone with an empty disk acknowledges writes that the cluster never gets. " +
+			Claim: "A node that runs alone with an empty disk serves lists that lack acknowledged writes. " +
 				"With the right member list it refuses to start, and the others agree.",
 			Source: "A lost volume together with a lost setting. etcd refuses such a member by its cluster ID.",
 			Load:   load,

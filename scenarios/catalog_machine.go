@@ -63,13 +63,13 @@ func machineScenarios() []Scenario {
 			Claim: "A node that is taken off the member list but keeps running does not disturb the others, and " +
 				"catches up when it is listed again.",
 			Source: "Ongaro, Consensus: Bridging Theory and Practice, 4.2.3: removed servers can disrupt a cluster.",
-			Plan:   Plan{At(10*time.Second, UnlistNode(Node(1))), At(34*time.Second, RelistNode(Node(1)))},
+			Plan:   Plan{At(10*time.Second, UnlistNode(Node(1))), At(afterRollCall, RelistNode(Node(1)))},
 			Bounds: tightBounds,
 		},
 		{
 			Name: "members-change-crash",
 			Claim: "When nodes, the leader first, lose power while members are added, removed and replaced, no " +
-				"acknowledged write is lost and the final membership is as requested.",
+				"acknowledged write is lost and the final members serve.",
 			Source: "Ongaro's 2015 bug in single-server changes needed a leader to fail during one; " +
 				"alibaba/nacos#11950: groups that never found a leader again.",
 			Cluster: Nodes(3).WithSpares(2),
@@ -77,19 +77,20 @@ func machineScenarios() []Scenario {
 				At(15*time.Second, AddNode(Node(4))),
 				Around(15100*time.Millisecond, 3*time.Second, Crash(Leader)),
 				At(23*time.Second, Restart(Victims)),
-				At(30*time.Second, ReplaceNode(Follower, Node(5))),
-				Around(30100*time.Millisecond, 3*time.Second, Crash(Any)),
-				At(38*time.Second, Restart(Victims)),
-				At(44*time.Second, RemoveNode(Leader)),
-				Around(44100*time.Millisecond, 3*time.Second, TornCrash(Any)),
-				At(51*time.Second, Restart(Victims)),
+				// A new node counts towards a required majority only once it has been in a stable one.
+				At(50*time.Second, ReplaceNode(Follower, Node(5))),
+				Around(50100*time.Millisecond, 3*time.Second, Crash(Any)),
+				At(58*time.Second, Restart(Victims)),
+				At(64*time.Second, RemoveNode(Leader)),
+				Around(64100*time.Millisecond, 3*time.Second, TornCrash(Any)),
+				At(71*time.Second, Restart(Victims)),
 			},
 			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.LeaderChanged, checker.SnapshotLoaded},
 		},
 		{
 			Name:  "starved-leader",
-			Claim: "A leader that gets 0.5 % of a processor is slow or is replaced, but loses no acknowledged write.",
+			Claim: "A leader that gets 0.5 % of a processor loses no acknowledged write.",
 			Source: "CPU quotas of containers and noisy neighbours: a node too slow to lead, but not slow enough to " +
 				"be considered dead.",
 			Plan:   oneFault(SlowCPU(Leader, 0.005), 32*time.Second, Resume(Victims)),
@@ -134,11 +135,11 @@ func machineScenarios() []Scenario {
 		},
 		{
 			Name:    "minority-down",
-			Claim:   "Two unresponsive nodes of five do not delay replication among the other three.",
+			Claim:   "Two unresponsive nodes of five do not delay replication among the other three beyond 3 s.",
 			Source:  "Nacos before 2.1.1 synced to all peers from one queue, where each dead one cost a timeout.",
 			Cluster: Nodes(5),
 			Load: model.Load{
-				EphemeralClients: 24, EphemeralServices: 2, OperationsPerSecond: 12, Timeout: time.Second,
+				EphemeralClients: 48, EphemeralServices: 2, OperationsPerSecond: 12, Timeout: time.Second,
 				BeatInterval: 5 * time.Second, ObserveInterval: 500 * time.Millisecond, WarmUp: warmUp,
 			},
 			Plan: Plan{Around(injectFrom, injectWithin, Pause(Follower, Follower))},

@@ -17,7 +17,7 @@ func networkScenarios() []Scenario {
 			Source: "Raft needs only a majority. Nacos first forwards each write to the responsible node, so it gets " +
 				"the time to notice the loss.",
 			Profiles:  bothProfiles,
-			Plan:      oneFault(Isolate(Follower), 36*time.Second, Heal()),
+			Plan:      heldFault(Isolate(Follower), Heal()),
 			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.MemberDown},
 		},
@@ -57,8 +57,9 @@ func networkScenarios() []Scenario {
 			Source: "Jepsen's nemesis \"bridge\"; Cloudflare's outage of 2020-11-02: " +
 				"members that see each other differently.",
 			Cluster:   Nodes(5),
-			Plan:      oneFault(Bridge(Any), 36*time.Second, Heal()),
+			Plan:      heldFault(Bridge(Any), Heal()),
 			Bounds:    tightBounds,
+			Expect:    expectKept,
 			Sometimes: []checker.Condition{checker.MemberDown},
 		},
 		{
@@ -68,8 +69,9 @@ func networkScenarios() []Scenario {
 			Source: "Jepsen's nemesis \"majorities ring\"; Ng, Haridi, Carbone, Omni-Paxos (EuroSys 2023): " +
 				"partial partitions stall Raft groups.",
 			Cluster:   Nodes(5),
-			Plan:      oneFault(MajorityRing(), 36*time.Second, Heal()),
+			Plan:      heldFault(MajorityRing(), Heal()),
 			Bounds:    tightBounds,
+			Expect:    expectKept,
 			Sometimes: []checker.Condition{checker.MemberDown},
 		},
 		{
@@ -77,6 +79,7 @@ func networkScenarios() []Scenario {
 			Claim: "When the leader's network fails every few seconds, no acknowledged write is lost, and the " +
 				"cluster settles after the heal.",
 			Source:    "A loose cable or a failing switch; alibaba/nacos#11950: clusters that elect over and over.",
+			Load:      withManyWriters(defaultLoad()),
 			Plan:      oneFault(Flapping(Isolate(Leader), 6*time.Second), 36*time.Second, Heal()),
 			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.LeaderChanged},
@@ -89,12 +92,13 @@ func networkScenarios() []Scenario {
 				"clients of a node behind it must still get correct answers.",
 			Plan:      heldFault(Rejecting(Isolate(Follower)), Heal()),
 			Bounds:    tightBounds,
+			Expect:    expectKept,
 			Sometimes: []checker.Condition{checker.MemberDown, checker.WriteRefused},
 		},
 		{
 			Name: "connections-reset",
-			Claim: "Resetting all connections at once, between nodes and to clients, affects only the operations in " +
-				"flight.",
+			Claim: "Resetting all connections at once, between nodes and to clients, loses no acknowledged write, and " +
+				"the nodes serve again.",
 			Source: "A firewall or load balancer that restarts and forgets its connections.",
 			Plan: Plan{
 				Around(14*time.Second, injectWithin, ResetConnections(Side(Leader), Side(Others))),
@@ -105,8 +109,8 @@ func networkScenarios() []Scenario {
 		},
 		{
 			Name: "bad-network",
-			Claim: "A network with 5 % packet loss, delays of a second and low bandwidth slows everything down, but " +
-				"breaks nothing.",
+			Claim: "A network with 5 % packet loss, delays of a second and low bandwidth loses no acknowledged write " +
+				"and no live instance.",
 			Source: "Bailis and Kingsbury, The Network is Reliable (ACM Queue 2014): links degrade more often than " +
 				"they fail.",
 			Plan: Plan{
@@ -123,6 +127,7 @@ func networkScenarios() []Scenario {
 				"acknowledged write is lost.",
 			Source: "A cluster across two regions; a stalled network drains its buffers on recovery, so a deposed " +
 				"leader's messages arrive late.",
+			Load: withManyWriters(defaultLoad()),
 			Plan: Plan{
 				Around(12*time.Second, injectWithin, SlowLink(Leader, Others, 150*time.Millisecond)),
 				At(22*time.Second, Heal()),

@@ -2,12 +2,16 @@ package scenarios
 
 import (
 	"time"
+
+	"muster/model"
 )
 
 // operationScenarios returns the scenarios of routine operations.
 func operationScenarios() []Scenario {
 	load := defaultLoad()
 	load.OperationsPerSecond, load.ObserveInterval, load.Subscribers = 12, time.Second, 3
+	// A threshold shows only while an instance is unhealthy. This client shares the service of e3.
+	load.Silences = []model.Silence{{Client: 6, From: 10 * time.Second, For: 28 * time.Second}}
 	return []Scenario{{
 		Name: "routine-operations",
 		Claim: "Lists follow an operator who takes instances offline and back, and changes a weight and a threshold. " +

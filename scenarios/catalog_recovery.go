@@ -79,7 +79,7 @@ func recoveryScenarios() []Scenario {
 		},
 		{
 			Name:      "cut-from-the-start",
-			Claim:     "A new cluster with one unreachable node forms as soon as all three reach each other.",
+			Claim:     "A new cluster with one unreachable node forms once all three reach each other.",
 			Source:    "Machines and firewall rules of a new deployment come up in any order.",
 			Profiles:  bothProfiles,
 			Load:      lightLoad(),

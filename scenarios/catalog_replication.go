@@ -164,14 +164,20 @@ func pushedOnce() Scenario {
 
 // serviceRecreated returns the scenario in which a service is deleted while a push of it is pending.
 func serviceRecreated() Scenario {
-	// No change comes near the subscribers' polls, at 13 and 23 s.
+	// No change comes near the subscribers' polls, at 13 s and then every 10 s.
 	const at = 18 * time.Second
+	const again = 34 * time.Second
 	clients := []model.Scripted{
 		script("provider", 1, 1, 1, registers, model.Action{At: 14 * time.Second, Do: model.Register, Version: "2"},
 			does(at, model.Deregister),
 			does(at+time.Second/5, model.DeleteService),
 			model.Action{At: at + time.Second/2, Do: model.Register, Version: "3"},
-			model.Action{At: 24 * time.Second, Do: model.Register, Version: "4"}),
+			model.Action{At: 24 * time.Second, Do: model.Register, Version: "4"},
+			// The profile nacos2 refuses a deletion until its lists are empty.
+			does(again, model.Deregister),
+			does(again+2*time.Second, model.DeleteService),
+			model.Action{At: again + 2300*time.Millisecond, Do: model.Register, Version: "5"},
+			model.Action{At: 44 * time.Second, Do: model.Register, Version: "6"}),
 	}
 	for node := 1; node <= 3; node++ {
 		clients = append(clients, script("subscriber", node, 1, 0, does(12*time.Second, model.Pushed)))
