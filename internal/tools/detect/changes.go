@@ -44,10 +44,15 @@ type change struct {
 	unnoticeable bool
 	// exits is the exit code that a comparison should have, or nil if the change is only measured.
 	exits *int
+	// row is set for the method claims, which needs only this and the name.
+	row row
 }
 
 // changesOf returns the changes of a set, as the package's comment lists them.
-func (d *detector) changesOf(ctx context.Context, set string) ([]change, error) {
+func (d *detector) changesOf(ctx context.Context, method, set string) ([]change, error) {
+	if method == "claims" {
+		return claimsIn(set)
+	}
 	switch set {
 	case "servers":
 		return serverBugs(ctx, filepath.Join(patches.Folder, "servers"), filepath.Join(d.out, "checkouts"))
@@ -121,6 +126,8 @@ func (d *detector) choose(all []change, only string) (chosen []change, _ error) 
 			tests = append(tests, func(c change) bool { return d.stored(c).Failure == "" })
 		case word == "noticeable":
 			tests = append(tests, func(c change) bool { return !c.unnoticeable })
+		case word == "everyday":
+			tests = append(tests, func(c change) bool { return c.row.everyday })
 		default:
 			tests = append(tests, func(c change) bool { return pattern.MatchString(c.name) })
 		}

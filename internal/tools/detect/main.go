@@ -1,9 +1,10 @@
 // Command detect measures how many changes of a system muster notices within a budget. It runs the muster command as a
 // user would, and prints a Markdown table. Run it in the root of the repository.
 //
-//	detect search   [flags] SET   one search for each change, until a failure passes the control (control.go)
-//	detect guidance [flags] SET   several such searches for each change, guided and at random
-//	detect against  [flags] SET   muster explore --against, between each change of the node and the node without it
+//	detect search   [flags] SET      one search for each change, until a failure passes the control (control.go)
+//	detect guidance [flags] SET      several such searches for each change, guided and at random
+//	detect against  [flags] SET      muster explore --against, between each change of the node and the node without it
+//	detect claims   [flags] FOLDER   each scenario of its claims.txt, without and with the bugs that must make it fail
 //
 // A SET names the changes, and with them the system:
 //
@@ -49,9 +50,10 @@ type detector struct {
 
 var methods = map[string]func(*detector, context.Context, []change) error{
 	"search": (*detector).searchAll, "guidance": (*detector).guidance, "against": (*detector).against,
+	"claims": (*detector).claims,
 }
 
-const usage = "usage: detect search|guidance|against [flags] FOLDER|servers|defects|mutants|known"
+const usage = "usage: detect search|guidance|against|claims [flags] FOLDER|servers|defects|mutants|known"
 
 func main() {
 	log.SetFlags(0)
@@ -70,7 +72,8 @@ func detect(ctx context.Context, arguments []string) error {
 	muster := flags.String("muster", "build/muster", "the `program` to measure")
 	out := flags.String("out", "build/detect", "the `folder` for copies of the sources, runs and reports")
 	only := flags.String("only", "", "measure only the changes that match one of these `words`: a regular expression "+
-		"for their names, survivors for those that the last search missed, or noticeable (see unnoticeable.txt)")
+		"for their names, survivors for those that the last search missed, noticeable (see unnoticeable.txt), "+
+		"or everyday for the claims of the first twelve scenarios")
 	flags.Uint64Var(&d.seed, "seed", 1, "the first seed")
 	flags.DurationVar(&d.limit, "limit", 2*time.Minute, "the CPU `time` for each search or comparison")
 	flags.IntVar(&d.jobs, "jobs", 0, "the `number` of cores that share this time (default 1, and more for mutants)")
@@ -96,7 +99,7 @@ func detect(ctx context.Context, arguments []string) error {
 		return err
 	}
 	d.musterHash = fmt.Sprintf("%x", sha256.Sum256(program))
-	changes, err := d.changesOf(ctx, flags.Arg(0))
+	changes, err := d.changesOf(ctx, arguments[0], flags.Arg(0))
 	if err != nil {
 		return err
 	}
