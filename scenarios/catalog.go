@@ -120,6 +120,7 @@ func everydayScenarios() []Scenario {
 			Source: "Ongaro, Consensus: Bridging Theory and Practice, 6.2: a deposed leader must stop answering. A " +
 				"Nacos node reports itself as leader until it hears of another.",
 			Profiles:  bothProfiles,
+			Load:      withManyWriters(defaultLoad()),
 			Plan:      heldFault(Isolate(Leader), Heal()),
 			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.LeaderChanged, checker.WriteRefused, checker.MemberDown},
