@@ -20,6 +20,63 @@ func (s *sketch) failsEach(node string, call model.Call, from, to float64) *sket
 	return s
 }
 
+// serves has a node answer a client's request.
+func (s *sketch) serves(client, node string, call model.Call, t float64) *sketch {
+	return s.does(client, call, node, t, t+0.1, model.OK, func(_, _ *model.Record) {})
+}
+
+// recovers is like failsEach, but the next request succeeds.
+func (s *sketch) recovers(node string, call model.Call, from, to float64) *sketch {
+	return s.failsEach(node, call, from, to).serves("c1", node, call, to+1)
+}
+
+func TestARecoveryNeedsAWitness(t *testing.T) {
+	const write = model.Register
+	healed := func() *sketch { return persistentSketch().fault(run.KindIsolate, 10, 40).allObserve(0, 100) }
+	others := func() *sketch { return healed().serves("c2", "n2", write, 70).serves("c2", "n3", write, 70) }
+	const failing, untried = "persistent writes were still failing at n1", "not checked: the recovery of persistent"
+	const shown = "served their clients; 5"
+	checkExamples(t, Available, []example{
+		{"each node serves after the bound", others().serves("c1", "n1", write, 61), Holds, shown},
+		{"or in a roll call after the heal", others().serves("roll-call-writer-n1", "n1", write, 55), Holds, shown},
+		{"the clients stop within the bound", others().serves("c1", "n1", write, 45), Holds, untried},
+		{"they leave the node during its fault", others().failsEach("n1", write, 11, 12), Holds, untried},
+		{"and are served nowhere", healed().failsEach("n1", write, 11, 12), Undecided, failing},
+		{"the last attempt fails after the heal", others().failsEach("n1", write, 41, 41), Undecided, failing},
+		{"a recovered node fails again", others().serves("c1", "n1", write, 61).failsEach("n1", write, 97, 99),
+			Undecided, failing},
+		{"it fails beyond the bound", others().failsEach("n1", write, 41, 66), Violated, "at n1"},
+		{"no majority is left", persistentSketch().step(run.KindKill, 10, "n2", "n3").observes("n1", 0, 100).
+			failsEach("n1", write, 11, 90), Holds, "which no node is required to serve"},
+	})
+}
+
+func TestOnlyADetourMayWaitForALostNode(t *testing.T) {
+	stalls := func(direct bool) *sketch {
+		s := persistentSketch().fault(run.KindIsolate, 10, 0).allObserve(0, 100).recovers("n2", model.Register, 26, 34)
+		s.in.Run.Traits = &run.Traits{WritesToLeader: direct}
+		return s
+	}
+	checkExamples(t, Available, []example{
+		{"by the responsible node", stalls(false), Holds, ""},
+		{"straight to the leader", stalls(true), Violated, "no register request succeeded at n2"},
+	})
+}
+
+func TestALostHeartbeatDoesNotSuspendTheExpiry(t *testing.T) {
+	// listedUntil has n3 down from 10 s to 110 s. One heartbeat gets no answer then, and the client dies at 30 s.
+	listedUntil := func(until float64) *sketch {
+		i := instance(1, "1")
+		s := ephemeralSketch(120).fault(run.KindKill, 10, 110).on("n3").registers("c1", i, 1, 1.1).
+			writes("c1", model.Heartbeat, i, 11, 14, model.Unknown).heartbeats("c1", i, 15, 30)
+		return s.observes("n1", 36, 48, i).observes("n1", 48, until, sick(i)).observes("n1", until, 109)
+	}
+	checkExamples(t, Expiry, []example{
+		{"the survivors remove it", listedUntil(65), Holds, "removal, none early"},
+		{"they keep it", listedUntil(100), Violated, "too late"},
+	})
+}
+
 func TestASilentClientDoesNotNoticeABrokenConnection(t *testing.T) {
 	// resumes has c1 connected to a node, and silent from 12 s to 60 s. It then gets no answer from n3.
 	resumes := func(node string, from float64) *sketch {
@@ -89,11 +146,11 @@ func TestAvailable(t *testing.T) {
 		{"the longest metadata may not", refuses(1024, 400, true), Violated, outage},
 		{"an error of the server is no refusal", refuses(1025, 500, true), Violated, outage},
 		{"other loads mean every request", refuses(1025, 400, false), Violated, outage},
-		{"it recovers in time", healed().failsEach("n2", model.Register, 10, 63), Holds, "all 3 nodes"},
+		{"it recovers in time", healed().recovers("n2", model.Register, 10, 63), Holds, "all 3 nodes"},
 		{"writes never recover", healed().failsEach("n2", model.Register, 10, 70), Violated,
 			"no register request succeeded at n2 from 60.000 s to 65.100 s: no leader is known"},
 		{"some requests succeed", healed().failsEach("n1", model.Register, 70, 73).
-			registers("c1", instance(1, "1"), 73.5, 73.6).failsEach("n1", model.Register, 74, 77), Holds, ""},
+			registers("c1", instance(1, "1"), 73.5, 73.6).recovers("n1", model.Register, 74, 77), Holds, ""},
 		{"heartbeats may be refused", healed().failsEach("n2", model.Heartbeat, 60, 90), Holds, ""},
 		{"a node never answers again", persistentSketch().fault("kill", 10, 40).observes("n2", 0, 100).
 			observes("n3", 0, 100).failsEach("n1", model.Observe, 10, 99), Violated,
@@ -101,6 +158,6 @@ func TestAvailable(t *testing.T) {
 		{"nobody asked", persistentSketch().observes("n1", 0, 100), Holds,
 			"not checked: 2 of 3 nodes answered no request"},
 		{"a spare does not run before it joins", persistentSketch().fault(run.KindAddNode, 30, 30).
-			failsEach("n1", model.Register, 1, 29).allObserve(31, 100), Holds, ""},
+			recovers("n1", model.Register, 1, 29).allObserve(31, 100), Holds, ""},
 	})
 }

@@ -269,14 +269,16 @@ func TestAnswersAreOwedDuringFaults(t *testing.T) {
 			s.does("c1", model.Heartbeat, []string{"n1", "n2"}[int(second)%2], second, second+0.5, model.Unknown,
 				func(invoked, _ *model.Record) { invoked.Instance = new(instance(1, "1")) })
 		}
+		s.does("c1", model.Heartbeat, "n2", to, to+0.1, model.OK,
+			func(invoked, _ *model.Record) { invoked.Instance = new(instance(1, "1")) })
 		return s.observes("n2", 90, 100)
 	}
 	checkExamples(t, Available, []example{
 		{"persistent writes in the majority", cut(persistentSketch().failsEach("n2", model.Register, 36, 43)),
 			Violated, "at n2"},
-		{"while it notices the cut", cut(persistentSketch().failsEach("n2", model.Register, 10, 39)), Holds, ""},
+		{"while it notices the cut", cut(persistentSketch().recovers("n2", model.Register, 10, 39)), Holds, ""},
 		{"until the clients stop", cut(persistentSketch().failsEach("n2", model.Register, 10, 30)),
-			Holds, "not checked: writes were still failing at 30.000 s"},
+			Undecided, "persistent writes were still failing at n2 when clients last tried, at 30.000 s"},
 		{"in the minority", cut(persistentSketch().failsEach("n3", model.Register, 10, 99)), Holds, ""},
 		{"ephemeral writes in the minority", cut(ephemeralSketch(100).failsEach("n3", model.Register, 36, 43)),
 			Violated, "at n3"},

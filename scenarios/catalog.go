@@ -97,12 +97,7 @@ func withDefaults(s Scenario) Scenario {
 			s.Plan[i].At = s.heldUntil(s.Plan[i-1])
 		}
 	}
-	s = s.scheduled(allTimes)
-	if s.Load.Variety.QuietFor > 0 {
-		s.Load.Stop += afterQuiet
-		s.Lasts += afterQuiet
-	}
-	return s
+	return s.scheduled(allTimes)
 }
 
 // everydayScenarios returns the scenarios of the most common faults.

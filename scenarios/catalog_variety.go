@@ -10,9 +10,6 @@ import (
 // LongQuiet outlasts every lease and timer of a Nacos node. The longest, for copies and tombstones, is three minutes.
 const LongQuiet = 200 * time.Second
 
-// afterQuiet is how much longer clients work after a quiet phase. Only their changes show that subscriptions stayed.
-const afterQuiet = 20 * time.Second
-
 // variedLoad returns a load whose clients use all features of the registry.
 func variedLoad() model.Load {
 	return model.Load{

@@ -151,7 +151,8 @@ func TestDefaultExpectations(t *testing.T) {
 		{beside("number: 2, actions: [{at: 25s, do: register}]"), "converged", "no-ghost"},
 		{beside("actions: [{at: 25s, do: observe}]"), "no-ghost", ""},
 		{"load: {protocol: grpc}", "no-loss", "kept spread"},
-		{"load: {ephemeral_clients: 20}", "no-loss no-ghost", "durable linearizable expiry pushed"},
+		{"load: {ephemeral_clients: 20}", "no-loss no-ghost expiry pushed", "durable linearizable"},
+		{"load: {ephemeral_clients: 20, roll_calls: []}", "no-loss no-ghost", "expiry pushed"},
 		{"load: {read_modes: [local]}", "durable", "linearizable local-reads-linearizable"},
 		{"load: {observe_interval: 0}", "linearizable", "converged available"},
 	} {

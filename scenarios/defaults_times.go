@@ -80,7 +80,7 @@ func (s *Scenario) fillEnd(expires bool) {
 	quiet := l.Timeout + 3*(max(bounds.Sync, bounds.Push)+s.travel()) + 2*l.ObserveInterval
 	switch busy := s.lastEvent(); {
 	case s.open.stop && s.open.lasts:
-		l.Stop = max(s.recovered(), busy, s.lastFault()+longestLimit(o.WriteOutage, o.ReadOutage))
+		l.Stop = max(s.recovered(), s.afterQuiet(), busy, s.lastFault()+longestLimit(o.WriteOutage, o.ReadOutage))
 		l.Stop += bounds.Sync + s.travel()
 	case s.open.stop:
 		l.Stop = max(0, min(s.Lasts, max(s.Lasts-quiet, (busy+s.Lasts)/2)))
@@ -161,6 +161,14 @@ func (s Scenario) lastEvent() time.Duration {
 // recovered returns the time by which the cluster must be stable after its last fault.
 func (s Scenario) recovered() time.Duration {
 	return max(s.lastFault()+s.recovery(), s.Bounds.Start) + s.travel()
+}
+
+// afterQuiet returns until when clients work after a quiet phase, or 0. Only changes show that subscriptions stayed.
+func (s Scenario) afterQuiet() time.Duration {
+	if v := s.Load.Variety; v.QuietFor > 0 {
+		return v.QuietFrom + v.QuietFor + s.recovery()
+	}
+	return 0
 }
 
 // recovery returns the longest time that the cluster may take to adapt to a change.

@@ -33,13 +33,7 @@ func (s Scenario) Edited(values map[string]string) (Scenario, error) {
 			return s, err
 		}
 	}
-	unedited := func(field string) bool {
-		return forAll(slices.Collect(maps.Keys(values)), func(path string) bool { return !strings.HasPrefix(path, field) })
-	}
-	found, err := decodeDocument(s.File, d, open{
-		stop: unedited("load.stop"), lasts: unedited("lasts"), rollCalls: unedited("load.roll_calls"),
-		lulls: unedited("load.lulls"),
-	})
+	found, err := decodeDocument(s.File, d, func(edited *Scenario) { *edited = edited.retimed(s, values) })
 	if err != nil {
 		return s, err
 	}
@@ -50,6 +44,26 @@ func (s Scenario) Edited(values map[string]string) (Scenario, error) {
 		edited = edited.Over(protocol)
 	}
 	return edited, nil
+}
+
+// retimed returns an edited scenario of the catalog with the times that follow from its new values.
+func (s Scenario) retimed(before Scenario, values map[string]string) Scenario {
+	paths := slices.Collect(maps.Keys(values))
+	unedited := func(field string) bool {
+		return forAll(paths, func(path string) bool { return !strings.HasPrefix(path, field) })
+	}
+	derived := open{
+		stop: unedited("load.stop"), lasts: unedited("lasts"), rollCalls: unedited("load.roll_calls"),
+		lulls: unedited("load.lulls"),
+	}
+	sameSteps := slices.EqualFunc(s.Plan, before.Plan, func(a, b Step) bool { return a.At == b.At })
+	switch {
+	case sameSteps && derived == allTimes:
+		return s.Rescheduled(before)
+	case sameSteps && s.Lasts > before.Lasts:
+		return s
+	}
+	return s.scheduled(derived)
 }
 
 // document returns the text of the scenario, not yet decoded, and the scenario's index in it.

@@ -64,12 +64,12 @@ func decodeFile(path string, written []byte) ([]Scenario, error) {
 	} else if err != nil {
 		return nil, err
 	}
-	return decodeDocument(path, d, open{})
+	return decodeDocument(path, d, nil)
 }
 
 // decodeDocument decodes and validates the scenarios of the file at path. An empty path stands for the catalog,
-// whose scenarios get the times that derived names from the schedule.
-func decodeDocument(path string, d *document.Document, derived open) (found []Scenario, err error) {
+// whose scenarios pass through retime before they are validated.
+func decodeDocument(path string, d *document.Document, retime func(*Scenario)) (found []Scenario, err error) {
 	if d.IsList() {
 		err = d.Decode(&found)
 	} else {
@@ -117,8 +117,8 @@ func decodeDocument(path string, d *document.Document, derived open) (found []Sc
 				s.fillDefaults(given)
 			}
 		}
-		if path == "" && !s.Applications.Any() && len(s.limitProblems()) == 0 {
-			*s = s.scheduled(derived)
+		if retime != nil && path == "" && !s.Applications.Any() && len(s.limitProblems()) == 0 {
+			retime(s)
 		}
 		s.locateApplications(path)
 		s.Cluster.resolveSettings(path)

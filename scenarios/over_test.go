@@ -22,7 +22,8 @@ func TestOver(t *testing.T) {
 	require.Positive(t, over.Load.Subscribers)
 	require.Equal(t, over.Bounds.UnhealthyAfter, over.Bounds.RemovedAfter, "its instances are never unhealthy: they go")
 	require.Equal(t, tightBounds.Converge, over.Bounds.Converge)
-	require.Equal(t, killed.Plan, over.Plan)
+	require.Equal(t, killed.Plan[0], over.Plan[0])
+	require.Equal(t, killed.Plan[1].At-5*time.Second, over.Plan[1].At, "its instances expire that much sooner")
 	require.Contains(t, ReplayCommand(StageSimulated, over, 7), "leader-killed --seed 7 --protocol grpc")
 	for protocol, want := range map[model.Protocol]string{"": "", model.HTTP: "", model.GRPC: "grpc"} {
 		execution, err := newExecution(&fakeStage{}, killed.Over(protocol), 7, run.Folder(t.TempDir()))
@@ -54,8 +55,8 @@ func TestOver(t *testing.T) {
 	for _, name := range []string{"power-cut", "lying-disks"} {
 		all, err := Find(name)
 		require.NoError(t, err)
-		require.Contains(t, all.Expect, checker.NoGhost)
-		require.NotContains(t, all.Over(model.GRPC).Expect, checker.NoGhost)
+		require.Contains(t, all.Over(model.GRPC).Expect, checker.NoGhost, "the roll call deregisters")
+		require.NotContains(t, all.WithoutRollCalls().Over(model.GRPC).Expect, checker.NoGhost)
 	}
 	require.Contains(t, killed.Over(model.GRPC).Expect, checker.NoGhost)
 }

@@ -99,8 +99,8 @@ func (s *Scenario) fillRollCalls(judged func(checker.Property) bool) {
 		}
 	}
 	if s.open.lasts {
-		add(s.lastRollCall(), 0)
-	} else {
+		add(max(s.lastRollCall(), s.afterQuiet()), 0)
+	} else if s.Lasts > 0 {
 		add(s.lastRollCall(), s.Lasts)
 	}
 }

@@ -82,6 +82,9 @@ type ephemeralClient struct {
 	// connection's redos, in Unix nanoseconds.
 	comes  time.Time
 	redone atomic.Int64
+	// redoDue is when its connection must have tried to register again, in Unix nanoseconds, or 0. Only the first of
+	// all has it.
+	redoDue atomic.Int64
 
 	// The times of the next actions. Zero means never.
 	aliveAt, operateAt, stopAt, silentAt, absentAt time.Time
@@ -288,7 +291,7 @@ func (c *ephemeralClient) stayAlive(ctx context.Context) {
 			c.registered = true
 		case connected.Pending: // the connection is redoing it
 			c.registered = false
-			c.aliveAt = time.Now().Add(retryDelay)
+			c.awaitRedo()
 			return
 		}
 	}
@@ -309,6 +312,27 @@ func (c *ephemeralClient) stayAlive(ctx context.Context) {
 			pause = max(pause, min(retryDelay*time.Duration(len(c.all)), c.interval/2))
 		}
 		c.aliveAt = c.retryAt(pause)
+	}
+}
+
+// errNoRedo is the outcome of a registration that a working connection does not send.
+var errNoRedo = errors.New("the connection works, but has not tried to register the instance again")
+
+// awaitRedo leaves the registration to the connection. If that never sends it, the history shows failures, because a
+// client without any calls would look dead.
+func (c *ephemeralClient) awaitRedo() {
+	const severalRounds = 10 * time.Second
+	now, due := time.Now(), &c.all[0].redoDue
+	c.aliveAt = now.Add(retryDelay)
+	switch node, served := c.connection.Server(); {
+	case !served:
+		due.Store(0)
+	case due.Load() == 0:
+		due.Store(now.Add(severalRounds + c.load.Timeout).UnixNano())
+	case now.UnixNano() > due.Load():
+		complete := c.invoke(node, c.operation(model.Register))
+		complete(model.Record{}, client.Answer{Outcome: model.Fail, Node: node, Err: errNoRedo})
+		c.aliveAt = now.Add(c.interval)
 	}
 }
 
@@ -448,6 +472,7 @@ func (c *ephemeralClient) recordRedo(redo connected.Redo) func(client.Answer) {
 	complete := c.worker.recordRedo(redo)
 	one := c.all[redo.Instances[0].Port-instancePort]
 	return func(answer client.Answer) {
+		c.all[0].redoDue.Store(0)
 		if answer.Outcome == model.Unknown && !redo.Deregister {
 			one.redone.Store(time.Now().Add(settling).UnixNano())
 		}

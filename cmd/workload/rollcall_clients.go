@@ -135,7 +135,7 @@ func (r *rollCalls) newProvider(w *worker, network, port int) *ephemeralClient {
 	const usualInterval = 5 * time.Second // a load of scripts over gRPC has none
 	load := model.Load{
 		Protocol: r.load.Protocol, WarmUp: r.load.WarmUp, BeatInterval: cmp.Or(r.load.BeatInterval, usualInterval),
-		Lease: r.load.Lease, UnhealthyAfter: r.load.UnhealthyAfter,
+		Timeout: r.load.Timeout, Lease: r.load.Lease, UnhealthyAfter: r.load.UnhealthyAfter,
 	}
 	c := newInstance(w, &load, 0, 1, port, r.ephemeral[0])
 	c.instance.IP = addressOf(network, w.preferred+1)

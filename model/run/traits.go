@@ -13,6 +13,8 @@ type Traits struct {
 	AlwaysProtects bool `json:"always_protects,omitempty"`
 	// WaitsUntilVisible is set if a node that forwards a persistent write waits until it lists that write itself.
 	WaitsUntilVisible bool `json:"waits_until_visible,omitempty"`
+	// WritesToLeader is set if a persistent write needs only the majority, and no node that is responsible for it.
+	WritesToLeader bool `json:"writes_to_leader,omitempty"`
 	// OtherAnswers is set if the model of the API does not describe the system's answers.
 	OtherAnswers bool `json:"other_answers,omitempty"`
 	// RoutesOnlyVersionOne is set if an ephemeral write through a later version of the HTTP API may stay at its node.

@@ -25,6 +25,7 @@ func TestSpecialRoundsTakeTurns(t *testing.T) {
 		"restart":     func(c *Case) bool { return len(c.Scenario.Plan) == 6 && c.shares() },
 		"crash loop":  func(c *Case) bool { return len(c.Scenario.Plan) == 20 && c.writes() },
 		"backlog":     func(c *Case) bool { return c.rate() >= 40 && c.load().Stop < c.Until },
+		"drift":       func(c *Case) bool { return c.Scenario.Plan[1].At-c.Scenario.Plan[0].At > 100*time.Second },
 		"crowd":       func(c *Case) bool { return c.load().EphemeralClients > 256 },
 		"wear": func(c *Case) bool {
 			return c.hasVisitors() && !slices.Contains(c.Scenario.Plan.Kinds(), run.KindRestart)
@@ -49,7 +50,7 @@ func TestSpecialRoundsTakeTurns(t *testing.T) {
 	}
 	all := map[string]int{
 		"fuzz": 6, "runbook": 4, "split": 4, "whole API": 2, "long outage": 2, "contest": 2, "restart": 2,
-		"crash loop": 2, "backlog": 2, "wear": 2, "crowd": 2,
+		"crash loop": 2, "backlog": 2, "wear": 2, "crowd": 2, "drift": 2,
 	}
 	for _, space := range []Space{{Protocol: model.GRPC}, {Profile: scenarios.Nacos1}} {
 		require.Equal(t, all, kindsOf(space))

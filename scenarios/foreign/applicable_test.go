@@ -79,17 +79,17 @@ func TestScriptsAndOperationsFitEveryRegistryWithNacossAPI(t *testing.T) {
 }
 
 func TestFitStretchesTheCatalogOnly(t *testing.T) {
-	s, err := scenarios.Find("leader-killed") // from 15 s to 36 s, after a warm-up of 8 s
+	s, err := scenarios.Find("leader-killed") // from 15 s until after a roll call, after a warm-up of 8 s
 	require.NoError(t, err)
 	fitted, err := Fit(s, slowRegistry("kept"))
 	require.NoError(t, err)
 	require.Equal(t, scenarios.Plan{
 		scenarios.Around(52*time.Second, 12*time.Second, scenarios.Kill(scenarios.Any)),
-		scenarios.At(178*time.Second, scenarios.Restart(scenarios.Victims)),
+		scenarios.At(414*time.Second, scenarios.Restart(scenarios.Victims)),
 	}, fitted.Plan)
 	require.Equal(t, 10*time.Second, fitted.Load.WarmUp)
 	require.InDelta(t, s.Load.OperationsPerSecond/6, fitted.Load.OperationsPerSecond, 0.01)
-	require.Greater(t, fitted.Load.Stop, 178*time.Second+4*time.Minute, "clients leave after the recovery")
+	require.Greater(t, fitted.Load.Stop, 414*time.Second+4*time.Minute, "clients leave after the recovery")
 	require.NotContains(t, fitted.Expect, checker.Kept)
 
 	fitted.File = "saved-by-a-search.yaml"

@@ -117,10 +117,6 @@ func fitExpectations(scenario *scenarios.Scenario, registry registries.Registry)
 	if !fromFile && load.Subscribers > 0 && !scenario.Applications.Any() && Promises(registry, checker.Pushed) {
 		expect[checker.Pushed] = checker.Holds
 	}
-	if !fromFile && expect[checker.Converged] == checker.Holds && Promises(registry, checker.OneLeader) &&
-		scenario.Expect[checker.Durable] != checker.Violated { // nodes that have lost their votes may reuse a term
-		expect[checker.OneLeader] = checker.Holds
-	}
 	scenario.Expect = expect
 }
 

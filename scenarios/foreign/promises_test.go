@@ -39,7 +39,12 @@ func TestFitJudgesWhatIsPromised(t *testing.T) {
 		for _, property := range c.ignored {
 			require.NotContains(t, fitted.Expect, property, c.registry)
 		}
-		require.Equal(t, killed.Lasts-killed.Bounds.Converge, fitted.Lasts-fitted.Bounds.Converge, c.registry)
+		calls, bounds := fitted.Load.RollCalls, fitted.Bounds.OrDefaults()
+		require.Len(t, calls, 2, c.registry)
+		require.Greater(t, calls[0].From, fitted.Plan[0].At+fitted.Plan[0].Within+bounds.Detect, c.registry)
+		require.Equal(t, fitted.Plan[1].At, calls[0].From+calls[0].For, c.registry)
+		require.Greater(t, calls[1].From, fitted.Plan[1].At+bounds.Converge, c.registry)
+		require.Equal(t, c.registry != "eureka-preserving", calls[1].Expiry, c.registry)
 	}
 }
 

@@ -25,7 +25,8 @@ func TestForRegistry(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, fitted.Validate())
 	require.Equal(t, killed.Expect, fitted.Expect, "etcd promises all of it")
-	require.Equal(t, killed.Plan, fitted.Plan)
+	require.Equal(t, killed.Plan[0], fitted.Plan[0])
+	require.Equal(t, killed.Plan[1].At-19*time.Second, fitted.Plan[1].At, "its instances expire that much sooner")
 	require.Equal(t, []checker.Condition{checker.LeaderChanged}, fitted.Sometimes)
 	require.Equal(t, 15*time.Second, fitted.Bounds.RemovedAfter)
 
@@ -44,7 +45,7 @@ func TestForRegistry(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, fitted.Validate())
 	require.Equal(t, 50*time.Second, fitted.Bounds.Converge)
-	require.Greater(t, fitted.Lasts, 36*time.Second+fitted.Bounds.Converge, "there is time for it after the restart")
+	require.Greater(t, fitted.Lasts, fitted.Plan[1].At+fitted.Bounds.Converge, "there is time after the restart")
 
 	drawn, err := scenarios.Find("anything-goes")
 	require.NoError(t, err)

@@ -42,6 +42,8 @@ type Groups struct {
 	protocol model.Protocol
 	// watches is set if subscribers keep a watch open at one node.
 	watches bool
+	// writesToLeader is that trait.
+	writesToLeader bool
 	// Load is empty for a run without a scenario.
 	Load model.Load
 	// LogsIn is set if the cluster has accounts.
@@ -88,6 +90,7 @@ func groupsFor(in history.Input, of protocol) *Groups {
 		Pace: paceOf(in), Bounds: in.Bounds, Nodes: c.nodes, Numbers: map[string]int{}, Homes: map[string]int{},
 		Scripts: map[string]bool{}, protocol: model.Protocol(in.Run.Protocol), known: map[delivery][]NodeSet{},
 		behind: map[facts.Place][]facts.Span{}, watches: in.Traits().Watches,
+		writesToLeader: in.Traits().WritesToLeader,
 	}
 	for number, name := range c.nodes {
 		g.Numbers[name], g.Paces = number, append(g.Paces, g.of(name))

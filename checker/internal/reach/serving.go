@@ -126,7 +126,7 @@ func (g *Groups) TermsOf(s *history.Subscription, holds func(e *Epoch, publisher
 //	a local read                 if it has run, and its client has reached it, for Bounds.Converge
 //	an ephemeral write           if its group is also stable, so that all agree who is responsible
 //	a linearizable read          if its group is the majority
-//	a persistent write           if both; Nacos forwards it to the responsible node first
+//	a persistent write           if both; Nacos forwards it to the responsible node first (see Traits.WritesToLeader)
 func (g *Groups) Answers(o *model.Operation, period facts.Span) bool {
 	node, known := g.Numbers[history.NodeOf(o)]
 	writes := slices.Contains([]model.Call{model.Register, model.Deregister, model.Heartbeat}, o.Invoked.Call)
@@ -136,6 +136,8 @@ func (g *Groups) Answers(o *model.Operation, period facts.Span) bool {
 		switch {
 		case !e.Served[g.Homes[o.Invoked.Client]].Has(node):
 			return false
+		case writes && agreed && g.writesToLeader:
+			return e.Commits(node)
 		case writes && agreed:
 			return e.Stable.Has(node) && e.Commits(node)
 		case writes:

@@ -63,12 +63,14 @@ func newWitnesses(in history.Input) (w witnesses) {
 
 // useOf names the kind of a call that belongs to a series.
 func useOf(o *model.Operation) string {
-	switch r := &o.Invoked; {
+	r := &o.Invoked
+	writes := r.Call == model.Register || r.Call == model.Deregister
+	switch {
 	case r.Call == model.Heartbeat:
 		return "heartbeats"
-	case r.Instance != nil && r.Ephemeral:
+	case writes && r.Ephemeral:
 		return "ephemeral writes"
-	case r.Instance != nil:
+	case writes:
 		return "persistent writes"
 	case r.Read == model.ReadLinearizable:
 		return "linearizable reads"
@@ -105,10 +107,14 @@ func (f *failures) noteAttempt(o *model.Operation, took facts.Span, answered boo
 }
 
 // missingWitnesses returns the first kind of call whose last attempts failed at a node that must serve it in the end.
-// untried names those that nobody made at such a node after the recovery.
+// untried names those that nobody made at such a node after the recovery, or that no node must serve.
 func (f *failures) missingWitnesses() (unrecovered, untried conclude.Doubt) {
-	var names, nodes []string
+	var names, nodes, unowed []string
 	for _, u := range f.witnesses.uses {
+		owes := func(node string) bool { return f.owesInTheEnd(*u.example, node) }
+		if !slices.ContainsFunc(f.Nodes, owes) && u.served < f.witnesses.changed {
+			unowed = append(unowed, u.name)
+		}
 		for _, node := range f.Nodes {
 			a := cmp.Or(u.at[node], &attempts{})
 			switch {
@@ -124,8 +130,13 @@ func (f *failures) missingWitnesses() (unrecovered, untried conclude.Doubt) {
 	if len(names) > 0 {
 		slices.Sort(names)
 		slices.Sort(nodes)
-		untried = conclude.Doubtf(verdict.CauseLoadStopped, "the recovery of %s: clients did not try them at %s after %s",
+		untried = conclude.Doubtf(verdict.CauseLoadStopped,
+			"the recovery of %s: clients did not try them at %s after %s",
 			words.ListOf(slices.Compact(names)), words.ListOf(slices.Compact(nodes)), words.Seconds(f.Times.Settled))
+	}
+	if len(unowed) > 0 {
+		untried = conclude.Doubtf(verdict.CauseNoMajority,
+			"the recovery of %s, which no node is required to serve after these faults", words.ListOf(unowed))
 	}
 	return unrecovered, untried
 }

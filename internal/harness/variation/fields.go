@@ -97,7 +97,10 @@ func (all fields) find(name string, anyWord bool) (_ field, guessed bool, _ erro
 		case f.path == name:
 			return f, false, nil
 		}
-		if strings.HasSuffix(f.path, "."+name) {
+		// The periods that muster derives would make "from" and "for" ambiguous in every scenario.
+		derived := strings.HasPrefix(f.path, "load.roll_calls[") || strings.HasPrefix(f.path, "load.lulls[")
+		hidden := derived && !strings.Contains(name, "[")
+		if strings.HasSuffix(f.path, "."+name) && !hidden {
 			found = append(found, f)
 		}
 	}

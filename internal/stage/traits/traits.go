@@ -16,7 +16,7 @@ var nacosShows = run.Shows{Unhealthy: true, Duplicates: run.DuplicatesByConnecti
 
 // OfNode returns the traits of muster's node or, if replaced is set, of a program that runs in its place.
 func OfNode(replaced bool) *run.Traits {
-	t := &run.Traits{KeepsOverrides: true, RaftPort: run.RaftPort, Shows: new(nacosShows)}
+	t := &run.Traits{KeepsOverrides: true, WritesToLeader: !replaced, RaftPort: run.RaftPort, Shows: new(nacosShows)}
 	if !replaced { // another program may have its Raft on the members' port
 		t.MembersPort = run.MembersPort
 	}
