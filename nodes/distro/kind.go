@@ -72,13 +72,13 @@ func (t *target) askKind(ctx context.Context, key model.Service) (response Servi
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	// A deadline would make the pool doubt the connection, which Raft shares.
-	timer := time.AfterFunc(kindPatience, func() {
-		t.missedKind.Store(new(time.Now()))
-		cancel()
-	})
+	timer := time.AfterFunc(kindPatience, cancel)
 	defer timer.Stop()
 	request := ServiceKindRequest{Namespace: key.Namespace, Group: key.Group, Name: key.Name}
 	if err := t.distro.config.Peers.Call(ctx, t.peer, request, &response); err != nil {
+		if ctx.Err() != nil { // a client with a short timeout gives up first, and its next attempt must not wait
+			t.missedKind.Store(new(time.Now()))
+		}
 		return ServiceKindResponse{}
 	}
 	return response

@@ -1,6 +1,7 @@
 package distro
 
 import (
+	"context"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -51,5 +52,12 @@ func TestALostPeerDelaysOneFirstRegistration(t *testing.T) {
 			require.NoError(t, c.nodes["c:3"].distro.CheckKind(t.Context(), orders, true))
 		}
 		require.Equal(t, kindPatience, time.Since(began))
+
+		time.Sleep(kindPause)
+		for _, want := range []error{context.DeadlineExceeded, nil} {
+			impatient, cancel := context.WithTimeout(t.Context(), kindPatience/2)
+			require.Equal(t, want, c.nodes["c:3"].distro.CheckKind(impatient, orders, true))
+			cancel()
+		}
 	})
 }

@@ -71,7 +71,12 @@ func (s *Server) directBatch(r *request) bool {
 // acknowledged. It is for handlers that derive a command from this node's state.
 func (s *Server) afterEarlierWrites(handle handler) handler {
 	return func(r *request) (answer, *failure) {
-		s.catchUpIfDirect(r)
+		if !r.direct {
+			return handle(r)
+		}
+		if err := s.options.Barrier(r.Context()); err != nil { // a command from stale state would undo those writes
+			return nil, exception(err.Error())
+		}
 		return handle(r)
 	}
 }

@@ -85,3 +85,12 @@ func TestADirectUpdateSeesARegistrationAtAnotherNode(t *testing.T) {
 		}
 	}
 }
+
+func TestADirectPatchFailsAtANodeThatCannotCatchUp(t *testing.T) {
+	n := newNode(t, func(o *Options) {
+		o.Barrier = func(context.Context) error { return context.DeadlineExceeded }
+	})
+	require.NoError(t, registerKept(t.Context(), n.Options))
+	status, body := n.ask(t, "PATCH", instancePath, "serviceName=kept", "ip=127.0.0.9", "port=80", "weight=2")
+	require.Equal(t, http.StatusInternalServerError, status, body)
+}
