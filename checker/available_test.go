@@ -20,30 +20,33 @@ func (s *sketch) failsEach(node string, call model.Call, from, to float64) *sket
 	return s
 }
 
-// serves has a node answer a client's request.
-func (s *sketch) serves(client, node string, call model.Call, t float64) *sketch {
+// accepts has a node answer a client's request.
+func (s *sketch) accepts(client, node string, call model.Call, t float64) *sketch {
 	return s.does(client, call, node, t, t+0.1, model.OK, func(_, _ *model.Record) {})
 }
 
 // recovers is like failsEach, but the next request succeeds.
 func (s *sketch) recovers(node string, call model.Call, from, to float64) *sketch {
-	return s.failsEach(node, call, from, to).serves("c1", node, call, to+1)
+	return s.failsEach(node, call, from, to).accepts("c1", node, call, to+1)
 }
 
 func TestARecoveryNeedsAWitness(t *testing.T) {
 	const write = model.Register
 	healed := func() *sketch { return persistentSketch().fault(run.KindIsolate, 10, 40).allObserve(0, 100) }
-	others := func() *sketch { return healed().serves("c2", "n2", write, 70).serves("c2", "n3", write, 70) }
+	others := func() *sketch { return healed().accepts("c2", "n2", write, 70).accepts("c2", "n3", write, 70) }
 	const failing, untried = "persistent writes were still failing at n1", "not checked: the recovery of persistent"
-	const shown = "served their clients; 5"
+	called := others()
+	called.in.Run.Details = []byte(`{"load": {"roll_calls": [{"from_ns": 50000000000}]}}`)
+	const shown = "all 3 nodes served their clients"
 	checkExamples(t, Available, []example{
-		{"each node serves after the bound", others().serves("c1", "n1", write, 61), Holds, shown},
-		{"or in a roll call after the heal", others().serves("roll-call-writer-n1", "n1", write, 55), Holds, shown},
-		{"the clients stop within the bound", others().serves("c1", "n1", write, 45), Holds, untried},
+		{"each node serves after the bound", others().accepts("c1", "n1", write, 61), Holds, shown},
+		{"or in a roll call after the heal", called.accepts("roll-call-writer-n1", "n1", write, 55), Holds, shown},
+		{"but not before one", others().accepts("roll-call-silent-n1", "n1", write, 41), Holds, untried},
+		{"the clients stop within the bound", others().accepts("c1", "n1", write, 45), Holds, untried},
 		{"they leave the node during its fault", others().failsEach("n1", write, 11, 12), Holds, untried},
 		{"and are served nowhere", healed().failsEach("n1", write, 11, 12), Undecided, failing},
 		{"the last attempt fails after the heal", others().failsEach("n1", write, 41, 41), Undecided, failing},
-		{"a recovered node fails again", others().serves("c1", "n1", write, 61).failsEach("n1", write, 97, 99),
+		{"a recovered node fails again", others().accepts("c1", "n1", write, 61).failsEach("n1", write, 97, 99),
 			Undecided, failing},
 		{"it fails beyond the bound", others().failsEach("n1", write, 41, 66), Violated, "at n1"},
 		{"no majority is left", persistentSketch().step(run.KindKill, 10, "n2", "n3").observes("n1", 0, 100).
@@ -146,7 +149,7 @@ func TestAvailable(t *testing.T) {
 		{"the longest metadata may not", refuses(1024, 400, true), Violated, outage},
 		{"an error of the server is no refusal", refuses(1025, 500, true), Violated, outage},
 		{"other loads mean every request", refuses(1025, 400, false), Violated, outage},
-		{"it recovers in time", healed().recovers("n2", model.Register, 10, 63), Holds, "all 3 nodes"},
+		{"it recovers in time", healed().recovers("n2", model.Register, 10, 63), Holds, "served their clients"},
 		{"writes never recover", healed().failsEach("n2", model.Register, 10, 70), Violated,
 			"no register request succeeded at n2 from 60.000 s to 65.100 s: no leader is known"},
 		{"some requests succeed", healed().failsEach("n1", model.Register, 70, 73).

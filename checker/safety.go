@@ -26,8 +26,9 @@ func byDefault(in history.Input, g guarantee, expected map[Property]Outcome) (_ 
 		durable, named := expected[Durable]
 		mayLoseVotes := named && durable != Holds
 		return guarantee{OneLeader, oneLeaderWhereCertain}, !mayLoseVotes
-	case WellFormed:
-		return g, true
+	case WellFormed: // no released registry promises it, and their older runs have not recorded that
+		options := in.Run.Options
+		return g, options[run.OptionRegistry]+options[run.OptionSystem]+options[history.OptionTarget] == ""
 	case Scoped:
 		return g, knowsAllWrites(in)
 	}

@@ -81,7 +81,7 @@ func (s Scenario) WithBounds(bounds checker.Bounds) Scenario {
 	// Fitting may have added to the default times, so they move by the difference.
 	after.Lasts, after.open = s.Lasts+max(0, after.Lasts-before.Lasts), s.open
 	after.Load.Stop = min(after.Lasts, max(0, s.Load.Stop+after.Load.Stop-before.Load.Stop))
-	if s.open.rollCalls && min(len(s.Load.RollCalls), len(before.Load.RollCalls), len(after.Load.RollCalls)) > 0 {
+	if s.open.rollCalls && s.open.lasts && len(s.Load.RollCalls) > 0 && len(after.Load.RollCalls) > 0 {
 		after.finalRollCall().From += max(0, s.finalRollCall().From-before.finalRollCall().From)
 	}
 	for property := range s.Expect {

@@ -58,10 +58,17 @@ func (s Scenario) decidable() (properties []checker.Property) {
 }
 
 // Undecidable returns the properties that a file's default expectations lack only because of its own times, or of the
-// faults that it never undoes.
+// faults that it never undoes. It also says so if the file's faults are too short for a roll call.
 func (s Scenario) Undecidable() (all []run.Omission) {
-	if !s.open.expect || s.Applications.Any() {
+	if s.File == "" || s.Applications.Any() {
 		return nil
+	}
+	hasSchedule := s.open.rollCalls || len(s.Load.RollCalls) > 0
+	if why := s.briefFault(); why != "" && hasSchedule && s.expects(checker.Available) {
+		all = append(all, run.Omission{Kind: run.NotChecked, What: "the takeover during a fault", Why: why})
+	}
+	if !s.open.expect {
+		return all
 	}
 	long := s
 	long.open.stop = true

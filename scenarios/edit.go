@@ -56,11 +56,14 @@ func (s Scenario) retimed(before Scenario, values map[string]string) Scenario {
 		stop: unedited("load.stop"), lasts: unedited("lasts"), rollCalls: unedited("load.roll_calls"),
 		lulls: unedited("load.lulls"),
 	}
-	sameSteps := slices.EqualFunc(s.Plan, before.Plan, func(a, b Step) bool { return a.At == b.At })
+	sameSteps := len(s.Plan) == len(before.Plan)
+	for i := 1; sameSteps && i < len(s.Plan); i++ {
+		sameSteps = s.Plan[i].At == before.Plan[i].At || !before.isHeld(i)
+	}
 	switch {
 	case sameSteps && derived == allTimes:
 		return s.Rescheduled(before)
-	case sameSteps && s.Lasts > before.Lasts:
+	case unedited("plan") && s.Lasts >= before.Lasts:
 		return s
 	}
 	return s.scheduled(derived)

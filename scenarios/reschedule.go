@@ -40,8 +40,12 @@ func (s Scenario) Rescheduled(before Scenario) Scenario {
 	if before.Load.Stop == 0 {
 		s.Load.Stop = 0
 	}
-	if len(before.Load.Lulls) == 0 {
-		s.Load.Lulls = nil
+	if !slices.Equal(before.Load.Lulls, usual.Load.Lulls) {
+		s.Load.Lulls = before.Load.Lulls
+	}
+	if s.File != "" { // its own times only ever grow
+		s.Lasts = max(s.Lasts, before.Lasts)
+		s.Load.Stop = max(s.Load.Stop, before.Load.Stop)
 	}
 	return s
 }
@@ -62,12 +66,15 @@ func (s Scenario) followsSchedule() bool {
 // finalRollCall returns the last roll call. There must be one.
 func (s Scenario) finalRollCall() *model.RollCall { return &s.Load.RollCalls[len(s.Load.RollCalls)-1] }
 
+// isHeld reports whether the step with an index above 0 waits for a roll call.
+func (s Scenario) isHeld(step int) bool { return s.Plan[step].At == s.heldUntil(s.Plan[step-1]) }
+
 // heldLike returns the plan in which each step that has waited for a roll call in before does so again.
 func (s Scenario) heldLike(before Scenario) Plan {
 	plan := slices.Clone(s.Plan)
 	var shift time.Duration
 	for i := 1; i < len(plan); i++ {
-		if before.Plan[i].At == before.heldUntil(before.Plan[i-1]) {
+		if before.isHeld(i) {
 			shift = s.heldUntil(plan[i-1]) - plan[i].At
 		}
 		plan[i].At += shift

@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"fmt"
 	"math"
 	"slices"
 	"time"
@@ -61,7 +62,9 @@ func (s Scenario) expects(property checker.Property) bool {
 func (s *Scenario) addRollCall(from, until time.Duration, judged func(checker.Property) bool) {
 	call := model.RollCall{From: from, Wait: s.rollCallWait()}
 	if until == 0 {
-		s.Lasts = max(s.Lasts, from+s.rollCallLength(s.awaitsExpiry(judged)))
+		// Deregistrations that hang violate a bound only once several have timed out.
+		hung := call.Wait + s.Bounds.OrDefaults().Sync + 2*(s.Load.Timeout+rollCallMargin)
+		s.Lasts = max(s.Lasts, from+hung, from+s.rollCallLength(s.awaitsExpiry(judged)))
 		until = s.Lasts
 	}
 	if until < s.Lasts {
@@ -103,6 +106,24 @@ func (s *Scenario) fillRollCalls(judged func(checker.Property) bool) {
 	} else if s.Lasts > 0 {
 		add(s.lastRollCall(), s.Lasts)
 	}
+}
+
+// briefFault says so if the plan takes nodes away, but never for long enough to show that the others take over.
+func (s Scenario) briefFault() (why string) {
+	if slices.ContainsFunc(s.Load.RollCalls, func(c model.RollCall) bool { return c.For > 0 }) || s.outlook().lost {
+		return ""
+	}
+	for i, step := range s.Plan {
+		lost, _ := s.Cluster.byNodes(step.Fault).loses(s.Cluster.Nodes, s.Bounds.OrDefaults().Sync)
+		if lost == 0 || 2*lost >= s.Cluster.Nodes {
+			continue
+		}
+		needed := s.rollCallAfter(step.end(), s.recovery()) + s.rollCallLength(false) - step.At
+		if until, _ := s.undoneAt(i); until-step.At < needed {
+			return fmt.Sprintf("a roll call needs a fault of %.0f s", math.Ceil(needed.Seconds()))
+		}
+	}
+	return ""
 }
 
 // lastRollCall returns when the roll call after the last step begins.

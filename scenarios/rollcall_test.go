@@ -27,8 +27,9 @@ func rollCallsOf(s Scenario) string {
 
 func TestARollCallFollowsEachBound(t *testing.T) {
 	const cut = "15s isolate, on: [leader]"
+	const brief = "the takeover during a fault"
 	for _, c := range []struct{ file, want, notJudged string }{
-		{planOf(cut, "30s heal"), "51 with expiry", ""},
+		{planOf(cut, "30s heal"), "51 with expiry", brief},
 		{planOf(cut, "60s heal"), "41, 81 with expiry", ""},
 		{planOf(cut, "90s heal"), "41 with expiry, 111 with expiry", ""},
 		{planOf(cut), "41 with expiry", ""},
@@ -36,9 +37,9 @@ func TestARollCallFollowsEachBound(t *testing.T) {
 		{planOf(cut) + "expect: {available: holds}", "41", ""},
 		{planOf(cut) + "load: {persistent_clients: 2}", "41", ""},
 		{planOf(cut) + "load: {roll_calls: []}", "", ""},
-		{planOf(cut, "30s heal") + "lasts: 70s", "51", "expiry"},
-		{planOf(cut, "30s heal") + "lasts: 55s", "", "expiry"},
-		{planOf(cut, "30s heal") + "load: {stop: 40s}", "", ""},
+		{planOf(cut, "30s heal") + "lasts: 70s", "51", brief + " expiry"},
+		{planOf(cut, "30s heal") + "lasts: 55s", "", brief + " expiry"},
+		{planOf(cut, "30s heal") + "load: {stop: 40s}", "", brief},
 		{planOf("15s clock-drift, on: [leader], drift_ppm: 500000"),
 			"41 with expiry", "durable converged expiry pushed"},
 	} {

@@ -128,6 +128,10 @@ func (c *caller) provide(ctx context.Context) {
 	if c.until(ctx, leaves) {
 		e.leave(ctx)
 	}
+	// If the run ended with an empty service, a subscriber that has missed everything would be right.
+	if call := c.calls.load.RollCalls[c.round]; call.Push && call.Expiry && call.For == 0 && c.pause(ctx, c.wait()) {
+		c.calls.newProvider(c.worker, providerNetwork, instancePort+c.round+1).liveUntil(ctx, nil)
+	}
 }
 
 // newProvider returns a client with one ephemeral instance. It has the load's lease, and none of its other habits.
@@ -167,13 +171,13 @@ func (s silentProvider) work(ctx context.Context) {
 }
 
 // liveUntil keeps the instance alive until end is closed. It returns false if ctx ends first.
-func (s silentProvider) liveUntil(ctx context.Context, end <-chan struct{}) bool {
+func (c *ephemeralClient) liveUntil(ctx context.Context, end <-chan struct{}) bool {
 	for ctx.Err() == nil && !isClosed(end) {
 		select {
 		case <-ctx.Done():
 		case <-end:
-		case <-time.After(time.Until(s.aliveAt)):
-			s.stayAlive(ctx)
+		case <-time.After(time.Until(c.aliveAt)):
+			c.stayAlive(ctx)
 		}
 	}
 	return ctx.Err() == nil

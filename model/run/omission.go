@@ -35,7 +35,8 @@ const (
 	NotRequired OmissionKind = "not required"
 	// NotApplied is a field of the scenario, or a flag.
 	NotApplied OmissionKind = "not applied"
-	// NotChecked is a setting that was passed on, although the server may ignore it.
+	// NotChecked is a setting that was passed on, although the server may ignore it, or a part of a run that is too
+	// short to show anything.
 	NotChecked OmissionKind = "not checked"
 	// NotInjected is a kind of fault.
 	NotInjected OmissionKind = "not injected"

@@ -13,7 +13,7 @@ import (
 // under many faults it owes little, and what it does after a takeover goes unjudged.
 func singleFault(c *Case, random *rand.Rand) {
 	c.Single = true
-	c.endFaultsAfter(seconds(random, 30, 70))
+	c.endFaultsAfter(seconds(random, 30, 90))
 }
 
 // singleFaultBy is how long after the beginning of the faults injectSingle has usually injected its fault.

@@ -15,6 +15,9 @@ import (
 // upgraded.
 func Inapplicable(scenario scenarios.Scenario, registry registries.Registry) string {
 	facts := registry.Facts()
+	if slices.ContainsFunc(scenario.Plan.Kinds(), func(k run.Kind) bool { return k.Family() == run.DefectFamily }) {
+		return "it switches on a defect of muster's own node"
+	}
 	if why := onlyOurs(scenario, facts); why != "" {
 		return why
 	}
@@ -35,8 +38,6 @@ func Inapplicable(scenario scenarios.Scenario, registry registries.Registry) str
 // ineffective returns why a fault cannot be injected into a registry or cannot affect it, or "".
 func ineffective(fault scenarios.Fault, facts registries.Facts) string {
 	switch kind := fault.Kind; {
-	case kind.Family() == run.DefectFamily:
-		return "it switches on a defect of muster's own node"
 	case kind != run.KindUpgrade && Takes(kind) != nil:
 		return "it changes the members or their addresses, which muster can do only for its own node"
 	case fault.Port != 0 && facts.Own && !slices.Contains(facts.Ports, fault.Port):

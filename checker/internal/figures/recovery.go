@@ -25,8 +25,18 @@ func NeverRecovered(in history.Input, calls []*model.Operation) bool {
 }
 
 // NodeNeverRecovered is like NeverRecovered for the calls to one node. Clients leave a node that fails and need not
-// return, so it counts only the failures after the node's time to recover.
+// return, so it counts only the failures after the node's time to recover. Roll calls do return, so theirs count too.
 func NodeNeverRecovered(in history.Input, calls []*model.Operation) bool {
+	if len(calls) == 0 {
+		return false
+	}
+	last := calls[len(calls)-1]
+	calls = slices.Clip(calls)
+	for _, o := range in.RollCalls() {
+		if history.NodeOf(o) == history.NodeOf(last) && o.Invoked.T > last.Invoked.T && kindOf(o) == kindOf(last) {
+			calls = append(calls, o)
+		}
+	}
 	return endsInFailures(in, calls, func(e *reach.Epoch, home int) reach.NodeSet {
 		return e.Majority.Intersection(e.Stable).Intersection(e.Served[home])
 	}) && !succeededLater(in, calls[len(calls)-1], history.NodeOf(calls[len(calls)-1]))
@@ -35,17 +45,18 @@ func NodeNeverRecovered(in history.Input, calls []*model.Operation) bool {
 // succeededLater reports whether a later call of the same kind succeeded at a node, or at any if node is empty. It
 // reads the whole history, because calls that the figures leave out show a recovery too.
 func succeededLater(in history.Input, last *model.Operation, node string) bool {
-	kindOf := func(o *model.Operation) facts.Kind {
-		if o.Invoked.Call == model.ProbeWrite {
-			return facts.PersistentWrite
-		}
-		kind, _ := facts.KindOf(o.Invoked)
-		return kind
-	}
 	return slices.ContainsFunc(in.History.Operations(), func(o model.Operation) bool {
 		there := node == "" || history.NodeOf(&o) == node
 		return there && o.Completed.Phase == model.OK && o.Invoked.T > last.Invoked.T && kindOf(&o) == kindOf(last)
 	})
+}
+
+func kindOf(o *model.Operation) facts.Kind {
+	if o.Invoked.Call == model.ProbeWrite {
+		return facts.PersistentWrite
+	}
+	kind, _ := facts.KindOf(o.Invoked)
+	return kind
 }
 
 // endsInFailures reports whether several calls failed after the last success, for a noticeable time. able returns the

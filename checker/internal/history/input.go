@@ -34,6 +34,7 @@ type Input struct {
 // index holds what all checkers derive from a run. Building it costs more than most checks.
 type index struct {
 	operations, probes    []*model.Operation
+	rollCalls             []*model.Operation
 	effects               []*model.Operation
 	routine               []facts.Routine
 	ephemeral, persistent facts.Record

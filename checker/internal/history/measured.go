@@ -22,6 +22,7 @@ func (in Input) Measured() Input {
 		view := func(v facts.View) bool { return model.OfRollCall(v.Client, v.Service) }
 		subscription := func(s *Subscription) bool { return model.OfRollCall(s.Client, s.Service) }
 		x := *in.index
+		x.rollCalls = omitting(x.operations, func(o *model.Operation) bool { return !operation(o) })
 		x.operations = omitting(x.operations, operation)
 		x.effects = omitting(x.effects, operation)
 		x.subscriptions = omitting(x.subscriptions, subscription)
@@ -37,6 +38,9 @@ func (in Input) Measured() Input {
 		return in
 	})
 }
+
+// RollCalls returns the operations that Measured has left out of the input.
+func (in Input) RollCalls() []*model.Operation { return in.index.rollCalls }
 
 func omitting[T any](all []T, omitted func(T) bool) []T {
 	return slices.DeleteFunc(slices.Clone(all), omitted)

@@ -180,7 +180,9 @@ func (f *failures) add(o *model.Operation) {
 	unknownInstance := o.Invoked.Call == model.Heartbeat && o.Completed.Phase == model.Fail &&
 		o.Completed.Status/100 == 2
 	answered := o.Completed.Phase == model.OK || unknownInstance
-	f.noteAttempt(o, took, answered)
+	if exempt := !owed && !answered && f.owes(o, took); !exempt {
+		f.noteAttempt(o, took, answered)
+	}
 	if owed && f.misread(o, took) {
 		f.reportMisread(o)
 	}

@@ -2,7 +2,9 @@ package requests
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"muster/checker/internal/conclude"
@@ -28,6 +30,8 @@ import (
 type witnesses struct {
 	// changed is when a fault that needs a recovery last began or ended.
 	changed time.Duration
+	// lastRollCall is when a roll call was under way after that, or never.
+	lastRollCall time.Duration
 	// uses are in the order of their first attempts.
 	uses []*use
 }
@@ -57,6 +61,11 @@ func newWitnesses(in history.Input) (w witnesses) {
 	}
 	for _, exit := range in.Plan.Exits {
 		w.changed = max(w.changed, exit.At)
+	}
+	w.lastRollCall = facts.Never
+	load, _ := in.Load()
+	if calls := load.RollCalls; len(calls) > 0 && calls[len(calls)-1].For == 0 {
+		w.lastRollCall = max(w.changed, calls[len(calls)-1].From)
 	}
 	return w
 }
@@ -101,7 +110,7 @@ func (f *failures) noteAttempt(o *model.Operation, took facts.Span, answered boo
 		a.last = o
 		return
 	}
-	inRollCall := took.From >= w.changed && model.OfRollCall(o.Invoked.Client, o.Invoked.Service)
+	inRollCall := took.From >= w.lastRollCall && model.OfRollCall(o.Invoked.Client, o.Invoked.Service)
 	*a = attempts{served: o, witnessed: a.witnessed || inRollCall || took.From >= f.Times.Settled}
 	u.served = took.From
 }
@@ -127,16 +136,18 @@ func (f *failures) missingWitnesses() (unrecovered, untried conclude.Doubt) {
 			}
 		}
 	}
+	var gaps []string
 	if len(names) > 0 {
 		slices.Sort(names)
 		slices.Sort(nodes)
-		untried = conclude.Doubtf(verdict.CauseLoadStopped,
-			"the recovery of %s: clients did not try them at %s after %s",
-			words.ListOf(slices.Compact(names)), words.ListOf(slices.Compact(nodes)), words.Seconds(f.Times.Settled))
+		gaps = append(gaps, fmt.Sprintf("%s, which clients did not try at %s after %s",
+			words.ListOf(slices.Compact(names)), words.ListOf(slices.Compact(nodes)), words.Seconds(f.Times.Settled)))
 	}
 	if len(unowed) > 0 {
-		untried = conclude.Doubtf(verdict.CauseNoMajority,
-			"the recovery of %s, which no node is required to serve after these faults", words.ListOf(unowed))
+		gaps = append(gaps, words.ListOf(unowed)+", which no node is required to serve after these faults")
+	}
+	if len(gaps) > 0 {
+		untried = conclude.Doubtf(verdict.CauseLoadStopped, "the recovery of %s", strings.Join(gaps, ", and of "))
 	}
 	return unrecovered, untried
 }

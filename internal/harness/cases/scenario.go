@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/model"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -77,5 +78,7 @@ func (s Setup) Until(end time.Duration) Setup {
 	if s.Load.Stop >= end {
 		s.Load.Stop = 0
 	}
+	tooLate := func(call model.RollCall) bool { return call.From >= end }
+	s.Load.RollCalls = slices.DeleteFunc(slices.Clone(s.Load.RollCalls), tooLate)
 	return s
 }

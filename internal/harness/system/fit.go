@@ -199,7 +199,6 @@ func (s Spec) Adapt(scenario scenarios.Scenario) (_ scenarios.Scenario, removed 
 		return scenario, nil, fmt.Errorf("%s aims a fault at a zone, but --target has no cluster.zones; name its nodes",
 			scenario.Name)
 	}
-	removed = append(removed, scenario.Undecidable()...)
 	var written checker.Bounds
 	if scenario.File != "" {
 		written = scenario.Bounds
@@ -216,6 +215,11 @@ func (s Spec) Adapt(scenario scenarios.Scenario) (_ scenarios.Scenario, removed 
 		return scenario, nil, err
 	}
 	removed = append(removed, ignored...)
+	for _, o := range scenario.Undecidable() {
+		if !slices.ContainsFunc(removed, func(named run.Omission) bool { return named.What == o.What }) {
+			removed = append(removed, o)
+		}
+	}
 	if scenario.Applications.Any() {
 		judged := s.judgeApplications(scenario)
 		scenario, removed = judged, append(removed, omitted(scenario, judged, applicationReasons())...)

@@ -33,6 +33,9 @@ func File(seed uint64, number int) string {
 	d.drawSchedule()
 	d.expect()
 	d.drawChoices(dice{rand.New(rand.NewPCG(^seed, uint64(number)))})
+	if complete := d.omits == (omissions{}); complete && !d.Load.OnlyScripted() { // any other file gets it by default
+		d.Scenario = d.WithRollCall(max(d.lastStep, d.Load.WarmUp)+d.Bounds.OrDefaults().Detect+time.Second, 0)
+	}
 	d.omit()
 	return d.YAML()
 }
