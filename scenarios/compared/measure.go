@@ -47,6 +47,9 @@ func Measure(folder run.Folder) (Outage, error) {
 	if err != nil {
 		return Outage{}, err
 	}
+	history.Records = slices.DeleteFunc(history.Records, func(r model.Record) bool {
+		return model.OfRollCall(r.Client, r.Service)
+	})
 	operations := history.Operations()
 	outage := Outage{
 		Registering: unavailability(operations, checker.EphemeralWrite),

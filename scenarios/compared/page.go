@@ -28,7 +28,7 @@ type Question struct {
 // Questions returns the scenarios of the comparison, in the order of their tables.
 func Questions() []Question {
 	return []Question{
-		{"leader-killed", "The leader is killed, and started again 20 s later"},
+		{"leader-killed", "The leader is killed, and started again after a roll call"},
 		{"zone-cut-off", "The leader's zone is cut off for 20 s, with the clients in it"},
 		{"one-way-cut", "A follower does not hear the leader for 20 s, which hears it"},
 		{"node-paused", "The leader is paused for 12 s"},
