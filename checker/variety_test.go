@@ -72,7 +72,7 @@ func TestSwitches(t *testing.T) {
 func TestATransferOfTheLeadershipExcusesOnlyItsElection(t *testing.T) {
 	failsUntil := func(to float64) *sketch {
 		return persistentSketch().allObserve(0, 100).failsEach("n1", model.TransferLeader, 30, 34).
-			failsEach("n2", model.Register, 30, to)
+			recovers("n2", model.Register, 30, to)
 	}
 	checkExamples(t, Available, []example{
 		{"briefly", failsUntil(36), Holds, "all 3 nodes"},

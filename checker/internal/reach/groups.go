@@ -53,6 +53,10 @@ type Groups struct {
 	PushLease time.Duration
 	// ClientLosses are the periods in which clients lose packets, and may not have recovered from that.
 	ClientLosses []facts.Span
+	// slowSetUps are the periods in which the clients' links are too slow for the set-up of a connection.
+	slowSetUps []facts.Span
+	// failedSetUps holds when each client failed to connect in those periods.
+	failedSetUps map[string][]time.Duration
 	// VoterChanges are in the order of time.
 	VoterChanges []facts.VoterChange
 	// Tolerated holds the tolerances that have changed the epochs.
@@ -79,6 +83,8 @@ func newGroups(in history.Input) *Groups {
 		g.markGaps(in.Record(true).Views)
 		g.markGaps(in.Record(false).Views)
 	}
+	g.slowSetUps = ClientsBehind(in, min(g.Load.Timeout, setUpLimit), setUpTrips)
+	g.findFailedSetUps(in.History)
 	g.Pollers, g.PushLease = pollersOf(in, g), cmp.Or(in.Traits().PushLease, 3*PollInterval)
 	return g
 }

@@ -91,7 +91,7 @@ func pollersOf(in history.Input, g *Groups) map[facts.Place]Poller {
 	// The periods in which the clients' links are too slow for a poll, and for the set-up of a connection.
 	tooSlow := map[bool][]facts.Span{
 		false: ClientsBehind(in, g.Load.Timeout, facts.ReadTrips),
-		true:  ClientsBehind(in, min(g.Load.Timeout, setUpLimit), setUpTrips),
+		true:  g.slowSetUps,
 	}
 	// refusals counts each client's failures at nodes that serve it, since its last push. One may be the end of an idle
 	// connection. After two, it is not waiting for the other nodes.

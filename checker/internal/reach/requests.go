@@ -15,7 +15,27 @@ func (g *Groups) Impatient(o *model.Operation, took facts.Span) bool {
 	if history.PollsOneNode(o) {
 		timeout = min(timeout, g.Load.ObserveInterval)
 	}
-	return g.outOfTime(o, took, timeout)
+	return g.outOfTime(o, took, timeout) || g.cannotConnect(o, took)
+}
+
+// cannotConnect reports whether an operation timed out while its client had too little time to set up a connection.
+func (g *Groups) cannotConnect(o *model.Operation, took facts.Span) bool {
+	unanswered := o.Completed.Phase == model.Fail && o.Completed.Status == 0
+	return unanswered && g.UsesConnection(o.Invoked.Client) && took.To >= g.Soonest(took.From, g.Load.Timeout) &&
+		slices.ContainsFunc(g.failedSetUps[o.Invoked.Client], func(t time.Duration) bool {
+			return took.From <= t && t <= took.To
+		})
+}
+
+func (g *Groups) findFailedSetUps(h model.History) {
+	g.failedSetUps = map[string][]time.Duration{}
+	for i := range h.Records {
+		r := &h.Records[i]
+		ofSetUp := r.Call == model.ClientUnserved && r.Service == model.Service{} && r.Status == 0
+		if ofSetUp && facts.Within(g.slowSetUps, r.T, r.T) {
+			g.failedSetUps[r.Client] = append(g.failedSetUps[r.Client], r.T)
+		}
+	}
 }
 
 // outOfTime reports whether an operation ran into a timeout that is too short for the delays and losses in force.

@@ -1,5 +1,5 @@
 # n2 serves a deregistration, and n3 the next registration and a heartbeat. The merge must keep the instance, so the
-# tolerances lack lost-update.
+# tolerances lack lost-update. A crash of n2 instead of n1 would lose the deregistration, and needs that tolerance.
 name: explored
 claim: The registry keeps its promises under these faults, and recovers from them.
 seed: 858878
@@ -88,7 +88,7 @@ plan:
   - {at: 24.725s, fault: {kind: restart, on: [victims]}}
   - {at: 29.42s, fault: {kind: cut, sides: [[others], [leader]]}}
   - {at: 30.615s, fault: {kind: torn-crash, on: [follower]}}
-  - {at: 51.383s, fault: {kind: torn-crash, on: [leader]}}
+  - {at: 51.383s, fault: {kind: torn-crash, on: ['node:1']}}
   - {at: 55s, fault: {kind: reset-connections, sides: [['node:1'], [others]]}}
   - {at: 55s, fault: {kind: reset-connections, sides: [['node:2'], [others]]}}
   - {at: 55s, fault: {kind: heal}}

@@ -29,6 +29,7 @@ load:
   observe_interval: 250ms
   warm_up: 8s
   stop: 1m29.3s
+  roll_calls: [{from: 1m16s, wait: 7s}]
   leaving: 1
 plan:
   - {at: 11.4s, fault: {kind: clogged-link, sides: [[clients], [all]], optional: true}}

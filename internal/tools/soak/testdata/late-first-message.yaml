@@ -20,6 +20,7 @@ load:
   failover_probe: 400ms
   warm_up: 8s
   stop: 48.7s
+  roll_calls: [{from: 1m13s, wait: 7s}]
   rewrite_all: true
 plan:
   - {at: 10s, fault: {kind: fail-send, on: ['node-of:e2'], optional: true, call: send}}

@@ -15,6 +15,7 @@ load:
   observe_interval: 1s
   warm_up: 2s
   stop: 1m15.8s
+  roll_calls: [{from: 1m12s, wait: 7s}]
   leaving: 3
   silences:
     - {client: 4, from: 15.5s}

@@ -18,6 +18,7 @@ load:
   observe_interval: 500ms
   warm_up: 8s
   stop: 29.1s
+  roll_calls: [{from: 1m10s, wait: 7s}]
   leaving: 1
   silences:
     - {client: 4, from: 14.9s, for: 39.4s}
