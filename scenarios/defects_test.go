@@ -130,6 +130,7 @@ func lateInNacos1(s *scenarios.Scenario) {
 	// Names decide who owns a service: of nine, each node has some.
 	s.Load.EphemeralClients, s.Load.EphemeralServices = 18, 9
 	s.Plan[0].At, s.Plan[0].Within, s.Plan[1].At = 50*time.Second, 0, 74*time.Second
+	s.Load.Stop = 45 * time.Second
 	s.Lasts = 95 * time.Second
 }
 

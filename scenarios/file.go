@@ -141,12 +141,6 @@ func decodeDocument(path string, d *document.Document, retime func(*Scenario)) (
 					spelling.Hint(property, verdict.Ignorable))
 			}
 		}
-		for j, call := range s.Load.RollCalls {
-			if call.From >= s.Lasts && len(wrong) == 0 {
-				complain(fmt.Sprintf("load.roll_calls[%d]", j), "the roll call begins at %v, but the run lasts only "+
-					"%v; remove it, or raise lasts", call.From, s.Lasts)
-			}
-		}
 		for j, condition := range s.Sometimes {
 			if known := checker.Conditions(); errs <= maxProblems && !slices.Contains(known, condition) {
 				complain(fmt.Sprintf("sometimes[%d]", j), "unknown condition %q: %s",

@@ -192,8 +192,10 @@ func (s Scenario) slowed(bound time.Duration) time.Duration {
 // hasRollCall reports whether a roll call has a push, and whether one has an expiry.
 func (s Scenario) hasRollCall() (push, expiry bool) {
 	for _, call := range s.Load.RollCalls {
-		push = push || call.Push
-		expiry = expiry || call.Expiry
+		if call.From < s.Lasts {
+			push = push || call.Push
+			expiry = expiry || call.Expiry
+		}
 	}
 	return push, expiry
 }
