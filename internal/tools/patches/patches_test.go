@@ -12,7 +12,7 @@ import (
 func TestPatchesFitTheNode(t *testing.T) {
 	tree := t.TempDir()
 	require.NoError(t, os.CopyFS(filepath.Join(tree, "nodes"), os.DirFS("../../../nodes")))
-	for _, folder := range []string{"bugs", "regressions", "harmless", "neutral", "contributed", "blunt"} {
+	for _, folder := range []string{"bugs", "regressions", "harmless", "neutral", "contributed", "blunt", "blind"} {
 		all, err := In(folder)
 		require.NoError(t, err)
 		for _, patch := range all {

@@ -36,11 +36,12 @@
 - name: forwarded-error
   claim: An error keeps its status when it is forwarded.
   cluster: {nodes: 3}
-  load: {persistent_clients: 9, timeout: 7s}
-  plan:
-    - {at: 8s, fault: {kind: full-disk, on: [others]}}
-    - {at: 25s, fault: {kind: disk-repair, on: [victims]}}
-  lasts: 30s
+  load:
+    persistent_clients: 3
+    scripted: # the responsible node refuses an instance of the other kind
+      - {name: mistaken, node: 1, owner: 2, service: persistent-1, ephemeral: true, number: 1,
+        actions: [{at: 15s, do: register}]}
+  lasts: 20s
   expect: {well-formed: holds}
 - name: streams
   claim: A connection keeps its instances when it replaces its stream.
