@@ -9,6 +9,9 @@ import (
 
 // clockScenarios returns scenarios of wall clocks that jump, stop or run at a wrong speed.
 func clockScenarios() []Scenario {
+	// Drift harms the clients that register again soon after they have left, so some must do that at any time.
+	crowded := defaultLoad()
+	crowded.EphemeralClients = 20
 	return []Scenario{
 		{
 			Name: "clock-storm",
@@ -34,6 +37,7 @@ func clockScenarios() []Scenario {
 			Source: "A virtual machine with a wrong clock source. Drift adds up in any age that two nodes compute " +
 				"from each other's clocks.",
 			Profiles: bothProfiles,
+			Load:     crowded,
 			Plan: Plan{
 				At(10*time.Second, ClockDrift(Leader, -100_000)),
 				Around(LongQuiet, injectWithin, Isolate(Leader)),

@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"time"
 
+	"muster/model"
 	"muster/scenarios"
 )
 
@@ -33,9 +34,7 @@ func File(seed uint64, number int) string {
 	d.drawSchedule()
 	d.expect()
 	d.drawChoices(dice{rand.New(rand.NewPCG(^seed, uint64(number)))})
-	if complete := d.omits == (omissions{}); complete && !d.Load.OnlyScripted() { // any other file gets it by default
-		d.Scenario = d.WithRollCall(max(d.lastStep, d.Load.WarmUp)+d.Bounds.OrDefaults().Detect+time.Second, 0)
-	}
+	d.addRollCalls()
 	d.omit()
 	return d.YAML()
 }
@@ -98,6 +97,25 @@ func (d *draft) drawSchedule() {
 	}
 	d.drawScripts(busy)
 	d.drawPhases(busy)
+}
+
+// addRollCalls gives a complete file what any other gets by default: a roll call after each bound, and a light load
+// during the last one.
+func (d *draft) addRollCalls() {
+	if d.omits != (omissions{}) || d.Load.OnlyScripted() {
+		return
+	}
+	bound := d.Bounds.OrDefaults().Detect + time.Second
+	for i := 1; i < len(d.Plan); i++ {
+		if from := d.Plan[i-1].At + d.Plan[i-1].Within + bound; from < d.Plan[i].At {
+			d.Scenario = d.WithRollCall(from, d.Plan[i].At)
+		}
+	}
+	ended := d.Lasts
+	d.Scenario = d.WithRollCall(max(d.lastStep, d.Load.WarmUp)+bound, 0)
+	if d.Lasts > ended {
+		d.Load.Lulls = []model.Lull{{From: ended, For: d.Lasts - ended}}
+	}
 }
 
 func (d *draft) nacos2() bool { return d.Profiles[0] == scenarios.Nacos2 }

@@ -25,6 +25,7 @@ const files = 900
 
 // neverWritten gives the reason for each documented field that no generated file has. It includes the fields within.
 var neverWritten = map[string]string{
+	"ignore":                      "the undamaged node must pass every check",
 	"load.variety.basic":          "muster sets it for other registries",
 	"load.variety.ephemeral_only": "muster sets it for other registries",
 	"file":                        "muster writes it",
