@@ -103,7 +103,7 @@ func (s *story) blocks() (all []plots.Block) {
 		}
 		return nodes
 	}
-	operations := s.measured()
+	operations := s.operations()
 	for i := range operations {
 		o := &operations[i]
 		if kind := s.callKind(o); kind != "" {
