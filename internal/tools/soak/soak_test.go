@@ -45,7 +45,7 @@ func TestFormerAlarmsViolateNothing(t *testing.T) {
 		"rare-heartbeats.yaml": {checker.Kept}, "accounts-in-minority.yaml": {checker.Kept},
 		"stale-copy-tips-the-threshold.yaml": {checker.Spread},
 
-		"grpc-set-up.yaml":            {checker.NoLoss},
+		"grpc-set-up.yaml":            {checker.NoLoss, checker.Available},
 		"polls-in-warm-up.yaml":       {checker.Exercised},
 		"forbidden-subscription.yaml": {checker.NoGhost},
 		"ring-from-the-start.yaml":    {checker.Linearizable, checker.Exercised},
