@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/json"
+	"errors"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -26,17 +27,37 @@ func (c client) Watch(ctx context.Context, node int, s model.Service, learned fu
 		learned(list)
 		query.Set("latest_timestamp", strconv.FormatInt(latest, 10))
 		var changed map[string]naming.InstancesInfo
-		if changed, err = poll(ctx, "http://"+c.nodes[node]+"/discovery/polls?"+query.Encode()); err != nil {
-			break
+		polling, cancel := context.WithCancelCause(ctx)
+		if len(list) > 0 {
+			go c.cancelIfEmpty(polling, cancel, node, s)
 		}
+		changed, err = poll(polling, "http://"+c.nodes[node]+"/discovery/polls?"+query.Encode())
+		cancel(nil)
 		if found, ok := changed[s.String()]; ok {
 			latest = found.LastTs
 			list, err = decode(found)
-		} else if now, err := c.List(ctx, node, s, model.ReadLocal); err == nil && len(now) == 0 {
-			list = nil // no poll reports that the last instance has gone
+		} else if context.Cause(polling) == errEmpty {
+			list = nil
+			err = nil
 		}
 	}
 	return err
+}
+
+var errEmpty = errors.New("the service is empty")
+
+// cancelIfEmpty lists a service every few seconds, because no poll reports that the last instance has gone.
+func (c client) cancelIfEmpty(ctx context.Context, cancel context.CancelCauseFunc, node int, s model.Service) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(3 * time.Second):
+		}
+		if list, err := c.List(ctx, node, s, model.ReadLocal); err == nil && len(list) == 0 {
+			cancel(errEmpty)
+		}
+	}
 }
 
 // poll returns the services that have changed, or none after the node's time limit.
