@@ -2,6 +2,7 @@ package distro
 
 import (
 	"context"
+	"sync/atomic"
 	"time"
 
 	"muster/model"
@@ -51,19 +52,22 @@ func (d *Distro) CheckKind(ctx context.Context, key model.Service, ephemeral boo
 	}
 	targets := d.targets()
 	answers := make(chan ServiceKindResponse, len(targets))
+	var refused atomic.Bool
 	for _, t := range targets {
-		go func() { answers <- t.askKind(ctx, key) }()
+		go func() { answers <- t.askKind(ctx, key, &refused) }()
 	}
 	for range targets {
 		if answer := <-answers; answer.InUse && answer.Ephemeral != ephemeral {
+			refused.Store(true)
 			return registry.KindError{Service: key, Ephemeral: answer.Ephemeral}
 		}
 	}
 	return ctx.Err()
 }
 
-// askKind returns the peer's answer, or the zero response if there is none.
-func (t *target) askKind(ctx context.Context, key model.Service) (response ServiceKindResponse) {
+// askKind returns the peer's answer, or the zero response if there is none. Once refused is set, nobody waits for the
+// answer, so its absence says nothing about the peer.
+func (t *target) askKind(ctx context.Context, key model.Service, refused *atomic.Bool) (response ServiceKindResponse) {
 	missed := t.missedKind.Load()
 	paused := missed != nil && time.Since(*missed) < kindPause
 	if paused || !t.up() {
@@ -76,7 +80,8 @@ func (t *target) askKind(ctx context.Context, key model.Service) (response Servi
 	defer timer.Stop()
 	request := ServiceKindRequest{Namespace: key.Namespace, Group: key.Group, Name: key.Name}
 	if err := t.distro.config.Peers.Call(ctx, t.peer, request, &response); err != nil {
-		if ctx.Err() != nil { // a client with a short timeout gives up first, and its next attempt must not wait
+		// A client with a short timeout gives up first, and its next attempt must not wait.
+		if ctx.Err() != nil && !refused.Load() {
 			t.missedKind.Store(new(time.Now()))
 		}
 		return ServiceKindResponse{}
