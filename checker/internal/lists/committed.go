@@ -161,7 +161,7 @@ func (d dirtyReads) olderInMajority(c *allowed.Check, sent time.Duration) (_ fac
 	}
 	other := later[first]
 	mayFollow := func(write facts.Span) bool { return write.To >= sent && write.From <= other.Answered }
-	// A list that the writes do not explain is reported, or excused, by itself.
+	// A list that the writes do not explain is reported or excused separately.
 	explained := c.Model.Written(i, d.groups.Horizon(other), other.Answered).Admit(other.Entry(i.ID.Key))
 	return other, explained && !slices.ContainsFunc(i.WritesOf(facts.Showing(other, i.ID.Key)), mayFollow)
 }
