@@ -27,6 +27,8 @@ type auditor struct {
 	options                           Options
 	changes                           func() int64
 	unchecked, unclosed, contradicted checks.Backlog
+	// origin is the first registration that was seen. Others count from it, because a wall clock may stand still.
+	origin time.Time
 
 	mu sync.Mutex
 	// last numbers the dials. dials is by address, and open holds the addresses of open connections.
@@ -158,7 +160,10 @@ func (a *auditor) duties() (tasks []duty) {
 		limit := firstInterval + longest + turns*checkTimeout
 		for _, p := range publications {
 			if address := checkedAddress(p, state.ServiceMetadata(p.Service)); address != "" {
-				task := checks.Task{Name: address, Step: changes + p.Beat.UnixNano(), Limit: limit}
+				if a.origin.IsZero() {
+					a.origin = p.Beat
+				}
+				task := checks.Task{Name: address, Step: changes + int64(p.Beat.Sub(a.origin)), Limit: limit}
 				tasks = append(tasks, duty{task, p.Healthy})
 			}
 		}
