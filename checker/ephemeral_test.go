@@ -155,7 +155,7 @@ func TestNoLoss(t *testing.T) {
 	}
 	checkExamples(t, NoLoss, []example{
 		{"a live instance is listed everywhere", living(50).allObserve(0, 1).allObserve(1.5, 50, a), Holds,
-			"1 live instance found in all"},
+			"1 live instance found wherever that was required"},
 		{"a node does not list it", living(50).observes("n1", 2, 50, a).observes("n2", 2, 50, a).observes("n3", 2, 50),
 			Violated,
 			"n3 does not list 10.0.0.1:80#DEFAULT, although its client is alive: " +

@@ -84,4 +84,4 @@ func FormatImpact(value float64, unit string) string { return verdict.FormatImpa
 type Objective = verdict.Objective
 
 // Measure returns the figures of a run. What did not happen is left out, not zero.
-func Measure(in Input) Figures { return figures.Measure(in.indexed().Measured()) }
+func Measure(in Input) Figures { return measure(in.indexed()) }

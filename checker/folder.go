@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"muster/checker/internal/figures"
 	"muster/checker/internal/history"
 	"muster/internal/base/records"
 	"muster/model/run"
@@ -159,7 +158,7 @@ func JudgeFolder(ctx context.Context, folder run.Folder) ([]Verdict, Figures, er
 		return nil, Figures{}, fmt.Errorf("judging %s: %w", folder, err)
 	}
 	indexed := in.indexed()
-	verdicts, measured := judge(ctx, indexed, expected, in.Objectives), figures.Measure(indexed.Measured())
+	verdicts, measured := judge(ctx, indexed, expected, in.Objectives), measure(indexed)
 	if err := WriteStory(folder, storyOf(indexed, verdicts), verdicts); err != nil {
 		return nil, Figures{}, err
 	}

@@ -89,7 +89,7 @@ func TestStoryOfWhatClientsSuffered(t *testing.T) {
 			"2 instances expired at 45.0 s on n1 and n2, after up to 31.0 s without a heartbeat. " +
 				"All were back by 56.0 s. " +
 				"From 55.0 s to 56.0 s, both live instances were missing at n1, n2 and n3, for up to 1.0 s. " +
-				"Clients were given empty lists at 55.3 s, in 1 look-up. 1 look-up by e1 got a wrong list. " +
+				"Clients were given empty lists at 55.3 s, in 1 look-up. 1 look-up by e1 got such a list. " +
 				"3 of 9 calls succeeded.",
 		},
 		"an empty push": {
@@ -101,7 +101,7 @@ func TestStoryOfWhatClientsSuffered(t *testing.T) {
 			both().allObserve(2, 20, a, b).observes("n1", 20, 23).observes("n2", 20, 22, a).observes("n3", 20, 60, b).
 				observes("n1", 23, 60, a, b).observes("n2", 22, 60, a, b),
 			"From 20.0 s until the end, both live instances were missing, for up to 39.5 s: 2 at n1; " +
-				"1 each at n2 and n3. At the end, 1 was still wrong. Every call succeeded (2 in total).",
+				"1 each at n2 and n3. At the end, 1 was still affected. Every call succeeded (2 in total).",
 		},
 		"a client that tried to leave": {
 			both().writes("e2", model.Deregister, b, 19, 19.1, model.Fail).allObserve(2, 20, a, b).allObserve(20, 60,
@@ -135,7 +135,7 @@ func TestStoryOfWhatClientsSuffered(t *testing.T) {
 		},
 		"an outage of all nodes": {
 			ephemeralSketch(60).rejectsPolls("n1", 20, 30, 1).rejectsPolls("n2", 20, 30, 1).allObserve(30, 60),
-			`No call succeeded from 20.0 s to 30.0 s (10.0 s): ` +
+			`No observer's poll succeeded from 20.0 s to 30.0 s (10.0 s): ` +
 				`the error at n1 and n2 was "no reason given" (20 calls).`,
 		},
 		"hardly any calls": {

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -364,7 +363,7 @@ func TestWrongListsRecordWhenTheyBegan(t *testing.T) {
 	require.Equal(t, []float64{17_000, 58_010, 80_010}, []float64{wrong[0].Since, wrong[0].From, wrong[0].To})
 }
 
-func TestSummaryLeadsWithWhatNobodyExpects(t *testing.T) {
+func TestTheStoryExplainsWhatNobodyExpects(t *testing.T) {
 	a, b := instance(1, "1"), instance(2, "1")
 	// n1 is down from 20 s to 60 s, and refuses its polls.
 	down := func(leader string) *sketch {
@@ -382,26 +381,23 @@ func TestSummaryLeadsWithWhatNobodyExpects(t *testing.T) {
 		Service: canceled.service, Error: "no leader",
 	})
 	for want, s := range map[string]*sketch{
-		`Subscriptions of s1 failed 1 time at 24.5 s, first at n1 with "no leader". Meanwhile, n1`: canceled,
+		`Subscriptions of s1 failed 1 time at 24.5 s, first at n1 with "no leader".`: canceled,
 		"The leader n2 was deposed at 61.3 s, 1.3 s after n1 returned, and n3 was elected at 62.8 s (1.5 s without a " +
-			"leader). No observer's poll of n1": down("n2").observes("n2", 2, 100, a).
+			"leader).": down("n2").observes("n2", 2, 100, a).
 			becomes(61.3, "n2", "follower").becomes(62.8, "n3", "leader"),
 		"The cluster lost its leader n1 at 20.0 s, and n2 was elected at 23.0 s": down("n1").observes("n2", 2, 100, a).
 			becomes(23, "n2", "leader"),
 		"The instance of e2 stayed listed for 31.0 s after the client's last sign of life (17.0 s to 48.0 s), and as " +
-			"healthy for 16.0 s. No observer's poll of n1": down("n2").registers("e2", b, 1, 1.1).
+			"healthy for 16.0 s.": down("n2").registers("e2", b, 1, 1.1).
 			heartbeats("e2", b, 2, 17).event("e2", model.ClientSilent, 20).
 			observes("n2", 2, 33, a, b).observes("n2", 33, 48, a, sick(b)).observes("n2", 48, 100, a),
-		"From 17.0 s to 22.0 s, 1 live instance was listed as unhealthy at n1, for up to 5.0 s. Such episodes " +
-			"occurred " +
-			"4 times between 17.0 s and 82.0 s, about every 20 s. Clients send a heartbeat only every 20 s, and " +
-			"nodes " +
+		"From 17.0 s to 22.0 s, 1 live instance was listed as unhealthy at n1, for up to 5.0 s. " +
+			"Clients send a heartbeat only every 20 s, and nodes " +
 			"mark an instance as unhealthy after 15 s without one.": flapping.observes("n1", 82, 90, a),
-		"n1 was paused from 20.0 s to 20.1 s. No list lacked": ephemeralSketch(60).registers("e1", a, 1, 1.1).
+		"n1 was paused from 20.0 s to 20.1 s.": ephemeralSketch(60).registers("e1", a, 1, 1.1).
 			fault(run.KindPause, 20, 20.1).allObserve(2, 60, a),
 	} {
-		summary := partOf(s, OneLeader, func(s Sentence) bool { return s.About == story.AboutSummary })
-		require.True(t, strings.HasPrefix(summary, want), "%s\ndoes not begin with\n%s", summary, want)
+		require.Contains(t, partOf(s, OneLeader, func(Sentence) bool { return true }), want)
 	}
 }
 
@@ -412,5 +408,6 @@ func TestAViolationHidesNoMissingInstance(t *testing.T) {
 		observes("n3", 2, 30, a).observes("n3", 30, 35, sick(a)).observes("n3", 35, 95, a).observes("n3", 95, 150).
 		observes("n3", 150, 200, a)
 	summary := partOf(s, NoLoss, func(s Sentence) bool { return s.About == story.AboutSummary })
-	require.Regexp(t, `^From 30.0 s to 35.0 s, .* unhealthy .* From 95.0 s to 150.0 s, .* missing at n3`, summary)
+	require.Regexp(t, `^From 30.0 s to 35.0 s, .* unhealthy`, summary)
+	require.Contains(t, tableOf(s), "1 missing for up to 55 s")
 }

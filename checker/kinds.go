@@ -18,6 +18,8 @@ const (
 	Heartbeat        = facts.Heartbeat
 	StoreWrite       = facts.StoreWrite
 	StoreRead        = facts.StoreRead
+	// MetadataUpdate is an update of an ephemeral instance that needs Raft. Only figures have this kind.
+	MetadataUpdate = facts.MetadataUpdate
 )
 
 // Kinds lists them all in the order in which reports show them.

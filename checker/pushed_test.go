@@ -181,7 +181,7 @@ func TestASubscriberHasUntilItsNextPollOnlyAfterALongPause(t *testing.T) {
 		{"by the next poll", corrected(paused(), 70), Holds, ""},
 		{"long after it", corrected(paused(), 85), Violated, "10.0.0.2:80#east"},
 		{"without a pause", corrected(relisted, 70), Violated, "10.0.0.2:80#east"},
-		{"a former member needs a tolerance", corrected(unlisted, 70), Holds, "1 wrong list excused: former-member"},
+		{"a former member needs a tolerance", corrected(unlisted, 70), Holds, "1 flawed list excused: former-member"},
 	})
 }
 

@@ -65,7 +65,7 @@ func TestScriptsMakeRoutineOperations(t *testing.T) {
 	offline := then(onlyB, model.OK, v1, off)
 	require.Equal(t, Holds, offline.judged(t, NoLoss).Outcome)
 	require.Equal(t, provides(60, b).allObserve(10, 60, b).impacts()["live_missing"], offline.impacts()["live_missing"])
-	require.Contains(t, Tell(offline.input(), nil)[0].Text,
+	require.Contains(t, tableOf(offline),
 		"console asked to take 10.0.0.1:80 offline at 20.0 s (PUT /nacos/v1/ns/instance "+off+").")
 }
 

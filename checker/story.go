@@ -33,7 +33,7 @@ type Edit = story.Edit
 
 // Tell returns the story of a run, in these parts:
 //
-//  1. A summary of one to three sentences: what clients suffered, and why.
+//  1. If a property is violated, a summary of up to three sentences: what was wrong, and what preceded it.
 //  2. The best evidence of each violated property, with the life of the instance that shows it.
 //  3. All that clients suffered: instances that expired, lists that were wrong or empty, outages with their causes,
 //     elections, and how long dead instances stayed listed. This includes what a fault or a tolerance excuses.
@@ -68,6 +68,7 @@ func storyOf(in history.Input, verdicts []Verdict) []Sentence {
 		Bounds: storyBounds(in.Bounds), End: in.End(), Members: in.LastMembers(),
 		BoundsFor:  func(actions []facts.Action) story.Bounds { return storyBounds(reach.Of(in).BoundsFor(actions)) },
 		Operations: in.Operations(), FairCalls: figures.FairCalls(in), Routine: in.Routine(),
+		RollCalls: in.RollCalls(), Design: in.Design(),
 		Ephemeral: in.Record(true), Persistent: in.Record(false), Lists: figures.Followed(in),
 		Vacancies: figures.LeaderlessPeriods(in), HeartbeatInterval: load.BeatInterval,
 		VoterChanges: reach.Of(in).VoterChanges, Settings: in.Scenario().Cluster.Settings,
@@ -78,6 +79,16 @@ func storyOf(in history.Input, verdicts []Verdict) []Sentence {
 			return figures.NeverRecovered(in, calls)
 		},
 	}, violations)
+}
+
+// measure returns the figures of a run, with the story's sentences about the faults of their table.
+func measure(in history.Input) Figures {
+	f := figures.Measure(in)
+	f.Paths.Faults = story.FaultsDuring(story.Input{
+		Run: in.Run, Plan: in.Plan, Events: in.Events, History: in.History, Bounds: storyBounds(in.Bounds),
+		End: in.End(), Routine: in.Routine(),
+	}, f.Paths.Sides[0].Span())
+	return f
 }
 
 // blamedIn returns the incident of a verdict's best evidence, if it says who is at fault.

@@ -56,12 +56,12 @@ func useEverything(t *testing.T, muster string, environment []string) {
 	do := func(arguments string) string { return shell(t, folder, environment, muster+" "+arguments) }
 	require.NotContains(t, do("--version"), "unknown")
 	do(short)
-	require.Contains(t, do("simulate short.json --seed 7"), "every verdict as expected")
+	require.Contains(t, do("simulate short.json --seed 7"), ": passed")
 	do("replay runs/short-seed7")
 	require.Contains(t, do("sweep short.json --seed 7 --seeds 1"), "1 run, every verdict as expected")
 	do("fork runs/short-seed7 --at 2s")
 	require.Contains(t, do("conformance --only v1-instance/register-defaults"), "1 (100.0 %)")
-	require.Contains(t, do("live short.json"), "every verdict as expected")
+	require.Contains(t, do("live short.json"), ": passed")
 }
 
 // TestInstallations runs its cases in turn, because both build in the checkout.
@@ -90,7 +90,7 @@ func testInstalled(t *testing.T) {
 	runOwnProgram(t, filepath.Join(prefix, "bin", "muster"), []string{"GOFLAGS="})
 	said := shell(t, t.TempDir(), []string{"GOFLAGS="}, "cp -R '"+root(t)+"/cmd/muster/testdata/phonebook/.' . && "+
 		prefix+"/bin/muster simulate calm --system system.yaml")
-	require.Contains(t, said, "every verdict as expected")
+	require.Contains(t, said, ": passed")
 }
 
 // requireLicences checks that an installation contains its licence files.
@@ -115,7 +115,7 @@ func testPacked(t *testing.T) {
 	said := shell(t, container, nil, "unshare --mount bash -c 'mkdir proc && mount --bind /proc proc && "+
 		"env -i HOME=/work PATH=/usr/bin:/usr/sbin chroot . "+
 		"/usr/bin/muster simulate leader-isolated --seed 7 --out /work/runs'")
-	require.Contains(t, said, "every verdict as expected")
+	require.Contains(t, said, ": passed")
 	// wazero takes minutes to compile a guest, so all its code in the cache must come from the archive. muster's own
 	// engine translates functions as they run.
 	require.Empty(t, shell(t, container, nil, `mkdir -p work/.cache/muster/wazero && cd work/.cache/muster/wazero

@@ -17,7 +17,7 @@ import (
 	"muster/model/run"
 )
 
-// brief returns what went wrong in the run, with all that it has left out.
+// brief returns what went wrong in the run, with what it has left out of the user's request.
 func (r Result) brief() brief.Brief {
 	r.Run.Interrupted = r.EndedEarly()
 	b := brief.Of(r.Run, r.Verdicts)
@@ -26,7 +26,14 @@ func (r Result) brief() brief.Brief {
 			return o.Kind == run.NotInjected
 		})
 	}
-	omissionsOf(r).each(func(key omissionKey, names, _ string) {
+	switch {
+	case len(b.Items) > 0:
+	case !r.Judged:
+		b.Outcome = "not judged"
+	case r.Unchecked():
+		b.Outcome = nothingChecked
+	}
+	requestedOmissions(r).each(func(key omissionKey, names, _ string) {
 		b.Notes = append(b.Notes, brief.Note{Label: string(key.kind), Text: names, Why: key.why})
 	})
 	b.Notes = append(b.Notes, partlyChecked([]Result{r})...)
@@ -43,11 +50,18 @@ func (r Result) title() string { return groups([]Result{r})[0].title() + " seed 
 // screen returns a brief of the run for a terminal, with its report and the next command. room is as in
 // ScreenWithin.
 func (r Result) screen(room int, title string, b brief.Brief) string {
-	rows := []brief.Row{{Label: "next", Text: brief.Next(r.Folder, r.Run, r.Verdicts)}}
+	return strings.Join(b.ScreenWithin(room, title, r.lastRows(b)...), "\n") + "\n"
+}
+
+// lastRows returns the path of the report, and the next command if anything went wrong.
+func (r Result) lastRows(b brief.Brief) (rows []brief.Row) {
 	if r.Folder != "" {
-		rows = slices.Insert(rows, 0, brief.Row{Label: "report", Text: r.Folder.Path(run.ReportFile)})
+		rows = append(rows, brief.Row{Label: "report", Text: r.Folder.Path(run.ReportFile)})
 	}
-	return strings.Join(b.ScreenWithin(room, title, rows...), "\n") + "\n"
+	if len(b.Items) > 0 {
+		rows = append(rows, brief.Row{Label: "next", Text: brief.Next(r.Folder, r.Run, r.Verdicts)})
+	}
+	return rows
 }
 
 // Screen describes a failed run for a terminal: what clients suffered, what came before, where the report is, and

@@ -228,10 +228,10 @@ func TestFirstScreenInABrowser(t *testing.T) {
 	_, complaints := inBrowser(t, "about:blank", func(ctx context.Context) {
 		check := func(name string, do func(v visitor)) { t.Run(name, func(t *testing.T) { do(visitor{t, ctx}) }) }
 		for name, size := range map[string][2]int64{"laptop": {1280, 720}, "phone": {390, 750}} {
-			check("it fits and leads into the timeline on a "+name, func(v visitor) {
+			check("the table fits, and the picture leads into the timeline on a "+name, func(v visitor) {
 				v.open(failing, size[0], size[1])
 				require.LessOrEqual(v, evaluate[int64](v.T, ctx,
-					`document.querySelector("#overview figcaption").offsetTop`), size[1])
+					`document.querySelector("#legend").offsetTop`), size[1])
 				require.LessOrEqual(v, evaluate[int64](v.T, ctx, `document.documentElement.scrollWidth`), size[0])
 				v.click(".overview .axis", "0.5")
 				v.soon(`Math.abs(document.getElementById("timeline-at").value - 30) < 0.5`)
@@ -258,7 +258,7 @@ func TestFirstScreenInABrowser(t *testing.T) {
 			v.open(written(keptInstance(v.T)), 1280, 900)
 			require.Contains(v, v.drawn(), "violations|orders: in a violation|10.1.0.7:89|Nodes")
 			v.open(written(asExpected(1).write(v.T, run.Folder(v.TempDir()))), 1280, 900)
-			require.Regexp(v, `violations\|service-\d: wrong for longest\|192\.`, v.drawn())
+			require.Regexp(v, `violations\|service-\d: out of date for longest\|192\.`, v.drawn())
 		})
 		check("a Go test has no registry words", func(v visitor) {
 			v.open(written(staleRead(v.T)), 1280, 900)

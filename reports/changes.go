@@ -11,7 +11,6 @@ import (
 
 	"muster/internal/base/visible"
 	"muster/internal/base/words"
-	"muster/internal/results/narrative"
 	"muster/internal/results/regression"
 	"muster/model/run"
 	"muster/reports/plots"
@@ -142,7 +141,7 @@ func (s shownChanges) paragraphs() []string {
 func (c Changes) WriteText(w io.Writer) error {
 	var out strings.Builder
 	paragraph := func(first, text string) {
-		for _, line := range narrative.Wrapped(text, 116-len(first)) {
+		for _, line := range words.Wrapped(text, 116-len(first)) {
 			fmt.Fprintf(&out, "%s%s\n", first, line)
 			first = strings.Repeat(" ", len(first))
 		}

@@ -137,3 +137,14 @@ func (f Failure) String() string {
 	}
 	return string(f.Property) + " " + string(f.Outcome) + ": " + says
 }
+
+// incident returns the incident of the shortest run to which the failure belongs.
+func (f Failure) incident() (_ checker.Incident, found bool) {
+	for _, i := range checker.Incidents(f.Shortest[0].Run.Unexpected()) {
+		isDescribed := i.Evidence.Text != "" && i.Known == ""
+		if isDescribed && i.Kind == f.Incident && slices.Contains(i.Properties, f.Property) {
+			return i, true
+		}
+	}
+	return checker.Incident{}, false
+}

@@ -88,7 +88,7 @@ func harmFigures(h checker.Harm) (key []pair) {
 		}
 	}
 	add("missing", h.Missing)
-	add("wrongly unhealthy", h.Unhealthy)
+	add("alive but unhealthy", h.Unhealthy)
 	add("dead but listed", h.Dead)
 	add("stale", h.Stale)
 	return key

@@ -4,12 +4,15 @@ import (
 	"context"
 	"fmt"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 
 	"muster/checker"
 	"muster/internal/base/stats"
 	"muster/internal/base/words"
+	"muster/internal/results/brief"
+	"muster/internal/story/opening"
 	"muster/model/run"
 )
 
@@ -64,12 +67,18 @@ type indexPage struct {
 	Pictures  []shownPicture
 }
 
+// OpensWithTables reports whether the scenarios are so few that their tables come first.
+func (p indexPage) OpensWithTables() bool {
+	return len(p.Scenarios) <= maxDescribedRuns && len(p.Studies) == 0
+}
+
 type indexScenario struct {
 	Title, Claim, Anchor string
 	Headline, Mood       string
 	Runs                 []indexRun
 	Rows                 []indexRow
 	Figures              []indexFigure
+	Table                opening.Table
 	// Medians has a cell for each column of the overview; empty if no run measured the figure.
 	Medians []string
 }
@@ -102,7 +111,7 @@ func indexOf(out string, results []Result) (indexPage, error) {
 	var failures Failures
 	links := map[run.Folder]string{}
 	for _, g := range groups(results) {
-		one := indexScenario{Title: g.title(), Claim: g.claim, Anchor: anchor(g.title())}
+		one := indexScenario{Title: g.title(), Claim: g.claim, Anchor: anchor(g.title()), Table: g.table()}
 		for _, r := range g.results {
 			link, err := relative(out, string(r.Folder))
 			if err != nil {
@@ -224,12 +233,18 @@ type runLink struct{ Name, Link string }
 func showFailures(failures []Failure, linkOf func(Result) string) (all []shownFailure) {
 	for _, f := range failures {
 		one := shownFailure{Runs: f.Runs, Says: f.String(), Command: f.Shortest[0].Run.Run.Replay}
+		if incident, found := f.incident(); found {
+			one.Says = brief.OneLine(incident)
+		}
 		for _, seen := range f.Shortest {
 			r := seen.Run
 			name := r.Run.Varied.Title(r.Run.Scenario) + " seed " + r.Seed()
 			one.Shortest = append(one.Shortest, runLink{name, linkOf(r)})
 		}
-		all = append(all, one)
+		// One incident may violate several properties.
+		if !slices.ContainsFunc(all, func(other shownFailure) bool { return reflect.DeepEqual(one, other) }) {
+			all = append(all, one)
+		}
 	}
 	return all
 }

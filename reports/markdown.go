@@ -12,12 +12,16 @@ import (
 	"muster/model/run"
 )
 
-// WriteMarkdown writes a table of runs for a CI job's summary, unexpected ones first. Each row has the story, key
-// figures and the replay command. linked is the URL of the folder out. If it is empty, rows name their pages instead of
-// linking to them. Rows that do not fit into a job summary are left out.
+// WriteMarkdown writes the summary of runs for a CI job: each scenario's table of paths and sides, and a row with the
+// result and the replay command of each run, unexpected ones first. If the scenarios are many, the rows come first.
+// linked is the URL of the folder out. If it is empty, rows name their pages instead of linking to them. What does not
+// fit into a job summary is left out.
 func WriteMarkdown(w io.Writer, results []Result, out, linked string) error {
-	var good, bad []string
+	var good, bad, tables []string
 	for _, g := range groups(results) {
+		if text := g.table().Markdown(cell); text != "" {
+			tables = append(tables, fmt.Sprintf("### %s\n\n%s\n", cell(g.title()), text))
+		}
 		for _, r := range g.results {
 			page, err := relative(out, r.Folder.Path(run.ReportFile))
 			if err != nil {
@@ -36,10 +40,15 @@ func WriteMarkdown(w io.Writer, results []Result, out, linked string) error {
 		return err
 	}
 	headline, _ := countRuns(results).headline()
-	table := fmt.Sprintf("## muster: %s\n\n%s%s%s\n", headline,
+	rows := fmt.Sprintf("%s%s%s\n",
 		markdownList(append(omitted.lines(), knownOf(results...).Lines()...)),
-		markdown.Header("", "run", "what happened", "figures", "replay"), strings.Join(slices.Concat(bad, good), ""))
-	_, err = io.WriteString(w, bounded(table, codeSpan(IndexFile)+" lists all runs."))
+		markdown.Header("", "run", "what happened", "replay"), strings.Join(slices.Concat(bad, good), ""))
+	parts := append(tables, rows)
+	if len(tables) > maxDescribedRuns {
+		parts = append([]string{rows}, tables...)
+	}
+	text := fmt.Sprintf("## muster: %s\n\n%s", headline, strings.Join(parts, ""))
+	_, err = io.WriteString(w, bounded(text, codeSpan(IndexFile)+" lists all runs."))
 	return err
 }
 
@@ -52,14 +61,8 @@ func (r Result) markdownRow(title, page, linked string) string {
 		sign = "⚠️"
 	} else if r.Unchecked() {
 		sign, happened = "⚠️", []string{nothingChecked}
-	} else if len(r.Story) > 0 {
-		happened = []string{r.Story[0].Text}
-	}
-	var figures []string
-	for i, median := range medians(NewSet([]Result{r}).Scenarios[0]) {
-		if median != "" {
-			figures = append(figures, overview[i].title+": "+median)
-		}
+	} else {
+		happened = []string{r.holding()}
 	}
 	name := fmt.Sprintf("%s, seed %s", cell(title), r.Seed())
 	if linked != "" {
@@ -67,7 +70,7 @@ func (r Result) markdownRow(title, page, linked string) string {
 	} else {
 		name += "<br>" + codeCell(page)
 	}
-	return markdown.Row(sign, name, cells(happened), cells(figures), codeCell(r.Run.Replay))
+	return markdown.Row(sign, name, cells(happened), codeCell(r.Run.Replay))
 }
 
 // unexpectedTexts returns a line for each item of the run's brief, and one for its other undecided verdicts.

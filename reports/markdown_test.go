@@ -2,6 +2,8 @@ package reports
 
 import (
 	"fmt"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -26,15 +28,17 @@ func TestMarkdown(t *testing.T) {
 		require.NoError(t, WriteMarkdown(&text, results, out, c.linked))
 		lines := strings.Split(text.String(), "\n")
 		require.Equal(t, "## muster: 2 of 3 runs not as expected", lines[0])
-		require.Regexp(t, `^- not injected: .* \(this stage cannot cut one way\)$`, lines[2])
-		rows := lines[6:9] // what failed comes first
+		require.Equal(t, "### calm", lines[2])
+		lines = lines[slices.IndexFunc(lines, func(line string) bool { return strings.HasPrefix(line, "- ") }):]
+		require.Regexp(t, `^- not injected: .* \(this stage cannot cut one way\)$`, lines[0])
+		rows := lines[4:7] // what failed comes first
 		require.Contains(t, rows[0], "| ❌ | ")
 		require.Contains(t, rows[0], "ended early: n1 could not bind \\| its port.<br>undecided: converged, no-loss |",
 			"once, not for each property")
 		require.Contains(t, rows[1], "| ❌ | "+c.name)
 		require.Contains(t, rows[1],
 			"n3 lists 8 of 10. Violates converged.<br>undecided: no-loss |")
-		require.Contains(t, rows[1], "first write after losing the leader: ")
+		require.Contains(t, text.String(), "| **Raft (CP)** | ")
 		require.Contains(t, rows[1], "| `make simulate SCENARIO=leader-isolated SEED=12` |")
 		require.Contains(t, rows[2], "| ✅ | ")
 	}
@@ -57,7 +61,7 @@ func TestMarkdownOfManyRunsWithHostileText(t *testing.T) {
 	var text strings.Builder
 	require.NoError(t, WriteMarkdown(&text, results, out, ""))
 	require.LessOrEqual(t, 2*text.Len(), 1<<20, "a comparison shares the summary")
-	first := strings.Split(text.String(), "\n")[6]
+	first := regexp.MustCompile(`\| [❌✅] .*`).FindString(text.String())
 	require.Contains(t, first, `panic in (\*Raft): !\[\](http\://a.test) xxx`)
 	require.Contains(t, first, "| `` muster simulate 'a`b\\|<c>.json' `` |")
 	shown := strings.Count(text.String(), "| ✅ |") + 1

@@ -28,7 +28,7 @@ func readOmitted(folder run.Folder) ([]run.Omission, error) {
 // notableChanges returns an omission for each of muster's changes that a user must know of.
 func notableChanges(changes []run.Change) (omitted []run.Omission) {
 	for _, change := range changes {
-		o := run.Omission{Kind: run.Changed, What: change.Name + "=" + change.Value, Why: change.Why}
+		o := run.Omission{Kind: run.Changed, What: change.Name + "=" + change.Value, Why: change.Why, OfDefault: true}
 		if change.Default != "" {
 			o.What += " instead of " + change.Default
 		}
@@ -65,6 +65,29 @@ func omissionsOf(results ...Result) (o omissions) {
 		o.addRun(r.Omitted)
 	}
 	return o
+}
+
+// requestedOmissions is like omissionsOf, but only for what the user has asked for. The settings that muster has
+// changed decide whether objectives are met, so they count in a run that has some.
+func requestedOmissions(results ...Result) (o omissions) {
+	for _, r := range results {
+		_, objectives := splitObjectives(r.Verdicts)
+		o.addRun(slices.DeleteFunc(slices.Clone(r.Omitted), func(one run.Omission) bool {
+			decides := one.Kind == run.Changed && len(objectives) > 0
+			return one.OfDefault && !decides
+		}))
+	}
+	return o
+}
+
+// unpromised counts the default checks that the run's system does not allow.
+func (r Result) unpromised() (n int) {
+	for _, o := range r.Omitted {
+		if o.OfDefault && o.Kind == run.NotJudged {
+			n++
+		}
+	}
+	return n
 }
 
 // overviewOmissions is like omissionsOf, but adds the scenarios that are missing from the folders that hold the runs.

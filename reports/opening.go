@@ -110,25 +110,16 @@ func (r Result) violated() []checker.Verdict {
 	return slices.DeleteFunc(r.byUrgency(), func(v checker.Verdict) bool { return v.Outcome != checker.Violated })
 }
 
-// maxOpening is the number of sentences on the first screen.
-const maxOpening = 3
-
 // opening returns the sentences of the first screen of a run without a brief: the story's summary. That explains only
 // violations with evidence, so the reason for any other result that needs attention precedes it.
-func (r Result) opening(whole []checker.Sentence) []checker.Sentence {
-	sentences := r.summary(whole)
+func (r Result) opening(whole []checker.Sentence) (sentences []checker.Sentence) {
+	if len(r.violated()) > 0 { // older builds also summarized what the table now shows
+		sentences = r.summary(whole)
+	}
 	if verdicts := r.byUrgency(); len(verdicts) > 0 && urgency(verdicts[0]) < routine {
 		if v := verdicts[0]; len(sentences) == 0 || v.Outcome != checker.Violated || len(v.Evidence) == 0 {
 			sentences = slices.Insert(sentences, 0, checker.Sentence{Text: string(v.Property) + ": " + v.Reason})
 		}
 	}
-	if len(r.violated()) == 0 { // the least harm comes last, whereas a violation's summary ends with a caveat
-		count := 0
-		for i, s := range sentences {
-			if count += max(len(s.Clauses), 1); count > maxOpening && i > 0 {
-				return sentences[:i]
-			}
-		}
-	}
-	return sentences[:min(len(sentences), maxOpening)]
+	return sentences
 }

@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -70,8 +71,16 @@ func TestPageOpensWithTheSummaryAndTheViolations(t *testing.T) {
 
 	r.Verdicts = []checker.Verdict{{Property: "a", Outcome: checker.Undecided, Expected: checker.Holds, Reason: "why"}}
 	require.Equal(t, "a: why", r.opening(whole)[0].Text)
-	two := checker.Sentence{About: whole[0].About, Clauses: make([]checker.Clause, 2)}
-	require.Len(t, r.opening([]checker.Sentence{two, two}), 2, "the reason and two clauses make three sentences")
+}
+
+func TestAReportReadsFromTheTop(t *testing.T) {
+	_, _, root := reportOf(t, newFixture(1))
+	want := []string{"brief", "paths", "overview", "findings", "pictures", "timeline", "verdicts"}
+	var order []string
+	for _, n := range elements(root, func(n *html.Node) bool { return slices.Contains(want, attribute(n, "id")) }) {
+		order = append(order, attribute(n, "id"))
+	}
+	require.Equal(t, want, order)
 }
 
 func TestOtherSystemsAreNotNamedByANacosProfile(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 
 	"muster/checker"
 	"muster/internal/base/facts"
+	"muster/internal/base/paths"
 	"muster/internal/base/words"
 	"muster/model"
 	"muster/model/run"
@@ -36,9 +37,8 @@ func (s *story) showOverview(narrow bool) shownOverview {
 	return shown
 }
 
-// These limits keep the overview on the first screen: the number of nodes, that of applications, and the rows of calls
-// of all nodes together.
-const maxBlocks, maxCallRows, maxNarrowCallRows = 7, 12, 6
+// maxBlocks limits the nodes in an overview, and the applications.
+const maxBlocks = 7
 
 // The blocks for what belongs to no node.
 const anyNode, subscribers = "any node", "subscribers"
@@ -53,10 +53,28 @@ func (s *story) overview(narrow bool) plots.Overview {
 		}
 		o.Violations = append(o.Violations, mark)
 	}
-	o.Windows, o.Blocks = s.withSilences(o.Windows), s.blocks()
-	if nodes := len(s.Run.Nodes()); nodes > maxBlocks {
-		o.Blocks = append(maxAffected(o.Blocks[:nodes], o.Violations), o.Blocks[nodes:]...)
-		o.Note = fmt.Sprintf("The %d most affected of %d nodes.", maxBlocks, nodes)
+	o.Windows = s.withSilences(o.Windows)
+	o.Kinds = []string{
+		string(paths.Writes), string(paths.Heartbeats), string(paths.Reads), string(paths.Lists), string(paths.Others),
+	}
+	lanes := s.lanes()
+	for _, path := range []paths.Path{paths.Raft, paths.Distro, paths.Only} {
+		blocks := s.blocks(path, lanes)
+		showsRoles := path == s.design().PathOf(false)
+		if !showsRoles && !slices.ContainsFunc(blocks, hasData) {
+			continue
+		}
+		if len(lanes) > maxBlocks {
+			blocks = append(maxAffected(blocks[:len(lanes)], o.Violations), blocks[len(lanes):]...)
+			o.Note = fmt.Sprintf("The %d most affected of %d nodes.", maxBlocks, len(lanes))
+		}
+		for _, b := range blocks {
+			b.Group = path.Title()
+			if !showsRoles {
+				b.Stretches = nil
+			}
+			o.Blocks = append(o.Blocks, b)
+		}
 	}
 	applications := s.applicationBlocks()
 	if count := len(applications); count > maxBlocks {
@@ -64,11 +82,6 @@ func (s *story) overview(narrow bool) plots.Overview {
 		o.Note = strings.TrimSpace(fmt.Sprintf("The %d most affected of %d applications. %s", maxBlocks, count, o.Note))
 	}
 	o.Blocks = append(applications, o.Blocks...)
-	rows := maxCallRows
-	if narrow {
-		rows = maxNarrowCallRows
-	}
-	o.Kinds = mergeKinds(o.Blocks, rows, narrow)
 	return o
 }
 
@@ -89,10 +102,12 @@ func (s *story) withSilences(faults []plots.Window) []plots.Window {
 	})
 }
 
-// blocks returns a block for each node, and then those for unknown nodes and for subscribers, if they have data.
-func (s *story) blocks() (all []plots.Block) {
+func hasData(b plots.Block) bool { return len(b.Operations)+len(b.WrongLists) > 0 }
+
+// blocks returns a path's block for each node, and then those for unknown nodes and for subscribers, if they have data.
+func (s *story) blocks(path paths.Path, lanes []plots.Lane) (all []plots.Block) {
 	index := map[string]int{}
-	for _, lane := range s.lanes() {
+	for _, lane := range lanes {
 		index[lane.Node], all = len(all), append(all, plots.Block{Lane: lane, Address: s.addresses()[lane.Node]})
 	}
 	nodes := len(all)
@@ -103,20 +118,19 @@ func (s *story) blocks() (all []plots.Block) {
 		}
 		return nodes
 	}
+	design := s.design()
 	operations := s.operations()
 	for i := range operations {
 		o := &operations[i]
-		if kind := s.callKind(o); kind != "" {
+		if row, ok := design.RowOf(&o.Invoked); ok && row.Path == path {
 			b := &all[blockOf(cmp.Or(o.Completed.Node, o.Invoked.Node))]
 			b.Operations = append(b.Operations, plots.Operation{
-				Kind: kind, Invoked: o.Invoked.T, Took: o.Completed.T - o.Invoked.T, Outcome: experienced(o),
+				Kind: string(row.Use), Invoked: o.Invoked.T, Took: o.Completed.T - o.Invoked.T, Outcome: experienced(o),
 			})
 		}
 	}
-	ofOthers := slices.DeleteFunc(slices.Clone(s.wrongLists), func(w checker.WrongLists) bool {
-		return s.Run.HasApplication(w.Holder)
-	})
-	wrong, blocks := facts.Grouped(ofOthers, func(w checker.WrongLists) int {
+	ofPath := s.episodes(func(e paths.Episode) bool { return e.Path == path && !s.Run.HasApplication(e.Holder) })
+	wrong, blocks := facts.Grouped(ofPath, func(w paths.Episode) int {
 		if w.Subscriber {
 			return nodes + 1
 		}
@@ -125,16 +139,14 @@ func (s *story) blocks() (all []plots.Block) {
 	for _, i := range blocks {
 		all[i].WrongLists = wrongPeriods(wrong[i])
 	}
-	empty := func(b plots.Block) bool { return len(b.Operations)+len(b.WrongLists) == 0 }
+	empty := func(b plots.Block) bool { return !hasData(b) }
 	return append(all[:nodes], slices.DeleteFunc(all[nodes:], empty)...)
 }
 
 // applicationBlocks returns a block for each provider and consumer.
 func (s *story) applicationBlocks() (all []plots.Block) {
 	for _, lane := range s.applications {
-		wrong := slices.DeleteFunc(slices.Clone(s.wrongLists), func(w checker.WrongLists) bool {
-			return w.Holder != lane.Node
-		})
+		wrong := s.episodes(func(e paths.Episode) bool { return e.Holder == lane.Node })
 		all = append(all, plots.Block{Lane: lane, Application: true, WrongLists: wrongPeriods(wrong)})
 	}
 	return all
@@ -144,7 +156,7 @@ func (s *story) applicationBlocks() (all []plots.Block) {
 // swap that found another value is no sign of trouble.
 func experienced(o *model.Operation) plots.Outcome {
 	outcome := outcomeOf(o.Completed.Phase)
-	if data := o.Completed.Data; data != nil && data.Mismatch {
+	if paths.Succeeded(o) {
 		outcome = plots.OK
 	}
 	if outcome == plots.OK && o.Completed.T-o.Invoked.T >= facts.Noticeable {
@@ -153,87 +165,32 @@ func experienced(o *model.Operation) plots.Outcome {
 	return outcome
 }
 
-// callRows lists the rows of calls in their order. Each has its names from the finest grouping to the coarsest.
-var callRows = []struct {
-	kinds []checker.Kind
-	names [3]string
-}{
-	{[]checker.Kind{checker.PersistentWrite}, [3]string{"persistent writes", "writes", "calls"}},
-	{[]checker.Kind{checker.LinearizableRead, checker.LocalRead}, [3]string{"persistent reads", "reads", "calls"}},
-	{[]checker.Kind{checker.EphemeralWrite, checker.Heartbeat}, [3]string{"ephemeral writes", "writes", "calls"}},
-	{[]checker.Kind{checker.EphemeralRead}, [3]string{"ephemeral reads", "reads", "calls"}},
-	{[]checker.Kind{checker.StoreWrite}, [3]string{"writes", "writes", "calls"}},
-	{[]checker.Kind{checker.StoreRead}, [3]string{"reads", "reads", "calls"}},
-	{[]checker.Kind{""}, [3]string{"calls", "calls", "calls"}}, // a Go test's counters, queues, leases and models
+// episodes returns some of the episodes of flawed lists that the run's table was made from.
+func (s *story) episodes(selects func(paths.Episode) bool) []paths.Episode {
+	if s.Figures.Paths == nil {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(s.Figures.Paths.Episodes), func(e paths.Episode) bool { return !selects(e) })
 }
 
-// callKind returns the finest name of an operation's row, or "" for an observer's poll.
-func (s *story) callKind(o *model.Operation) string {
-	if kind, ok := checker.KindOf(o.Invoked); ok || s.fromTest() {
-		for _, row := range callRows {
-			if slices.Contains(row.kinds, kind) {
-				return row.names[0]
-			}
+// wrongPeriods joins the sorted episodes that overlap. A label has the largest count of each flaw.
+func wrongPeriods(episodes []paths.Episode) (all []plots.Window) {
+	for len(episodes) > 0 {
+		period := plots.Window{From: episodes[0].From, Until: episodes[0].From}
+		counts := map[string]int{}
+		for ; len(episodes) > 0 && episodes[0].From <= period.Until; episodes = episodes[1:] {
+			e := episodes[0]
+			period.Until = max(period.Until, e.To)
+			counts[e.Flaw] = max(counts[e.Flaw], e.Instances)
 		}
-	}
-	return ""
-}
-
-// mergeKinds renames the blocks' operations by the finest grouping that fits into a number of rows, and returns its
-// names. A narrow picture has no room for the long names of the finest.
-func mergeKinds(blocks []plots.Block, rows int, narrow bool) (kinds []string) {
-	renamed, called := map[string]string{}, 0
-	for _, b := range blocks {
-		called += min(len(b.Operations), 1)
-		for _, o := range b.Operations {
-			renamed[o.Kind] = o.Kind
-		}
-	}
-	for level := range callRows[0].names {
-		kinds = nil
-		for _, row := range callRows {
-			if renamed[row.names[0]] == "" {
-				continue
-			}
-			renamed[row.names[0]] = row.names[level]
-			if !slices.Contains(kinds, row.names[level]) {
-				kinds = append(kinds, row.names[level])
-			}
-		}
-		if called*len(kinds) <= rows && (level > 0 || !narrow) {
-			break
-		}
-	}
-	for _, b := range blocks {
-		for i, o := range b.Operations {
-			b.Operations[i].Kind = renamed[o.Kind]
-		}
-	}
-	return kinds
-}
-
-// wrongPeriods joins overlapping periods, each from its Since. A label has the largest count of each flaw.
-func wrongPeriods(wrong []checker.WrongLists) (all []plots.Window) {
-	wrong = slices.Clone(wrong)
-	for i := range wrong {
-		wrong[i].From = cmp.Or(wrong[i].Since, wrong[i].From)
-	}
-	slices.SortStableFunc(wrong, func(a, b checker.WrongLists) int { return cmp.Compare(a.From, b.From) })
-	for len(wrong) > 0 {
-		period, counts := wrong[0].Window, map[string]int{}
 		var flaws []string
-		for ; len(wrong) > 0 && wrong[0].From <= period.To; wrong = wrong[1:] {
-			w := wrong[0]
-			period.To, counts[w.Flaw], flaws = max(period.To, w.To), max(counts[w.Flaw], w.Instances),
-				append(flaws, w.Flaw)
+		for _, flaw := range paths.Flaws {
+			if counts[flaw] > 0 {
+				flaws = append(flaws, fmt.Sprint(counts[flaw], " ", flaw))
+			}
 		}
-		flaws = words.SortedNames(flaws)
-		for i, flaw := range flaws {
-			flaws[i] = fmt.Sprint(counts[flaw], " ", flaw)
-		}
-		all = append(all, plots.Window{
-			From: fromMilliseconds(period.From), Until: fromMilliseconds(period.To), Label: strings.Join(flaws, ", "),
-		})
+		period.Label = strings.Join(flaws, ", ")
+		all = append(all, period)
 	}
 	return all
 }
@@ -270,17 +227,4 @@ func maxAffected(blocks []plots.Block, violations []plots.Violation) []plots.Blo
 	return slices.DeleteFunc(slices.Clone(blocks), func(b plots.Block) bool {
 		return !slices.ContainsFunc(chosen, func(one plots.Block) bool { return one.Node == b.Node })
 	})
-}
-
-// readWrongLists returns the periods of wrong lists. Older builds did not store them, so it measures such runs again.
-func (s *story) readWrongLists() []checker.WrongLists {
-	h := s.Figures.Harm
-	if len(s.Figures.WrongLists) > 0 || s.keyValue() || h != nil && h.Missing+h.Unhealthy+h.Dead+h.Stale == 0 {
-		return s.Figures.WrongLists
-	}
-	in, _, err := checker.ReadInput(s.Folder)
-	if err != nil {
-		return nil // the page says what the folder lacks
-	}
-	return checker.Measure(in).WrongLists
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/base/paths"
 	"muster/model"
 	"muster/model/kv"
 	"muster/model/run"
@@ -22,8 +23,14 @@ func TestOverviewAgreesWithTheFigures(t *testing.T) {
 		{At: 55 * time.Second, Property: "converged", Node: "n3"},
 		{At: 14200 * time.Millisecond, Property: "local-reads-linearizable", Node: "n2"},
 	}, o.Violations)
-	require.Equal(t, []string{"persistent writes", "persistent reads", "ephemeral writes", "ephemeral reads"}, o.Kinds)
-	require.Equal(t, []string{"writes", "reads"}, s.overview(true).Kinds)
+	var blocks []string
+	for _, b := range o.Blocks {
+		blocks = append(blocks, b.Group+" "+b.Node)
+	}
+	require.Equal(t, []string{
+		"Raft (CP) n1", "Raft (CP) n2", "Raft (CP) n3", "Distro (AP) n1", "Distro (AP) n2", "Distro (AP) n3",
+	}, blocks)
+	require.Equal(t, o.Blocks, s.overview(true).Blocks, "a phone shows the same lanes")
 	measured, drawn := 0, 0
 	for _, figures := range s.Figures.Operations {
 		measured += figures.OK + figures.Failed + figures.Unknown
@@ -32,11 +39,19 @@ func TestOverviewAgreesWithTheFigures(t *testing.T) {
 		drawn += len(b.Operations)
 		require.Empty(t, b.Address, "a simulated address helps nobody")
 	}
+	for _, call := range s.operations() {
+		if call.Invoked.Call == model.Observe {
+			measured++
+		}
+	}
 	require.Equal(t, measured, drawn)
 
-	require.NotEmpty(t, o.Blocks[0].WrongLists)
-	s.Figures.WrongLists = nil
-	require.Equal(t, s.wrongLists, s.readWrongLists(), "the run of an older build is measured again")
+	require.NotEmpty(t, o.Blocks[3].WrongLists)
+	older := s.Result
+	older.Figures.WrongLists = nil
+	older.Figures.Paths = nil
+	require.Equal(t, s.table(), older.withPaths().table(), "the run of an older build is measured again")
+	require.Equal(t, s.Figures.WrongLists, older.withPaths().Figures.WrongLists)
 }
 
 func TestOutcomesAsClientsExperienceThem(t *testing.T) {
@@ -60,10 +75,11 @@ func TestOverviewOfALargeClusterShowsTheAffectedNodes(t *testing.T) {
 	}
 	s.Verdicts = []checker.Verdict{{Outcome: checker.Violated, Evidence: []checker.Evidence{{T: 1, Node: "n30"}}}}
 	s.plan.Strikes = []run.Injection{{At: time.Second, Kind: run.KindCrash, Machines: []string{"n12"}}}
-	s.wrongLists = []checker.WrongLists{
-		{Window: checker.Window{From: 1000, To: 3000}, Holder: "n20", Flaw: "missing", Instances: 2},
-		{Window: checker.Window{From: 2000, To: 4000}, Holder: "n20", Flaw: "dead", Instances: 1},
-		{Window: checker.Window{From: 2000, To: 4000}, Holder: "s1", Subscriber: true, Flaw: "dead", Instances: 1},
+	s.Figures.Paths = &paths.Table{}
+	s.Figures.Paths.Episodes = []paths.Episode{
+		{From: time.Second, To: 3 * time.Second, Holder: "n20", Flaw: "missing", Instances: 2},
+		{From: 2 * time.Second, To: 4 * time.Second, Holder: "n20", Flaw: "dead", Instances: 1},
+		{From: 2 * time.Second, To: 4 * time.Second, Holder: "s1", Subscriber: true, Flaw: "dead", Instances: 1},
 	}
 	o := s.overview(false)
 	var names []string
@@ -71,7 +87,7 @@ func TestOverviewOfALargeClusterShowsTheAffectedNodes(t *testing.T) {
 		names = append(names, b.Node)
 	}
 	require.Equal(t, []string{"n1", "n2", "n3", "n4", "n12", "n20", "n30", "subscribers"}, names)
-	require.Equal(t, []plots.Window{{From: time.Second, Until: 4 * time.Second, Label: "1 dead, 2 missing"}},
+	require.Equal(t, []plots.Window{{From: time.Second, Until: 4 * time.Second, Label: "2 missing, 1 dead"}},
 		o.Blocks[5].WrongLists)
 	require.Contains(t, string(s.showOverview(false).SVG), "The 7 most affected of 30 nodes.")
 }

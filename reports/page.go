@@ -5,6 +5,7 @@ import (
 	"embed"
 	"fmt"
 	"html/template"
+	"regexp"
 	"strings"
 
 	"muster/checker"
@@ -21,6 +22,7 @@ var pages = template.Must(template.New("pages").Funcs(template.FuncMap{
 	"moment":   words.Seconds,
 	"seconds":  seconds,
 	"plural":   words.Plural,
+	"unbroken": func(text string) string { return unitAfterNumber.ReplaceAllString(text, "${1}\u00a0s") },
 	"symbol":   symbol,
 	"mood":     runMood,
 	"inline":   func(p plots.Picture) template.HTML { return template.HTML(p.Inline()) },
@@ -32,6 +34,9 @@ var pages = template.Must(template.New("pages").Funcs(template.FuncMap{
 	"timelineStyle":  timeline.Style,
 	"timelineScript": timeline.Script,
 }).ParseFS(templateFiles, "templates/*.html"))
+
+// unitAfterNumber matches the end of a time, at which no line should break.
+var unitAfterNumber = regexp.MustCompile(`(\d) s\b`)
 
 func page(name string, data any) ([]byte, error) {
 	var out bytes.Buffer

@@ -32,7 +32,7 @@ func (s *story) pictures() []plots.Picture {
 	}
 	var timed []plots.Operation
 	for _, o := range s.measured() {
-		if kind, ok := checker.KindOf(o.Invoked); ok {
+		if kind, ok := s.design().KindOf(&o.Invoked); ok {
 			timed = append(timed, plots.Operation{
 				Kind: kindName(kind), Invoked: o.Invoked.T, Took: o.Completed.T - o.Invoked.T,
 				Outcome: outcomeOf(o.Completed.Phase),

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/internal/base/paths"
 	stories "muster/internal/story"
 	"muster/model"
 	"muster/model/run"
@@ -42,7 +43,7 @@ type shownRefusals struct {
 
 // refusals returns the refused operations, the most frequent first.
 func (s *story) refusals() shownRefusals {
-	shown := shownRefusals{Rows: refusalsOf(s.measured()), ClientsStay: cutsSpareClients(s.Run, s.plan)}
+	shown := shownRefusals{Rows: refusalsOf(s.design(), s.measured()), ClientsStay: cutsSpareClients(s.Run, s.plan)}
 	shown.BesideApplications = len(s.applications) > 0
 	for i, row := range shown.Rows {
 		shown.Total += row.Count
@@ -58,7 +59,7 @@ func (s *story) refusals() shownRefusals {
 }
 
 // refusalsOf groups the unsuccessful operations, except the observers' polls.
-func refusalsOf(operations []model.Operation) []refusal {
+func refusalsOf(design paths.Design, operations []model.Operation) []refusal {
 	type refusalKey struct {
 		node  string
 		kind  checker.Kind
@@ -74,7 +75,7 @@ func refusalsOf(operations []model.Operation) []refusal {
 	reasons := map[cause]string{} // normalizing is expensive, and most errors repeat
 	for i := range operations {
 		o := &operations[i]
-		kind, ok := checker.KindOf(o.Invoked)
+		kind, ok := design.KindOf(&o.Invoked)
 		if !ok || o.Completed.Phase == model.OK {
 			continue
 		}

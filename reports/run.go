@@ -12,6 +12,7 @@ import (
 
 	"muster/checker"
 	"muster/internal/base/words"
+	"muster/internal/story/opening"
 	"muster/model"
 	"muster/model/run"
 	"muster/reports/plots"
@@ -67,7 +68,7 @@ type runPage struct {
 	Addresses       map[string]string
 	Story           []shownParagraph
 	Shown           []shownClause
-	Sides           shownSides
+	Table           opening.Table
 	MissedRate      *checker.MissedRate
 	Verdicts        []shownVerdict
 	HasObjectives   bool
@@ -139,7 +140,7 @@ type shownInjection struct {
 func (s *story) page() (runPage, error) {
 	p := runPage{
 		Run: s.Run, Figures: keyFigures(s.Figures), Operations: operationsOf(s.Figures), Refusals: s.refusals(),
-		Sides: s.sides(), Length: s.timeline.Lasted, Identity: s.identity(),
+		Table: s.table(), Length: s.timeline.Lasted, Identity: s.identity(),
 		Options: pairs(s.Run.Options), Subject: s.subject().Value, MissedRate: s.Figures.MissedRate,
 		Addresses: s.addresses(), KeyValue: s.keyValue(), Applications: s.showApplications(),
 	}

@@ -11,7 +11,6 @@ import (
 	"slices"
 	"time"
 
-	"muster/checker"
 	"muster/internal/base/records"
 	"muster/model"
 	"muster/model/run"
@@ -30,7 +29,6 @@ type story struct {
 	events       []run.NodeEvent
 	clocks       []run.ClockSample
 	delays       []run.Delay
-	wrongLists   []checker.WrongLists
 	timeline     plots.Timeline
 	applications []plots.Lane
 	names        map[string]string // node names by address
@@ -46,7 +44,7 @@ func readStory(ctx context.Context, folder run.Folder) (*story, error) {
 	if err := folder.Intact(result.Run); err != nil {
 		return nil, err
 	}
-	s := &story{Result: result}
+	s := &story{Result: result.withPaths()}
 	if s.plan, err = folder.ReadPlan(); err != nil {
 		return nil, fmt.Errorf("reading a run's plan: %w", err)
 	}
@@ -77,7 +75,7 @@ func readStory(ctx context.Context, folder run.Folder) (*story, error) {
 	s.timeline = plots.Timeline{Lasted: s.lasted(), Began: s.Run.Began}
 	s.timeline.Windows = windows(s.plan, s.timeline.Lasted)
 	s.applications = s.applicationLanes()
-	s.names, s.wrongLists = s.nodeNames(), s.readWrongLists()
+	s.names = s.nodeNames()
 	return s, nil
 }
 

@@ -13,7 +13,6 @@ import (
 	"muster/checker"
 	"muster/internal/base/verdict"
 	"muster/internal/base/words"
-	"muster/internal/results/narrative"
 )
 
 // Varies reports whether the results have several values of --vary for one scenario.
@@ -152,7 +151,7 @@ func (s study) notes() (legend string) {
 	return legend + screens(results)
 }
 
-// worstMiss returns the summary of the run with the highest value of the first objective that is missed, or "".
+// worstMiss returns the table of the run with the highest value of the first objective that is missed, or "".
 func (s study) worstMiss() string {
 	for _, name := range s.objectives {
 		var worst Result
@@ -169,12 +168,8 @@ func (s study) worstMiss() string {
 		if highest < 0 {
 			continue
 		}
-		lines := narrative.Lines(worst.summary(worst.wholeStory()))
-		if len(lines) == 0 {
-			return ""
-		}
-		heading := fmt.Sprintf("%s seed %s has the worst %s:", worst.Run.Varied, worst.Seed(), name)
-		return wrapped(escaped(heading)) + strings.Join(lines, "\n") + "\n"
+		title := fmt.Sprintf("%s seed %s has the worst %s", worst.Run.Varied, worst.Seed(), name)
+		return tableText(title, worst.table())
 	}
 	return ""
 }

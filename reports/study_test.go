@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/base/paths"
 	"muster/model/run"
 )
 
@@ -188,11 +189,11 @@ func TestIndexPlotsEachObjectiveAgainstTheValue(t *testing.T) {
 	assert.NotContains(t, string(html), odd)
 }
 
-func TestWhatIfTellsTheStoryOfTheWorstRun(t *testing.T) {
+func TestWhatIfShowsTheTableOfTheWorstRun(t *testing.T) {
 	results := slices.Concat(runsWith("lease=1m", 59, 61), runsWith("lease=2m", 121, 125, 122))
 	for i := range results {
-		results[i].Story = []checker.Sentence{{About: "summary", Text: fmt.Sprint("Story ", i, ".")}}
+		results[i].Figures.Paths = &paths.Table{Sides: []paths.Column{{Cells: []paths.Cell{{Prompt: i}}}}}
 	}
 	table, _ := whatIf(t, results)
-	assert.Regexp(t, `lease=2m seed 2 has the worst dead_listed:\s+Summary:\s+Story 3\.\n$`, table)
+	assert.Regexp(t, `(?s)lease=2m seed 2 has the worst dead_listed: .* all 3 succeeded\n`, table)
 }

@@ -46,35 +46,65 @@ func TestTheWidestTablesFitATerminal(t *testing.T) {
 			f.verdicts = append(f.verdicts, checker.Verdict{Property: property, Outcome: outcome})
 		}
 		results := resultsOf(t, f, asExpected(1))
-		shown := tabulateVerdicts(groups(results), results, false) + listVerdicts(f.scenario, results[0], false)
+		results[0].Folder = "" // paths are never wrapped
+		shown := tabulateVerdicts(groups(results), results, false) + results[0].firstScreen(false)
 		for line := range strings.SplitSeq(shown, "\n") {
 			require.LessOrEqual(t, utf8.RuneCountInString(line), tableWidth, line)
 		}
 	}
 }
 
-func TestOneRunIsListedWithWhatItsPropertiesMean(t *testing.T) {
-	first := listVerdicts("leader-isolated", resultsOf(t, newFixture(7))[0], false)
-	require.Equal(t, `leader-isolated seed 7 lasted 60 s
-  check                     verdict                    requirement
-  linearizable              ✓ holds                    Persistent writes and linearizable reads fit one order.
-  local-reads-linearizable  ✗ violated, as expected    Persistent writes and local reads fit one order.
-  durable                   ✓ holds                    Every acknowledged persistent write appears in time, and stays.
-  converged                 ✗ violated                 Connected nodes come to list the same ephemeral instances.
-  no-loss                   ? undecided                A live client's ephemeral instance stays listed and healthy.
-  expiry                    ? undecided, not required  A silent instance expires neither too early nor too late.
-live instances missing: 98 at n3 for 57 s, whether or not a fault excuses that
-`, first)
+func TestAPassShowsOnlyWhatTheUserAskedFor(t *testing.T) {
+	r := resultsOf(t, asExpected(7))[0]
+	r.Omitted = []run.Omission{
+		{Kind: run.NotJudged, What: "no-ghost", Why: "no promise", OfDefault: true},
+		{Kind: run.NotApplied, What: "cluster.disk", Why: "no disks"},
+	}
+	screen := r.firstScreen(false)
+	require.Regexp(t, `^calm seed 7: passed\. `, screen)
+	require.Contains(t, screen, "violated, as expected: local-reads-linearizable")
+	require.Contains(t, screen, "1 does not apply here")
+	require.Contains(t, screen, "cluster.disk")
+	require.NotRegexp(t, "no-ghost|durable", screen)
+
+	var verbose strings.Builder
+	require.NoError(t, Details(&verbose, []Result{r}))
+	require.Regexp(t, "(?s)durable: ✓ holds.*not judged: no-ghost", verbose.String())
+
+	for i := range 40 {
+		r.Omitted = append(r.Omitted, run.Omission{Kind: run.NotApplied, What: "a.field", Why: fmt.Sprint(i)})
+		require.LessOrEqual(t, strings.Count(r.firstScreen(false), "\n"), 15)
+	}
+}
+
+func TestTheIndexListsAnIncidentOnce(t *testing.T) {
+	r := Result{Judged: true}
+	for _, property := range []checker.Property{checker.Durable, checker.AsWritten} {
+		evidence := checker.Evidence{T: time.Second, Node: "n3", Text: "n3 breaks " + string(property)}
+		r.Verdicts = append(r.Verdicts, checker.Verdict{
+			Property: property, Outcome: checker.Violated, Expected: checker.Holds, Cause: checker.CauseStale,
+			Evidence: []checker.Evidence{evidence}, Incidents: []checker.Incident{{
+				Kind: checker.Stuck, Properties: []checker.Property{property}, Viewers: []string{"n3"},
+				From: time.Second, To: time.Minute, What: "served old persistent instances", Evidence: evidence,
+			}},
+		})
+	}
+	var failures Failures
+	failures.Add(r)
+	require.Len(t, failures.List(), 2)
+	shown := showFailures(failures.List(), func(Result) string { return "" })
+	require.Len(t, shown, 1)
+	require.Contains(t, shown[0].Says, "Violates durable and as-written.")
 }
 
 func TestAnObjectiveIsListedWithItsLimitAndFigure(t *testing.T) {
 	for want, figure := range map[string]*checker.Impact{
-		".":                 nil,
-		"; measured 3.0 s.": {Value: 3000, Unit: "ms", AtSubscribers: new(2990.0)},
-		"; measured 3.0 s, but 0 s at subscribers.": {Value: 3000, Unit: "ms", AtSubscribers: new(0.0)},
+		"(limit 2.0 s)":                           nil,
+		"3.0 s (limit 2.0 s)":                     {Value: 3000, Unit: "ms", AtSubscribers: new(2990.0)},
+		"3.0 s (limit 2.0 s; 0 s at subscribers)": {Value: 3000, Unit: "ms", AtSubscribers: new(0.0)},
 	} {
 		objective := &checker.Objective{Limit: 2000, Unit: "ms", Measured: figure}
-		require.Equal(t, "Your limit is 2.0 s"+want, requirement(checker.Verdict{Objective: objective}))
+		require.Equal(t, want, againstLimit(checker.Verdict{Objective: objective}))
 	}
 }
 
@@ -107,9 +137,9 @@ leader-isolated     7    60 s  ✗ local-reads-linearizable: violated, as expect
 	require.Contains(t, text.String(), "3 runs, 2 of them not as expected; 12 simulated seconds per CPU second\n")
 
 	var colourful strings.Builder
-	require.NoError(t, Table(&colourful, results[2:], true))
+	require.NoError(t, Table(&colourful, []Result{results[2], results[2]}, true))
 	require.Contains(t, colourful.String(), "\x1b[32m✓")
-	require.Contains(t, colourful.String(), "1 run, every verdict as expected; 12 simulated")
+	require.Contains(t, colourful.String(), "2 runs, every verdict as expected; 12 simulated")
 }
 
 func TestTableBreaksLongNamesBetweenWords(t *testing.T) {
@@ -210,7 +240,7 @@ func TestIndex(t *testing.T) {
 	requireSelfContained(t, root)
 
 	require.Contains(t, textOf(byID(t, root, "calm").Parent), "1 run as expected")
-	require.Regexp(t, `calm .* leader-isolated [\d.]+ s`, textOf(byID(t, root, "overview")))
+	require.Regexp(t, `leader-isolated The median of 3 runs.* Raft \(CP\) new leader in [\d.]+ s`, textOf(root))
 	leader := byID(t, root, "leader-isolated").Parent
 	require.Contains(t, textOf(leader), "3 of 3 runs not as expected")
 	require.Contains(t, textOf(leader), "Seed 3 was interrupted: the clients' machine stopped")

@@ -25,7 +25,7 @@ func (r Result) wholeStory() []checker.Sentence {
 	return slices.Concat(summary, clients, r.Story)
 }
 
-// summary returns the summary of the whole story. Older builds wrote none, so it is then derived from the history.
+// summary returns the summary of a story with a violation. Older builds wrote none, so it is then derived.
 func (r Result) summary(whole []checker.Sentence) []checker.Sentence {
 	if sentences := narrative.Summary(whole); len(sentences) > 0 {
 		return sentences

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"muster/internal/base/visible"
-	"muster/internal/results/narrative"
+	"muster/internal/base/words"
 	"muster/model/run"
 )
 
@@ -52,7 +52,7 @@ func (o omissions) table() string {
 		}
 		previous = key.kind
 		text := visible.Line(fmt.Sprintf("%s%s (%s)", names, runs, key.why))
-		for _, line := range narrative.Wrapped(text, narrative.Width-margin) {
+		for _, line := range words.Wrapped(text, words.Width-margin) {
 			lines, label = append(lines, fmt.Sprintf("%-*s%s", margin, "  "+label, line)), ""
 		}
 	})

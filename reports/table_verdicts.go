@@ -16,49 +16,19 @@ import (
 // missingHeading names the figure of Result.missing.
 const missingHeading = "live instances missing"
 
-// listVerdicts returns the verdicts of a single run, each with what was checked.
-func listVerdicts(title string, r Result, colour bool) string {
-	heading := escaped(title + " seed " + r.Seed())
-	if r.Run.Lasted > 0 {
-		heading += " lasted " + lastedOf(r)
-	}
-	if r.Run.Interrupted != "" {
-		heading += " (interrupted)"
-	}
-	if len(r.Verdicts) == 0 {
-		return wrapped(heading)
-	}
-	writer := plainTable()
-	writer.Style().Options.SeparateHeader = false
-	writer.Style().Box.PaddingLeft, writer.Style().Box.PaddingRight = "  ", ""
-	writer.SuppressTrailingSpaces()
-	writer.AppendHeader(table.Row{"check", "verdict", "requirement"})
-	for _, v := range r.Verdicts {
-		writer.AppendRow(table.Row{escaped(v.Property), coloured(outcomeText(v), v, colour), requirement(v)})
-	}
-	list := wrapped(heading) + writer.Render() + "\n"
-	if len(r.Figures.Missing) > 0 && r.Run.Interrupted == "" {
-		list += missingHeading + ": " + escaped(r.missing()) + ", whether or not a fault excuses that\n"
-	}
-	return list
-}
-
-// requirement returns what a property guarantees, or an objective's limit with the measured figure.
-func requirement(v checker.Verdict) string {
-	if v.Objective == nil {
-		return meanings[v.Property]
-	}
-	limit := "Your limit is " + checker.FormatImpact(v.Objective.Limit, v.Objective.Unit)
+// againstLimit returns the figure of an objective with its limit: "1.5 s (limit 3.0 s)".
+func againstLimit(v checker.Verdict) string {
+	limit := "limit " + checker.FormatImpact(v.Objective.Limit, v.Objective.Unit)
 	figure := v.Objective.Measured
 	if figure == nil {
-		return limit + "."
+		return "(" + limit + ")"
 	}
 	if at := figure.AtSubscribers; at != nil {
 		if text := checker.FormatImpact(*at, figure.Unit); text != checker.FormatImpact(figure.Value, figure.Unit) {
-			return limit + "; " + measuredText(v) + ", but " + text + " at subscribers."
+			limit += "; " + text + " at subscribers"
 		}
 	}
-	return limit + "; " + measuredText(v) + "."
+	return figure.String() + " (" + limit + ")"
 }
 
 // outcomeText returns a verdict's symbol and word, and says if they are not the bad or good news that they seem.

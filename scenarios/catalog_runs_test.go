@@ -79,6 +79,7 @@ func TestCatalog(t *testing.T) {
 				scenarios.Together(t.Context(), newStage, jobs, family, func(i int, err error) {
 					if assert.NoError(t, err, jobs[i]) {
 						verdicts[i] = verdictsOn(t, jobs[i].Scenario, jobs[i].Seed, jobs[i].Folder)
+						recountTable(t, jobs[i].Folder)
 					}
 				})
 			})

@@ -31,6 +31,25 @@ type open struct {
 	// values with which the command line has replaced others.
 	applications          bool
 	serviceFlag, listFlag string
+	// unset says which of loadDefaults the file leaves out.
+	unset [len(loadDefaults)]bool
+}
+
+// loadDefaults are the fields of a load whose defaults another system may not allow.
+var loadDefaults = [...]string{
+	"load.persistent_clients", "load.read_modes", "load.heartbeat_interval", "load.subscribers", "load.variety",
+}
+
+// IsDefault reports whether muster, and not the user, chose a field such as "expect" or "load.read_modes". That is true
+// of all fields of a built-in scenario. For a file it knows only the fields that depend on the system.
+func (s Scenario) IsDefault(field string) bool {
+	switch at := slices.Index(loadDefaults[:], field); {
+	case s.File == "":
+		return true
+	case at >= 0:
+		return s.open.unset[at]
+	}
+	return field == "expect" && s.open.expect
 }
 
 // WithDefaultsFor returns the scenario with its default times, silence, subscribers and expectations computed again,
@@ -114,6 +133,9 @@ func (s *Scenario) fillDefaults(given func(path string) bool) {
 	s.open = open{
 		any:    true,
 		warmUp: !given("load.warm_up"), stop: !given("load.stop"), lasts: !given("lasts"), expect: !given("expect"),
+	}
+	for i, field := range loadDefaults {
+		s.open.unset[i] = !given(field)
 	}
 	s.fillApplications(given)
 	s.fillLoad(func(field string) bool { return given("load." + field) })

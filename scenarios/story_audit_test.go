@@ -40,9 +40,10 @@ func auditStory(t *testing.T, folder run.Folder) []checker.Sentence {
 	require.NoError(t, err)
 	a := &audit{records: readRecords(t, folder), t: t}
 	a.undescribed = a.stretches()
+	recountLists(t, folder, a.undescribed)
 	sentences := checker.Tell(a.Input, verdicts)
 	summary := narrative.Summary(sentences)
-	require.Contains(t, []int{1, 2, 3}, len(summary))
+	require.LessOrEqual(t, len(summary), 3)
 	a.all = claimsOf[claim.Claim](sentences[len(summary):])
 	for _, c := range a.all {
 		a.check(c)
@@ -134,8 +135,6 @@ func (a *audit) check(c claim.Claim) {
 		assert.True(a.t, slices.ContainsFunc(a.History.Records, func(r model.Record) bool {
 			return r.Call == model.ClientUnserved && r.T == c.During.From && r.Node == c.Node
 		}), c)
-	case claim.Repeated: // each episode is described, or counted among the lesser ones
-		assert.Greater(a.t, len(c), 1, c)
 	case claim.Circumstance:
 		a.check(c.Event)
 	case claim.Fault:
@@ -308,7 +307,7 @@ func (a *audit) outage(c claim.Outage) {
 	var affected, all []string
 	ended := false
 	for _, o := range a.operations {
-		if kind, _ := checker.KindOf(o.Invoked); c.Kind != "" && kind != c.Kind ||
+		if kind := a.kindOf(o); c.Kind != "" && kind != c.Kind ||
 			c.Node != "" && o.Invoked.Node != c.Node {
 			continue
 		}

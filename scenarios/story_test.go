@@ -21,16 +21,16 @@ import (
 func TestStoriesAgreeWithTheHistory(t *testing.T) {
 	slow.Test(t, "it makes a run for each incident")
 	expected := map[string]func(t *testing.T, summary, all []checker.Sentence){
-		"clients-paused": func(t *testing.T, summary, all []checker.Sentence) {
-			require.Equal(t, claim.Flaws{facts.FlawMissing: 5}, firstClaim[claim.WrongLists](t, summary).Flaws)
-			require.Equal(t, run.KindPause, firstClaim[claim.Circumstance](t, summary).Event.(claim.Fault).Step.Kind)
-			require.Equal(t, 5, firstClaim[claim.Expired](t, summary).Instances)
+		"clients-paused": func(t *testing.T, _, all []checker.Sentence) {
+			require.Equal(t, claim.Flaws{facts.FlawMissing: 5}, firstClaim[claim.WrongLists](t, all).Flaws)
+			require.Equal(t, run.KindPause, firstClaim[claim.Fault](t, all).Step.Kind)
+			require.Equal(t, 5, firstClaim[claim.Expired](t, all).Instances)
 			require.Equal(t, 5, firstClaim[claim.Back](t, all).Instances)
 			require.Empty(t, claimsOf[claim.Outage](all), "nobody called")
 		},
-		"nodes-start-empty": func(t *testing.T, summary, _ []checker.Sentence) {
-			require.Equal(t, facts.FlawMissing, firstClaim[claim.WrongLists](t, summary).Class)
-			outage := firstClaim[claim.Outage](t, summary)
+		"nodes-start-empty": func(t *testing.T, _, all []checker.Sentence) {
+			require.Equal(t, facts.FlawMissing, firstClaim[claim.WrongLists](t, all).Class)
+			outage := firstClaim[claim.Outage](t, all)
 			require.Equal(t, 9*time.Second, outage.During.From.Truncate(time.Second))
 			require.Equal(t, claim.Down, outage.Causes[0].State)
 			require.Len(t, outage.Causes[0].Nodes, 3)
@@ -55,8 +55,8 @@ func TestStoriesAgreeWithTheHistory(t *testing.T) {
 		"lost-writes": func(t *testing.T, _, all []checker.Sentence) {
 			require.Regexp(t, `^on n2, /data/\S+ lost its last \d+ of`, firstClaim[claim.Losses](t, all).Step.Losses)
 		},
-		"two-of-six-heartbeats": func(t *testing.T, summary, _ []checker.Sentence) {
-			missed := firstClaim[claim.MissedHeartbeats](t, summary)
+		"two-of-six-heartbeats": func(t *testing.T, _, all []checker.Sentence) {
+			missed := firstClaim[claim.MissedHeartbeats](t, all)
 			require.Len(t, missed.Clients, 2)
 			require.Equal(t, claim.Reason{Peer: "n1", State: claim.Down}, missed.Causes[0].Reason)
 		},

@@ -109,7 +109,7 @@ func fileFlag(command *cobra.Command, file *string, name, advice, usage string) 
 
 // verboseFlag adds --verbose, which isVerbose reads.
 func verboseFlag(command *cobra.Command) {
-	command.Flags().BoolP("verbose", "v", false, "also print the counts of checks, excuses and coverage")
+	command.Flags().BoolP("verbose", "v", false, "also print each check, what was left out, and the story")
 }
 
 func isVerbose(command *cobra.Command) bool {

@@ -59,7 +59,7 @@ func TestMatrixOfSystemsAndCommands(t *testing.T) {
 	var (
 		replays   = followUp{"replay", exit.OK, "the same run, bit for bit"}
 		passed    = followUp{"shrink", exit.Failed, "the run violated no property"}
-		simulated = []followUp{replays, {"fork --at 2.5s", exit.OK, "1 run, every verdict as expected"}, passed}
+		simulated = []followUp{replays, {"fork --at 2.5s", exit.OK, ": passed"}, passed}
 		notExact  = []followUp{
 			{"replay", exit.Failed, "this needs a simulated run"},
 			{"fork --at 1s", exit.Failed, "this needs a simulated run"},
@@ -128,7 +128,7 @@ func TestMatrixOfSystemsAndCommands(t *testing.T) {
 		}},
 		{"hunt", "--hunt raft", exit.OK, "muster find", []cell{
 			{line: "simulate --seed SEED:raft", then: []followUp{ // the fork is after the last fault
-				replays, {"fork --at 70s", exit.OK, "1 run, every verdict as expected"}, passed,
+				replays, {"fork --at 70s", exit.OK, ": passed"}, passed,
 			}},
 			{line: "simulate SHORT", refused: "--hunt draws a scenario from each seed"},
 			{line: "live SHORT", refused: "--hunt cannot run live"},
@@ -172,7 +172,7 @@ func TestMatrixOfSystemsAndCommands(t *testing.T) {
 				folders, _ := run.Find(out)
 				if len(folders) == 0 { // sweeps and searches keep only the runs that fail
 					require.Equal(t, exit.OK, code)
-					require.Regexp(t, `1 run, every verdict as expected|runs +1: |, 0 failed, 1 passed`, stdout)
+					require.Regexp(t, `: passed|1 run, every verdict as expected|runs +1: |, 0 failed, 1 passed`, stdout)
 				}
 				for _, folder := range folders {
 					result, err := reports.ReadResult(folder)
@@ -277,7 +277,7 @@ func TestMatrixOfServersOnWorkers(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			code, stdout, stderr := sweepWithAWorker(t, t.TempDir(), arguments...)
 			require.Equal(t, exit.OK, code, stdout+stderr)
-			require.Contains(t, stdout, "1 run, every verdict as expected")
+			require.Contains(t, stdout, ": passed")
 		})
 	}
 }

@@ -20,7 +20,7 @@ func TestSimulatedEtcd(t *testing.T) {
 	t.Parallel()
 	out := t.TempDir()
 	said := withCode(t, exit.OK, "simulate", "leader-isolated", "--registry", "etcd", "--out", out)
-	require.Contains(t, said, "as expected")
+	require.Contains(t, said, ": passed")
 	requireElection(t, filepath.Join(out, "leader-isolated-etcd-3.6.16-seed1"))
 }
 
@@ -42,9 +42,9 @@ func TestSimulatedConsul(t *testing.T) {
 		code      int
 		says      string
 	}{
-		{[]string{"simulate", "leader-isolated", "--registry", "consul", "--out", out}, exit.OK, "as expected"},
+		{[]string{"simulate", "leader-isolated", "--registry", "consul", "--out", out}, exit.OK, ": passed"},
 		{[]string{"replay", filepath.Join(out, "leader-isolated-consul-1.12.9-seed1")}, exit.OK, "bit for bit"},
-		{[]string{"simulate", "power-cut", "--registry", "consul", "--out", out}, exit.OK, "as expected"},
+		{[]string{"simulate", "power-cut", "--registry", "consul", "--out", out}, exit.OK, ": passed"},
 		// A known bug can end a run that cuts the power. The second run is a split case, which never does.
 		{[]string{"explore", "--registry", "consul", "--runs", "2", "-j", "1", "--out", out}, exit.OK, "failed none"},
 		{[]string{"simulate", "testdata/wiped.yaml", "--registry", "consul", "--out", out}, exit.Unexpected,

@@ -97,7 +97,8 @@ func TestAStoryNamesProvidersAndConsumers(t *testing.T) {
 
 	_, text := s.told(t)
 	for _, want := range []string{
-		"consumer1 and n1 lacked provider1. Meanwhile, provider1 was cut off from the nodes from 10.0 s to 40.0 s.",
+		"consumer1 and n1 lacked provider1.",
+		"provider1 was cut off from the nodes from 10.0 s to 40.0 s.",
 		"consumer1 showed an empty list at 25.0 s.",
 		"The instance of provider1 expired at 25.0 s on n1. It was back by 42.0 s.",
 		"provider2 stayed listed for 15.0 s after it was stopped (55.0 s to 70.0 s).",

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"muster/internal/base/facts"
+	"muster/internal/base/paths"
 	"muster/internal/base/verdict"
 	"muster/internal/base/visible"
 	"muster/internal/base/words"
@@ -69,7 +71,7 @@ func (p Precedents) Of(i verdict.Incident) (before verdict.Before) {
 		}
 	}
 	for _, s := range p.leaders.faults { // a story merges some steps, such as a crash and a wipe
-		if inForce(s).Overlaps(recent) && !slices.Contains(before.Faults, s.Kind) {
+		if facts.InForce(s).Overlaps(recent) && !slices.Contains(before.Faults, s.Kind) {
 			before.Faults = append(before.Faults, s.Kind)
 		}
 	}
@@ -121,6 +123,26 @@ func (p Precedents) describe(h event) string {
 		return h.machines[0] + ", the leader, " + rest
 	}
 	return text
+}
+
+// FaultsDuring describes the faults and the routine operations that were in force at some time in a period, and the
+// clients that fell silent in it. It needs neither the input's operations nor its lists.
+func FaultsDuring(in Input, period span) (all []paths.Fault) {
+	p := Precedents{in: in, leaders: newDiagnosis(in)}
+	for _, h := range append(faultEvents(in), requestEvents(in)...) {
+		begins := period.From <= h.T && h.T < period.To
+		continues := h.T < period.From && h.during.To > period.From
+		if (begins || continues) && !h.kind.Ends() {
+			kind := cmp.Or(h.kind, requestClass)
+			all = append(all, paths.Fault{Kind: kind, Machines: h.machines, Sentence: p.describe(h)})
+		}
+	}
+	for _, h := range silences(in) {
+		if h.span.Overlaps(period) {
+			all = append(all, paths.Fault{Kind: paths.Silence, Sentence: h.clauses[0].text})
+		}
+	}
+	return all
 }
 
 // lastAction describes the last action in a period that may concern some evidence, and counts the earlier ones. It

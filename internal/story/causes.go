@@ -124,7 +124,7 @@ func (d *diagnosis) reasonFor(o *model.Operation) claim.Reason {
 	if state := d.stopped(node, during); state != "" {
 		return claim.Reason{State: state}
 	}
-	kind, _ := facts.KindOf(o.Invoked)
+	kind, _ := d.in.Design.KindOf(&o.Invoked)
 	switch {
 	case d.cut(d.machineOf(o.Invoked.Client), node, during):
 		return claim.Reason{State: claim.Unreachable}
@@ -147,22 +147,15 @@ func (d *diagnosis) reasonFor(o *model.Operation) claim.Reason {
 
 // needsLeader reports whether a kind of call goes through the leader in every system that has one.
 func needsLeader(kind facts.Kind) bool {
-	return kind == facts.PersistentWrite || kind == facts.LinearizableRead || kind == facts.StoreWrite
-}
-
-// inForce returns when a fault was in force.
-func inForce(s run.Injection) span {
-	if s.Until == 0 && s.Kind.Lasts() {
-		return span{From: s.At, To: facts.Never}
-	}
-	return span{From: s.At, To: max(s.At, s.Until)}
+	writes := kind == facts.PersistentWrite || kind == facts.MetadataUpdate || kind == facts.StoreWrite
+	return writes || kind == facts.LinearizableRead
 }
 
 // stopped returns why a node did not serve at some time in a period, or "".
 func (d *diagnosis) stopped(node string, during span) claim.State {
 	for _, s := range d.faults {
 		switch {
-		case !slices.Contains(s.Machines, node) || !inForce(s).Overlaps(during):
+		case !slices.Contains(s.Machines, node) || !facts.InForce(s).Overlaps(during):
 		case s.Kind == run.KindOutage:
 			return claim.OutOfService
 		case s.Kind == run.KindPause:
@@ -181,7 +174,7 @@ func (d *diagnosis) stopped(node string, during span) claim.State {
 func (d *diagnosis) cut(a, b string, during span) bool {
 	return slices.ContainsFunc(d.faults, func(s run.Injection) bool {
 		return (slices.Contains(s.Links[a], b) || slices.Contains(s.Links[b], a)) && !s.Partial() &&
-			inForce(s).Overlaps(during) && s.Kind.Cuts()
+			facts.InForce(s).Overlaps(during) && s.Kind.Cuts()
 	})
 }
 

@@ -152,7 +152,7 @@ func faultEvents(in Input) (all []event) {
 		if s.Skipped != "" || merged[i] || impliedByFaults(in.Plan, s) {
 			continue
 		}
-		h := event{class: string(s.Kind) + " fault", machines: s.Machines, during: inForce(s), kind: s.Kind}
+		h := event{class: string(s.Kind) + " fault", machines: s.Machines, during: facts.InForce(s), kind: s.Kind}
 		if s.Bit && s.Harms() {
 			h.role = disturbance
 		}

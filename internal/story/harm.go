@@ -14,55 +14,22 @@ import (
 
 // harm is something that clients suffered.
 type harm struct {
-	// clauses describe it, and the first can stand alone. circumstances describe what may have caused it, unless the
-	// first clause has explained that.
-	clauses, circumstances []clause
-	explained              bool
-	span                   span
+	// clauses describe it, and the first can stand alone.
+	clauses []clause
+	span    span
 	// nodes are the nodes and consumers that were wrong, if any. secondary is set if others were more so.
 	nodes     []string
 	secondary bool
 	// lapses are the wrong lists that it consists of, if any.
 	lapses []facts.Lapse
-	rank   rank
-	// weight orders harms of one rank by severity.
+	// weight orders harms of one kind by severity.
 	weight time.Duration
-	// topic separates the harms of one rank that are not repetitions of each other. repeats says how often the harm
-	// occurred, if that was more than once.
-	topic   string
-	repeats []clause
 	// decisive is set if the evidence of a violation is part of it.
 	decisive bool
 }
 
-// rank orders the kinds of harms, the worst first.
-type rank int
-
-const (
-	liveMissing rank = iota
-	// electionBlocked is a time without a leader that lost votes prolonged. It explains the outages that follow.
-	electionBlocked
-	liveExpired
-	// deadOverdue is a dead instance that outlasted the registry's bounds, and deadListed one that did not.
-	deadOverdue
-	allCallsFailed
-	// leaderDeposed is an election that no fault of the leader forced, and leaderLost one that a fault did.
-	leaderDeposed
-	someCallsFailed
-	liveUnhealthy
-	heartbeatsFailed
-	subscriptionsFailed
-	staleLists
-	deadListed
-	leaderLost
-	// nodeFailed is what a user expects of a fault: the calls to its node fail.
-	nodeFailed
-	// unranked is what no summary mentions, such as the nodes' logging the expiry of a dead client.
-	unranked
-)
-
-func newHarm(rank rank, during span, clauses ...clause) harm {
-	return harm{clauses: clauses, span: during, rank: rank, weight: during.Length()}
+func newHarm(during span, clauses ...clause) harm {
+	return harm{clauses: clauses, span: during, weight: during.Length()}
 }
 
 // shows reports whether a piece of evidence is part of the harm.
@@ -98,7 +65,6 @@ func harmsOf(d *diagnosis, violations []verdict.Evidence) []harm {
 func worst(all []harm) []harm {
 	byTime := func(a, b harm) int { return cmp.Compare(a.span.From, b.span.From) }
 	slices.SortStableFunc(all, byTime)
-	noteRepeats(all)
 	if len(all) <= maxHarms+1 {
 		return all
 	}
@@ -122,24 +88,7 @@ func worst(all []harm) []harm {
 		during.To, periods = max(during.To, h.span.To), append(periods, facts.Between(h.span.From, h.span.To))
 	}
 	lesser := claim.Lesser{Like: others[0].clauses[0].claim, Episodes: len(others), During: during}
-	return append(described, newHarm(unranked, during, stating(lesser, citeEpisodes(periods))))
-}
-
-// noteRepeats gives each harm that occurred more than once a clause that says how often. The harms must be in order.
-func noteRepeats(all []harm) {
-	ofTopic, _ := facts.Grouped(all, func(h harm) string { return h.topic }, strings.Compare)
-	for i := range all {
-		same := ofTopic[all[i].topic]
-		if len(same) == 1 {
-			continue
-		}
-		var repeated claim.Repeated
-		var periods []string
-		for _, h := range same {
-			repeated, periods = append(repeated, h.span), append(periods, facts.Between(h.span.From, h.span.To))
-		}
-		all[i].repeats = []clause{stating(repeated, citeEpisodes(periods))}
-	}
+	return append(described, newHarm(during, stating(lesser, citeEpisodes(periods))))
 }
 
 func citeEpisodes(periods []string) string {

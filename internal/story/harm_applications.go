@@ -16,7 +16,7 @@ import (
 )
 
 // harmsWithApplications is the list of harms of a run with applications. What muster's own clients suffered comes
-// last, and is in no summary.
+// last.
 func harmsWithApplications(d *diagnosis, violations []verdict.Evidence) []harm {
 	in := d.in
 	ofProviders, ofOthers := in, in
@@ -25,7 +25,6 @@ func harmsWithApplications(d *diagnosis, violations []verdict.Evidence) []harm {
 	ofLive, ofDead := expiryHarms(ofOthers)
 	var connections, own []harm
 	for _, h := range slices.Concat(ofLive, outageHarms(d), worst(silences(in)), ofDead) {
-		h.rank = unranked
 		if isOfConnections(h.clauses[0].claim) { // the log does not say whose they were
 			connections = append(connections, h)
 			continue
@@ -132,23 +131,9 @@ func providerRule(bounds Bounds) string {
 		"off, and a delay of up to %s after that listing is not mentioned", words.Bound(bounds.Sync))
 }
 
-// involved returns the machines whose faults best explain a harm: those that were wrong, and missing providers.
-func (h harm) involved(in Input) []string {
-	machines := slices.Clone(h.nodes)
-	for _, l := range h.lapses {
-		if owner := in.Lists.Owners[l.ID]; l.Flaw == facts.FlawMissing && in.Run.HasApplication(owner) {
-			machines = append(machines, owner)
-		}
-	}
-	return machines
-}
-
-// asDeadProviders rewords the harm of dead instances for providers. If the closing change caused it, it says so.
-func (h *harm) asDeadProviders(in Input, c claim.DeadListed, longest facts.Lapse) {
+// asDeadProviders rewords the harm of dead instances for providers.
+func (h *harm) asDeadProviders(c claim.DeadListed, longest facts.Lapse) {
 	last := longest.Lists[len(longest.Lists)-1]
 	h.clauses = []clause{stating(claim.DeadProviders(c), fmt.Sprintf("the longest: %s, last in the list of %s at %s",
 		longest.ID.Key, longest.Holder, words.Seconds(last.Answered)))}
-	if closing, found := closingChange(in); found && slices.Contains(c.Clients, closing.Provider) {
-		h.circumstances, h.explained = []clause{stateClosingChange(closing)}, true
-	}
 }

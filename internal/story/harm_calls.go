@@ -24,7 +24,7 @@ func outageHarms(d *diagnosis) []harm {
 		nodes := distinct(failed, func(r *model.Record) string { return r.Node })
 		if (len(nodes) != 1 || nodes[0] == "") &&
 			slices.ContainsFunc(failed, func(o *model.Operation) bool { return o.Invoked.Call != model.Heartbeat }) {
-			total = append(total, d.outageHarm(allCallsFailed, claim.Outage{During: o.Span}, failed))
+			total = append(total, d.outageHarm(claim.Outage{During: o.Span}, failed))
 			covered = append(covered, o.Span)
 		}
 	}
@@ -37,7 +37,7 @@ func outageHarms(d *diagnosis) []harm {
 		})
 	}
 	byKind, _ := facts.Grouped(calls, func(o *model.Operation) facts.Kind {
-		kind, _ := facts.KindOf(o.Invoked)
+		kind, _ := d.in.Design.KindOf(&o.Invoked)
 		return kind
 	}, cmp.Compare[facts.Kind])
 	for _, kind := range facts.Kinds {
@@ -48,9 +48,7 @@ func outageHarms(d *diagnosis) []harm {
 		for _, o := range further(byKind[kind]) {
 			failed := o.Among(byKind[kind])
 			outage := claim.Outage{During: o.Span, Kind: kind, Clients: distinct(failed, clientOf), Of: users}
-			h := d.outageHarm(someCallsFailed, outage, failed)
-			h.topic = string(kind)
-			ofKinds = append(ofKinds, h)
+			ofKinds = append(ofKinds, d.outageHarm(outage, failed))
 		}
 	}
 	byNode, nodes := facts.Grouped(calls, func(o *model.Operation) string { return o.Invoked.Node }, strings.Compare)
@@ -58,12 +56,8 @@ func outageHarms(d *diagnosis) []harm {
 	for _, node := range words.SortedNames(nodes) {
 		for _, o := range further(byNode[node]) {
 			failed := o.Among(byNode[node])
-			polls := !slices.ContainsFunc(failed, func(o *model.Operation) bool {
-				_, ofClient := facts.KindOf(o.Invoked)
-				return ofClient
-			})
-			h := d.outageHarm(nodeFailed, claim.Outage{During: o.Span, Node: node, Polls: polls}, failed)
-			h.nodes, h.topic = []string{node}, node
+			h := d.outageHarm(claim.Outage{During: o.Span, Node: node}, failed)
+			h.nodes = []string{node}
 			ofNodes = append(ofNodes, h)
 		}
 	}
@@ -83,25 +77,39 @@ func distinct(calls []*model.Operation, field func(*model.Record) string) []stri
 }
 
 // outageHarm completes an outage with the causes of its failed calls.
-func (d *diagnosis) outageHarm(rank rank, o claim.Outage, failed []*model.Operation) harm {
+func (d *diagnosis) outageHarm(o claim.Outage, failed []*model.Operation) harm {
 	o.Causes = d.causesOf(failed)
+	o.Polls = !slices.ContainsFunc(failed, isOfClient)
+	o.RollCalls = slices.ContainsFunc(d.in.RollCalls, func(call *model.Operation) bool {
+		isInside := o.During.From < call.Completed.T && call.Completed.T < o.During.To
+		return call.Completed.Phase == model.OK && isInside && d.concerns(o, call)
+	})
 	o.NeverRecovered = d.neverRecovered(o)
 	if needsLeader(o.Kind) {
 		d.addSuccessors(o.Causes)
 	}
-	h := newHarm(rank, o.During, stating(o, citeCalls(failed)))
-	h.explained = o.Causes[0].State != ""
-	return h
+	return newHarm(o.During, stating(o, citeCalls(failed)))
+}
+
+// isOfClient reports whether a story's totals count a call.
+func isOfClient(o *model.Operation) bool {
+	_, hasKind := facts.KindOf(o.Invoked)
+	return hasKind || o.Invoked.Call == model.Send
+}
+
+// concerns reports whether a call has the kind and the node of an outage.
+func (d *diagnosis) concerns(outage claim.Outage, o *model.Operation) bool {
+	kind, _ := d.in.Design.KindOf(&o.Invoked)
+	otherKind := outage.Kind != "" && kind != outage.Kind
+	otherNode := outage.Node != "" && o.Invoked.Node != outage.Node
+	return !otherKind && !otherNode
 }
 
 // neverRecovered reports whether an outage lasted to the last of its calls, at nodes that should recover.
 func (d *diagnosis) neverRecovered(outage claim.Outage) bool {
 	var since []*model.Operation
 	for _, o := range facts.InvokedFrom(d.in.FairCalls, outage.During.From) {
-		kind, _ := facts.KindOf(o.Invoked)
-		otherKind := outage.Kind != "" && kind != outage.Kind
-		otherNode := outage.Node != "" && o.Invoked.Node != outage.Node
-		if otherKind || otherNode {
+		if !d.concerns(outage, o) {
 			continue
 		}
 		if o.Completed.Phase == model.OK {
@@ -136,12 +144,7 @@ func (d *diagnosis) heartbeatHarms(
 			missed.Longest, failed = max(missed.Longest, g.Length()), append(failed, g.failed...)
 		}
 		missed.Clients, missed.Causes = distinct(failed, clientOf), d.causesOf(failed)
-		h := newHarm(heartbeatsFailed, e.span, stating(missed, citeCalls(failed)))
-		h.explained = missed.Causes[0].State != ""
-		if cause := missed.Causes[0]; cause.State == claim.Down && cause.Peer == "" {
-			h.rank, h.weight = nodeFailed, facts.Never // it says more than that calls to that node failed
-		}
-		all = append(all, h)
+		all = append(all, newHarm(e.span, stating(missed, citeCalls(failed))))
 	}
 	return all
 }
@@ -165,7 +168,7 @@ func (d *diagnosis) subscriptionHarms() (all []harm) {
 		for _, r := range e.parts {
 			c.Subscribers = append(c.Subscribers, r.Client)
 		}
-		all = append(all, newHarm(subscriptionsFailed, e.span, stating(c, fmt.Sprintf("the events %q in the history, "+
+		all = append(all, newHarm(e.span, stating(c, fmt.Sprintf("the events %q in the history, "+
 			"the first of %s at %s", model.ClientUnserved, first.Client, words.Seconds(first.T)))))
 	}
 	return worst(all)
@@ -183,20 +186,22 @@ const maxCauses = 4
 
 // describeCalls counts the clients' calls, unless there are none, and has a sentence for each cause of their failures.
 func (d *diagnosis) describeCalls() (count []clause, causes []Sentence) {
-	total := 0
+	var total, slow int
 	var failed []*model.Operation
 	for _, o := range d.in.Operations {
-		if _, ok := facts.KindOf(o.Invoked); ok || o.Invoked.Call == model.Send {
+		if isOfClient(o) {
 			total++
 			if o.Completed.Phase != model.OK {
 				failed = append(failed, o)
+			} else if o.Completed.T-o.Invoked.T >= facts.Noticeable {
+				slow++
 			}
 		}
 	}
 	if total == 0 {
 		return nil, nil
 	}
-	const shown = "the history, without the observers' polls"
+	const shown = "the history, without the observers' polls and the roll calls"
 	all := d.causesOf(failed)
 	for i, c := range all {
 		if i == maxCauses && len(all) > maxCauses+1 {
@@ -206,6 +211,6 @@ func (d *diagnosis) describeCalls() (count []clause, causes []Sentence) {
 		}
 		causes = append(causes, about(AboutFailedCalls, c.During.From, d.in.ofOwnClients(stating(c, shown))))
 	}
-	calls := stating(claim.Calls{Succeeded: total - len(failed), Total: total}, shown)
+	calls := stating(claim.Calls{Succeeded: total - len(failed), Total: total, Slow: slow}, shown)
 	return []clause{d.in.ofOwnClients(calls)}, causes
 }

@@ -11,6 +11,7 @@ import (
 	"muster/internal/base/verdict"
 	"muster/internal/base/words"
 	"muster/internal/story/claim"
+	"muster/model"
 )
 
 // deathHarms describes for how long the instances of dead clients stayed listed.
@@ -26,7 +27,8 @@ func deathHarms(in Input, violations []verdict.Evidence) []harm {
 			return cmp.Compare(a.Span.To-a.Since, b.Span.To-b.Since)
 		})
 		c := claim.DeadListed{Longest: span{From: longest.Since, To: longest.Span.To}, ToTheEnd: longest.ToTheEnd}
-		h := newHarm(unranked, c.Longest)
+		h := newHarm(c.Longest)
+		harmful := false
 		for _, l := range e.parts {
 			c.Clients = append(c.Clients, in.Lists.Owners[l.ID])
 			side := &c.AtNodes
@@ -34,26 +36,17 @@ func deathHarms(in Input, violations []verdict.Evidence) []harm {
 				side = &c.AtSubscribers
 			}
 			*side = max(*side, l.Span.To-l.Since)
-			if l.Late {
-				h.rank = deadOverdue
-			} else if l.ToTheEnd || l.Span.To-l.Since > together {
-				h.rank = min(h.rank, deadListed)
-			}
+			harmful = harmful || l.Late || l.ToTheEnd || l.Span.To-l.Since > together
 		}
 		c.Clients, c.Instances = words.SortedNames(c.Clients), len(facts.FirstLapses(e.parts))
 		c.Healthy = healthyFor(in, e.span)
 		h.clauses = []clause{stating(c, fmt.Sprintf("the longest: %s, last in %s", longest.ID.Key,
 			citeView(longest.Lists[len(longest.Lists)-1])))}
 		h.consistsOf(in, e.parts, violations)
-		h.explained = h.rank != deadOverdue
 		if in.hasApplications() {
-			h.asDeadProviders(in, c, longest)
+			h.asDeadProviders(c, longest)
 		}
-		h.topic = "in time"
-		if h.rank == deadOverdue {
-			h.topic = "overdue"
-		}
-		if h.rank != unranked { // a short silence harms nobody
+		if harmful { // a short silence harms nobody
 			harms = append(harms, h)
 		}
 	}
@@ -79,6 +72,9 @@ func silences(in Input) (harms []harm) {
 	var all []silence
 	periods := facts.Silences(in.History, in.End)
 	for _, client := range slices.Sorted(maps.Keys(periods)) {
+		if model.OfRollCall(client, model.Service{}) {
+			continue
+		}
 		for _, s := range periods[client] {
 			all = append(all, silence{client, s.From})
 		}
@@ -91,7 +87,7 @@ func silences(in Input) (harms []harm) {
 		shown := fmt.Sprintf("%s in the history, the first at %s",
 			words.Counted(len(e.parts), "silence"), words.Seconds(e.span.From))
 		fell := claim.FellSilent{During: e.span, Clients: words.SortedNames(clients)}
-		h := newHarm(unranked, e.span, stating(fell, shown))
+		h := newHarm(e.span, stating(fell, shown))
 		h.weight = time.Duration(len(clients))
 		harms = append(harms, h)
 	}

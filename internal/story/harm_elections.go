@@ -20,20 +20,17 @@ func electionHarms(in Input) []harm {
 		if !v.Forced {
 			c.Returned, c.ReturnedAt = returnedBefore(in, v)
 		}
-		h := newHarm(leaderLost, span{From: v.Span.From, To: min(v.Span.To, in.End)},
+		h := newHarm(span{From: v.Span.From, To: min(v.Span.To, in.End)},
 			stating(c, "the events "+run.EventRaftState+" in the nodes' logs, and the faults in "+run.PlanFile))
-		h.explained = len(c.Returned) > 0
 		switch {
 		case v.LostVotes != nil:
 			cause := stating(claim.NoElection(*v.LostVotes),
 				"the events "+run.EventRaftVoters+" in the nodes' logs, and the faults in "+run.PlanFile)
-			h.rank, h.clauses, h.circumstances = electionBlocked, append(h.clauses, cause), []clause{cause}
-			h.explained = true
+			h.clauses = append(h.clauses, cause)
 			blocked = append(blocked, h)
 		case v.Forced:
 			forced = append(forced, h)
 		default:
-			h.rank = leaderDeposed
 			others = append(others, h)
 		}
 	}

@@ -27,7 +27,6 @@ func expiryHarms(in Input) (wrongly, rightly []harm) {
 		if slices.ContainsFunc(e.parts, func(e run.NodeEvent) bool {
 			return facts.Within(lists.Live[idOf(e)], e.T, e.T)
 		}) {
-			h.rank = liveExpired
 			wrongly = append(wrongly, h)
 		} else {
 			rightly = append(rightly, h)
@@ -36,12 +35,11 @@ func expiryHarms(in Input) (wrongly, rightly []harm) {
 	silent := facts.Silences(in.History, in.End)
 	for _, e := range loggedEpisodes(in, run.EventClientExpired) {
 		dropped := claim.Dropped{During: e.span, Connections: len(e.parts), Nodes: machinesOf(e.parts)}
-		h := newHarm(unranked, e.span, stating(dropped, citeEvents(e.parts)))
+		h := newHarm(e.span, stating(dropped, citeEvents(e.parts)))
 		h.weight = time.Duration(len(e.parts))
 		if slices.ContainsFunc(slices.Concat(slices.Collect(maps.Values(silent))...), e.span.Overlaps) {
 			rightly = append(rightly, h)
 		} else {
-			h.rank = liveExpired
 			wrongly = append(wrongly, h)
 		}
 	}
@@ -84,7 +82,7 @@ func expiredInstances(in Input, e episode[run.NodeEvent], idOf func(run.NodeEven
 		clauses = append(clauses, stating(claim.Back{Instances: back, Of: len(names), By: last.Answered},
 			"the last to return is in "+citeView(last)))
 	}
-	h := newHarm(unranked, e.span, clauses...)
+	h := newHarm(e.span, clauses...)
 	h.weight = time.Duration(len(names))
 	return h
 }

@@ -14,28 +14,22 @@ import (
 	"muster/model/run"
 )
 
-// flawRanks holds the classes of flaws, in the order in which a story describes them.
-var flawRanks = []struct {
-	class facts.Flaw
-	rank  rank
-}{
-	{facts.FlawMissing, liveMissing}, {facts.FlawLost, staleLists},
-	{facts.FlawUnhealthy, liveUnhealthy}, {facts.FlawLingering, staleLists}, {facts.FlawTwice, staleLists},
+// flawClasses holds the classes of flaws, in the order in which a story describes them.
+var flawClasses = []facts.Flaw{
+	facts.FlawMissing, facts.FlawLost, facts.FlawUnhealthy, facts.FlawLingering, facts.FlawTwice,
 }
 
 // listHarms describes the episodes in which lists were wrong. Only the most severe one blames nodes.
 func listHarms(in Input, violations []verdict.Evidence) (all []harm) {
-	for _, flaws := range flawRanks {
+	for _, class := range flawClasses {
 		lapses := slices.DeleteFunc(slices.Clone(in.Lists.Lapses), func(l facts.Lapse) bool {
-			return !l.Late || l.Flaw.Class() != flaws.class
+			return !l.Late || l.Flaw.Class() != class
 		})
 		var harms []harm
 		for _, e := range episodesOf(lapses, in.Bounds.Sync, func(l facts.Lapse) span { return l.Span }) {
-			h := newHarm(flaws.rank, e.span, describeLapses(in, e)...)
+			h := newHarm(e.span, describeLapses(in, e)...)
 			h.consistsOf(in, e.parts, violations)
-			if cause := rareHeartbeats(in, e.parts[0]); cause != nil {
-				h.clauses, h.circumstances, h.explained = slices.Insert(h.clauses, 1, cause...), cause, true
-			}
+			h.clauses = slices.Insert(h.clauses, 1, rareHeartbeats(in, e.parts[0])...)
 			harms = append(harms, h)
 		}
 		all = append(all, worst(harms)...)

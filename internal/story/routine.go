@@ -17,25 +17,6 @@ const maxRequest = 140
 // requestClass is the class of requestEvents.
 const requestClass = "request"
 
-// withOperations adds the first routine operation to the end of a summary. Without a violation, nothing else in the
-// summary would show that an operator has acted.
-func withOperations(summary []Sentence, events []event) []Sentence {
-	operations := slices.DeleteFunc(slices.Clone(events), func(h event) bool {
-		return !h.kind.IsOperation() && h.class != requestClass
-	})
-	if len(operations) == 0 || len(summary) == 0 {
-		return summary
-	}
-	last, first := &summary[len(summary)-1], operations[0]
-	last.Clauses, last.claims = slices.Concat(last.Clauses, first.Clauses), slices.Concat(last.claims, first.claims)
-	last.Text += " " + first.Text
-	if more := len(operations) - 1; more > 0 {
-		count := Clause{words.Counted(more, "more operation") + " followed.", "the steps and requests below"}
-		last.Clauses, last.Text = append(last.Clauses, count), last.Text+" "+count.Text
-	}
-	return summary
-}
-
 // requestEvents describes the routine operations of scripts. Those of the plan are described as its steps.
 func requestEvents(in Input) (all []event) {
 	for n, r := range in.Routine {

@@ -8,7 +8,7 @@
 //     stale if it lacks any earlier write.
 //   - "No call succeeded" means that five or more calls or polls failed or hung during at least 1 s, or three during at
 //     least 5 s. A paused client's calls do not count. "Heartbeats failed" means the same for one client's heartbeats.
-//   - "Meanwhile" and "Before that" name the nearest fault, restart or restored snapshot. That is a lead, not a proof.
+//   - "Meanwhile" and "Before that" name the faults in force, and recent ones. They are leads, not proof.
 package story
 
 import (
@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"muster/internal/base/facts"
+	"muster/internal/base/paths"
 	"muster/internal/base/verdict"
 	"muster/internal/base/words"
 	"muster/internal/story/claim"
@@ -41,6 +42,9 @@ type Input struct {
 	// Operations are in the order of invocation. FairCalls are the operations whose outcome says something about the
 	// registry.
 	Operations, FairCalls []*model.Operation
+	// RollCalls are the operations that Operations leaves out.
+	RollCalls []*model.Operation
+	Design    paths.Design
 	// NeverRecovered reports whether some calls end in failures at nodes that should recover. It may be nil.
 	NeverRecovered        func(calls []*model.Operation, ofOneNode bool) bool
 	Routine               []facts.Routine
@@ -103,7 +107,8 @@ func Claims(s Sentence) []claim.Claim { return s.claims }
 
 // The topics of sentences.
 const (
-	// AboutSummary marks the first one to three sentences, which say what clients suffered and why.
+	// AboutSummary marks the first sentences of a story with a violation: what was wrong, and what preceded it.
+	// Older builds also summarized the other stories.
 	AboutSummary = "summary"
 	// AboutClients marks the sentences about what clients experienced.
 	AboutClients = "clients"
@@ -167,25 +172,14 @@ func Write(in Input, violated []Violation) []Sentence {
 	}
 	events := eventsOf(in, func(node string) bool { return f.violated || slices.Contains(f.suspects, node) })
 	var suffered []Sentence
-	for i := range harms {
-		h := &harms[i]
-		if h.rank != unranked && !h.explained {
-			began := h.span.From
-			if h.rank == deadOverdue { // its cause may come at any time before the removal was due
-				began += in.Bounds.RemovedAfter
-			}
-			one := incident{nodes: h.involved(in), onset: began, at: began}
-			h.circumstances = one.circumstances(in, events, began, 1)
-		}
+	for _, h := range harms {
 		suffered = append(suffered, about(AboutClients, h.span.From, h.clauses...))
 	}
 	calls, failedCalls := d.describeCalls()
-	totals := append(noneMissing(in), calls...)
-	var cause []Sentence // the totals say what it cost
-	if len(totals) > 0 {
-		suffered, cause = append(suffered, about(AboutClients, 0, totals...)), firstFault(events)
+	if totals := append(noneMissing(in), calls...); len(totals) > 0 {
+		suffered = append(suffered, about(AboutClients, 0, totals...))
 	}
-	summary := withOperations(summarizeHarms(harms, totals, slices.Concat(cause, failedCalls)), events)
+	var summary []Sentence
 	if f.violated {
 		first := max(0, slices.IndexFunc(violated, func(v Violation) bool { return v.Unexpected }))
 		summary = summarizeViolation(in, violated[first], f.incidents[first], harms, events)

@@ -15,44 +15,6 @@ import (
 	"muster/model/run"
 )
 
-// summarizeHarms returns the summary of a run without a violation: its two worst harms of different ranks, and the
-// totals. Without such a harm, the first two sentences of instead take their place.
-func summarizeHarms(harms []harm, totals []clause, instead []Sentence) (summary []Sentence) {
-	harms = slices.DeleteFunc(slices.Clone(harms), func(h harm) bool { return h.rank == unranked })
-	slices.SortStableFunc(harms, func(a, b harm) int {
-		return cmp.Or(cmp.Compare(a.rank, b.rank), cmp.Compare(b.weight, a.weight))
-	})
-	harms = slices.CompactFunc(harms, func(a, b harm) bool { return a.rank == b.rank })
-	var cited []string
-	for _, h := range harms[:min(len(harms), 2)] {
-		clauses := append([]clause{h.clauses[0]}, h.repeats...)
-		for _, c := range h.circumstances {
-			if !slices.Contains(cited, c.shown) {
-				clauses, cited = append(clauses, c), append(cited, c.shown)
-			}
-		}
-		summary = append(summary, about(AboutSummary, h.span.From, clauses...))
-	}
-	if len(summary) == 0 {
-		for _, s := range instead[:min(len(instead), 2)] {
-			s.About = AboutSummary
-			summary = append(summary, s)
-		}
-	}
-	if len(totals) > 0 {
-		summary = append(summary, about(AboutSummary, 0, totals...))
-	}
-	return summary
-}
-
-// firstFault returns the sentence about the first fault that had an effect, if any did.
-func firstFault(events []event) []Sentence {
-	if at := slices.IndexFunc(events, func(h event) bool { return h.role == disturbance }); at >= 0 {
-		return []Sentence{events[at].Sentence}
-	}
-	return nil
-}
-
 // maxSuspects is the number of faults beyond which closeness in time says little about a violation's cause.
 const maxSuspects = 3
 
@@ -61,13 +23,12 @@ func summarizeViolation(in Input, v Violation, one incident, harms []harm, event
 	e := v.Evidence[0]
 	text, _, _ := strings.Cut(evidenceText(v.Property, e), "\n")
 	what, began := plain(strings.ReplaceAll(text, "#"+model.DefaultCluster, ""), quoteEvidence(e)), e.T
-	// own is the rank of the harm that shows the violation, if one does.
-	var own rank
 	if v.Property == verdict.Linearizable && e.Orders != "" && e.Node != "" { // a stale list alone would be allowed
 		what = plain(fmt.Sprintf("At %s, %s answered a linearizable read with a list that no order of the clients' "+
 			"calls explains.", words.Tenths(e.T), e.Node), citeEvidence(e))
 	} else if at := slices.IndexFunc(harms, func(h harm) bool { return h.shows(e) }); at >= 0 {
-		what, began, own = harms[at].clauses[0], harms[at].span.From, harms[at].rank
+		what = harms[at].clauses[0]
+		began = harms[at].span.From
 	} else if e.Orders != "" {
 		what = plain(fmt.Sprintf("At %s, %s gave an answer that no order of the clients' calls explains.",
 			words.Tenths(e.T), cmp.Or(e.Node, "the system")), citeEvidence(e))
@@ -79,19 +40,13 @@ func summarizeViolation(in Input, v Violation, one incident, harms []harm, event
 	if e.T > 0 { // otherwise the evidence is about the whole run
 		summary = append(summary, one.suspects(in, e, events, began)...)
 	}
-	if !v.Unexpected { // it must not hide what else clients suffered in a passing run
-		others := slices.DeleteFunc(slices.Clone(harms), func(h harm) bool { return h.shows(e) })
-		summary = append(summary, summarizeHarms(others, nil, nil)...)
-	} else if own > liveMissing { // nor that instances went missing, which a fault may excuse
-		missing := slices.DeleteFunc(slices.Clone(harms), func(h harm) bool { return h.rank != liveMissing })
-		summary = append(summary, summarizeHarms(missing, nil, nil)...)
-	}
-	return summary[:min(len(summary), 3)]
+	return summary
 }
 
 // suspects says in at most two sentences what may have caused a violation.
 func (one incident) suspects(in Input, e verdict.Evidence, events []event, began time.Duration) (summary []Sentence) {
-	preceded, why := precededBy(in, e.T), one.circumstances(in, events, began, 2)
+	preceded := precededBy(in, e.T)
+	why := one.circumstances(in, events, began, len(events))
 	preceded.Blamed = one.blamed
 	noisy := preceded.Faults > maxSuspects || preceded.Delays > maxDelays
 	if noisy {

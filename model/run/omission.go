@@ -22,6 +22,8 @@ type Omission struct {
 	Why string `json:"why"`
 	// OfSettings is set if it belongs to the summary of a server's settings file.
 	OfSettings bool `json:"of_settings,omitempty"`
+	// OfDefault is set if the user never asked for it. Terminals then leave it to the report.
+	OfDefault bool `json:"of_default,omitempty"`
 }
 
 // OmissionKind says what did not happen. Reports show it as it is.

@@ -16,7 +16,7 @@ import (
 //	faults          [isolate n1 (leader)   ]
 //	n1       [leader   ][candidate          ][follower    ]
 //	  writes ▪▪▪▪▪▪▪××××××××××××××××××××××××▪▪▪▪▪▪▪▪▪▪▪▪▪▪
-//	  wrong lists        [4 missing            ]
+//	  out of date        [4 missing            ]
 type Overview struct {
 	Timeline
 	// Violations are in the order of their importance.
@@ -41,6 +41,8 @@ type Violation struct {
 // Block is one node or application in an Overview.
 type Block struct {
 	Lane
+	// Group is the heading of consecutive blocks, if they have one.
+	Group string
 	// Application is set for a provider or a consumer.
 	Application bool
 	// Address is shown next to the node's name, if it is not empty.
@@ -83,7 +85,7 @@ type overviewRow struct {
 
 // Draw returns the picture, the area that its time axis spans, and the areas of its violations, faults and wrong lists.
 func (o Overview) Draw() (picture Picture, axis Area, areas []Area) {
-	full, left, ticks := width, widthOf("wrong lists")+indent, 12
+	full, left, ticks := width, widthOf(outOfDate)+indent, 12
 	if o.Narrow {
 		full, ticks = phoneWidth, 5
 	}
@@ -105,7 +107,7 @@ func (o Overview) Draw() (picture Picture, axis Area, areas []Area) {
 	p.left = left
 	p.plot.HideY()
 	p.plot.X.Tick.Marker = o.ticks(scale, ticks)
-	if len(o.Kinds) > 0 {
+	if slices.ContainsFunc(o.Blocks, func(b Block) bool { return len(b.Operations) > 0 }) {
 		p.legend = callLegend
 	}
 	p.add(sheet)
@@ -131,39 +133,61 @@ func (o Overview) ticks(scale timeScale, maximum int) (ticks plot.ConstantTicks)
 	return ticks
 }
 
-// blockRows returns the rows of all nodes. Each node has the same kinds of calls, so that blocks can be compared.
+// outOfDate names the row of a block's WrongLists.
+const outOfDate = "out of date"
+
+// blockRows returns the rows of all blocks, below the headings of their groups.
 func (o Overview) blockRows() (rows []overviewRow) {
-	for _, b := range o.Blocks {
-		head := overviewRow{name: b.Node, node: b.Node, height: barHeight, draw: func(s strip) { s.roles(b.Stretches) }}
-		if !o.Narrow {
-			head.remark = b.Address
+	for i, b := range o.Blocks {
+		beginsGroup := b.Group != "" && (i == 0 || o.Blocks[i-1].Group != b.Group)
+		rows = append(rows, overviewRow{height: blockGap})
+		if beginsGroup {
+			rows = append(rows, overviewRow{name: b.Group, height: barHeight, draw: strip.divider})
 		}
-		if b.Application {
-			head.draw = func(s strip) { s.applicationStates(b.Stretches) }
-		}
-		rows = append(rows, overviewRow{height: blockGap}, head)
-		if len(b.Faults) > 0 {
-			rows = append(rows, overviewRow{
-				name: "faults", node: b.Node, minor: true, height: stripHeight + 1,
-				draw: func(s strip) { s.faults(b.Faults) },
-			})
-		}
-		for _, kind := range o.Kinds {
-			if len(b.Operations) > 0 {
-				rows = append(rows, overviewRow{
-					name: kind, node: b.Node, minor: true, height: stripHeight,
-					draw: func(s strip) { s.calls(b.Operations, kind) },
-				})
-			}
-		}
-		if len(b.WrongLists) > 0 {
-			rows = append(rows, overviewRow{
-				name: "wrong lists", node: b.Node, minor: true, height: barHeight - 1,
-				draw: func(s strip) { s.wrongLists(b.WrongLists) },
-			})
-		}
+		rows = append(rows, o.rowsOf(b)...)
 	}
 	return rows
+}
+
+// rowsOf returns the rows of a block. One without states has no row of its own, so each row names it.
+func (o Overview) rowsOf(b Block) (rows []overviewRow) {
+	prefix := ""
+	head := overviewRow{name: b.Node, node: b.Node, height: barHeight, draw: func(s strip) { s.roles(b.Stretches) }}
+	if !o.Narrow {
+		head.remark = b.Address
+	}
+	switch {
+	case b.Application:
+		head.draw = func(s strip) { s.applicationStates(b.Stretches) }
+		rows = append(rows, head)
+	case len(b.Stretches) == 0 && len(b.Operations) > 0:
+		prefix = b.Node + " "
+	default:
+		rows = append(rows, head)
+	}
+	add := func(name string, height vg.Length, draw func(strip)) {
+		rows = append(rows, overviewRow{name: prefix + name, node: b.Node, minor: true, height: height, draw: draw})
+	}
+	if len(b.Faults) > 0 {
+		add("faults", stripHeight+1, func(s strip) { s.faults(b.Faults) })
+	}
+	for _, kind := range o.Kinds {
+		if len(b.Operations) > 0 && o.uses(b.Group, kind) {
+			add(kind, stripHeight, func(s strip) { s.calls(b.Operations, kind) })
+		}
+	}
+	if len(b.WrongLists) > 0 {
+		add(outOfDate, barHeight-1, func(s strip) { s.wrongLists(b.WrongLists) })
+	}
+	return rows
+}
+
+// uses reports whether a group has calls of a kind. All its blocks then get that row, so that they can be compared.
+func (o Overview) uses(group, kind string) bool {
+	ofKind := func(call Operation) bool { return call.Kind == kind }
+	return slices.ContainsFunc(o.Blocks, func(b Block) bool {
+		return b.Group == group && slices.ContainsFunc(b.Operations, ofKind)
+	})
 }
 
 // maxLabelRows limits the rows of violations, and those of faults.

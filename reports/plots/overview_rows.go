@@ -28,6 +28,11 @@ func (s strip) name(r overviewRow) {
 	s.write(faint, r.remark, indent+widthOf(r.name), s.Min.X)
 }
 
+// divider draws the line that follows the heading of a group.
+func (s strip) divider() {
+	s.StrokeLine2(draw.LineStyle{Color: ink.solid(), Width: 0.8}, s.Min.X, s.Center().Y, s.Max.X, s.Center().Y)
+}
+
 // write draws as much of a text as fits between two positions, unless that is too little to read.
 func (s strip) write(h hue, text string, left, right vg.Length) {
 	const fewest, narrowestLetter = 6, 2

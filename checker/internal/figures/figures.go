@@ -15,6 +15,7 @@ import (
 	"muster/checker/internal/history"
 	"muster/checker/internal/reach"
 	"muster/internal/base/facts"
+	"muster/internal/base/paths"
 	"muster/internal/base/verdict"
 	"muster/model"
 )
@@ -53,6 +54,8 @@ type Figures struct {
 	Harm *Harm `json:"harm,omitempty"`
 	// WrongLists are sorted by their start. Older builds wrote none.
 	WrongLists []WrongLists `json:"wrong_lists,omitempty"`
+	// Paths is the table with which results open. Older builds wrote none.
+	Paths *paths.Table `json:"paths,omitempty"`
 	// Impacts has an entry for each impact that the run shows, in the order of ImpactNames. Older builds wrote none.
 	Impacts []verdict.Impact `json:"impacts,omitempty"`
 }
@@ -144,7 +147,8 @@ type Figure struct {
 }
 
 // Measure returns the figures of a run. What did not happen is left out, not zero.
-func Measure(in history.Input) Figures {
+func Measure(whole history.Input) Figures {
+	in := whole.Measured()
 	figures := Figures{Format: FiguresFormat, Convergence: convergenceOf(in)}
 	operations := in.Operations()
 	figures.Cuts, figures.Silent = cutsOf(in, operations), silentNodes(in)
@@ -154,7 +158,7 @@ func Measure(in history.Input) Figures {
 		figures.FirstElection = unlessZero(elections[0].T)
 	}
 	all, _ := facts.Grouped(operations, func(o *model.Operation) facts.Kind {
-		kind, _ := facts.KindOf(o.Invoked)
+		kind, _ := in.Design().KindOf(&o.Invoked)
 		return kind
 	}, cmp.Compare[facts.Kind])
 	for _, kind := range facts.Kinds {
@@ -164,6 +168,7 @@ func Measure(in history.Input) Figures {
 	}
 	figures.addFailovers(in)
 	figures.Expiries, figures.Impacts = expiryFigures(in), impactsOf(in)
+	figures.Paths = figures.tableOf(whole)
 	return figures
 }
 
@@ -210,40 +215,11 @@ func latencyOf(times []time.Duration) *Latency {
 	}
 }
 
-// unavailability finds the windows among operations sorted by invocation. See Window.
-//
-//	ok  [--]                    [--]
-//	               [--- given up
-//	                  [---- given up
-//	window         [===============]
-func unavailability(operations []*model.Operation) Unavailability {
-	byEnd := slices.Clone(operations)
-	slices.SortStableFunc(byEnd, func(a, b *model.Operation) int { return cmp.Compare(a.Completed.T, b.Completed.T) })
-	var all Unavailability
-	var lastSuccess time.Duration
-	from, givenUp := facts.Never, time.Duration(0) // of the window that is open, if from is not never
-	closeAt := func(to time.Duration) {
-		// The first operation since the last success has been waiting throughout.
-		first, _ := slices.BinarySearchFunc(operations, lastSuccess, func(o *model.Operation, t time.Duration) int {
-			return cmp.Compare(o.Invoked.T, t)
-		})
-		if first < len(operations) && to-operations[first].Invoked.T >= facts.Noticeable {
-			from = min(from, operations[first].Invoked.T)
-		}
-		if from != facts.Never && from < to {
-			all.add(facts.Span{From: from, To: to})
-		}
+// unavailability finds the windows among operations sorted by invocation.
+func unavailability(operations []*model.Operation) (all Unavailability) {
+	for _, gap := range facts.Gaps(operations) {
+		all.add(gap)
 	}
-	for _, o := range byEnd {
-		switch {
-		case o.Completed.Phase == model.OK:
-			closeAt(o.Completed.T)
-			lastSuccess, from = o.Completed.T, facts.Never
-		case o.Invoked.T >= lastSuccess:
-			from, givenUp = min(from, o.Invoked.T), o.Completed.T
-		}
-	}
-	closeAt(givenUp)
 	return all
 }
 

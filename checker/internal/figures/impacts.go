@@ -44,11 +44,11 @@ var ImpactKinds = []impactKind{
 	{"change_delay", verdict.UnitTime, "the longest time for which a node or subscriber did not show an acknowledged " +
 		"registration, change or deregistration", changeDelay},
 	{"write_outage", verdict.UnitTime, "the longest time in which clients tried one kind of write, and none succeeded",
-		outageOf("write", facts.PersistentWrite, facts.EphemeralWrite, facts.StoreWrite)},
+		outageOf("write", facts.PersistentWrite, facts.MetadataUpdate, facts.EphemeralWrite, facts.StoreWrite)},
 	{"read_outage", verdict.UnitTime, "the longest time in which clients tried one kind of read, and none succeeded",
 		outageOf("read", facts.LinearizableRead, facts.LocalRead, facts.EphemeralRead, facts.StoreRead)},
 	{"write_latency", verdict.UnitTime, "the 99th percentile of the latency of successful writes, for the slowest kind",
-		slowestOf("write", facts.PersistentWrite, facts.EphemeralWrite, facts.StoreWrite)},
+		slowestOf("write", facts.PersistentWrite, facts.MetadataUpdate, facts.EphemeralWrite, facts.StoreWrite)},
 	{"read_latency", verdict.UnitTime, "the 99th percentile of the latency of successful reads, for the slowest kind",
 		slowestOf("read", facts.LinearizableRead, facts.LocalRead, facts.EphemeralRead, facts.StoreRead)},
 	{"failed_calls", verdict.UnitCount,

@@ -23,7 +23,7 @@ import (
 func callsByKind(in history.Input, calls []*model.Operation, kinds []facts.Kind) map[facts.Kind][]*model.Operation {
 	of := map[facts.Kind][]*model.Operation{}
 	for _, o := range calls {
-		kind, ok := facts.KindOf(o.Invoked)
+		kind, ok := in.Design().KindOf(&o.Invoked)
 		if ok && slices.Contains(kinds, kind) && !cutShort(in, o) {
 			of[kind] = append(of[kind], o)
 		}
@@ -64,12 +64,12 @@ func outageOf(noun string, kinds ...facts.Kind) measureFunc {
 				from, to := fromMilliseconds(w.From), fromMilliseconds(w.To)
 				neverEnded := w.To > milliseconds(lastSuccess) && to-from >= facts.Noticeable
 				i.AtLeast = i.AtLeast || neverEnded
-				raise(i, to-from, func() verdict.Evidence { return outageEvidence(calls[0], w) })
+				raise(i, to-from, func() verdict.Evidence { return outageEvidence(in, calls[0], w) })
 			}
 		}
 		for _, calls := range all {
 			if NeverRecovered(in, calls) {
-				markUnrecovered(i, calls)
+				markUnrecovered(in, i, calls)
 			}
 		}
 		if lastCall == 0 {
@@ -88,22 +88,22 @@ func outageOf(noun string, kinds ...facts.Kind) measureFunc {
 }
 
 // markUnrecovered makes the last outage of some calls the worst case, even if an earlier one was longer.
-func markUnrecovered(i *verdict.Impact, calls []*model.Operation) {
+func markUnrecovered(in history.Input, i *verdict.Impact, calls []*model.Operation) {
 	if windows := unavailability(calls).Windows; len(windows) > 0 && !i.NeverRecovered {
 		i.NeverRecovered = true
-		i.Worst = new(outageEvidence(calls[0], windows[len(windows)-1]))
+		i.Worst = new(outageEvidence(in, calls[0], windows[len(windows)-1]))
 	}
 }
 
-func outageEvidence(like *model.Operation, w Window) verdict.Evidence {
+func outageEvidence(in history.Input, like *model.Operation, w Window) verdict.Evidence {
 	from := fromMilliseconds(w.From)
 	return verdict.Evidence{T: from, Text: fmt.Sprintf("no %s succeeded from %s to %s",
-		nounFor(like), words.Tenths(from), words.Tenths(fromMilliseconds(w.To)))}
+		nounFor(in, like), words.Tenths(from), words.Tenths(fromMilliseconds(w.To)))}
 }
 
 // nounFor names the kind of a call.
-func nounFor(o *model.Operation) string {
-	kind, ok := facts.KindOf(o.Invoked)
+func nounFor(in history.Input, o *model.Operation) string {
+	kind, ok := in.Design().KindOf(&o.Invoked)
 	if !ok {
 		return "write of the failover probe"
 	}

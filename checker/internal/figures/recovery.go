@@ -33,7 +33,8 @@ func NodeNeverRecovered(in history.Input, calls []*model.Operation) bool {
 	last := calls[len(calls)-1]
 	calls = slices.Clip(calls)
 	for _, o := range in.RollCalls() {
-		if history.NodeOf(o) == history.NodeOf(last) && o.Invoked.T > last.Invoked.T && kindOf(o) == kindOf(last) {
+		isSimilar := history.NodeOf(o) == history.NodeOf(last) && kindOf(in, o) == kindOf(in, last)
+		if isSimilar && o.Invoked.T > last.Invoked.T {
 			calls = append(calls, o)
 		}
 	}
@@ -47,15 +48,16 @@ func NodeNeverRecovered(in history.Input, calls []*model.Operation) bool {
 func succeededLater(in history.Input, last *model.Operation, node string) bool {
 	return slices.ContainsFunc(in.History.Operations(), func(o model.Operation) bool {
 		there := node == "" || history.NodeOf(&o) == node
-		return there && o.Completed.Phase == model.OK && o.Invoked.T > last.Invoked.T && kindOf(&o) == kindOf(last)
+		isLaterSuccess := o.Completed.Phase == model.OK && o.Invoked.T > last.Invoked.T
+		return there && isLaterSuccess && kindOf(in, &o) == kindOf(in, last)
 	})
 }
 
-func kindOf(o *model.Operation) facts.Kind {
+func kindOf(in history.Input, o *model.Operation) facts.Kind {
 	if o.Invoked.Call == model.ProbeWrite {
 		return facts.PersistentWrite
 	}
-	kind, _ := facts.KindOf(o.Invoked)
+	kind, _ := in.Design().KindOf(&o.Invoked)
 	return kind
 }
 

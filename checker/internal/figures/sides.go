@@ -68,7 +68,7 @@ func cutsOf(in history.Input, operations []*model.Operation) []CutFigures {
 		}
 		during := facts.Span{From: s.At, To: cmp.Or(s.Until, end)}
 		for i := range sides {
-			sides[i].Calls = callsOf(facts.InvokedDuring(operations, during), func(o *model.Operation) bool {
+			sides[i].Calls = callsOf(in, facts.InvokedDuring(operations, during), func(o *model.Operation) bool {
 				return slices.Contains(sides[i].Nodes, at(o))
 			})
 		}
@@ -112,10 +112,10 @@ func homes(r run.Run) map[string]string {
 }
 
 // callsOf counts the selected calls by kind. Heartbeats are left out, because clients retry them on their own.
-func callsOf(operations []*model.Operation, counts func(*model.Operation) bool) []CallCount {
+func callsOf(in history.Input, operations []*model.Operation, counts func(*model.Operation) bool) []CallCount {
 	of := map[facts.Kind][]*model.Operation{}
 	for _, o := range operations {
-		if kind, ok := facts.KindOf(o.Invoked); ok && kind != facts.Heartbeat && counts(o) {
+		if kind, ok := in.Design().KindOf(&o.Invoked); ok && kind != facts.Heartbeat && counts(o) {
 			of[kind] = append(of[kind], o)
 		}
 	}

@@ -32,7 +32,7 @@ type WrongLists struct {
 
 var flawNames = map[facts.Flaw]string{
 	facts.FlawMissing: "missing", facts.FlawUnhealthy: "unhealthy", facts.FlawLingering: "dead",
-	facts.FlawLost: "stale",
+	facts.FlawLost: "stale", facts.FlawDead: "dead", facts.FlawTwice: "duplicated",
 }
 
 // wrongListsOf joins the overlapping lapses of each holder and class of flaws.

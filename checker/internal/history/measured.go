@@ -17,26 +17,43 @@ func (in Input) Measured() Input {
 		return in
 	}
 	return Cached(in, key{}, func(in Input) Input {
-		operation := func(o *model.Operation) bool { return model.OfRollCall(o.Invoked.Client, o.Invoked.Service) }
-		action := func(a facts.Action) bool { return model.OfRollCall(a.Client, a.ID.Service) }
-		view := func(v facts.View) bool { return model.OfRollCall(v.Client, v.Service) }
-		subscription := func(s *Subscription) bool { return model.OfRollCall(s.Client, s.Service) }
-		x := *in.index
-		x.rollCalls = omitting(x.operations, func(o *model.Operation) bool { return !operation(o) })
-		x.operations = omitting(x.operations, operation)
-		x.effects = omitting(x.effects, operation)
-		x.subscriptions = omitting(x.subscriptions, subscription)
-		for _, r := range []*facts.Record{&x.ephemeral, &x.persistent} {
-			r.Actions = omitting(r.Actions, action)
-			r.Views = omitting(r.Views, view)
-		}
-		in.Events = omitting(in.Events, func(e run.NodeEvent) bool {
-			return e.Name == run.EventInstanceExpired && model.OfRollCall("", model.Service{Name: e.Text("service")})
+		measured := in.without(model.OfRollCall)
+		measured.index.rollCalls = omitting(in.index.operations, func(o *model.Operation) bool {
+			return !model.OfRollCall(o.Invoked.Client, o.Invoked.Service)
 		})
-		in.index = &x
-		x.derived = map[any]any{key{}: in}
-		return in
+		measured.index.derived[key{}] = measured
+		return measured
 	})
+}
+
+// OnlyRollCalls returns what Measured leaves out. found is false if the run has no roll calls, or has applications.
+func (in Input) OnlyRollCalls() (_ Input, found bool) {
+	type key struct{}
+	if len(in.Measured().RollCalls()) == 0 || in.HasApplications() {
+		return in, false
+	}
+	return Cached(in, key{}, func(in Input) Input {
+		return in.without(func(client string, s model.Service) bool { return !model.OfRollCall(client, s) })
+	}), true
+}
+
+// without returns the input without some clients and services, except in its History.
+func (in Input) without(omitted func(client string, s model.Service) bool) Input {
+	operation := func(o *model.Operation) bool { return omitted(o.Invoked.Client, o.Invoked.Service) }
+	x := *in.index
+	x.operations = omitting(x.operations, operation)
+	x.effects = omitting(x.effects, operation)
+	x.subscriptions = omitting(x.subscriptions, func(s *Subscription) bool { return omitted(s.Client, s.Service) })
+	for _, r := range []*facts.Record{&x.ephemeral, &x.persistent} {
+		r.Actions = omitting(r.Actions, func(a facts.Action) bool { return omitted(a.Client, a.ID.Service) })
+		r.Views = omitting(r.Views, func(v facts.View) bool { return omitted(v.Client, v.Service) })
+	}
+	in.Events = omitting(in.Events, func(e run.NodeEvent) bool {
+		return e.Name == run.EventInstanceExpired && omitted("", model.Service{Name: e.Text("service")})
+	})
+	x.derived = map[any]any{}
+	in.index = &x
+	return in
 }
 
 // RollCalls returns the operations that Measured has left out of the input.

@@ -43,6 +43,6 @@ func concludeNoLoss(t *tally, _ *classes, _ history.Input, v verdict.Verdict) ve
 		return conclude.Undecided(v, verdict.CauseNothingToJudge,
 			"no live instance stayed registered until a node had to list it")
 	}
-	return conclude.Holds(v, "%s found in all %s",
+	return conclude.Holds(v, "%s found wherever that was required, in %s",
 		words.Counted(len(t.right), "live instance"), words.Counted(t.Judged-t.Excused, "list"))
 }

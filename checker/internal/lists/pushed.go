@@ -46,7 +46,7 @@ func Pushed(_ context.Context, in history.Input) verdict.Verdict {
 	}
 	found := compare.Subscribers(in, limit)
 
-	excused := tolerance.For[tolerance.Disagreement](in, verdict.Pushed, "wrong list")
+	excused := tolerance.For[tolerance.Disagreement](in, verdict.Pushed, "flawed list")
 	wrong := map[*history.Subscription]bool{}
 	add := func(s *history.Subscription, i verdict.Incident, e verdict.Evidence) {
 		if !wrong[s] {
@@ -143,7 +143,7 @@ func concludePushed(
 			"none of %s lasted for %s while its nodes served it and agreed",
 			words.Counted(len(all), "subscription"), words.Bound(limit))
 	case !pushesAreTimed(in):
-		result = conclude.Holds(result, "%s of %d lasted long enough to check, and none was wrong or stuck",
+		result = conclude.Holds(result, "%s of %d lasted long enough to check, and all followed the writes",
 			words.Counted(len(judged), "subscription"), len(all))
 	default:
 		result = conclude.Holds(result, "%s of %d lasted long enough to check, and matched the nodes' list",

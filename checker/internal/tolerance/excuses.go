@@ -35,7 +35,7 @@ type Case struct {
 // For returns the run's rules for a property's mismatches of type W. noun names what it counts.
 func For[W any](in history.Input, property verdict.Property, noun string) *Excuses[W] {
 	return &Excuses[W]{
-		noun: noun, Subject: "A wrong list", rules: rulesFor[rule[W]](in, property),
+		noun: noun, Subject: "A flawed list", rules: rulesFor[rule[W]](in, property),
 		counts: map[verdict.Tolerance]*verdict.Excuse{}, Seen: map[Case]bool{}, Nouns: map[verdict.Tolerance]string{},
 	}
 }

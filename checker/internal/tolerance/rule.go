@@ -19,7 +19,7 @@ type rule[M any] struct {
 
 // Widening is a rule that adds states to those that a list may show. None adds a value that nobody wrote.
 type Widening struct {
-	// when completes the sentence "A wrong list is excused if".
+	// when completes the sentence "A flawed list is excused if".
 	when  string
 	Widen func(c *allowed.Check, s *allowed.States)
 }

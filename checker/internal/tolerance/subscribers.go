@@ -18,7 +18,7 @@ import (
 //	no pushes      |===========|
 //	subscriber   a a a a a a a a b b b
 type lag struct {
-	// when completes the sentence "A wrong list is excused if".
+	// when completes the sentence "A flawed list is excused if".
 	when string
 	// occurs reports whether a run can need the rule.
 	occurs func(*reach.Groups) bool

@@ -25,6 +25,14 @@ func FaultsByEffect(plan run.Plan) (effective, idle []run.Injection) {
 	return effective, idle
 }
 
+// InForce returns when a fault was in force. One that was never undone ends at Never.
+func InForce(s run.Injection) Span {
+	if s.Until == 0 && s.Kind.Lasts() {
+		return Span{From: s.At, To: Never}
+	}
+	return Span{From: s.At, To: max(s.At, s.Until)}
+}
+
 // Unsupported reports whether a step was skipped because the stage has no means to inject it.
 func Unsupported(s run.Injection) bool {
 	if s.SkipCause == "" { // an older build recorded only the text

@@ -17,6 +17,9 @@ const (
 	EphemeralWrite   Kind = "ephemeral_write"
 	EphemeralRead    Kind = "ephemeral_read"
 	Heartbeat        Kind = "beat"
+	// MetadataUpdate is an update of an ephemeral instance that needs Raft. KindOf does not know a system's design, and
+	// returns EphemeralWrite for it.
+	MetadataUpdate Kind = "metadata_update"
 	// Operations on key-value stores and streams.
 	StoreWrite Kind = "store_write"
 	StoreRead  Kind = "store_read"
@@ -32,7 +35,8 @@ func (k Kind) Noun() string {
 
 // Kinds lists them all in the order in which reports show them.
 var Kinds = []Kind{
-	PersistentWrite, LinearizableRead, LocalRead, EphemeralWrite, EphemeralRead, Heartbeat, StoreWrite, StoreRead,
+	PersistentWrite, MetadataUpdate, LinearizableRead, LocalRead, EphemeralWrite, EphemeralRead, Heartbeat,
+	StoreWrite, StoreRead,
 }
 
 // KindOf returns the kind of an invoked operation; ok is false for an observer's.

@@ -1,6 +1,7 @@
 package facts
 
 import (
+	"cmp"
 	"slices"
 	"sort"
 	"strings"
@@ -24,8 +25,7 @@ func InvokedDuring(operations []*model.Operation, during Span) []*model.Operatio
 	return operations[:sort.Search(len(operations), func(i int) bool { return operations[i].Invoked.T > during.To })]
 }
 
-// Outage is a period in which calls were made and none succeeded. It begins with the first call that failed or hung.
-// It ends with the next success if that follows soon, or else with the last such call.
+// Outage is one of Gaps in which enough calls were made to show that the nodes did not serve.
 type Outage struct {
 	Span Span
 	// Calls counts the calls that were sent in the period, and failed or took at least a second.
@@ -43,50 +43,67 @@ func prompt(o *model.Operation) bool {
 	return o.Completed.Phase == model.OK && o.Completed.T-o.Invoked.T < Noticeable
 }
 
+// An outage needs enoughCalls over a second, or fewCalls over LongOutage. Less says nothing about a node.
 const (
-	// An outage needs enoughCalls over a second, or fewCalls over LongOutage. Less says nothing about a node.
 	enoughCalls, fewCalls = 5, 3
 	LongOutage            = 5 * time.Second
-	// idleGap is the longest time without any call within an outage. recoveryGap is the longest such time before the
-	// success that ends it.
-	idleGap, recoveryGap = 5 * time.Second, 2 * time.Second
 )
 
-// OutagesOf finds the outages of a second or more among calls that are sorted by invocation.
+// Gaps returns the periods without a success among calls that are sorted by invocation. A gap opens with the first
+// call after a success that fails before the next success, or waits for a second or more. It closes at the next
+// success, or else at the last failure.
+//
+//	ok  [--]                    [--]
+//	               [--- given up
+//	                  [---- given up
+//	gap            [===============]
+func Gaps(calls []*model.Operation) (all []Span) {
+	byEnd := slices.Clone(calls)
+	slices.SortStableFunc(byEnd, func(a, b *model.Operation) int { return cmp.Compare(a.Completed.T, b.Completed.T) })
+	var lastSuccess, givenUp time.Duration
+	from := Never // the start of the open gap, if there is one
+	closeAt := func(to time.Duration) {
+		// The first call since the last success has been waiting throughout.
+		if since := InvokedFrom(calls, lastSuccess); len(since) > 0 && to-since[0].Invoked.T >= Noticeable {
+			from = min(from, since[0].Invoked.T)
+		}
+		if from < to {
+			all = append(all, Span{From: from, To: to})
+		}
+	}
+	for _, o := range byEnd {
+		switch {
+		case o.Completed.Phase == model.OK:
+			closeAt(o.Completed.T)
+			lastSuccess = o.Completed.T
+			from = Never
+		case o.Invoked.T >= lastSuccess:
+			from = min(from, o.Invoked.T)
+			givenUp = o.Completed.T
+		}
+	}
+	closeAt(givenUp)
+	return all
+}
+
+// OutagesOf finds the outages among calls that are sorted by invocation.
 func OutagesOf(calls []*model.Operation) (all []Outage) {
-	var successes []time.Duration
-	for _, o := range calls {
-		if o.Completed.Phase == model.OK {
-			successes = append(successes, o.Completed.T)
-		}
-	}
-	slices.Sort(successes)
-	var open Outage
-	success := Never // the first one after the open outage began
-	finish := func() {
-		tried := min(open.Span.To, success) - open.Span.From
-		if success-open.Span.To <= recoveryGap {
-			open.Span.To = success
-		}
-		if open.Calls >= enoughCalls && tried >= Noticeable || open.Calls >= fewCalls && tried >= LongOutage {
-			all = append(all, open)
-		}
-	}
-	for _, o := range calls {
-		if prompt(o) {
-			continue
-		}
-		if open.Calls == 0 || o.Invoked.T >= success || o.Invoked.T-open.Span.To > idleGap {
-			finish()
-			open, success = Outage{Span: Span{o.Invoked.T, o.Invoked.T}}, Never
-			if next, _ := slices.BinarySearch(successes, o.Invoked.T+1); next < len(successes) {
-				success = successes[next]
+	for _, gap := range Gaps(calls) {
+		outage := Outage{Span: gap}
+		var tried time.Duration
+		for _, o := range InvokedDuring(calls, gap) {
+			isInside := o.Invoked.T < gap.To || o.Completed.T == gap.To
+			if isInside && !prompt(o) {
+				outage.Calls++
+				tried = max(tried, min(o.Completed.T, gap.To)-gap.From)
 			}
 		}
-		open.Calls++
-		open.Span.To = max(open.Span.To, o.Completed.T)
+		isDense := outage.Calls >= enoughCalls && tried >= Noticeable
+		isLong := outage.Calls >= fewCalls && tried >= LongOutage
+		if isDense || isLong {
+			all = append(all, outage)
+		}
 	}
-	finish()
 	return all
 }
 

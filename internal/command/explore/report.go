@@ -21,7 +21,6 @@ import (
 	"muster/internal/harness/system"
 	"muster/internal/host/terminal"
 	"muster/internal/results/knownfile"
-	"muster/internal/results/narrative"
 	"muster/model"
 	"muster/model/run"
 	"muster/reports"
@@ -109,7 +108,7 @@ func (r *report) begin(inherited int, lacked []string) {
 }
 
 func printWrapped(to io.Writer, text string) {
-	fmt.Fprintln(to, strings.Join(narrative.Wrapped(text, narrative.Width), "\n"))
+	fmt.Fprintln(to, strings.Join(words.Wrapped(text, words.Width), "\n"))
 }
 
 // progressIn schedules the next line of progress. On a terminal it comes sooner, because it takes no room.

@@ -242,7 +242,7 @@ func describe(result runner.Result) string {
 	if b := brief.Of(result.Run, result.Verdicts); len(b.Items) > 0 {
 		return b.Result()
 	}
-	passed := "as expected"
+	passed := "passed"
 	if summary.Unchecked() {
 		passed = "no property was checked"
 	}

@@ -11,10 +11,10 @@ import (
 	"sync"
 	"time"
 
+	"muster/internal/base/words"
 	"muster/internal/harness/runner"
 	"muster/internal/inspect/assertions"
 	"muster/internal/results/exit"
-	"muster/internal/results/narrative"
 	"muster/model/run"
 	"muster/reports"
 	"muster/sweep"
@@ -173,7 +173,7 @@ func (t *tally) end(interrupt context.Context, to io.Writer, swept error) error 
 		unwritten := t.write(context.WithoutCancel(interrupt), "")
 		t.printFailures(context.WithoutCancel(interrupt), to)
 		for _, line := range t.sum.Omissions() {
-			fmt.Fprintln(to, strings.Join(narrative.Wrapped(line, narrative.Width), "\n"))
+			fmt.Fprintln(to, strings.Join(words.Wrapped(line, words.Width), "\n"))
 		}
 		fmt.Fprintln(to, t.sum.Headline())
 		if unwritten != nil {

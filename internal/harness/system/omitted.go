@@ -24,32 +24,37 @@ type reasons map[string]string
 // omitted compares a scenario before and after a step of fitting, and returns what the step left out. The steps do not
 // report their own omissions, so a new rule in a step cannot remove anything unnoticed.
 func omitted(before, after scenarios.Scenario, why reasons) (all []run.Omission) {
-	add := func(kind run.OmissionKind, what string) {
-		all = append(all, run.Omission{Kind: kind, What: what, Why: cmp.Or(why[what], why[""])})
+	add := func(kind run.OmissionKind, what, field string) {
+		// The faults are what a user chooses a built-in scenario for.
+		ofPlan := field == "plan" || field == fieldRoles
+		all = append(all, run.Omission{
+			Kind: kind, What: what, Why: cmp.Or(why[what], why[field], why[""]),
+			OfDefault: !ofPlan && before.IsDefault(field),
+		})
 	}
 	for _, property := range checker.Properties {
 		_, expected := before.Expect[property]
 		if _, still := after.Expect[property]; expected && !still {
-			add(run.NotJudged, string(property))
+			add(run.NotJudged, string(property), "expect")
 		}
 	}
 	for _, condition := range before.Sometimes {
 		if !slices.Contains(after.Sometimes, condition) {
-			add(run.NotRequired, string(condition))
+			add(run.NotRequired, string(condition), "sometimes")
 		}
 	}
 	for _, kind := range before.Plan.Kinds() {
 		if !slices.Contains(after.Plan.Kinds(), kind) {
-			add(run.NotInjected, string(kind))
+			add(run.NotInjected, string(kind), "plan")
 		}
 	}
 	lost := lostFields(before, after)
 	for _, field := range lostVariety(before.Load.Variety, after.Load.Variety) {
-		all = append(all, run.Omission{Kind: run.NotApplied, What: field, Why: cmp.Or(why[fieldVariety], why[""])})
+		add(run.NotApplied, field, fieldVariety)
 	}
 	for _, field := range slices.Sorted(maps.Keys(lost)) {
 		if lost[field] {
-			add(run.NotApplied, field)
+			add(run.NotApplied, field, field)
 		}
 	}
 	return all

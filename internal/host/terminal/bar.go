@@ -77,12 +77,13 @@ func (b *Bar) move() {
 	}
 }
 
-// Finished counts a run. On a terminal it prints a line only if the run did not pass.
+// Finished counts a run. On a terminal, or for the only run, it prints a line only if the run did not pass.
 func (b *Bar) Finished(name, outcome string, passed bool) {
 	b.mutex.Lock()
 	defer b.mutex.Unlock()
 	b.meter.Finished(name)
-	if b.bar == nil || !passed {
+	logsEach := b.bar == nil && b.total > 1
+	if logsEach || !passed {
 		fmt.Fprintf(b.lines, "[%*d/%d] %s: %s\n", len(fmt.Sprint(b.total)), b.meter.Done(), b.total, name,
 			visible.OneLine(outcome))
 	}

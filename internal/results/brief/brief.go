@@ -13,6 +13,7 @@ import (
 	"muster/checker"
 	"muster/internal/base/facts"
 	"muster/internal/base/verdict"
+	"muster/internal/base/visible"
 	"muster/internal/base/words"
 	"muster/internal/results/signature"
 	"muster/model"
@@ -29,8 +30,8 @@ type Brief struct {
 	// Notes say what was asked for and not judged.
 	Notes []Note
 
-	// ofRun is the Result of the whole run, if the brief describes only one of its verdicts.
-	ofRun string
+	// Outcome is the Result, if the items do not imply it. A brief of one verdict has that of the whole run.
+	Outcome string
 }
 
 // Item is an incident, a missed objective, or a reason why a verdict is not the expected one.
@@ -78,7 +79,7 @@ func OfOne(r run.Run, all []checker.Verdict, v checker.Verdict) Brief {
 		r.Interrupted = ""
 	}
 	b := describe(r, []checker.Verdict{v}, all)
-	b.ofRun = result
+	b.Outcome = result
 	var others []string
 	for _, other := range all {
 		if fails(other) && other.Property != v.Property {
@@ -127,10 +128,10 @@ func describe(r run.Run, verdicts, all []checker.Verdict) (b Brief) {
 // Result returns the outcome in a few words.
 func (b Brief) Result() string {
 	switch {
-	case b.ofRun != "":
-		return b.ofRun
+	case b.Outcome != "":
+		return b.Outcome
 	case len(b.Items) == 0:
-		return "as expected"
+		return "passed"
 	case slices.ContainsFunc(b.Items, Item.Fails):
 		return "FAILED"
 	case slices.ContainsFunc(b.Items, func(i Item) bool { return i.Label == Undecided }):
@@ -239,6 +240,12 @@ func ofIncident(i checker.Incident) Item {
 		item.Limit = i.Bound.String()
 	}
 	return item
+}
+
+// OneLine returns an incident's kind, its harm, and the properties that it violates.
+func OneLine(i checker.Incident) string {
+	item := ofIncident(i)
+	return visible.OneLine(item.Label + ": " + item.Text + " " + item.Violates)
 }
 
 // addEarlyEnd says why the run ended early, unless the incident of a server's exit does.

@@ -68,7 +68,7 @@ func TestAnEarlyEndKeepsItsCause(t *testing.T) {
 	r := run.Run{Interrupted: "n1 panicked", End: run.End{Kind: run.Exited, Machine: "n1"}, Lasted: time.Minute}
 	known := checker.Incident{Kind: checker.Wrong, Viewers: []string{"n2"}, Known: "tea"}
 	for want, v := range map[string]checker.Verdict{
-		"t: as expected\n\n  The run ended early, as expected: n1 panicked.": {Expected: checker.Violated},
+		"t: passed\n\n  The run ended early, as expected: n1 panicked.": {Expected: checker.Violated},
 		"t: UNDECIDED\n\n  undecided  The run ended early: n1 panicked.\n": {
 			Expected: checker.Holds, Known: true, Incidents: []checker.Incident{known}, // another exit is known
 		},

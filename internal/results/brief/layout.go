@@ -11,7 +11,6 @@ import (
 	"muster/internal/base/verdict"
 	"muster/internal/base/visible"
 	"muster/internal/base/words"
-	"muster/internal/results/narrative"
 )
 
 // MaxLines limits the screen of a run with one incident. It leaves room for a line of progress within 15.
@@ -54,12 +53,7 @@ func (b Brief) Screen(title string, rows ...Row) []string {
 
 // ScreenWithin is like Screen, if there is room for only some lines. It may always use MaxLines.
 func (b Brief) ScreenWithin(room int, title string, rows ...Row) []string {
-	var last []string
-	for _, row := range rows {
-		if row.Text != "" {
-			last = append(last, fmt.Sprintf("  %-6s  %s", row.Label, visible.Line(row.Text)))
-		}
-	}
+	last := rowLines(rows)
 	incidents := len(slices.DeleteFunc(slices.Clone(b.Items), func(i Item) bool { return !i.isIncident() }))
 	limit := min(max(room, MaxLines), maxOfSeveral)
 	if incidents == 1 || len(b.Items) <= 1 {
@@ -74,6 +68,15 @@ func (b Brief) ScreenWithin(room int, title string, rows ...Row) []string {
 	return append(linesOf(shortened(b.joined().blocks(title, lastResort), limit-len(last))), last...)
 }
 
+func rowLines(rows []Row) (lines []string) {
+	for _, row := range rows {
+		if row.Text != "" {
+			lines = append(lines, fmt.Sprintf("  %-6s  %s", row.Label, visible.Line(row.Text)))
+		}
+	}
+	return lines
+}
+
 // block is a paragraph of a screen. prefix begins its first line, and the other lines are indented as far.
 type block struct {
 	prefix, text string
@@ -82,10 +85,10 @@ type block struct {
 }
 
 func (b block) lines() []string {
-	width := narrative.Width - len(b.prefix)
-	lines := narrative.Wrapped(b.text, width)
+	width := words.Width - len(b.prefix)
+	lines := words.Wrapped(b.text, width)
 	for length := b.maxLines * width; b.maxLines > 0 && len(lines) > b.maxLines; length -= length/20 + 1 {
-		lines = narrative.Wrapped(words.Elided(b.text, length), width)
+		lines = words.Wrapped(words.Elided(b.text, length), width)
 	}
 	prefix := b.prefix
 	for n, line := range lines {
@@ -124,7 +127,7 @@ func shortened(blocks []block, limit int) []block {
 // joined returns the brief in few paragraphs. Items with the same label become one, except new incidents, and so do
 // all notes. With one incident, at most eight paragraphs remain.
 func (b Brief) joined() Brief {
-	joined := Brief{ofRun: b.ofRun}
+	joined := Brief{Outcome: b.Outcome}
 	for _, item := range b.Items {
 		// In a paragraph of its own, Violates cannot displace the cause at the end of an error.
 		item.Limit, item.Violates = strings.TrimSpace(item.Limit+" "+item.Violates), ""

@@ -2,13 +2,12 @@
 package narrative
 
 import (
-	"regexp"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"muster/checker"
 	"muster/internal/base/visible"
+	"muster/internal/base/words"
 	"muster/internal/story"
 )
 
@@ -42,8 +41,8 @@ var headings = map[string]string{
 	aboutCircumstances: "Circumstances", story.AboutSettings: "Settings",
 }
 
-// Summary returns the one to three sentences with which a story begins: what clients suffered, and why. It returns
-// nothing for a story of an older build, or of a run in which no client did anything.
+// Summary returns the one to three sentences with which a story begins: what was wrong, and what preceded it. A
+// story without a violation has none, unless an older build wrote it.
 func Summary(sentences []checker.Sentence) []checker.Sentence {
 	return slices.DeleteFunc(slices.Clone(sentences), func(s checker.Sentence) bool {
 		return s.About != story.AboutSummary
@@ -125,9 +124,6 @@ func Lines(sentences []checker.Sentence) (lines []string) {
 	return lines
 }
 
-// Width is that of a terminal, in columns.
-const Width = 120
-
 // Indent precedes the lines below a heading.
 const Indent = "    "
 
@@ -140,34 +136,8 @@ func Section(heading string, texts ...string) []string {
 	}
 	for _, one := range texts {
 		prefix := first
-		for _, line := range Wrapped(one, Width-len(first)) {
+		for _, line := range words.Wrapped(one, words.Width-len(first)) {
 			lines, prefix = append(lines, prefix+line), others
-		}
-	}
-	return lines
-}
-
-// word matches a word, or a number of seconds with its unit.
-var word = regexp.MustCompile(`\S*\d s\b\S*|\S+`)
-
-// Wrapped breaks text into lines of at most the given number of characters. A longer word is broken too.
-// Newlines become spaces, and other control characters are escaped, so that they count with their visible width.
-func Wrapped(text string, width int) []string {
-	lines := []string{""}
-	for _, w := range word.FindAllString(visible.Text(text), -1) {
-		for runes := []rune(w); len(runes) > width; w = string(runes) {
-			if lines[len(lines)-1] == "" {
-				lines = lines[:len(lines)-1]
-			}
-			lines, runes = append(lines, string(runes[:width]), ""), runes[width:]
-		}
-		switch last := &lines[len(lines)-1]; {
-		case *last == "":
-			*last = w
-		case utf8.RuneCountInString(*last)+1+utf8.RuneCountInString(w) <= width:
-			*last += " " + w
-		default:
-			lines = append(lines, w)
 		}
 	}
 	return lines

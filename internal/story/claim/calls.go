@@ -11,14 +11,18 @@ import (
 	"muster/internal/base/words"
 )
 
-// Calls counts the clients' calls, without the observers' polls.
-type Calls struct{ Succeeded, Total int }
+// Calls counts the clients' calls, without the observers' polls. Slow ones succeeded after a noticeable wait.
+type Calls struct{ Succeeded, Total, Slow int }
 
 func (c Calls) String() string {
-	if c.Succeeded == c.Total {
+	if c.Succeeded == c.Total && c.Slow == 0 {
 		return fmt.Sprintf("Every call succeeded (%d in total).", c.Total)
 	}
-	return fmt.Sprintf("%d of %s succeeded.", c.Succeeded, words.Counted(c.Total, "call"))
+	slow := ""
+	if c.Slow > 0 {
+		slow = fmt.Sprintf(", %d of them after %s or more", c.Slow, words.Bound(facts.Noticeable))
+	}
+	return fmt.Sprintf("%d of %s succeeded%s.", c.Succeeded, words.Counted(c.Total, "call"), slow)
 }
 
 // Outage states that no call succeeded in a period. Kind or Node, if set, restricts it to some calls.
@@ -28,6 +32,8 @@ type Outage struct {
 	Node   string
 	// Polls is set if only observers tried, whose polls Calls does not count.
 	Polls bool
+	// RollCalls is set if a call of a roll call succeeded meanwhile.
+	RollCalls bool
 	// NeverRecovered is set if no later call succeeded either, at nodes that should recover.
 	NeverRecovered bool
 	// Clients are those that tried meanwhile, and Of counts all that ever made a call of the Kind. Both need a Kind.
@@ -42,6 +48,11 @@ func (c Outage) String() string {
 		which = "observer's poll of " + c.Node
 	} else if c.Node != "" {
 		which += " to " + c.Node
+	} else if c.Polls {
+		which = "observer's poll"
+	}
+	if c.RollCalls {
+		which += " outside the roll calls"
 	}
 	if len(c.Clients) < c.Of {
 		who = fmt.Sprintf(", which affected %s (%s)", share(len(c.Clients), c.Of, "client"), words.SomeOf(c.Clients))

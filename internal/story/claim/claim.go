@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"muster/internal/base/facts"
 	"muster/internal/base/words"
@@ -54,22 +53,6 @@ func (c Lesser) String() string {
 		what = "Nodes also expired instances or connections"
 	}
 	return fmt.Sprintf("%s in %s %s.", what, words.Counted(c.Episodes, "lesser episode"), amid(c.During))
-}
-
-// Repeated holds the periods of all episodes of one kind, in order. There are at least two.
-type Repeated []facts.Span
-
-func (c Repeated) String() string {
-	first, last := c[0].From, c[len(c)-1].From
-	text := fmt.Sprintf("Such episodes occurred %d times %s", len(c), amid(facts.Span{From: first, To: c[len(c)-1].To}))
-	every, regular := (last-first)/time.Duration(len(c)-1), len(c) > 2
-	for i := 1; i < len(c); i++ {
-		regular = regular && (c[i].From-c[i-1].From-every).Abs() <= every/4
-	}
-	if regular {
-		return fmt.Sprintf("%s, about every %s.", text, words.Bound(every.Round(time.Second)))
-	}
-	return text + "."
 }
 
 // period formats how long something lasted: "from 15.0 s to 36.0 s", or "at 15.0 s".

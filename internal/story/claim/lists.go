@@ -124,14 +124,14 @@ func (c Owners) String() string {
 type Remaining struct{ Instances int }
 
 func (c Remaining) String() string {
-	return fmt.Sprintf("At the end, %d %s still wrong.", c.Instances, words.Were(c.Instances))
+	return fmt.Sprintf("At the end, %d %s still affected.", c.Instances, words.Were(c.Instances))
 }
 
-// WrongLookUps holds the client of each look-up that got a wrong list.
+// WrongLookUps holds the client of each look-up that got such a list.
 type WrongLookUps []string
 
 func (c WrongLookUps) String() string {
-	return fmt.Sprintf("%s by %s got a wrong list.", words.Counted(len(c), "look-up"), words.SomeOf(c))
+	return fmt.Sprintf("%s by %s got such a list.", words.Counted(len(c), "look-up"), words.SomeOf(c))
 }
 
 // EmptyLists counts the wrong lists without any instance that reached clients.

@@ -24,7 +24,7 @@ function groupsOf(run) {
     for (const item of items) ensure(groups, item.service, () => []).push(itemLane(item));
     return [...groups].map(([service, lanes]) => ({ name: service.name + remark, service, lanes }));
   };
-  // The items that matter show a violation, or else were wrong for longest.
+  // The items that matter show a violation, or else were out of date for longest.
   const itemsOf = (marks) => [...new Set(marks.map(({ item }) => item).filter(Boolean))].slice(0, MOST_FIRST);
   const firstOfProperty = run.evidence.filter(({ property }, i) => property !== run.evidence[i - 1]?.property);
   const violating = itemsOf([...firstOfProperty, ...run.evidence]);
@@ -42,7 +42,7 @@ function groupsOf(run) {
   return [
     { lanes: [...faults, lane("run", "violations", 20, [...run.evidence])] },
     { name: `Applications of ${run.applicationService}`, lanes: applications },
-    ...byService(first, violating.length ? ": in a violation" : ": wrong for longest"),
+    ...byService(first, violating.length ? ": in a violation" : ": out of date for longest"),
     { name: "Nodes", lanes: nodes },
     ...byService(others, applications.length ? ": muster's own load" : ""),
     {

@@ -253,7 +253,7 @@ async function start() {
   section.style.setProperty("--columns", run.viewers.length);
   const [kept, all] = tables.services;
   part("notice").textContent = [
-    kept < all ? `The timeline includes ${kept} of ${all} services, chosen by violations and wrong lists.` : "",
+    kept < all ? `The timeline includes ${kept} of ${all} services, chosen by violations and stale lists.` : "",
     ...Object.entries(run.partial)
       .map(([what, [from, to]]) => `This page includes ${what} from ${seconds(from)} to ${seconds(to)} only.`),
   ].join(" ").trim();

@@ -1,0 +1,215 @@
+package figures
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"muster/checker/internal/history"
+	"muster/internal/base/facts"
+	"muster/internal/base/paths"
+	"muster/model"
+	"muster/model/run"
+)
+
+// This file measures the table with which a run's results open.
+
+// tabulator holds what the columns of a run's table are measured from.
+type tabulator struct {
+	// in lacks the roll calls, but calls and flaws include them.
+	in    history.Input
+	steps []step
+	// calls are sorted by invocation.
+	calls map[paths.Row][]*model.Operation
+	flaws []flaw
+	// stuck holds the nodes that never recovered, by the other figures.
+	stuck     map[paths.Row][]string
+	elections []run.NodeEvent
+	vacancies []facts.Vacancy
+}
+
+// tableOf returns the table of a run without its Faults. It needs f.Operations and f.Silent.
+func (f *Figures) tableOf(whole history.Input) *paths.Table {
+	in := whole.Measured()
+	t := &tabulator{
+		in: in, steps: stepsOf(in), calls: callsByRow(whole), flaws: flawsOf(whole), stuck: f.stuckNodes(in),
+		elections: history.LeaderEvents(in.Events), vacancies: LeaderlessPeriods(in),
+	}
+	periods := periodsOf(t.steps)
+	if len(periods) == 0 {
+		return t.withLists(t.table(facts.Span{To: in.End()}, in.End()))
+	}
+	var tables []*paths.Table
+	for i, period := range periods {
+		next := in.End()
+		if i+1 < len(periods) {
+			next = periods[i+1].From
+		}
+		tables = append(tables, t.table(period, next))
+	}
+	worst := worstOf(tables)
+	worst.Periods = len(periods)
+	return t.withLists(worst)
+}
+
+// table measures a period, and the time from its end to a moment.
+func (t *tabulator) table(period facts.Span, until time.Duration) *paths.Table {
+	table := &paths.Table{Design: t.in.Design()}
+	for _, side := range t.withUnattributed(sidesDuring(t.in, t.steps, period), period) {
+		table.Sides = append(table.Sides, t.measure(side, period, nil))
+	}
+	if after := (facts.Span{From: period.To, To: until}); after.Length() > 0 {
+		nodes := recovering(t.in, t.steps, after)
+		nodes.Nodes = append(nodes.Nodes, "")
+		table.After = new(t.measure(nodes, after, table.Sides))
+	}
+	for _, s := range t.in.Plan.Strikes {
+		if s.Ends() && s.Skipped == "" && cmp.Or(s.Began, s.At) == period.To {
+			table.Remedy = s.Kind
+		}
+	}
+	return table
+}
+
+// withUnattributed finds a side for the calls whose node is unknown, as it is behind a load balancer.
+func (t *tabulator) withUnattributed(sides []paths.Column, period facts.Span) []paths.Column {
+	if len(sides) == 1 {
+		sides[0].Nodes = append(sides[0].Nodes, "")
+		return sides
+	}
+	unknown := paths.Column{Nodes: []string{""}}
+	isCalled := func(row paths.Row) bool { return len(sentTo(t.calls[row], unknown.Nodes, period)) > 0 }
+	if len(sides) == 0 || slices.ContainsFunc(paths.Rows, isCalled) {
+		return append(sides, unknown)
+	}
+	return sides
+}
+
+// measure completes a column that has its nodes. before holds the sides of the period that it follows, if any.
+func (t *tabulator) measure(c paths.Column, during facts.Span, before []paths.Column) paths.Column {
+	c.From = during.From
+	c.To = during.To
+	c.Leader = t.leaderDuring(during)
+	for _, row := range paths.Rows {
+		if len(t.calls[row]) == 0 {
+			continue
+		}
+		calls := sentTo(t.calls[row], c.Nodes, during)
+		cell := countCalls(row, calls, during)
+		if before != nil {
+			stopped := stoppedAmong(before, len(c.Cells), c.Nodes)
+			cell.Back = recoveryAfter(calls, stopped, during)
+			cell.Untried = untried(calls, stopped)
+			cell.Unconfirmed = t.unconfirmed(row, c.Nodes, facts.Span{From: before[0].From, To: during.To})
+		} else if len(t.steps) > 0 {
+			cell.Back = recoveryDuring(calls, c.Nodes, during)
+		}
+		if during.To == t.in.End() {
+			cell.Stuck = t.stuckAmong(row, c.Nodes)
+		}
+		if row.Use == paths.Lists && cell.Prompt+cell.Slow > 0 {
+			cell.Flawed = t.worstFlaw(during, func(f *flaw) bool {
+				return f.path == row.Path && !f.Lists[0].Pushed() && slices.Contains(c.Nodes, f.Holder)
+			})
+		}
+		c.Cells = append(c.Cells, cell)
+	}
+	return c
+}
+
+// leaderDuring returns nil if no node ever led, or if calls contradict the logs, as they do while two nodes lead.
+func (t *tabulator) leaderDuring(during facts.Span) *paths.Leader {
+	if len(t.elections) == 0 {
+		return nil
+	}
+	l := &paths.Leader{}
+	for _, e := range t.elections {
+		if e.T < during.To {
+			l.Node = e.Machine
+		}
+	}
+	if l.Node == "" {
+		l.Vacant = during.Length()
+	} else if first := t.elections[0].T; 0 < during.From && during.From < first {
+		l.Vacant = first - during.From
+		l.Elections++
+	}
+	for _, v := range t.vacancies {
+		switch {
+		case v.Span.To <= during.From || v.Span.From >= during.To:
+		case t.wasLed(clipped(v.Span, during)):
+			return nil
+		case v.Span.To >= during.To:
+			l.Node = ""
+			l.Vacant = clipped(v.Span, during).Length()
+		default:
+			l.Vacant = max(l.Vacant, clipped(v.Span, during).Length())
+			if !v.Resumed {
+				l.Elections++
+			}
+		}
+	}
+	return l
+}
+
+// wasLed reports whether a call that needs a leader succeeded well inside a period.
+func (t *tabulator) wasLed(period facts.Span) bool {
+	inside := facts.Span{From: period.From + facts.Noticeable, To: period.To - facts.Noticeable}
+	return slices.ContainsFunc(facts.InvokedDuring(t.in.Operations(), inside), func(o *model.Operation) bool {
+		return history.NeedsLeader(o) && servedIn(o, inside)
+	})
+}
+
+func clipped(s, to facts.Span) facts.Span {
+	return facts.Span{From: max(s.From, to.From), To: min(s.To, to.To)}
+}
+
+// worstOf returns the table with the most harm. That must not hide how the run ended, so it may get the last After.
+func worstOf(tables []*paths.Table) *paths.Table {
+	worst := slices.MaxFunc(tables, func(a, b *paths.Table) int { return cmp.Compare(harmIn(a), harmIn(b)) })
+	last := tables[len(tables)-1]
+	endsBadly := slices.ContainsFunc(last.Columns(), func(c paths.Column) bool {
+		return slices.ContainsFunc(c.Cells, func(cell paths.Cell) bool {
+			staysFlawed := cell.Flawed != nil && cell.Flawed.ToTheEnd
+			return len(cell.Stuck) > 0 || staysFlawed
+		})
+	})
+	switch {
+	case worst == last, endsBadly && last.After == nil:
+		return last
+	case last.After == nil:
+	case endsBadly || !showsRecovery(worst.After):
+		worst.After = last.After
+		worst.Remedy = ""
+	}
+	return worst
+}
+
+// showsRecovery reports whether a column lasted long enough for every row to work again.
+func showsRecovery(c *paths.Column) bool {
+	isLong := c != nil && c.Span().Length() >= facts.LongOutage
+	return isLong && !slices.ContainsFunc(c.Cells, func(cell paths.Cell) bool {
+		staysFlawed := cell.Flawed != nil && cell.Flawed.Until >= c.To
+		return cell.Ongoing || staysFlawed
+	})
+}
+
+// harmIn sums up the times for which calls failed or lists were flawed, over rows and nodes. That a stopped node does
+// not answer is no news, so it counts only if no node runs.
+func harmIn(t *paths.Table) (harm time.Duration) {
+	for _, c := range t.Columns() {
+		isStopped := c.Role == paths.Down || c.Role == paths.Paused
+		if isStopped && len(t.Sides) > 1 {
+			continue
+		}
+		for _, cell := range c.Cells {
+			share := float64(cell.Failed+cell.Open) / float64(max(cell.Calls(), 1))
+			lost := max(cell.Outage, cell.Slowest, time.Duration(share*float64(cell.Failing)))
+			if cell.Flawed != nil {
+				lost = max(lost, cell.Flawed.Longest)
+			}
+			harm += lost * time.Duration(len(c.Nodes))
+		}
+	}
+	return harm
+}

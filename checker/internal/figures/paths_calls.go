@@ -1,0 +1,219 @@
+package figures
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"muster/checker/internal/history"
+	"muster/internal/base/facts"
+	"muster/internal/base/paths"
+	"muster/internal/base/words"
+	"muster/model"
+)
+
+// This file measures the calls in one cell of a run's table.
+
+// callsByRow returns the fair calls and the writes of the failover probe, sorted by invocation.
+func callsByRow(in history.Input) map[paths.Row][]*model.Operation {
+	calls := append(FairCalls(in), in.Probes()...)
+	slices.SortStableFunc(calls, func(a, b *model.Operation) int { return cmp.Compare(a.Invoked.T, b.Invoked.T) })
+	byRow := map[paths.Row][]*model.Operation{}
+	design := in.Design()
+	for _, o := range calls {
+		if row, ok := design.RowOf(&o.Invoked); ok && !cutShort(in, o) {
+			byRow[row] = append(byRow[row], o)
+		}
+	}
+	return byRow
+}
+
+// sentTo returns the calls to some nodes in a period, except those that had just been sent when it ended.
+func sentTo(calls []*model.Operation, nodes []string, during facts.Span) (sent []*model.Operation) {
+	for _, o := range facts.InvokedDuring(calls, facts.Span{From: during.From, To: during.To - 1}) {
+		tooYoung := o.Completed.T > during.To && during.To-o.Invoked.T < facts.Noticeable
+		if !tooYoung && slices.Contains(nodes, history.NodeOf(o)) {
+			sent = append(sent, o)
+		}
+	}
+	return sent
+}
+
+// countCalls counts the calls of a period, and measures for how long they failed.
+func countCalls(row paths.Row, calls []*model.Operation, during facts.Span) paths.Cell {
+	cell := paths.Cell{Row: row}
+	firstFailure := facts.Never
+	var lastSuccess time.Duration
+	for _, o := range calls {
+		took := o.Completed.T - o.Invoked.T
+		switch {
+		case o.Completed.T > during.To:
+			cell.Open++
+		case !paths.Succeeded(o):
+			cell.Failed++
+		case took >= facts.Noticeable:
+			cell.Slow++
+			cell.Slowest = max(cell.Slowest, took)
+		default:
+			cell.Prompt++
+		}
+		if servedIn(o, during) {
+			lastSuccess = max(lastSuccess, o.Completed.T)
+		} else {
+			firstFailure = min(firstFailure, o.Invoked.T)
+			cell.Failing = max(cell.Failing, min(o.Completed.T, during.To)-firstFailure)
+		}
+	}
+	for _, outage := range facts.OutagesOf(calls) {
+		length := clipped(outage.Span, during).Length()
+		mayBeRetries := isSparse(row) && length < 2*facts.LongOutage
+		if length > cell.Outage && !mayBeRetries {
+			cell.Outage = length
+			cell.Ongoing = outage.Span.To > lastSuccess
+			cell.OutageAt = nodesOf(outage.Among(calls))
+		}
+	}
+	return cell
+}
+
+func nodesOf(calls []*model.Operation) (nodes []string) {
+	for _, o := range calls {
+		if node := history.NodeOf(o); !slices.Contains(nodes, node) {
+			nodes = append(nodes, node)
+		}
+	}
+	return words.SortedNames(nodes)
+}
+
+// isSparse reports whether a row's calls are so rare that the retries of one client can look like a short outage.
+func isSparse(row paths.Row) bool {
+	return row.Use == paths.Heartbeats || row == paths.Row{Path: paths.Distro, Use: paths.Writes}
+}
+
+// servedIn reports whether a call succeeded before a period ended.
+func servedIn(o *model.Operation, during facts.Span) bool {
+	return paths.Succeeded(o) && o.Completed.T <= during.To
+}
+
+// troubled reports whether a call failed or was slow.
+func troubled(o *model.Operation) bool {
+	return !paths.Succeeded(o) || o.Completed.T-o.Invoked.T >= facts.Noticeable
+}
+
+// recoveryDuring returns the recovery of a side whose calls stopped as a period began, or nil.
+func recoveryDuring(calls []*model.Operation, nodes []string, during facts.Span) *paths.Recovery {
+	if len(calls) == 0 || !troubled(calls[0]) || calls[0].Invoked.T-during.From >= facts.Noticeable {
+		return nil
+	}
+	return recoveryAt(calls, nodes, during)
+}
+
+// recoveryAfter returns the recovery of the nodes that had stopped in the period before. It returns nil if none
+// had, or if other nodes fail too.
+func recoveryAfter(calls []*model.Operation, stopped []string, after facts.Span) *paths.Recovery {
+	if len(stopped) == 0 {
+		return nil
+	}
+	failing := nodesOf(slices.DeleteFunc(slices.Clone(calls), func(o *model.Operation) bool { return !troubled(o) }))
+	if slices.ContainsFunc(failing, func(node string) bool { return !slices.Contains(stopped, node) }) {
+		return nil
+	}
+	return recoveryAt(sentTo(calls, stopped, after), stopped, after)
+}
+
+// recoveryAt returns the first success among the calls to some nodes. It returns nil if there is none, or if a call
+// that was sent noticeably later had trouble.
+func recoveryAt(calls []*model.Operation, nodes []string, during facts.Span) *paths.Recovery {
+	var first *model.Operation
+	for _, o := range calls {
+		isEarlier := first == nil || o.Completed.T < first.Completed.T
+		if servedIn(o, during) && isEarlier {
+			first = o
+		}
+	}
+	if first == nil || slices.ContainsFunc(facts.InvokedFrom(calls, first.Completed.T+facts.Noticeable), troubled) {
+		return nil
+	}
+	lastTry := during.From
+	for _, o := range calls[:slices.Index(calls, first)] {
+		lastTry = max(lastTry, o.Completed.T)
+	}
+	return &paths.Recovery{
+		Nodes: nodes, After: first.Completed.T - during.From, Idle: first.Invoked.T-lastTry > facts.Noticeable,
+	}
+}
+
+// stoppedAmong returns those of some nodes on whose sides the row with an index did not work in the end.
+func stoppedAmong(sides []paths.Column, row int, among []string) (nodes []string) {
+	for _, side := range sides {
+		cell := side.Cells[row]
+		allFailed := cell.Calls() > 0 && cell.Prompt+cell.Slow == 0
+		if allFailed || cell.Ongoing || side.Role == paths.Down || side.Role == paths.Paused {
+			nodes = append(nodes, side.Nodes...)
+		}
+	}
+	return slices.DeleteFunc(nodes, func(node string) bool { return !slices.Contains(among, node) })
+}
+
+// untried returns those of some nodes that got none of some calls.
+func untried(calls []*model.Operation, nodes []string) (found []string) {
+	tried := nodesOf(calls)
+	for _, node := range nodes {
+		if node != "" && !slices.Contains(tried, node) {
+			found = append(found, node)
+		}
+	}
+	return found
+}
+
+// unconfirmed returns those of some nodes at which a call of a row failed in a period, and no later one succeeded.
+func (t *tabulator) unconfirmed(row paths.Row, nodes []string, period facts.Span) (found []string) {
+	for _, node := range nodes {
+		for _, o := range slices.Backward(facts.InvokedFrom(t.calls[row], period.From)) {
+			if node == "" || history.NodeOf(o) != node {
+				continue
+			}
+			if paths.Succeeded(o) {
+				break
+			}
+			if o.Invoked.T < period.To && !mayBeRightRefusal(o) {
+				found = append(found, node)
+				break
+			}
+		}
+	}
+	return found
+}
+
+// stuckNodes returns the nodes at which some calls of each row never recovered.
+func (f *Figures) stuckNodes(in history.Input) map[paths.Row][]string {
+	stuck := map[paths.Row][]string{}
+	add := func(row paths.Row, nodes []NodeUnavailability) {
+		for _, u := range nodes {
+			if u.NeverRecovered {
+				stuck[row] = append(stuck[row], u.Node)
+			}
+		}
+	}
+	for _, o := range f.Operations {
+		row := in.Design().RowOfKind(o.Kind)
+		add(row, o.NodesUnavailable)
+		if o.Unavailable.NeverRecovered && len(stuck[row]) == 0 {
+			stuck[row] = []string{""}
+		}
+	}
+	for _, row := range paths.Rows {
+		add(row, f.Silent)
+	}
+	return stuck
+}
+
+// stuckAmong returns those of some nodes at which a row never recovered.
+func (t *tabulator) stuckAmong(row paths.Row, nodes []string) (stuck []string) {
+	for _, node := range nodes {
+		if slices.Contains(t.stuck[row], node) {
+			stuck = append(stuck, node)
+		}
+	}
+	return stuck
+}

@@ -1,0 +1,222 @@
+package figures
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"muster/checker/internal/history"
+	"muster/checker/internal/reach"
+	"muster/internal/base/facts"
+	"muster/internal/base/paths"
+	"muster/internal/base/words"
+	"muster/model/run"
+)
+
+// This file divides a run into periods, and the nodes of a period into sides.
+//
+//	partition    |==========|             |=====|
+//	clock             |=========================================
+//	periods      [          ][   after   ][     ][    after    ]
+
+// step is a fault or a routine operation that had an effect.
+type step struct {
+	run.Injection
+	during facts.Span
+}
+
+// divides reports whether a step stops machines or cuts links.
+func (s step) divides() bool { return s.Kind.Cuts() || s.Kind.Fault().Stops }
+
+func (s step) inForceAt(t time.Duration) bool { return s.during.From <= t && t < s.during.To }
+
+// stepsOf returns the steps in order. One that takes no time, such as a reset, counts until the next one, but
+// at most for Bounds.Converge.
+func stepsOf(in history.Input) (all []step) {
+	for _, s := range in.Plan.Strikes {
+		acts := s.Harms() || s.Kind.IsOperation() && !s.Ends()
+		if acts && s.Bit && s.Skipped == "" && s.At < in.End() {
+			all = append(all, step{s, facts.Span{From: s.At, To: min(endOfStep(in.Plan, s), in.End())}})
+		}
+	}
+	slices.SortStableFunc(all, func(a, b step) int { return cmp.Compare(a.At, b.At) })
+	for i, s := range all {
+		if s.during.Length() > 0 || s.divides() {
+			continue
+		}
+		all[i].during.To = min(s.At+in.Bounds.Converge, in.End())
+		if next := slices.IndexFunc(all, func(later step) bool { return later.At > s.At }); next >= 0 {
+			all[i].during.To = min(all[i].during.To, all[next].At)
+		}
+	}
+	return all
+}
+
+// endOfStep returns when a step's remedy began. A live restart is recorded only once the node serves again.
+func endOfStep(plan run.Plan, s run.Injection) time.Duration {
+	for _, remedy := range plan.Strikes {
+		if remedy.Ends() && remedy.At == s.Until && remedy.Began > s.At {
+			return remedy.Began
+		}
+	}
+	return facts.InForce(s).To
+}
+
+// periodsOf returns the periods in order. Each begins with a step, and lasts until the steps that began in it are
+// over, or until the sides change.
+func periodsOf(steps []step) (all []facts.Span) {
+	var changes []time.Duration
+	for _, s := range steps {
+		if s.divides() {
+			changes = append(changes, s.during.From, s.during.To)
+		}
+	}
+	slices.Sort(changes)
+	for _, s := range steps {
+		period := s.during
+		next, _ := slices.BinarySearch(changes, period.From+1)
+		if next < len(changes) {
+			period.To = min(period.To, changes[next])
+		}
+		if last := len(all) - 1; last >= 0 && period.From < all[last].To {
+			all[last].To = max(all[last].To, period.To)
+		} else {
+			all = append(all, period)
+		}
+	}
+	return all
+}
+
+// maxSides is how many sides fit a terminal.
+const maxSides = 3
+
+// sidesDuring groups the nodes that the steps of a period treat in the same way, the least affected first.
+func sidesDuring(in history.Input, steps []step, period facts.Span) (sides []paths.Column) {
+	steps = slices.DeleteFunc(slices.Clone(steps), func(s step) bool {
+		return s.during.To <= period.From || s.during.From >= period.To
+	})
+	dividesNodes := func(s step) bool { return s.divides() && facts.HitsNode(in.Run, s.Injection) }
+	if slices.ContainsFunc(steps, dividesNodes) {
+		steps = slices.DeleteFunc(steps, func(s step) bool { return !s.divides() })
+	}
+	members := membersDuring(in, period)
+	with, places := facts.Grouped(members, func(node string) string { return placeOf(steps, node) }, strings.Compare)
+	for _, place := range places {
+		nodes := with[place]
+		role := roleOf(in, steps, nodes, period)
+		if len(places) == 1 && stateOf(steps, nodes[0]) == "" {
+			role = paths.AllNodes
+		}
+		sides = append(sides, paths.Column{Nodes: nodes, Role: role})
+	}
+	slices.SortStableFunc(sides, func(a, b paths.Column) int {
+		return cmp.Or(slices.Index(paths.Roles, a.Role)-slices.Index(paths.Roles, b.Role),
+			slices.Index(members, a.Nodes[0])-slices.Index(members, b.Nodes[0]))
+	})
+	return fewerSides(sides)
+}
+
+// membersDuring returns the nodes that were members at some time in a period.
+func membersDuring(in history.Input, period facts.Span) []string {
+	g := reach.Of(in)
+	var members reach.NodeSet
+	for _, e := range g.During(facts.Span{From: period.From, To: period.To - 1}) {
+		members = members.Union(e.Members)
+	}
+	return g.Named(members)
+}
+
+// placeOf returns a key that two nodes share if some steps treat them in the same way.
+func placeOf(steps []step, node string) (place string) {
+	if state := stateOf(steps, node); state != "" {
+		return string(state)
+	}
+	for _, s := range steps {
+		place += fmt.Sprintln(slices.Contains(s.Machines, node), len(s.Links[node]))
+		if s.Kind.Cuts() {
+			side := slices.IndexFunc(s.Sides, func(side []string) bool { return slices.Contains(side, node) })
+			place += fmt.Sprintln(side, s.Links[node])
+		}
+	}
+	return place
+}
+
+// stateOf returns paths.Down or paths.Paused if one of some steps stops a node, and otherwise "".
+func stateOf(steps []step, node string) (state paths.Role) {
+	for _, s := range steps {
+		switch {
+		case !s.Kind.Fault().Stops || !slices.Contains(s.Machines, node):
+		case s.Kind != run.KindPause:
+			return paths.Down
+		default:
+			state = paths.Paused
+		}
+	}
+	return state
+}
+
+// roleOf returns the role of the nodes of one side.
+func roleOf(in history.Input, steps []step, nodes []string, period facts.Span) paths.Role {
+	if state := stateOf(steps, nodes[0]); state != "" {
+		return state
+	}
+	g := reach.Of(in)
+	e := &g.Epochs[g.At(period.From+period.Length()/2)]
+	reached := e.Reach[g.Numbers[nodes[0]]]
+	isMember := e.Members.Has(g.Numbers[nodes[0]])
+	cutsAllPorts := !slices.ContainsFunc(steps, step.Partial)
+	isApart := isMember && cutsAllPorts && slices.Equal(g.Named(reached), nodes)
+	sameMembers := e.Members == g.Epochs[g.At(period.From)].Members // a new member may not have its vote yet
+	switch {
+	case sameMembers && slices.Equal(g.Named(e.Quorum), nodes):
+		return paths.Majority
+	case isApart && len(nodes) == 1 && e.Running.Size() > 1:
+		return paths.CutOff
+	case isApart && 2*len(nodes) <= e.Members.Size():
+		return paths.Minority
+	case slices.ContainsFunc(steps, func(s step) bool { return slices.Contains(s.Machines, nodes[0]) }):
+		return paths.Targeted
+	}
+	return paths.Untargeted
+}
+
+// fewerSides merges sorted sides until at most maxSides are left: first those with one role, and then the first few.
+func fewerSides(sides []paths.Column) (merged []paths.Column) {
+	if len(sides) <= maxSides {
+		return sides
+	}
+	for _, side := range sides {
+		if last := len(merged) - 1; last >= 0 && merged[last].Role == side.Role {
+			merged[last].Nodes = words.SortedNames(slices.Concat(merged[last].Nodes, side.Nodes))
+		} else {
+			merged = append(merged, side)
+		}
+	}
+	for len(merged) > maxSides {
+		merged[1] = paths.Column{Nodes: words.SortedNames(slices.Concat(merged[0].Nodes, merged[1].Nodes))}
+		merged = merged[1:]
+	}
+	return merged
+}
+
+// recovering returns the column of the members that run in the end of the time after a period, and that are in the
+// majority if a cut remains.
+func recovering(in history.Input, steps []step, after facts.Span) paths.Column {
+	end := facts.Span{From: after.To - 1, To: after.To}
+	steps = slices.DeleteFunc(slices.Clone(steps), func(s step) bool { return !s.inForceAt(end.From) })
+	g := reach.Of(in)
+	quorum := g.Epochs[g.At(end.From)].Quorum
+	isCut := slices.ContainsFunc(steps, func(s step) bool { return s.Kind.Cuts() }) && !quorum.Empty()
+	c := paths.Column{Role: paths.AllNodes}
+	for _, node := range membersDuring(in, end) {
+		isCutOff := isCut && !quorum.Has(g.Numbers[node])
+		if isCutOff || stateOf(steps, node) != "" {
+			c.Role = ""
+		} else {
+			c.Nodes = append(c.Nodes, node)
+		}
+	}
+	return c
+}

@@ -1,0 +1,106 @@
+package checker
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"muster/internal/story/opening"
+	"muster/model"
+	"muster/model/run"
+)
+
+// tableOf returns the caption of a sketch's table, and a line for its head and each row.
+func tableOf(s *sketch) string {
+	in := s.input()
+	table := opening.Of(in.Run, Measure(in).Paths)
+	text := table.Caption() + "\n" + strings.Join(table.Head, " | ") + "\n"
+	for _, row := range table.Rows {
+		text += row.Name
+		for _, cell := range row.Cells {
+			text += " | " + cell.Text
+		}
+		text += "\n"
+	}
+	return text
+}
+
+// callsOften sends a call to a node twice a second. Each takes 0.1 s.
+func (s *sketch) callsOften(call model.Call, node string, from, to float64, phase model.Phase) *sketch {
+	for t := from; t < to; t += 0.5 {
+		s.does(fmt.Sprint(call, node), call, node, t, t+0.1, phase, func(r, _ *model.Record) {
+			r.Instance = new(instance(1, "1"))
+		})
+	}
+	return s
+}
+
+func (s *sketch) acceptsWrites(node string, from, to float64) *sketch {
+	return s.callsOften(model.Register, node, from, to, model.OK)
+}
+
+func (s *sketch) failsWrites(node string, from, to float64) *sketch {
+	return s.callsOften(model.Register, node, from, to, model.Unknown)
+}
+
+func TestTheTableSaysWhatEachSideDid(t *testing.T) {
+	cut := func() *sketch {
+		return persistentSketch().leadsTerm("n1", 0.5, 2).onLinks(run.KindIsolate, 10, 30, "n1", "n2", "n3").
+			leadsTerm("n2", 11.5, 3).failsWrites("n1", 10, 30).failsWrites("n2", 10, 12)
+	}
+	failedOver := func() *sketch { return cut().acceptsWrites("n2", 12, 90) }
+	updates := func(traits run.Traits) *sketch {
+		s := ephemeralSketch(60).acceptsWrites("n1", 10, 15).callsOften(model.Update, "n1", 10, 11, model.Fail)
+		s.in.Run.Traits = &traits
+		return s
+	}
+	twoKills := func() *sketch {
+		return persistentSketch().fault(run.KindKill, 10, 20).fault(run.KindKill, 40, 50).on("n3").
+			failsWrites("n2", 10, 19).acceptsWrites("n2", 19, 97).acceptsWrites("n1", 20, 40)
+	}
+	for name, c := range map[string]struct {
+		sketch *sketch
+		says   string
+	}{
+		"a failover": {failedOver().failsWrites("n1", 30, 31).acceptsWrites("n1", 31, 40), "" +
+			"n2, n3 (majority) | n1 (cut off) | after 30.0 s\n" +
+			"Raft (CP) | n2 elected in 1.5 s | no leader | n2 stayed leader\n" +
+			"writes | back after 2.1 s | 0 of 40 succeeded | back after 1.1 s\n"},
+		"no failover":      {cut().failsWrites("n2", 12, 90), "| 0 of 40 succeeded | never recovered at n2"},
+		"nobody returns":   {failedOver(), "| last call to n1 failed"},
+		"a late first try": {failedOver().acceptsWrites("n1", 50, 51), "| ok at first try, after 20 s"},
+		"a late second try": {
+			failedOver().failsWrites("n1", 30, 31).acceptsWrites("n1", 50, 51), "| back within 20 s",
+		},
+		"a relapse is no recovery": {
+			failedOver().failsWrites("n3", 20, 21).acceptsWrites("n3", 21, 22), "writes | 6 of 44 failed, over 11 s",
+		},
+		"all faults in force": {
+			failedOver().fault(run.KindClockFreeze, 20, 0), "from 10.0 s to 30.0 s. From 20.0 s until the end",
+		},
+		"an update needs Raft": {
+			updates(run.Traits{}), "writes | 0 of 2 succeeded\nDistro (AP) | \nwrites | all 10 succeeded",
+		},
+		"an update replaces": {updates(run.Traits{UpdateReplaces: true}), "Distro (AP) | \nwrites | 2 of 12 failed"},
+		"one path":           {updates(run.Traits{Watches: true}), "all nodes\nwrites | 2 of 12 failed"},
+		"the worst period":   {twoKills(), "The worst of 2 periods with faults was from 10.0 s to 20.0 s."},
+		"a bad end after the worst period": {
+			twoKills().failsWrites("n3", 94, 97), "back after 9.1 s | no calls | never recovered at n3",
+		},
+		"a balancer hides the node": {
+			persistentSketch().fault(run.KindKill, 10, 20).failsWrites("", 10, 13).acceptsWrites("", 13, 30),
+			"node not known | after 20.0 s\nRaft (CP) |  |  |  | \nwrites | no calls | no calls | back after 3.1 s",
+		},
+	} {
+		assert.Contains(t, tableOf(c.sketch), c.says, name)
+	}
+}
+
+func TestAnOutageEndsWithTheNextSuccess(t *testing.T) {
+	s := persistentSketch().allObserve(1, 99).failsWrites("n1", 15, 68).acceptsWrites("n1", 72, 80)
+	assert.Contains(t, fmt.Sprint(Tell(s.input(), nil)), "No persistent write succeeded from 15.0 s to 72.1 s")
+	assert.Equal(t, []Window{{From: 15_000, To: 72_100}}, Measure(s.input()).Operations[0].Unavailable.Windows)
+	assert.Contains(t, tableOf(s), "stopped for 57 s at n1")
+}

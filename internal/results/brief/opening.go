@@ -1,0 +1,75 @@
+package brief
+
+import (
+	"slices"
+	"strings"
+
+	"muster/internal/story/opening"
+)
+
+// MaxOfPass limits the screen of a run that has passed.
+const MaxOfPass = 15
+
+// ScreenWithTable is like Screen, but opens with the run's table. A run that has passed gets MaxOfPass lines in all.
+func (b Brief) ScreenWithTable(title string, table opening.Table, rows ...Row) []string {
+	if !slices.ContainsFunc(b.Items, func(i Item) bool { return i.Label != Known }) {
+		return b.screenOfPass(title, table, rows)
+	}
+	screen := b.Screen(title, rows...)
+	if len(table.Rows) == 0 {
+		return screen
+	}
+	caption := block{prefix: "  ", text: table.Caption()}
+	afterTitle := slices.Index(screen, "") + 1
+	return slices.Insert(screen, afterTitle, slices.Concat(caption.lines(), table.Lines(), []string{""})...)
+}
+
+// screenOfPass shortens the notes, then the cells, and then the caption, until the screen fits.
+func (b Brief) screenOfPass(title string, table opening.Table, rows []Row) []string {
+	headings := []block{{text: title + ": " + b.Result()}}
+	if len(table.Captions) > 0 {
+		headings = nil
+	}
+	for _, caption := range table.Captions {
+		headings = append(headings, block{text: title + ": " + b.Result() + ". " + caption})
+	}
+	last := rowLines(rows)
+	for _, heading := range headings {
+		for _, body := range [][]string{table.Lines(), table.FewLines()} {
+			for _, notes := range b.notesOfPass() {
+				parts := [][]string{heading.lines(), body, append(linesOf(notes), last...)}
+				if lines := spaced(parts); len(lines) <= MaxOfPass {
+					return lines
+				}
+			}
+		}
+	}
+	heading := headings[len(headings)-1].lines()
+	body := table.FewLines()
+	notes := b.notesOfPass()
+	room := MaxOfPass - len(heading) - len(body) - len(last)
+	return slices.Concat(heading, body, linesOf(shortened(notes[len(notes)-1], room)), last)
+}
+
+// notesOfPass returns what follows the table of a run that has passed, from the longest form to the shortest.
+func (b Brief) notesOfPass() (forms [][]block) {
+	isBlank := func(one block) bool { return strings.TrimSpace(one.text) == "" }
+	for _, blocks := range [][]block{
+		b.blocks("", details[0]), b.blocks("", details[1]), b.joined().blocks("", lastResort),
+	} {
+		forms = append(forms, slices.DeleteFunc(blocks[1:], isBlank))
+	}
+	return forms
+}
+
+// spaced joins the parts of a screen, with an empty line before each for which MaxOfPass leaves room.
+func spaced(parts [][]string) []string {
+	room := MaxOfPass - len(slices.Concat(parts...))
+	for i := len(parts) - 1; i > 0 && room > 0; i-- {
+		if len(parts[i]) > 0 {
+			parts[i] = append([]string{""}, parts[i]...)
+			room--
+		}
+	}
+	return slices.Concat(parts...)
+}

@@ -1,0 +1,198 @@
+package opening
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"muster/internal/base/facts"
+	"muster/internal/base/paths"
+	"muster/internal/base/verdict"
+	"muster/internal/base/words"
+)
+
+// Cell says what one row did in one column.
+type Cell struct {
+	Text  string
+	state state
+	// narrow, if set, replaces Text where room is short.
+	narrow string
+	// gist and took make up a shorter text without counts, which suits several runs. took is 0 if it has no time.
+	gist string
+	took time.Duration
+}
+
+// state orders cells from the best to the worst.
+type state int
+
+const (
+	unknown state = iota
+	worked
+	impaired
+	stopped
+	stuck
+)
+
+// Mood returns the cell's CSS class.
+func (c Cell) Mood() string {
+	return [...]string{unknown: "quiet", worked: "good", impaired: "unsure", stopped: "bad", stuck: "bad"}[c.state]
+}
+
+func (c Cell) narrowed() string { return cmp.Or(c.narrow, c.Text) }
+
+func (c Cell) short() string {
+	if c.took == 0 {
+		return c.gist
+	}
+	return c.gist + " " + length(c.took)
+}
+
+// plain returns a cell without a time, and timed one whose text ends in a time.
+func plain(s state, text string) Cell { return Cell{Text: text, state: s, gist: text} }
+
+func timed(s state, gist string, took time.Duration) Cell {
+	return Cell{Text: gist + " " + length(took), state: s, gist: gist, took: max(took, 1)}
+}
+
+// inFull returns the cell with a more exact Text.
+func (c Cell) inFull(format string, arguments ...any) Cell {
+	c.Text = fmt.Sprintf(format, arguments...)
+	c.narrow = ""
+	return c
+}
+
+// orElse returns the cell with a narrow text.
+func (c Cell) orElse(format string, arguments ...any) Cell {
+	c.narrow = fmt.Sprintf(format, arguments...)
+	return c
+}
+
+// length formats a duration, with tenths below 10 s.
+func length(d time.Duration) string {
+	if d.Round(time.Second/10) < 10*time.Second {
+		return words.Tenths(max(d, time.Second/10))
+	}
+	return fmt.Sprintf("%.0f s", d.Seconds())
+}
+
+func leaderCell(c paths.Column) Cell {
+	l := c.Leader
+	switch {
+	case c.Role == paths.Down || c.Role == paths.Paused:
+		return Cell{}
+	case l.Node == "":
+		return timed(stopped, "no leader for", l.Vacant)
+	case slices.Contains(c.Nodes, l.Node):
+	case c.Role == paths.CutOff || c.Role == paths.Minority:
+		return plain(stopped, "no leader")
+	default:
+		return Cell{}
+	}
+	switch {
+	case l.Elections > 1:
+		return timed(impaired, "new leader in", l.Vacant).
+			inFull("%d elections of up to %s", l.Elections, length(l.Vacant))
+	case l.Elections == 1:
+		return timed(impaired, "new leader in", l.Vacant).inFull("%s elected in %s", l.Node, length(l.Vacant))
+	case l.Vacant > 0:
+		return timed(impaired, "no leader for", l.Vacant)
+	}
+	return plain(worked, "same leader").inFull("%s stayed leader", l.Node)
+}
+
+// cellOf words the calls of a cell, and what their lists showed.
+func cellOf(cell paths.Cell, c paths.Column) Cell {
+	calls := callsCell(cell, c)
+	switch {
+	case calls.state >= stopped:
+	case len(cell.Unconfirmed) > 0:
+		calls = plain(stopped, "last call failed").inFull("last call to %s failed", namesOf(cell.Unconfirmed))
+	case len(cell.Untried) > 0 && calls.state == worked:
+		calls = plain(unknown, "not tried").inFull("not tried at %s", namesOf(cell.Untried))
+	}
+	switch {
+	case cell.Use != paths.Lists:
+		return calls
+	case cell.Flawed == nil && calls.state == worked:
+		return plain(worked, "up to date")
+	case cell.Flawed == nil:
+		return calls
+	}
+	lists := listsCell(*cell.Flawed, c)
+	if cell.Flawed.OfRollCall {
+		lists = lists.inFull("%s (roll call)", lists.Text).orElse("%s", lists.Text)
+	}
+	if calls.state >= impaired {
+		return slices.MaxFunc([]Cell{lists, calls}, compareCells).inFull("%s; %s", calls.narrowed(), lists.narrowed())
+	}
+	return lists
+}
+
+func callsCell(cell paths.Cell, c paths.Column) Cell {
+	total := cell.Calls()
+	unserved := cell.Failed + cell.Open
+	switch {
+	case len(known(cell.Stuck)) > 0:
+		return plain(stuck, verdict.NeverRecovered).inFull("%s at %s", verdict.NeverRecovered, namesOf(cell.Stuck))
+	case len(cell.Stuck) > 0:
+		return plain(stuck, verdict.NeverRecovered)
+	case total == 0:
+		return plain(unknown, "no calls")
+	case unserved == total:
+		return plain(stopped, "none succeeded").inFull("0 of %d succeeded", total)
+	case cell.Back != nil && cell.Back.Idle && cell.Prompt == total && cell.Back.After >= facts.LongOutage:
+		return timed(worked, "ok at first try, after", cell.Back.After)
+	case cell.Back != nil && cell.Back.Idle:
+		return timed(impaired, "back within", cell.Back.After)
+	case cell.Back != nil:
+		return timed(impaired, "back after", cell.Back.After)
+	case cell.Ongoing:
+		return outageCell(timed(stopped, "stopped for the last", cell.Outage), cell, c)
+	}
+	rest := plain(worked, "all succeeded").inFull("all %d succeeded", total)
+	switch {
+	case unserved == 1:
+		rest = plain(impaired, "one failed").inFull("1 of %d failed", total)
+	case unserved > 1:
+		rest = timed(impaired, "some failed for", cell.Failing).
+			inFull("%d of %d failed, over %s", unserved, total, length(cell.Failing)).
+			orElse("%d/%d failed over %s", unserved, total, length(cell.Failing))
+	case cell.Slow > 0:
+		rest = timed(impaired, "some took up to", cell.Slowest).
+			inFull("%d of %d slow, up to %s", cell.Slow, total, length(cell.Slowest))
+	case total == 1:
+		rest = rest.inFull("1 of 1 succeeded")
+	}
+	if cell.Outage == 0 {
+		return rest
+	}
+	outage := outageCell(timed(impaired, "stopped for", cell.Outage), cell, c)
+	if cell.Failing < cell.Outage+facts.LongOutage {
+		return outage
+	}
+	return rest.inFull("%s; %s", outage.Text, rest.narrowed())
+}
+
+// outageCell names the nodes of an outage, if nobody tried the column's others meanwhile.
+func outageCell(outage Cell, cell paths.Cell, c paths.Column) Cell {
+	if tried := known(cell.OutageAt); len(tried) > 0 && len(tried) < len(known(c.Nodes)) {
+		return outage.inFull("%s at %s", outage.Text, namesOf(tried))
+	}
+	return outage
+}
+
+func listsCell(f paths.Flawed, c paths.Column) Cell {
+	switch {
+	case f.ToTheEnd:
+		return plain(stuck, "some "+f.Flaw+" to the end").inFull("%d %s to the end", f.Instances, f.Flaw)
+	case f.Inherited && f.Until < c.To:
+		return timed(impaired, "up to date after", f.Until-c.From)
+	}
+	return timed(impaired, "some "+f.Flaw+" for", f.Longest).
+		inFull("%d %s for up to %s", f.Instances, f.Flaw, length(f.Longest))
+}
+
+func compareCells(a, b Cell) int {
+	return cmp.Or(cmp.Compare(a.state, b.state), cmp.Compare(a.took, b.took))
+}

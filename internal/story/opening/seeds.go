@@ -1,0 +1,112 @@
+package opening
+
+import (
+	"cmp"
+	"slices"
+
+	"muster/internal/base/paths"
+	"muster/internal/base/words"
+	"muster/model/run"
+)
+
+// The columns of several runs, besides the roles.
+const (
+	otherSides = "other nodes"
+	worstSide  = "worst side"
+	afterwards = "afterwards"
+)
+
+// maxRoles is how many sides fit a terminal.
+const maxRoles = 3
+
+// OverSeeds returns the median and the worst of each cell over the runs of one scenario. The seed chooses the nodes, so
+// a column stands for all sides with one role, and each run counts with the worst of those. Tables may be nil.
+func OverSeeds(tables []*paths.Table) (over Table) {
+	tables = slices.DeleteFunc(slices.Clone(tables), func(t *paths.Table) bool { return t == nil || !isRectangular(t) })
+	if len(tables) == 0 {
+		return over
+	}
+	over.Captions = []string{"The median of " + words.Counted(len(tables), "run") + ", and the worst if it differs."}
+	over.Head = headOverSeeds(tables)
+	samples := map[paths.Row][][]Cell{}
+	for _, t := range tables {
+		for _, row := range Of(run.Run{}, t).Rows {
+			if samples[row.key] == nil {
+				samples[row.key] = make([][]Cell, len(over.Head))
+				over.Rows = append(over.Rows, row)
+			}
+			for column, cell := range worstByColumn(t, row, over.Head) {
+				if cell.state != unknown {
+					samples[row.key][column] = append(samples[row.key][column], cell)
+				}
+			}
+		}
+	}
+	slices.SortStableFunc(over.Rows, func(a, b Row) int { return cmp.Compare(placeOf(a.key), placeOf(b.key)) })
+	for i, row := range over.Rows {
+		over.Rows[i].Cells = nil
+		for _, cells := range samples[row.key] {
+			over.Rows[i].Cells = append(over.Rows[i].Cells, medianAndWorst(cells, row))
+		}
+	}
+	return over
+}
+
+// placeOf orders rows. A heading has no use, and precedes the writes of its path.
+func placeOf(key paths.Row) int {
+	if key.Use == "" {
+		return placeOf(paths.Row{Path: key.Path, Use: paths.Writes}) - 1
+	}
+	return 2 * slices.Index(paths.Rows, key)
+}
+
+func headOverSeeds(tables []*paths.Table) (head []string) {
+	for _, role := range paths.Roles {
+		if slices.ContainsFunc(tables, func(t *paths.Table) bool {
+			return slices.ContainsFunc(t.Sides, func(side paths.Column) bool { return side.Role == role })
+		}) {
+			head = append(head, cmp.Or(string(role), otherSides))
+		}
+	}
+	if len(head) == 0 || len(head) > maxRoles {
+		head = []string{worstSide}
+	}
+	if slices.ContainsFunc(tables, func(t *paths.Table) bool { return t.After != nil }) {
+		head = append(head, afterwards)
+	}
+	return head
+}
+
+// worstByColumn returns the worst of a run's cells for each column of head.
+func worstByColumn(t *paths.Table, row Row, head []string) []Cell {
+	worst := make([]Cell, len(head))
+	for i, cell := range row.Cells {
+		column := len(head) - 1
+		if i < len(t.Sides) {
+			column = max(0, slices.Index(head, cmp.Or(string(t.Sides[i].Role), otherSides)))
+		}
+		worst[column] = slices.MaxFunc([]Cell{worst[column], cell}, compareCells)
+	}
+	return worst
+}
+
+// medianAndWorst sorts cells. Of two middle ones it takes the better, so that each figure is that of a run.
+func medianAndWorst(cells []Cell, row Row) Cell {
+	switch {
+	case len(cells) > 0:
+	case row.key.Use == "":
+		return Cell{}
+	default:
+		return plain(unknown, "no calls")
+	}
+	slices.SortStableFunc(cells, compareCells)
+	median := cells[(len(cells)-1)/2]
+	worst := cells[len(cells)-1]
+	switch {
+	case median.short() == worst.short():
+		return plain(worst.state, worst.short())
+	case median.gist == worst.gist:
+		return plain(worst.state, median.short()+", worst "+length(worst.took))
+	}
+	return plain(worst.state, median.short()+"; worst: "+worst.short())
+}

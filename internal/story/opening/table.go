@@ -1,0 +1,191 @@
+// Package opening words the table with which a run's results open, and lays it out for terminals, Markdown and pages.
+// It only reads a paths.Table, and measures nothing.
+package opening
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"muster/internal/base/facts"
+	"muster/internal/base/paths"
+	"muster/internal/base/words"
+	"muster/model/run"
+)
+
+// Table is the table of one run or of several, in words. The zero value shows nothing.
+type Table struct {
+	// Captions say what the table describes. Each says the same in fewer words than the one before.
+	Captions []string
+	Head     []string
+	Rows     []Row
+	// Footer describes the subscribers' lists, if they were flawed.
+	Footer string
+}
+
+// Caption returns the longest caption.
+func (t Table) Caption() string {
+	if len(t.Captions) == 0 {
+		return ""
+	}
+	return t.Captions[0]
+}
+
+// Row has a cell for each column.
+type Row struct {
+	Name string
+	// Heading is set for the first row of a path. Its cells describe the leader, if the path has one.
+	Heading bool
+	Cells   []Cell
+	// key identifies the row among several runs.
+	key paths.Row
+}
+
+// Of words the table of a run. t may be nil.
+func Of(r run.Run, t *paths.Table) Table {
+	if t == nil || !isRectangular(t) {
+		return Table{}
+	}
+	shown := Table{Captions: captions(t), Footer: footer(r, t.Subscribers)}
+	if len(r.Applications()) > 0 {
+		shown.Footer = strings.TrimSpace(shown.Footer + " The calls are those of muster's own clients.")
+	}
+	columns := t.Columns()
+	for _, side := range t.Sides {
+		shown.Head = append(shown.Head, sideName(side))
+	}
+	if t.After != nil {
+		shown.Head = append(shown.Head, afterName(t, r))
+	}
+	for i, first := range columns[0].Cells {
+		if i == 0 || first.Path != columns[0].Cells[i-1].Path {
+			shown.addHeading(first.Path, columns)
+		}
+		row := Row{Name: string(first.Use), key: first.Row}
+		for _, c := range columns {
+			row.Cells = append(row.Cells, cellOf(c.Cells[i], c))
+		}
+		shown.Rows = append(shown.Rows, row)
+	}
+	return shown
+}
+
+// isRectangular is false if figures.json was edited.
+func isRectangular(t *paths.Table) bool {
+	return len(t.Sides) > 0 &&
+		!slices.ContainsFunc(t.Columns(), func(c paths.Column) bool { return len(c.Cells) != len(t.Sides[0].Cells) })
+}
+
+// addHeading begins the rows of a path. A system with one path needs no heading, but may have a leader.
+func (t *Table) addHeading(path paths.Path, columns []paths.Column) {
+	row := Row{Name: path.Title(), Heading: true, Cells: make([]Cell, len(columns)), key: paths.Row{Path: path}}
+	if path == paths.Only {
+		if columns[0].Leader == nil {
+			return
+		}
+		row.Name = "leader"
+		row.Heading = false
+	}
+	for i, c := range columns {
+		if path != paths.Distro && c.Leader != nil {
+			row.Cells[i] = leaderCell(c)
+		}
+	}
+	t.Rows = append(t.Rows, row)
+}
+
+// maxNames is how many nodes are named in one place. More are counted.
+const maxNames = 5
+
+// known returns the nodes without the unknown one.
+func known(nodes []string) []string {
+	return slices.DeleteFunc(slices.Clone(nodes), func(node string) bool { return node == "" })
+}
+
+func namesOf(nodes []string) string {
+	switch nodes = known(nodes); {
+	case len(nodes) == 0:
+		return "any node"
+	case len(nodes) > maxNames:
+		return words.Counted(len(nodes), "node")
+	}
+	return strings.Join(nodes, ", ")
+}
+
+func sideName(side paths.Column) string {
+	switch {
+	case len(known(side.Nodes)) == 0:
+		return "node not known"
+	case side.Role == paths.AllNodes:
+		return string(side.Role)
+	case side.Role == "", side.Role == paths.Untargeted, side.Role == paths.Targeted:
+		return namesOf(side.Nodes)
+	}
+	return fmt.Sprintf("%s (%s)", namesOf(side.Nodes), side.Role)
+}
+
+func afterName(t *paths.Table, r run.Run) string {
+	name := "after " + words.Tenths(t.After.From)
+	switch {
+	case t.Periods > 1 && t.After.To < r.Lasted:
+		name = fmt.Sprintf("then, until %s", words.Tenths(t.After.To))
+	case t.Periods > 1:
+	case t.Remedy == run.KindHeal, t.Remedy == run.KindRestart:
+		name = "after the " + string(t.Remedy)
+	}
+	if t.After.Role != paths.AllNodes {
+		name += " at " + namesOf(t.After.Nodes)
+	}
+	return name
+}
+
+// captions name all faults in force: with their times, with their targets, and by their kinds.
+func captions(t *paths.Table) []string {
+	if len(t.Faults) == 0 {
+		return []string{"No fault was injected."}
+	}
+	period := fmt.Sprintf("from %s to %s", words.Tenths(t.Sides[0].From), words.Tenths(t.Sides[0].To))
+	var sentences, targeted, kinds []string
+	lead := "In force at some time " + period
+	if t.Periods > 1 {
+		lead = fmt.Sprintf("The worst of %d periods with faults was %s", t.Periods, period)
+		sentences = []string{lead + "."}
+	}
+	for _, f := range t.Faults {
+		sentences = append(sentences, f.Sentence)
+	}
+	of, all := facts.Grouped(t.Faults, func(f paths.Fault) string { return string(f.Kind) }, strings.Compare)
+	for _, kind := range all {
+		var machines []string
+		for _, f := range of[kind] {
+			machines = append(machines, f.Machines...)
+		}
+		kinds = append(kinds, kind)
+		if len(machines) > 0 {
+			kind += " (" + strings.Join(words.SortedNames(machines), ", ") + ")"
+		}
+		targeted = append(targeted, kind)
+	}
+	short := []string{lead + ": " + strings.Join(targeted, ", ") + ".", lead + ": " + strings.Join(kinds, ", ") + "."}
+	const maxSentences = 8
+	if len(sentences) > maxSentences {
+		return short
+	}
+	return slices.Insert(short, 0, strings.Join(sentences, " "))
+}
+
+func footer(r run.Run, f *paths.Flawed) string {
+	if f == nil {
+		return ""
+	}
+	who := "Subscribers"
+	if len(r.Applications()) > 0 {
+		who = "Consumers"
+	}
+	ending := "up to date from " + words.Tenths(f.Until) + " on"
+	if f.ToTheEnd || f.Until >= r.Lasted {
+		ending = "not up to date in the end"
+	}
+	return fmt.Sprintf("%s: %s at %s for up to %s; %s.", who, words.Counted(f.Instances, f.Flaw+" instance"),
+		words.SomeOf(f.Holders), length(f.Longest), ending)
+}

@@ -1,0 +1,112 @@
+package reports
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"muster/checker"
+	"muster/internal/base/paths"
+	"muster/internal/base/words"
+	"muster/internal/results/brief"
+	"muster/internal/story/opening"
+)
+
+// This file puts the table of paths and sides at the top of a run's results.
+
+// withPaths returns the result with its table. Older builds stored none, so it measures their histories again.
+func (r Result) withPaths() Result {
+	if r.Figures.Paths != nil || r.Folder == "" {
+		return r
+	}
+	in, _, err := checker.ReadInput(r.Folder)
+	if err != nil {
+		return r // the page says what the folder lacks
+	}
+	measured := checker.Measure(in)
+	r.Figures.Paths = measured.Paths
+	r.Figures.WrongLists = measured.WrongLists
+	return r
+}
+
+// design returns which path the run's calls take.
+func (r Result) design() paths.Design {
+	if r.Figures.Paths == nil {
+		return paths.Design{GoTest: r.fromTest()}
+	}
+	return r.Figures.Paths.Design
+}
+
+func (r Result) table() opening.Table { return opening.Of(r.Run, r.Figures.Paths) }
+
+// table returns the table of the group's only run, or the medians and the worst of several.
+func (g group) table() opening.Table {
+	if len(g.results) == 1 {
+		return g.results[0].table()
+	}
+	var tables []*paths.Table
+	for _, r := range g.results {
+		tables = append(tables, r.Figures.Paths)
+	}
+	return opening.OverSeeds(tables)
+}
+
+// tableText returns a table below a title for a terminal, or "" if it is empty.
+func tableText(title string, t opening.Table) string {
+	if len(t.Rows) == 0 {
+		return ""
+	}
+	return wrapped(escaped(title+": "+t.Caption())) + "\n" + strings.Join(t.Lines(), "\n") + "\n\n"
+}
+
+// firstScreen returns all that a terminal shows of a single run.
+func (r Result) firstScreen(colour bool) string {
+	b := r.brief()
+	if len(b.Items) == 0 {
+		b.Holding = r.holding()
+	}
+	var notable []brief.Note
+	for _, v := range r.Verdicts {
+		if len(b.Items) > 0 || isRoutine(v) {
+			continue
+		}
+		if v.Objective == nil {
+			notable = append(notable, brief.Note{
+				Label: outcomeText(v), Text: string(v.Property), Why: strings.TrimSuffix(meanings[v.Property], "."),
+			})
+		} else {
+			notable = append(notable, brief.Note{
+				Label: outcomeText(v), Text: fmt.Sprint(v.Property, " ", againstLimit(v)),
+			})
+		}
+	}
+	b.Notes = append(notable, b.Notes...)
+	for _, note := range knownOf(r).Unmatched() {
+		b.Notes = append(b.Notes, brief.Note{Text: note})
+	}
+	if rate := r.Figures.MissedRate; rate != nil {
+		b.Notes = append(b.Notes, brief.Note{Text: rate.String()})
+	}
+	lines := b.ScreenWithTable(r.title(), r.withPaths().table(), r.lastRows(b)...)
+	if colour && slices.ContainsFunc(b.Items, brief.Item.Fails) {
+		red := coloured(b.Result(), checker.Verdict{Outcome: checker.Violated, Expected: checker.Holds}, colour)
+		lines[0] = strings.Replace(lines[0], ": "+b.Result(), ": "+red, 1)
+	}
+	return strings.Join(lines, "\n") + "\n"
+}
+
+// holding counts the checks of a run that has passed.
+func (r Result) holding() string {
+	if !r.Judged || r.Unchecked() {
+		return ""
+	}
+	routine := slices.DeleteFunc(slices.Clone(r.Verdicts), func(v checker.Verdict) bool { return !isRoutine(v) })
+	text := words.Plural(len(routine), "check holds", "checks hold")
+	if v, judged := r.verdict(checker.Linearizable); judged && isRoutine(v) {
+		text += "; the history is linearizable"
+	}
+	if n := r.unpromised(); n > 0 {
+		text += "; " + words.Plural(n, "does", "do") + " not apply here"
+	}
+	return text + "."
+}

@@ -1,0 +1,248 @@
+package scenarios_test
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"muster/checker"
+	"muster/internal/base/facts"
+	"muster/internal/base/paths"
+	"muster/internal/story/claim"
+	"muster/internal/testing/slow"
+	"muster/model"
+	"muster/model/run"
+	"muster/reports"
+	"muster/scenarios"
+	"muster/sim/trace"
+)
+
+// TestCatalog recounts the table of each of its runs too.
+func TestTablesOfDrawnRunsAgreeWithTheHistory(t *testing.T) {
+	slow.Test(t, "it makes a run for each plan")
+	scenario, err := scenarios.Find("anything-goes")
+	require.NoError(t, err)
+	for i := range uint64(slow.Size(2, 30)) {
+		seed := *seedFlag + 1 + i
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			t.Parallel()
+			_, folder := runOnce(t, scenario, seed, trace.None)
+			verdictsOn(t, scenario, seed, folder)
+			recountTable(t, folder)
+		})
+	}
+}
+
+// recountTable compares the table of a judged run of muster's node with its records, and with what the picture, the
+// story and comparisons are made from.
+func recountTable(t *testing.T, folder run.Folder) {
+	in, _, err := checker.ReadInput(folder)
+	require.NoError(t, err)
+	result, err := reports.ReadResult(folder)
+	require.NoError(t, err)
+	r := &records{Input: in, operations: in.History.Operations()}
+	table := result.Figures.Paths
+	for _, c := range table.Columns() {
+		for _, cell := range c.Cells {
+			where := fmt.Sprintf("%s: %v at %v from %v", folder, cell.Row, c.Nodes, c.From)
+			recountCell(t, r.callsIn(c, cell.Row), c, cell, where)
+			compareWithPicture(t, result.Figures, c, cell, where)
+		}
+		r.recountLeader(t, c)
+	}
+	compareWithHarm(t, result.Figures)
+	r.recountFaults(t, table)
+	r.compareWithStory(t, result)
+
+	var screen strings.Builder
+	require.NoError(t, reports.Table(&screen, []reports.Result{result}, false))
+	if result.AsExpected() {
+		assert.LessOrEqual(t, strings.Count(screen.String(), "\n"), 15, screen.String())
+		assert.NotContains(t, screen.String(), "wrong")
+	}
+}
+
+func (r *records) kindOf(o model.Operation) checker.Kind {
+	if o.Invoked.Call == model.Update && o.Invoked.Ephemeral && r.Run.Profile != "nacos1" {
+		return checker.MetadataUpdate
+	}
+	kind, _ := checker.KindOf(o.Invoked)
+	return kind
+}
+
+func (r *records) rowOf(o model.Operation) paths.Row {
+	row := paths.Row{Path: paths.Raft}
+	if o.Invoked.Ephemeral && r.kindOf(o) != checker.MetadataUpdate {
+		row.Path = paths.Distro
+	}
+	switch o.Invoked.Call {
+	case model.Register, model.Deregister, model.Update, model.ProbeWrite:
+		row.Use = paths.Writes
+	case model.Heartbeat:
+		row.Use = paths.Heartbeats
+	case model.Query, model.Observe:
+		row.Use = paths.Lists
+		if r.kindOf(o) == checker.LinearizableRead {
+			row.Use = paths.Reads
+		}
+	}
+	return row
+}
+
+// callsIn returns the calls of a cell. Those before a node's first start do not count.
+func (r *records) callsIn(c paths.Column, row paths.Row) (calls []model.Operation) {
+	ready := map[string]time.Duration{}
+	for _, e := range r.Events {
+		if e.Name == run.EventNodeReady && ready[e.Machine] == 0 {
+			ready[e.Machine] = e.T
+		}
+	}
+	for _, o := range r.operations {
+		node := cmp.Or(o.Completed.Node, o.Invoked.Node)
+		isInside := max(c.From, ready[node]) <= o.Invoked.T && o.Invoked.T < c.To
+		isOpen := o.Completed.T > c.To || o.Completed.T == r.Run.Lasted
+		tooYoung := isOpen && c.To-o.Invoked.T < time.Second
+		if isInside && !tooYoung && slices.Contains(c.Nodes, node) && r.rowOf(o) == row {
+			calls = append(calls, o)
+		}
+	}
+	return calls
+}
+
+func recountCell(t *testing.T, calls []model.Operation, c paths.Column, cell paths.Cell, where string) {
+	successes := []time.Duration{c.From, c.To}
+	back := facts.Never
+	var failures []time.Duration
+	for _, o := range calls {
+		if !succeeded(o) || o.Completed.T > c.To {
+			failures = append(failures, o.Invoked.T, min(o.Completed.T, c.To))
+			continue
+		}
+		successes = append(successes, o.Completed.T)
+		if cell.Back != nil && slices.Contains(cell.Back.Nodes, cmp.Or(o.Completed.Node, o.Invoked.Node)) {
+			back = min(back, o.Completed.T)
+		}
+	}
+	assert.Equal(t, len(successes)-2, cell.Prompt+cell.Slow, where)
+	assert.Equal(t, len(failures)/2, cell.Failed+cell.Open, where)
+	if len(failures) > 0 {
+		assert.InDelta(t, slices.Max(failures)-slices.Min(failures), cell.Failing, 1, where)
+	}
+	if cell.Back != nil {
+		assert.Equal(t, back-c.From, cell.Back.After, where)
+		assert.False(t, slices.ContainsFunc(calls, func(o model.Operation) bool {
+			return !succeeded(o) && o.Invoked.T > back+time.Second
+		}), "%s failed after it was back", where)
+	}
+	slices.Sort(successes)
+	var longestPause time.Duration
+	for i, at := range successes[1:] {
+		longestPause = max(longestPause, at-successes[i])
+	}
+	assert.LessOrEqual(t, cell.Outage, longestPause, where)
+	if c.Role == paths.Down || c.Role == paths.Paused {
+		assert.Zero(t, cell.Prompt+cell.Slow, where)
+	}
+}
+
+// compareWithPicture checks that a cell reports a flaw exactly if the picture draws one there.
+func compareWithPicture(t *testing.T, f checker.Figures, c paths.Column, cell paths.Cell, where string) {
+	drawn := slices.ContainsFunc(f.Paths.Episodes, func(e paths.Episode) bool {
+		isThere := slices.Contains(c.Nodes, e.Holder) && e.Path == cell.Path
+		return isThere && e.From < c.To && e.To > c.From
+	})
+	if cell.Use == paths.Lists && cell.Prompt > 0 {
+		assert.Equal(t, drawn, cell.Flawed != nil, where)
+	}
+}
+
+// compareWithHarm checks that the picture draws each flaw that comparisons count.
+func compareWithHarm(t *testing.T, f checker.Figures) {
+	for _, w := range f.WrongLists {
+		middle := time.Duration((w.From + w.To) / 2 * 1e6)
+		assert.True(t, slices.ContainsFunc(f.Paths.Episodes, func(e paths.Episode) bool {
+			return e.Holder == w.Holder && e.From-time.Millisecond <= middle && middle <= e.To+time.Millisecond
+		}), "the picture lacks %v", w)
+	}
+}
+
+func (r *records) recountLeader(t *testing.T, c paths.Column) {
+	if c.Leader == nil {
+		return // the table says nothing
+	}
+	var leaders []string
+	elections := 0
+	for _, e := range r.Events {
+		if e.Name == run.EventRaftState && e.Text("state") == "leader" && e.T < c.To {
+			leaders = append(leaders, e.Machine)
+			isStart := len(leaders) == 1 && c.From == 0
+			if e.T > c.From && !isStart {
+				elections++
+			}
+		}
+	}
+	if c.Leader.Node != "" {
+		assert.Equal(t, leaders[len(leaders)-1], c.Leader.Node, r.Folder)
+	}
+	assert.Equal(t, elections, c.Leader.Elections, r.Folder)
+}
+
+// recountFaults checks that the table names each fault that was in force.
+func (r *records) recountFaults(t *testing.T, table *paths.Table) {
+	period := table.Sides[0]
+	for _, s := range r.Plan.Strikes {
+		if s.Harms() && s.Bit && s.At < period.To && cmp.Or(s.Until, facts.Never) > period.From {
+			assert.True(t, slices.ContainsFunc(table.Faults, func(f paths.Fault) bool {
+				return f.Kind == s.Kind && slices.Equal(f.Machines, s.Machines)
+			}), "%s: the table omits %s", r.Folder, s.Text)
+		}
+	}
+}
+
+// compareWithStory checks that each outage of the story is true, and is a window of the figures that are compared.
+func (r *records) compareWithStory(t *testing.T, result reports.Result) {
+	for _, outage := range claimsOf[claim.Outage](checker.Tell(r.Input, nil)) {
+		if outage.Kind == "" {
+			continue
+		}
+		assert.Equal(t, outage.RollCalls, slices.ContainsFunc(r.operations, func(o model.Operation) bool {
+			isInside := outage.During.From < o.Completed.T && o.Completed.T < outage.During.To
+			return succeeded(o) && isInside && r.kindOf(o) == outage.Kind
+		}), "%s: %s", r.Folder, outage)
+		assert.True(t, slices.ContainsFunc(result.Figures.Operations, func(o checker.OperationFigures) bool {
+			return o.Kind == outage.Kind && slices.ContainsFunc(o.Unavailable.Windows, func(w checker.Window) bool {
+				return (time.Duration(w.To*1e6) - outage.During.To).Abs() < time.Millisecond
+			})
+		}), "%s: the figures lack: %s", r.Folder, outage)
+	}
+}
+
+// recountLists compares the missing instances in a run's table with the stretches that its records show.
+func recountLists(t *testing.T, folder run.Folder, stretches []*wrongStretch) {
+	figures, err := checker.ReadFigures(folder)
+	require.NoError(t, err)
+	for _, c := range figures.Paths.Columns() {
+		var missing []*wrongStretch
+		var longest time.Duration
+		for _, s := range stretches {
+			if s.how == facts.FlawMissing && slices.Contains(c.Nodes, s.holder) && s.from < c.To && s.to > c.From {
+				missing = append(missing, s)
+				longest = max(longest, min(s.to, c.To)-max(s.from, c.From))
+			}
+		}
+		var said paths.Flawed
+		for _, cell := range c.Cells {
+			if cell.Flawed != nil && cell.Flawed.Flaw == "missing" {
+				said = *cell.Flawed
+			}
+		}
+		assert.Len(t, instancesOf(missing), said.Instances)
+		assert.Equal(t, longest, said.Longest)
+	}
+}
