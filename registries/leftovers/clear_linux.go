@@ -121,8 +121,11 @@ func RemoveNetwork(mark string) int {
 	if len(mark) != nameLength { // a shorter prefix could match unrelated networks
 		return 0
 	}
-	for _, path := range named("/sys/class/net", mark) {
-		_ = ip("link", "del", filepath.Base(path)) // it may have been removed with its veth peer
+	interfaces, _ := os.ReadFile("/proc/thread-self/net/dev") // sysfs may show another network namespace
+	for line := range strings.Lines(string(interfaces)) {
+		if name, _, _ := strings.Cut(strings.TrimSpace(line), ":"); strings.HasPrefix(name, mark) {
+			_ = ip("link", "del", name) // it may have been removed with its veth peer
+		}
 	}
 	spaces := named("/run/netns", mark)
 	for _, path := range spaces {

@@ -181,12 +181,23 @@ func (n *namespaces) updateARP(ctx context.Context) error {
 	return nil
 }
 
+// dropped returns the number of packets that the bridge has sent to the sink.
 func (n *namespaces) dropped(context.Context) (uint64, error) {
-	text, err := os.ReadFile("/sys/class/net/" + n.sink() + "/statistics/tx_packets")
+	// sysfs shows the network namespace in which it was mounted, and /proc/net that of the main thread, which may have
+	// entered a machine's.
+	const counters = "/proc/thread-self/net/dev"
+	const sentPackets = 9 // the index of that column; see proc_net(5)
+	text, err := os.ReadFile(counters)
 	if err != nil {
 		return 0, err
 	}
-	return strconv.ParseUint(strings.TrimSpace(string(text)), 10, 64)
+	for line := range strings.Lines(string(text)) {
+		row, isSink := strings.CutPrefix(strings.TrimSpace(line), n.sink()+":")
+		if columns := strings.Fields(row); isSink && len(columns) > sentPackets {
+			return strconv.ParseUint(columns[sentPackets], 10, 64)
+		}
+	}
+	return 0, fmt.Errorf("%s does not list the interface %s", counters, n.sink())
 }
 
 func (n *namespaces) describe() string { return "one network namespace per machine, on a bridge" }
