@@ -43,7 +43,7 @@ func main() {
 		stdout, stderr = vitalStream{os.Stdout}, vitalStream{os.Stderr}
 		go awaitDeadline(notifyTermination(ending), stderr, quit)
 	}
-	if simulates(os.Args[1:]) {
+	if simulates(withStandardSpelling(os.Args[1:])) {
 		raiseHeapFloor()
 		if path := fastengine.Build(ctx, stderr); path != "" {
 			cleanUp(func() { fmt.Fprintf(os.Stderr, "muster: %v\n", fastengine.Exec(path)) }) // returns only on failure
@@ -61,7 +61,7 @@ func execute(ctx context.Context, arguments []string, rawStdout, rawStderr io.Wr
 	defer stderr.Flush()
 	defer stdout.Flush()
 	root := newRoot()
-	root.SetArgs(withGoTestFlags(root, arguments))
+	root.SetArgs(withGoTestFlags(root, withStandardSpelling(arguments)))
 	root.SetOut(stdout)
 	root.SetErr(stderr)
 	err := root.ExecuteContext(ctx)

@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"syscall"
 
 	"github.com/spf13/cobra"
@@ -22,7 +23,11 @@ import (
 // simulate. For any other command line, it builds the complete muster in its place and executes that. It also does so
 // if the run may need wazero, or writes checkpoints, which only the build that wrote them can read.
 func completeIfNeeded(stderr io.Writer) {
-	command, flags, err := newRoot().Find(os.Args[1:])
+	arguments := withStandardSpelling(os.Args[1:])
+	if slices.Equal(arguments, []string{"--version"}) {
+		return // it needs no other command
+	}
+	command, flags, err := newRoot().Find(arguments)
 	if err != nil || command.Name() != "simulate" || command.ParseFlags(flags) != nil ||
 		command.Flags().Changed("checkpoints") || mayNeedWazero() {
 		fmt.Fprintf(stderr, "muster: building the other commands: %v\n", becomeComplete(stderr))

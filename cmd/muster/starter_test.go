@@ -28,6 +28,8 @@ func TestStarterBuildsTheOtherCommands(t *testing.T) {
 
 	said, _ = exec.Command(starter, "simulate", "clam", "--seed", "7").CombinedOutput()
 	require.Contains(t, string(said), "calm")
+	said, _ = exec.Command(starter, "version").CombinedOutput()
+	require.Contains(t, string(said), "muster version ")
 	require.NoFileExists(t, filepath.Join(root, "build", "muster"))
 	for _, line := range []string{"replay a", "help", "simulate -h", "simulate --for 1s", "simulate --checkpoints"} {
 		said, err := exec.Command(starter, strings.Fields(line)...).Output()
