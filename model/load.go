@@ -142,7 +142,7 @@ const (
 // Silence makes one ephemeral client send nothing for a while: its process died, or its machine lost the network.
 type Silence struct {
 	// Client is the number of the ephemeral client, from 1.
-	Client int `json:"client"`
+	Client int `json:"client" prefix:"e"`
 	// From is counted from the start of the workload.
 	From time.Duration `json:"from_ns"`
 	// For is how long it lasts. 0: to the end of the run.
@@ -155,7 +155,7 @@ type Silence struct {
 // Outage is a time in which one server does not listen: its process died, and was started again.
 type Outage struct {
 	// Server is its number, from 1.
-	Server int `json:"server"`
+	Server int `json:"server" prefix:"v"`
 	// From is counted from the start of the workload.
 	From time.Duration `json:"from_ns"`
 	// For is how long it lasts. 0: to the end of the run.

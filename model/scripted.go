@@ -16,7 +16,7 @@ type Scripted struct {
 	Protocol Protocol `json:"protocol,omitempty"`
 	// Node is the number, from 1, of the node that it asks. Over HTTP it asks no other. Over gRPC it fails over to
 	// other nodes unless it is Pinned.
-	Node   int  `json:"node"`
+	Node   int  `json:"node" prefix:"n"`
 	Pinned bool `json:"pinned,omitempty"`
 	// Service is the bare name of the one service that it uses, or of the namespace that it creates or deletes.
 	// The observers list it if the client registers there. A script that only does Send needs none.
@@ -28,7 +28,7 @@ type Scripted struct {
 	Number int `json:"number,omitempty"`
 	// Owner is the number of the node that must be responsible for its instances while all nodes are up. Their ports
 	// are chosen accordingly. 0 means any node.
-	Owner int `json:"owner,omitempty"`
+	Owner int `json:"owner,omitempty" prefix:"n"`
 	// Deeds are the actions of its script, in chronological order.
 	Deeds []Action `json:"deeds" key:"actions"`
 }

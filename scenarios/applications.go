@@ -53,7 +53,7 @@ func (r Role) isApplication() bool {
 }
 
 // isClient reports whether a role names no node, but muster's clients or applications.
-func (r Role) isClient() bool { return r == Clients || r.isApplication() || r.namesInstances() }
+func (r Role) isClient() bool { return r.isWorkload() || r.isApplication() || r.namesInstances() }
 
 // NamesConsumers reports whether a fault is aimed at a consumer.
 func (p Plan) NamesConsumers() bool {

@@ -173,7 +173,7 @@ func (s Scenario) outlook() (o outlook) {
 			o.reduced = o.reduced && (nodes-lost > 1 || step.At >= reducedBy) // a lone node has no peer to tell
 			betweenZones := slices.ContainsFunc(slices.Concat(step.Fault.Sides...), Role.isZone)
 			o.zoned = o.zoned || kind.Kind == run.KindZone || kind.Cuts && betweenZones ||
-				slices.Contains(step.Fault.roles(), Clients) && kind.Family != run.ClockFamily
+				step.Fault.namesWorkload() && kind.Family != run.ClockFamily
 			o.datagrams = o.datagrams || kind.Kind == run.KindDuplicatingLink || kind.Kind == run.KindReorderingLink ||
 				step.Fault.UDP || kind.Kind == run.KindLossyLink &&
 				(len(step.Fault.Sides) == 0 || o.zoned || betweenZones)
@@ -210,7 +210,7 @@ func (f Fault) loses(nodes int, sync time.Duration) (lost int, clean bool) {
 	case facts.LeavesRunning(step) || facts.Slows(step, sync) || kind.Family == run.DefectFamily:
 		return 0, true
 	case f.Kind == run.KindDuplicatingLink, f.Kind == run.KindReorderingLink,
-		f.UDP && slices.Contains(f.roles(), Clients):
+		f.UDP && f.namesWorkload():
 		return 0, true
 	case kind.Stops || kind.Fells:
 		return count(f.On), true

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"muster/model/run"
+	"muster/model/spelling"
 )
 
 // Draw generates a plan from the run's seed: kinds, times, targets, strength and duration. Like TigerBeetle's simulator
@@ -56,6 +57,9 @@ func (d Draw) validate(lasts time.Duration) error {
 	}
 	supported := drawKinds()
 	for _, kind := range d.Kinds {
+		if !kind.Known() {
+			return fmt.Errorf("cannot draw faults of kind %q: %s", kind, spelling.Hint(kind, supported))
+		}
 		if !slices.Contains(supported, kind) {
 			return fmt.Errorf("cannot draw faults of kind %q; choose from %v", kind, supported)
 		}

@@ -84,6 +84,10 @@ func (f Fault) validate(nodes, spares int, names ...string) error {
 	if wrong := beyondLimits(reflect.ValueOf(f), "plan.fault", ""); len(wrong) > 0 {
 		return fmt.Errorf("%s: %w", f.Kind, wrong[0].err)
 	}
+	if f.Kind == run.KindDelay && f.Site == "" {
+		return fmt.Errorf("%s: site is missing; give a file and a line, such as store.go:88, to delay a goroutine, or "+
+			"use the kind %s to delay packets", f.Kind, run.KindSlowLink)
+	}
 	if err := f.validateNames(kind.Names); err != nil {
 		return err
 	}
@@ -100,7 +104,7 @@ func (f Fault) validate(nodes, spares int, names ...string) error {
 		if slices.Contains(names, string(role)) || kind.Names == run.NamesClients {
 			continue
 		}
-		if err := role.validate(nodes + spares); err != nil {
+		if err := role.validate(f, nodes+spares); err != nil {
 			return fmt.Errorf("%s: %w", f.Kind, err)
 		}
 		if role == All {

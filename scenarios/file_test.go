@@ -114,7 +114,7 @@ func TestWrongScenarioFiles(t *testing.T) {
 		"a role's": {
 			typed(`"leader"`, `"Leader"`), `plan[0].fault: step 1: isolate: role "Leader": did you mean leader?`,
 		},
-		"a node's name": {typed(`"leader"`, `"n2"`), `role "n2": did you mean node:2?`},
+		"a node's name": {typed(`"leader"`, `"node2"`), `role "node2": did you mean node:2?`},
 		"a property's": {
 			typed(`"converged"`, `"Converged"`),
 			`unknown property "Converged" in expect: did you mean converged?`,

@@ -32,8 +32,8 @@ func (c *roster) resolve(number int, fault Fault) (injection Injection, text str
 		for _, role := range roles {
 			side = appendNew(side, named.next(role)...)
 		}
-		if slices.ContainsFunc(fault.roles(), Role.isZone) && !slices.Contains(fault.roles(), Clients) {
-			side = append(side, c.clientsBeside(side)...)
+		if slices.ContainsFunc(fault.roles(), Role.isZone) {
+			side = append(side, without(c.clientsBeside(side), named.taken)...)
 		}
 		injection.Sides = append(injection.Sides, side)
 		injection.Machines = appendNew(injection.Machines, side...)
@@ -235,6 +235,12 @@ func (r *resolution) find(role Role) ([]string, error) {
 			return nil, errors.New("this stage has no client machines")
 		}
 		return c.workloads, nil
+	}
+	if role.isWorkload() {
+		if !slices.Contains(c.workloads, string(role)) {
+			return nil, fmt.Errorf("this stage has no machine %s", role)
+		}
+		return []string{string(role)}, nil
 	}
 	if text, ok := strings.CutPrefix(string(role), nodePrefix); ok {
 		number, err := strconv.Atoi(text)

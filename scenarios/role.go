@@ -1,8 +1,10 @@
 package scenarios
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -57,21 +59,19 @@ func ResponsibleFor(tag string) Role { return Role(responsiblePrefix + tag) }
 // registrant matches the names of clients that register instances.
 var registrant = regexp.MustCompile(`^[ep][1-9][0-9]*$`)
 
-// validate checks a role against a cluster's size.
-func (r Role) validate(nodes int) error {
+// validate checks a role of a fault against a cluster's size.
+func (r Role) validate(f Fault, nodes int) error {
 	switch r {
 	case Leader, Follower, Any, All, Others, Victims, Clients:
 		return nil
 	}
-	if r.isZone() || r.isApplication() {
-		return nil // see Scenario.zoneProblems and Scenario.applicationProblems
+	if r.isZone() || r.isApplication() || r.isWorkload() {
+		return nil // see Scenario.zoneProblems, Scenario.applicationProblems and Scenario.validateTargets
 	}
 	if text, ok := strings.CutPrefix(string(r), nodePrefix); ok {
-		number, err := strconv.Atoi(text)
-		if err != nil || number < 1 || number > nodes {
-			return fmt.Errorf("role %q: the node must be 1 to %d", r, nodes)
+		if number, err := strconv.Atoi(text); err == nil && number >= 1 && number <= nodes {
+			return nil
 		}
-		return nil
 	}
 	if address, ok := strings.CutPrefix(string(r), responsiblePrefix); ok && address != "" {
 		return nil
@@ -83,18 +83,40 @@ func (r Role) validate(nodes int) error {
 		}
 		return nil
 	}
-	if r.namesInstances() {
-		return fmt.Errorf("role %q: only an operation can name a client; its node is %s", r, NodeOf(string(r)))
+	return fmt.Errorf("role %q: %s", r, r.hint(f, nodes))
+}
+
+// hint says what a fault can have instead of an invalid role.
+func (r Role) hint(f Fault, nodes int) string {
+	nodeRange := fmt.Sprintf("the node must be 1 to %d (n1 to %s); cluster.nodes sets that", nodes, NodeName(nodes))
+	switch parts := misspeltMachine.FindStringSubmatch(string(r)); {
+	case parts != nil:
+		meant := Role(cmp.Or(strings.ToLower(parts[1]), roleNode) + ":" + parts[2])
+		if number := meant.number(nodePrefix); !meant.isApplication() && (number < 1 || number > nodes) {
+			return nodeRange
+		}
+		return fmt.Sprintf("did you mean %s?", meant)
+	case strings.HasPrefix(string(r), nodePrefix):
+		return nodeRange
+	case r.namesInstances():
+		return fmt.Sprintf("only an operation can name a client; its node is %s, its machine is %s, and "+
+			"load.silences stops one ephemeral client", NodeOf(string(r)), Clients)
+	case otherClient.MatchString(string(r)):
+		return fmt.Sprintf("this client has no machine of its own; write %s for that of all clients", Clients)
 	}
-	// Reports call the nodes n1, n2, …, and the closest spelling among the roles would be "any".
-	if number, err := strconv.Atoi(strings.TrimPrefix(string(r), "n")); err == nil && number >= 1 && number <= nodes {
-		return fmt.Errorf("role %q: did you mean %s?", r, Node(number))
-	}
-	words := []Role{
+	roles := []Role{
 		Leader, Follower, Any, All, Others, Victims, Clients, Node(1), ResponsibleFor("10.1.0.1:8080"), NodeOf("e3"),
 		Providers, Consumers, Provider(1), Consumer(1),
 	}
-	return fmt.Errorf("role %q: %s", r, spelling.Hint(r, words))
+	return spelling.Hint(r, slices.DeleteFunc(roles, func(role Role) bool {
+		switch role {
+		case All:
+			return f.validateAll(f.Kind.Fault()) != nil
+		case Victims:
+			return !f.Kind.Ends()
+		}
+		return role.isApplication() && !suitsApplications(f.Kind)
+	}))
 }
 
 // validateClient checks that the client of a NodeOf role is part of a load, and has started at a time.

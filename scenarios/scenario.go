@@ -441,7 +441,9 @@ func (s Scenario) planProblems() []problem {
 				"step %d may come at %v, before step %d, which may come as late as %v; steps must be in order",
 				i+1, step.At, i, s.Plan[i-1].At+s.Plan[i-1].Within)
 		}
-		if err := step.Fault.validate(s.Cluster.Nodes, s.Cluster.Spares); err != nil {
+		if err := s.validateTargets(step.Fault); err != nil {
+			complain(".fault", "step %d: %w", i+1, err)
+		} else if err := step.Fault.validate(s.Cluster.Nodes, s.Cluster.Spares); err != nil {
 			part := ".fault"
 			if !step.Fault.Kind.Known() {
 				part = ".fault.kind"

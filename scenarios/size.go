@@ -104,7 +104,7 @@ func (s Scenario) retrying() (total time.Duration) {
 			until = s.Plan[i+1+j].At
 		}
 		lost, _ := step.Fault.loses(s.Cluster.Nodes, 0)
-		if lost < s.Cluster.Nodes && !slices.Contains(step.Fault.roles(), Clients) {
+		if lost < s.Cluster.Nodes && !step.Fault.namesWorkload() {
 			until = min(until, step.At+ofSomeNodes)
 		}
 		if total += max(until-step.At, 0); total >= s.Lasts {

@@ -15,7 +15,7 @@ import (
 type ClusterZone struct {
 	Name string `json:"name"`
 	// Nodes are the numbers of its nodes, from 1.
-	Nodes []int `json:"nodes"`
+	Nodes []int `json:"nodes" prefix:"n"`
 }
 
 // ZoneLink gives two zones another delay than Cluster.ZoneDelay.

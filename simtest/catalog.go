@@ -114,6 +114,9 @@ func chooseScenarios(names []string, short bool) ([]scenarios.Scenario, error) {
 	for _, name := range names {
 		i := slices.IndexFunc(catalog, func(s scenarios.Scenario) bool { return s.Name == name })
 		if i < 0 {
+			if _, err := scenarios.Find(name); err != nil {
+				return nil, err // with a suggestion
+			}
 			return nil, fmt.Errorf("unknown scenario %q; muster scenarios lists them", name)
 		}
 		chosen = append(chosen, catalog[i])

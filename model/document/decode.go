@@ -1,14 +1,17 @@
 package document
 
 import (
+	"cmp"
 	"encoding"
 	"fmt"
 	"math"
 	"reflect"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"muster/model/internal/synonym"
 	"muster/model/spelling"
 )
 
@@ -29,6 +32,7 @@ const (
 //   - An encoding.TextUnmarshaler gets strings. If it is a slice, it accepts a list as well.
 //   - A map of strings also takes numbers and booleans, as they are written.
 //   - With the tag nested:"true", such a map also takes objects, whose keys it joins with dots, and lists, as JSON.
+//   - With a tag such as prefix:"n", a whole number or a list of them also takes names: n2 is 2.
 //   - null is an error for a number, for a duration and in a list. Elsewhere it leaves the value unchanged.
 func (d *Document) Decode(into any) error {
 	d.into = reflect.TypeOf(into)
@@ -56,7 +60,7 @@ func (d *Document) decode(from *value, into reflect.Value, path string) {
 	case from.kind == kindObject && into.Kind() == reflect.Map:
 		d.decodeMap(from, into, path)
 	case from.kind == kindList && into.Kind() == reflect.Slice:
-		d.decodeList(from, into, path)
+		d.decodeList(from, into, path, d.decode)
 	case isText && into.Kind() == reflect.String:
 		into.SetString(from.text)
 	case from.kind == kindNumber && isNumber(into.Type()):
@@ -192,7 +196,7 @@ func (d *Document) decodeDuration(from *value, into reflect.Value, path, numeric
 	}
 }
 
-func (d *Document) decodeList(from *value, into reflect.Value, path string) {
+func (d *Document) decodeList(from *value, into reflect.Value, path string, each func(*value, reflect.Value, string)) {
 	into.Set(reflect.MakeSlice(into.Type(), len(from.elements), len(from.elements)))
 	for i, element := range from.elements {
 		at := fmt.Sprintf("%s[%d]", path, i)
@@ -201,7 +205,7 @@ func (d *Document) decodeList(from *value, into reflect.Value, path string) {
 			d.Errorf(at, "got %s, but the value must be %s", d.describe(element), expected(into.Type().Elem()))
 			continue
 		}
-		d.decode(element, into.Index(i), at)
+		each(element, into.Index(i), at)
 	}
 }
 
@@ -229,6 +233,8 @@ type field struct {
 	numeric bool
 	// nested is true for a map that takes nested objects.
 	nested bool
+	// prefix begins the names that stand for numbers.
+	prefix string
 	index  []int
 	typ    reflect.Type
 }
@@ -240,7 +246,7 @@ func fieldsOf(t reflect.Type) []field {
 		if keys := Keys(f); keys != nil {
 			name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
 			numeric, nested := strings.HasSuffix(name, nanoseconds), f.Tag.Get("nested") == "true"
-			fields = append(fields, field{keys, numeric, nested, f.Index, f.Type})
+			fields = append(fields, field{keys, numeric, nested, f.Tag.Get("prefix"), f.Index, f.Type})
 		}
 	}
 	return fields
@@ -272,6 +278,8 @@ func (d *Document) decodeStruct(from *value, into reflect.Value, path string) {
 		switch at, target := below(path, key), into.FieldByIndex(f.index); {
 		case f.nested:
 			d.decode(m.value.flattened(), target, at)
+		case f.prefix != "":
+			d.decodeNumbered(m.value, target, at, f.prefix)
 		case !f.numeric:
 			d.decode(m.value, target, at)
 		case !suffixed:
@@ -326,8 +334,13 @@ func (d *Document) unknown(fields []field, path, key string) {
 	written := below(path, key)
 	key = shortened(key, 100)
 	hint := spelling.Hint(key, keys)
+	advice := synonym.Advice(key, keys)
+	meantHere := spelling.Closest(key, keys) != "" || len(synonym.Among(key, keys)) > 0
+	abbreviated := slices.ContainsFunc(keys, func(valid string) bool { return strings.Contains(valid, key) })
 	switch place := d.misplaced(path, key); {
-	case place != "" && spelling.Closest(key, keys) != "":
+	case advice != "":
+		hint = advice
+	case place != "" && meantHere:
 		hint += " Otherwise " + place
 	case place != "":
 		hint = place
@@ -335,6 +348,8 @@ func (d *Document) unknown(fields []field, path, key string) {
 		hint = "it is indented with no-break spaces (U+00A0); use ordinary ones"
 	case strings.Contains(key, ":"):
 		hint = "put a space after the colon"
+	case !meantHere && !abbreviated:
+		hint = cmp.Or(d.misplacedSynonym(path, key), hint)
 	}
 	d.Errorf(written, "unknown field %q: %s", key, hint)
 }

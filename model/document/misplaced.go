@@ -5,7 +5,10 @@ import (
 	"reflect"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
+
+	"muster/model/internal/synonym"
 )
 
 // owner is an object that has a field.
@@ -75,4 +78,14 @@ func (d *Document) misplaced(path, key string) string {
 		}
 	}
 	return "it belongs " + strings.Join(places, " or ") + "; " + remedy
+}
+
+// misplacedSynonym is like misplaced for a key that is another word for a field.
+func (d *Document) misplacedSynonym(path, key string) string {
+	for _, name := range synonym.Meanings(key) {
+		if place := d.misplaced(path, name); place != "" {
+			return "the field is named " + strconv.Quote(name) + ", and " + place
+		}
+	}
+	return ""
 }

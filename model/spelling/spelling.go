@@ -1,9 +1,13 @@
-// Package spelling suggests corrections for a mistyped name.
+// Package spelling suggests corrections for a mistyped name, or for another tool's word for it.
 package spelling
 
 import (
 	"fmt"
+	"slices"
 	"strings"
+	"unicode"
+
+	"muster/model/internal/synonym"
 )
 
 // Hint returns a hint for an unknown word: the similar valid words, or else all of them.
@@ -35,26 +39,66 @@ func Guess(typed string, names []string) string {
 // longestName bounds the cost of comparing names.
 const longestName = 256
 
-// near returns the names that resemble typed, ignoring case. It prefers names within a small edit distance, then names
-// that share a word with it.
+// near returns the names that typed may mean, ignoring case. It prefers its synonyms, then names within a small edit
+// distance, then those that its words point to, and then any that share a word with it.
 func near(typed string, names []string) []string {
 	if len(typed) > longestName {
 		return nil
 	}
-	typed = strings.ToLower(typed)
-	misspelt := func(name string) bool { return Misspelt(typed, name) }
-	for _, looksLike := range []func(string) bool{misspelt, func(name string) bool { return sharesWord(typed, name) }} {
-		var found []string
+	matching := func(resembles func(typed, name string) bool) []string {
+		return slices.DeleteFunc(slices.Clone(names), func(name string) bool {
+			return !resembles(strings.ToLower(typed), strings.ToLower(name))
+		})
+	}
+	if found := synonym.Among(typed, names); len(found) > 0 {
+		return found
+	}
+	if found := matching(Misspelt); len(found) > 0 {
+		return found
+	}
+	if found := byWords(typed, names); len(found) > 0 {
+		return found
+	}
+	return matching(sharesWord)
+}
+
+// byWords returns the names that best match the words of a compound and their synonyms: slow-disk for disk-latency.
+func byWords(compound string, names []string) []string {
+	// Two parts of a name outweigh one word for all of it. One part alone is too little.
+	const part, whole = 2, 3
+	words := wordsOf(compound)
+	if len(words) < 2 {
+		return nil
+	}
+	scores := map[string]int{}
+	highest := whole
+	for _, word := range words {
+		meanings := append(synonym.Meanings(word), word)
+		isMeant := func(name string) bool { return slices.Contains(meanings, name) }
 		for _, name := range names {
-			if looksLike(strings.ToLower(name)) {
-				found = append(found, name)
+			if isMeant(name) {
+				scores[name] += whole
+			} else if slices.ContainsFunc(wordsOf(name), isMeant) {
+				scores[name] += part
 			}
-		}
-		if len(found) > 0 {
-			return found
+			highest = max(highest, scores[name])
 		}
 	}
-	return nil
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return scores[name] < highest })
+}
+
+// wordsOf returns the words of a name such as pod-kill, pod_kill or PodKill, in lower case.
+func wordsOf(name string) []string {
+	var spaced []rune
+	for _, r := range name {
+		if len(spaced) > 0 && unicode.IsUpper(r) && unicode.IsLower(spaced[len(spaced)-1]) {
+			spaced = append(spaced, ' ')
+		}
+		spaced = append(spaced, r)
+	}
+	return strings.FieldsFunc(strings.ToLower(string(spaced)), func(r rune) bool {
+		return r == '-' || r == '_' || r == ' '
+	})
 }
 
 // Misspelt reports whether typed differs from name by no more than a few typing mistakes. It ignores case.
@@ -64,10 +108,12 @@ func Misspelt(typed, name string) bool {
 
 // sharesWord reports whether one name contains the other, or both contain nearly the same word.
 func sharesWord(typed, name string) bool {
-	if typed != "" && (strings.Contains(name, typed) || strings.Contains(typed, name)) {
+	inName := typed != "" && strings.Contains(name, typed)
+	inTyped := len(name) > 2 && strings.Contains(typed, name) // "at" and "on" are in "correlation" by chance
+	if inName || inTyped {
 		return true
 	}
-	for _, word := range strings.FieldsFunc(typed, func(r rune) bool { return r == '-' || r == '_' || r == ' ' }) {
+	for _, word := range wordsOf(typed) {
 		for _, part := range strings.Split(name, "-") {
 			if len(word) > 3 && distance(word, part) <= 1 {
 				return true

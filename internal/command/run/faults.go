@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"muster/model/run"
+	"muster/model/spelling"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
 	"muster/sim"
@@ -93,7 +94,7 @@ func parseFault(text string, machines []machine) (fault, error) {
 	parts := []string{targets}
 	switch {
 	case !f.kind.Known():
-		return fault{}, fmt.Errorf("unknown fault %q; choose one of %s", name, strings.Join(FaultKinds(), ", "))
+		return fault{}, fmt.Errorf("unknown fault %q; %s", name, spelling.Hint(name, FaultKinds()))
 	case !supported(f.kind):
 		return fault{}, fmt.Errorf(
 			"fault %q needs settings that only a scenario can give; choose one of %s",

@@ -54,7 +54,7 @@ var (
 		scenarios.Victims, scenarios.Clients, scenarios.Providers, scenarios.Consumers)
 )
 
-const rolePattern = `^((node|provider|consumer):[1-9][0-9]*|` +
+const rolePattern = `^((n|node:|provider:?|consumer:?)[1-9][0-9]*|clients(-n?[1-9][0-9]*)+|` +
 	`(node-of:)?[ep][1-9][0-9]*|zone:[a-z][a-z0-9-]*|responsible-for:.+)$`
 
 func withDefault(says string, value any) note {
@@ -124,7 +124,7 @@ var notes = withObjectives(map[string]note{
 	"cluster.zones": {says: "The [sites](scenarios.md#zones) of the nodes. Each node and spare must be in one."},
 	"cluster.zones.name": {required: true, pattern: `^[a-z][a-z0-9]*(-[a-z0-9]+)*$`,
 		says: "Its name in the role `zone:NAME`."},
-	"cluster.zones.nodes":        {required: true, positive: true, says: "The numbers of its nodes."},
+	"cluster.zones.nodes":        {required: true, positive: true, says: "Its nodes."},
 	"cluster.zone_delay":         {says: "The delay between two zones, in each direction: half of a round trip."},
 	"cluster.zone_links":         {says: "The pairs of zones that have another delay."},
 	"cluster.zone_links.between": {required: true, positive: true, says: "The names of the two zones."},
@@ -225,7 +225,7 @@ var notes = withObjectives(map[string]note{
 		says: "Periods in which an ephemeral client sends nothing, as if it had died. `expiry` " +
 			"needs one."},
 	"load.silences.client": {required: true, positive: true, maximum: model.MaxClients,
-		says: "The number of the ephemeral client."},
+		says: "The ephemeral client."},
 	"load.silences.from": {says: "When the silence begins."},
 	"load.silences.hang_up": {says: "Closes a gRPC client's connection, as when its process is killed. Otherwise the " +
 		"connection stays open, as when its machine loses power. It excludes `for`."},
@@ -235,7 +235,7 @@ var notes = withObjectives(map[string]note{
 	"load.servers_also_in": {says: "A second namespace in which the servers register."},
 	"load.outages":         {says: "Periods in which a server fails its health checks."},
 	"load.outages.server": {required: true, positive: true, maximum: model.MaxClients,
-		says: "The number of the server."},
+		says: "One of `load.servers`."},
 	"load.outages.from":     {says: "When the outage begins."},
 	"load.outages.for":      {says: "How long it lasts; 0 means to the end. One server's outages must not overlap."},
 	"load.scripted":         {says: "Further clients that follow a fixed schedule."},
@@ -266,7 +266,7 @@ var notes = withObjectives(map[string]note{
 	"load.scripted.name":     {required: true, positive: true, says: "The client's name in the history."},
 	"load.scripted.protocol": {values: protocols, says: "The default is `http`."},
 	"load.scripted.node": {required: true, positive: true,
-		says: "The number of the node that it asks. Over gRPC it fails over to others."},
+		says: "The node that it asks. Over gRPC it fails over to others."},
 	"load.scripted.pinned": {says: "Prevents that failover."},
 	"load.scripted.service": {positive: true,
 		says: "The service that it uses, or the namespace that it creates or deletes. Only `send` and `silent` " +

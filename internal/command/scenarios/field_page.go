@@ -82,6 +82,10 @@ func (f field) describe() string {
 		return "list of kinds of faults"
 	case element == reflect.TypeFor[run.Kind]():
 		return "kind of fault"
+	case isList && f.prefix != "":
+		return "list of names such as `" + f.prefix + "1`, or of numbers"
+	case f.prefix != "":
+		return "name such as `" + f.prefix + "1`, or " + f.describeNumber()
 	case isList && f.values != nil:
 		return "list of " + choice
 	case isList:

@@ -22,6 +22,8 @@ type field struct {
 	// former holds the older keys that files may use instead.
 	former []string
 	typ    reflect.Type
+	// prefix begins the names that the field takes besides numbers: n for n1.
+	prefix string
 	note
 }
 
@@ -37,7 +39,7 @@ func fieldsOf(t reflect.Type, path string) (fields []field) {
 			typ = typ.Elem()
 		}
 		if n := notes[below]; !n.internal {
-			fields = append(fields, field{below, keys[0], keys[1:], typ, n})
+			fields = append(fields, field{below, keys[0], keys[1:], typ, f.Tag.Get("prefix"), n})
 		}
 	}
 	return fields

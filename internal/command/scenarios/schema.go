@@ -42,7 +42,7 @@ func WriteSchema(w io.Writer) error {
 		"definitions": object{
 			"scenario": scenario,
 			"role": object{"type": "string", "anyOf": []object{{"enum": roles}, {"pattern": rolePattern}},
-				"examples": []string{"node:1", "node-of:e1", "responsible-for:10.1.0.1:8080"}},
+				"examples": []string{"n1", "provider1", "node-of:e1", "responsible-for:10.1.0.1:8080"}},
 		},
 	})
 }
@@ -160,6 +160,10 @@ func valueSchema(f field, t reflect.Type) object {
 	schema := object{"type": "integer", "minimum": minimum}
 	if t.Kind() == reflect.Float64 {
 		schema["type"] = "number"
+	}
+	if f.prefix != "" {
+		schema["type"] = []string{"integer", "string"}
+		schema["pattern"] = "^" + f.prefix + "[1-9][0-9]*$"
 	}
 	if limit.Most > 0 {
 		schema["maximum"] = limit.Most

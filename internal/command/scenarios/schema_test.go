@@ -106,6 +106,8 @@ func TestSchemaAcceptsTheCatalogAndTheExamples(t *testing.T) {
 	}
 	accepts(".yaml", "plan: [{at: 15s, fault: {kind: kill, on: [leader]}}]")
 	accepts(".yaml", "load: {ephemeral_clients: 20}")
+	accepts(".yaml", `{cluster: {zones: [{name: a, nodes: [n1, 2, n3]}]}, applications: {service: shop},
+  load: {silences: [{client: e1}]}, plan: [{at: 15s, fault: {kind: isolate, on: [n1, clients-n2, provider1]}}]}`)
 	released, err := os.ReadFile("../../../scenarios/testdata/release-52a3a8d.json")
 	require.NoError(t, err)
 	accepts(".json", string(released))
@@ -155,6 +157,7 @@ func TestSchemaAndMusterRefuseTheSame(t *testing.T) {
 		{`"plan"`, `"sometimes": ["never"], "plan"`}, {`"plan"`, `"tolerances": ["all"], "plan"`},
 		{`"plan"`, `"bounds": {"sync": "-1s"}, "plan"`}, {`"plan"`, `"seed": -1, "plan"`},
 		{`"plan"`, `"draw": {"until": "9s", "kinds": ["kill"]}, "plan"`},
+		{`"all"`, `"n0"`}, {`"stop": 0`, `"silences": [{"client": "n1"}]`},
 		{`"kill"`, `"murder"`}, {`"all"`, `"everyone"`}, {`"all"`, `"node:0"`}, {`"all"`, `null`}, {`["all"]`, `[]`},
 		{fault, `"kind": "kill"`}, {fault, `"kind": "heal", "on": ["any"]`}, {fault, fault + `, "rejects": true`},
 		{fault, `"kind": "partition", "sides": [["leader"]]`}, {fault, `"kind": "cut", "sides": [["leader"], []]`},

@@ -105,11 +105,14 @@ func (f *File) checkPromises(d *document.Document) {
 	if p.Linearizable && !p.Persistent {
 		d.Errorf("promises.linearizable", "needs persistent: true, because it is judged on persistent instances")
 	}
+	optional := slices.DeleteFunc(slices.Clone(checker.Properties), func(property checker.Property) bool {
+		return property == checker.Running || property == checker.Asserted || property == checker.Exercised
+	})
 	for i, property := range p.Except {
 		switch key := fmt.Sprintf("promises.except[%d]", i); {
 		case !slices.Contains(checker.Properties, property):
-			d.Errorf(key, "unknown property %q: %s", property, spelling.Hint(property, checker.Properties))
-		case property == checker.Running || property == checker.Asserted || property == checker.Exercised:
+			d.Errorf(key, "unknown property %q: %s", property, spelling.Hint(property, optional))
+		case !slices.Contains(optional, property):
 			d.Errorf(key, "%s applies to every system; remove it", property)
 		}
 	}

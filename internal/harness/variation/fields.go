@@ -36,6 +36,11 @@ type field struct {
 	absent bool
 }
 
+// isDerived reports whether the field is part of a period that muster derives from the plan.
+func (f field) isDerived() bool {
+	return strings.HasPrefix(f.path, "load.roll_calls[") || strings.HasPrefix(f.path, "load.lulls[")
+}
+
 // fields holds all fields of a scenario, with those of each element of its lists.
 type fields []field
 
@@ -98,8 +103,7 @@ func (all fields) find(name string, anyWord bool) (_ field, guessed bool, _ erro
 			return f, false, nil
 		}
 		// The periods that muster derives would make "from" and "for" ambiguous in every scenario.
-		derived := strings.HasPrefix(f.path, "load.roll_calls[") || strings.HasPrefix(f.path, "load.lulls[")
-		hidden := derived && !strings.Contains(name, "[")
+		hidden := f.isDerived() && !strings.Contains(name, "[")
 		if strings.HasSuffix(f.path, "."+name) && !hidden {
 			found = append(found, f)
 		}
@@ -174,12 +178,18 @@ func (all fields) mistake(name string, anyWord bool) error {
 			inField = inField || first != name && spelling.Misspelt(first, f.path)
 		}
 	}
+	misspelt := len(similar) > 0
 	oneWord := !strings.ContainsAny(name, ".-")
 	if longer := all.containing(name); len(longer) > 0 && (oneWord || inField && len(similar) == 0) {
 		similar = longer
 	}
 	if len(similar) == 0 && !inField && (anyWord || !oneWord) && settingForm.MatchString(name) {
 		return nil
+	}
+	guessed := all.guessed(name)
+	inNamedObject := inField && !misspelt && len(guessed) > 0
+	if len(similar) == 0 || inNamedObject {
+		similar = guessed
 	}
 	hint := "docs/reference/fields.md lists them all."
 	if len(similar) > 0 {
@@ -211,6 +221,22 @@ func (all fields) containing(name string) fields {
 	return slices.DeleteFunc(slices.Clone(all), func(f field) bool {
 		return last(name) == "" || f.absent || !strings.Contains(last(f.path), last(name))
 	})
+}
+
+// guessed returns the fields that a file's error would suggest for the last part of a name, the outermost first.
+func (all fields) guessed(name string) fields {
+	split := func(path string) (object, key string) {
+		at := strings.LastIndex(path, ".") + 1
+		return path[:at], path[at:]
+	}
+	within, typed := split(name)
+	found := slices.DeleteFunc(slices.Clone(all), func(f field) bool {
+		object, key := split(f.path)
+		canVary := !f.absent && !f.isDerived() && fixed[f.path] == ""
+		return !canVary || !strings.HasSuffix(object, within) || spelling.Guess(typed, []string{key}) == ""
+	})
+	slices.SortStableFunc(found, func(a, b field) int { return len(endsOf(a.path)) - len(endsOf(b.path)) })
+	return found
 }
 
 // examples lists the paths of the first few fields.

@@ -104,11 +104,12 @@ func check(d *document.Document, entry string, f run.KnownFailure) {
 
 // checkFaults records the mistakes in the list of faults at a path.
 func checkFaults(d *document.Document, path string, kinds []run.Kind) {
+	harmful := slices.DeleteFunc(run.Kinds(), func(kind run.Kind) bool { return !run.Injection{Kind: kind}.Harms() })
 	for n, kind := range kinds {
 		switch at := fmt.Sprintf("%s[%d]", path, n); {
 		case !kind.Known():
-			d.Errorf(at, "unknown kind of fault %q; %s", kind, spelling.Hint(kind, run.Kinds()))
-		case !run.Injection{Kind: kind}.Harms():
+			d.Errorf(at, "unknown kind of fault %q; %s", kind, spelling.Hint(kind, harmful))
+		case !slices.Contains(harmful, kind):
 			d.Errorf(at, "%s only ends or prepares a fault; name the fault itself, such as isolate or crash", kind)
 		}
 	}

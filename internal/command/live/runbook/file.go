@@ -219,12 +219,13 @@ func unsupported(kind run.Kind) string {
 
 // Covers returns an error that names each step of a plan that the file cannot inject.
 func (f *File) Covers(plan scenarios.Plan) error {
+	isClientMachine := func(r scenarios.Role) bool { return strings.HasPrefix(string(r), string(scenarios.Clients)) }
 	var reasons []string
 	for _, step := range plan {
 		fault, reason := step.Fault, ""
 		_, listed := f.Faults[fault.Kind]
 		switch {
-		case slices.Contains(slices.Concat(fault.On, slices.Concat(fault.Sides...)), scenarios.Clients):
+		case slices.ContainsFunc(slices.Concat(fault.On, slices.Concat(fault.Sides...)), isClientMachine):
 			reason = fmt.Sprintf("its %s affects the clients, but commands affect only nodes", fault.Kind)
 		case onlyUndoes(fault.Kind):
 		case fault.Port != 0:

@@ -1,0 +1,72 @@
+package scenarios
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"muster/internal/base/words"
+)
+
+// This file relates roles to the names that reports give machines.
+
+var (
+	// numberedMachine matches the name of a node or an application.
+	numberedMachine = regexp.MustCompile(`^(n|provider|consumer)(0|[1-9][0-9]*)$`)
+	// clientMachine matches the name of one of several machines of Clients; see Deployment.Workloads.
+	clientMachine = regexp.MustCompile(`^` + workloadName + `(-n?[0-9]+)+$`)
+	// misspeltMachine matches other spellings of a numberedMachine, such as "2", "Node-2" and "n2 (leader)".
+	misspeltMachine = regexp.MustCompile(`(?i)^(?:n|node|(provider|consumer))?[-_: ]*n?0*([1-9][0-9]*)(?: \(.*\))?$`)
+	// otherClient matches the names of the numbered clients that are no registrant.
+	otherClient = regexp.MustCompile(`^([sv]|(rival|operator|watcher)-)[1-9][0-9]*$`)
+)
+
+// replaceMachineNames replaces names such as n2 and provider1 by their roles, so that each has only one spelling.
+func (p Plan) replaceMachineNames() {
+	replace := func(roles []Role) {
+		for i, role := range roles {
+			switch parts := numberedMachine.FindStringSubmatch(string(role)); {
+			case parts == nil:
+			case parts[1] == "n":
+				roles[i] = Role(nodePrefix + parts[2])
+			default:
+				roles[i] = Role(parts[1] + ":" + parts[2])
+			}
+		}
+	}
+	for _, step := range p {
+		replace(step.Fault.On)
+		for _, side := range step.Fault.Sides {
+			replace(side)
+		}
+	}
+}
+
+// isWorkload reports whether a role names all machines of muster's clients, or one of them.
+func (r Role) isWorkload() bool { return r == Clients || clientMachine.MatchString(string(r)) }
+
+// namesWorkload reports whether the fault is aimed at a machine of muster's clients.
+func (f Fault) namesWorkload() bool { return slices.ContainsFunc(f.roles(), Role.isWorkload) }
+
+// validateTargets checks the roles of a fault against the names of the scenario's zones and client machines.
+func (s Scenario) validateTargets(f Fault) error {
+	for _, role := range f.roles() {
+		isNamed := func(zone ClusterZone) bool { return zone.Name == strings.TrimPrefix(string(role), "zone ") }
+		if i := slices.IndexFunc(s.Cluster.Zones, isNamed); i >= 0 && role.validate(f, MaxNodes) != nil {
+			return fmt.Errorf("role %q: did you mean %s?", role, InZone(s.Cluster.Zones[i].Name))
+		}
+		if !clientMachine.MatchString(string(role)) {
+			continue
+		}
+		var machines []string
+		for _, m := range (Deployment{Cluster: s.Cluster, Load: s.Load, Faults: s.Plan.Kinds()}).Workloads() {
+			machines = append(machines, m.Name)
+		}
+		if !slices.Contains(machines, string(role)) {
+			return fmt.Errorf("role %q: there is no such machine; the clients run on %s "+
+				"(with cluster.zones, each node has one beside it)", role, words.SomeOf(machines))
+		}
+	}
+	return nil
+}
