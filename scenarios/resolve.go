@@ -234,6 +234,10 @@ func (r *resolution) find(role Role) ([]string, error) {
 		if len(c.workloads) == 0 {
 			return nil, errors.New("this stage has no client machines")
 		}
+		// As with All, a step that undoes faults affects only those that have one. An Injector does not know them all.
+		if affected := without(c.workloads, without(c.workloads, r.victims())); len(affected) > 0 && c.named == nil {
+			return affected, nil
+		}
 		return c.workloads, nil
 	}
 	if role.isWorkload() {
