@@ -31,3 +31,43 @@ func TestEvidenceNamesWhatAListLacks(t *testing.T) {
 		{"the list has another", s, Violated, "this one, which lacks 10.0.0.1:80"},
 	})
 }
+
+func TestAConflictHasOnlyTheOperationsThatItNeeds(t *testing.T) {
+	registered := func() *sketch {
+		return persistentSketch().registers("a", instance(1, "1"), 1, 2).registers("a", instance(2, "1"), 3, 4).
+			registers("b", instance(1, "2"), 5, 6)
+	}
+	read := func(version string) *sketch {
+		return registered().reads("c", "n1", model.ReadLinearizable, 14, 15, instance(1, version), instance(2, "1"))
+	}
+	put := func() *sketch {
+		return persistentSketch().writesStore(model.Put, "x", 1, 2, model.OK).shows(3, 4, "x").
+			writesStore(model.Put, "a", 5, 6, model.OK)
+	}
+	for name, c := range map[string]struct {
+		property Property
+		sketch   *sketch
+		// invoked are the seconds at which the operations began. The last is the culprit.
+		invoked []int64
+	}{
+		"a stale list":      {Linearizable, read("1"), []int64{1, 5, 14}},
+		"a made-up version": {Linearizable, read("9"), []int64{14}},
+		"a stale value":     {KeysLinearizable, put().shows(7, 8, "a").shows(9, 10, "x"), []int64{1, 5, 9}},
+		"a value that goes again": {KeysLinearizable,
+			put().writesStore(model.Put, "b", 7, 8, model.Unknown).shows(9, 10, "b").shows(11, 12, "a"),
+			[]int64{5, 7, 9, 11}},
+		"two swaps of one value": {KeysLinearizable,
+			persistentSketch().swaps("a", 1, 2, 0, 7, model.OK).swaps("b", 3, 4, 7, 8, model.OK).
+				swaps("c", 5, 6, 8, 9, model.OK).swaps("d", 7, 8, 8, 10, model.OK),
+			[]int64{3, 5, 7}},
+	} {
+		conflict := c.sketch.judged(t, c.property).Evidence[0].Conflict
+		require.NotNil(t, conflict, name)
+		var invoked []int64
+		for i, o := range conflict.Operations {
+			invoked = append(invoked, o.From/1e9)
+			require.Equal(t, i == len(conflict.Operations)-1, o.Culprit, name)
+		}
+		require.Equal(t, c.invoked, invoked, name)
+	}
+}

@@ -8,21 +8,30 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+
+	"muster/checker"
 )
 
 // embedLimit caps the total bytes of porcupine's pictures in a page. Pictures beyond it are linked.
 const embedLimit = 1_200_000
 
-// violation is porcupine's picture of a violation.
+// violation shows why a history has no valid order.
 type violation struct {
-	File string
-	// Frame is the iframe attribute that holds the picture; empty if the picture is too large.
+	Property  checker.Property
+	Conflicts []shownConflict
+	// Pictures are embedded only if there are no Conflicts, as in the folders of older builds.
+	Pictures []porcupinePicture
+}
+
+type porcupinePicture struct {
+	File, Name string
+	// Frame is the iframe attribute that holds the picture; empty if the picture is only linked.
 	Frame template.HTMLAttr
 	Size  string
 }
 
-// violations returns the pictures that the evidence names. It follows no link out of the run folder: the folder may
-// come from somebody else, and the page may be passed on.
+// violations returns the conflicts and pictures of the evidence. It follows no link out of the run folder: the folder
+// may come from somebody else, and the page may be passed on.
 func (s *story) violations() ([]violation, error) {
 	root, err := os.OpenRoot(string(s.Folder))
 	if err != nil {
@@ -32,7 +41,13 @@ func (s *story) violations() ([]violation, error) {
 	var all []violation
 	seen := map[string]bool{}
 	embedded := 0
-	for _, v := range s.Verdicts {
+	for _, v := range s.byUrgency() {
+		shown := violation{Property: v.Property}
+		for _, e := range v.Evidence {
+			if e.Conflict != nil {
+				shown.Conflicts = append(shown.Conflicts, showConflict(e))
+			}
+		}
 		for _, e := range v.Evidence {
 			if !strings.HasSuffix(e.File, ".html") || !filepath.IsLocal(e.File) || seen[e.File] {
 				continue
@@ -47,12 +62,19 @@ func (s *story) violations() ([]violation, error) {
 				return nil, fmt.Errorf("%s: evidence of %s must be a readable file inside the run folder: %w",
 					s.Folder, v.Property, err)
 			}
-			one := violation{File: filepath.ToSlash(e.File), Size: fmt.Sprintf("%d kB", (len(text)+999)/1000)}
-			if embedded+len(text) <= embedLimit {
+			one := porcupinePicture{File: filepath.ToSlash(e.File), Size: fmt.Sprintf("%d kB", (len(text)+999)/1000)}
+			one.Name = one.File
+			if e.Service != nil {
+				one.Name = e.Service.String()
+			}
+			if len(shown.Conflicts) == 0 && embedded+len(text) <= embedLimit {
 				embedded += len(text)
 				one.Frame = framed(string(text))
 			}
-			all = append(all, one)
+			shown.Pictures = append(shown.Pictures, one)
+		}
+		if len(shown.Conflicts)+len(shown.Pictures) > 0 {
+			all = append(all, shown)
 		}
 	}
 	return all, nil

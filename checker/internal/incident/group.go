@@ -146,7 +146,10 @@ func About(subject string, kind verdict.IncidentKind, e verdict.Evidence) verdic
 
 // Of returns an incident that consists of one piece of evidence.
 func Of(kind verdict.IncidentKind, e verdict.Evidence) verdict.Incident {
-	e.Orders, e.Stack = "", "" // they are long, and the verdict has them
+	// These are long, and the verdict has them.
+	e.Orders = ""
+	e.Conflict = nil
+	e.Stack = ""
 	i := verdict.Incident{Kind: kind, From: e.T, To: e.T, Evidence: e, Subject: e.Subject}
 	if e.Node != "" {
 		i.Viewers = []string{e.Node}

@@ -191,8 +191,10 @@ func (c serviceOrder) contradicted(
 	picked, drawn := pickContradictions(found, evidencePerService)
 	for i, f := range picked {
 		e := f.evidence(service)
-		if i == 0 && f.behind > 0 {
-			e.Orders = f.orders(steps, history.SearchBudget(ctx, in.Bounds))
+		if i == 0 {
+			minimal := f.smallest(steps, history.SearchBudget(ctx, in.Bounds))
+			e.Orders = whyNoOrder(minimal)
+			e.Conflict = conflictOf(minimal)
 		}
 		if i == drawn {
 			e = c.pictured(ctx, in, e, until(only(steps, f.key), f.read.returned), service)
@@ -230,10 +232,12 @@ func (c serviceOrder) disordered(
 	text := fmt.Sprintf("no order that explains the earlier lists %s also explains this one, which %s",
 		of, culprit.showsOrLacks(instanceNames(steps)))
 	e := evidenceOf(culprit, service, text)
-	e.Orders = whyNoOrder(slices.DeleteFunc(slices.Clone(steps), func(s step) bool {
+	minimal := smallest(slices.DeleteFunc(slices.Clone(steps), func(s step) bool {
 		laterList := s.reads && s.returned > culprit.returned
 		return s.invoked > culprit.returned || laterList
 	}), b)
+	e.Orders = whyNoOrder(minimal)
+	e.Conflict = conflictOf(minimal)
 	return []wrongList{{Evidence: c.pictured(ctx, in, e, until(steps, culprit.returned), service)}}
 }
 
@@ -255,14 +259,19 @@ const evidencePerService = 3
 
 // evidenceOf returns evidence that points at a list.
 func evidenceOf(read step, service model.Service, text string) verdict.Evidence {
-	mode := "list"
-	if read.mode != "" {
-		mode = string(read.mode) + " read"
-	}
+	when := facts.Between(read.invoked, read.returned)
 	return verdict.Evidence{
 		T: read.returned, Client: read.client, Op: read.op, Node: read.node, Service: &service,
-		Text: fmt.Sprintf("%s at %s, %s: %s", mode, read.node, facts.Between(read.invoked, read.returned), text),
+		Text: fmt.Sprintf("%s at %s, %s: %s", read.readNoun(), read.node, when, text),
 	}
+}
+
+// readNoun names a list by its mode: "local read".
+func (s step) readNoun() string {
+	if s.mode == "" {
+		return "list"
+	}
+	return string(s.mode) + " read"
 }
 
 func atLeast(n int, noun string) string {

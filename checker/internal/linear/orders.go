@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"muster/internal/base/facts"
-	"muster/internal/base/linearizability"
+	"muster/internal/base/verdict"
 	"muster/internal/base/words"
 	"muster/model"
 )
@@ -17,10 +17,33 @@ const (
 	maxPerReason = 3
 )
 
-// whyNoOrder reduces non-linearizable steps to a minimal set and explains why each of its orders fails. It returns ""
-// if the set is too large to follow.
-func whyNoOrder(steps []step, b *linearizability.Budget) string {
-	steps = smallest(steps, b)
+// conflictOf describes a minimal set of non-linearizable steps. Its culprit is the list that was answered last.
+func conflictOf(steps []step) *verdict.Conflict {
+	var culprit step
+	for _, s := range steps {
+		if s.reads && s.returned >= culprit.returned {
+			culprit = s
+		}
+	}
+	names := instanceNames(steps)
+	var all []verdict.ConflictingOperation
+	for _, s := range steps {
+		text := s.describe()
+		if s.reads {
+			text = s.readNoun() + " " + s.showsOrLacks(names)
+		}
+		all = append(all, verdict.ConflictingOperation{
+			Client: s.client, Node: s.node, Text: strings.TrimSpace(withoutDefaultCluster(text + " ")),
+			When: facts.Between(s.invoked, s.returned), From: int64(s.invoked), To: int64(s.returned),
+			Open: s.returned == facts.Never, Culprit: s.id() == culprit.id(),
+		})
+	}
+	return verdict.NewConflict(all)
+}
+
+// whyNoOrder explains why each order of a minimal set of non-linearizable steps fails. It returns "" if the set is too
+// large to follow.
+func whyNoOrder(steps []step) string {
 	if len(steps) > maxOrdered || len(steps) < 2 {
 		return ""
 	}
@@ -43,6 +66,10 @@ func whyNoOrder(steps []step, b *linearizability.Budget) string {
 		}
 		text += fmt.Sprintf(" In any order that begins %s, %s.", strings.Join(f.orders, " or "), f.why)
 	}
+	return withoutDefaultCluster(text)
+}
+
+func withoutDefaultCluster(text string) string {
 	return strings.ReplaceAll(text, "#"+model.DefaultCluster+" ", " ")
 }
 

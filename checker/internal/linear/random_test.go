@@ -322,7 +322,7 @@ func TestFewOperationsProveAViolation(t *testing.T) {
 					"seed %d", seed)
 			}
 		}
-		if whyNoOrder(steps, ample()) != "" {
+		if whyNoOrder(smallest(steps, ample())) != "" {
 			explained++
 		}
 	}

@@ -89,9 +89,12 @@ func (of *writesOn) lastShowing(s observation) (last *step) {
 	return last
 }
 
-// orders explains a contradiction order by order. It includes other lists only if they are needed to show when a write
-// took effect.
-func (c contradiction) orders(steps []step, b *linearizability.Budget) string {
+// smallest returns a minimal set of steps that shows a contradiction. It includes other lists only if they are needed
+// to show when a write took effect.
+func (c contradiction) smallest(steps []step, b *linearizability.Budget) []step {
+	if c.behind == 0 {
+		return only([]step{c.read}, c.key)
+	}
 	steps = only(steps, c.key)
 	alone := slices.DeleteFunc(slices.Clone(steps), func(s step) bool {
 		otherList := s.reads && s.id() != c.read.id()
@@ -100,7 +103,7 @@ func (c contradiction) orders(steps []step, b *linearizability.Budget) string {
 	if search(alone, b) == linearizability.Unordered {
 		steps = alone
 	}
-	return whyNoOrder(steps, b)
+	return smallest(steps, b)
 }
 
 // pickContradictions returns up to limit contradictions: the stalest, then the earliest ones. drawn is the index of

@@ -297,19 +297,7 @@ func unexplainedRead(ops []keyOp, b *linearizability.Budget) (verdict.Evidence, 
 	answered := slices.DeleteFunc(slices.Clone(ops), func(t keyOp) bool { return t.returned() == facts.Never })
 	slices.SortStableFunc(answered, func(a, b keyOp) int { return cmp.Compare(a.returned(), b.returned()) })
 	t, ok := linearizability.Culprit(answered, func(last keyOp) linearizability.Result {
-		var until []keyOp
-		for _, t := range ops {
-			switch {
-			case t.returned() <= last.returned():
-				until = append(until, t)
-			case t.writes && t.Invoked.T <= last.returned(): // it may have taken effect by then
-				open := *t.Operation
-				open.Completed.Phase = model.Unknown
-				t.Operation = &open
-				until = append(until, t)
-			}
-		}
-		return orderOf(until, b)
+		return orderOf(knownAt(ops, last), b)
 	})
 	if !ok {
 		return verdict.Evidence{}, false
@@ -318,7 +306,25 @@ func unexplainedRead(ops []keyOp, b *linearizability.Budget) (verdict.Evidence, 
 		T: t.Completed.T, Client: t.Invoked.Client, Op: t.Invoked.Op, Node: t.Completed.Node,
 		Text: fmt.Sprintf("%s %s, %s: no order of the operations up to then explains this",
 			t.Invoked.Client, t.describe(), facts.Between(t.Invoked.T, t.Completed.T)),
+		Conflict: conflictOf(ops, t, b),
 	}, true
+}
+
+// knownAt returns the operations as they were known when one of them was answered.
+func knownAt(ops []keyOp, last keyOp) []keyOp {
+	var until []keyOp
+	for _, t := range ops {
+		switch {
+		case t.returned() <= last.returned():
+			until = append(until, t)
+		case t.writes && t.Invoked.T <= last.returned(): // it may have taken effect by then
+			open := *t.Operation
+			open.Completed.Phase = model.Unknown
+			t.Operation = &open
+			until = append(until, t)
+		}
+	}
+	return until
 }
 
 // describe says what a client learned from an operation.

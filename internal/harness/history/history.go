@@ -173,6 +173,9 @@ func (v *violation) evidence() []checker.Evidence {
 	culprit := all[len(all)-1]
 	culprit.T = v.culprit.Returned
 	culprit.Orders = fmt.Sprintf("The history is wrong, because %s: %s.", v.reason, strings.Join(texts, "; "))
+	if v.cause == checker.CauseNoOrder {
+		culprit.Conflict = conflictOf(append(others, v.culprit), v.culprit)
+	}
 	return append([]checker.Evidence{culprit}, all[:len(all)-1]...)
 }
 

@@ -276,3 +276,13 @@ func TestRemovingOperationsCreatesNoViolation(t *testing.T) {
 		}
 	}
 }
+
+func TestAHistoryWithoutAnOrderHasItsConflict(t *testing.T) {
+	h := History{Check: Registers, Ops: parse("1-2 a Write x ?; 3-4 b Read x; 5-6 c Read")}
+	conflict := h.Judge(t.Context()).Evidence[0].Conflict
+	require.NotNil(t, conflict)
+	require.Len(t, conflict.Operations, 3)
+	require.True(t, conflict.Operations[0].Open)
+	require.Equal(t, `Read("k") → "x"`, conflict.Operations[1].Text)
+	require.True(t, conflict.Operations[2].Culprit)
+}

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"time"
 
+	"muster/internal/base/verdict"
 	"muster/model"
 	"muster/model/kv"
 )
@@ -79,7 +80,23 @@ func (o *Op) String() string {
 	if o.Node != "" {
 		who += " at " + o.Node
 	}
-	return fmt.Sprintf("%s: %s(%s) → %s", who, o.Call, o.arguments(), o.result())
+	return who + ": " + o.callAndResult()
+}
+
+func (o *Op) callAndResult() string {
+	return fmt.Sprintf("%s(%s) → %s", o.Call, o.arguments(), o.result())
+}
+
+// conflictOf describes operations that have no valid order.
+func conflictOf(ops []*Op, culprit *Op) *verdict.Conflict {
+	var all []verdict.ConflictingOperation
+	for _, o := range ops {
+		all = append(all, verdict.ConflictingOperation{
+			Client: o.Client, Node: o.Node, Text: o.callAndResult(), When: o.Interval(),
+			From: o.From, To: o.To, Open: o.end() == never, Culprit: o == culprit,
+		})
+	}
+	return verdict.NewConflict(all)
 }
 
 func (o *Op) arguments() string {
