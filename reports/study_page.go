@@ -2,6 +2,7 @@ package reports
 
 import (
 	"fmt"
+	"math"
 	"os"
 	"slices"
 	"strings"
@@ -131,7 +132,11 @@ func (s study) picture(name checker.Property) (_ plots.Picture, drawn bool) {
 		o := c.overSeeds(name)
 		reading := plots.Reading{At: len(response.Values) - 1}
 		for _, impact := range o.measured {
-			reading.Runs = append(reading.Runs, plots.Run{Value: impact.Value / scale, AtLeast: impact.AtLeast})
+			mark := plots.Run{Value: impact.Value / scale, AtLeast: impact.AtLeast}
+			if impact.NeverRecovered {
+				mark = plots.Run{Value: math.Inf(1)}
+			}
+			reading.Runs = append(reading.Runs, mark)
 		}
 		if o.objective != nil {
 			reading.Limit = new(o.objective.Limit / scale)

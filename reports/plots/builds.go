@@ -12,8 +12,9 @@ const narrowWidth vg.Length = 290
 // Builds shows the value of each run of a base and of a changed build, in a narrow picture.
 func Builds(title, unit string, base, changed []float64) Picture {
 	samples := []Sample{{Values: base}, {Values: changed}}
-	p := buildRows(unit, rangeOf(samples))
-	p.add(row{samples[0], 0, nodeHue(0)}, row{samples[1], -1, nodeHue(1)})
+	top := rangeOf(samples)
+	p := buildRows(unit, top)
+	p.add(row{samples[0], 0, nodeHue(0), top}, row{samples[1], -1, nodeHue(1), top})
 	p.legend = []entry{{"one run", faint, triangle}, {"median", ink, line}}
 	return renderIn(narrowWidth, "builds", title, "", nil, p)
 }

@@ -2,6 +2,7 @@ package plots
 
 import (
 	"fmt"
+	"math"
 	"slices"
 
 	"gonum.org/v1/plot"
@@ -9,6 +10,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"muster/internal/base/stats"
+	"muster/internal/base/verdict"
 )
 
 // Sample holds the values of one figure over several runs.
@@ -40,15 +42,21 @@ func Cumulative(name, title, caption, unit string, samples []Sample) Picture {
 	return render(name, title, caption, nil, p)
 }
 
-// Strip shows every value of each sample as a mark in the sample's own row, and the median as a line.
+// Strip shows every value of each sample as a mark in the sample's own row, and the median as a line. The value +Inf
+// stands for an outage that never ended.
 func Strip(name, title, caption, unit string, samples []Sample) Picture {
 	var names []string
 	for _, s := range samples {
 		names = append(names, fmt.Sprintf("%s (%d)", s.Name, len(s.Values)))
 	}
-	p := namedRows(names, 24, unit, rangeOf(samples))
+	top := rangeOf(samples)
+	p := namedRows(names, 24, unit, top)
+	if slices.ContainsFunc(samples, func(s Sample) bool { return slices.Contains(s.Values, math.Inf(1)) }) {
+		p = namedRows(names, 24, unit, 1.12*neverAt(top))
+		p.plot.X.Tick.Marker = ticksWithNever(top, verdict.NeverRecovered)
+	}
 	for i, s := range samples {
-		p.add(row{s, -float64(i), nodeHue(0)})
+		p.add(row{s, -float64(i), nodeHue(0), neverAt(top)})
 	}
 	p.legend = []entry{{"one run", nodeHue(0), triangle}, {"median", ink, line}}
 	return render(name, title, caption, nil, p)
@@ -59,6 +67,8 @@ type row struct {
 	sample Sample
 	y      float64
 	hue    hue
+	// never is the place of +Inf.
+	never float64
 }
 
 func (r row) Plot(c draw.Canvas, p *plot.Plot) {
@@ -67,19 +77,21 @@ func (r row) Plot(c draw.Canvas, p *plot.Plot) {
 	c.StrokeLine2(draw.LineStyle{Color: rule.solid(), Width: 0.6}, c.Min.X, y, c.Max.X, y)
 	var path vg.Path
 	for _, v := range r.sample.Values {
-		triangle.path(&path, vg.Point{X: toX(v), Y: y})
+		triangle.path(&path, vg.Point{X: toX(min(v, r.never)), Y: y})
 	}
 	paint(&c, r.hue, triangle, path)
-	median := toX(r.sample.Median())
+	median := toX(min(r.sample.Median(), r.never))
 	c.StrokeLine2(draw.LineStyle{Color: ink.solid(), Width: 1.6}, median, y-8, median, y+8)
 }
 
-// rangeOf returns an upper end for an axis from 0 that holds all values.
+// rangeOf returns an upper end for an axis from 0 that holds all finite values.
 func rangeOf(samples []Sample) float64 {
 	maximum := 0.0
 	for _, s := range samples {
 		for _, v := range s.Values {
-			maximum = max(maximum, v)
+			if !math.IsInf(v, 1) {
+				maximum = max(maximum, v)
+			}
 		}
 	}
 	if maximum == 0 {

@@ -40,7 +40,7 @@ type Reading struct {
 	Limit *float64
 }
 
-// Run is what one run measured. AtLeast marks a lower bound.
+// Run is what one run measured. AtLeast marks a lower bound. Value is +Inf for an outage that never ended.
 type Run struct {
 	Value   float64
 	AtLeast bool
@@ -53,10 +53,16 @@ const longestLabel = 16
 func (r Response) Picture(name, title string) Picture {
 	xs, toScale := r.positions()
 	top, limits, open, unmeasured := 0.0, map[float64]bool{}, false, false
+	unrecovered := false
 	for _, curve := range r.Curves {
 		for _, reading := range curve.Readings {
 			for _, run := range reading.Runs {
-				top, open = max(top, run.Value), open || run.AtLeast
+				if math.IsInf(run.Value, 1) {
+					unrecovered = true
+					continue
+				}
+				top = max(top, run.Value)
+				open = open || run.AtLeast
 			}
 			unmeasured = unmeasured || len(reading.Runs) == 0
 			if reading.Limit != nil {
@@ -70,9 +76,13 @@ func (r Response) Picture(name, title string) Picture {
 	var panels []*panel
 	for curves := range slices.Chunk(r.Curves, MostCurves) {
 		p := r.panel(xs, top)
+		if unrecovered {
+			p.plot.Y.Max = 1.1 * neverAt(top)
+			p.plot.Y.Tick.Marker = ticksWithNever(top, "never\nrecovered")
+		}
 		for i, curve := range curves {
 			shift := 7 * (vg.Length(i) - vg.Length(len(curves)-1)/2) // equal values must not hide each other
-			p.add(responseCurve{curve, xs, shift, nodeHue(i), len(limits) == 1})
+			p.add(responseCurve{curve, xs, shift, nodeHue(i), len(limits) == 1, neverAt(top)})
 			if r.By != "" {
 				p.legend = append(p.legend, entry{words.Truncated(curve.Name, longestLabel), nodeHue(i), line})
 			}
@@ -86,6 +96,7 @@ func (r Response) Picture(name, title string) Picture {
 	}{
 		{len(limits) > 0, " Dashes mark the limit."},
 		{open, " A cross is a lower bound: the run ended while the figure was still growing."},
+		{unrecovered, " The runs in the top row never recovered."},
 		{unmeasured, " A question mark means that no run could measure it."},
 		{!toScale && len(r.Sizes) == len(r.Values), " The horizontal axis is not to scale."},
 	} {
@@ -156,10 +167,13 @@ type responseCurve struct {
 	hue   hue
 	// oneLimit is set if all readings of the picture have the same limit.
 	oneLimit bool
+	// never is the place of +Inf.
+	never float64
 }
 
 func (r responseCurve) Plot(c draw.Canvas, p *plot.Plot) {
-	toX, toY := p.Transforms(&c)
+	toX, finiteToY := p.Transforms(&c)
+	toY := func(value float64) vg.Length { return finiteToY(min(value, r.never)) }
 	var previous *vg.Point
 	for i, reading := range r.Readings {
 		x := toX(r.xs[reading.At]) + r.shift

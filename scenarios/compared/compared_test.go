@@ -176,3 +176,23 @@ func TestTheDeadThatStayOrReturn(t *testing.T) {
 		require.Equal(t, want, Row{Outages: []Outage{outage}}.Cells()[2], lists)
 	}
 }
+
+func TestAnOutageThatNeverEndedHasNoLength(t *testing.T) {
+	var history model.History
+	history.Records = append(operation("a", 1, model.Register, 1, 3, model.OK, "a-1"),
+		operation("b", 1, model.Register, 4, 9, model.Fail, "b-1")...)
+	measured := func(neverRecovered bool) Outage {
+		figures := checker.Figures{Operations: []checker.OperationFigures{
+			{Kind: checker.EphemeralWrite, Unavailable: checker.Unavailability{NeverRecovered: neverRecovered}},
+		}}
+		return Outage{Registering: unavailability(history.Operations(), figures, checker.EphemeralWrite)}
+	}
+	for want, outages := range map[string][]Outage{
+		"2.0 s, at worst 5.0 s":                          {measured(false)},
+		"2.0 s, at worst never recovered":                {measured(true)},
+		"2.0 s, at worst never recovered in 1 of 3 runs": {measured(true), measured(false), measured(false)},
+		"never recovered":                                {{Registering: []time.Duration{never}}},
+	} {
+		require.Equal(t, want, Row{Outages: outages}.Cells()[0])
+	}
+}

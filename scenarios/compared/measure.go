@@ -7,6 +7,7 @@ import (
 
 	"muster/checker"
 	"muster/internal/base/records"
+	"muster/internal/base/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -14,7 +15,7 @@ import (
 // Outage summarizes what the clients of one run experienced.
 type Outage struct {
 	// Registering and Reading hold each client's longest period of unsuccessful attempts, in ascending order. A client
-	// without such a period has 0.
+	// without such a period has 0. A period that never ended is 1e12 ms, as in checker.Figure.
 	Registering, Reading []time.Duration
 	// Dead holds the times from a dead client's last sign of life to the removal of its instance, in ascending order.
 	// It has an entry for each node that was seen to remove it.
@@ -52,8 +53,8 @@ func Measure(folder run.Folder) (Outage, error) {
 	})
 	operations := history.Operations()
 	outage := Outage{
-		Registering: unavailability(operations, checker.EphemeralWrite),
-		Reading:     unavailability(operations, checker.EphemeralRead),
+		Registering: unavailability(operations, figures, checker.EphemeralWrite),
+		Reading:     unavailability(operations, figures, checker.EphemeralRead),
 	}
 	outage.Lingered, outage.Returned = afterDeath(history, operations)
 	outage.Back, outage.Reads = nonMonotonicReads(operations)
@@ -79,10 +80,11 @@ func milliseconds(ms float64) time.Duration { return time.Duration(ms * float64(
 
 // unavailability returns each client's longest outage for a kind of operation, in ascending order. An outage lasts from
 // the first operation that failed or was slow to the next that succeeded, or to the client's last attempt.
-func unavailability(operations []model.Operation, kind checker.Kind) []time.Duration {
+func unavailability(operations []model.Operation, figures checker.Figures, kind checker.Kind) []time.Duration {
 	type client struct {
 		longest, since time.Duration
 		trying         bool
+		lastNode       string
 	}
 	clients := map[string]*client{}
 	for _, o := range operations {
@@ -102,13 +104,28 @@ func unavailability(operations []model.Operation, kind checker.Kind) []time.Dura
 			c.longest = max(c.longest, o.Completed.T-c.since)
 		}
 		c.trying = !succeeded
+		c.lastNode = cmp.Or(o.Completed.Node, o.Invoked.Node)
 	}
 	var longest []time.Duration
 	for _, c := range clients {
+		if c.trying && neverRecovered(figures, kind, c.lastNode) {
+			c.longest = never
+		}
 		longest = append(longest, c.longest)
 	}
 	slices.Sort(longest)
 	return longest
+}
+
+// never is the length of an outage that never ended.
+const never = verdict.Never * time.Millisecond
+
+// neverRecovered reports whether a kind of operation never recovered, in the whole cluster or at a node.
+func neverRecovered(figures checker.Figures, kind checker.Kind, node string) bool {
+	atNode := func(u checker.NodeUnavailability) bool { return u.Node == node && u.NeverRecovered }
+	return slices.ContainsFunc(figures.Operations, func(o checker.OperationFigures) bool {
+		return o.Kind == kind && (o.Unavailable.NeverRecovered || slices.ContainsFunc(o.NodesUnavailable, atNode))
+	})
 }
 
 // noticeable is the duration from which a successful operation counts as an outage.

@@ -12,6 +12,7 @@ import (
 
 	"muster/checker"
 	"muster/internal/base/stats"
+	"muster/internal/base/verdict"
 	"muster/internal/base/words"
 	"muster/model/run"
 	"muster/scenarios/live"
@@ -185,7 +186,19 @@ func clients(outages []Outage, of func(Outage) []time.Duration) string {
 	if len(worst) == 0 {
 		return nothing
 	}
-	return words.Tenths(stats.LowerMedian(middle)) + ", at worst " + spread(worst)
+	typical := words.Tenths(stats.LowerMedian(middle)) + ", at worst "
+	if stats.LowerMedian(middle) == never {
+		typical = ""
+	}
+	slices.Sort(worst)
+	switch recovered := slices.Index(worst, never); recovered {
+	case -1:
+		return typical + spread(worst)
+	case 0:
+		return typical + verdict.NeverRecovered
+	default:
+		return fmt.Sprintf("%s%s in %d of %d runs", typical, verdict.NeverRecovered, len(worst)-recovered, len(worst))
+	}
 }
 
 func dead(outages []Outage) string {

@@ -7,11 +7,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"muster/internal/base/markdown"
+	"muster/internal/base/verdict"
 	"muster/internal/command/simulate"
 	"muster/internal/results/exit"
 	"muster/model/run"
@@ -259,7 +261,12 @@ func outagePicture(question compared.Question, rows []compared.Row) *plots.Pictu
 		for _, outage := range row.Outages {
 			if row.Scenario == question.Scenario && len(outage.Registering) > 0 {
 				worst := slices.Max(outage.Registering)
-				sample.Values, waited = append(sample.Values, worst.Seconds()), waited || worst > 0
+				seconds := worst.Seconds()
+				if verdict.IsNever(float64(worst.Milliseconds())) {
+					seconds = math.Inf(1)
+				}
+				sample.Values = append(sample.Values, seconds)
+				waited = waited || worst > 0
 			}
 		}
 		if len(sample.Values) > 0 {

@@ -19,6 +19,7 @@ import (
 	"muster/internal/results/exit"
 	"muster/model/run"
 	"muster/scenarios"
+	"muster/scenarios/compared"
 	"muster/scenarios/simulated"
 )
 
@@ -114,4 +115,13 @@ func TestNamedRegistriesWithoutARowAreNamed(t *testing.T) {
 	require.Error(t, c.Run(t.Context()))
 	require.Contains(t, stderr.String(), "not measured, because --stage excludes their only stage: eureka")
 	require.Contains(t, stderr.String(), "holds no complete run: node-paused")
+}
+
+func TestThePlotHasNoTimeForAnOutageThatNeverEnded(t *testing.T) {
+	question := compared.Questions()[0]
+	picture := outagePicture(question, []compared.Row{{Scenario: question.Scenario, Outages: []compared.Outage{
+		{Registering: []time.Duration{time.Second}}, {Registering: []time.Duration{1e12 * time.Millisecond}},
+	}}})
+	require.Contains(t, string(picture.SVG), "never recovered")
+	require.NotRegexp(t, `Inf|NaN|\d{9}<`, string(picture.SVG))
 }
