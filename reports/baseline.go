@@ -81,7 +81,7 @@ func NewSet(results []Result) Set {
 				if v, ok := r.verdict(one.Verdicts[i].Property); ok {
 					one.Verdicts[i].count(v, r.Run.Seed)
 					if one.Verdicts[i].Example == "" && !v.AsExpected() {
-						one.Verdicts[i].Example = r.example(v)
+						one.Verdicts[i].Example = portable(r.example(v))
 					}
 				}
 			}

@@ -25,6 +25,9 @@ const ComparisonFile = "comparison.html"
 // The most suspicions and unreached lines that are shown without a click.
 const maxSuspicions, maxUnreached = 3, 5
 
+// maxOmitted limits the names of an omission, except on the page.
+const maxOmitted = 20
+
 // shownChanges has the parts that all formats share.
 type shownChanges struct {
 	Changes
@@ -37,10 +40,45 @@ type shownChanges struct {
 
 type shownFinding struct {
 	regression.Finding
-	Pictures []plots.Picture
+	// Unconfirmed marks a suspicion that is shown among regressions.
+	Unconfirmed bool
+	Pictures    []plots.Picture
+}
+
+// Rest continues Lead.
+func (f shownFinding) Rest() string {
+	if f.Unconfirmed {
+		return f.Finding.Rest() + " Too few runs were made to confirm this."
+	}
+	return f.Finding.Rest()
+}
+
+// withPortablePaths returns a copy whose commands work in another checkout.
+func (c Changes) withPortablePaths() Changes {
+	c.Regressions = slices.Clone(c.Regressions)
+	c.Suspicions = slices.Clone(c.Suspicions)
+	c.Others = slices.Clone(c.Others)
+	c.Exact.Differences = slices.Clone(c.Exact.Differences)
+	texts := []*string{&c.Base, &c.Changed, &c.Repeat, &c.Decide}
+	for _, findings := range [][]regression.Finding{c.Regressions, c.Suspicions} {
+		for i := range findings {
+			texts = append(texts, &findings[i].Replay)
+		}
+	}
+	for i := range c.Others {
+		texts = append(texts, &c.Others[i].Replay)
+	}
+	for i := range c.Exact.Differences {
+		texts = append(texts, &c.Exact.Differences[i].Repeat)
+	}
+	for _, text := range texts {
+		*text = portable(*text)
+	}
+	return c
 }
 
 func (c Changes) shown() shownChanges {
+	c = c.withPortablePaths()
 	s := shownChanges{Changes: c, Headline: string(c.Outcome), Mood: "unsure"}
 	findings, hidden := c.Regressions, c.Suspicions
 	switch {
@@ -69,7 +107,7 @@ func (c Changes) shown() shownChanges {
 		s.Headline += ", too few runs to confirm " + words.Counted(len(hidden), "large change")
 		n := min(len(hidden), maxSuspicions)
 		findings, hidden = hidden[:n], hidden[n:]
-	case len(c.Caveats) == 0:
+	case len(c.Caveats)+len(c.Omissions) == 0:
 		s.Headline += ", the builds have no measure in common"
 	}
 	if c.Outcome != regression.Undecided {
@@ -88,9 +126,22 @@ func (c Changes) shown() shownChanges {
 	}
 	s.Further = furtherKinds(c.Exact.Differences[n:])
 	s.Headline = strings.Join(append([]string{s.Headline}, c.Caveats...), "; ")
-	for _, f := range findings {
+	if len(c.Omissions) > 0 && c.Outcome != regression.Worse && c.Cases > 0 {
+		s.Headline += "; not everything was compared"
+	}
+	suspicionLeads := regression.Report(c).WorseSuspicion()
+	if suspicionLeads {
+		lead := hidden[0]
+		lead.Series = lead.Series[:1] // with so few runs, its lesser changes may be chance
+		if lead.Series[0].Failure == nil {
+			lead.Evidence = ""
+		}
+		findings = append([]regression.Finding{lead}, findings...)
+		hidden = hidden[1:]
+	}
+	for i, f := range findings {
 		f.Evidence = words.Elided(f.Evidence, 200)
-		s.Findings = append(s.Findings, shownFinding{Finding: f})
+		s.Findings = append(s.Findings, shownFinding{Finding: f, Unconfirmed: suspicionLeads && i == 0})
 	}
 	base, changed := cmp.Or(c.Base, "the base"), cmp.Or(c.Changed, "the changed build")
 	s.Scope = fmt.Sprintf("Compared %s of %s with %d of %s, in %s.", words.Counted(c.ChangedRuns, "run"), changed,
@@ -153,7 +204,7 @@ func (c Changes) WriteText(w io.Writer) error {
 	}
 	for i, f := range s.Findings {
 		out.WriteString("\n")
-		paragraph(fmt.Sprintf("%d. ", i+1), f.Sentence())
+		paragraph(fmt.Sprintf("%d. ", i+1), f.Lead()+f.Rest())
 		if f.Evidence != "" {
 			paragraph("   ", f.Evidence)
 		}
@@ -174,10 +225,13 @@ func (c Changes) WriteText(w io.Writer) error {
 	if s.Decide != "" {
 		fmt.Fprintf(&out, "\nTo decide:\n   %s\n", strings.ReplaceAll(s.Decide, "\n", "\n   "))
 	}
-	for _, f := range c.Others {
+	for _, f := range s.Others {
 		fmt.Fprintf(&out, "\n%s\n   %s\n", f.Sentence(), f.Replay)
 	}
 	out.WriteString("\n")
+	for _, o := range c.Omissions {
+		paragraph("", o.Sentence(maxOmitted))
+	}
 	for _, text := range s.paragraphs() {
 		paragraph("", text)
 	}
@@ -207,12 +261,15 @@ func (c Changes) junit() junitSuites {
 		one.Classname, one.Time = "muster.comparison", junitTime(0)
 		suite.Tests, suite.Cases = suite.Tests+1, append(suite.Cases, one)
 	}
-	for _, f := range c.Regressions {
+	for _, f := range s.Regressions {
 		suite.Failures++
 		add(junitCase{Name: f.Case, Failure: &junitResult{
-			Message: words.Elided(f.Cause(), longestMessage), Type: string(c.Outcome),
+			Message: words.Elided(f.Lead(), longestMessage), Type: string(c.Outcome),
 			Text: fmt.Sprintf("%s\n%s\nreplay: %s\n", f.Sentence(), f.Evidence, f.Replay),
 		}})
+	}
+	for _, o := range c.Omissions {
+		suite.Properties = append(suite.Properties, junitProperty{"omitted", o.Sentence(len(o.Names))})
 	}
 	var text strings.Builder
 	_ = c.WriteText(&text) // a Builder returns no error
@@ -254,11 +311,12 @@ func (c Changes) WriteFiles(dir string) error {
 }
 
 func plotSeries(s regression.Series) plots.Picture {
+	title := s.Subject()
 	if failed, ok := asFailures(s); ok {
-		return plots.FailedRuns(s.Clause(), failed.Base, failed.Changed)
+		return plots.FailedRuns(title, failed.Base, failed.Changed)
 	}
 	unit, base, changed := inReadableUnit(s)
-	return plots.Builds(s.Clause(), unit, base, changed)
+	return plots.Builds(title, unit, base, changed)
 }
 
 // asFailures returns the series with 1 for each run that failed or never recovered, and 0 for the others. ok is false

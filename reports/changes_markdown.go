@@ -34,7 +34,7 @@ func (c Changes) markdown(more string) string {
 		if i == 0 {
 			to = &out
 		}
-		fmt.Fprintf(to, "**%s**%s %s\n\n", cell(f.Cause()), cell(f.Effects()), cell(f.Evidence))
+		fmt.Fprintf(to, "**%s**%s %s\n\n", cell(f.Lead()), cell(f.Rest()), cell(f.Evidence))
 		if i == 0 {
 			writeCode(to, textPlot(f.Series[0])...)
 		}
@@ -70,7 +70,10 @@ func (c Changes) markdown(more string) string {
 		fmt.Fprintf(&out, "%s:\n\n", label)
 		writeCode(&out, strings.Split(command, "\n")...)
 	}
-	for _, f := range c.Others {
+	for _, o := range c.Omissions {
+		fmt.Fprintf(&out, "%s\n\n", cell(o.Sentence(maxOmitted)))
+	}
+	for _, f := range s.Others {
 		fmt.Fprintf(&rest, "%s %s\n\n", cell(f.Sentence()), codeSpan(f.Replay))
 	}
 	for _, text := range s.paragraphs() {

@@ -68,6 +68,9 @@ type FigureChange struct {
 	Baseline, Current FigureSet
 	Judgement         Judgement
 	Because           string
+
+	// omitted says why the figure was not compared, if it was not.
+	omitted string
 }
 
 // FigureTendency compares a figure across all scenarios that have it on both sides. A small change may be significant
@@ -90,7 +93,7 @@ type Comparison struct {
 	Verdicts   []VerdictChange
 	Figures    []FigureChange
 	Tendencies []FigureTendency
-	// Notes are caveats, such as scenarios that one side lacks or different seeds.
+	// Notes are caveats, such as different seeds or nodes. [Comparison.Changes] names what one side lacks.
 	Notes   []string
 	Options CompareOptions
 	// BaselineWants and CurrentWants are the additional runs per scenario that each side needs to resolve every TooFew.
@@ -104,6 +107,8 @@ type Comparison struct {
 	size regression.Size
 	// sides has the sets behind each Scenario of Verdicts and Figures.
 	sides map[string]comparedSets
+	// unmatched says for each scenario that one side lacks why it was not compared.
+	unmatched map[string]string
 }
 
 type comparedSets struct{ before, now ScenarioSet }
@@ -123,18 +128,21 @@ type comparedSets struct{ before, now ScenarioSet }
 // All tests together keep the false alarm rate within FalseAlarm, whichever seeds the sides have. If no change could be
 // significant, the judgement is TooFew, with the number of runs needed.
 func Compare(baseline, current Set, options CompareOptions) (Comparison, error) {
-	comparison := Comparison{Options: options.withDefaults(), sides: map[string]comparedSets{}}
+	comparison := Comparison{
+		Options: options.withDefaults(), sides: map[string]comparedSets{}, unmatched: map[string]string{},
+	}
 	if len(baseline.Scenarios) == 0 {
 		return comparison, errors.New("the baseline has no runs to compare with")
 	}
 	if len(current.Scenarios) == 0 {
 		return comparison, errors.New("the current set has no runs to compare")
 	}
+	baselineHasUpdates := slices.ContainsFunc(baseline.Scenarios, ScenarioSet.hasMetadataUpdates)
 	for _, before := range baseline.Scenarios {
 		now, ok := current.find(before)
 		if !ok {
 			comparison.OnlyBaseline++
-			comparison.notef("%s is in the baseline but not in the current runs", before.title())
+			comparison.unmatched[before.title()] = onlyInBaseline
 			continue
 		}
 		if before.Nodes != now.Nodes {
@@ -147,7 +155,7 @@ func Compare(baseline, current Set, options CompareOptions) (Comparison, error) 
 		comparison.size.ChangedRuns += len(now.Seeds)
 		comparison.compareSeeds(before, now)
 		comparison.compareVerdicts(before, now)
-		comparison.compareFigures(before, now)
+		comparison.compareFigures(before, now, now.hasMetadataUpdates() && !baselineHasUpdates)
 	}
 	for _, now := range current.Scenarios {
 		before, ok := baseline.find(now)
@@ -159,7 +167,7 @@ func Compare(baseline, current Set, options CompareOptions) (Comparison, error) 
 		if !ok {
 			comparison.OnlyCurrent++
 			comparison.sides[now.title()] = comparedSets{now: now}
-			comparison.notef("%s is new: the baseline does not have it, so its figures are not judged", now.title())
+			comparison.unmatched[now.title()] = onlyInCurrent
 			comparison.compareVerdicts(ScenarioSet{}, now)
 		}
 	}
@@ -234,7 +242,8 @@ func (c *Comparison) compareVerdicts(before, now ScenarioSet) {
 	}
 }
 
-func (c *Comparison) compareFigures(before, now ScenarioSet) {
+// compareFigures pairs the figures. If updatesAreNew, the baseline may count metadata updates as ephemeral writes.
+func (c *Comparison) compareFigures(before, now ScenarioSet, updatesAreNew bool) {
 	for _, b := range before.Figures {
 		change := FigureChange{Scenario: before.title(), Baseline: b, Judgement: Gone, Because: "no run measured it"}
 		change.Current = FigureSet{Name: b.Name, Unit: b.Unit, LowerIsBetter: b.LowerIsBetter}
@@ -243,14 +252,22 @@ func (c *Comparison) compareFigures(before, now ScenarioSet) {
 			if change.Current.Unit != b.Unit {
 				change.Judgement = New
 				change.Because = fmt.Sprintf("the unit changed from %q to %q", b.Unit, change.Current.Unit)
+				change.omitted = otherUnit
+			} else if b.ofEphemeralWrites() && updatesAreNew {
+				change.Judgement = New
+				change.Because = otherKinds
+				change.omitted = otherKinds
 			}
+		} else {
+			change.omitted = onlyInBaseline
 		}
 		c.Figures = append(c.Figures, change)
 	}
 	for _, n := range now.Figures {
 		if !slices.ContainsFunc(before.Figures, func(f FigureSet) bool { return f.Name == n.Name }) {
 			c.Figures = append(c.Figures, FigureChange{
-				Scenario: now.title(), Baseline: FigureSet{Name: n.Name}, Current: n, Judgement: New,
+				Scenario: before.title(), Baseline: FigureSet{Name: n.Name}, Current: n, Judgement: New,
+				omitted: onlyInCurrent,
 			})
 		}
 	}

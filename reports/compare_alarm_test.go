@@ -84,7 +84,7 @@ func TestRealSlowElectionsAreFoundWithEightSeeds(t *testing.T) {
 		require.NoError(t, err)
 		found := comparison.Changes(nil, nil).Regressions
 		require.NotEmpty(t, found, name)
-		require.Contains(t, found[0].Sentence(), "Elections take", name)
+		require.Contains(t, found[0].Sentence(), "lections take", name)
 	}
 }
 

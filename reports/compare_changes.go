@@ -40,6 +40,7 @@ func (c Comparison) Changes(baseline, current []Result) Changes {
 		return samples
 	})
 	r.Caveats = c.caveats()
+	c.addOmissions(&r)
 	if r.Outcome == regression.Undecided {
 		r.Decide = c.decide(r.Suspicions, baseline, current)
 	}
@@ -138,70 +139,7 @@ func (c Comparison) caveats() (all []string) {
 	if n := c.uncheckedScenarios(); n > 0 {
 		all = append(all, fmt.Sprintf("%s in %s", nothingChecked, words.Counted(n, "scenario")))
 	}
-	if left := c.uncompared(); len(left) > 0 {
-		all = append(all, "not compared: "+strings.Join(left, ", "))
-	}
-	probed := 0
-	for _, both := range c.sides {
-		if both.probeDiffers() {
-			probed++
-		}
-	}
-	if probed > 0 {
-		all = append(all, fmt.Sprintf("only one side has the failover probe in %s (use --failover-probe on both sides)",
-			words.Counted(probed, "scenario")))
-	}
 	return all
-}
-
-func (f FigureSet) ofProbe() bool { return strings.HasPrefix(f.Name, "probe_") }
-
-// probeDiffers reports whether both sides have figures, and only one has those of the failover probe.
-func (s comparedSets) probeDiffers() bool {
-	was, is := s.before.Figures, s.now.Figures
-	return len(was) > 0 && len(is) > 0 &&
-		slices.ContainsFunc(was, FigureSet.ofProbe) != slices.ContainsFunc(is, FigureSet.ofProbe)
-}
-
-// goneFigures returns the sorted names of the baseline's figures that the current runs of a scenario lack, or have in
-// another unit. It omits those that a missing probe explains.
-func (c Comparison) goneFigures() (names []string) {
-	for _, f := range c.Figures {
-		gone := f.Judgement == Gone || f.Judgement == New && len(f.Baseline.Values) > 0
-		if gone && !(f.Baseline.ofProbe() && c.sides[f.Scenario].probeDiffers()) {
-			names = append(names, f.Baseline.Name)
-		}
-	}
-	slices.Sort(names)
-	return slices.Compact(names)
-}
-
-// uncompared counts the scenarios that only one side has, and the verdicts and figures that only the baseline has.
-func (c Comparison) uncompared() (parts []string) {
-	gone := 0
-	for _, v := range c.Verdicts {
-		if v.Judgement == Gone {
-			gone++
-		}
-	}
-	if c.OnlyBaseline > 0 {
-		parts = append(parts, words.Counted(c.OnlyBaseline, "scenario")+" without current runs")
-	}
-	if c.OnlyCurrent > 0 {
-		parts = append(parts, words.Counted(c.OnlyCurrent, "scenario")+" without a baseline")
-	}
-	if gone > 0 {
-		parts = append(parts, words.Plural(gone, "verdict that is", "verdicts that are")+" no longer judged")
-	}
-	if names := c.goneFigures(); len(names) > 0 {
-		const maxNames = 3
-		count := words.Counted(len(names), "figure")
-		if len(names) > maxNames {
-			names = append(names[:maxNames], "…")
-		}
-		parts = append(parts, fmt.Sprintf("%s without current values (%s)", count, strings.Join(names, ", ")))
-	}
-	return parts
 }
 
 // uncheckedScenarios counts the scenarios whose current runs decided no property other than Exercised.

@@ -97,7 +97,8 @@ func (c Comparison) writeFigures(text *strings.Builder) {
 		}
 	}
 	for _, f := range c.Figures {
-		if f.Judgement == Regressed || f.Judgement == Improved || f.Judgement == Gone || f.series().Large() {
+		differs := f.Judgement == Regressed || f.Judgement == Improved || f.series().Large()
+		if differs && f.omitted == "" {
 			rows.WriteString(markdown.Row(sign(f.Judgement), cell(f.Scenario), cell(f.Baseline.Name),
 				f.Baseline.summary(), f.Current.summary(), f.change(), because(f.Judgement, f.Because)))
 		}

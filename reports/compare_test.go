@@ -352,8 +352,8 @@ func TestCompareReportsWhatCannotBeCompared(t *testing.T) {
 	var text strings.Builder
 	require.NoError(t, comparison.WriteMarkdown(&text))
 	require.Contains(t, text.String(), "- leader-isolated: the seeds differ: 1, 2 in the baseline, 1 now\n")
-	require.Contains(t, text.String(), "- old is in the baseline but not in the current runs\n")
-	require.Contains(t, text.String(), "- new (live) is new")
+	require.Contains(t, text.String(), "only the baseline has them: failover_ms, scenario old.\n")
+	require.Contains(t, text.String(), "only the current runs have them: property durable, scenario new (live).\n")
 
 	_, err = Compare(Set{}, current, CompareOptions{})
 	require.ErrorContains(t, err, "the baseline has no runs")
@@ -462,7 +462,7 @@ func TestHarmInAMinorityOfRunsIsConfirmed(t *testing.T) {
 	require.Equal(t, Regressed, comparison.Figures[0].Judgement, comparison.Figures[0].Because)
 }
 
-func TestFiguresThatOneSideLacksAreCaveats(t *testing.T) {
+func TestFiguresThatOneSideLacksAreNamed(t *testing.T) {
 	set := func(names string) Set {
 		s := setOf(VerdictSet{Expected: checker.Holds, Holds: 1}, 2000)
 		for name := range strings.FieldsSeq(names) {
@@ -470,16 +470,48 @@ func TestFiguresThatOneSideLacksAreCaveats(t *testing.T) {
 		}
 		return s
 	}
-	const probe, flag = "probe_outage_longest_ms probe_outage_nodes_ms", " (use --failover-probe on both sides)"
+	const probe = "probe_outage_longest_ms"
 	for _, c := range []struct{ baseline, current, want string }{
-		{probe, probe + " election_ms", ""},
-		{"election_ms", "", "not compared: 1 figure without current values (election_ms)"},
-		{"a b c d", "", "not compared: 4 figures without current values (a, b, c, …)"},
-		{probe, "", "only one side has the failover probe in 1 scenario" + flag},
-		{"", probe, "only one side has the failover probe in 1 scenario" + flag},
+		{probe, probe, ""},
+		{probe, probe + " election_ms", onlyInCurrent + ": election_ms"},
+		{"election_ms", "", onlyInBaseline + ": election_ms"},
+		{"beat_ok_count beat_latency_p50_ms", "", onlyInBaseline + ": beat_*"},
+		{"beat_ok_count beat_latency_p50_ms", "beat_ok_count", onlyInBaseline + ": beat_latency_*"},
+		{probe, "", probeOnOneSide + ": " + probe},
+		{"", probe, probeOnOneSide + ": " + probe},
 	} {
 		comparison, err := Compare(set(c.baseline), set(c.current), CompareOptions{})
 		require.NoError(t, err)
-		require.Equal(t, c.want, strings.Join(comparison.Changes(nil, nil).Caveats, "; "))
+		require.Equal(t, c.want, strings.Join(notCompared(comparison), "; "))
 	}
+}
+
+func notCompared(c Comparison) (all []string) {
+	for _, o := range c.Changes(nil, nil).Omissions {
+		all = append(all, o.Why+": "+strings.Join(o.Names, ", "))
+	}
+	return all
+}
+
+func TestABaselineThatCountsUpdatesAsEphemeralWritesRaisesNoAlarm(t *testing.T) {
+	set := func(figures ...FigureSet) Set {
+		s := setOf(VerdictSet{Expected: checker.Holds, Holds: 8}, from(2000, 1, 8)...)
+		s.Scenarios[0].Figures = append(s.Scenarios[0].Figures, figures...)
+		return s
+	}
+	succeeded := func(kind string, count float64) FigureSet {
+		return FigureSet{Name: kind + "_ok_count", Unit: "operations", Values: from(count, 1, 8)}
+	}
+	writes := succeeded("ephemeral_write", 290)
+	updates := succeeded("metadata_update", 274)
+	current := set(succeeded("ephemeral_write", 16), updates)
+	comparison, err := Compare(set(writes), current, CompareOptions{})
+	require.NoError(t, err)
+	require.Equal(t, "no worse; not everything was compared", comparison.Changes(nil, nil).shown().Headline)
+	require.Equal(t, otherKinds+": ephemeral_write_*", notCompared(comparison)[0])
+	require.Contains(t, notCompared(comparison)[1], onlyInCurrent+": metadata_update_")
+
+	comparison, err = Compare(set(writes, updates), current, CompareOptions{})
+	require.NoError(t, err)
+	require.True(t, comparison.Regressed(), "both sides count in the same way")
 }

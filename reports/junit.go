@@ -122,7 +122,7 @@ func (s *junitSuite) add(r Result, v checker.Verdict) {
 		// A run's time is divided evenly, so that the cases of a suite add up to it.
 		Time: junitTime(r.Run.Cost.Wall / time.Duration(len(r.Verdicts))),
 		Output: fmt.Sprintf("seed: %d\noutcome: %s\nexpected: %s\nreplay: %s\nfolder: %s\n",
-			r.Run.Seed, v.Outcome, v.Expected, r.Run.Replay, r.Folder),
+			r.Run.Seed, v.Outcome, v.Expected, portable(r.Run.Replay), r.Folder),
 	}
 	if r.Run.Protocol != "" {
 		// Some viewers identify cases by class and name alone.

@@ -68,7 +68,7 @@ func writeViolations(text *strings.Builder, a, b *story) {
 			}
 		}
 		if len(described[side]) > 0 && s.Run.Replay != "" {
-			fmt.Fprintf(text, "\nReplay %c: %s\n", 'A'+side, codeSpan(s.Run.Replay))
+			fmt.Fprintf(text, "\nReplay %c: %s\n", 'A'+side, codeSpan(portable(s.Run.Replay)))
 		}
 	}
 }

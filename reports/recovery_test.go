@@ -20,7 +20,7 @@ func TestNeverRecoveredIsWorseThanAnyTime(t *testing.T) {
 		says              string
 	}{
 		"in all runs": {from(2500, 0, 8), never, regression.Worse,
-			"Failover never recovered in 8 of 8 runs, was an outage of 2.5 s"},
+			"Persistent writes never recovered in 8 of 8 runs, was an outage of 2.5 s"},
 		"in one run":    {from(2500, 1, 8), append(from(2500, 1, 7), verdict.Never), regression.Undecided, "in 1 of 8"},
 		"on both sides": {never, never, regression.NoWorse, ""},
 		"no longer":     {never, from(900_000, 1, 8), regression.NoWorse, "never recovered (8)"},
@@ -44,4 +44,14 @@ func TestWhatIfRanksNeverRecoveredLast(t *testing.T) {
 	table, answer := whatIf(t, stuck, runsWith("lease=2m", 121, 125, 122))
 	require.Contains(t, table, "80.0 s / never recovered")
 	require.Contains(t, answer, "the closest is lease=2m")
+}
+
+func TestWhatIfPlotsNoTimeForNeverRecovered(t *testing.T) {
+	stuck := runsWith("lease=5s", 5000, 70, 80)
+	stuck[0].Verdicts[1].Objective.Measured.NeverRecovered = true
+	stuck[0].Figures.Impacts[0].NeverRecovered = true
+	picture, _ := studies(append(stuck, runsWith("lease=2m", 121, 125, 122)...))[0].picture("dead_listed")
+	require.Contains(t, picture.Caption, verdict.NeverRecovered)
+	require.Contains(t, string(picture.SVG), ">recovered<")
+	require.NotRegexp(t, `>\d000<|Inf|NaN`, string(picture.SVG))
 }

@@ -321,9 +321,8 @@ func TestRunsOverDifferentProtocolsStandApart(t *testing.T) {
 	comparison, err := Compare(baseline, NewSet(results[1:]), CompareOptions{})
 	require.NoError(t, err)
 	require.False(t, slices.ContainsFunc(comparison.Verdicts, func(v VerdictChange) bool { return v.Judgement != New }))
-	require.Contains(t, comparison.Notes, "calm is in the baseline but not in the current runs")
-	require.Contains(t, comparison.Notes,
-		"calm [grpc] is new: the baseline does not have it, so its figures are not judged")
+	require.Equal(t, []string{onlyInBaseline + ": scenario calm", onlyInCurrent + ": scenario calm [grpc]"},
+		notCompared(comparison))
 	require.NoError(t, WriteBaseline(file, folders))
 	both, err := ReadSet(file)
 	require.NoError(t, err)
@@ -393,12 +392,11 @@ func TestRunsThatWereBrokenOnPurposeStandApart(t *testing.T) {
 			[]string{"calm: the nodes differ: broken on purpose: distro/skipSync in the baseline, " +
 				"muster's own without defects now"}},
 		{healthy, NewSet(results),
-			[]string{"calm [broken on purpose: distro/skipSync] is new: " +
-				"the baseline does not have it, so its figures are not judged"}},
+			[]string{onlyInCurrent + ": scenario calm [broken on purpose: distro/skipSync]"}},
 	} {
 		comparison, err := Compare(c.baseline, c.current, CompareOptions{})
 		require.NoError(t, err)
-		require.Equal(t, c.want, comparison.Notes)
+		require.Equal(t, c.want, append(comparison.Notes, notCompared(comparison)...))
 		require.NotEmpty(t, comparison.Verdicts)
 	}
 }

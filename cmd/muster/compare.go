@@ -18,7 +18,7 @@ func newCompareCommand() *cobra.Command {
 		Use:   "compare BASELINE CURRENT",
 		Short: "Check whether verdicts or measurements got worse, or where two runs of one seed diverge",
 		Long: `Compares two sets of runs. Each set is a folder of runs or a baseline file. The result is worse, no worse or
-undecided. Each regression gets one sentence, with its likely cause first. The output is Markdown, except on a terminal.
+undecided. Each regression gets one sentence, worst harm to clients first. The output is Markdown, except on a terminal.
 
 To keep false alarms below 1 in 100, muster needs several runs on each side to confirm a change: eight for one or two
 scenarios (muster simulate --seeds 8). A large change that the runs cannot confirm is undecided, and muster prints the

@@ -3,8 +3,6 @@ package against
 import (
 	"cmp"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -99,13 +97,7 @@ func (c *comparison) command(name string, spec system.Spec, arguments ...[]strin
 
 // commandFor returns the command line of a comparison with the same base. A limit of 0 is the default.
 func (c *comparison) commandFor(limit time.Duration, name string, spec system.Spec, arguments ...[]string) string {
-	flags := slices.Clone(spec.Flags())
-	for i, word := range flags { // a reviewer repeats the command in another checkout
-		if here, err := os.Getwd(); err == nil && strings.HasPrefix(word, here+string(filepath.Separator)) {
-			flags[i] = "." + word[len(here):]
-		}
-	}
-	command := slices.Concat([]string{"muster", name}, slices.Concat(arguments...), flags, spec.Variant.Flags(),
+	command := slices.Concat([]string{"muster", name}, slices.Concat(arguments...), spec.Flags(), spec.Variant.Flags(),
 		spec.Known.Flags(), []string{"--against", c.named.Argument})
 	if c.FailOnDifference {
 		command = append(command, "--fail-on-difference")

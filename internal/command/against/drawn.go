@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"strings"
 
 	"muster/checker"
 	"muster/internal/harness/system"
@@ -54,9 +53,7 @@ func spaceOf(spec system.Spec, ignored []string) explore.Space {
 // draw returns the source of the cases that the base supports. If the new build lacks anything else, it is worse.
 func (c *comparison) draw(ctx context.Context, space explore.Space, limit int) (*drawn, error) {
 	generator, lacks, err := explore.NewGenerator(ctx, c.builds.base.Programs, space)
-	if len(lacks) > 0 {
-		c.notes = append(c.notes, "No case uses what the base lacks: "+strings.Join(lacks, ", ")+".")
-	}
+	c.baseLacks = lacks
 	seed := *cmp.Or(c.Seed, new(uint64(1)))
 	return &drawn{
 		generator: generator, aim: &c.aim, earlier: c.earlierFunctions, limit: limit,

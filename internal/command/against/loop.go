@@ -1,6 +1,7 @@
 package against
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -87,6 +88,8 @@ type comparison struct {
 	seeds, maxCases int
 	// lost names the scenarios that the new build refuses and the base accepts.
 	lost []string
+	// baseLacks names the flags and calls that drawn cases must do without.
+	baseLacks []string
 
 	test  regression.Sequential
 	pairs pairs
@@ -155,7 +158,7 @@ func (c *comparison) loop(ctx context.Context) error {
 			default:
 				c.record(t)
 			}
-			if c.test.Outcome() == regression.Worse && len(c.test.Report().Regressions) >= c.StopAfter {
+			if c.confirmedEnough() && c.knowsHarm() {
 				return nil
 			}
 			more = true
@@ -164,6 +167,20 @@ func (c *comparison) loop(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// confirmedEnough reports whether the regressions of --stop-after are confirmed.
+func (c *comparison) confirmedEnough() bool {
+	return c.test.Outcome() == regression.Worse && len(c.test.Report().Regressions) >= c.StopAfter
+}
+
+// knowsHarm reports whether the runs show what a regression does to clients. The case that confirms it first may show
+// only a side effect, so unless that is severe, the first minPairs cases each get a pair of runs.
+func (c *comparison) knowsHarm() bool {
+	wanted := min(minPairs, cmp.Or(len(c.listed), c.maxCases, minPairs))
+	unpaired := func(s *candidate) bool { return s.finished == 0 }
+	surveyed := len(c.started) >= wanted && !slices.ContainsFunc(c.started[:wanted], unpaired)
+	return surveyed || c.test.Report().Severe()
 }
 
 func (b *builds) do(ctx context.Context, t task) task {
@@ -187,6 +204,9 @@ func (c *comparison) next() (t task) {
 	if len(c.due) > 0 {
 		t, c.due = c.due[0], c.due[1:]
 		return t
+	}
+	if c.confirmedEnough() { // see knowsHarm
+		return c.start(nil)
 	}
 	if t = c.control(false); t.exists() {
 		return t
@@ -231,9 +251,8 @@ func (c *comparison) search(suspects []*candidate) task {
 	case late && len(suspects) > 0:
 		return task{}
 	case !late:
-		if fresh := c.source.next(c.started, suspects); fresh != nil {
-			c.started = append(c.started, fresh)
-			return fresh.task(false)
+		if t := c.start(suspects); t.exists() {
+			return t
 		}
 	}
 	var neediest *candidate
@@ -247,6 +266,16 @@ func (c *comparison) search(suspects []*candidate) task {
 		return task{}
 	}
 	return neediest.task(true)
+}
+
+// start returns the first task of a new case, or the zero task.
+func (c *comparison) start(suspects []*candidate) task {
+	fresh := c.source.next(c.started, suspects)
+	if fresh == nil {
+		return task{}
+	}
+	c.started = append(c.started, fresh)
+	return fresh.task(false)
 }
 
 // task returns the task for the case's next seed.

@@ -9,7 +9,6 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/google/renameio/v2"
@@ -46,6 +45,8 @@ func (c *comparison) report(ctx context.Context, ended error) error {
 	if ended != nil {
 		why = "the comparison ended early"
 		r.Caveats = append(r.Caveats, why)
+	} else if c.confirmedEnough() {
+		why = "the comparison stopped at a regression (--stop-after)"
 	}
 	unanswered := slices.DeleteFunc(slices.Clone(c.started), func(s *candidate) bool { return s.unanswered == nil })
 	if len(unanswered) > 0 && r.Outcome != regression.Worse {
@@ -64,8 +65,11 @@ func (c *comparison) report(ctx context.Context, ended error) error {
 		unsaved = cmp.Or(unsaved, err)
 	}
 	c.describeReach(&r)
-	if unjudged := c.unjudged(); len(unjudged) > 0 && r.Outcome != regression.Worse {
-		r.Caveats = append(r.Caveats, "no run has judged "+words.ListOf(unjudged))
+	for _, property := range c.unjudged() {
+		r.Omit("no run has judged them", "property "+property)
+	}
+	for _, feature := range c.baseLacks {
+		r.Omit("no case can use what the base lacks", feature)
 	}
 	r.Repeat = c.repeat()
 	for _, line := range c.known.Lines() {
@@ -199,47 +203,33 @@ func (c *comparison) keepOtherFailures(ctx context.Context, r *regression.Report
 // describeOmissions adds the cases that were not compared as asked. ended says why the loop has ended. It returns the
 // cases that it had not finished by then, and reports whether the user has named any of them.
 func (c *comparison) describeOmissions(r *regression.Report, ended string) (unfinished []*candidate, named bool) {
-	byReason, all := map[string][]string{}, c.listed
+	all := c.listed
 	if all == nil {
 		all = c.started
 	}
 	uncompared := c.test.Uncompared()
-	var short []string
 	for _, s := range all {
-		why := s.dropped
-		if why == "" && slices.Contains(uncompared, s.scenario.Name) {
-			why = "the base ends early"
-		}
-		if why == "" && s.finished < s.minimum && r.Outcome != regression.Worse {
-			unfinished, named = append(unfinished, s), named || s.named
-			why = ended
+		name := s.scenario.Name
+		regressed := slices.ContainsFunc(r.Regressions, func(f regression.Finding) bool {
+			return f.Case == name || slices.Contains(f.Also, name)
+		})
+		switch {
+		case s.dropped != "":
+			r.Omit(s.dropped, name)
+		case regressed, slices.Contains(uncompared, name): // the report names it already
+		case s.finished < s.minimum:
+			unfinished = append(unfinished, s)
+			named = named || s.named
 			if s.finished > 0 {
-				why, short = "", append(short, fmt.Sprintf("%s has %d of %d", s.scenario.Name, s.finished, s.minimum))
+				name += fmt.Sprintf(" (%d of its %d seeds)", s.minimum-s.finished, s.minimum)
 			}
-		}
-		if why != "" {
-			byReason[why] = append(byReason[why], s.scenario.Name)
+			r.Omit(ended, name)
+		case s.finished == 0 && c.listed != nil:
+			r.Omit("they did not reach the changed code", name)
 		}
 	}
 	for _, o := range c.builds.changed.NotRun {
-		byReason[o.Why] = append(byReason[o.Why], o.What)
-	}
-	const maxNames = 20
-	count := 0
-	for _, why := range slices.Sorted(maps.Keys(byReason)) {
-		names := slices.Sorted(slices.Values(byReason[why]))
-		count += len(names)
-		if len(names) > maxNames {
-			names = append(names[:maxNames], fmt.Sprintf("and %d more", len(names)-maxNames))
-		}
-		r.Notes = append(r.Notes, fmt.Sprintf("Not compared, because %s: %s.", why, strings.Join(names, ", ")))
-	}
-	if len(short) > 0 {
-		r.Caveats = append(r.Caveats, words.Plural(len(short), "case has", "cases have")+" too few seeds")
-		r.Notes = append(r.Notes, fmt.Sprintf("Seeds are missing, because %s: %s.", ended, words.SomeOf(short)))
-	}
-	if count > 0 {
-		r.Caveats = append(r.Caveats, words.Plural(count, "case was", "cases were")+" left out")
+		r.Omit(o.Why, o.What)
 	}
 	return unfinished, named
 }

@@ -119,7 +119,7 @@ func TestABaseThatEndsEarlyIsNamedAsTheReason(t *testing.T) {
 	s.first(named("start")[0], &outcome{Sample: regression.Sample{Failures: []regression.Failure{{}}}}, took(2000))
 	code, text := s.result(t)
 	require.Equal(t, exit.Failed, code)
-	require.Contains(t, text, "undecided, nothing was compared; the base ends early in 1 case")
+	require.Contains(t, text, "undecided, nothing was compared\n")
 	require.Contains(t, text, "Not compared, because the base ends early: start.")
 	require.NotContains(t, text, "To decide")
 }
@@ -189,6 +189,64 @@ func TestAComparisonNamesThePromisesThatNoRunHasJudged(t *testing.T) {
 	changed.decided = judged
 	s.first(named("drawn")[0], took(2000), changed)
 	_, printed := s.result(t)
-	headline, _, _ := strings.Cut(printed, "\n\n")
-	require.Regexp(t, `no run has judged\s+pushed\s*(;|\n|$)`, headline)
+	require.Regexp(t, "^Result: .*; not everything was compared\n", printed)
+	require.Contains(t, printed, "Not compared, because no run has judged them: property pushed.")
+}
+
+func TestARegressionDoesNotHideWhatWasNotCompared(t *testing.T) {
+	s := stage(t)
+	s.listed = named("broken begun waiting")
+	s.listed[1].minimum = 4
+	s.first(s.listed[0], took(2000), took(2000, checker.Durable))
+	s.first(s.listed[1], took(2000), took(2000))
+	for range 10 {
+		next := s.listed[0].task(true)
+		next.base = took(2000)
+		next.changed = took(2000, checker.Durable)
+		next.changed.Sample.Seed = next.seed
+		s.record(next)
+	}
+	here, err := os.Getwd()
+	require.NoError(t, err)
+	s.Spec.Node = filepath.Join(here, "cmd/registry")
+	s.reruns = maxReruns
+	code, text := s.result(t)
+	require.Equal(t, exit.Unexpected, code)
+	outputs := []string{text}
+	for _, format := range []string{"md", "html", "xml"} {
+		content, err := os.ReadFile("comparison." + format)
+		require.NoError(t, err)
+		outputs = append(outputs, string(content))
+	}
+	for _, output := range outputs {
+		visible, _, _ := strings.Cut(output, "<details>")
+		require.Contains(t, visible, "stopped at a regression (--stop-after): begun (3 of its 4 seeds), waiting.")
+		require.Contains(t, visible, "--node ./cmd/registry")
+		require.NotContains(t, output, here)
+	}
+}
+
+func TestASideEffectDoesNotEndTheComparison(t *testing.T) {
+	s := stage(t)
+	s.listed = named("checks writes other")
+	s.source = &listed{s.listed[1:]}
+	s.first(s.listed[0], took(2000), took(2000, checker.Probed))
+	for !s.confirmedEnough() {
+		next := s.listed[0].task(true)
+		next.base = took(2000)
+		next.changed = took(2000, checker.Probed)
+		next.changed.Sample.Seed = next.seed
+		s.record(next)
+	}
+	require.False(t, s.knowsHarm())
+	for range 2 { // one task for each build
+		next := s.next()
+		next.base = took(2000)
+		next.changed = took(2000, checker.Available)
+		s.record(next)
+	}
+	require.True(t, s.knowsHarm())
+	_, text := s.result(t)
+	require.Contains(t, text, "1. Property available is violated in 1 of 1 run, was 0 of 1 (writes). Too few runs")
+	require.Contains(t, text, "2. Property probed")
 }

@@ -41,8 +41,9 @@ func TestWhatWasNotComparedIsInTheHeadline(t *testing.T) {
 	}{
 		{runs{"calm": both, "split": both}, exit.OK, "no worse"},
 		{runs{"other": both}, exit.Failed, "undecided, nothing was compared; the two sides have no scenario in common"},
-		{runs{"calm": both[:1], "other": both}, exit.OK, "no worse; not compared: 1 scenario without " +
-			"current runs, 1 scenario without a baseline, 1 verdict that is no longer judged"},
+		{runs{"calm": both[:1], "other": both}, exit.OK, "no worse; not everything was compared\n\n" +
+			"Not compared, because only the current runs have them: scenario other (live).\n\n" +
+			"Not compared, because only the baseline has them: property kept, scenario split (live)."},
 	} {
 		var stdout strings.Builder
 		current := passingRuns(t, c.current)

@@ -11,8 +11,9 @@ import (
 
 // measure says how to describe a figure, and how much it must grow to raise a suspicion.
 type measure struct {
-	// phrase has a verb for the changed build's value, and one for the base's.
+	// phrase has a verb for the changed build's value, and one for the base's. CALLS stands for the kind.
 	phrase string
+	kind   checker.Kind
 	// topic is shared by measures that say nearly the same. A sentence uses only one of them.
 	topic string
 	// A suspicion needs a growth by share of the base's value, and by step in the figure's unit. Figures without a step
@@ -24,6 +25,12 @@ type measure struct {
 	erratic bool
 }
 
+// elections is a topic. ofNodes ends the name of a figure that adds up the outages of single nodes.
+const (
+	elections = "election"
+	ofNodes   = "_nodes_ms"
+)
+
 var erratic = regexp.MustCompile(`_unavailable_|_latency_p9|_count$|^failover_ms$`)
 
 // measures has the figures of checker.Figures.Values, by name.
@@ -31,26 +38,26 @@ var measures = func() map[string]measure {
 	all, order := map[string]measure{}, -100
 	add := func(name, topic string, share, step float64, phrase string) {
 		order++
-		all[name] = measure{phrase, topic, share, step, order, erratic.MatchString(name)}
+		all[name] = measure{phrase, checker.PersistentWrite, topic, share, step, order, erratic.MatchString(name)}
 	}
 	addKinds := func(suffix, topic string, share, step float64, phrase string) {
 		for _, kind := range checker.Kinds {
-			calls := strings.ReplaceAll(string(kind), "_", " ") + "s"
-			if kind == checker.Heartbeat {
-				calls = "heartbeats"
-			}
-			add(string(kind)+suffix, topic, share, step, strings.Replace(phrase, "CALLS", calls, 1))
+			name := string(kind) + suffix
+			add(name, topic, share, step, phrase)
+			m := all[name]
+			m.kind = kind
+			all[name] = m
 		}
 	}
-	add("election_ms", "election", 0.5, 1000, "elections take %s, were %s")
-	add("first_election_ms", "election", 0.5, 2000, "the first election takes %s, was %s")
+	add("election_ms", elections, 0.5, 1000, "elections take %s, were %s")
+	add("first_election_ms", elections, 0.5, 2000, "the first election takes %s, was %s")
 	add("expiry_unhealthy_max_ms", "expiry", 0.2, 3000, "silent instances stay healthy for %s, were %s")
 	add("expiry_removed_max_ms", "expiry", 0.2, 3000, "silent instances stay listed for %s, were %s")
 	order = 0
 	add("probe_outage_longest_ms", "outage", 0.5, 1000, "failover takes %s, was %s")
 	add("silent_nodes_ms", "outage", 0.25, 2000, "nodes answer nobody for %s, were %s")
 	addKinds("_unavailable_total_ms", "outage", 0.5, 3000, "CALLS are unavailable for %s, were %s")
-	add("probe_outage_nodes_ms", "outage", 0.5, 5000, "single nodes accept no writes for %s, were %s")
+	add("probe_outage_nodes_ms", "outage", 0.5, 5000, "single nodes accept no CALLS for %s, were %s")
 	addKinds("_unavailable_nodes_ms", "outage", 1, 10_000, "CALLS fail at single nodes for %s, were %s")
 	add("push_delay_p50_ms", "push", 0.5, 100, "pushes take %s, were %s")
 	add("push_delay_max_ms", "push", 0.5, 3000, "the slowest push takes %s, was %s")
@@ -59,7 +66,7 @@ var measures = func() map[string]measure {
 	add("dead_instance_seconds", "dead", 0.5, 1, "dead instances stay listed for %s, were %s")
 	add("stale_instance_seconds", "stale", 0.5, 1, "persistent instances are stale for %s, were %s")
 	// This is the time of the last disagreement, however brief. It jumps by many seconds if a poll happens to see an
-	// expiry on its way to the other nodes. The instance-seconds say for how long lists were wrong.
+	// expiry on its way to the other nodes. The instance-seconds say for how long lists were out of date.
 	add("convergence_ms", "convergence", 0, 0, "convergence after the last fault takes %s, was %s")
 	addKinds("_latency_p50_ms", "latency", 0.25, 1, "CALLS take %s, were %s")
 	addKinds("_refused_count", "outage", 1, 20, "%s CALLS fail, were %s")
@@ -71,21 +78,6 @@ var measures = func() map[string]measure {
 	add("failover_ms", "outage", 1, 3000, "clients write again %s after losing the leader, was %s")
 	return all
 }()
-
-// outageSubject names what a figure of an outage is about: "failover", "persistent writes at some node".
-func outageSubject(name string) string {
-	subject := "failover"
-	if kind, _, found := strings.Cut(name, "_unavailable_"); found {
-		subject = strings.ReplaceAll(kind, "_", " ") + "s"
-	}
-	switch {
-	case name == "silent_nodes_ms":
-		return "some node"
-	case strings.HasSuffix(name, "_nodes_ms"):
-		return subject + " at some node"
-	}
-	return subject
-}
 
 // amount formats a value of a figure to two or three digits: "9.8 s", "120 ms", "14 instance-seconds".
 func amount(value float64, unit string) string {

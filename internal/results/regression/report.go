@@ -3,12 +3,12 @@ package regression
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 	"unicode"
 
 	"muster/internal/base/facts"
+	"muster/internal/base/verdict"
 	"muster/internal/base/words"
 )
 
@@ -41,12 +41,15 @@ type Size struct{ Cases, BaseRuns, ChangedRuns int }
 type Report struct {
 	Outcome Outcome
 	Size
-	// Regressions are confirmed. Suspicions are large changes in other cases that are not.
+	// Regressions are confirmed. Suspicions are large changes in other cases that are not. Both begin with the worst
+	// harm to clients.
 	Regressions, Suspicions []Finding
 	// Noticed lists the smallest changes that would not have passed as NoWorse.
 	Noticed []string
 	// Caveats are short limits of the outcome, for the heading.
 	Caveats []string
+	// Omissions name what was not compared.
+	Omissions []Omission
 
 	// The caller sets the remaining fields.
 
@@ -77,7 +80,7 @@ type Finding struct {
 	// Case shows it best. Also are the other cases with the same likely cause.
 	Case string
 	Also []string
-	// Series are the measures of Case that changed, the likely cause first.
+	// Series are the measures of Case that changed, the worst harm to clients first.
 	Series []Series
 	// Seed and Replay identify the changed build's worst run. Evidence describes its failure, if it has one.
 	Seed             uint64
@@ -92,9 +95,9 @@ func NewReport(all []Series, size Size, changed func(name string) []Sample) Repo
 	byCase, names := facts.Grouped(all, func(s Series) string { return s.Case }, strings.Compare)
 	for _, name := range names {
 		if f, ok := newFinding(byCase[name], func(s Series) bool { return s.Confirmed }); ok {
-			r.Regressions = append(r.Regressions, f.withWorst(changed(name)))
+			r.Regressions = append(r.Regressions, f.withRuns(changed(name)))
 		} else if f, ok := newFinding(byCase[name], Series.Large); ok {
-			r.Suspicions = append(r.Suspicions, f.withWorst(changed(name)))
+			r.Suspicions = append(r.Suspicions, f.withRuns(changed(name)))
 		}
 	}
 	r.Regressions, r.Suspicions = merged(r.Regressions), merged(r.Suspicions)
@@ -107,50 +110,72 @@ func NewReport(all []Series, size Size, changed func(name string) []Sample) Repo
 // maxClauses limits the measures in a sentence.
 const maxClauses = 3
 
-// newFinding describes a case by its first decisive series, and by the first other large changes of different topics.
+// newFinding describes a case by its most harmful decisive series, by a large change that is more harmful still, and by
+// marked changes of other topics, among which it prefers causes.
 func newFinding(all []Series, decisive func(Series) bool) (f Finding, ok bool) {
-	byOrder := func(a, b Series) int {
-		return cmp.Or(cmp.Compare(a.measure().order, b.measure().order), cmp.Compare(mean(b.Changed), mean(a.Changed)))
-	}
-	all = slices.SortedStableFunc(slices.Values(all), byOrder)
+	all = slices.SortedStableFunc(slices.Values(all), worstFirst)
 	first := slices.IndexFunc(all, decisive)
 	if first < 0 {
 		return f, false
 	}
 	f = Finding{Case: all[first].Case, Series: []Series{all[first]}}
+	if worst := slices.IndexFunc(all, Series.Large); worst >= 0 && all[worst].harm() < all[first].harm() {
+		f.Series = append(f.Series, all[worst])
+	}
+	slices.SortStableFunc(all, causesFirst)
 	for _, s := range all {
 		said := slices.ContainsFunc(f.Series, func(t Series) bool { return t.measure().topic == s.measure().topic })
 		if !said && len(f.Series) < maxClauses && (decisive(s) || s.marked()) {
 			f.Series = append(f.Series, s)
 		}
 	}
-	slices.SortStableFunc(f.Series, byOrder)
+	slices.SortStableFunc(f.Series, worstFirst)
 	return f, true
 }
 
-// withWorst selects the run to replay: the first with the finding's failure, or else the worst by its likely cause.
-func (f Finding) withWorst(runs []Sample) Finding {
-	s := f.Series[max(0, slices.IndexFunc(f.Series, func(s Series) bool { return s.Failure != nil }))]
-	if s.Failure != nil {
-		f.Evidence = s.Failure.Evidence
+func (f Finding) harm() harm { return f.Series[0].harm() }
+
+// cause returns the series that most likely explains the others.
+func (f Finding) cause() Series { return slices.MinFunc(f.Series, causesFirst) }
+
+// withRuns adds what the changed build's runs say. The run to replay is the worst by the first series, among those with
+// the finding's failure. An outage that never ended counts more than a lesser failure.
+func (f Finding) withRuns(runs []Sample) Finding {
+	for i := range f.Series {
+		f.Series[i].twoPaths = len(runs) > 0 && runs[0].TwoPaths
 	}
-	worst := math.Inf(-1)
+	lead := f.Series[0]
+	failure := slices.IndexFunc(f.Series, func(s Series) bool { return s.Failure != nil })
+	if failure >= 0 {
+		f.Evidence = f.Series[failure].Failure.Evidence
+	}
+	var worst []float64
 	for _, run := range runs {
-		value, evidence, ok := s.value(run)
-		if s.HigherIsBetter {
+		value, evidence, measured := lead.value(run)
+		var endless, failed float64
+		if verdict.IsNever(value) {
+			endless = 1
+		}
+		if failure >= 0 {
+			failed, evidence, measured = f.Series[failure].value(run)
+		}
+		if lead.HigherIsBetter {
 			value = -value
 		}
-		if ok && value > worst {
-			worst, f.Seed, f.Replay, f.Evidence = value, run.Seed, run.Replay, evidence
+		if rank := []float64{endless, failed, value}; measured && slices.Compare(rank, worst) > 0 {
+			worst = rank
+			f.Seed = run.Seed
+			f.Replay = run.Replay
+			f.Evidence = evidence
 		}
 	}
 	return f
 }
 
-// merged sorts findings, causes first, and joins each to the first one that mentions its likely cause.
+// merged joins each finding to another that mentions its likely cause, and sorts them by their harm.
 func merged(all []Finding) (distinct []Finding) {
 	slices.SortStableFunc(all, func(a, b Finding) int {
-		s, t := a.Series[0], b.Series[0]
+		s, t := a.cause(), b.cause()
 		return cmp.Or(cmp.Compare(s.measure().order, t.measure().order), cmp.Compare(len(t.Changed), len(s.Changed)),
 			cmp.Compare(t.strength(), s.strength()))
 	})
@@ -163,26 +188,31 @@ func merged(all []Finding) (distinct []Finding) {
 				})
 			}
 			hides := func(s Series) bool { return s.Failure != nil && !mentions(s) }
-			return mentions(f.Series[0]) && !slices.ContainsFunc(f.Series, hides)
+			moreHarmful := f.harm() < min(known.harm(), worseService)
+			return mentions(f.cause()) && !moreHarmful && !slices.ContainsFunc(f.Series, hides)
 		})
 		if at < 0 {
 			distinct = append(distinct, f)
+		} else if known := distinct[at]; f.harm() < known.harm() { // it also shows what clients saw
+			f.Also = append(known.Also, known.Case)
+			distinct[at] = f
 		} else {
 			distinct[at].Also = append(distinct[at].Also, f.Case)
 		}
 	}
+	slices.SortStableFunc(distinct, func(a, b Finding) int { return cmp.Compare(a.harm(), b.harm()) })
 	return distinct
 }
 
-// Cause returns the beginning of the finding's sentence: "Elections take 9.8 s, were 2.1 s".
-func (f Finding) Cause() string {
+// Lead returns the beginning of the finding's sentence: "Failover takes 10 s, was 2.3 s".
+func (f Finding) Lead() string {
 	clause := []rune(f.Series[0].Clause())
 	clause[0] = unicode.ToUpper(clause[0])
 	return string(clause)
 }
 
-// Effects returns the rest of the sentence: "; failover takes 10 s, was 2.3 s (split; also leader-killed).".
-func (f Finding) Effects() (text string) {
+// Rest returns the rest of the sentence: "; elections take 9.8 s, were 2.1 s (split; also leader-killed).".
+func (f Finding) Rest() (text string) {
 	for _, s := range f.Series[1:] {
 		text += "; " + s.Clause()
 	}
@@ -195,5 +225,5 @@ func (f Finding) Effects() (text string) {
 	return fmt.Sprintf("%s (%s).", text, where)
 }
 
-// Sentence describes the finding, its likely cause first.
-func (f Finding) Sentence() string { return f.Cause() + f.Effects() }
+// Sentence describes the finding.
+func (f Finding) Sentence() string { return f.Lead() + f.Rest() }

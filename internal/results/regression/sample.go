@@ -22,6 +22,8 @@ type Sample struct {
 	Failures []Failure        `json:"failures,omitempty"`
 	// Replay is the command that repeats the run.
 	Replay string `json:"replay,omitempty"`
+	// TwoPaths is set if the system has both Raft and Distro.
+	TwoPaths bool `json:"two_paths,omitempty"`
 }
 
 // Failure is an unexpected verdict. Without a Property, it is an early end of the run.
@@ -33,7 +35,7 @@ type Failure struct {
 
 // NewSample summarizes a judged run. It omits the figures of a run that ended early, because they are incomplete.
 func NewSample(r run.Run, verdicts []checker.Verdict, figures checker.Figures) Sample {
-	s := Sample{Seed: r.Seed, Replay: r.Replay}
+	s := Sample{Seed: r.Seed, Replay: r.Replay, TwoPaths: hasTwoPaths(r)}
 	if r.Interrupted == "" {
 		s.Figures = figures.Values()
 	}

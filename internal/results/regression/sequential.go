@@ -2,6 +2,7 @@ package regression
 
 import (
 	"cmp"
+	"maps"
 	"math"
 	"slices"
 
@@ -266,26 +267,56 @@ func (t *Sequential) Outcome() Outcome { return outcomeOf(t.series()) }
 
 // Report describes the comparison so far.
 func (t *Sequential) Report() Report {
-	size, failing, early := Size{}, 0, 0
+	var size Size
+	failing := 0
 	for _, c := range t.cases {
-		compared := c.compared()
-		if compared {
+		if c.compared() {
 			size = Size{size.Cases + 1, size.BaseRuns + len(c.base), size.ChangedRuns + len(c.changed)}
 		}
 		if slices.ContainsFunc(c.base, broken) && slices.ContainsFunc(c.changed, broken) {
 			failing++
-		} else if !compared {
-			early++
 		}
 	}
 	r := NewReport(t.series(), size, func(name string) []Sample { return t.byName[name].changed })
 	if failing > 0 {
 		r.Caveats = append(r.Caveats, words.Plural(failing, "case fails", "cases fail")+" on both builds")
 	}
-	if early > 0 {
-		r.Caveats = append(r.Caveats, "the base ends early in "+words.Counted(early, "case"))
+	for _, name := range t.Uncompared() {
+		r.Omit("the base ends early", name)
 	}
+	t.omitFigures(&r)
 	return r
+}
+
+// omitFigures names the figures that one build has in some case, and the other in none.
+func (t *Sequential) omitFigures(r *Report) {
+	inBase := t.figures(func(c *testCase) []Sample { return c.base })
+	inChanged := t.figures(func(c *testCase) []Sample { return c.changed })
+	omit := func(why string, has, other []string) {
+		for _, name := range has {
+			if !slices.Contains(other, name) {
+				r.Omit(why, Family(name, other))
+			}
+		}
+	}
+	omit("only the base's runs have them", inBase, inChanged)
+	omit("only the changed build's runs have them", inChanged, inBase)
+}
+
+// figures returns the names of one build's figures in the compared cases.
+func (t *Sequential) figures(runsOf func(*testCase) []Sample) []string {
+	names := map[string]bool{}
+	for _, c := range t.cases {
+		if !c.compared() {
+			continue
+		}
+		for _, run := range runsOf(c) {
+			for _, f := range run.Figures {
+				names[f.Name] = true
+			}
+		}
+	}
+	return slices.Sorted(maps.Keys(names))
 }
 
 func (t *Sequential) series() (all []Series) {

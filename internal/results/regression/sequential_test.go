@@ -241,7 +241,7 @@ func TestOneSentenceForOneCause(t *testing.T) {
 	require.Empty(t, test.Wanted())
 	found := test.Report().Regressions
 	require.Len(t, found, 1)
-	require.Equal(t, "Elections take 9.8 s, were 2.1 s; failover takes 10 s, was 2.3 s (split; also leader-killed).",
+	require.Equal(t, "Failover takes 10 s, was 2.3 s; elections take 9.8 s, were 2.1 s (split; also leader-killed).",
 		found[0].Sentence())
 	require.Equal(t, "replay 3", found[0].Replay)
 }
@@ -279,6 +279,7 @@ func TestEveryFigureHasAPhrase(t *testing.T) {
 	for _, f := range all.Values() {
 		require.Contains(t, measures, f.Name)
 		require.NotContains(t, Series{Name: f.Name, Unit: f.Unit}.Clause(), "%!")
+		require.NotRegexp(t, "%!|CALLS", Series{Name: f.Name}.Subject())
 	}
 }
 
@@ -327,7 +328,7 @@ func TestACaseInWhichTheBaseEndsEarlyIsNotCompared(t *testing.T) {
 	r := test.Report()
 	require.Equal(t, Undecided, r.Outcome)
 	require.Zero(t, r.Size)
-	require.Equal(t, []string{"the base ends early in 1 case"}, r.Caveats)
+	require.Equal(t, []Omission{{"the base ends early", test.Uncompared()}}, r.Omissions)
 
 	test.Add("split", elected(1, 2000), elected(1, 2000))
 	require.Equal(t, NoWorse, test.Outcome())

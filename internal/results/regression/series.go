@@ -27,6 +27,8 @@ type Series struct {
 	familiar bool
 	// followed is set if a suspicion gets further runs.
 	followed bool
+	// twoPaths is that of the samples, if they are known.
+	twoPaths bool
 }
 
 func (s Series) measure() measure {
@@ -94,7 +96,7 @@ func (s Series) newlyUnrecovered() bool {
 }
 
 // suspect reports whether the changed build looks so much worse that the case deserves more runs. Times have
-// outliers, so one bad run among good ones counts only for wrong lists that the base never had.
+// outliers, so one bad run among good ones counts only for stale lists that the base never had.
 func (s Series) suspect() bool {
 	runs := 2
 	if s.Unit == "instance-seconds" && sum(s.Base) == 0 {
@@ -183,6 +185,19 @@ func (s Series) typical() (base, changed float64) {
 	return mean(s.Base), mean(s.Changed)
 }
 
+// Subject names what the series measures, without its values: "property durable is violated", "pushes take …".
+func (s Series) Subject() string {
+	if Unrecovered(s.Base)+Unrecovered(s.Changed) > 0 {
+		return "recovery of " + s.outageSubject()
+	}
+	if s.Failure != nil {
+		return s.Name
+	}
+	// A phrase has the changed build's value before its last comma, and the base's after it.
+	phrase := strings.Replace(s.measure().phrase, "CALLS", s.calls(), 1)
+	return fmt.Sprintf(phrase[:strings.LastIndex(phrase, ",")], "…")
+}
+
 // Clause describes the change: "elections take 9.8 s, were 2.1 s".
 func (s Series) Clause() string {
 	if s.Failure != nil {
@@ -200,18 +215,32 @@ func (s Series) Clause() string {
 	if s.Unit == "ms" {
 		was = amount(base, s.Unit)
 	}
-	return fmt.Sprintf(s.measure().phrase, amount(changed, s.Unit), was)
+	phrase := strings.Replace(s.measure().phrase, "CALLS", s.calls(), 1)
+	return fmt.Sprintf(phrase, amount(changed, s.Unit), was)
 }
 
-// unrecoveredClause is Clause for an outage that some run never ended: "failover never recovered in 3 of 8 runs, was an
-// outage of 2.5 s".
+// unrecoveredClause is Clause for an outage that some run never ended: "persistent writes never recovered in 3 of 8
+// runs, was an outage of 2.5 s".
 func (s Series) unrecoveredClause() string {
 	was := "an outage of " + amount(stats.Median(s.Base), s.Unit)
-	if runs := Unrecovered(s.Base); runs > 0 {
+	if runs := Unrecovered(s.Base); runs > 0 || stats.Median(s.Base) == 0 {
 		was = fmt.Sprintf("%d of %d", runs, len(s.Base))
 	}
-	return fmt.Sprintf("%s %s in %d of %s, was %s", outageSubject(s.Name), verdict.NeverRecovered,
+	return fmt.Sprintf("%s %s in %d of %s, was %s", s.outageSubject(), verdict.NeverRecovered,
 		Unrecovered(s.Changed), words.Counted(len(s.Changed), "run"), was)
+}
+
+// outageSubject names what a figure of an outage is about: "persistent writes at some node".
+func (s Series) outageSubject() string {
+	switch {
+	case s.measure().kind == "": // a figure of a later release
+		return s.Name
+	case s.Name == "silent_nodes_ms":
+		return "some node"
+	case strings.HasSuffix(s.Name, ofNodes):
+		return s.calls() + " at some node"
+	}
+	return s.calls()
 }
 
 // value returns the measure's value in a run, and whether the run has one. For a failure it also returns the evidence.
