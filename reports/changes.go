@@ -25,9 +25,6 @@ const ComparisonFile = "comparison.html"
 // The most suspicions and unreached lines that are shown without a click.
 const maxSuspicions, maxUnreached = 3, 5
 
-// maxOmitted limits the names of an omission, except on the page.
-const maxOmitted = 20
-
 // shownChanges has the parts that all formats share.
 type shownChanges struct {
 	Changes
@@ -36,6 +33,8 @@ type shownChanges struct {
 	// Differences are the first few, and Further names the others.
 	Differences []shownDifference
 	Further     string
+	// laterCaveats are those that Headline lacks.
+	laterCaveats []string
 }
 
 type shownFinding struct {
@@ -125,7 +124,11 @@ func (c Changes) shown() shownChanges {
 		s.Differences = append(s.Differences, shownDifference{d})
 	}
 	s.Further = furtherKinds(c.Exact.Differences[n:])
-	s.Headline = strings.Join(append([]string{s.Headline}, c.Caveats...), "; ")
+	if c.Outcome == regression.Worse && c.Cases > 0 { // caveats must not come before the harm
+		s.laterCaveats = c.Caveats
+	} else {
+		s.Headline = strings.Join(append([]string{s.Headline}, c.Caveats...), "; ")
+	}
 	if len(c.Omissions) > 0 && c.Outcome != regression.Worse && c.Cases > 0 {
 		s.Headline += "; not everything was compared"
 	}
@@ -182,6 +185,21 @@ func (c Changes) result() string {
 	return string(c.Outcome)
 }
 
+// Limits returns the sentences on what the comparison does not cover. Unless allNames is set, long lists are shortened.
+func (s shownChanges) Limits(allNames bool) (sentences []string) {
+	for _, o := range s.Omissions {
+		maxNames := 20
+		if allNames {
+			maxNames = len(o.Names)
+		}
+		sentences = append(sentences, o.Sentence(maxNames))
+	}
+	if len(s.laterCaveats) > 0 {
+		sentences = append(sentences, words.Capitalized(strings.Join(s.laterCaveats, "; "))+".")
+	}
+	return sentences
+}
+
 // paragraphs returns the texts that follow the findings.
 func (s shownChanges) paragraphs() []string {
 	all := append([]string{s.Further, s.Sensitivity, s.Scope}, s.Notes...)
@@ -229,10 +247,7 @@ func (c Changes) WriteText(w io.Writer) error {
 		fmt.Fprintf(&out, "\n%s\n   %s\n", f.Sentence(), f.Replay)
 	}
 	out.WriteString("\n")
-	for _, o := range c.Omissions {
-		paragraph("", o.Sentence(maxOmitted))
-	}
-	for _, text := range s.paragraphs() {
+	for _, text := range append(s.Limits(false), s.paragraphs()...) {
 		paragraph("", text)
 	}
 	if n := len(c.Unreached); n > 0 {
@@ -268,8 +283,8 @@ func (c Changes) junit() junitSuites {
 			Text: fmt.Sprintf("%s\n%s\nreplay: %s\n", f.Sentence(), f.Evidence, f.Replay),
 		}})
 	}
-	for _, o := range c.Omissions {
-		suite.Properties = append(suite.Properties, junitProperty{"omitted", o.Sentence(len(o.Names))})
+	for _, text := range s.Limits(true) {
+		suite.Properties = append(suite.Properties, junitProperty{"limit", text})
 	}
 	var text strings.Builder
 	_ = c.WriteText(&text) // a Builder returns no error

@@ -70,8 +70,8 @@ func (c Changes) markdown(more string) string {
 		fmt.Fprintf(&out, "%s:\n\n", label)
 		writeCode(&out, strings.Split(command, "\n")...)
 	}
-	for _, o := range c.Omissions {
-		fmt.Fprintf(&out, "%s\n\n", cell(o.Sentence(maxOmitted)))
+	for _, text := range s.Limits(false) {
+		fmt.Fprintf(&out, "%s\n\n", cell(text))
 	}
 	for _, f := range s.Others {
 		fmt.Fprintf(&rest, "%s %s\n\n", cell(f.Sentence()), codeSpan(f.Replay))

@@ -77,6 +77,7 @@ func TestTheSummaryOfAPullRequestFitsOneScreen(t *testing.T) {
 		changes.Unreached = append(changes.Unreached, fmt.Sprint("log.go:", i))
 		changes.Notes = append(changes.Notes, "A note.")
 	}
+	changes.Caveats = []string{"some runs cannot be read"}
 	changes.Exact.Forbidden, changes.Warnings = true, []string{"Both builds read lib."}
 	folder := t.TempDir()
 	require.NoError(t, changes.WriteFiles(folder))
@@ -90,7 +91,8 @@ func TestTheSummaryOfAPullRequestFitsOneScreen(t *testing.T) {
 	require.Equal(t, 1, strings.Count(screen, "    muster "), "one command")
 	require.NotContains(t, screen, "`muster ")
 	for _, want := range []string{
-		"## muster: worse", "Elections take 9.5 s", "Kind 0", "line     node.go:7-9 in start",
+		"## muster: worse, 20 regressions\n", "Some runs cannot be read.",
+		"Elections take 9.5 s", "Kind 0", "line     node.go:7-9 in start",
 		"log.go:4", "muster replay 0", "Both builds read lib.",
 		"base     |          21                                       |",
 		"changed  |                                             1    1|",
