@@ -509,7 +509,7 @@ func TestABaselineThatCountsUpdatesAsEphemeralWritesRaisesNoAlarm(t *testing.T) 
 	require.NoError(t, err)
 	require.Equal(t, "no worse; not everything was compared", comparison.Changes(nil, nil).shown().Headline)
 	require.Equal(t, otherKinds+": ephemeral_write_*", notCompared(comparison)[0])
-	require.Contains(t, notCompared(comparison)[1], onlyInCurrent+": metadata_update_")
+	require.Equal(t, onlyInCurrent+": metadata_update_*", notCompared(comparison)[1])
 
 	comparison, err = Compare(set(writes, updates), current, CompareOptions{})
 	require.NoError(t, err)

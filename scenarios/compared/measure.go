@@ -84,7 +84,7 @@ func unavailability(operations []model.Operation, figures checker.Figures, kind 
 	type client struct {
 		longest, since time.Duration
 		trying         bool
-		lastNode       string
+		last           model.Operation
 	}
 	clients := map[string]*client{}
 	for _, o := range operations {
@@ -104,11 +104,11 @@ func unavailability(operations []model.Operation, figures checker.Figures, kind 
 			c.longest = max(c.longest, o.Completed.T-c.since)
 		}
 		c.trying = !succeeded
-		c.lastNode = cmp.Or(o.Completed.Node, o.Invoked.Node)
+		c.last = o
 	}
 	var longest []time.Duration
 	for _, c := range clients {
-		if c.trying && neverRecovered(figures, kind, c.lastNode) {
+		if c.trying && neverRecovered(figures, c.last) {
 			c.longest = never
 		}
 		longest = append(longest, c.longest)
@@ -120,8 +120,13 @@ func unavailability(operations []model.Operation, figures checker.Figures, kind 
 // never is the length of an outage that never ended.
 const never = verdict.Never * time.Millisecond
 
-// neverRecovered reports whether a kind of operation never recovered, in the whole cluster or at a node.
-func neverRecovered(figures checker.Figures, kind checker.Kind, node string) bool {
+// neverRecovered reports whether an operation's kind never recovered, in the whole cluster or at its node.
+func neverRecovered(figures checker.Figures, last model.Operation) bool {
+	kind, _ := checker.KindOf(last.Invoked)
+	if figures.Paths != nil {
+		kind, _ = figures.Paths.KindOf(&last.Invoked)
+	}
+	node := cmp.Or(last.Completed.Node, last.Invoked.Node)
 	atNode := func(u checker.NodeUnavailability) bool { return u.Node == node && u.NeverRecovered }
 	return slices.ContainsFunc(figures.Operations, func(o checker.OperationFigures) bool {
 		return o.Kind == kind && (o.Unavailable.NeverRecovered || slices.ContainsFunc(o.NodesUnavailable, atNode))

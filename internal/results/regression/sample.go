@@ -35,7 +35,7 @@ type Failure struct {
 
 // NewSample summarizes a judged run. It omits the figures of a run that ended early, because they are incomplete.
 func NewSample(r run.Run, verdicts []checker.Verdict, figures checker.Figures) Sample {
-	s := Sample{Seed: r.Seed, Replay: r.Replay, TwoPaths: hasTwoPaths(r)}
+	s := Sample{Seed: r.Seed, Replay: r.Replay, TwoPaths: figures.Paths != nil && figures.Paths.TwoPaths}
 	if r.Interrupted == "" {
 		s.Figures = figures.Values()
 	}

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"muster/checker"
+	"muster/internal/base/paths"
 	"muster/internal/base/stats"
 	"muster/internal/base/verdict"
 	"muster/internal/base/words"
@@ -228,6 +230,16 @@ func (s Series) unrecoveredClause() string {
 	}
 	return fmt.Sprintf("%s %s in %d of %s, was %s", s.outageSubject(), verdict.NeverRecovered,
 		Unrecovered(s.Changed), words.Counted(len(s.Changed), "run"), was)
+}
+
+// calls names the calls that a figure is about: "persistent writes", or "persistent writes on Raft (CP)".
+func (s Series) calls() string {
+	kind := s.measure().kind
+	ephemeral := kind == checker.EphemeralWrite || kind == checker.EphemeralRead || kind == checker.Heartbeat
+	if path := (paths.Design{TwoPaths: s.twoPaths}).PathOf(ephemeral); path != paths.Only {
+		return kind.Noun() + "s on " + path.Title()
+	}
+	return kind.Noun() + "s"
 }
 
 // outageSubject names what a figure of an outage is about: "persistent writes at some node".
