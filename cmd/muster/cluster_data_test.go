@@ -30,8 +30,11 @@ type usersCluster struct {
 // The user has chosen the names and addresses that the catalog, the scripts and the trial before a run use.
 var (
 	usersNamespaces = []string{"public", "prod", "staging", "kept", "created", "deleted", "muster-check"}
-	usersNames      = []string{"ephemeral-1", "persistent-1", "probed-1", "failover-probe", "check", "orders", "hidden"}
-	usersHosts      = []string{"10.2.0.1", "10.3.0.1"}
+	usersNames      = []string{
+		"ephemeral-1", "persistent-1", "probed-1", "failover-probe", "check", "orders", "hidden",
+		"roll-call-ephemeral", "roll-call-persistent",
+	}
+	usersHosts = []string{"10.2.0.1", "10.3.0.1"}
 )
 
 func usersServices() (services []model.Service) {

@@ -20,6 +20,7 @@ import (
 	"muster/model"
 	"muster/model/run"
 	"muster/nodes/loopback"
+	"muster/scenarios"
 )
 
 // targetCase is a run on a usersCluster.
@@ -99,8 +100,14 @@ func (c targetCase) test(t *testing.T) {
 		require.Equal(t, exit.Failed, command.ProcessState.ExitCode())
 	} else {
 		require.NoError(t, err)
+		ran, err := onlyRunIn(t, out).ReadRun()
+		require.NoError(t, err)
+		scenario, err := scenarios.Parse(ran.Details)
+		require.NoError(t, err)
+		require.Contains(t, output.String(), fmt.Sprintf("takes about %.0f s", scenario.Lasts.Seconds()))
+		require.Contains(t, successfulCalls(t, out, model.RollCallPrefix), model.Register)
 	}
-	require.Subset(t, successfulCalls(t, out), c.calls)
+	require.Subset(t, successfulCalls(t, out, ""), c.calls)
 }
 
 // editedScenario returns the path of a copy of a file in testdata/ownership, with pairs of old and new text replaced.
@@ -115,15 +122,22 @@ func editedScenario(t *testing.T, name string, edits ...string) string {
 	return path
 }
 
-// successfulCalls returns the kinds of events and successful calls in the only run below a folder.
-func successfulCalls(t *testing.T, out string) (calls []model.Call) {
+// onlyRunIn returns the only run below a folder.
+func onlyRunIn(t *testing.T, out string) run.Folder {
 	folders, err := run.Find(out)
 	require.NoError(t, err)
 	require.Len(t, folders, 1)
-	history, err := folders[0].ReadHistory()
+	return folders[0]
+}
+
+// successfulCalls returns the kinds of events and successful calls in the only run below a folder, of the clients whose
+// names have a prefix.
+func successfulCalls(t *testing.T, out, prefix string) (calls []model.Call) {
+	history, err := onlyRunIn(t, out).ReadHistory()
 	require.NoError(t, err)
 	for _, r := range history.Records {
-		if r.Phase == model.OK || r.Phase == model.Event {
+		succeeded := r.Phase == model.OK || r.Phase == model.Event
+		if succeeded && strings.HasPrefix(r.Client, prefix) {
 			calls = append(calls, r.Call)
 		}
 	}

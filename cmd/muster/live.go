@@ -36,7 +36,8 @@ checks the guarantees that this registry gives and whatever a scenario file expe
 --node builds your own registry for this host and runs it (see docs/reference/conformance.md).
 
 --target points the clients at a running cluster. By default it is not harmed, and faults are refused. The clients
-change only what the run has created, and remove it at the end. If the cluster is not Nacos, name it with --registry.
+change only what the run has created, and remove it at the end. If it lacks Nacos's API, name it with --registry.
+Linearizable reads are judged if the nodes offer them, as those of a plain muster up do.
 Some instances have no lease, and stay if muster is killed. For TLS and logins, set the variables of the registry's own
 client, such as ETCDCTL_CACERT, or MUSTER_CACERT and the others in docs/reference/live-clusters.md.
 

@@ -89,7 +89,7 @@ func (c isolatedCluster) requireAnswers(t *testing.T, registry registries.Regist
 	output := c.run(t, "muster", "live", scenario,
 		"--registry", registry.Facts().Name, "--target", c.target, "--out", out)
 	require.NotContains(t, output, "is incomplete")
-	require.Subset(t, successfulCalls(t, out), []model.Call{model.Register, model.Heartbeat, model.Observe})
+	require.Subset(t, successfulCalls(t, out, ""), []model.Call{model.Register, model.Heartbeat, model.Observe})
 }
 
 func TestUpNacos(t *testing.T) {

@@ -74,9 +74,13 @@ func ForTarget(scenario scenarios.Scenario, nodes int) scenarios.Scenario {
 }
 
 // OnRunningNodes adapts a scenario to any running cluster with the given number of nodes. The plan is kept, although a
-// Target skips all its faults. Conditions that only the nodes' logs show are dropped.
+// Target skips all its faults. Conditions that only the nodes' logs show are dropped. So is the property running,
+// because no exit of a node can be seen, unless the scenario would then expect nothing.
 func OnRunningNodes(scenario scenarios.Scenario, nodes int) scenarios.Scenario {
 	scenario.Cluster = scenarios.Nodes(nodes)
+	if len(scenario.Expect) > 1 {
+		scenario.Expect = scenario.Expect.Without(checker.Running)
+	}
 	scenario.Load.Variety.Scopes = false // the run stays in its own namespace
 	scenario.Sometimes = slices.DeleteFunc(slices.Clone(scenario.Sometimes), func(c checker.Condition) bool {
 		return c == checker.MemberDown || c == checker.InstanceExpired || c == checker.SnapshotLoaded
@@ -119,6 +123,9 @@ func (t *Target) Boot(
 		if err != nil && !errors.Is(err, access.ErrDenied) { // the clients log in by themselves
 			return nil, fmt.Errorf("live stage: %w", err)
 		}
+	}
+	if modes := confined.ReadModes; t.driver == nil { // ForTarget has removed such reads if the nodes lack them
+		t.facts.Promises.Linearizable = len(modes) == 0 || slices.Contains(modes, model.ReadLinearizable)
 	}
 	t.announce(deployment.Load)
 	deployment.Load, t.scenarioLoad = confined, confined

@@ -162,6 +162,7 @@ func TestWatchWithoutTheOldAPI(t *testing.T) {
 			require.NoError(t, err, r.output())
 			folder, ran, outages := r.result()
 			require.Equal(t, c.api, ran.Options["api"])
+			require.Equal(t, c.api != "grpc", r.Spec.LinearizableReads)
 			require.Contains(t, r.output(), "using Nacos's")
 			require.Equal(t, c.api == "v3", strings.Contains(r.output(), "n1 leads"), r.output())
 			require.LessOrEqual(t, int(p.logins.Load()), 4, "one each for muster, the trial, the load and the clean-up")

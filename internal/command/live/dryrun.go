@@ -19,28 +19,19 @@ import (
 
 // DryRun prints the commands that Run would run with the session's seed. It runs none, and contacts nothing.
 func (s Session) DryRun(ctx context.Context) error {
-	spec, scenario, err := s.fit()
+	scenario, err := s.fitUnseen()
 	if err != nil {
 		return err
 	}
-	scratch, err := os.MkdirTemp("", "muster-dry-run-")
-	if err != nil {
-		return err
-	}
-	defer os.RemoveAll(scratch)
-	r := &rehearsal{addresses: Hosts(spec.Target), commands: map[int][]string{}}
-	r.injector = &runbook.Injector{File: s.Commands, Run: r.note, InOrder: true}
-	if _, err := scenarios.Drive(ctx, r, scenario, s.Seed, run.Folder(scratch)); err != nil {
-		return err
-	}
-	plan, err := run.Folder(scratch).ReadPlan()
+	r, err := s.rehearse(ctx, scenario)
 	if err != nil {
 		return err
 	}
 	var text strings.Builder
 	fmt.Fprintf(&text, "# %s with seed %d. Nothing has run.\n", scenario.Name, s.Seed)
+	fmt.Fprintf(&text, "# It %s.\n", r.length())
 	text.WriteString("# Roles are examples: here the first running node leads. Slow commands postpone later steps.\n")
-	for i, step := range plan.Strikes {
+	for i, step := range r.steps {
 		if step.Skipped != "" {
 			step.Text += ": skipped, because " + step.Skipped
 		}
@@ -56,6 +47,36 @@ func (s Session) DryRun(ctx context.Context) error {
 		fmt.Fprintf(s.Stderr, "muster: a real run would be refused: %v\n", err)
 	}
 	return nil
+}
+
+// rehearse plays a fitted scenario with the session's seed, without running a command.
+func (s Session) rehearse(ctx context.Context, scenario scenarios.Scenario) (*rehearsal, error) {
+	scratch, err := os.MkdirTemp("", "muster-dry-run-")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(scratch)
+	r := &rehearsal{addresses: Hosts(s.Spec.Target), commands: map[int][]string{}}
+	r.injector = &runbook.Injector{File: s.Commands, Run: r.note, InOrder: true}
+	if _, err := scenarios.Drive(ctx, r, scenario, s.Seed, run.Folder(scratch)); err != nil {
+		return nil, err
+	}
+	plan, err := run.Folder(scratch).ReadPlan()
+	r.steps = plan.Strikes
+	return r, err
+}
+
+// length says how long the run will occupy the cluster, and when it will harm it.
+func (r *rehearsal) length() string {
+	text := fmt.Sprintf("takes about %.0f s plus the time of your commands", r.now.Seconds())
+	if len(r.steps) == 0 {
+		return text
+	}
+	until := fmt.Sprintf("%.0f s", r.steps[len(r.steps)-1].At.Seconds())
+	if len(r.commands[0]) > 0 {
+		until = "the end"
+	}
+	return fmt.Sprintf("%s, with faults from %.0f s to %s", text, r.steps[0].At.Seconds(), until)
 }
 
 // rehearsal is a stage without machines. It lets an execution resolve roles and times as in a real run, and collects
@@ -74,6 +95,8 @@ type rehearsal struct {
 	// step.
 	commands map[int][]string
 	step     int
+	// steps is the plan as it was played.
+	steps []run.Injection
 }
 
 func (r *rehearsal) note(_ context.Context, c runbook.Command) error {

@@ -63,8 +63,15 @@ func Hosts(urls []string) (hosts []string) {
 
 // Check returns an error if the scenario cannot run in this session. It contacts nothing and runs nothing.
 func (s Session) Check() error {
-	_, _, err := s.fit()
+	_, err := s.fitUnseen()
 	return err
+}
+
+// fitUnseen fits the scenario to a cluster that has not been contacted, and so may yet offer linearizable reads.
+func (s Session) fitUnseen() (scenarios.Scenario, error) {
+	s.Spec.LinearizableReads = true
+	_, scenario, err := s.fit()
+	return scenario, err
 }
 
 // fit returns the resolved spec, and the scenario as it will run.
@@ -180,6 +187,11 @@ func (s Session) Run(ctx context.Context) (err error) {
 		}
 		ctx = context.WithoutCancel(ctx)
 	} else {
+		rehearsed, failed := s.rehearse(ctx, job.Scenario)
+		if failed != nil {
+			return failed
+		}
+		fmt.Fprintln(log, scenario.Name, rehearsed.length())
 		journal, unusable := runbook.NewJournal(Hosts(spec.Target))
 		if unusable != nil {
 			return unusable

@@ -21,6 +21,7 @@ import (
 	"muster/internal/harness/system"
 	"muster/internal/results/exit"
 	"muster/internal/testing/slow"
+	"muster/model"
 	"muster/model/run"
 	"muster/nodes/loopback"
 	"muster/scenarios"
@@ -173,6 +174,7 @@ func TestCommandsInjectAPlan(t *testing.T) {
 		scenarios.At(time.Second, scenarios.Pause(scenarios.Follower)),
 		scenarios.At(2*time.Second, scenarios.Resume(scenarios.Victims)))
 	r.Scenario.Lasts, r.Scenario.Load.Stop = 3500*time.Millisecond, 2500*time.Millisecond
+	r.Scenario.Load.RollCalls = []model.RollCall{{From: 2100 * time.Millisecond, Wait: time.Second / 4}}
 	_, wait := r.start()
 	require.Equal(t, exit.OK, wait(), r.output())
 
@@ -182,6 +184,17 @@ func TestCommandsInjectAPlan(t *testing.T) {
 	require.Contains(t, faults[0].Evidence, "does not answer")
 	require.GreaterOrEqual(t, faults[0].Until-faults[0].At, 3*time.Second, "the slow command postponed the next step")
 	require.Greater(t, ran.Lasted, faults[0].Until+time.Second)
+	require.Contains(t, r.output(), "takes about 4 s plus the time of your commands, with faults from 1 s to 2 s")
+	history, err := folder.ReadHistory()
+	require.NoError(t, err)
+	called := map[string]bool{}
+	for _, record := range history.Records {
+		if strings.HasPrefix(record.Client, model.RollCallPrefix) && record.Phase == model.Invoke {
+			require.Greater(t, record.T, faults[0].Until, "the slow command postponed the roll call too")
+			called[record.Node] = true
+		}
+	}
+	require.Len(t, called, 3, "the roll call uses each node")
 	require.Contains(t, ran.Replay, "--commands")
 	require.NotContains(t, ran.Replay, "--allow-faults")
 	log, err := os.ReadFile(folder.Path(run.LogsFolder, commandsLog+".jsonl"))
@@ -189,6 +202,10 @@ func TestCommandsInjectAPlan(t *testing.T) {
 	require.Contains(t, string(log), ": logged in with $OPERATOR_TOKEN\"")
 	require.NotContains(t, string(log)+r.output(), token)
 	require.Zero(t, r.left(UndoList))
+
+	r.Scenario.Load.ReadModes = nil
+	r.Scenario.Expect = scenarios.Expect{checker.Linearizable: checker.Holds}
+	require.NoError(t, r.Check(), "only the cluster can say that it has no linearizable reads")
 }
 
 func TestACommandThatDoesNothingCannotPass(t *testing.T) {
@@ -198,6 +215,7 @@ func TestACommandThatDoesNothingCannotPass(t *testing.T) {
 	r.Scenario.Lasts = 2 * time.Second
 	_, wait := r.start()
 	require.Equal(t, exit.Failed, wait(), r.output())
+	require.Contains(t, r.output(), "with faults from 1 s to the end")
 	require.Contains(t, r.output(), "polls saw no change at n1")
 	require.FileExists(t, filepath.Join(r.folder, "undone"), "a fault that the plan leaves is undone at the end")
 }

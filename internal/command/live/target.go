@@ -44,6 +44,8 @@ func WithTarget(
 		}
 		spec.Protocol = string(model.GRPC)
 	}
-	spec.Target, spec.Access = cluster.URLs, cluster.Access
+	spec.Target = cluster.URLs
+	spec.Access = cluster.Access
+	spec.LinearizableReads = cluster.LinearizableReads
 	return spec, nil
 }

@@ -56,7 +56,11 @@ func Prepare(
 		if fitted, err = system.Spec.fitAll(chosen); err != nil {
 			return nil, nil, err
 		}
-		printLengths(log, fitted.scenarios)
+		if !spec.Operated { // otherwise the length depends on the operator
+			for _, s := range fitted.scenarios {
+				fmt.Fprintf(log, "%s takes about %.0f s\n", s.Name, s.Lasts.Seconds())
+			}
+		}
 	}
 	chosen, refused, err := system.Supported(ctx, fitted.scenarios, log)
 	system.omitted, system.NotRun = fitted.omitted, append(fitted.notRun, refused...)
@@ -69,25 +73,6 @@ func Prepare(
 		err = system.checkStarts(ctx, chosen, system.Omitted)
 	}
 	return system, chosen, err
-}
-
-// printLengths tells an operator how long scenarios with roll calls will occupy a cluster.
-func printLengths(log io.Writer, all []scenarios.Scenario) {
-	for _, s := range all {
-		if len(s.Load.RollCalls) == 0 {
-			continue
-		}
-		line := fmt.Sprintf("%s takes about %.0f s", s.Name, s.Lasts.Seconds())
-		if len(s.Plan) > 0 {
-			until := s.Lasts
-			if last := s.Plan[len(s.Plan)-1]; last.Fault.Kind.Ends() {
-				until = last.At
-			}
-			line += fmt.Sprintf(" and the time of your commands, with faults from %.0f s to %.0f s",
-				s.Plan[0].At.Seconds(), until.Seconds())
-		}
-		fmt.Fprintln(log, line)
-	}
 }
 
 // upgrades reports whether a scenario upgrades nodes to another build.
@@ -277,7 +262,7 @@ func (s Spec) steps() []step {
 	}
 	if len(s.Target) > 0 {
 		fit := live.ForTarget
-		if registry != nil {
+		if registry != nil || s.LinearizableReads {
 			fit = live.OnRunningNodes
 		}
 		all = append(all, step{

@@ -177,12 +177,13 @@ func registryReasons(facts registries.Facts) reasons {
 
 // targetReasons explains what live.ForTarget and live.OnRunningNodes leave out.
 func targetReasons() reasons {
-	const localReads = "Nacos offers no linearizable reads"
+	const localReads = "the target offers no linearizable reads over HTTP"
 	why := reasons{
 		"":                           "--target uses the nodes as they are",
 		string(checker.Linearizable): localReads,
 		fieldReadModes:               localReads,
 		string(checker.LocalReads):   "Nacos does not promise it",
+		string(checker.Running):      "muster cannot see the processes of a target",
 		fieldVariety:                 "a run on a target stays in its own namespace",
 	}
 	for _, condition := range checker.Conditions() {

@@ -49,6 +49,11 @@ func TestAdaptNamesWhatItRemoves(t *testing.T) {
 			names{string(run.KindDuplicatingLink)}, nil,
 		},
 		"Nacos as target": {Spec{Live: true, Target: target}, "calm", file, names{"linearizable", "member-down"}, nil},
+		"muster's nodes as target": {
+			Spec{Live: true, Target: target, LinearizableReads: true}, "calm",
+			func(s *scenarios.Scenario) { s.Expect = s.Expect.With(scenarios.Expect{checker.Running: checker.Holds}) },
+			names{"running"}, names{"linearizable", fieldReadModes},
+		},
 		"etcd as target": {
 			Spec{Registry: "etcd", Live: true, Target: target}, "calm", nil,
 			nil, names{"durable", "linearizable", fieldPersistent},

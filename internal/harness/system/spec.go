@@ -59,6 +59,8 @@ type Spec struct {
 	Target []string
 	Access access.Access
 	Login  scenarios.Login
+	// LinearizableReads is set if a Target with Nacos's API has shown that it offers such reads.
+	LinearizableReads bool
 	// Operated allows scenarios with faults on a Target. Package command/live then injects or observes them.
 	Operated bool
 

@@ -35,6 +35,8 @@ type Cluster struct {
 	// URLs are the nodes' base URLs. They contain no login.
 	URLs   []string
 	Access access.Access
+	// LinearizableReads is set by Contact if the nodes add such reads to Nacos's API.
+	LinearizableReads bool
 }
 
 // Parse returns the cluster at a list of addresses, with the TLS settings and the login from the environment. The
@@ -65,6 +67,7 @@ func (c Cluster) Contact(ctx context.Context) (_ Cluster, err error) {
 	if c.Access, err = logIn(ctx, c.URLs, c.Access); err == nil {
 		c.Access.API, err = c.nacos().Detect(ctx)
 	}
+	c.LinearizableReads = err == nil && c.nacos().OffersLinearizableReads(ctx)
 	// Ports that expect TLS look like ports without an HTTP API.
 	unexplained := err != nil && !errors.Is(err, access.ErrDenied)
 	if c.Access.TLS == nil && (unexplained || c.Access.API == access.GRPCOnly) {
