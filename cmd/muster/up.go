@@ -16,21 +16,27 @@ import (
 func newUpCommand() *cobra.Command {
 	nodes := 0
 	command := &cobra.Command{
-		Use:   "up REGISTRY[@VERSION]",
-		Short: "Start a local cluster of a third-party registry",
+		Use:   "up [REGISTRY[@VERSION]]",
+		Short: "Start a local cluster of muster's registry or another one",
 		Long: `Starts a real cluster at loopback addresses of this host, and prints them. Ctrl-C stops it and
-removes its data. On first use, Go, Maven or Cargo fetches the server into the user's cache.
+removes its data. Without a REGISTRY it starts muster's own nodes, with their probes of persistent instances switched
+off. On the first use of another registry, Go, Maven or Cargo fetches it into the user's cache.
 
 The cluster has no logins. Nacos also listens on all interfaces, for gRPC and Raft, so muster warns before it starts.
 
 ` + registryTable(),
-		Example: `  muster up etcd                                   # three nodes
+		Example: `  muster up                                        # three of muster's nodes
+  muster up etcd
   muster up etcd@3.6 --nodes 1
   muster up nacos@./nacos                          # an official release that you have unpacked`,
-		Args:              needs(1, 1, "a REGISTRY: "+strings.Join(system.Registries(), ", ")),
+		Args:              needs(0, 1, "at most one REGISTRY"),
 		ValidArgsFunction: cobra.FixedCompletions(system.Registries(), cobra.ShellCompDirectiveNoFileComp),
 		RunE: func(command *cobra.Command, names []string) error {
-			return up.Run(command.Context(), names[0], nodes, command.OutOrStdout(), command.ErrOrStderr())
+			name := ""
+			if len(names) > 0 {
+				name = names[0]
+			}
+			return up.Run(command.Context(), name, nodes, command.OutOrStdout(), command.ErrOrStderr())
 		},
 	}
 	countFlag(command, &nodes, "nodes", "n", 3, "how many nodes")

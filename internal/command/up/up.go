@@ -1,4 +1,4 @@
-// Package up implements muster up. It starts a local cluster of a released registry.
+// Package up implements muster up. It starts a local cluster of muster's registry or of a released one.
 package up
 
 import (
@@ -21,15 +21,11 @@ import (
 // ownHosts is the preferred prefix of the nodes' loopback addresses, since users try 127.0.0.1 first.
 const ownHosts = "127.0.0"
 
-// Run starts a cluster of the registry NAME[@VERSION] and prints its addresses on out. It stops the cluster when ctx
-// ends or a node exits.
+// Run starts a cluster of the registry NAME[@VERSION], or of muster's own if name is empty, and prints its addresses on
+// out. It stops the cluster when ctx ends or a node exits.
 func Run(ctx context.Context, name string, nodes int, out, log io.Writer) error {
 	system.RemoveLeftovers(log)
-	registry, version, err := known.Find(name)
-	if err != nil {
-		return err
-	}
-	release, err := system.Fetch(ctx, registry, version, log)
+	release, err := install(ctx, name, log)
 	if err != nil {
 		return err
 	}
@@ -38,14 +34,14 @@ func Run(ctx context.Context, name string, nodes int, out, log io.Writer) error 
 		return err
 	}
 	warnOfExposure(log, release.Facts(), members)
-	starting := progress.IfSlow(log, "starting "+release.String()+" …")
+	starting := progress.IfSlow(log, "starting "+title(release)+" …")
 	began := time.Now()
 	started, err := cluster.Start(ctx, release, release.Fetched, members)
 	starting()
 	if err != nil {
 		return err
 	}
-	if err := settle(ctx, registry, started, log); err != nil {
+	if err := settle(ctx, release.Registry, started, log); err != nil {
 		return errors.Join(err, started.Close())
 	}
 	printMembers(out, release, started, time.Since(began))
@@ -55,6 +51,23 @@ func Run(ctx context.Context, name string, nodes int, out, log io.Writer) error 
 	case err = <-started.Ended:
 	}
 	return errors.Join(err, started.Close())
+}
+
+// install fetches or builds the server that Run is to start.
+func install(ctx context.Context, name string, log io.Writer) (*live.Release, error) {
+	if name == "" {
+		return buildOwnNode(ctx, log)
+	}
+	registry, version, err := known.Find(name)
+	if err != nil {
+		return nil, err
+	}
+	return system.Fetch(ctx, registry, version, log)
+}
+
+// title names a server, with its version if it has one.
+func title(release *live.Release) string {
+	return strings.TrimSpace(release.Facts().Name + " " + release.Version)
 }
 
 // settle waits for registries.Effect.Settling, so that a run can start as soon as the cluster is announced.
@@ -94,7 +107,7 @@ func warnOfExposure(log io.Writer, facts registries.Facts, members []registries.
 // printMembers prints a cluster's addresses and a usage example.
 func printMembers(out io.Writer, release *live.Release, started *cluster.Cluster, took time.Duration) {
 	facts := release.Facts()
-	fmt.Fprintf(out, "%s %s is ready after %.1f s:\n", facts.Name, release.Version, took.Seconds())
+	fmt.Fprintf(out, "%s is ready after %.1f s:\n", title(release), took.Seconds())
 	var all, hosts, processes []string
 	for i, m := range started.Members {
 		processes = append(processes, strconv.Itoa(started.PID(i)))
