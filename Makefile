@@ -33,7 +33,7 @@ fast       := $(patched)
 fast_flags  = $(patched_flags)
 endif
 endif
-build/muster test test-slow test-race: export GOFLAGS += $(fast_flags)
+build/muster test test-conformance test-slow test-race: export GOFLAGS += $(fast_flags)
 install dist: export GOFLAGS += $(patched_flags) $(parallel)
 
 # Compiling without debug information is faster (docs/reference/performance.md). For a debugger, build with the go command.
@@ -55,17 +55,26 @@ one_thread := -cpu 1 -parallel 2
 endif
 
 .DEFAULT_GOAL := help
-.PHONY: simulate scenarios live verify test test-slow test-race test-standard lint build install clean help
+.PHONY: simulate test-conformance live regress
+.PHONY: scenarios verify test test-slow test-race test-standard lint build install clean help
 .PHONY: build/muster build/registry build/workload
 
 simulate: build/muster ## simulate scenarios (SCENARIO=leader-isolated SEED=7 SEEDS=20 JOBS=2 OUT=runs)
 	build/muster simulate $(SCENARIO) $(SIMULATE_FLAGS)
 
+test-conformance: $(fast) ## run the conformance suite in go test: linearizability and failover (SCENARIO=split SEEDS=4)
+	$(go_test) -v ./conformance -run TestGuarantees -muster.seed $(SEED) -muster.seeds $(SEEDS) \
+	  -scenarios '$(or $(SCENARIO),leader-isolated leader-killed clock-skew)' $(if $(JOBS),-parallel $(JOBS))
+
+live: build ## test a live cluster: a new one (SCENARIO=leader-killed), or one that runs (TARGET=ip:port,…)
+	build/muster live $(or $(SCENARIO),calm) --seed $(SEED) --out $(OUT) $(if $(TARGET),--target '$(TARGET)')
+
+regress: build/muster ## report regressions since the last release (AGAINST=main FOR=3m SEED=1 CASES=40)
+	build/muster explore --against '$(or $(AGAINST),$(RELEASE))' --for $(or $(FOR),3m) --seed $(SEED) \
+	  --out build/regress $(jobs) $(if $(CASES),--runs $(CASES) --again)
+
 scenarios: build/muster ## list the scenarios
 	@build/muster scenarios
-
-live: build ## run a scenario on real processes (SCENARIO=leader-killed)
-	build/muster live $(or $(SCENARIO),calm) --out $(OUT)
 
 verify: build/muster ## simulate each scenario twice, and compare the traces
 	build/muster simulate $(SCENARIO) $(SIMULATE_FLAGS) --verify
@@ -95,7 +104,7 @@ usual_packages = $(filter-out $(if $(MUSTER_SLOW),,$(call tested,$(slow_packages
 go_test = $(GO) test -vet=off -timeout 30m -toolexec 'env $(quick)'
 test_all = echo "compiling the tests …" && $(quick) $(GO) list $(parallel) -export -test $(1) >/dev/null && \
   $(go_test) -p $$(($(processors) + 1)) $(one_thread) $(TESTFLAGS) $(1)
-test test-slow test-race test-modules lint: export GOGC ?= 400
+test test-conformance test-slow test-race test-modules lint: export GOGC ?= 400
 test: $(fast) ## run the tests, except slow tests and packages (PACKAGES=./sim/...)
 	@$(if $(PACKAGES),$(go_test) $(TESTFLAGS) $(PACKAGES),$(call test_all,$(usual_packages)))
 
@@ -139,7 +148,7 @@ install: $(patched) build/licenses.txt ## install muster and the programs that i
 clean: ## remove build/ and runs/
 	rm -rf build runs
 
-list_targets = awk -F':.*\043\043 ' '/^[a-z-]+:/ && NF == 2 {printf "  make %-15s %s\n", $$1, $$2}'
+list_targets = awk -F':.*\043\043 ' '/^[a-z-]+:/ && NF == 2 {printf "  make %-17s %s\n", $$1, $$2}'
 help: ## list these targets; make help-all adds those for maintainers
 	@$(list_targets) Makefile
 

@@ -27,7 +27,7 @@ guests: $(fast)
 
 # Checks
 
-.PHONY: api regress baseline conformance differential examples doors mysql releases simulate-releases fuzz
+.PHONY: api baseline conformance differential examples doors mysql releases simulate-releases fuzz
 .PHONY: campaigns generated soak sweep-examples test-modules list-modules build/expect
 
 # apidiff covers every package outside internal/. It also lists programs, and the root, which had no names. It does not
@@ -61,9 +61,6 @@ $(released_api):
 
 # The base's runs are reused only by the same executable, so a commit must not change it.
 regress bench-against bench-alarms: stamp := -buildvcs=false
-regress: build/muster ## search for regressions since the last release (AGAINST=main FOR=3m SEED=1 CASES=40)
-	build/muster explore --against '$(or $(AGAINST),$(RELEASE))' --for $(or $(FOR),3m) --seed $(SEED) \
-	  --out build/regress $(jobs) $(if $(CASES),--runs $(CASES) --again)
 
 BASELINE       := build/baseline.json
 BASELINE_SEEDS := 20

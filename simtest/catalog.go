@@ -194,10 +194,12 @@ func judge(
 	}
 	asserted.add(records)
 	known.add(result)
-	var undecided []string
+	var held, undecided []string
 	var failures []checker.Verdict
 	for _, v := range result.Verdicts {
 		switch {
+		case v.AsExpected() && v.Outcome == checker.Holds:
+			held = append(held, string(v.Property))
 		case v.AsExpected():
 		case v.Outcome == checker.Undecided:
 			undecided = append(undecided, fmt.Sprintf("%s: %s", v.Property, v.Reason))
@@ -221,6 +223,8 @@ func judge(
 		}
 	case len(undecided) > 0:
 		t.Skip("undecided: " + strings.Join(undecided, "; "))
+	default:
+		t.Log("these checks hold: " + strings.Join(held, ", "))
 	}
 }
 

@@ -154,11 +154,6 @@ func TestProgramThatEndsAsExpected(t *testing.T) {
 	})
 }
 
-func TestCatalog(t *testing.T) {
-	slow.Test(t, "it builds the node as a user's program")
-	simtest.Catalog(t, "../cmd/registry", "calm")
-}
-
 func TestLongPausesInAnIdleWorld(t *testing.T) {
 	simtest.Run(t, func(w *simtest.World) {
 		w.Boot("server", "./testdata/echo", ":7")
