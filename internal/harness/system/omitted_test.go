@@ -51,7 +51,9 @@ func TestAdaptNamesWhatItRemoves(t *testing.T) {
 		"Nacos as target": {Spec{Live: true, Target: target}, "calm", file, names{"linearizable", "member-down"}, nil},
 		"muster's nodes as target": {
 			Spec{Live: true, Target: target, LinearizableReads: true}, "calm",
-			func(s *scenarios.Scenario) { s.Expect = s.Expect.With(scenarios.Expect{checker.Running: checker.Holds}) },
+			func(s *scenarios.Scenario) {
+				s.Expect = s.Expect.With(scenarios.Expect{checker.Running: checker.Holds})
+			},
 			names{"running"}, names{"linearizable", fieldReadModes},
 		},
 		"etcd as target": {
