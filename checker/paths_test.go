@@ -89,6 +89,13 @@ func TestTheTableSaysWhatEachSideDid(t *testing.T) {
 		"a bad end after the worst period": {
 			twoKills().failsWrites("n3", 94, 97), "back after 9.1 s | no calls | never recovered at n3",
 		},
+		"a cut outlasts another fault": {
+			failedOver().fault(run.KindPause, 12, 13).on("n3"), "from 13.0 s to 30.0 s.",
+		},
+		"one of two nodes is not tried": {
+			persistentSketch().fault(run.KindKill, 10, 20).on("n1", "n2").acceptsWrites("n1", 20, 30),
+			"back after 0.1 s; not tried at n2",
+		},
 		"a balancer hides the node": {
 			persistentSketch().fault(run.KindKill, 10, 20).failsWrites("", 10, 13).acceptsWrites("", 13, 30),
 			"node not known | after 20.0 s\nRaft (CP) |  |  |  | \nwrites | no calls | no calls | back after 3.1 s",

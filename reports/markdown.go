@@ -70,7 +70,7 @@ func (r Result) markdownRow(title, page, linked string) string {
 	} else {
 		name += "<br>" + codeCell(page)
 	}
-	return markdown.Row(sign, name, cells(happened), codeCell(r.Run.Replay))
+	return markdown.Row(sign, name, cells(happened), codeCell(portable(r.Run.Replay)))
 }
 
 // unexpectedTexts returns a line for each item of the run's brief, and one for its other undecided verdicts.

@@ -42,11 +42,11 @@ func (r Result) table() opening.Table { return opening.Of(r.Run, r.Figures.Paths
 // table returns the table of the group's only run, or the medians and the worst of several.
 func (g group) table() opening.Table {
 	if len(g.results) == 1 {
-		return g.results[0].table()
+		return g.results[0].withPaths().table()
 	}
 	var tables []*paths.Table
 	for _, r := range g.results {
-		tables = append(tables, r.Figures.Paths)
+		tables = append(tables, r.withPaths().Figures.Paths)
 	}
 	return opening.OverSeeds(tables)
 }
@@ -106,7 +106,7 @@ func (r Result) holding() string {
 		text += "; the history is linearizable"
 	}
 	if n := r.unpromised(); n > 0 {
-		text += "; " + words.Plural(n, "does", "do") + " not apply here"
+		text += "; " + words.Plural(n, "other check does", "other checks do") + " not apply here"
 	}
 	return text + "."
 }

@@ -63,7 +63,7 @@ func TestAPassShowsOnlyWhatTheUserAskedFor(t *testing.T) {
 	screen := r.firstScreen(false)
 	require.Regexp(t, `^calm seed 7: passed\. `, screen)
 	require.Contains(t, screen, "violated, as expected: local-reads-linearizable")
-	require.Contains(t, screen, "1 does not apply here")
+	require.Contains(t, screen, "1 other check does not apply here")
 	require.Contains(t, screen, "cluster.disk")
 	require.NotRegexp(t, "no-ghost|durable", screen)
 

@@ -55,7 +55,7 @@ func TestTerminalAndPageSayWhatClientsSaw(t *testing.T) {
 	page := strings.Join(strings.Fields(textOf(byID(t, root, "told"))), " ")
 	require.Regexp(t, "Clients: .*No call to n3 succeeded from 4", page)
 	var summary strings.Builder
-	require.NoError(t, WriteMarkdown(&summary, []Result{result.withPaths()}, string(folder), ""))
+	require.NoError(t, WriteMarkdown(&summary, []Result{result}, string(folder), ""))
 	for _, text := range []string{terminal.String(), textOf(byID(t, root, "paths")), summary.String()} {
 		require.Regexp(t, `(?s)Raft \(CP\).*writes.*Distro \(AP\).*lists.*missing`, text)
 	}

@@ -108,7 +108,8 @@ func (r *records) callsIn(c paths.Column, row paths.Row) (calls []model.Operatio
 		isInside := max(c.From, ready[node]) <= o.Invoked.T && o.Invoked.T < c.To
 		isOpen := o.Completed.T > c.To || o.Completed.T == r.Run.Lasted
 		tooYoung := isOpen && c.To-o.Invoked.T < time.Second
-		if isInside && !tooYoung && slices.Contains(c.Nodes, node) && r.rowOf(o) == row {
+		counts := !tooYoung && o.Completed.Error != model.ClosedConnection
+		if isInside && counts && slices.Contains(c.Nodes, node) && r.rowOf(o) == row {
 			calls = append(calls, o)
 		}
 	}

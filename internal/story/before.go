@@ -137,6 +137,12 @@ func FaultsDuring(in Input, period span) (all []paths.Fault) {
 			all = append(all, paths.Fault{Kind: kind, Machines: h.machines, Sentence: p.describe(h)})
 		}
 	}
+	for _, exit := range in.Plan.Exits {
+		if exit.At >= period.From {
+			text := fmt.Sprintf("%s exited at %s.", exit.Machine, words.Tenths(exit.At))
+			all = append(all, paths.Fault{Kind: paths.Exit, Machines: []string{exit.Machine}, Sentence: text})
+		}
+	}
 	for _, h := range silences(in) {
 		if h.span.Overlaps(period) {
 			all = append(all, paths.Fault{Kind: paths.Silence, Sentence: h.clauses[0].text})

@@ -59,8 +59,8 @@ func (t *tabulator) table(period facts.Span, until time.Duration) *paths.Table {
 		table.Sides = append(table.Sides, t.measure(side, period, nil))
 	}
 	if after := (facts.Span{From: period.To, To: until}); after.Length() > 0 {
-		nodes := recovering(t.in, t.steps, after)
-		nodes.Nodes = append(nodes.Nodes, "")
+		members := membersDuring(t.in, facts.Span{From: until - 1, To: until})
+		nodes := paths.Column{Nodes: append(members, ""), Role: paths.AllNodes}
 		table.After = new(t.measure(nodes, after, table.Sides))
 	}
 	for _, s := range t.in.Plan.Strikes {
@@ -171,27 +171,18 @@ func worstOf(tables []*paths.Table) *paths.Table {
 	endsBadly := slices.ContainsFunc(last.Columns(), func(c paths.Column) bool {
 		return slices.ContainsFunc(c.Cells, func(cell paths.Cell) bool {
 			staysFlawed := cell.Flawed != nil && cell.Flawed.ToTheEnd
-			return len(cell.Stuck) > 0 || staysFlawed
+			return len(cell.Stuck)+len(cell.Unconfirmed) > 0 || cell.Ongoing || staysFlawed
 		})
 	})
 	switch {
 	case worst == last, endsBadly && last.After == nil:
 		return last
 	case last.After == nil:
-	case endsBadly || !showsRecovery(worst.After):
+	case endsBadly || worst.After == nil:
 		worst.After = last.After
 		worst.Remedy = ""
 	}
 	return worst
-}
-
-// showsRecovery reports whether a column lasted long enough for every row to work again.
-func showsRecovery(c *paths.Column) bool {
-	isLong := c != nil && c.Span().Length() >= facts.LongOutage
-	return isLong && !slices.ContainsFunc(c.Cells, func(cell paths.Cell) bool {
-		staysFlawed := cell.Flawed != nil && cell.Flawed.Until >= c.To
-		return cell.Ongoing || staysFlawed
-	})
 }
 
 // harmIn sums up the times for which calls failed or lists were flawed, over rows and nodes. That a stopped node does

@@ -21,7 +21,8 @@ func callsByRow(in history.Input) map[paths.Row][]*model.Operation {
 	byRow := map[paths.Row][]*model.Operation{}
 	design := in.Design()
 	for _, o := range calls {
-		if row, ok := design.RowOf(&o.Invoked); ok && !cutShort(in, o) {
+		wasSent := o.Completed.Error != model.ClosedConnection
+		if row, ok := design.RowOf(&o.Invoked); ok && wasSent && !cutShort(in, o) {
 			byRow[row] = append(byRow[row], o)
 		}
 	}
@@ -63,6 +64,10 @@ func countCalls(row paths.Row, calls []*model.Operation, during facts.Span) path
 			firstFailure = min(firstFailure, o.Invoked.T)
 			cell.Failing = max(cell.Failing, min(o.Completed.T, during.To)-firstFailure)
 		}
+	}
+	mismatched := func(o *model.Operation) bool { return paths.Succeeded(o) && o.Completed.Phase != model.OK }
+	if slices.ContainsFunc(calls, mismatched) {
+		return cell // an outage would count these answers as failures
 	}
 	for _, outage := range facts.OutagesOf(calls) {
 		length := clipped(outage.Span, during).Length()
@@ -122,7 +127,7 @@ func recoveryAfter(calls []*model.Operation, stopped []string, after facts.Span)
 }
 
 // recoveryAt returns the first success among the calls to some nodes. It returns nil if there is none, or if a call
-// that was sent noticeably later had trouble.
+// that was sent noticeably later, or that ended much later, had trouble.
 func recoveryAt(calls []*model.Operation, nodes []string, during facts.Span) *paths.Recovery {
 	var first *model.Operation
 	for _, o := range calls {
@@ -132,6 +137,10 @@ func recoveryAt(calls []*model.Operation, nodes []string, during facts.Span) *pa
 		}
 	}
 	if first == nil || slices.ContainsFunc(facts.InvokedFrom(calls, first.Completed.T+facts.Noticeable), troubled) {
+		return nil
+	}
+	overdue := first.Completed.T + facts.LongOutage
+	if slices.ContainsFunc(calls, func(o *model.Operation) bool { return troubled(o) && o.Completed.T > overdue }) {
 		return nil
 	}
 	lastTry := during.From

@@ -64,8 +64,8 @@ func endOfStep(plan run.Plan, s run.Injection) time.Duration {
 	return facts.InForce(s).To
 }
 
-// periodsOf returns the periods in order. Each begins with a step, and lasts until the steps that began in it are
-// over, or until the sides change.
+// periodsOf returns the periods in order. Each begins with a step or with new sides, and lasts until the steps that
+// began in it are over, or until the sides change.
 func periodsOf(steps []step) (all []facts.Span) {
 	var changes []time.Duration
 	for _, s := range steps {
@@ -74,8 +74,17 @@ func periodsOf(steps []step) (all []facts.Span) {
 		}
 	}
 	slices.Sort(changes)
+	var spans []facts.Span
 	for _, s := range steps {
-		period := s.during
+		spans = append(spans, s.during)
+		for _, change := range changes {
+			if s.divides() && s.inForceAt(change) {
+				spans = append(spans, facts.Span{From: change, To: s.during.To})
+			}
+		}
+	}
+	slices.SortStableFunc(spans, func(a, b facts.Span) int { return cmp.Compare(a.From, b.From) })
+	for _, period := range spans {
 		next, _ := slices.BinarySearch(changes, period.From+1)
 		if next < len(changes) {
 			period.To = min(period.To, changes[next])
@@ -199,24 +208,4 @@ func fewerSides(sides []paths.Column) (merged []paths.Column) {
 		merged = merged[1:]
 	}
 	return merged
-}
-
-// recovering returns the column of the members that run in the end of the time after a period, and that are in the
-// majority if a cut remains.
-func recovering(in history.Input, steps []step, after facts.Span) paths.Column {
-	end := facts.Span{From: after.To - 1, To: after.To}
-	steps = slices.DeleteFunc(slices.Clone(steps), func(s step) bool { return !s.inForceAt(end.From) })
-	g := reach.Of(in)
-	quorum := g.Epochs[g.At(end.From)].Quorum
-	isCut := slices.ContainsFunc(steps, func(s step) bool { return s.Kind.Cuts() }) && !quorum.Empty()
-	c := paths.Column{Role: paths.AllNodes}
-	for _, node := range membersDuring(in, end) {
-		isCutOff := isCut && !quorum.Has(g.Numbers[node])
-		if isCutOff || stateOf(steps, node) != "" {
-			c.Role = ""
-		} else {
-			c.Nodes = append(c.Nodes, node)
-		}
-	}
-	return c
 }

@@ -18,8 +18,8 @@ type Table struct {
 	Faults []Fault `json:"faults,omitempty"`
 	// Sides have the same times, which are those of the period. There is at least one.
 	Sides []Column `json:"sides"`
-	// After is nil if the period lasts to the end. It follows a later period if no time was left to recover from this
-	// one, or if something never recovered.
+	// After is nil if the period lasts to the end. It follows the last period instead if another one began at once,
+	// or if the run ended badly.
 	After *Column `json:"after,omitempty"`
 	// Remedy is the kind of the step with which After begins, if that step ends the period.
 	Remedy run.Kind `json:"remedy,omitempty"`
@@ -45,8 +45,11 @@ type Fault struct {
 	Sentence string `json:"sentence"`
 }
 
-// Silence is the Kind of clients that fall silent. The load causes that, so no plan has it.
-const Silence run.Kind = "silent clients"
+// These kinds are no steps of a plan: clients that fall silent, and a node that exits at any time from the period on.
+const (
+	Silence run.Kind = "silent clients"
+	Exit    run.Kind = "exit"
+)
 
 // Role says what the faults did to the nodes of a side. It is empty if no word fits them all.
 type Role string

@@ -29,6 +29,7 @@ type state int
 const (
 	unknown state = iota
 	worked
+	untried
 	impaired
 	stopped
 	stuck
@@ -36,7 +37,9 @@ const (
 
 // Mood returns the cell's CSS class.
 func (c Cell) Mood() string {
-	return [...]string{unknown: "quiet", worked: "good", impaired: "unsure", stopped: "bad", stuck: "bad"}[c.state]
+	return [...]string{
+		unknown: "quiet", worked: "good", untried: "quiet", impaired: "unsure", stopped: "bad", stuck: "bad",
+	}[c.state]
 }
 
 func (c Cell) narrowed() string { return cmp.Or(c.narrow, c.Text) }
@@ -109,12 +112,14 @@ func cellOf(cell paths.Cell, c paths.Column) Cell {
 	case len(cell.Unconfirmed) > 0:
 		calls = plain(stopped, "last call failed").inFull("last call to %s failed", namesOf(cell.Unconfirmed))
 	case len(cell.Untried) > 0 && calls.state == worked:
-		calls = plain(unknown, "not tried").inFull("not tried at %s", namesOf(cell.Untried))
+		calls = plain(untried, "not tried").inFull("not tried at %s", namesOf(cell.Untried))
+	case len(cell.Untried) > 0 && cell.Back != nil:
+		calls = calls.inFull("%s; not tried at %s", calls.Text, namesOf(cell.Untried))
 	}
 	switch {
 	case cell.Use != paths.Lists:
 		return calls
-	case cell.Flawed == nil && calls.state == worked:
+	case cell.Flawed == nil && calls.state == worked && cell.Back == nil:
 		return plain(worked, "up to date")
 	case cell.Flawed == nil:
 		return calls

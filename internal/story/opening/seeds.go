@@ -3,6 +3,7 @@ package opening
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"muster/internal/base/paths"
 	"muster/internal/base/words"
@@ -26,7 +27,8 @@ func OverSeeds(tables []*paths.Table) (over Table) {
 	if len(tables) == 0 {
 		return over
 	}
-	over.Captions = []string{"The median of " + words.Counted(len(tables), "run") + ", and the worst if it differs."}
+	over.Captions = []string{captionOverSeeds(tables)}
+	over.Footer = footerOverSeeds(tables)
 	over.Head = headOverSeeds(tables)
 	samples := map[paths.Row][][]Cell{}
 	for _, t := range tables {
@@ -50,6 +52,34 @@ func OverSeeds(tables []*paths.Table) (over Table) {
 		}
 	}
 	return over
+}
+
+func captionOverSeeds(tables []*paths.Table) string {
+	caption := "The median of " + words.Counted(len(tables), "run") + ", and the worst if it differs."
+	var kinds []string
+	for _, t := range tables {
+		for _, f := range t.Faults {
+			kinds = append(kinds, string(f.Kind))
+		}
+	}
+	if len(kinds) == 0 {
+		return caption
+	}
+	return caption + " Faults: " + strings.Join(words.SortedNames(kinds), ", ") + "."
+}
+
+// footerOverSeeds describes the worst of the subscribers' lists, or returns "" if none was flawed.
+func footerOverSeeds(tables []*paths.Table) string {
+	var cells []Cell
+	for _, t := range tables {
+		if t.Subscribers != nil {
+			cells = append(cells, listsCell(*t.Subscribers, paths.Column{}))
+		}
+	}
+	if len(cells) == 0 {
+		return ""
+	}
+	return "Subscribers' lists, at worst: " + slices.MaxFunc(cells, compareCells).Text + "."
 }
 
 // placeOf orders rows. A heading has no use, and precedes the writes of its path.

@@ -50,6 +50,9 @@ func Of(r run.Run, t *paths.Table) Table {
 	if len(r.Applications()) > 0 {
 		shown.Footer = strings.TrimSpace(shown.Footer + " The calls are those of muster's own clients.")
 	}
+	if r.Interrupted != "" {
+		shown.Footer = strings.TrimSpace(shown.Footer + " The run ended early, so a recovery may be missing.")
+	}
 	columns := t.Columns()
 	for _, side := range t.Sides {
 		shown.Head = append(shown.Head, sideName(side))
@@ -127,14 +130,13 @@ func sideName(side paths.Column) string {
 func afterName(t *paths.Table, r run.Run) string {
 	name := "after " + words.Tenths(t.After.From)
 	switch {
+	case t.After.From != t.Sides[0].To:
+		name = "after later faults (" + words.Tenths(t.After.From) + ")"
 	case t.Periods > 1 && t.After.To < r.Lasted:
 		name = fmt.Sprintf("then, until %s", words.Tenths(t.After.To))
 	case t.Periods > 1:
 	case t.Remedy == run.KindHeal, t.Remedy == run.KindRestart:
 		name = "after the " + string(t.Remedy)
-	}
-	if t.After.Role != paths.AllNodes {
-		name += " at " + namesOf(t.After.Nodes)
 	}
 	return name
 }
@@ -142,7 +144,7 @@ func afterName(t *paths.Table, r run.Run) string {
 // captions name all faults in force: with their times, with their targets, and by their kinds.
 func captions(t *paths.Table) []string {
 	if len(t.Faults) == 0 {
-		return []string{"No fault was injected."}
+		return []string{"No fault of a node or link was recorded."}
 	}
 	period := fmt.Sprintf("from %s to %s", words.Tenths(t.Sides[0].From), words.Tenths(t.Sides[0].To))
 	var sentences, targeted, kinds []string
