@@ -180,10 +180,15 @@ func shellWords(text string) []string {
 	return words
 }
 
+// openingTable matches the table of a failed run, which has lines of its own.
+var openingTable = regexp.MustCompile(`(FAILED\n\n)(?:.+\n){1,2} {10,}.+\n(?:.+\n){1,10}\n`)
+
 func fits(ts *testscript.TestScript, _ bool, args []string) {
 	limit, err := strconv.Atoi(args[0])
 	ts.Check(err)
-	if out := ts.ReadFile("stdout"); strings.Count(out, "\n") > limit || regexp.MustCompile(".{121}").MatchString(out) {
+	out := ts.ReadFile("stdout")
+	lines := strings.Count(openingTable.ReplaceAllString(out, "$1"), "\n")
+	if lines > limit || regexp.MustCompile(".{121}").MatchString(out) {
 		ts.Fatalf("the output exceeds %d lines of 120 columns", limit)
 	}
 }
