@@ -96,6 +96,10 @@ func TestTheTableSaysWhatEachSideDid(t *testing.T) {
 			persistentSketch().fault(run.KindKill, 10, 20).on("n1", "n2").acceptsWrites("n1", 20, 30),
 			"back after 0.1 s; not tried at n2",
 		},
+		"retries and then no calls are no outage": {
+			ephemeralSketch(60).acceptsWrites("n1", 9, 10).failsWrites("n1", 10, 16).acceptsWrites("n1", 30, 31),
+			"writes | 12 of 16 failed, over 5.6 s",
+		},
 		"a balancer hides the node": {
 			persistentSketch().fault(run.KindKill, 10, 20).failsWrites("", 10, 13).acceptsWrites("", 13, 30),
 			"node not known | after 20.0 s\nRaft (CP) |  |  |  | \nwrites | no calls | no calls | back after 3.1 s",

@@ -172,7 +172,8 @@ func TestMatrixOfSystemsAndCommands(t *testing.T) {
 				folders, _ := run.Find(out)
 				if len(folders) == 0 { // sweeps and searches keep only the runs that fail
 					require.Equal(t, exit.OK, code)
-					require.Regexp(t, `: passed|1 run, every verdict as expected|runs +1: |, 0 failed, 1 passed`, stdout)
+					require.Regexp(t,
+						`: passed|1 run, every verdict as expected|runs +1: |, 0 failed, 1 passed`, stdout)
 				}
 				for _, folder := range folders {
 					result, err := reports.ReadResult(folder)

@@ -101,7 +101,7 @@ func (t *tabulator) measure(c paths.Column, during facts.Span, before []paths.Co
 			cell.Back = recoveryAfter(calls, stopped, during)
 			cell.Untried = untried(calls, stopped)
 			cell.Unconfirmed = t.unconfirmed(row, c.Nodes, facts.Span{From: before[0].From, To: during.To})
-		} else if len(t.steps) > 0 {
+		} else if len(t.steps) > 0 && !isSparse(row) {
 			cell.Back = recoveryDuring(calls, c.Nodes, during)
 		}
 		if during.To == t.in.End() {

@@ -71,7 +71,7 @@ func countCalls(row paths.Row, calls []*model.Operation, during facts.Span) path
 	}
 	for _, outage := range facts.OutagesOf(calls) {
 		length := clipped(outage.Span, during).Length()
-		mayBeRetries := isSparse(row) && length < 2*facts.LongOutage
+		mayBeRetries := isSparse(row) && timeInProgress(outage.Among(calls), during) < 2*facts.LongOutage
 		if length > cell.Outage && !mayBeRetries {
 			cell.Outage = length
 			cell.Ongoing = outage.Span.To > lastSuccess
@@ -79,6 +79,18 @@ func countCalls(row paths.Row, calls []*model.Operation, during facts.Span) path
 		}
 	}
 	return cell
+}
+
+// timeInProgress returns for how much of a period some calls were tried. A pause of a second between two counts too.
+func timeInProgress(calls []*model.Operation, during facts.Span) (total time.Duration) {
+	var spans []facts.Span
+	for _, o := range calls {
+		spans = append(spans, facts.Span{From: o.Invoked.T, To: o.Completed.T})
+	}
+	for _, s := range facts.Extended(spans, facts.Noticeable) {
+		total += clipped(s, during).Length()
+	}
+	return total
 }
 
 func nodesOf(calls []*model.Operation) (nodes []string) {
