@@ -1,4 +1,5 @@
 # Each registration makes a dead instance healthy again. A node must notice that although its wall clock is stopped.
+seed: 1
 cluster: {nodes: 1}
 load:
   scripted:
