@@ -409,5 +409,5 @@ func TestAViolationHidesNoMissingInstance(t *testing.T) {
 		observes("n3", 150, 200, a)
 	summary := partOf(s, NoLoss, func(s Sentence) bool { return s.About == story.AboutSummary })
 	require.Regexp(t, `^From 30.0 s to 35.0 s, .* unhealthy`, summary)
-	require.Contains(t, tableOf(s), "1 missing for up to 55 s")
+	require.Contains(t, tableOf(s), "1 missing instance for up to 55 s")
 }

@@ -12,7 +12,7 @@ import (
 	"muster/model/run"
 )
 
-// tableOf returns the caption of a sketch's table, and a line for its head and each row.
+// tableOf returns the caption of a sketch's table, and a line for its head and each row, and its footer.
 func tableOf(s *sketch) string {
 	in := s.input()
 	table := opening.Of(in.Run, Measure(in).Paths)
@@ -24,7 +24,7 @@ func tableOf(s *sketch) string {
 		}
 		text += "\n"
 	}
-	return text
+	return text + table.Footer
 }
 
 // callsOften sends a call to a node twice a second. Each takes 0.1 s.
@@ -65,14 +65,15 @@ func TestTheTableSaysWhatEachSideDid(t *testing.T) {
 		says   string
 	}{
 		"a failover": {failedOver().failsWrites("n1", 30, 31).acceptsWrites("n1", 31, 40), "" +
-			"n2, n3 (majority) | n1 (cut off) | after 30.0 s\n" +
+			"n2, n3 (majority) | n1 (cut off) | from 30.0 s on\n" +
 			"Raft (CP) | n2 elected in 1.5 s | no leader | n2 stayed leader\n" +
 			"writes | back after 2.1 s | 0 of 40 succeeded | back after 1.1 s\n"},
 		"no failover":      {cut().failsWrites("n2", 12, 90), "| 0 of 40 succeeded | never recovered at n2"},
 		"nobody returns":   {failedOver(), "| last call to n1 failed"},
-		"a late first try": {failedOver().acceptsWrites("n1", 50, 51), "| ok at first try, after 20 s"},
+		"a late first try": {failedOver().acceptsWrites("n1", 50, 51), "| all 122 succeeded (n1 not tried for 20 s)"},
 		"a late second try": {
-			failedOver().failsWrites("n1", 30, 31).acceptsWrites("n1", 50, 51), "| back within 20 s",
+			failedOver().failsWrites("n1", 30, 31).acceptsWrites("n1", 50, 51),
+			"| 2 of 124 failed, over 0.6 s (n1 not tried for 19 s)",
 		},
 		"a relapse is no recovery": {
 			failedOver().failsWrites("n3", 20, 21).acceptsWrites("n3", 21, 22), "writes | 6 of 44 failed, over 11 s",
@@ -86,6 +87,19 @@ func TestTheTableSaysWhatEachSideDid(t *testing.T) {
 		"an update replaces": {updates(run.Traits{UpdateReplaces: true}), "Distro (AP) | \nwrites | 2 of 12 failed"},
 		"one path":           {updates(run.Traits{Watches: true}), "all nodes\nwrites | 2 of 12 failed"},
 		"the worst period":   {twoKills(), "The worst of 2 periods with faults was from 10.0 s to 20.0 s."},
+		"the other faults":   {twoKills(), "At other times: kill (n3)."},
+		"a good end after the worst period": {
+			twoKills().acceptsWrites("n3", 51, 60), "After the last fault (50.0 s), all members served again.",
+		},
+		"a short pause before the first try": {failedOver().acceptsWrites("n1", 33, 34), "| back within 3.1 s"},
+		"an unknown instance is no failure": {
+			ephemeralSketch(60).callsOften(model.Heartbeat, "n1", 10, 12, model.OK).
+				does("e9", model.Heartbeat, "n1", 20, 20.1, model.Fail, func(invoked, completed *model.Record) {
+					invoked.Instance = new(instance(9, "1"))
+					completed.NotRegistered = true
+				}),
+			"heartbeats | all 4 succeeded",
+		},
 		"a bad end after the worst period": {
 			twoKills().failsWrites("n3", 94, 97), "back after 9.1 s | no calls | never recovered at n3",
 		},
@@ -102,7 +116,7 @@ func TestTheTableSaysWhatEachSideDid(t *testing.T) {
 		},
 		"a balancer hides the node": {
 			persistentSketch().fault(run.KindKill, 10, 20).failsWrites("", 10, 13).acceptsWrites("", 13, 30),
-			"node not known | after 20.0 s\nRaft (CP) |  |  |  | \nwrites | no calls | no calls | back after 3.1 s",
+			"node not known | from 20.0 s on\nRaft (CP) |  |  |  | \nwrites | no calls | no calls | back after 3.1 s",
 		},
 	} {
 		assert.Contains(t, tableOf(c.sketch), c.says, name)

@@ -84,7 +84,7 @@ func storyOf(in history.Input, verdicts []Verdict) []Sentence {
 // measure returns the figures of a run, with the story's sentences about the faults of their table.
 func measure(in history.Input) Figures {
 	f := figures.Measure(in)
-	f.Paths.Faults = story.FaultsDuring(story.Input{
+	f.Paths.Faults, f.Paths.OtherFaults = story.FaultsDuring(story.Input{
 		Run: in.Run, Plan: in.Plan, Events: in.Events, History: in.History, Bounds: storyBounds(in.Bounds),
 		End: in.End(), Routine: in.Routine(),
 	}, f.Paths.Sides[0].Span())

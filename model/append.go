@@ -77,6 +77,9 @@ func (r Record) AppendJSON(to []byte) ([]byte, error) {
 	if r.Malformed {
 		to = append(to, `,"malformed":true`...)
 	}
+	if r.NotRegistered {
+		to = append(to, `,"not_registered":true`...)
+	}
 	to = appendSome(to, "body", r.Body)
 	return append(to, '}'), nil
 }

@@ -122,7 +122,7 @@ func (s *story) blocks(path paths.Path, lanes []plots.Lane) (all []plots.Block) 
 	operations := s.operations()
 	for i := range operations {
 		o := &operations[i]
-		if row, ok := design.RowOf(&o.Invoked); ok && row.Path == path {
+		if row, ok := design.RowOf(&o.Invoked); ok && row.Path == path && !facts.FoundNoInstance(o) {
 			b := &all[blockOf(cmp.Or(o.Completed.Node, o.Invoked.Node))]
 			b.Operations = append(b.Operations, plots.Operation{
 				Kind: string(row.Use), Invoked: o.Invoked.T, Took: o.Completed.T - o.Invoked.T, Outcome: experienced(o),

@@ -22,7 +22,10 @@ func TestSeedsShowTheMedianAndTheWorst(t *testing.T) {
 	back := func(seconds time.Duration) paths.Cell {
 		return paths.Cell{Prompt: 9, Failed: 1, Back: &paths.Recovery{After: seconds * time.Second}}
 	}
+	unwatched := back(4)
+	unwatched.Back.Idle = 2 * time.Second
 	for want, cells := range map[string][]paths.Cell{
+		"back within 2.0 s, worst 4.0 s\n":           {back(1), back(2), unwatched},
 		"back after 2.0 s, worst 9.0 s\n":            {back(9), back(1), back(2)},
 		"back after 1.0 s\n":                         {back(1), back(1), {}},
 		"back after 2.0 s; worst: never recovered\n": {back(2), {Failed: 3, Stuck: []string{"n2"}}, back(1)},

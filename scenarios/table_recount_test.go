@@ -108,7 +108,7 @@ func (r *records) callsIn(c paths.Column, row paths.Row) (calls []model.Operatio
 		isInside := max(c.From, ready[node]) <= o.Invoked.T && o.Invoked.T < c.To
 		isOpen := o.Completed.T > c.To || o.Completed.T == r.Run.Lasted
 		tooYoung := isOpen && c.To-o.Invoked.T < time.Second
-		counts := !tooYoung && o.Completed.Error != model.ClosedConnection
+		counts := !tooYoung && o.Completed.Error != model.ClosedConnection && !o.Completed.NotRegistered
 		if isInside && counts && slices.Contains(c.Nodes, node) && r.rowOf(o) == row {
 			calls = append(calls, o)
 		}
@@ -152,11 +152,13 @@ func recountCell(t *testing.T, calls []model.Operation, c paths.Column, cell pat
 	}
 }
 
-// compareWithPicture checks that a cell reports a flaw exactly if the picture draws one there.
+// compareWithPicture checks that a cell reports a flaw exactly if the picture draws one there. The picture also
+// draws the leases of clients that died after the fault.
 func compareWithPicture(t *testing.T, f checker.Figures, c paths.Column, cell paths.Cell, where string) {
 	drawn := slices.ContainsFunc(f.Paths.Episodes, func(e paths.Episode) bool {
 		isThere := slices.Contains(c.Nodes, e.Holder) && e.Path == cell.Path
-		return isThere && e.From < c.To && e.To > c.From
+		isLaterExpiry := e.WithinLease && e.From >= f.Paths.Sides[0].To && e.From >= c.From
+		return isThere && e.From < c.To && e.To > c.From && !isLaterExpiry
 	})
 	if cell.Use == paths.Lists && cell.Prompt > 0 {
 		assert.Equal(t, drawn, cell.Flawed != nil, where)

@@ -270,7 +270,9 @@ func (w *worker) invoke(node int, operation model.Record) (complete func(model.R
 			Skipped: results.Skipped,
 		}
 		if answer.Err != nil {
-			completed.Error, completed.Malformed = answer.Err.Error(), answer.Malformed
+			completed.Error = answer.Err.Error()
+			completed.Malformed = answer.Malformed
+			completed.NotRegistered = operation.Call == model.Heartbeat && errors.Is(answer.Err, client.ErrNotRegistered)
 		}
 		if len(answer.Body) <= longestBody {
 			completed.Body = answer.Body

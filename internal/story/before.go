@@ -126,29 +126,37 @@ func (p Precedents) describe(h event) string {
 }
 
 // FaultsDuring describes the faults and the routine operations that were in force at some time in a period, and the
-// clients that fell silent in it. It needs neither the input's operations nor its lists.
-func FaultsDuring(in Input, period span) (all []paths.Fault) {
+// clients that fell silent in it. others has the rest of the run's faults. It needs neither the input's operations nor
+// its lists.
+func FaultsDuring(in Input, period span) (inForce, others []paths.Fault) {
 	p := Precedents{in: in, leaders: newDiagnosis(in)}
 	for _, h := range append(faultEvents(in), requestEvents(in)...) {
 		begins := period.From <= h.T && h.T < period.To
 		continues := h.T < period.From && h.during.To > period.From
-		if (begins || continues) && !h.kind.Ends() {
-			kind := cmp.Or(h.kind, requestClass)
-			all = append(all, paths.Fault{Kind: kind, Machines: h.machines, Sentence: p.describe(h)})
+		fault := paths.Fault{Kind: cmp.Or(h.kind, requestClass), Machines: h.machines, Sentence: p.describe(h)}
+		switch {
+		case h.kind.Ends():
+		case begins || continues:
+			inForce = append(inForce, fault)
+		case h.role == disturbance || h.kind.IsOperation():
+			others = append(others, fault)
 		}
 	}
 	for _, exit := range in.Plan.Exits {
+		text := fmt.Sprintf("%s exited at %s.", exit.Machine, words.Tenths(exit.At))
+		fault := paths.Fault{Kind: paths.Exit, Machines: []string{exit.Machine}, Sentence: text}
 		if exit.At >= period.From {
-			text := fmt.Sprintf("%s exited at %s.", exit.Machine, words.Tenths(exit.At))
-			all = append(all, paths.Fault{Kind: paths.Exit, Machines: []string{exit.Machine}, Sentence: text})
+			inForce = append(inForce, fault)
+		} else {
+			others = append(others, fault)
 		}
 	}
 	for _, h := range silences(in) {
 		if h.span.Overlaps(period) {
-			all = append(all, paths.Fault{Kind: paths.Silence, Sentence: h.clauses[0].text})
+			inForce = append(inForce, paths.Fault{Kind: paths.Silence, Sentence: h.clauses[0].text})
 		}
 	}
-	return all
+	return inForce, others
 }
 
 // lastAction describes the last action in a period that may concern some evidence, and counts the earlier ones. It

@@ -109,8 +109,13 @@ func (t *tabulator) measure(c paths.Column, during facts.Span, before []paths.Co
 		}
 		if row.Use == paths.Lists && cell.Prompt+cell.Slow > 0 {
 			cell.Flawed = t.worstFlaw(during, func(f *flaw) bool {
-				return f.path == row.Path && !f.Lists[0].Pushed() && slices.Contains(c.Nodes, f.Holder)
+				isThere := f.path == row.Path && !f.Lists[0].Pushed() && slices.Contains(c.Nodes, f.Holder)
+				isUnrelated := before != nil && f.isLaterExpiry(during.From)
+				return isThere && !isUnrelated
 			})
+		}
+		if cell.Flawed != nil && before == nil {
+			cell.Flawed.Inherited = false
 		}
 		c.Cells = append(c.Cells, cell)
 	}
@@ -181,6 +186,8 @@ func worstOf(tables []*paths.Table) *paths.Table {
 	case endsBadly || worst.After == nil:
 		worst.After = last.After
 		worst.Remedy = ""
+	case !slices.ContainsFunc(last.After.Cells, func(c paths.Cell) bool { return len(c.Untried) > 0 }):
+		worst.Recovered = last.After.From
 	}
 	return worst
 }

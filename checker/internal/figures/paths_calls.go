@@ -22,7 +22,8 @@ func callsByRow(in history.Input) map[paths.Row][]*model.Operation {
 	design := in.Design()
 	for _, o := range calls {
 		wasSent := o.Completed.Error != model.ClosedConnection
-		if row, ok := design.RowOf(&o.Invoked); ok && wasSent && !cutShort(in, o) {
+		counts := wasSent && !cutShort(in, o) && !facts.FoundNoInstance(o)
+		if row, ok := design.RowOf(&o.Invoked); ok && counts {
 			byRow[row] = append(byRow[row], o)
 		}
 	}
@@ -159,9 +160,11 @@ func recoveryAt(calls []*model.Operation, nodes []string, during facts.Span) *pa
 	for _, o := range calls[:slices.Index(calls, first)] {
 		lastTry = max(lastTry, o.Completed.T)
 	}
-	return &paths.Recovery{
-		Nodes: nodes, After: first.Completed.T - during.From, Idle: first.Invoked.T-lastTry > facts.Noticeable,
+	recovery := &paths.Recovery{Nodes: nodes, After: first.Completed.T - during.From}
+	if idle := first.Invoked.T - lastTry; idle > facts.Noticeable {
+		recovery.Idle = idle
 	}
+	return recovery
 }
 
 // stoppedAmong returns those of some nodes on whose sides the row with an index did not work in the end.

@@ -22,6 +22,10 @@ type flaw struct {
 	ofRollCall bool
 }
 
+// isLaterExpiry reports whether the flaw is only the lease of a client that died after a moment. Beside a fault that
+// ended then, it would look like that fault's harm.
+func (f *flaw) isLaterExpiry(moment time.Duration) bool { return !f.Late && f.Span.From >= moment }
+
 // flawsOf returns the lapses that outlasted the registry's bounds, and those of clients that died by the user's plan.
 func flawsOf(whole history.Input) (all []flaw) {
 	add := func(in history.Input, ofRollCall bool) {
@@ -119,7 +123,9 @@ func trueFirst(a, b bool) int {
 // withLists completes a table. Subscribers move between nodes, so they belong to no side.
 func (t *tabulator) withLists(table *paths.Table) *paths.Table {
 	since := facts.Span{From: table.Sides[0].From, To: t.in.End()}
-	table.Subscribers = t.worstFlaw(since, func(f *flaw) bool { return f.Lists[0].Pushed() })
+	table.Subscribers = t.worstFlaw(since, func(f *flaw) bool {
+		return f.Lists[0].Pushed() && !f.isLaterExpiry(table.Sides[0].To)
+	})
 	table.Episodes = episodesOf(t.flaws)
 	return table
 }
@@ -131,6 +137,7 @@ func episodesOf(flaws []flaw) (all []paths.Episode) {
 	for _, f := range flaws {
 		e := paths.Episode{
 			Path: f.path, Holder: f.Holder, Subscriber: f.Lists[0].Pushed(), Flaw: f.name, OfRollCall: f.ofRollCall,
+			WithinLease: !f.Late,
 		}
 		at, found := latest[e]
 		if !found || all[at].To < f.Span.From {

@@ -25,6 +25,13 @@ func InvokedDuring(operations []*model.Operation, during Span) []*model.Operatio
 	return operations[:sort.Search(len(operations), func(i int) bool { return operations[i].Invoked.T > during.To })]
 }
 
+// FoundNoInstance reports whether a heartbeat learned that its instance is unknown, as it must after an expiry. That is
+// neither a success nor a sign of an outage. Older histories show it only by the status, and only for Nacos's API.
+func FoundNoInstance(o *model.Operation) bool {
+	isAnswered := o.Completed.Phase == model.Fail && o.Completed.Status/100 == 2
+	return o.Invoked.Call == model.Heartbeat && (o.Completed.NotRegistered || isAnswered)
+}
+
 // Outage is one of Gaps in which enough calls were made to show that the nodes did not serve.
 type Outage struct {
 	Span Span
@@ -58,6 +65,7 @@ const (
 //	                  [---- given up
 //	gap            [===============]
 func Gaps(calls []*model.Operation) (all []Span) {
+	calls = slices.DeleteFunc(slices.Clone(calls), FoundNoInstance)
 	byEnd := slices.Clone(calls)
 	slices.SortStableFunc(byEnd, func(a, b *model.Operation) int { return cmp.Compare(a.Completed.T, b.Completed.T) })
 	var lastSuccess, givenUp time.Duration

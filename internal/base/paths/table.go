@@ -16,6 +16,8 @@ type Table struct {
 	Periods int `json:"periods_count"`
 	// Faults are all that were in force at some time in the period.
 	Faults []Fault `json:"faults,omitempty"`
+	// OtherFaults are those of the rest of the run.
+	OtherFaults []Fault `json:"other_faults,omitempty"`
 	// Sides have the same times, which are those of the period. There is at least one.
 	Sides []Column `json:"sides"`
 	// After is nil if the period lasts to the end. It follows the last period instead if another one began at once,
@@ -23,6 +25,8 @@ type Table struct {
 	After *Column `json:"after,omitempty"`
 	// Remedy is the kind of the step with which After begins, if that step ends the period.
 	Remedy run.Kind `json:"remedy,omitempty"`
+	// Recovered is when the last fault ended, if After ends before that, and all members then served again.
+	Recovered time.Duration `json:"recovered_ns,omitempty"`
 	// Subscribers is the worst flaw in the lists of subscribers or consumers, from the period on.
 	Subscribers *Flawed `json:"subscribers,omitempty"`
 	// Episodes has the flaws of the whole run for the picture, sorted by their start.
@@ -94,7 +98,8 @@ type Leader struct {
 	Vacant time.Duration `json:"vacant_ns,omitempty"`
 }
 
-// Cell holds the figures of one row in one column. Unlike other figures, it includes polls and roll calls.
+// Cell holds the figures of one row in one column. Unlike other figures, it includes polls and roll calls. It
+// leaves out the heartbeats that found no instance.
 type Cell struct {
 	Row
 	// Each call is counted once. A Slow one succeeded after a second or more. An Open one had waited that long when the
@@ -131,8 +136,8 @@ type Recovery struct {
 	Nodes []string `json:"nodes"`
 	// After counts from the start of the column.
 	After time.Duration `json:"after_ns"`
-	// Idle is set if nobody called in the second before, so that the nodes may have recovered earlier.
-	Idle bool `json:"idle,omitempty"`
+	// Idle is for how long nobody had called before, if that is over a second. The nodes may have recovered meanwhile.
+	Idle time.Duration `json:"idle_ns,omitempty"`
 }
 
 // Flaws names what a list can get wrong about an instance, the worst first. A stale instance is a persistent one that
@@ -149,6 +154,8 @@ type Episode struct {
 	Instances  int           `json:"instances_count"`
 	From       time.Duration `json:"from_ns"`
 	To         time.Duration `json:"to_ns"`
+	// WithinLease is set for dead instances that expired in time.
+	WithinLease bool `json:"within_lease,omitempty"`
 }
 
 // Flawed describes the lists with one kind of flaw, within a column's times.
@@ -162,7 +169,7 @@ type Flawed struct {
 	// Until is when the last flaw of any kind ended. ToTheEnd is set if this one outlasted the run.
 	Until    time.Duration `json:"until_ns"`
 	ToTheEnd bool          `json:"to_the_end,omitempty"`
-	// Inherited is set if lists were already flawed when the column began.
+	// Inherited is set if the column follows a period in which the lists were already flawed.
 	Inherited bool `json:"inherited,omitempty"`
 	// OfRollCall is set if the instances are those of the roll calls.
 	OfRollCall bool `json:"of_roll_call,omitempty"`

@@ -110,6 +110,7 @@ func (p *parser) record(line []byte) (r model.Record, ok bool) {
 		r.Error = p.text()
 	}
 	r.Malformed = p.skip(`,"malformed":true`)
+	r.NotRegistered = p.skip(`,"not_registered":true`)
 	if p.skip(`,"body":`) {
 		r.Body = p.text()
 	}

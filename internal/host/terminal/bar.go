@@ -77,13 +77,13 @@ func (b *Bar) move() {
 	}
 }
 
-// Finished counts a run. On a terminal, or for the only run, it prints a line only if the run did not pass.
+// Finished counts a run. It prints a line for each of several runs, but on a terminal only for those that did not pass.
 func (b *Bar) Finished(name, outcome string, passed bool) {
 	b.mutex.Lock()
 	defer b.mutex.Unlock()
 	b.meter.Finished(name)
-	logsEach := b.bar == nil && b.total > 1
-	if logsEach || !passed {
+	isNews := b.bar == nil || !passed
+	if isNews && b.total > 1 { // the result of a single run follows at once
 		fmt.Fprintf(b.lines, "[%*d/%d] %s: %s\n", len(fmt.Sprint(b.total)), b.meter.Done(), b.total, name,
 			visible.OneLine(outcome))
 	}

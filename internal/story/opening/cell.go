@@ -42,6 +42,14 @@ func (c Cell) Mood() string {
 	}[c.state]
 }
 
+// The gists of a recovery whose time is known, and of one that may have come earlier.
+const (
+	backAfter  = "back after"
+	backWithin = "back within"
+)
+
+func (c Cell) isRecovery() bool { return c.gist == backAfter || c.gist == backWithin }
+
 func (c Cell) narrowed() string { return cmp.Or(c.narrow, c.Text) }
 
 func (c Cell) short() string {
@@ -126,7 +134,7 @@ func cellOf(cell paths.Cell, c paths.Column) Cell {
 	}
 	lists := listsCell(*cell.Flawed, c)
 	if cell.Flawed.OfRollCall {
-		lists = lists.inFull("%s (roll call)", lists.Text).orElse("%s", lists.Text)
+		lists = lists.inFull("%s (roll call)", lists.narrowed()).orElse("%s", lists.narrowed())
 	}
 	if calls.state >= impaired {
 		return slices.MaxFunc([]Cell{lists, calls}, compareCells).inFull("%s; %s", calls.narrowed(), lists.narrowed())
@@ -136,7 +144,6 @@ func cellOf(cell paths.Cell, c paths.Column) Cell {
 
 func callsCell(cell paths.Cell, c paths.Column) Cell {
 	total := cell.Calls()
-	unserved := cell.Failed + cell.Open
 	switch {
 	case len(known(cell.Stuck)) > 0:
 		return plain(stuck, verdict.NeverRecovered).inFull("%s at %s", verdict.NeverRecovered, namesOf(cell.Stuck))
@@ -144,17 +151,29 @@ func callsCell(cell paths.Cell, c paths.Column) Cell {
 		return plain(stuck, verdict.NeverRecovered)
 	case total == 0:
 		return plain(unknown, "no calls")
-	case unserved == total:
+	case cell.Failed+cell.Open == total:
 		return plain(stopped, "none succeeded").inFull("0 of %d succeeded", total)
-	case cell.Back != nil && cell.Back.Idle && cell.Prompt == total && cell.Back.After >= facts.LongOutage:
-		return timed(worked, "ok at first try, after", cell.Back.After)
-	case cell.Back != nil && cell.Back.Idle:
-		return timed(impaired, "back within", cell.Back.After)
+	case cell.Back != nil && isMostlyIdle(cell.Back):
+		counted := countedCell(cell, c)
+		return counted.inFull("%s (%s not tried for %s)", counted.Text, namesOf(cell.Back.Nodes), length(cell.Back.Idle)).
+			orElse("%s", counted.narrowed())
+	case cell.Back != nil && cell.Back.Idle > 0:
+		return timed(impaired, backWithin, cell.Back.After)
 	case cell.Back != nil:
-		return timed(impaired, "back after", cell.Back.After)
+		return timed(impaired, backAfter, cell.Back.After)
 	case cell.Ongoing:
 		return outageCell(timed(stopped, "stopped for the last", cell.Outage), cell, c)
 	}
+	return countedCell(cell, c)
+}
+
+// isMostlyIdle reports whether the time of a recovery says more about the clients than about the nodes.
+func isMostlyIdle(r *paths.Recovery) bool { return r.Idle >= facts.LongOutage && 2*r.Idle > r.After }
+
+// countedCell words a cell in which some calls succeeded.
+func countedCell(cell paths.Cell, c paths.Column) Cell {
+	total := cell.Calls()
+	unserved := cell.Failed + cell.Open
 	rest := plain(worked, "all succeeded").inFull("all %d succeeded", total)
 	switch {
 	case unserved == 1:
@@ -188,14 +207,18 @@ func outageCell(outage Cell, cell paths.Cell, c paths.Column) Cell {
 }
 
 func listsCell(f paths.Flawed, c paths.Column) Cell {
+	instances := words.Counted(f.Instances, f.Flaw+" instance")
 	switch {
 	case f.ToTheEnd:
-		return plain(stuck, "some "+f.Flaw+" to the end").inFull("%d %s to the end", f.Instances, f.Flaw)
+		return plain(stuck, "some "+f.Flaw+" to the end").
+			inFull("%s to the end", instances).
+			orElse("%d %s to the end", f.Instances, f.Flaw)
 	case f.Inherited && f.Until < c.To:
 		return timed(impaired, "up to date after", f.Until-c.From)
 	}
 	return timed(impaired, "some "+f.Flaw+" for", f.Longest).
-		inFull("%d %s for up to %s", f.Instances, f.Flaw, length(f.Longest))
+		inFull("%s for up to %s", instances, length(f.Longest)).
+		orElse("%d %s for up to %s", f.Instances, f.Flaw, length(f.Longest))
 }
 
 func compareCells(a, b Cell) int {

@@ -132,6 +132,10 @@ func medianAndWorst(cells []Cell, row Row) Cell {
 	slices.SortStableFunc(cells, compareCells)
 	median := cells[(len(cells)-1)/2]
 	worst := cells[len(cells)-1]
+	if median.gist != worst.gist && median.isRecovery() && worst.isRecovery() {
+		median.gist = backWithin
+		worst.gist = backWithin
+	}
 	switch {
 	case median.short() == worst.short():
 		return plain(worst.state, worst.short())

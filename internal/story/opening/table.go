@@ -19,7 +19,7 @@ type Table struct {
 	Captions []string
 	Head     []string
 	Rows     []Row
-	// Footer describes the subscribers' lists, if they were flawed.
+	// Footer says what the columns cannot, such as what subscribers saw.
 	Footer string
 }
 
@@ -46,13 +46,7 @@ func Of(r run.Run, t *paths.Table) Table {
 	if t == nil || !isRectangular(t) {
 		return Table{}
 	}
-	shown := Table{Captions: captions(t), Footer: footer(r, t.Subscribers)}
-	if len(r.Applications()) > 0 {
-		shown.Footer = strings.TrimSpace(shown.Footer + " The calls are those of muster's own clients.")
-	}
-	if r.Interrupted != "" {
-		shown.Footer = strings.TrimSpace(shown.Footer + " The run ended early, so a recovery may be missing.")
-	}
+	shown := Table{Captions: captions(t), Footer: footer(r, t)}
 	columns := t.Columns()
 	for _, side := range t.Sides {
 		shown.Head = append(shown.Head, sideName(side))
@@ -128,26 +122,26 @@ func sideName(side paths.Column) string {
 }
 
 func afterName(t *paths.Table, r run.Run) string {
-	name := "after " + words.Tenths(t.After.From)
+	from := words.Tenths(t.After.From)
 	switch {
 	case t.After.From != t.Sides[0].To:
-		name = "after later faults (" + words.Tenths(t.After.From) + ")"
+		return "after the last fault (" + from + ")"
 	case t.Periods > 1 && t.After.To < r.Lasted:
-		name = fmt.Sprintf("then, until %s", words.Tenths(t.After.To))
-	case t.Periods > 1:
+		return "then, until " + words.Tenths(t.After.To)
 	case t.Remedy == run.KindHeal, t.Remedy == run.KindRestart:
-		name = "after the " + string(t.Remedy)
+		return "after the " + string(t.Remedy)
 	}
-	return name
+	return "from " + from + " on"
 }
 
-// captions name all faults in force: with their times, with their targets, and by their kinds.
+// captions name all faults in force: with their times, with their targets, and by their kinds. If there is room, they
+// name the run's other faults too.
 func captions(t *paths.Table) []string {
 	if len(t.Faults) == 0 {
 		return []string{"No fault of a node or link was recorded."}
 	}
 	period := fmt.Sprintf("from %s to %s", words.Tenths(t.Sides[0].From), words.Tenths(t.Sides[0].To))
-	var sentences, targeted, kinds []string
+	var sentences []string
 	lead := "In force at some time " + period
 	if t.Periods > 1 {
 		lead = fmt.Sprintf("The worst of %d periods with faults was %s", t.Periods, period)
@@ -156,30 +150,54 @@ func captions(t *paths.Table) []string {
 	for _, f := range t.Faults {
 		sentences = append(sentences, f.Sentence)
 	}
-	of, all := facts.Grouped(t.Faults, func(f paths.Fault) string { return string(f.Kind) }, strings.Compare)
-	for _, kind := range all {
+	targeted, kinds := byKind(t.Faults)
+	all := []string{strings.Join(sentences, " "), lead + ": " + targeted + ".", lead + ": " + kinds + "."}
+	const maxSentences = 8
+	if len(sentences) > maxSentences {
+		all = all[1:]
+	}
+	if others, _ := byKind(t.OtherFaults); others != "" {
+		return slices.Insert(all, 0, all[0]+" At other times: "+others+".")
+	}
+	return all
+}
+
+// byKind lists the kinds of some faults, with and without their targets.
+func byKind(faults []paths.Fault) (targeted, kinds string) {
+	of, names := facts.Grouped(faults, func(f paths.Fault) string { return string(f.Kind) }, strings.Compare)
+	var withTargets []string
+	for _, kind := range names {
 		var machines []string
 		for _, f := range of[kind] {
 			machines = append(machines, f.Machines...)
 		}
-		kinds = append(kinds, kind)
 		if len(machines) > 0 {
 			kind += " (" + strings.Join(words.SortedNames(machines), ", ") + ")"
 		}
-		targeted = append(targeted, kind)
+		withTargets = append(withTargets, kind)
 	}
-	short := []string{lead + ": " + strings.Join(targeted, ", ") + ".", lead + ": " + strings.Join(kinds, ", ") + "."}
-	const maxSentences = 8
-	if len(sentences) > maxSentences {
-		return short
-	}
-	return slices.Insert(short, 0, strings.Join(sentences, " "))
+	return strings.Join(withTargets, ", "), strings.Join(names, ", ")
 }
 
-func footer(r run.Run, f *paths.Flawed) string {
-	if f == nil {
-		return ""
+// footer returns the sentences below the table.
+func footer(r run.Run, t *paths.Table) string {
+	var sentences []string
+	if t.Recovered > 0 {
+		sentences = append(sentences, "After the last fault ("+words.Tenths(t.Recovered)+"), all members served again.")
 	}
+	if t.Subscribers != nil {
+		sentences = append(sentences, ofSubscribers(r, t.Subscribers))
+	}
+	if len(r.Applications()) > 0 {
+		sentences = append(sentences, "The calls are those of muster's own clients.")
+	}
+	if r.Interrupted != "" {
+		sentences = append(sentences, "The run ended early, so a recovery may be missing.")
+	}
+	return strings.Join(sentences, " ")
+}
+
+func ofSubscribers(r run.Run, f *paths.Flawed) string {
 	who := "Subscribers"
 	if len(r.Applications()) > 0 {
 		who = "Consumers"
