@@ -164,10 +164,13 @@ func (v visitor) open(folder run.Folder, width, height int64) {
 	await(v.T, v.ctx, "#timeline-details div")
 }
 
-// click clicks the first visible match of a selector, at a share of its width and near its bottom.
+// click scrolls to the first visible match of a selector, and clicks it at a share of its width and near its bottom.
 func (v visitor) click(selector, share string) {
-	at := evaluate[[]float64](v.T, v.ctx, `scrollTo(0, 0), (b => [b.left + b.width * `+share+`, b.bottom - 2])(
-		[...document.querySelectorAll("`+selector+`")].find(e => e.offsetWidth).getBoundingClientRect())`)
+	at := evaluate[[]float64](v.T, v.ctx, `(e => {
+		e.scrollIntoView({block: "end", behavior: "instant"});
+		const b = e.getBoundingClientRect();
+		return [b.left + b.width * `+share+`, b.bottom - 2];
+	})([...document.querySelectorAll("`+selector+`")].find(e => e.offsetWidth))`)
 	require.NoError(v, chromedp.Do(v.ctx, chromedp.MouseClickXY(at[0], at[1])))
 }
 

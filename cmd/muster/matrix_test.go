@@ -278,7 +278,7 @@ func TestMatrixOfServersOnWorkers(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			code, stdout, stderr := sweepWithAWorker(t, t.TempDir(), arguments...)
 			require.Equal(t, exit.OK, code, stdout+stderr)
-			require.Contains(t, stdout, ": passed")
+			require.Contains(t, stdout, "1 run, every verdict as expected")
 		})
 	}
 }

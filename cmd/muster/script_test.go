@@ -113,8 +113,10 @@ func exits(ts *testscript.TestScript, negated bool, args []string) {
 	fmt.Fprint(ts.Stderr(), stderr)
 }
 
-// progressLines appear only if a step takes long, or if the suite runs with a salt.
-var progressLines = regexp.MustCompile(`(?m)^(.* …|… .*|muster: ` + salt.Variable + `=.*)\n`)
+// progressLines appear only if a step takes long, if the suite runs with a salt, or if another test has just killed a
+// muster process.
+var progressLines = regexp.MustCompile(
+	`(?m)^(.* …|… .*|muster: ` + salt.Variable + `=.*|muster: cleaned up after a killed muster: .*)\n`)
 
 // runInScript runs a program, checks its exit code, and returns its output without progressLines.
 func runInScript(ts *testscript.TestScript, want string, words []string) (stdout, stderr string) {
