@@ -249,7 +249,7 @@ type Record struct {
 	Error string `json:"error,omitempty"`
 	// Malformed is set if a complete answer reported a success, but did not have the form that the API defines.
 	Malformed bool `json:"malformed,omitempty"`
-	// NotRegistered is set if a Heartbeat failed because its instance is unknown. A driver may know that without asking.
+	// NotRegistered is set if a Heartbeat failed because its instance is unknown. A driver may not have had to ask.
 	NotRegistered bool `json:"not_registered,omitempty"`
 	// Body is the content of a successful answer to Send, over gRPC or from a route below /ns/, up to 64 KiB.
 	Body string `json:"body,omitempty"`

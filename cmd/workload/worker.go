@@ -272,7 +272,8 @@ func (w *worker) invoke(node int, operation model.Record) (complete func(model.R
 		if answer.Err != nil {
 			completed.Error = answer.Err.Error()
 			completed.Malformed = answer.Malformed
-			completed.NotRegistered = operation.Call == model.Heartbeat && errors.Is(answer.Err, client.ErrNotRegistered)
+			isHeartbeat := operation.Call == model.Heartbeat
+			completed.NotRegistered = isHeartbeat && errors.Is(answer.Err, client.ErrNotRegistered)
 		}
 		if len(answer.Body) <= longestBody {
 			completed.Body = answer.Body

@@ -155,7 +155,8 @@ func callsCell(cell paths.Cell, c paths.Column) Cell {
 		return plain(stopped, "none succeeded").inFull("0 of %d succeeded", total)
 	case cell.Back != nil && isMostlyIdle(cell.Back):
 		counted := countedCell(cell, c)
-		return counted.inFull("%s (%s not tried for %s)", counted.Text, namesOf(cell.Back.Nodes), length(cell.Back.Idle)).
+		return counted.
+			inFull("%s (%s not tried for %s)", counted.Text, namesOf(cell.Back.Nodes), length(cell.Back.Idle)).
 			orElse("%s", counted.narrowed())
 	case cell.Back != nil && cell.Back.Idle > 0:
 		return timed(impaired, backWithin, cell.Back.After)
