@@ -116,6 +116,22 @@ func (f Fault) validate(nodes, spares int, names ...string) error {
 			return fmt.Errorf("%s(%s): this role is valid only in a step that undoes a fault", f.Kind, Victims)
 		}
 	}
+	return f.validateSides()
+}
+
+// validateSides refuses a partition that puts one numbered node on two sides.
+func (f Fault) validateSides() error {
+	if f.Kind != run.KindPartition {
+		return nil
+	}
+	for i, side := range f.Sides {
+		for _, role := range side {
+			if number := role.number(nodePrefix); number > 0 && slices.Contains(slices.Concat(f.Sides[i+1:]...), role) {
+				return fmt.Errorf("%s: n%d is on two sides; name it once, or on no side to let it reach all",
+					f.Kind, number)
+			}
+		}
+	}
 	return nil
 }
 

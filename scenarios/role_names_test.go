@@ -52,6 +52,7 @@ func TestWrongNamesGetAHint(t *testing.T) {
 	for _, c := range [][2]string{
 		{"cluster: {nodes: 3}\n" + planOf("15s kill, on: [n4]"), "(n1 to n3)"},
 		{planOf("15s kill, on: [n0]"), "(n1 to n3)"},
+		{planOf("15s partition, sides: [[n1, n2], [n2, n3]]"), "n2 is on two sides"},
 		{planOf("15s kill, on: [node9]"), "(n1 to n3)"},
 		{planOf("15s kill, on: [n2 (leader)]"), "did you mean node:2?"},
 		{planOf("15s kill, on: [primary]"), "did you mean leader?"},
