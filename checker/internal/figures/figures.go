@@ -38,7 +38,7 @@ type Figures struct {
 	Convergence *float64 `json:"convergence_ms,omitempty"`
 	// Expiries has an entry for each node that expired a silent instance while no fault was in force.
 	Expiries []ExpiryFigures `json:"expiries,omitempty"`
-	// Cuts has an entry for each cut that had an effect.
+	// Cuts has an entry for each cut that had an effect. Only readers of figures.json use it.
 	Cuts []CutFigures `json:"cuts,omitempty"`
 	// Silent are the nodes that answered nobody for a second or more, although they were called.
 	Silent []NodeUnavailability `json:"silent_nodes,omitempty"`
@@ -176,7 +176,7 @@ func Measure(whole history.Input) Figures {
 func operationFigures(in history.Input, kind facts.Kind, operations []*model.Operation) OperationFigures {
 	// The time for which a client was stopped says nothing about the registry's availability.
 	waited := slices.DeleteFunc(slices.Clone(operations), history.StalledClient(in))
-	figures := OperationFigures{Kind: kind, Unavailable: unavailability(waited)}
+	figures := OperationFigures{Kind: kind, Unavailable: unavailability(in, waited)}
 	figures.Unavailable.NeverRecovered = NeverRecovered(in, waited)
 	var latencies []time.Duration
 	for _, o := range operations {
@@ -194,7 +194,7 @@ func operationFigures(in history.Input, kind facts.Kind, operations []*model.Ope
 	byNode, _ := facts.Grouped(waited, history.NodeOf, strings.Compare)
 	for _, node := range in.LastMembers() {
 		if calls := byNode[node]; len(calls) > 0 {
-			u := NodeUnavailability{node, unavailability(calls)}
+			u := NodeUnavailability{node, unavailability(in, calls)}
 			withAllOthers := figures.Unavailable.NeverRecovered && NeverRecovered(in, calls)
 			u.NeverRecovered = withAllOthers || NodeNeverRecovered(in, calls)
 			figures.NodesUnavailable = append(figures.NodesUnavailable, u)
@@ -215,10 +215,26 @@ func latencyOf(times []time.Duration) *Latency {
 	}
 }
 
-// unavailability finds the windows among operations sorted by invocation.
-func unavailability(operations []*model.Operation) (all Unavailability) {
+// unavailability finds the windows among operations sorted by invocation. In a lull, the next success may come many
+// seconds after a single failure, only because nobody has called. There a window needs the calls of an outage.
+func unavailability(in history.Input, operations []*model.Operation) (all Unavailability) {
+	load, _ := in.Load()
+	outages := facts.OutagesOf(operations)
+	var lastSuccess time.Duration
+	for _, o := range operations {
+		if o.Completed.Phase == model.OK {
+			lastSuccess = max(lastSuccess, o.Completed.T)
+		}
+	}
 	for _, gap := range facts.Gaps(operations) {
-		all.add(gap)
+		isInLull := slices.ContainsFunc(load.Lulls, func(l model.Lull) bool {
+			hasEnded := l.For > 0 && gap.From >= l.From+l.For
+			return l.From <= gap.From && !hasEnded
+		})
+		isOutage := slices.ContainsFunc(outages, func(o facts.Outage) bool { return o.Span == gap })
+		if !isInLull || isOutage || gap.To > lastSuccess {
+			all.add(gap)
+		}
 	}
 	return all
 }

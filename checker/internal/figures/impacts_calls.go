@@ -60,7 +60,7 @@ func outageOf(noun string, kinds ...facts.Kind) measureFunc {
 					lastSuccess = max(lastSuccess, o.Completed.T)
 				}
 			}
-			for _, w := range unavailability(calls).Windows {
+			for _, w := range unavailability(in, calls).Windows {
 				from, to := fromMilliseconds(w.From), fromMilliseconds(w.To)
 				neverEnded := w.To > milliseconds(lastSuccess) && to-from >= facts.Noticeable
 				i.AtLeast = i.AtLeast || neverEnded
@@ -89,7 +89,7 @@ func outageOf(noun string, kinds ...facts.Kind) measureFunc {
 
 // markUnrecovered makes the last outage of some calls the worst case, even if an earlier one was longer.
 func markUnrecovered(in history.Input, i *verdict.Impact, calls []*model.Operation) {
-	if windows := unavailability(calls).Windows; len(windows) > 0 && !i.NeverRecovered {
+	if windows := unavailability(in, calls).Windows; len(windows) > 0 && !i.NeverRecovered {
 		i.NeverRecovered = true
 		i.Worst = new(outageEvidence(in, calls[0], windows[len(windows)-1]))
 	}

@@ -124,7 +124,7 @@ func callsOf(in history.Input, operations []*model.Operation, counts func(*model
 		if len(of[kind]) == 0 {
 			continue
 		}
-		call := CallCount{Kind: kind, Total: len(of[kind]), Unavailable: unavailability(of[kind]).Total}
+		call := CallCount{Kind: kind, Total: len(of[kind]), Unavailable: unavailability(in, of[kind]).Total}
 		for _, o := range of[kind] {
 			if o.Completed.Phase == model.OK {
 				call.OK++
