@@ -47,7 +47,7 @@ type shownFinding struct {
 // Rest continues Lead.
 func (f shownFinding) Rest() string {
 	if f.Unconfirmed {
-		return f.Finding.Rest() + " Too few runs were made to confirm this."
+		return f.Finding.Rest() + " Too few runs were made to confirm this, unlike what follows."
 	}
 	return f.Finding.Rest()
 }

@@ -31,7 +31,8 @@ func (c Changes) markdown(more string) string {
 	label, command := s.firstCommand()
 	for i, f := range s.Findings {
 		to := &rest
-		if i == 0 {
+		isFirstConfirmed := i == 1 && s.Findings[0].Unconfirmed
+		if i == 0 || isFirstConfirmed {
 			to = &out
 		}
 		fmt.Fprintf(to, "**%s**%s %s\n\n", cell(f.Lead()), cell(f.Rest()), cell(f.Evidence))

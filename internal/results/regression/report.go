@@ -175,7 +175,8 @@ func (f Finding) withRuns(runs []Sample) Finding {
 // merged joins each finding to another that mentions its likely cause, and sorts them by their harm.
 func merged(all []Finding) (distinct []Finding) {
 	slices.SortStableFunc(all, func(a, b Finding) int {
-		s, t := a.cause(), b.cause()
+		s := a.cause()
+		t := b.cause()
 		return cmp.Or(cmp.Compare(s.measure().order, t.measure().order), cmp.Compare(len(t.Changed), len(s.Changed)),
 			cmp.Compare(t.strength(), s.strength()))
 	})

@@ -46,7 +46,7 @@ func (s Series) measure() measure {
 		}
 		return m
 	}
-	return measure{phrase: strings.ReplaceAll(s.Name, "%", "%%") + " is %s, was %s", order: len(measures)}
+	return measure{phrase: strings.ReplaceAll(s.Name, "%", "%%") + " is %s", was: "was", order: len(measures)}
 }
 
 // sides returns the values so that high exceeds low if the changed build is worse.
@@ -195,9 +195,8 @@ func (s Series) Subject() string {
 	if s.Failure != nil {
 		return s.Name
 	}
-	// A phrase has the changed build's value before its last comma, and the base's after it.
 	phrase := strings.Replace(s.measure().phrase, "CALLS", s.calls(), 1)
-	return fmt.Sprintf(phrase[:strings.LastIndex(phrase, ",")], "…")
+	return fmt.Sprintf(phrase, "…")
 }
 
 // Clause describes the change: "elections take 9.8 s, were 2.1 s".
@@ -218,7 +217,7 @@ func (s Series) Clause() string {
 		was = amount(base, s.Unit)
 	}
 	phrase := strings.Replace(s.measure().phrase, "CALLS", s.calls(), 1)
-	return fmt.Sprintf(phrase, amount(changed, s.Unit), was)
+	return fmt.Sprintf(phrase, amount(changed, s.Unit)) + ", " + s.measure().was + " " + was
 }
 
 // unrecoveredClause is Clause for an outage that some run never ended: "persistent writes never recovered in 3 of 8
