@@ -158,7 +158,8 @@ func JudgeFolder(ctx context.Context, folder run.Folder) ([]Verdict, Figures, er
 		return nil, Figures{}, fmt.Errorf("judging %s: %w", folder, err)
 	}
 	indexed := in.indexed()
-	verdicts, measured := judge(ctx, indexed, expected, in.Objectives), measure(indexed)
+	verdicts := judge(ctx, indexed, expected, in.Objectives)
+	measured := measure(indexed)
 	if err := WriteStory(folder, storyOf(indexed, verdicts), verdicts); err != nil {
 		return nil, Figures{}, err
 	}

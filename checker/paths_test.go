@@ -68,12 +68,21 @@ func TestTheTableSaysWhatEachSideDid(t *testing.T) {
 			"n2, n3 (majority) | n1 (cut off) | from 30.0 s on\n" +
 			"Raft (CP) | n2 elected in 1.5 s | no leader | n2 stayed leader\n" +
 			"writes | back after 2.1 s | 0 of 40 succeeded | back after 1.1 s\n"},
-		"no failover":      {cut().failsWrites("n2", 12, 90), "| 0 of 40 succeeded | never recovered at n2"},
-		"nobody returns":   {failedOver(), "| last call to n1 failed"},
-		"a late first try": {failedOver().acceptsWrites("n1", 50, 51), "| all 122 succeeded (n1 not tried for 20 s)"},
+		"no failover":    {cut().failsWrites("n2", 12, 90), "| 0 of 40 succeeded | never recovered at n2"},
+		"nobody returns": {failedOver(), "| last call to n1 failed"},
+		"a late first try": {
+			failedOver().acceptsWrites("n1", 50, 51), "| all 122 succeeded (n1 first tried after 20 s)",
+		},
+		"two late first tries overlap": {
+			failedOver().acceptsWrites("n1", 50, 51).
+				does("p9", model.Register, "n1", 49.9, 50.3, model.OK, func(r, _ *model.Record) {
+					r.Instance = new(instance(9, "1"))
+				}),
+			"| all 123 succeeded (n1 first tried after 20 s)",
+		},
 		"a late second try": {
 			failedOver().failsWrites("n1", 30, 31).acceptsWrites("n1", 50, 51),
-			"| 2 of 124 failed, over 0.6 s (n1 not tried for 19 s)",
+			"| 2 of 124 failed, over 0.6 s; n1 served by 20 s",
 		},
 		"a relapse is no recovery": {
 			failedOver().failsWrites("n3", 20, 21).acceptsWrites("n3", 21, 22), "writes | 6 of 44 failed, over 11 s",
@@ -89,7 +98,7 @@ func TestTheTableSaysWhatEachSideDid(t *testing.T) {
 		"the worst period":   {twoKills(), "The worst of 2 periods with faults was from 10.0 s to 20.0 s."},
 		"the other faults":   {twoKills(), "At other times: kill (n3)."},
 		"a good end after the worst period": {
-			twoKills().acceptsWrites("n3", 51, 60), "After the last fault (50.0 s), all members served again.",
+			twoKills().acceptsWrites("n3", 51, 60), "After the last fault, all members served again.",
 		},
 		"a short pause before the first try": {failedOver().acceptsWrites("n1", 33, 34), "| back within 3.1 s"},
 		"an unknown instance is no failure": {
@@ -99,6 +108,16 @@ func TestTheTableSaysWhatEachSideDid(t *testing.T) {
 					completed.NotRegistered = true
 				}),
 			"heartbeats | all 4 succeeded",
+		},
+		"a total outage is worse than a longer fault": {
+			persistentSketch().fault(run.KindKill, 10, 0).on("n3").onLinks(run.KindIsolate, 40, 60, "n1", "n2").
+				acceptsWrites("n1", 10, 40).failsWrites("n1", 40, 60).failsWrites("n2", 40, 60).
+				acceptsWrites("n1", 60, 99).failsWrites("n2", 60, 90).acceptsWrites("n2", 90, 99),
+			"n3 (down) | n1, n2 from 60.0 s on\n",
+		},
+		"a kill with an immediate restart": {
+			persistentSketch().fault(run.KindKill, 10, 10).failsWrites("n2", 10, 12).acceptsWrites("n2", 12, 40),
+			"writes | back after 2.1 s",
 		},
 		"a bad end after the worst period": {
 			twoKills().failsWrites("n3", 94, 97), "back after 9.1 s | no calls | never recovered at n3",
@@ -120,6 +139,21 @@ func TestTheTableSaysWhatEachSideDid(t *testing.T) {
 		},
 	} {
 		assert.Contains(t, tableOf(c.sketch), c.says, name)
+	}
+}
+
+func TestALullMakesNoOutage(t *testing.T) {
+	for name, c := range map[string]struct {
+		failsUntil float64
+		want       []Window
+	}{
+		"one call fails":     {30.5, nil},
+		"calls keep failing": {36, []Window{{From: 30_000, To: 40_100}}},
+	} {
+		s := persistentSketch().acceptsWrites("n1", 10, 11).failsWrites("n1", 30, c.failsUntil).
+			acceptsWrites("n1", 40, 41)
+		s.in.Run.Details = []byte(`{"load": {"lulls": [{"from_ns": 20000000000}]}}`)
+		assert.Equal(t, c.want, Measure(s.input()).Operations[0].Unavailable.Windows, name)
 	}
 }
 

@@ -80,7 +80,8 @@ func (f FigureSet) ofMetadataUpdates() bool { return strings.HasPrefix(f.Name, "
 
 // probeDiffers reports whether both sides have figures, and only one has those of the failover probe.
 func (s comparedSets) probeDiffers() bool {
-	was, is := s.before.Figures, s.now.Figures
+	was := s.before.Figures
+	is := s.now.Figures
 	return len(was) > 0 && len(is) > 0 &&
 		slices.ContainsFunc(was, FigureSet.ofProbe) != slices.ContainsFunc(is, FigureSet.ofProbe)
 }

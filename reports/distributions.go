@@ -44,7 +44,8 @@ func distributions(samplesOf func(figure string) []plots.Sample, oneRun string) 
 	if samples := samplesOf("convergence_ms"); len(samples) > 0 {
 		shown, note := longest(samples)
 		show(plots.Strip("convergence", "How long the nodes' views took to converge",
-			"Measured from the end of the last fault. "+oneRun+note, "seconds", shown))
+			"Measured from the end of the last fault. Differences that are over within bounds.sync count as none, "+
+				"although the table shows them. "+oneRun+note, "seconds", shown))
 	}
 	return all
 }

@@ -76,7 +76,7 @@ func (r Result) firstScreen(colour bool) string {
 			})
 		} else {
 			notable = append(notable, brief.Note{
-				Label: outcomeText(v), Text: fmt.Sprint(v.Property, " ", againstLimit(v)),
+				Label: outcomeText(v), Text: fmt.Sprint(v.Property, " ", againstLimit(v)), IsResult: true,
 			})
 		}
 	}

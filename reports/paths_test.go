@@ -27,7 +27,7 @@ func TestSeedsShowTheMedianAndTheWorst(t *testing.T) {
 	for want, cells := range map[string][]paths.Cell{
 		"back within 2.0 s, worst 4.0 s\n":           {back(1), back(2), unwatched},
 		"back after 2.0 s, worst 9.0 s\n":            {back(9), back(1), back(2)},
-		"back after 1.0 s\n":                         {back(1), back(1), {}},
+		"back after 1.0 s \\(2 of 3 runs\\)\n":       {back(1), back(1), {}},
 		"back after 2.0 s; worst: never recovered\n": {back(2), {Failed: 3, Stuck: []string{"n2"}}, back(1)},
 		"all succeeded; worst: none succeeded\n":     {{Prompt: 3}, {Failed: 3}, {Prompt: 4}},
 	} {

@@ -92,7 +92,9 @@ func (r Role) hint(f Fault, nodes int) string {
 	switch parts := misspeltMachine.FindStringSubmatch(string(r)); {
 	case parts != nil:
 		meant := Role(cmp.Or(strings.ToLower(parts[1]), roleNode) + ":" + parts[2])
-		if number := meant.number(nodePrefix); !meant.isApplication() && (number < 1 || number > nodes) {
+		number := meant.number(nodePrefix)
+		isNode := 1 <= number && number <= nodes
+		if !meant.isApplication() && !isNode {
 			return nodeRange
 		}
 		return fmt.Sprintf("did you mean %s?", meant)

@@ -44,6 +44,10 @@ func auditStory(t *testing.T, folder run.Folder) []checker.Sentence {
 	sentences := checker.Tell(a.Input, verdicts)
 	summary := narrative.Summary(sentences)
 	require.LessOrEqual(t, len(summary), 3)
+	isViolated := slices.ContainsFunc(verdicts, func(v checker.Verdict) bool {
+		return v.Outcome == checker.Violated && len(v.Evidence) > 0 && v.Objective == nil
+	})
+	require.Equal(t, isViolated, len(summary) > 0, "exactly the runs with a violation have a summary")
 	a.all = claimsOf[claim.Claim](sentences[len(summary):])
 	for _, c := range a.all {
 		a.check(c)

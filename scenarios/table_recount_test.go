@@ -108,7 +108,7 @@ func (r *records) callsIn(c paths.Column, row paths.Row) (calls []model.Operatio
 		isInside := max(c.From, ready[node]) <= o.Invoked.T && o.Invoked.T < c.To
 		isOpen := o.Completed.T > c.To || o.Completed.T == r.Run.Lasted
 		tooYoung := isOpen && c.To-o.Invoked.T < time.Second
-		counts := !tooYoung && o.Completed.Error != model.ClosedConnection && !o.Completed.NotRegistered
+		counts := !tooYoung && o.Completed.Error != model.ClosedConnection
 		if isInside && counts && slices.Contains(c.Nodes, node) && r.rowOf(o) == row {
 			calls = append(calls, o)
 		}
@@ -121,11 +121,14 @@ func recountCell(t *testing.T, calls []model.Operation, c paths.Column, cell pat
 	back := facts.Never
 	var failures []time.Duration
 	for _, o := range calls {
-		if !succeeded(o) || o.Completed.T > c.To {
+		switch {
+		case o.Completed.NotRegistered: // it shows only that a node is back
+		case !succeeded(o) || o.Completed.T > c.To:
 			failures = append(failures, o.Invoked.T, min(o.Completed.T, c.To))
 			continue
+		default:
+			successes = append(successes, o.Completed.T)
 		}
-		successes = append(successes, o.Completed.T)
 		if cell.Back != nil && slices.Contains(cell.Back.Nodes, cmp.Or(o.Completed.Node, o.Invoked.Node)) {
 			back = min(back, o.Completed.T)
 		}
@@ -138,8 +141,9 @@ func recountCell(t *testing.T, calls []model.Operation, c paths.Column, cell pat
 	if cell.Back != nil {
 		assert.Equal(t, back-c.From, cell.Back.After, where)
 		assert.False(t, slices.ContainsFunc(calls, func(o model.Operation) bool {
-			return !succeeded(o) && o.Invoked.T > back+time.Second
+			return !succeeded(o) && !o.Completed.NotRegistered && o.Invoked.T > back+time.Second
 		}), "%s failed after it was back", where)
+		recountIdle(t, calls, c, cell.Back, where)
 	}
 	slices.Sort(successes)
 	var longestPause time.Duration
@@ -147,8 +151,25 @@ func recountCell(t *testing.T, calls []model.Operation, c paths.Column, cell pat
 		longestPause = max(longestPause, at-successes[i])
 	}
 	assert.LessOrEqual(t, cell.Outage, longestPause, where)
+	isDense := len(failures)/2 >= 5 && cell.Failing >= 10*time.Second && cell.Path == paths.Raft
+	if isDense && len(successes) == 2 {
+		assert.InDelta(t, cell.Failing, cell.Outage, float64(time.Second), "%s: no call succeeded", where)
+	}
 	if c.Role == paths.Down || c.Role == paths.Paused {
 		assert.Zero(t, cell.Prompt+cell.Slow, where)
+	}
+}
+
+// recountIdle checks that a recovery counts as measured only if somebody kept trying until then.
+func recountIdle(t *testing.T, calls []model.Operation, c paths.Column, back *paths.Recovery, where string) {
+	recovered := c.From + back.After
+	wasTried := slices.ContainsFunc(calls, func(o model.Operation) bool {
+		isThere := slices.Contains(back.Nodes, cmp.Or(o.Completed.Node, o.Invoked.Node))
+		hadTrouble := !succeeded(o) || o.Completed.T-o.Invoked.T >= time.Second
+		return isThere && hadTrouble && o.Invoked.T < recovered && o.Completed.T > recovered-2*time.Second
+	})
+	if back.Idle == 0 && back.After > 2*time.Second {
+		assert.True(t, wasTried, "%s: nobody called before the recovery", where)
 	}
 }
 
@@ -157,7 +178,8 @@ func recountCell(t *testing.T, calls []model.Operation, c paths.Column, cell pat
 func compareWithPicture(t *testing.T, f checker.Figures, c paths.Column, cell paths.Cell, where string) {
 	drawn := slices.ContainsFunc(f.Paths.Episodes, func(e paths.Episode) bool {
 		isThere := slices.Contains(c.Nodes, e.Holder) && e.Path == cell.Path
-		isLaterExpiry := e.WithinLease && e.From >= f.Paths.Sides[0].To && e.From >= c.From
+		followsFault := c.From >= f.Paths.Sides[0].To && c.Role == paths.AllNodes
+		isLaterExpiry := followsFault && e.WithinLease && e.From >= c.From
 		return isThere && e.From < c.To && e.To > c.From && !isLaterExpiry
 	})
 	if cell.Use == paths.Lists && cell.Prompt > 0 {

@@ -18,7 +18,7 @@ func withStandardSpelling(arguments []string) []string {
 	switch {
 	case is(0, "version", "--version", "-version", "-v", "--v"):
 		return slices.Concat([]string{"--version"}, arguments[1:])
-	case asksForHelp && (len(arguments) == 1 || is(1, "version")):
+	case asksForHelp && len(arguments) == 1, asksForHelp && is(1, "version"):
 		return []string{"--help"}
 	case asksForHelp && namesTopic:
 		return slices.Concat([]string{"help"}, arguments[1:])

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 
 	"muster/internal/base/facts"
 	"muster/internal/base/paths"
@@ -112,11 +113,16 @@ func disrupts(kind run.Kind) bool {
 	}, kind)
 }
 
+// hitsLeader reports whether a fault's only target was the leader.
+func (p Precedents) hitsLeader(h event) bool {
+	term := p.leaders.termDuring(span{From: h.T, To: h.T})
+	return term >= 0 && slices.Equal(h.machines, []string{p.leaders.terms[term].leader})
+}
+
 // describe returns the sentence about a fault, and says if its only target was the leader.
 func (p Precedents) describe(h event) string {
 	text := h.Clauses[0].Text
-	term := p.leaders.termDuring(span{From: h.T, To: h.T})
-	if term < 0 || !slices.Equal(h.machines, []string{p.leaders.terms[term].leader}) {
+	if !p.hitsLeader(h) {
 		return text
 	}
 	if rest, isSubject := strings.CutPrefix(text, h.machines[0]+" "); isSubject {
@@ -133,7 +139,10 @@ func FaultsDuring(in Input, period span) (inForce, others []paths.Fault) {
 	for _, h := range append(faultEvents(in), requestEvents(in)...) {
 		begins := period.From <= h.T && h.T < period.To
 		continues := h.T < period.From && h.during.To > period.From
-		fault := paths.Fault{Kind: cmp.Or(h.kind, requestClass), Machines: h.machines, Sentence: p.describe(h)}
+		fault := paths.Fault{
+			Kind: cmp.Or(h.kind, requestClass), Machines: h.machines, OfLeader: p.hitsLeader(h),
+			Sentence: p.describe(h),
+		}
 		switch {
 		case h.kind.Ends():
 		case begins || continues:
@@ -156,7 +165,23 @@ func FaultsDuring(in Input, period span) (inForce, others []paths.Fault) {
 			inForce = append(inForce, paths.Fault{Kind: paths.Silence, Sentence: h.clauses[0].text})
 		}
 	}
-	return inForce, others
+	return append(inForce, serverDeaths(in, period)...), others
+}
+
+// serverDeaths describes the servers of persistent instances that stopped listening in a period, if any did.
+func serverDeaths(in Input, period span) []paths.Fault {
+	var times []time.Duration
+	for i := range in.History.Records {
+		if r := &in.History.Records[i]; r.Call == model.ServerGone && period.Holds(r.T) {
+			times = append(times, r.T)
+		}
+	}
+	if len(times) == 0 {
+		return nil
+	}
+	text := fmt.Sprintf("Servers of persistent instances stopped %s, first at %s.",
+		words.Counted(len(times), "time"), words.Tenths(times[0]))
+	return []paths.Fault{{Kind: paths.Death, Sentence: text}}
 }
 
 // lastAction describes the last action in a period that may concern some evidence, and counts the earlier ones. It

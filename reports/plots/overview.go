@@ -48,7 +48,7 @@ type Block struct {
 	// Address is shown next to the node's name, if it is not empty.
 	Address    string
 	Operations []Operation
-	// WrongLists are the periods in which the node's lists were wrong. They are sorted and disjoint.
+	// WrongLists are the periods in which the node's lists were out of date. They are sorted and disjoint.
 	WrongLists []Window
 }
 
@@ -85,9 +85,12 @@ type overviewRow struct {
 
 // Draw returns the picture, the area that its time axis spans, and the areas of its violations, faults and wrong lists.
 func (o Overview) Draw() (picture Picture, axis Area, areas []Area) {
-	full, left, ticks := width, widthOf(outOfDate)+indent, 12
+	full := width
+	left := widthOf(outOfDate) + indent
+	ticks := 12
 	if o.Narrow {
-		full, ticks = phoneWidth, 5
+		full = phoneWidth
+		ticks = 5
 	}
 	blocks := o.blockRows()
 	for _, r := range blocks {
@@ -139,7 +142,8 @@ const outOfDate = "out of date"
 // blockRows returns the rows of all blocks, below the headings of their groups.
 func (o Overview) blockRows() (rows []overviewRow) {
 	for i, b := range o.Blocks {
-		beginsGroup := b.Group != "" && (i == 0 || o.Blocks[i-1].Group != b.Group)
+		continuesGroup := i > 0 && o.Blocks[i-1].Group == b.Group
+		beginsGroup := b.Group != "" && !continuesGroup
 		rows = append(rows, overviewRow{height: blockGap})
 		if beginsGroup {
 			rows = append(rows, overviewRow{name: b.Group, height: barHeight, draw: strip.divider})

@@ -129,7 +129,8 @@ func neverRecovered(figures checker.Figures, last model.Operation) bool {
 	node := cmp.Or(last.Completed.Node, last.Invoked.Node)
 	atNode := func(u checker.NodeUnavailability) bool { return u.Node == node && u.NeverRecovered }
 	return slices.ContainsFunc(figures.Operations, func(o checker.OperationFigures) bool {
-		return o.Kind == kind && (o.Unavailable.NeverRecovered || slices.ContainsFunc(o.NodesUnavailable, atNode))
+		isStuck := o.Unavailable.NeverRecovered || slices.ContainsFunc(o.NodesUnavailable, atNode)
+		return o.Kind == kind && isStuck
 	})
 }
 

@@ -21,7 +21,9 @@ type tabulator struct {
 	steps []step
 	// calls are sorted by invocation.
 	calls map[paths.Row][]*model.Operation
-	flaws []flaw
+	// answers also has the heartbeats that found no instance, as successes. They show that a node is back.
+	answers map[paths.Row][]*model.Operation
+	flaws   []flaw
 	// stuck holds the nodes that never recovered, by the other figures.
 	stuck     map[paths.Row][]string
 	elections []run.NodeEvent
@@ -32,9 +34,10 @@ type tabulator struct {
 func (f *Figures) tableOf(whole history.Input) *paths.Table {
 	in := whole.Measured()
 	t := &tabulator{
-		in: in, steps: stepsOf(in), calls: callsByRow(whole), flaws: flawsOf(whole), stuck: f.stuckNodes(in),
+		in: in, steps: stepsOf(in), flaws: flawsOf(whole), stuck: f.stuckNodes(in),
 		elections: history.LeaderEvents(in.Events), vacancies: LeaderlessPeriods(in),
 	}
+	t.calls, t.answers = callsByRow(whole)
 	periods := periodsOf(t.steps)
 	if len(periods) == 0 {
 		return t.withLists(t.table(facts.Span{To: in.End()}, in.End()))
@@ -98,8 +101,9 @@ func (t *tabulator) measure(c paths.Column, during facts.Span, before []paths.Co
 		cell := countCalls(row, calls, during)
 		if before != nil {
 			stopped := stoppedAmong(before, len(c.Cells), c.Nodes)
-			cell.Back = recoveryAfter(calls, stopped, during)
-			cell.Untried = untried(calls, stopped)
+			answers := sentTo(t.answers[row], c.Nodes, during)
+			cell.Back = recoveryAfter(answers, stopped, during)
+			cell.Untried = untried(answers, stopped)
 			cell.Unconfirmed = t.unconfirmed(row, c.Nodes, facts.Span{From: before[0].From, To: during.To})
 		} else if len(t.steps) > 0 && !isSparse(row) {
 			cell.Back = recoveryDuring(calls, c.Nodes, during)
@@ -167,47 +171,4 @@ func (t *tabulator) wasLed(period facts.Span) bool {
 
 func clipped(s, to facts.Span) facts.Span {
 	return facts.Span{From: max(s.From, to.From), To: min(s.To, to.To)}
-}
-
-// worstOf returns the table with the most harm. That must not hide how the run ended, so it may get the last After.
-func worstOf(tables []*paths.Table) *paths.Table {
-	worst := slices.MaxFunc(tables, func(a, b *paths.Table) int { return cmp.Compare(harmIn(a), harmIn(b)) })
-	last := tables[len(tables)-1]
-	endsBadly := slices.ContainsFunc(last.Columns(), func(c paths.Column) bool {
-		return slices.ContainsFunc(c.Cells, func(cell paths.Cell) bool {
-			staysFlawed := cell.Flawed != nil && cell.Flawed.ToTheEnd
-			return len(cell.Stuck)+len(cell.Unconfirmed) > 0 || cell.Ongoing || staysFlawed
-		})
-	})
-	switch {
-	case worst == last, endsBadly && last.After == nil:
-		return last
-	case last.After == nil:
-	case endsBadly || worst.After == nil:
-		worst.After = last.After
-		worst.Remedy = ""
-	case !slices.ContainsFunc(last.After.Cells, func(c paths.Cell) bool { return len(c.Untried) > 0 }):
-		worst.Recovered = last.After.From
-	}
-	return worst
-}
-
-// harmIn sums up the times for which calls failed or lists were flawed, over rows and nodes. That a stopped node does
-// not answer is no news, so it counts only if no node runs.
-func harmIn(t *paths.Table) (harm time.Duration) {
-	for _, c := range t.Columns() {
-		isStopped := c.Role == paths.Down || c.Role == paths.Paused
-		if isStopped && len(t.Sides) > 1 {
-			continue
-		}
-		for _, cell := range c.Cells {
-			share := float64(cell.Failed+cell.Open) / float64(max(cell.Calls(), 1))
-			lost := max(cell.Outage, cell.Slowest, time.Duration(share*float64(cell.Failing)))
-			if cell.Flawed != nil {
-				lost = max(lost, cell.Flawed.Longest)
-			}
-			harm += lost * time.Duration(len(c.Nodes))
-		}
-	}
-	return harm
 }

@@ -14,20 +14,27 @@ import (
 
 // This file measures the calls in one cell of a run's table.
 
-// callsByRow returns the fair calls and the writes of the failover probe, sorted by invocation.
-func callsByRow(in history.Input) map[paths.Row][]*model.Operation {
+// callsByRow returns tabulator.calls and tabulator.answers: the fair calls and the writes of the failover probe.
+func callsByRow(in history.Input) (counted, answers map[paths.Row][]*model.Operation) {
 	calls := append(FairCalls(in), in.Probes()...)
 	slices.SortStableFunc(calls, func(a, b *model.Operation) int { return cmp.Compare(a.Invoked.T, b.Invoked.T) })
-	byRow := map[paths.Row][]*model.Operation{}
+	counted = map[paths.Row][]*model.Operation{}
+	answers = map[paths.Row][]*model.Operation{}
 	design := in.Design()
 	for _, o := range calls {
 		wasSent := o.Completed.Error != model.ClosedConnection
-		counts := wasSent && !cutShort(in, o) && !facts.FoundNoInstance(o)
-		if row, ok := design.RowOf(&o.Invoked); ok && counts {
-			byRow[row] = append(byRow[row], o)
+		switch row, ok := design.RowOf(&o.Invoked); {
+		case !ok || !wasSent || cutShort(in, o):
+		case facts.FoundNoInstance(o):
+			answered := *o
+			answered.Completed.Phase = model.OK
+			answers[row] = append(answers[row], &answered)
+		default:
+			counted[row] = append(counted[row], o)
+			answers[row] = append(answers[row], o)
 		}
 	}
-	return byRow
+	return counted, answers
 }
 
 // sentTo returns the calls to some nodes in a period, except those that had just been sent when it ended.
@@ -158,7 +165,9 @@ func recoveryAt(calls []*model.Operation, nodes []string, during facts.Span) *pa
 	}
 	lastTry := during.From
 	for _, o := range calls[:slices.Index(calls, first)] {
-		lastTry = max(lastTry, o.Completed.T)
+		if troubled(o) { // another call that succeeded at once says nothing about the time before it
+			lastTry = max(lastTry, o.Completed.T)
+		}
 	}
 	recovery := &paths.Recovery{Nodes: nodes, After: first.Completed.T - during.From}
 	if idle := first.Invoked.T - lastTry; idle > facts.Noticeable {
@@ -193,7 +202,7 @@ func untried(calls []*model.Operation, nodes []string) (found []string) {
 // unconfirmed returns those of some nodes at which a call of a row failed in a period, and no later one succeeded.
 func (t *tabulator) unconfirmed(row paths.Row, nodes []string, period facts.Span) (found []string) {
 	for _, node := range nodes {
-		for _, o := range slices.Backward(facts.InvokedFrom(t.calls[row], period.From)) {
+		for _, o := range slices.Backward(facts.InvokedFrom(t.answers[row], period.From)) {
 			if node == "" || history.NodeOf(o) != node {
 				continue
 			}

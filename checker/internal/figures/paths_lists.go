@@ -87,7 +87,7 @@ func (t *tabulator) worstFlaw(during facts.Span, selects func(*flaw) bool) *path
 			slices.Index(paths.Flaws, a.name)-slices.Index(paths.Flaws, b.name))
 	}
 	worst := slices.MinFunc(all, compare)
-	found := &paths.Flawed{Flaw: worst.name, ToTheEnd: stays(worst), OfRollCall: worst.ofRollCall}
+	found := &paths.Flawed{Flaw: worst.name, ToTheEnd: stays(worst), WithinLease: !worst.Late}
 	instances := map[facts.InstanceID]bool{}
 	for _, f := range all {
 		if worst.Late && !f.Late {

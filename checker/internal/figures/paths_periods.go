@@ -25,25 +25,34 @@ import (
 type step struct {
 	run.Injection
 	during facts.Span
+	// isInstant is set if it took no time, such as a reset, or a kill with an immediate restart.
+	isInstant bool
 }
 
-// divides reports whether a step stops machines or cuts links.
-func (s step) divides() bool { return s.Kind.Cuts() || s.Kind.Fault().Stops }
+// stops reports whether a step keeps its machines from running for some time.
+func (s step) stops() bool { return s.Kind.Fault().Stops && !s.isInstant }
+
+// divides reports whether a step stops machines or cuts links for some time.
+func (s step) divides() bool {
+	cuts := s.Kind.Cuts() && !s.isInstant
+	return cuts || s.stops()
+}
 
 func (s step) inForceAt(t time.Duration) bool { return s.during.From <= t && t < s.during.To }
 
-// stepsOf returns the steps in order. One that takes no time, such as a reset, counts until the next one, but
-// at most for Bounds.Converge.
+// stepsOf returns the steps in order. An instant one counts until the next, but at most for Bounds.Converge.
 func stepsOf(in history.Input) (all []step) {
 	for _, s := range in.Plan.Strikes {
-		acts := s.Harms() || s.Kind.IsOperation() && !s.Ends()
+		beginsOperation := s.Kind.IsOperation() && !s.Ends()
+		acts := s.Harms() || beginsOperation
 		if acts && s.Bit && s.Skipped == "" && s.At < in.End() {
-			all = append(all, step{s, facts.Span{From: s.At, To: min(endOfStep(in.Plan, s), in.End())}})
+			during := facts.Span{From: s.At, To: min(endOfStep(in.Plan, s), in.End())}
+			all = append(all, step{Injection: s, during: during, isInstant: during.Length() <= 0})
 		}
 	}
 	slices.SortStableFunc(all, func(a, b step) int { return cmp.Compare(a.At, b.At) })
 	for i, s := range all {
-		if s.during.Length() > 0 || s.divides() {
+		if !s.isInstant {
 			continue
 		}
 		all[i].during.To = min(s.At+in.Bounds.Converge, in.End())
@@ -156,7 +165,7 @@ func placeOf(steps []step, node string) (place string) {
 func stateOf(steps []step, node string) (state paths.Role) {
 	for _, s := range steps {
 		switch {
-		case !s.Kind.Fault().Stops || !slices.Contains(s.Machines, node):
+		case !s.stops() || !slices.Contains(s.Machines, node):
 		case s.Kind != run.KindPause:
 			return paths.Down
 		default:

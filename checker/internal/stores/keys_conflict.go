@@ -30,7 +30,8 @@ func conflictOf(ops []keyOp, culprit keyOp, b *linearizability.Budget) *verdict.
 	var all []verdict.ConflictingOperation
 	for _, t := range linearizability.Reduce(ops, without, search) {
 		text := t.describe()
-		if t.writes && (t.needs == anyValue || t.returned() == facts.Never) {
+		showsNothing := t.needs == anyValue || t.returned() == facts.Never
+		if t.writes && showsNothing {
 			text = describeWrite(t.Invoked)
 		}
 		when := facts.Between(t.Invoked.T, t.returned())
@@ -89,5 +90,6 @@ func (t keyOp) overwrittenBefore(ops []keyOp) (latest time.Duration) {
 func (t keyOp) mayObserve(w keyOp, overwritten time.Duration) bool {
 	meets := (w.value == t.operand) == (t.needs == equalValue)
 	namesValue := t.needs == equalValue && t.operand != "" // without its write, a stale value would look made up
-	return w.writes && meets && (namesValue || w.returned() >= overwritten)
+	matters := namesValue || w.returned() >= overwritten
+	return w.writes && meets && matters
 }

@@ -29,7 +29,8 @@ func InvokedDuring(operations []*model.Operation, during Span) []*model.Operatio
 // neither a success nor a sign of an outage. Older histories show it only by the status, and only for Nacos's API.
 func FoundNoInstance(o *model.Operation) bool {
 	isAnswered := o.Completed.Phase == model.Fail && o.Completed.Status/100 == 2
-	return o.Invoked.Call == model.Heartbeat && (o.Completed.NotRegistered || isAnswered)
+	isUnknown := o.Completed.NotRegistered || isAnswered
+	return o.Invoked.Call == model.Heartbeat && isUnknown
 }
 
 // Outage is one of Gaps in which enough calls were made to show that the nodes did not serve.

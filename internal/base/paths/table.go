@@ -21,12 +21,12 @@ type Table struct {
 	// Sides have the same times, which are those of the period. There is at least one.
 	Sides []Column `json:"sides"`
 	// After is nil if the period lasts to the end. It follows the last period instead if another one began at once,
-	// or if the run ended badly.
+	// or if the run ended badly. If the last period lasts to the end, it is that period's first side.
 	After *Column `json:"after,omitempty"`
 	// Remedy is the kind of the step with which After begins, if that step ends the period.
 	Remedy run.Kind `json:"remedy,omitempty"`
-	// Recovered is when the last fault ended, if After ends before that, and all members then served again.
-	Recovered time.Duration `json:"recovered_ns,omitempty"`
+	// Recovered is set if After ends before the last fault, and all members served again after that fault.
+	Recovered bool `json:"recovered,omitempty"`
 	// Subscribers is the worst flaw in the lists of subscribers or consumers, from the period on.
 	Subscribers *Flawed `json:"subscribers,omitempty"`
 	// Episodes has the flaws of the whole run for the picture, sorted by their start.
@@ -45,12 +45,16 @@ func (t *Table) Columns() []Column {
 type Fault struct {
 	Kind     run.Kind `json:"kind"`
 	Machines []string `json:"machines,omitempty"`
+	// OfLeader is set if its only target was the leader.
+	OfLeader bool `json:"of_leader,omitempty"`
 	// Sentence describes it with its times.
 	Sentence string `json:"sentence"`
 }
 
-// These kinds are no steps of a plan: clients that fall silent, and a node that exits at any time from the period on.
+// These kinds are no steps of a plan: clients that fall silent, the servers of persistent instances that stop, and a
+// node that exits at any time from the period on.
 const (
+	Death   run.Kind = "stopped servers"
 	Silence run.Kind = "silent clients"
 	Exit    run.Kind = "exit"
 )
@@ -169,8 +173,8 @@ type Flawed struct {
 	// Until is when the last flaw of any kind ended. ToTheEnd is set if this one outlasted the run.
 	Until    time.Duration `json:"until_ns"`
 	ToTheEnd bool          `json:"to_the_end,omitempty"`
+	// WithinLease is set for dead instances that expired in time.
+	WithinLease bool `json:"within_lease,omitempty"`
 	// Inherited is set if the column follows a period in which the lists were already flawed.
 	Inherited bool `json:"inherited,omitempty"`
-	// OfRollCall is set if the instances are those of the roll calls.
-	OfRollCall bool `json:"of_roll_call,omitempty"`
 }

@@ -54,7 +54,11 @@ const (
 )
 
 // Note is a short statement. Its reason is left out if space is short.
-type Note struct{ Label, Text, Why string }
+type Note struct {
+	Label, Text, Why string
+	// IsResult is set for a figure that the user has asked for. It is never joined with other kinds of note.
+	IsResult bool
+}
 
 // Short returns the note without its reason.
 func (n Note) Short() string { return strings.TrimPrefix(n.Label+": "+n.Text, ": ") }
@@ -277,16 +281,16 @@ func (b *Brief) addUndecided(r run.Run, undecided []checker.Verdict) {
 	switch {
 	case len(undecided) == 0:
 	case r.Interrupted != "":
-		b.Notes = append(b.Notes, Note{Undecided, names(undecided), "the run ended early"})
+		b.Notes = append(b.Notes, Note{Label: Undecided, Text: names(undecided), Why: "the run ended early"})
 	case slices.ContainsFunc(b.Items, Item.Fails):
 		unmeasurable := func(v checker.Verdict) bool { return v.Cause == checker.CauseNotMeasurable }
 		if others := slices.DeleteFunc(slices.Clone(undecided), unmeasurable); len(others) > 0 {
-			b.Notes = append(b.Notes, Note{Undecided, names(others), "the report says why"})
+			b.Notes = append(b.Notes, Note{Label: Undecided, Text: names(others), Why: "the report says why"})
 		}
 		for _, v := range undecided {
 			if unmeasurable(v) {
 				why := strings.TrimPrefix(v.Reason, verdict.NotMeasurable+": ")
-				b.Notes = append(b.Notes, Note{verdict.NotMeasurable, string(v.Property), why})
+				b.Notes = append(b.Notes, Note{Label: verdict.NotMeasurable, Text: string(v.Property), Why: why})
 			}
 		}
 	default:

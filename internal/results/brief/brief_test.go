@@ -53,7 +53,7 @@ func TestOneIncidentFitsAndKeepsTheCauseOfAnError(t *testing.T) {
 		i.What, i.Evidence.Text = "", "opening "+long+": ENOSPC"
 		i.Before.Events = slices.Repeat([]verdict.Event{{Text: long}}, 4)
 		b := Of(run.Run{}, []checker.Verdict{v})
-		b.Notes = slices.Repeat([]Note{{"not judged", "kept", long}}, 6)
+		b.Notes = slices.Repeat([]Note{{Label: "not judged", Text: "kept", Why: long}}, 6)
 		lines := b.Screen("cut seed 1", Row{"report", "r"}, Row{"next", "n"})
 		assert.LessOrEqual(t, len(lines), MaxLines, filler)
 		assert.Regexp(t, "opening.*ENOSPC.*not judged: kept", strings.Join(lines, ""))

@@ -13,7 +13,8 @@ import (
 	"muster/internal/base/words"
 )
 
-// MaxLines limits the screen of a run with one incident. It leaves room for a line of progress within 15.
+// MaxLines limits the screen of a run with one incident, without its table. Searches show no table, and this leaves
+// them room for a line of progress within 15.
 const MaxLines = 14
 
 // maxOfSeveral limits the screen of other runs with several items.
@@ -125,7 +126,7 @@ func shortened(blocks []block, limit int) []block {
 }
 
 // joined returns the brief in few paragraphs. Items with the same label become one, except new incidents, and so do
-// all notes. With one incident, at most eight paragraphs remain.
+// all notes but results. With one incident, at most eight paragraphs remain.
 func (b Brief) joined() Brief {
 	joined := Brief{Outcome: b.Outcome}
 	for _, item := range b.Items {
@@ -138,12 +139,23 @@ func (b Brief) joined() Brief {
 			joined.Items = append(joined.Items, item)
 		}
 	}
+	var results []Note
+	for _, note := range b.Notes {
+		switch last := len(results) - 1; {
+		case !note.IsResult:
+		case last >= 0 && results[last].Label == note.Label:
+			results[last].Text += ", " + note.Text
+		default:
+			results = append(results, note)
+		}
+	}
+	b.Notes = slices.DeleteFunc(slices.Clone(b.Notes), func(n Note) bool { return n.IsResult })
 	texts := append([]string{b.Counts()}, b.notes(lastResort)...)
 	texts = slices.DeleteFunc(texts, func(text string) bool { return text == "" })
 	for n, text := range texts {
 		texts[n] = sentence(text)
 	}
-	joined.Notes = []Note{{Text: strings.Join(texts, " ")}}
+	joined.Notes = append(results, Note{Text: strings.Join(texts, " ")})
 	return joined
 }
 

@@ -24,7 +24,8 @@ func (b Brief) ScreenWithTable(title string, table opening.Table, rows ...Row) [
 	return slices.Insert(screen, afterTitle, slices.Concat(caption.lines(), table.Lines(), []string{""})...)
 }
 
-// screenOfPass shortens the notes, then the cells, and then the caption, until the screen fits.
+// screenOfPass shortens the notes, then the cells, and then the caption, until the screen fits. At worst
+// it leaves the footer to the report.
 func (b Brief) screenOfPass(title string, table opening.Table, rows []Row) []string {
 	headings := []block{{text: title + ": " + b.Result()}}
 	if len(table.Captions) > 0 {
@@ -44,7 +45,8 @@ func (b Brief) screenOfPass(title string, table opening.Table, rows []Row) []str
 			}
 		}
 	}
-	heading := headings[len(headings)-1].lines()
+	heading := slices.MinFunc(headings, func(a, b block) int { return len(a.lines()) - len(b.lines()) }).lines()
+	table.Footer = ""
 	body := table.FewLines()
 	notes := b.notesOfPass()
 	room := MaxOfPass - len(heading) - len(body) - len(last)

@@ -118,9 +118,9 @@ func cellOf(cell paths.Cell, c paths.Column) Cell {
 	switch {
 	case calls.state >= stopped:
 	case len(cell.Unconfirmed) > 0:
-		calls = plain(stopped, "last call failed").inFull("last call to %s failed", namesOf(cell.Unconfirmed))
+		calls = plain(stopped, "a node's last call failed").inFull("last call to %s failed", namesOf(cell.Unconfirmed))
 	case len(cell.Untried) > 0 && calls.state == worked:
-		calls = plain(untried, "not tried").inFull("not tried at %s", namesOf(cell.Untried))
+		calls = plain(untried, "a node not tried").inFull("not tried at %s", namesOf(cell.Untried))
 	case len(cell.Untried) > 0 && cell.Back != nil:
 		calls = calls.inFull("%s; not tried at %s", calls.Text, namesOf(cell.Untried))
 	}
@@ -133,9 +133,6 @@ func cellOf(cell paths.Cell, c paths.Column) Cell {
 		return calls
 	}
 	lists := listsCell(*cell.Flawed, c)
-	if cell.Flawed.OfRollCall {
-		lists = lists.inFull("%s (roll call)", lists.narrowed()).orElse("%s", lists.narrowed())
-	}
 	if calls.state >= impaired {
 		return slices.MaxFunc([]Cell{lists, calls}, compareCells).inFull("%s; %s", calls.narrowed(), lists.narrowed())
 	}
@@ -154,10 +151,7 @@ func callsCell(cell paths.Cell, c paths.Column) Cell {
 	case cell.Failed+cell.Open == total:
 		return plain(stopped, "none succeeded").inFull("0 of %d succeeded", total)
 	case cell.Back != nil && isMostlyIdle(cell.Back):
-		counted := countedCell(cell, c)
-		return counted.
-			inFull("%s (%s not tried for %s)", counted.Text, namesOf(cell.Back.Nodes), length(cell.Back.Idle)).
-			orElse("%s", counted.narrowed())
+		return lateTryCell(countedCell(cell, c), cell.Back)
 	case cell.Back != nil && cell.Back.Idle > 0:
 		return timed(impaired, backWithin, cell.Back.After)
 	case cell.Back != nil:
@@ -171,6 +165,15 @@ func callsCell(cell paths.Cell, c paths.Column) Cell {
 // isMostlyIdle reports whether the time of a recovery says more about the clients than about the nodes.
 func isMostlyIdle(r *paths.Recovery) bool { return r.Idle >= facts.LongOutage && 2*r.Idle > r.After }
 
+// lateTryCell adds to a cell that some nodes were left alone before their first success.
+func lateTryCell(counted Cell, r *paths.Recovery) Cell {
+	note := fmt.Sprintf(" (%s first tried after %s)", namesOf(r.Nodes), length(r.Idle))
+	if counted.state != worked {
+		note = fmt.Sprintf("; %s served by %s", namesOf(r.Nodes), length(r.After))
+	}
+	return counted.inFull("%s%s", counted.Text, note).orElse("%s", counted.narrowed())
+}
+
 // countedCell words a cell in which some calls succeeded.
 func countedCell(cell paths.Cell, c paths.Column) Cell {
 	total := cell.Calls()
@@ -182,7 +185,7 @@ func countedCell(cell paths.Cell, c paths.Column) Cell {
 	case unserved > 1:
 		rest = timed(impaired, "some failed for", cell.Failing).
 			inFull("%d of %d failed, over %s", unserved, total, length(cell.Failing)).
-			orElse("%d/%d failed over %s", unserved, total, length(cell.Failing))
+			orElse("%d/%d failed, over %s", unserved, total, length(cell.Failing))
 	case cell.Slow > 0:
 		rest = timed(impaired, "some took up to", cell.Slowest).
 			inFull("%d of %d slow, up to %s", cell.Slow, total, length(cell.Slowest))

@@ -2,8 +2,10 @@ package opening
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"muster/internal/base/paths"
 	"muster/internal/base/words"
@@ -48,24 +50,45 @@ func OverSeeds(tables []*paths.Table) (over Table) {
 	for i, row := range over.Rows {
 		over.Rows[i].Cells = nil
 		for _, cells := range samples[row.key] {
-			over.Rows[i].Cells = append(over.Rows[i].Cells, medianAndWorst(cells, row))
+			cell := withShare(medianAndWorst(cells, row), len(cells), len(tables))
+			over.Rows[i].Cells = append(over.Rows[i].Cells, cell)
 		}
 	}
 	return over
 }
 
+// withShare says in a cell that only some runs have a figure for it.
+func withShare(c Cell, some, all int) Cell {
+	if some == 0 || some == all {
+		return c
+	}
+	return plain(c.state, fmt.Sprintf("%s (%d of %d runs)", c.Text, some, all))
+}
+
 func captionOverSeeds(tables []*paths.Table) string {
 	caption := "The median of " + words.Counted(len(tables), "run") + ", and the worst if it differs."
 	var kinds []string
+	var lengths []time.Duration
 	for _, t := range tables {
+		lengths = append(lengths, t.Sides[0].Span().Length())
 		for _, f := range t.Faults {
-			kinds = append(kinds, string(f.Kind))
+			kind := string(f.Kind)
+			if f.OfLeader {
+				kind += " (the leader)"
+			}
+			kinds = append(kinds, kind)
 		}
 	}
 	if len(kinds) == 0 {
 		return caption
 	}
-	return caption + " Faults: " + strings.Join(words.SortedNames(kinds), ", ") + "."
+	period := "The period"
+	if slices.ContainsFunc(tables, func(t *paths.Table) bool { return t.Periods > 1 }) {
+		period = "The worst period of each run"
+	}
+	slices.Sort(lengths)
+	return fmt.Sprintf("%s %s lasts %s, with: %s.", caption, period, length(lengths[(len(lengths)-1)/2]),
+		strings.Join(words.SortedNames(kinds), ", "))
 }
 
 // footerOverSeeds describes the worst of the subscribers' lists, or returns "" if none was flawed.

@@ -124,8 +124,10 @@ func sideName(side paths.Column) string {
 func afterName(t *paths.Table, r run.Run) string {
 	from := words.Tenths(t.After.From)
 	switch {
+	case t.After.Role != paths.AllNodes:
+		return namesOf(t.After.Nodes) + " from " + from + " on"
 	case t.After.From != t.Sides[0].To:
-		return "after the last fault (" + from + ")"
+		return "in the end, from " + from
 	case t.Periods > 1 && t.After.To < r.Lasted:
 		return "then, until " + words.Tenths(t.After.To)
 	case t.Remedy == run.KindHeal, t.Remedy == run.KindRestart:
@@ -182,8 +184,8 @@ func byKind(faults []paths.Fault) (targeted, kinds string) {
 // footer returns the sentences below the table.
 func footer(r run.Run, t *paths.Table) string {
 	var sentences []string
-	if t.Recovered > 0 {
-		sentences = append(sentences, "After the last fault ("+words.Tenths(t.Recovered)+"), all members served again.")
+	if t.Recovered {
+		sentences = append(sentences, "After the last fault, all members served again.")
 	}
 	if t.Subscribers != nil {
 		sentences = append(sentences, ofSubscribers(r, t.Subscribers))
@@ -202,7 +204,7 @@ func ofSubscribers(r run.Run, f *paths.Flawed) string {
 	if len(r.Applications()) > 0 {
 		who = "Consumers"
 	}
-	ending := "up to date from " + words.Tenths(f.Until) + " on"
+	ending := "caught up at " + words.Tenths(f.Until)
 	if f.ToTheEnd || f.Until >= r.Lasted {
 		ending = "not up to date in the end"
 	}
