@@ -119,6 +119,17 @@ func TestTheTableSaysWhatEachSideDid(t *testing.T) {
 			persistentSketch().fault(run.KindKill, 10, 10).failsWrites("n2", 10, 12).acceptsWrites("n2", 12, 40),
 			"writes | back after 2.1 s",
 		},
+		"one node of a side stops": {
+			failedOver().failsWrites("n3", 10, 30), "writes | none succeeded at n3 | 0 of 40 succeeded",
+		},
+		"one of the untargeted nodes stops": {
+			persistentSketch().fault(run.KindSlowDisk, 10, 30).acceptsWrites("n2", 10, 40).failsWrites("n3", 10, 30),
+			"n2 | n3 | n1 | from 30.0 s on\n",
+		},
+		"an outage lasts to the end of its column": {
+			persistentSketch().fault(run.KindSlowDisk, 10, 30).acceptsWrites("n1", 10, 15).failsWrites("n1", 15, 25),
+			"stopped for the last 15 s",
+		},
 		"a bad end after the worst period": {
 			twoKills().failsWrites("n3", 94, 97), "back after 9.1 s | no calls | never recovered at n3",
 		},
@@ -161,5 +172,5 @@ func TestAnOutageEndsWithTheNextSuccess(t *testing.T) {
 	s := persistentSketch().allObserve(1, 99).failsWrites("n1", 15, 68).acceptsWrites("n1", 72, 80)
 	assert.Contains(t, fmt.Sprint(Tell(s.input(), nil)), "No persistent write succeeded from 15.0 s to 72.1 s")
 	assert.Equal(t, []Window{{From: 15_000, To: 72_100}}, Measure(s.input()).Operations[0].Unavailable.Windows)
-	assert.Contains(t, tableOf(s), "stopped for 57 s at n1")
+	assert.Contains(t, tableOf(s), "stopped for 57 s (only n1 tried)")
 }

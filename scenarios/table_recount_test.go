@@ -145,6 +145,10 @@ func recountCell(t *testing.T, calls []model.Operation, c paths.Column, cell pat
 		}), "%s failed after it was back", where)
 		recountIdle(t, calls, c, cell.Back, where)
 	}
+	for _, o := range calls {
+		isServed := succeeded(o) && o.Completed.T <= c.To
+		assert.False(t, isServed && slices.Contains(cell.Stopped, cmp.Or(o.Completed.Node, o.Invoked.Node)), where)
+	}
 	slices.Sort(successes)
 	var longestPause time.Duration
 	for i, at := range successes[1:] {

@@ -2,7 +2,9 @@ package figures
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"muster/checker/internal/history"
@@ -58,7 +60,8 @@ func (f *Figures) tableOf(whole history.Input) *paths.Table {
 // table measures a period, and the time from its end to a moment.
 func (t *tabulator) table(period facts.Span, until time.Duration) *paths.Table {
 	table := &paths.Table{Design: t.in.Design()}
-	for _, side := range t.withUnattributed(sidesDuring(t.in, t.steps, period), period) {
+	sides := t.splitByOutcome(sidesDuring(t.in, t.steps, period), period)
+	for _, side := range t.withUnattributed(sides, period) {
 		table.Sides = append(table.Sides, t.measure(side, period, nil))
 	}
 	if after := (facts.Span{From: period.To, To: until}); after.Length() > 0 {
@@ -72,6 +75,31 @@ func (t *tabulator) table(period facts.Span, until time.Duration) *paths.Table {
 		}
 	}
 	return table
+}
+
+// splitByOutcome divides the sides that the links alone do not explain, as on a ring, by the rows that stopped at each
+// node. It stops when the table is full.
+func (t *tabulator) splitByOutcome(sides []paths.Column, period facts.Span) (split []paths.Column) {
+	stoppedRows := func(node string) (rows string) {
+		for _, row := range paths.Rows {
+			if len(stoppedNodes(sentTo(t.calls[row], []string{node}, period), period)) > 0 {
+				rows += fmt.Sprint(row)
+			}
+		}
+		return rows
+	}
+	for i, side := range sides {
+		with, outcomes := facts.Grouped(side.Nodes, stoppedRows, strings.Compare)
+		isMixed := len(outcomes) > 1 && slices.Contains([]paths.Role{"", paths.Targeted, paths.Untargeted}, side.Role)
+		if !isMixed || len(split)+len(outcomes)+len(sides[i+1:]) > maxSides {
+			split = append(split, side)
+			continue
+		}
+		for _, outcome := range outcomes {
+			split = append(split, paths.Column{Nodes: with[outcome], Role: side.Role})
+		}
+	}
+	return split
 }
 
 // withUnattributed finds a side for the calls whose node is unknown, as it is behind a load balancer.

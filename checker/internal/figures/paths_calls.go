@@ -3,6 +3,7 @@ package figures
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"muster/checker/internal/history"
@@ -50,7 +51,7 @@ func sentTo(calls []*model.Operation, nodes []string, during facts.Span) (sent [
 
 // countCalls counts the calls of a period, and measures for how long they failed.
 func countCalls(row paths.Row, calls []*model.Operation, during facts.Span) paths.Cell {
-	cell := paths.Cell{Row: row}
+	cell := paths.Cell{Row: row, Stopped: stoppedNodes(calls, during)}
 	firstFailure := facts.Never
 	var lastSuccess time.Duration
 	for _, o := range calls {
@@ -82,11 +83,25 @@ func countCalls(row paths.Row, calls []*model.Operation, during facts.Span) path
 		mayBeRetries := isSparse(row) && timeInProgress(outage.Among(calls), during) < 2*facts.LongOutage
 		if length > cell.Outage && !mayBeRetries {
 			cell.Outage = length
+			cell.OutageFrom = max(outage.Span.From, during.From)
 			cell.Ongoing = outage.Span.To > lastSuccess
 			cell.OutageAt = nodesOf(outage.Among(calls))
 		}
 	}
 	return cell
+}
+
+// stoppedNodes returns the nodes at which no call succeeded in a period, although they were tried for a long outage.
+func stoppedNodes(calls []*model.Operation, during facts.Span) (stopped []string) {
+	byNode, _ := facts.Grouped(calls, history.NodeOf, strings.Compare)
+	for _, node := range nodesOf(calls) {
+		own := byNode[node]
+		served := slices.ContainsFunc(own, func(o *model.Operation) bool { return servedIn(o, during) })
+		if node != "" && !served && timeInProgress(own, during) >= facts.LongOutage {
+			stopped = append(stopped, node)
+		}
+	}
+	return stopped
 }
 
 // timeInProgress returns for how much of a period some calls were tried. A pause of a second between two counts too.
@@ -183,6 +198,8 @@ func stoppedAmong(sides []paths.Column, row int, among []string) (nodes []string
 		allFailed := cell.Calls() > 0 && cell.Prompt+cell.Slow == 0
 		if allFailed || cell.Ongoing || side.Role == paths.Down || side.Role == paths.Paused {
 			nodes = append(nodes, side.Nodes...)
+		} else {
+			nodes = append(nodes, cell.Stopped...)
 		}
 	}
 	return slices.DeleteFunc(nodes, func(node string) bool { return !slices.Contains(among, node) })

@@ -83,7 +83,7 @@ func (t *tabulator) worstFlaw(during facts.Span, selects func(*flaw) bool) *path
 	}
 	stays := func(f *flaw) bool { return f.Late && f.ToTheEnd && during.To == t.in.End() }
 	compare := func(a, b *flaw) int {
-		return cmp.Or(trueFirst(stays(a), stays(b)), trueFirst(a.Late, b.Late), trueFirst(!a.ofRollCall, !b.ofRollCall),
+		return cmp.Or(trueFirst(stays(a), stays(b)), trueFirst(a.Late, b.Late),
 			slices.Index(paths.Flaws, a.name)-slices.Index(paths.Flaws, b.name))
 	}
 	worst := slices.MinFunc(all, compare)
@@ -136,8 +136,7 @@ func episodesOf(flaws []flaw) (all []paths.Episode) {
 	var instances []map[facts.InstanceID]bool
 	for _, f := range flaws {
 		e := paths.Episode{
-			Path: f.path, Holder: f.Holder, Subscriber: f.Lists[0].Pushed(), Flaw: f.name, OfRollCall: f.ofRollCall,
-			WithinLease: !f.Late,
+			Path: f.path, Holder: f.Holder, Subscriber: f.Lists[0].Pushed(), Flaw: f.name, WithinLease: !f.Late,
 		}
 		at, found := latest[e]
 		if !found || all[at].To < f.Span.From {

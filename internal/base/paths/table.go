@@ -119,8 +119,11 @@ type Cell struct {
 	// Outage is the longest time in which calls were tried and none succeeded. Ongoing is set if no success ended it.
 	Outage  time.Duration `json:"outage_ns,omitempty"`
 	Ongoing bool          `json:"ongoing,omitempty"`
-	// OutageAt are the nodes that were tried in the Outage.
-	OutageAt []string `json:"outage_at,omitempty"`
+	// OutageFrom is when the Outage began, and OutageAt are the nodes that were tried in it.
+	OutageFrom time.Duration `json:"outage_from_ns,omitempty"`
+	OutageAt   []string      `json:"outage_at,omitempty"`
+	// Stopped are the nodes that were tried for several seconds, and at which no call succeeded.
+	Stopped []string `json:"stopped,omitempty"`
 	// Untried are the nodes that had stopped in the period before, and got no call.
 	Untried []string `json:"untried,omitempty"`
 	// Back is set if the row did not work when the column began, and then worked for good.
@@ -154,7 +157,6 @@ type Episode struct {
 	Holder     string        `json:"holder"`
 	Subscriber bool          `json:"subscriber,omitempty"`
 	Flaw       string        `json:"flaw"`
-	OfRollCall bool          `json:"of_roll_call,omitempty"`
 	Instances  int           `json:"instances_count"`
 	From       time.Duration `json:"from_ns"`
 	To         time.Duration `json:"to_ns"`

@@ -150,6 +150,8 @@ func callsCell(cell paths.Cell, c paths.Column) Cell {
 		return plain(unknown, "no calls")
 	case cell.Failed+cell.Open == total:
 		return plain(stopped, "none succeeded").inFull("0 of %d succeeded", total)
+	case len(cell.Stopped) > 0:
+		return plain(stopped, "none succeeded at some nodes").inFull("none succeeded at %s", namesOf(cell.Stopped))
 	case cell.Back != nil && isMostlyIdle(cell.Back):
 		return lateTryCell(countedCell(cell, c), cell.Back)
 	case cell.Back != nil && cell.Back.Idle > 0:
@@ -157,7 +159,7 @@ func callsCell(cell paths.Cell, c paths.Column) Cell {
 	case cell.Back != nil:
 		return timed(impaired, backAfter, cell.Back.After)
 	case cell.Ongoing:
-		return outageCell(timed(stopped, "stopped for the last", cell.Outage), cell, c)
+		return outageCell(timed(stopped, "stopped for the last", c.To-cell.OutageFrom), cell, c)
 	}
 	return countedCell(cell, c)
 }
@@ -205,7 +207,7 @@ func countedCell(cell paths.Cell, c paths.Column) Cell {
 // outageCell names the nodes of an outage, if nobody tried the column's others meanwhile.
 func outageCell(outage Cell, cell paths.Cell, c paths.Column) Cell {
 	if tried := known(cell.OutageAt); len(tried) > 0 && len(tried) < len(known(c.Nodes)) {
-		return outage.inFull("%s at %s", outage.Text, namesOf(tried))
+		return outage.inFull("%s (only %s tried)", outage.Text, namesOf(tried))
 	}
 	return outage
 }
