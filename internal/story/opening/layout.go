@@ -28,6 +28,12 @@ func (t Table) lines(shorter func(Cell) string) (lines []string) {
 	}
 	grid := t.grid()
 	widths := widthsOf(grid, func(c Cell) string { return c.Text })
+	// The last column has the caveats about a recovery, so it keeps its full texts longest.
+	for i, narrow := range widthsOf(grid, Cell.narrowed) {
+		if spare(widths) < 0 {
+			widths[i] = min(widths[i], narrow)
+		}
+	}
 	shrink(widths, widthsOf(grid, shorter))
 	shrink(widths, slices.Repeat([]int{widths[0]}, len(widths)))
 	spacing := gap + min(gap, spare(widths)/len(widths))
