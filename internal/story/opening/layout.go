@@ -30,8 +30,8 @@ func (t Table) lines(shorter func(Cell) string) (lines []string) {
 	widths := widthsOf(grid, func(c Cell) string { return c.Text })
 	// The last column has the caveats about a recovery, so it keeps its full texts longest.
 	for i, narrow := range widthsOf(grid, Cell.narrowed) {
-		if spare(widths) < 0 {
-			widths[i] = min(widths[i], narrow)
+		if room := spare(widths); room < 0 && narrow < widths[i] {
+			widths[i] = max(narrow, widths[i]+room)
 		}
 	}
 	shrink(widths, widthsOf(grid, shorter))
