@@ -7,6 +7,7 @@ import (
 	"muster/checker/internal/allowed"
 	"muster/checker/internal/conclude"
 	"muster/checker/internal/history"
+	"muster/checker/internal/tolerance"
 	"muster/internal/base/verdict"
 	"muster/internal/base/words"
 )
@@ -27,7 +28,8 @@ func AsWritten(_ context.Context, in history.Input) verdict.Verdict {
 }
 
 var asWrittenChecks = listProperty{
-	property: verdict.AsWritten, persistent: true, judgesHealth: true, unit: "listed instance",
+	property: verdict.AsWritten, site: tolerance.AsWritten, persistent: true, judgesHealth: true,
+	unit:     "listed instance",
 	concerns: func(situation, *reader) bool { return true },
 	names: func(s situation, found allowed.Mismatch) bool {
 		unregistered := found&allowed.Lingering != 0 && !s.undone()

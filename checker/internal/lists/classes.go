@@ -129,7 +129,7 @@ func tallyOf(in history.Input, property verdict.Property) (*tally, *classes) {
 func newTally(in history.Input, p *listProperty) *tally {
 	t := &tally{in: in, listProperty: p, Counter: conclude.Counting(p.unit), right: map[*allowed.Instance]bool{}}
 	t.wrong.Verdict = &t.verdict
-	t.rules, t.excused = tolerance.Widenings(in, p.property, "instance")
+	t.rules, t.excused = p.site.Widenings(in, "instance")
 	return t
 }
 

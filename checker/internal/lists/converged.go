@@ -30,8 +30,8 @@ func Converged(_ context.Context, in history.Input) verdict.Verdict {
 			"This applies from %s after their group has lost a node, and %s after a start or a heal.",
 		words.Bound(in.Bounds.Sync), words.Bound(in.Bounds.Detect), words.Bound(in.Bounds.Converge))}
 	m := allowed.Of(in)
-	excused := tolerance.For[tolerance.Disagreement](in, verdict.Converged, "instance")
-	outdated := tolerance.For[facts.View](in, verdict.Converged, "instance")
+	excused := tolerance.Converged.For(in, "instance")
+	outdated := tolerance.ConvergedLists.For(in, "instance")
 	tooLong := func(s facts.Span) bool { return s.Length() > m.Sync(s.From) }
 	isSubscriber := func(viewer string) bool { return !slices.Contains(m.Nodes, viewer) }
 	late := 0

@@ -45,8 +45,8 @@ func Durable(_ context.Context, in history.Input) verdict.Verdict {
 		words.Bound(in.Bounds.Sync))}
 	a := &durableAudit{
 		coverage: conclude.Counting("list"), wrong: conclude.WrongViews{Verdict: &result},
-		excused: tolerance.For[facts.View](in, verdict.Durable, "instance"),
-		deleted: tolerance.For[tolerance.Deletion](in, verdict.Durable, "instance"),
+		excused: tolerance.Durable.For(in, "instance"),
+		deleted: tolerance.DurableDeletions.For(in, "instance"),
 	}
 	if in.Record(false).AcknowledgedWrites() == 0 {
 		result = conclude.Undecided(result, verdict.CauseNothingToJudge,
@@ -135,7 +135,7 @@ func (a *durableAudit) checkAgreement(in history.Input) {
 	})
 	long := func(s facts.Span) bool { return s.Length() > g.Sync(s.From) }
 	brief := func(d compare.Difference) bool { return !long(d.Span) }
-	stalled := tolerance.For[tolerance.Disagreement](in, verdict.Durable, "instance")
+	stalled := tolerance.DurableAgreement.For(in, "instance")
 	all := compare.Differences(observed, persistent.Actions, 0, 0, facts.Showing)
 	all = append(all, healthDifferences(in)...)
 	for _, d := range compare.OddOneLast(slices.DeleteFunc(all, brief)) {

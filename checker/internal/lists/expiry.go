@@ -10,6 +10,7 @@ import (
 	"muster/checker/internal/allowed"
 	"muster/checker/internal/conclude"
 	"muster/checker/internal/history"
+	"muster/checker/internal/tolerance"
 	"muster/internal/base/facts"
 	"muster/internal/base/verdict"
 	"muster/internal/base/words"
@@ -33,7 +34,7 @@ func Expiry(_ context.Context, in history.Input) verdict.Verdict {
 }
 
 var expiryChecks = listProperty{
-	property: verdict.Expiry, judgesHealth: true, unit: "silent instance",
+	property: verdict.Expiry, site: tolerance.Expiry, judgesHealth: true, unit: "silent instance",
 	concerns: func(s situation, _ *reader) bool { return s.intent == silent },
 	names:    func(_ situation, found allowed.Mismatch) bool { return found&allowed.Mistimed != 0 },
 	why:      mistimedText,

@@ -8,6 +8,7 @@ import (
 	"muster/checker/internal/conclude"
 	"muster/checker/internal/history"
 	"muster/checker/internal/reach"
+	"muster/checker/internal/tolerance"
 	"muster/internal/base/verdict"
 	"muster/internal/base/words"
 )
@@ -30,7 +31,7 @@ func Kept(_ context.Context, in history.Input) verdict.Verdict {
 }
 
 var keptChecks = listProperty{
-	property: verdict.Kept, judgesHealth: true, unit: "listed instance",
+	property: verdict.Kept, site: tolerance.Kept, judgesHealth: true, unit: "listed instance",
 	concerns: func(s situation, _ *reader) bool {
 		hides, _ := s.Hidden(s.Allowed)
 		return !hides && s.Early(s.ownLease(), s.Instance.Promises.RemovedAfter)

@@ -11,6 +11,7 @@ import (
 	"muster/checker/internal/allowed"
 	"muster/checker/internal/conclude"
 	"muster/checker/internal/history"
+	"muster/checker/internal/tolerance"
 	"muster/internal/base/facts"
 	"muster/internal/base/verdict"
 	"muster/internal/base/words"
@@ -126,7 +127,7 @@ func MonotonicReads(_ context.Context, in history.Input) verdict.Verdict {
 }
 
 var monotonicReadsChecks = listProperty{
-	property: verdict.MonotonicReads, persistent: true, unit: "listed instance",
+	property: verdict.MonotonicReads, site: tolerance.MonotonicReads, persistent: true, unit: "listed instance",
 	concerns: func(_ situation, r *reader) bool { return r != nil },
 	names:    func(_ situation, found allowed.Mismatch) bool { return found&allowed.Regressed != 0 },
 	why:      func(_ situation, _ allowed.Mismatch, r *reader) string { return r.why },

@@ -8,6 +8,7 @@ import (
 	"muster/checker/internal/allowed"
 	"muster/checker/internal/conclude"
 	"muster/checker/internal/history"
+	"muster/checker/internal/tolerance"
 	"muster/internal/base/facts"
 	"muster/internal/base/verdict"
 	"muster/internal/base/words"
@@ -28,7 +29,7 @@ func NoGhost(_ context.Context, in history.Input) verdict.Verdict {
 }
 
 var noGhostChecks = listProperty{
-	property: verdict.NoGhost, unit: "absence",
+	property: verdict.NoGhost, site: tolerance.NoGhost, unit: "absence",
 	concerns: func(s situation, _ *reader) bool {
 		expired := s.intent == silent &&
 			s.Late(allowed.States{Heard: facts.Span{To: s.LastArrival()}}, s.Instance.Promises.RemovedAfter)

@@ -6,6 +6,7 @@ import (
 	"muster/checker/internal/allowed"
 	"muster/checker/internal/conclude"
 	"muster/checker/internal/history"
+	"muster/checker/internal/tolerance"
 	"muster/internal/base/verdict"
 	"muster/internal/base/words"
 )
@@ -24,7 +25,7 @@ func NoLoss(_ context.Context, in history.Input) verdict.Verdict {
 }
 
 var noLossChecks = listProperty{
-	property: verdict.NoLoss, judgesHealth: true, unit: "listed instance",
+	property: verdict.NoLoss, site: tolerance.NoLoss, judgesHealth: true, unit: "listed instance",
 	concerns: func(s situation, _ *reader) bool {
 		hides, _ := s.Hidden(s.Allowed)
 		visible := !hides || s.Shown != nil

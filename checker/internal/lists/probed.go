@@ -27,7 +27,7 @@ import (
 // It judges the lists of a stable majority that reaches all servers. The deadlines restart when that changes.
 func Probed(_ context.Context, in history.Input) verdict.Verdict {
 	coverage := conclude.Counting("list")
-	excused := tolerance.For[facts.View](in, verdict.Probed, "instance")
+	excused := tolerance.Probed.For(in, "instance")
 	return coverage.AddTo(excused.AddTo(judgeProbes(in, &coverage, excused)))
 }
 

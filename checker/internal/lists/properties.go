@@ -10,6 +10,7 @@ import (
 	"muster/checker/internal/history"
 	"muster/checker/internal/incident"
 	"muster/checker/internal/reach"
+	"muster/checker/internal/tolerance"
 	"muster/internal/base/verdict"
 	"muster/internal/base/words"
 )
@@ -17,6 +18,7 @@ import (
 // listProperty is a property that is a name for some mismatches between a list and the model.
 type listProperty struct {
 	property verdict.Property
+	site     *tolerance.ListSite
 	// persistent is set if it covers persistent instances too, and judgesHealth if it names a wrong health.
 	persistent, judgesHealth bool
 	// unit names its checks.

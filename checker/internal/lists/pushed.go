@@ -46,7 +46,7 @@ func Pushed(_ context.Context, in history.Input) verdict.Verdict {
 	}
 	found := compare.Subscribers(in, limit)
 
-	excused := tolerance.For[tolerance.Disagreement](in, verdict.Pushed, "flawed list")
+	excused := tolerance.Pushed.For(in, "flawed list")
 	wrong := map[*history.Subscription]bool{}
 	add := func(s *history.Subscription, i verdict.Incident, e verdict.Evidence) {
 		if !wrong[s] {

@@ -35,7 +35,7 @@ func Services(_ context.Context, in history.Input) verdict.Verdict {
 	m := allowed.Of(in)
 	a := &serviceAudit{
 		in: in, m: m, coverage: conclude.Counting("list"), wrong: conclude.WrongViews{Verdict: &result}}
-	a.rules, a.excused = tolerance.Widenings(in, verdict.Services, "service")
+	a.rules, a.excused = tolerance.Services.Widenings(in, "service")
 	for _, o := range in.Operations() {
 		switch o.Invoked.Call {
 		case model.CreateService, model.UpdateService:

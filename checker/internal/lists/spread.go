@@ -8,6 +8,7 @@ import (
 	"muster/checker/internal/conclude"
 	"muster/checker/internal/history"
 	"muster/checker/internal/reach"
+	"muster/checker/internal/tolerance"
 	"muster/internal/base/facts"
 	"muster/internal/base/verdict"
 	"muster/internal/base/words"
@@ -28,7 +29,7 @@ func Spread(_ context.Context, in history.Input) verdict.Verdict {
 }
 
 var spreadChecks = listProperty{
-	property: verdict.Spread, unit: "listed instance",
+	property: verdict.Spread, site: tolerance.Spread, unit: "listed instance",
 	concerns: func(s situation, _ *reader) bool { return s.spreads() && s.List.Node != s.write.Node },
 	names: func(s situation, found allowed.Mismatch) bool {
 		return found&(allowed.Missing|allowed.Lingering) != 0 && s.spreads()

@@ -41,7 +41,7 @@ func Available(_ context.Context, in history.Input) verdict.Verdict {
 	f := failures{
 		in: in, Groups: reach.Of(in), since: map[series]time.Duration{}, reported: map[series]bool{},
 		coverage: conclude.Counting("call"), witnesses: newWitnesses(in),
-		excused: tolerance.For[*model.Operation](in, verdict.Available, "outage"),
+		excused: tolerance.Available.For(in, "outage"),
 	}
 	// The successor does not wait for a timeout, so its election is as fast as one attempt to replicate.
 	f.handovers, f.streaks = history.Handovers(in, in.Bounds.Sync/3), map[string]streak{}

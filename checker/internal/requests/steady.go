@@ -30,7 +30,7 @@ func Steady(_ context.Context, in history.Input) verdict.Verdict {
 		words.Bound(in.Bounds.Sync))}
 	u := undisturbedIn(in)
 	coverage := conclude.Counting("call")
-	excused := tolerance.For[*model.Operation](in, verdict.Steady, "failed request")
+	excused := tolerance.Steady.For(in, "failed request")
 	excused.Subject = "A failed request"
 	for _, o := range in.Operations() {
 		if !u.isValid(o) {

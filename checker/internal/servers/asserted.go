@@ -27,7 +27,7 @@ func Asserted(_ context.Context, in history.Input) verdict.Verdict {
 		return conclude.Undecided(result, verdict.CauseUnsupported,
 			"no simulated program has the assertions of the Antithesis SDK switched on")
 	}
-	excuses := tolerance.For[run.Assertion](in, verdict.Asserted, "failed assertion")
+	excuses := tolerance.Asserted.For(in, "failed assertion")
 	excuses.Subject = "An assertion"
 	var failed []run.Assertion
 	reached := map[string]bool{}

@@ -28,7 +28,7 @@ func Released(_ context.Context, in history.Input) verdict.Verdict {
 	result := verdict.Verdict{Property: verdict.Released,
 		Guarantee: "Once faults are over and clients are gone, the nodes' " +
 			"connections, goroutines and memory return to the level of an idle cluster within 5 minutes."}
-	rules := tolerance.For[facts.Resource](in, verdict.Released, "resource")
+	rules := tolerance.Released.For(in, "resource")
 	if in.Tolerates(verdict.EndedGoroutines) {
 		result.Guarantee += fmt.Sprintf(" The memory that Go keeps for ended goroutines is excused (%s).",
 			verdict.EndedGoroutines)

@@ -25,7 +25,7 @@ func Running(_ context.Context, in history.Input) verdict.Verdict {
 		result.Guarantee += " No provider or consumer exits unexpectedly either."
 	}
 	lost, all := in.DataLoss.Exits, slices.Concat(in.DataLoss.Exits, in.DataLoss.AfterRepair)
-	excused := tolerance.For[history.Exit](in, verdict.Running, "exit")
+	excused := tolerance.Running.For(in, "exit")
 	excused.Subject = "An exit"
 	var wrong []history.Exit
 	for i, exit := range all {

@@ -35,7 +35,7 @@ func Unblocked(_ context.Context, in history.Input) verdict.Verdict {
 	}
 	result.Guarantee = fmt.Sprintf("In the end, no goroutine of a node waits for one lock for %s, or for something "+
 		"that no other goroutine can reach.", words.Bound(found.Patience))
-	rules := tolerance.For[run.Blocked](in, verdict.Unblocked, "goroutine")
+	rules := tolerance.Unblocked.For(in, "goroutine")
 	rules.Subject = "It"
 	result = rules.AddTo(result)
 	active := slices.IndexFunc(in.Plan.Strikes, func(s run.Injection) bool {

@@ -32,10 +32,14 @@ type Case struct {
 	Op        int64
 }
 
-// For returns the run's rules for a property's mismatches of type W. noun names what it counts.
-func For[W any](in history.Input, property verdict.Property, noun string) *Excuses[W] {
+// For returns a run's rules at the site. noun names what they count.
+func (s *Site[M]) For(in history.Input, noun string) *Excuses[M] {
+	return newExcuses(s.rules.granted(in), noun)
+}
+
+func newExcuses[W any](rules []Granted[rule[W]], noun string) *Excuses[W] {
 	return &Excuses[W]{
-		noun: noun, Subject: "A flawed list", rules: rulesFor[rule[W]](in, property),
+		noun: noun, Subject: "A flawed list", rules: rules,
 		counts: map[verdict.Tolerance]*verdict.Excuse{}, Seen: map[Case]bool{}, Nouns: map[verdict.Tolerance]string{},
 	}
 }

@@ -1,6 +1,9 @@
 package tolerance
 
-import "muster/internal/base/verdict"
+import (
+	"muster/internal/base/facts"
+	"muster/internal/base/verdict"
+)
 
 // definition defines a tolerance.
 type definition struct {
@@ -8,26 +11,21 @@ type definition struct {
 	// statement says in one sentence of Markdown what the design does, and what is therefore no violation. It leaves
 	// the exact conditions to the rules.
 	statement string
-	rules     []*binding
+	rules     []binding
 	// changesGroups is set if package reach applies it, so that it affects every property that allows for faults.
 	changesGroups bool
 }
 
-// The properties that a kind of mismatch violates.
+// The sites of the properties that a kind of mismatch violates.
 var (
 	// losses: an instance is missing.
-	losses = []verdict.Property{
-		verdict.NoLoss, verdict.Kept, verdict.Spread, verdict.Expiry, verdict.AsWritten, verdict.Services,
-	}
+	losses = []*ListSite{NoLoss, Kept, Spread, Expiry, AsWritten, Services}
 	// ghosts: a deregistered instance is listed.
-	ghosts = []verdict.Property{verdict.NoGhost, verdict.Spread, verdict.AsWritten}
+	ghosts = []*ListSite{NoGhost, Spread, AsWritten}
 	// outdated: a node's whole list is out of date. Kept and Spread still apply then.
-	outdated = []verdict.Property{
-		verdict.NoLoss, verdict.NoGhost, verdict.Expiry, verdict.AsWritten, verdict.Services, verdict.Converged,
-		verdict.Durable,
-	}
+	outdated = []siteFor[facts.View]{NoLoss, NoGhost, Expiry, AsWritten, Services, ConvergedLists, Durable}
 	// subscribed: a subscriber's whole list is out of date.
-	subscribed = []verdict.Property{verdict.NoLoss, verdict.NoGhost, verdict.Expiry, verdict.AsWritten}
+	subscribed = []siteFor[facts.View]{NoLoss, NoGhost, Expiry, AsWritten}
 )
 
 // table defines all tolerances, and generates docs/reference/tolerances.md. A mismatch is counted for the first that
@@ -36,145 +34,141 @@ var table = []definition{{
 	name: verdict.UnreplicatedWrite,
 	statement: "A node acknowledges an ephemeral write or heartbeat before it has replicated it, so it may be " +
 		"lost if a node that holds it dies in between.",
-	rules: []*binding{bind(unreplicatedWrite, verdict.NoLoss, verdict.NoGhost, verdict.Expiry, verdict.AsWritten,
-		verdict.Services)},
+	rules: []binding{widen(unreplicatedWrite, NoLoss, NoGhost, Expiry, AsWritten, Services)},
 }, {
 	name: verdict.MemoryOnly,
 	statement: "Ephemeral instances are not stored on disk, so after all nodes have died, an instance may be " +
 		"missing until its client registers it again.",
-	rules: []*binding{bind(memoryOnly, losses...)},
+	rules: []binding{widen(memoryOnly, losses...)},
 }, {
 	name: verdict.LateHeartbeat,
 	statement: "A heartbeat that has waited in a stalled node may undo a later deregistration, so that the " +
 		"instance is listed until it expires.",
-	rules: []*binding{bind(lateHeartbeat, ghosts...)},
+	rules: []binding{widen(lateHeartbeat, ghosts...)},
 }, {
 	name: verdict.LateDeregistration,
 	statement: "A node that learns of a deregistration late may remove an instance that has been registered " +
 		"again since, until the client repeats that registration.",
-	rules: []*binding{bind(lateDeregistration, verdict.NoLoss, verdict.Expiry, verdict.AsWritten, verdict.Services)},
+	rules: []binding{widen(lateDeregistration, NoLoss, Expiry, AsWritten, Services)},
 }, {
 	name: verdict.LateUpdate,
 	statement: "An update also registers its instance, so an unanswered update that arrives late may undo a " +
 		"deregistration.",
-	rules: []*binding{bind(lateUpdate, ghosts...)},
+	rules: []binding{widen(lateUpdate, ghosts...)},
 }, {
 	name:      verdict.RenewingUpdate,
 	statement: "An update counts as a heartbeat, so it may postpone the expiry of a silent instance.",
-	rules:     []*binding{bind(renewingUpdate, verdict.NoGhost, verdict.Expiry)},
+	rules:     []binding{widen(renewingUpdate, NoGhost, Expiry)},
 }, {
 	name: verdict.LostUpdate,
 	statement: "Nodes replicate all instances of an address as one record, so after a fault, an outdated record " +
 		"with a newer heartbeat may undo a write.",
-	rules: []*binding{bind(lostUpdate, losses...)},
+	rules: []binding{widen(lostUpdate, losses...)},
 }, {
 	name: verdict.StaleConnection,
 	statement: "Only the node that holds a gRPC connection can remove its instances, so the other nodes may keep " +
 		"old copies while that node is cut off.",
-	rules: []*binding{
-		bind(staleConnections, verdict.NoGhost, verdict.Spread, verdict.Expiry, verdict.AsWritten),
-		bind(unhealthyConnections, verdict.NoLoss, verdict.Services),
-		bind(divergedConnection, verdict.Converged),
+	rules: []binding{
+		widen(staleConnections, NoGhost, Spread, Expiry, AsWritten),
+		widen(unhealthyConnections, NoLoss, Services),
+		bind(divergedConnection, Converged),
 	},
 }, {
 	name: verdict.ProtectThreshold,
 	statement: "If no instance of a service is healthy, a list may show all of them as healthy, even with a " +
 		"protect threshold of 0.",
-	rules: []*binding{bind(protectThreshold, verdict.Expiry, verdict.AsWritten)},
+	rules: []binding{widen(protectThreshold, Expiry, AsWritten)},
 }, {
 	name: verdict.RetransmittedHeartbeat,
 	statement: "TCP may deliver a heartbeat up to 2 minutes after a cut has healed, which postpones the expiry " +
 		"of its instance.",
-	rules: []*binding{bind(retransmittedHeartbeat, verdict.NoGhost, verdict.Expiry, verdict.AsWritten)},
+	rules: []binding{widen(retransmittedHeartbeat, NoGhost, Expiry, AsWritten)},
 }, {
 	name: verdict.ForcedDelete,
 	statement: "A service can be deleted while it has instances, which may then vanish from the nodes without a " +
 		"push to the subscribers.",
-	rules: []*binding{
-		bind(deletedInstances, losses...),
-		bind(deletedWrites, verdict.Durable),
-		bind(unpushedDeletions, verdict.NoGhost, verdict.Expiry, verdict.AsWritten),
-		bind(differsSinceDeletion, verdict.Converged, verdict.Pushed),
+	rules: []binding{
+		widen(deletedInstances, losses...),
+		bind(deletedWrites, DurableDeletions),
+		widen(unpushedDeletions, NoGhost, Expiry, AsWritten),
+		bind(differsSinceDeletion, Converged, Pushed),
 	},
 }, {
 	name: verdict.ForwardedHeartbeat,
 	statement: "Nodes forward each heartbeat to one responsible node, so an instance may expire early when a " +
 		"node is lost or cut off.",
-	rules: []*binding{bind(forwardedHeartbeat, verdict.NoLoss, verdict.Kept, verdict.Expiry, verdict.AsWritten,
-		verdict.Services)},
+	rules: []binding{widen(forwardedHeartbeat, NoLoss, Kept, Expiry, AsWritten, Services)},
 }, {
 	name: verdict.PausedLeader,
 	statement: "A leader that resumes from a pause may revoke a lease that its successor has renewed, so that a " +
 		"live instance is missing for up to `converge`.",
-	rules: []*binding{bind(pausedLeader, losses...)},
+	rules: []binding{widen(pausedLeader, losses...)},
 }, {
 	name: verdict.WallClock,
 	statement: "Expiry is timed by the wall clock, so any list may be out of date while the clock of some node " +
 		"is wrong.",
-	rules: []*binding{bind(wallClock, verdict.NoLoss, verdict.NoGhost, verdict.Kept, verdict.AsWritten,
-		verdict.Services, verdict.Converged)},
+	rules: []binding{bind(wallClock, NoLoss, NoGhost, Kept, AsWritten, Services, ConvergedLists)},
 }, {
 	name: verdict.FormerMember,
 	statement: "A node that leaves the cluster does not hand over its HTTP subscribers, so their lists may be " +
 		"out of date until it has stopped.",
-	rules: []*binding{
+	rules: []binding{
 		bind(departed.ofLists, subscribed...),
-		bind(departed.ofDisagreements, verdict.Converged, verdict.Pushed),
+		bind(departed.ofDisagreements, Converged, Pushed),
 	},
 }, {
 	name: verdict.PinnedClient,
 	statement: "A script that asks only one node cannot fail over, so it may have old lists or timeouts while " +
 		"that node is slow or unreachable.",
-	rules: []*binding{
+	rules: []binding{
 		bind(pinned.ofLists, subscribed...),
-		bind(pinned.ofDisagreements, verdict.Converged, verdict.Pushed),
-		bind(scriptedPolls, verdict.Available),
+		bind(pinned.ofDisagreements, Converged, Pushed),
+		bind(scriptedPolls, Available),
 	},
 }, {
 	name: verdict.ClientTimeout,
 	statement: "A client notices a dead node or connection only by a timeout, so it may have old lists or failed " +
 		"requests until it has tried again.",
-	rules: []*binding{
+	rules: []binding{
 		bind(timedOut.ofLists, subscribed...),
-		bind(timedOut.ofDisagreements, verdict.Converged, verdict.Pushed),
-		bind(brokeInSilence, verdict.Available),
-		bind(waitsForLogin, verdict.Available, verdict.Steady),
+		bind(timedOut.ofDisagreements, Converged, Pushed),
+		bind(brokeInSilence, Available),
+		bind(waitsForLogin, Available, Steady),
 	},
 }, {
 	name: verdict.TokenClock,
 	statement: "Each node checks a login token by its own wall clock, so a wrong clock may make it refuse valid " +
 		"requests with status 403.",
-	rules: []*binding{
-		bind(expiredTokens, verdict.Available, verdict.Steady),
-		bind(refusedWrites, verdict.NoGhost, verdict.Expiry, verdict.AsWritten),
-		bind(refusedToken.ofLists, verdict.NoLoss, verdict.NoGhost, verdict.Expiry, verdict.AsWritten,
-			verdict.Services),
-		bind(refusedToken.ofDisagreements, verdict.Converged, verdict.Pushed),
+	rules: []binding{
+		bind(expiredTokens, Available, Steady),
+		widen(refusedWrites, NoGhost, Expiry, AsWritten),
+		bind(refusedToken.ofLists, NoLoss, NoGhost, Expiry, AsWritten, Services),
+		bind(refusedToken.ofDisagreements, Converged, Pushed),
 	},
 }, {
 	name: verdict.PeerTimeout,
 	statement: "Nodes wait only a few seconds for each other, so elections, writes and replication may fail in a " +
 		"slow cluster, beginning at a link delay of about 200 ms.",
-	rules: []*binding{
-		bind(uncommittedWrites, losses...),
-		bind(uncommittedOverrides, verdict.Converged),
-		bind(listsWithoutLeader, verdict.Durable),
-		bind(stalledReplication, verdict.Durable),
+	rules: []binding{
+		widen(uncommittedWrites, losses...),
+		bind(uncommittedOverrides, Converged),
+		bind(listsWithoutLeader, Durable),
+		bind(stalledReplication, DurableAgreement),
 		bind(listsWithoutPeers, outdated...),
-		bind(requestsWithoutPeers, verdict.Available),
+		bind(requestsWithoutPeers, Available),
 	},
 }, {
 	name: verdict.DriftedTimer,
 	statement: "Each node measures a client's silence by its own clock, so nodes whose clocks have drifted apart " +
 		"may expire an instance at different times.",
-	rules: []*binding{bind(driftedTimers, verdict.Converged)},
+	rules: []binding{bind(driftedTimers, Converged)},
 }, {
 	name: verdict.UnseenChange,
 	statement: "A node's state can change without any poll showing it, so a mismatch is excused if such a change " +
 		"can explain it.",
-	rules: []*binding{
-		bind(unseenHealth, verdict.Converged),
-		bind(unseenReturns, verdict.Converged),
+	rules: []binding{
+		bind(unseenHealth, Converged),
+		bind(unseenReturns, Converged),
 		bind(unseenLoads, outdated...),
 	},
 	changesGroups: true,
@@ -182,20 +176,20 @@ var table = []definition{{
 	name: verdict.EmptyNode,
 	statement: "A node that has never known a leader waits for all members, so requests that need its vote may " +
 		"fail while a member is unreachable.",
-	rules: []*binding{
-		bind(emptyNode, verdict.Available),
-		bind(disturbedStart, verdict.Available),
+	rules: []binding{
+		bind(emptyNode, Available),
+		bind(disturbedStart, Available),
 	},
 }, {
 	name: verdict.AccountsNeedLeader,
 	statement: "A node learns the accounts through Raft, so after a start it may refuse all requests until it is " +
 		"part of a majority.",
-	rules: []*binding{bind(withoutAccounts, verdict.Available)},
+	rules: []binding{bind(withoutAccounts, Available)},
 }, {
 	name: verdict.StartNeedsDisk,
 	statement: "A node writes to its disk before it serves, so one that starts on a faulty disk may refuse all " +
 		"requests until the repair.",
-	rules: []*binding{bind(startsOnFaultyDisks, verdict.Available)},
+	rules: []binding{bind(startsOnFaultyDisks, Available)},
 }, {
 	name: verdict.EarlyDiskFault,
 	statement: "A node whose disk fails in its first second may be unable to finish starting, so it counts as " +
@@ -205,56 +199,56 @@ var table = []definition{{
 	name: verdict.NeedsMajority,
 	statement: "Every write and expiry goes through the leader, so a node without a working majority may refuse " +
 		"requests and serve old lists.",
-	rules: []*binding{
+	rules: []binding{
 		bind(listsWithoutMajority, outdated...),
-		bind(withoutMajority, verdict.Available),
+		bind(withoutMajority, Available),
 	},
 }, {
 	name: verdict.SlowFailover,
 	statement: "Servers answer before they have recovered from a fault, so a list may be out of date until its " +
 		"node's group is stable.",
-	rules: []*binding{bind(slowFailover, outdated...)},
+	rules: []binding{bind(slowFailover, outdated...)},
 }, {
 	name: verdict.StaleRoute,
 	statement: "A read may be routed to a replica that has fallen silent, so reads may fail for twice as long as " +
 		"the fault lasts, up to 90 s.",
-	rules: []*binding{bind(staleRoute, verdict.Available)},
+	rules: []binding{bind(staleRoute, Available)},
 }, {
 	name: verdict.ProbeTimeout,
 	statement: "A health check fails after 500 ms, so a live server behind a slow or lossy link may be listed as " +
 		"unhealthy.",
-	rules: []*binding{bind(probeTimeout, verdict.Probed)},
+	rules: []binding{bind(probeTimeout, Probed)},
 }, {
 	name: verdict.GoroutineLeak,
 	statement: "A server may leak goroutines that do not wait for a lock, because one harmless leak would " +
 		"otherwise fail every run.",
-	rules: []*binding{bind(goroutineLeak, verdict.Unblocked)},
+	rules: []binding{bind(goroutineLeak, Unblocked)},
 }, {
 	name: verdict.EndedGoroutines,
 	statement: "Go never frees the descriptor of a goroutine, so the heap may exceed its allowance by 640 bytes " +
 		"for each descriptor that is no longer in use.",
-	rules: []*binding{bind(endedGoroutines, verdict.Released)},
+	rules: []binding{bind(endedGoroutines, Released)},
 }, {
 	name: verdict.FailedDiskCall,
 	statement: "A server asserts that its disk never fails, so such an assertion may fail while that disk is " +
 		"faulty or damaged.",
-	rules: []*binding{bind(failedDiskCall, verdict.Asserted)},
+	rules: []binding{bind(failedDiskCall, Asserted)},
 }, {
 	name: verdict.StalledWork,
 	statement: "An assertion that work finishes in time may fail if a fault has stalled the machine while that " +
 		"work was open.",
-	rules: []*binding{bind(stalledWork, verdict.Asserted)},
+	rules: []binding{bind(stalledWork, Asserted)},
 }, {
 	name: verdict.ExitAfterDataLoss,
 	statement: "A node that has lost synced data, as after `wipe-disk`, cannot trust the rest, so it may exit as " +
 		"long as it does not crash.",
-	rules: []*binding{bind(exitAfterDataLoss, verdict.Running)},
+	rules: []binding{bind(exitAfterDataLoss, Running)},
 }, {
 	name: verdict.ExitAfterRepair,
 	statement: "A slow node may react to an error of its disk only after the repair, so it may exit up to `sync` " +
 		"later and miss the plan's restart.",
-	rules: []*binding{
-		bind(exitAfterRepair, verdict.Running),
-		bind(missedRestart, verdict.Available),
+	rules: []binding{
+		bind(exitAfterRepair, Running),
+		bind(missedRestart, Available),
 	},
 }}
