@@ -285,8 +285,12 @@ func (a *ages) findMajority(e *Epoch, elected NodeSet, led bool) {
 	if !whole {
 		votes = votes.Minus(a.novices)
 	}
-	if elected.Contains(e.Quorum) && e.Faulty.Intersection(e.Quorum).Empty() && 2*votes.Size() > a.voters.Size() {
-		e.Majority = e.Quorum
+	// A leader commits without a follower whose disk is bad. Its own disk holds up all nodes, until it is replaced.
+	working := e.Quorum.Minus(e.Faulty)
+	hasWorkingLeader := led && working.Has(a.leader) && e.IsMajority(working)
+	commits := working == e.Quorum || hasWorkingLeader
+	if elected.Contains(e.Quorum) && commits && 2*votes.Intersection(working).Size() > a.voters.Size() {
+		e.Majority = working
 	}
 	if e.Quorum.Empty() && led {
 		// Raft needs only the leader's links. A bad link or a bridge elsewhere takes nothing from its followers.

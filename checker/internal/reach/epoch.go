@@ -41,8 +41,8 @@ type Epoch struct {
 	// nodes of the groups in which all are quiet.
 	quiet, Stable NodeSet
 	// Quorum is the group that has a majority of the voters, if there is one. Majority is that group once it has had
-	// time to elect a leader, while its disks work. Without such a group, it is a leader and the followers that it
-	// reaches, if they are enough.
+	// time to elect a leader, without the nodes whose disks are faulty, if none of them may lead. Without such a group,
+	// it is a leader and the followers that it reaches, if they are enough.
 	Quorum, Majority NodeSet
 	// Faulty are the nodes whose disks have a fault, or had one in the last Bounds.Converge.
 	Faulty NodeSet
