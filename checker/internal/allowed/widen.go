@@ -5,6 +5,7 @@ import (
 
 	"muster/checker/internal/reach"
 	"muster/internal/base/facts"
+	"muster/model/run"
 )
 
 // LoseIf adds the states of an instance whose signs of life did not arrive.
@@ -50,6 +51,27 @@ func (c *Check) AddPast(s *States) {
 	c.Undo(s, func(facts.Action) bool { return true })
 	c.AddPastOverrides(s)
 	s.Heard, s.MayProtect, s.Twice = facts.Span{From: reach.LongAgo, To: facts.Never}, true, true
+}
+
+// AddEarlier adds some states of an earlier check of the same instance, with the ages that they had then.
+func (c *Check) AddEarlier(s *States, earlier *Check, then States) {
+	s.Writes = slices.Concat(then.Writes, s.Writes)
+	s.Removed = s.Removed || then.Removed
+	s.Overrides = slices.Concat(then.Overrides, s.Overrides)
+	s.Heard.From = min(s.Heard.From, then.Heard.From+c.List.Answered-earlier.List.Answered)
+	if _, existed := earlier.Exists(then); existed {
+		s.Heard.To = facts.Never
+	}
+	// The protect threshold depends on the other instances of that time, and two entries may have overlapped.
+	s.MayProtect = true
+	s.Twice = s.Twice || c.Instance.Connected || c.Model.MayBelongToNodes() || c.List.mustProtect
+}
+
+// MayBelongToNodes reports whether each node that registers an instance may have its own entry of it. The runs of older
+// builds do not say.
+func (m *Model) MayBelongToNodes() bool {
+	shows := m.Traits.Shows
+	return shows == nil || shows.Duplicates == run.DuplicatesByNode || shows.Duplicates == run.DuplicatesAnyhow
 }
 
 // SentBy returns the instance's actions that were sent before the list was answered.

@@ -44,7 +44,7 @@ func Durable(_ context.Context, in history.Input) verdict.Verdict {
 			"majority agree.",
 		words.Bound(in.Bounds.Sync))}
 	a := &durableAudit{
-		coverage: conclude.Counting("list"), wrong: conclude.WrongViews{Verdict: &result},
+		in: in, coverage: conclude.Counting("list"), wrong: conclude.WrongViews{Verdict: &result},
 		excused: tolerance.Durable.For(in, "instance"),
 		deleted: tolerance.DurableDeletions.For(in, "instance"),
 	}
@@ -63,6 +63,7 @@ func Durable(_ context.Context, in history.Input) verdict.Verdict {
 
 // durableAudit counts the right, excused and wrong lists of persistent instances.
 type durableAudit struct {
+	in         history.Input
 	coverage   conclude.Counter
 	wrong      conclude.WrongViews
 	excused    *tolerance.Excuses[facts.View]
@@ -111,7 +112,9 @@ func (a *durableAudit) addMismatch(c *allowed.Check, strict, owed allowed.Horizo
 	delayed := c.Written(strict.At)
 	c.AddPastOverrides(&delayed)
 	mayBeDelayed := c.Second == nil && delayed.Admit(c.Shown)
-	if mayBeDelayed && a.excused.Excuse(v, of, evidence) {
+	old := c.Written(tolerance.OldestHorizon(a.in, v))
+	c.AddPastOverrides(&old)
+	if mayBeDelayed && old.Admit(c.Shown) && a.excused.Excuse(v, of, evidence) {
 		return
 	}
 	m := mismatchOf(c, a.wrong.Add(v, id, "%s", why))

@@ -51,6 +51,11 @@ func linksOf(in history.Input, s run.Injection, amongNodes bool) (links [][2]str
 	return links
 }
 
+// SparesPeers reports whether a fault is known to affect only links of the clients.
+func SparesPeers(in history.Input, s run.Injection) bool {
+	return len(s.Links) > 0 && len(linksOf(in, s, true)) == 0
+}
+
 // longestDelay returns the longest delay of one of those links. A run records only the longest delay between two zones,
 // so that counts for every link.
 func longestDelay(in history.Input, inForce []run.Injection, amongNodes bool) (longest time.Duration) {

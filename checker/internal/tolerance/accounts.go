@@ -37,7 +37,8 @@ func withoutAccounts(in history.Input) []rule[*model.Operation] {
 	}}}
 }
 
-// expiredTokens returns the rule of TokenClock, or none if the run cannot need it.
+// expiredTokens returns the rule of TokenClock, or none if the run cannot need it. Any node's clock counts, because one
+// node dates a token and another checks it.
 //
 //	n1's clock is wrong  |=========|<- Converge ->|
 //	status 403              excused      excused      violated

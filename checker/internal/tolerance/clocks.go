@@ -14,7 +14,8 @@ import (
 // copy.
 const agreedAge = 2 * time.Second
 
-// driftedTimers returns the rule of DriftedTimer, or none if no node's clock drifts.
+// driftedTimers returns the rule of DriftedTimer, or none if no node's clock drifts. Any node's clock counts, because
+// its early expiry may reach one peer and not another.
 //
 //	last heartbeat   |
 //	n2, a fast clock  a a a a a a - - - - - -
@@ -52,7 +53,8 @@ func driftedTimers(in history.Input) []rule[Disagreement] {
 	}}}
 }
 
-// wallClock is the rule of WallClock. Any node's clock counts, because any node may be responsible for the instance.
+// wallClock is the rule of WallClock. Any node's clock counts, because any node may be responsible for the instance,
+// and its peers apply that node's removals.
 //
 //	n2's clock is wrong  |=========|<- Converge ->|
 //	may be out of date   |========================|

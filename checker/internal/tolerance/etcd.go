@@ -14,22 +14,23 @@ import (
 	"muster/model/run"
 )
 
-// pausedLeader returns the rule of PausedLeader, or none if no node resumes from a pause. Any node counts, because a
-// run does not always know its leader. Later registrations do not matter, because a history does not show which of them
-// got a new lease.
+// pausedLeader returns the rule of PausedLeader, or none if no node that may have led resumes from a pause. It covers
+// all lists, because the revocation is committed. Later registrations do not matter, because a history does not show
+// which of them got a new lease.
 //
 //	n1   heartbeat | paused, until that lease is over | revokes it
 //	n2             | elected   heartbeat   heartbeat  |            the instance is gone
 func pausedLeader(in history.Input) []Widening {
 	m := reach.Of(in)
 	pauses := slices.DeleteFunc(slices.Clone(in.Plan.Strikes), func(s run.Injection) bool {
-		return s.Kind != run.KindPause || s.Skipped != "" || s.Until == 0 || !facts.HitsNode(in.Run, s)
+		return s.Kind != run.KindPause || s.Skipped != "" || s.Until == 0 || !facts.HitsNode(in.Run, s) ||
+			pausesFollowers(in, s)
 	})
 	if len(pauses) == 0 {
 		return nil
 	}
-	when := fmt.Sprintf("it lacks an instance whose lease ran out at a paused node, within %s after that node has "+
-		"resumed", words.Bound(m.Bounds.Converge))
+	when := fmt.Sprintf("it lacks an instance whose lease ran out at a paused leader, within %s after that node "+
+		"has resumed", words.Bound(m.Bounds.Converge))
 	return []Widening{{when, func(c *allowed.Check, s *allowed.States) {
 		s.LoseIf(c.Shown == nil && slices.ContainsFunc(pauses, func(pause run.Injection) bool {
 			from, resuming, renewed := cmp.Or(pause.Began, pause.At), pause.Until, facts.Never/2
@@ -45,6 +46,17 @@ func pausedLeader(in history.Input) []Widening {
 				m.Soonest(renewed, c.Instance.Promises.RemovedAfter) <= min(pause.Until, c.List.Answered)
 		}))
 	}}}
+}
+
+// pausesFollowers reports whether one other node is known to have led from Bounds.Elect before a pause to its end.
+func pausesFollowers(in history.Input, pause run.Injection) (spared bool) {
+	for _, event := range history.Leaderships(in.Events) {
+		if event.T <= pause.Until {
+			established := event.T+in.Bounds.Elect <= cmp.Or(pause.Began, pause.At)
+			spared = history.Leads(event) && established && !slices.Contains(pause.Machines, event.Machine)
+		}
+	}
+	return spared
 }
 
 // etcdRefusal is part of the panic by which etcd's Raft library rejects a log that lacks committed entries.

@@ -1,25 +1,33 @@
 package tolerance
 
 import (
+	"slices"
+
+	"muster/checker/internal/allowed"
 	"muster/checker/internal/history"
 	"muster/checker/internal/reach"
 	"muster/internal/base/facts"
 	"muster/model"
 )
 
-// listsWithoutMajority lets a node keep its old lists while it is in a minority, or the majority's disks fail.
+// listsWithoutMajority lets a node keep its old lists while it is in a minority, or its own disk or the leader's fails.
+// A leader with a bad disk holds up all nodes until another has replaced it, and no rule of Raft makes it step down.
+// If the run does not know its leader, any node may be that one.
 //
 //	n3 is cut off     |=============|
 //	register v2 at n1    [--]
 //	n3 lists          v1 v1 v1 v1 v1
 func listsWithoutMajority(in history.Input) []rule[facts.View] {
-	g := reach.Of(in)
-	return []rule[facts.View]{{"its node does not reach a majority whose disks work", func(v facts.View) bool {
+	g, anyReplica := reach.Of(in), readsAnyReplica(in)
+	return []rule[facts.View]{{"its node is not in a majority whose disks work", func(v facts.View) bool {
 		return !g.From(v, func(e *reach.Epoch) reach.NodeSet {
-			if e.Faulty.Intersection(e.Quorum).Empty() {
+			switch {
+			case !e.Quorum.Empty() && e.Faulty.Intersection(e.Quorum).Empty():
 				return e.Quorum
+			case anyReplica:
+				return reach.NodeSet{}
 			}
-			return reach.NodeSet{}
+			return e.Majority
 		})
 	}}}
 }
@@ -28,10 +36,43 @@ func listsWithoutMajority(in history.Input) []rule[facts.View] {
 //
 //	n3 is cut off       |====================|
 //	may be out of date  |<- Detect ->|       |<- Converge ->|
+//
+// An impaired node or link leaves no stable group. It excuses a leader and its followers only for Detect.
 func slowFailover(in history.Input) []rule[facts.View] {
-	g := reach.Of(in)
+	g, anyReplica := reach.Of(in), readsAnyReplica(in)
 	return []rule[facts.View]{{"its node's group has not had time to notice a change", func(v facts.View) bool {
-		return !g.Stable(v)
+		origins := g.Origins(v)
+		lately := facts.Span{From: g.Earliest(v.Asked, g.Bounds.Detect), To: v.Answered}
+		follows := !anyReplica && !origins.Empty() && g.Always(lately, func(e *reach.Epoch) bool {
+			return e.Quorum.Empty() && e.Majority.Contains(origins)
+		})
+		return !g.Stable(v) && !follows
+	}}}
+}
+
+// strandedEntries is the rule of SlowFailover for an instance that belongs to the node which registered it, as in
+// Consul. The others report it as failed with that node, which may restore an old entry when it returns.
+//
+//	register a at n3  [--]
+//	n3 is cut off           |==========
+//	n1 lists          a a a a a - - - -    but keeps the instances of n1 and n2
+func strandedEntries(in history.Input) []Widening {
+	m := allowed.Of(in)
+	if !m.MayBelongToNodes() {
+		return nil
+	}
+	when := "its node's group has not had time to notice the loss or return of a node that registered the instance"
+	return []Widening{{when, func(c *allowed.Check, s *allowed.States) {
+		stranded := func(a facts.Action) bool {
+			node, known := m.Numbers[a.Node]
+			inTouch := known && m.Always(c.List.During(), func(e *reach.Epoch) bool {
+				return e.Quorum.Has(node) && e.Settled[node].Has(node) && e.Heard[node].Contains(e.Quorum)
+			})
+			return a.Call == model.Register && !inTouch
+		}
+		if c.Instance.Ephemeral && !m.Stable(c.List.View) && slices.ContainsFunc(c.SentBy(), stranded) {
+			c.AddPast(s)
+		}
 	}}}
 }
 
@@ -40,11 +81,13 @@ func slowFailover(in history.Input) []rule[facts.View] {
 //	n3 is cut off   |==========|<- Converge ->|<- Sync ->|
 //	requests at n3    x  x  x  x  x  x  x  x  x  x  x  x    excused
 func withoutMajority(in history.Input) []rule[*model.Operation] {
-	g := reach.Of(in)
+	g, anyReplica := reach.Of(in), readsAnyReplica(in)
 	when := "its node is not in a majority that has had time to elect a leader"
 	return []rule[*model.Operation]{{when, func(o *model.Operation) bool {
 		v := facts.View{Node: history.NodeOf(o), Asked: o.Invoked.T - g.Bounds.Sync, Answered: max(o.Invoked.T,
 			o.Completed.T)}
-		return !g.Current(v)
+		disksWork := func(e *reach.Epoch) bool { return e.Faulty.Intersection(e.Quorum).Empty() }
+		mayReadBadDisk := anyReplica && isRead(o) && !g.Always(v.During(), disksWork)
+		return !g.Current(v) || mayReadBadDisk
 	}}}
 }

@@ -25,7 +25,8 @@ func protectThreshold(history.Input) []Widening {
 }
 
 // probeTimeout returns the rule of ProbeTimeout, or none if the links to the servers are never slow enough. The servers
-// run beside the clients.
+// run beside the clients. One node's slow link reaches all lists, because the node that checks a server commits the
+// result.
 //
 //	a slow link             |========|<- ProbedUp ->|
 //	a live server may seem   down ...................

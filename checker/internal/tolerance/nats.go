@@ -74,7 +74,7 @@ func diskFails(plan run.Plan, machine string, at time.Duration) (fails bool) {
 // routeTimeout is how long nats-server keeps a silent route: it pings every 30 s, and allows two without an answer.
 const routeTimeout = 90 * time.Second
 
-// staleRoute is the rule of StaleRoute.
+// staleRoute is the rule of StaleRoute. It covers every node, because each may route a read to the silent one.
 //
 //	n1 is cut off  |=======|<- as long again ->|    at most routeTimeout in all
 //	reads at n2      x  x  x  x  x  x  x  x  x      excused
@@ -84,14 +84,18 @@ func staleRoute(in history.Input) []rule[*model.Operation] {
 	for _, s := range in.Plan.Strikes {
 		cutsTCP := s.Kind.Cuts() && !s.UDP
 		silent := cutsTCP || s.Kind == run.KindCloggedLink || s.Kind == run.KindPause || facts.CutsPower(s.Kind)
-		if silent && s.Skipped == "" && facts.HitsNode(in.Run, s) { // TCP may wait as long again before it retransmits
+		hitsRoute := facts.HitsNode(in.Run, s) && !reach.SparesPeers(in, s)
+		if silent && s.Skipped == "" && hitsRoute { // TCP may wait as long again before it retransmits
 			stale = append(stale, facts.Span{From: s.At, To: s.At + min(2*t.PeriodOf(s).Length(), routeTimeout)})
 		}
 	}
 	stale = facts.Joined(stale)
 	when := "it is a read that may have gone to a replica that fell silent in the last " + words.Bound(routeTimeout)
 	return []rule[*model.Operation]{{when, func(o *model.Operation) bool {
-		reads := o.Invoked.Call == model.Query || o.Invoked.Call == model.Observe
-		return reads && facts.Within(stale, o.Invoked.T, o.Invoked.T)
+		return isRead(o) && facts.Within(stale, o.Invoked.T, o.Invoked.T)
 	}}}
+}
+
+func isRead(o *model.Operation) bool {
+	return o.Invoked.Call == model.Query || o.Invoked.Call == model.Observe
 }

@@ -10,7 +10,8 @@ import (
 	"muster/model"
 )
 
-// listsWithoutPeers returns the rule for all lists, or none if the run cannot need it.
+// listsWithoutPeers returns the rule for all lists, or none if the run cannot need it. One slow link reaches all nodes:
+// a node that gives up on a peer takes over its instances, and the others apply that node's removals.
 //
 //	a delay of 1 s      |=========|<- Converge ->|
 //	may be out of date  |========================|

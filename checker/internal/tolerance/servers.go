@@ -40,7 +40,7 @@ func goroutineLeak(history.Input) []rule[run.Blocked] {
 }
 
 // endedGoroutines lets a heap exceed its allowance by what Go keeps for ended goroutines: 640 bytes each, for the
-// descriptor of 480 bytes and for tables that do not shrink.
+// descriptor of 480 bytes and for tables that do not shrink. Like Released, it adds up all nodes.
 func endedGoroutines(in history.Input) []rule[facts.Resource] {
 	return []rule[facts.Resource]{{"Go keeps that memory for ended goroutines", func(r facts.Resource) bool {
 		return r.Excess(in.Run.Drain) <= r.Retained

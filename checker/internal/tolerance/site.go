@@ -1,6 +1,8 @@
 package tolerance
 
 import (
+	"slices"
+
 	"muster/checker/internal/allowed"
 	"muster/checker/internal/history"
 	"muster/internal/base/facts"
@@ -113,12 +115,14 @@ func init() {
 // Widenings returns a run's widenings, and what counts their uses. Each builds on those before it. The rules under
 // which a whole list may be out of date come last, because they allow the most.
 func (s *ListSite) Widenings(in history.Input, noun string) ([]Granted[Widening], *Excuses[*allowed.Check]) {
-	all := s.widenings.granted(in)
-	for _, r := range s.rules.granted(in) {
+	others := s.widenings.granted(in)
+	old := oldListsOf(in, &s.Site)
+	all := slices.Clone(others)
+	for _, r := range old.rules {
 		all = append(all, Granted[Widening]{r.Tolerance,
 			Widening{r.Rule.when, func(c *allowed.Check, s *allowed.States) {
 				if r.Rule.applies(c.List.View) {
-					c.AddPast(s)
+					old.widen(c, s, others)
 				}
 			}}})
 	}

@@ -105,14 +105,18 @@ var table = []definition{{
 	rules: []binding{widen(pausedLeader, losses...)},
 }, {
 	name: verdict.WallClock,
-	statement: "Expiry is timed by the wall clock, so any list may be out of date while the clock of some node " +
-		"is wrong.",
-	rules: []binding{bind(wallClock, NoLoss, NoGhost, Kept, AsWritten, Services, ConvergedLists)},
+	statement: "Expiry is timed by the wall clock, so while the clock of some node is wrong, any instance may " +
+		"expire early and any list may be out of date.",
+	rules: []binding{
+		widen(expiringEarly(wallClock), NoLoss, Kept, AsWritten, Services),
+		bind(wallClock, NoLoss, NoGhost, AsWritten, Services, ConvergedLists),
+	},
 }, {
 	name: verdict.FormerMember,
 	statement: "A node that leaves the cluster does not hand over its HTTP subscribers, so their lists may be " +
-		"out of date until it has stopped.",
+		"out of date, or lack what that node has expired, until it has stopped.",
 	rules: []binding{
+		widen(expiringEarly(departed.ofLists), NoLoss, Expiry, AsWritten),
 		bind(departed.ofLists, subscribed...),
 		bind(departed.ofDisagreements, Converged, Pushed),
 	},
@@ -154,6 +158,7 @@ var table = []definition{{
 		bind(uncommittedOverrides, Converged),
 		bind(listsWithoutLeader, Durable),
 		bind(stalledReplication, DurableAgreement),
+		widen(expiringEarly(listsWithoutPeers), NoLoss, Expiry, AsWritten, Services),
 		bind(listsWithoutPeers, outdated...),
 		bind(requestsWithoutPeers, Available),
 	},
@@ -198,16 +203,19 @@ var table = []definition{{
 }, {
 	name: verdict.NeedsMajority,
 	statement: "Every write and expiry goes through the leader, so a node without a working majority may refuse " +
-		"requests and serve old lists.",
+		"requests and serve old lists, but a follower's bad disk excuses no other node.",
 	rules: []binding{
 		bind(listsWithoutMajority, outdated...),
 		bind(withoutMajority, Available),
 	},
 }, {
 	name: verdict.SlowFailover,
-	statement: "Servers answer before they have recovered from a fault, so a list may be out of date until its " +
-		"node's group is stable.",
-	rules: []binding{bind(slowFailover, outdated...)},
+	statement: "Servers answer before they have recovered from a fault, so until its node has noticed the " +
+		"change, a list may be out of date, or lack the instances that belong to a lost node.",
+	rules: []binding{
+		widen(strandedEntries, NoLoss, NoGhost, Expiry, AsWritten, Services),
+		bind(slowFailover, outdated...),
+	},
 }, {
 	name: verdict.StaleRoute,
 	statement: "A read may be routed to a replica that has fallen silent, so reads may fail for twice as long as " +

@@ -149,6 +149,7 @@ func revivalsOf(m *allowed.Model, i *allowed.Instance) (all []facts.Span) {
 
 // unseenLoads returns the rule for the lists of a node that has started while a peer was starting too, or none if no
 // node has. If that peer has had other peers, it may have loaded a poorer copy from them before anyone asked it.
+// Nothing says how old that copy was.
 //
 //	n1, which lacks a   =====| cut off
 //	n2                    starts, and loads from n1

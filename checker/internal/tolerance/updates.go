@@ -3,6 +3,7 @@ package tolerance
 import (
 	"slices"
 	"sort"
+	"time"
 
 	"muster/checker/internal/allowed"
 	"muster/checker/internal/history"
@@ -11,7 +12,7 @@ import (
 	"muster/model"
 )
 
-// lateUpdate lets an update without an answer undo a deregistration:
+// lateUpdate lets an update without an answer undo a deregistration that it can have arrived after:
 //
 //	update v2   [------ - -
 //	deregister       [--]
@@ -19,8 +20,17 @@ import (
 func lateUpdate(history.Input) []Widening {
 	when := "it shows what an unanswered update wrote, which may have arrived after the deregistration"
 	return []Widening{{when, func(c *allowed.Check, s *allowed.States) {
+		if !c.Instance.Ephemeral || len(c.Allowed.Writes) > 0 {
+			return
+		}
+		var removed time.Duration
+		for _, a := range c.SentBy() {
+			if a.Call == model.Deregister && c.Groups.Shows(c.List.View, a, true) {
+				removed = a.Invoked
+			}
+		}
 		c.AddSent(s, func(a *facts.Action) bool {
-			return c.Instance.Ephemeral && a.Call == model.Update && !a.Acknowledged() && len(c.Allowed.Writes) == 0
+			return a.Call == model.Update && !a.Acknowledged() && c.Groups.Times.LateUntil(*a) >= removed
 		})
 	}}}
 }
