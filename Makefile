@@ -136,7 +136,7 @@ lint: api ## check formatting, run go vet and staticcheck, and compare the API w
 	@$(quick) $(GO) list $(parallel) -export -test ./... >/dev/null # staticcheck would compile these more slowly
 	$(go_vet) ./...
 	GOOS=linux GOARCH=amd64 $(go_vet) -tags=minimal,starter ./cmd/muster
-	GOOS=wasip1 GOARCH=wasm $(go_vet) ./model/... ./nodes/... ./cmd/registry ./cmd/workload \
+	GOOS=wasip1 GOARCH=wasm $(go_vet) ./model/... ./nodes/... ./cmd/registry ./cmd/workload/... \
 	  ./findings/clients ./findings/clients/nats
 	$(GO) tool staticcheck ./...
 

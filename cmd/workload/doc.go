@@ -2,8 +2,8 @@
 // and subscribe: over HTTP like Nacos 1.x clients, over gRPC like 2.x clients, or through the driver that --registry
 // names.
 //
-// With a model.Variety they also use scopes, filters and services; shared.go has their schedule. wording.go varies
-// the form of their requests, and unusual.go their values.
+// With a model.Variety they also use scopes, filters and services, and vary the form and the values of their
+// requests.
 //
 //	workload --nodes n1=http://10.0.0.1:8848,n2=http://10.0.0.2:8848 --load '{"persistent_clients":3,…}' --seed 7
 //
@@ -18,12 +18,12 @@
 // If MUSTER_USERNAME and MUSTER_PASSWORD are set, each client logs in, and renews its token before it expires.
 // registries/access has the other variables, for TLS and for the logins of other registries.
 //
-// With --balanced, the clients that register and query are behind a load balancer; see balancer.go.
+// With --balanced, the clients that register and query are behind a load balancer.
 //
-// With --operations, it performs the routine operations of a plan when the stage asks; see operations.go.
+// With --operations, it performs the routine operations of a plan when the stage asks.
 //
 // With --beside and --part, several processes share the clients of one load. With --spares, clients leave out the nodes
-// that have not started; see spares.go.
+// that have not started.
 //
 // With --clean NAMESPACE it only removes what runs have left in that namespace; a driver also needs --load, which
 // names the services. With --check PROTOCOL it only tries each node.
@@ -33,4 +33,16 @@
 // Without --operations, SIGUSR2 begins the next of Load.RollCalls at once.
 //
 // A stage starts it next to the nodes, and checkers read its output. It must not know about faults or judge responses.
+//
+// This package only reads the command line, and lists the drivers. The work is done in internal, where each package
+// imports only those after it:
+//
+//	clients   the kinds of client, and how to add one
+//	trial     --trial and --check
+//	cleanup   --clean
+//	worker    what all kinds share: the clock, the choice of a node, retries, and recorded calls
+//	protocol  calls over HTTP, over gRPC or through a driver
+//	history   the recording
+//	naming    the names of services, and the addresses of instances
+//	draw      random streams
 package main

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"muster/cmd/workload/internal/protocol"
 	"muster/registries/eureka"
 	"muster/registries/eureka/eurekaclient"
 	"muster/registries/nats/natsclient"
@@ -10,8 +11,8 @@ import (
 )
 
 // drivers are the built-in adapters. They are linked in advance, so that live runs need no Go.
-var drivers = []driver{
-	adapt(natsclient.Registry{}.Facts(), natsclient.Connect),
+var drivers = []protocol.Driver{
+	protocol.Adapt(natsclient.Registry{}.Facts(), natsclient.Connect),
 	zookeeperclient.Registry{},
 	eurekaclient.Registry{},
 	eurekaclient.Registry{Registry: eureka.Registry{Preserving: true}},

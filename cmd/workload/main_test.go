@@ -8,11 +8,8 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
-	"time"
 
 	"github.com/stretchr/testify/require"
-
-	"muster/nodes/client/clienttest"
 )
 
 const goodLoad = `{"persistent_clients":2,"persistent_services":1,"operations_per_second":100,` +
@@ -86,28 +83,4 @@ func TestASignalIsNotAFailure(t *testing.T) {
 	var stdout, stderr bytes.Buffer
 	status := command(ctx, []string{"--nodes", "n1=http://127.0.0.1:1", "--load", goodLoad}, &stdout, &stderr)
 	require.Equal(t, statusDone, status, stderr.String())
-}
-
-// brokenPipe fails after a number of lines.
-type brokenPipe struct{ lines int }
-
-func (b *brokenPipe) Write(line []byte) (int, error) {
-	if b.lines--; b.lines < 0 {
-		return 0, errors.New("broken pipe")
-	}
-	return len(line), nil
-}
-
-// What cannot be put on record must not be done.
-func TestEndsWithItsOutput(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		p := process{nodes: []node{{"n1", "http://10.0.0.1:8848"}}, load: standard(), dial: clienttest.New(t).Dial}
-		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
-		defer cancel()
-		began := time.Now()
-		operations, err := p.run(ctx, &brokenPipe{lines: 100})
-		require.ErrorContains(t, err, "print the history: broken pipe")
-		require.Less(t, operations, 65)
-		require.Less(t, time.Since(began), time.Minute)
-	})
 }

@@ -53,13 +53,13 @@ func Generate(ctx context.Context, facts registries.Facts, root, cache string) (
 	if err != nil {
 		return Program{}, err
 	}
-	files, err := sources(root)
+	files, err := sources(root, m)
 	if err != nil {
 		return Program{}, fmt.Errorf("reading the sources of muster's clients: %w", err)
 	}
 	p := facts.Promises
-	files[workload+"/drivers.go"] = fmt.Appendf(nil, drivers, m.muster+"/registries", m.adapter, facts.Name, p.Lease,
-		p.Linearizable, p.Sessions, p.Bound)
+	files[workload+"/drivers.go"] = fmt.Appendf(nil, drivers, m.path()+"/"+workload+"/internal/protocol",
+		m.muster+"/registries", m.adapter, facts.Name, p.Lease, p.Linearizable, p.Sessions, p.Bound)
 	files["go.mod"], files["go.sum"] = m.text(), m.sums
 
 	key := sha256.New()
@@ -102,33 +102,32 @@ const drivers = `package main
 
 import (
 	%q
+	%q
 
 	adapter %q
 )
 
-var drivers = []driver{adapt(registries.Facts{
+var drivers = []protocol.Driver{protocol.Adapt(registries.Facts{
 	Name: %q, Promises: registries.Promises{Lease: %d, Linearizable: %t, Sessions: %t, Bound: %t},
 }, adapter.Connect)}
 `
 
-// sources returns the files of cmd/workload by path, without its tests and its lists of drivers.
-func sources(root string) (map[string][]byte, error) {
-	entries, err := os.ReadDir(filepath.Join(root, workload))
-	if err != nil {
-		return nil, err
-	}
+// sources returns the files of cmd/workload and its packages by path, without tests and the lists of drivers. Only
+// their own module may import internal packages, so the copies import each other.
+func sources(root string, m *mainModule) (map[string][]byte, error) {
+	tree := os.DirFS(root)
+	imports := strings.NewReplacer(`"`+m.muster+"/"+workload+"/", `"`+m.path()+"/"+workload+"/")
 	files := map[string][]byte{}
-	for _, entry := range entries {
-		name := entry.Name()
-		if !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go") ||
-			strings.HasPrefix(name, "drivers") {
-			continue
+	err := fs.WalkDir(tree, workload, func(name string, _ fs.DirEntry, err error) error {
+		isSource := strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go")
+		if err != nil || !isSource || strings.HasPrefix(name, workload+"/drivers") {
+			return err
 		}
-		if files[workload+"/"+name], err = os.ReadFile(filepath.Join(root, workload, name)); err != nil {
-			return nil, err
-		}
-	}
-	return files, nil
+		text, err := fs.ReadFile(tree, name)
+		files[name] = []byte(imports.Replace(string(text)))
+		return err
+	})
+	return files, err
 }
 
 // create writes a module, resolves its requirements, and moves it to top.
@@ -141,9 +140,9 @@ func create(ctx context.Context, top string, files map[string][]byte, links map[
 		return err
 	}
 	defer os.RemoveAll(work)
-	err = os.MkdirAll(filepath.Join(work, workload), 0o777)
 	for name, content := range files {
-		err = errors.Join(err, os.WriteFile(filepath.Join(work, name), content, 0o666))
+		file := filepath.Join(work, name)
+		err = errors.Join(err, os.MkdirAll(filepath.Dir(file), 0o777), os.WriteFile(file, content, 0o666))
 	}
 	for link, folder := range links {
 		err = errors.Join(err, os.Symlink(folder, filepath.Join(work, link)))

@@ -52,8 +52,7 @@ func newModule(ctx context.Context, folder, sources string) (*mainModule, error)
 	}
 	m.adapter = path.Join(own, filepath.ToSlash(within))
 	m.file.DropToolchainStmt()
-	// Below the adapter's path, the program may import it even if it is internal.
-	err = errors.Join(m.file.AddModuleStmt(m.adapter+"/musterclients"), m.replace(home, m.file.Replace))
+	err = errors.Join(m.file.AddModuleStmt(m.path()), m.replace(home, m.file.Replace))
 	if goWork != "" && goWork != "off" {
 		err = errors.Join(err, m.useWorkspace(goWork))
 	}
@@ -66,6 +65,9 @@ func newModule(ctx context.Context, folder, sources string) (*mainModule, error)
 	m.muster, err = m.use(sources) // last, so that the clients always match this muster
 	return m, err
 }
+
+// path returns the module's path. Below the adapter's path, the program may import it even if it is internal.
+func (m *mainModule) path() string { return m.adapter + "/musterclients" }
 
 func readModule(folder string) (*modfile.File, error) {
 	name := filepath.Join(folder, "go.mod")

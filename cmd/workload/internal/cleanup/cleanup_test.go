@@ -1,0 +1,92 @@
+package cleanup_test
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"io"
+	"log/slog"
+	"net/http"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/cmd/workload/internal/cleanup"
+	"muster/cmd/workload/internal/clients"
+	"muster/cmd/workload/internal/protocol"
+	"muster/cmd/workload/internal/worker"
+	"muster/internal/testing/fakenacos"
+	"muster/model"
+	"muster/nodes/client/clienttest"
+)
+
+// stage is three nodes in memory.
+type stage struct {
+	*clienttest.Network
+	registry *fakenacos.Registry
+}
+
+func nodeAddress(number int) string { return fmt.Sprintf("10.0.0.%d:8848", number+1) }
+
+var noLog = slog.New(slog.DiscardHandler)
+
+// leftovers returns a stage on which a run has left something, and the job that is to clean it up.
+func leftovers(t *testing.T) (stage, cleanup.Job) {
+	s := stage{clienttest.New(t), fakenacos.New()}
+	cluster := protocol.Cluster{Dial: s.Dial}
+	for number := range 3 {
+		s.Serve(nodeAddress(number), s.registry.Node(number))
+		cluster.Nodes = append(cluster.Nodes, protocol.Node{Name: "n", URL: "http://" + nodeAddress(number)})
+	}
+	load := model.Load{
+		EphemeralClients: 4, EphemeralServices: 2, PersistentClients: 6, PersistentServices: 2,
+		OperationsPerSecond: 10, Timeout: 3 * time.Second, BeatInterval: 5 * time.Second, Namespace: "a-run-of-its-own",
+	}
+	ctx, cancel := context.WithTimeout(t.Context(), 15*time.Second)
+	defer cancel()
+	_, err := clients.Process{Config: worker.Config{Cluster: cluster, Load: load, Seed: 7}}.Run(ctx, io.Discard)
+	require.NoError(t, err)
+	require.Equal(t, 4, s.registry.Services())
+	return s, cleanup.Job{Cluster: cluster, Log: noLog}
+}
+
+func TestClean(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, job := leftovers(t)
+		s.Stop(nodeAddress(0))
+		failures := 5
+		s.registry.Disturb(func(_ int, r *http.Request) fakenacos.Disturbance {
+			if failures--; failures >= 0 {
+				return fakenacos.NotDone
+			}
+			return fakenacos.Nothing
+		})
+		var log bytes.Buffer
+		job.Log = slog.New(slog.NewJSONHandler(&log, nil))
+		require.NoError(t, job.Run(t.Context(), "a-run-of-its-own"))
+		require.Zero(t, s.registry.Services(), "although one node is down, and others fail now and then")
+		require.Contains(t, log.String(), "workload.cleaned")
+	})
+}
+
+func TestCleanSaysWhatIsLeft(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, job := leftovers(t)
+		s.registry.Disturb(func(_ int, r *http.Request) fakenacos.Disturbance {
+			if r.Method == http.MethodDelete {
+				return fakenacos.Refused
+			}
+			return fakenacos.Nothing
+		})
+		err := job.Run(t.Context(), "a-run-of-its-own")
+		require.ErrorContains(t, err, "4 services are left in a-run-of-its-own")
+		require.ErrorContains(t, err, "refused with status 400")
+	})
+}
+
+func TestCleanKeepsOffTheDefaultNamespace(t *testing.T) {
+	err := cleanup.Job{Log: noLog}.Run(t.Context(), "public")
+	require.ErrorContains(t, err, "refusing to empty the shared default namespace")
+}

@@ -1,0 +1,52 @@
+package clients
+
+import (
+	"cmp"
+	"math"
+	"time"
+
+	"muster/cmd/workload/internal/worker"
+	"muster/model"
+)
+
+// This file draws the phases of periodic work, which real clients do not share; see worker.IsCrowd.
+
+// pollingLead returns how long before the end of the warm-up a subscriber begins to poll. Subscribers that poll in
+// phase all miss a short episode or all meet it, so a few of them make a crowd.
+func pollingLead(w *worker.Worker, load model.Load) time.Duration {
+	const several, period = 10, 10 * time.Second
+	if load.Subscribers < several {
+		return 0
+	}
+	return time.Duration(w.Random.Float64() * float64(min(period, load.WarmUp*7/8)))
+}
+
+// firstHeartbeat returns the time from an instance's first registration to its first heartbeat.
+func (c *ephemeralClient) firstHeartbeat() time.Duration {
+	if !worker.IsCrowd(*c.load) {
+		return c.interval
+	}
+	return time.Duration((1 - c.Random.Float64()) * float64(c.interval))
+}
+
+// nextHeartbeat returns the time of the heartbeat after one that has just succeeded. With the usual interval, a
+// connection's own health check would be due at the same moment. A crowd is a little early, and so needs only one call.
+func (c *ephemeralClient) nextHeartbeat() time.Time {
+	if c.GRPC != nil && worker.IsCrowd(*c.load) {
+		return time.Now().Add(c.interval - c.interval/100)
+	}
+	return time.Now().Add(c.interval)
+}
+
+// firstOperation returns the time from a client's start to its first operation. A whole pause would leave out half an
+// operation per client, and all of them if the pace is slow. Where that matters, the client starts within a pause.
+func (c *ephemeralClient) firstOperation() time.Duration {
+	const fewOperations = 3
+	busy := cmp.Or(c.load.Stop, c.load.WarmUp+usualLength) - c.load.WarmUp
+	if !worker.IsCrowd(*c.load) && c.pace <= busy/fewOperations {
+		return c.Jitter(c.pace)
+	}
+	// A random moment falls into a pause of jitter with a probability in proportion to its length.
+	pause := math.Sqrt(0.25+2*c.Random.Float64()) * float64(c.pace)
+	return time.Duration(c.Random.Float64() * pause)
+}

@@ -1,0 +1,74 @@
+package clients
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"muster/cmd/workload/internal/worker"
+	"muster/model"
+)
+
+// observer polls all services at one node, so that checkers can follow that node's view.
+type observer struct {
+	*worker.Worker
+	ephemeral, persistent []model.Service
+	load                  model.Load
+	first                 time.Duration
+	// calls, if not nil, has services that it lists from the first roll call on.
+	calls *rollCalls
+}
+
+// joinObservers adds an observer for each node. It lists the given services, and those of scripts and roll calls.
+func (r *roster) joinObservers(ephemeral, persistent []model.Service, calls *rollCalls) {
+	ephemeral = r.Services().WithScripted(ephemeral, true)
+	persistent = r.Services().WithScripted(persistent, false)
+	r.joinAtEachNode("observer-", r.observerTimeout(), func(w *worker.Worker) (actor, error) {
+		// Stagger the observers, so that one of them sees a fault soon.
+		turn := r.Load.ObserveInterval * time.Duration(w.Preferred) / time.Duration(len(w.Nodes))
+		return &observer{
+			Worker: w, ephemeral: ephemeral, persistent: persistent, load: r.Load, first: r.Load.WarmUp + turn,
+			calls: calls,
+		}, nil
+	})
+}
+
+// observerTimeout returns the timeout of a client that reads once in each ObserveInterval.
+func (r *roster) observerTimeout() time.Duration { return min(r.Load.Timeout, r.Load.ObserveInterval) }
+
+func (o *observer) work(ctx context.Context) {
+	o.Repeat(ctx, o.first, o.load.ObserveIntervalAt, o.observe)
+}
+
+// observe lists each service once. It ends the round early if the node does not answer.
+func (o *observer) observe(ctx context.Context) {
+	if o.calls != nil && o.calls.hasBegun() {
+		o.ephemeral = slices.Concat(o.ephemeral, o.calls.ephemeral)
+		o.persistent = slices.Concat(o.persistent, o.calls.persistent)
+		o.calls = nil
+	}
+	for _, kind := range []struct {
+		ephemeral bool
+		services  []model.Service
+	}{{true, o.ephemeral}, {false, o.persistent}} {
+		for _, service := range kind.services {
+			answer := o.Ask(ctx, o.Preferred, model.Record{
+				Call: model.Observe, Service: service, Ephemeral: kind.ephemeral,
+			})
+			if ctx.Err() != nil || answer.Outcome != model.OK && answer.Status == 0 {
+				return
+			}
+		}
+	}
+}
+
+// periodic is a client that does one thing at an interval, from a time after the start on.
+type periodic struct {
+	*worker.Worker
+	from, interval time.Duration
+	do             func(context.Context)
+}
+
+func (c periodic) work(ctx context.Context) {
+	c.Repeat(ctx, c.from, func(time.Duration) time.Duration { return c.interval }, c.do)
+}

@@ -1,0 +1,93 @@
+package protocol
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"time"
+
+	"muster/model"
+	"muster/registries"
+)
+
+// Driver connects the clients of a registry that has its own protocol.
+type Driver interface {
+	Facts() registries.Facts
+	Connect(registries.Options) (registries.Client, error)
+}
+
+// Adapt returns the driver for the function Connect of an adapter.
+func Adapt[A registries.Adapter](facts registries.Facts, connect func(registries.Options) (A, error)) Driver {
+	return adapted[A]{facts, connect}
+}
+
+type adapted[A registries.Adapter] struct {
+	facts   registries.Facts
+	connect func(registries.Options) (A, error)
+}
+
+func (a adapted[A]) Facts() registries.Facts { return a.facts }
+
+func (a adapted[A]) Connect(options registries.Options) (registries.Client, error) {
+	connected, err := a.connect(options)
+	if err != nil {
+		return nil, err
+	}
+	if whole, ok := any(connected).(registries.Client); ok {
+		return whole, nil
+	}
+	return completed{connected}, nil
+}
+
+// ConnectDriver returns a new client of the cluster's driver, with the load's settings. timeout limits one call.
+func (c Cluster) ConnectDriver(load model.Load, timeout time.Duration) (registries.Client, error) {
+	return c.Driver.Connect(registries.Options{
+		Nodes: c.Hosts(), Lease: cmp.Or(load.Lease, c.Driver.Facts().Promises.Lease), Timeout: timeout,
+		Etcd: load.Etcd, Access: c.Access,
+	})
+}
+
+// mayRenewItself reports whether a client may keep its instances alive without calls of Renew. An adapter shows that by
+// its method Suspend.
+func mayRenewItself(client registries.Client, promises registries.Promises) bool {
+	suspends := true
+	if partial, ok := client.(completed); ok {
+		_, suspends = partial.Adapter.(interface{ Suspend() })
+	}
+	return suspends && !promises.RenewsOnRequest
+}
+
+// completed supplies the methods of registries.Client that an adapter lacks.
+type completed struct{ registries.Adapter }
+
+func (c completed) Watch(ctx context.Context, node int, service model.Service, learned func([]model.Instance)) error {
+	if watcher, ok := c.Adapter.(interface {
+		Watch(context.Context, int, model.Service, func([]model.Instance)) error
+	}); ok {
+		return watcher.Watch(ctx, node, service, learned)
+	}
+	return errors.New("the adapter has no method Watch(context.Context, int, model.Service, " +
+		"func([]model.Instance)) error; add it, or do not promise pushes")
+}
+
+func (c completed) Suspend() {
+	if a, ok := c.Adapter.(interface{ Suspend() }); ok {
+		a.Suspend()
+	}
+}
+
+func (c completed) Resume() {
+	if a, ok := c.Adapter.(interface{ Resume() }); ok {
+		a.Resume()
+	}
+}
+
+func (c completed) Close() {
+	switch a := c.Adapter.(type) {
+	case interface{ Close() }:
+		a.Close()
+	case io.Closer:
+		_ = a.Close() // the run is over
+	}
+}

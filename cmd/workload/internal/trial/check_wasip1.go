@@ -1,0 +1,16 @@
+package trial
+
+import (
+	"context"
+	"errors"
+	"io"
+	"log/slog"
+
+	"muster/cmd/workload/internal/protocol"
+	"muster/model"
+)
+
+// Check always fails on a simulated machine.
+func Check(context.Context, protocol.Cluster, model.Protocol, bool, io.Writer, *slog.Logger) error {
+	return errors.New("--check is for running clusters, which simulated machines cannot reach")
+}
