@@ -1,0 +1,2 @@
+election-timeout: 3000
+data-dir: /var/lib/etcd
