@@ -88,7 +88,8 @@ slow_packages += ./sim/internal/jit ./sim/guest/restructure ./sim/guest/release 
 # Each of these links most of muster, for the unit tests of one further command.
 slow_packages += $(addprefix ./internal/command/,against explore shrink sweep test trace)
 slow_packages += $(addprefix ./internal/harness/,apidiff dependency diagnose exact history reduce)
-slow_packages += $(addprefix ./internal/,command/explain command/stored harness/control harness/settingsfile)
+slow_packages += $(addprefix ./internal/,command/explain command/stored harness/control system/open system/source)
+slow_packages += ./internal/system/source/settingsfile
 slow_packages += $(addprefix ./internal/,results/brief results/knownfile stage/ownership testing/native)
 slow_packages += ./registries/cluster ./registries/entries
 # The tag noslow leaves out single files whose imports take long to compile, and which make test does not need.
@@ -113,7 +114,7 @@ test-slow: $(fast) ## run the slow tests of this module too, including every sce
 
 # The node, and the harness's pools of jobs. .ci/run reads these lines.
 RACE_PACKAGES := ./nodes/... ./cmd/registry ./internal/base/pool ./internal/harness/runner ./internal/harness/reduce
-RACE_PACKAGES += ./internal/harness/diagnose ./internal/harness/simtestcore ./internal/harness/target
+RACE_PACKAGES += ./internal/harness/diagnose ./internal/harness/simtestcore ./internal/system/open/target
 RACE_PACKAGES += ./internal/command/test
 # The race detector needs cgo. The programs that the tests build do not. With several processors, the detector can crash
 # on the timers of testing/synctest (go.dev/issue/78156). It finds races with one too.

@@ -17,8 +17,10 @@ import (
 	"muster/internal/base/visible"
 	"muster/internal/harness/runner"
 	"muster/internal/harness/runs"
-	"muster/internal/harness/system"
 	"muster/internal/results/brief"
+	"muster/internal/system/fit"
+	"muster/internal/system/open"
+	"muster/internal/system/source"
 	"muster/model/document"
 	"muster/model/run"
 	"muster/scenarios"
@@ -55,7 +57,7 @@ func Catalog(t *testing.T, program string, names ...string) {
 	pool.Each(parallel(), chosen, func(s scenarios.Scenario) {
 		t.Run(s.Name, func(t *testing.T) {
 			defer all.count(t)
-			s := fit(t, registry, s)
+			s := fitTo(t, registry, s)
 			var seeds skips
 			each(t, ".", newFailureKinds(), func(t *testing.T, a *attempt) {
 				defer seeds.count(t)
@@ -125,25 +127,25 @@ func chooseScenarios(names []string, short bool) ([]scenarios.Scenario, error) {
 }
 
 // registries caches the built systems by registry package.
-var registries once[*system.System]
+var registries once[*open.System]
 
-func openRegistry(ctx context.Context, program string) (*system.System, error) {
+func openRegistry(ctx context.Context, program string) (*open.System, error) {
 	known := knownPath()
-	return registries.get(program+"\n"+known, func() (*system.System, error) {
-		spec := system.Spec{Node: program, Tags: buildTags}
+	return registries.get(program+"\n"+known, func() (*open.System, error) {
+		spec := source.Spec{Node: program, Tags: buildTags}
 		if document.HasExtension(program) {
-			spec = system.Spec{System: program}
+			spec = source.Spec{System: program}
 		}
 		spec.Known.File = known
 		spec, err := spec.Resolve()
 		if err != nil {
 			return nil, err
 		}
-		registry, err := system.Open(ctx, spec, io.Discard)
+		registry, err := open.New(ctx, spec, io.Discard)
 		if err != nil {
 			return nil, err
 		}
-		if spec.File() != nil {
+		if registry.Declared {
 			sources, err := spec.Sources(ctx)
 			return registry, errors.Join(err, openAll(sources))
 		}
@@ -151,17 +153,17 @@ func openRegistry(ctx context.Context, program string) (*system.System, error) {
 	})
 }
 
-// fit adapts a scenario to the registry. It skips the test if the registry rejects a flag that the scenario needs.
+// fitTo adapts a scenario to the registry. It skips the test if the registry rejects a flag that the scenario needs.
 // It logs what it has left out.
-func fit(t *testing.T, registry *system.System, s scenarios.Scenario) scenarios.Scenario {
-	if why := registry.Spec.Skips(s); why != "" {
+func fitTo(t *testing.T, registry *open.System, s scenarios.Scenario) scenarios.Scenario {
+	if why := fit.Skips(registry.Description, s); why != "" {
 		t.Skip("not applicable: " + why)
 	}
-	s, omitted, err := registry.Spec.Adapt(s)
+	s, omitted, err := fit.Adapt(registry.Description, s)
 	if err == nil {
 		_, _, err = registry.Supported(t.Context(), []scenarios.Scenario{s}, io.Discard)
 	}
-	if errors.Is(err, system.ErrUnknownFlag) {
+	if errors.Is(err, open.ErrUnknownFlag) {
 		t.Skip(err)
 	} else if err != nil {
 		t.Fatal(err)
@@ -169,7 +171,7 @@ func fit(t *testing.T, registry *system.System, s scenarios.Scenario) scenarios.
 	for _, o := range omitted {
 		t.Logf("%s: %s (%s)", o.Kind, o.What, o.Why)
 	}
-	for _, change := range registry.Spec.Changes(s) {
+	for _, change := range fit.Changes(registry.Description, s) {
 		if change.Notable {
 			t.Logf("%s: %s=%s (%s)", run.Changed, change.Name, change.Value, change.Why)
 		}
@@ -180,7 +182,7 @@ func fit(t *testing.T, registry *system.System, s scenarios.Scenario) scenarios.
 // judge runs one scenario with one seed. The test fails where muster simulate would exit with 1, and if the run
 // cannot finish.
 func judge(
-	t *testing.T, registry *system.System, s scenarios.Scenario, a *attempt, asserted *coverage, known *knownFailures,
+	t *testing.T, registry *open.System, s scenarios.Scenario, a *attempt, asserted *coverage, known *knownFailures,
 ) {
 	s.Known = registry.Spec.Known
 	job := scenarios.Job{Scenario: s, Seed: a.seed, Folder: runs.Folder(t.ArtifactDir(), a.seed, s.Name)}

@@ -18,8 +18,8 @@ import (
 	"github.com/nats-io/nkeys"
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/harness/system"
-	"muster/internal/harness/target"
+	"muster/internal/system/open"
+	"muster/internal/system/open/target"
 	"muster/internal/testing/tlstest"
 	"muster/model"
 	"muster/registries"
@@ -74,7 +74,7 @@ func (r *released) access(t *testing.T) access.Access {
 
 // start starts the node, and polls it until it is ready.
 func (r *released) start(t *testing.T, change func(command *registries.Command, data string)) {
-	release, err := system.Fetch(t.Context(), r.Registry, r.Facts().Versions[0], t.Output())
+	release, err := open.Fetch(t.Context(), r.Registry, r.Facts().Versions[0], t.Output())
 	require.NoError(t, err)
 	r.change, r.member.Access = change, r.access(t)
 	started, err := cluster.Start(t.Context(), r, release.Fetched, []registries.Member{r.member})

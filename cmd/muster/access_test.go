@@ -25,8 +25,8 @@ import (
 
 	"muster/checker"
 	"muster/internal/harness/programs"
-	"muster/internal/harness/target"
 	"muster/internal/results/exit"
+	"muster/internal/system/open/target"
 	"muster/internal/testing/slow"
 	"muster/internal/testing/tlstest"
 	"muster/model"

@@ -12,18 +12,18 @@ import (
 	"muster/findings"
 	"muster/internal/command/simulate"
 	"muster/internal/harness/runner"
-	"muster/internal/harness/system"
+	"muster/internal/system/source"
 	"muster/model"
 	"muster/scenarios"
 )
 
 // systemFlags adds the flags that select what is under test. Every command that runs scenarios has all of them, so that
 // it can say why one cannot work. The flags named in unsupported are hidden from its help.
-func systemFlags(command *cobra.Command, spec *system.Spec, unsupported ...string) {
+func systemFlags(command *cobra.Command, spec *source.Spec, unsupported ...string) {
 	flags := command.Flags()
-	registries, unpacked := system.SimulatedRegistries(), ""
+	registries, unpacked := source.SimulatedRegistries(), ""
 	if spec.Live {
-		registries, unpacked = system.Registries(), "; nacos@FOLDER runs an unpacked release"
+		registries, unpacked = source.Registries(), "; nacos@FOLDER runs an unpacked release"
 	}
 	flags.StringVar(&spec.Registry, "registry", "",
 		"test this registry (`NAME`, NAME@VERSION or NAME@FOLDER) instead of muster's node: "+
@@ -118,7 +118,7 @@ func isVerbose(command *cobra.Command) bool {
 }
 
 // preemptFlag adds --preempt to a command that draws its faults.
-func preemptFlag(command *cobra.Command, spec *system.Spec, where string) {
+func preemptFlag(command *cobra.Command, spec *source.Spec, where string) {
 	usage := "preempt goroutines in every run " + where + ", or with --preempt=false in none (default: in some)"
 	command.Flags().BoolFunc("preempt", usage, func(text string) error {
 		all, err := strconv.ParseBool(text)

@@ -10,13 +10,13 @@ import (
 
 	livecmd "muster/internal/command/live"
 	"muster/internal/harness/runner"
-	"muster/internal/harness/system"
 	"muster/internal/harness/variation"
+	"muster/internal/system/source"
 	"muster/scenarios"
 )
 
 func newLiveCommand() *cobra.Command {
-	spec := system.Spec{Live: true}
+	spec := source.Spec{Live: true}
 	var seed uint64
 	var out, addresses string
 	var axes variation.Axes
@@ -57,8 +57,7 @@ the run with the outages that it saw. --commands injects a scenario's faults thr
   muster live --undo run                                        # after muster was killed during a fault
   MUSTER_PASSWORD=… muster live calm --target 10.0.0.1:8848 --username shop    # a cluster that needs a login`,
 		Args: func(command *cobra.Command, names []string) error {
-			if spec.Finding != "" { // it takes no scenario, and Resolve says why it cannot run live
-				_, err := spec.Resolve()
+			if err := spec.Check(); err != nil && len(names) == 0 { // --hunt takes no scenario, and cannot run live
 				return err
 			}
 			if len(names) == 0 && (operated.watch || operated.undo != "" && operated.commands == "") {

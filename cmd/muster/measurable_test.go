@@ -10,9 +10,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/harness/systemfile"
 	"muster/internal/results/exit"
 	"muster/internal/stage/traits"
+	"muster/internal/system/source/systemfile"
 	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/model/run"

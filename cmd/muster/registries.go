@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"muster/internal/command/registries"
-	"muster/internal/harness/system"
+	"muster/internal/system/source"
 	"muster/scenarios"
 )
 
@@ -35,7 +35,7 @@ A run whose fault was skipped or had no effect is shown as not measured, and the
   muster registries --stage simulated --seeds 5         # fast, and needs neither root nor Java
   muster registries etcd --system system.yaml --stage simulated --catalog
   muster registries --no-run                            # print the tables of earlier runs again`,
-		ValidArgsFunction: cobra.FixedCompletions(system.Registries(), cobra.ShellCompDirectiveNoFileComp),
+		ValidArgsFunction: cobra.FixedCompletions(source.Registries(), cobra.ShellCompDirectiveNoFileComp),
 		RunE: func(command *cobra.Command, names []string) error {
 			if c.Publish != "" && !command.Flags().Changed("seeds") {
 				c.Seeds = registries.PublishedSeeds

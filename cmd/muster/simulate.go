@@ -8,8 +8,8 @@ import (
 
 	scenarioscmd "muster/internal/command/scenarios"
 	"muster/internal/harness/runner"
-	"muster/internal/harness/system"
 	"muster/internal/harness/variation"
+	"muster/internal/system/source"
 	"muster/scenarios"
 	"muster/sim/trace"
 )
@@ -67,7 +67,7 @@ the new build only. The exit code is then 0 for the same, different or no worse,
 
 // simulateFlags holds the flags of muster simulate that also apply with --against.
 type simulateFlags struct {
-	spec  system.Spec
+	spec  source.Spec
 	seed  uint64
 	seeds int
 	out   string

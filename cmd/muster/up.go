@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"muster/internal/command/up"
-	"muster/internal/harness/system"
+	"muster/internal/system/source"
 	"muster/registries/known"
 )
 
@@ -30,7 +30,7 @@ The cluster has no logins. Nacos also listens on all interfaces, for gRPC and Ra
   muster up etcd@3.6 --nodes 1
   muster up nacos@./nacos                          # an official release that you have unpacked`,
 		Args:              needs(0, 1, "at most one REGISTRY"),
-		ValidArgsFunction: cobra.FixedCompletions(system.Registries(), cobra.ShellCompDirectiveNoFileComp),
+		ValidArgsFunction: cobra.FixedCompletions(source.Registries(), cobra.ShellCompDirectiveNoFileComp),
 		RunE: func(command *cobra.Command, names []string) error {
 			name := ""
 			if len(names) > 0 {

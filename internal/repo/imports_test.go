@@ -26,12 +26,16 @@ var layers = [][]string{
 	{"internal/inspect", "internal/sdkclient"},
 	{"scenarios"},
 	{"internal/stage"},
+	{"internal/system"},
 	{"scenarios/foreign"},
 	{"scenarios/simulated", "scenarios/live"},
 	{"checker"},
 	{"internal/story"},
 	{"internal/results"},
 	{"reports", "conformance", "findings"},
+	{"internal/harness/programs", "internal/harness/runs"},
+	{"internal/system/source"},
+	{"internal/system/open"},
 	{"internal/harness"},
 	{"scenarios/explore", "scenarios/shrink", "scenarios/compared", "scenarios/timings", "scenarios/bench", "simtest"},
 	{"internal/command"},
@@ -53,14 +57,19 @@ var exceptions = []exception{
 		reason: "checker.Tell and checker.Advise are released, and a verdict's reason includes the advice",
 	},
 	{
-		from: []string{"scenarios", "scenarios/foreign", "scenarios/live", "internal/stage/timescale"}, to: "checker",
+		from: []string{"scenarios", "scenarios/foreign", "internal/system", "internal/system/fit"}, to: "checker",
 		reason: "released fields of a scenario have the checker's types, a run records its tolerances, and " +
 			"Execution.Input returns the checker's input; but only package runner judges a run",
 		calls: []string{
-			"Conditions", "DefaultBounds", "Tolerance", "RecordTolerances", "SystemTolerances",
+			"Conditions", "DefaultBounds", "Property", "Tolerance", "RecordTolerances", "SystemTolerances",
 			"ImpactNames", "NewInput", "ReadInput",
 		},
 	},
+}
+
+var harnessImports = []string{
+	"model", "internal/base", "internal/host", "sim", "nodes/client", "registries", "internal/inspect", "scenarios",
+	"internal/stage", "checker", "internal/results", "findings", "internal/system", "internal/harness",
 }
 
 // only narrows what the packages of a folder may import besides that folder.
@@ -76,10 +85,8 @@ var only = map[string][]string{
 	"internal/results": {"model", "internal/base", "checker", "internal/story"},
 	"reports":          {"model", "internal/base", "checker", "internal/story", "internal/results"},
 	// The harness knows no report, and of muster's node only its client.
-	"internal/harness": {
-		"model", "internal/base", "internal/host", "sim", "nodes/client", "registries", "internal/inspect", "scenarios",
-		"internal/stage", "checker", "internal/results", "findings",
-	},
+	"internal/harness": harnessImports,
+	"internal/system":  harnessImports,
 	// The programs that also run as guests must not know that they are simulated.
 	"cmd/registry":       {"model", "nodes"},
 	"cmd/workload":       {"model", "nodes", "registries"},

@@ -11,11 +11,11 @@ import (
 	"muster/internal/base/facts"
 	"muster/internal/base/pick"
 	"muster/internal/base/verdict"
-	"muster/internal/stage/timescale"
+	"muster/internal/system"
+	"muster/internal/system/fit"
 	"muster/model"
 	"muster/registries"
 	"muster/scenarios"
-	"muster/scenarios/foreign"
 )
 
 // Space says which cases may be drawn. The zero value allows all.
@@ -47,6 +47,17 @@ type Space struct {
 	otherNode bool
 	// unfitted is set while a special case is drawn that is fitted to the Registry later, together with its plan.
 	unfitted bool
+}
+
+// system describes what the nodes run. A hunt has a contract of its own, which its cases bring.
+func (s Space) system() system.Description {
+	if s.Registry != nil {
+		return system.Registry(s.Registry, "")
+	}
+	d := system.OwnNode()
+	d.Server.ImitatesNacos = s.AsNacos
+	d.Can.TakeNodeFlags = s.Hunt == nil
+	return d
 }
 
 // The optional flags of a node.
@@ -85,8 +96,8 @@ func (s Space) has(needs ...string) bool {
 }
 
 func (s Space) offers(need string) bool {
-	if s.Registry != nil {
-		return declares(s.Registry.Facts().Promises, need)
+	if d := s.system(); !d.Can.RunUnadapted {
+		return declares(d.Design, need)
 	}
 	switch need {
 	case basicCalls:
@@ -241,28 +252,29 @@ func (s Space) complete(c *Case, random *rand.Rand) bool {
 
 // fit is complete for a case that has its times.
 func (s Space) fit(c *Case, random *rand.Rand) bool {
+	d := s.system()
 	c.Scenario.Cluster.Disk = scenarios.DiskOf(c.Seed)
 	// A sync of all names at the start would hide that a node omits the sync of a folder.
-	c.Scenario.Cluster.UnsyncedStart = s.Registry == nil
-	if s.Registry != nil {
+	c.Scenario.Cluster.UnsyncedStart = d.Can.RunUnadapted
+	if !d.Can.RunUnadapted {
 		// The faults come later. Fit must expect them, or it would judge the registry as in a calm run.
 		c.Scenario.Draw = &scenarios.Draw{}
-		c.load().Etcd.NewLeases = s.Registry.Facts().Promises.ReplacesLeases && c.provides() && random.IntN(2) == 0
-		scale := timescale.For(c.Scenario, s.Registry.Facts())
+		c.load().Etcd.NewLeases = d.Design.ReplacesLeases && c.provides() && random.IntN(2) == 0
+		scale := fit.ScaleFor(d, c.Scenario)
 		c.Until, c.Background = scale.At(c.Until), scale.Plan(c.Background)
-		c.Stretch = int(timescale.Factor(s.Registry.Facts().Promises))
+		c.Stretch = d.Timers.Stretch()
 		var err error
-		if c.Scenario, err = foreign.Fit(c.Scenario, s.Registry); err != nil {
+		if c.Scenario, err = fit.ToContract(d, c.Scenario); err != nil {
 			return false // it has clients that only Nacos can serve
 		}
 		c.Scenario.Draw = nil
 	}
-	if s.AsNacos {
+	if d.Server.ImitatesNacos {
 		c.Scenario.Draw = &scenarios.Draw{} // as for a registry
-		c.Scenario = foreign.AsNacos(c.Scenario)
+		c.Scenario = fit.AsNacos(c.Scenario)
 		c.Scenario.Draw = nil
 	}
-	if s.Registry == nil && !s.AsNacos && !c.Fuzz {
+	if d.Can.RunUnadapted && !d.Server.ImitatesNacos && !c.Fuzz {
 		c.expect(checker.Steady, checker.WellFormed)
 	}
 	if s.drawSettings(c, random) != nil {

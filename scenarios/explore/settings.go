@@ -6,28 +6,26 @@ import (
 
 	"muster/checker"
 	"muster/internal/base/pick"
-	"muster/internal/harness/tuning"
+	"muster/internal/system"
+	"muster/internal/system/fit"
 	"muster/registries"
-	"muster/registries/nacos"
 	"muster/scenarios"
 )
 
-// ranges returns the ranges of the nodes' settings, and the function that says what their values do.
-func (s Space) ranges() ([]registries.Range, tuning.Assessor) {
-	switch {
-	case s.Registry != nil:
-		assess := func(t registries.Tuning) (registries.Effect, error) { return registries.Assess(s.Registry, t) }
-		return s.Registry.Facts().Ranges, assess
-	case s.AsNacos || !s.has(limitsFlag): // a prediction is about the usual settings
-		return nil, nil
+// ranges returns the ranges of the nodes' settings.
+func (s Space) ranges() []registries.Range {
+	d := s.system()
+	lacksLimits := d.Can.RunUnadapted && !s.has(limitsFlag)
+	if d.Server.ImitatesNacos || lacksLimits { // a prediction is about the usual settings
+		return nil
 	}
-	return nacos.NodeRanges(), nacos.AssessNode
+	return d.Server.Settings.Ranges
 }
 
 // drawSettings gives the nodes of a complete case values from some of their ranges. It moves the bounds that follow
 // from those, and lengthens the run for them. An error means that the nodes would refuse the values.
 func (s Space) drawSettings(c *Case, random *rand.Rand) error {
-	ranges, assess := s.ranges()
+	ranges := s.ranges()
 	if s.Configure != nil {
 		c.drawChecks(ranges, random)
 		return c.configure(s.Configure)
@@ -61,7 +59,7 @@ func (s Space) drawSettings(c *Case, random *rand.Rand) error {
 		return nil
 	}
 	c.Scenario.Cluster.Settings = settings
-	return c.followSettings(assess)
+	return c.followSettings(s.system())
 }
 
 // drawChecks draws only the settings that make a server check itself.
@@ -92,16 +90,16 @@ func (c *Case) configure(configure func(scenarios.Scenario) (scenarios.Scenario,
 }
 
 // followSettings moves the bounds that depend on the settings, and lengthens the run for them.
-func (c *Case) followSettings(assess tuning.Assessor) error {
+func (c *Case) followSettings(d system.Description) error {
 	// A longer run has more writes, which may raise a bound a little more.
 	for usual := c.Scenario.Bounds; ; {
 		s := c.Scenario
 		s.Bounds = usual
-		effect, err := tuning.Assess(s, true, assess)
+		effect, err := fit.Assess(d, s)
 		if err != nil {
 			return err
 		}
-		bounds := tuning.Bounds(s, effect, checker.Bounds{})
+		bounds := fit.Bounds(s, effect, checker.Bounds{})
 		more := bounds.OrDefaults().Converge - c.Scenario.Bounds.OrDefaults().Converge
 		c.Scenario.Bounds = bounds
 		if more <= 0 {

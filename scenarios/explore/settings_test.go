@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/harness/tuning"
+	"muster/internal/system/fit"
 	"muster/registries"
 	"muster/registries/consul"
 	"muster/registries/etcd"
@@ -23,7 +23,7 @@ func TestEachSettingIsDrawnAndDiffersBetweenNodes(t *testing.T) {
 		{}, {Registry: etcd.Registry{}}, {Registry: consul.Registry{}}, {Registry: nats.Registry{}},
 	} {
 		const cases = 400
-		ranges, assess := space.ranges()
+		ranges := space.ranges()
 		random, common, own, usual := rand.New(rand.NewPCG(1, 1)), map[string]int{}, map[string]int{}, 0
 		for range cases {
 			s := space.draw(random).Scenario
@@ -32,9 +32,9 @@ func TestEachSettingIsDrawnAndDiffersBetweenNodes(t *testing.T) {
 			}) {
 				usual++
 			}
-			effect, err := tuning.Assess(s, true, assess)
+			effect, err := fit.Assess(space.system(), s)
 			require.NoError(t, err)
-			require.Equal(t, s.Bounds, tuning.Bounds(s, effect, s.Bounds), "the bounds of the saved file")
+			require.Equal(t, s.Bounds, fit.Bounds(s, effect, s.Bounds), "the bounds of the saved file")
 			require.Empty(t, effect.Ignored)
 			require.Empty(t, effect.Unchecked)
 			for key := range s.Cluster.Settings {

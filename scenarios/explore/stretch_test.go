@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/harness/systemfile"
+	"muster/internal/system/source/systemfile"
 	"muster/scenarios"
 )
 

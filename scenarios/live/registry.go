@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"muster/internal/stage/settings"
+	"muster/internal/system"
+	"muster/internal/system/fit"
 	"muster/registries"
 	"muster/scenarios"
 	"muster/scenarios/foreign"
@@ -170,19 +172,9 @@ func (r *Release) settle(ctx context.Context, d scenarios.Deployment) error {
 	return wait(ctx, min(longest, maxSettling))
 }
 
-// quiet is extra time for the nodes to settle at the end of a run, since the host may be busy.
-const quiet = 8 * time.Second
-
 // ForRegistry fits a scenario to a registry (foreign.Fit), and adds the time that its real processes need.
 func ForRegistry(scenario scenarios.Scenario, registry registries.Registry) (scenarios.Scenario, error) {
-	planned := scenario.Lasts
-	scenario, err := foreign.Fit(scenario, registry)
-	if err != nil {
-		return scenario, err
-	}
-	scenario = foreign.WithRestarts(scenario, planned, registry.Facts().Restarts)
-	scenario.Lasts += quiet
-	return scenario, nil
+	return fit.ToContractInRealTime(system.Registry(registry, ""), scenario)
 }
 
 // allowance returns the time for restarts that a scenario from ForRegistry has to spare. If the registry converges

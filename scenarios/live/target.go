@@ -12,10 +12,10 @@ import (
 	"syscall"
 	"time"
 
-	"muster/checker"
 	"muster/internal/stage/nacosapi"
 	"muster/internal/stage/ownership"
 	"muster/internal/stage/traits"
+	"muster/internal/system/fit"
 	"muster/model"
 	"muster/model/run"
 	"muster/registries"
@@ -65,27 +65,14 @@ func ParseTargets(text string) ([]string, error) {
 // offers only local reads, so linearizability is not judged. Only a scenario file can ask for the linearizability of
 // local reads.
 func ForTarget(scenario scenarios.Scenario, nodes int) scenarios.Scenario {
-	scenario.Load.ReadModes = []model.ReadMode{model.ReadLocal}
-	scenario.Expect = scenario.Expect.Without(checker.Linearizable)
-	if scenario.File == "" {
-		delete(scenario.Expect, checker.LocalReads)
-	}
-	return OnRunningNodes(scenario, nodes)
+	return fit.OnRunningNodes(fit.WithLocalReads(scenario), nodes)
 }
 
 // OnRunningNodes adapts a scenario to any running cluster with the given number of nodes. The plan is kept, although a
 // Target skips all its faults. Conditions that only the nodes' logs show are dropped. So is the property running,
 // because no exit of a node can be seen, unless the scenario would then expect nothing.
 func OnRunningNodes(scenario scenarios.Scenario, nodes int) scenarios.Scenario {
-	scenario.Cluster = scenarios.Nodes(nodes)
-	if len(scenario.Expect) > 1 {
-		scenario.Expect = scenario.Expect.Without(checker.Running)
-	}
-	scenario.Load.Variety.Scopes = false // the run stays in its own namespace
-	scenario.Sometimes = slices.DeleteFunc(slices.Clone(scenario.Sometimes), func(c checker.Condition) bool {
-		return c == checker.MemberDown || c == checker.InstanceExpired || c == checker.SnapshotLoaded
-	})
-	return scenario
+	return fit.OnRunningNodes(scenario, nodes)
 }
 
 // NewTarget returns a stage for a running cluster. token names the run's namespace: it must be new to the cluster, and

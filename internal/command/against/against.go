@@ -11,7 +11,6 @@ package against
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -21,7 +20,9 @@ import (
 
 	"muster/internal/command/simulate"
 	"muster/internal/harness/runs"
-	"muster/internal/harness/system"
+	"muster/internal/system/fit"
+	"muster/internal/system/open"
+	"muster/internal/system/source"
 	"muster/model/run"
 	"muster/reports"
 	"muster/scenarios"
@@ -30,8 +31,8 @@ import (
 
 // Options configure a comparison.
 type Options struct {
-	Spec system.Spec
-	// Against names the base; see system.Spec.Base.
+	Spec source.Spec
+	// Against names the base; see source.Spec.Base.
 	Against string
 	// Seed is the first seed of each scenario, or the seed of a search. If it is nil, it is the scenario's own, or 1.
 	Seed *uint64
@@ -59,18 +60,19 @@ func (o Options) Simulate(ctx context.Context, chosen []scenarios.Scenario, seed
 	if err != nil {
 		return err
 	}
-	changed, fitted, err := system.Prepare(ctx, c.Spec, chosen, o.Stderr)
+	changed, fitted, err := open.Prepare(ctx, c.Spec, chosen, o.Stderr)
 	if err != nil {
 		return err
 	}
 	var omitted []run.Omission
 	var changes []run.Change
 	for _, s := range fitted {
-		omitted, changes = append(omitted, changed.Omitted(s)...), append(changes, c.Spec.Changes(s)...)
+		omitted = append(omitted, changed.Omitted(s)...)
+		changes = append(changes, fit.Changes(changed.Description, s)...)
 	}
 	fmt.Fprint(o.Stderr, reports.SettingsSummary(omitted, changes))
 	c.seeds = seeds
-	return c.run(ctx, changed, func() (_ source, err error) {
+	return c.run(ctx, changed, func() (_ caseSource, err error) {
 		c.lost, err = c.lostScenarios(ctx)
 		return c.list(fitted, len(chosen) > 0), err
 	})
@@ -79,8 +81,8 @@ func (o Options) Simulate(ctx context.Context, chosen []scenarios.Scenario, seed
 // Explore compares the builds in drawn cases: at most limit of them, unless that is 0. The ignored properties are not
 // judged. The error carries the exit code.
 func (o Options) Explore(ctx context.Context, ignored []string, limit int) error {
-	if o.Spec.Next != "" {
-		return errors.New("--node-next has no effect on a search, which never upgrades nodes")
+	if err := o.Spec.Check(source.Search); err != nil {
+		return err
 	}
 	c, err := o.resolve(ctx, "explore")
 	if err != nil {
@@ -88,13 +90,13 @@ func (o Options) Explore(ctx context.Context, ignored []string, limit int) error
 	}
 	c.ignored, c.maxCases = ignored, limit
 	space := spaceOf(c.named.Spec, ignored)
-	if space.Applications, err = c.named.Spec.Searched(explore.ApplicationScenario()); err != nil {
+	if space.Applications, err = fit.Searched(c.named.Spec.Describe(), explore.ApplicationScenario()); err != nil {
 		return err
 	}
 	if err := space.Validate(); err != nil {
 		return err
 	}
-	changed, err := system.Open(ctx, c.Spec, o.Stderr)
+	changed, err := open.New(ctx, c.Spec, o.Stderr)
 	if err != nil {
 		return err
 	}
@@ -103,7 +105,7 @@ func (o Options) Explore(ctx context.Context, ignored []string, limit int) error
 		return err
 	}
 	fmt.Fprint(o.Stderr, reports.SettingsSummary(settings.Summary, settings.Changes))
-	return c.run(ctx, changed, func() (source, error) { return c.draw(ctx, space, limit) })
+	return c.run(ctx, changed, func() (caseSource, error) { return c.draw(ctx, space, limit) })
 }
 
 var folderName = regexp.MustCompile(`^(simulate|explore)-against(-|$)`)
@@ -135,7 +137,7 @@ func (o Options) resolve(ctx context.Context, command string) (_ *comparison, er
 }
 
 // run builds the base, compares the builds in the cases of a source, and reports.
-func (c *comparison) run(ctx context.Context, changed *system.System, open func() (source, error)) (err error) {
+func (c *comparison) run(ctx context.Context, changed *open.System, openCases func() (caseSource, error)) (err error) {
 	if c.builds, err = c.openBuilds(ctx, changed); err != nil {
 		return err
 	}
@@ -149,7 +151,7 @@ func (c *comparison) run(ctx context.Context, changed *system.System, open func(
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
-	if c.source, err = open(); err != nil {
+	if c.source, err = openCases(); err != nil {
 		return fmt.Errorf("--against %s: %w", c.named.Name, err)
 	}
 	defer c.openAPI()()

@@ -9,9 +9,9 @@ import (
 	"muster/checker"
 	"muster/internal/harness/control"
 	"muster/internal/harness/exact"
-	"muster/internal/harness/system"
 	"muster/internal/results/knownfile"
 	"muster/internal/results/regression"
+	"muster/internal/system/open"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -20,7 +20,7 @@ import (
 
 // builds runs cases on the two builds, in memory. It is safe for concurrent use.
 type builds struct {
-	base, changed *system.System
+	base, changed *open.System
 	exact.Builds
 	cache cache
 	// baseKey identifies the base's node, the clients, and this executable with its simulator and checkers.
@@ -47,7 +47,7 @@ func (o *outcome) broken() bool {
 	return slices.ContainsFunc(o.Sample.Failures, regression.Failure.Broken)
 }
 
-func (c *comparison) openBuilds(ctx context.Context, changed *system.System) (b builds, err error) {
+func (c *comparison) openBuilds(ctx context.Context, changed *open.System) (b builds, err error) {
 	b = builds{changed: changed, cache: openCache(c.Again)}
 	if b.base, err = changed.OpenBase(ctx, c.named, c.Stderr); err == nil {
 		b.Builds = exact.Builds{Base: b.base.Programs, Changed: changed.Programs, Defects: changed.Spec.Defects}
@@ -85,7 +85,7 @@ func (b *builds) runBase(ctx context.Context, s scenarios.Scenario, seed uint64)
 			return nil, err
 		}
 		if flag != "" {
-			o.Unable = fmt.Sprintf("the base %v %s", system.ErrUnknownFlag, flag)
+			o.Unable = fmt.Sprintf("the base %v %s", open.ErrUnknownFlag, flag)
 		}
 	}
 	if cacheable {

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/harness/system"
 	"muster/internal/results/regression"
+	"muster/internal/system/source"
 	"muster/model/run"
 )
 
@@ -91,12 +91,12 @@ func argumentsFor(cases []*candidate) (named []string) {
 }
 
 // command returns the command line of a comparison with the same base and more time.
-func (c *comparison) command(name string, spec system.Spec, arguments ...[]string) string {
+func (c *comparison) command(name string, spec source.Spec, arguments ...[]string) string {
 	return c.commandFor(max(2*c.Limit, decidingTime).Round(time.Minute), name, spec, arguments...)
 }
 
 // commandFor returns the command line of a comparison with the same base. A limit of 0 is the default.
-func (c *comparison) commandFor(limit time.Duration, name string, spec system.Spec, arguments ...[]string) string {
+func (c *comparison) commandFor(limit time.Duration, name string, spec source.Spec, arguments ...[]string) string {
 	command := slices.Concat([]string{"muster", name}, slices.Concat(arguments...), spec.Flags(), spec.Variant.Flags(),
 		spec.Known.Flags(), []string{"--against", c.named.Argument})
 	if c.FailOnDifference {

@@ -9,7 +9,8 @@ import (
 	"slices"
 
 	"muster/checker"
-	"muster/internal/harness/system"
+	"muster/internal/system/fit"
+	"muster/internal/system/source"
 	"muster/model"
 	"muster/scenarios"
 	"muster/scenarios/explore"
@@ -38,12 +39,12 @@ type drawn struct {
 }
 
 // spaceOf returns the cases that a search of a system may draw.
-func spaceOf(spec system.Spec, ignored []string) explore.Space {
+func spaceOf(spec source.Spec, ignored []string) explore.Space {
 	space := explore.Space{
 		Protocol: model.Protocol(spec.Protocol), Profile: scenarios.Profile(spec.Profile), Preempting: spec.Preempting,
-		Configure: spec.Configurer(),
+		Configure: fit.Configurer(spec.Describe()),
 	}
-	space.Registry, _ = spec.Driver()
+	space.Registry = spec.Describe().Server.Driver
 	for _, name := range ignored {
 		space.Ignored = append(space.Ignored, checker.Property(name))
 	}

@@ -7,14 +7,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/harness/system"
+	"muster/internal/system/source"
 	"muster/scenarios"
 )
 
 func TestDrawnCasesGetTheSettingsFile(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "etcd.yml")
 	require.NoError(t, os.WriteFile(path, []byte("election-timeout: 4000\n"), 0o666))
-	spec, err := system.Spec{Registry: "etcd", Variant: system.Variant{Settings: path}}.Resolve()
+	spec, err := source.Spec{Registry: "etcd", Variant: source.Variant{Settings: path}}.Resolve()
 	require.NoError(t, err)
 	calm, err := scenarios.Find("calm")
 	require.NoError(t, err)

@@ -7,7 +7,7 @@ import (
 	"io"
 	"math/rand/v2"
 
-	"muster/internal/harness/system"
+	"muster/internal/system/open"
 	"muster/scenarios"
 )
 
@@ -41,7 +41,7 @@ func (c *comparison) lostScenarios(ctx context.Context) (names []string, _ error
 		refused = append(refused, c.builds.WithoutDefects(s))
 	}
 	accepted, _, err := c.builds.base.Supported(ctx, refused, io.Discard)
-	if err != nil && !errors.Is(err, system.ErrUnknownFlag) {
+	if err != nil && !errors.Is(err, open.ErrUnknownFlag) {
 		return nil, err
 	}
 	for _, s := range accepted {

@@ -13,15 +13,16 @@ import (
 	"muster/internal/base/words"
 	"muster/internal/harness/exact"
 	"muster/internal/harness/runner"
-	"muster/internal/harness/system"
 	"muster/internal/host/progress"
 	"muster/internal/results/knownfile"
 	"muster/internal/results/regression"
+	"muster/internal/system/open"
+	"muster/internal/system/source"
 	"muster/scenarios"
 )
 
-// source provides the cases of a comparison.
-type source interface {
+// caseSource provides the cases of a comparison.
+type caseSource interface {
 	// next returns a new case, or nil if there are no more. The most promising suspect comes first.
 	next(started, suspects []*candidate) *candidate
 }
@@ -72,17 +73,17 @@ func (t task) exists() bool { return t.candidate != nil || t.aside != nil }
 type comparison struct {
 	Options
 	folder string
-	named  system.Base
+	named  source.Base
 	builds builds
 	aim    aim
-	source source
+	source caseSource
 	// ignored names the properties that a search does not judge.
 	ignored []string
 	// began is when the time of --for began, and preparing the part of it before the first run.
 	began     time.Time
 	preparing time.Duration
 	// rerun repeats a run into its folder, and reruns counts its calls.
-	rerun  func(context.Context, *system.System, scenarios.Job) runner.Result
+	rerun  func(context.Context, *open.System, scenarios.Job) runner.Result
 	reruns int
 	// seeds is the value of --seeds, and maxCases that of --runs. They are 0 if the flag is not given.
 	seeds, maxCases int

@@ -17,13 +17,12 @@ import (
 	"muster/internal/base/words"
 	"muster/internal/command/simulate"
 	"muster/internal/harness/runs"
-	"muster/internal/harness/system"
 	"muster/internal/results/exit"
 	"muster/internal/results/regression"
+	"muster/internal/system/source"
 	"muster/model/run"
 	"muster/reports"
 	"muster/scenarios"
-	"muster/scenarios/foreign"
 )
 
 const (
@@ -82,12 +81,12 @@ func (c *comparison) report(ctx context.Context, ended error) error {
 
 // unjudged returns the promises of a registry that none of the drawn cases has decided.
 func (c *comparison) unjudged() (names []string) {
-	registry, _ := c.Spec.Driver()
-	if registry == nil || c.listed != nil {
+	d := c.Spec.Describe()
+	if d.Can.RunUnadapted || c.listed != nil {
 		return nil
 	}
 	for _, property := range checker.Properties {
-		promised := property != checker.Exercised && foreign.Promises(registry, property)
+		promised := property != checker.Exercised && d.Promises(property)
 		if promised && !slices.Contains(c.decided, property) {
 			names = append(names, string(property))
 		}
@@ -102,7 +101,7 @@ func (c *comparison) reportIdentical() error {
 
 // write prints and saves a report. Its error carries the exit code, and includes an earlier one.
 func (c *comparison) write(r regression.Report, earlier error) error {
-	r.Base, r.Changed = c.named.Name, cmp.Or(c.Spec.Registry, c.Spec.Node, "the work tree")
+	r.Base, r.Changed = c.named.Name, cmp.Or(c.Spec.Describe().Server.ID, "the work tree")
 	if len(c.Spec.Defects) > 0 {
 		r.Changed += " with " + words.ListOf(c.Spec.Defects)
 	}
@@ -140,7 +139,7 @@ func (c *comparison) saveScenario(of *candidate, seed uint64) (string, error) {
 }
 
 // specOfFiles returns the spec without the options that saved scenario files contain. The catalog needs them.
-func (c *comparison) specOfFiles() system.Spec {
+func (c *comparison) specOfFiles() source.Spec {
 	spec := c.Spec
 	if slices.ContainsFunc(c.listed, func(s *candidate) bool { return simulate.InCatalog(s.scenario) }) {
 		return spec

@@ -14,9 +14,10 @@ import (
 
 	"muster/checker"
 	"muster/internal/harness/runner"
-	"muster/internal/harness/system"
 	"muster/internal/results/exit"
 	"muster/internal/results/regression"
+	"muster/internal/system/open"
+	"muster/internal/system/source"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -30,10 +31,10 @@ type staged struct {
 func stage(t *testing.T) *staged {
 	t.Chdir(t.TempDir())
 	s := &staged{comparison: &comparison{
-		Options: Options{Limit: time.Minute}, folder: ".", began: time.Now(), named: system.Base{Argument: "main"},
-		builds: builds{changed: &system.System{}}, worst: map[string]float64{}, failing: map[string]task{},
+		Options: Options{Limit: time.Minute}, folder: ".", began: time.Now(), named: source.Base{Argument: "main"},
+		builds: builds{changed: &open.System{}}, worst: map[string]float64{}, failing: map[string]task{},
 	}}
-	s.rerun = func(_ context.Context, _ *system.System, j scenarios.Job) runner.Result {
+	s.rerun = func(_ context.Context, _ *open.System, j scenarios.Job) runner.Result {
 		s.repeated++
 		return runner.Result{Run: run.Run{Replay: "replay " + j.Scenario.Name}}
 	}

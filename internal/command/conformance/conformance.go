@@ -15,9 +15,9 @@ import (
 
 	"muster/conformance"
 	"muster/internal/base/pool"
-	"muster/internal/harness/target"
 	"muster/internal/host/progress"
 	"muster/internal/stage/nacosapi"
+	"muster/internal/system/open/target"
 	"muster/model/run"
 	"muster/nodes/golden"
 	"muster/scenarios"

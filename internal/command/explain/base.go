@@ -14,14 +14,14 @@ import (
 	"muster/internal/command/shrink"
 	"muster/internal/harness/control"
 	"muster/internal/harness/exact"
-	"muster/internal/harness/system"
 	"muster/internal/results/signature"
+	"muster/internal/system/open"
 	"muster/scenarios"
 )
 
 // base is the build of --against, beside the one that has failed.
 type base struct {
-	*system.System
+	*open.System
 	name    string
 	builds  exact.Builds
 	failure shrink.Failure
@@ -174,7 +174,7 @@ func failedChecks(verdicts []checker.Verdict) (names []string) {
 
 // unusable says why the base's run does not show that the base is free of a failure, or returns "".
 func unusable(
-	ctx context.Context, base *system.System, s scenarios.Scenario, made exact.Made, property checker.Property,
+	ctx context.Context, base *open.System, s scenarios.Scenario, made exact.Made, property checker.Property,
 ) (string, error) {
 	if flag, err := control.RefusedFlag(ctx, base, s, made.Run); flag != "" || err != nil {
 		return "that build does not accept the flag " + flag + "; try a newer revision", err

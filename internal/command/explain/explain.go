@@ -36,7 +36,7 @@ type Request struct {
 	Folder, Reduced run.Folder
 	// Property is the violated one. If it is empty, it is the first that was violated unexpectedly.
 	Property checker.Property
-	// Against, if not empty, names a build on which the run may pass; see system.Spec.Base.
+	// Against, if not empty, names a build on which the run may pass; see source.Spec.Base.
 	Against string
 	// Budget limits the CPU time after the programs are loaded.
 	Budget time.Duration

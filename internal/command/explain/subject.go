@@ -187,7 +187,7 @@ func (s *subject) Checks(reduced candidate) []diagnose.Check {
 	original, spec := check("the original scenario", s.failure.Original), s.failure.System.Spec
 	// A fix moves the lines that a fault names, and the scenario of a finding has no file.
 	namesLines := slices.ContainsFunc(reduced.Faults(), func(f cases.Fault) bool { return len(f.Sites()) > 0 })
-	if namesLines || spec.Finding != "" {
+	if namesLines || s.failure.System.Clients.Scenario != nil {
 		return []diagnose.Check{original}
 	}
 	small := check("the reduced scenario", cases.Scenario(reduced))

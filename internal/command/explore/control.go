@@ -15,7 +15,7 @@ import (
 	"muster/internal/base/words"
 	"muster/internal/harness/control"
 	"muster/internal/harness/runner"
-	"muster/internal/harness/system"
+	"muster/internal/system/open"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/explore"
@@ -82,7 +82,7 @@ func (r *report) compareWithControl(ctx context.Context, finding explore.Finding
 
 // runSeeds runs a scenario with a range of seeds, and keeps no folders.
 func (r *report) runSeeds(
-	ctx context.Context, on *system.System, scenario scenarios.Scenario, first, last uint64,
+	ctx context.Context, on *open.System, scenario scenarios.Scenario, first, last uint64,
 ) ([]runner.Result, error) {
 	scratch, err := os.MkdirTemp("", "muster-explore-")
 	if err != nil {

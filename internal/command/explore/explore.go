@@ -17,9 +17,11 @@ import (
 
 	"muster/checker"
 	"muster/internal/harness/runs"
-	"muster/internal/harness/system"
 	"muster/internal/inspect/coverage"
 	"muster/internal/results/exit"
+	"muster/internal/system/fit"
+	"muster/internal/system/open"
+	"muster/internal/system/source"
 	"muster/model"
 	"muster/scenarios"
 	"muster/scenarios/explore"
@@ -29,7 +31,7 @@ import (
 
 // Search holds the options of muster explore.
 type Search struct {
-	Spec system.Spec
+	Spec source.Spec
 	// Ignored names the properties that are not judged.
 	Ignored []string
 	// Seed seeds the search. If it is nil, it is 1, or random in a search that shares its corpus.
@@ -58,7 +60,7 @@ type Search struct {
 	Reach string
 
 	// settings is set by Run.
-	settings system.SearchSettings
+	settings open.SearchSettings
 	// These are set by probe.
 	probed *simulated.Programs
 	blocks coverage.Blocks
@@ -75,7 +77,7 @@ func (s Search) Run(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	on, err := system.Open(ctx, s.Spec, s.Stderr)
+	on, err := open.New(ctx, s.Spec, s.Stderr)
 	if err != nil {
 		return err
 	}
@@ -110,9 +112,9 @@ func (s Search) Run(ctx context.Context) (err error) {
 func (s Search) options() (explore.Options, error) {
 	space := explore.Space{
 		Defects: s.Spec.Defects, Protocol: model.Protocol(s.Spec.Protocol), Profile: scenarios.Profile(s.Spec.Profile),
-		Preempting: s.Spec.Preempting, AsNacos: s.Spec.AsNacos, Configure: s.Spec.Configurer(),
+		Preempting: s.Spec.Preempting, AsNacos: s.Spec.AsNacos, Configure: fit.Configurer(s.Spec.Describe()),
 	}
-	space.Registry, _ = s.Spec.Driver()
+	space.Registry = s.Spec.Describe().Server.Driver
 	if finding, _, ok := s.Spec.Bug(); ok {
 		space.Hunt = finding.Undrawn
 	}
@@ -120,18 +122,17 @@ func (s Search) options() (explore.Options, error) {
 		space.Ignored = append(space.Ignored, checker.Property(name))
 	}
 	var err error
-	if space.Applications, err = s.Spec.Searched(explore.ApplicationScenario()); err != nil {
+	if space.Applications, err = fit.Searched(s.Spec.Describe(), explore.ApplicationScenario()); err != nil {
 		return explore.Options{}, err
 	}
 	options := explore.Options{Space: space, Seed: 1, Jobs: s.Jobs, Known: s.Spec.Known, Unguided: s.Unguided}
 	if s.Seed != nil {
 		options.Seed = *s.Seed
 	}
-	switch {
-	case s.Spec.Next != "":
-		return options, errors.New("--node-next has no effect on a search, which never upgrades nodes; " +
-			"use muster sweep rolling-upgrade")
-	case s.Limit <= 0:
+	if err := s.Spec.Check(source.Search); err != nil {
+		return options, err
+	}
+	if s.Limit <= 0 {
 		return options, fmt.Errorf("--for must be positive, such as 10m; got %v", s.Limit)
 	}
 	return options, space.Validate()
@@ -156,7 +157,7 @@ func (s Search) name() string {
 }
 
 // share makes a search exchange its corpus with the others of its build and name.
-func (s Search) share(ctx context.Context, queue *sweep.Queue, on *system.System, options *explore.Options) error {
+func (s Search) share(ctx context.Context, queue *sweep.Queue, on *open.System, options *explore.Options) error {
 	build, err := on.Programs.Build()
 	if err != nil {
 		return err

@@ -7,7 +7,7 @@ import (
 
 	"muster/checker"
 	"muster/internal/harness/runner"
-	"muster/internal/harness/system"
+	"muster/internal/system/source"
 	"muster/model/run"
 	"muster/scenarios/explore"
 )
@@ -74,7 +74,7 @@ func TestControlBlamesANodeOnlyOnEvidence(t *testing.T) {
 }
 
 func TestASearchNamesWhatItHasNotJudged(t *testing.T) {
-	s := Search{Spec: system.Spec{Registry: "consul"}, Ignored: []string{"expiry"}}
+	s := Search{Spec: source.Spec{Registry: "consul"}, Ignored: []string{"expiry"}}
 	why := map[string]string{}
 	for _, o := range s.unjudged(explore.Progress{Held: map[checker.Property]int{checker.Durable: 1}}, nil) {
 		why[o.What] = o.Why

@@ -18,21 +18,21 @@ import (
 	"muster/internal/command/simulate"
 	"muster/internal/harness/control"
 	"muster/internal/harness/runs"
-	"muster/internal/harness/system"
 	"muster/internal/host/terminal"
 	"muster/internal/results/knownfile"
+	"muster/internal/system/fit"
+	"muster/internal/system/open"
 	"muster/model"
 	"muster/model/run"
 	"muster/reports"
 	"muster/scenarios"
 	"muster/scenarios/explore"
-	"muster/scenarios/foreign"
 )
 
 // report shows the progress of a search, and saves what it finds.
 type report struct {
 	Search
-	on     *system.System
+	on     *open.System
 	folder string
 	began  time.Time
 	status *terminal.Status
@@ -81,7 +81,7 @@ func (c lineCounter) Write(text []byte) (int, error) {
 func (c lineCounter) Unwrap() io.Writer { return c.to }
 
 // newReport returns the report of a search that begins now, after the runs of p.
-func newReport(s Search, on *system.System, folder string, p explore.Progress) *report {
+func newReport(s Search, on *open.System, folder string, p explore.Progress) *report {
 	lines := new(atomic.Int64)
 	s.Stdout, s.Stderr = lineCounter{s.Stdout, lines}, lineCounter{s.Stderr, lines}
 	r := &report{
@@ -206,9 +206,9 @@ func (r *report) conclude(p explore.Progress, why string) {
 		lines = append(lines, "It tested "+source+".")
 	}
 	unjudged := r.unjudged(p, r.violated)
-	if registry, _ := r.Spec.Driver(); registry != nil && r.terse(p) && !r.Spec.Applications.Any() {
+	if !r.on.Can.RunUnadapted && r.terse(p) && !r.Spec.Applications.Any() {
 		unjudged = slices.DeleteFunc(unjudged, func(o run.Omission) bool {
-			return !foreign.Promises(registry, checker.Property(o.What))
+			return !r.on.Promises(checker.Property(o.What))
 		})
 	}
 	if r.terse(p) && len(unjudged) > 0 {
@@ -269,7 +269,8 @@ func (r *report) showCounts(p explore.Progress) {
 	}
 	fmt.Fprintf(w, "  reached  %s\n", countsOf(explore.Sorts, ofSort))
 	judged := slices.DeleteFunc(slices.Clone(checker.Properties), func(property checker.Property) bool {
-		isUsual := r.Spec.Finding == "" && !r.Spec.Applications.Any() && slices.Contains(explore.Properties, property)
+		usualClients := r.on.Clients.Scenario == nil && !r.Spec.Applications.Any()
+		isUsual := usualClients && slices.Contains(explore.Properties, property)
 		return p.Held[property] == 0 && !isUsual
 	})
 	fmt.Fprintf(w, "  held     runs per property: %s\n", cmp.Or(countsOf(judged, p.Held), "none"))
@@ -291,13 +292,13 @@ func (s Search) unjudged(p explore.Progress, violated map[checker.Property]bool)
 		for _, property := range s.Ignored {
 			omitted = append(omitted, run.Omission{Kind: run.NotJudged, What: property, Why: "--ignore"})
 		}
-		return append(omitted, system.HeartbeatOmission())
+		return append(omitted, fit.HeartbeatOmission())
 	}
-	registry, _ := s.Spec.Driver()
+	d := s.Spec.Describe()
 	for _, property := range checker.Properties {
 		failed := slices.ContainsFunc(p.Findings,
 			func(f explore.Finding) bool { return f.Failure.Property == property })
-		promised := registry != nil && property != checker.Exercised && foreign.Promises(registry, property)
+		promised := !d.Can.RunUnadapted && property != checker.Exercised && d.Promises(property)
 		var why string
 		switch {
 		case p.Held[property] > 0 || failed || violated[property]:
@@ -305,16 +306,16 @@ func (s Search) unjudged(p explore.Progress, violated map[checker.Property]bool)
 		case slices.Contains(s.Ignored, string(property)):
 			why = "--ignore"
 		case promised:
-			why = registry.Facts().Name + " promises it, but it held in no run so far"
-		case s.Spec.Finding != "" || !slices.Contains(explore.Properties, property):
+			why = d.Server.Name + " promises it, but it held in no run so far"
+		case d.Clients.Scenario != nil || !slices.Contains(explore.Properties, property):
 			continue
-		case registry != nil:
-			why = system.Unpromised(registry.Facts())
+		case !d.Can.RunUnadapted:
+			why = d.WhyUnpromised()
 		case property == checker.Kept && s.Spec.Protocol == string(model.GRPC):
 			why = "gRPC clients send no heartbeats"
 		case property == checker.Steady && slices.Contains(s.Ignored, string(checker.Available)):
 			why = "--ignore available"
-		case s.Spec.AsNacos && slices.Contains(
+		case d.Server.ImitatesNacos && slices.Contains(
 			[]checker.Property{checker.Steady, checker.WellFormed, checker.Answers}, property):
 			why = "--as-nacos"
 		case property == checker.Answers:

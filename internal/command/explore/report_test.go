@@ -14,7 +14,7 @@ import (
 	"muster/internal/harness/control"
 	"muster/internal/harness/runner"
 	"muster/internal/harness/runner/runnertest"
-	"muster/internal/harness/system"
+	"muster/internal/system/open"
 	"muster/model/run"
 	"muster/reports"
 	"muster/scenarios/explore"
@@ -28,7 +28,7 @@ func TestTenMinutesAndAFindFitOneScreen(t *testing.T) {
 		for _, name := range []string{"a", "b", "c", "fixed"} {
 			s.Spec.Known.Failures = append(s.Spec.Known.Failures, run.KnownFailure{Name: name})
 		}
-		r := newReport(s, &system.System{}, "runs/explore", p)
+		r := newReport(s, &open.System{}, "runs/explore", p)
 		r.begin(7, []string{"--profile", "--snapshot-every", "--members-file", "--sync-bytes"})
 		for range 600 {
 			time.Sleep(time.Second)

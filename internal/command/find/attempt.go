@@ -13,8 +13,8 @@ import (
 	"muster/checker"
 	"muster/findings"
 	"muster/internal/harness/runner"
-	"muster/internal/harness/system"
 	"muster/internal/results/signature"
+	"muster/internal/system/open"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -22,15 +22,15 @@ import (
 )
 
 // build prints the name of the server's build, and builds it.
-func (f Finder) build(ctx context.Context) (*system.System, error) {
+func (f Finder) build(ctx context.Context) (*open.System, error) {
 	_, build, _ := f.Spec.Bug()
 	fmt.Fprintln(f.Stdout, build)
-	return system.Open(ctx, f.Spec, f.Stderr)
+	return open.New(ctx, f.Spec, f.Stderr)
 }
 
 // attempts runs the seeds until none is left or the time is up. It yields the results in order, and prints them unless
 // KeepGoing is set. An error is the last thing that it yields.
-func (f Finder) attempts(ctx context.Context, on *system.System) iter.Seq2[attempt, error] {
+func (f Finder) attempts(ctx context.Context, on *open.System) iter.Seq2[attempt, error] {
 	jobs := func(yield func(scenarios.Job) bool) {
 		for i := 0; i < f.Seeds && yield(f.job(f.Seed+uint64(i))); i++ {
 		}
@@ -59,7 +59,7 @@ func (f Finder) attempts(ctx context.Context, on *system.System) iter.Seq2[attem
 }
 
 // untilFound runs seeds until one shows the bug. It keeps only the last folder.
-func (f Finder) untilFound(ctx context.Context, on *system.System) (done []attempt, _ error) {
+func (f Finder) untilFound(ctx context.Context, on *open.System) (done []attempt, _ error) {
 	for a, err := range f.attempts(ctx, on) {
 		if err == nil && len(done) > 0 {
 			err = done[len(done)-1].discard()

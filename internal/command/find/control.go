@@ -6,14 +6,15 @@ import (
 	"slices"
 
 	"muster/checker"
-	"muster/internal/harness/system"
 	"muster/internal/results/exit"
+	"muster/internal/system/open"
+	"muster/internal/system/source"
 	"muster/reports"
 )
 
 // control runs a number of seeds on the fixed build, and keeps the folders.
 func (f Finder) control(ctx context.Context, seeds int) ([]attempt, error) {
-	f.Spec = system.Spec{Finding: f.Spec.Finding, Fixed: true}
+	f.Spec = source.Spec{Finding: f.Spec.Finding, Fixed: true}
 	on, err := f.build(ctx)
 	if err != nil {
 		return nil, err
@@ -22,7 +23,7 @@ func (f Finder) control(ctx context.Context, seeds int) ([]attempt, error) {
 }
 
 // first runs the given number of seeds, without a time limit.
-func (f Finder) first(ctx context.Context, on *system.System, seeds int) (done []attempt, _ error) {
+func (f Finder) first(ctx context.Context, on *open.System, seeds int) (done []attempt, _ error) {
 	f.Seeds, f.Limit = seeds, 0
 	for a, err := range f.attempts(ctx, on) {
 		if err != nil {

@@ -16,9 +16,9 @@ import (
 	"muster/findings"
 	"muster/internal/command/find/discovery"
 	"muster/internal/harness/runs"
-	"muster/internal/harness/system"
 	"muster/internal/results/exit"
 	"muster/internal/results/narrative"
+	"muster/internal/system/source"
 	"muster/model/run"
 	"muster/reports"
 	"muster/scenarios"
@@ -27,7 +27,7 @@ import (
 // Finder runs a finding's scenario on one build of its server.
 type Finder struct {
 	// Spec selects the finding and the build. Scenario is the finding's own, or that of an earlier run.
-	Spec     system.Spec
+	Spec     source.Spec
 	Scenario scenarios.Scenario
 	// Seed is the first of at most Seeds seeds. Limit, if not zero, ends the search after that time.
 	Seed  uint64
@@ -48,7 +48,7 @@ type Finder struct {
 
 // Select returns the finder for a bug, a server or a run folder. It keeps the options in Spec.
 func (f Finder) Select(name string) (Finder, error) {
-	chosen := system.Spec{Finding: name, Release: f.Spec.Release, Fixed: f.Spec.Fixed, Preempting: f.Spec.Preempting}
+	chosen := source.Spec{Finding: name, Release: f.Spec.Release, Fixed: f.Spec.Fixed, Preempting: f.Spec.Preempting}
 	f.versioned = chosen.Release != "" || strings.Contains(name, "@")
 	var earlier *scenarios.Scenario
 	_, unknown := findings.Find(name)
@@ -58,7 +58,7 @@ func (f Finder) Select(name string) (Finder, error) {
 			return f, fmt.Errorf("%s: %w", name, err)
 		}
 		scenario, err := scenarios.Parse(before.Details)
-		spec := system.Of(before)
+		spec := source.Of(before)
 		switch {
 		case spec.Finding == "":
 			return f, fmt.Errorf("%s is a run of the scenario %s, not of muster find", name, before.Scenario)

@@ -8,7 +8,7 @@ import (
 	"muster/checker"
 	"muster/findings"
 	"muster/internal/harness/runs"
-	"muster/internal/harness/system"
+	"muster/internal/system/open"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -35,14 +35,14 @@ func (f Finder) job(seed uint64) scenarios.Job {
 }
 
 // controlUnpreempted runs a number of seeds without preemption, and keeps the folders.
-func (f Finder) controlUnpreempted(ctx context.Context, on *system.System, seeds int) ([]attempt, error) {
+func (f Finder) controlUnpreempted(ctx context.Context, on *open.System, seeds int) ([]attempt, error) {
 	f.unpreempted = true
 	fmt.Fprintln(f.Stdout, withoutPreemption(f.finding()))
 	return f.first(ctx, on, seeds)
 }
 
 // confirmSwitch checks that seeds pass without preemption. The last seed is the one that showed the bug.
-func (f Finder) confirmSwitch(ctx context.Context, on *system.System, seeds int) error {
+func (f Finder) confirmSwitch(ctx context.Context, on *open.System, seeds int) error {
 	attempts, err := f.controlUnpreempted(ctx, on, seeds)
 	if err != nil {
 		return err

@@ -21,9 +21,9 @@ import (
 
 	"muster/checker"
 	"muster/internal/command/conformance"
-	"muster/internal/harness/system"
 	"muster/internal/results/exit"
 	"muster/internal/stage/nacosapi"
+	"muster/internal/system/source"
 	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/nodes/auth"
@@ -135,7 +135,7 @@ func (p *proxied) watch(t *testing.T, protocol string) (r *rig, err error) {
 	load.WarmUp, load.BeatInterval, load.OperationsPerSecond, load.Subscribers = 0, time.Second/2, 50, 1
 	r.Scenario.Bounds = checker.Bounds{Converge: time.Second, Sync: time.Second}
 	r.Scenario.Expect = scenarios.Expect{checker.Scoped: checker.Holds}
-	spec := system.Spec{Live: true, Login: p.login, Variant: system.Variant{Protocol: protocol}}
+	spec := source.Spec{Live: true, Login: p.login, Variant: source.Variant{Protocol: protocol}}
 	if r.Spec, err = WithTarget(t.Context(), spec, p.address, r.Scenario); err != nil {
 		return r, err
 	}
@@ -241,7 +241,7 @@ func TestOtherCallsWithoutTheOldAPI(t *testing.T) {
 
 	scenario := WatchScenario()
 	scenario.Load.Variety.FullHeartbeats = true
-	_, err = WithTarget(ctx, system.Spec{Live: true}, p.address, scenario)
+	_, err = WithTarget(ctx, source.Spec{Live: true}, p.address, scenario)
 	require.ErrorContains(t, err, "full_heartbeats needs HTTP API v1")
 
 	var printed, warned strings.Builder

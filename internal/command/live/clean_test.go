@@ -12,7 +12,8 @@ import (
 
 	"muster/checker"
 	"muster/internal/harness/runner"
-	"muster/internal/harness/system"
+	"muster/internal/system/open"
+	"muster/internal/system/source"
 	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/nodes/client"
@@ -26,10 +27,10 @@ func (p *proxied) runScripts(
 	s := WatchScenario()
 	s.Load = model.Load{Timeout: 10 * time.Second, BeatInterval: 5 * time.Second, Scripted: scripts}
 	s.Lasts, s.Expect, s.Sometimes = 3*time.Second, scenarios.Expect{checker.Running: checker.Holds}, nil
-	spec, err := WithTarget(t.Context(), system.Spec{Live: true, Login: p.login}, p.address, s)
+	spec, err := WithTarget(t.Context(), source.Spec{Live: true, Login: p.login}, p.address, s)
 	require.NoError(t, err)
 	var printed strings.Builder
-	on, fitted, err := system.Prepare(t.Context(), spec, []scenarios.Scenario{s}, &sharedWriter{to: &printed})
+	on, fitted, err := open.Prepare(t.Context(), spec, []scenarios.Scenario{s}, &sharedWriter{to: &printed})
 	require.NoError(t, err)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"muster/internal/command/live/runbook"
-	"muster/internal/harness/system"
 	"muster/internal/stage/nacosapi"
+	"muster/internal/system/source"
 	"muster/registries"
 	"muster/registries/access"
 	"muster/registries/known"
@@ -42,10 +42,10 @@ type probe struct {
 }
 
 // newProbes returns a probe for each node of a resolved spec. file may be nil.
-func newProbes(ctx context.Context, spec system.Spec, file *runbook.File) []probe {
+func newProbes(ctx context.Context, spec source.Spec, file *runbook.File) []probe {
 	var candidates []registries.Registry
-	if driver, _ := spec.Driver(); driver != nil {
-		candidates = append(candidates, driver)
+	if d := spec.Describe(); !d.Can.SpeakNacos {
+		candidates = append(candidates, d.Server.Driver)
 	} else { // servers that speak Nacos's API differ in how they report their status
 		for _, registry := range known.All() {
 			if !registry.Facts().Own {

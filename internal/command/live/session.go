@@ -24,7 +24,9 @@ import (
 	"muster/internal/command/simulate"
 	"muster/internal/harness/runner"
 	"muster/internal/harness/runs"
-	"muster/internal/harness/system"
+	"muster/internal/system/fit"
+	"muster/internal/system/open"
+	"muster/internal/system/source"
 	"muster/model/run"
 	"muster/reports"
 	"muster/scenarios"
@@ -35,7 +37,7 @@ import (
 // Session is one run on a running cluster.
 type Session struct {
 	// Spec has the cluster in its Target.
-	Spec     system.Spec
+	Spec     source.Spec
 	Scenario scenarios.Scenario
 	Seed     uint64
 	// Out is the folder in which the run folder is created.
@@ -75,7 +77,7 @@ func (s Session) fitUnseen() (scenarios.Scenario, error) {
 }
 
 // fit returns the resolved spec, and the scenario as it will run.
-func (s Session) fit() (system.Spec, scenarios.Scenario, error) {
+func (s Session) fit() (source.Spec, scenarios.Scenario, error) {
 	scenario := s.Scenario
 	s.Spec.Operated = true
 	spec, err := s.Spec.Resolve()
@@ -86,11 +88,11 @@ func (s Session) fit() (system.Spec, scenarios.Scenario, error) {
 		return spec, scenario, fmt.Errorf("%s %s", scenario.Name, why)
 	}
 	if s.Commands == nil {
-		scenario, err = spec.Fit(s.toFit())
+		scenario, err = fit.Scenario(spec.Describe(), s.toFit())
 		scenario.Plan = nil
 		return spec, scenario, err
 	}
-	if scenario, err = spec.Fit(scenario); err != nil {
+	if scenario, err = fit.Scenario(spec.Describe(), scenario); err != nil {
 		return spec, scenario, err
 	}
 	if err := scenario.Validate(); err != nil {
@@ -158,7 +160,7 @@ func (s Session) Run(ctx context.Context) (err error) {
 		return err
 	}
 	// Prepare fits the scenario again, since only then is it known what the cluster permits.
-	on, fitted, err := system.Prepare(ctx, spec, []scenarios.Scenario{s.toFit()}, log)
+	on, fitted, err := open.Prepare(ctx, spec, []scenarios.Scenario{s.toFit()}, log)
 	if err != nil {
 		return err
 	}

@@ -18,8 +18,8 @@ import (
 	"muster/checker"
 	"muster/internal/command/live/runbook"
 	"muster/internal/harness/programs"
-	"muster/internal/harness/system"
 	"muster/internal/results/exit"
+	"muster/internal/system/source"
 	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/model/run"
@@ -69,7 +69,7 @@ func newRig(t *testing.T, nodes int) *rig {
 	addresses, err := loopback.Addresses(nodes)
 	require.NoError(t, err)
 	r := &rig{t: t, folder: t.TempDir(), lines: make(chan string, 1000)}
-	r.Session = Session{Spec: system.Spec{Live: true}, Scenario: WatchScenario(), Seed: 1, Out: t.TempDir()}
+	r.Session = Session{Spec: source.Spec{Live: true}, Scenario: WatchScenario(), Seed: 1, Out: t.TempDir()}
 	r.Stdout, r.Stderr, r.printed = r, r, &sharedWriter{to: new(strings.Builder)}
 	for _, address := range addresses {
 		node := exec.CommandContext(t.Context(), made.Registry, "--addr", address, "--members",

@@ -5,8 +5,9 @@ import (
 	"errors"
 	"fmt"
 
-	"muster/internal/harness/system"
-	"muster/internal/harness/target"
+	"muster/internal/system/fit"
+	"muster/internal/system/open/target"
+	"muster/internal/system/source"
 	"muster/model"
 	"muster/registries/access"
 	"muster/scenarios"
@@ -16,14 +17,14 @@ import (
 // WithTarget adds --target to a spec. It contacts the cluster only if the scenarios may run there. It selects gRPC
 // for a cluster that offers nothing else.
 func WithTarget(
-	ctx context.Context, spec system.Spec, addresses string, chosen ...scenarios.Scenario,
-) (_ system.Spec, err error) {
+	ctx context.Context, spec source.Spec, addresses string, chosen ...scenarios.Scenario,
+) (_ source.Spec, err error) {
 	if spec.Target, err = live.ParseTargets(addresses); err != nil {
 		return spec, fmt.Errorf("--target: %w", err)
 	}
 	spec, err = spec.Resolve()
 	for i := 0; i < len(chosen) && err == nil; i++ {
-		_, err = spec.Fit(chosen[i])
+		_, err = fit.Scenario(spec.Describe(), chosen[i])
 	}
 	if err != nil {
 		return spec, err

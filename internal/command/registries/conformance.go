@@ -5,6 +5,7 @@ import (
 	"io"
 	"slices"
 
+	"muster/internal/system/fit"
 	"muster/model/run"
 	"muster/reports"
 	"muster/scenarios"
@@ -45,15 +46,16 @@ func (c Comparison) tested(ctx context.Context, e entry) (reports.Tested, error)
 
 // skips returns why an entry cannot run a scenario of the catalog, or "".
 func (e entry) skips(ctx context.Context, s scenarios.Scenario) string {
-	if why := e.spec.Skips(s); why != "" {
+	d := e.spec.Describe()
+	if why := fit.Skips(d, s); why != "" {
 		return why
 	}
 	for _, kind := range s.Plan.Kinds() {
-		if why := live.Cannot(kind); why != "" && e.spec.Live {
+		if why := live.Cannot(kind); why != "" && !d.Can.Fork {
 			return why
 		}
 	}
-	if e.runner == nil || e.spec.Node == "" {
+	if e.runner == nil || !d.Can.RefuseFlags {
 		return ""
 	}
 	if r, err := e.runner(); err == nil { // its runs report any error

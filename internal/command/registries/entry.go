@@ -10,8 +10,8 @@ import (
 	"sync"
 
 	"muster/internal/harness/runner"
-	"muster/internal/harness/system"
-	"muster/internal/stage/timescale"
+	"muster/internal/system/open"
+	"muster/internal/system/source"
 	"muster/registries/known"
 	"muster/scenarios"
 	"muster/scenarios/live"
@@ -31,7 +31,7 @@ const TableBegin = "<!-- table: muster registries --left --page docs/registries.
 // entry is a system that has one row in each table.
 type entry struct {
 	name string
-	spec system.Spec
+	spec source.Spec
 	// runner fetches and builds the system, once. It is nil if nothing may be built.
 	runner func() (runner.Runner, error)
 }
@@ -65,17 +65,17 @@ func (c Comparison) entries(ctx context.Context) (all []entry, _ error) {
 			return nil, err
 		}
 		label := registry.Facts().Name + " " + version
-		candidates = append(candidates, entry{name: label, spec: system.Spec{Registry: name, Live: true}})
+		candidates = append(candidates, entry{name: label, spec: source.Spec{Registry: name, Live: true}})
 		if registry.Facts().Guest != nil {
-			candidates = append(candidates, entry{name: label + ", simulated", spec: system.Spec{Registry: name}})
+			candidates = append(candidates, entry{name: label + ", simulated", spec: source.Spec{Registry: name}})
 		} else if !slices.Contains(c.Stages, scenarios.StageLive) {
 			offStage = append(offStage, name)
 		}
 	}
 	if c.Node != "" {
 		candidates = append(candidates,
-			entry{name: c.Node, spec: system.Spec{Node: c.Node, Tags: c.Tags, Live: true}},
-			entry{name: c.Node + ", simulated", spec: system.Spec{Node: c.Node, Tags: c.Tags}})
+			entry{name: c.Node, spec: source.Spec{Node: c.Node, Tags: c.Tags, Live: true}},
+			entry{name: c.Node + ", simulated", spec: source.Spec{Node: c.Node, Tags: c.Tags}})
 	}
 	for _, path := range c.Systems {
 		described, err := fileEntries(path)
@@ -102,16 +102,16 @@ func (c Comparison) entries(ctx context.Context) (all []entry, _ error) {
 		}
 		if !c.NoRun {
 			e.runner = sync.OnceValues(func() (runner.Runner, error) {
-				on, err := system.Open(ctx, e.spec, c.Stderr)
+				on, err := open.New(ctx, e.spec, c.Stderr)
 				options := simulated.Options{Trace: trace.Normal}
-				return runner.Runner{System: on, Options: options, Jobs: jobs, Share: !e.spec.Live}, err
+				return runner.Runner{System: on, Options: options, Jobs: jobs, Share: e.spec.Describe().Can.Fork}, err
 			})
 		}
 		all = append(all, e)
 	}
 	if len(all) == 0 {
 		return nil, fmt.Errorf("--stage leaves nothing to run: %s is only simulated, some run on both stages (%s), "+
-			"and the others only live", OwnNode, strings.Join(system.SimulatedRegistries(), ", "))
+			"and the others only live", OwnNode, strings.Join(source.SimulatedRegistries(), ", "))
 	}
 	if len(offStage) > 0 && c.named() {
 		fmt.Fprintf(c.Stderr, "not measured, because --stage excludes their only stage: %s\n",
@@ -122,17 +122,17 @@ func (c Comparison) entries(ctx context.Context) (all []entry, _ error) {
 
 // fileEntries returns the registry of a system file on real processes, and on simulated machines if it can run there.
 func fileEntries(path string) ([]entry, error) {
-	spec, err := system.Spec{System: path, Live: true}.Resolve()
+	spec, err := source.Spec{System: path, Live: true}.Resolve()
 	if err != nil {
 		return nil, err
 	}
 	name := strings.Replace(spec.Registry, "@", " ", 1)
-	if factor := timescale.Factor(spec.File().Facts().Promises); factor > 1 { // the headings give the catalog's times
+	if factor := spec.Describe().Timers.Stretch(); factor > 1 { // the headings give the catalog's times
 		name += fmt.Sprintf(" (faults last %d times as long)", factor)
 	}
 	all := []entry{{name: name, spec: spec}}
-	if spec.File().Server != "" {
-		all = append(all, entry{name: name + ", simulated", spec: system.Spec{System: path}})
+	if spec.Describe().Can.Simulate {
+		all = append(all, entry{name: name + ", simulated", spec: source.Spec{System: path}})
 	}
 	return all, nil
 }

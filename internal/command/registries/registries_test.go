@@ -15,8 +15,9 @@ import (
 	"muster/internal/base/markdown"
 	"muster/internal/harness/runner"
 	"muster/internal/harness/runner/runnertest"
-	"muster/internal/harness/system"
 	"muster/internal/results/exit"
+	"muster/internal/system/open"
+	"muster/internal/system/source"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/compared"
@@ -28,7 +29,7 @@ func TestWithheldRows(t *testing.T) {
 	overloaded, unmeasured, old := quiet, quiet, quiet
 	overloaded.Host, unmeasured.Host, old.Claim = &run.HostLoad{Overloaded: "busy"}, nil, "old"
 	virtual := run.Run{Format: run.Format, Stage: scenarios.StageSimulated}
-	on := &system.System{Made: func(_ context.Context, r run.Run, _ scenarios.Job, _ simulated.Options) bool {
+	on := &open.System{Made: func(_ context.Context, r run.Run, _ scenarios.Job, _ simulated.Options) bool {
 		return r.Claim != old.Claim
 	}}
 	e := entry{runner: func() (runner.Runner, error) { return runner.Runner{System: on}, nil }}
@@ -95,7 +96,7 @@ func TestARunWithoutItsFaultIsNotMeasured(t *testing.T) {
 		if scenario == "all-restarted" {
 			listed.Plan = scenarios.Plan{scenarios.At(time.Second, scenarios.Kill(scenarios.Node(1)))}
 		}
-		job := system.Spec{}.Job(c.Out, listed, 1)
+		job := source.Spec{}.Job(c.Out, listed, 1)
 		require.NoError(t, runner.Runner{System: runnertest.Quiet()}.One(t.Context(), job).Err)
 		err = c.Run(t.Context())
 		require.Equal(t, exit.Failed, exit.Code(err), scenario)

@@ -12,7 +12,7 @@ import (
 	"muster/internal/command/simulate"
 	"muster/internal/harness/runner"
 	"muster/internal/harness/runs"
-	"muster/internal/harness/system"
+	"muster/internal/system/open"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -66,7 +66,7 @@ func (f Fork) Run(ctx context.Context, b simulate.Batch) error {
 func (f Fork) parent(
 	ctx context.Context, before *run.Run, scratch run.Folder, log io.Writer,
 ) (*scenarios.Execution, error) {
-	on, err := system.Reopen(ctx, *before, log)
+	on, err := open.Again(ctx, *before, log)
 	if err != nil {
 		return nil, err
 	}

@@ -12,9 +12,10 @@ import (
 
 	"muster/internal/harness/runs"
 	"muster/internal/harness/simtestcore"
-	"muster/internal/harness/system"
 	"muster/internal/results/exit"
 	"muster/internal/stage/rerun"
+	"muster/internal/system/open"
+	"muster/internal/system/source"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -83,7 +84,7 @@ func Compare(ctx context.Context, original, keep run.Folder, log io.Writer) (str
 		}
 		return compare(ctx, original, again, keep != "", before, response.Moved)
 	}
-	on, err := system.Open(ctx, system.Of(before), log)
+	on, err := open.New(ctx, source.Of(before), log)
 	if err != nil {
 		return "", err
 	}
@@ -103,7 +104,7 @@ func Compare(ctx context.Context, original, keep run.Folder, log io.Writer) (str
 // adapt prepares a run for the present programs, which may have been edited. It updates the lines that the run's faults
 // name, and returns the options of the stage and a sentence for each line that has moved.
 func adapt(
-	ctx context.Context, on *system.System, folder run.Folder, before *run.Run,
+	ctx context.Context, on *open.System, folder run.Folder, before *run.Run,
 ) (options simulated.Options, moved []string, _ error) {
 	record, err := rerun.ReadFolder(folder)
 	if err != nil {
@@ -130,7 +131,7 @@ func adapt(
 
 // Repeat repeats a whole run into folder.
 func Repeat(
-	ctx context.Context, on *system.System, before run.Run, options simulated.Options, folder run.Folder,
+	ctx context.Context, on *open.System, before run.Run, options simulated.Options, folder run.Folder,
 ) error {
 	execution, err := simulated.Replay(ctx, on.Programs, before, options, folder)
 	if err != nil {

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"muster/internal/harness/runs"
-	"muster/internal/harness/systemfile"
+	"muster/internal/system/source/systemfile"
 	"muster/model/document"
 	"muster/registries/known"
 	"muster/scenarios"

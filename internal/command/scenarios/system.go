@@ -7,8 +7,9 @@ import (
 
 	"github.com/jedib0t/go-pretty/v6/text"
 
-	"muster/internal/harness/system"
-	"muster/internal/harness/systemfile"
+	"muster/internal/system/fit"
+	"muster/internal/system/source"
+	"muster/internal/system/source/systemfile"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -34,7 +35,7 @@ func CheckSystems(w io.Writer, names []string) (others []string, _ error) {
 		}
 		fmt.Fprintf(w, "%s is a valid system file. To start %s, run: %s\n", name, file.Name,
 			run.CommandLine("muster", command, "calm", "--system", name))
-		if err := printApplicable(w, system.Spec{System: name, Live: file.Server == ""}); err != nil {
+		if err := printApplicable(w, source.Spec{System: name, Live: file.Server == ""}); err != nil {
 			return nil, err
 		}
 	}
@@ -42,14 +43,14 @@ func CheckSystems(w io.Writer, names []string) (others []string, _ error) {
 }
 
 // printApplicable names the scenarios of the catalog that apply to a system.
-func printApplicable(w io.Writer, spec system.Spec) error {
+func printApplicable(w io.Writer, spec source.Spec) error {
 	spec, err := spec.Resolve()
 	if err != nil {
 		return err
 	}
 	var names []string
 	for _, s := range scenarios.Catalog() {
-		if spec.Skips(s) == "" {
+		if fit.Skips(spec.Describe(), s) == "" {
 			names = append(names, s.Name)
 		}
 	}

@@ -18,7 +18,8 @@ import (
 	"muster/internal/harness/reduce"
 	"muster/internal/harness/runner"
 	"muster/internal/harness/runs"
-	"muster/internal/harness/system"
+	"muster/internal/system/open"
+	"muster/internal/system/source"
 	"muster/model/run"
 	"muster/reports"
 	"muster/scenarios"
@@ -28,7 +29,7 @@ import (
 type Failure struct {
 	Folder run.Folder
 	Run    run.Run
-	System *system.System
+	System *open.System
 	// Property must stay violated.
 	Property checker.Property
 	// Original is the run's scenario. Scenario makes the same run, and is where shrinking starts.
@@ -67,7 +68,7 @@ func OpenFailure(
 		return f, err
 	}
 	f.Original.Known = f.Run.Known
-	if f.System, err = system.Open(ctx, system.Of(f.Run), log); err != nil {
+	if f.System, err = open.New(ctx, source.Of(f.Run), log); err != nil {
 		return f, err
 	}
 	f.Scenario = f.first(f.Original, injected)
@@ -80,7 +81,7 @@ func (f Failure) first(scenario scenarios.Scenario, injected run.Plan) scenarios
 	scenario.Source = fmt.Sprintf("%s with seed %d, reduced by muster shrink.", scenario.Name, f.Run.Seed)
 	scenario.Name = strings.TrimSuffix(scenario.Name, words.ShrunkSuffix) + words.ShrunkSuffix
 	scenario.File, scenario.Profiles = "", scenario.Profiles[:1]
-	if f.System.Spec.Finding == "" {
+	if f.System.Clients.Scenario == nil {
 		scenario.Command, scenario.Seed = "", &f.Run.Seed
 	}
 	scenario.Sometimes, scenario.Expect = nil, scenarios.Expect{f.Property: checker.Holds}
@@ -92,7 +93,7 @@ func (f Failure) first(scenario scenarios.Scenario, injected run.Plan) scenarios
 
 // Key is the shrinker's Key.
 func (f Failure) Key(c candidate) string {
-	if c.Load.Bounds != f.Scenario.Bounds && f.System.Spec.Finding+f.System.Spec.Registry != "" {
+	if c.Load.Bounds != f.Scenario.Bounds && !f.System.Can.TakeNodeFlags {
 		return "" // the default bounds are what Nacos promises, not this server
 	}
 	return reduce.ScenarioKey(c)
@@ -127,7 +128,7 @@ func (f Failure) Trial(c candidate, verdict, first checker.Verdict, recorded []r
 func violation(
 	folder run.Folder, before run.Run, wanted checker.Property, verb string,
 ) (none checker.Verdict, _ error) {
-	if finding, _, ok := system.Of(before).Bug(); ok {
+	if finding, _, ok := source.Of(before).Bug(); ok {
 		wanted = cmp.Or(wanted, finding.Property)
 	}
 	result, err := reports.ReadResult(folder)

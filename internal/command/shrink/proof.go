@@ -103,7 +103,7 @@ func (s *reduction) prove(ctx context.Context, smallest scenarios.Scenario) (pro
 
 // again returns the command that repeats the reduced run.
 func (s *reduction) again() string {
-	if s.failure.System.Spec.Finding != "" {
+	if s.failure.System.Clients.Scenario != nil {
 		return run.CommandLine("muster", "replay", string(s.Out))
 	}
 	words := []string{"muster", "simulate", "THIS_FILE", "--seed", strconv.FormatUint(s.failure.Run.Seed, 10)}

@@ -8,7 +8,7 @@ import (
 	"muster/checker"
 	"muster/internal/harness/reduce"
 	"muster/internal/harness/runner"
-	"muster/internal/harness/system"
+	"muster/internal/system/open"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -17,13 +17,13 @@ import (
 
 // worker runs one scenario at a time, on one system with one seed.
 type worker struct {
-	on    *system.System
+	on    *open.System
 	forks reduce.Forks
 	// scratch is the folder of its latest run.
 	scratch run.Folder
 }
 
-func newWorker(on *system.System, seed uint64) (*worker, error) {
+func newWorker(on *open.System, seed uint64) (*worker, error) {
 	scratch, err := os.MkdirTemp("", "muster-shrink-")
 	newStage := func() scenarios.Stage { return on.NewStage(simulated.Options{Trace: trace.None}) }
 	return &worker{on: on, scratch: run.Folder(scratch), forks: reduce.Forks{Seed: seed, NewStage: newStage}}, err

@@ -17,8 +17,8 @@ import (
 
 	"muster/internal/harness/runner"
 	"muster/internal/harness/runner/runnertest"
-	"muster/internal/harness/system"
 	"muster/internal/results/exit"
+	"muster/internal/system/open"
 	"muster/model/run"
 	"muster/reports"
 	"muster/scenarios"
@@ -26,7 +26,7 @@ import (
 )
 
 // report runs jobs one at a time with Batch.Report, and returns all its output.
-func report(ctx context.Context, on *system.System, out string, jobs []scenarios.Job) (string, error) {
+func report(ctx context.Context, on *open.System, out string, jobs []scenarios.Job) (string, error) {
 	var output bytes.Buffer
 	b := Batch{Runner: runner.Runner{System: on}, Resume: true, Stdout: &output, Stderr: &output}
 	err := b.Report(ctx, out, jobs)

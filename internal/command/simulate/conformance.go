@@ -1,6 +1,7 @@
 package simulate
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -18,7 +19,7 @@ import (
 // gets none, so that repeating one run does not replace the report of the whole catalog.
 func (b Batch) writeConformance(out string, results []reports.Result) error {
 	on := b.Runner.System
-	if on == nil || on.Spec.Registry+on.Spec.Node == "" {
+	if on == nil || on.Server.ID == "" {
 		return nil
 	}
 	results = slices.DeleteFunc(slices.Clone(results), func(r reports.Result) bool {
@@ -28,7 +29,7 @@ func (b Batch) writeConformance(out string, results []reports.Result) error {
 	if !slices.ContainsFunc(results, func(r reports.Result) bool { return r.Run.Scenario != results[0].Run.Scenario }) {
 		return nil
 	}
-	name := strings.Replace(on.Spec.Registry, "@", " ", 1) + on.Spec.Node + ", " + results[0].Run.Stage
+	name := cmp.Or(on.Spec.Node, strings.Replace(on.Server.ID, "@", " ", 1)) + ", " + results[0].Run.Stage
 	if err := WriteConformance(out, []reports.Tested{{Name: name, Results: results, NotRun: on.NotRun}}); err != nil {
 		return err
 	}

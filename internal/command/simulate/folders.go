@@ -14,8 +14,8 @@ import (
 	"muster/internal/base/explanation"
 	"muster/internal/harness/runner"
 	"muster/internal/harness/runs"
-	"muster/internal/harness/system"
 	"muster/internal/results/exit"
+	"muster/internal/system/open"
 	"muster/model/run"
 	"muster/reports"
 	"muster/scenarios"
@@ -53,11 +53,11 @@ func Check(ctx context.Context, folder run.Folder) (reports.Result, error) {
 // into a file beside the folder, for muster simulate. A finding's scenario needs no file, since muster find takes the
 // folder.
 // A scenario of the catalog gets no file; its replay command names it.
-func RunAndSave(ctx context.Context, on *system.System, j scenarios.Job) runner.Result {
+func RunAndSave(ctx context.Context, on *open.System, j scenarios.Job) runner.Result {
 	if len(j.Scenario.Known.Failures) == 0 {
 		j.Scenario.Known = on.Spec.Known
 	}
-	text, hasFile := j.Scenario.Text(), on.Spec.Finding == ""
+	text, hasFile := j.Scenario.Text(), on.Clients.Scenario == nil
 	if hasFile && InCatalog(j.Scenario) {
 		hasFile = false
 	} else if hasFile {

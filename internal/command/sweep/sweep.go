@@ -16,8 +16,9 @@ import (
 	"github.com/gofrs/flock"
 
 	"muster/internal/harness/runs"
-	"muster/internal/harness/system"
 	"muster/internal/results/exit"
+	"muster/internal/system/open"
+	"muster/internal/system/source"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sweep"
@@ -25,7 +26,7 @@ import (
 
 // Sweep holds the options of muster sweep.
 type Sweep struct {
-	Spec system.Spec
+	Spec source.Spec
 	// Scenarios is empty for the whole catalog.
 	Scenarios []scenarios.Scenario
 	// Seed is the first of Seeds seeds.
@@ -68,7 +69,7 @@ func (s Sweep) Run(interrupt context.Context) error {
 	}
 	ctx, stop := context.WithCancelCause(interrupt)
 	defer stop(nil)
-	on, chosen, err := system.Prepare(ctx, s.Spec, s.Scenarios, s.Stderr)
+	on, chosen, err := open.Prepare(ctx, s.Spec, s.Scenarios, s.Stderr)
 	if err != nil {
 		return err
 	}
@@ -77,8 +78,8 @@ func (s Sweep) Run(interrupt context.Context) error {
 		return err
 	}
 	own := on
-	if bundle != (system.Bundle{}) { // muster's node identifies the build that workers must have
-		if own, err = system.Open(ctx, system.Spec{}, s.Stderr); err != nil {
+	if bundle != (open.Bundle{}) { // muster's node identifies the build that workers must have
+		if own, err = open.New(ctx, source.Spec{}, s.Stderr); err != nil {
 			return err
 		}
 	}
@@ -165,7 +166,7 @@ func Join(ctx context.Context, at Queue, jobs int, wait time.Duration, version s
 		return err
 	}
 	defer queue.Close()
-	own, err := system.Open(ctx, system.Spec{}, log)
+	own, err := open.New(ctx, source.Spec{}, log)
 	if err != nil {
 		return err
 	}

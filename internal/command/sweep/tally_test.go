@@ -16,8 +16,8 @@ import (
 
 	"muster/checker"
 	"muster/internal/harness/runner/runnertest"
-	"muster/internal/harness/system"
 	"muster/internal/results/exit"
+	"muster/internal/system/open"
 	"muster/model/run"
 	"muster/reports"
 	"muster/scenarios"
@@ -107,7 +107,7 @@ func TestASweepReportsWhileItRuns(t *testing.T) {
 
 // FuzzSweepMessages: whatever comes out of a queue is counted or refused, without a panic.
 func FuzzSweepMessages(f *testing.F) {
-	tasks, err := tasksOf(&system.System{}, []scenarios.Scenario{runnertest.Brief()}, system.Bundle{})
+	tasks, err := tasksOf(&open.System{}, []scenarios.Scenario{runnertest.Brief()}, open.Bundle{})
 	require.NoError(f, err)
 	f.Add([]byte(tasks["brief"]))
 	f.Add(sweptResult(f, 1, checker.Violated, "lost").Content)
@@ -125,8 +125,8 @@ func FuzzSweepMessages(f *testing.F) {
 func TestWithoutAResult(t *testing.T) {
 	calm, err := scenarios.Find("calm")
 	require.NoError(t, err)
-	tasks, err := tasksOf(&system.System{}, []scenarios.Scenario{calm},
-		system.Bundle{Node: system.Module{Package: "/my/node"}})
+	tasks, err := tasksOf(&open.System{}, []scenarios.Scenario{calm},
+		open.Bundle{Node: open.Module{Package: "/my/node"}})
 	require.NoError(t, err)
 	job := sweep.Job{Task: tasks["calm"], Seed: 7}
 	for want, r := range map[string]sweep.Result{

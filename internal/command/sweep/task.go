@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"muster/internal/harness/system"
+	"muster/internal/system/open"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sweep"
@@ -13,7 +13,7 @@ import (
 // task describes the work for each seed. It is self-contained, so workers need no scenario files or sources.
 type task struct {
 	Scenario scenarios.Scenario `json:"scenario"`
-	System   system.Bundle      `json:"nodes,omitzero"`
+	System   open.Bundle        `json:"nodes,omitzero"`
 	Omitted  []run.Omission     `json:"omitted,omitempty"`
 	Known    run.Known          `json:"known,omitzero"`
 	// SettingsFlag is only for the commands that repeat a run.
@@ -29,7 +29,7 @@ func (t task) job(seed uint64) scenarios.Job {
 }
 
 // tasksOf returns a task for each scenario, by scenario name.
-func tasksOf(on *system.System, chosen []scenarios.Scenario, bundle system.Bundle) (map[string]sweep.Task, error) {
+func tasksOf(on *open.System, chosen []scenarios.Scenario, bundle open.Bundle) (map[string]sweep.Task, error) {
 	tasks := map[string]sweep.Task{}
 	for _, s := range chosen {
 		text, err := json.Marshal(task{s, bundle, on.Omitted(s), on.Spec.KnownFor(s), s.SettingsFlag})
@@ -46,8 +46,8 @@ func readTask(text sweep.Task) (t task, err error) {
 	if err := json.Unmarshal([]byte(text), &t); err != nil {
 		return t, fmt.Errorf("this build cannot read a task in the queue: %w", err)
 	}
-	if finding, _, hunts := t.System.Spec().Bug(); hunts {
-		t.Scenario = finding.Scenario // each seed completes it
+	if own := t.System.Spec().Describe().Clients.Scenario; own != nil {
+		t.Scenario = *own // each seed completes it
 		return t, nil
 	}
 	return t, t.Scenario.Validate()

@@ -8,7 +8,7 @@ import (
 
 	"muster/findings"
 	"muster/internal/harness/runner/runnertest"
-	"muster/internal/harness/system"
+	"muster/internal/system/open"
 	"muster/scenarios"
 	"muster/sweep"
 )
@@ -18,17 +18,17 @@ func TestTasksKeepTheirText(t *testing.T) {
 	scenario := runnertest.Brief()
 	details, err := json.Marshal(scenario)
 	require.NoError(t, err)
-	node := system.Module{Package: "/a", Name: "a", SHA256: "aa"}
-	next := system.Module{Package: "/b", Name: "b",
+	node := open.Module{Package: "/a", Name: "a", SHA256: "aa"}
+	next := open.Module{Package: "/b", Name: "b",
 		SHA256: "bb"}
-	for rest, bundle := range map[string]system.Bundle{
+	for rest, bundle := range map[string]open.Bundle{
 		`}`: {},
 		`,"nodes":{"next":{"package":"/b","name":"b","sha256":"bb"}}}`: {Next: next},
 		`,"nodes":{"node":{"package":"/a","name":"a","sha256":"aa"},` +
 			`"next":{"package":"/b","name":"b","sha256":"bb"}}}`: {Node: node, Next: next},
 	} {
 		stored := sweep.Task(`{"scenario":` + string(details) + rest)
-		tasks, err := tasksOf(&system.System{}, []scenarios.Scenario{scenario}, bundle)
+		tasks, err := tasksOf(&open.System{}, []scenarios.Scenario{scenario}, bundle)
 		require.NoError(t, err)
 		require.Equal(t, stored, tasks["brief"])
 		read, err := readTask(stored)
@@ -40,7 +40,7 @@ func TestTasksKeepTheirText(t *testing.T) {
 func TestWorkerDrawsTheScenarioOfAHunt(t *testing.T) {
 	hunt, err := findings.Find("raft")
 	require.NoError(t, err)
-	tasks, err := tasksOf(&system.System{}, []scenarios.Scenario{hunt.Scenario}, system.Bundle{Finding: hunt.Name})
+	tasks, err := tasksOf(&open.System{}, []scenarios.Scenario{hunt.Scenario}, open.Bundle{Finding: hunt.Name})
 	require.NoError(t, err)
 	read, err := readTask(tasks[hunt.Scenario.Name])
 	require.NoError(t, err)

@@ -15,8 +15,9 @@ import (
 	"time"
 
 	"muster/internal/harness/runner"
-	"muster/internal/harness/system"
 	"muster/internal/inspect/assertions"
+	"muster/internal/system/open"
+	"muster/internal/system/source"
 	"muster/model/run"
 	"muster/reports"
 	"muster/scenarios"
@@ -36,7 +37,7 @@ type worker struct {
 	log    io.Writer
 
 	loading sync.Mutex
-	systems map[system.Bundle]*system.System
+	systems map[open.Bundle]*open.System
 
 	mutex sync.Mutex
 	// failures tracks this worker's failed runs. Each worker uploads its shortest runs of a failure, so the queue also
@@ -46,7 +47,7 @@ type worker struct {
 }
 
 // newWorker returns a worker. own is muster's own node, which identifies the worker's build.
-func newWorker(own *system.System, version string, queue *sweep.Queue, scratch string, log io.Writer) (*worker, error) {
+func newWorker(own *open.System, version string, queue *sweep.Queue, scratch string, log io.Writer) (*worker, error) {
 	hash, err := own.Programs.Build()
 	if err != nil {
 		return nil, err
@@ -54,7 +55,7 @@ func newWorker(own *system.System, version string, queue *sweep.Queue, scratch s
 	return &worker{
 		build: sweep.Build{Hash: hash, Name: "muster " + version + " for " + runtime.GOOS + "/" + runtime.GOARCH},
 		queue: queue, scratch: scratch, pauses: []time.Duration{time.Second, 10 * time.Second}, log: log,
-		systems: map[system.Bundle]*system.System{{}: own},
+		systems: map[open.Bundle]*open.System{{}: own},
 	}, nil
 }
 
@@ -64,11 +65,11 @@ func (w *worker) work(ctx context.Context, parallel int, wait time.Duration) err
 }
 
 // load returns the system of a bundle. It fetches and compiles it only once.
-func (w *worker) load(ctx context.Context, bundle system.Bundle) (_ *system.System, err error) {
+func (w *worker) load(ctx context.Context, bundle open.Bundle) (_ *open.System, err error) {
 	w.loading.Lock()
 	defer w.loading.Unlock()
 	if w.systems[bundle] == nil {
-		w.systems[bundle], err = bundle.Open(ctx, w.systems[system.Bundle{}], w.queue.File, w.scratch)
+		w.systems[bundle], err = bundle.Open(ctx, w.systems[open.Bundle{}], w.queue.File, w.scratch)
 	}
 	return w.systems[bundle], err
 }
@@ -201,7 +202,7 @@ func (w *worker) digest(ctx context.Context, queued sweep.Job, summary reports.R
 }
 
 // summaryOf returns a result as reports take it, without figures. An error is recorded as an early end.
-func summaryOf(result runner.Result, spec system.Spec) reports.Result {
+func summaryOf(result runner.Result, spec source.Spec) reports.Result {
 	j, made := result.Job, result.Run
 	if result.Err != nil && made.Ending().Kind == run.Completed {
 		made.End, made.Interrupted = run.End{Kind: run.Aborted}, result.Err.Error()

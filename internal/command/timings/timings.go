@@ -16,8 +16,10 @@ import (
 	"muster/checker"
 	"muster/internal/command/simulate"
 	"muster/internal/harness/runner"
-	"muster/internal/harness/system"
 	"muster/internal/results/exit"
+	"muster/internal/system/fit"
+	"muster/internal/system/open"
+	"muster/internal/system/source"
 	"muster/model/run"
 	"muster/model/timing"
 	"muster/reports"
@@ -29,7 +31,7 @@ import (
 
 // Measurement holds the options of muster timings.
 type Measurement struct {
-	Spec system.Spec
+	Spec source.Spec
 	// Experiments names the experiments to run; empty means all.
 	Experiments []string
 	// Seed is the first of Seeds seeds.
@@ -43,9 +45,8 @@ type Measurement struct {
 
 // Run measures, and writes the table and the page. Its error carries the exit code.
 func (m Measurement) Run(ctx context.Context) (err error) {
-	if s := m.Spec; s.Registry+s.System+s.Finding+s.Next+s.Protocol+s.Profile != "" || s.Applications.Any() {
-		return errors.New("the experiments repeat fixed requests that were measured on Nacos, so they cannot be combined " +
-			"with --registry, --system, --hunt, --node-next, --protocol, --profile or --provider")
+	if err := m.Spec.Check(source.Timings); err != nil {
+		return err
 	}
 	if m.Spec, err = m.Spec.Resolve(); err != nil {
 		return err
@@ -57,7 +58,7 @@ func (m Measurement) Run(ctx context.Context) (err error) {
 	var jobs []scenarios.Job
 	for _, e := range chosen {
 		for i := range uint64(m.Seeds) {
-			scenario, err := m.Spec.Fit(e.Scenario(m.Seed + i))
+			scenario, err := fit.Scenario(m.Spec.Describe(), e.Scenario(m.Seed+i))
 			if err != nil {
 				return err
 			}
@@ -107,7 +108,7 @@ func (m Measurement) results(
 		}
 		return results, nil, nil
 	}
-	on, err := system.Open(ctx, m.Spec, m.Stderr)
+	on, err := open.New(ctx, m.Spec, m.Stderr)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -168,7 +169,8 @@ func (m Measurement) report(
 	}
 	shown.Rows = timings.Table(all)
 	// The reasons apply only to muster's node without defects. Other nodes are expected to have other figures.
-	modified := m.Spec.AsNacos || len(m.Spec.Defects) > 0 || m.Spec.ThirdParty()
+	d := m.Spec.Describe()
+	modified := d.Server.ImitatesNacos || len(d.Server.Defects) > 0 || !d.Can.ShowKnownBehaviour
 	for i := range shown.Rows {
 		if modified {
 			shown.Rows[i].Reason, shown.Rows[i].Kind = "", ""

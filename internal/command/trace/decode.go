@@ -16,9 +16,9 @@ import (
 	"muster/internal/harness/programs"
 	"muster/internal/harness/runs"
 	"muster/internal/harness/simtestcore"
-	"muster/internal/harness/system"
 	"muster/internal/host/progress"
 	"muster/internal/stage/rerun"
+	"muster/internal/system/open"
 	"muster/model/run"
 	"muster/reports"
 	"muster/scenarios/simulated"
@@ -101,7 +101,7 @@ func captureMessages(
 		}
 		return err
 	}
-	on, err := system.Reopen(ctx, before, log)
+	on, err := open.Again(ctx, before, log)
 	if err != nil {
 		return err
 	}

@@ -12,9 +12,9 @@ import (
 	"muster/internal/base/visible"
 	"muster/internal/command/replay"
 	"muster/internal/harness/simtestcore"
-	"muster/internal/harness/system"
 	"muster/internal/results/exit"
 	"muster/internal/stage/rerun"
+	"muster/internal/system/open"
 	"muster/model/run"
 	"muster/scenarios/simulated"
 	"muster/sim/trace"
@@ -126,7 +126,7 @@ func compareInFull(
 func repeatInFull(
 	ctx context.Context, original run.Folder, before run.Run, until time.Duration, folder run.Folder, log io.Writer,
 ) error {
-	on, err := system.Reopen(ctx, before, log)
+	on, err := open.Again(ctx, before, log)
 	if err != nil {
 		return err
 	}

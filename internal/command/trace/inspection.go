@@ -12,8 +12,8 @@ import (
 	"muster/internal/command/replay"
 	"muster/internal/harness/runs"
 	"muster/internal/harness/simtestcore"
-	"muster/internal/harness/system"
 	"muster/internal/inspect/worldview"
+	"muster/internal/system/open"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -70,7 +70,7 @@ func (in Inspection) open(
 	if err := in.Folder.Intact(before); err != nil {
 		return nil, err
 	}
-	on, err := system.Reopen(ctx, before, in.Stderr)
+	on, err := open.Again(ctx, before, in.Stderr)
 	if err != nil {
 		return nil, err
 	}

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/harness/system"
 	"muster/internal/host/progress"
+	"muster/internal/system/open"
 	"muster/registries"
 	"muster/registries/cluster"
 	"muster/registries/known"
@@ -24,7 +24,7 @@ const ownHosts = "127.0.0"
 // Run starts a cluster of the registry NAME[@VERSION], or of muster's own if name is empty, and prints its addresses on
 // out. It stops the cluster when ctx ends or a node exits.
 func Run(ctx context.Context, name string, nodes int, out, log io.Writer) error {
-	system.RemoveLeftovers(log)
+	open.RemoveLeftovers(log)
 	release, err := install(ctx, name, log)
 	if err != nil {
 		return err
@@ -62,7 +62,7 @@ func install(ctx context.Context, name string, log io.Writer) (*live.Release, er
 	if err != nil {
 		return nil, err
 	}
-	return system.Fetch(ctx, registry, version, log)
+	return open.Fetch(ctx, registry, version, log)
 }
 
 // title names a server, with its version if it has one.

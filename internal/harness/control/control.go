@@ -6,9 +6,10 @@ import (
 	"io"
 	"slices"
 
-	"muster/internal/harness/system"
 	"muster/internal/inspect/changes"
 	"muster/internal/stage/rerun"
+	"muster/internal/system/open"
+	"muster/internal/system/source"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim"
@@ -17,7 +18,7 @@ import (
 
 // Control is a different program, on which a failing case is repeated.
 type Control struct {
-	*system.System
+	*open.System
 	// Name can be the subject of a sentence.
 	Name string
 	// IsLastCommit is false for muster's own node.
@@ -26,23 +27,23 @@ type Control struct {
 
 // Open builds the control of a simulated system: the last commit if the sources have edits, and otherwise muster's
 // own node for a system with another. It returns nil if there is none, or if that would be the same program.
-func Open(ctx context.Context, s *system.System, log io.Writer) (*Control, error) {
-	control, err := open(ctx, s, log)
+func Open(ctx context.Context, s *open.System, log io.Writer) (*Control, error) {
+	control, err := find(ctx, s, log)
 	if err != nil || control == nil || SameProgram(ctx, s, control.System) {
 		return nil, err
 	}
 	return control, nil
 }
 
-func open(ctx context.Context, s *system.System, log io.Writer) (*Control, error) {
+func find(ctx context.Context, s *open.System, log io.Writer) (*Control, error) {
 	if s.Edited(ctx) {
 		base, err := s.OpenLastCommit(ctx, log)
 		return &Control{base, "the last commit", true}, err
 	}
-	if s.Spec.Node == "" || s.Spec.HasApplications() {
+	if !s.Can.RefuseFlags || s.Spec.HasApplications() {
 		return nil, nil
 	}
-	own, err := system.Open(ctx, system.Spec{}, log)
+	own, err := open.New(ctx, source.Spec{}, log)
 	if err == nil && own.Edited(ctx) {
 		own, err = own.OpenLastCommit(ctx, log)
 	}
@@ -51,14 +52,14 @@ func open(ctx context.Context, s *system.System, log io.Writer) (*Control, error
 
 // Identical reports whether two simulated systems start the same bytes in the same way, so that all their runs are the
 // same.
-func Identical(s, other *system.System) bool {
+func Identical(s, other *open.System) bool {
 	return sameStart(s, other) && slices.EqualFunc(s.Programs.Guests(), other.Programs.Guests(),
 		func(a, b run.Guest) bool { return a.SHA256 == b.SHA256 })
 }
 
 // SameProgram is like Identical, but also accepts nodes and clients whose sources differ only in comments, or that are
 // built from the same sources in another way. Such a system is no control, although its runs may differ.
-func SameProgram(ctx context.Context, s, other *system.System) bool {
+func SameProgram(ctx context.Context, s, other *open.System) bool {
 	_, clients := s.Programs.ServerModules()
 	_, otherClients := other.Programs.ServerModules()
 	sameApplications := slices.EqualFunc(s.Programs.Applications(), other.Programs.Applications(),
@@ -68,7 +69,7 @@ func SameProgram(ctx context.Context, s, other *system.System) bool {
 }
 
 // sameStart reports whether the system files, if there are any, start their nodes in the same way.
-func sameStart(s, other *system.System) bool {
+func sameStart(s, other *open.System) bool {
 	a, b := s.Spec.File(), other.Spec.File()
 	return a == b || a != nil && b != nil && a.StartHash() == b.StartHash()
 }
@@ -84,7 +85,7 @@ func sameCode(ctx context.Context, one, another guest.Program) bool {
 
 // RefusedFlag returns the flag of a scenario that has made a system's nodes exit, or "". made is the system's run of
 // that scenario. Such a run says nothing about a failure.
-func RefusedFlag(ctx context.Context, on *system.System, s scenarios.Scenario, made run.Run) (string, error) {
+func RefusedFlag(ctx context.Context, on *open.System, s scenarios.Scenario, made run.Run) (string, error) {
 	if made.Ending().Kind != run.Exited {
 		return "", nil
 	}
@@ -107,7 +108,7 @@ func (c *Control) Adapt(ctx context.Context, s scenarios.Scenario, folder run.Fo
 // WithMovedLines returns a scenario whose faults name the lines of a system, instead of those of the other version
 // that made the run in a folder.
 func WithMovedLines(
-	ctx context.Context, s *system.System, scenario scenarios.Scenario, folder run.Folder,
+	ctx context.Context, s *open.System, scenario scenarios.Scenario, folder run.Folder,
 ) scenarios.Scenario {
 	record, _ := rerun.ReadFolder(folder) // without a record, the lines stay
 	plan := record.Plan(ctx, s.Programs.Built())

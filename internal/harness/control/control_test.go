@@ -5,7 +5,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/harness/system"
+	"muster/internal/system/open"
+	"muster/internal/system/source"
 	"muster/internal/testing/slow"
 	"muster/scenarios/simulated"
 	"muster/sim/guest"
@@ -14,11 +15,11 @@ import (
 // muster's own node has another hash when it is named by --node, but is no different program.
 func TestMustersNodeIsNoControlForItself(t *testing.T) {
 	slow.Test(t, "it builds the node as a user's program")
-	spec, err := system.Spec{Node: "../../../cmd/registry"}.Resolve()
+	spec, err := source.Spec{Node: "../../../cmd/registry"}.Resolve()
 	require.NoError(t, err)
-	named, err := system.Open(t.Context(), spec, t.Output())
+	named, err := open.New(t.Context(), spec, t.Output())
 	require.NoError(t, err)
-	own, err := system.Open(t.Context(), system.Spec{}, t.Output())
+	own, err := open.New(t.Context(), source.Spec{}, t.Output())
 	require.NoError(t, err)
 	require.True(t, SameProgram(t.Context(), named, own))
 	c, err := Open(t.Context(), named, t.Output())
@@ -35,10 +36,10 @@ func TestOtherClientsMakeAnotherProgram(t *testing.T) {
 		return built
 	}
 	one, another := build("../../../cmd/muster/testdata/panics"), build("../../../cmd/muster/testdata/idle")
-	with := func(clients guest.Program) *system.System {
+	with := func(clients guest.Program) *open.System {
 		programs, err := simulated.ServerPrograms(t.Context(), simulated.Server{Program: one}, clients)
 		require.NoError(t, err)
-		return system.Simulated(system.Spec{}, programs)
+		return open.Simulated(source.Spec{}, programs)
 	}
 	s, same, other := with(one), with(one), with(another)
 	require.True(t, Identical(s, same))

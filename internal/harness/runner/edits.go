@@ -3,9 +3,9 @@ package runner
 import (
 	"context"
 
-	"muster/internal/harness/system"
 	"muster/internal/host/revision"
 	"muster/internal/results/brief"
+	"muster/internal/system/open"
 	"muster/model/run"
 )
 
@@ -16,10 +16,10 @@ const shortHash = 12
 // longer lacks them, so the command names the earlier commit by its hash. It reports whether the command has changed.
 func RefreshEdits(ctx context.Context, folder run.Folder) (changed bool, _ error) {
 	edits, found := brief.ReadEdits(folder)
-	if !found || edits.Against != system.LastCommit || len(edits.Commit) < shortHash {
+	if !found || edits.Against != open.LastCommit || len(edits.Commit) < shortHash {
 		return false, nil
 	}
-	if last, err := revision.Find(ctx, edits.Folder, system.LastCommit); err != nil || last.Commit == edits.Commit {
+	if last, err := revision.Find(ctx, edits.Folder, open.LastCommit); err != nil || last.Commit == edits.Commit {
 		return false, nil // the repository may be on another computer
 	}
 	edits.Against = edits.Commit[:shortHash]

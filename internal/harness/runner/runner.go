@@ -13,8 +13,8 @@ import (
 
 	"muster/checker"
 	"muster/internal/base/pool"
-	"muster/internal/harness/system"
 	"muster/internal/results/brief"
+	"muster/internal/system/open"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -22,7 +22,7 @@ import (
 
 // Runner runs jobs and judges each run. Its methods are safe for concurrent use.
 type Runner struct {
-	System *system.System
+	System *open.System
 	// Options configure simulated stages.
 	Options simulated.Options
 	// Jobs is the number of concurrent runs; 0 means 1.

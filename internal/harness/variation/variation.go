@@ -16,31 +16,36 @@ import (
 	"strings"
 
 	"muster/internal/base/words"
-	"muster/internal/harness/system"
+	"muster/internal/system/fit"
+	"muster/internal/system/open"
+	"muster/internal/system/source"
 	"muster/model/run"
 	"muster/scenarios"
 )
 
-// Prepare is like system.Prepare, but returns each chosen scenario once for each combination of values. It refuses bad
+// Prepare is like open.Prepare, but returns each chosen scenario once for each combination of values. It refuses bad
 // fields and values before it builds anything.
 func (a Axes) Prepare(
-	ctx context.Context, spec system.Spec, chosen []scenarios.Scenario, log io.Writer,
-) (*system.System, []scenarios.Scenario, error) {
+	ctx context.Context, spec source.Spec, chosen []scenarios.Scenario, log io.Writer,
+) (*open.System, []scenarios.Scenario, error) {
 	chosen, err := a.Expand(spec, chosen, log)
 	if err != nil {
 		return nil, nil, err
 	}
-	return system.Prepare(ctx, spec, chosen, log)
+	return open.Prepare(ctx, spec, chosen, log)
 }
 
 // Expand returns each chosen scenario once for each combination of values, not yet fitted to the system. Without an
 // axis, it returns chosen. It writes to log which names it takes for settings.
-func (a Axes) Expand(spec system.Spec, chosen []scenarios.Scenario, log io.Writer) ([]scenarios.Scenario, error) {
+func (a Axes) Expand(spec source.Spec, chosen []scenarios.Scenario, log io.Writer) ([]scenarios.Scenario, error) {
 	if !a.Given() {
 		return chosen, nil
 	}
-	if len(chosen) == 0 || spec.Finding != "" {
+	if len(chosen) == 0 {
 		return nil, errors.New("--vary needs a SCENARIO: a file, or a name that muster scenarios lists")
+	}
+	if err := spec.Check(source.Vary); err != nil {
+		return nil, err
 	}
 	spec, err := spec.Resolve()
 	if err != nil {
@@ -69,8 +74,9 @@ type target struct {
 }
 
 // targets finds the field of each axis.
-func (a Axes) targets(spec system.Spec, s scenarios.Scenario, log io.Writer) (targets []target, _ error) {
-	all, anyWord := fieldsOf(s), spec.Registry != "" // Consul, NATS and ZooKeeper have settings of one word
+func (a Axes) targets(spec source.Spec, s scenarios.Scenario, log io.Writer) (targets []target, _ error) {
+	all := fieldsOf(s)
+	anyWord := !spec.Describe().Can.RunUnadapted // Consul, NATS and ZooKeeper have settings of one word
 	for _, axis := range a.all {
 		f, guessed, err := all.find(axis.name, anyWord)
 		if err != nil {
@@ -114,14 +120,14 @@ func (t target) yaml(value string) string {
 }
 
 // expand returns a scenario for each combination. The values of the last axis change fastest.
-func (a Axes) expand(spec system.Spec, s scenarios.Scenario, log io.Writer) (all []scenarios.Scenario, _ error) {
+func (a Axes) expand(spec source.Spec, s scenarios.Scenario, log io.Writer) (all []scenarios.Scenario, _ error) {
 	targets, err := a.targets(spec, s, log)
 	if err != nil {
 		return nil, err
 	}
 	study := s.Text() + spec.Slug()
 	if spec.Settings != "" || s.Cluster.SettingsFile != "" {
-		configured, _ := spec.Fit(s) // each combination reports the error
+		configured, _ := fit.Scenario(spec.Describe(), s) // each combination reports the error
 		study += fmt.Sprint(configured.Cluster.Settings)
 	}
 	for _, t := range targets {
@@ -135,12 +141,12 @@ func (a Axes) expand(spec system.Spec, s scenarios.Scenario, log io.Writer) (all
 		for i, t := range targets {
 			edits[t.path] = t.yaml(values[i].Text)
 		}
-		var fit scenarios.Scenario
+		var adapted scenarios.Scenario
 		var omitted []run.Omission
 		edited, err := s.Edited(edits)
 		edited.Varied = variation
 		if err == nil {
-			fit, omitted, err = spec.Adapt(edited)
+			adapted, omitted, err = fit.Adapt(spec.Describe(), edited)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("--vary %s: %w", words.Truncated(variation.String(), 200), err)
@@ -148,7 +154,8 @@ func (a Axes) expand(spec system.Spec, s scenarios.Scenario, log io.Writer) (all
 		for _, o := range omitted {
 			reasons[o.What] = o.Why
 		}
-		all, fitted = append(all, edited), append(fitted, fit)
+		all = append(all, edited)
+		fitted = append(fitted, adapted)
 	}
 	for i, t := range targets {
 		if one, other, same := t.sameValue(i, all); same {

@@ -11,8 +11,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/harness/system"
 	"muster/internal/harness/variation"
+	"muster/internal/system/source"
 	"muster/model"
 	"muster/scenarios"
 )
@@ -32,7 +32,7 @@ func read(t *testing.T, text string) []scenarios.Scenario {
 	return all
 }
 
-func expand(spec system.Spec, chosen []scenarios.Scenario, arguments ...string) ([]scenarios.Scenario, error) {
+func expand(spec source.Spec, chosen []scenarios.Scenario, arguments ...string) ([]scenarios.Scenario, error) {
 	var axes variation.Axes
 	for _, argument := range arguments {
 		if err := axes.Add(argument); err != nil {
@@ -76,7 +76,7 @@ func TestAValueActsAsIfTheFileHadIt(t *testing.T) {
 		},
 	} {
 		t.Run(c.vary, func(t *testing.T) {
-			varied, err := expand(system.Spec{}, read(t, c.file), c.vary)
+			varied, err := expand(source.Spec{}, read(t, c.file), c.vary)
 			require.NoError(t, err)
 			written := read(t, c.written)
 			require.Len(t, varied, len(written))
@@ -97,7 +97,7 @@ func TestAScenarioOfTheCatalogChangesOnlyInItsField(t *testing.T) {
 	}
 	calm, err := scenarios.Find("calm")
 	require.NoError(t, err)
-	varied, err := expand(system.Spec{}, []scenarios.Scenario{calm}, "protocol=grpc")
+	varied, err := expand(source.Spec{}, []scenarios.Scenario{calm}, "protocol=grpc")
 	require.NoError(t, err)
 	assert.Equal(t, calm.Over(model.GRPC).Text(), varied[0].Text(), "as with --protocol")
 	assert.Equal(t, "muster simulate calm --seed 1 --vary load.protocol=grpc",
@@ -105,9 +105,9 @@ func TestAScenarioOfTheCatalogChangesOnlyInItsField(t *testing.T) {
 }
 
 func TestMistakesAreRefused(t *testing.T) {
-	etcd, grpc := system.Spec{Registry: "etcd"}, system.Spec{Variant: system.Variant{Protocol: "grpc"}}
+	etcd, grpc := source.Spec{Registry: "etcd"}, source.Spec{Variant: source.Variant{Protocol: "grpc"}}
 	for _, c := range []struct {
-		spec       system.Spec
+		spec       source.Spec
 		vary, says string
 	}{
 		{vary: "nodes", says: "must be a field and its values"},
@@ -151,7 +151,7 @@ func TestMistakesAreRefused(t *testing.T) {
 			assert.ErrorContains(t, err, c.says)
 		})
 	}
-	_, err := expand(system.Spec{}, nil, "nodes=3")
+	_, err := expand(source.Spec{}, nil, "nodes=3")
 	assert.ErrorContains(t, err, "needs a SCENARIO")
 }
 
@@ -159,14 +159,14 @@ func TestASettingOfOneWordIsAnnounced(t *testing.T) {
 	var axes variation.Axes
 	var log strings.Builder
 	require.NoError(t, axes.Add("raft_multiplier=1,5"))
-	all, err := axes.Expand(system.Spec{Registry: "consul", Live: true}, read(t, lostLeader), &log)
+	all, err := axes.Expand(source.Spec{Registry: "consul", Live: true}, read(t, lostLeader), &log)
 	require.NoError(t, err)
 	assert.Equal(t, map[string]string{"raft_multiplier": "5"}, all[1].Cluster.Settings)
 	assert.Contains(t, log.String(), "varying raft_multiplier as a setting")
 }
 
 func TestAFieldMayMatterForOnlySomeValuesOfTheOther(t *testing.T) {
-	all, err := expand(system.Spec{}, read(t, lostLeader), "protocol=grpc,http", "load.lease=20s,40s")
+	all, err := expand(source.Spec{}, read(t, lostLeader), "protocol=grpc,http", "load.lease=20s,40s")
 	require.NoError(t, err)
 	assert.Len(t, all, 4)
 }
@@ -174,7 +174,7 @@ func TestAFieldMayMatterForOnlySomeValuesOfTheOther(t *testing.T) {
 func TestEachCombinationHasItsOwnFolderAndCommand(t *testing.T) {
 	long := strings.Repeat("x", 300)
 	file := read(t, lostLeader)
-	all, err := expand(system.Spec{}, file, "plan[1].at=30s,1m",
+	all, err := expand(source.Spec{}, file, "plan[1].at=30s,1m",
 		`server-name-prefix=a,A,a-b,a/b,../..,"a,b",<é>,`+long+"1,"+long+"2")
 	require.NoError(t, err)
 	require.Len(t, all, 18)
@@ -182,12 +182,12 @@ func TestEachCombinationHasItsOwnFolderAndCommand(t *testing.T) {
 	for _, s := range all {
 		assert.Equal(t, "ours", s.Name, "the name decides the random choices")
 		assert.Equal(t, all[0].Varied.Study, s.Varied.Study)
-		folder := string(system.Spec{}.Job("out", s, 1).Folder)
+		folder := string(source.Spec{}.Job("out", s, 1).Folder)
 		assert.Regexp(t, `^out/ours-[\w.,=+-]{1,100}$`, folder)
 		folders[strings.ToLower(folder)] = true
 
 		values := s.Varied.Values
-		again, err := expand(system.Spec{}, file, values[0].String(), values[1].String())
+		again, err := expand(source.Spec{}, file, values[0].String(), values[1].String())
 		require.NoError(t, err)
 		assert.Equal(t, []scenarios.Scenario{s}, again, "the values that a run prints select that run")
 	}
@@ -199,12 +199,12 @@ func TestEachCombinationHasItsOwnFolderAndCommand(t *testing.T) {
 
 func TestAnEditedFileIsAnotherStudy(t *testing.T) {
 	file := read(t, lostLeader)
-	before, err := expand(system.Spec{}, file, "nodes=3")
+	before, err := expand(source.Spec{}, file, "nodes=3")
 	require.NoError(t, err)
 	require.NoError(t, os.WriteFile(file[0].File, []byte(lostLeader+"lasts: 5m"), 0o666))
 	file, err = scenarios.ReadFile(file[0].File)
 	require.NoError(t, err)
-	after, err := expand(system.Spec{}, file, "nodes=3")
+	after, err := expand(source.Spec{}, file, "nodes=3")
 	require.NoError(t, err)
 	assert.NotEqual(t, before[0].Varied.Study, after[0].Varied.Study)
 }

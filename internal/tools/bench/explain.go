@@ -15,7 +15,8 @@ import (
 	"muster/internal/base/markdown"
 	"muster/internal/harness/runner"
 	"muster/internal/harness/runs"
-	"muster/internal/harness/system"
+	"muster/internal/system/open"
+	"muster/internal/system/source"
 	"muster/internal/tools/patches"
 	"muster/model/run"
 	"muster/scenarios"
@@ -74,7 +75,7 @@ func (b *bench) explanationOf(ctx context.Context, bug bug) (e explanation.Expla
 	if folder.ReadJSON(explanation.File, &e) == nil {
 		return e, nil
 	}
-	var spec system.Spec
+	var spec source.Spec
 	measure := func() error {
 		if err := bug.provoke(ctx, spec, folder); err != nil {
 			return err
@@ -104,7 +105,7 @@ func (b *bench) explanationOf(ctx context.Context, bug bug) (e explanation.Expla
 }
 
 // provoke leaves the run of the first seed that shows the bug in a folder.
-func (b bug) provoke(ctx context.Context, spec system.Spec, folder run.Folder) error {
+func (b bug) provoke(ctx context.Context, spec source.Spec, folder run.Folder) error {
 	const maxSeeds = 60
 	if b.scenario == "" {
 		spec.Finding = b.name
@@ -113,7 +114,7 @@ func (b bug) provoke(ctx context.Context, spec system.Spec, folder run.Folder) e
 	if err != nil {
 		return err
 	}
-	on, err := system.Open(ctx, spec, os.Stderr)
+	on, err := open.New(ctx, spec, os.Stderr)
 	if err != nil {
 		return err
 	}

@@ -10,7 +10,7 @@ import (
 
 	"muster/checker"
 	"muster/internal/harness/runner"
-	"muster/internal/harness/system"
+	"muster/internal/system/open"
 	"muster/model/run"
 	"muster/scenarios/explore"
 	"muster/scenarios/simulated"
@@ -21,7 +21,7 @@ const searchSeeds = 1000
 
 // explored runs searches as a plain muster explore does, but continues after failures. Each search has one job, because
 // the number of jobs changes its runs.
-func (s soak) explored(ctx context.Context, node *system.System) (*tally, error) {
+func (s soak) explored(ctx context.Context, node *open.System) (*tally, error) {
 	t := newTally(s.log)
 	t.explored = true
 	if s.runs == 0 {

@@ -10,7 +10,8 @@ import (
 
 	"muster/internal/base/pool"
 	"muster/internal/harness/runner"
-	"muster/internal/harness/system"
+	"muster/internal/system/fit"
+	"muster/internal/system/open"
 	"muster/internal/tools/soak/generate"
 	"muster/model/run"
 	"muster/scenarios"
@@ -19,7 +20,7 @@ import (
 )
 
 // generated runs the generated scenarios.
-func (s soak) generated(ctx context.Context, node *system.System) (*tally, error) {
+func (s soak) generated(ctx context.Context, node *open.System) (*tally, error) {
 	t := newTally(s.log)
 	return t, each(ctx, s.jobs, s.scenarios, func(ctx context.Context, i int) error {
 		folder := filepath.Join(s.out, "gen", generate.Name(s.seed, s.first+i))
@@ -42,12 +43,12 @@ func (s soak) generated(ctx context.Context, node *system.System) (*tally, error
 }
 
 // simulate runs a scenario file as muster simulate does, but writes no trace and no report.
-func simulate(ctx context.Context, node *system.System, file string, folder run.Folder) (runner.Result, error) {
+func simulate(ctx context.Context, node *open.System, file string, folder run.Folder) (runner.Result, error) {
 	read, err := scenarios.ReadFile(file)
 	if err != nil {
 		return runner.Result{}, err
 	}
-	scenario, err := node.Spec.Fit(read[0])
+	scenario, err := fit.Scenario(node.Description, read[0])
 	if err != nil {
 		return runner.Result{}, err
 	}

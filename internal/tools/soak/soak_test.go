@@ -14,9 +14,10 @@ import (
 
 	"muster/checker"
 	"muster/internal/harness/runner"
-	"muster/internal/harness/system"
 	"muster/internal/results/exit"
 	"muster/internal/results/knownfile"
+	"muster/internal/system/open"
+	"muster/internal/system/source"
 	"muster/internal/testing/slow"
 	"muster/model/run"
 	"muster/scenarios/explore"
@@ -26,7 +27,7 @@ func TestUndamagedNodeViolatesNothing(t *testing.T) {
 	slow.Test(t, "it simulates generated scenarios")
 	count := slow.Size(4, 30)
 	s := soak{seed: 1, first: 1, scenarios: count, jobs: runtime.GOMAXPROCS(0), out: t.TempDir(), log: t.Output()}
-	node, err := system.Open(t.Context(), system.Spec{}, s.log)
+	node, err := open.New(t.Context(), source.Spec{}, s.log)
 	require.NoError(t, err)
 	generated, err := s.generated(t.Context(), node)
 	require.NoError(t, err)
@@ -41,7 +42,7 @@ func TestFormerAlarmsViolateNothing(t *testing.T) {
 	require.NoError(t, err)
 	require.NotEmpty(t, files)
 	// The faults or the load of these files leave nothing to judge for some properties.
-	open := map[string][]checker.Property{
+	undecided := map[string][]checker.Property{
 		"rare-heartbeats.yaml": {checker.Kept}, "accounts-in-minority.yaml": {checker.Kept},
 		"stale-copy-tips-the-threshold.yaml": {checker.Spread},
 
@@ -51,7 +52,7 @@ func TestFormerAlarmsViolateNothing(t *testing.T) {
 		"ring-from-the-start.yaml":    {checker.Linearizable, checker.Exercised},
 		"lease-across-zones.yaml":     {checker.Linearizable, checker.Durable, checker.Exercised},
 	}
-	node, err := system.Open(t.Context(), system.Spec{}, t.Output())
+	node, err := open.New(t.Context(), source.Spec{}, t.Output())
 	require.NoError(t, err)
 	for _, file := range files {
 		t.Run(filepath.Base(file), func(t *testing.T) {
@@ -60,7 +61,7 @@ func TestFormerAlarmsViolateNothing(t *testing.T) {
 			require.NoError(t, errors.Join(err, result.Err))
 			for _, verdict := range result.Verdicts {
 				assert.NotEqual(t, checker.Violated, verdict.Outcome, "%s", verdict)
-				if !slices.Contains(open[filepath.Base(file)], verdict.Property) {
+				if !slices.Contains(undecided[filepath.Base(file)], verdict.Property) {
 					assert.True(t, verdict.AsExpected(), "%s", verdict)
 				}
 			}
@@ -71,7 +72,7 @@ func TestFormerAlarmsViolateNothing(t *testing.T) {
 func TestKeptRunsAreThoseOfAPlainSearch(t *testing.T) {
 	slow.Test(t, "it makes a search twice")
 	s := soak{seed: 1, runs: 4, perSearch: 4, jobs: 1, keep: true, out: t.TempDir(), log: t.Output()}
-	node, err := system.Open(t.Context(), system.Spec{}, s.log)
+	node, err := open.New(t.Context(), source.Spec{}, s.log)
 	require.NoError(t, err)
 	explored, err := s.explored(t.Context(), node)
 	require.NoError(t, err)

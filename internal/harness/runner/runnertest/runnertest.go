@@ -11,7 +11,8 @@ import (
 	"time"
 
 	"muster/checker"
-	"muster/internal/harness/system"
+	"muster/internal/system/open"
+	"muster/internal/system/source"
 	"muster/model"
 	"muster/model/run"
 	"muster/scenarios"
@@ -84,22 +85,22 @@ func (s *Stage) Finish(context.Context) (scenarios.Ending, error) {
 func (s *Stage) Close() error { return s.CloseFails }
 
 // System returns a system that gets each stage from next. It counts every finished run as its own.
-func System(next func() *Stage) *system.System {
-	return &system.System{
+func System(next func() *Stage) *open.System {
+	return &open.System{
 		NewStage: func(simulated.Options) scenarios.Stage { return next() },
 		Made:     func(context.Context, run.Run, scenarios.Job, simulated.Options) bool { return true },
 	}
 }
 
 // Quiet returns a system on which nothing happens.
-func Quiet() *system.System { return System(func() *Stage { return &Stage{} }) }
+func Quiet() *open.System { return System(func() *Stage { return &Stage{} }) }
 
-var own = sync.OnceValues(func() (*system.System, error) {
-	return system.Open(context.Background(), system.Spec{}, io.Discard)
+var own = sync.OnceValues(func() (*open.System, error) {
+	return open.New(context.Background(), source.Spec{}, io.Discard)
 })
 
 // Own returns muster's node on simulated machines. It is built once for all tests.
-func Own(t testing.TB) *system.System {
+func Own(t testing.TB) *open.System {
 	t.Helper()
 	on, err := own()
 	if err != nil {

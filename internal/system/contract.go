@@ -1,0 +1,80 @@
+package system
+
+import (
+	"slices"
+
+	"muster/checker"
+	"muster/registries"
+)
+
+// Contract says what a system can do, what it promises, and how long it takes.
+type Contract struct {
+	Can    Capabilities
+	Timers Timers
+	// Design holds the traits from which the promises follow. Read its times from Timers.
+	Design registries.Promises
+	// Properties are those by which the system is judged under faults.
+	Properties []checker.Property
+	// Unpromised names the properties by which it is never judged, unless a scenario file expects them.
+	Unpromised []string
+	// Tolerances, if not empty, replace those that the stage declares.
+	Tolerances []string
+	// Declared is set if the user has written the contract. Otherwise it is what muster knows of the system.
+	Declared bool
+}
+
+// Promises reports whether the system is judged by a property under faults.
+func (c Contract) Promises(property checker.Property) bool {
+	return slices.Contains(c.Properties, property)
+}
+
+// WhyUnpromised returns the reason why the catalog and searches do not judge the system by a property.
+func (d Description) WhyUnpromised() string {
+	if d.Declared {
+		return d.Server.Name + " does not promise it"
+	}
+	return "muster knows of no such promise by " + d.Server.Name
+}
+
+// promisedBy returns Contract.Properties for a registry.
+func promisedBy(facts registries.Facts) []checker.Property {
+	return slices.DeleteFunc(slices.Clone(checker.Properties), func(p checker.Property) bool {
+		return !promises(facts, p)
+	})
+}
+
+// promises reports whether a registry is judged by a property under faults.
+func promises(facts registries.Facts, property checker.Property) bool {
+	if slices.Contains(facts.Unpromised, string(property)) {
+		return false
+	}
+	switch promises := facts.Promises; property {
+	case checker.OneLeader:
+		return promises.Terms
+	case checker.Pushed:
+		return !promises.NoWatch // without a promised time, only wrong and stuck subscribers count
+	case checker.NoGhost:
+		// A client that does not know whether it registered does not deregister. If none does, there is nothing to
+		// judge.
+		return promises.Agrees && !promises.Breaks
+	case checker.NoLoss, checker.AsWritten, checker.Available:
+		return promises.Agrees
+	case checker.Converged:
+		return promises.Agrees || promises.Reconciles
+	case checker.Kept:
+		return promises.Agrees && !promises.MayOmit
+	case checker.Spread:
+		return promises.Agrees && !promises.MayLag
+	case checker.MonotonicReads:
+		return promises.Sessions
+	case checker.Expiry:
+		return !promises.Preserves
+	case checker.Durable:
+		return promises.Persistent
+	case checker.Unblocked:
+		return facts.Guest != nil
+	case checker.Linearizable:
+		return promises.Persistent && promises.Linearizable
+	}
+	return property == checker.Scoped || property == checker.Exercised
+}

@@ -1,0 +1,82 @@
+package fit
+
+import (
+	"slices"
+	"time"
+
+	"muster/checker"
+	"muster/internal/system"
+	"muster/model"
+	"muster/model/run"
+	"muster/registries/nacos"
+	"muster/scenarios"
+)
+
+// AsNacos adapts a scenario to muster's node in the role of Nacos. It gets real Nacos's expectations and bounds from
+// [ToContract], so that the verdicts of the two can be compared. Its cluster and clients stay, since the node supports
+// them all. A scenario that cannot run on real Nacos keeps its expectations too, except for linearizable reads, which
+// Nacos does not offer. The run gets time for slow restarts, unless the scenario already asks for Nacos.
+func AsNacos(scenario scenarios.Scenario) scenarios.Scenario {
+	fitted := judgedAsNacos(scenario)
+	if !scenario.Cluster.AsNacos {
+		fitted = WithRestarts(fitted, scenario.Lasts, scenarios.NacosRestarts)
+	}
+	return fitted
+}
+
+// WithRestarts gives a scenario that may restart nodes extra time, in which its clients keep working. planned is its
+// length before [ToContract], whose extension counts towards that time unless the scenario ends with a roll call.
+func WithRestarts(scenario scenarios.Scenario, planned, extra time.Duration) scenarios.Scenario {
+	load, kinds := &scenario.Load, scenario.Plan.Kinds()
+	if scenario.Draw != nil || slices.Contains(kinds, run.KindRestart) || slices.Contains(kinds, run.KindUpgrade) {
+		if load.Stop > 0 {
+			load.Stop += extra
+		}
+		if last := len(load.RollCalls) - 1; last >= 0 && load.RollCalls[last].For == 0 {
+			load.RollCalls = slices.Clone(load.RollCalls)
+			load.RollCalls[last].From += extra
+			scenario.Lasts += extra
+			return scenario
+		}
+		scenario.Lasts = max(scenario.Lasts, planned+extra, load.Stop)
+	}
+	return scenario
+}
+
+// judgedAsNacos is AsNacos without the time for restarts.
+func judgedAsNacos(scenario scenarios.Scenario) scenarios.Scenario {
+	scenario.Cluster.AsNacos = true
+	bare := scenario
+	bare.Cluster = scenarios.Nodes(scenario.Cluster.Nodes).WithSpares(scenario.Cluster.Spares)
+	bare.Cluster.Zones, bare.Cluster.ZoneLinks = scenario.Cluster.Zones, scenario.Cluster.ZoneLinks // they decide times
+	bare.Cluster.ZoneDelay = scenario.Cluster.ZoneDelay
+	// Real Nacos gets only the basic form of a variety's clients, so fitting would drop checks of the others.
+	original := realNacos()
+	unchanged := !bare.Load.Variety.AddsClients() && Inapplicable(original, bare) == ""
+	if fitted, err := ToContract(original, bare); err == nil && unchanged {
+		fitted.Cluster = scenario.Cluster
+		fitted.Load.BeatInterval, fitted.Load.Variety = scenario.Load.BeatInterval, scenario.Load.Variety
+		return fitted
+	}
+	rest := scenario.Expect.Without(checker.Linearizable)
+	if scenario.File == "" {
+		if len(rest) == 0 { // it tests nothing else
+			return scenario
+		}
+		scenario.Expect = rest
+	}
+	scenario.Load.ReadModes = []model.ReadMode{model.ReadLocal}
+	return scenario.WithDefaultsFor(nil)
+}
+
+func realNacos() system.Description { return system.Registry(nacos.Registry{}, "") }
+
+// imitate fits a scenario to --as-nacos, or to its own cluster.as_nacos. Only muster's node has that mode.
+func imitate(d system.Description, scenario scenarios.Scenario) (scenarios.Scenario, error) {
+	if !d.Can.TakeNodeFlags {
+		scenario.Cluster.AsNacos = false
+	} else if d.Server.ImitatesNacos || scenario.Cluster.AsNacos {
+		scenario = AsNacos(scenario)
+	}
+	return scenario, nil
+}

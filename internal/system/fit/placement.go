@@ -1,0 +1,123 @@
+package fit
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"muster/checker"
+	"muster/internal/stage/ownership"
+	"muster/internal/system"
+	"muster/model"
+	"muster/scenarios"
+)
+
+// simulatedOnly are the properties that are measured in a fork of the run.
+var simulatedOnly = []checker.Property{checker.Released, checker.Unblocked}
+
+// forRealProcesses removes what only simulated machines offer.
+func forRealProcesses(_ system.Description, s scenarios.Scenario) (scenarios.Scenario, error) {
+	for _, property := range simulatedOnly {
+		if len(s.Expect) > 1 {
+			s.Expect = s.Expect.Without(property)
+		}
+	}
+	s.Cluster.Disk = ""
+	return s, nil
+}
+
+// withoutPersistent removes the clients of persistent instances, and the catalog's expectations that need them. The
+// expectations that a scenario file names stay, and their verdicts are undecided.
+func withoutPersistent(_ system.Description, s scenarios.Scenario) (scenarios.Scenario, error) {
+	s.Load.EphemeralClients += s.Load.PersistentClients
+	s.Load.EphemeralServices = max(s.Load.EphemeralServices, 1)
+	s.Load.PersistentClients, s.Load.PersistentServices = 0, 0
+	if s.File == "" {
+		s.Expect = s.Expect.Without(checker.Durable).Without(checker.Linearizable).Without(checker.LocalReads)
+	}
+	return s.WithDefaultsFor(nil), nil
+}
+
+// hasSteps reports whether a scenario has planned or randomly drawn steps.
+func hasSteps(s scenarios.Scenario) bool { return len(s.Plan) > 0 || s.Draw != nil }
+
+// faultless returns the names of the scenarios that suit a target: they have no faults, and the run can own all
+// that they write.
+func faultless() (names []string) {
+	for _, s := range scenarios.Catalog() {
+		if !hasSteps(s) && ownership.Check(OnRunningNodes(s, s.Cluster.Nodes).Load) == nil {
+			names = append(names, s.Name)
+		}
+	}
+	return names
+}
+
+// refusesSteps returns an error if a scenario has steps that cannot be performed where the nodes run.
+func refusesSteps(d system.Description, scenario scenarios.Scenario) error {
+	switch {
+	case !d.Can.StartNodes && len(scenario.Plan) > 0 && !scenario.Plan.HasFaults():
+		return fmt.Errorf("%s has routine operations, which muster does not perform on a --target; "+
+			"use --registry, or perform them yourself during muster live --watch", scenario.Name)
+	case !d.Can.InjectFaults && hasSteps(scenario):
+		return fmt.Errorf("%s injects faults, which --target does not allow; choose one of %s, "+
+			"or give your own commands for the faults with --commands (see docs/your-cluster.md)",
+			scenario.Name, strings.Join(faultless(), ", "))
+	case !d.Can.StartNodes && scenario.Plan.NamesZone():
+		return fmt.Errorf("%s aims a fault at a zone, but --target has no cluster.zones; name its nodes", scenario.Name)
+	}
+	return nil
+}
+
+// quiet is extra time for the nodes to settle at the end of a run, since the host may be busy.
+const quiet = 8 * time.Second
+
+// ToContractInRealTime is like [ToContract], but adds the time that real processes need.
+func ToContractInRealTime(d system.Description, scenario scenarios.Scenario) (scenarios.Scenario, error) {
+	planned := scenario.Lasts
+	scenario, err := ToContract(d, scenario)
+	if err != nil {
+		return scenario, err
+	}
+	scenario = WithRestarts(scenario, planned, d.Timers.Restart)
+	scenario.Lasts += quiet
+	return scenario, nil
+}
+
+// toTarget adapts a scenario to a cluster that already runs. It refuses clients that would change what is not theirs.
+func toTarget(d system.Description, scenario scenarios.Scenario) (scenarios.Scenario, error) {
+	if !d.Can.ReadLinearizably {
+		scenario = WithLocalReads(scenario)
+	}
+	scenario = OnRunningNodes(scenario, len(d.Placement.URLs))
+	if err := ownership.Check(scenario.Load); err != nil {
+		return scenario, fmt.Errorf("%s is refused: %w", scenario.Name, err)
+	}
+	return scenario, nil
+}
+
+// WithLocalReads adapts a scenario to nodes that offer only local reads, as those of Nacos do. Only a scenario file can
+// ask for the linearizability of such reads.
+func WithLocalReads(scenario scenarios.Scenario) scenarios.Scenario {
+	scenario.Load.ReadModes = []model.ReadMode{model.ReadLocal}
+	scenario.Expect = scenario.Expect.Without(checker.Linearizable)
+	if scenario.File == "" {
+		delete(scenario.Expect, checker.LocalReads)
+	}
+	return scenario
+}
+
+// OnRunningNodes adapts a scenario to any running cluster with the given number of nodes. The plan is kept, although a
+// Target skips all its faults. Conditions that only the nodes' logs show are dropped. So is the property running,
+// because no exit of a node can be seen, unless the scenario would then expect nothing.
+func OnRunningNodes(scenario scenarios.Scenario, nodes int) scenarios.Scenario {
+	scenario.Cluster = scenarios.Nodes(nodes)
+	if len(scenario.Expect) > 1 {
+		scenario.Expect = scenario.Expect.Without(checker.Running)
+	}
+	scenario.Load.Variety.Scopes = false // the run stays in its own namespace
+	scenario.Sometimes = slices.DeleteFunc(slices.Clone(scenario.Sometimes), func(c checker.Condition) bool {
+		return c == checker.MemberDown || c == checker.InstanceExpired || c == checker.SnapshotLoaded
+	})
+	return scenario
+}

@@ -1,0 +1,51 @@
+package fit
+
+import (
+	"errors"
+	"fmt"
+
+	"muster/internal/system"
+	"muster/model/run"
+	"muster/scenarios"
+)
+
+// Selection holds the scenarios that fit a system.
+type Selection struct {
+	Scenarios []scenarios.Scenario
+	// Omitted holds what was removed from each scenario, by title. NotRun names the scenarios that do not fit.
+	Omitted map[string][]run.Omission
+	NotRun  []run.Omission
+}
+
+// All adapts the chosen scenarios. If there are none, it selects the catalog's scenarios that the system supports, or
+// its clients' own scenario.
+func All(d system.Description, chosen []scenarios.Scenario) (Selection, error) {
+	all := Selection{Omitted: map[string][]run.Omission{}}
+	wholeCatalog := len(chosen) == 0
+	switch own := d.Clients.Scenario; {
+	case own != nil && !wholeCatalog:
+		return all, errors.New("--hunt draws a scenario from each seed, so it takes no SCENARIO")
+	case own != nil:
+		return Selection{Scenarios: []scenarios.Scenario{*own}}, nil
+	case wholeCatalog && d.Clients.Applications.Any():
+		chosen = scenarios.ApplicationCatalog()
+	case wholeCatalog:
+		chosen = scenarios.Catalog()
+	}
+	for _, scenario := range chosen {
+		switch why := Skips(d, scenario); {
+		case why != "" && wholeCatalog:
+			all.NotRun = append(all.NotRun, run.Omission{Kind: run.NotRun, What: scenario.Name, Why: why})
+			continue
+		case why != "" && d.Declared && scenario.File == "":
+			return all, fmt.Errorf("%s is not applicable to %s: %s", scenario.Name, d.Server.Name, why)
+		}
+		fitted, omitted, err := Adapt(d, scenario)
+		if err != nil {
+			return all, err
+		}
+		all.Scenarios = append(all.Scenarios, fitted)
+		all.Omitted[fitted.Varied.Title(fitted.Name)] = omitted
+	}
+	return all, nil
+}

@@ -1,0 +1,30 @@
+package fit
+
+import (
+	"strconv"
+
+	"muster/internal/system"
+	"muster/scenarios"
+)
+
+// onlyShortensLog reports whether a scenario of the catalog has no arguments but those for frequent snapshots, and can
+// do without them: the registry has its own settings for that, or the scenario also tests the shared services.
+func onlyShortensLog(d system.Description, scenario scenarios.Scenario) bool {
+	arguments := scenario.Cluster.Arguments
+	snapshots := scenario.File == "" && len(arguments) == 2 && arguments[0] == "--snapshot-every"
+	return snapshots && (len(shortLog(d)) > 0 || scenario.Load.Variety.Shares())
+}
+
+// shortLog returns the settings with which a registry takes snapshots and compacts most often.
+func shortLog(d system.Description) map[string]string {
+	settings := map[string]string{}
+	for _, r := range d.Server.Settings.Ranges {
+		switch {
+		case r.Compacts && len(r.Values) > 0:
+			settings[r.Setting] = r.Values[0]
+		case r.Compacts:
+			settings[r.Setting] = strconv.Itoa(r.Min) + r.Unit
+		}
+	}
+	return settings
+}

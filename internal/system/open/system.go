@@ -1,0 +1,87 @@
+// Package open fetches, builds and checks the programs of a system, and provides a stage for each run. [Prepare] leads
+// from a command's flags and scenarios to a system that is ready to run them.
+package open
+
+import (
+	"cmp"
+	"context"
+	"io"
+
+	"muster/internal/system"
+	"muster/internal/system/source"
+	"muster/model/run"
+	"muster/scenarios"
+	"muster/scenarios/simulated"
+)
+
+// System is a system whose programs are built. It is safe for concurrent use.
+type System struct {
+	system.Description
+	// Spec holds the flags, for the names and commands of runs.
+	Spec source.Spec
+	// NewStage returns the stage for one run. Live stages ignore the options.
+	NewStage func(simulated.Options) scenarios.Stage
+	// Made reports whether this build would repeat a finished run if it ran the job. It is nil if that cannot be known.
+	Made func(context.Context, run.Run, scenarios.Job, simulated.Options) bool
+	// Programs are the guests of a simulated system, and nil for a live one.
+	Programs *simulated.Programs
+	// NotRun names the scenarios that Prepare has skipped.
+	NotRun []run.Omission
+	// Refused holds the scenarios of NotRun that need a flag which the node refuses.
+	Refused []scenarios.Scenario
+
+	// omitted holds what Prepare removed from each scenario, by its name and varied values.
+	omitted map[string][]run.Omission
+	// modules are the guests that are not muster's own.
+	modules modules
+	// workload is the path of the clients' program, for a live system.
+	workload string
+	// edits caches the result of Edited. It is nil for a live system.
+	edits *edits
+}
+
+// Omitted returns what Prepare has removed from a scenario.
+func (s *System) Omitted(scenario scenarios.Scenario) []run.Omission {
+	return s.omitted[scenario.Varied.Title(scenario.Name)]
+}
+
+// Job is like source.Spec.Job, for a scenario from Prepare. The run records what was removed from the scenario.
+func (s *System) Job(out string, scenario scenarios.Scenario, seed uint64) scenarios.Job {
+	j := s.Spec.Job(out, scenario, seed)
+	j.Omitted = s.Omitted(scenario)
+	return j
+}
+
+// New fetches and builds the programs of a spec. That takes about a second if they are cached, and minutes if not. It
+// writes its progress to log. A system file must also pass a short check of each call.
+func New(ctx context.Context, spec source.Spec, log io.Writer) (*System, error) {
+	spec, err := spec.Resolve() // a stored run may name a file that is gone, or a version that this build does not know
+	if err != nil {
+		return nil, err
+	}
+	return build(ctx, spec, spec.Next != "", log)
+}
+
+// build is New for a resolved spec, and for scenarios that may upgrade nodes. Only live systems build the next version
+// in advance.
+func build(ctx context.Context, spec source.Spec, upgrades bool, log io.Writer) (s *System, err error) {
+	d := spec.Describe()
+	if d.Placement.Stage == scenarios.StageLive {
+		s, err = openLive(ctx, spec, upgrades, log)
+	} else if s, err = openSimulated(ctx, spec, log); err == nil {
+		err = s.addApplications(ctx, log)
+	}
+	if err == nil && d.Declared && !spec.Tried {
+		err = s.try(ctx, log)
+	}
+	return s, err
+}
+
+// Source says which sources a simulated third-party server was built from, such as "etcd@3.6.16". It is empty for
+// muster's node.
+func (s *System) Source() string {
+	if shims := cmp.Or(s.modules.server.Shims, s.modules.node.Shims); shims != "" {
+		return s.Server.Source + ", with your shims " + shims
+	}
+	return s.Server.Source
+}

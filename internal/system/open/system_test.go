@@ -1,0 +1,35 @@
+package open
+
+import (
+	"io"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"muster/internal/system/source"
+	"muster/internal/system/source/systemfile"
+	"muster/model/run"
+	"muster/sim/guest"
+)
+
+func TestRunOfAnUnknownVersionIsRefused(t *testing.T) {
+	stored := run.Run{Options: map[string]string{run.OptionRegistry: "etcd@2.0.0"}}
+	_, err := Again(t.Context(), stored, io.Discard)
+	require.ErrorContains(t, err, `unknown etcd version "2.0.0"`)
+}
+
+func TestSourceNamesWhatWasBuilt(t *testing.T) {
+	shimmed := modules{server: guest.Program{Shims: "os/user.go"}}
+	edited := &systemfile.File{Settings: systemfile.Settings{Server: "/src/edited"}, Path: "system.yaml", Node: true}
+	for want, s := range map[string]*System{
+		"": {Spec: source.Spec{}},
+		"etcd@/src/server, with your shims os/user.go": {
+			Spec: source.Spec{Registry: "etcd@/src/server"}, modules: shimmed,
+		},
+		"system.yaml with the server /src/edited": {Spec: source.Spec{}.WithFiles([2]*systemfile.File{edited})},
+	} {
+		s.Description = s.Spec.Describe()
+		assert.Equal(t, want, s.Source())
+	}
+}

@@ -1,0 +1,85 @@
+package system
+
+import (
+	"slices"
+	"strings"
+
+	"muster/checker"
+	"muster/registries"
+	"muster/registries/nacos"
+	"muster/scenarios"
+)
+
+// usual returns what every description begins with: nodes that muster starts on simulated machines.
+func usual(server Server) Description {
+	can := Capabilities{Fork: true, StartNodes: true, InjectFaults: true, ReadLinearizably: true}
+	return Description{
+		Server: server, Placement: Placement{Stage: scenarios.StageSimulated}, Contract: Contract{Can: can},
+	}
+}
+
+// OwnNode describes muster's node.
+func OwnNode() Description {
+	d := usual(Server{Name: "muster's node", Settings: Settings{Ranges: nacos.NodeRanges(), Assess: nacos.AssessNode}})
+	d.Design = registries.Promises{Leads: true, Terms: true, Persistent: true, Linearizable: true, Agrees: true}
+	d.Timers = Timers{Renewal: UsualRenewal}
+	d.Properties = slices.DeleteFunc(slices.Clone(checker.Properties), func(p checker.Property) bool {
+		return p == checker.MonotonicReads
+	})
+	d.Can.RunUnadapted = true
+	d.Can.ShowKnownBehaviour = true
+	d.Can.TakeNodeFlags = true
+	d.Can.Simulate = true
+	d.Can.Upgrade = true // to a copy of itself
+	d.Can.SpeakNacos = true
+	d.Can.StandInForProvider = true
+	return d
+}
+
+// Node describes a program that has the command line and the contract of muster's node.
+func Node(program Program) Description {
+	d := OwnNode()
+	d.Server.Name = program.Package
+	d.Server.ID = program.Package
+	d.Server.Source = program.Package
+	d.Server.Program = program
+	d.Server.Settings.Assess = assessOtherNode
+	d.Can.ShowKnownBehaviour = false
+	d.Can.RefuseFlags = true
+	return d
+}
+
+// assessOtherNode is the Assessor of another implementation. That may have any of Nacos's properties, and refuses a
+// flag that it does not know.
+func assessOtherNode(tuning registries.Tuning) (registries.Effect, error) {
+	effect, err := nacos.AssessCompatible(tuning)
+	isFlag := func(name string) bool { return !strings.Contains(name, ".") }
+	effect.Unchecked = slices.DeleteFunc(effect.Unchecked, isFlag)
+	return effect, err
+}
+
+// Registry describes a version of the registry that a driver declares. If version is empty, it is unknown.
+func Registry(driver registries.Registry, version string) Description {
+	facts := driver.Facts()
+	assess := func(tuning registries.Tuning) (registries.Effect, error) {
+		tuning.Version = version
+		return registries.Assess(driver, tuning)
+	}
+	id := strings.TrimSuffix(facts.Name+"@"+version, "@")
+	d := usual(Server{
+		Name: facts.Name, ID: id, Source: id, Driver: driver, Version: version, Fetched: true, Ports: facts.Ports,
+		Settings: Settings{Ranges: facts.Ranges, Assess: assess},
+	})
+	d.Design = facts.Promises
+	d.Timers = timersOf(facts)
+	d.Properties = promisedBy(facts)
+	d.Unpromised = facts.Unpromised
+	d.Tolerances = facts.Tolerances
+	d.Can.Simulate = facts.Guest != nil
+	d.Can.RestoreDefaults = true
+	d.Can.CompactHistory = facts.Compacts
+	d.Can.SpeakNacos = !facts.Own
+	d.Can.StandInForProvider = !facts.Own // each library stores its instances in its own way
+	d.Can.TuneEtcdClient = facts.Name == "etcd"
+	return d
+}

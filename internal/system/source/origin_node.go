@@ -1,0 +1,73 @@
+package source
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+
+	"muster/internal/host/revision"
+	"muster/internal/system"
+	"muster/scenarios"
+)
+
+// ownNode is the origin of muster's node, and of a target that speaks Nacos's API.
+type ownNode struct{}
+
+func (ownNode) resolve(s Spec) (Spec, error) { return s, nil }
+
+func (ownNode) describe(s Spec) system.Description { return s.withNextNode(system.OwnNode()) }
+
+func (ownNode) findBase(ctx context.Context, b *Base) error {
+	root, err := scenarios.ModuleRoot(".")
+	if err != nil {
+		return err
+	}
+	if scenarios.Packed(root) {
+		return errors.New("this installation lacks the sources of muster's node; name your own with --node")
+	}
+	if err := checkOwnRevision(ctx, root, b.Argument); err != nil {
+		return err
+	}
+	b.OwnNode, err = b.findNode(ctx, ownPackage(root), nil)
+	return err
+}
+
+// ownPackage returns the folder of the main package of muster's node, in muster's sources.
+func ownPackage(root string) string { return filepath.Join(root, "cmd", "registry") }
+
+// checkOwnRevision refuses a revision of the working directory's repository for muster's node in another. Otherwise a
+// user who forgot --node would be told that muster's node has not changed.
+func checkOwnRevision(ctx context.Context, root, against string) error {
+	here, err := revision.Find(ctx, ".", against)
+	if err != nil {
+		return nil
+	}
+	if own, err := revision.Find(ctx, root, against); err == nil && own.SameRepository(here) {
+		return nil
+	}
+	return fmt.Errorf("%s is a revision of this repository, but the system is muster's own node in %s; "+
+		"name yours with --node or --system", against, root)
+}
+
+// usersNode is the origin of --node.
+type usersNode struct{}
+
+func (usersNode) resolve(s Spec) (Spec, error) { return s, nil }
+
+func (usersNode) describe(s Spec) system.Description {
+	return s.withNextNode(system.Node(system.Program{Package: s.Node, Tags: s.Tags, Origin: "--node"}))
+}
+
+func (usersNode) findBase(ctx context.Context, b *Base) (err error) {
+	b.Spec.Node, err = b.findNode(ctx, b.Spec.Node, b.Spec.Tags)
+	return err
+}
+
+// withNextNode adds the package of --node-next to the description of a node.
+func (s Spec) withNextNode(d system.Description) system.Description {
+	if s.Next != "" {
+		d.Server.Next = new(system.Node(system.Program{Package: s.Next, Tags: s.Tags, Origin: "--node-next"}).Server)
+	}
+	return d
+}

@@ -1,0 +1,170 @@
+// Package source turns flags, system files and stored runs into the description of a system. It is the only package
+// that knows which flag has named a system.
+//
+// A [Spec] holds the flags. [Spec.Resolve] checks them against the table in combinations.go and reads their files, and
+// [Spec.Describe] says what they mean. Each origin of a server has a file, origin_*.go.
+package source
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+
+	"muster/findings"
+	"muster/internal/harness/programs"
+	"muster/internal/system"
+	"muster/internal/system/source/systemfile"
+	"muster/model"
+	"muster/model/run"
+	"muster/registries/access"
+	"muster/scenarios"
+	"muster/scenarios/simulated"
+)
+
+// Spec says what is under test. The zero value is muster's own node on simulated machines.
+type Spec struct {
+	Variant
+	// Node is a main package that replaces muster's node. Next is the package that nodes are upgraded to,
+	// or another version of a registry.
+	Node, Next string
+	// Tags are the build tags of Node and Next, from programs.ParseTags.
+	Tags []string
+	// Registry is NAME, NAME@VERSION or NAME@FOLDER of a third-party registry.
+	Registry string
+	// System is the path of a system file. Node replaces its server. Resolve moves Node into the file, and sets
+	// Registry.
+	System string
+	// Finding names a known bug or a hunt, which brings its own server, clients and scenario. Resolve also accepts
+	// NAME@VERSION. Release is another version of that server, and Fixed selects the build that fixes the bug.
+	Finding, Release string
+	Fixed            bool
+	// Preempting says which runs of a search or a hunt have preemption.
+	Preempting scenarios.Preempting
+
+	// Known holds the accepted failures. Resolve reads them from its File, and adds those of a system file.
+	Known run.Known
+
+	// Live selects real processes. Loopback keeps them out of network namespaces.
+	Live, Loopback bool
+	// Target holds the base URLs of a running cluster, and Access its TLS settings and credentials. Login is the login
+	// that the flags gave, if any.
+	Target []string
+	Access access.Access
+	Login  scenarios.Login
+	// LinearizableReads is set if a Target with Nacos's API has shown that it offers such reads.
+	LinearizableReads bool
+	// Operated allows scenarios with faults on a Target. Package command/live then injects or observes them.
+	Operated bool
+	// PersistentDenied, if not empty, says why the clients may not write persistent instances to the Target.
+	PersistentDenied string
+	// Tried is set if the system has run before, and so needs no first check.
+	Tried bool
+
+	// file is the content of System, and next the resolved Next of a registry.
+	file *systemfile.File
+	next *Spec
+	// settings is the content of Variant.Settings.
+	settings *system.SettingsFile
+	// packages are the Go packages of the scenarios' applications. substitutes holds those that a base builds instead.
+	packages    []string
+	substitutes map[string]string
+	// knownRead is set once Known has its failures.
+	knownRead bool
+}
+
+// Of returns the system of a simulated run. The variant is part of the run's scenario, and is left zero.
+func Of(r run.Run) Spec {
+	s := programsOf(r)
+	s.Known, s.knownRead = r.Known, true
+	var scenario struct{ Applications model.Applications }
+	_ = json.Unmarshal(r.Details, &scenario) // a run without a scenario has no applications
+	return s.withPackagesOf(scenario.Applications)
+}
+
+func programsOf(r run.Run) Spec {
+	if finding, build, ok := findings.Of(r); ok {
+		return OfFinding(finding, build)
+	}
+	if path := r.Options[run.OptionSystem]; path != "" {
+		return Spec{System: path, Node: r.Options[run.OptionSystemServer], Next: simulated.NextOf(r), Tried: true}
+	}
+	return Spec{
+		Registry: simulated.RegistryOf(r), Node: simulated.NodeOf(r), Next: simulated.NextOf(r),
+		Tags: SplitTags(r.Options[run.OptionTags]),
+	}
+}
+
+// origin is where a server comes from.
+type origin interface {
+	// resolve completes the fields of a spec that name the server.
+	resolve(Spec) (Spec, error)
+	// describe returns the server and its contract, on simulated machines.
+	describe(Spec) system.Description
+	// findBase replaces the server of a base with the one that its Argument names.
+	findBase(context.Context, *Base) error
+}
+
+func (s Spec) origin() origin {
+	switch {
+	case s.Finding != "":
+		return hunt{}
+	case s.System != "":
+		return systemFile{}
+	case s.Registry != "":
+		return builtInRegistry{}
+	case s.Node != "":
+		return usersNode{}
+	}
+	return ownNode{}
+}
+
+// Resolve returns the spec with full versions and absolute paths, so that a system has one name however it was written.
+// It returns an error, with the reason, for a combination that cannot work. It builds nothing.
+func (s Spec) Resolve() (Spec, error) {
+	s, err := s.resolveApplications()
+	if err := cmp.Or(err, s.Variant.check(), s.Check()); err != nil {
+		return s, err
+	}
+	s.Node = programs.Absolute(s.Node)
+	s.Next = programs.Absolute(s.Next)
+	resolved, err := s.origin().resolve(s)
+	resolved.Known = s.Known
+	resolved.knownRead = true
+	if err == nil && !s.knownRead {
+		resolved.Known.Failures, err = resolved.readKnown()
+	}
+	if err != nil {
+		return resolved, err
+	}
+	return resolved.resolveSettings()
+}
+
+// Describe returns the system of a resolved spec.
+func (s Spec) Describe() system.Description {
+	d := s.origin().describe(s)
+	d.Server.Profile = scenarios.Profile(s.Profile)
+	d.Server.Defects = s.Defects
+	d.Server.ImitatesNacos = s.AsNacos
+	d.Server.Settings.File = s.Settings
+	d.Server.Settings.Read = s.settingsReader(d.Server)
+	d.Clients.Protocol = model.Protocol(s.Protocol)
+	d.Clients.Applications = s.Applications
+	d.Clients.PersistentDenied = s.PersistentDenied
+	switch {
+	case len(s.Target) > 0:
+		d = d.OnTarget(s.Target)
+		d.Can.InjectFaults = s.Operated
+		if d.Can.SpeakNacos { // it may be any implementation
+			d.Server.Name = "the target"
+			d.Can.ReadLinearizably = s.LinearizableReads
+		}
+	case s.Live:
+		d = d.OnProcesses()
+	}
+	return d
+}
+
+// IsOnlyOwn reports whether all programs of a spec are muster's own. The spec need not be resolved.
+func (s Spec) IsOnlyOwn() bool {
+	return s.origin() == ownNode{} && s.Next == "" && !s.HasApplications()
+}

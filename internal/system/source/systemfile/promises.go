@@ -1,0 +1,132 @@
+package systemfile
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"muster/checker"
+	"muster/internal/stage/traits"
+	"muster/internal/system"
+	"muster/model/document"
+	"muster/model/spelling"
+	"muster/registries"
+)
+
+// Promises are the keys below promises.
+type Promises struct {
+	Leader           bool               `json:"leader"`
+	Persistent       bool               `json:"persistent"`
+	Disk             bool               `json:"disk"`
+	Linearizable     bool               `json:"linearizable"`
+	Pushes           bool               `json:"pushes"`
+	Watches          bool               `json:"watches"`
+	Sessions         bool               `json:"sessions"`
+	SelfPreservation bool               `json:"self_preservation"`
+	Heartbeat        time.Duration      `json:"heartbeat"`
+	Lease            time.Duration      `json:"lease"`
+	ExpirySlack      time.Duration      `json:"expiry_slack"`
+	Converge         time.Duration      `json:"converge"`
+	Sync             time.Duration      `json:"sync"`
+	Except           []checker.Property `json:"except"`
+}
+
+// The limits of times keep the catalog's scenarios within the limits of a run.
+const (
+	shortestTime = 100 * time.Millisecond
+	longestLease = 10 * time.Minute
+	longestBound = time.Hour
+)
+
+// nacosHeartbeat applies to a registry that states no lease.
+const nacosHeartbeat = 5 * time.Second
+
+// promises returns the promises with their defaults.
+func (f *File) promises() registries.Promises {
+	p := f.Promises
+	all := registries.Promises{
+		Leads: p.Leader, Persistent: p.Persistent, Disk: p.Disk, Linearizable: p.Linearizable, Sessions: p.Sessions,
+		Pushes: p.Pushes, NoWatch: !p.Pushes && !p.Watches, Preserves: p.SelfPreservation, Agrees: true,
+		Lease: p.Lease, Renewal: cmp.Or(p.Heartbeat, (p.Lease / 3).Truncate(time.Millisecond), nacosHeartbeat),
+	}
+	usual := checker.DefaultBounds()
+	factor := time.Duration(system.Timers{Lease: all.Lease, Renewal: all.Renewal}.Stretch())
+	all.Slack = cmp.Or(p.ExpirySlack, factor*usual.ExpirySlack)
+	all.Converges = cmp.Or(p.Converge, factor*usual.Converge)
+	// With a longer time, an expiry could pass for a deregistration.
+	all.Sync = cmp.Or(p.Sync, min(usual.Sync, p.Lease/3).Truncate(time.Millisecond), usual.Sync)
+	all.Terms = strings.Contains(f.Log.Leader, "<term>") || p.Leader && f.Log.Leader == ""
+	return all
+}
+
+// stated returns the bounds that the file itself promises, without their defaults.
+func (p Promises) stated() map[string]time.Duration {
+	return traits.Promised(registries.Promises{
+		Converges: p.Converge, Sync: p.Sync, Lease: p.Lease, Slack: p.ExpirySlack, Pushes: p.Pushes,
+	})
+}
+
+// tolerances returns the file's tolerances, or those that follow from its design.
+func (f *File) tolerances() []checker.Tolerance {
+	all := slices.Clone(f.Tolerances)
+	switch {
+	case all != nil:
+	case f.Adapter == "": // those of Nacos's design
+		all = []checker.Tolerance{
+			checker.UnreplicatedWrite, checker.MemoryOnly, checker.ProtectThreshold, checker.LostUpdate,
+			checker.StaleConnection,
+		}
+	case f.Promises.Leader:
+		all = []checker.Tolerance{checker.NeedsMajority}
+	default:
+		all = []checker.Tolerance{checker.UnreplicatedWrite, checker.MemoryOnly}
+	}
+	return append(all,
+		checker.ExitAfterDataLoss, checker.ExitAfterRepair, checker.EarlyDiskFault, checker.PinnedClient,
+		checker.RetransmittedHeartbeat)
+}
+
+func (f *File) checkPromises(d *document.Document) {
+	p := f.Promises
+	checkTime(d, "promises.heartbeat", p.Heartbeat, longestLease/3)
+	checkTime(d, "promises.lease", p.Lease, longestLease)
+	checkTime(d, "promises.expiry_slack", p.ExpirySlack, longestBound)
+	checkTime(d, "promises.converge", p.Converge, longestBound)
+	checkTime(d, "promises.sync", p.Sync, longestBound)
+	switch {
+	case p.Lease == 0 && (f.Adapter != "" || p.Heartbeat > 0 || p.ExpirySlack > 0):
+		d.Errorf("promises.lease", "is missing; say how long an instance stays listed without a heartbeat, as in 15s")
+	case p.Lease > 0 && p.Heartbeat >= p.Lease:
+		d.Errorf("promises.heartbeat", "must be shorter than the lease of %v, got %v", p.Lease, p.Heartbeat)
+	case p.Lease > 0 && p.Sync >= p.Lease:
+		d.Errorf("promises.sync", "must be shorter than the lease of %v, got %v", p.Lease, p.Sync)
+	}
+	if p.Linearizable && !p.Persistent {
+		d.Errorf("promises.linearizable", "needs persistent: true, because it is judged on persistent instances")
+	}
+	optional := slices.DeleteFunc(slices.Clone(checker.Properties), func(property checker.Property) bool {
+		return property == checker.Running || property == checker.Asserted || property == checker.Exercised
+	})
+	for i, property := range p.Except {
+		switch key := fmt.Sprintf("promises.except[%d]", i); {
+		case !slices.Contains(checker.Properties, property):
+			d.Errorf(key, "unknown property %q: %s", property, spelling.Hint(property, optional))
+		case !slices.Contains(optional, property):
+			d.Errorf(key, "%s applies to every system; remove it", property)
+		}
+	}
+	for i, tolerance := range f.Tolerances {
+		if err := tolerance.Validate(); err != nil {
+			d.Errorf(fmt.Sprintf("tolerances[%d]", i), "%w", err)
+		}
+	}
+}
+
+// checkTime reports a time that is set and out of range.
+func checkTime(d *document.Document, key string, value, longest time.Duration) {
+	if value != 0 && (value < shortestTime || value > longest) {
+		d.Errorf(key, "must be %v to %v, got %v", shortestTime, longest, value)
+	}
+}

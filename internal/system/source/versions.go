@@ -1,0 +1,47 @@
+package source
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"muster/internal/system"
+)
+
+// This file has what built-in registries and system files share to name their other versions.
+
+// withoutServer returns what another version of a registry keeps of a spec.
+func (s Spec) withoutServer() Spec {
+	return Spec{Variant: s.Variant, Preempting: s.Preempting, Live: s.Live, Loopback: s.Loopback, settings: s.settings}
+}
+
+// versionNumber returns a text without the name of a registry and without a v, and whether it then begins with a digit.
+func versionNumber(name, text string) (number string, numeric bool) {
+	number = strings.TrimPrefix(strings.TrimPrefix(text, name+"@"), "v")
+	return number, number != "" && number[0] >= '0' && number[0] <= '9'
+}
+
+// resolveNext finds the version of the registry that Next names.
+func (s Spec) resolveNext(version func(text string) (Spec, error)) (Spec, error) {
+	if s.Next == "" || s.next != nil {
+		return s, nil
+	}
+	next, err := version(s.Next)
+	if err != nil {
+		return s, fmt.Errorf("--node-next: %w", err)
+	}
+	if was, is := s.Describe().Server.Ports, next.Describe().Server.Ports; !slices.Equal(was, is) {
+		return s, fmt.Errorf("--node-next: the ports must stay %v, got %v", was, is)
+	}
+	s.next = &next
+	return s, nil
+}
+
+// withNextRegistry adds the version of --node-next to the description of a registry.
+func (s Spec) withNextRegistry(d system.Description) system.Description {
+	if s.next != nil {
+		d.Server.Next = new(s.next.Describe().Server)
+		d.Can.Upgrade = true
+	}
+	return d
+}
