@@ -23,6 +23,24 @@ func exitsAfterRepair(reason string) *sketch {
 	return s
 }
 
+// exitsUnder returns a sketch in which n3 exits for a reason while its disk has a fault.
+func exitsUnder(kind run.Kind, reason string) *sketch {
+	s := ephemeralSketch(100).fault(kind, 5, 10).on("n3").tolerating(ExitOnDiskFault)
+	s.in.DataLoss.DuringFault = []Exit{{Exit: run.Exit{At: at(6), Machine: "n3"}, Reason: reason}}
+	return s
+}
+
+const nilPointer = "exit status 2, panic: runtime error: invalid memory address"
+
+func TestAnExitUnderADiskFault(t *testing.T) {
+	const counted = "1 exit excused: exit-on-disk-fault"
+	checkExamples(t, Running, []example{
+		{"a deliberate panic", exitsUnder(run.KindFullDisk, "exit status 2, panic: no space left"), Holds, counted},
+		{"a runtime error on damaged data", exitsUnder(run.KindBitRot, nilPointer), Holds, counted},
+		{"no tolerance", exitsUnder(run.KindDiskErrors, "exit status 1").tolerating(), Violated, "disk was faulty"},
+	})
+}
+
 // missesRestart is like exitsAfterRepair with a restart that finds no node down. Calls then fail at n3.
 func missesRestart(restart float64) *sketch {
 	s := exitsAfterRepair("exit status 1").observes("n1", 70, 100).observes("n2", 70, 100).

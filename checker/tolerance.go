@@ -47,6 +47,7 @@ const (
 	StalledWork            = verdict.StalledWork
 	ExitAfterDataLoss      = verdict.ExitAfterDataLoss
 	ExitAfterRepair        = verdict.ExitAfterRepair
+	ExitOnDiskFault        = verdict.ExitOnDiskFault
 )
 
 // Tolerances returns all tolerances, in the order in which runs record them.

@@ -481,6 +481,11 @@ func nearbyCases() map[Tolerance][]nearbyCase {
 			later.hasNoLimit("the data stay lost"),
 			worse.fails("a panic after a wipe", Running, exitsAfterWipe("exit status 2, panic: nil")),
 		},
+		ExitOnDiskFault: {
+			elsewhere.fails("the bit rot is another node's", Running, exitsUnder(run.KindBitRot, nilPointer).on("n1")),
+			later.hasNoLimit("the recorder lists only the exits during a fault"),
+			worse.fails("a runtime error on intact data", Running, exitsUnder(run.KindDiskErrors, nilPointer)),
+		},
 		ExitAfterRepair: {
 			elsewhere.fails("another node refuses requests", Available,
 				exitsAfterRepair("exit status 1").failsEach("n1", model.Query, 60, 70)),

@@ -369,6 +369,7 @@ func TestEachToleranceExcusesAndCounts(t *testing.T) {
 		{StaleRoute, Available, failsWithoutN1(run.KindIsolate, model.Query, 60), Holds, "1 outage", 1},
 		{FailedDiskCall, Asserted, asserting().fault(run.KindDiskErrors, 10, 20).fails(15, writeError),
 			Holds, "1 failed assertion", 1},
+		{ExitOnDiskFault, Running, exitsUnder(run.KindDiskErrors, "exit status 1"), Holds, "1 exit", 1},
 		{ExitAfterDataLoss, Running, exitsAfterWipe("exit status 1"), Holds, "1 exit", 1},
 	} {
 		tested[c.tolerance] = true
@@ -461,7 +462,8 @@ func TestTolerancesOfSystems(t *testing.T) {
 		})
 	}
 	require.Contains(t, TolerancesOf(run.Run{}), LateHeartbeat, "older builds of muster's node")
-	require.Equal(t, append(etcd, ExitAfterDataLoss, ExitAfterRepair, PinnedClient, RetransmittedHeartbeat),
+	require.Equal(t, 
+		append(etcd, ExitAfterDataLoss, ExitAfterRepair, ExitOnDiskFault, PinnedClient, RetransmittedHeartbeat),
 		TolerancesOf(live("etcd", "3.6.16")))
 	older := run.Run{Options: options{"registry": "etcd@3.6.16", "tolerances": "none"}}
 	require.Equal(t, []Tolerance{NeedsMajority}, TolerancesOf(older), "a build that did not judge during faults")

@@ -79,7 +79,7 @@ func newExecution(stage Stage, scenario Scenario, seed uint64, folder run.Folder
 		e.run.Options[run.OptionAsNacos] = "true"
 	}
 	if scenario.Tolerances != nil {
-		checker.RecordTolerances(&e.run, scenario.Tolerances)
+		checker.RecordTolerances(&e.run, withImplied(scenario.Tolerances))
 	}
 	e.plan = run.Plan{Format: run.Format, Strikes: []run.Injection{}}
 	return e, nil
@@ -397,7 +397,7 @@ func (e *Execution) gatherOpen() {
 // complete writes everything that is known only at the end.
 func (e *Execution) complete(ending Ending, wall time.Duration, interruption error) error {
 	e.gatherOpen()
-	e.run.Lasted, e.plan.Exits = e.stage.Now(), e.recorder.excused()
+	e.run.Lasted, e.plan.Exits = e.stage.Now(), e.recorder.stillDown()
 	for i := range e.plan.Strikes { // a delay may outlast the run
 		e.plan.Strikes[i].Until = min(e.plan.Strikes[i].Until, e.run.Lasted)
 	}

@@ -205,13 +205,13 @@ func (r *Recorder) Asserted(a run.Assertion) {
 
 // Exited records that a machine's program ended. reason is a text such as "exit status 2", and orderly means status 0.
 // A stage calls it for every exit that it did not force. The run continues if the program was asked to end, if the
-// node is no longer a member, or if a disk fault explains the exit (run.Fault.Fells).
+// node is no longer a member, or if a disk fault may explain the exit (run.Fault.Fells), which the checkers judge.
 func (r *Recorder) Exited(machine string, t time.Duration, reason string, orderly bool) {
 	reason = strings.ToValidUTF8(reason, "\uFFFD") // as run.json will have it
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	if r.roster.mayEnd(machine) || r.roster.excuseExit(machine, t, reason) ||
-		r.roster.excuseRemoved(machine, t, reason) {
+	if r.roster.mayEnd(machine) || r.roster.exitsOnDisk(machine, t, reason) ||
+		r.roster.exitsAsRemoved(machine, t, reason) {
 		return
 	}
 	r.exits = append(r.exits, exit{t: t, machine: machine, reason: reason, orderly: orderly})
@@ -294,14 +294,14 @@ func (r *Recorder) ended() []exit {
 	return slices.Clone(r.exits)
 }
 
-// excused calls roster.exits under the mutex.
-func (r *Recorder) excused() []run.Exit {
+// stillDown calls roster.exits under the mutex.
+func (r *Recorder) stillDown() []run.Exit {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	return r.roster.exits()
 }
 
-// dataLoss returns the exits after a wipe, a restore or a repair so far.
+// dataLoss returns the exits under or after disk faults so far.
 func (r *Recorder) dataLoss() checker.DataLoss {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()

@@ -176,9 +176,9 @@ func (c *roster) clients() []string {
 	return slices.Concat(c.workloads, c.applications[run.RoleProvider], c.applications[run.RoleConsumer])
 }
 
-// excuseExit reports whether a disk fault explains a node's exit: nodes stop rather than use a disk that loses or
-// corrupts data. If so, it records the node as killed, so that a later restart starts it.
-func (c *roster) excuseExit(node string, at time.Duration, reason string) bool {
+// exitsOnDisk reports whether a node has exited under a disk fault, or soon after one, so that the run continues.
+// If so, it lists the exit for the checkers, and records the node as killed, so that a later restart starts it.
+func (c *roster) exitsOnDisk(node string, at time.Duration, reason string) bool {
 	faults := slices.DeleteFunc(slices.Clone(c.inForce), func(s Injection) bool {
 		return !s.Kind.Fault().Fells || !slices.Contains(s.Machines, node)
 	})
@@ -189,8 +189,10 @@ func (c *roster) excuseExit(node string, at time.Duration, reason string) bool {
 	case len(faults) == 0 && (at >= c.repaired[node] || exit.Crashed()):
 		return false
 	case exit.RuntimeError() && !slices.ContainsFunc(faults, func(s Injection) bool { return s.Kind.Fault().Stays }):
-		return false // its data are intact, so the bug is in its handling of an error
-	case slices.ContainsFunc(faults, damages) || slices.Contains(c.workloads, node):
+		return false // no tolerance covers a runtime error on intact data
+	case slices.Contains(c.workloads, node): // muster's clients are not under test
+	case slices.ContainsFunc(faults, damages):
+		c.tolerable.DuringFault = append(slices.Clip(c.tolerable.DuringFault), exit)
 	case len(faults) == 0:
 		c.tolerable.AfterRepair = append(slices.Clip(c.tolerable.AfterRepair), exit)
 	default:
@@ -217,9 +219,9 @@ func (c *roster) repairs(injection Injection, effective []int, until time.Durati
 	}
 }
 
-// excuseRemoved reports whether a client may have removed a node that has exited without a crash. If so, it records
+// exitsAsRemoved reports whether a client may have removed a node that has exited without a crash. If so, it records
 // the node as killed.
-func (c *roster) excuseRemoved(node string, at time.Duration, reason string) bool {
+func (c *roster) exitsAsRemoved(node string, at time.Duration, reason string) bool {
 	if !slices.Contains(c.removals, node) || (checker.Exit{Reason: reason}).Crashed() {
 		return false
 	}
@@ -227,7 +229,7 @@ func (c *roster) excuseRemoved(node string, at time.Duration, reason string) boo
 	return true
 }
 
-// exits returns the excused exits of the members that have not been restarted since.
+// exits returns the exits that have not ended the run, of the members that have not been restarted since.
 func (c *roster) exits() (exits []run.Exit) {
 	for _, s := range c.inForce {
 		if s.Number == 0 && s.Kind == run.KindKill && slices.Contains(c.members(), s.Machines[0]) {
@@ -237,7 +239,7 @@ func (c *roster) exits() (exits []run.Exit) {
 	return exits
 }
 
-// exited reports whether a member has exited with an excuse, and has not been restarted since.
+// exited reports whether a member has exited without ending the run, and has not been restarted since.
 func (c *roster) exited(node string) bool {
 	return slices.ContainsFunc(c.exits(), func(e run.Exit) bool { return e.Machine == node })
 }

@@ -56,8 +56,20 @@ func tolerancesOf(r run.Run, load model.Load, declared *run.Weaknesses) []checke
 	return tolerances
 }
 
+// withImplied adds ExitOnDiskFault to a list that allows an exit after a disk fault. Lists that are older than this
+// tolerance cannot name it.
+func withImplied(listed []checker.Tolerance) []checker.Tolerance {
+	if slices.Contains(listed, checker.ExitAfterRepair) || slices.Contains(listed, checker.ExitAfterDataLoss) {
+		return append(slices.Clip(listed), checker.ExitOnDiskFault)
+	}
+	return listed
+}
+
 // commonTolerances returns the tolerances of every system that a run can need.
 func commonTolerances(load model.Load, steps []run.Injection, exits checker.DataLoss) (tolerances []checker.Tolerance) {
+	if len(exits.DuringFault) > 0 {
+		tolerances = append(tolerances, checker.ExitOnDiskFault)
+	}
 	if len(exits.Exits) > 0 {
 		tolerances = append(tolerances, checker.ExitAfterDataLoss)
 	}

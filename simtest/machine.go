@@ -2,6 +2,7 @@ package simtest
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -83,7 +84,7 @@ func (m *Machine) Exit() sim.Exit {
 func (m *Machine) reportFailure() {
 	m.world.Helper()
 	exit := m.machine.Exit()
-	if m.machine.Status() != sim.Exited || m.expected == m.machine.BootNumber() || exit.Code == 0 || m.isFelled() {
+	if m.machine.Status() != sim.Exited || m.expected == m.machine.BootNumber() || exit.Code == 0 || m.isExcused() {
 		return
 	}
 	m.expected = m.machine.BootNumber()
@@ -96,17 +97,28 @@ func (m *Machine) reportFailure() {
 	m.world.Error(v)
 }
 
-// isFelled reports whether the program has exited by itself while its disk was failing, full or damaged.
-func (m *Machine) isFelled() bool {
+// diskFaultsAtExit returns the faults under which the program has exited by itself: its disk was failing, full or
+// damaged.
+func (m *Machine) diskFaultsAtExit() []run.Injection {
 	if m.machine.Status() != sim.Exited || m.expected == m.machine.BootNumber() {
-		return false
+		return nil
 	}
 	at := m.machine.Exit().At
-	return slices.ContainsFunc(m.world.injector.Injections(), func(s run.Injection) bool {
+	return slices.DeleteFunc(m.world.injector.Injections(), func(s run.Injection) bool {
 		fault := s.Kind.Fault()
-		return fault.Fells && slices.Contains(s.Machines, m.Name()) && s.At <= at &&
-			(s.Until == 0 || at <= s.Until || fault.Stays)
+		hasBegun := fault.Fells && slices.Contains(s.Machines, m.Name()) && s.At <= at
+		isOver := s.Until > 0 && at > s.Until && !fault.Stays
+		return !hasBegun || isOver
 	})
+}
+
+// isExcused reports whether a tolerance covers the program's exit, and then records the exit so that it is counted.
+func (m *Machine) isExcused() bool {
+	exit := checker.Exit{
+		Exit: run.Exit{At: m.machine.Exit().At, Machine: m.Name()}, Reason: simulated.ExitReason(m.machine),
+	}
+	faults := m.diskFaultsAtExit()
+	return len(faults) > 0 && m.world.record.AddExit(context.Background(), exit, faults)
 }
 
 // ReadFile returns a file's content, synced or not.

@@ -81,8 +81,11 @@ func (w *World) undo(faults []cases.Fault) {
 		remedy := f.Kind.UndoneBy()[0]
 		for _, name := range f.Machines() {
 			m := w.program(name)
-			if m != nil && (remedy == run.KindRestart || f.Kind.Fault().Fells && m.isFelled()) &&
-				!slices.Contains(stopped, m) && m.makeWay(f.Kind) {
+			if m == nil || slices.Contains(stopped, m) {
+				continue
+			}
+			exitedOnDisk := f.Kind.Fault().Fells && len(m.diskFaultsAtExit()) > 0
+			if (remedy == run.KindRestart || exitedOnDisk) && m.makeWay(f.Kind) {
 				stopped = append(stopped, m)
 			}
 		}

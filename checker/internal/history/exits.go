@@ -14,6 +14,9 @@ type DataLoss struct {
 	// AfterRepair lists the exits, other than crashes, up to Bounds.Sync after the repair of a disk whose fault had
 	// taken effect. They do not end the run either.
 	AfterRepair []Exit `json:"exits_after_repair,omitempty"`
+	// DuringFault lists the exits of nodes whose disk was failing, was full or had bit rot. They do not end the run
+	// either.
+	DuringFault []Exit `json:"exits_during_disk_fault,omitempty"`
 }
 
 // Exit is the end of a node's program, with a reason like that of run.End.

@@ -125,8 +125,7 @@ func TolerancesOf(r run.Run) []verdict.Tolerance {
 	recorded, found := r.Options[optionTolerances]
 	if !found {
 		tolerances := append(SystemTolerances(r), verdict.ExitAfterDataLoss, verdict.ExitAfterRepair,
-			verdict.PinnedClient,
-			verdict.RetransmittedHeartbeat)
+			verdict.ExitOnDiskFault, verdict.PinnedClient, verdict.RetransmittedHeartbeat)
 		if name, _ := systemOf(r); name == ownNode { // it did not yet order deregistrations before heartbeats
 			tolerances = append(tolerances, verdict.LateHeartbeat)
 		}

@@ -24,21 +24,25 @@ func Running(_ context.Context, in history.Input) verdict.Verdict {
 	if in.HasApplications() {
 		result.Guarantee += " No provider or consumer exits unexpectedly either."
 	}
-	lost, all := in.DataLoss.Exits, slices.Concat(in.DataLoss.Exits, in.DataLoss.AfterRepair)
 	excused := tolerance.Running.For(in, "exit")
 	excused.Subject = "An exit"
 	var wrong []history.Exit
-	for i, exit := range all {
-		after := "it had lost its data"
-		if i >= len(lost) {
-			after = "the repair of its disk"
+	for _, listed := range []struct {
+		exits []history.Exit
+		when  string
+	}{
+		{in.DataLoss.Exits, "after it had lost its data"},
+		{in.DataLoss.AfterRepair, "after the repair of its disk"},
+		{in.DataLoss.DuringFault, "while its disk was faulty"},
+	} {
+		for _, exit := range listed.exits {
+			evidence := verdict.Evidence{T: exit.At, Node: exit.Machine,
+				Text: fmt.Sprintf("%s exited %s: %s", exit.Machine, listed.when, exit.Reason)}
+			if !excused.Excuse(exit, tolerance.Case{Client: exit.Machine, Op: int64(exit.At)}, evidence) {
+				wrong = append(wrong, exit)
+				result.Evidence = append(result.Evidence, evidence)
+			}
 		}
-		evidence := verdict.Evidence{T: exit.At, Node: exit.Machine,
-			Text: fmt.Sprintf("%s exited after %s: %s", exit.Machine, after, exit.Reason)}
-		if excused.Excuse(exit, tolerance.Case{Op: int64(i)}, evidence) {
-			continue
-		}
-		wrong, result.Evidence = append(wrong, exit), append(result.Evidence, evidence)
 	}
 	end := in.Run.Ending()
 	if ExitEndedRun(in) {

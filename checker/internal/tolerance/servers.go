@@ -11,6 +11,19 @@ import (
 	"muster/model/run"
 )
 
+// exitOnDiskFault lets a node exit while its disk is faulty. If its data are intact, a runtime error shows a bug in its
+// handling of the disk's error.
+func exitOnDiskFault(in history.Input) []rule[history.Exit] {
+	if len(in.DataLoss.DuringFault) == 0 {
+		return nil
+	}
+	when := "the server's disk had bit rot, or was failing or full and the exit was no runtime error"
+	return []rule[history.Exit]{{when, func(exit history.Exit) bool {
+		mishandled := exit.RuntimeError() && !hasBitRot(in.Plan, exit.Machine, exit.At)
+		return slices.Contains(in.DataLoss.DuringFault, exit) && !mishandled
+	}}}
+}
+
 // exitAfterDataLoss lets a node exit that has lost data.
 func exitAfterDataLoss(in history.Input) []rule[history.Exit] {
 	return []rule[history.Exit]{{"the server had lost data that it had synced, and did not crash",
@@ -30,7 +43,7 @@ func exitAfterRepair(in history.Input) []rule[history.Exit] {
 	when := fmt.Sprintf("it came within %s after the repair of the server's disk, and was no crash",
 		words.Bound(in.Bounds.Sync))
 	return []rule[history.Exit]{{when, func(exit history.Exit) bool {
-		return !slices.Contains(in.DataLoss.Exits, exit) && !exit.Crashed()
+		return slices.Contains(in.DataLoss.AfterRepair, exit) && !exit.Crashed()
 	}}}
 }
 

@@ -247,6 +247,11 @@ var table = []definition{{
 		"work was open.",
 	rules: []binding{bind(stalledWork, Asserted)},
 }, {
+	name: verdict.ExitOnDiskFault,
+	statement: "A node stops rather than use a disk that fails, is full or has bit rot, so it may exit or panic, but " +
+		"with a runtime error only after bit rot.",
+	rules: []binding{bind(exitOnDiskFault, Running)},
+}, {
 	name: verdict.ExitAfterDataLoss,
 	statement: "A node that has lost synced data, as after `wipe-disk`, cannot trust the rest, so it may exit as " +
 		"long as it does not crash.",

@@ -48,6 +48,7 @@ const (
 	StalledWork            Tolerance = "stalled-work"
 	ExitAfterDataLoss      Tolerance = "exit-after-data-loss"
 	ExitAfterRepair        Tolerance = "exit-after-repair"
+	ExitOnDiskFault        Tolerance = "exit-on-disk-fault"
 )
 
 // Tolerances returns all tolerances, in the order in which runs record them.
@@ -58,6 +59,7 @@ func Tolerances() []Tolerance {
 		FailedDiskCall, ExitAfterDataLoss, RenewingUpdate, PausedLeader, ClientTimeout, ProbeTimeout, ExitAfterRepair,
 		PinnedClient, PeerTimeout, EmptyNode, AccountsNeedLeader, ForcedDelete, UnseenChange, RetransmittedHeartbeat,
 		LateDeregistration, TokenClock, DriftedTimer, StartNeedsDisk, EndedGoroutines, StalledWork, EarlyDiskFault,
+		ExitOnDiskFault,
 	}
 }
 

@@ -22,7 +22,32 @@ func JudgeOne(ctx context.Context, in checker.Input, property checker.Property) 
 	return verdicts[slices.IndexFunc(verdicts, func(v checker.Verdict) bool { return v.Property == property })]
 }
 
-// Judge returns the verdicts on the histories, and on the assertions of the programs.
+// AddExit adds a program's exit under disk faults to Exits if a tolerance excuses it, and reports whether it has.
+func (r *Result) AddExit(ctx context.Context, exit checker.Exit, faults []run.Injection) bool {
+	var added checker.DataLoss
+	if slices.ContainsFunc(faults, func(s run.Injection) bool { return !s.Kind.Fault().Stops }) {
+		added.DuringFault = []checker.Exit{exit}
+	} else { // only a wipe or a restore stops the program
+		added.Exits = []checker.Exit{exit}
+	}
+	if !(Result{Strikes: faults, Exits: added}).judgeExits(ctx).AsExpected() {
+		return false
+	}
+	if !slices.Contains(slices.Concat(r.Exits.DuringFault, r.Exits.Exits), exit) {
+		r.Exits.DuringFault = append(r.Exits.DuringFault, added.DuringFault...)
+		r.Exits.Exits = append(r.Exits.Exits, added.Exits...)
+	}
+	return true
+}
+
+func (r Result) judgeExits(ctx context.Context) checker.Verdict {
+	in := checker.Input{Run: run.Run{Machines: r.Machines}, Plan: run.Plan{Strikes: r.Strikes}, DataLoss: r.Exits}
+	in.History.Header.Nodes = in.Run.Nodes()
+	checker.RecordTolerances(&in.Run, []checker.Tolerance{checker.ExitOnDiskFault, checker.ExitAfterDataLoss})
+	return JudgeOne(ctx, in, checker.Running)
+}
+
+// Judge returns the verdicts on the histories, on the assertions of the programs, and on their excused exits.
 //
 // A history that shows too little makes checker.Exercised undecided. That does not apply if the test has failed anyway,
 // did not complete, or made only the calls that were left after shrinking.
@@ -31,6 +56,9 @@ func (r Result) Judge(ctx context.Context) (verdicts []checker.Verdict) {
 		in := checker.Input{Plan: run.Plan{Strikes: r.Strikes}, Assertions: r.Assertions}
 		checker.RecordTolerances(&in.Run, []checker.Tolerance{checker.FailedDiskCall})
 		verdicts = append(verdicts, JudgeOne(ctx, in, checker.Asserted))
+	}
+	if len(r.Exits.DuringFault)+len(r.Exits.Exits) > 0 {
+		verdicts = append(verdicts, r.judgeExits(ctx))
 	}
 	for _, h := range r.Histories {
 		verdicts = append(verdicts, h.Judge(ctx))

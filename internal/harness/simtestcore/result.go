@@ -63,6 +63,8 @@ type Result struct {
 	Delays     []run.Delay
 	Assertions []run.Assertion
 	Clocks     []run.ClockSample
+	// Exits holds the exits that a tolerance has excused.
+	Exits checker.DataLoss
 	// Applications is zero unless the test has called Recovers.
 	Applications Applications
 	// Trace is in the compact format.

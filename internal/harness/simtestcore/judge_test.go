@@ -1,0 +1,36 @@
+package simtestcore
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/checker"
+	"muster/model/run"
+)
+
+func TestExitsUnderDiskFaultsAreJudgedAndCounted(t *testing.T) {
+	for _, c := range []struct {
+		kind      run.Kind
+		reason    string
+		excusedBy checker.Tolerance
+	}{
+		{run.KindDiskErrors, "exit status 2, panic: input/output error", checker.ExitOnDiskFault},
+		{run.KindDiskErrors, "exit status 2, panic: runtime error: index out of range", ""},
+		{run.KindWipeDisk, "exit status 1: no log", checker.ExitAfterDataLoss},
+		{run.KindWipeDisk, "exit status 2, panic: no log", ""},
+	} {
+		r := Result{Strikes: []run.Injection{{At: time.Second, Kind: c.kind, Machines: []string{"n1"}}}}
+		exit := checker.Exit{Exit: run.Exit{At: 2 * time.Second, Machine: "n1"}, Reason: c.reason}
+		for range 2 { // each fault of the machine looks at its exit again
+			require.Equal(t, c.excusedBy != "", r.AddExit(t.Context(), exit, r.Strikes), c.reason)
+		}
+		verdicts := r.Judge(t.Context())
+		if c.excusedBy == "" {
+			require.Empty(t, verdicts)
+			continue
+		}
+		require.Contains(t, verdicts[0].Reason, "1 exit excused: "+string(c.excusedBy))
+	}
+}
