@@ -156,9 +156,9 @@ func TestSubscribersWithoutAPromisedTime(t *testing.T) {
 		return s
 	}
 	for _, property := range []Property{AsWritten, Converged} {
-		late, stuck := watches(20).pushed("s1", 40, second), watches(20).claiming(Pushed)
-		require.Equal(t, Violated, late.judged(t, property).Outcome, "no other property judges the subscriber")
-		v := late.claiming(Pushed).judged(t, property)
+		late, stuck := watches(20).pushed("s1", 40, second), watches(20)
+		requireIndependent(t, late.input(), property)
+		v := late.judged(t, property)
 		require.Equal(t, Holds, v.Outcome)
 		require.Equal(t, "unpromised-delay", v.Exempt[0].Name)
 		require.Equal(t, Violated, stuck.judged(t, property).Outcome)
@@ -197,11 +197,12 @@ func TestAWatchThatDeliversItsBacklogAtOneMomentIsLate(t *testing.T) {
 	})
 	s.pushed("s1", 2, subject).pushed("s1", 40, subject, bystander).pushed("s1", 40, second, bystander)
 	s.in.Run.Traits = &run.Traits{UntimedPushes: true, Watches: true}
+	require.Equal(t, Holds, s.judged(t, AsWritten).Outcome)
+	s.in.Run.Traits.UntimedPushes = false
 	incidents := s.judged(t, AsWritten).Incidents
 	require.Len(t, incidents, 1)
 	require.Equal(t, Late, incidents[0].Kind)
 	require.Equal(t, 40*time.Second, incidents[0].To)
-	require.Equal(t, Holds, s.claiming(Pushed).judged(t, AsWritten).Outcome)
 }
 
 func TestASubscriberThatMovesToANodeThatIsBehindIsLate(t *testing.T) {
@@ -219,7 +220,7 @@ func TestASubscriberThatMovesToANodeThatIsBehindIsLate(t *testing.T) {
 		for _, node := range []string{"n1", "n2"} {
 			s.observes(node, 2, 20, subject).observes(node, 20.5, 60, second)
 		}
-		s.in.Run.Traits = &run.Traits{UntimedPushes: true, Watches: true}
+		s.in.Run.Traits = &run.Traits{Watches: true}
 		s.records = append(s.records, model.Record{ // a driver's watch does not announce its node
 			T: at(1.5), Client: "s1", Phase: model.Event, Call: model.Subscribed, Service: s.service, Ephemeral: true,
 		})

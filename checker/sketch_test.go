@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/internal/base/words"
+	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/model/run"
 )
@@ -172,6 +173,9 @@ func (s *sketch) judged(t *testing.T, property Property) Verdict {
 	t.Helper()
 	verdicts := Judge(context.Background(), s.input(), map[Property]Outcome{property: Holds})
 	require.Equal(t, property, verdicts[0].Property)
+	if slow.Size(false, true) {
+		requireIndependent(t, s.input(), property)
+	}
 	return verdicts[0]
 }
 

@@ -386,6 +386,7 @@ func TestEachToleranceExcusesAndCounts(t *testing.T) {
 				with.Excused)
 			require.Contains(t, with.Reason, "; "+c.says+" excused: "+string(c.tolerance))
 			require.Contains(t, with.Guarantee, c.tolerance)
+			requireIndependent(t, c.sketch.input(), c.property)
 		})
 	}
 	for name, c := range furtherCases() {
@@ -400,6 +401,7 @@ func TestEachToleranceExcusesAndCounts(t *testing.T) {
 			require.Equal(t, Holds, with.Outcome, with.Reason)
 			require.Len(t, with.Excused, 1)
 			require.Equal(t, name, with.Excused[0].Tolerance)
+			requireIndependent(t, c.sketch.input(), c.property)
 		})
 	}
 	require.Len(t, tested, len(Tolerances()))

@@ -23,6 +23,8 @@ type Traits struct {
 	RefusesHealth bool `json:"refuses_health,omitempty"`
 	// OnlyLocalReads is set if the system has no linearizable reads.
 	OnlyLocalReads bool `json:"only_local_reads,omitempty"`
+	// ReadsAnyReplica is set if a node may pass a read to any replica, so that its answers can step back after a fault.
+	ReadsAnyReplica bool `json:"reads_any_replica,omitempty"`
 	// Watches is set if subscribers do not back off while their service is empty, as those that poll over HTTP do.
 	Watches bool `json:"watches,omitempty"`
 	// UntimedPushes is set if the system promises no time in which subscribers learn of a change.

@@ -73,6 +73,7 @@ func (Registry) Facts() registries.Facts {
 			Breaks: true, Persistent: true, Agrees: true, RenewsOnRequest: true, HaltsOnDiskErrors: true,
 		},
 		Ranges: ranges, SettingsFile: file,
+		Traits: run.Traits{ReadsAnyReplica: true},
 		Weaknesses: &run.Weaknesses{Always: []string{
 			"needs-majority", "slow-failover", "failed-disk-call", "goroutine-leak",
 			"stale-route", // any replica may answer a read

@@ -97,11 +97,16 @@ func systemOf(r run.Run) (name, version string) {
 // traitsOf returns the traits that a run has recorded. For a run without any, it returns those that older builds
 // derived from the system's name and the clients' calls.
 func traitsOf(r run.Run, h model.History) run.Traits {
-	if r.Traits != nil {
-		return *r.Traits
-	}
 	var t run.Traits
-	switch name, _ := systemOf(r); {
+	if r.Traits != nil {
+		t = *r.Traits
+	}
+	name, _ := systemOf(r)
+	t.ReadsAnyReplica = t.ReadsAnyReplica || name == "nats" // this trait is newer than the others
+	if r.Traits != nil {
+		return t
+	}
+	switch {
 	case name == ownNode && r.Options[run.OptionNode] != "":
 		t.RaftPort = run.RaftPort
 	case name == ownNode, name == "nacos":

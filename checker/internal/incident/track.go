@@ -8,7 +8,6 @@ import (
 	"muster/checker/internal/allowed"
 	"muster/checker/internal/history"
 	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
 	"muster/model"
 )
 
@@ -153,7 +152,7 @@ func (t *track) check(v facts.View) *allowed.Check {
 // node that lets any replica answer.
 func (t *track) keptState(period facts.Span) bool {
 	node, known := t.model.Numbers[t.viewer]
-	if t.in.Tolerates(verdict.StaleRoute) { // any earlier fault may have left that replica behind
+	if t.in.Traits().ReadsAnyReplica { // any earlier fault may have left that replica behind
 		return t.model.Calm(facts.Span{From: min(period.From, t.model.Bounds.Start), To: period.To})
 	}
 	if !known {

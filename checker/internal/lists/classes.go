@@ -205,7 +205,7 @@ func (t *tally) addMismatch(s situation, found allowed.Mismatch, r *reader) {
 			return
 		}
 	}
-	mayBeLate := s.List.Pushed() && t.property != verdict.MonotonicReads && subscribersMayBeLate(t.in)
+	mayBeLate := s.List.Pushed() && t.property != verdict.MonotonicReads && !pushesAreTimed(t.in)
 	if mayBeLate && incident.IsLate(t.in, mismatchOf(s.Check, verdict.Evidence{})) {
 		t.Exempt(unpromisedDelay)
 		return

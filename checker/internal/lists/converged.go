@@ -47,7 +47,7 @@ func Converged(_ context.Context, in history.Input) verdict.Verdict {
 			continue
 		}
 		i := incident.OfDifference(in, d, true, facts.BoundSync, evidence)
-		if i.Kind == verdict.Late && subscribersMayBeLate(in) && slices.ContainsFunc(i.Viewers, isSubscriber) {
+		if i.Kind == verdict.Late && !pushesAreTimed(in) && slices.ContainsFunc(i.Viewers, isSubscriber) {
 			late++
 			continue
 		}

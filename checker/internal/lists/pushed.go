@@ -85,14 +85,9 @@ func Pushed(_ context.Context, in history.Input) verdict.Verdict {
 	return coverage.AddTo(excused.AddTo(result))
 }
 
-// pushesAreTimed reports whether the system or the scenario limits the delay of a subscriber.
+// pushesAreTimed reports whether the system or the scenario limits the delay of a subscriber. If neither does, no
+// property imposes the nodes' bounds on a subscriber.
 func pushesAreTimed(in history.Input) bool { return !in.Traits().UntimedPushes || in.Bounds.Push > 0 }
-
-// subscribersMayBeLate reports whether the run judges its subscribers by Pushed, and without a limit. The other
-// properties then do not impose the nodes' bounds on them either.
-func subscribersMayBeLate(in history.Input) bool {
-	return !pushesAreTimed(in) && in.Run.Expect[string(verdict.Pushed)] != ""
-}
 
 var unpromisedDelay = conclude.Exemption{
 	Name: "unpromised-delay", Text: "with a delay of pushes, which no promise limits",
