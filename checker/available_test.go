@@ -164,3 +164,50 @@ func TestAvailable(t *testing.T) {
 			recovers("n1", model.Register, 1, 29).allObserve(31, 100), Holds, ""},
 	})
 }
+
+// findsNoInstance has a heartbeat of e1 learn that its instance is unknown. A driver's answer has no status.
+func (s *sketch) findsNoInstance(node string, t float64, status int) *sketch {
+	return s.does("e1", model.Heartbeat, node, t, t+0.01, model.Fail, func(invoked, completed *model.Record) {
+		invoked.Instance = new(subject)
+		completed.NotRegistered = true
+		completed.Status = status
+	})
+}
+
+func TestAHeartbeatThatFindsNoInstance(t *testing.T) {
+	registered := func() *sketch { return ephemeralSketch(100).registers("e1", subject, 20, 20.1).allObserve(0, 100) }
+	resumes := func() *sketch {
+		return registered().writes("e1", model.Heartbeat, subject, 25, 26, model.Unknown).
+			findsNoInstance("n1", 65, 0).registers("e1", subject, 65.1, 65.2).heartbeats("e1", subject, 70, 100)
+	}
+	// repeats has each heartbeat at a node find no instance, which e1 then registers again at n1.
+	repeats := func(node string, every float64, status int) *sketch {
+		s := registered()
+		for t := 20 + every; t < 90; t += every {
+			s.findsNoInstance(node, t, status).registers("e1", subject, t+0.1, t+0.2)
+		}
+		return s
+	}
+	const refused, served = "every heartbeat for the live instance", "all 3 nodes served"
+	checkExamples(t, Available, []example{
+		{"after a silence", resumes(), Holds, served},
+		{"after each lease", repeats("n1", 20, 0), Holds, served},
+		{"at another node", repeats("n2", 5, 0), Holds, served},
+		{"within each lease", repeats("n1", 5, 0), Violated, refused},
+		{"the same over HTTP", repeats("n1", 5, 200), Violated, refused},
+	})
+	checkExamples(t, Steady, []example{
+		{"after the lease", registered().findsNoInstance("n1", 65, 0), Holds, ""},
+		{"within the lease", registered().findsNoInstance("n1", 25, 0), Violated, "failed a valid beat"},
+	})
+
+	// recovers has n1 fail a heartbeat after a heal, and then say that the instance has expired.
+	recovers := func(status int) *sketch {
+		return registered().fault(run.KindIsolate, 30, 60).
+			writes("e1", model.Heartbeat, subject, 61, 62, model.Unknown).findsNoInstance("n1", 90, status)
+	}
+	checkExamples(t, Available, []example{
+		{"a node's answer shows its recovery", recovers(200), Holds, ""},
+		{"a driver's answer does not", recovers(0), Undecided, "heartbeats were still failing at n1"},
+	})
+}

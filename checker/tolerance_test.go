@@ -464,7 +464,7 @@ func TestTolerancesOfSystems(t *testing.T) {
 		})
 	}
 	require.Contains(t, TolerancesOf(run.Run{}), LateHeartbeat, "older builds of muster's node")
-	require.Equal(t, 
+	require.Equal(t,
 		append(etcd, ExitAfterDataLoss, ExitAfterRepair, ExitOnDiskFault, PinnedClient, RetransmittedHeartbeat),
 		TolerancesOf(live("etcd", "3.6.16")))
 	older := run.Run{Options: options{"registry": "etcd@3.6.16", "tolerances": "none"}}

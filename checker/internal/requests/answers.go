@@ -123,7 +123,7 @@ func (u undisturbed) exchanges(in history.Input, sent []*model.Operation) (all [
 		if u.UsesConnection(o.Invoked.Client) {
 			e.Connection = o.Invoked.Client
 		}
-		impatient := answer.Status == 0 && !u.failed(o) && e.To-e.From < hangsAfter
+		impatient := answer.Status == 0 && !u.failed(o, false) && e.To-e.From < hangsAfter
 		if !impatient && answer.Status != http.StatusForbidden && u.keepsConnection(e.Connection) {
 			e.Period = periods.number(facts.Span{From: e.From, To: e.To}, history.NodeOf(o))
 		}

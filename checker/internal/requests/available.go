@@ -40,7 +40,7 @@ func Available(_ context.Context, in history.Input) verdict.Verdict {
 	times, members := reach.TimesOf(in), reach.Survivors(in)
 	f := failures{
 		in: in, Groups: reach.Of(in), since: map[series]time.Duration{}, reported: map[series]bool{},
-		coverage: conclude.Counting("call"), witnesses: newWitnesses(in),
+		coverage: conclude.Counting("call"), witnesses: newWitnesses(in), denied: deniedHeartbeats(in),
 		excused: tolerance.Available.For(in, "outage"),
 	}
 	// The successor does not wait for a timeout, so its election is as fast as one attempt to replicate.
@@ -114,7 +114,8 @@ func cripples(s run.Injection, exit run.Exit) bool {
 
 // series identifies requests of which one must succeed now and then: the requests of one kind at one node, or the signs
 // of life and deregistrations of one ephemeral instance at any node. A series of one instance exposes a node that
-// serves most instances, but forwards the rest to a dead peer.
+// serves most instances, but forwards the rest to a dead peer. The denied heartbeats of an instance are a series too,
+// which the registrations between them do not end.
 type series struct {
 	node      string
 	call      model.Call
@@ -134,10 +135,7 @@ func seriesOf(o *model.Operation) (all []series) {
 		})
 	}
 	if o.Invoked.Ephemeral && o.Invoked.Instance != nil && o.Invoked.Call != model.Update {
-		all = append(all,
-			series{instance: facts.InstanceID{
-				Service: o.Invoked.Service, Key: history.InCluster(*o.Invoked.Instance).Key(),
-			}})
+		all = append(all, series{instance: instanceOf(o)})
 	}
 	return all
 }
@@ -161,6 +159,7 @@ type failures struct {
 	coverage  conclude.Counter
 	excused   *tolerance.Excuses[*model.Operation]
 	witnesses witnesses
+	denied    map[*model.Operation]bool
 }
 
 func (f *failures) add(o *model.Operation) {
@@ -175,11 +174,18 @@ func (f *failures) add(o *model.Operation) {
 	if history.NeedsLeader(o) && o.Completed.Phase == model.OK {
 		delete(f.streaks, history.NodeOf(o))
 	}
+	isRightlyUnknown := facts.FoundNoInstance(o) && !f.denied[o]
+	answered := o.Completed.Phase == model.OK || isRightlyUnknown
+	if o.Invoked.Call == model.Heartbeat && (answered || f.denied[o]) {
+		all = append(all, series{call: model.Heartbeat, instance: all[0].instance})
+	}
+	if isRightlyUnknown && o.Completed.Status == 0 { // a driver may know that without asking a node
+		for _, s := range all {
+			delete(f.since, s)
+		}
+		return
+	}
 	owed := f.count(o, took)
-	// A node that does not know an instance answers its heartbeat correctly.
-	unknownInstance := o.Invoked.Call == model.Heartbeat && o.Completed.Phase == model.Fail &&
-		o.Completed.Status/100 == 2
-	answered := o.Completed.Phase == model.OK || unknownInstance
 	if exempt := !owed && !answered && f.owes(o, took); !exempt {
 		f.noteAttempt(o, took, answered)
 	}
@@ -274,6 +280,9 @@ func (f *failures) report(s series, o *model.Operation, period facts.Span) {
 	if s.node == "" {
 		e.Service, e.Instance = &s.instance.Service, s.instance.Key.String()
 		what = fmt.Sprintf("no request for %s succeeded", e.Instance)
+	}
+	if s.call == model.Heartbeat {
+		what = fmt.Sprintf("every heartbeat for the live instance %s was refused", e.Instance)
 	}
 	e.Text = fmt.Sprintf("%s from %s to %s: %s", what, words.Seconds(period.From), words.Seconds(period.To),
 		o.Completed.Error)

@@ -28,7 +28,7 @@ func Steady(_ context.Context, in history.Input) verdict.Verdict {
 	result := verdict.Verdict{Property: verdict.Steady, Guarantee: fmt.Sprintf(
 		"After %s of calm, a cluster elects no leader, suspects no running member, and fails no valid request.",
 		words.Bound(in.Bounds.Sync))}
-	u := undisturbedIn(in)
+	u, denied := undisturbedIn(in), deniedHeartbeats(in)
 	coverage := conclude.Counting("call")
 	excused := tolerance.Steady.For(in, "failed request")
 	excused.Subject = "A failed request"
@@ -37,7 +37,7 @@ func Steady(_ context.Context, in history.Input) verdict.Verdict {
 			continue
 		}
 		took := facts.Span{From: o.Invoked.T, To: o.Completed.T}
-		if !coverage.Count(u.covers(took, history.NodeOf(o))) || !u.failed(o) {
+		if !coverage.Count(u.covers(took, history.NodeOf(o))) || !u.failed(o, denied[o]) {
 			continue
 		}
 		e := verdict.Evidence{
@@ -118,11 +118,13 @@ func (u undisturbed) isValid(o *model.Operation) bool {
 const hangsAfter = 2 * time.Second
 
 // failed reports whether a node has failed a request. It may lack the instance of an update or a heartbeat, and may
-// have closed the gRPC connection of a client that was silent.
-func (u undisturbed) failed(o *model.Operation) bool {
+// have closed the gRPC connection of a client that was silent. denied says whether o is among deniedHeartbeats.
+func (u undisturbed) failed(o *model.Operation, denied bool) bool {
 	switch answer := o.Completed; {
 	case answer.Phase == model.OK:
 		return false
+	case answer.Status == 0 && answer.NotRegistered:
+		return denied
 	case answer.Status == 0:
 		// An observer waits only until its next poll.
 		took, timeout := answer.T-o.Invoked.T, min(u.Load.Timeout, cmp.Or(u.Load.ObserveInterval, facts.Never))
