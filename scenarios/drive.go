@@ -362,6 +362,7 @@ func (e *Execution) gather(numbers []int, undone bool) {
 		}
 		evidence := evidenceOf(number)
 		record.Bit, record.Evidence, record.Losses = evidence.Bit, evidence.Text, evidence.Losses
+		record.AllLosses = evidence.AllLosses
 		if undone || !record.Kind.Lasts() {
 			record.Until = max(record.Until, evidence.Until)
 		}

@@ -214,8 +214,8 @@ type Evidence struct {
 	Text string
 	// Until is the true time at which the effect ends, if it can outlast the fault. Otherwise it is 0.
 	Until time.Duration
-	// Losses becomes run.Injection.Losses.
-	Losses string
+	// Losses and AllLosses become those fields of run.Injection.
+	Losses, AllLosses string
 }
 
 // Ending is what a stage knows only when a run has ended. All of it goes into run.json.

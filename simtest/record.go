@@ -91,7 +91,7 @@ func (w *World) lost(r trace.Record) {
 	}
 	crash := len(w.injector.Injections())
 	evidence := w.stage.evidence[crash]
-	evidence.Losses = worldview.Losses(w.scheduler.sim.Machine(r.Machine))
+	evidence.Losses, evidence.AllLosses = worldview.Losses(w.scheduler.sim.Machine(r.Machine))
 	w.stage.evidence[crash] = evidence
 }
 

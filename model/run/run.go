@@ -294,6 +294,8 @@ type Injection struct {
 	// Losses describes what a crash did to files: "on n1, /data/log vanished (8 bytes)". It is empty if nothing was
 	// lost, and in runs of older builds.
 	Losses string `json:"losses,omitempty"`
+	// AllLosses names every file if Losses names only the first. Older builds wrote none.
+	AllLosses string `json:"all_losses,omitempty"`
 }
 
 // Partial reports whether a cut affects only one port, or only UDP.

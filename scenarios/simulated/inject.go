@@ -63,8 +63,8 @@ type injected struct {
 	until   time.Duration
 	// lifted is set while a flapping cut is lifted.
 	lifted bool
-	// losses describes what a crash did to files.
-	losses string
+	// losses and allLosses describe what a crash did to files; see worldview.Losses.
+	losses, allLosses string
 
 	// The counters at the time of the injection: before has one entry per link, the other slices one per machine.
 	before    []network.Counters
@@ -156,7 +156,7 @@ func (s *Stage) do(ctx context.Context, now *injected) error {
 			crashed = append(crashed, m)
 		}
 	}
-	now.losses = worldview.Losses(crashed...)
+	now.losses, now.allLosses = worldview.Losses(crashed...)
 	return nil
 }
 
@@ -175,6 +175,7 @@ func (s *Stage) Evidence(number int) scenarios.Evidence {
 		evidence = t.evidence(s, now)
 	}
 	evidence.Losses = now.losses
+	evidence.AllLosses = now.allLosses
 	return evidence
 }
 

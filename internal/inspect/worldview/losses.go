@@ -2,23 +2,33 @@ package worldview
 
 import (
 	"fmt"
+	"math"
 	"strings"
 
 	"muster/internal/base/words"
 	"muster/sim"
 )
 
-// maxLosses is how many files of one machine Losses names. The trace has all.
+// maxLosses is how many files of one machine a brief description names.
 const maxLosses = 3
 
-// Losses describes what the machines' last crashes did to their files, or returns "" if they lost nothing.
-func Losses(machines ...*sim.Machine) string {
+// Losses describes what the machines' last crashes did to their files. brief is "" if they lost nothing. complete is ""
+// unless brief leaves files out.
+func Losses(machines ...*sim.Machine) (brief, complete string) {
+	brief = describeLosses(machines, maxLosses)
+	if complete = describeLosses(machines, math.MaxInt); complete == brief {
+		return brief, ""
+	}
+	return brief, complete
+}
+
+func describeLosses(machines []*sim.Machine, maxFiles int) string {
 	var all []string
 	for _, m := range machines {
 		var parts []string
 		losses := m.Losses()
 		for i, loss := range losses {
-			if i == maxLosses && len(losses) > maxLosses+1 {
+			if i == maxFiles && len(losses)-i > 1 {
 				parts = append(parts, fmt.Sprintf("%d more files changed (see the trace)", len(losses)-i))
 				break
 			}
