@@ -66,6 +66,10 @@ func (a *durableAudit) checkCommitted(d dirtyReads, c *allowed.Check, horizon ti
 		if witness, found = d.olderInMajority(c, sent); !found {
 			return
 		}
+		sinceStart := facts.Span{From: d.in.Bounds.Start, To: witness.Answered}
+		if d.in.Tolerates(verdict.StaleRoute) && !d.groups.Calm(sinceStart) { // it may be a lagging replica's list
+			return
+		}
 		why = fmt.Sprintf("%s, in the majority, still showed an older state at %s", witness.Node,
 			words.Seconds(witness.Answered))
 	}
