@@ -22,6 +22,9 @@ const (
 	Late = verdict.Late
 )
 
+// Symptom is the harm that an incident shows, such as "lost-write". docs/reference/known-failures.md lists them.
+type Symptom = verdict.Symptom
+
 // Party is who is at fault for an incident of a team's own applications; see Incident.AtFault.
 type Party = verdict.Party
 

@@ -81,7 +81,7 @@ func (r Result) firstScreen(colour bool) string {
 		}
 	}
 	b.Notes = append(notable, b.Notes...)
-	for _, note := range knownOf(r).Unmatched() {
+	for _, note := range knownOf(r).Notes() {
 		b.Notes = append(b.Notes, brief.Note{Text: note})
 	}
 	if rate := r.Figures.MissedRate; rate != nil {

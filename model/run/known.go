@@ -25,6 +25,8 @@ type KnownFailure struct {
 	Kind string `json:"kind"`
 	// Properties are those that the incident may violate.
 	Properties []string `json:"properties"`
+	// Symptoms, if not empty, are all that the incident may show, such as stale-read.
+	Symptoms []string `json:"symptoms,omitempty"`
 	// Subject names the assertion, the cause of an exit or the blocked code. Most incidents have none. After
 	// some text, a final * stands for any further text.
 	Subject string `json:"subject,omitempty"`
@@ -32,7 +34,7 @@ type KnownFailure struct {
 	After []Kind `json:"after,omitempty"`
 	// AtMost, if not 0, limits the incident's duration.
 	AtMost time.Duration `json:"at_most_ns,omitempty"`
-	// Since is like After, for a bug whose damage can show much later.
+	// Since is like After, and can name the fault's node and time.
 	Since EarlierFault `json:"since,omitzero"`
 	// Logged, if not empty, is a text that a node must have logged by the end of the incident. If nodes showed the
 	// incident, it must be one of them.
@@ -43,12 +45,36 @@ type KnownFailure struct {
 	MaxNodes *int `json:"max_nodes,omitempty"`
 }
 
-// EarlierFault requires that one of some faults began at any time before an incident, and lasted for at least some
-// time. The zero value requires nothing.
+// EarlierFault requires that a fault of one of some kinds began before an incident, and matches all other fields. The
+// zero value requires nothing.
 type EarlierFault struct {
-	Faults  []Kind        `json:"faults"`
+	Faults []Kind `json:"faults"`
+	// AtLeast is how long the fault must have lasted.
 	AtLeast time.Duration `json:"at_least_ns,omitempty"`
+	// Within, if not nil, limits the time from the fault's end to the start of the incident or its delay.
+	Within *time.Duration `json:"within_ns,omitempty"`
+	// On, if not empty, is OnLeader or OnFollower.
+	On string `json:"on,omitempty"`
+	// ShownBy, if not empty, is ShownByTargets or ShownByOthers.
+	ShownBy string `json:"shown_by,omitempty"`
+	// Logged, if not empty, is a text that a target of the fault must have logged during the incident or its delay, or
+	// shortly before.
+	Logged string `json:"logged,omitempty"`
+	// Lost, if not empty, is a text that must be among the fault's losses of files; see Injection.Losses.
+	Lost string `json:"lost,omitempty"`
 }
+
+// The values of EarlierFault.On: the leader was among the fault's targets when it began, or only other nodes were.
+const (
+	OnLeader   = "leader"
+	OnFollower = "follower"
+)
+
+// The values of EarlierFault.ShownBy: all nodes that show the incident are targets of such a fault, or none is.
+const (
+	ShownByTargets = "targets"
+	ShownByOthers  = "others"
+)
 
 // WithReleased returns k with those failures of a server's version whose names it lacks.
 func (k Known) WithReleased(failures []KnownFailure) Known {
@@ -62,7 +88,7 @@ func (k Known) WithReleased(failures []KnownFailure) Known {
 
 // NeedsLogs reports whether any of the failures depends on the logs of the nodes.
 func (k Known) NeedsLogs() bool {
-	return slices.ContainsFunc(k.Failures, func(f KnownFailure) bool { return f.Logged != "" })
+	return slices.ContainsFunc(k.Failures, func(f KnownFailure) bool { return f.Logged != "" || f.Since.Logged != "" })
 }
 
 // Flags returns the flag that names the file, if there is one.

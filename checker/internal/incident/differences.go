@@ -37,6 +37,7 @@ func OfDifference(
 	deadline := After(in, "the difference began", d.Span.From, bound).OrRecovery(in, from)
 	i := deadline.Missed("disagreed with "+other.viewer, e, until, agreed)
 	i.From = min(from, i.To)
+	i.Symptoms = []verdict.Symptom{verdict.Disagreement}
 	return i
 }
 

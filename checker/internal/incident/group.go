@@ -69,6 +69,7 @@ func join(a, b verdict.Incident) verdict.Incident {
 	}
 	both.From, both.To = min(a.From, b.From), max(a.To, b.To)
 	both.Properties = union(a.Properties, b.Properties)
+	both.Symptoms = union(a.Symptoms, b.Symptoms)
 	if a.What == b.What || both.What == "" { // What must be true of each viewer
 		both.Viewers = words.SortedNames(union(a.Viewers, b.Viewers))
 	}
@@ -96,6 +97,11 @@ func Complete(v verdict.Verdict) verdict.Verdict {
 	if v.Outcome != verdict.Violated || v.Objective != nil {
 		v.Incidents = nil
 		return v
+	}
+	for n, i := range v.Incidents {
+		if len(i.Symptoms) == 0 {
+			v.Incidents[n].Symptoms = []verdict.Symptom{usualSymptom(v.Property, i.Kind)}
+		}
 	}
 	v.Incidents = Group(v.Incidents)
 	for n := range v.Incidents {
@@ -134,6 +140,11 @@ func Episodes(kind verdict.IncidentKind, subject string, evidence []verdict.Evid
 	for _, e := range evidence {
 		all = append(all, About(cmp.Or(e.Subject, subject), kind, e))
 	}
+	return JoinSeries(all)
+}
+
+// JoinSeries joins the incidents that follow each other without a pause.
+func JoinSeries(all []verdict.Incident) []verdict.Incident {
 	return joinIf(all, func(a, b verdict.Incident) bool { return b.From-a.To <= 2*together })
 }
 

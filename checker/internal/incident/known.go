@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"muster/checker/internal/history"
+	"muster/internal/base/facts"
 	"muster/internal/base/verdict"
 	"muster/internal/base/words"
 	"muster/model/run"
@@ -40,6 +40,7 @@ func MarkKnown(in history.Input, verdicts []verdict.Verdict) {
 func markKnown(in history.Input, accepted []run.KnownFailure, v *verdict.Verdict) {
 	var known, others []verdict.Incident
 	for _, i := range v.Incidents {
+		i.Since = narrowestSince(in, i)
 		for _, f := range accepted {
 			if !isAbout(f, v.Property, i) {
 				continue
@@ -76,17 +77,25 @@ func isAbout(f run.KnownFailure, property verdict.Property, i verdict.Incident) 
 
 // mismatch returns a clause about the first further key of a known failure that an incident does not match, or "".
 func mismatch(in history.Input, f run.KnownFailure, i verdict.Incident) string {
-	isNoViewer := func(node string) bool { return !slices.Contains(i.Viewers, node) }
-	showing := slices.DeleteFunc(in.Run.Nodes(), isNoViewer)
+	showing := nodesAmong(in.Run, i.Viewers)
+	logging := showing
+	if len(showing) == 0 {
+		logging = in.Run.Nodes()
+	}
 	preceded := func(kind run.Kind) bool { return slices.Contains(i.Before.Faults, kind) }
-	switch {
+	unlisted := slices.IndexFunc(i.Symptoms, func(s verdict.Symptom) bool {
+		return len(f.Symptoms) > 0 && !slices.Contains(f.Symptoms, string(s))
+	})
+	switch unmet := unmetSince(in, f.Since, i); {
 	case f.Kind != string(i.Kind):
 		return "which is " + f.Kind
+	case unlisted >= 0:
+		return fmt.Sprintf("whose symptoms lack %s", i.Symptoms[unlisted])
 	case len(f.After) > 0 && !slices.ContainsFunc(f.After, preceded):
 		return "whose faults under after did not precede it"
-	case !occurred(f.Since, in.Plan, i.From):
-		return "whose fault under since did not occur"
-	case !logged(in, f.Logged, showing, i.To):
+	case unmet != "":
+		return fmt.Sprintf("whose since.%s fits no earlier fault", unmet)
+	case !logged(in, f.Logged, logging, facts.Span{To: i.To}):
 		return "whose text under logged is missing"
 	case f.MaxNodes != nil && len(showing) > *f.MaxNodes:
 		return fmt.Sprintf("whose max_nodes is %d", *f.MaxNodes)
@@ -94,23 +103,4 @@ func mismatch(in history.Input, f run.KnownFailure, i verdict.Incident) string {
 		return fmt.Sprintf("whose at_most of %s is less than its %s", words.Bound(f.AtMost), words.Tenths(i.Lasted()))
 	}
 	return ""
-}
-
-// occurred reports whether a plan has the required fault by a time.
-func occurred(required run.EarlierFault, plan run.Plan, by time.Duration) bool {
-	return len(required.Faults) == 0 || slices.ContainsFunc(plan.Strikes, func(s run.Injection) bool {
-		lasted := min(cmp.Or(s.Until, by), by) - s.At // negative for a later fault
-		return s.Skipped == "" && slices.Contains(required.Faults, s.Kind) && lasted >= required.AtLeast
-	})
-}
-
-// logged reports whether one of some nodes has logged a text by a time. No nodes stand for all. The empty text needs no
-// line.
-func logged(in history.Input, text string, nodes []string, by time.Duration) bool {
-	if len(nodes) == 0 {
-		nodes = in.Run.Nodes()
-	}
-	hasText := func(line run.LogLine) bool { return line.T <= by && strings.Contains(line.Text, text) }
-	return text == "" ||
-		slices.ContainsFunc(nodes, func(node string) bool { return slices.ContainsFunc(in.Logs[node], hasText) })
 }

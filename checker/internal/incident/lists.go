@@ -71,17 +71,19 @@ func (t *track) nextChange(v facts.View) time.Duration {
 }
 
 // incident returns the incident that begins with a mismatch.
-func (t *track) incident(m Mismatch) verdict.Incident {
+func (t *track) incident(m Mismatch) (i verdict.Incident) {
 	c, n := t.check(m.View), t.phaseOf(m.View)
 	until, recovered := t.recovery(c, n)
 	if what := cmp.Or(m.Impossible, t.impossible(c, n)); what != "" {
-		return wrong(what, m.Evidence, until)
+		i = wrong(what, m.Evidence, until)
+	} else if recovered && t.overwrittenUnseen(c, until) {
+		i = wrong("lost an acknowledged write, which no node ever listed", m.Evidence, until)
+	} else {
+		what, deadline := t.delay(c, n)
+		i = deadline.Missed(what, m.Evidence, until, recovered)
 	}
-	if recovered && t.overwrittenUnseen(c, until) {
-		return wrong("lost an acknowledged write, which no node ever listed", m.Evidence, until)
-	}
-	what, deadline := t.delay(c, n)
-	return deadline.Missed(what, m.Evidence, until, recovered)
+	i.Symptoms = []verdict.Symptom{t.symptom(c, n, i.Kind)}
+	return i
 }
 
 // recovery returns the time of the first list that ends the mismatch of a check in phase n. Without one, it returns

@@ -8,6 +8,7 @@ import (
 	"muster/checker/internal/allowed"
 	"muster/checker/internal/history"
 	"muster/internal/base/facts"
+	"muster/internal/base/verdict"
 	"muster/model"
 )
 
@@ -32,7 +33,7 @@ func (t *track) impossible(c *allowed.Check, n int) string {
 	if t.returned(c, p, before) {
 		return "listed an instance again that an operator had taken offline"
 	}
-	if p.undoes != nil && t.undone(p) {
+	if p.undoes != nil && t.undone(c, p) {
 		return "undid an acknowledged write"
 	}
 	if !t.keptState(facts.Span{From: before.last().Asked, To: p.lists[0].Answered}) {
@@ -75,12 +76,20 @@ const StaleRead = "answered a linearizable read with an old state"
 //
 //	n3 lists   v2 v2 | restart | v1 v1 v2    late, if another node has v2
 //	all list   v2 v2 | restart | v1 v1 v3    wrong
-func (t *track) undone(p *phase) bool {
+//
+// If any replica may answer, v1 may be the list of one that is behind, and v3 may have come before another answered.
+func (t *track) undone(c *allowed.Check, p *phase) bool {
 	period := facts.Span{From: p.undoes.Asked, To: p.lists[0].Answered}
 	// After a fault, old overrides may arrive later than a new registration.
 	inOrder := !t.instance.MayBeOverridden(p.entry, period.To) || t.model.Calm(period)
 	if inOrder && !t.movedBehind(p) && t.keptState(period) {
 		return true
+	}
+	overwritten := slices.ContainsFunc(t.instance.Actions, func(a facts.Action) bool {
+		return a.Call != model.Heartbeat && a.Invoked > p.undoes.Answered
+	})
+	if t.in.Tolerates(verdict.StaleRoute) && overwritten && !t.showsLaterWrite(c) {
+		return false
 	}
 	shown := t.instance.State(p.undoes.Entry(t.id.Key))
 	return !t.anyShows(period.To, func(other *phase) bool {

@@ -96,14 +96,12 @@ func (c serviceOrder) check(ctx context.Context, in history.Input) verdict.Verdi
 	switch {
 	case len(wrong) > 0:
 		slices.SortStableFunc(found, func(a, b wrongList) int { return cmp.Compare(b.behind, a.behind) })
-		var all []verdict.Evidence
 		for _, f := range found {
-			all = append(all, f.Evidence)
 			if !f.unnamed {
 				result.Evidence = append(result.Evidence, f.Evidence)
 			}
 		}
-		result.Incidents = incident.Episodes(verdict.Wrong, "", all)
+		result.Incidents = incidentsOf(in, found)
 		return conclude.Violated(result, verdict.CauseNoOrder, "of %s, no order explains %s of %s",
 			of, atLeast(wrongLists, "list"), strings.Join(wrong, ", "))
 	case len(exhausted) > 0:
@@ -131,6 +129,26 @@ type wrongList struct {
 	behind time.Duration
 	// unnamed is set if it only counts for the incidents, because the verdict names enough others.
 	unnamed bool
+}
+
+// incidentsOf returns an incident for each series of wrong lists.
+func incidentsOf(in history.Input, found []wrongList) (all []verdict.Incident) {
+	type call struct {
+		client string
+		op     int64
+	}
+	views := map[call]facts.View{}
+	for _, v := range in.Record(false).Views {
+		views[call{v.Client, v.Op}] = v
+	}
+	for _, f := range found {
+		if v, isList := views[call{f.Client, f.Op}]; isList {
+			all = append(all, incident.OfRead(in, v, f.Evidence))
+		} else {
+			all = append(all, incident.Of(verdict.Wrong, f.Evidence))
+		}
+	}
+	return incident.JoinSeries(all)
 }
 
 // service judges one service. It returns evidence and the number of lists known to be wrong if there is no order.

@@ -35,6 +35,8 @@ type Incident struct {
 	To   time.Duration `json:"to_ns"`
 	// What follows the viewers in a sentence: "served old persistent instances". It is empty if Evidence says all.
 	What string `json:"what,omitempty"`
+	// Symptoms are those of all its mismatches. Older builds wrote none.
+	Symptoms []Symptom `json:"symptoms,omitempty"`
 	// Duration is how long the worst case took if the incident is late, and how long muster waited if it is stuck. It
 	// counts from the event that After names, such as "the heal".
 	Duration time.Duration `json:"duration_ns,omitempty"`
@@ -55,6 +57,9 @@ type Incident struct {
 	Blocked string `json:"blocked,omitempty"`
 	// Before holds what preceded it. Older builds wrote none.
 	Before Before `json:"before,omitzero"`
+	// Since describes the fault that preceded an unexpected incident, as narrowly as a known failure can. Older builds
+	// wrote none.
+	Since run.EarlierFault `json:"since,omitzero"`
 	// Known is the name of the known failure that accepts it, if any.
 	Known string `json:"known,omitempty"`
 	// Unlike is a sentence that says why a user's known failure of the same property and subject does not accept it.

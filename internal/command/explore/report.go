@@ -243,7 +243,7 @@ func (r *report) knownLines(p explore.Progress) []string {
 		return known.Lines()
 	}
 	met := "runs with known failures: " + countsOf(slices.Sorted(maps.Keys(runsWith)), runsWith)
-	return []string{strings.Join(append([]string{met}, known.Unmatched()...), "; ")}
+	return []string{strings.Join(append([]string{met}, known.Notes()...), "; ")}
 }
 
 // terse reports whether the counts and the coverage give way to a failure.

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"muster/checker"
+	"muster/internal/base/verdict"
 	"muster/model/document"
 	"muster/model/run"
 	"muster/model/spelling"
@@ -84,21 +85,59 @@ func check(d *document.Document, entry string, f run.KnownFailure) {
 		}
 	}
 	checkFaults(d, entry+"after", f.After)
-	checkFaults(d, entry+"since.faults", f.Since.Faults)
-	if d.Has(entry+"since") && (len(f.Since.Faults) == 0 || f.Since.AtLeast < 0) {
-		d.Errorf(entry+"since", "needs faults and no negative time, as in {faults: [isolate], at_least: 30s}")
+	checkSymptoms(d, entry+"symptoms", f.Symptoms)
+	if d.Has(entry + "since") {
+		checkSince(d, entry+"since", f.Since)
 	}
 	if f.MaxNodes != nil && *f.MaxNodes < 0 {
 		d.Errorf(entry+"max_nodes", "must be 0 or more, got %d", *f.MaxNodes)
 	}
-	if d.Has(entry+"logged") && (strings.TrimSpace(f.Logged) == "" || strings.Contains(f.Logged, "\n")) {
-		d.Errorf(entry+"logged", "must be a part of one line of a node's log, got %q", f.Logged)
-	}
-	if !slices.Contains([]string{"", "ext4", "strict"}, f.Disk) {
-		d.Errorf(entry+"disk", "must be ext4 or strict, got %q", f.Disk)
-	}
+	checkText(d, entry+"logged", f.Logged, "a node's log")
+	checkEither(d, entry+"disk", f.Disk, "ext4", "strict")
 	if d.Has(entry+"at_most") && f.AtMost <= 0 {
 		d.Errorf(entry+"at_most", "must be positive, such as 60s, got %v; leave it out for no limit", f.AtMost)
+	}
+}
+
+// checkSymptoms records the mistakes in the list of symptoms at a path.
+func checkSymptoms(d *document.Document, path string, names []string) {
+	if d.Has(path) && len(names) == 0 {
+		d.Errorf(path, "must list what the failure shows, such as [stale-read]")
+	}
+	for n, name := range names {
+		if symptom := verdict.Symptom(name); !slices.Contains(verdict.Symptoms, symptom) {
+			d.Errorf(fmt.Sprintf("%s[%d]", path, n), "unknown symptom %q; %s", name,
+				spelling.Hint(symptom, verdict.Symptoms))
+		}
+	}
+}
+
+// checkSince records the mistakes in the required fault at a path.
+func checkSince(d *document.Document, path string, since run.EarlierFault) {
+	checkFaults(d, path+".faults", since.Faults)
+	if len(since.Faults) == 0 || since.AtLeast < 0 {
+		d.Errorf(path, "needs faults and no negative time, as in {faults: [isolate], at_least: 30s}")
+	}
+	if since.Within != nil && *since.Within < 0 {
+		d.Errorf(path+".within", "must be 0s or more, got %v; leave it out for no limit", *since.Within)
+	}
+	checkEither(d, path+".on", since.On, run.OnLeader, run.OnFollower)
+	checkEither(d, path+".shown_by", since.ShownBy, run.ShownByTargets, run.ShownByOthers)
+	checkText(d, path+".logged", since.Logged, "a node's log")
+	checkText(d, path+".lost", since.Lost, "a fault's losses in plan.json")
+}
+
+// checkEither records a mistake if the optional value at a path is neither of two words.
+func checkEither(d *document.Document, path, value, one, other string) {
+	if !slices.Contains([]string{"", one, other}, value) {
+		d.Errorf(path, "must be %s or %s, got %q", one, other, value)
+	}
+}
+
+// checkText records a mistake if the optional text at a path cannot be a part of a line of its source.
+func checkText(d *document.Document, path, text, source string) {
+	if d.Has(path) && (strings.TrimSpace(text) == "" || strings.Contains(text, "\n")) {
+		d.Errorf(path, "must be a part of one line of %s, got %q", source, text)
 	}
 }
 

@@ -3,6 +3,7 @@ package knownfile
 import (
 	"os"
 	"path/filepath"
+	"reflect"
 	"strings"
 	"testing"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/base/verdict"
 	"muster/model/run"
 )
 
@@ -20,6 +22,15 @@ const valid = `- name: slow-rejoin
   properties: [durable, as-written]
   after: [isolate, partition]
   at_most: 60s
+`
+
+// narrow has the keys that valid lacks.
+const narrow = `- name: stale-leader
+  reason: The lease outlasts the election.
+  kind: wrong
+  properties: [linearizable]
+  symptoms: [stale-read]
+  since: {faults: [isolate], on: leader, within: 0s, shown_by: targets, logged: lease, lost: vanished}
 `
 
 func read(t testing.TB, text string) ([]run.KnownFailure, error) {
@@ -37,6 +48,13 @@ func TestRead(t *testing.T) {
 			Properties: []string{"durable", "as-written"}, After: []run.Kind{run.KindIsolate, run.KindPartition},
 		}}, failures)
 	}
+	failures, err := read(t, narrow)
+	require.NoError(t, err)
+	assert.Equal(t, []string{"stale-read"}, failures[0].Symptoms)
+	assert.Equal(t, run.EarlierFault{
+		Faults: []run.Kind{run.KindIsolate}, On: "leader", Within: new(time.Duration(0)), ShownBy: "targets",
+		Logged: "lease", Lost: "vanished",
+	}, failures[0].Since)
 	for _, empty := range []string{"", "# all fixed\n", "[]"} {
 		failures, err := read(t, empty)
 		require.NoError(t, err)
@@ -60,9 +78,18 @@ func TestAMistakeNamesItsLine(t *testing.T) {
 		{"at_most: 60s", `logged: "two\nlines"`, "line 6, .*one line"},
 		{"at_most", "atmost", "line 6, .*at_most"},
 		{valid, valid + valid, "line 7, .*again"},
-		{"- name", "  name", "line 1, .*must be a list"},
+		{valid + narrow, "name: a", "line 1, .*must be a list"},
+		{"stale-read", "stale_reads", `line 11, .*"stale_reads".*stale-read`},
+		{"[stale-read]", "[]", "line 11, .*must list what"},
+		{"faults: [isolate], ", "", "line 12, .*needs faults"},
+		{"on: leader", "on: n1", `line 12, .*on: must be leader or follower, got "n1"`},
+		{"within: 0s", "within: -1s", "line 12, .*within: must be 0s or more"},
+		{"within: 0s", "within: 5", "line 12, .*within: "},
+		{"targets", "target", "line 12, .*shown_by: must be targets or others"},
+		{"logged: lease", `logged: " "`, "line 12, .*logged: .*one line"},
+		{"lost: vanished", `lost: ""`, "line 12, .*lost: .*one line"},
 	} {
-		_, err := read(t, strings.Replace(valid, c.old, c.new, 1))
+		_, err := read(t, strings.Replace(valid+narrow, c.old, c.new, 1))
 		assert.Regexp(t, "known.yaml: "+c.want, err, c.new)
 	}
 }
@@ -84,6 +111,55 @@ func TestAnOfferKeepsTheDelaysOfDifferentFaultsApart(t *testing.T) {
 	assert.Equal(t, 6*time.Second, failures[0].AtMost)
 }
 
+func TestAnOfferNamesTheSymptomAndTheFault(t *testing.T) {
+	r := run.Run{Scenario: "cut", Seed: 1}
+	for _, name := range []string{"n1", "n2", "n3"} {
+		r.Machines = append(r.Machines, run.Machine{Name: name, Role: "node"})
+	}
+	stale := func(viewer, shownBy string, gap time.Duration) checker.Incident {
+		return checker.Incident{
+			Kind: checker.Wrong, Viewers: []string{viewer}, Symptoms: []checker.Symptom{verdict.StaleRead},
+			Since: run.EarlierFault{Faults: []run.Kind{run.KindIsolate}, On: "leader", Within: &gap, ShownBy: shownBy},
+		}
+	}
+	offer := func(incidents ...checker.Incident) string {
+		return Offer(r, []checker.Verdict{
+			{Property: checker.Durable, Outcome: checker.Violated, Expected: checker.Holds, Incidents: incidents},
+		})
+	}
+	assert.Equal(t, `- name: wrong-durable
+  reason: "Not fixed yet. Seen in cut with seed 1."
+  kind: wrong
+  properties: [durable]
+  symptoms: [stale-read]
+  since: {faults: [isolate], on: leader, within: 1s, shown_by: targets}
+  max_nodes: 1
+`, offer(stale("n3", "targets", 0), stale("watcher-1", "", 0)))
+	assert.Contains(t, offer(stale("n3", "targets", 0), stale("n1", "others", 8*time.Second)),
+		"on: leader, within: 11s}\n  max_nodes: 2\n")
+}
+
+func TestAnEntryThatCanAcceptALostWriteMustSaySo(t *testing.T) {
+	for keys, warns := range map[string]bool{
+		"kind: wrong, properties: [linearizable, durable], after: [isolate]": true,
+		"kind: stuck, properties: [available, as-written]":                   true,
+		"kind: wrong, properties: [durable], symptoms: [stale-read]":         false,
+		"kind: wrong, properties: [durable], symptoms: [lost-write]":         false,
+		"kind: wrong, properties: [durable], subject: uncommitted write":     false,
+		"kind: stuck, properties: [durable], max_nodes: 0":                   false,
+		"kind: late, properties: [durable]":                                  false,
+		"kind: stuck, properties: [available]":                               false,
+	} {
+		failures, err := read(t, "- {name: mine, reason: b, "+keys+"}")
+		require.NoError(t, err)
+		var own, released Tally
+		own.Add(run.Known{Failures: failures}, map[string]int{"mine": 1})
+		released.Add(run.Known{}.WithReleased(failures), map[string]int{"mine": 1})
+		assert.Equal(t, warns, strings.Contains(strings.Join(own.Lines(), "\n"), "mine can accept a lost write"), keys)
+		assert.Empty(t, released.Notes(), "users cannot change the entries that an older build has recorded")
+	}
+}
+
 // Whatever a program has put into a subject, the offered entry is valid and has that subject.
 func FuzzOffer(f *testing.F) {
 	for _, subject := range []string{`Always "a: b"`, "x\n- name: y", "# 北 \x1b\u2028 \\"} {
@@ -102,12 +178,24 @@ func FuzzOffer(f *testing.F) {
 
 func FuzzRead(f *testing.F) {
 	f.Add(valid)
+	f.Add(narrow)
 	f.Add("- null\n- 3")
 	f.Fuzz(func(t *testing.T, text string) {
-		failures, _ := read(t, text)
+		failures, err := read(t, text)
+		if err != nil {
+			return
+		}
 		for _, failure := range failures {
 			require.NotEmpty(t, failure.Reason)
 			require.NotEmpty(t, failure.Properties)
+			for _, symptom := range failure.Symptoms {
+				require.Contains(t, verdict.Symptoms, verdict.Symptom(symptom))
+			}
+			since := failure.Since
+			require.True(t, len(since.Faults) > 0 || reflect.ValueOf(since).IsZero(), "no key of since is ignored")
+			require.True(t, since.Within == nil || *since.Within >= 0)
+			require.Contains(t, []string{"", run.OnLeader, run.OnFollower}, since.On)
+			require.Contains(t, []string{"", run.ShownByTargets, run.ShownByOthers}, since.ShownBy)
 		}
 	})
 }
@@ -119,5 +207,15 @@ func TestTheFailuresOfReleasesAreValid(t *testing.T) {
 		failures, err := OfRelease(strings.TrimSuffix(file.Name(), ".yaml"))
 		require.NoError(t, err)
 		require.NotEmpty(t, failures, file.Name())
+		for _, f := range failures {
+			if f.Subject == "" {
+				assert.NotEmpty(t, f.Symptoms, f.Name)
+				assert.NotNil(t, f.Since.Within, f.Name)
+			}
+			// A checkout gets the entries of the default release, so each must need a sign of its bug.
+			if strings.Contains(file.Name(), "@") {
+				assert.NotEmpty(t, f.Subject+f.Logged+f.Since.Logged+f.Since.Lost, f.Name)
+			}
+		}
 	}
 }

@@ -7,26 +7,20 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/internal/base/verdict"
 	"muster/model/run"
 )
 
 // Offer returns the entries that would accept the incidents which fail a run, as YAML. It returns "" if there are none.
 // Their names differ from those that the run has.
 func Offer(r run.Run, verdicts []checker.Verdict) string {
-	var entries []run.KnownFailure
-	for _, v := range verdicts {
-		for _, i := range v.Incidents {
-			if !v.AsExpected() && i.Known == "" {
-				entries = cover(entries, v.Property, i)
-			}
-		}
-	}
 	taken := map[string]bool{}
 	for _, f := range r.Known.Failures {
 		taken[f.Name] = true
 	}
 	var text strings.Builder
-	for _, f := range entries {
+	for _, incidents := range bySort(verdicts) {
+		f := covering(r.Nodes(), incidents)
 		stem := f.Kind + "-" + f.Properties[0]
 		f.Name, f.Reason = stem, fmt.Sprintf("Not fixed yet. Seen in %s with seed %d.", r.Scenario, r.Seed)
 		for n := 2; taken[f.Name]; n++ {
@@ -38,41 +32,128 @@ func Offer(r run.Run, verdicts []checker.Verdict) string {
 	return text.String()
 }
 
-// cover widens the entry for incidents like i so that it accepts i, or adds one.
-func cover(entries []run.KnownFailure, property checker.Property, i checker.Incident) []run.KnownFailure {
-	after := i.Before.Faults[:min(len(i.Before.Faults), 1)] // the most disruptive
-	at := slices.IndexFunc(entries, func(f run.KnownFailure) bool {
-		return f.Kind == string(i.Kind) && f.Subject == i.Subject && slices.Equal(f.After, after)
-	})
-	if at < 0 {
-		at = len(entries)
-		entries = append(entries, run.KnownFailure{Kind: string(i.Kind), Subject: i.Subject, After: after})
+// bySort groups the incidents that fail a run, so that one entry can accept each group. Each incident has the property
+// of its verdict.
+func bySort(verdicts []checker.Verdict) (groups [][]checker.Incident) {
+	for _, v := range verdicts {
+		for _, i := range v.Incidents {
+			if v.AsExpected() || i.Known != "" {
+				continue
+			}
+			i.Properties = []checker.Property{v.Property}
+			if len(i.Since.Faults) == 0 { // an older build wrote none, or the incident is about the whole run
+				i.Before.Faults = i.Before.Faults[:min(len(i.Before.Faults), 1)] // the most disruptive
+			} else {
+				i.Before.Faults = nil
+			}
+			at := slices.IndexFunc(groups, func(group []checker.Incident) bool { return sameSort(group[0], i) })
+			if at < 0 {
+				at = len(groups)
+				groups = append(groups, nil)
+			}
+			groups[at] = append(groups[at], i)
+		}
 	}
-	f := &entries[at]
-	if !slices.Contains(f.Properties, string(property)) {
-		f.Properties = append(f.Properties, string(property))
-	}
-	if i.Kind == checker.Late { // another seed may take a little longer
-		f.AtMost = max(f.AtMost, (i.Lasted()*5/4).Truncate(time.Second)+time.Second)
-	}
-	return entries
+	return groups
 }
 
-// format returns an entry of cover as YAML, which has the escapes of Go's quoted strings.
+func sameSort(a, b checker.Incident) bool {
+	sameFault := slices.Equal(a.Since.Faults, b.Since.Faults) && slices.Equal(a.Before.Faults, b.Before.Faults)
+	return a.Kind == b.Kind && a.Subject == b.Subject && sameFault
+}
+
+// covering returns the narrowest entry that accepts a group of bySort, with a margin for its times.
+func covering(nodes []string, incidents []checker.Incident) run.KnownFailure {
+	first := incidents[0]
+	f := run.KnownFailure{Kind: string(first.Kind), Subject: first.Subject, After: first.Before.Faults}
+	f.Since.Faults, f.Since.On = first.Since.Faults, first.Since.On
+	var showing, shownBy []string
+	var gap, lasted time.Duration
+	for _, i := range incidents {
+		f.Properties = with(f.Properties, i.Properties...)
+		f.Symptoms = with(f.Symptoms, i.Symptoms...)
+		atNodes := slices.DeleteFunc(slices.Clone(i.Viewers), func(v string) bool { return !slices.Contains(nodes, v) })
+		if len(atNodes) > 0 {
+			showing = with(showing, atNodes...)
+			shownBy = with(shownBy, i.Since.ShownBy)
+		}
+		if i.Since.On != f.Since.On {
+			f.Since.On = ""
+		}
+		if i.Since.Within != nil {
+			gap = max(gap, *i.Since.Within+i.Duration) // with another seed, a delay may begin until this one's end
+		}
+		lasted = max(lasted, i.Lasted())
+	}
+	if len(f.Since.Faults) > 0 {
+		f.Since.Within = new(withMargin(gap))
+	}
+	if len(shownBy) == 1 {
+		f.Since.ShownBy = shownBy[0]
+	}
+	if f.Subject == "" && len(first.Viewers) > 0 && len(showing) < len(nodes) {
+		f.MaxNodes = new(len(showing))
+	}
+	if first.Kind == checker.Late {
+		f.AtMost = withMargin(lasted)
+	}
+	if f.Subject != "" && slices.Equal(f.Symptoms, []string{string(verdict.OtherSymptom)}) {
+		f.Symptoms = nil
+	}
+	return f
+}
+
+// withMargin returns whole seconds that are a little more than a time, since another seed may take longer.
+func withMargin(d time.Duration) time.Duration {
+	return (d * 5 / 4).Truncate(time.Second) + time.Second
+}
+
+// with appends the names that a list lacks.
+func with[Name ~string](list []string, names ...Name) []string {
+	for _, name := range names {
+		if !slices.Contains(list, string(name)) {
+			list = append(list, string(name))
+		}
+	}
+	return list
+}
+
+// format returns an entry of covering as YAML, which has the escapes of Go's quoted strings.
 func format(f run.KnownFailure) string {
 	text := fmt.Sprintf("- name: %s\n  reason: %q\n  kind: %s\n  properties: [%s]\n",
 		f.Name, f.Reason, f.Kind, strings.Join(f.Properties, ", "))
+	if len(f.Symptoms) > 0 {
+		text += fmt.Sprintf("  symptoms: [%s]\n", strings.Join(f.Symptoms, ", "))
+	}
 	if f.Subject != "" {
 		text += fmt.Sprintf("  subject: %q\n", f.Subject)
 	}
 	if len(f.After) > 0 {
 		text += fmt.Sprintf("  after: [%s]\n", f.After[0])
 	}
-	if f.Subject == "" && len(f.After) == 0 && f.AtMost == 0 {
-		text += "  # This accepts every such incident. Narrow it with since, logged, disk, max_nodes or at_most.\n"
+	if len(f.Since.Faults) > 0 {
+		text += formatSince(f.Since)
+	}
+	if f.MaxNodes != nil {
+		text += fmt.Sprintf("  max_nodes: %d\n", *f.MaxNodes)
 	}
 	if f.AtMost > 0 {
 		text += fmt.Sprintf("  at_most: %.0fs\n", f.AtMost.Seconds())
 	}
+	if f.Subject == "" && len(f.After)+len(f.Since.Faults) == 0 && f.AtMost == 0 {
+		text += "  # This accepts such an incident after any fault. Narrow it with logged, disk or at_most.\n"
+	}
 	return text
+}
+
+func formatSince(since run.EarlierFault) string {
+	text := fmt.Sprintf("  since: {faults: [%s]", since.Faults[0])
+	if since.On != "" {
+		text += ", on: " + since.On
+	}
+	text += fmt.Sprintf(", within: %.0fs", since.Within.Seconds())
+	if since.ShownBy != "" {
+		text += ", shown_by: " + since.ShownBy
+	}
+	return text + "}\n"
 }

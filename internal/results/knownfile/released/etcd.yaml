@@ -11,7 +11,8 @@
   reason: A member does not sync the rename of a received database, so a power cut can bring the old one back.
   kind: wrong
   properties: [linearizable, durable, converged, no-loss, no-ghost, as-written]
-  since: {faults: [crash, torn-crash]}
+  symptoms: [lost-write, stale-read, missing-instance, dead-instance]
+  since: {faults: [crash, torn-crash], within: 2m, shown_by: targets}
   logged: applying snapshot
   max_nodes: 1
   disk: strict
@@ -19,7 +20,8 @@
   reason: The same bug as etcd#snapshot-rename. That member never gets the missing writes.
   kind: stuck
   properties: [durable, converged, no-loss, no-ghost, expiry, as-written]
-  since: {faults: [crash, torn-crash]}
+  symptoms: [lost-write, stale-read, missing-instance, dead-instance, disagreement]
+  since: {faults: [crash, torn-crash], within: 2m, shown_by: targets}
   logged: applying snapshot
   max_nodes: 1
   disk: strict
@@ -30,6 +32,7 @@
   subject: >-
     exit status …: failed to read WAL, cannot be repaired: wal: slice bounds out of range, snapshot[Index: …, Term: …,
     current entry[Index: …, Term: …, len(ents): …
+  since: {faults: [crash, torn-crash], shown_by: targets}
   disk: strict
 # Raft's streams are meant to have a read timeout of 5 s (etcd#1770). transport.NewTimeoutTransport sets it in
 # Transport.Dial, which Go ignores, because DialContext is set too. So a member keeps its dead streams, and resumes up
@@ -42,13 +45,23 @@
   reason: Raft streams have no read timeout, so a member rejoins only when TCP retransmits.
   kind: late
   properties: [durable, converged, no-loss, no-ghost, kept, spread, expiry, as-written, available]
-  since: {faults: [isolate, partition, cut, clogged-link], at_least: 25s}
+  symptoms: [stale-read, missing-instance, dead-instance, disagreement, outage]
+  # TCP retransmits at least every 2 minutes.
+  since: {faults: [isolate, partition, cut, clogged-link], at_least: 25s, within: 2m, shown_by: targets}
+  at_most: 2m
+- name: etcd#rejoin/majority
+  reason: The same bug as etcd#rejoin, if the others need that member for a majority.
+  kind: late
+  properties: [no-ghost, expiry, available]
+  symptoms: [dead-instance, outage]
+  since: {faults: [isolate, partition, cut, clogged-link], at_least: 25s, within: 30s}
   at_most: 2m
 - name: etcd#rejoin/unfinished
   reason: The same bug as etcd#rejoin, after a cut so long that the run ends first.
   kind: stuck
   properties: [durable, converged, no-loss, no-ghost, kept, spread, expiry, as-written, available]
-  since: {faults: [isolate, partition, cut, clogged-link], at_least: 50s}
+  symptoms: [stale-read, missing-instance, dead-instance, disagreement, outage]
+  since: {faults: [isolate, partition, cut, clogged-link], at_least: 50s, within: 2m, shown_by: targets}
   max_nodes: 2
 # etcd repairs a torn write only if the missing sectors read as zeros (etcd#5250). The repair truncates the file, so
 # later writes append. etcd's design assumes a file system that never shows noise in an unfinished append, and
@@ -58,12 +71,12 @@
   kind: wrong
   properties: [running]
   subject: "exit status …: discovery failed: walpb: crc mismatch*"
-  since: {faults: [crash, torn-crash]}
+  since: {faults: [crash, torn-crash], shown_by: targets}
   logged: repaired WAL
 - name: etcd#torn-twice/proto
   reason: The same as etcd#torn-twice, if the noise begins before the record's data.
   kind: wrong
   properties: [running]
   subject: "exit status …: discovery failed: proto: *"
-  since: {faults: [crash, torn-crash]}
+  since: {faults: [crash, torn-crash], shown_by: targets}
   logged: repaired WAL

@@ -5,7 +5,12 @@
   reason: A former leader discards one uncommitted entry about every 2 s, and serves old values until it is done.
   kind: late
   properties: [durable, converged, no-loss, kept, spread, expiry, as-written, available]
-  after: [isolate, partition, cut, clogged-link]
+  symptoms: [stale-read, missing-instance, dead-instance, disagreement, outage]
+  # Any replica may answer a read, so every node can show it.
+  since:
+    faults: [isolate, partition, cut, clogged-link]
+    within: 4m
+    logged: Expected first catchup entry to be a snapshot
   at_most: 4m
 # With sync_interval: always, a replicated stream syncs its Raft log instead of its own files. But newMsgBlockForWrite
 # creates each new file of the log without syncing the folder. Writes are lost if two servers lose such a file. Of 24
@@ -15,11 +20,13 @@
   reason: A server does not sync the name of a new file of its Raft log, so a power cut can lose acknowledged writes.
   kind: wrong
   properties: [durable, converged, no-loss, as-written]
-  since: {faults: [crash, torn-crash]}
+  symptoms: [lost-write, stale-read, missing-instance, dead-instance]
+  since: {faults: [crash, torn-crash], within: 2m, lost: .blk vanished}
   disk: strict
 - name: nats#log-folder/stays
   reason: The same bug as nats#log-folder. A replica keeps what the others have lost, or lacks what they have.
   kind: stuck
   properties: [durable, converged, no-loss, as-written]
-  since: {faults: [crash, torn-crash]}
+  symptoms: [lost-write, stale-read, missing-instance, dead-instance, disagreement]
+  since: {faults: [crash, torn-crash], within: 2m, lost: .blk vanished}
   disk: strict

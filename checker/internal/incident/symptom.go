@@ -1,0 +1,84 @@
+package incident
+
+import (
+	"muster/checker/internal/allowed"
+	"muster/checker/internal/history"
+	"muster/internal/base/facts"
+	"muster/internal/base/verdict"
+)
+
+// symptom names the harm of a check in phase n.
+func (t *track) symptom(c *allowed.Check, n int, kind verdict.IncidentKind) verdict.Symptom {
+	const ofHealth = allowed.Unhealthy | allowed.StillHealthy | allowed.Misjudged
+	switch found := c.Mismatch(c.Allowed); {
+	case c.Second != nil || c.Invented():
+		return verdict.WrongData
+	case kind != verdict.Late && t.lost(c, n):
+		return verdict.LostWrite
+	case t.ephemeral && found&allowed.Missing != 0:
+		return verdict.MissingInstance
+	case t.ephemeral && found&(allowed.Overdue|allowed.Lingering) != 0:
+		return verdict.DeadInstance
+	case found != 0 && found&^ofHealth == 0:
+		return verdict.WrongHealth
+	}
+	return verdict.StaleRead
+}
+
+// lost reports whether a node has lost a write that its check in phase n misses, instead of being behind. What a
+// subscriber misses may still be at its node, whose own incident says so.
+func (t *track) lost(c *allowed.Check, n int) bool {
+	if c.List.Pushed() {
+		return false
+	}
+	inPhase := n >= 0 && sameEntry(t.phases[n].entry, c.Shown)
+	steppedBack := inPhase && t.phases[n].undoes != nil && t.undone(c, &t.phases[n])
+	return steppedBack || t.showsLaterWrite(c) || t.overwrittenUnseen(c, t.in.End())
+}
+
+// showsLaterWrite reports whether a list of persistent instances shows a write that was sent after one that it misses
+// was acknowledged. No replica that is only behind has such a state.
+func (t *track) showsLaterWrite(c *allowed.Check) bool {
+	written, missed := t.model.FirstMissed(t.instance, c.Shown, c.List.Answered)
+	return missed && !t.ephemeral && allowed.NewestShown(t.model.ChecksOf(c.List.View, false, nil)) > written
+}
+
+// OfRead returns the incident of a list of persistent instances that no order of the operations explains.
+func OfRead(in history.Input, v facts.View, e verdict.Evidence) verdict.Incident {
+	i := Of(verdict.Wrong, e)
+	m := allowed.Of(in)
+	for _, c := range m.ChecksOf(v, false, nil) {
+		if c.Second == nil && c.Written(v.Asked).Admit(c.Shown) {
+			continue
+		}
+		t := trackOf(in, subject{v.Node, c.Instance.ID, false})
+		i.Symptoms = union(i.Symptoms, []verdict.Symptom{t.symptom(&c, t.phaseOf(v), verdict.Wrong)})
+	}
+	if len(i.Symptoms) == 0 { // it misses a write that only an earlier read has shown
+		i.Symptoms = []verdict.Symptom{verdict.StaleRead}
+	}
+	return i
+}
+
+// usualSymptom returns the symptom of an incident to which its property has given none.
+func usualSymptom(property verdict.Property, kind verdict.IncidentKind) verdict.Symptom {
+	isDelay := kind != verdict.Wrong
+	switch property {
+	case verdict.Stored, verdict.KeysLinearizable, verdict.Linearizable, verdict.LocalReads:
+		if isDelay {
+			return verdict.StaleRead
+		}
+		return verdict.LostWrite // nothing rules that out
+	case verdict.Fresh, verdict.Alike, verdict.Services:
+		if isDelay {
+			return verdict.StaleRead
+		}
+	case verdict.Available:
+		if isDelay {
+			return verdict.Outage
+		}
+	case verdict.Probed:
+		return verdict.WrongHealth
+	}
+	return verdict.OtherSymptom
+}
