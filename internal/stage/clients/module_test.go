@@ -49,3 +49,18 @@ func TestErrorsNameTheUsersFiles(t *testing.T) {
 		require.EqualError(t, p.Explain(errors.New(at+"/a.go:3: wrong")), "/book/a.go:3: wrong")
 	}
 }
+
+func TestTheCopiedPackagesImportEachOther(t *testing.T) {
+	root := "../../.."
+	own, err := readModule(root)
+	require.NoError(t, err)
+	m := &mainModule{muster: own.Module.Mod.Path, adapter: "example.com/adapter"}
+	files, err := sources(root, m)
+	require.NoError(t, err)
+	require.Contains(t, string(files[workload+"/main.go"]), `"`+m.path()+"/"+workload+`/internal/clients"`)
+	require.Contains(t, files, workload+"/internal/protocol/driver.go")
+	for name, text := range files {
+		require.NotContains(t, string(text), `"`+m.muster+"/"+workload, name)
+		require.NotRegexp(t, `/drivers|_test\.go$`, name)
+	}
+}
