@@ -184,7 +184,7 @@ func TestUncommittedWrites(t *testing.T) {
 		{"the node still hears the others", shows(cut(), 15), Holds, ""},
 		{"sent before the cut", bothWays(shows(cut(), 9.9)), Holds, ""},
 		{"the majority lacks it", shows(cut(), 9.9).observes("n2", 10, 39, a1), Violated, "still showed an older"},
-		{"any replica may have answered for it", shows(cut(), 9.9).observes("n2", 10, 39, a1).tolerating(StaleRoute),
+		{"any replica may have answered for it", shows(cut(), 9.9).observes("n2", 10, 39, a1).readingAnyReplica(),
 			Holds, ""},
 		{"the majority has it after its election",
 			shows(cut(), 9.9).observes("n2", 10, 14, a1).observes("n2", 14, 39, a2), Holds, ""},

@@ -58,12 +58,17 @@ func TestSymptoms(t *testing.T) {
 	}
 }
 
+func (s *sketch) readingAnyReplica() *sketch {
+	s.in.Run.Traits = &run.Traits{ReadsAnyReplica: true}
+	return s
+}
+
 // After a cut, any node may answer with the list of n3, which is behind.
 func TestAnOldListOfAnyReplicaUndoesNoWrite(t *testing.T) {
 	third, later := instance(1, "3"), instance(2, "1")
 	stepsBack := func(listed ...model.Instance) *sketch {
 		return rewritten().onLinks(run.KindIsolate, 5, 10, "n3", "n1", "n2").allObserve(21, 50, second).
-			registers("c2", later, 49.7, 49.8).allObserve(50, 52, listed...).tolerating(StaleRoute)
+			registers("c2", later, 49.7, 49.8).allObserve(50, 52, listed...).tolerating()
 	}
 	overwritten := func(s *sketch) *sketch {
 		return s.registers("c1", third, 52, 52.1).allObserve(53, 60, third, later)
@@ -73,10 +78,10 @@ func TestAnOldListOfAnyReplicaUndoesNoWrite(t *testing.T) {
 		kind   IncidentKind
 		want   Symptom
 	}{
-		"an old list":              {overwritten(stepsBack(subject)), Late, verdict.StaleRead},
-		"it has a later write":     {overwritten(stepsBack(subject, later)), Wrong, verdict.LostWrite},
-		"the write never returns":  {stepsBack(subject).allObserve(52, 53, subject), Wrong, verdict.LostWrite},
-		"each node answers itself": {overwritten(stepsBack(subject)).tolerating(), Wrong, verdict.LostWrite},
+		"an old list":          {overwritten(stepsBack(subject)).readingAnyReplica(), Late, verdict.StaleRead},
+		"it has a later write": {overwritten(stepsBack(subject, later)).readingAnyReplica(), Wrong, verdict.LostWrite},
+		"it is the last write": {stepsBack(subject).readingAnyReplica(), Wrong, verdict.LostWrite},
+		"each node answers":    {overwritten(stepsBack(subject)), Wrong, verdict.LostWrite},
 	} {
 		worst := c.sketch.judged(t, AsWritten).Incidents[0]
 		assert.Equal(t, c.kind, worst.Kind, name)

@@ -8,7 +8,6 @@ import (
 	"muster/checker/internal/allowed"
 	"muster/checker/internal/history"
 	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
 	"muster/model"
 )
 
@@ -88,7 +87,7 @@ func (t *track) undone(c *allowed.Check, p *phase) bool {
 	overwritten := slices.ContainsFunc(t.instance.Actions, func(a facts.Action) bool {
 		return a.Call != model.Heartbeat && a.Invoked > p.undoes.Answered
 	})
-	if t.in.Tolerates(verdict.StaleRoute) && overwritten && !t.showsLaterWrite(c) {
+	if t.in.Traits().ReadsAnyReplica && overwritten && !t.showsLaterWrite(c) {
 		return false
 	}
 	shown := t.instance.State(p.undoes.Entry(t.id.Key))

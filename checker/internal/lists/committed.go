@@ -67,7 +67,7 @@ func (a *durableAudit) checkCommitted(d dirtyReads, c *allowed.Check, horizon ti
 			return
 		}
 		sinceStart := facts.Span{From: d.in.Bounds.Start, To: witness.Answered}
-		if d.in.Tolerates(verdict.StaleRoute) && !d.groups.Calm(sinceStart) { // it may be a lagging replica's list
+		if d.in.Traits().ReadsAnyReplica && !d.groups.Calm(sinceStart) { // it may be a lagging replica's list
 			return
 		}
 		why = fmt.Sprintf("%s, in the majority, still showed an older state at %s", witness.Node,
