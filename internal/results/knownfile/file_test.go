@@ -137,6 +137,11 @@ func TestAnOfferNamesTheSymptomAndTheFault(t *testing.T) {
 `, offer(stale("n3", "targets", 0), stale("watcher-1", "", 0)))
 	assert.Contains(t, offer(stale("n3", "targets", 0), stale("n1", "others", 8*time.Second)),
 		"on: leader, within: 11s}\n  max_nodes: 2\n")
+
+	lost := stale("n1", "others", 0)
+	lost.Symptoms = []checker.Symptom{verdict.LostWrite}
+	assert.Contains(t, offer(stale("n3", "targets", time.Minute), lost),
+		"[lost-write]\n  since: {faults: [isolate], on: leader, within: 1s, shown_by: others}")
 }
 
 func TestAnEntryThatCanAcceptALostWriteMustSaySo(t *testing.T) {

@@ -59,7 +59,9 @@ func bySort(verdicts []checker.Verdict) (groups [][]checker.Incident) {
 
 func sameSort(a, b checker.Incident) bool {
 	sameFault := slices.Equal(a.Since.Faults, b.Since.Faults) && slices.Equal(a.Before.Faults, b.Before.Faults)
-	return a.Kind == b.Kind && a.Subject == b.Subject && sameFault
+	// The nodes and the times of a milder symptom must not widen the entry that accepts lost writes.
+	equallyBad := slices.Contains(a.Symptoms, verdict.LostWrite) == slices.Contains(b.Symptoms, verdict.LostWrite)
+	return a.Kind == b.Kind && a.Subject == b.Subject && sameFault && equallyBad
 }
 
 // covering returns the narrowest entry that accepts a group of bySort, with a margin for its times.
@@ -81,9 +83,13 @@ func covering(nodes []string, incidents []checker.Incident) run.KnownFailure {
 			f.Since.On = ""
 		}
 		if i.Since.Within != nil {
-			gap = max(gap, *i.Since.Within+i.Duration) // with another seed, a delay may begin until this one's end
+			gap = max(gap, *i.Since.Within)
 		}
 		lasted = max(lasted, i.Lasted())
+	}
+	if first.Kind == checker.Late {
+		f.AtMost = withMargin(lasted)
+		gap += lasted // with another seed, a delay may begin at any time during these
 	}
 	if len(f.Since.Faults) > 0 {
 		f.Since.Within = new(withMargin(gap))
@@ -93,9 +99,6 @@ func covering(nodes []string, incidents []checker.Incident) run.KnownFailure {
 	}
 	if f.Subject == "" && len(first.Viewers) > 0 && len(showing) < len(nodes) {
 		f.MaxNodes = new(len(showing))
-	}
-	if first.Kind == checker.Late {
-		f.AtMost = withMargin(lasted)
 	}
 	if f.Subject != "" && slices.Equal(f.Symptoms, []string{string(verdict.OtherSymptom)}) {
 		f.Symptoms = nil
