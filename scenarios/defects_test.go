@@ -75,16 +75,7 @@ func TestDefectsAreNoticed(t *testing.T) {
 				}
 			}
 			t.Parallel()
-			healthy, err := scenarios.Find(c.scenario)
-			require.NoError(t, err)
-			if c.change != nil {
-				c.change(&healthy)
-			} else { // exactly as TestCatalog has run it
-				healthy, err = healthy.As(healthy.Profiles[0])
-				require.NoError(t, err)
-			}
-			broken := healthy
-			broken.Cluster = healthy.Cluster.With(c.defect)
+			healthy, broken := withoutAndWith(t, i)
 			// Some defects show only if a request comes at the right moment: the rarest with about every second seed.
 			seed := firstSeed(t, func(seed uint64) bool {
 				missed := unnoticed(judged(t, broken, seed), c.noticed)
@@ -99,6 +90,22 @@ func TestDefectsAreNoticed(t *testing.T) {
 			}
 		})
 	}
+}
+
+// withoutAndWith returns the scenario of a row of the table defective, without its defect and with it.
+func withoutAndWith(t *testing.T, row int) (healthy, broken scenarios.Scenario) {
+	c := defective[row]
+	healthy, err := scenarios.Find(c.scenario)
+	require.NoError(t, err)
+	if c.change != nil {
+		c.change(&healthy)
+	} else { // exactly as TestCatalog has run it
+		healthy, err = healthy.As(healthy.Profiles[0])
+		require.NoError(t, err)
+	}
+	broken = healthy
+	broken.Cluster = healthy.Cluster.With(c.defect)
+	return healthy, broken
 }
 
 // unnoticed lists the properties that are not violated, or do not say where to look.
