@@ -124,12 +124,18 @@ func OldestHorizon(in history.Input, v facts.View) time.Duration {
 	return horizon
 }
 
-// expiringEarly returns widenings for a weakness that also removes live instances, which no old list explains.
+// expiringEarly returns widenings for a weakness that also removes live instances, which no old list explains. Their
+// overrides may expire with them.
 func expiringEarly(rules func(history.Input) []rule[facts.View]) func(history.Input) []Widening {
 	return func(in history.Input) (all []Widening) {
 		for _, r := range rules(in) {
 			all = append(all, Widening{"an instance has expired early while " + r.when,
-				func(c *allowed.Check, s *allowed.States) { s.LoseIf(r.applies(c.List.View)) }})
+				func(c *allowed.Check, s *allowed.States) {
+					if c.Instance.Ephemeral && r.applies(c.List.View) {
+						s.LoseIf(true)
+						c.AddPastOverrides(s)
+					}
+				}})
 		}
 		return all
 	}
