@@ -32,8 +32,11 @@ func oldListsOf(in history.Input, site *Site[facts.View]) oldLists {
 	return oldLists{reach.Of(in), site.rules.granted(in), readsAnyReplica(in)}
 }
 
-// readsAnyReplica reports whether a node may answer a read with the state of any node that it reaches.
-func readsAnyReplica(in history.Input) bool { return in.Tolerates(verdict.StaleRoute) }
+// readsAnyReplica reports whether a node may answer a read with the state of any node that it reaches. A system
+// file can say so only by the tolerance.
+func readsAnyReplica(in history.Input) bool {
+	return in.Traits().ReadsAnyReplica || in.Tolerates(verdict.StaleRoute)
+}
 
 // lastCurrent returns a moment, up to a given one, at which no rule let a viewer be out of date. It is at most 0 if
 // there is none. It may overlook a gap between two causes that is shorter than Bounds.Sync.
