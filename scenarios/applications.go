@@ -95,7 +95,7 @@ func (s Scenario) WithApplications(given model.Applications) Scenario {
 	a.StartsWithin = cmp.Or(given.StartsWithin, a.StartsWithin)
 	fill(&s.Load.RollCalls, !s.open.rollCalls, nil)
 	fill(&s.Load.Lulls, !s.open.lulls, nil)
-	if hasDefaultClients := s.File == "" || s.open.clients; hasDefaultClients && !hadAny {
+	if hasDefaultClients := s.IsBuiltIn() || s.open.clients; hasDefaultClients && !hadAny {
 		load := witnessLoad()
 		load.Protocol, load.WarmUp, load.Timeout = s.Load.Protocol, s.Load.WarmUp, s.Load.Timeout
 		load.CompactInterval, load.Namespace, load.Prefix = s.Load.CompactInterval, s.Load.Namespace, s.Load.Prefix
@@ -117,14 +117,14 @@ func (s Scenario) JudgingApplications() Scenario {
 	for _, property := range s.ofApplications() {
 		expect[property] = checker.Holds
 	}
-	if s.File != "" && !s.open.expect {
+	if !s.IsDefault("expect") {
 		expect = expect.With(s.Expect)
 	}
 	for _, property := range HeartbeatProperties {
 		delete(expect, property)
 	}
 	s.Expect = expect
-	if s.File == "" || s.open.lasts {
+	if s.IsBuiltIn() || s.open.lasts {
 		s.Lasts = max(s.lastEvent(), s.Load.Stop) + time.Second
 	}
 	return s

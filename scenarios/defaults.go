@@ -25,6 +25,8 @@ type open struct {
 	// any is set for every file that is not complete.
 	any                                                                  bool
 	warmUp, stop, lasts, rollCalls, lulls, silences, subscribers, expect bool
+	// copiedExpect is set if the file is an edited copy of a built-in scenario, with the same expectations.
+	copiedExpect bool
 	// clients is set if the file names none, so that applications replace the default ones.
 	clients bool
 	// applications is set while the applications' commands are those of the file. serviceFlag and listFlag are the
@@ -44,12 +46,12 @@ var loadDefaults = [...]string{
 // of all fields of a built-in scenario. For a file it knows only the fields that depend on the system.
 func (s Scenario) IsDefault(field string) bool {
 	switch at := slices.Index(loadDefaults[:], field); {
-	case s.File == "":
+	case s.IsBuiltIn():
 		return true
 	case at >= 0:
 		return s.open.unset[at]
 	}
-	return field == "expect" && s.open.expect
+	return field == "expect" && (s.open.expect || s.open.copiedExpect)
 }
 
 // WithDefaultsFor returns the scenario with its default times, silence, subscribers and expectations computed again,
@@ -82,7 +84,7 @@ func (s Scenario) WithBounds(bounds checker.Bounds) Scenario {
 	if s.followsSchedule() {
 		return after.Rescheduled(s)
 	}
-	if s.File == "" {
+	if s.IsBuiltIn() {
 		before.open = open{stop: s.Load.Stop > 0, lasts: true}
 		before.Load.Lease, after.open = 0, before.open
 	}

@@ -60,7 +60,7 @@ func (s Scenario) decidable() (properties []checker.Property) {
 // Undecidable returns the properties that a file's default expectations lack only because of its own times, or of the
 // faults that it never undoes. It also says so if the file's faults are too short for a roll call.
 func (s Scenario) Undecidable() (all []run.Omission) {
-	if s.File == "" || s.Applications.Any() {
+	if s.IsBuiltIn() || s.Applications.Any() {
 		return nil
 	}
 	hasSchedule := s.open.rollCalls || len(s.Load.RollCalls) > 0

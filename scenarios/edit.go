@@ -16,10 +16,16 @@ const protocolField = "load.protocol"
 // Edited returns the scenario that its file would hold if it had other values. The keys are paths such as
 // "plan[1].at", and the values are YAML. Defaults follow the values, and the result is validated as in [ReadFile].
 //
-// s must come from ReadFile or from the catalog. A scenario of the catalog is edited like the complete file that
+// s must come from ReadFile or from the catalog. A built-in scenario is edited like the complete file that
 // [Scenario.Text] returns, except that its other times follow the values, and that it adapts to another protocol as in
 // [Scenario.Over].
 func (s Scenario) Edited(values map[string]string) (Scenario, error) {
+	if file := s.File; file != "" && s.IsBuiltIn() {
+		s.File = ""
+		edited, err := s.Edited(values)
+		edited.File = file
+		return edited, err
+	}
 	d, index, err := s.document()
 	if err != nil {
 		return s, err

@@ -123,6 +123,11 @@ func decodeDocument(path string, d *document.Document, retime func(*Scenario)) (
 		}
 		s.locateApplications(path)
 		s.Cluster.resolveSettings(path)
+		if s.CopyOf != "" && path != "" {
+			if err := s.compareWithOriginal(); err != nil {
+				complain("copy_of", "%w", err)
+			}
+		}
 		wrong := s.problems()
 		if len(wrong) == 0 {
 			wrong = s.sizeProblems()

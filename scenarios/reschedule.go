@@ -29,7 +29,7 @@ func (s Scenario) Rescheduled(before Scenario) Scenario {
 	if !before.followsSchedule() || len(s.Plan) != len(before.Plan) {
 		return s.withoutLostWitnesses(before)
 	}
-	if s.File == "" {
+	if s.IsBuiltIn() {
 		s.Plan = s.heldLike(before)
 	}
 	usual := before.scheduled(allTimes)
@@ -43,7 +43,7 @@ func (s Scenario) Rescheduled(before Scenario) Scenario {
 	if !slices.Equal(before.Load.Lulls, usual.Load.Lulls) {
 		s.Load.Lulls = before.Load.Lulls
 	}
-	if s.File != "" { // its own times only ever grow
+	if !s.IsBuiltIn() { // its own times only ever grow
 		s.Lasts = max(s.Lasts, before.Lasts)
 		s.Load.Stop = max(s.Load.Stop, before.Load.Stop)
 	}

@@ -28,6 +28,9 @@ type Scenario struct {
 	Source string `json:"source"`
 	// File is the file that it was read from, if any.
 	File string `json:"file,omitempty"`
+	// CopyOf names the built-in scenario that a file was printed from. [ReadFile] keeps it only if the file differs in
+	// nothing but its name, claim, source and seed. See [Scenario.IsBuiltIn].
+	CopyOf string `json:"copy_of,omitempty"`
 	// Command is the muster subcommand that runs it. Empty means simulate or live.
 	Command string `json:"command,omitempty"`
 	// Seed is the seed that muster simulate begins with unless it is given one. It may be nil.
@@ -400,7 +403,7 @@ func (s Scenario) problems() []problem {
 				spelling.Hint(property, checker.Properties))
 		}
 		if outcome := s.Expect[property]; outcome != checker.Holds && outcome != checker.Violated &&
-			outcome != checker.Undecided && (outcome != "" || s.File != "") { // "" is informational; not for files
+			outcome != checker.Undecided && (outcome != "" || !s.IsBuiltIn()) { // "" is informational; not for files
 			complain(field, "invalid outcome %q for %s; must be %s, %s or %s", outcome, property, checker.Holds,
 				checker.Violated, checker.Undecided)
 		}

@@ -83,9 +83,9 @@ Pass the file, or a folder of such files, to muster simulate in place of a name.
 			case listDefects:
 				return scenarioscmd.ListDefects(out)
 			case asJSON:
-				return scenarioscmd.WriteJSON(out, chosen)
+				return scenarioscmd.WriteJSON(out, scenarioscmd.Copies(chosen))
 			case asYAML:
-				return scenarioscmd.WriteYAML(out, chosen)
+				return scenarioscmd.WriteYAML(out, scenarioscmd.Copies(chosen))
 			default:
 				return scenarioscmd.List(out, chosen)
 			}

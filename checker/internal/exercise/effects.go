@@ -66,7 +66,7 @@ func SkippedSteps(in history.Input) (skipped []run.Injection) {
 // force that the plan never undoes.
 func wronglySkipped(in history.Input, step int) bool {
 	s := in.Plan.Strikes[step]
-	written := in.Scenario().File != "" && in.Run.Scenario != facts.SearchedScenario
+	written := in.Scenario().IsWritten() && in.Run.Scenario != facts.SearchedScenario
 	if s.Skipped == "" || !written || optional(in, step) {
 		return false
 	}

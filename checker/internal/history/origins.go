@@ -36,7 +36,7 @@ func (in Input) Bound(name string) verdict.Bound {
 	}
 	// A file that takes no defaults sets every bound that it declares. The same is presumed of older runs and of those
 	// made from another run, which do not record what the file sets.
-	presumed := in.Run.WrittenBounds == nil && in.Scenario().File != "" && in.index.declared.named(name) > 0
+	presumed := in.Run.WrittenBounds == nil && in.Scenario().IsWritten() && in.index.declared.named(name) > 0
 	switch {
 	case slices.Contains(in.Run.WrittenBounds, name):
 		b.Origin = verdict.OriginFile

@@ -12,8 +12,10 @@ import (
 // Scenario is what checkers read of the scenario in run.json.
 type Scenario struct {
 	// File is empty for a scenario of the catalog, and during a search.
-	File string      `json:"file"`
-	Load *model.Load `json:"load"`
+	File string `json:"file"`
+	// CopyOf is set if that file is an unchanged copy of a scenario of the catalog.
+	CopyOf string      `json:"copy_of"`
+	Load   *model.Load `json:"load"`
 	// Ignore names the safety properties that are not judged by default.
 	Ignore []string `json:"ignore"`
 	// Applications are zero if there are none, and in a Go test.
@@ -69,3 +71,6 @@ func (in Input) IsGoTest() bool { return in.Run.Options[run.OptionTest] != "" }
 func (in Input) HasApplications() bool {
 	return slices.ContainsFunc(in.Run.Machines, run.Machine.IsApplication)
 }
+
+// IsWritten reports whether a user has written the scenario.
+func (s Scenario) IsWritten() bool { return s.File != "" && s.CopyOf == "" }

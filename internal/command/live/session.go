@@ -123,7 +123,7 @@ func (s Session) misfit() string {
 		return "injects faults, but --watch injects none; leave out the scenario, or use --commands instead"
 	case s.Commands != nil && !hasSteps:
 		return "has no faults, so it needs no --commands; try leader-killed or node-paused"
-	case len(cluster.Arguments) > 0 && s.Scenario.File == "" || len(cluster.Failpoints) > 0:
+	case len(cluster.Arguments) > 0 && s.Scenario.IsBuiltIn() || len(cluster.Failpoints) > 0:
 		return "starts its nodes with flags or defects of its own, so it cannot run on a cluster that already runs"
 	case load.Variety.AddsClients() || load.Servers > 0 || len(load.Scripted) > 0:
 		return "has servers, scripts or a varied load, which a run on your cluster does not support"

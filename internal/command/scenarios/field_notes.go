@@ -75,9 +75,11 @@ var notes = withObjectives(map[string]note{
 		says: "Lower-case letters, digits and single hyphens. It must differ from the catalog's names. Random " +
 			"choices " +
 			"depend on the name as well as the seed.", usual: "the file's name"},
-	"claim":   {positive: true, says: "One sentence on what the scenario shows.", usual: "one that names the faults"},
-	"source":  {says: "What motivates it, such as a link to an incident report."},
-	"file":    {says: "Written by muster, and replaced by the path of the file that it reads."},
+	"claim":  {positive: true, says: "One sentence on what the scenario shows.", usual: "one that names the faults"},
+	"source": {says: "What motivates it, such as a link to an incident report."},
+	"file":   {says: "Written by muster, and replaced by the path of the file that it reads."},
+	"copy_of": {says: "Written by muster: the built-in scenario that this is a copy of. Until you change `expect`, " +
+		"a system is judged only by those expectations that it promises."},
 	"command": {says: "Written by muster: the command that repeats a run, if it is not `simulate` or `live`."},
 	"seed":    {says: "The default of `--seed`. `explore` and `shrink` write it."},
 	"profiles": {usual: "`nacos2`, and `nacos1` if the load allows it",

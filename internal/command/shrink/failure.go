@@ -80,7 +80,9 @@ func (f Failure) first(scenario scenarios.Scenario, injected run.Plan) scenarios
 	scenario = reduce.Settled(scenario, f.Run.Seed, injected)
 	scenario.Source = fmt.Sprintf("%s with seed %d, reduced by muster shrink.", scenario.Name, f.Run.Seed)
 	scenario.Name = strings.TrimSuffix(scenario.Name, words.ShrunkSuffix) + words.ShrunkSuffix
-	scenario.File, scenario.Profiles = "", scenario.Profiles[:1]
+	scenario.File = ""
+	scenario.CopyOf = ""
+	scenario.Profiles = scenario.Profiles[:1]
 	if f.System.Clients.Scenario == nil {
 		scenario.Command, scenario.Seed = "", &f.Run.Seed
 	}

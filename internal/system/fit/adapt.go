@@ -32,7 +32,7 @@ func Adapt(d system.Description, scenario scenarios.Scenario) (_ scenarios.Scena
 			run.Omission{Kind: run.NotApplied, What: "--protocol", Why: "scripted clients keep their own protocol"})
 	}
 	var written checker.Bounds
-	if scenario.File != "" {
+	if !scenario.IsBuiltIn() {
 		written = scenario.Bounds
 	}
 	for _, step := range steps(d) {
@@ -60,11 +60,11 @@ func Adapt(d system.Description, scenario scenarios.Scenario) (_ scenarios.Scena
 	if scenario.Objectives != (checker.Objectives{}) {
 		removed = append(removed, describeClients(d, scenario))
 	}
-	if err := scenario.CheckSize(); err != nil && scenario.File != "" {
+	if err := scenario.CheckSize(); err != nil && !scenario.IsBuiltIn() {
 		return scenario, nil, fmt.Errorf("%s, with the length that this system and its settings need: %w",
 			scenario.File, err)
 	}
-	if (!d.Can.ShowKnownBehaviour || scenario.Cluster.AsNacos) && scenario.File == "" {
+	if (!d.Can.ShowKnownBehaviour || scenario.Cluster.AsNacos) && scenario.IsBuiltIn() {
 		// The catalog expects these violations of muster's node. Another system is free to do better.
 		scenario.Expect = maps.Clone(scenario.Expect)
 		for property, outcome := range scenario.Expect {

@@ -54,7 +54,7 @@ func ineffective(d system.Description, fault scenarios.Fault) string {
 
 // onlyOurs returns why a scenario does not fit a registry, or "" if it does.
 func onlyOurs(d system.Description, scenario scenarios.Scenario) string {
-	ownFlags := len(scenario.Cluster.Arguments) > 0 && scenario.File == "" && !onlyShortensLog(d, scenario)
+	ownFlags := len(scenario.Cluster.Arguments) > 0 && scenario.IsBuiltIn() && !onlyShortensLog(d, scenario)
 	switch load := scenario.Load; {
 	case scenario.Cluster.Accounts != nil:
 		return "its clients log in with Nacos accounts"

@@ -21,7 +21,7 @@ import (
 // useApplications is the first step of fitting: it gives a scenario the applications of the flags.
 func useApplications(d system.Description, scenario scenarios.Scenario) (scenarios.Scenario, error) {
 	given := d.Clients.Applications
-	if given.Provider+given.Consumer != "" && given.Service == "" && scenario.File == "" {
+	if given.Provider+given.Consumer != "" && given.Service == "" && scenario.IsBuiltIn() {
 		return scenario, errNoService
 	}
 	if !given.Any() && !scenario.Applications.Any() {
@@ -74,9 +74,9 @@ var errNoService = errors.New("--service is missing; give the name under which t
 // needsOwnClients returns why a scenario of the catalog makes no sense without its load, or "".
 func needsOwnClients(scenario scenarios.Scenario) string {
 	switch l := scenario.Load; {
-	case scenario.Cluster.Accounts != nil && scenario.File == "":
+	case scenario.Cluster.Accounts != nil && scenario.IsBuiltIn():
 		return "they would have to log in"
-	case scenario.File == "" && len(l.Scripted)+len(l.Silences)+l.Servers > 0:
+	case scenario.IsBuiltIn() && len(l.Scripted)+len(l.Silences)+l.Servers > 0:
 		return "it is about what muster's own clients do"
 	}
 	return ""

@@ -59,7 +59,7 @@ func judgedAsNacos(scenario scenarios.Scenario) scenarios.Scenario {
 		return fitted
 	}
 	rest := scenario.Expect.Without(checker.Linearizable)
-	if scenario.File == "" {
+	if scenario.ExpectsAsBuiltIn() {
 		if len(rest) == 0 { // it tests nothing else
 			return scenario
 		}

@@ -22,7 +22,7 @@ func ToContract(d system.Description, scenario scenarios.Scenario) (scenarios.Sc
 	if why := onlyOurs(d, scenario); why != "" {
 		return scenario, fmt.Errorf("%s cannot run on %s: %s", scenario.Name, d.Server.Name, why)
 	}
-	promises, fromFile := d.Design, scenario.File != ""
+	promises, fromFile := d.Design, !scenario.IsBuiltIn()
 	before := scenario
 	if !fromFile {
 		scenario = ScaleFor(d, scenario).Scenario(scenario)
@@ -93,14 +93,14 @@ func judgedBy(d system.Description, scenario *scenarios.Scenario, property check
 }
 
 func fitExpectations(d system.Description, scenario *scenarios.Scenario) {
-	load, fromFile := scenario.Load, scenario.File != ""
+	load, fromFile := scenario.Load, !scenario.IsBuiltIn()
 	expect := scenarios.Expect{}
 	for property, outcome := range scenario.Expect {
-		if fromFile || judgedBy(d, scenario, property) {
+		if !scenario.ExpectsAsBuiltIn() || judgedBy(d, scenario, property) {
 			expect[property] = outcome
 		}
 	}
-	if !fromFile && d.Design.Preserves && len(load.Silences) > 0 {
+	if scenario.ExpectsAsBuiltIn() && d.Design.Preserves && len(load.Silences) > 0 {
 		delete(expect, checker.Converged) // each node decides when it removes a dead instance
 	}
 	// The catalog's scenarios do not name this property, since muster's node does not promise it.
@@ -120,7 +120,7 @@ func fitExpectations(d system.Description, scenario *scenarios.Scenario) {
 func fitBounds(d system.Description, scenario *scenarios.Scenario, before scenarios.Scenario) {
 	timers := d.Timers
 	var written checker.Bounds
-	if scenario.File != "" {
+	if !scenario.IsBuiltIn() {
 		written = scenario.Bounds
 	}
 	bounds, planned := &scenario.Bounds, scenario.Bounds.OrDefaults()
@@ -144,7 +144,7 @@ func fitBounds(d system.Description, scenario *scenarios.Scenario, before scenar
 			scenario.Lasts += max(0, bounds.RemovedAfter+bounds.ExpirySlack-planned.RemovedAfter-planned.ExpirySlack)
 		}
 	}
-	if _, judged := scenario.Expect[checker.NoGhost]; judged && timers.Converge > 0 && scenario.File == "" {
+	if _, judged := scenario.Expect[checker.NoGhost]; judged && timers.Converge > 0 && scenario.IsBuiltIn() {
 		leaveAfterRecovery(scenario)
 	}
 	*scenario = scenario.Rescheduled(before).WithDefaultsFor(func(p checker.Property) bool {

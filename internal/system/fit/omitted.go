@@ -82,7 +82,7 @@ func lostFields(before, after scenarios.Scenario) map[string]bool {
 		fieldSubscribers: after.Load.Subscribers < before.Load.Subscribers,
 		fieldRoles:       aimsAtRoles(before) && !aimsAtRoles(after) && len(after.Plan) == len(before.Plan),
 		// The catalog's bounds describe muster's node, and are meant to be replaced by the system's bounds.
-		"bounds":             before.File != "" && overridden(before.Bounds, after.Bounds),
+		"bounds":             !before.IsBuiltIn() && overridden(before.Bounds, after.Bounds),
 		"cluster.accounts":   was.Accounts != nil && is.Accounts == nil,
 		"cluster.arguments":  len(is.Arguments) < len(was.Arguments),
 		fieldAsNacos:         was.AsNacos && !is.AsNacos,

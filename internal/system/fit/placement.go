@@ -33,7 +33,7 @@ func withoutPersistent(_ system.Description, s scenarios.Scenario) (scenarios.Sc
 	s.Load.EphemeralClients += s.Load.PersistentClients
 	s.Load.EphemeralServices = max(s.Load.EphemeralServices, 1)
 	s.Load.PersistentClients, s.Load.PersistentServices = 0, 0
-	if s.File == "" {
+	if s.ExpectsAsBuiltIn() {
 		s.Expect = s.Expect.Without(checker.Durable).Without(checker.Linearizable).Without(checker.LocalReads)
 	}
 	return s.WithDefaultsFor(nil), nil
@@ -101,7 +101,7 @@ func toTarget(d system.Description, scenario scenarios.Scenario) (scenarios.Scen
 func WithLocalReads(scenario scenarios.Scenario) scenarios.Scenario {
 	scenario.Load.ReadModes = []model.ReadMode{model.ReadLocal}
 	scenario.Expect = scenario.Expect.Without(checker.Linearizable)
-	if scenario.File == "" {
+	if scenario.ExpectsAsBuiltIn() {
 		delete(scenario.Expect, checker.LocalReads)
 	}
 	return scenario

@@ -11,7 +11,7 @@ import (
 // do without them: the registry has its own settings for that, or the scenario also tests the shared services.
 func onlyShortensLog(d system.Description, scenario scenarios.Scenario) bool {
 	arguments := scenario.Cluster.Arguments
-	snapshots := scenario.File == "" && len(arguments) == 2 && arguments[0] == "--snapshot-every"
+	snapshots := scenario.IsBuiltIn() && len(arguments) == 2 && arguments[0] == "--snapshot-every"
 	return snapshots && (len(shortLog(d)) > 0 || scenario.Load.Variety.Shares())
 }
 

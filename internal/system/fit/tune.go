@@ -251,7 +251,7 @@ func firstSilence(load model.Load) time.Duration {
 // expectsRemovals reports whether a scenario's file itself names a property that needs silent instances to be removed.
 func expectsRemovals(scenario scenarios.Scenario) bool {
 	written := scenario.WithDefaultsFor(func(checker.Property) bool { return false })
-	return scenario.File != "" && judges(written, checker.NoGhost, checker.Expiry)
+	return !scenario.IsBuiltIn() && judges(written, checker.NoGhost, checker.Expiry)
 }
 
 // The clients' choices that a system may ignore.

@@ -33,7 +33,7 @@ func fitVariety(v model.Variety, promises registries.Promises) model.Variety {
 // are left out instead, because its scenarios do not depend on them.
 func unfitVariety(d system.Description, scenario scenarios.Scenario) string {
 	v := scenario.Load.Variety
-	writtenOperators := v.Operators > 0 && scenario.File != ""
+	writtenOperators := v.Operators > 0 && !scenario.IsBuiltIn()
 	switch {
 	case writtenOperators || v.Batchers > 0 || v.Maintenance > 0 || v.Administration:
 		return "the operators, batchers, maintenance and administration of load.variety need muster's own node"

@@ -72,7 +72,7 @@ func mayStartWithoutPeer(scenario scenarios.Scenario) bool {
 // a file that names available is then judged by it.
 func excuseWarmup(scenario scenarios.Scenario, name string) (scenarios.Scenario, []run.Omission) {
 	written := scenario.WithDefaultsFor(func(checker.Property) bool { return false }).Expect
-	named := scenario.File != "" && written[checker.Available] != ""
+	named := !scenario.IsBuiltIn() && written[checker.Available] != ""
 	if named || scenario.Expect[checker.Available] == "" {
 		return scenario, nil
 	}

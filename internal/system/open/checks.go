@@ -79,7 +79,7 @@ func (s *System) checkStarts(
 		c := scenario.Cluster
 		key := fmt.Sprintf("%q %q", c.Arguments, c.Settings)
 		// A user's own node that crashes with some arguments is a finding, and not a mistake in the file.
-		argumentsAreExempt := scenario.File == "" || s.Can.RefuseFlags
+		argumentsAreExempt := scenario.IsBuiltIn() || s.Can.RefuseFlags
 		exempt := len(c.Settings) == 0 && argumentsAreExempt
 		if s.Programs == nil || tried[key] || !c.Tuned() || exempt {
 			continue

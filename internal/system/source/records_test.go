@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/system"
 	"muster/internal/system/fit"
 	"muster/internal/testing/slow"
 	"muster/model"
@@ -103,17 +104,22 @@ func record(spec Spec, chosen []scenarios.Scenario) string {
 	catalog, err := fit.All(d, nil)
 	fmt.Fprintln(&text, "catalog:", len(catalog.Scenarios), catalog.NotRun, err)
 	for _, scenario := range chosen {
-		fmt.Fprintf(&text, "%s: skips: %s\n", scenario.Name, fit.Skips(d, scenario))
-		one, err := fit.All(d, []scenarios.Scenario{scenario})
-		if err != nil {
-			fmt.Fprintln(&text, "  refused:", err)
-			continue
-		}
-		fitted := one.Scenarios[0]
-		encoded, err := json.Marshal([]any{fitted, one.Omitted, fit.Changes(d, fitted)})
-		fmt.Fprintf(&text, "  %s\n  %s %v %v\n", spec.Job("runs", fitted, 1).Folder, encoded, err, fitted.Validate())
+		text.WriteString(recordOne(spec, d, scenario))
 	}
 	return text.String()
+}
+
+// recordOne returns all that fitting decides for one scenario.
+func recordOne(spec Spec, d system.Description, scenario scenarios.Scenario) string {
+	skips := fmt.Sprintf("%s: skips: %s\n", scenario.Name, fit.Skips(d, scenario))
+	one, err := fit.All(d, []scenarios.Scenario{scenario})
+	if err != nil {
+		return skips + fmt.Sprintln("  refused:", err)
+	}
+	fitted := one.Scenarios[0]
+	encoded, err := json.Marshal([]any{fitted, one.Omitted, fit.Changes(d, fitted)})
+	folder := spec.Job("runs", fitted, 1).Folder
+	return skips + fmt.Sprintf("  %s\n  %s %v %v\n", folder, encoded, err, fitted.Validate())
 }
 
 // To see what a change does to fitting, run this test with -records before and after it, in the same checkout, and

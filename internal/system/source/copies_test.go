@@ -1,0 +1,76 @@
+package source
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/checker"
+	"muster/internal/system/fit"
+	"muster/internal/testing/slow"
+	"muster/scenarios"
+)
+
+// printedCopy returns a built-in scenario as it is read from the file that muster scenarios prints, with a new name.
+func printedCopy(t *testing.T, s scenarios.Scenario, edit func(*scenarios.Scenario)) scenarios.Scenario {
+	s.CopyOf = s.Name
+	s.Name = "copied-" + s.Name
+	edit(&s)
+	path := filepath.Join(t.TempDir(), "copy.yaml")
+	require.NoError(t, os.WriteFile(path, []byte(s.YAML()), 0o666))
+	read, err := scenarios.ReadFile(path)
+	require.NoError(t, err)
+	return read[0]
+}
+
+func TestAPrintedCopyIsFittedLikeItsOriginal(t *testing.T) {
+	slow.Test(t, "it fits the catalog to every system")
+	t.Chdir("../../..")
+	originals := slices.Concat(scenarios.Catalog(), scenarios.ApplicationCatalog())
+	var copies []scenarios.Scenario
+	for _, s := range originals {
+		copies = append(copies, printedCopy(t, s, func(*scenarios.Scenario) {}))
+	}
+	identity := regexp.MustCompile(`copied-|"file":"[^"]*","copy_of":"[^"]*",`)
+	compared := 0
+	for name, spec := range everySystem() {
+		// Each server in each placement, and each variant of muster's node. A campaign combines them all.
+		isUsual := strings.Contains(name, "-plain-") || strings.HasPrefix(name, "own-") && !spec.Live
+		spec, err := spec.Resolve()
+		if err != nil || !slow.Size(isUsual, true) {
+			continue
+		}
+		compared++
+		d := spec.Describe()
+		for i, original := range originals {
+			require.Equal(t, recordOne(spec, d, original), identity.ReplaceAllString(recordOne(spec, d, copies[i]), ""),
+				"%s on %s", original.Name, name)
+		}
+	}
+	require.Greater(t, compared, 50)
+}
+
+func TestAnEditedCopyKeepsTheExpectationsThatItsUserWrote(t *testing.T) {
+	original, err := scenarios.Find("leader-killed")
+	require.NoError(t, err)
+	consul := Spec{Registry: "consul"}.Describe()
+	require.False(t, consul.Promises(checker.Kept))
+	for name, c := range map[string]struct {
+		edit   func(*scenarios.Scenario)
+		judged bool
+	}{
+		"unchanged":          {func(*scenarios.Scenario) {}, false},
+		"more nodes":         {func(s *scenarios.Scenario) { s.Cluster.Nodes = 5 }, false},
+		"other expectations": {func(s *scenarios.Scenario) { s.Expect = s.Expect.Without(checker.Durable) }, true},
+		"no copy_of":         {func(s *scenarios.Scenario) { s.CopyOf = "" }, true},
+	} {
+		fitted, err := fit.Scenario(consul, printedCopy(t, original, c.edit))
+		require.NoError(t, err, name)
+		require.Equal(t, c.judged, fitted.Expect[checker.Kept] == checker.Holds, name)
+	}
+}
