@@ -41,6 +41,8 @@ type Programs struct {
 	Output func(sim.Line)
 
 	node, player sim.Program
+	// replaced is set by UseNode.
+	replaced bool
 }
 
 // Build builds and compiles the guests of the source tree at root.
@@ -66,6 +68,27 @@ func Build(ctx context.Context, root string) (*Programs, error) {
 		}
 	}
 	return p, nil
+}
+
+// UseNode replaces muster's node with another program. That gets the flags of simulated.Programs.UseNode. For the
+// recordings of nacos1 it also gets --profile, and for those of auth --accounts in place of --insecure.
+func (p *Programs) UseNode(node sim.Program) {
+	p.node = node
+	p.replaced = true
+}
+
+// nodeFlags returns the flags with which a node serves the recordings of a profile.
+func (p *Programs) nodeFlags(profile string) (flags []string) {
+	if !p.replaced {
+		flags = []string{"--log-level", "WARN"}
+	}
+	switch {
+	case profile == "auth":
+		return append(flags, "--accounts", accountsPath)
+	case profile == string(scenarios.Nacos2) && p.replaced:
+		return append(flags, "--insecure")
+	}
+	return append(flags, "--profile", profile, "--insecure")
 }
 
 // Cluster is a snapshot of three simulated nodes that are ready to serve. Concurrent calls of Play may fork it.
@@ -101,14 +124,10 @@ func (p *Programs) BootContext(ctx context.Context, profile string, seed uint64,
 	for number, port := range ports {
 		c.nodes = append(c.nodes, fmt.Sprintf("10.0.0.%d:%d", number+1, port))
 	}
-	further := []string{"--profile", profile, "--insecure"}
-	if profile == "auth" {
-		further = []string{"--accounts", accountsPath}
-	}
 	for number, address := range c.nodes {
 		machine, err := world.Boot("n"+strconv.Itoa(number+1), node, append([]string{
-			"--addr", address, "--members", strings.Join(c.nodes, ","), "--data", "/data", "--log-level", "WARN",
-		}, further...)...)
+			"--addr", address, "--members", strings.Join(c.nodes, ","), "--data", "/data",
+		}, p.nodeFlags(profile)...)...)
 		if err != nil {
 			return nil, err
 		}

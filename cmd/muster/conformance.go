@@ -18,6 +18,7 @@ whether requests succeed, the codes and fields that SDKs read, and which pushes 
 compatible. nodes/golden/doc.go has the rules.
 
 By default, the cluster is three of muster's nodes on simulated machines, where waiting takes no real time.
+--node simulates your own implementation instead. Like a target, it is scored, and no difference is excused.
 
 --target tests a running cluster instead. Give the addresses by which its nodes know each other. Each node must serve
 gRPC on its port plus 1000. Use a disposable cluster, because the cases write to its public namespace and change its
@@ -37,6 +38,7 @@ func newConformanceCommand() *cobra.Command {
 		Long:        conformanceHelp,
 		Example: `  muster conformance                                # muster's node, with all recordings
   muster conformance --only grpc-subscribe          # one file of recordings
+  muster conformance --node ../other/registry --compatible 90
   muster conformance --target 10.0.0.1:8848,10.0.0.2:8848,10.0.0.3:8848 --out build/conformance
   muster conformance --target 127.0.0.1:8848 --profile nacos1 --compatible 90    # for CI: at least 90 %`,
 		Args: noArguments,
@@ -54,7 +56,7 @@ func newConformanceCommand() *cobra.Command {
 	login.register(command)
 	flags.StringVar(&c.Profile, "profile", "",
 		"the `recordings` to replay: nacos1 (1.4.8), nacos2 (2.5.1) or auth (2.5.0 with the users in "+
-			"nodes/golden/recordings/accounts); by default all, or nacos2 with --target")
+			"nodes/golden/recordings/accounts); by default all, or nacos2 with --node or --target")
 	flags.StringVar(&c.Only, "only", "", "replay only cases whose name (file/case) contains this `text`")
 	flags.StringVarP(&c.Out, "out", "o", "",
 		"`folder` for "+conformance.TableFile+", "+conformance.JUnitFile+" and "+conformance.ResultsFile)
@@ -62,9 +64,8 @@ func newConformanceCommand() *cobra.Command {
 	flags.Float64Var(&c.Strict, "strict", 0, "fail below this `percentage` of identical cases")
 	flags.Float64Var(&c.Compatible, "compatible", 0, "fail below this `percentage` of compatible cases")
 	countFlag(command, &c.Jobs, "jobs", "j", 2, "how many clusters to simulate in parallel")
-	for _, name := range []string{"node", "registry", "hunt"} {
-		refuseFlag(command, name, "the recordings configure muster's own node; start your cluster and use --target")
-	}
 	completeFlag(command, "profile", string(scenarios.Nacos1), string(scenarios.Nacos2), "auth")
+	systemFlags(command, &c.Spec, append(applicationFlagNames,
+		"registry", "system", "hunt", "node-next", "as-nacos", "settings", "protocol", "known", "verbose")...)
 	return command
 }

@@ -40,3 +40,15 @@ func TestConformance(t *testing.T) {
 	require.Equal(t, exit.Unexpected, code, "the case is a deliberate difference")
 	require.Contains(t, stderr, "0.0 % of the cases are identical, but --strict requires 98 %")
 }
+
+func TestConformanceOfAnotherNode(t *testing.T) {
+	slow.Test(t, "it builds other nodes")
+	t.Parallel()
+	code, stdout, stderr := invoke(t, "conformance", "--node", "../registry", "--only", "v1-operator/cluster-",
+		"--strict", "100")
+	require.Equal(t, exit.OK, code, stdout+stderr)
+
+	code, _, stderr = invoke(t, "conformance", "--node", panickingNode, "--only", "v1-operator/cluster-")
+	require.Equal(t, exit.Failed, code, "the replay needs running nodes")
+	require.Contains(t, stderr, "panic: out of tea")
+}

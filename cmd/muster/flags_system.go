@@ -18,7 +18,8 @@ import (
 )
 
 // systemFlags adds the flags that select what is under test. Every command that runs scenarios has all of them, so that
-// it can say why one cannot work. The flags named in unsupported are hidden from its help.
+// it can say why one cannot work. The flags named in unsupported are hidden from its help. A flag that the command has
+// defined already keeps its meaning.
 func systemFlags(command *cobra.Command, spec *source.Spec, unsupported ...string) {
 	flags := command.Flags()
 	registries, unpacked := source.SimulatedRegistries(), ""
@@ -53,8 +54,10 @@ func systemFlags(command *cobra.Command, spec *source.Spec, unsupported ...strin
 	fileFlag(command, &spec.Settings, "settings", "put all settings into one file",
 		"run with the safe settings of this `FILE`, which your server reads (see docs/settings.md)")
 	flags.StringVar(&spec.Protocol, "protocol", "", "the clients' `protocol`: http or grpc (default: the scenario's)")
-	flags.StringVar(&spec.Profile, "profile", "",
-		"the Nacos `version` that nodes imitate: nacos1 or nacos2 (default: the first that the scenario lists)")
+	if flags.Lookup("profile") == nil {
+		flags.StringVar(&spec.Profile, "profile", "",
+			"the Nacos `version` that nodes imitate: nacos1 or nacos2 (default: the first that the scenario lists)")
+	}
 	applicationFlags(command, &spec.Applications)
 	knownFlag(command, &spec.Known.File)
 	verboseFlag(command)
@@ -68,7 +71,7 @@ func systemFlags(command *cobra.Command, spec *source.Spec, unsupported ...strin
 	completeFlag(command, "protocol", string(model.HTTP), string(model.GRPC))
 	completeFlag(command, "profile", string(scenarios.Nacos1), string(scenarios.Nacos2))
 	hideFlags(command, unsupported...)
-	if !spec.Live {
+	if flags.Lookup("target") == nil {
 		refuseFlag(command, "target", "simulated machines cannot reach a running cluster; use muster live --target")
 	}
 }

@@ -103,7 +103,6 @@ func TestMatrixOfSystemsAndCommands(t *testing.T) {
 			{line: oneTiming},
 			{line: oneTable},
 			{line: "find", refused: "does not support --node: it has clients only for released servers"},
-			{line: "conformance", refused: "does not support --node: the recordings configure muster's own node"},
 		}},
 		{"etcd", "--registry etcd@" + matrixEtcd, exit.OK, matrixEtcd, []cell{
 			{line: "simulate SHORT", then: simulated},
@@ -122,6 +121,7 @@ func TestMatrixOfSystemsAndCommands(t *testing.T) {
 			{line: oneSweep, refused: onlyLive},
 			{line: oneSearch, refused: onlyLive},
 			{line: oneTiming, refused: onlyNacos},
+			{line: "conformance", refused: "start your cluster and use --target"},
 			{line: oneTable + " zookeeper", bare: true},
 			{line: oneTable + " zookeeper --stage simulated", bare: true, refused: "the others only live"},
 			{line: "find zookeeper", bare: true, refused: `unknown finding "zookeeper"; choose one of`},

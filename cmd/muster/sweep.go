@@ -21,7 +21,7 @@ after Ctrl-C, a crash or a full disk. You can add seeds or scenarios when you do
 have changed, the sweep starts over.
 
 With --listen, or your own NATS server in --queue, other computers can join with muster worker. See
-docs/reference/sweeps.md.
+docs/reference/sweeps.md. Your own --provider and --consumer run only on this computer.
 
 ` + verdictExitCodes
 
@@ -57,7 +57,7 @@ func newSweepCommand() *cobra.Command {
 		"how many runs to simulate in parallel on this computer; 0 leaves all runs to other computers")
 	command.Flags().Lookup("jobs").DefValue = onePerCPU
 	command.Flags().StringVarP(&s.Out, "out", "o", "sweep", "folder `OUT` for the results and the queue")
-	systemFlags(command, &s.Spec, applicationFlagNames...)
+	systemFlags(command, &s.Spec)
 	preemptFlag(command, &s.Spec, "of --hunt")
 	countFlag(command, &s.StopAfter, "stop-after", "", 0,
 		"stop after this many unexpected results; those of earlier commands do not count")

@@ -2,14 +2,12 @@ package simulated
 
 import (
 	"context"
-	"crypto/sha256"
 	"fmt"
 	"maps"
 	"path"
 	"slices"
 
 	"muster/internal/base/applications"
-	"muster/model"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim"
@@ -54,7 +52,7 @@ func (p *Programs) applicationGuests() (guests []run.Guest) {
 
 // bootApplications gives each provider and consumer a machine with its program and files, which does not run yet.
 func (s *Stage) bootApplications(d scenarios.Deployment, nodes []run.Machine) ([]run.Machine, error) {
-	s.applicationFiles = hashOfFiles(d.Applications)
+	s.applicationFiles = applications.HashOfFiles(d.Applications)
 	machines, members := d.ApplicationMachines(), nodes[:d.Cluster.Nodes]
 	for i := range machines {
 		m := &machines[i]
@@ -120,20 +118,5 @@ func (s *Stage) BlockageOf(ctx context.Context, names []string) (*run.Blockage, 
 	return blockageOf(machines, s.world.Blocked)
 }
 
-// optionApplicationFiles is the key in run.json's options for hashOfFiles.
+// optionApplicationFiles is the key in run.json's options for applications.HashOfFiles.
 const optionApplicationFiles = "application_files"
-
-// hashOfFiles identifies the files that the applications' machines get. It is empty if there are none.
-func hashOfFiles(a model.Applications) string {
-	all := map[string]string{}
-	for _, text := range []string{a.Provider, a.Consumer} {
-		// A run reports both errors when it boots.
-		command, _ := applications.Parse(text)
-		files, _ := command.Files(a.Folder)
-		maps.Copy(all, files)
-	}
-	if len(all) == 0 {
-		return ""
-	}
-	return fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q", all)))[:16] // fmt sorts maps
-}

@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 
+	"muster/internal/base/applications"
 	"muster/internal/host/self"
 	"muster/model/run"
 	"muster/scenarios"
@@ -31,7 +32,7 @@ func (p *Programs) Repeats(ctx context.Context, r run.Run, scenario scenarios.Sc
 	if !maps.Equal(recorded, versions()) || !maps.Equal(optionsOf(r, given), given) {
 		return false
 	}
-	if r.Options[optionApplicationFiles] != hashOfFiles(scenario.Applications) {
+	if r.Options[optionApplicationFiles] != applications.HashOfFiles(scenario.Applications) {
 		return false
 	}
 	before, err := scenarios.Parse(r.Details)

@@ -1,11 +1,15 @@
 package applications
 
 import (
+	"crypto/sha256"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"muster/model"
 )
 
 // maxFile limits a file that is copied to an application's machine, in bytes.
@@ -55,4 +59,19 @@ func (c Command) Files(folder string) (map[string]string, error) {
 		}
 	}
 	return files, nil
+}
+
+// HashOfFiles identifies the files that the applications' machines get. It is empty if there are none.
+func HashOfFiles(a model.Applications) string {
+	all := map[string]string{}
+	for _, text := range []string{a.Provider, a.Consumer} {
+		// A run reports both errors when it boots.
+		command, _ := Parse(text)
+		files, _ := command.Files(a.Folder)
+		maps.Copy(all, files)
+	}
+	if len(all) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q", all)))[:16] // fmt sorts maps
 }

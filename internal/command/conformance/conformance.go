@@ -1,5 +1,5 @@
-// Package conformance implements muster conformance. It replays the recordings of real Nacos clusters against muster's
-// node or a running cluster, and scores the answers.
+// Package conformance implements muster conformance. It replays the recordings of real Nacos clusters against a
+// simulated node or a running cluster, and scores the answers.
 package conformance
 
 import (
@@ -17,7 +17,9 @@ import (
 	"muster/internal/base/pool"
 	"muster/internal/host/progress"
 	"muster/internal/stage/nacosapi"
+	"muster/internal/system/open"
 	"muster/internal/system/open/target"
+	"muster/internal/system/source"
 	"muster/model/run"
 	"muster/nodes/golden"
 	"muster/scenarios"
@@ -26,10 +28,11 @@ import (
 
 // Check is one replay of the recordings.
 type Check struct {
-	// Target lists the addresses of a running cluster, separated by commas. If it is empty, muster's node is simulated.
+	// Spec is the node to simulate. Target lists the addresses of a running cluster instead, separated by commas.
+	Spec   source.Spec
 	Target string
 	Login  scenarios.Login
-	// Profile selects one set of recordings. If it is empty, a target gets nacos2 and muster's node gets all.
+	// Profile selects one set of recordings. If it is empty, muster's node gets all, and any other nacos2.
 	Profile string
 	// Only selects the cases whose name contains it.
 	Only string
@@ -50,17 +53,24 @@ func (c Check) Run(ctx context.Context) error {
 	if err := cmp.Or(err, checkPercent("--strict", c.Strict), checkPercent("--compatible", c.Compatible)); err != nil {
 		return err
 	}
-	var results []golden.Result
+	if c.Spec, err = c.resolve(); err != nil {
+		return err
+	}
+	d := c.Spec.Describe()
 	var excused map[string]string // only muster's node may differ deliberately
-	if c.Target != "" {
-		if results, err = c.replayTarget(ctx, profiles[0]); err != nil {
-			return fmt.Errorf("--target: %w", err)
-		}
-	} else {
+	if d.Can.ShowKnownBehaviour {
 		excused = golden.Intended()
-		if results, err = c.simulate(ctx, profiles); err != nil {
-			return err
-		}
+	} else {
+		profiles = profiles[:1]
+	}
+	var results []golden.Result
+	if d.Can.StartNodes {
+		results, err = c.simulate(ctx, profiles)
+	} else if results, err = c.replayTarget(ctx, profiles[0]); err != nil {
+		err = fmt.Errorf("--target: %w", err)
+	}
+	if err != nil {
+		return err
 	}
 	if len(results) == 0 {
 		return fmt.Errorf("--only %q matches no case; cases have names such as v1-instance/register-defaults", c.Only)
@@ -73,7 +83,20 @@ func (c Check) Run(ctx context.Context) error {
 	return c.score(results, golden.Intended())
 }
 
-// profiles returns the profiles to replay. A target gets only the first.
+// resolve returns the resolved spec, with the target.
+func (c Check) resolve() (_ source.Spec, err error) {
+	if c.Target != "" {
+		if c.Spec.Target, err = live.ParseTargets(c.Target); err != nil {
+			return c.Spec, fmt.Errorf("--target: %w", err)
+		}
+	}
+	if err := c.Spec.Check(source.Recordings); err != nil {
+		return c.Spec, err
+	}
+	return c.Spec.Resolve()
+}
+
+// profiles returns the profiles to replay.
 func (c Check) profiles() ([]string, error) {
 	all := []string{"nacos2", "nacos1", "auth"}
 	switch {
@@ -94,10 +117,7 @@ func checkPercent(flag string, value float64) error {
 
 // replayTarget replays a profile's cases against a running cluster.
 func (c Check) replayTarget(ctx context.Context, profile string) ([]golden.Result, error) {
-	urls, err := live.ParseTargets(c.Target)
-	if err != nil {
-		return nil, err
-	}
+	urls := c.Spec.Target
 	var cluster conformance.Target
 	for _, url := range urls {
 		node, plain := strings.CutPrefix(url, "http://")
@@ -106,7 +126,7 @@ func (c Check) replayTarget(ctx context.Context, profile string) ([]golden.Resul
 		}
 		cluster.Nodes = append(cluster.Nodes, node)
 	}
-	err = cluster.Reach(ctx)
+	err := cluster.Reach(ctx)
 	if err == nil && (c.Login.Name != "" || profile != "auth") { // the authentication cases do their own login
 		err = target.CheckLogin(ctx, urls, c.Login)
 	}
@@ -123,7 +143,7 @@ func (c Check) replayTarget(ctx context.Context, profile string) ([]golden.Resul
 	})
 }
 
-// simulate replays the profiles' cases against muster's node on simulated machines.
+// simulate replays the profiles' cases against the node on simulated machines.
 func (c Check) simulate(ctx context.Context, profiles []string) ([]golden.Result, error) {
 	root, err := scenarios.ModuleRoot(".")
 	if err != nil {
@@ -134,6 +154,13 @@ func (c Check) simulate(ctx context.Context, profiles []string) ([]golden.Result
 	stop()
 	if err != nil {
 		return nil, err
+	}
+	if c.Spec.Describe().Server.Program.Package != "" {
+		on, err := open.New(ctx, c.Spec, c.Stderr)
+		if err != nil {
+			return nil, err
+		}
+		built.UseNode(on.Programs.Node())
 	}
 	var all []golden.Result
 	done := &counter{out: c.Stderr}
@@ -151,7 +178,7 @@ func (c Check) simulate(ctx context.Context, profiles []string) ([]golden.Result
 func (c Check) simulateProfile(
 	ctx context.Context, built *conformance.Programs, profile string, done *counter,
 ) ([]golden.Result, error) {
-	cluster, err := built.BootContext(ctx, profile, c.Seed)
+	cluster, err := built.BootContext(ctx, profile, c.Seed, c.Spec.Defects...)
 	if err != nil {
 		return nil, err
 	}

@@ -35,8 +35,8 @@ func (c Check) score(results []golden.Result, deliberate map[string]string) erro
 			unlisted = append(unlisted, r)
 		}
 	}
-	shown := unlisted
-	if c.Target != "" { // a target may run muster's node, so show the reasons, but excuse no case
+	shown, excuses := unlisted, c.Spec.Describe().Can.ShowKnownBehaviour
+	if !excuses { // it may run muster's node, so show the reasons, but excuse no case
 		shown = slices.Concat(unlisted, listed)
 	}
 	c.printIncompatible(shown, deliberate)
@@ -63,7 +63,7 @@ func (c Check) score(results []golden.Result, deliberate map[string]string) erro
 	case compatible < c.Compatible:
 		return exit.Unexpectedf("%.1f %% of the cases are compatible, but --compatible requires %g %%",
 			compatible, c.Compatible)
-	case c.Target == "" && len(unlisted) > 0:
+	case excuses && len(unlisted) > 0:
 		return exit.Unexpectedf("muster's node differs in %d of the cases that are not listed in %s",
 			len(unlisted), differenceLists)
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/internal/results/exit"
+	"muster/internal/system/source"
 	"muster/nodes/golden"
 )
 
@@ -21,19 +22,21 @@ var mixed = []golden.Result{
 	{File: "f", Case: "also", Topic: "beat", Outcome: golden.Strict},
 }
 
+var onTarget = source.Spec{Target: []string{"x"}}
+
 func TestScore(t *testing.T) {
 	for name, c := range map[string]struct {
 		check      Check
 		deliberate map[string]string
 		want       string
 	}{
-		"a target without thresholds": {Check{Target: "x"}, nil, ""},
-		"a target at its thresholds":  {Check{Target: "x", Strict: 50, Compatible: 75}, nil, ""},
+		"a target without thresholds": {Check{Spec: onTarget}, nil, ""},
+		"a target at its thresholds":  {Check{Spec: onTarget, Strict: 50, Compatible: 75}, nil, ""},
 		"too few identical": {
-			Check{Target: "x", Strict: 51}, nil, "50.0 % of the cases are identical, but --strict requires 51 %",
+			Check{Spec: onTarget, Strict: 51}, nil, "50.0 % of the cases are identical, but --strict requires 51 %",
 		},
 		"too few compatible": {
-			Check{Target: "x", Compatible: 76}, nil,
+			Check{Spec: onTarget, Compatible: 76}, nil,
 			"75.0 % of the cases are compatible, but --compatible requires 76 %",
 		},
 		"an unlisted difference":  {Check{}, map[string]string{"f/far": "why"}, "muster's node differs in 1 of the"},
@@ -60,7 +63,7 @@ func TestScoreLimitsTheDifferencesItPrints(t *testing.T) {
 		"kept": "and 1 more that differ: all of them are in kept/conformance.md\n",
 	} {
 		var out strings.Builder
-		check := Check{Target: "x", Out: folder, Stdout: &out}
+		check := Check{Spec: onTarget, Out: folder, Stdout: &out}
 		require.NoError(t, check.score(slices.Repeat(mixed[2:3], maxDifferences+1), nil))
 		require.Equal(t, maxDifferences, strings.Count(out.String(), "f/far"))
 		require.Contains(t, out.String(), want)
@@ -74,7 +77,7 @@ func TestKnownDifferencesOfATargetComeLast(t *testing.T) {
 		Differences: []golden.Difference{{Text: "other"}},
 	})
 	deliberate := map[string]string{"f/far": "why", "f/close": "why"}
-	require.NoError(t, Check{Target: "x", Stdout: &out}.score(results, deliberate))
+	require.NoError(t, Check{Spec: onTarget, Stdout: &out}.score(results, deliberate))
 	require.True(t, strings.HasPrefix(out.String(), "f/elsewhere: \n    other\n"+
 		"f/far: \n    a known difference of muster's node: why (nodes/golden/recordings/differences-*.md)\n"+
 		"    large\n"), out.String())
@@ -96,7 +99,7 @@ func TestSkippedCasesAreNamedAndCannotPassAlone(t *testing.T) {
 	skipped := golden.Result{File: "f", Case: "five", Topic: "beat", Outcome: golden.Skipped}
 	for want, results := range map[int][]golden.Result{exit.Failed: {skipped}, exit.OK: {skipped, mixed[0]}} {
 		var out strings.Builder
-		require.Equal(t, want, exit.Code(Check{Target: "x", Stdout: &out}.score(results, nil)))
+		require.Equal(t, want, exit.Code(Check{Spec: onTarget, Stdout: &out}.score(results, nil)))
 		require.Contains(t, out.String(), "not judged: 1 of the cases (each needs a different number of nodes")
 	}
 }

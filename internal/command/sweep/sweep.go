@@ -10,6 +10,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"time"
 
@@ -55,6 +56,13 @@ func (s Sweep) check() error {
 		return errors.New("--listen starts a queue, but --queue or " + QueueVariable + " names another; use only one")
 	case s.Jobs == 0 && s.Listen == "" && s.Queue.Address == "":
 		return errors.New("--jobs 0 leaves all runs to other computers; add --listen or --queue so that they can join")
+	case s.Listen+s.Queue.Address != "":
+		for _, scenario := range s.Scenarios {
+			s.Spec = s.Spec.WithPackagesOf(scenario)
+		}
+		if err := s.Spec.Check(source.Sharing); err != nil {
+			return err
+		}
 	}
 	if host, _, err := net.SplitHostPort(s.Listen); s.Listen != "" && (err != nil || host == "") {
 		return fmt.Errorf("--listen must be IP:PORT, such as 10.0.0.1:4222 or 0.0.0.0:4222; got %q", s.Listen)
@@ -108,6 +116,9 @@ func (s Sweep) Run(interrupt context.Context) error {
 		return err
 	}
 	w.systems[bundle] = on
+	w.withApplications = slices.DeleteFunc(slices.Clone(chosen), func(s scenarios.Scenario) bool {
+		return !s.Applications.Any()
+	})
 	t := newTally(s.Stderr, s.Out, len(tasks)*s.Seeds, s.StopAfter)
 	t.sum.Known = on.Spec.KnownInSearches() // a scenario may come from a search
 	t.sum.Skip(on.NotRun)

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 
+	"muster/internal/base/applications"
 	"muster/internal/system/open"
 	"muster/model/run"
 	"muster/scenarios"
@@ -18,6 +19,8 @@ type task struct {
 	Known    run.Known          `json:"known,omitzero"`
 	// SettingsFlag is only for the commands that repeat a run.
 	SettingsFlag string `json:"settings_flag,omitempty"`
+	// ApplicationFiles is a hash, so that a sweep starts over if these files change.
+	ApplicationFiles string `json:"application_files,omitempty"`
 }
 
 // job returns the task's run with a seed, without a folder.
@@ -32,7 +35,9 @@ func (t task) job(seed uint64) scenarios.Job {
 func tasksOf(on *open.System, chosen []scenarios.Scenario, bundle open.Bundle) (map[string]sweep.Task, error) {
 	tasks := map[string]sweep.Task{}
 	for _, s := range chosen {
-		text, err := json.Marshal(task{s, bundle, on.Omitted(s), on.Spec.KnownFor(s), s.SettingsFlag})
+		text, err := json.Marshal(task{
+			s, bundle, on.Omitted(s), on.Spec.KnownFor(s), s.SettingsFlag, applications.HashOfFiles(s.Applications),
+		})
 		if err != nil {
 			return nil, fmt.Errorf("scenario %s: %w", s.Name, err)
 		}

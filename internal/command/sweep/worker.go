@@ -38,6 +38,9 @@ type worker struct {
 
 	loading sync.Mutex
 	systems map[open.Bundle]*open.System
+	// withApplications holds such scenarios of this computer's own sweep. Their tasks do not say which flags gave them
+	// their applications, and the commands that repeat their runs need that.
+	withApplications []scenarios.Scenario
 
 	mutex sync.Mutex
 	// failures tracks this worker's failed runs. Each worker uploads its shortest runs of a failure, so the queue also
@@ -81,6 +84,11 @@ func (w *worker) do(ctx context.Context, queued []sweep.Job, submit func(int, []
 	for _, q := range queued {
 		if t, err = readTask(q.Task); err != nil {
 			return err
+		}
+		for _, own := range w.withApplications {
+			if own.Name == t.Scenario.Name && t.System.Applications != "" {
+				t.Scenario = own
+			}
 		}
 		jobs = append(jobs, t.job(q.Seed))
 	}

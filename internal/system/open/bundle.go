@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"strings"
 
 	"github.com/google/renameio/v2"
 
@@ -34,6 +35,10 @@ type Bundle struct {
 	// Files is JSON of the system files of the registry and of its next version, if it has any.
 	Files string `json:"files,omitempty"`
 
+	// Applications holds the hashes of the providers and consumers. Only the computer that has built them can run them,
+	// because they may read files beside their sources.
+	Applications string `json:"applications,omitempty"`
+
 	Preempting scenarios.Preempting `json:"preempting,omitempty"`
 }
 
@@ -48,9 +53,9 @@ type Module struct {
 
 // Bundle returns the description of a simulated system, and the content of its modules by hash.
 func (s *System) Bundle() (Bundle, map[string][]byte, error) {
-	if s.Spec.HasApplications() {
-		return Bundle{}, nil, errors.New("other computers cannot run your providers and consumers; " +
-			"use muster simulate --seeds, or muster explore")
+	var applications []string
+	for _, program := range s.Programs.Applications() {
+		applications = append(applications, program.Guest().SHA256)
 	}
 	files := map[string][]byte{}
 	for _, built := range []guest.Program{s.modules.node, s.modules.next, s.modules.server, s.modules.clients} {
@@ -76,6 +81,7 @@ func (s *System) Bundle() (Bundle, map[string][]byte, error) {
 		Node: module(s.Spec.Node, s.modules.node), Next: module(s.Spec.Next, s.modules.next), Tags: s.Spec.TagList(),
 		Registry: s.Spec.Registry, Finding: s.Spec.Finding, Release: s.Spec.Release, Preempting: s.Spec.Preempting,
 		Server: module("", s.modules.server), Clients: module("", s.modules.clients), Files: string(described),
+		Applications: strings.Join(applications, ","),
 	}, files, nil
 }
 
@@ -93,6 +99,9 @@ type Store func(ctx context.Context, hash string) ([]byte, error)
 
 // Open loads a bundle. own is muster's node, whose clients a replacement node uses. The modules are saved in folder.
 func (b Bundle) Open(ctx context.Context, own *System, from Store, folder string) (*System, error) {
+	if b.Applications != "" {
+		return nil, errors.New("this computer lacks the providers and consumers of the sweep")
+	}
 	var m modules
 	for saved, module := range map[*guest.Program]Module{
 		&m.node: b.Node, &m.next: b.Next, &m.server: b.Server, &m.clients: b.Clients,

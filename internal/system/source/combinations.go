@@ -13,11 +13,13 @@ type Option string
 
 // The uses, for [Spec.Check].
 const (
-	Scenarios Option = "running scenarios"
-	Search    Option = "muster explore"
-	Timings   Option = "muster timings"
-	Against   Option = "--against"
-	Vary      Option = "--vary"
+	Scenarios  Option = "running scenarios"
+	Search     Option = "muster explore"
+	Timings    Option = "muster timings"
+	Recordings Option = "muster conformance"
+	Sharing    Option = "sharing runs with other computers"
+	Against    Option = "--against"
+	Vary       Option = "--vary"
 )
 
 // options is a list of options, of which any may be meant.
@@ -46,6 +48,15 @@ var refusals = []refusal{
 		with: options{"--registry", "--system", "--hunt", "--node-next", "--protocol", "--profile", "--provider"},
 		message: "the experiments repeat fixed requests that were measured on Nacos, so they cannot be combined " +
 			"with --registry, --system, --hunt, --node-next, --protocol, --profile or --provider"},
+	{option: Recordings, with: options{"--registry", "--system", "--hunt"},
+		message: "the recordings start their nodes as muster's own node starts, so they cannot be combined with " +
+			"--registry, --system or --hunt; start your cluster and use --target"},
+	{option: Recordings,
+		with: options{"--node-next", "--as-nacos", "--settings", "--protocol", "--provider", "--known"},
+		message: "the recordings bring their own settings, clients and answers, so they cannot be combined with " +
+			"--node-next, --as-nacos, --settings, --protocol, --provider or --known"},
+	{option: Sharing, with: options{"packages of applications"},
+		message: "other computers cannot run your providers and consumers; leave out --listen and --queue"},
 	{option: Against, with: options{"--hunt"},
 		message: "cannot be combined with --hunt; muster find --release tries another version"},
 	{option: Vary, with: options{"--hunt"},
@@ -100,6 +111,7 @@ func (s Spec) given() map[Option]bool {
 		"--node-next": s.Next != "", "--tags": len(s.Tags) > 0, "--settings": s.Settings != "",
 		"--defect": len(s.Defects) > 0, "--protocol": s.Protocol != "", "--profile": s.Profile != "",
 		"--provider": s.Applications.Any(), "--preempt": s.Preempting != scenarios.PreemptSome,
+		"--known": s.Known.File != "", "packages of applications": s.HasApplications(),
 		Option("--registry " + name): true,
 	}
 }
