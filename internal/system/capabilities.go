@@ -23,6 +23,11 @@ type Capabilities struct {
 	Upgrade bool
 	// RestoreDefaults is set if muster changes the server's defaults, and can be asked not to.
 	RestoreDefaults bool
+	// ProbeInstances is set if the nodes connect to persistent instances, whatever their flags.
+	ProbeInstances bool
+	// PersistLazily is set if the nodes may apply writes late, and take snapshots or shorten their logs only when they
+	// shut down. A search then also tries these occasions.
+	PersistLazily bool
 	// CompactHistory is set if clients can discard the history that watches resume from.
 	CompactHistory bool
 

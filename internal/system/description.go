@@ -96,6 +96,8 @@ type Clients struct {
 	Adapter string
 	// Scenario, if not nil, is the only one that the clients can run. Each seed completes it.
 	Scenario *scenarios.Scenario
+	// Case returns that scenario for a seed, but without its faults, for a search.
+	Case func(seed uint64) scenarios.Scenario
 	// PersistentDenied, if not empty, says why the clients may not write persistent instances.
 	PersistentDenied string
 }

@@ -77,6 +77,8 @@ func Registry(driver registries.Registry, version string) Description {
 	d.Tolerances = facts.Tolerances
 	d.Can.Simulate = facts.Guest != nil
 	d.Can.RestoreDefaults = true
+	d.Can.ProbeInstances = facts.Probes
+	d.Can.PersistLazily = true
 	d.Can.CompactHistory = facts.Compacts
 	d.Can.SpeakNacos = !facts.Own
 	d.Can.StandInForProvider = !facts.Own // each library stores its instances in its own way

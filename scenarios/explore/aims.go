@@ -31,7 +31,7 @@ var (
 // callAiming returns atCalls, with fewer forks for a Registry. There they find the least for their time.
 func (s Space) callAiming() aiming {
 	a := atCalls
-	if s.Registry != nil {
+	if !s.system().Can.RunUnadapted {
 		a.branches = 3
 	}
 	return a

@@ -11,7 +11,6 @@ import (
 	"muster/internal/harness/search"
 	"muster/model/run"
 	"muster/scenarios"
-	"muster/scenarios/foreign"
 	"muster/scenarios/simulated"
 )
 
@@ -30,7 +29,7 @@ func NewGenerator(ctx context.Context, programs *simulated.Programs, space Space
 		return &Generator{space: space}, nil, err
 	}
 	space.otherNode = !programs.OwnNode()
-	if err == nil && !space.thirdParty() {
+	if err == nil && space.system().Can.TakeNodeFlags {
 		space.lacks, err = lacking(ctx, programs)
 	}
 	if err != nil {
@@ -108,10 +107,10 @@ func (g *Generator) Around(parent Case, at time.Duration, random *rand.Rand) Cas
 			u.add(&c, random)
 		}
 	}
-	if registry := g.space.Registry; registry != nil { // the case was fitted without these clients
+	if d := g.space.system(); !d.Can.RunUnadapted { // the case was fitted without these clients
 		c.variety().Basic = true
 		maps.DeleteFunc(c.Scenario.Expect, func(p checker.Property, _ checker.Outcome) bool {
-			return !foreign.Promises(registry, p)
+			return !d.Promises(p)
 		})
 	}
 	g.space.ignore(&c)

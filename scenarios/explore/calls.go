@@ -22,8 +22,7 @@ var surveyFaults = []run.Kind{run.KindIsolate, run.KindIsolate, run.KindIsolate,
 
 // drawSurvey returns a survey without faults, or false if the space has none.
 func (s Space) drawSurvey(random *rand.Rand) (Case, bool) {
-	if s.Hunt != nil || s.Preempting == scenarios.PreemptAll ||
-		s.Registry != nil && !s.Registry.Facts().Promises.Persistent {
+	if d := s.system(); d.Clients.Case != nil || !d.Design.Persistent || s.Preempting == scenarios.PreemptAll {
 		return Case{}, false
 	}
 	c := s.frame(random)

@@ -51,12 +51,13 @@ type Space struct {
 
 // system describes what the nodes run. A hunt has a contract of its own, which its cases bring.
 func (s Space) system() system.Description {
-	if s.Registry != nil {
-		return system.Registry(s.Registry, "")
-	}
 	d := system.OwnNode()
+	if s.Registry != nil {
+		d = system.Registry(s.Registry, "")
+	}
 	d.Server.ImitatesNacos = s.AsNacos
-	d.Can.TakeNodeFlags = s.Hunt == nil
+	d.Clients.Case = s.Hunt
+	d.Can.TakeNodeFlags = d.Can.TakeNodeFlags && s.Hunt == nil
 	return d
 }
 
@@ -215,7 +216,7 @@ func (s Space) withClients(c Case, mix mix, random *rand.Rand) (Case, bool) {
 // maybeUse adds a usage to a case by its chance, if it fits.
 func (s Space) maybeUse(c *Case, u usage, m mix, random *rand.Rand) {
 	chance := m.chance(u)
-	if factor := registryOdds[u.name]; factor > 0 && s.Registry != nil {
+	if factor := registryOdds[u.name]; factor > 0 && !s.system().Can.RunUnadapted {
 		chance = factor * chance / (factor*chance + 1 - chance)
 	}
 	if random.Float64() < chance && s.has(u.needs...) && (u.fits == nil || u.fits(c)) {

@@ -52,7 +52,7 @@ func (s *Search) turnOf(number int) (turn int, special bool) {
 	switch {
 	case !s.hasSpecials():
 		following = 0
-	case s.options.Space.Registry != nil:
+	case !s.options.Space.system().Can.RunUnadapted:
 		following = 2
 	}
 	cycle, within := number/(following+1), number%(following+1)

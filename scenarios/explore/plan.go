@@ -20,12 +20,10 @@ type planner struct {
 // planner returns a planner with a swarm of the kinds of faults that suit a case.
 func (s Space) planner(c Case, roles []scenarios.Role, random *rand.Rand) *planner {
 	stores, ports := c.writes() || c.Fuzz, []int{run.RaftPort, run.MembersPort}
-	if s.Registry != nil {
-		facts := s.Registry.Facts()
-		stores = stores && facts.Promises.Persistent || facts.Promises.Disk
-		if facts.Own {
-			ports = facts.Ports
-		}
+	d := s.system()
+	stores = stores && d.Design.Persistent || d.Design.Disk
+	if !d.Can.SpeakNacos {
+		ports = d.Server.Ports
 	}
 	intensity, suits := scenarios.Strong, func(kind run.Kind) bool {
 		switch {
@@ -63,7 +61,7 @@ func (s Space) planner(c Case, roles []scenarios.Role, random *rand.Rand) *plann
 	return &planner{c, scenarios.Planner{
 		Random: random, Intensity: intensity, Kinds: kinds, Roles: roles,
 		Nodes: c.Scenario.Cluster.Nodes, Until: c.Until, SlowTimers: c.slow(), Ports: ports, Plan: c.foreground(),
-		Bursts: c.slow() && random.IntN(5) < 3, CutsClients: !s.thirdParty(), Stretch: c.Stretch,
+		Bursts: c.slow() && random.IntN(5) < 3, CutsClients: d.Can.TakeNodeFlags, Stretch: c.Stretch,
 	}, preemption}
 }
 

@@ -13,7 +13,6 @@ import (
 	"muster/model/run"
 	"muster/model/spelling"
 	"muster/scenarios"
-	"muster/scenarios/foreign"
 	"muster/scenarios/simulated"
 )
 
@@ -56,7 +55,7 @@ func OpenContext(ctx context.Context, folder string, programs *simulated.Program
 		return nil, err
 	}
 	options.Space.otherNode = !programs.OwnNode()
-	if options.Space.thirdParty() || options.Space.Applications != nil {
+	if !options.Space.system().Can.TakeNodeFlags || options.Space.Applications != nil {
 		options.Space.lacks = []string{profileFlag, snapshotFlag, membersFlag, limitsFlag}
 	} else if options.Space.lacks, err = lacking(ctx, programs); err != nil {
 		return nil, err
@@ -81,10 +80,11 @@ func (s Space) Validate() error {
 			return fmt.Errorf("cannot ignore %q; %s", property, spelling.Hint(property, ignorable))
 		}
 	}
+	d := s.system()
 	if !slices.ContainsFunc(ignorable, func(p checker.Property) bool {
 		return !slices.Contains(s.Ignored, p) && (p != checker.Kept || s.Protocol != model.GRPC) &&
 			p != checker.Steady && p != checker.WellFormed && p != checker.Answers && // ordinary cases need others
-			(s.Registry == nil || s.Applications != nil || foreign.Promises(s.Registry, p))
+			(d.Can.RunUnadapted || s.Applications != nil || d.Promises(p))
 	}) {
 		return errors.New("all properties are ignored; at least one must be judged")
 	}
@@ -97,9 +97,6 @@ func (s Space) Validate() error {
 	}
 	return nil
 }
-
-// thirdParty reports whether the nodes run a released server, which has its own flags.
-func (s Space) thirdParty() bool { return s.Registry != nil || s.Hunt != nil }
 
 // lacking returns the optional flags that the node refuses, and the offers that it does not have.
 func lacking(ctx context.Context, programs *simulated.Programs) (flags []string, err error) {
@@ -136,7 +133,7 @@ func (s *Search) Progress() Progress { return s.corpus.progress() }
 
 // Lacks returns the optional flags and parts of the API that the node lacks. The search leaves out what needs them.
 func (s *Search) Lacks() []string {
-	if space := s.options.Space; space.thirdParty() || space.Applications != nil {
+	if space := s.options.Space; !space.system().Can.TakeNodeFlags || space.Applications != nil {
 		return nil // such a search needs none
 	}
 	return s.options.Space.lacks

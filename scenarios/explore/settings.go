@@ -39,7 +39,7 @@ func (s Space) drawSettings(c *Case, random *rand.Rand) error {
 	if random.IntN(3) == 0 {
 		share, draw = 0.8, registries.Range.DrawLarge
 	}
-	compacts := s.Registry != nil && random.IntN(3) > 0
+	compacts := s.system().Can.PersistLazily && random.IntN(3) > 0
 	for _, r := range ranges {
 		drawn := random.Float64() < share || r.Always || r.Compacts && compacts
 		if !drawn || c.variety().Ballast && r.Setting == limitsFlag[len("--"):] {

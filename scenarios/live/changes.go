@@ -10,7 +10,7 @@ import (
 // Changes returns what Boot has given the nodes, besides what the deployment asks for.
 func (s *Stage) Changes(d scenarios.Deployment) []run.Change {
 	release := s.options.Release
-	if release == nil {
+	if s.system.Can.TakeNodeFlags {
 		changes := []run.Change{settings.Insecure()}
 		if _, shared := s.host.(*loopback); shared {
 			changes = append(changes, run.Change{Name: healthChecksFlag, Value: "false", Default: "true",

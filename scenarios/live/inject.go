@@ -197,7 +197,7 @@ func (s *Stage) Strike(ctx context.Context, injection scenarios.Injection) (time
 		return s.Now(), s.operate(injection)
 	}
 	upgrades := injection.Kind == run.KindUpgrade && s.options.NextRelease != nil
-	if err := foreign.Takes(injection.Kind); err != nil && s.options.Release != nil && !upgrades {
+	if err := foreign.Takes(injection.Kind); err != nil && !s.system.Can.TakeNodeFlags && !upgrades {
 		return 0, err
 	}
 	if injection.Port != 0 || injection.UDP {
@@ -237,7 +237,7 @@ func (s *Stage) Strike(ctx context.Context, injection scenarios.Injection) (time
 		}
 		return 0, err
 	}
-	if s.options.Release != nil && injection.Kind.Ends() && !slices.ContainsFunc(s.inForce, s.hindersNodes) {
+	if s.system.Can.AwaitNodes && injection.Kind.Ends() && !slices.ContainsFunc(s.inForce, s.hindersNodes) {
 		if err := s.recover(ctx); err != nil {
 			return 0, fmt.Errorf("%s: %w", injection.Kind, err)
 		}

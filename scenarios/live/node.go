@@ -40,9 +40,9 @@ func (s *Stage) failedToStart(ctx context.Context, cluster scenarios.Cluster, p 
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case !p.running() && flag == "" && len(cluster.Settings) > 0,
-		!p.running() && flag != "" && s.options.Node == "" && cluster.Tuned():
+		!p.running() && flag != "" && !s.system.Can.RefuseFlags && cluster.Tuned():
 		return postmortem.RefusedSettings(p.name, cluster.NodeArguments(p.name), p.firstLines())
-	case s.options.Node == "" || flag == "":
+	case !s.system.Can.RefuseFlags || flag == "":
 		s.news.release()
 		return err
 	case flag == healthChecksFlag && shared:

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"muster/internal/stage/traits"
+	"muster/internal/system"
 	"muster/model"
 	"muster/model/run"
 	"muster/registries/access"
@@ -44,9 +45,21 @@ type Options struct {
 	Loopback bool
 }
 
+// system describes what the options start.
+func (options Options) system() system.Description {
+	switch {
+	case options.Release != nil:
+		return system.Registry(options.Release.Registry, options.Release.Version).OnProcesses()
+	case options.Node != "":
+		return system.Node(system.Program{Package: options.Node}).OnProcesses()
+	}
+	return system.OwnNode().OnProcesses()
+}
+
 // Stage runs a scenario on processes of this host. Make one with New for each run.
 type Stage struct {
 	options Options
+	system  system.Description
 	host    host
 	// mark tags the stage's processes and networks for clean-up. Its folder holds the nodes' data.
 	mark     *leftovers.Mark
@@ -87,6 +100,7 @@ type Stage struct {
 func New(options Options) *Stage {
 	return &Stage{
 		options:   options,
+		system:    options.system(),
 		processes: map[string]*process{},
 		injected:  map[int]*injected{},
 		clocks:    map[string]*fakeClock{},
@@ -116,7 +130,7 @@ func (s *Stage) Boot(
 	if err != nil {
 		return nil, fmt.Errorf("live stage: %w", err)
 	}
-	probes := deployment.Load.Servers > 0 || s.options.Release != nil && s.options.Release.Facts().Probes
+	probes := deployment.Load.Servers > 0 || s.system.Can.ProbeInstances
 	if l, shared := s.host.(*loopback); shared && probes {
 		// Health checks would probe the clients' made-up addresses on the host's real network.
 		return nil, fmt.Errorf("live stage: %w", probing(l.reason))
@@ -152,7 +166,7 @@ func (s *Stage) Boot(
 	if err := s.detectAPI(ctx, names[0]); err != nil {
 		return nil, err
 	}
-	if s.options.Release != nil {
+	if s.system.Can.AwaitNodes {
 		if err := s.options.Release.settle(ctx, deployment); err != nil {
 			return nil, err
 		}
@@ -190,11 +204,11 @@ func (s *Stage) startNodes(ctx context.Context, deployment scenarios.Deployment,
 		}
 	}
 	running := names[:deployment.Cluster.Nodes]
-	if s.options.Release == nil {
+	if s.system.Can.TakeNodeFlags {
 		for _, name := range names {
 			s.processes[name] = s.newProcess(name, s.nodeArguments(name, deployment),
 				deployment.Cluster.FailpointEnvironment()...)
-			if s.options.Node != "" || s.options.Next != "" {
+			if !s.system.Can.ShowKnownBehaviour || s.options.Next != "" {
 				s.processes[name].untilAccepts = s.untilAccepts(name)
 			}
 		}
@@ -208,8 +222,8 @@ func (s *Stage) startNodes(ctx context.Context, deployment scenarios.Deployment,
 		return fmt.Errorf("live stage: %w", err)
 	}
 	for i, name := range running {
-		if release := s.options.Release; release != nil && i > 0 {
-			if err := wait(ctx, release.Facts().StartInterval); err != nil {
+		if interval := s.system.Timers.StartInterval; interval > 0 && i > 0 {
+			if err := wait(ctx, interval); err != nil {
 				return err
 			}
 		}
@@ -335,7 +349,7 @@ func (s *Stage) Advance(ctx context.Context, until time.Duration) error {
 
 // Delay returns by how much the nodes' recovery exceeded the time that ForRegistry allows for it.
 func (s *Stage) Delay() time.Duration {
-	if s.options.Release == nil {
+	if !s.system.Can.AwaitNodes {
 		return 0
 	}
 	return max(0, s.waited-allowance(s.options.Release.Facts()))
@@ -363,7 +377,7 @@ func (s *Stage) Finish(ctx context.Context) (scenarios.Ending, error) {
 	errs := make([]error, len(s.processes))
 	for i, name := range sortedNames(s.processes) {
 		ending.Go(func() {
-			if s.options.Release != nil {
+			if s.system.Can.PersistLazily {
 				errs[i] = s.processes[name].kill() // some are slow to shut down, and their data is discarded
 				return
 			}
@@ -384,8 +398,8 @@ func (s *Stage) Finish(ctx context.Context) (scenarios.Ending, error) {
 		Flags:      s.flags(),
 		CPU:        spent,
 		Host:       host,
-		Weaknesses: scenarios.NodeWeaknesses(s.options.Node != ""),
-		Traits:     traits.OfNode(s.options.Node != ""),
+		Weaknesses: scenarios.NodeWeaknesses(s.system.Can.RefuseFlags),
+		Traits:     traits.OfNode(s.system.Can.RefuseFlags),
 	}
 	if s.asNacos {
 		said.Weaknesses = nacos.Registry{}.Facts().Weaknesses
@@ -395,16 +409,16 @@ func (s *Stage) Finish(ctx context.Context) (scenarios.Ending, error) {
 	if load := loadAverage(); load != "" {
 		said.Options[OptionLoad] = load
 	}
-	if release := s.options.Release; release != nil {
-		said.Versions[release.Facts().Name], said.Options[run.OptionNode] = release.Version, release.String()
+	if release := s.options.Release; !s.system.Can.TakeNodeFlags {
+		said.Versions[release.Facts().Name] = release.Version
 		maps.Copy(said.Options, release.Facts().Options)
 		said.Weaknesses, said.Traits = release.Facts().Weaknesses, traits.Of(release.Facts())
 	}
 	if s.api != "" {
 		said.Options[optionAPI] = string(s.api)
 	}
-	if s.options.Node != "" {
-		said.Options[run.OptionNode] = s.options.Node
+	if id := s.system.Server.ID; id != "" {
+		said.Options[run.OptionNode] = id
 	}
 	if s.options.Next != "" {
 		said.Options[run.OptionNext] = s.options.Next
@@ -418,11 +432,11 @@ func (s *Stage) Finish(ctx context.Context) (scenarios.Ending, error) {
 // flags returns the flags of muster live that recreate this stage.
 func (s *Stage) flags() []string {
 	var flags []string
-	if s.options.Release != nil {
+	if !s.system.Can.TakeNodeFlags {
 		flags = s.options.Release.flags()
 	}
-	if s.options.Node != "" {
-		flags = append(flags, "--node", s.options.Node)
+	if node := s.system.Server.Program.Package; node != "" {
+		flags = append(flags, "--node", node)
 	}
 	if s.options.Next != "" {
 		flags = append(flags, "--node-next", s.options.Next)

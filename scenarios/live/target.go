@@ -84,6 +84,8 @@ func NewTarget(workload string, addresses []string, token string, login scenario
 	}
 }
 
+func (t *Target) speaksNacos() bool { return t.driver == nil }
+
 // Secure sets the TLS and the login of the clients. Call it before Boot. No secret is written to the run folder.
 func (t *Target) Secure(a access.Access) *Target {
 	t.access = a
@@ -105,13 +107,13 @@ func (t *Target) Boot(
 	if err != nil {
 		return nil, fmt.Errorf("live stage: %w", err)
 	}
-	if t.driver == nil && t.access.API == "" {
+	if t.speaksNacos() && t.access.API == "" {
 		t.access.API, err = nacosapi.Cluster{URLs: t.addresses, Access: t.access}.Detect(ctx)
 		if err != nil && !errors.Is(err, access.ErrDenied) { // the clients log in by themselves
 			return nil, fmt.Errorf("live stage: %w", err)
 		}
 	}
-	if modes := confined.ReadModes; t.driver == nil { // ForTarget has removed such reads if the nodes lack them
+	if modes := confined.ReadModes; t.speaksNacos() { // ForTarget has removed such reads if the nodes lack them
 		t.facts.Promises.Linearizable = len(modes) == 0 || slices.Contains(modes, model.ReadLinearizable)
 	}
 	t.announce(deployment.Load)
@@ -130,7 +132,7 @@ func (t *Target) Boot(
 	if err != nil {
 		return nil, fmt.Errorf("live stage: %w", err)
 	}
-	if t.driver != nil {
+	if !t.speaksNacos() {
 		arguments = append(arguments, "--withdraw")
 	}
 	t.clients = t.newProcess(slices.Concat([]string{t.workload}, arguments, t.workloadFlags()))

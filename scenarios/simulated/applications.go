@@ -85,7 +85,7 @@ func (s *Stage) applicationOn(
 ) (program sim.Program, l launch, err error) {
 	if d.CommandOf(m) == "" {
 		l.arguments, err = d.StandInArguments(m, s.urls(d, nodes))
-		l.arguments = append(l.arguments, s.programs.clientArguments()...)
+		l.arguments = append(l.arguments, s.programs.nodes().clientArguments...)
 		return s.workloadProgram(d), l, err
 	}
 	command, err := applications.Parse(d.CommandOf(m))

@@ -13,8 +13,8 @@ const forGuests = "simulated machines have this environment"
 
 // Changes returns what Boot gives the nodes, besides what the deployment asks for.
 func (s *Stage) Changes(d scenarios.Deployment) []run.Change {
-	server := s.programs.server
-	if server == nil {
+	server := s.programs.nodes()
+	if server.nodeFlags {
 		return append(settings.Variables(s.programs.registry.Env, nil, forGuests), settings.Insecure())
 	}
 	nodes := s.nodeMachines(d.Cluster.Nodes)

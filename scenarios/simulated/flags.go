@@ -40,7 +40,7 @@ func (p *Programs) Refusal(ctx context.Context, scenario scenarios.Scenario) (fl
 // Starts boots a scenario's nodes. It returns an error with a node's own words if that exits before it listens.
 func (p *Programs) Starts(ctx context.Context, scenario scenarios.Scenario) error {
 	c := &scenario.Cluster
-	if p.server == nil { // the spares of other servers never start
+	if p.nodes().nodeFlags { // the spares of other servers never start
 		c.Nodes, c.Spares = c.Nodes+c.Spares, 0
 	}
 	failed, err := p.failedStart(ctx, scenario)
@@ -77,7 +77,7 @@ func (p *Programs) failedStart(ctx context.Context, scenario scenarios.Scenario)
 	}
 	for _, name := range scenario.Cluster.DistinctNodes() {
 		node := s.world.Machine(name)
-		for node.Status() == sim.Running && !node.Listens(p.port()) && s.world.Now() < startsWithin {
+		for node.Status() == sim.Running && !node.Listens(p.nodes().Port) && s.world.Now() < startsWithin {
 			if err := s.world.Run(listenCheck); err != nil {
 				return failedNode{}, err
 			}

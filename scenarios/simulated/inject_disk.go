@@ -38,7 +38,7 @@ var diskFaults = map[run.Kind]translation{
 			prefix := dataFolder
 			if now.injection.Files != "" {
 				prefix += "/" + now.injection.Files
-			} else if server := s.programs.server; server != nil {
+			} else if server := s.programs.nodes(); !server.nodeFlags {
 				prefix += "/" + server.Checksummed
 			}
 			damage, err := m.RotDisk(now.injection.Bits, prefix)

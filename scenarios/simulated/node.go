@@ -57,7 +57,7 @@ func (p *Programs) UseOwnNode(ctx context.Context, from guest.Options) (err erro
 }
 
 // OwnNode reports whether the nodes run muster's own program.
-func (p *Programs) OwnNode() bool { return p.node == "" && p.server == nil }
+func (p *Programs) OwnNode() bool { return p.node == "" && p.nodes().nodeFlags }
 
 // UseWorkload replaces the program that runs the clients. It gets --nodes NAME=URL,…, --load JSON and --seed NUMBER,
 // and must print history records.
@@ -130,10 +130,7 @@ func NextOf(r run.Run) string { return r.Options[run.OptionNext] }
 
 // flagsGiven returns the flags that the replay command needs to recreate this stage.
 func (s *Stage) flagsGiven() []string {
-	var flags []string
-	if s.programs.server != nil {
-		flags = append(flags, s.programs.server.Flags...)
-	}
+	flags := slices.Clone(s.programs.nodes().Flags)
 	if s.programs.node != "" {
 		flags = append(flags, "--node", s.programs.node)
 	}
@@ -149,9 +146,7 @@ func (s *Stage) flagsGiven() []string {
 // optionsGiven returns the stage's settings for run.json.
 func (s *Stage) optionsGiven() map[string]string {
 	given := map[string]string{optionTrace: s.options.Trace.String()}
-	if s.programs.server != nil {
-		maps.Copy(given, s.programs.server.Options)
-	}
+	maps.Copy(given, s.programs.nodes().Options)
 	if next := s.programs.next.server; next != nil && next.Options[run.OptionSystemHash] != "" {
 		given[run.OptionSystemHash] += "," + next.Options[run.OptionSystemHash]
 	}

@@ -1,6 +1,7 @@
 package simulated
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -90,11 +91,11 @@ func ServerOf(registry registries.Registry, version string) Server {
 
 // recordState translates a log line of a third-party node into the event that muster's node would log, and records it.
 func (s *Stage) recordState(line sim.Line) {
-	server := s.programs.server
+	server := s.programs.nodes()
 	if s.upgraded[line.Machine] {
-		server = s.programs.next.server
+		server = cmp.Or(s.programs.next.server, &nodeServer)
 	}
-	if server == nil || server.parseLog == nil ||
+	if server.parseLog == nil ||
 		!slices.ContainsFunc(s.machines[:s.nodes], func(m *sim.Machine) bool { return m.Name() == line.Machine }) {
 		return
 	}

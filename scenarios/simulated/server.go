@@ -1,6 +1,7 @@
 package simulated
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -52,7 +53,15 @@ type Server struct {
 	clientArguments []string
 	// nacos is set if the server speaks the API of Nacos.
 	nacos bool
+	// nodeFlags is set if the server has the command line of muster's node, and so can also change its members.
+	nodeFlags bool
 }
+
+// nodeServer is the Server of muster's node and of a program from UseNode.
+var nodeServer = Server{Port: nodePort, Scheme: "http", nacos: true, nodeFlags: true}
+
+// nodes returns the server that the nodes run.
+func (p *Programs) nodes() *Server { return cmp.Or(p.server, &nodeServer) }
 
 // Command returns the arguments of nodes[self], and the initial files on its disk by path.
 func (s Server) Command(self int, nodes []run.Machine) (arguments []string, files map[string]string, err error) {
@@ -130,40 +139,13 @@ func (p *Programs) UseNextServer(name string, next Server) {
 
 // ServerModules returns the guests that ServerPrograms was given. Both are zero for other programs.
 func (p *Programs) ServerModules() (server, clients guest.Program) {
-	if p.server != nil {
-		server = p.server.Program
-	}
-	return server, p.clients
+	return p.nodes().Program, p.clients
 }
 
 // takes returns an error for a kind of fault that the nodes do not support.
 func (p *Programs) takes(kind run.Kind) error {
-	if p.server == nil || kind == run.KindUpgrade && p.next.name != "" {
+	if p.nodes().nodeFlags || kind == run.KindUpgrade && p.next.name != "" {
 		return nil
 	}
 	return foreign.Takes(kind)
-}
-
-// port returns the nodes' client port.
-func (p *Programs) port() int {
-	if p.server != nil {
-		return p.server.Port
-	}
-	return nodePort
-}
-
-// scheme returns the scheme of the nodes' URLs.
-func (p *Programs) scheme() string {
-	if p.server != nil {
-		return p.server.Scheme
-	}
-	return "http"
-}
-
-// clientArguments returns the further arguments of muster's clients.
-func (p *Programs) clientArguments() []string {
-	if p.server != nil {
-		return p.server.clientArguments
-	}
-	return nil
 }

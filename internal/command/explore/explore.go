@@ -114,15 +114,14 @@ func (s Search) options() (explore.Options, error) {
 		Defects: s.Spec.Defects, Protocol: model.Protocol(s.Spec.Protocol), Profile: scenarios.Profile(s.Spec.Profile),
 		Preempting: s.Spec.Preempting, AsNacos: s.Spec.AsNacos, Configure: fit.Configurer(s.Spec.Describe()),
 	}
-	space.Registry = s.Spec.Describe().Server.Driver
-	if finding, _, ok := s.Spec.Bug(); ok {
-		space.Hunt = finding.Undrawn
-	}
+	d := s.Spec.Describe()
+	space.Registry = d.Server.Driver
+	space.Hunt = d.Clients.Case
 	for _, name := range s.Ignored {
 		space.Ignored = append(space.Ignored, checker.Property(name))
 	}
 	var err error
-	if space.Applications, err = fit.Searched(s.Spec.Describe(), explore.ApplicationScenario()); err != nil {
+	if space.Applications, err = fit.Searched(d, explore.ApplicationScenario()); err != nil {
 		return explore.Options{}, err
 	}
 	options := explore.Options{Space: space, Seed: 1, Jobs: s.Jobs, Known: s.Spec.Known, Unguided: s.Unguided}

@@ -60,7 +60,7 @@ func (f Finder) Select(name string) (Finder, error) {
 		scenario, err := scenarios.Parse(before.Details)
 		spec := source.Of(before)
 		switch {
-		case spec.Finding == "":
+		case spec.Describe().Clients.Scenario == nil:
 			return f, fmt.Errorf("%s is a run of the scenario %s, not of muster find", name, before.Scenario)
 		case err != nil:
 			return f, err

@@ -89,11 +89,11 @@ func (c Comparison) entries(ctx context.Context) (all []entry, _ error) {
 		}
 	}
 	for _, e := range candidates {
-		stage, jobs := scenarios.StageSimulated, runtime.NumCPU()
-		if e.spec.Live {
-			stage, jobs = scenarios.StageLive, c.Jobs
+		d, jobs := e.spec.Describe(), c.Jobs
+		if d.Can.Fork {
+			jobs = runtime.NumCPU()
 		}
-		if !slices.Contains(c.Stages, stage) {
+		if !slices.Contains(c.Stages, d.Placement.Stage) {
 			continue
 		}
 		var err error
@@ -104,7 +104,7 @@ func (c Comparison) entries(ctx context.Context) (all []entry, _ error) {
 			e.runner = sync.OnceValues(func() (runner.Runner, error) {
 				on, err := open.New(ctx, e.spec, c.Stderr)
 				options := simulated.Options{Trace: trace.Normal}
-				return runner.Runner{System: on, Options: options, Jobs: jobs, Share: e.spec.Describe().Can.Fork}, err
+				return runner.Runner{System: on, Options: options, Jobs: jobs, Share: d.Can.Fork}, err
 			})
 		}
 		all = append(all, e)

@@ -130,9 +130,8 @@ func (f Failure) Trial(c candidate, verdict, first checker.Verdict, recorded []r
 func violation(
 	folder run.Folder, before run.Run, wanted checker.Property, verb string,
 ) (none checker.Verdict, _ error) {
-	if finding, _, ok := source.Of(before).Bug(); ok {
-		wanted = cmp.Or(wanted, finding.Property)
-	}
+	finding, _, _ := source.Of(before).Bug() // it is zero for any other run
+	wanted = cmp.Or(wanted, finding.Property)
 	result, err := reports.ReadResult(folder)
 	// Older builds stored no verdict for an exit.
 	exited := slices.Contains(before.Nodes(), before.Ending().Machine) && !verdict.EndedByKnown(before, result.Verdicts)

@@ -186,10 +186,10 @@ func install(ctx context.Context, server system.Server, log io.Writer) (_ *live.
 // ranAsDeclared reports whether a live run of a job had the system file, if any, as it is now. A command may have
 // changed unnoticed.
 func (s *System) ranAsDeclared(r run.Run, j scenarios.Job) bool {
-	file := s.Spec.File()
-	if file == nil {
+	if !s.Declared {
 		return true
 	}
+	file := s.Spec.File()
 	before, err := scenarios.Parse(r.Details)
 	return err == nil && file.Builds() && r.Options[run.OptionSystemHash] == file.StartHash() &&
 		before.Text() == j.Scenario.Drawn(j.Seed).Text()

@@ -50,7 +50,8 @@ func (s Spec) withPackagesOf(a model.Applications) Spec {
 		}
 		// A simulated run needs a package, so a folder that is gone is reported when it is built.
 		pack := command.Package(a.Folder)
-		if needsBuild := !s.Live || fit.IsPackage(pack); needsBuild && !slices.Contains(s.packages, pack) {
+		needsBuild := !s.Describe().Can.RunExecutables || fit.IsPackage(pack)
+		if needsBuild && !slices.Contains(s.packages, pack) {
 			s.packages = append(slices.Clip(s.packages), pack)
 		}
 	}

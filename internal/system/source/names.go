@@ -25,8 +25,9 @@ func SplitTags(list string) []string {
 
 // Flags returns the flags that select the system in the command that repeats a simulated run.
 func (s Spec) Flags() (flags []string) {
-	if s.file != nil {
-		flags, s.Registry = s.file.Facts().Flags, ""
+	if d := s.Describe(); d.Declared {
+		flags = d.Server.Driver.Facts().Flags
+		s.Registry = ""
 	}
 	for _, given := range [][2]string{
 		{"--registry", s.Registry}, {"--node", s.Node}, {"--node-next", s.Next}, {"--tags", s.TagList()},

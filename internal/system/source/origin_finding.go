@@ -99,6 +99,7 @@ func (hunt) describe(s Spec) system.Description {
 	d := system.OwnNode() // the finding's scenario has its own expectations and bounds
 	d.Server.Source = build.Kind.Release(build.Version).String()
 	d.Clients.Scenario = &finding.Scenario
+	d.Clients.Case = finding.Undrawn
 	d.Properties = nil
 	d.Can.ShowKnownBehaviour = false
 	d.Can.TakeNodeFlags = false

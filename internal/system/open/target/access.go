@@ -61,7 +61,7 @@ func (c Cluster) Contact(ctx context.Context) (_ Cluster, err error) {
 			return c, err
 		}
 	}
-	if c.Registry != "" {
+	if !c.speaksNacos() {
 		return c, Reach(ctx, c.URLs)
 	}
 	if c.Access, err = logIn(ctx, c.URLs, c.Access); err == nil {
@@ -75,6 +75,8 @@ func (c Cluster) Contact(ctx context.Context) (_ Cluster, err error) {
 	}
 	return c, err
 }
+
+func (c Cluster) speaksNacos() bool { return c.Registry == "" }
 
 func (c Cluster) nacos() nacosapi.Cluster { return nacosapi.Cluster{URLs: c.URLs, Access: c.Access} }
 
@@ -98,13 +100,13 @@ func (c Cluster) probe(ctx context.Context, config *tls.Config, offset int) erro
 // if TLS, the login, a permission or the API is wrong, since a run would blame the cluster for that. It only writes
 // other failures to log, because the run judges them. It also writes there which of Nacos's APIs the clients use.
 func (c Cluster) TryClients(ctx context.Context, workload string, protocol model.Protocol, log io.Writer) error {
-	grpc := c.Registry == "" && protocol == model.GRPC
+	grpc := c.speaksNacos() && protocol == model.GRPC
 	if grpc && c.Access.GRPC != nil {
 		if err := c.probe(ctx, c.Access.GRPC, nacosapi.GRPCOffset); err != nil {
 			return err
 		}
 	}
-	if c.Registry == "" {
+	if c.speaksNacos() {
 		fmt.Fprintln(log, describeAPI(c.Access, protocol))
 	}
 	failures, err := c.runCheck(ctx, workload, protocol, log)
@@ -119,7 +121,7 @@ func (c Cluster) TryClients(ctx context.Context, workload string, protocol model
 	switch {
 	case grpc && c.Access.GRPC == nil:
 		err = c.probe(ctx, nil, nacosapi.GRPCOffset)
-	case c.Registry != "" && c.Access.TLS == nil:
+	case !c.speaksNacos() && c.Access.TLS == nil:
 		err = c.probe(ctx, nil, 0)
 	}
 	if err != nil {
@@ -127,7 +129,7 @@ func (c Cluster) TryClients(ctx context.Context, workload string, protocol model
 	}
 	// A server's error may pass, unlike a refusal, a malformed answer or a closed port.
 	mayPass := func(f failure) bool { return f.Status >= http.StatusInternalServerError || f.Status == 0 && !grpc }
-	if c.Registry == "" && len(failures) == len(c.URLs) && !slices.ContainsFunc(failures, mayPass) {
+	if c.speaksNacos() && len(failures) == len(c.URLs) && !slices.ContainsFunc(failures, mayPass) {
 		if grpc {
 			if err := c.nacos().CheckGRPC(ctx); err != nil {
 				return fmt.Errorf("%w; open that port, or use --protocol http", err)
