@@ -8,7 +8,7 @@
   symptoms: [stale-read, missing-instance, dead-instance, disagreement, outage]
   # Any replica may answer a read, so every node can show it.
   since:
-    faults: [isolate, partition, cut, clogged-link]
+    faults: [isolate, zone, partition, cut, clogged-link]
     within: 4m
     logged: Expected first catchup entry to be a snapshot
   at_most: 4m
