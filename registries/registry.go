@@ -131,6 +131,8 @@ type Promises struct {
 	// switches nodes registers again, and the old entry stays until its lease expires.
 	Bound bool
 	// Breaks is set if writes in flight during a failover have unknown outcomes.
+	//
+	// Deprecated: It has no effect.
 	Breaks bool
 	// Persistent is set if instances can be registered without a lease, and such writes are durable.
 	Persistent bool

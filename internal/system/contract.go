@@ -53,11 +53,7 @@ func promises(facts registries.Facts, property checker.Property) bool {
 		return promises.Terms
 	case checker.Pushed:
 		return !promises.NoWatch // without a promised time, only wrong and stuck subscribers count
-	case checker.NoGhost:
-		// A client that does not know whether it registered does not deregister. If none does, there is nothing to
-		// judge.
-		return promises.Agrees && !promises.Breaks
-	case checker.NoLoss, checker.AsWritten, checker.Available:
+	case checker.NoLoss, checker.NoGhost, checker.AsWritten, checker.Available:
 		return promises.Agrees
 	case checker.Converged:
 		return promises.Agrees || promises.Reconciles

@@ -49,7 +49,7 @@ func (Registry) Facts() registries.Facts {
 		Guest:    &registries.Guest{Module: module, Hear: parseLog, NodeArguments: fixNodeID, StandIns: standIns},
 		Promises: registries.Promises{
 			Leads: true, Lease: 15 * time.Second, Slack: 4 * time.Second, Renewal: 5 * time.Second, Bound: true,
-			Breaks: true, Persistent: true, Linearizable: true, Agrees: true, Converges: 50 * time.Second,
+			Persistent: true, Linearizable: true, Agrees: true, Converges: 50 * time.Second,
 			MayOmit: true, MayLag: true, RenewsOnRequest: true,
 		},
 		Ranges: ranges, SettingsFile: file,

@@ -70,7 +70,7 @@ func (Registry) Facts() registries.Facts {
 		},
 		Promises: registries.Promises{
 			Leads: true, Lease: 15 * time.Second, Slack: 4 * time.Second, Renewal: 5 * time.Second,
-			Breaks: true, Persistent: true, Agrees: true, RenewsOnRequest: true, HaltsOnDiskErrors: true,
+			Persistent: true, Agrees: true, RenewsOnRequest: true, HaltsOnDiskErrors: true,
 		},
 		Ranges: ranges, SettingsFile: file,
 		Traits: run.Traits{ReadsAnyReplica: true},

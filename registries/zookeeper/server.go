@@ -49,7 +49,7 @@ func (Registry) Facts() registries.Facts {
 		Java:     true,
 		Promises: registries.Promises{
 			Leads: true, Lease: 15 * time.Second, Slack: 10 * time.Second, Renewal: 5 * time.Second,
-			Breaks: true, Persistent: true, Agrees: true, Sessions: true,
+			Persistent: true, Agrees: true, Sessions: true,
 		},
 		SettingsFile: file,
 		Weaknesses:   &run.Weaknesses{Always: []string{"needs-majority"}},

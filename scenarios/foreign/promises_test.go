@@ -27,6 +27,9 @@ func TestFitJudgesWhatIsPromised(t *testing.T) {
 		{"etcd", properties{checker.Kept, checker.Spread}, properties{checker.MonotonicReads}},
 		{"zookeeper", properties{checker.MonotonicReads, checker.Kept}, properties{checker.Linearizable}},
 		{"consul", properties{checker.Converged, checker.NoLoss}, properties{checker.Kept, checker.Spread}},
+		{"consul", properties{checker.NoGhost}, nil},
+		{"nats", properties{checker.NoGhost}, nil},
+		{"zookeeper", properties{checker.NoGhost}, nil},
 		{"eureka", properties{checker.Converged}, properties{checker.Kept, checker.NoGhost}},
 		{"eureka-preserving", nil, properties{checker.Converged}},
 	} {

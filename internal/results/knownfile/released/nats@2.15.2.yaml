@@ -4,7 +4,7 @@
 - name: nats#catch-up
   reason: A former leader discards one uncommitted entry about every 2 s, and serves old values until it is done.
   kind: late
-  properties: [durable, converged, no-loss, kept, spread, expiry, as-written, available]
+  properties: [durable, converged, no-loss, no-ghost, kept, spread, expiry, as-written, available]
   symptoms: [stale-read, missing-instance, dead-instance, disagreement, outage]
   # Any replica may answer a read, so every node can show it.
   since:
@@ -19,14 +19,14 @@
 - name: nats#log-folder
   reason: A server does not sync the name of a new file of its Raft log, so a power cut can lose acknowledged writes.
   kind: wrong
-  properties: [durable, converged, no-loss, as-written]
+  properties: [durable, converged, no-loss, no-ghost, as-written]
   symptoms: [lost-write, stale-read, missing-instance, dead-instance]
   since: {faults: [crash, torn-crash], within: 2m, lost: .blk vanished}
   disk: strict
 - name: nats#log-folder/stays
   reason: The same bug as nats#log-folder. A replica keeps what the others have lost, or lacks what they have.
   kind: stuck
-  properties: [durable, converged, no-loss, as-written]
+  properties: [durable, converged, no-loss, no-ghost, as-written]
   symptoms: [lost-write, stale-read, missing-instance, dead-instance, disagreement]
   since: {faults: [crash, torn-crash], within: 2m, lost: .blk vanished}
   disk: strict
