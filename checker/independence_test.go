@@ -48,4 +48,8 @@ func TestOnlyATraitLetsTheAnswersOfANodeStepBack(t *testing.T) {
 	older.in.Run.Traits = &run.Traits{}
 	older.in.Run.Options[run.OptionRegistry] = "nats@2.15.2"
 	require.Equal(t, Late, kind(older))
+
+	ofFile := stepsBack().tolerating(StaleRoute)
+	ofFile.in.Run.Options[run.OptionSystem] = "system.yaml"
+	require.Equal(t, Late, kind(ofFile))
 }

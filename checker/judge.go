@@ -74,8 +74,7 @@ func judge(ctx context.Context, in history.Input, expected map[Property]Outcome,
 			}
 			outcome = Holds
 		}
-		verdict := checkSafely(ctx, checker, in)
-		verdict = withExcusedByGroups(ctx, verdict, checker, strict)
+		verdict := checkCounting(ctx, checker, in, strict)
 		if in.Run.Interrupted != "" && verdict.Outcome == Holds {
 			verdict = conclude.Undecided(verdict, CauseInterrupted, "the run was interrupted; until then, %s",
 				verdict.Reason)

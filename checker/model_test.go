@@ -253,7 +253,7 @@ func TestTolerancesAddOnlyTheirOwnStates(t *testing.T) {
 		{"a persistent instance is not protected", persistentSketch().tolerating(ProtectThreshold).
 			registers("p1", sick(subject), 1, 1.1).registers("p1", other, 2, 2.1).allObserve(10, 50, subject, other),
 			Violated, "as healthy"},
-		{"no tolerance adds a value", alive(100).fault(run.KindIsolate, 10, 0).tolerating(Tolerances()...).
+		{"no tolerance adds a value", alive(100).fault(run.KindIsolate, 10, 0).tolerating(ofDesigns()...).
 			observes("n1", 50, 51, instance(1, "never written")), Violated, "never written"},
 	})
 	checkExamples(t, Expiry, []example{

@@ -77,7 +77,7 @@ func TestAnOfflineInstanceMustNotReturn(t *testing.T) {
 		s.registers("e1", a, 1, 1.1).registers("e2", b, 1, 1.1).heartbeats("e1", a, 5, 300).heartbeats("e2", b, 5, 300).
 			registers("e1", a, 31, 31.1).onLinks(run.KindIsolate, 30, healed, "n3", "n1", "n2")
 		s.in.Run.Traits = &run.Traits{KeepsOverrides: keepsOverrides}
-		return s.tolerating(Tolerances()...).observes("n1", 10, 20, a, b).observes("n1", 21, listedAgain, b).
+		return s.tolerating(ofDesigns()...).observes("n1", 10, 20, a, b).observes("n1", 21, listedAgain, b).
 			observes("n1", listedAgain, 300, a, b)
 	}
 	const says = "operator-of-e1 disabled it at 20.1"
@@ -106,7 +106,7 @@ func TestOperationsExcuseNothing(t *testing.T) {
 			continue
 		}
 		lost := provides(60, a).allObserve(10, 21, a).observes("n1", 21, 23).allObserve(23, 60, a).step(kind, 20, "n1")
-		require.Equal(t, Violated, lost.tolerating(Tolerances()...).judged(t, NoLoss).Outcome, kind)
+		require.Equal(t, Violated, lost.tolerating(ofDesigns()...).judged(t, NoLoss).Outcome, kind)
 	}
 }
 

@@ -48,10 +48,17 @@ const (
 	ExitAfterDataLoss      = verdict.ExitAfterDataLoss
 	ExitAfterRepair        = verdict.ExitAfterRepair
 	ExitOnDiskFault        = verdict.ExitOnDiskFault
+	NoExpiry               = verdict.NoExpiry
+	SuspendedExpiry        = verdict.SuspendedExpiry
+	KeptServices           = verdict.KeptServices
+	ColdStart              = verdict.ColdStart
 )
 
 // Tolerances returns all tolerances, in the order in which runs record them.
 func Tolerances() []Tolerance { return verdict.Tolerances() }
+
+// Granted holds the tolerances that follow from the settings of a system. They add to a run's other tolerances.
+type Granted = verdict.Granted
 
 // Excuse counts the cases that would have violated a property without a tolerance.
 type Excuse = verdict.Excuse

@@ -11,12 +11,12 @@ import (
 	"muster/internal/base/words"
 )
 
-// Some tolerances change the groups themselves, and with them every property. So what they excuse is counted by judging
-// the run again without them.
+// Some tolerances change the groups or the bounds themselves, and with them every property. So what they excuse is
+// counted by judging the run again without them.
 
-// stricter returns an input without each of the tolerances that have changed the groups.
+// stricter returns an input without each of the tolerances that have changed the groups or the bounds.
 func stricter(in history.Input) (all []history.Input) {
-	for _, name := range reach.Of(in).Tolerated {
+	for _, name := range slices.Concat(reach.Of(in).Tolerated, in.MovingBounds()) {
 		strict := in.Without(name)
 		reach.Of(strict)
 		all = append(all, strict)
@@ -26,6 +26,16 @@ func stricter(in history.Input) (all []history.Input) {
 
 // ignoreGroups are the expensive properties that no fault weakens.
 var ignoreGroups = []Property{Linearizable, LocalReads, KeysLinearizable}
+
+// checkCounting runs a checker, and counts what it would have found in the stricter inputs.
+func checkCounting(ctx context.Context, checker guarantee, in history.Input, strict []history.Input) Verdict {
+	if slices.Contains(in.Scenario().Granted.Except, checker.property) {
+		in = in.Ungranted()
+		reach.Of(in)
+		strict = stricter(in)
+	}
+	return withExcusedByGroups(ctx, checkSafely(ctx, checker, in), checker, strict)
+}
 
 // withExcusedByGroups adds to a verdict the cases in which a stricter input violates its property.
 func withExcusedByGroups(ctx context.Context, v Verdict, checker guarantee, stricter []history.Input) Verdict {

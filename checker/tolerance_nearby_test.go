@@ -56,7 +56,8 @@ func TestEachToleranceReachesOnlyAsFarAsItsCause(t *testing.T) {
 			t.Run(fmt.Sprintf("%s/%s", tolerance, c.text), func(t *testing.T) {
 				require.NotContains(t, c.coveredBy, tolerance)
 				covers := func(other Tolerance) bool { return slices.Contains(c.coveredBy, other) }
-				verdict := c.sketch.tolerating(slices.DeleteFunc(Tolerances(), covers)...).judged(t, c.property)
+				tolerated := slices.DeleteFunc(append(ofDesigns(), tolerance), covers)
+				verdict := c.sketch.tolerating(tolerated...).judged(t, c.property)
 				require.Equal(t, Violated, verdict.Outcome, verdict.Reason)
 				for _, excuse := range verdict.Excused { // such as a wrong push, while its subscriber still holds it
 					require.Greater(t, excuse.First.T, verdict.Evidence[0].T, verdict.Reason)
@@ -130,7 +131,8 @@ func TestAnOldListIsExcusedAsFarAsItsCauseReaches(t *testing.T) {
 		{"the leader's disk", stale("n2").onBadDisk("n1").tolerating(NeedsMajority), Holds, excused},
 		{"the leader is unknown", stale("n2").fault(run.KindFullDisk, 40, 100).on("n3").tolerating(NeedsMajority),
 			Holds, excused},
-		{"any replica may answer", stale("n2").onBadDisk("n3").tolerating(NeedsMajority, StaleRoute), Holds, excused},
+		{"any replica may answer", stale("n2").onBadDisk("n3").readingAnyReplica().tolerating(NeedsMajority), Holds,
+			excused},
 		{"one cause follows another", outlived(35).fault(run.KindClockFreeze, 30, 45).onBadDisk("n3").
 			observes("n3", 80, 81, subject, bystander).tolerating(NeedsMajority, WallClock), Holds, excused},
 	})
@@ -150,7 +152,8 @@ func TestAnOldListIsExcusedAsFarAsItsCauseReaches(t *testing.T) {
 			Holds, "excused: slow-failover"},
 	})
 	checkExamples(t, Available, []example{
-		{"a read goes to the bad disk", refusing("n2", 70).onBadDisk("n3").tolerating(NeedsMajority, StaleRoute),
+		{"a read goes to the bad disk",
+			refusing("n2", 70).onBadDisk("n3").readingAnyReplica().tolerating(NeedsMajority),
 			Holds, excused},
 	})
 }
@@ -411,12 +414,12 @@ func nearbyCases() map[Tolerance][]nearbyCase {
 		},
 		NeedsMajority: {
 			elsewhere.fails("a follower's disk is bad", NoGhost,
-				outlived(70).onBadDisk("n3").observes("n2", 80, 81, subject, bystander), StaleRoute),
+				outlived(70).onBadDisk("n3").observes("n2", 80, 81, subject, bystander)),
 			elsewhere.fails("writes fail beside a follower's bad disk", Available,
 				ephemeralSketch(150).onBadDisk("n3").failsEach("n2", model.Register, 70, 80)),
-			elsewhere.fails("a follower is starved", Durable, besideStarvedFollower("n2", 70), StaleRoute),
+			elsewhere.fails("a follower is starved", Durable, besideStarvedFollower("n2", 70)),
 			later.fails("the leader with the bad disk has been replaced", NoGhost, outlived(70).onBadDisk("n1").
-				becomes(45, "n2", "leader").observes("n3", 80, 81, subject, bystander), StaleRoute),
+				becomes(45, "n2", "leader").observes("n3", 80, 81, subject, bystander)),
 			later.fails("a majority has no excuse", NoLoss, clockSet(run.KindKill).on("n3").observes("n1", 75, 80)),
 			worse.fails("the leader's bad disk makes a peer drop a live instance", NoLoss,
 				outlived(2).onBadDisk("n1").observes("n2", 50, 51)),
@@ -429,7 +432,7 @@ func nearbyCases() map[Tolerance][]nearbyCase {
 		},
 		SlowFailover: {
 			elsewhere.fails("the leader's followers have noticed a starved node", Durable,
-				besideStarvedFollower("n1", 60), StaleRoute),
+				besideStarvedFollower("n1", 60)),
 			later.fails("the group is stable again", NoGhost, outlived(70).fault(run.KindKill, 30, 0).on("n2").
 				observes("n1", 80, 81, subject, bystander)),
 			worse.fails("a peer's death makes a node drop a live instance", NoLoss,
@@ -480,6 +483,29 @@ func nearbyCases() map[Tolerance][]nearbyCase {
 			elsewhere.hasNoLimit("the recorder lists only the exits of nodes that have lost data"),
 			later.hasNoLimit("the data stay lost"),
 			worse.fails("a panic after a wipe", Running, exitsAfterWipe("exit status 2, panic: nil")),
+		},
+		NoExpiry: {
+			elsewhere.hasNoLimit("all nodes have the setting"),
+			later.fails("the maximum lease has ended", NoGhost, keepsSilent().withMaxLease(time.Minute)),
+			worse.fails("a deregistered instance stays", NoGhost, keepsSilent().observes("n1", 20, 21, bystander)),
+		},
+		SuspendedExpiry: {
+			elsewhere.hasNoLimit("a node that keeps an instance replicates it to the others"),
+			later.hasNoLimit("nothing shows when a node resumes the expiry"),
+			worse.fails("a deregistered instance stays", NoGhost, keepsSilent().observes("n1", 20, 21, bystander)),
+		},
+		KeptServices: {
+			elsewhere.hasNoLimit("a node that keeps a service may replicate it to the others"),
+			later.hasNoLimit("the setting holds for the whole run"),
+			worse.fails("a deleted service stays", Services,
+				keepsEmpty().sets(model.DeleteService, 10, 0).listsServices(20, "ephemeral-1")),
+		},
+		ColdStart: {
+			elsewhere.fails("a node that has its data refuses", Available, refusing("n1", 60).startsAlone(),
+				StaleRoute),
+			later.fails("it has long reached its peers", Available, refusing("n3", 110).startsAlone()),
+			worse.fails("it is cut off, but has not restarted", Available,
+				refusing("n3", 60).onLinks(run.KindIsolate, 20, 80, "n3", "n1", "n2"), NeedsMajority, StaleRoute),
 		},
 		ExitOnDiskFault: {
 			elsewhere.fails("the bit rot is another node's", Running, exitsUnder(run.KindBitRot, nilPointer).on("n1")),

@@ -297,6 +297,10 @@ func furtherCases() map[Tolerance]toleranceCase {
 		GoroutineLeak: {
 			Unblocked, persistentSketch().blocking(blockedIn("x.org/shop.watch", "chan receive", true, 1)),
 		},
+		NoExpiry:        {NoGhost, keepsSilent()},
+		SuspendedExpiry: {NoGhost, keepsSilent()},
+		KeptServices:    {Services, keepsEmpty()},
+		ColdStart:       {Available, refusing("n3", 60).startsAlone()},
 		EndedGoroutines: {Released, heap},
 		StalledWork:     {Asserted, overdue},
 		TokenClock:      {Available, forbids},
@@ -374,7 +378,7 @@ func TestEachToleranceExcusesAndCounts(t *testing.T) {
 	} {
 		tested[c.tolerance] = true
 		t.Run(string(c.tolerance)+" in "+string(c.property), func(t *testing.T) {
-			others := slices.DeleteFunc(Tolerances(), func(other Tolerance) bool { return other == c.tolerance })
+			others := slices.DeleteFunc(ofDesigns(), func(other Tolerance) bool { return other == c.tolerance })
 			without := c.sketch.tolerating(others...).judged(t, c.property)
 			require.Equal(t, Violated, without.Outcome, without.Reason)
 			require.Empty(t, without.Excused)
@@ -393,7 +397,7 @@ func TestEachToleranceExcusesAndCounts(t *testing.T) {
 		tested[name] = true
 		t.Run(string(name), func(t *testing.T) {
 			// Two broad tolerances of other systems would excuse some of these cases too.
-			others := slices.DeleteFunc(Tolerances(), func(other Tolerance) bool {
+			others := slices.DeleteFunc(ofDesigns(), func(other Tolerance) bool {
 				return other == name || other == NeedsMajority || other == StaleRoute
 			})
 			require.Equal(t, Violated, c.sketch.tolerating(others...).judged(t, c.property).Outcome)
@@ -409,7 +413,7 @@ func TestEachToleranceExcusesAndCounts(t *testing.T) {
 
 func TestOnlyWrongListsAreExcused(t *testing.T) {
 	s := leaving(40).fault(run.KindCrash, 13, 14).allObserve(35, 40)
-	verdict := s.tolerating(Tolerances()...).judged(t, NoGhost)
+	verdict := s.tolerating(ofDesigns()...).judged(t, NoGhost)
 	require.Equal(t, "2 deregistered or silent instances gone from every list", verdict.Reason)
 	require.Empty(t, verdict.Excused)
 }

@@ -64,6 +64,9 @@ type Scenario struct {
 	// Tolerances are the weaknesses that checkers excuse. Nil means the tolerances of the system under test, and an
 	// empty list means none.
 	Tolerances []checker.Tolerance `json:"tolerances,omitzero"`
+	// Granted holds the tolerances that fitting has derived from the settings. It has no effect if Tolerances is an
+	// empty list.
+	Granted checker.Granted `json:"granted,omitzero"`
 	// Varied holds the values that --vary has given to the scenario, for the titles and commands of its runs.
 	Varied run.Variation `json:"-"`
 	// Known holds the failures that its runs may have without failing. It does not affect what happens in a run.
@@ -373,12 +376,22 @@ func (s Scenario) problems() []problem {
 			complain("bounds."+key, "%s must be above 0, or 0 for the default, got %v", key, bound.value)
 		}
 	}
-	for i, tolerance := range s.Tolerances {
-		if len(wrong) > maxProblems {
-			break
+	checkTolerances := func(path string, all []checker.Tolerance) {
+		for i, tolerance := range all {
+			if len(wrong) > maxProblems {
+				break
+			}
+			if err := tolerance.Validate(); err != nil {
+				complain(fmt.Sprintf("%s[%d]", path, i), "%w", err)
+			}
 		}
-		if err := tolerance.Validate(); err != nil {
-			complain(fmt.Sprintf("tolerances[%d]", i), "%w", err)
+	}
+	checkTolerances("tolerances", s.Tolerances)
+	checkTolerances("granted.tolerances", s.Granted.Tolerances)
+	for i, property := range s.Granted.Except {
+		if !slices.Contains(checker.Properties, property) && len(wrong) <= maxProblems {
+			complain(fmt.Sprintf("granted.except[%d]", i), "unknown property %q: %s", property,
+				spelling.Hint(property, checker.Properties))
 		}
 	}
 	for _, objective := range membersOf(reflect.ValueOf(s.Objectives)) {

@@ -25,10 +25,12 @@ type Input struct {
 	Folder     run.Folder
 	// Bounds have their defaults once the input is indexed.
 	Bounds Bounds
-	// Withheld is a tolerance that the groups do not apply, although the run has it.
+	// Withheld is a tolerance that the groups and the bounds do not apply, although the run has it.
 	Withheld verdict.Tolerance
 
-	index *index
+	// ungranted is set if the tolerances of Scenario.Granted do not apply.
+	ungranted bool
+	index     *index
 }
 
 // index holds what all checkers derive from a run. Building it costs more than most checks.
@@ -45,7 +47,9 @@ type index struct {
 	traits                run.Traits
 	// declared are the bounds without their defaults.
 	declared Bounds
-	derived  map[any]any
+	// moved are the tolerances that have moved a bound.
+	moved   []verdict.Tolerance
+	derived map[any]any
 }
 
 // Indexed returns the input with a new index, which its copies share. All other methods need it.
@@ -54,6 +58,11 @@ func (in Input) Indexed() Input {
 		end:      cmp.Or(in.Run.Lasted, in.History.Header.End),
 		scenario: scenarioOf(in.Run), tolerances: TolerancesOf(in.Run), derived: map[any]any{},
 		traits: traitsOf(in.Run, in.History), declared: in.Bounds,
+	}
+	if in.ungranted {
+		x.tolerances = slices.DeleteFunc(x.tolerances, func(name verdict.Tolerance) bool {
+			return slices.Contains(x.scenario.Granted.Tolerances, name)
+		})
 	}
 	x.subscriptions = subscriptionsOf(in.History, x.traits.Watches)
 	for i := range in.History.Records {
@@ -76,12 +85,20 @@ func (in Input) Indexed() Input {
 	x.ephemeral.Views = append(x.ephemeral.Views, subscriberViews(x.subscriptions)...)
 	in.index, in.Bounds = x, boundsOf(in)
 	in.Bounds = in.withGrantedLease()
+	in.moveBounds()
 	return in
 }
 
-// Without returns the input with an index of its own, for groups that do not apply one of the run's tolerances.
+// Without returns the input with an index of its own, whose groups and bounds do not apply a tolerance.
 func (in Input) Without(name verdict.Tolerance) Input {
 	in.Bounds, in.Withheld = in.index.declared, name
+	return in.Indexed()
+}
+
+// Ungranted returns the input with an index of its own, and without the tolerances of Scenario.Granted.
+func (in Input) Ungranted() Input {
+	in.Bounds = in.index.declared
+	in.ungranted = true
 	return in.Indexed()
 }
 
@@ -127,7 +144,7 @@ func (in Input) Tolerates(name verdict.Tolerance) bool {
 	return slices.Contains(in.index.tolerances, name)
 }
 
-// GroupsTolerate reports whether the groups may apply a tolerance.
+// GroupsTolerate reports whether the groups and the bounds may apply a tolerance.
 func (in Input) GroupsTolerate(name verdict.Tolerance) bool {
 	return name != in.Withheld && in.Tolerates(name)
 }

@@ -102,7 +102,9 @@ func traitsOf(r run.Run, h model.History) run.Traits {
 		t = *r.Traits
 	}
 	name, _ := systemOf(r)
-	t.ReadsAnyReplica = t.ReadsAnyReplica || name == "nats" // this trait is newer than the others
+	// This trait is newer than the others. A system file can declare it only through the tolerance that it causes.
+	declared := r.Options[run.OptionSystem] != "" && slices.Contains(TolerancesOf(r), verdict.StaleRoute)
+	t.ReadsAnyReplica = t.ReadsAnyReplica || name == "nats" || declared
 	if r.Traits != nil {
 		return t
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/base/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -18,6 +19,8 @@ type Scenario struct {
 	Load   *model.Load `json:"load"`
 	// Ignore names the safety properties that are not judged by default.
 	Ignore []string `json:"ignore"`
+	// Granted is among the tolerances that the run has recorded.
+	Granted verdict.Granted `json:"granted"`
 	// Applications are zero if there are none, and in a Go test.
 	Applications model.Applications `json:"applications"`
 	Cluster      struct {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"muster/internal/base/verdict"
 	"muster/model/run"
@@ -48,3 +49,19 @@ func ValidateTolerances(r run.Run) error {
 	}
 	return nil
 }
+
+// moveBounds applies the tolerances under which something need not end within the run.
+func (in *Input) moveBounds() {
+	move := func(name verdict.Tolerance, bound *time.Duration) {
+		if in.GroupsTolerate(name) {
+			*bound = max(*bound, in.End())
+			in.index.moved = append(in.index.moved, name)
+		}
+	}
+	move(verdict.NoExpiry, &in.Bounds.RemovedAfter)
+	move(verdict.SuspendedExpiry, &in.Bounds.ExpirySlack)
+	move(verdict.KeptServices, &in.Bounds.EmptyService)
+}
+
+// MovingBounds returns the tolerances that have moved a bound.
+func (in Input) MovingBounds() []verdict.Tolerance { return in.index.moved }

@@ -18,7 +18,7 @@ import (
 //	register v2 at n1    [--]
 //	n3 lists          v1 v1 v1 v1 v1
 func listsWithoutMajority(in history.Input) []rule[facts.View] {
-	g, anyReplica := reach.Of(in), readsAnyReplica(in)
+	g, anyReplica := reach.Of(in), in.Traits().ReadsAnyReplica
 	return []rule[facts.View]{{"its node is not in a majority whose disks work", func(v facts.View) bool {
 		return !g.From(v, func(e *reach.Epoch) reach.NodeSet {
 			switch {
@@ -39,7 +39,7 @@ func listsWithoutMajority(in history.Input) []rule[facts.View] {
 //
 // An impaired node or link leaves no stable group. It excuses a leader and its followers only for Detect.
 func slowFailover(in history.Input) []rule[facts.View] {
-	g, anyReplica := reach.Of(in), readsAnyReplica(in)
+	g, anyReplica := reach.Of(in), in.Traits().ReadsAnyReplica
 	return []rule[facts.View]{{"its node's group has not had time to notice a change", func(v facts.View) bool {
 		origins := g.Origins(v)
 		lately := facts.Span{From: g.Earliest(v.Asked, g.Bounds.Detect), To: v.Answered}
@@ -81,7 +81,7 @@ func strandedEntries(in history.Input) []Widening {
 //	n3 is cut off   |==========|<- Converge ->|<- Sync ->|
 //	requests at n3    x  x  x  x  x  x  x  x  x  x  x  x    excused
 func withoutMajority(in history.Input) []rule[*model.Operation] {
-	g, anyReplica := reach.Of(in), readsAnyReplica(in)
+	g, anyReplica := reach.Of(in), in.Traits().ReadsAnyReplica
 	when := "its node is not in a majority that has had time to elect a leader"
 	return []rule[*model.Operation]{{when, func(o *model.Operation) bool {
 		v := facts.View{Node: history.NodeOf(o), Asked: o.Invoked.T - g.Bounds.Sync, Answered: max(o.Invoked.T,

@@ -9,7 +9,6 @@ import (
 	"muster/checker/internal/history"
 	"muster/checker/internal/reach"
 	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
 )
 
 // This file says what a list may show while it may be out of date: a state that existed after its viewer was last up
@@ -29,13 +28,7 @@ type oldLists struct {
 }
 
 func oldListsOf(in history.Input, site *Site[facts.View]) oldLists {
-	return oldLists{reach.Of(in), site.rules.granted(in), readsAnyReplica(in)}
-}
-
-// readsAnyReplica reports whether a node may answer a read with the state of any node that it reaches. A system
-// file can say so only by the tolerance.
-func readsAnyReplica(in history.Input) bool {
-	return in.Traits().ReadsAnyReplica || in.Tolerates(verdict.StaleRoute)
+	return oldLists{reach.Of(in), site.rules.granted(in), in.Traits().ReadsAnyReplica}
 }
 
 // lastCurrent returns a moment, up to a given one, at which no rule let a viewer be out of date. It is at most 0 if

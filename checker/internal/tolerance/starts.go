@@ -42,21 +42,56 @@ func (s starts) runOf(node int, at time.Duration) nodeRun {
 	return nodeRun{node, i}
 }
 
-// unserved returns the nodes that a request may need, and that have served none since their start.
-func (s starts) unserved(o *model.Operation) (waiting reach.NodeSet) {
+// involved returns the nodes that a request may need.
+func (s starts) involved(o *model.Operation) (nodes reach.NodeSet) {
 	node, known := s.Numbers[history.NodeOf(o)]
 	if !known {
-		return waiting
+		return nodes
 	}
-	involved := reach.SetOf(node)
+	nodes = reach.SetOf(node)
 	if o.Invoked.Instance != nil { // a write may be forwarded
-		involved = involved.Union(s.Epochs[s.At(o.Invoked.T)].ForwardedFrom(involved))
+		nodes = nodes.Union(s.Epochs[s.At(o.Invoked.T)].ForwardedFrom(nodes))
 	}
-	for node := range involved.All() {
+	return nodes
+}
+
+// unserved returns the nodes that a request may need, and that have served none since their start.
+func (s starts) unserved(o *model.Operation) (waiting reach.NodeSet) {
+	for node := range s.involved(o).All() {
 		first, found := s.served[s.runOf(node, o.Invoked.T)]
 		waiting.Set(node, !found || o.Invoked.T < first)
 	}
 	return waiting
+}
+
+// coldStart returns the rule of ColdStart.
+//
+//	n3 is cut off   |==========|<- Converge ->|
+//	n3 restarts        ^
+//	requests at n3       x  x  x  x  x  x  x  x    excused
+func coldStart(in history.Input) []rule[*model.Operation] {
+	s := startsOf(in)
+	// isCold reports whether a node has not yet had a peer for Converge without a break, since its start.
+	isCold := func(node int, at time.Duration) bool {
+		until := at // the end of the period with a peer that includes the epoch
+		for _, e := range slices.Backward(s.Epochs[s.runOf(node, at).epoch : s.At(at)+1]) {
+			if e.Linked[node].Minus(reach.SetOf(node)).Empty() {
+				until = e.From
+			} else if until-e.From >= s.Bounds.Converge {
+				return false
+			}
+		}
+		return true
+	}
+	when := "it needs a node that has not yet had time to load a peer's data since its start"
+	return []rule[*model.Operation]{{when, func(o *model.Operation) bool {
+		for node := range s.involved(o).All() {
+			if isCold(node, o.Invoked.T) {
+				return true
+			}
+		}
+		return false
+	}}}
 }
 
 // startsOnFaultyDisks returns the rule of StartNeedsDisk, or none if no disk is ever faulty.

@@ -14,6 +14,8 @@ type definition struct {
 	rules     []binding
 	// changesGroups is set if package reach applies it, so that it affects every property that allows for faults.
 	changesGroups bool
+	// movesBound is set if package history applies it, by moving a bound to the end of the run.
+	movesBound bool
 }
 
 // The sites of the properties that a kind of mismatch violates.
@@ -264,4 +266,24 @@ var table = []definition{{
 		bind(exitAfterRepair, Running),
 		bind(missedRestart, Available),
 	},
+}, {
+	name: verdict.NoExpiry,
+	statement: "A setting switches the removal of silent instances off, so they stay listed until the end of the " +
+		"run, or until `max_lease`.",
+	movesBound: true,
+}, {
+	name: verdict.SuspendedExpiry,
+	statement: "Some nodes may stop expiring instances, as in self-preservation, so a silent instance may stay " +
+		"listed until the end of the run.",
+	movesBound: true,
+}, {
+	name: verdict.KeptServices,
+	statement: "A setting switches the removal of empty services off, so they may stay listed until the end of the " +
+		"run.",
+	movesBound: true,
+}, {
+	name: verdict.ColdStart,
+	statement: "A setting makes a starting node wait for a peer's data, so requests that need the node may fail " +
+		"until it has reached a peer for `converge`.",
+	rules: []binding{bind(coldStart, Available)},
 }}

@@ -20,7 +20,7 @@ func TestTheTableDefinesEachToleranceOnce(t *testing.T) {
 	var names []verdict.Tolerance
 	for _, d := range table {
 		names = append(names, d.name)
-		require.True(t, len(d.rules) > 0 || d.changesGroups, "%s has no rule", d.name)
+		require.True(t, len(d.rules) > 0 || d.changesGroups || d.movesBound, "%s has no rule", d.name)
 		require.Regexp(t, `^[A-Z][^.;]*\.$`, d.statement, "%s must be described in one sentence", d.name)
 		require.LessOrEqual(t, len(strings.Fields(d.statement)), 40, "%s must be described in 40 words", d.name)
 	}

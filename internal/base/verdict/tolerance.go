@@ -49,6 +49,10 @@ const (
 	ExitAfterDataLoss      Tolerance = "exit-after-data-loss"
 	ExitAfterRepair        Tolerance = "exit-after-repair"
 	ExitOnDiskFault        Tolerance = "exit-on-disk-fault"
+	NoExpiry               Tolerance = "no-expiry"
+	SuspendedExpiry        Tolerance = "suspended-expiry"
+	KeptServices           Tolerance = "kept-services"
+	ColdStart              Tolerance = "cold-start"
 )
 
 // Tolerances returns all tolerances, in the order in which runs record them.
@@ -59,7 +63,7 @@ func Tolerances() []Tolerance {
 		FailedDiskCall, ExitAfterDataLoss, RenewingUpdate, PausedLeader, ClientTimeout, ProbeTimeout, ExitAfterRepair,
 		PinnedClient, PeerTimeout, EmptyNode, AccountsNeedLeader, ForcedDelete, UnseenChange, RetransmittedHeartbeat,
 		LateDeregistration, TokenClock, DriftedTimer, StartNeedsDisk, EndedGoroutines, StalledWork, EarlyDiskFault,
-		ExitOnDiskFault,
+		ExitOnDiskFault, NoExpiry, SuspendedExpiry, KeptServices, ColdStart,
 	}
 }
 
@@ -69,6 +73,13 @@ func (t Tolerance) Validate() error {
 		return fmt.Errorf("unknown tolerance %q: %s", t, spelling.Hint(t, Tolerances()))
 	}
 	return nil
+}
+
+// Granted holds the tolerances that follow from the settings of a system. They add to a run's other tolerances.
+type Granted struct {
+	Tolerances []Tolerance `json:"tolerances,omitempty"`
+	// Except names the properties that are judged without them.
+	Except []Property `json:"except,omitempty"`
 }
 
 // Excuse counts the cases that would have violated a property without a tolerance.

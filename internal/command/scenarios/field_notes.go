@@ -104,6 +104,11 @@ var notes = withObjectives(map[string]note{
 		says: "Conditions that must occur at least once for `exercised` to hold."},
 	"tolerances": {values: spelled(checker.Tolerances()...),
 		says: "Replaces the weaknesses that checkers excuse in this system. `[]` excuses nothing."},
+	"granted": {says: "The [tolerances that follow from settings](tolerances.md#tolerances-of-settings). muster " +
+		"sets this field, and writes it to the scenarios that it saves."},
+	"granted.tolerances": {values: spelled(checker.Tolerances()...),
+		says: "They add to the other tolerances, unless `tolerances` is `[]`."},
+	"granted.except": {values: spelled(checker.Properties...), says: "The properties that are judged without them."},
 
 	"cluster.nodes": {positive: true, says: "The number of members, named `n1`, `n2`, …",
 		usual: "3, or as many as the zones or the plan need"},

@@ -76,7 +76,7 @@ func (f field) describe() string {
 		return "object whose values are " + choice
 	case element.Kind() == reflect.Map:
 		return "object of strings"
-	case f.path == "tolerances":
+	case f.path == "tolerances", f.path == "granted.tolerances":
 		return "list of [tolerances](tolerances.md)"
 	case element == reflect.TypeFor[run.Kind]() && isList:
 		return "list of kinds of faults"

@@ -150,8 +150,8 @@ func fitBounds(d system.Description, scenario *scenarios.Scenario, before scenar
 	*scenario = scenario.Rescheduled(before).WithDefaultsFor(func(p checker.Property) bool {
 		return p == checker.Running || judgedBy(d, scenario, p)
 	})
-	if d.Design.Preserves && d.Design.Agrees { // its lists are judged, but no expiry is ever due
-		bounds.ExpirySlack = cmp.Or(written.ExpirySlack, scenario.Lasts)
+	if d.Design.Preserves && d.Design.Agrees && written.ExpirySlack == 0 { // its lists are judged, but not their expiry
+		grant(scenario, checker.SuspendedExpiry)
 	}
 }
 

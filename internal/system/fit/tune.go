@@ -35,8 +35,8 @@ func tune(
 	t.fitLease()
 	t.fitUnhealthyAfter()
 	t.moveBounds()
-	t.excuseEmptyServices()
-	t.excuseSilentInstances()
+	t.grantKeptServices()
+	t.grantKeptInstances()
 	return t.scenario, t.omitted, nil
 }
 
@@ -185,36 +185,30 @@ func (t *tuner) moveBounds() {
 	if !t.d.Can.SpeakNacos { // the instances of Nacos carry their lease, and only some clients ask for it
 		effect.Lease = cmp.Or(effect.Lease, t.scenario.Load.Lease)
 	}
-	staysCold := effect.Warmup > 0 && mayStartWithoutPeer(t.scenario)
-	if staysCold {
+	if effect.Warmup > 0 && mayStartWithoutPeer(t.scenario) {
 		effect.Recovery += effect.Warmup
+		grant(&t.scenario, checker.ColdStart, checker.Available)
 	}
 	t.scenario = t.scenario.WithBounds(Bounds(t.scenario, effect, t.written))
-	if staysCold {
-		excused, notes := excuseWarmup(t.scenario, t.system)
-		t.scenario, t.omitted = excused, append(t.omitted, notes...)
-	}
 }
 
-// excuseEmptyServices lets empty services stay until the end of the run, if the settings may keep them.
-func (t *tuner) excuseEmptyServices() {
-	if t.effect.KeepsServices && t.written.EmptyService == 0 && judges(t.scenario, checker.Services) {
+// grantKeptServices grants the tolerance for empty services, if the settings may keep them.
+func (t *tuner) grantKeptServices() {
+	isNeeded := t.effect.KeepsServices && t.written.EmptyService == 0 && judges(t.scenario, checker.Services)
+	if isNeeded && grant(&t.scenario, checker.KeptServices) {
 		t.notJudged("the removal of empty services", t.system+" may keep them with these settings")
-		t.scenario.Bounds.EmptyService = t.scenario.Lasts
 	}
 }
 
-// excuseSilentInstances lets silent instances stay until the end of the run, if the settings may keep them.
-func (t *tuner) excuseSilentInstances() {
-	if !t.keepsSilent || expectsRemovals(t.scenario) {
-		return
-	}
-	t.noteSilentInstances()
-	bounds := &t.scenario.Bounds
+// grantKeptInstances grants a tolerance for silent instances, if the settings may keep them.
+func (t *tuner) grantKeptInstances() {
+	tolerance, written := checker.NoExpiry, t.written.RemovedAfter
 	if !t.d.Can.SpeakNacos || t.effect.Differs || t.scenario.Load.Protocol == model.GRPC {
-		bounds.ExpirySlack = cmp.Or(t.written.ExpirySlack, t.scenario.Lasts)
-	} else {
-		bounds.RemovedAfter = cmp.Or(t.written.RemovedAfter, t.scenario.Lasts)
+		tolerance = checker.SuspendedExpiry
+		written = t.written.ExpirySlack
+	}
+	if t.keepsSilent && written == 0 && grant(&t.scenario, tolerance, checker.NoGhost, checker.Expiry) {
+		t.noteSilentInstances()
 	}
 }
 
@@ -246,12 +240,6 @@ func firstSilence(load model.Load) time.Duration {
 		return load.WarmUp
 	}
 	return slices.MinFunc(load.Silences, func(a, b model.Silence) int { return cmp.Compare(a.From, b.From) }).From
-}
-
-// expectsRemovals reports whether a scenario's file itself names a property that needs silent instances to be removed.
-func expectsRemovals(scenario scenarios.Scenario) bool {
-	written := scenario.WithDefaultsFor(func(checker.Property) bool { return false })
-	return !scenario.IsBuiltIn() && judges(written, checker.NoGhost, checker.Expiry)
 }
 
 // The clients' choices that a system may ignore.

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"muster/checker"
 	"muster/internal/system/fit"
 	"muster/model/run"
 	"muster/scenarios"
@@ -125,7 +126,7 @@ func TestWhatASettingRulesOutIsNamed(t *testing.T) {
 		v := fitted.Load.Variety
 		for what, applies := range map[string]bool{
 			"load.variety.extremes": v.Extremes, "load.variety.ballast": v.Ballast, "load.variety.leases": v.Leases,
-			"the removal of empty services": fitted.Bounds.EmptyService < fitted.Lasts,
+			"the removal of empty services": !slices.Contains(fitted.Granted.Tolerances, checker.KeptServices),
 		} {
 			assert.Equal(t, !slices.Contains(want, what), applies, "%s with %s", what, setting)
 		}
@@ -144,7 +145,7 @@ func TestOnlyHTTPScriptsAreKeptInAGRPCLoad(t *testing.T) {
 load: {protocol: grpc, ephemeral_clients: 2, scripted: [{name: script, node: 1, service: a, ephemeral: true, number: 1,
   protocol: `+protocol+`, actions: [{at: 10s, do: register}]}]}`)
 		assert.Equal(t, kept, len(omitted) == 1, protocol)
-		assert.Equal(t, kept, fitted.Bounds.ExpirySlack == fitted.Lasts, protocol)
+		assert.Equal(t, kept, slices.Contains(fitted.Granted.Tolerances, checker.SuspendedExpiry), protocol)
 	}
 }
 
@@ -175,13 +176,28 @@ func TestBoundsAllowForEveryNode(t *testing.T) {
 }
 
 func TestANodeThatKeepsSilentInstancesDoesNotBindTheOthers(t *testing.T) {
-	usual, _ := tuned(t, Spec{}, "")
 	all, _ := tuned(t, Spec{}, `cluster: {settings: {nacos.naming.expireInstance: "false"}}`)
 	one, omitted := tuned(t, Spec{}, `cluster: {settings: {n2/nacos.naming.expireInstance: "false"}}`)
-	assert.Equal(t, all.Lasts, all.Bounds.RemovedAfter)
-	assert.Equal(t, usual.Bounds.OrDefaults().RemovedAfter, one.Bounds.OrDefaults().RemovedAfter)
-	assert.Equal(t, one.Lasts, one.Bounds.ExpirySlack)
+	assert.Equal(t, checker.Granted{Tolerances: []checker.Tolerance{checker.NoExpiry}}, all.Granted)
+	assert.Equal(t, checker.Granted{Tolerances: []checker.Tolerance{checker.SuspendedExpiry}}, one.Granted)
 	assert.Len(t, omitted, 1)
+}
+
+func TestAFileLimitsTheTolerancesOfItsSettings(t *testing.T) {
+	const settings = "cluster: {settings: {nacos.naming.expireInstance: false}}\n"
+	noExpiry := []checker.Tolerance{checker.NoExpiry}
+	for text, want := range map[string]checker.Granted{
+		"tolerances: []":                          {},
+		"bounds: {removed_after: 40s}":            {},
+		"tolerances: [memory-only]":               {Tolerances: noExpiry},
+		"expect: {no-loss: holds}":                {Tolerances: noExpiry},
+		"expect: {no-loss: holds, expiry: holds}": {Tolerances: noExpiry, Except: []checker.Property{checker.Expiry}},
+		// A saved scenario names all its expectations.
+		"expect: {expiry: holds}\ngranted: {tolerances: [no-expiry]}": {Tolerances: noExpiry},
+	} {
+		fitted, _ := tuned(t, Spec{}, settings+text)
+		assert.Equal(t, want, fitted.Granted, text)
+	}
 }
 
 func TestScriptsThatCannotBeJudgedAreNamed(t *testing.T) {

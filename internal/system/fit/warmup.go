@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"muster/checker"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -66,17 +65,4 @@ func mayStartWithoutPeer(scenario scenarios.Scenario) bool {
 		}
 	}
 	return false
-}
-
-// excuseWarmup fits a scenario to a node that may start without a peer, and refuses clients until it reaches one. Only
-// a file that names available is then judged by it.
-func excuseWarmup(scenario scenarios.Scenario, name string) (scenarios.Scenario, []run.Omission) {
-	written := scenario.WithDefaultsFor(func(checker.Property) bool { return false }).Expect
-	named := !scenario.IsBuiltIn() && written[checker.Available] != ""
-	if named || scenario.Expect[checker.Available] == "" {
-		return scenario, nil
-	}
-	scenario.Expect = scenario.Expect.Without(checker.Available)
-	return scenario, []run.Omission{{Kind: run.NotJudged, What: string(checker.Available),
-		Why: name + " refuses clients after a restart until it reaches a peer, and a node may start without one"}}
 }

@@ -3,6 +3,7 @@ package fit_test
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -36,7 +37,8 @@ func TestWarmupExcusesOnlyAStartWithoutAPeer(t *testing.T) {
 		require.NoError(t, err)
 		fitted, err := fit.Scenario(Spec{}.Describe(), read[0])
 		require.NoError(t, err)
-		assert.Equal(t, excused, fitted.Expect[checker.Available] == "", plan)
+		assert.Equal(t, excused, slices.Contains(fitted.Granted.Tolerances, checker.ColdStart), plan)
+		assert.Equal(t, checker.Holds, fitted.Expect[checker.Available], plan)
 		assert.Equal(t, excused, fitted.Bounds.OrDefaults().Converge > 20*time.Second, plan)
 	}
 }
