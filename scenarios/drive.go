@@ -78,8 +78,10 @@ func newExecution(stage Stage, scenario Scenario, seed uint64, folder run.Folder
 	if scenario.Cluster.AsNacos {
 		e.run.Options[run.OptionAsNacos] = "true"
 	}
-	if scenario.Tolerances != nil {
-		checker.RecordTolerances(&e.run, scenario.Tolerances)
+	if listed := withImplied(scenario.Tolerances); len(listed) > 0 {
+		checker.RecordTolerances(&e.run, slices.Concat(listed, scenario.Granted.Tolerances))
+	} else if listed != nil {
+		checker.RecordTolerances(&e.run, nil)
 	}
 	e.plan = run.Plan{Format: run.Format, Strikes: []run.Injection{}}
 	return e, nil
@@ -362,6 +364,7 @@ func (e *Execution) gather(numbers []int, undone bool) {
 		}
 		evidence := evidenceOf(number)
 		record.Bit, record.Evidence, record.Losses = evidence.Bit, evidence.Text, evidence.Losses
+		record.AllLosses = evidence.AllLosses
 		if undone || !record.Kind.Lasts() {
 			record.Until = max(record.Until, evidence.Until)
 		}
@@ -397,7 +400,7 @@ func (e *Execution) gatherOpen() {
 // complete writes everything that is known only at the end.
 func (e *Execution) complete(ending Ending, wall time.Duration, interruption error) error {
 	e.gatherOpen()
-	e.run.Lasted, e.plan.Exits = e.stage.Now(), e.recorder.excused()
+	e.run.Lasted, e.plan.Exits = e.stage.Now(), e.recorder.stillDown()
 	for i := range e.plan.Strikes { // a delay may outlast the run
 		e.plan.Strikes[i].Until = min(e.plan.Strikes[i].Until, e.run.Lasted)
 	}
@@ -420,7 +423,7 @@ func (e *Execution) complete(ending Ending, wall time.Duration, interruption err
 	if e.scenario.Tolerances == nil { // only now has the stage named the system
 		tolerances := tolerancesOf(e.run, e.scenario.Load, ending.Weaknesses)
 		common := commonTolerances(e.scenario.Load, e.plan.Strikes, e.recorder.dataLoss())
-		checker.RecordTolerances(&e.run, append(tolerances, common...))
+		checker.RecordTolerances(&e.run, slices.Concat(tolerances, common, e.scenario.Granted.Tolerances))
 	}
 	e.run.TraceHash, e.run.TraceRecords = ending.TraceHash, ending.TraceRecords
 	e.run.Cost = run.Cost{Wall: wall, CPU: ending.CPU, Shared: ending.Shared}

@@ -12,18 +12,19 @@ import (
 	"muster/findings"
 	"muster/internal/command/simulate"
 	"muster/internal/harness/runner"
-	"muster/internal/harness/system"
+	"muster/internal/system/source"
 	"muster/model"
 	"muster/scenarios"
 )
 
 // systemFlags adds the flags that select what is under test. Every command that runs scenarios has all of them, so that
-// it can say why one cannot work. The flags named in unsupported are hidden from its help.
-func systemFlags(command *cobra.Command, spec *system.Spec, unsupported ...string) {
+// it can say why one cannot work. The flags named in unsupported are hidden from its help. A flag that the command has
+// defined already keeps its meaning.
+func systemFlags(command *cobra.Command, spec *source.Spec, unsupported ...string) {
 	flags := command.Flags()
-	registries, unpacked := system.SimulatedRegistries(), ""
+	registries, unpacked := source.SimulatedRegistries(), ""
 	if spec.Live {
-		registries, unpacked = system.Registries(), "; nacos@FOLDER runs an unpacked release"
+		registries, unpacked = source.Registries(), "; nacos@FOLDER runs an unpacked release"
 	}
 	flags.StringVar(&spec.Registry, "registry", "",
 		"test this registry (`NAME`, NAME@VERSION or NAME@FOLDER) instead of muster's node: "+
@@ -53,8 +54,10 @@ func systemFlags(command *cobra.Command, spec *system.Spec, unsupported ...strin
 	fileFlag(command, &spec.Settings, "settings", "put all settings into one file",
 		"run with the safe settings of this `FILE`, which your server reads (see docs/settings.md)")
 	flags.StringVar(&spec.Protocol, "protocol", "", "the clients' `protocol`: http or grpc (default: the scenario's)")
-	flags.StringVar(&spec.Profile, "profile", "",
-		"the Nacos `version` that nodes imitate: nacos1 or nacos2 (default: the first that the scenario lists)")
+	if flags.Lookup("profile") == nil {
+		flags.StringVar(&spec.Profile, "profile", "",
+			"the Nacos `version` that nodes imitate: nacos1 or nacos2 (default: the first that the scenario lists)")
+	}
 	applicationFlags(command, &spec.Applications)
 	knownFlag(command, &spec.Known.File)
 	verboseFlag(command)
@@ -68,7 +71,7 @@ func systemFlags(command *cobra.Command, spec *system.Spec, unsupported ...strin
 	completeFlag(command, "protocol", string(model.HTTP), string(model.GRPC))
 	completeFlag(command, "profile", string(scenarios.Nacos1), string(scenarios.Nacos2))
 	hideFlags(command, unsupported...)
-	if !spec.Live {
+	if flags.Lookup("target") == nil {
 		refuseFlag(command, "target", "simulated machines cannot reach a running cluster; use muster live --target")
 	}
 }
@@ -118,7 +121,7 @@ func isVerbose(command *cobra.Command) bool {
 }
 
 // preemptFlag adds --preempt to a command that draws its faults.
-func preemptFlag(command *cobra.Command, spec *system.Spec, where string) {
+func preemptFlag(command *cobra.Command, spec *source.Spec, where string) {
 	usage := "preempt goroutines in every run " + where + ", or with --preempt=false in none (default: in some)"
 	command.Flags().BoolFunc("preempt", usage, func(text string) error {
 		all, err := strconv.ParseBool(text)

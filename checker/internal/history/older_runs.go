@@ -97,11 +97,18 @@ func systemOf(r run.Run) (name, version string) {
 // traitsOf returns the traits that a run has recorded. For a run without any, it returns those that older builds
 // derived from the system's name and the clients' calls.
 func traitsOf(r run.Run, h model.History) run.Traits {
-	if r.Traits != nil {
-		return *r.Traits
-	}
 	var t run.Traits
-	switch name, _ := systemOf(r); {
+	if r.Traits != nil {
+		t = *r.Traits
+	}
+	name, _ := systemOf(r)
+	// This trait is newer than the others. A system file can declare it only through the tolerance that it causes.
+	declared := r.Options[run.OptionSystem] != "" && slices.Contains(TolerancesOf(r), verdict.StaleRoute)
+	t.ReadsAnyReplica = t.ReadsAnyReplica || name == "nats" || declared
+	if r.Traits != nil {
+		return t
+	}
+	switch {
 	case name == ownNode && r.Options[run.OptionNode] != "":
 		t.RaftPort = run.RaftPort
 	case name == ownNode, name == "nacos":
@@ -125,8 +132,7 @@ func TolerancesOf(r run.Run) []verdict.Tolerance {
 	recorded, found := r.Options[optionTolerances]
 	if !found {
 		tolerances := append(SystemTolerances(r), verdict.ExitAfterDataLoss, verdict.ExitAfterRepair,
-			verdict.PinnedClient,
-			verdict.RetransmittedHeartbeat)
+			verdict.ExitOnDiskFault, verdict.PinnedClient, verdict.RetransmittedHeartbeat)
 		if name, _ := systemOf(r); name == ownNode { // it did not yet order deregistrations before heartbeats
 			tolerances = append(tolerances, verdict.LateHeartbeat)
 		}

@@ -129,7 +129,7 @@ func tallyOf(in history.Input, property verdict.Property) (*tally, *classes) {
 func newTally(in history.Input, p *listProperty) *tally {
 	t := &tally{in: in, listProperty: p, Counter: conclude.Counting(p.unit), right: map[*allowed.Instance]bool{}}
 	t.wrong.Verdict = &t.verdict
-	t.rules, t.excused = tolerance.Widenings(in, p.property, "instance")
+	t.rules, t.excused = p.site.Widenings(in, "instance")
 	return t
 }
 
@@ -205,7 +205,7 @@ func (t *tally) addMismatch(s situation, found allowed.Mismatch, r *reader) {
 			return
 		}
 	}
-	mayBeLate := s.List.Pushed() && t.property != verdict.MonotonicReads && subscribersMayBeLate(t.in)
+	mayBeLate := s.List.Pushed() && t.property != verdict.MonotonicReads && !pushesAreTimed(t.in)
 	if mayBeLate && incident.IsLate(t.in, mismatchOf(s.Check, verdict.Evidence{})) {
 		t.Exempt(unpromisedDelay)
 		return

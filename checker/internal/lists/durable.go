@@ -44,9 +44,9 @@ func Durable(_ context.Context, in history.Input) verdict.Verdict {
 			"majority agree.",
 		words.Bound(in.Bounds.Sync))}
 	a := &durableAudit{
-		coverage: conclude.Counting("list"), wrong: conclude.WrongViews{Verdict: &result},
-		excused: tolerance.For[facts.View](in, verdict.Durable, "instance"),
-		deleted: tolerance.For[tolerance.Deletion](in, verdict.Durable, "instance"),
+		in: in, coverage: conclude.Counting("list"), wrong: conclude.WrongViews{Verdict: &result},
+		excused: tolerance.Durable.For(in, "instance"),
+		deleted: tolerance.DurableDeletions.For(in, "instance"),
 	}
 	if in.Record(false).AcknowledgedWrites() == 0 {
 		result = conclude.Undecided(result, verdict.CauseNothingToJudge,
@@ -63,6 +63,7 @@ func Durable(_ context.Context, in history.Input) verdict.Verdict {
 
 // durableAudit counts the right, excused and wrong lists of persistent instances.
 type durableAudit struct {
+	in         history.Input
 	coverage   conclude.Counter
 	wrong      conclude.WrongViews
 	excused    *tolerance.Excuses[facts.View]
@@ -111,7 +112,9 @@ func (a *durableAudit) addMismatch(c *allowed.Check, strict, owed allowed.Horizo
 	delayed := c.Written(strict.At)
 	c.AddPastOverrides(&delayed)
 	mayBeDelayed := c.Second == nil && delayed.Admit(c.Shown)
-	if mayBeDelayed && a.excused.Excuse(v, of, evidence) {
+	old := c.Written(tolerance.OldestHorizon(a.in, v))
+	c.AddPastOverrides(&old)
+	if mayBeDelayed && old.Admit(c.Shown) && a.excused.Excuse(v, of, evidence) {
 		return
 	}
 	m := mismatchOf(c, a.wrong.Add(v, id, "%s", why))
@@ -135,7 +138,7 @@ func (a *durableAudit) checkAgreement(in history.Input) {
 	})
 	long := func(s facts.Span) bool { return s.Length() > g.Sync(s.From) }
 	brief := func(d compare.Difference) bool { return !long(d.Span) }
-	stalled := tolerance.For[tolerance.Disagreement](in, verdict.Durable, "instance")
+	stalled := tolerance.DurableAgreement.For(in, "instance")
 	all := compare.Differences(observed, persistent.Actions, 0, 0, facts.Showing)
 	all = append(all, healthDifferences(in)...)
 	for _, d := range compare.OddOneLast(slices.DeleteFunc(all, brief)) {

@@ -75,9 +75,11 @@ var notes = withObjectives(map[string]note{
 		says: "Lower-case letters, digits and single hyphens. It must differ from the catalog's names. Random " +
 			"choices " +
 			"depend on the name as well as the seed.", usual: "the file's name"},
-	"claim":   {positive: true, says: "One sentence on what the scenario shows.", usual: "one that names the faults"},
-	"source":  {says: "What motivates it, such as a link to an incident report."},
-	"file":    {says: "Written by muster, and replaced by the path of the file that it reads."},
+	"claim":  {positive: true, says: "One sentence on what the scenario shows.", usual: "one that names the faults"},
+	"source": {says: "What motivates it, such as a link to an incident report."},
+	"file":   {says: "Written by muster, and replaced by the path of the file that it reads."},
+	"copy_of": {says: "Written by muster: the built-in scenario that this is a copy of. Until you change `expect`, " +
+		"a system is judged only by those expectations that it promises."},
 	"command": {says: "Written by muster: the command that repeats a run, if it is not `simulate` or `live`."},
 	"seed":    {says: "The default of `--seed`. `explore` and `shrink` write it."},
 	"profiles": {usual: "`nacos2`, and `nacos1` if the load allows it",
@@ -102,6 +104,11 @@ var notes = withObjectives(map[string]note{
 		says: "Conditions that must occur at least once for `exercised` to hold."},
 	"tolerances": {values: spelled(checker.Tolerances()...),
 		says: "Replaces the weaknesses that checkers excuse in this system. `[]` excuses nothing."},
+	"granted": {says: "The [tolerances that follow from settings](tolerances.md#tolerances-of-settings). muster " +
+		"sets this field, and writes it to the scenarios that it saves."},
+	"granted.tolerances": {values: spelled(checker.Tolerances()...),
+		says: "They add to the other tolerances, unless `tolerances` is `[]`."},
+	"granted.except": {values: spelled(checker.Properties...), says: "The properties that are judged without them."},
 
 	"cluster.nodes": {positive: true, says: "The number of members, named `n1`, `n2`, …",
 		usual: "3, or as many as the zones or the plan need"},

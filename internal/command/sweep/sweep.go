@@ -10,14 +10,16 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/gofrs/flock"
 
 	"muster/internal/harness/runs"
-	"muster/internal/harness/system"
 	"muster/internal/results/exit"
+	"muster/internal/system/open"
+	"muster/internal/system/source"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sweep"
@@ -25,7 +27,7 @@ import (
 
 // Sweep holds the options of muster sweep.
 type Sweep struct {
-	Spec system.Spec
+	Spec source.Spec
 	// Scenarios is empty for the whole catalog.
 	Scenarios []scenarios.Scenario
 	// Seed is the first of Seeds seeds.
@@ -54,6 +56,13 @@ func (s Sweep) check() error {
 		return errors.New("--listen starts a queue, but --queue or " + QueueVariable + " names another; use only one")
 	case s.Jobs == 0 && s.Listen == "" && s.Queue.Address == "":
 		return errors.New("--jobs 0 leaves all runs to other computers; add --listen or --queue so that they can join")
+	case s.Listen+s.Queue.Address != "":
+		for _, scenario := range s.Scenarios {
+			s.Spec = s.Spec.WithPackagesOf(scenario)
+		}
+		if err := s.Spec.Check(source.Sharing); err != nil {
+			return err
+		}
 	}
 	if host, _, err := net.SplitHostPort(s.Listen); s.Listen != "" && (err != nil || host == "") {
 		return fmt.Errorf("--listen must be IP:PORT, such as 10.0.0.1:4222 or 0.0.0.0:4222; got %q", s.Listen)
@@ -68,7 +77,7 @@ func (s Sweep) Run(interrupt context.Context) error {
 	}
 	ctx, stop := context.WithCancelCause(interrupt)
 	defer stop(nil)
-	on, chosen, err := system.Prepare(ctx, s.Spec, s.Scenarios, s.Stderr)
+	on, chosen, err := open.Prepare(ctx, s.Spec, s.Scenarios, s.Stderr)
 	if err != nil {
 		return err
 	}
@@ -77,8 +86,8 @@ func (s Sweep) Run(interrupt context.Context) error {
 		return err
 	}
 	own := on
-	if bundle != (system.Bundle{}) { // muster's node identifies the build that workers must have
-		if own, err = system.Open(ctx, system.Spec{}, s.Stderr); err != nil {
+	if bundle != (open.Bundle{}) { // muster's node identifies the build that workers must have
+		if own, err = open.New(ctx, source.Spec{}, s.Stderr); err != nil {
 			return err
 		}
 	}
@@ -107,6 +116,9 @@ func (s Sweep) Run(interrupt context.Context) error {
 		return err
 	}
 	w.systems[bundle] = on
+	w.withApplications = slices.DeleteFunc(slices.Clone(chosen), func(s scenarios.Scenario) bool {
+		return !s.Applications.Any()
+	})
 	t := newTally(s.Stderr, s.Out, len(tasks)*s.Seeds, s.StopAfter)
 	t.sum.Known = on.Spec.KnownInSearches() // a scenario may come from a search
 	t.sum.Skip(on.NotRun)
@@ -165,7 +177,7 @@ func Join(ctx context.Context, at Queue, jobs int, wait time.Duration, version s
 		return err
 	}
 	defer queue.Close()
-	own, err := system.Open(ctx, system.Spec{}, log)
+	own, err := open.New(ctx, source.Spec{}, log)
 	if err != nil {
 		return err
 	}
