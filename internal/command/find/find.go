@@ -60,8 +60,10 @@ func (f Finder) Select(name string) (Finder, error) {
 		scenario, err := scenarios.Parse(before.Details)
 		spec := source.Of(before)
 		switch {
-		case spec.Describe().Clients.Scenario == nil:
+		case before.Options[run.OptionServerVersion] == "":
 			return f, fmt.Errorf("%s is a run of the scenario %s, not of muster find", name, before.Scenario)
+		case spec.Finding == "":
+			return f, fmt.Errorf("%s is a run of %s, which this build of muster does not know", name, before.Scenario)
 		case err != nil:
 			return f, err
 		case chosen.Preempting != scenarios.PreemptSome:

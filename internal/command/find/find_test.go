@@ -97,3 +97,16 @@ func TestControlWithoutPreemption(t *testing.T) {
 	require.NoError(t, err)
 	require.False(t, f.preempts())
 }
+
+func TestAStoredRunOfAnUnknownFindingIsRefusedAsSuch(t *testing.T) {
+	for want, options := range map[string]map[string]string{
+		"is a run of nats#1, which this build of muster does not know": {run.OptionServerVersion: "v2.0.0"},
+		"is a run of the scenario nats#1, not of muster find":          nil,
+	} {
+		folder := run.Folder(t.TempDir())
+		stored := run.Run{Format: run.Format, Scenario: "nats#1", Options: options}
+		require.NoError(t, folder.WriteJSON(run.RunFile, stored))
+		_, err := Finder{}.Select(string(folder))
+		require.ErrorContains(t, err, want)
+	}
+}

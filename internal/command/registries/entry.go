@@ -89,16 +89,17 @@ func (c Comparison) entries(ctx context.Context) (all []entry, _ error) {
 		}
 	}
 	for _, e := range candidates {
-		d, jobs := e.spec.Describe(), c.Jobs
-		if d.Can.Fork {
-			jobs = runtime.NumCPU()
-		}
-		if !slices.Contains(c.Stages, d.Placement.Stage) {
-			continue
-		}
 		var err error
 		if e.spec, err = e.spec.Resolve(); err != nil {
 			return nil, err
+		}
+		d := e.spec.Describe()
+		if !slices.Contains(c.Stages, d.Placement.Stage) {
+			continue
+		}
+		jobs := c.Jobs
+		if d.Can.Fork {
+			jobs = runtime.NumCPU()
 		}
 		if !c.NoRun {
 			e.runner = sync.OnceValues(func() (runner.Runner, error) {

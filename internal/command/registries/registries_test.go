@@ -118,6 +118,18 @@ func TestNamedRegistriesWithoutARowAreNamed(t *testing.T) {
 	require.Contains(t, stderr.String(), "holds no complete run: node-paused")
 }
 
+func TestASystemFileHasARowOnEachStage(t *testing.T) {
+	const file = "../../../cmd/muster/testdata/phonebook/system.yaml"
+	for stage, want := range map[string]string{
+		scenarios.StageSimulated: "phonebook local, simulated", scenarios.StageLive: "phonebook local",
+	} {
+		all, err := Comparison{Systems: []string{file}, Stages: []string{stage}, NoRun: true}.entries(t.Context())
+		require.NoError(t, err)
+		require.Len(t, all, 1)
+		require.Equal(t, want, all[0].name)
+	}
+}
+
 func TestThePlotHasNoTimeForAnOutageThatNeverEnded(t *testing.T) {
 	question := compared.Questions()[0]
 	picture := outagePicture(question, []compared.Row{{Scenario: question.Scenario, Outages: []compared.Outage{
