@@ -126,6 +126,7 @@ func newCluster(t *testing.T, start ...string) *cluster {
 	for _, name := range start {
 		c.start(name)
 	}
+	synctest.Wait() // or the test's first writes would race with the nodes' loads
 	t.Cleanup(func() {
 		for _, n := range c.nodes {
 			n.stop()
