@@ -1,6 +1,9 @@
 package scenarios
 
-import "maps"
+import (
+	"cmp"
+	"maps"
+)
 
 // IsBuiltIn reports whether a scenario is from the catalog, or is an unchanged copy of one. muster may then adapt all
 // of it to the system under test. What any other file sets applies as written.
@@ -8,7 +11,17 @@ func (s Scenario) IsBuiltIn() bool { return s.File == "" || s.CopyOf != "" }
 
 // ExpectsAsBuiltIn reports whether the expectations are those of the catalog, and so apply only if the system under
 // test promises them. That is also true of an edited copy whose expectations are unchanged.
-func (s Scenario) ExpectsAsBuiltIn() bool { return s.IsBuiltIn() || s.open.copiedExpect }
+func (s Scenario) ExpectsAsBuiltIn() bool { return s.IsBuiltIn() || s.open.expectsAs != "" }
+
+// AsCopy returns the scenario as it is printed for a user's file. CopyOf then names the built-in scenario whose
+// expectations it has, if there is one.
+func (s Scenario) AsCopy() Scenario {
+	if s.File == "" {
+		s.CopyOf = s.Name
+	}
+	s.CopyOf = cmp.Or(s.CopyOf, s.open.expectsAs)
+	return s
+}
 
 // compareWithOriginal finds out how much of the built-in scenario in CopyOf a file has kept. It returns an error if
 // there is no such scenario.
@@ -28,7 +41,9 @@ func (s *Scenario) compareWithOriginal() error {
 		*s = original
 		return nil
 	}
+	if maps.Equal(s.Expect, original.Expect) {
+		s.open.expectsAs = s.CopyOf
+	}
 	s.CopyOf = ""
-	s.open.copiedExpect = maps.Equal(s.Expect, original.Expect)
 	return nil
 }

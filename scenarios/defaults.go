@@ -25,8 +25,8 @@ type open struct {
 	// any is set for every file that is not complete.
 	any                                                                  bool
 	warmUp, stop, lasts, rollCalls, lulls, silences, subscribers, expect bool
-	// copiedExpect is set if the file is an edited copy of a built-in scenario, with the same expectations.
-	copiedExpect bool
+	// expectsAs names the built-in scenario of which the file is an edited copy, if the expectations are the same.
+	expectsAs string
 	// clients is set if the file names none, so that applications replace the default ones.
 	clients bool
 	// applications is set while the applications' commands are those of the file. serviceFlag and listFlag are the
@@ -51,7 +51,7 @@ func (s Scenario) IsDefault(field string) bool {
 	case at >= 0:
 		return s.open.unset[at]
 	}
-	return field == "expect" && (s.open.expect || s.open.copiedExpect)
+	return field == "expect" && (s.open.expect || s.ExpectsAsBuiltIn())
 }
 
 // WithDefaultsFor returns the scenario with its default times, silence, subscribers and expectations computed again,

@@ -415,8 +415,10 @@ func (s Scenario) problems() []problem {
 			complain(field, "unknown property %q in expect: %s", property,
 				spelling.Hint(property, checker.Properties))
 		}
-		if outcome := s.Expect[property]; outcome != checker.Holds && outcome != checker.Violated &&
-			outcome != checker.Undecided && (outcome != "" || !s.IsBuiltIn()) { // "" is informational; not for files
+		outcome := s.Expect[property]
+		isVerdict := outcome == checker.Holds || outcome == checker.Violated || outcome == checker.Undecided
+		isOnlyShown := outcome == "" && s.ExpectsAsBuiltIn() // fitting sets this, and a file cannot
+		if !isVerdict && !isOnlyShown {
 			complain(field, "invalid outcome %q for %s; must be %s, %s or %s", outcome, property, checker.Holds,
 				checker.Violated, checker.Undecided)
 		}

@@ -113,7 +113,11 @@ func membersOf(object reflect.Value) []member {
 	var members []member
 	if object.Kind() == reflect.Map {
 		for _, key := range object.MapKeys() {
-			members = append(members, member{quoted(key.String()), object.MapIndex(key)})
+			value := object.MapIndex(key)
+			// Fitting leaves a property without an outcome if its verdict is only shown. A file cannot say that.
+			if object.Type() != reflect.TypeFor[Expect]() || !value.IsZero() {
+				members = append(members, member{quoted(key.String()), value})
+			}
 		}
 		slices.SortFunc(members, func(a, b member) int { return strings.Compare(a.key, b.key) })
 		return members

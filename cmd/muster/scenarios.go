@@ -75,6 +75,9 @@ Pass the file, or a folder of such files, to muster simulate in place of a name.
 			if len(names) == 0 && !asJSON && !asYAML {
 				chosen = append(chosen, scenarios.ApplicationCatalog()...)
 			}
+			for i, s := range chosen {
+				chosen[i] = s.AsCopy()
+			}
 			switch out := command.OutOrStdout(); {
 			case err != nil:
 				return err
@@ -83,9 +86,9 @@ Pass the file, or a folder of such files, to muster simulate in place of a name.
 			case listDefects:
 				return scenarioscmd.ListDefects(out)
 			case asJSON:
-				return scenarioscmd.WriteJSON(out, scenarioscmd.Copies(chosen))
+				return scenarioscmd.WriteJSON(out, chosen)
 			case asYAML:
-				return scenarioscmd.WriteYAML(out, scenarioscmd.Copies(chosen))
+				return scenarioscmd.WriteYAML(out, chosen)
 			default:
 				return scenarioscmd.List(out, chosen)
 			}

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 
 	"muster/scenarios"
@@ -32,17 +31,6 @@ func ListDefects(w io.Writer) error {
 	_, err := fmt.Fprintln(w, "\n(varied): only with the changed times or load in scenarios/defects_test.go;",
 		"the scenario in the catalog may miss the defect")
 	return err
-}
-
-// Copies returns scenarios as they are printed for a user's file: each built-in one names itself as the original.
-func Copies(chosen []scenarios.Scenario) []scenarios.Scenario {
-	copies := slices.Clone(chosen)
-	for i, s := range copies {
-		if s.File == "" {
-			copies[i].CopyOf = s.Name
-		}
-	}
-	return copies
 }
 
 // WriteYAML prints each scenario as a YAML document.

@@ -64,7 +64,8 @@ func Adapt(d system.Description, scenario scenarios.Scenario) (_ scenarios.Scena
 		return scenario, nil, fmt.Errorf("%s, with the length that this system and its settings need: %w",
 			scenario.File, err)
 	}
-	if (!d.Can.ShowKnownBehaviour || scenario.Cluster.AsNacos) && scenario.IsBuiltIn() {
+	mayDoBetter := !d.Can.ShowKnownBehaviour || scenario.Cluster.AsNacos
+	if mayDoBetter && scenario.ExpectsAsBuiltIn() {
 		// The catalog expects these violations of muster's node. Another system is free to do better.
 		scenario.Expect = maps.Clone(scenario.Expect)
 		for property, outcome := range scenario.Expect {

@@ -18,7 +18,7 @@ import (
 
 // printedCopy returns a built-in scenario as it is read from the file that muster scenarios prints, with a new name.
 func printedCopy(t *testing.T, s scenarios.Scenario, edit func(*scenarios.Scenario)) scenarios.Scenario {
-	s.CopyOf = s.Name
+	s = s.AsCopy()
 	s.Name = "copied-" + s.Name
 	edit(&s)
 	path := filepath.Join(t.TempDir(), "copy.yaml")
@@ -72,5 +72,23 @@ func TestAnEditedCopyKeepsTheExpectationsThatItsUserWrote(t *testing.T) {
 		fitted, err := fit.Scenario(consul, printedCopy(t, original, c.edit))
 		require.NoError(t, err, name)
 		require.Equal(t, c.judged, fitted.Expect[checker.Kept] == checker.Holds, name)
+	}
+}
+
+func TestAnEditedCopyRequiresNoViolationOfAnotherSystem(t *testing.T) {
+	original, err := scenarios.Find("stale-local-reads")
+	require.NoError(t, err)
+	edited := printedCopy(t, original, func(s *scenarios.Scenario) { s.Cluster.Nodes = 5 })
+	printedAgain := printedCopy(t, edited, func(*scenarios.Scenario) {})
+	for _, s := range []scenarios.Scenario{edited, printedAgain} {
+		fitted, err := fit.Scenario(Spec{Variant: Variant{AsNacos: true}}.Describe(), s)
+		require.NoError(t, err)
+		require.Empty(t, fitted.Expect[checker.LocalReads], s.Name)
+
+		// A comparison saves the fitted scenario for its replay command.
+		saved := filepath.Join(t.TempDir(), "saved.json")
+		require.NoError(t, os.WriteFile(saved, []byte(fitted.Text()), 0o666))
+		_, err = scenarios.ReadFile(saved)
+		require.NoError(t, err, s.Name)
 	}
 }
