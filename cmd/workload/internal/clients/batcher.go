@@ -53,7 +53,7 @@ func (r *roster) joinBatchers(services []model.Service) {
 }
 
 func newBatcher(w *worker.Worker, load model.Load, number int, service model.Service) *batcher {
-	b := &batcher{Worker: w, load: load, service: service, ip: naming.Address(7, number)}
+	b := &batcher{Worker: w, load: load, service: service, ip: naming.Batchers.Address(number)}
 	if load.Variety.Ballast && number == 1 {
 		padding := map[string]string{"padding": strings.Repeat("x", ballastBytes)}
 		for i := range ballastInstances {

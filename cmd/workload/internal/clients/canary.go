@@ -30,7 +30,8 @@ func (r *roster) joinCanaries(persistent []model.Service) {
 
 func (c *canary) work(ctx context.Context) {
 	instance := model.Instance{
-		IP: naming.Address(5, c.Preferred+1), Port: 8080, Cluster: model.DefaultCluster, Weight: 1, Enabled: true,
+		IP: naming.Canaries.Address(c.Preferred + 1), Port: 8080,
+		Cluster: model.DefaultCluster, Weight: 1, Enabled: true,
 		Healthy: c.healthy,
 	}
 	next, read := c.first, model.Record{Call: model.Query, Service: c.service, Read: c.read}

@@ -154,7 +154,7 @@ func newInstance(
 		Worker: w, service: service, interval: load.BeatInterval, share: load.ReadShare, wanted: true, pace: pace,
 		load: load, unfollow: func() {}, leaves: number > load.EphemeralClients-load.Leaving,
 		instance: model.Instance{
-			IP: naming.Address(1, number), Port: port, Cluster: model.DefaultCluster,
+			IP: naming.EphemeralClients.Address(number), Port: port, Cluster: model.DefaultCluster,
 			Weight: 1, Healthy: true, Enabled: true, Ephemeral: true,
 		},
 	}

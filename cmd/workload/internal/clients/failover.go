@@ -49,7 +49,8 @@ func (f *failoverProbe) work(ctx context.Context) {
 // write registers a new version of the probe's instance. A registry might skip a write that changes nothing.
 func (f *failoverProbe) write(ctx context.Context) {
 	write := model.Record{Call: model.Register, Service: f.service, Instance: &model.Instance{
-		IP: naming.Address(10, f.Preferred+1), Port: 8080, Cluster: model.DefaultCluster, Weight: 1, Enabled: true,
+		IP: naming.FailoverProbes.Address(f.Preferred + 1), Port: 8080,
+		Cluster: model.DefaultCluster, Weight: 1, Enabled: true,
 		Metadata: map[string]string{"v": strconv.FormatInt(f.NextNumber(), 10)},
 	}}
 	complete := f.Invoke(f.Preferred, model.Record{Call: model.ProbeWrite, Service: f.service})

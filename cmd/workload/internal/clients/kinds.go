@@ -2,11 +2,15 @@
 //
 // To add a kind of client:
 //
-//  1. Add the field that asks for it to model.Load or model.Variety.
-//  2. Copy canary.go, the smallest kind. Its type embeds a worker.Worker, whose calls are recorded and work over every
-//     protocol. Its method work says what it does, and its join function says how many there are.
+//  1. Add the field that asks for it to model.Variety, and to its methods AddsClients and problems. The architecture
+//     lists what any new field of scenarios needs.
+//  2. Copy canary.go, the smallest kind, and give it its own naming.Network. Its type embeds a worker.Worker, whose
+//     calls are recorded and work over every protocol. Its method work says what it does, and its join function says
+//     how many there are.
 //  3. Call the join function in joinAll, below. Pass new services on to the watchers and the observers, since checkers
 //     know a service only from their lists.
+//  4. Keep the field in fitVariety of internal/system/fit if other registries can serve the kind, and scale its times
+//     there in timescale.go. Let internal/harness/reduce/load.go remove it.
 package clients
 
 import (

@@ -101,7 +101,8 @@ func newPersistentClient(
 	w *worker.Worker, load model.Load, clients, number int, service model.Service,
 ) *persistentClient {
 	c := &persistentClient{
-		Worker: w, load: &load, service: service, ip: naming.Address(2, number), pace: paceOf(load, clients),
+		Worker: w, load: &load, service: service, ip: naming.PersistentClients.Address(number),
+		pace:  paceOf(load, clients),
 		share: load.ReadShare, reads: load.ReadModes, scopes: load.Variety.Scopes, oncePause: onceEvery,
 		rewriteAll: load.RewriteAll, opening: openingWritesOf(load, load.PersistentClients, number),
 		opensAt: w.At(load.WarmUp), pads: load.Variety.Ballast && load.Variety.Batchers == 0, basic: load.Variety.Basic,

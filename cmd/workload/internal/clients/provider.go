@@ -70,7 +70,7 @@ func newProvider(w *worker.Worker, s shared, number int) *provider {
 		o := &offer{
 			service: service.Service, once: !service.transient && p.Random.IntN(4) == 0,
 			instance: model.Instance{
-				IP: naming.Address(4, number), Port: 8080, Cluster: draw.OneOf(p.Random, clusters...),
+				IP: naming.Providers.Address(number), Port: 8080, Cluster: draw.OneOf(p.Random, clusters...),
 				Ephemeral: service.ephemeral,
 			},
 		}

@@ -75,7 +75,7 @@ func placeAtLimits(i *model.Instance, provider int) {
 	case 3:
 		i.IP = "fd00:4::3"
 	case 4: // as a text, its address is a prefix of the first one
-		i.IP, i.Port = naming.Address(4, 1), api.MaxPort/10
+		i.IP, i.Port = naming.Providers.Address(1), api.MaxPort/10
 	}
 }
 

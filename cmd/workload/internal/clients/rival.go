@@ -59,7 +59,8 @@ func (r *rival) read(ctx context.Context) {
 // write registers or deregisters one of the instances.
 func (r *rival) write(ctx context.Context) model.Phase {
 	instance := model.Instance{
-		IP: naming.Address(6, draw.OneOf(r.Random, 1, 1, 1, 2)), Port: 8080, Cluster: model.DefaultCluster, Weight: 1,
+		IP: naming.Rivals.Address(draw.OneOf(r.Random, 1, 1, 1, 2)), Port: 8080,
+		Cluster: model.DefaultCluster, Weight: 1,
 		Enabled: true, Healthy: r.load.Variety.Basic,
 	}
 	operation := model.Record{Call: model.Deregister, Service: r.service, Instance: &instance}

@@ -10,9 +10,6 @@ import (
 	"muster/model"
 )
 
-// The networks of the roll calls' instances. Consecutive addresses have different responsible nodes.
-const writerNetwork, providerNetwork, silentNetwork = 11, 12, 13
-
 // callerPause is the pause before a caller repeats a call. Its first registration waits as long for the subscribers.
 const callerPause = time.Second
 
@@ -77,7 +74,7 @@ func (c *caller) writePersistent(ctx context.Context) {
 	// Each write of unknown outcome doubles the checker's work, so a write is repeated only while reads succeed.
 	write := func(call model.Call, port int) bool {
 		operation := model.Record{Call: call, Service: service, Instance: &model.Instance{
-			IP: naming.Address(writerNetwork, c.Preferred+1), Port: port, Cluster: model.DefaultCluster, Weight: 1,
+			IP: naming.RollCallWriters.Address(c.Preferred + 1), Port: port, Cluster: model.DefaultCluster, Weight: 1,
 			Healthy: true, Enabled: true,
 		}}
 		if call == model.Register {
@@ -107,7 +104,7 @@ func (c *caller) writePersistent(ctx context.Context) {
 
 // provide registers an ephemeral instance, renews it, and deregisters it.
 func (c *caller) provide(ctx context.Context) {
-	e := c.calls.newProvider(c.Worker, providerNetwork, instancePort+c.round)
+	e := c.calls.newProvider(c.Worker, naming.RollCallProviders, instancePort+c.round)
 	query := model.Record{Call: model.Query, Service: e.service, Ephemeral: true, Read: model.ReadLocal}
 	if !c.read(ctx, query) {
 		return
@@ -129,19 +126,19 @@ func (c *caller) provide(ctx context.Context) {
 	}
 	// If the run ended with an empty service, a subscriber that has missed everything would be right.
 	if call := c.calls.load.RollCalls[c.round]; call.Push && call.Expiry && call.For == 0 && c.pause(ctx, c.wait()) {
-		c.calls.newProvider(c.Worker, providerNetwork, instancePort+c.round+1).liveUntil(ctx, nil)
+		c.calls.newProvider(c.Worker, naming.RollCallProviders, instancePort+c.round+1).liveUntil(ctx, nil)
 	}
 }
 
 // newProvider returns a client with one ephemeral instance. It has the load's lease, and none of its other habits.
-func (r *rollCalls) newProvider(w *worker.Worker, network, port int) *ephemeralClient {
+func (r *rollCalls) newProvider(w *worker.Worker, network naming.Network, port int) *ephemeralClient {
 	const usualInterval = 5 * time.Second // a load of scripts over gRPC has none
 	load := model.Load{
 		Protocol: r.load.Protocol, WarmUp: r.load.WarmUp, BeatInterval: cmp.Or(r.load.BeatInterval, usualInterval),
 		Timeout: r.load.Timeout, Lease: r.load.Lease, UnhealthyAfter: r.load.UnhealthyAfter,
 	}
 	c := newInstance(w, &load, 0, 1, port, r.ephemeral[0])
-	c.instance.IP = naming.Address(network, w.Preferred+1)
+	c.instance.IP = network.Address(w.Preferred + 1)
 	c.all = []*ephemeralClient{c}
 	c.renew()
 	return c
@@ -155,7 +152,7 @@ type silentProvider struct {
 }
 
 func (r *rollCalls) newSilentProvider(w *worker.Worker) (actor, error) {
-	c := r.newProvider(w, silentNetwork, instancePort)
+	c := r.newProvider(w, naming.SilentProviders, instancePort)
 	return silentProvider{c, r}, w.Connect(c.service.Namespace, c.recordRedo)
 }
 

@@ -21,8 +21,6 @@ import (
 )
 
 const (
-	// scriptedNetwork is the second octet of scripted clients' addresses: 10.3.x.y.
-	scriptedNetwork = 3
 	// firstPort is the lowest port of a scripted client's instances.
 	firstPort = 8080
 	// connectBefore is how long before its first step a client connects, so that the step is not delayed.
@@ -126,7 +124,7 @@ func (r *roster) portsOf(script model.Scripted) ([]int, error) {
 	}
 	var ports []int
 	for port := firstPort; len(ports) < wanted && port <= math.MaxUint16; port++ {
-		tag := fmt.Sprintf("%s:%d", naming.Address(scriptedNetwork, script.Number), port)
+		tag := fmt.Sprintf("%s:%d", naming.ScriptedClients.Address(script.Number), port)
 		if owner == "" || membership.OwnerAmong(tag, members) == owner {
 			ports = append(ports, port)
 		}
@@ -294,7 +292,7 @@ func (c *scriptedClient) stopBeating() {
 // operation returns a record of a call on the current instance, with the content that a step gives it.
 func (c *scriptedClient) operation(call model.Call, action model.Action) model.Record {
 	instance := model.Instance{
-		IP: naming.Address(scriptedNetwork, c.script.Number), Port: c.ports[0], Cluster: model.DefaultCluster,
+		IP: naming.ScriptedClients.Address(c.script.Number), Port: c.ports[0], Cluster: model.DefaultCluster,
 		Weight: cmp.Or(action.Weight, 1), Healthy: true, Enabled: !action.Disabled, Ephemeral: c.script.Ephemeral,
 	}
 	if action.Version != "" {

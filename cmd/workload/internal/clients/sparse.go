@@ -37,7 +37,7 @@ func (s *sparseWriter) work(ctx context.Context) {
 	s.Every(ctx, sparsePace, func() {
 		service := s.services[turn%len(s.services)]
 		instance := model.Instance{
-			IP: naming.Address(8, 1+turn%model.MaxClients), Port: 8080 + turn/model.MaxClients,
+			IP: naming.SparseWriter.Address(1 + turn%model.MaxClients), Port: 8080 + turn/model.MaxClients,
 			Cluster: model.DefaultCluster, Weight: draw.Weight(s.Random), Enabled: true, Healthy: s.load.Variety.Basic,
 		}
 		operation := model.Record{Call: model.Register, Service: service, Instance: &instance}

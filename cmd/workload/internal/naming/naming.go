@@ -16,9 +16,29 @@ import (
 // VersionKey is the metadata key whose value, "<client>-<op>", identifies a write, except for a small change.
 const VersionKey = "v"
 
-// Address returns a unique IP address for a client. Client 1 gets 10.NETWORK.0.1.
-func Address(network, number int) string {
-	return fmt.Sprintf("10.%d.%d.%d", network, (number-1)/250, (number-1)%250+1)
+// Network is the second octet of the addresses of one kind of client.
+type Network int
+
+// The networks. Each kind of client needs its own.
+const (
+	EphemeralClients  Network = 1
+	PersistentClients Network = 2
+	ScriptedClients   Network = 3
+	Providers         Network = 4
+	Canaries          Network = 5
+	Rivals            Network = 6
+	Batchers          Network = 7
+	SparseWriter      Network = 8
+	FailoverProbes    Network = 10
+	RollCallWriters   Network = 11
+	RollCallProviders Network = 12
+	SilentProviders   Network = 13
+)
+
+// Address returns a unique IP address for a client. Client 1 gets 10.NETWORK.0.1. Consecutive addresses have different
+// responsible nodes.
+func (n Network) Address(number int) string {
+	return fmt.Sprintf("10.%d.%d.%d", n, (number-1)/250, (number-1)%250+1)
 }
 
 // Padded returns a name with the given length, unless it is longer.

@@ -87,7 +87,8 @@ func (t *trial) call(ctx context.Context, node int, operation model.Record) ([]m
 // lifeCycle takes an instance from its registration to its removal.
 func (t *trial) lifeCycle(ctx context.Context, service model.Service, ephemeral bool) error {
 	instance := model.Instance{
-		IP: naming.Address(1, 1), Port: 8080, Cluster: model.DefaultCluster, Weight: 2, Healthy: true, Enabled: true,
+		IP: naming.EphemeralClients.Address(1), Port: 8080,
+		Cluster: model.DefaultCluster, Weight: 2, Healthy: true, Enabled: true,
 		Ephemeral: ephemeral, Metadata: map[string]string{naming.VersionKey: "1"},
 	}
 	changed := instance
