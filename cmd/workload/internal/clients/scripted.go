@@ -65,14 +65,19 @@ func (r *roster) newScripted(script model.Scripted) (*scriptedClient, error) {
 			script.Name, script.Node, script.Owner, len(r.Cluster.Nodes))
 	}
 	config := r.Config
+	preferred := script.Node - 1
 	if script.Protocol == model.GRPC {
 		config.Load.Protocol = model.GRPC
+		if script.Pinned {
+			config.Cluster = config.Cluster.Only(preferred)
+			preferred = 0
+		}
 	}
 	w, err := config.NewWorker(r.printer, r.began, script.Name, script.Timeout(r.Load))
 	if err != nil {
 		return nil, err
 	}
-	w.Preferred = script.Node - 1
+	w.Preferred = preferred
 	c := &scriptedClient{
 		Worker: w, script: script, service: r.Services().Named(script.Service),
 		recordsPolls: r.Load.ObserveInterval > 0,
@@ -87,9 +92,6 @@ func (r *roster) newScripted(script model.Scripted) (*scriptedClient, error) {
 	}
 	switch {
 	case script.Protocol == model.GRPC:
-		if script.Pinned {
-			w.Pin()
-		}
 		c.connect = func() error { return w.Connect(c.service.Namespace, w.InvokeRedo) }
 	case does(script, model.Pushed):
 		w.Cluster = w.Cluster.Only(w.Preferred)

@@ -162,3 +162,18 @@ func TestScriptsThatCannotRun(t *testing.T) {
 		require.ErrorContains(t, err, want)
 	}
 }
+
+func TestAPinnedScriptAdministersAtItsNode(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		load := model.Load{Timeout: time.Second, Scripted: []model.Scripted{{
+			Name: "operator", Node: 2, Protocol: model.GRPC, Pinned: true, Service: "web", Ephemeral: true,
+			Deeds: []model.Action{{At: 2 * time.Second, Do: model.ListNamespaces}},
+		}}}
+		s := newStage(t)
+		s.Stop(nodeAddress(0))
+		listed := byClient(s.run(t, load, 1, 5*time.Second), "operator", model.ListNamespaces)
+		require.Len(t, listed, 1)
+		require.Equal(t, "n2", listed[0].Invoked.Node)
+		require.NotZero(t, listed[0].Completed.Status, "n2 has answered: %s", listed[0].Completed.Error)
+	})
+}

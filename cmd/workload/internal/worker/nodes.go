@@ -33,13 +33,6 @@ func (w *Worker) MayRoam() {
 	w.roams = w.load.Variety.Roaming && !w.UsesGRPC() && draw.Stream(w.seed, "roaming of "+w.Name).IntN(2) == 0
 }
 
-// Pin leaves a client that will use gRPC no node but its preferred one, which then has the index 0.
-func (w *Worker) Pin() {
-	w.Cluster = w.Cluster.Only(w.Preferred)
-	w.Nodes = w.Nodes[w.Preferred : w.Preferred+1]
-	w.Preferred = 0
-}
-
 // Drained says of each node whether an operator has taken it out of the load balancer. A drained node gets no new
 // request or connection from the clients behind the balancer. Observers, probes and scripts go to the nodes directly.
 //
