@@ -76,7 +76,8 @@ const StaleRead = "answered a linearizable read with an old state"
 //	n3 lists   v2 v2 | restart | v1 v1 v2    late, if another node has v2
 //	all list   v2 v2 | restart | v1 v1 v3    wrong
 //
-// If any replica may answer, v1 may be the list of one that is behind, and v3 may have come before another answered.
+// If any replica may answer, v1 may be the list of one that is behind. If v3 comes within Bounds.Sync of the step back,
+// it may have come before another replica answered.
 func (t *track) undone(c *allowed.Check, p *phase) bool {
 	period := facts.Span{From: p.undoes.Asked, To: p.lists[0].Answered}
 	// After a fault, old overrides may arrive later than a new registration.
@@ -84,8 +85,9 @@ func (t *track) undone(c *allowed.Check, p *phase) bool {
 	if inOrder && !t.movedBehind(p) && t.keptState(period) {
 		return true
 	}
+	soon := t.model.Latest(period.To, t.in.Bounds.Sync)
 	overwritten := slices.ContainsFunc(t.instance.Actions, func(a facts.Action) bool {
-		return a.Call != model.Heartbeat && a.Invoked > p.undoes.Answered
+		return a.Call != model.Heartbeat && p.undoes.Answered < a.Invoked && a.Invoked <= soon
 	})
 	if t.in.Traits().ReadsAnyReplica && overwritten && !t.showsLaterWrite(c) {
 		return false
