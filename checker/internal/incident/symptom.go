@@ -62,19 +62,23 @@ func OfRead(in history.Input, v facts.View, e verdict.Evidence) verdict.Incident
 
 // usualSymptom returns the symptom of an incident to which its property has given none.
 func usualSymptom(property verdict.Property, kind verdict.IncidentKind) verdict.Symptom {
-	isDelay := kind != verdict.Wrong
 	switch property {
-	case verdict.Stored, verdict.KeysLinearizable, verdict.Linearizable, verdict.LocalReads:
-		if isDelay {
-			return verdict.StaleRead
+	case verdict.Stored, verdict.KeysLinearizable, verdict.Linearizable, verdict.LocalReads, verdict.Alike:
+		if kind == verdict.Wrong {
+			return verdict.LostWrite // nothing rules that out
 		}
-		return verdict.LostWrite // nothing rules that out
-	case verdict.Fresh, verdict.Alike, verdict.Services:
-		if isDelay {
+		return verdict.StaleRead
+	case verdict.Services:
+		if kind != verdict.Late { // its checker does not ask whether another node has the write
+			return verdict.LostWrite
+		}
+		return verdict.StaleRead
+	case verdict.Fresh:
+		if kind != verdict.Wrong {
 			return verdict.StaleRead
 		}
 	case verdict.Available:
-		if isDelay {
+		if kind != verdict.Wrong {
 			return verdict.Outage
 		}
 	case verdict.Probed:
