@@ -41,7 +41,7 @@ func Group(all []verdict.Incident) []verdict.Incident {
 func joinIf(all []verdict.Incident, belongs func(earlier, later verdict.Incident) bool) (joined []verdict.Incident) {
 	for _, next := range slices.SortedStableFunc(slices.Values(all), worstFirst) {
 		at := len(joined) - 1
-		for at >= 0 && !(sameSort(joined[at], next) && belongs(joined[at], next)) {
+		for at >= 0 && !(mayJoin(joined[at], next) && belongs(joined[at], next)) {
 			at--
 		}
 		if at < 0 {
@@ -53,8 +53,8 @@ func joinIf(all []verdict.Incident, belongs func(earlier, later verdict.Incident
 	return joined
 }
 
-// sameSort reports whether two incidents may be joined at all.
-func sameSort(a, b verdict.Incident) bool {
+// mayJoin reports whether two incidents may be joined at all.
+func mayJoin(a, b verdict.Incident) bool {
 	return a.Kind == b.Kind && a.Subject == b.Subject && a.Known == b.Known
 }
 

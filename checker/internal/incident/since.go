@@ -2,11 +2,13 @@ package incident
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"muster/checker/internal/history"
+	"muster/checker/internal/reach"
 	"muster/internal/base/facts"
 	"muster/internal/base/verdict"
 	"muster/model/run"
@@ -85,7 +87,8 @@ func unmetSince(in history.Input, required run.EarlierFault, i verdict.Incident)
 	if len(required.Faults) == 0 {
 		return ""
 	}
-	faults, showing := earlierFaults(in, i), nodesAmong(in.Run, i.Viewers)
+	faults := earlierFaults(in, i)
+	lost := regexp.MustCompile(strings.ReplaceAll(regexp.QuoteMeta(required.Lost), `\*`, `\S*`))
 	recent := facts.Span{From: began(i) - in.Bounds.Converge, To: i.To}
 	for _, key := range []struct {
 		name  string
@@ -95,7 +98,7 @@ func unmetSince(in history.Input, required run.EarlierFault, i verdict.Incident)
 		{"at_least", func(f earlierFault) bool { return f.lasted >= required.AtLeast }},
 		{"within", func(f earlierFault) bool { return required.Within == nil || f.gap <= *required.Within }},
 		{"on", func(f earlierFault) bool { return required.On == "" || f.role == required.On }},
-		{"lost", func(f earlierFault) bool { return strings.Contains(cmp.Or(f.AllLosses, f.Losses), required.Lost) }},
+		{"lost", func(f earlierFault) bool { return lost.MatchString(cmp.Or(f.AllLosses, f.Losses)) }},
 		{"logged", func(f earlierFault) bool {
 			return logged(in, required.Logged, f.targets, facts.Span{From: max(f.At, recent.From), To: recent.To})
 		}},
@@ -104,51 +107,83 @@ func unmetSince(in history.Input, required run.EarlierFault, i verdict.Incident)
 			return key.name
 		}
 	}
-	if required.ShownBy != "" && !isShownBy(required.ShownBy, faults, showing) {
+	if required.ShownBy != "" && !isShownBy(in, i, required.ShownBy, faults...) {
 		return "shown_by"
 	}
 	return ""
 }
 
-// isShownBy reports whether the nodes that show an incident are all targets of some faults, if who is
-// run.ShownByTargets. Otherwise it reports whether one of the faults has hit none of them.
-func isShownBy(who string, faults []earlierFault, showing []string) bool {
-	spared := slices.Clone(showing)
+// isShownBy reports whether all viewers of an incident fit a value of run.EarlierFault.ShownBy, given some faults. A
+// viewer without a known node fits none.
+func isShownBy(in history.Input, i verdict.Incident, who string, faults ...earlierFault) bool {
+	var targets []string
 	for _, f := range faults {
-		isTarget := func(node string) bool { return slices.Contains(f.targets, node) }
-		if who == run.ShownByOthers && !slices.ContainsFunc(showing, isTarget) {
-			return true
-		}
-		spared = slices.DeleteFunc(spared, isTarget)
+		targets = append(targets, f.targets...)
 	}
-	return who == run.ShownByTargets && len(spared) == 0
+	misfits := func(viewer string) bool {
+		nodes := nodesBehind(in, i, viewer)
+		isTarget := slices.ContainsFunc(nodes, func(node string) bool { return slices.Contains(targets, node) })
+		switch who {
+		case run.ShownByTargets:
+			return !isTarget
+		case run.ShownByOthers:
+			return isTarget || len(nodes) == 0
+		}
+		return !slices.ContainsFunc(nodes, func(node string) bool { return dependsOn(in, i, node, targets) })
+	}
+	return len(i.Viewers) > 0 && !slices.ContainsFunc(i.Viewers, misfits)
+}
+
+// nodesBehind returns the viewer if that is a node, and otherwise the senders of the lists that it held in an incident.
+func nodesBehind(in history.Input, i verdict.Incident, viewer string) []string {
+	names := []string{viewer}
+	for _, s := range in.Subscriptions() {
+		for n, push := range s.Pushes {
+			endsIncident := push.Answered > i.From && push.Answered >= i.To
+			if s.Client == viewer && s.Until(n) >= i.From && !endsIncident {
+				names = append(names, push.Sender)
+			}
+		}
+	}
+	return nodesAmong(in.Run, names)
+}
+
+// dependsOn reports whether a node reaches no healthy majority without some others, from the start of an incident
+// until Bounds.Converge before its end.
+func dependsOn(in history.Input, i verdict.Incident, node string, others []string) bool {
+	g := reach.Of(in)
+	return g.Always(facts.Span{From: i.From, To: i.To - in.Bounds.Converge}, func(e *reach.Epoch) bool {
+		rest := e.Linked[g.Numbers[node]].Minus(e.Faulty)
+		for _, other := range others {
+			rest.Set(g.Numbers[other], false)
+		}
+		return !e.IsMajority(rest)
+	})
 }
 
 // narrowestSince describes the fault that is most likely to have caused an incident, which must have its Before. That
 // is the last one of the most relevant kind, at a node that shows the incident if there is such a fault.
-func narrowestSince(in history.Input, i verdict.Incident) (since run.EarlierFault) {
-	faults, showing := earlierFaults(in, i), nodesAmong(in.Run, i.Viewers)
+func narrowestSince(in history.Input, i verdict.Incident) run.EarlierFault {
+	faults := earlierFaults(in, i)
 	if len(i.Before.Faults) > 0 {
 		faults = slices.DeleteFunc(faults, func(f earlierFault) bool { return f.Kind != i.Before.Faults[0] })
-	} else if i.Subject != "" { // it says more than a fault of long ago
-		return since
 	}
-	if len(faults) == 0 {
-		return since
+	hasOnlySubject := len(i.Before.Faults) == 0 && i.Subject != "" // that says more than a fault of long ago
+	if len(faults) == 0 || hasOnlySubject {
+		return run.EarlierFault{}
 	}
-	isElsewhere := func(f earlierFault) bool { return !isShownBy(run.ShownByTargets, []earlierFault{f}, showing) }
+	isElsewhere := func(f earlierFault) bool { return !isShownBy(in, i, run.ShownByTargets, f) }
 	if atViewers := slices.DeleteFunc(slices.Clone(faults), isElsewhere); len(atViewers) > 0 {
-		faults, since.ShownBy = atViewers, run.ShownByTargets
+		faults = atViewers
 	}
 	slices.Reverse(faults)
 	f := slices.MinFunc(faults, func(a, b earlierFault) int { return cmp.Compare(a.gap, b.gap) })
-	if since.ShownBy == "" && isShownBy(run.ShownByOthers, []earlierFault{f}, showing) {
+	since := run.EarlierFault{Faults: []run.Kind{f.Kind}, Within: &f.gap, On: f.role}
+	if isShownBy(in, i, run.ShownByTargets, f) {
+		since.ShownBy = run.ShownByTargets
+	} else if isShownBy(in, i, run.ShownByOthers, faults...) {
 		since.ShownBy = run.ShownByOthers
 	}
-	if len(showing) == 0 {
-		since.ShownBy = ""
-	}
-	since.Faults, since.Within, since.On = []run.Kind{f.Kind}, &f.gap, f.role
 	return since
 }
 

@@ -26,5 +26,9 @@ var Symptoms = []Symptom{
 // stuck, is shown by a node, and has no subject.
 var ShowLostWrites = []Property{
 	Linearizable, LocalReads, MonotonicReads, Durable, Converged, NoLoss, Kept, Spread, NoGhost, Expiry, Probed,
-	AsWritten, Stored, KeysLinearizable,
+	AsWritten, Services, Stored, KeysLinearizable, Alike,
 }
+
+// ShownByDependents is a further value of run.EarlierFault.ShownBy: no node that shows the incident reaches a majority
+// without the targets of such faults.
+const ShownByDependents = "dependents"

@@ -67,10 +67,8 @@ func check(d *document.Document, entry string, f run.KnownFailure) {
 	}
 	if f.Kind == "" {
 		d.Errorf(entry+"kind", "is required; write wrong, stuck or late, as the failure is labelled")
-	} else if !slices.Contains([]checker.IncidentKind{checker.Wrong, checker.Stuck, checker.Late},
-		checker.IncidentKind(f.Kind)) {
-		d.Errorf(entry+"kind", "must be wrong, stuck or late, got %q", f.Kind)
 	}
+	checkChoice(d, entry+"kind", f.Kind, string(checker.Wrong), string(checker.Stuck), string(checker.Late))
 	if len(f.Properties) == 0 {
 		d.Errorf(entry+"properties", "is required; list what the failure violates, such as [durable]")
 	}
@@ -93,7 +91,7 @@ func check(d *document.Document, entry string, f run.KnownFailure) {
 		d.Errorf(entry+"max_nodes", "must be 0 or more, got %d", *f.MaxNodes)
 	}
 	checkText(d, entry+"logged", f.Logged, "a node's log")
-	checkEither(d, entry+"disk", f.Disk, "ext4", "strict")
+	checkChoice(d, entry+"disk", f.Disk, "ext4", "strict")
 	if d.Has(entry+"at_most") && f.AtMost <= 0 {
 		d.Errorf(entry+"at_most", "must be positive, such as 60s, got %v; leave it out for no limit", f.AtMost)
 	}
@@ -121,16 +119,16 @@ func checkSince(d *document.Document, path string, since run.EarlierFault) {
 	if since.Within != nil && *since.Within < 0 {
 		d.Errorf(path+".within", "must be 0s or more, got %v; leave it out for no limit", *since.Within)
 	}
-	checkEither(d, path+".on", since.On, run.OnLeader, run.OnFollower)
-	checkEither(d, path+".shown_by", since.ShownBy, run.ShownByTargets, run.ShownByOthers)
+	checkChoice(d, path+".on", since.On, run.OnLeader, run.OnFollower)
+	checkChoice(d, path+".shown_by", since.ShownBy, run.ShownByTargets, run.ShownByOthers, verdict.ShownByDependents)
 	checkText(d, path+".logged", since.Logged, "a node's log")
 	checkText(d, path+".lost", since.Lost, "a fault's losses in plan.json")
 }
 
-// checkEither records a mistake if the optional value at a path is neither of two words.
-func checkEither(d *document.Document, path, value, one, other string) {
-	if !slices.Contains([]string{"", one, other}, value) {
-		d.Errorf(path, "must be %s or %s, got %q", one, other, value)
+// checkChoice records a mistake if the optional value at a path is none of some words.
+func checkChoice(d *document.Document, path, value string, choices ...string) {
+	if last := len(choices) - 1; value != "" && !slices.Contains(choices, value) {
+		d.Errorf(path, "must be %s or %s, got %q", strings.Join(choices[:last], ", "), choices[last], value)
 	}
 }
 

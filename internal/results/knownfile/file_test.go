@@ -85,7 +85,7 @@ func TestAMistakeNamesItsLine(t *testing.T) {
 		{"on: leader", "on: n1", `line 12, .*on: must be leader or follower, got "n1"`},
 		{"within: 0s", "within: -1s", "line 12, .*within: must be 0s or more"},
 		{"within: 0s", "within: 5", "line 12, .*within: "},
-		{"targets", "target", "line 12, .*shown_by: must be targets or others"},
+		{"targets", "target", "line 12, .*shown_by: must be targets, others or dependents"},
 		{"logged: lease", `logged: " "`, "line 12, .*logged: .*one line"},
 		{"lost: vanished", `lost: ""`, "line 12, .*lost: .*one line"},
 	} {
@@ -134,7 +134,8 @@ func TestAnOfferNamesTheSymptomAndTheFault(t *testing.T) {
   symptoms: [stale-read]
   since: {faults: [isolate], on: leader, within: 1s, shown_by: targets}
   max_nodes: 1
-`, offer(stale("n3", "targets", 0), stale("watcher-1", "", 0)))
+`, offer(stale("n3", "targets", 0), stale("watcher-1", "targets", 0)))
+	assert.NotContains(t, offer(stale("n3", "targets", 0), stale("watcher-1", "", 0)), "shown_by")
 	assert.Contains(t, offer(stale("n3", "targets", 0), stale("n1", "others", 8*time.Second)),
 		"on: leader, within: 11s}\n  max_nodes: 2\n")
 
@@ -148,6 +149,7 @@ func TestAnEntryThatCanAcceptALostWriteMustSaySo(t *testing.T) {
 	for keys, warns := range map[string]bool{
 		"kind: wrong, properties: [linearizable, durable], after: [isolate]": true,
 		"kind: stuck, properties: [available, as-written]":                   true,
+		"kind: wrong, properties: [services]":                                true,
 		"kind: wrong, properties: [durable], symptoms: [stale-read]":         false,
 		"kind: wrong, properties: [durable], symptoms: [lost-write]":         false,
 		"kind: wrong, properties: [durable], subject: uncommitted write":     false,
@@ -217,9 +219,11 @@ func TestTheFailuresOfReleasesAreValid(t *testing.T) {
 				assert.NotEmpty(t, f.Symptoms, f.Name)
 				assert.NotNil(t, f.Since.Within, f.Name)
 			}
+			sign := f.Subject + f.Logged + f.Since.Logged + f.Since.Lost
+			assert.NotEmpty(t, sign+f.Since.ShownBy, "%s names neither a node nor a sign of its bug", f.Name)
 			// A checkout gets the entries of the default release, so each must need a sign of its bug.
 			if strings.Contains(file.Name(), "@") {
-				assert.NotEmpty(t, f.Subject+f.Logged+f.Since.Logged+f.Since.Lost, f.Name)
+				assert.NotEmpty(t, sign, f.Name)
 			}
 		}
 	}

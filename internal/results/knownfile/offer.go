@@ -19,10 +19,11 @@ func Offer(r run.Run, verdicts []checker.Verdict) string {
 		taken[f.Name] = true
 	}
 	var text strings.Builder
-	for _, incidents := range bySort(verdicts) {
+	for _, incidents := range groupIncidents(verdicts) {
 		f := covering(r.Nodes(), incidents)
 		stem := f.Kind + "-" + f.Properties[0]
-		f.Name, f.Reason = stem, fmt.Sprintf("Not fixed yet. Seen in %s with seed %d.", r.Scenario, r.Seed)
+		f.Name = stem
+		f.Reason = fmt.Sprintf("Not fixed yet. Seen in %s with seed %d.", r.Scenario, r.Seed)
 		for n := 2; taken[f.Name]; n++ {
 			f.Name = fmt.Sprint(stem, "-", n)
 		}
@@ -32,9 +33,9 @@ func Offer(r run.Run, verdicts []checker.Verdict) string {
 	return text.String()
 }
 
-// bySort groups the incidents that fail a run, so that one entry can accept each group. Each incident has the property
-// of its verdict.
-func bySort(verdicts []checker.Verdict) (groups [][]checker.Incident) {
+// groupIncidents groups the incidents that fail a run, so that one entry can accept each group. Each incident has the
+// property of its verdict.
+func groupIncidents(verdicts []checker.Verdict) (groups [][]checker.Incident) {
 	for _, v := range verdicts {
 		for _, i := range v.Incidents {
 			if v.AsExpected() || i.Known != "" {
@@ -46,7 +47,7 @@ func bySort(verdicts []checker.Verdict) (groups [][]checker.Incident) {
 			} else {
 				i.Before.Faults = nil
 			}
-			at := slices.IndexFunc(groups, func(group []checker.Incident) bool { return sameSort(group[0], i) })
+			at := slices.IndexFunc(groups, func(group []checker.Incident) bool { return shareEntry(group[0], i) })
 			if at < 0 {
 				at = len(groups)
 				groups = append(groups, nil)
@@ -57,27 +58,28 @@ func bySort(verdicts []checker.Verdict) (groups [][]checker.Incident) {
 	return groups
 }
 
-func sameSort(a, b checker.Incident) bool {
+// shareEntry reports whether two incidents belong to one offered entry.
+func shareEntry(a, b checker.Incident) bool {
 	sameFault := slices.Equal(a.Since.Faults, b.Since.Faults) && slices.Equal(a.Before.Faults, b.Before.Faults)
 	// The nodes and the times of a milder symptom must not widen the entry that accepts lost writes.
 	equallyBad := slices.Contains(a.Symptoms, verdict.LostWrite) == slices.Contains(b.Symptoms, verdict.LostWrite)
 	return a.Kind == b.Kind && a.Subject == b.Subject && sameFault && equallyBad
 }
 
-// covering returns the narrowest entry that accepts a group of bySort, with a margin for its times.
+// covering returns the narrowest entry that accepts a group of groupIncidents, with a margin for its times.
 func covering(nodes []string, incidents []checker.Incident) run.KnownFailure {
 	first := incidents[0]
 	f := run.KnownFailure{Kind: string(first.Kind), Subject: first.Subject, After: first.Before.Faults}
-	f.Since.Faults, f.Since.On = first.Since.Faults, first.Since.On
-	var showing, shownBy []string
+	f.Since = first.Since
+	var showing []string
 	var gap, lasted time.Duration
 	for _, i := range incidents {
 		f.Properties = with(f.Properties, i.Properties...)
 		f.Symptoms = with(f.Symptoms, i.Symptoms...)
 		atNodes := slices.DeleteFunc(slices.Clone(i.Viewers), func(v string) bool { return !slices.Contains(nodes, v) })
-		if len(atNodes) > 0 {
-			showing = with(showing, atNodes...)
-			shownBy = with(shownBy, i.Since.ShownBy)
+		showing = with(showing, atNodes...)
+		if i.Since.ShownBy != f.Since.ShownBy {
+			f.Since.ShownBy = ""
 		}
 		if i.Since.On != f.Since.On {
 			f.Since.On = ""
@@ -93,9 +95,6 @@ func covering(nodes []string, incidents []checker.Incident) run.KnownFailure {
 	}
 	if len(f.Since.Faults) > 0 {
 		f.Since.Within = new(withMargin(gap))
-	}
-	if len(shownBy) == 1 {
-		f.Since.ShownBy = shownBy[0]
 	}
 	if f.Subject == "" && len(first.Viewers) > 0 && len(showing) < len(nodes) {
 		f.MaxNodes = new(len(showing))

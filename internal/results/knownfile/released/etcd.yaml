@@ -54,7 +54,7 @@
   kind: late
   properties: [no-ghost, expiry, available]
   symptoms: [dead-instance, outage]
-  since: {faults: [isolate, partition, cut, clogged-link], at_least: 25s, within: 30s}
+  since: {faults: [isolate, partition, cut, clogged-link], at_least: 25s, within: 30s, shown_by: dependents}
   at_most: 2m
 - name: etcd#rejoin/unfinished
   reason: The same bug as etcd#rejoin, after a cut so long that the run ends first.

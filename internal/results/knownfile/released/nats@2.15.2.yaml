@@ -21,12 +21,12 @@
   kind: wrong
   properties: [durable, converged, no-loss, no-ghost, as-written]
   symptoms: [lost-write, stale-read, missing-instance, dead-instance]
-  since: {faults: [crash, torn-crash], within: 2m, lost: .blk vanished}
+  since: {faults: [crash, torn-crash], within: 2m, lost: /_js_/S-*.blk vanished}
   disk: strict
 - name: nats#log-folder/stays
   reason: The same bug as nats#log-folder. A replica keeps what the others have lost, or lacks what they have.
   kind: stuck
   properties: [durable, converged, no-loss, no-ghost, as-written]
   symptoms: [lost-write, stale-read, missing-instance, dead-instance, disagreement]
-  since: {faults: [crash, torn-crash], within: 2m, lost: .blk vanished}
+  since: {faults: [crash, torn-crash], within: 2m, lost: /_js_/S-*.blk vanished}
   disk: strict

@@ -1,0 +1,157 @@
+package checker
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"muster/internal/base/verdict"
+	"muster/model"
+	"muster/model/document"
+	"muster/model/run"
+)
+
+func TestALateOverwriteDoesNotHideALostWrite(t *testing.T) {
+	third := instance(1, "3")
+	s := rewritten().onLinks(run.KindIsolate, 5, 10, "n3", "n1", "n2").allObserve(21, 40, second).
+		allObserve(40, 85, subject).registers("c1", third, 85, 85.1).allObserve(86, 100, third)
+	worst := s.tolerating().readingAnyReplica().judged(t, Durable).Incidents[0]
+	assert.Equal(t, Wrong, worst.Kind)
+	assert.Equal(t, []Symptom{verdict.LostWrite}, worst.Symptoms)
+}
+
+func TestAServiceCanBeALostWrite(t *testing.T) {
+	const name = "ephemeral-1"
+	created := func() *sketch { return ephemeralSketch(100).sets(model.CreateService, 1, 0.5) }
+	for _, c := range []struct {
+		sketch *sketch
+		kind   IncidentKind
+		want   Symptom
+	}{
+		{created().listsServices(20, name).listsServices(30), Wrong, verdict.LostWrite},
+		{created().listsServices(30), Stuck, verdict.LostWrite},
+		{created().listsServices(20).listsServices(30, name), Late, verdict.StaleRead},
+	} {
+		i := c.sketch.judged(t, Services).Incidents[0]
+		assert.Equal(t, c.kind, i.Kind)
+		assert.Equal(t, []Symptom{c.want}, i.Symptoms, c.kind)
+	}
+}
+
+// knowing gives a sketch the built-in entries of a file.
+func (s *sketch) knowing(t *testing.T, file string) *sketch {
+	d, err := document.ReadFile("../internal/results/knownfile/released/" + file + ".yaml")
+	require.NoError(t, err)
+	require.NoError(t, d.Decode(&s.in.Run.Known.Failures))
+	return s.withNodes()
+}
+
+// cutsOff isolates n3, as the only target.
+func (s *sketch) cutsOff(from, to float64) *sketch {
+	return s.onLinks(run.KindIsolate, from, to, "n3", "n1", "n2").on("n3")
+}
+
+// losesFiles has a power cut of a node with a strict disk from 30 s to 32 s.
+func (s *sketch) losesFiles(node, losses string) *sketch {
+	s.in.Run.Details = []byte(`{"cluster": {"disk": "strict"}}`)
+	return s.fault(run.KindCrash, 30, 32).on(node).with(func(f *run.Injection) { f.Losses = losses })
+}
+
+func (s *sketch) printing(node string, when float64, text string) *sketch {
+	s.in.Logs = map[string][]run.LogLine{node: {{T: at(when), Text: text}}}
+	return s
+}
+
+// Each built-in entry accepts its bug, and no case that differs from that in the node, the time, the sign or the harm.
+func TestBuiltInFailuresRejectNearbyCases(t *testing.T) {
+	const etcd, nats, consul = "etcd", "nats@2.15.2", "consul@1.12.9"
+	// lags has a node list the first version until 90 s.
+	lags := func(behind string) *sketch {
+		s := rewritten()
+		for _, node := range s.in.History.Header.Nodes {
+			if node == behind {
+				s.observes(node, 20, 90, subject).observes(node, 90, 100, second)
+			} else {
+				s.observes(node, 21, 100, second)
+			}
+		}
+		return s
+	}
+	// forgets has a node return to the first version for good.
+	forgets := func(node string) *sketch {
+		return rewritten().allObserve(21, 30, second).observes(node, 33, 100, subject)
+	}
+	// watches has a subscriber at a node that gets the second version at 90 s.
+	watches := func(node string) *sketch {
+		s := alive(100).registers("e1", second, 20, 20.1).allObserve(2, 20, subject).allObserve(21, 100, second).
+			pushed("s1", 2, subject).pushed("s1", 90, second)
+		s.records[len(s.records)-2].Node = node
+		return s.cutsOff(12, 39)
+	}
+	// refuses has n1 fail writes for 96 s.
+	refuses := func(from float64) *sketch {
+		return ephemeralSketch(400).cutsOff(20, 46).recovers("n1", model.Register, from, from+96).allObserve(390, 400)
+	}
+	const catchUp = "Expected first catchup entry to be a snapshot"
+	const raftLog = "on n3, /data/jetstream/$SYS/_js_/S-R3F-a1/msgs/2.blk vanished (9 bytes)"
+	const stream = "on n3, /data/jetstream/$SYS/_js_/S-R3F-a1/tav.idx vanished (9 bytes) and " +
+		"/data/jetstream/$G/streams/KV_a/msgs/2.blk vanished (9 bytes)"
+	for name, c := range map[string]struct {
+		file     string
+		property Property
+		sketch   *sketch
+		want     string
+	}{
+		"the member that was cut off lags": {etcd, Durable, lags("n3").cutsOff(12, 39), "etcd#rejoin"},
+		"another member lags":              {etcd, Durable, lags("n2").cutsOff(12, 39), ""},
+		"the cut was short":                {etcd, Durable, lags("n3").cutsOff(29, 39), ""},
+		"it loses a write":                 {etcd, Durable, forgets("n3").cutsOff(2, 28), ""},
+		"its watcher lags":                 {etcd, AsWritten, watches("n3"), "etcd#rejoin"},
+		"another member's watcher lags":    {etcd, AsWritten, watches("n2"), ""},
+		"a watcher of no known member":     {etcd, AsWritten, watches(""), ""},
+
+		"it is needed": {etcd, Available, refuses(74).fault(run.KindKill, 50, 0).on("n2"), "etcd#rejoin/majority"},
+
+		"the others are a majority":  {etcd, Available, refuses(74), ""},
+		"they become one again":      {etcd, Available, refuses(74).fault(run.KindKill, 50, 100).on("n2"), ""},
+		"it is needed minutes later": {etcd, Available, refuses(274).fault(run.KindKill, 250, 0).on("n2"), ""},
+
+		"a member loses a snapshot": {
+			etcd, Durable, forgets("n3").losesFiles("n3", "").printing("n3", 25, "applying snapshot"),
+			"etcd#snapshot-rename",
+		},
+		"it got no snapshot": {etcd, Durable, forgets("n3").losesFiles("n3", ""), ""},
+		"another member had the power cut": {
+			etcd, Durable, forgets("n3").losesFiles("n2", "").printing("n3", 25, "applying snapshot"), "",
+		},
+
+		"a server catches up": {
+			nats, Durable, lags("n1").cutsOff(12, 39).printing("n3", 45, catchUp), "nats#catch-up",
+		},
+		"it logs nothing":         {nats, Durable, lags("n1").cutsOff(12, 39), ""},
+		"another server logs it":  {nats, Durable, lags("n1").cutsOff(12, 39).printing("n2", 45, catchUp), ""},
+		"a write is lost instead": {nats, Durable, forgets("n3").cutsOff(2, 28).printing("n3", 45, catchUp), ""},
+		"the Raft log vanishes":   {nats, Durable, forgets("n3").losesFiles("n3", raftLog), "nats#log-folder"},
+		"the stream's file does":  {nats, Durable, forgets("n3").losesFiles("n3", stream), ""},
+
+		"an agent's file returns": {
+			consul, AsWritten, forgets("n3").losesFiles("n3", "on n3, /data/services/a1 reappeared (9 bytes)"),
+			"consul#agent-files",
+		},
+		"another file returns": {
+			consul, AsWritten, forgets("n3").losesFiles("n3", "on n3, /data/raft/a1 reappeared (9 bytes)"), "",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			v := c.sketch.knowing(t, c.file).tolerating().judged(t, c.property)
+			require.Equal(t, Violated, v.Outcome, v.Reason)
+			var names []string
+			for _, i := range v.Incidents {
+				names = append(names, i.Known)
+			}
+			assert.Equal(t, []string{c.want}, slices.Compact(names), "%v", v.Incidents)
+		})
+	}
+}
