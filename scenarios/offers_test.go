@@ -11,57 +11,75 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/base/verdict"
 	"muster/internal/results/knownfile"
 	"muster/internal/testing/slow"
 	"muster/model/run"
 	"muster/sim/trace"
 )
 
-// harms groups the defects of the table defective by what they do to clients. It follows from their descriptions, and
-// not from the checker's symptoms. A defect may do several kinds of harm.
-var harms = map[string][]string{
-	"a write is lost": {
+// harm is something that defects do to clients.
+type harm struct {
+	// symptoms are those of the incidents that show it. Without any, all incidents of subscribers do.
+	symptoms []checker.Symptom
+	defects  []string
+}
+
+// harms groups the defects of the table defective. It follows from their descriptions, and not from the symptoms of
+// their runs. A defect may do several kinds of harm.
+var harms = map[string]harm{
+	"a write is lost": {[]checker.Symptom{verdict.LostWrite}, []string{
 		"consensus/ackBeforeCommit", "storage/neverSync", "registry/forgetLate", "registry/snapshotEnables",
 		"registry/snapshotWithoutThreshold",
-	},
-	"a list is old": {
+	}},
+	"a list is old": {[]checker.Symptom{verdict.StaleRead}, []string{
 		"consensus/leaseReads", "node/servesBeforeCatchUp", "registry/staleRevision",
 		"consensus/ackBeforeCommit", // a read may come between the acknowledgement and the commit
-	},
-	"a live instance is missing or unhealthy": {
+	}},
+	"a live instance is missing or unhealthy": {[]checker.Symptom{verdict.MissingInstance}, []string{
 		"distro/skipSync", "distro/oneQueue", "liveness/beatWrongInstance",
 		"liveness/takeOverLastBeats", "liveness/checkEverybody", "distro/deleteFromAnyone", "distro/changeFromAnyone",
 		"node/servesBeforeCatchUp", "connected/neverRedo",
-	},
-	"a dead instance is listed or healthy": {
+	}},
+	"a dead instance is listed or healthy": {[]checker.Symptom{verdict.DeadInstance}, []string{
 		"liveness/neverExpire", "liveness/beatWrongInstance", "distro/removalIgnored", "distro/snapshotOverNative",
 		"distro/skipSync", "distro/ageByWallClock", "rpc/neverSuspect", "connected/redoUnwanted",
 		"registry/copiesAsNative", "registry/keepsOldConnections", "probe/neverProbe", "probe/acrossNamespaces",
 		"distro/oneQueue",
-	},
-	"a subscriber misses a change": {
+	}},
+	"a subscriber misses a change": {nil, []string{
 		"connected/newestByClock", "connected/neverRedo", "registry/changeDuringPush", "registry/unsubscribeAll",
 		"registry/leaseNotRenewed", "registry/pushAcrossNamespaces",
+	}},
+	"a list has foreign instances": {
+		[]checker.Symptom{verdict.WrongData, verdict.OtherSymptom}, []string{"registry/pushAcrossNamespaces"},
 	},
-	"a list has foreign instances": {"registry/pushAcrossNamespaces"},
-	"requests fail":                {"membership/silentPeerNeverDown"},
+	"requests fail": {[]checker.Symptom{verdict.Outage}, []string{"membership/silentPeerNeverDown"}},
 }
 
-// doesOtherHarm reports whether a defect does a harm that a known one does not.
-func doesOtherHarm(defect, known string) bool {
-	for _, defects := range harms {
-		if slices.Contains(defects, defect) && !slices.Contains(defects, known) {
-			return true
+// otherHarms returns the harms that a defect does and a known one does not.
+func otherHarms(defect, known string) (others []harm) {
+	for _, h := range harms {
+		if slices.Contains(h.defects, defect) && !slices.Contains(h.defects, known) {
+			others = append(others, h)
 		}
 	}
-	return false
+	return others
+}
+
+func (h harm) isShownBy(i checker.Incident, nodes []string) bool {
+	if len(h.symptoms) == 0 {
+		return !slices.ContainsFunc(i.Viewers, func(viewer string) bool { return slices.Contains(nodes, viewer) })
+	}
+	return slices.ContainsFunc(i.Symptoms, func(s checker.Symptom) bool { return slices.Contains(h.symptoms, s) })
 }
 
 // failure is a run that a defect has made fail, with the entries that its report offers.
 type failure struct {
 	name, defect string
 	folder       run.Folder
-	violated     []string
+	nodes        []string
+	violated     []checker.Verdict
 	offered      []run.KnownFailure
 }
 
@@ -71,22 +89,19 @@ func failureOf(t *testing.T, row int) failure {
 	f := failure{name: fmt.Sprintf("%s (%s)", c.defect, c.noticed[0]), defect: c.defect}
 	_, broken := withoutAndWith(t, row)
 	var recorded run.Run
-	var verdicts []checker.Verdict
 	firstSeed(t, func(seed uint64) bool {
 		recorded, f.folder = runOnce(t, broken, seed, trace.None)
 		byProperty := verdictsOn(t, broken, seed, f.folder)
-		verdicts = nil
+		f.violated = nil
 		for _, property := range checker.Properties {
 			if v := byProperty[property]; v.Outcome == checker.Violated && !v.AsExpected() {
-				verdicts = append(verdicts, v)
+				f.violated = append(f.violated, v)
 			}
 		}
 		return len(unnoticed(byProperty, c.noticed)) == 0
 	})
-	for _, v := range verdicts {
-		f.violated = append(f.violated, string(v.Property))
-	}
-	path, offer := filepath.Join(t.TempDir(), "known.yaml"), knownfile.Offer(recorded, verdicts)
+	f.nodes = recorded.Nodes()
+	path, offer := filepath.Join(t.TempDir(), "known.yaml"), knownfile.Offer(recorded, f.violated)
 	t.Logf("%s:\n%s", f.name, offer)
 	require.NoError(t, os.WriteFile(path, []byte(offer), 0o666))
 	var err error
@@ -95,44 +110,60 @@ func failureOf(t *testing.T, row int) failure {
 	return f
 }
 
-// acceptedBy reports whether some entries accept all violations of the run.
-func (f failure) acceptedBy(t *testing.T, entries []run.KnownFailure) bool {
-	for _, property := range f.violated { // this saves most of the judging
-		names := func(e run.KnownFailure) bool { return slices.Contains(e.Properties, property) }
-		if !slices.ContainsFunc(entries, names) {
-			return false
+// judgedWith returns the incidents of the run's violations, given some known failures.
+func (f failure) judgedWith(t *testing.T, entries []run.KnownFailure) (all []checker.Incident) {
+	isNamed := func(v checker.Verdict) bool {
+		return slices.ContainsFunc(entries, func(e run.KnownFailure) bool {
+			return slices.Contains(e.Properties, string(v.Property))
+		})
+	}
+	verdicts := f.violated
+	if slices.ContainsFunc(verdicts, isNamed) { // this saves much of the judging
+		in, expected, err := checker.ReadInput(f.folder)
+		require.NoError(t, err)
+		in.Run.Known.Failures = entries
+		verdicts = checker.Judge(t.Context(), in, expected)
+	}
+	for _, v := range verdicts {
+		if v.Known || !v.AsExpected() {
+			all = append(all, v.Incidents...)
 		}
 	}
-	in, expected, err := checker.ReadInput(f.folder)
-	require.NoError(t, err)
-	in.Run.Known.Failures = entries
-	return !slices.ContainsFunc(checker.Judge(t.Context(), in, expected), func(v checker.Verdict) bool {
-		return v.Outcome == checker.Violated && !v.AsExpected()
-	})
+	return all
 }
 
-// The entries that are offered for a defect accept its run, and none of a defect with a different harm. The sample has
+// The entries that are offered for a defect accept its run, and no incident that shows a different harm. The sample has
 // lost writes and stale reads after the same fault. The test is not parallel, so that TestDefectsAreNoticed follows it,
 // and reuses its runs.
 func TestOfferedEntriesAcceptNoOtherHarm(t *testing.T) {
 	slow.Test(t, "it simulates several defects")
 	var failures []failure
 	for row, c := range defective {
-		require.True(t, doesOtherHarm(c.defect, ""), "add %s to harms", c.defect)
+		require.NotEmpty(t, otherHarms(c.defect, ""), "add %s to harms", c.defect)
 		inSample := c.scenario == "leader-isolated" && c.noticed[0] == checker.Linearizable
 		if slow.Size(inSample, true) {
 			failures = append(failures, failureOf(t, row))
 		}
 	}
-	pairs := 0
+	isNew := func(i checker.Incident) bool { return i.Known == "" }
+	compared := 0
 	for _, known := range failures {
-		assert.True(t, known.acceptedBy(t, known.offered), "%s is not accepted by its own entries", known.name)
+		assert.False(t, slices.ContainsFunc(known.judgedWith(t, known.offered), isNew),
+			"%s is not accepted by its own entries", known.name)
 		for _, other := range failures {
-			if doesOtherHarm(other.defect, known.defect) {
-				pairs++
-				assert.False(t, other.acceptedBy(t, known.offered), "those of %s accept %s", known.name, other.name)
+			others := otherHarms(other.defect, known.defect)
+			if len(others) == 0 {
+				continue
+			}
+			incidents := other.judgedWith(t, known.offered)
+			assert.True(t, slices.ContainsFunc(incidents, isNew), "those of %s accept %s", known.name, other.name)
+			for _, i := range incidents {
+				if slices.ContainsFunc(others, func(h harm) bool { return h.isShownBy(i, other.nodes) }) {
+					compared++
+					assert.Empty(t, i.Known, "an entry of %s accepts an incident of %s: %s", known.name, other.name, i)
+				}
 			}
 		}
 	}
-	t.Logf("%d runs, and %d pairs with different harms", len(failures), pairs)
+	require.Positive(t, compared, "no incident shows a harm that another defect lacks")
 }
