@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -46,25 +47,31 @@ type Programs struct {
 }
 
 // Build builds and compiles the guests of the source tree at root.
-func Build(ctx context.Context, root string) (*Programs, error) {
+func Build(ctx context.Context, root string) (*Programs, error) { return build(ctx, root, true) }
+
+// BuildPlayer is like Build, but leaves out muster's node. Call UseNode before Boot.
+func BuildPlayer(ctx context.Context, root string) (*Programs, error) { return build(ctx, root, false) }
+
+func build(ctx context.Context, root string, withNode bool) (*Programs, error) {
 	folder, err := scenarios.BuildFolder(root)
 	if err != nil {
 		return nil, err
 	}
 	p := &Programs{}
-	for _, each := range []struct {
-		path string
-		into *sim.Program
-	}{{"./cmd/registry", &p.node}, {"./conformance/player", &p.player}} {
+	wanted := map[string]*sim.Program{"./conformance/player": &p.player}
+	if withNode {
+		wanted["./cmd/registry"] = &p.node
+	}
+	for _, path := range slices.Sorted(maps.Keys(wanted)) {
 		built, err := guest.Build(ctx, guest.Options{
-			Package: each.path, Dir: root, Cache: filepath.Join(folder, "guests"), Tags: simulated.Tags,
+			Package: path, Dir: root, Cache: filepath.Join(folder, "guests"), Tags: simulated.Tags,
 			Packed: scenarios.Packed(root),
 		})
 		if err != nil {
 			return nil, err
 		}
-		if *each.into, err = sim.Load(ctx, built); err != nil {
-			return nil, fmt.Errorf("compiling the guest %s: %w", each.path, err)
+		if *wanted[path], err = sim.Load(ctx, built); err != nil {
+			return nil, fmt.Errorf("compiling the guest %s: %w", path, err)
 		}
 	}
 	return p, nil

@@ -137,16 +137,12 @@ func openRegistry(ctx context.Context, program string) (*open.System, error) {
 			spec = source.Spec{System: program}
 		}
 		spec.Known.File = known
-		spec, err := spec.Resolve()
-		if err != nil {
-			return nil, err
-		}
 		registry, err := open.New(ctx, spec, io.Discard)
 		if err != nil {
 			return nil, err
 		}
-		if registry.Declared {
-			sources, err := spec.Sources(ctx)
+		if registry.File() != nil {
+			sources, err := registry.Sources(ctx)
 			return registry, errors.Join(err, openAll(sources))
 		}
 		return registry, readSources(ctx, program)

@@ -17,9 +17,9 @@ import (
 	"muster/scenarios"
 )
 
-// systemFlags adds the flags that select what is under test. Every command that runs scenarios has all of them, so that
-// it can say why one cannot work. The flags named in unsupported are hidden from its help. A flag that the command has
-// defined already keeps its meaning.
+// systemFlags adds the flags that select what is under test. A command that tests one system has all of them, so that
+// it can say why one cannot work; registries and find take their systems as arguments instead. The flags named in
+// unsupported are hidden from the help. If the command has its own --profile or --target, that flag stays.
 func systemFlags(command *cobra.Command, spec *source.Spec, unsupported ...string) {
 	flags := command.Flags()
 	registries, unpacked := source.SimulatedRegistries(), ""

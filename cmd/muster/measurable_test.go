@@ -11,7 +11,7 @@ import (
 
 	"muster/checker"
 	"muster/internal/results/exit"
-	"muster/internal/stage/traits"
+	"muster/internal/system"
 	"muster/internal/system/source/systemfile"
 	"muster/internal/testing/slow"
 	"muster/model"
@@ -135,8 +135,8 @@ func (s measuredSystem) facts(t *testing.T) registries.Facts {
 }
 
 // asRunOf gives a run the traits of another system, and removes the elections and duplicates that this cannot have.
-func asRunOf(system registries.Facts, in checker.Input) checker.Input {
-	in.Run.Traits = traits.Of(system)
+func asRunOf(facts registries.Facts, in checker.Input) checker.Input {
+	in.Run.Traits = system.TraitsOf(facts)
 	if !in.Run.Traits.Shows.Elections {
 		in.Events = nil
 	}

@@ -9,24 +9,32 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"muster/internal/testing/slow"
 )
 
-// asksForKind matches a line that asks which kind of system is under test: it tests a flag that names one, or whether
-// there is a driver, a system file or a finding.
+// asksForKind matches a line that asks which kind of system is under test, or where it runs.
 var asksForKind = regexp.MustCompile(strings.Join([]string{
-	`\b(s|c|f|m|e|spec|Spec|space|Space|options|chosen)\.(Node|Registry|System|Finding)(\+[\w.+]+)? [!=]= (""|nil)`,
-	`\b(s|space|Space)\.Hunt [!=]= nil`,
+	// It asks outright.
+	`\.Is\((system\.)?(Kind[A-Z]|AnyNode|AnyRegistry)|\.IsSimulated\(\)|Placement\.Stage [!=]=`,
+	// It tests a flag that names a system.
+	`\b(s|c|f|m|e|spec|Spec|options|chosen)\.(Node|Registry|System|Finding)(\+[\w.+]+)? [!=]= (""|nil)`,
 	`len\([\w.]*\b(s|spec|Spec)\.Target\) [>=]=? 0`,
-	`(if |case |return |&& |\|\| |!)([\w.]*\.)?(s|spec|Spec|space)\.(Live|AsNacos)\b`,
-	`[tT]hirdParty\(\)`,
-	`(\b(registry|[dD]river|File\(\)|[rR]elease|server)|\.file) [!=]= nil`,
-	`(ok|hunts) :?= .*\.Bug\(\)`,
-	`Placement\.Stage [!=]=|origin\(\) ==`,
+	`(if |case |return |&& |\|\| |!)([\w.]*\.)?(s|spec|Spec|space|Server)\.(Live|AsNacos|ImitatesNacos)\b`,
+	// It tests a value that only one kind has.
+	`(\b(registry|[dD]river|File\(\)|server|Hunt|Programs|Release)|if release|\.file) [!=]= nil|\.Release; release`,
+	`Clients\.(Scenario|Case)\b.* [!=]= nil|(Server\.ID|[pP]rogram\.Package)\b.* [!=]= ""`,
+	`programs\.node [!=]= ""|facts\.Name [!=]= "`,
+	`(ok|hunts|err) :?= .*\.(Bug|builtIn)\(\)`,
+	// It uses another name for one of these tests.
+	`([pP]rograms\.OwnNode|\.speaksNacos)\(\)|\bs\.otherNode\b|Can\.(AwaitNodes|RestoreDefaults)\b[^=]*$`,
 }, "|"))
 
-// Code should ask a system.Description what the system can do. Few lines need to know more, to make that description.
-func TestFewLinesAskForTheKindOfSystem(t *testing.T) {
-	const limit = 40
+// Code should read a system.Description, or ask what the system can do. The lines that ask for its kind must not
+// become more. A new capability that follows from the kind alone belongs in asksForKind.
+func TestNoMoreLinesAskForTheKindOfSystem(t *testing.T) {
+	slow.Test(t, "it matches every line of the harness against many patterns")
+	const count = 179
 	t.Chdir(root)
 	folders := []string{
 		"cmd/muster", "internal/command", "internal/harness", "internal/stage", "internal/system", "internal/tools",
@@ -41,18 +49,12 @@ func TestFewLinesAskForTheKindOfSystem(t *testing.T) {
 		text, err := os.ReadFile(file.path)
 		require.NoError(t, err)
 		for i, line := range strings.Split(string(text), "\n") {
-			if mayAsk(line) && asksForKind.MatchString(line) {
+			if asksForKind.MatchString(line) {
 				asking = append(asking, fmt.Sprintf("%s:%d: %s", file.path, i+1, strings.TrimSpace(line)))
 			}
 		}
 	}
 	require.NotEmpty(t, asking)
-	require.Less(t, len(asking), limit, "ask for a capability instead (internal/system/capabilities.go):\n%s",
+	require.LessOrEqual(t, len(asking), count, "read the description instead (internal/system/capabilities.go):\n%s",
 		strings.Join(asking, "\n"))
-}
-
-// mayAsk saves most of the time of asksForKind.
-func mayAsk(line string) bool {
-	parts := []string{`= ""`, "= nil", "Target)", ".Live", ".AsNacos", "Party", "Bug()", "Stage ", "origin"}
-	return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(line, part) })
 }

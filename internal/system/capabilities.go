@@ -2,21 +2,27 @@ package system
 
 // Capabilities says what muster can do with a system.
 //
-// To add one, give it a field here. Set it for the servers that have it in servers.go, and clear it for the placements
-// that lack it in description.go. If it differs among registries, declare it in registries.Facts and copy it in
-// [Registry]. A scenario that needs it is adapted or refused in package fit.
+// A new fact about systems belongs to one of three structures:
+//
+//	Capabilities  what muster can do with the system; it decides whether and how a scenario runs
+//	Design        what the system guarantees; it decides which properties are judged (contract.go)
+//	run.Traits    how the checkers must read its histories; runs record them (traits.go)
+//
+// A driver declares the first in registries.Facts, the second in registries.Promises, and the third in Facts.Traits.
+//
+// To add a capability or a part of the design:
+//
+//  1. Give it a field here or in [Design], and in the driver's structure. Copy it in [Registry] or in designOf.
+//  2. Set it in [OwnNode] if muster's node has it. Clear it in description.go for the placements that lack it.
+//  3. For system files, add a key to source/systemfile/file.go and copy it in driver.go. Both steps of a promise are
+//     in promises.go. Describe the key in docs/reference/system-files.md.
+//  4. Refuse the scenarios that need it in fit/applicable.go, or remove what needs it in fit/contract.go.
+//  5. If that clears a field of the scenario, add the field to lostFields in fit/omitted.go, and give it a reason
+//     there. Otherwise the user does not learn of it.
+//  6. If only some drawn cases need it, offer it in declares, in scenarios/explore/case.go.
 type Capabilities struct {
 	// The server.
 
-	// RunUnadapted is set if scenarios apply as they are written, because they were written for this contract.
-	RunUnadapted bool
-	// ShowKnownBehaviour is set if the catalog's expected violations, and the listed differences from Nacos, describe
-	// this very program. Any other is free to do better.
-	ShowKnownBehaviour bool
-	// TakeNodeFlags is set if the nodes start with the command line of muster's node, and so have profiles.
-	TakeNodeFlags bool
-	// RefuseFlags is set if the nodes may lack some of these flags.
-	RefuseFlags bool
 	// Simulate is set if the server can be built for simulated machines.
 	Simulate bool
 	// Upgrade is set if there is a build to upgrade the nodes to.
@@ -25,9 +31,6 @@ type Capabilities struct {
 	RestoreDefaults bool
 	// ProbeInstances is set if the nodes connect to persistent instances, whatever their flags.
 	ProbeInstances bool
-	// PersistLazily is set if the nodes may apply writes late, and take snapshots or shorten their logs only when they
-	// shut down. A search then also tries these occasions.
-	PersistLazily bool
 	// CompactHistory is set if clients can discard the history that watches resume from.
 	CompactHistory bool
 
@@ -37,13 +40,9 @@ type Capabilities struct {
 	SpeakNacos bool
 	// StandInForProvider is set if a user's consumer understands the instances that muster's clients register.
 	StandInForProvider bool
-	// TuneEtcdClient is set if the clients follow model.EtcdClient.
-	TuneEtcdClient bool
 
 	// The placement.
 
-	// Fork is set if runs are simulated: they can be forked and measured, and their machines can lose power.
-	Fork bool
 	// RunExecutables is set if applications need not be Go packages.
 	RunExecutables bool
 	// StartNodes is set if muster starts the nodes, and so chooses their number and settings, and sees their logs.

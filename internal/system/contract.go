@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"muster/checker"
+	"muster/model/run"
 	"muster/registries"
 )
 
@@ -11,16 +12,30 @@ import (
 type Contract struct {
 	Can    Capabilities
 	Timers Timers
-	// Design holds the traits from which the promises follow. Read its times from Timers.
-	Design registries.Promises
+	Design Design
 	// Properties are those by which the system is judged under faults.
 	Properties []checker.Property
 	// Unpromised names the properties by which it is never judged, unless a scenario file expects them.
 	Unpromised []string
-	// Tolerances, if not empty, replace those that the stage declares.
+	// Weaknesses are the tolerances that its design needs. Tolerances, if not empty, replace them.
+	Weaknesses *run.Weaknesses
 	Tolerances []string
-	// Declared is set if the user has written the contract. Otherwise it is what muster knows of the system.
-	Declared bool
+	Traits     *run.Traits
+}
+
+// Design holds the parts of [registries.Promises] that fitting and searches read. The times are in [Timers].
+type Design struct {
+	Leads, Persistent, Disk, HaltsOnDiskErrors, Linearizable, Agrees bool
+	Preserves, Bound, Sessions, NoWatch, ReplacesLeases              bool
+}
+
+// designOf returns the design that a registry declares.
+func designOf(p registries.Promises) Design {
+	return Design{
+		Leads: p.Leads, Persistent: p.Persistent, Disk: p.Disk, HaltsOnDiskErrors: p.HaltsOnDiskErrors,
+		Linearizable: p.Linearizable, Agrees: p.Agrees, Preserves: p.Preserves, Bound: p.Bound, Sessions: p.Sessions,
+		NoWatch: p.NoWatch, ReplacesLeases: p.ReplacesLeases,
+	}
 }
 
 // Promises reports whether the system is judged by a property under faults.
@@ -30,7 +45,7 @@ func (c Contract) Promises(property checker.Property) bool {
 
 // WhyUnpromised returns the reason why the catalog and searches do not judge the system by a property.
 func (d Description) WhyUnpromised() string {
-	if d.Declared {
+	if d.Server.Is(KindFile) {
 		return d.Server.Name + " does not promise it"
 	}
 	return "muster knows of no such promise by " + d.Server.Name

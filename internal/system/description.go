@@ -1,10 +1,10 @@
 // Package system describes what is under test. muster's node, a released registry, a system file and a running cluster
-// all have the same kind of [Description]. Code asks a description what the system can do, and never which flag has
-// named it.
+// all have a [Description].
 //
 //	flags, files, findings ─► source ─► Description ─► fit ─► open ─► a stage
 //
-// capabilities.go lists what a system can do, timers.go how long it takes, and contract.go what it promises.
+// capabilities.go lists what a system can do, timers.go how long it takes, contract.go what it promises, and traits.go
+// what the checkers need to know of it. Where the origin of the server is what matters, code asks for its [Kind].
 package system
 
 import (
@@ -25,6 +25,7 @@ type Description struct {
 
 // Server says what the nodes run, and with which settings.
 type Server struct {
+	Kind Kind
 	// Name is the subject of messages, such as "etcd" or "muster's node".
 	Name string
 	// ID is NAME@VERSION of a registry, or the package that replaces muster's node. Otherwise it is empty.
@@ -34,8 +35,6 @@ type Server struct {
 	// Driver fetches, starts and queries the nodes of Version. It is nil unless the server is a registry.
 	Driver  registries.Registry
 	Version string
-	// Fetched is set if the driver installs the server. Otherwise it is Program, or a command on this host.
-	Fetched bool
 	// Program is the user's main package that the nodes run, if muster builds one.
 	Program Program
 	// Next is the server that nodes are upgraded to, if the user has named one.
@@ -69,6 +68,8 @@ type Settings struct {
 	Ranges []registries.Range
 	// Assess returns what some settings do to one node, and to the system's timers.
 	Assess Assessor
+	// AssessDrawn is Assess for values from Ranges. A user's node that accepts them is taken to follow them.
+	AssessDrawn Assessor
 	// File is the path of the server's own file of settings. It replaces that of the scenario.
 	File string
 	// Read reads such a file. Package source sets it.
@@ -110,12 +111,14 @@ type Placement struct {
 	URLs []string
 }
 
+// IsSimulated reports whether runs are simulated: they can be forked and measured, and their machines can lose power.
+func (p Placement) IsSimulated() bool { return p.Stage == scenarios.StageSimulated }
+
 // OnProcesses returns the system with its nodes as real processes on this host.
 func (d Description) OnProcesses() Description {
 	d.Placement.Stage = scenarios.StageLive
-	d.Can.Fork = false
 	d.Can.RunExecutables = true
-	d.Can.AwaitNodes = !d.Can.TakeNodeFlags
+	d.Can.AwaitNodes = d.Server.Is(AnyRegistry)
 	return d
 }
 
@@ -125,8 +128,9 @@ func (d Description) OnTarget(urls []string) Description {
 	d.Placement.URLs = urls
 	d.Can.StartNodes = false
 	d.Can.InjectFaults = false
-	d.Can.TakeNodeFlags = false
 	d.Can.RestoreDefaults = false
-	d.Can.ShowKnownBehaviour = false
+	if !d.Server.Is(AnyRegistry) {
+		d.Server.Kind = KindNacosTarget
+	}
 	return d
 }

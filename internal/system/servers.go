@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"muster/checker"
+	"muster/model/run"
 	"muster/registries"
 	"muster/registries/nacos"
 	"muster/scenarios"
@@ -12,7 +13,7 @@ import (
 
 // usual returns what every description begins with: nodes that muster starts on simulated machines.
 func usual(server Server) Description {
-	can := Capabilities{Fork: true, StartNodes: true, InjectFaults: true, ReadLinearizably: true}
+	can := Capabilities{StartNodes: true, InjectFaults: true, ReadLinearizably: true}
 	return Description{
 		Server: server, Placement: Placement{Stage: scenarios.StageSimulated}, Contract: Contract{Can: can},
 	}
@@ -20,15 +21,18 @@ func usual(server Server) Description {
 
 // OwnNode describes muster's node.
 func OwnNode() Description {
-	d := usual(Server{Name: "muster's node", Settings: Settings{Ranges: nacos.NodeRanges(), Assess: nacos.AssessNode}})
-	d.Design = registries.Promises{Leads: true, Terms: true, Persistent: true, Linearizable: true, Agrees: true}
+	settings := Settings{Ranges: nacos.NodeRanges(), Assess: nacos.AssessNode, AssessDrawn: nacos.AssessNode}
+	d := usual(Server{Kind: KindOwnNode, Name: "muster's node", Settings: settings})
+	d.Design = Design{Leads: true, Persistent: true, Linearizable: true, Agrees: true}
 	d.Timers = Timers{Renewal: UsualRenewal}
 	d.Properties = slices.DeleteFunc(slices.Clone(checker.Properties), func(p checker.Property) bool {
 		return p == checker.MonotonicReads
 	})
-	d.Can.RunUnadapted = true
-	d.Can.ShowKnownBehaviour = true
-	d.Can.TakeNodeFlags = true
+	d.Weaknesses = scenarios.NodeWeaknesses(false)
+	d.Traits = &run.Traits{
+		KeepsOverrides: true, WritesToLeader: true, RaftPort: run.RaftPort, MembersPort: run.MembersPort,
+		Shows: new(nacosShows),
+	}
 	d.Can.Simulate = true
 	d.Can.Upgrade = true // to a copy of itself
 	d.Can.SpeakNacos = true
@@ -39,13 +43,23 @@ func OwnNode() Description {
 // Node describes a program that has the command line and the contract of muster's node.
 func Node(program Program) Description {
 	d := OwnNode()
+	d.Server.Kind = KindUsersNode
 	d.Server.Name = program.Package
 	d.Server.ID = program.Package
 	d.Server.Source = program.Package
 	d.Server.Program = program
 	d.Server.Settings.Assess = assessOtherNode
-	d.Can.ShowKnownBehaviour = false
-	d.Can.RefuseFlags = true
+	d.Weaknesses = scenarios.NodeWeaknesses(true)
+	d.Traits.WritesToLeader = false
+	d.Traits.MembersPort = 0 // it may have its Raft on that port
+	return d
+}
+
+// Hunt describes the server of a hunt or of a known bug. Its scenario has its own expectations and bounds.
+func Hunt() Description {
+	d := OwnNode()
+	d.Server.Kind = KindHunt
+	d.Properties = checker.Properties
 	return d
 }
 
@@ -67,21 +81,21 @@ func Registry(driver registries.Registry, version string) Description {
 	}
 	id := strings.TrimSuffix(facts.Name+"@"+version, "@")
 	d := usual(Server{
-		Name: facts.Name, ID: id, Source: id, Driver: driver, Version: version, Fetched: true, Ports: facts.Ports,
-		Settings: Settings{Ranges: facts.Ranges, Assess: assess},
+		Kind: KindBuiltIn, Name: facts.Name, ID: id, Source: id, Driver: driver, Version: version, Ports: facts.Ports,
+		Settings: Settings{Ranges: facts.Ranges, Assess: assess, AssessDrawn: assess},
 	})
-	d.Design = facts.Promises
+	d.Design = designOf(facts.Promises)
 	d.Timers = timersOf(facts)
 	d.Properties = promisedBy(facts)
 	d.Unpromised = facts.Unpromised
+	d.Weaknesses = facts.Weaknesses
 	d.Tolerances = facts.Tolerances
+	d.Traits = TraitsOf(facts)
 	d.Can.Simulate = facts.Guest != nil
 	d.Can.RestoreDefaults = true
 	d.Can.ProbeInstances = facts.Probes
-	d.Can.PersistLazily = true
 	d.Can.CompactHistory = facts.Compacts
 	d.Can.SpeakNacos = !facts.Own
 	d.Can.StandInForProvider = !facts.Own // each library stores its instances in its own way
-	d.Can.TuneEtcdClient = facts.Name == "etcd"
 	return d
 }

@@ -1,16 +1,27 @@
 package system
 
 import (
+	"maps"
 	"time"
 
+	"muster/internal/base/facts"
 	"muster/registries"
 )
 
 // Timers says how long a system takes, with its usual settings. They size a run, its faults and its bounds. A zero
 // timer is as scenarios assume it: see checker.DefaultBounds.
 //
-// To add one, give it a field here, declare it in registries.Promises, and copy it in timersOf. fit/contract.go turns
-// timers into bounds and run lengths. If a setting moves the timer, add it to registries.Effect and fit/bounds.go too.
+// To add one:
+//
+//  1. Give it a field here and in registries.Promises, and copy it in timersOf. The drivers under registries set it.
+//  2. For system files, give it a key, a default and limits in source/systemfile/promises.go. Describe the key in
+//     docs/reference/system-files.md.
+//  3. Turn it into a bound or the length of a run in fitBounds, in fit/timers.go. If it replaces a bound that a file
+//     has set, add that to overridden in fit/omitted.go. If it is a promise that reports quote, add it to Promised.
+//  4. If faults must outlast it, add it to Stretch. fit/timescale.go applies that factor.
+//  5. If a setting moves it, add it to registries.Effect, and to anyOf and Bounds in fit/effects.go.
+//
+// Only registries are fitted to their timers. Scenarios and the default bounds are written for those of muster's node.
 type Timers struct {
 	// Lease is the minimum time for which an instance stays listed after its last renewal. Without faults it is gone
 	// within Slack after that. Renewal is the interval between renewals.
@@ -31,11 +42,11 @@ const (
 )
 
 // timersOf returns the timers that a registry declares.
-func timersOf(facts registries.Facts) Timers {
-	p := facts.Promises
+func timersOf(declared registries.Facts) Timers {
+	p := declared.Promises
 	return Timers{
 		Lease: p.Lease, Slack: p.Slack, Renewal: p.Renewal, Sync: p.Sync, Converge: p.Converges,
-		Startup: facts.Startup, StartInterval: facts.StartInterval, Restart: facts.Restarts,
+		Startup: declared.Startup, StartInterval: declared.StartInterval, Restart: declared.Restarts,
 	}
 }
 
@@ -43,4 +54,17 @@ func timersOf(facts registries.Facts) Timers {
 // least 1.
 func (t Timers) Stretch() int {
 	return int(max(1, (t.Lease+usualLease-1)/usualLease, (t.Renewal+UsualRenewal-1)/UsualRenewal))
+}
+
+// Promised returns the timers as a run.Traits.Promised. pushes is set if a watch reports a change within half of Sync.
+func (t Timers) Promised(pushes bool) map[string]time.Duration {
+	all := map[string]time.Duration{
+		facts.BoundConverge: t.Converge, facts.BoundSync: t.Sync, facts.BoundExpirySlack: t.Slack,
+		facts.BoundUnhealthyAfter: t.Lease, facts.BoundRemovedAfter: t.Lease,
+	}
+	if pushes {
+		all[facts.BoundPush] = t.Sync / 2
+	}
+	maps.DeleteFunc(all, func(_ string, bound time.Duration) bool { return bound == 0 })
+	return all
 }

@@ -9,6 +9,7 @@ import (
 
 	"muster/internal/base/pick"
 	"muster/internal/harness/search"
+	"muster/internal/system"
 	"muster/scenarios"
 )
 
@@ -31,7 +32,7 @@ var (
 // callAiming returns atCalls, with fewer forks for a Registry. There they find the least for their time.
 func (s Space) callAiming() aiming {
 	a := atCalls
-	if !s.system().Can.RunUnadapted {
+	if s.system().Server.Is(system.AnyRegistry) {
 		a.branches = 3
 	}
 	return a

@@ -7,8 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"muster/checker"
 	"muster/internal/harness/search"
+	"muster/internal/system"
+	"muster/internal/system/fit"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -29,7 +30,7 @@ func NewGenerator(ctx context.Context, programs *simulated.Programs, space Space
 		return &Generator{space: space}, nil, err
 	}
 	space.otherNode = !programs.OwnNode()
-	if err == nil && space.system().Can.TakeNodeFlags {
+	if err == nil && space.system().Server.Is(system.AnyNode) {
 		space.lacks, err = lacking(ctx, programs)
 	}
 	if err != nil {
@@ -107,12 +108,7 @@ func (g *Generator) Around(parent Case, at time.Duration, random *rand.Rand) Cas
 			u.add(&c, random)
 		}
 	}
-	if d := g.space.system(); !d.Can.RunUnadapted { // the case was fitted without these clients
-		c.variety().Basic = true
-		maps.DeleteFunc(c.Scenario.Expect, func(p checker.Property, _ checker.Outcome) bool {
-			return !d.Promises(p)
-		})
-	}
+	fit.AddedClients(g.space.system(), &c.Scenario)
 	g.space.ignore(&c)
 	return c
 }

@@ -41,6 +41,8 @@ type Space struct {
 	Ignored []checker.Property
 	// Preempting says which cases have preemption. A hunt has none unless its Draw lists that kind.
 	Preempting scenarios.Preempting
+	// described is the system of SpaceOf, or nil.
+	described *system.Description
 	// lacks lists the optional flags and the offers that the node does not have. Open detects them.
 	lacks []string
 	// otherNode is set by Open if the nodes do not run muster's own program.
@@ -49,15 +51,43 @@ type Space struct {
 	unfitted bool
 }
 
-// system describes what the nodes run. A hunt has a contract of its own, which its cases bring.
+// SpaceOf returns all cases of a system. It is for muster's commands, which have its description.
+func SpaceOf(d system.Description, preempting scenarios.Preempting, ignored []string) (Space, error) {
+	s := Space{
+		Registry: d.Server.Driver, Hunt: d.Clients.Case, Defects: d.Server.Defects, AsNacos: d.Server.ImitatesNacos,
+		Protocol: d.Clients.Protocol, Profile: d.Server.Profile, Preempting: preempting, described: &d,
+	}
+	for _, name := range ignored {
+		s.Ignored = append(s.Ignored, checker.Property(name))
+	}
+	if d.Server.Settings.File != "" {
+		s.Configure = func(scenario scenarios.Scenario) (scenarios.Scenario, error) {
+			scenario, _, err := fit.Configure(d, scenario, checker.Bounds{})
+			return scenario, err
+		}
+	}
+	if !d.Clients.Applications.Any() {
+		return s, nil
+	}
+	fitted, err := fit.Scenario(d, ApplicationScenario())
+	s.Applications = &fitted
+	return s, err
+}
+
+// system describes what the nodes run. For a space that is not from SpaceOf, it follows from the exported fields.
 func (s Space) system() system.Description {
-	d := system.OwnNode()
-	if s.Registry != nil {
+	var d system.Description
+	switch {
+	case s.described != nil:
+		return *s.described
+	case s.Hunt != nil:
+		d = system.Hunt()
+	case s.Registry != nil:
 		d = system.Registry(s.Registry, "")
+	default:
+		d = system.OwnNode()
 	}
 	d.Server.ImitatesNacos = s.AsNacos
-	d.Clients.Case = s.Hunt
-	d.Can.TakeNodeFlags = d.Can.TakeNodeFlags && s.Hunt == nil
 	return d
 }
 
@@ -97,7 +127,7 @@ func (s Space) has(needs ...string) bool {
 }
 
 func (s Space) offers(need string) bool {
-	if d := s.system(); !d.Can.RunUnadapted {
+	if d := s.system(); d.Server.Is(system.AnyRegistry) {
 		return declares(d.Design, need)
 	}
 	switch need {
@@ -117,15 +147,15 @@ func (s Space) offers(need string) bool {
 	return !slices.Contains(s.lacks, need)
 }
 
-// declares reports whether a registry's promises cover a need.
-func declares(promises registries.Promises, need string) bool {
+// declares reports whether a registry's design covers a need.
+func declares(design system.Design, need string) bool {
 	switch need {
 	case persistence:
-		return promises.Persistent
+		return design.Persistent
 	case diskErrors:
-		return !promises.HaltsOnDiskErrors
+		return !design.HaltsOnDiskErrors
 	case subscriptions:
-		return !promises.NoWatch
+		return !design.NoWatch
 	}
 	return need == sharing || need == largeValues || need == basicCalls
 }
@@ -216,7 +246,7 @@ func (s Space) withClients(c Case, mix mix, random *rand.Rand) (Case, bool) {
 // maybeUse adds a usage to a case by its chance, if it fits.
 func (s Space) maybeUse(c *Case, u usage, m mix, random *rand.Rand) {
 	chance := m.chance(u)
-	if factor := registryOdds[u.name]; factor > 0 && !s.system().Can.RunUnadapted {
+	if factor := registryOdds[u.name]; factor > 0 && s.system().Server.Is(system.AnyRegistry) {
 		chance = factor * chance / (factor*chance + 1 - chance)
 	}
 	if random.Float64() < chance && s.has(u.needs...) && (u.fits == nil || u.fits(c)) {
@@ -255,27 +285,21 @@ func (s Space) complete(c *Case, random *rand.Rand) bool {
 func (s Space) fit(c *Case, random *rand.Rand) bool {
 	d := s.system()
 	c.Scenario.Cluster.Disk = scenarios.DiskOf(c.Seed)
+	isRegistry := d.Server.Is(system.AnyRegistry)
 	// A sync of all names at the start would hide that a node omits the sync of a folder.
-	c.Scenario.Cluster.UnsyncedStart = d.Can.RunUnadapted
-	if !d.Can.RunUnadapted {
-		// The faults come later. Fit must expect them, or it would judge the registry as in a calm run.
-		c.Scenario.Draw = &scenarios.Draw{}
-		c.load().Etcd.NewLeases = d.Design.ReplacesLeases && c.provides() && random.IntN(2) == 0
+	c.Scenario.Cluster.UnsyncedStart = !isRegistry
+	c.load().Etcd.NewLeases = d.Design.ReplacesLeases && c.provides() && random.IntN(2) == 0
+	if isRegistry {
 		scale := fit.ScaleFor(d, c.Scenario)
-		c.Until, c.Background = scale.At(c.Until), scale.Plan(c.Background)
+		c.Until = scale.At(c.Until)
+		c.Background = scale.Plan(c.Background)
 		c.Stretch = d.Timers.Stretch()
-		var err error
-		if c.Scenario, err = fit.ToContract(d, c.Scenario); err != nil {
-			return false // it has clients that only Nacos can serve
-		}
-		c.Scenario.Draw = nil
 	}
-	if d.Server.ImitatesNacos {
-		c.Scenario.Draw = &scenarios.Draw{} // as for a registry
-		c.Scenario = fit.AsNacos(c.Scenario)
-		c.Scenario.Draw = nil
+	var err error
+	if c.Scenario, err = fit.Unplanned(d, c.Scenario); err != nil {
+		return false // it has clients that only Nacos can serve
 	}
-	if d.Can.RunUnadapted && !d.Server.ImitatesNacos && !c.Fuzz {
+	if d.Promises(checker.Steady) && !s.AsNacos && !c.Fuzz {
 		c.expect(checker.Steady, checker.WellFormed)
 	}
 	if s.drawSettings(c, random) != nil {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"muster/internal/harness/search"
+	"muster/internal/system"
 	"muster/scenarios"
 )
 
@@ -52,7 +53,7 @@ func (s *Search) turnOf(number int) (turn int, special bool) {
 	switch {
 	case !s.hasSpecials():
 		following = 0
-	case !s.options.Space.system().Can.RunUnadapted:
+	case s.options.Space.system().Server.Is(system.AnyRegistry):
 		following = 2
 	}
 	cycle, within := number/(following+1), number%(following+1)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/system"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -19,9 +20,10 @@ type planner struct {
 
 // planner returns a planner with a swarm of the kinds of faults that suit a case.
 func (s Space) planner(c Case, roles []scenarios.Role, random *rand.Rand) *planner {
-	stores, ports := c.writes() || c.Fuzz, []int{run.RaftPort, run.MembersPort}
 	d := s.system()
-	stores = stores && d.Design.Persistent || d.Design.Disk
+	persists := d.Design.Persistent && (c.writes() || c.Fuzz)
+	stores := persists || d.Design.Disk
+	ports := []int{run.RaftPort, run.MembersPort}
 	if !d.Can.SpeakNacos {
 		ports = d.Server.Ports
 	}
@@ -61,7 +63,7 @@ func (s Space) planner(c Case, roles []scenarios.Role, random *rand.Rand) *plann
 	return &planner{c, scenarios.Planner{
 		Random: random, Intensity: intensity, Kinds: kinds, Roles: roles,
 		Nodes: c.Scenario.Cluster.Nodes, Until: c.Until, SlowTimers: c.slow(), Ports: ports, Plan: c.foreground(),
-		Bursts: c.slow() && random.IntN(5) < 3, CutsClients: d.Can.TakeNodeFlags, Stretch: c.Stretch,
+		Bursts: c.slow() && random.IntN(5) < 3, CutsClients: d.Server.Is(system.AnyNode), Stretch: c.Stretch,
 	}, preemption}
 }
 

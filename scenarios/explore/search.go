@@ -9,6 +9,7 @@ import (
 
 	"muster/checker"
 	"muster/internal/harness/search"
+	"muster/internal/system"
 	"muster/model"
 	"muster/model/run"
 	"muster/model/spelling"
@@ -55,7 +56,7 @@ func OpenContext(ctx context.Context, folder string, programs *simulated.Program
 		return nil, err
 	}
 	options.Space.otherNode = !programs.OwnNode()
-	if !options.Space.system().Can.TakeNodeFlags || options.Space.Applications != nil {
+	if !options.Space.system().Server.Is(system.AnyNode) || options.Space.Applications != nil {
 		options.Space.lacks = []string{profileFlag, snapshotFlag, membersFlag, limitsFlag}
 	} else if options.Space.lacks, err = lacking(ctx, programs); err != nil {
 		return nil, err
@@ -84,7 +85,7 @@ func (s Space) Validate() error {
 	if !slices.ContainsFunc(ignorable, func(p checker.Property) bool {
 		return !slices.Contains(s.Ignored, p) && (p != checker.Kept || s.Protocol != model.GRPC) &&
 			p != checker.Steady && p != checker.WellFormed && p != checker.Answers && // ordinary cases need others
-			(d.Can.RunUnadapted || s.Applications != nil || d.Promises(p))
+			(s.Applications != nil || d.Promises(p))
 	}) {
 		return errors.New("all properties are ignored; at least one must be judged")
 	}
@@ -133,7 +134,7 @@ func (s *Search) Progress() Progress { return s.corpus.progress() }
 
 // Lacks returns the optional flags and parts of the API that the node lacks. The search leaves out what needs them.
 func (s *Search) Lacks() []string {
-	if space := s.options.Space; !space.system().Can.TakeNodeFlags || space.Applications != nil {
+	if space := s.options.Space; !space.system().Server.Is(system.AnyNode) || space.Applications != nil {
 		return nil // such a search needs none
 	}
 	return s.options.Space.lacks

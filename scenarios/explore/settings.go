@@ -4,7 +4,6 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"muster/checker"
 	"muster/internal/base/pick"
 	"muster/internal/system"
 	"muster/internal/system/fit"
@@ -15,8 +14,8 @@ import (
 // ranges returns the ranges of the nodes' settings.
 func (s Space) ranges() []registries.Range {
 	d := s.system()
-	lacksLimits := d.Can.RunUnadapted && !s.has(limitsFlag)
-	if d.Server.ImitatesNacos || lacksLimits { // a prediction is about the usual settings
+	lacksLimits := !d.Server.Is(system.AnyRegistry) && !s.has(limitsFlag)
+	if s.AsNacos || lacksLimits { // a prediction is about the usual settings
 		return nil
 	}
 	return d.Server.Settings.Ranges
@@ -39,7 +38,7 @@ func (s Space) drawSettings(c *Case, random *rand.Rand) error {
 	if random.IntN(3) == 0 {
 		share, draw = 0.8, registries.Range.DrawLarge
 	}
-	compacts := s.system().Can.PersistLazily && random.IntN(3) > 0
+	compacts := s.system().Server.Is(system.AnyRegistry) && random.IntN(3) > 0
 	for _, r := range ranges {
 		drawn := random.Float64() < share || r.Always || r.Compacts && compacts
 		if !drawn || c.variety().Ballast && r.Setting == limitsFlag[len("--"):] {
@@ -59,7 +58,7 @@ func (s Space) drawSettings(c *Case, random *rand.Rand) error {
 		return nil
 	}
 	c.Scenario.Cluster.Settings = settings
-	return c.followSettings(s.system())
+	return fit.ToSettings(s.system(), &c.Scenario, c.waitLonger)
 }
 
 // drawChecks draws only the settings that make a server check itself.
@@ -87,26 +86,6 @@ func (c *Case) configure(configure func(scenarios.Scenario) (scenarios.Scenario,
 	c.Scenario, err = configure(c.Scenario)
 	c.Scenario.Lasts, c.load().Stop, c.Scenario.SettingsFlag = lasts, stop, ""
 	return err
-}
-
-// followSettings moves the bounds that depend on the settings, and lengthens the run for them.
-func (c *Case) followSettings(d system.Description) error {
-	// A longer run has more writes, which may raise a bound a little more.
-	for usual := c.Scenario.Bounds; ; {
-		s := c.Scenario
-		s.Bounds = usual
-		effect, err := fit.Assess(d, s)
-		if err != nil {
-			return err
-		}
-		bounds := fit.Bounds(s, effect, checker.Bounds{})
-		more := bounds.OrDefaults().Converge - c.Scenario.Bounds.OrDefaults().Converge
-		c.Scenario.Bounds = bounds
-		if more <= 0 {
-			return nil
-		}
-		c.waitLonger(more)
-	}
 }
 
 // waitLonger postpones what follows the recovery.

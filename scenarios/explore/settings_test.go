@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/system"
 	"muster/internal/system/fit"
 	"muster/registries"
 	"muster/registries/consul"
@@ -75,5 +76,15 @@ func TestASettingsFileLeavesOnlyTheChecksToDraw(t *testing.T) {
 			drawn[fmt.Sprint(g.Draw(random).Scenario.Cluster.Settings)] = true
 		}
 		require.Equal(t, want, slices.Sorted(maps.Keys(drawn)))
+	}
+}
+
+// A user's node gets drawn limits only if it accepts their flags, and then needs the same bounds as muster's node.
+func TestAUsersNodeGetsTheBoundsOfItsDrawnSettings(t *testing.T) {
+	users, err := SpaceOf(system.Node(system.Program{Package: "example.com/node"}), scenarios.PreemptSome, nil)
+	require.NoError(t, err)
+	for seed := range uint64(30) {
+		want := Space{}.draw(rand.New(rand.NewPCG(seed, 1)))
+		require.Equal(t, want, users.draw(rand.New(rand.NewPCG(seed, 1))))
 	}
 }

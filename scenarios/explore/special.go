@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"muster/internal/base/pick"
+	"muster/internal/system"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -57,15 +58,15 @@ func ofSpace(draw func(Space, *rand.Rand) (Case, bool)) func(*Search, *rand.Rand
 // hasSpecials reports whether the search has special rounds. On muster's node they rely on its audits,
 // which a defect switches off.
 func (s *Search) hasSpecials() bool {
-	space, d := s.options.Space, s.options.Space.system()
-	return !s.options.Unguided && d.Clients.Case == nil && !d.Server.ImitatesNacos && len(space.Defects) == 0 &&
+	space := s.options.Space
+	return !s.options.Unguided && space.Hunt == nil && !space.AsNacos && len(space.Defects) == 0 &&
 		space.Preempting != scenarios.PreemptAll
 }
 
 // special returns the special case with a number, from 0.
 func (s *Search) special(number int, random *rand.Rand) Case {
 	switch {
-	case s.options.Space.system().Can.RunUnadapted:
+	case !s.options.Space.system().Server.Is(system.AnyRegistry):
 		return s.specialOf(specials[number%len(specials)], random)
 	case number%crowdEvery == crowdEvery-1:
 		return s.specialNamed("crowd", random)
@@ -85,8 +86,9 @@ func (s *Search) specialNamed(name string, random *rand.Rand) Case {
 
 // specialOf returns a case of a kind, or an ordinary one if the space does not have that kind.
 func (s *Search) specialOf(kind specialKind, random *rand.Rand) Case {
-	space, drawing := s.options.Space, *s
-	adapts := !space.system().Can.RunUnadapted
+	space := s.options.Space
+	drawing := *s
+	adapts := space.system().Server.Is(system.AnyRegistry)
 	drawing.options.Space.unfitted = adapts
 	c, possible := kind.draw(&drawing, random)
 	if possible && adapts {
@@ -189,7 +191,7 @@ func (s Space) drawContest(random *rand.Rand) (Case, bool) {
 			scenarios.At(at, scenarios.SlowLink(scenarios.Node(i+1), scenarios.Others, delay)),
 			scenarios.At(at+turn, scenarios.Heal()))
 		node := scenarios.Node(i + 1)
-		if s.system().Can.PersistLazily && random.IntN(2) == 0 { // it also applies writes late
+		if s.system().Server.Is(system.AnyRegistry) && random.IntN(2) == 0 { // it also applies writes late
 			c.Scenario.Plan = c.Scenario.Plan.With(scenarios.Plan{
 				scenarios.At(at, scenarios.SlowDisk(node, delay)), scenarios.At(at+turn, scenarios.DiskRepair(node)),
 			})

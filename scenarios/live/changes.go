@@ -2,15 +2,14 @@ package live
 
 import (
 	"muster/internal/stage/settings"
+	"muster/internal/system"
 	"muster/model/run"
-	"muster/registries"
 	"muster/scenarios"
 )
 
 // Changes returns what Boot has given the nodes, besides what the deployment asks for.
 func (s *Stage) Changes(d scenarios.Deployment) []run.Change {
-	release := s.options.Release
-	if s.system.Can.TakeNodeFlags {
+	if s.system.Server.Is(system.AnyNode) {
 		changes := []run.Change{settings.Insecure()}
 		if _, shared := s.host.(*loopback); shared {
 			changes = append(changes, run.Change{Name: healthChecksFlag, Value: "false", Default: "true",
@@ -19,8 +18,8 @@ func (s *Stage) Changes(d scenarios.Deployment) []run.Change {
 		return changes
 	}
 	return settings.Changes(d.Cluster.Nodes, func(self int) []run.Change {
-		tuning := release.tuning(d, scenarios.NodeName(self+1))
-		effect, _ := registries.Assess(release.Registry, tuning) // fitting a scenario reports the error
+		tuning := settings.Tuning(d, scenarios.NodeName(self+1), false)
+		effect, _ := s.system.Server.Settings.Assess(tuning) // fitting a scenario reports the error
 		return effect.Changes
 	})
 }

@@ -8,9 +8,10 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/system"
+	"muster/internal/system/fit"
 	"muster/model/run"
 	"muster/scenarios"
-	"muster/scenarios/foreign"
 )
 
 // translation implements one kind of fault on processes and their network.
@@ -197,7 +198,7 @@ func (s *Stage) Strike(ctx context.Context, injection scenarios.Injection) (time
 		return s.Now(), s.operate(injection)
 	}
 	upgrades := injection.Kind == run.KindUpgrade && s.options.NextRelease != nil
-	if err := foreign.Takes(injection.Kind); err != nil && !s.system.Can.TakeNodeFlags && !upgrades {
+	if err := fit.Takes(injection.Kind); err != nil && !s.system.Server.Is(system.AnyNode) && !upgrades {
 		return 0, err
 	}
 	if injection.Port != 0 || injection.UDP {

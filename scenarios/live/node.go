@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"muster/internal/stage/postmortem"
+	"muster/internal/system"
 	"muster/scenarios"
 )
 
@@ -36,13 +37,14 @@ func (s *Stage) untilAccepts(name string) func(context.Context) error {
 // learns of all exits so far, and they violate the property running.
 func (s *Stage) failedToStart(ctx context.Context, cluster scenarios.Cluster, p *process, err error) error {
 	flag, line := p.refusedFlag()
+	mayLackFlags := s.system.Server.Is(system.KindUsersNode)
 	switch l, shared := s.host.(*loopback); {
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case !p.running() && flag == "" && len(cluster.Settings) > 0,
-		!p.running() && flag != "" && !s.system.Can.RefuseFlags && cluster.Tuned():
+		!p.running() && flag != "" && !mayLackFlags && cluster.Tuned():
 		return postmortem.RefusedSettings(p.name, cluster.NodeArguments(p.name), p.firstLines())
-	case !s.system.Can.RefuseFlags || flag == "":
+	case !mayLackFlags || flag == "":
 		s.news.release()
 		return err
 	case flag == healthChecksFlag && shared:

@@ -113,9 +113,6 @@ func (r Release) flags() []string {
 	return []string{"--registry", r.String()}
 }
 
-// needsDriver reports whether clients need the registry's own driver.
-func (r *Release) needsDriver() bool { return r != nil && r.Facts().Own }
-
 // java reports whether nodes are Java programs.
 func (r *Release) java() bool { return r != nil && r.Facts().Java }
 
@@ -157,13 +154,13 @@ func (s *Stage) prepareNodes(ctx context.Context, d scenarios.Deployment, names,
 const maxSettling = 2 * time.Minute
 
 // settle waits for registries.Effect.Settling. A single node has no peers to settle with.
-func (r *Release) settle(ctx context.Context, d scenarios.Deployment) error {
+func (s *Stage) settle(ctx context.Context, d scenarios.Deployment) error {
 	if d.Cluster.Nodes == 1 {
 		return nil
 	}
 	var longest time.Duration
 	for _, node := range d.Cluster.DistinctNodes() {
-		effect, err := registries.Assess(r.Registry, r.tuning(d, node))
+		effect, err := s.system.Server.Settings.Assess(settings.Tuning(d, node, false))
 		if err != nil {
 			return fmt.Errorf("live stage: cluster.settings: %w", err)
 		}
@@ -180,9 +177,9 @@ func ForRegistry(scenario scenarios.Scenario, registry registries.Registry) (sce
 // allowance returns the time for restarts that a scenario from ForRegistry has to spare. If the registry converges
 // slowly, that time overlaps with the time to converge, and the run is extended by the time that the restarts really
 // take.
-func allowance(facts registries.Facts) time.Duration {
-	if facts.Promises.Converges > 0 {
+func allowance(timers system.Timers) time.Duration {
+	if timers.Converge > 0 {
 		return 0
 	}
-	return facts.Restarts
+	return timers.Restart
 }

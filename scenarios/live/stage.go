@@ -12,13 +12,11 @@ import (
 	"sync"
 	"time"
 
-	"muster/internal/stage/traits"
 	"muster/internal/system"
 	"muster/model"
 	"muster/model/run"
 	"muster/registries/access"
 	"muster/registries/leftovers"
-	"muster/registries/nacos"
 	"muster/scenarios"
 )
 
@@ -45,7 +43,7 @@ type Options struct {
 	Loopback bool
 }
 
-// system describes what the options start.
+// system describes what the options start, for a caller that has no description.
 func (options Options) system() system.Description {
 	switch {
 	case options.Release != nil:
@@ -97,10 +95,13 @@ type Stage struct {
 }
 
 // New returns a stage for one run.
-func New(options Options) *Stage {
+func New(options Options) *Stage { return NewOf(options.system(), options) }
+
+// NewOf is New for muster's commands, which have a description of what the options start.
+func NewOf(d system.Description, options Options) *Stage {
 	return &Stage{
 		options:   options,
-		system:    options.system(),
+		system:    d,
 		processes: map[string]*process{},
 		injected:  map[int]*injected{},
 		clocks:    map[string]*fakeClock{},
@@ -167,7 +168,7 @@ func (s *Stage) Boot(
 		return nil, err
 	}
 	if s.system.Can.AwaitNodes {
-		if err := s.options.Release.settle(ctx, deployment); err != nil {
+		if err := s.settle(ctx, deployment); err != nil {
 			return nil, err
 		}
 		s.began = time.Now() // some registries take longer to start than a scenario lasts
@@ -204,11 +205,11 @@ func (s *Stage) startNodes(ctx context.Context, deployment scenarios.Deployment,
 		}
 	}
 	running := names[:deployment.Cluster.Nodes]
-	if s.system.Can.TakeNodeFlags {
+	if s.options.Release == nil {
 		for _, name := range names {
 			s.processes[name] = s.newProcess(name, s.nodeArguments(name, deployment),
 				deployment.Cluster.FailpointEnvironment()...)
-			if !s.system.Can.ShowKnownBehaviour || s.options.Next != "" {
+			if s.options.Node != "" || s.options.Next != "" {
 				s.processes[name].untilAccepts = s.untilAccepts(name)
 			}
 		}
@@ -258,8 +259,8 @@ func (s *Stage) startWorkload(
 
 // newWorkload returns a process of muster's clients, not yet started.
 func (s *Stage) newWorkload(deployment scenarios.Deployment, machine string, arguments []string) *process {
-	if s.options.Release.needsDriver() {
-		arguments = append(arguments, "--registry", s.options.Release.Facts().Name)
+	if !s.system.Can.SpeakNacos {
+		arguments = append(arguments, "--registry", s.system.Server.Name)
 	}
 	if s.api != "" {
 		arguments = append(arguments, "--api", string(s.api))
@@ -352,7 +353,7 @@ func (s *Stage) Delay() time.Duration {
 	if !s.system.Can.AwaitNodes {
 		return 0
 	}
-	return max(0, s.waited-allowance(s.options.Release.Facts()))
+	return max(0, s.waited-allowance(s.system.Timers))
 }
 
 // Finish shuts down all programs. The clients go first, so that their pending operations are recorded.
@@ -377,7 +378,7 @@ func (s *Stage) Finish(ctx context.Context) (scenarios.Ending, error) {
 	errs := make([]error, len(s.processes))
 	for i, name := range sortedNames(s.processes) {
 		ending.Go(func() {
-			if s.system.Can.PersistLazily {
+			if s.system.Server.Is(system.AnyRegistry) {
 				errs[i] = s.processes[name].kill() // some are slow to shut down, and their data is discarded
 				return
 			}
@@ -392,27 +393,20 @@ func (s *Stage) Finish(ctx context.Context) (scenarios.Ending, error) {
 		spent += s.processes[name].spent()
 	}
 	said := scenarios.Ending{
-		Guests:     guests,
-		Versions:   versions(),
-		Options:    map[string]string{"network": s.host.describe()},
-		Flags:      s.flags(),
-		CPU:        spent,
-		Host:       host,
-		Weaknesses: scenarios.NodeWeaknesses(s.system.Can.RefuseFlags),
-		Traits:     traits.OfNode(s.system.Can.RefuseFlags),
+		Guests:   guests,
+		Versions: versions(),
+		Options:  map[string]string{"network": s.host.describe()},
+		Flags:    s.flags(),
+		CPU:      spent,
+		Host:     host,
 	}
-	if s.asNacos {
-		said.Weaknesses = nacos.Registry{}.Facts().Weaknesses
-		said.Traits = traits.Of(nacos.Registry{}.Facts())
-		said.Traits.KeepsOverrides = true // it is still muster's node
-	}
+	said.Weaknesses, said.Traits = s.system.Recorded(s.asNacos)
 	if load := loadAverage(); load != "" {
 		said.Options[OptionLoad] = load
 	}
-	if release := s.options.Release; !s.system.Can.TakeNodeFlags {
+	if release := s.options.Release; release != nil {
 		said.Versions[release.Facts().Name] = release.Version
 		maps.Copy(said.Options, release.Facts().Options)
-		said.Weaknesses, said.Traits = release.Facts().Weaknesses, traits.Of(release.Facts())
 	}
 	if s.api != "" {
 		said.Options[optionAPI] = string(s.api)
@@ -432,11 +426,11 @@ func (s *Stage) Finish(ctx context.Context) (scenarios.Ending, error) {
 // flags returns the flags of muster live that recreate this stage.
 func (s *Stage) flags() []string {
 	var flags []string
-	if !s.system.Can.TakeNodeFlags {
+	if s.options.Release != nil {
 		flags = s.options.Release.flags()
 	}
-	if node := s.system.Server.Program.Package; node != "" {
-		flags = append(flags, "--node", node)
+	if s.options.Node != "" {
+		flags = append(flags, "--node", s.options.Node)
 	}
 	if s.options.Next != "" {
 		flags = append(flags, "--node-next", s.options.Next)

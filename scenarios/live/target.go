@@ -14,11 +14,10 @@ import (
 
 	"muster/internal/stage/nacosapi"
 	"muster/internal/stage/ownership"
-	"muster/internal/stage/traits"
+	"muster/internal/system"
 	"muster/internal/system/fit"
 	"muster/model"
 	"muster/model/run"
-	"muster/registries"
 	"muster/registries/access"
 	"muster/registries/leftovers"
 	"muster/registries/nacos"
@@ -45,8 +44,8 @@ type Target struct {
 	nodes   string
 	// driver is the --registry flag for the workload and for muster. It is nil for the Nacos protocols.
 	driver []string
-	// facts describe the registry that the cluster runs.
-	facts registries.Facts
+	// system describes the registry that the cluster runs.
+	system system.Description
 	// scenarioLoad is what the clients do, with the names that they use on the target.
 	scenarioLoad model.Load
 	// heard is the function given to Listen, or nil.
@@ -80,11 +79,9 @@ func OnRunningNodes(scenario scenarios.Scenario, nodes int) scenarios.Scenario {
 func NewTarget(workload string, addresses []string, token string, login scenarios.Login) *Target {
 	return &Target{
 		workload: workload, addresses: addresses, login: login, scope: ownership.Of(token), warnings: io.Discard,
-		facts: nacos.Registry{}.Facts(),
+		system: system.Registry(nacos.Registry{}, ""),
 	}
 }
-
-func (t *Target) speaksNacos() bool { return t.driver == nil }
 
 // Secure sets the TLS and the login of the clients. Call it before Boot. No secret is written to the run folder.
 func (t *Target) Secure(a access.Access) *Target {
@@ -107,14 +104,14 @@ func (t *Target) Boot(
 	if err != nil {
 		return nil, fmt.Errorf("live stage: %w", err)
 	}
-	if t.speaksNacos() && t.access.API == "" {
+	if t.system.Can.SpeakNacos && t.access.API == "" {
 		t.access.API, err = nacosapi.Cluster{URLs: t.addresses, Access: t.access}.Detect(ctx)
 		if err != nil && !errors.Is(err, access.ErrDenied) { // the clients log in by themselves
 			return nil, fmt.Errorf("live stage: %w", err)
 		}
 	}
-	if modes := confined.ReadModes; t.speaksNacos() { // ForTarget has removed such reads if the nodes lack them
-		t.facts.Promises.Linearizable = len(modes) == 0 || slices.Contains(modes, model.ReadLinearizable)
+	if modes := confined.ReadModes; t.system.Can.SpeakNacos { // ForTarget has removed the reads that the nodes lack
+		t.system.Traits.OnlyLocalReads = len(modes) > 0 && !slices.Contains(modes, model.ReadLinearizable)
 	}
 	t.announce(deployment.Load)
 	deployment.Load, t.scenarioLoad = confined, confined
@@ -132,7 +129,7 @@ func (t *Target) Boot(
 	if err != nil {
 		return nil, fmt.Errorf("live stage: %w", err)
 	}
-	if !t.speaksNacos() {
+	if !t.system.Can.SpeakNacos {
 		arguments = append(arguments, "--withdraw")
 	}
 	t.clients = t.newProcess(slices.Concat([]string{t.workload}, arguments, t.workloadFlags()))
@@ -240,7 +237,7 @@ func (t *Target) Finish(ctx context.Context) (scenarios.Ending, error) {
 	}
 	guests, err := Programs{Workload: t.workload}.identify()
 	options := map[string]string{
-		"target": strings.Join(t.addresses, ","), "target-registry": t.facts.Name, "namespace": t.Namespace(),
+		"target": strings.Join(t.addresses, ","), "target-registry": t.system.Server.Name, "namespace": t.Namespace(),
 	}
 	if t.access.API != "" {
 		options[optionAPI] = string(t.access.API)
@@ -252,8 +249,8 @@ func (t *Target) Finish(ctx context.Context) (scenarios.Ending, error) {
 		Flags:      t.flags(),
 		CPU:        spent,
 		Host:       host,
-		Weaknesses: t.facts.Weaknesses,
-		Traits:     traits.Of(t.facts),
+		Weaknesses: t.system.Weaknesses,
+		Traits:     t.system.Traits,
 	}, errors.Join(append(failed, err)...)
 }
 

@@ -52,7 +52,7 @@ func (t *Target) clean(ctx context.Context) error {
 }
 
 // listsServices reports whether the clients can list and delete a namespace's services.
-func (t *Target) listsServices() bool { return t.speaksNacos() && t.access.API.Administers() }
+func (t *Target) listsServices() bool { return t.system.Can.SpeakNacos && t.access.API.Administers() }
 
 func (t *Target) warnIncomplete(namespace, problem string) {
 	fmt.Fprintf(t.warnings, "muster: warning: the clean-up of the namespace %s is incomplete: %s\n",

@@ -1,6 +1,7 @@
 package live
 
 import (
+	"muster/internal/system"
 	"muster/registries"
 	"muster/scenarios"
 )
@@ -17,7 +18,7 @@ func ForRegistryTarget(
 // NewRegistryTarget is like NewTarget, for a scenario from ForRegistryTarget.
 func NewRegistryTarget(workload string, addresses []string, token string, registry registries.Registry) *Target {
 	t := NewTarget(workload, addresses, token, scenarios.Login{})
-	t.facts = registry.Facts()
-	t.driver = []string{"--registry", t.facts.Name}
+	t.system = system.Registry(registry, "")
+	t.driver = []string{"--registry", t.system.Server.Name}
 	return t
 }

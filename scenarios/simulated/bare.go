@@ -11,7 +11,7 @@ import (
 )
 
 // SpeaksNacos reports whether the nodes serve the API of Nacos.
-func (p *Programs) SpeaksNacos() bool { return p.nodes().nacos }
+func (p *Programs) SpeaksNacos() bool { return p.nodes().system.Can.SpeakNacos }
 
 // BootNodes returns a world with a cluster's nodes and no workload, after it has run for age. It also returns the
 // addresses at which the nodes serve clients. Nothing is recorded. The caller must close the world.

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"muster/internal/stage/settings"
+	"muster/internal/system"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -14,7 +15,7 @@ const forGuests = "simulated machines have this environment"
 // Changes returns what Boot gives the nodes, besides what the deployment asks for.
 func (s *Stage) Changes(d scenarios.Deployment) []run.Change {
 	server := s.programs.nodes()
-	if server.nodeFlags {
+	if server.system.Server.Is(system.AnyNode) {
 		return append(settings.Variables(s.programs.registry.Env, nil, forGuests), settings.Insecure())
 	}
 	nodes := s.nodeMachines(d.Cluster.Nodes)

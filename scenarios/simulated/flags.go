@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"muster/internal/stage/postmortem"
+	"muster/internal/system"
 	"muster/scenarios"
 	"muster/sim"
 )
@@ -40,7 +41,7 @@ func (p *Programs) Refusal(ctx context.Context, scenario scenarios.Scenario) (fl
 // Starts boots a scenario's nodes. It returns an error with a node's own words if that exits before it listens.
 func (p *Programs) Starts(ctx context.Context, scenario scenarios.Scenario) error {
 	c := &scenario.Cluster
-	if p.nodes().nodeFlags { // the spares of other servers never start
+	if p.nodes().system.Server.Is(system.AnyNode) { // the spares of other servers never start
 		c.Nodes, c.Spares = c.Nodes+c.Spares, 0
 	}
 	failed, err := p.failedStart(ctx, scenario)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"muster/internal/system"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim"
@@ -38,7 +39,7 @@ var diskFaults = map[run.Kind]translation{
 			prefix := dataFolder
 			if now.injection.Files != "" {
 				prefix += "/" + now.injection.Files
-			} else if server := s.programs.nodes(); !server.nodeFlags {
+			} else if server := s.programs.nodes(); !server.system.Server.Is(system.AnyNode) {
 				prefix += "/" + server.Checksummed
 			}
 			damage, err := m.RotDisk(now.injection.Bits, prefix)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/system"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim"
@@ -86,7 +87,7 @@ func crashWriting(_ context.Context, s *Stage, now *injected, m *sim.Machine) er
 		return err
 	}
 	var old int64 // bytes that may be in a file which a server never syncs
-	if s.programs != nil && !s.programs.nodes().nodeFlags {
+	if s.programs != nil && !s.programs.nodes().system.Server.Is(system.AnyNode) {
 		old = m.Disk().Tearable()
 	}
 	for end := s.world.Now() + awaitsWrites; s.world.Now() < end && m.Disk().Tearable() <= old; {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 
+	"muster/internal/system"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim"
@@ -36,6 +37,9 @@ func (p *Programs) UseNode(ctx context.Context, name string, node guest.Program)
 		return err
 	}
 	p.node = name
+	if p.nodes().system.Server.Is(system.AnyNode) {
+		p.server = &Server{Port: nodePort, Scheme: "http", system: system.Node(system.Program{Package: name})}
+	}
 	p.next.build = func(context.Context) (sim.Program, run.Guest, error) {
 		return sim.Program{}, run.Guest{}, fmt.Errorf(
 			"%w: there is no next build of %s to upgrade to; name one with --node-next PACKAGE",
@@ -57,7 +61,7 @@ func (p *Programs) UseOwnNode(ctx context.Context, from guest.Options) (err erro
 }
 
 // OwnNode reports whether the nodes run muster's own program.
-func (p *Programs) OwnNode() bool { return p.node == "" && p.nodes().nodeFlags }
+func (p *Programs) OwnNode() bool { return p.nodes().system.Server.Is(system.KindOwnNode) }
 
 // UseWorkload replaces the program that runs the clients. It gets --nodes NAME=URL,…, --load JSON and --seed NUMBER,
 // and must print history records.

@@ -22,7 +22,7 @@ type Programs struct {
 	registry, workload sim.Program
 	node               string        // from UseNode; empty for muster's node
 	tags               string        // from RecordTags
-	server             *Server       // from ServerPrograms, or nil
+	server             *Server       // from ServerPrograms or UseNode, or nil
 	clients            guest.Program // from ServerPrograms
 	guests             []run.Guest
 	applications       []application // from UseApplication

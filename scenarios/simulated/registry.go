@@ -11,7 +11,7 @@ import (
 
 	"muster/internal/stage/clients"
 	"muster/internal/stage/released"
-	"muster/internal/stage/traits"
+	"muster/internal/system"
 	"muster/model/run"
 	"muster/registries"
 	"muster/scenarios/foreign"
@@ -54,7 +54,9 @@ func RegistryServer(registry registries.Registry, version string) Server {
 	if len(facts.Flags) > 0 {
 		server.Flags = facts.Flags
 	}
-	server.Weaknesses, server.traits, server.nacos = facts.Weaknesses, traits.Of(facts), !facts.Own
+	server.system = system.Registry(registry, version)
+	server.Weaknesses = facts.Weaknesses
+	server.system.Weaknesses = nil // the caller may change those of the server
 	if facts.Own {
 		server.clientArguments = []string{"--registry", facts.Name}
 	}
@@ -83,17 +85,19 @@ func ServerOf(registry registries.Registry, version string) Server {
 		effect, _ := registries.Assess(registry, tuning) // fitting a scenario reports the error
 		return launch{command.Arguments[1:], command.Environment, command.Files, effect.Changes}, nil
 	}
-	return Server{
+	server := Server{
 		Env: slices.Concat(facts.Guest.Environment, guestEnv), Port: facts.Ports[0], Scheme: "http",
-		launcher: launcher, parseLog: facts.Guest.Hear, startInterval: facts.StartInterval,
+		launcher: launcher, parseLog: facts.Guest.Hear,
 	}
+	server.system.Timers = system.Registry(registry, version).Timers
+	return server
 }
 
 // recordState translates a log line of a third-party node into the event that muster's node would log, and records it.
 func (s *Stage) recordState(line sim.Line) {
 	server := s.programs.nodes()
 	if s.upgraded[line.Machine] {
-		server = cmp.Or(s.programs.next.server, &nodeServer)
+		server = cmp.Or(s.programs.next.server, &ownNode)
 	}
 	if server.parseLog == nil ||
 		!slices.ContainsFunc(s.machines[:s.nodes], func(m *sim.Machine) bool { return m.Name() == line.Machine }) {

@@ -7,13 +7,13 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"time"
 
 	"muster/internal/stage/settings"
+	"muster/internal/system"
+	"muster/internal/system/fit"
 	"muster/model/run"
 	"muster/registries"
 	"muster/scenarios"
-	"muster/scenarios/foreign"
 	"muster/sim"
 	"muster/sim/guest"
 )
@@ -40,28 +40,22 @@ type Server struct {
 	Flags []string
 	// Weaknesses are the tolerances that the server's design needs.
 	Weaknesses *run.Weaknesses
-	// traits are nil unless the server is a registry.
-	traits *run.Traits
 
+	// system describes muster's node, a replacement or a registry. It is zero for any other server.
+	system system.Description
 	// launcher is a Start that can fail. self is the node's index.
 	launcher func(self int, nodes []run.Machine, tuning registries.Tuning) (launch, error)
-	// startInterval is the time between the first starts of two nodes.
-	startInterval time.Duration
 	// parseLog is a registries.Guest.Hear, or nil if the server logs muster's own events or none.
 	parseLog func(line string) (registries.State, bool)
 	// clientArguments are added to the workload's command line.
 	clientArguments []string
-	// nacos is set if the server speaks the API of Nacos.
-	nacos bool
-	// nodeFlags is set if the server has the command line of muster's node, and so can also change its members.
-	nodeFlags bool
 }
 
-// nodeServer is the Server of muster's node and of a program from UseNode.
-var nodeServer = Server{Port: nodePort, Scheme: "http", nacos: true, nodeFlags: true}
+// ownNode is the Server of muster's node.
+var ownNode = Server{Port: nodePort, Scheme: "http", system: system.OwnNode()}
 
 // nodes returns the server that the nodes run.
-func (p *Programs) nodes() *Server { return cmp.Or(p.server, &nodeServer) }
+func (p *Programs) nodes() *Server { return cmp.Or(p.server, &ownNode) }
 
 // Command returns the arguments of nodes[self], and the initial files on its disk by path.
 func (s Server) Command(self int, nodes []run.Machine) (arguments []string, files map[string]string, err error) {
@@ -144,8 +138,9 @@ func (p *Programs) ServerModules() (server, clients guest.Program) {
 
 // takes returns an error for a kind of fault that the nodes do not support.
 func (p *Programs) takes(kind run.Kind) error {
-	if p.nodes().nodeFlags || kind == run.KindUpgrade && p.next.name != "" {
+	hasNext := kind == run.KindUpgrade && p.next.name != ""
+	if p.nodes().system.Server.Is(system.AnyNode) || hasNext {
 		return nil
 	}
-	return foreign.Takes(kind)
+	return fit.Takes(kind)
 }

@@ -36,7 +36,7 @@ func (s *Stage) runFor(d time.Duration) error {
 	}
 	for len(s.waiting) > 0 {
 		next := s.waiting[0]
-		if left := time.Duration(next)*s.programs.nodes().startInterval - s.world.Now(); left > 0 {
+		if left := time.Duration(next)*s.programs.nodes().system.Timers.StartInterval - s.world.Now(); left > 0 {
 			return s.world.Run(min(d, left))
 		}
 		s.waiting = s.waiting[1:]
@@ -52,7 +52,7 @@ func (s *Stage) runFor(d time.Duration) error {
 // holdBack pauses all members but the first before they have run, if the server's nodes start one after the other.
 // runFor resumes them.
 func (s *Stage) holdBack(members int) error {
-	if s.programs.nodes().startInterval == 0 {
+	if s.programs.nodes().system.Timers.StartInterval == 0 {
 		return nil
 	}
 	for i := 1; i < members; i++ {

@@ -26,13 +26,12 @@ import (
 	"muster/model/run"
 	"muster/reports"
 	"muster/scenarios"
-	"muster/scenarios/explore"
 )
 
 // Options configure a comparison.
 type Options struct {
 	Spec source.Spec
-	// Against names the base; see source.Spec.Base.
+	// Against names the base; see source.Resolved.Base.
 	Against string
 	// Seed is the first seed of each scenario, or the seed of a search. If it is nil, it is the scenario's own, or 1.
 	Seed *uint64
@@ -89,8 +88,8 @@ func (o Options) Explore(ctx context.Context, ignored []string, limit int) error
 		return err
 	}
 	c.ignored, c.maxCases = ignored, limit
-	space := spaceOf(c.named.Spec, ignored)
-	if space.Applications, err = fit.Searched(c.named.Spec.Describe(), explore.ApplicationScenario()); err != nil {
+	space, err := spaceOf(c.named.Spec, ignored)
+	if err != nil {
 		return err
 	}
 	if err := space.Validate(); err != nil {
@@ -118,12 +117,14 @@ func (o Options) resolve(ctx context.Context, command string) (_ *comparison, er
 	if o.Limit <= 0 {
 		return nil, fmt.Errorf("--for must be positive, such as 10m; got %v", o.Limit)
 	}
-	if o.Spec, err = o.Spec.Resolve(); err != nil {
+	resolved, err := o.Spec.Resolve()
+	if err != nil {
 		return nil, err
 	}
+	o.Spec = resolved.Spec
 	c := &comparison{Options: o, rerun: simulate.RunAndSave}
 	c.folder = filepath.Join(o.Out, runs.Name(command, "against", o.Spec.Slug()))
-	if c.named, err = o.Spec.Base(ctx, o.Against); err != nil {
+	if c.named, err = resolved.Base(ctx, o.Against); err != nil {
 		return nil, err
 	}
 	if was, is := c.named.Spec.File(), o.Spec.File(); is != nil && was.PromisesHash() != is.PromisesHash() {

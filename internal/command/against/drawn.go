@@ -8,11 +8,7 @@ import (
 	"math/rand/v2"
 	"slices"
 
-	"muster/checker"
-	"muster/internal/system/fit"
 	"muster/internal/system/source"
-	"muster/model"
-	"muster/scenarios"
 	"muster/scenarios/explore"
 )
 
@@ -38,17 +34,16 @@ type drawn struct {
 	varied map[*candidate]int
 }
 
-// spaceOf returns the cases that a search of a system may draw.
-func spaceOf(spec source.Spec, ignored []string) explore.Space {
-	space := explore.Space{
-		Protocol: model.Protocol(spec.Protocol), Profile: scenarios.Profile(spec.Profile), Preempting: spec.Preempting,
-		Configure: fit.Configurer(spec.Describe()),
+// spaceOf returns the cases that a search of a base may draw.
+func spaceOf(base source.Spec, ignored []string) (explore.Space, error) {
+	resolved, err := base.Resolve()
+	if err != nil {
+		return explore.Space{}, err
 	}
-	space.Registry = spec.Describe().Server.Driver
-	for _, name := range ignored {
-		space.Ignored = append(space.Ignored, checker.Property(name))
+	if !base.Applications.Any() { // the drawn cases of a comparison do not imitate Nacos
+		resolved.Server.ImitatesNacos = false
 	}
-	return space
+	return explore.SpaceOf(resolved.Description, base.Preempting, ignored)
 }
 
 // draw returns the source of the cases that the base supports. If the new build lacks anything else, it is worse.

@@ -14,11 +14,11 @@ import (
 func TestDrawnCasesGetTheSettingsFile(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "etcd.yml")
 	require.NoError(t, os.WriteFile(path, []byte("election-timeout: 4000\n"), 0o666))
-	spec, err := source.Spec{Registry: "etcd", Variant: source.Variant{Settings: path}}.Resolve()
+	space, err := spaceOf(source.Spec{Registry: "etcd", Variant: source.Variant{Settings: path}}, nil)
 	require.NoError(t, err)
 	calm, err := scenarios.Find("calm")
 	require.NoError(t, err)
-	configured, err := spaceOf(spec, nil).Configure(calm)
+	configured, err := space.Configure(calm)
 	require.NoError(t, err)
 	require.Equal(t, map[string]string{"election-timeout": "4000"}, configured.Cluster.Settings)
 	require.Equal(t, scenarios.ServerDefaults, configured.Cluster.Defaults)

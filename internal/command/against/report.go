@@ -19,6 +19,7 @@ import (
 	"muster/internal/harness/runs"
 	"muster/internal/results/exit"
 	"muster/internal/results/regression"
+	"muster/internal/system"
 	"muster/internal/system/source"
 	"muster/model/run"
 	"muster/reports"
@@ -81,8 +82,8 @@ func (c *comparison) report(ctx context.Context, ended error) error {
 
 // unjudged returns the promises of a registry that none of the drawn cases has decided.
 func (c *comparison) unjudged() (names []string) {
-	d := c.Spec.Describe()
-	if d.Can.RunUnadapted || c.listed != nil {
+	d := c.builds.changed.Description
+	if !d.Server.Is(system.AnyRegistry) || c.listed != nil {
 		return nil
 	}
 	for _, property := range checker.Properties {
@@ -101,7 +102,7 @@ func (c *comparison) reportIdentical() error {
 
 // write prints and saves a report. Its error carries the exit code, and includes an earlier one.
 func (c *comparison) write(r regression.Report, earlier error) error {
-	r.Base, r.Changed = c.named.Name, cmp.Or(c.Spec.Describe().Server.ID, "the work tree")
+	r.Base, r.Changed = c.named.Name, cmp.Or(c.builds.changed.Server.ID, "the work tree")
 	if len(c.Spec.Defects) > 0 {
 		r.Changed += " with " + words.ListOf(c.Spec.Defects)
 	}

@@ -182,7 +182,9 @@ func TestCommandsNameAScenarioOfTheCatalog(t *testing.T) {
 
 func TestAComparisonNamesThePromisesThatNoRunHasJudged(t *testing.T) {
 	s := stage(t)
-	s.Spec.Registry = "etcd@3.6.16"
+	etcd, err := source.Spec{Registry: "etcd@3.6.16"}.Resolve()
+	require.NoError(t, err)
+	s.builds.changed.Resolved = etcd
 	judged := slices.DeleteFunc(slices.Clone(checker.Properties), func(p checker.Property) bool {
 		return p == checker.Pushed || p == checker.Services // etcd does not promise the second
 	})

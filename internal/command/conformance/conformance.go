@@ -17,6 +17,7 @@ import (
 	"muster/internal/base/pool"
 	"muster/internal/host/progress"
 	"muster/internal/stage/nacosapi"
+	"muster/internal/system"
 	"muster/internal/system/open"
 	"muster/internal/system/open/target"
 	"muster/internal/system/source"
@@ -44,6 +45,9 @@ type Check struct {
 	// Out, if not empty, is the folder for TableFile, JUnitFile and ResultsFile.
 	Out            string
 	Stdout, Stderr io.Writer
+
+	// system is set by Run.
+	system source.Resolved
 }
 
 // Run replays the cases and prints the score. The error has the code exit.Unexpected if too few cases match, or if
@@ -53,18 +57,17 @@ func (c Check) Run(ctx context.Context) error {
 	if err := cmp.Or(err, checkPercent("--strict", c.Strict), checkPercent("--compatible", c.Compatible)); err != nil {
 		return err
 	}
-	if c.Spec, err = c.resolve(); err != nil {
+	if c.system, err = c.resolve(); err != nil {
 		return err
 	}
-	d := c.Spec.Describe()
 	var excused map[string]string // only muster's node may differ deliberately
-	if d.Can.ShowKnownBehaviour {
+	if c.system.Server.Is(system.KindOwnNode) {
 		excused = golden.Intended()
 	} else {
 		profiles = profiles[:1]
 	}
 	var results []golden.Result
-	if d.Can.StartNodes {
+	if c.system.Can.StartNodes {
 		results, err = c.simulate(ctx, profiles)
 	} else if results, err = c.replayTarget(ctx, profiles[0]); err != nil {
 		err = fmt.Errorf("--target: %w", err)
@@ -84,14 +87,14 @@ func (c Check) Run(ctx context.Context) error {
 }
 
 // resolve returns the resolved spec, with the target.
-func (c Check) resolve() (_ source.Spec, err error) {
+func (c Check) resolve() (none source.Resolved, err error) {
 	if c.Target != "" {
 		if c.Spec.Target, err = live.ParseTargets(c.Target); err != nil {
-			return c.Spec, fmt.Errorf("--target: %w", err)
+			return none, fmt.Errorf("--target: %w", err)
 		}
 	}
 	if err := c.Spec.Check(source.Recordings); err != nil {
-		return c.Spec, err
+		return none, err
 	}
 	return c.Spec.Resolve()
 }
@@ -117,7 +120,7 @@ func checkPercent(flag string, value float64) error {
 
 // replayTarget replays a profile's cases against a running cluster.
 func (c Check) replayTarget(ctx context.Context, profile string) ([]golden.Result, error) {
-	urls := c.Spec.Target
+	urls := c.system.Target
 	var cluster conformance.Target
 	for _, url := range urls {
 		node, plain := strings.CutPrefix(url, "http://")
@@ -149,14 +152,19 @@ func (c Check) simulate(ctx context.Context, profiles []string) ([]golden.Result
 	if err != nil {
 		return nil, err
 	}
+	build := conformance.Build
+	replacesNode := c.system.Server.Is(system.KindUsersNode)
+	if replacesNode {
+		build = conformance.BuildPlayer
+	}
 	stop := progress.IfSlow(c.Stderr, "building the programs for simulated machines …")
-	built, err := conformance.Build(ctx, root)
+	built, err := build(ctx, root)
 	stop()
 	if err != nil {
 		return nil, err
 	}
-	if c.Spec.Describe().Server.Program.Package != "" {
-		on, err := open.New(ctx, c.Spec, c.Stderr)
+	if replacesNode {
+		on, err := open.Build(ctx, c.system, c.Stderr)
 		if err != nil {
 			return nil, err
 		}

@@ -9,6 +9,7 @@ import (
 
 	"muster/internal/base/visible"
 	"muster/internal/results/exit"
+	"muster/internal/system"
 	"muster/nodes/golden"
 )
 
@@ -35,7 +36,8 @@ func (c Check) score(results []golden.Result, deliberate map[string]string) erro
 			unlisted = append(unlisted, r)
 		}
 	}
-	shown, excuses := unlisted, c.Spec.Describe().Can.ShowKnownBehaviour
+	shown := unlisted
+	excuses := c.system.Server.Is(system.KindOwnNode)
 	if !excuses { // it may run muster's node, so show the reasons, but excuse no case
 		shown = slices.Concat(unlisted, listed)
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/internal/results/exit"
+	"muster/internal/system"
 	"muster/internal/system/source"
 	"muster/nodes/golden"
 )
@@ -22,7 +23,10 @@ var mixed = []golden.Result{
 	{File: "f", Case: "also", Topic: "beat", Outcome: golden.Strict},
 }
 
-var onTarget = source.Spec{Target: []string{"x"}}
+var (
+	onOwnNode = Check{system: source.Resolved{Description: system.OwnNode()}}
+	onTarget  = source.Resolved{Description: system.OwnNode().OnTarget([]string{"x"})}
+)
 
 func TestScore(t *testing.T) {
 	for name, c := range map[string]struct {
@@ -30,17 +34,17 @@ func TestScore(t *testing.T) {
 		deliberate map[string]string
 		want       string
 	}{
-		"a target without thresholds": {Check{Spec: onTarget}, nil, ""},
-		"a target at its thresholds":  {Check{Spec: onTarget, Strict: 50, Compatible: 75}, nil, ""},
+		"a target without thresholds": {Check{system: onTarget}, nil, ""},
+		"a target at its thresholds":  {Check{system: onTarget, Strict: 50, Compatible: 75}, nil, ""},
 		"too few identical": {
-			Check{Spec: onTarget, Strict: 51}, nil, "50.0 % of the cases are identical, but --strict requires 51 %",
+			Check{system: onTarget, Strict: 51}, nil, "50.0 % of the cases are identical, but --strict requires 51 %",
 		},
 		"too few compatible": {
-			Check{Spec: onTarget, Compatible: 76}, nil,
+			Check{system: onTarget, Compatible: 76}, nil,
 			"75.0 % of the cases are compatible, but --compatible requires 76 %",
 		},
-		"an unlisted difference":  {Check{}, map[string]string{"f/far": "why"}, "muster's node differs in 1 of the"},
-		"only listed differences": {Check{}, map[string]string{"f/far": "why", "f/close": "why"}, ""},
+		"an unlisted difference":  {onOwnNode, map[string]string{"f/far": "why"}, "muster's node differs in 1 of the"},
+		"only listed differences": {onOwnNode, map[string]string{"f/far": "why", "f/close": "why"}, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var out strings.Builder
@@ -63,7 +67,7 @@ func TestScoreLimitsTheDifferencesItPrints(t *testing.T) {
 		"kept": "and 1 more that differ: all of them are in kept/conformance.md\n",
 	} {
 		var out strings.Builder
-		check := Check{Spec: onTarget, Out: folder, Stdout: &out}
+		check := Check{system: onTarget, Out: folder, Stdout: &out}
 		require.NoError(t, check.score(slices.Repeat(mixed[2:3], maxDifferences+1), nil))
 		require.Equal(t, maxDifferences, strings.Count(out.String(), "f/far"))
 		require.Contains(t, out.String(), want)
@@ -77,7 +81,7 @@ func TestKnownDifferencesOfATargetComeLast(t *testing.T) {
 		Differences: []golden.Difference{{Text: "other"}},
 	})
 	deliberate := map[string]string{"f/far": "why", "f/close": "why"}
-	require.NoError(t, Check{Spec: onTarget, Stdout: &out}.score(results, deliberate))
+	require.NoError(t, Check{system: onTarget, Stdout: &out}.score(results, deliberate))
 	require.True(t, strings.HasPrefix(out.String(), "f/elsewhere: \n    other\n"+
 		"f/far: \n    a known difference of muster's node: why (nodes/golden/recordings/differences-*.md)\n"+
 		"    large\n"), out.String())
@@ -99,7 +103,7 @@ func TestSkippedCasesAreNamedAndCannotPassAlone(t *testing.T) {
 	skipped := golden.Result{File: "f", Case: "five", Topic: "beat", Outcome: golden.Skipped}
 	for want, results := range map[int][]golden.Result{exit.Failed: {skipped}, exit.OK: {skipped, mixed[0]}} {
 		var out strings.Builder
-		require.Equal(t, want, exit.Code(Check{Spec: onTarget, Stdout: &out}.score(results, nil)))
+		require.Equal(t, want, exit.Code(Check{system: onTarget, Stdout: &out}.score(results, nil)))
 		require.Contains(t, out.String(), "not judged: 1 of the cases (each needs a different number of nodes")
 	}
 }

@@ -34,7 +34,7 @@ func (r Request) openBase(ctx context.Context, f shrink.Failure) (*base, error) 
 	if r.Against == "" {
 		return nil, nil
 	}
-	named, err := f.System.Spec.Base(ctx, r.Against)
+	named, err := f.System.Base(ctx, r.Against)
 	if err != nil {
 		return nil, err
 	}

@@ -20,6 +20,7 @@ import (
 	"muster/internal/harness/runner"
 	"muster/internal/harness/runs"
 	"muster/internal/results/signature"
+	"muster/internal/system"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -187,7 +188,7 @@ func (s *subject) Checks(reduced candidate) []diagnose.Check {
 	original, spec := check("the original scenario", s.failure.Original), s.failure.System.Spec
 	// A fix moves the lines that a fault names, and the scenario of a finding has no file.
 	namesLines := slices.ContainsFunc(reduced.Faults(), func(f cases.Fault) bool { return len(f.Sites()) > 0 })
-	if namesLines || s.failure.System.Clients.Scenario != nil {
+	if namesLines || s.failure.System.Server.Is(system.KindHunt) {
 		return []diagnose.Check{original}
 	}
 	small := check("the reduced scenario", cases.Scenario(reduced))

@@ -19,10 +19,9 @@ import (
 	"muster/internal/harness/runs"
 	"muster/internal/inspect/coverage"
 	"muster/internal/results/exit"
-	"muster/internal/system/fit"
+	"muster/internal/system"
 	"muster/internal/system/open"
 	"muster/internal/system/source"
-	"muster/model"
 	"muster/scenarios"
 	"muster/scenarios/explore"
 	"muster/scenarios/simulated"
@@ -69,15 +68,17 @@ type Search struct {
 
 // Run searches, and reports what it found. Its error carries the exit code.
 func (s Search) Run(ctx context.Context) (err error) {
-	if s.Spec, err = s.Spec.Resolve(); err != nil {
-		return err
-	}
-	s.Spec.Known = s.Spec.KnownInSearches()
-	options, err := s.options()
+	resolved, err := s.Spec.Resolve()
 	if err != nil {
 		return err
 	}
-	on, err := open.New(ctx, s.Spec, s.Stderr)
+	resolved.Known = resolved.KnownInSearches()
+	s.Spec = resolved.Spec
+	options, err := s.options(resolved.Description)
+	if err != nil {
+		return err
+	}
+	on, err := open.Build(ctx, resolved, s.Stderr)
 	if err != nil {
 		return err
 	}
@@ -109,19 +110,9 @@ func (s Search) Run(ctx context.Context) (err error) {
 }
 
 // options returns the options of package explore, or an error if nothing can be drawn.
-func (s Search) options() (explore.Options, error) {
-	space := explore.Space{
-		Defects: s.Spec.Defects, Protocol: model.Protocol(s.Spec.Protocol), Profile: scenarios.Profile(s.Spec.Profile),
-		Preempting: s.Spec.Preempting, AsNacos: s.Spec.AsNacos, Configure: fit.Configurer(s.Spec.Describe()),
-	}
-	d := s.Spec.Describe()
-	space.Registry = d.Server.Driver
-	space.Hunt = d.Clients.Case
-	for _, name := range s.Ignored {
-		space.Ignored = append(space.Ignored, checker.Property(name))
-	}
-	var err error
-	if space.Applications, err = fit.Searched(d, explore.ApplicationScenario()); err != nil {
+func (s Search) options(d system.Description) (explore.Options, error) {
+	space, err := explore.SpaceOf(d, s.Spec.Preempting, s.Ignored)
+	if err != nil {
 		return explore.Options{}, err
 	}
 	options := explore.Options{Space: space, Seed: 1, Jobs: s.Jobs, Known: s.Spec.Known, Unguided: s.Unguided}

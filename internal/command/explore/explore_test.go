@@ -74,9 +74,12 @@ func TestControlBlamesANodeOnlyOnEvidence(t *testing.T) {
 }
 
 func TestASearchNamesWhatItHasNotJudged(t *testing.T) {
-	s := Search{Spec: source.Spec{Registry: "consul"}, Ignored: []string{"expiry"}}
+	consul, err := source.Spec{Registry: "consul"}.Resolve()
+	require.NoError(t, err)
+	s := Search{Spec: consul.Spec, Ignored: []string{"expiry"}}
+	held := explore.Progress{Held: map[checker.Property]int{checker.Durable: 1}}
 	why := map[string]string{}
-	for _, o := range s.unjudged(explore.Progress{Held: map[checker.Property]int{checker.Durable: 1}}, nil) {
+	for _, o := range s.unjudged(consul.Description, held, nil) {
 		why[o.What] = o.Why
 	}
 	require.Subset(t, why, map[string]string{

@@ -20,6 +20,7 @@ import (
 	"muster/internal/harness/runs"
 	"muster/internal/host/terminal"
 	"muster/internal/results/knownfile"
+	"muster/internal/system"
 	"muster/internal/system/fit"
 	"muster/internal/system/open"
 	"muster/model"
@@ -205,8 +206,8 @@ func (r *report) conclude(p explore.Progress, why string) {
 	if source := r.on.Source(); source != "" && len(r.saved) == 0 { // a failure's title has it
 		lines = append(lines, "It tested "+source+".")
 	}
-	unjudged := r.unjudged(p, r.violated)
-	if !r.on.Can.RunUnadapted && r.terse(p) && !r.Spec.Applications.Any() {
+	unjudged := r.unjudged(r.on.Description, p, r.violated)
+	if r.terse(p) && !r.Spec.Applications.Any() {
 		unjudged = slices.DeleteFunc(unjudged, func(o run.Omission) bool {
 			return !r.on.Promises(checker.Property(o.What))
 		})
@@ -269,7 +270,7 @@ func (r *report) showCounts(p explore.Progress) {
 	}
 	fmt.Fprintf(w, "  reached  %s\n", countsOf(explore.Sorts, ofSort))
 	judged := slices.DeleteFunc(slices.Clone(checker.Properties), func(property checker.Property) bool {
-		usualClients := r.on.Clients.Scenario == nil && !r.Spec.Applications.Any()
+		usualClients := !r.on.Server.Is(system.KindHunt) && !r.Spec.Applications.Any()
 		isUsual := usualClients && slices.Contains(explore.Properties, property)
 		return p.Held[property] == 0 && !isUsual
 	})
@@ -287,18 +288,19 @@ func (r *report) showCounts(p explore.Progress) {
 
 // unjudged returns the properties that a search may judge, and that no run of this one has decided. violated holds
 // those of the saved runs.
-func (s Search) unjudged(p explore.Progress, violated map[checker.Property]bool) (omitted []run.Omission) {
+func (s Search) unjudged(
+	d system.Description, p explore.Progress, violated map[checker.Property]bool,
+) (omitted []run.Omission) {
 	if s.Spec.Applications.Any() {
 		for _, property := range s.Ignored {
 			omitted = append(omitted, run.Omission{Kind: run.NotJudged, What: property, Why: "--ignore"})
 		}
 		return append(omitted, fit.HeartbeatOmission())
 	}
-	d := s.Spec.Describe()
 	for _, property := range checker.Properties {
 		failed := slices.ContainsFunc(p.Findings,
 			func(f explore.Finding) bool { return f.Failure.Property == property })
-		promised := !d.Can.RunUnadapted && property != checker.Exercised && d.Promises(property)
+		promised := d.Server.Is(system.AnyRegistry) && property != checker.Exercised && d.Promises(property)
 		var why string
 		switch {
 		case p.Held[property] > 0 || failed || violated[property]:
@@ -307,9 +309,9 @@ func (s Search) unjudged(p explore.Progress, violated map[checker.Property]bool)
 			why = "--ignore"
 		case promised:
 			why = d.Server.Name + " promises it, but it held in no run so far"
-		case d.Clients.Scenario != nil || !slices.Contains(explore.Properties, property):
+		case d.Server.Is(system.KindHunt) || !slices.Contains(explore.Properties, property):
 			continue
-		case !d.Can.RunUnadapted:
+		case !d.Promises(property):
 			why = d.WhyUnpromised()
 		case property == checker.Kept && s.Spec.Protocol == string(model.GRPC):
 			why = "gRPC clients send no heartbeats"

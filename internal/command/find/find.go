@@ -74,8 +74,8 @@ func (f Finder) Select(name string) (Finder, error) {
 		scenario.File = filepath.Clean(name)
 		chosen.Finding, earlier = spec.Finding, &scenario
 	}
-	var err error
-	if f.Spec, err = chosen.Resolve(); err != nil {
+	resolved, err := chosen.Resolve()
+	if err != nil {
 		if errors.Is(err, unknown) { // it lists only the bugs of servers
 			for _, bug := range discovery.All() {
 				err = fmt.Errorf("%w, %s", err, bug.Name)
@@ -83,7 +83,8 @@ func (f Finder) Select(name string) (Finder, error) {
 		}
 		return f, err
 	}
-	f.Scenario = f.finding().Scenario
+	f.Spec = resolved.Spec
+	f.Scenario = *resolved.Clients.Scenario
 	if earlier != nil {
 		f.Scenario = *earlier
 	}

@@ -41,11 +41,11 @@ type probe struct {
 	timeout time.Duration
 }
 
-// newProbes returns a probe for each node of a resolved spec. file may be nil.
-func newProbes(ctx context.Context, spec source.Spec, file *runbook.File) []probe {
+// newProbes returns a probe for each node of a target. file may be nil.
+func newProbes(ctx context.Context, spec source.Resolved, file *runbook.File) []probe {
 	var candidates []registries.Registry
-	if d := spec.Describe(); !d.Can.SpeakNacos {
-		candidates = append(candidates, d.Server.Driver)
+	if !spec.Can.SpeakNacos {
+		candidates = append(candidates, spec.Server.Driver)
 	} else { // servers that speak Nacos's API differ in how they report their status
 		for _, registry := range known.All() {
 			if !registry.Facts().Own {

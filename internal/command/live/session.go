@@ -77,7 +77,7 @@ func (s Session) fitUnseen() (scenarios.Scenario, error) {
 }
 
 // fit returns the resolved spec, and the scenario as it will run.
-func (s Session) fit() (source.Spec, scenarios.Scenario, error) {
+func (s Session) fit() (source.Resolved, scenarios.Scenario, error) {
 	scenario := s.Scenario
 	s.Spec.Operated = true
 	spec, err := s.Spec.Resolve()
@@ -88,11 +88,11 @@ func (s Session) fit() (source.Spec, scenarios.Scenario, error) {
 		return spec, scenario, fmt.Errorf("%s %s", scenario.Name, why)
 	}
 	if s.Commands == nil {
-		scenario, err = fit.Scenario(spec.Describe(), s.toFit())
+		scenario, err = fit.Scenario(spec.Description, s.toFit())
 		scenario.Plan = nil
 		return spec, scenario, err
 	}
-	if scenario, err = fit.Scenario(spec.Describe(), scenario); err != nil {
+	if scenario, err = fit.Scenario(spec.Description, scenario); err != nil {
 		return spec, scenario, err
 	}
 	if err := scenario.Validate(); err != nil {
@@ -160,7 +160,7 @@ func (s Session) Run(ctx context.Context) (err error) {
 		return err
 	}
 	// Prepare fits the scenario again, since only then is it known what the cluster permits.
-	on, fitted, err := open.Prepare(ctx, spec, []scenarios.Scenario{s.toFit()}, log)
+	on, fitted, err := open.Prepare(ctx, spec.Spec, []scenarios.Scenario{s.toFit()}, log)
 	if err != nil {
 		return err
 	}

@@ -97,7 +97,9 @@ func (r *rig) output() string { return fmt.Sprint(r.printed.to) }
 
 // serves reports whether all nodes serve.
 func (r *rig) serves() bool {
-	for _, p := range newProbes(r.t.Context(), r.Spec, nil) {
+	resolved, err := r.Spec.Resolve()
+	require.NoError(r.t, err)
+	for _, p := range newProbes(r.t.Context(), resolved, nil) {
 		if state, err := p.poll(r.t.Context()); p.noStatus != nil || err != nil || !state.Serves {
 			return false
 		}

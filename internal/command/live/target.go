@@ -22,13 +22,14 @@ func WithTarget(
 	if spec.Target, err = live.ParseTargets(addresses); err != nil {
 		return spec, fmt.Errorf("--target: %w", err)
 	}
-	spec, err = spec.Resolve()
+	resolved, err := spec.Resolve()
 	for i := 0; i < len(chosen) && err == nil; i++ {
-		_, err = fit.Scenario(spec.Describe(), chosen[i])
+		_, err = fit.Scenario(resolved.Description, chosen[i])
 	}
 	if err != nil {
 		return spec, err
 	}
+	spec = resolved.Spec
 	cluster, err := target.Parse(spec.Registry, addresses, spec.Login)
 	if err == nil {
 		cluster, err = cluster.Contact(ctx)

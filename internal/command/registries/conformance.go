@@ -5,6 +5,7 @@ import (
 	"io"
 	"slices"
 
+	"muster/internal/system"
 	"muster/internal/system/fit"
 	"muster/model/run"
 	"muster/reports"
@@ -46,16 +47,16 @@ func (c Comparison) tested(ctx context.Context, e entry) (reports.Tested, error)
 
 // skips returns why an entry cannot run a scenario of the catalog, or "".
 func (e entry) skips(ctx context.Context, s scenarios.Scenario) string {
-	d := e.spec.Describe()
+	d := e.spec.Description
 	if why := fit.Skips(d, s); why != "" {
 		return why
 	}
 	for _, kind := range s.Plan.Kinds() {
-		if why := live.Cannot(kind); why != "" && !d.Can.Fork {
+		if why := live.Cannot(kind); why != "" && !d.Placement.IsSimulated() {
 			return why
 		}
 	}
-	if e.runner == nil || !d.Can.RefuseFlags {
+	if e.runner == nil || !d.Server.Is(system.KindUsersNode) {
 		return ""
 	}
 	if r, err := e.runner(); err == nil { // its runs report any error

@@ -1,8 +1,8 @@
 package registries
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"runtime"
 	"slices"
@@ -31,7 +31,7 @@ const TableBegin = "<!-- table: muster registries --left --page docs/registries.
 // entry is a system that has one row in each table.
 type entry struct {
 	name string
-	spec source.Spec
+	spec source.Resolved
 	// runner fetches and builds the system, once. It is nil if nothing may be built.
 	runner func() (runner.Runner, error)
 }
@@ -39,8 +39,9 @@ type entry struct {
 // entries returns each system on each of the chosen stages on which it is compared.
 func (c Comparison) entries(ctx context.Context) (all []entry, _ error) {
 	names := c.Registries
-	if len(c.Tags) > 0 && c.Node == "" {
-		return nil, errors.New("--tags applies to your own package, so it needs --node")
+	node := source.Spec{Node: c.Node, Tags: c.Tags, Live: true}
+	if err := node.Check(); err != nil {
+		return nil, err
 	}
 	if !c.named() {
 		names = []string{OwnNode}
@@ -50,65 +51,37 @@ func (c Comparison) entries(ctx context.Context) (all []entry, _ error) {
 			}
 		}
 	}
-	var candidates []entry
-	var offStage []string
+	var specs []source.Spec
 	for _, name := range names {
 		if name == OwnNode {
-			if !slices.Contains(c.Stages, scenarios.StageSimulated) {
-				offStage = append(offStage, name)
-			}
-			candidates = append(candidates, entry{name: "muster's node, simulated"})
+			specs = append(specs, source.Spec{})
 			continue
 		}
-		registry, version, err := known.Find(name)
-		if err != nil {
+		if _, _, err := known.Find(name); err != nil { // the error of Resolve would name --registry
 			return nil, err
 		}
-		label := registry.Facts().Name + " " + version
-		candidates = append(candidates, entry{name: label, spec: source.Spec{Registry: name, Live: true}})
-		if registry.Facts().Guest != nil {
-			candidates = append(candidates, entry{name: label + ", simulated", spec: source.Spec{Registry: name}})
-		} else if !slices.Contains(c.Stages, scenarios.StageLive) {
-			offStage = append(offStage, name)
-		}
+		specs = append(specs, source.Spec{Registry: name, Live: true})
 	}
 	if c.Node != "" {
-		candidates = append(candidates,
-			entry{name: c.Node, spec: source.Spec{Node: c.Node, Tags: c.Tags, Live: true}},
-			entry{name: c.Node + ", simulated", spec: source.Spec{Node: c.Node, Tags: c.Tags}})
+		specs = append(specs, node)
 	}
 	for _, path := range c.Systems {
-		described, err := fileEntries(path)
+		specs = append(specs, source.Spec{System: path, Live: true})
+	}
+	var offStage []string
+	for _, spec := range specs {
+		rows, err := entriesOf(spec)
 		if err != nil {
 			return nil, err
 		}
-		candidates = append(candidates, described...)
-		if len(described) == 1 &&
-			!slices.Contains(c.Stages, scenarios.StageLive) {
-			offStage = append(offStage, path)
+		rows = slices.DeleteFunc(rows, func(e entry) bool { return !slices.Contains(c.Stages, e.spec.Placement.Stage) })
+		if len(rows) == 0 {
+			offStage = append(offStage, cmp.Or(spec.Registry, spec.System, OwnNode))
 		}
+		all = append(all, rows...)
 	}
-	for _, e := range candidates {
-		var err error
-		if e.spec, err = e.spec.Resolve(); err != nil {
-			return nil, err
-		}
-		d := e.spec.Describe()
-		if !slices.Contains(c.Stages, d.Placement.Stage) {
-			continue
-		}
-		jobs := c.Jobs
-		if d.Can.Fork {
-			jobs = runtime.NumCPU()
-		}
-		if !c.NoRun {
-			e.runner = sync.OnceValues(func() (runner.Runner, error) {
-				on, err := open.New(ctx, e.spec, c.Stderr)
-				options := simulated.Options{Trace: trace.Normal}
-				return runner.Runner{System: on, Options: options, Jobs: jobs, Share: d.Can.Fork}, err
-			})
-		}
-		all = append(all, e)
+	for i := 0; i < len(all) && !c.NoRun; i++ {
+		all[i].runner = sync.OnceValues(func() (runner.Runner, error) { return c.newRunner(ctx, all[i].spec) })
 	}
 	if len(all) == 0 {
 		return nil, fmt.Errorf("--stage leaves nothing to run: %s is only simulated, some run on both stages (%s), "+
@@ -121,21 +94,38 @@ func (c Comparison) entries(ctx context.Context) (all []entry, _ error) {
 	return all, nil
 }
 
-// fileEntries returns the registry of a system file on real processes, and on simulated machines if it can run there.
-func fileEntries(path string) ([]entry, error) {
-	spec, err := source.Spec{System: path, Live: true}.Resolve()
+// entriesOf returns a system as a spec places it. If that is on real processes, it adds the system on simulated
+// machines if it can run there.
+func entriesOf(spec source.Spec) ([]entry, error) {
+	resolved, err := spec.Resolve()
 	if err != nil {
 		return nil, err
 	}
-	name := strings.Replace(spec.Registry, "@", " ", 1)
-	if factor := spec.Describe().Timers.Stretch(); factor > 1 { // the headings give the catalog's times
+	name := cmp.Or(strings.Replace(resolved.Registry, "@", " ", 1), spec.Node, resolved.Server.Name)
+	// The headings give the catalog's times.
+	if factor := resolved.Timers.Stretch(); factor > 1 && spec.System != "" {
 		name += fmt.Sprintf(" (faults last %d times as long)", factor)
 	}
-	all := []entry{{name: name, spec: spec}}
-	if spec.Describe().Can.Simulate {
-		all = append(all, entry{name: name + ", simulated", spec: source.Spec{System: path}})
+	if !spec.Live {
+		return []entry{{name: name + ", simulated", spec: resolved}}, nil
 	}
-	return all, nil
+	var others []entry
+	if resolved.Can.Simulate {
+		spec.Live = false
+		others, err = entriesOf(spec)
+	}
+	return append([]entry{{name: name, spec: resolved}}, others...), err
+}
+
+// newRunner fetches and builds a system.
+func (c Comparison) newRunner(ctx context.Context, spec source.Resolved) (runner.Runner, error) {
+	on, err := open.Build(ctx, spec, c.Stderr)
+	r := runner.Runner{System: on, Options: simulated.Options{Trace: trace.Normal}, Jobs: c.Jobs}
+	if spec.Placement.IsSimulated() {
+		r.Jobs = runtime.NumCPU()
+		r.Share = true
+	}
+	return r, err
 }
 
 // current reports whether a job's folder holds its finished run by this build. With publishable, the run must also

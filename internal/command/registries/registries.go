@@ -181,7 +181,7 @@ func (c Comparison) rows(ctx context.Context, e entry) (rows, publishable []comp
 
 // jobs returns an entry's runs of a scenario, and those among them that must be made.
 func (c Comparison) jobs(ctx context.Context, e entry, s scenarios.Scenario) (all, missing []scenarios.Job, _ error) {
-	s, omitted, err := fit.Adapt(e.spec.Describe(), s)
+	s, omitted, err := fit.Adapt(e.spec.Description, s)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -212,7 +212,7 @@ func (c Comparison) run(ctx context.Context, e entry, jobs []scenarios.Job) erro
 		return err
 	}
 	fmt.Fprintln(c.Stderr, e.name)
-	b := simulate.Batch{Runner: r, InGroups: !e.spec.Describe().Can.Fork, Stderr: c.Stderr}
+	b := simulate.Batch{Runner: r, InGroups: !e.spec.Placement.IsSimulated(), Stderr: c.Stderr}
 	results, full := b.Run(ctx, jobs)
 	failed := []error{full}
 	for _, result := range results {

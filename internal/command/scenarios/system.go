@@ -44,13 +44,13 @@ func CheckSystems(w io.Writer, names []string) (others []string, _ error) {
 
 // printApplicable names the scenarios of the catalog that apply to a system.
 func printApplicable(w io.Writer, spec source.Spec) error {
-	spec, err := spec.Resolve()
+	resolved, err := spec.Resolve()
 	if err != nil {
 		return err
 	}
 	var names []string
 	for _, s := range scenarios.Catalog() {
-		if fit.Skips(spec.Describe(), s) == "" {
+		if fit.Skips(resolved.Description, s) == "" {
 			names = append(names, s.Name)
 		}
 	}

@@ -18,6 +18,7 @@ import (
 	"muster/internal/harness/reduce"
 	"muster/internal/harness/runner"
 	"muster/internal/harness/runs"
+	"muster/internal/system"
 	"muster/internal/system/open"
 	"muster/internal/system/source"
 	"muster/model/run"
@@ -83,7 +84,7 @@ func (f Failure) first(scenario scenarios.Scenario, injected run.Plan) scenarios
 	scenario.File = ""
 	scenario.CopyOf = ""
 	scenario.Profiles = scenario.Profiles[:1]
-	if f.System.Clients.Scenario == nil {
+	if !f.System.Server.Is(system.KindHunt) {
 		scenario.Command, scenario.Seed = "", &f.Run.Seed
 	}
 	scenario.Sometimes, scenario.Expect = nil, scenarios.Expect{f.Property: checker.Holds}
@@ -95,7 +96,7 @@ func (f Failure) first(scenario scenarios.Scenario, injected run.Plan) scenarios
 
 // Key is the shrinker's Key.
 func (f Failure) Key(c candidate) string {
-	if c.Load.Bounds != f.Scenario.Bounds && !f.System.Can.TakeNodeFlags {
+	if c.Load.Bounds != f.Scenario.Bounds && !f.System.Server.Is(system.AnyNode) {
 		return "" // the default bounds are what Nacos promises, not this server
 	}
 	return reduce.ScenarioKey(c)

@@ -13,6 +13,7 @@ import (
 	"muster/internal/harness/control"
 	"muster/internal/harness/reduce"
 	"muster/internal/results/brief"
+	"muster/internal/system"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -103,7 +104,7 @@ func (s *reduction) prove(ctx context.Context, smallest scenarios.Scenario) (pro
 
 // again returns the command that repeats the reduced run.
 func (s *reduction) again() string {
-	if s.failure.System.Clients.Scenario != nil {
+	if s.failure.System.Server.Is(system.KindHunt) {
 		return run.CommandLine("muster", "replay", string(s.Out))
 	}
 	words := []string{"muster", "simulate", "THIS_FILE", "--seed", strconv.FormatUint(s.failure.Run.Seed, 10)}

@@ -15,6 +15,7 @@ import (
 	"muster/internal/harness/runner"
 	"muster/internal/harness/runs"
 	"muster/internal/results/exit"
+	"muster/internal/system"
 	"muster/internal/system/open"
 	"muster/model/run"
 	"muster/reports"
@@ -57,7 +58,7 @@ func RunAndSave(ctx context.Context, on *open.System, j scenarios.Job) runner.Re
 	if len(j.Scenario.Known.Failures) == 0 {
 		j.Scenario.Known = on.Spec.Known
 	}
-	text, hasFile := j.Scenario.Text(), on.Clients.Scenario == nil
+	text, hasFile := j.Scenario.Text(), !on.Server.Is(system.KindHunt)
 	if hasFile && InCatalog(j.Scenario) {
 		hasFile = false
 	} else if hasFile {

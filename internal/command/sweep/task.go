@@ -51,8 +51,8 @@ func readTask(text sweep.Task) (t task, err error) {
 	if err := json.Unmarshal([]byte(text), &t); err != nil {
 		return t, fmt.Errorf("this build cannot read a task in the queue: %w", err)
 	}
-	if own := t.System.Spec().Describe().Clients.Scenario; own != nil {
-		t.Scenario = *own // each seed completes it
+	if finding, _, ok := t.System.Spec().Bug(); ok {
+		t.Scenario = finding.Scenario // each seed completes it
 		return t, nil
 	}
 	return t, t.Scenario.Validate()

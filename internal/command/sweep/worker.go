@@ -38,8 +38,8 @@ type worker struct {
 
 	loading sync.Mutex
 	systems map[open.Bundle]*open.System
-	// withApplications holds such scenarios of this computer's own sweep. Their tasks do not say which flags gave them
-	// their applications, and the commands that repeat their runs need that.
+	// withApplications holds the scenarios that have applications, if the sweep began on this computer. A task lacks
+	// the flags that named the applications, and the command that repeats a run needs those flags.
 	withApplications []scenarios.Scenario
 
 	mutex sync.Mutex

@@ -17,6 +17,7 @@ import (
 	"muster/internal/command/simulate"
 	"muster/internal/harness/runner"
 	"muster/internal/results/exit"
+	"muster/internal/system"
 	"muster/internal/system/fit"
 	"muster/internal/system/open"
 	"muster/internal/system/source"
@@ -41,6 +42,9 @@ type Measurement struct {
 	NoRun          bool
 	Out            string
 	Stdout, Stderr io.Writer
+
+	// system is set by Run.
+	system source.Resolved
 }
 
 // Run measures, and writes the table and the page. Its error carries the exit code.
@@ -48,7 +52,7 @@ func (m Measurement) Run(ctx context.Context) (err error) {
 	if err := m.Spec.Check(source.Timings); err != nil {
 		return err
 	}
-	if m.Spec, err = m.Spec.Resolve(); err != nil {
+	if m.system, err = m.Spec.Resolve(); err != nil {
 		return err
 	}
 	chosen, err := choose(m.Experiments)
@@ -58,11 +62,11 @@ func (m Measurement) Run(ctx context.Context) (err error) {
 	var jobs []scenarios.Job
 	for _, e := range chosen {
 		for i := range uint64(m.Seeds) {
-			scenario, err := fit.Scenario(m.Spec.Describe(), e.Scenario(m.Seed+i))
+			scenario, err := fit.Scenario(m.system.Description, e.Scenario(m.Seed+i))
 			if err != nil {
 				return err
 			}
-			jobs = append(jobs, m.Spec.Job(m.Out, scenario, m.Seed+i))
+			jobs = append(jobs, m.system.Job(m.Out, scenario, m.Seed+i))
 		}
 	}
 	results, refused, err := m.results(ctx, jobs)
@@ -108,7 +112,7 @@ func (m Measurement) results(
 		}
 		return results, nil, nil
 	}
-	on, err := open.New(ctx, m.Spec, m.Stderr)
+	on, err := open.Build(ctx, m.system, m.Stderr)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -169,8 +173,8 @@ func (m Measurement) report(
 	}
 	shown.Rows = timings.Table(all)
 	// The reasons apply only to muster's node without defects. Other nodes are expected to have other figures.
-	d := m.Spec.Describe()
-	modified := d.Server.ImitatesNacos || len(d.Server.Defects) > 0 || !d.Can.ShowKnownBehaviour
+	server := m.system.Server
+	modified := server.ImitatesNacos || len(server.Defects) > 0 || !server.Is(system.KindOwnNode)
 	for i := range shown.Rows {
 		if modified {
 			shown.Rows[i].Reason, shown.Rows[i].Kind = "", ""

@@ -8,6 +8,7 @@ import (
 
 	"muster/internal/inspect/changes"
 	"muster/internal/stage/rerun"
+	"muster/internal/system"
 	"muster/internal/system/open"
 	"muster/internal/system/source"
 	"muster/model/run"
@@ -40,7 +41,7 @@ func find(ctx context.Context, s *open.System, log io.Writer) (*Control, error) 
 		base, err := s.OpenLastCommit(ctx, log)
 		return &Control{base, "the last commit", true}, err
 	}
-	if !s.Can.RefuseFlags || s.Spec.HasApplications() {
+	if !s.Server.Is(system.KindUsersNode) || s.Spec.HasApplications() {
 		return nil, nil
 	}
 	own, err := open.New(ctx, source.Spec{}, log)

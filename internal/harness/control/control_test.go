@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/system"
 	"muster/internal/system/open"
 	"muster/internal/system/source"
 	"muster/internal/testing/slow"
@@ -17,7 +18,7 @@ func TestMustersNodeIsNoControlForItself(t *testing.T) {
 	slow.Test(t, "it builds the node as a user's program")
 	spec, err := source.Spec{Node: "../../../cmd/registry"}.Resolve()
 	require.NoError(t, err)
-	named, err := open.New(t.Context(), spec, t.Output())
+	named, err := open.Build(t.Context(), spec, t.Output())
 	require.NoError(t, err)
 	own, err := open.New(t.Context(), source.Spec{}, t.Output())
 	require.NoError(t, err)
@@ -39,7 +40,7 @@ func TestOtherClientsMakeAnotherProgram(t *testing.T) {
 	with := func(clients guest.Program) *open.System {
 		programs, err := simulated.ServerPrograms(t.Context(), simulated.Server{Program: one}, clients)
 		require.NoError(t, err)
-		return open.Simulated(source.Spec{}, programs)
+		return open.Simulated(source.Resolved{Description: system.OwnNode()}, programs)
 	}
 	s, same, other := with(one), with(one), with(another)
 	require.True(t, Identical(s, same))

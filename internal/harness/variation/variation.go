@@ -16,6 +16,7 @@ import (
 	"strings"
 
 	"muster/internal/base/words"
+	"muster/internal/system"
 	"muster/internal/system/fit"
 	"muster/internal/system/open"
 	"muster/internal/system/source"
@@ -41,13 +42,13 @@ func (a Axes) Expand(spec source.Spec, chosen []scenarios.Scenario, log io.Write
 	if !a.Given() {
 		return chosen, nil
 	}
-	if len(chosen) == 0 {
-		return nil, errors.New("--vary needs a SCENARIO: a file, or a name that muster scenarios lists")
-	}
 	if err := spec.Check(source.Vary); err != nil {
 		return nil, err
 	}
-	spec, err := spec.Resolve()
+	if len(chosen) == 0 {
+		return nil, errors.New("--vary needs a SCENARIO: a file, or a name that muster scenarios lists")
+	}
+	resolved, err := spec.Resolve()
 	if err != nil {
 		return nil, err
 	}
@@ -56,7 +57,7 @@ func (a Axes) Expand(spec source.Spec, chosen []scenarios.Scenario, log io.Write
 		if len(all) > 0 {
 			log = io.Discard
 		}
-		varied, err := a.expand(spec, s, log)
+		varied, err := a.expand(resolved, s, log)
 		if err != nil && len(chosen) > 1 {
 			return nil, fmt.Errorf("%s: %w", s.Name, err)
 		} else if err != nil {
@@ -74,9 +75,9 @@ type target struct {
 }
 
 // targets finds the field of each axis.
-func (a Axes) targets(spec source.Spec, s scenarios.Scenario, log io.Writer) (targets []target, _ error) {
+func (a Axes) targets(spec source.Resolved, s scenarios.Scenario, log io.Writer) (targets []target, _ error) {
 	all := fieldsOf(s)
-	anyWord := !spec.Describe().Can.RunUnadapted // Consul, NATS and ZooKeeper have settings of one word
+	anyWord := spec.Server.Is(system.AnyRegistry) // Consul, NATS and ZooKeeper have settings of one word
 	for _, axis := range a.all {
 		f, guessed, err := all.find(axis.name, anyWord)
 		if err != nil {
@@ -120,14 +121,14 @@ func (t target) yaml(value string) string {
 }
 
 // expand returns a scenario for each combination. The values of the last axis change fastest.
-func (a Axes) expand(spec source.Spec, s scenarios.Scenario, log io.Writer) (all []scenarios.Scenario, _ error) {
+func (a Axes) expand(spec source.Resolved, s scenarios.Scenario, log io.Writer) (all []scenarios.Scenario, _ error) {
 	targets, err := a.targets(spec, s, log)
 	if err != nil {
 		return nil, err
 	}
 	study := s.Text() + spec.Slug()
 	if spec.Settings != "" || s.Cluster.SettingsFile != "" {
-		configured, _ := fit.Scenario(spec.Describe(), s) // each combination reports the error
+		configured, _ := fit.Scenario(spec.Description, s) // each combination reports the error
 		study += fmt.Sprint(configured.Cluster.Settings)
 	}
 	for _, t := range targets {
@@ -146,7 +147,7 @@ func (a Axes) expand(spec source.Spec, s scenarios.Scenario, log io.Writer) (all
 		edited, err := s.Edited(edits)
 		edited.Varied = variation
 		if err == nil {
-			adapted, omitted, err = fit.Adapt(spec.Describe(), edited)
+			adapted, omitted, err = fit.Adapt(spec.Description, edited)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("--vary %s: %w", words.Truncated(variation.String(), 200), err)

@@ -1,5 +1,8 @@
-// Package fit adapts scenarios to a system: their clients, settings, expectations, bounds and times. No other package
-// does. It reads only the system's description, and names everything that it leaves out.
+// Package fit adapts scenarios to a system: their clients, settings, expectations, bounds and times. It knows
+// the system only by its description. [Adapt] names everything that it leaves out.
+//
+// applicable.go refuses scenarios. contract.go fits clients and expectations to the promises, timers.go bounds to the
+// timers, and effects.go bounds to the settings. A search draws its own clients and times, and then calls [Unplanned].
 package fit
 
 import (
@@ -64,7 +67,7 @@ func Adapt(d system.Description, scenario scenarios.Scenario) (_ scenarios.Scena
 		return scenario, nil, fmt.Errorf("%s, with the length that this system and its settings need: %w",
 			scenario.File, err)
 	}
-	mayDoBetter := !d.Can.ShowKnownBehaviour || scenario.Cluster.AsNacos
+	mayDoBetter := !d.Server.Is(system.KindOwnNode) || scenario.Cluster.AsNacos
 	if mayDoBetter && scenario.ExpectsAsBuiltIn() {
 		// The catalog expects these violations of muster's node. Another system is free to do better.
 		scenario.Expect = maps.Clone(scenario.Expect)
@@ -87,7 +90,8 @@ type step struct {
 // steps returns the changes that fit a scenario to a system, in order.
 func steps(d system.Description) []step {
 	toContract := ToContract
-	if !d.Can.Fork {
+	isLive := !d.Placement.IsSimulated()
+	if isLive {
 		toContract = ToContractInRealTime
 	}
 	denied := d.Clients.PersistentDenied
@@ -95,9 +99,9 @@ func steps(d system.Description) []step {
 		{true, useApplications, applicationReasons()},
 		{true, vary, protocolReasons(d.Clients.Protocol)},
 		{true, imitate, imitationReasons()},
-		{!d.Can.Fork, forRealProcesses, processReasons()},
+		{isLive, forRealProcesses, processReasons()},
 		{denied != "", withoutPersistent, reasons{"": denied}},
-		{!d.Can.RunUnadapted, toContract, contractReasons(d)},
+		{d.Server.Is(system.AnyRegistry), toContract, contractReasons(d)},
 		{!d.Can.StartNodes, toTarget, targetReasons()},
 	}, func(s step) bool { return !s.needed })
 }
@@ -108,7 +112,7 @@ func steps(d system.Description) []step {
 func vary(d system.Description, s scenarios.Scenario) (scenarios.Scenario, error) {
 	profile := d.Server.Profile
 	choosesProfile := func(argument string) bool { return strings.HasPrefix(argument, "--profile") }
-	if d.Can.TakeNodeFlags && profile == "" && slices.Index(s.Profiles, scenarios.Nacos1) == 0 &&
+	if d.Server.Is(system.AnyNode) && profile == "" && slices.Index(s.Profiles, scenarios.Nacos1) == 0 &&
 		!slices.ContainsFunc(s.Cluster.Arguments, choosesProfile) {
 		profile = scenarios.Nacos1
 	}

@@ -7,6 +7,7 @@ import (
 
 	"muster/checker"
 	"muster/internal/results/exit"
+	"muster/internal/system"
 	"muster/internal/system/fit"
 	"muster/internal/system/source"
 	"muster/model/run"
@@ -18,6 +19,13 @@ type (
 	Spec    = source.Spec
 	Variant = source.Variant
 )
+
+func describe(t *testing.T, spec Spec) system.Description {
+	t.Helper()
+	resolved, err := spec.Resolve()
+	require.NoError(t, err)
+	return resolved.Description
+}
 
 // The catalog expects muster's node to serve stale local reads. muster simulate --node and simtest.Catalog both judge
 // by Fit, and let another node do better.
@@ -36,7 +44,7 @@ func TestAnotherNodeMayDoBetterThanAnExpectedViolation(t *testing.T) {
 		{Spec{}, listed, exit.Unexpected, exit.OK},
 		{Spec{Node: "/my/node"}, fromFile, exit.Unexpected, exit.OK},
 	} {
-		fitted, err := fit.Scenario(c.spec.Describe(), c.scenario)
+		fitted, err := fit.Scenario(describe(t, c.spec), c.scenario)
 		require.NoError(t, err)
 		require.NoError(t, fitted.Validate())
 		require.Equal(t, checker.Holds, fitted.Expect[checker.Linearizable])
@@ -53,13 +61,13 @@ func TestAnotherNodeMayDoBetterThanAnExpectedViolation(t *testing.T) {
 func TestNodesStartWithTheFirstProfileOfAScenario(t *testing.T) {
 	scenario, err := scenarios.Find("calm")
 	require.NoError(t, err)
-	fitted, err := fit.Scenario(Spec{}.Describe(), scenario)
+	fitted, err := fit.Scenario(describe(t, Spec{}), scenario)
 	require.NoError(t, err)
 	require.Empty(t, fitted.Cluster.Arguments)
 
 	scenario.Profiles = []scenarios.Profile{scenarios.Nacos1, scenarios.Nacos2}
 	for range 2 { // a stored scenario is fitted again
-		scenario, err = fit.Scenario(Spec{}.Describe(), scenario)
+		scenario, err = fit.Scenario(describe(t, Spec{}), scenario)
 		require.NoError(t, err)
 		require.Equal(t, []string{"--profile", "nacos1"}, scenario.Cluster.Arguments)
 	}

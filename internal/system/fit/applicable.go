@@ -103,7 +103,7 @@ func Skips(d system.Description, scenario scenarios.Scenario) string {
 	if a := d.Clients.Applications; a.Provider != "" && a.Consumer == "" && scenario.Plan.NamesConsumers() {
 		return "they need a --consumer"
 	}
-	if !d.Can.RunUnadapted {
+	if d.Server.Is(system.AnyRegistry) {
 		if why := Inapplicable(d, scenario); why != "" {
 			return why
 		}

@@ -61,12 +61,12 @@ func replacesBothCommands(d system.Description, scenario scenarios.Scenario) err
 // witnessesOverGRPC reports whether muster's clients should use gRPC beside a team's applications on muster's node.
 // Most libraries do, and only then does muster's subscriber show whether their pushes work.
 func witnessesOverGRPC(d system.Description, scenario scenarios.Scenario) bool {
-	a, load := scenario.Applications, scenario.Load
+	a := scenario.Applications
+	load := scenario.Load
 	isChosen := cmp.Or(d.Clients.Protocol, load.Protocol) != "" || d.Server.Profile != "" ||
 		len(scenario.Cluster.Arguments) > 0 || slices.Index(scenario.Profiles, scenarios.Nacos1) == 0
 	onlyWitnesses := len(load.Scripted)+len(load.Silences)+load.PersistentClients == 0
-	hasGRPC := d.Can.RunUnadapted && !d.Can.RefuseFlags
-	return hasGRPC && a.Provider+a.Consumer != "" && !isChosen && onlyWitnesses
+	return d.Server.Is(system.KindOwnNode) && a.Provider+a.Consumer != "" && !isChosen && onlyWitnesses
 }
 
 var errNoService = errors.New("--service is missing; give the name under which the providers register")
@@ -190,14 +190,4 @@ func describeClients(d system.Description, scenario scenarios.Scenario) run.Omis
 	}
 	o.Why = "in the figures of lists; those of calls describe " + own
 	return o
-}
-
-// Searched returns the scenario of a search for bugs of the applications of the flags, or nil if there are none. base
-// is fitted to the system.
-func Searched(d system.Description, base scenarios.Scenario) (*scenarios.Scenario, error) {
-	if !d.Clients.Applications.Any() {
-		return nil, nil
-	}
-	fitted, err := Scenario(d, base)
-	return &fitted, err
 }

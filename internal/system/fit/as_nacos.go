@@ -73,7 +73,7 @@ func realNacos() system.Description { return system.Registry(nacos.Registry{}, "
 
 // imitate fits a scenario to --as-nacos, or to its own cluster.as_nacos. Only muster's node has that mode.
 func imitate(d system.Description, scenario scenarios.Scenario) (scenarios.Scenario, error) {
-	if !d.Can.TakeNodeFlags {
+	if !d.Server.Is(system.AnyNode) {
 		scenario.Cluster.AsNacos = false
 	} else if d.Server.ImitatesNacos || scenario.Cluster.AsNacos {
 		scenario = AsNacos(scenario)

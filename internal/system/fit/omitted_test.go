@@ -20,6 +20,7 @@ func TestAdaptNamesWhatItRemoves(t *testing.T) {
 		s.Expect = s.Expect.With(scenarios.Expect{checker.Released: checker.Holds})
 	}
 	type names = []string
+	const denying = "a target that denies persistent writes"
 	for name, c := range map[string]struct {
 		spec     Spec
 		scenario string
@@ -62,8 +63,8 @@ func TestAdaptNamesWhatItRemoves(t *testing.T) {
 			Spec{Registry: "etcd", Live: true, Target: target}, "calm", nil,
 			nil, names{"durable", "linearizable", "load.persistent_clients"},
 		},
-		"a target that denies persistent writes": {
-			Spec{Registry: "consul", Live: true, Target: target, PersistentDenied: "403"}, "calm", nil,
+		denying: {
+			Spec{Registry: "consul", Live: true, Target: target}, "calm", nil,
 			names{"durable", "load.persistent_clients"}, nil,
 		},
 	} {
@@ -73,9 +74,11 @@ func TestAdaptNamesWhatItRemoves(t *testing.T) {
 			if c.change != nil {
 				c.change(&scenario)
 			}
-			spec, err := c.spec.Resolve()
-			require.NoError(t, err)
-			fitted, omitted, err := fit.Adapt(spec.Describe(), scenario)
+			d := describe(t, c.spec)
+			if name == denying {
+				d.Clients.PersistentDenied = "403"
+			}
+			fitted, omitted, err := fit.Adapt(d, scenario)
 			require.NoError(t, err)
 			require.NoError(t, fitted.Validate())
 			var named names
@@ -101,7 +104,7 @@ func TestAdaptNamesWhatItRemoves(t *testing.T) {
 
 func TestEveryScenarioOfTheCatalogRunsOrIsNamed(t *testing.T) {
 	for _, spec := range []Spec{{Registry: "etcd"}, {Variant: Variant{Profile: "nacos1"}}} {
-		fitted, err := fit.All(spec.Describe(), nil)
+		fitted, err := fit.All(describe(t, spec), nil)
 		require.NoError(t, err)
 		require.NotEmpty(t, fitted.NotRun)
 		require.Equal(t, len(scenarios.Catalog()), len(fitted.Scenarios)+len(fitted.NotRun))

@@ -37,7 +37,7 @@ func All(d system.Description, chosen []scenarios.Scenario) (Selection, error) {
 		case why != "" && wholeCatalog:
 			all.NotRun = append(all.NotRun, run.Omission{Kind: run.NotRun, What: scenario.Name, Why: why})
 			continue
-		case why != "" && d.Declared && scenario.IsBuiltIn():
+		case why != "" && d.Server.Is(system.KindFile) && scenario.IsBuiltIn():
 			return all, fmt.Errorf("%s is not applicable to %s: %s", scenario.Name, d.Server.Name, why)
 		}
 		fitted, omitted, err := Adapt(d, scenario)

@@ -59,7 +59,7 @@ func Configure(
 	scenario, omitted, err := tune(d, scenario, written, true)
 	maps.DeleteFunc(taken, func(name, _ string) bool { return scenario.Cluster.Settings[name] == "" })
 	summary = slices.Concat(file.Summary(taken, scenario.Cluster.Nodes), summary, omitted)
-	if d.Can.ShowKnownBehaviour && !scenario.Cluster.AsNacos {
+	if d.Server.Is(system.KindOwnNode) && !scenario.Cluster.AsNacos {
 		summary = append(summary, run.Omission{Kind: run.Replaced, What: "Nacos",
 			Why: "this is muster's node, which recovers faster; to predict Nacos, add --as-nacos"})
 	}
@@ -87,7 +87,7 @@ func notImitated(d system.Description, scenario scenarios.Scenario, key string) 
 	if effect, err := (nacos.Registry{}).Assess(alone); err != nil || effect.Ignored[name] != "" {
 		return ""
 	}
-	if !d.Can.ShowKnownBehaviour || !strings.Contains(name, ".") { // a flag of muster's node has no dot
+	if !d.Server.Is(system.KindOwnNode) || !strings.Contains(name, ".") { // a flag of muster's node has no dot
 		return ""
 	}
 	command := []string{"muster", "live", cmp.Or(scenario.File, scenario.Name), "--registry", "nacos"}
@@ -107,17 +107,6 @@ func notImitated(d system.Description, scenario scenarios.Scenario, key string) 
 		advice = "replace crash by kill, and run: "
 	}
 	return "muster's node does not imitate it; to try it, " + advice + run.CommandLine(command...)
-}
-
-// Configurer returns the function with which a search gives its cases the file of --settings, or nil without one.
-func Configurer(d system.Description) func(scenarios.Scenario) (scenarios.Scenario, error) {
-	if d.Server.Settings.File == "" {
-		return nil
-	}
-	return func(scenario scenarios.Scenario) (scenarios.Scenario, error) {
-		scenario, _, err := Configure(d, scenario, checker.Bounds{})
-		return scenario, err
-	}
 }
 
 // Changes returns the settings that the driver changes in a fitted scenario. A run also records those of its stage.

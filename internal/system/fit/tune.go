@@ -270,7 +270,7 @@ func (t *tuner) dropChoices() {
 		t.notApplied("load.retry", "a gRPC connection reconnects and repeats its writes as Nacos's SDK does")
 		load.Retry = model.Retry{}
 	}
-	if !t.d.Can.TuneEtcdClient && load.Etcd != (model.EtcdClient{}) {
+	if !t.d.Design.ReplacesLeases && load.Etcd != (model.EtcdClient{}) {
 		t.notApplied("load.etcd", "these clients do not use etcd's library")
 		load.Etcd = model.EtcdClient{}
 	}

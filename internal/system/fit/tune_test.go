@@ -26,9 +26,7 @@ func tuned(t *testing.T, spec Spec, text string) (scenarios.Scenario, []run.Omis
 	require.NoError(t, os.WriteFile(path, []byte(text), 0o666))
 	read, err := scenarios.ReadFile(path)
 	require.NoError(t, err)
-	spec, err = spec.Resolve()
-	require.NoError(t, err)
-	fitted, omitted, err := fit.Adapt(spec.Describe(), read[0])
+	fitted, omitted, err := fit.Adapt(describe(t, spec), read[0])
 	require.NoError(t, err)
 	require.NoError(t, fitted.Validate())
 	return fitted, omitted
@@ -225,7 +223,7 @@ func TestTheCatalogGetsTimeForALongerLease(t *testing.T) {
 			continue
 		}
 		scenario.Load.Lease = 90 * time.Second
-		fitted, err := fit.Scenario(Spec{}.Describe(), scenario)
+		fitted, err := fit.Scenario(describe(t, Spec{}), scenario)
 		require.NoError(t, err)
 		assert.Equal(t, scenario.Lasts+time.Minute, fitted.Lasts, scenario.Name)
 		return

@@ -3,29 +3,28 @@ package fit
 import (
 	"muster/internal/system"
 	"muster/model"
-	"muster/registries"
 	"muster/scenarios"
 )
 
 // fitVariety returns the part of a variety that needs only what a registry declares.
-func fitVariety(v model.Variety, promises registries.Promises) model.Variety {
+func fitVariety(v model.Variety, design system.Design) model.Variety {
 	kept := model.Variety{
 		Providers: v.Providers, Pace: v.Pace, QuietFrom: v.QuietFrom, QuietFor: v.QuietFor, Retries: v.Retries,
 		SmallChanges: v.SmallChanges,
 	}
-	kept.Lapses = v.Lapses && !promises.Preserves // otherwise each node decides when it removes a silent instance
-	if !promises.NoWatch {
+	kept.Lapses = v.Lapses && !design.Preserves // otherwise each node decides when it removes a silent instance
+	if !design.NoWatch {
 		kept.Consumers, kept.Watchers = v.Consumers, v.Watchers
 	}
-	if promises.Persistent {
+	if design.Persistent {
 		kept.Rivals, kept.RivalPace, kept.Sparse, kept.CanaryAt = v.Rivals, v.RivalPace, v.Sparse, v.CanaryAt
 	}
-	kept.Ballast = v.Ballast && v.Batchers == 0 && (promises.Persistent || kept.Shares())
-	if !promises.Bound && !promises.Sessions { // otherwise a client stays at its node
+	kept.Ballast = v.Ballast && v.Batchers == 0 && (design.Persistent || kept.Shares())
+	if !design.Bound && !design.Sessions { // otherwise a client stays at its node
 		kept.Roaming, kept.Repeats = v.Roaming, v.Repeats
 	}
 	kept.Basic = v.Basic || kept.AddsClients() || kept.Ballast || kept.CanaryAt > 0
-	kept.EphemeralOnly = kept.Shares() && (v.EphemeralOnly || !promises.Persistent)
+	kept.EphemeralOnly = kept.Shares() && (v.EphemeralOnly || !design.Persistent)
 	return kept
 }
 

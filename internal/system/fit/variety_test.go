@@ -8,7 +8,6 @@ import (
 
 	"muster/internal/system"
 	"muster/model"
-	"muster/registries"
 	"muster/registries/etcd"
 	"muster/scenarios"
 )
@@ -19,18 +18,18 @@ func TestAVarietyKeepsWhatARegistryDeclares(t *testing.T) {
 		Lapses: true, Operators: 2, Scopes: true, Patches: true,
 	}
 	for name, test := range map[string]struct {
-		promises registries.Promises
-		want     model.Variety
+		design system.Design
+		want   model.Variety
 	}{
-		"all basic calls": {registries.Promises{Persistent: true}, model.Variety{
+		"all basic calls": {system.Design{Persistent: true}, model.Variety{
 			Basic: true, Providers: 4, Consumers: 3, Watchers: true, Rivals: 2, Sparse: true, Ballast: true,
 			Roaming: true, Lapses: true,
 		}},
-		"the least": {registries.Promises{NoWatch: true, Bound: true, Preserves: true}, model.Variety{
+		"the least": {system.Design{NoWatch: true, Bound: true, Preserves: true}, model.Variety{
 			Basic: true, EphemeralOnly: true, Providers: 4, Ballast: true,
 		}},
 	} {
-		assert.Equal(t, test.want, fitVariety(all, test.promises), name)
+		assert.Equal(t, test.want, fitVariety(all, test.design), name)
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"muster/internal/inspect/assertions"
+	"muster/internal/system"
 	"muster/model/run"
 )
 
@@ -13,7 +14,7 @@ import (
 // if the programs have none that must be reached, or are all muster's own: a scenario is not meant to reach every path
 // of the node.
 func (s *System) Unreached(ctx context.Context, reached assertions.Coverage) string {
-	if s.hasOwnNode() && s.Server.Next == nil {
+	if s.Server.Is(system.KindOwnNode) && s.Server.Next == nil {
 		return ""
 	}
 	return s.unreached(ctx, reached, s.modules)
@@ -22,15 +23,10 @@ func (s *System) Unreached(ctx context.Context, reached assertions.Coverage) str
 // UnreachedBySearch is like Unreached, but also covers muster's own node.
 func (s *System) UnreachedBySearch(ctx context.Context, reached assertions.Coverage) string {
 	m := s.modules
-	if s.hasOwnNode() {
+	if s.Server.Is(system.KindOwnNode) {
 		m.node = s.Programs.Node().Guest()
 	}
 	return s.unreached(ctx, reached, m)
-}
-
-// hasOwnNode reports whether simulated machines boot muster's node.
-func (s *System) hasOwnNode() bool {
-	return s.Programs != nil && s.modules.node.SHA256+s.modules.server.SHA256 == ""
 }
 
 func (s *System) unreached(ctx context.Context, reached assertions.Coverage, m modules) string {

@@ -32,9 +32,13 @@ func (s *System) withOwnNode(ctx context.Context, b source.Base, log io.Writer) 
 	if err != nil {
 		return nil, err
 	}
+	spec, err := b.Spec.Resolve()
+	if err != nil {
+		return nil, err
+	}
 	built := s.Programs.Clone()
 	if err := built.UseOwnNode(ctx, options); err != nil {
 		return nil, err
 	}
-	return withNodes(ctx, b.Spec, built, s.modules)
+	return withNodes(ctx, spec, built, s.modules)
 }

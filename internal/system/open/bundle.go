@@ -11,6 +11,7 @@ import (
 	"github.com/google/renameio/v2"
 
 	"muster/internal/harness/runs"
+	"muster/internal/system"
 	"muster/internal/system/source"
 	"muster/internal/system/source/systemfile"
 	"muster/scenarios"
@@ -68,7 +69,7 @@ func (s *System) Bundle() (Bundle, map[string][]byte, error) {
 		}
 	}
 	var described []byte
-	if s.Declared {
+	if s.Server.Is(system.KindFile) {
 		var err error
 		if described, err = json.Marshal(s.Spec.Files()); err != nil {
 			return Bundle{}, nil, err
@@ -111,17 +112,15 @@ func (b Bundle) Open(ctx context.Context, own *System, from Store, folder string
 			return nil, fmt.Errorf("fetching the program %s: %w", module.Name, err)
 		}
 	}
-	spec := b.Spec()
-	switch d := spec.Describe(); {
-	case !d.Can.Simulate:
-		return nil, fmt.Errorf("this build of muster cannot simulate %s", d.Server.Name)
-	case d.Can.TakeNodeFlags:
+	spec, err := b.Spec().Received()
+	switch {
+	case err != nil:
+		return nil, fmt.Errorf("this build of muster cannot simulate the system: %w", err)
+	case !spec.Can.Simulate:
+		return nil, fmt.Errorf("this build of muster cannot simulate %s", spec.Server.Name)
+	case spec.Server.Is(system.AnyNode):
 		return withNodes(ctx, spec, own.Programs.Clone(), m)
-	case d.Clients.Scenario == nil:
-		spec, err := spec.ResolveNext()
-		if err != nil {
-			return nil, err
-		}
+	case spec.Server.Is(system.AnyRegistry):
 		return withServers(ctx, spec, m)
 	}
 	finding, build, _ := spec.Bug()

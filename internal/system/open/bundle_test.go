@@ -26,14 +26,14 @@ func TestBundleRoundTrip(t *testing.T) {
 	const pack = "../../../cmd/muster/testdata/idle"
 	small, err := buildGuest(t.Context(), system.Program{Package: pack}, io.Discard)
 	require.NoError(t, err)
-	node, err := withNodes(t.Context(), source.Spec{Node: pack, Next: pack}, own.Programs.Clone(),
+	node, err := withNodes(t.Context(), received(t, source.Spec{Node: pack, Next: pack}), own.Programs.Clone(),
 		modules{node: small, next: small})
 	require.NoError(t, err)
 	withServer := func(spec source.Spec, server simulated.Server) *System {
 		server.Program = small
 		built, err := simulated.ServerPrograms(t.Context(), server, small)
 		require.NoError(t, err)
-		return Simulated(spec, built)
+		return Simulated(received(t, spec), built)
 	}
 	etcd, version, err := known.Find("etcd")
 	require.NoError(t, err)
@@ -72,4 +72,6 @@ func TestBundleRoundTrip(t *testing.T) {
 	}
 	_, err = Bundle{Registry: "zookeeper"}.Open(t.Context(), own, nil, t.TempDir())
 	require.EqualError(t, err, "this build of muster cannot simulate zookeeper")
+	_, err = Bundle{Finding: "nats#1"}.Open(t.Context(), own, nil, t.TempDir())
+	require.EqualError(t, err, "this build of muster cannot simulate the system: unknown bug or hunt nats#1")
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"muster/checker"
+	"muster/internal/system"
 	"muster/internal/system/fit"
 	"muster/model/run"
 	"muster/scenarios"
@@ -24,7 +25,7 @@ var ErrUnknownFlag = errors.New("does not accept the flag")
 func (s *System) Supported(
 	ctx context.Context, chosen []scenarios.Scenario, log io.Writer,
 ) (able []scenarios.Scenario, notRun []run.Omission, _ error) {
-	if !s.Can.RefuseFlags || s.Programs == nil {
+	if !s.Server.Is(system.KindUsersNode) || s.Programs == nil {
 		return chosen, nil, nil
 	}
 	refused := map[string]string{} // by the result of nodeFlagsKey
@@ -79,7 +80,7 @@ func (s *System) checkStarts(
 		c := scenario.Cluster
 		key := fmt.Sprintf("%q %q", c.Arguments, c.Settings)
 		// A user's own node that crashes with some arguments is a finding, and not a mistake in the file.
-		argumentsAreExempt := scenario.IsBuiltIn() || s.Can.RefuseFlags
+		argumentsAreExempt := scenario.IsBuiltIn() || s.Server.Is(system.KindUsersNode)
 		exempt := len(c.Settings) == 0 && argumentsAreExempt
 		if s.Programs == nil || tried[key] || !c.Tuned() || exempt {
 			continue

@@ -29,12 +29,12 @@ func (s *System) Edited(ctx context.Context) bool {
 		return false
 	}
 	s.edits.once.Do(func() {
-		folder, edited := s.Spec.FindEdits(ctx)
+		folder, edited := s.FindEdits(ctx)
 		if !edited {
 			return
 		}
-		last, _ := revision.Find(ctx, folder, LastCommit)          // without a commit, there is no base either
-		if base, err := s.Spec.Base(ctx, LastCommit); err == nil { // the commit may lack the whole program
+		last, _ := revision.Find(ctx, folder, LastCommit)     // without a commit, there is no base either
+		if base, err := s.Base(ctx, LastCommit); err == nil { // the commit may lack the whole program
 			s.edits.base, s.edits.commit, s.edits.folder = &base, last.Commit, folder
 		}
 	})

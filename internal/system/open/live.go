@@ -27,32 +27,32 @@ import (
 	"muster/scenarios/simulated"
 )
 
-func openLive(ctx context.Context, spec source.Spec, upgrades bool, log io.Writer) (_ *System, err error) {
+func openLive(ctx context.Context, spec source.Resolved, upgrades bool, log io.Writer) (_ *System, err error) {
 	RemoveLeftovers(log)
-	d := spec.Describe()
 	options := live.Options{Loopback: spec.Loopback, Node: spec.Node, Next: spec.Next, Tags: spec.TagList()}
-	if d.Can.StartNodes && !d.Can.TakeNodeFlags {
-		if err := installServers(ctx, d.Server, &options, log); err != nil {
+	if spec.Can.StartNodes && spec.Server.Is(system.AnyRegistry) {
+		if err := installServers(ctx, spec.Server, &options, log); err != nil {
 			return nil, err
 		}
 	}
 	if options.Programs, err = buildLive(ctx, spec, upgrades, log); err != nil {
 		return nil, err
 	}
-	if d.Declared {
+	if spec.Server.Is(system.KindFile) {
 		options.Programs.Registry = options.Release.Fetched // so that runs record its hash
 	}
 	if options.Applications, err = buildApplications(ctx, spec); err != nil {
 		return nil, err
 	}
-	s := &System{Description: d, Spec: spec, workload: options.Programs.Workload}
-	if !d.Can.StartNodes {
+	s := &System{Resolved: spec, workload: options.Programs.Workload}
+	if !spec.Can.StartNodes {
 		s.NewStage = func(simulated.Options) scenarios.Stage { return s.newTarget().Secure(spec.Access).WarnTo(log) }
 		return s, nil
 	}
-	s.NewStage = func(simulated.Options) scenarios.Stage { return live.New(options) }
+	s.NewStage = func(simulated.Options) scenarios.Stage { return live.NewOf(spec.Description, options) }
 	s.Made = func(_ context.Context, r run.Run, j scenarios.Job, _ simulated.Options) bool {
-		mayHaveChanged := spec.Checkout() != "" || d.Server.Next != nil && checkout.Is(d.Server.Next.Version)
+		nextIsCheckout := spec.Server.Next != nil && checkout.Is(spec.Server.Next.Version)
+		mayHaveChanged := spec.Checkout() != "" || nextIsCheckout
 		hasCommands := j.Scenario.Applications.Provider+j.Scenario.Applications.Consumer != ""
 		return !mayHaveChanged && !hasCommands && options.Programs.Made(r) && s.ranAsDeclared(r, j)
 	}
@@ -86,26 +86,27 @@ func (s *System) tryTarget(ctx context.Context, scenario scenarios.Scenario, log
 }
 
 // buildLive builds the clients, and also the nodes unless a third-party registry or a target provides them.
-func buildLive(ctx context.Context, spec source.Spec, upgrades bool, log io.Writer) (built live.Programs, err error) {
+func buildLive(
+	ctx context.Context, spec source.Resolved, upgrades bool, log io.Writer,
+) (built live.Programs, err error) {
 	root, into, err := programs.SourceTree()
 	if err != nil {
 		return built, err
 	}
 	defer progress.IfSlow(log, "building the programs …")()
-	d := spec.Describe()
 	switch {
-	case d.Clients.Adapter != "":
+	case spec.Clients.Adapter != "":
 		built.Workload, err = buildAdapter(ctx, spec)
 		return built, inAdapter(spec, err)
-	case !d.Can.TakeNodeFlags:
+	case !spec.Server.Is(system.AnyNode):
 		return live.BuildWorkload(ctx, root, into)
 	}
 	// The user's packages come first: they are more likely to fail.
-	node, err := buildNative(ctx, d.Server.Program)
+	node, err := buildNative(ctx, spec.Server.Program)
 	if err != nil {
 		return built, err
 	}
-	next, err := buildNative(ctx, nextProgram(d))
+	next, err := buildNative(ctx, nextProgram(spec.Server))
 	if err != nil {
 		return built, err
 	}
@@ -135,18 +136,18 @@ func buildNative(ctx context.Context, p system.Program) (string, error) {
 }
 
 // buildAdapter builds the clients of a system file for this host, and returns the executable.
-func buildAdapter(ctx context.Context, spec source.Spec) (string, error) {
+func buildAdapter(ctx context.Context, spec source.Resolved) (string, error) {
 	generated, err := spec.GenerateClients(ctx)
 	if err != nil {
 		return "", err
 	}
 	name := filepath.Join(spec.Slug(), "workload")
-	executable, err := programs.Native(ctx, generated.Folder, name, spec.Describe().Server.Program.Tags...)
+	executable, err := programs.Native(ctx, generated.Folder, name, spec.Server.Program.Tags...)
 	return executable, generated.Explain(err)
 }
 
 // buildApplications builds the applications' packages for this host, and returns their executables.
-func buildApplications(ctx context.Context, spec source.Spec) (_ *live.Executables, err error) {
+func buildApplications(ctx context.Context, spec source.Resolved) (_ *live.Executables, err error) {
 	executables := live.Executables{}
 	for _, pack := range slices.Sorted(maps.Keys(spec.Packages())) {
 		program := system.Program{Package: pack, Origin: "the application"}
@@ -174,7 +175,7 @@ func installServers(ctx context.Context, server system.Server, options *live.Opt
 
 // install fetches or builds the server of a registry for this host.
 func install(ctx context.Context, server system.Server, log io.Writer) (_ *live.Release, err error) {
-	if server.Fetched {
+	if server.Is(system.KindBuiltIn) {
 		return Fetch(ctx, server.Driver, server.Version, log)
 	}
 	defer progress.IfSlow(log, "building the server …")()
@@ -186,10 +187,10 @@ func install(ctx context.Context, server system.Server, log io.Writer) (_ *live.
 // ranAsDeclared reports whether a live run of a job had the system file, if any, as it is now. A command may have
 // changed unnoticed.
 func (s *System) ranAsDeclared(r run.Run, j scenarios.Job) bool {
-	if !s.Declared {
+	if !s.Server.Is(system.KindFile) {
 		return true
 	}
-	file := s.Spec.File()
+	file := s.File()
 	before, err := scenarios.Parse(r.Details)
 	return err == nil && file.Builds() && r.Options[run.OptionSystemHash] == file.StartHash() &&
 		before.Text() == j.Scenario.Drawn(j.Seed).Text()

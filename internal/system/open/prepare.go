@@ -21,16 +21,16 @@ import (
 // scenario. It writes what it skips, and the progress of slow builds, to log. System.Job makes the jobs of these
 // scenarios.
 func Prepare(
-	ctx context.Context, spec source.Spec, chosen []scenarios.Scenario, log io.Writer,
+	ctx context.Context, flags source.Spec, chosen []scenarios.Scenario, log io.Writer,
 ) (*System, []scenarios.Scenario, error) {
-	spec, err := spec.Resolve()
+	spec, err := flags.Resolve()
 	if err != nil {
 		return nil, nil, err
 	}
 	if err := spec.Check(source.Scenarios); err != nil {
 		return nil, nil, err
 	}
-	d := spec.Describe()
+	d := spec.Description
 	fitted, err := fit.All(d, chosen)
 	if err != nil {
 		return nil, nil, err
@@ -41,17 +41,16 @@ func Prepare(
 		return nil, nil, errors.New("--node-next needs a scenario that upgrades nodes, such as rolling-upgrade")
 	}
 	for _, scenario := range fitted.Scenarios {
-		spec = spec.WithPackagesOf(scenario)
+		spec.Spec = spec.WithPackagesOf(scenario)
 	}
 	on, err := build(ctx, spec, upgrades, log)
 	if err != nil {
 		return nil, nil, err
 	}
 	if !d.Can.StartNodes && len(fitted.Scenarios) > 0 {
-		if on.Spec.PersistentDenied, err = on.tryTarget(ctx, fitted.Scenarios[0], log); err != nil {
+		if on.Clients.PersistentDenied, err = on.tryTarget(ctx, fitted.Scenarios[0], log); err != nil {
 			return nil, nil, err
 		}
-		on.Description = on.Spec.Describe()
 		if fitted, err = fit.All(on.Description, chosen); err != nil {
 			return nil, nil, err
 		}
@@ -62,7 +61,8 @@ func Prepare(
 		}
 	}
 	chosen, refused, err := on.Supported(ctx, fitted.Scenarios, log)
-	on.omitted, on.NotRun = fitted.Omitted, append(fitted.NotRun, refused...)
+	on.omitted = fitted.Omitted
+	on.NotRun = append(fitted.NotRun, refused...)
 	for _, scenario := range fitted.Scenarios {
 		if slices.ContainsFunc(refused, func(o run.Omission) bool { return o.What == scenario.Name }) {
 			on.Refused = append(on.Refused, scenario)
@@ -77,7 +77,7 @@ func Prepare(
 // printSkipped writes a line for each reason why scenarios do not run.
 func printSkipped(d system.Description, log io.Writer, notRun []run.Omission) {
 	label := "skipped"
-	if !d.Can.RunUnadapted {
+	if d.Server.Is(system.AnyRegistry) {
 		label = "not applicable"
 	}
 	names := map[string][]string{}

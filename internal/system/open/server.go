@@ -20,7 +20,7 @@ import (
 )
 
 // openServer builds a third-party server and its clients for simulated machines.
-func openServer(ctx context.Context, spec source.Spec, root string, log io.Writer) (*System, error) {
+func openServer(ctx context.Context, spec source.Resolved, root string, log io.Writer) (*System, error) {
 	cache, err := programs.Cache()
 	if err != nil {
 		return nil, err
@@ -41,16 +41,8 @@ func openServer(ctx context.Context, spec source.Spec, root string, log io.Write
 	return Simulated(spec, built), nil
 }
 
-func openRegistry(ctx context.Context, spec source.Spec, root, cache string, log io.Writer) (_ *System, err error) {
-	d := spec.Describe()
-	server := d.Server
-	if server.Fetched && server.Next == nil {
-		built, err := simulated.RegistryPrograms(ctx, server.Driver, server.Version, root, cache, log)
-		if err != nil {
-			return nil, err
-		}
-		return Simulated(spec, built), nil
-	}
+func openRegistry(ctx context.Context, spec source.Resolved, root, cache string, log io.Writer) (_ *System, err error) {
+	server := spec.Server
 	var m modules
 	if m.server, err = buildServer(ctx, server, cache, log); err != nil {
 		return nil, err
@@ -70,15 +62,15 @@ func openRegistry(ctx context.Context, spec source.Spec, root, cache string, log
 
 // buildServer builds the server of a registry.
 func buildServer(ctx context.Context, server system.Server, cache string, log io.Writer) (guest.Program, error) {
-	if !server.Fetched {
+	if !server.Is(system.KindBuiltIn) {
 		return buildGuest(ctx, server.Program, io.Discard)
 	}
 	return release.Build(ctx, released.Server(server.Driver.Facts(), server.Version), cache, log)
 }
 
 // inAdapter explains an error from building the clients.
-func inAdapter(spec source.Spec, err error) error {
-	if err == nil || spec.Describe().Clients.Adapter == "" {
+func inAdapter(spec source.Resolved, err error) error {
+	if err == nil || spec.Clients.Adapter == "" {
 		return err
 	}
 	return fmt.Errorf("%s: adapter: %w\nAn adapter is a package with "+
@@ -87,16 +79,15 @@ func inAdapter(spec source.Spec, err error) error {
 }
 
 // withServers returns the system of a registry whose modules are built.
-func withServers(ctx context.Context, spec source.Spec, m modules) (*System, error) {
-	described := spec.Describe().Server
-	server := simulated.RegistryServer(described.Driver, described.Version)
+func withServers(ctx context.Context, spec source.Resolved, m modules) (*System, error) {
+	server := simulated.RegistryServer(spec.Server.Driver, spec.Server.Version)
 	server.Program = m.server
 	built, err := simulated.ServerPrograms(ctx, server, m.clients)
 	if err != nil {
 		return nil, err
 	}
-	if described.Next != nil {
-		next := simulated.RegistryServer(described.Next.Driver, described.Next.Version)
+	if spec.Server.Next != nil {
+		next := simulated.RegistryServer(spec.Server.Next.Driver, spec.Server.Next.Version)
 		next.Program = m.next
 		built.UseNextServer(spec.Next, next)
 	}

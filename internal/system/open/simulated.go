@@ -22,10 +22,10 @@ import (
 type modules struct{ node, next, server, clients guest.Program }
 
 // Simulated returns the system that runs programs which are already built.
-func Simulated(spec source.Spec, built *simulated.Programs) *System {
+func Simulated(spec source.Resolved, built *simulated.Programs) *System {
 	server, clients := built.ServerModules()
 	return &System{
-		Description: spec.Describe(), Spec: spec, Programs: built, edits: new(edits),
+		Resolved: spec, Programs: built, edits: new(edits),
 		modules:  modules{server: server, clients: clients},
 		NewStage: func(options simulated.Options) scenarios.Stage { return simulated.New(built, options) },
 		Made: func(ctx context.Context, r run.Run, j scenarios.Job, options simulated.Options) bool {
@@ -37,8 +37,12 @@ func Simulated(spec source.Spec, built *simulated.Programs) *System {
 // Again returns the system of a simulated run. It prefers the very guests that the run used, if they are muster's own
 // and still cached. Otherwise it builds the current sources, like New.
 func Again(ctx context.Context, r run.Run, log io.Writer) (*System, error) {
-	spec := source.Of(r)
-	if spec.IsOnlyOwn() {
+	spec, err := source.Of(r).Resolve() // it may name a file that is gone, or a version that this build does not know
+	if err != nil {
+		return nil, err
+	}
+	isOnlyOwn := spec.Server.Is(system.KindOwnNode) && spec.Next == "" && !spec.HasApplications()
+	if isOnlyOwn {
 		root, err := scenarios.ModuleRoot(".")
 		if err != nil {
 			return nil, err
@@ -47,29 +51,28 @@ func Again(ctx context.Context, r run.Run, log io.Writer) (*System, error) {
 			return Simulated(spec, cached), nil
 		}
 	}
-	return New(ctx, spec, log)
+	return Build(ctx, spec, log)
 }
 
-func openSimulated(ctx context.Context, spec source.Spec, log io.Writer) (*System, error) {
+func openSimulated(ctx context.Context, spec source.Resolved, log io.Writer) (*System, error) {
 	root, err := scenarios.ModuleRoot(".")
 	if err != nil {
 		return nil, err
 	}
-	d := spec.Describe()
-	if !d.Can.TakeNodeFlags {
+	if !spec.Server.Is(system.AnyNode) {
 		return openServer(ctx, spec, root, log)
 	}
 	// The user's packages come first: they are quicker to build and more likely to fail.
 	var own modules
-	if own.node, err = buildGuest(ctx, d.Server.Program, log); err != nil {
+	if own.node, err = buildGuest(ctx, spec.Server.Program, log); err != nil {
 		return nil, err
 	}
-	if own.next, err = buildGuest(ctx, nextProgram(d), log); err != nil {
+	if own.next, err = buildGuest(ctx, nextProgram(spec.Server), log); err != nil {
 		return nil, err
 	}
 	stop := progress.IfSlow(log, "building and loading the programs for simulated machines …")
 	buildOwn := simulated.BuildPrograms
-	if d.Server.Program.Package != "" {
+	if spec.Server.Program.Package != "" {
 		buildOwn = simulated.BuildClients
 	}
 	built, err := buildOwn(ctx, root)
@@ -81,8 +84,8 @@ func openSimulated(ctx context.Context, spec source.Spec, log io.Writer) (*Syste
 }
 
 // nextProgram returns the package that nodes are upgraded to, if any.
-func nextProgram(d system.Description) system.Program {
-	return cmp.Or(d.Server.Next, &system.Server{}).Program
+func nextProgram(server system.Server) system.Program {
+	return cmp.Or(server.Next, &system.Server{}).Program
 }
 
 // buildGuest builds a user's program for simulated machines, if there is one.
@@ -100,8 +103,8 @@ func buildGuest(ctx context.Context, p system.Program, log io.Writer) (built gue
 }
 
 // withNodes replaces muster's node in built with the spec's packages.
-func withNodes(ctx context.Context, spec source.Spec, built *simulated.Programs, m modules) (*System, error) {
-	if node := spec.Describe().Server.Program.Package; node != "" {
+func withNodes(ctx context.Context, spec source.Resolved, built *simulated.Programs, m modules) (*System, error) {
+	if node := spec.Server.Program.Package; node != "" {
 		if err := built.UseNode(ctx, node, m.node); err != nil {
 			return nil, fmt.Errorf("--node %s: %w", node, err)
 		}

@@ -16,9 +16,7 @@ import (
 
 // System is a system whose programs are built. It is safe for concurrent use.
 type System struct {
-	system.Description
-	// Spec holds the flags, for the names and commands of runs.
-	Spec source.Spec
+	source.Resolved
 	// NewStage returns the stage for one run. Live stages ignore the options.
 	NewStage func(simulated.Options) scenarios.Stage
 	// Made reports whether this build would repeat a finished run if it ran the job. It is nil if that cannot be known.
@@ -55,23 +53,26 @@ func (s *System) Job(out string, scenario scenarios.Scenario, seed uint64) scena
 // New fetches and builds the programs of a spec. That takes about a second if they are cached, and minutes if not. It
 // writes its progress to log. A system file must also pass a short check of each call.
 func New(ctx context.Context, spec source.Spec, log io.Writer) (*System, error) {
-	spec, err := spec.Resolve() // a stored run may name a file that is gone, or a version that this build does not know
+	resolved, err := spec.Resolve()
 	if err != nil {
 		return nil, err
 	}
+	return Build(ctx, resolved, log)
+}
+
+// Build is New for a resolved spec.
+func Build(ctx context.Context, spec source.Resolved, log io.Writer) (*System, error) {
 	return build(ctx, spec, spec.Next != "", log)
 }
 
-// build is New for a resolved spec, and for scenarios that may upgrade nodes. Only live systems build the next version
-// in advance.
-func build(ctx context.Context, spec source.Spec, upgrades bool, log io.Writer) (s *System, err error) {
-	d := spec.Describe()
-	if d.Placement.Stage == scenarios.StageLive {
+// build is Build for scenarios that may upgrade nodes. Only live systems build the next version in advance.
+func build(ctx context.Context, spec source.Resolved, upgrades bool, log io.Writer) (s *System, err error) {
+	if !spec.Placement.IsSimulated() {
 		s, err = openLive(ctx, spec, upgrades, log)
 	} else if s, err = openSimulated(ctx, spec, log); err == nil {
 		err = s.addApplications(ctx, log)
 	}
-	if err == nil && d.Declared && !spec.Tried {
+	if err == nil && spec.Server.Is(system.KindFile) && !spec.Tried {
 		err = s.try(ctx, log)
 	}
 	return s, err

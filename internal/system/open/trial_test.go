@@ -39,7 +39,8 @@ func TestFirstCheckLeavesOnlyItsLogsInTheCache(t *testing.T) {
 	t.Setenv("HOME", cache)
 	t.Setenv("XDG_CACHE_HOME", cache)
 	stage := &unbootable{Stage: simulated.New(new(simulated.Programs), simulated.Options{})}
-	s := System{Description: system.OwnNode(), NewStage: func(simulated.Options) scenarios.Stage { return stage }}
+	s := System{NewStage: func(simulated.Options) scenarios.Stage { return stage }}
+	s.Description = system.OwnNode()
 	require.ErrorContains(t, s.try(t.Context(), io.Discard), "out of tea\nThe logs of that run are in "+cache)
 	require.True(t, stage.closed)
 	left, err := os.ReadDir(temp)

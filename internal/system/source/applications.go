@@ -50,7 +50,7 @@ func (s Spec) withPackagesOf(a model.Applications) Spec {
 		}
 		// A simulated run needs a package, so a folder that is gone is reported when it is built.
 		pack := command.Package(a.Folder)
-		needsBuild := !s.Describe().Can.RunExecutables || fit.IsPackage(pack)
+		needsBuild := !s.Live || fit.IsPackage(pack)
 		if needsBuild && !slices.Contains(s.packages, pack) {
 			s.packages = append(slices.Clip(s.packages), pack)
 		}
@@ -90,7 +90,10 @@ func (b *Base) findApplications(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		b.Spec.substitutes[pack], b.Name, b.Argument, b.ByHand = substitute, one.Name, one.Argument, one.ByHand
+		b.Spec.substitutes[pack] = substitute
+		b.Name = one.Name
+		b.Argument = one.Argument
+		b.ByHand = one.ByHand
 		b.Notes = slices.Compact(append(b.Notes, one.Notes...))
 	}
 	return nil

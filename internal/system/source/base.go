@@ -13,6 +13,7 @@ import (
 	"muster/internal/harness/programs"
 	"muster/internal/host/gocommand"
 	"muster/internal/host/revision"
+	"muster/internal/system"
 	"muster/scenarios/simulated"
 )
 
@@ -29,26 +30,27 @@ type Base struct {
 	OwnNode string
 }
 
-// Base finds the base of a resolved spec. It builds nothing. For a registry, against is a version. For a node, it is a
+// Base finds the base of a system. It builds nothing. For a registry, against is a version. For a node, it is a
 // git revision, a folder, or anything else that --node accepts; for PACKAGE@VERSION also a version. The same goes
 // for the server of a system file, whose base may also be another such file, and for the checkout of a registry. With
 // applications, it is their revision or checkout, unless it is NAME@VERSION of the registry.
-func (s Spec) Base(ctx context.Context, against string) (b Base, err error) {
-	b = Base{Name: against, Argument: against, Spec: s}
+func (s Resolved) Base(ctx context.Context, against string) (b Base, err error) {
+	b = Base{Name: against, Argument: against, Spec: s.Spec}
 	b.Spec.Defects = nil
-	switch {
+	switch err = s.Check(Against); {
+	case err != nil:
 	case against == "":
 		err = errors.New("must name a git revision, a folder or a version")
 	case s.HasApplications() && !s.namesVersion(against):
 		b.Spec = b.Spec.withPackagesOf(s.Applications)
 		err = b.findApplications(ctx)
 	default:
-		err = s.origin().findBase(ctx, &b)
+		err = s.origin().findBase(&b, ctx)
 	}
 	if err != nil {
 		return b, fmt.Errorf("--against: %w", err)
 	}
-	if !s.Describe().Can.ShowKnownBehaviour {
+	if !s.Server.Is(system.KindOwnNode) {
 		b.Notes = append(b.Notes, environmentNotes()...)
 	}
 	return b, nil

@@ -38,7 +38,7 @@ func TestBase(t *testing.T) {
 		{spec: node, against: "", fails: "must name a git revision"},
 		{spec: Spec{Finding: "raft"}, against: "main", fails: "--hunt"},
 	} {
-		base, err := c.spec.Base(t.Context(), c.against)
+		base, err := baseOf(t, c.spec, c.against)
 		if c.fails != "" {
 			require.ErrorContains(t, err, c.fails)
 			continue
@@ -85,7 +85,7 @@ func TestAGuestOfARevisionIgnoresTheWorkTreesWorkspace(t *testing.T) {
 		if _, err := os.Stat("named.work"); err == nil {
 			t.Setenv("GOWORK", top+"/named.work")
 		}
-		base, err := Spec{Node: top + "/server"}.Base(t.Context(), "HEAD")
+		base, err := baseOf(t, Spec{Node: top + "/server"}, "HEAD")
 		require.NoError(t, err)
 		require.NoError(t, programs.Check(t.Context(), t.Output(), nil, base.Spec.Node))
 		sources, err := programs.Sources(t.Context(), base.Spec.Node)
@@ -118,11 +118,17 @@ func TestARevisionBringsItsSystemFileAndItsServer(t *testing.T) {
 func TestWhatABaseCannotFollow(t *testing.T) {
 	slow.Long(t)
 	top := shop(t, "./server", "")
-	_, err := Spec{Node: "a.b/lib"}.Base(t.Context(), "HEAD")
+	_, err := baseOf(t, Spec{Node: "a.b/lib"}, "HEAD")
 	require.ErrorContains(t, err, "name its folder, "+top+"/lib")
 
 	t.Setenv("GOFLAGS", "-mod=mod --overlay=a.json")
-	base, err := Spec{Node: "a.b/shop/server"}.Base(t.Context(), "HEAD")
+	base, err := baseOf(t, Spec{Node: "a.b/shop/server"}, "HEAD")
 	require.NoError(t, err)
 	require.Equal(t, []string{"Neither build uses -overlay from GOFLAGS."}, base.Notes)
+}
+
+func baseOf(t *testing.T, spec Spec, against string) (Base, error) {
+	resolved, err := spec.Resolve()
+	require.NoError(t, err)
+	return resolved.Base(t.Context(), against)
 }

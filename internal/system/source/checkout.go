@@ -11,8 +11,8 @@ import (
 // Checkout returns the folder from which a resolved spec builds a built-in registry or the server of a hunt, or "".
 func (s Spec) Checkout() string {
 	version := s.Release
-	if d := s.Describe(); d.Server.Fetched && d.Can.Simulate {
-		version = d.Server.Version
+	if driver, number, err := s.builtIn(); err == nil && driver.Facts().Guest != nil {
+		version = number
 	}
 	if !checkout.Is(version) {
 		return ""

@@ -61,8 +61,9 @@ func TestACheckoutStandsInForAVersion(t *testing.T) {
 	_, edited := spec.FindEdits(t.Context())
 	assert.True(t, edited, "an edit of a replaced module counts")
 
-	for want, of := range map[string]Spec{"as edited": spec, "as committed": base.Spec} {
-		registry, version := of.Describe().Server.Driver, of.Describe().Server.Version
+	for want, of := range map[string]Spec{"as edited": spec.Spec, "as committed": base.Spec} {
+		registry, version, err := of.builtIn()
+		require.NoError(t, err)
 		wanted := released.Server(registry.Facts(), version)
 		simulated, err := release.Build(t.Context(), wanted, t.TempDir(), io.Discard)
 		require.NoError(t, err)

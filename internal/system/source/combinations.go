@@ -9,17 +9,37 @@ import (
 )
 
 // Option is a flag that selects a system, or a use that a command makes of the system.
-type Option string
+type Option int
 
 // The uses, for [Spec.Check].
 const (
-	Scenarios  Option = "running scenarios"
-	Search     Option = "muster explore"
-	Timings    Option = "muster timings"
-	Recordings Option = "muster conformance"
-	Sharing    Option = "sharing runs with other computers"
-	Against    Option = "--against"
-	Vary       Option = "--vary"
+	Scenarios  Option = iota // running scenarios
+	Search                   // muster explore
+	Timings                  // muster timings
+	Recordings               // muster conformance
+	Sharing                  // sharing runs with other computers
+	Against                  // --against
+	Vary                     // --vary
+
+	// The flags, for Spec.given.
+	registryFlag
+	registryNacos
+	systemFlag
+	huntFlag
+	nodeFlag
+	nextFlag
+	targetFlag
+	onProcesses
+	asNacosFlag
+	tagsFlag
+	settingsFlag
+	defectFlag
+	protocolFlag
+	profileFlag
+	preemptFlag
+	knownFlag
+	applicationFlags    // --provider, --consumer, --service or --consumer-list
+	applicationPackages // of those flags, or of a scenario
 )
 
 // options is a list of options, of which any may be meant.
@@ -35,84 +55,84 @@ type refusal struct {
 
 const (
 	notAsNacos = "--as-nacos makes muster's own node behave as Nacos, so it cannot be combined with "
-	needsNode  = "--tags applies to your own packages, so it needs --node or --node-next"
+	needsNode  = "--tags applies to your own packages, so it needs a flag that names one, such as --node"
 )
 
 // refusals says what cannot be combined. Everything else can. The first row that applies gives the error.
 var refusals = []refusal{
-	{option: Scenarios, with: options{"--preempt"}, unless: options{"--hunt"},
+	{option: Scenarios, with: options{preemptFlag}, unless: options{huntFlag},
 		message: "--preempt needs --hunt; to preempt in a scenario, add a step of the kind preempt"},
-	{option: Search, with: options{"--node-next"},
+	{option: Search, with: options{nextFlag},
 		message: "--node-next has no effect on a search, which never upgrades nodes; use muster sweep rolling-upgrade"},
 	{option: Timings,
-		with: options{"--registry", "--system", "--hunt", "--node-next", "--protocol", "--profile", "--provider"},
+		with: options{registryFlag, systemFlag, huntFlag, nextFlag, protocolFlag, profileFlag, applicationFlags},
 		message: "the experiments repeat fixed requests that were measured on Nacos, so they cannot be combined " +
-			"with --registry, --system, --hunt, --node-next, --protocol, --profile or --provider"},
-	{option: Recordings, with: options{"--registry", "--system", "--hunt"},
+			"with --registry, --system, --hunt, --node-next, --protocol, --profile, --provider, --consumer or --service"},
+	{option: Recordings, with: options{registryFlag, systemFlag, huntFlag},
 		message: "the recordings start their nodes as muster's own node starts, so they cannot be combined with " +
 			"--registry, --system or --hunt; start your cluster and use --target"},
 	{option: Recordings,
-		with: options{"--node-next", "--as-nacos", "--settings", "--protocol", "--provider", "--known"},
+		with: options{nextFlag, asNacosFlag, settingsFlag, protocolFlag, applicationFlags, knownFlag},
 		message: "the recordings bring their own settings, clients and answers, so they cannot be combined with " +
-			"--node-next, --as-nacos, --settings, --protocol, --provider or --known"},
-	{option: Sharing, with: options{"packages of applications"},
-		message: "other computers cannot run your providers and consumers; leave out --listen and --queue"},
-	{option: Against, with: options{"--hunt"},
+			"--node-next, --as-nacos, --settings, --protocol, --provider, --consumer, --service or --known"},
+	{option: Sharing, with: options{applicationPackages},
+		message: "other computers cannot run your providers and consumers; leave out --listen and --queue, " +
+			"and unset MUSTER_QUEUE"},
+	{option: Against, with: options{huntFlag},
 		message: "cannot be combined with --hunt; muster find --release tries another version"},
-	{option: Vary, with: options{"--hunt"},
-		message: "--vary needs a SCENARIO: a file, or a name that muster scenarios lists"},
+	{option: Vary, with: options{huntFlag},
+		message: "--hunt draws a scenario from each seed, so it cannot be combined with --vary"},
 
-	{option: "--provider", with: options{"--hunt"},
+	{option: applicationFlags, with: options{huntFlag},
 		message: "--hunt brings its own clients, so it cannot be combined with --provider, --consumer or --service"},
 
-	{option: "--as-nacos", with: options{"--target"},
+	{option: asNacosFlag, with: options{targetFlag},
 		message: notAsNacos + "--target; leave it out, since a target is judged as Nacos unless --registry is given"},
-	{option: "--as-nacos", with: options{"--system"}, message: notAsNacos + "--system; leave out one of them"},
-	{option: "--as-nacos", with: options{"--hunt"}, message: notAsNacos + "--hunt; leave out one of them"},
-	{option: "--as-nacos", with: options{"--registry nacos"}, message: notAsNacos +
+	{option: asNacosFlag, with: options{systemFlag}, message: notAsNacos + "--system; leave out one of them"},
+	{option: asNacosFlag, with: options{huntFlag}, message: notAsNacos + "--hunt; leave out one of them"},
+	{option: asNacosFlag, with: options{registryNacos}, message: notAsNacos +
 		"--registry; use --as-nacos alone to predict Nacos, or muster live --registry nacos to run the real one"},
-	{option: "--as-nacos", with: options{"--registry"}, message: notAsNacos + "--registry; leave out one of them"},
+	{option: asNacosFlag, with: options{registryFlag}, message: notAsNacos + "--registry; leave out one of them"},
 
-	{option: "--settings", with: options{"--target"},
+	{option: settingsFlag, with: options{targetFlag},
 		message: "--target uses the nodes as they are, so it cannot be combined with --settings"},
-	{option: "--settings", with: options{"--hunt"},
+	{option: settingsFlag, with: options{huntFlag},
 		message: "--hunt brings its own settings, so it cannot be combined with --settings; use --registry"},
-	{option: "--settings", with: options{"--system"},
+	{option: settingsFlag, with: options{systemFlag},
 		message: "--settings cannot read the files of a --system; write its settings in cluster.settings"},
 
-	{option: "--system", with: options{"--target"},
+	{option: systemFlag, with: options{targetFlag},
 		message: "--system starts its own nodes, so it cannot be combined with --target"},
-	{option: "--system", with: options{"--tags"},
+	{option: systemFlag, with: options{tagsFlag},
 		message: "--tags cannot be combined with --system; list them under tags in the system file"},
-	{option: "--system", with: options{"--registry", "--hunt", "--profile", "--defect"},
+	{option: systemFlag, with: options{registryFlag, huntFlag, profileFlag, defectFlag},
 		message: "--system describes the whole registry, so it cannot be combined with " +
 			"--registry, --hunt, --defect or --profile"},
 
-	{option: "--tags", unless: options{"--node", "--node-next"}, message: needsNode},
-	{option: "--tags", with: options{"--registry"}, message: needsNode},
+	{option: tagsFlag, unless: options{nodeFlag, nextFlag}, message: needsNode},
+	{option: tagsFlag, with: options{registryFlag}, message: needsNode},
 
-	{option: "--hunt", with: options{"live"},
+	{option: huntFlag, with: options{onProcesses},
 		message: "--hunt cannot run live: its clients are written for simulated machines"},
-	{option: "--hunt", with: options{"--registry", "--node", "--node-next", "--defect", "--protocol", "--profile"},
+	{option: huntFlag, with: options{registryFlag, nodeFlag, nextFlag, defectFlag, protocolFlag, profileFlag},
 		message: "--hunt brings its own server and clients, so it cannot be combined with " +
 			"--registry, --node, --node-next, --defect, --protocol or --profile"},
-	{option: "--target", with: options{"--node", "--node-next", "--defect"},
+	{option: targetFlag, with: options{nodeFlag, nextFlag, defectFlag},
 		message: "--target uses nodes that already run, so it cannot be combined with --node, --node-next or --defect"},
-	{option: "--registry", with: options{"--node", "--defect", "--profile"},
+	{option: registryFlag, with: options{nodeFlag, defectFlag, profileFlag},
 		message: "--registry replaces muster's node, so it cannot be combined with --node, --defect or --profile"},
 }
 
-// given returns the flags that a spec has. --provider stands for all flags of applications.
+// given returns the flags that a spec has.
 func (s Spec) given() map[Option]bool {
 	name, _, _ := strings.Cut(s.Registry, "@")
 	return map[Option]bool{
-		"--registry": s.Registry != "" && s.file == nil, "--system": s.System != "", "--hunt": s.Finding != "",
-		"--node": s.Node != "", "--target": len(s.Target) > 0, "live": s.Live, "--as-nacos": s.AsNacos,
-		"--node-next": s.Next != "", "--tags": len(s.Tags) > 0, "--settings": s.Settings != "",
-		"--defect": len(s.Defects) > 0, "--protocol": s.Protocol != "", "--profile": s.Profile != "",
-		"--provider": s.Applications.Any(), "--preempt": s.Preempting != scenarios.PreemptSome,
-		"--known": s.Known.File != "", "packages of applications": s.HasApplications(),
-		Option("--registry " + name): true,
+		registryFlag: s.Registry != "" && s.file == nil, registryNacos: name == "nacos", systemFlag: s.System != "",
+		huntFlag: s.Finding != "", nodeFlag: s.Node != "", targetFlag: len(s.Target) > 0, onProcesses: s.Live,
+		asNacosFlag: s.AsNacos, nextFlag: s.Next != "", tagsFlag: len(s.Tags) > 0, settingsFlag: s.Settings != "",
+		defectFlag: len(s.Defects) > 0, protocolFlag: s.Protocol != "", profileFlag: s.Profile != "",
+		preemptFlag: s.Preempting != scenarios.PreemptSome, knownFlag: s.Known.File != "",
+		applicationFlags: s.Applications.Any(), applicationPackages: s.HasApplications(),
 	}
 }
 

@@ -41,15 +41,14 @@ func TestAPrintedCopyIsFittedLikeItsOriginal(t *testing.T) {
 	for name, spec := range everySystem() {
 		// Each server in each placement, and each variant of muster's node. A campaign combines them all.
 		isUsual := strings.Contains(name, "-plain-") || strings.HasPrefix(name, "own-") && !spec.Live
-		spec, err := spec.Resolve()
+		resolved, err := spec.resolve()
 		if err != nil || !slow.Size(isUsual, true) {
 			continue
 		}
 		compared++
-		d := spec.Describe()
 		for i, original := range originals {
-			require.Equal(t, recordOne(spec, d, original), identity.ReplaceAllString(recordOne(spec, d, copies[i]), ""),
-				"%s on %s", original.Name, name)
+			copied := identity.ReplaceAllString(recordOne(t, resolved, copies[i]), "")
+			require.Equal(t, recordOne(t, resolved, original), copied, "%s on %s", original.Name, name)
 		}
 	}
 	require.Greater(t, compared, 50)
@@ -58,7 +57,9 @@ func TestAPrintedCopyIsFittedLikeItsOriginal(t *testing.T) {
 func TestAnEditedCopyKeepsTheExpectationsThatItsUserWrote(t *testing.T) {
 	original, err := scenarios.Find("leader-killed")
 	require.NoError(t, err)
-	consul := Spec{Registry: "consul"}.Describe()
+	resolved, err := Spec{Registry: "consul"}.Resolve()
+	require.NoError(t, err)
+	consul := resolved.Description
 	require.False(t, consul.Promises(checker.Kept))
 	for name, c := range map[string]struct {
 		edit   func(*scenarios.Scenario)
@@ -81,7 +82,9 @@ func TestAnEditedCopyRequiresNoViolationOfAnotherSystem(t *testing.T) {
 	edited := printedCopy(t, original, func(s *scenarios.Scenario) { s.Cluster.Nodes = 5 })
 	printedAgain := printedCopy(t, edited, func(*scenarios.Scenario) {})
 	for _, s := range []scenarios.Scenario{edited, printedAgain} {
-		fitted, err := fit.Scenario(Spec{Variant: Variant{AsNacos: true}}.Describe(), s)
+		asNacos, err := Spec{Variant: Variant{AsNacos: true}}.Resolve()
+		require.NoError(t, err)
+		fitted, err := fit.Scenario(asNacos.Description, s)
 		require.NoError(t, err)
 		require.Empty(t, fitted.Expect[checker.LocalReads], s.Name)
 

@@ -5,11 +5,12 @@ import (
 
 	"muster/internal/harness/programs"
 	"muster/internal/host/revision"
+	"muster/internal/system"
 	"muster/scenarios"
 )
 
 // FindEdits returns the folder of the applications or else the server, and whether its sources have uncommitted edits.
-func (s Spec) FindEdits(ctx context.Context) (folder string, edited bool) {
+func (s Resolved) FindEdits(ctx context.Context) (folder string, edited bool) {
 	for _, pack := range s.packages {
 		if folder, edited = editsOf(ctx, pack, nil, nil); edited {
 			break
@@ -18,13 +19,12 @@ func (s Spec) FindEdits(ctx context.Context) (folder string, edited bool) {
 	if len(s.packages) > 0 {
 		return folder, edited
 	}
-	d := s.Describe()
-	switch program := d.Server.Program; {
+	switch program := s.Server.Program; {
 	case program.Package != "":
 		return editsOf(ctx, program.Package, program.Tags, program.Files)
 	case s.Checkout() != "":
 		return editsOf(ctx, s.Checkout(), nil, nil)
-	case d.Can.ShowKnownBehaviour:
+	case s.Server.Is(system.KindOwnNode):
 		if root, err := scenarios.ModuleRoot("."); err == nil {
 			return editsOf(ctx, ownPackage(root), s.Tags, nil)
 		}

@@ -35,12 +35,12 @@ func (s Spec) readKnown() (all []run.KnownFailure, err error) {
 // KnownInSearches returns Known, with the bugs of a built-in registry's version. A search is for new bugs, whereas a
 // scenario of the user's must show every failure. A checkout that states no version counts as the default one.
 func (s Spec) KnownInSearches() run.Known {
-	server := s.Describe().Server
-	registry, version := server.Driver, server.Version
-	if !server.Fetched {
-		return s.Known
+	known := s.Known
+	registry, version, err := s.builtIn()
+	if err != nil {
+		return known
 	}
-	facts, known := registry.Facts(), s.Known
+	facts := registry.Facts()
 	if folder := s.Checkout(); folder != "" {
 		version = strings.TrimPrefix(cmp.Or(checkout.Required(folder, facts.Guest.Sibling), facts.Versions[0]), "v")
 	}

@@ -25,8 +25,8 @@ func SplitTags(list string) []string {
 
 // Flags returns the flags that select the system in the command that repeats a simulated run.
 func (s Spec) Flags() (flags []string) {
-	if d := s.Describe(); d.Declared {
-		flags = d.Server.Driver.Facts().Flags
+	if s.file != nil {
+		flags = s.file.Facts().Flags
 		s.Registry = ""
 	}
 	for _, given := range [][2]string{

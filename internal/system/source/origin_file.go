@@ -18,12 +18,9 @@ import (
 	"muster/scenarios"
 )
 
-// systemFile is the origin of --system.
-type systemFile struct{}
-
-// resolve reads the system file, unless that has been done. The spec is then that of a registry, whose driver is the
-// file.
-func (systemFile) resolve(s Spec) (Spec, error) {
+// resolveFile reads the file of --system, unless that has been done. The spec is then that of a registry, whose driver
+// is the file.
+func (s Spec) resolveFile() (Spec, error) {
 	if s.file == nil {
 		file, err := systemfile.Read(s.System, s.Node, s.Live)
 		if err != nil {
@@ -41,13 +38,10 @@ func (systemFile) resolve(s Spec) (Spec, error) {
 	return s.resolveNext(s.fileVersion)
 }
 
-func (systemFile) describe(s Spec) system.Description {
+func (s Spec) describeFile() (system.Description, error) {
 	file := s.file
-	if file == nil { // the spec is from a stored run, and has not been resolved
-		return system.Description{Server: system.Server{Name: s.System}}
-	}
-	d := s.withNextRegistry(system.Registry(file, file.Version()))
-	d.Server.Fetched = false
+	d := system.Registry(file, file.Version())
+	d.Server.Kind = system.KindFile
 	d.Server.Source = s.System
 	if file.Node {
 		d.Server.Source += " with the server " + file.Server
@@ -57,13 +51,12 @@ func (systemFile) describe(s Spec) system.Description {
 		d.Server.Program.Package = file.Server
 	}
 	d.Clients.Adapter = file.Adapter
-	d.Declared = true
 	d.Can.RestoreDefaults = false
 	d.Can.StandInForProvider = true // the adapter is the team's own
-	return d
+	return s.withNextRegistry(d)
 }
 
-func (systemFile) findBase(ctx context.Context, b *Base) (err error) {
+func (b *Base) findFile(ctx context.Context) (err error) {
 	text := b.Argument
 	if !document.HasExtension(text) {
 		if text, err = b.findInFile(ctx, b.Spec.file); err != nil {
@@ -71,13 +64,13 @@ func (systemFile) findBase(ctx context.Context, b *Base) (err error) {
 		}
 	}
 	other, err := b.Spec.fileVersion(text)
-	b.useVersion(other)
+	b.useVersion(other.Spec)
 	return err
 }
 
 // fileVersion returns another version of a system file's registry. text is another such file, a package that replaces
 // the server, or a version of a released server.
-func (s Spec) fileVersion(text string) (Spec, error) {
+func (s Spec) fileVersion(text string) (Resolved, error) {
 	other := s.withoutServer()
 	if document.HasExtension(text) {
 		other.System = text
@@ -96,7 +89,7 @@ func (s Spec) fileVersion(text string) (Spec, error) {
 
 // Files returns the system files of a resolved spec and of its next version. Each may be nil.
 func (s Spec) Files() [2]*systemfile.File {
-	return [2]*systemfile.File{s.file, cmp.Or(s.next, &Spec{}).file}
+	return [2]*systemfile.File{s.file, cmp.Or(s.next, &Resolved{}).file}
 }
 
 // WithFiles is the inverse of Files, for a computer that lacks these files.
@@ -105,13 +98,17 @@ func (s Spec) WithFiles(files [2]*systemfile.File) Spec {
 		s = s.withFile(files[0])
 	}
 	if files[1] != nil {
-		s.next = new(Spec{}.withFile(files[1]))
+		next, _ := Spec{}.withFile(files[1]).describe() // only settings and a next version can fail
+		s.next = &next
 	}
 	return s
 }
 
 func (s Spec) withFile(file *systemfile.File) Spec {
-	s.file, s.System, s.Node, s.Registry = file, file.Path, "", file.Name+"@"+file.Version()
+	s.file = file
+	s.System = file.Path
+	s.Node = ""
+	s.Registry = file.Name + "@" + file.Version()
 	return s
 }
 

@@ -2,7 +2,6 @@ package source
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"strings"
@@ -12,9 +11,6 @@ import (
 	"muster/internal/system"
 	"muster/scenarios"
 )
-
-// hunt is the origin of --hunt and of a known bug. It brings its own server, clients and scenario.
-type hunt struct{}
 
 // OfFinding returns the system that is one build of a finding's server.
 func OfFinding(finding findings.Finding, build findings.Build) Spec {
@@ -29,7 +25,8 @@ func OfFinding(finding findings.Finding, build findings.Build) Spec {
 	return s
 }
 
-func (hunt) resolve(s Spec) (Spec, error) {
+// resolveFinding finds the server of --hunt or of a known bug.
+func (s Spec) resolveFinding() (Spec, error) {
 	name, version, _ := strings.Cut(s.Finding, "@")
 	if version != "" && (s.Release != "" || s.Fixed) {
 		return s, fmt.Errorf("%s already names a version; leave out --release and --fixed", s.Finding)
@@ -60,6 +57,8 @@ func (hunt) resolve(s Spec) (Spec, error) {
 	}
 	resolved := OfFinding(finding, build)
 	resolved.Preempting = s.Preempting
+	resolved.Known = s.Known
+	resolved.knownRead = s.knownRead
 	return resolved, nil
 }
 
@@ -91,19 +90,14 @@ func inCheckout(finding findings.Finding, folder string) (findings.Build, error)
 	return finding.Release(found), err
 }
 
-func (hunt) describe(s Spec) system.Description {
+func (s Spec) describeFinding() (system.Description, error) {
 	finding, build, known := s.Bug()
 	if !known { // another build of muster has sent it
-		return system.Description{Server: system.Server{Name: s.Finding}}
+		return system.Description{}, fmt.Errorf("unknown bug or hunt %s", s.Finding)
 	}
-	d := system.OwnNode() // the finding's scenario has its own expectations and bounds
+	d := system.Hunt()
 	d.Server.Source = build.Kind.Release(build.Version).String()
 	d.Clients.Scenario = &finding.Scenario
 	d.Clients.Case = finding.Undrawn
-	d.Properties = nil
-	d.Can.ShowKnownBehaviour = false
-	d.Can.TakeNodeFlags = false
-	return d
+	return d, nil
 }
-
-func (hunt) findBase(_ context.Context, b *Base) error { return b.Spec.Check(Against) }

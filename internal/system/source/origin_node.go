@@ -11,14 +11,12 @@ import (
 	"muster/scenarios"
 )
 
-// ownNode is the origin of muster's node, and of a target that speaks Nacos's API.
-type ownNode struct{}
+// describeOwnNode describes muster's node. A target that speaks Nacos's API begins as that too.
+func (s Spec) describeOwnNode() (system.Description, error) {
+	return s.withNextNode(system.OwnNode()), nil
+}
 
-func (ownNode) resolve(s Spec) (Spec, error) { return s, nil }
-
-func (ownNode) describe(s Spec) system.Description { return s.withNextNode(system.OwnNode()) }
-
-func (ownNode) findBase(ctx context.Context, b *Base) error {
+func (b *Base) findOwnNode(ctx context.Context) error {
 	root, err := scenarios.ModuleRoot(".")
 	if err != nil {
 		return err
@@ -50,16 +48,12 @@ func checkOwnRevision(ctx context.Context, root, against string) error {
 		"name yours with --node or --system", against, root)
 }
 
-// usersNode is the origin of --node.
-type usersNode struct{}
-
-func (usersNode) resolve(s Spec) (Spec, error) { return s, nil }
-
-func (usersNode) describe(s Spec) system.Description {
-	return s.withNextNode(system.Node(system.Program{Package: s.Node, Tags: s.Tags, Origin: "--node"}))
+// describeUsersNode describes the package of --node.
+func (s Spec) describeUsersNode() (system.Description, error) {
+	return s.withNextNode(system.Node(system.Program{Package: s.Node, Tags: s.Tags, Origin: "--node"})), nil
 }
 
-func (usersNode) findBase(ctx context.Context, b *Base) (err error) {
+func (b *Base) findUsersNode(ctx context.Context) (err error) {
 	b.Spec.Node, err = b.findNode(ctx, b.Spec.Node, b.Spec.Tags)
 	return err
 }

@@ -2,6 +2,7 @@ package source
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -10,13 +11,12 @@ import (
 	"muster/internal/base/checkout"
 	"muster/internal/host/revision"
 	"muster/internal/system"
+	"muster/registries"
 	"muster/registries/known"
 )
 
-// builtInRegistry is the origin of --registry.
-type builtInRegistry struct{}
-
-func (builtInRegistry) resolve(s Spec) (Spec, error) {
+// resolveRegistry finds the version of --registry.
+func (s Spec) resolveRegistry() (Spec, error) {
 	registry, version, err := known.Find(s.Registry)
 	if err != nil {
 		return s, fmt.Errorf("--registry: %w", err)
@@ -36,7 +36,7 @@ func (builtInRegistry) resolve(s Spec) (Spec, error) {
 	default:
 		s.Registry = "" // it speaks Nacos's API, like any other target
 	}
-	return s.ResolveNext()
+	return s.resolveNextVersion()
 }
 
 // Registries returns the names of all third-party registries.
@@ -57,22 +57,30 @@ func SimulatedRegistries() (names []string) {
 	return names
 }
 
-func (builtInRegistry) describe(s Spec) system.Description {
+// builtIn returns the driver and the version of a complete spec's built-in registry. It fails for any other system.
+func (s Spec) builtIn() (driver registries.Registry, version string, err error) {
+	if s.file != nil {
+		return nil, "", errors.ErrUnsupported
+	}
 	name, folder, _ := strings.Cut(s.Registry, "@")
-	driver, version, err := known.Find(s.Registry)
 	if checkout.Is(folder) { // a sweep's worker lacks the folder
 		driver, _, err = known.Find(name)
-		version = folder
+		return driver, folder, err
 	}
-	if err != nil { // another build of muster has sent it
-		return system.Description{Server: system.Server{Name: s.Registry}}
-	}
-	d := s.withNextRegistry(system.Registry(driver, version))
-	d.Server.ID = s.Registry // that of a target has no version
-	return d
+	return known.Find(s.Registry)
 }
 
-func (builtInRegistry) findBase(ctx context.Context, b *Base) error {
+func (s Spec) describeRegistry() (system.Description, error) {
+	driver, version, err := s.builtIn()
+	if err != nil { // another build of muster has sent it
+		return system.Description{}, err
+	}
+	d := system.Registry(driver, version)
+	d.Server.ID = s.Registry // that of a target has no version
+	return s.withNextRegistry(d)
+}
+
+func (b *Base) findRegistry(ctx context.Context) error {
 	if folder := b.Spec.Checkout(); folder != "" {
 		return b.findInCheckout(ctx, folder)
 	}
@@ -82,7 +90,7 @@ func (builtInRegistry) findBase(ctx context.Context, b *Base) error {
 // findVersion selects another version of the registry.
 func (b *Base) findVersion() error {
 	other, err := b.Spec.registryVersion(b.Argument)
-	b.useVersion(other)
+	b.useVersion(other.Spec)
 	b.Name = other.Registry
 	return err
 }
@@ -101,7 +109,7 @@ func (b *Base) findInCheckout(ctx context.Context, folder string) error {
 }
 
 // registryVersion returns another version of a built-in registry. text is a version or a folder.
-func (s Spec) registryVersion(text string) (Spec, error) {
+func (s Spec) registryVersion(text string) (Resolved, error) {
 	other := s.withoutServer()
 	name, _, _ := strings.Cut(s.Registry, "@")
 	number, numeric := versionNumber(name, text)
@@ -113,14 +121,14 @@ func (s Spec) registryVersion(text string) (Spec, error) {
 	case numeric:
 		other.Registry = name + "@" + number
 	default:
-		return s, fmt.Errorf("must be a version of %s, got %q; to compare revisions, name a checkout as %[1]s@FOLDER; "+
-			"muster registries compares different registries", name, text)
+		return Resolved{}, fmt.Errorf("must be a version of %s, got %q; to compare revisions, name a checkout as "+
+			"%[1]s@FOLDER; muster registries compares different registries", name, text)
 	}
 	return other.Resolve()
 }
 
-// ResolveNext is the part of Resolve that finds the Next of a built-in registry.
-func (s Spec) ResolveNext() (Spec, error) {
+// resolveNextVersion finds the Next of a built-in registry.
+func (s Spec) resolveNextVersion() (Spec, error) {
 	if s.next != nil {
 		return s, nil
 	}

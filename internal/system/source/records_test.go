@@ -12,7 +12,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/system"
 	"muster/internal/system/fit"
 	"muster/internal/testing/slow"
 	"muster/model"
@@ -22,9 +21,21 @@ import (
 
 var records = flag.String("records", "", "write every fitted scenario of every system into this absolute `folder`")
 
+// recorded is a spec, and why its target denies persistent writes, if it does.
+type recorded struct {
+	Spec
+	denied string
+}
+
+func (r recorded) resolve() (Resolved, error) {
+	resolved, err := r.Resolve()
+	resolved.Clients.PersistentDenied = r.denied
+	return resolved, err
+}
+
 // everySystem returns a spec of each kind of system, in each placement and variant, by a name for its file of records.
 // Relative paths begin at the root of the repository. Nothing contacts the targets.
-func everySystem() map[string]Spec {
+func everySystem() map[string]recorded {
 	target := []string{"http://127.0.0.1:1", "http://127.0.0.1:2", "http://127.0.0.1:3"}
 	servers := map[string]Spec{
 		"own": {}, "node": {Node: "example.com/node", Tags: []string{"a"}}, "next": {Next: "example.com/next"},
@@ -46,7 +57,7 @@ func everySystem() map[string]Spec {
 		"consumer": {Applications: model.Applications{Service: "shop", Consumer: program}},
 		"both":     {Applications: model.Applications{Service: "shop", Provider: program, Consumer: program}},
 	}
-	all := map[string]Spec{}
+	all := map[string]recorded{}
 	for server, spec := range servers {
 		for variant, v := range variants {
 			spec.Variant = v
@@ -57,10 +68,9 @@ func everySystem() map[string]Spec {
 			operated := running
 			operated.Operated = true
 			operated.LinearizableReads = true
-			denying := running
-			denying.PersistentDenied = "403"
-			for placement, placed := range map[string]Spec{
-				"simulated": spec, "live": live, "target": running, "operated": operated, "denying": denying,
+			for placement, placed := range map[string]recorded{
+				"simulated": {spec, ""}, "live": {live, ""}, "target": {running, ""}, "operated": {operated, ""},
+				"denying": {running, "403"},
 			} {
 				all[server+"-"+variant+"-"+placement] = placed
 			}
@@ -93,33 +103,45 @@ func usersFiles(t *testing.T, folder string) (all []scenarios.Scenario) {
 }
 
 // record returns all that fitting decides for a system: its names, its refusals, and each scenario with its omissions.
-func record(spec Spec, chosen []scenarios.Scenario) string {
-	spec, err := spec.Resolve()
+func record(t *testing.T, flags recorded, chosen []scenarios.Scenario) string {
+	spec, err := flags.resolve()
 	if err != nil {
 		return fmt.Sprintln("refused:", err)
 	}
-	d := spec.Describe()
+	again, err := spec.Resolve()
+	require.NoError(t, err)
+	require.Equal(t, spec.Slug(), again.Slug(), "resolving a resolved spec changes its name")
+	require.Equal(t, spec.Flags(), again.Flags(), "resolving a resolved spec changes its flags")
 	var text strings.Builder
 	fmt.Fprintln(&text, spec.Slug(), spec.Flags(), spec.Variant.Flags(), spec.KnownInSearches().Released)
-	catalog, err := fit.All(d, nil)
+	catalog, err := fit.All(spec.Description, nil)
 	fmt.Fprintln(&text, "catalog:", len(catalog.Scenarios), catalog.NotRun, err)
 	for _, scenario := range chosen {
-		text.WriteString(recordOne(spec, d, scenario))
+		text.WriteString(recordOne(t, spec, scenario))
 	}
 	return text.String()
 }
 
-// recordOne returns all that fitting decides for one scenario.
-func recordOne(spec Spec, d system.Description, scenario scenarios.Scenario) string {
+// recordOne returns all that fitting decides for one scenario. It checks that the result is valid, and that each
+// omission has a reason.
+func recordOne(t *testing.T, spec Resolved, scenario scenarios.Scenario) string {
+	d := spec.Description
 	skips := fmt.Sprintf("%s: skips: %s\n", scenario.Name, fit.Skips(d, scenario))
 	one, err := fit.All(d, []scenarios.Scenario{scenario})
 	if err != nil {
 		return skips + fmt.Sprintln("  refused:", err)
 	}
 	fitted := one.Scenarios[0]
+	invalid := fitted.Validate()
+	if d.Can.StartNodes { // a target may have too few nodes, which muster live reports
+		require.NoError(t, invalid, "%s on %s", scenario.Name, spec.Slug())
+	}
+	for _, o := range one.Omitted[fitted.Name] {
+		require.NotEmpty(t, o.Why, "%s of %s on %s", o.What, scenario.Name, spec.Slug())
+	}
 	encoded, err := json.Marshal([]any{fitted, one.Omitted, fit.Changes(d, fitted)})
 	folder := spec.Job("runs", fitted, 1).Folder
-	return skips + fmt.Sprintf("  %s\n  %s %v %v\n", folder, encoded, err, fitted.Validate())
+	return skips + fmt.Sprintf("  %s\n  %s %v %v\n", folder, encoded, err, invalid)
 }
 
 // To see what a change does to fitting, run this test with -records before and after it, in the same checkout, and
@@ -136,16 +158,18 @@ func TestRecords(t *testing.T) {
 		require.NoError(t, os.MkdirAll(*records, 0o777))
 	}
 	systems := everySystem()
-	const etcdFile = "internal/system/source/testdata/etcd.yaml"
-	systems["etcd-settings"] = Spec{Registry: "etcd", Variant: Variant{Settings: etcdFile}}
-	const nacosFile = "internal/system/source/testdata/application.properties"
-	systems["own-settings"] = Spec{Variant: Variant{Settings: nacosFile}}
-	systems["as-nacos-settings"] = Spec{Variant: Variant{Settings: nacosFile, AsNacos: true}}
-	systems["node-settings"] = Spec{Node: "example.com/node", Variant: Variant{Settings: nacosFile}}
-	systems["nacos-settings"] = Spec{Registry: "nacos", Live: true, Variant: Variant{Settings: nacosFile}}
+	etcdFile := Variant{Settings: "internal/system/source/testdata/etcd.yaml"}
+	nacosFile := Variant{Settings: "internal/system/source/testdata/application.properties"}
+	for name, spec := range map[string]Spec{
+		"etcd": {Registry: "etcd", Variant: etcdFile}, "own": {Variant: nacosFile},
+		"as-nacos": {Variant: Variant{Settings: nacosFile.Settings, AsNacos: true}},
+		"node":     {Node: "example.com/node", Variant: nacosFile},
+		"nacos":    {Registry: "nacos", Live: true, Variant: nacosFile},
+	} {
+		systems[name+"-settings"] = recorded{Spec: spec}
+	}
 	for name, spec := range systems {
-		text := strings.ReplaceAll(record(spec, chosen), folder, "FILES")
-		require.NotEmpty(t, text)
+		text := strings.ReplaceAll(record(t, spec, chosen), folder, "FILES")
 		if *records != "" {
 			require.NoError(t, os.WriteFile(filepath.Join(*records, name), []byte(text), 0o666))
 		}

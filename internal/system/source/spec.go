@@ -1,14 +1,14 @@
-// Package source turns flags, system files and stored runs into the description of a system. It is the only package
-// that knows which flag has named a system.
+// Package source turns flags, system files and stored runs into the description of a system.
 //
-// A [Spec] holds the flags. [Spec.Resolve] checks them against the table in combinations.go and reads their files, and
-// [Spec.Describe] says what they mean. Each origin of a server has a file, origin_*.go.
+// A [Spec] holds the flags. [Spec.Resolve] checks them against the table in combinations.go, reads their files, and
+// describes the system. Each origin of a server has a file, origin_*.go.
 package source
 
 import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"fmt"
 
 	"muster/findings"
 	"muster/internal/harness/programs"
@@ -55,14 +55,12 @@ type Spec struct {
 	LinearizableReads bool
 	// Operated allows scenarios with faults on a Target. Package command/live then injects or observes them.
 	Operated bool
-	// PersistentDenied, if not empty, says why the clients may not write persistent instances to the Target.
-	PersistentDenied string
 	// Tried is set if the system has run before, and so needs no first check.
 	Tried bool
 
 	// file is the content of System, and next the resolved Next of a registry.
 	file *systemfile.File
-	next *Spec
+	next *Resolved
 	// settings is the content of Variant.Settings.
 	settings *system.SettingsFile
 	// packages are the Go packages of the scenarios' applications. substitutes holds those that a base builds instead.
@@ -75,7 +73,8 @@ type Spec struct {
 // Of returns the system of a simulated run. The variant is part of the run's scenario, and is left zero.
 func Of(r run.Run) Spec {
 	s := programsOf(r)
-	s.Known, s.knownRead = r.Known, true
+	s.Known = r.Known
+	s.knownRead = true
 	var scenario struct{ Applications model.Applications }
 	_ = json.Unmarshal(r.Details, &scenario) // a run without a scenario has no applications
 	return s.withPackagesOf(scenario.Applications)
@@ -95,61 +94,94 @@ func programsOf(r run.Run) Spec {
 }
 
 // origin is where a server comes from.
-type origin interface {
-	// resolve completes the fields of a spec that name the server.
-	resolve(Spec) (Spec, error)
+type origin struct {
+	// resolve, if not nil, completes the fields of a spec that name the server.
+	resolve func(Spec) (Spec, error)
 	// describe returns the server and its contract, on simulated machines.
-	describe(Spec) system.Description
-	// findBase replaces the server of a base with the one that its Argument names.
-	findBase(context.Context, *Base) error
+	describe func(Spec) (system.Description, error)
+	// findBase replaces the server of a base with the one that its Argument names. It is nil if there is no base.
+	findBase func(*Base, context.Context) error
 }
 
 func (s Spec) origin() origin {
 	switch {
 	case s.Finding != "":
-		return hunt{}
+		return origin{resolve: Spec.resolveFinding, describe: Spec.describeFinding}
 	case s.System != "":
-		return systemFile{}
+		return origin{resolve: Spec.resolveFile, describe: Spec.describeFile, findBase: (*Base).findFile}
 	case s.Registry != "":
-		return builtInRegistry{}
+		return origin{resolve: Spec.resolveRegistry, describe: Spec.describeRegistry, findBase: (*Base).findRegistry}
 	case s.Node != "":
-		return usersNode{}
+		return origin{describe: Spec.describeUsersNode, findBase: (*Base).findUsersNode}
 	}
-	return ownNode{}
+	return origin{describe: Spec.describeOwnNode, findBase: (*Base).findOwnNode}
 }
 
-// Resolve returns the spec with full versions and absolute paths, so that a system has one name however it was written.
-// It returns an error, with the reason, for a combination that cannot work. It builds nothing.
-func (s Spec) Resolve() (Spec, error) {
+// Resolved is a complete spec with the system that it names. After a change to the Spec, resolve that again.
+type Resolved struct {
+	Spec
+	system.Description
+}
+
+// Resolve describes the system. The result's spec has full versions and absolute paths, so that a system has one name
+// however it was written. Resolve returns an error, with the reason, for a combination that cannot work. It builds
+// nothing.
+func (s Spec) Resolve() (none Resolved, _ error) {
 	s, err := s.resolveApplications()
 	if err := cmp.Or(err, s.Variant.check(), s.Check()); err != nil {
-		return s, err
+		return none, err
 	}
 	s.Node = programs.Absolute(s.Node)
 	s.Next = programs.Absolute(s.Next)
-	resolved, err := s.origin().resolve(s)
-	resolved.Known = s.Known
-	resolved.knownRead = true
-	if err == nil && !s.knownRead {
-		resolved.Known.Failures, err = resolved.readKnown()
+	if resolve := s.origin().resolve; resolve != nil {
+		if s, err = resolve(s); err != nil {
+			return none, err
+		}
 	}
-	if err != nil {
-		return resolved, err
+	if !s.knownRead {
+		if s.Known.Failures, err = s.readKnown(); err != nil {
+			return none, err
+		}
+		s.knownRead = true
 	}
-	return resolved.resolveSettings()
+	return s.describe()
 }
 
-// Describe returns the system of a resolved spec.
-func (s Spec) Describe() system.Description {
-	d := s.origin().describe(s)
+// Received is Resolve for a spec that another computer has resolved. It needs none of that computer's folders.
+func (s Spec) Received() (_ Resolved, err error) {
+	if s.Registry != "" {
+		if s, err = s.resolveNextVersion(); err != nil {
+			return Resolved{}, err
+		}
+	}
+	return s.describe()
+}
+
+// describe adds the description to a complete spec.
+func (s Spec) describe() (Resolved, error) {
+	d, err := s.origin().describe(s)
+	if err != nil {
+		return Resolved{}, err
+	}
+	if s.Settings != "" && s.settings == nil { // a pipe can be read only once
+		file, err := readSettings(d.Server, s.Settings)
+		if err != nil {
+			return Resolved{}, fmt.Errorf("--settings: %w", err)
+		}
+		s.settings = &file
+	}
 	d.Server.Profile = scenarios.Profile(s.Profile)
 	d.Server.Defects = s.Defects
 	d.Server.ImitatesNacos = s.AsNacos
 	d.Server.Settings.File = s.Settings
-	d.Server.Settings.Read = s.settingsReader(d.Server)
+	d.Server.Settings.Read = func(path string) (system.SettingsFile, error) {
+		if path == s.Settings {
+			return *s.settings, nil
+		}
+		return readSettings(d.Server, path)
+	}
 	d.Clients.Protocol = model.Protocol(s.Protocol)
 	d.Clients.Applications = s.Applications
-	d.Clients.PersistentDenied = s.PersistentDenied
 	switch {
 	case len(s.Target) > 0:
 		d = d.OnTarget(s.Target)
@@ -161,10 +193,5 @@ func (s Spec) Describe() system.Description {
 	case s.Live:
 		d = d.OnProcesses()
 	}
-	return d
-}
-
-// IsOnlyOwn reports whether all programs of a spec are muster's own. The spec need not be resolved.
-func (s Spec) IsOnlyOwn() bool {
-	return s.origin() == ownNode{} && s.Next == "" && !s.HasApplications()
+	return Resolved{s, d}, nil
 }

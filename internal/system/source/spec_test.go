@@ -56,9 +56,9 @@ func TestFolderNames(t *testing.T) {
 
 func TestDifferentSystemsHaveDifferentSlugs(t *testing.T) {
 	slug := func(spec Spec) string {
-		spec, err := spec.Resolve()
+		resolved, err := spec.Resolve()
 		require.NoError(t, err)
-		return spec.Slug()
+		return resolved.Slug()
 	}
 	require.Regexp(t, "^node-source-[0-9a-f]{6}$", slug(Spec{Node: "."}))
 	require.Equal(t, slug(Spec{Node: "."}), slug(Spec{Node: "../source"}))
@@ -81,4 +81,15 @@ func TestAsNacosNeedsMustersNode(t *testing.T) {
 		_, err := spec.Resolve()
 		require.ErrorContains(t, err, advice)
 	}
+}
+
+func TestARefusedUseNamesItsCause(t *testing.T) {
+	var service Spec
+	service.Applications.Service = "shop"
+	var provider Spec
+	provider.Applications.Provider = "example.com/shop {servers} {ip}"
+	require.ErrorContains(t, Spec{Finding: "raft"}.Check(Vary), "--hunt draws a scenario from each seed")
+	require.ErrorContains(t, service.Check(Timings), "--service")
+	require.ErrorContains(t, service.Check(Recordings), "--service")
+	require.ErrorContains(t, provider.Check(Sharing), "MUSTER_QUEUE")
 }

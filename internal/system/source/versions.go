@@ -22,7 +22,7 @@ func versionNumber(name, text string) (number string, numeric bool) {
 }
 
 // resolveNext finds the version of the registry that Next names.
-func (s Spec) resolveNext(version func(text string) (Spec, error)) (Spec, error) {
+func (s Spec) resolveNext(version func(text string) (Resolved, error)) (Spec, error) {
 	if s.Next == "" || s.next != nil {
 		return s, nil
 	}
@@ -30,18 +30,19 @@ func (s Spec) resolveNext(version func(text string) (Spec, error)) (Spec, error)
 	if err != nil {
 		return s, fmt.Errorf("--node-next: %w", err)
 	}
-	if was, is := s.Describe().Server.Ports, next.Describe().Server.Ports; !slices.Equal(was, is) {
-		return s, fmt.Errorf("--node-next: the ports must stay %v, got %v", was, is)
-	}
 	s.next = &next
 	return s, nil
 }
 
 // withNextRegistry adds the version of --node-next to the description of a registry.
-func (s Spec) withNextRegistry(d system.Description) system.Description {
-	if s.next != nil {
-		d.Server.Next = new(s.next.Describe().Server)
-		d.Can.Upgrade = true
+func (s Spec) withNextRegistry(d system.Description) (system.Description, error) {
+	if s.next == nil {
+		return d, nil
 	}
-	return d
+	if was, is := d.Server.Ports, s.next.Server.Ports; !slices.Equal(was, is) {
+		return d, fmt.Errorf("--node-next: the ports must stay %v, got %v", was, is)
+	}
+	d.Server.Next = &s.next.Server
+	d.Can.Upgrade = true
+	return d, nil
 }

@@ -110,14 +110,11 @@ func (b bug) provoke(ctx context.Context, spec source.Spec, folder run.Folder) e
 	if b.scenario == "" {
 		spec.Finding = b.name
 	}
-	spec, err := spec.Resolve()
-	if err != nil {
-		return err
-	}
 	on, err := open.New(ctx, spec, os.Stderr)
 	if err != nil {
 		return err
 	}
+	spec = on.Spec
 	for seed := uint64(1); seed <= maxSeeds; seed++ {
 		job := scenarios.Job{Seed: seed, Folder: folder}
 		shows := func(v checker.Verdict) bool { return v.Outcome == checker.Violated && !v.AsExpected() }

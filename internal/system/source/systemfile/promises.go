@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"muster/checker"
-	"muster/internal/stage/traits"
 	"muster/internal/system"
 	"muster/model/document"
 	"muster/model/spelling"
@@ -63,9 +62,7 @@ func (f *File) promises() registries.Promises {
 
 // stated returns the bounds that the file itself promises, without their defaults.
 func (p Promises) stated() map[string]time.Duration {
-	return traits.Promised(registries.Promises{
-		Converges: p.Converge, Sync: p.Sync, Lease: p.Lease, Slack: p.ExpirySlack, Pushes: p.Pushes,
-	})
+	return system.Timers{Converge: p.Converge, Sync: p.Sync, Lease: p.Lease, Slack: p.ExpirySlack}.Promised(p.Pushes)
 }
 
 // tolerances returns the file's tolerances, or those that follow from its design.

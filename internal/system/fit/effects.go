@@ -18,15 +18,18 @@ import (
 // Assess returns what a scenario's settings do to the system. Where the nodes differ, the result allows for each of
 // them. It names the settings as the scenario does.
 func Assess(of system.Description, scenario scenarios.Scenario) (all registries.Effect, _ error) {
-	assess, simulated := of.Server.Settings.Assess, of.Can.Fork
+	assess := of.Server.Settings.Assess
+	simulated := of.Placement.IsSimulated()
 	c := scenario.Cluster
 	d := scenarios.Deployment{Cluster: c, Load: scenario.Load, Lasts: scenario.Lasts}
 	tuning := settings.Tuning(d, "", simulated)
-	tuning.Settings, tuning.Arguments = nil, nil
+	tuning.Settings = nil
+	tuning.Arguments = nil
 	if _, err := assess(tuning); err != nil { // no setting is to blame
 		return all, err
 	}
-	applied, ignored := maps.Clone(c.Settings), map[string]string{}
+	applied := maps.Clone(c.Settings)
+	ignored := map[string]string{}
 	uncertain := map[string]string{}
 	var unchecked []string
 	var effects []registries.Effect
@@ -67,24 +70,33 @@ func Assess(of system.Description, scenario scenarios.Scenario) (all registries.
 		return rest, err
 	}
 	all = anyOf(effects, scenario)
-	all.Applied.Settings, all.Ignored, all.Unchecked, all.Uncertain = applied, ignored, unchecked, uncertain
+	all.Applied.Settings = applied
+	all.Ignored = ignored
+	all.Unchecked = unchecked
+	all.Uncertain = uncertain
 	return all, nil
 }
 
 // anyOf returns an effect that allows for the times of each of some nodes. An instance may expire as early as on the
 // fastest, and as late as on the slowest.
 func anyOf(effects []registries.Effect, scenario scenarios.Scenario) registries.Effect {
-	all, usual := effects[0], scenario.Bounds.OrDefaults()
+	all := effects[0]
+	usual := scenario.Bounds.OrDefaults()
 	var leases, unhealthy []time.Duration
 	var sending, longestCap time.Duration
 	for _, e := range effects {
-		all.Recovery, all.Sync = max(all.Recovery, e.Recovery), max(all.Sync, e.Sync)
-		all.Startup, all.Slack = max(all.Startup, e.Startup), max(all.Slack, e.Slack)
-		all.Orphaned, all.Keeps = max(all.Orphaned, e.Orphaned), all.Keeps || e.Keeps
-		all.MaxLease, longestCap = min(all.MaxLease, e.MaxLease), max(longestCap, e.MaxLease)
+		all.Recovery = max(all.Recovery, e.Recovery)
+		all.Sync = max(all.Sync, e.Sync)
+		all.Startup = max(all.Startup, e.Startup)
+		all.Slack = max(all.Slack, e.Slack)
+		all.Orphaned = max(all.Orphaned, e.Orphaned)
+		all.Keeps = all.Keeps || e.Keeps
+		all.MaxLease = min(all.MaxLease, e.MaxLease)
+		longestCap = max(longestCap, e.MaxLease)
 		all.Differs = all.Differs || e.Keeps != effects[0].Keeps
 		all.Retained = min(cmp.Or(all.Retained, usual.Retained), cmp.Or(e.Retained, usual.Retained))
-		all.Trips, all.Push = max(all.Trips, e.Trips), max(all.Push, e.Push)
+		all.Trips = max(all.Trips, e.Trips)
+		all.Push = max(all.Push, e.Push)
 		all.EmptyService = max(all.EmptyService, e.EmptyService)
 		all.UnusedOverride = max(all.UnusedOverride, e.UnusedOverride)
 		all.KeepsServices = all.KeepsServices || e.KeepsServices
@@ -99,7 +111,9 @@ func anyOf(effects []registries.Effect, scenario scenarios.Scenario) registries.
 	}
 	// A change can go from the node that is slowest to send it to the one that is slowest to push it.
 	more := sending + all.Push - all.Sync
-	all.Sync, all.Slack, all.Recovery = all.Sync+more, all.Slack+more, all.Recovery+more
+	all.Sync += more
+	all.Slack += more
+	all.Recovery += more
 	// earliest sets a time to the shortest if the nodes differ, and returns by how much they do.
 	earliest := func(limit *time.Duration, each []time.Duration) time.Duration {
 		apart := slices.Max(each) - slices.Min(each)
@@ -124,7 +138,8 @@ const maxTrips = 1e6
 
 // Bounds returns a scenario's bounds under an effect. The bounds in written stay.
 func Bounds(s scenarios.Scenario, effect registries.Effect, written checker.Bounds) checker.Bounds {
-	bounds, usual := s.Bounds, s.Bounds.OrDefaults()
+	bounds := s.Bounds
+	usual := bounds.OrDefaults()
 	if s.Load.Protocol == model.GRPC {
 		usual.ExpirySlack = cmp.Or(bounds.ExpirySlack, usual.OfConnections().ExpirySlack)
 	} else if effect.Lease > 0 {
@@ -170,4 +185,25 @@ func Bounds(s scenarios.Scenario, effect registries.Effect, written checker.Boun
 	raise(&bounds.Detect, written.Detect, following.Detect, usual.Detect+effect.Recovery)
 	raise(&bounds.Elect, written.Elect, following.Elect, usual.Elect+effect.Recovery)
 	return bounds
+}
+
+// ToSettings moves the bounds of a search's scenario that depend on its drawn settings. It calls lengthen with the
+// further time that the recovery needs, until the bounds stay: a longer run has more writes, which may raise one.
+func ToSettings(d system.Description, scenario *scenarios.Scenario, lengthen func(time.Duration)) error {
+	d.Server.Settings.Assess = d.Server.Settings.AssessDrawn
+	for usual := scenario.Bounds; ; {
+		s := *scenario
+		s.Bounds = usual
+		effect, err := Assess(d, s)
+		if err != nil {
+			return err
+		}
+		bounds := Bounds(s, effect, checker.Bounds{})
+		more := bounds.OrDefaults().Converge - scenario.Bounds.OrDefaults().Converge
+		scenario.Bounds = bounds
+		if more <= 0 {
+			return nil
+		}
+		lengthen(more)
+	}
 }

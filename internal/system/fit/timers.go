@@ -1,0 +1,66 @@
+package fit
+
+import (
+	"cmp"
+	"time"
+
+	"muster/checker"
+	"muster/internal/system"
+	"muster/scenarios"
+)
+
+// fitBounds sets the bounds that a scenario file leaves open, and lengthens the run for them. before is the
+// scenario as it was written.
+func fitBounds(d system.Description, scenario *scenarios.Scenario, before scenarios.Scenario) {
+	timers := d.Timers
+	var written checker.Bounds
+	if !scenario.IsBuiltIn() {
+		written = scenario.Bounds
+	}
+	bounds := &scenario.Bounds
+	planned := bounds.OrDefaults()
+	if timers.Converge > 0 && written.Converge == 0 {
+		if isCalm(scenario) {
+			bounds.Converge = min(bounds.Converge, timers.Converge)
+		} else {
+			scenario.Lasts += max(0, timers.Converge-planned.Converge)
+			bounds.Converge = timers.Converge
+		}
+	}
+	if timers.Sync > 0 && written.Sync == 0 {
+		scenario.Lasts += max(0, timers.Sync-planned.Sync)
+		bounds.Sync = timers.Sync
+	}
+	if timers.Lease > 0 {
+		bounds.RemovedAfter = cmp.Or(written.RemovedAfter, timers.Lease)
+		bounds.UnhealthyAfter = cmp.Or(written.UnhealthyAfter, bounds.RemovedAfter)
+		bounds.ExpirySlack = cmp.Or(written.ExpirySlack, timers.Slack)
+		if len(scenario.Load.Silences) > 0 {
+			scenario.Lasts += max(0, bounds.RemovedAfter+bounds.ExpirySlack-planned.RemovedAfter-planned.ExpirySlack)
+		}
+	}
+	if _, judged := scenario.Expect[checker.NoGhost]; judged && timers.Converge > 0 && scenario.IsBuiltIn() {
+		leaveAfterRecovery(scenario)
+	}
+	*scenario = scenario.Rescheduled(before).WithDefaultsFor(func(p checker.Property) bool {
+		return p == checker.Running || judgedBy(d, scenario, p)
+	})
+	if d.Design.Preserves && d.Design.Agrees && written.ExpirySlack == 0 { // its lists are judged, but not their expiry
+		grant(scenario, checker.SuspendedExpiry)
+	}
+}
+
+// leaveAfterRecovery delays the clients' stop, because nodes owe their deregistrations only after the recovery.
+func leaveAfterRecovery(scenario *scenarios.Scenario) {
+	var last time.Duration
+	for _, step := range scenario.Plan {
+		last = step.At + step.Within
+	}
+	if scenario.Draw != nil {
+		last = scenario.Draw.Until
+	}
+	if load, bounds := &scenario.Load, scenario.Bounds.OrDefaults(); last > 0 && load.Stop > 0 {
+		load.Stop = max(load.Stop, last+bounds.Converge+time.Second)
+		scenario.Lasts = max(scenario.Lasts, load.Stop+load.Timeout+bounds.Sync+4*load.ObserveInterval)
+	}
+}
