@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/internal/base/facts"
 	"muster/internal/system"
 	"muster/scenarios"
 )
@@ -39,7 +40,8 @@ func fitBounds(d system.Description, scenario *scenarios.Scenario, before scenar
 			scenario.Lasts += max(0, bounds.RemovedAfter+bounds.ExpirySlack-planned.RemovedAfter-planned.ExpirySlack)
 		}
 	}
-	if _, judged := scenario.Expect[checker.NoGhost]; judged && timers.Converge > 0 && scenario.IsBuiltIn() {
+	ofCatalog := scenario.IsBuiltIn() && !facts.IsSearched(scenario.Name) // a search draws when its clients stop
+	if _, judged := scenario.Expect[checker.NoGhost]; judged && timers.Converge > 0 && ofCatalog {
 		leaveAfterRecovery(scenario)
 	}
 	*scenario = scenario.Rescheduled(before).WithDefaultsFor(func(p checker.Property) bool {
