@@ -3,6 +3,7 @@ package scenarios
 import (
 	"cmp"
 	"maps"
+	"slices"
 )
 
 // IsBuiltIn reports whether a scenario is from the catalog, or is an unchanged copy of one. muster may then adapt all
@@ -26,24 +27,37 @@ func (s Scenario) AsCopy() Scenario {
 // compareWithOriginal finds out how much of the built-in scenario in CopyOf a file has kept. It returns an error if
 // there is no such scenario.
 func (s *Scenario) compareWithOriginal() error {
-	original, err := Find(s.CopyOf)
-	if err != nil {
-		s.CopyOf = ""
-		return err
-	}
-	original.Name = s.Name
-	original.Claim = s.Claim
-	original.Source = s.Source
-	original.Seed = s.Seed
-	original.File = s.File
-	original.CopyOf = s.CopyOf
-	if original.Text() == s.Text() {
-		*s = original
-		return nil
-	}
-	if maps.Equal(s.Expect, original.Expect) {
-		s.open.expectsAs = s.CopyOf
-	}
+	originals, err := s.possibleOriginals()
 	s.CopyOf = ""
-	return nil
+	for _, original := range originals {
+		name := original.Name
+		original.Name = s.Name
+		original.Claim = s.Claim
+		original.Source = s.Source
+		original.Seed = s.Seed
+		original.File = s.File
+		if original.Text() == s.Text() {
+			*s = original
+			s.CopyOf = name
+			return nil
+		}
+		if maps.Equal(s.Expect, original.Expect) {
+			s.open.expectsAs = name
+		}
+	}
+	return err
+}
+
+// possibleOriginals returns the scenario in CopyOf. If the user has replaced its name throughout the file, it returns
+// those with the same claim.
+func (s Scenario) possibleOriginals() ([]Scenario, error) {
+	original, err := Find(s.CopyOf)
+	switch {
+	case err == nil:
+		return []Scenario{original}, nil
+	case s.CopyOf != s.Name:
+		return nil, err
+	}
+	hasOtherClaim := func(other Scenario) bool { return other.Claim != s.Claim }
+	return slices.DeleteFunc(slices.Concat(Catalog(), ApplicationCatalog()), hasOtherClaim), nil
 }

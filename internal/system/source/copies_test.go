@@ -95,3 +95,16 @@ func TestAnEditedCopyRequiresNoViolationOfAnotherSystem(t *testing.T) {
 		require.NoError(t, err, s.Name)
 	}
 }
+
+func TestACopyMayBeRenamedThroughoutItsFile(t *testing.T) {
+	original, err := scenarios.Find("leader-killed")
+	require.NoError(t, err)
+	renamed := printedCopy(t, original, func(s *scenarios.Scenario) { s.CopyOf = s.Name })
+	require.Equal(t, original.Name, renamed.CopyOf)
+
+	rewritten := printedCopy(t, original, func(s *scenarios.Scenario) {
+		s.CopyOf = s.Name
+		s.Claim = "Something else."
+	})
+	require.False(t, rewritten.ExpectsAsBuiltIn())
+}
