@@ -30,6 +30,8 @@ var neverWritten = map[string]string{
 	"load.variety.ephemeral_only": "muster sets it for other registries",
 	"file":                        "muster writes it",
 	"command":                     "muster writes it",
+	"copy_of":                     "muster writes it",
+	"granted":                     "muster writes it",
 	"bounds":                      "the defaults must suit every scenario",
 	"objectives":                  "a correct node may miss them",
 	"tolerances":                  "the node is correct only with its own",
