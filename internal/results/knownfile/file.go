@@ -67,8 +67,9 @@ func check(d *document.Document, entry string, f run.KnownFailure) {
 	}
 	if f.Kind == "" {
 		d.Errorf(entry+"kind", "is required; write wrong, stuck or late, as the failure is labelled")
+	} else {
+		checkChoice(d, entry+"kind", f.Kind, string(checker.Wrong), string(checker.Stuck), string(checker.Late))
 	}
-	checkChoice(d, entry+"kind", f.Kind, string(checker.Wrong), string(checker.Stuck), string(checker.Late))
 	if len(f.Properties) == 0 {
 		d.Errorf(entry+"properties", "is required; list what the failure violates, such as [durable]")
 	}
@@ -91,7 +92,9 @@ func check(d *document.Document, entry string, f run.KnownFailure) {
 		d.Errorf(entry+"max_nodes", "must be 0 or more, got %d", *f.MaxNodes)
 	}
 	checkText(d, entry+"logged", f.Logged, "a node's log")
-	checkChoice(d, entry+"disk", f.Disk, "ext4", "strict")
+	if f.Disk != "" {
+		checkChoice(d, entry+"disk", f.Disk, "ext4", "strict")
+	}
 	if d.Has(entry+"at_most") && f.AtMost <= 0 {
 		d.Errorf(entry+"at_most", "must be positive, such as 60s, got %v; leave it out for no limit", f.AtMost)
 	}
@@ -127,7 +130,7 @@ func checkSince(d *document.Document, path string, since run.EarlierFault) {
 
 // checkChoice records a mistake if the optional value at a path is none of some words.
 func checkChoice(d *document.Document, path, value string, choices ...string) {
-	if last := len(choices) - 1; value != "" && !slices.Contains(choices, value) {
+	if last := len(choices) - 1; d.Has(path) && !slices.Contains(choices, value) {
 		d.Errorf(path, "must be %s or %s, got %q", strings.Join(choices[:last], ", "), choices[last], value)
 	}
 }

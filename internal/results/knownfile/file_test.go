@@ -86,6 +86,7 @@ func TestAMistakeNamesItsLine(t *testing.T) {
 		{"within: 0s", "within: -1s", "line 12, .*within: must be 0s or more"},
 		{"within: 0s", "within: 5", "line 12, .*within: "},
 		{"targets", "target", "line 12, .*shown_by: must be targets, others or dependents"},
+		{"targets", `""`, "line 12, .*shown_by: must be targets"},
 		{"logged: lease", `logged: " "`, "line 12, .*logged: .*one line"},
 		{"lost: vanished", `lost: ""`, "line 12, .*lost: .*one line"},
 	} {
