@@ -20,7 +20,8 @@ import (
 
 // harm is something that defects do to clients.
 type harm struct {
-	// symptoms are those of the incidents that show it. Without any, all incidents of subscribers do.
+	// symptoms are those of the incidents that show it. A subscriber's missed change has none of its own, because a
+	// node passes its defects on to its subscribers.
 	symptoms []checker.Symptom
 	defects  []string
 }
@@ -67,10 +68,7 @@ func otherHarms(defect, known string) (others []harm) {
 	return others
 }
 
-func (h harm) isShownBy(i checker.Incident, nodes []string) bool {
-	if len(h.symptoms) == 0 {
-		return !slices.ContainsFunc(i.Viewers, func(viewer string) bool { return slices.Contains(nodes, viewer) })
-	}
+func (h harm) isShownBy(i checker.Incident) bool {
 	return slices.ContainsFunc(i.Symptoms, func(s checker.Symptom) bool { return slices.Contains(h.symptoms, s) })
 }
 
@@ -78,7 +76,6 @@ func (h harm) isShownBy(i checker.Incident, nodes []string) bool {
 type failure struct {
 	name, defect string
 	folder       run.Folder
-	nodes        []string
 	violated     []checker.Verdict
 	offered      []run.KnownFailure
 }
@@ -100,7 +97,6 @@ func failureOf(t *testing.T, row int) failure {
 		}
 		return len(unnoticed(byProperty, c.noticed)) == 0
 	})
-	f.nodes = recorded.Nodes()
 	path, offer := filepath.Join(t.TempDir(), "known.yaml"), knownfile.Offer(recorded, f.violated)
 	t.Logf("%s:\n%s", f.name, offer)
 	require.NoError(t, os.WriteFile(path, []byte(offer), 0o666))
@@ -158,7 +154,7 @@ func TestOfferedEntriesAcceptNoOtherHarm(t *testing.T) {
 			incidents := other.judgedWith(t, known.offered)
 			assert.True(t, slices.ContainsFunc(incidents, isNew), "those of %s accept %s", known.name, other.name)
 			for _, i := range incidents {
-				if slices.ContainsFunc(others, func(h harm) bool { return h.isShownBy(i, other.nodes) }) {
+				if slices.ContainsFunc(others, func(h harm) bool { return h.isShownBy(i) }) {
 					compared++
 					assert.Empty(t, i.Known, "an entry of %s accepts an incident of %s: %s", known.name, other.name, i)
 				}
