@@ -42,7 +42,7 @@ func (g guarantee) Check(ctx context.Context, in Input) Verdict {
 // scenario ignores them or the system does not promise them. These verdicts follow those on the other properties, and
 // are left out if they are undecided.
 //
-// A run in which a server exited unexpectedly, or exited after losing its data, always gets a verdict on Running. A
+// A run in which a server exited unexpectedly, or after a fault of its disk, always gets a verdict on Running. A
 // run of programs that use the Antithesis SDK always gets one on Asserted. The verdicts on the input's Objectives come
 // last. The known failures of the input's Run set Verdict.Known and Incident.Known.
 func Judge(ctx context.Context, in Input, expected map[Property]Outcome) []Verdict {
@@ -58,7 +58,7 @@ func judge(ctx context.Context, in history.Input, expected map[Property]Outcome,
 		known[checker.property] = true
 		outcome, named := expected[checker.property]
 		isDefault := false
-		anyExit := servers.ExitEndedRun(in) || len(in.DataLoss.Exits)+len(in.DataLoss.AfterRepair) > 0
+		anyExit := servers.ExitEndedRun(in) || len(in.DataLoss.All()) > 0
 		switch hasFaults := len(effective)+len(idle) > 0 || skipsSteps; {
 		case checker.property == Exercised && hasFaults && !named:
 			checker, outcome = guarantee{Exercised, exercise.AnyFaultEffective}, Holds

@@ -37,7 +37,7 @@ func TestAnExitUnderADiskFault(t *testing.T) {
 	checkExamples(t, Running, []example{
 		{"a deliberate panic", exitsUnder(run.KindFullDisk, "exit status 2, panic: no space left"), Holds, counted},
 		{"a runtime error on damaged data", exitsUnder(run.KindBitRot, nilPointer), Holds, counted},
-		{"no tolerance", exitsUnder(run.KindDiskErrors, "exit status 1").tolerating(), Violated, "disk was faulty"},
+		{"no tolerance", exitsUnder(run.KindDiskErrors, "exit status 1").tolerating(), Violated, "a fault of its disk"},
 	})
 }
 

@@ -480,7 +480,8 @@ func nearbyCases() map[Tolerance][]nearbyCase {
 				asserting().fault(run.KindSlowCPU, 10, 40).fails(30, "wrong")),
 		},
 		ExitAfterDataLoss: {
-			elsewhere.hasNoLimit("the recorder lists only the exits of nodes that have lost data"),
+			elsewhere.fails("the wiped disk is another node's", Running,
+				exitsUnder(run.KindWipeDisk, "exit status 1").on("n1")),
 			later.hasNoLimit("the data stay lost"),
 			worse.fails("a panic after a wipe", Running, exitsAfterWipe("exit status 2, panic: nil")),
 		},
@@ -509,7 +510,10 @@ func nearbyCases() map[Tolerance][]nearbyCase {
 		},
 		ExitOnDiskFault: {
 			elsewhere.fails("the bit rot is another node's", Running, exitsUnder(run.KindBitRot, nilPointer).on("n1")),
-			later.hasNoLimit("the recorder lists only the exits during a fault"),
+			elsewhere.fails("the failing disk is another node's", Running,
+				exitsUnder(run.KindDiskErrors, "exit status 1").on("n1")),
+			later.fails("the disk has been repaired", Running,
+				exitsUnder(run.KindDiskErrors, "exit status 1").with(func(s *run.Injection) { s.Until = at(5.5) })),
 			worse.fails("a runtime error on intact data", Running, exitsUnder(run.KindDiskErrors, nilPointer)),
 		},
 		ExitAfterRepair: {

@@ -204,17 +204,15 @@ func (r *Recorder) Asserted(a run.Assertion) {
 }
 
 // Exited records that a machine's program ended. reason is a text such as "exit status 2", and orderly means status 0.
-// A stage calls it for every exit that it did not force. The run continues if the program was asked to end, if the
-// node is no longer a member, or if a disk fault may explain the exit (run.Fault.Fells), which the checkers judge.
+// A stage calls it for every exit that it did not force. The run continues if the program was terminated or its node
+// removed, unless it has crashed. It also does if a disk fault may explain the exit, which the checkers then judge.
 func (r *Recorder) Exited(machine string, t time.Duration, reason string, orderly bool) {
 	reason = strings.ToValidUTF8(reason, "\uFFFD") // as run.json will have it
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	if r.roster.mayEnd(machine) || r.roster.exitsOnDisk(machine, t, reason) ||
-		r.roster.exitsAsRemoved(machine, t, reason) {
-		return
+	if !r.roster.outlasts(checker.Exit{Exit: run.Exit{At: t, Machine: machine}, Reason: reason}) {
+		r.exits = append(r.exits, exit{t: t, machine: machine, reason: reason, orderly: orderly})
 	}
-	r.exits = append(r.exits, exit{t: t, machine: machine, reason: reason, orderly: orderly})
 }
 
 // parseRecord parses a workload's line as a history record.

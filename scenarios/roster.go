@@ -177,20 +177,19 @@ func (c *roster) clients() []string {
 }
 
 // exitsOnDisk reports whether a node has exited under a disk fault, or soon after one, so that the run continues.
-// If so, it lists the exit for the checkers, and records the node as killed, so that a later restart starts it.
-func (c *roster) exitsOnDisk(node string, at time.Duration, reason string) bool {
+// If so, it lists the exit for the checkers, which decide whether a tolerance excuses it.
+func (c *roster) exitsOnDisk(exit checker.Exit) bool {
+	node := exit.Machine
 	faults := slices.DeleteFunc(slices.Clone(c.inForce), func(s Injection) bool {
 		return !s.Kind.Fault().Fells || !slices.Contains(s.Machines, node)
 	})
 	// A wipe or a restore stays in force as bit rot without a number; see injected.
 	damages := func(s Injection) bool { return s.Number != 0 && s.Kind.Family() == run.DiskFamily }
-	exit := checker.Exit{Exit: run.Exit{At: at, Machine: node}, Reason: reason}
 	switch {
-	case len(faults) == 0 && (at >= c.repaired[node] || exit.Crashed()):
+	case len(faults) == 0 && exit.At >= c.repaired[node]:
 		return false
-	case exit.RuntimeError() && !slices.ContainsFunc(faults, func(s Injection) bool { return s.Kind.Fault().Stays }):
-		return false // no tolerance covers a runtime error on intact data
-	case slices.Contains(c.workloads, node): // muster's clients are not under test
+	case slices.Contains(c.workloads, node): // no checker judges muster's clients, so their bugs must end the run
+		return !exit.RuntimeError()
 	case slices.ContainsFunc(faults, damages):
 		c.tolerable.DuringFault = append(slices.Clip(c.tolerable.DuringFault), exit)
 	case len(faults) == 0:
@@ -198,8 +197,6 @@ func (c *roster) exitsOnDisk(node string, at time.Duration, reason string) bool 
 	default:
 		c.tolerable.Exits = append(slices.Clip(c.tolerable.Exits), exit)
 	}
-	delete(c.repaired, node)
-	c.inForce = append(c.inForce, Injection{Kind: run.KindKill, Machines: []string{node}, Exited: at})
 	return true
 }
 
@@ -219,13 +216,19 @@ func (c *roster) repairs(injection Injection, effective []int, until time.Durati
 	}
 }
 
-// exitsAsRemoved reports whether a client may have removed a node that has exited without a crash. If so, it records
-// the node as killed.
-func (c *roster) exitsAsRemoved(node string, at time.Duration, reason string) bool {
-	if !slices.Contains(c.removals, node) || (checker.Exit{Reason: reason}).Crashed() {
+// outlasts reports whether the run continues after an exit: muster has asked for it, or a disk fault may explain it.
+// A member then counts as killed, so that a later restart starts it.
+func (c *roster) outlasts(exit checker.Exit) bool {
+	node := exit.Machine
+	if c.mayEnd(node) && exit.Complies() {
+		return true
+	}
+	obeysRemoval := slices.Contains(c.removals, node) && exit.Complies()
+	if !obeysRemoval && !c.exitsOnDisk(exit) {
 		return false
 	}
-	c.inForce = append(c.inForce, Injection{Kind: run.KindKill, Machines: []string{node}, Exited: at})
+	delete(c.repaired, node)
+	c.inForce = append(c.inForce, Injection{Kind: run.KindKill, Machines: []string{node}, Exited: exit.At})
 	return true
 }
 

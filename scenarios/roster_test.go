@@ -267,18 +267,18 @@ func TestRoleAll(t *testing.T) {
 
 func TestANodeThatAClientRemovesMayExit(t *testing.T) {
 	c := troupe(1)
-	require.False(t, c.exitsAsRemoved("n2", 1, "exit status 0"))
+	require.False(t, c.outlasts(exitOf("n2", 1, "exit status 0")))
 	remove := func(outcome model.Phase) {
 		c.recorded(model.Record{Phase: model.Invoke, Call: model.RemoveMember, Node: "n2"})
 		c.recorded(model.Record{Phase: outcome, Call: model.RemoveMember})
 	}
 	remove(model.Fail)
-	require.False(t, c.exitsAsRemoved("n2", 1, "exit status 0"), "the request was refused")
+	require.False(t, c.outlasts(exitOf("n2", 1, "exit status 0")), "the request was refused")
 	remove(model.Unknown)
 	remove(model.Fail)
-	require.False(t, c.exitsAsRemoved("n1", 2, "exit status 0"))
-	require.False(t, c.exitsAsRemoved("n2", 2, "exit status 2, panic: oops"))
-	require.True(t, c.exitsAsRemoved("n2", 2, "exit status 1: stopping"))
+	require.False(t, c.outlasts(exitOf("n1", 2, "exit status 0")))
+	require.False(t, c.outlasts(exitOf("n2", 2, "exit status 2, panic: oops")))
+	require.True(t, c.outlasts(exitOf("n2", 2, "exit status 1: stopping")))
 	require.True(t, c.down("n2"))
 }
 

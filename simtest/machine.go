@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -83,10 +82,10 @@ func (m *Machine) Exit() sim.Exit {
 // reportFailure fails the test if the program has failed unexpectedly.
 func (m *Machine) reportFailure() {
 	m.world.Helper()
-	exit := m.machine.Exit()
-	if m.machine.Status() != sim.Exited || m.expected == m.machine.BootNumber() || exit.Code == 0 || m.isExcused() {
+	if !m.hasFailed() || m.isExcused() {
 		return
 	}
+	exit := m.machine.Exit()
 	m.expected = m.machine.BootNumber()
 	output := fmt.Sprintf("exit status %d\n%s", exit.Code, strings.Join(m.machine.LastWords(), "\n"))
 	reason := fmt.Sprintf("%s exited unexpectedly at %v: %s\n(if the test expects this, call Exit)",
@@ -97,28 +96,20 @@ func (m *Machine) reportFailure() {
 	m.world.Error(v)
 }
 
-// diskFaultsAtExit returns the faults under which the program has exited by itself: its disk was failing, full or
-// damaged.
-func (m *Machine) diskFaultsAtExit() []run.Injection {
-	if m.machine.Status() != sim.Exited || m.expected == m.machine.BootNumber() {
-		return nil
-	}
-	at := m.machine.Exit().At
-	return slices.DeleteFunc(m.world.injector.Injections(), func(s run.Injection) bool {
-		fault := s.Kind.Fault()
-		hasBegun := fault.Fells && slices.Contains(s.Machines, m.Name()) && s.At <= at
-		isOver := s.Until > 0 && at > s.Until && !fault.Stays
-		return !hasBegun || isOver
-	})
+// hasExited reports whether the program has exited by itself, and the test has neither expected nor reported that.
+func (m *Machine) hasExited() bool {
+	return m.machine.Status() == sim.Exited && m.expected != m.machine.BootNumber()
 }
+
+// hasFailed is like hasExited for an exit with an error.
+func (m *Machine) hasFailed() bool { return m.hasExited() && m.machine.Exit().Code != 0 }
 
 // isExcused reports whether a tolerance covers the program's exit, and then records the exit so that it is counted.
 func (m *Machine) isExcused() bool {
 	exit := checker.Exit{
 		Exit: run.Exit{At: m.machine.Exit().At, Machine: m.Name()}, Reason: simulated.ExitReason(m.machine),
 	}
-	faults := m.diskFaultsAtExit()
-	return len(faults) > 0 && m.world.record.AddExit(context.Background(), exit, faults)
+	return m.world.record.AddExit(context.Background(), exit, m.world.injector.Injections())
 }
 
 // ReadFile returns a file's content, synced or not.

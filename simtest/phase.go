@@ -84,7 +84,7 @@ func (w *World) undo(faults []cases.Fault) {
 			if m == nil || slices.Contains(stopped, m) {
 				continue
 			}
-			exitedOnDisk := f.Kind.Fault().Fells && len(m.diskFaultsAtExit()) > 0
+			exitedOnDisk := f.Kind.Fault().Fells && m.hasExited() && (m.hasFailed() || m.isExcused())
 			if (remedy == run.KindRestart || exitedOnDisk) && m.makeWay(f.Kind) {
 				stopped = append(stopped, m)
 			}

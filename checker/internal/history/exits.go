@@ -2,22 +2,25 @@ package history
 
 import (
 	"regexp"
+	"slices"
 
 	"muster/model/run"
 )
 
-// DataLoss is the part of plan.json about exits that only a tolerance can excuse. Older builds wrote none.
+// DataLoss is the part of plan.json about exits that only a tolerance can excuse. They do not end the run. Older builds
+// wrote none.
 type DataLoss struct {
 	// Exits lists every exit of a node whose disk was wiped or restored, or lost synced data, while it had no other
-	// fault. These do not end the run.
+	// fault.
 	Exits []Exit `json:"exits_after_data_loss,omitempty"`
-	// AfterRepair lists the exits, other than crashes, up to Bounds.Sync after the repair of a disk whose fault had
-	// taken effect. They do not end the run either.
+	// AfterRepair lists the exits up to Bounds.Sync after the repair of a disk whose fault had taken effect.
 	AfterRepair []Exit `json:"exits_after_repair,omitempty"`
-	// DuringFault lists the exits of nodes whose disk was failing, was full or had bit rot. They do not end the run
-	// either.
+	// DuringFault lists the exits of nodes whose disk was failing, was full or had bit rot.
 	DuringFault []Exit `json:"exits_during_disk_fault,omitempty"`
 }
+
+// All returns the exits of all three lists.
+func (d DataLoss) All() []Exit { return slices.Concat(d.Exits, d.AfterRepair, d.DuringFault) }
 
 // Exit is the end of a node's program, with a reason like that of run.End.
 type Exit struct {
@@ -32,6 +35,12 @@ var crashed = regexp.MustCompile(`^(exit status 2, (panic|fatal error): |signal:
 
 // Crashed reports whether the program ended without choosing to, as by a panic or a signal.
 func (e Exit) Crashed() bool { return crashed.MatchString(e.Reason) }
+
+// terminated matches the end of a program that does not handle SIGTERM.
+var terminated = regexp.MustCompile(`^(signal: terminated|exit status 143)\b`)
+
+// Complies reports whether this is a correct way to end for a program that was asked to.
+func (e Exit) Complies() bool { return !e.Crashed() || terminated.MatchString(e.Reason) }
 
 // runtimeError matches the crashes that no program means as its answer to an error, unlike a panic with that error.
 var runtimeError = regexp.MustCompile(`^exit status 2, (panic: runtime error|fatal error): `)

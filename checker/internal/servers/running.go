@@ -27,21 +27,12 @@ func Running(_ context.Context, in history.Input) verdict.Verdict {
 	excused := tolerance.Running.For(in, "exit")
 	excused.Subject = "An exit"
 	var wrong []history.Exit
-	for _, listed := range []struct {
-		exits []history.Exit
-		when  string
-	}{
-		{in.DataLoss.Exits, "after it had lost its data"},
-		{in.DataLoss.AfterRepair, "after the repair of its disk"},
-		{in.DataLoss.DuringFault, "while its disk was faulty"},
-	} {
-		for _, exit := range listed.exits {
-			evidence := verdict.Evidence{T: exit.At, Node: exit.Machine,
-				Text: fmt.Sprintf("%s exited %s: %s", exit.Machine, listed.when, exit.Reason)}
-			if !excused.Excuse(exit, tolerance.Case{Client: exit.Machine, Op: int64(exit.At)}, evidence) {
-				wrong = append(wrong, exit)
-				result.Evidence = append(result.Evidence, evidence)
-			}
+	for _, exit := range in.DataLoss.All() {
+		evidence := verdict.Evidence{T: exit.At, Node: exit.Machine,
+			Text: fmt.Sprintf("%s exited after a fault of its disk: %s", exit.Machine, exit.Reason)}
+		if !excused.Excuse(exit, tolerance.Case{Client: exit.Machine, Op: int64(exit.At)}, evidence) {
+			wrong = append(wrong, exit)
+			result.Evidence = append(result.Evidence, evidence)
 		}
 	}
 	end := in.Run.Ending()

@@ -14,21 +14,22 @@ import (
 // exitOnDiskFault lets a node exit while its disk is faulty. If its data are intact, a runtime error shows a bug in its
 // handling of the disk's error.
 func exitOnDiskFault(in history.Input) []rule[history.Exit] {
-	if len(in.DataLoss.DuringFault) == 0 {
+	if len(in.DataLoss.All()) == 0 {
 		return nil
 	}
 	when := "the server's disk had bit rot, or was failing or full and the exit was no runtime error"
 	return []rule[history.Exit]{{when, func(exit history.Exit) bool {
-		mishandled := exit.RuntimeError() && !hasBitRot(in.Plan, exit.Machine, exit.At)
-		return slices.Contains(in.DataLoss.DuringFault, exit) && !mishandled
+		mishandled := exit.RuntimeError() && !hasHad(in.Plan, exit.Machine, exit.At, run.KindBitRot)
+		return diskFails(in.Plan, exit.Machine, exit.At) && !mishandled
 	}}}
 }
 
-// exitAfterDataLoss lets a node exit that has lost data.
+// exitAfterDataLoss lets a node exit whose disk was wiped or restored, or that the recorder saw lose data.
 func exitAfterDataLoss(in history.Input) []rule[history.Exit] {
 	return []rule[history.Exit]{{"the server had lost data that it had synced, and did not crash",
 		func(exit history.Exit) bool {
-			return slices.Contains(in.DataLoss.Exits, exit) && refusesData(exit)
+			lost := hasHad(in.Plan, exit.Machine, exit.At, run.KindWipeDisk, run.KindRestoreDisk)
+			return (lost || slices.Contains(in.DataLoss.Exits, exit)) && refusesData(exit)
 		}}}
 }
 

@@ -22,26 +22,18 @@ func JudgeOne(ctx context.Context, in checker.Input, property checker.Property) 
 	return verdicts[slices.IndexFunc(verdicts, func(v checker.Verdict) bool { return v.Property == property })]
 }
 
-// AddExit adds a program's exit under disk faults to Exits if a tolerance excuses it, and reports whether it has.
+// AddExit adds a program's exit to Exits if a tolerance excuses it after some faults, and reports whether it has.
 func (r *Result) AddExit(ctx context.Context, exit checker.Exit, faults []run.Injection) bool {
-	var added checker.DataLoss
-	if slices.ContainsFunc(faults, func(s run.Injection) bool { return !s.Kind.Fault().Stops }) {
-		added.DuringFault = []checker.Exit{exit}
-	} else { // only a wipe or a restore stops the program
-		added.Exits = []checker.Exit{exit}
+	excused := Result{Strikes: faults, Exits: []checker.Exit{exit}}.judgeExits(ctx).AsExpected()
+	if excused && !slices.Contains(r.Exits, exit) {
+		r.Exits = append(r.Exits, exit)
 	}
-	if !(Result{Strikes: faults, Exits: added}).judgeExits(ctx).AsExpected() {
-		return false
-	}
-	if !slices.Contains(slices.Concat(r.Exits.DuringFault, r.Exits.Exits), exit) {
-		r.Exits.DuringFault = append(r.Exits.DuringFault, added.DuringFault...)
-		r.Exits.Exits = append(r.Exits.Exits, added.Exits...)
-	}
-	return true
+	return excused
 }
 
 func (r Result) judgeExits(ctx context.Context) checker.Verdict {
-	in := checker.Input{Run: run.Run{Machines: r.Machines}, Plan: run.Plan{Strikes: r.Strikes}, DataLoss: r.Exits}
+	in := checker.Input{Run: run.Run{Machines: r.Machines}, Plan: run.Plan{Strikes: r.Strikes}}
+	in.DataLoss.DuringFault = r.Exits
 	in.History.Header.Nodes = in.Run.Nodes()
 	checker.RecordTolerances(&in.Run, []checker.Tolerance{checker.ExitOnDiskFault, checker.ExitAfterDataLoss})
 	return JudgeOne(ctx, in, checker.Running)
@@ -57,7 +49,7 @@ func (r Result) Judge(ctx context.Context) (verdicts []checker.Verdict) {
 		checker.RecordTolerances(&in.Run, []checker.Tolerance{checker.FailedDiskCall})
 		verdicts = append(verdicts, JudgeOne(ctx, in, checker.Asserted))
 	}
-	if len(r.Exits.DuringFault)+len(r.Exits.Exits) > 0 {
+	if len(r.Exits) > 0 {
 		verdicts = append(verdicts, r.judgeExits(ctx))
 	}
 	for _, h := range r.Histories {

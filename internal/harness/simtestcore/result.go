@@ -64,7 +64,7 @@ type Result struct {
 	Assertions []run.Assertion
 	Clocks     []run.ClockSample
 	// Exits holds the exits that a tolerance has excused.
-	Exits checker.DataLoss
+	Exits []checker.Exit
 	// Applications is zero unless the test has called Recovers.
 	Applications Applications
 	// Trace is in the compact format.
