@@ -45,11 +45,15 @@ func TestOnlyATraitLetsTheAnswersOfANodeStepBack(t *testing.T) {
 	require.Equal(t, Late, kind(declared))
 
 	older := stepsBack().tolerating()
+	older.in.Run.Options["judged-by"] = "groups"
 	older.in.Run.Traits = &run.Traits{}
 	older.in.Run.Options[run.OptionRegistry] = "nats@2.15.2"
 	require.Equal(t, Late, kind(older))
 
 	ofFile := stepsBack().tolerating(StaleRoute)
+	ofFile.in.Run.Traits = &run.Traits{}
 	ofFile.in.Run.Options[run.OptionSystem] = "system.yaml"
+	require.Equal(t, Wrong, kind(ofFile), "its driver records the trait")
+	ofFile.in.Run.Options["judged-by"] = "groups"
 	require.Equal(t, Late, kind(ofFile))
 }

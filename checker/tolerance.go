@@ -52,6 +52,7 @@ const (
 	SuspendedExpiry        = verdict.SuspendedExpiry
 	KeptServices           = verdict.KeptServices
 	ColdStart              = verdict.ColdStart
+	LatePush               = verdict.LatePush
 )
 
 // Tolerances returns all tolerances, in the order in which runs record them.
@@ -71,5 +72,5 @@ func SystemTolerances(r run.Run) []Tolerance { return history.SystemTolerances(r
 func RecordTolerances(r *run.Run, tolerances []Tolerance) { history.RecordTolerances(r, tolerances) }
 
 // TolerancesOf returns the tolerances by which a run is judged. A run of an older build, or one whose muster was
-// killed, has recorded none. It gets the tolerances of the system that it tested, and those of every system.
+// killed, has recorded none. It gets the tolerances of its system, of its settings, and of every system.
 func TolerancesOf(r run.Run) []Tolerance { return history.TolerancesOf(r) }

@@ -122,6 +122,14 @@ func lostWithItsNode() *sketch {
 	return outlived(2).fault(run.KindIsolate, 44, 100).observes("n2", 47, 48)
 }
 
+// untimed has a subscriber of a system that promises no time for pushes. The subject changes at 20 s.
+func untimed() *sketch {
+	s := alive(60).registers("e1", second, 20, 20.1).allObserve(2, 20, subject).allObserve(20.5, 60, second).
+		pushed("s1", 2, subject)
+	s.in.Run.Traits = &run.Traits{UntimedPushes: true, Watches: true}
+	return s
+}
+
 func TestAnOldListIsExcusedAsFarAsItsCauseReaches(t *testing.T) {
 	// stale has a node miss a deregistration.
 	stale := func(node string) *sketch { return outlived(70).observes(node, 80, 81, subject, bystander) }
@@ -348,6 +356,13 @@ func nearbyCases() map[Tolerance][]nearbyCase {
 			later.fails("it takes longer than a timeout", Pushed, pollsLate("nacos1", 113, "n1", "n3")),
 			worse.fails("it gets a list without a live instance", NoLoss,
 				pollsLate("nacos1", 107, "n1", "n3").pushed("s1", 60).pushed("s1", 60.1, subject)),
+		},
+		LatePush: {
+			elsewhere.fails("a node is late", AsWritten,
+				untimed().pushed("s1", 21, second).observes("n2", 20.2, 30, subject)),
+			later.fails("the subscriber never catches up", Pushed, untimed()),
+			worse.fails("it steps back", Pushed,
+				untimed().pushed("s1", 21, second).pushed("s1", 30, subject).pushed("s1", 40, second)),
 		},
 		TokenClock: {
 			elsewhere.fails("it is the clients' clock", Available, refusing("n3", 60).answering(http.StatusForbidden).

@@ -301,6 +301,7 @@ func furtherCases() map[Tolerance]toleranceCase {
 		SuspendedExpiry: {NoGhost, keepsSilent()},
 		KeptServices:    {Services, keepsEmpty()},
 		ColdStart:       {Available, refusing("n3", 60).startsAlone()},
+		LatePush:        {Pushed, untimed().pushed("s1", 40, second)},
 		EndedGoroutines: {Released, heap},
 		StalledWork:     {Asserted, overdue},
 		TokenClock:      {Available, forbids},
@@ -469,8 +470,11 @@ func TestTolerancesOfSystems(t *testing.T) {
 	}
 	require.Contains(t, TolerancesOf(run.Run{}), LateHeartbeat, "older builds of muster's node")
 	require.Equal(t,
-		append(etcd, ExitAfterDataLoss, ExitAfterRepair, ExitOnDiskFault, PinnedClient, RetransmittedHeartbeat),
+		append(etcd, ExitAfterDataLoss, ExitAfterRepair, ExitOnDiskFault, PinnedClient, RetransmittedHeartbeat,
+			LatePush),
 		TolerancesOf(live("etcd", "3.6.16")))
+	killed := run.Run{Details: []byte(`{"granted": {"tolerances": ["no-expiry"]}}`)}
+	require.Contains(t, TolerancesOf(killed), NoExpiry, "a run whose muster was killed")
 	older := run.Run{Options: options{"registry": "etcd@3.6.16", "tolerances": "none"}}
 	require.Equal(t, []Tolerance{NeedsMajority}, TolerancesOf(older), "a build that did not judge during faults")
 }

@@ -78,10 +78,8 @@ func newExecution(stage Stage, scenario Scenario, seed uint64, folder run.Folder
 	if scenario.Cluster.AsNacos {
 		e.run.Options[run.OptionAsNacos] = "true"
 	}
-	if listed := withImplied(scenario.Tolerances); len(listed) > 0 {
-		checker.RecordTolerances(&e.run, slices.Concat(listed, scenario.Granted.Tolerances))
-	} else if listed != nil {
-		checker.RecordTolerances(&e.run, nil)
+	if scenario.Tolerances != nil {
+		checker.RecordTolerances(&e.run, withImplied(scenario))
 	}
 	e.plan = run.Plan{Format: run.Format, Strikes: []run.Injection{}}
 	return e, nil
@@ -422,8 +420,7 @@ func (e *Execution) complete(ending Ending, wall time.Duration, interruption err
 	}
 	if e.scenario.Tolerances == nil { // only now has the stage named the system
 		tolerances := tolerancesOf(e.run, e.scenario.Load, ending.Weaknesses)
-		common := commonTolerances(e.scenario.Load, e.plan.Strikes, e.recorder.dataLoss())
-		checker.RecordTolerances(&e.run, slices.Concat(tolerances, common, e.scenario.Granted.Tolerances))
+		checker.RecordTolerances(&e.run, slices.Concat(tolerances, e.commonTolerances(), e.scenario.Granted.Tolerances))
 	}
 	e.run.TraceHash, e.run.TraceRecords = ending.TraceHash, ending.TraceRecords
 	e.run.Cost = run.Cost{Wall: wall, CPU: ending.CPU, Shared: ending.Shared}

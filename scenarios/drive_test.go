@@ -20,8 +20,8 @@ func TestDriveRecordsTolerances(t *testing.T) {
 	for want, named := range map[string][]checker.Tolerance{
 		"unreplicated-write, memory-only, late-update, lost-update, former-member, forwarded-heartbeat, " +
 			"protect-threshold, renewing-update": nil,
-		"none":       {},
-		"wall-clock": {checker.WallClock},
+		"none": {},
+		"wall-clock, exit-on-disk-fault, late-push": {checker.WallClock},
 	} {
 		scenario, folder := small(), run.Folder(t.TempDir())
 		scenario.Tolerances = named

@@ -56,17 +56,23 @@ func tolerancesOf(r run.Run, load model.Load, declared *run.Weaknesses) []checke
 	return tolerances
 }
 
-// withImplied adds ExitOnDiskFault to a list that allows an exit after a disk fault. Lists that are older than this
-// tolerance cannot name it.
-func withImplied(listed []checker.Tolerance) []checker.Tolerance {
-	if slices.Contains(listed, checker.ExitAfterRepair) || slices.Contains(listed, checker.ExitAfterDataLoss) {
-		return append(slices.Clip(listed), checker.ExitOnDiskFault)
+// withImplied returns the tolerances of a scenario that lists its own. Files that are older than ExitOnDiskFault and
+// LatePush rely on them, so only an empty list lacks them.
+func withImplied(s Scenario) []checker.Tolerance {
+	if len(s.Tolerances) == 0 {
+		return nil
 	}
-	return listed
+	implied := []checker.Tolerance{checker.ExitOnDiskFault, checker.LatePush}
+	return slices.Concat(s.Tolerances, implied, s.Granted.Tolerances)
 }
 
 // commonTolerances returns the tolerances of every system that a run can need.
-func commonTolerances(load model.Load, steps []run.Injection, exits checker.DataLoss) (tolerances []checker.Tolerance) {
+func (e *Execution) commonTolerances() (tolerances []checker.Tolerance) {
+	steps := e.plan.Strikes
+	exits := e.recorder.dataLoss()
+	if e.run.Traits != nil && e.run.Traits.UntimedPushes {
+		tolerances = append(tolerances, checker.LatePush)
+	}
 	if len(exits.DuringFault) > 0 {
 		tolerances = append(tolerances, checker.ExitOnDiskFault)
 	}
@@ -76,7 +82,7 @@ func commonTolerances(load model.Load, steps []run.Injection, exits checker.Data
 	if len(exits.AfterRepair) > 0 {
 		tolerances = append(tolerances, checker.ExitAfterRepair)
 	}
-	if len(load.Scripted) > 0 {
+	if len(e.scenario.Load.Scripted) > 0 {
 		tolerances = append(tolerances, checker.PinnedClient)
 	}
 	if slices.ContainsFunc(steps, func(s run.Injection) bool { return s.Kind.Family() == run.DiskFamily }) {

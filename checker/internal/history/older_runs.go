@@ -102,9 +102,10 @@ func traitsOf(r run.Run, h model.History) run.Traits {
 		t = *r.Traits
 	}
 	name, _ := systemOf(r)
-	// This trait is newer than the others. A system file can declare it only through the tolerance that it causes.
-	declared := r.Options[run.OptionSystem] != "" && slices.Contains(TolerancesOf(r), verdict.StaleRoute)
-	t.ReadsAnyReplica = t.ReadsAnyReplica || name == "nats" || declared
+	if r.Traits == nil || r.Options[optionRule] != ruleTable { // it may not have recorded this trait
+		declared := r.Options[run.OptionSystem] != "" && slices.Contains(TolerancesOf(r), verdict.StaleRoute)
+		t.ReadsAnyReplica = t.ReadsAnyReplica || name == "nats" || declared
+	}
 	if r.Traits != nil {
 		return t
 	}
@@ -127,22 +128,25 @@ func HasKnownBugs(r run.Run) bool {
 }
 
 // TolerancesOf returns the tolerances by which a run is judged. A run of an older build, or one whose muster was
-// killed, has recorded none. It gets the tolerances of the system that it tested, and those of every system.
+// killed, has recorded none. It gets the tolerances of its system, of its settings, and of every system.
 func TolerancesOf(r run.Run) []verdict.Tolerance {
 	recorded, found := r.Options[optionTolerances]
 	if !found {
 		tolerances := append(SystemTolerances(r), verdict.ExitAfterDataLoss, verdict.ExitAfterRepair,
-			verdict.ExitOnDiskFault, verdict.PinnedClient, verdict.RetransmittedHeartbeat)
+			verdict.ExitOnDiskFault, verdict.PinnedClient, verdict.RetransmittedHeartbeat, verdict.LatePush)
 		if name, _ := systemOf(r); name == ownNode { // it did not yet order deregistrations before heartbeats
 			tolerances = append(tolerances, verdict.LateHeartbeat)
 		}
-		return tolerances
+		return append(tolerances, scenarioOf(r).Granted.Tolerances...)
 	}
 	var tolerances []verdict.Tolerance
 	for name := range strings.SplitSeq(recorded, ", ") {
 		if name != noTolerances {
 			tolerances = append(tolerances, verdict.Tolerance(name))
 		}
+	}
+	if r.Options[optionRule] != ruleTable && r.Traits != nil && r.Traits.UntimedPushes {
+		tolerances = append(tolerances, verdict.LatePush)
 	}
 	if r.Options[optionRule] == "" { // its build needed no tolerance for what it did not judge
 		for _, tolerance := range SystemTolerances(r) {

@@ -16,11 +16,11 @@ const (
 	noTolerances     = "none"
 )
 
-// optionRule is the key in run.Run.Options that says ruleGroups if the tolerances were recorded for checkers that judge
-// during faults.
+// optionRule is the key in run.Run.Options that says for which checkers the tolerances were recorded. It is missing for
+// those that did not judge during faults, and says ruleTable for those that excuse nothing without a tolerance.
 const (
 	optionRule = "judged-by"
-	ruleGroups = "groups"
+	ruleTable  = "table"
 )
 
 // RecordTolerances stores in r the tolerances by which it is to be judged.
@@ -37,7 +37,8 @@ func RecordTolerances(r *run.Run, tolerances []verdict.Tolerance) {
 	if r.Options == nil {
 		r.Options = map[string]string{}
 	}
-	r.Options[optionTolerances], r.Options[optionRule] = strings.Join(names, ", "), ruleGroups
+	r.Options[optionTolerances] = strings.Join(names, ", ")
+	r.Options[optionRule] = ruleTable
 }
 
 // ValidateTolerances returns an error if a run has recorded a tolerance that this build does not know.

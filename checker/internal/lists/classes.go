@@ -81,6 +81,7 @@ type tally struct {
 	verdict verdict.Verdict
 	excused *tolerance.Excuses[*allowed.Check]
 	rules   []tolerance.Granted[tolerance.Widening]
+	late    *tolerance.Excuses[tolerance.Push]
 	// mismatches are the wrong checks.
 	mismatches []incident.Mismatch
 	// right holds the instances that had a right check.
@@ -130,6 +131,10 @@ func newTally(in history.Input, p *listProperty) *tally {
 	t := &tally{in: in, listProperty: p, Counter: conclude.Counting(p.unit), right: map[*allowed.Instance]bool{}}
 	t.wrong.Verdict = &t.verdict
 	t.rules, t.excused = p.site.Widenings(in, "instance")
+	t.late = new(tolerance.Excuses[tolerance.Push])
+	if p.property != verdict.MonotonicReads { // no delay explains a step back
+		t.late = tolerance.Subscribers.For(in, "instance")
+	}
 	return t
 }
 
@@ -205,12 +210,15 @@ func (t *tally) addMismatch(s situation, found allowed.Mismatch, r *reader) {
 			return
 		}
 	}
-	mayBeLate := s.List.Pushed() && t.property != verdict.MonotonicReads && !pushesAreTimed(t.in)
-	if mayBeLate && incident.IsLate(t.in, mismatchOf(s.Check, verdict.Evidence{})) {
-		t.Exempt(unpromisedDelay)
-		return
-	}
 	t.Count(true)
+	if s.List.Pushed() && t.late.Any() {
+		evidence := conclude.ViewEvidence(s.List.View, s.Instance.ID, "%s", t.why(s, found, r))
+		push := tolerance.Push{OnlyLate: incident.IsLate(t.in, mismatchOf(s.Check, evidence))}
+		if t.late.Excuse(push, tolerance.Case{ID: s.Instance.ID}, evidence) {
+			t.Excused++
+			return
+		}
+	}
 	t.Wrong++
 	if found&allowed.TooSoon != 0 {
 		t.early++

@@ -32,9 +32,9 @@ func Converged(_ context.Context, in history.Input) verdict.Verdict {
 	m := allowed.Of(in)
 	excused := tolerance.Converged.For(in, "instance")
 	outdated := tolerance.ConvergedLists.For(in, "instance")
+	late := tolerance.Subscribers.For(in, "instance")
 	tooLong := func(s facts.Span) bool { return s.Length() > m.Sync(s.From) }
 	isSubscriber := func(viewer string) bool { return !slices.Contains(m.Nodes, viewer) }
-	late := 0
 	for _, d := range compare.OddOneLast(compare.Lasting(m, compare.EphemeralDifferences(in))) {
 		evidence, of := d.Evidence(), tolerance.Case{ID: d.ID}
 		evidence.T = d.Owed                           // until then a correct registry may differ, too
@@ -47,15 +47,15 @@ func Converged(_ context.Context, in history.Input) verdict.Verdict {
 			continue
 		}
 		i := incident.OfDifference(in, d, true, facts.BoundSync, evidence)
-		if i.Kind == verdict.Late && !pushesAreTimed(in) && slices.ContainsFunc(i.Viewers, isSubscriber) {
-			late++
+		push := tolerance.Push{OnlyLate: i.Kind == verdict.Late}
+		if slices.ContainsFunc(i.Viewers, isSubscriber) && late.Excuse(push, of, evidence) {
 			continue
 		}
 		result.Evidence, result.Incidents = append(result.Evidence, evidence), append(result.Incidents, i)
 	}
 	coverage := conclude.Counting("list")
-	result = unpromisedDelay.AddTo(concludeConverged(in, result, &coverage), late, "difference")
-	return coverage.AddTo(outdated.AddTo(excused.AddTo(result)))
+	result = concludeConverged(in, result, &coverage)
+	return coverage.AddTo(late.AddTo(outdated.AddTo(excused.AddTo(result))))
 }
 
 // concludeConverged counts what could be compared, and words the verdict.

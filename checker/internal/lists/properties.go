@@ -51,7 +51,7 @@ func judgeChecks(
 	if v.Property == verdict.NoLoss || v.Property == verdict.NoGhost {
 		v = conclude.Without(v, reach.Unobserved(in, in.Record(true).Observed(), reach.TimesOf(in).Settled))
 	}
-	return t.AddTo(t.excused.AddTo(v))
+	return t.AddTo(t.late.AddTo(t.excused.AddTo(v)))
 }
 
 // underFaults is the sentence of a guarantee that says how faults limit it.

@@ -26,9 +26,6 @@ import (
 //	subscriber   a a a a a a b b b b b b b b
 //	                     |<-->| at most Bounds.Push
 //
-// If the system promises no time and the scenario sets none, a late subscriber is only counted. A wrong or a stuck one
-// is still a violation.
-//
 // It cannot see a push that is missed if the next one follows in time, nor a wrong list that begins and ends between
 // two polls of its nodes.
 func Pushed(_ context.Context, in history.Input) verdict.Verdict {
@@ -37,13 +34,6 @@ func Pushed(_ context.Context, in history.Input) verdict.Verdict {
 		"A subscriber's list differs for at most %s from the list on which its nodes agree, once it has reached them "+
 			"for %s.",
 		words.Bound(limit), words.Bound(in.Bounds.Converge))}
-	timed := pushesAreTimed(in)
-	if !timed {
-		result.Guarantee = fmt.Sprintf(
-			"A subscriber gets only what was written, and does not end with a list that has "+
-				"differed from its nodes' for more than %s. The system promises no time, so a delay is only measured.",
-			words.Bound(in.Bounds.Sync))
-	}
 	found := compare.Subscribers(in, limit)
 
 	excused := tolerance.Pushed.For(in, "flawed list")
@@ -54,7 +44,7 @@ func Pushed(_ context.Context, in history.Input) verdict.Verdict {
 		}
 		result.Incidents = append(result.Incidents, i)
 	}
-	late := map[*history.Subscription]bool{}
+	late := tolerance.Subscribers.For(in, "subscription")
 	for _, d := range found.Differences {
 		if excusePush(excused, tolerance.Disagreement{Difference: d.Difference, TooLong: found.TooLong}) {
 			continue
@@ -63,10 +53,10 @@ func Pushed(_ context.Context, in history.Input) verdict.Verdict {
 		d.Nodes[0] = d.Node
 		i := incident.OfDifference(in, d.Difference, d.Of.Ephemeral, facts.BoundPush, evidence)
 		stuck := i.Kind == verdict.Stuck && d.Span.Length() > reach.Of(in).Sync(d.Span.From)
-		if timed || stuck || i.Kind == verdict.Wrong {
+		push := tolerance.Push{OnlyLate: !stuck && i.Kind != verdict.Wrong}
+		of := tolerance.Case{ID: facts.InstanceID{Service: d.Of.Service}, Client: d.Of.Client}
+		if !late.Excuse(push, of, evidence) {
 			add(d.Of, i, evidence)
-		} else {
-			late[d.Of] = true
 		}
 	}
 	for _, s := range in.Subscriptions() {
@@ -81,16 +71,8 @@ func Pushed(_ context.Context, in history.Input) verdict.Verdict {
 			coverage.Count(found.Judged[s])
 		}
 	}
-	result = unpromisedDelay.AddTo(concludePushed(in, result, found, len(wrong)), len(late), "subscription")
-	return coverage.AddTo(excused.AddTo(result))
-}
-
-// pushesAreTimed reports whether the system or the scenario limits the delay of a subscriber. If neither does, no
-// property imposes the nodes' bounds on a subscriber.
-func pushesAreTimed(in history.Input) bool { return !in.Traits().UntimedPushes || in.Bounds.Push > 0 }
-
-var unpromisedDelay = conclude.Exemption{
-	Name: "unpromised-delay", Text: "with a delay of pushes, which no promise limits",
+	result = concludePushed(in, result, found, len(wrong), late.Any())
+	return coverage.AddTo(late.AddTo(excused.AddTo(result)))
 }
 
 // inventedPush returns the first push of an entry that nobody wrote and no node listed, however soon another follows.
@@ -116,16 +98,17 @@ func inventedPush(in history.Input, s *history.Subscription) (e verdict.Evidence
 	return e, false
 }
 
-// concludePushed words the verdict. wrong counts the subscriptions that violate the property.
+// concludePushed words the verdict. wrong counts the subscriptions that violate the property. untimed is set if
+// a subscriber may be late.
 func concludePushed(
-	in history.Input, result verdict.Verdict, found *compare.SubscriberComparison, wrong int,
+	in history.Input, result verdict.Verdict, found *compare.SubscriberComparison, wrong int, untimed bool,
 ) verdict.Verdict {
 	all, judged, limit := in.Subscriptions(), found.Judged, found.Limit
 	switch {
 	case wrong > 0 && len(found.Differences) == 0:
 		result = conclude.Violated(result, verdict.CauseWrongData, "%s of %d got an instance that nobody had written",
 			words.Counted(wrong, "subscription"), len(all))
-	case wrong > 0 && !pushesAreTimed(in):
+	case wrong > 0 && untimed:
 		result = conclude.Violated(result, verdict.CauseStale,
 			"%s of %d got a wrong list, or kept an old one to the end", words.Counted(wrong, "subscription"), len(all))
 	case wrong > 0:
@@ -137,7 +120,7 @@ func concludePushed(
 		result = conclude.Undecided(result, verdict.CauseNothingToJudge,
 			"none of %s lasted for %s while its nodes served it and agreed",
 			words.Counted(len(all), "subscription"), words.Bound(limit))
-	case !pushesAreTimed(in):
+	case untimed:
 		result = conclude.Holds(result, "%s of %d lasted long enough to check, and all followed the writes",
 			words.Counted(len(judged), "subscription"), len(all))
 	default:

@@ -44,6 +44,9 @@ func newExcuses[W any](rules []Granted[rule[W]], noun string) *Excuses[W] {
 	}
 }
 
+// Any reports whether the run has a rule at the site.
+func (e *Excuses[W]) Any() bool { return len(e.rules) > 0 }
+
 // Excuse reports whether a tolerance explains a mismatch, and then counts it as a case.
 func (e *Excuses[W]) Excuse(wrong W, of Case, evidence verdict.Evidence) bool {
 	of.Tolerance = e.Find(wrong)

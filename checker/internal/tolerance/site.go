@@ -31,6 +31,9 @@ var (
 	Pushed           = new(Site[Disagreement])
 	Probed           = new(Site[facts.View])
 
+	// Subscribers is shared by the properties that judge a subscriber's lists. They ask it last.
+	Subscribers = new(Site[Push])
+
 	Available = new(Site[*model.Operation])
 	Steady    = new(Site[*model.Operation])
 

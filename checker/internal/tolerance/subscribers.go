@@ -12,6 +12,17 @@ import (
 	"muster/model"
 )
 
+// Push is a subscriber's wrong list. OnlyLate is set if a delay explains it, and the subscriber is not stuck.
+type Push struct{ OnlyLate bool }
+
+// latePush returns the rule of LatePush, or none if the system or the scenario limits the delay of a subscriber.
+func latePush(in history.Input) []rule[Push] {
+	if !in.Traits().UntimedPushes || in.Bounds.Push > 0 {
+		return nil
+	}
+	return []rule[Push]{{"its subscriber is only late", func(p Push) bool { return p.OnlyLate }}}
+}
+
 // lag is a reason for which no node pushes to a subscriber:
 //
 //	nodes        a a b b b b b b b b b

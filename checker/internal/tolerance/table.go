@@ -142,6 +142,11 @@ var table = []definition{{
 		bind(waitsForLogin, Available, Steady),
 	},
 }, {
+	name: verdict.LatePush,
+	statement: "A system promises no time for its pushes, so unless the scenario sets `bounds.push`, a subscriber " +
+		"may be late as long as it is neither wrong nor stuck.",
+	rules: []binding{bind(latePush, Subscribers)},
+}, {
 	name: verdict.TokenClock,
 	statement: "Each node checks a login token by its own wall clock, so a wrong clock may make it refuse valid " +
 		"requests with status 403.",

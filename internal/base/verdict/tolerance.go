@@ -53,6 +53,7 @@ const (
 	SuspendedExpiry        Tolerance = "suspended-expiry"
 	KeptServices           Tolerance = "kept-services"
 	ColdStart              Tolerance = "cold-start"
+	LatePush               Tolerance = "late-push"
 )
 
 // Tolerances returns all tolerances, in the order in which runs record them.
@@ -63,7 +64,7 @@ func Tolerances() []Tolerance {
 		FailedDiskCall, ExitAfterDataLoss, RenewingUpdate, PausedLeader, ClientTimeout, ProbeTimeout, ExitAfterRepair,
 		PinnedClient, PeerTimeout, EmptyNode, AccountsNeedLeader, ForcedDelete, UnseenChange, RetransmittedHeartbeat,
 		LateDeregistration, TokenClock, DriftedTimer, StartNeedsDisk, EndedGoroutines, StalledWork, EarlyDiskFault,
-		ExitOnDiskFault, NoExpiry, SuspendedExpiry, KeptServices, ColdStart,
+		ExitOnDiskFault, NoExpiry, SuspendedExpiry, KeptServices, ColdStart, LatePush,
 	}
 }
 

@@ -5,11 +5,13 @@ import (
 	"errors"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
 	"time"
 
+	"muster/checker"
 	"muster/model/run"
 	"muster/registries"
 )
@@ -54,6 +56,7 @@ func (f *File) Facts() registries.Facts {
 		Flags:   []string{"--system", f.Path},
 		Options: map[string]string{run.OptionSystem: f.Path, run.OptionSystemHash: f.StartHash()},
 	}
+	facts.Traits.ReadsAnyReplica = slices.Contains(f.Tolerances, checker.StaleRoute)
 	if f.Lists != nil {
 		facts.Traits.Shows = &run.Shows{Unhealthy: f.Lists.Unhealthy}
 		if f.Lists.Duplicates {

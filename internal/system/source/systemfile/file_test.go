@@ -128,6 +128,11 @@ log: {leader: 'leads in (?P<term>\d+)', follower: follows}`, false)
 	require.NoError(t, err)
 	require.False(t, f.Facts().Promises.NoWatch || f.Facts().Promises.Pushes)
 	require.Equal(t, time.Minute, f.Facts().Traits.Promised["converge"])
+	require.False(t, f.Facts().Traits.ReadsAnyReplica)
+
+	f, err = read(t, named+"promises: {lease: 90s}\ntolerances: [stale-route]", false)
+	require.NoError(t, err)
+	require.True(t, f.Facts().Traits.ReadsAnyReplica)
 }
 
 func TestRanges(t *testing.T) {
