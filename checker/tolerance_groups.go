@@ -17,48 +17,59 @@ import (
 // stricter returns an input without each of the tolerances that have changed the groups or the bounds.
 func stricter(in history.Input) (all []history.Input) {
 	for _, name := range slices.Concat(reach.Of(in).Tolerated, in.MovingBounds()) {
-		strict := in.Without(name)
-		reach.Of(strict)
-		all = append(all, strict)
+		all = append(all, without(in, name))
 	}
 	return all
+}
+
+func without(in history.Input, names ...Tolerance) history.Input {
+	in = in.Without(names...)
+	reach.Of(in) // marks the gaps in the views before a checker copies them
+	return in
 }
 
 // ignoreGroups are the expensive properties that no fault weakens.
 var ignoreGroups = []Property{Linearizable, LocalReads, KeysLinearizable}
 
-// checkCounting runs a checker, and counts what it would have found in the stricter inputs.
+// checkCounting runs a checker, and counts as excused what it would have found in the stricter inputs.
 func checkCounting(ctx context.Context, checker guarantee, in history.Input, strict []history.Input) Verdict {
-	if slices.Contains(in.Scenario().Granted.Except, checker.property) {
-		in = in.Ungranted()
-		reach.Of(in)
+	if s := in.Scenario(); slices.Contains(s.Granted.Except, checker.property) {
+		isListed := func(name Tolerance) bool { return slices.Contains(s.Tolerances, name) }
+		in = without(in, slices.DeleteFunc(slices.Clone(s.Granted.Tolerances), isListed)...)
 		strict = stricter(in)
 	}
-	return withExcusedByGroups(ctx, checkSafely(ctx, checker, in), checker, strict)
-}
-
-// withExcusedByGroups adds to a verdict the cases in which a stricter input violates its property.
-func withExcusedByGroups(ctx context.Context, v Verdict, checker guarantee, stricter []history.Input) Verdict {
+	v := checkSafely(ctx, checker, in)
 	if v.Outcome == Violated || slices.Contains(ignoreGroups, v.Property) {
 		return v
 	}
-	for _, in := range stricter {
-		strict := checkSafely(ctx, checker, in)
-		if strict.Outcome != Violated || len(strict.Evidence) == 0 {
-			continue
+	for _, in := range strict {
+		if found := checkSafely(ctx, checker, in); found.Outcome == Violated {
+			v = withExcused(v, in.Withheld[len(in.Withheld)-1], found.Evidence)
 		}
-		at := slices.IndexFunc(v.Excused, func(e Excuse) bool { return e.Tolerance == in.Withheld })
-		if at < 0 {
-			at, v.Excused = len(v.Excused), append(v.Excused, Excuse{Tolerance: in.Withheld, First: strict.Evidence[0]})
-		}
-		cases := len(strict.Evidence)
-		v.Excused[at].Count += cases
-		v.Excused[at].Lists += cases
-		counted := words.Counted(cases, "case")
-		if cases == conclude.MaxEvidence {
-			counted = "at least " + counted
-		}
-		v.Reason += fmt.Sprintf("; %s excused: %s", counted, in.Withheld)
 	}
+	return v
+}
+
+// withExcused adds to a verdict the cases that fail without a tolerance, less those that its rules have counted.
+func withExcused(v Verdict, name Tolerance, failed []Evidence) Verdict {
+	at := slices.IndexFunc(v.Excused, func(e Excuse) bool { return e.Tolerance == name })
+	cases := len(failed)
+	if at >= 0 {
+		cases -= v.Excused[at].Lists
+	}
+	if cases <= 0 {
+		return v
+	}
+	if at < 0 {
+		at = len(v.Excused)
+		v.Excused = append(v.Excused, Excuse{Tolerance: name, First: failed[0]})
+	}
+	v.Excused[at].Count += cases
+	v.Excused[at].Lists += cases
+	counted := words.Counted(cases, "case")
+	if len(failed) == conclude.MaxEvidence {
+		counted = "at least " + counted
+	}
+	v.Reason += fmt.Sprintf("; %s excused: %s", counted, name)
 	return v
 }

@@ -54,3 +54,9 @@ func TestAnExceptedPropertyIsJudgedWithoutTheGrantedTolerances(t *testing.T) {
 	require.Equal(t, Violated, s.judged(t, Expiry).Outcome)
 	require.Contains(t, s.judged(t, NoGhost).Reason, "excused: no-expiry")
 }
+
+func TestAToleranceThatTheScenarioListsHasNoException(t *testing.T) {
+	const scenario = `{"tolerances": ["no-expiry"], "granted": {"tolerances": ["no-expiry"], "except": ["no-ghost"]}}`
+	require.Contains(t, under(scenario, keepsSilent()).tolerating(NoExpiry).judged(t, NoGhost).Reason,
+		"excused: no-expiry")
+}

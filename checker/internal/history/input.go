@@ -25,12 +25,10 @@ type Input struct {
 	Folder     run.Folder
 	// Bounds have their defaults once the input is indexed.
 	Bounds Bounds
-	// Withheld is a tolerance that the groups and the bounds do not apply, although the run has it.
-	Withheld verdict.Tolerance
+	// Withheld are the tolerances that do not apply, although the run has recorded them.
+	Withheld []verdict.Tolerance
 
-	// ungranted is set if the tolerances of Scenario.Granted do not apply.
-	ungranted bool
-	index     *index
+	index *index
 }
 
 // index holds what all checkers derive from a run. Building it costs more than most checks.
@@ -59,11 +57,8 @@ func (in Input) Indexed() Input {
 		scenario: scenarioOf(in.Run), tolerances: TolerancesOf(in.Run), derived: map[any]any{},
 		traits: traitsOf(in.Run, in.History), declared: in.Bounds,
 	}
-	if in.ungranted {
-		x.tolerances = slices.DeleteFunc(x.tolerances, func(name verdict.Tolerance) bool {
-			return slices.Contains(x.scenario.Granted.Tolerances, name)
-		})
-	}
+	isWithheld := func(name verdict.Tolerance) bool { return slices.Contains(in.Withheld, name) }
+	x.tolerances = slices.DeleteFunc(x.tolerances, isWithheld)
 	x.subscriptions = subscriptionsOf(in.History, x.traits.Watches)
 	for i := range in.History.Records {
 		x.end = max(x.end, in.History.Records[i].T)
@@ -89,16 +84,10 @@ func (in Input) Indexed() Input {
 	return in
 }
 
-// Without returns the input with an index of its own, whose groups and bounds do not apply a tolerance.
-func (in Input) Without(name verdict.Tolerance) Input {
-	in.Bounds, in.Withheld = in.index.declared, name
-	return in.Indexed()
-}
-
-// Ungranted returns the input with an index of its own, and without the tolerances of Scenario.Granted.
-func (in Input) Ungranted() Input {
+// Without returns the input with an index of its own, and without some more of its tolerances.
+func (in Input) Without(names ...verdict.Tolerance) Input {
 	in.Bounds = in.index.declared
-	in.ungranted = true
+	in.Withheld = slices.Concat(in.Withheld, names)
 	return in.Indexed()
 }
 
@@ -142,11 +131,6 @@ func (in Input) Record(ephemeral bool) facts.Record {
 // Tolerates reports whether the run has a tolerance.
 func (in Input) Tolerates(name verdict.Tolerance) bool {
 	return slices.Contains(in.index.tolerances, name)
-}
-
-// GroupsTolerate reports whether the groups and the bounds may apply a tolerance.
-func (in Input) GroupsTolerate(name verdict.Tolerance) bool {
-	return name != in.Withheld && in.Tolerates(name)
 }
 
 // Lists returns every list of ephemeral or of persistent instances that a node sent: answers, filtered or not, and

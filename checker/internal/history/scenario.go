@@ -19,6 +19,8 @@ type Scenario struct {
 	Load   *model.Load `json:"load"`
 	// Ignore names the safety properties that are not judged by default.
 	Ignore []string `json:"ignore"`
+	// Tolerances are those that the scenario lists itself.
+	Tolerances []verdict.Tolerance `json:"tolerances"`
 	// Granted is among the tolerances that the run has recorded.
 	Granted verdict.Granted `json:"granted"`
 	// Applications are zero if there are none, and in a Go test.

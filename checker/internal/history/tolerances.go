@@ -54,7 +54,7 @@ func ValidateTolerances(r run.Run) error {
 // moveBounds applies the tolerances under which something need not end within the run.
 func (in *Input) moveBounds() {
 	move := func(name verdict.Tolerance, bound *time.Duration) {
-		if in.GroupsTolerate(name) {
+		if in.Tolerates(name) {
 			*bound = max(*bound, in.End())
 			in.index.moved = append(in.index.moved, name)
 		}

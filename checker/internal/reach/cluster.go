@@ -91,8 +91,8 @@ func newCluster(in history.Input, of protocol) *cluster {
 	c := &cluster{
 		numbers: map[string]int{}, blocked: map[[2]int]int{},
 		bounds: in.Bounds, operated: in.Run.Options[history.OptionTarget] != "",
+		protocol: of, ports: portsOf(in.Traits()), failsEarly: in.Tolerates(verdict.EarlyDiskFault),
 	}
-	c.protocol, c.ports, c.failsEarly = of, portsOf(in.Traits()), in.GroupsTolerate(verdict.EarlyDiskFault)
 	if len(in.Plan.Strikes) > 0 {
 		c.noteAnswers(in.History)
 	}

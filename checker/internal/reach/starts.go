@@ -15,7 +15,7 @@ import (
 // once they have loaded.
 func (g *Groups) findSources(c *cluster, in history.Input) {
 	var events []run.NodeEvent
-	if in.GroupsTolerate(verdict.UnseenChange) {
+	if in.Tolerates(verdict.UnseenChange) {
 		events = in.Events
 	}
 	ready := make([]time.Duration, len(g.Nodes)) // when each node first answered after its last start
