@@ -60,3 +60,14 @@ func TestAToleranceThatTheScenarioListsHasNoException(t *testing.T) {
 	require.Contains(t, under(scenario, keepsSilent()).tolerating(NoExpiry).judged(t, NoGhost).Reason,
 		"excused: no-expiry")
 }
+
+func TestNoExpiryMovesOnlyTheDeadline(t *testing.T) {
+	removed := func(when float64) *sketch {
+		return ephemeralSketch(100).registers("c1", subject, 1, 1.1).allObserve(2, 15, subject).allObserve(when, 91).
+			tolerating(NoExpiry)
+	}
+	checkExamples(t, Expiry, []example{
+		{"after the lease", removed(60), Holds, ""},
+		{"before its end", removed(20), Violated, "rules that out until 31"},
+	})
+}

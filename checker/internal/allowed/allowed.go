@@ -170,7 +170,7 @@ func (c *Check) Late(s States, age time.Duration) bool {
 func (c *Check) Exists(s States) (must, may bool) {
 	may = len(s.Writes) > 0 && !c.Late(s, c.Instance.Promises.RemovedAfter)
 	if c.Instance.Ephemeral {
-		return may && c.Early(s, c.Instance.Promises.RemovedAfter), may
+		return may && c.Early(s, c.Instance.KeptFor), may
 	}
 	return may && !s.Removed, may
 }

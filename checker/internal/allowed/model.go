@@ -53,8 +53,10 @@ type Instance struct {
 	Ephemeral bool
 	// probed is true if a server listens at its address at times, and Connected if it belongs to a connection.
 	probed, Connected bool
-	// Promises are the bounds of its expiry.
+	// Promises are the bounds of its expiry. KeptFor is the age until which it must stay: Promises.RemovedAfter, unless
+	// a tolerance has moved that.
 	Promises history.Bounds
+	KeptFor  time.Duration
 	Actions  []facts.Action
 	// acknowledged holds the times at which its writes were acknowledged, in order.
 	acknowledged []time.Duration
@@ -195,6 +197,7 @@ func (m *Model) instanceOf(id facts.InstanceID, ephemeral bool, actions []facts.
 		}
 	}
 	i := &Instance{ID: id, Ephemeral: ephemeral, Actions: actions, Promises: m.BoundsFor(actions)}
+	i.KeptFor = m.EarliestRemoval(actions)
 	ended := facts.Action.Effective
 	if ephemeral {
 		ended = m.Times.LateUntil

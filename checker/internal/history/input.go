@@ -45,8 +45,9 @@ type index struct {
 	traits                run.Traits
 	// declared are the bounds without their defaults.
 	declared Bounds
-	// moved are the tolerances that have moved a bound.
+	// moved are the tolerances that have moved a bound, and unmoved the bounds before that.
 	moved   []verdict.Tolerance
+	unmoved Bounds
 	derived map[any]any
 }
 

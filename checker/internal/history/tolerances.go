@@ -53,6 +53,7 @@ func ValidateTolerances(r run.Run) error {
 
 // moveBounds applies the tolerances under which something need not end within the run.
 func (in *Input) moveBounds() {
+	in.index.unmoved = in.Bounds
 	move := func(name verdict.Tolerance, bound *time.Duration) {
 		if in.Tolerates(name) {
 			*bound = max(*bound, in.End())
@@ -66,3 +67,6 @@ func (in *Input) moveBounds() {
 
 // MovingBounds returns the tolerances that have moved a bound.
 func (in Input) MovingBounds() []verdict.Tolerance { return in.index.moved }
+
+// EarliestRemoval returns Bounds.RemovedAfter as the earliest time for a removal. NoExpiry moves only the deadline.
+func (in Input) EarliestRemoval() time.Duration { return in.index.unmoved.RemovedAfter }

@@ -26,7 +26,7 @@ func Kept(_ context.Context, in history.Input) verdict.Verdict {
 		"A node lists an instance for %s after each heartbeat that it acknowledged, and as healthy "+
 			"for %s. This applies once the node has acknowledged heartbeats for %s without a fault of its own. Faults "+
 			"of other nodes and of links are no excuse.",
-		words.Bound(b.RemovedAfter), words.Bound(b.UnhealthyAfter), words.Bound(b.Converge))
+		words.Bound(in.EarliestRemoval()), words.Bound(b.UnhealthyAfter), words.Bound(b.Converge))
 	return judgeChecks(in, verdict.Verdict{Property: verdict.Kept, Guarantee: guarantee}, concludeKept)
 }
 
@@ -34,7 +34,7 @@ var keptChecks = listProperty{
 	property: verdict.Kept, site: tolerance.Kept, judgesHealth: true, unit: "listed instance",
 	concerns: func(s situation, _ *reader) bool {
 		hides, _ := s.Hidden(s.Allowed)
-		return !hides && s.Early(s.ownLease(), s.Instance.Promises.RemovedAfter)
+		return !hides && s.Early(s.ownLease(), s.Instance.KeptFor)
 	},
 	names: func(s situation, found allowed.Mismatch) bool {
 		return found&s.Mismatch(s.ownLease())&allowed.TooSoon != 0

@@ -33,6 +33,9 @@ func lastRemoval(c *allowed.Check) (last *facts.Action) {
 
 func mistimedText(s situation, found allowed.Mismatch, _ *reader) string {
 	age, state := s.Instance.Promises.RemovedAfter, "gone"
+	if found&allowed.Missing != 0 {
+		age = s.Instance.KeptFor
+	}
 	if found&(allowed.Unhealthy|allowed.StillHealthy) != 0 {
 		age, state = s.Instance.Promises.UnhealthyAfter, "unhealthy"
 	}

@@ -32,6 +32,13 @@ func (g *Groups) BoundsFor(actions []facts.Action) history.Bounds {
 	return b
 }
 
+// EarliestRemoval returns the age until which the ephemeral instance with the given actions must stay.
+func (g *Groups) EarliestRemoval(actions []facts.Action) time.Duration {
+	unmoved := *g
+	unmoved.Bounds.RemovedAfter = g.earliestRemoval
+	return unmoved.BoundsFor(actions).RemovedAfter
+}
+
 // BoundsOverHTTP returns the bounds for instances that send heartbeats, whichever protocol the run has.
 func (g *Groups) BoundsOverHTTP() history.Bounds {
 	b, d := g.Bounds, history.DefaultBounds()

@@ -33,6 +33,8 @@ type Groups struct {
 	Bounds  history.Bounds
 	Nodes   []string
 	Numbers map[string]int
+	// earliestRemoval is history.Input.EarliestRemoval.
+	earliestRemoval time.Duration
 	// Epochs cover the run and the time after it. The first begins at 0.
 	Epochs []Epoch
 	// Homes maps clients to their machine's index in Epoch.Reached. The default is 0.
@@ -96,7 +98,7 @@ func groupsFor(in history.Input, of protocol) *Groups {
 		Pace: paceOf(in), Bounds: in.Bounds, Nodes: c.nodes, Numbers: map[string]int{}, Homes: map[string]int{},
 		Scripts: map[string]bool{}, protocol: model.Protocol(in.Run.Protocol), known: map[delivery][]NodeSet{},
 		behind: map[facts.Place][]facts.Span{}, watches: in.Traits().Watches,
-		writesToLeader: in.Traits().WritesToLeader,
+		writesToLeader: in.Traits().WritesToLeader, earliestRemoval: in.EarliestRemoval(),
 	}
 	for number, name := range c.nodes {
 		g.Numbers[name], g.Paces = number, append(g.Paces, g.of(name))

@@ -34,6 +34,7 @@ func Answers(_ context.Context, in history.Input) verdict.Verdict {
 	b := u.BoundsOverHTTP()
 	if b.RemovedAfter >= u.Times.End { // the nodes keep silent instances, whatever timeouts these ask for
 		b.ExpirySlack = b.RemovedAfter
+		b.RemovedAfter = in.EarliestRemoval()
 	}
 	m := apimodel.New(apimodel.Bounds{
 		Sync: b.Sync, UnhealthyAfter: b.UnhealthyAfter, RemovedAfter: b.RemovedAfter, ExpirySlack: b.ExpirySlack,

@@ -43,7 +43,7 @@ func pausedLeader(in history.Input) []Widening {
 				}
 			}
 			return c.List.During().Overlaps(facts.Span{From: resuming, To: pause.Until + m.Bounds.Converge}) &&
-				m.Soonest(renewed, c.Instance.Promises.RemovedAfter) <= min(pause.Until, c.List.Answered)
+				m.Soonest(renewed, c.Instance.KeptFor) <= min(pause.Until, c.List.Answered)
 		}))
 	}}}
 }

@@ -82,7 +82,7 @@ func replaced(c *allowed.Check) bool {
 	}
 	// A node lacks the instance if it has missed the registration, or all signs of life for a whole lease.
 	var registered, oldest facts.Action
-	lease := c.Instance.Promises.RemovedAfter
+	lease := c.Instance.KeptFor
 	if c.Shown != nil {
 		lease = c.Instance.Promises.UnhealthyAfter
 	}
