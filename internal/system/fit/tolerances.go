@@ -14,7 +14,8 @@ func grant(s *scenarios.Scenario, tolerance checker.Tolerance, unlessNamed ...ch
 		return false
 	}
 	granted := &s.Granted
-	if !slices.Contains(granted.Tolerances, tolerance) { // otherwise muster has saved the file, and named everything
+	// A file that muster has saved names all its expectations, so the exceptions that were saved with it stay.
+	if !slices.Contains(granted.Tolerances, tolerance) {
 		granted.Tolerances = append(slices.Clip(granted.Tolerances), tolerance)
 		for _, property := range unlessNamed {
 			if !s.IsDefault("expect") && judges(*s, property) {
@@ -24,4 +25,21 @@ func grant(s *scenarios.Scenario, tolerance checker.Tolerance, unlessNamed ...ch
 	}
 	isExcepted := func(p checker.Property) bool { return slices.Contains(granted.Except, p) }
 	return !slices.ContainsFunc(unlessNamed, isExcepted)
+}
+
+// revokeGrants removes the tolerances that were saved with a scenario, and whose cause has gone since.
+func (t *tuner) revokeGrants() {
+	hasCause := map[checker.Tolerance]bool{
+		checker.ColdStart:       t.effect.Warmup > 0,
+		checker.KeptServices:    t.effect.KeepsServices,
+		checker.NoExpiry:        t.keepsSilent,
+		checker.SuspendedExpiry: t.keepsSilent || t.d.Design.Preserves,
+	}
+	granted := &t.scenario.Granted
+	granted.Tolerances = slices.DeleteFunc(slices.Clone(granted.Tolerances), func(name checker.Tolerance) bool {
+		return !hasCause[name]
+	})
+	if len(granted.Tolerances) == 0 {
+		*granted = checker.Granted{}
+	}
 }

@@ -29,7 +29,9 @@ func tune(
 	if err != nil {
 		return t.scenario, nil, fmt.Errorf("%s: %w", cmp.Or(scenario.File, scenario.Name), err)
 	}
-	t.effect, t.keepsSilent = effect, effect.Keeps && hasHeartbeats(t.scenario)
+	t.effect = effect
+	t.keepsSilent = effect.Keeps && hasHeartbeats(t.scenario.Load)
+	t.revokeGrants()
 	t.dropIgnoredSettings(fromFile)
 	t.dropVariety()
 	t.fitLease()
@@ -81,7 +83,8 @@ func (t *tuner) noteAmbiguousScripts() {
 
 // dropIgnoredSettings removes the settings that have no effect, and names those whose effect muster cannot check.
 func (t *tuner) dropIgnoredSettings(fromFile bool) {
-	cluster, effect := &t.scenario.Cluster, t.effect
+	cluster := &t.scenario.Cluster
+	effect := t.effect
 	predictsNacos := cluster.AsNacos || fromFile
 	for _, setting := range slices.Sorted(maps.Keys(effect.Ignored)) {
 		why := effect.Ignored[setting]
@@ -91,7 +94,8 @@ func (t *tuner) dropIgnoredSettings(fromFile bool) {
 		t.notApplied(setting, why)
 	}
 	if len(effect.Ignored) > 0 {
-		cluster.Settings, cluster.Arguments = effect.Applied.Settings, effect.Applied.Arguments
+		cluster.Settings = effect.Applied.Settings
+		cluster.Arguments = effect.Applied.Arguments
 	}
 	for _, setting := range effect.Unchecked {
 		t.notChecked(setting,
@@ -102,17 +106,16 @@ func (t *tuner) dropIgnoredSettings(fromFile bool) {
 	}
 }
 
-// hasHeartbeats reports whether any instance of a scenario may depend on heartbeats. One that was registered over gRPC
+// hasHeartbeats reports whether any instance of a load may depend on heartbeats. One that was registered over gRPC
 // does not, because it ends with its connection.
 // If nodes keep silent instances and a script uses HTTP in a gRPC load, neither protocol's expiry has a deadline.
-func hasHeartbeats(scenario scenarios.Scenario) bool {
+func hasHeartbeats(load model.Load) bool {
 	needsHeartbeats := func(c model.Scripted) bool {
 		hasInstance := c.Ephemeral && c.Number != 0
-		mayRegister := c.Sends() && judges(scenario, checker.Answers)
-		registers := hasInstance || mayRegister
-		return registers && c.Protocol != model.GRPC
+		mayRegister := hasInstance || c.Sends()
+		return mayRegister && c.Protocol != model.GRPC
 	}
-	return scenario.Load.Protocol != model.GRPC || slices.ContainsFunc(scenario.Load.Scripted, needsHeartbeats)
+	return load.Protocol != model.GRPC || slices.ContainsFunc(load.Scripted, needsHeartbeats)
 }
 
 // whyNoLease explains why the clients' leases have no effect on a system that keeps silent instances.
@@ -145,7 +148,8 @@ func (t *tuner) dropVariety() {
 // fitLease says so if the clients will not get the lease that they ask for. With Nacos's protocols it also removes the
 // request, because the checkers would believe the lease in an instance's metadata.
 func (t *tuner) fitLease() {
-	load, effect := &t.scenario.Load, t.effect
+	load := &t.scenario.Load
+	effect := t.effect
 	switch {
 	case t.keepsSilent && t.d.Can.SpeakNacos && load.Lease > 0:
 		t.notApplied(fieldLease, t.whyNoLease())
@@ -166,14 +170,16 @@ func (t *tuner) fitLease() {
 
 // fitUnhealthyAfter removes the clients' timeouts if the settings impose one on all instances.
 func (t *tuner) fitUnhealthyAfter() {
-	load, imposed := &t.scenario.Load, t.effect.UnhealthyAfter
+	load := &t.scenario.Load
+	imposed := t.effect.UnhealthyAfter
 	if imposed <= 0 {
 		return
 	}
 	if load.UnhealthyAfter > 0 && load.UnhealthyAfter != imposed {
 		t.notApplied(fieldUnhealthy, fmt.Sprintf("%s has a limit of %v for all instances", t.system, imposed))
 	}
-	load.Lease, load.UnhealthyAfter = 0, 0
+	load.Lease = 0
+	load.UnhealthyAfter = 0
 }
 
 // moveBounds derives the bounds from the settings and the clients' choices that remain.
@@ -194,15 +200,16 @@ func (t *tuner) moveBounds() {
 
 // grantKeptServices grants the tolerance for empty services, if the settings may keep them.
 func (t *tuner) grantKeptServices() {
-	isNeeded := t.effect.KeepsServices && t.written.EmptyService == 0 && judges(t.scenario, checker.Services)
-	if isNeeded && grant(&t.scenario, checker.KeptServices) {
+	isNeeded := t.effect.KeepsServices && t.written.EmptyService == 0
+	if isNeeded && grant(&t.scenario, checker.KeptServices) && judges(t.scenario, checker.Services) {
 		t.notJudged("the removal of empty services", t.system+" may keep them with these settings")
 	}
 }
 
 // grantKeptInstances grants a tolerance for silent instances, if the settings may keep them.
 func (t *tuner) grantKeptInstances() {
-	tolerance, written := checker.NoExpiry, t.written.RemovedAfter
+	tolerance := checker.NoExpiry
+	written := t.written.RemovedAfter
 	if !t.d.Can.SpeakNacos || t.effect.Differs || t.scenario.Load.Protocol == model.GRPC {
 		tolerance = checker.SuspendedExpiry
 		written = t.written.ExpirySlack
@@ -216,7 +223,8 @@ func (t *tuner) grantKeptInstances() {
 // maximum lease that can end within the run.
 func (t *tuner) noteSilentInstances() {
 	const removal = "the removal of silent instances"
-	load, maxLease := t.scenario.Load, t.effect.MaxLease
+	load := t.scenario.Load
+	maxLease := t.effect.MaxLease
 	firstDue := firstSilence(load) + maxLease + t.scenario.Bounds.OrDefaults().ExpirySlack
 	leaseIsNamed := slices.ContainsFunc(t.omitted, func(o run.Omission) bool { return o.What == fieldLease })
 	switch {

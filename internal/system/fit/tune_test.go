@@ -198,6 +198,24 @@ func TestAFileLimitsTheTolerancesOfItsSettings(t *testing.T) {
 	}
 }
 
+func TestASavedGrantGoesWithItsSetting(t *testing.T) {
+	fitted, _ := tuned(t, Spec{}, "granted: {tolerances: [no-expiry, kept-services, cold-start], except: [expiry]}")
+	assert.Zero(t, fitted.Granted)
+}
+
+func TestNoGrantDependsOnAnotherExpectation(t *testing.T) {
+	const file = `
+cluster: {settings: {nacos.naming.expireInstance: false, nacos.naming.empty-service.auto-clean: false}}
+load: {protocol: grpc, ephemeral_clients: 2, scripted: [{name: script, node: 1, service: a, protocol: http,
+  actions: [{at: 10s, do: send, request: GET /nacos/v1/ns/service/list}]}]}
+`
+	want := checker.Granted{Tolerances: []checker.Tolerance{checker.KeptServices, checker.SuspendedExpiry}}
+	for _, property := range []string{"no-loss", "answers", "services"} {
+		fitted, _ := tuned(t, Spec{}, file+"expect: {"+property+": holds}")
+		assert.Equal(t, want, fitted.Granted, property)
+	}
+}
+
 func TestScriptsThatCannotBeJudgedAreNamed(t *testing.T) {
 	_, omitted := tuned(t, Spec{}, `load: {scripted: [{name: a, node: 1, service: s, number: 1, ephemeral: true,
   protocol: grpc, actions: [{at: 10s, do: register, every: 1s, until: 20s}]}]}`)

@@ -49,14 +49,16 @@ func mayStartWithoutPeer(scenario scenarios.Scenario) bool {
 		case kind.Fault().Stops:
 			stopped = append(stopped, on...)
 		case kind == run.KindAddNode, kind == run.KindReplaceNode:
-			starting, loaded = starting+1, step.At+step.Within+warmupLoad
+			starting++
+			loaded = step.At + step.Within + warmupLoad
 		case boots, kind == run.KindResume:
 			before := count(stopped)
 			endsAll := slices.Contains(on, scenarios.Victims) || slices.Contains(on, scenarios.All)
 			ends := func(role scenarios.Role) bool { return endsAll || slices.Contains(on, role) }
 			stopped = slices.DeleteFunc(stopped, ends)
 			if boots {
-				starting, loaded = starting+max(before-count(stopped), 1), step.At+step.Within+warmupLoad
+				starting += max(before-count(stopped), 1)
+				loaded = step.At + step.Within + warmupLoad
 			}
 		}
 		lacksPeer := faultyNetwork || starting+count(stopped) >= max(nodes, 2)
