@@ -80,7 +80,7 @@ type tally struct {
 	wrong   conclude.WrongViews
 	verdict verdict.Verdict
 	excused *tolerance.Excuses[*allowed.Check]
-	rules   []tolerance.Granted[tolerance.Widening]
+	rules   []tolerance.NamedRule[tolerance.Widening]
 	late    *tolerance.Excuses[tolerance.Push]
 	// mismatches are the wrong checks.
 	mismatches []incident.Mismatch

@@ -69,7 +69,7 @@ type serviceAudit struct {
 	coverage conclude.Counter
 	wrong    conclude.WrongViews
 	// rules are the tolerances for a missing instance.
-	rules   []tolerance.Granted[tolerance.Widening]
+	rules   []tolerance.NamedRule[tolerance.Widening]
 	excused *tolerance.Excuses[*allowed.Check]
 	// found and gone count the services that were rightly listed and absent, and namespaces does both for namespaces.
 	found, gone, described, namespaces int

@@ -18,7 +18,8 @@ import (
 //
 // It leaves out scripts, which may send any request, and connections, whose heartbeats do not name an instance.
 func deniedHeartbeats(in history.Input) map[*model.Operation]bool {
-	u, denied := undisturbedIn(in), map[*model.Operation]bool{}
+	u := undisturbedIn(in)
+	denied := map[*model.Operation]bool{}
 	previous := map[facts.InstanceID]*model.Operation{}
 	// deleted is until when the deletion of a service or a namespace may remove instances.
 	var deleted time.Duration
@@ -29,7 +30,8 @@ func deniedHeartbeats(in history.Input) map[*model.Operation]bool {
 		if !o.Invoked.Ephemeral || o.Invoked.Instance == nil {
 			continue
 		}
-		id, client := instanceOf(o), o.Invoked.Client
+		id := instanceOf(o)
+		client := o.Invoked.Client
 		before := previous[id]
 		previous[id] = o
 		_, scripted := u.Scripts[client]

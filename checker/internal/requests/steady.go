@@ -28,7 +28,8 @@ func Steady(_ context.Context, in history.Input) verdict.Verdict {
 	result := verdict.Verdict{Property: verdict.Steady, Guarantee: fmt.Sprintf(
 		"After %s of calm, a cluster elects no leader, suspects no running member, and fails no valid request.",
 		words.Bound(in.Bounds.Sync))}
-	u, denied := undisturbedIn(in), deniedHeartbeats(in)
+	u := undisturbedIn(in)
+	denied := deniedHeartbeats(in)
 	coverage := conclude.Counting("call")
 	excused := tolerance.Steady.For(in, "failed request")
 	excused.Subject = "A failed request"

@@ -16,7 +16,7 @@ import (
 type Excuses[W any] struct {
 	// noun names what is counted, and Subject what is excused.
 	noun, Subject string
-	rules         []Granted[rule[W]]
+	rules         []NamedRule[rule[W]]
 	counts        map[verdict.Tolerance]*verdict.Excuse
 	// Nouns replaces noun for some tolerances.
 	Nouns map[verdict.Tolerance]string
@@ -37,7 +37,7 @@ func (s *Site[M]) For(in history.Input, noun string) *Excuses[M] {
 	return newExcuses(s.rules.granted(in), noun)
 }
 
-func newExcuses[W any](rules []Granted[rule[W]], noun string) *Excuses[W] {
+func newExcuses[W any](rules []NamedRule[rule[W]], noun string) *Excuses[W] {
 	return &Excuses[W]{
 		noun: noun, Subject: "A flawed list", rules: rules,
 		counts: map[verdict.Tolerance]*verdict.Excuse{}, Seen: map[Case]bool{}, Nouns: map[verdict.Tolerance]string{},
@@ -89,7 +89,7 @@ func (e *Excuses[W]) AddTo(v verdict.Verdict) verdict.Verdict {
 	var conditions []string
 	for i, r := range e.rules {
 		conditions = append(conditions, fmt.Sprintf("%s (%s)", r.Rule.when, r.Tolerance))
-		first := slices.IndexFunc(e.rules, func(other Granted[rule[W]]) bool { return other.Tolerance == r.Tolerance })
+		first := slices.IndexFunc(e.rules, func(o NamedRule[rule[W]]) bool { return o.Tolerance == r.Tolerance })
 		if total := e.counts[r.Tolerance]; total != nil && i == first {
 			noun := cmp.Or(e.Nouns[r.Tolerance], e.noun)
 			v.Excused = append(v.Excused, *total)

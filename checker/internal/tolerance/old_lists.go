@@ -23,7 +23,7 @@ import (
 // oldLists holds the rules under which a run's lists may be out of date.
 type oldLists struct {
 	*reach.Groups
-	rules      []Granted[rule[facts.View]]
+	rules      []NamedRule[rule[facts.View]]
 	anyReplica bool
 }
 
@@ -38,7 +38,7 @@ func (o oldLists) lastCurrent(v facts.View, by time.Duration) time.Duration {
 	outdated := func(at time.Duration) bool {
 		v.Asked = at
 		v.Answered = at
-		applies := func(r Granted[rule[facts.View]]) bool { return r.Rule.applies(v) }
+		applies := func(r NamedRule[rule[facts.View]]) bool { return r.Rule.applies(v) }
 		return at > 0 && slices.ContainsFunc(o.rules, applies)
 	}
 	if !outdated(by) {
@@ -90,7 +90,7 @@ func (o oldLists) sources(v facts.View) (views []facts.View, bounded bool) {
 }
 
 // widen adds the states of an old list. Its sources may have needed one of the other widenings.
-func (o oldLists) widen(c *allowed.Check, s *allowed.States, others []Granted[Widening]) {
+func (o oldLists) widen(c *allowed.Check, s *allowed.States, others []NamedRule[Widening]) {
 	views, bounded := o.sources(c.List.View)
 	if !bounded {
 		c.AddPast(s)

@@ -67,20 +67,20 @@ type source[R any] struct {
 // sources are in the order of the table.
 type sources[R any] []*source[R]
 
-// Granted is a rule of one of a run's tolerances.
-type Granted[R any] struct {
+// NamedRule is a rule with the name of its tolerance.
+type NamedRule[R any] struct {
 	Tolerance verdict.Tolerance
 	Rule      R
 }
 
 // granted returns the rules of the tolerances that a run has.
-func (all sources[R]) granted(in history.Input) (rules []Granted[R]) {
+func (all sources[R]) granted(in history.Input) (rules []NamedRule[R]) {
 	for _, s := range all {
 		if !in.Tolerates(s.tolerance) {
 			continue
 		}
 		for _, r := range history.Cached(in, s, s.build) {
-			rules = append(rules, Granted[R]{s.tolerance, r})
+			rules = append(rules, NamedRule[R]{s.tolerance, r})
 		}
 	}
 	return rules
@@ -117,21 +117,22 @@ func init() {
 
 // Widenings returns a run's widenings, and what counts their uses. Each builds on those before it. The rules under
 // which a whole list may be out of date come last, because they allow the most.
-func (s *ListSite) Widenings(in history.Input, noun string) ([]Granted[Widening], *Excuses[*allowed.Check]) {
+func (s *ListSite) Widenings(in history.Input, noun string) ([]NamedRule[Widening], *Excuses[*allowed.Check]) {
 	others := s.widenings.granted(in)
 	old := oldListsOf(in, &s.Site)
 	all := slices.Clone(others)
 	for _, r := range old.rules {
-		all = append(all, Granted[Widening]{r.Tolerance,
+		all = append(all, NamedRule[Widening]{r.Tolerance,
 			Widening{r.Rule.when, func(c *allowed.Check, s *allowed.States) {
 				if r.Rule.applies(c.List.View) {
 					old.widen(c, s, others)
 				}
 			}}})
 	}
-	var worded []Granted[rule[*allowed.Check]]
+	type checkRule = rule[*allowed.Check]
+	var worded []NamedRule[checkRule]
 	for _, w := range all {
-		worded = append(worded, Granted[rule[*allowed.Check]]{w.Tolerance, rule[*allowed.Check]{when: w.Rule.when}})
+		worded = append(worded, NamedRule[checkRule]{w.Tolerance, checkRule{when: w.Rule.when}})
 	}
 	return all, newExcuses(worded, noun)
 }
