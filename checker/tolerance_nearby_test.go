@@ -73,6 +73,12 @@ func (s *sketch) ofClients() *sketch {
 	return s.on("clients")
 }
 
+// withNodes replaces the sketch's nodes.
+func (s *sketch) withNodes(nodes ...string) *sketch {
+	s.in.History.Header.Nodes = nodes
+	return s
+}
+
 // withAccounts gives the sketch's cluster accounts.
 func (s *sketch) withAccounts() *sketch {
 	s.in.Run.Details = []byte(`{"cluster": {"accounts": {}}}`)
@@ -519,6 +525,8 @@ func nearbyCases() map[Tolerance][]nearbyCase {
 		ColdStart: {
 			elsewhere.fails("a node that has its data refuses", Available, refusing("n1", 60).startsAlone(),
 				StaleRoute),
+			elsewhere.fails("it has had all its peers since the first start", Available, refusing("n1", 8)),
+			elsewhere.fails("it is the only member", Available, refusing("n1", 60).withNodes("n1")),
 			later.fails("it has long reached its peers", Available, refusing("n3", 110).startsAlone()),
 			worse.fails("it is cut off, but has not restarted", Available,
 				refusing("n3", 60).onLinks(run.KindIsolate, 20, 80, "n3", "n1", "n2"), NeedsMajority, StaleRoute),

@@ -42,6 +42,17 @@ func (s starts) runOf(node int, at time.Duration) nodeRun {
 	return nodeRun{node, i}
 }
 
+// firstServed returns when any run of a node first served a request, or never.
+func (s starts) firstServed(node int) time.Duration {
+	first := facts.Never
+	for of, at := range s.served {
+		if of.node == node {
+			first = min(first, at)
+		}
+	}
+	return first
+}
+
 // involved returns the nodes that a request may need.
 func (s starts) involved(o *model.Operation) (nodes reach.NodeSet) {
 	node, known := s.Numbers[history.NodeOf(o)]
@@ -71,19 +82,21 @@ func (s starts) unserved(o *model.Operation) (waiting reach.NodeSet) {
 //	requests at n3       x  x  x  x  x  x  x  x    excused
 func coldStart(in history.Input) []rule[*model.Operation] {
 	s := startsOf(in)
-	// isCold reports whether a node has not yet had a peer for Converge without a break, since its start.
-	isCold := func(node int, at time.Duration) bool {
+	// isCold reports whether a node has lacked a peer since its start, and never had one for Converge on end.
+	isCold := func(node int, at time.Duration) (lacked bool) {
 		until := at // the end of the period with a peer that includes the epoch
+		others := func(nodes reach.NodeSet) bool { return !nodes.Minus(reach.SetOf(node)).Empty() }
 		for _, e := range slices.Backward(s.Epochs[s.runOf(node, at).epoch : s.At(at)+1]) {
-			if e.Linked[node].Minus(reach.SetOf(node)).Empty() {
+			if others(e.Members) && !others(e.Linked[node]) {
+				lacked = true
 				until = e.From
 			} else if until-e.From >= s.Bounds.Converge {
 				return false
 			}
 		}
-		return true
+		return lacked
 	}
-	when := "it needs a node that has not yet had time to load a peer's data since its start"
+	when := "it needs a node that has lacked a peer since its start, and has not yet had time to load a peer's data"
 	return []rule[*model.Operation]{{when, func(o *model.Operation) bool {
 		for node := range s.involved(o).All() {
 			if isCold(node, o.Invoked.T) {
@@ -156,18 +169,12 @@ func disturbedStart(in history.Input) []rule[*model.Operation] {
 	}) {
 		return nil
 	}
-	served := map[string]time.Duration{}
-	for _, o := range in.Operations() {
-		at, found := served[history.NodeOf(o)]
-		first := !found || o.Completed.T < at
-		if o.Completed.Phase == model.OK && first {
-			served[history.NodeOf(o)] = o.Completed.T
-		}
-	}
+	s := startsOf(in)
 	when := "its node has yet to serve, after a fault during the cluster's first start"
 	return []rule[*model.Operation]{{when, func(o *model.Operation) bool {
-		at, found := served[history.NodeOf(o)]
-		return found && o.Invoked.T < at && at <= g.Latest(g.Bounds.Start, g.Bounds.Converge)
+		node, known := g.Numbers[history.NodeOf(o)]
+		at := s.firstServed(node)
+		return known && o.Invoked.T < at && at <= g.Latest(g.Bounds.Start, g.Bounds.Converge)
 	}}}
 }
 

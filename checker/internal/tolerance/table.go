@@ -288,7 +288,7 @@ var table = []definition{{
 	movesBound: true,
 }, {
 	name: verdict.ColdStart,
-	statement: "A setting makes a starting node wait for a peer's data, so requests that need the node may fail " +
-		"until it has reached a peer for `converge`.",
+	statement: "A setting makes a starting node wait for a peer's data, so if it lacks a peer, requests that need " +
+		"the node may fail until it has reached one for `converge`.",
 	rules: []binding{bind(coldStart, Available)},
 }}
