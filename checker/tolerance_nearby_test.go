@@ -128,6 +128,14 @@ func lostWithItsNode() *sketch {
 	return outlived(2).fault(run.KindIsolate, 44, 100).observes("n2", 47, 48)
 }
 
+// restoredBy has n1, which has registered the subject, cut off until a time. n2 deregisters the subject, and lists it
+// again after the death of n3.
+func restoredBy(returns float64) *sketch {
+	return ephemeralSketch(150).registers("c1", subject, 1, 1.1).fault(run.KindIsolate, 5, returns).
+		writesAt("n2", model.Deregister, 40).fault(run.KindKill, 69, 0).on("n3").observes("n2", 72, 73, subject).
+		observes("n2", 140, 150)
+}
+
 // untimed has a subscriber of a system that promises no time for pushes. The subject changes at 20 s.
 func untimed() *sketch {
 	s := alive(60).registers("e1", second, 20, 20.1).allObserve(2, 20, subject).allObserve(20.5, 60, second).
@@ -147,6 +155,8 @@ func TestAnOldListIsExcusedAsFarAsItsCauseReaches(t *testing.T) {
 			Holds, excused},
 		{"any replica may answer", stale("n2").onBadDisk("n3").readingAnyReplica().tolerating(NeedsMajority), Holds,
 			excused},
+		{"its node returns with an old entry", restoredBy(70).tolerating(SlowFailover), Holds,
+			"excused: slow-failover"},
 		{"one cause follows another", outlived(35).fault(run.KindClockFreeze, 30, 45).onBadDisk("n3").
 			observes("n3", 80, 81, subject, bystander).tolerating(NeedsMajority, WallClock), Holds, excused},
 	})
@@ -458,6 +468,9 @@ func nearbyCases() map[Tolerance][]nearbyCase {
 				observes("n1", 80, 81, subject, bystander)),
 			worse.fails("a peer's death makes a node drop a live instance", NoLoss,
 				outlived(2).fault(run.KindKill, 42, 0).on("n2").observes("n1", 45, 50), UnreplicatedWrite),
+			worse.fails("an instance returns that had gone before its node was lost", NoGhost,
+				outlived(2).fault(run.KindIsolate, 44, 100).observes("n2", 47, 48, subject, bystander)),
+			worse.fails("the node that missed the deregistration is still lost", NoGhost, restoredBy(0)),
 			worse.fails("no instance belongs to the lost node", NoLoss, lostWithItsNode().withoutDuplicates()),
 		},
 		StaleRoute: {

@@ -8,6 +8,7 @@ import (
 	"muster/checker/internal/reach"
 	"muster/internal/base/facts"
 	"muster/model"
+	"muster/model/run"
 )
 
 // listsWithoutMajority lets a node keep its old lists while it is in a minority, or its own disk or the leader's fails.
@@ -51,11 +52,12 @@ func slowFailover(in history.Input) []rule[facts.View] {
 }
 
 // strandedEntries is the rule of SlowFailover for an instance that belongs to the node which registered it, as in
-// Consul. The others report it as failed with that node, which may restore an old entry when it returns.
+// Consul. The others report it as failed with that node, which restores its entry when it returns.
 //
-//	register a at n3  [--]
-//	n3 is cut off           |==========
-//	n1 lists          a a a a a - - - -    but keeps the instances of n1 and n2
+//	register a at n3    [--]
+//	n3 is cut off             |==============|
+//	deregister a at n1                   [--]
+//	n1 lists            a a a a a - - - - - - - a a -    but keeps the instances of n1 and n2
 func strandedEntries(in history.Input) []Widening {
 	m := allowed.Of(in)
 	if !m.MayBelongToNodes() {
@@ -63,17 +65,50 @@ func strandedEntries(in history.Input) []Widening {
 	}
 	when := "its node's group has not had time to notice the loss or return of a node that registered the instance"
 	return []Widening{{when, func(c *allowed.Check, s *allowed.States) {
-		stranded := func(a facts.Action) bool {
-			node, known := m.Numbers[a.Node]
-			inTouch := known && m.Always(c.List.During(), func(e *reach.Epoch) bool {
-				return e.Quorum.Has(node) && e.Settled[node].Has(node) && e.Heard[node].Contains(e.Quorum)
-			})
-			return a.Call == model.Register && !inTouch
+		if !c.Instance.Ephemeral || m.Stable(c.List.View) {
+			return
 		}
-		if c.Instance.Ephemeral && !m.Stable(c.List.View) && slices.ContainsFunc(c.SentBy(), stranded) {
-			c.AddPast(s)
-		}
+		c.AddSent(s, func(a *facts.Action) bool {
+			if a.Call != model.Register || isInTouch(m.Groups, a.Node, c.List.During()) {
+				return false
+			}
+			s.LoseIf(true)
+			restored := mayRestore(in, c, a)
+			s.Twice = s.Twice || restored
+			return restored
+		})
 	}}}
+}
+
+// isInTouch reports whether a node has long been in the quorum throughout a period.
+func isInTouch(g *reach.Groups, name string, period facts.Span) bool {
+	node, known := g.Numbers[name]
+	return known && g.Always(period, func(e *reach.Epoch) bool {
+		return e.Quorum.Has(node) && e.Settled[node].Has(node) && e.Heard[node].Contains(e.Quorum)
+	})
+}
+
+// mayRestore reports whether the node of a registration may have missed all later writes, and may have returned since.
+func mayRestore(in history.Input, c *allowed.Check, entry *facts.Action) bool {
+	g := c.Groups
+	node, known := g.Numbers[entry.Node]
+	isAway := func(e *reach.Epoch) bool { return !e.IsMajority(e.Reach[node]) }
+	return !known || !slices.ContainsFunc(c.SentBy(), func(w facts.Action) bool {
+		if w.Call == model.Heartbeat || !w.Acknowledged() || w.Invoked <= entry.Returned {
+			return false
+		}
+		spreading := facts.Span{From: w.Invoked, To: g.Due(w)}
+		if w.Node != entry.Node { // the old entry stays at its node until it expires
+			spreading.To = g.Latest(w.Returned, c.Instance.KeptFor+c.Instance.Promises.ExpirySlack)
+		}
+		since := facts.Span{From: w.Invoked, To: c.List.Answered}
+		forgot := slices.ContainsFunc(in.Plan.Strikes, func(s run.Injection) bool {
+			losesWrites := facts.CutsPower(s.Kind) || s.Kind.Fault().Fells
+			return losesWrites && slices.Contains(s.Machines, entry.Node) && since.Overlaps(g.Times.PeriodOf(s))
+		})
+		missed := forgot || !isInTouch(g, entry.Node, spreading)
+		return !missed || g.Always(since, isAway)
+	})
 }
 
 // withoutMajority is the rule of NeedsMajority for requests.
