@@ -73,9 +73,9 @@ func (s *sketch) ofClients() *sketch {
 	return s.on("clients")
 }
 
-// withNodes replaces the sketch's nodes.
-func (s *sketch) withNodes(nodes ...string) *sketch {
-	s.in.History.Header.Nodes = nodes
+// alone makes n1 the sketch's only node.
+func (s *sketch) alone() *sketch {
+	s.in.History.Header.Nodes = []string{"n1"}
 	return s
 }
 
@@ -133,7 +133,7 @@ func lostWithItsNode() *sketch {
 func restoredBy(returns float64) *sketch {
 	return ephemeralSketch(150).registers("c1", subject, 1, 1.1).fault(run.KindIsolate, 5, returns).
 		writesAt("n2", model.Deregister, 40).fault(run.KindKill, 69, 0).on("n3").observes("n2", 72, 73, subject).
-		observes("n2", 140, 150)
+		allObserve(140, 150)
 }
 
 // untimed has a subscriber of a system that promises no time for pushes. The subject changes at 20 s.
@@ -451,6 +451,17 @@ func nearbyCases() map[Tolerance][]nearbyCase {
 			elsewhere.fails("a follower is starved", Durable, besideStarvedFollower("n2", 70)),
 			later.fails("the leader with the bad disk has been replaced", NoGhost, outlived(70).onBadDisk("n1").
 				becomes(45, "n2", "leader").observes("n3", 80, 81, subject, bystander)),
+			elsewhere.fails("a subscriber's node has not restarted", NoGhost, outlived(2).onBadDisk("n1").
+				fault(run.KindKill, 45, 47).on("n3").pushed("s1", 10, subject).pushed("s1", 90, subject, bystander).
+				pushed("s1", 90.1, subject), UnreplicatedWrite),
+			elsewhere.fails("the restarted replica is out of reach", NoLoss, outlived(2).startsAlone().
+				readingAnyReplica().observes("n2", 35, 36), UnreplicatedWrite),
+			later.fails("the restarted replica has caught up", Durable, persistentSketch().onBadDisk("n3").
+				registers("c1", subject, 1, 1.1).fault(run.KindKill, 45, 46).on("n2").readingAnyReplica().
+				observes("n1", 90, 91)),
+			later.fails("no replica with a bad disk can have that state", NoGhost, outlived(20).onBadDisk("n3").
+				fault(run.KindFullDisk, 10, 30).on("n2").readingAnyReplica().
+				observes("n1", 80, 81, subject, bystander)),
 			later.fails("a majority has no excuse", NoLoss, clockSet(run.KindKill).on("n3").observes("n1", 75, 80)),
 			worse.fails("the leader's bad disk makes a peer drop a live instance", NoLoss,
 				outlived(2).onBadDisk("n1").observes("n2", 50, 51)),
@@ -470,7 +481,8 @@ func nearbyCases() map[Tolerance][]nearbyCase {
 				outlived(2).fault(run.KindKill, 42, 0).on("n2").observes("n1", 45, 50), UnreplicatedWrite),
 			worse.fails("an instance returns that had gone before its node was lost", NoGhost,
 				outlived(2).fault(run.KindIsolate, 44, 100).observes("n2", 47, 48, subject, bystander)),
-			worse.fails("the node that missed the deregistration is still lost", NoGhost, restoredBy(0)),
+			worse.fails("the node that missed the deregistration is still lost", NoGhost, restoredBy(0),
+				StaleConnection),
 			worse.fails("no instance belongs to the lost node", NoLoss, lostWithItsNode().withoutDuplicates()),
 		},
 		StaleRoute: {
@@ -539,7 +551,7 @@ func nearbyCases() map[Tolerance][]nearbyCase {
 			elsewhere.fails("a node that has its data refuses", Available, refusing("n1", 60).startsAlone(),
 				StaleRoute),
 			elsewhere.fails("it has had all its peers since the first start", Available, refusing("n1", 8)),
-			elsewhere.fails("it is the only member", Available, refusing("n1", 60).withNodes("n1")),
+			elsewhere.fails("it is the only member", Available, refusing("n1", 60).alone()),
 			later.fails("it has long reached its peers", Available, refusing("n3", 110).startsAlone()),
 			worse.fails("it is cut off, but has not restarted", Available,
 				refusing("n3", 60).onLinks(run.KindIsolate, 20, 80, "n3", "n1", "n2"), NeedsMajority, StaleRoute),

@@ -68,6 +68,6 @@ func TestNoExpiryMovesOnlyTheDeadline(t *testing.T) {
 	}
 	checkExamples(t, Expiry, []example{
 		{"after the lease", removed(60), Holds, ""},
-		{"before its end", removed(20), Violated, "rules that out until 31"},
+		{"before its end", removed(20), Violated, "rules that out until 30"},
 	})
 }

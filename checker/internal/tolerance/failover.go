@@ -13,19 +13,22 @@ import (
 
 // listsWithoutMajority lets a node keep its old lists while it is in a minority, or its own disk or the leader's fails.
 // A leader with a bad disk holds up all nodes until another has replaced it, and no rule of Raft makes it step down.
-// If the run does not know its leader, any node may be that one.
+// If the run does not know its leader, any node may be that one. If reads go to any replica, the list may also be that
+// of a follower with a bad disk.
 //
 //	n3 is cut off     |=============|
 //	register v2 at n1    [--]
 //	n3 lists          v1 v1 v1 v1 v1
 func listsWithoutMajority(in history.Input) []rule[facts.View] {
-	g, anyReplica := reach.Of(in), in.Traits().ReadsAnyReplica
+	g := reach.Of(in)
+	anyReplica := in.Traits().ReadsAnyReplica
 	return []rule[facts.View]{{"its node is not in a majority whose disks work", func(v facts.View) bool {
+		isOwnState := v.Sender == v.Node
 		return !g.From(v, func(e *reach.Epoch) reach.NodeSet {
 			switch {
 			case !e.Quorum.Empty() && e.Faulty.Intersection(e.Quorum).Empty():
 				return e.Quorum
-			case anyReplica:
+			case anyReplica && (e.Quorum.Empty() || !isOwnState):
 				return reach.NodeSet{}
 			}
 			return e.Majority
@@ -40,7 +43,8 @@ func listsWithoutMajority(in history.Input) []rule[facts.View] {
 //
 // An impaired node or link leaves no stable group. It excuses a leader and its followers only for Detect.
 func slowFailover(in history.Input) []rule[facts.View] {
-	g, anyReplica := reach.Of(in), in.Traits().ReadsAnyReplica
+	g := reach.Of(in)
+	anyReplica := in.Traits().ReadsAnyReplica
 	return []rule[facts.View]{{"its node's group has not had time to notice a change", func(v facts.View) bool {
 		origins := g.Origins(v)
 		lately := facts.Span{From: g.Earliest(v.Asked, g.Bounds.Detect), To: v.Answered}
@@ -116,7 +120,8 @@ func mayRestore(in history.Input, c *allowed.Check, entry *facts.Action) bool {
 //	n3 is cut off   |==========|<- Converge ->|<- Sync ->|
 //	requests at n3    x  x  x  x  x  x  x  x  x  x  x  x    excused
 func withoutMajority(in history.Input) []rule[*model.Operation] {
-	g, anyReplica := reach.Of(in), in.Traits().ReadsAnyReplica
+	g := reach.Of(in)
+	anyReplica := in.Traits().ReadsAnyReplica
 	when := "its node is not in a majority that has had time to elect a leader"
 	return []rule[*model.Operation]{{when, func(o *model.Operation) bool {
 		v := facts.View{Node: history.NodeOf(o), Asked: o.Invoked.T - g.Bounds.Sync, Answered: max(o.Invoked.T,

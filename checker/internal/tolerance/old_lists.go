@@ -28,7 +28,9 @@ type oldLists struct {
 }
 
 func oldListsOf(in history.Input, site *Site[facts.View]) oldLists {
-	return oldLists{reach.Of(in), site.rules.granted(in), in.Traits().ReadsAnyReplica}
+	return history.Cached(in, site, func(in history.Input) oldLists {
+		return oldLists{reach.Of(in), site.rules.granted(in), in.Traits().ReadsAnyReplica}
+	})
 }
 
 // lastCurrent returns a moment, up to a given one, at which no rule let a viewer be out of date. It is at most 0 if
@@ -60,9 +62,10 @@ func (o oldLists) sources(v facts.View) (views []facts.View, bounded bool) {
 	if v.Pushed() && v.Sampled {
 		return nil, false
 	}
-	since := o.lastCurrent(v, v.Asked)
+	since := v.Asked
 	own, isNode := o.Numbers[v.Node]
 	if !isNode {
+		since = o.lastCurrent(v, v.Asked)
 		earlier := v
 		earlier.Asked = since
 		earlier.Answered = since
@@ -70,14 +73,12 @@ func (o oldLists) sources(v facts.View) (views []facts.View, bounded bool) {
 	}
 	for node, name := range o.Nodes {
 		running := func(e *reach.Epoch) bool { return e.Running.Has(node) }
-		stopped := o.Always(v.During(), func(e *reach.Epoch) bool { return !running(e) })
-		standsIn := o.anyReplica && !stopped
-		if isNode && node != own && !standsIn {
+		if isNode && node != own && !o.mayStandIn(node, own, v) {
 			continue
 		}
-		source := facts.View{Service: v.Service, Node: name, Filter: v.Filter}
+		source := facts.View{Service: v.Service, Node: name, Sender: name, Filter: v.Filter}
 		period := facts.Span{From: o.lastCurrent(source, since), To: v.Answered}
-		if period.From <= 0 || o.Restarted(node, period) {
+		if period.From <= 0 || o.mayReplay(node, period, v) {
 			return nil, false
 		}
 		for _, part := range period.Among(o.Periods(running)) {
@@ -87,6 +88,28 @@ func (o oldLists) sources(v facts.View) (views []facts.View, bounded bool) {
 		}
 	}
 	return views, true
+}
+
+// mayStandIn reports whether a replica can have answered a read that another node got.
+func (o oldLists) mayStandIn(replica, asked int, v facts.View) bool {
+	return o.anyReplica && !o.Always(v.During(), func(e *reach.Epoch) bool { return !e.Reach[asked].Has(replica) })
+}
+
+// mayReplay reports whether a list may come from a node that has restarted in a period, and has yet to replay its log.
+func (o oldLists) mayReplay(node int, period facts.Span, v facts.View) bool {
+	if sender, known := o.Numbers[v.Sender]; known && node != sender && !o.mayStandIn(node, sender, v) {
+		return false
+	}
+	for _, e := range slices.Backward(o.During(facts.Span{From: period.From, To: v.Asked})) {
+		if e.Started.Has(node) {
+			break
+		}
+		if e.Majority.Has(node) { // it has caught up
+			period.From = max(period.From, e.From)
+			break
+		}
+	}
+	return o.Restarted(node, period)
 }
 
 // widen adds the states of an old list. Its sources may have needed one of the other widenings.

@@ -143,8 +143,8 @@ var table = []definition{{
 	},
 }, {
 	name: verdict.LatePush,
-	statement: "A system promises no time for its pushes, so unless the scenario sets `bounds.push`, a subscriber " +
-		"may be late as long as it is neither wrong nor stuck.",
+	statement: "A system promises no time for its pushes, so unless the scenario sets the bound `push`, a " +
+		"subscriber may be late as long as it is neither wrong nor stuck.",
 	rules: []binding{bind(latePush, Subscribers)},
 }, {
 	name: verdict.TokenClock,
@@ -210,7 +210,7 @@ var table = []definition{{
 }, {
 	name: verdict.NeedsMajority,
 	statement: "Every write and expiry goes through the leader, so a node without a working majority may refuse " +
-		"requests and serve old lists, but a follower's bad disk excuses no other node.",
+		"requests and serve old lists, but a follower's bad disk excuses only the reads that may go to it.",
 	rules: []binding{
 		bind(listsWithoutMajority, outdated...),
 		bind(withoutMajority, Available),

@@ -26,7 +26,8 @@ type View struct {
 	Skipped []model.Instance
 	// Sampled is set if a subscriber still held this list, and had not just received it.
 	Sampled bool
-	// Sender is the node that pushed a subscriber's list. It is empty if the subscriber is known to poll.
+	// Sender is the node that pushed a subscriber's list. It is empty if the subscriber is known to poll. For a
+	// node's list, it is the replica that has answered, if that is known.
 	Sender string
 	// Resumes is set if faults may have kept the observer from seeing what the node listed since its last view.
 	Resumes bool
