@@ -55,12 +55,13 @@ type EarlierFault struct {
 	Within *time.Duration `json:"within_ns,omitempty"`
 	// On, if not empty, is OnLeader or OnFollower.
 	On string `json:"on,omitempty"`
-	// ShownBy, if not empty, is ShownByTargets or ShownByOthers.
+	// ShownBy, if not empty, is ShownByTargets, ShownByOthers or ShownByDependents.
 	ShownBy string `json:"shown_by,omitempty"`
 	// Logged, if not empty, is a text that a target of the fault must have logged during the incident or its delay, or
 	// shortly before.
 	Logged string `json:"logged,omitempty"`
-	// Lost, if not empty, is a text that must be among the fault's losses of files; see Injection.Losses.
+	// Lost, if not empty, is a text that must be among the fault's losses of files; see Injection.Losses. A star
+	// stands for any text.
 	Lost string `json:"lost,omitempty"`
 }
 
@@ -70,10 +71,12 @@ const (
 	OnFollower = "follower"
 )
 
-// The values of EarlierFault.ShownBy: all nodes that show the incident are targets of such a fault, or none is.
+// The values of EarlierFault.ShownBy: all nodes that show the incident are targets of such a fault, or none is, or none
+// reaches a majority without those targets.
 const (
-	ShownByTargets = "targets"
-	ShownByOthers  = "others"
+	ShownByTargets    = "targets"
+	ShownByOthers     = "others"
+	ShownByDependents = "dependents"
 )
 
 // WithReleased returns k with those failures of a server's version whose names it lacks.

@@ -28,7 +28,3 @@ var ShowLostWrites = []Property{
 	Linearizable, LocalReads, MonotonicReads, Durable, Converged, NoLoss, Kept, Spread, NoGhost, Expiry, Probed,
 	AsWritten, Services, Stored, KeysLinearizable, Alike,
 }
-
-// ShownByDependents is a further value of run.EarlierFault.ShownBy: no node that shows the incident reaches a majority
-// without the targets of such faults.
-const ShownByDependents = "dependents"

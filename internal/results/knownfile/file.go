@@ -123,7 +123,7 @@ func checkSince(d *document.Document, path string, since run.EarlierFault) {
 		d.Errorf(path+".within", "must be 0s or more, got %v; leave it out for no limit", *since.Within)
 	}
 	checkChoice(d, path+".on", since.On, run.OnLeader, run.OnFollower)
-	checkChoice(d, path+".shown_by", since.ShownBy, run.ShownByTargets, run.ShownByOthers, verdict.ShownByDependents)
+	checkChoice(d, path+".shown_by", since.ShownBy, run.ShownByTargets, run.ShownByOthers, run.ShownByDependents)
 	checkText(d, path+".logged", since.Logged, "a node's log")
 	checkText(d, path+".lost", since.Lost, "a fault's losses in plan.json")
 }
