@@ -168,7 +168,7 @@ func (v Variety) NeedsNacos2() string {
 	return ""
 }
 
-// AddsClients reports whether there are clients besides those of the rest of the load, and the canaries.
+// AddsClients reports whether the variety has clients of its own. Canaries do not count, as they add no service.
 func (v Variety) AddsClients() bool {
 	return v.hasClients() || v.Sparse || v.Watchers || v.Maintenance > 0 || v.Administration
 }

@@ -13,13 +13,14 @@ package system
 // To add a capability or a part of the design:
 //
 //  1. Give it a field here or in [Design], and in the driver's structure. Copy it in [Registry] or in designOf.
-//  2. Set it in [OwnNode] if muster's node has it. Clear it in description.go for the placements that lack it.
+//  2. Set it in [OwnNode] (servers.go) if muster's node has it. Clear it in description.go for the placements that
+//     lack it.
 //  3. For system files, add a key to source/systemfile/file.go and copy it in driver.go. Both steps of a promise are
 //     in promises.go. Describe the key in docs/reference/system-files.md.
 //  4. Refuse the scenarios that need it in fit/applicable.go, or remove what needs it in fit/contract.go.
 //  5. If that clears a field of the scenario, add the field to lostFields in fit/omitted.go, and give it a reason
 //     there. Otherwise the user does not learn of it.
-//  6. If only some drawn cases need it, offer it in declares, in scenarios/explore/case.go.
+//  6. If only some drawn cases need a part of the design, offer it in declares, in scenarios/explore/case.go.
 type Capabilities struct {
 	// The server.
 

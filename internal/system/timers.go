@@ -14,6 +14,7 @@ import (
 // To add one:
 //
 //  1. Give it a field here and in registries.Promises, and copy it in timersOf. The drivers under registries set it.
+//     The times of a start are no promises: they are in registries.Facts, and only lengthen a run.
 //  2. For system files, give it a key, a default and limits in source/systemfile/promises.go. Describe the key in
 //     docs/reference/system-files.md.
 //  3. Turn it into a bound or the length of a run in fitBounds, in fit/timers.go. If it replaces a bound that a file

@@ -61,7 +61,7 @@ type EarlierFault struct {
 	// shortly before.
 	Logged string `json:"logged,omitempty"`
 	// Lost, if not empty, is a text that must be among the fault's losses of files; see Injection.Losses. A star
-	// stands for any text.
+	// stands for any text without a space.
 	Lost string `json:"lost,omitempty"`
 }
 

@@ -2,8 +2,8 @@
 //
 // To add a kind of client:
 //
-//  1. Add the field that asks for it to model.Variety, and to its methods AddsClients and problems. The architecture
-//     lists what any new field of scenarios needs.
+//  1. Add the field that asks for it to model.Variety, and to its methods AddsClients and problems. See
+//     docs/reference/architecture.md for what any new field of scenarios needs.
 //  2. Copy canary.go, the smallest kind, and give it its own naming.Network. Its type embeds a worker.Worker, whose
 //     calls are recorded and work over every protocol. Its method work says what it does, and its join function says
 //     how many there are.
