@@ -96,7 +96,7 @@ func (m *Machine) reportFailure() {
 	m.world.Error(v)
 }
 
-// hasExited reports whether the program has exited by itself, and the test has neither expected nor reported that.
+// hasExited reports whether the program has exited unexpectedly, and the test has not reported that.
 func (m *Machine) hasExited() bool {
 	return m.machine.Status() == sim.Exited && m.expected != m.machine.BootNumber()
 }
