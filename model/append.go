@@ -81,6 +81,7 @@ func (r Record) AppendJSON(to []byte) ([]byte, error) {
 		to = append(to, `,"not_registered":true`...)
 	}
 	to = appendSome(to, "body", r.Body)
+	to = appendNumber(to, "took_ns", int64(r.Took))
 	return append(to, '}'), nil
 }
 

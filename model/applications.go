@@ -3,7 +3,6 @@ package model
 import (
 	"cmp"
 	"errors"
-	"strconv"
 	"strings"
 	"time"
 )
@@ -21,14 +20,24 @@ type Applications struct {
 	Providers int `json:"providers,omitempty"`
 	Consumers int `json:"consumers,omitempty"`
 	// List says where a consumer shows its list: after this text in a line of its output, or at a URL without the
-	// host, such as ":8080/providers". Empty means "providers:".
+	// host, such as ":8080/providers". Empty means "providers:", or with a Request that it shows none.
 	List string `json:"list,omitempty"`
+	// Request is what muster asks of each consumer. If it is nil, only lists are judged.
+	Request *Request `json:"request,omitempty"`
 	// Folder is where the relative paths in the commands begin.
 	Folder string `json:"folder,omitempty"`
 	// StartsWithin is how long a provider may take to be listed at first, and a consumer to show the right list. 0
 	// means DefaultStartsWithin.
 	StartsWithin time.Duration `json:"starts_within_ns,omitempty"`
+	// GracePeriod is how long a program may take to exit after SIGTERM, before it is killed. 0 means
+	// DefaultGracePeriod.
+	GracePeriod time.Duration `json:"grace_period_ns,omitempty"`
+	// RestartOnExit starts a program again that has exited unexpectedly. Otherwise such an exit ends the run.
+	RestartOnExit bool `json:"restart_on_exit,omitempty"`
 }
+
+// DefaultGracePeriod is that of Kubernetes.
+const DefaultGracePeriod = 30 * time.Second
 
 // DefaultStartsWithin allows for a JVM on a busy host.
 const DefaultStartsWithin = 90 * time.Second
@@ -38,8 +47,14 @@ const (
 	// ProviderStarted and ConsumerStarted: the program on the machine Client has been started.
 	ProviderStarted Call = "provider-started"
 	ConsumerStarted Call = "consumer-started"
-	// ProgramStopped: the application or the node on the machine Client has ended, or was asked to.
+	// ProgramStopped: the application or the node on the machine Client has ended, or was asked to. For an
+	// application, Names holds the cause: the kind of fault, such as "terminate" or "kill", or StoppedByExit.
 	ProgramStopped Call = "program-stopped"
+	// ProgramExited: the process of the application Client has exited, after SIGTERM or unexpectedly. Body says how, as
+	// in "exit status 1".
+	ProgramExited Call = "program-exited"
+	// ProgramKilled: the application Client was killed, because it still ran at the end of its grace period.
+	ProgramKilled Call = "program-killed"
 	// ProgramPaused and ProgramResumed: an application was suspended, and runs again.
 	ProgramPaused  Call = "program-paused"
 	ProgramResumed Call = "program-resumed"
@@ -48,7 +63,14 @@ const (
 	// ConsumerListed: the list of the consumer Client has the providers in Names. A Go test records every poll of a
 	// consumer's URL, with a Status or an Error.
 	ConsumerListed Call = "consumer-listed"
+	// Requested: a Request to the consumer Client has ended. It began Took earlier, and has succeeded if Error is
+	// empty. Status is 0 without a response, and Body is the beginning of a failure's response. Requests are recorded
+	// only from a consumer's start until it is stopped.
+	Requested Call = "requested"
 )
+
+// StoppedByExit is the cause of a ProgramStopped that no step has asked for.
+const StoppedByExit = "exit"
 
 // Any reports whether there are applications.
 func (a Applications) Any() bool { return a != Applications{} }
@@ -58,19 +80,24 @@ func (a Applications) WithDefaults() Applications {
 	if !a.Any() {
 		return a
 	}
-	a.Providers, a.List = cmp.Or(a.Providers, 2), cmp.Or(a.List, "providers:")
+	a.Providers = cmp.Or(a.Providers, 2)
+	if a.ShowsList() {
+		a.List = cmp.Or(a.List, "providers:")
+	}
 	if a.Consumer != "" || a.Provider == "" {
 		a.Consumers = cmp.Or(a.Consumers, 1)
 	}
 	a.StartsWithin = cmp.Or(a.StartsWithin, DefaultStartsWithin)
+	a.GracePeriod = cmp.Or(a.GracePeriod, DefaultGracePeriod)
 	return a
 }
 
+// ShowsList reports whether the consumers are required to show their lists.
+func (a Applications) ShowsList() bool { return a.Request == nil || a.List != "" }
+
 // ListURL returns the URL at which a consumer on a host serves its list, or "" if it prints the list.
 func (a Applications) ListURL(host string) string {
-	port, _, _ := strings.Cut(a.List, "/")
-	_, err := strconv.ParseUint(strings.TrimPrefix(port, ":"), 10, 16)
-	if hasPort := strings.HasPrefix(port, ":") && err == nil; hasPort || strings.HasPrefix(a.List, "/") {
+	if isWithoutHost(a.List) {
 		return "http://" + host + a.List
 	}
 	return ""
@@ -119,6 +146,15 @@ func (a Applications) Validate() error {
 	}
 	if a.StartsWithin < 0 {
 		wrong.add("starts_within", "starts_within must be above 0, got %v", a.StartsWithin)
+	}
+	if a.GracePeriod < 0 {
+		wrong.add("grace_period", "grace_period must be above 0, got %v", a.GracePeriod)
+	}
+	if a.Request != nil {
+		a.Request.validate(&wrong)
+	}
+	if lacksCommand := a.Provider == "" || a.Consumer == ""; lacksCommand && a.Request != nil {
+		wrong.add("request", "request needs a consumer that serves it and a provider to call; give both commands")
 	}
 	return errors.Join(wrong...)
 }

@@ -253,6 +253,8 @@ type Record struct {
 	NotRegistered bool `json:"not_registered,omitempty"`
 	// Body is the content of a successful answer to Send, over gRPC or from a route below /ns/, up to 64 KiB.
 	Body string `json:"body,omitempty"`
+	// Took is the duration of a request to a consumer; see Requested.
+	Took time.Duration `json:"took_ns,omitempty"`
 }
 
 // History is what the clients of one run did and saw, in the order of true time.

@@ -38,8 +38,8 @@ type progress struct {
 	Phase phase
 	// Since is when the phase began, and Unsettled when it last had a mismatch.
 	Since, Unsettled time.Duration
-	// Ready is when the applications had started.
-	Ready time.Duration
+	// Ready is when the applications had started, and Closing when muster began its own steps.
+	Ready, Closing time.Duration
 }
 
 // applicationExaminer is a stage that can look into applications.
@@ -102,6 +102,7 @@ func (e *Execution) tendApplications(ctx context.Context) error {
 	case runsPlan:
 		p.Ready = now
 	case awaitsArrival:
+		p.Closing = now
 		return e.operate(ctx, run.KindRestart, last)
 	case awaitsDeparture:
 		return e.operate(ctx, run.KindKill, last)

@@ -49,6 +49,13 @@ func (w *applicationWatch) event(at time.Duration, machine string, call model.Ca
 	return model.Record{T: at, Client: machine, Phase: model.Event, Call: call, Service: w.Applications.Scoped()}
 }
 
+// stopped returns the event of an application that stops for a cause.
+func (w *applicationWatch) stopped(at time.Duration, machine, cause string) model.Record {
+	event := w.event(at, machine, model.ProgramStopped)
+	event.Names = []string{cause}
+	return event
+}
+
 // providersIn returns the providers that some texts mention.
 func (w *applicationWatch) providersIn(texts ...string) []string {
 	return applications.Named(strings.Join(texts, "\n"), w.Applications.Service, w.Machines)
@@ -61,6 +68,9 @@ func (w *applicationWatch) printed(machine string, line run.LogLine) (_ model.Re
 	if strings.TrimSpace(line.Text) != "" && !isStackFrame {
 		w.Output[machine] = append(slices.Clone(earlier[max(0, len(earlier)-keptLines+1):]),
 			words.Elided(strings.ToValidUTF8(line.Text, "\uFFFD"), keptLength))
+	}
+	if !w.Applications.ShowsList() {
+		return model.Record{}, false
 	}
 	_, list, found := strings.Cut(line.Text, w.Applications.List)
 	record := w.event(line.T, machine, model.ConsumerListed)
@@ -87,6 +97,9 @@ func (w *applicationWatch) observed(r model.Record, runs func(node string) bool)
 		held, started := w.State.Consumers[r.Client]
 		isNew := !held.HasList || !slices.Equal(held.List, r.Names)
 		return r, r.Error == "" && started && !held.Stopped && isNew
+	case model.Requested:
+		consumer, started := w.State.Consumers[r.Client]
+		return r, started && !consumer.Stopped
 	}
 	return r, true
 }
@@ -119,7 +132,7 @@ func (w *applicationWatch) eventsOf(injection Injection, at time.Duration) (even
 		case injection.Kind == run.KindResume:
 			events = append(events, w.event(at, machine, model.ProgramResumed))
 		case injection.Kind.Fault().Stops:
-			events = append(events, w.event(at, machine, model.ProgramStopped))
+			events = append(events, w.stopped(at, machine, string(injection.Kind)))
 		}
 	}
 	return events

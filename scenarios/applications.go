@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -89,10 +90,13 @@ func (s Scenario) WithApplications(given model.Applications) Scenario {
 		a.Provider, a.Consumer, a.Folder = given.Provider, given.Consumer, given.Folder
 		s.open.applications = false
 	}
-	s.open.serviceFlag, s.open.listFlag = given.Service, given.List
+	s.open.flags = given
 	a.Service, a.List = cmp.Or(given.Service, a.Service), cmp.Or(given.List, a.List)
 	a.Providers, a.Consumers = cmp.Or(given.Providers, a.Providers), cmp.Or(given.Consumers, a.Consumers)
 	a.StartsWithin = cmp.Or(given.StartsWithin, a.StartsWithin)
+	a.GracePeriod = cmp.Or(given.GracePeriod, a.GracePeriod)
+	a.RestartOnExit = given.RestartOnExit || a.RestartOnExit
+	a.Request = mergedRequest(a.Request, given.Request)
 	fill(&s.Load.RollCalls, !s.open.rollCalls, nil)
 	fill(&s.Load.Lulls, !s.open.lulls, nil)
 	if hasDefaultClients := s.IsBuiltIn() || s.open.clients; hasDefaultClients && !hadAny {
@@ -102,6 +106,16 @@ func (s Scenario) WithApplications(given model.Applications) Scenario {
 		s.Load, s.Sometimes, s.open.silences = load, nil, false
 	}
 	return s
+}
+
+// mergedRequest returns the request that replaces a file's. One that is only a URL keeps the file's other fields.
+func mergedRequest(written, given *model.Request) *model.Request {
+	if written == nil || given == nil || !reflect.DeepEqual(*given, model.Request{URL: given.URL}) {
+		return cmp.Or(given, written)
+	}
+	merged := *written
+	merged.URL = given.URL
+	return &merged
 }
 
 // HeartbeatProperties are the properties whose checkers must see the heartbeats of the instances' clients.
@@ -132,7 +146,7 @@ func (s Scenario) JudgingApplications() Scenario {
 
 // ofApplications returns the properties that judge the scenario's applications.
 func (s Scenario) ofApplications() []checker.Property {
-	if s.Applications.WithDefaults().Consumers == 0 {
+	if s.Applications.WithDefaults().Consumers == 0 || !s.Applications.ShowsList() {
 		return []checker.Property{checker.Listed}
 	}
 	return []checker.Property{checker.Listed, checker.Pushed}
@@ -236,21 +250,29 @@ func (d Deployment) ObserverArguments(machines []run.Machine) []string {
 		return nil
 	}
 	// The observers need to know only whether there is a provider. Its command would put paths into the trace.
-	observed := model.Applications{Service: d.Applications.Service}
-	if d.Applications.Provider != "" {
+	a := d.Applications
+	observed := model.Applications{Service: a.Service, Request: a.Request}
+	if a.Provider != "" {
 		observed.Provider = run.RoleProvider
 	}
-	text, _ := json.Marshal(observed) // it has only strings
-	var urls []string
-	for _, m := range machines {
-		if url := d.Applications.ListURL(m.Address); url != "" && m.Role == run.RoleConsumer {
-			urls = append(urls, m.Name+"="+strings.ReplaceAll(url, ",", "%2C"))
+	text, _ := json.Marshal(observed) // Validate has refused a rate that is not a number
+	arguments := []string{"--applications", string(text)}
+	atConsumers := func(flag string, urlAt func(host string) string) {
+		var urls []string
+		for _, m := range machines {
+			if url := urlAt(m.Address); url != "" && m.Role == run.RoleConsumer {
+				urls = append(urls, m.Name+"="+strings.ReplaceAll(url, ",", "%2C"))
+			}
+		}
+		if len(urls) > 0 {
+			arguments = append(arguments, flag, strings.Join(urls, ","))
 		}
 	}
-	if len(urls) > 0 {
-		return []string{"--applications", string(text), "--consumers", strings.Join(urls, ",")}
+	atConsumers("--consumers", a.ListURL)
+	if a.Request != nil {
+		atConsumers("--requested", func(host string) string { return "http://" + host + a.Request.URL })
 	}
-	return []string{"--applications", string(text)}
+	return arguments
 }
 
 // applicationFlags returns the flags that give the scenario its applications.
@@ -260,14 +282,25 @@ func (s Scenario) applicationFlags() (flags []string) {
 		return nil
 	}
 	if s.open.applications {
-		a = model.Applications{Service: s.open.serviceFlag, List: s.open.listFlag}
+		a = s.open.flags
 	}
-	for _, flag := range [][2]string{
-		{"--service", a.Service}, {"--provider", a.Provider}, {"--consumer", a.Consumer}, {"--consumer-list", a.List},
-	} {
-		if flag[1] != "" {
-			flags = append(flags, flag[:]...)
+	add := func(flag, value string) {
+		if value != "" {
+			flags = append(flags, flag, value)
 		}
+	}
+	add("--service", a.Service)
+	add("--provider", a.Provider)
+	add("--consumer", a.Consumer)
+	add("--consumer-list", a.List)
+	if a.Request != nil {
+		add("--request", a.Request.URL)
+	}
+	if a.GracePeriod != 0 {
+		add("--grace-period", a.GracePeriod.String())
+	}
+	if a.RestartOnExit {
+		flags = append(flags, "--restart-on-exit")
 	}
 	return flags
 }

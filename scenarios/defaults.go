@@ -29,10 +29,10 @@ type open struct {
 	expectsAs string
 	// clients is set if the file names none, so that applications replace the default ones.
 	clients bool
-	// applications is set while the applications' commands are those of the file. serviceFlag and listFlag are the
-	// values with which the command line has replaced others.
-	applications          bool
-	serviceFlag, listFlag string
+	// applications is set while the applications' commands are those of the file. flags has the values with which
+	// the command line has replaced others.
+	applications bool
+	flags        model.Applications
 	// unset says which of loadDefaults the file leaves out.
 	unset [len(loadDefaults)]bool
 }

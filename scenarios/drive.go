@@ -406,6 +406,8 @@ func (e *Execution) complete(ending Ending, wall time.Duration, interruption err
 	if e.run.Fork == nil { // a fork inherits its parent's flags
 		e.run.Replay = strings.TrimSpace(e.run.Replay + " " + run.CommandLine(ending.Flags...))
 	}
+	e.run.ApplicationsReady = e.progress.Ready
+	e.run.ClosingBegan = e.progress.Closing
 	e.run.HistoryRecords = e.recorder.records()
 	e.run.Clients = map[string][]string{}
 	for _, m := range e.run.Machines {

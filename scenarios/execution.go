@@ -236,7 +236,7 @@ func FirstInjection(scenario Scenario, seed uint64) time.Duration {
 func SameBeginning(one, other Scenario) bool {
 	return one.Profiles[0] == other.Profiles[0] && slices.Equal(one.Plan.needs(), other.Plan.needs()) &&
 		reflect.DeepEqual(one.Cluster, other.Cluster) && reflect.DeepEqual(one.Load, other.Load) &&
-		one.Applications == other.Applications
+		reflect.DeepEqual(one.Applications, other.Applications)
 }
 
 // samePlan reports whether the first steps of two plans are equal.

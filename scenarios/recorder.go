@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/internal/base/applications"
 	"muster/internal/base/records"
 	"muster/model"
 	"muster/model/run"
@@ -177,7 +178,12 @@ func (r *Recorder) watch(a model.Applications, machines []run.Machine) {
 func (r *Recorder) applications() applicationWatch {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	return r.watched.clone()
+	watch := r.watched.clone()
+	if !watch.Applications.ShowsList() {
+		isAboutList := func(m applications.Mismatch) bool { return m.Kind.OfConsumer() }
+		watch.State.Open = slices.DeleteFunc(watch.State.Open, isAboutList)
+	}
+	return watch
 }
 
 // affected records that a step starts, stops, pauses or resumes applications, if it does.

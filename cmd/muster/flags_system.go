@@ -80,7 +80,9 @@ const applicationsHelp = `--provider and --consumer judge your own programs in p
 fault: one of their libraries, or the registry. They register and follow the --service (see docs/applications.md).`
 
 // applicationFlagNames are the flags of applicationFlags.
-var applicationFlagNames = []string{"provider", "consumer", "service", "consumer-list"}
+var applicationFlagNames = []string{
+	"provider", "consumer", "service", "request", "consumer-list", "grace-period", "restart-on-exit",
+}
 
 // applicationFlags adds the flags for a team's own providers and consumers.
 func applicationFlags(command *cobra.Command, a *model.Applications) {
@@ -89,8 +91,17 @@ func applicationFlags(command *cobra.Command, a *model.Applications) {
 		"judge the provider that this `COMMAND` starts, with {servers} and {ip} (see docs/applications.md)")
 	flags.StringVar(&a.Consumer, "consumer", "", "judge the consumer that this `COMMAND` starts, with {servers}")
 	flags.StringVar(&a.Service, "service", "", "the `NAME` under which the providers register")
+	flags.Func("request", "call this `URL` of each consumer, such as :8080/order, and judge whether the calls succeed",
+		func(url string) error {
+			a.Request = &model.Request{URL: url}
+			return nil
+		})
 	flags.StringVar(&a.List, "consumer-list", "",
-		"a consumer prints its list after this `TEXT`, or serves it at a URL such as :8080/list (default providers:)")
+		"a consumer prints its list after this `TEXT` (providers: without --request), or serves it at :PORT/PATH")
+	flags.DurationVar(&a.GracePeriod, "grace-period", 0,
+		"kill a provider or a consumer that still runs this long after SIGTERM (default 30s)")
+	flags.BoolVar(&a.RestartOnExit, "restart-on-exit", false,
+		"restart a provider or a consumer that exits, instead of failing the run")
 }
 
 // knownFlag adds --known.

@@ -64,6 +64,7 @@ func parse(arguments []string, usage io.Writer) (options, error) {
 	patience := flags.Duration("trial", 0, "make each call once, wait this long for its effect, and exit")
 	applications := flags.String("applications", "", "also observe these providers: `JSON` of model.Applications")
 	consumers := flags.String("consumers", "", "with --applications, poll the lists at these addresses: `NAME=URL,…`")
+	requested := flags.String("requested", "", "with --applications, send their request to: `NAME=URL,…`")
 	standIn := flags.String("stand-in", "", "with --applications, only be a provider at this `IP`, or a consumer")
 	if err := flags.Parse(arguments); err != nil {
 		return options{}, err
@@ -89,7 +90,7 @@ func parse(arguments []string, usage io.Writer) (options, error) {
 			Operations: *operations, Withdraws: *withdraws, StandIn: *standIn,
 		},
 	}
-	if err := parseApplications(&given.process, *applications, *consumers); err != nil {
+	if err := parseApplications(&given.process, *applications, *consumers, *requested); err != nil {
 		return options{}, err
 	}
 	if *check != "" {
@@ -138,8 +139,8 @@ func parseCluster(nodes string, spares int, driver string, api access.API) (c pr
 	return c, nil
 }
 
-// parseApplications reads the values of --applications and --consumers, which may be empty.
-func parseApplications(p *clients.Process, applications, consumers string) (err error) {
+// parseApplications reads the values of --applications, --consumers and --requested, which may be empty.
+func parseApplications(p *clients.Process, applications, consumers, requested string) (err error) {
 	if applications != "" {
 		if err := json.Unmarshal([]byte(applications), &p.Applications); err != nil {
 			return fmt.Errorf("--applications: %w", err)
@@ -149,6 +150,15 @@ func parseApplications(p *clients.Process, applications, consumers string) (err 
 		if p.Consumers, err = parseNodes(consumers); err != nil {
 			return fmt.Errorf("--consumers: %w", err)
 		}
+	}
+	if requested == "" {
+		return nil
+	}
+	if p.Applications.Request == nil {
+		return errors.New("--requested needs a request in --applications")
+	}
+	if p.Requested, err = parseNodes(requested); err != nil {
+		return fmt.Errorf("--requested: %w", err)
 	}
 	return nil
 }

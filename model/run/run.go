@@ -140,6 +140,11 @@ type Run struct {
 	Blockage *Blockage `json:"blockage,omitempty"`
 	// ApplicationBlockage is set in a simulated run that ends while a provider or a consumer is out of date.
 	ApplicationBlockage *Blockage `json:"application_blockage,omitempty"`
+	// ApplicationsReady is when the applications had started, so that the plan could begin. ClosingBegan is when the
+	// plan and the recovery from it were over, and muster began to start and stop providers itself. Each is 0 if the
+	// run did not get that far, and in runs of older builds.
+	ApplicationsReady time.Duration `json:"applications_ready_ns,omitempty"`
+	ClosingBegan      time.Duration `json:"closing_began_ns,omitempty"`
 	// Cost is the host time that the run took. It differs from run to run.
 	Cost Cost `json:"cost,omitzero"`
 	// Host is how busy the host was during a live run. It is nil in simulated runs, in runs of older builds, and on

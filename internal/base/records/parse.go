@@ -114,6 +114,9 @@ func (p *parser) record(line []byte) (r model.Record, ok bool) {
 	if p.skip(`,"body":`) {
 		r.Body = p.text()
 	}
+	if p.skip(`,"took_ns":`) {
+		r.Took = time.Duration(p.integer())
+	}
 	return r, string(p.rest) == `}`
 }
 

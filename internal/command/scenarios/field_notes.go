@@ -264,11 +264,28 @@ var notes = withObjectives(map[string]note{
 		usual: "none with a `provider`, and otherwise muster's own client"},
 	"applications.providers": {says: "How many providers run from the start. One more starts at the end.", usual: "2"},
 	"applications.consumers": {says: "How many consumers run.", usual: "1"},
-	"applications.list": {usual: "`providers:`",
+	"applications.list": {usual: "`providers:`, or none with a `request`",
 		says: "The text after which a consumer prints its list, or the URL at which it serves it: `:8080/providers`."},
 	"applications.folder": {says: "Where the relative paths in the commands begin.", usual: "the file's folder"},
 	"applications.starts_within": withDefault("How long a provider may take to be listed at first, and a consumer "+
-		"to show its list.", model.DefaultStartsWithin),
+		"to show its list or to serve requests.", model.DefaultStartsWithin),
+	"applications.grace_period": withDefault("How long a program may take to exit after SIGTERM, before it is "+
+		"killed.", model.DefaultGracePeriod),
+	"applications.restart_on_exit": {says: "Restart a program that exits, after 1 s. The pause doubles with each " +
+		"further exit, up to 30 s. Otherwise an exit violates `running`."},
+	"applications.request": {says: "The HTTP request that muster sends to each consumer. A string is its `url`."},
+	"applications.request.url": {required: true, positive: true,
+		says: "The port and the path, without a host: `:8080/order`."},
+	"applications.request.method": {says: "The method.", usual: "`GET`, or `POST` with a `body`"},
+	"applications.request.headers": {says: "The headers by name. The run folder keeps the scenario, so use only " +
+		"credentials that are made for tests."},
+	"applications.request.body": {says: "The body. If it is JSON, the default `Content-Type` says so."},
+	"applications.request.rate": {says: "Requests per second to each consumer, however slowly it responds.",
+		usual: fmt.Sprint(model.DefaultRequestRate)},
+	"applications.request.timeout": withDefault("How long a response may take.", model.DefaultRequestTimeout),
+	"applications.request.statuses": {says: "The statuses of a success. No redirect is followed.",
+		usual: "200 to 299"},
+	"applications.request.contains": {says: "A text that the body of a success must contain."},
 
 	"load.scripted.name":     {required: true, positive: true, says: "The client's name in the history."},
 	"load.scripted.protocol": {values: protocols, says: "The default is `http`."},

@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"encoding"
 	"encoding/json"
 	"io"
 	"reflect"
@@ -122,7 +123,11 @@ func valueSchema(f field, t reflect.Type) object {
 	}
 	switch t.Kind() {
 	case reflect.Struct:
-		return structSchema(t, f.path)
+		schema := structSchema(t, f.path)
+		if reflect.PointerTo(t).Implements(reflect.TypeFor[encoding.TextUnmarshaler]()) {
+			schema["type"] = []string{"object", "string"}
+		}
+		return schema
 	case reflect.Slice:
 		if t != f.typ {
 			minimum = 1 // a side

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
+	"encoding/json"
 	"fmt"
 	"os"
 	"slices"
@@ -76,7 +77,8 @@ func (v Variant) applicationsWord() string {
 	if !v.Applications.Any() {
 		return ""
 	}
-	sum := sha256.Sum256(fmt.Appendf(nil, "%#v", v.Applications))
+	text, _ := json.Marshal(v.Applications) // flags give only texts and whole numbers
+	sum := sha256.Sum256(text)
 	return fmt.Sprintf("%s-%x", runs.Word(words.Truncated(v.Applications.Scoped().Name, 30)), sum[:3])
 }
 

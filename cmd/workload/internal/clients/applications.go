@@ -19,7 +19,7 @@ import (
 // providers.
 
 // joinApplicationObservers adds an observer of the applications' service at each node, one of each consumer that serves
-// its list, and etcd's compactor.
+// its list, the requesters, and etcd's compactor.
 func (r *roster) joinApplicationObservers() {
 	if !r.Applications.Any() {
 		return
@@ -34,6 +34,7 @@ func (r *roster) joinApplicationObservers() {
 			return periodic{w, r.Load.WarmUp, r.Load.ObserveInterval, observe}, nil
 		})
 	}
+	r.joinRequesters()
 	if r.Load.CompactInterval > 0 {
 		r.join("compactor", 0, func(w *worker.Worker) (actor, error) {
 			compact := func(ctx context.Context) { r.compact(ctx, w) }

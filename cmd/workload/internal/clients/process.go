@@ -33,6 +33,8 @@ type Process struct {
 	// Applications are observed besides the load. Consumers holds the URLs at which they serve their lists, if they do.
 	Applications model.Applications
 	Consumers    []protocol.Node
+	// Requested holds the URL of Applications.Request at each consumer.
+	Requested []protocol.Node
 	// StandIn, if not empty, makes the process one of the applications instead: "consumer", or a provider's IP address.
 	StandIn string
 	// Log gets what Operations and Applications report.
