@@ -55,7 +55,8 @@ func (w *applicationWatch) withAddress(machine string) string {
 func (w *applicationWatch) listAdvice(consumer string) string {
 	if w.Applications.ListURL("") == "" {
 		return fmt.Sprintf("It must print the providers' IP addresses in one line after %q, at first and at each "+
-			"change, and flush its output; --consumer-list sets another text, or a URL.", w.Applications.List)
+			"change, and flush its output; --consumer-list sets another text, or a URL. With --request alone it "+
+			"needs no list.", w.Applications.List)
 	}
 	return fmt.Sprintf("It must serve the providers' IP addresses at %s on {ip}. %s", w.Applications.List,
 		w.ListErrors[consumer])
@@ -102,6 +103,12 @@ func (e *Execution) applicationExit(exited exit) error {
 	if e.progress.Phase < runsPlan {
 		return fmt.Errorf("%w: %s exited at %s (%s). %s It must keep running until it is stopped", ErrNotStarted,
 			exited.machine, words.Tenths(exited.t), exited.reason, circumstances)
+	}
+	if p := watch.Processes[exited.machine]; p.Exits > 0 {
+		circumstances += fmt.Sprintf(" It has exited %s since %s.", words.Counted(p.Exits, "time"),
+			words.Tenths(p.FirstExit))
+	} else if !watch.Applications.RestartOnExit {
+		circumstances += " If your deployment restarts it, add --restart-on-exit."
 	}
 	return fmt.Errorf("%w. %s", exitError{exited}, circumstances)
 }

@@ -2,22 +2,28 @@ package scenarios
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
 	"muster/internal/base/applications"
 	"muster/internal/base/facts"
+	"muster/model"
 	"muster/model/run"
 )
 
-// A run with applications has phases. Each but the plan ends as soon as the lists are right:
+// A run with applications has phases. Each but the plan ends as soon as the lists are right and requests succeed:
 //
-//	registry | providers | consumers | the plan | recovery | one more provider | its end |
-//	<- StartsWithin for each phase ->           <- Bounds.Recover for each mismatch ---->
+//	registry | providers | consumers | the plan | recovery | closing steps                       |
+//	<- StartsWithin for each phase ->           <- Bounds.Recover for each mismatch or failure ->
 //
-// A list that no longer changes may happen to be right. So the last two phases make two changes that each consumer
-// must see. They also outlast the lease of a provider that has stopped its heartbeats unnoticed.
+// A list that no longer changes may happen to be right. So the closing steps make changes that each consumer must see.
+// They also outlast the lease of a provider that has stopped its heartbeats unnoticed. Those in brackets need a request:
+//
+//	arrival       one more provider starts
+//	[handover]    all others are terminated, so a consumer with a frozen list has nobody to call
+//	[return]      one of them starts again
+//	departure     the new provider is killed
+//	[vacancy]     the last one is killed too, so requests must fail if they depend on a provider at all
 
 // phase is a part of a run with applications.
 type phase int
@@ -29,17 +35,33 @@ const (
 	runsPlan
 	awaitsRecovery
 	awaitsArrival
+	awaitsHandover
+	awaitsReturn
 	awaitsDeparture
+	awaitsVacancy
 	finished
 )
+
+// next returns the phase that follows in a run with some applications.
+func (p phase) next(a model.Applications) phase {
+	p++
+	for a.Request == nil && slices.Contains([]phase{awaitsHandover, awaitsReturn, awaitsVacancy}, p) {
+		p++
+	}
+	return p
+}
 
 // progress says how far a run with applications has come. It is plain data.
 type progress struct {
 	Phase phase
-	// Since is when the phase began, and Unsettled when it last had a mismatch.
+	// Since is when the phase began, and Unsettled when it last had a mismatch or a change in progress.
 	Since, Unsettled time.Duration
 	// Ready is when the applications had started, and Closing when muster began its own steps.
 	Ready, Closing time.Duration
+	// ProvidersTook is how long the first providers took to be listed.
+	ProvidersTook time.Duration
+	// Waited is for how long steps of the plan have waited for applications.
+	Waited time.Duration
 }
 
 // applicationExaminer is a stage that can look into applications.
@@ -50,8 +72,8 @@ type applicationExaminer interface {
 
 func (e *Execution) hasApplications() bool { return e.scenario.Applications.Any() }
 
-// startDelay returns by how much the start of the applications has postponed the plan and the end.
-func (e *Execution) startDelay() time.Duration {
+// planDelay returns by how much waiting for the applications has postponed the rest of the plan, and the end.
+func (e *Execution) planDelay() time.Duration {
 	if e.progress.Ready == 0 {
 		return 0
 	}
@@ -59,7 +81,7 @@ func (e *Execution) startDelay() time.Duration {
 	if len(e.scenario.Plan) > 0 {
 		first = e.scenario.Plan[0].At
 	}
-	return max(0, e.progress.Ready+tick-first)
+	return max(0, e.progress.Ready+tick-first) + e.progress.Waited
 }
 
 // advanceTo advances tick by tick until a phase has begun, or until a time.
@@ -72,42 +94,91 @@ func (e *Execution) advanceTo(ctx context.Context, goal phase, until time.Durati
 	return nil
 }
 
-// tendApplications begins the next phase if the present one is over. It is called at each tick.
+// tendApplications supervises the applications, and begins the next phase if the present one is over. It is called at
+// each tick.
 func (e *Execution) tendApplications(ctx context.Context) error {
 	if !e.hasApplications() || e.progress.Phase == finished {
 		return nil
 	}
-	watch, now, p := e.recorder.applications(), e.Now(), &e.progress
-	if len(watch.State.Open) > 0 {
-		p.Unsettled = now
-	}
-	over, err := e.phaseIsOver(watch)
-	switch {
-	case err != nil:
+	if err := e.supervise(ctx); err != nil {
 		return err
-	case p.Phase > runsPlan && e.isHopeless(watch):
-		p.Phase = finished
-		return e.examineApplications(ctx, watch)
-	case !over:
-		return nil
 	}
-	p.Phase, p.Since, p.Unsettled = p.Phase+1, now, now
+	watch, p := e.recorder.applications(), &e.progress
+	if !e.isSettled(watch) {
+		p.Unsettled = e.Now()
+	}
+	startedBy := max(p.Since, e.scenario.Load.WarmUp) + watch.Applications.StartsWithin
+	switch {
+	case p.Phase > runsPlan && e.isHopeless(watch):
+		return e.giveUp(ctx, watch)
+	case e.phaseIsOver(watch):
+		return e.beginNextPhase(ctx, watch)
+	case p.Phase < runsPlan && e.Now() >= startedBy:
+		return e.endOverdueStart(ctx, watch)
+	}
+	return nil
+}
+
+// beginNextPhase starts or stops the applications that the next phase is about.
+func (e *Execution) beginNextPhase(ctx context.Context, watch applicationWatch) error {
+	now, p := e.Now(), &e.progress
+	took := now - p.Since
+	p.Phase = p.Phase.next(watch.Applications)
+	p.Since = now
+	p.Unsettled = now
 	providers := watch.machines(run.RoleProvider)
 	first, last := providers[:len(providers)-1], providers[len(providers)-1:]
+	running := slices.DeleteFunc(slices.Clone(first), func(name string) bool {
+		return !watch.State.Providers[name].Runs()
+	})
 	switch p.Phase {
 	case awaitsProviders:
 		return e.operate(ctx, run.KindRestart, first)
 	case awaitsConsumers:
+		p.ProvidersTook = took
 		return e.operate(ctx, run.KindRestart, watch.machines(run.RoleConsumer))
 	case runsPlan:
 		p.Ready = now
 	case awaitsArrival:
 		p.Closing = now
 		return e.operate(ctx, run.KindRestart, last)
+	case awaitsHandover:
+		return e.operate(ctx, run.KindTerminate, running)
+	case awaitsReturn:
+		stopped := watch.inState(processStopped, first)
+		return e.operate(ctx, run.KindRestart, stopped[:min(1, len(stopped))])
 	case awaitsDeparture:
 		return e.operate(ctx, run.KindKill, last)
+	case awaitsVacancy:
+		return e.operate(ctx, run.KindKill, running)
 	}
 	return nil
+}
+
+// endOverdueStart deals with applications that are not ready in time. Requests that fail are for the checkers to judge.
+// Anything else is a mistake in the commands.
+func (e *Execution) endOverdueStart(ctx context.Context, watch applicationWatch) error {
+	for _, m := range watch.Machines {
+		if p := watch.Processes[m.Name]; p.Exits > 0 && !p.isStable(e.Now()) {
+			return e.applicationExit(exit{t: p.Since, machine: m.Name, reason: p.Reason})
+		}
+	}
+	isOfNodes := func(m applications.Mismatch) bool { return m.Kind != applications.Unlisted }
+	hasWrongAddresses := len(watch.Entries) > 0 && !slices.ContainsFunc(watch.State.Open, isOfNodes)
+	switch phase := e.progress.Phase; {
+	case watch.Applications.Request == nil:
+	case phase == awaitsProviders && hasWrongAddresses:
+		return e.beginNextPhase(ctx, watch)
+	case phase == awaitsConsumers && !watch.hasServed(0, watch.streakTime(atStart)):
+		return e.giveUp(ctx, watch)
+	}
+	return watch.notStarted()
+}
+
+// giveUp ends a run whose verdict is certain.
+func (e *Execution) giveUp(ctx context.Context, watch applicationWatch) error {
+	e.progress.Phase = finished
+	return e.examineApplications(ctx, watch)
 }
 
 // machines returns the names of the machines with a role.
@@ -120,63 +191,92 @@ func (w *applicationWatch) machines(role string) (names []string) {
 	return names
 }
 
-// phaseIsOver reports whether the next phase may begin. It fails if the applications do not start.
-func (e *Execution) phaseIsOver(watch applicationWatch) (bool, error) {
-	now, p, load, bounds := e.Now(), e.progress, e.scenario.Load, e.scenario.Bounds.OrDefaults()
-	isRight := len(watch.State.Open) == 0
+// isSettled reports whether the lists are right, and the change that began the phase is complete.
+func (e *Execution) isSettled(watch applicationWatch) bool {
+	now, p := e.Now(), e.progress
+	for _, process := range watch.Processes {
+		if !process.isStable(now) {
+			return false
+		}
+	}
+	if len(watch.State.Open) > 0 {
+		return false
+	}
+	providers := watch.machines(run.RoleProvider)
+	isListed := func(name string) bool {
+		listing, _ := watch.State.Listing(name)
+		return len(listing) > 0
+	}
+	isStarting := func(name string) bool { return watch.State.Providers[name].Runs() && !e.isReady(watch, name) }
+	mayHaveNoLease := now-p.Since >= e.lease()+e.scenario.Bounds.OrDefaults().Recover
+	switch p.Phase {
+	case awaitsReturn:
+		return !slices.ContainsFunc(providers, isStarting)
+	case awaitsDeparture:
+		return !isListed(providers[len(providers)-1]) || mayHaveNoLease
+	}
+	return true
+}
+
+// lease returns the longest time for which the registry lists a provider without heartbeats.
+func (e *Execution) lease() time.Duration {
+	bounds := e.scenario.Bounds.OrDefaults()
+	return bounds.RemovedAfter + bounds.ExpirySlack
+}
+
+// phaseIsOver reports whether the next phase may begin.
+func (e *Execution) phaseIsOver(watch applicationWatch) bool {
+	now, p, load := e.Now(), e.progress, e.scenario.Load
+	isSettled := p.Unsettled < now
 	// By then each node has been polled, or its poll has timed out.
-	isSettled := now-p.Unsettled >= load.ObserveInterval+load.Timeout
+	staysSettled := now-p.Unsettled >= load.ObserveInterval+load.Timeout
+	hasRecovered := isSettled && watch.hasServed(p.Unsettled, watch.recoveryTime())
+	leasesAreOver := now >= applications.LastChange(e.plan.Strikes)+e.lease()
+	hasRequest := watch.Applications.Request != nil
 	switch p.Phase {
 	case awaitsRegistry, awaitsProviders, awaitsConsumers:
-		isRight = isRight && len(watch.State.Nodes) >= e.scenario.Cluster.Nodes
-		if !isRight && now >= max(p.Since, load.WarmUp)+watch.Applications.StartsWithin {
-			return false, watch.notStarted()
-		}
-		return isRight, nil
+		isRight := len(watch.State.Open) == 0 && len(watch.State.Nodes) >= e.scenario.Cluster.Nodes
+		return isRight && watch.allRun() && watch.hasServed(0, watch.streakTime(atStart))
 	case runsPlan: // a longer scenario may be forked at Lasts, so this one must not have moved on by then
-		return len(e.plan.Strikes) == len(e.scenario.Plan) && now > e.scenario.Lasts+e.startDelay(), nil
+		return len(e.plan.Strikes) == len(e.scenario.Plan) && now > e.scenario.Lasts+e.planDelay()
 	case awaitsRecovery:
-		return isSettled, nil
-	case awaitsArrival:
-		return isRight, nil
+		hasOutlastedProviders := !hasRequest || leasesAreOver // the handover ends them
+		return staysSettled && hasRecovered && hasOutlastedProviders
+	case awaitsDeparture:
+		return hasRecovered && leasesAreOver
+	case awaitsVacancy:
+		return staysSettled && now-p.Since >= watch.streakTime(atStart)+watch.Applications.Request.WithDefaults().Timeout
 	}
-	providers, lease := watch.machines(run.RoleProvider), bounds.RemovedAfter+bounds.ExpirySlack
-	listing, _ := watch.State.Listing(providers[len(providers)-1])
-	hasLeft := len(listing) == 0 || now-p.Since >= lease+bounds.Recover // it may have no lease
-	return isRight && hasLeft && now >= applications.LastChange(e.plan.Strikes)+lease, nil
+	return hasRecovered
 }
 
-// isHopeless reports whether waiting longer would not change the verdict: each mismatch is a violation by now, or new
-// ones keep appearing.
+// allRun reports whether each application that has been started runs.
+func (w *applicationWatch) allRun() bool {
+	for _, p := range w.Processes {
+		if p.State != processRunning {
+			return false
+		}
+	}
+	return true
+}
+
+// isHopeless reports whether waiting longer would not change the verdict: each mismatch and each failure of requests is
+// a violation by now, or new ones keep appearing.
 func (e *Execution) isHopeless(watch applicationWatch) bool {
-	bounds := e.scenario.Bounds.OrDefaults()
-	longest := 3*bounds.Recover + bounds.RemovedAfter + bounds.ExpirySlack
-	return watch.State.Overdue(e.Now(), applications.LastChange(e.plan.Strikes), bounds.Recover) ||
-		e.Now()-e.progress.Since >= longest
-}
-
-// operate starts or stops applications. That is no step of the plan, so only the history shows it.
-func (e *Execution) operate(ctx context.Context, kind run.Kind, machines []string) error {
-	if len(machines) == 0 {
-		return nil
+	now, bound := e.Now(), e.scenario.Bounds.OrDefaults().Recover
+	if now-e.progress.Since >= 3*bound+e.lease()+watch.Applications.GracePeriod {
+		return true
 	}
-	// A stage knows a fault by its number. Those of the plan are positive.
-	injection := Injection{Number: -int(e.progress.Phase), Kind: kind, Machines: machines}
-	if _, err := e.injectOnStage(ctx, injection); err != nil {
-		return fmt.Errorf("at %v: %w", e.Now(), err)
+	changed := applications.LastChange(e.plan.Strikes)
+	listsAreOverdue := watch.State.Overdue(now, changed, bound)
+	if watch.hasServed(0, watch.recoveryTime()) {
+		return listsAreOverdue
 	}
-	return nil
-}
-
-// injectOnStage injects a fault, and records what it does to applications.
-func (e *Execution) injectOnStage(ctx context.Context, injection Injection) (at time.Duration, err error) {
-	if boots(injection.Kind) { // a real process may print its list at once
-		e.recorder.affected(injection, e.Now())
+	for _, p := range watch.Processes {
+		changed = max(changed, p.Since)
 	}
-	if at, err = e.stage.Strike(ctx, injection); err == nil && !boots(injection.Kind) {
-		e.recorder.affected(injection, e.Now())
-	}
-	return at, err
+	listsAreDecided := listsAreOverdue || len(watch.State.Open) == 0
+	return listsAreDecided && now-changed >= e.lease()+bound+watch.recoveryTime()
 }
 
 // examineApplications records the blocked goroutines of the applications that have a mismatch.
@@ -207,9 +307,8 @@ func (e *Execution) expectedEnd() time.Duration {
 	if !e.hasApplications() {
 		return e.scenario.Lasts
 	}
-	bounds := e.scenario.Bounds.OrDefaults()
-	if soonest := e.scenario.Lasts + e.startDelay() + bounds.RemovedAfter + bounds.ExpirySlack; e.Now() < soonest {
+	if soonest := e.scenario.Lasts + e.planDelay() + e.lease(); e.Now() < soonest {
 		return soonest
 	}
-	return max(e.Now(), e.progress.Since+bounds.Recover)
+	return max(e.Now(), e.progress.Since+e.scenario.Bounds.OrDefaults().Recover)
 }

@@ -26,6 +26,11 @@ type applicationWatch struct {
 	// consumer's URL failed.
 	Output     map[string][]string
 	ListErrors map[string]string
+	// Processes has the applications that have been started, and Responses the consumers among them.
+	Processes map[string]process
+	Responses map[string]responses
+	// Latest is the time of the last record.
+	Latest time.Duration
 }
 
 // keptLines is how many lines of an application's output an error quotes, and keptLength how much of each.
@@ -33,7 +38,19 @@ const keptLines, keptLength = 3, 200
 
 func (w applicationWatch) clone() applicationWatch {
 	w.State, w.Output, w.ListErrors = w.State.Clone(), maps.Clone(w.Output), maps.Clone(w.ListErrors)
+	w.Processes = maps.Clone(w.Processes)
+	w.Responses = maps.Clone(w.Responses)
 	return w
+}
+
+// follow takes note of the next record of the history.
+func (w *applicationWatch) follow(r model.Record) {
+	w.State.Apply(r)
+	w.Latest = r.T
+	if w.roleOf(r.Client) != "" {
+		w.followProcess(r)
+		w.followRequests(r)
+	}
 }
 
 // roleOf returns the run.Machine.Role of an application, or "" for any other machine.
@@ -98,8 +115,8 @@ func (w *applicationWatch) observed(r model.Record, runs func(node string) bool)
 		isNew := !held.HasList || !slices.Equal(held.List, r.Names)
 		return r, r.Error == "" && started && !held.Stopped && isNew
 	case model.Requested:
-		consumer, started := w.State.Consumers[r.Client]
-		return r, started && !consumer.Stopped
+		consumer := w.Processes[r.Client]
+		return r, consumer.State == processRunning && r.T-r.Took >= consumer.Since
 	}
 	return r, true
 }

@@ -39,6 +39,18 @@ func ApplicationCatalog() []Scenario {
 			Plan:   oneFault(Isolate(provider), 60*s, Heal()),
 		},
 		{
+			Name:   "provider-long-cut-off",
+			Claim:  "A provider that cannot reach the registry for four minutes registers again.",
+			Source: "Consul removes a critical service after a minute at the earliest, and libraries limit their retries.",
+			Plan:   oneFault(Isolate(provider), 260*s, Heal()),
+		},
+		{
+			Name:   "provider-killed",
+			Claim:  "After a provider is killed for good, the consumers turn to the others.",
+			Source: "A process that runs out of memory cannot deregister, so only its lease or its connection removes it.",
+			Plan:   Plan{Around(injectFrom, injectWithin, Kill(provider))},
+		},
+		{
 			Name:   "provider-rollout",
 			Claim:  "While the providers are stopped and started in turn, the consumers follow.",
 			Source: "Every deployment. A provider returns at its address, perhaps before its old entry has expired.",

@@ -160,17 +160,21 @@ func (e *Execution) boot(ctx context.Context) error {
 // runUntil advances to until and injects the faults due before it.
 func (e *Execution) runUntil(ctx context.Context, until time.Duration) error {
 	err := e.advanceTo(ctx, runsPlan, until)
-	if isStarting := e.hasApplications() && e.progress.Phase < runsPlan; err != nil || isStarting {
+	if isStarting := e.hasApplications() && e.progress.Ready == 0; err != nil || isStarting {
 		return err
 	}
-	for done := len(e.plan.Strikes); done < len(e.scenario.Plan); done++ {
+	for done := len(e.plan.Strikes); done < len(e.scenario.Plan); done = len(e.plan.Strikes) {
 		step := e.scenario.Plan[done]
-		at := e.draw(done+1, step) + e.postponed() + e.startDelay()
+		at := e.draw(done+1, step) + e.postponed() + e.planDelay()
 		if at >= until {
 			break
 		}
 		if err := e.advance(ctx, at); err != nil {
 			return err
+		}
+		if e.mustWait(done+1, step.Fault) {
+			e.progress.Waited += tick
+			continue
 		}
 		if err := e.inject(ctx, done+1, step.Fault); err != nil {
 			return err

@@ -95,7 +95,7 @@ func (e *Execution) Next() (time.Duration, bool) {
 	if done >= len(e.scenario.Plan) {
 		return 0, false
 	}
-	return e.draw(done+1, e.scenario.Plan[done]) + e.startDelay(), true
+	return e.draw(done+1, e.scenario.Plan[done]) + e.planDelay(), true
 }
 
 // To advances the run to until, injecting the faults due strictly before it. It returns the error that interrupted the

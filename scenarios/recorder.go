@@ -157,7 +157,7 @@ func (r *Recorder) Printed(machine string, line run.LogLine) {
 func (r *Recorder) record(record model.Record) {
 	r.recorded++
 	if len(r.watched.Machines) > 0 {
-		r.watched.State.Apply(record)
+		r.watched.follow(record)
 	}
 	r.note(r.output.record(record))
 }
@@ -170,6 +170,7 @@ func (r *Recorder) watch(a model.Applications, machines []run.Machine) {
 		r.watched = applicationWatch{
 			Applications: a.WithDefaults(), Machines: machines,
 			Output: map[string][]string{}, ListErrors: map[string]string{},
+			Processes: map[string]process{}, Responses: map[string]responses{},
 		}
 	}
 }
@@ -195,6 +196,13 @@ func (r *Recorder) affected(injection Injection, at time.Duration) {
 	}
 }
 
+// recordEvent appends an event of the execution to the history.
+func (r *Recorder) recordEvent(event model.Record) {
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	r.record(event)
+}
+
 // Delayed records that a fault delayed a goroutine.
 func (r *Recorder) Delayed(delay run.Delay) {
 	r.mutex.Lock()
@@ -211,12 +219,23 @@ func (r *Recorder) Asserted(a run.Assertion) {
 
 // Exited records that a machine's program ended. reason is a text such as "exit status 2", and orderly means status 0.
 // A stage calls it for every exit that it did not force. The run continues if the program was terminated or its node
-// removed, unless it has crashed. It also does if a disk fault may explain the exit, which the checkers then judge.
+// removed, unless it has crashed. It also does if a disk fault may explain the exit, which the checkers then judge,
+// and if an application is to be restarted.
 func (r *Recorder) Exited(machine string, t time.Duration, reason string, orderly bool) {
 	reason = strings.ToValidUTF8(reason, "\uFFFD") // as run.json will have it
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	if !r.roster.outlasts(checker.Exit{Exit: run.Exit{At: t, Machine: machine}, Reason: reason}) {
+	ended, continues := checker.Exit{Exit: run.Exit{At: t, Machine: machine}, Reason: reason}, false
+	if r.watched.roleOf(machine) == "" {
+		continues = r.roster.outlasts(ended)
+	} else {
+		var events []model.Record
+		events, continues = r.watched.exited(ended)
+		for _, event := range events {
+			r.record(event)
+		}
+	}
+	if !continues {
 		r.exits = append(r.exits, exit{t: t, machine: machine, reason: reason, orderly: orderly})
 	}
 }

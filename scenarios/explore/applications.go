@@ -45,13 +45,16 @@ func (e *episodes) wait(from, to int) {
 	e.now += e.stretch * (seconds(e.random, from, to-1) + time.Duration(e.random.IntN(1000))*time.Millisecond)
 }
 
-// waitLong lets a time pass that mostly outlasts a lease, and the timeouts of connections.
+// waitLong lets a time pass that mostly outlasts a lease, and the timeouts of connections. Some last for minutes,
+// after which registries forget an instance and libraries give up.
 func (e *episodes) waitLong() {
-	switch e.random.IntN(6) {
-	case 0:
+	switch e.random.IntN(12) {
+	case 0, 1:
 		e.wait(1, 10)
-	case 1:
+	case 2, 3:
 		e.wait(45, 80)
+	case 4:
+		e.wait(130, 300)
 	default:
 		e.wait(15, 45)
 	}
@@ -127,7 +130,11 @@ func (e *episodes) reconnects() {
 		if resets {
 			e.add(scenarios.ResetConnections(victims, scenarios.Side(scenarios.All)))
 		}
-		e.add(scenarios.Isolate(victims...))
+		if len(victims) == 1 {
+			e.add(scenarios.Isolate(victims...))
+		} else { // consumers must still reach providers, or their requests would be excused
+			e.add(scenarios.Partition(victims, scenarios.Side(scenarios.All)))
+		}
 		e.waitLong()
 		e.add(scenarios.Heal())
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -18,12 +19,16 @@ func TestCasesForApplicationsAreValidAndVaried(t *testing.T) {
 		given := model.Applications{Service: "shop", Provider: "./shop {ip}", Consumer: consumer}
 		space := Space{Applications: new(ApplicationScenario().WithApplications(given).JudgingApplications())}
 		random, kinds := rand.New(rand.NewPCG(1, 1)), map[run.Kind]bool{}
+		var longestCut time.Duration
 		for number := range 300 {
 			s := space.drawApplications(number, random).Scenario
 			require.NoError(t, s.Validate())
 			require.Equal(t, given, s.Applications)
 			nodesDown := false
-			for _, step := range s.Plan {
+			for i, step := range s.Plan {
+				if step.Fault.Kind == run.KindIsolate {
+					longestCut = max(longestCut, s.Plan[i+1].At-step.At)
+				}
 				kind, on := step.Fault.Kind, step.Fault.On
 				kinds[kind] = true
 				ofApplications := slices.ContainsFunc(on, func(r scenarios.Role) bool {
@@ -40,6 +45,7 @@ func TestCasesForApplicationsAreValidAndVaried(t *testing.T) {
 			}
 			require.False(t, nodesDown, "case %d leaves nodes down", number)
 		}
+		require.Greater(t, longestCut, 3*time.Minute)
 		for _, kind := range []run.Kind{
 			run.KindKill, run.KindCrash, run.KindTerminate, run.KindPause, run.KindIsolate, run.KindClockJump,
 			run.KindReset,

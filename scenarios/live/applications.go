@@ -52,7 +52,7 @@ func (s *Stage) prepareApplications(d scenarios.Deployment, nodes []run.Machine,
 }
 
 // newApplication returns the process of a team's own command. A Go package runs in a folder of its own, as it does on a
-// simulated machine. Any other command runs where its relative paths begin.
+// simulated machine. Any other command sees the folder in which its relative paths begin.
 func (s *Stage) newApplication(d scenarios.Deployment, m run.Machine, place applications.Place) (*process, error) {
 	command, err := applications.Parse(d.CommandOf(m))
 	if err != nil {
@@ -64,10 +64,13 @@ func (s *Stage) newApplication(d scenarios.Deployment, m run.Machine, place appl
 	}
 	folder := d.Applications.Folder
 	if built, isPackage := s.options.Applications.of(command.Package(folder)); isPackage {
-		if err := copyFiles(command, folder, place); err != nil {
-			return nil, err
-		}
-		command.Program, folder = built, place.Data
+		command.Program = built
+		folder, err = command.Install(folder, place.Data, place)
+	} else {
+		folder, err = command.Overlay(folder, place.Data+".folder", place)
+	}
+	if err != nil {
+		return nil, err
 	}
 	command = command.At(place)
 	p := s.newProcess(m.Name, append([]string{command.Program}, command.Arguments...),
@@ -86,24 +89,6 @@ func environmentOf(command applications.Command, home string) []string {
 		variables = append(variables, "HOME="+home, "PYTHONUSERBASE="+installed, "JAVA_TOOL_OPTIONS="+javaOptions)
 	}
 	return append(variables, command.Environment...)
-}
-
-// copyFiles copies the files that a command names to the application's own folder.
-func copyFiles(command applications.Command, from string, to applications.Place) error {
-	files, err := command.Files(from)
-	if err != nil {
-		return err
-	}
-	for _, name := range sortedNames(files) {
-		path := filepath.Join(to.Data, name)
-		if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
-			return err
-		}
-		if err := os.WriteFile(path, []byte(to.Fill(files[name])), 0o600); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // isNode reports whether a machine runs neither muster's clients nor an application.

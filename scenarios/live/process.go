@@ -266,8 +266,7 @@ func (p *process) firstLines() []string {
 
 // restart stops the program, which may still be shutting down, and starts it again.
 func (p *process) restart() error {
-	err := p.end(orderlyEnd)
-	if wasKilled := p.isApplication && !p.running(); err != nil && !wasKilled { // an application may ignore SIGTERM
+	if err := p.end(orderlyEnd); err != nil {
 		return err
 	}
 	return p.start()
@@ -367,7 +366,7 @@ func (p *process) terminate() error {
 	if !p.runningLocked() {
 		return errors.New("the program is not running")
 	}
-	p.expected = true
+	p.expected = !p.isApplication // the run waits for an application's exit
 	return p.send(syscall.SIGTERM)
 }
 

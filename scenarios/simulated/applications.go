@@ -103,7 +103,7 @@ func (s *Stage) applicationOn(
 	l = launch{arguments: command.Arguments, environment: command.Environment, files: map[string]string{}}
 	l.files[path.Join(dataFolder, ".keep")] = "" // so that the folder exists
 	for _, name := range slices.Sorted(maps.Keys(files)) {
-		l.files[path.Join("/", name)] = place.Fill(files[name])
+		l.files[path.Join("/", name)] = place.FillFile(name, files[name])
 	}
 	return s.programs.applications[at].program, l, err
 }

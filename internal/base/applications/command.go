@@ -3,6 +3,7 @@ package applications
 import (
 	"errors"
 	"fmt"
+	"net"
 	"regexp"
 	"slices"
 	"strings"
@@ -119,9 +120,10 @@ func PlaceOf(m run.Machine, turn int, service string, nodes []run.Machine) Place
 }
 
 func (p Place) replacements() []string {
+	host, port, _ := net.SplitHostPort(p.Server) // both are empty without a server
 	return []string{
-		"{servers}", strings.Join(p.Servers, ","), "{server}", p.Server, "{ip}", p.IP, "{name}", p.Name,
-		"{service}", p.Service, "{data}", p.Data,
+		"{servers}", strings.Join(p.Servers, ","), "{server}", p.Server, "{host}", host, "{port}", port,
+		"{ip}", p.IP, "{name}", p.Name, "{service}", p.Service, "{data}", p.Data,
 	}
 }
 

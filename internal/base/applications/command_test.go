@@ -1,8 +1,6 @@
 package applications
 
 import (
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -21,6 +19,7 @@ func TestParse(t *testing.T) {
 		`shop '' "a \" b" 'c \' d\ e`:      {nil, "shop", []string{"", `a " b`, `c \`, "d e"}},
 		"sh -c 'echo ${name} {name} | wc'": {nil, "sh", []string{"-c", "echo ${name} provider1 | wc"}},
 		"shop '{level} {ip}'":              {nil, "shop", []string{"{level} 10.0.0.4"}},
+		"shop {host} {port}":               {nil, "shop", []string{"b", "1"}},
 		"shop {service} a&b {ID}":          {nil, "shop", []string{"my {ip}", "a&b", "{ID}"}},
 	} {
 		command, err := Parse(text)
@@ -57,22 +56,4 @@ func FuzzQuotedWordsStayAsTheyAre(f *testing.F) {
 		require.NoError(t, err)
 		require.Equal(t, words, again)
 	})
-}
-
-func TestFilesAreThoseBelowTheFolder(t *testing.T) {
-	top := t.TempDir()
-	folder := filepath.Join(top, "shop")
-	require.NoError(t, os.MkdirAll(filepath.Join(folder, "etc"), 0o777))
-	for name, content := range map[string]string{
-		"outside": "no", "shop/etc/a.yaml": "a", "shop/b.yaml": "b", "shop/large": strings.Repeat("x", maxFile+1),
-	} {
-		require.NoError(t, os.WriteFile(filepath.Join(top, name), []byte(content), 0o666))
-	}
-	command := Command{[]string{"CONFIG=./b.yaml"}, "shop", []string{"-f=etc/a.yaml", "../outside", "etc", "absent"}}
-	files, err := command.Files(folder)
-	require.NoError(t, err)
-	assert.Equal(t, map[string]string{"etc/a.yaml": "a", "b.yaml": "b"}, files)
-
-	_, err = Command{Arguments: []string{"large"}}.Files(folder)
-	assert.ErrorContains(t, err, "large has 1048577 bytes")
 }

@@ -15,7 +15,8 @@ import (
 // node need them all.
 func Calm(r run.Run, a model.Applications, steps []run.Injection) []facts.Span {
 	spare := (len(r.Nodes()) - 1) / 2
-	if strings.Contains(a.Provider+a.Consumer, "{server}") {
+	commands := a.Provider + a.Consumer
+	if strings.Contains(commands, "{server}") || strings.Contains(commands, "{host}") {
 		spare = 0
 	}
 	var disturbed []facts.Span
