@@ -12,6 +12,7 @@ type Kind = facts.Kind
 const (
 	PersistentWrite  = facts.PersistentWrite
 	LinearizableRead = facts.LinearizableRead
+	LeaderRead       = facts.LeaderRead
 	LocalRead        = facts.LocalRead
 	EphemeralWrite   = facts.EphemeralWrite
 	EphemeralRead    = facts.EphemeralRead

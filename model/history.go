@@ -187,6 +187,9 @@ const (
 	// ReadLinearizable asks the leader, which proves that it still leads, and waits until what it had committed is
 	// applied.
 	ReadLinearizable ReadMode = "linearizable"
+	// ReadLeader is Consul's default: the leader answers without that proof, so the list may be stale for a moment
+	// around an election.
+	ReadLeader ReadMode = "leader"
 )
 
 // Header is the first line of a history.

@@ -45,6 +45,9 @@ type Load struct {
 	ReadShare float64 `json:"read_share"`
 	// ReadModes are chosen from uniformly for each query of a persistent service. Empty means ReadLinearizable.
 	ReadModes []ReadMode `json:"read_modes,omitempty"`
+	// EphemeralReadModes are the same for ephemeral services. Empty means ReadLocal, which is also the only mode for
+	// them in Nacos's protocols. Fitting a scenario to a system derives them from ReadModes.
+	EphemeralReadModes []ReadMode `json:"ephemeral_read_modes,omitempty"`
 	// Timeout limits each request. The outcome of a write that times out is unknown.
 	Timeout time.Duration `json:"timeout_ns"`
 	// BeatInterval is the time between heartbeats. Nacos's clients use 5 s.
@@ -237,12 +240,8 @@ func (l Load) Validate() error {
 	if !(l.ReadShare >= 0 && l.ReadShare <= 1) {
 		wrong.add("read_share", "read_share is %v; it must be 0 to 1", l.ReadShare)
 	}
-	for i, mode := range l.ReadModes {
-		if mode != ReadLocal && mode != ReadLinearizable {
-			wrong.add(fmt.Sprintf("read_modes[%d]", i), "read mode %q: must be %q or %q",
-				mode, ReadLocal, ReadLinearizable)
-		}
-	}
+	wrong = append(wrong, readModeProblems("read_modes", l.ReadModes)...)
+	wrong = append(wrong, readModeProblems("ephemeral_read_modes", l.EphemeralReadModes)...)
 	if l.Timeout <= 0 {
 		wrong.add("timeout", "timeout_ns is %v; it must be positive, for example 3s = 3000000000", l.Timeout)
 	}

@@ -82,6 +82,9 @@ type Facts struct {
 	Ranges []Range
 	// SettingsFile describes the file that the server reads, if the registry is Tunable. It may be nil.
 	SettingsFile *SettingsFile
+	// Library compares muster's clients with the defaults of the registry's client library. It may be nil. Without
+	// Own, nil stands for Nacos's SDK.
+	Library *Library
 	// Adapter is the folder of the package whose function Connect returns an [Adapter]. It is absolute, or relative to
 	// muster's sources. A registry with its own protocol needs it on simulated machines.
 	Adapter string

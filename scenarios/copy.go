@@ -14,6 +14,10 @@ func (s Scenario) IsBuiltIn() bool { return s.File == "" || s.CopyOf != "" }
 // test promises them. That is also true of an edited copy whose expectations are unchanged.
 func (s Scenario) ExpectsAsBuiltIn() bool { return s.IsBuiltIn() || s.open.expectsAs != "" }
 
+// HasDefaults reports whether the scenario is from a file that is not complete, and so has a default for each field
+// that it omits. The files that muster writes are complete.
+func (s Scenario) HasDefaults() bool { return s.open.any }
+
 // AsCopy returns the scenario as it is printed for a user's file. CopyOf then names the built-in scenario whose
 // expectations it has, if there is one.
 func (s Scenario) AsCopy() Scenario {

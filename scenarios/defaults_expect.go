@@ -23,7 +23,7 @@ func (s Scenario) decidable() (properties []checker.Property) {
 		observed   = l.ObserveInterval > 0
 		persistent = operates && l.PersistentClients > 0
 		ephemeral  = observed && (l.EphemeralClients > 0 || l.Variety.Shares())
-		strong     = len(l.ReadModes) == 0 || slices.Contains(l.ReadModes, model.ReadLinearizable)
+		strong     = slices.Contains(l.ReadModesOf(false), model.ReadLinearizable)
 		settles    = observed && end.group
 		heartbeats = l.EphemeralClients > 0 && l.Protocol != model.GRPC && !s.scattersHeartbeats()
 		pushes, _  = s.hasRollCall()

@@ -148,7 +148,7 @@ func (d *diagnosis) reasonFor(o *model.Operation) claim.Reason {
 // needsLeader reports whether a kind of call goes through the leader in every system that has one.
 func needsLeader(kind facts.Kind) bool {
 	writes := kind == facts.PersistentWrite || kind == facts.MetadataUpdate || kind == facts.StoreWrite
-	return writes || kind == facts.LinearizableRead
+	return writes || kind == facts.LinearizableRead || kind == facts.LeaderRead
 }
 
 // stopped returns why a node did not serve at some time in a period, or "".

@@ -95,6 +95,8 @@ type Clients struct {
 	Applications model.Applications
 	// Adapter is the folder of the user's package through which muster's clients reach the server, if any.
 	Adapter string
+	// Library compares muster's clients with the registry's usual library. It is nil if muster knows of none.
+	Library *registries.Library
 	// Scenario, if not nil, is the only one that the clients can run. Each seed completes it.
 	Scenario *scenarios.Scenario
 	// Case returns that scenario for a seed, but without its faults, for a search.
@@ -131,6 +133,7 @@ func (d Description) OnTarget(urls []string) Description {
 	d.Can.RestoreDefaults = false
 	if !d.Server.Is(AnyRegistry) {
 		d.Server.Kind = KindNacosTarget
+		d.Clients.Library = nacosLibrary()
 	}
 	return d
 }

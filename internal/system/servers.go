@@ -72,6 +72,9 @@ func assessOtherNode(tuning registries.Tuning) (registries.Effect, error) {
 	return effect, err
 }
 
+// nacosLibrary is the library of every registry that speaks Nacos's protocols.
+func nacosLibrary() *registries.Library { return nacos.Registry{}.Facts().Library }
+
 // Registry describes a version of the registry that a driver declares. If version is empty, it is unknown.
 func Registry(driver registries.Registry, version string) Description {
 	facts := driver.Facts()
@@ -84,6 +87,10 @@ func Registry(driver registries.Registry, version string) Description {
 		Kind: KindBuiltIn, Name: facts.Name, ID: id, Source: id, Driver: driver, Version: version, Ports: facts.Ports,
 		Settings: Settings{Ranges: facts.Ranges, Assess: assess, AssessDrawn: assess},
 	})
+	d.Clients.Library = facts.Library
+	if facts.Library == nil && !facts.Own {
+		d.Clients.Library = nacosLibrary()
+	}
 	d.Design = designOf(facts.Promises)
 	d.Timers = timersOf(facts)
 	d.Properties = promisedBy(facts)

@@ -52,7 +52,7 @@ func (Registry) Facts() registries.Facts {
 			Persistent: true, Linearizable: true, Agrees: true, Converges: 50 * time.Second,
 			MayOmit: true, MayLag: true, RenewsOnRequest: true,
 		},
-		Ranges: ranges, SettingsFile: file,
+		Ranges: ranges, SettingsFile: file, Library: library,
 		Traits:     run.Traits{Shows: &run.Shows{Unhealthy: true, Duplicates: run.DuplicatesByNode}},
 		Weaknesses: &run.Weaknesses{Always: []string{"needs-majority", "slow-failover", "goroutine-leak"}},
 	}

@@ -28,6 +28,9 @@ const module, program = "go.etcd.io/etcd/server/v3", "etcd"
 // apiModule always has the version of module.
 const apiModule = "go.etcd.io/etcd/api/v3"
 
+// lease is what clients ask for, unless the load has its own.
+const lease = 15 * time.Second
+
 // Indexes into Facts.Ports.
 const (
 	clientPort = iota
@@ -54,10 +57,10 @@ func (Registry) Facts() registries.Facts {
 			Environment: []string{"ETCD_UNSUPPORTED_ARCH=wasm"}, // required on processors that etcd is not tested on
 		},
 		Promises: registries.Promises{
-			Leads: true, Lease: 15 * time.Second, Slack: 4 * time.Second, Renewal: 5 * time.Second,
+			Leads: true, Lease: lease, Slack: 4 * time.Second, Renewal: 5 * time.Second,
 			Persistent: true, Linearizable: true, Agrees: true, RenewsOnRequest: true, ReplacesLeases: true,
 		},
-		Ranges: ranges, SettingsFile: file,
+		Ranges: ranges, SettingsFile: file, Library: library,
 		Weaknesses: &run.Weaknesses{Always: []string{"needs-majority", "paused-leader", "goroutine-leak"}},
 	}
 }

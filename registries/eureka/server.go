@@ -71,7 +71,7 @@ func (r Registry) Facts() registries.Facts {
 		Own:      true,
 		Apart:    true,
 		Java:     true,
-		Promises: promises, SettingsFile: file,
+		Promises: promises, SettingsFile: file, Library: library,
 		Weaknesses: &run.Weaknesses{
 			Always: []string{"unreplicated-write", "memory-only", "late-heartbeat", "wall-clock"},
 		},

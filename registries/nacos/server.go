@@ -50,7 +50,7 @@ func (Registry) Facts() registries.Facts {
 		Promises: registries.Promises{
 			Leads: true, Renewal: 5 * time.Second, Persistent: true, Agrees: true,
 		},
-		SettingsFile: file,
+		SettingsFile: file, Library: library,
 		Traits: run.Traits{
 			RaftPort: run.RaftPort, MembersPort: run.MembersPort, RoutesOnlyVersionOne: true, RefusesHealth: true,
 		},

@@ -72,7 +72,7 @@ func (Registry) Facts() registries.Facts {
 			Leads: true, Lease: 15 * time.Second, Slack: 4 * time.Second, Renewal: 5 * time.Second,
 			Persistent: true, Agrees: true, RenewsOnRequest: true, HaltsOnDiskErrors: true,
 		},
-		Ranges: ranges, SettingsFile: file,
+		Ranges: ranges, SettingsFile: file, Library: library,
 		Traits: run.Traits{ReadsAnyReplica: true},
 		Weaknesses: &run.Weaknesses{Always: []string{
 			"needs-majority", "slow-failover", "failed-disk-call", "goroutine-leak",

@@ -33,6 +33,9 @@ const (
 // tick is ZooKeeper's unit of time, at its usual length. Sessions last 2 to 20 ticks, and expire on a tick.
 const tick = 2 * time.Second
 
+// session is the timeout that clients ask for, unless the load has its own lease.
+const session = 15 * time.Second
+
 // Facts describes ZooKeeper. The client library pings by itself, so a session may outlive muster's last renewal by a
 // third of its timeout and a tick.
 func (Registry) Facts() registries.Facts {
@@ -48,11 +51,11 @@ func (Registry) Facts() registries.Facts {
 		Own:      true,
 		Java:     true,
 		Promises: registries.Promises{
-			Leads: true, Lease: 15 * time.Second, Slack: 10 * time.Second, Renewal: 5 * time.Second,
+			Leads: true, Lease: session, Slack: 10 * time.Second, Renewal: 5 * time.Second,
 			Persistent: true, Agrees: true, Sessions: true,
 		},
-		SettingsFile: file,
-		Weaknesses:   &run.Weaknesses{Always: []string{"needs-majority"}},
+		SettingsFile: file, Library: library,
+		Weaknesses: &run.Weaknesses{Always: []string{"needs-majority"}},
 	}
 }
 

@@ -145,6 +145,9 @@ func CountOperations(in history.Input) (invoked, succeeded map[facts.Kind]int) {
 	}
 	for _, o := range in.Operations() {
 		if kind, ok := facts.KindOf(o.Invoked); ok {
+			if kind == facts.LinearizableRead && o.Invoked.Ephemeral { // the property is judged on persistent services
+				kind = facts.EphemeralRead
+			}
 			count(invoked, kind)
 			if o.Completed.Phase == model.OK {
 				count(succeeded, kind)

@@ -46,11 +46,11 @@ var ImpactKinds = []impactKind{
 	{"write_outage", verdict.UnitTime, "the longest time in which clients tried one kind of write, and none succeeded",
 		outageOf("write", facts.PersistentWrite, facts.MetadataUpdate, facts.EphemeralWrite, facts.StoreWrite)},
 	{"read_outage", verdict.UnitTime, "the longest time in which clients tried one kind of read, and none succeeded",
-		outageOf("read", facts.LinearizableRead, facts.LocalRead, facts.EphemeralRead, facts.StoreRead)},
+		outageOf("read", facts.Reads...)},
 	{"write_latency", verdict.UnitTime, "the 99th percentile of the latency of successful writes, for the slowest kind",
 		slowestOf("write", facts.PersistentWrite, facts.MetadataUpdate, facts.EphemeralWrite, facts.StoreWrite)},
 	{"read_latency", verdict.UnitTime, "the 99th percentile of the latency of successful reads, for the slowest kind",
-		slowestOf("read", facts.LinearizableRead, facts.LocalRead, facts.EphemeralRead, facts.StoreRead)},
+		slowestOf("read", facts.Reads...)},
 	{"failed_calls", verdict.UnitCount,
 		"the number of the clients' calls that failed or timed out, with heartbeats and " +
 			"retries", failuresOf("call", facts.Kinds...)},

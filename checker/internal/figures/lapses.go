@@ -26,6 +26,7 @@ func followLists(in history.Input) *facts.Lists {
 		followApplications(all, in)
 	} else {
 		all.Held = heldLists(in.Record(true).Views, reach.Of(in).Member)
+		dropListsAhead(all.Held)
 		followEphemeral(all, in)
 		followPersistent(all, in)
 	}

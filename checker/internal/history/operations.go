@@ -96,9 +96,9 @@ func sequenced(h model.History) []model.Operation {
 	return all
 }
 
-// NeedsLeader reports whether an operation is a persistent write or a linearizable read.
+// NeedsLeader reports whether an operation is a persistent write or a read through the leader.
 func NeedsLeader(o *model.Operation) bool {
 	writes := o.Invoked.Call == model.Register || o.Invoked.Call == model.Deregister
 	commits := writes && !o.Invoked.Ephemeral
-	return commits || o.Invoked.Read == model.ReadLinearizable
+	return commits || o.Invoked.Read.NeedsLeader()
 }

@@ -59,7 +59,7 @@ func listsByViewer(in history.Input, ephemeral bool) map[facts.Place][]facts.Vie
 		}
 		facts.SortByRequest(views)
 		all := map[facts.Place][]facts.View{}
-		for _, v := range slices.DeleteFunc(views, facts.View.Linearizable) {
+		for _, v := range slices.DeleteFunc(views, facts.View.FromLeader) {
 			at := facts.Place{Service: v.Service, Node: v.Node}
 			all[at] = append(all[at], v)
 		}

@@ -41,7 +41,7 @@ func (g *Groups) findFailedSetUps(h model.History) {
 // outOfTime reports whether an operation ran into a timeout that is too short for the delays and losses in force.
 func (g *Groups) outOfTime(o *model.Operation, took facts.Span, timeout time.Duration) bool {
 	trips := time.Duration(facts.WriteTrips)
-	if o.Invoked.Instance == nil && o.Invoked.Read != model.ReadLinearizable {
+	if o.Invoked.Instance == nil && !o.Invoked.Read.NeedsLeader() {
 		trips = facts.ReadTrips
 	}
 	return o.Completed.Phase != model.OK && o.Completed.Status == 0 && 0 < timeout && timeout <= g.Needs(took, trips) &&

@@ -125,13 +125,13 @@ func (g *Groups) TermsOf(s *history.Subscription, holds func(e *Epoch, publisher
 //
 //	a local read                 if it has run, and its client has reached it, for Bounds.Converge
 //	an ephemeral write           if its group is also stable, so that all agree who is responsible
-//	a linearizable read          if its group is the majority
+//	a read through the leader    if its group is the majority
 //	a persistent write           if both; Nacos forwards it to the responsible node first (see Traits.WritesToLeader)
 func (g *Groups) Answers(o *model.Operation, period facts.Span) bool {
 	node, known := g.Numbers[history.NodeOf(o)]
 	writes := slices.Contains([]model.Call{model.Register, model.Deregister, model.Heartbeat}, o.Invoked.Call)
 	commits := writes && !o.Invoked.Ephemeral
-	agreed := commits || o.Invoked.Read == model.ReadLinearizable
+	agreed := commits || o.Invoked.Read.NeedsLeader()
 	return known && period.From >= g.Bounds.Start && g.Always(period, func(e *Epoch) bool {
 		switch {
 		case !e.Served[g.Homes[o.Invoked.Client]].Has(node):

@@ -81,8 +81,8 @@ func useOf(o *model.Operation) string {
 		return "ephemeral writes"
 	case writes:
 		return "persistent writes"
-	case r.Read == model.ReadLinearizable:
-		return "linearizable reads"
+	case r.Read.NeedsLeader():
+		return string(r.Read) + " reads"
 	}
 	return "local reads"
 }

@@ -17,6 +17,9 @@ const (
 	EphemeralWrite   Kind = "ephemeral_write"
 	EphemeralRead    Kind = "ephemeral_read"
 	Heartbeat        Kind = "beat"
+	// LeaderRead is a query in the mode model.ReadLeader. Like LinearizableRead, it includes ephemeral services, so
+	// that no local read can hide its outage.
+	LeaderRead Kind = "leader_read"
 	// MetadataUpdate is an update of an ephemeral instance that needs Raft. KindOf does not know a system's design, and
 	// returns EphemeralWrite for it.
 	MetadataUpdate Kind = "metadata_update"
@@ -36,8 +39,11 @@ func (k Kind) Noun() string {
 // Kinds lists them all in the order in which reports show them.
 var Kinds = []Kind{
 	PersistentWrite, MetadataUpdate, LinearizableRead, LocalRead, EphemeralWrite, EphemeralRead, Heartbeat,
-	StoreWrite, StoreRead,
+	StoreWrite, StoreRead, LeaderRead,
 }
+
+// Reads are the kinds that read.
+var Reads = []Kind{LinearizableRead, LeaderRead, LocalRead, EphemeralRead, StoreRead}
 
 // KindOf returns the kind of an invoked operation; ok is false for an observer's.
 func KindOf(invoked model.Record) (kind Kind, ok bool) {
@@ -49,10 +55,12 @@ func KindOf(invoked model.Record) (kind Kind, ok bool) {
 		return PersistentWrite, true
 	case model.Query:
 		switch {
-		case invoked.Ephemeral:
-			return EphemeralRead, true
 		case invoked.Read == model.ReadLinearizable:
 			return LinearizableRead, true
+		case invoked.Read == model.ReadLeader:
+			return LeaderRead, true
+		case invoked.Ephemeral:
+			return EphemeralRead, true
 		}
 		return LocalRead, true
 	case model.Heartbeat:

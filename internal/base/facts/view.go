@@ -58,6 +58,9 @@ func (v View) Received() bool { return v.Call == model.Query || v.Pushed() && !v
 // Linearizable reports whether a view answers a linearizable read.
 func (v View) Linearizable() bool { return v.Call == model.Query && v.Read == model.ReadLinearizable }
 
+// FromLeader reports whether a view may show the leader's state, which can be newer than that of its node.
+func (v View) FromLeader() bool { return v.Call == model.Query && v.Read.NeedsLeader() }
+
 // Entry is like Find, but returns nil if the instance is not listed.
 func (v *View) Entry(key model.InstanceKey) *model.Instance {
 	if at := v.Next(key, 0); at < len(v.Listed) {

@@ -35,7 +35,7 @@ type Use string
 const (
 	Writes     Use = "writes"
 	Heartbeats Use = "heartbeats"
-	// Reads are linearizable, or read keys.
+	// Reads go through the leader, or read keys.
 	Reads Use = "reads"
 	// Lists are the look-ups and polls that a node answers from its own copy.
 	Lists Use = "lists"
@@ -103,7 +103,7 @@ func (d Design) RowOfKind(kind facts.Kind) Row {
 	switch kind {
 	case facts.PersistentWrite, facts.MetadataUpdate:
 		return Row{d.PathOf(false), Writes}
-	case facts.LinearizableRead:
+	case facts.LinearizableRead, facts.LeaderRead:
 		return Row{d.PathOf(false), Reads}
 	case facts.LocalRead:
 		return Row{d.PathOf(false), Lists}

@@ -38,6 +38,7 @@ func Adapt(d system.Description, scenario scenarios.Scenario) (_ scenarios.Scena
 	if !scenario.IsBuiltIn() {
 		written = scenario.Bounds
 	}
+	original := scenario
 	for _, step := range steps(d) {
 		fitted, err := step.fit(d, scenario)
 		if err != nil {
@@ -50,7 +51,7 @@ func Adapt(d system.Description, scenario scenarios.Scenario) (_ scenarios.Scena
 		return scenario, nil, err
 	}
 	removed = append(removed, ignored...)
-	for _, o := range scenario.Undecidable() {
+	for _, o := range slices.Concat(scenario.Undecidable(), unusedReads(d, original, scenario.Load)) {
 		if !slices.ContainsFunc(removed, func(named run.Omission) bool { return named.What == o.What }) {
 			removed = append(removed, o)
 		}
@@ -60,8 +61,9 @@ func Adapt(d system.Description, scenario scenarios.Scenario) (_ scenarios.Scena
 		scenario, removed = judged, append(removed, omitted(scenario, judged, applicationReasons())...)
 		removed = withHeartbeatOmission(removed)
 	}
-	if scenario.Objectives != (checker.Objectives{}) {
+	if hasObjectives(scenario) {
 		removed = append(removed, describeClients(d, scenario))
+		removed = append(removed, changedOptions(d, scenario)...)
 	}
 	if err := scenario.CheckSize(); err != nil && !scenario.IsBuiltIn() {
 		return scenario, nil, fmt.Errorf("%s, with the length that this system and its settings need: %w",
@@ -98,6 +100,7 @@ func steps(d system.Description) []step {
 	return slices.DeleteFunc([]step{
 		{true, useApplications, applicationReasons()},
 		{true, vary, protocolReasons(d.Clients.Protocol)},
+		{true, toLibrary, libraryReasons()},
 		{true, imitate, imitationReasons()},
 		{isLive, forRealProcesses, processReasons()},
 		{denied != "", withoutPersistent, reasons{"": denied}},

@@ -69,6 +69,8 @@ const (
 	fieldCompaction  = "load.compact_interval"
 	fieldAsNacos     = "cluster.as_nacos"
 	fieldRoles       = "the roles leader and follower"
+
+	fieldEphemeralReadModes = "load.ephemeral_read_modes"
 )
 
 // lostFields reports, for each field that fitting may change, whether it was set and is no longer in force.
@@ -76,7 +78,7 @@ func lostFields(before, after scenarios.Scenario) map[string]bool {
 	was, is := before.Cluster, after.Cluster
 	return map[string]bool{
 		fieldPersistent:  after.Load.PersistentClients < before.Load.PersistentClients,
-		fieldReadModes:   after.Load.PersistentClients > 0 && readsLinearizably(before) && !readsLinearizably(after),
+		fieldReadModes:   after.Load.PersistentClients > 0 && asksLeader(before) && !asksLeader(after),
 		fieldHeartbeats:  before.Load.EphemeralClients > 0 && after.Load.BeatInterval != before.Load.BeatInterval,
 		fieldCompaction:  after.Load.CompactInterval < before.Load.CompactInterval,
 		fieldSubscribers: after.Load.Subscribers < before.Load.Subscribers,
@@ -106,8 +108,9 @@ func lostVariety(before, after model.Variety) (fields []string) {
 	return fields
 }
 
-func readsLinearizably(s scenarios.Scenario) bool {
-	return len(s.Load.ReadModes) == 0 || slices.Contains(s.Load.ReadModes, model.ReadLinearizable)
+// asksLeader reports whether some queries of persistent services need the leader.
+func asksLeader(s scenarios.Scenario) bool {
+	return slices.ContainsFunc(s.Load.ReadModesOf(false), model.ReadMode.NeedsLeader)
 }
 
 // aimsAtRoles reports whether a fault is aimed at the leader or a follower.

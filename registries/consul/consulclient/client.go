@@ -278,8 +278,8 @@ func (c *client) Deregister(ctx context.Context, node int, service model.Service
 	return nil
 }
 
-// List returns the instances that pass their checks, from the agent's local state or, for a linearizable read, through
-// a quorum.
+// List returns the instances that pass their checks. The read modes local, leader and linearizable are Consul's stale,
+// default and consistent.
 func (c *client) List(ctx context.Context, node int, service model.Service,
 	read model.ReadMode) ([]model.Instance, error) {
 	listing, err := c.ListAll(ctx, node, service, read)
@@ -294,9 +294,8 @@ func (c *client) ListAll(ctx context.Context, node int, service model.Service,
 		return registries.Listing{}, err
 	}
 	defer end()
-	linearizable := read == model.ReadLinearizable
 	listing, _, err := c.list(ctx, node, service, &api.QueryOptions{
-		AllowStale: !linearizable, RequireConsistent: linearizable,
+		AllowStale: !read.NeedsLeader(), RequireConsistent: read == model.ReadLinearizable,
 	})
 	return listing, err
 }
@@ -395,7 +394,7 @@ func (c *client) WatchAll(
 	for index, longest := uint64(0), time.Duration(0); ; longest = waitTime + waitTime/16 {
 		asked, answered := context.WithTimeout(ctx, longest+c.options.Timeout)
 		listing, now, err := c.list(asked, node, service,
-			&api.QueryOptions{AllowStale: true, WaitIndex: index, WaitTime: waitTime})
+			&api.QueryOptions{AllowStale: !c.options.WatchesLeader, WaitIndex: index, WaitTime: waitTime})
 		answered()
 		if err != nil {
 			return cmp.Or(ctx.Err(), err)

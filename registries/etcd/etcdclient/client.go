@@ -33,8 +33,8 @@ import (
 // Registry is etcd with its clients.
 type Registry struct{ etcd.Registry }
 
-// reconnect is the longest that gRPC waits before it redials a node that was down.
-const reconnect = time.Second
+// redial is how long gRPC waits before it redials a node that was down.
+var redial = backoff.Config{BaseDelay: time.Second / 10, Multiplier: 2, Jitter: 0.2, MaxDelay: time.Second}
 
 // client is one process that registers with etcd and discovers other instances.
 type client struct {
@@ -80,36 +80,38 @@ func (c *client) at(node int) (*clientv3.Client, error) {
 	if connected := c.nodes[node]; connected != nil {
 		return connected, nil
 	}
+	connected, err := clientv3.New(c.config(node))
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", registries.ErrNotDone, err)
+	}
+	c.nodes[node] = connected
+	return connected, nil
+}
+
+// config returns the configuration of the connection to a node. Facts.Library names what differs from the defaults.
+func (c *client) config(node int) clientv3.Config {
 	// Without pings, a connection to a machine that has lost power hangs until TCP's next retransmission, which can be
 	// minutes after the server is back. One that only watches hangs for ever.
 	var ping, pong time.Duration
 	if o := c.options.Etcd; o.Keepalives == nil || *o.Keepalives {
 		ping, pong = cmp.Or(o.KeepaliveTime, model.DefaultKeepalive), cmp.Or(o.KeepaliveTimeout, model.DefaultKeepalive)
 	}
-	connected, err := clientv3.New(clientv3.Config{
+	return clientv3.Config{
 		Endpoints: c.options.Nodes[node : node+1], DialTimeout: c.options.Timeout,
 		DialKeepAliveTime: ping, DialKeepAliveTimeout: pong,
 		MaxUnaryRetries: 1, Logger: zap.NewNop(), TLS: c.options.Access.TLS,
 		DialOptions: append(c.login.options(),
-			grpc.WithConnectParams(grpc.ConnectParams{
-				Backoff: backoff.Config{
-					BaseDelay: reconnect / 10, Multiplier: 2, Jitter: 0.2, MaxDelay: reconnect,
-				},
-				MinConnectTimeout: c.options.Timeout,
-			}),
-			grpc.WithChainUnaryInterceptor(func(ctx context.Context, method string, request, reply any,
-				to *grpc.ClientConn, invoke grpc.UnaryInvoker,
-				options ...grpc.CallOption) error {
-				options = append(slices.Clone(options), grpc.WaitForReady(false))
-				return invoke(ctx, method, request, reply, to, options...)
-			}),
+			grpc.WithConnectParams(grpc.ConnectParams{Backoff: redial, MinConnectTimeout: c.options.Timeout}),
+			grpc.WithChainUnaryInterceptor(failFast),
 		),
-	})
-	if err != nil {
-		return nil, fmt.Errorf("%w: %w", registries.ErrNotDone, err)
 	}
-	c.nodes[node] = connected
-	return connected, nil
+}
+
+// failFast makes a call fail if its connection is not ready.
+func failFast(ctx context.Context, method string, request, reply any, to *grpc.ClientConn, invoke grpc.UnaryInvoker,
+	options ...grpc.CallOption) error {
+	options = append(slices.Clone(options), grpc.WaitForReady(false))
+	return invoke(ctx, method, request, reply, to, options...)
 }
 
 // explain wraps registries.ErrNotDone or registries.ErrNotRegistered around an error, where one applies.
@@ -205,7 +207,7 @@ func (c *client) Deregister(ctx context.Context, node int, service model.Service
 	return nil
 }
 
-// List reads as package endpoints does: from the node's local state or, for a linearizable read, through a quorum.
+// List reads through a quorum, as clientv3 does by default, or from the node's local state, as package endpoints does.
 func (c *client) List(ctx context.Context, node int, service model.Service,
 	read model.ReadMode) ([]model.Instance, error) {
 	at, err := c.at(node)
@@ -224,7 +226,7 @@ func (c *client) List(ctx context.Context, node int, service model.Service,
 func list(ctx context.Context, at *clientv3.Client, service model.Service,
 	read model.ReadMode) ([]model.Instance, int64, error) {
 	options := []clientv3.OpOption{clientv3.WithPrefix()}
-	if read != model.ReadLinearizable {
+	if !read.NeedsLeader() {
 		options = append(options, clientv3.WithSerializable())
 	}
 	answer, err := at.Get(ctx, service.String()+"/", options...)

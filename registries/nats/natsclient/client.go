@@ -95,16 +95,20 @@ func (c *client) known(node int, otherwise connection) (had connection, there bo
 	return connection{}, false, nil
 }
 
-// dial connects to a node, and creates the bucket if it does not exist. Automatic reconnection is off, because the
-// library could switch to a node other than the one that a call names.
-func (c *client) dial(ctx context.Context, node int) (connection, error) {
-	options := append([]natsgo.Option{
+// dialOptions returns the options of a connection. Facts.Library names those that differ from the defaults. Automatic
+// reconnection is off, because the library could switch to a node other than the one that a call names.
+func (c *client) dialOptions() []natsgo.Option {
+	return append([]natsgo.Option{
 		natsgo.NoReconnect(), natsgo.Timeout(c.options.Timeout),
 		// With the library's defaults, a watch would wait for minutes at a server that has lost power.
 		natsgo.PingInterval(model.DefaultKeepalive), natsgo.MaxPingsOutstanding(1),
 		natsgo.SyncQueueLen(snapshotQueue),
 	}, c.login...)
-	socket, err := natsgo.Connect(c.options.Nodes[node], options...)
+}
+
+// dial connects to a node, and creates the bucket if it does not exist.
+func (c *client) dial(ctx context.Context, node int) (connection, error) {
+	socket, err := natsgo.Connect(c.options.Nodes[node], c.dialOptions()...)
 	if err != nil {
 		return connection{}, refused(err)
 	}

@@ -2,11 +2,9 @@ package clients
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"muster/cmd/workload/internal/worker"
-	"muster/model"
 )
 
 // This file holds what all kinds do so that checkers can judge their history.
@@ -17,11 +15,3 @@ const settling = 3 * time.Minute
 
 // nextVersion returns the value of naming.VersionKey that identifies a client's next write.
 func nextVersion(w *worker.Worker) string { return fmt.Sprintf("%s-%d", w.Name, w.NextNumber()) }
-
-// strongestRead returns ReadLinearizable, unless the load does not allow it.
-func strongestRead(load model.Load) model.ReadMode {
-	if modes := load.ReadModes; len(modes) > 0 && !slices.Contains(modes, model.ReadLinearizable) {
-		return modes[0]
-	}
-	return model.ReadLinearizable
-}

@@ -415,10 +415,10 @@ func (c *ephemeralClient) operate(ctx context.Context) {
 		c.renew()
 		c.register(ctx)
 	case !c.registered || read || c.leaves && c.reregisters(): // its update is a registration
-		c.Query(ctx, c.service, true, model.ReadLocal)
+		c.lookUp(ctx)
 	default:
 		if changed := c.owner.unlessOperated(func(bool) { c.change(ctx) }); !changed {
-			c.Query(ctx, c.service, true, model.ReadLocal)
+			c.lookUp(ctx)
 		}
 	}
 	if now := time.Now(); c.operateAt.Before(now) {

@@ -103,12 +103,9 @@ func newPersistentClient(
 	c := &persistentClient{
 		Worker: w, load: &load, service: service, ip: naming.PersistentClients.Address(number),
 		pace:  paceOf(load, clients),
-		share: load.ReadShare, reads: load.ReadModes, scopes: load.Variety.Scopes, oncePause: onceEvery,
+		share: load.ReadShare, reads: load.ReadModesOf(false), scopes: load.Variety.Scopes, oncePause: onceEvery,
 		rewriteAll: load.RewriteAll, opening: openingWritesOf(load, load.PersistentClients, number),
 		opensAt: w.At(load.WarmUp), pads: load.Variety.Ballast && load.Variety.Batchers == 0, basic: load.Variety.Basic,
-	}
-	if len(c.reads) == 0 {
-		c.reads = []model.ReadMode{model.ReadLinearizable}
 	}
 	c.first = c.At(load.WarmUp + time.Duration(c.Random.Float64()*float64(c.pace)))
 	if load.Stop > 0 {

@@ -124,6 +124,12 @@ func (c *caller) provide(ctx context.Context) {
 	if c.Until(ctx, leaves) {
 		e.leave(ctx)
 	}
+	for _, mode := range c.calls.load.ReadModesOf(true) {
+		if mode.NeedsLeader() {
+			query.Read = mode
+			c.read(ctx, query)
+		}
+	}
 	// If the run ended with an empty service, a subscriber that has missed everything would be right.
 	if call := c.calls.load.RollCalls[c.round]; call.Push && call.Expiry && call.For == 0 && c.pause(ctx, c.wait()) {
 		c.calls.newProvider(c.Worker, naming.RollCallProviders, instancePort+c.round+1).liveUntil(ctx, nil)

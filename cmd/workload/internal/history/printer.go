@@ -78,7 +78,7 @@ func (p *Printer) NoteSuccess(operation model.Record) {
 	switch {
 	case operation.Call == model.Deregister && operation.Ephemeral:
 		p.hasDeregistered.Store(true)
-	case operation.Read == model.ReadLinearizable:
+	case operation.Read == model.ReadLinearizable && !operation.Ephemeral:
 		p.hasRead.Store(true)
 	}
 }
