@@ -73,6 +73,10 @@ type Harm = figures.Harm
 // a fault or a tolerance excuses.
 type WrongLists = figures.WrongLists
 
+// LostOverride is a value that an operator has set, such as the offline state of an instance, and that lists
+// contradicted although nobody had asked for another. It includes what a fault or a tolerance excuses.
+type LostOverride = figures.LostOverride
+
 // Impact is a figure of what clients experienced in a run, as an operator counts it. No bound or tolerance is
 // subtracted, and no fault excuses any of it. [Objectives] set limits on impacts.
 type Impact = verdict.Impact

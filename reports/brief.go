@@ -33,6 +33,7 @@ func (r Result) brief() brief.Brief {
 	case r.Unchecked():
 		b.Outcome = nothingChecked
 	}
+	b.Notes = append(b.Notes, r.lostOverrideNotes()...)
 	requestedOmissions(r).each(func(key omissionKey, names, _ string) {
 		b.Notes = append(b.Notes, brief.Note{Label: string(key.kind), Text: names, Why: key.why})
 	})
@@ -135,6 +136,7 @@ func screens(results []Result) (text string) {
 			others++
 		default:
 			r.Omitted = nil // the caller names them once for all runs
+			r.Figures.LostOverrides = nil
 			seen[key], text = true, text+"\n"+r.Screen("")
 		}
 	}

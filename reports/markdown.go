@@ -41,7 +41,7 @@ func WriteMarkdown(w io.Writer, results []Result, out, linked string) error {
 	}
 	headline, _ := countRuns(results).headline()
 	rows := fmt.Sprintf("%s%s%s\n",
-		markdownList(append(omitted.lines(), knownOf(results...).Lines()...)),
+		markdownList(slices.Concat(lostOverrideLines(results), omitted.lines(), knownOf(results...).Lines())),
 		markdown.Header("", "run", "what happened", "replay"), strings.Join(slices.Concat(bad, good), ""))
 	parts := append(tables, rows)
 	if len(tables) > maxDescribedRuns {

@@ -12,6 +12,7 @@ import (
 
 	"muster/checker"
 	"muster/internal/base/words"
+	"muster/internal/results/brief"
 	"muster/internal/story/opening"
 	"muster/model"
 	"muster/model/run"
@@ -86,6 +87,7 @@ type runPage struct {
 	Options         []pair
 	Untold          []string
 	Omitted         []string
+	LostOverrides   []brief.Note
 	Length          time.Duration
 	// Applications is nil if the run has none.
 	Applications *shownApplications
@@ -148,6 +150,7 @@ func (s *story) page() (runPage, error) {
 	p.HasObjectives, p.Impacts = len(objectives) > 0, impactsOf(s.Result)
 	p.Headline, p.Mood = headline(s.Result)
 	p.Brief = s.showBrief()
+	p.LostOverrides = s.lostOverrideNotes()
 	whole := s.wholeStory()
 	p.Summary, p.Overviews = s.opening(whole), []shownOverview{s.showOverview(false), s.showOverview(true)}
 	p.Story, p.Shown = clauses(whole)

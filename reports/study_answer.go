@@ -44,6 +44,9 @@ func (c combination) remarks() (all []remark) {
 				add(symbol(v.Outcome)+" "+name, clause+" (as the scenario allows)", mood(v))
 			}
 		}
+		for _, lost := range r.lostOverridesByKind() {
+			add(lostLabel(lost[0]), "the "+lost[0].Kind+" that an operator has set is lost", "bad")
+		}
 		if early {
 			add("ended early", "a run ended early", "bad")
 		}

@@ -54,6 +54,8 @@ type Figures struct {
 	Harm *Harm `json:"harm,omitempty"`
 	// WrongLists are sorted by their start. Older builds wrote none.
 	WrongLists []WrongLists `json:"wrong_lists,omitempty"`
+	// LostOverrides are sorted by when they were set. Older builds wrote none.
+	LostOverrides []LostOverride `json:"lost_overrides,omitempty"`
 	// Paths is the table with which results open. Older builds wrote none.
 	Paths *paths.Table `json:"paths,omitempty"`
 	// Impacts has an entry for each impact that the run shows, in the order of ImpactNames. Older builds wrote none.
@@ -168,6 +170,7 @@ func Measure(whole history.Input) Figures {
 	}
 	figures.addFailovers(in)
 	figures.Expiries, figures.Impacts = expiryFigures(in), impactsOf(in)
+	figures.LostOverrides = lostOverrides(in)
 	figures.Paths = figures.tableOf(whole)
 	return figures
 }

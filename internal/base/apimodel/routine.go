@@ -18,12 +18,7 @@ func Routine(line, body string) (operation model.Record, ok bool) {
 	r := request{Exchange: Exchange{Request: line, Body: body}}
 	route := r.readHTTP()
 	p := r.parameters
-	group, name, hasGroup := strings.Cut(p["serviceName"], "@@")
-	if !hasGroup {
-		group, name = cmp.Or(p["groupName"], model.DefaultGroup), group
-	}
-	namespace := cmp.Or(p["namespaceId"], model.DefaultNamespace)
-	operation.Service = model.Service{Namespace: namespace, Group: group, Name: name}
+	operation.Service = r.namedService()
 	metadata, ok := anyMetadata(p["metadata"])
 	switch route {
 	case "PUT /instance", "PATCH /instance":
@@ -46,6 +41,17 @@ func Routine(line, body string) (operation model.Record, ok bool) {
 	threshold, err := strconv.ParseFloat(cmp.Or(p["protectThreshold"], "0"), 64)
 	operation.Settings = &model.ServiceSettings{ProtectThreshold: threshold, Metadata: metadata}
 	return operation, ok && err == nil
+}
+
+// namedService returns the service that a request over HTTP is about.
+func (r request) namedService() model.Service {
+	p := r.parameters
+	group, name, hasGroup := strings.Cut(p["serviceName"], "@@")
+	if !hasGroup {
+		group, name = cmp.Or(p["groupName"], model.DefaultGroup), group
+	}
+	namespace := cmp.Or(p["namespaceId"], model.DefaultNamespace)
+	return model.Service{Namespace: namespace, Group: group, Name: name}
 }
 
 // operatorValues returns the instance that an update describes, without its metadata. Omitted values are the defaults.
