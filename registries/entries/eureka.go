@@ -2,7 +2,9 @@ package entries
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
+	"net"
 	"net/http"
 	"strings"
 
@@ -14,7 +16,12 @@ func readEureka(ctx context.Context, dial registries.Dial, address, service stri
 		Applications struct {
 			Application []struct {
 				Name     string
-				Instance []struct{ InstanceID, IPAddr, HostName, Status string }
+				Instance []struct {
+					InstanceID, IPAddr, HostName, Status string
+					Port                                 struct {
+						Number json.Number `json:"$"`
+					}
+				}
 			}
 		}
 	}
@@ -25,7 +32,11 @@ func readEureka(ctx context.Context, dial registries.Dial, address, service stri
 		}
 		for _, i := range application.Instance {
 			if strings.EqualFold(application.Name, service) && i.Status == "UP" {
-				entries = append(entries, fmt.Sprintf("%s (%s, %s)", i.InstanceID, i.IPAddr, i.HostName))
+				at := i.IPAddr
+				if i.Port.Number != "" {
+					at = net.JoinHostPort(at, i.Port.Number.String())
+				}
+				entries = append(entries, fmt.Sprintf("%s (%s, %s)", i.InstanceID, at, i.HostName))
 			}
 		}
 	}
