@@ -14,6 +14,9 @@ type Figures = figures.Figures
 // OperationFigures are the figures of one kind of operations.
 type OperationFigures = figures.OperationFigures
 
+// RequestFigures describe the requests to a team's own consumers.
+type RequestFigures = figures.RequestFigures
+
 // Latency is the time from invocation to answer at the client. Percentiles are by nearest rank.
 type Latency = figures.Latency
 

@@ -131,13 +131,9 @@ func ReadInput(folder run.Folder) (Input, map[Property]Outcome, error) {
 	if err != nil {
 		return in, nil, err
 	}
-	if r.Known.NeedsLogs() {
-		in.Logs = map[string][]run.LogLine{}
-		for _, node := range r.Nodes() {
-			if in.Logs[node], err = folder.ReadLogs(node); err != nil {
-				return in, nil, err
-			}
-		}
+	in.Logs, err = readLogs(folder, r)
+	if err != nil {
+		return in, nil, err
 	}
 	in.Delays, err = folder.Delays()
 	if err != nil {
@@ -148,6 +144,26 @@ func ReadInput(folder run.Folder) (Input, map[Property]Outcome, error) {
 		return in, nil, err
 	}
 	return in, expected, nil
+}
+
+// readLogs returns Input.Logs.
+func readLogs(folder run.Folder, r run.Run) (logs map[string][]run.LogLine, err error) {
+	var machines []string
+	if r.Known.NeedsLogs() {
+		machines = r.Nodes()
+	}
+	for _, m := range r.Applications() {
+		machines = append(machines, m.Name)
+	}
+	for _, machine := range machines {
+		if logs == nil {
+			logs = map[string][]run.LogLine{}
+		}
+		if logs[machine], err = folder.ReadLogs(machine); err != nil {
+			return nil, err
+		}
+	}
+	return logs, nil
 }
 
 // JudgeFolder judges a run by the bounds, tolerances and expectations in its folder, and writes verdicts.json and

@@ -54,7 +54,8 @@ type Input struct {
 	Bounds  Bounds
 	// Assertions are the assertions that programs made, in the order of time.
 	Assertions []run.Assertion
-	// Logs holds the output of each node. It may be nil unless the run's known failures need it.
+	// Logs holds the output of the applications, which incidents quote. It has that of the nodes too if the run's known
+	// failures need it.
 	Logs map[string][]run.LogLine
 	// DataLoss is what Running judges besides the end of the run.
 	DataLoss DataLoss

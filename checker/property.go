@@ -55,6 +55,8 @@ const (
 	// Pushed: every subscriber holds the list that the nodes agree on. In a run with applications, the subscribers are
 	// the consumers.
 	Pushed = verdict.Pushed
+	// Served: the requests that muster sends to a team's consumers succeed, unless a fault excuses them for a time.
+	Served = verdict.Served
 	// NoRepeat: a subscriber is not pushed the same list again and again while nothing changes.
 	NoRepeat = verdict.NoRepeat
 	// Available: every node answers the reads and accepts the writes that its group can serve.
@@ -111,6 +113,7 @@ var guarantees = []guarantee{
 	{Services, lists.Services},
 	{Listed, discovery.Listed},
 	{Pushed, pushed},
+	{Served, discovery.Served},
 	{NoRepeat, lists.NoRepeat},
 	{Available, requests.Available},
 	{Steady, requests.Steady},

@@ -72,6 +72,7 @@ func storyOf(in history.Input, verdicts []Verdict) []Sentence {
 		Ephemeral: in.Record(true), Persistent: in.Record(false), Lists: figures.Followed(in),
 		Vacancies: figures.LeaderlessPeriods(in), HeartbeatInterval: load.BeatInterval,
 		VoterChanges: reach.Of(in).VoterChanges, Settings: in.Scenario().Cluster.Settings,
+		Request: in.Scenario().Applications.Request,
 		NeverRecovered: func(calls []*model.Operation, ofOneNode bool) bool {
 			if ofOneNode {
 				return figures.NodeNeverRecovered(in, calls)

@@ -82,6 +82,11 @@ func (r Record) AppendJSON(to []byte) ([]byte, error) {
 	}
 	to = appendSome(to, "body", r.Body)
 	to = appendNumber(to, "took_ns", int64(r.Took))
+	if len(r.Entries) > 0 {
+		if to, err = appendPlain(to, "entries", r.Entries); err != nil {
+			return to, err
+		}
+	}
 	return append(to, '}'), nil
 }
 

@@ -3,6 +3,7 @@ package reports
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"muster/internal/base/applications"
@@ -24,10 +25,11 @@ func (s *story) applicationLanes() (lanes []plots.Lane) {
 			Node: m.Name, Stretches: []plots.Stretch{{Until: end, State: plots.NotStarted}}, Faults: s.faultsAt(m.Name),
 		})
 	}
+	showsList := applicationsOf(s.Run).ShowsList()
 	// A Go test can check several services. A machine's lane follows the first one in which it takes part.
 	states, followed := map[model.Service]*applications.State{}, map[string]*applications.State{}
 	for _, r := range s.history.Records {
-		if !timeline.IsOfApplications(r) {
+		if !timeline.IsOfApplications(r) || r.Call == model.Requested {
 			continue
 		}
 		state := cmp.Or(states[r.Service], new(applications.State))
@@ -42,10 +44,13 @@ func (s *story) applicationLanes() (lanes []plots.Lane) {
 			}
 			now := plots.Stretch{From: min(r.T, end), Until: end}
 			now.State, now.Text = stateOf(state, m)
+			if now.State == plots.NoList && !showsList {
+				now.State = plots.Running
+			}
 			lanes[i].Stretches = continued(lanes[i].Stretches, now)
 		}
 	}
-	return lanes
+	return s.withRequestLanes(lanes)
 }
 
 // After exactStretches, a lane shows only the states that last for a share of the run. So a list that changes all the
@@ -113,6 +118,15 @@ func stateOfProvider(state *applications.State, name string) (_ plots.State, det
 		return plots.Unlisted, ""
 	case len(without) > 0:
 		return plots.PartlyListed, "not by " + words.SomeOf(without)
+	}
+	var former []string
+	for _, port := range p.Ports.Former {
+		if listing, _ := state.Listing(applications.FormerInstance(name, port)); len(listing) > 0 {
+			former = append(former, strconv.Itoa(port))
+		}
+	}
+	if len(former) > 0 {
+		return plots.Listed, "also with the dead port " + words.SomeOf(former)
 	}
 	return plots.Listed, ""
 }

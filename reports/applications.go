@@ -3,10 +3,12 @@ package reports
 import (
 	"cmp"
 	"encoding/json"
+	"fmt"
 	"slices"
 
 	"muster/checker"
 	"muster/internal/base/words"
+	"muster/internal/results/brief"
 	"muster/model"
 	"muster/model/run"
 	"muster/reports/timeline"
@@ -15,6 +17,8 @@ import (
 // shownApplications is what a run's page says about a team's own providers and consumers.
 type shownApplications struct {
 	Service string
+	// Request describes the request that muster sends, if any.
+	Request string
 	// Programs has the providers, and then the consumers if there are any.
 	Programs []shownProgram
 }
@@ -27,18 +31,38 @@ type shownProgram struct {
 	StandsIn bool
 }
 
+// applicationsOf returns the applications in a run's scenario. A Go test has no scenario, and so none.
+func applicationsOf(r run.Run) model.Applications {
+	var scenario struct {
+		Applications model.Applications `json:"applications"`
+	}
+	_ = json.Unmarshal(r.Details, &scenario)
+	return scenario.Applications
+}
+
+// untestedCalls says that a pass is only about lists, if some runs have passed with a team's programs but no request.
+func untestedCalls(results []Result) []brief.Note {
+	if !slices.ContainsFunc(results, func(r Result) bool {
+		given := applicationsOf(r.Run)
+		return given.Provider+given.Consumer != "" && given.Request == nil && !r.failed()
+	}) {
+		return nil
+	}
+	return []brief.Note{{Text: "no call was tested, only lists; add --request :PORT/PATH to call the consumer"}}
+}
+
 // showApplications returns nil for a run without applications.
 func (s *story) showApplications() *shownApplications {
 	machines := s.Run.Applications()
 	if len(machines) == 0 {
 		return nil
 	}
-	var scenario struct {
-		Applications model.Applications `json:"applications"`
-	}
-	_ = json.Unmarshal(s.Run.Details, &scenario) // a Go test has no scenario
-	given := scenario.Applications
+	given := applicationsOf(s.Run)
 	shown := &shownApplications{Service: cmp.Or(given.Service, timeline.ServiceOfApplications(s.history))}
+	if given.Request != nil {
+		request := given.Request.WithDefaults()
+		shown.Request = fmt.Sprintf("%s %s, %g times a second to each consumer", request.Method, request.URL, request.Rate)
+	}
 	commands := map[string]string{run.RoleProvider: given.Provider, run.RoleConsumer: given.Consumer}
 	for _, role := range []string{run.RoleProvider, run.RoleConsumer} {
 		var names []string
@@ -57,23 +81,28 @@ func (s *story) showApplications() *shownApplications {
 	return shown
 }
 
-// figuresOfLists are the impacts that describe the applications, if a run has any.
+// figuresOfLists are the impacts that lists show.
 var figuresOfLists = []checker.Property{
 	"dead_listed", "dead_healthy", "live_missing", "live_unhealthy", "listed_twice", "empty_lists", "change_delay",
 }
 
+// figuresOfApplications are the impacts that describe the applications, if a run has any.
+var figuresOfApplications = slices.Concat(figuresOfLists,
+	[]checker.Property{"failed_calls", "request_outage", "request_latency"})
+
 // describedBy returns what an impact describes in a run with applications.
 func describedBy(impact checker.Property) string {
 	switch {
-	case slices.Contains(figuresOfLists, impact):
+	case slices.Contains(figuresOfApplications, impact):
 		return "the applications"
 	case impact == "elections" || impact == "leaderless":
 		return "the nodes"
 	}
-	return "muster's own load"
+	return "muster's own load" // only older builds measured these
 }
 
 // isShownByApplications reports whether the lanes of applications show a property best.
 func isShownByApplications(property checker.Property) bool {
-	return property == checker.Listed || property == checker.Pushed || slices.Contains(figuresOfLists, property)
+	judges := []checker.Property{checker.Listed, checker.Pushed, checker.Served}
+	return slices.Contains(judges, property) || slices.Contains(figuresOfApplications, property)
 }

@@ -20,6 +20,7 @@ var meanings = map[checker.Property]string{
 	checker.Services:         "Services and namespaces are listed exactly while they exist.",
 	checker.Listed:           "The registry lists every running provider again after faults.",
 	checker.Pushed:           "Subscribers learn of changes, within any promised time.",
+	checker.Served:           "Requests to the consumers succeed, or recover after a fault.",
 	checker.NoRepeat:         "Subscribers do not keep getting pushes that change nothing.",
 	checker.Available:        "A node that must answer does not keep failing requests.",
 	checker.Steady:           "Without a fault, there is no election, suspicion or error.",

@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"maps"
+	"reflect"
 	"slices"
 	"strings"
 	"time"
@@ -92,6 +93,7 @@ func (w *applicationWatch) printed(machine string, line run.LogLine) (_ model.Re
 	_, list, found := strings.Cut(line.Text, w.Applications.List)
 	record := w.event(line.T, machine, model.ConsumerListed)
 	record.Names = w.providersIn(list)
+	record.Entries = applications.EntriesIn(list, w.Applications.Service, w.Machines)
 	return record, found && w.roleOf(machine) == run.RoleConsumer && w.Applications.ListURL("") == ""
 }
 
@@ -107,12 +109,14 @@ func (w *applicationWatch) observed(r model.Record, runs func(node string) bool)
 		if r.Error == "" {
 			w.Entries = r.Names
 		}
+		r.Entries = applications.EntriesOfNode(r.Names, w.Applications.Service, w.Machines)
 		r.Names = w.providersIn(r.Names...)
 	case model.ConsumerListed:
 		w.ListErrors[r.Client] = r.Error
+		r.Entries = applications.EntriesIn(strings.Join(r.Names, "\n"), w.Applications.Service, w.Machines)
 		r.Names = w.providersIn(r.Names...)
 		held, started := w.State.Consumers[r.Client]
-		isNew := !held.HasList || !slices.Equal(held.List, r.Names)
+		isNew := !held.HasList || !reflect.DeepEqual(held.Entries, r.Entries)
 		return r, r.Error == "" && started && !held.Stopped && isNew
 	case model.Requested:
 		consumer := w.Processes[r.Client]

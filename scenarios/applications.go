@@ -146,10 +146,14 @@ func (s Scenario) JudgingApplications() Scenario {
 
 // ofApplications returns the properties that judge the scenario's applications.
 func (s Scenario) ofApplications() []checker.Property {
-	if s.Applications.WithDefaults().Consumers == 0 || !s.Applications.ShowsList() {
-		return []checker.Property{checker.Listed}
+	a, properties := s.Applications.WithDefaults(), []checker.Property{checker.Listed}
+	if a.Consumers > 0 && a.ShowsList() {
+		properties = append(properties, checker.Pushed)
 	}
-	return []checker.Property{checker.Listed, checker.Pushed}
+	if a.Request != nil {
+		properties = append(properties, checker.Served)
+	}
+	return properties
 }
 
 // applicationProblems returns what is wrong with the applications, and with the faults that are aimed at them.
@@ -271,6 +275,15 @@ func (d Deployment) ObserverArguments(machines []run.Machine) []string {
 	atConsumers("--consumers", a.ListURL)
 	if a.Request != nil {
 		atConsumers("--requested", func(host string) string { return "http://" + host + a.Request.URL })
+		var providers []string
+		for _, m := range machines {
+			if m.Role == run.RoleProvider {
+				providers = append(providers, m.Name+"="+m.Address)
+			}
+		}
+		if len(providers) > 0 {
+			arguments = append(arguments, "--providers", strings.Join(providers, ","))
+		}
 	}
 	return arguments
 }

@@ -81,7 +81,7 @@ func (e *Execution) Input() (checker.Input, map[checker.Property]checker.Outcome
 	in.Plan, in.DataLoss = e.wholePlan(), e.recorder.dataLoss()
 	in.History = model.History{Header: e.header, Records: o.history.All()}
 	in.Delays, in.Assertions = o.delays.All(), o.assertions
-	if e.run.Known.NeedsLogs() {
+	if e.run.Known.NeedsLogs() || e.hasApplications() {
 		in.Logs = o.logs
 	}
 	for _, node := range e.run.Nodes() {

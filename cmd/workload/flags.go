@@ -16,6 +16,7 @@ import (
 	"muster/cmd/workload/internal/protocol"
 	"muster/cmd/workload/internal/worker"
 	"muster/model"
+	"muster/model/run"
 	"muster/registries/access"
 )
 
@@ -65,6 +66,7 @@ func parse(arguments []string, usage io.Writer) (options, error) {
 	applications := flags.String("applications", "", "also observe these providers: `JSON` of model.Applications")
 	consumers := flags.String("consumers", "", "with --applications, poll the lists at these addresses: `NAME=URL,…`")
 	requested := flags.String("requested", "", "with --applications, send their request to: `NAME=URL,…`")
+	providers := flags.String("providers", "", "with --applications, try the listed ports of these hosts: `NAME=IP,…`")
 	standIn := flags.String("stand-in", "", "with --applications, only be a provider at this `IP`, or a consumer")
 	if err := flags.Parse(arguments); err != nil {
 		return options{}, err
@@ -92,6 +94,9 @@ func parse(arguments []string, usage io.Writer) (options, error) {
 	}
 	if err := parseApplications(&given.process, *applications, *consumers, *requested); err != nil {
 		return options{}, err
+	}
+	if given.process.Providers, err = parseProviders(*providers); err != nil {
+		return options{}, fmt.Errorf("--providers: %w", err)
 	}
 	if *check != "" {
 		return given, nil
@@ -181,6 +186,18 @@ func parseNodes(text string) ([]protocol.Node, error) {
 		nodes = append(nodes, protocol.Node{Name: name, URL: url})
 	}
 	return nodes, nil
+}
+
+// parseProviders reads the value of --providers, which may be empty.
+func parseProviders(text string) (machines []run.Machine, _ error) {
+	if text == "" {
+		return nil, nil
+	}
+	hosts, err := parseNodes(text)
+	for _, host := range hosts {
+		machines = append(machines, run.Machine{Name: host.Name, Role: run.RoleProvider, Address: host.URL})
+	}
+	return machines, err
 }
 
 func parseLoad(text string) (model.Load, error) {

@@ -142,6 +142,7 @@ var preconditions = map[verdict.Property][]precondition{
 	verdict.Scoped:     {hasObservers, hasOperations, hasWrites, observedOften},
 	verdict.Services:   {hasOperators, hasObservers, faultsEnd, outlastsRecovery, loadStops},
 	verdict.Listed:     {otherwiseRemove("add applications with a provider")},
+	verdict.Served:     {otherwiseRemove("add applications with a request")},
 	verdict.Pushed:     {hasSubscribers, hasObservers, faultsEnd, outlastsRecovery, observedOften, loadStops},
 	verdict.NoRepeat:   {hasSubscribers, faultsEnd, outlastsRecovery, loadStops},
 	verdict.Available:  {faultsEnd, outlastsRecovery, hasObservers, observedOften},

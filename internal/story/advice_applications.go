@@ -11,7 +11,7 @@ import (
 
 // judgesApplications reports whether the verdict is about a team's own providers or consumers.
 func (a Adviser) judgesApplications() bool {
-	isOfDiscovery := a.Property == verdict.Listed || a.Property == verdict.Pushed
+	isOfDiscovery := slices.Contains([]verdict.Property{verdict.Listed, verdict.Pushed, verdict.Served}, a.Property)
 	return isOfDiscovery && len(a.Run.Applications()) > 0
 }
 
@@ -27,7 +27,7 @@ func (a Adviser) onApplications() Advice {
 		return Advice{suspicion: "muster stops waiting once any mismatch is a violation, or if new ones keep " +
 			"appearing, so check in the report's lanes which happened"}
 	case verdict.CauseNothingToJudge:
-		if a.Property == verdict.Pushed {
+		if a.Property != verdict.Listed {
 			return a.undoing(a.stopsConsumer)
 		}
 		return Advice{suspicion: "check in the report whether the providers started and the nodes answered"}

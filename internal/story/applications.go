@@ -71,6 +71,9 @@ func stateClosingChange(c claim.ClosingChange) clause {
 
 // describeClosingChange returns the sentence about the last provider, if the run came so far.
 func describeClosingChange(in Input) []Sentence {
+	if in.Request != nil {
+		return describeHandover(in)
+	}
 	c, found := closingChange(in)
 	if !found {
 		return nil
@@ -84,6 +87,9 @@ func blameOf(i verdict.Incident) []clause {
 		Machines: i.Viewers, Did: i.What, During: span{From: i.Evidence.T, To: i.To}, ToTheEnd: i.Kind == verdict.Stuck,
 	}
 	i.Blocked = ""
+	if i.What == "" { // its evidence says all
+		return []clause{plain(i.Harm(), quoteEvidence(i.Evidence)), plain(i.Blame(), citeIncident(i.Evidence.T))}
+	}
 	return []clause{stating(mismatch, quoteEvidence(i.Evidence)), plain(i.Blame(), citeIncident(i.Evidence.T))}
 }
 
@@ -91,7 +97,13 @@ func blameOf(i verdict.Incident) []clause {
 // began, but the lists of the moment at which it had lasted too long.
 func describeBlame(i verdict.Incident) []clause {
 	shown := citeIncident(i.Evidence.T)
-	clauses := slices.Insert(blameOf(i), 1, plain("When the limit was reached, "+i.Evidence.Text+".", shown))
+	clauses := blameOf(i)
+	if i.What != "" {
+		clauses = slices.Insert(clauses, 1, plain("When the limit was reached, "+i.Evidence.Text+".", shown))
+	}
+	for _, line := range i.Output {
+		clauses = append(clauses, plain(line, shown))
+	}
 	if i.Blocked != "" {
 		clauses = append(clauses, plain(i.Blocked, "application_blockage in "+run.RunFile))
 	}
@@ -100,4 +112,12 @@ func describeBlame(i verdict.Incident) []clause {
 
 func citeIncident(at time.Duration) string {
 	return fmt.Sprintf("the incident at %s in %s", words.Seconds(at), run.VerdictsFile)
+}
+
+// ownerOf returns the client of an instance. A provider's instance has its own name, which may include a former port.
+func (in Input) ownerOf(id instanceID) string {
+	if in.hasApplications() {
+		return id.Key.IP
+	}
+	return in.Lists.Owners[id]
 }

@@ -32,8 +32,8 @@ func harmsWithApplications(d *diagnosis, violations []verdict.Evidence) []harm {
 		h.clauses[0] = in.ofOwnClients(h.clauses[0])
 		own = append(own, h)
 	}
-	return slices.Concat(wrongly, listHarms(in, violations), electionHarms(in), deathHarms(in, violations), rightly,
-		connections, own)
+	return slices.Concat(requestHarms(in), abruptEnds(in), wrongly, listHarms(in, violations), electionHarms(in),
+		deathHarms(in, violations), rightly, connections, own)
 }
 
 func isOfConnections(c claim.Claim) bool {

@@ -30,7 +30,7 @@ func deathHarms(in Input, violations []verdict.Evidence) []harm {
 		h := newHarm(c.Longest)
 		harmful := false
 		for _, l := range e.parts {
-			c.Clients = append(c.Clients, in.Lists.Owners[l.ID])
+			c.Clients = append(c.Clients, in.ownerOf(l.ID))
 			side := &c.AtNodes
 			if l.Lists[0].Pushed() {
 				side = &c.AtSubscribers

@@ -56,6 +56,8 @@ type Input struct {
 	VoterChanges []facts.VoterChange
 	// HeartbeatInterval is that of the load, or 0 if it is unknown.
 	HeartbeatInterval time.Duration
+	// Request is that of the applications. It is nil if they have none.
+	Request *model.Request
 	// Settings are those of the scenario's cluster.
 	Settings map[string]string
 }

@@ -10,10 +10,13 @@ import (
 var applicationLooks = []stateLook{
 	{Listed, "listed", calm, ink},
 	{UpToDate, "up to date", calm, ink},
+	{Served, "requests succeed", calm, ink},
 	{PartlyListed, "partly listed", unsure, paper},
 	{OutOfDate, "out of date", unsure, paper},
+	{SomeFail, "some requests fail", unsure, paper},
 	{Unlisted, "not listed", bad, paper},
 	{NoList, "no list", bad, paper},
+	{AllFail, "requests fail", bad, paper},
 	{DownButListed, "down, but listed", outage, paper},
 	{Running, "running", quiet, ink},
 	{Paused, "paused", faultClock, paper},
@@ -66,7 +69,7 @@ func Applications(t Timeline, lanes []Lane) Picture {
 	return render("applications", "Providers and consumers",
 		"Whether the nodes that answer list each provider, and whether each consumer is up to date: it has every "+
 			"running provider that all of them list, and no dead one that they have dropped. The thin line below a "+
-			"lane marks the faults that were aimed at that application.",
+			"lane marks the faults that were aimed at that application. A lane of requests follows its consumer.",
 		newFaultLabels(t), p)
 }
 

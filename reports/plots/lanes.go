@@ -32,6 +32,10 @@ const (
 	UpToDate
 	OutOfDate
 	NoList
+	// Served, SomeFail and AllFail describe the requests to a consumer, in a lane of their own.
+	Served
+	SomeFail
+	AllFail
 )
 
 // stateLook is how a state is drawn.

@@ -12,7 +12,8 @@ import (
 // applicationCalls are the events of model.Applications.
 var applicationCalls = []model.Call{
 	model.ProviderStarted, model.ConsumerStarted, model.ProgramStopped, model.ProgramPaused, model.ProgramResumed,
-	model.NodeListed, model.ConsumerListed,
+	model.NodeListed, model.ConsumerListed, model.ProgramExited, model.ProgramKilled, model.ProviderProbed,
+	model.Requested,
 }
 
 // IsOfApplications reports whether a record is about providers and consumers. Such records make up their lanes, and
@@ -45,6 +46,10 @@ type heldList struct {
 
 // listChanges returns the lists of nodes and consumers. It omits each that equals the holder's last, as most polls do.
 func listChanges(h model.History) (changes []heldList) {
+	hasCall := func(call model.Call) bool {
+		return slices.ContainsFunc(h.Records, func(r model.Record) bool { return r.Call == call })
+	}
+	showsLists := hasCall(model.ConsumerListed) || !hasCall(model.Requested)
 	last := map[string]heldList{}
 	for _, r := range h.Records {
 		now := heldList{holder: r.Client, providers: strings.Join(r.Names, ", ")}
@@ -56,7 +61,7 @@ func listChanges(h model.History) (changes []heldList) {
 			if r.Error != "" { // the errors of a node that hangs differ in their details
 				now.providers, now.lack = "", "does not answer"
 			}
-		case r.Call == model.ConsumerStarted:
+		case r.Call == model.ConsumerStarted && showsLists:
 			now.lack = "has shown no list since its start"
 		case r.Call == model.ProgramStopped && known:
 			now.lack = "is down"

@@ -40,6 +40,9 @@ func (e *episode) incident(in history.Input) verdict.Incident {
 	}
 	i := incident.After(in, e.trigger(in), e.calmSince, facts.BoundRecover).Missed(what, evidence, e.until, !e.open)
 	i.AtFault, i.Because = e.atFault, e.because
+	if e.atFault != verdict.Registry {
+		i.Output = quoteOutput(in, subject, facts.Span{From: e.Since, To: e.until})
+	}
 	if blocked := blockedIn(in, subject); e.open && len(blocked) > 0 {
 		i.Blocked = describeBlocked(blocked)
 	}

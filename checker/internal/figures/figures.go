@@ -56,6 +56,8 @@ type Figures struct {
 	WrongLists []WrongLists `json:"wrong_lists,omitempty"`
 	// LostOverrides are sorted by when they were set. Older builds wrote none.
 	LostOverrides []LostOverride `json:"lost_overrides,omitempty"`
+	// Requests is nil unless requests were sent to a team's own consumers.
+	Requests *RequestFigures `json:"requests,omitempty"`
 	// Paths is the table with which results open. Older builds wrote none.
 	Paths *paths.Table `json:"paths,omitempty"`
 	// Impacts has an entry for each impact that the run shows, in the order of ImpactNames. Older builds wrote none.
@@ -171,7 +173,10 @@ func Measure(whole history.Input) Figures {
 	figures.addFailovers(in)
 	figures.Expiries, figures.Impacts = expiryFigures(in), impactsOf(in)
 	figures.LostOverrides = lostOverrides(in)
+	figures.Requests = requestFigures(in)
 	figures.Paths = figures.tableOf(whole)
+	addRequests(in, figures.Paths)
+	addEnds(in, figures.Paths)
 	return figures
 }
 
@@ -351,7 +356,7 @@ func (f Figures) Values() []Figure {
 	addTime("convergence", f.Convergence)
 	addTime("expiry_unhealthy_max", unhealthy)
 	addTime("expiry_removed_max", removed)
-	return append(values, f.harmValues()...)
+	return slices.Concat(values, f.harmValues(), f.Requests.values())
 }
 
 // larger returns the larger of two optional values.

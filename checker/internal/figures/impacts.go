@@ -22,6 +22,9 @@ type impactKind struct {
 // measureFunc fills in an impact, or says why the run cannot show it.
 type measureFunc func(history.Input, *verdict.Impact) conclude.Doubt
 
+// writeKinds are the kinds of call that count as writes.
+var writeKinds = []facts.Kind{facts.PersistentWrite, facts.MetadataUpdate, facts.EphemeralWrite, facts.StoreWrite}
+
 // ImpactKinds are in the order in which reports show them.
 var ImpactKinds = []impactKind{
 	{"dead_listed", verdict.UnitTime,
@@ -44,21 +47,25 @@ var ImpactKinds = []impactKind{
 	{"change_delay", verdict.UnitTime, "the longest time for which a node or subscriber did not show an acknowledged " +
 		"registration, change or deregistration", changeDelay},
 	{"write_outage", verdict.UnitTime, "the longest time in which clients tried one kind of write, and none succeeded",
-		outageOf("write", facts.PersistentWrite, facts.MetadataUpdate, facts.EphemeralWrite, facts.StoreWrite)},
+		ofOwnClients(outageOf("write", writeKinds...))},
 	{"read_outage", verdict.UnitTime, "the longest time in which clients tried one kind of read, and none succeeded",
-		outageOf("read", facts.Reads...)},
+		ofOwnClients(outageOf("read", facts.Reads...))},
 	{"write_latency", verdict.UnitTime, "the 99th percentile of the latency of successful writes, for the slowest kind",
-		slowestOf("write", facts.PersistentWrite, facts.MetadataUpdate, facts.EphemeralWrite, facts.StoreWrite)},
+		ofOwnClients(slowestOf("write", writeKinds...))},
 	{"read_latency", verdict.UnitTime, "the 99th percentile of the latency of successful reads, for the slowest kind",
-		slowestOf("read", facts.Reads...)},
+		ofOwnClients(slowestOf("read", facts.Reads...))},
 	{"failed_calls", verdict.UnitCount,
 		"the number of the clients' calls that failed or timed out, with heartbeats and " +
-			"retries", failuresOf("call", facts.Kinds...)},
+			"retries; with applications, the number of failed requests", failedCalls},
+	{"request_outage", verdict.UnitTime, "the longest time for which some or all requests to one consumer failed",
+		ofRequests(requestOutage)},
+	{"request_latency", verdict.UnitTime, "the 99th percentile of the latency of successful requests to the consumers",
+		ofRequests(requestLatency)},
 	{"failed_heartbeats", verdict.UnitCount, "the number of heartbeats that failed or timed out",
-		failuresOf("heartbeat", facts.Heartbeat)},
+		ofOwnClients(failuresOf("heartbeat", facts.Heartbeat))},
 	{"clients_at_node", verdict.UnitCount,
 		"the number of clients that send their heartbeats to the busiest node at the end",
-		clientsAtNode},
+		ofOwnClients(clientsAtNode)},
 	{"elections", verdict.UnitCount, "the number of elections since the clients began, apart from the cluster's first",
 		electionCount},
 	{"leaderless", verdict.UnitTime, "the longest time from the loss of a leader to the next election", longestVacancy},

@@ -65,16 +65,22 @@ func inLists(i *verdict.Impact, in history.Input) conclude.Doubt {
 	return conclude.Doubt{}
 }
 
-var nobodyDied = conclude.Doubtf(verdict.CauseNothingToJudge,
-	"no client of a listed instance died or deregistered it; to decide it, "+
-		"add {client: 1, from: 30s} to load.silences")
+func nobodyDied(in history.Input) conclude.Doubt {
+	if in.Scenario().Applications.Any() {
+		return conclude.Doubtf(verdict.CauseNothingToJudge,
+			"the plan stopped no provider; to decide it, add a step that kills or terminates provider:1")
+	}
+	return conclude.Doubtf(verdict.CauseNothingToJudge,
+		"no client of a listed instance died or deregistered it; to decide it, "+
+			"add {client: 1, from: 30s} to load.silences")
+}
 
 func deadListed(in history.Input, i *verdict.Impact) conclude.Doubt {
 	if why := inLists(i, in); why.Exists() {
 		return why
 	}
 	if lists := Followed(in); lists.Deaths+lists.Deregistrations == 0 {
-		return nobodyDied
+		return nobodyDied(in)
 	}
 	type end struct {
 		conclude.InstanceAtNode
@@ -97,7 +103,7 @@ func deadHealthy(in history.Input, i *verdict.Impact) conclude.Doubt {
 	lists := Followed(in)
 	why := inLists(i, in)
 	if lists.ServersDown+lists.Deaths+lists.Deregistrations == 0 {
-		return cmp.Or(why, nobodyDied)
+		return cmp.Or(why, nobodyDied(in))
 	}
 	for _, l := range lists.DeadHealthy {
 		raiseTo(i, l, l.Since, "listed as healthy the dead or deregistered instance")

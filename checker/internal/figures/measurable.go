@@ -127,6 +127,11 @@ func beyondReach(in history.Input, name verdict.Property, limit float64) conclud
 			return notMeasurable("clients give up after %s, so no successful call can exceed the limit; "+
 				"lower it, or raise load.timeout", words.Bound(timeout))
 		}
+	case "request_latency":
+		if timeout := in.Scenario().Applications.Request.WithDefaults().Timeout; limit >= milliseconds(timeout) {
+			return notMeasurable("a request fails after %s, so no successful one can exceed the limit; "+
+				"lower it, or raise request.timeout", words.Bound(timeout))
+		}
 	case "clients_at_node":
 		clients := 0
 		for _, count := range clientsByNode(in) {

@@ -30,6 +30,8 @@ type Objectives struct {
 	WriteLatency     *time.Duration `json:"write_latency_ns,omitempty"`
 	ReadLatency      *time.Duration `json:"read_latency_ns,omitempty"`
 	FailedCalls      *int           `json:"failed_calls,omitempty"`
+	RequestOutage    *time.Duration `json:"request_outage_ns,omitempty"`
+	RequestLatency   *time.Duration `json:"request_latency_ns,omitempty"`
 	FailedHeartbeats *int           `json:"failed_heartbeats,omitempty"`
 	ClientsAtNode    *int           `json:"clients_at_node,omitempty"`
 	Elections        *int           `json:"elections,omitempty"`

@@ -81,6 +81,8 @@ func usualSymptom(property verdict.Property, kind verdict.IncidentKind) verdict.
 		if kind != verdict.Wrong {
 			return verdict.Outage
 		}
+	case verdict.Served:
+		return verdict.FailedRequests
 	case verdict.Probed:
 		return verdict.WrongHealth
 	}

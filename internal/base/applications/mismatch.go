@@ -71,13 +71,17 @@ func (s *State) mismatches() (all []Difference) {
 	}
 	for _, provider := range slices.Sorted(maps.Keys(s.Providers)) {
 		all = append(all, s.mismatchesOf(provider, comparable)...)
+		for _, port := range s.Providers[provider].Ports.Former {
+			all = append(all, s.mismatchesOf(FormerInstance(provider, port), comparable)...)
+		}
 	}
 	return all
 }
 
-// mismatchesOf returns the differences about one provider, at the nodes and at some consumers.
+// mismatchesOf returns the differences about one instance, at the nodes and at some consumers.
 func (s *State) mismatchesOf(provider string, consumers []string) (all []Difference) {
-	p := s.Providers[provider]
+	p, isCurrent := s.Providers[provider]
+	p.Stopped = p.Stopped || !isCurrent
 	with, without := s.Listing(provider)
 	switch {
 	case p.Runs() && len(with) == 0:
@@ -100,6 +104,24 @@ func (s *State) mismatchesOf(provider string, consumers []string) (all []Differe
 		}
 	}
 	return all
+}
+
+// RegistryFault returns a clause that says how the registry has been failing others than the applications until now. It
+// returns "" if it has not.
+func (s *State) RegistryFault(now time.Duration) string {
+	isLastingDisagreement := func(m Mismatch) bool {
+		disagree := m.Kind == Diverged || m.Kind == Lingers
+		return disagree && now-m.Since > patience
+	}
+	switch {
+	case s.Own.unlisted(now):
+		return "it did not list muster's own clients either"
+	case s.Own.subscriberIsBehind(now):
+		return "muster's own subscriber was out of date too"
+	case slices.ContainsFunc(s.Open, isLastingDisagreement):
+		return "its nodes disagreed about the providers"
+	}
+	return ""
 }
 
 // Blame returns who is at fault for a difference that has lasted until now, and a clause that says why.

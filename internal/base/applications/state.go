@@ -25,11 +25,15 @@ type State struct {
 // Program is the state of a provider or a consumer.
 type Program struct {
 	Stopped, Paused bool
-	// List holds the providers in a consumer's list. HasList is false until it has shown one since its start.
+	// List holds the instances in a consumer's list. HasList is false until it has shown one since its start.
 	List    []string
 	HasList bool
 	// Error is set, and HasList is false, if the last request for its list has failed.
 	Error string
+	// Entries are those from which List is derived, if they were recorded.
+	Entries []model.Entry
+	// Ports are those under which a provider has registered.
+	Ports Ports
 }
 
 // Runs reports whether the program is neither stopped nor paused.
@@ -37,7 +41,9 @@ func (p Program) Runs() bool { return !p.Stopped && !p.Paused }
 
 // Node is the result of the last poll of a node.
 type Node struct {
-	List []string
+	// List holds the instances; see [State.Instances].
+	List    []string
+	Entries []model.Entry
 	// Error is empty if the node has answered.
 	Error string
 }
@@ -53,20 +59,26 @@ func (s State) Clone() State {
 func (s *State) Apply(r model.Record) (ended []Mismatch) {
 	switch r.Call {
 	case model.ProviderStarted:
-		set(&s.Providers, r.Client, Program{})
+		ports := s.Providers[r.Client].Ports
+		ports.Inherited = true
+		set(&s.Providers, r.Client, Program{Ports: ports})
 	case model.ConsumerStarted:
 		set(&s.Consumers, r.Client, Program{})
 	case model.ProgramStopped:
 		delete(s.Nodes, r.Client)
-		s.change(r.Client, func(p *Program) { *p = Program{Stopped: true} })
+		s.change(r.Client, func(p *Program) { *p = Program{Stopped: true, Ports: p.Ports} })
 	case model.ProgramPaused, model.ProgramResumed:
 		s.change(r.Client, func(p *Program) { p.Paused = r.Call == model.ProgramPaused })
 	case model.ConsumerListed:
 		s.change(r.Client, func(p *Program) {
 			p.List, p.HasList, p.Error = r.Names, !p.Stopped && r.Error == "", r.Error
+			p.Entries = r.Entries
 		})
+		s.nameInstances()
 	case model.NodeListed:
-		set(&s.Nodes, r.Node, Node{r.Names, r.Error})
+		s.notePorts(r.Entries)
+		set(&s.Nodes, r.Node, Node{List: r.Names, Entries: r.Entries, Error: r.Error})
+		s.nameInstances()
 		s.Polled = true
 	default:
 		s.Own.apply(r)

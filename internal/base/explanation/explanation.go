@@ -37,6 +37,8 @@ type Explanation struct {
 	// Shown is when the failure showed, and Symptom how.
 	Shown   time.Duration `json:"shown_ns"`
 	Symptom string        `json:"symptom"`
+	// Blame says what happened and who is at fault, with that program's output, if it is one of a team's applications.
+	Blame []string `json:"blame,omitempty"`
 	// Faults are those that shrinking has left.
 	Faults []Fault `json:"faults"`
 	// Moment is nil if it was not found.

@@ -139,6 +139,9 @@ func (e Explanation) String() string {
 	if e.Reduced != "" {
 		row("Run", "The following times and machines are those of "+e.Reduced+e.NodesText()+".")
 	}
+	for _, line := range e.Blame {
+		row("Blame", line)
+	}
 	row("Faults", e.FaultsText())
 	if len(e.Settings) > 0 {
 		row("Settings", e.SettingsText())

@@ -29,6 +29,12 @@ type Table struct {
 	Recovered bool `json:"recovered,omitempty"`
 	// Subscribers is the worst flaw in the lists of subscribers or consumers, from the period on.
 	Subscribers *Flawed `json:"subscribers,omitempty"`
+	// Requests counts those of the whole plan. It is nil if none were sent.
+	Requests *Requests `json:"requests,omitempty"`
+	// Killed are the applications that outlasted their grace period. Exited has one for each unexpected exit that a
+	// restart followed.
+	Killed []string `json:"killed,omitempty"`
+	Exited []string `json:"exited,omitempty"`
 	// Episodes has the flaws of the whole run for the picture, sorted by their start.
 	Episodes []Episode `json:"episodes,omitempty"`
 }
@@ -88,6 +94,16 @@ type Column struct {
 	Leader *Leader `json:"leader,omitempty"`
 	// Cells has an element for each row that the run uses.
 	Cells []Cell `json:"cells,omitempty"`
+	// Requests is set for the first side and for After, if the run has any.
+	Requests *Requests `json:"requests,omitempty"`
+}
+
+// Requests counts requests to a team's own consumers.
+type Requests struct {
+	Sent   int `json:"sent_count"`
+	Failed int `json:"failed_count,omitempty"`
+	// Outage is the longest time for which some or all requests to one consumer failed.
+	Outage time.Duration `json:"outage_ns,omitempty"`
 }
 
 // Span returns the column's times.

@@ -3,6 +3,7 @@ package verdict
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -53,6 +54,10 @@ type Incident struct {
 	// AtFault is set for an incident of a team's own applications. Because is a clause that says why.
 	AtFault Party  `json:"at_fault,omitempty"`
 	Because string `json:"because,omitempty"`
+	// Doubt is a clause that says why the blame is uncertain, if it is.
+	Doubt string `json:"doubt,omitempty"`
+	// Output holds the most relevant lines that the application at fault printed, each with its machine and time.
+	Output []string `json:"output,omitempty"`
 	// Blocked is a sentence about the goroutines that were blocked for good in a stuck application, if there were any.
 	Blocked string `json:"blocked,omitempty"`
 	// Before holds what preceded it. Older builds wrote none.
@@ -99,7 +104,15 @@ func (i Incident) Blame() string {
 	if i.AtFault == "" {
 		return ""
 	}
-	return strings.TrimSpace(fmt.Sprintf("At fault: %s, because %s. %s", i.AtFault, i.Because, i.Blocked))
+	party := i.AtFault.String()
+	if slices.Contains(i.Symptoms, FailedRequests) { // the mistake is as often in the program's own code
+		party = "the " + string(i.AtFault)
+	}
+	blame := fmt.Sprintf("At fault: %s, because %s.", party, i.Because)
+	if i.Doubt != "" {
+		blame += " This blame is uncertain: " + i.Doubt + "."
+	}
+	return strings.TrimSpace(blame + " " + i.Blocked)
 }
 
 // Harm is like String, without the bound and the blame.

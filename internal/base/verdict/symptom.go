@@ -13,13 +13,15 @@ const (
 	WrongData       Symptom = "wrong-data"
 	Disagreement    Symptom = "disagreement"
 	Outage          Symptom = "outage"
+	FailedRequests  Symptom = "failed-requests"
 	// OtherSymptom is that of an incident which only its property and its subject describe, such as an exit.
 	OtherSymptom Symptom = "other"
 )
 
 // Symptoms lists all symptoms.
 var Symptoms = []Symptom{
-	LostWrite, StaleRead, MissingInstance, DeadInstance, WrongHealth, WrongData, Disagreement, Outage, OtherSymptom,
+	LostWrite, StaleRead, MissingInstance, DeadInstance, WrongHealth, WrongData, Disagreement, Outage, FailedRequests,
+	OtherSymptom,
 }
 
 // ShowLostWrites lists the properties whose incidents can have the symptom LostWrite. Such an incident is wrong or

@@ -51,6 +51,7 @@ const (
 	Services         Property = "services"
 	Pushed           Property = "pushed"
 	Listed           Property = "listed"
+	Served           Property = "served"
 	NoRepeat         Property = "no-repeat"
 	Available        Property = "available"
 	Steady           Property = "steady"

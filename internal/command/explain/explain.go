@@ -106,6 +106,7 @@ func (r Request) Run(ctx context.Context) error {
 		result.Doubts = append(result.Doubts, fmt.Sprintf("There is no diagram of messages: %v.", err))
 	}
 	result.Lead(messages.Messages, reduced.Run.Nodes())
+	result.Blame = blameIn(r.Reduced, failure.Property)
 	result.TraceHash, result.Property = before.TraceHash, string(failure.Property)
 	result.Nodes = explanation.Share{Count: len(reduced.Run.Nodes()), Of: len(before.Nodes())}
 	result.CPU = self.CPUTime() - began

@@ -85,6 +85,17 @@ func packageAtFault(f shrinkcmd.Failure) string {
 	return ""
 }
 
+// blameIn returns Explanation.Blame for the violation of a property in a run.
+func blameIn(folder run.Folder, property checker.Property) []string {
+	verdicts, _ := checker.ReadVerdicts(folder) // without them, nobody is blamed
+	for _, i := range checker.Incidents(verdicts) {
+		if i.AtFault != "" && i.Known == "" && slices.Contains(i.Properties, property) {
+			return append([]string{i.Harm(), i.Blame()}, i.Output...)
+		}
+	}
+	return nil
+}
+
 // close releases the paused runs.
 func (s *subject) close() (err error) {
 	for range cap(s.idle) {

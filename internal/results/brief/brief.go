@@ -42,7 +42,9 @@ type Item struct {
 	At time.Duration
 	// Text says what clients suffered. Example, Limit, Blame and Violates are further sentences, and may be empty.
 	Text, Example, Limit, Blame, Violates string
-	Before                                checker.Before
+	// Output holds lines that the program at fault printed.
+	Output []string
+	Before checker.Before
 }
 
 // The labels of items, besides the kinds of incident.
@@ -234,7 +236,7 @@ func ofIncident(i checker.Incident) Item {
 	i.Evidence.Text = strings.ReplaceAll(i.Evidence.Text, "#"+model.DefaultCluster, "")
 	i.Evidence.Text = longValue.ReplaceAllString(i.Evidence.Text, `$1…"`)
 	item := Item{
-		Label: string(i.Kind), At: i.From, Text: i.Harm(), Blame: i.Blame(), Before: i.Before,
+		Label: string(i.Kind), At: i.From, Text: i.Harm(), Blame: i.Blame(), Output: i.Output, Before: i.Before,
 		Violates: strings.TrimSpace("Violates " + words.ListOf(names) + ". " + i.Unlike),
 	}
 	if i.What != "" {

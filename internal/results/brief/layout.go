@@ -234,7 +234,13 @@ func (b Brief) paragraphs(d detail) (all [][]string) {
 		if n < d.items || n == firstIncident {
 			before = describeBefore(item.Before, d, said)
 		}
-		texts := []string{harm, item.Limit, item.Blame, before}
+		texts := []string{harm, item.Limit, item.Blame}
+		if n == firstIncident || d.reasons {
+			for _, line := range item.Output[:min(len(item.Output), (d.events+1)/2)] {
+				texts = append(texts, words.Elided(line, d.length/2))
+			}
+		}
+		texts = append(texts, before)
 		texts = slices.DeleteFunc(texts, func(text string) bool { return text == "" })
 		last := len(texts) - 1
 		if item.Violates != "" {

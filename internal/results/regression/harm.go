@@ -30,6 +30,7 @@ var (
 	}
 	ofService = []checker.Property{
 		checker.Running, checker.Available, checker.NoLoss, checker.Kept, checker.NoGhost, checker.Listed,
+		checker.Served,
 	}
 )
 

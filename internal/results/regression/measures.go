@@ -54,6 +54,11 @@ var measures = func() map[string]measure {
 	add("expiry_unhealthy_max_ms", "expiry", 0.2, 3000, "silent instances stay healthy for %s", "were")
 	add("expiry_removed_max_ms", "expiry", 0.2, 3000, "silent instances stay listed for %s", "were")
 	order = 0
+	add("request_outage_total_ms", "requests", 0.5, 2000, "requests to the consumers fail for %s", "were")
+	add("request_failed_count", "requests", 0.5, 10, "%s requests to the consumers fail", "were")
+	add("request_outage_longest_ms", "requests", 0.5, 2000, "the longest outage of requests lasts %s", "was")
+	add("request_latency_p50_ms", "request latency", 0.25, 1, "requests to the consumers take %s", "were")
+	add("request_latency_p99_ms", "request latency", 0, 0, "the slowest 1 %% of requests take %s", "were")
 	add("probe_outage_longest_ms", "outage", 0.5, 1000, "failover takes %s", "was")
 	add("silent_nodes_ms", "outage", 0.25, 2000, "nodes answer nobody for %s", "were")
 	addKinds("_unavailable_total_ms", "outage", 0.5, 3000, "CALLS are unavailable for %s", "were")

@@ -58,9 +58,11 @@ func (t Table) grid() [][]Cell {
 	for _, name := range t.Head {
 		grid[0] = append(grid[0], plain(unknown, name))
 	}
+	hasHeading := false
 	for _, row := range t.Rows {
 		name := row.Name
-		if !row.Heading && t.Rows[0].Heading {
+		hasHeading = hasHeading || row.Heading
+		if !row.Heading && hasHeading {
 			name = "  " + name
 		}
 		grid = append(grid, append([]Cell{plain(unknown, name)}, row.Cells...))

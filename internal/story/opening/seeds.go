@@ -3,6 +3,7 @@ package opening
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -107,6 +108,9 @@ func footerOverSeeds(tables []*paths.Table) string {
 
 // placeOf orders rows. A heading has no use, and precedes the writes of its path.
 func placeOf(key paths.Row) int {
+	if key == requestsKey {
+		return math.MinInt
+	}
 	if key.Use == "" {
 		return placeOf(paths.Row{Path: key.Path, Use: paths.Writes}) - 1
 	}
@@ -147,7 +151,7 @@ func worstByColumn(t *paths.Table, row Row, head []string) []Cell {
 func medianAndWorst(cells []Cell, row Row) Cell {
 	switch {
 	case len(cells) > 0:
-	case row.key.Use == "":
+	case row.key.Use == "", row.key == requestsKey:
 		return Cell{}
 	default:
 		return plain(unknown, "no calls")

@@ -54,6 +54,9 @@ func Of(r run.Run, t *paths.Table) Table {
 	if t.After != nil {
 		shown.Head = append(shown.Head, afterName(t, r))
 	}
+	if t.Requests != nil {
+		shown.Rows = append(shown.Rows, requestsRow(columns))
+	}
 	for i, first := range columns[0].Cells {
 		if i == 0 || first.Path != columns[0].Cells[i-1].Path {
 			shown.addHeading(first.Path, columns)
@@ -191,7 +194,7 @@ func footer(r run.Run, t *paths.Table) string {
 		sentences = append(sentences, ofSubscribers(r, t.Subscribers))
 	}
 	if len(r.Applications()) > 0 {
-		sentences = append(sentences, "The calls are those of muster's own clients.")
+		sentences = append(sentences, ofApplications(t)...)
 	}
 	if r.Interrupted != "" {
 		sentences = append(sentences, "The run ended early, so a recovery may be missing.")

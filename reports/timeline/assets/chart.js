@@ -7,6 +7,7 @@ const ROLE_HUES = {
   "not started": ["absent", "faint"], listed: ["calm", "ink"], "partly listed": ["unsure", "paper"],
   "not listed": ["bad", "paper"], "down, but listed": ["outage", "paper"], "up to date": ["calm", "ink"],
   "out of date": ["unsure", "paper"], "no list": ["bad", "paper"],
+  "requests succeed": ["calm", "ink"], "some requests fail": ["unsure", "paper"], "requests fail": ["bad", "paper"],
 };
 const nodeHue = (index) => `node-${(index % 7) + 1}`;
 

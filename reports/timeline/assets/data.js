@@ -8,6 +8,7 @@ const ANY = "any node"; // used when a client does not know which node answered
 const ROLES = [ // in the order of plots.State
   "running", "follower", "candidate", "leader", "down", "paused",
   "not started", "listed", "partly listed", "not listed", "down, but listed", "up to date", "out of date", "no list",
+  "requests succeed", "some requests fail", "requests fail",
 ];
 
 const section = document.getElementById("timeline");

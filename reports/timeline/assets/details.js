@@ -210,7 +210,7 @@ class Details {
   }
 
   evidence({ t, op, node, item, text, orders, property }) {
-    if (this.run.applications.length && ["listed", "pushed"].includes(property)) {
+    if (this.run.applications.length && ["listed", "pushed", "served"].includes(property)) {
       return [element("p", {}, text), applicationDetails(this, node, t, this.run.lasted)];
     }
     const life = item ? this.life(item, t) : [];

@@ -19,13 +19,14 @@ import (
 // providers.
 
 // joinApplicationObservers adds an observer of the applications' service at each node, one of each consumer that serves
-// its list, the requesters, and etcd's compactor.
+// its list, the requesters, the prober, and etcd's compactor.
 func (r *roster) joinApplicationObservers() {
 	if !r.Applications.Any() {
 		return
 	}
+	ports := r.joinProber()
 	r.joinAtEachNode("observer-of-applications-", r.Load.Timeout, func(w *worker.Worker) (actor, error) {
-		o := &entryObserver{Worker: w, process: r.Process}
+		o := &entryObserver{Worker: w, process: r.Process, ports: ports}
 		return periodic{w, r.Load.WarmUp, r.Load.ObserveInterval, o.observe}, nil
 	})
 	for _, consumer := range r.Consumers {
@@ -47,6 +48,7 @@ func (r *roster) joinApplicationObservers() {
 type entryObserver struct {
 	*worker.Worker
 	process Process
+	ports   *listedPorts
 	// polls counts its polls. found is set once the service had an entry.
 	polls int
 	found bool
@@ -66,6 +68,7 @@ func (o *entryObserver) observe(ctx context.Context) {
 		record.Names, record.Error = nil, err.Error()
 	}
 	o.Event(record)
+	o.ports.note(record.Names)
 	o.polls, o.found = o.polls+1, o.found || len(record.Names) > 0
 	if o.found || err != nil || o.polls%othersEvery != 0 {
 		return

@@ -13,6 +13,7 @@ import (
 	"muster/cmd/workload/internal/protocol"
 	"muster/cmd/workload/internal/worker"
 	"muster/model"
+	"muster/model/run"
 )
 
 // Process is the configuration of one workload process. Only Config is required.
@@ -35,6 +36,8 @@ type Process struct {
 	Consumers    []protocol.Node
 	// Requested holds the URL of Applications.Request at each consumer.
 	Requested []protocol.Node
+	// Providers are the machines whose listed ports are probed.
+	Providers []run.Machine
 	// StandIn, if not empty, makes the process one of the applications instead: "consumer", or a provider's IP address.
 	StandIn string
 	// Log gets what Operations and Applications report.

@@ -1,0 +1,257 @@
+package discovery
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"muster/checker/internal/conclude"
+	"muster/internal/base/applications"
+	"muster/internal/base/facts"
+	"muster/model"
+	"muster/model/run"
+)
+
+// This file says when requests are not required to succeed. An excuse begins with its cause. It ends as soon as the
+// cause is gone and the requests have recovered, so that it cannot hide a later mistake, and at the latest at its
+// deadline:
+//
+//	            kill        the registry drops it
+//	requests   ✓✓✓|✓✗✓✗✓✗✓✗✓✗|✓✗✓✗✓✓✓✓✓✓✓✓✓✓✓✓✓✓✓✓✓✓✓✓✓✓✓✓✓✓✓✓✓✓
+//	excuse        |===============|
+//	                         |<------- Bounds.Recover ------->| the deadline
+
+// The reasons for which a request is not required to succeed.
+var (
+	consumerStarts = conclude.Exemption{Name: "consumer-starts", Text: "while a consumer started"}
+	providerKilled = conclude.Exemption{Name: "provider-killed", Text: "after a provider was killed"}
+	pathImpaired   = conclude.Exemption{Name: "path-impaired", Text: "while a fault hit an application or its links"}
+	noProvider     = conclude.Exemption{Name: "no-provider", Text: "while no running provider was listed"}
+	changeUnheard  = conclude.Exemption{
+		Name: "change-unheard", Text: "after a provider stopped during or soon after a fault",
+	}
+	betweenPolls = conclude.Exemption{Name: "between-polls", Text: "when all leases may have ended between two polls"}
+)
+
+// excuse is a period in which the requests to one consumer may fail.
+type excuse struct {
+	facts.Span
+	why conclude.Exemption
+	// overdue is set if it ended at its deadline, before the requests had recovered.
+	overdue bool
+}
+
+// covers reports whether a request was in progress during the excuse.
+func (e excuse) covers(r applications.Request) bool { return e.From <= r.To && r.From < e.To }
+
+// streak is a series of successes that shows that requests have recovered.
+type streak struct {
+	lasts    time.Duration
+	requests int
+}
+
+// A balancer may avoid a dead provider for some requests by chance. A consumer that starts has no dead one.
+var (
+	afterFault = streak{10 * time.Second, 10}
+	afterStart = streak{time.Second, 5}
+)
+
+// excusesOf returns the excuses of a consumer.
+func (t *traffic) excusesOf(consumer string) []excuse {
+	all := t.startsOf(consumer)
+	add := func(why conclude.Exemption, cause facts.Span) {
+		all = append(all, t.excuse(consumer, why, cause, afterFault, t.deadline(cause)))
+	}
+	for _, v := range t.vacant {
+		if t.explainsVacancy(v.From) {
+			add(noProvider, facts.Span{From: v.From - t.lagAt(v.From), To: v.To})
+		}
+	}
+	for _, provider := range t.providers {
+		for _, l := range t.lives[provider] {
+			if why, excused := t.excusesStop(provider, l); excused {
+				add(why, facts.Span{From: l.To, To: t.forgotten(provider, min(l.Exited, t.in.End()))})
+			}
+		}
+	}
+	for _, s := range t.faults() {
+		if t.hindersRequests(s, consumer) {
+			add(pathImpaired, t.impairment(s))
+		}
+	}
+	return all
+}
+
+// excuse returns the excuse for a cause.
+func (t *traffic) excuse(
+	consumer string, why conclude.Exemption, cause facts.Span, enough streak, deadline time.Duration,
+) excuse {
+	recovered := t.recovery(consumer, cause.To, enough)
+	return excuse{facts.Span{From: cause.From, To: min(recovered, deadline)}, why, deadline < recovered}
+}
+
+// recovery returns when the first streak after a moment began, or facts.Never. The next step or the end of the run may
+// cut a streak short, if it has enough requests by then.
+func (t *traffic) recovery(consumer string, after time.Duration, enough streak) time.Duration {
+	requests := t.requests[consumer].SentDuring(facts.Span{From: after, To: facts.Never})
+	first := 0
+	for n, r := range requests {
+		if r.Failed() {
+			first = n + 1
+			continue
+		}
+		began, next := requests[first].From, facts.Never
+		if n+1 < len(requests) {
+			next = requests[n+1].To
+		}
+		step, _ := slices.BinarySearch(t.steps, began)
+		isCutShort := next == facts.Never
+		if step < len(t.steps) && t.steps[step] <= next {
+			isCutShort = true
+		}
+		isLong := r.From-began >= enough.lasts || isCutShort
+		if isLong && n+1-first >= enough.requests {
+			return began
+		}
+	}
+	return facts.Never
+}
+
+// deadline returns when requests must have recovered from a cause, or facts.Never if faults leave no time for that. The
+// cause counts as gone after a lease at the latest.
+func (t *traffic) deadline(cause facts.Span) time.Duration {
+	bounds := t.in.Bounds
+	for _, period := range t.calm {
+		from := max(cause.From, period.From)
+		gone := min(max(cause.To, from), from+bounds.RemovedAfter+bounds.ExpirySlack)
+		if gone+bounds.Recover <= period.To {
+			return gone + bounds.Recover
+		}
+	}
+	return facts.Never
+}
+
+// startJitter is by how much a restart may exceed twice the time of the first start.
+const startJitter = 5 * time.Second
+
+// startsOf returns the excuses for the starts of a consumer. One that follows its own exit has none.
+func (t *traffic) startsOf(consumer string) (all []excuse) {
+	lives, requests := t.lives[consumer], t.requests[consumer]
+	limit := cmp.Or(t.in.Scenario().Applications.StartsWithin, model.DefaultStartsWithin)
+	ready := requests.FirstSuccess()
+	if ready == facts.Never && t.in.End()-lives[0].From >= limit {
+		return nil
+	}
+	for n, l := range lives {
+		if n == 1 && ready != facts.Never {
+			limit = min(limit, 2*(ready-lives[0].From)+startJitter)
+		}
+		start, deadline := facts.Span{From: l.From, To: l.From}, l.From+limit
+		if n > 0 && t.isDisturbed(facts.Span{From: l.From, To: deadline}) {
+			deadline = t.deadline(start)
+		}
+		e := t.excuse(consumer, consumerStarts, start, afterStart, deadline)
+		e.overdue = false // its limit is not Bounds.Recover
+		if exited := n > 0 && lives[n-1].Cause == model.StoppedByExit; !exited || l.From < ready {
+			all = append(all, e)
+		}
+	}
+	return all
+}
+
+// excusesStop reports whether requests may fail after the end of a provider's life, and why.
+func (t *traffic) excusesStop(provider string, l applications.Life) (_ conclude.Exemption, excused bool) {
+	switch {
+	case l.To == facts.Never:
+		return conclude.Exemption{}, false
+	case l.Cause == model.StoppedByExit: // a program may give up when it has lost its lease
+		return pathImpaired, slices.ContainsFunc(t.disturbances, func(d disturbance) bool {
+			return d.Holds(l.To) && slices.Contains(d.fault.Machines, provider)
+		})
+	case l.Terminated():
+		return changeUnheard, t.isDisturbed(facts.Span{From: l.To, To: min(l.Exited, t.in.End())})
+	}
+	return providerKilled, true
+}
+
+// forgotten returns when no list offered the addresses of a provider that exited at a moment, unless they were open
+// again.
+func (t *traffic) forgotten(provider string, exited time.Duration) time.Duration {
+	at := exited
+	for _, e := range t.endpoints {
+		l, isListed := e.listedDuring(facts.Span{From: exited, To: exited + t.lag})
+		closed, isClosed := e.closedDuring(facts.Span{From: exited, To: exited})
+		if e.provider == provider && isListed && isClosed {
+			at = max(at, min(l.To, closed.To))
+		}
+	}
+	return at
+}
+
+// impairment returns for how long a fault hinders requests. A pause of providers does so until the registry has dropped
+// them.
+func (t *traffic) impairment(s run.Injection) facts.Span {
+	during := inForce(s)
+	if s.Kind != run.KindPause || s.Period > 0 || slices.ContainsFunc(s.Machines, t.isNoProvider) {
+		return during
+	}
+	dropped := during.From
+	for _, e := range t.endpoints {
+		if slices.Contains(s.Machines, e.provider) {
+			dropped = max(dropped, e.droppedAfter(during.From+t.lag))
+		}
+	}
+	during.To = min(during.To, dropped)
+	return during
+}
+
+// droppedAfter returns the first moment from another on at which the endpoint was not listed.
+func (e *endpoint) droppedAfter(at time.Duration) time.Duration {
+	if l, isListed := e.listedDuring(facts.Span{From: at, To: at}); isListed {
+		return l.To
+	}
+	return at
+}
+
+// mayEndLeases reports whether a fault may have cost the providers their entries by a moment. It must have begun some
+// time before.
+func (t *traffic) mayEndLeases(at, before time.Duration) bool {
+	return slices.ContainsFunc(t.disturbances, func(d disturbance) bool {
+		return d.endsLeases && d.From+before <= at && at <= d.To
+	})
+}
+
+// explainsVacancy reports whether the providers are not to blame that none is listed from a moment on: a fault may have
+// ended their leases, or each one that runs is still starting.
+func (t *traffic) explainsVacancy(at time.Duration) bool {
+	limit := cmp.Or(t.in.Scenario().Applications.StartsWithin, model.DefaultStartsWithin)
+	hasStarted := func(provider string) bool {
+		began := t.lives[provider][applications.LifeAt(t.lives[provider], at)].From
+		wasListed := slices.ContainsFunc(t.endpoints, func(e *endpoint) bool {
+			l, isListed := e.listedDuring(facts.Span{From: began, To: at - t.lag})
+			return e.provider == provider && isListed && l.From >= began
+		})
+		return wasListed || at-began > limit
+	}
+	return t.mayEndLeases(at, 0) || !slices.ContainsFunc(t.runningAt(at), hasStarted)
+}
+
+// lagAt returns how much earlier than muster a consumer may have met a change at a moment. muster's own steps have
+// exact times.
+func (t *traffic) lagAt(at time.Duration) time.Duration {
+	if _, isStep := slices.BinarySearch(t.steps, at); isStep {
+		return 0
+	}
+	return t.lag
+}
+
+// shortestLease is how long a fault must have lasted before an entry can expire.
+const shortestLease = 5 * time.Second
+
+// fitsBetweenPolls reports whether an outage may come from an empty list that muster's polls have missed. The registry
+// must have been answering, because a consumer cannot learn of an empty list otherwise.
+func (t *traffic) fitsBetweenPolls(o applications.Outage) bool {
+	next, _ := slices.BinarySearch(t.answers, o.From-t.lag)
+	answered := next < len(t.answers) && t.answers[next] <= o.To+t.lag
+	return answered && o.Length() <= t.lag && t.mayEndLeases(o.From, shortestLease)
+}
