@@ -52,6 +52,9 @@ type Load struct {
 	Timeout time.Duration `json:"timeout_ns"`
 	// BeatInterval is the time between heartbeats. Nacos's clients use 5 s.
 	BeatInterval time.Duration `json:"beat_interval_ns" key:"heartbeat_interval"`
+	// HeartbeatPhase, if not 0, spreads the ephemeral clients' heartbeats evenly over their interval. The first client
+	// sends one at this time from the start of the workload, give or take whole intervals.
+	HeartbeatPhase time.Duration `json:"heartbeat_phase_ns,omitempty"`
 	// Lease is how long the ephemeral clients ask to stay registered after a heartbeat, in whole seconds.
 	// UnhealthyAfter is when Nacos is to mark them as unhealthy. Zero means the registry's usual time.
 	Lease          time.Duration `json:"lease_ns,omitempty"`
@@ -255,7 +258,7 @@ func (l Load) Validate() error {
 	}{
 		{"observe_interval", l.ObserveInterval}, {"warm_up", l.WarmUp}, {"stop", l.Stop},
 		{"watch_for", l.WatchFor}, {"compact_interval", l.CompactInterval}, {"lockstep", l.Lockstep},
-		{"failover_probe", l.FailoverProbe},
+		{"failover_probe", l.FailoverProbe}, {"heartbeat_phase", l.HeartbeatPhase},
 	} {
 		if span.time < 0 {
 			wrong.add(span.name, "%s_ns is %v; it must be 0 or more", span.name, span.time)

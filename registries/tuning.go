@@ -61,6 +61,12 @@ type Effect struct {
 	Push time.Duration
 	// Startup is how much longer the first election may take.
 	Startup time.Duration
+	// Period is that of the slowest periodic task that can change what clients see. It may be 0 if that is at most 5 s.
+	Period time.Duration
+	// Timer is the longest time after which nodes still act on a fault, apart from leases. TimerEffect says what they
+	// do then, as in "removes the clients of a lost node".
+	Timer       time.Duration
+	TimerEffect string
 	// Settling is for how long a new cluster that serves still behaves unlike an older one. Live runs wait for that.
 	Settling time.Duration
 	// Lease, if not zero, is the lease that clients get, whatever they ask for. UnhealthyAfter, if not zero, is when

@@ -169,6 +169,9 @@ func (s *story) page() (runPage, error) {
 	}
 	p.Violations, err = s.violations()
 	p.Untold, p.Omitted = s.absentFiles, OmissionLines(s.Omitted)
+	for _, note := range s.phaseNotes() {
+		p.Omitted = append(p.Omitted, note.String())
+	}
 	return p, err
 }
 

@@ -50,6 +50,9 @@ func (c combination) remarks() (all []remark) {
 		if early {
 			add("ended early", "a run ended early", "bad")
 		}
+		if r.endsBeforeTimer() {
+			add("too short", "the runs end before a timer that their faults may start", "unsure")
+		}
 		if r.Figures.MissedRate != nil {
 			add("rate missed", "the load fell short of its rate", "unsure")
 		}
@@ -90,16 +93,23 @@ func (c combination) endedEarly() bool {
 	return slices.ContainsFunc(c.results, func(r Result) bool { return r.Run.Interrupted != "" })
 }
 
-// answer says which values meet all objectives in every run, and returns the CSS class of that sentence.
+// answer says which values meet all objectives in every run and every phase, and returns the CSS class of that
+// sentence.
 func (s study) answer() (sentence, mood string) {
 	if len(s.objectives) == 0 {
 		return "the scenario has no objectives; to see which values are good enough, add limits such as " +
 			"objectives: {write_outage: 10s}", "quiet"
 	}
 	var caveats []string
+	var unproven []combination
 	meeting := map[string][]combination{}
 	for _, c := range s.combinations {
-		if len(s.unmet(c)) == 0 {
+		if len(s.unmet(c)) > 0 {
+			continue
+		}
+		if untriedPhases(c.results) > 0 {
+			unproven = append(unproven, c)
+		} else {
 			caveat := c.caveat()
 			if meeting[caveat] = append(meeting[caveat], c); len(meeting[caveat]) == 1 && caveat != "" {
 				caveats = append(caveats, caveat)
@@ -113,6 +123,10 @@ func (s study) answer() (sentence, mood string) {
 	}
 	for _, caveat := range caveats {
 		clauses = append(clauses, s.naming(meeting[caveat])+", but "+caveat)
+	}
+	if len(clauses) == 0 && len(unproven) > 0 {
+		return fmt.Sprintf("no recommendation yet: %s may miss an objective in another phase; add %s to try them all",
+			s.naming(unproven), allPhasesFlag), mood
 	}
 	if len(clauses) == 0 {
 		return s.closest(), "bad"

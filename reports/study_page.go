@@ -72,6 +72,9 @@ func (s study) show(linkOf func(Result) string) shownStudy {
 	if legend := s.legend(); legend != "" {
 		shown.Notes = append(shown.Notes, words.Capitalized(legend)+". Each cell links to its worst run.")
 	}
+	if note := s.phaseNote(); note != "" {
+		shown.Notes = append(shown.Notes, words.Capitalized(note)+".")
+	}
 	columns, zero := s.columns()
 	if len(zero) > 0 {
 		shown.Notes = append(shown.Notes, words.Capitalized(noteOn(zero, alwaysZero))+".")

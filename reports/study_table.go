@@ -42,7 +42,7 @@ func WhatIf(w io.Writer, results []Result, colour bool) (answers string, err err
 func objectiveTables(results []Result, colour bool) (tables string) {
 	for _, s := range studies(results) {
 		if len(s.objectives) > 0 && s.severalSeeds() {
-			tables += s.table(colour)
+			tables += s.table(colour) + wrapped(s.phaseNote())
 		}
 	}
 	return tables

@@ -76,8 +76,7 @@ func (s *Scenario) fillEnd(expires bool) {
 			l.Silences = []model.Silence{silence}
 		}
 	}
-	// Time for the last write to be answered, to reach all nodes and subscribers, and to be observed.
-	quiet := l.Timeout + 3*(max(bounds.Sync, bounds.Push)+s.travel()) + 2*l.ObserveInterval
+	quiet := s.quiet()
 	switch busy := s.lastEvent(); {
 	case s.open.stop && s.open.lasts:
 		l.Stop = max(s.recovered(), s.afterQuiet(), busy, s.lastFault()+longestLimit(o.WriteOutage, o.ReadOutage))
@@ -110,6 +109,12 @@ func (s *Scenario) fillEnd(expires bool) {
 		noticed := max(bounds.ToNoticeOutage(l.Variety.Probe), bounds.ProbedUp)
 		s.Lasts = max(s.Lasts, outage.From+outage.For+noticed+quiet)
 	}
+}
+
+// quiet returns the time for the last write to be answered, to reach all nodes and subscribers, and to be observed.
+func (s Scenario) quiet() time.Duration {
+	bounds := s.Bounds.OrDefaults()
+	return s.Load.Timeout + 3*(max(bounds.Sync, bounds.Push)+s.travel()) + 2*s.Load.ObserveInterval
 }
 
 // longestLimit returns the longest of some objectives. A run must outlast it to decide a figure that keeps growing. A

@@ -43,7 +43,7 @@ func newExecution(stage Stage, scenario Scenario, seed uint64, folder run.Folder
 		return nil, fmt.Errorf("%s has cluster.settings_file, which only the commands and package simtest read; "+
 			"put its settings into Cluster.Settings", scenario.Name)
 	}
-	scenario = scenario.Drawn(seed)
+	scenario, phase := scenario.withDrawnPlan(seed).inPhase(seed)
 	details, err := scenario.JSON()
 	if err != nil {
 		return nil, err
@@ -63,6 +63,7 @@ func newExecution(stage Stage, scenario Scenario, seed uint64, folder run.Folder
 		Replay: ReplayCommand(stage.Name(), scenario, seed), Expect: map[string]string{}, Details: details,
 	}
 	e.run.ZoneDelay, e.run.WrittenBounds = scenario.Cluster.longestZoneDelay(), scenario.writtenBounds
+	e.run.Phase = phase
 	if stage.Name() != StageSimulated {
 		e.run.Began = time.Now()
 	}

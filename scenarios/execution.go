@@ -234,6 +234,9 @@ func FirstInjection(scenario Scenario, seed uint64) time.Duration {
 
 // SameBeginning reports whether two scenarios, run with one seed, are identical until the first fault.
 func SameBeginning(one, other Scenario) bool {
+	if one.awaitsShift() || other.awaitsShift() {
+		return false
+	}
 	return one.Profiles[0] == other.Profiles[0] && slices.Equal(one.Plan.needs(), other.Plan.needs()) &&
 		reflect.DeepEqual(one.Cluster, other.Cluster) && reflect.DeepEqual(one.Load, other.Load) &&
 		reflect.DeepEqual(one.Applications, other.Applications)

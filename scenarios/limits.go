@@ -41,6 +41,8 @@ var zoneDelay = Limit{Most: float64(time.Second)}
 var limits = map[string]Limit{
 	"name":                         {Most: 200},
 	"lasts":                        {Most: 30 * day},
+	"shift":                        {Most: day},
+	"shift_within":                 {float64(time.Millisecond), day},
 	"draw.stretch":                 {Most: 1000},
 	"cluster.nodes":                {Most: MaxNodes},
 	"cluster.spares":               {Most: MaxNodes - 1},

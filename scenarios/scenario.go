@@ -49,6 +49,11 @@ type Scenario struct {
 	Plan Plan `json:"plan,omitempty"`
 	// Draw generates the plan from the run's seed instead.
 	Draw *Draw `json:"draw,omitempty"`
+	// Shift delays the plan and all else that follows the warm-up, and so keeps their distances. ShiftWithin lets the
+	// seed choose that delay, below this period. Either one also lets the seed spread the clients' heartbeats. See
+	// [Scenario.WithPhases].
+	Shift       *time.Duration `json:"shift_ns,omitempty"`
+	ShiftWithin time.Duration  `json:"shift_within_ns,omitempty"`
 	// Lasts is the run's length in true time.
 	Lasts time.Duration `json:"lasts_ns"`
 	// Expect holds the expected verdicts. Of the other properties, only the safety checks that apply are judged.
@@ -361,7 +366,7 @@ func (s Scenario) problems() []problem {
 			from, s.Lasts)
 	}
 	wrong = slices.Concat(wrong, s.Cluster.settingProblems(), s.zoneProblems(), s.planProblems(),
-		s.applicationProblems())
+		s.applicationProblems(), s.shiftProblems())
 	if s.Draw != nil {
 		if len(s.Plan) > 0 {
 			complain("draw", "plan and draw cannot both be set")

@@ -18,6 +18,7 @@ import (
 func newLiveCommand() *cobra.Command {
 	spec := source.Spec{Live: true}
 	var seed uint64
+	var seeds int
 	var out, addresses string
 	var axes variation.Axes
 	var again bool
@@ -74,6 +75,12 @@ the run with the outages that it saw. --commands injects a scenario's faults thr
 			if axes.Given() && operated.selected() {
 				return errors.New("--vary cannot be combined with --watch or --commands, which make a single run")
 			}
+			if seeds > 1 && operated.selected() {
+				return errors.New("--seeds cannot be combined with --watch or --commands, which make a single run")
+			}
+			if err := axes.CheckRuns(seeds); err != nil {
+				return err
+			}
 			if err := operated.offerUndo(command, addresses); err != nil || len(names) == 0 && !operated.watch {
 				return err
 			}
@@ -106,7 +113,9 @@ the run with the outages that it saw. --commands injects a scenario's faults thr
 			}
 			var jobs []scenarios.Job
 			for _, s := range chosen {
-				jobs = append(jobs, on.Job(out, s, seed))
+				for i := range uint64(seeds) {
+					jobs = append(jobs, on.Job(out, s, seed+i))
+				}
 			}
 			b := newBatch(command, runner.Runner{System: on})
 			b.Resume = axes.Combinations() > 1 && !again // a single live run is always made again
@@ -114,6 +123,7 @@ the run with the outages that it saw. --commands injects a scenario's faults thr
 		},
 	}
 	seedFlag(command, &seed, 1, "the seed for fault times, targets and the load")
+	countFlag(command, &seeds, "seeds", "", 1, "how many consecutive seeds, one after the other")
 	command.Flags().StringVarP(&out, "out", "o", "runs", "folder `OUT` in which to create the run folder")
 	command.Flags().StringVar(&addresses, "target", "",
 		"`addresses` of all nodes of a running cluster, as ip:port,ip:port,ip:port")

@@ -22,6 +22,7 @@ import (
 //  4. If faults must outlast it, add it to Stretch. fit/timescale.go applies that factor.
 //  5. If a setting moves it, add it to registries.Effect, and to anyOf and Bounds in fit/effects.go.
 //
+// Periodic tasks and the timers that a fault starts follow from the settings, so they are in registries.Effect alone.
 // Only registries are fitted to their timers. Scenarios and the default bounds are written for those of muster's node.
 type Timers struct {
 	// Lease is the minimum time for which an instance stays listed after its last renewal. Without faults it is gone

@@ -46,6 +46,8 @@ const (
 	NotRun OmissionKind = "not run"
 	// NotMeasured is an experiment.
 	NotMeasured OmissionKind = "not measured"
+	// MayCome is the effect of a timer that a run does not outlast.
+	MayCome OmissionKind = "may still come"
 	// MeasuredWith is the client that the figures of objectives describe. No other client was measured.
 	MeasuredWith OmissionKind = "measured with"
 	// Applied and Replaced are the settings of a server's file that the nodes have, and those that muster decides.

@@ -118,6 +118,8 @@ type Run struct {
 	WrittenBounds []string `json:"written_bounds,omitzero"`
 	// Varied holds the values that --vary gave to the scenario. Details has the scenario with these values.
 	Varied Variation `json:"varied,omitzero"`
+	// Phase is set if the seed has chosen when the plan begins.
+	Phase *Phase `json:"phase,omitempty"`
 	// Known holds the accepted failures with which the run is judged.
 	Known Known `json:"known,omitzero"`
 	// Fork is set if the run was forked from a run with another seed.

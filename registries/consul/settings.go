@@ -1,6 +1,7 @@
 package consul
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"regexp"
@@ -99,6 +100,10 @@ func (Registry) Assess(tuning registries.Tuning) (registries.Effect, error) {
 	if tuning.Simulated {
 		r.Changes = append(r.Changes, reducedBuild)
 	}
+	r.Period = time.Minute // of anti-entropy, and of the leader's comparison of members with the catalog
+	// A service is critical for a minute, and its agent looks for such services every 30 s.
+	r.Timer = cmp.Or(tuning.Lease, Registry{}.Facts().Promises.Lease) + time.Minute + 30*time.Second
+	r.TimerEffect = "removes the services that have stayed critical"
 	r.Recovery = raft + max(0, gossip) + r.Longer(retryInterval, 0, time.Second)
 	return r.Result()
 }

@@ -15,20 +15,21 @@ import (
 
 // The settings that decide bounds.
 const (
-	preservation = "eureka.server.enable-self-preservation"
-	eviction     = "eureka.server.eviction-interval-timer-in-ms"
-	cacheUpdate  = "eureka.server.response-cache-update-interval-ms"
-	syncWait     = "eureka.server.registry-sync-retry-wait-ms"
+	preservation    = "eureka.server.enable-self-preservation"
+	eviction        = "eureka.server.eviction-interval-timer-in-ms"
+	cacheUpdate     = "eureka.server.response-cache-update-interval-ms"
+	thresholdUpdate = "eureka.server.renewal-threshold-update-interval-ms"
+	syncWait        = "eureka.server.registry-sync-retry-wait-ms"
 )
 
 const ownRenewal = "eureka.instance.lease-renewal-interval-in-seconds"
 
 var names = append(strings.Fields(`eureka.server.renewal-percent-threshold eureka.server.registry-sync-retries
-	eureka.server.renewal-threshold-update-interval-ms eureka.server.expected-client-renewal-interval-seconds
+	eureka.server.expected-client-renewal-interval-seconds
 	eureka.server.use-read-only-response-cache eureka.server.response-cache-auto-expiration-in-seconds
 	eureka.server.wait-time-in-ms-when-sync-empty eureka.server.peer-node-read-timeout-ms
 	eureka.server.peer-node-connect-timeout-ms eureka.server.max-time-for-replication`),
-	preservation, eviction, cacheUpdate, syncWait)
+	preservation, eviction, cacheUpdate, syncWait, thresholdUpdate)
 
 var known = manual.Manual{
 	Server: "eureka", Names: names, Silent: true, Parse: manual.Property, Fold: fold,
@@ -96,6 +97,12 @@ func (registry Registry) Assess(tuning registries.Tuning) (registries.Effect, er
 	r.Slack = r.Sync + r.Longer(eviction, time.Millisecond, evictEvery) + longerLease
 	r.Recovery = r.Slack + longerLease + r.Longer(syncWait, time.Millisecond, syncRetry)
 	r.Keeps = r.Is(preservation, true) && !registry.Preserving
+	r.Period = max(r.Time(eviction, time.Millisecond, evictEvery), r.Time(cacheUpdate, time.Millisecond, refreshEvery))
+	if r.Keeps || registry.Preserving {
+		r.Period = max(r.Period, time.Minute) // it counts renewals by the minute
+		r.Timer = r.Time(thresholdUpdate, time.Millisecond, 15*time.Minute)
+		r.TimerEffect = "adjusts the renewals that self-preservation expects"
+	}
 	return r.Result()
 }
 

@@ -231,6 +231,11 @@ func assess(r *manual.Reading, likeNacos bool) (registries.Effect, error) {
 	if likeNacos && !isNacos1(r.Applied) {
 		r.MaxLease = r.Time(clientExpiry, time.Millisecond, 3*time.Minute)
 	}
+	r.Period = r.Time(verifyInterval, time.Millisecond, 5*time.Second)
+	if !isNacos1(r.Applied) {
+		r.Timer = r.Time(clientExpiry, time.Millisecond, 3*time.Minute) + 5*time.Second // it looks that often
+		r.TimerEffect = "removes the clients that no other node has confirmed"
+	}
 	if likeNacos {
 		r.Recovery += longer(electionTimeout, 5*time.Second) // followers look for the new leader once in each timeout
 	}

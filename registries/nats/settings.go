@@ -1,11 +1,13 @@
 package nats
 
 import (
+	"cmp"
 	"maps"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"muster/model/run"
 	"muster/registries"
@@ -50,7 +52,26 @@ func (r Registry) Assess(tuning registries.Tuning) (registries.Effect, error) {
 		Name: "the bucket's subject_delete_marker_ttl", Value: "on", Default: "off", Notable: tuning.ServerDefaults,
 		Why: "muster's keys have their own TTLs; in a bucket without markers, watchers do not see a key expire",
 	})
+	reading.Period = routePings(reading)
+	unanswered := reading.Number("cluster.ping_max", reading.Number("ping_max", 2))
+	reading.Timer = reading.Period * time.Duration(1+min(max(unanswered, 0), 1000))
+	reading.TimerEffect = "closes the routes that have stayed silent"
 	return reading.Result()
+}
+
+// routePings returns the interval at which a server pings the others. It reads the settings leniently, because the
+// server also takes whole seconds without a unit, and checks them itself.
+func routePings(reading *manual.Reading) time.Duration {
+	const longest = 30 * time.Second
+	text := cmp.Or(reading.Values["cluster.ping_interval"], reading.Values["ping_interval"])
+	interval, err := time.ParseDuration(text)
+	if err != nil {
+		interval, err = time.ParseDuration(text + "s")
+	}
+	if err != nil || interval <= 0 {
+		return longest
+	}
+	return min(interval, longest)
 }
 
 // configuration returns the text of the configuration file, in which the setting a.b is the key b of the block a.

@@ -58,6 +58,7 @@ func (registry Registry) Assess(tuning registries.Tuning) (registries.Effect, er
 	ticks := func(name string, usual int) time.Duration {
 		return max(0, length*time.Duration(min(r.Number(name, usual), maxLimit))-tick*time.Duration(usual))
 	}
+	r.Period = length // sessions expire at a tick
 	r.Recovery = ticks("syncLimit", 5) + ticks("initLimit", 10)
 	usual := registry.Facts().Promises.Lease
 	asked := cmp.Or(tuning.Lease, usual)

@@ -89,6 +89,10 @@ var notes = withObjectives(map[string]note{
 	"load":    {says: "The clients."},
 	"plan":    {says: "The faults and [routine operations](scenarios.md#routine-operations), in order of time."},
 	"draw":    {says: "Lets the seed choose the faults. It excludes `plan`."},
+	"shift": {says: "Delays the plan, the silences and the end by this time. With `0s`, a run with `objectives` keeps " +
+		"the written times."},
+	"shift_within": {usual: "with `objectives`, the longest period of the system's tasks",
+		says: "Lets the seed choose the `shift`, so that 8 seeds [cover this period](objectives.md#phases)."},
 	"lasts": {usual: "long enough for the recovery and a roll call", positive: true,
 		says: "The length of the run. The last roll call needs about 70 s after the last fault."},
 	"expect": {usual: "`holds` for what the system promises and the run can decide",
@@ -200,6 +204,8 @@ var notes = withObjectives(map[string]note{
 	"load.heartbeat_interval": {usual: "5s, but at most a third of `unhealthy_after` or `lease`",
 		says: "The time between heartbeats; Nacos's clients use 5s. Ephemeral clients need it.",
 	},
+	"load.heartbeat_phase": {says: "Written by muster in a run with a shift: when the first client sends a heartbeat. " +
+		"The others follow at even distances."},
 	"load.observe_interval": {usual: "500ms; longer for more than 20 services, or a slow link",
 		says: "How often an observer at each node lists each service, and how long it waits for an answer. " +
 			"At 0 there are no observers, which most properties need."},

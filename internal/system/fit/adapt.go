@@ -62,8 +62,12 @@ func Adapt(d system.Description, scenario scenarios.Scenario) (_ scenarios.Scena
 		removed = withHeartbeatOmission(removed)
 	}
 	if hasObjectives(scenario) {
+		var unseen []run.Omission
+		if scenario, unseen, err = forObjectives(d, scenario); err != nil {
+			return scenario, nil, err
+		}
 		removed = append(removed, describeClients(d, scenario))
-		removed = append(removed, changedOptions(d, scenario)...)
+		removed = slices.Concat(removed, unseen, changedOptions(d, scenario))
 	}
 	if err := scenario.CheckSize(); err != nil && !scenario.IsBuiltIn() {
 		return scenario, nil, fmt.Errorf("%s, with the length that this system and its settings need: %w",

@@ -100,6 +100,11 @@ func anyOf(effects []registries.Effect, scenario scenarios.Scenario) registries.
 		all.EmptyService = max(all.EmptyService, e.EmptyService)
 		all.UnusedOverride = max(all.UnusedOverride, e.UnusedOverride)
 		all.KeepsServices = all.KeepsServices || e.KeepsServices
+		all.Period = max(all.Period, e.Period)
+		if e.Timer > all.Timer {
+			all.Timer = e.Timer
+			all.TimerEffect = e.TimerEffect
+		}
 		all.Warmup = max(all.Warmup, e.Warmup)
 		all.ShortMetadata = all.ShortMetadata || e.ShortMetadata
 		if len(e.Applied.Arguments) < len(all.Applied.Arguments) { // all nodes get the same arguments

@@ -7,6 +7,7 @@ import (
 	"muster/checker"
 	"muster/internal/base/facts"
 	"muster/internal/system"
+	"muster/model/run"
 	"muster/scenarios"
 )
 
@@ -50,6 +51,20 @@ func fitBounds(d system.Description, scenario *scenarios.Scenario, before scenar
 	if d.Design.Preserves && d.Design.Agrees && written.ExpirySlack == 0 { // its lists are judged, but not their expiry
 		grant(scenario, checker.SuspendedExpiry)
 	}
+}
+
+// forObjectives lets seeds move a fitted scenario against the system's periodic tasks, and makes it outlast the
+// system's timers. It returns what may come after the end of the run.
+func forObjectives(d system.Description, scenario scenarios.Scenario) (scenarios.Scenario, []run.Omission, error) {
+	effect, err := Assess(d, scenario)
+	if err != nil {
+		return scenario, nil, err
+	}
+	if d.Can.StartNodes { // the tasks of a running cluster have no known phase
+		scenario = scenario.WithPhases(effect.Period)
+	}
+	scenario, unseen := scenario.Outlasting(effect.Timer, "a node "+effect.TimerEffect)
+	return scenario, unseen, nil
 }
 
 // leaveAfterRecovery delays the clients' stop, because nodes owe their deregistrations only after the recovery.

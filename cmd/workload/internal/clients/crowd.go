@@ -23,6 +23,13 @@ func pollingLead(w *worker.Worker, load model.Load) time.Duration {
 
 // firstHeartbeat returns the time from an instance's first registration to its first heartbeat.
 func (c *ephemeralClient) firstHeartbeat() time.Duration {
+	if phase := c.load.HeartbeatPhase; phase > 0 {
+		// Seeds move the phase in eighths of the interval. With an odd number of places, that never moves one instance
+		// to where another was, so each seed tries new moments.
+		places := c.load.EphemeralInstances() | 1
+		due := c.At(phase + c.interval/time.Duration(places)*time.Duration(c.index))
+		return (time.Until(due)%c.interval + c.interval) % c.interval
+	}
 	if !worker.IsCrowd(*c.load) {
 		return c.interval
 	}

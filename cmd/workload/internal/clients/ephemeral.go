@@ -59,6 +59,7 @@ type ephemeralClient struct {
 	all      []*ephemeralClient
 	service  model.Service
 	instance model.Instance
+	index    int           // among the instances of all ephemeral clients, from 0
 	interval time.Duration // of heartbeats
 	pace     time.Duration // mean time between operations
 	share    float64       // of queries among operations
@@ -120,6 +121,7 @@ func newEphemeralClient(
 		service := services[(number-1+i*len(services)/len(all))%len(services)]
 		all[i] = newInstance(w, &load, paceOf(load, clients*len(all)), number, instancePort+i, service)
 		all[i].all = all
+		all[i].index = (number-1)*len(all) + i
 	}
 	c := all[0]
 	c.opening = openingWritesOf(load, load.EphemeralClients, number)

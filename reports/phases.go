@@ -1,0 +1,58 @@
+package reports
+
+import (
+	"fmt"
+	"slices"
+
+	"muster/internal/base/words"
+	"muster/internal/results/brief"
+	"muster/model/run"
+)
+
+// untriedPhases returns how many phases none of the runs has had. It is 0 if their seeds do not choose the phase.
+func untriedPhases(results []Result) int {
+	tried := map[int]bool{}
+	for _, r := range results {
+		if phase := r.Run.Phase; phase != nil {
+			tried[phase.Part] = true
+		}
+	}
+	if len(tried) == 0 {
+		return 0
+	}
+	return run.Phases - len(tried)
+}
+
+// allPhasesFlag is the flag that tries all phases.
+var allPhasesFlag = fmt.Sprint("--seeds ", run.Phases)
+
+// phaseNotes says that a run has had only one phase, if its seed has chosen that.
+func (r Result) phaseNotes() []brief.Note {
+	phase := r.Run.Phase
+	if phase == nil {
+		return nil
+	}
+	label := fmt.Sprintf("one of %d phases", run.Phases)
+	if phase.Shift > 0 {
+		label += fmt.Sprintf(", %s later than written", words.Bound(phase.Shift))
+	}
+	return []brief.Note{{Label: label, Text: "for the worst case, run " + commandOf([]Result{r}) + " " + allPhasesFlag}}
+}
+
+// phaseNote says that the study's seeds have not had all phases, or returns "".
+func (s study) phaseNote() string {
+	untried := 0
+	for _, c := range s.combinations {
+		untried = max(untried, untriedPhases(c.results))
+	}
+	if untried == 0 {
+		return ""
+	}
+	return fmt.Sprintf("these seeds cover %d of %d phases of heartbeats and periodic tasks; for the worst case, use %s",
+		run.Phases-untried, run.Phases, allPhasesFlag)
+}
+
+// endsBeforeTimer reports whether the run has ended before a timer that its faults may have started.
+func (r Result) endsBeforeTimer() bool {
+	return slices.ContainsFunc(r.Omitted, func(o run.Omission) bool { return o.Kind == run.MayCome })
+}
