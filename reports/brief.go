@@ -37,7 +37,6 @@ func (r Result) brief() brief.Brief {
 	requestedOmissions(r).each(func(key omissionKey, names, _ string) {
 		b.Notes = append(b.Notes, brief.Note{Label: string(key.kind), Text: names, Why: key.why})
 	})
-	b.Notes = append(b.Notes, r.phaseNotes()...)
 	b.Notes = append(b.Notes, partlyChecked([]Result{r})...)
 	b.Notes = append(b.Notes, untestedCalls([]Result{r})...)
 	if r.Run.Options[run.OptionAsNacos] != "" {

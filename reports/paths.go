@@ -87,7 +87,12 @@ func (r Result) firstScreen(colour bool) string {
 	if rate := r.Figures.MissedRate; rate != nil {
 		b.Notes = append(b.Notes, brief.Note{Text: rate.String()})
 	}
-	lines := b.ScreenWithTable(r.title(), r.withPaths().table(), r.lastRows(b)...)
+	rows := r.lastRows(b)
+	if note, command := r.onePhase(); note != "" {
+		b.Notes = append(b.Notes, brief.Note{Text: note, IsResult: true})
+		rows = append([]brief.Row{{Label: "phases", Text: command}}, rows...)
+	}
+	lines := b.ScreenWithTable(r.title(), r.withPaths().table(), rows...)
 	if colour && slices.ContainsFunc(b.Items, brief.Item.Fails) {
 		red := coloured(b.Result(), checker.Verdict{Outcome: checker.Violated, Expected: checker.Holds}, colour)
 		lines[0] = strings.Replace(lines[0], ": "+b.Result(), ": "+red, 1)

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"muster/internal/base/words"
-	"muster/internal/results/brief"
 	"muster/model/run"
 )
 
@@ -26,17 +25,18 @@ func untriedPhases(results []Result) int {
 // allPhasesFlag is the flag that tries all phases.
 var allPhasesFlag = fmt.Sprint("--seeds ", run.Phases)
 
-// phaseNotes says that a run has had only one phase, if its seed has chosen that.
-func (r Result) phaseNotes() []brief.Note {
+// onePhase says that the run has had only one phase, and returns the command for all of them. Both are empty unless its
+// seed has chosen the phase.
+func (r Result) onePhase() (note, command string) {
 	phase := r.Run.Phase
 	if phase == nil {
-		return nil
+		return "", ""
 	}
-	label := fmt.Sprintf("one of %d phases", run.Phases)
+	note = fmt.Sprintf("one seed tries 1 of %d phases of heartbeats and periodic tasks", run.Phases)
 	if phase.Shift > 0 {
-		label += fmt.Sprintf(", %s later than written", words.Bound(phase.Shift))
+		note += fmt.Sprintf(", here %s later than written", words.Bound(phase.Shift))
 	}
-	return []brief.Note{{Label: label, Text: "for the worst case, run " + commandOf([]Result{r}) + " " + allPhasesFlag}}
+	return note, commandOf([]Result{r}) + " " + allPhasesFlag
 }
 
 // phaseNote says that the study's seeds have not had all phases, or returns "".

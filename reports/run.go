@@ -169,8 +169,8 @@ func (s *story) page() (runPage, error) {
 	}
 	p.Violations, err = s.violations()
 	p.Untold, p.Omitted = s.absentFiles, OmissionLines(s.Omitted)
-	for _, note := range s.phaseNotes() {
-		p.Omitted = append(p.Omitted, note.String())
+	if note, command := s.onePhase(); note != "" {
+		p.Omitted = append(p.Omitted, note+"; for all of them, run "+command)
 	}
 	return p, err
 }

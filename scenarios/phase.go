@@ -89,15 +89,13 @@ func (s Scenario) inPhase(seed uint64) (_ Scenario, phase *run.Phase) {
 // 2^n consecutive seeds give one number in each of 2^n equal parts of the range.
 func positionOf(seed uint64) float64 { return float64(bits.Reverse32(uint32(seed-1))) / (1 << 32) }
 
-// offsetIn returns a time at about a position in a period. The time is at exactly that position in shortPeriod, because
-// even steps through a long period could meet a short task at the same phase each time.
+// offsetIn returns the time at a position in a period, or slightly later. Eighths of 10 s would meet a task of 5 s in
+// only four phases, and eighths of 40 s in one. So each repetition of those phases is moved by an eighth of shortPeriod.
 func offsetIn(period time.Duration, position float64) time.Duration {
-	coarse := fractionOf(period, position)
-	if period <= shortPeriod {
-		return coarse
-	}
-	fine := fractionOf(shortPeriod, position)
-	return fine + (coarse - fine).Round(shortPeriod)
+	multiple := max(period/shortPeriod, 1)
+	repetitions := min(multiple&-multiple, run.Phases) // the greatest common divisor, as Phases is a power of two
+	repetition := time.Duration(position * float64(repetitions))
+	return fractionOf(period, position) + repetition*shortPeriod/run.Phases
 }
 
 func fractionOf(whole time.Duration, fraction float64) time.Duration {

@@ -231,7 +231,8 @@ func assess(r *manual.Reading, likeNacos bool) (registries.Effect, error) {
 	if likeNacos && !isNacos1(r.Applied) {
 		r.MaxLease = r.Time(clientExpiry, time.Millisecond, 3*time.Minute)
 	}
-	r.Period = r.Time(verifyInterval, time.Millisecond, 5*time.Second)
+	const subscribersPoll = 10 * time.Second
+	r.Period = max(subscribersPoll, r.Time(verifyInterval, time.Millisecond, 0))
 	if !isNacos1(r.Applied) {
 		r.Timer = r.Time(clientExpiry, time.Millisecond, 3*time.Minute) + 5*time.Second // it looks that often
 		r.TimerEffect = "removes the clients that no other node has confirmed"

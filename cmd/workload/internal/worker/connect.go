@@ -45,7 +45,8 @@ func (w *Worker) Connect(namespace string, onRedo func(connected.Redo) func(clie
 // connectDelay returns how long the client waits before it opens a gRPC connection.
 func (w *Worker) connectDelay() time.Duration {
 	scripted := func(script model.Scripted) bool { return script.Name == w.Name } // it may act during the warm-up
-	if !IsCrowd(w.load) || slices.ContainsFunc(w.load.Scripted, scripted) {
+	isSpread := IsCrowd(w.load) || w.load.HeartbeatPhase > 0 // a connection's retries keep the phase of its start
+	if !isSpread || slices.ContainsFunc(w.load.Scripted, scripted) {
 		return 0
 	}
 	ahead := draw.Stream(w.seed, "start of "+w.Name).Float64() * float64(min(connectWithin, w.load.WarmUp))
