@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/jedib0t/go-pretty/v6/text"
 	"github.com/stretchr/testify/assert"
@@ -196,4 +197,44 @@ func TestWhatIfShowsTheTableOfTheWorstRun(t *testing.T) {
 	}
 	table, _ := whatIf(t, results)
 	assert.Regexp(t, `(?s)lease=2m seed 2 has the worst dead_listed: .* all 3 succeeded\n`, table)
+}
+
+// inPhases gives each run the next phase.
+func inPhases(results []Result) []Result {
+	for i := range results {
+		results[i].Run.Phase = &run.Phase{Part: i % run.Phases, Period: 5 * time.Second, Shift: time.Second}
+		results[i].Run.Replay = fmt.Sprintf("muster simulate lost.yaml --seed %d --as-nacos", i+1)
+	}
+	return results
+}
+
+func TestWhatIfRecommendsOnlyAfterAllPhases(t *testing.T) {
+	all := slices.Repeat([]float64{31}, run.Phases)
+	missed := inPhases(runsWith("lease=2m", 121))
+	_, answer := whatIf(t, inPhases(runsWith("lease=30s", all[1:]...)), missed)
+	assert.Equal(t,
+		"no recommendation yet: lease=30s may miss an objective in another phase; add --seeds 8 to try them all", answer)
+
+	proven := inPhases(runsWith("lease=30s", all...))
+	_, answer = whatIf(t, proven, missed)
+	assert.Equal(t, "all objectives are met with lease=30s", answer)
+
+	proven[0].Omitted = []run.Omission{{Kind: run.MayCome, What: "a node forgets", Why: "the run is short"}}
+	table, answer := whatIf(t, proven, missed)
+	assert.Contains(t, table, "may still come in 1 of 9 runs: a node forgets")
+	assert.Equal(t, "all objectives are met with lease=30s, but the runs end before a timer that their faults may start",
+		answer)
+}
+
+func TestAResultSaysHowManyPhasesItCovers(t *testing.T) {
+	for seeds, want := range map[int]string{
+		1:          `1 of 8 phases.*1 s later than written\n +phases +muster simulate lost.yaml --as-nacos --seeds 8\n`,
+		3:          `these seeds cover 3 of 8 phases.*--seeds 8\n`,
+		run.Phases: "",
+	} {
+		var out strings.Builder
+		require.NoError(t, Table(&out, inPhases(runsWith("", slices.Repeat([]float64{31}, seeds)...)), false))
+		assert.Regexp(t, want, out.String())
+		assert.Equal(t, want != "", strings.Contains(out.String(), "phases"), out.String())
+	}
 }

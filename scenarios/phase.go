@@ -67,11 +67,15 @@ func (s Scenario) inPhase(seed uint64) (_ Scenario, phase *run.Phase) {
 	if first, exists := s.firstEvent(); s.Shift != nil {
 		shift = *s.Shift
 	} else if exists {
+		offset := offsetIn(s.ShiftWithin, position)
 		if !s.disturbsStart() {
-			shift = modulo(offsetIn(s.ShiftWithin, position)-first, s.ShiftWithin)
+			shift = modulo(offset-first, s.ShiftWithin)
 		}
 		reference = first + shift
 		phase = &run.Phase{Part: int(position * run.Phases), Period: s.ShiftWithin, Shift: shift}
+		if s.ShiftWithin%shortPeriod == 0 { // the server's checks of heartbeats have a short period
+			position = float64(offset%shortPeriod) / float64(shortPeriod)
+		}
 	}
 	if l := &s.Load; l.HeartbeatPhase == 0 && l.EphemeralClients > 0 && l.BeatInterval > 0 {
 		// With this factor, eight seeds form the lattice that covers all pairs of the two phases most evenly.

@@ -139,7 +139,7 @@ func TestARunOutlastsTheTimersOfItsFaults(t *testing.T) {
 		"a long lease":       {text: kill + missing + "load: {lease: 8m}", timer: timer, outlasts: 8 * time.Minute},
 		"an outage":          {text: kill + outage, timer: timer, outlasts: timer, keepsCalls: true},
 		"no objectives":      {text: kill, timer: timer},
-		"no fault":           {text: missing, timer: timer},
+		"no fault":           {text: missing + "plan: []", timer: timer},
 		"a long own length":  {text: kill + missing + "lasts: 4m", timer: timer},
 		"a short own length": {text: kill + missing + "lasts: 2m", timer: timer, mayStillCome: effect + ", up to 180 s"},
 		"a timer of an hour": {text: kill + missing, timer: time.Hour, mayStillCome: effect + ", up to 3600 s"},
