@@ -152,7 +152,8 @@ func TestEffectsOfSettings(t *testing.T) {
 		got, err := registries.Assess(registry, c.tuning)
 		require.NoError(t, err)
 		c.effect.Applied, c.effect.Ignored = c.tuning, settings{}
-		got.Given, got.Changes = nil, nil // TestNoSettingIsHidden has them
+		got.Given, got.Changes = nil, nil                 // TestNoSettingIsHidden has them
+		got.Period, got.Timer, got.TimerEffect = 0, 0, "" // TestTimersFollowTheSettings has them
 		assert.Equal(t, c.effect, got, "%s %v", c.registry, c.tuning)
 	}
 }
