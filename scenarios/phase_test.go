@@ -127,7 +127,7 @@ func TestARunOutlastsTheTimersOfItsFaults(t *testing.T) {
 	const kill = "plan: [{at: 30s, fault: {kind: kill, on: [any]}}]\n"
 	const missing, effect = "objectives: {live_missing: 0s}\n", "a node forgets"
 	const outage = "objectives: {write_outage: 5s}"
-	const short, timer = 120 * time.Second, 3 * time.Minute
+	const timer = 3 * time.Minute
 	for name, c := range map[string]struct {
 		text         string
 		timer        time.Duration
@@ -151,7 +151,7 @@ func TestARunOutlastsTheTimersOfItsFaults(t *testing.T) {
 		} else {
 			assert.Greater(t, after.Lasts, 30*time.Second+c.outlasts, name)
 		}
-		assert.Equal(t, c.keepsCalls, after.Load.Stop > short, name)
+		assert.Equal(t, c.keepsCalls, after.Load.Stop > before.Load.Stop, name)
 		if c.mayStillCome == "" {
 			assert.Empty(t, omitted, name)
 		} else if assert.Len(t, omitted, 1, name) {
