@@ -83,6 +83,8 @@ type Assessor func(registries.Tuning) (registries.Effect, error)
 type SettingsFile struct {
 	// Safe holds the settings that muster may give to its nodes.
 	Safe map[string]string
+	// Undecided holds the cause for each setting whose value the file does not decide. A scenario must set it.
+	Undecided map[string]string
 	// Summary says what became of the file's settings, if some nodes got those in applied.
 	Summary func(applied map[string]string, nodes int) []run.Omission
 }

@@ -97,7 +97,9 @@ type value struct {
 	// text is the content of a string, or another scalar as it was written.
 	text string
 	// plain marks a YAML scalar without quotes, which is also a string: `name: 404`.
-	plain    bool
+	plain bool
+	// block marks a YAML scalar that follows |, and so keeps its lines.
+	block    bool
 	elements []*value
 	members  []member
 }

@@ -90,6 +90,7 @@ func (e *expansion) convert(node *yaml.Node, depth int) (*value, error) {
 		return nil, v.errorf("the aliases expand to too much text; the limit is %d MiB", MaxSize>>20)
 	case node.Kind == yaml.ScalarNode && supported:
 		v.kind, v.text, v.plain = scalar, node.Value, node.Style == 0
+		v.block = node.Style == yaml.LiteralStyle
 	case depth > MaxDepth: // also an alias inside its own anchor
 		return nil, tooDeep(v.position)
 	case node.Kind == yaml.SequenceNode && node.ShortTag() == "!!seq":

@@ -1,6 +1,8 @@
 package consul
 
 import (
+	"cmp"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -21,8 +23,9 @@ var file = &registries.SettingsFile{
 	Replaced: manual.Ignoring(map[string]string{
 		manual.Addresses: `node_* disable_host_node_id bind_addr client_addr advertise_addr* server bootstrap
 			bootstrap_expect retry_join* start_join* ports.* addresses.* datacenter primary_* serf_* tagged_addresses.*
-			translate_wan_addrs unix_sockets.* auto_config.* auto_reload_config disable_update_check`,
-		manual.Storage: "data_dir pid_file raft_boltdb.* raft_logstore.* snapshot_agent.* license_path",
+			translate_wan_addrs unix_sockets.* auto_config.* auto_reload_config disable_update_check
+			CONSUL_BIND_* CONSUL_CLIENT_* CONSUL_NODE_NAME CONSUL_RETRY_JOIN* CONSUL_DATACENTER`,
+		manual.Storage: "data_dir pid_file raft_boltdb.* snapshot_agent.* license_path config_file config_dir dev",
 		manual.Logins: `acl* encrypt* auto_encrypt.* tls* verify_* ca_file ca_path cert_file key_file server_name
 			disable_keyring_file enable_agent_tls_for_checks`,
 		manual.Logs: "log_* telemetry.* enable_syslog syslog_facility enable_debug audit.*",
@@ -34,10 +37,71 @@ var file = &registries.SettingsFile{
 		"muster runs no command, check or watch of a file": `service* check check.* checks* watches*
 			enable_script_checks enable_local_script_checks disable_remote_exec`,
 		manual.SharedAddress: connectionLimit,
+		tooNew:               newerNames,
 	}),
-	Normalize: func(name, value string) (string, string) { return strings.ToLower(name), value },
+	Interpret: interpret, Launch: launch,
 	Members: func(settings map[string]string) int {
 		expected, _ := strconv.Atoi(settings["bootstrap_expect"]) // 0 if it is not set
 		return expected
 	},
 }
+
+// release is the one release of Consul that muster can build.
+const release = "1.12.9"
+
+// newerNames are the settings that later releases have added, and tooNew is why they are not applied.
+const (
+	newerNames = `raft_prevote_disabled raft_logstore raft_logstore.* limits.request_limits.* server_rejoin_age_max
+		performance.grpc_keepalive_* performance.enable_xds_load_balancing locality.* xds.* cloud.* reporting.*
+		experiments default_intention_policy disable_kv_key_validation`
+	tooNew = "it is too new for Consul " + release + ", which muster runs; your servers may behave differently"
+)
+
+var launch = registries.Launch{
+	Names: []string{"consul"}, Program: regexp.MustCompile(`(^|/)consul(\.exe)?$`), Subcommand: "agent",
+	Tools: regexp.MustCompile(`(^|/)(consul|acl|config|connect|join|keygen|kv|members|services|snapshot|tls|watch)$`),
+	Serves: func(settings map[string]string) bool {
+		return settings["server"] == "true" || settings["server"] == "server" || settings["dev"] == "true"
+	},
+	Agents: true,
+	Switches: strings.Fields(`server dev ui bootstrap rejoin syslog log-json enable-script-checks
+		enable-local-script-checks disable-host-node-id disable-keyring-file auto-reload-config`),
+	Fragment: "hcl", FileOptions: []string{"config_file", "config_dir"},
+	Files: regexp.MustCompile(`^(/consul/config|/opt/bitnami/consul/conf)/[^/]*\.(hcl|json)$`),
+	Images: []registries.Image{
+		{
+			Repository: regexp.MustCompile(`bitnami.*/consul$`), Texts: localConfig,
+			Settings: manual.Pairs(`CONSUL_RAFT_MULTIPLIER=` + raftMultiplier + ` CONSUL_AGENT_MODE=server
+				CONSUL_BOOTSTRAP_EXPECT=bootstrap_expect`),
+			Defaults: map[string]string{raftMultiplier: "1", "server": "server"},
+		},
+		{Repository: regexp.MustCompile(`^(docker\.io/)?(library/|hashicorp/)?consul(-enterprise)?$`), Texts: localConfig},
+	},
+	Chart: map[string]string{"raftMultiplier": raftMultiplier},
+}
+
+var localConfig = map[string]registries.Syntax{"CONSUL_LOCAL_CONFIG": registries.JSON}
+
+// flags holds the key for each flag that is not just that key with hyphens.
+var flags = manual.Pairs(`rejoin=rejoin_after_leave node=node_name bind=bind_addr client=client_addr
+	advertise=advertise_addr advertise-wan=advertise_addr_wan join=start_join join-wan=start_join_wan
+	http-port=ports.http https-port=ports.https grpc-port=ports.grpc dns-port=ports.dns server-port=ports.server
+	recursor=recursors syslog=enable_syslog`)
+
+// interpret is a registries.SettingsFile.Interpret.
+func interpret(given registries.Given) registries.Taken {
+	taken := registries.Taken{Name: strings.ToLower(given.Name), Value: given.Value}
+	switch given.Source {
+	case registries.FromVariable:
+		return manual.OtherVariable(given)
+	case registries.FromFlag:
+		taken.Name = cmp.Or(flags[given.Name], strings.ReplaceAll(given.Name, "-", "_"))
+		if slices.Contains(names, taken.Name) && !slices.Contains(timingFlags, given.Name) {
+			taken.Refused = "Consul has no flag for " + taken.Name + "; write it in a file, or after -hcl"
+		}
+	}
+	return taken
+}
+
+// timingFlags are the flags of the settings in names.
+var timingFlags = strings.Fields("rejoin retry-interval default-query-time max-query-time log-level")

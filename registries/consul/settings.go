@@ -110,13 +110,16 @@ func (Registry) Assess(tuning registries.Tuning) (registries.Effect, error) {
 
 // read reads a tuning, with the fragments of HCL among its arguments, and adds muster's own settings.
 func read(tuning registries.Tuning) *manual.Reading {
-	usable := known
+	unusable := map[string]string{}
 	if tuning.Simulated {
-		usable.Ignored = manual.Ignoring(map[string]string{
-			"muster finds the leader of simulated nodes in their usual log": "log_level log_json",
-		})
-		maps.Copy(usable.Ignored, known.Ignored)
+		unusable["muster finds the leader of simulated nodes in their usual log"] = "log_level log_json"
 	}
+	if tuning.Version == release {
+		unusable[tooNew] = newerNames
+	}
+	usable := known
+	usable.Ignored = manual.Ignoring(unusable)
+	maps.Copy(usable.Ignored, known.Ignored)
 	r := usable.Read(tuning)
 	arguments := wanBlock.ReplaceAllString(strings.Join(tuning.Arguments, " "), "")
 	for _, found := range slices.Backward(assignment.FindAllStringSubmatch(arguments, -1)) {

@@ -1,6 +1,7 @@
 package nacos
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -25,10 +26,11 @@ var file = &registries.SettingsFile{
 	Replaced: manual.SpringReplaced(map[string]string{
 		manual.Addresses: `nacos.server.* nacos.inetutils.* nacos.member.list nacos.standalone nacos.functionMode
 			nacos.deployment.* nacos.core.member.lookup.* nacos.core.member.meta.* nacos.core.address-server.*
-			nacos.core.snowflake.* address.server.* nacos.remote.grpc.listen.*`,
-		manual.Storage: "db.* nacos.home embeddedStorage nacos.persistence.* nacos.plugin.datasource.*",
+			nacos.core.snowflake.* address.server.* nacos.remote.grpc.listen.* nacos.servers
+			nacos.replicas nacos.application.port mode prefer.host.mode`,
+		manual.Storage: "db.* nacos.home embeddedStorage nacos.persistence.* nacos.plugin.datasource.* mysql.*",
 		manual.Logins: `nacos.core.auth.* nacos.plugin.auth.* nacos.security.* nacos.remote.server.rpc.tls.*
-			nacos.remote.peer.rpc.tls.*`,
+			nacos.remote.peer.rpc.tls.* nacos.auth.*`,
 		manual.Logs: "nacos.logs.* nacos.prometheus.*",
 	}),
 	Unused: manual.SpringUnused(map[string]string{
@@ -37,5 +39,36 @@ var file = &registries.SettingsFile{
 		"only Nacos 1 reads it": `nacos.naming.distro.taskDispatch* nacos.naming.distro.batchSyncKeyCount
 			nacos.naming.distro.syncRetryDelay nacos.naming.distro.initDataRatio nacos.naming.empty-service.clean.*`,
 	}),
-	Members: func(settings map[string]string) int { return manual.Entries(settings["nacos.member.list"]) },
+	Members: func(settings map[string]string) int {
+		return max(manual.Entries(settings["nacos.member.list"]), manual.Entries(settings["nacos.servers"]))
+	},
+	Words: strings.Fields("graceful immediate ReadOnlySafe ReadOnlyLeaseBased"), Interpret: interpret,
+	Launch: registries.Launch{
+		Names:   []string{"nacos"},
+		Program: regexp.MustCompile(`(^|/)(nacos-server\.jar|docker-startup\.sh|nacos[^/]*/bin/startup\.sh)$`),
+		Java:    true, FileOptions: manual.SpringFileOptions,
+		Files: regexp.MustCompile(`/(application(-[\w-]+)?\.(properties|ya?ml)|init\.d/custom\.properties)$`),
+		Images: []registries.Image{
+			{
+				Repository: regexp.MustCompile(`(^|/)nacos/nacos-server$`), IgnoresArguments: true,
+				Options: []string{"JAVA_OPT"}, Arguments: []string{"JAVA_OPT_EXT"},
+			},
+			{Options: []string{"JAVA_OPTS", "JVM_OPTS"}},
+		},
+	},
+}
+
+var spring = manual.Spring{
+	Names:    known.Names,
+	Switches: []string{expireInstance, cleanServices, warmup, "nacos.core.param.check.enabled"},
+}
+
+// interpret is a registries.SettingsFile.Interpret.
+func interpret(given registries.Given) registries.Taken {
+	taken := spring.Interpret(given)
+	isDerived := given.Source == registries.FromVariable && taken.Name != given.Name
+	if isDerived && tunable(taken.Name) && !slices.Contains(spring.Names, taken.Name) {
+		taken.Ignored = "muster cannot tell which setting the variable is; write that in cluster.settings"
+	}
+	return taken
 }

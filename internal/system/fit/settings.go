@@ -43,14 +43,20 @@ func Configure(
 	if err != nil {
 		return scenario, nil, fmt.Errorf("%s: %s: %w", cmp.Or(scenario.File, scenario.Name), fieldSettingsFile, err)
 	}
+	for _, name := range slices.Sorted(maps.Keys(file.Undecided)) {
+		if !overrides(d, *c, name, "") {
+			return scenario, nil, fmt.Errorf("%s: %s; write one plain value there, or set %s in cluster.settings or "+
+				"with --vary", path, file.Undecided[name], name)
+		}
+		summary = append(summary, overridden(name))
+	}
 	own, taken := c.Settings, map[string]string{}
 	for _, name := range slices.Sorted(maps.Keys(file.Safe)) {
 		if !overrides(d, *c, name, file.Safe[name]) {
 			taken[name] = file.Safe[name]
 			continue
 		}
-		summary = append(summary,
-			run.Omission{Kind: run.NotApplied, What: name + " of the file", Why: "the scenario or --vary sets it"})
+		summary = append(summary, overridden(name))
 	}
 	if len(taken) > 0 {
 		c.Settings = maps.Clone(taken)
@@ -67,6 +73,11 @@ func Configure(
 		summary[i].OfSettings = true
 	}
 	return scenario, summary, err
+}
+
+// overridden says that a scenario replaces a setting of its file.
+func overridden(name string) run.Omission {
+	return run.Omission{Kind: run.NotApplied, What: name + " of the file", Why: "the scenario or --vary sets it"}
 }
 
 // overrides reports whether a cluster gives all its nodes a setting in any spelling, other than with this very value.

@@ -1,28 +1,89 @@
 package source
 
 import (
+	"bytes"
 	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
 	"fmt"
+	"io"
+	"os/exec"
+	"sync"
+	"time"
 
+	"muster/internal/harness/programs"
 	"muster/internal/system"
 	"muster/internal/system/source/settingsfile"
+	"muster/model/text"
 	"muster/registries"
 	"muster/registries/nacos"
 )
 
-// readSettings reads a server's own file of settings.
+// readSettings reads a file with a server's settings.
 func readSettings(server system.Server, path string) (none system.SettingsFile, _ error) {
-	owner := cmp.Or[registries.Registry](server.Driver, nacos.Registry{})
-	if owner.Facts().SettingsFile == nil {
+	owner := cmp.Or[registries.Registry](server.Driver, nacos.Registry{}).Facts()
+	if owner.SettingsFile == nil {
 		return none, fmt.Errorf("muster cannot read the files of %s; write its settings in cluster.settings",
-			owner.Facts().Name)
+			owner.Name)
 	}
-	file, err := settingsfile.Read(path, owner)
+	content, err := loadSettings(path)
+	if err != nil {
+		return none, err
+	}
+	file, err := parseSettings(owner.Name, path, content)
 	if err != nil {
 		return none, err
 	}
 	if _, err := server.Settings.Assess(registries.Tuning{Settings: file.Safe}); err != nil {
 		return none, fmt.Errorf("%s: %w", path, err)
 	}
-	return system.SettingsFile{Safe: file.Safe, Summary: file.Summary}, nil
+	return system.SettingsFile{Safe: file.Safe, Undecided: file.Undecided, Summary: file.Summary}, nil
+}
+
+// maxSettingsSize limits a file of settings, in bytes.
+const maxSettingsSize = 1 << 20
+
+// loadSettings returns the bytes of a file of settings.
+func loadSettings(path string) ([]byte, error) {
+	file, err := text.Open(path, maxSettingsSize)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	if info, err := file.Stat(); err == nil && info.IsDir() {
+		return nil, fmt.Errorf("%s is a folder; name the file that has the server's timing", path)
+	}
+	raw, err := io.ReadAll(io.LimitReader(file, maxSettingsSize+1)) // a pipe has no size
+	if len(raw) > maxSettingsSize {
+		return nil, fmt.Errorf("%s: the file is too large; the limit is %d MiB", path, maxSettingsSize>>20)
+	}
+	return raw, err
+}
+
+// settingsProgram builds cmd/settings, and returns its path.
+var settingsProgram = sync.OnceValues(func() (string, error) { return programs.Tool(context.Background(), "settings") })
+
+// parseSettings has cmd/settings read the content of a registry's file.
+func parseSettings(registry, path string, content []byte) (settingsfile.File, error) {
+	var result struct {
+		File  settingsfile.File
+		Error string
+	}
+	program, err := settingsProgram()
+	if err != nil {
+		return result.File, err
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	defer cancel()
+	command := exec.CommandContext(ctx, program, registry, path)
+	command.Stdin = bytes.NewReader(content)
+	output, err := command.Output()
+	if err := cmp.Or(err, json.Unmarshal(output, &result)); err != nil {
+		return result.File, fmt.Errorf("reading %s: %w", path, err)
+	}
+	if result.Error != "" {
+		return result.File, errors.New(result.Error)
+	}
+	return result.File, nil
 }

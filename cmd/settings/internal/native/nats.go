@@ -1,4 +1,4 @@
-package main
+package native
 
 import (
 	"fmt"
@@ -9,6 +9,9 @@ import (
 	"strings"
 
 	"github.com/nats-io/nats-server/v2/conf"
+
+	"muster/cmd/settings/internal/value"
+	"muster/registries"
 )
 
 var (
@@ -16,54 +19,61 @@ var (
 	directive = regexp.MustCompile(`(?im)(^|[\s{,;])include[ \t]+("[^"\n]*"|'[^'\n]*'|[^\s;,}"']+)`)
 	keyword   = regexp.MustCompile(`(?i)include`)
 	variable  = regexp.MustCompile(`\$(\w+)`)
+	// simple matches the values of variables that a setting can use, and that cannot break the syntax.
+	simple = regexp.MustCompile(`^(\d{1,15}([KMGT]i?B?|[hms]|ms)?|"[\w.]+"|true|false)$`)
 )
 
 // disarmed replaces the keyword include, at which the parser would open a file.
 const disarmed = "inclusion"
 
 // parseNATS parses the configuration of nats-server, with its own parser. An include becomes the setting include, and
-// a variable that the text does not define becomes ${NAME}.
-func parseNATS(text string) ([][]leaf, error) {
+// a variable that is defined nowhere becomes value.Unset.
+func parseNATS(text string, variables value.Lookup) ([][]Leaf, error) {
 	text = keyword.ReplaceAllString(directive.ReplaceAllString(text, "${1}include: true"), disarmed)
 	for _, found := range variable.FindAllStringSubmatch(text, -1) {
-		if err := os.Setenv(found[1], `"${`+found[1]+`}"`); err != nil { // where the parser looks last
+		given, _ := variables(found[1])
+		if given = value.Clean(given); !simple.MatchString(given) {
+			given = `"` + value.Unset + `"`
+		}
+		if err := os.Setenv(found[1], given); err != nil { // where the parser looks last
 			return nil, err
 		}
 	}
 	parsed, err := conf.ParseWithChecks(text)
 	if err != nil {
-		return nil, err
+		return nil, invalid(registries.NATS, err)
 	}
-	return [][]leaf{leavesOfNATS("", parsed)}, nil
+	return [][]Leaf{leavesOfNATS("", 1, parsed)}, nil
 }
 
 // token is a value with what the parser knows about it.
 type token interface {
 	Value() any
 	IsUsedVariable() bool
+	Line() int
 }
 
-// leavesOfNATS returns the settings in a value, which has a key.
-func leavesOfNATS(key string, value any) (leaves []leaf) {
-	switch value := value.(type) {
+// leavesOfNATS returns the settings in a value, which has a key and a line.
+func leavesOfNATS(key string, line int, parsed any) (leaves []Leaf) {
+	switch parsed := parsed.(type) {
 	case token:
-		if value.IsUsedVariable() && definesVariable(key) {
+		if parsed.IsUsedVariable() && definesVariable(key) {
 			return nil
 		}
-		return leavesOfNATS(key, value.Value())
+		return leavesOfNATS(key, parsed.Line(), parsed.Value())
 	case map[string]any:
-		for _, name := range slices.Sorted(maps.Keys(value)) {
+		for _, name := range slices.Sorted(maps.Keys(parsed)) {
 			if name == disarmed {
-				leaves = append(leaves, leaf{"include", "true"})
+				leaves = append(leaves, leafAt(line, "include", "true"))
 			} else {
-				leaves = append(leaves, leavesOfNATS(below(key, name), value[name])...)
+				leaves = append(leaves, leavesOfNATS(below(key, name), line, parsed[name])...)
 			}
 		}
 		return leaves
 	case []any:
-		return []leaf{{key, list}}
+		return []Leaf{leafAt(line, key, list)}
 	}
-	return []leaf{{key, fmt.Sprint(value)}}
+	return []Leaf{leafAt(line, key, fmt.Sprint(parsed))}
 }
 
 // definesVariable reports whether a key that others refer to is only a variable. Those are in capitals by convention,

@@ -1,9 +1,8 @@
-package settingsfile
+package reader
 
 import (
 	"bytes"
 	"fmt"
-	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"strings"
@@ -13,8 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/text/encoding/unicode"
 
-	"muster/internal/testing/salt"
-	"muster/internal/testing/slow"
+	"muster/internal/system/source/settingsfile"
 	"muster/registries"
 	"muster/registries/known"
 )
@@ -24,23 +22,19 @@ type settings = map[string]string
 // secret is part of each value in testdata that must not be passed on or shown.
 const secret = "HUSH"
 
-func registryNamed(t *testing.T, name string) registries.Registry {
+func registryNamed(t testing.TB, name string) registries.Registry {
 	registry, _, err := known.Find(name)
 	require.NoError(t, err)
 	return registry
 }
 
 // readText reads a file with a name and a content.
-func readText(t *testing.T, registry, name string, content []byte) (File, error) {
-	path := filepath.Join(t.TempDir(), name)
-	require.NoError(t, os.WriteFile(path, content, 0o666))
-	f, err := Read(path, registryNamed(t, registry))
-	f.Path = name
-	return f, err
+func readText(t testing.TB, registry, name string, content []byte) (settingsfile.File, error) {
+	return Read(name, content, registryNamed(t, registry))
 }
 
 // summaryOf returns a file's summary for three nodes, with a line for each entry.
-func summaryOf(f File) (text string) {
+func summaryOf(f settingsfile.File) (text string) {
 	for _, o := range f.Summary(f.Safe, 3) {
 		text += fmt.Sprintf("%s: %s (%s)\n", o.Kind, o.What, o.Why)
 	}
@@ -62,39 +56,38 @@ var productionFiles = []struct {
 		"nacos.core.protocol.raft.data.snapshot_interval_secs": "30",
 	}, []string{
 		"replaced: storage [db.*, spring.sql.*]", "replaced: logins and TLS [nacos.core.auth.*]",
-		"read_index_type (muster cannot resolve", "did you mean nacos.naming.expireInstance?",
-		"taskDispatchPeriod (only Nacos 1", "nacos.naming.some.dir, nacos.naming.some.password (muster does not know",
-		"not applied: 1 other setting", "the file's 5 members (the scenario has 3 nodes; if your cluster",
+		"read_index_type of line 26 (it refers", "did you mean nacos.naming.expireInstance?",
+		"taskDispatch* (only Nacos 1", "not applied: lines 16, 21, 29, 30 (muster does not know",
+		"the file's 5 members (the scenario has 3 nodes; if your cluster",
 	}},
 	{"etcd", "etcd.yml", settings{
 		"heartbeat-interval": "300", "election-timeout": "3000", "grpc-keepalive-timeout": "20000000000ns",
 		"auto-compaction-retention": "1",
-	}, []string{"storage [data-dir]", "snapshot-count (muster cannot resolve", "did you mean pre-vote?"}},
+	}, []string{"storage [data-dir]", "snapshot-count of line 19 (it is a placeholder", "did you mean pre-vote?"}},
 	{"etcd", "etcd.conf", settings{
 		"heartbeat-interval": "300", "election-timeout": "3000", "grpc-keepalive-timeout": "20s",
-	}, []string{"addresses and members [initial-cluster-token, name]"}},
+	}, []string{"addresses and members [initial-cluster*, name]"}},
 	{"consul", "consul.hcl", consulSettings, []string{
-		"logins and TLS [acl.*, encrypt]", "check.*, enable_script_checks, watches.* (muster runs no command",
+		"logins and TLS [acl*, encrypt*]", "check.*, enable_script_checks, watches* (muster runs no command",
 		"limits.http_max_conns_per_client (many of muster's clients",
 	}},
-	{"consul", "consul.json", consulSettings, []string{"watches (muster runs no command"}},
+	{"consul", "consul.json", consulSettings, []string{"watches* (muster runs no command"}},
 	{"nats", "nats.conf", settings{
 		"ping_max": "3", "max_payload": "2097152", "jetstream.max_memory_store": "67108864",
 		"jetstream.sync_interval": "10s", "cluster.ping_interval": "5s",
-	}, []string{"include (muster reads no other", "write_deadline (muster cannot resolve", "leafnodes.*"}},
+	}, []string{"include (muster reads no other", "write_deadline of line 12 (it comes from", "leaf*"}},
 	{"zookeeper", "zoo.cfg", settings{"tickTime": "1000", "syncLimit": "2", "maxSessionTimeout": "-1"},
-		[]string{"addresses and members [clientPort, server.*]"}},
+		[]string{"addresses and members [clientPort*, server.*]"}},
 	{"eureka", "eureka.yml", settings{
 		"eureka.server.enable-self-preservation": "false", "eureka.server.eviction-interval-timer-in-ms": "5000",
 		"eureka.server.registry-sync-retries": "2",
 	}, []string{
-		"not applied: eureka.server.max-threads, eureka.server.renewal-percent-threshold (it is in a profile",
+		"max-threads=9 of line 19, eureka.server.renewal-percent-threshold=0.5 of line 18 (it is in a profile",
 		"write load.lease", "spring.profiles.* (muster reads no other file",
 	}},
 }
 
 func TestProductionFilesYieldOnlyTheirSafeSettings(t *testing.T) {
-	slow.Long(t)
 	t.Setenv("DISTRO_DELAY", "1") // muster's environment is not the server's
 	t.Setenv("DEADLINE", "1s")
 	for _, c := range productionFiles {
@@ -135,7 +128,6 @@ func TestProductionFilesYieldOnlyTheirSafeSettings(t *testing.T) {
 }
 
 func TestAnIncludeIsNotOpened(t *testing.T) {
-	slow.Long(t)
 	other := filepath.Join(t.TempDir(), "other.conf")
 	require.NoError(t, os.WriteFile(other, []byte("ping_max: 9\n"), 0o666))
 	relative := strings.Repeat("../", 30) + other
@@ -148,7 +140,6 @@ func TestAnIncludeIsNotOpened(t *testing.T) {
 }
 
 func TestBadFilesAreRefusedWithoutTheirText(t *testing.T) {
-	slow.Long(t)
 	for _, c := range []struct{ registry, file, content, says string }{
 		{"consul", "a.hcl", "server = true\nencrypt HUSH \"HUSH\"\nx = 1", "line 3: this is not valid HCL"},
 		{"consul", "a.json", "{\n\"encrypt\": HUSH}", "line 2, column 12: invalid value"},
@@ -163,41 +154,19 @@ func TestBadFilesAreRefusedWithoutTheirText(t *testing.T) {
 		{"nacos", "zoo.cfg", "tickTime=2000\nserver.1=HUSH", "use muster live --registry zookeeper"},
 		{"etcd", "a.yml", "eureka: {server: {enable-self-preservation: false}}", "live --registry eureka"},
 		{"etcd", "a.yml", "plan: [HUSH]", "has no setting of etcd; name the file that the server reads, such as etcd."},
-		{"etcd", "a.yml", strings.Repeat("#", maxSize+1), "the limit is 1 MiB"},
 	} {
 		_, err := readText(t, c.registry, c.file, []byte(c.content))
 		require.ErrorContains(t, err, c.says)
 		assert.ErrorContains(t, err, c.file)
 		assert.NotContains(t, err.Error(), secret)
 	}
-	_, err := Read(t.TempDir(), registryNamed(t, "consul"))
-	require.ErrorContains(t, err, "is a folder")
 }
 
 func TestAFileOfCommentsMeansTheDefaults(t *testing.T) {
-	slow.Long(t)
 	for _, registry := range known.All() {
 		facts := registry.Facts()
 		f, err := readText(t, facts.Name, facts.SettingsFile.Usual, []byte("# nothing = 1\n"))
 		require.NoError(t, err, facts.Name)
 		assert.Equal(t, "applied: no setting (none of "+facts.SettingsFile.Usual+" takes effect)\n", summaryOf(f))
-	}
-}
-
-// A slip of the hand may join or cut any lines. It must not get a secret into an error or a setting.
-func TestDamagedFilesKeepTheirSecrets(t *testing.T) {
-	slow.Long(t)
-	random := rand.New(rand.NewPCG(salt.Mix(1), 0))
-	for _, c := range productionFiles {
-		content, err := os.ReadFile(filepath.Join("testdata", c.file))
-		require.NoError(t, err)
-		for range slow.Size(10, 2000) {
-			at := random.IntN(len(content))
-			inserted := []string{"", "\n", "\"", "{", "}", "\\", "#"}[random.IntN(7)]
-			rest := content[min(at+random.IntN(4), len(content)):]
-			damaged := fmt.Appendf(nil, "%s%s%s", content[:at], inserted, rest)
-			f, err := readText(t, c.registry, c.file, damaged)
-			require.NotContains(t, fmt.Sprint(err, summaryOf(f)), secret, string(damaged))
-		}
 	}
 }

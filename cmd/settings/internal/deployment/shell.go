@@ -1,0 +1,278 @@
+package deployment
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"mvdan.cc/sh/v3/syntax"
+
+	"muster/cmd/settings/internal/value"
+)
+
+// script is the state of a shell script that is being followed. Both sides of each condition are followed, and what
+// either assigns is marked as value.Computed.
+type script struct {
+	trace *Trace
+	text  value.Text
+	start Call
+	depth int
+	// variables are all that were assigned, and exported names those that programs get.
+	variables []Variable
+	exported  map[string]bool
+	// conditional is set while the statements may or may not run.
+	conditional bool
+	// length is that of all expanded words, in bytes.
+	length int
+}
+
+// boundary separates the words that one word of a script expands to.
+const boundary = "\x00"
+
+// run adds the calls of a script that a call starts with some arguments.
+func (t *Trace) run(text value.Text, start Call, arguments []value.Text, depth int) {
+	file, err := syntax.NewParser().Parse(strings.NewReader(text.Value), "")
+	if err != nil {
+		t.Rest = append(t.Rest, text)
+		t.Unseen = append(t.Unseen, text.Line)
+		return
+	}
+	s := &script{trace: t, text: text, start: start, depth: depth, exported: map[string]bool{}}
+	s.variables = slices.Clone(start.Variables)
+	for _, v := range start.Variables {
+		s.exported[v.Name] = true
+	}
+	var joined []string
+	for _, argument := range arguments {
+		joined = append(joined, argument.Value)
+	}
+	s.variables = append(s.variables, Variable{"@", text.With(strings.Join(joined, boundary))})
+	for _, statement := range file.Stmts {
+		s.statement(statement)
+	}
+	for _, v := range s.variables[len(start.Variables):] {
+		t.Rest = append(t.Rest, v.With(v.Name+"="+v.Value))
+	}
+}
+
+func (s *script) at(node syntax.Node, text string) value.Text {
+	return value.Text{Value: text, Line: s.text.LineOf(int(node.Pos().Line()))}
+}
+
+func (s *script) statement(statement *syntax.Stmt) {
+	switch command := statement.Cmd.(type) {
+	case nil:
+	case *syntax.CallExpr:
+		s.call(command, statement.Redirs)
+	case *syntax.DeclClause:
+		for _, assignment := range command.Args {
+			s.assign(assignment, command.Variant.Value == "export")
+		}
+	case *syntax.BinaryCmd:
+		s.statement(command.X)
+		if command.Op == syntax.OrStmt || isTest(command.X) {
+			s.perhaps(command.Y)
+		} else {
+			s.statement(command.Y)
+		}
+	case *syntax.Block:
+		for _, inner := range command.Stmts {
+			s.statement(inner)
+		}
+	default:
+		s.perhaps(command)
+	}
+}
+
+var testProgram = regexp.MustCompile(`^(\[|test|grep)$`)
+
+// isTest reports whether a statement is there to decide something, and not expected to succeed.
+func isTest(statement *syntax.Stmt) bool {
+	switch command := statement.Cmd.(type) {
+	case *syntax.CallExpr:
+		return len(command.Args) > 0 && testProgram.MatchString(command.Args[0].Lit())
+	case *syntax.BinaryCmd:
+		return isTest(command.X) || isTest(command.Y)
+	case *syntax.DeclClause:
+		return false
+	}
+	return true
+}
+
+// perhaps follows the statements in a node that may or may not run.
+func (s *script) perhaps(node syntax.Node) {
+	before := s.conditional
+	s.conditional = true
+	syntax.Walk(node, func(inner syntax.Node) bool {
+		statement, is := inner.(*syntax.Stmt)
+		if is {
+			s.statement(statement)
+		}
+		return !is
+	})
+	s.conditional = before
+}
+
+var field = regexp.MustCompile(`[^\s\x00]+`)
+
+// uncertain marks each word of a text as computed.
+func uncertain(text string) string { return field.ReplaceAllString(text, "${0}"+value.Computed) }
+
+func (s *script) assign(assignment *syntax.Assign, export bool) {
+	if assignment.Name == nil {
+		return
+	}
+	name := assignment.Name.Value
+	s.exported[name] = s.exported[name] || export
+	if assignment.Naked {
+		return
+	}
+	former, _ := Lookup(s.variables)(name)
+	text := s.expand(assignment.Value, true)
+	if assignment.Array != nil {
+		for _, element := range assignment.Array.Elems {
+			text += boundary + s.expand(element.Value, false)
+		}
+	}
+	if assignment.Append {
+		text = former + text
+	}
+	if s.conditional {
+		added, extends := strings.CutPrefix(text, former)
+		if extends && added != strings.TrimLeft(added, " \t\n"+boundary) {
+			text = former + uncertain(added)
+		} else {
+			text = uncertain(former + " " + text)
+		}
+	}
+	s.variables = append(s.variables, Variable{name, s.at(assignment, text)})
+}
+
+func (s *script) call(command *syntax.CallExpr, redirections []*syntax.Redirect) {
+	if len(command.Args) == 0 {
+		for _, assignment := range command.Assigns {
+			s.assign(assignment, s.exported[exportAll])
+		}
+		return
+	}
+	c := s.start
+	c.Words = nil
+	for _, word := range command.Args {
+		for part := range strings.SplitSeq(s.expand(word, false), boundary) {
+			if value.Clean(part) != "" {
+				c.Words = append(c.Words, s.at(word, part))
+			}
+		}
+	}
+	c.Variables = slices.DeleteFunc(slices.Clone(s.variables), func(v Variable) bool { return !s.exported[v.Name] })
+	for _, assignment := range command.Assigns {
+		text := s.at(assignment, s.expand(assignment.Value, true))
+		c.Variables = append(c.Variables, Variable{assignment.Name.Value, text})
+	}
+	s.redirect(command.Args[0].Lit(), redirections)
+	switch program := command.Args[0].Lit(); {
+	case len(c.Words) == 0:
+	case program == "." || program == "source":
+		s.trace.Unseen = append(s.trace.Unseen, c.Words[0].Line)
+	case program == "unset":
+		for _, word := range c.Words[1:] {
+			s.unset(word)
+		}
+	case program == "set" && len(c.Words) > 1 && exportsAll.MatchString(c.Words[1].Value):
+		s.exported[exportAll] = true
+	default:
+		s.trace.follow(c, s.depth)
+	}
+}
+
+// exportAll is the entry of script.exported for set -a, which exportsAll matches.
+const exportAll = "-a"
+
+var exportsAll = regexp.MustCompile(`^-[a-z]*a`)
+
+func (s *script) unset(name value.Text) {
+	text := ""
+	if s.conditional {
+		text = value.Computed
+	}
+	s.variables = append(s.variables, Variable{name.Value, name.With(text)})
+}
+
+// redirect keeps the here-document of a program. With cat and a target, it is a file.
+func (s *script) redirect(program string, redirections []*syntax.Redirect) {
+	var file File
+	for _, r := range redirections {
+		switch {
+		case r.Hdoc != nil:
+			file.Text = s.at(r.Hdoc, s.expand(r.Hdoc, true))
+			file.Verbatim = s.text.Verbatim
+		case r.Op == syntax.RdrOut:
+			file.Path = s.expand(r.Word, true)
+		}
+	}
+	if file.Value != "" && program == "cat" && file.Path != "" && !s.conditional {
+		s.trace.Files = slices.DeleteFunc(s.trace.Files, func(f File) bool { return f.Path == file.Path })
+		s.trace.Files = append(s.trace.Files, file)
+	} else if file.Value != "" {
+		s.trace.Calls = append(s.trace.Calls, Call{Words: []value.Text{file.With(program), file.Text}})
+	}
+}
+
+// expand returns the value of a word. Unless it is quoted, boundaries replace the spaces of its variables.
+func (s *script) expand(word *syntax.Word, quoted bool) string {
+	if word == nil {
+		return ""
+	}
+	return s.expandParts(word.Parts, quoted)
+}
+
+var (
+	escaped       = regexp.MustCompile(`\\(?:\n|(.))`)
+	quotedEscaped = regexp.MustCompile("\\\\(?:\n|([$`\"\\\\]))")
+	spaces        = regexp.MustCompile(`\s+`)
+)
+
+func (s *script) expandParts(parts []syntax.WordPart, quoted bool) string {
+	var expanded strings.Builder
+	for _, part := range parts {
+		text := value.Computed
+		switch part := part.(type) {
+		case *syntax.Lit:
+			text = escaped.ReplaceAllString(part.Value, "$1")
+			if quoted {
+				text = quotedEscaped.ReplaceAllString(part.Value, "$1")
+			}
+		case *syntax.SglQuoted:
+			text = part.Value
+		case *syntax.DblQuoted:
+			text = s.expandParts(part.Parts, true)
+		case *syntax.ParamExp:
+			if text = s.parameter(part); !quoted {
+				text = spaces.ReplaceAllString(text, boundary)
+			}
+		}
+		if s.length += len(text); s.length > 8*value.MaxLength {
+			text = value.Computed
+		}
+		expanded.WriteString(text)
+	}
+	return expanded.String()
+}
+
+var knownOperator = regexp.MustCompile(`^:?[-=+?]$`)
+
+func (s *script) parameter(p *syntax.ParamExp) string {
+	operator, word := "", ""
+	if p.Exp != nil {
+		operator = p.Exp.Op.String()
+		word = s.expand(p.Exp.Word, true)
+	}
+	index, _ := p.Index.(*syntax.Word)
+	wholeArray := index != nil && index.Lit() == "@"
+	picks := p.Index != nil && !wholeArray
+	transforms := operator != "" && !knownOperator.MatchString(operator)
+	if p.Param == nil || p.Length || p.Excl || p.Slice != nil || p.Repl != nil || picks || transforms {
+		return value.Computed
+	}
+	return value.Parameter(p.Param.Value, operator, word, Lookup(s.variables))
+}

@@ -1,0 +1,194 @@
+package reader
+
+import (
+	"cmp"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"muster/cmd/settings/internal/deployment"
+	"muster/cmd/settings/internal/value"
+	"muster/registries"
+)
+
+// view is what one start of a process would give to the server, if it is the server.
+type view struct {
+	process  *deployment.Process
+	evidence evidence
+	// settings are in the order in which they override each other.
+	settings []setting
+	// unseen holds the lines that take settings from outside the file.
+	unseen []int
+	// rest is text that may hold settings in a form that is not read. edits is such text in other commands of a script,
+	// which may change a setting that is read.
+	rest, edits []value.Text
+	// err is that of a file that the server would read.
+	err error
+}
+
+// evidence is how certain it is that a process is the server.
+type evidence int
+
+const (
+	none evidence = iota
+	// assumed is for a file that does not say what it is for, such as one of variables.
+	assumed
+	byName
+	byProgram
+)
+
+// setting is one place where a file sets a value.
+type setting struct {
+	registries.Given
+	// taken is what the server makes of it. The reader adds its own reasons to Ignored.
+	taken registries.Taken
+	line  int
+	rank  rank
+	// doubt is why the value cannot be known, as value.Doubt says it.
+	doubt string
+	// defaulted is set if the value is the default of a variable, and presumed if an unknown image must pass it on.
+	defaulted, presumed bool
+	// document is the part of a file that it is in, if any.
+	document *part
+}
+
+// rank orders the places of settings. A higher one overrides a lower one.
+type rank int
+
+const (
+	imageDefault rank = iota
+	chartValue
+	imageVariable
+	inFile
+	inVariable
+	inProperty
+	inSpringJSON
+	inFlag
+	inFragment
+)
+
+// values returns the value that wins for each name, unless nothing is known of it.
+func (v *view) values() map[string]string {
+	values := map[string]string{}
+	for _, s := range v.settings {
+		if s.taken.Ignored == "" && !value.Opaque(s.Value) {
+			values[s.taken.Name] = s.taken.Value
+		}
+	}
+	return values
+}
+
+// filler matches the words that may follow the server's name in the name of its image or service.
+var filler = regexp.MustCompile(`^(v?\d+|[a-c]|server|node|peer|member|cluster|service|registry|standalone|master|slave|` +
+	`leader|follower|primary|secondary|bootstrap|agent|enterprise|amd|arm|one|two|three|ha|prod|dev|test)$`)
+
+var number = regexp.MustCompile(`\d+`)
+
+// named reports whether a name is the server's, such as quay.io/coreos/etcd:v3, my-etcd or etcd2, but not etcd-backup.
+func (r *reader) named(name string) bool {
+	words := value.Words(number.ReplaceAllString(path.Base(repositoryOf(name)), "-$0-"))
+	for len(words) > 0 && filler.MatchString(words[len(words)-1]) {
+		words = words[:len(words)-1]
+	}
+	return len(words) > 0 && slices.Contains(r.launch.Names, words[len(words)-1])
+}
+
+var tag = regexp.MustCompile(`(:[^/]*)?(@.*)?$`)
+
+// repositoryOf returns the name of an image without its tag.
+func repositoryOf(image string) string { return tag.ReplaceAllString(value.Clean(image), "") }
+
+// commonTool matches the commands that keep a container busy with something other than its server.
+var commonTool = regexp.MustCompile(`(^|/)(sleep|tail|curl|wget|echo|true|cat|nc|chown|chmod|cp|mkdir)$`)
+
+// viewsOf returns a view for each call of the server in a process. If there is none, the image's script may make it.
+func (r *reader) viewsOf(p deployment.Process) (views []*view) {
+	const maxStarts = 20
+	trace := deployment.Follow(p)
+	var starts []deployment.Call
+	var edits []value.Text
+	for _, c := range trace.Calls {
+		if r.startsServer(c) && len(starts) < maxStarts {
+			starts = append(starts, c)
+		}
+	}
+	explicit := len(starts) > 0
+	if !explicit {
+		starts = trace.Calls[len(trace.Calls)-1:]
+		trace.Calls = trace.Calls[:len(trace.Calls)-1]
+	}
+	for _, c := range trace.Calls {
+		if !r.startsServer(c) {
+			edits = append(edits, c.Words...)
+		}
+	}
+	for _, c := range starts {
+		v := &view{process: &p, unseen: slices.Clone(trace.Unseen), rest: slices.Clone(trace.Rest), edits: edits}
+		g := gatherer{reader: r, view: v, call: c, files: trace.Files}
+		g.gather(explicit)
+		v.evidence = r.evidenceOf(v, c, explicit)
+		views = append(views, v)
+	}
+	return views
+}
+
+// startsServer reports whether a call names the server's program.
+func (r *reader) startsServer(c deployment.Call) bool {
+	words := cleanWords(c)
+	if len(words) == 0 {
+		return false
+	}
+	if isJava(words[0]) {
+		return slices.ContainsFunc(words, r.launch.Program.MatchString)
+	}
+	next := strings.Join(words[1:min(2, len(words))], "")
+	lacksSubcommand := r.launch.Subcommand != "" && next != r.launch.Subcommand
+	return r.launch.Program.MatchString(words[0]) && !lacksSubcommand && !r.isTool(next)
+}
+
+func (r *reader) isTool(word string) bool {
+	return r.launch.Tools != nil && r.launch.Tools.MatchString(word)
+}
+
+func cleanWords(c deployment.Call) (words []string) {
+	for _, word := range c.Words {
+		words = append(words, value.Clean(word.Value))
+	}
+	return words
+}
+
+func isJava(program string) bool { return path.Base(program) == "java" }
+
+// evidenceOf returns how certain it is that a call is the server's. explicit is set if it names the server's program.
+func (r *reader) evidenceOf(v *view, c deployment.Call, explicit bool) evidence {
+	p, words := v.process, cleanWords(c)
+	usesTool := slices.ContainsFunc(words[:min(2, len(words))], r.isTool)
+	doesOtherJob := len(words) > 0 && (usesTool || commonTool.MatchString(words[0]))
+	switch {
+	case p.Auxiliary:
+		return none
+	case explicit:
+		return byProgram
+	case doesOtherJob && r.kind != deployment.Script:
+		return none
+	case r.named(c.Image):
+		return byProgram
+	case slices.ContainsFunc(p.Names, r.named), !p.Partial && r.serves(v):
+		return byName
+	case p.Partial && (c.Image == "" || r.serves(v)):
+		return assumed
+	}
+	return none
+}
+
+// sortByRank puts the settings into the order in which they override each other.
+func (r *reader) sortByRank(settings []setting) {
+	order := func(s setting) rank {
+		if r.launch.FileWins && s.rank > inFile {
+			return s.rank - inFragment - 1
+		}
+		return s.rank
+	}
+	slices.SortStableFunc(settings, func(a, b setting) int { return cmp.Compare(order(a), order(b)) })
+}

@@ -1,0 +1,51 @@
+// Package settingsfile holds what a run may know of an operator's settings file. cmd/settings reads the file.
+//
+// The file may be a production system's. So no server ever sees it: only the settings that a driver declares safe are
+// passed on, and only with plain values. No other value is returned, or quoted in an error.
+package settingsfile
+
+import (
+	"maps"
+	"slices"
+
+	"muster/internal/base/words"
+	"muster/model/run"
+)
+
+// File is the result of reading a settings file.
+type File struct {
+	Path string
+	// Safe holds the settings that may be passed on. OfImage names those that are defaults of a container image.
+	Safe    map[string]string
+	OfImage []string
+	// Undecided holds the cause for each safe setting that the file sets, but not to one known value.
+	Undecided map[string]string
+	// Members is the size of the cluster that the file names, or 0.
+	Members int
+	// Notes says what became of the rest.
+	Notes []run.Omission
+}
+
+// Summary says what became of the file's settings, in a run with some nodes. applied holds those of Safe that the nodes
+// have.
+func (f File) Summary(applied map[string]string, nodes int) (lines []run.Omission) {
+	add := func(kind run.OmissionKind, what, why string) {
+		lines = append(lines, run.Omission{Kind: kind, What: what, Why: why})
+	}
+	for _, name := range slices.Sorted(maps.Keys(applied)) {
+		why := "from " + f.Path
+		if slices.Contains(f.OfImage, name) {
+			why = "the default of the image in " + f.Path
+		}
+		add(run.Applied, name+"="+applied[name], why)
+	}
+	if len(applied) == 0 {
+		add(run.Applied, "no setting", "none of "+f.Path+" takes effect")
+	}
+	lines = append(lines, f.Notes...)
+	if f.Members > 0 && f.Members != nodes {
+		add(run.NotApplied, "the file's "+words.Counted(f.Members, "member"),
+			"the scenario has "+words.Counted(nodes, "node")+"; if your cluster has not, set cluster.nodes")
+	}
+	return lines
+}
