@@ -75,7 +75,7 @@ var launch = registries.Launch{
 				CONSUL_BOOTSTRAP_EXPECT=bootstrap_expect`),
 			Defaults: map[string]string{raftMultiplier: "1", "server": "server"},
 		},
-		{Repository: regexp.MustCompile(`^(docker\.io/)?(library/|hashicorp/)?consul(-enterprise)?$`), Texts: localConfig},
+		{Repository: regexp.MustCompile(`^consul$|(^|/)(library|hashicorp)/consul(-enterprise)?$`), Texts: localConfig},
 	},
 	Chart: map[string]string{"raftMultiplier": raftMultiplier},
 }

@@ -33,7 +33,10 @@ var safe = slices.Compact(slices.Sorted(slices.Values(slices.Concat(
 	strings.Fields("compaction-batch-limit max-learners experimental-compaction-batch-limit "+formerCatchUp)))))
 
 // formerCatchUp is the flag that catchUp replaces. Its key in a file is formerCatchUpKey.
-const formerCatchUp, formerCatchUpKey = "experimental-snapshot-catchup-entries", "experimental-snapshot-catch-up-entries"
+const (
+	formerCatchUp    = "experimental-snapshot-catchup-entries"
+	formerCatchUpKey = "experimental-snapshot-catch-up-entries"
+)
 
 // file describes the file of --config-file, and a file of ETCD_… variables.
 var file = &registries.SettingsFile{
@@ -89,7 +92,7 @@ func interpret(given registries.Given) registries.Taken {
 	isVariable := given.Source == registries.FromVariable
 	key := strings.Replace(name, formerCatchUp, formerCatchUpKey, 1)
 	switch {
-	case isVariable && !strings.HasPrefix(strings.ToUpper(given.Name), "ETCD_"), given.Source == registries.FromProperty:
+	case isVariable && !strings.HasPrefix(given.Name, "ETCD_"):
 		taken.Name = ""
 	case !slices.Contains(safe, name):
 	case isVariable && given.Name != variable:

@@ -26,7 +26,8 @@ var file = &registries.SettingsFile{
 	}),
 	Words: []string{"graceful", "immediate"}, Interpret: interpret,
 	Launch: registries.Launch{
-		Names: []string{"eureka"}, Program: regexp.MustCompile(`(?i)(^|/)[^/]*eureka(-?server)?[-.\d]*(-snapshot)?\.jar$`),
+		Names:   []string{"eureka"},
+		Program: regexp.MustCompile(`(?i)(^|/)[^/]*eureka(-?server)?[-.\d]*(-snapshot)?\.jar$`),
 		Serves: func(settings map[string]string) bool {
 			return slices.ContainsFunc(names, func(name string) bool { return settings[name] != "" })
 		},

@@ -52,6 +52,7 @@ var file = &registries.SettingsFile{
 			{
 				Repository: regexp.MustCompile(`(^|/)nacos/nacos-server$`), IgnoresArguments: true,
 				Options: []string{"JAVA_OPT"}, Arguments: []string{"JAVA_OPT_EXT"},
+				Defaults: map[string]string{warmup: "true"}, WritesFile: true,
 			},
 			{Options: []string{"JAVA_OPTS", "JVM_OPTS"}},
 		},

@@ -63,7 +63,7 @@ var launch = registries.Launch{
 			Defaults: manual.Pairs("tickTime=2000 initLimit=10 syncLimit=5 maxSessionTimeout=40000"),
 		},
 		{
-			Repository: regexp.MustCompile(`^(docker\.io/)?(library/)?zookeeper$`), WritesFile: true, Options: jvmFlags,
+			Repository: regexp.MustCompile(`(^|^docker\.io/|library/)zookeeper$`), WritesFile: true, Options: jvmFlags,
 			Settings: manual.Pairs(imageSettings + ` ZOO_AUTOPURGE_PURGEINTERVAL=autopurge.purgeInterval
 				ZOO_AUTOPURGE_SNAPRETAINCOUNT=autopurge.snapRetainCount`),
 			Defaults: manual.Pairs("tickTime=2000 initLimit=5 syncLimit=2"),

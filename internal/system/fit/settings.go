@@ -48,7 +48,7 @@ func Configure(
 			return scenario, nil, fmt.Errorf("%s: %s; write one plain value there, or set %s in cluster.settings or "+
 				"with --vary", path, file.Undecided[name], name)
 		}
-		summary = append(summary, overridden(name))
+		summary = append(summary, setByScenario(name))
 	}
 	own, taken := c.Settings, map[string]string{}
 	for _, name := range slices.Sorted(maps.Keys(file.Safe)) {
@@ -56,7 +56,7 @@ func Configure(
 			taken[name] = file.Safe[name]
 			continue
 		}
-		summary = append(summary, overridden(name))
+		summary = append(summary, setByScenario(name))
 	}
 	if len(taken) > 0 {
 		c.Settings = maps.Clone(taken)
@@ -75,8 +75,8 @@ func Configure(
 	return scenario, summary, err
 }
 
-// overridden says that a scenario replaces a setting of its file.
-func overridden(name string) run.Omission {
+// setByScenario says that a scenario replaces a setting of its file.
+func setByScenario(name string) run.Omission {
 	return run.Omission{Kind: run.NotApplied, What: name + " of the file", Why: "the scenario or --vary sets it"}
 }
 

@@ -155,7 +155,7 @@ func (t *Trace) contained(outer Call) (c Call) {
 			c.Words = []value.Text{at.With(text)}
 			c.Direct = true
 		default:
-			t.Rest = append(t.Rest, at)
+			t.Rest = append(t.Rest, at.With(name+"="+text))
 		}
 		words = words[1:]
 	}

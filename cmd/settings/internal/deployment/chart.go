@@ -62,7 +62,10 @@ func (v *values) isServerPart(n document.Node) bool {
 }
 
 func (v *values) hasServerPart(n document.Node) bool {
-	return slices.ContainsFunc(n.Children, func(c document.Node) bool { return v.isServerPart(c) || v.hasServerPart(c) })
+	return slices.ContainsFunc(n.Children, func(child document.Node) bool {
+		isProgramsFile := child.Key == "config" // a part of that is a section, and no container
+		return v.isServerPart(child) || (!isProgramsFile && v.hasServerPart(child))
+	})
 }
 
 func imageOf(n document.Node) string {
@@ -87,7 +90,7 @@ func (v *values) fill(p *Process, prefix string, object document.Node) {
 		key, isEmpty := value.Squash(n.Key), len(entries(n)) == 0
 		isOwn := ownKey.MatchString(key) || v.isServerPart(n)
 		switch {
-		case isEmpty, key == "command", key == "image":
+		case isEmpty, key == "command", key == "image", strings.HasSuffix(key, "probe"):
 		case v.isServerPart(n) && p.Auxiliary:
 			v.add(n, true)
 		case elsewhereKey.MatchString(key):

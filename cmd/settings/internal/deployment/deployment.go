@@ -21,7 +21,7 @@ type Kind string
 
 // The kinds.
 const (
-	Native     Kind = "the server's own file"
+	Native     Kind = "a file of settings"
 	Compose    Kind = "a compose file"
 	Kubernetes Kind = "a Kubernetes manifest"
 	Values     Kind = "a file of Helm values"

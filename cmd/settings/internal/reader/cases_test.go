@@ -106,7 +106,9 @@ func TestDamagedFilesKeepTheirSecrets(t *testing.T) {
 	slow.Long(t)
 	random := rand.New(rand.NewPCG(salt.Mix(1), 0))
 	const piece = "qzq" // each part of a secret has it, and no message does
-	shapes := []string{"qzqa", "qzqaQzqb==", "qzq.qzq.qzq", "QZQ_QZQ=1", "qzq-qzq=true", "qzq7", "qzq\nqzq=qzq", "qzq qzq"}
+	shapes := []string{
+		"qzqa", "qzqaQzqb==", "qzq.qzq.qzq", "QZQ_QZQ=1", "qzq-qzq=true", "qzq7", "qzq\nqzq=qzq", "qzq qzq",
+	}
 	slips := []string{"", "\n", "\n", "\"", "'", "{", "}", "\\", "#", " ", "=", ": "}
 	for _, s := range withProductionFiles(t) {
 		original := expectation.ReplaceAllString(s.content, "")

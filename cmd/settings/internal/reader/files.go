@@ -126,7 +126,8 @@ func (g *gatherer) explain(t value.Text, parsing error) error {
 		return deployment.Explain(t.Value, parsing)
 	}
 	if doubt := value.Doubt(t.Value); doubt != "" {
-		return fmt.Errorf("line %d: a part of the server's file there %s; write that file out, and name it", t.Line, doubt)
+		return fmt.Errorf("line %d: a part of the server's file there %s; write that file out, and name it",
+			t.Line, doubt)
 	}
 	return fmt.Errorf("in the server's file that begins at line %d: %w", t.Line, parsing)
 }

@@ -185,7 +185,7 @@ func (g *gatherer) addImage(variables []deployment.Variable) {
 			ignore(added, bypassed)
 		case g.image != nil && !isRead(*g.image):
 			ignore(added, otherImage)
-		case image.WritesFile && g.hasFile && !slices.Contains(image.Options, v.Name):
+		case image.WritesFile && g.hasFile && image.Settings[v.Name]+string(image.Texts[v.Name]) != "":
 			ignore(added, fileIsKept)
 		}
 		for i := range added {

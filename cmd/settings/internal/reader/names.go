@@ -11,7 +11,7 @@ import (
 // patternOf returns the name or the longest prefix under which the driver has a setting, or "".
 func (r *reader) patternOf(name string) string {
 	has := func(pattern string) bool {
-		return r.rules.Replaced[pattern] != "" || r.rules.Unused[pattern] != "" || slices.Contains(r.rules.Safe, pattern)
+		return r.rules.Replaced[pattern]+r.rules.Unused[pattern] != "" || slices.Contains(r.rules.Safe, pattern)
 	}
 	if !strings.Contains(name, "*") && has(name) {
 		return name

@@ -18,6 +18,12 @@ const (
 	notServer = "it is not given to a server, but to another service, a client or a job"
 )
 
+// The assumptions on which a setting may be applied.
+const (
+	takesDefault = "muster takes the default of a variable, which your servers may set"
+	trustsScript = "muster assumes that your start script passes its variable on"
+)
+
 // notes collects what is said about the settings that a run does not get. Its zero value is empty.
 type notes struct {
 	// topics holds the patterns that muster decides, by topic. names and lines hold the other settings, by reason.
@@ -47,7 +53,8 @@ func (n *notes) omissions() (all []run.Omission) {
 		all = append(all, run.Omission{Kind: run.Replaced, What: what, Why: "muster starts a cluster of its own"})
 	}
 	for _, why := range slices.Sorted(maps.Keys(n.names)) {
-		all = append(all, run.Omission{Kind: run.NotApplied, What: firstOf(distinct(n.names[why]), maxUnused), Why: why})
+		what := firstOf(distinct(n.names[why]), maxUnused)
+		all = append(all, run.Omission{Kind: run.NotApplied, What: what, Why: why})
 	}
 	for _, why := range slices.Sorted(maps.Keys(n.lines)) {
 		var numbers []string

@@ -163,7 +163,10 @@ func (r *reader) choose(views []*view) (servers, others []*view) {
 		}
 	}
 	if r.launch.Agents {
-		isClient := func(v *view) bool { return !r.serves(v) && !v.process.Partial && len(v.unseen) == 0 }
+		isClient := func(v *view) bool {
+			isComplete := !v.process.Partial && len(v.unseen) == 0 && len(v.process.Command) > 0
+			return isComplete && !r.serves(v)
+		}
 		servers = slices.DeleteFunc(servers, isClient)
 		keepOnly(r.serves)
 	}
@@ -222,8 +225,8 @@ func (r *reader) checkComplete(servers []*view, foreign []mention) error {
 	case isUnrelated && r.kind == deployment.Values && r.isAboutServer():
 		r.identified = true
 	case isUnrelated && !hasOnlyComments:
-		return fmt.Errorf("as %s, it has no setting of %s; name the file that the server reads, such as %s, or the "+
-			"file that starts it", r.kind, r.name, r.rules.Usual)
+		return fmt.Errorf("muster takes this for %s, and it has no setting of %s; name the file that the server reads, "+
+			"such as %s, or the file that starts it", r.kind, r.name, r.rules.Usual)
 	}
 	return nil
 }

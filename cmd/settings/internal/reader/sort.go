@@ -84,10 +84,10 @@ func (r *reader) apply(s setting) {
 		r.file.OfImage = append(r.file.OfImage, name)
 	}
 	if s.defaulted {
-		put(&r.notes.unchecked, "muster takes the default of a variable, which your servers may set", placed(name, s.line))
+		put(&r.notes.unchecked, takesDefault, placed(name, s.line))
 	}
 	if s.presumed {
-		put(&r.notes.unchecked, "muster assumes that your start script passes its variable on", placed(name, s.line))
+		put(&r.notes.unchecked, trustsScript, placed(name, s.line))
 	}
 }
 
