@@ -54,7 +54,7 @@ func TestLoadValidate(t *testing.T) {
 		{"share that is NaN", func(l *Load) { l.ReadShare = math.NaN() }, "read_share is NaN"},
 		{"unknown read mode", func(l *Load) {
 			l.ReadModes = []ReadMode{"fresh"}
-		}, `read mode "fresh": must be "local" or "linearizable"`},
+		}, `read mode "fresh": must be "local", "leader" or "linearizable"`},
 		{"no time-out", func(l *Load) { l.Timeout = 0 }, "timeout_ns is 0s"},
 		{"no heartbeats", func(l *Load) { l.BeatInterval = 0 }, "heartbeat_interval is 0s"},
 		{"no heartbeats needed", func(l *Load) { l.BeatInterval, l.EphemeralClients = 0, 0 }, ""},

@@ -19,7 +19,7 @@ func clientOptions(load model.Load) []registries.LibraryOption {
 		{Name: "Endpoints", Value: "one at a time", Default: "all"},
 		{Name: "MaxUnaryRetries", Value: "1", Default: "100"},
 		{Name: "WaitForReady", Value: "false", Default: "true"},
-		{Name: "Backoff", Value: "100ms to 1s", Default: "1s to 2m"},
+		{Name: "Backoff", Value: "100ms to 1s", Default: "1s to 2m0s"},
 		{Name: "load.timeout", Value: load.Timeout.String(), Default: "none"},
 		{Name: "load.heartbeat_interval", Value: load.BeatInterval.String(), Default: renewal.String()},
 		{Name: "load.etcd.keepalives", Value: unlessOff(load.Etcd.Keepalives), Default: "false"},
