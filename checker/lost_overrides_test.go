@@ -41,7 +41,8 @@ func TestLostOverrides(t *testing.T) {
 				allObserve(60, 100, a, b), "",
 		},
 		"the request fails": {
-			start().writes(operator, model.Update, with(a, switchedOff), 20, 21, model.Fail).allObserve(21, 100, a, b), "",
+			start().writes(operator, model.Update, with(a, switchedOff), 20, 21, model.Fail).
+				allObserve(21, 100, a, b), "",
 		},
 		"a weight reverts": {
 			sets(heavy).allObserve(21, 40, heavy, b).allObserve(40, 60, b).allObserve(60, 100, a, b),
@@ -76,7 +77,7 @@ func TestLostOverrides(t *testing.T) {
 			"the service ephemeral-1, given the protection threshold 0.5 at 20.1 s, was not protected from 60.0 s",
 		},
 		"one that is not reached": {
-			asks("PUT /nacos/v1/ns/service", threshold+"0.4").allObserve(21, 60, a, b).allObserve(60, 100, sick(a), b), "",
+			asks("PUT /nacos/v1/ns/service", threshold+"0.4").allObserve(21, 100, sick(a), b), "",
 		},
 	} {
 		lost := Measure(c.sketch.input()).LostOverrides

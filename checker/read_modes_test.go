@@ -66,9 +66,10 @@ func TestTheLeadersListsDoNotShortenTheLapseOfANode(t *testing.T) {
 func TestAnEphemeralLookUpThroughTheLeaderMustListLiveInstances(t *testing.T) {
 	a := instance(1, "1")
 	for _, mode := range leaderModes {
+		empty := func() *sketch { return provides(60, a).reads("c3", "n1", mode, 30, 30.1) }
 		checkExamples(t, NoLoss, []example{
-			{"observed", provides(60, a).allObserve(2, 60, a).reads("c3", "n1", mode, 30, 30.1), Violated, "does not list"},
-			{"without observers", provides(60, a).reads("c3", "n1", mode, 30, 30.1), Violated, "does not list"},
+			{"observed", empty().allObserve(2, 60, a), Violated, "does not list"},
+			{"without observers", empty(), Violated, "does not list"},
 		})
 	}
 }

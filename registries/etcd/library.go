@@ -23,6 +23,7 @@ func clientOptions(load model.Load) []registries.LibraryOption {
 		{Name: "load.timeout", Value: load.Timeout.String(), Default: "none"},
 		{Name: "load.heartbeat_interval", Value: load.BeatInterval.String(), Default: renewal.String()},
 		{Name: "load.etcd.keepalives", Value: unlessOff(load.Etcd.Keepalives), Default: "false"},
-		{Name: "load.etcd.require_leader", Value: unlessOff(load.Etcd.RequireLeader), Default: "false", OfWatches: true},
+		{Name: "load.etcd.require_leader", Value: unlessOff(load.Etcd.RequireLeader), Default: "false",
+			OfWatches: true},
 	}
 }

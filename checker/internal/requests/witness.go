@@ -81,8 +81,10 @@ func useOf(o *model.Operation) string {
 		return "ephemeral writes"
 	case writes:
 		return "persistent writes"
-	case r.Read.NeedsLeader():
-		return string(r.Read) + " reads"
+	case r.Read == model.ReadLinearizable:
+		return "linearizable reads"
+	case r.Read == model.ReadLeader:
+		return "leader-mode reads"
 	}
 	return "local reads"
 }

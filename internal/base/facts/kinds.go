@@ -30,8 +30,11 @@ const (
 
 // Noun names one operation of the kind: "persistent write".
 func (k Kind) Noun() string {
-	if k == Heartbeat {
+	switch k {
+	case Heartbeat:
 		return "heartbeat"
+	case LeaderRead:
+		return "leader-mode read"
 	}
 	return strings.ReplaceAll(string(k), "_", " ")
 }

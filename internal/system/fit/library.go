@@ -118,8 +118,8 @@ func usedReads(load model.Load) (modes []model.ReadMode) {
 // unusedReads names the modes that the user has chosen, if no look-up of the fitted scenario uses them.
 func unusedReads(d system.Description, written scenarios.Scenario, fitted model.Load) (all []run.Omission) {
 	add := func(field string, asked, used []model.ReadMode) {
-		unused := slices.DeleteFunc(slices.Clone(asked), func(m model.ReadMode) bool { return slices.Contains(used, m) })
-		if len(unused) > 0 {
+		isUsed := func(mode model.ReadMode) bool { return slices.Contains(used, mode) }
+		if unused := slices.DeleteFunc(slices.Clone(asked), isUsed); len(unused) > 0 {
 			why := "these look-ups are " + joinModes(used) + ", because " + d.Server.Name + " offers no " +
 				joinModes(unused) + " reads for them"
 			all = append(all, run.Omission{Kind: run.NotApplied, What: field, Why: why})

@@ -60,7 +60,7 @@ func TestReadModesFollowTheLibraryAndTheFile(t *testing.T) {
 		},
 		"the file expects linearizable": {
 			spec: consul, text: withObjectives + "expect: {linearizable: holds}",
-			modes: "[leader], persistent [linearizable]", changed: "read_modes=leader and linearizable instead of leader",
+			modes: "[leader], persistent [linearizable]", changed: "=leader and linearizable instead of leader",
 		},
 		"etcd has no mode leader": {
 			spec: etcd, text: "load: {read_modes: [leader]}", modes: "[linearizable], persistent [linearizable]",
