@@ -97,7 +97,7 @@ func judgedBy(d system.Description, scenario *scenarios.Scenario, property check
 	dropsDead := property == checker.NoGhost && !preservesSome
 	isObvious := isCalm(scenario) && (property == checker.NoLoss || dropsDead)
 	isImplied := isObvious && !slices.Contains(d.Unpromised, string(property))
-	followsApplications := property == checker.Listed || property == checker.Pushed || property == "served"
+	followsApplications := property == checker.Listed || property == checker.Pushed || property == checker.Served
 	ofApplications := scenario.Applications.Any() && followsApplications
 	return d.Promises(property) || ofApplications || isImplied
 }
