@@ -138,7 +138,10 @@ func flagValue(name, text string) (value, refused string) {
 
 // fileValue is flagValue for a value in YAML 1.1.
 func fileValue(name string, given registries.Given) (value, refused string) {
+	_, notNumber := strconv.ParseFloat(given.Value, 64)
 	switch {
+	case slices.Contains(texts, name) && given.Plain && notNumber == nil:
+		return "", name + " must be in quotes, because etcd takes only a string for it"
 	case slices.Contains(texts, name):
 		return given.Value, ""
 	case slices.Contains(switches, name):

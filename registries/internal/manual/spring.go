@@ -34,6 +34,8 @@ func (s Spring) Interpret(given registries.Given) registries.Taken {
 	switch isSwitch := slices.Contains(s.Switches, taken.Name); {
 	case isTruth:
 		taken.Value = strconv.FormatBool(truth)
+	case isSwitch && given.Plain && (given.Value == "1" || given.Value == "0"):
+		taken.Refused = taken.Name + " must be true or false; in YAML, Spring takes no number for it"
 	case isSwitch && (given.Value == "1" || given.Value == "0"):
 		taken.Value = strconv.FormatBool(given.Value == "1")
 	case given.Plain:
@@ -44,9 +46,8 @@ func (s Spring) Interpret(given registries.Given) registries.Taken {
 
 // binds reports whether Spring finds a written name when it is asked for one with the same letters.
 func binds(written, asked string, isVariable bool) bool {
-	isMapKey := strings.Contains(asked, "_") // Spring keeps the spelling of those
-	if written == asked || isMapKey {
-		return written == asked
+	if written == asked {
+		return true
 	}
 	elements := func(name, separator string) []string {
 		parts := strings.Split(name, separator)

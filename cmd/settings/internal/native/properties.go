@@ -23,6 +23,9 @@ func parseProperties(text string, _ value.Lookup) (documents [][]Leaf, _ error) 
 		if divides(lines, i) {
 			documents = append(documents, leaves)
 			leaves = nil
+		} else if commentMark(lines[i]) != "" && len(leaves) == 0 && len(documents) > 0 {
+			leaves = documents[len(documents)-1] // to Spring, a comment after a separator undoes it
+			documents = documents[:len(documents)-1]
 		}
 		if strings.TrimSpace(lines[i]) == "" || commentMark(lines[i]) != "" {
 			continue

@@ -63,6 +63,9 @@ func (g *gatherer) gather(explicit bool) {
 	for i := range v.settings {
 		g.interpret(&v.settings[i])
 	}
+	if g.rules.Spring {
+		g.ignoreAbsentKeys()
+	}
 	if g.launch.Exclusive {
 		g.exclude()
 	}
@@ -103,11 +106,16 @@ func (g *gatherer) interpret(s *setting) {
 
 // exclude applies the rules of a server whose sources do not mix.
 func (g *gatherer) exclude() {
-	variables := map[string]bool{}
+	variables, keys := map[string]bool{}, map[string]string{}
 	for i := range g.view.settings {
 		s := &g.view.settings[i]
 		switch {
-		case s.taken.Ignored != "", s.rank == inFile:
+		case s.taken.Ignored != "":
+		case s.rank == inFile:
+			keys[s.taken.Name] = cmp.Or(keys[s.taken.Name], s.Name)
+			if keys[s.taken.Name] != s.Name {
+				s.doubt = "is also set in another spelling"
+			}
 		case g.hasFile:
 			s.taken.Ignored = g.name + " ignores its flags and variables if it has a file"
 		case s.Source == registries.FromVariable:
@@ -304,7 +312,7 @@ func (g *gatherer) addChartValues() {
 			g.view.rest = append(g.view.rest, leaf.With(leaf.Key+"="+leaf.Value))
 			continue
 		}
-		g.add(registries.FromFile, at, name, leaf.Text).Plain = leaf.Plain
+		g.add(registries.FromFile, at, name, leaf.Text).Plain = leaf.Plain && at == inFile
 		g.hasFile = g.hasFile || (at == inFile && g.launch.Exclusive)
 	}
 }

@@ -2,6 +2,7 @@ package reader
 
 import (
 	"cmp"
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -40,9 +41,18 @@ func (g *gatherer) applySpring() {
 		switch name := index.ReplaceAllString(springName(s), ""); {
 		case s.document == nil:
 		case name == "spring.config.activate.onprofile", name == "spring.profiles":
+			if !isFurtherEntry(s) {
+				s.document.expression = ""
+			}
 			s.document.expression += s.Value + ","
 		case name == "spring.config.activate.oncloudplatform":
 			s.document.platform = strings.TrimSpace(s.Value)
+		}
+	}
+	for _, s := range settings {
+		if s.document != nil && s.document.expression != "" && strings.HasPrefix(springName(s), "spring.profiles.") {
+			g.view.err = cmp.Or(g.view.err, fmt.Errorf("line %d: Spring does not let a profile's document choose "+
+				"profiles; move the line, or remove the comment beside the #--- that should end its document", s.line))
 		}
 	}
 	own := g.springOwn()
@@ -76,6 +86,27 @@ func (g *gatherer) applySpring() {
 // index matches the position of a list's entry in a name.
 var index = regexp.MustCompile(`\[\d+\]$`)
 
+// isFurtherEntry reports whether a setting continues a list, as name[1] does.
+func isFurtherEntry(s setting) bool {
+	return index.MatchString(s.Name) && !strings.HasSuffix(s.Name, "[0]")
+}
+
+// ignoreAbsentKeys marks the other spellings of a map's key, which only a name with underscores is. They override the
+// key's value, but do not put it into the map.
+func (g *gatherer) ignoreAbsentKeys() {
+	present := map[string]bool{}
+	for _, s := range g.view.settings {
+		if s.Name == s.taken.Name && s.taken.Ignored == "" {
+			present[s.Name] = true
+		}
+	}
+	for i, s := range g.view.settings {
+		if name := s.taken.Name; strings.Contains(name, "_") && !present[name] {
+			ignore(g.view.settings[i:i+1], "the server ignores this spelling; did you mean "+name+"?")
+		}
+	}
+}
+
 // springOwn returns the settings that choose profiles, by their springName. No profile's document can have them.
 func (g *gatherer) springOwn() map[string]string {
 	counts := func(s setting) bool {
@@ -84,14 +115,12 @@ func (g *gatherer) springOwn() map[string]string {
 	}
 	lookup, own := g.springLookup(counts), map[string]string{}
 	for _, s := range g.view.settings {
-		written := springName(s)
-		name := index.ReplaceAllString(written, "")
+		name := index.ReplaceAllString(springName(s), "")
 		if !counts(s) || !strings.HasPrefix(name, "spring.") {
 			continue
 		}
 		text := value.Clean(expand(s.Value, lookup))
-		isFurtherEntry := name != written && !strings.HasSuffix(written, "[0]")
-		if isFurtherEntry || name == "spring.profiles.include" {
+		if isFurtherEntry(s) || name == "spring.profiles.include" {
 			text = own[name] + "," + text
 		}
 		own[name] = strings.TrimSpace(text)
@@ -161,10 +190,11 @@ func accepts(expressions string, active []string) bool {
 
 // springLookup returns the function that finds the name of a placeholder among some settings.
 func (g *gatherer) springLookup(counts func(setting) bool) value.Lookup {
-	values := map[string]setting{}
+	values, relaxed := map[string]setting{}, map[string]setting{}
 	for _, s := range g.view.settings {
 		if counts(s) {
 			values[s.Name] = s
+			relaxed[springName(s)] = s
 		}
 		if counts(s) && s.Source == registries.FromVariable { // ${a.b-c} also finds A_B_C
 			values[value.Squash(s.Name)] = s
@@ -172,6 +202,11 @@ func (g *gatherer) springLookup(counts func(setting) bool) value.Lookup {
 	}
 	return func(name string) (string, bool) {
 		s, found := values[name]
+		other, spelt := relaxed[springName(setting{Given: registries.Given{Name: name}})]
+		if outranks := !found || other.rank > s.rank; spelt && outranks && name == strings.ToLower(name) {
+			s = other
+			found = true
+		}
 		if variable, set := values[value.Squash(name)]; set && (!found || variable.rank > s.rank) {
 			s = variable
 			found = true

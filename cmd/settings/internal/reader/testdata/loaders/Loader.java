@@ -32,7 +32,8 @@ public class Loader {
         MutablePropertySources sources = environment.getPropertySources();
         sources.replace("systemEnvironment",
             new SystemEnvironmentPropertySource("systemEnvironment", pairs(folder.resolve("variables"))));
-        sources.replace("systemProperties", new MapPropertySource("systemProperties", pairs(folder.resolve("options"))));
+        sources.replace("systemProperties",
+            new MapPropertySource("systemProperties", pairs(folder.resolve("options"))));
         List<String> flags = new ArrayList<>(Files.readAllLines(folder.resolve("flags")));
         flags.add("--spring.config.location=" + folder + "/");
         flags.add("--spring.main.banner-mode=off");
