@@ -1,0 +1,78 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"muster/checker"
+	"muster/internal/results/exit"
+	"muster/internal/testing/slow"
+	"muster/model/run"
+)
+
+// phasedCases have one objective, which every system misses at some moment. BEGIN and END are times, 11 s apart.
+var phasedCases = []struct{ name, flags, text string }{
+	{"a short cut on etcd", "--registry etcd", `
+load: {ephemeral_clients: 6, subscribers: 2, operations_per_second: 0, leaving: 0}
+plan: [{at: BEGIN, fault: {kind: partition, sides: [[all], [clients]]}}, {at: END, fault: {kind: heal}}]
+objectives: {live_missing: 0s}`},
+	{"a silent client of Nacos", "--as-nacos", `
+load: {ephemeral_clients: 2, subscribers: 1, protocol: http, lease: 6s, operations_per_second: 0, leaving: 0,
+  silences: [{client: 1, from: BEGIN}]}
+objectives: {dead_listed: 0s}`},
+	{"a lost host of Nacos", "--as-nacos", `
+cluster: {settings: {nacos.naming.client.expired.time: 15000}}
+load: {ephemeral_clients: 12, subscribers: 3, protocol: grpc, operations_per_second: 0,
+  silences: [{client: 1, from: BEGIN}]}
+plan: [{at: BEGIN, fault: {kind: crash, on: ["node-of:e1"]}}]
+objectives: {dead_listed: 0s}`},
+}
+
+func TestEightSeedsFindTheWorstPhase(t *testing.T) {
+	slow.Campaign(t, "the script phases")
+	var shifts []string
+	for shift := time.Duration(0); shift < 5*time.Second; shift += 250 * time.Millisecond {
+		shifts = append(shifts, shift.String())
+	}
+	for _, c := range phasedCases {
+		worst := func(begin time.Duration, flags string) time.Duration {
+			text := strings.NewReplacer("BEGIN", begin.String(), "END", (begin + 11*time.Second).String()).Replace(c.text)
+			return worstFigure(t, fmt.Sprintf("%s\nexpect: {}\nlasts: %v", text, begin+25*time.Second), c.flags+" "+flags)
+		}
+		scanned := worst(30*time.Second, "--seeds 2 --vary shift="+strings.Join(shifts, ","))
+		for _, begin := range []time.Duration{30 * time.Second, 33300 * time.Millisecond, 47 * time.Second} {
+			found := worst(begin, "--seeds 8")
+			t.Logf("%s, written at %v: %v with 8 seeds, %v in the scan", c.name, begin, found, scanned)
+			assert.InEpsilon(t, scanned, found, 0.1, "%s, written at %v", c.name, begin)
+		}
+	}
+}
+
+// worstFigure simulates a scenario whose only objective is a time, and returns the highest value in its runs.
+func worstFigure(t *testing.T, scenario, flags string) (worst time.Duration) {
+	out := t.TempDir()
+	file := filepath.Join(out, "phased.yaml")
+	require.NoError(t, os.WriteFile(file, []byte(scenario), 0o600))
+	withCode(t, exit.Unexpected, append([]string{"simulate", file, "--out", out}, strings.Fields(flags)...)...)
+	folders, err := filepath.Glob(filepath.Join(out, "*seed*"))
+	require.NoError(t, err)
+	for _, folder := range folders {
+		verdicts, err := checker.ReadVerdicts(run.Folder(folder))
+		require.NoError(t, err)
+		for _, v := range verdicts {
+			if v.Objective != nil {
+				require.NotNil(t, v.Objective.Measured, folder)
+				require.False(t, v.Objective.Measured.AtLeast, folder)
+				worst = max(worst, time.Duration(v.Objective.Measured.Value*float64(time.Millisecond)))
+			}
+		}
+	}
+	return worst
+}
