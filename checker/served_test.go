@@ -46,8 +46,10 @@ const shopCloses, shopEnds = 500, 544
 
 func newShop() *shop {
 	s := &shop{sketch: newSketch("shop", true, shopEnds)}
-	s.in.Run.Machines = []run.Machine{{Name: "n1", Role: "node"}, {Name: "n2", Role: "node"}, {Name: "n3", Role: "node"},
-		{Name: "w1", Role: "workload"}}
+	s.in.Run.Machines = []run.Machine{
+		{Name: "n1", Role: "node"}, {Name: "n2", Role: "node"}, {Name: "n3", Role: "node"},
+		{Name: "w1", Role: "workload"},
+	}
 	for _, name := range []string{provider1, provider2, provider3} {
 		s.in.Run.Machines = append(s.in.Run.Machines, run.Machine{Name: name, Role: run.RoleProvider})
 		s.entries = append(s.entries, &shopEntry{provider: name, port: 9000})
@@ -208,7 +210,8 @@ func TestRequestsThatMayFail(t *testing.T) {
 		{"the leases end between two polls", newShop().outage(100, 160).fails(162, 163), "between-polls"},
 		{"a rollout that the consumer cannot hear of", newShop().cuts(consumer1, 90, 130, nodes...).rollsOut().
 			fails(103, 140), "change-unheard"},
-		{"a rollout while the consumer backs off", newShop().outage(30, 90).rollsOut().fails(103, 125), "change-unheard"},
+		{"a rollout while the consumer backs off", newShop().outage(30, 90).rollsOut().fails(103, 125),
+			"change-unheard"},
 		{"a consumer restarts", newShop().restartsConsumer(run.KindKill, 100, 100).fails(100, 102), ""},
 		{"a consumer restarts during an outage", newShop().outage(90, 200).restartsConsumer(run.KindKill, 100, 100).
 			fails(100, 205), ""},
@@ -239,10 +242,10 @@ func TestRequestsThatMustNotFail(t *testing.T) {
 			"provider: listed-early", Wrong, "provider1 was listed 8.0 s before it listened", true},
 		{"no deregistration", newShop().away(run.KindTerminate, 100, 100, 150).unlists(provider1, 110, 151).
 			fails(100, 111), "provider: no-deregistration", Wrong, "it stayed listed for 9.0 s", true},
-		{"no deregistration before a quick restart", newShop().away(run.KindTerminate, 100, 100, 100.1).fails(100, 100.3),
-			"provider: no-deregistration", Wrong, "until it had started again", true},
-		{"no drain", newShop().away(run.KindTerminate, 100.5, 100.5, 150).unlists(provider1, 100.5, 151).fails(100.5, 101.5),
-			"provider: no-drain", Wrong, "as soon as it had deregistered", false},
+		{"no deregistration before a quick restart", newShop().away(run.KindTerminate, 100, 100, 100.1).
+			fails(100, 100.3), "provider: no-deregistration", Wrong, "until it had started again", true},
+		{"no drain", newShop().away(run.KindTerminate, 100.5, 100.5, 150).unlists(provider1, 100.5, 151).
+			fails(100.5, 101.5), "provider: no-drain", Wrong, "as soon as it had deregistered", false},
 		{"no lease", newShop().loses(449).fails(100, 449), "provider: no-lease", Late, "has no lease", false},
 		{"a wrong port", wrongPort, "provider: wrong-port", Stuck, "port 9000, at which nothing listened", true},
 		{"errors during the shutdown", newShop().rollsOut().fails(100, 101), "provider: shutdown", Wrong, "", false},
@@ -288,6 +291,20 @@ func TestRequestsThatMustNotFail(t *testing.T) {
 	}
 }
 
+func TestRequestsThatNeverBeginToSucceed(t *testing.T) {
+	for subject, s := range map[string]*shop{
+		"provider: wrong-port":  newShop().closes(provider2, 0, math.Inf(1)),
+		"provider: not-listed":  newShop().unlistsAll(0, math.Inf(1)),
+		"consumer: unexplained": newShop(),
+	} {
+		s.in.Run = run.Run{Lasted: at(92), Machines: s.in.Run.Machines, Details: s.in.Run.Details}
+		s.records = slices.DeleteFunc(s.records, func(r model.Record) bool { return r.T > s.in.Run.Lasted })
+		v := s.fails(0, 92).built().judged(t, Served)
+		require.Equal(t, subject, v.Subject, v.String())
+		assert.Equal(t, Stuck, v.Incidents[0].Kind)
+	}
+}
+
 func TestAPassOfRequestsNeedsWitnesses(t *testing.T) {
 	noHandover := newShop()
 	noHandover.in.Run.ClosingBegan = 0
@@ -297,7 +314,8 @@ func TestAPassOfRequestsNeedsWitnesses(t *testing.T) {
 		{"no request", applicationSketch(), Undecided, "--request"},
 		{"no handover", noHandover.built(), Undecided, "handed over"},
 		{"the request needs no provider", needsNoProvider.built(), Undecided, "no provider was alive"},
-		{"no recovery before the end", newShop().outage(440, 490).fails(508, shopEnds).built(), Undecided, "not recovered"},
+		{"no recovery before the end", newShop().outage(440, 490).fails(508, shopEnds).built(), Undecided,
+			"not recovered"},
 		{"an outage that a kill hides", newShop().loses(170).outage(110, 160).fails(100, 171).built(), Holds,
 			"not checked: the kill at 110.0 s"},
 	})
@@ -313,7 +331,8 @@ func TestIncidentsQuoteTheProgramAtFault(t *testing.T) {
 			{T: at(133), Text: "new endpoints"},
 		},
 	}
-	assert.Equal(t, []string{"consumer1 printed at 104.0 s: call 1 failed", "consumer1 printed at 133.0 s: new endpoints"},
+	assert.Equal(t,
+		[]string{"consumer1 printed at 104.0 s: call 1 failed", "consumer1 printed at 133.0 s: new endpoints"},
 		s.judged(t, Served).Incidents[0].Output)
 }
 

@@ -61,7 +61,8 @@ func (s *story) showApplications() *shownApplications {
 	shown := &shownApplications{Service: cmp.Or(given.Service, timeline.ServiceOfApplications(s.history))}
 	if given.Request != nil {
 		request := given.Request.WithDefaults()
-		shown.Request = fmt.Sprintf("%s %s, %g times a second to each consumer", request.Method, request.URL, request.Rate)
+		shown.Request = fmt.Sprintf("%s %s, %g times a second to each consumer", request.Method, request.URL,
+			request.Rate)
 	}
 	commands := map[string]string{run.RoleProvider: given.Provider, run.RoleConsumer: given.Consumer}
 	for _, role := range []string{run.RoleProvider, run.RoleConsumer} {

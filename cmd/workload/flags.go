@@ -66,7 +66,7 @@ func parse(arguments []string, usage io.Writer) (options, error) {
 	applications := flags.String("applications", "", "also observe these providers: `JSON` of model.Applications")
 	consumers := flags.String("consumers", "", "with --applications, poll the lists at these addresses: `NAME=URL,…`")
 	requested := flags.String("requested", "", "with --applications, send their request to: `NAME=URL,…`")
-	providers := flags.String("providers", "", "with --applications, try the listed ports of these hosts: `NAME=IP,…`")
+	providers := flags.String("providers", "", "with --applications, try the listed ports at: `NAME=IP,…`")
 	standIn := flags.String("stand-in", "", "with --applications, only be a provider at this `IP`, or a consumer")
 	if err := flags.Parse(arguments); err != nil {
 		return options{}, err

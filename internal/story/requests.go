@@ -42,13 +42,15 @@ func abruptEnds(in Input) (all []harm) {
 		at, text := words.Tenths(r.T), ""
 		switch {
 		case r.Call == model.ProgramKilled:
-			text = fmt.Sprintf("At %s, %s was killed, because it still ran at the end of its grace period.", at, r.Client)
+			text = fmt.Sprintf("At %s, %s was killed, because it still ran at the end of its grace period.", at,
+				r.Client)
 		case r.Call == model.ProgramStopped && slices.Contains(r.Names, model.StoppedByExit):
 			text = fmt.Sprintf("At %s, %s exited unexpectedly.", at, r.Client)
 		default:
 			continue
 		}
-		all = append(all, newHarm(span{From: r.T, To: r.T}, plain(text, fmt.Sprintf("the history: %s at %s", r.Call, at))))
+		shown := fmt.Sprintf("the history: %s at %s", r.Call, at)
+		all = append(all, newHarm(span{From: r.T, To: r.T}, plain(text, shown)))
 	}
 	return longest(all, "such end", "such ends", "the history")
 }
@@ -71,7 +73,7 @@ func describeHandover(in Input) []Sentence {
 	if began == 0 {
 		return nil
 	}
-	text := fmt.Sprintf("To see whether requests still follow a change, muster handed them over to a new provider from "+
-		"%s on. The figures leave that out.", words.Tenths(began))
+	text := fmt.Sprintf("To see whether requests still follow a change, muster handed them over to a new provider "+
+		"from %s on. The figures leave that out.", words.Tenths(began))
 	return []Sentence{sentence(began, "", plain(text, "closing_began_ns in "+run.RunFile))}
 }

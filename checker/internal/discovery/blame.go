@@ -37,7 +37,8 @@ type finding struct {
 
 func ofProvider(provider, mistake, because string, arguments ...any) *finding {
 	return &finding{
-		party: verdict.ProviderLibrary, machine: provider, mistake: mistake, because: fmt.Sprintf(because, arguments...),
+		party: verdict.ProviderLibrary, machine: provider, mistake: mistake,
+		because: fmt.Sprintf(because, arguments...),
 	}
 }
 
@@ -85,7 +86,8 @@ func (t *traffic) exit(o outage) *finding {
 	}
 	for _, provider := range t.providers {
 		for _, l := range t.lives[provider] {
-			if l.Cause == model.StoppedByExit && o.first().Overlaps(facts.Span{From: l.To - t.lag, To: l.To + promptly}) {
+			around := facts.Span{From: l.To - t.lag, To: later(l.To, promptly)}
+			if l.Cause == model.StoppedByExit && o.first().Overlaps(around) {
 				return ofProvider(provider, "exit", "%s exited unexpectedly at %s", provider, words.Tenths(l.To))
 			}
 		}
@@ -107,8 +109,8 @@ func (t *traffic) slowRestart(o outage) *finding {
 	if t.closedAddress(o) != nil { // it may be waiting for that provider
 		return nil
 	}
-	return ofConsumer(o, "no-response", "%s did not respond for %s after its start", o.consumer,
-		words.Tenths(o.To-lives[n].From))
+	return ofConsumer(o, "no-response", "%s did not respond to %s for %s after its start", o.consumer,
+		t.in.Scenario().Applications.Request.URL, words.Tenths(o.To-lives[n].From))
 }
 
 // wrongRegistry blames a registry that fails others too, although no fault explains that.
@@ -198,7 +200,10 @@ func (t *traffic) missingProviders(o outage) *finding {
 	gap := vacant[len(vacant)-1]
 	f := ofProvider(running[0], "not-listed", "%s ran without being listed for %s", words.SomeOf(running),
 		words.Tenths(min(gap.To, t.in.End())-gap.From))
-	if gap.To != facts.Never {
+	switch {
+	case len(t.endpoints) == 0:
+		f.because = fmt.Sprintf("no entry of the service had the address of %s", words.SomeOf(running))
+	case gap.To != facts.Never:
 		return f.doubting("muster does not see heartbeats, so the registry may have dropped a live entry")
 	}
 	return f

@@ -17,7 +17,7 @@ import (
 // deadline:
 //
 //	            kill        the registry drops it
-//	requests   ✓✓✓|✓✗✓✗✓✗✓✗✓✗|✓✗✓✗✓✓✓✓✓✓✓✓✓✓✓✓✓✓✓✓✓✓✓✓✓✓✓✓✓✓✓✓✓✓
+//	requests   ...|.x.x.x.x.x|.x.x..............................  x failed
 //	excuse        |===============|
 //	                         |<------- Bounds.Recover ------->| the deadline
 
@@ -58,6 +58,9 @@ var (
 
 // excusesOf returns the excuses of a consumer.
 func (t *traffic) excusesOf(consumer string) []excuse {
+	if t.neverServed(consumer) {
+		return t.untilFirstResponse(consumer)
+	}
 	all := t.startsOf(consumer)
 	add := func(why conclude.Exemption, cause facts.Span) {
 		all = append(all, t.excuse(consumer, why, cause, afterFault, t.deadline(cause)))
@@ -131,17 +134,35 @@ func (t *traffic) deadline(cause facts.Span) time.Duration {
 	return facts.Never
 }
 
+func (t *traffic) startsWithin() time.Duration {
+	return cmp.Or(t.in.Scenario().Applications.StartsWithin, model.DefaultStartsWithin)
+}
+
+// neverServed reports whether the run has ended before its plan, because requests did not begin to succeed in time.
+func (t *traffic) neverServed(consumer string) bool {
+	requests := t.requests[consumer]
+	last := requests.SentDuring(facts.Span{From: t.in.End() - afterFault.lasts - 10*t.interval, To: facts.Never})
+	isOverdue := t.in.Run.ApplicationsReady == 0 && t.in.End()-t.lives[consumer][0].From >= t.startsWithin()
+	return isOverdue && len(last.Failures()) > 0
+}
+
+// untilFirstResponse returns the only excuse of a consumer that has never served. It has none if it never responded.
+func (t *traffic) untilFirstResponse(consumer string) []excuse {
+	for _, r := range t.requests[consumer] {
+		if r.Status != 0 {
+			return []excuse{{Span: facts.Span{To: r.From}, why: consumerStarts}}
+		}
+	}
+	return nil
+}
+
 // startJitter is by how much a restart may exceed twice the time of the first start.
 const startJitter = 5 * time.Second
 
 // startsOf returns the excuses for the starts of a consumer. One that follows its own exit has none.
 func (t *traffic) startsOf(consumer string) (all []excuse) {
 	lives, requests := t.lives[consumer], t.requests[consumer]
-	limit := cmp.Or(t.in.Scenario().Applications.StartsWithin, model.DefaultStartsWithin)
-	ready := requests.FirstSuccess()
-	if ready == facts.Never && t.in.End()-lives[0].From >= limit {
-		return nil
-	}
+	limit, ready := t.startsWithin(), requests.FirstSuccess()
 	for n, l := range lives {
 		if n == 1 && ready != facts.Never {
 			limit = min(limit, 2*(ready-lives[0].From)+startJitter)
@@ -224,14 +245,13 @@ func (t *traffic) mayEndLeases(at, before time.Duration) bool {
 // explainsVacancy reports whether the providers are not to blame that none is listed from a moment on: a fault may have
 // ended their leases, or each one that runs is still starting.
 func (t *traffic) explainsVacancy(at time.Duration) bool {
-	limit := cmp.Or(t.in.Scenario().Applications.StartsWithin, model.DefaultStartsWithin)
 	hasStarted := func(provider string) bool {
 		began := t.lives[provider][applications.LifeAt(t.lives[provider], at)].From
 		wasListed := slices.ContainsFunc(t.endpoints, func(e *endpoint) bool {
 			l, isListed := e.listedDuring(facts.Span{From: began, To: at - t.lag})
 			return e.provider == provider && isListed && l.From >= began
 		})
-		return wasListed || at-began > limit
+		return wasListed || at-began > t.startsWithin()
 	}
 	return t.mayEndLeases(at, 0) || !slices.ContainsFunc(t.runningAt(at), hasStarted)
 }

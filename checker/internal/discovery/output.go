@@ -57,8 +57,8 @@ func quoteOutput(in history.Input, machine string, during facts.Span) (quoted []
 	}
 	slices.SortStableFunc(chosen, func(a, b run.LogLine) int { return cmp.Compare(a.T, b.T) })
 	for _, line := range chosen {
-		text := words.Elided(strings.ToValidUTF8(line.Text, "\uFFFD"), quotedLength)
-		quoted = append(quoted, visible.OneLine(fmt.Sprintf("%s printed at %s: %s", machine, words.Tenths(line.T), text)))
+		text := visible.OneLine(words.Elided(strings.ToValidUTF8(line.Text, "\uFFFD"), quotedLength))
+		quoted = append(quoted, fmt.Sprintf("%s printed at %s: %s", machine, words.Tenths(line.T), text))
 	}
 	return quoted
 }

@@ -93,7 +93,9 @@ func (j *judgement) addOutages(consumer string, required applications.Requests) 
 
 // addCounts records in a concluded verdict what was not required.
 func (j *judgement) addCounts(v verdict.Verdict) verdict.Verdict {
-	v.Coverage = verdict.Coverage{Judged: j.required, Total: j.total, Unconstrained: j.total - j.required, Unit: "request"}
+	v.Coverage = verdict.Coverage{
+		Judged: j.required, Total: j.total, Unconstrained: j.total - j.required, Unit: "request",
+	}
 	if j.required < j.total {
 		v.Reason += fmt.Sprintf("; %d more were not required to succeed", j.total-j.required)
 	}

@@ -78,7 +78,9 @@ func planPeriod(in history.Input) facts.Span {
 
 // withoutRestarts omits the requests that a consumer failed after a restart, for as long as its first start took. That
 // time is known only to one interval. A restart after the consumer's own exit forgives nothing.
-func withoutRestarts(sent applications.Requests, lives []applications.Life, interval time.Duration) applications.Requests {
+func withoutRestarts(
+	sent applications.Requests, lives []applications.Life, interval time.Duration,
+) applications.Requests {
 	ready := sent.FirstSuccess()
 	if len(lives) == 0 || ready == facts.Never {
 		return sent
