@@ -68,6 +68,13 @@ var measuredSystems = []measuredSystem{
 	{name: "eureka-preserving", like: "etcd", notMeasurable: ofPlainLists + " " + ofLeaders},
 }
 
+// impactsOfRegistries omits the impacts that need applications. The script requests.txtar misses those.
+func impactsOfRegistries() []checker.Property {
+	return slices.DeleteFunc(checker.ImpactNames(), func(name checker.Property) bool {
+		return name == "request_outage" || name == "request_latency"
+	})
+}
+
 func (s measuredSystem) driver() string { return strings.Fields(s.name)[0] }
 
 func TestEveryObjectiveCanBeMissedOrIsNotMeasurable(t *testing.T) {
@@ -78,7 +85,7 @@ func TestEveryObjectiveCanBeMissedOrIsNotMeasurable(t *testing.T) {
 	}
 	text, err := os.ReadFile(missesFile)
 	require.NoError(t, err)
-	for _, name := range checker.ImpactNames() {
+	for _, name := range impactsOfRegistries() {
 		require.Contains(t, string(text), "  "+string(name)+": ", "add the objective to "+missesFile)
 	}
 	slow.Test(t, "it builds etcd, Consul and NATS")
@@ -154,7 +161,7 @@ func asRunOf(facts registries.Facts, in checker.Input) checker.Input {
 
 // check compares the row with the results of a run.
 func (s measuredSystem) check(t *testing.T, verdicts []checker.Verdict, figures checker.Figures) {
-	for _, name := range checker.ImpactNames() {
+	for _, name := range impactsOfRegistries() {
 		v, want := verdictOn(t, verdicts, name), checker.CauseOverLimit
 		if slices.Contains(strings.Fields(s.notMeasurable), string(name)) {
 			want = checker.CauseNotMeasurable
