@@ -77,7 +77,8 @@ func systemFlags(command *cobra.Command, spec *source.Spec, unsupported ...strin
 }
 
 const applicationsHelp = `--provider and --consumer judge your own programs in place of muster's clients, and say who is at
-fault: one of their libraries, or the registry. They register and follow the --service (see docs/applications.md).`
+fault: one of their libraries, or the registry. They register and follow the --service. With --request, muster calls the
+consumers and judges whether the calls succeed (see docs/applications.md).`
 
 // applicationFlagNames are the flags of applicationFlags.
 var applicationFlagNames = []string{

@@ -177,9 +177,13 @@ var notes = withObjectives(map[string]note{
 	"load.read_share": {usual: "0.5",
 		maximum: 1, says: "The share of the operations that are queries. A load that would " +
 			"rarely write still begins with 12 writes of each kind, and one of its ephemeral clients deregisters."},
-	"load.read_modes": {values: spelled(model.ReadLinearizable, model.ReadLocal),
-		says: "Each query of a persistent service uses one of these, at random. The default is `linearizable`; " +
-			"`local-reads-linearizable` needs `local`."},
+	"load.read_modes": {values: spelled(model.ReadLinearizable, model.ReadLeader, model.ReadLocal),
+		says: "Each look-up uses one of these, at random. `leader` is Consul's default mode, and `local` may be " +
+			"stale. With objectives, the default is that of the registry's library. Otherwise it is `linearizable` " +
+			"for persistent services, and `local` for ephemeral ones. `local-reads-linearizable` needs `local`."},
+	"load.ephemeral_read_modes": {values: spelled(model.ReadLinearizable, model.ReadLeader, model.ReadLocal),
+		says: "Replaces `read_modes` for ephemeral services. In a complete file without objectives, the default is " +
+			"`local`. Nacos's protocols have no other mode for them."},
 	"load.timeout": {usual: "3s; longer with a slow link or distant zones", positive: true,
 		says: "The time limit of each request. The outcome of a write that times out is unknown."},
 	"load.lease": {says: "How long ephemeral clients ask to stay registered after a heartbeat, in whole seconds: the " +
@@ -193,7 +197,8 @@ var notes = withObjectives(map[string]note{
 		"The default is `pause`."},
 	"load.retry.attempts_per_node": withDefault("How often a client tries a node before it moves to the next.", 1),
 	"load.etcd":                    {says: "Options of etcd's client library, whose own default is both switches off."},
-	"load.etcd.require_leader":     withDefault("A watch ends when its member has no leader.", true),
+	"load.etcd.require_leader": {says: "A watch ends when its member has no leader. The default is false with " +
+		"objectives, and otherwise true."},
 	"load.etcd.new_leases": {
 		says: "A client that registers again takes a new lease, and lets the old one expire. After a failed " +
 			"write, the instance keeps its lease.",

@@ -38,7 +38,7 @@ const (
 	profileFlag
 	preemptFlag
 	knownFlag
-	applicationFlags    // --provider, --consumer, --service or --consumer-list
+	applicationFlags    // --provider, --consumer, --service, --request and the like
 	applicationPackages // of those flags, or of a scenario
 )
 
