@@ -295,7 +295,7 @@ func (s Search) unjudged(
 		for _, property := range s.Ignored {
 			omitted = append(omitted, run.Omission{Kind: run.NotJudged, What: property, Why: "--ignore"})
 		}
-		return append(omitted, fit.HeartbeatOmission())
+		return append(omitted, fit.ApplicationOmissions(s.Spec.Applications)...)
 	}
 	for _, property := range checker.Properties {
 		failed := slices.ContainsFunc(p.Findings,

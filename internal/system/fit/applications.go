@@ -148,27 +148,34 @@ func judgeApplications(d system.Description, scenario scenarios.Scenario) scenar
 func applicationReasons() reasons {
 	return reasons{
 		"": "the applications take the place of muster's clients", fieldCompaction: "this registry has no history",
-		string(checker.Pushed): "there is no consumer",
+		string(checker.Pushed): "no consumer shows a list",
 	}
 }
 
-// HeartbeatOmission names the properties that no run with applications judges.
-func HeartbeatOmission() run.Omission {
+// ApplicationOmissions names the properties that a run with some applications does not judge.
+func ApplicationOmissions(a model.Applications) []run.Omission {
 	var names []string
 	for _, property := range scenarios.HeartbeatProperties {
 		names = append(names, string(property))
 	}
-	return run.Omission{
+	all := []run.Omission{{
 		Kind: run.NotJudged, What: strings.Join(names, ", "), Why: "muster cannot see the heartbeats of applications",
+	}}
+	if a.Request == nil && a.Provider+a.Consumer != "" {
+		all = append(all, run.Omission{
+			Kind: run.NotJudged, What: string(checker.Served),
+			Why: "no call was tested; give a consumer's endpoint with --request",
+		})
 	}
+	return all
 }
 
-// withHeartbeatOmission replaces the omissions of the properties that need heartbeats by HeartbeatOmission.
-func withHeartbeatOmission(omitted []run.Omission) []run.Omission {
+// withApplicationOmissions adds ApplicationOmissions, in place of those of the properties that need heartbeats.
+func withApplicationOmissions(a model.Applications, omitted []run.Omission) []run.Omission {
 	omitted = slices.DeleteFunc(omitted, func(o run.Omission) bool {
 		return o.Kind == run.NotJudged && slices.Contains(scenarios.HeartbeatProperties, checker.Property(o.What))
 	})
-	return slices.Insert(omitted, 0, HeartbeatOmission())
+	return append(ApplicationOmissions(a), omitted...)
 }
 
 // describeClients says whose experience the figures of a scenario describe.
@@ -189,6 +196,6 @@ func describeClients(d system.Description, scenario scenarios.Scenario) run.Omis
 	default:
 		o.What = "your provider and consumer"
 	}
-	o.Why = "in the figures of lists; those of calls describe " + own
+	o.Why = "muster's own clients and closing steps do not count"
 	return o
 }
