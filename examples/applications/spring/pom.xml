@@ -10,7 +10,18 @@
   <artifactId>shop</artifactId>
   <version>1</version>
 
+  <properties>
+    <!-- This is the starter's own version. On SIGTERM it throws an exception, and the provider then skips its wait after
+         deregistering. -Dnacos.version=2.5.1 selects a client that does not. -->
+    <nacos.version>3.0.3</nacos.version>
+  </properties>
+
   <dependencies>
+    <dependency>
+      <groupId>com.alibaba.nacos</groupId>
+      <artifactId>nacos-client</artifactId>
+      <version>${nacos.version}</version>
+    </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-web</artifactId>
