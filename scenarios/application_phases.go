@@ -17,7 +17,8 @@ import (
 //	<- StartsWithin for each phase ->           <- Bounds.Recover for each mismatch or failure ->
 //
 // A list that no longer changes may happen to be right. So the closing steps make changes that each consumer must see.
-// They also outlast the lease of a provider that has stopped its heartbeats unnoticed. Those in brackets need a request:
+// They also outlast the lease of a provider that has stopped its heartbeats unnoticed. The steps in brackets
+// need a request:
 //
 //	arrival       one more provider starts
 //	[handover]    all others are terminated, so a consumer with a frozen list has nobody to call
@@ -245,7 +246,8 @@ func (e *Execution) phaseIsOver(watch applicationWatch) bool {
 	case awaitsDeparture:
 		return hasRecovered && leasesAreOver
 	case awaitsVacancy:
-		return staysSettled && now-p.Since >= watch.streakTime(atStart)+watch.Applications.Request.WithDefaults().Timeout
+		timeout := watch.Applications.Request.WithDefaults().Timeout
+		return staysSettled && now-p.Since >= watch.streakTime(atStart)+timeout
 	}
 	return hasRecovered
 }

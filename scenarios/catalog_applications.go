@@ -41,13 +41,13 @@ func ApplicationCatalog() []Scenario {
 		{
 			Name:   "provider-long-cut-off",
 			Claim:  "A provider that cannot reach the registry for four minutes registers again.",
-			Source: "Consul removes a critical service after a minute at the earliest, and libraries limit their retries.",
+			Source: "Consul removes a critical service after a minute at the earliest, and retries may run out.",
 			Plan:   oneFault(Isolate(provider), 260*s, Heal()),
 		},
 		{
 			Name:   "provider-killed",
 			Claim:  "After a provider is killed for good, the consumers turn to the others.",
-			Source: "A process that runs out of memory cannot deregister, so only its lease or its connection removes it.",
+			Source: "A process that runs out of memory cannot deregister, so the registry must notice its end.",
 			Plan:   Plan{Around(injectFrom, injectWithin, Kill(provider))},
 		},
 		{

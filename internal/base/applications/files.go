@@ -101,8 +101,10 @@ func (c Command) collect(into collector) (Files, error) {
 // addFolder adds the files of a folder that may be configuration. Of "." and "..", which hold the whole project, it
 // omits the subfolders.
 func (c *collector) addFolder(top string) error {
-	isProject, entries := filepath.Base(top) == "." || filepath.Base(top) == "..", 0
-	return fs.WalkDir(os.DirFS(filepath.Join(c.folder, top)), ".", func(name string, entry fs.DirEntry, err error) error {
+	isProject := filepath.Base(top) == "." || filepath.Base(top) == ".."
+	entries := 0
+	tree := os.DirFS(filepath.Join(c.folder, top))
+	return fs.WalkDir(tree, ".", func(name string, entry fs.DirEntry, err error) error {
 		if err != nil || name == "." { // a word may name a folder by chance, so an unreadable one is no mistake
 			return nil
 		}

@@ -14,9 +14,9 @@ import (
 
 var projectFiles = map[string]string{
 	"shared/c.yaml": "c {ip}", "shop/b.yaml": "b", "shop/etc/a.yaml": "a {host}:{port} ${ip}",
-	"shop/etc/deep/d.properties": "d=\xc4\xe3 {name}\r\n", "shop/etc/key.p12": "\x00{ip}", "shop/etc/.git/config": "{ip}",
-	"shop/etc/main.go": "{ip}", "shop/shop.py": `f"{host}"`, "shop/start": "#!/bin/sh\n{ip}",
-	"shop/shop.jar": strings.Repeat("x", maxFile+1),
+	"shop/etc/deep/d.properties": "d=\xc4\xe3 {name}\r\n", "shop/etc/key.p12": "\x00{ip}",
+	"shop/etc/.git/config": "{ip}", "shop/etc/main.go": "{ip}", "shop/shop.py": `f"{host}"`,
+	"shop/start": "#!/bin/sh\n{ip}", "shop/shop.jar": strings.Repeat("x", maxFile+1),
 }
 
 // project writes projectFiles, and returns the folder of the commands.
