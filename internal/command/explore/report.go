@@ -295,7 +295,13 @@ func (s Search) unjudged(
 		for _, property := range s.Ignored {
 			omitted = append(omitted, run.Omission{Kind: run.NotJudged, What: property, Why: "--ignore"})
 		}
-		return append(omitted, fit.ApplicationOmissions(s.Spec.Applications)...)
+		if s.Spec.Applications.Request == nil {
+			omitted = append(omitted, run.Omission{
+				Kind: run.NotJudged, What: string(checker.Served),
+				Why: "no call was tested; add --request :PORT/PATH to call the consumer",
+			})
+		}
+		return append(omitted, fit.HeartbeatOmission())
 	}
 	for _, property := range checker.Properties {
 		failed := slices.ContainsFunc(p.Findings,

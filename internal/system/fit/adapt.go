@@ -59,7 +59,7 @@ func Adapt(d system.Description, scenario scenarios.Scenario) (_ scenarios.Scena
 	if scenario.Applications.Any() {
 		judged := judgeApplications(d, scenario)
 		scenario, removed = judged, append(removed, omitted(scenario, judged, applicationReasons())...)
-		removed = withApplicationOmissions(scenario.Applications, removed)
+		removed = withHeartbeatOmission(removed)
 	}
 	if hasObjectives(scenario) {
 		var unseen []run.Omission

@@ -152,30 +152,23 @@ func applicationReasons() reasons {
 	}
 }
 
-// ApplicationOmissions names the properties that a run with some applications does not judge.
-func ApplicationOmissions(a model.Applications) []run.Omission {
+// HeartbeatOmission names the properties that no run with applications judges.
+func HeartbeatOmission() run.Omission {
 	var names []string
 	for _, property := range scenarios.HeartbeatProperties {
 		names = append(names, string(property))
 	}
-	all := []run.Omission{{
+	return run.Omission{
 		Kind: run.NotJudged, What: strings.Join(names, ", "), Why: "muster cannot see the heartbeats of applications",
-	}}
-	if a.Request == nil && a.Provider+a.Consumer != "" {
-		all = append(all, run.Omission{
-			Kind: run.NotJudged, What: string(checker.Served),
-			Why: "no call was tested; give a consumer's endpoint with --request",
-		})
 	}
-	return all
 }
 
-// withApplicationOmissions adds ApplicationOmissions, in place of those of the properties that need heartbeats.
-func withApplicationOmissions(a model.Applications, omitted []run.Omission) []run.Omission {
+// withHeartbeatOmission replaces the omissions of the properties that need heartbeats by HeartbeatOmission.
+func withHeartbeatOmission(omitted []run.Omission) []run.Omission {
 	omitted = slices.DeleteFunc(omitted, func(o run.Omission) bool {
 		return o.Kind == run.NotJudged && slices.Contains(scenarios.HeartbeatProperties, checker.Property(o.What))
 	})
-	return append(ApplicationOmissions(a), omitted...)
+	return slices.Insert(omitted, 0, HeartbeatOmission())
 }
 
 // describeClients says whose experience the figures of a scenario describe.
