@@ -151,7 +151,8 @@ func fileValue(name string, given registries.Given) (value, refused string) {
 			truth = word == "y"
 			ok = true
 		}
-		if !ok || given.Quoted {
+		usualCases := []string{word, strings.ToUpper(word), strings.ToUpper(word[:1]) + word[1:]}
+		if !ok || given.Quoted || !slices.Contains(usualCases, given.Value) {
 			return "", name + " must be true or false, without quotes"
 		}
 		return strconv.FormatBool(truth), ""

@@ -108,7 +108,8 @@ func (r *reader) sortView(v *view) (map[string]setting, error) {
 	}
 	for _, s := range safe {
 		winner := winners[s.taken.Name]
-		if s == winner {
+		isParsed := s.Source == registries.FromFlag && s.taken.Refused != "" // even if a later flag overrides it
+		if s == winner || isParsed {
 			if err := r.check(s); err != nil {
 				return nil, err
 			}

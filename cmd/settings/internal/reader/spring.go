@@ -49,20 +49,21 @@ func (g *gatherer) applySpring() {
 			s.document.platform = strings.TrimSpace(s.Value)
 		}
 	}
-	for _, s := range settings {
-		if s.document != nil && s.document.expression != "" && strings.HasPrefix(springName(s), "spring.profiles.") {
-			g.view.err = cmp.Or(g.view.err, fmt.Errorf("line %d: Spring does not let a profile's document choose "+
-				"profiles; move the line, or remove the comment beside the #--- that should end its document", s.line))
-		}
-	}
 	own := g.springOwn()
-	platform := own["spring.main.cloudplatform"]
+	platform := cmp.Or(own["spring.main.cloud.platform"], own["spring.main.cloudplatform"]) // a variable has the first
 	if platform == "" && g.view.process.InKubernetes {
 		platform = "kubernetes"
 	}
 	for i, s := range settings {
 		if d := s.document; d != nil && d.platform != "" && !strings.EqualFold(d.platform, platform) {
 			ignore(settings[i:i+1], otherPlatform)
+		}
+	}
+	for _, s := range settings {
+		isConditional := s.document != nil && s.document.expression != ""
+		if (isConditional || s.taken.Ignored == otherPlatform) && strings.HasPrefix(springName(s), "spring.profiles.") {
+			g.view.err = cmp.Or(g.view.err, fmt.Errorf("line %d: Spring does not let such a document choose "+
+				"profiles; move the line, or remove the comment beside the #--- that should end its document", s.line))
 		}
 	}
 	active := activeProfiles(g.springOwn())
