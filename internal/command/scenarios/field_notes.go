@@ -209,8 +209,8 @@ var notes = withObjectives(map[string]note{
 	"load.heartbeat_interval": {usual: "5s, but at most a third of `unhealthy_after` or `lease`",
 		says: "The time between heartbeats; Nacos's clients use 5s. Ephemeral clients need it.",
 	},
-	"load.heartbeat_phase": {says: "Written by muster in a run with a shift: when the first client sends a heartbeat. " +
-		"The others follow at even distances."},
+	"load.heartbeat_phase": {says: "Written by muster in a run with a shift: when the first client sends a " +
+		"heartbeat. The others follow at even distances."},
 	"load.observe_interval": {usual: "500ms; longer for more than 20 services, or a slow link",
 		says: "How often an observer at each node lists each service, and how long it waits for an answer. " +
 			"At 0 there are no observers, which most properties need."},
