@@ -107,6 +107,10 @@ func (g *gatherer) interpret(s *setting) {
 // exclude applies the rules of a server whose sources do not mix.
 func (g *gatherer) exclude() {
 	variables, keys := map[string]bool{}, map[string]string{}
+	for _, v := range g.call.Variables { // even an empty one conflicts with its flag
+		taken := g.rules.Interpret(registries.Given{Source: registries.FromVariable, Name: v.Name})
+		variables[taken.Name] = variables[taken.Name] || taken.Ignored == ""
+	}
 	for i := range g.view.settings {
 		s := &g.view.settings[i]
 		switch {

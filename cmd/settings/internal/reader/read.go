@@ -191,8 +191,8 @@ func (r *reader) noServer(views []*view) error {
 				"copy the server's settings to a file of their own", found[0].line, found[0].name, r.name)
 		}
 	}
-	return fmt.Errorf("this is %s that starts no server of %s; name the file that does, or the server's own, such as %s",
-		r.kind, r.name, r.rules.Usual)
+	return fmt.Errorf("this is %s that starts no server of %s; name the file that does, or the server's own, "+
+		"such as %s", r.kind, r.name, r.rules.Usual)
 }
 
 // checkComplete fails if the run would have the server's defaults only because the settings are out of reach. foreign
@@ -217,16 +217,16 @@ func (r *reader) checkComplete(servers []*view, foreign []mention) error {
 	switch {
 	case r.own() > 0:
 	case len(unseen) > 0:
-		return fmt.Errorf("line %d takes the settings of %s from another file or variable, and this file has no timing "+
-			"of its own; muster reads only one file, so name the other", slices.Min(unseen), r.name)
+		return fmt.Errorf("line %d takes the settings of %s from another file or variable, and this file has no "+
+			"timing of its own; muster reads only one file, so name the other", slices.Min(unseen), r.name)
 	case isPartial && len(foreign) > 0:
 		return fmt.Errorf("line %d has %s, but in a part that may not be the server's; name the output of helm "+
 			"template, or copy the setting to cluster.settings", foreign[0].line, foreign[0].name)
 	case isUnrelated && r.kind == deployment.Values && r.isAboutServer():
 		r.identified = true
 	case isUnrelated && !hasOnlyComments:
-		return fmt.Errorf("muster takes this for %s, and it has no setting of %s; name the file that the server reads, "+
-			"such as %s, or the file that starts it", r.kind, r.name, r.rules.Usual)
+		return fmt.Errorf("muster takes this for %s, and it has no setting of %s; name the file that the server "+
+			"reads, such as %s, or the file that starts it", r.kind, r.name, r.rules.Usual)
 	}
 	return nil
 }

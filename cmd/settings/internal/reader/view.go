@@ -80,8 +80,8 @@ func (v *view) values() map[string]string {
 }
 
 // filler matches the words that may follow the server's name in the name of its image or service.
-var filler = regexp.MustCompile(`^(v?\d+|[a-c]|server|node|peer|member|cluster|service|registry|standalone|master|slave|` +
-	`leader|follower|primary|secondary|bootstrap|agent|enterprise|amd|arm|one|two|three|ha|prod|dev|test)$`)
+var filler = regexp.MustCompile(`^(v?\d+|[a-c]|server|node|peer|member|cluster|service|registry|standalone|master|` +
+	`slave|leader|follower|primary|secondary|bootstrap|agent|enterprise|amd|arm|one|two|three|ha|prod|dev|test)$`)
 
 var number = regexp.MustCompile(`\d+`)
 
