@@ -256,6 +256,8 @@ func TestRequestsThatMustNotFail(t *testing.T) {
 			unlists(provider1, 110, forever).fails(100, 111), "provider: exit", Wrong, "exited unexpectedly", true},
 		{"a cache", newShop().rollsOut().fails(103, 133), "consumer: old-list", Wrong,
 			"requests failed for 33.0 s after the registry had dropped provider1", true},
+		{"a cache after a late deregistration", newShop().away(run.KindTerminate, 100, 100, 150).
+			unlists(provider1, 102, 151).fails(100, 130), "consumer: old-list", Wrong, "for 27.8 s after", true},
 		{"a short cache", newShop().rollsOut().fails(103, 104), "consumer: old-list", Wrong, "", false},
 		{"a frozen list after a kill", newShop().loses(110).fails(100, 400), "consumer: old-list", Late, "", true},
 		{"a frozen list at the handover", newShop().fails(508, forever), "consumer: old-list", Wrong, "", true},
@@ -289,6 +291,14 @@ func TestRequestsThatMustNotFail(t *testing.T) {
 			assert.Equal(t, c.certain, i.Doubt == "", i.Blame())
 		})
 	}
+}
+
+func TestAnOutageMayHaveTwoPartiesAtFault(t *testing.T) {
+	s := newShop().away(run.KindTerminate, 100, 100, 150).unlists(provider1, 110, 151).fails(100, 140)
+	incidents := s.built().judged(t, Served).Incidents
+	require.Len(t, incidents, 2)
+	assert.Equal(t, "provider: no-deregistration", incidents[0].Subject)
+	assert.Equal(t, "consumer: old-list", incidents[1].Subject)
 }
 
 func TestRequestsThatNeverBeginToSucceed(t *testing.T) {

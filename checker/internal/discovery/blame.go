@@ -21,6 +21,8 @@ type outage struct {
 	consumer string
 	// began is when requests began to fail, excused ones included.
 	began time.Duration
+	// blamed, if not nil, replaces the explanation of the first failure.
+	blamed *finding
 }
 
 // first returns the period of the first failed request.
@@ -33,6 +35,8 @@ type finding struct {
 	machine, mistake string
 	// because and doubt are as in verdict.Incident.
 	because, doubt string
+	// until is set if it explains only the failures before the registry dropped an address at that moment.
+	until time.Duration
 }
 
 func ofProvider(provider, mistake, because string, arguments ...any) *finding {
@@ -56,6 +60,9 @@ func (f *finding) doubting(doubt string) *finding {
 
 // blame returns the first explanation of an outage that the evidence supports.
 func (t *traffic) blame(o outage) *finding {
+	if o.blamed != nil {
+		return o.blamed
+	}
 	for _, explain := range []func(outage) *finding{
 		t.exit, t.slowRestart, t.wrongRegistry, t.closedAddress, t.missingProviders, t.removedProvider,
 		t.changingProvider, t.absentRegistry, t.unusedPort,
@@ -129,9 +136,14 @@ func (t *traffic) closedAddress(o outage) *finding {
 		closed, isClosed := e.closedDuring(o.first())
 		l, isListed := e.listedDuring(facts.Span{From: o.From, To: o.first().To + t.lag})
 		wasBothAtOnce := l.lastSeen > closed.From+model.ProbeInterval && l.From+model.ProbeInterval < closed.To
-		if isClosed && isListed && wasBothAtOnce && !t.isUnused(e) {
-			return t.whyClosed(e, l, closed)
+		if !isClosed || !isListed || !wasBothAtOnce || t.isUnused(e) {
+			continue
 		}
+		f := t.whyClosed(e, l, closed)
+		if outlastsListing := min(o.To, closed.To)-l.To > promptly; outlastsListing && o.From < l.To && e.accepted {
+			f.until = l.To
+		}
+		return f
 	}
 	return nil
 }

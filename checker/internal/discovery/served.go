@@ -81,14 +81,34 @@ func (j *judgement) addOutages(consumer string, required applications.Requests) 
 	all := j.requests[consumer].Outages(j.interval)
 	for _, part := range required.Outages(j.interval) {
 		whole := all[slices.IndexFunc(all, func(o applications.Outage) bool { return o.Holds(part.From) })]
-		o := outage{part, consumer, whole.From}
+		o := outage{Outage: part, consumer: consumer, began: whole.From}
 		if j.fitsBetweenPolls(whole) && j.closedAddress(o) == nil && j.exit(o) == nil {
 			j.exempt[betweenPolls] += len(part.Failed)
 			j.required -= len(part.Failed)
 		} else {
-			j.outages = append(j.outages, o)
+			j.outages = append(j.outages, j.divided(o)...)
 		}
 	}
+}
+
+// divided splits an outage that continued long after the registry had dropped the address that began it. The rest is
+// the consumer's doing. It gets the whole blame if the first part was brief.
+func (j *judgement) divided(o outage) []outage {
+	dropped := j.blame(o).until
+	before := o.Failed.SentDuring(facts.Span{To: dropped + 1})
+	if dropped == 0 || len(before) == len(o.Failed) {
+		return []outage{o}
+	}
+	first, rest := o, o
+	first.To = dropped
+	first.Failed = before
+	rest.Failed = o.Failed[len(before):]
+	rest.From = rest.Failed[0].From
+	if first.Length() > promptly {
+		return []outage{first, rest}
+	}
+	o.blamed = j.blame(rest)
+	return []outage{o}
 }
 
 // addCounts records in a concluded verdict what was not required.

@@ -66,7 +66,7 @@ func LifeAt(lives []Life, at time.Duration) int {
 }
 
 // ClosingBegan returns when muster began its own closing steps, or facts.Never. Older builds did not record it, but
-// those steps begin with the start of the last provider.
+// those steps begin with the start of the last provider, after others were listed.
 func ClosingBegan(r run.Run, a model.Applications, h model.History) time.Duration {
 	if r.ClosingBegan > 0 {
 		return r.ClosingBegan
@@ -77,8 +77,12 @@ func ClosingBegan(r run.Run, a model.Applications, h model.History) time.Duratio
 			last = m.Name
 		}
 	}
+	othersListed := false
 	for _, record := range h.Records {
-		if a.Any() && record.Call == model.ProviderStarted && record.Client == last {
+		if record.Call == model.NodeListed && len(record.Names) > 0 {
+			othersListed = true
+		}
+		if a.Any() && othersListed && record.Call == model.ProviderStarted && record.Client == last {
 			return record.T
 		}
 	}

@@ -1,8 +1,6 @@
 package applications
 
 import (
-	"net"
-	"regexp"
 	"slices"
 	"strconv"
 
@@ -16,54 +14,23 @@ import (
 // EntriesOfNode returns the entries of providers among the texts that a node has listed, one for each entry.
 func EntriesOfNode(texts []string, service string, machines []run.Machine) (entries []model.Entry) {
 	for _, text := range texts {
-		found := EntriesIn(text, service, machines)
-		if len(found) == 1 && len(found[0].Ports) == 0 {
-			if field := portField.FindStringSubmatch(text); field != nil {
-				found[0].Ports = withPort(nil, field[1])
-			}
-		}
-		entries = append(entries, found...)
+		entries = append(entries, entriesIn(text, service, machines, true)...)
 	}
 	return entries
 }
 
-// portField matches a port that is stored apart from its host, as in {"address":"10.0.0.4","port":8080}.
-var portField = regexp.MustCompile(`(?i)\bport"?\s*[:=]\s*"?(\d+)`)
+// EntriesIn returns an entry for each provider that a consumer's list mentions, with all its ports.
+func EntriesIn(text, service string, machines []run.Machine) []model.Entry {
+	return entriesIn(text, service, machines, false)
+}
 
-// portAfterHost matches a port at the start of a text, also in an escaped URL.
-var portAfterHost = regexp.MustCompile(`^(?::|%3[Aa])(\d+)`)
-
-// EntriesIn returns an entry for each provider that a text mentions, with the ports that follow its address or name.
-func EntriesIn(text, service string, machines []run.Machine) (entries []model.Entry) {
+func entriesIn(text, service string, machines []run.Machine, isEntry bool) (entries []model.Entry) {
 	for _, m := range machines {
-		if m.Role != run.RoleProvider || !Mentions(text, service, m) {
-			continue
+		if m.Role == run.RoleProvider && Mentions(text, service, m) {
+			entries = append(entries, model.Entry{Provider: m.Name, Ports: m.PortsIn(text, isEntry)})
 		}
-		entry := model.Entry{Provider: m.Name}
-		notePort := func(rest string) bool {
-			if port := portAfterHost.FindStringSubmatch(rest); port != nil {
-				entry.Ports = withPort(entry.Ports, port[1])
-			}
-			return false // there may be more
-		}
-		host, _, err := net.SplitHostPort(m.Address)
-		if err != nil {
-			host = m.Address
-		}
-		containsWord(text, host, isDigit, notePort)
-		containsWord(text, m.Name, isInName, notePort)
-		entries = append(entries, entry)
 	}
 	return entries
-}
-
-// withPort adds a port to some sorted ones, unless the digits are no port.
-func withPort(ports []int, digits string) []int {
-	port, err := strconv.ParseUint(digits, 10, 16)
-	if err != nil {
-		return ports
-	}
-	return united(ports, []int{int(port)})
 }
 
 func united(a, b []int) []int {

@@ -271,6 +271,7 @@ func TestEveryFigureHasAPhrase(t *testing.T) {
 		Failovers: []checker.Failover{{Write: one}}, Convergence: one, FirstElection: one,
 		Expiries: []checker.ExpiryFigures{{Unhealthy: one, Removed: one}},
 		Harm:     &checker.Harm{PushDelay: &checker.Latency{}, Probe: &checker.OperationFigures{}},
+		Requests: &checker.RequestFigures{Latency: &checker.Latency{}},
 	}
 	for _, kind := range checker.Kinds {
 		all.Operations = append(all.Operations, checker.OperationFigures{Kind: kind, Latency: &checker.Latency{}})

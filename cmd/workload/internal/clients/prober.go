@@ -9,14 +9,12 @@ import (
 	"time"
 
 	"muster/cmd/workload/internal/worker"
-	"muster/internal/base/applications"
 	"muster/model"
 	"muster/model/run"
 )
 
 // listedPorts holds the ports that the nodes have listed for the run's own providers. It is safe for concurrent use.
 type listedPorts struct {
-	service   string
 	providers []run.Machine
 	mutex     sync.Mutex
 	targets   []*probeTarget
@@ -40,8 +38,8 @@ func (l *listedPorts) note(texts []string) {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
 	for _, m := range l.providers {
-		for _, entry := range applications.EntriesOfNode(texts, l.service, []run.Machine{m}) {
-			for _, port := range entry.Ports {
+		for _, text := range texts {
+			for _, port := range m.PortsIn(text, true) {
 				address := net.JoinHostPort(m.Address, strconv.Itoa(port))
 				isKnown := slices.ContainsFunc(l.targets, func(t *probeTarget) bool { return t.address == address })
 				if !isKnown && len(l.targets) < maxProbeTargets {
@@ -68,7 +66,7 @@ type prober struct {
 
 // joinProber adds a prober if there are Providers, and returns the ports that it tries.
 func (r *roster) joinProber() *listedPorts {
-	ports := &listedPorts{service: r.Applications.Service, providers: r.Providers}
+	ports := &listedPorts{providers: r.Providers}
 	if len(r.Providers) > 0 {
 		r.join("prober", 0, func(w *worker.Worker) (actor, error) { return prober{w, r.Process, ports}, nil })
 	}
