@@ -261,11 +261,12 @@ func (d dice) springStart(names []string) start {
 	if d.IntN(3) == 0 {
 		return s
 	}
-	d.some(names, func(name string) {
+	for _, i := range d.Perm(len(names))[:d.IntN(4)] {
+		name := names[i]
 		variable := d.pick(variableOf(name), variableOf(spelt(name)), spelt(name),
 			strings.ReplaceAll(spelt(name), ".", "_"))
 		s.variables = append(s.variables, variable+"="+valueOf(name))
-	})
+	}
 	s.variables = append(s.variables, d.pick("OTHER=4444", "MY_OTHER_VALUE=3333", "MY_OTHERVALUE=2222", "PROFILE=c",
 		"SPRING_PROFILES_ACTIVE=b", "SPRING_MAIN_CLOUD_PLATFORM=kubernetes", "SPRING_PROFILES_INCLUDE=a", "TZ=UTC",
 		`SPRING_APPLICATION_JSON={"`+names[0]+`":7777}`))

@@ -102,8 +102,14 @@ func (g *gatherer) ignoreAbsentKeys() {
 		}
 	}
 	for i, s := range g.view.settings {
-		if name := s.taken.Name; strings.Contains(name, "_") && !present[name] {
+		name := s.taken.Name
+		variable := strings.ToUpper(strings.ReplaceAll(name, ".", "_"))
+		switch {
+		case !strings.Contains(name, "_"):
+		case !present[name]:
 			ignore(g.view.settings[i:i+1], "the server ignores this spelling; did you mean "+name+"?")
+		case s.Name != name && s.Name != variable:
+			g.view.settings[i].doubt = "is also set in another spelling, which Spring may or may not take"
 		}
 	}
 }
