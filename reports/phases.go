@@ -48,11 +48,21 @@ func (s study) phaseNote() string {
 	if untried == 0 {
 		return ""
 	}
-	return fmt.Sprintf("these seeds cover %d of %d phases of heartbeats and periodic tasks; for the worst case, use %s",
+	return fmt.Sprintf("the runs cover %d of %d phases of heartbeats and periodic tasks; for the worst case, use %s",
 		run.Phases-untried, run.Phases, allPhasesFlag)
 }
 
-// endsBeforeTimer reports whether the run has ended before a timer that its faults may have started.
-func (r Result) endsBeforeTimer() bool {
-	return slices.ContainsFunc(r.Omitted, func(o run.Omission) bool { return o.Kind == run.MayCome })
+// phaseNotes returns the different phase notes of the results' studies.
+func phaseNotes(results []Result) (notes []string) {
+	for _, s := range studies(results) {
+		if note := s.phaseNote(); note != "" && !slices.Contains(notes, note) {
+			notes = append(notes, note)
+		}
+	}
+	return notes
+}
+
+// omits reports whether the run has an omission of a kind.
+func (r Result) omits(kind run.OmissionKind) bool {
+	return slices.ContainsFunc(r.Omitted, func(o run.Omission) bool { return o.Kind == kind })
 }

@@ -50,7 +50,10 @@ func (c combination) remarks() (all []remark) {
 		if early {
 			add("ended early", "a run ended early", "bad")
 		}
-		if r.endsBeforeTimer() {
+		if r.omits(run.NotTried) {
+			add("one moment", "only at the written times", "unsure")
+		}
+		if r.omits(run.MayCome) {
 			add("too short", "the runs end before a timer that their faults may start", "unsure")
 		}
 		if r.Figures.MissedRate != nil {

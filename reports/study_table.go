@@ -38,12 +38,16 @@ func WhatIf(w io.Writer, results []Result, colour bool) (answers string, err err
 	return answers, err
 }
 
-// objectiveTables returns a table for each scenario that has objectives and several seeds.
+// objectiveTables returns a table for each scenario that has objectives and several seeds, and says whether these
+// cover the phases.
 func objectiveTables(results []Result, colour bool) (tables string) {
 	for _, s := range studies(results) {
 		if len(s.objectives) > 0 && s.severalSeeds() {
-			tables += s.table(colour) + wrapped(s.phaseNote())
+			tables += s.table(colour)
 		}
+	}
+	for _, note := range phaseNotes(results) {
+		tables += wrapped(note)
 	}
 	return tables
 }

@@ -229,7 +229,7 @@ func TestWhatIfRecommendsOnlyAfterAllPhases(t *testing.T) {
 func TestAResultSaysHowManyPhasesItCovers(t *testing.T) {
 	for seeds, want := range map[int]string{
 		1:          `1 of 8 phases.*1 s later than written\n +phases +muster simulate lost.yaml --as-nacos --seeds 8\n`,
-		3:          `these seeds cover 3 of 8 phases.*--seeds 8\n`,
+		3:          `the runs cover 3 of 8 phases.*--seeds 8\n`,
 		run.Phases: "",
 	} {
 		var out strings.Builder

@@ -31,24 +31,34 @@ func (s Scenario) Outlasting(timer time.Duration, effect string) (_ Scenario, om
 	observed := s.lastFault() + timer + s.rollCallWait()
 	longer := s.until(observed + s.recovery()) // the clients may have to repair what the timer has done
 	if s.open.lasts && timer <= longestAwaitedTimer && longer.CheckSize() == nil {
-		return longer, nil
+		s = longer
 	}
-	if s.Lasts >= observed {
+	const why = "%s %s after the last step; to see that, set %s to %v"
+	sinceLastStep := func(t time.Duration) string { return words.Bound(max(t-s.lastFault(), 0).Round(time.Second)) }
+	o := run.Omission{Kind: run.MayCome, What: fmt.Sprintf("%s, up to %s after a fault", effect, words.Bound(timer))}
+	stopsEarly := 0 < s.Load.Stop && s.Load.Stop < observed
+	switch {
+	case s.Lasts < observed:
+		o.Why = fmt.Sprintf(why, "the run ends", sinceLastStep(s.Lasts), "lasts", longer.Lasts.Round(time.Second))
+	case stopsEarly && s.objectivesNeedCalls():
+		o.Why = fmt.Sprintf(why, "the clients stop", sinceLastStep(s.Load.Stop), "load.stop", observed.Round(time.Second))
+	default:
 		return s, nil
 	}
-	return s, []run.Omission{{
-		Kind: run.MayCome, What: fmt.Sprintf("%s, up to %s after a fault", effect, words.Bound(timer)),
-		Why: fmt.Sprintf("the run ends %s after its last step; to see that, set lasts to %v",
-			words.Bound((s.Lasts - s.lastFault()).Round(time.Second)), longer.Lasts.Round(time.Second)),
-	}}
+	return s, []run.Omission{o}
+}
+
+// objectivesNeedCalls reports whether an objective can be missed only while muster's clients call.
+func (s Scenario) objectivesNeedCalls() bool {
+	o := s.Objectives
+	ofCalls := o.FailedCalls != nil || cmp.Or(o.WriteOutage, o.ReadOutage, o.ChangeDelay) != nil
+	return ofCalls && !s.Applications.Any()
 }
 
 // until returns the scenario with a length of at least end. Its clients keep calling until then if an objective
 // depends on that, unless the file says when they stop.
 func (s Scenario) until(end time.Duration) Scenario {
-	o := s.Objectives
-	needsCalls := o.FailedCalls != nil || cmp.Or(o.WriteOutage, o.ReadOutage, o.ChangeDelay) != nil
-	if needsCalls && s.open.stop && s.Load.Stop > 0 {
+	if s.objectivesNeedCalls() && s.open.stop && s.Load.Stop > 0 {
 		s.Load.Stop = max(s.Load.Stop, end)
 		end += s.quiet()
 	}

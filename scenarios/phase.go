@@ -21,15 +21,35 @@ import (
 // shortPeriod covers the periodic tasks that all systems have, such as checks of leases, and the observers' polls.
 const shortPeriod = 5 * time.Second
 
-// WithPhases returns the scenario with a ShiftWithin for a system whose longest periodic task has a period, which may
-// be 0. It changes only a scenario that has objectives, and neither Shift nor ShiftWithin. A complete file with a seed
-// stays too, because it reproduces one run.
-func (s Scenario) WithPhases(period time.Duration) Scenario {
-	isReproducer := !s.open.any && s.Seed != nil
-	if s.Objectives != (checker.Objectives{}) && !s.shifts() && !isReproducer {
+// IsReproducer reports whether the scenario is a complete file with a seed, as those that explore and shrink write. It
+// must repeat one run, so it gets none of the defaults for objectives.
+func (s Scenario) IsReproducer() bool { return !s.open.any && s.Seed != nil }
+
+// WithPhases returns a scenario with objectives with a ShiftWithin for a system whose longest periodic task has a
+// period, which may be 0. If the seeds cannot move its plan, the omission says why.
+func (s Scenario) WithPhases(period time.Duration) (_ Scenario, omitted []run.Omission) {
+	if s.Objectives == (checker.Objectives{}) {
+		return s, nil
+	}
+	var why string
+	switch {
+	case s.Varied.Sets("shift"): // the user scans the phases
+	case s.Shift != nil:
+		why = "the scenario sets shift"
+	case s.disturbsStart():
+		why = "a fault begins before the clients start, so a later plan would make it longer"
+		s.Shift = new(time.Duration(0))
+		s.ShiftWithin = 0
+	case s.ShiftWithin > 0:
+	case s.IsReproducer():
+		why = "a complete file with a seed repeats one run; remove the seed"
+	default:
 		s.ShiftWithin = max(shortPeriod, (period+shortPeriod-1)/shortPeriod*shortPeriod)
 	}
-	return s
+	if why == "" {
+		return s, nil
+	}
+	return s, []run.Omission{{Kind: run.NotTried, What: "other moments for the plan", Why: why}}
 }
 
 // shifts reports whether the scenario says how its plan moves.
@@ -68,9 +88,7 @@ func (s Scenario) inPhase(seed uint64) (_ Scenario, phase *run.Phase) {
 		shift = *s.Shift
 	} else if exists {
 		offset := offsetIn(s.ShiftWithin, position)
-		if !s.disturbsStart() {
-			shift = modulo(offset-first, s.ShiftWithin)
-		}
+		shift = modulo(offset-first, s.ShiftWithin)
 		reference = first + shift
 		phase = &run.Phase{Part: int(position * run.Phases), Period: s.ShiftWithin, Shift: shift}
 		if s.ShiftWithin%shortPeriod == 0 { // the server's checks of heartbeats have a short period

@@ -37,6 +37,11 @@ objectives: {live_missing: 0s}
 %s`, at+2*time.Second, at, at+11*time.Second, more))
 }
 
+func phased(s scenarios.Scenario, period time.Duration) scenarios.Scenario {
+	s, _ = s.WithPhases(period)
+	return s
+}
+
 // widestGap returns the longest part of a period that has none of some times, which repeat with that period.
 func widestGap(times []time.Duration, period time.Duration) (widest time.Duration) {
 	var phases []time.Duration
@@ -54,7 +59,7 @@ func TestEightSeedsCoverEveryPeriod(t *testing.T) {
 	const short = 5 * time.Second
 	for _, period := range []time.Duration{short, 2 * short, 3 * short, 6 * short, 8 * short, 12 * short} {
 		for _, first := range []uint64{1, 9, 1001} {
-			s := blip(t, 31*time.Second, "").WithPhases(period)
+			s := phased(blip(t, 31*time.Second, ""), period)
 			var faults, heartbeats, againstFault []time.Duration
 			for seed := first; seed < first+run.Phases; seed++ {
 				drawn := s.Drawn(seed)
@@ -75,9 +80,9 @@ func TestEightSeedsCoverEveryPeriod(t *testing.T) {
 func TestThePhaseDoesNotDependOnTheWrittenTime(t *testing.T) {
 	const period = 10 * time.Second
 	for seed := range uint64(12) {
-		usual := blip(t, 30*time.Second, "").WithPhases(period).Drawn(seed)
+		usual := phased(blip(t, 30*time.Second, ""), period).Drawn(seed)
 		for _, at := range []time.Duration{30500 * time.Millisecond, 33 * time.Second, 127 * time.Second} {
-			written := blip(t, at, "").WithPhases(period)
+			written := phased(blip(t, at, ""), period)
 			drawn := written.Drawn(seed)
 			shift := drawn.Plan[0].At - at
 			assert.Equal(t, usual.Plan[0].At%period, drawn.Plan[0].At%period)
@@ -89,7 +94,7 @@ func TestThePhaseDoesNotDependOnTheWrittenTime(t *testing.T) {
 			assert.Equal(t, written.Load.Stop+shift, drawn.Load.Stop)
 			assert.Equal(t, written.Lasts+shift, drawn.Lasts)
 			assert.Equal(t, at, written.Plan[0].At, "the original must not change")
-			assert.Equal(t, drawn, drawn.WithPhases(period).Drawn(seed+1), "a replay or a fork must not move it again")
+			assert.Equal(t, drawn, phased(drawn, period).Drawn(seed+1), "a replay or a fork must not move it again")
 		}
 	}
 }
@@ -115,8 +120,11 @@ func TestWhichPlansMove(t *testing.T) {
 		"a lasting early fault":   {early + "{kind: kill, on: [any]}}]", []float64{0, 32.5}},
 		"a fault of a cold start": {early + "{kind: heal}}]", []float64{0, 30}},
 	} {
+		s, untried := readText(t, c.text).WithPhases(0)
+		staysFixed := s.ShiftWithin == 0 && name != "without objectives"
+		assert.Equal(t, staysFixed, len(untried) == 1, "whether %s says that its plan stays", name)
 		var times []float64
-		for _, step := range readText(t, c.text).WithPhases(0).Drawn(seed).Plan {
+		for _, step := range s.Drawn(seed).Plan {
 			times = append(times, step.At.Seconds())
 		}
 		assert.Equal(t, c.want, times, name)
@@ -138,6 +146,7 @@ func TestARunOutlastsTheTimersOfItsFaults(t *testing.T) {
 		"the system's timer": {text: kill + missing, timer: timer, outlasts: timer},
 		"a long lease":       {text: kill + missing + "load: {lease: 8m}", timer: timer, outlasts: 8 * time.Minute},
 		"an outage":          {text: kill + outage, timer: timer, outlasts: timer, keepsCalls: true},
+		"an early stop":      {text: kill + outage + "\nload: {stop: 1m}", timer: timer, outlasts: timer, mayStillCome: effect},
 		"no objectives":      {text: kill, timer: timer},
 		"no fault":           {text: missing + "plan: []", timer: timer},
 		"a long own length":  {text: kill + missing + "lasts: 4m", timer: timer},

@@ -38,7 +38,7 @@ objectives: {dead_listed: 0s}`},
 func TestEightSeedsFindTheWorstPhase(t *testing.T) {
 	slow.Campaign(t, "the script phases")
 	var shifts []string
-	for shift := time.Duration(0); shift < 5*time.Second; shift += 250 * time.Millisecond {
+	for shift := time.Duration(0); shift < 10*time.Second; shift += 260 * time.Millisecond {
 		shifts = append(shifts, shift.String())
 	}
 	for _, c := range phasedCases {
@@ -46,7 +46,7 @@ func TestEightSeedsFindTheWorstPhase(t *testing.T) {
 			text := strings.NewReplacer("BEGIN", begin.String(), "END", (begin + 11*time.Second).String()).Replace(c.text)
 			return worstFigure(t, fmt.Sprintf("%s\nexpect: {}\nlasts: %v", text, begin+25*time.Second), c.flags+" "+flags)
 		}
-		scanned := worst(30*time.Second, "--seeds 2 --vary shift="+strings.Join(shifts, ","))
+		scanned := worst(30*time.Second, "--vary shift="+strings.Join(shifts, ","))
 		for _, begin := range []time.Duration{30 * time.Second, 33300 * time.Millisecond, 47 * time.Second} {
 			found := worst(begin, "--seeds 8")
 			t.Logf("%s, written at %v: %v with 8 seeds, %v in the scan", c.name, begin, found, scanned)

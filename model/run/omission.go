@@ -46,6 +46,8 @@ const (
 	NotRun OmissionKind = "not run"
 	// NotMeasured is an experiment.
 	NotMeasured OmissionKind = "not measured"
+	// NotTried are the phases of a plan that keeps its written times.
+	NotTried OmissionKind = "not tried"
 	// MayCome is the effect of a timer that a run does not outlast.
 	MayCome OmissionKind = "may still come"
 	// MeasuredWith is the client that the figures of objectives describe. No other client was measured.

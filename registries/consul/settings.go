@@ -100,10 +100,12 @@ func (Registry) Assess(tuning registries.Tuning) (registries.Effect, error) {
 	if tuning.Simulated {
 		r.Changes = append(r.Changes, reducedBuild)
 	}
-	r.Period = time.Minute // of anti-entropy, and of the leader's comparison of members with the catalog
-	// A service is critical for a minute, and its agent looks for such services every 30 s.
-	r.Timer = cmp.Or(tuning.Lease, Registry{}.Facts().Promises.Lease) + time.Minute + 30*time.Second
-	r.TimerEffect = "removes the services that have stayed critical"
+	r.Period = time.Minute // of the leader's comparison of members with the catalog
+	// A service is critical for a minute, and its agent looks for such services every 30 s. Anti-entropy waits for a
+	// random time of one to two minutes.
+	removal := cmp.Or(tuning.Lease, Registry{}.Facts().Promises.Lease) + time.Minute + 30*time.Second
+	r.Timer = max(removal, 2*time.Minute)
+	r.TimerEffect = "removes critical services, or repairs the catalog"
 	r.Recovery = raft + max(0, gossip) + r.Longer(retryInterval, 0, time.Second)
 	return r.Result()
 }

@@ -21,7 +21,7 @@ func TestTimersFollowTheSettings(t *testing.T) {
 		{"nacos", "nacos.naming.client.expired.time", "30000", 10 * s, 35 * s},
 		{"nacos", "nacos.core.protocol.distro.data.verify.intervalMs", "40000", 40 * s, 185 * s},
 		{"etcd", "", "", 0, 0},
-		{"consul", "", "", 60 * s, 105 * s},
+		{"consul", "", "", 60 * s, 120 * s},
 		{"nats", "", "", 30 * s, 90 * s},
 		{"nats", "ping_interval", "10", 10 * s, 30 * s},
 		{"nats", "ping_interval", "5m", 30 * s, 90 * s},

@@ -16,6 +16,9 @@ import (
 
 func hasObjectives(s scenarios.Scenario) bool { return s.Objectives != checker.Objectives{} }
 
+// takesLibraryDefaults reports whether a scenario's clients get the library's defaults.
+func takesLibraryDefaults(s scenarios.Scenario) bool { return hasObjectives(s) && !s.IsReproducer() }
+
 // defaultRead returns the mode in which the system's library looks up a service.
 func defaultRead(d system.Description) model.ReadMode {
 	switch library := d.Clients.Library; {
@@ -33,7 +36,7 @@ func writtenReads(s scenarios.Scenario) []model.ReadMode {
 	isVaried := slices.ContainsFunc(s.Varied.Values, func(v run.Value) bool {
 		return strings.HasPrefix(v.Field, fieldReadModes)
 	})
-	coversAll := s.HasDefaults() || hasObjectives(s) || isVaried
+	coversAll := s.HasDefaults() || takesLibraryDefaults(s) || isVaried
 	switch {
 	case len(s.Load.EphemeralReadModes) > 0:
 		return s.Load.EphemeralReadModes
@@ -48,7 +51,7 @@ func writtenReads(s scenarios.Scenario) []model.ReadMode {
 func toLibrary(d system.Description, s scenarios.Scenario) (scenarios.Scenario, error) {
 	load := &s.Load
 	load.EphemeralReadModes = writtenReads(s)
-	if hasObjectives(s) && !d.Can.SpeakNacos {
+	if takesLibraryDefaults(s) && !d.Can.SpeakNacos {
 		useDefaults(d, &s)
 	}
 	load.ReadModes = offered(d, load.ReadModes)

@@ -54,17 +54,18 @@ func fitBounds(d system.Description, scenario *scenarios.Scenario, before scenar
 }
 
 // forObjectives lets seeds move a fitted scenario against the system's periodic tasks, and makes it outlast the
-// system's timers. It returns what may come after the end of the run.
+// system's timers. It returns what the runs will not show.
 func forObjectives(d system.Description, scenario scenarios.Scenario) (scenarios.Scenario, []run.Omission, error) {
 	effect, err := Assess(d, scenario)
 	if err != nil {
 		return scenario, nil, err
 	}
+	var untried []run.Omission
 	if d.Can.StartNodes { // the tasks of a running cluster have no known phase
-		scenario = scenario.WithPhases(effect.Period)
+		scenario, untried = scenario.WithPhases(effect.Period)
 	}
 	scenario, unseen := scenario.Outlasting(effect.Timer, "a node "+effect.TimerEffect)
-	return scenario, unseen, nil
+	return scenario, append(untried, unseen...), nil
 }
 
 // leaveAfterRecovery delays the clients' stop, because nodes owe their deregistrations only after the recovery.
