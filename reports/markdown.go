@@ -40,7 +40,8 @@ func WriteMarkdown(w io.Writer, results []Result, out, linked string) error {
 		return err
 	}
 	headline, _ := countRuns(results).headline()
-	notes := slices.Concat(lostOverrideLines(results), phaseNotes(results), omitted.lines(), knownOf(results...).Lines())
+	notes := slices.Concat(lostOverrideLines(results), phaseNotes(results), omitted.lines(),
+		knownOf(results...).Lines())
 	rows := fmt.Sprintf("%s%s%s\n", markdownList(notes),
 		markdown.Header("", "run", "what happened", "replay"), strings.Join(slices.Concat(bad, good), ""))
 	parts := append(tables, rows)

@@ -8,6 +8,7 @@ import (
 
 	"muster/checker"
 	"muster/internal/base/words"
+	"muster/model/run"
 )
 
 // remark is something other than an objective that speaks against a combination.

@@ -213,7 +213,8 @@ func TestWhatIfRecommendsOnlyAfterAllPhases(t *testing.T) {
 	missed := inPhases(runsWith("lease=2m", 121))
 	_, answer := whatIf(t, inPhases(runsWith("lease=30s", all[1:]...)), missed)
 	assert.Equal(t,
-		"no recommendation yet: lease=30s may miss an objective in another phase; add --seeds 8 to try them all", answer)
+		"no recommendation yet: lease=30s may miss an objective in another phase; add --seeds 8 to try them all",
+		answer)
 
 	proven := inPhases(runsWith("lease=30s", all...))
 	_, answer = whatIf(t, proven, missed)
@@ -222,8 +223,8 @@ func TestWhatIfRecommendsOnlyAfterAllPhases(t *testing.T) {
 	proven[0].Omitted = []run.Omission{{Kind: run.MayCome, What: "a node forgets", Why: "the run is short"}}
 	table, answer := whatIf(t, proven, missed)
 	assert.Contains(t, table, "may still come in 1 of 9 runs: a node forgets")
-	assert.Equal(t, "all objectives are met with lease=30s, but the runs end before a timer that their faults may start",
-		answer)
+	assert.Equal(t,
+		"all objectives are met with lease=30s, but the runs end before a timer that their faults may start", answer)
 }
 
 func TestAResultSaysHowManyPhasesItCovers(t *testing.T) {

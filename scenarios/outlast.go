@@ -41,7 +41,8 @@ func (s Scenario) Outlasting(timer time.Duration, effect string) (_ Scenario, om
 	case s.Lasts < observed:
 		o.Why = fmt.Sprintf(why, "the run ends", sinceLastStep(s.Lasts), "lasts", longer.Lasts.Round(time.Second))
 	case stopsEarly && s.objectivesNeedCalls():
-		o.Why = fmt.Sprintf(why, "the clients stop", sinceLastStep(s.Load.Stop), "load.stop", observed.Round(time.Second))
+		o.Why = fmt.Sprintf(why, "the clients stop", sinceLastStep(s.Load.Stop), "load.stop",
+			observed.Round(time.Second))
 	default:
 		return s, nil
 	}

@@ -112,7 +112,7 @@ func (s Scenario) inPhase(seed uint64) (_ Scenario, phase *run.Phase) {
 func positionOf(seed uint64) float64 { return float64(bits.Reverse32(uint32(seed-1))) / (1 << 32) }
 
 // offsetIn returns the time at a position in a period, or slightly later. Eighths of 10 s would meet a task of 5 s in
-// only four phases, and eighths of 40 s in one. So each repetition of those phases is moved by an eighth of shortPeriod.
+// only four phases, and eighths of 40 s in one. So each repetition of those phases moves by an eighth of 5 s.
 func offsetIn(period time.Duration, position float64) time.Duration {
 	multiple := max(period/shortPeriod, 1)
 	repetitions := min(multiple&-multiple, run.Phases) // the greatest common divisor, as Phases is a power of two

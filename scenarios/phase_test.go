@@ -134,7 +134,7 @@ func TestWhichPlansMove(t *testing.T) {
 func TestARunOutlastsTheTimersOfItsFaults(t *testing.T) {
 	const kill = "plan: [{at: 30s, fault: {kind: kill, on: [any]}}]\n"
 	const missing, effect = "objectives: {live_missing: 0s}\n", "a node forgets"
-	const outage = "objectives: {write_outage: 5s}"
+	const outage, stop = "objectives: {write_outage: 5s}\n", "load: {stop: 1m}"
 	const timer = 3 * time.Minute
 	for name, c := range map[string]struct {
 		text         string
@@ -146,11 +146,11 @@ func TestARunOutlastsTheTimersOfItsFaults(t *testing.T) {
 		"the system's timer": {text: kill + missing, timer: timer, outlasts: timer},
 		"a long lease":       {text: kill + missing + "load: {lease: 8m}", timer: timer, outlasts: 8 * time.Minute},
 		"an outage":          {text: kill + outage, timer: timer, outlasts: timer, keepsCalls: true},
-		"an early stop":      {text: kill + outage + "\nload: {stop: 1m}", timer: timer, outlasts: timer, mayStillCome: effect},
+		"an early stop":      {text: kill + outage + stop, timer: timer, outlasts: timer, mayStillCome: effect},
 		"no objectives":      {text: kill, timer: timer},
 		"no fault":           {text: missing + "plan: []", timer: timer},
 		"a long own length":  {text: kill + missing + "lasts: 4m", timer: timer},
-		"a short own length": {text: kill + missing + "lasts: 2m", timer: timer, mayStillCome: effect + ", up to 180 s"},
+		"a short own length": {text: kill + missing + "lasts: 2m", timer: timer, mayStillCome: "up to 180 s"},
 		"a timer of an hour": {text: kill + missing, timer: time.Hour, mayStillCome: effect + ", up to 3600 s"},
 	} {
 		before := readText(t, c.text)

@@ -43,8 +43,9 @@ func TestEightSeedsFindTheWorstPhase(t *testing.T) {
 	}
 	for _, c := range phasedCases {
 		worst := func(begin time.Duration, flags string) time.Duration {
-			text := strings.NewReplacer("BEGIN", begin.String(), "END", (begin + 11*time.Second).String()).Replace(c.text)
-			return worstFigure(t, fmt.Sprintf("%s\nexpect: {}\nlasts: %v", text, begin+25*time.Second), c.flags+" "+flags)
+			times := strings.NewReplacer("BEGIN", begin.String(), "END", (begin + 11*time.Second).String())
+			text := fmt.Sprintf("%s\nexpect: {}\nlasts: %v", times.Replace(c.text), begin+25*time.Second)
+			return worstFigure(t, text, c.flags+" "+flags)
 		}
 		scanned := worst(30*time.Second, "--vary shift="+strings.Join(shifts, ","))
 		for _, begin := range []time.Duration{30 * time.Second, 33300 * time.Millisecond, 47 * time.Second} {

@@ -89,8 +89,8 @@ var notes = withObjectives(map[string]note{
 	"load":    {says: "The clients."},
 	"plan":    {says: "The faults and [routine operations](scenarios.md#routine-operations), in order of time."},
 	"draw":    {says: "Lets the seed choose the faults. It excludes `plan`."},
-	"shift": {says: "Delays the plan, the silences and the end by this time. With `0s`, a run with `objectives` keeps " +
-		"the written times."},
+	"shift": {says: "Delays the plan, the silences and the end by this time. " +
+		"With `0s`, a run with `objectives` keeps the written times."},
 	"shift_within": {usual: "with `objectives`, the longest period of the system's tasks",
 		says: "Lets the seed choose the `shift`, so that 8 seeds [cover this period](objectives.md#phases)."},
 	"lasts": {usual: "long enough for the recovery and a roll call", positive: true,
