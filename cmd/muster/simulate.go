@@ -33,8 +33,9 @@ few seeds of far-leader, since it depends on the timing of a write. muster scena
 purpose; with this flag it behaves as Nacos does, and is judged like it. docs/reference/timings.md says how well
 that agrees.
 
---settings reads the file that your server reads, such as application.properties or consul.hcl. It takes the settings
-for timing and limits, and none of its addresses, paths, commands or secrets (see docs/settings.md).
+--settings reads the file that your server reads, such as application.properties or consul.hcl, or the compose file,
+Kubernetes manifest, Helm values, env file or systemd unit that starts it. It takes the settings for timing and limits,
+and none of its addresses, paths, commands or secrets (see docs/settings.md).
 
 --node replaces muster's node with any main package that serves the Nacos Open API and accepts --addr IP:PORT,
 --members IP:PORT,…, --data FOLDER and --insecure. Faults aimed at a role, such as the leader, need the node to log
