@@ -21,10 +21,16 @@ type Launch struct {
 	Java bool
 	// Switches are the flags that take no value.
 	Switches []string
+	// Modes holds the defaults that a switch gives to other settings.
+	Modes map[string]map[string]string
 	// Fragment is the flag whose value is a piece of the server's file, and overrides all else.
 	Fragment string
 	// FileOptions are the settings that name the server's file, or a folder of such files.
 	FileOptions []string
+	// FileArgument, if not nil, matches an argument that names the server's file.
+	FileArgument *regexp.Regexp
+	// AlwaysHasFile is set if every installation has a file of settings, which the server reads without being told.
+	AlwaysHasFile bool
 	// Files, if not nil, matches the paths that the server reads without such an option.
 	Files *regexp.Regexp
 	// FileWins is set if a file overrides the other sources. Exclusive is set if sources do not mix: with a file the
@@ -49,6 +55,8 @@ type Image struct {
 	Options, Arguments []string
 	// Texts holds the syntax of each variable that becomes a file. Spaces separate the lines of Properties.
 	Texts map[string]Syntax
+	// File, if set, is the path of the file that only the image's script writes, from Settings, Defaults and Texts.
+	File string
 	// WritesFile is set if the script uses Settings, Defaults and Texts only where the server's file is missing.
 	WritesFile bool
 	// IgnoresArguments is set if the script does not pass its arguments on.

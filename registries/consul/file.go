@@ -25,7 +25,7 @@ var file = &registries.SettingsFile{
 			bootstrap_expect retry_join* start_join* ports.* addresses.* datacenter primary_* serf_* tagged_addresses.*
 			translate_wan_addrs unix_sockets.* auto_config.* auto_reload_config disable_update_check
 			CONSUL_BIND_* CONSUL_CLIENT_* CONSUL_NODE_NAME CONSUL_RETRY_JOIN* CONSUL_DATACENTER`,
-		manual.Storage: "data_dir pid_file raft_boltdb.* snapshot_agent.* license_path config_file config_dir dev",
+		manual.Storage: "data_dir pid_file raft_boltdb.* snapshot_agent.* license_path config_file config_dir",
 		manual.Logins: `acl* encrypt* auto_encrypt.* tls* verify_* ca_file ca_path cert_file key_file server_name
 			disable_keyring_file enable_agent_tls_for_checks`,
 		manual.Logs: "log_* telemetry.* enable_syslog syslog_facility enable_debug audit.*",
@@ -38,6 +38,7 @@ var file = &registries.SettingsFile{
 			enable_script_checks enable_local_script_checks disable_remote_exec`,
 		manual.SharedAddress: connectionLimit,
 		tooNew:               newerNames,
+		"it also shortens Raft's timeouts to tens of milliseconds, which no setting can do": "dev",
 	}),
 	Interpret: interpret, Launch: launch,
 	Members: func(settings map[string]string) int {
@@ -66,6 +67,10 @@ var launch = registries.Launch{
 	Agents: true,
 	Switches: strings.Fields(`server dev ui bootstrap rejoin syslog log-json enable-script-checks
 		enable-local-script-checks disable-host-node-id disable-keyring-file auto-reload-config`),
+	Modes: map[string]map[string]string{
+		"dev": manual.Pairs(raftMultiplier + `=1 gossip_lan.gossip_interval=100ms gossip_lan.probe_interval=100ms
+			gossip_lan.probe_timeout=100ms gossip_lan.suspicion_mult=3`),
+	},
 	Fragment: "hcl", FileOptions: []string{"config_file", "config_dir"},
 	Files: regexp.MustCompile(`^(/consul/config|/opt/bitnami/consul/conf)/[^/]*\.(hcl|json)$`),
 	Images: []registries.Image{

@@ -31,7 +31,7 @@ var file = &registries.SettingsFile{
 		Serves: func(settings map[string]string) bool {
 			return slices.ContainsFunc(names, func(name string) bool { return settings[name] != "" })
 		},
-		Java: true, FileOptions: manual.SpringFileOptions,
+		Java: true, AlwaysHasFile: true, FileOptions: manual.SpringFileOptions,
 		Files:  regexp.MustCompile(`/application(-[\w-]+)?\.(properties|ya?ml)$`),
 		Images: []registries.Image{{Options: []string{"JAVA_OPTS", "JVM_OPTS", "JAVA_OPTIONS"}}},
 	},

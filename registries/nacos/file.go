@@ -34,8 +34,8 @@ var file = &registries.SettingsFile{
 		manual.Logs: "nacos.logs.* nacos.prometheus.*",
 	}),
 	Unused: manual.SpringUnused(map[string]string{
-		manual.NoClient: `nacos.config.* nacos.core.config.* nacos.console.* nacos.cmdb.* nacos.istio.* nacos.k8s.* nacos.ai.*
-			nacos.plugin.* nacos.extension.* nacos.core.api.compatibility.* nacos.core.monitor.*`,
+		manual.NoClient: `nacos.config.* nacos.core.config.* nacos.console.* nacos.cmdb.* nacos.istio.*
+			nacos.k8s.* nacos.ai.* nacos.plugin.* nacos.extension.* nacos.core.api.compatibility.* nacos.core.monitor.*`,
 		"only Nacos 1 reads it": `nacos.naming.distro.taskDispatch* nacos.naming.distro.batchSyncKeyCount
 			nacos.naming.distro.syncRetryDelay nacos.naming.distro.initDataRatio nacos.naming.empty-service.clean.*`,
 	}),
@@ -46,7 +46,7 @@ var file = &registries.SettingsFile{
 	Launch: registries.Launch{
 		Names:   []string{"nacos"},
 		Program: regexp.MustCompile(`(^|/)(nacos-server\.jar|docker-startup\.sh|nacos[^/]*/bin/startup\.sh)$`),
-		Java:    true, FileOptions: manual.SpringFileOptions,
+		Java:    true, AlwaysHasFile: true, FileOptions: manual.SpringFileOptions,
 		Files: regexp.MustCompile(`/(application(-[\w-]+)?\.(properties|ya?ml)|init\.d/custom\.properties)$`),
 		Images: []registries.Image{
 			{

@@ -54,6 +54,7 @@ var launch = registries.Launch{
 		return settings["ZOO_MY_ID"]+settings["ZOO_SERVER_ID"]+settings["ZOOKEEPER_CLIENT_PORT"] != ""
 	},
 	Java: true, Files: regexp.MustCompile(`/(zoo\.cfg|zookeeper\.properties)$`), FileWins: true,
+	AlwaysHasFile: true, FileArgument: regexp.MustCompile(`^[^-].*\.(cfg|properties)$`),
 	Images: []registries.Image{
 		{
 			Repository: regexp.MustCompile(`bitnami.*/zookeeper$`), WritesFile: true, Options: jvmFlags,
@@ -61,6 +62,7 @@ var launch = registries.Launch{
 				ZOO_SNAPCOUNT=snapCount ZOO_PRE_ALLOC_SIZE=preAllocSize ZOO_AUTOPURGE_INTERVAL=autopurge.purgeInterval
 				ZOO_AUTOPURGE_RETAIN_COUNT=autopurge.snapRetainCount`),
 			Defaults: manual.Pairs("tickTime=2000 initLimit=10 syncLimit=5 maxSessionTimeout=40000"),
+			File:     "/opt/bitnami/zookeeper/conf/zoo.cfg",
 		},
 		{
 			Repository: regexp.MustCompile(`(^|^docker\.io/|library/)zookeeper$`), WritesFile: true, Options: jvmFlags,
@@ -68,9 +70,11 @@ var launch = registries.Launch{
 				ZOO_AUTOPURGE_SNAPRETAINCOUNT=autopurge.snapRetainCount`),
 			Defaults: manual.Pairs("tickTime=2000 initLimit=5 syncLimit=2"),
 			Texts:    map[string]registries.Syntax{"ZOO_CFG_EXTRA": registries.Properties},
+			File:     "/conf/zoo.cfg",
 		},
 		{
 			Repository: regexp.MustCompile(`/cp-zookeeper$`), Options: []string{"KAFKA_OPTS"},
+			File: "/etc/kafka/zookeeper.properties",
 			Settings: manual.Pairs(`ZOOKEEPER_TICK_TIME=tickTime ZOOKEEPER_INIT_LIMIT=initLimit
 				ZOOKEEPER_SYNC_LIMIT=syncLimit ZOOKEEPER_MIN_SESSION_TIMEOUT=minSessionTimeout
 				ZOOKEEPER_MAX_SESSION_TIMEOUT=maxSessionTimeout ZOOKEEPER_MAX_CLIENT_CNXNS=maxClientCnxns

@@ -68,6 +68,11 @@ func (t *Trace) follow(c Call, depth int) {
 	}
 	program := path.Base(value.Clean(c.Words[0].Value))
 	own := slices.IndexFunc(t.Files, func(f File) bool { return f.Path == c.Words[0].Value && !f.Missing })
+	isMounted := slices.ContainsFunc(t.Files, func(f File) bool { return f.hides(c.Words[0].Value) })
+	if own < 0 && isMounted {
+		t.Unseen = append(t.Unseen, c.Words[0].Line)
+	}
+	isEngine := program == "docker" || program == "podman"
 	switch {
 	case shell.MatchString(program):
 		t.followShell(c, depth)
@@ -79,11 +84,21 @@ func (t *Trace) follow(c Call, depth int) {
 		c.Words = c.Words[1:]
 		c.Direct = false
 		t.follow(c, depth+1)
-	case (program == "docker" || program == "podman") && len(c.Words) > 1 && c.Words[1].Value == "run":
+	case isEngine && len(c.Words) > 1 && c.Words[1].Value == "run":
 		t.follow(t.contained(c), depth+1)
 	default:
 		t.Calls = append(t.Calls, c)
 	}
+}
+
+// hides reports whether a program is, or may be inside, a file or a folder whose content is elsewhere.
+func (f File) hides(program string) bool {
+	program = path.Clean(value.Clean(program))
+	target := path.Clean(f.Path)
+	isInside := strings.HasPrefix(program+"/", target+"/")
+	hasName := !path.IsAbs(program) && path.Ext(program) != "" && path.Base(program) == path.Base(target)
+	mayBeProgram := isInside || hasName
+	return f.Missing && mayBeProgram
 }
 
 // unwrapped returns a call without the wrappers at its start.

@@ -23,21 +23,32 @@ var (
 	// ownKey leads to a part that still describes the main container.
 	ownKey = regexp.MustCompile(`^(server|container|main|statefulset|deployment|controller|spec|pod|podtemplate|` +
 		`template|local|values|valuesobject|helm|source|global|config|merge)$`)
-	// chartKey is found in no file of a server.
-	chartKey = regexp.MustCompile(`^(replicas|replicacount|image|(full)?nameoverride|persistence|nodeselector|` +
-		`tolerations|affinity|storageclass|podtemplate|extra(env.*|args|flags|config)|env|args)$`)
+	// chartKey is found in no file of a server. commonKey is one of charts that such a file may have too.
+	chartKey = regexp.MustCompile(`^(replicas|replicacount|(full)?nameoverride|nodeselector|tolerations|` +
+		`storageclass|podtemplate|extra(env.*|args|flags|config))$`)
+	commonKey = regexp.MustCompile(`^(image|persistence|affinity|env|args)$`)
+	// freeKey leads to keys that users choose.
+	freeKey = regexp.MustCompile(`^(spring|management|info|node_meta)$`)
 )
 
-// hasChartKey reports whether a value has a key that only charts have, in its first levels.
-func hasChartKey(n document.Node) bool {
+// hasChartKey reports whether a value has a key in its first levels that the server's own file would not have there.
+func (s Server) hasChartKey(n document.Node) bool {
+	isOfSpring := n.Get("spring", "application").Exists() // an application has any keys of its own
 	return slices.ContainsFunc(native.Leaves("", n), func(leaf native.Leaf) bool {
 		keys := strings.Split(leaf.Key, ".")
-		if keys[0] == "spring" || keys[0] == "management" || keys[0] == "info" || keys[0] == "node_meta" {
-			return false // users choose the keys below these
+		has := func(wanted *regexp.Regexp) bool {
+			return slices.ContainsFunc(keys[:min(len(keys), 3)], func(key string) bool {
+				return wanted.MatchString(value.Squash(key))
+			})
 		}
-		return slices.ContainsFunc(keys[:min(len(keys), 3)], func(key string) bool {
-			return chartKey.MatchString(value.Squash(key))
-		})
+		isKnown := s.Knows(leaf.Key) && !ownKey.MatchString(keys[0])
+		switch {
+		case freeKey.MatchString(keys[0]):
+			return false
+		case isKnown, isOfSpring && len(keys) > 1:
+			return has(chartKey)
+		}
+		return has(chartKey) || has(commonKey)
 	})
 }
 
@@ -51,8 +62,8 @@ type values struct {
 // such a part it is the whole document, if that mayBeServer.
 func chart(root document.Node, server Server, mayBeServer bool) []Process {
 	v := &values{server: server}
-	isMain := server.Named(imageOf(root)) || (mayBeServer && !v.hasServerPart(root))
-	v.add(root, isMain)
+	isOnlyCandidate := mayBeServer && !v.hasServerPart(root, true)
+	v.add(root, isOnlyCandidate || server.Named(imageOf(root)))
 	return v.processes
 }
 
@@ -61,10 +72,16 @@ func (v *values) isServerPart(n document.Node) bool {
 	return n.IsObject && v.server.Named(n.Key) && !isExternal && n.Get("enabled").Text != "false"
 }
 
-func (v *values) hasServerPart(n document.Node) bool {
+// hasServerPart reports whether a value has a part that starts the server. A name such as consulNode does not show
+// that alone, but that of a subchart does.
+func (v *values) hasServerPart(n document.Node, isRoot bool) bool {
 	return slices.ContainsFunc(n.Children, func(child document.Node) bool {
+		if v.isServerPart(child) {
+			isSubchart := isRoot && child.Key == strings.ToLower(child.Key)
+			return isSubchart || describesContainer(child) || v.server.hasChartKey(child) || v.server.isTunedBy(child)
+		}
 		isProgramsFile := child.Key == "config" // a part of that is a section, and no container
-		return v.isServerPart(child) || (!isProgramsFile && v.hasServerPart(child))
+		return !isProgramsFile && v.hasServerPart(child, false)
 	})
 }
 
@@ -98,7 +115,6 @@ func (v *values) fill(p *Process, prefix string, object document.Node) {
 		case variablesKey.MatchString(key) && n.Text == "":
 			p.addVariables(n)
 		case javaKey.MatchString(key):
-
 			for _, option := range wordsOf(n, p.substitute) {
 				p.Variables = append(p.Variables, Variable{JavaOptions, option})
 			}

@@ -36,11 +36,12 @@ func interpolate(text string) string { return value.Expand(text, value.None) }
 
 // compose returns a process for each service.
 func compose(root document.Node) (processes []Process) {
+	mounts := namedMounts(root)
 	for _, service := range servicesOf(root).Children {
 		p := Process{Line: service.Line, Names: []string{service.Key}, Replicas: 1}
 		var entrypoint, command document.Node
 		for _, layer := range p.layers(root, service) {
-			p.addService(root, layer)
+			p.addService(root, layer, mounts)
 			if own := layer.Get("entrypoint"); own.Exists() {
 				entrypoint = own
 			}
@@ -70,8 +71,30 @@ func (p *Process) layers(root, service document.Node) []document.Node {
 	return layers
 }
 
-// addService adds all that a service says, apart from its command.
-func (p *Process) addService(root, service document.Node) {
+// mountOf returns what an entry of a service's volumes mounts, and where.
+func mountOf(volume document.Node) (source, target string) {
+	if from, to, binds := strings.Cut(interpolate(volume.Text), ":/"); binds {
+		target, _, _ = strings.Cut("/"+to, ":")
+		return from, target
+	}
+	return volume.Get("source").Text, volume.Get("target").Text
+}
+
+// namedMounts counts the mounts of each named volume.
+func namedMounts(root document.Node) map[string]int {
+	mounts := map[string]int{}
+	for _, service := range servicesOf(root).Children {
+		for _, volume := range service.Get("volumes").Children {
+			if source, _ := mountOf(volume); root.Get("volumes", source).Exists() {
+				mounts[source]++
+			}
+		}
+	}
+	return mounts
+}
+
+// addService adds all that a service says, apart from its command. mounts holds the file's namedMounts.
+func (p *Process) addService(root, service document.Node, mounts map[string]int) {
 	p.Image = cmp.Or(interpolate(service.Get("image").Text), p.Image)
 	p.Names = append(p.Names, service.Get("container_name").Text)
 	if replicas := cmp.Or(service.Get("deploy", "replicas").Text, service.Get("scale").Text); replicas != "" {
@@ -93,14 +116,11 @@ func (p *Process) addService(root, service document.Node) {
 		p.Variables = append(p.Variables, Variable{name, value.Of(entry).With(interpolate(text))})
 	}
 	for _, volume := range service.Get("volumes").Children {
-		source, target := volume.Get("source").Text, volume.Get("target").Text
-		if from, to, binds := strings.Cut(interpolate(volume.Text), ":/"); binds {
-			source = from
-			target, _, _ = strings.Cut("/"+to, ":")
-		}
-		isNamedVolume := root.Get("volumes", source).Exists()
-		if target != "" && !isNamedVolume {
-			p.Files = append(p.Files, File{Path: target, Text: value.Text{Line: volume.Line}, Missing: true})
+		source, target := mountOf(volume)
+		file := File{Path: target, Text: value.Text{Line: volume.Line}, Missing: true, Shared: mounts[source] > 1}
+		startsEmpty := root.Get("volumes", source).Exists() && !file.Shared
+		if target != "" && !startsEmpty {
+			p.Files = append(p.Files, file)
 		}
 	}
 	for _, config := range service.Get("configs").Children {

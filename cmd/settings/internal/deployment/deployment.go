@@ -87,6 +87,8 @@ type File struct {
 	value.Text
 	// Missing is set for a file or a folder whose content is elsewhere.
 	Missing bool
+	// Shared is set for a missing folder into which another container of the file can write.
+	Shared bool
 }
 
 // Server is what Parse must know of the server whose settings are sought.
@@ -94,8 +96,13 @@ type Server struct {
 	Syntaxes []registries.Syntax
 	// Named reports whether the name of an image or of a part of a chart is the server's.
 	Named func(name string) bool
-	// Tunes reports whether a key of the server's own file is a safe setting.
-	Tunes func(key string) bool
+	// Knows reports whether a key belongs in the server's own file, and Tunes whether it is a safe setting there.
+	Knows, Tunes func(key string) bool
+}
+
+// isTunedBy reports whether a value has a safe setting of the server's own file.
+func (s Server) isTunedBy(n document.Node) bool {
+	return slices.ContainsFunc(native.Leaves("", n), func(l native.Leaf) bool { return s.Tunes(l.Key) })
 }
 
 // foreign holds the kinds of file that muster does not read, with what they are recognized by.
@@ -177,11 +184,9 @@ func parseStructured(name, content string, server Server) (kind Kind, processes 
 	syntax := native.SyntaxOf(name, content, registries.YAML, registries.JSON)
 	isYAML := native.HasExtension(name, registries.YAML)
 	roots, err := native.Trees(syntax, content)
-	if err != nil && (isYAML || deploymentKey.MatchString(content)) {
+	mustParse := isYAML || deploymentKey.MatchString(content)
+	if err != nil && mustParse {
 		return "", nil, err
-	}
-	tunes := func(root document.Node) bool {
-		return slices.ContainsFunc(native.Leaves("", root), func(l native.Leaf) bool { return server.Tunes(l.Key) })
 	}
 	hasNativeSyntax := slices.Contains(server.Syntaxes, syntax)
 	mayBeNative := hasNativeSyntax || !isYAML
@@ -194,7 +199,8 @@ func parseStructured(name, content string, server Server) (kind Kind, processes 
 		return "", nil, errors.New("the compose file has several documents; name the output of docker compose config")
 	case servicesOf(roots[0]).Exists():
 		return Compose, compose(roots[0]), nil
-	case mayBeNative && slices.ContainsFunc(roots, tunes), mayBeNative && !slices.ContainsFunc(roots, hasChartKey):
+	case mayBeNative && slices.ContainsFunc(roots, server.isTunedBy),
+		mayBeNative && !slices.ContainsFunc(roots, server.hasChartKey):
 		return "", nil, nil
 	}
 	for _, root := range roots {

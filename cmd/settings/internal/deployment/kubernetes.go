@@ -120,8 +120,12 @@ func processesOf(object document.Node, stores []*store, server Server) (processe
 	}
 	s := scope{stores, object.Get("metadata", "namespace").Text}
 	containers := pods[at].Get("containers").Children
-	for i, container := range slices.Concat(containers, pods[at].Get("initContainers").Children) {
+	initial := pods[at].Get("initContainers").Children
+	for i, container := range slices.Concat(containers, initial) {
 		p := s.container(container, pods[at].Get("volumes"))
+		if i < len(containers) {
+			p.Files = append(p.Files, prepared(container, initial, pods[at].Get("volumes"))...)
+		}
 		p.Auxiliary = i >= len(containers) || strings.HasSuffix(kind, "Job")
 		if len(containers) == 1 {
 			p.Names = append(p.Names, name)
@@ -132,6 +136,31 @@ func processesOf(object document.Node, stores []*store, server Server) (processe
 		processes = append(processes, p)
 	}
 	return processes
+}
+
+// prepared returns the folders of a container into which one of the pod's initial containers can write.
+func prepared(container document.Node, initial []document.Node, volumes document.Node) (folders []File) {
+	type place struct{ volume, folder string }
+	isReadOnly := map[string]bool{}
+	for _, volume := range volumes.Children {
+		exists := func(kind string) bool { return volume.Get(kind).Exists() }
+		isReadOnly[volume.Get("name").Text] = slices.ContainsFunc([]string{"configMap", "secret", "projected"}, exists)
+	}
+	written := map[place]bool{}
+	for _, other := range initial {
+		for _, mount := range other.Get("volumeMounts").Children {
+			volume := mount.Get("name").Text
+			written[place{volume, mount.Get("subPath").Text}] = !isReadOnly[volume]
+		}
+	}
+	for _, mount := range container.Get("volumeMounts").Children {
+		volume := mount.Get("name").Text
+		if written[place{volume, ""}] || written[place{volume, mount.Get("subPath").Text}] {
+			at := value.Text{Line: mount.Line}
+			folders = append(folders, File{Path: mount.Get("mountPath").Text, Text: at, Missing: true, Shared: true})
+		}
+	}
+	return folders
 }
 
 // builtInGroup matches the versions of the objects that configure no program, such as services and roles.

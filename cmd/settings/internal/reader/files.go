@@ -27,6 +27,14 @@ func (g *gatherer) fileOptions() (paths []value.Text) {
 			}
 		}
 	}
+	for _, word := range g.call.Words {
+		argument := value.Clean(word.Value)
+		isFile := g.launch.FileArgument != nil && g.launch.FileArgument.MatchString(argument)
+		isOfImage := g.image != nil && argument == g.image.File
+		if g.explicit && isFile && !isOfImage {
+			paths = append(paths, word.With(path.Clean(argument)))
+		}
+	}
 	return paths
 }
 
@@ -43,7 +51,7 @@ func (g *gatherer) names(option string, f deployment.File) bool {
 	hasSyntax := slices.ContainsFunc(g.rules.Syntaxes, func(s registries.Syntax) bool {
 		return native.HasExtension(f.Path, s)
 	})
-	isInFolder := hasSyntax && (path.Dir(f.Path) == option || path.Base(path.Dir(f.Path)) == path.Base(option))
+	isInFolder := hasSyntax && path.Base(path.Dir(f.Path)) == path.Base(option)
 	if g.rules.Spring {
 		isInFolder = isInFolder && g.launch.Files.MatchString(f.Path)
 	}
@@ -53,7 +61,8 @@ func (g *gatherer) names(option string, f deployment.File) bool {
 // isUsual reports whether the server reads a file, or a folder's, without an option.
 func (g *gatherer) isUsual(f deployment.File) bool {
 	isFolder := f.Missing && configFolder.MatchString(f.Path)
-	return g.launch.Files.MatchString(f.Path) || (isFolder && g.launch.Files.MatchString(f.Path+"/"+g.rules.Usual))
+	isUsualFolder := isFolder && g.launch.Files.MatchString(f.Path+"/"+g.rules.Usual)
+	return isUsualFolder || g.launch.Files.MatchString(f.Path)
 }
 
 // addFiles adds the settings of the files that the server reads.
@@ -69,7 +78,9 @@ func (g *gatherer) addFiles() {
 	replacesUsual := len(options) > 0 && !g.rules.Spring && g.launch.Fragment == "" // the others merge their files
 	for _, f := range files {
 		isUnplaced := !path.IsAbs(f.Path) && !f.Missing && !otherFile.MatchString(f.Path)
-		isRead := order(f) >= 0 || isUnplaced || (g.isUsual(f) && !replacesUsual)
+		isReadUnasked := g.isUsual(f) && !replacesUsual
+		isRead := order(f) >= 0 || isUnplaced || isReadUnasked
+		g.view.sharesFolder = g.view.sharesFolder || f.Shared
 		switch {
 		case !isRead:
 			g.view.rest = append(g.view.rest, f.Text)
@@ -87,11 +98,26 @@ func (g *gatherer) addFiles() {
 			g.view.unseen = append(g.view.unseen, option.Line)
 		}
 	}
+	g.addInstalledFile()
+}
+
+// addInstalledFile notes the file that the server has although the deployment neither shows nor names it.
+func (g *gatherer) addInstalledFile() {
+	isOfImage := g.image != nil && !g.skipsFile
+	isWhole := g.explicit || !g.view.process.Partial
+	if !g.launch.AlwaysHasFile || g.hasFile || isOfImage || !isWhole {
+		return
+	}
+	line := g.view.process.Line
+	if len(g.call.Words) > 0 {
+		line = g.call.Words[0].Line
+	}
+	g.view.unseen = append(g.view.unseen, line)
 }
 
 // isEmptyFolder reports whether a path is the folder of the server's files in an image, with nothing mounted there.
 func (g *gatherer) isEmptyFolder(folder string) bool {
-	return g.image != nil && g.launch.Files.MatchString(folder+"/"+g.rules.Usual)
+	return g.image != nil && path.Ext(folder) == "" && g.launch.Files.MatchString(folder+"/"+g.rules.Usual)
 }
 
 // sortKey orders the files of a folder. For Spring, properties override YAML, and a profile's file overrides both.
@@ -117,7 +143,9 @@ func (g *gatherer) addFile(f deployment.File, mayBeOther bool) {
 	}
 	isKnown := func(s setting) bool { return g.patternOf(g.rules.Interpret(s.Given).Name) != "" }
 	isOwn := !mayBeOther || slices.ContainsFunc(added, isKnown)
-	g.hasFile = g.hasFile || (isOwn && syntax != registries.Environment)
+	if isOwn && syntax != registries.Environment {
+		g.hasFile = true
+	}
 }
 
 // explain returns the error for a text that cannot be parsed.

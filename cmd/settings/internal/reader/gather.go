@@ -20,11 +20,15 @@ type gatherer struct {
 	view  *view
 	call  deployment.Call
 	files []deployment.File
+	// explicit is set if the call names the server's program.
+	explicit bool
 
 	// image is the entry of the call's image, or nil if that is not known.
 	image *registries.Image
 	// bypassed is set if the call starts the server without the image's script.
 	bypassed bool
+	// skipsFile is set if the call leaves out the script that would write the image's file.
+	skipsFile bool
 	// hasFile is set if the server reads a file of its own.
 	hasFile bool
 }
@@ -38,8 +42,8 @@ const (
 	afterArchive = "Java takes -D options only before -jar"
 )
 
-// gather fills the view. explicit is set if the call names the server's program.
-func (g *gatherer) gather(explicit bool) {
+// gather fills the view.
+func (g *gatherer) gather() {
 	for i, image := range g.launch.Images {
 		if image.Repository != nil && image.Repository.MatchString(repositoryOf(g.call.Image)) {
 			g.image = &g.launch.Images[i]
@@ -47,11 +51,14 @@ func (g *gatherer) gather(explicit bool) {
 		}
 	}
 	if words := cleanWords(g.call); len(words) > 0 {
-		isBinary := explicit && path.Ext(words[0]) != ".sh"
-		g.bypassed = isJava(words[0]) || (g.call.Direct && isBinary)
+		isDirect := g.explicit && g.call.Direct
+		startsBinary := isDirect && path.Ext(words[0]) != ".sh"
+		g.bypassed = isJava(words[0]) || startsBinary
+		g.skipsFile = isDirect && g.image != nil && g.image.File != ""
 	}
 	ofImage := g.addVariables()
-	g.addCommand(explicit)
+	g.addCommand()
+	g.addModes()
 	g.addChartValues()
 	g.addFiles()
 	g.addImage(ofImage)
@@ -93,7 +100,7 @@ func ignore(settings []setting, why string) {
 
 // interpret asks the driver what the server makes of a setting.
 func (g *gatherer) interpret(s *setting) {
-	s.defaulted = strings.Contains(s.Value, value.Defaulted)
+	s.defaulted = s.defaulted || strings.Contains(s.Value, value.Defaulted)
 	s.Value = strings.TrimSpace(value.Clean(s.Value))
 	why := s.taken.Ignored
 	s.taken = g.rules.Interpret(s.Given)
@@ -183,7 +190,7 @@ func reads(image registries.Image, name string) bool {
 // addImage adds what the image's script makes of its variables, and its defaults.
 func (g *gatherer) addImage(variables []deployment.Variable) {
 	keepsFile := g.image != nil && g.image.WritesFile && g.hasFile
-	if g.image != nil && !g.bypassed && !keepsFile {
+	if g.image != nil && !g.bypassed && !g.skipsFile && !keepsFile {
 		for _, name := range slices.Sorted(maps.Keys(g.image.Defaults)) {
 			g.add(registries.FromFile, imageDefault, name, value.Text{Value: g.image.Defaults[name]})
 		}
@@ -192,12 +199,13 @@ func (g *gatherer) addImage(variables []deployment.Variable) {
 		isRead := func(image registries.Image) bool { return reads(image, v.Name) }
 		image := g.launch.Images[slices.IndexFunc(g.launch.Images, isRead)]
 		added := g.adding(func() { g.addImageVariable(image, v) })
+		isForFile := image.Settings[v.Name] != "" || image.Texts[v.Name] != ""
 		switch {
-		case g.bypassed:
+		case g.bypassed, g.skipsFile && isForFile:
 			ignore(added, bypassed)
 		case g.image != nil && !isRead(*g.image):
 			ignore(added, otherImage)
-		case image.WritesFile && g.hasFile && image.Settings[v.Name]+string(image.Texts[v.Name]) != "":
+		case image.WritesFile && g.hasFile && isForFile:
 			ignore(added, fileIsKept)
 		}
 		for i := range added {
@@ -221,7 +229,7 @@ func (g *gatherer) addImageVariable(image registries.Image, v deployment.Variabl
 }
 
 // addCommand adds the flags and options of the call.
-func (g *gatherer) addCommand(explicit bool) {
+func (g *gatherer) addCommand() {
 	words := g.call.Words
 	if len(words) == 0 {
 		return
@@ -231,14 +239,34 @@ func (g *gatherer) addCommand(explicit bool) {
 	switch {
 	case g.launch.Java && isJava(first):
 		g.addJava(words[1:], false)
-	case !explicit && !onlyArguments:
+	case !g.explicit && !onlyArguments:
 		g.view.rest = append(g.view.rest, words...)
+		isOfImage := g.image != nil || strings.HasPrefix(first, bitnamiScripts)
+		if !isOfImage && g.kind != deployment.Script { // an unknown program may give the server anything
+			g.view.unseen = append(g.view.unseen, words[0].Line)
+		}
 	case !g.launch.Java:
 		g.addFlags(words)
 	default:
 		added := g.adding(func() { g.addJava(words, true) })
 		if g.image != nil && g.image.IgnoresArguments {
 			ignore(added, notPassed)
+		}
+	}
+}
+
+// bitnamiScripts is the folder of the start scripts in Bitnami's images.
+const bitnamiScripts = "/opt/bitnami/scripts/"
+
+// addModes adds the defaults that the call's switches give to other settings.
+func (g *gatherer) addModes() {
+	for _, s := range g.view.settings {
+		if s.Source != registries.FromFlag || value.Clean(s.Value) != "true" {
+			continue
+		}
+		defaults := g.launch.Modes[s.Name]
+		for _, name := range slices.Sorted(maps.Keys(defaults)) {
+			g.add(registries.FromFile, modeDefault, name, value.Text{Value: defaults[name], Line: s.line})
 		}
 	}
 }
@@ -317,7 +345,9 @@ func (g *gatherer) addChartValues() {
 			continue
 		}
 		g.add(registries.FromFile, at, name, leaf.Text).Plain = leaf.Plain && at == inFile
-		g.hasFile = g.hasFile || (at == inFile && g.launch.Exclusive)
+		if at == inFile && g.launch.Exclusive {
+			g.hasFile = true
+		}
 	}
 }
 

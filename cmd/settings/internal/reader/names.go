@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"muster/cmd/settings/internal/value"
 	"muster/model/spelling"
 )
 
@@ -46,10 +47,23 @@ var (
 	scalar = regexp.MustCompile(`(?i)^(true|false|[-+]?\d{0,19}\.?\d{1,19}(e\d|b|[kmgt]i?b?)?|` +
 		`(\d{1,19}(\.\d{1,9})?(ns|us|ms|s|m|h|d)){1,3})$`)
 	// sensitive matches the names below a safe prefix whose values could still be secrets, or make a node listen.
-	sensitive = regexp.MustCompile(`(?i)secret|passw|pwd|token|credential|key$|port$|port[.-]`)
+	sensitive = regexp.MustCompile(`(?i)secret|pass|pwd|token|credential|key$|port$|port[.-]`)
+	// quantity matches the words of a name that make its number a time, a limit or a switch. Short ones must stand alone.
+	quantity = regexp.MustCompile(`time|interval|delay|period|duration|expir|second|minute|milli|thread|connection|` +
+		`threshold|percent|retr[yi]|limit|capacity|size|buffer|batch|element|factor|enable|disable|\bmax|` +
+		`\b(ms|secs?|ttl|min|num|count|rate|ratio|burst|level|wait|bytes|logs|msgs|tasks?|queue|window|use)\b`)
+	// identity matches the last word of a name whose value is no quantity.
+	identity = regexp.MustCompile(`(ur[li]s?|hosts?|address(es)?|name|user|zone|path|code|\b(pin|id|ip))$`)
 	// wellFormed matches what may follow a safe prefix.
 	wellFormed = regexp.MustCompile(`^[a-z]+([A-Z]{1,3}[a-z]+)*([._-][a-z]+([A-Z]{1,3}[a-z]+)*){1,15}$`)
 )
+
+// namesQuantity reports whether a name that the driver does not know says that its value is a time, a limit or a
+// switch. A number under any other name could be a secret.
+func namesQuantity(name string) bool {
+	words := strings.Join(value.Words(name), " ")
+	return quantity.MatchString(words) && !identity.MatchString(words)
+}
 
 // isPlain reports whether a value can be no address, path, command or secret. Lists such as A=true,B=false may be.
 func (r *reader) isPlain(text string) bool {
@@ -62,7 +76,8 @@ func (r *reader) isPlain(text string) bool {
 	}
 	for entry := range strings.SplitSeq(text, ",") {
 		name, truth, _ := strings.Cut(entry, "=")
-		if !slices.Contains(r.rules.Words, name) || (truth != "true" && truth != "false") {
+		isTruth := truth == "true" || truth == "false"
+		if !isTruth || !slices.Contains(r.rules.Words, name) {
 			return false
 		}
 	}

@@ -71,7 +71,7 @@ type reader struct {
 	// meanings holds the results of meant.
 	meanings map[string]string
 	// tails holds the tailOf each safe setting, once it is needed.
-	tails []string
+	tails []tail
 }
 
 func newReader(path, content string, registry registries.Registry) *reader {
@@ -104,7 +104,8 @@ func (r *reader) likelyRegistry() (likely registries.Facts) {
 		count := len(other.recognized)
 		hasOnlyNames := other.kind == deployment.Native || other.kind == deployment.Variables
 		sharesMany := hasOnlyNames && count >= best+enough
-		if convinces := sharesMany || len(other.file.Safe) > 0; err == nil && count > best && convinces {
+		convinces := sharesMany || len(other.file.Safe) > 0
+		if err == nil && count > best && convinces {
 			likely = facts
 			best = count
 		}
@@ -117,9 +118,14 @@ const maxProcesses = 2000
 
 // read fills r.file, apart from its notes.
 func (r *reader) read() error {
-	server := deployment.Server{Syntaxes: r.rules.Syntaxes, Named: r.named, Tunes: func(key string) bool {
-		return r.isSafe(r.rules.Interpret(registries.Given{Source: registries.FromFile, Name: key}).Name)
-	}}
+	nameOf := func(key string) string {
+		return r.rules.Interpret(registries.Given{Source: registries.FromFile, Name: key}).Name
+	}
+	server := deployment.Server{
+		Syntaxes: r.rules.Syntaxes, Named: r.named,
+		Knows: func(key string) bool { return r.patternOf(nameOf(key)) != "" },
+		Tunes: func(key string) bool { return r.isSafe(nameOf(key)) },
+	}
 	kind, processes, err := deployment.Parse(filepath.ToSlash(r.file.Path), r.content, server)
 	if r.kind = kind; err != nil {
 		return err
@@ -136,10 +142,10 @@ func (r *reader) read() error {
 		return r.noServer(others)
 	}
 	r.identified = servers[0].evidence >= byName
+	foreign := r.noteOthers(others, servers)
 	if err := r.sortServers(servers); err != nil {
 		return err
 	}
-	foreign := r.noteOthers(others)
 	if err := r.checkComplete(servers, foreign); err != nil {
 		return err
 	}
@@ -211,7 +217,8 @@ func (r *reader) checkComplete(servers []*view, foreign []mention) error {
 		r.notes.add("muster renders no template; to include them, name the output of helm template",
 			"the chart's own defaults")
 	}
-	hasOnlyComments := !hasSettings && (r.kind == deployment.Native || r.kind == deployment.Variables)
+	startsNothing := r.kind == deployment.Native || r.kind == deployment.Variables
+	hasOnlyComments := startsNothing && !hasSettings
 	isPartial := servers[0].process.Partial
 	isUnrelated := !r.identified && len(r.recognized)+r.misspelt == 0
 	switch {

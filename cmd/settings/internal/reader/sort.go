@@ -118,8 +118,12 @@ func (r *reader) sortView(v *view) (map[string]setting, error) {
 		}
 	}
 	maps.DeleteFunc(winners, func(_ string, s setting) bool { return s.doubt != "" || s.taken.Value == "" })
-	for _, m := range r.unread(v) {
+	unread, strays := r.unread(v)
+	for _, m := range unread {
 		r.undecide(m.name, m.line, "seems to be set, but not in a way that muster can follow to "+r.name)
+	}
+	for _, s := range strays {
+		r.notes.add("muster cannot follow it to "+r.name+", and takes the setting from another line", r.shown(s))
 	}
 	return winners, nil
 }
@@ -163,8 +167,9 @@ func (r *reader) sortOut(s setting) bool {
 	if pattern != "" && s.rank != imageDefault {
 		r.recognized[name] = true
 	}
+	isUnset := s.Value == "" || s.rank == imageDefault
 	switch topic, why := r.rules.Replaced[pattern], r.rules.Unused[pattern]; {
-	case topic+why != "" && (s.Value == "" || s.rank == imageDefault):
+	case topic+why != "" && isUnset:
 	case topic != "":
 		put(&r.notes.topics, topic, pattern)
 	case why != "":
@@ -174,7 +179,7 @@ func (r *reader) sortOut(s setting) bool {
 	case r.meant(name) != "" && isName(name):
 		r.misspelt++
 		r.notes.add("muster does not know it; did you mean "+r.meant(name)+"?", placed(name, s.line))
-	case pattern != "" && r.passesBelowPrefix(s):
+	case pattern != "" && r.passesBelowPrefix(s, pattern):
 		return true
 	default:
 		r.notes.addLine(unknown, s.line)
@@ -183,10 +188,14 @@ func (r *reader) sortOut(s setting) bool {
 }
 
 // passesBelowPrefix reports whether a setting that the driver knows only by a safe prefix may be passed on.
-func (r *reader) passesBelowPrefix(s setting) bool {
+func (r *reader) passesBelowPrefix(s setting, pattern string) bool {
 	name, text := s.taken.Name, s.taken.Value
 	mayBeScalar := scalar.MatchString(text) || s.doubt != "" || text == ""
 	if !mayBeScalar || !wellFormed.MatchString(name) || sensitive.MatchString(name) {
+		return false
+	}
+	isTruth := text == "true" || text == "false"
+	if !isTruth && !namesQuantity(strings.TrimPrefix(name, strings.TrimSuffix(pattern, "*"))) {
 		return false
 	}
 	_, err := registries.Assess(r.registry, registries.Tuning{Settings: map[string]string{name: text}})
@@ -194,12 +203,28 @@ func (r *reader) passesBelowPrefix(s setting) bool {
 }
 
 // noteOthers notes the safe settings of what is not the server, and returns them.
-func (r *reader) noteOthers(others []*view) (found []mention) {
+func (r *reader) noteOthers(others, servers []*view) (found []mention) {
 	for _, v := range others {
 		found = append(found, r.traces(v)...)
 	}
+	mayBePrepared := false
+	own := map[mention]bool{} // containers may take their variables from one place
+	for _, v := range servers {
+		if v.sharesFolder && len(v.unseen) > 0 {
+			mayBePrepared = true
+			for _, m := range r.traces(v) {
+				own[m] = true
+			}
+		}
+	}
 	for _, m := range found {
-		r.notes.add(notServer, placed(m.name, m.line))
+		switch {
+		case own[m]:
+		case mayBePrepared:
+			r.undecide(m.name, m.line, "is given to another container, which may write the server's file")
+		default:
+			r.notes.add(notServer, placed(m.name, m.line))
+		}
 	}
 	return found
 }

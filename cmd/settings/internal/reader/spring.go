@@ -18,6 +18,12 @@ type part struct {
 	profile, expression, platform string
 }
 
+// hasProfile reports whether a document counts only for some profiles. It may be nil.
+func (d *part) hasProfile() bool { return d != nil && d.profile+d.expression != "" }
+
+// isConditional reports whether a document counts only for some profiles or on a platform. It may be nil.
+func (d *part) isConditional() bool { return d != nil && d.profile+d.expression+d.platform != "" }
+
 // The reasons why Spring does not take a document.
 const (
 	inactiveProfile = "it is in a profile that the file does not activate; if your servers start with that profile, " +
@@ -49,7 +55,7 @@ func (g *gatherer) applySpring() {
 			s.document.platform = strings.TrimSpace(s.Value)
 		}
 	}
-	own := g.springOwn()
+	own, _ := g.springOwn()
 	platform := cmp.Or(own["spring.main.cloud.platform"], own["spring.main.cloudplatform"]) // a variable has the first
 	if platform == "" && g.view.process.InKubernetes {
 		platform = "kubernetes"
@@ -61,16 +67,19 @@ func (g *gatherer) applySpring() {
 	}
 	for _, s := range settings {
 		isConditional := s.document != nil && s.document.expression != ""
-		if (isConditional || s.taken.Ignored == otherPlatform) && strings.HasPrefix(springName(s), "spring.profiles.") {
+		mayNotChoose := isConditional || s.taken.Ignored == otherPlatform
+		if mayNotChoose && strings.HasPrefix(springName(s), "spring.profiles.") {
 			g.view.err = cmp.Or(g.view.err, fmt.Errorf("line %d: Spring does not let such a document choose "+
 				"profiles; move the line, or remove the comment beside the #--- that should end its document", s.line))
 		}
 	}
-	active := activeProfiles(g.springOwn())
+	own, defaulted := g.springOwn()
+	active := activeProfiles(own)
 	isUnknown := value.Doubt(strings.Join(active, " ")) != ""
 	for i, s := range settings {
+		settings[i].defaulted = defaulted && s.document.isConditional()
 		switch d := s.document; {
-		case d == nil || d.profile+d.expression == "":
+		case !d.hasProfile():
 		case isUnknown:
 			settings[i].doubt = "is in a profile, and the file does not say which profiles are active"
 		case d.profile != "" && !slices.Contains(active, d.profile), !accepts(d.expression, active):
@@ -115,25 +124,33 @@ func (g *gatherer) ignoreAbsentKeys() {
 }
 
 // springOwn returns the settings that choose profiles, by their springName. No profile's document can have them.
-func (g *gatherer) springOwn() map[string]string {
-	counts := func(s setting) bool {
-		d := s.document
-		return s.taken.Ignored == "" && (d == nil || d.profile+d.expression == "")
-	}
-	lookup, own := g.springLookup(counts), map[string]string{}
+// defaulted is set if one of them is the default of a variable.
+func (g *gatherer) springOwn() (own map[string]string, defaulted bool) {
+	counts := func(s setting) bool { return s.taken.Ignored == "" && !s.document.hasProfile() }
+	lookup := g.springLookup(counts)
+	own = map[string]string{}
 	for _, s := range g.view.settings {
 		name := index.ReplaceAllString(springName(s), "")
 		if !counts(s) || !strings.HasPrefix(name, "spring.") {
 			continue
 		}
-		text := value.Clean(expand(s.Value, lookup))
+		text := expand(s.Value, lookup)
 		if isFurtherEntry(s) || name == "spring.profiles.include" {
 			text = own[name] + "," + text
 		}
 		own[name] = strings.TrimSpace(text)
 	}
-	return own
+	for name, text := range own {
+		own[name] = strings.TrimSpace(value.Clean(text))
+		if chooser.MatchString(name) && strings.Contains(text, value.Defaulted) {
+			defaulted = true
+		}
+	}
+	return own, defaulted
 }
+
+// chooser matches the settings that decide which documents count.
+var chooser = regexp.MustCompile(`^spring\.(profiles\.|main\.cloud)`)
 
 // activeProfiles returns the profiles that Spring's own settings activate, with the members of their groups.
 func activeProfiles(own map[string]string) (active []string) {
@@ -210,16 +227,18 @@ func (g *gatherer) springLookup(counts func(setting) bool) value.Lookup {
 	return func(name string) (string, bool) {
 		s, found := values[name]
 		other, spelt := relaxed[springName(setting{Given: registries.Given{Name: name}})]
-		if outranks := !found || other.rank > s.rank; spelt && outranks && name == strings.ToLower(name) {
+		outranks := func(other setting) bool { return !found || other.rank > s.rank }
+		if spelt && outranks(other) && name == strings.ToLower(name) {
 			s = other
 			found = true
 		}
-		if variable, set := values[value.Squash(name)]; set && (!found || variable.rank > s.rank) {
+		if variable, set := values[value.Squash(name)]; set && outranks(variable) {
 			s = variable
 			found = true
 		}
 		pattern := g.patternOf(g.rules.Interpret(s.Given).Name)
-		if found && (sensitive.MatchString(name) || g.rules.Replaced[pattern] != "") {
+		isPrivate := sensitive.MatchString(name) || g.rules.Replaced[pattern] != ""
+		if found && isPrivate {
 			return value.Referenced, true // so that no address or secret gets into another setting
 		}
 		return strings.TrimSpace(s.Value), found

@@ -20,6 +20,8 @@ type view struct {
 	settings []setting
 	// unseen holds the lines that take settings from outside the file.
 	unseen []int
+	// sharesFolder is set if another container can write into one of its folders.
+	sharesFolder bool
 	// rest is text that may hold settings in a form that is not read. edits is such text in other commands of a script,
 	// which may change a setting that is read.
 	rest, edits []value.Text
@@ -58,6 +60,7 @@ type rank int
 
 const (
 	imageDefault rank = iota
+	modeDefault
 	chartValue
 	imageVariable
 	inFile
@@ -125,8 +128,8 @@ func (r *reader) viewsOf(p deployment.Process) (views []*view) {
 	}
 	for _, c := range starts {
 		v := &view{process: &p, unseen: slices.Clone(trace.Unseen), rest: slices.Clone(trace.Rest), edits: edits}
-		g := gatherer{reader: r, view: v, call: c, files: trace.Files}
-		g.gather(explicit)
+		g := gatherer{reader: r, view: v, call: c, files: trace.Files, explicit: explicit}
+		g.gather()
 		v.evidence = r.evidenceOf(v, c, explicit)
 		views = append(views, v)
 	}
@@ -164,7 +167,8 @@ func isJava(program string) bool { return path.Base(program) == "java" }
 func (r *reader) evidenceOf(v *view, c deployment.Call, explicit bool) evidence {
 	p, words := v.process, cleanWords(c)
 	usesTool := slices.ContainsFunc(words[:min(2, len(words))], r.isTool)
-	doesOtherJob := len(words) > 0 && (usesTool || commonTool.MatchString(words[0]))
+	usesCommonTool := len(words) > 0 && commonTool.MatchString(words[0])
+	doesOtherJob := usesTool || usesCommonTool
 	switch {
 	case p.Auxiliary:
 		return none
@@ -176,7 +180,7 @@ func (r *reader) evidenceOf(v *view, c deployment.Call, explicit bool) evidence 
 		return byProgram
 	case slices.ContainsFunc(p.Names, r.named), !p.Partial && r.serves(v):
 		return byName
-	case p.Partial && (c.Image == "" || r.serves(v)):
+	case p.Partial && c.Image == "", p.Partial && r.serves(v):
 		return assumed
 	}
 	return none
