@@ -212,9 +212,9 @@ func TestRequestsThatMayFail(t *testing.T) {
 			fails(103, 140), "change-unheard"},
 		{"a rollout while the consumer backs off", newShop().outage(30, 90).rollsOut().fails(103, 125),
 			"change-unheard"},
-		{"a consumer restarts", newShop().restartsConsumer(run.KindKill, 100, 100).fails(100, 102), ""},
+		{"a consumer restarts", newShop().restartsConsumer(run.KindKill, 100, 100).fails(100, 100.3), ""},
 		{"a consumer restarts during an outage", newShop().outage(90, 200).restartsConsumer(run.KindKill, 100, 100).
-			fails(100, 205), ""},
+			fails(100, 205), "start-disturbed"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			v := c.shop.built().judged(t, Served)
@@ -273,8 +273,18 @@ func TestRequestsThatMustNotFail(t *testing.T) {
 			"consumer: dropped-list", Wrong, "", true},
 		{"a consumer exits in an outage", newShop().outage(100, 160).restartsConsumer(model.StoppedByExit, 110, 111).
 			fails(111, 160), "consumer: exit", Wrong, "", true},
-		{"a slow restart", newShop().restartsConsumer(run.KindKill, 100, 100).fails(100, 130),
-			"consumer: unexplained", Wrong, "", false},
+		{"a slow restart", newShop().restartsConsumer(run.KindKill, 100, 100).fails(100, 102),
+			"consumer: slow-restart", Wrong, "its first start took 0.2 s", false},
+		{"a restart that outlasts a short outage", newShop().outage(98, 102).restartsConsumer(run.KindKill, 100, 100).
+			fails(100, 170), "consumer: slow-restart", Wrong, "", false},
+		{"a consumer stays down after its exit", newShop().outage(100, 160).
+			restartsConsumer(model.StoppedByExit, 110, 140).fails(110, 140), "consumer: exit", Wrong, "", true},
+		{"a consumer exits after a kill", newShop().loses(110).restartsConsumer(model.StoppedByExit, 105, 106).
+			fails(100, 111), "consumer: exit", Wrong, "", true},
+		{"a second outage between polls", newShop().outage(100, 160).fails(162, 165).fails(172, 175),
+			"consumer: dropped-list", Wrong, "", true},
+		{"more outages after the leases ended", newShop().outage(100, 160).unlistsAll(160, 170).fails(160, 172).
+			fails(179, 185), "consumer: dropped-list", Wrong, "", true},
 		{"one failure in calm times", newShop().fails(200, 200.1), "consumer: unexplained", Wrong, "", false},
 		{"one provider is cut off from the registry", newShop().cuts(provider1, 100, 160, nodes...).
 			unlists(provider1, 110, 161).fails(110, 140), "consumer: unexplained", Wrong, "", false},

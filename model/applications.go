@@ -65,7 +65,7 @@ const (
 	ConsumerListed Call = "consumer-listed"
 	// Requested: a Request to the consumer Client has ended. It began Took earlier, and has succeeded if Error is
 	// empty. Status is 0 without a response, and Body is the beginning of a failure's response. Requests are recorded
-	// only from a consumer's start until it is stopped.
+	// from a consumer's start until a step stops it, so also after its own exit.
 	Requested Call = "requested"
 )
 

@@ -21,7 +21,7 @@ import (
 // need a request:
 //
 //	arrival       one more provider starts
-//	[handover]    all others are terminated, so a consumer with a frozen list has nobody to call
+//	[handover]    the others are terminated in turn, so a consumer with a frozen list has nobody to call
 //	[return]      one of them starts again
 //	departure     the new provider is killed
 //	[vacancy]     the last one is killed too, so requests must fail if they depend on a provider at all
@@ -52,10 +52,15 @@ func (p phase) next(a model.Applications) phase {
 	return p
 }
 
+// refreshWithin is how long the handover gives a consumer to learn of a change, before that matters to one that retries
+// at another provider. Eureka's client refreshes its list every 30 s, and Spring Cloud's balancer every 35 s.
+const refreshWithin = 40 * time.Second
+
 // progress says how far a run with applications has come. It is plain data.
 type progress struct {
 	Phase phase
-	// Since is when the phase began, and Unsettled when it last had a mismatch or a change in progress.
+	// Since is when the phase or its last step began, and Unsettled when it last had a mismatch or a change in
+	// progress.
 	Since, Unsettled time.Duration
 	// Ready is when the applications had started, and Closing when muster began its own steps.
 	Ready, Closing time.Duration
@@ -124,14 +129,14 @@ func (e *Execution) tendApplications(ctx context.Context) error {
 func (e *Execution) beginNextPhase(ctx context.Context, watch applicationWatch) error {
 	now, p := e.Now(), &e.progress
 	took := now - p.Since
-	p.Phase = p.Phase.next(watch.Applications)
+	running := watch.oldProviders()
+	if handoverContinues := p.Phase == awaitsHandover && len(running) > 0; !handoverContinues {
+		p.Phase = p.Phase.next(watch.Applications)
+	}
 	p.Since = now
 	p.Unsettled = now
 	providers := watch.machines(run.RoleProvider)
 	first, last := providers[:len(providers)-1], providers[len(providers)-1:]
-	running := slices.DeleteFunc(slices.Clone(first), func(name string) bool {
-		return !watch.State.Providers[name].Runs()
-	})
 	switch p.Phase {
 	case awaitsProviders:
 		return e.operate(ctx, run.KindRestart, first)
@@ -144,7 +149,7 @@ func (e *Execution) beginNextPhase(ctx context.Context, watch applicationWatch) 
 		p.Closing = now
 		return e.operate(ctx, run.KindRestart, last)
 	case awaitsHandover:
-		return e.operate(ctx, run.KindTerminate, running)
+		return e.operate(ctx, run.KindTerminate, running[:min(1, len(running))])
 	case awaitsReturn:
 		stopped := watch.inState(processStopped, first)
 		return e.operate(ctx, run.KindRestart, stopped[:min(1, len(stopped))])
@@ -190,6 +195,14 @@ func (w *applicationWatch) machines(role string) (names []string) {
 		}
 	}
 	return names
+}
+
+// oldProviders returns the providers that run, except the one that the closing steps add.
+func (w *applicationWatch) oldProviders() []string {
+	providers := w.machines(run.RoleProvider)
+	return slices.DeleteFunc(providers[:len(providers)-1], func(name string) bool {
+		return !w.State.Providers[name].Runs()
+	})
 }
 
 // isSettled reports whether the lists are right, and the change that began the phase is complete.
@@ -243,6 +256,15 @@ func (e *Execution) phaseIsOver(watch applicationWatch) bool {
 	case awaitsRecovery:
 		hasOutlastedProviders := !hasRequest || leasesAreOver // the handover ends them
 		return staysSettled && hasRecovered && hasOutlastedProviders
+	case awaitsArrival:
+		endsLastOldNext := hasRequest && len(watch.oldProviders()) == 1
+		if endsLastOldNext && now-p.Since < p.ProvidersTook+refreshWithin {
+			return false
+		}
+	case awaitsHandover:
+		if len(watch.oldProviders()) > 0 && now-p.Since < refreshWithin {
+			return false
+		}
 	case awaitsDeparture:
 		return hasRecovered && leasesAreOver
 	case awaitsVacancy:

@@ -34,8 +34,8 @@ const (
 // process is the state of an application's process. It is plain data.
 type process struct {
 	State processState
-	// Since is when it entered the state.
-	Since time.Duration
+	// Since is when it entered the state, and Deployed when it was last started other than after its own exit.
+	Since, Deployed time.Duration
 	// Exits counts its unexpected exits in a row. The first was at FirstExit, and the last had Reason.
 	Exits     int
 	FirstExit time.Duration
@@ -62,6 +62,9 @@ func (w *applicationWatch) followProcess(r model.Record) {
 	p := w.Processes[r.Client]
 	switch r.Call {
 	case model.ProviderStarted, model.ConsumerStarted:
+		if p.State != processBackingOff {
+			p.Deployed = r.T
+		}
 		p.State = processRunning
 	case model.ProgramStopped:
 		p = p.stoppedBy(r)
@@ -81,9 +84,9 @@ func (w *applicationWatch) followProcess(r model.Record) {
 func (p process) stoppedBy(r model.Record) process {
 	switch {
 	case slices.Contains(r.Names, model.StoppedByExit) && p.isStable(r.T):
-		return process{State: processBackingOff, Exits: 1, FirstExit: r.T}
+		return process{State: processBackingOff, Deployed: p.Deployed, Exits: 1, FirstExit: r.T}
 	case slices.Contains(r.Names, model.StoppedByExit):
-		return process{State: processBackingOff, Exits: p.Exits + 1, FirstExit: p.FirstExit}
+		return process{State: processBackingOff, Deployed: p.Deployed, Exits: p.Exits + 1, FirstExit: p.FirstExit}
 	case slices.Contains(r.Names, string(run.KindTerminate)) && p.State != processStopped:
 		return process{State: processDraining}
 	}

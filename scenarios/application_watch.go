@@ -79,13 +79,18 @@ func (w *applicationWatch) providersIn(texts ...string) []string {
 	return applications.Named(strings.Join(texts, "\n"), w.Applications.Service, w.Machines)
 }
 
+// redacted returns an application's output without the values of the request's headers.
+func (w *applicationWatch) redacted(text string) string {
+	return applications.Redacted(text, w.Applications.Request)
+}
+
 // printed notes a line of an application. It returns a record if the line holds a consumer's list.
 func (w *applicationWatch) printed(machine string, line run.LogLine) (_ model.Record, found bool) {
 	earlier := w.Output[machine]
 	isStackFrame := len(earlier) > 0 && strings.TrimLeft(line.Text, " \t") != line.Text
 	if strings.TrimSpace(line.Text) != "" && !isStackFrame {
 		w.Output[machine] = append(slices.Clone(earlier[max(0, len(earlier)-keptLines+1):]),
-			words.Elided(strings.ToValidUTF8(line.Text, "\uFFFD"), keptLength))
+			words.Elided(strings.ToValidUTF8(w.redacted(line.Text), "\uFFFD"), keptLength))
 	}
 	if !w.Applications.ShowsList() {
 		return model.Record{}, false
@@ -120,7 +125,8 @@ func (w *applicationWatch) observed(r model.Record, runs func(node string) bool)
 		return r, r.Error == "" && started && !held.Stopped && isNew
 	case model.Requested:
 		consumer := w.Processes[r.Client]
-		return r, consumer.State == processRunning && r.T-r.Took >= consumer.Since
+		shouldRun := consumer.State == processRunning || consumer.State == processBackingOff
+		return r, shouldRun && r.T-r.Took >= consumer.Deployed
 	}
 	return r, true
 }

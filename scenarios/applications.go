@@ -255,7 +255,11 @@ func (d Deployment) ObserverArguments(machines []run.Machine) []string {
 	}
 	// The observers need to know only whether there is a provider. Its command would put paths into the trace.
 	a := d.Applications
-	observed := model.Applications{Service: a.Service, Request: a.Request}
+	observed := model.Applications{Service: a.Service}
+	if a.Request != nil {
+		observed.Request = new(*a.Request)
+		observed.Request.Headers = nil // see ObserverEnvironment
+	}
 	if a.Provider != "" {
 		observed.Provider = run.RoleProvider
 	}
@@ -286,6 +290,16 @@ func (d Deployment) ObserverArguments(machines []run.Machine) []string {
 		}
 	}
 	return arguments
+}
+
+// ObserverEnvironment returns the variables that belong to ObserverArguments. They hold what may be secret.
+func (d Deployment) ObserverEnvironment() []string {
+	request := d.Applications.Request
+	if request == nil || len(request.Headers) == 0 {
+		return nil
+	}
+	text, _ := json.Marshal(request.Headers) // it cannot fail for strings
+	return []string{applications.EnvHeaders + "=" + string(text)}
 }
 
 // applicationFlags returns the flags that give the scenario its applications.

@@ -143,6 +143,7 @@ func (r *Recorder) Printed(machine string, line run.LogLine) {
 		if record, found := r.watched.printed(machine, line); found {
 			r.record(record)
 		}
+		line.Text = r.watched.redacted(line.Text)
 	}
 	var logged *run.NodeEvent
 	if event, ok := run.ParseNodeEvent(machine, line); ok {
@@ -225,6 +226,7 @@ func (r *Recorder) Exited(machine string, t time.Duration, reason string, orderl
 	reason = strings.ToValidUTF8(reason, "\uFFFD") // as run.json will have it
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
+	reason = r.watched.redacted(reason) // it may quote the last output
 	ended, continues := checker.Exit{Exit: run.Exit{At: t, Machine: machine}, Reason: reason}, false
 	if r.watched.roleOf(machine) == "" {
 		continues = r.roster.outlasts(ended)

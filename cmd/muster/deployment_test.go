@@ -51,6 +51,7 @@ var ordersMistakes = []ordersMistake{
 	{"early", "provider-rollout", "provider"}, {"abrupt", "provider-rollout", "provider"},
 	{"no-lease", "provider-rollout", "provider"}, {"cache", "provider-rollout", "consumer"},
 	{"drop", "registry-outage", "consumer"},
+	{"frozen -retries", "consumer-restart", "consumer"}, {"keeps-stopped -retries", "consumer-restart", "consumer"},
 }
 
 func TestBuiltInScenariosExposeMistakesByRequests(t *testing.T) {
@@ -96,6 +97,25 @@ func TestProgramsThatExitAreRestarted(t *testing.T) {
 		assert.InDelta(t, pause, starts[i+1]-exits[i], float64(600*time.Millisecond))
 	}
 	assert.NotEmpty(t, timesOf(h, "provider3", model.ProviderStarted), "the run reaches its closing steps")
+}
+
+func TestAConsumerThatExitsFailsItsRequests(t *testing.T) {
+	slow.Test(t, "it simulates applications")
+	t.Parallel()
+	code, output, h := simulateOrders(t, "-mistake gives-up", "registry-outage", "--restart-on-exit")
+	require.Equal(t, 1, code, output)
+	assert.Contains(t, output, "consumer1 exited unexpectedly")
+	exited := timesOf(h, "consumer1", model.ProgramExited)[0]
+	assert.True(t, slices.ContainsFunc(h.Records, func(r model.Record) bool {
+		return r.Call == model.Requested && r.Error != "" && exited < r.T-r.Took && r.T < exited+time.Second
+	}), "requests are recorded during the pause before a restart")
+}
+
+func TestTheHandoverWaitsForAPeriodicRefresh(t *testing.T) {
+	slow.Campaign(t, "TestBuiltInScenariosExposeMistakesByRequests")
+	t.Parallel()
+	code, output, _ := simulateOrders(t, "-mistake cache -retries", "consumer-restart")
+	assert.Equal(t, 0, code, output)
 }
 
 func TestAProgramThatKeepsExitingFailsTheRun(t *testing.T) {

@@ -15,6 +15,7 @@ import (
 	"muster/cmd/workload/internal/clients"
 	"muster/cmd/workload/internal/protocol"
 	"muster/cmd/workload/internal/worker"
+	"muster/internal/base/applications"
 	"muster/model"
 	"muster/model/run"
 	"muster/registries/access"
@@ -63,7 +64,7 @@ func parse(arguments []string, usage io.Writer) (options, error) {
 	persistent := flags.Bool("persistent", false, "with --check and --registry, try a persistent instance")
 	withdraws := flags.Bool("withdraw", false, "with --registry, deregister all ephemeral instances before exiting")
 	patience := flags.Duration("trial", 0, "make each call once, wait this long for its effect, and exit")
-	applications := flags.String("applications", "", "also observe these providers: `JSON` of model.Applications")
+	observed := flags.String("applications", "", "also observe these providers: `JSON` of model.Applications")
 	consumers := flags.String("consumers", "", "with --applications, poll the lists at these addresses: `NAME=URL,…`")
 	requested := flags.String("requested", "", "with --applications, send their request to: `NAME=URL,…`")
 	providers := flags.String("providers", "", "with --applications, try the listed ports at: `NAME=IP,…`")
@@ -92,7 +93,7 @@ func parse(arguments []string, usage io.Writer) (options, error) {
 			Operations: *operations, Withdraws: *withdraws, StandIn: *standIn,
 		},
 	}
-	if err := parseApplications(&given.process, *applications, *consumers, *requested); err != nil {
+	if err := parseApplications(&given.process, *observed, *consumers, *requested); err != nil {
 		return options{}, err
 	}
 	if given.process.Providers, err = parseProviders(*providers); err != nil {
@@ -145,9 +146,9 @@ func parseCluster(nodes string, spares int, driver string, api access.API) (c pr
 }
 
 // parseApplications reads the values of --applications, --consumers and --requested, which may be empty.
-func parseApplications(p *clients.Process, applications, consumers, requested string) (err error) {
-	if applications != "" {
-		if err := json.Unmarshal([]byte(applications), &p.Applications); err != nil {
+func parseApplications(p *clients.Process, observed, consumers, requested string) (err error) {
+	if observed != "" {
+		if err := json.Unmarshal([]byte(observed), &p.Applications); err != nil {
 			return fmt.Errorf("--applications: %w", err)
 		}
 	}
@@ -161,6 +162,11 @@ func parseApplications(p *clients.Process, applications, consumers, requested st
 	}
 	if p.Applications.Request == nil {
 		return errors.New("--requested needs a request in --applications")
+	}
+	if headers := os.Getenv(applications.EnvHeaders); headers != "" {
+		if err := json.Unmarshal([]byte(headers), &p.Applications.Request.Headers); err != nil {
+			return fmt.Errorf("%s: %w", applications.EnvHeaders, err)
+		}
 	}
 	if p.Requested, err = parseNodes(requested); err != nil {
 		return fmt.Errorf("--requested: %w", err)

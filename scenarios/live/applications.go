@@ -3,12 +3,15 @@ package live
 import (
 	"cmp"
 	"fmt"
+	"net"
+	"net/url"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"muster/internal/base/applications"
+	"muster/model"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -32,6 +35,9 @@ func (s *Stage) prepareApplications(d scenarios.Deployment, nodes []run.Machine,
 		m.Address = s.host.address(m.Name)
 		if shared, is := s.host.(*loopback); is {
 			m.Address = shared.another(i)
+			if err := checkPortsFree(*m, d.Applications); err != nil {
+				return nil, err
+			}
 		}
 		var p *process
 		var err error
@@ -49,6 +55,32 @@ func (s *Stage) prepareApplications(d scenarios.Deployment, nodes []run.Machine,
 		s.applications = append(s.applications, m.Name)
 	}
 	return machines, nil
+}
+
+// checkPortsFree returns an error unless a consumer on the loopback interface can take the ports that muster calls. A
+// server that listens at all addresses of the host would get those calls.
+func checkPortsFree(m run.Machine, a model.Applications) error {
+	if m.Role != run.RoleConsumer {
+		return nil
+	}
+	called := []string{a.ListURL(m.Address)}
+	if a.Request != nil {
+		called = append(called, "http://"+m.Address+a.Request.URL)
+	}
+	for _, text := range called {
+		target, err := url.Parse(text)
+		if text == "" || err != nil { // nothing can be sent to it
+			continue
+		}
+		port := cmp.Or(target.Port(), "80")
+		listener, err := net.Listen("tcp", net.JoinHostPort(m.Address, port))
+		if err != nil {
+			return fmt.Errorf("port %s is not free for %s, so muster's requests could reach another program; stop "+
+				"that program, or give the consumer another port: %w", port, m.Name, err)
+		}
+		listener.Close()
+	}
+	return nil
 }
 
 // newApplication returns the process of a team's own command. A Go package runs in a folder of its own, as it does on a

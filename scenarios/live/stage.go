@@ -267,7 +267,7 @@ func (s *Stage) newWorkload(deployment scenarios.Deployment, machine string, arg
 	}
 	p := s.newProcess(machine, append([]string{s.options.Programs.Workload}, arguments...))
 	p.environment = slices.Concat(environment(deployment.Cluster.Login()),
-		deployment.Cluster.FailpointEnvironment(), []string{s.mark.Environment()})
+		deployment.Cluster.FailpointEnvironment(), deployment.ObserverEnvironment(), []string{s.mark.Environment()})
 	return p
 }
 

@@ -98,14 +98,27 @@ func (s *Stage) applicationOn(
 		return program, l, fmt.Errorf("%s was not built for this run", pack)
 	}
 	files, err := command.Files(d.Applications.Folder)
+	if err != nil {
+		return program, l, err
+	}
+	below, err := files.PathOf(d.Applications.Folder)
+	if err != nil {
+		return program, l, err
+	}
 	place.Data = dataFolder
 	command = command.At(place)
 	l = launch{arguments: command.Arguments, environment: command.Environment, files: map[string]string{}}
 	l.files[path.Join(dataFolder, ".keep")] = "" // so that the folder exists
-	for _, name := range slices.Sorted(maps.Keys(files)) {
-		l.files[path.Join("/", name)] = place.FillFile(name, files[name])
+	workingDirectory := "/"
+	if below != "." { // at the root, ../a.yaml and a.yaml would be one file
+		workingDirectory = path.Join("/project", below)
+		l.environment = append([]string{"PWD=" + workingDirectory}, l.environment...)
+		l.files[path.Join(workingDirectory, ".keep")] = ""
 	}
-	return s.programs.applications[at].program, l, err
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		l.files[path.Join(workingDirectory, name)] = place.FillFile(name, files[name])
+	}
+	return s.programs.applications[at].program, l, nil
 }
 
 // BlockageOf is like Blockage for the named machines.

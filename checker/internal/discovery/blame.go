@@ -64,8 +64,8 @@ func (t *traffic) blame(o outage) *finding {
 		return o.blamed
 	}
 	for _, explain := range []func(outage) *finding{
-		t.exit, t.slowRestart, t.wrongRegistry, t.closedAddress, t.missingProviders, t.removedProvider,
-		t.changingProvider, t.absentRegistry, t.unusedPort,
+		t.exit, t.silentStart, t.wrongRegistry, t.closedAddress, t.missingProviders, t.removedProvider,
+		t.changingProvider, t.absentRegistry, t.slowRestart, t.unusedPort,
 	} {
 		if f := explain(o); f != nil {
 			return f
@@ -85,6 +85,10 @@ const promptly = 5 * time.Second
 
 // exit blames an application that has exited unexpectedly.
 func (t *traffic) exit(o outage) *finding {
+	const noticedWithin = time.Second // a connection may break before muster sees the exit
+	if at, found := t.exitDuring(o.consumer, facts.Span{From: o.From, To: o.first().To + noticedWithin}); found {
+		return ofConsumer(o, "exit", "%s exited unexpectedly at %s", o.consumer, words.Tenths(at))
+	}
 	lives := t.lives[o.consumer]
 	if n := applications.LifeAt(lives, o.first().To); n > 0 && lives[n-1].Cause == model.StoppedByExit {
 		if ready := t.requests[o.consumer].SentDuring(lives[n].Span).FirstSuccess(); o.From-promptly < ready {
@@ -102,8 +106,8 @@ func (t *traffic) exit(o outage) *finding {
 	return nil
 }
 
-// slowRestart blames a consumer that has not even answered since its restart.
-func (t *traffic) slowRestart(o outage) *finding {
+// silentStart blames a consumer that has not even answered since its start.
+func (t *traffic) silentStart(o outage) *finding {
 	lives := t.lives[o.consumer]
 	n := applications.LifeAt(lives, o.From)
 	if n < 0 {
@@ -116,8 +120,23 @@ func (t *traffic) slowRestart(o outage) *finding {
 	if t.closedAddress(o) != nil { // it may be waiting for that provider
 		return nil
 	}
+	if f := t.slowRestart(o); f != nil && o.To < t.in.End()-promptly {
+		return f
+	}
 	return ofConsumer(o, "no-response", "%s did not respond to %s for %s after its start", o.consumer,
 		t.in.Scenario().Applications.Request.URL, words.Tenths(o.To-lives[n].From))
+}
+
+// slowRestart blames a consumer whose requests have failed since its restart, for longer than at its first start.
+func (t *traffic) slowRestart(o outage) *finding {
+	lives, ready := t.lives[o.consumer], t.requests[o.consumer].FirstSuccess()
+	n := applications.LifeAt(lives, o.From)
+	if n < 1 || ready > lives[n].From || o.began-lives[n].From > applications.OutageGap(t.interval) {
+		return nil
+	}
+	return ofConsumer(o, "slow-restart", "%s failed requests for %s after its restart, but its first start took %s",
+		o.consumer, words.Tenths(o.To-lives[n].From), words.Tenths(ready-lives[0].From)).
+		doubting("the time that a start takes may vary, above all on a busy host")
 }
 
 // wrongRegistry blames a registry that fails others too, although no fault explains that.

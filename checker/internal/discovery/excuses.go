@@ -24,6 +24,9 @@ import (
 // The reasons for which a request is not required to succeed.
 var (
 	consumerStarts = conclude.Exemption{Name: "consumer-starts", Text: "while a consumer started"}
+	startDisturbed = conclude.Exemption{
+		Name: "start-disturbed", Text: "after a consumer started during or soon after a fault",
+	}
 	providerKilled = conclude.Exemption{Name: "provider-killed", Text: "after a provider was killed"}
 	pathImpaired   = conclude.Exemption{Name: "path-impaired", Text: "while a fault hit an application or its links"}
 	noProvider     = conclude.Exemption{Name: "no-provider", Text: "while no running provider was listed"}
@@ -68,6 +71,7 @@ func (t *traffic) excusesOf(consumer string) []excuse {
 	for _, v := range t.vacant {
 		if t.explainsVacancy(v.From) {
 			add(noProvider, facts.Span{From: v.From - t.lagAt(v.From), To: v.To})
+			t.limitToOneOutage(&all[len(all)-1], consumer, v.To)
 		}
 	}
 	for _, provider := range t.providers {
@@ -91,6 +95,16 @@ func (t *traffic) excuse(
 ) excuse {
 	recovered := t.recovery(consumer, cause.To, enough)
 	return excuse{facts.Span{From: cause.From, To: min(recovered, deadline)}, why, deadline < recovered}
+}
+
+// limitToOneOutage ends an excuse before the second outage after its cause was gone. That suits a cause which leaves no
+// dead provider behind, so that requests do not succeed by chance.
+func (t *traffic) limitToOneOutage(e *excuse, consumer string, gone time.Duration) {
+	outages := t.requests[consumer].SentDuring(facts.Span{From: gone, To: e.To}).Outages(t.interval)
+	if len(outages) > 1 {
+		e.To = outages[0].To
+		e.overdue = false
+	}
 }
 
 // recovery returns when the first streak after a moment began, or facts.Never. The next step or the end of the run may
@@ -156,28 +170,55 @@ func (t *traffic) untilFirstResponse(consumer string) []excuse {
 	return nil
 }
 
-// startJitter is by how much a restart may exceed twice the time of the first start.
-const startJitter = 5 * time.Second
-
 // startsOf returns the excuses for the starts of a consumer. One that follows its own exit has none.
 func (t *traffic) startsOf(consumer string) (all []excuse) {
 	lives, requests := t.lives[consumer], t.requests[consumer]
-	limit, ready := t.startsWithin(), requests.FirstSuccess()
+	ready := requests.FirstSuccess()
 	for n, l := range lives {
-		if n == 1 && ready != facts.Never {
-			limit = min(limit, 2*(ready-lives[0].From)+startJitter)
+		limit := t.startsWithin()
+		if l.From > ready {
+			if lives[n-1].Cause == model.StoppedByExit {
+				continue
+			}
+			limit = requests.RestartAllowance(lives[0], t.interval)
 		}
-		start, deadline := facts.Span{From: l.From, To: l.From}, l.From+limit
-		if n > 0 && t.isDisturbed(facts.Span{From: l.From, To: deadline}) {
-			deadline = t.deadline(start)
-		}
-		e := t.excuse(consumer, consumerStarts, start, afterStart, deadline)
-		e.overdue = false // its limit is not Bounds.Recover
-		if exited := n > 0 && lives[n-1].Cause == model.StoppedByExit; !exited || l.From < ready {
+		start := facts.Span{From: l.From, To: l.From}
+		add := func(why conclude.Exemption, deadline time.Duration) {
+			e := t.excuse(consumer, why, start, afterStart, deadline)
+			e.overdue = false // its limit is not Bounds.Recover
 			all = append(all, e)
+		}
+		add(consumerStarts, l.From+limit)
+		if from := t.undisturbedFrom(l.From, limit); n > 0 && from > l.From {
+			add(startDisturbed, min(later(from, limit), t.deadline(start)))
 		}
 	}
 	return all
+}
+
+// undisturbedFrom returns the first moment from another on after which nothing disturbs for a time, or facts.Never.
+func (t *traffic) undisturbedFrom(at, lasting time.Duration) time.Duration {
+	for _, d := range t.disturbances { // they are in the order of their beginning
+		if d.Overlaps(facts.Span{From: at, To: later(at, lasting)}) {
+			at = max(at, d.To)
+		}
+	}
+	return at
+}
+
+// exitDuring returns when a consumer had exited unexpectedly, if it had no process for that reason during a period.
+func (t *traffic) exitDuring(consumer string, during facts.Span) (at time.Duration, found bool) {
+	lives := t.lives[consumer]
+	for n, l := range lives {
+		down := facts.Span{From: l.To, To: facts.Never}
+		if n+1 < len(lives) {
+			down.To = lives[n+1].From
+		}
+		if l.Cause == model.StoppedByExit && down.Overlaps(during) {
+			return l.To, true
+		}
+	}
+	return 0, false
 }
 
 // excusesStop reports whether requests may fail after the end of a provider's life, and why.
@@ -234,12 +275,10 @@ func (e *endpoint) droppedAfter(at time.Duration) time.Duration {
 	return at
 }
 
-// mayEndLeases reports whether a fault may have cost the providers their entries by a moment. It must have begun some
+// mayEndLeases reports whether the fault may have cost the providers their entries by a moment. It must have begun some
 // time before.
-func (t *traffic) mayEndLeases(at, before time.Duration) bool {
-	return slices.ContainsFunc(t.disturbances, func(d disturbance) bool {
-		return d.endsLeases && d.From+before <= at && at <= d.To
-	})
+func (d disturbance) mayEndLeases(at, before time.Duration) bool {
+	return d.endsLeases && d.From+before <= at && at <= d.To
 }
 
 // explainsVacancy reports whether the providers are not to blame that none is listed from a moment on: a fault may have
@@ -253,7 +292,8 @@ func (t *traffic) explainsVacancy(at time.Duration) bool {
 		})
 		return wasListed || at-began > t.startsWithin()
 	}
-	return t.mayEndLeases(at, 0) || !slices.ContainsFunc(t.runningAt(at), hasStarted)
+	endsLeases := func(d disturbance) bool { return d.mayEndLeases(at, 0) }
+	return slices.ContainsFunc(t.disturbances, endsLeases) || !slices.ContainsFunc(t.runningAt(at), hasStarted)
 }
 
 // lagAt returns how much earlier than muster a consumer may have met a change at a moment. muster's own steps have
@@ -268,10 +308,25 @@ func (t *traffic) lagAt(at time.Duration) time.Duration {
 // shortestLease is how long a fault must have lasted before an entry can expire.
 const shortestLease = 5 * time.Second
 
-// fitsBetweenPolls reports whether an outage may come from an empty list that muster's polls have missed. The registry
-// must have been answering, because a consumer cannot learn of an empty list otherwise.
+// outagesBetweenPolls returns the beginnings of those outages that may come from an empty list which muster's polls
+// have missed. A fault ends the leases once, so it explains at most one.
+func (t *traffic) outagesBetweenPolls(outages []applications.Outage) map[time.Duration]bool {
+	explained := map[time.Duration]bool{}
+	for _, d := range t.disturbances {
+		first := slices.IndexFunc(outages, func(o applications.Outage) bool {
+			return !explained[o.From] && d.mayEndLeases(o.From, shortestLease) && t.fitsBetweenPolls(o)
+		})
+		if first >= 0 {
+			explained[outages[first].From] = true
+		}
+	}
+	return explained
+}
+
+// fitsBetweenPolls reports whether muster's polls may have missed the cause of an outage. The registry must have been
+// answering, because a consumer cannot learn of an empty list otherwise.
 func (t *traffic) fitsBetweenPolls(o applications.Outage) bool {
 	next, _ := slices.BinarySearch(t.answers, o.From-t.lag)
 	answered := next < len(t.answers) && t.answers[next] <= o.To+t.lag
-	return answered && o.Length() <= t.lag && t.mayEndLeases(o.From, shortestLease)
+	return answered && o.Length() <= t.lag
 }

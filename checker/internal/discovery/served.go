@@ -68,9 +68,18 @@ func (t *traffic) judgeRequests() *judgement {
 	return j
 }
 
-// excuseFor returns the first excuse that covers a request to a consumer.
+// excuseFor returns the first excuse that covers a request to a consumer. If the consumer has exited unexpectedly, the
+// only excuse is that it had not finished starting.
 func (j *judgement) excuseFor(consumer string, r applications.Request) (_ excuse, found bool) {
-	if at := slices.IndexFunc(j.excuses[consumer], func(e excuse) bool { return e.covers(r) }); at >= 0 {
+	_, hasExited := j.exitDuring(consumer, r.Span)
+	applies := func(e excuse) bool {
+		isOfStart := e.why == consumerStarts || e.why == startDisturbed
+		if hasExited && !isOfStart {
+			return false
+		}
+		return e.covers(r)
+	}
+	if at := slices.IndexFunc(j.excuses[consumer], applies); at >= 0 {
 		return j.excuses[consumer][at], true
 	}
 	return excuse{}, false
@@ -79,10 +88,15 @@ func (j *judgement) excuseFor(consumer string, r applications.Request) (_ excuse
 // addOutages adds the outages among the required requests to a consumer.
 func (j *judgement) addOutages(consumer string, required applications.Requests) {
 	all := j.requests[consumer].Outages(j.interval)
+	unexcused := slices.DeleteFunc(slices.Clone(all), func(o applications.Outage) bool {
+		return len(required.SentDuring(o.Span).Failures()) == 0
+	})
+	explained := j.outagesBetweenPolls(unexcused)
 	for _, part := range required.Outages(j.interval) {
 		whole := all[slices.IndexFunc(all, func(o applications.Outage) bool { return o.Holds(part.From) })]
 		o := outage{Outage: part, consumer: consumer, began: whole.From}
-		if j.fitsBetweenPolls(whole) && j.closedAddress(o) == nil && j.exit(o) == nil {
+		_, hasExited := j.exitDuring(consumer, part.Span)
+		if explained[whole.From] && !hasExited && j.closedAddress(o) == nil && j.exit(o) == nil {
 			j.exempt[betweenPolls] += len(part.Failed)
 			j.required -= len(part.Failed)
 		} else {
@@ -120,7 +134,7 @@ func (j *judgement) addCounts(v verdict.Verdict) verdict.Verdict {
 		v.Reason += fmt.Sprintf("; %d more were not required to succeed", j.total-j.required)
 	}
 	for _, why := range []conclude.Exemption{
-		consumerStarts, providerKilled, pathImpaired, noProvider, changeUnheard, betweenPolls,
+		consumerStarts, startDisturbed, providerKilled, pathImpaired, noProvider, changeUnheard, betweenPolls,
 	} {
 		v = why.AddTo(v, j.exempt[why], "failed request")
 	}

@@ -76,18 +76,18 @@ func planPeriod(in history.Input) facts.Span {
 	return facts.Span{From: in.Run.ApplicationsReady, To: cmp.Or(in.Run.ClosingBegan, facts.Never)}
 }
 
-// withoutRestarts omits the requests that a consumer failed after a restart, for as long as its first start took. That
-// time is known only to one interval. A restart after the consumer's own exit forgives nothing.
+// withoutRestarts omits the requests that a consumer failed after a restart, for as long as its first start took. A
+// restart after the consumer's own exit forgives nothing.
 func withoutRestarts(
 	sent applications.Requests, lives []applications.Life, interval time.Duration,
 ) applications.Requests {
-	ready := sent.FirstSuccess()
-	if len(lives) == 0 || ready == facts.Never {
+	if len(lives) == 0 || sent.FirstSuccess() == facts.Never {
 		return sent
 	}
+	allowance := sent.RestartAllowance(lives[0], interval)
 	kept := slices.Clone(sent)
 	for n, l := range lives[1:] {
-		until := min(l.From+ready-lives[0].From+interval, sent.SentDuring(l.Span).FirstSuccess())
+		until := min(l.From+allowance, sent.SentDuring(l.Span).FirstSuccess())
 		if lives[n].Cause != model.StoppedByExit {
 			kept = slices.DeleteFunc(kept, func(r applications.Request) bool {
 				return r.Failed() && l.From <= r.To && r.From < until

@@ -14,9 +14,9 @@ import (
 	"muster/model"
 )
 
-// The limits of what is copied to an application's machine: the bytes of one file and of all, and the entries of a
+// The limits of what is copied to an application's machine: the bytes of one file, and the bytes and the entries of a
 // folder.
-const maxFile, maxFiles, maxEntries = 1 << 20, 32 << 20, 10_000
+const maxFile, maxFolder, maxEntries = 1 << 20, 32 << 20, 10_000
 
 // Package returns the program as a Go package, given the folder in which relative paths begin. A path becomes
 // absolute. An import path stays as it is, and so does a name without a slash, which is no package.
@@ -41,16 +41,18 @@ func (c Command) Package(folder string) string {
 type Files map[string]string
 
 // Files returns the files that a Go package needs on a machine of its own: those that an argument or a variable names
-// by a relative path, such as etc/shop.yaml in -f=etc/shop.yaml, and those in the folders that it names. It fails if a
-// named file is too large or unreadable.
+// by a relative path, such as etc/shop.yaml in -f=etc/shop.yaml, and those in the folders that it names. A word may name
+// something by chance, so what is too large or unreadable is left out. That is an error only for a file below the
+// folder whose path is a whole word or value.
 func (c Command) Files(folder string) (Files, error) {
-	return c.collect(collector{folder: folder, files: Files{}})
+	return c.collect(collector{folder: folder})
 }
 
 // Templates returns those of the Files that have placeholders. They are all that a command needs which runs in the
 // folder.
-func (c Command) Templates(folder string) (Files, error) {
-	return c.collect(collector{folder: folder, files: Files{}, onlyTemplates: true})
+func (c Command) Templates(folder string) Files {
+	files, _ := c.collect(collector{folder: folder, onlyTemplates: true}) // no template is required
+	return files
 }
 
 // paths returns the parts of the command's words that may be relative paths, as in -f=a.yaml, file:conf/ or a,b.
@@ -68,78 +70,84 @@ func (c Command) paths() (paths []string) {
 	return slices.Compact(paths)
 }
 
-// collector gathers the files of a command.
+// requires reports whether a path is below the command's folder, and is a whole word or a whole value.
+func (c Command) requires(path string) bool {
+	names := func(word string) bool {
+		_, value, _ := strings.Cut(word, "=")
+		return filepath.Clean(word) == path || filepath.Clean(value) == path
+	}
+	return filepath.IsLocal(path) && slices.ContainsFunc(slices.Concat(c.Environment, c.Arguments), names)
+}
+
+// collector reads the files of a command.
 type collector struct {
 	folder        string
 	onlyTemplates bool
-	files         Files
-	bytes         int
 }
 
-func (c Command) collect(into collector) (Files, error) {
+func (c Command) collect(from collector) (Files, error) {
+	files := Files{}
 	for _, path := range c.paths() {
-		info, err := os.Stat(filepath.Join(into.folder, path))
+		info, err := os.Stat(filepath.Join(from.folder, path))
 		switch {
 		case err != nil: // it is no path
 			continue
 		case info.IsDir():
-			err = into.addFolder(path)
+			maps.Copy(files, from.filesIn(path))
 		case !info.Mode().IsRegular():
 		case info.Size() <= maxFile:
-			err = into.add(path)
-		case !into.onlyTemplates && info.Mode()&0o111 == 0: // a program may happen to have the name of the service
+			err = from.add(files, path)
+		case info.Mode()&0o111 == 0: // a program may happen to have the name of the service
 			err = fmt.Errorf("%s has %d bytes, but a file for an application's machine may have only %d",
 				path, info.Size(), maxFile)
 		}
-		if err != nil {
+		if err != nil && !from.onlyTemplates && c.requires(path) {
 			return nil, err
 		}
 	}
-	return into.files, nil
+	return files, nil
 }
 
-// addFolder adds the files of a folder that may be configuration. Of "." and "..", which hold the whole project, it
-// omits the subfolders.
-func (c *collector) addFolder(top string) error {
+// filesIn returns the files of a folder that may be configuration, or none if the folder is too large for that. Of "."
+// and "..", which hold the whole project, it omits the subfolders.
+func (c collector) filesIn(top string) Files {
 	isProject := filepath.Base(top) == "." || filepath.Base(top) == ".."
-	entries := 0
-	tree := os.DirFS(filepath.Join(c.folder, top))
-	return fs.WalkDir(tree, ".", func(name string, entry fs.DirEntry, err error) error {
-		if err != nil || name == "." { // a word may name a folder by chance, so an unreadable one is no mistake
+	files := Files{}
+	var entries, bytes int
+	visit := func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || name == "." {
 			return nil
 		}
-		if entries++; entries > maxEntries {
-			return fmt.Errorf("%s has more than %d files; name a folder with only the configuration, or give an "+
-				"absolute path, which muster does not read", top, maxEntries)
-		}
-		isSkipped := isProject || strings.HasPrefix(entry.Name(), ".") || entry.Name() == "node_modules"
+		entries++
+		isHidden := strings.HasPrefix(entry.Name(), ".")
+		isSkipped := isProject || isHidden || entry.Name() == "node_modules"
 		if entry.IsDir() && isSkipped {
 			return fs.SkipDir
 		}
 		path := filepath.Join(top, name)
 		info, err := os.Stat(filepath.Join(c.folder, path)) // it follows a link
-		if err != nil || !info.Mode().IsRegular() || info.Size() > maxFile || hasCodeExtension(path) {
-			return nil
+		isSmallFile := err == nil && info.Mode().IsRegular() && info.Size() <= maxFile
+		if isSmallFile && !isHidden && !hasCodeExtension(path) && c.add(files, path) == nil {
+			bytes += len(files[path])
 		}
-		if err := c.add(path); !errors.Is(err, fs.ErrPermission) {
-			return err
+		if entries > maxEntries || bytes > maxFolder {
+			return errors.New("too large")
 		}
 		return nil
-	})
+	}
+	if fs.WalkDir(os.DirFS(filepath.Join(c.folder, top)), ".", visit) != nil {
+		return nil
+	}
+	return files
 }
 
-func (c *collector) add(path string) error {
+func (c collector) add(to Files, path string) error {
 	content, err := os.ReadFile(filepath.Join(c.folder, path))
 	if err != nil {
 		return err
 	}
 	if text := string(content); !c.onlyTemplates || (Place{}).FillFile(path, text) != text {
-		c.files[path] = text
-		c.bytes += len(text)
-	}
-	if c.bytes > maxFiles {
-		return fmt.Errorf("with %s, the files for an application's machine have more than %d MiB; name only its "+
-			"configuration", path, maxFiles>>20)
+		to[path] = text
 	}
 	return nil
 }

@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -17,6 +18,7 @@ var projectFiles = map[string]string{
 	"shop/etc/deep/d.properties": "d=\xc4\xe3 {name}\r\n", "shop/etc/key.p12": "\x00{ip}",
 	"shop/etc/.git/config": "{ip}", "shop/etc/main.go": "{ip}", "shop/shop.py": `f"{host}"`,
 	"shop/start": "#!/bin/sh\n{ip}", "shop/shop.jar": strings.Repeat("x", maxFile+1),
+	"shop/.env": "{ip}", "shop/etc/.env": "{ip}",
 }
 
 // project writes projectFiles, and returns the folder of the commands.
@@ -32,12 +34,13 @@ func project(t *testing.T) string {
 func TestFilesAreThoseThatTheCommandNames(t *testing.T) {
 	folder := project(t)
 	for text, want := range map[string][]string{
-		"CONFIG=./b.yaml shop -f=etc/a.yaml absent": {"b.yaml", "etc/a.yaml"},
-		"shop --location=optional:file:etc/":        {"etc/a.yaml", "etc/deep/d.properties", "etc/key.p12"},
-		"shop b.yaml,../shared":                     {"../shared/c.yaml", "b.yaml"},
-		"sh -c 'cat etc/a.yaml'":                    {"etc/a.yaml"},
-		"shop -dir .":                               {"b.yaml", "start"},
-		"shop " + folder:                            nil,
+		"CONFIG=./b.yaml shop -f=etc/a.yaml absent":  {"b.yaml", "etc/a.yaml"},
+		"shop --location=optional:file:etc/":         {"etc/a.yaml", "etc/deep/d.properties", "etc/key.p12"},
+		"shop b.yaml,../shared":                      {"../shared/c.yaml", "b.yaml"},
+		"sh -c 'cat etc/a.yaml'":                     {"etc/a.yaml"},
+		"shop -dir .":                                {"b.yaml", "start"},
+		"shop -env .env a,shop.jar ../shop/shop.jar": {".env"},
+		"shop " + folder:                             nil,
 	} {
 		command, err := Parse(text)
 		require.NoError(t, err)
@@ -79,4 +82,16 @@ func TestProcessesGetFilledFilesAndTheOriginalsStay(t *testing.T) {
 	same, err := Command{Arguments: []string{"shop.jar", "shop.py", "b.yaml"}}.Overlay(folder, t.TempDir(), place)
 	require.NoError(t, err)
 	assert.Equal(t, folder, same)
+}
+
+func TestAFolderThatIsTooLargeIsLeftOut(t *testing.T) {
+	folder := project(t)
+	large := filepath.Join(folder, "etc", "large")
+	require.NoError(t, os.WriteFile(large, make([]byte, maxFile), 0o666))
+	for i := range maxFolder / maxFile {
+		require.NoError(t, os.Link(large, large+strconv.Itoa(i)))
+	}
+	files, err := Command{Arguments: []string{"-service", "etc", "b.yaml", "etc/a.yaml"}}.Files(folder)
+	require.NoError(t, err)
+	assert.Equal(t, []string{"b.yaml", "etc/a.yaml"}, slices.Sorted(maps.Keys(files)))
 }

@@ -19,7 +19,7 @@ func (c Command) Install(folder, top string, p Place) (workingDirectory string, 
 	if err != nil {
 		return "", err
 	}
-	below, err := files.pathOf(folder)
+	below, err := files.PathOf(folder)
 	if err != nil {
 		return "", err
 	}
@@ -31,12 +31,13 @@ func (c Command) Install(folder, top string, p Place) (workingDirectory string, 
 // there are none, that is the folder itself. Otherwise it is in the new folder top, and has links for all other files.
 // So the command stays as it is, and relative paths within its files keep working.
 func (c Command) Overlay(folder, top string, p Place) (workingDirectory string, _ error) {
-	templates, err := c.Templates(folder)
-	if err != nil || len(templates) == 0 {
-		return folder, err
+	templates := c.Templates(folder)
+	if len(templates) == 0 {
+		return folder, nil
 	}
 	// Any relative path may lead upwards, also one inside a file. So the overlay begins at the root.
-	if folder, err = physical(folder); err != nil {
+	folder, err := physical(folder)
+	if err != nil {
 		return "", err
 	}
 	workingDirectory = filepath.Join(top, folder)
@@ -55,8 +56,8 @@ func physical(folder string) (string, error) {
 	return filepath.EvalSymlinks(absolute)
 }
 
-// pathOf returns the path of the files' folder within its nearest ancestor that contains them all.
-func (f Files) pathOf(folder string) (string, error) {
+// PathOf returns the path of the files' folder within its nearest ancestor that contains them all.
+func (f Files) PathOf(folder string) (string, error) {
 	folder, err := physical(folder)
 	if err != nil {
 		return "", err

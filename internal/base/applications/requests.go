@@ -71,6 +71,15 @@ func (all Requests) FirstSuccess() time.Duration {
 	return facts.Never
 }
 
+// RestartAllowance returns for how long the requests to a consumer may fail after a restart: as long as its first life
+// took to serve one. That time is known only to the interval between two requests. It is facts.Never if none succeeded.
+func (all Requests) RestartAllowance(first Life, interval time.Duration) time.Duration {
+	if ready := all.FirstSuccess(); ready != facts.Never {
+		return ready - first.From + interval
+	}
+	return facts.Never
+}
+
 // Outage is a series of failed requests to one consumer. Others may have succeeded meanwhile, as they do if one of two
 // providers is dead. It lasts from the sending of its first failure until the request after its last was due.
 type Outage struct {

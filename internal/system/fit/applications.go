@@ -123,8 +123,7 @@ func checkProgram(d system.Description, command applications.Command, folder str
 		return fmt.Errorf("%s is not a Go package, and simulated machines run nothing else; use muster live",
 			command.Program)
 	}
-	_, err := command.Templates(folder)
-	return err
+	return nil
 }
 
 // IsPackage reports whether the program of a command is a Go package: a folder, a built module or an import path.

@@ -13,6 +13,7 @@ import (
 	"net/http"
 	"os"
 	"os/signal"
+	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -25,7 +26,8 @@ var (
 	ip      = flag.String("ip", "", "be a provider at this address")
 	drain   = flag.Duration("drain", 3*time.Second, "how long a provider serves after it has deregistered")
 	mistake = flag.String("mistake", "", "of a provider: early, abrupt, no-lease, wrong-port, exits or keeps-exiting; "+
-		"of a consumer: cache, drop or frozen")
+		"of a consumer: cache, drop, frozen, keeps-stopped or gives-up")
+	retries = flag.Bool("retries", false, "a consumer tries the next provider if a call fails")
 )
 
 var client = http.Client{Timeout: time.Second}
@@ -113,7 +115,10 @@ type front struct {
 	turn      int
 }
 
-func (f *front) ServeHTTP(w http.ResponseWriter, _ *http.Request) {
+func (f *front) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if token := r.Header.Get("Authorization"); token != "" {
+		log.Println("called with", token)
+	}
 	f.resolves.Do(func() {
 		f.refresh()
 		go f.follow()
@@ -127,6 +132,9 @@ func (f *front) ServeHTTP(w http.ResponseWriter, _ *http.Request) {
 		return
 	}
 	price, err := call("GET", "http://"+providers[turn%len(providers)])
+	if err != nil && *retries {
+		price, err = call("GET", "http://"+providers[(turn+1)%len(providers)])
+	}
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusBadGateway)
 		return
@@ -157,6 +165,9 @@ func (f *front) refresh() {
 	if err == nil {
 		err = json.Unmarshal(body, &list)
 	}
+	if err != nil && *mistake == "gives-up" {
+		log.Fatal("cannot list the providers: ", err)
+	}
 	if err != nil {
 		log.Println("cannot list the providers:", err)
 	}
@@ -165,8 +176,14 @@ func (f *front) refresh() {
 	}
 	f.mutex.Lock()
 	defer f.mutex.Unlock()
-	f.providers = nil
-	for _, host := range list.Hosts {
-		f.providers = append(f.providers, fmt.Sprint(host.IP, ":", host.Port))
+	var providers []string
+	if *mistake == "keeps-stopped" {
+		providers = slices.Clone(f.providers)
 	}
+	for _, host := range list.Hosts {
+		if address := fmt.Sprint(host.IP, ":", host.Port); !slices.Contains(providers, address) {
+			providers = append(providers, address)
+		}
+	}
+	f.providers = providers
 }

@@ -6,15 +6,14 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"net/http"
-	"slices"
 	"strings"
 	"sync"
 	"time"
 
 	"muster/cmd/workload/internal/protocol"
 	"muster/cmd/workload/internal/worker"
+	"muster/internal/base/applications"
 	"muster/model"
 )
 
@@ -110,14 +109,6 @@ func (c requester) exchange(ctx context.Context) (status int, body string, _ err
 
 // excerpt returns the beginning of a text as one line, without the values of headers, which an error page may repeat.
 func (c requester) excerpt(text string) string {
-	const shortestSecret = 8
-	for _, name := range slices.Sorted(maps.Keys(c.request.Headers)) {
-		for word := range strings.FieldsSeq(c.request.Headers[name]) { // "Bearer TOKEN" may appear as TOKEN alone
-			if len(word) >= shortestSecret {
-				text = strings.ReplaceAll(text, word, "…")
-			}
-		}
-	}
-	text = strings.Join(strings.Fields(text), " ")
+	text = strings.Join(strings.Fields(applications.Redacted(text, &c.request)), " ")
 	return strings.ToValidUTF8(text[:min(len(text), recordedBody)], "")
 }
