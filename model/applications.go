@@ -153,7 +153,8 @@ func (a Applications) Validate() error {
 	if a.Request != nil {
 		a.Request.validate(&wrong)
 	}
-	if lacksCommand := a.Provider == "" || a.Consumer == ""; lacksCommand && a.Request != nil {
+	lacksCommand := a.Provider == "" || a.Consumer == ""
+	if lacksCommand && a.Request != nil {
 		wrong.add("request", "request needs a consumer that serves it and a provider to call; give both commands")
 	}
 	return errors.Join(wrong...)

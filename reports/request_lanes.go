@@ -7,6 +7,7 @@ import (
 
 	"muster/internal/base/applications"
 	"muster/internal/base/facts"
+	"muster/model"
 	"muster/model/run"
 	"muster/reports/plots"
 )
@@ -40,7 +41,10 @@ func requestStretches(
 			stretches = continued(stretches, plots.Stretch{From: at, Until: end, State: state, Text: text})
 		}
 	}
-	for _, l := range lives {
+	for n, l := range lives {
+		if l.Cause == model.StoppedByExit && n+1 < len(lives) { // requests continue until its restart
+			l.To = lives[n+1].From
+		}
 		own := requests.SentDuring(l.Span)
 		if len(own) > 0 {
 			from(own[0].From, plots.Served, "")

@@ -99,7 +99,8 @@ func (s Scenario) WithApplications(given model.Applications) Scenario {
 	a.Request = mergedRequest(a.Request, given.Request)
 	fill(&s.Load.RollCalls, !s.open.rollCalls, nil)
 	fill(&s.Load.Lulls, !s.open.lulls, nil)
-	if hasDefaultClients := s.IsBuiltIn() || s.open.clients; hasDefaultClients && !hadAny {
+	hasDefaultClients := s.IsBuiltIn() || s.open.clients
+	if hasDefaultClients && !hadAny {
 		load := witnessLoad()
 		load.Protocol, load.WarmUp, load.Timeout = s.Load.Protocol, s.Load.WarmUp, s.Load.Timeout
 		load.CompactInterval, load.Namespace, load.Prefix = s.Load.CompactInterval, s.Load.Namespace, s.Load.Prefix

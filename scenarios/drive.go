@@ -161,7 +161,8 @@ func (e *Execution) boot(ctx context.Context) error {
 // runUntil advances to until and injects the faults due before it.
 func (e *Execution) runUntil(ctx context.Context, until time.Duration) error {
 	err := e.advanceTo(ctx, runsPlan, until)
-	if isStarting := e.hasApplications() && e.progress.Ready == 0; err != nil || isStarting {
+	isStarting := e.hasApplications() && e.progress.Ready == 0
+	if err != nil || isStarting {
 		return err
 	}
 	for done := len(e.plan.Strikes); done < len(e.scenario.Plan); done = len(e.plan.Strikes) {

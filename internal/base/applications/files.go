@@ -41,8 +41,8 @@ func (c Command) Package(folder string) string {
 type Files map[string]string
 
 // Files returns the files that a Go package needs on a machine of its own: those that an argument or a variable names
-// by a relative path, such as etc/shop.yaml in -f=etc/shop.yaml, and those in the folders that it names. A word may name
-// something by chance, so what is too large or unreadable is left out. That is an error only for a file below the
+// by a relative path, such as etc/shop.yaml in -f=etc/shop.yaml, and those in the folders that it names. A word may
+// name something by chance, so what is too large or unreadable is left out. That is an error only for a file below the
 // folder whose path is a whole word or value.
 func (c Command) Files(folder string) (Files, error) {
 	return c.collect(collector{folder: folder})

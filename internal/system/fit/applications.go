@@ -130,7 +130,10 @@ func checkProgram(d system.Description, command applications.Command, folder str
 func IsPackage(program string) bool {
 	info, err := os.Stat(program)
 	if filepath.IsAbs(program) {
-		return err == nil && (info.IsDir() || strings.HasSuffix(program, ".wasm"))
+		if err != nil {
+			return false
+		}
+		return info.IsDir() || strings.HasSuffix(program, ".wasm")
 	}
 	return strings.Contains(program, "/")
 }
