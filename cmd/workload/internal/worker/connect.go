@@ -45,7 +45,8 @@ func (w *Worker) Connect(namespace string, onRedo func(connected.Redo) func(clie
 // connectDelay returns how long the client waits before it opens a gRPC connection.
 func (w *Worker) connectDelay() time.Duration {
 	scripted := func(script model.Scripted) bool { return script.Name == w.Name } // it may act during the warm-up
-	isSpread := IsCrowd(w.load) || w.load.HeartbeatPhase > 0                      // a connection's retries keep the phase of its start
+	// A connection's retries keep the phase of its start.
+	isSpread := IsCrowd(w.load) || w.load.HeartbeatPhase > 0
 	if !isSpread || slices.ContainsFunc(w.load.Scripted, scripted) {
 		return 0
 	}
