@@ -67,7 +67,9 @@ func (r Result) firstScreen(colour bool) string {
 	}
 	var notable []brief.Note
 	for _, v := range r.Verdicts {
-		if len(b.Items) > 0 || isRoutine(v) {
+		isMet := v.Objective != nil && v.Outcome == checker.Holds
+		yieldsToFailure := len(b.Items) > 0 && !isMet
+		if yieldsToFailure || isRoutine(v) {
 			continue
 		}
 		if v.Objective == nil {

@@ -239,3 +239,22 @@ func TestAResultSaysHowManyPhasesItCovers(t *testing.T) {
 		assert.Equal(t, want != "", strings.Contains(out.String(), "phases"), out.String())
 	}
 }
+
+func TestManyNotesDoNotCutAMissedObjective(t *testing.T) {
+	r := inPhases(runsWith("", 121))[0]
+	const reason = "121.0 s, for a limit of 60 s: subscriber s1 listed the dead instance 10.1.0.1:8080#DEFAULT " +
+		"from 39.8 s until 160.8 s"
+	r.Verdicts[1].Reason = reason
+	met := r.Verdicts[1]
+	met.Property = "live_missing"
+	met.Outcome = checker.Holds
+	r.Verdicts = append(r.Verdicts, met)
+	for i := range 16 {
+		what := fmt.Sprintf("option%d=one value instead of another", i)
+		r.Omitted = append(r.Omitted, run.Omission{Kind: run.Changed, What: what, Why: "muster's client differs"})
+	}
+	var out strings.Builder
+	require.NoError(t, Table(&out, []Result{r}, false))
+	assert.Contains(t, strings.Join(strings.Fields(out.String()), " "), reason)
+	assert.Contains(t, out.String(), "met: live_missing")
+}

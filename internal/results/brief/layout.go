@@ -43,6 +43,9 @@ var details = []detail{
 	{events: 1, length: 100, items: 1},
 }
 
+// missLength is the room that a missed objective needs for its figure, its limit and its node. Notes are cut instead.
+const missLength = 200
+
 // lastResort is the detail of a screen that fits with none of details. Its longest paragraphs then lose their middles.
 var lastResort = detail{events: 1, length: 400, items: 1}
 
@@ -61,7 +64,11 @@ func (b Brief) ScreenWithin(room int, title string, rows ...Row) []string {
 		limit = MaxLines
 	}
 	onlyAdvice := incidents == 0 && !slices.ContainsFunc(b.Items, Item.Fails) // it is useful only if it is whole
+	hasMiss := slices.ContainsFunc(b.Items, func(i Item) bool { return i.Label == Missed })
 	for _, d := range details {
+		if hasMiss && d.length < missLength {
+			break
+		}
 		if lines := linesOf(b.blocks(title, d)); len(lines)+len(last) <= limit || onlyAdvice {
 			return append(lines, last...)
 		}
