@@ -304,7 +304,7 @@ func (d Deployment) ObserverEnvironment() []string {
 }
 
 // applicationFlags returns the flags that give the scenario its applications.
-func (s Scenario) applicationFlags() (flags []string) {
+func (s Scenario) applicationFlags() []string {
 	a := s.Applications
 	if onlyStandIns := a.Provider+a.Consumer == "" && a.Service == standInService; onlyStandIns {
 		return nil
@@ -312,23 +312,5 @@ func (s Scenario) applicationFlags() (flags []string) {
 	if s.open.applications {
 		a = s.open.flags
 	}
-	add := func(flag, value string) {
-		if value != "" {
-			flags = append(flags, flag, value)
-		}
-	}
-	add("--service", a.Service)
-	add("--provider", a.Provider)
-	add("--consumer", a.Consumer)
-	add("--consumer-list", a.List)
-	if a.Request != nil {
-		add("--request", a.Request.URL)
-	}
-	if a.GracePeriod != 0 {
-		add("--grace-period", a.GracePeriod.String())
-	}
-	if a.RestartOnExit {
-		flags = append(flags, "--restart-on-exit")
-	}
-	return flags
+	return applications.Flags(a)
 }

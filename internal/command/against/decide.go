@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/base/applications"
 	"muster/internal/results/regression"
 	"muster/internal/system/source"
 	"muster/model/run"
@@ -98,7 +99,7 @@ func (c *comparison) command(name string, spec source.Spec, arguments ...[]strin
 // commandFor returns the command line of a comparison with the same base. A limit of 0 is the default.
 func (c *comparison) commandFor(limit time.Duration, name string, spec source.Spec, arguments ...[]string) string {
 	command := slices.Concat([]string{"muster", name}, slices.Concat(arguments...), spec.Flags(), spec.Variant.Flags(),
-		spec.Known.Flags(), []string{"--against", c.named.Argument})
+		applications.Flags(spec.Applications), spec.Known.Flags(), []string{"--against", c.named.Argument})
 	if c.FailOnDifference {
 		command = append(command, "--fail-on-difference")
 	}
