@@ -2,6 +2,7 @@ package document
 
 import (
 	"fmt"
+	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -131,6 +132,8 @@ func jsonSyntaxError(text string, err error) error {
 		what = `invalid string; close it on the same line, and write a backslash as \\`
 	case literal:
 		what = "invalid value; put keys and text in double quotes, or give a YAML file the extension .yaml"
+	case !strings.ContainsRune(`{}[],:"`, found): // it may be part of a secret
+		what = strings.Replace(what, " "+strconv.QuoteRune(found), "", 1)
 	}
 	return (&cursor{text: text}).at(at).errorf("%s",
 		strings.Replace(what, "unexpected EOF", "the text ends too early", 1))

@@ -6,6 +6,8 @@ import (
 )
 
 // Leaf is a value that is not an object, with the keys that lead to it.
+//
+// Deprecated: Use [Node], which also has the line.
 type Leaf struct {
 	// Key is the keys, joined with dots.
 	Key string
@@ -15,6 +17,8 @@ type Leaf struct {
 
 // Leaves returns the leaves of a document that is an object, in the order of its text. If the document is a list, as
 // several YAML documents are, it returns those of each element. ok is false if any of these is not an object.
+//
+// Deprecated: Use [Document.Root].
 func (d *Document) Leaves() (each [][]Leaf, ok bool) {
 	objects := []*value{d.root}
 	if d.IsList() {

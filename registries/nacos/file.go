@@ -35,7 +35,8 @@ var file = &registries.SettingsFile{
 	}),
 	Unused: manual.SpringUnused(map[string]string{
 		manual.NoClient: `nacos.config.* nacos.core.config.* nacos.console.* nacos.cmdb.* nacos.istio.*
-			nacos.k8s.* nacos.ai.* nacos.plugin.* nacos.extension.* nacos.core.api.compatibility.* nacos.core.monitor.*`,
+			nacos.k8s.* nacos.ai.* nacos.plugin.* nacos.extension.* nacos.core.api.compatibility.*
+			nacos.core.monitor.*`,
 		"only Nacos 1 reads it": `nacos.naming.distro.taskDispatch* nacos.naming.distro.batchSyncKeyCount
 			nacos.naming.distro.syncRetryDelay nacos.naming.distro.initDataRatio nacos.naming.empty-service.clean.*`,
 	}),

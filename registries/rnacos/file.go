@@ -25,7 +25,8 @@ var file = &registries.SettingsFile{
 	}),
 	Unused: map[string]string{probeInterval: madeUpAddresses},
 	Interpret: func(given registries.Given) registries.Taken {
-		if given.Source == registries.FromFlag && (given.Name == "e" || given.Name == envFile) {
+		namesFile := given.Name == "e" || given.Name == envFile
+		if given.Source == registries.FromFlag && namesFile {
 			return registries.Taken{Name: envFile, Value: given.Value}
 		}
 		return manual.OtherVariable(given)

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode"
 
+	"muster/model/spelling"
 	"muster/registries"
 )
 
@@ -23,20 +23,22 @@ func (s Spring) Interpret(given registries.Given) registries.Taken {
 	if isVariable && !strings.Contains(given.Name, ".") {
 		taken.Name = strings.ToLower(strings.ReplaceAll(given.Name, "_", "."))
 	}
-	letters := Letters(given.Name)
-	if at := slices.IndexFunc(s.Names, func(name string) bool { return Letters(name) == letters }); at >= 0 {
+	letters := spelling.Letters(given.Name)
+	hasSameLetters := func(name string) bool { return spelling.Letters(name) == letters }
+	if at := slices.IndexFunc(s.Names, hasSameLetters); at >= 0 {
 		taken.Name = s.Names[at]
 		if !binds(given.Name, taken.Name, isVariable) {
 			taken.Ignored = "the server ignores this spelling; did you mean " + taken.Name + "?"
 		}
 	}
 	truth, isTruth := Truth(given.Value)
+	isBit := given.Value == "1" || given.Value == "0"
 	switch isSwitch := slices.Contains(s.Switches, taken.Name); {
 	case isTruth:
 		taken.Value = strconv.FormatBool(truth)
-	case isSwitch && given.Plain && (given.Value == "1" || given.Value == "0"):
+	case isSwitch && given.Plain && isBit:
 		taken.Refused = taken.Name + " must be true or false; in YAML, Spring takes no number for it"
-	case isSwitch && (given.Value == "1" || given.Value == "0"):
+	case isSwitch && isBit:
 		taken.Value = strconv.FormatBool(given.Value == "1")
 	case given.Plain:
 		taken.Value = Decimal(given.Value)
@@ -52,7 +54,7 @@ func binds(written, asked string, isVariable bool) bool {
 	elements := func(name, separator string) []string {
 		parts := strings.Split(name, separator)
 		for i := range parts {
-			parts[i] = Letters(parts[i])
+			parts[i] = spelling.Letters(parts[i])
 		}
 		return parts
 	}
@@ -73,14 +75,4 @@ func binds(written, asked string, isVariable bool) bool {
 		}
 	}
 	return false
-}
-
-// Letters returns only the letters and digits of a name, in lower case.
-func Letters(name string) string {
-	return strings.Map(func(r rune) rune {
-		if unicode.IsLetter(r) || unicode.IsDigit(r) {
-			return unicode.ToLower(r)
-		}
-		return -1
-	}, name)
 }

@@ -10,6 +10,7 @@ import (
 	"muster/cmd/settings/internal/native"
 	"muster/cmd/settings/internal/value"
 	"muster/model/document"
+	"muster/model/spelling"
 )
 
 // Charts have no schema, but follow conventions. These match keys in lower case, without separators.
@@ -38,7 +39,7 @@ func (s Server) hasChartKey(n document.Node) bool {
 		keys := strings.Split(leaf.Key, ".")
 		has := func(wanted *regexp.Regexp) bool {
 			return slices.ContainsFunc(keys[:min(len(keys), 3)], func(key string) bool {
-				return wanted.MatchString(value.Squash(key))
+				return wanted.MatchString(spelling.Letters(key))
 			})
 		}
 		isKnown := s.Knows(leaf.Key) && !ownKey.MatchString(keys[0])
@@ -104,7 +105,7 @@ func (v *values) fill(p *Process, prefix string, object document.Node) {
 	p.OwnStart = p.OwnStart || len(command) > 0
 	p.Command = append(command, p.Command...)
 	for _, n := range object.Children {
-		key, isEmpty := value.Squash(n.Key), len(entries(n)) == 0
+		key, isEmpty := spelling.Letters(n.Key), len(entries(n)) == 0
 		isOwn := ownKey.MatchString(key) || v.isServerPart(n)
 		switch {
 		case isEmpty, key == "command", key == "image", strings.HasSuffix(key, "probe"):
@@ -144,7 +145,7 @@ const JavaOptions = "=java"
 // describesContainer reports whether an object has its own image, variables, arguments or file.
 func describesContainer(object document.Node) bool {
 	return slices.ContainsFunc(object.Children, func(n document.Node) bool {
-		key := value.Squash(n.Key)
+		key := spelling.Letters(n.Key)
 		isText := textKey.MatchString(key) && n.Text != ""
 		return isText || key == "image" || variablesKey.MatchString(key) || argumentsKey.MatchString(key)
 	})

@@ -1,6 +1,7 @@
 package native
 
 import (
+	"errors"
 	"fmt"
 
 	"github.com/hashicorp/hcl/hcl/ast"
@@ -14,7 +15,11 @@ import (
 func parseHCL(text string, _ value.Lookup) ([][]Leaf, error) {
 	file, err := hcl.Parse([]byte(text))
 	if err != nil {
-		return nil, invalid(registries.HCL, err)
+		mistake := &syntaxError{syntax: registries.HCL}
+		if placed, is := errors.AsType[*hcl.PosError](err); is {
+			mistake.line = placed.Pos.Line
+		}
+		return nil, mistake
 	}
 	return [][]Leaf{leavesOfHCL("", file.Node)}, nil
 }

@@ -8,7 +8,6 @@ import (
 	"path"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"muster/cmd/settings/internal/value"
@@ -111,18 +110,6 @@ type syntaxError struct {
 func (e *syntaxError) Error() string {
 	return fmt.Sprintf("this is not valid %s syntax; check the quotes and brackets (muster does not show the text, "+
 		"which may hold a secret)", e.syntax)
-}
-
-// position matches the line in the errors of the parsers, which offer it in no other form.
-var position = regexp.MustCompile(`(?:[Ll]ine |At |invalid \(:)(\d+)`)
-
-// invalid returns only the line of a parser's error.
-func invalid(syntax registries.Syntax, err error) error {
-	mistake := &syntaxError{syntax: syntax}
-	if found := position.FindStringSubmatch(err.Error()); found != nil {
-		mistake.line, _ = strconv.Atoi(found[1]) // 0 if it is too large
-	}
-	return mistake
 }
 
 // maxKey limits the part of a key that the settings of a nested block repeat, in bytes.

@@ -6,6 +6,7 @@ import (
 	"os"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/nats-io/nats-server/v2/conf"
@@ -41,9 +42,20 @@ func parseNATS(text string, variables value.Lookup) ([][]Leaf, error) {
 	}
 	parsed, err := conf.ParseWithChecks(text)
 	if err != nil {
-		return nil, invalid(registries.NATS, err)
+		return nil, &syntaxError{registries.NATS, lineIn(err)}
 	}
 	return [][]Leaf{leavesOfNATS("", 1, parsed)}, nil
+}
+
+var position = regexp.MustCompile(`(?:[Ll]ine |invalid \(:)(\d+)`)
+
+// lineIn returns the line of an error of the parser, which offers it only as text, or else 0. Nothing depends on it but
+// the line that is shown.
+func lineIn(err error) (line int) {
+	if found := position.FindStringSubmatch(err.Error()); found != nil {
+		line, _ = strconv.Atoi(found[1]) // 0 if it is too large
+	}
+	return line
 }
 
 // token is a value with what the parser knows about it.

@@ -3,7 +3,6 @@ package native
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"strings"
 
 	"muster/cmd/settings/internal/value"
@@ -30,17 +29,14 @@ func parseTree(syntax registries.Syntax, text string) (documents [][]Leaf, _ err
 	return documents, err
 }
 
-// quotedCharacter matches the one piece of the text that an error of package document may have.
-var quotedCharacter = regexp.MustCompile(`(character) '.{1,10}'`)
-
-// Trees returns the documents of a text in YAML or JSON.
+// Trees returns the documents of a text in YAML or JSON. The errors of package document quote no value.
 func Trees(syntax registries.Syntax, text string) ([]document.Node, error) {
 	d, err := document.Parse("."+string(syntax), []byte(text))
 	switch {
 	case errors.Is(err, document.ErrEmpty):
 		return nil, nil
 	case err != nil:
-		return nil, errors.New(quotedCharacter.ReplaceAllString(err.Error(), "$1"))
+		return nil, err
 	case d.IsList():
 		return d.Root().Children, nil
 	}

@@ -16,9 +16,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"muster/cmd/settings/internal/value"
 	"muster/internal/testing/salt"
 	"muster/internal/testing/slow"
+	"muster/model/spelling"
 	"muster/registries"
 	"muster/registries/fetch"
 )
@@ -213,7 +213,8 @@ func (d dice) springStart(names []string) start {
 			strings.ToUpper(name), strings.ReplaceAll(name, "-", "."), strings.ReplaceAll(name, "-", ""))
 	}
 	valueOf := func(name string) string {
-		if last := value.Squash(name); strings.HasSuffix(last, "instance") || strings.HasSuffix(last, "preservation") {
+		last := spelling.Letters(name)
+		if strings.HasSuffix(last, "instance") || strings.HasSuffix(last, "preservation") {
 			return d.pick("true", "false", "on", "off", "yes", "No", "1", "0")
 		}
 		number := strconv.Itoa(6000 + d.IntN(3000))

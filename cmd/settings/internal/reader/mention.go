@@ -7,6 +7,7 @@ import (
 
 	"muster/cmd/settings/internal/deployment"
 	"muster/cmd/settings/internal/value"
+	"muster/model/spelling"
 	"muster/registries"
 )
 
@@ -18,7 +19,7 @@ type mention struct {
 
 // tail is the end of a setting's name by which it is recognized in any spelling. The zero tail is in no line.
 type tail struct {
-	// letters are those of value.Squash, such as "raftmultiplier".
+	// letters are those of spelling.Letters, such as "raftmultiplier".
 	letters string
 	// words is set if the letters are so few that they count only as whole words, such as " pre vote ".
 	words string
@@ -36,10 +37,10 @@ func tailOf(name string) (t tail) {
 		if len(value.Words(end)) < 2 {
 			continue
 		}
-		if len(value.Squash(end)) > minLetters {
-			return tail{letters: value.Squash(end)}
+		if len(spelling.Letters(end)) > minLetters {
+			return tail{letters: spelling.Letters(end)}
 		}
-		t = tail{value.Squash(end), spaced(end)}
+		t = tail{spelling.Letters(end), spaced(end)}
 	}
 	return t
 }
@@ -69,13 +70,13 @@ func (r *reader) namesIn(line string) (names []string) {
 			r.tails = append(r.tails, tailOf(name))
 		}
 	}
-	letters := value.Squash(line)
+	letters := spelling.Letters(line)
 	matches := map[tail]string{} // of the names with one tail, the line may have one in full
 	for i, name := range r.rules.Safe {
 		if !r.tails[i].isIn(line, letters) {
 			continue
 		}
-		if matches[r.tails[i]] == "" || strings.Contains(letters, value.Squash(name)) {
+		if matches[r.tails[i]] == "" || strings.Contains(letters, spelling.Letters(name)) {
 			matches[r.tails[i]] = name
 		}
 	}
@@ -142,7 +143,7 @@ func (r *reader) unread(v *view) (found []mention, strays []setting) {
 		case pattern != "" && !r.isSafe(s.taken.Name) && r.kind != deployment.Native:
 			texts = append(texts, value.Text{Value: s.Value, Line: s.line}) // such as two assignments on one line
 		}
-		if letters := value.Squash(s.taken.Name); pattern != "" && s.rank != imageDefault {
+		if letters := spelling.Letters(s.taken.Name); pattern != "" && s.rank != imageDefault {
 			if read[letters] == nil {
 				read[letters] = map[string]bool{}
 			}

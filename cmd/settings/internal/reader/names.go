@@ -48,7 +48,7 @@ var (
 		`(\d{1,19}(\.\d{1,9})?(ns|us|ms|s|m|h|d)){1,3})$`)
 	// sensitive matches the names below a safe prefix whose values could still be secrets, or make a node listen.
 	sensitive = regexp.MustCompile(`(?i)secret|pass|pwd|token|credential|key$|port$|port[.-]`)
-	// quantity matches the words of a name that make its number a time, a limit or a switch. Short ones must stand alone.
+	// quantity matches the words that make a value a time, a limit or a switch. Short ones must stand alone.
 	quantity = regexp.MustCompile(`time|interval|delay|period|duration|expir|second|minute|milli|thread|connection|` +
 		`threshold|percent|retr[yi]|limit|capacity|size|buffer|batch|element|factor|enable|disable|\bmax|` +
 		`\b(ms|secs?|ttl|min|num|count|rate|ratio|burst|level|wait|bytes|logs|msgs|tasks?|queue|window|use)\b`)

@@ -143,6 +143,7 @@ func TestBadFilesAreRefusedWithoutTheirText(t *testing.T) {
 	for _, c := range []struct{ registry, file, content, says string }{
 		{"consul", "a.hcl", "server = true\nencrypt HUSH \"HUSH\"\nx = 1", "line 3: this is not valid HCL"},
 		{"consul", "a.json", "{\n\"encrypt\": HUSH}", "line 2, column 12: invalid value"},
+		{"consul", "a.json", `{"encrypt": "a"HUSH"}`, "column 16: invalid character after object value"},
 		{"nats", "a.conf", "port: 1\ntoken: 99999999999999999999", "not valid NATS syntax"},
 		{"nats", "a.conf", "port: 1\ntoken: \"HUSH\" HUSH", "line 2: this is not valid NATS"},
 		{"etcd", "a.yml", "name: a\nauth-token: *HUSH", "line 2: the alias has no anchor"},

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"muster/cmd/settings/internal/deployment"
-	"muster/cmd/settings/internal/value"
+	"muster/model/spelling"
 	"muster/registries"
 )
 
@@ -145,7 +145,7 @@ func (r *reader) check(s setting) error {
 // shown returns a safe setting that is not applied, with its value if that is plain.
 func (r *reader) shown(s setting) string {
 	what := s.taken.Name
-	if value.Squash(s.Name) == value.Squash(what) && len(s.Name) <= 2*len(what) && isName(s.Name) {
+	if spelling.Letters(s.Name) == spelling.Letters(what) && len(s.Name) <= 2*len(what) && isName(s.Name) {
 		what = s.Name
 	}
 	if text := cmp.Or(s.taken.Value, s.Value); r.isPlain(text) {

@@ -9,6 +9,7 @@ import (
 
 	"muster/cmd/settings/internal/value"
 	"muster/model/placeholder"
+	"muster/model/spelling"
 	"muster/registries"
 )
 
@@ -221,7 +222,7 @@ func (g *gatherer) springLookup(counts func(setting) bool) value.Lookup {
 			relaxed[springName(s)] = s
 		}
 		if counts(s) && s.Source == registries.FromVariable { // ${a.b-c} also finds A_B_C
-			values[value.Squash(s.Name)] = s
+			values[spelling.Letters(s.Name)] = s
 		}
 	}
 	return func(name string) (string, bool) {
@@ -232,7 +233,7 @@ func (g *gatherer) springLookup(counts func(setting) bool) value.Lookup {
 			s = other
 			found = true
 		}
-		if variable, set := values[value.Squash(name)]; set && outranks(variable) {
+		if variable, set := values[spelling.Letters(name)]; set && outranks(variable) {
 			s = variable
 			found = true
 		}

@@ -75,8 +75,8 @@ func Doubt(value string) string {
 // Opaque reports whether nothing at all is known of a value.
 func Opaque(value string) bool {
 	value = strings.TrimSpace(Clean(value))
-	isPlaceholder := wholePlaceholder.MatchString(value)
-	return isPlaceholder || (value != "" && strings.Trim(value, unknowns) == "")
+	hasOnlyMarks := value != "" && strings.Trim(value, unknowns) == ""
+	return hasOnlyMarks || wholePlaceholder.MatchString(value)
 }
 
 var wholePlaceholder = regexp.MustCompile(`^(\{\{.*\}\}|\$\{[^}]*\}|\$\(\w+\))$`)
@@ -125,7 +125,7 @@ func Parameter(name, operator, word string, lookup Lookup) string {
 		return word
 	case operator == "+":
 		return Unset
-	case !counts && (operator == "-" || operator == "="):
+	case !counts && operator == "-", !counts && operator == "=":
 		return word + Defaulted
 	case !set:
 		return Unset
@@ -155,7 +155,7 @@ func Split(t Text) (words []Text) {
 		case r == '\\' && quote != '\'':
 		case quote != 0 && r == quote:
 			quote = 0
-		case quote == 0 && (r == '"' || r == '\''):
+		case quote == 0 && strings.ContainsRune(`"'`, r):
 			quote = r
 			begun = true
 		case quote == 0 && !inTemplate && unicode.IsSpace(r):
@@ -187,14 +187,4 @@ var (
 // Words returns the words of a name such as tickTime, TICK_TIME or tick-time, in lower case.
 func Words(name string) []string {
 	return strings.Fields(nonAlnum.ReplaceAllString(strings.ToLower(hump.ReplaceAllString(name, "$1 $2")), " "))
-}
-
-// Squash returns only the letters and digits of a name, in lower case.
-func Squash(name string) string {
-	return strings.Map(func(r rune) rune {
-		if r > unicode.MaxASCII || !(unicode.IsLetter(r) || unicode.IsDigit(r)) {
-			return -1
-		}
-		return unicode.ToLower(r)
-	}, name)
 }
