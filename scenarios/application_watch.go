@@ -81,7 +81,7 @@ func (w *applicationWatch) providersIn(texts ...string) []string {
 
 // redacted returns an application's output without the values of the request's headers.
 func (w *applicationWatch) redacted(text string) string {
-	return applications.Redacted(text, w.Applications.Request)
+	return w.Applications.Request.Redacted(text)
 }
 
 // printed notes a line of an application. It returns a record if the line holds a consumer's list.

@@ -300,7 +300,7 @@ func (d Deployment) ObserverEnvironment() []string {
 		return nil
 	}
 	text, _ := json.Marshal(request.Headers) // it cannot fail for strings
-	return []string{applications.EnvHeaders + "=" + string(text)}
+	return []string{model.EnvRequestHeaders + "=" + string(text)}
 }
 
 // applicationFlags returns the flags that give the scenario its applications.

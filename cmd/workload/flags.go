@@ -15,7 +15,6 @@ import (
 	"muster/cmd/workload/internal/clients"
 	"muster/cmd/workload/internal/protocol"
 	"muster/cmd/workload/internal/worker"
-	"muster/internal/base/applications"
 	"muster/model"
 	"muster/model/run"
 	"muster/registries/access"
@@ -163,9 +162,9 @@ func parseApplications(p *clients.Process, observed, consumers, requested string
 	if p.Applications.Request == nil {
 		return errors.New("--requested needs a request in --applications")
 	}
-	if headers := os.Getenv(applications.EnvHeaders); headers != "" {
+	if headers := os.Getenv(model.EnvRequestHeaders); headers != "" {
 		if err := json.Unmarshal([]byte(headers), &p.Applications.Request.Headers); err != nil {
-			return fmt.Errorf("%s: %w", applications.EnvHeaders, err)
+			return fmt.Errorf("%s: %w", model.EnvRequestHeaders, err)
 		}
 	}
 	if p.Requested, err = parseNodes(requested); err != nil {

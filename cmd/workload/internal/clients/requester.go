@@ -13,7 +13,6 @@ import (
 
 	"muster/cmd/workload/internal/protocol"
 	"muster/cmd/workload/internal/worker"
-	"muster/internal/base/applications"
 	"muster/model"
 )
 
@@ -109,6 +108,6 @@ func (c requester) exchange(ctx context.Context) (status int, body string, _ err
 
 // excerpt returns the beginning of a text as one line, without the values of headers, which an error page may repeat.
 func (c requester) excerpt(text string) string {
-	text = strings.Join(strings.Fields(applications.Redacted(text, &c.request)), " ")
+	text = strings.Join(strings.Fields(c.request.Redacted(text)), " ")
 	return strings.ToValidUTF8(text[:min(len(text), recordedBody)], "")
 }

@@ -1,4 +1,4 @@
-package applications
+package model_test
 
 import (
 	"testing"
@@ -14,6 +14,6 @@ func TestHeadersAreRedacted(t *testing.T) {
 		"X-Tenant": "test",
 	}}
 	assert.Equal(t, "test: Bearer …, …, a=…, b=…",
-		Redacted("test: Bearer made-for-tests, k3y, a=made-for-tests-too, b=c2", request))
-	assert.Equal(t, "k3y", Redacted("k3y", nil))
+		request.Redacted("test: Bearer made-for-tests, k3y, a=made-for-tests-too, b=c2"))
+	assert.Equal(t, "k3y", (*model.Request)(nil).Redacted("k3y"))
 }

@@ -1,17 +1,15 @@
-package applications
+package model
 
 import (
 	"cmp"
 	"regexp"
 	"slices"
 	"strings"
-
-	"muster/model"
 )
 
-// EnvHeaders is the variable that gives a workload the headers of the request, as JSON. Its arguments would show them
-// in the list of processes and in the trace.
-const EnvHeaders = "MUSTER_REQUEST_HEADERS"
+// EnvRequestHeaders is the variable that gives a workload the headers of the request, as JSON. Its arguments would show
+// them in the list of processes and in the trace.
+const EnvRequestHeaders = "MUSTER_REQUEST_HEADERS"
 
 // ofCredentials matches the names of headers whose values are secret however short they are.
 var ofCredentials = regexp.MustCompile(`(?i)auth|token|key|secret|passw|cookie|session`)
@@ -19,13 +17,13 @@ var ofCredentials = regexp.MustCompile(`(?i)auth|token|key|secret|passw|cookie|s
 // shortestSecret is the length from which any word of a header's value may be secret. Shorter ones are too common.
 const shortestSecret = 8
 
-// Redacted returns a text without the values of a request's headers. The request may be nil.
-func Redacted(text string, request *model.Request) string {
-	if request == nil {
+// Redacted returns a text without the values of the request's headers. The request may be nil.
+func (r *Request) Redacted(text string) string {
+	if r == nil {
 		return text
 	}
 	var secrets []string
-	for name, value := range request.Headers {
+	for name, value := range r.Headers {
 		// "Bearer TOKEN" or "id=TOKEN" may appear as TOKEN alone.
 		parts := strings.FieldsFunc(value, func(c rune) bool { return strings.ContainsRune(" \t,;=\"", c) })
 		for i, part := range parts {
