@@ -38,6 +38,8 @@ type Brief struct {
 type Item struct {
 	// Label is the kind of an incident, Known, Missed, Undecided or Holds.
 	Label string
+	// Objective names the objective of a Missed item.
+	Objective string
 	// At is when it began, or 0.
 	At time.Duration
 	// Text says what clients suffered. Example, Limit, Blame and Violates are further sentences, and may be empty.
@@ -161,7 +163,7 @@ func ofVerdict(v checker.Verdict) Item {
 			v.Expected)}
 	case slices.Contains(checker.ImpactNames(), v.Property):
 		text := fmt.Sprintf("Your objective %s: %s", v.Property, cmp.Or(v.Reason, evidence))
-		return Item{Label: Missed, At: at, Text: sentence(text), Before: v.Before}
+		return Item{Label: Missed, Objective: string(v.Property), At: at, Text: sentence(text), Before: v.Before}
 	}
 	if at > 0 {
 		evidence = "At " + words.Tenths(at) + ": " + evidence

@@ -133,10 +133,17 @@ func shortened(blocks []block, limit int) []block {
 }
 
 // joined returns the brief in few paragraphs. Items with the same label become one, except new incidents, and so do
-// all notes but results. With one incident, at most eight paragraphs remain.
+// all notes but results. Of the missed objectives, all but the first are only named.
 func (b Brief) joined() Brief {
 	joined := Brief{Outcome: b.Outcome}
+	var missed []string
 	for _, item := range b.Items {
+		if item.Label == Missed {
+			missed = append(missed, item.Objective)
+			if len(missed) > 1 { // joined, their sentences would be cut, and their names with them
+				continue
+			}
+		}
 		// In a paragraph of its own, Violates cannot displace the cause at the end of an error.
 		item.Limit, item.Violates = strings.TrimSpace(item.Limit+" "+item.Violates), ""
 		at := slices.IndexFunc(joined.Items, func(other Item) bool { return other.Label == item.Label })
@@ -145,6 +152,10 @@ func (b Brief) joined() Brief {
 		} else {
 			joined.Items = append(joined.Items, item)
 		}
+	}
+	if len(missed) > 1 {
+		first := slices.IndexFunc(joined.Items, func(i Item) bool { return i.Label == Missed })
+		joined.Items[first].Limit = "Also missed: " + words.ListOf(missed[1:]) + "."
 	}
 	var results []Note
 	for _, note := range b.Notes {
