@@ -101,22 +101,18 @@ func (s *Stage) applicationOn(
 	if err != nil {
 		return program, l, err
 	}
-	below, err := files.PathOf(d.Applications.Folder)
-	if err != nil {
-		return program, l, err
-	}
 	place.Data = dataFolder
 	command = command.At(place)
 	l = launch{arguments: command.Arguments, environment: command.Environment, files: map[string]string{}}
 	l.files[path.Join(dataFolder, ".keep")] = "" // so that the folder exists
-	workingDirectory := "/"
-	if below != "." { // at the root, ../a.yaml and a.yaml would be one file
-		workingDirectory = path.Join("/project", below)
-		l.environment = append([]string{"PWD=" + workingDirectory}, l.environment...)
-		l.files[path.Join(workingDirectory, ".keep")] = ""
-	}
+	origins := map[string]string{}
 	for _, name := range slices.Sorted(maps.Keys(files)) {
-		l.files[path.Join(workingDirectory, name)] = place.FillFile(name, files[name])
+		onMachine := path.Join("/", name) // programs run in the root folder, where ../a.yaml is a.yaml
+		if other, taken := origins[onMachine]; taken {
+			return program, l, fmt.Errorf("%s and %s would be one file on a simulated machine; rename one", other, name)
+		}
+		origins[onMachine] = name
+		l.files[onMachine] = place.FillFile(name, files[name])
 	}
 	return s.programs.applications[at].program, l, nil
 }
