@@ -38,8 +38,8 @@ type client struct {
 	// nodes holds one connection per node, opened on first use.
 	nodes     map[int]connection
 	suspended bool
-	// values holds the value of each ephemeral instance that the client has registered, by key.
-	values map[string][]byte
+	// leases holds the ephemeral instances that the client has written, by key.
+	leases map[string]*lease
 }
 
 // connection is a connection to one node, with its handle on the bucket.
@@ -59,7 +59,7 @@ func Connect(options registries.Options) (registries.Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &client{options: options, login: login, nodes: map[int]connection{}, values: map[string][]byte{}}, nil
+	return &client{options: options, login: login, nodes: map[int]connection{}, leases: map[string]*lease{}}, nil
 }
 
 // at returns the connection to a node. Its errors wrap registries.ErrNotDone.
@@ -151,19 +151,7 @@ func (c *client) Register(ctx context.Context, node int, service model.Service, 
 		_, err = at.bucket.Put(ctx, key, value)
 		return explain(err)
 	}
-	if err := c.lease(ctx, at, key, value); err != nil {
-		return err
-	}
-	c.mutex.Lock()
-	defer c.mutex.Unlock()
-	c.values[key] = value
-	return nil
-}
-
-// lease writes a key that expires. The bucket's own Put takes no time to live, so it publishes to the key's subject.
-func (c *client) lease(ctx context.Context, at connection, key string, value []byte) error {
-	_, err := at.js.Publish(ctx, subjectPrefix+key, value, jetstream.WithMsgTTL(c.options.Lease))
-	return explain(forbidden(at.js.Conn(), err))
+	return c.withLease(ctx, key, func(l *lease) error { return l.register(ctx, at, value, c.options.Lease) })
 }
 
 // explain wraps registries.ErrNotDone around the error of a write that no server accepted.
@@ -180,14 +168,7 @@ func (c *client) Renew(ctx context.Context, node int, service model.Service, ins
 	if err != nil {
 		return err
 	}
-	key := keyOf(service, instance)
-	c.mutex.Lock()
-	value := c.values[key]
-	c.mutex.Unlock()
-	if value == nil {
-		return registries.ErrNotRegistered
-	}
-	return c.lease(ctx, at, key, value)
+	return c.withLease(ctx, keyOf(service, instance), func(l *lease) error { return l.renew(ctx, at, c.options.Lease) })
 }
 
 func (c *client) Deregister(ctx context.Context, node int, service model.Service, instance model.Instance) error {
@@ -197,8 +178,11 @@ func (c *client) Deregister(ctx context.Context, node int, service model.Service
 	}
 	key := keyOf(service, instance)
 	c.mutex.Lock()
-	delete(c.values, key)
+	isLeased := c.leases[key] != nil
 	c.mutex.Unlock()
+	if instance.Ephemeral || isLeased {
+		return c.withLease(ctx, key, func(l *lease) error { return l.deregister(ctx, at) })
+	}
 	return explain(at.bucket.Delete(ctx, key))
 }
 

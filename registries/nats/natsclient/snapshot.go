@@ -17,6 +17,9 @@ import (
 // subjectPrefix turns a key into its subject in the bucket's stream.
 const subjectPrefix = "$KV." + nats.Bucket + "."
 
+// operationHeader marks a message that deletes its key.
+const operationHeader = "KV-Operation"
+
 // snapshotQueue is the room for the replies to a snapshot. A server sends at most 1,024 and a status. The library's
 // default would allocate half a megabyte for each list.
 const snapshotQueue = 2048
@@ -56,7 +59,7 @@ func (c connection) snapshot(ctx context.Context, pattern string) (map[string]mo
 			return nil, 0, fmt.Errorf("revision of key %s: %w", key, err)
 		}
 		revision = max(revision, sequence)
-		if header.Get("KV-Operation") != "" || header.Get(jetstream.MarkerReasonHeader) != "" {
+		if header.Get(operationHeader) != "" || header.Get(jetstream.MarkerReasonHeader) != "" {
 			continue // deleted or expired
 		}
 		if instances[key], err = parse(key, reply.Data); err != nil {
