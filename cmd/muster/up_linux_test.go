@@ -10,9 +10,12 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
+	"golang.org/x/sys/unix"
 
 	"muster/internal/testing/slow"
 	"muster/model"
@@ -21,6 +24,50 @@ import (
 	"muster/registries/known"
 	"muster/registries/nacos"
 )
+
+// A paused node cannot react to anything, so it ends only if something else kills it.
+func TestNoNodeOutlivesAKilledUp(t *testing.T) {
+	slow.Test(t, "it starts nodes")
+	up := exec.CommandContext(t.Context(), "muster", "up")
+	up.Env = append(os.Environ(), "TMPDIR="+t.TempDir())
+	up.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	up.Stderr = t.Output()
+	output, err := up.StdoutPipe()
+	require.NoError(t, err)
+	require.NoError(t, up.Start())
+	var nodes []unix.PollFd // each becomes readable when its process ends
+	for lines := bufio.NewScanner(output); lines.Scan() && !strings.HasPrefix(lines.Text(), "Ctrl-C"); {
+		list, found := strings.CutPrefix(lines.Text(), "Process IDs: ")
+		if !found {
+			continue
+		}
+		for number := range strings.SplitSeq(list, ", ") {
+			id, err := strconv.Atoi(number)
+			require.NoError(t, err)
+			node, err := unix.PidfdOpen(id, 0)
+			require.NoError(t, err)
+			t.Cleanup(func() {
+				_ = unix.PidfdSendSignal(node, unix.SIGKILL, nil, 0) // it is gone unless the test fails
+				unix.Close(node)
+			})
+			nodes = append(nodes, unix.PollFd{Fd: int32(node), Events: unix.POLLIN})
+		}
+	}
+	require.Len(t, nodes, 3)
+	running := func() int {
+		ended, err := unix.Poll(nodes, 0)
+		if err != nil {
+			return len(nodes)
+		}
+		return len(nodes) - ended
+	}
+	require.Equal(t, 3, running())
+	require.NoError(t, unix.PidfdSendSignal(int(nodes[0].Fd), unix.SIGSTOP, nil, 0))
+
+	require.NoError(t, syscall.Kill(-up.Process.Pid, syscall.SIGKILL)) // as kill -9 %1 does
+	require.Eventually(t, func() bool { return running() == 0 }, 10*time.Second, 10*time.Millisecond)
+	require.ErrorContains(t, up.Wait(), "killed")
+}
 
 // isolatedCluster is the cluster of a plain muster up, in a network namespace that has only a loopback interface.
 type isolatedCluster struct {

@@ -75,10 +75,12 @@ var harnessImports = []string{
 // only narrows what the packages of a folder may import besides that folder.
 var only = map[string][]string{
 	// It knows nothing of registries.
-	"sim":        {"internal/base/filelock", "internal/host/gocommand", "internal/host/progress"},
-	"sweep":      {}, // the queue distributes work without knowing what it is
-	"nodes":      {"model"},
-	"registries": {"model", "internal/base/checkout", "internal/base/filelock", "internal/base/serverlog"},
+	"sim":   {"internal/base/filelock", "internal/host/gocommand", "internal/host/progress"},
+	"sweep": {}, // the queue distributes work without knowing what it is
+	"nodes": {"model"},
+	"registries": {
+		"model", "internal/base/checkout", "internal/base/filelock", "internal/base/serverlog", "internal/host/guard",
+	},
 	// Checkers and reports read what a run has recorded, whatever the stage.
 	"checker":          {"model", "internal/base", "internal/story"},
 	"internal/story":   {"model", "internal/base", "checker"},

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"muster/internal/base/serverlog"
+	"muster/internal/host/guard"
 	"muster/registries"
 	"muster/registries/access"
 	"muster/registries/leftovers"
@@ -51,6 +52,7 @@ type node struct {
 }
 
 // Start starts the nodes and waits until all are ready. Their data and output are in a folder that Close removes.
+// If this process ends without Close, the nodes are killed.
 func Start(ctx context.Context, registry registries.Registry, fetched string,
 	members []registries.Member) (*Cluster, error) {
 	mark, err := leftovers.New()
@@ -93,7 +95,8 @@ func (c *Cluster) start(registry registries.Registry, fetched string, self int) 
 	command.Stdout, command.Stderr = printed, printed
 	// Keep the terminal's Ctrl-C from the nodes: muster stops them itself.
 	command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	if err := command.Start(); err != nil {
+	release, err := guard.Start(command)
+	if err != nil {
 		return fmt.Errorf("start %s: %w", name, err)
 	}
 	n := &node{command: command, done: make(chan struct{}), output: printed.Name(), log: started.Log}
@@ -101,6 +104,7 @@ func (c *Cluster) start(registry registries.Registry, fetched string, self int) 
 	go func() {
 		defer close(n.done)
 		_ = command.Wait() // ProcessState has the result
+		release()
 		status, _ := command.ProcessState.Sys().(syscall.WaitStatus)
 		if status.Signal() == syscall.SIGKILL { // its log cannot explain that
 			c.Ended <- fmt.Errorf("%s exited (%v)", name, command.ProcessState)

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"muster/internal/base/serverlog"
+	"muster/internal/host/guard"
 	"muster/internal/stage/postmortem"
 	"muster/model/run"
 	"muster/scenarios"
@@ -102,12 +103,9 @@ func (p *process) start() error {
 	if info, err := os.Stat(p.log); err == nil {
 		p.logStart = info.Size()
 	}
-	if err := command.Start(); err != nil {
-		return fmt.Errorf("start %s: %w", p.name, err)
-	}
-	release, err := guard(command.Process.Pid)
+	release, err := guard.Start(command)
 	if err != nil {
-		return errors.Join(fmt.Errorf("start %s: %w", p.name, err), command.Process.Kill(), command.Wait())
+		return fmt.Errorf("start %s: %w", p.name, err)
 	}
 	p.boot, p.streams = p.boot+1, []io.Closer{stdout, stderr}
 	p.command, p.done, p.expected, p.output = command, make(chan struct{}), false, output{}

@@ -1,4 +1,4 @@
-package live
+package guard
 
 import (
 	"bufio"
@@ -16,8 +16,7 @@ func TestAGuardEndsAProgramWithItsChildren(t *testing.T) {
 	program.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	output, err := program.StdoutPipe()
 	require.NoError(t, err)
-	require.NoError(t, program.Start())
-	release, err := guard(program.Process.Pid)
+	release, err := Start(program)
 	require.NoError(t, err)
 	lines := bufio.NewReader(output)
 	_, err = lines.ReadString('\n')
