@@ -115,7 +115,7 @@ func TestTheActionFindsAndFetchesTheBase(t *testing.T) {
 			export PULL_REQUEST_BASE=$(at event) PULL_REQUEST_HEAD=$(at head) PULL_REQUEST_TARGET=latest
 			`+c.variables+` "$R/packaging/ci-base" kept `+c.against+` || echo failed`)
 		if c.want == "" {
-			require.Regexp(t, "lacks the pull request's commit.*\nfailed", said)
+			require.Regexp(t, "lacks the pull request's commit.* on the event pull_request,.*\nfailed", said)
 			continue
 		}
 		words := strings.Fields(said)
