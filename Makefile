@@ -34,6 +34,9 @@ fast_flags  = $(patched_flags)
 endif
 endif
 build/muster test test-conformance test-slow test-race: export GOFLAGS += $(fast_flags)
+# muster builds these again before it runs them, with its own compiler flags and no tags (scenarios/live/programs.go).
+build/registry build/workload: export GOFLAGS += $(lean)
+build/workload: stamp := -buildvcs=false
 install dist: export GOFLAGS += $(patched_flags) $(parallel)
 
 # Compiling without debug information is faster (docs/reference/performance.md). For a debugger, build with the go command.
@@ -131,7 +134,7 @@ test-standard: build/muster ## run Go's own tests of os, net and others on simul
 
 go_vet = $(quick) $(GO) vet $(parallel)
 lint: export GOFLAGS += $(stock_flags)
-lint: api ## check formatting, run go vet and staticcheck, and compare the API with the last release
+lint: api ## check formatting, run go vet, staticcheck and actionlint, and compare the API with the last release
 	@unformatted=$$(gofmt -l $$(git ls-files '*.go')); \
 	  [ -z "$$unformatted" ] || { echo "gofmt would change: $$unformatted"; exit 1; }
 	@$(quick) $(GO) list $(parallel) -export -test ./... >/dev/null # staticcheck would compile these more slowly
@@ -140,6 +143,7 @@ lint: api ## check formatting, run go vet and staticcheck, and compare the API w
 	GOOS=wasip1 GOARCH=wasm $(go_vet) ./model/... ./nodes/... ./cmd/registry ./cmd/workload/... \
 	  ./findings/clients ./findings/clients/nats
 	$(GO) tool staticcheck ./...
+	$(ACTIONLINT) .github/workflows/*.yml examples/sweep/github.yaml
 
 build: build/muster build/registry build/workload ## build muster, the node and the clients into build/
 

@@ -5,7 +5,10 @@ RELEASE  := 2da6dd39
 API_BASE := $(RELEASE)
 
 # These targets run simulations through the go command.
-conformance generated soak examples doors simulate-releases upgrade fuzz bench bench-explain bench-sweep defects programs guests: export GOFLAGS += $(fast_flags)
+conformance generated soak examples doors simulate-releases upgrade fuzz: export GOFLAGS += $(fast_flags)
+bench bench-explain bench-sweep defects programs guests: export GOFLAGS += $(fast_flags)
+# These run other tools, which should not compile the same packages again either.
+differential bench-node prediction generate releases: export GOFLAGS += $(lean)
 
 # These targets run their tests in full.
 campaigns conformance generated examples doors releases defects: export MUSTER_CAMPAIGNS := 1
@@ -29,6 +32,8 @@ guests: $(fast)
 
 .PHONY: api baseline conformance differential examples doors mysql releases simulate-releases fuzz
 .PHONY: campaigns generated soak sweep-examples test-modules list-modules build/expect
+
+ACTIONLINT := GOFLAGS='$(stock_flags)' $(GO) run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 
 # apidiff covers every package outside internal/. It also lists programs, and the root, which had no names. It does not
 # follow an alias into another package, so build/api.sed replaces the former names of types (former_names.go), and drops
@@ -138,9 +143,9 @@ fuzz: $(fast) ## run every fuzz test (FUZZTIME=60s)
 	  done; \
 	done
 
-sweep-examples: ## validate examples/sweep; needs kubernetes-validate, actionlint and shellcheck
+sweep-examples: ## validate examples/sweep; needs kubernetes-validate and shellcheck
 	kubernetes-validate --strict examples/sweep/kubernetes.yaml
-	actionlint examples/sweep/github.yaml
+	$(ACTIONLINT) examples/sweep/github.yaml
 	shellcheck examples/sweep/over-ssh
 
 # Measurements
@@ -310,5 +315,5 @@ module: ## change the module path, to publish muster there (MODULE=github.com/yo
 # The licences of everything that is linked into the installed programs.
 build/licenses.txt: go.mod packaging/licenses/main.go
 	@mkdir -p build
-	GOFLAGS= GOOS= GOARCH= $(GO) run ./packaging/licenses ./cmd/muster ./cmd/registry ./cmd/workload ./cmd/queue \
-	  ./cmd/decode ./cmd/settings ./conformance/player > $@.new && mv $@.new $@
+	GOFLAGS='$(lean)' GOOS= GOARCH= $(GO) run ./packaging/licenses ./cmd/muster ./cmd/registry ./cmd/workload \
+	  ./cmd/queue ./cmd/decode ./cmd/settings ./conformance/player > $@.new && mv $@.new $@

@@ -95,8 +95,8 @@ func Packed(root string) bool {
 // building serializes BuildProgram. Concurrent builds would each compile and link what they share.
 var building = make(chan struct{}, 1)
 
-// BuildProgram builds the main package pack of the tree at root into a native executable. For a packed tree it does
-// nothing.
+// BuildProgram builds the main package pack of the tree at root into a native executable, with the compiler's flags
+// of the running program. For a packed tree it does nothing.
 func BuildProgram(ctx context.Context, root, pack, file string, flags ...string) error {
 	if Packed(root) {
 		return nil
@@ -111,7 +111,9 @@ func BuildProgram(ctx context.Context, root, pack, file string, flags ...string)
 	case <-ctx.Done():
 		return fmt.Errorf("build %s: %w", filepath.Base(file), ctx.Err())
 	}
-	build := gocommand.New(ctx, root, nil, slices.Concat([]string{"build"}, flags, []string{"-o", into, pack})...)
+	own, variables := gocommand.OwnSettings()
+	arguments := slices.Concat([]string{"build"}, own, flags, []string{"-o", into, pack})
+	build := gocommand.New(ctx, root, variables, arguments...)
 	if err := gocommand.Build(ctx, filepath.Base(file), build); err != nil {
 		return fmt.Errorf("build %s: %w", filepath.Base(file), err)
 	}

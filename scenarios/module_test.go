@@ -1,11 +1,15 @@
 package scenarios
 
 import (
+	"debug/buildinfo"
 	"os"
 	"path/filepath"
 	"testing"
+	"testing/fstest"
 
 	"github.com/stretchr/testify/require"
+
+	"muster/internal/testing/slow"
 )
 
 func TestModuleRoot(t *testing.T) {
@@ -50,5 +54,40 @@ func TestNothingIsBuiltInTheModuleCache(t *testing.T) {
 		require.NoError(t, err)
 		require.NotContains(t, folder, cached)
 		require.Equal(t, "build", filepath.Base(filepath.Dir(folder)))
+	}
+}
+
+// Outside make, the environment no longer has the flags that muster was built with.
+func TestProgramsAreBuiltWithTheFlagsOfThisOne(t *testing.T) {
+	slow.Test(t, "it links programs")
+	root := t.TempDir()
+	require.NoError(t, os.CopyFS(root, fstest.MapFS{
+		"go.mod":      {Data: []byte("module example.com/m\n")},
+		"cmd/main.go": {Data: []byte("package main\n\nfunc main() {}\n")},
+	}))
+	settings := func(program string) map[string]string {
+		built, err := buildinfo.ReadFile(program)
+		require.NoError(t, err)
+		all := map[string]string{}
+		for _, s := range built.Settings {
+			all[s.Key] = s.Value
+		}
+		return all
+	}
+	build := func(flags string) map[string]string {
+		t.Setenv("GOFLAGS", "-buildvcs=false "+flags)
+		program := filepath.Join(t.TempDir(), "program")
+		require.NoError(t, BuildProgram(t.Context(), root, "./cmd", program))
+		return settings(program)
+	}
+	self, err := os.Executable()
+	require.NoError(t, err)
+	own := settings(self)
+
+	require.Equal(t, "-s", build("-gcflags=" + own["-gcflags"] + " -ldflags=-s")["-ldflags"], "the user's flags win")
+	t.Setenv("CGO_ENABLED", "")
+	built := build("")
+	for _, key := range []string{"-gcflags", "-ldflags", "CGO_ENABLED"} {
+		require.Equal(t, own[key], built[key], key)
 	}
 }

@@ -149,12 +149,6 @@ func (e *CompileError) involvesC() bool {
 
 // linuxCommand returns the user's go command for Linux on this host's processor.
 func (j *job) linuxCommand(ctx context.Context, arguments ...string) *exec.Cmd {
-	// Keep only the user's flags that select entries of the build cache. Other flags could allow edits of go.mod.
-	flags := gocommand.NoFlags
-	for flag := range strings.FieldsSeq(os.Getenv("GOFLAGS")) {
-		if flag == "-trimpath" || strings.HasPrefix(flag, "-gcflags=") {
-			flags += " " + flag
-		}
-	}
-	return gocommand.New(ctx, j.given, []string{flags, "GOOS=linux", "GOARCH=" + runtime.GOARCH}, arguments...)
+	variables := []string{gocommand.CacheFlags(), "GOOS=linux", "GOARCH=" + runtime.GOARCH}
+	return gocommand.New(ctx, j.given, variables, arguments...)
 }

@@ -46,9 +46,7 @@ func Tool(ctx context.Context, name string) (string, error) {
 		return "", err
 	}
 	program := filepath.Join(built, name)
-	// Without DWARF, as make builds muster: much of the standard library is then compiled already.
-	return program, scenarios.BuildProgram(ctx, root, "./cmd/"+name, program,
-		"-gcflags=all=-dwarf=false", "-ldflags=-w")
+	return program, scenarios.BuildProgram(ctx, root, "./cmd/"+name, program)
 }
 
 // Load builds a program for simulated machines and compiles it to machine code.
@@ -216,7 +214,7 @@ func Native(ctx context.Context, pack, name string, tags ...string) (string, err
 	}
 	executable := filepath.Join(filepath.Dir(options.Cache), "native", name)
 	goCommand := func(arguments ...string) *exec.Cmd {
-		return gocommand.New(ctx, options.Dir, []string{gocommand.NoFlags},
+		return gocommand.New(ctx, options.Dir, []string{gocommand.CacheFlags()},
 			append(arguments, "-tags", strings.Join(tags, ","), "--", options.Package)...)
 	}
 	clause, err := gocommand.Output(goCommand("list", "-f", "{{.Name}}"))

@@ -90,7 +90,8 @@ func (s *Search) Build(ctx context.Context, log io.Writer) error {
 		return err
 	}
 	s.test, s.work = filepath.Join(built, "discovery.test"), built
-	arguments := []string{"test", "-c", "-vet=off", "-gcflags=all=-dwarf=false", "-ldflags=-w", "-o", s.test}
+	own, variables := gocommand.OwnSettings()
+	arguments := append([]string{"test", "-c", "-vet=off", "-o", s.test}, own...)
 	if machine.LeavesOutChecks { // with the same engine, the test also finds the guests' machine code in the cache
 		flags, err := unchecked.Prepare(ctx, root, built)
 		if err != nil {
@@ -98,7 +99,7 @@ func (s *Search) Build(ctx context.Context, log io.Writer) error {
 		}
 		arguments = append(arguments, flags...)
 	}
-	build := gocommand.New(ctx, root, []string{"GOOS=", "GOARCH="},
+	build := gocommand.New(ctx, root, append(variables, "GOOS=", "GOARCH="),
 		append(arguments, "./internal/command/find/discovery")...)
 	if err := gocommand.Build(ctx, "the test", build); err != nil {
 		return fmt.Errorf("building the test: %w", err)
