@@ -13,6 +13,17 @@ import (
 	"muster/model"
 )
 
+// biography is what the clients did to the instance that a piece of evidence is about.
+type biography struct {
+	evidence  verdict.Evidence
+	ephemeral bool
+	actions   []action
+	// list is the non-linearizable list that the evidence points at, or nil.
+	list *view
+	// write is the last acknowledged write before the evidence, and sign the last sign of life. Either may be nil.
+	write, sign *action
+}
+
 // lifeOf describes the instance that e is about: its client's last action, and when each node listed it. It returns
 // nothing if no client wrote the instance.
 func lifeOf(in Input, ephemeral bool, property verdict.Property, e verdict.Evidence) (life []clause, at time.Duration) {
@@ -20,113 +31,132 @@ func lifeOf(in Input, ephemeral bool, property verdict.Property, e verdict.Evide
 	if ephemeral {
 		r = in.Ephemeral
 	}
-	var actions []action
-	for _, a := range r.Actions {
-		if a.ID.Service == *e.Service && a.ID.Key.String() == e.Instance {
-			actions = append(actions, a)
-		}
-	}
-	if len(actions) == 0 {
+	b := biographyOf(r, ephemeral, e)
+	if len(b.actions) == 0 {
 		return nil, 0
 	}
-	// A non-linearizable list is compared with the last write that it had to reflect.
-	list := slices.IndexFunc(r.Views, func(v view) bool {
-		return e.Orders != "" && v.Client == e.Client && v.Op == e.Op
-	})
-	var write, sign *action // the last acknowledged write before the evidence, and the last sign of life
-	for i := range actions {
-		a := &actions[i]
-		if a.Invoked > e.T {
-			break
-		}
-		if a.Call != model.Heartbeat && a.Acknowledged() && (list < 0 || a.Returned < r.Views[list].Asked) {
-			write = a
-		}
-		if facts.SignOfLife(*a) {
-			sign = a
-		}
-	}
-	name := strings.TrimSuffix(e.Instance, "#"+model.DefaultCluster)
-	var did clause
-	since := actions[0].Invoked
-	bounds := in.Bounds
-	if in.BoundsFor != nil {
-		bounds = in.BoundsFor(actions)
-	}
-	silent := ephemeral && sign != nil && (write == nil || write.Call != model.Deregister) &&
-		e.T-sign.Invoked > bounds.UnhealthyAfter && property != verdict.Spread && property != verdict.Converged
-	switch {
-	case silent:
-		since = sign.Invoked
-		did = plain(fmt.Sprintf("%s sent the last sign of life for %s at %s", sign.Client, name, words.Tenths(since)),
-			citeAction(sign))
-		if gone := since + bounds.RemovedAfter + bounds.ExpirySlack; e.T > gone {
-			did.text += ", so it must be gone by " + words.Tenths(gone)
-		}
-	case write != nil:
-		since = write.Invoked
-		did = stating(claim.Acknowledged{
-			Node: write.Node, Client: write.Client, Call: write.Call, Instance: write.ID.Key, At: write.Returned,
-		}, citeAction(write))
-	case actions[0].Acknowledged():
-		did = plain(fmt.Sprintf("%s asked to %s %s at %s",
-			actions[0].Client, actions[0].Call, name, words.Tenths(since)), citeAction(&actions[0]))
-	default:
-		did = plain(fmt.Sprintf("%s tried to %s %s at %s and got no answer",
-			actions[0].Client, actions[0].Call, name, words.Tenths(since)), citeAction(&actions[0]))
-	}
-	shows := func(v view) string {
-		instance, listed := v.Find(actions[0].ID.Key)
-		switch {
-		case !listed:
-			return ""
-		case ephemeral && !instance.Healthy:
-			return asUnhealthy
-		}
-		return "listed"
-	}
-	version := !ephemeral && write != nil && write.Call == model.Register
-	if version {
-		written := model.NewWrite(write.Call, write.Instance).Shows()
-		shows = func(v view) string {
-			if facts.Showing(v, actions[0].ID.Key) == written {
-				return "listed"
-			}
-			return ""
-		}
-	}
+	did, since := b.lastAction(in, property)
 	life = []clause{did}
 	if ephemeral {
-		life = append(life, lastGap(actions, since, e.T, in.Bounds)...)
+		life = append(life, lastGap(b.actions, since, e.T, in.Bounds)...)
 	}
-	life = append(life, listings(in, r, *e.Service, version, since, shows)...)
-	for i := range life {
+	life = append(life, listings(in, r, *e.Service, b.needsVersion(), since, b.shownIn)...)
+	for i := range life[:len(life)-1] {
 		life[i].text += ";"
 	}
-	last := &life[len(life)-1]
-	last.text = strings.TrimSuffix(last.text, ";") + "."
+	life[len(life)-1].text += "."
 	if ephemeral {
 		life = append(life, lastExpiry(in, e, since)...)
 		life = append(life, failedSyncs(in, e.Node, since, e.T)...)
 	}
-	if list >= 0 && write != nil && write.Call != model.Update &&
-		facts.Showing(r.Views[list], write.ID.Key) != model.NewWrite(write.Call, write.Instance).Shows() {
-		wrong := "had another version of it"
-		if facts.Showing(r.Views[list], write.ID.Key) == "" {
-			wrong = "lacked it"
-		} else if write.Call == model.Deregister {
-			wrong = "still had it"
-		}
-		life = append(life, plain(
-			fmt.Sprintf("The list that %s returned to %s at %s %s.", e.Node, e.Client, words.Tenths(e.T), wrong),
-			quoteEvidence(e),
-		))
-	}
-	return life, since
+	return append(life, b.wrongList()...), since
 }
 
-// asUnhealthy marks the periods in which a node listed an instance as unhealthy.
-const asUnhealthy = "unhealthy"
+func biographyOf(r record, ephemeral bool, e verdict.Evidence) biography {
+	b := biography{evidence: e, ephemeral: ephemeral}
+	for _, a := range r.Actions {
+		if a.ID.Service == *e.Service && a.ID.Key.String() == e.Instance {
+			b.actions = append(b.actions, a)
+		}
+	}
+	isEvidence := func(v view) bool { return e.Orders != "" && v.Client == e.Client && v.Op == e.Op }
+	if i := slices.IndexFunc(r.Views, isEvidence); i >= 0 {
+		b.list = &r.Views[i]
+	}
+	for i := range b.actions {
+		a := &b.actions[i]
+		if a.Invoked > e.T {
+			break
+		}
+		// A non-linearizable list is compared with the last write that it had to reflect.
+		precedesList := b.list == nil || a.Returned < b.list.Asked
+		if a.Call != model.Heartbeat && a.Acknowledged() && precedesList {
+			b.write = a
+		}
+		if facts.SignOfLife(*a) {
+			b.sign = a
+		}
+	}
+	return b
+}
+
+// lastAction describes the action that decides what the nodes must list, and returns when it was invoked.
+func (b biography) lastAction(in Input, property verdict.Property) (did clause, at time.Duration) {
+	bounds := in.Bounds
+	if in.BoundsFor != nil {
+		bounds = in.BoundsFor(b.actions)
+	}
+	name := strings.TrimSuffix(b.evidence.Instance, "#"+model.DefaultCluster)
+	deregistered := b.write != nil && b.write.Call == model.Deregister
+	silent := b.ephemeral && b.sign != nil && b.evidence.T-b.sign.Invoked > bounds.UnhealthyAfter
+	aboutAgreement := property == verdict.Spread || property == verdict.Converged
+	if silent && !deregistered && !aboutAgreement {
+		at = b.sign.Invoked
+		text := fmt.Sprintf("%s sent the last sign of life for %s at %s", b.sign.Client, name, words.Tenths(at))
+		if gone := at + bounds.RemovedAfter + bounds.ExpirySlack; b.evidence.T > gone {
+			text += ", so it must be gone by " + words.Tenths(gone)
+		}
+		return plain(text, citeAction(b.sign)), at
+	}
+	if w := b.write; w != nil {
+		return stating(claim.Acknowledged{
+			Node: w.Node, Client: w.Client, Call: w.Call, Instance: w.ID.Key, At: w.Returned,
+		}, citeAction(w)), w.Invoked
+	}
+	first := &b.actions[0]
+	what := fmt.Sprintf("%s %s at %s", first.Call, name, words.Tenths(first.Invoked))
+	if first.Acknowledged() {
+		return plain(first.Client+" asked to "+what, citeAction(first)), first.Invoked
+	}
+	return plain(first.Client+" tried to "+what+" and got no answer", citeAction(first)), first.Invoked
+}
+
+// needsVersion reports whether a list counts only if it has the instance as it was last written.
+func (b biography) needsVersion() bool {
+	return !b.ephemeral && b.write != nil && b.write.Call == model.Register
+}
+
+// reflectsWrite reports whether a list shows the result of the last write.
+func (b biography) reflectsWrite(v view) bool {
+	return facts.Showing(v, b.write.ID.Key) == model.NewWrite(b.write.Call, b.write.Instance).Shows()
+}
+
+// shownIn returns asListed or asUnhealthy, or "" if a list lacks the instance.
+func (b biography) shownIn(v view) string {
+	instance, listed := v.Find(b.actions[0].ID.Key)
+	if b.needsVersion() {
+		listed = b.reflectsWrite(v)
+	}
+	switch {
+	case !listed:
+		return ""
+	case b.ephemeral && !instance.Healthy:
+		return asUnhealthy
+	}
+	return asListed
+}
+
+// wrongList says how the non-linearizable list differs from the last write, if it does.
+func (b biography) wrongList() []clause {
+	if b.list == nil || b.write == nil || b.write.Call == model.Update || b.reflectsWrite(*b.list) {
+		return nil
+	}
+	wrong := "had another version of it"
+	if facts.Showing(*b.list, b.write.ID.Key) == "" {
+		wrong = "lacked it"
+	} else if b.write.Call == model.Deregister {
+		wrong = "still had it"
+	}
+	e := b.evidence
+	text := fmt.Sprintf("The list that %s returned to %s at %s %s.", e.Node, e.Client, words.Tenths(e.T), wrong)
+	return []clause{plain(text, quoteEvidence(e))}
+}
+
+// The ways in which a node may list an instance.
+const (
+	asListed    = "listed"
+	asUnhealthy = "unhealthy"
+)
 
 // lastGap describes the last pause between acknowledged signs of life that ended in [from, to], and was long enough to
 // make an instance unhealthy.
@@ -171,7 +201,7 @@ func quoteEvidence(e verdict.Evidence) string { return citeEvidence(e) + ": " + 
 
 // listings describes when each node listed an instance after since. Nodes with the same description share a clause.
 func listings(
-	in Input, r record, service model.Service, version bool, since time.Duration, shows func(view) string,
+	in Input, r record, service model.Service, needsVersion bool, since time.Duration, shows func(view) string,
 ) []clause {
 	seen, _ := facts.ByNode(slices.DeleteFunc(slices.Clone(r.Views), func(v view) bool {
 		return v.Service != service || v.Answered < since
@@ -185,12 +215,15 @@ func listings(
 		}
 		facts.SortByRequest(seen[node])
 		stretches := facts.StretchesOf(seen[node], func(v *view) string { return shows(*v) })
-		listed := claim.Listed{Version: version, Periods: periodsOf(stretches, since, in.End)}
+		listed := claim.Listed{Version: needsVersion, Periods: periodsOf(stretches, since, in.End)}
 		at := slices.Index(texts, listed.String())
 		if at < 0 {
-			at, all, texts = len(all), append(all, listed), append(texts, listed.String())
+			at = len(all)
+			all = append(all, listed)
+			texts = append(texts, listed.String())
 		}
-		all[at].Nodes, looks[at] = append(all[at].Nodes, node), append(looks[at], looked(node, seen[node], shows))
+		all[at].Nodes = append(all[at].Nodes, node)
+		looks[at] = append(looks[at], looked(node, seen[node], shows))
 	}
 	var clauses []clause
 	for i, listed := range all {

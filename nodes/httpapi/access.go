@@ -14,11 +14,13 @@ import (
 // permit rejects an unauthorized request (Nacos: AuthFilter). Members may do everything.
 func (s *Server) permit(r *request, route route) *failure {
 	resets := route.resets && r.flag("reset", false)
-	if !s.options.Auth.On() || route.open && !resets || s.options.Auth.FromMember(r.Header.Get) {
+	public := route.open && !resets
+	if !s.options.Auth.On() || public || s.options.Auth.FromMember(r.Header.Get) {
 		return nil
 	}
 	action := auth.Write
-	if (r.Method == http.MethodGet || r.Method == http.MethodHead) && !route.writes && !resets {
+	safeMethod := r.Method == http.MethodGet || r.Method == http.MethodHead
+	if safeMethod && !route.writes && !resets {
 		action = auth.Read
 	}
 	sender, err := s.options.Auth.Identify(r.Context(), r.credentials())

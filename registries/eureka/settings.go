@@ -84,7 +84,8 @@ func (registry Registry) read(tuning registries.Tuning) *manual.Reading {
 	return r
 }
 
-// Assess implements registries.Tunable. Each time counts as in converges, and a lease counts twice.
+// Assess implements registries.Tunable. A longer timer extends the recovery by its excess over muster's value. A longer
+// lease extends it by twice that, because Eureka keeps an instance for two leases.
 func (registry Registry) Assess(tuning registries.Tuning) (registries.Effect, error) {
 	r := registry.read(tuning)
 	r.Changes = append(r.Changes, manual.JavaChange(java))

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -99,23 +100,56 @@ func (l descriptorLab) fillSlots(choices *rand.Rand) {
 	}
 }
 
+// descriptorCalls has the kinds of each call's arguments. Flags are mostly 0, so they also stand for optional pointers.
+var descriptorCalls = map[string]string{
+	"close":           "fd",
+	"dup":             "fd",
+	"dup3":            "fd fd flags",
+	"fcntl":           "fd command small",
+	"ioctl":           "fd command address",
+	"pipe2":           "address flags",
+	"read":            "fd address size",
+	"write":           "fd address size",
+	"readv":           "fd address small",
+	"writev":          "fd address small",
+	"sendfile":        "fd fd flags size",
+	"splice":          "fd flags fd flags size flags",
+	"socket":          "family type flags",
+	"socketpair":      "family type flags address",
+	"bind":            "fd address size",
+	"listen":          "fd small",
+	"connect":         "fd address size",
+	"accept":          "fd flags address",
+	"accept4":         "fd flags address flags",
+	"getsockname":     "fd address address",
+	"getpeername":     "fd address address",
+	"shutdown":        "fd small",
+	"setsockopt":      "fd level option address size",
+	"getsockopt":      "fd level option address address",
+	"sendto":          "fd address size flags flags size",
+	"recvfrom":        "fd address size flags address address",
+	"sendmsg":         "fd address flags",
+	"recvmsg":         "fd address flags",
+	"sendmmsg":        "fd address small flags",
+	"recvmmsg":        "fd address small flags flags",
+	"eventfd2":        "small flags",
+	"timerfd_create":  "small flags",
+	"timerfd_settime": "fd flags address flags",
+	"timerfd_gettime": "fd address",
+	"ppoll":           "address small address",
+	"pselect6":        "small address address address address",
+	"epoll_create1":   "flags",
+	"epoll_ctl":       "fd small fd address",
+	"epoll_pwait":     "fd address small small",
+	"epoll_pwait2":    "fd address small address",
+}
+
 // TestDescriptorCallsSurviveRandomArguments checks that no sequence of calls breaks the simulator, that a fork's tables
 // stay as they were, and that closing all descriptors leaves nothing behind.
 func TestDescriptorCallsSurviveRandomArguments(t *testing.T) {
 	slow.Test(t, "it tries many generated cases")
-	// A letter for each argument: descriptor, address, size, flags, small number, family, type, level, option, command.
-	shapes := map[string]string{
-		"close": "d", "dup": "d", "dup3": "ddf", "fcntl": "dcn", "ioctl": "dca", "pipe2": "af",
-		"read": "das", "write": "das", "readv": "dan", "writev": "dan", "sendfile": "ddfs", "splice": "dfdfsf",
-		"socket": "Ftf", "socketpair": "Ftfa", "bind": "das", "listen": "dn", "connect": "das", "accept": "dfa",
-		"accept4": "dfaf", "getsockname": "daa", "getpeername": "daa", "shutdown": "dn", "setsockopt": "dloas",
-		"getsockopt": "dloaa", "sendto": "dasffs", "recvfrom": "dasfaa", "sendmsg": "daf", "recvmsg": "daf",
-		"sendmmsg": "danf", "recvmmsg": "danff", "eventfd2": "nf", "timerfd_create": "nf", "timerfd_settime": "dfaf",
-		"timerfd_gettime": "da", "ppoll": "ana", "pselect6": "naaaa", "epoll_create1": "f", "epoll_ctl": "dnda",
-		"epoll_pwait": "dann", "epoll_pwait2": "dana",
-	}
 	names := slices.Sorted(maps.Keys(newDescriptorLab(t).calls))
-	require.Equal(t, names, slices.Sorted(maps.Keys(shapes)))
+	require.Equal(t, names, slices.Sorted(maps.Keys(descriptorCalls)))
 	succeeded := map[string]bool{}
 	for seed := range uint64(300) {
 		choices, l := rand.New(rand.NewPCG(seed, 0)), newDescriptorLab(t)
@@ -128,28 +162,30 @@ func TestDescriptorCallsSurviveRandomArguments(t *testing.T) {
 		for step := range 1500 {
 			name := names[choices.IntN(len(names))]
 			r := request{state: int64(pick(0, 0, 0, 0, 0, 0, 1, choices.Uint64()))}
-			for i, letter := range shapes[name] {
-				switch letter {
-				case 'd':
+			for i, kind := range strings.Fields(descriptorCalls[name]) {
+				switch kind {
+				case "fd":
 					r.arguments[i] = choices.Uint64N(labDescriptors)
-				case 'a':
+				case "address":
 					r.arguments[i] = labSlot * choices.Uint64N(labSlots)
-				case 's':
+				case "size":
 					r.arguments[i] = pick(0, 8, 16, 16, 28, 32, 30_000)
-				case 'f':
+				case "flags":
 					r.arguments[i] = pick(0, 0, 0, 0, 0, openNonblock, messagePeek, messageWaitAll, 3*labSlot)
-				case 'n':
+				case "small":
 					r.arguments[i] = choices.Uint64N(4)
-				case 'F':
+				case "family":
 					r.arguments[i] = pick(familyUnix, familyIPv4, familyIPv6, familyNetlink)
-				case 't':
+				case "type":
 					r.arguments[i] = pick(typeStream, typeStream, typeDatagram, typePackets)
-				case 'l':
+				case "level":
 					r.arguments[i] = pick(levelSocket, protocolIP, protocolTCP, protocolIPv6)
-				case 'o':
+				case "option":
 					r.arguments[i] = choices.Uint64N(40)
-				case 'c':
+				case "command":
 					r.arguments[i] = pick(0, 1, 2, 3, 4, 1031, 0x5411, 0x541b, 0x5421)
+				default:
+					t.Fatalf("%s has an argument of the unknown kind %s", name, kind)
 				}
 				if choices.IntN(50) == 0 {
 					r.arguments[i] = pick(choices.Uint64(), 1<<64-1, pageSize-1)
@@ -191,8 +227,8 @@ func TestDescriptorCallsSurviveRandomArguments(t *testing.T) {
 			require.Empty(t, left, "seed %d", seed)
 		}
 	}
-	delete(shapes, "sendfile") // it needs a file
-	for name := range shapes {
+	succeeded["sendfile"] = true // it needs a file
+	for _, name := range names {
 		require.True(t, succeeded[name], "%s never succeeded", name)
 	}
 }

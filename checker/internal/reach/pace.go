@@ -21,7 +21,7 @@ type Pace struct {
 	// recovery is how long a slowdown may still be felt after its end.
 	recovery time.Duration
 	// trips is how many round trips a change may take.
-	trips time.Duration
+	trips int
 }
 
 // slowdown is what a fault adds to the time that things take, together with the faults that are in force at its start.
@@ -92,7 +92,7 @@ func paceOf(in history.Input) Pace {
 			}
 		}
 	}
-	return Pace{all, in.Bounds.Converge, time.Duration(facts.WriteTrips + in.Bounds.ExtraTrips)}
+	return Pace{all, in.Bounds.Converge, facts.WriteTrips + in.Bounds.ExtraTrips}
 }
 
 // touchesClients reports whether a fault may affect a link of the clients.
@@ -134,8 +134,8 @@ func (p Pace) of(node string) Pace {
 }
 
 // takes returns the most true time that a limit may take under a slowdown, if its work needs some round trips.
-func (s slowdown) takes(limit, trips time.Duration) time.Duration {
-	return time.Duration(float64(limit)/max(1-s.slow, maxSlew)) + 2*trips*s.delay + s.backoff
+func (s slowdown) takes(limit time.Duration, trips int) time.Duration {
+	return time.Duration(float64(limit)/max(1-s.slow, maxSlew)) + time.Duration(2*trips)*s.delay + s.backoff
 }
 
 // Latest returns when a limit that begins at a moment has ended at the latest. A limit that begins at never does not
@@ -165,7 +165,7 @@ func (p Pace) Earliest(end, limit time.Duration) time.Duration {
 }
 
 // Needs returns how much longer a call with some round trips may take during a period.
-func (p Pace) Needs(period facts.Span, trips time.Duration) (longest time.Duration) {
+func (p Pace) Needs(period facts.Span, trips int) (longest time.Duration) {
 	for _, s := range p.Slowdowns {
 		if takes := s.takes(0, trips); s.From <= period.To && period.From <= s.To+takes {
 			longest = max(longest, takes)

@@ -40,7 +40,7 @@ func (g *Groups) findFailedSetUps(h model.History) {
 
 // outOfTime reports whether an operation ran into a timeout that is too short for the delays and losses in force.
 func (g *Groups) outOfTime(o *model.Operation, took facts.Span, timeout time.Duration) bool {
-	trips := time.Duration(facts.WriteTrips)
+	trips := facts.WriteTrips
 	if o.Invoked.Instance == nil && !o.Invoked.Read.NeedsLeader() {
 		trips = facts.ReadTrips
 	}

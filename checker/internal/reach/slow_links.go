@@ -99,9 +99,9 @@ func LongTails(in history.Input, nodes [2]string, limit time.Duration) []facts.S
 }
 
 // ClientsBehind returns the periods in which some round trips on a link of the clients take at least a time.
-func ClientsBehind(in history.Input, limit, trips time.Duration) []facts.Span {
+func ClientsBehind(in history.Input, limit time.Duration, trips int) []facts.Span {
 	return whileSlowed(in, func(_ time.Duration, inForce []run.Injection) bool {
-		return limit > 0 && 2*trips*longestDelay(in, inForce, false) >= limit
+		return limit > 0 && time.Duration(2*trips)*longestDelay(in, inForce, false) >= limit
 	})
 }
 

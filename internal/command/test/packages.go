@@ -78,7 +78,8 @@ func (c *Command) packages(ctx context.Context) ([]listed, error) {
 	}
 	native, err := c.list(ctx, nil, arguments...)
 	for i, p := range all {
-		all[i].foreign, all[i].linuxTests = p.Error == nil, len(p.tests()) > 0
+		all[i].foreign = p.Error == nil // until the native listing replaces it
+		all[i].linuxTests = len(p.tests()) > 0
 	}
 	for _, p := range native {
 		switch at := slices.IndexFunc(all, func(other listed) bool { return other.ImportPath == p.ImportPath }); {

@@ -18,7 +18,7 @@ import (
 // The types of a program's functions.
 const (
 	startType  = 0 // func()
-	goType     = 1
+	goType     = 1 // func(i32) i32
 	helperType = 2 // func(i64, i64) i64
 )
 

@@ -48,7 +48,7 @@ func randomProgram(seed uint64) *program {
 		}
 	}
 	for range 4 {
-		a.types = append(a.types, goType+byte(a.IntN(3)/2))
+		a.types = append(a.types, []byte{goType, goType, helperType}[a.IntN(3)])
 	}
 	p := &program{}
 	for a.index = range a.types {
@@ -284,7 +284,11 @@ func (a *author) value(typ byte, depth int) []byte {
 			return code(a.value(typ, depth-1), a.value(wasm.I32, depth-1), wasm.BrIf, label)
 		}
 	case choice == 10 || choice == 11:
-		if call := a.call(goType + wasm.I32 - typ); call != nil {
+		callee := byte(goType) // which returns an i32
+		if typ == wasm.I64 {
+			callee = helperType
+		}
+		if call := a.call(callee); call != nil {
 			return call
 		}
 	case choice == 12 && typ == wasm.I64:
