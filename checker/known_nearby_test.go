@@ -42,7 +42,7 @@ func TestAServiceCanBeALostWrite(t *testing.T) {
 
 // knowing gives a sketch the built-in entries of a file.
 func (s *sketch) knowing(t *testing.T, file string) *sketch {
-	d, err := document.ReadFile("../internal/results/knownfile/released/" + file + ".yaml")
+	d, err := document.ReadFile(file)
 	require.NoError(t, err)
 	require.NoError(t, d.Decode(&s.in.Run.Known.Failures))
 	return s.withNodes()
@@ -64,9 +64,9 @@ func (s *sketch) printing(node string, when float64, text string) *sketch {
 	return s
 }
 
-// Each built-in entry accepts its bug, and no case that differs from that in the node, the time, the sign or the harm.
-func TestBuiltInFailuresRejectNearbyCases(t *testing.T) {
-	const etcd, nats, consul = "etcd", "nats@2.15.2", "consul@1.12.9"
+// Each entry accepts its bug, and no case that differs from that in the node, the time, the sign or the harm.
+func TestKnownFailuresRejectNearbyCases(t *testing.T) {
+	const recorded, nats = "testdata/recorded-known.yaml", "../internal/results/knownfile/released/nats@2.15.2.yaml"
 	// lags has a node list the first version until 90 s.
 	lags := func(behind string) *sketch {
 		s := rewritten()
@@ -104,27 +104,29 @@ func TestBuiltInFailuresRejectNearbyCases(t *testing.T) {
 		sketch   *sketch
 		want     string
 	}{
-		"the member that was cut off lags": {etcd, Durable, lags("n3").cutsOff(12, 39), "etcd#rejoin"},
-		"another member lags":              {etcd, Durable, lags("n2").cutsOff(12, 39), ""},
-		"the cut was short":                {etcd, Durable, lags("n3").cutsOff(29, 39), ""},
-		"it loses a write":                 {etcd, Durable, forgets("n3").cutsOff(2, 28), ""},
-		"its watcher lags":                 {etcd, AsWritten, watches("n3"), "etcd#rejoin"},
-		"another member's watcher lags":    {etcd, AsWritten, watches("n2"), ""},
-		"a watcher of no known member":     {etcd, AsWritten, watches(""), ""},
+		"the member that was cut off lags": {recorded, Durable, lags("n3").cutsOff(12, 39), "etcd#rejoin"},
+		"another member lags":              {recorded, Durable, lags("n2").cutsOff(12, 39), ""},
+		"the cut was short":                {recorded, Durable, lags("n3").cutsOff(29, 39), ""},
+		"it loses a write":                 {recorded, Durable, forgets("n3").cutsOff(2, 28), ""},
+		"its watcher lags":                 {recorded, AsWritten, watches("n3"), "etcd#rejoin"},
+		"another member's watcher lags":    {recorded, AsWritten, watches("n2"), ""},
+		"a watcher of no known member":     {recorded, AsWritten, watches(""), ""},
 
-		"it is needed": {etcd, Available, refuses(74).fault(run.KindKill, 50, 0).on("n2"), "etcd#rejoin/majority"},
+		"it is needed": {
+			recorded, Available, refuses(74).fault(run.KindKill, 50, 0).on("n2"), "etcd#rejoin/majority",
+		},
 
-		"the others are a majority":  {etcd, Available, refuses(74), ""},
-		"they become one again":      {etcd, Available, refuses(74).fault(run.KindKill, 50, 100).on("n2"), ""},
-		"it is needed minutes later": {etcd, Available, refuses(274).fault(run.KindKill, 250, 0).on("n2"), ""},
+		"the others are a majority":  {recorded, Available, refuses(74), ""},
+		"they become one again":      {recorded, Available, refuses(74).fault(run.KindKill, 50, 100).on("n2"), ""},
+		"it is needed minutes later": {recorded, Available, refuses(274).fault(run.KindKill, 250, 0).on("n2"), ""},
 
 		"a member loses a snapshot": {
-			etcd, Durable, forgets("n3").losesFiles("n3", "").printing("n3", 25, "applying snapshot"),
+			recorded, Durable, forgets("n3").losesFiles("n3", "").printing("n3", 25, "applying snapshot"),
 			"etcd#snapshot-rename",
 		},
-		"it got no snapshot": {etcd, Durable, forgets("n3").losesFiles("n3", ""), ""},
+		"it got no snapshot": {recorded, Durable, forgets("n3").losesFiles("n3", ""), ""},
 		"another member had the power cut": {
-			etcd, Durable, forgets("n3").losesFiles("n2", "").printing("n3", 25, "applying snapshot"), "",
+			recorded, Durable, forgets("n3").losesFiles("n2", "").printing("n3", 25, "applying snapshot"), "",
 		},
 
 		"a server catches up": {
@@ -133,15 +135,15 @@ func TestBuiltInFailuresRejectNearbyCases(t *testing.T) {
 		"it logs nothing":         {nats, Durable, lags("n1").cutsOff(12, 39), ""},
 		"another server logs it":  {nats, Durable, lags("n1").cutsOff(12, 39).printing("n2", 45, catchUp), ""},
 		"a write is lost instead": {nats, Durable, forgets("n3").cutsOff(2, 28).printing("n3", 45, catchUp), ""},
-		"the Raft log vanishes":   {nats, Durable, forgets("n3").losesFiles("n3", raftLog), "nats#log-folder"},
-		"the stream's file does":  {nats, Durable, forgets("n3").losesFiles("n3", stream), ""},
+		"the Raft log vanishes":   {recorded, Durable, forgets("n3").losesFiles("n3", raftLog), "nats#log-folder"},
+		"the stream's file does":  {recorded, Durable, forgets("n3").losesFiles("n3", stream), ""},
 
 		"an agent's file returns": {
-			consul, AsWritten, forgets("n3").losesFiles("n3", "on n3, /data/services/a1 reappeared (9 bytes)"),
+			recorded, AsWritten, forgets("n3").losesFiles("n3", "on n3, /data/services/a1 reappeared (9 bytes)"),
 			"consul#agent-files",
 		},
 		"another file returns": {
-			consul, AsWritten, forgets("n3").losesFiles("n3", "on n3, /data/raft/a1 reappeared (9 bytes)"), "",
+			recorded, AsWritten, forgets("n3").losesFiles("n3", "on n3, /data/raft/a1 reappeared (9 bytes)"), "",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 	"muster/internal/stage/released"
 	"muster/model"
 	"muster/model/run"
+	"muster/registries"
 	etcdserver "muster/registries/etcd"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -22,12 +23,13 @@ func (etcd) Release(version string) release.Release {
 	return released.Server(etcdserver.Registry{}.Facts(), version)
 }
 
-func (etcd) Clients() string { return "findings/clients/etcd" }
+func (etcd) Clients() string { return etcdserver.Registry{}.Facts().Adapter }
+
+func (etcd) driver() registries.Registry { return etcdserver.Registry{} }
 
 // Server names no version, so an affected and a fixed release get the same command line.
 func (etcd) Server(settings string) simulated.Server {
 	server := simulated.ServerOf(etcdserver.Registry{}, "")
-	server.Checksummed = "member/wal/" // bbolt has no checksums of its data
 	for word := range strings.FieldsSeq(settings) {
 		if strings.HasPrefix(word, "ETCD_") {
 			server.Env = append(server.Env, word)

@@ -12,8 +12,10 @@ import (
 
 	"muster/checker"
 	"muster/internal/base/words"
+	"muster/internal/stage/clients"
 	"muster/internal/testing/salt"
 	"muster/model/run"
+	"muster/registries"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
 	"muster/sim/guest"
@@ -44,8 +46,8 @@ type Finding struct {
 	fixedIn []string
 	// needs reports whether a scenario has what the bug cannot occur without. It is nil if any may show the bug.
 	needs func(scenarios.Scenario) bool
-	// vary draws a hunt's cluster and load, and sets its Draw.
-	vary func(*scenarios.Scenario, *rand.Rand)
+	// draw returns a hunt's cluster and load, with a Draw.
+	draw func(*rand.Rand) scenarios.Scenario
 	// ownsStorage is set if the server's own code writes to disk. The hunt's seed then chooses the disk model.
 	ownsStorage bool
 	// leaderless is set if the server has no leader for a hunt to aim at.
@@ -98,11 +100,15 @@ type Build struct {
 type Kind interface {
 	// Release returns where a version comes from.
 	Release(version string) release.Release
-	// Clients returns the main package, in muster's source tree, that runs the server's clients.
+	// Clients returns the package, in muster's source tree, that has the server's clients. It is a main package, or
+	// the adapter of a built-in registry.
 	Clients() string
 	// Server returns how the nodes of a cluster start.
 	Server(settings string) simulated.Server
 }
+
+// driven is a Kind that is a built-in registry too.
+type driven interface{ driver() registries.Registry }
 
 // String returns "nats-server v2.12.3 with sync_interval: always".
 func (b Build) String() string {
@@ -140,7 +146,8 @@ func (e unknownError) Error() string {
 
 // With returns the finding with its scenario replaced by s, such as a shrunk one. A hunt no longer varies it.
 func (f Finding) With(s scenarios.Scenario) Finding {
-	f.Scenario, f.vary = s, nil
+	f.Scenario = s
+	f.draw = nil
 	return f
 }
 
@@ -154,7 +161,7 @@ func (f Finding) Preempting(runs scenarios.Preempting) Finding {
 func (f Finding) On(build Build, seed uint64) scenarios.Scenario {
 	random := rand.New(rand.NewPCG(salt.Mix(seed), 0))
 	s := f.undrawn(seed, random)
-	if f.vary != nil {
+	if f.draw != nil {
 		s.Plan, s.Draw = f.plan(s, random), nil
 	}
 	if build == f.Has && !f.IsHunt() {
@@ -171,13 +178,13 @@ func (f Finding) Undrawn(seed uint64) scenarios.Scenario {
 
 func (f Finding) undrawn(seed uint64, random *rand.Rand) scenarios.Scenario {
 	s := f.Scenario
-	s.Expect = holding(slices.Collect(maps.Keys(s.Expect))...)
-	if f.vary != nil {
-		f.vary(&s, random)
+	if f.draw != nil {
+		s = f.in(f.draw(random)).Scenario
 		if f.ownsStorage {
 			s.Cluster.Disk = scenarios.DiskOf(seed)
 		}
 	}
+	s.Expect = holding(slices.Collect(maps.Keys(s.Expect))...)
 	return s
 }
 
@@ -211,14 +218,21 @@ func (f Finding) Programs(
 	if err != nil {
 		return nil, err
 	}
-	pack := "./" + build.Kind.Clients()
-	clients, err := guest.Build(ctx, guest.Options{Package: pack, Dir: root, Cache: cache, Notes: notes})
+	var workload guest.Program
+	options := guest.Options{Dir: root, Cache: cache, Notes: notes}
+	if registry, is := build.Kind.(driven); is {
+		options.Tags = simulated.Tags
+		workload, err = clients.Guest(ctx, registry.driver().Facts(), options)
+	} else {
+		options.Package = "./" + build.Kind.Clients()
+		workload, err = guest.Build(ctx, options)
+	}
 	if err != nil {
 		return nil, err
 	}
 	server := f.Server(build)
 	server.Program = program
-	return simulated.ServerPrograms(ctx, server, clients)
+	return simulated.ServerPrograms(ctx, server, workload)
 }
 
 // Server returns how the nodes of a build start, without their Program.

@@ -66,6 +66,9 @@ func (l Load) choiceProblems() (wrong fieldErrors) {
 		wrong.add("unhealthy_after", "unhealthy_after is %v; it must be positive, and at most the lease, %v",
 			l.UnhealthyAfter, lease)
 	}
+	if l.MarkerTTL < 0 || l.MarkerTTL%time.Second != 0 {
+		wrong.add("marker_ttl", "marker_ttl is %v; it must be a positive, whole number of seconds", l.MarkerTTL)
+	}
 	if l.Variety.Leases && l.LeaseMetadata() != nil {
 		wrong.add("variety.leases", "variety.leases draws the leases, so lease and unhealthy_after cannot be set")
 	}

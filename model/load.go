@@ -59,6 +59,8 @@ type Load struct {
 	// UnhealthyAfter is when Nacos is to mark them as unhealthy. Zero means the registry's usual time.
 	Lease          time.Duration `json:"lease_ns,omitempty"`
 	UnhealthyAfter time.Duration `json:"unhealthy_after_ns,omitempty"`
+	// MarkerTTL is how long NATS is to keep the marker of an expired instance, in whole seconds. Zero means 5 minutes.
+	MarkerTTL time.Duration `json:"marker_ttl_ns,omitempty"`
 	// Retry is how clients repeat what has failed, except over gRPC.
 	Retry Retry `json:"retry,omitzero"`
 	// Etcd holds the options of the clients of etcd.

@@ -11,6 +11,8 @@ type StoreFeatures struct {
 	PastReads    bool `json:"past_reads,omitempty"`
 	// NoProgress keeps subscribers from asking for progress notifications.
 	NoProgress bool `json:"no_progress,omitempty"`
+	// WatchStall is roughly for how long subscribers stop reading, again and again until the load stops. 0: never.
+	WatchStall time.Duration `json:"watch_stall_ns,omitempty"`
 	// DefragmentInterval and TransferInterval are roughly how often an operator calls Defragment and TransferLeader,
 	// until the load stops. 0: never.
 	DefragmentInterval time.Duration `json:"defragment_interval_ns,omitempty"`
@@ -36,6 +38,9 @@ const (
 	RequireLogins Call = "require-logins"
 )
 
+// HeartbeatsPerStoreLease is the length of a lease in a Store, in multiples of Load.BeatInterval.
+const HeartbeatsPerStoreLease = 5
+
 // StoreUser and StorePassword are the login of a Store's clients, on a simulated server that asks for one.
 const StoreUser, StorePassword = "shop", "simulated"
 
@@ -44,7 +49,7 @@ func (f StoreFeatures) problems(l Load) (wrong fieldErrors) {
 	if f != (StoreFeatures{}) && l.Store != Keys && l.Store != Streams {
 		wrong.add(field, "%s is set, but store is %q; it must be %q or %q", field, l.Store, Keys, Streams)
 	}
-	if minimum := min(f.DefragmentInterval, f.TransferInterval, f.RemoveAt, f.LoginsAt); minimum < 0 {
+	if minimum := min(f.WatchStall, f.DefragmentInterval, f.TransferInterval, f.RemoveAt, f.LoginsAt); minimum < 0 {
 		wrong.add(field, "%s has the time %v; its times must be 0 or more", field, minimum)
 	}
 	if f.PastReads && !f.Transactions {

@@ -19,6 +19,8 @@ type Options struct {
 	Timeout time.Duration
 	// Etcd holds the options that only etcd's clients have.
 	Etcd model.EtcdClient
+	// MarkerTTL is model.Load.MarkerTTL. Only NATS's clients have that choice.
+	MarkerTTL time.Duration
 	// WatchesLeader is model.Load.WatchesLeader. Only Consul's clients have that choice.
 	WatchesLeader bool
 	// Access is the client's TLS and login. The error for a rejected login or a missing permission should match

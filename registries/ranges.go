@@ -22,6 +22,9 @@ type Range struct {
 	// Compacts is set if the values make the server take snapshots or drop its history within seconds. Such settings
 	// work only together, so most cases of a search get all of them.
 	Compacts bool `json:"compacts,omitempty"`
+	// Retains is set if the setting makes the server drop its history after a time. The clients of a store compact it
+	// themselves, and must know when, so their cases get no value.
+	Retains bool `json:"-"`
 	// Always is set if every case gets a value, because the default does not suit a search.
 	Always bool `json:"always,omitempty"`
 	// Checks is set if the setting only makes the server check itself. A search draws it even with an operator's file.
@@ -38,6 +41,14 @@ func (r Range) Draw(random *rand.Rand) string {
 		number = min(int(float64(r.Min)*math.Pow(float64(r.Max+1)/float64(r.Min), random.Float64())), r.Max)
 	}
 	return strconv.Itoa(number) + r.Unit
+}
+
+// Least returns the smallest number, or the first of the Values.
+func (r Range) Least() string {
+	if len(r.Values) > 0 {
+		return r.Values[0]
+	}
+	return strconv.Itoa(r.Min) + r.Unit
 }
 
 // DrawLarge is like Draw, but returns a number from the upper half of the range. Timers with such values drift apart,

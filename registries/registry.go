@@ -10,6 +10,7 @@ import (
 
 	"muster/model/run"
 	"muster/registries/access"
+	"muster/registries/store"
 )
 
 // Registry is the driver for one kind of registry.
@@ -78,6 +79,10 @@ type Facts struct {
 	// Traits are those that do not follow from Own and Promises. Without Traits.Shows, a registry with its own protocol
 	// shows neither health nor duplicates, and any other shows what Nacos does.
 	Traits run.Traits
+	// Store, if not nil, says that the adapter is a store.Opener, and what its store offers.
+	Store *store.Features
+	// Triggers are those of the server's known bugs.
+	Triggers []Trigger
 	// Ranges are the settings that a search varies, if the registry is Tunable. Each must suit every version.
 	Ranges []Range
 	// SettingsFile describes the file that the server reads, if the registry is Tunable. It may be nil.
@@ -110,6 +115,9 @@ type Guest struct {
 	Oldest string
 	// Arguments and Environment are added to what Command returns.
 	Arguments, Environment []string
+	// Checksummed is how the paths begin, within the data folder, of the files in which the server detects damage.
+	// Empty means all.
+	Checksummed string
 	// StandIns replace code that simulated machines do not need, to shorten the build. See Reduction in package
 	// sim/guest for their form. A run must name them among its changes.
 	StandIns map[string]string
@@ -128,6 +136,14 @@ type Promises struct {
 	// Lease is the minimum time for which an instance stays listed after its last renewal. Without faults it is gone
 	// within Slack after that. Renewal is the interval between renewals.
 	Lease, Slack, Renewal time.Duration
+	// TakesLeases is set if the registry grants the lease that its clients ask for, instead of Lease.
+	TakesLeases bool
+	// Election is for how long a follower waits for its leader at least, or 0 if that is unknown. Retention is for how
+	// long nodes keep what a lagging node or subscriber needs to catch up, such as old revisions or the markers of
+	// removed instances; 0 means for ever. Neither is judged. A search sizes faults by them.
+	Election, Retention time.Duration
+	// KeepsMarkers is set if its clients follow model.Load.MarkerTTL, which then replaces Retention.
+	KeepsMarkers bool
 	// Preserves is set if nodes stop expiring instances when many stop renewing at once. Slack does not apply then.
 	Preserves bool
 	// Bound is set for node affinity: an instance can be renewed only at the node that registered it. A client that

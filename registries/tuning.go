@@ -67,6 +67,10 @@ type Effect struct {
 	// do then, as in "removes the clients of a lost node".
 	Timer       time.Duration
 	TimerEffect string
+	// Election and Retention, if not zero, replace those of the Promises.
+	Election, Retention time.Duration
+	// Volatile is set if a power cut may lose acknowledged writes.
+	Volatile bool
 	// Settling is for how long a new cluster that serves still behaves unlike an older one. Live runs wait for that.
 	Settling time.Duration
 	// Lease, if not zero, is the lease that clients get, whatever they ask for. UnhealthyAfter, if not zero, is when

@@ -153,8 +153,8 @@ func decodeDocument(path string, d *document.Document, retime func(*Scenario)) (
 					condition, spelling.Hint(condition, known))
 			}
 		}
-		if s.Load.Store != "" {
-			complain("load.store", "only muster find has clients for a store, for its known bugs; remove this field")
+		if s.Load.Store != "" && s.HasDefaults() {
+			complain("load.store", "it has no defaults; remove it, or edit a complete file that muster explore saved")
 		}
 		switch {
 		case inCatalog[s.Name]:

@@ -98,6 +98,7 @@ var limits = map[string]Limit{
 	"objectives.elections":          {Most: 1e9},
 
 	"load.store_features.defragment_interval": interval,
+	"load.store_features.watch_stall":         interval,
 	"load.store_features.transfer_interval":   interval,
 
 	"plan":                             {Most: 50_000},

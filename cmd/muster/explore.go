@@ -58,6 +58,7 @@ func newExploreCommand() *cobra.Command {
 		Args: noArguments,
 		RunE: func(command *cobra.Command, _ []string) error {
 			s.Seed, s.Queue, s.Login = given(command, "seed", &seed), queue.Address, queue.Login
+			s.Spec = s.Spec.ForSearch()
 			s.Stdout, s.Stderr = command.OutOrStdout(), command.ErrOrStderr()
 			s.Verbose = isVerbose(command) || s.ListReached
 			covered, _ := command.Context().Value(coveringKey{}).(covering)
@@ -84,6 +85,8 @@ func newExploreCommand() *cobra.Command {
 	flags.BoolVar(&s.ListReached, "reached", false,
 		"at the end, list the behaviours that were seen, the coverage of each package, and the unreached assertions")
 	flags.StringVar(&s.Reach, "reach", "", "stop at the first run that reaches this `FILE:LINE`, and save that run")
+	flags.BoolVar(&s.Spec.KnownTriggers, "known-triggers", false,
+		"also draw what triggers the server's known bugs, such as the strict disk; test a fix with it")
 	flags.BoolVar(&s.Unguided, "unguided", false, "draw every case at random, as a baseline for measuring guidance")
 	flags.Lookup("unguided").Hidden = true
 	systemFlags(command, &s.Spec, "node-next")

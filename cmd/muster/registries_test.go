@@ -21,7 +21,7 @@ func TestSimulatedEtcd(t *testing.T) {
 	out := t.TempDir()
 	said := withCode(t, exit.OK, "simulate", "leader-isolated", "--registry", "etcd", "--out", out)
 	require.Contains(t, said, ": passed")
-	requireElection(t, filepath.Join(out, "leader-isolated-etcd-3.6.16-seed1"))
+	requireElection(t, filepath.Join(out, "leader-isolated-etcd-3.6.18-seed1"))
 }
 
 // requireElection checks that a run's story has a change of leader, which it learns from the servers' logs.

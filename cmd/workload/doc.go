@@ -38,6 +38,7 @@
 // imports only those after it:
 //
 //	clients   the kinds of client, and how to add one
+//	stores    the clients of a load that uses the server as a store
 //	trial     --trial and --check
 //	cleanup   --clean
 //	worker    what all kinds share: the clock, the choice of a node, retries, and recorded calls

@@ -40,6 +40,7 @@ var layers = [][]string{
 	{"scenarios/explore", "scenarios/shrink", "scenarios/compared", "scenarios/timings", "scenarios/bench", "simtest"},
 	{"internal/command"},
 	{"cmd", "packaging", "internal/tools", "internal/repo"},
+	{"findings/clients"}, // a program, and its released names
 }
 
 // exception is an import of a higher layer that a released name forces.
@@ -57,7 +58,10 @@ var exceptions = []exception{
 		reason: "checker.Tell and checker.Advise are released, and a verdict's reason includes the advice",
 	},
 	{
-		from: []string{"scenarios", "scenarios/foreign", "internal/system", "internal/system/fit"}, to: "checker",
+		from: []string{
+			"scenarios", "scenarios/foreign", "internal/system", "internal/system/fit", "internal/system/storecase",
+		},
+		to: "checker",
 		reason: "released fields of a scenario have the checker's types, a run records its tolerances, and " +
 			"Execution.Input returns the checker's input; but only package runner judges a run",
 		calls: []string{
@@ -93,7 +97,7 @@ var only = map[string][]string{
 	"cmd/registry":       {"model", "nodes"},
 	"cmd/workload":       {"model", "nodes", "registries"},
 	"conformance/player": {"model", "nodes"},
-	"findings/clients":   {"model"},
+	"findings/clients":   {"model", "registries/store", "cmd/workload/standalone"},
 }
 
 // plumbing maps an internal package to the public packages that may import it, whatever the other rules say. They share

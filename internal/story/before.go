@@ -229,6 +229,9 @@ func operatorAction(r model.Record) string {
 		return ""
 	}
 	object := cmp.Or(words.ListOf(r.Names), r.Service.Name, r.Service.Namespace, r.Node)
+	if r.Call == model.Compact && r.Data != nil {
+		object = fmt.Sprint("revision ", r.Data.Revision)
+	}
 	return "asked to " + operatorRequests[r.Call] + " " + object
 }
 

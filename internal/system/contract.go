@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"muster/checker"
+	"muster/internal/system/storecase"
 	"muster/model/run"
 	"muster/registries"
 )
@@ -21,12 +22,27 @@ type Contract struct {
 	Weaknesses *run.Weaknesses
 	Tolerances []string
 	Traits     *run.Traits
+	// Avoided are the triggers of known bugs that searches leave out.
+	Avoided []registries.Trigger
+}
+
+// Avoids reports whether searches leave out a condition.
+func (c Contract) Avoids(condition registries.Condition) bool {
+	return slices.ContainsFunc(c.Avoided, func(t registries.Trigger) bool { return t.Condition == condition })
+}
+
+// triggersOf returns the triggers of the bugs that a version of a registry may have.
+func triggersOf(facts registries.Facts, version string) []registries.Trigger {
+	return slices.DeleteFunc(slices.Clone(facts.Triggers), func(t registries.Trigger) bool {
+		return t.Fixed != nil && t.Fixed(version)
+	})
 }
 
 // Design holds the parts of [registries.Promises] that fitting and searches read. The times are in [Timers].
 type Design struct {
 	Leads, Persistent, Disk, HaltsOnDiskErrors, Linearizable, Agrees bool
 	Preserves, Bound, Sessions, NoWatch, ReplacesLeases              bool
+	TakesLeases, KeepsMarkers                                        bool
 }
 
 // designOf returns the design that a registry declares.
@@ -34,7 +50,7 @@ func designOf(p registries.Promises) Design {
 	return Design{
 		Leads: p.Leads, Persistent: p.Persistent, Disk: p.Disk, HaltsOnDiskErrors: p.HaltsOnDiskErrors,
 		Linearizable: p.Linearizable, Agrees: p.Agrees, Preserves: p.Preserves, Bound: p.Bound, Sessions: p.Sessions,
-		NoWatch: p.NoWatch, ReplacesLeases: p.ReplacesLeases,
+		NoWatch: p.NoWatch, ReplacesLeases: p.ReplacesLeases, TakesLeases: p.TakesLeases, KeepsMarkers: p.KeepsMarkers,
 	}
 }
 
@@ -62,6 +78,9 @@ func promisedBy(facts registries.Facts) []checker.Property {
 func promises(facts registries.Facts, property checker.Property) bool {
 	if slices.Contains(facts.Unpromised, string(property)) {
 		return false
+	}
+	if facts.Store != nil && slices.Contains(storecase.Properties(*facts.Store), property) {
+		return true
 	}
 	switch promises := facts.Promises; property {
 	case checker.OneLeader:

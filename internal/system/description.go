@@ -11,6 +11,7 @@ import (
 	"muster/model"
 	"muster/model/run"
 	"muster/registries"
+	"muster/registries/store"
 	"muster/scenarios"
 )
 
@@ -99,6 +100,9 @@ type Clients struct {
 	Adapter string
 	// Library compares muster's clients with the registry's usual library. It is nil if muster knows of none.
 	Library *registries.Library
+	// Store, if not nil, says that they can use the server as a store. OnlyStore limits a search to such cases.
+	Store     *store.Features
+	OnlyStore bool
 	// Scenario, if not nil, is the only one that the clients can run. Each seed completes it.
 	Scenario *scenarios.Scenario
 	// Case returns that scenario for a seed, but without its faults, for a search.

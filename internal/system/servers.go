@@ -91,6 +91,8 @@ func Registry(driver registries.Registry, version string) Description {
 	if facts.Library == nil && !facts.Own {
 		d.Clients.Library = nacosLibrary()
 	}
+	d.Clients.Store = facts.Store
+	d.Avoided = triggersOf(facts, version)
 	d.Design = designOf(facts.Promises)
 	d.Timers = timersOf(facts)
 	d.Properties = promisedBy(facts)

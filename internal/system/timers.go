@@ -19,7 +19,8 @@ import (
 //     docs/reference/system-files.md.
 //  3. Turn it into a bound or the length of a run in fitBounds, in fit/timers.go. If it replaces a bound that a file
 //     has set, add that to overridden in fit/omitted.go. If it is a promise that reports quote, add it to Promised.
-//  4. If faults must outlast it, add it to Stretch. fit/timescale.go applies that factor.
+//  4. If faults must outlast it, add it to Stretch. fit/timescale.go applies that factor. If faults should end
+//     near it, add it to Deadlines in fit/deadlines.go, and to the timers in scenarios/explore/timed.go.
 //  5. If a setting moves it, add it to registries.Effect, and to anyOf and Bounds in fit/effects.go.
 //
 // Periodic tasks and the timers that a fault starts follow from the settings, so they are in registries.Effect alone.
@@ -31,6 +32,8 @@ type Timers struct {
 	// Sync is how long a write may take to reach all nodes, and Converge how long their lists may take to agree after
 	// a fault.
 	Sync, Converge time.Duration
+	// Election and Retention only size the faults of a search; see registries.Promises. They are 0 if unknown.
+	Election, Retention time.Duration
 	// Startup is how long the nodes need before clients can begin, and StartInterval the time between the first starts
 	// of two nodes. Restart is the usual startup time of a real process.
 	Startup, StartInterval, Restart time.Duration
@@ -48,6 +51,7 @@ func timersOf(declared registries.Facts) Timers {
 	p := declared.Promises
 	return Timers{
 		Lease: p.Lease, Slack: p.Slack, Renewal: p.Renewal, Sync: p.Sync, Converge: p.Converges,
+		Election: p.Election, Retention: p.Retention,
 		Startup: declared.Startup, StartInterval: declared.StartInterval, Restart: declared.Restarts,
 	}
 }

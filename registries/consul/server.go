@@ -12,6 +12,7 @@ import (
 	"muster/model/run"
 	"muster/registries"
 	"muster/registries/fetch"
+	"muster/registries/store"
 )
 
 // Registry is the driver for Consul.
@@ -51,8 +52,16 @@ func (Registry) Facts() registries.Facts {
 			Leads: true, Lease: 15 * time.Second, Slack: 4 * time.Second, Renewal: 5 * time.Second, Bound: true,
 			Persistent: true, Linearizable: true, Agrees: true, Converges: 50 * time.Second,
 			MayOmit: true, MayLag: true, RenewsOnRequest: true,
+			TakesLeases: true, Election: time.Second, Retention: time.Minute, // of a critical service
 		},
-		Ranges: ranges, SettingsFile: file, Library: library,
+		Store: &store.Features{
+			Linearizable: true, Inspects: true, Transactions: true, RemovesFrom: 3,
+			WarmUp: 5 * time.Second, Converge: 50 * time.Second, ObserveInterval: 4 * time.Second,
+		},
+		// An agent renames and removes the files in its folder services without syncing it. After a start, it writes
+		// what it finds there to the catalog, so an earlier registration returns. consul#2240 mentions that.
+		Triggers: []registries.Trigger{{Bug: "consul#agent-files", Condition: registries.StrictDisk}},
+		Ranges:   ranges, SettingsFile: file, Library: library,
 		Traits:     run.Traits{Shows: &run.Shows{Unhealthy: true, Duplicates: run.DuplicatesByNode}},
 		Weaknesses: &run.Weaknesses{Always: []string{"needs-majority", "slow-failover", "goroutine-leak"}},
 	}

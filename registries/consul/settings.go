@@ -93,7 +93,8 @@ func (Registry) Assess(tuning registries.Tuning) (registries.Effect, error) {
 	}
 	r := read(tuning)
 	const slowest, maxSuspicion = 10, 100 // Consul refuses a larger multiplier
-	raft := 7 * time.Second * time.Duration(min(max(r.Number(raftMultiplier, 1), 1), slowest)-1)
+	r.Election = time.Second * time.Duration(min(max(r.Number(raftMultiplier, 1), 1), slowest))
+	raft := 7 * (r.Election - time.Second)
 	probes := 1 + 6*min(r.Number(suspicion, 4), maxSuspicion)
 	gossip := r.Time(probeInterval, 0, time.Second)*time.Duration(probes) - (1+6*4)*time.Second
 	r.Startup = raft

@@ -17,6 +17,7 @@ import (
 	"muster/model/run"
 	"muster/registries"
 	"muster/registries/fetch"
+	"muster/registries/store"
 )
 
 // Registry is the driver for etcd.
@@ -42,7 +43,7 @@ const (
 func (Registry) Facts() registries.Facts {
 	return registries.Facts{
 		Name:     "etcd",
-		Versions: []string{"3.6.16"},
+		Versions: []string{"3.6.18"},
 		Ports:    []int{2379, 2380},
 		Scheme:   "http://",
 		Use:      "export ETCDCTL_ENDPOINTS={nodes}",
@@ -54,13 +55,23 @@ func (Registry) Facts() registries.Facts {
 		Adapter:  "registries/etcd/etcdclient",
 		Guest: &registries.Guest{
 			Module: module, Sibling: apiModule, Oldest: "3.5.0", Hear: parseLog, NodeArguments: staggerElections,
+			Checksummed: "member/wal/",                          // bbolt has no checksums of its data
 			Environment: []string{"ETCD_UNSUPPORTED_ARCH=wasm"}, // required on processors that etcd is not tested on
 		},
 		Promises: registries.Promises{
 			Leads: true, Lease: lease, Slack: 4 * time.Second, Renewal: 5 * time.Second,
 			Persistent: true, Linearizable: true, Agrees: true, RenewsOnRequest: true, ReplacesLeases: true,
+			TakesLeases: true, Election: time.Second,
 		},
-		Ranges: ranges, SettingsFile: file, Library: library,
+		Store: &store.Features{
+			Linearizable: true, Inspects: true, Watches: true, Leases: true, Compacts: true, Transactions: true,
+			PastReads: true, Defragments: true, Transfers: true, RemovesFrom: 3, Checksums: true,
+			// With any higher cost, logins would take most of the CPU time.
+			LoginArguments: []string{"--bcrypt-cost", "4"}, EnablesLogins: true,
+			WarmUp: 3 * time.Second, Converge: 25 * time.Second, ObserveInterval: 2 * time.Second,
+		},
+		Triggers: triggers,
+		Ranges:   ranges, SettingsFile: file, Library: library,
 		Weaknesses: &run.Weaknesses{Always: []string{"needs-majority", "paused-leader", "goroutine-leak"}},
 	}
 }
@@ -98,11 +109,16 @@ func staggerElections(version string, self int) []string {
 
 // before36 reports whether a version or a checkout is known to be older than 3.6.
 func before36(version string) bool {
-	tag := checkout.Tag(version)
-	if checkout.Is(version) {
-		tag = checkout.Required(version, apiModule)
-	}
+	tag := tagOf(version)
 	return semver.IsValid(tag) && semver.Compare(semver.MajorMinor(tag), "v3.6") < 0
+}
+
+// tagOf returns the release of a version or a checkout. The result is no valid version if that is unknown.
+func tagOf(version string) string {
+	if checkout.Is(version) {
+		return checkout.Required(version, apiModule)
+	}
+	return checkout.Tag(version)
 }
 
 // Ask queries the node's status.

@@ -51,7 +51,7 @@ var ranges = []registries.Range{
 	{Setting: "election-timeout", Min: 1000, Max: 1600},
 	{Setting: "snapshot-count", Min: 8, Max: 60, Compacts: true},
 	{Setting: catchUp, Min: 1, Max: 10, Compacts: true},
-	{Setting: "auto-compaction-retention", Min: 2, Max: 10, Unit: "s", Compacts: true},
+	{Setting: "auto-compaction-retention", Min: 2, Max: 10, Unit: "s", Compacts: true, Retains: true},
 	{Setting: "max-snapshots", Min: 1, Max: 5},
 	{Setting: "backend-batch-limit", Min: 1, Max: 100},
 	{Setting: "backend-batch-interval", Min: 20, Max: 1000, Unit: "ms"},
@@ -90,6 +90,8 @@ func (registry Registry) Assess(tuning registries.Tuning) (registries.Effect, er
 	}
 	r.Changes = changes(tuning, r)
 	election := r.Time("election-timeout", time.Millisecond, time.Second)
+	r.Election = election
+	r.Retention = retention(r.Values)
 	r.Slack = max(0, election-time.Second)
 	r.Recovery, r.Startup = 4*r.Slack, 4*r.Slack
 	tick := max(r.Time("heartbeat-interval", time.Millisecond, 100*time.Millisecond), time.Millisecond)
@@ -99,6 +101,19 @@ func (registry Registry) Assess(tuning registries.Tuning) (registries.Effect, er
 		r.Lease = shortest
 	}
 	return r.Result()
+}
+
+// retention returns for how long the server keeps its history, or 0 if that is not a time. A bare number is hours.
+func retention(values map[string]string) time.Duration {
+	if values["auto-compaction-mode"] == "revision" {
+		return 0
+	}
+	text := values["auto-compaction-retention"]
+	kept, err := time.ParseDuration(text)
+	if err != nil {
+		kept, _ = time.ParseDuration(text + "h") // the server reports an invalid value
+	}
+	return max(kept, 0)
 }
 
 // changes returns what muster changes, apart from the variables of simulated machines.

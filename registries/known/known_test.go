@@ -13,7 +13,7 @@ import (
 
 func TestFindResolvesVersions(t *testing.T) {
 	for text, want := range map[string]string{
-		"etcd": "3.6.16", "etcd@3.6": "3.6.16", "etcd@v3.6": "3.6.16", "etcd@3.5.7": "3.5.7", "ETCD@v3.5.7": "3.5.7",
+		"etcd": "3.6.18", "etcd@3.6": "3.6.18", "etcd@v3.6": "3.6.18", "etcd@3.5.7": "3.5.7", "ETCD@v3.5.7": "3.5.7",
 		"etcd@3.6.1": "3.6.1", "nats@2.12.3": "2.12.3", "nats@2.12.0-RC.1": "2.12.0-RC.1",
 	} {
 		_, version, err := known.Find(text)

@@ -154,7 +154,39 @@ func TestEffectsOfSettings(t *testing.T) {
 		c.effect.Applied, c.effect.Ignored = c.tuning, settings{}
 		got.Given, got.Changes = nil, nil                 // TestNoSettingIsHidden has them
 		got.Period, got.Timer, got.TimerEffect = 0, 0, "" // TestTimersFollowTheSettings has them
+		got.Election = 0                                  // TestDeadlinesFollowTheSettings has it
 		assert.Equal(t, c.effect, got, "%s %v", c.registry, c.tuning)
+	}
+}
+
+func TestDeadlinesFollowTheSettings(t *testing.T) {
+	const s = time.Second
+	type tuning = registries.Tuning
+	type effect = registries.Effect
+	for _, c := range []struct {
+		registry string
+		tuning   tuning
+		effect   effect
+	}{
+		{"etcd", tuning{}, effect{Election: s}},
+		{"etcd", tuning{Settings: settings{"election-timeout": "5000", "auto-compaction-retention": "10s"}},
+			effect{Election: 5 * s, Retention: 10 * s}},
+		{"etcd", tuning{Settings: settings{"auto-compaction-retention": "1"}},
+			effect{Election: s, Retention: time.Hour}},
+		{"etcd", tuning{Settings: settings{"auto-compaction-retention": "1", "auto-compaction-mode": "revision"}},
+			effect{Election: s}},
+		{"consul", tuning{ServerDefaults: true}, effect{Election: 5 * s}},
+		{"nats", tuning{}, effect{}},
+		{"nats", tuning{ServerDefaults: true}, effect{Volatile: true}},
+		{"nats", tuning{Settings: settings{"jetstream.sync_interval": "10s"}}, effect{Volatile: true}},
+		{"nats", tuning{ServerDefaults: true, Settings: settings{"jetstream.sync_interval": "always"}}, effect{}},
+	} {
+		registry, _, err := known.Find(c.registry)
+		require.NoError(t, err)
+		got, err := registries.Assess(registry, c.tuning)
+		require.NoError(t, err)
+		assert.Equal(t, c.effect, effect{Election: got.Election, Retention: got.Retention, Volatile: got.Volatile},
+			"%s %v", c.registry, c.tuning)
 	}
 }
 

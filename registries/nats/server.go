@@ -12,9 +12,11 @@ import (
 	"strings"
 	"time"
 
+	"muster/model"
 	"muster/model/run"
 	"muster/registries"
 	"muster/registries/fetch"
+	"muster/registries/store"
 )
 
 // Registry is the driver for nats-server. The zero value has the setting SyncAlways.
@@ -40,6 +42,10 @@ const (
 	Bucket = "muster"
 	Stream = "KV_" + Bucket
 )
+
+// MarkerTTL is how long the bucket keeps the marker of an expired key, unless the clients choose. A watcher that is
+// away for longer misses the expiry.
+const MarkerTTL = 5 * time.Minute
 
 // Indexes into Facts.Ports.
 const (
@@ -71,8 +77,16 @@ func (Registry) Facts() registries.Facts {
 		Promises: registries.Promises{
 			Leads: true, Lease: 15 * time.Second, Slack: 4 * time.Second, Renewal: 5 * time.Second,
 			Persistent: true, Agrees: true, RenewsOnRequest: true, HaltsOnDiskErrors: true,
+			TakesLeases: true, Election: 4 * time.Second, Retention: MarkerTTL, KeepsMarkers: true,
 		},
-		Ranges: ranges, SettingsFile: file, Library: library,
+		Store: &store.Features{
+			Kinds: []model.Store{model.Streams, model.Keys}, Transactions: true, Transfers: true, Checksums: true,
+			RemovesFrom:    4, // a stream has three replicas, and needs another server in place of a removed one
+			LoginArguments: []string{"--user", model.StoreUser, "--pass", model.StorePassword},
+			WarmUp:         7 * time.Second, Converge: time.Minute, ObserveInterval: 6 * time.Second,
+		},
+		Triggers: triggers,
+		Ranges:   ranges, SettingsFile: file, Library: library,
 		Traits: run.Traits{ReadsAnyReplica: true},
 		Weaknesses: &run.Weaknesses{Always: []string{
 			"needs-majority", "slow-failover", "failed-disk-call", "goroutine-leak",

@@ -52,6 +52,8 @@ func (r Registry) Assess(tuning registries.Tuning) (registries.Effect, error) {
 		Name: "the bucket's subject_delete_marker_ttl", Value: "on", Default: "off", Notable: tuning.ServerDefaults,
 		Why: "muster's keys have their own TTLs; in a bucket without markers, watchers do not see a key expire",
 	})
+	synced := cmp.Or(reading.Values["jetstream.sync_interval"], r.ownSettings(tuning))
+	reading.Volatile = !strings.HasSuffix(synced, "always")
 	reading.Period = routePings(reading)
 	unanswered := reading.Number("cluster.ping_max", reading.Number("ping_max", 2))
 	reading.Timer = reading.Period * time.Duration(1+min(max(unanswered, 0), 1000))
@@ -74,11 +76,16 @@ func routePings(reading *manual.Reading) time.Duration {
 	return min(interval, longest)
 }
 
+// ownSettings returns what the driver puts into the block jetstream.
+func (r Registry) ownSettings(tuning registries.Tuning) string {
+	if r.custom || tuning.ServerDefaults {
+		return r.settings
+	}
+	return SyncAlways
+}
+
 // configuration returns the text of the configuration file, in which the setting a.b is the key b of the block a.
 func (r Registry) configuration(tuning registries.Tuning) string {
-	if !r.custom && !tuning.ServerDefaults {
-		r.settings = SyncAlways
-	}
 	values := map[string]string{}
 	for name, value := range tuning.Settings {
 		if !literal.MatchString(value) && !manual.Bracketed(value) {
@@ -86,7 +93,7 @@ func (r Registry) configuration(tuning registries.Tuning) string {
 		}
 		values[known.Folded(name)] = value
 	}
-	return "jetstream { " + r.settings + block(values, "jetstream.") + " }" + block(values, "") + "\n"
+	return "jetstream { " + r.ownSettings(tuning) + block(values, "jetstream.") + " }" + block(values, "") + "\n"
 }
 
 // block takes the settings with a prefix out of values, and returns them with a line for each key. A later key wins.

@@ -84,7 +84,7 @@ func (g *Generator) search() *Search {
 // cheap returns a case without faults. It prefers cheap ones, because a comparison may repeat a case twenty times.
 func (g *Generator) cheap(random *rand.Rand) Case {
 	c, other := g.space.draw(random), g.space.draw(random)
-	if other.cost() < c.cost() {
+	if other.replaces(c) {
 		return other
 	}
 	return c

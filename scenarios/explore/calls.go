@@ -22,7 +22,7 @@ var surveyFaults = []run.Kind{run.KindIsolate, run.KindIsolate, run.KindIsolate,
 
 // drawSurvey returns a survey without faults, or false if the space has none.
 func (s Space) drawSurvey(random *rand.Rand) (Case, bool) {
-	if s.Hunt != nil || !s.system().Design.Persistent || s.Preempting == scenarios.PreemptAll {
+	if s.onlyStore() || !s.system().Design.Persistent || s.Preempting == scenarios.PreemptAll {
 		return Case{}, false
 	}
 	c := s.frame(random)

@@ -14,6 +14,7 @@ import (
 	"muster/internal/system"
 	"muster/internal/system/fit"
 	"muster/model"
+	"muster/model/run"
 	"muster/registries"
 	"muster/scenarios"
 )
@@ -47,6 +48,8 @@ type Space struct {
 	lacks []string
 	// otherNode is set by Open if the nodes do not run muster's own program.
 	otherNode bool
+	// shortLog is set while a special case is drawn whose nodes take snapshots as often as their ranges allow.
+	shortLog bool
 	// unfitted is set while a special case is drawn that is fitted to the Registry later, together with its plan.
 	unfitted bool
 }
@@ -113,6 +116,7 @@ const (
 	subscriptions = "subscriptions"
 	sharing       = "shared services"
 	largeValues   = "large values"
+	singleNode    = "clusters of one node"
 	diskErrors    = "recovery from failed disk calls"
 )
 
@@ -128,10 +132,10 @@ func (s Space) has(needs ...string) bool {
 
 func (s Space) offers(need string) bool {
 	if d := s.system(); d.Server.Is(system.AnyRegistry) {
-		return declares(d.Design, need)
+		return s.declares(d, need)
 	}
 	switch need {
-	case basicCalls:
+	case basicCalls, singleNode:
 		return false
 	case largeValues:
 		return s.offers(extremeValues)
@@ -147,9 +151,21 @@ func (s Space) offers(need string) bool {
 	return !slices.Contains(s.lacks, need)
 }
 
-// declares reports whether a registry's design covers a need.
-func declares(design system.Design, need string) bool {
+// declares reports whether a registry's description covers a need.
+func (s Space) declares(d system.Description, need string) bool {
+	design := d.Design
 	switch need {
+	case etcdLibrary:
+		return design.ReplacesLeases
+	case chosenLeases:
+		return design.TakesLeases
+	case markers:
+		return design.KeepsMarkers
+	case readModes:
+		return design.Linearizable && !d.Can.SpeakNacos && !slices.Contains(s.Ignored, checker.Linearizable)
+	case presets:
+		effect, _ := d.Server.Settings.Assess(registries.Tuning{Simulated: true}) // an error shows in every run
+		return s.Configure == nil && slices.ContainsFunc(effect.Changes, func(c run.Change) bool { return c.Optional })
 	case persistence:
 		return design.Persistent
 	case diskErrors:
@@ -157,7 +173,7 @@ func declares(design system.Design, need string) bool {
 	case subscriptions:
 		return !design.NoWatch
 	}
-	return need == sharing || need == largeValues || need == basicCalls
+	return need == sharing || need == largeValues || need == basicCalls || need == singleNode
 }
 
 // Case describes one run of a search.
@@ -176,6 +192,8 @@ type Case struct {
 	Background scenarios.Plan `json:"background,omitempty"`
 	// Resets is set if the connections between nodes are reset during cuts; see withResets.
 	Resets bool `json:"resets,omitempty"`
+	// Volatile is set if the drawn settings promise nothing in a power cut, so the case has none.
+	Volatile bool `json:"volatile,omitempty"`
 	// Survey is set if the run lists its call sites; see drawSurvey.
 	Survey bool `json:"survey,omitempty"`
 	// Fuzz is set if the clients only send generated requests; see drawFuzz and drawModeled.
@@ -184,7 +202,7 @@ type Case struct {
 	Runbook bool `json:"runbook,omitempty"`
 	// Special names the kind of special case that this is, or is varied from. It is empty for an ordinary case.
 	Special string `json:"special,omitempty"`
-	// Hunt says when faults may occur and of which kinds, for a case of Space.Hunt. It is nil for other cases.
+	// Hunt says when faults may occur and of which kinds, for a case of a store. It is nil for other cases.
 	Hunt *scenarios.Draw `json:"hunt,omitempty"`
 	// Aim describes which fault was aimed at which moment, and Target is that moment's label. Both are empty if no
 	// fault was aimed.
@@ -211,11 +229,16 @@ const (
 
 // draw returns a case without faults. It draws again if the case has nothing to judge, or does not fit the registry.
 func (s Space) draw(random *rand.Rand) Case {
-	if s.Hunt != nil {
-		return s.drawHunted(random)
-	}
 	for { // Validate makes sure that some clients have something to judge
-		if c, valid := s.withClients(s.frame(random), pick.One(random, mixes...), random); valid {
+		if s.onlyStore() {
+			if c, valid := s.drawStore(random); valid {
+				return c
+			}
+			continue
+		}
+		c := s.frame(random)
+		s.maybeOneNode(&c, random)
+		if c, valid := s.withClients(c, pick.One(random, mixes...), random); valid {
 			return c
 		}
 	}
@@ -238,6 +261,11 @@ func (s Space) withClients(c Case, mix mix, random *rand.Rand) (Case, bool) {
 		s.maybeUse(&c, u, mix, random)
 		// A usage may add clients, which must switch to gRPC before the next usage looks at their protocol.
 		s.useProtocol(&c, random)
+	}
+	if s.has(basicCalls) {
+		for _, u := range choices {
+			s.maybeUse(&c, u, mix, random)
+		}
 	}
 	valid := (c.writes() || c.provides()) && s.complete(&c, random)
 	return c, valid
@@ -284,11 +312,15 @@ func (s Space) complete(c *Case, random *rand.Rand) bool {
 // fit is complete for a case that has its times.
 func (s Space) fit(c *Case, random *rand.Rand) bool {
 	d := s.system()
-	c.Scenario.Cluster.Disk = scenarios.DiskOf(c.Seed)
+	c.Scenario.Cluster.Disk = s.diskOf(c)
 	isRegistry := d.Server.Is(system.AnyRegistry)
 	// A sync of all names at the start would hide that a node omits the sync of a folder.
 	c.Scenario.Cluster.UnsyncedStart = !isRegistry
-	c.load().Etcd.NewLeases = d.Design.ReplacesLeases && c.provides() && random.IntN(2) == 0
+	if c.Scenario.Cluster.Defaults == scenarios.ServerDefaults {
+		effect, _ := fit.Assess(d, c.Scenario) // drawSettings reports the error
+		c.Volatile = effect.Volatile
+		d.Timers.Startup += effect.Startup
+	}
 	if isRegistry {
 		scale := fit.ScaleFor(d, c.Scenario)
 		c.Until = scale.At(c.Until)
@@ -306,6 +338,7 @@ func (s Space) fit(c *Case, random *rand.Rand) bool {
 		return false // the values do not go together
 	}
 	s.ignore(c)
+	c.dropUnpromised()
 	c.callRoll()
 	if slices.Contains(s.Ignored, checker.Linearizable) { // Durable relies on such reads, too
 		c.Scenario.Load.ReadModes = []model.ReadMode{model.ReadLocal}
@@ -524,6 +557,13 @@ func (c *Case) cost() float64 {
 	}
 	idle := nodes * (1 + services/load.ObserveInterval.Seconds())
 	return idle*c.Scenario.Lasts.Seconds() + c.rate()*(load.Stop-load.WarmUp-load.Variety.QuietFor).Seconds()*nodes/2
+}
+
+// replaces reports whether a case is preferred to another for its cost. Single nodes and stores would crowd out the
+// rest, so their share stays as drawn.
+func (c *Case) replaces(other Case) bool {
+	isSimilar := c.isCluster() && other.isCluster() && other.Hunt == nil
+	return isSimilar && c.cost() < other.cost()
 }
 
 // seconds draws whole seconds, both ends included.

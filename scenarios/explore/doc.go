@@ -1,10 +1,11 @@
 // Package explore searches for runs in which a registry breaks a guarantee.
 //
 // It plans and runs the rounds of package search, for scenarios. A round either runs a new case or varies
-// one from the corpus (guide.go, run.go). A new case has a drawn load (case.go, usage.go, hunt.go), drawn settings
-// (settings.go), and faults (plan.go, background.go, preemption.go) that are chosen for what they have not tried
-// (worth.go). A variation replays a case up to a moment, forks the world, and injects a fault there (aims.go). A case
-// enters the corpus if its run reached a new feature (features.go, coverage.go, corpus.go).
+// one from the corpus (guide.go, run.go). A new case has a drawn load (case.go, usage.go, choices.go, store.go), drawn
+// settings (settings.go), and faults (plan.go, background.go, preemption.go) that are chosen for what they have not
+// tried (worth.go). Some cases are special (special.go), and none has the trigger of a known bug (avoid.go). A
+// variation replays a case up to a moment, forks the world, and injects a fault there (aims.go). A case enters the
+// corpus if its run reached a new feature (features.go, coverage.go, corpus.go).
 //
 // A case is an ordinary scenario and a seed. It needs no triggers: runs repeat exactly, so the time of an event in one
 // run is its time in every run with the same beginning.
@@ -17,8 +18,8 @@
 //     concurrent health checks, which no case reaches. A node's file of members is always readable and complete.
 //   - Faults are aimed only at the call sites that persistent writes and their recovery reach, and not at those of a
 //     node's first start.
-//   - Upgrades and failing resolvers occur only in the catalog. Only a hunt that lists bit-rot draws that.
-//   - Nodes are preempted, but clients are not. A hunt's clients do not act in lockstep.
+//   - Upgrades and failing resolvers occur only in the catalog. Only the cases of a store have bit rot.
+//   - Nodes are preempted, but clients are not. A store's clients do not act in lockstep.
 //   - A node that has just resumed need not answer. A program that hangs in its shutdown is killed at its restart, and
 //     only the trace shows that.
 package explore

@@ -64,7 +64,7 @@ func (domain) CheckEntry(e Entry) error {
 
 // validate returns an error for a case that a search could not vary.
 func (c *Case) validate() error {
-	s, fewest := c.Scenario, 3
+	s := c.Scenario
 	if c.Special == applicationCase { // it is never varied
 		return s.Validate()
 	}
@@ -72,15 +72,14 @@ func (c *Case) validate() error {
 		if err := c.validateHunt(); err != nil {
 			return err
 		}
-		fewest = 1
 	}
 	latest := c.startup() + c.stretched(10*time.Minute)
 	switch {
 	case c.Until <= c.from() || c.Until >= min(s.Lasts, latest):
 		return fmt.Errorf("faults end at %v, but must end after %v, within the run and before %v",
 			c.Until, c.from(), latest)
-	case s.Cluster.Nodes < fewest || s.Cluster.Nodes > 5:
-		return fmt.Errorf("nodes must be %d to 5, got %d", fewest, s.Cluster.Nodes)
+	case s.Cluster.Nodes < 1 || s.Cluster.Nodes > 5:
+		return fmt.Errorf("nodes must be 1 to 5, got %d", s.Cluster.Nodes)
 	case s.Load.ObserveInterval <= 0 && !c.Fuzz || s.Load.Stop <= s.Load.WarmUp:
 		return errors.New("the load must have observers and a stop time")
 	}

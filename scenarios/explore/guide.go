@@ -89,7 +89,7 @@ func (s *Search) ordinary(number int, random *rand.Rand) round {
 			return varied
 		}
 	case random.IntN(3) > 0: // the rest stay as drawn, because some bugs need few faults and a long calm after them
-		if other := s.fresh(random); c.Hunt == nil && other.cost() < c.cost() {
+		if other := s.fresh(random); other.replaces(c) {
 			c = other
 		}
 		c = s.improve(c, random)

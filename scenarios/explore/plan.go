@@ -12,7 +12,8 @@ import (
 
 // planner draws the rest of a case's plan.
 type planner struct {
-	of Case
+	space Space
+	of    Case
 	scenarios.Planner
 	// preemption holds the case's steps that the Planner does not see.
 	preemption scenarios.Plan
@@ -31,6 +32,8 @@ func (s Space) planner(c Case, roles []scenarios.Role, random *rand.Rand) *plann
 		switch {
 		case kind == run.KindBitRot:
 			return false // a node may silently lose its last record, or never start again
+		case !c.isCluster() && needsPeers(kind):
+			return false
 		case kind.Family() == run.MembershipFamily && c.Standing != nil && !c.Single:
 			return false // the standing fault would be left out
 		case kind.Family() == run.ClockFamily && c.logsIn():
@@ -59,12 +62,20 @@ func (s Space) planner(c Case, roles []scenarios.Role, random *rand.Rand) *plann
 	if c.Survey {
 		kinds = surveyFaults
 	}
+	if !c.isCluster() {
+		roles = []scenarios.Role{scenarios.Any}
+	}
 	preemption, _ := c.Scenario.Plan.SplitPreemption()
-	return &planner{c, scenarios.Planner{
+	return &planner{s, c, scenarios.Planner{
 		Random: random, Intensity: intensity, Kinds: kinds, Roles: roles,
 		Nodes: c.Scenario.Cluster.Nodes, Until: c.Until, SlowTimers: c.slow(), Ports: ports, Plan: c.foreground(),
 		Bursts: c.slow() && random.IntN(5) < 3, CutsClients: d.Server.Is(system.AnyNode), Stretch: c.Stretch,
 	}, preemption}
+}
+
+// needsPeers reports whether a kind of fault is drawn only between nodes.
+func needsPeers(kind run.Kind) bool {
+	return scenarios.ClassOf(kind) == "cut" || kind == run.KindSlowLink || kind == run.KindReset
 }
 
 // finish completes the plan starting at from, and returns the case. It has a spare node only if the plan starts one.
@@ -74,7 +85,7 @@ func (p *planner) finish(from time.Duration) Case {
 		p.injectSingle(from)
 		from = c.Until
 	}
-	plan := c.withStanding(c.withBackground(c.withResets(p.Finish(from))))
+	plan := p.space.spare(&c, c.withStanding(c.withBackground(c.withResets(p.Finish(from)))))
 	c.Scenario.Plan, c.Scenario.Cluster.Spares = plan.With(p.preemption), 0
 	if slices.ContainsFunc(c.Scenario.Plan, func(s scenarios.Step) bool {
 		return s.Fault.Kind == run.KindAddNode || s.Fault.Kind == run.KindReplaceNode

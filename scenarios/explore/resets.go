@@ -18,23 +18,32 @@ func (c *Case) withResets(plan scenarios.Plan) scenarios.Plan {
 		return plan
 	}
 	var with scenarios.Plan
-	reset := func(at time.Duration) {
-		for node := 1; node < c.Scenario.Cluster.Nodes; node++ {
-			one, others := scenarios.Side(scenarios.Node(node)), scenarios.Side(scenarios.Others)
-			with = append(with, scenarios.At(at, scenarios.ResetConnections(one, others)))
-		}
-	}
 	for i, step := range plan {
 		previous := plan[max(i-1, 0)]
 		if previous.Fault.Kind == run.KindCut && previous.At+resetAfter < step.At {
-			reset(previous.At + resetAfter)
+			with = append(with, c.resets(previous.At+resetAfter)...)
 		}
-		if step.Fault.Kind == run.KindHeal && (previous.Fault.Kind != run.KindReset || previous.At < step.At) {
-			reset(step.At)
+		if step.Fault.Kind == run.KindHeal && !followsReset(plan, i) {
+			with = append(with, c.resets(step.At)...)
 		}
 		with = append(with, step)
 	}
 	return with
+}
+
+// resets returns the steps that reset all connections between nodes.
+func (c *Case) resets(at time.Duration) (steps scenarios.Plan) {
+	for node := 1; node < c.Scenario.Cluster.Nodes; node++ {
+		reset := scenarios.ResetConnections(scenarios.Side(scenarios.Node(node)), scenarios.Side(scenarios.Others))
+		steps = append(steps, scenarios.At(at, reset))
+	}
+	return steps
+}
+
+// followsReset reports whether a plan's step comes at the same time as a reset just before it.
+func followsReset(plan scenarios.Plan, step int) bool {
+	previous := plan[max(step-1, 0)]
+	return previous.Fault.Kind == run.KindReset && previous.At == plan[step].At
 }
 
 // withCuts adds one-way cuts to the kinds of faults of a case with resets. They let a request pass, but not its answer.

@@ -30,7 +30,7 @@ func (s Space) drawSettings(c *Case, random *rand.Rand) error {
 		return c.configure(s.Configure)
 	}
 	if len(ranges) == 0 {
-		return nil
+		return s.fitToDrawn(c)
 	}
 	// As with usages, few settings hide nothing of each other, and some bugs need many.
 	share, settings := pick.One(random, 0, 0.15, 0.4, 0.8), map[string]string{}
@@ -41,6 +41,13 @@ func (s Space) drawSettings(c *Case, random *rand.Rand) error {
 	compacts := s.system().Server.Is(system.AnyRegistry) && random.IntN(3) > 0
 	for _, r := range ranges {
 		drawn := random.Float64() < share || r.Always || r.Compacts && compacts
+		if r.Retains && c.Hunt != nil {
+			continue
+		}
+		if s.shortLog && r.Compacts {
+			settings[r.Setting] = r.Least()
+			continue
+		}
 		if !drawn || c.variety().Ballast && r.Setting == limitsFlag[len("--"):] {
 			continue // the ballast would take a message for each instance
 		}
@@ -54,10 +61,18 @@ func (s Space) drawSettings(c *Case, random *rand.Rand) error {
 			}
 		}
 	}
-	if len(settings) == 0 {
+	if len(settings) > 0 {
+		c.Scenario.Cluster.Settings = settings
+	}
+	return s.fitToDrawn(c)
+}
+
+// fitToDrawn moves the bounds that follow from a case's settings, and lengthens the run.
+func (s Space) fitToDrawn(c *Case) error {
+	cluster := c.Scenario.Cluster
+	if len(cluster.Settings) == 0 && cluster.Defaults == "" {
 		return nil
 	}
-	c.Scenario.Cluster.Settings = settings
 	return fit.ToSettings(s.system(), &c.Scenario, c.waitLonger)
 }
 

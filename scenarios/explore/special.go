@@ -41,12 +41,32 @@ var specials = []specialKind{
 	{"drift", ofSpace(Space.drawDrift)},
 }
 
+// fittedSpecials are the kinds that only a registry has. They fit their cases themselves, because their plans depend
+// on the result.
+var fittedSpecials = []specialKind{
+	{"store", (*Search).storeWithFaults},
+	{"store burst", (*Search).drawStoreBurst},
+	{"store timer", (*Search).drawTimedStore},
+	{"store catch-up", (*Search).drawStoreCatchUp},
+	{"catch-up", (*Search).drawCatchUp},
+	{"burst", (*Search).drawBurst},
+	{"lease timer", drawTimed(lease)},
+	{"election timer", drawTimed(election, election, elections)},
+	{"retention timer", drawTimed(retention, expiredRetention, expiredRetention)},
+}
+
 // registrySpecials names the kinds that a Space.Registry gets, in their order. The others need Nacos's API, except
 // for the crowd. That costs a released server as much as ten other cases, so it takes one turn in crowdEvery.
 var registrySpecials = []string{
-	"split", "restart", "contest", "crash loop", "whole API", "wear", "split", "backlog", "restart", "wear",
-	"crash loop", "whole API", "long outage", "drift",
+	"store burst", "split", "lease timer", "store catch-up", "restart", "burst", "store timer", "catch-up",
+	"store", "retention timer", "store burst", "crash loop", "lease timer", "store catch-up", "election timer",
+	"whole API", "store", "backlog", "store timer", "catch-up", "store burst", "wear", "lease timer", "store catch-up",
+	"burst", "split", "store", "retention timer", "restart", "store burst", "catch-up", "long outage", "store timer",
+	"crash loop", "lease timer", "contest", "drift",
 }
+
+// storeSpecials are those of a search that uses its registry only as a store. Its ordinary cases have random faults.
+var storeSpecials = []string{"store burst", "store timer", "store catch-up"}
 
 const crowdEvery = 60
 
@@ -68,6 +88,8 @@ func (s *Search) special(number int, random *rand.Rand) Case {
 	switch {
 	case !s.options.Space.system().Server.Is(system.AnyRegistry):
 		return s.specialOf(specials[number%len(specials)], random)
+	case s.options.Space.onlyStore():
+		return s.specialNamed(storeSpecials[number%len(storeSpecials)], random)
 	case number%crowdEvery == crowdEvery-1:
 		return s.specialNamed("crowd", random)
 	}
@@ -79,6 +101,14 @@ func (s *Search) specialNamed(name string, random *rand.Rand) Case {
 	for _, kind := range specials {
 		if kind.name == name {
 			return s.specialOf(kind, random)
+		}
+	}
+	for _, kind := range fittedSpecials {
+		if kind.name != name {
+			continue
+		}
+		if c, possible := kind.draw(s, random); possible {
+			return s.named(c, name)
 		}
 	}
 	return s.fresh(random)
@@ -97,7 +127,13 @@ func (s *Search) specialOf(kind specialKind, random *rand.Rand) Case {
 	if !possible {
 		return s.fresh(random)
 	}
-	c.Special = kind.name
+	return s.named(c, kind.name)
+}
+
+// named completes a fitted special case of a kind.
+func (s *Search) named(c Case, kind string) Case {
+	c.Special = kind
+	c.Scenario.Plan = s.options.Space.spare(&c, c.Scenario.Plan)
 	return c
 }
 

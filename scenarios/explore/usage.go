@@ -85,12 +85,14 @@ var usages = []usage{
 	{name: "long faults", percent: 42, add: longFaults, in: (*Case).slow},
 	{name: "single fault", percent: 45, fits: (*Case).slow, add: singleFault,
 		in: func(c *Case) bool { return c.Single }},
-	{name: "more nodes", percent: 15, add: moreNodes, in: func(c *Case) bool { return c.Scenario.Cluster.Nodes > 3 }},
+	{name: "more nodes", percent: 15, fits: (*Case).isCluster, add: moreNodes,
+		in: func(c *Case) bool { return c.Scenario.Cluster.Nodes > 3 }},
 	{name: "nacos1", percent: 18, needs: []string{profileFlag, anyProfile}, add: nacos1, in: (*Case).nacos1},
-	{name: "standing fault", percent: 100 / standingEvery, add: (*Case).drawStanding,
+	{name: "standing fault", percent: 100 / standingEvery, fits: (*Case).isCluster, add: (*Case).drawStanding,
 		in: func(c *Case) bool { return c.Standing != nil }},
-	{name: "lost answers", percent: 30, add: func(c *Case, _ *rand.Rand) { c.Resets = true },
-		in: func(c *Case) bool { return c.Resets }},
+	{name: "lost answers", percent: 30, fits: (*Case).isCluster,
+		add: func(c *Case, _ *rand.Rand) { c.Resets = true },
+		in:  func(c *Case) bool { return c.Resets }},
 
 	{name: "writers", percent: 33, mixes: true, needs: []string{persistence}, add: writers,
 		in: func(c *Case) bool { return c.load().PersistentClients > 0 }},
@@ -234,15 +236,18 @@ func probe(kind model.Probe, percent int, fits func(*Case) bool, needs ...string
 	}
 }
 
-// uses returns the names of the case's usages, in a fixed order. A hunt's case has one, for its store and cluster.
+// uses returns the names of the case's usages, in a fixed order. That of a store has one, for its kind and its cluster.
 func (c *Case) uses() (names []string) {
 	if c.Hunt != nil {
 		return []string{c.huntedUsage()}
 	}
-	for _, u := range usages {
+	for _, u := range slices.Concat(usages, choices) {
 		if u.in(c) {
 			names = append(names, u.name)
 		}
+	}
+	if !c.isCluster() {
+		names = append(names, "one node")
 	}
 	return names
 }

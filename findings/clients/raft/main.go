@@ -10,12 +10,13 @@ import (
 	"net/http"
 	"net/url"
 
-	"muster/findings/clients"
+	"muster/cmd/workload/standalone"
 	"muster/model"
 	"muster/model/kv"
+	"muster/registries/store"
 )
 
-func main() { clients.Main(connect) }
+func main() { standalone.Main(connect) }
 
 // client tries the servers in turn, like a load balancer, until one accepts the request.
 type client struct {
@@ -30,7 +31,7 @@ type reply struct {
 	Node string
 }
 
-func connect(_ string, urls []string, _ model.Load) (clients.Client, error) {
+func connect(_ string, urls []string, _ model.Load) (store.Client, error) {
 	return &client{http: http.Client{Transport: &http.Transport{}}, urls: urls}, nil
 }
 
@@ -60,7 +61,7 @@ func (c *client) Inspect(ctx context.Context, _ string) (kv.Data, error) {
 }
 
 // Operate names the member by its host, which is its ID.
-func (c *client) Operate(ctx context.Context, call model.Call, _ string, member clients.Member) error {
+func (c *client) Operate(ctx context.Context, call model.Call, _ string, member store.Member) error {
 	address, err := url.Parse(member.URL)
 	if err == nil {
 		_, _, err = c.post(ctx, call, kv.Data{Key: address.Hostname()})
@@ -87,9 +88,9 @@ func (c *client) post(ctx context.Context, call model.Call, asked kv.Data) (answ
 	case response.StatusCode == http.StatusOK:
 		err = json.Unmarshal(body, &answer)
 	case response.StatusCode == http.StatusConflict:
-		err = clients.ErrMismatch
+		err = store.ErrMismatch
 	case response.StatusCode < http.StatusInternalServerError:
-		err = fmt.Errorf("%w: %s", clients.ErrRefused, bytes.TrimSpace(body))
+		err = fmt.Errorf("%w: %s", store.ErrRefused, bytes.TrimSpace(body))
 	default:
 		err = fmt.Errorf("%s: %s", response.Status, bytes.TrimSpace(body))
 	}

@@ -134,6 +134,12 @@ func (s Search) name() string {
 	if s.Spec.Finding != "" {
 		words = []string{"explore", "hunt", s.Spec.Finding, s.Spec.Slug()}
 	}
+	if s.Spec.OnlyStore {
+		words = []string{"explore", "hunt", s.Spec.Slug()}
+	}
+	if s.Spec.KnownTriggers {
+		words = append(words, "known-triggers")
+	}
 	if file := s.Spec.File(); file != nil { // cases hold what was promised when they were drawn
 		words = append(words, file.SearchHash())
 	}

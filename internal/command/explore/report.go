@@ -221,12 +221,24 @@ func (r *report) conclude(p explore.Progress, why string) {
 	} else {
 		lines = append(lines, reports.OmissionLines(unjudged)...)
 	}
-	for _, line := range append(lines, r.knownLines(p)...) {
+	for _, line := range slices.Concat(lines, AvoidedLines(r.on.Description), r.knownLines(p)) {
 		printWrapped(r.Stdout, line)
 	}
 	if !r.terse(p) {
 		r.showCounts(p)
 	}
+}
+
+// AvoidedLines says which triggers of known bugs a search leaves out, if any.
+func AvoidedLines(d system.Description) []string {
+	var avoided []string
+	for _, t := range d.Avoided {
+		avoided = append(avoided, fmt.Sprintf("%s (%s)", t.Condition, t.Bug))
+	}
+	if len(avoided) == 0 || d.Clients.Applications.Any() {
+		return nil
+	}
+	return []string{"left out without --known-triggers: " + strings.Join(avoided, ", ")}
 }
 
 // knownLines describes the known failures. Beside a find, they share one line without their reasons.
@@ -270,7 +282,7 @@ func (r *report) showCounts(p explore.Progress) {
 	}
 	fmt.Fprintf(w, "  reached  %s\n", countsOf(explore.Sorts, ofSort))
 	judged := slices.DeleteFunc(slices.Clone(checker.Properties), func(property checker.Property) bool {
-		usualClients := !r.on.Server.Is(system.KindHunt) && !r.Spec.Applications.Any()
+		usualClients := !r.on.Server.Is(system.KindHunt) && !r.Spec.Applications.Any() && !r.Spec.OnlyStore
 		isUsual := usualClients && slices.Contains(explore.Properties, property)
 		return p.Held[property] == 0 && !isUsual
 	})
@@ -313,6 +325,8 @@ func (s Search) unjudged(
 			continue
 		case slices.Contains(s.Ignored, string(property)):
 			why = "--ignore"
+		case d.Clients.OnlyStore && slices.Contains(explore.Properties, property):
+			continue
 		case promised:
 			why = d.Server.Name + " promises it, but it held in no run so far"
 		case d.Server.Is(system.KindHunt) || !slices.Contains(explore.Properties, property):

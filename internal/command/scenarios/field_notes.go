@@ -258,6 +258,7 @@ var notes = withObjectives(map[string]note{
 	"load.outages.for":      {says: "How long it lasts; 0 means to the end. One server's outages must not overlap."},
 	"load.scripted":         {says: "Further clients that follow a fixed schedule."},
 	"load.variety":          {says: "Uses more of the registry, in ways that the seed chooses."},
+	"load.marker_ttl":       {says: "NATS: how long the marker of an expired key stays. The default is `5m`."},
 	"load.namespace":        {says: "Where everything is registered. The default is `public`."},
 	"load.prefix":           {says: "Starts every service's name, so that two runs on one cluster do not collide."},
 	"load.store":            {internal: true},

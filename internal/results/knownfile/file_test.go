@@ -221,11 +221,7 @@ func TestTheFailuresOfReleasesAreValid(t *testing.T) {
 				assert.NotNil(t, f.Since.Within, f.Name)
 			}
 			sign := f.Subject + f.Logged + f.Since.Logged + f.Since.Lost
-			assert.NotEmpty(t, sign+f.Since.ShownBy, "%s names neither a node nor a sign of its bug", f.Name)
-			// A checkout gets the entries of the default release, so each must need a sign of its bug.
-			if strings.Contains(file.Name(), "@") {
-				assert.NotEmpty(t, sign, f.Name)
-			}
+			assert.NotEmpty(t, sign, "%s needs no sign of its bug; avoid its trigger instead", f.Name)
 		}
 	}
 }

@@ -8,8 +8,8 @@ import (
 )
 
 // released holds a file NAME@VERSION.yaml for the bugs that searches have met in one release of a registry, and
-// NAME.yaml for those that many releases have. If an entry's name, up to a slash, is that of a finding, the entry is
-// not for the versions with its fix.
+// NAME.yaml for those that many releases have. Each entry needs a sign of its bug. A bug without one
+// has a registries.Trigger instead.
 //
 //go:embed released
 var released embed.FS

@@ -16,7 +16,7 @@ func Tuning(d scenarios.Deployment, node string, simulated bool) registries.Tuni
 	c, load := d.Cluster, size.Run{Load: d.Load, Lasts: d.Lasts}
 	tuning := registries.Tuning{
 		Settings: c.SettingsOf(node), Arguments: c.Arguments, ServerDefaults: c.Defaults == scenarios.ServerDefaults,
-		Lease: d.Load.Lease, Renewal: d.Load.BeatInterval, LargeValues: d.Load.Variety.Ballast,
+		Lease: d.Load.Lease, Renewal: d.Load.BeatInterval, LargeValues: d.Load.Variety.Ballast || d.Load.Padding > 0,
 		Simulated: simulated, Instances: load.Instances(), Writes: load.Writes(), ZoneDelay: c.ZoneDelay,
 		AsNacos: c.AsNacos,
 	}

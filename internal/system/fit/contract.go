@@ -19,6 +19,9 @@ import (
 //
 // ToContract returns an error for a scenario that needs muster's own node.
 func ToContract(d system.Description, scenario scenarios.Scenario) (scenarios.Scenario, error) {
+	if scenario.Load.Store != "" { // it was drawn from what the registry declares
+		return scenario, nil
+	}
 	if why := onlyOurs(d, scenario); why != "" {
 		return scenario, fmt.Errorf("%s cannot run on %s: %s", scenario.Name, d.Server.Name, why)
 	}
@@ -140,6 +143,7 @@ func leaderless(roles []scenarios.Role) []scenarios.Role {
 func Unplanned(d system.Description, scenario scenarios.Scenario) (_ scenarios.Scenario, err error) {
 	scenario.Draw = &scenarios.Draw{}
 	if d.Server.Is(system.AnyRegistry) {
+		scenario.Load.EphemeralReadModes = offered(d, scenario.Load.EphemeralReadModes)
 		scenario, err = ToContract(d, scenario)
 	}
 	if d.Server.ImitatesNacos {

@@ -100,6 +100,9 @@ func anyOf(effects []registries.Effect, scenario scenarios.Scenario) registries.
 		all.EmptyService = max(all.EmptyService, e.EmptyService)
 		all.UnusedOverride = max(all.UnusedOverride, e.UnusedOverride)
 		all.KeepsServices = all.KeepsServices || e.KeepsServices
+		all.Election = max(all.Election, e.Election)
+		all.Retention = max(all.Retention, e.Retention)
+		all.Volatile = all.Volatile || e.Volatile
 		all.Period = max(all.Period, e.Period)
 		if e.Timer > all.Timer {
 			all.Timer = e.Timer

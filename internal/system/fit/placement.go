@@ -55,7 +55,14 @@ func faultless() (names []string) {
 
 // refusesSteps returns an error if a scenario has steps that cannot be performed where the nodes run.
 func refusesSteps(d system.Description, scenario scenarios.Scenario) error {
+	usesStore := scenario.Load.Store != ""
 	switch {
+	case usesStore && d.Clients.Store == nil:
+		return fmt.Errorf("%s uses its server as a store, but %s reports no revisions; "+
+			"give the --registry or --system of the search that saved it", scenario.Name, d.Server.Name)
+	case usesStore && !d.Placement.IsSimulated():
+		return fmt.Errorf("%s uses its server as a store, which needs simulated machines; use muster simulate",
+			scenario.Name)
 	case !d.Can.StartNodes && len(scenario.Plan) > 0 && !scenario.Plan.HasFaults():
 		return fmt.Errorf("%s has routine operations, which muster does not perform on a --target; "+
 			"use --registry, or perform them yourself during muster live --watch", scenario.Name)

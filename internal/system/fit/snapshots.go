@@ -1,8 +1,6 @@
 package fit
 
 import (
-	"strconv"
-
 	"muster/internal/system"
 	"muster/scenarios"
 )
@@ -19,11 +17,8 @@ func onlyShortensLog(d system.Description, scenario scenarios.Scenario) bool {
 func shortLog(d system.Description) map[string]string {
 	settings := map[string]string{}
 	for _, r := range d.Server.Settings.Ranges {
-		switch {
-		case r.Compacts && len(r.Values) > 0:
-			settings[r.Setting] = r.Values[0]
-		case r.Compacts:
-			settings[r.Setting] = strconv.Itoa(r.Min) + r.Unit
+		if r.Compacts {
+			settings[r.Setting] = r.Least()
 		}
 	}
 	return settings

@@ -15,6 +15,9 @@ import (
 // scenario as it was written.
 func fitBounds(d system.Description, scenario *scenarios.Scenario, before scenarios.Scenario) {
 	timers := d.Timers
+	if d.Design.TakesLeases && facts.IsSearched(scenario.Name) { // for other scenarios, tune does this
+		timers.Lease = cmp.Or(scenario.Load.Lease, timers.Lease)
+	}
 	var written checker.Bounds
 	if !scenario.IsBuiltIn() {
 		written = scenario.Bounds

@@ -278,6 +278,10 @@ func (t *tuner) dropChoices() {
 		t.notApplied("load.retry", "a gRPC connection reconnects and repeats its writes as Nacos's SDK does")
 		load.Retry = model.Retry{}
 	}
+	if !t.d.Design.KeepsMarkers && load.MarkerTTL > 0 {
+		t.notApplied("load.marker_ttl", t.system+" keeps no markers of expired instances")
+		load.MarkerTTL = 0
+	}
 	if !t.d.Design.ReplacesLeases && load.Etcd != (model.EtcdClient{}) {
 		t.notApplied("load.etcd", "these clients do not use etcd's library")
 		load.Etcd = model.EtcdClient{}

@@ -15,6 +15,7 @@ import (
 	"muster/internal/base/facts"
 	"muster/internal/stage/released"
 	"muster/internal/testing/slow"
+	"muster/registries"
 	"muster/scenarios"
 	"muster/sim/guest/release"
 )
@@ -80,15 +81,35 @@ func TestACheckoutStandsInForAVersion(t *testing.T) {
 }
 
 func TestOnlySearchesAcceptTheBugsOfARelease(t *testing.T) {
-	for registry, want := range map[string]bool{
-		"etcd@3.5.21": true, "etcd@3.6.16": true, "etcd@3.7.4": true, "etcd@/src/server": true,
-		"etcd@3.5.37": false, "etcd@3.6.18": false, "etcd@3.8.0": false,
-	} {
+	for registry, want := range map[string]bool{"nats": true, "nats@/src/nats-server": true, "nats@2.15.3": false} {
 		spec := Spec{Registry: registry}
 		known := func(name string) bool {
-			return slices.Contains(spec.KnownFor(scenarios.Scenario{Name: name}).Released, "etcd#rejoin")
+			return slices.Contains(spec.KnownFor(scenarios.Scenario{Name: name}).Released, "nats#catch-up")
 		}
 		assert.Equal(t, want, known(facts.SearchedScenario), registry)
 		assert.False(t, known("mine") || known("case-1234"), registry)
+	}
+}
+
+func TestOnlyVersionsWithABugAvoidItsTrigger(t *testing.T) {
+	for version, want := range map[string]bool{
+		"3.5.21": true, "3.6.16": true, "3.7.4": true, "3.5.37": false, "3.6": false, "3.8.0": false,
+	} {
+		for _, draws := range []bool{false, true} {
+			resolved, err := Spec{Registry: "etcd@" + version, KnownTriggers: draws}.Resolve()
+			require.NoError(t, err)
+			assert.Equal(t, want && !draws, resolved.Avoids(registries.SilentHeal), version)
+		}
+	}
+}
+
+func TestTheHuntOfARegistryIsASelectionOfItsSearch(t *testing.T) {
+	for hunt, want := range map[string]Spec{
+		"etcd":         {Registry: "etcd", OnlyStore: true},
+		"etcd@v3.7.4":  {Registry: "etcd@v3.7.4", OnlyStore: true},
+		"nats@2.10.22": {Finding: "nats@2.10.22"}, // it is too old for the registry's clients
+		"raft":         {Finding: "raft"},
+	} {
+		assert.Equal(t, want, Spec{Finding: hunt}.ForSearch())
 	}
 }

@@ -79,7 +79,8 @@ var refusals = []refusal{
 		message: "other computers cannot run your providers and consumers; leave out --listen and --queue, " +
 			"and unset MUSTER_QUEUE"},
 	{option: Against, with: options{huntFlag},
-		message: "cannot be combined with --hunt; muster find --release tries another version"},
+		message: "cannot be combined with this --hunt; use muster explore --hunt with etcd, nats or consul, " +
+			"or muster find --release"},
 	{option: Vary, with: options{huntFlag},
 		message: "--hunt draws a scenario from each seed, so it cannot be combined with --vary"},
 

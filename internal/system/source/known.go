@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"muster/findings"
 	"muster/internal/base/checkout"
 	"muster/internal/base/facts"
 	"muster/internal/results/knownfile"
@@ -44,16 +43,9 @@ func (s Spec) KnownInSearches() run.Known {
 	if folder := s.Checkout(); folder != "" {
 		version = strings.TrimPrefix(cmp.Or(checkout.Required(folder, facts.Guest.Sibling), facts.Versions[0]), "v")
 	}
-	bugs := findings.All()
-	fixed := func(f run.KnownFailure) bool {
-		name, _, _ := strings.Cut(f.Name, "/")
-		return slices.ContainsFunc(bugs, func(bug findings.Finding) bool {
-			return bug.Name == name && bug.MayBeFixedIn("v"+version)
-		})
-	}
 	for _, name := range []string{facts.Name + "@" + version, facts.Name} {
 		released, _ := knownfile.OfRelease(name) // a test reads all these files
-		known = known.WithReleased(slices.DeleteFunc(released, fixed))
+		known = known.WithReleased(released)
 	}
 	return known
 }

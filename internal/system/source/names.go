@@ -43,6 +43,17 @@ func (s Spec) Flags() (flags []string) {
 	return append(flags, s.Preempting.Flags()...)
 }
 
+// SearchFlags returns the flags of muster explore that select the cases. With OnlyStore, they replace --registry.
+func (s Spec) SearchFlags() (flags []string) {
+	if s.OnlyStore {
+		flags = []string{"--hunt", s.Registry}
+	}
+	if s.KnownTriggers {
+		flags = append(flags, "--known-triggers")
+	}
+	return flags
+}
+
 // Slug returns the part of a run folder's name that identifies the system. It is empty for the zero Spec.
 func (s Spec) Slug() string {
 	word := func(set bool, word string) string {

@@ -9,6 +9,7 @@ import (
 	"muster/findings"
 	"muster/internal/base/checkout"
 	"muster/internal/system"
+	"muster/registries/known"
 	"muster/scenarios"
 )
 
@@ -22,6 +23,19 @@ func OfFinding(finding findings.Finding, build findings.Build) Spec {
 	default:
 		s.Release = build.Version
 	}
+	return s
+}
+
+// ForSearch returns the spec of a search. There, the hunt of a built-in registry only selects the cases of a store from
+// the search of that registry. A version that is too old for the registry's clients keeps its hunt.
+func (s Spec) ForSearch() Spec {
+	namesOther := s.Registry != "" || s.System != "" || s.Applications.Any()
+	if _, _, err := known.Find(s.Finding); err != nil || namesOther {
+		return s
+	}
+	s.Registry = s.Finding
+	s.Finding = ""
+	s.OnlyStore = true
 	return s
 }
 

@@ -41,6 +41,11 @@ type Spec struct {
 	// Preempting says which runs of a search or a hunt have preemption.
 	Preempting scenarios.Preempting
 
+	// OnlyStore limits a search of a Registry to the cases of its hunt; see ForSearch.
+	OnlyStore bool
+	// KnownTriggers lets a search draw the triggers of the server's known bugs too.
+	KnownTriggers bool
+
 	// Known holds the accepted failures. Resolve reads them from its File, and adds those of a system file.
 	Known run.Known
 
@@ -179,6 +184,10 @@ func (s Spec) describe() (Resolved, error) {
 			return *s.settings, nil
 		}
 		return readSettings(d.Server, path)
+	}
+	d.Clients.OnlyStore = s.OnlyStore
+	if s.KnownTriggers {
+		d.Avoided = nil
 	}
 	d.Clients.Protocol = model.Protocol(s.Protocol)
 	d.Clients.Applications = s.Applications

@@ -30,11 +30,11 @@ func TestFolderNames(t *testing.T) {
 		{Spec{Variant: Variant{Profile: "nacos1"}, Node: "../other/reg istry"}, "calm-nacos1-node-reg-istry-b154ac"},
 		{Spec{Variant: everything, Node: "example.com/a/older", Next: "example.com/a/newer"},
 			"calm-grpc-nacos2-neverExpire-node-older-ae0658-next-newer-ef5016"},
-		{Spec{Registry: "etcd@3.6"}, "calm-etcd-3.6.16"},
+		{Spec{Registry: "etcd@3.6"}, "calm-etcd-3.6.18"},
 
 		{Spec{Live: true}, "calm-live"},
 		{Spec{Live: true, Variant: everything, Loopback: true}, "calm-live-grpc-nacos2-neverExpire-loopback"},
-		{Spec{Live: true, Registry: "etcd@3.6", Loopback: true}, "calm-live-etcd-3.6.16-loopback"},
+		{Spec{Live: true, Registry: "etcd@3.6", Loopback: true}, "calm-live-etcd-3.6.18-loopback"},
 		{Spec{Live: true, Target: target}, "calm-live-target-10.0.0.1-8848"},
 		{Spec{Live: true, Target: target, Registry: "nacos"}, "calm-live-target-10.0.0.1-8848"},
 		{Spec{Live: true, Target: target, Registry: "etcd"}, "calm-live-etcd-target-10.0.0.1-8848"},

@@ -12,7 +12,10 @@ import (
 
 // withoutServer returns what another version of a registry keeps of a spec.
 func (s Spec) withoutServer() Spec {
-	return Spec{Variant: s.Variant, Preempting: s.Preempting, Live: s.Live, Loopback: s.Loopback, settings: s.settings}
+	return Spec{
+		Variant: s.Variant, Preempting: s.Preempting, OnlyStore: s.OnlyStore, KnownTriggers: s.KnownTriggers,
+		Live: s.Live, Loopback: s.Loopback, settings: s.settings,
+	}
 }
 
 // versionNumber returns a text without the name of a registry and without a v, and whether it then begins with a digit.

@@ -26,9 +26,6 @@ type Registry struct{ nats.Registry }
 // replicas is the maximum number of servers that hold the bucket.
 const replicas = 3
 
-// markerLife is how long the bucket keeps the marker of an expired key. A watcher that is away for longer misses it.
-const markerLife = 5 * time.Minute
-
 // client is one process that registers in the bucket and discovers other instances.
 type client struct {
 	options registries.Options
@@ -118,7 +115,8 @@ func (c *client) dial(ctx context.Context, node int) (connection, error) {
 	}
 	if errors.Is(err, jetstream.ErrBucketNotFound) {
 		made.bucket, err = made.js.CreateKeyValue(ctx, jetstream.KeyValueConfig{
-			Bucket: nats.Bucket, Replicas: min(replicas, len(c.options.Nodes)), LimitMarkerTTL: markerLife,
+			Bucket: nats.Bucket, Replicas: min(replicas, len(c.options.Nodes)),
+			LimitMarkerTTL: cmp.Or(c.options.MarkerTTL, nats.MarkerTTL),
 		})
 	}
 	if err = forbidden(socket, err); err != nil {

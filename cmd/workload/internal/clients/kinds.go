@@ -30,6 +30,10 @@ func (r *roster) joinAll() {
 		r.joinStandIn()
 		return
 	}
+	if r.Load.Store != "" {
+		r.joinStoreClients()
+		return
+	}
 	r.joinDispatcher()
 	ephemeral := r.joinEphemeral()
 	persistent := r.joinPersistent()

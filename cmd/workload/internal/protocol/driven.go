@@ -11,6 +11,7 @@ import (
 	"muster/model/kv"
 	"muster/nodes/client"
 	"muster/registries"
+	"muster/registries/store"
 )
 
 // Driven is a client of a registry that does not speak Nacos's protocols.
@@ -53,6 +54,23 @@ func (c *Client) drive() error {
 func (c *Client) Redrive() error {
 	c.Driven.Close()
 	return c.drive()
+}
+
+// StoreConnector returns how the clients of a store connect, or an error if the client's adapter offers none.
+func (c *Client) StoreConnector() (store.Connect, error) {
+	if c.Driven == nil {
+		return nil, errors.New("load.store needs a registry with its own protocol")
+	}
+	var adapter registries.Adapter = c.Driven.Client
+	if partial, is := adapter.(completed); is {
+		adapter = partial.Adapter
+	}
+	opener, opens := adapter.(store.Opener)
+	if !opens {
+		return nil, errors.New("the adapter has no method OpenStore(string, []string, model.Load) " +
+			"(store.Client, error); add it, or do not promise revisions")
+	}
+	return opener.OpenStore, nil
 }
 
 // notRegistered makes a driver's error for an unknown instance match client.ErrNotRegistered.

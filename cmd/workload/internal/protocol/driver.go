@@ -44,7 +44,7 @@ func (a adapted[A]) Connect(options registries.Options) (registries.Client, erro
 func (c Cluster) ConnectDriver(load model.Load, timeout time.Duration) (registries.Client, error) {
 	return c.Driver.Connect(registries.Options{
 		Nodes: c.Hosts(), Lease: cmp.Or(load.Lease, c.Driver.Facts().Promises.Lease), Timeout: timeout,
-		Etcd: load.Etcd, WatchesLeader: load.WatchesLeader(), Access: c.Access,
+		Etcd: load.Etcd, MarkerTTL: load.MarkerTTL, WatchesLeader: load.WatchesLeader(), Access: c.Access,
 	})
 }
 

@@ -12,6 +12,7 @@ import (
 	"muster/model/document"
 	"muster/model/spelling"
 	"muster/registries"
+	"muster/registries/store"
 )
 
 // Promises are the keys below promises.
@@ -24,6 +25,9 @@ type Promises struct {
 	Watches          bool               `json:"watches"`
 	Sessions         bool               `json:"sessions"`
 	SelfPreservation bool               `json:"self_preservation"`
+	Revisions        bool               `json:"revisions"`
+	Election         time.Duration      `json:"election"`
+	Retention        time.Duration      `json:"retention"`
 	Heartbeat        time.Duration      `json:"heartbeat"`
 	Lease            time.Duration      `json:"lease"`
 	ExpirySlack      time.Duration      `json:"expiry_slack"`
@@ -48,6 +52,7 @@ func (f *File) promises() registries.Promises {
 	all := registries.Promises{
 		Leads: p.Leader, Persistent: p.Persistent, Disk: p.Disk, Linearizable: p.Linearizable, Sessions: p.Sessions,
 		Pushes: p.Pushes, NoWatch: !p.Pushes && !p.Watches, Preserves: p.SelfPreservation, Agrees: true,
+		Election: p.Election, Retention: p.Retention,
 		Lease: p.Lease, Renewal: cmp.Or(p.Heartbeat, (p.Lease / 3).Truncate(time.Millisecond), nacosHeartbeat),
 	}
 	usual := checker.DefaultBounds()
@@ -58,6 +63,18 @@ func (f *File) promises() registries.Promises {
 	all.Sync = cmp.Or(p.Sync, min(usual.Sync, p.Lease/3).Truncate(time.Millisecond), usual.Sync)
 	all.Terms = strings.Contains(f.Log.Leader, "<term>") || p.Leader && f.Log.Leader == ""
 	return all
+}
+
+// storeFeatures returns what the adapter's store offers, or nil if the file promises no revisions.
+func (f *File) storeFeatures() *store.Features {
+	if !f.Promises.Revisions {
+		return nil
+	}
+	p := f.promises()
+	return &store.Features{
+		Linearizable: p.Linearizable, Watches: !p.NoWatch, Converge: p.Converges, ObserveInterval: 2 * time.Second,
+		WarmUp: 4*time.Second + f.Startup + 4*f.StartInterval, // for up to five nodes
+	}
 }
 
 // stated returns the bounds that the file itself promises, without their defaults.
@@ -92,6 +109,12 @@ func (f *File) checkPromises(d *document.Document) {
 	checkTime(d, "promises.expiry_slack", p.ExpirySlack, longestBound)
 	checkTime(d, "promises.converge", p.Converge, longestBound)
 	checkTime(d, "promises.sync", p.Sync, longestBound)
+	checkTime(d, "promises.election", p.Election, longestBound)
+	checkTime(d, "promises.retention", p.Retention, longestBound)
+	hasStore := f.Adapter != "" && p.Persistent
+	if p.Revisions && !hasStore {
+		d.Errorf("promises.revisions", "needs an adapter with the method OpenStore, and persistent: true")
+	}
 	switch {
 	case p.Lease == 0 && (f.Adapter != "" || p.Heartbeat > 0 || p.ExpirySlack > 0):
 		d.Errorf("promises.lease", "is missing; say how long an instance stays listed without a heartbeat, as in 15s")

@@ -1,6 +1,4 @@
-// Command etcd runs the clients of an etcd cluster: they write and read keys, compare and swap, run transactions,
-// watch, compact, hold leases and administer the cluster. It uses the official client, unmodified and as documented.
-package main
+package etcdclient
 
 import (
 	"bytes"
@@ -16,32 +14,33 @@ import (
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
-	"muster/findings/clients"
 	"muster/model"
 	"muster/model/kv"
+	"muster/registries/store"
 )
 
-func main() { clients.Main(connect) }
-
-// client is a connection to a cluster.
-type client struct {
+// storeClient is a connection to a cluster. It uses the official client, unmodified and as documented.
+type storeClient struct {
 	*clientv3.Client
 	// padding is spaces that follow each written value.
 	padding string
 	// progress is set if watches ask for progress notifications.
 	progress bool
+	// stalls is set if subscribers are slow to read.
+	stalls bool
 }
 
 // reconnect is the timeout after which the client tries another server.
 const reconnect = 2 * time.Second
 
-func connect(name string, urls []string, load model.Load) (clients.Client, error) {
+// OpenStore implements store.Opener.
+func (*client) OpenStore(name string, urls []string, load model.Load) (store.Client, error) {
 	config := clientv3.Config{
 		Endpoints: urls, DialTimeout: reconnect, DialKeepAliveTime: 5 * reconnect, DialKeepAliveTimeout: reconnect,
 	}
 	if load.StoreFeatures.LoginsAt > 0 { // the library logs in as soon as a server requires that
 		config.Username, config.Password = root, model.StorePassword
-		if clients.Unprivileged(name) {
+		if store.Unprivileged(name) {
 			config.Username = model.StoreUser
 		}
 	}
@@ -51,16 +50,17 @@ func connect(name string, urls []string, load model.Load) (clients.Client, error
 		time.Sleep(reconnect / 10)
 		c, err = clientv3.New(config)
 	}
-	return client{c, strings.Repeat(" ", load.Padding), !load.StoreFeatures.NoProgress}, err
+	features := load.StoreFeatures
+	return storeClient{c, strings.Repeat(" ", load.Padding), !features.NoProgress, features.WatchStall > 0}, err
 }
 
 // Prepare waits until the cluster accepts writes.
-func (c client) Prepare(ctx context.Context, store string) error {
-	_, err := c.Delete(ctx, store)
+func (c storeClient) Prepare(ctx context.Context, name string) error {
+	_, err := c.Delete(ctx, name)
 	return err
 }
 
-func (c client) Do(ctx context.Context, call model.Call, asked kv.Data) (answer kv.Data, node string, err error) {
+func (c storeClient) Do(ctx context.Context, call model.Call, asked kv.Data) (answer kv.Data, node string, err error) {
 	switch call {
 	case model.Get:
 		answer, err = c.read(ctx, asked.Key)
@@ -107,27 +107,27 @@ func (c client) Do(ctx context.Context, call model.Call, asked kv.Data) (answer 
 			return answer, "", err
 		}
 		if !swapped.Succeeded {
-			return kv.Data{Current: uint64(swapped.Header.Revision)}, "", clients.ErrMismatch
+			return kv.Data{Current: uint64(swapped.Header.Revision)}, "", store.ErrMismatch
 		}
 		return kv.Data{Revision: uint64(swapped.Header.Revision)}, "", nil
 	}
-	return answer, "", fmt.Errorf("%w: no %s in etcd", clients.ErrRefused, call)
+	return answer, "", fmt.Errorf("%w: no %s in etcd", store.ErrRefused, call)
 }
 
 // refusedIf wraps err in ErrRefused if it is the given refusal.
 func refusedIf(err, refusal error) error {
 	if errors.Is(err, refusal) {
-		return fmt.Errorf("%w: %w", clients.ErrRefused, err)
+		return fmt.Errorf("%w: %w", store.ErrRefused, err)
 	}
 	return err
 }
 
 // Inspect reads without asking the leader.
-func (c client) Inspect(ctx context.Context, store string) (kv.Data, error) {
-	return c.read(ctx, store, clientv3.WithPrefix(), clientv3.WithSerializable())
+func (c storeClient) Inspect(ctx context.Context, name string) (kv.Data, error) {
+	return c.read(ctx, name, clientv3.WithPrefix(), clientv3.WithSerializable())
 }
 
-func (c client) read(ctx context.Context, key string, options ...clientv3.OpOption) (kv.Data, error) {
+func (c storeClient) read(ctx context.Context, key string, options ...clientv3.OpOption) (kv.Data, error) {
 	found, err := c.Get(ctx, key, options...)
 	if err != nil {
 		return kv.Data{}, err
@@ -146,7 +146,7 @@ func entry(e *mvccpb.KeyValue) kv.Entry {
 func unpadded(value []byte) string { return string(bytes.TrimRight(value, " ")) }
 
 // transact reads all keys and writes some, in one transaction.
-func (c client) transact(ctx context.Context, asked kv.Data) (kv.Data, error) {
+func (c storeClient) transact(ctx context.Context, asked kv.Data) (kv.Data, error) {
 	steps := []clientv3.Op{clientv3.OpGet(asked.Store, clientv3.WithPrefix(), clientv3.WithRev(int64(asked.Revision)))}
 	for _, e := range asked.Entries {
 		steps = append(steps, clientv3.OpPut(e.Key, e.Value+c.padding))
@@ -163,7 +163,7 @@ func (c client) transact(ctx context.Context, asked kv.Data) (kv.Data, error) {
 }
 
 // grant takes a lease and writes its keys in one transaction.
-func (c client) grant(ctx context.Context, asked kv.Data) (kv.Data, error) {
+func (c storeClient) grant(ctx context.Context, asked kv.Data) (kv.Data, error) {
 	lease, err := c.Grant(ctx, int64(math.Ceil(asked.TTL.Seconds())))
 	if err != nil {
 		return kv.Data{}, err
@@ -177,44 +177,4 @@ func (c client) grant(ctx context.Context, asked kv.Data) (kv.Data, error) {
 		return kv.Data{}, err
 	}
 	return kv.Data{Lease: int64(lease.ID), Revision: uint64(written.Header.Revision)}, nil
-}
-
-// Watch streams changes, starting at a revision. Like a cache, it may request progress at once and every few seconds.
-func (c client) Watch(ctx context.Context, asked kv.Data, notify func(kv.Data)) (oldest uint64, err error) {
-	key, options := asked.Key, []clientv3.OpOption{clientv3.WithRev(int64(asked.Revision)), clientv3.WithPrevKV()}
-	if key == "" {
-		key, options = asked.Store, append(options, clientv3.WithPrefix())
-	}
-	stream := clientv3.NewWatcher(c.Client) // a separate stream, because progress requests apply to a whole stream
-	defer stream.Close()
-	answers := stream.Watch(ctx, key, options...)
-	var ask <-chan time.Time
-	if c.progress {
-		ask = time.After(0)
-	}
-	for {
-		select {
-		case <-ask:
-			_ = stream.RequestProgress(ctx) // a broken stream reports its error in answers
-			ask = time.After(3 * time.Second)
-		case answer, open := <-answers:
-			if !open || answer.Err() != nil {
-				return uint64(answer.CompactRevision), answer.Err()
-			}
-			notify(changes(answer))
-		}
-	}
-}
-
-func changes(answer clientv3.WatchResponse) kv.Data {
-	batch := kv.Data{Revision: uint64(answer.Header.Revision)}
-	for _, event := range answer.Events {
-		e := entry(event.Kv)
-		e.Deleted, e.Created = event.Type == clientv3.EventTypeDelete, event.IsCreate()
-		if event.PrevKv != nil {
-			e.Previous = unpadded(event.PrevKv.Value)
-		}
-		batch.Entries = append(batch.Entries, e)
-	}
-	return batch
 }

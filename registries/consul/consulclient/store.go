@@ -1,6 +1,4 @@
-// Command consul runs the clients of Consul's key-value store: they write and read keys, compare and swap, run
-// transactions and remove a server. It uses the official client. Revisions are Raft indexes.
-package main
+package consulclient
 
 import (
 	"context"
@@ -12,23 +10,22 @@ import (
 
 	"github.com/hashicorp/consul/api"
 
-	"muster/findings/clients"
 	"muster/model"
 	"muster/model/kv"
+	"muster/registries/store"
 )
 
-func main() { clients.Main(connect) }
-
-// client uses one server until a call fails there, because the library does not fail over.
-type client struct {
+// storeClient uses one server until a call fails there, because the library does not fail over.
+type storeClient struct {
 	name    string
 	servers []*api.Client
 	at      int
 	deletes int
 }
 
-func connect(name string, urls []string, _ model.Load) (clients.Client, error) {
-	c := &client{name: name}
+// OpenStore implements store.Opener.
+func (*client) OpenStore(name string, urls []string, _ model.Load) (store.Client, error) {
+	c := &storeClient{name: name}
 	for _, url := range urls {
 		server, err := clientOf(url)
 		if err != nil {
@@ -44,12 +41,12 @@ func clientOf(url string) (*api.Client, error) {
 }
 
 // Prepare waits for a leader.
-func (c *client) Prepare(ctx context.Context, store string) error {
-	_, _, err := c.Do(ctx, model.Range, kv.Data{Store: store})
+func (c *storeClient) Prepare(ctx context.Context, name string) error {
+	_, _, err := c.Do(ctx, model.Range, kv.Data{Store: name})
 	return err
 }
 
-func (c *client) Do(ctx context.Context, call model.Call, asked kv.Data) (answer kv.Data, _ string, err error) {
+func (c *storeClient) Do(ctx context.Context, call model.Call, asked kv.Data) (answer kv.Data, _ string, err error) {
 	consistent := (&api.QueryOptions{RequireConsistent: true}).WithContext(ctx)
 	switch call {
 	case model.Get:
@@ -71,23 +68,23 @@ func (c *client) Do(ctx context.Context, call model.Call, asked kv.Data) (answer
 		}
 		answer, err = c.write(ctx, api.KVTxnOps{{Verb: api.KVGetTree, Key: asked.Store}}, sets...)
 	default:
-		err = fmt.Errorf("%w: no %s in Consul", clients.ErrRefused, call)
+		err = fmt.Errorf("%w: no %s in Consul", store.ErrRefused, call)
 	}
-	if err != nil && !errors.Is(err, clients.ErrRefused) {
+	if err != nil && !errors.Is(err, store.ErrRefused) {
 		c.at = (c.at + 1) % len(c.servers)
 	}
 	return answer, "", refusedIfUnsent(err)
 }
 
 // Inspect reads without asking the leader.
-func (c *client) Inspect(ctx context.Context, store string) (kv.Data, error) {
-	return c.list(store, (&api.QueryOptions{AllowStale: true}).WithContext(ctx))
+func (c *storeClient) Inspect(ctx context.Context, name string) (kv.Data, error) {
+	return c.list(name, (&api.QueryOptions{AllowStale: true}).WithContext(ctx))
 }
 
 // Operate does what consul leave does. A server that was only removed from Raft would be added again.
-func (c *client) Operate(ctx context.Context, call model.Call, _ string, member clients.Member) error {
+func (c *storeClient) Operate(ctx context.Context, call model.Call, _ string, member store.Member) error {
 	if call != model.RemoveMember {
-		return fmt.Errorf("%w: no %s in Consul", clients.ErrRefused, call)
+		return fmt.Errorf("%w: no %s in Consul", store.ErrRefused, call)
 	}
 	server, err := clientOf(member.URL)
 	if err == nil { // Agent.Leave takes no context
@@ -99,12 +96,12 @@ func (c *client) Operate(ctx context.Context, call model.Call, _ string, member 
 // refusedIfUnsent wraps err in ErrRefused if there was no connection to send the request on.
 func refusedIfUnsent(err error) error {
 	if failed, ok := errors.AsType[*net.OpError](err); ok && failed.Op == "dial" {
-		return fmt.Errorf("%w: %w", clients.ErrRefused, err)
+		return fmt.Errorf("%w: %w", store.ErrRefused, err)
 	}
 	return err
 }
 
-func (c *client) get(key string, options *api.QueryOptions) (kv.Data, error) {
+func (c *storeClient) get(key string, options *api.QueryOptions) (kv.Data, error) {
 	pair, _, err := c.servers[c.at].KV().Get(key, options)
 	if pair == nil {
 		return kv.Data{Entries: entries()}, err
@@ -112,8 +109,8 @@ func (c *client) get(key string, options *api.QueryOptions) (kv.Data, error) {
 	return kv.Data{Revision: pair.ModifyIndex, Entries: entries(pair)}, nil
 }
 
-func (c *client) list(store string, options *api.QueryOptions) (kv.Data, error) {
-	pairs, meta, err := c.servers[c.at].KV().List(store, options)
+func (c *storeClient) list(name string, options *api.QueryOptions) (kv.Data, error) {
+	pairs, meta, err := c.servers[c.at].KV().List(name, options)
 	if err != nil {
 		return kv.Data{}, err
 	}
@@ -122,7 +119,7 @@ func (c *client) list(store string, options *api.QueryOptions) (kv.Data, error) 
 }
 
 // delete also changes a key outside the store, because a deletion does not return its index.
-func (c *client) delete(ctx context.Context, key string) (kv.Data, error) {
+func (c *storeClient) delete(ctx context.Context, key string) (kv.Data, error) {
 	c.deletes++
 	done, err := c.write(ctx, api.KVTxnOps{{Verb: api.KVGetTree, Key: key}, {Verb: api.KVDelete, Key: key}},
 		set("deletes/"+c.name, fmt.Sprint(c.deletes)))
@@ -134,15 +131,15 @@ func (c *client) delete(ctx context.Context, key string) (kv.Data, error) {
 
 // write runs a transaction that ends by setting keys, and returns its index and what its first steps have read. A plain
 // PUT would not return an index.
-func (c *client) write(ctx context.Context, first api.KVTxnOps, sets ...*api.KVTxnOp) (kv.Data, error) {
+func (c *storeClient) write(ctx context.Context, first api.KVTxnOps, sets ...*api.KVTxnOp) (kv.Data, error) {
 	done, response, _, err := c.servers[c.at].KV().Txn(append(first, sets...), new(api.QueryOptions).WithContext(ctx))
 	switch {
 	case err != nil:
 		return kv.Data{}, err
 	case !done && sets[0].Verb == api.KVCAS:
-		return kv.Data{}, clients.ErrMismatch
+		return kv.Data{}, store.ErrMismatch
 	case !done:
-		return kv.Data{}, fmt.Errorf("%w: the transaction was rolled back", clients.ErrRefused)
+		return kv.Data{}, fmt.Errorf("%w: the transaction was rolled back", store.ErrRefused)
 	case len(response.Results) < len(sets):
 		return kv.Data{}, fmt.Errorf("the transaction has %d results for %d writes", len(response.Results), len(sets))
 	}

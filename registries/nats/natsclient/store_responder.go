@@ -1,4 +1,4 @@
-package main
+package natsclient
 
 import (
 	"context"
@@ -8,9 +8,9 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"muster/findings/clients"
 	"muster/model"
 	"muster/model/kv"
+	"muster/registries/store"
 )
 
 // responder is a client of model.Responders. It uses no JetStream: each key is the subject of a service, and its value
@@ -40,7 +40,7 @@ func (r responder) Do(ctx context.Context, call model.Call, asked kv.Data) (answ
 	case model.Range:
 		answer.Entries, err = r.askAll(ctx, asked.Store)
 	default:
-		err = fmt.Errorf("%w: no %s of responders", clients.ErrRefused, call)
+		err = fmt.Errorf("%w: no %s of responders", store.ErrRefused, call)
 	}
 	return answer, r.connection.ConnectedServerName(), err
 }
@@ -61,10 +61,10 @@ func (r responder) replace(subject, value string) (err error) {
 }
 
 // askAll sends a request to each service, and returns the answers of the services that the server knows.
-func (r responder) askAll(ctx context.Context, store string) ([]kv.Entry, error) {
+func (r responder) askAll(ctx context.Context, name string) ([]kv.Entry, error) {
 	entries := []kv.Entry{}
 	for number := range r.keys {
-		subject := clients.Key(store, number+1)
+		subject := store.Key(name, number+1)
 		switch reply, err := r.connection.RequestWithContext(ctx, subject, nil); {
 		case err == nil:
 			entries = append(entries, kv.Entry{Key: subject, Value: string(reply.Data)})

@@ -1,4 +1,4 @@
-package main
+package natsclient
 
 import (
 	"context"
@@ -7,14 +7,14 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"muster/findings/clients"
 	"muster/model/kv"
+	"muster/registries/store"
 )
 
 // publishBatch publishes an atomic batch, and returns the sequence number of its last message.
-func (c *client) publishBatch(ctx context.Context, entries []kv.Entry) (uint64, error) {
+func (c *storeClient) publishBatch(ctx context.Context, entries []kv.Entry) (uint64, error) {
 	if !c.atomic {
-		return 0, fmt.Errorf("%w: the stream takes no atomic batches", clients.ErrRefused)
+		return 0, fmt.Errorf("%w: the stream takes no atomic batches", store.ErrRefused)
 	}
 	message := func(i int) *nats.Msg {
 		return &nats.Msg{Subject: entries[i].Key, Data: []byte(entries[i].Value), Header: nats.Header{

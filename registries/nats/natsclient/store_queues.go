@@ -1,4 +1,4 @@
-package main
+package natsclient
 
 import (
 	"context"
@@ -11,9 +11,9 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
-	"muster/findings/clients"
 	"muster/model"
 	"muster/model/kv"
+	"muster/registries/store"
 )
 
 // queues is a client of model.Queues. Each subject has a stream with interest retention, and one durable consumer.
@@ -30,7 +30,7 @@ var consumed struct {
 }
 
 // Prepare creates all queues at once, because each waits for two elections. Only one client needs to succeed.
-func (q queues) Prepare(ctx context.Context, store string) error {
+func (q queues) Prepare(ctx context.Context, name string) error {
 	consumed.Lock()
 	defer consumed.Unlock()
 	if consumed.consumers != nil {
@@ -39,7 +39,7 @@ func (q queues) Prepare(ctx context.Context, store string) error {
 	consumers, errs := make([]jetstream.Consumer, q.count), make([]error, q.count)
 	var creating sync.WaitGroup
 	for i := range q.count {
-		creating.Go(func() { consumers[i], errs[i] = q.create(ctx, clients.Key(store, i+1)) })
+		creating.Go(func() { consumers[i], errs[i] = q.create(ctx, store.Key(name, i+1)) })
 	}
 	creating.Wait()
 	if err := errors.Join(errs...); err != nil {
@@ -68,7 +68,7 @@ func (q queues) Do(ctx context.Context, call model.Call, asked kv.Data) (answer 
 	case model.Consume:
 		answer.Entries, err = drain(ctx)
 	default:
-		err = fmt.Errorf("%w: no %s of queues", clients.ErrRefused, call)
+		err = fmt.Errorf("%w: no %s of queues", store.ErrRefused, call)
 	}
 	return answer, "", err
 }

@@ -1,4 +1,4 @@
-package main
+package natsclient
 
 import (
 	"context"
@@ -7,15 +7,15 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
-	"muster/findings/clients"
 	"muster/model"
+	"muster/registries/store"
 )
 
 // notAPeer is the code of the error for a server that has no replica of the stream.
 const notAPeer jetstream.ErrorCode = 10040
 
 // Operate does what nats stream cluster step-down and peer-remove do. Another server replaces a removed peer.
-func (c *client) Operate(ctx context.Context, call model.Call, stream string, member clients.Member) error {
+func (c *storeClient) Operate(ctx context.Context, call model.Call, stream string, member store.Member) error {
 	if c.load.Store == model.Keys {
 		stream = "KV_" + stream
 	}
@@ -26,7 +26,7 @@ func (c *client) Operate(ctx context.Context, call model.Call, stream string, me
 	case model.RemoveMember:
 		subject, request = "$JS.API.STREAM.PEER.REMOVE."+stream, fmt.Sprintf(`{"peer":%q}`, member.Name)
 	default:
-		return fmt.Errorf("%w: no %s in NATS", clients.ErrRefused, call)
+		return fmt.Errorf("%w: no %s in NATS", store.ErrRefused, call)
 	}
 	reply, err := c.js.Conn().RequestWithContext(ctx, subject, []byte(request))
 	if err != nil {
@@ -37,7 +37,7 @@ func (c *client) Operate(ctx context.Context, call model.Call, stream string, me
 		return err
 	}
 	if response.Error.ErrorCode == notAPeer {
-		return fmt.Errorf("%w: %w", clients.ErrRefused, response.Error)
+		return fmt.Errorf("%w: %w", store.ErrRefused, response.Error)
 	}
 	return response.Error
 }

@@ -1,7 +1,4 @@
-// Command nats runs the clients of a NATS cluster: publishers and consumers of a stream, or users of a key-value
-// bucket, with up to three file-backed replicas; or services that answer requests. It uses the official client,
-// unmodified and as documented.
-package main
+package natsclient
 
 import (
 	"context"
@@ -13,18 +10,16 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"muster/findings/clients"
 	"muster/model"
 	"muster/model/kv"
+	"muster/registries/store"
 )
-
-func main() { clients.Main(connect) }
 
 // maxReplicas is the replication factor of a stream or a bucket, if the cluster is large enough.
 const maxReplicas = 3
 
-// client is a connection to a cluster.
-type client struct {
+// storeClient is a connection to a cluster.
+type storeClient struct {
 	load     model.Load
 	replicas int
 	js       jetstream.JetStream
@@ -33,7 +28,8 @@ type client struct {
 	atomic bool
 }
 
-func connect(name string, urls []string, load model.Load) (clients.Client, error) {
+// OpenStore implements store.Opener.
+func (*client) OpenStore(name string, urls []string, load model.Load) (store.Client, error) {
 	connection, err := nats.Connect(strings.Join(urls, ","), nats.Name(name), nats.DontRandomize(),
 		nats.RetryOnFailedConnect(true), nats.MaxReconnects(-1),
 		nats.UserInfo(model.StoreUser, model.StorePassword)) // a server without logins ignores it
@@ -48,23 +44,23 @@ func connect(name string, urls []string, load model.Load) (clients.Client, error
 	if load.Store == model.Queues {
 		return queues{js, load.PersistentServices, replicas}, err
 	}
-	return &client{load: load, replicas: replicas, js: js}, err
+	return &storeClient{load: load, replicas: replicas, js: js}, err
 }
 
 // Prepare creates the stream or the bucket.
-func (c *client) Prepare(ctx context.Context, store string) (err error) {
+func (c *storeClient) Prepare(ctx context.Context, name string) (err error) {
 	if c.load.Store == model.Streams {
-		stream := jetstream.StreamConfig{Name: store, Subjects: []string{store + ".>"}, Replicas: c.replicas}
+		stream := jetstream.StreamConfig{Name: name, Subjects: []string{name + ".>"}, Replicas: c.replicas}
 		stream.AllowAtomicPublish = c.load.StoreFeatures.Transactions
 		created, err := c.js.CreateOrUpdateStream(ctx, stream)
 		c.atomic = err == nil && created.CachedInfo().Config.AllowAtomicPublish
 		return err
 	}
-	c.bucket, err = c.js.CreateOrUpdateKeyValue(ctx, jetstream.KeyValueConfig{Bucket: store, Replicas: c.replicas})
+	c.bucket, err = c.js.CreateOrUpdateKeyValue(ctx, jetstream.KeyValueConfig{Bucket: name, Replicas: c.replicas})
 	return err
 }
 
-func (c *client) Do(ctx context.Context, call model.Call, asked kv.Data) (answer kv.Data, node string, err error) {
+func (c *storeClient) Do(ctx context.Context, call model.Call, asked kv.Data) (answer kv.Data, node string, err error) {
 	switch call {
 	case model.Publish:
 		ack, err := c.js.Publish(ctx, asked.Key, []byte(asked.Value))
@@ -107,12 +103,12 @@ func (c *client) Do(ctx context.Context, call model.Call, asked kv.Data) (answer
 		var refused *jetstream.APIError
 		if errors.Is(err, jetstream.ErrKeyExists) ||
 			errors.As(err, &refused) && refused.ErrorCode == jetstream.JSErrCodeStreamWrongLastSequence {
-			err = fmt.Errorf("%w: %w", clients.ErrMismatch, err)
+			err = fmt.Errorf("%w: %w", store.ErrMismatch, err)
 		}
 	case model.Delete:
 		answer.Blind, err = true, c.bucket.Delete(ctx, asked.Key)
 	default:
-		err = fmt.Errorf("%w: no %s in NATS", clients.ErrRefused, call)
+		err = fmt.Errorf("%w: no %s in NATS", store.ErrRefused, call)
 	}
 	return answer, "", err
 }
@@ -121,7 +117,7 @@ func (c *client) Do(ctx context.Context, call model.Call, asked kv.Data) (answer
 const operation = "KV-Operation"
 
 // read returns a stream's messages on some subjects, through a new consumer, and the node that served them.
-func (c *client) read(
+func (c *storeClient) read(
 	ctx context.Context, stream, subjects string, from jetstream.DeliverPolicy,
 ) (answer kv.Data, node string, err error) {
 	answer.Entries = []kv.Entry{}

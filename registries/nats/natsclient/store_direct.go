@@ -1,4 +1,4 @@
-package main
+package natsclient
 
 import (
 	"context"
@@ -19,7 +19,7 @@ const (
 
 // readDirectly returns all messages of a bucket's stream, which keeps one for each key, with one batched direct get.
 // The library has no call for that request.
-func (c *client) readDirectly(ctx context.Context, stream, subjects string) (kv.Data, error) {
+func (c *storeClient) readDirectly(ctx context.Context, stream, subjects string) (kv.Data, error) {
 	answer, connection := kv.Data{Entries: []kv.Entry{}}, c.js.Conn()
 	request, err := json.Marshal(map[string]any{"seq": 1, "next_by_subj": subjects, "batch": c.load.PersistentServices})
 	if err != nil {

@@ -1,0 +1,93 @@
+package explore
+
+import (
+	"math/rand/v2"
+	"time"
+
+	"muster/checker"
+	"muster/internal/base/pick"
+	"muster/model"
+	"muster/scenarios"
+)
+
+// What the choices of a registry may need.
+const (
+	etcdLibrary  = "etcd's client library"
+	chosenLeases = "leases that clients choose"
+	markers      = "markers of expired instances"
+	readModes    = "several read modes"
+	presets      = "settings that muster changes"
+)
+
+// choices are the usages of a registry's driver: the options of its clients, and whether its server keeps its own
+// defaults. They are drawn after the other usages. A case expects only what its choices promise.
+var choices = []usage{
+	{name: "new leases", percent: 50, needs: []string{etcdLibrary}, fits: (*Case).provides,
+		add: func(c *Case, _ *rand.Rand) { c.load().Etcd.NewLeases = true },
+		in:  func(c *Case) bool { return c.load().Etcd.NewLeases }},
+	{name: "leaderless watches", percent: 50, needs: []string{etcdLibrary},
+		add: func(c *Case, _ *rand.Rand) { c.load().Etcd.RequireLeader = new(false) },
+		in:  func(c *Case) bool { return c.load().Etcd.RequireLeader != nil }},
+	{name: "no keepalives", percent: 10, needs: []string{etcdLibrary}, add: noKeepalives,
+		in: func(c *Case) bool { return c.load().Etcd.Keepalives != nil }},
+	{name: "impatient keepalives", percent: 20, needs: []string{etcdLibrary},
+		fits: func(c *Case) bool { return c.load().Etcd.Keepalives == nil },
+		add:  func(c *Case, _ *rand.Rand) { c.load().Etcd.KeepaliveTimeout = 2 * time.Second },
+		in:   func(c *Case) bool { return c.load().Etcd.KeepaliveTimeout > 0 }},
+	{name: "short lease", percent: 25, needs: []string{chosenLeases}, fits: (*Case).provides, add: shortLease,
+		in: func(c *Case) bool { return c.load().Lease > 0 }},
+	{name: "short markers", percent: 25, needs: []string{markers}, fits: (*Case).provides, add: shortMarkers,
+		in: func(c *Case) bool { return c.load().MarkerTTL > 0 }},
+	{name: "reads through the leader", percent: 35, needs: []string{readModes}, fits: (*Case).provides,
+		add: leaderReads, in: func(c *Case) bool { return len(c.load().EphemeralReadModes) > 0 }},
+	{name: "server defaults", percent: 20, needs: []string{presets},
+		add: func(c *Case, _ *rand.Rand) { c.Scenario.Cluster.Defaults = scenarios.ServerDefaults },
+		in:  func(c *Case) bool { return c.Scenario.Cluster.Defaults == scenarios.ServerDefaults }},
+}
+
+// noKeepalives makes the clients keep a connection to a machine that has lost power, as the library does by default.
+func noKeepalives(c *Case, _ *rand.Rand) { c.load().Etcd.Keepalives = new(false) }
+
+func shortLease(c *Case, random *rand.Rand) {
+	load := c.load()
+	load.Lease = pick.One[time.Duration](random, 9, 12) * time.Second
+	load.BeatInterval = load.Lease / 3
+}
+
+// shortMarkers lets faults outlast the markers that tell of expired instances.
+func shortMarkers(c *Case, random *rand.Rand) { c.load().MarkerTTL = seconds(random, 5, 20) }
+
+// leaderReads sends some or all look-ups of ephemeral services through the leader. With all, watches go there too.
+func leaderReads(c *Case, random *rand.Rand) {
+	c.load().EphemeralReadModes = pick.One(random,
+		[]model.ReadMode{model.ReadLeader},
+		[]model.ReadMode{model.ReadLocal, model.ReadLeader, model.ReadLinearizable})
+}
+
+// dropUnpromised removes the expectations that the clients' options or a single node void.
+func (c *Case) dropUnpromised() {
+	load := c.load()
+	if load.Etcd.Keepalives != nil { // calls and watches may hang until TCP retransmits, or for ever
+		delete(c.Scenario.Expect, checker.Pushed)
+		delete(c.Scenario.Expect, checker.Available)
+	}
+	if !c.isCluster() {
+		delete(c.Scenario.Expect, checker.Spread)
+	}
+	if load.MarkerTTL > 0 { // a watcher that is away for longer misses an expiry
+		delete(c.Scenario.Expect, checker.Pushed)
+	}
+}
+
+// oneNodeEvery is how many cases of a registry there are for each with a single node.
+const oneNodeEvery = 8
+
+// maybeOneNode may give a registry's case a single node, which no replica can repair or hide. It must come before the
+// usages.
+func (s Space) maybeOneNode(c *Case, random *rand.Rand) {
+	if s.has(singleNode) && random.IntN(oneNodeEvery) == 0 {
+		c.Scenario.Cluster.Nodes = 1
+	}
+}
+
+func (c *Case) isCluster() bool { return c.Scenario.Cluster.Nodes > 1 }

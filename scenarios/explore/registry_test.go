@@ -1,0 +1,165 @@
+package explore
+
+import (
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/checker"
+	"muster/internal/system"
+	"muster/internal/system/fit"
+	"muster/internal/testing/slow"
+	"muster/model/run"
+	"muster/registries"
+	"muster/registries/consul"
+	"muster/registries/etcd"
+	"muster/registries/nats"
+	"muster/scenarios"
+)
+
+// casesOf draws the first cases of a search, as a comparison does.
+func casesOf(t *testing.T, d system.Description, count int) (all []Case) {
+	space, err := SpaceOf(d, scenarios.PreemptSome, nil)
+	require.NoError(t, err)
+	require.NoError(t, space.Validate())
+	g := Generator{space, []scenarios.Role{scenarios.Any, scenarios.Leader}}
+	random := rand.New(rand.NewPCG(1, 1))
+	for number := range count {
+		c := g.Next(number, random)
+		require.NoError(t, c.validate(), c.Scenario.Text())
+		requireHealed(t, c)
+		all = append(all, c)
+	}
+	return all
+}
+
+func TestASearchDrawsAllThatADriverOffers(t *testing.T) {
+	slow.Test(t, "it draws 600 cases")
+	common := []string{
+		"one node", "short lease", "store", "store burst", "store timer", "burst", "lease timer", "election timer",
+		"retention timer", "catch-up", "store catch-up",
+	}
+	for registry, own := range map[registries.Registry][]string{
+		etcd.Registry{}: {
+			"new leases", "leaderless watches", "no keepalives", "impatient keepalives", "reads through the leader",
+		},
+		nats.Registry{}:   {"short markers", "server defaults"},
+		consul.Registry{}: {"reads through the leader", "server defaults"},
+	} {
+		d := system.Registry(registry, "")
+		seen := map[string]bool{}
+		judged := map[checker.Property]bool{}
+		for _, c := range casesOf(t, d, 200) {
+			for _, name := range append(c.uses(), c.Special) {
+				seen[name] = true
+			}
+			for property := range c.Scenario.Expect {
+				require.True(t, property == checker.Running || d.Promises(property), property)
+				judged[property] = true
+			}
+			if c.load().MarkerTTL > 0 || c.load().Etcd.Keepalives != nil {
+				require.NotContains(t, c.Scenario.Expect, checker.Pushed)
+			}
+			losesPower := slices.Contains(c.Scenario.Plan.Kinds(), run.KindCrash)
+			syncsLate := registry == nats.Registry{} && c.Scenario.Cluster.Defaults == scenarios.ServerDefaults
+			require.False(t, losesPower && syncsLate, "NATS promises nothing in a power cut with its defaults")
+		}
+		require.Subset(t, slices.Collect(maps.Keys(seen)), slices.Concat(common, own), d.Server.Name)
+		for _, u := range choices {
+			require.Equal(t, slices.Contains(slices.Concat(common, own), u.name), seen[u.name], u.name)
+		}
+		require.True(t, judged[checker.Stored])
+		require.Equal(t, registry == etcd.Registry{}, judged[checker.Watched])
+	}
+}
+
+func TestAHuntSelectsTheCasesOfTheStore(t *testing.T) {
+	d := system.Registry(etcd.Registry{}, "")
+	d.Clients.OnlyStore = true
+	var stalls, resumes bool
+	for _, c := range casesOf(t, d, 60) {
+		require.NotEmpty(t, c.load().Store)
+		require.NotContains(t, c.Scenario.Cluster.Settings, "auto-compaction-retention")
+		stalls = stalls || c.load().StoreFeatures.WatchStall > 0
+		resumes = resumes || c.load().WatchFor > 0
+	}
+	require.True(t, stalls && resumes)
+}
+
+func TestFaultsEndJustBeforeAndJustAfterEachTimer(t *testing.T) {
+	slow.Test(t, "it draws 700 cases")
+	for _, registry := range []registries.Registry{etcd.Registry{}, nats.Registry{}, consul.Registry{}} {
+		d := system.Registry(registry, "")
+		g := Generator{space: Space{Registry: registry, described: &d}}
+		random := rand.New(rand.NewPCG(1, 1))
+		for name, of := range map[string]timer{"election": election, "lease": lease, "retention": retention} {
+			var below, above, hangs bool
+			for range 40 {
+				c, possible := drawTimed(of)(g.search(), random)
+				if !possible { // etcd keeps its history for ever, unless that setting is drawn
+					continue
+				}
+				plan := c.foreground()
+				length := endOf(plan) - plan[0].At
+				if plan[0].Fault.Kind == run.KindSlowDisk {
+					length = plan[0].Fault.Delay
+					hangs = true
+				}
+				factor := float64(length) / float64(of(fit.DeadlinesOf(d, c.Scenario)))
+				require.InDelta(t, 1.15, factor, 0.351, c.Scenario.Text())
+				below = below || factor < 1
+				above = above || factor > 1
+			}
+			require.True(t, below && above && hangs, "%s of %s", name, d.Server.Name)
+		}
+	}
+}
+
+// triggered returns the conditions that some of the cases have.
+func triggered(cases []Case) map[registries.Condition]bool {
+	has := map[registries.Condition]bool{}
+	note := func(condition registries.Condition, met bool) {
+		if met {
+			has[condition] = true
+		}
+	}
+	for _, c := range cases {
+		plan := c.Scenario.Plan
+		note(registries.StrictDisk, c.Scenario.Cluster.Disk == scenarios.StrictDisk)
+		note(registries.PastReads, c.load().StoreFeatures.PastReads)
+		note(registries.BitRot, slices.Contains(plan.Kinds(), run.KindBitRot))
+		note(registries.MemberRemoval, c.load().StoreFeatures.RemoveAt > 0)
+		for i, step := range plan {
+			isLong := step.Fault.Kind == run.KindIsolate && endOf(plan[i:])-step.At > 20*time.Second
+			resets := func(s scenarios.Step) bool { return s.Fault.Kind == run.KindReset && s.At == endOf(plan[i:]) }
+			note(registries.SilentHeal, isLong && !slices.ContainsFunc(plan, resets))
+		}
+	}
+	return has
+}
+
+func TestASearchAvoidsTheTriggersOfItsVersion(t *testing.T) {
+	slow.Test(t, "it draws 1,500 cases")
+	type conditions = []registries.Condition
+	const disk, heal, rot = registries.StrictDisk, registries.SilentHeal, registries.BitRot
+	const past, removal = registries.PastReads, registries.MemberRemoval
+	withTriggers := system.Registry(etcd.Registry{}, "3.6.16")
+	withTriggers.Avoided = nil
+	for _, test := range []struct {
+		system.Description
+		drawn conditions
+	}{
+		{system.Registry(etcd.Registry{}, "3.6.16"), conditions{rot, removal}},
+		{system.Registry(etcd.Registry{}, "3.6.18"), conditions{rot, removal, heal}},
+		{system.Registry(etcd.Registry{}, "3.7.5"), conditions{rot, removal, heal, past}},
+		{withTriggers, conditions{rot, removal, heal, past, disk}},
+		{system.Registry(nats.Registry{}, "2.15.2"), conditions{heal}},
+	} {
+		has := triggered(casesOf(t, test.Description, 300))
+		require.ElementsMatch(t, test.drawn, slices.Collect(maps.Keys(has)), test.Server.ID)
+	}
+}
