@@ -63,6 +63,9 @@ type Change struct {
 	Reduced bool `json:"reduced,omitempty"`
 	// Others names the other checks that the run fails on the base. It then passes only the explained one.
 	Others []string `json:"others,omitempty"`
+	// Seeds says whether further seeds on both builds confirm that the change causes the failure. It is empty for a
+	// deliberate defect.
+	Seeds string `json:"seeds,omitempty"`
 	difference.Difference
 }
 
@@ -76,6 +79,9 @@ func (c Change) Text() string {
 	if len(c.Others) > 0 {
 		text = fmt.Sprintf("%s passes this check on %s, but fails %s there.", subject, c.Against,
 			words.ListOf(c.Others))
+	}
+	if c.Seeds != "" {
+		text += " " + c.Seeds
 	}
 	if c.Kind == "" {
 		return text

@@ -14,6 +14,7 @@ import (
 	"muster/internal/command/shrink"
 	"muster/internal/harness/control"
 	"muster/internal/harness/exact"
+	"muster/internal/harness/runner"
 	"muster/internal/results/signature"
 	"muster/internal/system/open"
 	"muster/scenarios"
@@ -63,6 +64,10 @@ type comparison struct {
 	doubts []string
 	// exact is set if the runs were identical until the change had an effect, and no other case can show more.
 	exact bool
+	// failing and passing are the case on both builds, failed the check, and onBase the run that passes.
+	failing, passing scenarios.Scenario
+	failed           control.Failure
+	onBase           runner.Result
 }
 
 // firstLine returns the changed line after which the runs first differ, if that is known.
@@ -135,6 +140,10 @@ func (b *base) compare(ctx context.Context, failing scenarios.Scenario, reduced 
 	c.change = &explanation.Change{
 		Against: b.name, Reduced: reduced, Others: failedChecks(was.Verdicts), Difference: pair.Difference(""),
 	}
+	c.failing = failing
+	c.passing = moved
+	c.failed = control.Failure{Property: f.Property, Known: violated.Known}
+	c.onBase = was.Result
 	c.exact = pair.Diverged()
 	switch {
 	case pair.Class == exact.Doubtful:
@@ -160,6 +169,23 @@ func (b *base) compare(ctx context.Context, failing scenarios.Scenario, reduced 
 		c.doubts = append(c.doubts, "No changed line is known to have run before "+words.Seconds(pair.Machines.To)+".")
 	}
 	return c, err
+}
+
+// confirm runs further seeds of a case that passes on the base, and adds to its change whether they confirm the blame.
+// Even an exact difference may only have steered the run into a bug that both builds have. A defect is known to be a
+// bug, and needs no confirmation.
+func (b *base) confirm(ctx context.Context, c comparison, jobs int) error {
+	if c.change == nil || len(b.builds.Defects) > 0 {
+		return nil
+	}
+	with := control.Trial{On: b.failure.System, Scenario: c.failing, Jobs: jobs}
+	without := control.Trial{On: b.System, Scenario: c.passing, Jobs: jobs}
+	blame, err := control.Confirm(ctx, c.failed, b.failure.Run.Seed, c.onBase, with.Run, without.Run)
+	if err != nil {
+		return fmt.Errorf("--against %s: %w", b.name, err)
+	}
+	c.change.Seeds = blame.Describe("the changes")
+	return nil
 }
 
 // failedChecks returns the properties and objectives that fail a run.

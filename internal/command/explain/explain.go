@@ -89,6 +89,9 @@ func (r Request) Run(ctx context.Context) error {
 	if compared, err = base.compareReduced(ctx, compared, cases.Scenario(result.Case)); err != nil {
 		return err
 	}
+	if err := base.confirm(ctx, compared, r.Jobs); err != nil {
+		return err
+	}
 	result.Change, result.Doubts = compared.change, append(compared.doubts, result.Doubts...)
 	job := scenarios.Job{Scenario: cases.Scenario(result.Case), Seed: before.Seed, Folder: r.Reduced}
 	for _, name := range slices.Sorted(maps.Keys(job.Scenario.Cluster.Settings)) {

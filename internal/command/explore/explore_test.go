@@ -6,9 +6,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/harness/runner"
+	"muster/internal/harness/control"
 	"muster/internal/system/source"
-	"muster/model/run"
 	"muster/scenarios/explore"
 )
 
@@ -34,42 +33,19 @@ func TestPropertiesOfNodesAloneDoNotPassASearch(t *testing.T) {
 }
 
 func TestControlBlamesANodeOnlyOnEvidence(t *testing.T) {
-	// Each letter is a run: it violates no-ghost (F) or kept (K), is undecided (u) or unplayable (x), passes (.), or
-	// its clients exit (E).
-	count := func(failed checker.Property, runs string) tally {
-		var results []runner.Result
-		for _, letter := range runs {
-			result := runner.Result{Verdicts: []checker.Verdict{{Property: checker.NoGhost, Outcome: checker.Holds}}}
-			switch v := &result.Verdicts[0]; letter {
-			case 'F':
-				v.Outcome, v.Reason = checker.Violated, "why"
-			case 'K':
-				v.Property, v.Outcome = checker.Kept, checker.Violated
-			case 'u':
-				v.Outcome = checker.Undecided
-			case 'x':
-				result.Run.Interrupted, result.Run.End.Kind = "no leader", run.InjectionFailed
-			case 'E':
-				result.Run.Interrupted, result.Run.End.Kind = "the clients exited", run.Exited
-			}
-			results = append(results, result)
-		}
-		return tallyOf(failed, results)
-	}
+	type tally = control.Tally
 	for _, c := range []struct {
-		failed           checker.Property
-		other, own, want string
+		other, own tally
+		want       string
 	}{
-		{checker.NoGhost, "FFFFF.", "......", "your node: 5 .*1 passed.*probably in your node"},
-		{checker.NoGhost, "FFFFK.", "......", "your node: 4 .*1 passed.*does not show"},
-		{checker.NoGhost, "F.....", "......", "own node: .*6 passed.*does not show"},
-		{checker.NoGhost, "FFFFFF", "ux....", "2 undecided, 4 passed.*does not show"},
-		{checker.NoGhost, "FFFFFF", ".....F", "may be the case or the protocol"},
-		{checker.NoGhost, "FFFFFF", ".....K", "does not show"},
-		{"", "EEEEEE", "......", "probably in your node"},
-		{"", "EEEEEE", ".....E", "5 passed.*may be the case or the protocol"},
+		{tally{Same: 5, Passed: 1}, tally{Passed: 6}, "your node: 5 .*1 passed.*probably in your node"},
+		{tally{Same: 4, Otherwise: 1, Passed: 1}, tally{Passed: 6}, "your node: 4 .*1 passed.*does not show"},
+		{tally{Same: 1, Passed: 5}, tally{Passed: 6}, "own node: .*6 passed.*does not show"},
+		{tally{Same: 6}, tally{Undecided: 2, Passed: 4}, "2 undecided, 4 passed.*does not show"},
+		{tally{Same: 6}, tally{Same: 1, Passed: 5}, "5 passed.*may be the case or the protocol"},
+		{tally{Same: 6}, tally{Otherwise: 1, Passed: 5}, "does not show"},
 	} {
-		require.Regexp(t, c.want, describeOwnNode(count(c.failed, c.other), count(c.failed, c.own)), c)
+		require.Regexp(t, c.want, describeOwnNode(c.other, c.own), c)
 	}
 }
 

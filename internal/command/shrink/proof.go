@@ -12,6 +12,7 @@ import (
 	"muster/internal/base/visible"
 	"muster/internal/harness/control"
 	"muster/internal/harness/reduce"
+	"muster/internal/harness/runner"
 	"muster/internal/results/brief"
 	"muster/internal/system"
 	"muster/model/run"
@@ -36,6 +37,13 @@ func (s *reduction) proven(
 	if err != nil {
 		return smallest, nil, err
 	}
+	if best.onLastCommit != nil {
+		blame, err := s.blameEdits(ctx, smallest, first, *best.onLastCommit)
+		if err != nil {
+			return smallest, nil, err
+		}
+		best.lines = append(best.lines, blame.Describe(control.UncommittedEdits))
+	}
 	seeds, err := s.withOtherSeeds(ctx, smallest)
 	return smallest, append(best.lines, seeds), err
 }
@@ -46,6 +54,8 @@ type proof struct {
 	// verdict is that of the first run. unproven counts the others in which the property does not hold.
 	verdict  checker.Verdict
 	unproven int
+	// onLastCommit is the run without the uncommitted edits, if it suggests that they are the cause.
+	onLastCommit *runner.Result
 }
 
 // prove makes the runs of a proof.
@@ -96,10 +106,22 @@ func (s *reduction) prove(ctx context.Context, smallest scenarios.Scenario) (pro
 		}
 		if r.verdict.Outcome != checker.Holds && !r.verdict.Known {
 			p.unproven++
+		} else if c.worker != s.main && s.control.IsLastCommit {
+			p.onLastCommit = &runner.Result{Run: r.made, Verdicts: []checker.Verdict{r.verdict}}
 		}
 		p.lines = append(p.lines, fmt.Sprintf("%s: %s %s.", c.what, s.failure.Property, describe(r.verdict)))
 	}
 	return p, nil
+}
+
+// blameEdits runs further seeds of a scenario with and without the uncommitted edits.
+func (s *reduction) blameEdits(
+	ctx context.Context, smallest scenarios.Scenario, failed checker.Verdict, onLastCommit runner.Result,
+) (control.Blame, error) {
+	with := control.Trial{On: s.failure.System, Scenario: smallest, Jobs: s.Jobs}
+	without := control.Trial{On: s.control.System, Scenario: s.control.Adapt(ctx, smallest, s.Folder), Jobs: s.Jobs}
+	failure := control.Failure{Property: failed.Property, Known: failed.Known}
+	return control.Confirm(ctx, failure, s.failure.Run.Seed, onLastCommit, with.Run, without.Run)
 }
 
 // again returns the command that repeats the reduced run.

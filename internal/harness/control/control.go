@@ -1,4 +1,4 @@
-// Package control finds a different program on which a failing case can be repeated.
+// Package control repeats a failing case on a different program, to show whose fault the failure is.
 package control
 
 import (
