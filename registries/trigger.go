@@ -19,6 +19,8 @@ const (
 	StrictDisk Condition = "the strict disk"
 	// SilentHeal ends a long cut while the connections across it wait for TCP to retransmit.
 	SilentHeal Condition = "long cuts that end without a reset"
+	// OverlappingRestarts boots a node while another one is stopped, starting or unreachable.
+	OverlappingRestarts Condition = "restarts that overlap other outages"
 	// BitRot damages a node's files.
 	BitRot Condition = "bit rot"
 	// PastReads are transactions that read an earlier revision, which may have been compacted.

@@ -25,6 +25,9 @@ func (s Space) spare(c *Case, plan scenarios.Plan) scenarios.Plan {
 	if c.Volatile {
 		plan = withoutPowerLoss(plan)
 	}
+	if s.system().Avoids(registries.OverlappingRestarts) {
+		plan = withLoneRestarts(plan)
+	}
 	if s.system().Avoids(registries.SilentHeal) {
 		plan = c.withResetsAfterLongCuts(plan)
 	}

@@ -53,6 +53,7 @@ func (f *File) check(d *document.Document) {
 	checkTime(d, "startup", f.Startup, longestLease)
 	f.checkPrograms(d)
 	f.checkLog(d)
+	f.checkAvoid(d)
 	f.checkPromises(d)
 	f.readTemplates(d)
 	f.tryTemplates(d)

@@ -52,7 +52,7 @@ func (f *File) Facts() registries.Facts {
 		Probes:   f.Probes || f.Adapter == "" && !f.startsAsNode() && f.Promises.Persistent,
 		Promises: f.promises(), Traits: run.Traits{Promised: f.Promises.stated()}, Unpromised: names(f.Promises.Except),
 		Tolerances: names(f.tolerances()),
-		ParseLog:   f.logParser(), Ranges: f.Ranges, Store: f.storeFeatures(),
+		ParseLog:   f.logParser(), Ranges: f.Ranges, Triggers: f.triggers(), Store: f.storeFeatures(),
 		Flags:   []string{"--system", f.Path},
 		Options: map[string]string{run.OptionSystem: f.Path, run.OptionSystemHash: f.StartHash()},
 	}

@@ -6,8 +6,10 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -38,6 +40,7 @@ type Settings struct {
 	Tolerances    []checker.Tolerance `json:"tolerances"`
 	Ranges        []registries.Range  `json:"ranges"`
 	Known         string              `json:"known,omitempty"`
+	Avoid         map[string]string   `json:"avoid,omitempty"`
 }
 
 // Log holds regular expressions for the lines in which a node announces its role.
@@ -158,6 +161,9 @@ func (f *File) PromisesHash() string {
 
 // SearchHash is like PromisesHash, but also covers what a search draws.
 func (f *File) SearchHash() string {
+	if len(f.Avoid) > 0 {
+		return hash(f.PromisesHash(), f.Ranges, slices.Sorted(maps.Keys(f.Avoid)))
+	}
 	if len(f.Ranges) == 0 { // stored searches keep their names
 		return f.PromisesHash()
 	}

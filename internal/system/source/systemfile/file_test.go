@@ -45,6 +45,8 @@ var mistakes = []struct{ text, says string }{
 	{named + "promises: {lease: 5s, linearizable: true}", "needs persistent"},
 	{named + "promises: {lease: 5s, except: [keept]}", "kept"},
 	{named + "promises: {lease: 5s, except: [running]}", "applies to every system"},
+	{valid + "avoid: {strict-disc: b}", "strict-disk"},
+	{valid + "avoid: {strict-disk: ''}", "needs the name of the bug"},
 	{valid + "argumens: []", "arguments"},
 	{valid + "ports: [1, 1]", "line 5"},
 	{valid + "log: {leader: '('}", "missing closing )"},
