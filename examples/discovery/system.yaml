@@ -7,3 +7,5 @@ adapter: ./adapter
 promises: {leader: false, persistent: false, watches: true, heartbeat: 30s, lease: 90s, self_preservation: true,
   converge: 4m}
 tolerances: [unreplicated-write, memory-only, wall-clock, goroutine-leak]
+known: known.yaml
+avoid: {overlapping-restarts: "discovery#cold-start"}
