@@ -23,3 +23,10 @@
   symptoms: [lost-write, stale-read]
   since: {faults: [clock-offset, clock-jump, clock-strobe, clock-drift], within: 4m}
   logged: dirty timestamp over than caller
+# A node replicates a heartbeat, and registers the instance at each peer that does not know it. See late-heartbeat.yaml.
+- name: discovery#late-heartbeat
+  reason: After a pause, a node handles an old heartbeat before the deregistration, and so restores it at its peers.
+  kind: wrong
+  properties: [no-ghost, as-written]
+  symptoms: [lost-write]
+  since: {faults: [pause], at_least: 3s, within: 90s, shown_by: others, logged: response code(-404)}
