@@ -26,6 +26,14 @@ type Contract struct {
 	Avoided []registries.Trigger
 }
 
+// HasWeakness reports whether the system's design needs a tolerance in every run.
+func (c Contract) HasWeakness(tolerance checker.Tolerance) bool {
+	if len(c.Tolerances) > 0 || c.Weaknesses == nil {
+		return slices.Contains(c.Tolerances, string(tolerance))
+	}
+	return slices.Contains(c.Weaknesses.Always, string(tolerance))
+}
+
 // Avoids reports whether searches leave out a condition.
 func (c Contract) Avoids(condition registries.Condition) bool {
 	return slices.ContainsFunc(c.Avoided, func(t registries.Trigger) bool { return t.Condition == condition })

@@ -4,6 +4,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"muster/checker"
 	"muster/internal/base/pick"
 	"muster/internal/system"
 	"muster/model/run"
@@ -237,7 +238,11 @@ func (s Space) drawContest(random *rand.Rand) (Case, bool) {
 }
 
 // drawDrift returns a case in which a node's clock drifts for minutes, and a node is then cut off.
+// The clock ends up wrong by many seconds, so the case is not for a system that times its leases by the wall clock.
 func (s Space) drawDrift(random *rand.Rand) (Case, bool) {
+	if s.system().HasWeakness(checker.WallClock) {
+		return Case{}, false
+	}
 	c, valid := s.drawLight(random, func(c *Case) { c.endFaultsAfter(seconds(random, 150, 260)) })
 	nodes := random.Perm(c.Scenario.Cluster.Nodes)
 	drifts := scenarios.Node(1 + nodes[0])
