@@ -15,6 +15,7 @@ import (
 	"muster/checker"
 	"muster/internal/results/exit"
 	"muster/internal/testing/slow"
+	"muster/model"
 	"muster/model/run"
 	"muster/reports"
 	"muster/scenarios"
@@ -75,6 +76,29 @@ func TestSystemFileFirstCheck(t *testing.T) {
 		require.FileExists(t, filepath.Join(logs, run.RunFile))
 		require.NoError(t, os.RemoveAll(logs))
 	}
+}
+
+// The rules for stores judge the revisions and the events that an adapter reports.
+func TestAnAdapterReportsRevisions(t *testing.T) {
+	const promises = "promises: {lease: 15s, persistent: true, revisions: true, events: true}"
+	file := filepath.Join(t.TempDir(), "store.json")
+	watched := scenarios.Scenario{
+		Name: "watched", Claim: "Watches deliver all changes.", Source: "A test.",
+		Profiles: []scenarios.Profile{scenarios.Nacos2}, Cluster: scenarios.Nodes(1), Lasts: 20 * time.Second,
+		Load: model.Load{
+			Store: model.Keys, PersistentClients: 2, PersistentServices: 3, OperationsPerSecond: 20, Subscribers: 2,
+			Timeout: time.Second, WarmUp: time.Second, Stop: 10 * time.Second, ObserveInterval: 2 * time.Second,
+		},
+		Expect: scenarios.Expect{checker.Stored: checker.Holds, checker.Watched: checker.Holds},
+	}
+	require.NoError(t, os.WriteFile(file, []byte(watched.Text()), 0o666))
+	simulate := func(code int, lines ...string) string {
+		return withCode(t, code, "simulate", file, "--system", phonebook(t, lines...), "--out", t.TempDir())
+	}
+	simulate(exit.OK, promises)
+	require.Contains(t, simulate(exit.Unexpected, promises, "environment: {MISTAKE: skips}"), "a write is skipped")
+	require.Contains(t, simulate(exit.Failed), "phonebook reports no revisions")
+	require.Contains(t, simulate(exit.Failed, "promises: {lease: 15s, events: true}"), "needs revisions: true")
 }
 
 func TestSystemFileWithEachCommand(t *testing.T) {

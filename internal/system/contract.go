@@ -1,9 +1,12 @@
 package system
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 
 	"muster/checker"
+	"muster/internal/base/words"
 	"muster/internal/system/storecase"
 	"muster/model/run"
 	"muster/registries"
@@ -22,8 +25,9 @@ type Contract struct {
 	Weaknesses *run.Weaknesses
 	Tolerances []string
 	Traits     *run.Traits
-	// Avoided are the triggers of known bugs that searches leave out.
-	Avoided []registries.Trigger
+	// Triggers are those of its known bugs. Searches leave them out, unless DrawsTriggers is set.
+	Triggers      []registries.Trigger
+	DrawsTriggers bool
 }
 
 // HasWeakness reports whether the system's design needs a tolerance in every run.
@@ -36,7 +40,23 @@ func (c Contract) HasWeakness(tolerance checker.Tolerance) bool {
 
 // Avoids reports whether searches leave out a condition.
 func (c Contract) Avoids(condition registries.Condition) bool {
-	return slices.ContainsFunc(c.Avoided, func(t registries.Trigger) bool { return t.Condition == condition })
+	triggers := func(t registries.Trigger) bool { return t.Condition == condition }
+	return !c.DrawsTriggers && slices.ContainsFunc(c.Triggers, triggers)
+}
+
+// TriggerNote says what a search does with the triggers of the system's known bugs. It is empty if there are none.
+func (d Description) TriggerNote() string {
+	var all []string
+	for _, t := range d.Triggers {
+		all = append(all, fmt.Sprintf("%s (%s)", t.Condition, t.Bug))
+	}
+	switch {
+	case len(all) == 0 || d.Clients.Applications.Any(): // their cases have none
+		return ""
+	case d.DrawsTriggers:
+		return "a failure may be a known bug, because cases may have " + words.ListOf(all)
+	}
+	return "no case had " + strings.Join(all, " or ") + "; --known-triggers draws what triggers these known bugs"
 }
 
 // triggersOf returns the triggers of the bugs that a version of a registry may have.

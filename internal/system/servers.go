@@ -92,7 +92,7 @@ func Registry(driver registries.Registry, version string) Description {
 		d.Clients.Library = nacosLibrary()
 	}
 	d.Clients.Store = facts.Store
-	d.Avoided = triggersOf(facts, version)
+	d.Triggers = triggersOf(facts, version)
 	d.Design = designOf(facts.Promises)
 	d.Timers = timersOf(facts)
 	d.Properties = promisedBy(facts)

@@ -148,7 +148,7 @@ func TestASearchAvoidsTheTriggersOfItsVersion(t *testing.T) {
 	const disk, heal, rot = registries.StrictDisk, registries.SilentHeal, registries.BitRot
 	const past, removal = registries.PastReads, registries.MemberRemoval
 	withTriggers := system.Registry(etcd.Registry{}, "3.6.16")
-	withTriggers.Avoided = nil
+	withTriggers.DrawsTriggers = true
 	for _, test := range []struct {
 		system.Description
 		drawn conditions

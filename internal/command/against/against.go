@@ -18,6 +18,7 @@ import (
 	"regexp"
 	"time"
 
+	"muster/internal/base/words"
 	"muster/internal/command/simulate"
 	"muster/internal/harness/runs"
 	"muster/internal/system/fit"
@@ -88,7 +89,14 @@ func (o Options) Explore(ctx context.Context, ignored []string, limit int) error
 		return err
 	}
 	c.ignored, c.maxCases = ignored, limit
-	space, err := spaceOf(c.named.Spec, ignored)
+	base, err := c.named.Spec.Resolve()
+	if err != nil {
+		return err
+	}
+	if note := base.TriggerNote(); note != "" {
+		c.notes = append(c.notes, words.Capitalized(note)+".")
+	}
+	space, err := spaceOf(base, ignored)
 	if err != nil {
 		return err
 	}

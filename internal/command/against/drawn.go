@@ -35,15 +35,11 @@ type drawn struct {
 }
 
 // spaceOf returns the cases that a search of a base may draw.
-func spaceOf(base source.Spec, ignored []string) (explore.Space, error) {
-	resolved, err := base.Resolve()
-	if err != nil {
-		return explore.Space{}, err
-	}
+func spaceOf(base source.Resolved, ignored []string) (explore.Space, error) {
 	if !base.Applications.Any() { // the drawn cases of a comparison do not imitate Nacos
-		resolved.Server.ImitatesNacos = false
+		base.Server.ImitatesNacos = false
 	}
-	return explore.SpaceOf(resolved.Description, base.Preempting, ignored)
+	return explore.SpaceOf(base.Description, base.Preempting, ignored)
 }
 
 // draw returns the source of the cases that the base supports. If the new build lacks anything else, it is worse.

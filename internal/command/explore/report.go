@@ -221,24 +221,16 @@ func (r *report) conclude(p explore.Progress, why string) {
 	} else {
 		lines = append(lines, reports.OmissionLines(unjudged)...)
 	}
-	for _, line := range slices.Concat(lines, AvoidedLines(r.on.Description), r.knownLines(p)) {
+	hasRoom := !r.terse(p) || r.on.DrawsTriggers // beside a failure, only what may explain it gets a line
+	if note := r.on.TriggerNote(); note != "" && hasRoom {
+		lines = append(lines, note)
+	}
+	for _, line := range append(lines, r.knownLines(p)...) {
 		printWrapped(r.Stdout, line)
 	}
 	if !r.terse(p) {
 		r.showCounts(p)
 	}
-}
-
-// AvoidedLines says which triggers of known bugs a search leaves out, if any.
-func AvoidedLines(d system.Description) []string {
-	var avoided []string
-	for _, t := range d.Avoided {
-		avoided = append(avoided, fmt.Sprintf("%s (%s)", t.Condition, t.Bug))
-	}
-	if len(avoided) == 0 || d.Clients.Applications.Any() {
-		return nil
-	}
-	return []string{"left out without --known-triggers: " + strings.Join(avoided, ", ")}
 }
 
 // knownLines describes the known failures. Beside a find, they share one line without their reasons.

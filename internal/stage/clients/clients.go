@@ -58,8 +58,13 @@ func Generate(ctx context.Context, facts registries.Facts, root, cache string) (
 		return Program{}, fmt.Errorf("reading the sources of muster's clients: %w", err)
 	}
 	p := facts.Promises
+	features := "nil"
+	if facts.Store != nil {
+		features = fmt.Sprintf("&store.Features{Watches: %t}", facts.Store.Watches)
+	}
 	files[workload+"/drivers.go"] = fmt.Appendf(nil, drivers, m.path()+"/"+workload+"/internal/protocol",
-		m.muster+"/registries", m.adapter, facts.Name, p.Lease, p.Linearizable, p.Sessions, p.Bound)
+		m.muster+"/registries", m.muster+"/registries/store", m.adapter, features, facts.Name, p.Lease,
+		p.Linearizable, p.Sessions, p.Bound)
 	files["go.mod"], files["go.sum"] = m.text(), m.sums
 
 	key := sha256.New()
@@ -103,12 +108,16 @@ const drivers = `package main
 import (
 	%q
 	%q
+	%q
 
 	adapter %q
 )
 
+var features *store.Features = %s
+
 var drivers = []protocol.Driver{protocol.Adapt(registries.Facts{
 	Name: %q, Promises: registries.Promises{Lease: %d, Linearizable: %t, Sessions: %t, Bound: %t},
+	Store: features,
 }, adapter.Connect)}
 `
 

@@ -186,9 +186,7 @@ func (s Spec) describe() (Resolved, error) {
 		return readSettings(d.Server, path)
 	}
 	d.Clients.OnlyStore = s.OnlyStore
-	if s.KnownTriggers {
-		d.Avoided = nil
-	}
+	d.DrawsTriggers = s.KnownTriggers
 	d.Clients.Protocol = model.Protocol(s.Protocol)
 	d.Clients.Applications = s.Applications
 	switch {

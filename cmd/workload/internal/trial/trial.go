@@ -76,7 +76,13 @@ func (t *trial) run(ctx context.Context, named func(string) model.Service) error
 	if err == nil && t.load.PersistentClients > 0 {
 		err = t.lifeCycle(ctx, named("persistent-1"), false)
 	}
-	return err
+	if err != nil || t.Cluster.Driver == nil {
+		return err
+	}
+	if features := t.Cluster.Driver.Facts().Store; features != nil {
+		return t.store(ctx, features.Watches)
+	}
+	return nil
 }
 
 func (t *trial) call(ctx context.Context, node int, operation model.Record) ([]model.Instance, error) {

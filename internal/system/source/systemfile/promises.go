@@ -26,6 +26,7 @@ type Promises struct {
 	Sessions         bool               `json:"sessions"`
 	SelfPreservation bool               `json:"self_preservation"`
 	Revisions        bool               `json:"revisions"`
+	Events           bool               `json:"events"`
 	Election         time.Duration      `json:"election"`
 	Retention        time.Duration      `json:"retention"`
 	Heartbeat        time.Duration      `json:"heartbeat"`
@@ -72,8 +73,9 @@ func (f *File) storeFeatures() *store.Features {
 	}
 	p := f.promises()
 	return &store.Features{
-		Linearizable: p.Linearizable, Watches: !p.NoWatch, Converge: p.Converges, ObserveInterval: 2 * time.Second,
-		WarmUp: 4*time.Second + f.Startup + 4*f.StartInterval, // for up to five nodes
+		Linearizable: p.Linearizable, Watches: f.Promises.Events, Converge: p.Converges,
+		ObserveInterval: 2 * time.Second,
+		WarmUp:          4*time.Second + f.Startup + 4*f.StartInterval, // for up to five nodes
 	}
 }
 
@@ -114,6 +116,9 @@ func (f *File) checkPromises(d *document.Document) {
 	hasStore := f.Adapter != "" && p.Persistent
 	if p.Revisions && !hasStore {
 		d.Errorf("promises.revisions", "needs an adapter with the method OpenStore, and persistent: true")
+	}
+	if p.Events && !p.Revisions {
+		d.Errorf("promises.events", "needs revisions: true, because each event has one")
 	}
 	switch {
 	case p.Lease == 0 && (f.Adapter != "" || p.Heartbeat > 0 || p.ExpirySlack > 0):

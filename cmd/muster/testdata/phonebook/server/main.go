@@ -38,6 +38,10 @@ func main() {
 }
 
 func serve(w http.ResponseWriter, r *http.Request) {
+	if r.URL.Path == "/store" {
+		serveStore(w, r)
+		return
+	}
 	body, _ := io.ReadAll(r.Body)
 	if r.Method == http.MethodGet {
 		_ = json.NewEncoder(w).Encode(list(r.URL.Path))
