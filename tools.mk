@@ -227,8 +227,8 @@ claims: build/muster ## check that blunt bugs make each scenario fail (ONLY=^spl
 bugs: build/muster ## search for each bug that the search was not tuned on (LIMIT=2m SEED=1 ONLY=probe)
 	$(call detect,search,2m) -out build/bugs internal/tools/patches/bugs
 
-server-bugs: build/muster ## search for bugs planted in etcd, NATS and the example registry (LIMIT=3m SEED=1 ONLY=nats)
-	$(call detect,search,3m) -out build/bench-servers servers
+server-bugs: build/muster ## search for bugs planted in etcd, NATS and Consul (LIMIT=3m SEED=1 ONLY=nats PATCHES=servers-tuned)
+	$(call detect,search,3m) -out build/bench-servers $(or $(PATCHES),servers)
 
 defects: build/muster ## search for each built-in defect; without ONLY, also test the rare ones (LIMIT=2m SEED=1 ONLY=distro)
 	$(if $(ONLY),,$(slow_test) -run TestRareDefects ./scenarios)

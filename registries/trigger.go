@@ -21,6 +21,8 @@ const (
 	SilentHeal Condition = "long cuts that end without a reset"
 	// OverlappingRestarts boots a node while another one is stopped, starting or unreachable.
 	OverlappingRestarts Condition = "restarts that overlap other outages"
+	// CutOffSubscribers are those at a node that reaches no majority, to the end of a run.
+	CutOffSubscribers Condition = "subscribers at a node that stays without a majority"
 	// BitRot damages a node's files.
 	BitRot Condition = "bit rot"
 	// PastReads are transactions that read an earlier revision, which may have been compacted.

@@ -1,9 +1,11 @@
 package explore
 
 import (
+	"math/rand/v2"
 	"slices"
 	"time"
 
+	"muster/checker"
 	"muster/model/run"
 	"muster/registries"
 	"muster/scenarios"
@@ -20,8 +22,21 @@ func (s Space) diskOf(c *Case) scenarios.Disk {
 	return scenarios.DiskOf(c.Seed)
 }
 
+// spareSubscribers replaces a standing cut by the death of a node, if the case's subscribers must be spared that cut.
+func (s Space) spareSubscribers(c *Case, random *rand.Rand) {
+	subscribes := c.variety().Watchers || c.variety().Consumers > 0
+	staysCut := c.Standing != nil && scenarios.ClassOf(c.Standing.Kind) == "cut"
+	if subscribes && staysCut && s.system().Avoids(registries.CutOffSubscribers) {
+		c.Standing = new(scenarios.Kill(scenarios.Node(1 + random.IntN(c.Scenario.Cluster.Nodes))))
+	}
+}
+
 // spare returns a finished plan without what its case must be spared. It changes nothing in a plan that it returned.
+// It also removes the case's expectations that a registry does not promise under these faults.
 func (s Space) spare(c *Case, plan scenarios.Plan) scenarios.Plan {
+	for _, property := range s.unpromisedUnder(plan) {
+		c.Scenario.Expect = c.Scenario.Expect.Without(property)
+	}
 	if c.Volatile {
 		plan = withoutPowerLoss(plan)
 	}
@@ -33,6 +48,24 @@ func (s Space) spare(c *Case, plan scenarios.Plan) scenarios.Plan {
 	}
 	return plan
 }
+
+// unpromisedUnder returns the properties that a registry promises, but not under the faults of a plan.
+func (s Space) unpromisedUnder(plan scenarios.Plan) (properties []checker.Property) {
+	movesClock := func(step scenarios.Step) bool { return step.Fault.Kind.Family() == run.ClockFamily }
+	if slices.ContainsFunc(plan, movesClock) && s.system().HasWeakness(checker.WallClock) {
+		properties = append(properties, checker.Expiry, checker.Spread) // an instance may expire early
+	}
+	hangsDisk := func(step scenarios.Step) bool {
+		return step.Fault.Kind == run.KindSlowDisk && step.Fault.Delay > slowestDisk
+	}
+	if slices.ContainsFunc(plan, hangsDisk) {
+		properties = append(properties, checker.Spread, checker.Kept) // a node may list only what it has stored
+	}
+	return properties
+}
+
+// slowestDisk is the longest sync of a disk that is only slow, and does not hang.
+const slowestDisk = time.Second / 2
 
 // withoutPowerLoss returns a plan that kills the nodes in place of cutting their power.
 func withoutPowerLoss(plan scenarios.Plan) scenarios.Plan {

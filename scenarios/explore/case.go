@@ -313,6 +313,7 @@ func (s Space) complete(c *Case, random *rand.Rand) bool {
 func (s Space) fit(c *Case, random *rand.Rand) bool {
 	d := s.system()
 	c.Scenario.Cluster.Disk = s.diskOf(c)
+	s.spareSubscribers(c, random)
 	isRegistry := d.Server.Is(system.AnyRegistry)
 	// A sync of all names at the start would hide that a node omits the sync of a folder.
 	c.Scenario.Cluster.UnsyncedStart = !isRegistry

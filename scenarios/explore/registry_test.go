@@ -131,6 +131,8 @@ func triggered(cases []Case) map[registries.Condition]bool {
 		plan := c.Scenario.Plan
 		note(registries.StrictDisk, c.Scenario.Cluster.Disk == scenarios.StrictDisk)
 		note(registries.PastReads, c.load().StoreFeatures.PastReads)
+		staysCut := c.Standing != nil && c.Standing.Kind == run.KindIsolate
+		note(registries.CutOffSubscribers, staysCut && c.variety().Watchers)
 		note(registries.BitRot, slices.Contains(plan.Kinds(), run.KindBitRot))
 		note(registries.MemberRemoval, c.load().StoreFeatures.RemoveAt > 0)
 		for i, step := range plan {
@@ -146,17 +148,17 @@ func TestASearchAvoidsTheTriggersOfItsVersion(t *testing.T) {
 	slow.Test(t, "it draws 1,500 cases")
 	type conditions = []registries.Condition
 	const disk, heal, rot = registries.StrictDisk, registries.SilentHeal, registries.BitRot
-	const past, removal = registries.PastReads, registries.MemberRemoval
+	const past, removal, cut = registries.PastReads, registries.MemberRemoval, registries.CutOffSubscribers
 	withTriggers := system.Registry(etcd.Registry{}, "3.6.16")
 	withTriggers.DrawsTriggers = true
 	for _, test := range []struct {
 		system.Description
 		drawn conditions
 	}{
-		{system.Registry(etcd.Registry{}, "3.6.16"), conditions{rot, removal}},
-		{system.Registry(etcd.Registry{}, "3.6.18"), conditions{rot, removal, heal}},
-		{system.Registry(etcd.Registry{}, "3.7.5"), conditions{rot, removal, heal, past}},
-		{withTriggers, conditions{rot, removal, heal, past, disk}},
+		{system.Registry(etcd.Registry{}, "3.6.16"), conditions{cut, rot, removal}},
+		{system.Registry(etcd.Registry{}, "3.6.18"), conditions{cut, rot, removal, heal}},
+		{system.Registry(etcd.Registry{}, "3.7.5"), conditions{cut, rot, removal, heal, past}},
+		{withTriggers, conditions{cut, rot, removal, heal, past, disk}},
 		{system.Registry(nats.Registry{}, "2.15.2"), conditions{heal}},
 	} {
 		has := triggered(casesOf(t, test.Description, 300))

@@ -123,9 +123,6 @@ func (s *Search) timed(
 	if len(plan) == 0 {
 		return c, false
 	}
-	if slices.Contains(plan.Kinds(), run.KindSlowDisk) { // a node may list only what it has stored
-		c.Scenario.Expect = c.Scenario.Expect.Without(checker.Spread).Without(checker.Kept)
-	}
 	c.silenceAround(began, random)
 	c.Scenario.Plan = c.withBackground(plan)
 	return c, true
@@ -170,7 +167,8 @@ func (s *Search) oneFault(c *Case, from, to time.Duration, random *rand.Rand) sc
 	}
 	// A sync that begins at any time in this period hangs. It ends after the whole delay.
 	window := min(4*time.Second, (to-from)/2).Truncate(time.Millisecond)
-	if design.Persistent || design.Disk {
+	syncs := (design.Persistent || design.Disk) && !c.Volatile
+	if syncs {
 		hung := scenarios.SlowDisk(target, to-from)
 		faults = append(faults, hung, hung)
 	}

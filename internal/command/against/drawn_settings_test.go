@@ -14,7 +14,9 @@ import (
 func TestDrawnCasesGetTheSettingsFile(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "etcd.yml")
 	require.NoError(t, os.WriteFile(path, []byte("election-timeout: 4000\n"), 0o666))
-	space, err := spaceOf(source.Spec{Registry: "etcd", Variant: source.Variant{Settings: path}}, nil)
+	base, err := source.Spec{Registry: "etcd", Variant: source.Variant{Settings: path}}.Resolve()
+	require.NoError(t, err)
+	space, err := spaceOf(base, nil)
 	require.NoError(t, err)
 	calm, err := scenarios.Find("calm")
 	require.NoError(t, err)

@@ -54,8 +54,8 @@ func (d *detector) changesOf(ctx context.Context, method, set string) ([]change,
 		return claimsIn(set)
 	}
 	switch set {
-	case "servers":
-		return serverBugs(ctx, filepath.Join(patches.Folder, "servers"), filepath.Join(d.out, "checkouts"))
+	case "servers", "servers-tuned":
+		return serverBugs(ctx, filepath.Join(patches.Folder, set), filepath.Join(d.out, "checkouts"))
 	case "defects":
 		root, err := scenarios.ModuleRoot(".")
 		var all []change

@@ -177,7 +177,9 @@ func TestEditsOfAServerUseThePositionsOfTheRelease(t *testing.T) {
 	require.NoError(t, os.WriteFile(source, []byte("one\ntwo\n"), 0o666))
 	require.NoError(t, os.WriteFile(bug, []byte(`{"edits": [{"file": "a.go", "line": 1, "column": 1, "insert": "0\n"},
 		{"file": "a.go", "line": 2, "column": 2, "delete": 2, "insert": "en"}]}`), 0o666))
-	require.NoError(t, plant(bug, folder))
+	read, err := readBug(bug)
+	require.NoError(t, err)
+	require.NoError(t, read.plant(folder))
 	edited, err := os.ReadFile(source)
 	require.NoError(t, err)
 	require.Equal(t, "0\none\nten\n", string(edited))

@@ -9,7 +9,7 @@
 // A SET names the changes, and with them the system:
 //
 //	FOLDER     its *.patch files, for muster's node at HEAD
-//	servers    the bugs in internal/tools/patches/servers, for etcd, NATS and the example registry's system file
+//	servers    the bugs in internal/tools/patches/servers, for etcd, NATS and Consul; or servers-tuned
 //	defects    the built-in defects that can violate a property, in the node of the work tree
 //	mutants    100 mechanical changes of the node at HEAD, drawn by the seed (mutants.go)
 //	known      the regressions and harmless changes on which the comparison is tuned; against checks their results

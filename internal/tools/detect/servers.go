@@ -21,12 +21,17 @@ func serverBugs(ctx context.Context, folder, checkouts string) (all []change, _ 
 		name := filepath.Base(filepath.Dir(file))
 		s, known := patches.Servers[name]
 		if !known {
-			return nil, fmt.Errorf("%s: unknown server %q; choose etcd, nats or discovery", file, name)
+			return nil, fmt.Errorf("%s: unknown server %q; choose etcd, nats, consul or discovery", file, name)
 		}
+		bug, err := readBug(file)
+		if err != nil {
+			return nil, err
+		}
+		s.Version = cmp.Or(bug.Version, s.Version)
 		tree := filepath.Join(checkouts, name)
 		c := change{name: name + "/" + strings.TrimSuffix(filepath.Base(file), ".json")}
 		c.while = func(do func() error) error {
-			if err := cmp.Or(s.CheckOut(ctx, tree), plant(file, filepath.Join(tree, s.Main))); err != nil {
+			if err := cmp.Or(s.CheckOut(ctx, tree), bug.plant(filepath.Join(tree, s.Main))); err != nil {
 				return err
 			}
 			return do()
@@ -51,13 +56,23 @@ type serverEdit struct {
 	Line, Column, Delete int
 }
 
-// plant applies the edits of the bug in a file to a module's folder.
-func plant(file, folder string) error {
-	var bug struct{ Edits []serverEdit }
+// serverBug is the content of a bug's file.
+type serverBug struct {
+	// Version is the release that it edits, if that is not the one in patches.Servers.
+	Version string
+	Edits   []serverEdit
+}
+
+func readBug(file string) (bug serverBug, _ error) {
 	text, err := os.ReadFile(file)
 	if err := cmp.Or(err, json.Unmarshal(text, &bug)); err != nil {
-		return err
+		return bug, fmt.Errorf("%s: %w", file, err)
 	}
+	return bug, nil
+}
+
+// plant applies the edits to a module's folder.
+func (bug serverBug) plant(folder string) error {
 	// The last comes first, so that the positions of the others stay valid.
 	slices.SortFunc(bug.Edits, func(a, b serverEdit) int { return cmp.Or(b.Line-a.Line, b.Column-a.Column) })
 	for _, e := range bug.Edits {

@@ -29,3 +29,10 @@
   subject: "exit status …: discovery failed: proto: *"
   since: {faults: [crash, torn-crash], shown_by: targets}
   logged: repaired WAL
+# docs/findings/found-first.md has the cause. It is a race, so only preemption shows it.
+- name: etcd#prev-kv
+  reason: The first events of a new watch may lack their previous values.
+  kind: wrong
+  properties: [watched]
+  subject: previous
+  since: {faults: [preempt], within: 0s}
