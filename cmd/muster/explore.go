@@ -17,6 +17,8 @@ each node's settings, the load and the faults from the seed. Like a fuzzer, it k
 a corpus, and varies them. To vary a run, it replays it until a node logs an event, and then injects a fault there. Some
 runs also preempt goroutines. A variation of such a run may stop a node while one of its goroutines is delayed.
 Many short runs fail, stall or interrupt a single system call, and some send generated requests to any route.
+A --registry is also used as a store with revisions, and gets faults that end near its timers. The triggers of its
+known bugs are left out.
 
 The search ends at the first failure, at the time limit, or when runs stop showing new behaviour. Each kind of failure
 leaves a scenario file and an ordinary run folder, for muster replay and muster shrink. An index page and a JUnit file
@@ -52,6 +54,7 @@ func newExploreCommand() *cobra.Command {
   muster explore --defect consensus/snapshotTwice    # watch it find a deliberate defect
   muster explore --node ../other/registry --protocol http --ignore probed
   muster explore --registry etcd                     # real etcd servers under virtual time
+  muster explore --hunt etcd@../etcd                 # only the cases that use your checkout as a store
   muster explore --hunt raft                         # hashicorp/raft, with the clients of muster find
   muster explore --against main --for 3m             # search for a regression
   muster explore --preempt                           # look for races in every run
