@@ -22,11 +22,15 @@ func (s Space) diskOf(c *Case) scenarios.Disk {
 	return scenarios.DiskOf(c.Seed)
 }
 
-// spareSubscribers replaces a standing cut by the death of a node, if the case's subscribers must be spared that cut.
+// spareSubscribers replaces a standing fault by the death of one node, if it would leave subscribers without a
+// majority and they must be spared that.
 func (s Space) spareSubscribers(c *Case, random *rand.Rand) {
 	subscribes := c.variety().Watchers || c.variety().Consumers > 0
-	staysCut := c.Standing != nil && scenarios.ClassOf(c.Standing.Kind) == "cut"
-	if subscribes && staysCut && s.system().Avoids(registries.CutOffSubscribers) {
+	if c.Standing == nil || !subscribes {
+		return
+	}
+	leavesMinority := scenarios.ClassOf(c.Standing.Kind) == "cut" || len(c.Standing.On) > 1
+	if leavesMinority && s.system().Avoids(registries.CutOffSubscribers) {
 		c.Standing = new(scenarios.Kill(scenarios.Node(1 + random.IntN(c.Scenario.Cluster.Nodes))))
 	}
 }

@@ -2,10 +2,12 @@ package explore
 
 import (
 	"math/rand/v2"
+	"slices"
 	"time"
 
 	"muster/internal/base/pick"
 	"muster/internal/system/storecase"
+	"muster/registries"
 	"muster/scenarios"
 )
 
@@ -14,9 +16,9 @@ import (
 
 // catchUpMix has subscribers at every node, and instances that come, change and go while a node is away.
 var catchUpMix = planned.with(map[string]int{
-	"providers": 100, "writers": 100, "watchers": 100, "silences": 50, "shared services": 30, "rivals": 0,
+	"providers": 100, "writers": 100, "watchers": 100, "silences": 0, "shared services": 30, "rivals": 0,
 	"sparse writes": 50, "low rate": 0, "leak check": 0, "long quiet": 0, "late silence": 0, "no keepalives": 0,
-	"server defaults": 0,
+	"short markers": 60, "short lease": 50,
 })
 
 // drawCatchUp returns such a case for the clients of a registry.
@@ -24,11 +26,13 @@ func (s *Search) drawCatchUp(random *rand.Rand) (Case, bool) {
 	space := s.options.Space
 	space.shortLog = true
 	c, valid := space.drawFrom(catchUpMix, random, func(c *Case) {
-		c.endFaultsAfter(seconds(random, 14, 24))
+		c.endFaultsAfter(space.catchUpTime(random))
 		c.load().Stop = c.Until - seconds(random, 0, 5)
 	})
 	if valid {
-		c.Scenario.Plan = c.withBackground(c.catchUp(random))
+		plan := space.catchUp(&c, random)
+		space.silenceAround(&c, plan[0].At, random)
+		c.Scenario.Plan = c.withBackground(plan)
 	}
 	return c, valid
 }
@@ -43,33 +47,61 @@ func (s *Search) drawStoreCatchUp(random *rand.Rand) (Case, bool) {
 	}
 	features.RemovesFrom = 0
 	c, valid := space.storeCase(random, func(random *rand.Rand) scenarios.Scenario {
-		drawn := storecase.DrawFor(*features, 16*time.Second, random)
+		busy := space.catchUpTime(random)
+		drawn := storecase.DrawFor(*features, busy, random)
 		for drawn.Cluster.Nodes == 1 {
-			drawn = storecase.DrawFor(*features, 16*time.Second, random)
+			drawn = storecase.DrawFor(*features, busy, random)
 		}
 		drawn.Load.WatchFor = 0
 		return drawn
 	})
 	if valid {
-		c.Scenario.Plan = c.catchUp(random)
+		c.Scenario.Plan = space.catchUp(&c, random)
 	}
 	return c, valid
 }
 
+// shortensLog reports whether settings can make the nodes take snapshots within seconds. A node without such settings
+// may take one only when it shuts down.
+func (s Space) shortensLog() bool {
+	compacts := func(r registries.Range) bool { return r.Compacts }
+	return s.Configure == nil && slices.ContainsFunc(s.ranges(), compacts)
+}
+
+// catchUpTime draws the period of such a case's faults.
+func (s Space) catchUpTime(random *rand.Rand) time.Duration {
+	if s.shortensLog() {
+		return seconds(random, 18, 24)
+	}
+	return seconds(random, 35, 55)
+}
+
 // catchUp returns the steps that keep a node from the others until shortly before the end of the case's faults. A node
 // may then restart, during the transfer or just after it.
-func (c *Case) catchUp(random *rand.Rand) scenarios.Plan {
+func (s Space) catchUp(c *Case, random *rand.Rand) scenarios.Plan {
 	order := random.Perm(c.Scenario.Cluster.Nodes)
 	behind := scenarios.Node(order[0] + 1)
-	leaves := c.from() + seconds(random, 0, 2)
+	leaves := c.from() + seconds(random, 0, 3)
 	returns := c.Until - 3*time.Second
 	// After a silent cut, TCP would deliver the entries that were on their way.
 	plan := scenarios.Plan{
 		scenarios.At(leaves, scenarios.Rejecting(scenarios.Isolate(behind))), scenarios.At(returns, scenarios.Heal()),
 	}
-	if random.IntN(4) == 0 {
+	if random.IntN(3) == 0 {
+		stop := pick.One(random, scenarios.Kill, scenarios.Terminate)
 		plan = scenarios.Plan{
-			scenarios.At(leaves, scenarios.Kill(behind)), scenarios.At(returns, scenarios.Restart(behind)),
+			scenarios.At(leaves, stop(behind)), scenarios.At(returns, scenarios.Restart(behind)),
+		}
+	}
+	if !s.shortensLog() && s.has(persistence) {
+		// The others have time to shut down, and to elect a leader again.
+		stops := returns - 18*time.Second
+		for _, other := range order[1:] {
+			node := scenarios.Node(other + 1)
+			plan = plan.With(scenarios.Plan{
+				scenarios.At(stops, scenarios.Terminate(node)),
+				scenarios.At(stops+6*time.Second, scenarios.Restart(node)),
+			})
 		}
 	}
 	if random.IntN(2) == 0 {

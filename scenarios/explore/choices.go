@@ -40,7 +40,7 @@ var choices = []usage{
 		in: func(c *Case) bool { return c.load().MarkerTTL > 0 }},
 	{name: "reads through the leader", percent: 35, needs: []string{readModes}, fits: (*Case).provides,
 		add: leaderReads, in: func(c *Case) bool { return len(c.load().EphemeralReadModes) > 0 }},
-	{name: "server defaults", percent: 20, needs: []string{presets},
+	{name: "server defaults", percent: 30, needs: []string{presets},
 		add: func(c *Case, _ *rand.Rand) { c.Scenario.Cluster.Defaults = scenarios.ServerDefaults },
 		in:  func(c *Case) bool { return c.Scenario.Cluster.Defaults == scenarios.ServerDefaults }},
 }

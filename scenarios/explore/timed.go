@@ -50,7 +50,8 @@ const longestTimed = 4 * time.Minute
 // timedMix has clients that notice a lost or a lingering instance at every node, and few requests.
 var timedMix = planned.with(map[string]int{
 	"providers": 100, "writers": 100, "low rate": 40, "silences": 0, "watchers": 70, "shared services": 15, "rivals": 0,
-	"sparse writes": 0, "leak check": 0, "long quiet": 0, "short markers": 100, "short lease": 50,
+	"sparse writes": 0, "leak check": 0, "long quiet": 0,
+	"short markers": 100, "short lease": 50, "server defaults": 45,
 })
 
 // drawTimed returns a function that draws a fitted case for one of some timers.
@@ -123,15 +124,16 @@ func (s *Search) timed(
 	if len(plan) == 0 {
 		return c, false
 	}
-	c.silenceAround(began, random)
+	space.silenceAround(&c, began, random)
 	c.Scenario.Plan = c.withBackground(plan)
 	return c, true
 }
 
 // silenceAround lets one provider die some seconds before a time, and one just after it. Their leases then end during
 // a fault that begins at that time, or just after it.
-func (c *Case) silenceAround(at time.Duration, random *rand.Rand) {
-	if c.Hunt != nil || !c.heartbeats() {
+// Nothing is promised about the dead instances of a system that preserves them.
+func (s Space) silenceAround(c *Case, at time.Duration, random *rand.Rand) {
+	if c.Hunt != nil || !c.heartbeats() || s.system().Design.Preserves {
 		return
 	}
 	load := c.load()
@@ -156,7 +158,7 @@ func (s *Search) oneFault(c *Case, from, to time.Duration, random *rand.Rand) sc
 	if design.Leads && c.Scenario.Cluster.Nodes > 1 && random.IntN(4) > 0 {
 		target = pick.One(random, scenarios.Leader, scenarios.Leader, scenarios.Follower)
 	}
-	stopped := pick.One(random, target, target, scenarios.Others)
+	stopped := pick.One(random, target, scenarios.Others)
 	faults := []scenarios.Fault{scenarios.Pause(target), scenarios.Kill(stopped), scenarios.Crash(stopped)}
 	if to-from > grace {
 		faults = append(faults, scenarios.Terminate(target))
