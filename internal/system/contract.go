@@ -56,7 +56,7 @@ func (d Description) TriggerNote() string {
 	case d.DrawsTriggers:
 		return "a failure may be a known bug, because cases may have " + words.ListOf(all)
 	}
-	return "no case had " + strings.Join(all, " or ") + "; --known-triggers draws what triggers these known bugs"
+	return "left out, because they trigger known bugs: " + strings.Join(all, ", ") + "; --known-triggers adds them"
 }
 
 // triggersOf returns the triggers of the bugs that a version of a registry may have.

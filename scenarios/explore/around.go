@@ -104,10 +104,12 @@ func (g *Generator) Around(parent Case, at time.Duration, random *rand.Rand) Cas
 	c := g.vary(parent, at, random)
 	c.Scenario.Expect = maps.Clone(c.Scenario.Expect)
 	for _, u := range usages {
-		if u.witness && c.Hunt == nil && g.space.has(u.needs...) {
+		isSpared := slices.Contains(u.needs, subscriptions) && g.space.mustNotSubscribe(&c)
+		if u.witness && c.Hunt == nil && g.space.has(u.needs...) && !isSpared {
 			u.add(&c, random)
 		}
 	}
+	c.dropUnpromised()
 	fit.AddedClients(g.space.system(), &c.Scenario)
 	g.space.ignore(&c)
 	return c

@@ -22,24 +22,53 @@ func (s Space) diskOf(c *Case) scenarios.Disk {
 	return scenarios.DiskOf(c.Seed)
 }
 
-// spareSubscribers replaces a standing fault by the death of one node, if it would leave subscribers without a
-// majority and they must be spared that.
-func (s Space) spareSubscribers(c *Case, random *rand.Rand) {
-	subscribes := c.variety().Watchers || c.variety().Consumers > 0
-	if c.Standing == nil || !subscribes {
-		return
+// mustNotSubscribe reports whether a case's standing fault leaves a node without a majority, and subscribers must be
+// spared that.
+func (s Space) mustNotSubscribe(c *Case) bool {
+	if c.Standing == nil {
+		return false
 	}
 	leavesMinority := scenarios.ClassOf(c.Standing.Kind) == "cut" || len(c.Standing.On) > 1
-	if leavesMinority && s.system().Avoids(registries.CutOffSubscribers) {
+	return leavesMinority && s.system().Avoids(registries.CutOffSubscribers)
+}
+
+// spareSubscribers replaces such a fault by the death of one node, if the case has subscribers.
+func (s Space) spareSubscribers(c *Case, random *rand.Rand) {
+	subscribes := c.variety().Watchers || c.variety().Consumers > 0
+	if subscribes && s.mustNotSubscribe(c) {
 		c.Standing = new(scenarios.Kill(scenarios.Node(1 + random.IntN(c.Scenario.Cluster.Nodes))))
 	}
+}
+
+// withoutTriggers returns a case of an earlier build as this search would draw it.
+func (s Space) withoutTriggers(c Case) Case {
+	d := s.system()
+	if len(d.Triggers) == 0 || c.Special == applicationCase {
+		return c
+	}
+	if d.Avoids(registries.StrictDisk) {
+		c.Scenario.Cluster.Disk = ""
+	}
+	if s.mustNotSubscribe(&c) {
+		c.variety().Watchers = false
+		c.variety().Consumers = 0
+	}
+	c.Scenario.Plan = s.spare(&c, c.Scenario.Plan)
+	return c
 }
 
 // spare returns a finished plan without what its case must be spared. It changes nothing in a plan that it returned.
 // It also removes the case's expectations that a registry does not promise under these faults.
 func (s Space) spare(c *Case, plan scenarios.Plan) scenarios.Plan {
+	for _, property := range c.Unpromised { // the case may have had another plan
+		c.Scenario.Expect = c.Scenario.Expect.With(scenarios.Expect{property: checker.Holds})
+	}
+	c.Unpromised = nil
 	for _, property := range s.unpromisedUnder(plan) {
-		c.Scenario.Expect = c.Scenario.Expect.Without(property)
+		if c.Scenario.Expect[property] != "" {
+			c.Scenario.Expect = c.Scenario.Expect.Without(property)
+			c.Unpromised = append(c.Unpromised, property)
+		}
 	}
 	if c.Volatile {
 		plan = withoutPowerLoss(plan)

@@ -46,7 +46,7 @@ func (s *Search) drawStoreBurst(random *rand.Rand) (Case, bool) {
 		c.Background = scenarios.Plan{scenarios.At(c.from(), scenarios.SlowDisk(scenarios.Others, delay))}
 	}
 	c.Scenario.Plan = c.withBackground(s.burstFault(&c, random))
-	return c, true
+	return s.options.Space.preempt(c, random), true
 }
 
 // burstFault returns the steps of one fault that ends with the case's faults. It may only make a node slow, so that its

@@ -194,6 +194,8 @@ type Case struct {
 	Resets bool `json:"resets,omitempty"`
 	// Volatile is set if the drawn settings promise nothing in a power cut, so the case has none.
 	Volatile bool `json:"volatile,omitempty"`
+	// Unpromised names the properties that the case does not expect, only because of its present plan.
+	Unpromised []checker.Property `json:"unpromised,omitempty"`
 	// Survey is set if the run lists its call sites; see drawSurvey.
 	Survey bool `json:"survey,omitempty"`
 	// Fuzz is set if the clients only send generated requests; see drawFuzz and drawModeled.

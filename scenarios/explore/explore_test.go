@@ -148,9 +148,9 @@ func TestCasesAskOnlyWhatARegistryPromises(t *testing.T) {
 			require.NoError(t, c.validate())
 			fitted, err := foreign.Fit(c.Scenario, space.Registry)
 			require.NoError(t, err)
-			if c.Scenario.Cluster.Defaults == scenarios.ServerDefaults { // they have moved its bounds since
-				fitted.Bounds = c.Scenario.Bounds
-				fitted.Lasts = c.Scenario.Lasts
+			if c.Scenario.Cluster.Defaults == scenarios.ServerDefaults { // they have moved its times since
+				require.Equal(t, fitted.Expect, c.Scenario.Expect)
+				continue
 			}
 			require.Equal(t, fitted, c.Scenario)
 		}

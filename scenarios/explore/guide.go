@@ -65,7 +65,13 @@ func (s *Search) turnOf(number int) (turn int, special bool) {
 
 // ordinary plans a round by its number among those that are not special.
 func (s *Search) ordinary(number int, random *rand.Rand) round {
-	space, c := s.options.Space, s.fresh(random)
+	space := s.options.Space
+	c := s.fresh(random)
+	if space.racesInStore(number) {
+		if stored, valid := space.drawStore(random); valid {
+			c = s.planner(stored, random).finish(stored.from())
+		}
+	}
 	switch {
 	case space.racesAlone(number, c):
 		// Preemption makes each second expensive, and a race needs no long timer.

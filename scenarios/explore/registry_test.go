@@ -91,15 +91,15 @@ func TestAHuntSelectsTheCasesOfTheStore(t *testing.T) {
 }
 
 func TestFaultsEndJustBeforeAndJustAfterEachTimer(t *testing.T) {
-	slow.Test(t, "it draws 700 cases")
+	slow.Test(t, "it draws 1,800 cases")
 	for _, registry := range []registries.Registry{etcd.Registry{}, nats.Registry{}, consul.Registry{}} {
 		d := system.Registry(registry, "")
 		g := Generator{space: Space{Registry: registry, described: &d}}
 		random := rand.New(rand.NewPCG(1, 1))
 		for name, of := range map[string]timer{"election": election, "lease": lease, "retention": retention} {
 			var below, above, hangs bool
-			for range 40 {
-				c, possible := drawTimed(of)(g.search(), random)
+			for range 100 {
+				c, possible := drawTimed(retainingMix, of)(g.search(), random)
 				if !possible { // etcd keeps its history for ever, unless that setting is drawn
 					continue
 				}
@@ -114,7 +114,7 @@ func TestFaultsEndJustBeforeAndJustAfterEachTimer(t *testing.T) {
 				below = below || factor < 1
 				above = above || factor > 1
 			}
-			require.True(t, below && above && hangs, "%s of %s", name, d.Server.Name)
+			require.Equal(t, [3]bool{true, true, true}, [3]bool{below, above, hangs}, "%s of %s", name, d.Server.Name)
 		}
 	}
 }
@@ -164,4 +164,37 @@ func TestASearchAvoidsTheTriggersOfItsVersion(t *testing.T) {
 		has := triggered(casesOf(t, test.Description, 300))
 		require.ElementsMatch(t, test.drawn, slices.Collect(maps.Keys(has)), test.Server.ID)
 	}
+}
+
+func TestCasesOfAnEarlierBuildLoseTheirTriggers(t *testing.T) {
+	d := system.Registry(nats.Registry{}, "")
+	c := small(nil, writers, watchers)
+	c.Scenario.Cluster.Disk = scenarios.StrictDisk
+	c.Standing = new(scenarios.Isolate(scenarios.Node(1)))
+	require.Len(t, triggered([]Case{c}), 2)
+	require.Empty(t, triggered([]Case{Space{described: &d}.withoutTriggers(c)}))
+	d.DrawsTriggers = true
+	require.Equal(t, c, Space{described: &d}.withoutTriggers(c))
+}
+
+func TestAnExpectationReturnsWithAnotherPlan(t *testing.T) {
+	space := Space{Registry: nats.Registry{}}
+	c := small(nil, providers)
+	space.spare(&c, scenarios.Plan{scenarios.At(faultsFrom, scenarios.ClockJump(scenarios.Any, time.Minute))})
+	require.NotContains(t, c.Scenario.Expect, checker.Expiry)
+	space.spare(&c, nil)
+	require.Equal(t, small(nil, providers).Scenario.Expect, c.Scenario.Expect)
+}
+
+func TestARegistryNeedsAPropertyBesidesThoseOfItsStore(t *testing.T) {
+	require.NoError(t, Space{Registry: etcd.Registry{}, Ignored: []checker.Property{checker.Watched}}.Validate())
+	require.ErrorContains(t, Space{Registry: etcd.Registry{}, Ignored: Properties}.Validate(), "all properties")
+}
+
+func TestASearchForRacesUsesTheStoreToo(t *testing.T) {
+	d := system.Registry(etcd.Registry{}, "")
+	s := dry(Options{Space: Space{Registry: etcd.Registry{}, described: &d, Preempting: scenarios.PreemptAll}})
+	c := s.planned(3).trunk
+	require.NotEmpty(t, c.load().Store)
+	require.Contains(t, c.Scenario.Plan.Kinds(), run.KindPreempt)
 }

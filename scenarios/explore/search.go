@@ -82,6 +82,9 @@ func (s Space) Validate() error {
 		}
 	}
 	d := s.system()
+	if !s.onlyStore() && s.Applications == nil { // ordinary cases need a property of registries
+		ignorable = Properties
+	}
 	if !slices.ContainsFunc(ignorable, func(p checker.Property) bool {
 		return !slices.Contains(s.Ignored, p) && (p != checker.Kept || s.Protocol != model.GRPC) &&
 			p != checker.Steady && p != checker.WellFormed && p != checker.Answers && // ordinary cases need others
@@ -155,8 +158,10 @@ func (s *Search) Run(ctx context.Context, more func(Progress) bool) error {
 	}
 	return s.corpus.Run(ctx, search.Plan[Case, Entry]{
 		Seed: s.options.Seed, Jobs: s.options.Jobs, Ahead: planAhead,
-		Next:   func(number int, random *rand.Rand) search.Round[Entry] { return running(s.next(number, random)) },
-		Repeat: func(c Case) search.Round[Entry] { return running(round{trunk: c}) },
+		Next: func(number int, random *rand.Rand) search.Round[Entry] { return running(s.next(number, random)) },
+		Repeat: func(c Case) search.Round[Entry] {
+			return running(round{trunk: s.options.Space.withoutTriggers(c)})
+		},
 		More: func() (bool, error) {
 			err := s.share(ctx)
 			return err == nil && more(s.Progress()), err

@@ -40,7 +40,8 @@ func (s Space) drawSettings(c *Case, random *rand.Rand) error {
 	}
 	compacts := s.system().Server.Is(system.AnyRegistry) && random.IntN(3) > 0
 	for _, r := range ranges {
-		drawn := random.Float64() < share || r.Always || r.Compacts && compacts
+		goesWithOthers := r.Compacts && compacts
+		drawn := random.Float64() < share || r.Always || goesWithOthers
 		if r.Retains && c.Hunt != nil {
 			continue
 		}
@@ -48,8 +49,10 @@ func (s Space) drawSettings(c *Case, random *rand.Rand) error {
 			settings[r.Setting] = r.Least()
 			continue
 		}
-		if !drawn || c.variety().Ballast && r.Setting == limitsFlag[len("--"):] {
-			continue // the ballast would take a message for each instance
+		// The ballast would take a message for each instance.
+		splitsBallast := c.variety().Ballast && r.Setting == limitsFlag[len("--"):]
+		if !drawn || splitsBallast {
+			continue
 		}
 		settings[r.Setting] = draw(r, random) // a spare has this value too
 		if r.Common || random.IntN(4) == 0 {

@@ -51,9 +51,9 @@ var fittedSpecials = []specialKind{
 	{"store catch-up", (*Search).drawStoreCatchUp},
 	{"catch-up", (*Search).drawCatchUp},
 	{"burst", (*Search).drawBurst},
-	{"lease timer", drawTimed(lease)},
-	{"election timer", drawTimed(election, election, elections)},
-	{"retention timer", drawTimed(retention, expiredRetention, expiredRetention)},
+	{"lease timer", drawTimed(timedMix, lease)},
+	{"election timer", drawTimed(timedMix, election, election, elections)},
+	{"retention timer", drawTimed(retainingMix, retention, expiredRetention, expiredRetention)},
 }
 
 // registrySpecials names the kinds that a Space.Registry gets, in their order. The others need Nacos's API, except

@@ -77,7 +77,7 @@ func (s Space) storeCase(random *rand.Rand, draw func(*rand.Rand) scenarios.Scen
 		return p != checker.Running && !d.Promises(p)
 	})
 	// The rules for watches must know of each compaction.
-	if effect, _ := fit.Assess(d, c.Scenario); effect.Retention > 0 {
+	if fit.DeadlinesOf(d, c.Scenario).Retention > 0 {
 		delete(c.Scenario.Expect, checker.Watched)
 	}
 	return c, true

@@ -50,18 +50,20 @@ const longestTimed = 4 * time.Minute
 // timedMix has clients that notice a lost or a lingering instance at every node, and few requests.
 var timedMix = planned.with(map[string]int{
 	"providers": 100, "writers": 100, "low rate": 40, "silences": 0, "watchers": 70, "shared services": 15, "rivals": 0,
-	"sparse writes": 0, "leak check": 0, "long quiet": 0,
-	"short markers": 100, "short lease": 50, "server defaults": 45,
+	"sparse writes": 0, "leak check": 0, "long quiet": 0, "short lease": 50, "server defaults": 45,
 })
 
-// drawTimed returns a function that draws a fitted case for one of some timers.
-func drawTimed(timers ...timer) func(*Search, *rand.Rand) (Case, bool) {
+// retainingMix also shortens the retention, where that is the clients' choice.
+var retainingMix = timedMix.with(map[string]int{"short markers": 100})
+
+// drawTimed returns a function that draws a fitted case with a mix, for one of some timers.
+func drawTimed(m mix, timers ...timer) func(*Search, *rand.Rand) (Case, bool) {
 	return func(s *Search, random *rand.Rand) (Case, bool) {
 		space := s.options.Space
 		of := pick.One(random, timers...)
 		return s.timed(of, random, func(room time.Duration, random *rand.Rand) (Case, bool) {
 			room /= time.Duration(space.system().Timers.Stretch())
-			return space.drawFrom(timedMix, random, func(c *Case) {
+			return space.drawFrom(m, random, func(c *Case) {
 				c.endFaultsAfter(room)
 				c.load().Stop = c.Until + pick.One[time.Duration](random, -2, workAfter/time.Second)*time.Second
 				space.maybeOneNode(c, random)
