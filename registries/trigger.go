@@ -6,6 +6,8 @@ type Trigger struct {
 	// Bug is the name of the bug, such as "etcd#snapshot-rename".
 	Bug       string
 	Condition Condition
+	// Settings, if not nil, are all that it takes to avoid the condition. Every drawn case gets them.
+	Settings map[string]string
 	// Fixed reports whether a version, or the checkout in a folder, has the fix. It is nil if none is known to.
 	Fixed func(version string) bool
 }
@@ -27,6 +29,8 @@ const (
 	BitRot Condition = "bit rot"
 	// PastReads are transactions that read an earlier revision, which may have been compacted.
 	PastReads Condition = "transactions that read the past"
+	// DeadServerCleanup lets the servers remove a member that they cannot reach.
+	DeadServerCleanup Condition = "the cleanup of dead servers"
 	// MemberRemoval takes a member out of a store's replicas.
 	MemberRemoval Condition = "the removal of members"
 )

@@ -75,11 +75,12 @@ func (l *lease) deregister(ctx context.Context, at connection) error {
 	return l.write(ctx, at, nil, 0)
 }
 
-// write stores a value with a time to live, or a delete marker if value is nil. A refused attempt has no effect, so it
-// is repeated with the revision that the server names. That follows an expiry, an unknown outcome or another client's
-// write.
+// write stores a value with a time to live, or a delete marker if value is nil. A refused attempt is repeated with the
+// revision that the server names. That follows an expiry, an unknown outcome or another client's write.
+//
+// A refused attempt may still have had an effect: a former leader may answer it while its successor stores it.
 func (l *lease) write(ctx context.Context, at connection, value []byte, life time.Duration) error {
-	for {
+	for repeated := false; ; repeated = true {
 		message := natsgo.NewMsg(subjectPrefix + l.key)
 		options := []jetstream.PublishOpt{jetstream.WithExpectLastSequencePerSubject(l.revision)}
 		// A key returns to revision 0 when the marker of its expiry is dropped, and a late value that expects 0 would
@@ -98,6 +99,8 @@ func (l *lease) write(ctx context.Context, at connection, value []byte, life tim
 			if !isPlaceholder {
 				return nil
 			}
+		case !refused && repeated:
+			return forbidden(at.js.Conn(), err)
 		case !refused:
 			return explain(forbidden(at.js.Conn(), err))
 		case current != l.revision:
@@ -106,7 +109,7 @@ func (l *lease) write(ctx context.Context, at connection, value []byte, life tim
 			select {
 			case <-time.After(conflictPause):
 			case <-ctx.Done():
-				return fmt.Errorf("%w: another write of the key is pending: %w", registries.ErrNotDone, err)
+				return fmt.Errorf("another write of the key is pending: %w", err)
 			}
 		}
 	}

@@ -12,3 +12,16 @@
     within: 4m
     logged: Expected first catchup entry to be a snapshot
   at_most: 4m
+# When a replica gets a snapshot, processSnapshotDeletes removes the messages that the leader no longer has. Only then
+# does it ask for the newer ones, and it keeps answering direct gets. If no leader sends them, it lacks every key that
+# was rewritten meanwhile. A stored copy of the tracker had no report; nats#4171 guards only a restarted server.
+- name: nats#partial-catch-up
+  reason: A replica drops the keys that a snapshot has replaced before it has their new values, and still answers reads.
+  kind: wrong
+  properties: [durable, no-loss, as-written]
+  symptoms: [lost-write, missing-instance]
+  since:
+    faults: [isolate, zone, partition, cut, clogged-link]
+    within: 30s
+    logged: "KV_muster' stalled"
+  at_most: 30s
