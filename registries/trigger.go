@@ -6,7 +6,7 @@ type Trigger struct {
 	// Bug is the name of the bug, such as "etcd#snapshot-rename".
 	Bug       string
 	Condition Condition
-	// Settings, if not nil, are all that it takes to avoid the condition. Every drawn case gets them.
+	// Settings, if not nil, avoid the condition in a case that otherwise has the server's defaults.
 	Settings map[string]string
 	// Fixed reports whether a version, or the checkout in a folder, has the fix. It is nil if none is known to.
 	Fixed func(version string) bool

@@ -48,7 +48,9 @@ func (c Contract) Avoids(condition registries.Condition) bool {
 func (d Description) TriggerNote() string {
 	var all []string
 	for _, t := range d.Triggers {
-		all = append(all, fmt.Sprintf("%s (%s)", t.Condition, t.Bug))
+		if t.Settings == nil || d.Server.Settings.File == "" { // an operator's settings stay as they are
+			all = append(all, fmt.Sprintf("%s (%s)", t.Condition, t.Bug))
+		}
 	}
 	switch {
 	case len(all) == 0 || d.Clients.Applications.Any(): // their cases have none

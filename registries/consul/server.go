@@ -58,9 +58,7 @@ func (Registry) Facts() registries.Facts {
 			Linearizable: true, Inspects: true, Transactions: true, RemovesFrom: 3,
 			WarmUp: 5 * time.Second, Converge: 50 * time.Second, ObserveInterval: 4 * time.Second,
 		},
-		// An agent renames and removes the files in its folder services without syncing it. After a start, it writes
-		// what it finds there to the catalog, so an earlier registration returns. consul#2240 mentions that.
-		Triggers: []registries.Trigger{{Bug: "consul#agent-files", Condition: registries.StrictDisk}},
+		Triggers: triggers,
 		Ranges:   ranges, SettingsFile: file, Library: library,
 		Traits:     run.Traits{Shows: &run.Shows{Unhealthy: true, Duplicates: run.DuplicatesByNode}},
 		Weaknesses: &run.Weaknesses{Always: []string{"needs-majority", "slow-failover", "goroutine-leak"}},

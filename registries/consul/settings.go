@@ -23,6 +23,9 @@ const (
 	retryInterval  = "retry_interval"
 )
 
+// cleanup makes autopilot remove failed servers.
+const cleanup = "autopilot.cleanup_dead_servers"
+
 const connectionLimit, nodeID = "limits.http_max_conns_per_client", "node_id"
 
 var names = append(strings.Fields(`performance.rpc_hold_timeout performance.leave_drain_time gossip_lan.probe_timeout
@@ -60,7 +63,7 @@ var presets = []run.Change{
 
 // simulatedPresets are those that simulated nodes get too. Guest.NodeArguments sets the ID.
 var simulatedPresets = []run.Change{
-	{Name: "autopilot.cleanup_dead_servers", Value: "false", Default: "true", Notable: true, Optional: true,
+	{Name: cleanup, Value: "false", Default: "true", Notable: true, Optional: true,
 		Why: "autopilot would remove a failed server, so a second failure would end the majority"},
 	{Name: nodeID, Value: "fixed", Default: "random", Why: "a power cut can lose a generated ID"},
 }

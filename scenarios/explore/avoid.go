@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"time"
@@ -20,6 +21,19 @@ func (s Space) diskOf(c *Case) scenarios.Disk {
 		return ""
 	}
 	return scenarios.DiskOf(c.Seed)
+}
+
+// sparingSettings returns the settings that keep the triggers of known bugs from a case with the server's defaults.
+// The driver's own settings avoid them in all other cases.
+func (s Space) sparingSettings(c *Case) map[string]string {
+	settings := map[string]string{}
+	d := s.system()
+	for _, t := range d.Triggers {
+		if c.Scenario.Cluster.Defaults == scenarios.ServerDefaults && d.Avoids(t.Condition) {
+			maps.Copy(settings, t.Settings)
+		}
+	}
+	return settings
 }
 
 // mustNotSubscribe reports whether a case's standing fault leaves a node without a majority, and subscribers must be

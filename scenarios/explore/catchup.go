@@ -87,13 +87,15 @@ func (s Space) catchUp(c *Case, random *rand.Rand) scenarios.Plan {
 	plan := scenarios.Plan{
 		scenarios.At(leaves, scenarios.Rejecting(scenarios.Isolate(behind))), scenarios.At(returns, scenarios.Heal()),
 	}
-	if random.IntN(3) == 0 {
+	// Without a short log the absence is long, and a leader that is cut off would pile up writes that it cannot commit.
+	staysLong := !s.shortensLog() && s.has(persistence)
+	if random.IntN(3) == 0 || staysLong {
 		stop := pick.One(random, scenarios.Kill, scenarios.Terminate)
 		plan = scenarios.Plan{
 			scenarios.At(leaves, stop(behind)), scenarios.At(returns, scenarios.Restart(behind)),
 		}
 	}
-	if !s.shortensLog() && s.has(persistence) {
+	if staysLong {
 		// The others have time to shut down, and to elect a leader again.
 		stops := returns - 18*time.Second
 		for _, other := range order[1:] {

@@ -133,6 +133,9 @@ func triggered(cases []Case) map[registries.Condition]bool {
 		note(registries.PastReads, c.load().StoreFeatures.PastReads)
 		staysCut := c.Standing != nil && c.Standing.Kind == run.KindIsolate
 		note(registries.CutOffSubscribers, staysCut && c.variety().Watchers)
+		keepsServers := c.Scenario.Cluster.Settings["autopilot.cleanup_dead_servers"] == "false"
+		isConsul := c.Scenario.Cluster.Settings["raft_snapshot_interval"] != ""
+		note(registries.DeadServerCleanup, isConsul && c.Scenario.Cluster.Defaults != "" && !keepsServers)
 		note(registries.BitRot, slices.Contains(plan.Kinds(), run.KindBitRot))
 		note(registries.MemberRemoval, c.load().StoreFeatures.RemoveAt > 0)
 		for i, step := range plan {
@@ -145,7 +148,7 @@ func triggered(cases []Case) map[registries.Condition]bool {
 }
 
 func TestASearchAvoidsTheTriggersOfItsVersion(t *testing.T) {
-	slow.Test(t, "it draws 1,500 cases")
+	slow.Test(t, "it draws 1,800 cases")
 	type conditions = []registries.Condition
 	const disk, heal, rot = registries.StrictDisk, registries.SilentHeal, registries.BitRot
 	const past, removal, cut = registries.PastReads, registries.MemberRemoval, registries.CutOffSubscribers
@@ -160,6 +163,7 @@ func TestASearchAvoidsTheTriggersOfItsVersion(t *testing.T) {
 		{system.Registry(etcd.Registry{}, "3.7.5"), conditions{cut, rot, removal, heal, past}},
 		{withTriggers, conditions{cut, rot, removal, heal, past, disk}},
 		{system.Registry(nats.Registry{}, "2.15.2"), conditions{heal}},
+		{system.Registry(consul.Registry{}, "1.12.9"), conditions{cut, removal, heal}},
 	} {
 		has := triggered(casesOf(t, test.Description, 300))
 		require.ElementsMatch(t, test.drawn, slices.Collect(maps.Keys(has)), test.Server.ID)

@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"maps"
 	"math/rand/v2"
 	"time"
 
@@ -64,6 +65,7 @@ func (s Space) drawSettings(c *Case, random *rand.Rand) error {
 			}
 		}
 	}
+	maps.Copy(settings, s.sparingSettings(c))
 	if len(settings) > 0 {
 		c.Scenario.Cluster.Settings = settings
 	}

@@ -36,3 +36,10 @@
   properties: [watched]
   subject: previous
   since: {faults: [preempt], within: 0s}
+# syncWatchersLoop pauses for as long as its last round took. Computing takes no simulated time, and a real clock may be
+# as coarse.
+- name: etcd#22296
+  reason: A member panics if it catches slow watchers up within one tick of its clock.
+  kind: wrong
+  properties: [running]
+  subject: "exit status …, panic: non-positive interval for Ticker.Reset, in time.(*Ticker).Reset()"
