@@ -102,6 +102,12 @@ func (s Space) unpromisedUnder(plan scenarios.Plan) (properties []checker.Proper
 	if slices.ContainsFunc(plan, movesClock) && s.system().HasWeakness(checker.WallClock) {
 		properties = append(properties, checker.Expiry, checker.Spread) // an instance may expire early
 	}
+	setsClock := func(step scenarios.Step) bool {
+		return step.Fault.Kind == run.KindClockOffset || step.Fault.Kind == run.KindClockJump
+	}
+	if slices.ContainsFunc(plan, setsClock) && s.system().HasWeakness(checker.WallClock) {
+		properties = append(properties, checker.NoGhost) // a write keeps its wrong time after the clock is reset
+	}
 	hangsDisk := func(step scenarios.Step) bool {
 		return step.Fault.Kind == run.KindSlowDisk && step.Fault.Delay > slowestDisk
 	}
