@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+
+	"muster/checker"
 )
 
 // IsBuiltIn reports whether a scenario is from the catalog, or is an unchanged copy of one. muster may then adapt all
@@ -64,4 +66,18 @@ func (s Scenario) possibleOriginals() ([]Scenario, error) {
 	}
 	hasOtherClaim := func(other Scenario) bool { return other.Claim != s.Claim }
 	return slices.DeleteFunc(slices.Concat(Catalog(), ApplicationCatalog()), hasOtherClaim), nil
+}
+
+// isStoreCase reports whether a file is complete, and expects only what the clients of a store can show.
+func (s Scenario) isStoreCase() bool {
+	shown := []checker.Property{
+		checker.Stored, checker.KeysLinearizable, checker.Fresh, checker.Watched, checker.Leased, checker.Alike,
+		checker.Running, checker.Unblocked, checker.Asserted, checker.Exercised,
+	}
+	for property := range s.Expect {
+		if !slices.Contains(shown, property) {
+			return false
+		}
+	}
+	return !s.HasDefaults()
 }

@@ -153,8 +153,8 @@ func decodeDocument(path string, d *document.Document, retime func(*Scenario)) (
 					condition, spelling.Hint(condition, known))
 			}
 		}
-		if s.Load.Store != "" && s.HasDefaults() {
-			complain("load.store", "it has no defaults; remove it, or edit a complete file that muster explore saved")
+		if s.Load.Store != "" && !s.isStoreCase() {
+			complain("load.store", "only a case that muster explore drew for a store can have it; remove this field")
 		}
 		switch {
 		case inCatalog[s.Name]:

@@ -101,8 +101,8 @@ func TestWrongScenarioFiles(t *testing.T) {
 			typed(`"lasts_ns":`, "\n"+`  "lasts_ns":-`),
 			"line 2, column 14: lasts: lasts must be above 0, got -10s",
 		},
-		"for another command": {
-			typed(`"load":{`, `"load":{`+"\n"+`"store":"keys",`), "line 2, column 9: load.store: only muster find",
+		"a store with the expectations of a registry": {
+			typed(`"load":{`, `"load":{`+"\n"+`"store":"keys",`), "line 2, column 9: load.store: only a case that",
 		},
 		"the catalog's": {
 			typed(`"small"`, `"calm"`), "line 1, column 9: name: the catalog already has a scenario named calm",

@@ -9,8 +9,8 @@ var triggers = []registries.Trigger{
 	// lose such a file. Of 24 runs of docs/findings/nats-lost-key.json, 13 fail, and none does with a checkout that
 	// calls syncDir there. A review of nats#8424 notes the same gap for the stream's own files.
 	{Bug: "nats#log-folder", Condition: registries.StrictDisk},
-	// A watch at a server without a quorum is silent, although that server may list newer values. Its consumer may be on
-	// another server, and nats.go retries without an error. See docs/findings/nats-isolated-watch.json.
+	// A watch at a server without a quorum is silent, although that server may list newer values. Its consumer may be
+	// on another server, and nats.go retries without an error. See docs/findings/nats-isolated-watch.json.
 	{Bug: "nats#isolated-watch", Condition: registries.CutOffSubscribers},
 	// After damage on one server, reads lack acknowledged writes.
 	{Bug: "nats#7549", Condition: registries.BitRot},

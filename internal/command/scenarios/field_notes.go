@@ -18,7 +18,7 @@ type note struct {
 	required bool
 	// usual is the field's default in a file that is not complete.
 	usual string
-	// internal fields belong to the scenarios of muster find, and a file cannot use them.
+	// internal fields belong to the cases that muster draws for a store, and users do not write them.
 	internal bool
 	// values are the valid strings, and keys the valid keys of a map. pattern matches the valid strings.
 	values, keys []string

@@ -15,6 +15,7 @@ func TestAFileNamesTriggers(t *testing.T) {
 
 	f, err := read(t, valid+"avoid: {overlapping-restarts: split}", false)
 	require.NoError(t, err)
-	require.Equal(t, []registries.Trigger{{Bug: "split", Condition: registries.OverlappingRestarts}}, f.Facts().Triggers)
+	want := registries.Trigger{Bug: "split", Condition: registries.OverlappingRestarts}
+	require.Equal(t, []registries.Trigger{want}, f.Facts().Triggers)
 	require.NotEqual(t, plain.SearchHash(), f.SearchHash(), "a stored corpus has cases with the trigger")
 }
