@@ -75,6 +75,12 @@ func TestStored(t *testing.T) {
 		{"a deleted key is back without a value",
 			crashed().writesStore(model.Delete, "", 3, 4, model.OK).readsStore(model.Range, "n1", 50, ""),
 			Violated, ""},
+		{"a swap replaces the write that it expects",
+			crashed().puts(1, 2, 4).puts(2, 3, 5).swaps("b", 2, 3, 5, 6, model.OK).
+				readsStore(model.Range, "n1", 50, "b"), Holds, ""},
+		{"a swap replaces a later write",
+			crashed().puts(1, 2, 4).puts(2, 3, 5).swaps("b", 2, 3, 4, 6, model.OK).
+				readsStore(model.Range, "n1", 50, "b"), Violated, "1 swap succeeded although the key had changed"},
 		{"an older write of unknown outcome came late",
 			crashed().writesStore(model.Put, "a", 1, 2, model.Unknown).writesStore(model.Put, "b", 3, 4, model.OK).
 				readsStore(model.Range, "n1", 50, "a"), Holds, ""},

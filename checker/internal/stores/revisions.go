@@ -78,6 +78,23 @@ func (l *writeLog) misnumbered(h horizon) (evidence []verdict.Evidence) {
 	return evidence
 }
 
+// lostUpdates returns evidence for each swap that replaced an acknowledged write which it did not expect. That needs
+// no linearizable reads.
+func (l *writeLog) lostUpdates() (evidence []verdict.Evidence) {
+	for _, swap := range l.all {
+		expected := swap.Invoked.Data.Expect
+		expectsKey := expected != nil && *expected > 0
+		if !expectsKey || swap.Revision == 0 {
+			continue
+		}
+		if replaced, _ := l.at(swap.Key, swap.Revision-1); replaced != nil && replaced.Revision > *expected {
+			evidence = append(evidence, answerEvidence(swap.Operation, fmt.Sprintf(
+				"expects revision %d, but replaces revision %d", *expected, replaced.Revision)))
+		}
+	}
+	return evidence
+}
+
 // revisionErrors returns evidence for the answers that contradict the order of revisions, across all keys. Revisions
 // name the one order that a linearizable store may have, so this needs no search:
 //

@@ -27,7 +27,7 @@ import (
 //	the end               a, or a and b, at every node; without a is wrong
 //
 // A later write may hide the loss of an earlier one from that read, but not from the revisions: a store that lost a
-// write hands out its revision again.
+// write hands out its revision again, and a swap skips the revision that it should have found.
 func Stored(_ context.Context, in history.Input) verdict.Verdict {
 	result := verdict.Verdict{Property: verdict.Stored, Guarantee: fmt.Sprintf(
 		"An acknowledged write is never lost: from %s after the last fault, a full read returns every acknowledged "+
@@ -40,7 +40,8 @@ func Stored(_ context.Context, in history.Input) verdict.Verdict {
 	}
 	log, last := writeLogOf(in), lastReads(in)
 	reused := log.misnumbered(horizonOf(writes))
-	if len(last) == 0 && len(reused) == 0 {
+	overwritten := log.lostUpdates()
+	if len(last)+len(reused)+len(overwritten) == 0 {
 		if why := reach.Unsettled(in, reach.TimesOf(in).Agreed); why.Exists() {
 			return conclude.UndecidedBy(result, why)
 		}
@@ -86,6 +87,12 @@ func Stored(_ context.Context, in history.Input) verdict.Verdict {
 				"acknowledged writes are gone: %s got a revision that the store had already used",
 				words.Counted(len(reused), "later write"))
 		}
+		result.Evidence = overwritten
+		if len(overwritten) > 0 {
+			return conclude.Violated(result, verdict.CauseWrongRevision,
+				"acknowledged writes are gone: %s succeeded although the key had changed",
+				words.Counted(len(overwritten), "swap"))
+		}
 		result.Evidence = strayEntries(last, log)
 		if len(result.Evidence) > 0 {
 			return conclude.Violated(result, verdict.CauseWrongData, "%d of %s differ from what was written",
@@ -97,7 +104,7 @@ func Stored(_ context.Context, in history.Input) verdict.Verdict {
 		return conclude.Holds(result, "%s acknowledged, and all found in the final reads by %s",
 			words.Counted(len(writes), "write"), readersOf(last))
 	}
-	onlyBehind := len(behind) == len(result.Evidence) && len(reused) == 0
+	onlyBehind := len(behind) == len(result.Evidence) && len(reused)+len(overwritten) == 0
 	var lost []*model.Operation
 	everywhere := 0
 	for _, write := range writes {
