@@ -50,15 +50,21 @@ func (s *Search) drawStoreBurst(random *rand.Rand) (Case, bool) {
 }
 
 // burstFault returns the steps of one fault that ends with the case's faults. It may only make a node slow, so that its
-// requests overlap with whole operations at the others.
+// requests overlap with whole operations at the others. Its connections may then also break again and again, because
+// one break seldom comes between a request's effect and its answer.
 func (s *Search) burstFault(c *Case, random *rand.Rand) scenarios.Plan {
-	if c.Scenario.Cluster.Nodes > 1 && random.IntN(3) == 0 {
+	if c.Scenario.Cluster.Nodes > 1 && random.IntN(2) == 0 {
 		node := scenarios.Node(1 + random.IntN(c.Scenario.Cluster.Nodes))
 		delay := pick.One[time.Duration](random, 40, 80, 150) * time.Millisecond
-		return scenarios.Plan{
-			scenarios.At(c.from(), scenarios.SlowLink(node, scenarios.Others, delay)),
-			scenarios.At(c.Until, scenarios.Heal()),
+		plan := scenarios.Plan{scenarios.At(c.from(), scenarios.SlowLink(node, scenarios.Others, delay))}
+		if random.IntN(2) == 0 {
+			reset := scenarios.ResetConnections(scenarios.Side(node), scenarios.Side(scenarios.Others))
+			pause := 12 * delay // enough to connect again, and to send a request
+			for at := c.from() + pause; at < c.Until; at += pause {
+				plan = append(plan, scenarios.At(at, reset))
+			}
 		}
+		return append(plan, scenarios.At(c.Until, scenarios.Heal()))
 	}
 	room := (c.Until - c.from()).Milliseconds()
 	length := time.Duration(room/8+random.Int64N(room*3/4)) * time.Millisecond
