@@ -4,9 +4,9 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"slices"
 	"strconv"
+	"strings"
 	"unicode/utf8"
 )
 
@@ -113,6 +113,8 @@ func (i *Instance) appendJSON(to []byte) ([]byte, error) {
 	to = append(to, `,"weight":`...)
 	if whole := int64(i.Weight); whole != 0 && float64(whole) == i.Weight && -1e15 < i.Weight && i.Weight < 1e15 {
 		to = strconv.AppendInt(to, whole, 10)
+	} else if 1e-6 <= i.Weight && i.Weight < 1e21 { // encoding/json writes no exponent then
+		to = strconv.AppendFloat(to, i.Weight, 'f', -1, 64)
 	} else {
 		weight, err := json.Marshal(i.Weight)
 		if err != nil {
@@ -127,16 +129,27 @@ func (i *Instance) appendJSON(to []byte) ([]byte, error) {
 	to = append(to, `,"ephemeral":`...)
 	to = strconv.AppendBool(to, i.Ephemeral)
 	if len(i.Metadata) > 0 {
-		before := `,"metadata":{`
-		for _, key := range slices.Sorted(maps.Keys(i.Metadata)) {
-			to = append(to, before...)
-			to = append(appendString(to, key), ':')
-			to = appendString(to, i.Metadata[key])
-			before = ","
-		}
-		to = append(to, '}')
+		to = appendMetadata(to, i.Metadata)
 	}
 	return append(to, '}'), nil
+}
+
+// appendMetadata appends a comma and a field with metadata, which must not be empty.
+func appendMetadata(to []byte, metadata map[string]string) []byte {
+	pairs := make([][2]string, 0, 8) // on the stack
+	for key, value := range metadata {
+		pairs = append(pairs, [2]string{key, value})
+	}
+	if len(pairs) > 1 {
+		slices.SortFunc(pairs, func(a, b [2]string) int { return strings.Compare(a[0], b[0]) })
+	}
+	before := `,"metadata":{`
+	for _, pair := range pairs {
+		to = append(appendString(append(to, before...), pair[0]), ':')
+		to = appendString(to, pair[1])
+		before = ","
+	}
+	return append(to, '}')
 }
 
 // appendPlain appends a comma and a field, whose value encoding/json encodes with HTML escaping off.

@@ -246,7 +246,7 @@ func (c *Client) sendWith(parent context.Context, node int, r request, token str
 	var body []byte
 	// Nacos's controllers can return 101 by mistake. Its body is the connection itself and never ends.
 	if response.StatusCode != http.StatusSwitchingProtocols {
-		body, err = io.ReadAll(io.LimitReader(response.Body, answerLimit+1))
+		body, err = readBody(response)
 	}
 	answer := Answer{Outcome: lost, Status: response.StatusCode}
 	switch {
@@ -270,6 +270,16 @@ func (c *Client) sendWith(parent context.Context, node int, r request, token str
 		}
 	}
 	return answer
+}
+
+// readBody reads a response's body, up to one byte beyond answerLimit.
+func readBody(response *http.Response) ([]byte, error) {
+	if response.ContentLength < 0 || response.ContentLength > answerLimit {
+		return io.ReadAll(io.LimitReader(response.Body, answerLimit+1))
+	}
+	body := make([]byte, response.ContentLength)
+	n, err := io.ReadFull(response.Body, body)
+	return body[:n], err
 }
 
 // encode returns the parts of a request. Parameters go into the query, unless Config.Rewrite asks for a form: Nacos 1.4

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/url"
 	"slices"
@@ -120,8 +121,10 @@ type listedInstance struct {
 // ParseListing decodes a service's instance list. The result becomes evidence in a history, so an incomplete list or
 // one of another service is an error.
 func ParseListing(body []byte, service model.Service) (Listing, error) {
-	listed, ok := scanListed(body)
-	if !ok {
+	listed, remember, ok := scanListed(body, lastLists.load(service))
+	if ok {
+		lastLists.store(service, remember)
+	} else {
 		listed = listedService{}
 		if err := json.Unmarshal(body, &listed); err != nil {
 			return Listing{}, fmt.Errorf("list of %s: must be a JSON object, got %s: %w", service, quote(body), err)
@@ -156,8 +159,9 @@ var (
 	hostFields = []string{"ip", "port", "weight", "healthy", "enabled", "ephemeral", "clusterName", "metadata"}
 )
 
-// scanListed is a fast path for decoding a list as nodes write it. It returns false for any other input.
-func scanListed(body []byte) (listed listedService, ok bool) {
+// scanListed is a fast path for decoding a list as nodes write it. It returns false for any other input. before
+// and remember are those of scanHosts.
+func scanListed(body []byte, before []scannedHost) (listed listedService, remember []scannedHost, ok bool) {
 	s := jsonscan.New(body)
 	for field := range s.Object(listFields) {
 		switch field {
@@ -167,10 +171,8 @@ func scanListed(body []byte) (listed listedService, ok bool) {
 		case "clusters":
 			listed.Clusters = s.Text()
 		case "hosts":
-			hosts := []listedInstance{}
-			for range s.List() {
-				hosts = append(hosts, scanHost(s))
-			}
+			var hosts []listedInstance
+			hosts, remember = scanHosts(s, before)
 			listed.Hosts = &hosts
 		case "lastRefTime":
 			listed.LastRefTime = s.Int64()
@@ -178,7 +180,7 @@ func scanListed(body []byte) (listed listedService, ok bool) {
 			listed.CacheMillis = s.Int64()
 		}
 	}
-	return listed, s.Ended()
+	return listed, remember, s.Ended()
 }
 
 func scanHost(s *jsonscan.Scanner) (host listedInstance) {
@@ -222,7 +224,7 @@ func (h listedInstance) instance() (model.Instance, error) {
 		Weight: *h.Weight, Healthy: *h.Healthy, Enabled: *h.Enabled, Ephemeral: *h.Ephemeral,
 	}
 	if len(h.Metadata) > 0 {
-		instance.Metadata = h.Metadata
+		instance.Metadata = maps.Clone(h.Metadata) // lastLists keeps the original
 	}
 	return instance, nil
 }

@@ -44,6 +44,17 @@ func TestParseListing(t *testing.T) {
 	require.Empty(t, listing.Instances)
 }
 
+func TestAListDoesNotDependOnEarlierOnes(t *testing.T) {
+	parse := func(body string) model.Instance {
+		listing, err := ParseListing([]byte(body), orders)
+		require.NoError(t, err)
+		return listing.Instances[0]
+	}
+	parse(nacos2List).Metadata["a"] = "changed by the caller"
+	require.Equal(t, "1", parse(nacos2List).Metadata["a"])
+	require.Equal(t, "2", parse(strings.Replace(nacos2List, `"a":"1"`, `"a":"2"`, 1)).Metadata["a"])
+}
+
 func TestParseListingRefuses(t *testing.T) {
 	for _, c := range []struct{ name, replace, with, says string }{
 		{"cut short", `"valid":true}`, ``, "unexpected end of JSON input"},
@@ -108,26 +119,29 @@ func FuzzScanListed(f *testing.F) {
 		f.Add([]byte(seed))
 	}
 	f.Fuzz(func(t *testing.T, body []byte) {
-		scanned, ok := scanListed(body)
-		if !ok {
-			return
+		for _, earlier := range []string{"", nacos2List, nacos1List, string(body)} {
+			_, before, _ := scanListed([]byte(earlier), nil)
+			scanned, _, ok := scanListed(body, before)
+			if !ok {
+				continue
+			}
+			var decoded listedService
+			require.NoError(t, json.Unmarshal(body, &decoded))
+			require.Equal(t, decoded, scanned)
 		}
-		var decoded listedService
-		require.NoError(t, json.Unmarshal(body, &decoded))
-		require.Equal(t, decoded, scanned)
 	})
 }
 
 // TestScanListed: lists as clusters write them need no encoding/json, and what is odd is left to it.
 func TestScanListed(t *testing.T) {
 	for _, list := range []string{nacos2List, nacos1List, nacos1Unknown} {
-		_, ok := scanListed([]byte(list))
+		_, _, ok := scanListed([]byte(list), nil)
 		require.True(t, ok, list)
 	}
 	for _, odd := range []string{
 		`{"name":null}`, `{"Name":"orders"}`, `{"name":"a","name":"b"}`, `{"name":"\ud800"}`, `{"name":"a"`, `[]`,
 	} {
-		_, ok := scanListed([]byte(odd))
+		_, _, ok := scanListed([]byte(odd), nil)
 		require.False(t, ok, odd)
 	}
 }

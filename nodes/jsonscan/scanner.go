@@ -112,6 +112,25 @@ func (s *Scanner) List() iter.Seq[int] {
 	}
 }
 
+// Span calls read, and returns the text that it consumed. That is nil if the scanner gave up.
+func (s *Scanner) Span(read func()) []byte {
+	from := s.at
+	if read(); s.failed {
+		return nil
+	}
+	return s.text[from:s.at]
+}
+
+// SkipObject consumes the text of an object if it comes next, and reports whether it did. It does not check the text.
+func (s *Scanner) SkipObject(text string) bool {
+	rest := s.text[s.at:]
+	if len(rest) < len(text) || string(rest[:len(text)]) != text {
+		return false
+	}
+	s.at += len(text)
+	return true
+}
+
 // Texts reads an object of strings.
 func (s *Scanner) Texts() map[string]string {
 	texts := map[string]string{}
