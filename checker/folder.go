@@ -98,6 +98,11 @@ func NewInput(r run.Run) (Input, map[Property]Outcome, error) {
 
 // ReadInput reads the checkers' input and the expected outcomes from a run folder. It fails if the folder is damaged.
 func ReadInput(folder run.Folder) (Input, map[Property]Outcome, error) {
+	return readInput(folder, folder.Intact)
+}
+
+// readInput is like ReadInput, with the function that looks for damage.
+func readInput(folder run.Folder, intact func(run.Run) error) (Input, map[Property]Outcome, error) {
 	r, err := folder.ReadRun()
 	if err != nil {
 		return Input{Folder: folder, Run: r}, nil, err
@@ -107,7 +112,7 @@ func ReadInput(folder run.Folder) (Input, map[Property]Outcome, error) {
 	if err != nil {
 		return in, nil, fmt.Errorf("%s: %w", folder.Path(run.RunFile), err)
 	}
-	if err := folder.Intact(in.Run); err != nil {
+	if err := intact(in.Run); err != nil {
 		return in, nil, err
 	}
 	in.Plan, err = folder.ReadPlan()
@@ -173,11 +178,27 @@ func JudgeFolder(ctx context.Context, folder run.Folder) ([]Verdict, Figures, er
 	if err != nil {
 		return nil, Figures{}, fmt.Errorf("judging %s: %w", folder, err)
 	}
+	return judgeAndWrite(ctx, in, expected)
+}
+
+// JudgeNewFolder is like JudgeFolder for a run that the caller has just written, and so does not verify its checksums.
+// It returns what it has read instead of the figures.
+func JudgeNewFolder(ctx context.Context, folder run.Folder) ([]Verdict, Input, error) {
+	in, expected, err := readInput(folder, func(run.Run) error { return nil })
+	if err != nil {
+		return nil, in, fmt.Errorf("judging %s: %w", folder, err)
+	}
+	verdicts, _, err := judgeAndWrite(ctx, in, expected)
+	return verdicts, in, err
+}
+
+// judgeAndWrite judges an input, and writes the verdicts and figures into its folder.
+func judgeAndWrite(ctx context.Context, in Input, expected map[Property]Outcome) ([]Verdict, Figures, error) {
 	indexed := in.indexed()
 	verdicts := judge(ctx, indexed, expected, in.Objectives)
 	measured := measure(indexed)
-	if err := WriteStory(folder, storyOf(indexed, verdicts), verdicts); err != nil {
+	if err := WriteStory(in.Folder, storyOf(indexed, verdicts), verdicts); err != nil {
 		return nil, Figures{}, err
 	}
-	return verdicts, measured, WriteFigures(folder, measured)
+	return verdicts, measured, WriteFigures(in.Folder, measured)
 }

@@ -26,19 +26,37 @@ func WriteRun(ctx context.Context, folder run.Folder) error {
 	if err != nil {
 		return err
 	}
+	return s.write(ctx)
+}
+
+// WriteRunOf is like WriteRun for a folder that the checkers have just read. It does not read those files again.
+func WriteRunOf(ctx context.Context, in checker.Input) error {
+	result, err := ReadResult(in.Folder)
+	if err != nil {
+		return err
+	}
+	s := &story{Result: result.withPaths(), plan: in.Plan, history: in.History, events: in.Events, delays: in.Delays}
+	if err := s.complete(); err != nil {
+		return err
+	}
+	return s.write(ctx)
+}
+
+// write writes the report and its pictures into the run's folder.
+func (s *story) write(ctx context.Context) error {
 	shown, err := s.page()
 	if err != nil {
 		return err
 	}
 	pictures := append([]shownPicture{{Picture: shown.Overviews[0].Picture}}, shown.Pictures...)
-	if err := writePictures(ctx, folder, pictures); err != nil {
+	if err := writePictures(ctx, s.Folder, pictures); err != nil {
 		return err
 	}
 	text, err := s.render(shown)
 	if err != nil {
 		return err
 	}
-	if err := folder.WriteFile(run.ReportFile, text); err != nil {
+	if err := s.Folder.WriteFile(run.ReportFile, text); err != nil {
 		return fmt.Errorf("writing the report: %w", err)
 	}
 	return nil

@@ -61,14 +61,19 @@ func readStory(ctx context.Context, folder run.Folder) (*story, error) {
 	if s.events, err = folder.NodeEvents(); err != nil {
 		return nil, fmt.Errorf("reading the nodes' logs: %w", err)
 	}
-	if s.clocks, err = folder.ReadClocks(); err != nil {
-		return nil, fmt.Errorf("reading a run's clocks: %w", err)
-	}
 	if s.delays, err = folder.Delays(); err != nil {
 		return nil, fmt.Errorf("reading a run's delays: %w", err)
 	}
+	return s, s.complete()
+}
+
+// complete adds what the checkers do not read to a story with its plan, history, events and delays.
+func (s *story) complete() (err error) {
+	if s.clocks, err = s.Folder.ReadClocks(); err != nil {
+		return fmt.Errorf("reading a run's clocks: %w", err)
+	}
 	for _, name := range []string{run.LogsFolder, run.ClocksFile} {
-		if _, err := os.Stat(folder.Path(name)); err != nil {
+		if _, err := os.Stat(s.Folder.Path(name)); err != nil {
 			s.absentFiles = append(s.absentFiles, name)
 		}
 	}
@@ -76,7 +81,7 @@ func readStory(ctx context.Context, folder run.Folder) (*story, error) {
 	s.timeline.Windows = windows(s.plan, s.timeline.Lasted)
 	s.applications = s.applicationLanes()
 	s.names = s.nodeNames()
-	return s, nil
+	return nil
 }
 
 // operations returns the history's operations, cached.

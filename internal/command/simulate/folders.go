@@ -32,7 +32,14 @@ func writeReport(ctx context.Context, result *runner.Result) {
 	if !result.Judged {
 		return
 	}
-	if err := reports.WriteRun(context.WithoutCancel(ctx), result.Job.Folder); err != nil {
+	ctx = context.WithoutCancel(ctx)
+	var err error
+	if result.Input != nil {
+		err = reports.WriteRunOf(ctx, *result.Input)
+	} else {
+		err = reports.WriteRun(ctx, result.Job.Folder)
+	}
+	if err != nil {
 		result.Err = errors.Join(result.Err, fmt.Errorf("writing the report of %s: %w", result.Job.Folder, err))
 	}
 }

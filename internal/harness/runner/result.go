@@ -22,6 +22,8 @@ type Result struct {
 	// Judged is false if the run never started, was canceled, or filled the disk.
 	Judged   bool
 	Verdicts []checker.Verdict
+	// Input is what the checkers read. Only Runner.Done gets it, because it takes as much memory as the history.
+	Input *checker.Input
 	// Err is a failure of muster or the host, or the difference that Runner.Verify found. A run that ended early
 	// because of the system or the scenario has none.
 	Err error
@@ -55,6 +57,22 @@ func Judge(ctx context.Context, j scenarios.Job, ended error) Result {
 		var err error
 		result.Verdicts, _, err = checker.JudgeFolder(context.WithoutCancel(ctx), j.Folder)
 		result.Judged, result.Err = err == nil, errors.Join(result.Err, err)
+	}
+	return result
+}
+
+// judgeNew is like Judge for a run that has just ended. It sets Result.Input if the run is judged.
+func judgeNew(ctx context.Context, j scenarios.Job, ended error) Result {
+	result, judgeable := read(ctx, j, ended)
+	if !judgeable {
+		return result
+	}
+	verdicts, in, err := checker.JudgeNewFolder(context.WithoutCancel(ctx), j.Folder)
+	result.Verdicts = verdicts
+	result.Judged = err == nil
+	result.Err = errors.Join(result.Err, err)
+	if result.Judged {
+		result.Input = &in
 	}
 	return result
 }

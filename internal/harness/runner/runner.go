@@ -137,7 +137,7 @@ func (r Runner) Finished(ctx context.Context, j scenarios.Job) bool {
 
 // conclude judges and verifies a run that ended with err.
 func (r Runner) conclude(ctx context.Context, j scenarios.Job, err error) Result {
-	result := Judge(ctx, j, err)
+	result := judgeNew(ctx, j, err)
 	if result.Run.Scenario != "" && len(j.Omitted) > 0 { // otherwise the folder may be somebody else's
 		result.Err = errors.Join(result.Err, j.Folder.WriteOmissions(run.OmittedFile, j.Omitted))
 	}
@@ -150,6 +150,7 @@ func (r Runner) conclude(ctx context.Context, j scenarios.Job, err error) Result
 	if r.Done != nil {
 		r.Done(ctx, &result)
 	}
+	result.Input = nil
 	return result
 }
 
