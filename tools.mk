@@ -182,7 +182,7 @@ bench-node: build/registry ## measure the node's CPU time and memory; writes bui
 bench-size: build/muster ## measure runs with 10,000 clients and 50,000 instances (SEED=1 ONLY=clients-grpc)
 	GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/bench size -seed $(SEED) -only '$(ONLY)'
 
-bench-waiting: ## measure edits, released servers and a first build, of HEAD (ONLY=edit ROUNDS=5 AGAINST=main)
+bench-waiting: ## measure edits, runs, the catalog and a first build, of HEAD (ONLY=edit ROUNDS=5 AGAINST=main)
 	GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/bench waiting -rounds $(or $(ROUNDS),5) -only '$(ONLY)' $(AGAINST)
 
 bench-sweep: build/muster ## measure the overhead and scaling of sweeps, on Linux (ONLY=Workers SEEDS=20)

@@ -29,9 +29,11 @@ var waits = []wait{
 	{name: "edit-node-explore", unit: editUnit, measure: nodeEdit.cost(exploring), warmUps: 1},
 	{name: "edit-etcd-simulate", unit: editUnit, measure: etcdEdit.cost(simulating), warmUps: 1},
 	{name: "edit-etcd-explore", unit: editUnit, measure: etcdEdit.cost(exploring), warmUps: 1},
+	{name: "run-node", unit: "CPU s for 12 seeds", measure: plainRuns, warmUps: 2},
 	{name: "run-etcd", unit: "CPU s", measure: runOf("etcd"), warmUps: 2},
 	{name: "run-consul", unit: "CPU s", measure: runOf("consul"), warmUps: 2},
 	{name: "run-nats", unit: "CPU s", measure: runOf("nats"), warmUps: 2},
+	{name: "catalog", unit: "CPU s", measure: catalog},
 	{name: "first-consul", unit: "CPU s", measure: firstRunOf("consul")},
 }
 
@@ -100,6 +102,25 @@ func runOf(registry string) func(context.Context, *copyOfMuster) (float64, error
 		cpu, err := c.run(ctx, slices.Concat(simulating, []string{"--registry", registry}))
 		return cpu.Seconds(), err
 	}
+}
+
+// plainRuns measures a command that simulates muster's node, with the same scenario file in every revision.
+func plainRuns(ctx context.Context, c *copyOfMuster) (float64, error) {
+	file, err := filepath.Abs("internal/tools/bench/plain.yaml")
+	if err != nil {
+		return 0, err
+	}
+	cpu, err := c.run(ctx, []string{"simulate", file, "--seeds", "12"})
+	return cpu.Seconds(), err
+}
+
+// catalog measures a command that simulates a revision's catalog, after one that builds the programs.
+func catalog(ctx context.Context, c *copyOfMuster) (float64, error) {
+	if _, err := c.run(ctx, simulating); err != nil {
+		return 0, err
+	}
+	cpu, err := c.run(ctx, []string{"simulate"})
+	return cpu.Seconds(), err
 }
 
 // firstRunOf is like runOf, with empty caches. Only the modules have been downloaded, unless this is the first call.
