@@ -135,6 +135,9 @@ func TestKnownFailuresRejectNearbyCases(t *testing.T) {
 		"a stalled catch-up loses a write for good": {
 			nats, Durable, forgets("n3").cutsOff(2, 28).printing("n3", 35, "'$G > KV_muster' stalled"), "",
 		},
+		"a node lags after a late cleanup": {
+			nats, Durable, lags("n3").cutsOff(12, 39).printing("n3", 45, "not cleaned up, retrying"), "",
+		},
 		"it logs nothing":         {nats, Durable, lags("n1").cutsOff(12, 39), ""},
 		"another server logs it":  {nats, Durable, lags("n1").cutsOff(12, 39).printing("n2", 45, catchUp), ""},
 		"a write is lost instead": {nats, Durable, forgets("n3").cutsOff(2, 28).printing("n3", 45, catchUp), ""},

@@ -108,6 +108,10 @@ func (s Space) unpromisedUnder(plan scenarios.Plan) (properties []checker.Proper
 	if slices.ContainsFunc(plan, setsClock) && s.system().HasWeakness(checker.WallClock) {
 		properties = append(properties, checker.NoGhost) // a write keeps its wrong time after the clock is reset
 	}
+	cuts := func(step scenarios.Step) bool { return scenarios.ClassOf(step.Fault.Kind) == "cut" }
+	if traits := s.system().Traits; traits != nil && traits.ReadsAnyReplica && slices.ContainsFunc(plan, cuts) {
+		properties = append(properties, checker.Kept) // after the heal, a node's lists may be those of the cut-off one
+	}
 	hangsDisk := func(step scenarios.Step) bool {
 		return step.Fault.Kind == run.KindSlowDisk && step.Fault.Delay > slowestDisk
 	}

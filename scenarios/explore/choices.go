@@ -64,7 +64,8 @@ func leaderReads(c *Case, random *rand.Rand) {
 		[]model.ReadMode{model.ReadLocal, model.ReadLeader, model.ReadLinearizable})
 }
 
-// dropUnpromised removes the expectations that the clients' options or a single node void.
+// dropUnpromised removes the expectations that the clients' options or a single node void, and the clients that nothing
+// could judge then.
 func (c *Case) dropUnpromised() {
 	load := c.load()
 	if load.Etcd.Keepalives != nil { // calls and watches may hang until TCP retransmits, or for ever
@@ -74,7 +75,9 @@ func (c *Case) dropUnpromised() {
 	if !c.isCluster() {
 		delete(c.Scenario.Expect, checker.Spread)
 	}
-	if load.MarkerTTL > 0 { // a watcher that is away for longer misses an expiry
+	if load.MarkerTTL > 0 { // a watcher that is away for longer misses an expiry, and lists that instance for ever
+		load.Variety.Watchers = false
+		load.Variety.Consumers = 0
 		delete(c.Scenario.Expect, checker.Pushed)
 	}
 }

@@ -64,6 +64,7 @@ func TestASearchDrawsAllThatADriverOffers(t *testing.T) {
 			if c.load().MarkerTTL > 0 || c.load().Etcd.Keepalives != nil {
 				require.NotContains(t, c.Scenario.Expect, checker.Pushed)
 			}
+			require.False(t, c.load().MarkerTTL > 0 && c.variety().Watchers, "it may miss a marker")
 			losesPower := slices.Contains(c.Scenario.Plan.Kinds(), run.KindCrash)
 			syncsLate := registry == nats.Registry{} && c.Scenario.Cluster.Defaults == scenarios.ServerDefaults
 			require.False(t, losesPower && syncsLate, "NATS promises nothing in a power cut with its defaults")

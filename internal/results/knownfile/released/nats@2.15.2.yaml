@@ -25,3 +25,29 @@
     within: 30s
     logged: "KV_muster' stalled"
   at_most: 30s
+# During a cut, a server finds a watch's consumer idle, and its request to delete that is lost. deleteNotActive repeats
+# the request half a minute or more later, and does not check for new interest. The watch is then silent until the
+# library misses its heartbeats, which fails a run only if that ends first. A stored copy of the tracker had no report.
+- name: nats#late-cleanup
+  reason: A server repeats its request to delete an idle consumer after that has become active again.
+  kind: stuck
+  properties: [pushed]
+  symptoms: [disagreement, stale-read]
+  since:
+    faults: [isolate, zone, partition, cut, clogged-link]
+    within: 4m
+    logged: not cleaned up, retrying
+  max_nodes: 0
+  at_most: 20s
+# The new consumer gets only each key's last value.
+- name: nats#late-cleanup/skipped
+  reason: A watch skips the changes that were overwritten while a server had deleted its consumer.
+  kind: wrong
+  properties: [pushed]
+  symptoms: [stale-read]
+  since:
+    faults: [isolate, zone, partition, cut, clogged-link]
+    within: 4m
+    logged: not cleaned up, retrying
+  max_nodes: 0
+  at_most: 20s
