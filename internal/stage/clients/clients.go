@@ -89,7 +89,11 @@ func Guest(ctx context.Context, facts registries.Facts, options guest.Options) (
 		options.Packed = scenarios.Packed(options.Dir)
 		return guest.Build(ctx, options)
 	}
-	p, err := Generate(ctx, facts, options.Dir, options.Cache)
+	sources, err := filepath.Abs(options.Dir)
+	if err != nil {
+		return guest.Program{}, err
+	}
+	p, err := Generate(ctx, facts, sources, options.Cache)
 	if err != nil {
 		return guest.Program{}, err
 	}
