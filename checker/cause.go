@@ -26,6 +26,8 @@ const (
 	CauseNoOrder = verdict.CauseNoOrder
 	// CauseWrongRevision: a revision was used twice, or out of order.
 	CauseWrongRevision = verdict.CauseWrongRevision
+	// CauseLostUpdate: a swap replaced a write that it did not expect.
+	CauseLostUpdate = verdict.CauseLostUpdate
 	// CauseMistimed: an instance expired too early or too late.
 	CauseMistimed = verdict.CauseMistimed
 	// CauseRepeated: the same notification was sent again and again.

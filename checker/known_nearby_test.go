@@ -94,6 +94,12 @@ func TestKnownFailuresRejectNearbyCases(t *testing.T) {
 	refuses := func(from float64) *sketch {
 		return ephemeralSketch(400).cutsOff(20, 46).recovers("n1", model.Register, from, from+96).allObserve(390, 400)
 	}
+	// silent has a subscriber that never gets a version which is written at a time.
+	silent := func(from float64) *sketch {
+		return alive(100).registers("e1", second, from, from+0.1).allObserve(2, from, subject).
+			allObserve(from+1, 100, second).pushed("s1", 2, subject).cutsOff(12, 39)
+	}
+	const cleanup = "not cleaned up, retrying"
 	const catchUp = "Expected first catchup entry to be a snapshot"
 	const raftLog = "on n3, /data/jetstream/$SYS/_js_/S-R3F-a1/msgs/2.blk vanished (9 bytes)"
 	const stream = "on n3, /data/jetstream/$SYS/_js_/S-R3F-a1/tav.idx vanished (9 bytes) and " +
@@ -135,9 +141,10 @@ func TestKnownFailuresRejectNearbyCases(t *testing.T) {
 		"a stalled catch-up loses a write for good": {
 			nats, Durable, forgets("n3").cutsOff(2, 28).printing("n3", 35, "'$G > KV_muster' stalled"), "",
 		},
-		"a node lags after a late cleanup": {
-			nats, Durable, lags("n3").cutsOff(12, 39).printing("n3", 45, "not cleaned up, retrying"), "",
-		},
+		"a watch ends with its consumer": {nats, Pushed, silent(85).printing("n3", 84, cleanup), "nats#late-cleanup"},
+		"it ends without a cleanup":      {nats, Pushed, silent(85), ""},
+		"it stays silent after one":      {nats, Pushed, silent(60).printing("n3", 59, cleanup), ""},
+
 		"it logs nothing":         {nats, Durable, lags("n1").cutsOff(12, 39), ""},
 		"another server logs it":  {nats, Durable, lags("n1").cutsOff(12, 39).printing("n2", 45, catchUp), ""},
 		"a write is lost instead": {nats, Durable, forgets("n3").cutsOff(2, 28).printing("n3", 45, catchUp), ""},

@@ -81,6 +81,12 @@ func TestStored(t *testing.T) {
 		{"a swap replaces a later write",
 			crashed().puts(1, 2, 4).puts(2, 3, 5).swaps("b", 2, 3, 4, 6, model.OK).
 				readsStore(model.Range, "n1", 50, "b"), Violated, "1 swap succeeded although the key had changed"},
+		{"a swap creates a key that exists",
+			crashed().puts(1, 2, 4).swaps("b", 3, 4, 0, 6, model.OK).readsStore(model.Range, "n1", 50, "b"),
+			Violated, "1 swap"},
+		{"a swap creates a key that may have been deleted",
+			crashed().puts(1, 2, 4).writesStore(model.Delete, "", 2, 3, model.Unknown).swaps("b", 3, 4, 0, 6, model.OK).
+				readsStore(model.Range, "n1", 50, "b"), Holds, ""},
 		{"an older write of unknown outcome came late",
 			crashed().writesStore(model.Put, "a", 1, 2, model.Unknown).writesStore(model.Put, "b", 3, 4, model.OK).
 				readsStore(model.Range, "n1", 50, "a"), Holds, ""},

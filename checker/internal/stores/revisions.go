@@ -83,11 +83,12 @@ func (l *writeLog) misnumbered(h horizon) (evidence []verdict.Evidence) {
 func (l *writeLog) lostUpdates() (evidence []verdict.Evidence) {
 	for _, swap := range l.all {
 		expected := swap.Invoked.Data.Expect
-		expectsKey := expected != nil && *expected > 0
-		if !expectsKey || swap.Revision == 0 {
+		if expected == nil || !swap.acknowledged() || swap.Revision == 0 {
 			continue
 		}
-		if replaced, _ := l.at(swap.Key, swap.Revision-1); replaced != nil && replaced.Revision > *expected {
+		replaced, _ := l.at(swap.Key, swap.Revision-1)
+		mayBeDeleted := *expected == 0 && l.checkAbsent(swap.Key, swap.Revision-1, swap.Completed.T) == ""
+		if replaced != nil && replaced.Revision > *expected && !mayBeDeleted {
 			evidence = append(evidence, answerEvidence(swap.Operation, fmt.Sprintf(
 				"expects revision %d, but replaces revision %d", *expected, replaced.Revision)))
 		}

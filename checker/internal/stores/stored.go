@@ -89,7 +89,7 @@ func Stored(_ context.Context, in history.Input) verdict.Verdict {
 		}
 		result.Evidence = overwritten
 		if len(overwritten) > 0 {
-			return conclude.Violated(result, verdict.CauseWrongRevision,
+			return conclude.Violated(result, verdict.CauseLostUpdate,
 				"acknowledged writes are gone: %s succeeded although the key had changed",
 				words.Counted(len(overwritten), "swap"))
 		}

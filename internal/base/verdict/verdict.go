@@ -85,6 +85,7 @@ const (
 	CauseDiverged        Cause = "diverged"
 	CauseNoOrder         Cause = "no-order"
 	CauseWrongRevision   Cause = "wrong-revision"
+	CauseLostUpdate      Cause = "lost-update"
 	CauseMistimed        Cause = "mistimed"
 	CauseRepeated        Cause = "repeated"
 	CauseRefused         Cause = "refused"

@@ -27,7 +27,7 @@
   at_most: 30s
 # During a cut, a server finds a watch's consumer idle, and its request to delete that is lost. deleteNotActive repeats
 # the request half a minute or more later, and does not check for new interest. The watch is then silent until the
-# library misses its heartbeats, which fails a run only if that ends first. A stored copy of the tracker had no report.
+# library misses its heartbeats. A run fails if it ends before that. A stored copy of the tracker had no report.
 - name: nats#late-cleanup
   reason: A server repeats its request to delete an idle consumer after that has become active again.
   kind: stuck
