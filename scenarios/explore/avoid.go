@@ -67,17 +67,31 @@ func (s Space) withoutTriggers(c Case) Case {
 		c.variety().Watchers = false
 		c.variety().Consumers = 0
 	}
-	c.Scenario.Plan = s.spare(&c, c.Scenario.Plan)
+	if sparing := s.sparingSettings(&c); len(sparing) > 0 {
+		settings := map[string]string{}
+		maps.Copy(settings, c.Scenario.Cluster.Settings)
+		maps.Copy(settings, sparing)
+		c.Scenario.Cluster.Settings = settings
+	}
+	if d.Avoids(registries.PastReads) {
+		c.load().StoreFeatures.PastReads = false
+	}
+	if d.Avoids(registries.MemberRemoval) {
+		c.load().StoreFeatures.RemoveAt = 0
+	}
+	plan := c.Scenario.Plan
+	if d.Avoids(registries.BitRot) {
+		rots := func(step scenarios.Step) bool { return step.Fault.Kind == run.KindBitRot }
+		plan = slices.DeleteFunc(slices.Clone(plan), rots)
+	}
+	c.Scenario.Plan = s.spare(&c, plan)
 	return c
 }
 
 // spare returns a finished plan without what its case must be spared. It changes nothing in a plan that it returned.
 // It also removes the case's expectations that a registry does not promise under these faults.
 func (s Space) spare(c *Case, plan scenarios.Plan) scenarios.Plan {
-	for _, property := range c.Unpromised { // the case may have had another plan
-		c.Scenario.Expect = c.Scenario.Expect.With(scenarios.Expect{property: checker.Holds})
-	}
-	c.Unpromised = nil
+	c.forgetPlan()
 	for _, property := range s.unpromisedUnder(plan) {
 		if c.Scenario.Expect[property] != "" {
 			c.Scenario.Expect = c.Scenario.Expect.Without(property)
@@ -94,6 +108,14 @@ func (s Space) spare(c *Case, plan scenarios.Plan) scenarios.Plan {
 		plan = c.withResetsAfterLongCuts(plan)
 	}
 	return plan
+}
+
+// forgetPlan restores the expectations that the case's last plan removed.
+func (c *Case) forgetPlan() {
+	for _, property := range c.Unpromised {
+		c.Scenario.Expect = c.Scenario.Expect.With(scenarios.Expect{property: checker.Holds})
+	}
+	c.Unpromised = nil
 }
 
 // unpromisedUnder returns the properties that a registry promises, but not under the faults of a plan.

@@ -149,8 +149,10 @@ func TestCasesAskOnlyWhatARegistryPromises(t *testing.T) {
 			fitted, err := foreign.Fit(c.Scenario, space.Registry)
 			require.NoError(t, err)
 			if c.Scenario.Cluster.Defaults == scenarios.ServerDefaults { // they have moved its times since
-				require.Equal(t, fitted.Expect, c.Scenario.Expect)
-				continue
+				fitted.Bounds = c.Scenario.Bounds
+				fitted.Lasts = c.Scenario.Lasts
+				fitted.Load.Stop = c.Scenario.Load.Stop
+				fitted.Load.RollCalls = c.Scenario.Load.RollCalls
 			}
 			require.Equal(t, fitted, c.Scenario)
 		}

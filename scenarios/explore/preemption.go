@@ -42,6 +42,7 @@ func (s Space) racesInStore(number int) bool {
 // preemptAlone returns the case with preemption of all nodes in place of its faults. A short case gets more time,
 // because a site is slow only in some seconds.
 func preemptAlone(c Case, random *rand.Rand) Case {
+	c.forgetPlan()
 	s := &c.Scenario
 	if c.Hunt == nil && !c.slow() {
 		const more = 20 * time.Second

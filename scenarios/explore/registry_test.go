@@ -182,11 +182,21 @@ func TestCasesOfAnEarlierBuildLoseTheirTriggers(t *testing.T) {
 	require.Equal(t, c, Space{described: &d}.withoutTriggers(c))
 }
 
+func TestAnEarlierCaseGetsTheSettingsThatAvoidTriggers(t *testing.T) {
+	d := system.Registry(consul.Registry{}, "")
+	c := small(nil, providers)
+	c.Scenario.Cluster.Defaults = scenarios.ServerDefaults
+	repeated := Space{described: &d}.withoutTriggers(c)
+	require.Equal(t, "false", repeated.Scenario.Cluster.Settings["autopilot.cleanup_dead_servers"])
+	require.Empty(t, c.Scenario.Cluster.Settings)
+}
+
 func TestAnExpectationReturnsWithAnotherPlan(t *testing.T) {
 	space := Space{Registry: nats.Registry{}}
 	c := small(nil, providers)
 	space.spare(&c, scenarios.Plan{scenarios.At(faultsFrom, scenarios.ClockJump(scenarios.Any, time.Minute))})
 	require.NotContains(t, c.Scenario.Expect, checker.Expiry)
+	require.Contains(t, preemptAlone(c, rand.New(rand.NewPCG(1, 1))).Scenario.Expect, checker.Expiry)
 	space.spare(&c, nil)
 	require.Equal(t, small(nil, providers).Scenario.Expect, c.Scenario.Expect)
 }
