@@ -68,16 +68,12 @@ func (s Scenario) possibleOriginals() ([]Scenario, error) {
 	return slices.DeleteFunc(slices.Concat(Catalog(), ApplicationCatalog()), hasOtherClaim), nil
 }
 
-// isStoreCase reports whether a file is complete, and expects only what the clients of a store can show.
-func (s Scenario) isStoreCase() bool {
+// expectsOfInstances returns the expected properties that the clients of a store cannot show, in order.
+func (s Scenario) expectsOfInstances() []checker.Property {
 	shown := []checker.Property{
 		checker.Stored, checker.KeysLinearizable, checker.Fresh, checker.Watched, checker.Leased, checker.Alike,
-		checker.Running, checker.Unblocked, checker.Asserted, checker.Exercised,
+		checker.Running, checker.Unblocked, checker.Asserted, checker.Exercised, checker.OneLeader,
 	}
-	for property := range s.Expect {
-		if !slices.Contains(shown, property) {
-			return false
-		}
-	}
-	return !s.HasDefaults()
+	isShown := func(property checker.Property) bool { return slices.Contains(shown, property) }
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(s.Expect)), isShown)
 }

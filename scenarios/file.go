@@ -153,8 +153,12 @@ func decodeDocument(path string, d *document.Document, retime func(*Scenario)) (
 					condition, spelling.Hint(condition, known))
 			}
 		}
-		if s.Load.Store != "" && !s.isStoreCase() {
-			complain("load.store", "only a case that muster explore drew for a store can have it; remove this field")
+		switch ofInstances := s.expectsOfInstances(); {
+		case s.Load.Store == "":
+		case s.HasDefaults():
+			complain("load.store", "it has no defaults; remove it, or edit a complete file that muster explore saved")
+		case len(ofInstances) > 0:
+			complain("load.store", "its clients cannot show %s; remove that expectation or this field", ofInstances[0])
 		}
 		switch {
 		case inCatalog[s.Name]:

@@ -102,7 +102,7 @@ func TestWrongScenarioFiles(t *testing.T) {
 			"line 2, column 14: lasts: lasts must be above 0, got -10s",
 		},
 		"a store with the expectations of a registry": {
-			typed(`"load":{`, `"load":{`+"\n"+`"store":"keys",`), "line 2, column 9: load.store: only a case that",
+			typed(`"load":{`, `"load":{`+"\n"+`"store":"keys",`), "line 2, column 9: load.store: its clients cannot",
 		},
 		"the catalog's": {
 			typed(`"small"`, `"calm"`), "line 1, column 9: name: the catalog already has a scenario named calm",

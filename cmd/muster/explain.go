@@ -22,7 +22,7 @@ a fix.
 
 If you know a revision without the failure, name it with --against; for uncommitted edits, that is HEAD. The explanation
 then begins with the first answer that differs from that build's, and with the changed line that ran before it.
-Further seeds on both builds confirm that the changes cause the failure, or the blame is called unconfirmed.
+More seeds then run on both builds. If they do not confirm that the changes cause the failure, it says so.
 
 --guess ranks the source lines and log lines by how well they separate similar passing and failing runs. These are only
 leads. They come from the server's own module, or from --coverpkg, which implies --guess.

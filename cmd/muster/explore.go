@@ -22,8 +22,8 @@ known bugs are left out.
 
 The search ends at the first failure, at the time limit, or when runs stop showing new behaviour. Each kind of failure
 leaves a scenario file and an ordinary run folder, for muster replay and muster shrink. An index page and a JUnit file
-list them. If the server's sources have uncommitted edits, each failing case also runs on the last commit. Blame on the
-edits is confirmed by further seeds on both builds, or is called unconfirmed. Without edits, a case of another
+list them. If the server's sources have uncommitted edits, each failing case also runs on the last commit. More seeds
+then run on both builds; if they do not confirm the blame, it says so. Without edits, a case of another
 implementation in --node runs on muster's own node. A failure in --known does not end the search.
 
 The corpus and the results are in OUT/explore. Options that change what is tested add words to that name. Repeat the

@@ -26,7 +26,7 @@ Preemption is reduced to the one or two delays that matter, each with its source
 
 To confirm the cause, it also prints the verdicts of control runs: without the last fault, without any --defect, with
 other seeds, and on a different program. That is the last commit if the sources have edits, or else muster's own node in
-place of another implementation. Blame on edits is confirmed by further seeds on both builds, or is called unconfirmed.
+place of another implementation. If more seeds on both builds do not confirm the blame on edits, it says so.
 
 The result is deterministic, whatever --jobs is. Shrinking takes about 50 runs, most of them short, and a few CPU
 minutes at most; --runs sets another limit, and does not count the control runs. Ctrl-C ends the search and prints the

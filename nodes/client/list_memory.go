@@ -15,14 +15,15 @@ type scannedHost struct {
 	host listedInstance
 }
 
-// The limits of lastLists, which keep it below about 20 MB.
+// The limits of lastLists, which keep its text below 4 MiB.
 const (
-	rememberedLists = 256
+	rememberedLists = 64
 	rememberedHosts = 128
 	rememberedBytes = 512 // of one host
 )
 
-// lastLists holds the first hosts of each service's last list. All clients share it, and it never changes a result.
+// lastLists holds the first hosts of the last lists of the first services. All clients share it, and it never
+// changes a result.
 var lastLists = listMemory{hosts: map[model.Service][]scannedHost{}}
 
 type listMemory struct {
@@ -39,10 +40,10 @@ func (m *listMemory) load(service model.Service) []scannedHost {
 func (m *listMemory) store(service model.Service, hosts []scannedHost) {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
-	if _, known := m.hosts[service]; !known && len(m.hosts) == rememberedLists {
-		clear(m.hosts)
+	// Clients poll their services in turn, so a list that replaced another would be gone before its next use.
+	if _, known := m.hosts[service]; known || len(m.hosts) < rememberedLists {
+		m.hosts[service] = hosts
 	}
-	m.hosts[service] = hosts
 }
 
 // scanHosts reads a list of hosts, and takes those that are in before from there. It also returns the hosts to

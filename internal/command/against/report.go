@@ -24,6 +24,7 @@ import (
 	"muster/model/run"
 	"muster/reports"
 	"muster/scenarios"
+	"muster/scenarios/explore"
 )
 
 const (
@@ -88,7 +89,8 @@ func (c *comparison) unjudged() (names []string) {
 	}
 	for _, property := range checker.Properties {
 		promised := property != checker.Exercised && d.Promises(property)
-		if promised && !slices.Contains(c.decided, property) {
+		notDrawn := d.Clients.OnlyStore && slices.Contains(explore.Properties, property)
+		if promised && !notDrawn && !slices.Contains(c.decided, property) {
 			names = append(names, string(property))
 		}
 	}

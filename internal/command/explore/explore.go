@@ -72,6 +72,9 @@ func (s Search) Run(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
+	if s.Spec.KnownTriggers && !resolved.Server.Is(system.AnyRegistry) {
+		return errors.New("--known-triggers needs --registry, --system or --hunt: only their searches avoid triggers")
+	}
 	resolved.Known = resolved.KnownInSearches()
 	s.Spec = resolved.Spec
 	options, err := s.options(resolved.Description)

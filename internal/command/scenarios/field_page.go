@@ -13,7 +13,7 @@ import (
 
 const fieldsIntroduction = `# Fields of scenario files
 
-This page lists every field of a [scenario file](scenarios.md).
+This page lists the fields of a [scenario file](scenarios.md), except [a store's](explore.md#other-systems).
 ` + "`muster scenarios --fields`" + ` prints it.
 
 A file needs a plan, a draw or a load. Within an object, the fields in bold are required. An omitted field is 0, false

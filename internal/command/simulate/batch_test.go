@@ -61,6 +61,22 @@ func TestInterruptedBatchKeepsFinishedRuns(t *testing.T) {
 }
 
 // A run that reached its end just before the interrupt is judged and reported like any other.
+func TestANewRunGetsTheReportThatACheckWrites(t *testing.T) {
+	out := t.TempDir()
+	jobs := runnertest.Jobs(out, 1)
+	_, err := report(t.Context(), runnertest.System(func() *runnertest.Stage { return &runnertest.Stage{} }), out, jobs)
+	require.EqualError(t, err, "exit status 2", "this stage has no clients, so its verdicts are undecided")
+	path := jobs[0].Folder.Path(run.ReportFile)
+	first, err := os.ReadFile(path)
+	require.NoError(t, err)
+	require.NoError(t, os.Remove(path))
+	_, err = Check(t.Context(), jobs[0].Folder)
+	require.NoError(t, err)
+	second, err := os.ReadFile(path)
+	require.NoError(t, err)
+	require.Equal(t, string(second), string(first))
+}
+
 func TestInterruptedBatchReportsACompleteRun(t *testing.T) {
 	out := t.TempDir()
 	jobs := runnertest.Jobs(out, 2)

@@ -24,7 +24,8 @@ func All(d system.Description, chosen []scenarios.Scenario) (Selection, error) {
 	wholeCatalog := len(chosen) == 0
 	switch own := d.Clients.Scenario; {
 	case own != nil && !wholeCatalog:
-		return all, errors.New("--hunt draws a scenario from each seed, so it takes no SCENARIO")
+		return all, errors.New("--hunt draws a scenario from each seed, so it takes no SCENARIO; " +
+			"run a case that muster explore saved with --registry")
 	case own != nil:
 		return Selection{Scenarios: []scenarios.Scenario{*own}}, nil
 	case wholeCatalog && d.Clients.Applications.Any():
