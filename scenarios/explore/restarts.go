@@ -20,7 +20,8 @@ const harmlessDelay = 50 * time.Millisecond
 func withLoneRestarts(plan scenarios.Plan) (kept scenarios.Plan) {
 	var started time.Duration // when the last restarted node has started
 	for _, step := range plan {
-		open, kind := kept.InForce(), step.Fault.Kind
+		open := kept.InForce()
+		kind := step.Fault.Kind
 		isRestarting := step.At < started || slices.ContainsFunc(open, needsBoot)
 		isUndone := func(s scenarios.Step) bool { return slices.Contains(kind.Undoes(), s.Fault.Kind) }
 		switch {

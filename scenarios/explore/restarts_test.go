@@ -15,9 +15,12 @@ func TestLoneRestarts(t *testing.T) {
 	at := func(second time.Duration, kind run.Kind, on ...scenarios.Role) scenarios.Step {
 		return scenarios.At(second*time.Second, scenarios.Fault{Kind: kind, On: on})
 	}
-	one, two := scenarios.Node(1), scenarios.Node(2)
-	kill, restart := at(10, run.KindKill, one), at(20, run.KindRestart, scenarios.Victims)
-	cut, heal := at(5, run.KindIsolate, two), at(30, run.KindHeal)
+	one := scenarios.Node(1)
+	two := scenarios.Node(2)
+	kill := at(10, run.KindKill, one)
+	restart := at(20, run.KindRestart, scenarios.Victims)
+	cut := at(5, run.KindIsolate, two)
+	heal := at(30, run.KindHeal)
 	slow := at(5, run.KindSlowLink)
 	slow.Fault.Delay = 30 * time.Millisecond
 	for name, c := range map[string]struct{ drawn, want plan }{

@@ -143,6 +143,7 @@ func (c *Case) validateHunt() error {
 		return errors.New("the hunt must have a kind of fault that a search can draw, such as kill")
 	}
 	undrawn := c.Scenario
-	undrawn.Plan, undrawn.Draw = nil, c.Hunt
+	undrawn.Plan = nil
+	undrawn.Draw = c.Hunt
 	return undrawn.Validate()
 }

@@ -171,8 +171,8 @@ func (s *Search) oneFault(c *Case, from, to time.Duration, random *rand.Rand) sc
 	}
 	// A sync that begins at any time in this period hangs. It ends after the whole delay.
 	window := min(4*time.Second, (to-from)/2).Truncate(time.Millisecond)
-	syncs := (design.Persistent || design.Disk) && !c.Volatile
-	if syncs {
+	storesData := design.Persistent || design.Disk
+	if storesData && !c.Volatile {
 		hung := scenarios.SlowDisk(target, to-from)
 		faults = append(faults, hung, hung)
 	}

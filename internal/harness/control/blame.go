@@ -56,7 +56,8 @@ func (b Blame) nextSeeds() int {
 	if b.Without.Same > 0 {
 		return 0
 	}
-	missing, left := 1+confirmations-b.With.Same, 1+furtherSeeds-b.With.Runs()
+	missing := 1 + confirmations - b.With.Same
+	left := 1 + furtherSeeds - b.With.Runs()
 	return max(0, min(missing, left-missing+1))
 }
 
