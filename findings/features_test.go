@@ -70,6 +70,9 @@ func TestFeaturesOfReleasedServers(t *testing.T) {
 			s := hunt.Scenario
 			s.Cluster, s.Lasts = scenarios.Cluster{Nodes: 4, Arguments: test.arguments}, 2*time.Minute
 			s.Load.OperationsPerSecond, s.Load.ReadShare, s.Load.Stop = 10, 0.1, 30*time.Second
+			if name == "nats" { // the hunt draws its kind of store, and a bucket takes no batches
+				s.Load.Store = model.Streams
+			}
 			s.Load.StoreFeatures = model.StoreFeatures{
 				Transactions: name != "raft", DefragmentInterval: 2 * time.Second, TransferInterval: 4 * time.Second,
 				LoginsAt: 10 * time.Second, RemoveAt: 15 * time.Second,
