@@ -96,7 +96,7 @@ func TestAnAdapterReportsRevisions(t *testing.T) {
 		return withCode(t, code, "simulate", file, "--system", phonebook(t, lines...), "--out", t.TempDir())
 	}
 	simulate(exit.OK, promises)
-	require.Contains(t, simulate(exit.Unexpected, promises, "environment: {MISTAKE: skips}"), "a write is skipped")
+	require.Contains(t, simulate(exit.Unexpected, promises, "environment: {MISTAKE: skips}"), "(reliable)")
 	require.Contains(t, simulate(exit.Failed), "phonebook reports no revisions")
 	require.Contains(t, simulate(exit.Failed, "promises: {lease: 15s, events: true}"), "needs revisions: true")
 }
