@@ -72,8 +72,8 @@ func (s Search) Run(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	if s.Spec.KnownTriggers && !resolved.Server.Is(system.AnyRegistry) {
-		return errors.New("--known-triggers needs --registry, --system or --hunt: only their searches avoid triggers")
+	if s.Spec.KnownTriggers && len(resolved.Triggers) == 0 {
+		return errors.New("--known-triggers has no effect: this system has no known bug whose trigger a search avoids")
 	}
 	resolved.Known = resolved.KnownInSearches()
 	s.Spec = resolved.Spec
