@@ -565,7 +565,7 @@ func (c *Case) cost() float64 {
 // replaces reports whether a case is preferred to another for its cost. Single nodes and stores would crowd out the
 // rest, so their share stays as drawn.
 func (c *Case) replaces(other Case) bool {
-	isSimilar := c.isCluster() && other.isCluster() && other.Hunt == nil
+	isSimilar := c.isCluster() && other.isCluster() && other.load().Store == ""
 	return isSimilar && c.cost() < other.cost()
 }
 

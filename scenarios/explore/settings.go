@@ -43,7 +43,7 @@ func (s Space) drawSettings(c *Case, random *rand.Rand) error {
 	for _, r := range ranges {
 		goesWithOthers := r.Compacts && compacts
 		drawn := random.Float64() < share || r.Always || goesWithOthers
-		if r.Retains && c.Hunt != nil {
+		if r.Retains && c.load().Store != "" {
 			continue
 		}
 		if s.shortLog && r.Compacts {

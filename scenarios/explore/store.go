@@ -97,16 +97,20 @@ func (s Space) ignorable() []checker.Property {
 	if s.Applications != nil {
 		return slices.Sorted(maps.Keys(s.Applications.Expect))
 	}
-	if features := s.storeFeatures(); features != nil && s.Hunt == nil {
-		ofStore := storecase.Properties(*features)
-		if s.onlyStore() {
-			return append(ofStore, checker.OneLeader, checker.Unblocked)
-		}
-		return slices.Concat(Properties, ofStore)
-	}
-	if s.Hunt == nil {
+	features := s.storeFeatures()
+	switch {
+	case s.Hunt != nil:
+		return s.huntedProperties()
+	case features == nil:
 		return Properties
+	case s.onlyStore():
+		return append(storecase.Properties(*features), checker.OneLeader, checker.Unblocked)
 	}
+	return slices.Concat(Properties, storecase.Properties(*features))
+}
+
+// huntedProperties returns those that the cases of Space.Hunt may expect.
+func (s Space) huntedProperties() []checker.Property {
 	const samples = 64 // what a hunt expects depends on the load that it draws
 	// OneLeader is judged by default.
 	expected := scenarios.Expect{checker.OneLeader: checker.Holds}

@@ -135,7 +135,7 @@ func (s *Search) timed(
 // a fault that begins at that time, or just after it.
 // Nothing is promised about the dead instances of a system that preserves them.
 func (s Space) silenceAround(c *Case, at time.Duration, random *rand.Rand) {
-	if c.Hunt != nil || !c.heartbeats() || s.system().Design.Preserves {
+	if c.load().Store != "" || !c.heartbeats() || s.system().Design.Preserves {
 		return
 	}
 	load := c.load()
