@@ -6,13 +6,12 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
-	"io"
-	"maps"
 	"net"
 	"net/http"
 	"net/url"
 	"strings"
 	"time"
+	"unicode"
 
 	"muster/model"
 	"muster/nodes/client/login"
@@ -25,11 +24,6 @@ const (
 	// javaAgent is the default User-Agent. Servers look at it: Nacos 1.4 takes a PUT from an unknown agent for a
 	// registration.
 	javaAgent = "Nacos-Java-Client:v1.4.8"
-	// idleTimeout is shorter than Tomcat's keep-alive of 20 s, so that the client closes first. A write on a connection
-	// that the server is closing would have an unknown outcome.
-	idleTimeout = 15 * time.Second
-	// answerLimit is the maximum size of a response, in bytes.
-	answerLimit = 16 << 20
 )
 
 // Config configures a Client.
@@ -60,15 +54,14 @@ type Config struct {
 
 // Client calls one registry cluster. It shares no connections with other clients. It is safe for concurrent use.
 type Client struct {
-	nodes     []string
-	absent    func(node int) bool
-	timeout   time.Duration
-	agent     string
-	api       int
-	onlyV3    bool
-	rewrite   func(method, path string, parameters url.Values) bool
-	session   *login.Session
-	transport *http.Transport
+	nodes   []*endpoint
+	absent  func(node int) bool
+	timeout time.Duration
+	agent   string
+	api     int
+	onlyV3  bool
+	rewrite func(method, path string, parameters url.Values) bool
+	session *login.Session
 }
 
 // New returns a client; it connects when it is first used.
@@ -87,9 +80,14 @@ func New(config Config) (*Client, error) {
 	if config.OnlyV3 {
 		c.api, c.onlyV3 = 3, true
 	}
+	if strings.ContainsFunc(c.agent, unicode.IsControl) {
+		return nil, fmt.Errorf("user agent %q: must have no control characters", c.agent)
+	}
 	scheme := "http"
+	port := "80"
 	if config.TLS != nil {
 		scheme = "https"
+		port = "443"
 	}
 	for _, node := range config.Nodes {
 		base, err := url.Parse(node)
@@ -97,35 +95,25 @@ func New(config Config) (*Client, error) {
 			strings.Trim(base.Path, "/") != "" || base.RawQuery != "" {
 			return nil, fmt.Errorf("node %q: must be a base URL such as %s://10.0.0.1:8848", node, scheme)
 		}
-		c.nodes = append(c.nodes, scheme+"://"+base.Host)
+		address := net.JoinHostPort(base.Hostname(), cmp.Or(base.Port(), port))
+		dial := func(ctx context.Context) (net.Conn, error) { return config.connect(ctx, address) }
+		c.nodes = append(c.nodes, &endpoint{host: base.Host, dial: dial})
 	}
+	return c, nil
+}
+
+// connect opens a connection to an address, with TLS if that is configured.
+func (config *Config) connect(ctx context.Context, address string) (net.Conn, error) {
 	dial := config.Dial
 	if dial == nil {
 		// The SDKs send no TCP keep-alives either: a dead connection shows when the next request times out.
 		dial = (&net.Dialer{KeepAlive: -1}).DialContext
 	}
-	// The handshake is done here, so that a request's bytes are counted before they are encrypted.
-	connect := func(ctx context.Context, network, address string) (net.Conn, error) {
-		// The transport keeps dialing after the request is canceled, so the dial needs its own timeout.
-		ctx, cancel := context.WithTimeout(ctx, config.Timeout)
-		defer cancel()
-		connection, err := dial(ctx, network, address)
-		if err == nil && config.TLS != nil {
-			connection, err = handshake(ctx, connection, config.TLS, address)
-		}
-		if err != nil {
-			return nil, err
-		}
-		return &countedConn{Conn: connection}, nil
+	plain, err := dial(ctx, "tcp", address)
+	if err != nil || config.TLS == nil {
+		return plain, err
 	}
-	c.transport = &http.Transport{
-		DialContext:         connect,
-		DialTLSContext:      connect,
-		MaxIdleConnsPerHost: 2,
-		IdleConnTimeout:     idleTimeout,
-		DisableCompression:  true,
-	}
-	return c, nil
+	return handshake(ctx, plain, config.TLS, address)
 }
 
 // handshake starts TLS on a connection to an address. It closes the connection if that fails.
@@ -142,7 +130,11 @@ func handshake(ctx context.Context, plain net.Conn, config *tls.Config, address 
 }
 
 // HangUp closes the connections that are not in use, as the end of a process would. The client stays usable.
-func (c *Client) HangUp() { c.transport.CloseIdleConnections() }
+func (c *Client) HangUp() {
+	for _, node := range c.nodes {
+		node.closeIdle()
+	}
+}
 
 // Route selects the nodes that a call may use.
 type Route struct {
@@ -212,51 +204,28 @@ func (c *Client) send(ctx context.Context, node int, r request) Answer {
 }
 
 // sendWith asks one node once.
-func (c *Client) sendWith(parent context.Context, node int, r request, token string) Answer {
-	ctx, cancel := context.WithTimeout(parent, c.timeout)
-	defer cancel()
-	// The outcome if anything goes wrong from here on.
-	lost := model.Fail
-	if r.write {
-		lost = model.Unknown
-	}
-	var wire wire
-	path, query, content, contentType := c.encode(r)
-	target := c.nodes[node] + path + "?" + query
-	if token != "" { // as in the SDKs; r-nacos does not take it as a bearer token
-		target += "&accessToken=" + url.QueryEscape(token)
-	}
-	httpRequest, err := http.NewRequestWithContext(wire.watch(ctx), r.method, target, strings.NewReader(content))
+func (c *Client) sendWith(ctx context.Context, node int, r request, token string) Answer {
+	r.method = cmp.Or(r.method, http.MethodGet)
+	message, err := c.message(c.nodes[node].host, r, token)
 	if err != nil {
 		return Answer{Outcome: model.Fail, Err: err}
 	}
-	httpRequest.Header.Set("User-Agent", c.agent)
-	if content != "" {
-		httpRequest.Header.Set("Content-Type", contentType)
+	got := c.nodes[node].roundTrip(ctx, time.Now().Add(c.timeout), r.method, message)
+	body := got.body
+	answer := Answer{Outcome: model.Fail, Status: got.status}
+	if r.write && got.sent {
+		answer.Outcome = model.Unknown
 	}
-	// Use the transport directly, not an http.Client: this protocol has no redirects or cookies.
-	response, err := c.transport.RoundTrip(httpRequest)
-	if err != nil {
-		if wire.untouched(ctx) {
-			lost = model.Fail
-		}
-		return Answer{Outcome: lost, Err: c.explain(parent, wire.connection != nil, err)}
-	}
-	defer response.Body.Close()
-	var body []byte
-	// Nacos's controllers can return 101 by mistake. Its body is the connection itself and never ends.
-	if response.StatusCode != http.StatusSwitchingProtocols {
-		body, err = readBody(response)
-	}
-	answer := Answer{Outcome: lost, Status: response.StatusCode}
 	switch {
-	case response.StatusCode/100 == 4:
+	case got.status == 0 && got.err != nil:
+		answer.Err = c.explain(ctx, got.connected, got.err)
+	case got.status/100 == 4:
 		answer.Outcome = model.Fail
-		answer.Err = &RefusedError{response.StatusCode, quote(body)}
-	case response.StatusCode/100 != 2:
-		answer.Err = fmt.Errorf("status %d: %s", response.StatusCode, quote(body))
-	case err != nil:
-		answer.Err = fmt.Errorf("answer truncated after %s: %w", quote(body), c.explain(parent, true, err))
+		answer.Err = &RefusedError{got.status, quote(body)}
+	case got.status/100 != 2:
+		answer.Err = fmt.Errorf("status %d: %s", got.status, quote(body))
+	case got.err != nil:
+		answer.Err = fmt.Errorf("answer truncated after %s: %w", quote(body), c.explain(ctx, true, got.err))
 	case len(body) > answerLimit:
 		answer.Err = fmt.Errorf("answer is longer than %d bytes: %s", answerLimit, quote(body))
 	default:
@@ -270,33 +239,6 @@ func (c *Client) sendWith(parent context.Context, node int, r request, token str
 		}
 	}
 	return answer
-}
-
-// readBody reads a response's body, up to one byte beyond answerLimit.
-func readBody(response *http.Response) ([]byte, error) {
-	if response.ContentLength < 0 || response.ContentLength > answerLimit {
-		return io.ReadAll(io.LimitReader(response.Body, answerLimit+1))
-	}
-	body := make([]byte, response.ContentLength)
-	n, err := io.ReadFull(response.Body, body)
-	return body[:n], err
-}
-
-// encode returns the parts of a request. Parameters go into the query, unless Config.Rewrite asks for a form: Nacos 1.4
-// ignores the form of a POST, and a forwarding node fails on the body of a DELETE.
-func (c *Client) encode(r request) (path, query, content, contentType string) {
-	const form = "application/x-www-form-urlencoded"
-	if r.raw {
-		path, query, _ = strings.Cut(r.path, "?")
-		return "/" + strings.TrimPrefix(path, "/"), query, r.body, form
-	}
-	path = cmp.Or(r.prefix, apiPrefix) + r.path
-	if c.rewrite != nil && r.body == "" {
-		if r.parameters = maps.Clone(r.parameters); c.rewrite(r.method, path, r.parameters) {
-			return path, "", r.parameters.Encode(), form
-		}
-	}
-	return path, r.parameters.Encode(), r.body, "application/json"
 }
 
 // explain rewords a cancellation or timeout error.

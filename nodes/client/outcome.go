@@ -1,13 +1,9 @@
 package client
 
 import (
-	"context"
 	"errors"
 	"fmt"
-	"net"
-	"net/http/httptrace"
 	"strconv"
-	"sync/atomic"
 
 	"muster/model"
 )
@@ -46,46 +42,6 @@ func (a Answer) worthAnotherNode(write bool) bool {
 		return a.Status == 0
 	}
 	return true
-}
-
-// wire tracks the bytes that one request writes to its connection, to distinguish "never sent" from "possibly
-// received".
-type wire struct {
-	connection *countedConn
-	// before is the connection's byte count before this request. Connections are reused.
-	before int64
-}
-
-// watch returns a context that records the transport's choice of connection. The transport switches only from a dead
-// idle connection, and for a write only if nothing was sent.
-func (w *wire) watch(ctx context.Context) context.Context {
-	return httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(got httptrace.GotConnInfo) {
-		if connection, ok := got.Conn.(*countedConn); ok {
-			w.connection, w.before = connection, connection.written.Load()
-		}
-	}})
-}
-
-// untouched reports whether a failed request certainly sent nothing. After a cancellation the transport may still be
-// writing, so a request that had a connection counts as sent.
-func (w *wire) untouched(ctx context.Context) bool {
-	if w.connection == nil {
-		return true
-	}
-	return ctx.Err() == nil && w.connection.written.Load() == w.before
-}
-
-// countedConn counts the bytes that were sent.
-type countedConn struct {
-	net.Conn
-	written atomic.Int64
-}
-
-// Write counts the bytes of a failed write too, because they may have arrived.
-func (c *countedConn) Write(bytes []byte) (int, error) {
-	n, err := c.Conn.Write(bytes)
-	c.written.Add(int64(n))
-	return n, err
 }
 
 // quote shows an answer in an error. It keeps both ends of a long one, because the cause often comes last.
