@@ -7,6 +7,7 @@ import (
 
 	"muster/checker/internal/history"
 	"muster/internal/base/records"
+	"muster/model"
 	"muster/model/run"
 )
 
@@ -98,11 +99,13 @@ func NewInput(r run.Run) (Input, map[Property]Outcome, error) {
 
 // ReadInput reads the checkers' input and the expected outcomes from a run folder. It fails if the folder is damaged.
 func ReadInput(folder run.Folder) (Input, map[Property]Outcome, error) {
-	return readInput(folder, folder.Intact)
+	return readInput(folder, folder.Intact, records.Read)
 }
 
-// readInput is like ReadInput, with the function that looks for damage.
-func readInput(folder run.Folder, intact func(run.Run) error) (Input, map[Property]Outcome, error) {
+// readInput is like ReadInput, with the functions that look for damage and read the history.
+func readInput(
+	folder run.Folder, intact func(run.Run) error, readHistory func(run.Folder) (model.History, error),
+) (Input, map[Property]Outcome, error) {
 	r, err := folder.ReadRun()
 	if err != nil {
 		return Input{Folder: folder, Run: r}, nil, err
@@ -124,7 +127,7 @@ func readInput(folder run.Folder, intact func(run.Run) error) (Input, map[Proper
 			return in, nil, err
 		}
 	}
-	in.History, err = records.Read(folder)
+	in.History, err = readHistory(folder)
 	if err != nil {
 		return in, nil, err
 	}
@@ -182,9 +185,9 @@ func JudgeFolder(ctx context.Context, folder run.Folder) ([]Verdict, Figures, er
 }
 
 // JudgeNewFolder is like JudgeFolder for a run that the caller has just written, and so does not verify its checksums.
-// It returns what it has read instead of the figures.
+// It returns what it has read instead of the figures. The caller must not change that.
 func JudgeNewFolder(ctx context.Context, folder run.Folder) ([]Verdict, Input, error) {
-	in, expected, err := readInput(folder, func(run.Run) error { return nil })
+	in, expected, err := readInput(folder, func(run.Run) error { return nil }, records.ReadShared)
 	if err != nil {
 		return nil, in, fmt.Errorf("judging %s: %w", folder, err)
 	}

@@ -178,7 +178,11 @@ func (s *socket) release() {
 	for len(s.chunks) > 0 && s.base+uint64(len(s.chunks[0])) <= s.unacknowledged {
 		s.base += uint64(len(s.chunks[0]))
 		s.chunks[0] = nil
-		s.chunks = s.chunks[1:]
+		if len(s.chunks) == 1 {
+			s.chunks = s.chunks[:0] // the next Send reuses its memory
+		} else {
+			s.chunks = s.chunks[1:]
+		}
 		s.cursor--
 	}
 	if s.cursor < 0 {

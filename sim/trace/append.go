@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"encoding/hex"
 	"net/netip"
+	"slices"
 	"strconv"
 	"unicode/utf8"
 )
@@ -54,16 +55,35 @@ func (l *lineBuilder) text(opening, s string) {
 		return
 	}
 	b := append(l.bytes, opening...)
-	for i := range len(s) {
-		switch c := s[i]; {
+	end := len(b)
+	b = slices.Grow(b, 2*len(s))[:end+2*len(s)]
+	var all byte
+	for i := range len(s) { // it has no branches, because most texts are JSON and full of quotes
+		class := byteClasses[s[i]]
+		all |= class
+		b[end] = '\\'
+		end += int(class & escaped)
+		b[end] = s[i]
+		end++
+	}
+	l.plain = l.plain && all&unprintable == 0
+	l.bytes = append(b[:end], '"')
+}
+
+// The classes of bytes that cannot be copied into a JSON string as they are.
+const (
+	escaped = 1 << iota
+	unprintable
+)
+
+var byteClasses = func() (classes [256]byte) {
+	for c := range classes {
+		switch {
 		case c == '"' || c == '\\':
-			b = append(b, '\\', c)
+			classes[c] = escaped
 		case c < ' ' || c >= utf8.RuneSelf:
-			l.plain = false
-			return
-		default:
-			b = append(b, c)
+			classes[c] = unprintable
 		}
 	}
-	l.bytes = append(b, '"')
-}
+	return classes
+}()

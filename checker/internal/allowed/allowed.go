@@ -2,7 +2,6 @@ package allowed
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"sort"
 	"time"
@@ -278,19 +277,37 @@ func (c *Check) Mismatch(s States) (found Mismatch) {
 func (s States) Explain(listed *model.Instance) bool {
 	return slices.ContainsFunc(s.Writes, func(w *facts.Action) bool {
 		return slices.ContainsFunc(s.Overrides, func(override *facts.Action) bool {
-			top, metadata := topOf(w, override), w.Instance.Metadata
+			top := topOf(w, override)
 			if !top.Enabled || !listed.Enabled || listed.Weight != top.Weight ||
 				listed.Ephemeral != w.Instance.Ephemeral {
 				return false
 			}
-			if override != nil {
-				metadata = map[string]string{}
-				maps.Copy(metadata, w.Instance.Metadata)
-				maps.Copy(metadata, top.Metadata)
+			if override == nil {
+				return history.SameMetadata(listed.Metadata, top.Metadata)
 			}
-			return history.SameMetadata(listed.Metadata, metadata)
+			return isMerged(listed.Metadata, w.Instance.Metadata, top.Metadata)
 		})
 	})
+}
+
+// isMerged reports whether metadata consists of the pairs of top, and those of base whose keys top lacks.
+func isMerged(metadata, base, top map[string]string) bool {
+	var inBase, inTop int
+	for key, value := range metadata {
+		want, found := base[key]
+		if found {
+			inBase++
+		}
+		if above, overridden := top[key]; overridden {
+			inTop++
+			want = above
+			found = true
+		}
+		if !found || value != want {
+			return false
+		}
+	}
+	return inBase == len(base) && inTop == len(top)
 }
 
 // topOf returns the values that count, of a registration and an override, which may be nil.

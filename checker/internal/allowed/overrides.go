@@ -25,14 +25,23 @@ func (m *Model) overridesBefore(i *Instance, read Reading, sent time.Duration) (
 	writes, none := i.Overrides.Possible(read)
 	writes = slices.DeleteFunc(writes, func(w *facts.Action) bool { return w.Invoked >= sent })
 	confirmed := m.confirmed(i, read.From)
+	settings := m.Services[i.ID.Service].Settings.Writes
+	all = make([]*facts.Action, 0, len(writes)+1)
 	for _, w := range writes {
-		if read.Shows != nil || !m.outlived(i, w, read.From) {
+		switch {
+		case read.Shows == nil && m.outlived(i, w, read.From):
+		case len(w.Kept) == 0:
+			all = append(all, w)
+		default:
 			all = append(all, m.resultsOf(i, w)...)
+		}
+		if none {
+			continue
 		}
 		replaced := !m.Traits.KeepsOverrides && i.writtenSince(max(w.Invoked, confirmed-m.Bounds.Converge), read.To)
 		expired := i.vacant.mayExpire(confirmed, facts.Span{From: m.Replicated(w.Invoked), To: read.To})
-		none = none || expired || replaced ||
-			slices.ContainsFunc(m.Services[i.ID.Service].Settings.Writes, func(a facts.Action) bool {
+		none = expired || replaced ||
+			slices.ContainsFunc(settings, func(a facts.Action) bool {
 				return a.Call == model.DeleteService && a.Invoked <= read.To && a.Effective() >= w.Invoked
 			})
 	}
@@ -42,12 +51,9 @@ func (m *Model) overridesBefore(i *Instance, read Reading, sent time.Duration) (
 	return all
 }
 
-// resultsOf returns the overrides that an update can leave. A partial one keeps parts of the override that its node
+// resultsOf returns the overrides that a partial update can leave. It keeps parts of the override that its node
 // had, and that node may lag like one that answers a list.
 func (m *Model) resultsOf(i *Instance, update *facts.Action) []*facts.Action {
-	if len(update.Kept) == 0 {
-		return []*facts.Action{update}
-	}
 	if i.partial[update] != nil {
 		return i.partial[update]
 	}

@@ -84,7 +84,7 @@ func reading(g *reach.Groups, v facts.View, ephemeral bool) Reading {
 	if g.Complete(v) {
 		return Reading{Span: v.During()}
 	}
-	return Reading{Span: v.During(), Shows: func(write facts.Action) bool { return g.Shows(v, write, ephemeral) }}
+	return Reading{Span: v.During(), Shows: g.ShownBy(v, ephemeral)}
 }
 
 // required returns the index of the last write that a read must know, or -1.
@@ -107,13 +107,17 @@ func (l Timeline) required(read Reading) int {
 // Possible returns the writes that a read can show, the latest first. unwritten is true if it can also show none.
 func (l Timeline) Possible(read Reading) (writes []*facts.Action, unwritten bool) {
 	first := l.required(read)
-	for i := facts.Sent(l.Writes, read.To) - 1; i >= max(first, 0); i-- {
+	sent := facts.Sent(l.Writes, read.To)
+	if count := sent - max(first, 0); count > 0 {
+		writes = make([]*facts.Action, 0, count)
+	}
+	for i := sent - 1; i >= max(first, 0); i-- {
 		writes = append(writes, &l.Writes[i])
 	}
 	if first < 0 {
 		return writes, true
 	}
-	final := l.Writes[first]
+	final := &l.Writes[first]
 	for i := first - 1; i >= 0 && l.returned[i] >= final.Invoked; i-- {
 		w, ended := &l.Writes[i], l.ended[i]
 		simultaneous := ended == final.Invoked && w.Client != final.Client

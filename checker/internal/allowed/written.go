@@ -132,7 +132,6 @@ func (i *Instance) Periods(
 func NewestShown(checks []Check) (newest time.Duration) {
 	for n := range checks {
 		c := &checks[n]
-		// its values then date no registration
 		if c.Shown == nil || c.Instance.MayBeOverridden(c.Shown, c.List.Answered) { // an override dates no registration
 			continue
 		}

@@ -71,12 +71,13 @@ func (g *Groups) knowledge(d delivery, last int) []NodeSet {
 
 // Shows reports whether a view must show an acknowledged write, or one that followed it.
 func (g *Groups) Shows(v facts.View, write facts.Action, ephemeral bool) bool {
+	if !ephemeral {
+		return g.committedBefore(write, g.Horizon(v), v.Asked)
+	}
 	due := g.Due(write)
 	switch {
 	case !write.Acknowledged() || due >= v.Asked:
 		return false
-	case !ephemeral:
-		return write.Returned < g.Horizon(v)
 	case g.Complete(v):
 		return true
 	}
@@ -91,6 +92,20 @@ func (g *Groups) Shows(v facts.View, write facts.Action, ephemeral bool) bool {
 		}
 	}
 	return true
+}
+
+// ShownBy returns Shows for one view. It is faster for many writes.
+func (g *Groups) ShownBy(v facts.View, ephemeral bool) func(facts.Action) bool {
+	if ephemeral {
+		return func(write facts.Action) bool { return g.Shows(v, write, true) }
+	}
+	horizon := g.Horizon(v)
+	return func(write facts.Action) bool { return g.committedBefore(write, horizon, v.Asked) }
+}
+
+// committedBefore reports whether a write was acknowledged before a view's horizon, and due before its request.
+func (g *Groups) committedBefore(write facts.Action, horizon, asked time.Duration) bool {
+	return write.Acknowledged() && write.Returned < horizon && g.Due(write) < asked
 }
 
 // Complete reports whether a view must show every write that is due.

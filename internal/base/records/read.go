@@ -13,19 +13,25 @@ import (
 )
 
 // Read is like [run.Folder.ReadHistory]. After the first 20,000 listed instances, instances may share their Metadata.
-func Read(folder run.Folder) (model.History, error) {
-	if h, err := readIntact(folder); err == nil {
+func Read(folder run.Folder) (model.History, error) { return read(folder, longHistory) }
+
+// ReadShared is like Read, but all equal instances share their Metadata. That is faster to read and to compare.
+func ReadShared(folder run.Folder) (model.History, error) { return read(folder, 0) }
+
+// read reads a history, whose instances share their Metadata after shareFrom listed ones.
+func read(folder run.Folder, shareFrom int) (model.History, error) {
+	if h, err := readIntact(folder, shareFrom); err == nil {
 		return h, nil
 	}
 	return folder.ReadHistory() // it words the error, or drops a truncated line
 }
 
-// shareFrom is the number of listed instances from which a history is worth compacting. In a long run, most of the
+// longHistory is the number of listed instances from which a history is worth compacting. In a long run, most of the
 // memory would go to copies of metadata that has not changed.
-const shareFrom = 20_000
+const longHistory = 20_000
 
 // readIntact reads a history, and fails on any damage.
-func readIntact(folder run.Folder) (model.History, error) {
+func readIntact(folder run.Folder, shareFrom int) (model.History, error) {
 	file, err := folder.OpenHistory()
 	if err != nil {
 		return model.History{}, err

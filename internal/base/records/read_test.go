@@ -43,16 +43,18 @@ func TestReadIsLikeReadHistory(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			want, wantErr := folder.ReadHistory()
-			got, err := Read(folder)
-			require.Equal(t, wantErr, err)
-			require.Equal(t, want, got)
+			for _, read := range []func(run.Folder) (model.History, error){Read, ReadShared} {
+				got, err := read(folder)
+				require.Equal(t, wantErr, err)
+				require.Equal(t, want, got)
+			}
 		})
 	}
 }
 
 func TestOnlyLongHistoriesShareMetadata(t *testing.T) {
 	list := model.Record{Instances: []model.Instance{{Metadata: map[string]string{"v": "1"}}}}
-	long := model.Record{Instances: make([]model.Instance, shareFrom)}
+	long := model.Record{Instances: make([]model.Instance, longHistory)}
 	h, err := Read(folderWith(t, historyOf(t, []model.Record{list, list, long, list, list})))
 	require.NoError(t, err)
 	address := func(i int) uintptr { return reflect.ValueOf(h.Records[i].Instances[0].Metadata).Pointer() }
@@ -65,6 +67,6 @@ func TestTheLimitIsThatOfReadHistory(t *testing.T) {
 	require.NoError(t, os.Truncate(folder.Path(run.HistoryFile), 1<<36)) // a sparse file
 	_, want := folder.ReadHistory()
 	require.ErrorContains(t, want, "the limit is")
-	_, err := readIntact(folder)
+	_, err := readIntact(folder, longHistory)
 	require.EqualError(t, err, want.Error())
 }

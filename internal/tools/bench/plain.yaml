@@ -1,4 +1,4 @@
-# The scenario leader-killed as of release 2da6dd39, so that every revision gets the same load. It has no roll calls.
+# A killed leader, with the same load in every revision. It has no roll calls, and is long enough to decide each check.
 name: plain
 claim: Another node takes over from a killed leader.
 profiles: [nacos2, nacos1]
@@ -16,14 +16,14 @@ load:
   heartbeat_interval: 5s
   observe_interval: 500ms
   warm_up: 8s
-  stop: 45s
+  stop: 65s
   leaving: 2
   variety:
     scopes: true
 plan:
   - {at: 15s, within: 2s, fault: {kind: kill, on: [leader]}}
   - {at: 36s, fault: {kind: restart, on: [victims]}}
-lasts: 58s
+lasts: 80s
 expect:
   as-written: holds
   available: holds
