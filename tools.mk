@@ -38,7 +38,7 @@ ACTIONLINT := GOFLAGS='$(stock_flags)' $(GO) run github.com/rhysd/actionlint/cmd
 # apidiff covers every package outside internal/. It also lists programs, and the root, which had no names. It does not
 # follow an alias into another package, so build/api.sed replaces the former names of types (former_names.go), and drops
 # the folder of an internal package whose types exported fields have. It also drops the package of a type that has moved
-# to internal/ and left an alias; internal/repo guards its fields. A line whose two sides are then equal is no change.
+# and left an alias; internal/repo guards its members. A line whose two sides are then equal is no change.
 APIDIFF := GOFLAGS='$(stock_flags)' $(GO) run golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f
 # The API of a commit never changes, and reading it compiles the whole release.
 released_api := $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/muster/api/$(shell git rev-parse $(API_BASE) 2>/dev/null).api
@@ -49,7 +49,7 @@ api: $(released_api) ## fail if the exported API is incompatible with the last r
 	@git grep '^type .* = ' -- '*/former_names.go' | sed -E \
 	  's,^(.*)/former_names.go:type (.*) = (.*),s;(muster/\1\\.|[ (*])\2([^[:alnum:]]|$$);\\1\3\\2;g,' > build/api.sed
 	@git grep -E '^type [A-Z][[:alnum:]]* = [a-z]+\.' -- '*.go' ':!internal' | sed -En \
-	  's,^(.*)/[^/]*:type (.*) = (.*)\.\2$$,s;muster/(\1|[a-z/]*internal/[a-z/]*)\\.\2([^[:alnum:]]|$$);\2\\2;g,p' \
+	  's,^(.*)/[^/]*:type (.*) = (.*)\.\2$$,s;muster/(\1|[a-z/]*/\3|[a-z/]*internal/[a-z/]*)\\.\2([^[:alnum:]]|$$);\2\\2;g,p' \
 	  >> build/api.sed
 	@echo 's;muster/([a-z]+/)*internal/([a-z]+/)*;;g' >> build/api.sed
 	@sed -E -f build/api.sed build/api.txt > build/api-renamed.txt

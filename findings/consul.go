@@ -2,7 +2,6 @@ package findings
 
 import (
 	"muster/internal/stage/released"
-	"muster/registries"
 	consulserver "muster/registries/consul"
 	"muster/scenarios/simulated"
 	"muster/sim/guest/release"
@@ -15,9 +14,7 @@ func (consul) Release(version string) release.Release {
 	return released.Server(consulserver.Registry{}.Facts(), version)
 }
 
-func (consul) Clients() string { return consulserver.Registry{}.Facts().Adapter }
-
-func (consul) driver() registries.Registry { return consulserver.Registry{} }
+func (consul) Clients() string { return "findings/clients/consul" }
 
 func (consul) Server(settings string) simulated.Server {
 	server := simulated.ServerOf(consulserver.Registry{}, "")

@@ -9,7 +9,6 @@ import (
 	"muster/internal/stage/released"
 	"muster/model"
 	"muster/model/run"
-	"muster/registries"
 	etcdserver "muster/registries/etcd"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -23,9 +22,7 @@ func (etcd) Release(version string) release.Release {
 	return released.Server(etcdserver.Registry{}.Facts(), version)
 }
 
-func (etcd) Clients() string { return etcdserver.Registry{}.Facts().Adapter }
-
-func (etcd) driver() registries.Registry { return etcdserver.Registry{} }
+func (etcd) Clients() string { return "findings/clients/etcd" }
 
 // Server names no version, so an affected and a fixed release get the same command line.
 func (etcd) Server(settings string) simulated.Server {

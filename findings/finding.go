@@ -12,10 +12,8 @@ import (
 
 	"muster/checker"
 	"muster/internal/base/words"
-	"muster/internal/stage/clients"
 	"muster/internal/testing/salt"
 	"muster/model/run"
-	"muster/registries"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
 	"muster/sim/guest"
@@ -100,15 +98,11 @@ type Build struct {
 type Kind interface {
 	// Release returns where a version comes from.
 	Release(version string) release.Release
-	// Clients returns the package, in muster's source tree, that has the server's clients. It is a main package, or
-	// the adapter of a built-in registry.
+	// Clients returns the main package, in muster's source tree, that runs the server's clients.
 	Clients() string
 	// Server returns how the nodes of a cluster start.
 	Server(settings string) simulated.Server
 }
-
-// driven is a Kind that is a built-in registry too.
-type driven interface{ driver() registries.Registry }
 
 // String returns "nats-server v2.12.3 with sync_interval: always".
 func (b Build) String() string {
@@ -218,21 +212,14 @@ func (f Finding) Programs(
 	if err != nil {
 		return nil, err
 	}
-	var workload guest.Program
-	options := guest.Options{Dir: root, Cache: cache, Notes: notes}
-	if registry, is := build.Kind.(driven); is {
-		options.Tags = simulated.Tags
-		workload, err = clients.Guest(ctx, registry.driver().Facts(), options)
-	} else {
-		options.Package = "./" + build.Kind.Clients()
-		workload, err = guest.Build(ctx, options)
-	}
+	pack := "./" + build.Kind.Clients()
+	clients, err := guest.Build(ctx, guest.Options{Package: pack, Dir: root, Cache: cache, Notes: notes})
 	if err != nil {
 		return nil, err
 	}
 	server := f.Server(build)
 	server.Program = program
-	return simulated.ServerPrograms(ctx, server, workload)
+	return simulated.ServerPrograms(ctx, server, clients)
 }
 
 // Server returns how the nodes of a build start, without their Program.

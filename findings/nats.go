@@ -7,7 +7,6 @@ import (
 	"muster/checker"
 	"muster/model"
 	"muster/model/run"
-	"muster/registries"
 	natsserver "muster/registries/nats"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -21,12 +20,11 @@ func (nats) Release(version string) release.Release {
 	return release.Release{Module: natsserver.Registry{}.Facts().Guest.Module, Version: version}
 }
 
-func (nats) Clients() string { return natsserver.Registry{}.Facts().Adapter }
-
-func (nats) driver() registries.Registry { return natsserver.Registry{} }
+func (nats) Clients() string { return "findings/clients/nats" }
 
 func (nats) Server(settings string) simulated.Server {
 	server := simulated.ServerOf(natsserver.With(settings), "")
+	server.Scheme = "nats"
 	server.Weaknesses = &run.Weaknesses{Always: []string{string(checker.FailedDiskCall)}}
 	return server
 }

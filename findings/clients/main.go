@@ -5,15 +5,23 @@ import (
 	"muster/registries/store"
 )
 
-// The types of package store, by their released names.
-type (
-	Client    = store.Client
-	Inspector = store.Inspector
-	Watcher   = store.Watcher
-	Operator  = store.Operator
-	Member    = store.Member
-	Connect   = store.Connect
-)
+// Client is [store.Client].
+type Client = store.Client
+
+// Inspector is [store.Inspector].
+type Inspector = store.Inspector
+
+// Watcher is [store.Watcher].
+type Watcher = store.Watcher
+
+// Operator is [store.Operator].
+type Operator = store.Operator
+
+// Member is [store.Member].
+type Member = store.Member
+
+// Connect is [store.Connect].
+type Connect = store.Connect
 
 // The errors of package store.
 var (

@@ -40,7 +40,7 @@ var layers = [][]string{
 	{"scenarios/explore", "scenarios/shrink", "scenarios/compared", "scenarios/timings", "scenarios/bench", "simtest"},
 	{"internal/command"},
 	{"cmd", "packaging", "internal/tools", "internal/repo"},
-	{"findings/clients"}, // a program, and its released names
+	{"findings/clients"}, // programs, and their released names
 }
 
 // exception is an import of a higher layer that a released name forces.
@@ -97,7 +97,7 @@ var only = map[string][]string{
 	"cmd/registry":       {"model", "nodes"},
 	"cmd/workload":       {"model", "nodes", "registries"},
 	"conformance/player": {"model", "nodes"},
-	"findings/clients":   {"model", "registries/store", "cmd/workload/standalone"},
+	"findings/clients":   {"model", "registries", "cmd/workload/standalone"},
 }
 
 // plumbing maps an internal package to the public packages that may import it, whatever the other rules say. They share

@@ -13,15 +13,17 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/findings/clients"
 	"muster/model"
+	"muster/model/kv"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/explore"
 	"muster/scenarios/shrink"
 )
 
-// make api does not look behind an alias into internal/. So this file uses the released fields and methods of such
-// types, and stops compiling if one of them changes.
+// make api does not look behind an alias into another package. So this file uses the released fields and methods of
+// such types, and stops compiling if one of them changes.
 var (
 	_ = checker.Sentence{
 		T: time.Second, Text: "", Property: checker.Property(""), About: "",
@@ -37,6 +39,30 @@ var (
 	_ func() string                                                          = explore.Feature("").Sort
 	_ func() error                                                           = new(shrink.Forks).Close
 	_ func(context.Context, scenarios.Scenario, run.Folder) (run.Run, error) = new(shrink.Forks).Drive
+)
+
+// releasedStoreClient has the released methods of the interfaces of package clients.
+type releasedStoreClient interface {
+	Prepare(context.Context, string) error
+	Do(context.Context, model.Call, kv.Data) (kv.Data, string, error)
+	Inspect(context.Context, string) (kv.Data, error)
+	Watch(context.Context, kv.Data, func(kv.Data)) (uint64, error)
+	Operate(context.Context, model.Call, string, clients.Member) error
+}
+
+type storeClient interface {
+	clients.Client
+	clients.Inspector
+	clients.Watcher
+	clients.Operator
+}
+
+// Users implement these interfaces, so they may neither gain nor lose a method.
+var (
+	_ storeClient         = releasedStoreClient(nil)
+	_ releasedStoreClient = storeClient(nil)
+	_ clients.Connect     = func(string, []string, model.Load) (clients.Client, error) { return nil, nil }
+	_                     = clients.Member{Name: "", URL: ""}
 )
 
 // testdata/checker-api.txt lists the released fields and methods of these types.

@@ -57,6 +57,9 @@ func RegistryServer(registry registries.Registry, version string) Server {
 	server.system = system.Registry(registry, version)
 	server.Weaknesses = facts.Weaknesses
 	server.system.Weaknesses = nil // the caller may change those of the server
+	if facts.Own {
+		server.clientArguments = []string{"--registry", facts.Name}
+	}
 	return server
 }
 
@@ -85,9 +88,6 @@ func ServerOf(registry registries.Registry, version string) Server {
 	server := Server{
 		Env: slices.Concat(facts.Guest.Environment, guestEnv), Port: facts.Ports[0], Scheme: "http",
 		launcher: launcher, parseLog: facts.Guest.Hear, Checksummed: facts.Guest.Checksummed,
-	}
-	if facts.Own {
-		server.clientArguments = []string{"--registry", facts.Name}
 	}
 	server.system.Timers = system.Registry(registry, version).Timers
 	return server

@@ -24,7 +24,12 @@ type storeClient struct {
 }
 
 // OpenStore implements store.Opener.
-func (*client) OpenStore(name string, urls []string, _ model.Load) (store.Client, error) {
+func (*client) OpenStore(name string, urls []string, load model.Load) (store.Client, error) {
+	return OpenStore(name, urls, load)
+}
+
+// OpenStore is a [store.Connect] that needs no client of the registry.
+func OpenStore(name string, urls []string, _ model.Load) (store.Client, error) {
 	c := &storeClient{name: name}
 	for _, url := range urls {
 		server, err := clientOf(url)

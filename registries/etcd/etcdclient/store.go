@@ -35,6 +35,11 @@ const reconnect = 2 * time.Second
 
 // OpenStore implements store.Opener.
 func (*client) OpenStore(name string, urls []string, load model.Load) (store.Client, error) {
+	return OpenStore(name, urls, load)
+}
+
+// OpenStore is a [store.Connect] that needs no client of the registry.
+func OpenStore(name string, urls []string, load model.Load) (store.Client, error) {
 	config := clientv3.Config{
 		Endpoints: urls, DialTimeout: reconnect, DialKeepAliveTime: 5 * reconnect, DialKeepAliveTimeout: reconnect,
 	}

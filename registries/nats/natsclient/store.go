@@ -30,6 +30,11 @@ type storeClient struct {
 
 // OpenStore implements store.Opener.
 func (*client) OpenStore(name string, urls []string, load model.Load) (store.Client, error) {
+	return OpenStore(name, urls, load)
+}
+
+// OpenStore is a [store.Connect] that needs no client of the registry.
+func OpenStore(name string, urls []string, load model.Load) (store.Client, error) {
 	connection, err := nats.Connect(strings.Join(urls, ","), nats.Name(name), nats.DontRandomize(),
 		nats.RetryOnFailedConnect(true), nats.MaxReconnects(-1),
 		nats.UserInfo(model.StoreUser, model.StorePassword)) // a server without logins ignores it
