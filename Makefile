@@ -141,7 +141,7 @@ lint: api ## check formatting, run go vet, staticcheck and actionlint, and compa
 	$(go_vet) ./...
 	GOOS=linux GOARCH=amd64 $(go_vet) -tags=minimal,starter ./cmd/muster
 	GOOS=wasip1 GOARCH=wasm $(go_vet) ./model/... ./nodes/... ./cmd/registry ./cmd/workload/... \
-	  ./findings/clients/... ./registries/nats/natsclient
+	  ./findings/clients ./findings/clients/nats
 	$(GO) tool staticcheck ./...
 	$(ACTIONLINT) .github/workflows/*.yml examples/sweep/github.yaml
 
