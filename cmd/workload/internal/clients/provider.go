@@ -48,6 +48,8 @@ type offer struct {
 	overridden time.Time
 	// wanted is true if the instance should be registered.
 	wanted bool
+	// lapsed is true from the start of a deliberate gap in its heartbeats until it is next renewed or written.
+	lapsed bool
 	// owed is the write that has not been acknowledged yet, or "".
 	owed model.Call
 	// due is the time of the next heartbeat or repetition. Zero means never.
@@ -250,6 +252,9 @@ func (p *provider) change(ctx context.Context, o *offer) {
 		p.write(ctx, o, model.Deregister)
 	case o.edited:
 		p.edit(ctx, o, version)
+	case o.lapsed && p.shared.Load.Variety.NewestAPI <= 1:
+		// It may have expired. Nacos 1.x refuses its update with status 500, which looks like a failure of the node.
+		p.register(ctx, o, version)
 	default:
 		p.override(ctx, o, version)
 	}
@@ -343,6 +348,9 @@ func (p *provider) send(ctx context.Context, o *offer, call model.Call, instance
 func (p *provider) conclude(o *offer, call model.Call, answer client.Answer) client.Answer {
 	if answer.Outcome == model.Unknown && call != model.Heartbeat {
 		o.settled = time.Now().Add(settling)
+	}
+	if answer.Outcome == model.OK && call != model.Update {
+		o.lapsed = false
 	}
 	if answer.Outcome != model.OK && !errors.Is(answer.Err, client.ErrNotRegistered) {
 		p.MoveOn()

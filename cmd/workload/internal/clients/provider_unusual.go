@@ -126,6 +126,7 @@ func (p *provider) afterHeartbeat(ctx context.Context, o *offer) {
 	case v.Lapses && p.canSkipHeartbeats() && p.Random.IntN(gapEvery) == 0:
 		gap := shortestGap + time.Duration(p.Random.Int64N(int64(longestGap-shortestGap)))
 		o.due = time.Now().Add(gap * max(p.shared.Load.BeatInterval/usualHeartbeat, 1))
+		o.lapsed = true
 	case v.Omissions && v.Patches && !o.edited && p.free(o) && time.Since(o.overridden) > patchAfter:
 		p.override(ctx, o, nextVersion(p.Worker))
 	}

@@ -5,10 +5,3 @@
   properties: [no-ghost]
   after: [isolate]
   at_most: 20s
-- name: update-after-clock-jump
-  reason: A node refused to update a live ephemeral instance after its clock had jumped; the cause is not known.
-  kind: wrong
-  properties: [steady]
-  since: {faults: [clock-jump], within: 0s, shown_by: targets}
-  max_nodes: 1
-  at_most: 1s

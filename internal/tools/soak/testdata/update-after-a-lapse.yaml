@@ -1,5 +1,4 @@
-# After its clock has jumped back twice, n1 refuses to update a disabled instance whose heartbeats it acknowledges.
-# muster simulate update-after-clock-jump.yaml --known known.yaml
+# A provider lets its instance expire on purpose. Nacos 1.x would refuse an update of it with status 500.
 name: explored
 claim: The registry keeps its promises under these faults, and recovers from them.
 source: Drawn by muster explore.
