@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -18,6 +19,8 @@ const (
 	// idleTimeout is shorter than Tomcat's keep-alive of 20 s, so that the client closes first. A write on a connection
 	// that the server is closing would have an unknown outcome.
 	idleTimeout = 15 * time.Second
+	// writeGrace is how long the write of a request may outlast its reply.
+	writeGrace = 50 * time.Millisecond
 	// maxIdle is the number of idle connections that a client keeps to one node.
 	maxIdle = 2
 	// answerLimit is the maximum size of a response's body, in bytes. wireLimit also covers its headers and framing.
@@ -33,6 +36,8 @@ type endpoint struct {
 
 	mutex sync.Mutex
 	idle  []*connection // the most recently used one is last
+	// hungUp is set from closeIdle until the next request.
+	hungUp bool
 }
 
 // connection carries one request at a time. A goroutine reads it all the time, and so notices when the node closes it.
@@ -43,6 +48,7 @@ type connection struct {
 	// timer closes the connection at its request's deadline, or after idleTimeout.
 	timer   *time.Timer
 	closing sync.Once
+	writing atomic.Bool
 
 	// The endpoint's mutex guards these. awaited is the method of the request whose reply has not begun, or "".
 	awaited string
@@ -85,6 +91,7 @@ func (e *endpoint) roundTrip(ctx context.Context, deadline time.Time, method str
 func (e *endpoint) take(method string, deadline time.Time) *connection {
 	e.mutex.Lock()
 	defer e.mutex.Unlock()
+	e.hungUp = false
 	for len(e.idle) > 0 {
 		c := e.idle[len(e.idle)-1]
 		e.idle = e.idle[:len(e.idle)-1]
@@ -113,11 +120,13 @@ func (e *endpoint) connect(ctx context.Context, method string, deadline time.Tim
 // exchange sends a request on a connection that awaits its reply. It then keeps or closes the connection.
 func (e *endpoint) exchange(ctx context.Context, deadline time.Time, c *connection, message []byte) reply {
 	stop := context.AfterFunc(ctx, func() { e.close(c) })
+	c.writing.Store(true)
 	written, err := c.Write(message)
+	c.writing.Store(false)
 	if err != nil {
 		e.close(c)
 	}
-	r := <-c.replies // a node may answer a large request without reading all of it
+	r := <-c.replies
 	r.connected = true
 	r.sent = written > 0
 	if err != nil && !r.begun {
@@ -137,7 +146,7 @@ func (e *endpoint) exchange(ctx context.Context, deadline time.Time, c *connecti
 func (e *endpoint) keep(c *connection) bool {
 	e.mutex.Lock()
 	defer e.mutex.Unlock()
-	if c.retired || len(e.idle) >= maxIdle || !c.timer.Reset(idleTimeout) {
+	if c.retired || e.hungUp || len(e.idle) >= maxIdle || !c.timer.Reset(idleTimeout) {
 		return false
 	}
 	e.idle = append(e.idle, c)
@@ -158,11 +167,12 @@ func (e *endpoint) retire(c *connection) {
 	e.idle = slices.DeleteFunc(e.idle, func(other *connection) bool { return other == c })
 }
 
-// closeIdle closes the connections that carry no request.
+// closeIdle closes the connections that carry no request, and the others once they have their replies.
 func (e *endpoint) closeIdle() {
 	e.mutex.Lock()
 	idle := e.idle
 	e.idle = nil
+	e.hungUp = true
 	e.mutex.Unlock()
 	for _, c := range idle {
 		e.close(c)
@@ -185,6 +195,9 @@ func (e *endpoint) readReplies(c *connection) {
 		r := reply{err: err}
 		if err == nil {
 			r = readReply(reader, method)
+		}
+		if c.writing.Load() { // a node may answer a large request without reading all of it
+			c.timer.Reset(writeGrace)
 		}
 		c.replies <- r
 		if !r.keepAlive {

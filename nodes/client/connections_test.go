@@ -174,3 +174,36 @@ func TestConcurrentRequestsGetTheirOwnAnswers(t *testing.T) {
 		time.Sleep(timeout) // the handlers end
 	})
 }
+
+func TestHangUpClosesABusyConnectionAfterItsAnswer(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		node := &scriptedNode{answers: []string{okAnswer, okAnswer}}
+		var registry *client.Client
+		registry = newClient(t, func(ctx context.Context, network, address string) (net.Conn, error) {
+			registry.HangUp()
+			return node.dial(ctx, network, address)
+		})
+		for range node.answers {
+			require.NoError(t, registry.Send(t.Context(), client.Only(0), "POST", "/", "").Err)
+			synctest.Wait()
+		}
+		require.Equal(t, 2, node.dialed)
+	})
+}
+
+func TestAnEarlyAnswerEndsALargeRequest(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		registry := newClient(t, func(context.Context, string, string) (net.Conn, error) {
+			near, far := net.Pipe()
+			go func() {
+				http.ReadRequest(bufio.NewReader(far))
+				io.WriteString(far, "HTTP/1.1 413 Too Large\r\nContent-Length: 0\r\n\r\n")
+			}()
+			return near, nil
+		})
+		began := time.Now()
+		answer := registry.Send(t.Context(), client.Only(0), "POST", "/", strings.Repeat("a", 1<<20))
+		require.Equal(t, http.StatusRequestEntityTooLarge, answer.Status)
+		require.Less(t, time.Since(began), timeout/10)
+	})
+}
