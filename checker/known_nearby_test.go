@@ -10,6 +10,7 @@ import (
 	"muster/internal/base/verdict"
 	"muster/model"
 	"muster/model/document"
+	"muster/model/kv"
 	"muster/model/run"
 )
 
@@ -99,6 +100,40 @@ func TestKnownFailuresRejectNearbyCases(t *testing.T) {
 		return alive(100).registers("e1", second, from, from+0.1).allObserve(2, from, subject).
 			allObserve(from+1, 100, second).pushed("s1", 2, subject).cutsOff(12, 39)
 	}
+	// changes has a watch under preemption, which gets a new key at 2 s and then a change with each previous value. The
+	// key's value is always v, and the changes are requested at a time.
+	changes := func(requested float64, previous ...string) *sketch {
+		s := persistentSketch().fault(run.KindPreempt, 1, 10).on("n1")
+		answers := []kv.Data{{Entries: []kv.Entry{{Key: "k", Value: "v", Revision: 5, Created: true}}}}
+		for i, value := range previous {
+			e := kv.Entry{Key: "k", Value: "v", Revision: uint64(6 + i), Previous: value}
+			answers = append(answers, kv.Data{Entries: []kv.Entry{e}})
+			s.does("c1", model.Put, "", requested, 3, model.OK, func(invoked, completed *model.Record) {
+				invoked.Data = &kv.Data{Store: "orders", Key: e.Key, Value: e.Value}
+				completed.Data = &kv.Data{Revision: e.Revision}
+			})
+		}
+		return s.hears(kv.Data{Revision: 5, Detailed: true}, answers...)
+	}
+	// drops has n3 lack a rewritten instance for a while after a cut.
+	drops := func(until float64) *sketch {
+		return rewritten().observes("n1", 21, 100, second).observes("n2", 21, 100, second).
+			observes("n3", 21, 33, second).observes("n3", 33, until).observes("n3", until, 100, second).cutsOff(25, 30)
+	}
+	// skips has a subscriber that gets a later write, but that of 70 s only afterwards.
+	skips := func() *sketch {
+		other := instance(2, "1")
+		return alive(100).registers("e1", second, 70, 70.1).registers("e2", other, 78, 78.1).
+			allObserve(2, 70, subject).allObserve(71, 78, second).allObserve(79, 90, second, other).
+			pushed("s1", 2, subject).pushed("s1", 79, subject, other).pushed("s1", 86, second, other).cutsOff(12, 39)
+	}
+	panics := func(text string) *sketch {
+		s := persistentSketch()
+		s.in.Run.Interrupted = "the program on n2 ended at 3s though no fault struck it: exit status 2, panic: " + text
+		return s
+	}
+	const stalled = "'$G > KV_muster' stalled"
+	const etcd = "../internal/results/knownfile/released/etcd.yaml"
 	const cleanup = "not cleaned up, retrying"
 	const catchUp = "Expected first catchup entry to be a snapshot"
 	const raftLog = "on n3, /data/jetstream/$SYS/_js_/S-R3F-a1/msgs/2.blk vanished (9 bytes)"
@@ -135,11 +170,28 @@ func TestKnownFailuresRejectNearbyCases(t *testing.T) {
 			recorded, Durable, forgets("n3").losesFiles("n2", "").printing("n3", 25, "applying snapshot"), "",
 		},
 
+		"the first events lack previous values": {etcd, Watched, changes(1, "", "", "v"), "etcd#prev-kv"},
+		"they have a wrong one":                 {etcd, Watched, changes(1, "z"), ""},
+		"an earlier event had one":              {etcd, Watched, changes(1, "v", ""), ""},
+		"a later write lacks one":               {etcd, Watched, changes(2.5, ""), ""},
+
+		"a ticker is reset to zero": {
+			etcd, Running, panics("non-positive interval for Ticker.Reset, in time.(*Ticker).Reset()"), "etcd#22296",
+		},
+		"one is created so": {etcd, Running, panics("non-positive interval for NewTicker, in time.NewTicker()"), ""},
+
+		"a replica drops a key": {nats, Durable, drops(45).printing("n3", 35, stalled), "nats#partial-catch-up"},
+		"no catch-up stalls":    {nats, Durable, drops(45), ""},
+		"it lacks it for long":  {nats, Durable, drops(80).printing("n3", 35, stalled), ""},
+
+		"a watch skips a change": {nats, Pushed, skips().printing("n3", 69, cleanup), "nats#late-cleanup/skipped"},
+		"it had no cleanup":      {nats, Pushed, skips(), ""},
+
 		"a server catches up": {
 			nats, Durable, lags("n1").cutsOff(12, 39).printing("n3", 45, catchUp), "nats#catch-up",
 		},
 		"a stalled catch-up loses a write for good": {
-			nats, Durable, forgets("n3").cutsOff(2, 28).printing("n3", 35, "'$G > KV_muster' stalled"), "",
+			nats, Durable, forgets("n3").cutsOff(2, 28).printing("n3", 35, stalled), "",
 		},
 		"a watch ends with its consumer": {nats, Pushed, silent(85).printing("n3", 84, cleanup), "nats#late-cleanup"},
 		"it ends without a cleanup":      {nats, Pushed, silent(85), ""},

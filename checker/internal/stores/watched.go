@@ -74,10 +74,14 @@ func Watched(_ context.Context, in history.Input) verdict.Verdict {
 			earlier := w.last
 			for _, e := range r.Data.Entries {
 				rule := cmp.Or(w.misplaced(e, earlier), w.untrue(e, log, compacted), inventedChange(e, r.T, writes))
+				w.firstDelivered = cmp.Or(w.firstDelivered, r.T)
+				if rule == missingPrevious && w.beginsWith(e, writes) {
+					rule = missingFirstPrevious
+				}
 				if rule != (breach{}) {
 					complain(w, r, e, rule)
 				}
-				w.firstDelivered = cmp.Or(w.firstDelivered, r.T)
+				w.gotPrevious = w.gotPrevious || e.Previous != ""
 				w.first, w.last = cmp.Or(w.first, e.Revision), max(w.last, e.Revision)
 				w.received[e.Revision], w.delivered = append(w.received[e.Revision], e), r.T
 			}
@@ -133,6 +137,13 @@ const evidencePerRule = 3
 // earlyProgress describes a progress notification that covers an undelivered change.
 var earlyProgress = breach{"bookmarkable", "", "a progress notification overtakes a change"}
 
+// A previous value may be missing in a watch's first events, or later. Stored known failures name the first case by the
+// rule alone.
+var (
+	missingFirstPrevious = breach{"previous", "", "a change names a wrong previous value"}
+	missingPrevious      = breach{"previous", "missing", "a change lacks its previous value"}
+)
+
 type watchKey struct {
 	client string
 	op     int64
@@ -148,6 +159,15 @@ type watch struct {
 	began       *model.Record
 	// firstDelivered and delivered are when the first and the latest change came.
 	firstDelivered, delivered, ended time.Duration
+	// gotPrevious is set once a change has come with a previous value.
+	gotPrevious bool
+}
+
+// beginsWith reports whether e is among the watch's first events: none has had a previous value yet, and e may have
+// happened before the first of them was delivered.
+func (w *watch) beginsWith(e kv.Entry, writes *writeLog) bool {
+	requestedLater := func(write *storeWrite) bool { return write.Invoked.T > w.firstDelivered }
+	return !w.gotPrevious && !slices.ContainsFunc(writes.byRevision[e.Revision], requestedLater)
 }
 
 func (w *watch) covers(key string) bool { return w.asked.Key == "" || w.asked.Key == key }
@@ -182,8 +202,11 @@ func (w *watch) untrue(e kv.Entry, log changeLog, compacted uint64) breach {
 	case !w.asked.Detailed || !known:
 	case e.Created != before.Deleted:
 		return breach{"created", "", "a change is wrong about whether its key is new"}
-	case e.Previous != before.Value && hasPrevious:
-		return breach{"previous", "", "a change names a wrong previous value"}
+	case e.Previous == before.Value || !hasPrevious:
+	case e.Previous == "":
+		return missingPrevious
+	default:
+		return breach{"previous", "wrong", "a change names a previous value that its key did not have"}
 	}
 	return breach{}
 }

@@ -29,7 +29,8 @@
   subject: "exit status …: discovery failed: proto: *"
   since: {faults: [crash, torn-crash], shown_by: targets}
   logged: repaired WAL
-# docs/findings/found-first.md has the cause. It is a race, so only preemption shows it.
+# docs/findings/found-first.md has the cause. It is a race, so only preemption shows it. A value that is wrong, or
+# missing later in a watch, has the subject previous/wrong or previous/missing.
 - name: etcd#prev-kv
   reason: The first events of a new watch may lack their previous values.
   kind: wrong
