@@ -48,6 +48,14 @@ func Confirm(
 		}
 		b.Without.Add(failed, results...)
 	}
+	// These runs replace inconclusive ones. The bound on false blame counts those as passed already.
+	for count := b.nextSeedsWithout(); count > 0; count = b.nextSeedsWithout() {
+		results, err := without(ctx, seed+uint64(b.Without.Runs()), count)
+		if err != nil {
+			return b, err
+		}
+		b.Without.Add(failed, results...)
+	}
 	return b, nil
 }
 
@@ -56,8 +64,21 @@ func (b Blame) nextSeeds() int {
 	if b.Without.Same > 0 {
 		return 0
 	}
-	missing := 1 + confirmations - b.With.Same
-	left := 1 + furtherSeeds - b.With.Runs()
+	return seedsNeeded(b.With.Same, b.With.Runs())
+}
+
+// nextSeedsWithout is like nextSeeds for the build without the edits, once the other has failed often enough.
+func (b Blame) nextSeedsWithout() int {
+	if b.Without.Same > 0 || b.With.Same <= confirmations {
+		return 0
+	}
+	return seedsNeeded(b.Without.Passed, b.Without.Runs())
+}
+
+// seedsNeeded returns how many seeds a build must run before it can have enough confirming runs, or too few seeds left.
+func seedsNeeded(confirming, runs int) int {
+	missing := 1 + confirmations - confirming
+	left := 1 + furtherSeeds - runs
 	return max(0, min(missing, left-missing+1))
 }
 

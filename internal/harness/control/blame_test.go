@@ -78,7 +78,10 @@ func TestBlameNeedsSeveralSeedsOnBothBuilds(t *testing.T) {
 		{"FFFF........", ".....", "is unconfirmed: .* 4 of 12 seeds with them, and in 0 of 5 without."},
 		{"FKKKKKKKK", ".", `is unconfirmed: .* 1 of 9 seeds with them \(8 failed another check\)`},
 		{"FFFFF", "...F.", "is unconfirmed, and the cause may be older: .* 1 of 5 without."},
-		{"FFFFF", "uxK..", `is unconfirmed: .* 0 of 5 without \(1 failed another check, 2 undecided\).`},
+		{"FFFFF", "..u...", `is confirmed: .* 5 of 5 seeds with them, and in 0 of 6 without \(1 undecided\).`},
+		{"FFFFF", "..u..F", "is unconfirmed, and the cause may be older: .* 1 of 6 without"},
+		{"FFFFF", "uuuuuuu.....", "is confirmed: .* 0 of 12 without"},
+		{"FFFFF", "uxK..uuuuu", `is unconfirmed: .* 0 of 10 without \(1 failed another check, 7 undecided\).`},
 		{"F", "F", "^Without your edits, this run fails the same check.$"},
 	} {
 		b := blameOf(t, c.with, c.without)
