@@ -112,6 +112,7 @@ func (g *Generator) Around(parent Case, at time.Duration, random *rand.Rand) Cas
 	c.dropUnpromised()
 	fit.AddedClients(g.space.system(), &c.Scenario)
 	g.space.ignore(&c)
+	g.space.expectUnder(&c, c.Scenario.Plan) // the added clients expect more
 	return c
 }
 

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"muster/checker"
 	"muster/model/run"
 	"muster/registries"
 	"muster/scenarios"
@@ -91,13 +90,7 @@ func (s Space) withoutTriggers(c Case) Case {
 // spare returns a finished plan without what its case must be spared. It changes nothing in a plan that it returned.
 // It also removes the case's expectations that a registry does not promise under these faults.
 func (s Space) spare(c *Case, plan scenarios.Plan) scenarios.Plan {
-	c.forgetPlan()
-	for _, property := range s.unpromisedUnder(plan) {
-		if c.Scenario.Expect[property] != "" {
-			c.Scenario.Expect = c.Scenario.Expect.Without(property)
-			c.Unpromised = append(c.Unpromised, property)
-		}
-	}
+	s.expectUnder(c, plan)
 	if c.Volatile {
 		plan = withoutPowerLoss(plan)
 	}
@@ -109,42 +102,6 @@ func (s Space) spare(c *Case, plan scenarios.Plan) scenarios.Plan {
 	}
 	return plan
 }
-
-// forgetPlan restores the expectations that the case's last plan removed.
-func (c *Case) forgetPlan() {
-	for _, property := range c.Unpromised {
-		c.Scenario.Expect = c.Scenario.Expect.With(scenarios.Expect{property: checker.Holds})
-	}
-	c.Unpromised = nil
-}
-
-// unpromisedUnder returns the properties that a registry promises, but not under the faults of a plan.
-func (s Space) unpromisedUnder(plan scenarios.Plan) (properties []checker.Property) {
-	movesClock := func(step scenarios.Step) bool { return step.Fault.Kind.Family() == run.ClockFamily }
-	if slices.ContainsFunc(plan, movesClock) && s.system().HasWeakness(checker.WallClock) {
-		properties = append(properties, checker.Expiry, checker.Spread) // an instance may expire early
-	}
-	setsClock := func(step scenarios.Step) bool {
-		return step.Fault.Kind == run.KindClockOffset || step.Fault.Kind == run.KindClockJump
-	}
-	if slices.ContainsFunc(plan, setsClock) && s.system().HasWeakness(checker.WallClock) {
-		properties = append(properties, checker.NoGhost) // a write keeps its wrong time after the clock is reset
-	}
-	cuts := func(step scenarios.Step) bool { return scenarios.ClassOf(step.Fault.Kind) == "cut" }
-	if traits := s.system().Traits; traits != nil && traits.ReadsAnyReplica && slices.ContainsFunc(plan, cuts) {
-		properties = append(properties, checker.Kept) // after the heal, a node's lists may be those of the cut-off one
-	}
-	hangsDisk := func(step scenarios.Step) bool {
-		return step.Fault.Kind == run.KindSlowDisk && step.Fault.Delay > slowestDisk
-	}
-	if slices.ContainsFunc(plan, hangsDisk) {
-		properties = append(properties, checker.Spread, checker.Kept) // a node may list only what it has stored
-	}
-	return properties
-}
-
-// slowestDisk is the longest sync of a disk that is only slow, and does not hang.
-const slowestDisk = time.Second / 2
 
 // withoutPowerLoss returns a plan that kills the nodes in place of cutting their power.
 func withoutPowerLoss(plan scenarios.Plan) scenarios.Plan {

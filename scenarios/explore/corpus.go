@@ -77,6 +77,8 @@ type Progress struct {
 	Reached  map[Feature]int
 	Held     map[checker.Property]int
 	Findings []Finding
+	// Unpromised counts the runs that did not judge each property, because their faults void its promise.
+	Unpromised map[checker.Property]int
 	// Excused counts the cases that each tolerance excused, in all runs.
 	Excused map[checker.Tolerance]int
 	// Known holds the Entry.Known of each run that has any.
@@ -106,7 +108,10 @@ func newCorpus() *corpus {
 	c := &corpus{
 		Search: search.New(domain{}), calmRuns: map[string]int{},
 		targets: targets{offered: map[string]int{}, tried: map[string]int{}, calls: map[string]int{}},
-		counted: Progress{Held: map[checker.Property]int{}, Excused: map[checker.Tolerance]int{}},
+		counted: Progress{
+			Held: map[checker.Property]int{}, Unpromised: map[checker.Property]int{},
+			Excused: map[checker.Tolerance]int{},
+		},
 	}
 	c.Adding = c.count
 	return c
@@ -122,6 +127,9 @@ func (c *corpus) count(e Entry, novel []Feature) {
 	}
 	if e.Unplayable != "" {
 		p.Unplayable++
+	}
+	for _, property := range e.Unpromised {
+		p.Unpromised[property]++
 	}
 	for tolerance, count := range e.Excused {
 		p.Excused[tolerance] += count

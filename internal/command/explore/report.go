@@ -221,6 +221,10 @@ func (r *report) conclude(p explore.Progress, why string) {
 	} else {
 		lines = append(lines, reports.OmissionLines(unjudged)...)
 	}
+	if len(p.Unpromised) > 0 && !r.terse(p) {
+		counts := countsOf(slices.Sorted(maps.Keys(p.Unpromised)), p.Unpromised)
+		lines = append(lines, "runs not judged, since their faults void the promise: "+counts)
+	}
 	hasRoom := !r.terse(p) || r.on.DrawsTriggers // beside a failure, only what may explain it gets a line
 	if note := r.on.TriggerNote(); note != "" && hasRoom {
 		lines = append(lines, note)

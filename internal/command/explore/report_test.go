@@ -15,6 +15,7 @@ import (
 	"muster/internal/harness/runner"
 	"muster/internal/harness/runner/runnertest"
 	"muster/internal/system/open"
+	"muster/internal/system/source"
 	"muster/model/run"
 	"muster/reports"
 	"muster/scenarios/explore"
@@ -62,4 +63,34 @@ func TestAnErrorOfTheControlIsANote(t *testing.T) {
 	finding := explore.Finding{Entry: explore.Entry{Failure: &explore.Failure{}}}
 	note := r.controlNote(t.Context(), finding, runner.Result{Job: runnertest.Jobs(t.TempDir(), 1)[0]})
 	require.Regexp(t, "^There is no control: repeating the run on the base: .*no tea$", note)
+}
+
+// summaryOf returns the summary of a search, on one line.
+func summaryOf(t *testing.T, spec source.Spec, p explore.Progress) string {
+	resolved, err := spec.Resolve()
+	require.NoError(t, err)
+	var out strings.Builder
+	on := &open.System{}
+	on.Description = resolved.Description
+	newReport(Search{Spec: resolved.Spec, Stdout: &out, Stderr: &out}, on, "runs/explore", p).conclude(p, "enough")
+	return strings.Join(strings.Fields(out.String()), " ")
+}
+
+func TestTheSummaryCountsRunsWithAVoidPromise(t *testing.T) {
+	nats := source.Spec{Registry: "nats"}
+	p := explore.Progress{Held: map[checker.Property]int{checker.Kept: 1}}
+	require.NotContains(t, summaryOf(t, nats, p), "runs not judged")
+	p.Unpromised = map[checker.Property]int{checker.Spread: 2, checker.Kept: 7}
+	require.Contains(t, summaryOf(t, nats, p), "runs not judged, since their faults void the promise: kept 7, spread 2")
+}
+
+func TestTheSummaryNamesTheTriggersOfKnownBugs(t *testing.T) {
+	var passed explore.Progress
+	failed := explore.Progress{Findings: []explore.Finding{{Entry: explore.Entry{Failure: &explore.Failure{}}}}}
+	avoiding := source.Spec{Registry: "etcd"}
+	drawing := source.Spec{Registry: "etcd", KnownTriggers: true}
+	require.Regexp(t, `left out, .*strict.* \(etcd#.*; --known-triggers adds them`, summaryOf(t, avoiding, passed))
+	require.Regexp(t, `a failure may be a known bug, .*strict.* \(etcd#`, summaryOf(t, drawing, failed))
+	require.NotContains(t, summaryOf(t, avoiding, failed), "known bug")
+	require.NotContains(t, summaryOf(t, source.Spec{}, passed), "known bug")
 }
