@@ -34,10 +34,19 @@ var choices = []usage{
 		fits: func(c *Case) bool { return c.load().Etcd.Keepalives == nil },
 		add:  func(c *Case, _ *rand.Rand) { c.load().Etcd.KeepaliveTimeout = 2 * time.Second },
 		in:   func(c *Case) bool { return c.load().Etcd.KeepaliveTimeout > 0 }},
+	// With the short timeout, a dead connection is noticed no later than by default.
+	{name: "rare keepalives", percent: 50, needs: []string{etcdLibrary},
+		fits: func(c *Case) bool { return c.load().Etcd.KeepaliveTimeout > 0 },
+		add:  func(c *Case, _ *rand.Rand) { c.load().Etcd.KeepaliveTime = 15 * time.Second },
+		in:   func(c *Case) bool { return c.load().Etcd.KeepaliveTime > 0 }},
 	{name: "short lease", percent: 25, needs: []string{chosenLeases}, fits: (*Case).provides, add: shortLease,
 		in: func(c *Case) bool { return c.load().Lease > 0 }},
 	{name: "short markers", percent: 25, needs: []string{markers}, fits: (*Case).provides, add: shortMarkers,
-		in: func(c *Case) bool { return c.load().MarkerTTL > 0 }},
+		in: func(c *Case) bool { return c.load().MarkerTTL > 0 && c.load().MarkerTTL < watchedMarkerTTL }},
+	{name: "watched markers", percent: 5, needs: []string{markers},
+		fits: func(c *Case) bool { return c.provides() && c.load().MarkerTTL == 0 },
+		add:  func(c *Case, _ *rand.Rand) { c.load().MarkerTTL = watchedMarkerTTL },
+		in:   func(c *Case) bool { return c.load().MarkerTTL == watchedMarkerTTL }},
 	{name: "reads through the leader", percent: 35, needs: []string{readModes}, fits: (*Case).provides,
 		add: leaderReads, in: func(c *Case) bool { return len(c.load().EphemeralReadModes) > 0 }},
 	{name: "server defaults", percent: 30, needs: []string{presets},
@@ -57,6 +66,21 @@ func shortLease(c *Case, random *rand.Rand) {
 // shortMarkers lets faults outlast the markers that tell of expired instances.
 func shortMarkers(c *Case, random *rand.Rand) { c.load().MarkerTTL = seconds(random, 5, 20) }
 
+// watchedMarkerTTL has room for a fault that outlasts a lease, and for a watcher's recovery from that fault.
+const watchedMarkerTTL = time.Minute
+
+// mayMissMarkers reports whether a watcher may be away for longer than the markers that the clients have chosen. It
+// does not depend on the plan, because the variations of a case must share its load.
+func (c *Case) mayMissMarkers() bool {
+	ttl := c.load().MarkerTTL
+	away := c.Until - c.from() + c.Scenario.Bounds.OrDefaults().Converge
+	returnsInTime := c.heals() && away <= ttl
+	return ttl > 0 && !returnsInTime
+}
+
+// reliesOnMarkers reports whether the case may have watchers although its clients have shortened the markers.
+func (c *Case) reliesOnMarkers() bool { return c.load().MarkerTTL > 0 && !c.mayMissMarkers() }
+
 // leaderReads sends some or all look-ups of ephemeral services through the leader. With all, watches go there too.
 func leaderReads(c *Case, random *rand.Rand) {
 	c.load().EphemeralReadModes = pick.One(random,
@@ -68,14 +92,10 @@ func leaderReads(c *Case, random *rand.Rand) {
 // could judge then.
 func (c *Case) dropUnpromised() {
 	load := c.load()
-	if load.Etcd.Keepalives != nil { // calls and watches may hang until TCP retransmits, or for ever
-		delete(c.Scenario.Expect, checker.Pushed)
-		delete(c.Scenario.Expect, checker.Available)
-	}
 	if !c.isCluster() {
 		delete(c.Scenario.Expect, checker.Spread)
 	}
-	if load.MarkerTTL > 0 { // a watcher that is away for longer misses an expiry, and lists that instance for ever
+	if c.mayMissMarkers() { // a watcher that misses an expiry lists that instance for ever
 		load.Variety.Watchers = false
 		load.Variety.Consumers = 0
 		delete(c.Scenario.Expect, checker.Pushed)

@@ -38,6 +38,8 @@ func (s Space) planner(c Case, roles []scenarios.Role, random *rand.Rand) *plann
 			return false // the standing fault would be left out
 		case kind.Family() == run.ClockFamily && c.logsIn():
 			return false // tokens expire by the wall clock
+		case kind.Family() == run.ClockFamily && c.reliesOnMarkers():
+			return false // so do markers
 		case kind.Family() == run.DiskFamily && kind.Fault().Fells && !s.has(diskErrors):
 			return false
 		case kind == run.KindWipeDisk && s.otherNode:

@@ -46,8 +46,9 @@ func TestASearchDrawsAllThatADriverOffers(t *testing.T) {
 	for registry, own := range map[registries.Registry][]string{
 		etcd.Registry{}: {
 			"new leases", "leaderless watches", "no keepalives", "impatient keepalives", "reads through the leader",
+			"rare keepalives",
 		},
-		nats.Registry{}:   {"short markers", "server defaults"},
+		nats.Registry{}:   {"short markers", "watched markers", "server defaults"},
 		consul.Registry{}: {"reads through the leader", "server defaults"},
 	} {
 		d := system.Registry(registry, "")
@@ -61,11 +62,14 @@ func TestASearchDrawsAllThatADriverOffers(t *testing.T) {
 				require.True(t, property == checker.Running || d.Promises(property), property)
 				judged[property] = true
 			}
-			if c.load().MarkerTTL > 0 || c.load().Etcd.Keepalives != nil {
+			losesPower := slices.Contains(c.Scenario.Plan.Kinds(), run.KindCrash)
+			if losesPower && c.load().Etcd.Keepalives != nil {
 				require.NotContains(t, c.Scenario.Expect, checker.Pushed)
 			}
-			require.False(t, c.load().MarkerTTL > 0 && c.variety().Watchers, "it may miss a marker")
-			losesPower := slices.Contains(c.Scenario.Plan.Kinds(), run.KindCrash)
+			if ttl := c.load().MarkerTTL; ttl > 0 && ttl < c.settled()-c.from() {
+				require.NotContains(t, c.Scenario.Expect, checker.Pushed)
+				require.False(t, c.variety().Watchers, "it may miss a marker")
+			}
 			syncsLate := registry == nats.Registry{} && c.Scenario.Cluster.Defaults == scenarios.ServerDefaults
 			require.False(t, losesPower && syncsLate, "NATS promises nothing in a power cut with its defaults")
 		}
@@ -118,6 +122,26 @@ func TestFaultsEndJustBeforeAndJustAfterEachTimer(t *testing.T) {
 			require.Equal(t, [3]bool{true, true, true}, [3]bool{below, above, hangs}, "%s of %s", name, d.Server.Name)
 		}
 	}
+}
+
+func TestRetentionCasesHaveWatchersThatReturnInTime(t *testing.T) {
+	slow.Test(t, "it draws 60 cases")
+	s := dry(Options{Space: Space{Registry: nats.Registry{}}})
+	random := rand.New(rand.NewPCG(1, 1))
+	watched := 0
+	for range 60 {
+		c := s.specialNamed("retention timer", random)
+		if c.Special == "" || !c.variety().Watchers {
+			continue
+		}
+		watched++
+		require.Contains(t, c.Scenario.Expect, checker.Pushed)
+		require.LessOrEqual(t, c.settled()-c.Scenario.Plan[0].At, c.load().MarkerTTL)
+		for _, kind := range s.planner(c, random).Kinds {
+			require.NotEqual(t, run.ClockFamily, kind.Family(), "a variation must not end a marker early")
+		}
+	}
+	require.InDelta(t, 20, watched, 15)
 }
 
 // triggered returns the conditions that some of the cases have.

@@ -53,7 +53,7 @@ var fittedSpecials = []specialKind{
 	{"burst", (*Search).drawBurst},
 	{"lease timer", drawTimed(timedMix, lease)},
 	{"election timer", drawTimed(timedMix, election, election, elections)},
-	{"retention timer", drawTimed(retainingMix, retention, expiredRetention, expiredRetention)},
+	{"retention timer", (*Search).drawRetention},
 }
 
 // registrySpecials names the kinds that a Space.Registry gets, in their order. The others need Nacos's API, except

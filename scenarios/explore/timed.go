@@ -56,6 +56,20 @@ var timedMix = planned.with(map[string]int{
 // retainingMix also shortens the retention, where that is the clients' choice.
 var retainingMix = timedMix.with(map[string]int{"short markers": 100})
 
+// watchingMix has watchers, and markers that they must not miss.
+var watchingMix = timedMix.with(map[string]int{"short markers": 0, "watched markers": 100, "watchers": 100})
+
+// watchedRetention leaves a watcher the time to recover from a fault before a marker ends.
+func watchedRetention(d fit.Deadlines) time.Duration { return d.Retention / 3 }
+
+// drawRetention returns a case whose faults are sized by the retention.
+func (s *Search) drawRetention(random *rand.Rand) (Case, bool) {
+	if s.options.Space.has(markers) && random.IntN(3) == 0 {
+		return drawTimed(watchingMix, watchedRetention)(s, random)
+	}
+	return drawTimed(retainingMix, retention, expiredRetention, expiredRetention)(s, random)
+}
+
 // drawTimed returns a function that draws a fitted case with a mix, for one of some timers.
 func drawTimed(m mix, timers ...timer) func(*Search, *rand.Rand) (Case, bool) {
 	return func(s *Search, random *rand.Rand) (Case, bool) {
