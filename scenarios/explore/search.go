@@ -160,7 +160,8 @@ func (s *Search) Run(ctx context.Context, more func(Progress) bool) error {
 		Seed: s.options.Seed, Jobs: s.options.Jobs, Ahead: planAhead,
 		Next: func(number int, random *rand.Rand) search.Round[Entry] { return running(s.next(number, random)) },
 		Repeat: func(c Case) search.Round[Entry] {
-			return running(round{trunk: s.options.Space.withoutTriggers(c)})
+			space := s.options.Space
+			return running(round{trunk: space.withoutTriggers(space.adopt(c))})
 		},
 		More: func() (bool, error) {
 			err := s.share(ctx)

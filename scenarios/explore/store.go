@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/internal/base/facts"
 	"muster/internal/system/fit"
 	"muster/internal/system/storecase"
 	"muster/model/run"
@@ -81,6 +82,18 @@ func (s Space) storeCase(random *rand.Rand, draw func(*rand.Rand) scenarios.Scen
 		delete(c.Scenario.Expect, checker.Watched)
 	}
 	return c, true
+}
+
+// adopt returns a stored case of a hunt as a case of the registry's store, so that its run folder names the registry.
+// It does not change other cases.
+func (s Space) adopt(c Case) Case {
+	if c.Hunt == nil || s.Hunt != nil {
+		return c
+	}
+	c.Scenario.Name = facts.SearchedScenario
+	c.Scenario.Command = ""
+	c.Scenario.Profiles = []scenarios.Profile{scenarios.Nacos2}
+	return c
 }
 
 // storeWithFaults returns a case of a registry's store with random faults.

@@ -12,6 +12,7 @@ import (
 	"muster/checker"
 	"muster/model"
 	"muster/model/run"
+	"muster/registries/etcd"
 	"muster/scenarios"
 )
 
@@ -84,4 +85,16 @@ func TestHuntsIgnoreOnlyTheirOwnProperties(t *testing.T) {
 		require.ErrorContains(t, Space{Hunt: hunt, Ignored: ignored}.Validate(), want)
 	}
 	require.NoError(t, Space{Hunt: hunt, Ignored: []checker.Property{checker.Alike}}.Validate())
+}
+
+func TestARegistryAdoptsTheStoredCasesOfItsHunt(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 1))
+	hunting := Space{Hunt: hunt}
+	stored := hunting.draw(random)
+	require.Equal(t, stored, hunting.adopt(stored))
+
+	registry := Space{Registry: etcd.Registry{}}
+	drawn, _ := registry.drawStore(random)
+	identity := func(c Case) []any { return []any{c.Scenario.Name, c.Scenario.Command, c.Scenario.Profiles} }
+	require.Equal(t, identity(drawn), identity(registry.adopt(stored)))
 }

@@ -93,6 +93,9 @@ func (o Options) Explore(ctx context.Context, ignored []string, limit int) error
 	if err != nil {
 		return err
 	}
+	if err := o.Spec.CheckTriggers(base.Description); err != nil {
+		return err
+	}
 	if note := base.TriggerNote(); note != "" {
 		c.notes = append(c.notes, words.Capitalized(note)+".")
 	}

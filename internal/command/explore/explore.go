@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"io"
 	"math/rand/v2"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -72,9 +73,10 @@ func (s Search) Run(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	if s.Spec.KnownTriggers && len(resolved.Triggers) == 0 {
-		return errors.New("--known-triggers has no effect: this system has no known bug whose trigger a search avoids")
+	if err := s.Spec.CheckTriggers(resolved.Description); err != nil {
+		return err
 	}
+	given := s.Spec
 	resolved.Known = resolved.KnownInSearches()
 	s.Spec = resolved.Spec
 	options, err := s.options(resolved.Description)
@@ -101,7 +103,7 @@ func (s Search) Run(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	folder := filepath.Join(s.Out, s.name())
+	folder := s.folder(given)
 	search, err := explore.OpenContext(ctx, folder, s.probed, options)
 	if err != nil {
 		return err
@@ -129,6 +131,30 @@ func (s Search) options(d system.Description) (explore.Options, error) {
 		return options, fmt.Errorf("--for must be positive, such as 10m; got %v", s.Limit)
 	}
 	return options, space.Validate()
+}
+
+// folder returns the search's folder. given is its spec before that was resolved. An earlier release named the folder
+// of a registry's hunt like those of other hunts, and a corpus there stays in use.
+func (s Search) folder(given source.Spec) string {
+	folder := filepath.Join(s.Out, s.name())
+	if !given.OnlyStore || hasCorpus(folder) {
+		return folder
+	}
+	hunt, err := source.Spec{Finding: given.Registry, Preempting: given.Preempting}.Resolve()
+	hasNewerFlags := given.KnownTriggers || given.Settings != ""
+	if err != nil || hasNewerFlags {
+		return folder
+	}
+	s.Spec = hunt.Spec
+	if former := filepath.Join(s.Out, s.name()); hasCorpus(former) {
+		return former
+	}
+	return folder
+}
+
+func hasCorpus(folder string) bool {
+	_, err := os.Stat(filepath.Join(folder, explore.JournalFile))
+	return err == nil
 }
 
 // name returns the name of the search's folder. Searches with one name draw from the same cases.

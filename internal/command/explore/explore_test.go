@@ -1,6 +1,8 @@
 package explore
 
 import (
+	"os"
+	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -63,4 +65,20 @@ func TestASearchNamesWhatItHasNotJudged(t *testing.T) {
 		"no-loss": "consul promises it, but it held in no run so far",
 	})
 	require.NotContains(t, why, "durable")
+}
+
+func TestAHuntKeepsTheCorpusOfAnEarlierRelease(t *testing.T) {
+	for hunt, former := range map[string]string{
+		"etcd": "explore-hunt-etcd", "etcd@v3.7.4": "explore-hunt-etcd", "etcd@3.6.16": "explore-hunt-etcd-v3.6.16",
+	} {
+		given := source.Spec{Finding: hunt}.ForSearch()
+		resolved, err := given.Resolve()
+		require.NoError(t, err)
+		s := Search{Spec: resolved.Spec, Out: t.TempDir()}
+		for _, folder := range []string{filepath.Join(s.Out, former), s.folder(given)} {
+			require.NoError(t, os.Mkdir(folder, 0o755))
+			require.NoError(t, os.WriteFile(filepath.Join(folder, explore.JournalFile), nil, 0o644))
+			require.Equal(t, folder, s.folder(given), hunt)
+		}
+	}
 }

@@ -8,6 +8,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 
 	"muster/findings"
@@ -150,6 +151,14 @@ func (s Spec) Resolve() (none Resolved, _ error) {
 		s.knownRead = true
 	}
 	return s.describe()
+}
+
+// CheckTriggers refuses KnownTriggers if it changes nothing in the cases that a search draws for a system.
+func (s Spec) CheckTriggers(drawnFor system.Description) error {
+	if s.KnownTriggers && drawnFor.TriggerNote() == "" {
+		return errors.New("--known-triggers has no effect: this search avoids no trigger of a known bug")
+	}
+	return nil
 }
 
 // Received is Resolve for a spec that another computer has resolved. It needs none of that computer's folders.
