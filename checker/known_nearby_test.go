@@ -132,6 +132,13 @@ func TestKnownFailuresRejectNearbyCases(t *testing.T) {
 		s.in.Run.Interrupted = "the program on n2 ended at 3s though no fault struck it: exit status 2, panic: " + text
 		return s
 	}
+	// preserves has n3 list an instance that was deregistered during a cut, when it is last seen at a time.
+	preserves := func(until float64) *sketch {
+		return ephemeralSketch(until).registers("e1", subject, 1, 1.1).deregisters("e1", subject, 15, 15.1).
+			cutsOff(12, 39).observes("n3", 60, 63, subject).observes("n3", until-3, until, subject).
+			observes("n1", 16, 63).printing("n3", 50, "discovery is protected")
+	}
+	const discovery = "../examples/discovery/known.yaml"
 	const stalled = "'$G > KV_muster' stalled"
 	const etcd = "../internal/results/knownfile/released/etcd.yaml"
 	const cleanup = "not cleaned up, retrying"
@@ -186,6 +193,9 @@ func TestKnownFailuresRejectNearbyCases(t *testing.T) {
 
 		"a watch skips a change": {nats, Pushed, skips().printing("n3", 69, cleanup), "nats#late-cleanup/skipped"},
 		"it had no cleanup":      {nats, Pushed, skips(), ""},
+
+		"a node preserves an instance": {discovery, NoGhost, preserves(600), "discovery#missed-deregistration"},
+		"it does for over an hour":     {discovery, NoGhost, preserves(4000), ""},
 
 		"a server catches up": {
 			nats, Durable, lags("n1").cutsOff(12, 39).printing("n3", 45, catchUp), "nats#catch-up",

@@ -1,6 +1,6 @@
 # A node sends a deregistration to each peer once. A peer that misses it keeps the instance until that expires. But it
 # also expects heartbeats from that instance, so a few such instances switch its self-preservation on, which then keeps
-# them for up to an hour. See missed-deregistration.yaml.
+# them for up to an hour. See missed-deregistration.yaml, in which all nodes show it, on both sides of the cut.
 - name: discovery#missed-deregistration
   reason: A node that misses deregistrations during a cut keeps the instances, because they start its self-preservation.
   kind: stuck
@@ -8,6 +8,7 @@
   symptoms: [dead-instance]
   since: {faults: [isolate, partition, cut], within: 4m}
   logged: discovery is protected
+  at_most: 62m
 - name: discovery#missed-deregistration/ends
   reason: The same bug as discovery#missed-deregistration. Further heartbeats have ended the self-preservation.
   kind: late
@@ -15,6 +16,7 @@
   symptoms: [dead-instance]
   since: {faults: [isolate, partition, cut], within: 4m}
   logged: discovery is protected
+  at_most: 62m
 # Of two registrations, the one with the later timestamp wins. See the catalog's clock-skew.
 - name: discovery#future-timestamp
   reason: A node acknowledges and ignores a registration, if a fast clock has dated the previous one later.
