@@ -87,7 +87,7 @@ func (s Space) storeCase(random *rand.Rand, draw func(*rand.Rand) scenarios.Scen
 // adopt returns a stored case of a hunt as a case of the registry's store, so that its run folder names the registry.
 // It does not change other cases.
 func (s Space) adopt(c Case) Case {
-	if c.Hunt == nil || s.Hunt != nil {
+	if !s.system().Clients.OnlyStore {
 		return c
 	}
 	c.Scenario.Name = facts.SearchedScenario

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/system"
 	"muster/model"
 	"muster/model/run"
 	"muster/registries/etcd"
@@ -93,7 +94,9 @@ func TestARegistryAdoptsTheStoredCasesOfItsHunt(t *testing.T) {
 	stored := hunting.draw(random)
 	require.Equal(t, stored, hunting.adopt(stored))
 
-	registry := Space{Registry: etcd.Registry{}}
+	d := system.Registry(etcd.Registry{}, "")
+	d.Clients.OnlyStore = true
+	registry := Space{described: &d}
 	drawn, _ := registry.drawStore(random)
 	identity := func(c Case) []any { return []any{c.Scenario.Name, c.Scenario.Command, c.Scenario.Profiles} }
 	require.Equal(t, identity(drawn), identity(registry.adopt(stored)))
