@@ -25,6 +25,8 @@ const (
 	OverlappingRestarts Condition = "restarts that overlap other outages"
 	// CutOffSubscribers are those at a node that reaches no majority, to the end of a run.
 	CutOffSubscribers Condition = "subscribers at a node that stays without a majority"
+	// WrongClocks are all faults of clocks.
+	WrongClocks Condition = "wrong clocks"
 	// BitRot damages a node's files.
 	BitRot Condition = "bit rot"
 	// PastReads are transactions that read an earlier revision, which may have been compacted.

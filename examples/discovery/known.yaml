@@ -17,14 +17,6 @@
   since: {faults: [isolate, partition, cut], within: 4m}
   logged: discovery is protected
   at_most: 62m
-# Of two registrations, the one with the later timestamp wins. See the catalog's clock-skew.
-- name: discovery#future-timestamp
-  reason: A node acknowledges and ignores a registration, if a fast clock has dated the previous one later.
-  kind: stuck
-  properties: [as-written]
-  symptoms: [lost-write, stale-read]
-  since: {faults: [clock-offset, clock-jump, clock-strobe, clock-drift], within: 4m}
-  logged: dirty timestamp over than caller
 # A node replicates a heartbeat, and registers the instance at each peer that does not know it. See late-heartbeat.yaml.
 - name: discovery#late-heartbeat
   reason: After a pause, a node handles an old heartbeat before the deregistration, and so restores it at its peers.

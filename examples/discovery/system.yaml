@@ -8,4 +8,4 @@ promises: {leader: false, persistent: false, watches: true, heartbeat: 30s, leas
   converge: 4m}
 tolerances: [unreplicated-write, memory-only, wall-clock, goroutine-leak]
 known: known.yaml
-avoid: {overlapping-restarts: "discovery#cold-start"}
+avoid: {overlapping-restarts: "discovery#cold-start", wrong-clocks: "discovery#future-timestamp"}

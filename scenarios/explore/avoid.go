@@ -90,6 +90,10 @@ func (s Space) withoutTriggers(c Case) Case {
 // spare returns a finished plan without what its case must be spared. It changes nothing in a plan that it returned.
 // It also removes the case's expectations that a registry does not promise under these faults.
 func (s Space) spare(c *Case, plan scenarios.Plan) scenarios.Plan {
+	if s.system().Avoids(registries.WrongClocks) {
+		ofClock := func(step scenarios.Step) bool { return step.Fault.Kind.Family() == run.ClockFamily }
+		plan = slices.DeleteFunc(slices.Clone(plan), ofClock)
+	}
 	s.expectUnder(c, plan)
 	if c.Volatile {
 		plan = withoutPowerLoss(plan)

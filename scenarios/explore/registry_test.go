@@ -195,6 +195,17 @@ func TestASearchAvoidsTheTriggersOfItsVersion(t *testing.T) {
 	}
 }
 
+func TestASearchCanAvoidWrongClocks(t *testing.T) {
+	slow.Test(t, "it draws 300 cases")
+	ofClock := func(step scenarios.Step) bool { return step.Fault.Kind.Family() == run.ClockFamily }
+	hasWrongClock := func(c Case) bool { return slices.ContainsFunc(c.Scenario.Plan, ofClock) }
+	d := system.Registry(etcd.Registry{}, "")
+	d.Triggers = []registries.Trigger{{Bug: "stamps", Condition: registries.WrongClocks}}
+	require.False(t, slices.ContainsFunc(casesOf(t, d, 150), hasWrongClock))
+	d.DrawsTriggers = true
+	require.True(t, slices.ContainsFunc(casesOf(t, d, 150), hasWrongClock))
+}
+
 func TestCasesOfAnEarlierBuildLoseTheirTriggers(t *testing.T) {
 	d := system.Registry(nats.Registry{}, "")
 	c := small(nil, writers, watchers)

@@ -15,6 +15,7 @@ var avoidable = map[string]registries.Condition{
 	"overlapping-restarts": registries.OverlappingRestarts,
 	"silent-heals":         registries.SilentHeal,
 	"strict-disk":          registries.StrictDisk,
+	"wrong-clocks":         registries.WrongClocks,
 }
 
 func (f *File) checkAvoid(d *document.Document) {
