@@ -112,4 +112,5 @@ func TestTheHuntOfARegistryIsASelectionOfItsSearch(t *testing.T) {
 	} {
 		assert.Equal(t, want, Spec{Finding: hunt}.ForSearch())
 	}
+	assert.ErrorContains(t, Spec{Finding: "etcd", AsNacos: true}.ForSearch().Check(Search), "with --hunt")
 }

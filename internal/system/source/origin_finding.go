@@ -29,7 +29,9 @@ func OfFinding(finding findings.Finding, build findings.Build) Spec {
 // ForSearch returns the spec of a search. There, the hunt of a built-in registry only selects the cases of a store from
 // the search of that registry. A version that is too old for the registry's clients keeps its hunt.
 func (s Spec) ForSearch() Spec {
-	namesOther := s.Registry != "" || s.System != "" || s.Applications.Any()
+	// Check then refuses the combination, and names the flag that the user gave.
+	needsOwnNode := s.AsNacos || len(s.Defects) > 0 || s.Profile != ""
+	namesOther := s.Registry != "" || s.System != "" || s.Node != "" || s.Applications.Any() || needsOwnNode
 	if _, _, err := known.Find(s.Finding); err != nil || namesOther {
 		return s
 	}
