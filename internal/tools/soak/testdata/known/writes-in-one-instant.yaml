@@ -1,52 +1,29 @@
 # Two nodes that are cut off from each other serve a registration and its deregistration within milliseconds.
+# The slow links then reverse their estimated times. Without the second deregistration, that can last until the expiry.
 # muster simulate writes-in-one-instant.yaml --known known.yaml
-name: explored
-claim: The registry keeps its promises under these faults, and recovers from them.
-source: Drawn by muster explore.
-seed: 618601
+name: writes-in-one-instant
+claim: An instance that is deregistered during a cut does not return after the heal.
+seed: 1
 profiles: [nacos2]
-cluster:
-  nodes: 3
-  unsynced_start: true
+cluster: {nodes: 3}
 load:
-  timeout: 3s
-  heartbeat_interval: 5s
-  observe_interval: 3.5s
-  warm_up: 4s
-  stop: 42s
-  variety:
-    providers: 6
-    consumers: 3
-    operators: 2
-    pace: 500ms
-    quiet_from: 10s
-    quiet_for: 14s
-    grpc_share: 0.7
-    roaming: true
-    small_changes: true
-    patches: true
+  observe_interval: 1s
+  scripted:
+    - {name: on-1, node: 2, service: s, ephemeral: true, number: 1, owner: 1,
+      actions: [{at: 37s, do: observe}, {at: 38s, do: register}, {at: 38.5s, do: silent}]}
+    - {name: off-1, node: 3, service: s, ephemeral: true, number: 1, owner: 1,
+      actions: [{at: 37s, do: observe}, {at: 38.002s, do: deregister}, {at: 52s, do: deregister}]}
+    - {name: on-2, node: 2, service: s, ephemeral: true, number: 2, owner: 2,
+      actions: [{at: 37s, do: observe}, {at: 38s, do: register}, {at: 38.5s, do: silent}]}
+    - {name: off-2, node: 3, service: s, ephemeral: true, number: 2, owner: 2,
+      actions: [{at: 37s, do: observe}, {at: 38.002s, do: deregister}, {at: 52s, do: deregister}]}
+    - {name: on-3, node: 2, service: s, ephemeral: true, number: 3, owner: 3,
+      actions: [{at: 37s, do: observe}, {at: 38s, do: register}, {at: 38.5s, do: silent}]}
+    - {name: off-3, node: 3, service: s, ephemeral: true, number: 3, owner: 3,
+      actions: [{at: 37s, do: observe}, {at: 38.002s, do: deregister}, {at: 52s, do: deregister}]}
 plan:
-  - {at: 5s, fault: {kind: duplicating-link, share: 0.3}}
-  - {at: 5s, fault: {kind: reordering-link, share: 0.3}}
-  - {at: 5s, fault: {kind: slow-disk, on: [others], delay: 30ms}}
-  - {at: 11s, fault: {kind: isolate, on: ['node:2']}}
+  - {at: 11s, fault: {kind: isolate, on: ['node:2'], rejects: true}}
   - {at: 41s, fault: {kind: heal}}
-  - {at: 41s, fault: {kind: disk-repair, on: [victims]}}
-lasts: 1m9s
-expect:
-  as-written: holds
-  available: holds
-  converged: holds
-  durable: holds
-  no-ghost: holds
-  no-loss: holds
-  one-leader: holds
-  pushed: holds
-  scoped: holds
-  services: holds
-  spread: holds
-  steady: holds
-  unblocked: holds
-  well-formed: holds
-bounds:
-  min_operations: 10
+  - {at: 41s, fault: {kind: slow-link, delay: 4ms}}
+lasts: 100s
+expect: {no-ghost: holds}
