@@ -112,5 +112,6 @@ func TestTheHuntOfARegistryIsASelectionOfItsSearch(t *testing.T) {
 	} {
 		assert.Equal(t, want, Spec{Finding: hunt}.ForSearch())
 	}
-	assert.ErrorContains(t, Spec{Finding: "etcd", AsNacos: true}.ForSearch().Check(Search), "with --hunt")
+	imitating := Spec{Finding: "etcd", Variant: Variant{AsNacos: true}}
+	assert.ErrorContains(t, imitating.ForSearch().Check(Search), "with --hunt")
 }
