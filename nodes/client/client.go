@@ -28,7 +28,7 @@ const (
 
 // Config configures a Client.
 type Config struct {
-	// Nodes holds the nodes' base URLs, such as http://10.0.0.1:8848. Routes refer to them by index.
+	// Nodes holds the nodes' base URLs in ASCII, such as http://10.0.0.1:8848. Routes refer to them by index.
 	Nodes []string
 	// Absent, if not nil, reports whether a node is not in service yet. Failover skips such a node.
 	Absent func(node int) bool
@@ -36,7 +36,7 @@ type Config struct {
 	Timeout time.Duration
 	// UserAgent defaults to that of Nacos's 1.x Java client.
 	UserAgent string
-	// Dial opens connections. The default is plain TCP.
+	// Dial opens connections, and must return when its context ends. The default is plain TCP.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 	// Session authenticates the client. It may be nil.
 	Session *login.Session
@@ -129,7 +129,8 @@ func handshake(ctx context.Context, plain net.Conn, config *tls.Config, address 
 	return secure, nil
 }
 
-// HangUp closes the connections that are not in use, as the end of a process would. The client stays usable.
+// HangUp closes the connections as the end of a process would, but a busy one only after its answer. The client stays
+// usable.
 func (c *Client) HangUp() {
 	for _, node := range c.nodes {
 		node.closeIdle()

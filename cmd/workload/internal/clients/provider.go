@@ -254,6 +254,7 @@ func (p *provider) change(ctx context.Context, o *offer) {
 		p.edit(ctx, o, version)
 	case o.lapsed && p.shared.Load.Variety.NewestAPI <= 1:
 		// It may have expired. Nacos 1.x refuses its update with status 500, which looks like a failure of the node.
+		// Clients do not know their server's profile, so only loads with a newer API send such updates.
 		p.register(ctx, o, version)
 	default:
 		p.override(ctx, o, version)
