@@ -140,7 +140,7 @@ var earlyProgress = breach{"bookmarkable", "", "a progress notification overtake
 // A previous value may be missing in a watch's first events, or later. Stored known failures name the first case by the
 // rule alone.
 var (
-	missingFirstPrevious = breach{"previous", "", "a change names a wrong previous value"}
+	missingFirstPrevious = breach{"previous", "", "a watch's first changes lack their previous values"}
 	missingPrevious      = breach{"previous", "missing", "a change lacks its previous value"}
 )
 
