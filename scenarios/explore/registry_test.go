@@ -82,6 +82,20 @@ func TestASearchDrawsAllThatADriverOffers(t *testing.T) {
 	}
 }
 
+func TestSomeBurstsResetConnectionsRepeatedly(t *testing.T) {
+	d := system.Registry(consul.Registry{}, "")
+	g := Generator{Space{Registry: consul.Registry{}, described: &d}, []scenarios.Role{scenarios.Any}}
+	random := rand.New(rand.NewPCG(1, 1))
+	var most int
+	for range 100 {
+		c, possible := g.search().drawStoreBurst(random)
+		require.True(t, possible)
+		isOther := func(step scenarios.Step) bool { return step.Fault.Kind != run.KindReset }
+		most = max(most, len(slices.DeleteFunc(c.Scenario.Plan, isOther)))
+	}
+	require.Greater(t, most, 2)
+}
+
 func TestAHuntSelectsTheCasesOfTheStore(t *testing.T) {
 	d := system.Registry(etcd.Registry{}, "")
 	d.Clients.OnlyStore = true
