@@ -266,6 +266,21 @@ func TestTolerancesAddOnlyTheirOwnStates(t *testing.T) {
 	})
 }
 
+func TestANewLeaderRestartsTheTimersOfOneWhoseDiskHangs(t *testing.T) {
+	// listedUntil has the last sign of life at 35 s, a disk that hangs from 40 s, and n2 as the leader from 55 s.
+	listedUntil := func(until float64, badDisk string) *sketch {
+		return ephemeralSketch(150).registers("e1", subject, 35, 35.1).onBadDisk(badDisk).becomes(55, "n2", "leader").
+			observes("n2", 36, 40, subject).observes("n2", 75, until, subject).observes("n2", until, 140).
+			allObserve(140, 150).tolerating(NeedsMajority)
+	}
+	checkExamples(t, NoGhost, []example{
+		{"for a lease after the election", listedUntil(85, "n1"), Holds, ""},
+		{"and no longer", listedUntil(105, "n1"), Violated, "n2 lists"},
+		{"the disk is a follower's", listedUntil(85, "n3"), Violated, "n2 lists"},
+		{"each node expires its own instances", listedUntil(85, "n1").tolerating(), Violated, "n2 lists"},
+	})
+}
+
 func TestAnyClientOfAnInstanceMayLoseItsConnection(t *testing.T) {
 	s := ephemeralSketch(100).speaking(model.GRPC, "nacos2").tolerating().
 		registers("a", subject, 1, 1.1).deregisters("a", subject, 2, 2.1).

@@ -61,6 +61,8 @@ type Groups struct {
 	failedSetUps map[string][]time.Duration
 	// VoterChanges are in the order of time.
 	VoterChanges []facts.VoterChange
+	// takeovers holds when a leader with a faulty disk was replaced. It is empty unless the leader expires instances.
+	takeovers []time.Duration
 	// Tolerated holds the tolerances that have changed the epochs.
 	Tolerated []verdict.Tolerance
 	// known caches knowledge, and behind CatchingUp.
@@ -148,6 +150,9 @@ func groupsFor(in history.Input, of protocol) *Groups {
 		g.Epochs = append(g.Epochs, ages.epochAt(at))
 	}
 	g.VoterChanges = ages.voterChanges
+	if in.Tolerates(verdict.NeedsMajority) {
+		g.takeovers = g.findTakeovers(elections)
+	}
 	if len(g.Epochs) > 1 {
 		g.findSources(c, in)
 		g.findHorizons()
