@@ -81,7 +81,7 @@ const (
 type faultSize struct {
 	// early is by how much wrong clocks may shorten a lease, beyond the drift that the checkers know of.
 	early time.Duration
-	// offset is the sum of the clocks' offsets and jumps, and cut that of the cuts' lengths.
+	// offset is the sum of the clocks' offsets, jumps and strobes, and cut that of the cuts' lengths.
 	offset, cut time.Duration
 	// hang is the longest time from the start of a hung disk to the end of its last sync.
 	hang time.Duration
@@ -93,11 +93,9 @@ func (c *Case) sizeOf(plan scenarios.Plan) (size faultSize) {
 		fault := step.Fault
 		length := c.undoneAt(plan[i:]) - step.At
 		switch kind := fault.Kind; {
-		case kind == run.KindClockOffset, kind == run.KindClockJump:
+		case kind == run.KindClockOffset, kind == run.KindClockJump, kind == run.KindClockStrobe:
 			size.early += fault.Offset.Abs()
 			size.offset += fault.Offset.Abs()
-		case kind == run.KindClockStrobe:
-			size.early += fault.Offset.Abs()
 		case kind == run.KindClockFreeze:
 			size.early += length
 		case kind == run.KindClockDrift:

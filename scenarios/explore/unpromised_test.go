@@ -37,6 +37,7 @@ func TestOnlyLargeFaultsVoidAPromise(t *testing.T) {
 		"long drift":   {onNATS, lasting(scenarios.ClockDrift(node, 9000), 30*s), properties{expiry, spread}},
 		"small offset": {onNATS, lasting(scenarios.ClockOffset(node, 100*ms), s), properties{expiry, spread}},
 		"jump":         {onNATS, lasting(scenarios.ClockJump(node, -5*s), s), properties{expiry, spread, ghost}},
+		"strobe":       {onNATS, lasting(scenarios.ClockStrobe(node, 5*s, s), s), properties{expiry, spread, ghost}},
 		"frozen clock": {onNATS, lasting(scenarios.ClockFreeze(node), s), properties{expiry, spread}},
 		"jump in etcd": {onEtcd, lasting(scenarios.ClockJump(node, -5*s), s), nil},
 		"short cut":    {onNATS, lasting(scenarios.Isolate(node), 2*s), nil},
