@@ -277,6 +277,8 @@ func TestANewLeaderRestartsTheTimersOfOneWhoseDiskHangs(t *testing.T) {
 		{"for a lease after the election", listedUntil(85, "n1"), Holds, ""},
 		{"and no longer", listedUntil(105, "n1"), Violated, "n2 lists"},
 		{"the disk is a follower's", listedUntil(85, "n3"), Violated, "n2 lists"},
+		{"the heartbeats' times are stored", listedUntil(85, "n1").tolerating(NeedsMajority, WallClock), Violated,
+			"n2 lists"},
 		{"each node expires its own instances", listedUntil(85, "n1").tolerating(), Violated, "n2 lists"},
 	})
 }

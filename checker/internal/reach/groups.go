@@ -61,7 +61,7 @@ type Groups struct {
 	failedSetUps map[string][]time.Duration
 	// VoterChanges are in the order of time.
 	VoterChanges []facts.VoterChange
-	// takeovers holds when a leader with a faulty disk was replaced. It is empty unless the leader expires instances.
+	// takeovers holds when a leader with a faulty disk was replaced. It is empty unless the leader holds the timers.
 	takeovers []time.Duration
 	// Tolerated holds the tolerances that have changed the epochs.
 	Tolerated []verdict.Tolerance
@@ -150,7 +150,9 @@ func groupsFor(in history.Input, of protocol) *Groups {
 		g.Epochs = append(g.Epochs, ages.epochAt(at))
 	}
 	g.VoterChanges = ages.voterChanges
-	if in.Tolerates(verdict.NeedsMajority) {
+	// A design that stores the time of each heartbeat lets a successor continue the timers.
+	leaderHoldsTimers := in.Tolerates(verdict.NeedsMajority) && !in.Tolerates(verdict.WallClock)
+	if leaderHoldsTimers {
 		g.takeovers = g.findTakeovers(elections)
 	}
 	if len(g.Epochs) > 1 {
