@@ -28,7 +28,7 @@ const (
 
 // Config configures a Client.
 type Config struct {
-	// Nodes holds the nodes' base URLs in ASCII, such as http://10.0.0.1:8848. Routes refer to them by index.
+	// Nodes holds the nodes' base URLs, such as http://10.0.0.1:8848. Routes refer to them by index.
 	Nodes []string
 	// Absent, if not nil, reports whether a node is not in service yet. Failover skips such a node.
 	Absent func(node int) bool
@@ -36,8 +36,10 @@ type Config struct {
 	Timeout time.Duration
 	// UserAgent defaults to that of Nacos's 1.x Java client.
 	UserAgent string
-	// Dial opens connections, and must return when its context ends. The default is plain TCP.
+	// Dial opens connections. The default is plain TCP.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
+	// Dialed, if not nil, is told of each new connection and of the address that was dialed, before any TLS handshake.
+	Dialed func(address string, connection net.Conn)
 	// Session authenticates the client. It may be nil.
 	Session *login.Session
 	// TLS, if not nil, is used for all nodes. Their URLs must then start with https://.
@@ -84,10 +86,8 @@ func New(config Config) (*Client, error) {
 		return nil, fmt.Errorf("user agent %q: must have no control characters", c.agent)
 	}
 	scheme := "http"
-	port := "80"
 	if config.TLS != nil {
 		scheme = "https"
-		port = "443"
 	}
 	for _, node := range config.Nodes {
 		base, err := url.Parse(node)
@@ -95,38 +95,11 @@ func New(config Config) (*Client, error) {
 			strings.Trim(base.Path, "/") != "" || base.RawQuery != "" {
 			return nil, fmt.Errorf("node %q: must be a base URL such as %s://10.0.0.1:8848", node, scheme)
 		}
-		address := net.JoinHostPort(base.Hostname(), cmp.Or(base.Port(), port))
+		address, host := namesOf(base)
 		dial := func(ctx context.Context) (net.Conn, error) { return config.connect(ctx, address) }
-		c.nodes = append(c.nodes, &endpoint{host: base.Host, dial: dial})
+		c.nodes = append(c.nodes, &endpoint{host: host, dial: dial})
 	}
 	return c, nil
-}
-
-// connect opens a connection to an address, with TLS if that is configured.
-func (config *Config) connect(ctx context.Context, address string) (net.Conn, error) {
-	dial := config.Dial
-	if dial == nil {
-		// The SDKs send no TCP keep-alives either: a dead connection shows when the next request times out.
-		dial = (&net.Dialer{KeepAlive: -1}).DialContext
-	}
-	plain, err := dial(ctx, "tcp", address)
-	if err != nil || config.TLS == nil {
-		return plain, err
-	}
-	return handshake(ctx, plain, config.TLS, address)
-}
-
-// handshake starts TLS on a connection to an address. It closes the connection if that fails.
-func handshake(ctx context.Context, plain net.Conn, config *tls.Config, address string) (net.Conn, error) {
-	if config = config.Clone(); config.ServerName == "" {
-		config.ServerName, _, _ = net.SplitHostPort(address) // it has been dialed, so it is valid
-	}
-	secure := tls.Client(plain, config)
-	if err := secure.HandshakeContext(ctx); err != nil {
-		plain.Close()
-		return nil, fmt.Errorf("TLS handshake: %w", err)
-	}
-	return secure, nil
 }
 
 // HangUp closes the connections as the end of a process would, but a busy one only after its answer. The client stays

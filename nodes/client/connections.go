@@ -28,6 +28,9 @@ const (
 	wireLimit   = 2 * answerLimit
 )
 
+// safeMethods are the methods that have no effect (RFC 9110, section 9.2.1).
+var safeMethods = []string{http.MethodGet, http.MethodHead, http.MethodOptions, http.MethodTrace}
+
 // endpoint holds the connections to one node. It is safe for concurrent use.
 type endpoint struct {
 	// host is the value of the header Host.
@@ -75,7 +78,7 @@ func (e *endpoint) roundTrip(ctx context.Context, deadline time.Time, method str
 	}
 	for c := e.take(method, deadline); c != nil; c = e.take(method, deadline) {
 		r := e.exchange(ctx, deadline, c, message)
-		repeatable := !r.sent || method == http.MethodGet
+		repeatable := !r.sent || slices.Contains(safeMethods, method)
 		if r.begun || !repeatable || ctx.Err() != nil || !time.Now().Before(deadline) {
 			return r
 		}

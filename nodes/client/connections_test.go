@@ -89,6 +89,7 @@ func TestTheSecondRequestToANode(t *testing.T) {
 		{"after a header alone", "HEAD", []string{okHeader, okHeader}, false, 0, model.OK, 1},
 		{"gets no surplus answer", "POST", []string{okAnswer + surplus, okAnswer}, false, 0, model.OK, 2},
 		{"a lost read is repeated", "GET", []string{okAnswer, "", okAnswer}, false, 0, model.OK, 2},
+		{"also for its header", "HEAD", []string{okHeader, "", okHeader}, false, 0, model.OK, 2},
 		{"but only once", "GET", []string{okAnswer, "", ""}, false, 0, model.Fail, 2},
 		{"a lost write is not", "POST", []string{okAnswer, ""}, false, 0, model.Unknown, 1},
 		{"nor is a garbled read", "GET", []string{okAnswer, "nonsense\r\n"}, false, 0, model.Fail, 1},

@@ -89,19 +89,12 @@ func New(options Options) (*Client, error) {
 	if c.options.Draw == nil {
 		c.options.Draw = rand.IntN
 	}
-	dial := options.Dial
-	if dial == nil {
-		dial = (&net.Dialer{KeepAlive: -1}).DialContext
-	}
 	config := client.Config{Nodes: options.Nodes, Timeout: options.Timeout, Session: options.Session, TLS: options.TLS}
 	config.OnlyV3, config.Absent = options.OnlyV3, options.Absent
-	config.Dial = func(ctx context.Context, network, address string) (net.Conn, error) {
-		conn, err := dial(ctx, network, address)
-		if err == nil {
-			c.seenFrom(conn.LocalAddr())
-			c.reached(address, conn.RemoteAddr())
-		}
-		return conn, err
+	config.Dial = options.Dial
+	config.Dialed = func(address string, conn net.Conn) {
+		c.seenFrom(conn.LocalAddr())
+		c.reached(address, conn.RemoteAddr())
 	}
 	config.Rewrite = options.Rewrite
 	var err error
