@@ -93,7 +93,9 @@ func (m *Model) NewCheck(i *Instance, l *List) Check {
 			}
 			return sign
 		})
-		c.Allowed.Heard = facts.Span{From: SentAt(c.Sign), To: max(c.LastArrival(), l.timers)}
+		start := max(c.LastArrival(), l.timers)
+		goneAfter := i.Promises.RemovedAfter + i.Promises.ExpirySlack
+		c.Allowed.Heard = facts.Span{From: SentAt(c.Sign), To: m.LastRestart(start, goneAfter, l.Answered)}
 	}
 	return c
 }

@@ -61,8 +61,8 @@ type Groups struct {
 	failedSetUps map[string][]time.Duration
 	// VoterChanges are in the order of time.
 	VoterChanges []facts.VoterChange
-	// takeovers holds when a leader with a faulty disk was replaced. It is empty unless the leader holds the timers.
-	takeovers []time.Duration
+	// takeovers is the result of findTakeovers. It is empty unless the leader holds the timers.
+	takeovers []facts.Span
 	// Tolerated holds the tolerances that have changed the epochs.
 	Tolerated []verdict.Tolerance
 	// known caches knowledge, and behind CatchingUp.

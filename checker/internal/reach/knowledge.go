@@ -3,9 +3,7 @@ package reach
 import (
 	"time"
 
-	"muster/checker/internal/history"
 	"muster/internal/base/facts"
-	"muster/model/run"
 )
 
 // This file says which acknowledged writes a node must show.
@@ -146,35 +144,12 @@ func (g *Groups) From(v facts.View, set func(*Epoch) NodeSet) bool {
 }
 
 // TimersStart returns the time from which the nodes behind a view have watched for silent clients. Timers restart after
-// each change of a group and each takeover, because a new leader or responsible node cannot know the last heartbeat.
-// It returns never unless the view comes from a stable group.
+// each change of a group, because a new leader or responsible node cannot know the last heartbeat. It returns never
+// unless the view comes from a stable group.
 func (g *Groups) TimersStart(v facts.View) time.Duration {
 	if !g.Stable(v) {
 		return facts.Never
 	}
 	nodes := g.Origins(v)
-	start := g.Since(v.Asked, func(e *Epoch) bool { return e.Stable.Contains(nodes) })
-	for _, takeover := range g.takeovers {
-		if takeover <= v.Answered {
-			start = max(start, takeover)
-		}
-	}
-	return start
-}
-
-// findTakeovers returns when a node replaced a leader whose disk was faulty. That changes no group.
-func (g *Groups) findTakeovers(leaderships []run.NodeEvent) (times []time.Duration) {
-	var leader NodeSet
-	for _, event := range leaderships {
-		node, known := g.Numbers[event.Machine]
-		if !known || !history.Leads(event) {
-			continue
-		}
-		replacedFaulty := leader.Minus(SetOf(node)).Intersection(g.Epochs[g.At(event.T)].Faulty)
-		if !replacedFaulty.Empty() {
-			times = append(times, event.T)
-		}
-		leader = SetOf(node)
-	}
-	return times
+	return g.Since(v.Asked, func(e *Epoch) bool { return e.Stable.Contains(nodes) })
 }
