@@ -112,6 +112,15 @@ func printWrapped(to io.Writer, text string) {
 	fmt.Fprintln(to, strings.Join(words.Wrapped(text, words.Width), "\n"))
 }
 
+// printRow prints a label of the summary, and beside it a text that may need several lines.
+func printRow(to io.Writer, label, text string) {
+	const margin = len("  reached  ")
+	for _, line := range words.Wrapped(text, words.Width-margin) {
+		fmt.Fprintf(to, "%-*s%s\n", margin, "  "+label, line)
+		label = ""
+	}
+}
+
 // progressIn schedules the next line of progress. On a terminal it comes sooner, because it takes no room.
 func (r *report) progressIn(wait time.Duration) {
 	if r.status.Overwrites() {
@@ -276,16 +285,16 @@ func (r *report) showCounts(p explore.Progress) {
 	if p.Taken > 0 {
 		fmt.Fprintf(w, "  shared   %d of these runs came from other searches\n", p.Taken)
 	}
-	fmt.Fprintf(w, "  reached  %s\n", countsOf(explore.Sorts, ofSort))
+	printRow(w, "reached", countsOf(explore.Sorts, ofSort))
 	judged := slices.DeleteFunc(slices.Clone(checker.Properties), func(property checker.Property) bool {
 		usualClients := !r.on.Server.Is(system.KindHunt) && !r.Spec.Applications.Any() && !r.Spec.OnlyStore
 		isUsual := usualClients && slices.Contains(explore.Properties, property)
 		return p.Held[property] == 0 && !isUsual
 	})
-	fmt.Fprintf(w, "  held     runs per property: %s\n", cmp.Or(countsOf(judged, p.Held), "none"))
+	printRow(w, "held", "runs per property: "+cmp.Or(countsOf(judged, p.Held), "none"))
 
 	excused := slices.DeleteFunc(checker.Tolerances(), func(t checker.Tolerance) bool { return p.Excused[t] == 0 })
-	fmt.Fprintf(w, "  excused  %s\n", cmp.Or(countsOf(excused, p.Excused), "nothing"))
+	printRow(w, "excused", cmp.Or(countsOf(excused, p.Excused), "nothing"))
 	for i, failure := range r.saved {
 		fmt.Fprintf(w, "  failed   %d like %s\n", p.Findings[i].Count, failure.Folder)
 	}

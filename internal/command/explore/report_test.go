@@ -11,6 +11,7 @@ import (
 
 	"muster/checker"
 	"muster/internal/base/verdict"
+	"muster/internal/base/words"
 	"muster/internal/harness/control"
 	"muster/internal/harness/runner"
 	"muster/internal/harness/runner/runnertest"
@@ -55,6 +56,22 @@ func TestTenMinutesAndAFindFitOneScreen(t *testing.T) {
 		require.Contains(t, out.String(), "a 1, b 1, c 1; known failures that matched nothing: fixed")
 		require.Regexp(t, `(?s)  wrong  .*  stuck  .*  late  .*It passes elsewhere.*  next  `, out.String())
 	})
+}
+
+func TestTheCountsFitTheWidthOfATerminal(t *testing.T) {
+	p := explore.Progress{Held: map[checker.Property]int{}, Excused: map[checker.Tolerance]int{}}
+	for _, property := range checker.Properties {
+		p.Held[property] = 200
+	}
+	for _, tolerance := range checker.Tolerances() {
+		p.Excused[tolerance] = 1
+	}
+	var out strings.Builder
+	newReport(Search{Stdout: &out}, &open.System{}, "runs/explore", p).showCounts(p)
+	require.Equal(t, len(checker.Properties), strings.Count(out.String(), "200"))
+	for line := range strings.SplitSeq(out.String(), "\n") {
+		require.LessOrEqual(t, len(line), words.Width, line)
+	}
 }
 
 func TestAnErrorOfTheControlIsANote(t *testing.T) {
