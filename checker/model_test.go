@@ -273,15 +273,15 @@ func TestANewLeaderRestartsTheTimersOfOneWhoseDiskHangs(t *testing.T) {
 			observes("n2", 36, 40, subject).observes("n2", 75, until, subject).observes("n2", until, 140).
 			allObserve(140, 150).tolerating(NeedsMajority)
 	}
-	// backAfter has the last sign of life at 2 s, so the removal is due by 38 s. n2 replaces n1 at 105 s.
+	// backAfter has the last sign of life at 2 s, so the removal is due by 40.1 s. n2 replaces n1 at 105 s.
 	backAfter := func(diskHangs float64) *sketch {
 		return ephemeralSketch(150).registers("e1", subject, 2, 2.1).becomes(1, "n1", "leader").
 			fault(run.KindSlowDisk, diskHangs, 102).on("n1").with(delayed(20*time.Second)).becomes(105, "n2", "leader").
 			allObserve(3, 15, subject).observes("n2", 123, 135, subject).allObserve(145, 150).tolerating(NeedsMajority)
 	}
 	checkExamples(t, NoGhost, []example{
-		{"the disk hung before the removal was due", backAfter(30), Holds, ""},
-		{"the instance had expired before", backAfter(100), Violated, "n2 lists"},
+		{"the disk hung before the removal was due", backAfter(39), Holds, ""},
+		{"the disk hung after the removal was due", backAfter(41), Violated, "n2 lists"},
 		{"for a lease after the election", listedUntil(85, "n1"), Holds, ""},
 		{"and no longer", listedUntil(105, "n1"), Violated, "n2 lists"},
 		{"the disk is a follower's", listedUntil(85, "n3"), Violated, "n2 lists"},

@@ -33,7 +33,9 @@ func (g *Groups) findTakeovers(leaderships []run.NodeEvent) (takeovers []facts.S
 // must be gone after limit. A takeover restarts it, unless the instance had to be gone before the disk's fault.
 func (g *Groups) LastRestart(start, limit, moment time.Duration) time.Duration {
 	for _, takeover := range g.takeovers {
-		if takeover.To <= moment && takeover.From <= g.Latest(start, limit) {
+		happened := takeover.To <= moment
+		mayBeListed := takeover.From <= g.Latest(start, limit)
+		if happened && mayBeListed {
 			start = max(start, takeover.To)
 		}
 	}
