@@ -36,7 +36,7 @@ type Config struct {
 	Timeout time.Duration
 	// UserAgent defaults to that of Nacos's 1.x Java client.
 	UserAgent string
-	// Dial opens connections. The default is plain TCP.
+	// Dial opens connections. The default is plain TCP. A connection that comes after its request has ended is closed.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 	// Dialed, if not nil, is told of each new connection and of the address that was dialed, before any TLS handshake.
 	Dialed func(address string, connection net.Conn)

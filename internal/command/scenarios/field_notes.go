@@ -269,8 +269,8 @@ var notes = withObjectives(map[string]note{
 	"load.direct_reads":     {internal: true},
 
 	"applications": {says: "Your own providers and consumers; see [Applications](../applications.md)."},
-	"applications.service": {says: "The name under which the providers register. On Nacos it may be " +
-		"`NAMESPACE##GROUP@@NAME`."},
+	"applications.service": {says: "The name under which the providers register. On etcd, NATS and ZooKeeper it is " +
+		"a part of all their keys. On Nacos it may be `NAMESPACE##GROUP@@NAME`."},
 	"applications.provider": {says: "The command that starts a provider.", usual: "muster's own client"},
 	"applications.consumer": {says: "The command that starts a consumer.",
 		usual: "none with a `provider`, and otherwise muster's own client"},
