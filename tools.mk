@@ -1,7 +1,7 @@
 # Targets for maintainers, included by the Makefile. `make help-all` lists them.
 
 # The last release. Its exported names must keep working, and the release notes start from it if there is no tag.
-RELEASE  := 2da6dd39
+RELEASE  := 8d1f950b
 API_BASE := $(RELEASE)
 
 # These targets run simulations through the go command.
