@@ -115,6 +115,19 @@ var nacosDefects = []Defect{
 		"muster simulate --as-nacos: an instance stays that was deregistered at a lagging node",
 	},
 	{
+		"openapi/refusesForwarded",
+		"only the responsible node serves an ephemeral instance, so its requests fail while the nodes disagree on " +
+			"which that is, or cannot reach it",
+		"Nacos (DistroFilter), alibaba/nacos#5020 and #10808",
+		"one-way-cut: available; bridge: available; majority-ring: available",
+	},
+	{
+		"membership/trustsOwnView",
+		"a node ignores which members its peers see, so it sends nothing around a broken link, and leaves a dead " +
+			"instance to a node that does not check it",
+		"Nacos (DistroMapper)", "the tests of nodes/distro",
+	},
+	{
 		"openapi/refusesHealth",
 		"the health of a persistent instance cannot be set by hand",
 		"Nacos 2.5, alibaba/nacos#14600", "muster conformance: the case v1-service/health-set",

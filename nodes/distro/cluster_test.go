@@ -17,6 +17,7 @@ import (
 
 	"muster/model"
 	"muster/model/run"
+	"muster/nodes/imitation"
 	"muster/nodes/membership"
 	"muster/nodes/registry"
 	"muster/nodes/rpc"
@@ -37,6 +38,8 @@ type cluster struct {
 	silent time.Duration
 	// profile of nodes that are started from now on.
 	profile registry.Profile
+	// imitate is membership.Config.Imitate of nodes that are started from now on.
+	imitate imitation.Set
 
 	mu sync.Mutex
 	// lost are the links, "from>to", whose messages vanish.
@@ -140,10 +143,12 @@ func (c *cluster) start(name string) *node {
 	logger := slog.New(slog.NewJSONHandler(n.log, nil))
 	var err error
 	n.membership, err = membership.New(membership.Config{
-		Self: name, Members: names, Peers: wire{c, name}, Logger: logger,
+		Self: name, Members: names, Peers: wire{c, name}, Logger: logger, Imitate: c.imitate,
 	})
 	require.NoError(c.t, err)
-	n.registry = registry.New(registry.Options{Profile: c.profile, Self: name, Owner: n.membership.Owner})
+	n.registry = registry.New(registry.Options{
+		Profile: c.profile, Self: name, Owner: n.membership.Owner, Disputed: n.membership.Disputed,
+	})
 	config := Config{
 		Registry: n.registry, Membership: n.membership, Peers: wire{c, name}, Logger: logger, SyncDelay: c.syncDelay,
 		Silent: c.silent,

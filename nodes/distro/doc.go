@@ -8,6 +8,7 @@
 //   - Verify. Every five seconds a node sends the revisions of the clients it is responsible for. The peer names those
 //     that are missing or differ and gets them at once. It offers the sender the copies that were not mentioned, and
 //     drops them once they have expired. Copies that would never expire are dropped without an offer.
+//   - Detour. Syncs and verifications for a peer that does not answer go through another member that sees it.
 //   - Lists. With Config.Lists (Nacos 1.x), verification compares the checksums of services' instance lists. A list
 //     that differs is sent whole, and the peer drops its extra instances. Syncs are batched for a further second.
 //   - Load. A starting node fetches a snapshot from its peers, page by page. If none answers, it tries again

@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/nodes/imitation"
 	"muster/nodes/liveness"
 	"muster/nodes/membership"
 	"muster/nodes/registry"
@@ -66,6 +67,18 @@ func TestFacts(t *testing.T) {
 // settled is a cluster of three that has loaded, right after a verification.
 func settled(t *testing.T) *cluster {
 	c := newCluster(t, names...)
+	time.Sleep(10 * time.Second)
+	synctest.Wait()
+	return c
+}
+
+// settledWithoutDetours is like settled, with nodes that send nothing around a broken link, as in Nacos.
+func settledWithoutDetours(t *testing.T) *cluster {
+	c := newCluster(t)
+	c.imitate = imitation.Set{imitation.TrustsOwnView}
+	for _, name := range names {
+		c.start(name)
+	}
 	time.Sleep(10 * time.Second)
 	synctest.Wait()
 	return c
@@ -164,7 +177,7 @@ func fullBatchWaitsForNobody(t *testing.T) {
 }
 
 func lostMessageCostsSixSeconds(t *testing.T) {
-	c := settled(t)
+	c := settledWithoutDetours(t)
 	time.Sleep(2500 * time.Millisecond) // so that a verification is lost, too, and none tells it sooner
 	c.cut("a:1>b:2", true)
 	began := time.Now()

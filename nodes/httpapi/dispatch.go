@@ -61,6 +61,9 @@ func (s *Server) handle(w http.ResponseWriter, req *request, route route) (answe
 	if failed := s.permit(req, route); failed != nil {
 		return nil, failed
 	}
+	if failed := s.checkDeadline(req); failed != nil {
+		return nil, failed
+	}
 	switch {
 	case req.v1Naming():
 		if result, failed := s.beforeV1Naming(req, route); result != nil || failed != nil {

@@ -54,13 +54,13 @@ func dialPeer(ctx context.Context, network, address string) (net.Conn, error) {
 }
 
 // forward sends a request of version 1 to the responsible node (Nacos: DistroFilter). It returns nil if this node is
-// responsible, or if the request goes directly to Raft.
+// to serve the request.
 func (s *Server) forward(r *request, route route) (*relayed, *failure) {
 	tag, failed := s.tag(r)
 	if failed != nil {
 		return nil, failed
 	}
-	owner, away := s.away(tag)
+	owner, away := s.away(r, tag)
 	r.direct = s.goesDirectly(r, route)
 	if !away || r.direct {
 		return nil, nil
@@ -68,25 +68,28 @@ func (s *Server) forward(r *request, route route) (*relayed, *failure) {
 	if from, loop := r.fromPeer(); loop {
 		return nil, page(http.StatusBadRequest, redirectProblem+from)
 	}
-	answer, err := s.relay(r, owner)
+	persistent := route.direct != nil && route.direct(r)
+	answer, err := s.handOver(r, owner, route.repeatable && !persistent)
 	if err != nil {
 		return nil, page(http.StatusInternalServerError, "Server failed, caused: "+err.Error()+";")
 	}
-	answer.media = forwardedMedia
+	if answer != nil {
+		answer.media = forwardedMedia
+	}
 	return answer, nil
 }
 
 // toOwner is like forward, for version 2. Nacos 2.5.1 does not forward there: a write at another node is never
 // synchronised and never expires (github.com/alibaba/nacos/issues/14992).
 func (s *Server) toOwner(r *request, ip string, port int) (*relayed, *failure) {
-	owner, away := s.away(registry.Tag(ip, port))
+	owner, away := s.away(r, registry.Tag(ip, port))
 	if !away || r.dialect != v2 || !r.routed || s.options.Registry.Imitates(imitation.VersionTwoStaysLocal) {
 		return nil, nil
 	}
 	if from, loop := r.fromPeer(); loop {
 		return nil, badRequest(redirectProblem + from)
 	}
-	answer, err := s.relay(r, owner)
+	answer, err := s.handOver(r, owner, true)
 	if err != nil {
 		return nil, exception("the responsible node does not answer: " + err.Error())
 	}
@@ -96,10 +99,29 @@ func (s *Server) toOwner(r *request, ip string, port int) (*relayed, *failure) {
 // redirectProblem is the message for a request that a peer with another view of the members forwarded here.
 const redirectProblem = "receive invalid redirect request from peer "
 
-// away returns the owner of a tag, and whether requests must be forwarded to it.
-func (s *Server) away(tag string) (owner string, away bool) {
+// away returns the owner of a tag, and whether a request is that node's to serve. It is not if a peer has forwarded it
+// here with a deadline, if the nodes disagree on the owner, or if the owner has just failed to answer.
+func (s *Server) away(r *request, tag string) (owner string, away bool) {
+	state := s.options.Registry
 	owner = s.options.Owner(tag)
-	return owner, owner != s.options.Self && s.options.Registry.Switches().DistroEnabled
+	if owner == s.options.Self || !state.Switches().DistroEnabled {
+		return owner, false
+	}
+	hasDeadline := r.Header.Get(deadlineHeader) != ""
+	standsIn := hasDeadline || state.Disputed() || s.owners.failedLately(owner)
+	return owner, !standsIn || state.Imitates(imitation.RefusesForwarded)
+}
+
+// handOver returns the owner's answer to a request. If a repeatable one gets none, it returns neither that nor an
+// error, and this node serves the request.
+func (s *Server) handOver(r *request, owner string, repeatable bool) (*relayed, error) {
+	if !repeatable || s.options.Registry.Imitates(imitation.RefusesForwarded) {
+		return s.relay(r.Context(), r, owner, "")
+	}
+	if answer := s.tryOwner(r, owner); answer != nil {
+		return answer, nil
+	}
+	return nil, r.Context().Err() // a client that has given up may have sent later writes
 }
 
 // fromPeer returns the node that forwarded the request, if any.
@@ -115,13 +137,15 @@ type relayed struct {
 	status int
 	media  string
 	body   []byte
+	// clock is the value of clockHeader.
+	clock string
 }
 
-// relay repeats the request at another node.
-func (s *Server) relay(r *request, owner string) (*relayed, error) {
+// relay repeats the request at another node. deadline is the value of deadlineHeader, or empty.
+func (s *Server) relay(ctx context.Context, r *request, owner, deadline string) (*relayed, error) {
 	target := url.URL{Scheme: "http", Host: owner, Path: r.URL.Path, RawQuery: r.URL.RawQuery}
 	var attempts atomic.Int32
-	ctx := httptrace.WithClientTrace(r.Context(), &httptrace.ClientTrace{WroteHeaders: func() { attempts.Add(1) }})
+	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{WroteHeaders: func() { attempts.Add(1) }})
 	out, err := http.NewRequestWithContext(ctx, r.Method, target.String(), bytes.NewReader(r.body))
 	if err != nil {
 		return nil, err
@@ -133,6 +157,9 @@ func (s *Server) relay(r *request, owner string) (*relayed, error) {
 		out.Header.Del(hop)
 	}
 	out.Header.Set("User-Agent", peerAgent)
+	if deadline != "" {
+		out.Header.Set(deadlineHeader, deadline)
+	}
 	// This header lets the transport retry after a dead pooled connection, and is not sent. The first attempt may have
 	// taken effect, though. A persistent write could then do so twice, around another client's.
 	if !strings.EqualFold(r.raw("ephemeral"), "false") {
@@ -158,7 +185,8 @@ func (s *Server) fetch(request *http.Request) (*relayed, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &relayed{status: answer.StatusCode, media: answer.Header.Get("Content-Type"), body: body}, nil
+	header := answer.Header
+	return &relayed{answer.StatusCode, header.Get("Content-Type"), body, header.Get(clockHeader)}, nil
 }
 
 // tag returns the routing key: the instance's address, or the service in Nacos 1.x.

@@ -14,7 +14,7 @@ func (s *Server) tableNacos1() routeTable {
 	const ns = "/v1/ns/"
 	table := routeTable{
 		ns + "instance":      {patch: routed(s.afterEarlierWrites(s.patchNacos1)).unless(s.directPatch)},
-		ns + "instance/beat": {put: routed(s.beatNacos1)},
+		ns + "instance/beat": {put: repeatable(s.beatNacos1)},
 		ns + "instance/metadata/batch": {
 			put: routed(s.afterEarlierWrites(s.batchNacos1(addMetadata))).unless(s.directBatch),
 			del: routed(s.afterEarlierWrites(s.batchNacos1(dropMetadata))).unless(s.directBatch),

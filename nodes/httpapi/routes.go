@@ -15,6 +15,8 @@ type route struct {
 	// routed forwards requests to the responsible node (Nacos: @CanDistro). Version 2 does so after parsing, and only
 	// for ephemeral instances.
 	routed bool
+	// repeatable marks the routed requests of version 1 that may be served twice, unless they are persistent.
+	repeatable bool
 	// direct, if not nil, selects the requests of version 1 that are not forwarded, because they need only Raft.
 	direct func(*request) bool
 	// check is the parameter check, nil for none.
@@ -41,6 +43,9 @@ const get, post, put, del, patch = http.MethodGet, http.MethodPost, http.MethodP
 func secured(handle handler) route { return route{handle: handle} }
 func open(handle handler) route    { return route{handle: handle, open: true} }
 func routed(handle handler) route  { return route{handle: handle, routed: true} }
+
+// repeatable is like routed, for the registrations, heartbeats and deregistrations of version 1.
+func repeatable(handle handler) route { return route{handle: handle, routed: true, repeatable: true} }
 
 // Constructors for routes with the envelope of versions 2 and 3. owned is the forwarded variant of naming.
 func core(handle handler) route    { return route{handle: handle, result: true} }
@@ -97,9 +102,9 @@ func (s *Server) commonV1() routeTable {
 	const ns, cluster = "/v1/ns/", "/v1/core/cluster/"
 	table := routeTable{
 		ns + "instance": {
-			post: routed(s.withInstance(s.publish)).unless(s.namesPersistent),
+			post: repeatable(s.withInstance(s.publish)).unless(s.namesPersistent),
 			put:  routed(s.withInstance(s.update)).unless(s.directUpdate),
-			del:  routed(s.withInstance(s.deregister)).unless(s.namesPersistent),
+			del:  repeatable(s.withInstance(s.deregister)).unless(s.namesPersistent),
 			get:  secured(s.get),
 		},
 		ns + "service": {
@@ -139,7 +144,7 @@ func (s *Server) tableV1() routeTable {
 	console := func(handle handler) route { return secured(handle).checked((*request).checkConsole) }
 	table := routeTable{
 		ns + "instance":      {patch: routed(s.afterEarlierWrites(s.patch)).unless(s.directPatch)},
-		ns + "instance/beat": {put: routed(s.beat).checked((*request).checkBeat)},
+		ns + "instance/beat": {put: repeatable(s.beat).checked((*request).checkBeat)},
 		ns + "instance/metadata/batch": {
 			put: routed(s.afterEarlierWrites(s.batch(addMetadata))).unless(s.directBatch).
 				checked((*request).checkBatch),

@@ -117,13 +117,19 @@ type Server struct {
 	bodies atomic.Int64
 	routes routeTable
 	peers  *http.Client
+	owners owners
 	http   *http.Server
+	// began is the origin of the clock by which peers set deadlines.
+	began time.Time
 }
 
 // New returns a server. Call Serve to start it.
 func New(options Options) *Server {
 	options.Profile = cmp.Or(options.Profile, registry.Nacos2)
-	s := &Server{options: options, peers: newPeerClient()}
+	s := &Server{
+		options: options, peers: newPeerClient(), began: time.Now(),
+		owners: owners{clocks: map[string]clockReading{}, failedAt: map[string]time.Time{}},
+	}
 	if options.Metrics {
 		s.meter = newMeter()
 	}

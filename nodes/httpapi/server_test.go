@@ -23,6 +23,7 @@ import (
 	"muster/internal/testing/slow"
 	"muster/nodes/auth"
 	"muster/nodes/balancer"
+	"muster/nodes/imitation"
 	"muster/nodes/liveness"
 	"muster/nodes/push"
 	"muster/nodes/registry"
@@ -214,8 +215,7 @@ func TestRaftFailuresAreErrors(t *testing.T) {
 func TestForwarding(t *testing.T) {
 	slow.Long(t)
 	owner := newNode(t, nil)
-	responsible := owner.address
-	n := newNode(t, func(o *Options) { o.Owner = func(string) string { return responsible } })
+	n := newNode(t, func(o *Options) { o.Owner = func(string) string { return owner.address } })
 	for range 3 { // over a connection that is kept
 		status, body := n.ask(t, "POST", instancePath, "serviceName=s", "ip=10.0.0.1", "port=80", "metadata=a=é b")
 		require.Equal(t, 200, status, body)
@@ -238,7 +238,10 @@ func TestForwarding(t *testing.T) {
 	nobody, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
 	defer nobody.Close()
-	responsible = nobody.Addr().String() // accepts, and says nothing
+	n = newNode(t, func(o *Options) {
+		o.Owner = func(string) string { return nobody.Addr().String() } // accepts, and says nothing
+		o.Registry = registry.New(registry.Options{Imitate: imitation.Set{imitation.RefusesForwarded}})
+	})
 	status, body := n.ask(t, "POST", instancePath, "serviceName=s", "ip=10.0.0.1", "port=80")
 	require.Equal(t, 500, status)
 	require.Contains(t, body, "Server failed, caused: ")

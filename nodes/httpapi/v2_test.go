@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/model"
+	"muster/nodes/imitation"
 	"muster/nodes/registry"
 )
 
@@ -23,8 +24,7 @@ const (
 
 func TestVersionTwoWritesAtTheOwner(t *testing.T) {
 	owner := newNode(t, nil)
-	responsible := owner.address
-	n := newNode(t, func(o *Options) { o.Owner = func(string) string { return responsible } })
+	n := newNode(t, func(o *Options) { o.Owner = func(string) string { return owner.address } })
 	address := []string{"serviceName=s", "ip=10.0.0.1", "port=80"}
 
 	status, body := n.ask(t, "POST", instanceTwo, address...)
@@ -47,11 +47,14 @@ func TestVersionTwoWritesAtTheOwner(t *testing.T) {
 	require.Equal(t, 200, status)
 	require.Empty(t, owner.Registry.EphemeralClients())
 
-	responsible = "127.0.0.1:1"
+	n = newNode(t, func(o *Options) {
+		o.Owner = func(string) string { return "127.0.0.1:1" }
+		o.Registry = registry.New(registry.Options{Imitate: imitation.Set{imitation.RefusesForwarded}})
+	})
 	status, body = n.ask(t, "POST", instanceTwo, address...)
 	require.Equal(t, 500, status)
 	require.Contains(t, body, `"code":30000`)
-	require.Empty(t, n.Registry.EphemeralClients(), "a write that the owner did not take is not kept")
+	require.Empty(t, n.Registry.EphemeralClients(), "Nacos does not keep a write that the owner did not take")
 }
 
 func TestVersionTwoStaysLocal(t *testing.T) {

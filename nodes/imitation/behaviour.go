@@ -37,6 +37,9 @@ const (
 	// SyncsOnlyOwn sends the change of an HTTP client only if this node is responsible for it
 	// (DistroClientDataProcessor.isInvalidClient).
 	SyncsOnlyOwn Behaviour = "distro/syncsOnlyOwn"
+	// TrustsOwnView ignores which members the peers see. A node then checks only the clients that it is responsible for
+	// in its own view, and sends nothing around a broken link (DistroMapper, DistroClientTransportAgent).
+	TrustsOwnView Behaviour = "membership/trustsOwnView"
 	// ForgetsDeregistrations keeps no record of a deregistration, so a peer's older copy brings the instance back.
 	ForgetsDeregistrations Behaviour = "registry/forgetsDeregistrations"
 	// KeepsOldConnections lists the copies of a dead node's connections until they expire, beside what their clients
@@ -77,6 +80,9 @@ const (
 	// CountsPerRegistration forgets the results of an instance's checks whenever it registers again
 	// (IpPortBasedClient.parseToHealthCheckInstance).
 	CountsPerRegistration Behaviour = "probe/countsPerRegistration"
+	// RefusesForwarded serves a request only at the node that is responsible for it. A node refuses a forwarded request
+	// that it attributes to another, and fails one that it cannot forward (DistroFilter; alibaba/nacos#5020).
+	RefusesForwarded Behaviour = "openapi/refusesForwarded"
 	// VersionTwoStaysLocal does not route version 2 of the API to the responsible node (alibaba/nacos#14992).
 	VersionTwoStaysLocal Behaviour = "openapi/versionTwoStaysLocal"
 	// SkipsUnknownAddress acknowledges a persistent deregistration without Raft if this node does not know the address
@@ -93,9 +99,10 @@ func Nacos() Set {
 	return Set{
 		KeepBrokenConnections, ForwardToFormerLeader, PatientElections, StopsAfterFailedAppend,
 		ChangeFromAnyone, DeleteFromAnyone, SnapshotOverNative, VerifyRenews, OffersNothing, KeepsUnlistedCopies,
-		SyncsOnlyOwn, ForgetsDeregistrations, KeepsOldConnections,
+		SyncsOnlyOwn, TrustsOwnView, ForgetsDeregistrations, KeepsOldConnections,
 		TakeOverLastBeats, WallClock, TasksByWallClock, CapsLeases, OverridesEndWithConnection, IgnoresTimeouts,
 		RestartsLikeJava,
-		HealthOverwrites, CountsPerRegistration, VersionTwoStaysLocal, SkipsUnknownAddress, RefusesHealth,
+		HealthOverwrites, CountsPerRegistration, RefusesForwarded, VersionTwoStaysLocal, SkipsUnknownAddress,
+		RefusesHealth,
 	}
 }

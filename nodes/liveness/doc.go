@@ -1,9 +1,10 @@
 // Package liveness tracks the heartbeats of ephemeral instances. It marks silent instances unhealthy and later removes
 // them (Nacos: naming/healthcheck/heartbeat, ClientBeatCheckTaskV2 and ClientBeatProcessorV2).
 //
-// Only the responsible node checks a client. It uses the monotonic clock, so a wall clock jump expires nothing. A node
-// that becomes responsible, or was paused, must itself observe a full unhealthy timeout of silence before it acts.
-// Earlier silence counts only towards the removal. Nacos does not wait and removes healthy instances.
+// Only the responsible node checks a client, unless the nodes disagree on who that is: then all do. A check uses the
+// monotonic clock, so a wall clock jump expires nothing. A node that begins to check a client, or was paused, must
+// itself observe a full unhealthy timeout of silence before it acts. Earlier silence counts only towards the removal.
+// Nacos does not wait and removes healthy instances.
 //
 // In Nacos 1.x, heartbeats are not replicated, and each service is checked every five seconds from its creation
 // (Options.Since). Here peers learn of heartbeats and wait, in that profile too, unless they imitate Nacos.

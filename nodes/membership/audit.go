@@ -14,8 +14,8 @@ import (
 	"muster/nodes/rpc"
 )
 
-// Changes returns a number that grows with each change of Living. With an Auditor, it also grows with each change of
-// the list, and when a member is suspected.
+// Changes returns a number that grows with each change of Living or Disputed. With an Auditor, it also grows with each
+// change of the list, and when a member is suspected.
 func (m *Membership) Changes() int64 { return m.changes.Load() }
 
 // Auditor returns a function that asserts the invariants of the view; see package node. Call it before Run.

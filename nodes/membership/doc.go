@@ -8,7 +8,8 @@
 // response from it makes it UP. A timeout counts as a failure and resets the connection. Nacos ignores timeouts, so a
 // half-open link keeps a peer UP for a while.
 //
-// Views can differ. In a partition, each side divides all responsibility among itself.
+// Views can differ. In a partition, each side divides all responsibility among itself. After the loss of
+// only some links, nodes that still reach each other disagree (views.go).
 //
 // Packages distro, liveness and httpapi ask who is responsible. This package must not know what for.
 package membership

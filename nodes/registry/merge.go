@@ -65,8 +65,14 @@ func (r *Registry) merge(later, earlier replica) []ServicePublished {
 			return d.Service == p.Service && d.remembered().mayEnd(registered, p.Serial, beat)
 		}
 		if q, listed := basis[p.Service]; listed {
-			if beat.Sub(later.beat(q)) <= tolerance || later.registered(q).Sub(registered) > clearlyLater {
+			missedHeartbeats := beat.Sub(later.beat(q)) > tolerance &&
+				later.registered(q).Sub(registered) <= clearlyLater
+			if !missedHeartbeats && !rewrites(p, q, registered.Sub(later.registered(q))) {
 				continue
+			}
+			if later.beat(q).After(beat) {
+				beat = later.beat(q)
+				p.Healthy = q.Healthy
 			}
 		} else if slices.ContainsFunc(later.deregistered, ended) {
 			continue
@@ -88,14 +94,28 @@ func (r *Registry) merge(later, earlier replica) []ServicePublished {
 	return merged
 }
 
+// rewrites reports whether p has other values than q, from a later registration. lead is how much later that seems.
+// The node of q may have taken a heartbeat before it learned of p.
+func rewrites(p, q ServicePublished, lead time.Duration) bool {
+	q.Healthy = p.Healthy
+	isLater := q.Serial.before(p.Serial) || lead > clearlyLater
+	return p.Serial != 0 && isLater && !p.equal(q.Published)
+}
+
 // farFromExpiry reports whether no node can have removed an instance for its silence yet, even with a fast clock. It is
 // false for an instance that never expires: if that was deregistered, a merge would bring it back permanently.
 func (r *Registry) farFromExpiry(p ServicePublished, beat time.Time) bool {
-	one := []Publication{{Service: p.Service, Published: p.Published, Beat: beat}}
-	if cover, set := r.instanceMetadata[p.Service][p.metadataID()]; set {
-		one[0].Cover = &cover
-	}
+	one := []Publication{r.timed(p, beat)}
 	return r.canExpire(one) && livesAt(one, time.Now().Add(Untold))
+}
+
+// timed returns an instance with its last heartbeat, and the operator's metadata that may set its timeouts.
+func (r *Registry) timed(p ServicePublished, beat time.Time) Publication {
+	timed := Publication{Service: p.Service, Published: p.Published, Beat: beat}
+	if cover, set := r.instanceMetadata[p.Service][p.metadataID()]; set {
+		timed.Cover = &cover
+	}
+	return timed
 }
 
 // mergeable reports whether an instance that this node's copy of a client lacks has either expired, or has a

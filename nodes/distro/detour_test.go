@@ -1,0 +1,191 @@
+package distro
+
+import (
+	"log/slog"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/nodes/liveness"
+	"muster/nodes/membership"
+	"muster/nodes/registry"
+)
+
+// cutBoth makes the messages between two nodes vanish.
+func (c *cluster) cutBoth(one, other string, lost bool) {
+	c.cut(one+">"+other, lost)
+	c.cut(other+">"+one, lost)
+}
+
+// checkHeartbeats lets all nodes expire silent instances.
+func (c *cluster) checkHeartbeats() {
+	for _, n := range c.nodes {
+		checks := liveness.New(liveness.Options{
+			Registry: n.registry, Log: slog.New(slog.DiscardHandler), Reassigned: n.membership.Reassigned(),
+		})
+		go checks.Run(c.t.Context())
+	}
+}
+
+func (c *cluster) disputes() (all [3]bool) {
+	for i, name := range names {
+		all[i] = c.nodes[name].membership.Disputed()
+	}
+	return all
+}
+
+func TestChangesGoAroundABrokenLink(t *testing.T) {
+	for name, c := range map[string]struct {
+		start func(*testing.T) *cluster
+		// after is the time from the cut to the registration.
+		after time.Duration
+		known string
+	}{
+		"while the peer is UP": {settled, 0, "a:1 b:2 c:3"},
+		"once it is DOWN":      {settled, time.Minute, "a:1 b:2 c:3"},
+		"not in Nacos":         {settledWithoutDetours, time.Minute, "a:1 c:3"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				cluster, instance := c.start(t), owned("a:1", 1)
+				cluster.cutBoth("a:1", "b:2", true)
+				time.Sleep(c.after)
+				cluster.register("a:1", instance)
+				time.Sleep(8 * time.Second)
+				cluster.requireKnown(instance, c.known)
+				cluster.nodes["a:1"].registry.DeregisterEphemeral(orders, instance.IP, instance.Port)
+				time.Sleep(2 * time.Second)
+				cluster.requireKnown(instance, "")
+			})
+		})
+	}
+}
+
+func TestADetourEndsAfterTheHeal(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := settled(t)
+		c.cutBoth("a:1", "b:2", true)
+		time.Sleep(time.Minute)
+		require.Equal(t, [3]bool{true, true, true}, c.disputes())
+		c.cutBoth("a:1", "b:2", false)
+		time.Sleep(15*time.Second + detourFor)
+		require.Equal(t, [3]bool{}, c.disputes())
+		began := time.Now()
+		time.Sleep(10 * time.Second)
+		direct, _ := c.sent("a:1>b:2", Verify, began)
+		require.NotEmpty(t, direct)
+	})
+}
+
+func TestACleanPartitionIsNoDispute(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := settled(t)
+		c.lose("a:1", true)
+		time.Sleep(30 * time.Second)
+		require.Equal(t, [3]bool{}, c.disputes())
+	})
+}
+
+// Between a:1 and b:2, each view gives some instances another owner, and some have none at all.
+func TestInstancesLiveAndDieUnderABrokenLink(t *testing.T) {
+	for _, at := range names {
+		t.Run("with heartbeats at "+at, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				c := settled(t)
+				c.checkHeartbeats()
+				c.cutBoth("a:1", "b:2", true)
+				time.Sleep(30 * time.Second)
+				instances, hasOrphan := make([]registry.Published, 12), false
+				for i := range instances {
+					instances[i] = owned(names[i%3], 1+i/3)
+					id := registry.ClientID(instances[i].IP, instances[i].Port, true)
+					isOwner := func(name string) bool { return c.nodes[name].registry.Responsible(id) }
+					hasOrphan = hasOrphan || !slices.ContainsFunc(names, isOwner)
+					go c.beat(at, instances[i], 4*time.Minute)
+				}
+				require.True(t, hasOrphan, "some instance must have no owner")
+				for range 230 {
+					time.Sleep(time.Second + time.Millisecond)
+					for _, instance := range instances {
+						c.requireHealthy(instance)
+					}
+				}
+				time.Sleep(42 * time.Second) // 37 s after the last heartbeat
+				for _, instance := range instances {
+					c.requireKnown(instance, "")
+				}
+			})
+		})
+	}
+}
+
+func (c *cluster) requireHealthy(instance registry.Published) {
+	c.t.Helper()
+	for _, name := range names {
+		p, known := c.nodes[name].registry.Published(orders, registry.ClientID(instance.IP, instance.Port, true))
+		require.Truef(c.t, known && p.Healthy, "port %d at %s", instance.Port, name)
+	}
+}
+
+// The copy comes from a node whose own check is still to come.
+func TestACopyDoesNotUndoACheckInADispute(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		state := registry.New(registry.Options{Disputed: func() bool { return true }})
+		instance := owned("a:1", 1)
+		id := registry.ClientID(instance.IP, instance.Port, true)
+		require.NoError(t, state.RegisterEphemeral(orders, instance))
+		theirs, _ := state.Snapshot(id)
+		beat := time.Now()
+		apply := func(silent time.Duration) (healthy, known bool) {
+			theirs.Silent = silent
+			_ = state.ApplySync(theirs)
+			p, known := state.Published(orders, id)
+			return p.Healthy, known
+		}
+		time.Sleep(16 * time.Second)
+		require.True(t, state.MarkUnhealthy(orders, id, beat))
+		healthy, _ := apply(16 * time.Second)
+		require.False(t, healthy)
+		time.Sleep(15 * time.Second)
+		require.True(t, state.Expire(orders, id, beat))
+		_, known := apply(31 * time.Second)
+		require.False(t, known)
+		healthy, _ = apply(time.Second)
+		require.True(t, healthy, "a later heartbeat counts")
+	})
+}
+
+// A node takes a heartbeat before it has learned of a registration with other values.
+func TestAHeartbeatDoesNotUndoARegistration(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, instance := settled(t), owned("c:3", 1)
+		id := registry.ClientID(instance.IP, instance.Port, true)
+		c.register("c:3", instance)
+		time.Sleep(3 * time.Second)
+		instance.Weight = 7
+		c.register("a:1", instance)
+		time.Sleep(500 * time.Millisecond)
+		require.True(t, c.nodes["b:2"].registry.Beat(orders, id))
+		time.Sleep(4 * time.Second)
+		for _, name := range names {
+			p, _ := c.nodes[name].registry.Published(orders, id)
+			require.Equal(t, instance.Weight, p.Weight, name)
+		}
+	})
+}
+
+func TestADetourIsRefusedWithoutALink(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := settled(t)
+		c.lose("b:2", true)
+		time.Sleep(30 * time.Second)
+		for _, to := range []string{"b:2", "c:3", "stranger:4", ""} {
+			request := DistroDetourRequest{To: to, Message: DistroDataRequest{DataOperation: Verify, Source: "a:1"}}
+			err := wire{c, "a:1"}.Call(t.Context(), "c:3", request, &DistroDataResponse{})
+			require.ErrorContains(t, err, "is not a peer that is "+string(membership.Up))
+		}
+	})
+}
