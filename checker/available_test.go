@@ -149,7 +149,7 @@ func TestAvailable(t *testing.T) {
 		{"the longest metadata may not", refuses(1024, 400, true), Violated, outage},
 		{"an error of the server is no refusal", refuses(1025, 500, true), Violated, outage},
 		{"other loads mean every request", refuses(1025, 400, false), Violated, outage},
-		{"it recovers in time", healed().recovers("n2", model.Register, 10, 63), Holds, "served their clients"},
+		{"it recovers in time", healed().recovers("n2", model.Register, 10, 63), Holds, "54 calls failed"},
 		{"writes never recover", healed().failsEach("n2", model.Register, 10, 70), Violated,
 			"no register request succeeded at n2 from 60.000 s to 65.100 s: no leader is known"},
 		{"some requests succeed", healed().failsEach("n1", model.Register, 70, 73).
@@ -190,7 +190,7 @@ func TestAHeartbeatThatFindsNoInstance(t *testing.T) {
 	}
 	const refused, served = "every heartbeat for the live instance", "all 3 nodes served"
 	checkExamples(t, Available, []example{
-		{"after a silence", resumes(), Holds, served},
+		{"after a silence", resumes(), Holds, "1 call failed"},
 		{"after each lease", repeats("n1", 20, 0), Holds, served},
 		{"at another node", repeats("n2", 5, 0), Holds, served},
 		{"within each lease", repeats("n1", 5, 0), Violated, refused},

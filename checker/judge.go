@@ -113,6 +113,7 @@ func judge(ctx context.Context, in history.Input, expected map[Property]Outcome,
 // quotes. Every command prints these sentences within its own lines.
 func inSingleLines(v Verdict) Verdict {
 	v.Reason, v.Unchecked = visible.OneLine(v.Reason), visible.OneLine(v.Unchecked)
+	v.Unjudged = visible.OneLine(v.Unjudged)
 	for i := range v.Evidence {
 		v.Evidence[i].Text = visible.OneLine(v.Evidence[i].Text)
 	}

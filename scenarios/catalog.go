@@ -137,8 +137,8 @@ func everydayScenarios() []Scenario {
 		},
 		{
 			Name: "one-way-cut",
-			Claim: "When a follower cannot hear the leader but the leader hears it, no acknowledged write or " +
-				"instance is lost.",
+			Claim: "When a follower cannot hear the leader but the leader hears it, every node keeps accepting " +
+				"ephemeral instances, the leader keeps serving, and no acknowledged write or instance is lost.",
 			Source: "alibaba/nacos#5020 and #10808: nodes that see each other differently forward requests in " +
 				"circles; Cloudflare's outage of 2020-11-02 was such a cut.",
 			Profiles:  bothProfiles,

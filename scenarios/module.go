@@ -7,16 +7,12 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"path"
 	"path/filepath"
-	"reflect"
 	"runtime"
 	"slices"
 	"strings"
 
 	"muster/internal/host/gocommand"
-
-	"golang.org/x/mod/modfile"
 )
 
 // ModuleRoot returns the tree that holds muster's programs. It looks for this module's go.mod in from and its parents.
@@ -32,7 +28,7 @@ func moduleRoot(from string, others ...string) (string, error) {
 		return "", fmt.Errorf("source tree: %w", err)
 	}
 	for folder := start; ; folder = filepath.Dir(folder) {
-		ours, err := isModule(folder)
+		ours, err := gocommand.IsOwnModule(folder)
 		if err != nil {
 			return "", fmt.Errorf("source tree: %w", err)
 		}
@@ -44,14 +40,14 @@ func moduleRoot(from string, others ...string) (string, error) {
 		}
 	}
 	for _, folder := range others {
-		if ours, err := isModule(folder); err == nil && ours {
+		if ours, err := gocommand.IsOwnModule(folder); err == nil && ours {
 			return folder, nil
 		}
 	}
 	return "", fmt.Errorf("source tree: cannot build the programs: %s is not inside the module %s, and the sources "+
 		"of this executable are gone; run muster in its source tree, or install all files from make install or "+
 		"make dist",
-		start, modulePath())
+		start, gocommand.OwnModule())
 }
 
 // onlyNode reports whether a tree has the node without the clients, as a user's copy of the node does.
@@ -61,14 +57,11 @@ func onlyNode(root string) bool {
 	return noNode == nil && noClients != nil
 }
 
-// modulePath returns this module's path.
-func modulePath() string { return path.Dir(reflect.TypeFor[Scenario]().PkgPath()) }
-
 // OwnSources returns the source tree that this program was built from, or "" if it is gone.
 func OwnSources() string {
 	_, file, _, _ := runtime.Caller(0)
 	root := filepath.Dir(filepath.Dir(filepath.FromSlash(file)))
-	if ours, err := isModule(root); err != nil || !ours || !filepath.IsAbs(root) {
+	if ours, err := gocommand.IsOwnModule(root); err != nil || !ours || !filepath.IsAbs(root) {
 		return "" // moved away, or the program was built with -trimpath
 	}
 	return root
@@ -118,14 +111,6 @@ func BuildProgram(ctx context.Context, root, pack, file string, flags ...string)
 		return fmt.Errorf("build %s: %w", filepath.Base(file), err)
 	}
 	return nil
-}
-
-func isModule(folder string) (bool, error) {
-	text, err := os.ReadFile(filepath.Join(folder, "go.mod"))
-	if errors.Is(err, fs.ErrNotExist) {
-		return false, nil
-	}
-	return err == nil && modfile.ModulePath(text) == modulePath(), err
 }
 
 // BuildFolder returns the folder for build output: build under root, or a folder in the user's cache if root is in Go's

@@ -1,10 +1,12 @@
 package system
 
 import (
+	"path/filepath"
 	"slices"
 	"strings"
 
 	"muster/checker"
+	"muster/internal/host/gocommand"
 	"muster/model/run"
 	"muster/registries"
 	"muster/registries/nacos"
@@ -31,7 +33,7 @@ func OwnNode() Description {
 	d.Weaknesses = scenarios.NodeWeaknesses(false)
 	d.Traits = &run.Traits{
 		KeepsOverrides: true, WritesToLeader: true, RaftPort: run.RaftPort, MembersPort: run.MembersPort,
-		Shows: new(nacosShows),
+		AnyNodeServes: true, Shows: new(nacosShows),
 	}
 	d.Can.Simulate = true
 	d.Can.Upgrade = true // to a copy of itself
@@ -50,9 +52,21 @@ func Node(program Program) Description {
 	d.Server.Program = program
 	d.Server.Settings.Assess = assessOtherNode
 	d.Weaknesses = scenarios.NodeWeaknesses(true)
-	d.Traits.WritesToLeader = false
+	isCheckout := isOwnNode(program.Package) // an edit does not release muster's node from its promises
+	d.Traits.WritesToLeader = isCheckout
+	d.Traits.AnyNodeServes = isCheckout
 	d.Traits.MembersPort = 0 // it may have its Raft on that port
 	return d
+}
+
+// isOwnNode reports whether a folder holds the main package of muster's node, in any copy of muster's module.
+func isOwnNode(folder string) bool {
+	root, found := strings.CutSuffix(filepath.ToSlash(filepath.Clean(folder)), "cmd/registry")
+	if !found {
+		return false
+	}
+	isOwn, _ := gocommand.IsOwnModule(root) // the build reports a go.mod that cannot be read
+	return isOwn
 }
 
 // Hunt describes the server of a hunt or of a known bug. Its scenario has its own expectations and bounds.

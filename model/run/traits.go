@@ -15,6 +15,9 @@ type Traits struct {
 	WaitsUntilVisible bool `json:"waits_until_visible,omitempty"`
 	// WritesToLeader is set if a persistent write needs only the majority, and no node that is responsible for it.
 	WritesToLeader bool `json:"writes_to_leader,omitempty"`
+	// AnyNodeServes is set if, under any fault of the network, each running node serves ephemeral instances and shares
+	// them with the peers that it reaches, and a leader that reaches a majority keeps serving.
+	AnyNodeServes bool `json:"any_node_serves,omitempty"`
 	// OtherAnswers is set if the model of the API does not describe the system's answers.
 	OtherAnswers bool `json:"other_answers,omitempty"`
 	// RoutesOnlyVersionOne is set if an ephemeral write through a later version of the HTTP API may stay at its node.

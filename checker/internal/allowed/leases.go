@@ -191,7 +191,7 @@ func (l *lessor) dueAt(node int, sign *facts.Action) time.Duration {
 }
 
 // begin grants a node a lease if the last sign that is due must have reached it: the node was in touch with all holders
-// of the sign, or is in a stable group with the node that acknowledged it.
+// of the sign, or the node that acknowledged it must inform it, or is in a stable group with it.
 func (l *lessor) begin(node int, now time.Duration) {
 	sign, held := l.lastDue[node], l.leases.open(node)
 	if sign == nil {
@@ -207,7 +207,9 @@ func (l *lessor) begin(node int, now time.Duration) {
 		sameResponsible := !revives || holders.Contains(e.Reach[node])
 		return e.Prompt[node].Contains(holders) && sameResponsible
 	}
-	if holders.Has(node) && l.reaches(node, sign, now, prompt) {
+	informed := func(e *reach.Epoch) bool { return l.Informs(e, l.Asked(*sign)).Has(node) }
+	isInformed := informed(e) && l.reaches(node, sign, now, informed)
+	if isInformed || holders.Has(node) && l.reaches(node, sign, now, prompt) {
 		l.grant(l.leases, node, sign, now)
 		return
 	}

@@ -26,6 +26,7 @@ type ages struct {
 	// diskFaulty holds when each node's disk last had a fault, and scrambledAt when datagrams last did.
 	diskFaulty  []lastTime
 	scrambledAt lastTime
+	trouble     linkTrouble
 	// strandedAt holds when each machine of the clients last reached only drained nodes.
 	strandedAt []lastTime
 	// voters are those of the last stable majority. A change of the members needs a majority of them too.
@@ -77,7 +78,7 @@ func newAges(c *cluster, p Pace, elections, proposals []run.NodeEvent) *ages {
 		cluster: c, Pace: p, elections: elections, leader: -1, seen: make([]linkAge, len(c.links)),
 		starts: make([]int, c.machines), diskFaulty: make([]lastTime, len(c.nodes)),
 		scrambledAt: lastTime{ended: LongAgo}, voters: c.members, joined: make([]time.Duration, len(c.nodes)),
-		previous: Epoch{Members: c.members}, proposals: proposals,
+		previous: Epoch{Members: c.members}, proposals: proposals, trouble: linkTrouble{lastTime: lastTime{ended: LongAgo}},
 	}
 	for x := range c.machines {
 		for y := x; y < c.machines; y++ {
@@ -242,6 +243,7 @@ func (a *ages) findGroups(e *Epoch) {
 	for node := range grouped.All() {
 		e.Stable.Set(node, e.quiet.Contains(e.Reach[node]))
 	}
+	a.findPartial(e)
 	a.findMajority(e, elected, led)
 	e.Calm = e.HasStableMajority() && e.Running == e.Majority && !e.scrambled &&
 		e.Running.Union(e.abandoned).Size() == len(a.nodes)
@@ -292,9 +294,13 @@ func (a *ages) findMajority(e *Epoch, elected NodeSet, led bool) {
 	if elected.Contains(e.Quorum) && commits && 2*votes.Intersection(working).Size() > a.voters.Size() {
 		e.Majority = working
 	}
-	if e.Quorum.Empty() && led {
+	if e.Quorum.Empty() && a.leader >= 0 {
 		// Raft needs only the leader's links. A bad link or a bridge elsewhere takes nothing from its followers.
-		followers := e.Settled[a.leader].Minus(e.Faulty)
+		followers := e.Settled[a.leader]
+		if !led {
+			followers = a.keptFollowers(e)
+		}
+		followers = followers.Minus(e.Faulty)
 		if followers.Has(a.leader) && 2*followers.Intersection(a.voters).Minus(a.novices).Size() > a.voters.Size() &&
 			e.IsMajority(followers) {
 			e.Majority = followers

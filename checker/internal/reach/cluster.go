@@ -58,6 +58,8 @@ type cluster struct {
 	scrambled, healing int
 	// failsEarly is set if EarlyDiskFault applies, and failedEarly once it has made a change.
 	failsEarly, failedEarly bool
+	// anyNodeServes is that trait.
+	anyNodeServes bool
 }
 
 type machineState struct {
@@ -92,6 +94,7 @@ func newCluster(in history.Input, of protocol) *cluster {
 		numbers: map[string]int{}, blocked: map[[2]int]int{},
 		bounds: in.Bounds, operated: in.Run.Options[history.OptionTarget] != "",
 		protocol: of, ports: portsOf(in.Traits()), failsEarly: in.Tolerates(verdict.EarlyDiskFault),
+		anyNodeServes: in.Traits().AnyNodeServes,
 	}
 	if len(in.Plan.Strikes) > 0 {
 		c.noteAnswers(in.History)

@@ -40,6 +40,10 @@ type Epoch struct {
 	// quiet are the running nodes that have had time to notice the last change of each of their links. Stable are the
 	// nodes of the groups in which all are quiet.
 	quiet, Stable NodeSet
+	// adapted are the stable nodes and, under AnyNodeServes, all that are quiet with their peers. allAccept is set if
+	// all running nodes must accept ephemeral writes, stable or not. See partial.go.
+	adapted   NodeSet
+	allAccept bool
 	// Quorum is the group that has a majority of the voters, if there is one. Majority is that group once it has had
 	// time to elect a leader, without the nodes whose disks are faulty, if none of them may lead. Without such a group,
 	// it is a leader and the followers that it reaches, if they are enough.

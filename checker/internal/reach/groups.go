@@ -24,7 +24,8 @@ import (
 //	majority       ==|<- Elect ->|==================|<- Converge ->|===============
 //
 // Meanwhile, and where a bridge or an impaired link leaves no such groups, a node still owes what does not depend on
-// the change. See knowledge.go for writes, package allowed for live instances, and serving.go for clients.
+// the change. See knowledge.go for writes, package allowed for live instances, and serving.go for clients. Some
+// systems owe more; see partial.go.
 type Groups struct {
 	Pace
 	// Paces holds the pace of each node.
@@ -44,8 +45,8 @@ type Groups struct {
 	protocol model.Protocol
 	// watches is set if subscribers keep a watch open at one node.
 	watches bool
-	// writesToLeader is that trait.
-	writesToLeader bool
+	// writesToLeader and anyNodeServes are those traits.
+	writesToLeader, anyNodeServes bool
 	// Load is empty for a run without a scenario.
 	Load model.Load
 	// LogsIn is set if the cluster has accounts.
@@ -101,6 +102,7 @@ func groupsFor(in history.Input, of protocol) *Groups {
 		Scripts: map[string]bool{}, protocol: model.Protocol(in.Run.Protocol), known: map[delivery][]NodeSet{},
 		behind: map[facts.Place][]facts.Span{}, watches: in.Traits().Watches,
 		writesToLeader: in.Traits().WritesToLeader, earliestRemoval: in.EarliestRemoval(),
+		anyNodeServes: c.anyNodeServes,
 	}
 	for number, name := range c.nodes {
 		g.Numbers[name], g.Paces = number, append(g.Paces, g.of(name))

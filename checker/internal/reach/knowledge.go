@@ -29,6 +29,8 @@ func (g *Groups) Holders(write facts.Action) (holders NodeSet) {
 // delivery identifies the writes that the same nodes know at the same times.
 type delivery struct {
 	holders NodeSet
+	// informed are the nodes that know the write when it is due, whichever node holds it.
+	informed NodeSet
 	// due is the epoch that contains the end of Bounds.Sync.
 	due int
 }
@@ -41,10 +43,10 @@ type delivery struct {
 //   - It starts, and all its sources know the write.
 //
 // In a group, all nodes reach all holders. Where n2 is a bridge between n1 and n3, n2 owes all writes, but n1 owes only
-// the writes that it acknowledged itself: n2 may have forwarded any other to n3.
+// the writes that it acknowledged itself: n2 may have forwarded any other to n3. For the exception, see partial.go.
 func (g *Groups) knowledge(d delivery, last int) []NodeSet {
 	all := g.known[d]
-	var known NodeSet
+	known := d.informed
 	if len(all) > 0 {
 		known = all[len(all)-1]
 	}
@@ -85,7 +87,7 @@ func (g *Groups) Shows(v facts.View, write facts.Action, ephemeral bool) bool {
 	if origins.Empty() {
 		return false
 	}
-	d := delivery{g.Holders(write), g.At(due)}
+	d := delivery{g.Holders(write), g.informedOf(write, due), g.At(due)}
 	for _, known := range g.knowledge(d, g.At(v.Answered))[g.At(v.Asked)-d.due:] {
 		if !known.Contains(origins) {
 			return false
@@ -145,11 +147,11 @@ func (g *Groups) From(v facts.View, set func(*Epoch) NodeSet) bool {
 
 // TimersStart returns the time from which the nodes behind a view have watched for silent clients. Timers restart after
 // each change of a group, because a new leader or responsible node cannot know the last heartbeat. It returns never
-// unless the view comes from a stable group.
+// unless those nodes have adapted to their last change.
 func (g *Groups) TimersStart(v facts.View) time.Duration {
-	if !g.Stable(v) {
+	if !g.From(v, func(e *Epoch) NodeSet { return e.adapted }) {
 		return facts.Never
 	}
 	nodes := g.Origins(v)
-	return g.Since(v.Asked, func(e *Epoch) bool { return e.Stable.Contains(nodes) })
+	return g.Since(v.Asked, func(e *Epoch) bool { return e.adapted.Contains(nodes) })
 }

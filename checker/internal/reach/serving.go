@@ -127,6 +127,8 @@ func (g *Groups) TermsOf(s *history.Subscription, holds func(e *Epoch, publisher
 //	an ephemeral write           if its group is also stable, so that all agree who is responsible
 //	a read through the leader    if its group is the majority
 //	a persistent write           if both; Nacos forwards it to the responsible node first (see Traits.WritesToLeader)
+//
+// Under Traits.AnyNodeServes, a failing link does not excuse writes; see partial.go.
 func (g *Groups) Answers(o *model.Operation, period facts.Span) bool {
 	node, known := g.Numbers[history.NodeOf(o)]
 	writes := slices.Contains([]model.Call{model.Register, model.Deregister, model.Heartbeat}, o.Invoked.Call)
@@ -136,12 +138,14 @@ func (g *Groups) Answers(o *model.Operation, period facts.Span) bool {
 		switch {
 		case !e.Served[g.Homes[o.Invoked.Client]].Has(node):
 			return false
+		case writes && agreed && g.writesToLeader && g.anyNodeServes:
+			return e.Majority.Has(node)
 		case writes && agreed && g.writesToLeader:
 			return e.Commits(node)
 		case writes && agreed:
 			return e.Stable.Has(node) && e.Commits(node)
 		case writes:
-			return e.Stable.Has(node)
+			return e.Stable.Has(node) || e.allAccept
 		case agreed:
 			return e.Majority.Has(node)
 		}

@@ -37,11 +37,15 @@ func Available(_ context.Context, in history.Input) verdict.Verdict {
 			"after that if the group is a majority. Persistent writes need both. After a start or a heal it has %s.",
 		words.Bound(in.Bounds.Sync), words.Bound(in.Bounds.Detect), words.Bound(in.Bounds.Elect),
 		words.Bound(in.Bounds.Converge))}
+	if in.Traits().AnyNodeServes {
+		result.Guarantee += fmt.Sprintf(" If links fail in any other way, every node must serve ephemeral writes after "+
+			"%s, and a leader that reaches a majority must keep serving.", words.Bound(in.Bounds.Detect))
+	}
 	times, members := reach.TimesOf(in), reach.Survivors(in)
 	f := failures{
 		in: in, Groups: reach.Of(in), since: map[series]time.Duration{}, reported: map[series]bool{},
 		coverage: conclude.Counting("call"), witnesses: newWitnesses(in), denied: deniedHeartbeats(in),
-		excused: tolerance.Available.For(in, "outage"),
+		excused: tolerance.Available.For(in, "outage"), unjudged: unjudged{counts: map[string]int{}},
 	}
 	// The successor does not wait for a timeout, so its election is as fast as one attempt to replicate.
 	f.handovers, f.streaks = history.Handovers(in, in.Bounds.Sync/3), map[string]streak{}
@@ -93,12 +97,18 @@ func Available(_ context.Context, in history.Input) verdict.Verdict {
 		result = conclude.UndecidedBy(result, unrecovered)
 	case ending.Exists() && f.coverage.Judged == 0:
 		result = conclude.UndecidedBy(result, ending)
+	case f.failedCalls > 0:
+		result = conclude.Without(conclude.Holds(result, "%s failed, but no node kept failing those that it had to serve",
+			words.Counted(f.failedCalls, "call")), ending)
 	case ending.Exists():
 		result = conclude.Without(conclude.Holds(result, "the nodes served their clients while they had to"), ending)
 	case len(members) == 1:
 		result = conclude.Holds(result, "%s served its clients", members[0])
 	default:
 		result = conclude.Holds(result, "all %s served their clients", words.Counted(len(members), "node"))
+	}
+	if result.Unjudged = f.unjudged.describe(in.Bounds.Sync); result.Unjudged != "" {
+		result.Reason += "; not judged: " + result.Unjudged
 	}
 	return f.coverage.AddTo(f.excused.AddTo(result))
 }
@@ -160,6 +170,9 @@ type failures struct {
 	excused   *tolerance.Excuses[*model.Operation]
 	witnesses witnesses
 	denied    map[*model.Operation]bool
+	// failedCalls counts the calls without an answer, whether or not they were owed one.
+	failedCalls int
+	unjudged    unjudged
 }
 
 func (f *failures) add(o *model.Operation) {
@@ -186,8 +199,15 @@ func (f *failures) add(o *model.Operation) {
 		return
 	}
 	owed := f.count(o, took)
-	if exempt := !owed && !answered && f.owes(o, took); !exempt {
+	exempt := !owed && !answered && f.owes(o, took)
+	if !exempt {
 		f.noteAttempt(o, took, answered)
+	}
+	if !answered {
+		f.failedCalls++
+	}
+	if !answered && !owed && !exempt {
+		f.noteUnjudged(o, took)
 	}
 	if owed && f.misread(o, took) {
 		f.reportMisread(o)

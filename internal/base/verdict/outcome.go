@@ -67,6 +67,9 @@ type Verdict struct {
 	Excused []Excuse `json:"excused,omitempty"`
 	// Unchecked says why a verdict that holds could not check a part of its property. Reason says so, too.
 	Unchecked string `json:"unchecked,omitempty"`
+	// Unjudged says which calls failed, and for how long, under a fault for which the system promises nothing. Reason
+	// says so, too.
+	Unjudged string `json:"unjudged,omitempty"`
 	// Coverage says how much was judged despite the faults. It is zero for the properties that do not count.
 	Coverage Coverage `json:"coverage,omitzero"`
 	// Exempt counts what was not judged for another reason than a change or a fault. Reason says so, too.

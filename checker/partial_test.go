@@ -1,0 +1,104 @@
+package checker
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/model"
+	"muster/model/run"
+)
+
+// oneLinkCut has the link between n1 and n2 cut from 20 s to 200 s. n1 leads.
+func oneLinkCut(s *sketch) *sketch {
+	return s.onLinks(run.KindPartition, 20, 200, "n1", "n2").
+		logs(1, "n1", run.EventRaftState, map[string]any{"state": "leader"})
+}
+
+// promising gives the system the traits of muster's node.
+func (s *sketch) promising() *sketch {
+	s.in.Run.Traits = &run.Traits{WritesToLeader: true, AnyNodeServes: true}
+	return s
+}
+
+func TestAvailabilityUnderAPartialPartition(t *testing.T) {
+	const write = model.Register
+	ephemeral := func() *sketch { return oneLinkCut(ephemeralSketch(250)).allObserve(0, 250) }
+	persistent := func() *sketch { return oneLinkCut(newSketch("persistent-1", false, 250)).allObserve(0, 250) }
+	flaps := func(s *run.Injection) { s.Period = 6 * time.Second }
+	// bySteps cuts and heals the link so often that no state lasts for a bound.
+	bySteps := func() *sketch {
+		s := ephemeralSketch(250).allObserve(0, 250)
+		for from := 20.0; from < 200; from += 20 {
+			s.onLinks(run.KindPartition, from, from+10, "n1", "n2")
+		}
+		return s
+	}
+	stepsDown := func(s *sketch) *sketch {
+		return s.logs(60, "n1", run.EventRaftState, map[string]any{"state": "follower"})
+	}
+	checkExamples(t, Available, []example{
+		{"nothing fails", ephemeral().promising(), Holds, "all 3 nodes served their clients"},
+		{"an end refuses", ephemeral().recovers("n2", write, 50, 60).promising(), Violated, "at n2"},
+		{"the bridge refuses", ephemeral().recovers("n3", write, 50, 60).promising(), Violated, "at n3"},
+		{"within the bound", ephemeral().recovers("n2", write, 21, 44).promising(), Holds, "24 calls failed"},
+		{"the heal excuses nothing", ephemeral().recovers("n2", write, 201, 211).promising(), Violated, "at n2"},
+		{"the link flaps", ephemeral().with(flaps).recovers("n2", write, 50, 60).promising(), Violated, "at n2"},
+		{"it flaps by steps", bySteps().recovers("n2", write, 50, 60).promising(), Violated, "at n2"},
+		{"the leader's follower refuses", persistent().recovers("n3", write, 21, 31).promising(), Violated, "at n3"},
+		{"the leader steps down", stepsDown(persistent()).recovers("n3", write, 61, 71).promising(), Violated, "at n3"},
+		{"a node lacks the leader", persistent().recovers("n2", write, 50, 60).promising(), Holds,
+			"not judged: 11 persistent writes failed at n2 over 10 s"},
+		{"a system promises less", ephemeral().recovers("n2", write, 50, 150).recovers("n3", write, 60, 70), Holds,
+			"not judged: 112 ephemeral writes failed at n2 and n3 over 100 s"},
+		{"and flaps by steps", bySteps().recovers("n2", write, 50, 150), Holds, "not judged: 101 ephemeral writes"},
+	})
+}
+
+func TestFailuresWithAStandingAreNotCalledUnjudged(t *testing.T) {
+	isolated := func(s *sketch) *sketch { return s.fault(run.KindIsolate, 10, 60).allObserve(0, 100) }
+	for name, s := range map[string]*sketch{
+		"a minority refuses by design": isolated(persistentSketch()).recovers("n1", model.Register, 11, 59),
+		"a group adapts":               isolated(ephemeralSketch(100)).recovers("n2", model.Register, 11, 30),
+		"a node is down": ephemeralSketch(100).fault(run.KindKill, 10, 60).allObserve(61, 100).
+			recovers("n1", model.Register, 11, 59),
+	} {
+		t.Run(name, func(t *testing.T) {
+			v := s.judged(t, Available)
+			require.Equal(t, Holds, v.Outcome)
+			require.Empty(t, v.Unjudged)
+			require.Contains(t, v.Reason, "calls failed")
+			require.NotContains(t, v.Reason, "served their clients")
+		})
+	}
+}
+
+func TestListsUnderAPartialPartition(t *testing.T) {
+	// served has the subject registered at 50 s, with heartbeats until a time. n3 acknowledges them all.
+	served := func(until float64) *sketch {
+		s := oneLinkCut(ephemeralSketch(200))
+		call := model.Register
+		for t := 50.0; t <= until; t += 5 {
+			i := subject
+			i.Ephemeral = true
+			s.does("c1", call, "n3", t, t+0.01, model.OK, func(invoked, _ *model.Record) { invoked.Instance = &i })
+			call = model.Heartbeat
+		}
+		return s
+	}
+	lacking := func() *sketch { return served(190).observes("n3", 51, 190, subject).observes("n1", 100, 110) }
+	checkExamples(t, NoLoss, []example{
+		{"all list it", served(190).allObserve(52, 190, subject).promising(), Holds, ""},
+		{"a peer of its node lacks it", lacking().promising(), Violated, "n1"},
+		{"a system promises less", lacking(), Holds, ""},
+	})
+	listedUntil := func(until float64) *sketch {
+		return served(60).allObserve(52, 77, subject).allObserve(77, until, sick(subject)).allObserve(until, 190)
+	}
+	checkExamples(t, Expiry, []example{
+		{"a dead instance expires", listedUntil(95).promising(), Holds, "timely removal"},
+		{"it stays", listedUntil(150).promising(), Violated, "too late"},
+		{"a system promises less", listedUntil(150), Holds, ""},
+	})
+}
