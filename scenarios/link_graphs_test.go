@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/base/facts"
 	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/model/run"
@@ -63,9 +64,10 @@ func withFailingLinks(t *testing.T, nodes int, protocol model.Protocol, faults .
 	return read[0]
 }
 
-// requireAvailable runs a scenario. Besides its verdicts, it counts the failed calls of Distro in the history itself.
-// It returns the nodes that became leader during the fault.
-func requireAvailable(t *testing.T, s scenarios.Scenario, seed uint64) (elected []string) {
+// requireAvailable runs a scenario. Besides its verdicts, it reads the calls of Distro and the elections in the run
+// itself. isTight is set if the leader keeps a majority, and no node is more than two working links from another.
+// Otherwise there may be an election, and a node may ask the client of an instance that it lacks to register again.
+func requireAvailable(t *testing.T, s scenarios.Scenario, seed uint64, isTight bool) {
 	_, folder := runOnce(t, s, seed, trace.None)
 	verdicts := verdictsOn(t, s, seed, folder)
 	for _, v := range verdicts {
@@ -83,16 +85,16 @@ func requireAvailable(t *testing.T, s scenarios.Scenario, seed uint64) (elected 
 		if !isWrite || !call.Ephemeral || !duringFault || o.Completed.Error == model.ClosedConnection {
 			continue
 		}
-		require.Equal(t, model.OK, o.Completed.Phase, "%s at %s: %s", call.Call, call.T, o.Completed.Error)
+		isRightlyUnknown := !isTight && facts.FoundNoInstance(&o)
+		require.True(t, o.Completed.Phase == model.OK || isRightlyUnknown,
+			"%s at %s: %s", call.Call, call.T, o.Completed.Error)
 		served[o.Completed.Node] = true
 	}
 	require.Len(t, served, s.Cluster.Nodes, "every node has served")
 	for _, e := range in.Events {
-		if e.Name == run.EventRaftState && e.Text("state") == "leader" && linksFailAt < e.T && e.T < linksHealAt {
-			elected = append(elected, e.Machine)
-		}
+		isElection := e.Name == run.EventRaftState && e.Text("state") == "leader"
+		require.False(t, isTight && isElection && e.T > linksFailAt, "%s was elected at %s", e.Machine, e.T)
 	}
-	return elected
 }
 
 func TestEveryGraphOfLinksBetweenThreeNodes(t *testing.T) {
@@ -104,7 +106,9 @@ func TestEveryGraphOfLinksBetweenThreeNodes(t *testing.T) {
 	for rotation := range slow.Size(1, 3) {
 		for _, cuts := range graphs[1:] {
 			var faults, names []string
+			links := map[[2]int]bool{}
 			for _, cut := range cuts {
+				links[[2]int{min(cut[0], cut[1]), max(cut[0], cut[1])}] = true
 				from, to := 1+(cut[0]+rotation)%3, 1+(cut[1]+rotation)%3
 				faults = append(faults, fmt.Sprintf("kind: cut, sides: [[n%d], [n%d]]", from, to))
 				names = append(names, fmt.Sprintf("n%d>n%d", from, to))
@@ -112,14 +116,7 @@ func TestEveryGraphOfLinksBetweenThreeNodes(t *testing.T) {
 			for _, protocol := range []model.Protocol{model.HTTP, model.GRPC} {
 				t.Run(fmt.Sprint(strings.Join(names, ","), " ", protocol), func(t *testing.T) {
 					t.Parallel()
-					elected := requireAvailable(t, withFailingLinks(t, 3, protocol, faults...), 1)
-					links := map[[2]int]bool{}
-					for _, cut := range cuts {
-						links[[2]int{min(cut[0], cut[1]), max(cut[0], cut[1])}] = true
-					}
-					if len(links) == 1 {
-						require.Empty(t, elected, "any leader still has a majority")
-					}
+					requireAvailable(t, withFailingLinks(t, 3, protocol, faults...), 1, len(links) == 1)
 				})
 			}
 		}
@@ -138,25 +135,23 @@ func TestShapesOfPartialPartitions(t *testing.T) {
 		nodes    int
 		protocol model.Protocol
 		faults   []string
-		// mayElect is set if the leader may lose its majority.
-		mayElect bool
+		isTight  bool
 	}{
-		{"one link", 3, model.HTTP, []string{oneLink}, false},
-		{"a link that flaps", 3, model.HTTP, []string{oneLink + ", period: 7s"}, false},
-		{"a link that flaps slowly", 3, model.HTTP, []string{oneLink + ", period: 36s"}, false},
-		{"a link that rejects", 4, model.HTTP, []string{oneLink + ", rejects: true"}, false},
+		{"one link", 3, model.HTTP, []string{oneLink}, true},
+		{"a link that flaps", 3, model.HTTP, []string{oneLink + ", period: 7s"}, true},
+		{"a link that flaps slowly", 3, model.HTTP, []string{oneLink + ", period: 36s"}, true},
+		{"a link that rejects", 4, model.HTTP, []string{oneLink + ", rejects: true"}, true},
 		{"a node that flaps", 3, model.HTTP, []string{"kind: isolate, on: [follower], period: 9s"}, false},
-		{"only the port of HTTP", 3, model.HTTP, []string{"kind: isolate, on: [all], port: 8848"}, false},
-		{"a chain", 5, model.HTTP, chain, true},
-		{"a bridge", 6, model.GRPC, []string{"kind: bridge, on: [leader]"}, false},
-		{"a ring", 7, model.HTTP, []string{"kind: majority-ring"}, false},
+		{"only the port of HTTP", 3, model.HTTP, []string{"kind: isolate, on: [all], port: 8848"}, true},
+		{"a chain", 5, model.HTTP, chain, false},
+		{"a bridge", 6, model.GRPC, []string{"kind: bridge, on: [leader]"}, true},
+		{"a ring", 7, model.HTTP, []string{"kind: majority-ring"}, true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			slow.Test(t, "it makes a run for each shape")
 			t.Parallel()
 			for seed := range slow.Size[uint64](1, 8) {
-				elected := requireAvailable(t, withFailingLinks(t, c.nodes, c.protocol, c.faults...), seed+1)
-				require.True(t, c.mayElect || len(elected) == 0, "the leader was replaced by %v", elected)
+				requireAvailable(t, withFailingLinks(t, c.nodes, c.protocol, c.faults...), seed+1, c.isTight)
 			}
 		})
 	}
