@@ -1,6 +1,7 @@
 package distro
 
 import (
+	"fmt"
 	"log/slog"
 	"slices"
 	"testing"
@@ -91,8 +92,8 @@ func TestACleanPartitionIsNoDispute(t *testing.T) {
 
 // Between a:1 and b:2, each view gives some instances another owner, and some have none at all.
 func TestInstancesLiveAndDieUnderABrokenLink(t *testing.T) {
-	for _, at := range names {
-		t.Run("with heartbeats at "+at, func(t *testing.T) {
+	for _, at := range [][]string{{"a:1"}, {"b:2"}, {"c:3"}, {"a:1", "a:1", "c:3", "b:2"}} {
+		t.Run(fmt.Sprint("with heartbeats at ", at), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				c := settled(t)
 				c.checkHeartbeats()
@@ -104,7 +105,11 @@ func TestInstancesLiveAndDieUnderABrokenLink(t *testing.T) {
 					id := registry.ClientID(instances[i].IP, instances[i].Port, true)
 					isOwner := func(name string) bool { return c.nodes[name].registry.Responsible(id) }
 					hasOrphan = hasOrphan || !slices.ContainsFunc(names, isOwner)
-					go c.beat(at, instances[i], 4*time.Minute)
+					go func() {
+						for turn := range 48 {
+							c.beat(at[turn%len(at)], instances[i], time.Second)
+						}
+					}()
 				}
 				require.True(t, hasOrphan, "some instance must have no owner")
 				for range 230 {

@@ -6,6 +6,8 @@
 // node), the parameter check and the handler, in this order (dispatch.go). These are Nacos's own layers, and each has
 // its own error format (see failure).
 //
+// Unlike Nacos, a node serves an ephemeral instance itself if the responsible node is disputed or silent (standin.go).
+//
 // An operation has one handler for all versions. A dialect (dialect.go) selects how parameters are read (parameters.go)
 // and how results and failures are wrapped. Version 2 forwards writes to their owner, which Nacos does not. Version 3
 // follows the documentation and source of Nacos 3.0; there are no recordings of it.

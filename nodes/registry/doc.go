@@ -38,7 +38,8 @@
 // time since the client's last registration, deregistration or heartbeat, and a receiver with more recent information
 // refuses it. Only durations are compared, so clock offsets do not matter. A deregistration also wins over heartbeats
 // that arrive after it, which may have been delayed (deregistered.go). If an address is in several services, the
-// winner takes over the instances that it has missed (merge.go).
+// winner takes over the instances that it has missed (merge.go). While the nodes disagree on who is responsible, each
+// reports every heartbeat, and checks every HTTP client (ownership.go).
 //
 // A Registry is safe for concurrent use. It starts no goroutines other than timers. It must not know about requests
 // (httpapi), expiry (liveness), peers (distro) or Raft (consensus).
