@@ -188,16 +188,6 @@ func (c serviceOrder) service(
 	case linearizability.Unordered:
 		return c.disordered(ctx, in, service, steps, "of all instances together"), 1, linearizability.Unordered
 	}
-	// The search is too large. Try without most writes of unknown outcome: success is a proof, failure is not.
-	spare := map[stepID]bool{}
-	for _, key := range keysOf(steps) {
-		for _, id := range spared(only(steps, key), budget(linearizability.MaxSteps)) {
-			spare[id] = true
-		}
-	}
-	if search(without(steps, spare), budget(linearizability.MaxSteps)) == linearizability.Ordered {
-		return nil, 0, linearizability.Ordered
-	}
 	return nil, 0, linearizability.GaveUp
 }
 

@@ -36,22 +36,40 @@ func draw(in history.Input, name string, steps []step, b *linearizability.Budget
 	if in.Folder == "" {
 		return "", nil
 	}
-	steps = narrow(steps)
-	drawn := operations(steps)
-	for i, s := range steps {
-		drawn[i].Metadata = html.EscapeString(fmt.Sprintf("%s, operation %d at %s, %s",
-			s.client, s.op, s.node, facts.Between(s.invoked, s.returned)))
+	ordered, unknown := setAside(narrow(steps))
+	drawn := operations(ordered)
+	for i, s := range ordered {
+		drawn[i].Metadata = html.EscapeString(s.origin())
 	}
-	info := linearizability.PartialOrders(specification(), drawn, b)
+	info := linearizability.PartialOrders(specification(unknown), drawn, b)
+	info.AddAnnotations(unknownAnnotations(unknown))
 	info.AddAnnotations(faultAnnotations(in, steps))
 	var page bytes.Buffer
-	if err := porcupine.Visualize(specification(), info, &page); err != nil {
+	if err := porcupine.Visualize(specification(unknown), info, &page); err != nil {
 		return "", fmt.Errorf("drawing %s: %w", name, err)
 	}
 	if err := in.Folder.WriteFile(name, page.Bytes()); err != nil {
 		return "", err
 	}
 	return name, nil
+}
+
+// origin says who asked which node, and when.
+func (s step) origin() string {
+	return fmt.Sprintf("%s, operation %d at %s, %s", s.client, s.op, s.node, facts.Between(s.invoked, s.returned))
+}
+
+// unknownAnnotations marks the moment from which each write of the reserve may take effect, in a row for each instance.
+func unknownAnnotations(unknown reserve) (annotations []porcupine.Annotation) {
+	for _, u := range unknown.instances {
+		for _, w := range u.writes {
+			annotations = append(annotations, porcupine.Annotation{
+				Tag: u.key.String(), Start: int64(w.invoked), Description: w.describe() + " (no answer)",
+				Details: w.origin(),
+			})
+		}
+	}
+	return annotations
 }
 
 // faultAnnotations returns annotations for the faults that overlap the steps.

@@ -10,6 +10,6 @@ import (
 
 // The picture's script puts a state into the page as HTML.
 func TestStatesInPicturesAreText(t *testing.T) {
-	state := model.PersistentService{}.After(model.NewWrite(model.Register, model.Instance{IP: "<img src=x>"}))
-	require.Contains(t, specification().DescribeState(state), "&lt;img src=x&gt;")
+	service := model.PersistentService{}.After(model.NewWrite(model.Register, model.Instance{IP: "<img src=x>"}))
+	require.Contains(t, specification(reserve{}).DescribeState(state{service: service}), "&lt;img src=x&gt;")
 }

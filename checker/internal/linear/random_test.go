@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/anishathalye/porcupine"
 	"github.com/stretchr/testify/require"
 
 	"muster/checker/internal/history"
@@ -221,32 +222,6 @@ func TestNarrowingChangesNothing(t *testing.T) {
 	require.Less(t, wrong, 240)
 }
 
-// TestSpared leaves out writes of unknown outcome, and nothing else, so that an order can still be found.
-func TestSpared(t *testing.T) {
-	h := linearizableHistory(rand.New(rand.NewPCG(1, 1)), drawn{
-		services: 1, keys: 6, clients: 5, operations: 300, unknown: 0.3,
-	})
-	steps := stepsOf(history.Input{History: h}.Indexed().Record(false),
-		model.Service{Namespace: "public", Group: "g", Name: "0"}, func(facts.View) bool {
-			return true
-		})
-	left := 0
-	for _, key := range keysOf(steps) {
-		of := only(steps, key)
-		spare := map[stepID]bool{}
-		for _, id := range spared(of, history.SearchBudget(t.Context(), history.Bounds{Linearize: time.Hour})) {
-			spare[id] = true
-			left++
-		}
-		for _, s := range of {
-			require.True(t, !spare[s.id()] || s.returned == facts.Never, "only unknown writes are left out")
-		}
-		require.Equal(t, linearizability.Ordered,
-			search(without(of, spare), history.SearchBudget(t.Context(), history.Bounds{Linearize: time.Hour})))
-	}
-	require.Greater(t, left, 10)
-}
-
 func BenchmarkLinearizable(b *testing.B) {
 	benchmarks := []struct {
 		name  string
@@ -282,9 +257,21 @@ func BenchmarkLinearizable(b *testing.B) {
 	}
 }
 
-// plainSearch returns the search without any shortcut.
+// plainSearch gives porcupine every step as it is, with model.PersistentService alone as the model.
 func plainSearch(steps []step, b *linearizability.Budget) linearizability.Result {
-	return linearizability.Search(specification(), operations(steps), b)
+	return linearizability.Search(porcupine.Model{
+		Init: func() any { return model.PersistentService{} },
+		Step: func(state, input, _ any) (bool, any) {
+			service := state.(model.PersistentService)
+			s := input.(*step)
+			if s.reads {
+				return service.Allows(s.listing), service
+			}
+			return true, service.After(s.write)
+		},
+		Equal: func(a, b any) bool { return a.(model.PersistentService).Equal(b.(model.PersistentService)) },
+		Hash:  func(state any) uint64 { return state.(model.PersistentService).Hash() },
+	}, operations(steps), b)
 }
 
 // TestFewOperationsProveAViolation damages one list of a correct history. The few operations must have no order, must
@@ -335,9 +322,8 @@ func TestFewOperationsProveAViolation(t *testing.T) {
 func TestSearchStopsByItsSteps(t *testing.T) {
 	i := versioned(1, "1")
 	var steps []step
-	for at := time.Duration(0); at < 140; at += 10 {
-		steps = append(steps, step{write: model.NewWrite(model.Register, i), invoked: at, returned: at + 1},
-			step{write: model.NewWrite(model.Deregister, i), invoked: at + 2, returned: facts.Never})
+	for number := range 14 {
+		steps = append(steps, step{write: model.NewWrite(model.Register, versioned(number, "1")), returned: 100})
 	}
 	steps = append(steps, step{
 		reads: true, listing: model.NewListing([]model.Instance{i, i}), invoked: 200, returned: 210,

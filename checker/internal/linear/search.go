@@ -11,7 +11,6 @@ import (
 
 	"muster/internal/base/facts"
 	"muster/internal/base/linearizability"
-	"muster/model"
 )
 
 // briefSteps is the budget per operation of the first, quick search.
@@ -24,24 +23,35 @@ func search(steps []step, b *linearizability.Budget) linearizability.Result {
 
 // searchNarrowed is like search, for steps that come from narrow.
 func searchNarrowed(steps []step, b *linearizability.Budget) linearizability.Result {
-	return linearizability.Search(specification(), operations(steps), b)
+	ordered, unknown := setAside(steps)
+	all := operations(ordered)
+	if len(unknown.instances) > 0 {
+		// Most violations remain if unknown writes can be repeated. Proving that is much cheaper, because states do not
+		// differ by the writes that they have used.
+		lenient := unknown
+		lenient.repeatable = true
+		if result := linearizability.Search(specification(lenient), all, b); result != linearizability.Ordered {
+			return result
+		}
+	}
+	return linearizability.Search(specification(unknown), all, b)
 }
 
-// specification returns model.PersistentService as a porcupine model.
-func specification() porcupine.Model {
+// specification returns model.PersistentService, with a reserve of unknown writes, as a porcupine model.
+func specification(unknown reserve) porcupine.Model {
 	return porcupine.Model{
-		Init: func() any { return model.PersistentService{} },
-		Step: func(state, input, _ any) (bool, any) {
-			service, s := state.(model.PersistentService), input.(*step)
-			if s.reads {
-				return service.Allows(s.listing), service
+		Init: func() any { return unknown.initial() },
+		Step: func(before, input, _ any) (bool, any) {
+			next, ok := unknown.after(before.(state), input.(*step))
+			if !ok {
+				return false, before
 			}
-			return true, service.After(s.write)
+			return true, next
 		},
-		Equal: func(a, b any) bool { return a.(model.PersistentService).Equal(b.(model.PersistentService)) },
-		Hash:  func(state any) uint64 { return state.(model.PersistentService).Hash() },
+		Equal: func(a, b any) bool { return a.(state).equal(b.(state)) },
+		Hash:  func(s any) uint64 { return s.(state).hash() },
 		// The picture takes a state as HTML, and an operation as text.
-		DescribeState: func(state any) string { return html.EscapeString(state.(model.PersistentService).String()) },
+		DescribeState: func(s any) string { return html.EscapeString(s.(state).service.String()) },
 		DescribeOperation: func(input, _ any) string {
 			s := input.(*step)
 			if s.reads {

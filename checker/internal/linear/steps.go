@@ -28,6 +28,13 @@ type step struct {
 	mode   model.ReadMode
 }
 
+type stepID struct {
+	client string
+	op     int64
+}
+
+func (s step) id() stepID { return stepID{s.client, s.op} }
+
 // stepsOf returns a service's writes and judged queries, in the order of invocation.
 func stepsOf(r facts.Record, service model.Service, judged func(facts.View) bool) []step {
 	var steps []step
@@ -103,14 +110,12 @@ type observation struct {
 }
 
 // narrow makes the search cheaper without changing its result. A list shows the effect of the last write of every
-// instance, so some writes' intervals can be narrowed and some writes dropped:
+// instance, so some writes' intervals can be narrowed:
 //
 //   - A list that only one write can explain comes after it, so the write took effect before the list returned; and the
 //     write comes after all others that had returned before the list began.
 //   - A list that shows something else, which no write after this one can explain, comes before it, so the write took
 //     effect after the list began.
-//   - A write of unknown outcome that no later list shows can be dropped. In any valid order no list lies between it
-//     and the next write of its instance, so every list is the same without it.
 //
 // For example, an unanswered write of version 7 need not be tried around everything that follows:
 //
@@ -122,7 +127,6 @@ type observation struct {
 // Instances with an Update are left alone, because their listed content is unknown.
 func narrow(steps []step) []step {
 	narrowed := slices.Clone(steps)
-	needless := map[*step]bool{}
 	for key, of := range writesIn(narrowed) {
 		if of.updated {
 			continue
@@ -133,19 +137,8 @@ func narrow(steps []step) []step {
 			pinBefore(of, observations)
 			pinAfter(of, observations)
 		}
-		for _, w := range of.all.open {
-			needless[w] = w.returned == facts.Never && !slices.ContainsFunc(observations, func(s observation) bool {
-				return s.shows == w.write.Shows() && s.returned >= w.invoked
-			})
-		}
 	}
-	kept := make([]step, 0, len(narrowed))
-	for i := range narrowed {
-		if !needless[&narrowed[i]] {
-			kept = append(kept, narrowed[i])
-		}
-	}
-	return kept
+	return narrowed
 }
 
 // observationsOf returns what lists showed of an instance, in the order in which they began.
@@ -189,7 +182,9 @@ func pinAfter(writes *writesOn, observations []observation) {
 			}
 			later := s.shows == w.write.Shows()
 			for x := range writes.showing[s.shows].between(&w.invoked, s.returned) {
-				later = later || x != w
+				if later = later || x != w; later {
+					break
+				}
 			}
 			if !later {
 				w.invoked = s.invoked
