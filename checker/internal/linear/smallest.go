@@ -1,8 +1,10 @@
 package linear
 
 import (
+	"cmp"
 	"slices"
 
+	"muster/internal/base/facts"
 	"muster/internal/base/linearizability"
 	"muster/internal/base/minimize"
 	"muster/model"
@@ -13,27 +15,43 @@ import (
 // It removes only what cannot create a violation: a list, a whole instance, or a write that no remaining list may have
 // seen.
 func smallest(steps []step, b *linearizability.Budget) []step {
-	searchFewer := func(fewer []step) linearizability.Result { return search(fewer, b) }
+	// Unknown writes cannot create a violation, and a list may have seen thousands. So every attempt keeps those of its
+	// instances, and they are thinned once at the end.
+	unknown := slices.DeleteFunc(slices.Clone(steps), func(s step) bool { return s.returned != facts.Never })
+	steps = slices.DeleteFunc(slices.Clone(steps), func(s step) bool { return s.returned == facts.Never })
+	searchWith := func(fewer, unknown []step) linearizability.Result {
+		if !b.Spend(len(unknown)) {
+			return linearizability.GaveUp
+		}
+		return search(slices.Concat(fewer, unknown), b)
+	}
+	searchFewer := func(fewer []step) linearizability.Result { return searchWith(fewer, unknown) }
 	// Reduce removes from the end. Mirroring its ranges removes early steps first, so that the subset stays close to
 	// the list that failed.
 	withoutSteps := func(steps []step, from, to int) []step {
 		if !b.Spend(len(steps)) { // an attempt goes over all steps, even if it needs no search
 			return steps
 		}
-		return thinned(steps, len(steps)-to, len(steps)-from)
+		fewer := thinned(slices.Concat(steps, unknown), len(steps)-to, len(steps)-from)
+		return fewer[:len(fewer)-len(unknown)]
 	}
 	for {
 		before := len(steps)
 		steps = linearizability.Reduce(steps, withoutSteps, searchFewer)
-		keys := keysOf(steps)
+		keys := keysOf(slices.Concat(steps, unknown))
 		needed := minimize.List(keys, func(kept []model.InstanceKey) bool {
-			return b.Spend(len(steps)) && searchFewer(onInstances(steps, kept)) == linearizability.Unordered
+			return b.Spend(len(steps)) &&
+				searchWith(onInstances(steps, kept), onInstances(unknown, kept)) == linearizability.Unordered
 		})
 		if len(steps) == before && len(needed) == len(keys) {
-			return steps
+			break
 		}
 		steps = onInstances(steps, needed)
+		unknown = onInstances(unknown, needed)
 	}
+	steps = thinned(slices.Concat(steps, unknown), len(steps), len(steps)+len(unknown))
+	slices.SortStableFunc(steps, func(a, b step) int { return cmp.Compare(a.invoked, b.invoked) })
+	return steps
 }
 
 // onInstances returns the steps without the writes and the listed entries of the instances that are not among kept.

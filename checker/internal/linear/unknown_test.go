@@ -91,7 +91,7 @@ func TestTheReserveChangesNothing(t *testing.T) {
 	slow.Long(t)
 	in := history.Input{Bounds: history.DefaultBounds()}
 	ample := func() *linearizability.Budget { return history.SearchBudget(t.Context(), in.Bounds) }
-	seeds := slow.Size[uint64](10_000, 500_000)
+	seeds := slow.Size[uint64](4000, 200_000)
 	results := map[linearizability.Result]uint64{}
 	for seed := range seeds {
 		steps := tangledSteps(rand.New(rand.NewPCG(seed, 4)))
@@ -101,6 +101,14 @@ func TestTheReserveChangesNothing(t *testing.T) {
 		require.Equal(t, plain, search(steps, ample()), "seed %d", seed)
 		_, _, judged := serviceOrder{}.service(t.Context(), in, model.Service{}, steps)
 		require.Equal(t, plain, judged, "seed %d, the whole checker", seed)
+		if plain == linearizability.Unordered {
+			few := smallest(steps, ample())
+			require.Equal(t, plain, plainSearch(few, ample()), "seed %d, the conflict", seed)
+			withAllWrites := slices.Concat(
+				slices.DeleteFunc(slices.Clone(few), func(s step) bool { return !s.reads }),
+				slices.DeleteFunc(onInstances(steps, keysOf(few)), func(s step) bool { return s.reads }))
+			require.Equal(t, plain, plainSearch(withAllWrites, ample()), "seed %d, the conflict is made up", seed)
+		}
 	}
 	t.Log(results)
 	require.Zero(t, results[linearizability.GaveUp])
