@@ -182,13 +182,14 @@ func (c serviceOrder) service(
 		return nil, 0, linearizability.GaveUp
 	}
 	// A list shows all instances at one moment, so they must fit together too.
-	switch searchNarrowed(narrowed, budget(linearizability.MaxSteps)) {
-	case linearizability.Ordered:
-		return nil, 0, linearizability.Ordered
-	case linearizability.Unordered:
-		return c.disordered(ctx, in, service, steps, "of all instances together"), 1, linearizability.Unordered
+	together := linearizability.Unordered
+	if !refuted(narrowed, budget(linearizability.MaxSteps)) {
+		together = searchNarrowed(narrowed, budget(linearizability.MaxSteps))
 	}
-	return nil, 0, linearizability.GaveUp
+	if together == linearizability.Unordered {
+		return c.disordered(ctx, in, service, steps, "of all instances together"), 1, together
+	}
+	return nil, 0, together
 }
 
 // contradicted returns evidence of contradictions, the stalest first. The earliest gets a picture.

@@ -18,23 +18,26 @@ const briefSteps = 20
 
 // search looks for an order of steps in which a single PersistentService would have shown every list as it was.
 func search(steps []step, b *linearizability.Budget) linearizability.Result {
-	return searchNarrowed(narrow(steps), b)
+	narrowed := narrow(steps)
+	if refuted(narrowed, b) {
+		return linearizability.Unordered
+	}
+	return searchNarrowed(narrowed, b)
 }
 
-// searchNarrowed is like search, for steps that come from narrow.
+// searchNarrowed is like search, for steps that come from narrow. It may take much longer to find a violation.
 func searchNarrowed(steps []step, b *linearizability.Budget) linearizability.Result {
 	ordered, unknown := setAside(steps)
-	all := operations(ordered)
-	if len(unknown.instances) > 0 {
-		// Most violations remain if unknown writes can be repeated. Proving that is much cheaper, because states do not
-		// differ by the writes that they have used.
-		lenient := unknown
-		lenient.repeatable = true
-		if result := linearizability.Search(specification(lenient), all, b); result != linearizability.Ordered {
-			return result
-		}
-	}
-	return linearizability.Search(specification(unknown), all, b)
+	return linearizability.Search(specification(unknown), operations(ordered), b)
+}
+
+// refuted reports whether steps have unknown writes, and no order even if each of these could take effect repeatedly.
+// That is true of most violations, and is cheaper to prove, because states do not differ by the writes that they used.
+func refuted(steps []step, b *linearizability.Budget) bool {
+	ordered, unknown := setAside(steps)
+	unknown.repeatable = true
+	return len(unknown.instances) > 0 &&
+		linearizability.Search(specification(unknown), operations(ordered), b) == linearizability.Unordered
 }
 
 // specification returns model.PersistentService, with a reserve of unknown writes, as a porcupine model.
