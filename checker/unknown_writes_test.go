@@ -64,7 +64,8 @@ func longOutage(moment float64, add func(*sequel)) *sketch {
 		s.writes(client, call, instance(number, "repeated"), majorityBackAt+1, majorityBackAt+2, model.OK)
 	}
 	after := []model.Instance{instance(1, "repeated"), instance(2, "repeated")}
-	s.lists("r", 3, 4, before...).lists("r", majorityBackAt+3, majorityBackAt+4, after...).lists("r", 690, 691, after...)
+	s.lists("r", 3, 4, before...).lists("r", majorityBackAt+3, majorityBackAt+4, after...)
+	s.lists("r", 690, 691, after...)
 
 	current := before
 	if moment > majorityBackAt {
