@@ -25,8 +25,8 @@ const (
 
 // persistentClient writes persistent instances of a service that it shares with other clients, and queries the service.
 //
-// A write of unknown outcome may take effect now, much later or never. A checker must consider each case, and every
-// further open write doubles their number. These rules keep histories checkable:
+// A write of unknown outcome may take effect now, much later or never. A checker must allow each case, so every
+// open write can hide a wrong list. These rules keep such writes few:
 //
 //   - Each instance has one writer, and a client does one thing at a time.
 //   - After an unknown outcome, the client repeats the same write at the next node until it is acknowledged. Meanwhile
