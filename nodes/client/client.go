@@ -36,9 +36,13 @@ type Config struct {
 	Timeout time.Duration
 	// UserAgent defaults to that of Nacos's 1.x Java client.
 	UserAgent string
-	// Dial opens connections. The default is plain TCP. A connection that comes after its request has ended is closed.
+	// Dial opens connections. The default is plain TCP. Its context has the values of the request that needs the
+	// connection, but does not end with that request: it ends after Timeout, or at a HangUp while no request waits for
+	// it. A request takes the first connection that is dialed or becomes free. One that it does not need is kept for
+	// later requests, up to two for each node and for 15 s.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 	// Dialed, if not nil, is told of each new connection and of the address that was dialed, before any TLS handshake.
+	// Like Dial, it may be called concurrently, and after the request has ended.
 	Dialed func(address string, connection net.Conn)
 	// Session authenticates the client. It may be nil.
 	Session *login.Session
@@ -97,16 +101,16 @@ func New(config Config) (*Client, error) {
 		}
 		address, host := namesOf(base)
 		dial := func(ctx context.Context) (net.Conn, error) { return config.connect(ctx, address) }
-		c.nodes = append(c.nodes, &endpoint{host: host, dial: dial})
+		c.nodes = append(c.nodes, &endpoint{host: host, dial: dial, timeout: config.Timeout})
 	}
 	return c, nil
 }
 
-// HangUp closes the connections as the end of a process would, but a busy one only after its answer. The client stays
-// usable.
+// HangUp closes the connections as the end of a process would, but a busy one only after its answer. It cancels the
+// dials for which no request waits. The client stays usable, but keeps no connection to a node until it asks it again.
 func (c *Client) HangUp() {
 	for _, node := range c.nodes {
-		node.closeIdle()
+		node.hangUp()
 	}
 }
 
@@ -184,7 +188,7 @@ func (c *Client) sendWith(ctx context.Context, node int, r request, token string
 	if err != nil {
 		return Answer{Outcome: model.Fail, Err: err}
 	}
-	got := c.nodes[node].roundTrip(ctx, time.Now().Add(c.timeout), r.method, message)
+	got := c.nodes[node].roundTrip(ctx, r.method, message)
 	body := got.body
 	answer := Answer{Outcome: model.Fail, Status: got.status}
 	if r.write && got.sent {

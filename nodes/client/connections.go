@@ -36,10 +36,14 @@ type endpoint struct {
 	// host is the value of the header Host.
 	host string
 	dial func(context.Context) (net.Conn, error)
+	// timeout limits a request, and separately a dial.
+	timeout time.Duration
 
 	mutex sync.Mutex
 	idle  []*connection // the most recently used one is last
-	// hungUp is set from closeIdle until the next request.
+	// dials are those in progress, the oldest first.
+	dials []*pendingDial
+	// hungUp is set from hangUp until the next request.
 	hungUp bool
 }
 
@@ -70,31 +74,46 @@ type reply struct {
 	keepAlive bool
 }
 
-// roundTrip sends an encoded request, and waits for its reply until a deadline or the end of ctx. If an idle connection
-// turns out to be broken, it tries another one, unless the node may have received a request with an effect.
-func (e *endpoint) roundTrip(ctx context.Context, deadline time.Time, method string, message []byte) reply {
+// roundTrip sends an encoded request, and waits for its reply until the timeout or the end of ctx. If a connection that
+// was not dialed for it turns out to be broken, it tries another one, unless the node may have received a request with
+// an effect.
+func (e *endpoint) roundTrip(ctx context.Context, method string, message []byte) reply {
 	if err := ctx.Err(); err != nil {
 		return reply{err: err}
 	}
-	for c := e.take(method, deadline); c != nil; c = e.take(method, deadline) {
-		r := e.exchange(ctx, deadline, c, message)
+	deadline := time.Now().Add(e.timeout)
+	for {
+		got := e.acquire(ctx, method, deadline)
+		if got.err != nil {
+			return reply{err: got.err}
+		}
+		r := e.exchange(ctx, deadline, got.connection, message)
 		repeatable := !r.sent || slices.Contains(safeMethods, method)
-		if r.begun || !repeatable || ctx.Err() != nil || !time.Now().Before(deadline) {
+		hasEnded := ctx.Err() != nil || !time.Now().Before(deadline)
+		if got.isFresh || r.begun || !repeatable || hasEnded {
 			return r
 		}
 	}
-	c, err := e.connect(ctx, method, deadline)
-	if err != nil {
-		return reply{err: err}
-	}
-	return e.exchange(ctx, deadline, c, message)
 }
 
-// take returns an idle connection that now awaits a reply, or nil.
-func (e *endpoint) take(method string, deadline time.Time) *connection {
+// acquire returns a connection that awaits a reply: an idle one, or else the first that is dialed or becomes free.
+func (e *endpoint) acquire(ctx context.Context, method string, deadline time.Time) grant {
 	e.mutex.Lock()
-	defer e.mutex.Unlock()
 	e.hungUp = false
+	if c := e.takeIdle(method, deadline); c != nil {
+		e.mutex.Unlock()
+		return grant{connection: c}
+	}
+	ctx, cancel := context.WithDeadline(ctx, deadline)
+	defer cancel()
+	w := &waiter{ctx: ctx, method: method, deadline: deadline, granted: make(chan grant, 1)}
+	e.startDial(w)
+	e.mutex.Unlock()
+	return e.await(w)
+}
+
+// takeIdle returns an idle connection that now awaits a reply, or nil. The caller holds the mutex.
+func (e *endpoint) takeIdle(method string, deadline time.Time) *connection {
 	for len(e.idle) > 0 {
 		c := e.idle[len(e.idle)-1]
 		e.idle = e.idle[:len(e.idle)-1]
@@ -104,20 +123,6 @@ func (e *endpoint) take(method string, deadline time.Time) *connection {
 		}
 	}
 	return nil
-}
-
-// connect returns a new connection that awaits a reply.
-func (e *endpoint) connect(ctx context.Context, method string, deadline time.Time) (*connection, error) {
-	ctx, cancel := context.WithDeadline(ctx, deadline)
-	defer cancel()
-	dialed, err := e.dial(ctx)
-	if err != nil {
-		return nil, err
-	}
-	c := &connection{Conn: dialed, replies: make(chan reply, 1), awaited: method}
-	c.timer = time.AfterFunc(time.Until(deadline), func() { e.close(c) })
-	go e.readReplies(c)
-	return c, nil
 }
 
 // exchange sends a request on a connection that awaits its reply. It then keeps or closes the connection.
@@ -145,11 +150,17 @@ func (e *endpoint) exchange(ctx context.Context, deadline time.Time, c *connecti
 	return r
 }
 
-// keep makes a connection idle, and reports whether it could.
+// keep gives a free connection to the request that has waited longest, or makes it idle. It reports whether it could.
 func (e *endpoint) keep(c *connection) bool {
 	e.mutex.Lock()
 	defer e.mutex.Unlock()
-	if c.retired || e.hungUp || len(e.idle) >= maxIdle || !c.timer.Reset(idleTimeout) {
+	if c.retired {
+		return false
+	}
+	if i := slices.IndexFunc(e.dials, (*pendingDial).isAwaited); i >= 0 {
+		return e.dials[i].deliver(grant{connection: c})
+	}
+	if e.hungUp || len(e.idle) >= maxIdle || !c.timer.Reset(idleTimeout) {
 		return false
 	}
 	e.idle = append(e.idle, c)
@@ -170,12 +181,18 @@ func (e *endpoint) retire(c *connection) {
 	e.idle = slices.DeleteFunc(e.idle, func(other *connection) bool { return other == c })
 }
 
-// closeIdle closes the connections that carry no request, and the others once they have their replies.
-func (e *endpoint) closeIdle() {
+// hangUp closes the connections that carry no request, and the others once they have their replies. It cancels the
+// dials for which no request waits.
+func (e *endpoint) hangUp() {
 	e.mutex.Lock()
 	idle := e.idle
 	e.idle = nil
 	e.hungUp = true
+	for _, d := range e.dials {
+		if !d.isAwaited() {
+			d.cancel()
+		}
+	}
 	e.mutex.Unlock()
 	for _, c := range idle {
 		e.close(c)

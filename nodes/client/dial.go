@@ -49,34 +49,13 @@ func (config *Config) connect(ctx context.Context, address string) (net.Conn, er
 	return handshake(ctx, plain, config.TLS, address)
 }
 
-// dial opens a plain connection. It returns when ctx ends, even if Config.Dial does not, and closes a connection that
-// comes later.
+// dial opens a plain connection.
 func (config *Config) dial(ctx context.Context, address string) (net.Conn, error) {
 	if config.Dial == nil {
 		// The SDKs send no TCP keep-alives either: a dead connection shows when the next request times out.
 		return (&net.Dialer{KeepAlive: -1}).DialContext(ctx, "tcp", address)
 	}
-	type result struct {
-		connection net.Conn
-		err        error
-	}
-	results := make(chan result)
-	go func() {
-		connection, err := config.Dial(ctx, "tcp", address)
-		select {
-		case results <- result{connection, err}:
-		case <-ctx.Done():
-			if err == nil {
-				connection.Close()
-			}
-		}
-	}()
-	select {
-	case r := <-results:
-		return r.connection, r.err
-	case <-ctx.Done():
-		return nil, ctx.Err()
-	}
+	return config.Dial(ctx, "tcp", address)
 }
 
 // handshake starts TLS on a connection to an address. It closes the connection if that fails.

@@ -39,6 +39,7 @@ func TestADialThatIgnoresItsContextDelaysNoAnswer(t *testing.T) {
 				sent, err := io.ReadAll(far) // until the client closes the late connection
 				require.NoError(t, err)
 				require.Empty(t, sent)
+				require.Equal(t, time.Minute+idleTimeout, time.Since(began))
 			})
 		})
 	}
