@@ -196,12 +196,8 @@ func (c *scriptedClient) do(ctx context.Context, action model.Action) {
 	case model.Observe:
 		c.Ask(ctx, c.Preferred, model.Record{Call: model.Observe, Service: c.service, Ephemeral: c.script.Ephemeral})
 	case model.Pushed:
-		if c.Poller != nil {
-			c.Poller.Subscribe(ctx, c.service, "", func(update beating.Update) {
-				if update.Pushed || c.recordsPolls {
-					c.Learned(c.Preferred, c.service, c.script.Ephemeral, update.Instances)
-				}
-			})
+		if c.GRPC == nil {
+			c.poll(ctx)
 			return
 		}
 		c.GRPC.Subscribe(ctx, c.service, "", func(update connected.Update) {
@@ -209,6 +205,7 @@ func (c *scriptedClient) do(ctx context.Context, action model.Action) {
 		})
 	case model.ClientSilent:
 		c.stopBeating()
+		c.stopPolling() // first, because a list after the event would mean that it has subscribed again
 		c.Event(model.Record{Call: model.ClientSilent})
 		switch {
 		case c.GRPC == nil:
@@ -218,6 +215,28 @@ func (c *scriptedClient) do(ctx context.Context, action model.Action) {
 		default:
 			c.GRPC.Suspend()
 		}
+	}
+}
+
+// poll subscribes over HTTP. After a silence that needs a new socket.
+func (c *scriptedClient) poll(ctx context.Context) {
+	if c.Poller == nil {
+		if err := c.Poll(); err != nil {
+			c.History.Abort(fmt.Errorf("scripted client %q: %w", c.Name, err))
+			return
+		}
+	}
+	c.Poller.Subscribe(ctx, c.service, "", func(update beating.Update) {
+		if update.Pushed || c.recordsPolls {
+			c.Learned(c.Preferred, c.service, c.script.Ephemeral, update.Instances)
+		}
+	})
+}
+
+func (c *scriptedClient) stopPolling() {
+	if c.Poller != nil {
+		_ = c.Poller.Close() // it reads no more pushes even if that fails
+		c.Poller = nil
 	}
 }
 
