@@ -76,12 +76,14 @@ func pushDelays(in history.Input) (delays []time.Duration) {
 }
 
 // delaysOf returns how long the subscriber waited for the writes of one instance. The wait for a write that never
-// arrives ends with the next write, or with the subscription. Concurrent writes have no known result, and are left out.
+// arrives ends with the next write, or when the subscriber leaves or is paused. Concurrent writes have no known result,
+// and are left out.
 func delaysOf(
 	s *history.Subscription, writes []facts.Action, after func(*facts.Action) allowed.States,
 ) (delays []time.Duration) {
 	for i := facts.Sent(writes, s.Span.From); i < len(writes) && writes[i].Invoked < s.Span.To; i++ {
-		write, end := &writes[i], s.Span.To
+		write := &writes[i]
+		end := s.PresentUntil(write.Invoked)
 		if i+1 < len(writes) {
 			end = min(end, writes[i+1].Invoked)
 		}

@@ -247,13 +247,19 @@ func (h holder) addDuplicates(all *facts.Lists, service model.Service) {
 func (h holder) fitted(l facts.Lapse, before *facts.View, periodOf func(*facts.View) facts.Span) facts.Lapse {
 	l.Since = periodOf(l.Lists[0]).From
 	l.Pending = before == nil || before.Asked < l.Since
-	if before != nil && l.Pending && l.Span.From-before.Answered <= h.longGap {
+	if before != nil && l.Pending && h.adjoins(before, l.Span.From) {
 		l.Span.From = l.Since
 	}
 	if until := periodOf(l.Lists[len(l.Lists)-1]).To; until < h.end {
 		l.Span.To, l.ToTheEnd = min(l.Span.To, until), false
 	}
 	return l
+}
+
+// adjoins reports whether a list says what the holder had until a later moment: the gap is not long, and the holder has
+// not left in it.
+func (h holder) adjoins(v *facts.View, moment time.Duration) bool {
+	return moment-v.Answered <= h.longGap && !v.PrecedesAbsence
 }
 
 // byWrite divides a lapse by the first write that its lists fail to show. The lists of an instance that is written
@@ -273,7 +279,7 @@ func byWrite(l facts.Lapse, periodOf func(*facts.View) facts.Span) (parts []fact
 }
 
 // follow yields the lapses of one instance from their first flawed list, each with the list before it or nil. Nothing
-// is known about a long gap between two lists, so it ends a lapse.
+// is known about a long gap between two lists, so it ends a lapse. So does a subscriber's absence.
 func (h holder) follow(id facts.InstanceID, flawIn flawRule) iter.Seq2[facts.Lapse, *facts.View] {
 	return func(yield func(facts.Lapse, *facts.View) bool) {
 		var open facts.Lapse
@@ -281,7 +287,7 @@ func (h holder) follow(id facts.InstanceID, flawIn flawRule) iter.Seq2[facts.Lap
 		for i, v := range h.lists {
 			found := flawIn(v)
 			if open.Flaw != facts.FlawNone {
-				near := v.Answered-open.Span.To <= h.longGap
+				near := h.adjoins(h.lists[i-1], v.Answered)
 				if near {
 					open.Span.To = v.Answered
 				}
@@ -304,7 +310,7 @@ func (h holder) follow(id facts.InstanceID, flawIn flawRule) iter.Seq2[facts.Lap
 			}
 		}
 		if open.Flaw != facts.FlawNone {
-			open.ToTheEnd = h.end-open.Span.To <= h.longGap
+			open.ToTheEnd = h.adjoins(h.lists[len(h.lists)-1], h.end)
 			yield(open, before)
 		}
 	}

@@ -105,6 +105,9 @@ func (t *tabulator) worstFlaw(during facts.Span, selects func(*flaw) bool) *path
 		found.Longest = max(found.Longest, clipped(f.Span, during).Length())
 		found.Inherited = found.Inherited || f.Span.From < during.From
 	}
+	found.EndsInAbsence = slices.ContainsFunc(all, func(f *flaw) bool {
+		return f.Span.To == found.Until && f.EndsInAbsence()
+	})
 	found.Instances = len(instances)
 	found.Holders = words.SortedNames(found.Holders)
 	return found

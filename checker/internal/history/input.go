@@ -38,6 +38,7 @@ type index struct {
 	effects               []*model.Operation
 	routine               []facts.Routine
 	ephemeral, persistent facts.Record
+	presences             presences
 	subscriptions         []*Subscription
 	end                   time.Duration
 	scenario              Scenario
@@ -60,7 +61,6 @@ func (in Input) Indexed() Input {
 	}
 	isWithheld := func(name verdict.Tolerance) bool { return slices.Contains(in.Withheld, name) }
 	x.tolerances = slices.DeleteFunc(x.tolerances, isWithheld)
-	x.subscriptions = subscriptionsOf(in.History, x.traits.Watches)
 	for i := range in.History.Records {
 		x.end = max(x.end, in.History.Records[i].T)
 	}
@@ -76,6 +76,9 @@ func (in Input) Indexed() Input {
 	slices.SortStableFunc(x.operations, func(a, b *model.Operation) int {
 		return cmp.Compare(a.Invoked.T, b.Invoked.T)
 	})
+	x.presences = presencesOf(in, x)
+	x.operations = slices.DeleteFunc(x.operations, x.presences.failedByLeaving)
+	x.subscriptions = subscriptionsOf(in.History, x)
 	x.effects, x.routine = effectsOf(x.operations, x.traits)
 	x.ephemeral, x.persistent = recordOf(x.effects, true), recordOf(x.effects, false)
 	x.ephemeral.Views = append(x.ephemeral.Views, subscriberViews(x.subscriptions)...)
@@ -109,7 +112,8 @@ func Cached[T any](in Input, key any, build func(Input) T) T {
 // End returns the run's length, from run.json, the history's header or its last record.
 func (in Input) End() time.Duration { return in.index.end }
 
-// Operations returns the history's operations in the order of invocation.
+// Operations returns the history's operations in the order of invocation, except those that a client could not send
+// because it had left.
 func (in Input) Operations() []*model.Operation { return in.index.operations }
 
 // Probes returns the writes of the failover probe, which are not among the operations.

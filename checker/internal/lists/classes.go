@@ -152,7 +152,7 @@ func classify(m *allowed.Model, in history.Input, all *classes, ephemeral bool) 
 		checks = m.ChecksOf(v, ephemeral, checks)
 		var reader *reader
 		if n < len(r.Views) {
-			reader = all.readers.next(v, ephemeral)
+			reader = all.readers.next(in, v, ephemeral)
 		}
 		for number := range checks {
 			s := situationOf(&checks[number])

@@ -38,6 +38,8 @@ type readerID struct {
 	client    string
 	service   model.Service
 	ephemeral bool
+	// restarts distinguishes the processes that have had the client's name.
+	restarts int
 }
 
 // reader is one client's progress through the writes of each instance of one service.
@@ -59,11 +61,12 @@ type position struct {
 }
 
 // next returns the reader of a client's next view.
-func (all *readers) next(v facts.View, ephemeral bool) *reader {
+func (all *readers) next(in history.Input, v facts.View, ephemeral bool) *reader {
 	if all.all == nil {
 		all.all, all.nodes = map[readerID]*reader{}, map[readerID]string{}
 	}
-	client, id := readerID{client: v.Client, ephemeral: ephemeral}, readerID{v.Client, v.Service, ephemeral}
+	client := readerID{client: v.Client, ephemeral: ephemeral, restarts: in.Restarts(v.Client, v.Asked)}
+	id := readerID{v.Client, v.Service, ephemeral, client.restarts}
 	all.reads++
 	if cmp.Or(all.nodes[client], v.Node) != v.Node {
 		all.moves++

@@ -32,7 +32,8 @@ func silentWatchesOf(in history.Input, watches []*watch, writes *writeLog) (foun
 	}
 	last, waited := map[string]silentWatch{}, map[string]time.Duration{} // by client
 	for _, w := range watches {
-		client, s := w.began.Client, silentWatch{w, w.owed(writes), min(w.ended, times.End)}
+		client := w.began.Client
+		s := silentWatch{w, w.owed(writes), min(w.ended, in.LeavesAt(client, w.began.T), times.End)}
 		if before := last[client]; before.owed != s.owed || before.until > w.began.T {
 			waited[client] = 0
 		}

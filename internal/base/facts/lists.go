@@ -68,6 +68,12 @@ type Lapse struct {
 	Lists    []*View
 }
 
+// EndsInAbsence reports whether a subscriber still had the flaw when it left or was paused.
+func (l Lapse) EndsInAbsence() bool {
+	last := l.Lists[len(l.Lists)-1]
+	return last.PrecedesAbsence && l.Span.To >= last.Answered
+}
+
 // Lists holds what clients saw of each instance.
 type Lists struct {
 	// Lapses are sorted by their beginning. Overdue are their parts after the time that the registry may take. There a

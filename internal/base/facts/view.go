@@ -29,8 +29,11 @@ type View struct {
 	// Sender is the node that pushed a subscriber's list. It is empty if the subscriber is known to poll. For a
 	// node's list, it is the replica that has answered, if that is known.
 	Sender string
-	// Resumes is set if faults may have kept the observer from seeing what the node listed since its last view.
+	// Resumes is set if faults may have kept the observer from seeing what the node listed since its last view, or
+	// if the subscriber has been absent since then.
 	Resumes bool
+	// PrecedesAbsence is set for a subscriber's last view before it leaves or is paused.
+	PrecedesAbsence bool
 	// sorted and allHealthy describe Listed, if summarized is set.
 	summarized, sorted, allHealthy bool
 }
