@@ -82,9 +82,33 @@ func (s Scenario) withDrawnPlan(seed uint64) Scenario {
 		Random: seeding{seed, s.Name}.stream("plan"), Kinds: s.Draw.Kinds, Nodes: s.Cluster.Nodes, Until: s.Draw.Until,
 		Stretch: s.Draw.Stretch,
 	}
-	s.Plan, s.Draw = p.Finish(s.Draw.From), nil
+	ending := s.partialEnding(seeding{seed, s.Name}.stream("partial partition"))
+	if len(ending) > 0 {
+		p.Until = ending[0].At
+	}
+	s.Plan = append(p.Finish(s.Draw.From), ending...)
+	s.Draw = nil
 	for i := range s.Plan { // a random fault may hit a link without traffic, or a node that is down
 		s.Plan[i].Fault.Optional = !s.Plan[i].Fault.Kind.Ends()
 	}
 	return s
+}
+
+// One in partialEvery plans of a Draw ends with a partial partition.
+const partialEvery = 5
+
+// partialEnding returns the last steps of such a plan, and nil for any other. Each step restarts the cluster's time to
+// adapt, so the partition is the only fault. It lasts for that bound and a roll call, or else for the whole Draw.
+func (s Scenario) partialEnding(random *rand.Rand) Plan {
+	if random.IntN(partialEvery) > 0 {
+		return nil
+	}
+	d := s.Draw
+	isListed := func(kind run.Kind) bool { return slices.Contains(d.Kinds, kind) }
+	cut, possible := DrawPartialPartition(random, s.Cluster.Nodes, Any, isListed)
+	if !possible {
+		return nil
+	}
+	length := s.slowed(s.recovery()) + rollCallMargin + s.rollCallLength(false)
+	return Plan{At(max(d.From, d.Until-length), cut), At(d.Until, Heal())}
 }

@@ -1,17 +1,21 @@
 package scenarios
 
 import (
+	"fmt"
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/model/run"
 )
 
 // withDraw returns a scenario that leaves its plan to the seed.
 func withDraw(kinds ...run.Kind) Scenario {
 	s := small()
+	s.Cluster = Nodes(5)
 	s.Lasts = 2 * time.Minute
 	s.Draw = &Draw{From: 10 * time.Second, Until: 100 * time.Second, Kinds: kinds}
 	return s
@@ -50,6 +54,44 @@ func TestDrawnPlansAreSoundAndEndQuietly(t *testing.T) {
 	require.Equal(t, 10*time.Second, FirstInjection(withDraw(run.KindKill), 1), "before anything is drawn")
 	require.NotEqual(t, withDraw(run.KindKill, run.KindPause).Drawn(1).Plan,
 		withDraw(run.KindKill, run.KindPause).Drawn(2).Plan)
+}
+
+func TestDrawsHoldEveryShapeOfPartialPartition(t *testing.T) {
+	slow.Long(t)
+	const held = 43 * time.Second // the bound and a roll call
+	for kind, fewestNodes := range map[run.Kind]int{
+		run.KindPartition: 3, run.KindCut: 3, run.KindBridge: 3, run.KindMajorityRing: 4,
+	} {
+		for nodes := fewestNodes; nodes <= 7; nodes++ {
+			s := withDraw(kind, run.KindKill)
+			s.Cluster = Nodes(nodes)
+			s.Load.ObserveInterval = time.Second
+			manners := map[string]bool{}
+			for seed := range uint64(800) {
+				plan := s.Drawn(seed).Plan
+				last := plan[len(plan)-2]
+				isPartial := last.Fault.Kind == kind && !slices.Contains(last.Fault.roles(), Others)
+				if isPartial && s.Draw.Until-last.At >= held {
+					require.Equal(t, Plan{last}, plan[:len(plan)-1].InForce(), "it is the only fault")
+					manners[fmt.Sprint(last.Fault.Period > 0, last.Fault.Rejects)] = true
+				}
+			}
+			require.Len(t, manners, 4, "%s on %d nodes: plain, flapping, rejecting and both", kind, nodes)
+		}
+	}
+}
+
+func TestDrawsKeepToTheirKindsTimesAndCluster(t *testing.T) {
+	s := withDraw(run.KindBridge, run.KindMajorityRing)
+	s.Cluster = Nodes(3)
+	s.Draw.Until = s.Draw.From + 10*time.Second
+	for seed := range uint64(100) {
+		for _, step := range s.Drawn(seed).Plan {
+			require.Contains(t, []run.Kind{run.KindBridge, run.KindHeal}, step.Fault.Kind)
+			require.GreaterOrEqual(t, step.At, s.Draw.From)
+			require.LessOrEqual(t, step.At, s.Draw.Until)
+		}
+	}
 }
 
 func TestDrawSaysWhatIsWrong(t *testing.T) {

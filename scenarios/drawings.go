@@ -40,13 +40,7 @@ var drawings = []drawing{
 		if a.IntN(2) == 0 {
 			slices.Reverse(cut.Sides)
 		}
-		if a.IntN(3) == 0 {
-			cut = Rejecting(cut)
-		}
-		if a.IntN(3) == 0 {
-			cut = Flapping(cut, time.Duration(1+a.IntN(4))*time.Second)
-		}
-		return cut
+		return inAnyManner(a.Rand, cut, 4*time.Second)
 	}},
 	{run.KindCloggedLink, "cut", func(a aim) Fault { return CloggedLink(a.sides()) }},
 	{run.KindZone, "cut", nil},
@@ -111,6 +105,7 @@ var drawings = []drawing{
 	{run.KindBitRot, corruption, func(a aim) Fault { return BitRot(a.numbered(), pick.One(a.Rand, 1, 4, 32)) }},
 
 	{run.KindBridge, "", nil},
+	{run.KindMajorityRing, "", func(aim) Fault { return MajorityRing() }},
 	{run.KindPreempt, "", nil}, // searches and hunts use Preempting instead
 }
 
@@ -175,6 +170,36 @@ func Swarm(random *rand.Rand, allowed func(run.Kind) bool) (swarm []run.Kind) {
 		}
 	}
 	return swarm
+}
+
+// DrawPartialPartition generates a cut that leaves the nodes without clear sides: one link, one direction of a link, a
+// bridge or a ring. It may flap or reject. role is the bridge, or one end of the link.
+//
+// The result is false if the cluster is too small for that, or none of the kinds partition, cut, bridge and
+// majority-ring is allowed.
+func DrawPartialPartition(random *rand.Rand, nodes int, role Role, allowed func(run.Kind) bool) (Fault, bool) {
+	shapes := slices.DeleteFunc([]Fault{
+		Partition(Side(role), Side(Any)),
+		pick.One(random, Cut(role, Any), Cut(Any, role)),
+		Bridge(role),
+		MajorityRing(),
+	}, func(f Fault) bool { return !allowed(f.Kind) || nodes < max(3, f.Kind.Fault().Nodes) })
+	if len(shapes) == 0 {
+		return Fault{}, false
+	}
+	// With the longer periods, nodes declare a peer down before its link returns.
+	return inAnyManner(random, pick.One(random, shapes...), 20*time.Second), true
+}
+
+// inAnyManner makes a third of the cuts reject, and independently a third flap, with a period of whole seconds.
+func inAnyManner(random *rand.Rand, cut Fault, longestPeriod time.Duration) Fault {
+	if random.IntN(3) == 0 {
+		cut = Rejecting(cut)
+	}
+	if random.IntN(3) == 0 {
+		cut = Flapping(cut, time.Duration(1+random.IntN(int(longestPeriod/time.Second)))*time.Second)
+	}
+	return cut
 }
 
 // aim is what the drawing of one fault depends on.

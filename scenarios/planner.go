@@ -225,6 +225,8 @@ func (p *Planner) inject(at time.Duration, kind run.Kind, role Role) bool {
 	switch {
 	case !drawable:
 		return false
+	case kind == run.KindMajorityRing && p.Nodes < kind.Fault().Nodes:
+		return false // every node would be the neighbour of all others
 	case kind == run.KindTerminate && (at+p.parameters().grace > p.Until || p.hungFor() > 0):
 		return false // it could not shut down in time
 	case changes(step) && (slices.ContainsFunc(p.open, mayExit) || slices.ContainsFunc(p.Plan, changes)):

@@ -31,7 +31,7 @@ func TestSeedsKeepTheirPlans(t *testing.T) {
 	anything, err := Find("anything-goes")
 	require.NoError(t, err)
 	for want, plan := range map[string]func(uint64) Plan{
-		"9a8e44e45237e324": func(seed uint64) Plan {
+		"2668c45113252871": func(seed uint64) Plan {
 			plan := anything.Drawn(seed).Plan
 			for i := range plan {
 				plan[i].Fault.Optional = false // not drawn, and it does not change the run
