@@ -70,8 +70,12 @@ func (g *Generator) Next(number int, random *rand.Rand) Case {
 		return g.space.drawApplications(number, random)
 	}
 	s := g.search()
-	if turn, special := s.turnOf(number); special {
+	turn, special := s.turnOf(number)
+	if special {
 		return s.special(turn, random)
+	}
+	if s.isPartial(turn) {
+		return s.specialNamed(partialCase, random)
 	}
 	return g.Draw(random)
 }

@@ -41,7 +41,11 @@ func TestVariationsAroundAMomentAreValid(t *testing.T) {
 func TestAGeneratorDrawsEachSpecialCase(t *testing.T) {
 	g, random := Generator{roles: []scenarios.Role{scenarios.Any}}, rand.New(rand.NewPCG(1, 1))
 	for number, kind := range specials {
-		require.Empty(t, g.Next(number*2, random).Special)
+		if between := g.Next(number*2, random); number%varyEvery == partialRound {
+			require.Equal(t, partialCase, between.Special)
+		} else {
+			require.Empty(t, between.Special)
+		}
 		c := g.Next(number*2+1, random)
 		require.Equal(t, kind.name, c.Special)
 		require.NoError(t, g.Around(c, c.Until, random).Scenario.Validate())

@@ -125,7 +125,7 @@ const longCut = 12 * time.Second
 func (c *Case) withResetsAfterLongCuts(plan scenarios.Plan) (with scenarios.Plan) {
 	for i, step := range plan {
 		isLong := func(s scenarios.Step) bool {
-			return scenarios.ClassOf(s.Fault.Kind) == "cut" && step.At-s.At >= longCut
+			return classOf(s.Fault.Kind) == "cut" && step.At-s.At >= longCut
 		}
 		endsLongCut := step.Fault.Kind == run.KindHeal && slices.ContainsFunc(plan[:i].InForce(), isLong)
 		if endsLongCut && !followsReset(plan, i) {

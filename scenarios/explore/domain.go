@@ -78,8 +78,8 @@ func (c *Case) validate() error {
 	case c.Until <= c.from() || c.Until >= min(s.Lasts, latest):
 		return fmt.Errorf("faults end at %v, but must end after %v, within the run and before %v",
 			c.Until, c.from(), latest)
-	case s.Cluster.Nodes < 1 || s.Cluster.Nodes > 5:
-		return fmt.Errorf("nodes must be 1 to 5, got %d", s.Cluster.Nodes)
+	case s.Cluster.Nodes < 1 || s.Cluster.Nodes > maxNodes:
+		return fmt.Errorf("nodes must be 1 to %d, got %d", maxNodes, s.Cluster.Nodes)
 	case s.Load.ObserveInterval <= 0 && !c.Fuzz || s.Load.Stop <= s.Load.WarmUp:
 		return errors.New("the load must have observers and a stop time")
 	}

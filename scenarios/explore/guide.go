@@ -31,6 +31,8 @@ const (
 	// Their numbers are even, because races may take all odd ones.
 	varyEvery                          = 12
 	varyRound, surveyRound, callsRound = 6, 4, 2
+	// Another has a partial partition. It comes early, so that a short search has one.
+	partialRound = 3
 )
 
 // next plans the round with the given number. The result depends only on the options and the corpus.
@@ -41,6 +43,9 @@ func (s *Search) next(number int, random *rand.Rand) round {
 	turn, special := s.turnOf(number)
 	if special {
 		return round{trunk: s.special(turn, random)}
+	}
+	if s.isPartial(turn) {
+		return round{trunk: s.specialNamed(partialCase, random)}
 	}
 	return s.ordinary(turn, random)
 }

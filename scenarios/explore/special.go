@@ -42,8 +42,8 @@ var specials = []specialKind{
 	{"drift", ofSpace(Space.drawDrift)},
 }
 
-// fittedSpecials are the kinds that only a registry has. They fit their cases themselves, because their plans depend
-// on the result.
+// fittedSpecials fit their cases themselves, because their plans depend on the result. Only a registry has them,
+// except for the partial partition.
 var fittedSpecials = []specialKind{
 	{"store", (*Search).storeWithFaults},
 	{"store burst", (*Search).drawStoreBurst},
@@ -54,6 +54,7 @@ var fittedSpecials = []specialKind{
 	{"lease timer", drawTimed(timedMix, lease)},
 	{"election timer", drawTimed(timedMix, election, election, elections)},
 	{"retention timer", (*Search).drawRetention},
+	{partialCase, (*Search).drawPartial},
 }
 
 // registrySpecials names the kinds that a Space.Registry gets, in their order. The others need Nacos's API, except

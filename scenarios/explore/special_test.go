@@ -27,6 +27,7 @@ func TestSpecialRoundsTakeTurns(t *testing.T) {
 		"backlog":     func(c *Case) bool { return c.rate() >= 40 && c.load().Stop < c.Until },
 		"drift":       func(c *Case) bool { return c.Scenario.Plan[1].At-c.Scenario.Plan[0].At > 100*time.Second },
 		"crowd":       func(c *Case) bool { return c.load().EphemeralClients > 256 },
+		partialCase:   func(c *Case) bool { return c.Single && c.foreground()[0].Fault.Kind.Cuts() },
 		"wear": func(c *Case) bool {
 			return c.hasVisitors() && !slices.Contains(c.Scenario.Plan.Kinds(), run.KindRestart)
 		},
@@ -59,11 +60,11 @@ func TestSpecialRoundsTakeTurns(t *testing.T) {
 	require.Equal(t, all, kindsOf(Space{}))
 	delete(all, "runbook")
 	require.Equal(t, all, kindsOf(Space{lacks: []string{membersFlag}}))
-	require.Empty(t, kindsOf(Space{AsNacos: true}))
+	require.Equal(t, map[string]int{partialCase: 6}, kindsOf(Space{AsNacos: true}))
 }
 
 func TestMixesNameUsages(t *testing.T) {
-	for _, m := range []mix{checkup, wholeAPI, light, contest, split, backlog, worn, crashLoop, crowd} {
+	for _, m := range []mix{checkup, wholeAPI, light, contest, split, backlog, worn, crashLoop, crowd, partialMix} {
 		for name := range m.percents {
 			require.True(t, slices.ContainsFunc(usages, func(u usage) bool { return u.name == name }), name)
 		}

@@ -103,7 +103,7 @@ func (c *Case) sizeOf(plan scenarios.Plan) (size faultSize) {
 				length = max(0, length-c.Scenario.Bounds.OrDefaults().RemovedAfter)
 			}
 			size.early += time.Duration(math.Abs(fault.Drift) / 1e6 * float64(length))
-		case scenarios.ClassOf(kind) == "cut":
+		case classOf(kind) == "cut":
 			size.cut += length
 		case kind == run.KindSlowDisk && fault.Delay > slowestDisk:
 			size.hang = max(size.hang, length+fault.Delay)

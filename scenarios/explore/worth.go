@@ -65,7 +65,7 @@ func failovers(c Case) (count int) {
 }
 
 // silences reports whether a kind of fault makes a running node unreachable.
-func silences(kind run.Kind) bool { return scenarios.ClassOf(kind) == "cut" || kind == run.KindPause }
+func silences(kind run.Kind) bool { return classOf(kind) == "cut" || kind == run.KindPause }
 
 func targetsLeader(fault scenarios.Fault) bool {
 	return slices.Contains(slices.Concat(fault.On, slices.Concat(fault.Sides...)), scenarios.Leader)
@@ -77,7 +77,7 @@ func traitsOf(c Case) (traits []string) {
 	plan, recoveries := c.foreground(), map[string]bool{}
 	add := func(words ...any) { traits = append(traits, fmt.Sprintln(words...)) }
 	for i, step := range plan {
-		fault, class := step.Fault, scenarios.ClassOf(step.Fault.Kind)
+		fault, class := step.Fault, classOf(step.Fault.Kind)
 		if class == "" {
 			continue
 		}
@@ -100,7 +100,7 @@ func traitsOf(c Case) (traits []string) {
 		}
 		add(class, leader, len(fault.On) > 1, length)
 		for _, other := range plan[:i].InForce() {
-			add(class, leader, "during", scenarios.ClassOf(other.Fault.Kind))
+			add(class, leader, "during", classOf(other.Fault.Kind))
 		}
 	}
 	for _, usage := range c.uses() {
