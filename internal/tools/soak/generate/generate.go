@@ -1,8 +1,8 @@
 // Package generate writes random scenario files, as users who follow the manual might. A correct node must pass them.
 //
 // Its ranges and expectations come from docs/reference/fields.md, docs/reference/faults.md and
-// docs/reference/properties.md. It shares no code with the draws of the search, and knows nothing of how the checkers
-// decide, so that it can test both.
+// docs/reference/properties.md. It shares only the shapes of partial partitions with the draws of the search, and knows
+// nothing of how the checkers decide, so that it can test both.
 package generate
 
 import (
@@ -16,7 +16,10 @@ import (
 )
 
 // File returns the YAML text of a scenario. It depends only on the seed and the number.
-func File(seed uint64, number int) string {
+func File(seed uint64, number int) string { return draw(seed, number).YAML() }
+
+// draw returns the scenario of a file.
+func draw(seed uint64, number int) *draft {
 	d := &draft{dice: dice{rand.New(rand.NewPCG(seed, uint64(number)))}}
 	d.Name, d.Claim = Name(seed, number), "A correct registry keeps its promises."
 	d.Source = fmt.Sprintf("Generated as scenario %d of seed %d.", number, seed)
@@ -30,13 +33,15 @@ func File(seed uint64, number int) string {
 	d.drawCluster()
 	d.drawClients()
 	d.assumeDefaults()
-	d.drawPlan()
+	if !d.drawPartialPartition(dice{rand.New(rand.NewPCG(^uint64(number), seed<<32))}) {
+		d.drawPlan()
+	}
 	d.drawSchedule()
 	d.expect()
 	d.drawChoices(dice{rand.New(rand.NewPCG(^seed, uint64(number)))})
 	d.addRollCalls()
 	d.omit()
-	return d.YAML()
+	return d
 }
 
 // Name returns the name of the scenario that File generates. Give it to the file too, whose text may omit it.

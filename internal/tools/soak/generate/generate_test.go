@@ -16,6 +16,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"muster/internal/testing/slow"
+	"muster/model"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -57,6 +58,38 @@ func TestFilesAreValid(t *testing.T) {
 		require.NoError(t, os.WriteFile(path, []byte(text), 0o600))
 		_, err := scenarios.ReadFile(path)
 		require.NoError(t, err, text)
+	}
+}
+
+func TestFilesHoldEveryShapeOfPartialPartition(t *testing.T) {
+	slow.Long(t)
+	const held = 43 * time.Second // the bound and a roll call
+	seen := map[string]bool{}
+	for number := range 30_000 {
+		d := draw(1, number)
+		if len(d.Plan) != 2 || d.Plan[1].At-d.Plan[0].At < held {
+			continue
+		}
+		cut := d.Plan[0].Fault
+		ends := slices.Concat(cut.Sides...)
+		if len(ends) > 2 || slices.Contains(ends, scenarios.Others) || slices.Contains(ends, scenarios.Clients) {
+			continue
+		}
+		seen[fmt.Sprintln(cut.Kind, "flaps", cut.Period > 0, "rejects", cut.Rejects)] = true
+		seen[fmt.Sprintln(cut.Kind, "nodes", d.Cluster.Nodes)] = true
+		seen[fmt.Sprintln(cut.Kind, "gRPC", d.Load.Protocol == model.GRPC)] = true
+	}
+	for kind, fewestNodes := range map[run.Kind]int{
+		run.KindPartition: 3, run.KindCut: 3, run.KindBridge: 3, run.KindMajorityRing: 4,
+	} {
+		for nodes := fewestNodes; nodes <= 7; nodes++ {
+			require.Contains(t, seen, fmt.Sprintln(kind, "nodes", nodes))
+		}
+		for _, is := range []bool{false, true} {
+			require.Contains(t, seen, fmt.Sprintln(kind, "gRPC", is))
+			require.Contains(t, seen, fmt.Sprintln(kind, "flaps", is, "rejects", false))
+			require.Contains(t, seen, fmt.Sprintln(kind, "flaps", is, "rejects", true))
+		}
 	}
 }
 

@@ -95,6 +95,23 @@ func (d *draft) drawPlan() {
 	d.order(began)
 }
 
+// drawPartialPartition gives some files a partial partition as their only fault, and reports whether it did. The fault
+// lasts for its bound and a roll call, which those of drawPlan seldom do. It has dice of its own.
+func (d *draft) drawPartialPartition(own dice) bool {
+	if !own.chance(0.08) {
+		return false
+	}
+	role := pick(own, scenarios.Any, scenarios.Leader, scenarios.Follower)
+	cut, possible := scenarios.DrawPartialPartition(own.random, d.Cluster.Nodes, role, run.Kind.Cuts)
+	if !possible {
+		return false
+	}
+	d.lastFault = max(d.Load.WarmUp, 6*time.Second) + own.duration(2*time.Second, 12*time.Second)
+	d.lastStep = d.lastFault + own.duration(55*time.Second, 75*time.Second)
+	d.Plan = scenarios.Plan{scenarios.At(d.lastFault, cut), scenarios.At(d.lastStep, scenarios.Heal())}
+	return true
+}
+
 // note records the consequences of an episode.
 func (d *draft) note(e episode, lasts time.Duration) {
 	d.changesVoter = d.changesVoter || e.changesVoter
