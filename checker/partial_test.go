@@ -50,6 +50,8 @@ func TestAvailabilityUnderAPartialPartition(t *testing.T) {
 		{"the leader steps down", stepsDown(persistent()).recovers("n3", write, 61, 71).promising(), Violated, "at n3"},
 		{"a node lacks the leader", persistent().recovers("n2", write, 50, 60).promising(), Holds,
 			"not judged: 11 persistent writes failed at n2 over 10 s"},
+		{"its updates fail", ephemeral().failsEach("n2", model.Update, 50, 60).promising(), Holds,
+			"not judged: 11 updates failed at n2"},
 		{"a system promises less", ephemeral().recovers("n2", write, 50, 150).recovers("n3", write, 60, 70), Holds,
 			"not judged: 112 ephemeral writes failed at n2 and n3 over 100 s"},
 		{"and flaps by steps", bySteps().recovers("n2", write, 50, 150), Holds, "not judged: 101 ephemeral writes"},

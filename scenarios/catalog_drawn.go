@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"slices"
 	"time"
 
 	"muster/model/run"
@@ -14,6 +15,8 @@ func drawnScenarios() []Scenario {
 		run.KindLongTail, run.KindLossyLink, run.KindPartition, run.KindPause, run.KindReset, run.KindSlowDisk,
 		run.KindSlowLink,
 	}}
+	withRings := *anything // a ring needs four nodes
+	withRings.Kinds = append(slices.Clone(anything.Kinds), run.KindMajorityRing)
 	return []Scenario{
 		{
 			Name: "anything-goes",
@@ -30,7 +33,7 @@ func drawnScenarios() []Scenario {
 				"all recover afterwards.",
 			Source:  "Like anything-goes, with a cluster that keeps its majority when two nodes are down.",
 			Cluster: Nodes(5),
-			Draw:    anything,
+			Draw:    &withRings,
 			Bounds:  tightBounds,
 		},
 	}

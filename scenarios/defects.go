@@ -147,9 +147,9 @@ func Defects() []Defect {
 		},
 		{
 			"membership/silentPeerNeverDown",
-			"only a refused connection marks a peer down, so requests for a dead host's instances keep failing",
+			"only a refused connection marks a peer down, so nobody expires the instances that a dead host checked",
 			"failure detectors that are tested by killing a process, which leaves its kernel to refuse connections",
-			"two-survivors: available",
+			"two-survivors: expiry",
 		},
 		{
 			"node/servesBeforeCatchUp", "a restarted node answers with empty lists while it catches up",

@@ -39,7 +39,7 @@ var defective = []struct {
 	{"distro/changeFromAnyone", "long-isolation", healedWhileUnhealthy, []checker.Property{checker.Kept}},
 	{"distro/snapshotOverNative", "long-isolation", restartedInTheCut, []checker.Property{checker.NoGhost}},
 	{"distro/ageByWallClock", "standing-skew", nil, []checker.Property{checker.Converged, checker.NoGhost}},
-	{"membership/silentPeerNeverDown", "two-survivors", nil, []checker.Property{checker.Available}},
+	{"membership/silentPeerNeverDown", "two-survivors", nil, []checker.Property{checker.Expiry}},
 	{"openapi/refusesForwarded", "one-way-cut", nil, []checker.Property{checker.Available}},
 	{"openapi/refusesForwarded", "bridge", nil, []checker.Property{checker.Available}},
 	{"openapi/refusesForwarded", "majority-ring", nil, []checker.Property{checker.Available}},

@@ -46,7 +46,7 @@ var harms = map[string]harm{
 		"liveness/neverExpire", "liveness/beatWrongInstance", "distro/removalIgnored", "distro/snapshotOverNative",
 		"distro/skipSync", "distro/ageByWallClock", "rpc/neverSuspect", "connected/redoUnwanted",
 		"registry/copiesAsNative", "registry/keepsOldConnections", "probe/neverProbe", "probe/acrossNamespaces",
-		"distro/oneQueue",
+		"distro/oneQueue", "membership/silentPeerNeverDown",
 	}},
 	"a subscriber misses a change": {nil, []string{
 		"connected/newestByClock", "connected/neverRedo", "registry/changeDuringPush", "registry/unsubscribeAll",
@@ -55,7 +55,7 @@ var harms = map[string]harm{
 	"a list has foreign instances": {
 		[]checker.Symptom{verdict.WrongData, verdict.OtherSymptom}, []string{"registry/pushAcrossNamespaces"},
 	},
-	"requests fail": {[]checker.Symptom{verdict.Outage}, []string{"membership/silentPeerNeverDown"}},
+	"requests fail": {[]checker.Symptom{verdict.Outage}, []string{"openapi/refusesForwarded"}},
 }
 
 // otherHarms returns the harms that a defect does and a known one does not.

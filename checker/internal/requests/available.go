@@ -29,7 +29,7 @@ import (
 //	                                   |<- Sync ->|           violated
 //
 // It sees only the requests that clients make; witness.go says what their absence means. Updates and writes of
-// services may be refused for good reasons, and do not count.
+// services may be refused for good reasons, and are not judged.
 func Available(_ context.Context, in history.Input) verdict.Verdict {
 	result := verdict.Verdict{Property: verdict.Available, Guarantee: fmt.Sprintf(
 		"No node fails all requests of one kind, or all for one ephemeral instance, for %s. A node must serve local "+
@@ -178,6 +178,7 @@ type failures struct {
 func (f *failures) add(o *model.Operation) {
 	all, took := seriesOf(o), facts.Span{From: o.Invoked.T, To: max(o.Invoked.T, o.Completed.T)}
 	if len(all) == 0 {
+		f.noteFailedUpdate(o, took)
 		return
 	}
 	if rightlyRefused(f.Groups, o) {

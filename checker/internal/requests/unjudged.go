@@ -23,6 +23,14 @@ type unjudged struct {
 	periods []facts.Span
 }
 
+// noteFailedUpdate counts an operation if it is an update that a node has failed, and not refused as invalid.
+func (f *failures) noteFailedUpdate(o *model.Operation, took facts.Span) {
+	if o.Invoked.Call == model.Update && o.Completed.Phase != model.OK && o.Completed.Status/100 != 4 {
+		f.failedCalls++
+		f.noteUnjudged(o, took)
+	}
+}
+
 // noteUnjudged adds a failed operation that was not owed an answer, unless the design or a bound explains that.
 func (f *failures) noteUnjudged(o *model.Operation, took facts.Span) {
 	node, known := f.Numbers[history.NodeOf(o)]
@@ -32,7 +40,8 @@ func (f *failures) noteUnjudged(o *model.Operation, took facts.Span) {
 	}
 	lately := facts.Span{From: f.Earliest(took.From, f.Bounds.Detect), To: took.To}
 	neverStable := f.Always(lately, func(e *reach.Epoch) bool { return !e.Stable.Has(node) })
-	outlastsBound := neverStable && !history.NeedsLeader(o)
+	mayNeedMajority := history.NeedsLeader(o) || o.Invoked.Call == model.Update
+	outlastsBound := neverStable && !mayNeedMajority
 	if !outlastsBound && !f.InNoGroup(node, took) {
 		return
 	}

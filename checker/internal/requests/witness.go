@@ -70,13 +70,15 @@ func newWitnesses(in history.Input) (w witnesses) {
 	return w
 }
 
-// useOf names the kind of a call that belongs to a series.
+// useOf names the kind of an update, or of a call that belongs to a series.
 func useOf(o *model.Operation) string {
 	r := &o.Invoked
 	writes := r.Call == model.Register || r.Call == model.Deregister
 	switch {
 	case r.Call == model.Heartbeat:
 		return "heartbeats"
+	case r.Call == model.Update:
+		return "updates"
 	case writes && r.Ephemeral:
 		return "ephemeral writes"
 	case writes:
