@@ -28,7 +28,8 @@ func TestModuleRoot(t *testing.T) {
 	require.NoError(t, os.WriteFile(filepath.Join(root, "go.mod"),
 		[]byte("// A comment.\nmodule "+gocommand.OwnModule()+"\n\ngo 1.26\n"), 0o666))
 	require.NoError(t,
-		os.WriteFile(filepath.Join(root, "cmd", "go.mod"), []byte("module "+gocommand.OwnModule()+"/elsewhere\n"), 0o666))
+		os.WriteFile(filepath.Join(root, "cmd", "go.mod"),
+			[]byte("module "+gocommand.OwnModule()+"/elsewhere\n"), 0o666))
 	found, err := ModuleRoot(deep)
 	require.NoError(t, err)
 	require.Equal(t, root, found, "another module's go.mod on the way is passed by")

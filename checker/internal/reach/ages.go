@@ -78,7 +78,8 @@ func newAges(c *cluster, p Pace, elections, proposals []run.NodeEvent) *ages {
 		cluster: c, Pace: p, elections: elections, leader: -1, seen: make([]linkAge, len(c.links)),
 		starts: make([]int, c.machines), diskFaulty: make([]lastTime, len(c.nodes)),
 		scrambledAt: lastTime{ended: LongAgo}, voters: c.members, joined: make([]time.Duration, len(c.nodes)),
-		previous: Epoch{Members: c.members}, proposals: proposals, trouble: linkTrouble{lastTime: lastTime{ended: LongAgo}},
+		previous: Epoch{Members: c.members}, proposals: proposals,
+		trouble: linkTrouble{lastTime: lastTime{ended: LongAgo}},
 	}
 	for x := range c.machines {
 		for y := x; y < c.machines; y++ {

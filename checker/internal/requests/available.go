@@ -38,8 +38,8 @@ func Available(_ context.Context, in history.Input) verdict.Verdict {
 		words.Bound(in.Bounds.Sync), words.Bound(in.Bounds.Detect), words.Bound(in.Bounds.Elect),
 		words.Bound(in.Bounds.Converge))}
 	if in.Traits().AnyNodeServes {
-		result.Guarantee += fmt.Sprintf(" If links fail in any other way, every node must serve ephemeral writes after "+
-			"%s, and a leader that reaches a majority must keep serving.", words.Bound(in.Bounds.Detect))
+		result.Guarantee += fmt.Sprintf(" If links fail in any other way, every node must serve ephemeral writes "+
+			"after %s, and a leader that reaches a majority must keep serving.", words.Bound(in.Bounds.Detect))
 	}
 	times, members := reach.TimesOf(in), reach.Survivors(in)
 	f := failures{
@@ -98,8 +98,8 @@ func Available(_ context.Context, in history.Input) verdict.Verdict {
 	case ending.Exists() && f.coverage.Judged == 0:
 		result = conclude.UndecidedBy(result, ending)
 	case f.failedCalls > 0:
-		result = conclude.Without(conclude.Holds(result, "%s failed, but no node kept failing those that it had to serve",
-			words.Counted(f.failedCalls, "call")), ending)
+		result = conclude.Without(conclude.Holds(result,
+			"%s failed, but no node kept failing those that it had to serve", words.Counted(f.failedCalls, "call")), ending)
 	case ending.Exists():
 		result = conclude.Without(conclude.Holds(result, "the nodes served their clients while they had to"), ending)
 	case len(members) == 1:

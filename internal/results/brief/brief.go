@@ -60,7 +60,8 @@ const (
 // Note is a short statement. Its reason is left out if space is short.
 type Note struct {
 	Label, Text, Why string
-	// IsResult is set for a figure that the user has asked for, or must not miss. It is never joined with other kinds of note.
+	// IsResult is set for a figure that the user has asked for, or must not miss. It is never joined with other
+	// kinds of note.
 	IsResult bool
 }
 
