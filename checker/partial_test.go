@@ -38,6 +38,13 @@ func TestAvailabilityUnderAPartialPartition(t *testing.T) {
 	stepsDown := func(s *sketch) *sketch {
 		return s.logs(60, "n1", run.EventRaftState, map[string]any{"state": "follower"})
 	}
+	takesTurns := func(s *sketch) *sketch {
+		for turn := range 18 {
+			s.logs(25+8*float64(turn), []string{"n2", "n1"}[turn%2], run.EventRaftState,
+				map[string]any{"state": "leader"})
+		}
+		return s
+	}
 	checkExamples(t, Available, []example{
 		{"nothing fails", ephemeral().promising(), Holds, "all 3 nodes served their clients"},
 		{"an end refuses", ephemeral().recovers("n2", write, 50, 60).promising(), Violated, "at n2"},
@@ -48,6 +55,10 @@ func TestAvailabilityUnderAPartialPartition(t *testing.T) {
 		{"it flaps by steps", bySteps().recovers("n2", write, 50, 60).promising(), Violated, "at n2"},
 		{"the leader's follower refuses", persistent().recovers("n3", write, 21, 31).promising(), Violated, "at n3"},
 		{"the leader steps down", stepsDown(persistent()).recovers("n3", write, 61, 71).promising(), Violated, "at n3"},
+		{"the ends lead in turn", takesTurns(persistent()).recovers("n3", write, 61, 71).promising(),
+			Violated, "at n3"},
+		{"writes of services fail", ephemeral().failsEach("n2", model.CreateService, 50, 60).promising(), Holds,
+			"not judged: 11 other calls failed at n2"},
 		{"a node lacks the leader", persistent().recovers("n2", write, 50, 60).promising(), Holds,
 			"not judged: 11 persistent writes failed at n2 over 10 s"},
 		{"its updates fail", ephemeral().failsEach("n2", model.Update, 50, 60).promising(), Holds,

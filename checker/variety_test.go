@@ -75,8 +75,8 @@ func TestATransferOfTheLeadershipExcusesOnlyItsElection(t *testing.T) {
 			recovers("n2", model.Register, 30, to)
 	}
 	checkExamples(t, Available, []example{
-		{"briefly", failsUntil(36), Holds, "7 calls failed"},
-		{"amid transfers", failsUntil(44).failsEach("n1", model.TransferLeader, 35, 90), Holds, "15 calls failed"},
+		{"briefly", failsUntil(36), Holds, "12 calls failed"},
+		{"amid transfers", failsUntil(44).failsEach("n1", model.TransferLeader, 35, 90), Holds, "76 calls failed"},
 		{"for longer than an election", failsUntil(60).failsEach("n1", model.TransferLeader, 35, 90), Violated,
 			"no register request succeeded"},
 		{"for long", failsUntil(44), Violated, "no register request succeeded"},

@@ -21,7 +21,13 @@ import (
 )
 
 // The links fail from linksFailAt to linksHealAt. That leaves time for the bound, a roll call and an expiry.
-const linksFailAt, linksHealAt = 20 * time.Second, 92 * time.Second
+const (
+	linksFailAt = 20 * time.Second
+	linksHealAt = 105 * time.Second
+)
+
+// expiresWithin allows for a lease, a takeover and two checks. No checker requires an expiry while a link flaps.
+const expiresWithin = 55 * time.Second
 
 // graphsOfThree returns each set of cut directions between three nodes, up to a renaming of the nodes.
 func graphsOfThree() (graphs [][][2]int) {
@@ -64,7 +70,7 @@ func withFailingLinks(t *testing.T, nodes int, protocol model.Protocol, faults .
 	return read[0]
 }
 
-// requireAvailable runs a scenario. Besides its verdicts, it reads the calls of Distro and the elections in the run
+// requireAvailable runs a scenario. Besides its verdicts, it reads the calls of Distro, the expiries and the elections
 // itself. isTight is set if the leader keeps a majority, and no node is more than two working links from another.
 // Otherwise there may be an election, and a node may ask the client of an instance that it lacks to register again.
 func requireAvailable(t *testing.T, s scenarios.Scenario, seed uint64, isTight bool) {
@@ -78,8 +84,17 @@ func requireAvailable(t *testing.T, s scenarios.Scenario, seed uint64, isTight b
 	in, _, err := checker.ReadInput(folder)
 	require.NoError(t, err)
 	served := map[string]bool{}
+	silentSince := map[string]time.Duration{} // by address
 	for _, o := range in.History.Operations() {
 		call := o.Invoked
+		if strings.HasPrefix(call.Client, "roll-call-silent") && call.Call == model.Register {
+			silentSince[call.Instance.IP] = o.Completed.T
+		}
+		for _, listed := range o.Completed.Instances {
+			since, isSilent := silentSince[listed.IP]
+			require.False(t, isSilent && call.T > since+expiresWithin && call.T < linksHealAt,
+				"%s still lists %s at %s", o.Completed.Node, listed.IP, call.T)
+		}
 		isWrite := slices.Contains([]model.Call{model.Register, model.Heartbeat, model.Deregister}, call.Call)
 		duringFault := linksFailAt <= call.T && o.Completed.T <= linksHealAt
 		if !isWrite || !call.Ephemeral || !duringFault || o.Completed.Error == model.ClosedConnection {
@@ -91,6 +106,7 @@ func requireAvailable(t *testing.T, s scenarios.Scenario, seed uint64, isTight b
 		served[o.Completed.Node] = true
 	}
 	require.Len(t, served, s.Cluster.Nodes, "every node has served")
+	require.NotEmpty(t, silentSince)
 	for _, e := range in.Events {
 		isElection := e.Name == run.EventRaftState && e.Text("state") == "leader"
 		require.False(t, isTight && isElection && e.T > linksFailAt, "%s was elected at %s", e.Machine, e.T)

@@ -20,6 +20,9 @@
 // in stock. That needs an instance that never expires, a member of an older release, or a node whose list of recent
 // deregistrations (3 minutes) has overflowed.
 //
+// While links fail, a full heartbeat can reach a node before the registration does. It then counts as a later
+// registration, with the heartbeat's values.
+//
 // A node that takes over a client which it never knew drops that client if the node is full, or if one of the client's
 // instances would never expire.
 //

@@ -61,8 +61,8 @@ func Node(program Program) Description {
 
 // isOwnNode reports whether a folder holds the main package of muster's node, in any copy of muster's module.
 func isOwnNode(folder string) bool {
-	root, found := strings.CutSuffix(filepath.ToSlash(filepath.Clean(folder)), "cmd/registry")
-	if !found {
+	root := filepath.Join(folder, "..", "..")
+	if filepath.Clean(folder) != filepath.Join(root, "cmd", "registry") {
 		return false
 	}
 	isOwn, _ := gocommand.IsOwnModule(root) // the build reports a go.mod that cannot be read

@@ -36,8 +36,14 @@ func TraitsOf(facts registries.Facts) *run.Traits {
 // Recorded returns what a run records of the system for the checkers. asNacos is set if its scenario asks muster's node
 // to imitate Nacos.
 func (d Description) Recorded(asNacos bool) (*run.Weaknesses, *run.Traits) {
-	if !asNacos || !d.Server.Is(AnyNode) {
+	if !d.Server.Is(AnyNode) {
 		return d.Weaknesses, d.Traits
+	}
+	if !asNacos {
+		traits := *d.Traits
+		becomesOther := d.Server.Next != nil && !isOwnNode(d.Server.Next.Program.Package)
+		traits.AnyNodeServes = traits.AnyNodeServes && !becomesOther
+		return d.Weaknesses, &traits
 	}
 	imitated := Registry(nacos.Registry{}, "")
 	imitated.Traits.KeepsOverrides = true // it is still muster's node

@@ -51,7 +51,8 @@ func TestChangesGoAroundABrokenLink(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				cluster, instance := c.start(t), owned("a:1", 1)
+				cluster := c.start(t)
+				instance := owned("a:1", 1)
 				cluster.cutBoth("a:1", "b:2", true)
 				time.Sleep(c.after)
 				cluster.register("a:1", instance)
@@ -99,7 +100,8 @@ func TestInstancesLiveAndDieUnderABrokenLink(t *testing.T) {
 				c.checkHeartbeats()
 				c.cutBoth("a:1", "b:2", true)
 				time.Sleep(30 * time.Second)
-				instances, hasOrphan := make([]registry.Published, 12), false
+				instances := make([]registry.Published, 12)
+				hasOrphan := false
 				for i := range instances {
 					instances[i] = owned(names[i%3], 1+i/3)
 					id := registry.ClientID(instances[i].IP, instances[i].Port, true)
@@ -163,23 +165,55 @@ func TestACopyDoesNotUndoACheckInADispute(t *testing.T) {
 	})
 }
 
-// A node takes a heartbeat before it has learned of a registration with other values.
+// Nodes take heartbeats before they have learned of a second registration, with other values.
 func TestAHeartbeatDoesNotUndoARegistration(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		c, instance := settled(t), owned("c:3", 1)
-		id := registry.ClientID(instance.IP, instance.Port, true)
-		c.register("c:3", instance)
-		time.Sleep(3 * time.Second)
-		instance.Weight = 7
-		c.register("a:1", instance)
-		time.Sleep(500 * time.Millisecond)
-		require.True(t, c.nodes["b:2"].registry.Beat(orders, id))
-		time.Sleep(4 * time.Second)
-		for _, name := range names {
-			p, _ := c.nodes[name].registry.Published(orders, id)
-			require.Equal(t, instance.Weight, p.Weight, name)
-		}
-	})
+	const ms = time.Millisecond
+	type heartbeat struct {
+		after time.Duration
+		at    string
+	}
+	shortLease := map[string]string{registry.DeleteTimeoutKey: "5000"}
+	for name, c := range map[string]struct {
+		// The first registration is at first, and the second follows after a gap, at a:1.
+		first      string
+		gap        time.Duration
+		metadata   map[string]string
+		cutsLink   bool
+		heartbeats []heartbeat
+	}{
+		"at a third node": {first: "c:3", gap: 3000 * ms, heartbeats: []heartbeat{{500 * ms, "b:2"}}},
+		"with a short lease": {
+			first: "c:3", gap: 2000 * ms, metadata: shortLease, heartbeats: []heartbeat{{500 * ms, "b:2"}},
+		},
+		"all within a second": {first: "c:3", gap: 500 * ms, heartbeats: []heartbeat{{300 * ms, "c:3"}}},
+		"behind a broken link": {
+			first: "b:2", gap: 3000 * ms, cutsLink: true,
+			heartbeats: []heartbeat{{1500 * ms, "c:3"}, {800 * ms, "b:2"}},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				cluster := settled(t)
+				instance := owned("b:2", 1)
+				instance.Metadata = c.metadata
+				id := registry.ClientID(instance.IP, instance.Port, true)
+				cluster.register(c.first, instance)
+				time.Sleep(c.gap)
+				cluster.cutBoth("a:1", "b:2", c.cutsLink)
+				instance.Weight = 7
+				cluster.register("a:1", instance)
+				for _, h := range c.heartbeats {
+					time.Sleep(h.after)
+					require.True(t, cluster.nodes[h.at].registry.Beat(orders, id))
+				}
+				time.Sleep(20 * time.Second)
+				for _, name := range names {
+					p, _ := cluster.nodes[name].registry.Published(orders, id)
+					require.Equal(t, instance.Weight, p.Weight, name)
+				}
+			})
+		})
+	}
 }
 
 func TestADetourIsRefusedWithoutALink(t *testing.T) {

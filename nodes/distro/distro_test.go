@@ -260,7 +260,7 @@ func TestDeadPeerHoldsUpNobody(t *testing.T) {
 func TestOneQueueHasADeadPeerHoldUpAll(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		enable(t, OneQueue)
-		c := newCluster(t, names...)
+		c := withoutDetours(t) // a detour that is refused at once would change the order in the queue
 		time.Sleep(6 * time.Second)
 		c.lose("b:2", true)
 		c.register("a:1", owned("a:1", 1))

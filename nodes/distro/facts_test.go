@@ -72,13 +72,19 @@ func settled(t *testing.T) *cluster {
 	return c
 }
 
-// settledWithoutDetours is like settled, with nodes that send nothing around a broken link, as in Nacos.
-func settledWithoutDetours(t *testing.T) *cluster {
+// withoutDetours starts three nodes that send nothing around a broken link, as in Nacos.
+func withoutDetours(t *testing.T) *cluster {
 	c := newCluster(t)
 	c.imitate = imitation.Set{imitation.TrustsOwnView}
 	for _, name := range names {
 		c.start(name)
 	}
+	return c
+}
+
+// settledWithoutDetours is like settled, with such nodes.
+func settledWithoutDetours(t *testing.T) *cluster {
+	c := withoutDetours(t)
 	time.Sleep(10 * time.Second)
 	synctest.Wait()
 	return c

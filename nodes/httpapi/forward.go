@@ -60,7 +60,9 @@ func (s *Server) forward(r *request, route route) (*relayed, *failure) {
 	if failed != nil {
 		return nil, failed
 	}
-	owner, away := s.away(r, tag)
+	persistent := route.direct != nil && route.direct(r)
+	repeatable := route.repeatable && !persistent
+	owner, away := s.away(r, tag, repeatable)
 	r.direct = s.goesDirectly(r, route)
 	if !away || r.direct {
 		return nil, nil
@@ -68,8 +70,7 @@ func (s *Server) forward(r *request, route route) (*relayed, *failure) {
 	if from, loop := r.fromPeer(); loop {
 		return nil, page(http.StatusBadRequest, redirectProblem+from)
 	}
-	persistent := route.direct != nil && route.direct(r)
-	answer, err := s.handOver(r, owner, route.repeatable && !persistent)
+	answer, err := s.handOver(r, owner, repeatable)
 	if err != nil {
 		return nil, page(http.StatusInternalServerError, "Server failed, caused: "+err.Error()+";")
 	}
@@ -82,7 +83,7 @@ func (s *Server) forward(r *request, route route) (*relayed, *failure) {
 // toOwner is like forward, for version 2. Nacos 2.5.1 does not forward there: a write at another node is never
 // synchronised and never expires (github.com/alibaba/nacos/issues/14992).
 func (s *Server) toOwner(r *request, ip string, port int) (*relayed, *failure) {
-	owner, away := s.away(r, registry.Tag(ip, port))
+	owner, away := s.away(r, registry.Tag(ip, port), true)
 	if !away || r.dialect != v2 || !r.routed || s.options.Registry.Imitates(imitation.VersionTwoStaysLocal) {
 		return nil, nil
 	}
@@ -100,15 +101,17 @@ func (s *Server) toOwner(r *request, ip string, port int) (*relayed, *failure) {
 const redirectProblem = "receive invalid redirect request from peer "
 
 // away returns the owner of a tag, and whether a request is that node's to serve. It is not if a peer has forwarded it
-// here with a deadline, if the nodes disagree on the owner, or if the owner has just failed to answer.
-func (s *Server) away(r *request, tag string) (owner string, away bool) {
+// here with a deadline, if the nodes disagree on the owner, or if it is repeatable and the owner has just failed to
+// answer.
+func (s *Server) away(r *request, tag string, repeatable bool) (owner string, away bool) {
 	state := s.options.Registry
 	owner = s.options.Owner(tag)
 	if owner == s.options.Self || !state.Switches().DistroEnabled {
 		return owner, false
 	}
 	hasDeadline := r.Header.Get(deadlineHeader) != ""
-	standsIn := hasDeadline || state.Disputed() || s.owners.failedLately(owner)
+	skipsOwner := repeatable && s.owners.failedLately(owner)
+	standsIn := hasDeadline || skipsOwner || state.Disputed()
 	return owner, !standsIn || state.Imitates(imitation.RefusesForwarded)
 }
 
@@ -185,8 +188,8 @@ func (s *Server) fetch(request *http.Request) (*relayed, error) {
 	if err != nil {
 		return nil, err
 	}
-	header := answer.Header
-	return &relayed{answer.StatusCode, header.Get("Content-Type"), body, header.Get(clockHeader)}, nil
+	media := answer.Header.Get("Content-Type")
+	return &relayed{status: answer.StatusCode, media: media, body: body, clock: answer.Header.Get(clockHeader)}, nil
 }
 
 // tag returns the routing key: the instance's address, or the service in Nacos 1.x.

@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"context"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -14,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/internal/testing/slow"
+	"muster/model"
 	"muster/nodes/imitation"
 	"muster/nodes/liveness"
 	"muster/nodes/registry"
@@ -126,6 +128,26 @@ func TestALateForwardedWriteHasNoEffect(t *testing.T) {
 	proxy.ServeHTTP(answer, late)
 	require.Equal(t, statusOutOfTime, answer.Code)
 	require.Empty(t, owner.Registry.EphemeralClients())
+}
+
+func TestAnOwnerThatStallsBeforeAWriteDropsIt(t *testing.T) {
+	slow.Long(t)
+	stalled, resumed := make(chan struct{}), make(chan struct{})
+	options := optionsFor("10.0.0.9:8848", registry.Nacos2, io.Discard)
+	options.CheckKind = func(context.Context, model.Service, bool) error {
+		close(stalled)
+		<-resumed
+		return nil
+	}
+	owner := httptest.NewServer(New(options))
+	n := nodeOwnedBy(t, owner.Listener.Addr().String(), registry.Options{})
+	status, body := n.ask(t, post, instancePath, oneInstance...)
+	<-stalled
+	time.Sleep(deadlineSlack)
+	close(resumed)
+	owner.Close() // it waits for the handler
+	require.Equal(t, http.StatusOK, status, body)
+	require.Empty(t, options.Registry.EphemeralClients())
 }
 
 func TestDeadlinesOfForwardedRequests(t *testing.T) {

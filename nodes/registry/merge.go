@@ -64,10 +64,12 @@ func (r *Registry) merge(later, earlier replica) []ServicePublished {
 		ended := func(d Deregistration) bool {
 			return d.Service == p.Service && d.remembered().mayEnd(registered, p.Serial, beat)
 		}
-		if q, listed := basis[p.Service]; listed {
+		q, listed := basis[p.Service]
+		isRewritten := listed && rewrites(p, q, registered.Sub(later.registered(q)))
+		if listed {
 			missedHeartbeats := beat.Sub(later.beat(q)) > tolerance &&
 				later.registered(q).Sub(registered) <= clearlyLater
-			if !missedHeartbeats && !rewrites(p, q, registered.Sub(later.registered(q))) {
+			if !missedHeartbeats && !isRewritten {
 				continue
 			}
 			if later.beat(q).After(beat) {
@@ -77,7 +79,7 @@ func (r *Registry) merge(later, earlier replica) []ServicePublished {
 		} else if slices.ContainsFunc(later.deregistered, ended) {
 			continue
 		}
-		if r.farFromExpiry(p, beat) {
+		if isRewritten || r.farFromExpiry(p, beat) {
 			p.Lag, p.RegisteredFor = later.heard.Sub(beat), later.heard.Sub(registered)
 			merged = append(merged, p)
 			delete(basis, p.Service)
@@ -98,8 +100,11 @@ func (r *Registry) merge(later, earlier replica) []ServicePublished {
 // The node of q may have taken a heartbeat before it learned of p.
 func rewrites(p, q ServicePublished, lead time.Duration) bool {
 	q.Healthy = p.Healthy
-	isLater := q.Serial.before(p.Serial) || lead > clearlyLater
-	return p.Serial != 0 && isLater && !p.equal(q.Published)
+	seemsLater := lead > sameInstant && !p.Serial.before(q.Serial)
+	isLater := seemsLater || q.Serial.before(p.Serial)
+	// Steady heartbeats count as a registration too, which has no serial and wrote no values; see noteBeat.
+	wasServed := p.Serial != 0 || p.RegisteredFor-p.Lag < steadyFor-clearlyLater
+	return wasServed && isLater && !p.equal(q.Published)
 }
 
 // farFromExpiry reports whether no node can have removed an instance for its silence yet, even with a fast clock. It is

@@ -50,8 +50,8 @@ func (r *Registry) revivesExpired(data ClientData, theirs time.Time) bool {
 	})
 }
 
-// overdueMarks returns the services in which this node has marked an instance that is overdue in a peer's copy too.
-func (r *Registry) overdueMarks(c *client, data ClientData, theirs time.Time) (services []model.Service) {
+// servicesStillOverdue returns those in which this node has marked an instance that is overdue in a peer's copy too.
+func (r *Registry) servicesStillOverdue(c *client, data ClientData, theirs time.Time) (services []model.Service) {
 	for _, p := range data.Published {
 		own := c.published.of(p.Service)
 		undoesMark := p.Healthy && own != nil && !own.Healthy && !IsConnection(c.id)

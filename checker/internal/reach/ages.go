@@ -297,14 +297,13 @@ func (a *ages) findMajority(e *Epoch, elected NodeSet, led bool) {
 	}
 	if e.Quorum.Empty() && a.leader >= 0 {
 		// Raft needs only the leader's links. A bad link or a bridge elsewhere takes nothing from its followers.
-		followers := e.Settled[a.leader]
-		if !led {
-			followers = a.keptFollowers(e)
-		}
-		followers = followers.Minus(e.Faulty)
+		followers := e.Settled[a.leader].Minus(e.Faulty)
 		if followers.Has(a.leader) && 2*followers.Intersection(a.voters).Minus(a.novices).Size() > a.voters.Size() &&
 			e.IsMajority(followers) {
 			e.Majority = followers
+		}
+		if !led {
+			e.Majority = a.keptFollowers(e.Majority, e.From)
 		}
 	}
 	if !e.Majority.Empty() && e.Stable.Contains(e.Majority) {

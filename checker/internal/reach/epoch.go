@@ -46,7 +46,7 @@ type Epoch struct {
 	allAccept bool
 	// Quorum is the group that has a majority of the voters, if there is one. Majority is that group once it has had
 	// time to elect a leader, without the nodes whose disks are faulty, if none of them may lead. Without such a group,
-	// it is a leader and the followers that it reaches, if they are enough.
+	// it is a leader and the followers that it reaches, if they are enough; but see keptFollowers.
 	Quorum, Majority NodeSet
 	// Faulty are the nodes whose disks have a fault, or had one in the last Bounds.Converge.
 	Faulty NodeSet

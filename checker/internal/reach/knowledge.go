@@ -87,7 +87,7 @@ func (g *Groups) Shows(v facts.View, write facts.Action, ephemeral bool) bool {
 	if origins.Empty() {
 		return false
 	}
-	d := delivery{g.Holders(write), g.informedOf(write, due), g.At(due)}
+	d := delivery{holders: g.Holders(write), informed: g.informedOf(write, due), due: g.At(due)}
 	for _, known := range g.knowledge(d, g.At(v.Answered))[g.At(v.Asked)-d.due:] {
 		if !known.Contains(origins) {
 			return false

@@ -41,13 +41,13 @@ func (a *ages) findPartial(e *Epoch) {
 	e.allAccept = isTroubled && a.Latest(a.trouble.since, a.bounds.Detect) <= e.From
 }
 
-// keptFollowers returns the nodes of the last majority that the leader has reached ever since, under AnyNodeServes. If
-// they are a majority, no fault of the network explains an election, so none excuses them.
-func (a *ages) keptFollowers(e *Epoch) NodeSet {
-	if !a.anyNodeServes || a.leader < 0 || a.mayDepose(e.From, a.bounds) {
+// keptFollowers returns those of a new or former leader's followers that had to serve until now, under AnyNodeServes.
+// As long as each leader reaches a majority, no fault of the network explains an election, so none excuses them.
+func (a *ages) keptFollowers(followers NodeSet, now time.Duration) NodeSet {
+	if !a.anyNodeServes || a.mayDepose(now, a.bounds) {
 		return NodeSet{}
 	}
-	return e.Settled[a.leader].Intersection(a.previous.Majority)
+	return followers.Intersection(a.previous.Majority)
 }
 
 // Informs returns the nodes that must learn of the ephemeral writes which some nodes acknowledge, although they may be

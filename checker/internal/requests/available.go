@@ -98,8 +98,9 @@ func Available(_ context.Context, in history.Input) verdict.Verdict {
 	case ending.Exists() && f.coverage.Judged == 0:
 		result = conclude.UndecidedBy(result, ending)
 	case f.failedCalls > 0:
-		result = conclude.Without(conclude.Holds(result,
-			"%s failed, but no node kept failing those that it had to serve", words.Counted(f.failedCalls, "call")), ending)
+		result = conclude.Holds(result, "%s failed, but no node kept failing those that it had to serve",
+			words.Counted(f.failedCalls, "call"))
+		result = conclude.Without(result, ending)
 	case ending.Exists():
 		result = conclude.Without(conclude.Holds(result, "the nodes served their clients while they had to"), ending)
 	case len(members) == 1:
@@ -178,7 +179,7 @@ type failures struct {
 func (f *failures) add(o *model.Operation) {
 	all, took := seriesOf(o), facts.Span{From: o.Invoked.T, To: max(o.Invoked.T, o.Completed.T)}
 	if len(all) == 0 {
-		f.noteFailedUpdate(o, took)
+		f.noteOtherCall(o, took)
 		return
 	}
 	if rightlyRefused(f.Groups, o) {

@@ -13,8 +13,8 @@ import (
 	"muster/model"
 )
 
-// unjudged collects the calls that failed while the system promised nothing: not in the time that it has to adapt to a
-// change, nor for lack of a majority, but under a partial partition or a series of changes.
+// unjudged collects the calls that failed while the system promised nothing: under a partial partition, or under a
+// series of changes that left it no time to adapt. A group without a majority refuses calls by design.
 type unjudged struct {
 	// counts holds the number of calls by useOf.
 	counts map[string]int
@@ -23,9 +23,11 @@ type unjudged struct {
 	periods []facts.Span
 }
 
-// noteFailedUpdate counts an operation if it is an update that a node has failed, and not refused as invalid.
-func (f *failures) noteFailedUpdate(o *model.Operation, took facts.Span) {
-	if o.Invoked.Call == model.Update && o.Completed.Phase != model.OK && o.Completed.Status/100 != 4 {
+// noteOtherCall counts an operation without a series if it has failed. A script may send a request in order to see it
+// refused.
+func (f *failures) noteOtherCall(o *model.Operation, took facts.Span) {
+	isAnsweredScript := o.Invoked.Call == model.Send && o.Completed.Status != 0
+	if o.Completed.Phase != model.OK && !isAnsweredScript {
 		f.failedCalls++
 		f.noteUnjudged(o, took)
 	}
@@ -40,7 +42,7 @@ func (f *failures) noteUnjudged(o *model.Operation, took facts.Span) {
 	}
 	lately := facts.Span{From: f.Earliest(took.From, f.Bounds.Detect), To: took.To}
 	neverStable := f.Always(lately, func(e *reach.Epoch) bool { return !e.Stable.Has(node) })
-	mayNeedMajority := history.NeedsLeader(o) || o.Invoked.Call == model.Update
+	mayNeedMajority := history.NeedsLeader(o) || len(seriesOf(o)) == 0
 	outlastsBound := neverStable && !mayNeedMajority
 	if !outlastsBound && !f.InNoGroup(node, took) {
 		return

@@ -70,7 +70,7 @@ func newWitnesses(in history.Input) (w witnesses) {
 	return w
 }
 
-// useOf names the kind of an update, or of a call that belongs to a series.
+// useOf names the kind of a call.
 func useOf(o *model.Operation) string {
 	r := &o.Invoked
 	writes := r.Call == model.Register || r.Call == model.Deregister
@@ -79,6 +79,8 @@ func useOf(o *model.Operation) string {
 		return "heartbeats"
 	case r.Call == model.Update:
 		return "updates"
+	case len(seriesOf(o)) == 0:
+		return "other calls"
 	case writes && r.Ephemeral:
 		return "ephemeral writes"
 	case writes:
