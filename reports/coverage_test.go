@@ -34,3 +34,12 @@ func TestVerdictsThatAreCheckedInPartAreNamed(t *testing.T) {
 	require.Equal(t, "checked only in part in 1 of 2 runs, whose reports say why: durable, no-loss, expiry\n",
 		commonNotes([]Result{whole, brief}))
 }
+
+func TestFailuresThatWereNotJudgedAreNamed(t *testing.T) {
+	const failed = "466 heartbeats failed at n1 and n2 over 180 s"
+	whole := Result{Verdicts: []checker.Verdict{{Property: checker.Available, Outcome: checker.Holds}}}
+	cut := Result{Verdicts: []checker.Verdict{{Property: checker.Available, Outcome: checker.Holds, Unjudged: failed}}}
+	require.Empty(t, commonNotes([]Result{whole, whole}))
+	require.Contains(t, commonNotes([]Result{cut}), "not judged: "+failed)
+	require.Contains(t, commonNotes([]Result{whole, cut}), "not judged: calls failed in 1 of 2 runs; in ")
+}
