@@ -65,6 +65,8 @@ func TestAvailabilityUnderAPartialPartition(t *testing.T) {
 			"not judged: 11 updates failed at n2"},
 		{"a system promises less", ephemeral().recovers("n2", write, 50, 150).recovers("n3", write, 60, 70), Holds,
 			"not judged: 112 ephemeral writes failed at n2 and n3 over 100 s"},
+		{"a single failure elsewhere", ephemeral().recovers("n2", write, 50, 150).recovers("n3", write, 60, 60), Holds,
+			"not judged: 101 ephemeral writes failed at n2 over 100 s"},
 		{"and flaps by steps", bySteps().recovers("n2", write, 50, 150), Holds, "not judged: 101 ephemeral writes"},
 	})
 }
@@ -73,7 +75,9 @@ func TestFailuresWithAStandingAreNotCalledUnjudged(t *testing.T) {
 	isolated := func(s *sketch) *sketch { return s.fault(run.KindIsolate, 10, 60).allObserve(0, 100) }
 	for name, s := range map[string]*sketch{
 		"a minority refuses by design": isolated(persistentSketch()).recovers("n1", model.Register, 11, 59),
-		"a group adapts":               isolated(ephemeralSketch(100)).recovers("n2", model.Register, 11, 30),
+		"a promise is not due yet": oneLinkCut(ephemeralSketch(250)).allObserve(0, 250).
+			recovers("n2", model.Register, 21, 44).promising(),
+		"a group adapts": isolated(ephemeralSketch(100)).recovers("n2", model.Register, 11, 30),
 		"a node is down": ephemeralSketch(100).fault(run.KindKill, 10, 60).allObserve(61, 100).
 			recovers("n1", model.Register, 11, 59),
 	} {

@@ -48,10 +48,9 @@ func unjudgedFailures(results []Result) []brief.Note {
 		text = fmt.Sprintf("calls failed in %d of %d runs; in %s, %s", len(affected), len(results),
 			affected[0].title(), text)
 	}
-	return []brief.Note{{
-		Label: string(run.NotJudged), Text: text, Why: "the system does not promise them under this fault",
-		IsResult: true,
-	}}
+	// As a Why, the reason would be dropped on a full screen, and the text joined with the names of properties.
+	text += " (not promised under this fault)"
+	return []brief.Note{{Label: string(run.NotJudged), Text: text, IsResult: true}}
 }
 
 // partlyChecked names the properties that hold although a part of them could not be checked. For a single run it gives

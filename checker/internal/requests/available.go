@@ -45,7 +45,7 @@ func Available(_ context.Context, in history.Input) verdict.Verdict {
 	f := failures{
 		in: in, Groups: reach.Of(in), since: map[series]time.Duration{}, reported: map[series]bool{},
 		coverage: conclude.Counting("call"), witnesses: newWitnesses(in), denied: deniedHeartbeats(in),
-		excused: tolerance.Available.For(in, "outage"), unjudged: unjudged{counts: map[string]int{}},
+		excused: tolerance.Available.For(in, "outage"), unjudged: unjudged{},
 	}
 	// The successor does not wait for a timeout, so its election is as fast as one attempt to replicate.
 	f.handovers, f.streaks = history.Handovers(in, in.Bounds.Sync/3), map[string]streak{}
@@ -97,9 +97,9 @@ func Available(_ context.Context, in history.Input) verdict.Verdict {
 		result = conclude.UndecidedBy(result, unrecovered)
 	case ending.Exists() && f.coverage.Judged == 0:
 		result = conclude.UndecidedBy(result, ending)
-	case f.failedCalls > 0:
+	case f.failedCount > 0:
 		result = conclude.Holds(result, "%s failed, but no node kept failing those that it had to serve",
-			words.Counted(f.failedCalls, "call"))
+			words.Counted(f.failedCount, "call"))
 		result = conclude.Without(result, ending)
 	case ending.Exists():
 		result = conclude.Without(conclude.Holds(result, "the nodes served their clients while they had to"), ending)
@@ -171,8 +171,8 @@ type failures struct {
 	excused   *tolerance.Excuses[*model.Operation]
 	witnesses witnesses
 	denied    map[*model.Operation]bool
-	// failedCalls counts the calls without an answer, whether or not they were owed one.
-	failedCalls int
+	// failedCount counts the calls without an answer, whether or not they were owed one.
+	failedCount int
 	unjudged    unjudged
 }
 
@@ -206,7 +206,7 @@ func (f *failures) add(o *model.Operation) {
 		f.noteAttempt(o, took, answered)
 	}
 	if !answered {
-		f.failedCalls++
+		f.failedCount++
 	}
 	if !answered && !owed && !exempt {
 		f.noteUnjudged(o, took)
