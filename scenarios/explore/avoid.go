@@ -97,6 +97,9 @@ func (s Space) spare(c *Case, plan scenarios.Plan) scenarios.Plan {
 	s.expectUnder(c, plan)
 	if c.Volatile {
 		plan = withoutPowerLoss(plan)
+		if c.Standing != nil {
+			c.Standing = &withoutPowerLoss(scenarios.Plan{{Fault: *c.Standing}})[0].Fault
+		}
 	}
 	if s.system().Avoids(registries.OverlappingRestarts) {
 		plan = withLoneRestarts(plan)

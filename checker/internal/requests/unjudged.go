@@ -41,7 +41,7 @@ func (f *failures) noteUnjudged(o *model.Operation, took facts.Span) {
 	node, known := f.Numbers[history.NodeOf(o)]
 	isReached := func(e *reach.Epoch) bool { return e.Served[f.Homes[o.Invoked.Client]].Has(node) }
 	writes := slices.Contains([]model.Call{model.Register, model.Heartbeat, model.Deregister}, o.Invoked.Call)
-	isWithinBound := writes && o.Invoked.Ephemeral && f.in.Traits().AnyNodeServes // it would be owed an answer otherwise
+	isWithinBound := writes && o.Invoked.Ephemeral && f.in.Traits().AnyNodeServes // or it would be owed an answer
 	if !known || isWithinBound || took.From < f.Bounds.Start || !f.Always(took, isReached) {
 		return
 	}
