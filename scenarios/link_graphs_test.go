@@ -83,6 +83,8 @@ func requireAvailable(t *testing.T, s scenarios.Scenario, seed uint64, isTight b
 
 	in, _, err := checker.ReadInput(folder)
 	require.NoError(t, err)
+	// A node keeps the connections of a peer that it no longer hears from for three minutes, since they may be alive.
+	mayKeepConnections := !isTight && s.Load.Protocol == model.GRPC
 	served := map[string]bool{}
 	silentSince := map[string]time.Duration{} // by address
 	for _, o := range in.History.Operations() {
@@ -92,7 +94,8 @@ func requireAvailable(t *testing.T, s scenarios.Scenario, seed uint64, isTight b
 		}
 		for _, listed := range o.Completed.Instances {
 			since, isSilent := silentSince[listed.IP]
-			require.False(t, isSilent && call.T > since+expiresWithin && call.T < linksHealAt,
+			isOverdue := isSilent && since+expiresWithin < call.T && call.T < linksHealAt
+			require.False(t, isOverdue && !mayKeepConnections,
 				"%s still lists %s at %s", o.Completed.Node, listed.IP, call.T)
 		}
 		isWrite := slices.Contains([]model.Call{model.Register, model.Heartbeat, model.Deregister}, call.Call)
