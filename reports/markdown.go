@@ -42,6 +42,9 @@ func WriteMarkdown(w io.Writer, results []Result, out, linked string) error {
 	headline, _ := countRuns(results).headline()
 	notes := slices.Concat(lostOverrideLines(results), phaseNotes(results), omitted.lines(),
 		knownOf(results...).Lines())
+	for _, note := range unjudgedFailures(results) {
+		notes = append(notes, note.String())
+	}
 	rows := fmt.Sprintf("%s%s%s\n", markdownList(notes),
 		markdown.Header("", "run", "what happened", "replay"), strings.Join(slices.Concat(bad, good), ""))
 	parts := append(tables, rows)

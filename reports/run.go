@@ -106,6 +106,7 @@ type runPage struct {
 	Untold          []string
 	Omitted         []string
 	LostOverrides   []brief.Note
+	Unjudged        []brief.Note
 	Length          time.Duration
 	// Applications is nil if the run has none.
 	Applications *shownApplications
@@ -169,6 +170,7 @@ func (s *story) page() (runPage, error) {
 	p.Headline, p.Mood = headline(s.Result)
 	p.Brief = s.showBrief()
 	p.LostOverrides = s.lostOverrideNotes()
+	p.Unjudged = unjudgedFailures([]Result{s.Result})
 	whole := s.wholeStory()
 	p.Summary, p.Overviews = s.opening(whole), []shownOverview{s.showOverview(false), s.showOverview(true)}
 	p.Story, p.Shown = clauses(whole)
