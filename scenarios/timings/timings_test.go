@@ -186,8 +186,8 @@ func TestSurprises(t *testing.T) {
 				"third node").Simulated.Summary().N
 		}
 		require.Zero(t, removed())
-		disagreeing := []string{"openapi/refusesForwarded", "membership/trustsOwnView"}
-		require.NotZero(t, removed(slices.Concat(believing, disagreeing)...), "who sees everybody drops the living, too")
+		disagreeing := slices.Concat(believing, []string{"openapi/refusesForwarded", "membership/trustsOwnView"})
+		require.NotZero(t, removed(disagreeing...), "who sees everybody drops the living, too")
 	})
 	t.Run("an owner of nodes like those of 1.x is killed", func(t *testing.T) {
 		t.Parallel()
