@@ -174,6 +174,11 @@ func (e *Execution) runUntil(ctx context.Context, until time.Duration) error {
 		if err := e.advance(ctx, at); err != nil {
 			return err
 		}
+		if step.AfterWrite {
+			if isOver, err := e.awaitWrite(ctx, at, at+step.Within, until); err != nil || !isOver {
+				return err
+			}
+		}
 		if e.mustWait(done+1, step.Fault) {
 			e.progress.Waited += tick
 			continue
@@ -198,15 +203,15 @@ func faultTimeOption(number int) string { return fmt.Sprintf("strike-%d-at", num
 // draw returns when a step is injected, and records the time if it is random.
 func (e *Execution) draw(number int, step Step) time.Duration {
 	at := step.drawn(seeding{e.seed, e.scenario.Name}, number)
-	if step.Within > 0 {
+	if step.Within > 0 && !step.AfterWrite {
 		e.run.Options[faultTimeOption(number)] = at.String()
 	}
 	return at
 }
 
-// drawn returns when the step is injected. number is its position in the plan, from 1.
+// drawn returns when the step is injected, or begins to wait. number is its position in the plan, from 1.
 func (s Step) drawn(from seeding, number int) time.Duration {
-	if s.Within <= 0 {
+	if s.Within <= 0 || s.AfterWrite {
 		return s.At
 	}
 	random := from.stream(fmt.Sprintf("strike %d: time", number))

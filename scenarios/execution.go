@@ -268,6 +268,8 @@ type checkpoint struct {
 	Repaired map[string]time.Duration `json:"repaired,omitempty"`
 	// LeaderAt is roster.leaderAt.
 	LeaderAt map[int]string `json:"leader_at,omitempty"`
+	// WrittenAt is roster.writtenAt.
+	WrittenAt time.Duration `json:"written_at_ns,omitempty"`
 	// Operations is roster.results.
 	Operations []operationResult `json:"operations,omitempty"`
 	// Progress and Watch are set in a run with applications.

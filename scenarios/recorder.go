@@ -99,6 +99,7 @@ func (r *Recorder) keep(state *checkpoint) {
 	state.Names, state.Serving, state.Removals = r.roster.names, r.roster.serving, r.roster.removals
 	state.Leader, state.Term, state.Suffering = r.roster.leader, r.roster.term, r.roster.inForce
 	state.LeaderAt, state.Watch, state.Operations = r.roster.leaderAt, r.watched, r.roster.results
+	state.WrittenAt = r.roster.writtenAt
 	state.Taken = r.output.(*fileOutput).lineCounts()
 	state.Clients, state.DataLoss, state.Repaired = r.clients, r.roster.tolerable, r.roster.repaired
 }
@@ -117,6 +118,7 @@ func (r *Recorder) restore(state checkpoint, past run.Folder) error {
 	maps.Copy(r.roster.repaired, state.Repaired)
 	r.roster.tolerable, r.roster.removals, r.watched = state.DataLoss, state.Removals, state.Watch
 	r.roster.results = state.Operations
+	r.roster.writtenAt = state.WrittenAt
 	r.recorded = state.Taken.History - 1 // the header
 	return r.output.(*fileOutput).resume(state.Taken, past)
 }
@@ -331,6 +333,13 @@ func (r *Recorder) dataLoss() checker.DataLoss {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	return r.roster.tolerable
+}
+
+// lastWrite returns when a persistent write was last acknowledged, or 0.
+func (r *Recorder) lastWrite() time.Duration {
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	return r.roster.writtenAt
 }
 
 // records returns how many records the history has so far.

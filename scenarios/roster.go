@@ -37,6 +37,8 @@ type roster struct {
 	// leader is the leader of the highest term seen, or "".
 	leader string
 	term   float64
+	// writtenAt is when a persistent write was last acknowledged.
+	writtenAt time.Duration
 	// leaderAt holds the leader just before each step, by its number.
 	leaderAt map[int]string
 	// inForce holds the faults not yet undone, oldest first.
@@ -149,6 +151,9 @@ func (c *roster) recorded(r model.Record) {
 	}
 	if r.Phase == model.OK && (r.Call == model.Register || r.Call == model.Heartbeat) && r.Node != "" {
 		c.serving[r.Client] = r.Node
+	}
+	if acknowledgesWrite(r) {
+		c.writtenAt = r.T
 	}
 }
 

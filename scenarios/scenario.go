@@ -246,6 +246,8 @@ type Step struct {
 	At time.Duration `json:"at_ns"`
 	// Within is the maximum random delay after At.
 	Within time.Duration `json:"within_ns,omitempty"`
+	// AfterWrite replaces the random delay with a wait for a write; see [AfterWrite].
+	AfterWrite bool `json:"after_write,omitempty"`
 	// Fault is the fault to inject.
 	Fault Fault `json:"fault"`
 }
@@ -456,6 +458,8 @@ func (s Scenario) planProblems() []problem {
 		switch {
 		case step.At < 0 || step.Within < 0:
 			complain(".at", "step %d: at and within must be 0 or more, got %v and %v", i+1, step.At, step.Within)
+		case step.AfterWrite && step.Within == 0:
+			complain(".after_write", "step %d: after_write needs within, the longest wait for a write, such as 2s", i+1)
 		case step.At+step.Within >= s.Lasts:
 			complain(".at", "step %d may come as late as %v, but the run lasts only %v", i+1,
 				step.At+step.Within, s.Lasts)

@@ -411,6 +411,8 @@ var notes = withObjectives(map[string]note{
 	"plan.at": {says: "When the fault is injected, from the start of the run."},
 	"plan.within": {says: "Delays the step by a random time up to this, chosen by the seed. The next step must " +
 		"not come before `at` plus `within`."},
+	"plan.after_write": {says: "Injects the fault as soon as a client has seen a persistent write acknowledged " +
+		"after `at`. `within` is then the longest wait."},
 	"plan.fault":      {required: true, says: "The fault."},
 	"plan.fault.kind": {required: true, values: spelled(run.Kinds()...), says: "It decides which other fields apply."},
 	"plan.fault.on":   {says: "The roles of the targets, or the clients of an operation, such as `e1`."},

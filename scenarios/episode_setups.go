@@ -1,0 +1,69 @@
+package scenarios
+
+import (
+	"fmt"
+	"time"
+
+	"muster/model/run"
+)
+
+// SetUp is the first fault of an [Episode].
+type SetUp string
+
+// The set-ups. Those of a clock affect the leader.
+const (
+	// ClockBack sets a clock back by an hour, so that a deadline in wall time does not come.
+	ClockBack SetUp = "clock-back"
+	// ClockForward sets a clock forward by an hour, so that every deadline in wall time has passed.
+	ClockForward SetUp = "clock-forward"
+	// ClockFrozen stops a wall clock.
+	ClockFrozen SetUp = "clock-frozen"
+	// ClockDrifting makes a clock run 10 % slow.
+	ClockDrifting SetUp = "clock-drifting"
+	// LaggingNode cuts off one member. It stays cut off during restarts, and returns just before any other trigger.
+	LaggingNode SetUp = "lagging-node"
+	// FailingDisks makes a tenth of the disk calls of a majority fail, until the trigger.
+	FailingDisks SetUp = "failing-disks"
+	// EarlierFailover cuts off the leader until it is replaced.
+	EarlierFailover SetUp = "earlier-failover"
+)
+
+// SetUps returns all set-ups.
+func SetUps() []SetUp {
+	return []SetUp{ClockBack, ClockForward, ClockFrozen, ClockDrifting, LaggingNode, FailingDisks, EarlierFailover}
+}
+
+func (e Episode) setUp() act {
+	wrongClock := func(fault Fault) act { return act{steps: Plan{At(0, fault)}, undo: []Fault{ClockReset(Victims)}} }
+	switch e.SetUp {
+	case "":
+		return act{}
+	case ClockBack:
+		return wrongClock(ClockJump(Leader, -time.Hour))
+	case ClockForward:
+		return wrongClock(ClockJump(Leader, time.Hour))
+	case ClockFrozen:
+		return wrongClock(ClockFreeze(Leader))
+	case ClockDrifting:
+		return wrongClock(ClockDrift(Leader, -100_000))
+	case LaggingNode:
+		members := e.members()
+		lag := act{steps: Plan{At(0, Isolate(members[len(members)-1]))}}
+		if e.trigger().restarts {
+			lag.undo = []Fault{Heal()}
+		} else { // the others need it for a majority
+			lag.release = []Fault{Heal()}
+		}
+		return lag
+	case FailingDisks:
+		failing := Fault{Kind: run.KindDiskErrors, On: e.majority(), Measures: Parameters{Share: 0.1}}
+		return act{
+			steps:   Plan{At(0, failing)},
+			release: []Fault{DiskRepair(Victims)},
+			undo:    []Fault{Restart(Victims)}, // in case a node exited
+		}
+	case EarlierFailover:
+		return act{steps: Plan{At(0, Isolate(Leader)), At(5*time.Second, Heal())}}
+	}
+	panic(fmt.Sprintf("scenarios: unknown set-up %q", e.SetUp))
+}
