@@ -67,7 +67,7 @@ simulate: build/muster ## simulate scenarios (SCENARIO=leader-isolated SEED=7 SE
 
 test-conformance: $(fast) ## run the conformance suite in go test: linearizability and failover (SCENARIO=split SEEDS=4)
 	$(go_test) -v ./conformance -run TestGuarantees -muster.seed $(SEED) -muster.seeds $(SEEDS) \
-	  -scenarios '$(or $(SCENARIO),leader-isolated leader-killed clock-skew)' $(if $(JOBS),-parallel $(JOBS))
+	  -scenarios '$(or $(SCENARIO),leader-isolated leader-killed clock-skew clock-storm)' $(if $(JOBS),-parallel $(JOBS))
 
 live: build ## test a live cluster: a new one (SCENARIO=leader-killed), or one that runs (TARGET=ip:port,…)
 	build/muster live $(or $(SCENARIO),calm) --seed $(SEED) --out $(OUT) $(if $(TARGET),--target '$(TARGET)')

@@ -55,6 +55,9 @@ type Load struct {
 	// HeartbeatPhase, if not 0, spreads the ephemeral clients' heartbeats evenly over their interval. The first client
 	// sends one at this time from the start of the workload, give or take whole intervals.
 	HeartbeatPhase time.Duration `json:"heartbeat_phase_ns,omitempty"`
+	// RandomPhases lets the seed choose when each client first sends a heartbeat, polls and connects. HeartbeatPhase
+	// takes precedence.
+	RandomPhases bool `json:"random_phases,omitempty"`
 	// Lease is how long the ephemeral clients ask to stay registered after a heartbeat, in whole seconds.
 	// UnhealthyAfter is when Nacos is to mark them as unhealthy. Zero means the registry's usual time.
 	Lease          time.Duration `json:"lease_ns,omitempty"`

@@ -52,6 +52,7 @@ var expectCorrect = Expect{
 	checker.AsWritten:    checker.Holds,
 	checker.Scoped:       checker.Holds,
 	checker.Available:    checker.Holds,
+	checker.Steady:       checker.Holds,
 	checker.Exercised:    checker.Holds,
 }
 
@@ -91,13 +92,18 @@ func withDefaults(s Scenario) Scenario {
 	if s.Expect == nil {
 		s.Expect = expectCorrect
 	}
+	s.Load.RandomPhases = true
+	s.Cluster.StartWithin = s.defaultStartWithin()
 	s.Plan = slices.Clone(s.Plan)
 	for i, step := range s.Plan {
 		if step.At == afterRollCall {
 			s.Plan[i].At = s.heldUntil(s.Plan[i-1])
 		}
 	}
-	return s.scheduled(allTimes)
+	if s = s.scheduled(allTimes); !s.becomesCalm() {
+		s.Expect = s.Expect.Without(checker.Steady)
+	}
+	return s
 }
 
 // everydayScenarios returns the scenarios of the most common faults.

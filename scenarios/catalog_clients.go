@@ -50,15 +50,16 @@ func clientScenarios() []Scenario {
 			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.MemberDown, checker.SnapshotLoaded},
 		}),
-		over(Scenario{
-			Name:  "connections-rolling-restart",
-			Claim: "In a rolling restart, gRPC clients lose no instance and subscribers miss no update.",
+		over(withEpisodes(Scenario{
+			Name: "connections-rolling-restart",
+			Claim: "In a rolling restart, gRPC clients lose no instance and subscribers miss no update. That also " +
+				"holds if a majority restarts while a node lags.",
 			Source: "alibaba/nacos#15857: after several nodes restart, live clients keep only some of their " +
 				"services; #6384, #7219: clients that did not reconnect.",
 			Plan:      rolling(run.KindKill, run.KindRestart, 15*time.Second, 3*time.Second),
 			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.LeaderChanged, checker.SnapshotLoaded},
-		}),
+		}, cross([]SetUp{AbsentNode}, MajorityRestarted)...)),
 		over(Scenario{
 			Name: "clients-cut-off",
 			Claim: "Clients that are cut off from all nodes until they expire restore all their registrations after " +

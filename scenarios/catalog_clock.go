@@ -13,10 +13,10 @@ func clockScenarios() []Scenario {
 	crowded := defaultLoad()
 	crowded.EphemeralClients = 20
 	return []Scenario{
-		{
+		withEpisodes(Scenario{
 			Name: "clock-storm",
 			Claim: "When clocks jump by up to an hour, stop, or jump back and forth, only dead instances expire, all " +
-				"of them do, and no write or push is lost.",
+				"of them do, and no write or push is lost. A deposed leader with such a clock serves no stale read.",
 			Source: "Leap seconds, ntpd's steps and resumed virtual machines; Nacos stamps heartbeats and revisions " +
 				"with System.currentTimeMillis().",
 			Load: silent(withSubscribers(defaultLoad()), model.Silence{Client: 1, From: 18 * time.Second},
@@ -30,10 +30,11 @@ func clockScenarios() []Scenario {
 			},
 			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.InstanceExpired},
-		},
-		{
-			Name:  "drift-then-partition",
-			Claim: "When a leader whose clock has long run 10 % slow is cut off, the others lose no live instance.",
+		}, cross(wrongClocks, LeaderCutOff, LeaderKilled)...),
+		withEpisodes(Scenario{
+			Name: "drift-then-partition",
+			Claim: "When a leader whose clock has long run 10 % slow is cut off, the others lose no live instance. " +
+				"Restarts with such a clock lose no acknowledged write.",
 			Source: "A virtual machine with a wrong clock source. Drift adds up in any age that two nodes compute " +
 				"from each other's clocks.",
 			Profiles: bothProfiles,
@@ -44,6 +45,6 @@ func clockScenarios() []Scenario {
 				At(afterRollCall, Heal()),
 			},
 			Sometimes: []checker.Condition{checker.LeaderChanged, checker.MemberDown},
-		},
+		}, cross([]SetUp{ClockDrifting}, LeaderKilled, MajorityRestarted, AllRestarted, PowerFailure)...),
 	}
 }

@@ -34,10 +34,10 @@ func diskScenarios() []Scenario {
 			},
 			Bounds: tightBounds,
 		},
-		{
+		withEpisodes(Scenario{
 			Name: "disk-errors",
 			Claim: "When a third of a leader's disk writes fail, the cluster loses nothing, and all nodes serve " +
-				"after the repair.",
+				"after the repair. Nor do failovers and restarts lose anything after the disks of a majority have failed.",
 			Source: "Rebello et al., Can Applications Recover from fsync Failures? (USENIX ATC 2020).",
 			Plan: Plan{
 				Around(injectFrom, injectWithin, DiskErrors(Leader, 0.3)),
@@ -45,7 +45,7 @@ func diskScenarios() []Scenario {
 				At(29*time.Second, Restart(Victims)), // in case the node exited
 			},
 			Bounds: tightBounds,
-		},
+		}, cross([]SetUp{FailingDisks}, LeaderCutOff, LeaderKilled, MajorityRestarted, AllRestarted, PowerFailure)...),
 		{
 			Name: "faults-at-calls",
 			Claim: "A node loses no acknowledged write when one of its system calls stalls or fails, or when it " +

@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"slices"
 	"time"
 
 	"muster/checker"
@@ -24,6 +25,7 @@ func rolling(end, boot run.Kind, every, down time.Duration) Plan {
 
 // machineScenarios returns the scenarios of machine, process and membership faults.
 func machineScenarios() []Scenario {
+	beforeRestarts := slices.Concat([]SetUp{LaggingNode, AbsentNode, EarlierFailover}, wrongClocks)
 	return []Scenario{
 		{
 			Name:  "rolling-upgrade",
@@ -113,26 +115,30 @@ func machineScenarios() []Scenario {
 			Bounds: tightBounds,
 			Expect: expectCorrect.With(Expect{checker.Unblocked: checker.Holds}),
 		},
-		{
+		withEpisodes(Scenario{
 			Name: "power-cut",
 			Claim: "After all nodes lose power at once, every acknowledged write is still there, and clients " +
-				"reconnect.",
+				"reconnect. That also holds if a clock is wrong, a node lags or the leader is new.",
 			Source: "A power failure in a rack or data centre; Raft survives it only if every node synced what it " +
 				"acknowledged.",
-			Plan:      oneFault(Crash(Leader, Others), 22*time.Second, Restart(Victims)),
+			Plan: Plan{
+				AfterWrite(injectFrom, injectWithin, Crash(Leader, Others)),
+				At(22*time.Second, Restart(Victims)),
+			},
 			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.WriteRefused},
-		},
-		{
+		}, cross(beforeRestarts, PowerFailure)...),
+		withEpisodes(Scenario{
 			Name: "all-restarted",
 			Claim: "When all nodes are killed at once and restarted 6 s later, every acknowledged write is still " +
-				"there, and clients reconnect.",
+				"there, and clients reconnect. That also holds for a majority, and if a clock is wrong, a node lags " +
+				"or the leader is new.",
 			Source: "A deployment that restarts all pods together, " +
 				"or an operator who restarts a cluster that is stuck.",
 			Plan:      oneFault(Kill(Leader, Others), 22*time.Second, Restart(Victims)),
 			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.WriteRefused},
-		},
+		}, cross(beforeRestarts, MajorityRestarted, AllRestarted)...),
 		{
 			Name:    "minority-down",
 			Claim:   "Two unresponsive nodes of five do not delay replication among the other three beyond 3 s.",

@@ -33,19 +33,20 @@ type open struct {
 	// the command line has replaced others.
 	applications bool
 	flags        model.Applications
-	// unset says which of loadDefaults the file leaves out.
-	unset [len(loadDefaults)]bool
+	// unset says which of systemDefaults the file leaves out.
+	unset [len(systemDefaults)]bool
 }
 
-// loadDefaults are the fields of a load whose defaults another system may not allow.
-var loadDefaults = [...]string{
+// systemDefaults are the fields whose defaults another system may not allow.
+var systemDefaults = [...]string{
 	"load.persistent_clients", "load.read_modes", "load.heartbeat_interval", "load.subscribers", "load.variety",
+	"cluster.start_within",
 }
 
 // IsDefault reports whether muster, and not the user, chose a field such as "expect" or "load.read_modes". That is true
 // of all fields of a built-in scenario. For a file it knows only the fields that depend on the system.
 func (s Scenario) IsDefault(field string) bool {
-	switch at := slices.Index(loadDefaults[:], field); {
+	switch at := slices.Index(systemDefaults[:], field); {
 	case s.IsBuiltIn():
 		return true
 	case at >= 0:
@@ -136,11 +137,13 @@ func (s *Scenario) fillDefaults(given func(path string) bool) {
 		any:    true,
 		warmUp: !given("load.warm_up"), stop: !given("load.stop"), lasts: !given("lasts"), expect: !given("expect"),
 	}
-	for i, field := range loadDefaults {
+	for i, field := range systemDefaults {
 		s.open.unset[i] = !given(field)
 	}
 	s.fillApplications(given)
 	s.fillLoad(func(field string) bool { return given("load." + field) })
+	fill(&s.Load.RandomPhases, given("load.random_phases"), true)
+	fill(&s.Cluster.StartWithin, given("cluster.start_within"), s.defaultStartWithin())
 	// Scripts on their own may change what any other client relies on.
 	s.open.rollCalls = !given("load.roll_calls") && !s.Load.OnlyScripted()
 	// Objectives count calls, and need exact times.

@@ -49,12 +49,24 @@ func (s Scenario) decidable() (properties []checker.Property) {
 		checker.Services:       settles && end.majority && l.Variety.Operators > 0,
 		checker.Pushed:         ephemeral && settles && subscribed && !end.zoned && !end.datagrams,
 		checker.Available:      observed && end.survivors,
+		checker.Steady:         observed && s.becomesCalm(),
 	} {
 		if decides && (!ambiguous || !slices.Contains(ofInstances, property)) {
 			properties = append(properties, property)
 		}
 	}
 	return properties
+}
+
+// becomesCalm reports whether the run goes on after the cluster has recovered from the last fault.
+func (s Scenario) becomesCalm() bool {
+	for i, step := range s.Plan {
+		kind := step.Fault.Kind.Fault()
+		if _, stays := s.undoneAt(i); stays && (len(kind.UndoneBy) > 0 || kind.Fells) {
+			return false
+		}
+	}
+	return s.recovered()+s.Bounds.OrDefaults().Sync+2*s.rarestObservations() < s.Lasts
 }
 
 // Undecidable returns the properties that a file's default expectations lack only because of its own times, or of the

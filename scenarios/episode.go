@@ -86,6 +86,12 @@ func (e Episode) members() (roles []Role) {
 	return roles
 }
 
+// lastMember returns the role of a member that is not in the majority, unless there are fewer than three.
+func (e Episode) lastMember() Role {
+	members := e.members()
+	return members[len(members)-1]
+}
+
 // majority returns the roles of the smallest majority.
 func (e Episode) majority() []Role {
 	members := e.members()

@@ -20,8 +20,10 @@ const (
 	ClockFrozen SetUp = "clock-frozen"
 	// ClockDrifting makes a clock run 10 % slow.
 	ClockDrifting SetUp = "clock-drifting"
-	// LaggingNode cuts off one member. It stays cut off during restarts, and returns just before any other trigger.
+	// LaggingNode cuts off one member until the trigger. It takes part in the next election with an old log.
 	LaggingNode SetUp = "lagging-node"
+	// AbsentNode cuts off one member until the end. It returns with an old log and an old term.
+	AbsentNode SetUp = "absent-node"
 	// FailingDisks makes a tenth of the disk calls of a majority fail, until the trigger.
 	FailingDisks SetUp = "failing-disks"
 	// EarlierFailover cuts off the leader until it is replaced.
@@ -30,7 +32,9 @@ const (
 
 // SetUps returns all set-ups.
 func SetUps() []SetUp {
-	return []SetUp{ClockBack, ClockForward, ClockFrozen, ClockDrifting, LaggingNode, FailingDisks, EarlierFailover}
+	return []SetUp{
+		ClockBack, ClockForward, ClockFrozen, ClockDrifting, LaggingNode, AbsentNode, FailingDisks, EarlierFailover,
+	}
 }
 
 func (e Episode) setUp() act {
@@ -47,20 +51,15 @@ func (e Episode) setUp() act {
 	case ClockDrifting:
 		return wrongClock(ClockDrift(Leader, -100_000))
 	case LaggingNode:
-		members := e.members()
-		lag := act{steps: Plan{At(0, Isolate(members[len(members)-1]))}}
-		if e.trigger().restarts {
-			lag.undo = []Fault{Heal()}
-		} else { // the others need it for a majority
-			lag.release = []Fault{Heal()}
-		}
-		return lag
+		// After resets, it connects again at once. Dropped packets would keep it out of the election.
+		return act{steps: Plan{At(0, Rejecting(Isolate(e.lastMember())))}, release: []Fault{Heal()}}
+	case AbsentNode:
+		return act{steps: Plan{At(0, Isolate(e.lastMember()))}, undo: []Fault{Heal()}}
 	case FailingDisks:
 		failing := Fault{Kind: run.KindDiskErrors, On: e.majority(), Measures: Parameters{Share: 0.1}}
 		return act{
 			steps:   Plan{At(0, failing)},
-			release: []Fault{DiskRepair(Victims)},
-			undo:    []Fault{Restart(Victims)}, // in case a node exited
+			release: []Fault{DiskRepair(Victims), Restart(Victims)}, // a node may have exited
 		}
 	case EarlierFailover:
 		return act{steps: Plan{At(0, Isolate(Leader)), At(5*time.Second, Heal())}}

@@ -102,6 +102,8 @@ type Cluster struct {
 	Nodes int `json:"nodes"`
 	// Spares counts further nodes that start only when added to the cluster. They are numbered after the members.
 	Spares int `json:"spares,omitempty"`
+	// StartWithin lets the seed delay the first start of each simulated node by up to this time.
+	StartWithin time.Duration `json:"start_within_ns,omitempty"`
 	// AsNacos makes muster's node imitate the behaviours of [NacosSwitches]. They are not among Defects.
 	AsNacos bool `json:"as_nacos,omitempty"`
 	// Failpoints maps the defects enabled in all nodes and clients to their pingcap/failpoint terms, for example
@@ -339,6 +341,9 @@ func (s Scenario) problems() []problem {
 	}
 	if s.Cluster.Spares < 0 {
 		complain("cluster.spares", "spares must be 0 or more, got %d", s.Cluster.Spares)
+	}
+	if within := s.Cluster.StartWithin; within < 0 || within > s.Load.WarmUp {
+		complain("cluster.start_within", "start_within must be from 0 to load.warm_up, %v, got %v", s.Load.WarmUp, within)
 	}
 	if s.Lasts <= 0 {
 		complain("lasts", "lasts must be above 0, got %v", s.Lasts)

@@ -33,7 +33,7 @@ func systemFlags(command *cobra.Command, spec *source.Spec, unsupported ...strin
 	flags.StringVar(&spec.Node, "node", "",
 		"test this main `package` instead of muster's node, or of the server of --system")
 	flags.StringVar(&spec.Next, "node-next", "",
-		"main `package` or registry version that nodes are upgraded to (default for muster's node: a copy of it)")
+		"main `package` or registry version that nodes are upgraded to (default for a node: a copy of it)")
 	tagsFlag(command, &spec.Tags, "--node and --node-next")
 	var hunts []string
 	for _, hunt := range findings.Hunts() {

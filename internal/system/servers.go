@@ -4,8 +4,10 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"muster/checker"
+	"muster/internal/base/facts"
 	"muster/internal/host/gocommand"
 	"muster/model/run"
 	"muster/registries"
@@ -21,6 +23,10 @@ func usual(server Server) Description {
 	}
 }
 
+// OwnElection is the time in which muster's node promises to replace a leader. Its followers miss the leader after at
+// most three election timeouts of 1 s, and each split vote costs two more.
+const OwnElection = 7 * time.Second
+
 // OwnNode describes muster's node.
 func OwnNode() Description {
 	settings := Settings{Ranges: nacos.NodeRanges(), Assess: nacos.AssessNode, AssessDrawn: nacos.AssessNode}
@@ -33,7 +39,7 @@ func OwnNode() Description {
 	d.Weaknesses = scenarios.NodeWeaknesses(false)
 	d.Traits = &run.Traits{
 		KeepsOverrides: true, WritesToLeader: true, RaftPort: run.RaftPort, MembersPort: run.MembersPort,
-		AnyNodeServes: true, Shows: new(nacosShows),
+		AnyNodeServes: true, Shows: new(nacosShows), Promised: map[string]time.Duration{facts.BoundElect: OwnElection},
 	}
 	d.Can.Simulate = true
 	d.Can.Upgrade = true // to a copy of itself
@@ -55,6 +61,9 @@ func Node(program Program) Description {
 	isCheckout := isOwnNode(program.Package) // an edit does not release muster's node from its promises
 	d.Traits.WritesToLeader = isCheckout
 	d.Traits.AnyNodeServes = isCheckout
+	if !isCheckout {
+		d.Traits.Promised = nil
+	}
 	d.Traits.MembersPort = 0 // it may have its Raft on that port
 	return d
 }

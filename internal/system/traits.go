@@ -42,7 +42,10 @@ func (d Description) Recorded(asNacos bool) (*run.Weaknesses, *run.Traits) {
 	if !asNacos {
 		traits := *d.Traits
 		becomesOther := d.Server.Next != nil && !isOwnNode(d.Server.Next.Program.Package)
-		traits.AnyNodeServes = traits.AnyNodeServes && !becomesOther
+		if becomesOther {
+			traits.AnyNodeServes = false
+			traits.Promised = nil
+		}
 		return d.Weaknesses, &traits
 	}
 	imitated := Registry(nacos.Registry{}, "")

@@ -89,6 +89,7 @@ func (s *Stage) drain(
 // seed, so runs share it.
 func (p *Programs) idleUsage(ctx context.Context, d scenarios.Deployment) (usage []run.Resources, err error) {
 	d.Cluster.Spares = 0
+	d.Cluster.StartWithin = 0
 	key, err := json.Marshal([]any{
 		p.registry.SHA256, d.Cluster, d.Needs(run.NeedsMembersFile), d.Needs(run.NeedsFailpointsFile),
 	})

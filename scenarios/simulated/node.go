@@ -10,7 +10,6 @@ import (
 
 	"muster/internal/system"
 	"muster/model/run"
-	"muster/scenarios"
 	"muster/sim"
 	"muster/sim/guest"
 	"muster/sim/trace"
@@ -30,7 +29,7 @@ func (p *Programs) Clone() *Programs {
 //
 // The program gets --addr IP:PORT, --members IP:PORT,…, --data FOLDER and --insecure (no authentication), followed by
 // the scenario's arguments. Roles such as the leader, and properties based on logs, need it to log the events of
-// package model/run.
+// package model/run. An upgrade starts the same build again, unless UseNext names another.
 func (p *Programs) UseNode(ctx context.Context, name string, node guest.Program) error {
 	var err error
 	if p.registry, p.guests[0], err = compile(ctx, node, sim.Load); err != nil {
@@ -40,11 +39,8 @@ func (p *Programs) UseNode(ctx context.Context, name string, node guest.Program)
 	if p.nodes().system.Server.Is(system.AnyNode) {
 		p.server = &Server{Port: nodePort, Scheme: "http", system: system.Node(system.Program{Package: name})}
 	}
-	p.next.build = func(context.Context) (sim.Program, run.Guest, error) {
-		return sim.Program{}, run.Guest{}, fmt.Errorf(
-			"%w: there is no next build of %s to upgrade to; name one with --node-next PACKAGE",
-			scenarios.ErrUnsupported, name)
-	}
+	program, built := p.registry, p.guests[0]
+	p.next.build = func(context.Context) (sim.Program, run.Guest, error) { return program, built, nil }
 	return nil
 }
 

@@ -1,6 +1,8 @@
 package simulated
 
 import (
+	"cmp"
+	"slices"
 	"time"
 
 	"muster/scenarios"
@@ -36,11 +38,11 @@ func (s *Stage) runFor(d time.Duration) error {
 	}
 	for len(s.waiting) > 0 {
 		next := s.waiting[0]
-		if left := time.Duration(next)*s.programs.nodes().system.Timers.StartInterval - s.world.Now(); left > 0 {
+		if left := next.at - s.world.Now(); left > 0 {
 			return s.world.Run(min(d, left))
 		}
 		s.waiting = s.waiting[1:]
-		if m := s.machines[next]; m.Status() == sim.Paused { // a fault may have stopped it
+		if m := s.machines[next.node]; m.Status() == sim.Paused { // a fault may have stopped it
 			if err := m.Resume(); err != nil {
 				return err
 			}
@@ -49,18 +51,26 @@ func (s *Stage) runFor(d time.Duration) error {
 	return s.world.Run(d)
 }
 
-// holdBack pauses all members but the first before they have run, if the server's nodes start one after the other.
-// runFor resumes them.
-func (s *Stage) holdBack(members int) error {
-	if s.programs.nodes().system.Timers.StartInterval == 0 {
-		return nil
-	}
-	for i := 1; i < members; i++ {
-		if err := s.machines[i].Pause(); err != nil {
+// firstStart is when the node with an index begins to run.
+type firstStart struct {
+	node int
+	at   time.Duration
+}
+
+// holdBack pauses the members that start late, before they have run. runFor resumes them. Some servers need their
+// nodes to start one after the other.
+func (s *Stage) holdBack(d scenarios.Deployment) error {
+	for node, delay := range d.StartDelays() {
+		at := time.Duration(node)*s.programs.nodes().system.Timers.StartInterval + delay
+		if at == 0 {
+			continue
+		}
+		if err := s.machines[node].Pause(); err != nil {
 			return err
 		}
-		s.waiting = append(s.waiting, i)
+		s.waiting = append(s.waiting, firstStart{node, at})
 	}
+	slices.SortStableFunc(s.waiting, func(a, b firstStart) int { return cmp.Compare(a.at, b.at) })
 	return nil
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/base/facts"
 	"muster/internal/base/linearizability"
 	"muster/model"
 	"muster/model/run"
@@ -94,7 +95,7 @@ func (b Bounds) OfConnections() Bounds {
 
 // boundsOf returns the bounds of a run, with the defaults for its protocol and size. A short Converge also shortens
 // the default time to notice a node that is dead for good, so that such a run need not last longer than its scenario
-// allows for.
+// allows for. A system that promises a faster election is held to that, unless its settings slow it down.
 func boundsOf(in Input) Bounds {
 	b := in.Bounds.OrDefaults()
 	of := b.OfConnections()
@@ -109,6 +110,10 @@ func boundsOf(in Input) Bounds {
 	if dies {
 		b.Detect = cmp.Or(in.Bounds.Detect, min(b.Detect, 2*b.Converge))
 		b.Elect = cmp.Or(in.Bounds.Elect, min(b.Elect, 2*b.Converge))
+	}
+	hasUsualTimers := in.Bounds.Elect == 0 && in.Bounds.Start == 0 && b.Converge <= DefaultBounds().Converge
+	if promised := in.Traits().Promised[facts.BoundElect]; promised > 0 && hasUsualTimers {
+		b.Elect = min(b.Elect, promised)
 	}
 	if peers := time.Duration(len(in.FirstMembers()) - 1); in.Bounds.Detect == 0 && peers > defaultPeers {
 		b.Detect = b.Detect * peers / defaultPeers

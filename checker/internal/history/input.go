@@ -82,7 +82,8 @@ func (in Input) Indexed() Input {
 	x.effects, x.routine = effectsOf(x.operations, x.traits)
 	x.ephemeral, x.persistent = recordOf(x.effects, true), recordOf(x.effects, false)
 	x.ephemeral.Views = append(x.ephemeral.Views, subscriberViews(x.subscriptions)...)
-	in.index, in.Bounds = x, boundsOf(in)
+	in.index = x
+	in.Bounds = boundsOf(in)
 	in.Bounds = in.withGrantedLease()
 	in.moveBounds()
 	return in

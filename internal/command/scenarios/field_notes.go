@@ -6,6 +6,7 @@ import (
 
 	"muster/checker"
 	"muster/internal/base/verdict"
+	"muster/internal/system"
 	"muster/model"
 	"muster/model/run"
 	"muster/scenarios"
@@ -144,6 +145,9 @@ var notes = withObjectives(map[string]note{
 		says: "What survives a crash on simulated machines. The default is `ext4`."},
 	"cluster.unsynced_start": {
 		says: "On the `strict` disk, do not make the names of files and folders durable once the cluster has started."},
+	"cluster.start_within": {usual: "3s for muster's node and `--node`; less if something happens before 8s",
+		says: "On simulated machines, the seed delays each node's first start by up to this time, so that their " +
+			"periodic tasks are out of step."},
 	"cluster.resegment": {
 		says: "On simulated machines, TCP splits some writes and joins others. Otherwise each arrives as one piece."},
 	"cluster.accounts":                {says: "Enables authentication."},
@@ -211,6 +215,9 @@ var notes = withObjectives(map[string]note{
 	},
 	"load.heartbeat_phase": {says: "Written by muster in a run with a shift: when the first client sends a " +
 		"heartbeat. The others follow at even distances."},
+	"load.random_phases": {usual: "true",
+		says: "The seed chooses when each client first sends a heartbeat, polls and connects. Otherwise a few clients " +
+			"do that together."},
 	"load.observe_interval": {usual: "500ms; longer for more than 20 services, or a slow link",
 		says: "How often an observer at each node lists each service, and how long it waits for an answer. " +
 			"At 0 there are no observers, which most properties need."},
@@ -474,8 +481,9 @@ var notes = withObjectives(map[string]note{
 	"bounds.push": {usual: "half of `sync`", says: "How long a subscriber may lag behind the nodes that serve it."},
 	"bounds.extra_trips": {
 		says: "How many more round trips than six a change may take. They count on slow links and disks."},
-	"bounds.elect": withDefault("How long a majority that has lost its leader may take to serve again.", bounds.Elect),
-	"bounds.sync":  withDefault("How long a change may take to reach every node of its group.", bounds.Sync),
+	"bounds.elect": {usual: fmt.Sprintf("%v; %v for muster's node", bounds.Elect, system.OwnElection),
+		says: "How long a majority that has lost its leader may take to serve again."},
+	"bounds.sync": withDefault("How long a change may take to reach every node of its group.", bounds.Sync),
 	"bounds.unhealthy_after": withDefault("The earliest time at which a silent instance may turn unhealthy.",
 		bounds.UnhealthyAfter),
 	"bounds.removed_after": withDefault("The earliest time at which a silent instance may be removed.",

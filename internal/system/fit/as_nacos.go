@@ -46,6 +46,9 @@ func WithRestarts(scenario scenarios.Scenario, planned, extra time.Duration) sce
 // judgedAsNacos is AsNacos without the time for restarts.
 func judgedAsNacos(scenario scenarios.Scenario) scenarios.Scenario {
 	scenario.Cluster.AsNacos = true
+	if scenario.IsDefault(fieldStartWithin) { // as for real Nacos
+		scenario.Cluster.StartWithin = 0
+	}
 	bare := scenario
 	bare.Cluster = scenarios.Nodes(scenario.Cluster.Nodes).WithSpares(scenario.Cluster.Spares)
 	bare.Cluster.Zones, bare.Cluster.ZoneLinks = scenario.Cluster.Zones, scenario.Cluster.ZoneLinks // they decide times
@@ -58,7 +61,7 @@ func judgedAsNacos(scenario scenarios.Scenario) scenarios.Scenario {
 		fitted.Load.BeatInterval, fitted.Load.Variety = scenario.Load.BeatInterval, scenario.Load.Variety
 		return fitted
 	}
-	rest := scenario.Expect.Without(checker.Linearizable)
+	rest := scenario.Expect.Without(checker.Linearizable).Without(checker.Steady)
 	if scenario.ExpectsAsBuiltIn() {
 		if len(rest) == 0 { // it tests nothing else
 			return scenario
@@ -66,7 +69,7 @@ func judgedAsNacos(scenario scenarios.Scenario) scenarios.Scenario {
 		scenario.Expect = rest
 	}
 	scenario.Load.ReadModes = []model.ReadMode{model.ReadLocal}
-	return scenario.WithDefaultsFor(nil)
+	return scenario.WithDefaultsFor(allButSteady)
 }
 
 func realNacos() system.Description { return system.Registry(nacos.Registry{}, "") }

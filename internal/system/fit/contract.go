@@ -34,6 +34,9 @@ func ToContract(d system.Description, scenario scenarios.Scenario) (scenarios.Sc
 		scenario.Cluster.Arguments = nil
 		scenario.Cluster.Settings = shortLog(d)
 	}
+	if scenario.IsDefault(fieldStartWithin) { // the registry's time to start has no room for it
+		scenario.Cluster.StartWithin = 0
+	}
 	fitLoad(d, &scenario)
 	fitExpectations(d, &scenario)
 	fitBounds(d, &scenario, before)

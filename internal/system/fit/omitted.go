@@ -68,6 +68,7 @@ const (
 	fieldSubscribers = "load.subscribers"
 	fieldCompaction  = "load.compact_interval"
 	fieldAsNacos     = "cluster.as_nacos"
+	fieldStartWithin = "cluster.start_within"
 	fieldRoles       = "the roles leader and follower"
 
 	fieldEphemeralReadModes = "load.ephemeral_read_modes"
@@ -93,6 +94,7 @@ func lostFields(before, after scenarios.Scenario) map[string]bool {
 		"cluster.settings":   len(is.Settings) < len(was.Settings),
 		"cluster.zones":      len(is.Zones) < len(was.Zones),
 		"cluster.spares":     is.Spares < was.Spares,
+		fieldStartWithin:     is.StartWithin < was.StartWithin && !before.IsDefault(fieldStartWithin),
 	}
 }
 
@@ -172,7 +174,12 @@ func contractReasons(d system.Description) reasons {
 
 // processReasons explains what forRealProcesses leaves out.
 func processReasons() reasons {
-	return reasons{"": "only simulated nodes can be measured", "cluster.disk": "real processes cannot lose power"}
+	return reasons{
+		"":                     "only simulated nodes can be measured",
+		"cluster.disk":         "real processes cannot lose power",
+		fieldStartWithin:       "real processes start as fast as their host allows",
+		string(checker.Steady): "a busy host disturbs real processes even without a fault",
+	}
 }
 
 // targetReasons explains what toTarget leaves out.

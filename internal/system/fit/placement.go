@@ -23,9 +23,16 @@ func forRealProcesses(_ system.Description, s scenarios.Scenario) (scenarios.Sce
 			s.Expect = s.Expect.Without(property)
 		}
 	}
+	if s.IsDefault("expect") && len(s.Expect) > 1 {
+		s.Expect = s.Expect.Without(checker.Steady)
+	}
 	s.Cluster.Disk = ""
+	s.Cluster.StartWithin = 0
 	return s, nil
 }
+
+// allButSteady accepts the properties that muster's node promises by default, except for Steady.
+func allButSteady(p checker.Property) bool { return p != checker.MonotonicReads && p != checker.Steady }
 
 // withoutPersistent removes the clients of persistent instances, and the catalog's expectations that need them. The
 // expectations that a scenario file names stay, and their verdicts are undecided.
@@ -36,7 +43,7 @@ func withoutPersistent(_ system.Description, s scenarios.Scenario) (scenarios.Sc
 	if s.ExpectsAsBuiltIn() {
 		s.Expect = s.Expect.Without(checker.Durable).Without(checker.Linearizable).Without(checker.LocalReads)
 	}
-	return s.WithDefaultsFor(nil), nil
+	return s.WithDefaultsFor(allButSteady), nil
 }
 
 // hasSteps reports whether a scenario has planned or randomly drawn steps.

@@ -112,7 +112,8 @@ func buildLive(
 	}
 	if node != "" {
 		built, err = live.BuildWorkload(ctx, root, into)
-		built.Registry, built.Next = node, next
+		built.Registry = node
+		built.Next = cmp.Or(next, node)
 		return built, err
 	}
 	if built, err = live.BuildPrograms(ctx, root, into); err == nil && upgrades && next == "" {

@@ -15,7 +15,7 @@ import (
 // phase all miss a short episode or all meet it, so a few of them make a crowd.
 func pollingLead(w *worker.Worker, load model.Load) time.Duration {
 	const several, period = 10, 10 * time.Second
-	if load.Subscribers < several {
+	if load.Subscribers < several && !load.RandomPhases {
 		return 0
 	}
 	return time.Duration(w.Random.Float64() * float64(min(period, load.WarmUp*7/8)))
@@ -30,7 +30,7 @@ func (c *ephemeralClient) firstHeartbeat() time.Duration {
 		due := c.At(phase + c.interval/time.Duration(places)*time.Duration(c.index))
 		return (time.Until(due)%c.interval + c.interval) % c.interval
 	}
-	if !worker.IsCrowd(*c.load) {
+	if !worker.IsCrowd(*c.load) && !c.load.RandomPhases {
 		return c.interval
 	}
 	return time.Duration((1 - c.Random.Float64()) * float64(c.interval))

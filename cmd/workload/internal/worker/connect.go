@@ -46,7 +46,7 @@ func (w *Worker) Connect(namespace string, onRedo func(connected.Redo) func(clie
 func (w *Worker) connectDelay() time.Duration {
 	scripted := func(script model.Scripted) bool { return script.Name == w.Name } // it may act during the warm-up
 	// A connection's retries keep the phase of its start.
-	isSpread := IsCrowd(w.load) || w.load.HeartbeatPhase > 0
+	isSpread := IsCrowd(w.load) || w.load.HeartbeatPhase > 0 || w.load.RandomPhases
 	if !isSpread || slices.ContainsFunc(w.load.Scripted, scripted) {
 		return 0
 	}

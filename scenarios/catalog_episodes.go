@@ -1,0 +1,47 @@
+package scenarios
+
+import "time"
+
+// The catalog crosses the set-ups with the triggers. Each pair is a second act of the scenario whose claim it tests.
+// Its plan stays the first act, on a fresh cluster:
+//
+//	plan   |=====|<- bound ->| roll call |==| |==| |==|<- bound ->| roll call
+//	                                      a series of episodes
+
+// wrongClocks are the set-ups in which a wall clock is wrong at once.
+var wrongClocks = []SetUp{ClockBack, ClockFrozen, ClockForward}
+
+// cross returns a short episode for each pair of a set-up and a trigger.
+func cross(setUps []SetUp, triggers ...Trigger) (series []Episode) {
+	// The lead lets writes pile up. The rest outlasts an election, so that the next leader accepts writes too.
+	const lead, lasts = 3 * time.Second, 7 * time.Second
+	for _, trigger := range triggers {
+		for _, setUp := range setUps {
+			episode := Episode{SetUp: setUp, Trigger: trigger, Lead: lead, Lasts: lasts}
+			if setUp != AbsentNode && episode.trigger().restarts { // its nodes are back sooner
+				episode.Lasts = 4 * time.Second
+			}
+			series = append(series, episode)
+		}
+	}
+	return series
+}
+
+// withEpisodes returns the scenario with a series of episodes after its plan and a roll call. Their faults are
+// optional, because not every stage can inject all of them.
+func withEpisodes(s Scenario, series ...Episode) Scenario {
+	const pause = 4 * time.Second
+	s = withDefaults(s)
+	// So many faults meet enough calls at a lower rate.
+	s.Load.OperationsPerSecond = 25
+	s.Load.ObserveInterval = time.Second
+	from := s.heldUntil(s.Plan[len(s.Plan)-1])
+	for _, episode := range series {
+		for _, step := range episode.Plan(from) {
+			step.Fault.Optional = !step.Fault.Kind.Ends()
+			s.Plan = append(s.Plan, step)
+		}
+		from = s.lastFault() + pause
+	}
+	return s
+}

@@ -1,0 +1,87 @@
+package scenarios_test
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/model/run"
+	"muster/scenarios"
+)
+
+func TestAnEpisodeOverlapsItsFaults(t *testing.T) {
+	const s = time.Second
+	n := scenarios.Node
+	for name, c := range map[string]struct {
+		episode scenarios.Episode
+		want    scenarios.Plan
+	}{
+		"a clock stays wrong during the trigger": {
+			scenarios.Episode{SetUp: scenarios.ClockFrozen, Trigger: scenarios.LeaderCutOff, Lead: 3 * s, Lasts: 9 * s},
+			scenarios.Plan{
+				scenarios.At(10*s, scenarios.ClockFreeze(scenarios.Leader)),
+				scenarios.At(13*s, scenarios.Isolate(scenarios.Leader)),
+				scenarios.At(22*s, scenarios.Heal()),
+				scenarios.At(22*s, scenarios.ClockReset(scenarios.Victims)),
+			},
+		},
+		"the absent node is not among those that restart": {
+			scenarios.Episode{
+				SetUp: scenarios.AbsentNode, Trigger: scenarios.MajorityRestarted, Members: []int{4, 2, 1}, Lasts: 9 * s,
+			},
+			scenarios.Plan{
+				scenarios.At(10*s, scenarios.Isolate(n(1))),
+				scenarios.At(12*s, scenarios.Kill(n(4), n(2))),
+				scenarios.At(13*s, scenarios.Restart(scenarios.Victims)),
+				scenarios.At(21*s, scenarios.Heal()),
+			},
+		},
+		"a trigger alone": {
+			scenarios.Episode{Trigger: scenarios.LeaderKilled, Lasts: 9 * s},
+			scenarios.Plan{
+				scenarios.At(10*s, scenarios.Kill(scenarios.Leader)),
+				scenarios.At(19*s, scenarios.Restart(scenarios.Victims)),
+			},
+		},
+	} {
+		require.Equal(t, c.want, c.episode.Plan(10*s), name)
+	}
+}
+
+// hasSteps reports whether a plan has the faults of some steps in a row, at any times.
+func hasSteps(plan, steps scenarios.Plan) bool {
+	same := func(a, b scenarios.Step) bool {
+		return a.Fault.Kind == b.Fault.Kind && a.Fault.Measures == b.Fault.Measures &&
+			slices.Equal(a.Fault.On, b.Fault.On) && a.AfterWrite == b.AfterWrite
+	}
+	for from := 0; from+len(steps) <= len(plan); from++ {
+		if slices.EqualFunc(plan[from:from+len(steps)], steps, same) {
+			return true
+		}
+	}
+	return false
+}
+
+func TestTheCatalogCrossesSetUpsWithTriggers(t *testing.T) {
+	setUps := []scenarios.SetUp{
+		scenarios.ClockBack, scenarios.ClockForward, scenarios.ClockFrozen, scenarios.ClockDrifting,
+		scenarios.LaggingNode, scenarios.FailingDisks, scenarios.EarlierFailover,
+	}
+	triggers := []scenarios.Trigger{
+		scenarios.LeaderCutOff, scenarios.LeaderKilled, scenarios.MajorityRestarted, scenarios.AllRestarted,
+		scenarios.PowerFailure,
+	}
+	catalog := scenarios.Catalog()
+	for _, setUp := range setUps {
+		for _, trigger := range triggers {
+			episode := scenarios.Episode{SetUp: setUp, Trigger: trigger}
+			steps := slices.DeleteFunc(episode.Plan(0), func(step scenarios.Step) bool {
+				return step.Fault.Kind == run.KindClockReset // a clock may stay wrong for the next episode
+			})
+			isIn := func(s scenarios.Scenario) bool { return hasSteps(s.Plan, steps) }
+			require.True(t, slices.ContainsFunc(catalog, isIn), "no scenario has %s", episode)
+		}
+	}
+}

@@ -1,0 +1,60 @@
+package simulated_test
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/model"
+	"muster/model/run"
+	"muster/scenarios"
+)
+
+func TestAStepFollowsAnAcknowledgedWrite(t *testing.T) {
+	const from, within = 5 * time.Second, 2 * time.Second
+	scenario := short(scenarios.AfterWrite(from, within, scenarios.Crash(scenarios.All)))
+	folder, err := drive(t.Context(), t, scenario)
+	require.NoError(t, err)
+	history, err := folder.ReadHistory()
+	require.NoError(t, err)
+	plan, err := folder.ReadPlan()
+	require.NoError(t, err)
+	first := slices.IndexFunc(history.Records, func(r model.Record) bool {
+		writes := r.Call == model.Register || r.Call == model.Deregister
+		return r.T >= from && r.Phase == model.OK && writes && !r.Ephemeral
+	})
+	require.GreaterOrEqual(t, first, 0)
+	delay := plan.Strikes[0].At - history.Records[first].T
+	require.GreaterOrEqual(t, delay, time.Duration(0))
+	require.LessOrEqual(t, delay, 200*time.Microsecond)
+
+	scenario.Load.ReadShare = 1
+	folder, err = drive(t.Context(), t, scenario)
+	require.NoError(t, err)
+	plan, err = folder.ReadPlan()
+	require.NoError(t, err)
+	require.Equal(t, from+within, plan.Strikes[0].At, "without a write, the wait ends")
+}
+
+func TestNodesStartOutOfStep(t *testing.T) {
+	scenario := short()
+	scenario.Cluster.StartWithin = 2 * time.Second
+	folder, err := drive(t.Context(), t, scenario)
+	require.NoError(t, err)
+	events, err := folder.NodeEvents()
+	require.NoError(t, err)
+	deployment := scenarios.Deployment{Scenario: scenario.Name, Seed: 1, Cluster: scenario.Cluster}
+	delays := deployment.StartDelays()
+	require.Zero(t, slices.Min(delays))
+	require.Len(t, slices.Compact(slices.Sorted(slices.Values(delays))), 3)
+	for i, delay := range delays {
+		started := slices.IndexFunc(events, func(e run.NodeEvent) bool {
+			return e.Name == run.EventNodeStart && e.Machine == scenarios.NodeName(i+1)
+		})
+		require.InDelta(t, delay, events[started].T, float64(100*time.Millisecond))
+	}
+	deployment.Seed = 2
+	require.NotEqual(t, delays, deployment.StartDelays())
+}
