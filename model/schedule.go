@@ -7,12 +7,15 @@ import (
 	"time"
 )
 
-// RollCall is a period in which further clients use each node in every way that the load uses the registry. They stay
+// RollCall is a period in which further clients use each node, with each kind of instance that the load has. They stay
 // at their node and repeat each call until it succeeds, so the history shows whether that node works:
 //
-//	persistent  read, register twice, read |<- Wait ->| deregister one, read
-//	ephemeral   read, register, heartbeat  |<- Wait ->| deregister
-//	Expiry      a client that has been registered since the warm-up sends nothing for the whole period
+//	persistent      read, register, Change, read |<- Wait ->| deregister one, Update another, read
+//	ephemeral       read, register, heartbeat    |<- Wait ->| deregister
+//	in a second
+//	service         register, Change             |<- Wait ->| Update |<- Wait ->| deregister
+//	Probe           listen, register             |<- Wait ->| stop listening
+//	Expiry          a client that has been registered since the warm-up sends nothing for the whole period
 //
 // They have services of their own, and work even after Load.Stop. The properties judge them like other clients, but the
 // figures leave them out.
@@ -27,15 +30,40 @@ type RollCall struct {
 	Push bool `json:"push,omitempty"`
 	// Expiry adds a silent instance for each node.
 	Expiry bool `json:"expiry,omitempty"`
+	// Change registers an instance of each kind again, with another weight and other metadata.
+	Change bool `json:"change,omitempty"`
+	// Update updates an instance of each kind, if the clients' API has that call.
+	Update bool `json:"update,omitempty"`
+	// SeveralServices gives one client of the registry instances in two services. Over gRPC that is each silent
+	// connection of Expiry. Over HTTP it is an address, which then leaves one of them.
+	SeveralServices bool `json:"several_services,omitempty"`
+	// Probe adds a persistent instance for each node, whose server dies. In the first such roll call, one further
+	// server is down for Wait, returns, and stays to the end of the run.
+	Probe bool `json:"probe,omitempty"`
 }
 
 // RollCallPrefix starts the names of the clients of roll calls. After Load.Prefix, it starts those of their services.
 const RollCallPrefix = "roll-call-"
 
+// The names of the services of roll calls, after Load.Prefix.
+const (
+	RollCallEphemeral  = RollCallPrefix + "ephemeral"
+	RollCallSecond     = RollCallPrefix + "second"
+	RollCallPersistent = RollCallPrefix + "persistent"
+)
+
+// UsesSecondService reports whether the roll call has ephemeral instances in RollCallSecond.
+func (c RollCall) UsesSecondService() bool { return c.Change || c.Update || c.SeveralServices }
+
+// ProbesInRollCall reports whether a roll call has servers for the registry to probe.
+func (l Load) ProbesInRollCall() bool {
+	return slices.ContainsFunc(l.RollCalls, func(c RollCall) bool { return c.Probe })
+}
+
 // OfRollCall reports whether a client or a service belongs to roll calls.
 func OfRollCall(client string, service Service) bool {
-	return strings.HasPrefix(client, RollCallPrefix) || strings.HasSuffix(service.Name, RollCallPrefix+"ephemeral") ||
-		strings.HasSuffix(service.Name, RollCallPrefix+"persistent")
+	return strings.HasPrefix(client, RollCallPrefix) || strings.HasSuffix(service.Name, RollCallEphemeral) ||
+		strings.HasSuffix(service.Name, RollCallSecond) || strings.HasSuffix(service.Name, RollCallPersistent)
 }
 
 // Registers reports whether any of the load's clients registers ephemeral instances, or else persistent ones.

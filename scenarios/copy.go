@@ -35,6 +35,9 @@ func (s Scenario) AsCopy() Scenario {
 func (s *Scenario) compareWithOriginal() error {
 	originals, err := s.possibleOriginals()
 	s.CopyOf = ""
+	for _, original := range originals { // an earlier release has printed them with fewer parts of roll calls
+		originals = append(originals, original.withPartsOf(nil))
+	}
 	for _, original := range originals {
 		name := original.Name
 		original.Name = s.Name

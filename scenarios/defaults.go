@@ -66,6 +66,9 @@ func (s Scenario) WithDefaultsFor(promised func(checker.Property) bool) Scenario
 		s.Load.Subscribers = 0 // their lists would still be compared with the nodes'
 	}
 	s.fillTimes(promised)
+	if s.open.expect && s.open.rollCalls && !slices.Contains(s.decidable(), checker.Probed) {
+		s = s.WithoutRollCallProbes()
+	}
 	if s.open.expect {
 		s.Expect = Expect{}
 		for _, property := range s.decidable() {
@@ -96,7 +99,10 @@ func (s Scenario) WithBounds(bounds checker.Bounds) Scenario {
 		after.Load.WarmUp = max(s.Load.WarmUp, after.defaultWarmUp())
 	}
 	push, expiry := s.hasRollCall()
-	witnessed := map[checker.Property]bool{checker.Pushed: push, checker.Expiry: expiry || len(s.Load.Silences) > 0}
+	witnessed := map[checker.Property]bool{
+		checker.Pushed: push, checker.Expiry: expiry || len(s.Load.Silences) > 0,
+		checker.Probed: s.Load.ProbesInRollCall(),
+	}
 	promised := func(p checker.Property) bool { return witnessed[p] }
 	before.fillTimes(promised)
 	after.fillTimes(promised)

@@ -29,6 +29,7 @@ func (s Scenario) decidable() (properties []checker.Property) {
 		pushes, _  = s.hasRollCall()
 		subscribed = l.Subscribers+l.Variety.Consumers > 0 || pushes
 		ambiguous  = facts.AmbiguousScripts(l.Scripted)
+		serverDies = l.Servers > 1 && len(l.Outages) > 0 || l.ProbesInRollCall() && l.Registers(false)
 		departs    = l.Leaving > 0 && l.Stop > 0 || s.showsExpiry()
 	)
 	for property, decides := range map[checker.Property]bool{
@@ -37,7 +38,7 @@ func (s Scenario) decidable() (properties []checker.Property) {
 		checker.Linearizable:   persistent && strong && l.ReadShare > 0,
 		checker.MonotonicReads: operates && l.ReadShare > 0,
 		checker.Durable:        persistent && settles && end.majority && !end.failing && !facts.MixesKinds(l.Scripted),
-		checker.Probed:         settles && end.majority && l.Servers > 1 && len(l.Outages) > 0,
+		checker.Probed:         settles && end.majority && serverDies,
 		checker.Converged:      ephemeral && settles,
 		checker.NoLoss:         ephemeral && end.survivors,
 		checker.NoGhost:        ephemeral && end.survivors && departs,

@@ -43,6 +43,9 @@ func newExecution(stage Stage, scenario Scenario, seed uint64, folder run.Folder
 		return nil, fmt.Errorf("%s has cluster.settings_file, which only the commands and package simtest read; "+
 			"put its settings into Cluster.Settings", scenario.Name)
 	}
+	if stage.Name() == StageLive && scenario.IsBuiltIn() { // a program may run the catalog without fitting it
+		scenario = scenario.WithoutRollCallProbes()
+	}
 	scenario, phase := scenario.withDrawnPlan(seed).inPhase(seed)
 	details, err := scenario.JSON()
 	if err != nil {

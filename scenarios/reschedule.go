@@ -13,9 +13,12 @@ var allTimes = open{stop: true, lasts: true, rollCalls: true, lulls: true}
 
 // scheduled returns the scenario with some of its times derived from its plan, its bounds and its expectations.
 func (s Scenario) scheduled(times open) Scenario {
-	own := s.open
+	own, hadProbes := s.open, s.Load.ProbesInRollCall()
 	s.open = times
 	s.fillTimes(s.expects)
+	if hadProbes && !s.Load.ProbesInRollCall() && s.Load.Servers == 0 { // no roll call has the time any more
+		s.Expect = s.Expect.Without(checker.Probed)
+	}
 	s.open = own
 	return s
 }
@@ -24,7 +27,7 @@ func (s Scenario) scheduled(times open) Scenario {
 // since it was before. That includes its roll calls and, unless it is from a file, each step that waits for one.
 //
 // If before has no roll call after its last step, or is from a file with defaults, the times stay. A roll call then
-// only loses a push or an expiry on which no verdict is expected any more.
+// only loses a push, an expiry or a probe on which no verdict is expected any more.
 func (s Scenario) Rescheduled(before Scenario) Scenario {
 	if !before.followsSchedule() || len(s.Plan) != len(before.Plan) {
 		return s.withoutLostWitnesses(before)
@@ -33,7 +36,7 @@ func (s Scenario) Rescheduled(before Scenario) Scenario {
 		s.Plan = s.heldLike(before)
 	}
 	usual := before.scheduled(allTimes)
-	s = s.scheduled(allTimes)
+	s = s.scheduled(allTimes).withPartsOf(before.Load.RollCalls)
 	s.Lasts += before.Lasts - usual.Lasts
 	s.Load.Stop = min(max(s.Load.Stop+before.Load.Stop-usual.Load.Stop, s.Load.WarmUp), s.Lasts)
 	s.finalRollCall().From += before.finalRollCall().From - usual.finalRollCall().From
@@ -57,7 +60,7 @@ func (s Scenario) followsSchedule() bool {
 	if len(calls) == 0 || s.open.any || s.Applications.Any() {
 		return false
 	}
-	usual := s.scheduled(allTimes)
+	usual := s.scheduled(allTimes).withPartsOf(calls)
 	late := s.finalRollCall().From - usual.finalRollCall().From
 	usual.finalRollCall().From += late
 	return late >= 0 && s.Lasts >= usual.Lasts && slices.Equal(calls, usual.Load.RollCalls)
@@ -90,6 +93,7 @@ func (s Scenario) withoutLostWitnesses(before Scenario) Scenario {
 		call := &s.Load.RollCalls[i]
 		call.Push = call.Push && !dropped(checker.Pushed)
 		call.Expiry = call.Expiry && !dropped(checker.Expiry)
+		call.Probe = call.Probe && !dropped(checker.Probed)
 	}
 	return s
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 	"time"
 
 	"muster/checker"
@@ -29,8 +30,8 @@ const maxPeriods = 200
 const longestAwaitedLease = 5 * time.Minute
 
 // WithRollCall returns the scenario with a further roll call between two times, unless they are too close. It has a
-// push and an expiry if the scenario expects verdicts on those, and there is time. An until of 0 stands for the end of
-// the run, which then moves as far as the roll call needs.
+// push, an expiry and a probe if the scenario expects verdicts on those, and there is time. An until of 0 stands for
+// the end of the run, which then moves as far as the roll call needs.
 func (s Scenario) WithRollCall(from, until time.Duration) Scenario {
 	s.addRollCall(from, until, s.expects)
 	return s
@@ -73,6 +74,12 @@ func (s *Scenario) addRollCall(from, until time.Duration, judged func(checker.Pr
 	if s.Load.Registers(true) && s.Load.ObserveInterval > 0 {
 		call.Push = judged(checker.Pushed)
 		call.Expiry = judged(checker.Expiry) && from+s.rollCallLength(true) <= until
+	}
+	if s.Load.ObserveInterval > 0 {
+		call.Change = true
+		call.Update = true
+		call.SeveralServices = s.Load.Registers(true)
+		call.Probe = judged(checker.Probed) && s.canProbe() && from+s.probeLength() <= until
 	}
 	if from+s.rollCallLength(false) <= until {
 		s.Load.RollCalls = append(slices.Clip(s.Load.RollCalls), call)
@@ -170,6 +177,72 @@ func (s Scenario) rollCallLength(expiry bool) time.Duration {
 		return max(length, s.slowed(s.lease())+2*s.rarestObservations())
 	}
 	return length
+}
+
+// canProbe reports whether roll calls may have servers. A load with servers decides their outages itself.
+func (s Scenario) canProbe() bool {
+	switchesOff := func(argument string) bool { return strings.Contains(argument, "-health-checks") }
+	return s.Load.Registers(false) && s.Load.Servers == 0 && !slices.ContainsFunc(s.Cluster.Arguments, switchesOff)
+}
+
+// probeLength returns how long a roll call takes until the deaths and the return of its servers have been observed
+// twice.
+func (s Scenario) probeLength() time.Duration {
+	bounds := s.Bounds.OrDefaults()
+	noticed := s.slowed(max(bounds.ToNoticeOutage(s.Load.Variety.Probe), bounds.ProbedUp))
+	return rollCallMargin + s.rollCallWait() + noticed + 2*s.rarestObservations()
+}
+
+// expectingProbes returns a scenario of the catalog with a probe in each roll call that has the time for one, and with
+// that verdict, if it can be decided. No run becomes longer for it.
+func (s Scenario) expectingProbes() Scenario {
+	probing := s
+	probing.Expect = s.Expect.With(Expect{checker.Probed: checker.Holds})
+	probing = probing.scheduled(allTimes)
+	if s.Expect[checker.Durable] == checker.Holds && probing.Load.ProbesInRollCall() &&
+		slices.Contains(probing.decidable(), checker.Probed) {
+		return probing
+	}
+	return s
+}
+
+// WithoutRollCallProbes returns the scenario without the servers of its roll calls, and without the verdict on them.
+// Use it for nodes that do not probe their persistent instances.
+func (s Scenario) WithoutRollCallProbes() Scenario {
+	if !s.Load.ProbesInRollCall() {
+		return s
+	}
+	s.Load.RollCalls = slices.Clone(s.Load.RollCalls)
+	for i := range s.Load.RollCalls {
+		s.Load.RollCalls[i].Probe = false
+	}
+	if s.Load.Servers == 0 {
+		s.Expect = s.Expect.Without(checker.Probed)
+	}
+	return s
+}
+
+// withPartsOf removes the optional parts from the roll calls that none of some others has. A file that was written
+// without them keeps its run.
+func (s Scenario) withPartsOf(others []model.RollCall) Scenario {
+	var used model.RollCall
+	for _, call := range others {
+		used.Change = used.Change || call.Change
+		used.Update = used.Update || call.Update
+		used.SeveralServices = used.SeveralServices || call.SeveralServices
+		used.Probe = used.Probe || call.Probe
+	}
+	s.Load.RollCalls = slices.Clone(s.Load.RollCalls)
+	for i := range s.Load.RollCalls {
+		call := &s.Load.RollCalls[i]
+		call.Change = call.Change && used.Change
+		call.Update = call.Update && used.Update
+		call.SeveralServices = call.SeveralServices && used.SeveralServices
+	}
+	if !used.Probe {
+		return s.WithoutRollCallProbes()
+	}
+	return s
 }
 
 // rarestObservations returns the observers' interval during a lull.

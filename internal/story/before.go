@@ -170,9 +170,12 @@ func FaultsDuring(in Input, period span) (inForce, others []paths.Fault) {
 
 // serverDeaths describes the servers of persistent instances that stopped listening in a period, if any did.
 func serverDeaths(in Input, period span) []paths.Fault {
+	isDeath := func(r *model.Record) bool {
+		return r.Call == model.ServerGone && !model.OfRollCall(r.Client, r.Service)
+	}
 	var times []time.Duration
 	for i := range in.History.Records {
-		if r := &in.History.Records[i]; r.Call == model.ServerGone && period.Holds(r.T) {
+		if r := &in.History.Records[i]; isDeath(r) && period.Holds(r.T) {
 			times = append(times, r.T)
 		}
 	}

@@ -121,7 +121,7 @@ func (c serviceOrder) check(ctx context.Context, in history.Input) verdict.Verdi
 }
 
 // afterUpdate is a limit of model.PersistentService. Durable and AsWritten judge such instances.
-var afterUpdate = conclude.Exemption{Name: "updated", Text: "after an operator's update"}
+var afterUpdate = conclude.Exemption{Name: "updated", Text: "after an update"}
 
 // wrongList is evidence of an impossible list. behind is its staleness, if known.
 type wrongList struct {

@@ -77,6 +77,8 @@ func useOf(o *model.Operation) string {
 	switch {
 	case r.Call == model.Heartbeat:
 		return "heartbeats"
+	case r.Call == model.Update && !r.Ephemeral && model.OfRollCall(r.Client, r.Service):
+		return "persistent updates"
 	case r.Call == model.Update:
 		return "updates"
 	case len(seriesOf(o)) == 0:
@@ -162,6 +164,10 @@ func (f *failures) missingWitnesses() (unrecovered, untried conclude.Doubt) {
 func (f *failures) owesInTheEnd(o model.Operation, node string) bool {
 	o.Invoked.Node = node
 	o.Completed.Node = node
+	if o.Invoked.Call == model.Update { // it needs the responsible node and the leader, like a persistent write
+		o.Invoked.Call = model.Register
+		o.Invoked.Ephemeral = false
+	}
 	end := max(f.Final().From, f.Bounds.Start)
 	return f.Answers(&o, facts.Span{From: end, To: end})
 }

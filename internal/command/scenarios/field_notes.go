@@ -242,6 +242,12 @@ var notes = withObjectives(map[string]note{
 	"load.roll_calls.wait":   {required: true, positive: true, says: "How long an instance stays registered."},
 	"load.roll_calls.push":   {says: "Adds a subscriber at each node, from then on."},
 	"load.roll_calls.expiry": {says: "Adds an instance for each node, whose client is silent meanwhile."},
+	"load.roll_calls.change": {says: "Registers an instance of each kind again, with another weight and metadata."},
+	"load.roll_calls.update": {says: "Updates an instance of each kind, if the clients' API has that call."},
+	"load.roll_calls.several_services": {says: "Gives each silent gRPC connection, or one HTTP address for each " +
+		"node, instances in two services."},
+	"load.roll_calls.probe": {says: "Adds a persistent instance for each node, whose server dies after `wait`. " +
+		"The load must have persistent instances."},
 	"load.lulls": {usual: "between the changes, without `objectives`, `operations_per_second` or `observe_interval`",
 		says: "Periods with a tenth of the operations, in which observers list at most every 2 s. `[]` means none."},
 	"load.lulls.from": {says: "When the lull begins."},

@@ -110,6 +110,8 @@ func steps(d system.Description) []step {
 		{denied != "", withoutPersistent, reasons{"": denied}},
 		{d.Server.Is(system.AnyRegistry), toContract, contractReasons(d)},
 		{!d.Can.StartNodes, toTarget, targetReasons()},
+		// It comes last, because the other steps may compute the defaults again.
+		{isLive, withoutDefaultProbes, reasons{"": "real nodes may run without health checks; muster simulate judges it"}},
 	}, func(s step) bool { return !s.needed })
 }
 

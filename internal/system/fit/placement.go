@@ -34,12 +34,22 @@ func forRealProcesses(_ system.Description, s scenarios.Scenario) (scenarios.Sce
 // allButSteady accepts the properties that muster's node promises by default, except for Steady.
 func allButSteady(p checker.Property) bool { return p != checker.MonotonicReads && p != checker.Steady }
 
+// withoutDefaultProbes removes the servers that muster has added to the roll calls. Whether real nodes may probe
+// depends on the host: without network namespaces they would probe the clients' made-up addresses too.
+func withoutDefaultProbes(_ system.Description, s scenarios.Scenario) (scenarios.Scenario, error) {
+	if s.IsDefault("expect") {
+		s = s.WithoutRollCallProbes()
+	}
+	return s, nil
+}
+
 // withoutPersistent removes the clients of persistent instances, and the catalog's expectations that need them. The
 // expectations that a scenario file names stay, and their verdicts are undecided.
 func withoutPersistent(_ system.Description, s scenarios.Scenario) (scenarios.Scenario, error) {
 	s.Load.EphemeralClients += s.Load.PersistentClients
 	s.Load.EphemeralServices = max(s.Load.EphemeralServices, 1)
 	s.Load.PersistentClients, s.Load.PersistentServices = 0, 0
+	s = s.WithoutRollCallProbes()
 	if s.ExpectsAsBuiltIn() {
 		s.Expect = s.Expect.Without(checker.Durable).Without(checker.Linearizable).Without(checker.LocalReads)
 	}

@@ -416,7 +416,7 @@ func (c *ephemeralClient) operate(ctx context.Context) {
 		c.wanted = true
 		c.renew()
 		c.register(ctx)
-	case !c.registered || read || c.leaves && c.reregisters(): // its update is a registration
+	case !c.registered || read || c.leaves && !offersUpdates(c.Worker): // its update is a registration
 		c.lookUp(ctx)
 	default:
 		if changed := c.owner.unlessOperated(func(bool) { c.change(ctx) }); !changed {
@@ -447,16 +447,16 @@ func (c *ephemeralClient) goes(now time.Time) bool {
 	return stop.IsZero() || c.back.Add(2*c.pace).Before(stop)
 }
 
-// reregisters reports whether the client cannot override instances, and so updates one by registering it again.
-func (c *ephemeralClient) reregisters() bool {
-	return c.Driven != nil || !c.Cluster.Access.API.Administers()
+// offersUpdates reports whether a client can override instances. Otherwise it updates one by registering it again.
+func offersUpdates(w *worker.Worker) bool {
+	return w.Driven == nil && w.Cluster.Access.API.Administers()
 }
 
 // update gives the instance a new weight and version. Later registrations keep them.
 func (c *ephemeralClient) update(ctx context.Context) {
 	before := c.instance
 	c.renew()
-	if c.GRPC != nil || c.reregisters() {
+	if c.GRPC != nil || !offersUpdates(c.Worker) {
 		if c.write(ctx, model.Register) == model.Fail && c.Driven != nil {
 			c.instance = before // an adapter's heartbeat may write the values that it is given
 		}

@@ -19,7 +19,7 @@ type rollCalls struct {
 	// begun has a channel for each roll call, which is closed when that begins. ends then holds its end, or zero.
 	begun []chan struct{}
 	ends  []time.Time
-	// ephemeral and persistent each hold one service, or none if the load registers no such instances.
+	// ephemeral and persistent hold their services, or none if the load registers no such instances.
 	ephemeral, persistent []model.Service
 }
 
@@ -35,6 +35,13 @@ func (r *roster) joinRollCalls() *rollCalls {
 	}
 	firstPush := slices.IndexFunc(calls, func(c model.RollCall) bool { return c.Push })
 	expires := slices.ContainsFunc(calls, func(c model.RollCall) bool { return c.Expiry })
+	firstProbe := slices.IndexFunc(calls, func(c model.RollCall) bool { return c.Probe })
+	probes := firstProbe >= 0 && len(all.persistent) > 0
+	if probes {
+		r.join(model.RollCallPrefix+"survivor", 0, func(w *worker.Worker) (actor, error) {
+			return deferred{survivor{all.newServer(w, r.Process), calls[firstProbe].Wait}, all.begun[firstProbe]}, nil
+		})
+	}
 	for i, n := range r.Cluster.Nodes {
 		add := func(role string, as become) {
 			r.join(model.RollCallPrefix+role+"-"+n.Name, i, as)
@@ -44,16 +51,27 @@ func (r *roster) joinRollCalls() *rollCalls {
 				return all.newCaller(w, (*caller).writePersistent), nil
 			})
 		}
+		if probes {
+			add("server", func(w *worker.Worker) (actor, error) {
+				return all.newCaller(w, func(c *caller, ctx context.Context) { c.serveAndDie(ctx, r.Process) }), nil
+			})
+		}
 		if len(all.ephemeral) == 0 {
 			continue
 		}
 		add("provider", func(w *worker.Worker) (actor, error) { return all.newCaller(w, (*caller).provide), nil })
+		if len(all.ephemeral) > 1 {
+			add("changer", func(w *worker.Worker) (actor, error) { return all.newCaller(w, (*caller).change), nil })
+		}
 		if expires && i < r.Cluster.Members() {
 			add("silent", all.newSilentProvider)
 		}
 		if firstPush >= 0 {
 			add("watcher", func(w *worker.Worker) (actor, error) {
-				services := []sharedService{{Service: all.ephemeral[0], ephemeral: true}}
+				var services []sharedService
+				for _, service := range all.ephemeral {
+					services = append(services, sharedService{Service: service, ephemeral: true})
+				}
 				return deferred{&watcher{w, r.Load, services}, all.begun[firstPush]}, nil
 			})
 		}

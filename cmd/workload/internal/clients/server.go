@@ -77,18 +77,22 @@ func (s *server) work(ctx context.Context) {
 // start listens, on the previous port if there was one, and records that. It retries while no node is reachable or the
 // port is taken. It returns false if ctx ends first.
 func (s *server) start(ctx context.Context) bool {
-	for {
-		node := s.Cluster.Nodes[s.Preferred]
-		listener, err := s.process.listen(ctx, node.URL, s.instance.Port)
-		if err == nil {
-			s.listener = listener
-			break
-		}
+	for !s.listen(ctx) {
 		s.MoveOn()
 		if !s.Until(ctx, time.Now().Add(worker.RetryDelay)) {
 			return false
 		}
 	}
+	return true
+}
+
+// listen makes one attempt of start, and reports whether it succeeded.
+func (s *server) listen(ctx context.Context) bool {
+	listener, err := s.process.listen(ctx, s.Cluster.Nodes[s.Preferred].URL, s.instance.Port)
+	if err != nil {
+		return false
+	}
+	s.listener = listener
 	at := s.listener.Addr().(*net.TCPAddr)
 	s.instance.IP, s.instance.Port = at.IP.String(), at.Port
 	go s.accept(s.listener)
