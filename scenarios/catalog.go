@@ -103,7 +103,7 @@ func withDefaults(s Scenario) Scenario {
 	if s = s.scheduled(allTimes); !s.becomesCalm() {
 		s.Expect = s.Expect.Without(checker.Steady)
 	}
-	return s
+	return s.expectingProbes()
 }
 
 // everydayScenarios returns the scenarios of the most common faults.
