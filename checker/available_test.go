@@ -54,6 +54,25 @@ func TestARecoveryNeedsAWitness(t *testing.T) {
 	})
 }
 
+func TestTheUpdateOfARollCallNeedsAWitness(t *testing.T) {
+	const writer = "roll-call-writer-n1"
+	updates := func(s *sketch, outcome model.Phase) *sketch {
+		return s.accepts("roll-call-writer-n2", "n2", model.Update, 70).
+			accepts("roll-call-writer-n3", "n3", model.Update, 70).
+			does(writer, model.Update, "n1", 70, 70.1, outcome, func(_, _ *model.Record) {})
+	}
+	cutUntil := func(end float64) *sketch {
+		return persistentSketch().fault(run.KindIsolate, 10, end).allObserve(0, 100)
+	}
+	checkExamples(t, Available, []example{
+		{"each node accepts one", updates(cutUntil(40), model.OK), Holds, "all 3 nodes served their clients"},
+		{"one does not", updates(cutUntil(40), model.Unknown), Undecided, "updates were still failing at n1"},
+		{"one is not asked", cutUntil(40).accepts(writer, "n1", model.Update, 70), Holds,
+			"updates, which clients did not try at n2 and n3"},
+		{"it has no majority", updates(cutUntil(0), model.Unknown), Holds, ""},
+	})
+}
+
 func TestOnlyADetourMayWaitForALostNode(t *testing.T) {
 	stalls := func(direct bool) *sketch {
 		s := persistentSketch().fault(run.KindIsolate, 10, 0).allObserve(0, 100).recovers("n2", model.Register, 26, 34)

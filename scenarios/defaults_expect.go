@@ -98,6 +98,8 @@ func (s Scenario) Undecidable() (all []run.Omission) {
 			continue
 		case long.expects(property):
 			omission.Why = "the file's own lasts or load.stop leaves too little time"
+		case property == checker.Probed && calm.expects(property) && long.outlook().majority:
+			omission.Why = "no roll call is long enough for the death of a server to be noticed"
 		case calm.expects(property):
 			omission.Why = "a fault that the plan never undoes keeps the cluster or its clients from settling"
 		default:

@@ -35,13 +35,13 @@ func TestARollCallFollowsEachBound(t *testing.T) {
 		{planOf(cut), "41 with expiry", ""},
 		{planOf(cut) + "bounds: {detect: 1m}", "76 with expiry", ""},
 		{planOf(cut) + "expect: {available: holds}", "41", ""},
-		{planOf(cut) + "load: {persistent_clients: 2}", "41", ""},
+		{planOf(cut) + "load: {persistent_clients: 2}", "41", "probed"},
 		{planOf(cut) + "load: {roll_calls: []}", "", ""},
-		{planOf(cut, "30s heal") + "lasts: 70s", "51", brief + " expiry"},
-		{planOf(cut, "30s heal") + "lasts: 55s", "", brief + " expiry"},
-		{planOf(cut, "30s heal") + "load: {stop: 40s}", "", brief},
+		{planOf(cut, "30s heal") + "lasts: 70s", "51", brief + " expiry probed"},
+		{planOf(cut, "30s heal") + "lasts: 55s", "", brief + " expiry probed"},
+		{planOf(cut, "30s heal") + "load: {stop: 40s}", "", brief + " probed"},
 		{planOf("15s clock-drift, on: [leader], drift_ppm: 500000"),
-			"41 with expiry", "durable converged expiry pushed"},
+			"41 with expiry", "durable converged expiry probed pushed"},
 	} {
 		s := filled(t, c.file)
 		assert.Equal(t, c.want, rollCallsOf(s), c.file)
@@ -51,6 +51,56 @@ func TestARollCallFollowsEachBound(t *testing.T) {
 		}
 		assert.Equal(t, c.notJudged, strings.Join(notJudged, " "), c.file)
 	}
+}
+
+// partsOf names the optional parts of each roll call.
+func partsOf(s Scenario) string {
+	var all []string
+	for _, call := range s.Load.RollCalls {
+		var parts []string
+		for i, has := range []bool{call.Change, call.Update, call.SeveralServices, call.Probe} {
+			if has {
+				parts = append(parts, []string{"change", "update", "services", "probe"}[i])
+			}
+		}
+		all = append(all, strings.Join(parts, " "))
+	}
+	return strings.Join(all, ", ")
+}
+
+func TestARollCallHasThePartsThatCanBeJudged(t *testing.T) {
+	const cut, unprobed = "15s isolate, on: [leader]", "change update services"
+	const whole = unprobed + " probe"
+	for _, c := range []struct{ file, want string }{
+		{planOf(cut), whole},
+		{planOf(cut, "60s heal"), unprobed + ", " + whole},
+		{planOf(cut) + "expect: {available: holds}", unprobed},
+		{planOf(cut) + "load: {ephemeral_clients: 2}", unprobed},
+		{planOf(cut) + "load: {persistent_clients: 2}", "change update"},
+		{planOf(cut) + "load: {observe_interval: 0s}", ""},
+		{planOf(cut) + "load: {roll_calls: [{from: 41s, wait: 7s}]}", ""},
+		{planOf(cut) + "cluster: {arguments: [--health-checks=false]}", unprobed},
+		{planOf("15s kill, on: [n1, n2]"), unprobed},
+	} {
+		s := filled(t, c.file)
+		assert.Equal(t, c.want, partsOf(s), c.file)
+		assert.Equal(t, strings.HasSuffix(c.want, "probe"), s.expects(checker.Probed), c.file)
+	}
+}
+
+func TestACopyFromAnEarlierReleaseKeepsItsRollCalls(t *testing.T) {
+	killed, err := Find("leader-killed")
+	require.NoError(t, err)
+	require.True(t, killed.expects(checker.Probed))
+	printed := killed.withPartsOf(nil).AsCopy()
+	printed.Name = "mine"
+	read := filled(t, printed.Text())
+	require.True(t, read.IsBuiltIn())
+
+	slower := read.WithBounds(checker.Bounds{Converge: killed.Bounds.Converge, Detect: 55 * time.Second})
+	require.Equal(t, "73 with expiry, 131 with expiry", rollCallsOf(slower))
+	require.Equal(t, ", ", partsOf(slower))
+	require.False(t, slower.expects(checker.Probed))
 }
 
 func TestTheCatalogFollowsItsBounds(t *testing.T) {

@@ -111,7 +111,7 @@ func steps(d system.Description) []step {
 		{d.Server.Is(system.AnyRegistry), toContract, contractReasons(d)},
 		{!d.Can.StartNodes, toTarget, targetReasons()},
 		// It comes last, because the other steps may compute the defaults again.
-		{isLive, withoutDefaultProbes, reasons{"": "real nodes may run without health checks; muster simulate judges it"}},
+		{isLive, withoutDefaultProbes, reasons{"": "real nodes may run without health checks"}},
 	}, func(s step) bool { return !s.needed })
 }
 

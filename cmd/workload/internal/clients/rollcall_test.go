@@ -1,6 +1,10 @@
 package clients
 
 import (
+	"cmp"
+	"context"
+	"fmt"
+	"net"
 	"net/http"
 	"strings"
 	"testing"
@@ -46,6 +50,52 @@ func TestARollCallInsistsOnEachNode(t *testing.T) {
 			require.Equal(t, []string{"query", "register", "beat", "beat", "deregister"}, served["provider-"+node])
 			require.Equal(t, []string{"register"}, served["silent-"+node], "it returns, and finds its instance gone")
 		}
+	})
+}
+
+func TestARollCallChangesUpdatesAndLetsServersDie(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		load, s := standard(), newStage(t)
+		load.OperationsPerSecond = 1
+		load.RollCalls = []model.RollCall{{
+			From: 40 * time.Second, Wait: 7 * time.Second, Change: true, Update: true, SeveralServices: true,
+			Probe: true,
+		}}
+		s.listen = func(_ context.Context, _ string, at int) (net.Listener, error) {
+			return &port{cmp.Or(at, 7000), make(chan struct{})}, nil
+		}
+		done := map[string][]string{}
+		last := map[string]model.Record{}
+		for _, r := range s.run(t, load, 1, 60*time.Second).Records {
+			role, ofRollCall := strings.CutPrefix(r.Client, model.RollCallPrefix)
+			isOutcome := r.Phase != model.Invoke && r.Phase != model.Event
+			if !ofRollCall || r.Instance == nil || r.Call == model.Heartbeat || isOutcome {
+				continue
+			}
+			done[role] = append(done[role], fmt.Sprint(r.Call, " ", r.Instance.Port, " at ", int(r.T.Seconds())))
+			if before := last[role]; r.Call == model.Update && r.Ephemeral {
+				require.NotEqual(t, before.Instance.Weight, r.Instance.Weight)
+				require.NotEqual(t, before.Instance.Metadata, r.Instance.Metadata)
+			}
+			last[role] = r
+		}
+		for i, node := range []string{"n1", "n2", "n3"} {
+			require.Equal(t, []string{
+				"register 8080 at 40", "register 8080 at 42", "update 8080 at 49", "deregister 8080 at 56",
+			}, done["changer-"+node])
+			require.Equal(t, []string{
+				"register 8080 at 40", "register 8081 at 40", "register 8079 at 40", "register 8081 at 40",
+				"deregister 8081 at 47", "update 8079 at 47",
+			}, done["writer-"+node])
+			at := fmt.Sprint(" ", rollCallServerPort+i, " at ")
+			require.Equal(t, []string{"listens" + at + "40", "register" + at + "40", "gone" + at + "47"},
+				done["server-"+node])
+			provided, changed := last["provider-"+node], last["changer-"+node]
+			require.Equal(t, provided.Instance.Address(), changed.Instance.Address())
+			require.NotEqual(t, provided.Service, changed.Service)
+		}
+		require.Equal(t, []string{"listens 7000 at 40", "register 7000 at 40", "gone 7000 at 40", "listens 7000 at 47"},
+			done["survivor"])
 	})
 }
 
