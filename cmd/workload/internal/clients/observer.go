@@ -17,7 +17,13 @@ type observer struct {
 	first                 time.Duration
 	// calls, if not nil, has services that it lists from the first roll call on.
 	calls *rollCalls
+	// listsCalls is set once those are among its own. rounds counts the rounds so far.
+	listsCalls bool
+	rounds     int
 }
+
+// idleRounds is the number of rounds in which an observer lists an idle service of the roll calls once.
+const idleRounds = 5
 
 // joinObservers adds an observer for each node. It lists the given services, and those of scripts and roll calls.
 func (r *roster) joinObservers(ephemeral, persistent []model.Service, calls *rollCalls) {
@@ -42,16 +48,20 @@ func (o *observer) work(ctx context.Context) {
 
 // observe lists each service once. It ends the round early if the node does not answer.
 func (o *observer) observe(ctx context.Context) {
-	if o.calls != nil && o.calls.hasBegun() {
+	if o.calls != nil && !o.listsCalls && o.calls.hasBegun() {
 		o.ephemeral = slices.Concat(o.ephemeral, o.calls.ephemeral)
 		o.persistent = slices.Concat(o.persistent, o.calls.persistent)
-		o.calls = nil
+		o.listsCalls = true
 	}
+	o.rounds++
 	for _, kind := range []struct {
 		ephemeral bool
 		services  []model.Service
 	}{{true, o.ephemeral}, {false, o.persistent}} {
 		for _, service := range kind.services {
+			if o.listsCalls && o.rounds%idleRounds != 0 && o.calls.isIdle(service) {
+				continue
+			}
 			answer := o.Ask(ctx, o.Preferred, model.Record{
 				Call: model.Observe, Service: service, Ephemeral: kind.ephemeral,
 			})

@@ -16,9 +16,10 @@ type rollCalls struct {
 	// cues is Process.Cues.
 	cues  <-chan os.Signal
 	began time.Time
-	// begun has a channel for each roll call, which is closed when that begins. ends then holds its end, or zero.
-	begun []chan struct{}
-	ends  []time.Time
+	// begun has a channel for each roll call, which is closed when that begins. starts then holds its start, and ends
+	// its end or zero.
+	begun        []chan struct{}
+	starts, ends []time.Time
 	// ephemeral and persistent hold their services, or none if the load registers no such instances.
 	ephemeral, persistent []model.Service
 }
@@ -27,7 +28,8 @@ type rollCalls struct {
 func (r *roster) joinRollCalls() *rollCalls {
 	calls := r.Load.RollCalls
 	all := &rollCalls{
-		load: r.Load, cues: r.Cues, began: r.began, ends: make([]time.Time, len(calls)),
+		load: r.Load, cues: r.Cues, began: r.began,
+		starts: make([]time.Time, len(calls)), ends: make([]time.Time, len(calls)),
 		ephemeral: r.Services().OfRollCalls(true), persistent: r.Services().OfRollCalls(false),
 	}
 	for range calls {
@@ -91,6 +93,7 @@ func (r *rollCalls) work(ctx context.Context) {
 		case <-r.cues:
 		case <-time.After(time.Until(r.began.Add(call.From))):
 		}
+		r.starts[i] = time.Now()
 		if call.For > 0 {
 			r.ends[i] = time.Now().Add(call.For)
 		}
@@ -102,6 +105,23 @@ func (r *rollCalls) Close() {}
 
 // hasBegun reports whether the first roll call has begun.
 func (r *rollCalls) hasBegun() bool { return len(r.begun) > 0 && isClosed(r.begun[0]) }
+
+// isIdle reports whether a service is the second one, and no roll call is about to change it or to judge its change.
+func (r *rollCalls) isIdle(service model.Service) bool {
+	if len(r.ephemeral) < 2 || service != r.ephemeral[1] {
+		return false
+	}
+	for i, call := range r.load.RollCalls {
+		if !isClosed(r.begun[i]) {
+			break
+		}
+		awaitsExpiry := call.Expiry && call.SeveralServices && r.load.Protocol == model.GRPC && !r.isOver(i)
+		if awaitsExpiry || time.Since(r.starts[i]) < changeAfter+3*call.Wait {
+			return false
+		}
+	}
+	return true
+}
 
 // isOver reports whether a roll call that has begun has ended.
 func (r *rollCalls) isOver(i int) bool { return !r.ends[i].IsZero() && !time.Now().Before(r.ends[i]) }
