@@ -1,6 +1,11 @@
 package scenarios
 
-import "time"
+import (
+	"cmp"
+	"reflect"
+	"slices"
+	"time"
+)
 
 // The catalog crosses the set-ups with the triggers. Each pair is a second act of the scenario whose claim it tests.
 // Its plan stays the first act, on a fresh cluster:
@@ -28,7 +33,7 @@ func cross(setUps []SetUp, triggers ...Trigger) (series []Episode) {
 }
 
 // withEpisodes returns the scenario with a series of episodes after its plan and a roll call. Their faults are
-// optional, because not every stage can inject all of them.
+// optional, because a slow system may have no leader yet when the next one begins.
 func withEpisodes(s Scenario, series ...Episode) Scenario {
 	const pause = 4 * time.Second
 	s = withDefaults(s)
@@ -44,4 +49,17 @@ func withEpisodes(s Scenario, series ...Episode) Scenario {
 		from = s.lastFault() + pause
 	}
 	return s
+}
+
+// WithoutEpisodes returns a scenario of the catalog with only its first act. It returns any other as it is.
+func (s Scenario) WithoutEpisodes() Scenario {
+	first := slices.IndexFunc(s.Plan, func(step Step) bool { return step.Fault.Optional })
+	if first < 0 || !s.IsBuiltIn() {
+		return s
+	}
+	if original, err := Find(cmp.Or(s.CopyOf, s.Name)); err != nil || !reflect.DeepEqual(original.Plan, s.Plan) {
+		return s
+	}
+	s.Plan = slices.Clone(s.Plan[:first])
+	return s.scheduled(allTimes)
 }

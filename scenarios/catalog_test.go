@@ -21,7 +21,7 @@ func TestCatalogIsValid(t *testing.T) {
 		require.NotEmptyf(t, s.Source, "%s: say why it is here", s.Name)
 		require.Equalf(t, checker.Holds, s.Expect[checker.Exercised],
 			"%s: a run that tested too little must not pass", s.Name)
-		require.Greaterf(t, s.Lasts-s.Load.Stop, s.Lasts/10, "%s: the end is left to the nodes", s.Name)
+		require.GreaterOrEqualf(t, s.Lasts-s.Load.Stop, s.quiet(), "%s: the end is left to the nodes", s.Name)
 	}
 }
 

@@ -35,8 +35,8 @@ func (s Scenario) AsCopy() Scenario {
 func (s *Scenario) compareWithOriginal() error {
 	originals, err := s.possibleOriginals()
 	s.CopyOf = ""
-	for _, original := range originals { // an earlier release has printed them with fewer parts of roll calls
-		originals = append(originals, original.withPartsOf(nil))
+	for _, original := range originals {
+		originals = append(originals, original.asFormerlyPrinted())
 	}
 	for _, original := range originals {
 		name := original.Name
@@ -55,6 +55,16 @@ func (s *Scenario) compareWithOriginal() error {
 		}
 	}
 	return err
+}
+
+// asFormerlyPrinted returns a built-in scenario as releases up to 8d1f950b printed it, so that their copies still
+// follow the system under test.
+func (s Scenario) asFormerlyPrinted() Scenario {
+	s = s.WithoutEpisodes().withPartsOf(nil)
+	s.Expect = s.Expect.Without(checker.Steady)
+	s.Cluster.StartWithin = 0
+	s.Load.RandomPhases = false
+	return s
 }
 
 // possibleOriginals returns the scenario in CopyOf. If the user has replaced its name throughout the file, it returns

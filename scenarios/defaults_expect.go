@@ -96,6 +96,8 @@ func (s Scenario) Undecidable() (all []run.Omission) {
 		switch {
 		case s.expects(property) || property == checker.Exercised:
 			continue
+		case property == checker.Steady: // it says nothing about a cluster that is never calm
+			continue
 		case long.expects(property):
 			omission.Why = "the file's own lasts or load.stop leaves too little time"
 		case property == checker.Probed && calm.expects(property) && long.outlook().majority:

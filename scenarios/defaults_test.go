@@ -57,9 +57,23 @@ func TestDefaultClusters(t *testing.T) {
 		planOf("15s replace-node, sides: [[leader], [node:4]]"):             Nodes(3).WithSpares(1),
 		planOf("15s add-node, on: [node:5]") + "cluster: {nodes: 3}":        Nodes(3).WithSpares(2),
 		planOf(killsLeader) + "cluster: {disk: strict}":                     {Nodes: 3, Disk: StrictDisk},
-		"draw: {until: 40s, kinds: [kill]}":                                 Nodes(3),
+		"draw: {from: 12s, until: 40s, kinds: [kill]}":                      Nodes(3),
 	} {
+		want.StartWithin = usualStartWithin
 		assert.Equal(t, want, filled(t, text).Cluster, text)
+	}
+}
+
+func TestNodesStartApartOnlyIfTheClusterHasTimeToForm(t *testing.T) {
+	for text, want := range map[string]time.Duration{
+		planOf(killsLeader):                                 3 * time.Second,
+		planOf(killsLeader) + "load: {warm_up: 6s}":         time.Second,
+		planOf("0s isolate, on: [n1]", "20s heal"):          0,
+		planOf(killsLeader) + "cluster: {start_within: 0s}": 0,
+	} {
+		s := filled(t, text)
+		assert.Equal(t, want, s.Cluster.StartWithin, text)
+		assert.True(t, s.Load.RandomPhases, text)
 	}
 }
 

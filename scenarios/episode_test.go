@@ -29,7 +29,8 @@ func TestAnEpisodeOverlapsItsFaults(t *testing.T) {
 		},
 		"the absent node is not among those that restart": {
 			scenarios.Episode{
-				SetUp: scenarios.AbsentNode, Trigger: scenarios.MajorityRestarted, Members: []int{4, 2, 1}, Lasts: 9 * s,
+				SetUp: scenarios.AbsentNode, Trigger: scenarios.MajorityRestarted, Lasts: 9 * s,
+				Members: []int{4, 2, 1},
 			},
 			scenarios.Plan{
 				scenarios.At(10*s, scenarios.Isolate(n(1))),
@@ -84,4 +85,17 @@ func TestTheCatalogCrossesSetUpsWithTriggers(t *testing.T) {
 			require.True(t, slices.ContainsFunc(catalog, isIn), "no scenario has %s", episode)
 		}
 	}
+}
+
+func TestOnlyTheCatalogLosesItsEpisodes(t *testing.T) {
+	whole, err := scenarios.Find("all-restarted")
+	require.NoError(t, err)
+	short := whole.WithoutEpisodes()
+	require.Equal(t, whole.Plan[:2], short.Plan)
+	require.Less(t, short.Lasts, whole.Plan[2].At)
+	require.NoError(t, short.Validate())
+
+	edited := whole
+	edited.Plan = whole.Plan[1:]
+	require.Equal(t, edited.Plan, edited.WithoutEpisodes().Plan)
 }

@@ -343,7 +343,8 @@ func (s Scenario) problems() []problem {
 		complain("cluster.spares", "spares must be 0 or more, got %d", s.Cluster.Spares)
 	}
 	if within := s.Cluster.StartWithin; within < 0 || within > s.Load.WarmUp {
-		complain("cluster.start_within", "start_within must be from 0 to load.warm_up, %v, got %v", s.Load.WarmUp, within)
+		complain("cluster.start_within", "start_within must be from 0 to load.warm_up, %v, got %v",
+			s.Load.WarmUp, within)
 	}
 	if s.Lasts <= 0 {
 		complain("lasts", "lasts must be above 0, got %v", s.Lasts)

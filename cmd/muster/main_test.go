@@ -67,7 +67,7 @@ func TestScenariosAreListed(t *testing.T) {
 	var parsed []scenarios.Scenario
 	require.NoError(t, json.Unmarshal([]byte(text), &parsed))
 	require.Len(t, parsed, 2, "each once")
-	require.Equal(t, scenarios.Nodes(5), parsed[1].Cluster)
+	require.Equal(t, 5, parsed[1].Cluster.Nodes)
 }
 
 func TestHelpTeachesByExample(t *testing.T) {

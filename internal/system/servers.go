@@ -43,6 +43,7 @@ func OwnNode() Description {
 	}
 	d.Can.Simulate = true
 	d.Can.Upgrade = true // to a copy of itself
+	d.Can.ProbeInRollCalls = true
 	d.Can.SpeakNacos = true
 	d.Can.StandInForProvider = true
 	return d
@@ -61,6 +62,7 @@ func Node(program Program) Description {
 	isCheckout := isOwnNode(program.Package) // an edit does not release muster's node from its promises
 	d.Traits.WritesToLeader = isCheckout
 	d.Traits.AnyNodeServes = isCheckout
+	d.Can.ProbeInRollCalls = isCheckout
 	if !isCheckout {
 		d.Traits.Promised = nil
 	}

@@ -24,7 +24,8 @@ func TestForRegistry(t *testing.T) {
 	fitted, err := ForRegistry(killed, etcd.Registry{})
 	require.NoError(t, err)
 	require.NoError(t, fitted.Validate())
-	require.Equal(t, killed.Expect, fitted.Expect, "etcd promises all of it")
+	require.Equal(t, killed.Expect.Without(checker.Steady).Without(checker.Probed), fitted.Expect,
+		"etcd promises the rest")
 	require.Equal(t, killed.Plan[0], fitted.Plan[0])
 	require.Equal(t, killed.Plan[1].At-19*time.Second, fitted.Plan[1].At, "its instances expire that much sooner")
 	require.Equal(t, []checker.Condition{checker.LeaderChanged}, fitted.Sometimes)

@@ -31,6 +31,12 @@ func forRealProcesses(_ system.Description, s scenarios.Scenario) (scenarios.Sce
 	return s, nil
 }
 
+// withoutEpisodes removes the second acts of the catalog. They need clocks and power that muster can change, and would
+// restart a real cluster a dozen times.
+func withoutEpisodes(_ system.Description, s scenarios.Scenario) (scenarios.Scenario, error) {
+	return s.WithoutEpisodes(), nil
+}
+
 // allButSteady accepts the properties that muster's node promises by default, except for Steady.
 func allButSteady(p checker.Property) bool { return p != checker.MonotonicReads && p != checker.Steady }
 
@@ -98,6 +104,7 @@ const quiet = 8 * time.Second
 
 // ToContractInRealTime is like [ToContract], but adds the time that real processes need.
 func ToContractInRealTime(d system.Description, scenario scenarios.Scenario) (scenarios.Scenario, error) {
+	scenario = scenario.WithoutEpisodes()
 	planned := scenario.Lasts
 	scenario, err := ToContract(d, scenario)
 	if err != nil {

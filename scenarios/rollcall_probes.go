@@ -1,0 +1,52 @@
+package scenarios
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"muster/checker"
+)
+
+// canProbe reports whether roll calls may have servers. A load with servers decides their outages itself.
+func (s Scenario) canProbe() bool {
+	switchesOff := func(argument string) bool { return strings.Contains(argument, "-health-checks") }
+	return s.Load.Registers(false) && s.Load.Servers == 0 && !slices.ContainsFunc(s.Cluster.Arguments, switchesOff)
+}
+
+// probeLength returns how long a roll call takes until the deaths and the return of its servers have been observed
+// twice.
+func (s Scenario) probeLength() time.Duration {
+	bounds := s.Bounds.OrDefaults()
+	noticed := s.slowed(max(bounds.ToNoticeOutage(s.Load.Variety.Probe), bounds.ProbedUp))
+	return rollCallMargin + s.rollCallWait() + noticed + 2*s.rarestObservations()
+}
+
+// expectingProbes returns a scenario of the catalog with a probe in each roll call that has the time for one, and with
+// that verdict, if it can be decided. No run becomes longer for it.
+func (s Scenario) expectingProbes() Scenario {
+	probing := s
+	probing.Expect = s.Expect.With(Expect{checker.Probed: checker.Holds})
+	probing = probing.scheduled(allTimes)
+	if s.Expect[checker.Durable] == checker.Holds && probing.Load.ProbesInRollCall() &&
+		slices.Contains(probing.decidable(), checker.Probed) {
+		return probing
+	}
+	return s
+}
+
+// WithoutRollCallProbes returns the scenario without the servers of its roll calls, and without the verdict on them.
+// Use it for nodes that do not probe their persistent instances.
+func (s Scenario) WithoutRollCallProbes() Scenario {
+	if !s.Load.ProbesInRollCall() {
+		return s
+	}
+	s.Load.RollCalls = slices.Clone(s.Load.RollCalls)
+	for i := range s.Load.RollCalls {
+		s.Load.RollCalls[i].Probe = false
+	}
+	if s.Load.Servers == 0 {
+		s.Expect = s.Expect.Without(checker.Probed)
+	}
+	return s
+}
