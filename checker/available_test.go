@@ -171,8 +171,9 @@ func TestAvailable(t *testing.T) {
 		{"it recovers in time", healed().recovers("n2", model.Register, 10, 63), Holds, "54 calls failed"},
 		{"writes never recover", healed().failsEach("n2", model.Register, 10, 70), Violated,
 			"no register request succeeded at n2 from 60.000 s to 65.100 s: no leader is known"},
-		{"some requests succeed", healed().failsEach("n1", model.Register, 70, 73).
-			registers("c1", instance(1, "1"), 73.5, 73.6).recovers("n1", model.Register, 74, 77), Holds, ""},
+		{"one success is no recovery", healed().failsEach("n1", model.Register, 70, 73).
+			registers("c1", instance(1, "1"), 73.5, 73.6).recovers("n1", model.Register, 74, 77), Violated,
+			"failed at n1 from 70.000 s to 76.100 s"},
 		{"heartbeats may be refused", healed().failsEach("n2", model.Heartbeat, 60, 90), Holds, ""},
 		{"a node never answers again", persistentSketch().fault("kill", 10, 40).observes("n2", 0, 100).
 			observes("n3", 0, 100).failsEach("n1", model.Observe, 10, 99), Violated,

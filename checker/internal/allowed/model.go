@@ -294,8 +294,8 @@ func (m *Model) DependsOnCommits(id facts.InstanceID) bool {
 	})
 }
 
-// has reports whether the nodes behind a view must have an instance.
-func (m *Model) has(v facts.View, i *Instance) bool {
+// Has reports whether the nodes behind a view must have an instance.
+func (m *Model) Has(v facts.View, i *Instance) bool {
 	c := m.NewCheck(i, m.ListOf(v, i.Ephemeral))
 	must, _ := c.Exists(c.Allowed)
 	return must

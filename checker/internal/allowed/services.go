@@ -39,7 +39,7 @@ func (s *Service) CreatedTwice() (first, second *facts.Action) {
 func (m *Model) Exists(s *Service, v facts.View) string {
 	switch during := (Reading{Span: v.During()}); {
 	case facts.Within(s.occupied, v.Asked, v.Answered),
-		slices.ContainsFunc(s.Instances, func(i *Instance) bool { return m.has(v, i) }):
+		slices.ContainsFunc(s.Instances, func(i *Instance) bool { return m.Has(v, i) }):
 		return "it has instances"
 	case !slices.Contains(s.SettingsAt(during), nil):
 		writes, _ := s.Settings.Possible(during)

@@ -102,3 +102,17 @@ func NeedsLeader(o *model.Operation) bool {
 	commits := writes && !o.Invoked.Ephemeral
 	return commits || o.Invoked.Read.NeedsLeader()
 }
+
+// MayNeedLeader is like NeedsLeader, but includes the writes of settings, which not every system commits.
+func MayNeedLeader(o *model.Operation) bool { return NeedsLeader(o) || WritesSettings(o) }
+
+// WritesSettings reports whether an operation is an update of an instance or a write of a service.
+func WritesSettings(o *model.Operation) bool {
+	return o.Invoked.Call == model.Update || WritesService(o)
+}
+
+// WritesService reports whether an operation creates, updates or deletes a service.
+func WritesService(o *model.Operation) bool {
+	call := o.Invoked.Call
+	return call == model.CreateService || call == model.UpdateService || call == model.DeleteService
+}

@@ -127,6 +127,7 @@ func (g *Groups) TermsOf(s *history.Subscription, holds func(e *Epoch, publisher
 //	an ephemeral write           if its group is also stable, so that all agree who is responsible
 //	a read through the leader    if its group is the majority
 //	a persistent write           if both; Nacos forwards it to the responsible node first (see Traits.WritesToLeader)
+//	a write of settings          if both; see history.WritesSettings
 //
 // Under Traits.AnyNodeServes, a failing link does not excuse writes; see partial.go.
 func (g *Groups) Answers(o *model.Operation, period facts.Span) bool {
@@ -138,6 +139,8 @@ func (g *Groups) Answers(o *model.Operation, period facts.Span) bool {
 		switch {
 		case !e.Served[g.Homes[o.Invoked.Client]].Has(node):
 			return false
+		case history.WritesSettings(o):
+			return e.Stable.Has(node) && e.Commits(node)
 		case writes && agreed && g.writesToLeader && g.anyNodeServes:
 			return e.Majority.Has(node)
 		case writes && agreed && g.writesToLeader:

@@ -28,15 +28,17 @@ import (
 //	requests at n1   x x x  x  o  x    x  x  x  x  x          of one kind, or for one instance; x failed
 //	                                   |<- Sync ->|           violated
 //
-// It sees only the requests that clients make; witness.go says what their absence means. Updates and writes of
-// services may be refused for good reasons, and are not judged.
+// Nor may requests keep failing now and then; see relapses.go. It sees only the requests that clients make; witness.go
+// says what their absence means.
 func Available(_ context.Context, in history.Input) verdict.Verdict {
 	result := verdict.Verdict{Property: verdict.Available, Guarantee: fmt.Sprintf(
-		"No node fails all requests of one kind, or all for one ephemeral instance, for %s. A node must serve local "+
-			"reads while it runs, ephemeral writes %s after its group has lost a node, and linearizable reads %s "+
-			"after that if the group is a majority. Persistent writes need both. After a start or a heal it has %s.",
-		words.Bound(in.Bounds.Sync), words.Bound(in.Bounds.Detect), words.Bound(in.Bounds.Elect),
-		words.Bound(in.Bounds.Converge))}
+		"No node fails all requests of one kind, or all for one ephemeral instance, for %s. Nor does it fail two "+
+			"requests of one kind at least that far apart, without %d successes in a row or a new fault in "+
+			"between. A node must serve local reads while it runs, ephemeral writes %s after its group has lost a "+
+			"node, and linearizable reads %s after that if the group is a majority. Persistent writes, valid updates "+
+			"and valid writes of services need both. After a start or a heal it has %s.",
+		words.Bound(in.Bounds.Sync), successesToRecover, words.Bound(in.Bounds.Detect),
+		words.Bound(in.Bounds.Elect), words.Bound(in.Bounds.Converge))}
 	if in.Traits().AnyNodeServes {
 		result.Guarantee += fmt.Sprintf(" If links fail in any other way, every node must serve ephemeral writes "+
 			"after %s, and a leader that reaches a majority must keep serving.", words.Bound(in.Bounds.Detect))
@@ -45,7 +47,8 @@ func Available(_ context.Context, in history.Input) verdict.Verdict {
 	f := failures{
 		in: in, Groups: reach.Of(in), since: map[series]time.Duration{}, reported: map[series]bool{},
 		coverage: conclude.Counting("call"), witnesses: newWitnesses(in), denied: deniedHeartbeats(in),
-		excused: tolerance.Available.For(in, "outage"), unjudged: unjudged{},
+		excused: tolerance.Available.For(in, "outage"), unjudged: unjudged{}, undisturbed: undisturbedIn(in),
+		relapses: map[relapseKey]*relapses{},
 	}
 	// The successor does not wait for a timeout, so its election is as fast as one attempt to replicate.
 	f.handovers, f.streaks = history.Handovers(in, in.Bounds.Sync/3), map[string]streak{}
@@ -72,7 +75,7 @@ func Available(_ context.Context, in history.Input) verdict.Verdict {
 		}
 	}
 	result.Evidence = f.evidence
-	result.Incidents = append(f.outages.Incidents(), incident.Episodes(verdict.Wrong, "", f.misreads)...)
+	result.Incidents = append(f.outages.Incidents(), incident.Episodes(verdict.Wrong, "", f.wrongAnswers)...)
 	idle := slices.DeleteFunc(slices.Clone(members), func(node string) bool { return served[node] })
 	var ending conclude.Doubt
 	if len(idle) > 0 || len(members) == 0 {
@@ -137,7 +140,7 @@ type series struct {
 	hasty bool
 }
 
-// seriesOf returns the series that an operation belongs to.
+// seriesOf returns the series that an operation belongs to, unless it writes settings.
 func seriesOf(o *model.Operation) (all []series) {
 	switch call := o.Invoked.Call; call {
 	case model.Register, model.Deregister, model.Query, model.Observe, model.Select, model.ListServices:
@@ -162,28 +165,37 @@ type failures struct {
 	// since holds when the first request was sent of each series that is failing.
 	since    map[series]time.Duration
 	reported map[series]bool
-	// outages follows the reported series until they succeed. misreads are the incidents of reportMisread.
-	in        history.Input
-	outages   incident.Tracker[series]
-	misreads  []verdict.Evidence
-	evidence  []verdict.Evidence
-	coverage  conclude.Counter
-	excused   *tolerance.Excuses[*model.Operation]
-	witnesses witnesses
-	denied    map[*model.Operation]bool
+	// outages follows the reported series until they succeed. wrongAnswers are the evidence of other incidents.
+	in           history.Input
+	outages      incident.Tracker[series]
+	wrongAnswers []verdict.Evidence
+	evidence     []verdict.Evidence
+	coverage     conclude.Counter
+	excused      *tolerance.Excuses[*model.Operation]
+	witnesses    witnesses
+	denied       map[*model.Operation]bool
 	// failedCount counts the calls without an answer, whether or not they were owed one.
 	failedCount int
 	unjudged    unjudged
+	undisturbed undisturbed
+	relapses    map[relapseKey]*relapses
 }
 
 func (f *failures) add(o *model.Operation) {
 	all, took := seriesOf(o), facts.Span{From: o.Invoked.T, To: max(o.Invoked.T, o.Completed.T)}
+	if history.WritesSettings(o) {
+		all = append(all, series{node: history.NodeOf(o), call: o.Invoked.Call, ephemeral: o.Invoked.Ephemeral})
+	}
 	if len(all) == 0 {
 		f.noteOtherCall(o, took)
 		return
 	}
 	if rightlyRefused(f.Groups, o) {
 		f.coverage.Exempt(invalidRequest)
+		return
+	}
+	if f.mayBeRefused(o, took) { // it says nothing about the writes that would change something
+		f.coverage.Exempt(possiblyInvalid)
 		return
 	}
 	if history.NeedsLeader(o) && o.Completed.Phase == model.OK {
@@ -202,7 +214,9 @@ func (f *failures) add(o *model.Operation) {
 	}
 	owed := f.count(o, took)
 	exempt := !owed && !answered && f.owes(o, took)
-	if !exempt {
+	// Other clients write settings too rarely to show each recovery.
+	isWitness := !history.WritesSettings(o) || model.OfRollCall(o.Invoked.Client, o.Invoked.Service)
+	if !exempt && isWitness {
 		f.noteAttempt(o, took, answered)
 	}
 	if !answered {
@@ -233,13 +247,18 @@ func (f *failures) add(o *model.Operation) {
 			f.report(s, o, period)
 		}
 	}
+	isReported := slices.ContainsFunc(all, func(s series) bool { return f.reported[s] })
+	if owed && !isReported && !f.ScriptOutOfTime(o) {
+		f.noteOwed(o, took, answered)
+	}
 }
 
 // The reasons for which a call may fail although its node must serve it.
 var (
-	invalidRequest = conclude.Exemption{Name: "invalid-request", Text: "with metadata that the API forbids"}
-	shortTimeout   = conclude.Exemption{Name: "short-timeout", Text: "with a timeout that is too short for the delays"}
-	leaderTransfer = conclude.Exemption{Name: "leader-transfer", Text: "during a transfer of the leadership"}
+	invalidRequest  = conclude.Exemption{Name: "invalid-request", Text: "with metadata that the API forbids"}
+	possiblyInvalid = conclude.Exemption{Name: "possibly-invalid", Text: "with a refusal that may be right"}
+	shortTimeout    = conclude.Exemption{Name: "short-timeout", Text: "with a timeout that is too short for the delays"}
+	leaderTransfer  = conclude.Exemption{Name: "leader-transfer", Text: "during a transfer of the leadership"}
 )
 
 // count counts an operation, and reports whether it must succeed.
@@ -257,10 +276,11 @@ func (f *failures) count(o *model.Operation, took facts.Span) bool {
 	return false
 }
 
-// rightlyRefused reports whether a node has refused a registration that the load made invalid on purpose, with metadata
-// that are longer than the API allows.
+// rightlyRefused reports whether a node has refused a registration or an update that the load made invalid on purpose,
+// with metadata that are longer than the API allows.
 func rightlyRefused(g *reach.Groups, o *model.Operation) bool {
-	return g.Load.Variety.Extremes && o.Completed.Status/100 == 4 && o.Invoked.Call == model.Register &&
+	hasMetadata := o.Invoked.Call == model.Register || o.Invoked.Call == model.Update
+	return g.Load.Variety.Extremes && o.Completed.Status/100 == 4 && hasMetadata &&
 		o.Invoked.Instance != nil && api.MetadataLength(o.Invoked.Instance.Metadata) > api.MaxMetadata
 }
 
@@ -276,7 +296,7 @@ const longestStreak = 10
 // handedOver reports whether a transfer of the leadership explains the failure of an owed operation. However many
 // transfers follow each other, they explain no outage that is longer than an election.
 func (f *failures) handedOver(o *model.Operation, took facts.Span) bool {
-	if !history.NeedsLeader(o) || o.Completed.Phase == model.OK {
+	if !history.MayNeedLeader(o) || o.Completed.Phase == model.OK {
 		return false
 	}
 	s, failing := f.streaks[history.NodeOf(o)]

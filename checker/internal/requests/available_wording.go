@@ -13,11 +13,11 @@ import (
 
 // misread reports whether a calm cluster has called a request invalid, in a load whose clients vary their wording. No
 // series shows that, because the next attempt has another wording. A script may well send an invalid request, and a
-// registration may conflict with the kind of its service.
+// registration may conflict with the kind of its service. For settings, see mayBeRefused.
 func (f *failures) misread(o *model.Operation, took facts.Span) bool {
 	_, scripted := f.Scripts[o.Invoked.Client]
 	return f.Load.Variety.Omissions && o.Completed.Status == http.StatusBadRequest && !scripted &&
-		o.Invoked.Call != model.Register && f.Calm(took)
+		o.Invoked.Call != model.Register && !history.WritesSettings(o) && f.Calm(took)
 }
 
 // reportMisread records a misread request. The first of each kind becomes evidence.
@@ -30,7 +30,7 @@ func (f *failures) reportMisread(o *model.Operation) {
 	if f.excused.Excuse(o, tolerance.Case{Client: e.Node}, e) {
 		return
 	}
-	f.misreads = append(f.misreads, e)
+	f.wrongAnswers = append(f.wrongAnswers, e)
 	if !f.reported[kind] {
 		f.reported[kind], f.evidence = true, append(f.evidence, e)
 	}

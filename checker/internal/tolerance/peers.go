@@ -88,7 +88,7 @@ func stalledReplication(in history.Input) []rule[Disagreement] {
 // dependsOnLeader returns a function that reports whether a request needs a leader, for its data or for the accounts.
 func dependsOnLeader(in history.Input) func(*model.Operation) bool {
 	awaiting := awaitingAccounts(in)
-	return func(o *model.Operation) bool { return history.NeedsLeader(o) || !awaiting(o).Empty() }
+	return func(o *model.Operation) bool { return history.MayNeedLeader(o) || !awaiting(o).Empty() }
 }
 
 // requestsWithoutPeers lets requests fail while the messages that they need time out.
@@ -116,7 +116,7 @@ func requestsWithoutPeers(in history.Input) []rule[*model.Operation] {
 				doubled := forwarded || p.LogsIn
 				failedSooner := doubled && len(took(o).Among(p.slow)) > 0
 				tooSlow := timedOut || failedSooner
-				return history.NeedsLeader(o) && tooSlow
+				return history.MayNeedLeader(o) && tooSlow
 			}})
 	}
 	return rules
