@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"fmt"
+	"os"
 	"strings"
 	"testing"
 	"time"
@@ -92,9 +93,9 @@ func TestACopyFromAnEarlierReleaseKeepsItsRollCalls(t *testing.T) {
 	killed, err := Find("leader-killed")
 	require.NoError(t, err)
 	require.True(t, killed.expects(checker.Probed))
-	printed := killed.withPartsOf(nil).AsCopy()
-	printed.Name = "mine"
-	read := filled(t, printed.Text())
+	printed, err := os.ReadFile("testdata/leader-killed-8d1f950b.yaml")
+	require.NoError(t, err)
+	read := filled(t, string(printed))
 	require.True(t, read.IsBuiltIn())
 
 	slower := read.WithBounds(checker.Bounds{Converge: killed.Bounds.Converge, Detect: 55 * time.Second})

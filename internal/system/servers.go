@@ -39,7 +39,8 @@ func OwnNode() Description {
 	d.Weaknesses = scenarios.NodeWeaknesses(false)
 	d.Traits = &run.Traits{
 		KeepsOverrides: true, WritesToLeader: true, RaftPort: run.RaftPort, MembersPort: run.MembersPort,
-		AnyNodeServes: true, Shows: new(nacosShows), Promised: map[string]time.Duration{facts.BoundElect: OwnElection},
+		AnyNodeServes: true, DiscountsPauses: true, Shows: new(nacosShows),
+		Promised: map[string]time.Duration{facts.BoundElect: OwnElection},
 	}
 	d.Can.Simulate = true
 	d.Can.Upgrade = true // to a copy of itself
@@ -61,13 +62,19 @@ func Node(program Program) Description {
 	d.Weaknesses = scenarios.NodeWeaknesses(true)
 	isCheckout := isOwnNode(program.Package) // an edit does not release muster's node from its promises
 	d.Traits.WritesToLeader = isCheckout
-	d.Traits.AnyNodeServes = isCheckout
 	d.Can.ProbeInRollCalls = isCheckout
 	if !isCheckout {
-		d.Traits.Promised = nil
+		dropOwnPromises(d.Traits)
 	}
 	d.Traits.MembersPort = 0 // it may have its Raft on that port
 	return d
+}
+
+// dropOwnPromises clears the traits that another implementation of muster's node need not have.
+func dropOwnPromises(t *run.Traits) {
+	t.AnyNodeServes = false
+	t.DiscountsPauses = false
+	t.Promised = nil
 }
 
 // isOwnNode reports whether a folder holds the main package of muster's node, in any copy of muster's module.

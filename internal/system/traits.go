@@ -43,8 +43,7 @@ func (d Description) Recorded(asNacos bool) (*run.Weaknesses, *run.Traits) {
 		traits := *d.Traits
 		becomesOther := d.Server.Next != nil && !isOwnNode(d.Server.Next.Program.Package)
 		if becomesOther {
-			traits.AnyNodeServes = false
-			traits.Promised = nil
+			dropOwnPromises(&traits)
 		}
 		return d.Weaknesses, &traits
 	}

@@ -18,6 +18,8 @@ type Traits struct {
 	// AnyNodeServes is set if, under any fault of the network, each running node serves ephemeral instances and shares
 	// them with the peers that it reaches, and a leader that reaches a majority keeps serving.
 	AnyNodeServes bool `json:"any_node_serves,omitempty"`
+	// DiscountsPauses is set if a node that resumes does not count its own pause as the silence of clients.
+	DiscountsPauses bool `json:"discounts_pauses,omitempty"`
 	// OtherAnswers is set if the model of the API does not describe the system's answers.
 	OtherAnswers bool `json:"other_answers,omitempty"`
 	// RoutesOnlyVersionOne is set if an ephemeral write through a later version of the HTTP API may stay at its node.

@@ -37,6 +37,8 @@ type States struct {
 	// Heard is when the timers of an ephemeral instance may have started. It reaches from LongAgo if no sign of life
 	// must have arrived, to never if no deadline is owed.
 	Heard facts.Span
+	// Passed keeps the deadlines that had passed before a fault moved Heard.
+	Passed PassedAge
 	// MayProtect is set if the list may show any instance as healthy, and Twice if it may show two copies.
 	MayProtect, Twice bool
 }
@@ -93,9 +95,13 @@ func (m *Model) NewCheck(i *Instance, l *List) Check {
 			}
 			return sign
 		})
-		start := max(c.LastArrival(), l.timers)
+		arrival := c.LastArrival()
+		start := max(arrival, l.timers)
 		goneAfter := i.Promises.RemovedAfter + i.Promises.ExpirySlack
 		c.Allowed.Heard = facts.Span{From: SentAt(c.Sign), To: m.LastRestart(start, goneAfter, l.Answered)}
+		if len(c.Allowed.Writes) > 0 {
+			c.Allowed.Passed = c.findPassedAge(arrival)
+		}
 	}
 	return c
 }
@@ -163,7 +169,12 @@ func (c *Check) Early(s States, age time.Duration) bool {
 
 // Late reports whether the list came after the nodes must have noticed an age.
 func (c *Check) Late(s States, age time.Duration) bool {
-	return c.Instance.Ephemeral && c.List.Asked > c.Groups.Latest(s.Heard.To, age+c.Instance.Promises.ExpirySlack)
+	return c.Instance.Ephemeral && c.List.Asked > c.Deadline(s, age)
+}
+
+// Deadline returns when the nodes must have noticed an age.
+func (c *Check) Deadline(s States, age time.Duration) time.Duration {
+	return c.Groups.Latest(s.TimerStart(age), age+c.Instance.Promises.ExpirySlack)
 }
 
 // Exists reports whether the instance must and whether it may exist. A lease outweighs a deregistration without an

@@ -72,6 +72,8 @@ type lessor struct {
 	lastDue []*facts.Action
 	// series holds, for each node, the first and the last of the signs that it has acknowledged without a break.
 	series []renewals
+	// discountsPauses is that trait.
+	discountsPauses bool
 }
 
 type renewals struct{ first, last *facts.Action }
@@ -80,6 +82,7 @@ type renewals struct{ first, last *facts.Action }
 func (m *Model) grantLeases(i *Instance, failures []time.Duration) {
 	i.leases, i.OwnLeases = make(leases, len(m.Nodes)), make(leases, len(m.Nodes))
 	l := &lessor{Groups: m.Groups, Instance: i, withdrawn: -1, series: make([]renewals, len(m.Nodes))}
+	l.discountsPauses = m.Traits.DiscountsPauses
 	l.lastDue = make([]*facts.Action, len(m.Nodes))
 	var changes []reach.Change
 	for e := range m.Epochs[1:] {
@@ -295,6 +298,9 @@ func (l *lessor) regroup(before, e *reach.Epoch) {
 		}
 	}
 	for node := range e.Running.All() {
+		if l.discountsPauses && !before.Running.Has(node) {
+			l.resume(node, before, e)
+		}
 		l.begin(node, e.From)
 	}
 }

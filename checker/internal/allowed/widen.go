@@ -50,7 +50,10 @@ func (c *Check) AddPastOverrides(s *States) {
 func (c *Check) AddPast(s *States) {
 	c.Undo(s, func(facts.Action) bool { return true })
 	c.AddPastOverrides(s)
-	s.Heard, s.MayProtect, s.Twice = facts.Span{From: reach.LongAgo, To: facts.Never}, true, true
+	s.LoseIf(true)
+	s.Renew(facts.Never)
+	s.MayProtect = true
+	s.Twice = true
 }
 
 // AddEarlier adds some states of an earlier check of the same instance, with the ages that they had then.
@@ -60,7 +63,7 @@ func (c *Check) AddEarlier(s *States, earlier *Check, then States) {
 	s.Overrides = slices.Concat(then.Overrides, s.Overrides)
 	s.Heard.From = min(s.Heard.From, then.Heard.From+c.List.Answered-earlier.List.Answered)
 	if _, existed := earlier.Exists(then); existed {
-		s.Heard.To = facts.Never
+		s.Renew(facts.Never)
 	}
 	// The protect threshold depends on the other instances of that time, and two entries may have overlapped.
 	s.MayProtect = true

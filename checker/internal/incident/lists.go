@@ -181,8 +181,9 @@ func (t *track) overdue(c *allowed.Check, found allowed.Mismatch) (what string, 
 	if found&allowed.Overdue != 0 {
 		what, age = "listed expired instances", t.instance.Promises.RemovedAfter
 	}
-	d = After(t.in, "their timeout of "+words.Bound(age), c.Allowed.Heard.To+age, facts.BoundExpirySlack)
-	if c.Allowed.Heard.To > c.LastArrival() {
+	start := c.Allowed.TimerStart(age)
+	d = After(t.in, "their timeout of "+words.Bound(age), start+age, facts.BoundExpirySlack)
+	if start > c.LastArrival() {
 		d.Event += " (which a fault had restarted)"
 	}
 	// A client with another protocol than the load's has that protocol's default slack.

@@ -29,7 +29,8 @@ func Expiry(_ context.Context, in history.Input) verdict.Verdict {
 	}
 	guarantee := fmt.Sprintf(
 		"A silent client's instance %s may happen up to %s late, but never early. %s After that time, the "+
-			"deadlines restart.", rule, words.Bound(b.ExpirySlack), underFaults(b))
+			"deadlines restart, except those that had passed before the fault.",
+		rule, words.Bound(b.ExpirySlack), underFaults(b))
 	return judgeChecks(in, verdict.Verdict{Property: verdict.Expiry, Guarantee: guarantee}, concludeExpiry)
 }
 

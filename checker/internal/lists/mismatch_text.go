@@ -46,7 +46,7 @@ func mistimedText(s situation, found allowed.Mismatch, _ *reader) string {
 		why = fmt.Sprintf("its last sign of life was at %s and it must be %s by %s",
 			words.Seconds(cmp.Or(history.LastSign(s.Instance.Actions, s.List.Answered),
 				&s.Instance.Actions[0]).Returned), state,
-			words.Seconds(s.Groups.Latest(s.Allowed.Heard.To, age+s.Instance.Promises.ExpirySlack)))
+			words.Seconds(s.Deadline(s.Allowed, age)))
 	case s.Sign.Invoked > s.List.Asked:
 		why = "its heartbeats were acknowledged until " + words.Seconds(s.Sign.Returned)
 	}

@@ -23,7 +23,8 @@ import (
 func NoGhost(_ context.Context, in history.Input) verdict.Verdict {
 	b := in.Bounds
 	guarantee := fmt.Sprintf("No node lists an ephemeral instance %s after its deregistration was acknowledged, or %s "+
-		"after its client's last sign of life. %s After that time, the silence timer restarts.",
+		"after its client's last sign of life. %s After that time, the silence timer restarts, unless the "+
+		"instance had to be gone before the fault.",
 		words.Bound(b.Sync), words.Bound(b.RemovedAfter+b.ExpirySlack), underFaults(b))
 	return judgeChecks(in, verdict.Verdict{Property: verdict.NoGhost, Guarantee: guarantee}, concludeNoGhost)
 }

@@ -21,6 +21,9 @@ func NoLoss(_ context.Context, in history.Input) verdict.Verdict {
 	b := in.Bounds
 	guarantee := "Every node lists an acknowledged ephemeral instance as healthy while its client sends heartbeats, " +
 		"and a restarted node does so from its first answer. " + underFaults(b)
+	if in.Traits().DiscountsPauses {
+		guarantee += " A node that resumes after a pause keeps the instances whose heartbeats reached the others."
+	}
 	return judgeChecks(in, verdict.Verdict{Property: verdict.NoLoss, Guarantee: guarantee}, concludeNoLoss)
 }
 

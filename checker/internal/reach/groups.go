@@ -64,6 +64,8 @@ type Groups struct {
 	VoterChanges []facts.VoterChange
 	// takeovers is the result of findTakeovers. It is empty unless the leader holds the timers.
 	takeovers []facts.Span
+	// Watches are in the order of time.
+	Watches []Watch
 	// Tolerated holds the tolerances that have changed the epochs.
 	Tolerated []verdict.Tolerance
 	// known caches knowledge, and behind CatchingUp.
@@ -83,6 +85,7 @@ func newGroups(in history.Input) *Groups {
 		g.takeMajority(groupsFor(in, raft))
 		g.takeForwarding(groupsFor(in, forwarding))
 	}
+	g.Watches = g.findWatches(in)
 	g.Times = newTimes(in, g)
 	if slices.ContainsFunc(in.Plan.Strikes, run.Injection.Harms) {
 		g.markGaps(in.Record(true).Views)

@@ -147,7 +147,7 @@ func (g *Groups) From(v facts.View, set func(*Epoch) NodeSet) bool {
 
 // TimersStart returns the time from which the nodes behind a view have watched for silent clients. Timers restart after
 // each change of a group, because a new leader or responsible node cannot know the last heartbeat. It returns never
-// unless those nodes have adapted to their last change.
+// unless those nodes have adapted to their last change. For what was due before that change, see Watch.
 func (g *Groups) TimersStart(v facts.View) time.Duration {
 	if !g.From(v, func(e *Epoch) NodeSet { return e.adapted }) {
 		return facts.Never

@@ -95,7 +95,7 @@ func refusedWrites(in history.Input) []Widening {
 			for _, o := range refused[c.Instance.ID] {
 				if c.Instance.Connected && o.Invoked.T <= c.List.Answered && sign != nil &&
 					sign.Client == o.Invoked.Client && sign.Node == history.NodeOf(o) {
-					s.Heard.To = max(s.Heard.To, o.Completed.T)
+					s.Renew(o.Completed.T)
 				}
 			}
 		}}}

@@ -92,7 +92,7 @@ func heldSinceDeletion(c *allowed.Check, s *allowed.States) {
 		if len(held.Writes) > 0 {
 			s.Writes = append(held.Writes, s.Writes...)
 			// The subscriber's copy has not aged since.
-			s.Heard.To = max(s.Heard.To, heard+c.List.Asked-deletion.Invoked)
+			s.Renew(heard + c.List.Asked - deletion.Invoked)
 		}
 	}
 }

@@ -22,6 +22,14 @@ type Widening struct {
 	Widen func(c *allowed.Check, s *allowed.States)
 }
 
+// alsoBeforeFaults returns a widening under which an instance was not overdue before a fault if w excused it then.
+func (w Widening) alsoBeforeFaults() Widening {
+	return Widening{w.when, func(c *allowed.Check, s *allowed.States) {
+		w.Widen(c, s)
+		c.ExcuseOverdue(s, w.Widen)
+	}}
+}
+
 // Disagreement is a difference between two viewers that has lasted too long.
 type Disagreement struct {
 	compare.Difference

@@ -119,6 +119,9 @@ func init() {
 // which a whole list may be out of date come last, because they allow the most.
 func (s *ListSite) Widenings(in history.Input, noun string) ([]NamedRule[Widening], *Excuses[*allowed.Check]) {
 	others := s.widenings.granted(in)
+	for i := range others {
+		others[i].Rule = others[i].Rule.alsoBeforeFaults()
+	}
 	old := oldListsOf(in, &s.Site)
 	all := slices.Clone(others)
 	for _, r := range old.rules {
@@ -127,7 +130,7 @@ func (s *ListSite) Widenings(in history.Input, noun string) ([]NamedRule[Widenin
 				if r.Rule.applies(c.List.View) {
 					old.widen(c, s, others)
 				}
-			}}})
+			}}.alsoBeforeFaults()})
 	}
 	type checkRule = rule[*allowed.Check]
 	var worded []NamedRule[checkRule]

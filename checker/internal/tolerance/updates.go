@@ -44,7 +44,7 @@ func renewingUpdate(history.Input) []Widening {
 	return []Widening{{when, func(c *allowed.Check, s *allowed.States) {
 		for _, a := range c.SentBy() {
 			if a.Call == model.Update {
-				s.Heard.To = max(s.Heard.To, c.Groups.Times.Arrival(a))
+				s.Renew(c.Groups.Times.Arrival(a))
 			}
 		}
 	}}}

@@ -1,0 +1,112 @@
+package reach
+
+import (
+	"slices"
+	"time"
+
+	"muster/checker/internal/history"
+	"muster/internal/base/facts"
+	"muster/model/run"
+)
+
+// A fault restarts the timers of silent instances, but does not undo an expiry that was due before it:
+//
+//	last heartbeat  |<- RemovedAfter + ExpirySlack ->|
+//	a stable majority  ===================================|    a fault    |===========
+//	its nodes                                         must not list the instance again
+//
+// Only an old copy can bring the instance back. A node may have one if it was not in that majority, if it starts from
+// an old disk, or once it has reached such a node.
+
+// Watch is a period in which the same stable majority has watched for silent clients, and that a fault has ended.
+type Watch struct {
+	facts.Span
+	Nodes NodeSet
+	// next is the index of the first epoch after the period. current holds, for each epoch from that one on, the nodes
+	// that can show no older state than Nodes had at its end.
+	next    int
+	current []NodeSet
+}
+
+// Binds reports whether the nodes behind a view that ends after a watch can show no older state than the watch had.
+func (g *Groups) Binds(w *Watch, v facts.View) bool {
+	origins := g.Origins(v)
+	if v.Answered < w.To || origins.Empty() {
+		return false
+	}
+	first := max(g.At(v.Asked)-w.next, 0)
+	lacksOrigin := func(current NodeSet) bool { return !current.Contains(origins) }
+	return !slices.ContainsFunc(w.current[first:g.At(v.Answered)-w.next+1], lacksOrigin)
+}
+
+// findWatches returns the watches in order. It needs the sources of the started nodes.
+func (g *Groups) findWatches(in history.Input) (watches []Watch) {
+	watching := func(e *Epoch) NodeSet { return e.Majority.Intersection(e.Stable) }
+	rolledBack := g.findRollbacks(in)
+	var everMembers NodeSet
+	var since time.Duration
+	for next := 1; next < len(g.Epochs); next++ {
+		before, e := &g.Epochs[next-1], &g.Epochs[next]
+		everMembers = everMembers.Union(before.Members)
+		nodes := watching(before)
+		if nodes == watching(e) {
+			continue
+		}
+		if !nodes.Empty() {
+			watches = append(watches, Watch{
+				Span: facts.Span{From: since, To: e.From}, Nodes: nodes, next: next,
+				current: currentNodes(g.Epochs[next:], everMembers.Minus(nodes), rolledBack[next:]),
+			})
+		}
+		since = e.From
+	}
+	return watches
+}
+
+// findRollbacks returns, for each epoch, the nodes that start from a disk that may have lost what they had synced.
+func (g *Groups) findRollbacks(in history.Input) []NodeSet {
+	rolledBack := make([]NodeSet, len(g.Epochs))
+	for _, s := range in.Plan.Strikes {
+		losesData := s.Kind.Fault().Fells || s.Kind == run.KindLyingDisk
+		if s.Skipped != "" || !losesData {
+			continue
+		}
+		for _, machine := range s.Machines {
+			node, known := g.Numbers[machine]
+			for i := g.At(s.At); known && i < len(g.Epochs); i++ {
+				if !g.Epochs[i].Started.Has(node) {
+					continue
+				}
+				rolledBack[i].Set(node, true)
+				isOver := s.Kind.Fault().Stops || s.Until != 0 && s.Until <= g.Epochs[i].From
+				if isOver {
+					break
+				}
+			}
+		}
+	}
+	return rolledBack
+}
+
+// currentNodes returns, for each of some epochs, the nodes that cannot have an old copy. At first, only the outdated
+// nodes can. A node that starts without sources may replay its log until it has adapted, which affects no other node.
+func currentNodes(epochs []Epoch, outdated NodeSet, rolledBack []NodeSet) []NodeSet {
+	current := make([]NodeSet, len(epochs))
+	var replaying NodeSet
+	for i := range epochs {
+		e := &epochs[i]
+		outdated = outdated.Union(rolledBack[i])
+		for before := (NodeSet{}); before != outdated; {
+			before = outdated
+			for node := range before.All() {
+				outdated = outdated.Union(e.Reach[node])
+			}
+		}
+		for node := range e.Started.All() {
+			replaying.Set(node, e.Sources[node].Empty())
+		}
+		replaying = replaying.Minus(e.adapted)
+		current[i] = e.Running.Minus(outdated).Minus(replaying)
+	}
+	return current
+}
