@@ -208,6 +208,7 @@ func everydayScenarios() []Scenario {
 			Source: "A killed leader of a Nacos 2.5.1 cluster was replaced after 5.6 to 8.4 s; " +
 				"alibaba/nacos#11950: clusters that never found a leader again.",
 			Profiles:  bothProfiles,
+			Load:      withManyWriters(defaultLoad()),
 			Plan:      heldFault(Kill(Leader), Restart(Victims)),
 			Bounds:    tightBounds,
 			Expect:    expectKept,
@@ -272,6 +273,7 @@ func silent(load model.Load, silences ...model.Silence) model.Load {
 
 // withManyWriters returns the load with more persistent clients, at the same total rate. A client leaves a node when a
 // call fails. So it takes many for some write to reach a leader between its isolation and its resignation.
+// A call that waits for a leader holds its client, so it also takes many to see when a failover ends.
 func withManyWriters(load model.Load) model.Load {
 	load.PersistentClients = 18
 	load.ReadShare = 0.3

@@ -24,8 +24,8 @@ func usual(server Server) Description {
 }
 
 // OwnElection is the time in which muster's node promises to replace a leader. Its followers miss the leader after at
-// most three election timeouts of 1 s, and each split vote costs two more.
-const OwnElection = 7 * time.Second
+// most three election timeouts of 1 s, and a second round of votes takes up to two more.
+const OwnElection = 5 * time.Second
 
 // OwnNode describes muster's node.
 func OwnNode() Description {

@@ -27,11 +27,8 @@ type failedCalls struct {
 }
 
 // noteOtherCall counts an operation without a series if it has failed. A script may send a request in order to see it
-// refused. The update of a roll call is always valid, and so is a witness.
+// refused.
 func (f *failures) noteOtherCall(o *model.Operation, took facts.Span) {
-	if o.Invoked.Call == model.Update && model.OfRollCall(o.Invoked.Client, o.Invoked.Service) {
-		f.noteAttempt(o, took, o.Completed.Phase == model.OK)
-	}
 	isAnsweredScript := o.Invoked.Call == model.Send && o.Completed.Status != 0
 	if o.Completed.Phase != model.OK && !isAnsweredScript {
 		f.failedCount++

@@ -164,10 +164,6 @@ func (f *failures) missingWitnesses() (unrecovered, untried conclude.Doubt) {
 func (f *failures) owesInTheEnd(o model.Operation, node string) bool {
 	o.Invoked.Node = node
 	o.Completed.Node = node
-	if o.Invoked.Call == model.Update { // it needs the responsible node and the leader, like a persistent write
-		o.Invoked.Call = model.Register
-		o.Invoked.Ephemeral = false
-	}
 	end := max(f.Final().From, f.Bounds.Start)
 	return f.Answers(&o, facts.Span{From: end, To: end})
 }

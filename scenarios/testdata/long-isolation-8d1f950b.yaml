@@ -1,7 +1,7 @@
-name: leader-killed
-claim: When the leader's process is killed, another takes over, and what was acknowledged is still there.
-source: 'A killed leader of a Nacos 2.5.1 cluster was replaced after 5.6 to 8.4 s; alibaba/nacos#11950: clusters that never found a leader again.'
-copy_of: leader-killed
+name: long-isolation
+claim: When a node is isolated until each side has expired the other's instances, the heal removes no live instance.
+source: 'Healing a cut of 60 s removed 4 to 6 of 9 live instances from all nodes of a Nacos 2.5.1 cluster for up to 8.6 s: each side had expired the other''s.'
+copy_of: long-isolation
 profiles: [nacos2, nacos1]
 cluster:
   nodes: 3
@@ -20,7 +20,7 @@ load:
   stop: 1m55s
   roll_calls:
     - {from: 43s, for: 42s, wait: 7s, push: true, expiry: true}
-    - {from: 1m41s, wait: 7s, push: true, expiry: true}
+    - {from: 1m46s, wait: 7s, push: true, expiry: true}
   lulls:
     - {from: 30s, for: 53s}
     - {from: 1m35s}
@@ -28,9 +28,9 @@ load:
   variety:
     scopes: true
 plan:
-  - {at: 15s, within: 2s, fault: {kind: kill, on: [leader]}}
-  - {at: 1m25s, fault: {kind: restart, on: [victims]}}
-lasts: 2m23s
+  - {at: 15s, within: 2s, fault: {kind: isolate, on: [follower]}}
+  - {at: 1m25s, fault: {kind: heal}}
+lasts: 2m28s
 expect:
   as-written: holds
   available: holds
@@ -44,6 +44,4 @@ expect:
   no-loss: holds
   pushed: holds
   scoped: holds
-bounds:
-  converge: 15s
-sometimes: [leader-changed, member-down, snapshot-loaded]
+sometimes: [write-refused, member-down, views-differed]
