@@ -40,16 +40,16 @@ func clientScenarios() []Scenario {
 				model.Silence{Client: 3, From: 15 * time.Second, For: 33 * time.Second}),
 			Sometimes: []checker.Condition{checker.InstanceExpired},
 		}),
-		over(Scenario{
+		over(withEpisodes(Scenario{
 			Name: "connections-move",
 			Claim: "When a node dies, its clients register their instances at another node, and the old " +
-				"registrations are not listed beside them.",
+				"registrations are not listed beside them. A node with a stopped clock still drops silent connections.",
 			Source: "alibaba/nacos#11602: instances were listed twice for three minutes; nacos-sdk-go#583, #736: " +
 				"some were never registered again.",
 			Plan:      heldFault(Kill(Follower), Restart(Victims)),
 			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.MemberDown, checker.SnapshotLoaded},
-		}),
+		}, Episode{SetUp: ClockFrozen, Trigger: LeaderCutOff, Lasts: 70 * time.Second})),
 		over(withEpisodes(Scenario{
 			Name: "connections-rolling-restart",
 			Claim: "In a rolling restart, gRPC clients lose no instance and subscribers miss no update. That also " +

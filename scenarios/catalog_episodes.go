@@ -38,8 +38,8 @@ func withEpisodes(s Scenario, series ...Episode) Scenario {
 	const pause = 4 * time.Second
 	s = withDefaults(s)
 	// So many faults meet enough calls at a lower rate.
-	s.Load.OperationsPerSecond = 25
-	s.Load.ObserveInterval = time.Second
+	s.Load.OperationsPerSecond = min(s.Load.OperationsPerSecond, 25)
+	s.Load.ObserveInterval = max(s.Load.ObserveInterval, time.Second)
 	from := s.heldUntil(s.Plan[len(s.Plan)-1])
 	for _, episode := range series {
 		for _, step := range episode.Plan(from) {
