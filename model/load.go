@@ -64,6 +64,9 @@ type Load struct {
 	UnhealthyAfter time.Duration `json:"unhealthy_after_ns,omitempty"`
 	// MarkerTTL is how long NATS is to keep the marker of an expired instance, in whole seconds. Zero means 5 minutes.
 	MarkerTTL time.Duration `json:"marker_ttl_ns,omitempty"`
+	// WatchWait is how long Consul is to hold a blocking query while nothing changes. Zero means 16 s. A longer wait
+	// shows a missed wake-up, but a subscriber also notices a silent node later.
+	WatchWait time.Duration `json:"watch_wait_ns,omitempty"`
 	// Retry is how clients repeat what has failed, except over gRPC.
 	Retry Retry `json:"retry,omitzero"`
 	// Etcd holds the options of the clients of etcd.
@@ -123,6 +126,9 @@ type Load struct {
 	// Prefix starts every service name, so that two runs against one cluster do not collide.
 	Prefix string `json:"prefix,omitempty"`
 }
+
+// DefaultWatchWait is the default of Load.WatchWait.
+const DefaultWatchWait = 16 * time.Second
 
 // FailoverService is the service of the failover probe, after Load.Prefix. No other client uses it.
 const FailoverService = "failover-probe"
@@ -263,7 +269,7 @@ func (l Load) Validate() error {
 	}{
 		{"observe_interval", l.ObserveInterval}, {"warm_up", l.WarmUp}, {"stop", l.Stop},
 		{"watch_for", l.WatchFor}, {"compact_interval", l.CompactInterval}, {"lockstep", l.Lockstep},
-		{"failover_probe", l.FailoverProbe}, {"heartbeat_phase", l.HeartbeatPhase},
+		{"failover_probe", l.FailoverProbe}, {"heartbeat_phase", l.HeartbeatPhase}, {"watch_wait", l.WatchWait},
 	} {
 		if span.time < 0 {
 			wrong.add(span.name, "%s_ns is %v; it must be 0 or more", span.name, span.time)

@@ -78,6 +78,12 @@ type Variety struct {
 	// FullHeartbeats lets half of the ephemeral clients that use HTTP first register with a heartbeat that describes
 	// their instance, which is how the 1.x SDKs restore a lost one.
 	FullHeartbeats bool `json:"full_heartbeats,omitempty"`
+	// AlwaysFullHeartbeats lets the ephemeral clients that use HTTP and stay to the end describe their instance in
+	// every heartbeat, as SDKs before 1.2 do. They never change that instance.
+	AlwaysFullHeartbeats bool `json:"always_full_heartbeats,omitempty"`
+	// DropOlderPushes lets subscribers that use gRPC drop a push whose timestamp is older than that of the last list
+	// from the same connection, as the SDKs do. Subscribers that use UDP always do so.
+	DropOlderPushes bool `json:"drop_older_pushes,omitempty"`
 	// Leases lets each ephemeral client that sends heartbeats draw its own timeouts; see Instance.Lease.
 	Leases bool `json:"leases,omitempty"`
 	// Patches lets providers also override instances with partial updates and batches of metadata.

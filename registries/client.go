@@ -23,6 +23,8 @@ type Options struct {
 	MarkerTTL time.Duration
 	// WatchesLeader is model.Load.WatchesLeader. Only Consul's clients have that choice.
 	WatchesLeader bool
+	// WatchWait is model.Load.WatchWait. Only Consul's clients have that choice.
+	WatchWait time.Duration
 	// Access is the client's TLS and login. The error for a rejected login or a missing permission should match
 	// access.ErrDenied.
 	Access access.Access

@@ -144,6 +144,8 @@ type Promises struct {
 	Election, Retention time.Duration
 	// KeepsMarkers is set if its clients follow model.Load.MarkerTTL, which then replaces Retention.
 	KeepsMarkers bool
+	// LongPolls is set if its clients watch with blocking queries, and follow model.Load.WatchWait.
+	LongPolls bool
 	// Preserves is set if nodes stop expiring instances when many stop renewing at once. Slack does not apply then.
 	Preserves bool
 	// Bound is set for node affinity: an instance can be renewed only at the node that registered it. A client that

@@ -28,12 +28,15 @@ const (
 	FailingDisks SetUp = "failing-disks"
 	// EarlierFailover cuts off the leader until it is replaced.
 	EarlierFailover SetUp = "earlier-failover"
+	// Preempted delays goroutines of all members, also while they start.
+	Preempted SetUp = "preempted"
 )
 
 // SetUps returns all set-ups.
 func SetUps() []SetUp {
 	return []SetUp{
 		ClockBack, ClockForward, ClockFrozen, ClockDrifting, LaggingNode, AbsentNode, FailingDisks, EarlierFailover,
+		Preempted,
 	}
 }
 
@@ -63,6 +66,8 @@ func (e Episode) setUp() act {
 		}
 	case EarlierFailover:
 		return act{steps: Plan{At(0, Isolate(Leader)), At(5*time.Second, Heal())}}
+	case Preempted:
+		return act{steps: Plan{At(0, Preempt(All))}, undo: []Fault{PreemptOff(Victims)}}
 	}
 	panic(fmt.Sprintf("scenarios: unknown set-up %q", e.SetUp))
 }

@@ -72,7 +72,7 @@ func triggersOf(facts registries.Facts, version string) []registries.Trigger {
 type Design struct {
 	Leads, Persistent, Disk, HaltsOnDiskErrors, Linearizable, Agrees bool
 	Preserves, Bound, Sessions, NoWatch, ReplacesLeases              bool
-	TakesLeases, KeepsMarkers                                        bool
+	TakesLeases, KeepsMarkers, LongPolls                             bool
 }
 
 // designOf returns the design that a registry declares.
@@ -81,6 +81,7 @@ func designOf(p registries.Promises) Design {
 		Leads: p.Leads, Persistent: p.Persistent, Disk: p.Disk, HaltsOnDiskErrors: p.HaltsOnDiskErrors,
 		Linearizable: p.Linearizable, Agrees: p.Agrees, Preserves: p.Preserves, Bound: p.Bound, Sessions: p.Sessions,
 		NoWatch: p.NoWatch, ReplacesLeases: p.ReplacesLeases, TakesLeases: p.TakesLeases, KeepsMarkers: p.KeepsMarkers,
+		LongPolls: p.LongPolls,
 	}
 }
 

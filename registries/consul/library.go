@@ -1,6 +1,7 @@
 package consul
 
 import (
+	"cmp"
 	"strconv"
 
 	"muster/model"
@@ -15,7 +16,7 @@ func clientOptions(load model.Load) []registries.LibraryOption {
 		{Name: "Address", Value: "any agent", Default: "one"},
 		{Name: "DisableCompression", Value: "true", Default: "false"},
 		{Name: "load.timeout", Value: load.Timeout.String(), Default: "none"},
-		{Name: "WaitTime", Value: "16s", Default: "5m", OfWatches: true},
+		{Name: "WaitTime", Value: cmp.Or(load.WatchWait, model.DefaultWatchWait).String(), Default: "5m", OfWatches: true},
 		{Name: "AllowStale", Value: strconv.FormatBool(!load.WatchesLeader()), Default: "false", OfWatches: true},
 	}
 }

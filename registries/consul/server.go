@@ -51,7 +51,7 @@ func (Registry) Facts() registries.Facts {
 		Promises: registries.Promises{
 			Leads: true, Lease: 15 * time.Second, Slack: 4 * time.Second, Renewal: 5 * time.Second, Bound: true,
 			Persistent: true, Linearizable: true, Agrees: true, Converges: 50 * time.Second,
-			MayOmit: true, MayLag: true, RenewsOnRequest: true,
+			MayOmit: true, MayLag: true, RenewsOnRequest: true, LongPolls: true,
 			TakesLeases: true, Election: time.Second, Retention: time.Minute, // of a critical service
 		},
 		Store: &store.Features{

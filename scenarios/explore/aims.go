@@ -125,7 +125,7 @@ func (s *Search) branches(parent Entry, a aiming, random *rand.Rand) (all []bran
 
 // aimAtEvent returns a variation with a fault at a node just after it has logged an event.
 func (s *Search) aimAtEvent(parent Case, m Moment, random *rand.Rand) (branch, bool) {
-	p := s.planner(parent.before(m.At), random)
+	p := s.plannerAt(parent, m.At, random)
 	at := m.At.Truncate(time.Millisecond) + pick.One[time.Duration](random, 1, 3, 30)*time.Millisecond
 	kind := p.Kinds[0]
 	if !p.Inject(at, kind, scenarios.Node(m.Node)) {

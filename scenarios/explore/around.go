@@ -74,8 +74,8 @@ func (g *Generator) Next(number int, random *rand.Rand) Case {
 	if special {
 		return s.special(turn, random)
 	}
-	if s.isPartial(turn) {
-		return s.specialNamed(partialCase, random)
+	if kind := s.kindOfOrdinary(turn); kind != "" {
+		return s.specialNamed(kind, random)
 	}
 	return g.Draw(random)
 }

@@ -40,14 +40,20 @@ func TestVariationsAroundAMomentAreValid(t *testing.T) {
 
 func TestAGeneratorDrawsEachSpecialCase(t *testing.T) {
 	g, random := Generator{roles: []scenarios.Role{scenarios.Any}}, rand.New(rand.NewPCG(1, 1))
-	for number, kind := range specials {
+	var kinds []string
+	for _, kind := range specials {
+		if kinds = append(kinds, kind.name); len(kinds)%nodeTourEvery == nodeTourEvery-1 {
+			kinds = append(kinds, tourCase)
+		}
+	}
+	for number, kind := range kinds {
 		if between := g.Next(number*2, random); number%varyEvery == partialRound {
 			require.Equal(t, partialCase, between.Special)
 		} else {
 			require.Empty(t, between.Special)
 		}
 		c := g.Next(number*2+1, random)
-		require.Equal(t, kind.name, c.Special)
+		require.Equal(t, kind, c.Special)
 		require.NoError(t, g.Around(c, c.Until, random).Scenario.Validate())
 	}
 }

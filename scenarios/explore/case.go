@@ -159,6 +159,8 @@ func (s Space) declares(d system.Description, need string) bool {
 		return design.ReplacesLeases
 	case chosenLeases:
 		return design.TakesLeases
+	case longPolls:
+		return design.LongPolls
 	case markers:
 		return design.KeepsMarkers
 	case readModes:
@@ -200,7 +202,7 @@ type Case struct {
 	Survey bool `json:"survey,omitempty"`
 	// Fuzz is set if the clients only send generated requests; see drawFuzz and drawModeled.
 	Fuzz bool `json:"fuzz,omitempty"`
-	// Runbook is set if the plan changes the members several times; see drawRunbook. Such a case is not varied.
+	// Runbook is set if the plan changes the members as a runbook or a tour does. Such a case is not varied.
 	Runbook bool `json:"runbook,omitempty"`
 	// Special names the kind of special case that this is, or is varied from. It is empty for an ordinary case.
 	Special string `json:"special,omitempty"`

@@ -18,7 +18,7 @@ import (
 var catchUpMix = planned.with(map[string]int{
 	"providers": 100, "writers": 100, "watchers": 100, "silences": 0, "shared services": 30, "rivals": 0,
 	"sparse writes": 50, "low rate": 0, "leak check": 0, "long quiet": 0, "late silence": 0, "no keepalives": 0,
-	"short markers": 40, "short lease": 50,
+	"short markers": 40, "short lease": 50, "long watches": 70,
 })
 
 // drawCatchUp returns such a case for the clients of a registry.

@@ -15,6 +15,7 @@ const (
 	etcdLibrary  = "etcd's client library"
 	chosenLeases = "leases that clients choose"
 	markers      = "markers of expired instances"
+	longPolls    = "watches by long polling"
 	readModes    = "several read modes"
 	presets      = "settings that muster changes"
 )
@@ -49,6 +50,10 @@ var choices = []usage{
 		in:   func(c *Case) bool { return c.load().MarkerTTL == watchedMarkerTTL }},
 	{name: "reads through the leader", percent: 35, needs: []string{readModes}, fits: (*Case).provides,
 		add: leaderReads, in: func(c *Case) bool { return len(c.load().EphemeralReadModes) > 0 }},
+	{name: "long watches", percent: 40, needs: []string{longPolls},
+		fits: func(c *Case) bool { return !c.load().WatchesLeader() }, // a deposed leader may hold such a query
+		add:  func(c *Case, _ *rand.Rand) { c.load().WatchWait = 5 * time.Minute },
+		in:   func(c *Case) bool { return c.load().WatchWait > 0 }},
 	{name: "server defaults", percent: 30, needs: []string{presets},
 		add: func(c *Case, _ *rand.Rand) { c.Scenario.Cluster.Defaults = scenarios.ServerDefaults },
 		in:  func(c *Case) bool { return c.Scenario.Cluster.Defaults == scenarios.ServerDefaults }},

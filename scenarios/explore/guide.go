@@ -33,6 +33,8 @@ const (
 	varyRound, surveyRound, callsRound = 6, 4, 2
 	// Another has a partial partition. It comes early, so that a short search has one.
 	partialRound = 3
+	// A search without special rounds gives another to a tour.
+	tourRound = 9
 )
 
 // next plans the round with the given number. The result depends only on the options and the corpus.
@@ -44,8 +46,8 @@ func (s *Search) next(number int, random *rand.Rand) round {
 	if special {
 		return round{trunk: s.special(turn, random)}
 	}
-	if s.isPartial(turn) {
-		return round{trunk: s.specialNamed(partialCase, random)}
+	if kind := s.kindOfOrdinary(turn); kind != "" {
+		return round{trunk: s.specialNamed(kind, random)}
 	}
 	return s.ordinary(turn, random)
 }
@@ -66,6 +68,19 @@ func (s *Search) turnOf(number int) (turn int, special bool) {
 		return cycle, false
 	}
 	return cycle*following + within - 1, true
+}
+
+// kindOfOrdinary returns the special kind of case to which an ordinary round is given, by its number, or "". These
+// kinds need no audits, so most searches without special rounds have them too.
+func (s *Search) kindOfOrdinary(number int) string {
+	switch space := s.options.Space; {
+	case s.options.Unguided || space.onlyStore() || space.Preempting == scenarios.PreemptAll:
+	case number%varyEvery == partialRound:
+		return partialCase
+	case number%varyEvery == tourRound && !s.hasSpecials():
+		return tourCase
+	}
+	return ""
 }
 
 // ordinary plans a round by its number among those that are not special.

@@ -20,14 +20,6 @@ const maxNodes = 7
 // partialMix has light clients, as often over gRPC as over HTTP.
 var partialMix = light.with(map[string]int{"gRPC": 60, "silences": 50, "leak check": 0, "late work": 0})
 
-// isPartial reports whether an ordinary round, by its number, is given to a partial partition. Such a case needs no
-// audits, so most searches without special rounds have it too.
-func (s *Search) isPartial(number int) bool {
-	space := s.options.Space
-	suits := !s.options.Unguided && !space.onlyStore() && space.Preempting != scenarios.PreemptAll
-	return suits && number%varyEvery == partialRound
-}
-
 // drawPartial returns a fitted case whose only fault is a partial partition. That lasts until the nodes must have
 // adapted to it, and a roll call has passed.
 func (s *Search) drawPartial(random *rand.Rand) (Case, bool) {

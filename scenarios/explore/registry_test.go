@@ -242,12 +242,12 @@ func TestAnEarlierCaseGetsTheSettingsThatAvoidTriggers(t *testing.T) {
 
 func TestAnExpectationReturnsWithAnotherPlan(t *testing.T) {
 	space := Space{Registry: nats.Registry{}}
-	c := small(nil, providers)
+	c := small(nil, providers, silentClients)
 	space.spare(&c, scenarios.Plan{scenarios.At(faultsFrom, scenarios.ClockJump(scenarios.Any, time.Minute))})
 	require.NotContains(t, c.Scenario.Expect, checker.Expiry)
 	require.Contains(t, preemptAlone(c, rand.New(rand.NewPCG(1, 1))).Scenario.Expect, checker.Expiry)
 	space.spare(&c, nil)
-	require.Equal(t, small(nil, providers).Scenario.Expect, c.Scenario.Expect)
+	require.Equal(t, small(nil, providers, silentClients).Scenario.Expect, c.Scenario.Expect)
 }
 
 func TestARegistryNeedsAPropertyBesidesThoseOfItsStore(t *testing.T) {

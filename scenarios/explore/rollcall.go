@@ -6,13 +6,15 @@ import (
 	"muster/checker"
 )
 
+// rollCallMargin is how long after a bound a roll call begins.
+const rollCallMargin = time.Second / 10
+
 // callRoll gives a case its roll calls: one during a single long fault, and one after the recovery. Their times do not
 // depend on the plan, because the variations of a case must share its load.
 func (c *Case) callRoll() {
 	if c.Fuzz || c.Hunt != nil || c.Scenario.Applications.Any() {
 		return
 	}
-	const margin = time.Second / 10
 	s := c.Scenario
 	s.Load.RollCalls = nil
 	if !c.fallsSilent() { // an expiry would double the length of the run
@@ -21,7 +23,7 @@ func (c *Case) callRoll() {
 	bounds := s.Bounds.OrDefaults()
 	afterLoss := max(bounds.Converge, bounds.Detect, bounds.Elect)
 	if c.Single {
-		s = s.WithRollCall(c.from()+singleFaultBy+afterLoss+margin, c.Until)
+		s = s.WithRollCall(c.from()+singleFaultBy+afterLoss+rollCallMargin, c.Until)
 	}
 	recovered := c.Until + bounds.Converge
 	if !c.heals() {
@@ -30,7 +32,7 @@ func (c *Case) callRoll() {
 	if s.Load.Stop <= c.Until { // a write may repair a stale list before it is judged
 		recovered += judgedFor
 	}
-	s = s.WithRollCall(recovered+margin, 0)
+	s = s.WithRollCall(recovered+rollCallMargin, 0)
 	c.Scenario.Load = s.Load
 	c.Scenario.Lasts = s.Lasts
 }

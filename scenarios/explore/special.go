@@ -4,10 +4,8 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"muster/checker"
 	"muster/internal/base/pick"
 	"muster/internal/system"
-	"muster/model/run"
 	"muster/scenarios"
 )
 
@@ -29,21 +27,18 @@ var specials = []specialKind{
 	{"runbook", ofSpace(Space.drawRunbook)},
 	{"split", ofSpace(Space.drawSplit)},
 	{"crash loop", ofSpace(Space.drawCrashLoop)},
-	{"wear", ofSpace(Space.drawWear)},
 	{"fuzz", ofSpace(Space.drawFuzzRace)},
 	{"backlog", ofSpace(Space.drawBacklog)},
-	{"long outage", (*Search).longOutage},
 	{"fuzz", (*Search).fuzz},
 	{"split", ofSpace(Space.drawSplit)},
 	{"restart", ofSpace(Space.drawRestarts)},
 	{"runbook", ofSpace(Space.drawRunbook)},
 	{modeledCase, ofSpace(Space.drawModeled)},
 	{"crowd", ofSpace(Space.drawCrowd)},
-	{"drift", ofSpace(Space.drawDrift)},
 }
 
 // fittedSpecials fit their cases themselves, because their plans depend on the result. Only a registry has them,
-// except for the partial partition.
+// except for the partial partition and the tour.
 var fittedSpecials = []specialKind{
 	{"store", (*Search).storeWithFaults},
 	{"store burst", (*Search).drawStoreBurst},
@@ -55,6 +50,7 @@ var fittedSpecials = []specialKind{
 	{"election timer", drawTimed(timedMix, election, election, elections)},
 	{"retention timer", (*Search).drawRetention},
 	{partialCase, (*Search).drawPartial},
+	{tourCase, (*Search).drawTour},
 }
 
 // registrySpecials names the kinds that a Space.Registry gets, in their order. The others need Nacos's API, except
@@ -62,15 +58,19 @@ var fittedSpecials = []specialKind{
 var registrySpecials = []string{
 	"store burst", "split", "lease timer", "store catch-up", "restart", "burst", "store timer", "catch-up",
 	"store", "retention timer", "store burst", "crash loop", "lease timer", "store catch-up", "election timer",
-	"whole API", "store", "backlog", "store timer", "catch-up", "store burst", "wear", "lease timer", "store catch-up",
-	"burst", "split", "store", "retention timer", "restart", "store burst", "catch-up", "long outage", "store timer",
-	"crash loop", "lease timer", "contest", "drift",
+	"whole API", "store", "backlog", "store timer", "catch-up", "store burst", "lease timer", "store catch-up",
+	"burst", "split", "store", "retention timer", "restart", "store burst", "catch-up", "store timer",
+	"crash loop", "lease timer", "contest",
 }
 
 // storeSpecials are those of a search that uses its registry only as a store. Its ordinary cases have random faults.
 var storeSpecials = []string{"store burst", "store timer", "store catch-up"}
 
 const crowdEvery = 60
+
+// A tour takes one of this many special turns. It costs as much as two or three other cases, and a registry has more
+// special turns than a node.
+const nodeTourEvery, registryTourEvery = 3, 6
 
 // ofSpace adapts a kind that does not depend on the corpus.
 func ofSpace(draw func(Space, *rand.Rand) (Case, bool)) func(*Search, *rand.Rand) (Case, bool) {
@@ -87,11 +87,22 @@ func (s *Search) hasSpecials() bool {
 
 // special returns the special case with a number, from 0.
 func (s *Search) special(number int, random *rand.Rand) Case {
-	switch {
-	case !s.options.Space.system().Server.Is(system.AnyRegistry):
-		return s.specialOf(specials[number%len(specials)], random)
-	case s.options.Space.onlyStore():
+	space := s.options.Space
+	if space.onlyStore() {
 		return s.specialNamed(storeSpecials[number%len(storeSpecials)], random)
+	}
+	isRegistry := space.system().Server.Is(system.AnyRegistry)
+	every := nodeTourEvery
+	if isRegistry {
+		every = registryTourEvery
+	}
+	if number%every == every-1 {
+		return s.specialNamed(tourCase, random)
+	}
+	number -= number / every
+	switch {
+	case !isRegistry:
+		return s.specialOf(specials[number%len(specials)], random)
 	case number%crowdEvery == crowdEvery-1:
 		return s.specialNamed("crowd", random)
 	}
@@ -175,15 +186,6 @@ func (s Space) drawLight(random *rand.Rand, frame func(*Case)) (Case, bool) {
 	return c, valid
 }
 
-// longOutage returns a case in which one fault outlasts every backoff and retention time, and is then undone.
-func (s *Search) longOutage(random *rand.Rand) (Case, bool) {
-	c, valid := s.options.Space.drawLight(random, func(c *Case) { c.endFaultsAfter(seconds(random, 100, 230)) })
-	c.Single = true
-	p := s.planner(c, random)
-	p.Kinds = []run.Kind{pick.One(random, run.KindIsolate, run.KindIsolate, run.KindCut, run.KindPause, run.KindCrash)}
-	return p.finish(c.from()), valid
-}
-
 // crowd has only providers and subscribers.
 var crowd = planned.with(map[string]int{
 	"providers": 100, "watchers": 100, "low rate": 100, "writers": 0, "shared services": 0, "rivals": 0, "servers": 0,
@@ -234,27 +236,6 @@ func (s Space) drawContest(random *rand.Rand) (Case, bool) {
 				scenarios.At(at, scenarios.SlowDisk(node, delay)), scenarios.At(at+turn, scenarios.DiskRepair(node)),
 			})
 		}
-	}
-	return c, valid
-}
-
-// drawDrift returns a case in which a node's clock drifts for minutes, and a node is then cut off.
-// The clock ends up wrong by many seconds, so the case is not for a system that times its leases by the wall clock.
-func (s Space) drawDrift(random *rand.Rand) (Case, bool) {
-	if s.system().HasWeakness(checker.WallClock) {
-		return Case{}, false
-	}
-	c, valid := s.drawLight(random, func(c *Case) { c.endFaultsAfter(seconds(random, 150, 260)) })
-	nodes := random.Perm(c.Scenario.Cluster.Nodes)
-	drifts := scenarios.Node(1 + nodes[0])
-	cutOff := pick.One(random, drifts, drifts, scenarios.Node(1+nodes[1]))
-	c.Background = nil
-	c.Resets = false // a variation would add them to the steps that it shares with this plan
-	c.Scenario.Plan = scenarios.Plan{
-		scenarios.At(faultsFrom, scenarios.ClockDrift(drifts, pick.One[float64](random, -100_000, -50_000, 100_000))),
-		scenarios.At(c.Until-seconds(random, 20, 45), scenarios.Isolate(cutOff)),
-		scenarios.At(c.Until, scenarios.Heal()),
-		scenarios.At(c.Until, scenarios.ClockReset(drifts)),
 	}
 	return c, valid
 }

@@ -16,21 +16,17 @@ import (
 
 func TestSpecialRoundsTakeTurns(t *testing.T) {
 	marks := map[string]func(*Case) bool{
-		"fuzz":        func(c *Case) bool { return c.Fuzz },
-		modeledCase:   func(c *Case) bool { return c.Scenario.Expect[checker.Answers] == checker.Holds },
-		"contest":     func(c *Case) bool { return c.variety().Rivals == 9 },
-		"runbook":     func(c *Case) bool { return c.Runbook },
-		"whole API":   func(c *Case) bool { return len(c.Scenario.Plan) == 0 && c.shares() },
-		"long outage": func(c *Case) bool { return c.Until > 100*time.Second && len(c.foreground()) > 1 },
-		"restart":     func(c *Case) bool { return len(c.Scenario.Plan) == 6 && c.shares() },
-		"crash loop":  func(c *Case) bool { return len(c.Scenario.Plan) == 20 && c.writes() },
-		"backlog":     func(c *Case) bool { return c.rate() >= 40 && c.load().Stop < c.Until },
-		"drift":       func(c *Case) bool { return c.Scenario.Plan[1].At-c.Scenario.Plan[0].At > 100*time.Second },
-		"crowd":       func(c *Case) bool { return c.load().EphemeralClients > 256 },
-		partialCase:   func(c *Case) bool { return c.Single && c.foreground()[0].Fault.Kind.Cuts() },
-		"wear": func(c *Case) bool {
-			return c.hasVisitors() && !slices.Contains(c.Scenario.Plan.Kinds(), run.KindRestart)
-		},
+		"fuzz":       func(c *Case) bool { return c.Fuzz },
+		modeledCase:  func(c *Case) bool { return c.Scenario.Expect[checker.Answers] == checker.Holds },
+		"contest":    func(c *Case) bool { return c.variety().Rivals == 9 },
+		"runbook":    func(c *Case) bool { return c.Runbook },
+		"whole API":  func(c *Case) bool { return len(c.Scenario.Plan) == 0 && c.shares() },
+		tourCase:     func(c *Case) bool { return len(c.load().RollCalls) > 1 },
+		"restart":    func(c *Case) bool { return len(c.Scenario.Plan) == 6 && c.shares() },
+		"crash loop": func(c *Case) bool { return len(c.Scenario.Plan) == 20 && c.writes() },
+		"backlog":    func(c *Case) bool { return c.rate() >= 40 && c.load().Stop < c.Until },
+		"crowd":      func(c *Case) bool { return c.load().EphemeralClients > 256 },
+		partialCase:  func(c *Case) bool { return c.Single && c.foreground()[0].Fault.Kind.Cuts() },
 		"split": func(c *Case) bool {
 			v, at := c.variety(), c.foreground()[0].At
 			return v.QuietFrom < at && at < v.QuietFrom+v.QuietFor && v.QuietFrom+v.QuietFor < c.load().Stop
@@ -38,7 +34,8 @@ func TestSpecialRoundsTakeTurns(t *testing.T) {
 	}
 	kindsOf := func(space Space) map[string]int {
 		s, kinds := dry(Options{Space: space}), map[string]int{}
-		for number := 1; number < 2*len(specials)*2; number += 2 {
+		const turns = 45 // each of the specials twice, and the tours between them
+		for number := 1; number < 2*turns; number += 2 {
 			c := s.planned(number).trunk
 			require.NoError(t, c.validate())
 			requireHealed(t, c)
@@ -50,8 +47,8 @@ func TestSpecialRoundsTakeTurns(t *testing.T) {
 		return kinds
 	}
 	all := map[string]int{
-		"fuzz": 6, "runbook": 4, "split": 4, "whole API": 2, "long outage": 2, "contest": 2, "restart": 2,
-		"crash loop": 2, "backlog": 2, "wear": 2, "crowd": 2, "drift": 2,
+		"fuzz": 6, "runbook": 4, "split": 4, "whole API": 2, tourCase: 15, "contest": 2, "restart": 2,
+		"crash loop": 2, "backlog": 2, "crowd": 2,
 	}
 	for _, space := range []Space{{Protocol: model.GRPC}, {Profile: scenarios.Nacos1}} {
 		require.Equal(t, all, kindsOf(space))
@@ -60,13 +57,14 @@ func TestSpecialRoundsTakeTurns(t *testing.T) {
 	require.Equal(t, all, kindsOf(Space{}))
 	delete(all, "runbook")
 	require.Equal(t, all, kindsOf(Space{lacks: []string{membersFlag}}))
-	require.Equal(t, map[string]int{partialCase: 6}, kindsOf(Space{AsNacos: true}))
+	require.Equal(t, map[string]int{partialCase: 8, tourCase: 7}, kindsOf(Space{AsNacos: true}))
 }
 
 func TestMixesNameUsages(t *testing.T) {
-	for _, m := range []mix{checkup, wholeAPI, light, contest, split, backlog, worn, crashLoop, crowd, partialMix} {
+	for _, m := range []mix{checkup, wholeAPI, light, contest, split, backlog, tourMix, crashLoop, crowd, partialMix} {
 		for name := range m.percents {
-			require.True(t, slices.ContainsFunc(usages, func(u usage) bool { return u.name == name }), name)
+			hasName := func(u usage) bool { return u.name == name }
+			require.True(t, slices.ContainsFunc(slices.Concat(usages, choices), hasName), name)
 		}
 	}
 }

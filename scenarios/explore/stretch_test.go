@@ -40,7 +40,7 @@ func TestCasesFollowThePromises(t *testing.T) {
 
 func TestASearchUsesWhatASystemDeclares(t *testing.T) {
 	everywhere := []string{
-		"providers", "shared services", "lapses", "latency", "split", "restart", "wear",
+		"providers", "shared services", "lapses", "latency", "split", "restart", tourCase,
 		"large values", "crash loop", "crowd",
 	}
 	watching := []string{"consumers", "watchers"}

@@ -158,7 +158,9 @@ func (s Space) silenceAround(c *Case, at time.Duration, random *rand.Rand) {
 		{Client: 2, From: at + seconds(random, 0, 2)},
 	}
 	bounds := c.Scenario.Bounds.OrDefaults()
-	if _, judged := c.Scenario.Expect[checker.Expiry]; judged { // a new leader may restart the leases
+	if s.system().Promises(checker.Expiry) && !slices.Contains(s.Ignored, checker.Expiry) {
+		c.expect(checker.Expiry)
+		// A new leader may restart the leases.
 		expired := c.Until + bounds.Converge + bounds.RemovedAfter + bounds.ExpirySlack
 		c.Scenario.Lasts = max(c.Scenario.Lasts, expired+rareObservations)
 	}

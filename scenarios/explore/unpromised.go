@@ -67,6 +67,9 @@ func (s Space) unpromisedUnder(c *Case, plan scenarios.Plan) (properties []check
 		// Calls and watches may hang until TCP retransmits, or for ever.
 		properties = append(properties, checker.Pushed, checker.Available)
 	}
+	if c.load().WatchWait > bounds.Push && slices.ContainsFunc(plan, silencesConnections) {
+		properties = append(properties, checker.Pushed) // a watcher notices only when its wait ends
+	}
 	return properties
 }
 

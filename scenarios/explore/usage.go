@@ -139,6 +139,10 @@ var usages = []usage{
 		func(v *model.Variety) *bool { return &v.SmallChanges }),
 	mixing(option("full heartbeats", 35, (*Case).heartbeatsOverHTTP,
 		func(v *model.Variety) *bool { return &v.FullHeartbeats }, fullHeartbeats)),
+	mixing(option("always full heartbeats", 35, (*Case).heartbeatsOverHTTP,
+		func(v *model.Variety) *bool { return &v.AlwaysFullHeartbeats }, fullHeartbeats)),
+	mixing(option("older pushes dropped", 60, (*Case).connects,
+		func(v *model.Variety) *bool { return &v.DropOlderPushes }, nacosAPI)),
 	mixing(option("leases", 35, (*Case).heartbeatsOverHTTP,
 		func(v *model.Variety) *bool { return &v.Leases }, ownTimeouts)),
 	mixing(option("patches", 65, func(c *Case) bool { return c.shares() && c.nacos2() },
@@ -278,7 +282,7 @@ func providers(c *Case, random *rand.Rand) {
 	if load.PersistentClients == 0 {
 		load.OperationsPerSecond, load.ReadShare = pick.One(random, 4.0, 6), 0.3
 	}
-	c.expect(checker.Converged, checker.NoLoss, checker.Kept, checker.Spread, checker.NoGhost, checker.Expiry)
+	c.expect(checker.Converged, checker.NoLoss, checker.Kept, checker.Spread, checker.NoGhost)
 }
 
 // sharedServices adds the clients that have instances in several services, and change all their fields.
@@ -405,6 +409,7 @@ func silentClients(c *Case, random *rand.Rand) {
 		{Client: first, From: c.duringFaults(random)},
 		{Client: 3 - first, From: c.duringFaults(random), For: seconds(random, 10, 40)},
 	}
+	c.expect(checker.Expiry)
 }
 
 // lateSilence makes a provider fall silent after the faults.

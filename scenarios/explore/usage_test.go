@@ -70,6 +70,8 @@ func TestAllClientsAreServedAndJudgedTogether(t *testing.T) {
 		v.NewestAPI, v.Retries, v.Leases, v.Patches, v.Probe, v.Consumers = 3, true, true, true, probe, 1
 		v.Roaming, v.Subscribing, v.SmallChanges, v.FullHeartbeats = true, true, true, true
 		v.Repeats = true
+		v.AlwaysFullHeartbeats = true
+		v.DropOlderPushes = true
 		v.Omissions, v.Extremes, v.Lapses = true, probe == model.ProbeHTTP, probe == model.ProbeNone
 		c.load().Stop = 25 * time.Second
 		c.load().Silences = []model.Silence{{Client: 1, From: 7 * time.Second}}

@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"muster/checker"
 	"muster/internal/base/pick"
 	"muster/model"
 )
@@ -13,6 +14,7 @@ import (
 // fails, and never return. Visitors also come after its recovery, and so show what no longer works there.
 func visitors(c *Case, random *rand.Rand) {
 	load := c.load()
+	c.expect(checker.Expiry)
 	var protocols []model.Protocol
 	if c.heartbeatsOverHTTP() {
 		protocols = append(protocols, model.HTTP)

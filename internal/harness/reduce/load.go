@@ -57,6 +57,8 @@ func withoutKindsOfClients(s scenarios.Scenario) []scenarios.Scenario {
 		withLoad(s, func(l *model.Load) { l.Variety.Subscribing = false }),
 		withLoad(s, func(l *model.Load) { l.Variety.SmallChanges = false }),
 		withLoad(s, func(l *model.Load) { l.Variety.FullHeartbeats = false }),
+		withLoad(s, func(l *model.Load) { l.Variety.AlwaysFullHeartbeats = false }),
+		withLoad(s, func(l *model.Load) { l.Variety.DropOlderPushes = false }),
 		withLoad(s, func(l *model.Load) { l.Variety.Leases = false }),
 		withLoad(s, func(l *model.Load) { l.Variety.Patches = false }),
 		withLoad(s, func(l *model.Load) { l.Variety.Omissions = false }),

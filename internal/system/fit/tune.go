@@ -282,6 +282,10 @@ func (t *tuner) dropChoices() {
 		t.notApplied("load.marker_ttl", t.system+" keeps no markers of expired instances")
 		load.MarkerTTL = 0
 	}
+	if !t.d.Design.LongPolls && load.WatchWait > 0 {
+		t.notApplied("load.watch_wait", "these clients send no blocking queries")
+		load.WatchWait = 0
+	}
 	if !t.d.Design.ReplacesLeases && load.Etcd != (model.EtcdClient{}) {
 		t.notApplied("load.etcd", "these clients do not use etcd's library")
 		load.Etcd = model.EtcdClient{}

@@ -66,6 +66,9 @@ type Options struct {
 	// the list's cacheMillis, at most a minute, and a query is skipped if a push has arrived during it. After a failure
 	// or an empty list, the pause starts at two seconds and doubles.
 	QuerySubscribed bool
+	// DropOlderPushes makes the client ignore a push whose timestamp is older than that of the last list from the same
+	// connection. It then relies on a node's timestamps never going back.
+	DropOlderPushes bool
 	// Log receives connection events. It may be nil.
 	Log *slog.Logger
 	// Dial opens connections. The default is plain TCP.

@@ -367,9 +367,6 @@ func parse(entry *api.ServiceEntry) (model.Instance, error) {
 	return instance, nil
 }
 
-// waitTime is the wait time of a blocking query. Consul adds up to a sixteenth.
-const waitTime = 16 * time.Second
-
 // Watch follows a service with blocking queries.
 func (c *client) Watch(ctx context.Context, node int, service model.Service, learned func([]model.Instance)) error {
 	last := ""
@@ -391,6 +388,7 @@ func (c *client) WatchAll(
 	}
 	defer end()
 	last := ""
+	waitTime := cmp.Or(c.options.WatchWait, model.DefaultWatchWait) // Consul adds up to a sixteenth
 	for index, longest := uint64(0), time.Duration(0); ; longest = waitTime + waitTime/16 {
 		asked, answered := context.WithTimeout(ctx, longest+c.options.Timeout)
 		listing, now, err := c.list(asked, node, service,

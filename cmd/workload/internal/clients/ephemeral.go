@@ -47,7 +47,8 @@ var leases = []map[string]string{
 // writes that failed or were lost with an earlier connection. These also appear in the history.
 //
 // Heartbeats carry only the instance's identity, so a late heartbeat cannot revive a deregistered instance. Everything
-// that adds the instance is therefore a register in the history.
+// that adds the instance is therefore a register in the history. The exception is a client that sends full heartbeats.
+// Its instance never changes or leaves, so such a heartbeat can only restore what the client has registered.
 //
 // A client with several instances has one ephemeralClient for each. They share the worker, and take turns in the
 // goroutine of the first, which also holds what concerns the whole client: its stop, its silences and its absence.
@@ -106,6 +107,7 @@ func (r *roster) joinEphemeral() []model.Service {
 			for _, one := range c.all {
 				one.owner = owner
 			}
+			w.SendsFullHeartbeats = r.Load.Variety.AlwaysFullHeartbeats && c.staysOverHTTP()
 			return c, w.Connect(c.service.Namespace, c.recordRedo)
 		})
 	}
@@ -146,6 +148,13 @@ func newEphemeralClient(
 		one.renew()
 	}
 	return c
+}
+
+// staysOverHTTP reports whether the client uses Nacos's HTTP API, and nothing ends its registration on purpose.
+func (c *ephemeralClient) staysOverHTTP() bool {
+	usesHTTP := c.Driven == nil && !c.UsesGRPC()
+	mayLeave := c.restless || c.leaves || c.substitute || !c.absentAt.IsZero()
+	return usesHTTP && !mayLeave && len(c.silences) == 0 && c.owner == nil
 }
 
 // newInstance returns the state of one instance of a client.
@@ -416,7 +425,9 @@ func (c *ephemeralClient) operate(ctx context.Context) {
 		c.wanted = true
 		c.renew()
 		c.register(ctx)
-	case !c.registered || read || c.leaves && !offersUpdates(c.Worker): // its update is a registration
+	case !c.registered || read || c.SendsFullHeartbeats:
+		c.lookUp(ctx)
+	case c.leaves && !offersUpdates(c.Worker): // its update is a registration
 		c.lookUp(ctx)
 	default:
 		if changed := c.owner.unlessOperated(func(bool) { c.change(ctx) }); !changed {

@@ -45,6 +45,7 @@ func (c Cluster) ConnectDriver(load model.Load, timeout time.Duration) (registri
 	return c.Driver.Connect(registries.Options{
 		Nodes: c.Hosts(), Lease: cmp.Or(load.Lease, c.Driver.Facts().Promises.Lease), Timeout: timeout,
 		Etcd: load.Etcd, MarkerTTL: load.MarkerTTL, WatchesLeader: load.WatchesLeader(), Access: c.Access,
+		WatchWait: load.WatchWait,
 	})
 }
 

@@ -66,6 +66,9 @@ func (w *Worker) perform(ctx context.Context, node int, operation model.Record) 
 		answer := w.HTTP.FullHeartbeat(ctx, client.Only(node), operation.Service, *operation.Instance)
 		w.Announces = answer.Outcome != model.OK
 		return registries.Listing{}, answer
+	case w.SendsFullHeartbeats && operation.Call == model.Heartbeat:
+		answer := w.HTTP.FullHeartbeat(ctx, client.Only(node), operation.Service, *operation.Instance)
+		return registries.Listing{}, answer
 	}
 	return w.AtNode(ctx, node, operation)
 }

@@ -39,6 +39,7 @@ func (w *Worker) Connect(namespace string, onRedo func(connected.Redo) func(clie
 		Namespace: namespace, First: w.Preferred, Delay: w.connectDelay(), Drained: w.isDrained,
 		Absent: func(node int) bool { return w.neverMoves || w.Cluster.Spares.Absent(node) },
 		OnRedo: onRedo, OnRefusal: w.unconnected, OnForbidden: w.Forbidden,
+		DropOlderPushes: w.load.Variety.DropOlderPushes,
 	})
 }
 

@@ -43,6 +43,8 @@ type Worker struct {
 	// Announces is set while it registers with full heartbeats. These change no known instance, so it is cleared by
 	// the first success.
 	Announces bool
+	// SendsFullHeartbeats is set if all its heartbeats over HTTP describe their instance.
+	SendsFullHeartbeats bool
 	// OnOutcome, if not nil, is called after each operation of Ask.
 	OnOutcome func(operation model.Record, outcome model.Phase)
 

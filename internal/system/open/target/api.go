@@ -39,6 +39,8 @@ func (c Cluster) Supports(load model.Load) error {
 	switch {
 	case variety.FullHeartbeats:
 		return lacks("load.variety.full_heartbeats", "HTTP API v1")
+	case variety.AlwaysFullHeartbeats:
+		return lacks("load.variety.always_full_heartbeats", "HTTP API v1")
 	case variety.NewestAPI > 1:
 		return lacks("load.variety.newest_api", "HTTP API v1")
 	case (variety.Probe.OverHTTP() || variety.Probe == model.ProbeNone) && !api.Administers():

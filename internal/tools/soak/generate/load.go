@@ -89,6 +89,8 @@ func (d *draft) drawVariety() {
 	v.Sparse, v.Watchers, v.Administration, v.Retries, v.Roaming = some(), d.chance(0.15), some(), some(), some()
 	v.Repeats = v.Roaming || v.SmallChanges
 	v.FullHeartbeats, v.Leases = some(), some()
+	v.AlwaysFullHeartbeats = v.FullHeartbeats && v.Retries
+	v.DropOlderPushes = v.Watchers || v.Roaming
 	v.Maintenance = sometimes(d.dice, 0.15, d.duration(5*time.Second, 30*time.Second))
 	if !d.nacos2() {
 		return

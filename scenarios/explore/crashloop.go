@@ -9,34 +9,6 @@ import (
 	"muster/scenarios"
 )
 
-// A fault may leave damage that shows only later. The cases of this file pile up many faults before they look for it.
-
-// worn is a checkup that keeps its frame.
-var worn = checkup.with(planned.percents).with(map[string]int{
-	"rivals": 0, "watchers": 30, "maintenance": 0, "batches": 20, "gRPC": 15, "logins": 0,
-})
-
-// drawWear returns a checkup after each node has had a fault that outlasts the timeouts of its peers. No node restarts,
-// because that would repair its memory.
-func (s Space) drawWear(random *rand.Rand) (Case, bool) {
-	const turn = 20 * time.Second
-	c, valid := s.drawFrom(worn, random, func(c *Case) { c.endFaultsAfter(3 * turn) })
-	var plan scenarios.Plan
-	nodes := random.Perm(3)
-	for i, kind := range random.Perm(3) {
-		node, end := scenarios.Node(nodes[i]+1), faultsFrom+time.Duration(i+1)*turn
-		cut := pick.One(random, scenarios.Cut(node, scenarios.Others), scenarios.Cut(scenarios.Others, node))
-		steps := [][2]scenarios.Fault{
-			{scenarios.Pause(node), scenarios.Resume(node)},
-			{scenarios.Isolate(node), scenarios.Heal()},
-			{pick.One(random, cut, scenarios.Rejecting(cut)), scenarios.Heal()},
-		}[kind]
-		plan = append(plan, scenarios.At(end-seconds(random, 11, 18), steps[0]), scenarios.At(end, steps[1]))
-	}
-	c.Scenario.Plan = c.withBackground(plan)
-	return c, valid
-}
-
 // crashLoop has writers that are slow enough for a log to rest between two crashes.
 var crashLoop = backlog.with(map[string]int{"snapshots": 80, "low rate": 100, "watchers": 0})
 
