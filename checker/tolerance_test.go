@@ -119,6 +119,19 @@ func TestALaterHeartbeatDoesNotHideTheDeathOfAllNodes(t *testing.T) {
 	checkExamples(t, NoLoss, []example{{"a long lease", s.tolerating(MemoryOnly), Holds, "excused: memory-only"}})
 }
 
+func TestAFormerMemberKeepsNoCopyWhenAllMembersDie(t *testing.T) {
+	killed := func(nodes ...string) *sketch {
+		return ephemeralSketch(140).registers("c1", subject, 1, 1.1).heartbeats("c1", subject, 6, 61).
+			step(run.KindRemoveNode, 10, "n3").fault(run.KindKill, 67, 67.5).on(nodes...).
+			observes("n1", 40, 41, subject).observes("n1", 88, 89).observes("n1", 135, 136).
+			tolerating(UnreplicatedWrite, MemoryOnly)
+	}
+	checkExamples(t, Expiry, []example{
+		{"all members died", killed("n1", "n2"), Holds, "excused: memory-only"},
+		{"one survived", killed("n2"), Violated, "n1 does not list"},
+	})
+}
+
 func TestAFormerMemberExcusesOnlySubscribers(t *testing.T) {
 	removed := func() *sketch {
 		return ephemeralSketch(60).registers("c1", subject, 1, 1.1).heartbeats("c1", subject, 5, 60).

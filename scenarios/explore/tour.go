@@ -211,15 +211,19 @@ func (t *tour) planOf(e scenarios.Episode, from time.Duration) scenarios.Plan {
 	return plan
 }
 
-// add appends an episode's steps. If it ends a node's process, as many clients die as there are nodes, because clients
-// are spread over the nodes by their numbers.
+// add appends an episode's steps. If it ends a node's process, clients die at that moment. They are spread over the
+// nodes and protocols by their numbers, so some of each protocol probably die together with their node.
 func (t *tour) add(e scenarios.Episode, plan scenarios.Plan) {
 	// The first clients have the silences of the usages, and the last ones leave.
 	const firstVictim = 4
 	c, load := t.of, t.of.load()
 	t.plan = append(t.plan, plan...)
 	if i := slices.IndexFunc(plan, endsProcess); i >= 0 && c.fallsSilent() {
-		for range c.Scenario.Cluster.Nodes {
+		victims := c.Scenario.Cluster.Nodes
+		if load.Mixed() {
+			victims *= 2
+		}
+		for range victims {
 			load.Silences = append(load.Silences, model.Silence{Client: firstVictim + t.deaths, From: plan[i].At})
 			load.EphemeralClients++
 			t.deaths++

@@ -107,32 +107,45 @@ func diedBeforeSpread(t *reach.Times, write facts.Action) (at time.Duration, die
 func memoryOnly(history.Input) []Widening {
 	when := "all nodes have died since the last sign of life that had time to spread"
 	return []Widening{{when, func(c *allowed.Check, s *allowed.States) {
-		s.LoseIf(c.Sign != nil &&
-			allDied(&c.Groups.Times, signBefore(c, c.Groups.Replicated(c.List.Asked)).Invoked, c.List.Asked))
+		if c.Sign == nil {
+			return
+		}
+		from, to := signBefore(c, c.Groups.Replicated(c.List.Asked)).Invoked, c.List.Asked
+		s.LoseIf(allDied(c.Groups.Times.Forgetting, membersBetween(c.Groups, from, to), from, to))
 	}}}
 }
 
-// allDied reports whether each node lost its memory between two moments. A node that was already down counts if it
-// stayed down until the others had died, so that it could copy nothing.
-func allDied(t *reach.Times, from, to time.Duration) bool {
+// membersBetween returns the nodes that were members at any time between two moments. A node that was removed earlier,
+// or a spare that joins later, has no copy to offer.
+func membersBetween(g *reach.Groups, from, to time.Duration) []string {
+	var members reach.NodeSet
+	for _, e := range g.During(facts.Span{From: from, To: to}) {
+		members = members.Union(e.Members)
+	}
+	return g.Named(members)
+}
+
+// allDied reports whether each of some nodes lost its memory between two moments. A node that was already down counts
+// if it stayed down until the others had died, so that it could copy nothing.
+func allDied(deaths []run.Injection, nodes []string, from, to time.Duration) bool {
 	last, returned := from, facts.Never
-	for _, node := range t.Nodes {
-		died := slices.IndexFunc(t.Forgetting, func(s run.Injection) bool {
+	for _, node := range nodes {
+		died := slices.IndexFunc(deaths, func(s run.Injection) bool {
 			return from <= s.At && s.At <= to && slices.Contains(s.Machines, node)
 		})
-		down := slices.IndexFunc(t.Forgetting, func(s run.Injection) bool {
+		down := slices.IndexFunc(deaths, func(s run.Injection) bool {
 			return s.At < from && from < cmp.Or(s.Until, facts.Never) && slices.Contains(s.Machines, node)
 		})
 		switch {
 		case died >= 0:
-			last = max(last, t.Forgetting[died].At)
+			last = max(last, deaths[died].At)
 		case down >= 0:
-			returned = min(returned, cmp.Or(t.Forgetting[down].Until, facts.Never))
+			returned = min(returned, cmp.Or(deaths[down].Until, facts.Never))
 		default:
 			return false
 		}
 	}
-	return len(t.Nodes) > 0 && last <= returned
+	return len(nodes) > 0 && last <= returned
 }
 
 // observedByService returns the observers' lists of each service with ephemeral instances.
