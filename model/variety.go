@@ -78,8 +78,8 @@ type Variety struct {
 	// FullHeartbeats lets half of the ephemeral clients that use HTTP first register with a heartbeat that describes
 	// their instance, which is how the 1.x SDKs restore a lost one.
 	FullHeartbeats bool `json:"full_heartbeats,omitempty"`
-	// AlwaysFullHeartbeats lets the ephemeral clients that use HTTP and stay to the end describe their instance in
-	// every heartbeat, as SDKs before 1.2 do. They never change that instance.
+	// AlwaysFullHeartbeats lets most ephemeral clients that use HTTP describe their instance in every heartbeat, as old
+	// SDKs do. They never change or deregister it. Clients that are to fall silent or leave are not among them.
 	AlwaysFullHeartbeats bool `json:"always_full_heartbeats,omitempty"`
 	// DropOlderPushes lets subscribers that use gRPC drop a push whose timestamp is older than that of the last list
 	// from the same connection, as the SDKs do. Subscribers that use UDP always do so.

@@ -48,8 +48,8 @@ const (
 	LinkCut Trigger = "link-cut"
 	// OneWayCut blocks its packets to the other nodes.
 	OneWayCut Trigger = "one-way-cut"
-	// NodeReplaced isolates it, so that it cannot hand over its work. Five seconds later a spare takes its place. The
-	// spare's number follows the highest of the members.
+	// NodeReplaced is like NodeRejected, so that the node cannot hand over its work. Five seconds later a spare takes
+	// its place. The spare's number follows the highest of the members.
 	NodeReplaced Trigger = "node-replaced"
 )
 
@@ -115,7 +115,7 @@ func (e Episode) trigger() act {
 		if e.Members != nil {
 			highest = slices.Max(e.Members)
 		}
-		steps := Plan{At(0, Isolate(first)), At(5*time.Second, ReplaceNode(first, Node(highest+1)))}
+		steps := Plan{At(0, Rejecting(Isolate(first))), At(5*time.Second, ReplaceNode(first, Node(highest+1)))}
 		return act{steps: steps, undo: []Fault{Heal()}}
 	}
 	panic(fmt.Sprintf("scenarios: unknown trigger %q", e.Trigger))

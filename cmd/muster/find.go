@@ -27,7 +27,7 @@ workaround, or the same test without one kind of fault.
 
 With SERVER or SERVER@VERSION (etcd, nats, consul, raft or serf), hunts for unknown bugs. Each seed gives a random
 cluster, load and faults. Failed runs are grouped by their first violation, in a table with one line for each kind.
-Ctrl-C ends a hunt and prints its results. For a coverage-guided hunt, use muster explore --hunt SERVER. For a hunt on
+Ctrl-C ends a hunt and prints its results. For a guided hunt, use muster explore --hunt SERVER. For a hunt on
 several computers, use muster sweep --hunt SERVER.
 
 With the RUN_FOLDER of an earlier search or hunt, tries that run's scenario with other seeds or another release.

@@ -70,6 +70,7 @@ func (s *Search) drawTour(random *rand.Rand) (Case, bool) {
 func (c *Case) tuneForTour(random *rand.Rand) {
 	load := c.load()
 	load.EphemeralServices = 1
+	load.EphemeralClients = max(load.EphemeralClients, 6+load.Leaving) // some neither fall silent nor leave
 	load.ObserveInterval = c.stretched(rareObservations)
 	load.OperationsPerSecond = pick.One(random, 12.0, 20) / c.stretched(time.Second).Seconds()
 	load.ReadShare = 0.7
@@ -100,13 +101,15 @@ type tour struct {
 	deaths int
 }
 
-// drawEpisodes fills the case's period of faults with episodes. No trigger occurs twice.
+// drawEpisodes fills the case's period of faults with episodes.
 func (t *tour) drawEpisodes() {
 	c := t.of
 	for number := range c.Scenario.Cluster.Nodes {
 		t.members = append(t.members, number+1)
 	}
-	triggers := scenarios.Triggers()
+	// Many triggers cut or stop a node, and only these two change the members.
+	changes := []scenarios.Trigger{scenarios.EachUnlisted, scenarios.NodeReplaced}
+	triggers := slices.Concat(scenarios.Triggers(), changes, changes)
 	at := c.from() + c.stretched(5*time.Second)
 	for _, i := range t.random.Perm(len(triggers)) {
 		at += time.Duration(t.random.IntN(3000)) * time.Millisecond // the phase of the nodes' timers
@@ -147,10 +150,14 @@ func (t *tour) drawEpisode(trigger scenarios.Trigger, room time.Duration) (scena
 		e.SetUp = ""
 	}
 	// The lengths outlast an election, the suspicion of a peer, a roll call, an expiry, and any backoff.
-	brief, medium := t.bounds.Sync, t.recovery()*2/3
+	brief := t.bounds.Sync
+	medium := t.recovery() * 2 / 3
+	minutes := t.of.stretched(seconds(t.random, 130, 220))
 	ladder := []time.Duration{
-		brief, medium, t.recovery() + t.rollCallLength(false), t.recovery() + t.rollCallLength(true),
-		t.of.stretched(seconds(t.random, 130, 220)),
+		brief, medium, t.recovery() + t.rollCallLength(false), t.recovery() + t.rollCallLength(true), minutes,
+	}
+	if alone[0].Fault.Rejects { // each dial fails at once, so a backoff reaches its limit
+		ladder = append(ladder, minutes, minutes)
 	}
 	switch e.SetUp {
 	case "":

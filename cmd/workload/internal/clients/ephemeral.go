@@ -107,7 +107,9 @@ func (r *roster) joinEphemeral() []model.Service {
 			for _, one := range c.all {
 				one.owner = owner
 			}
-			w.SendsFullHeartbeats = r.Load.Variety.AlwaysFullHeartbeats && c.staysOverHTTP()
+			if r.Load.Variety.AlwaysFullHeartbeats && (i+1)%4 != 0 { // some clients remain restless
+				c.useFullHeartbeats()
+			}
 			return c, w.Connect(c.service.Namespace, c.recordRedo)
 		})
 	}
@@ -150,11 +152,18 @@ func newEphemeralClient(
 	return c
 }
 
-// staysOverHTTP reports whether the client uses Nacos's HTTP API, and nothing ends its registration on purpose.
-func (c *ephemeralClient) staysOverHTTP() bool {
+// useFullHeartbeats makes the client stay, and describe its instances in every heartbeat. It does nothing unless the
+// client uses Nacos's HTTP API, or if something is to end its registration.
+func (c *ephemeralClient) useFullHeartbeats() {
 	usesHTTP := c.Driven == nil && !c.UsesGRPC()
-	mayLeave := c.restless || c.leaves || c.substitute || !c.absentAt.IsZero()
-	return usesHTTP && !mayLeave && len(c.silences) == 0 && c.owner == nil
+	mayLeave := c.leaves || c.substitute || !c.absentAt.IsZero() || len(c.silences) > 0 || c.owner != nil
+	if !usesHTTP || mayLeave {
+		return
+	}
+	c.SendsFullHeartbeats = true
+	for _, one := range c.all {
+		one.restless = false
+	}
 }
 
 // newInstance returns the state of one instance of a client.
