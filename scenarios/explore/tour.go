@@ -107,9 +107,9 @@ func (t *tour) drawEpisodes() {
 	for number := range c.Scenario.Cluster.Nodes {
 		t.members = append(t.members, number+1)
 	}
-	// Many triggers cut or stop a node, and only these two change the members.
-	changes := []scenarios.Trigger{scenarios.EachUnlisted, scenarios.NodeReplaced}
-	triggers := slices.Concat(scenarios.Triggers(), changes, changes)
+	// Many triggers silence or stop a node. Few change the members or refuse connections, so these count thrice.
+	rare := []scenarios.Trigger{scenarios.EachUnlisted, scenarios.NodeReplaced, scenarios.NodeRejected}
+	triggers := slices.Concat(scenarios.Triggers(), rare, rare)
 	at := c.from() + c.stretched(5*time.Second)
 	for _, i := range t.random.Perm(len(triggers)) {
 		at += time.Duration(t.random.IntN(3000)) * time.Millisecond // the phase of the nodes' timers

@@ -267,11 +267,13 @@ var notes = withObjectives(map[string]note{
 	"load.outages":         {says: "Periods in which a server fails its health checks."},
 	"load.outages.server": {required: true, positive: true, maximum: model.MaxClients,
 		says: "One of `load.servers`."},
-	"load.outages.from":     {says: "When the outage begins."},
-	"load.outages.for":      {says: "How long it lasts; 0 means to the end. One server's outages must not overlap."},
-	"load.scripted":         {says: "Further clients that follow a fixed schedule."},
-	"load.variety":          {says: "Uses more of the registry, in ways that the seed chooses."},
-	"load.marker_ttl":       {says: "NATS: how long the marker of an expired key stays. The default is `5m`."},
+	"load.outages.from": {says: "When the outage begins."},
+	"load.outages.for":  {says: "How long it lasts; 0 means to the end. One server's outages must not overlap."},
+	"load.scripted":     {says: "Further clients that follow a fixed schedule."},
+	"load.variety":      {says: "Uses more of the registry, in ways that the seed chooses."},
+	"load.marker_ttl":   {says: "NATS: how long the marker of an expired key stays. The default is `5m`."},
+	"load.watch_wait": {says: "Consul: how long a blocking query waits for a change. The default is `16s`. A longer " +
+		"wait shows a missed wake-up, but a subscriber also notices a silent node later."},
 	"load.namespace":        {says: "Where everything is registered. The default is `public`."},
 	"load.prefix":           {says: "Starts every service's name, so that two runs on one cluster do not collide."},
 	"load.store":            {internal: true},
@@ -420,6 +422,10 @@ var notes = withObjectives(map[string]note{
 		says: "Most writes of providers and batchers change only one detail. That exposes checksums that omit a " +
 			"field."},
 	"load.variety.full_heartbeats": {says: "Half of the ephemeral HTTP clients first register with a heartbeat."},
+	"load.variety.always_full_heartbeats": {says: "Most ephemeral HTTP clients describe their instance in every " +
+		"heartbeat, as old SDKs do, and never change it. Those that fall silent or leave do not."},
+	"load.variety.drop_older_pushes": {says: "gRPC subscribers drop a push whose timestamp is older than that of " +
+		"the last list from the same connection, as the SDKs do. UDP subscribers always do."},
 
 	"plan.at": {says: "When the fault is injected, from the start of the run."},
 	"plan.within": {says: "Delays the step by a random time up to this, chosen by the seed. The next step must " +

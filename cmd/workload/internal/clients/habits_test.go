@@ -1,6 +1,7 @@
 package clients
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -48,6 +49,36 @@ func TestSubscribingProvidersGetPushes(t *testing.T) {
 				}
 			}
 			require.Len(t, pushed, want)
+		})
+	}
+}
+
+func TestOnlyClientsThatStaySendFullHeartbeats(t *testing.T) {
+	slow.Long(t)
+	for always, want := range map[bool][]string{false: nil, true: {"e2", "e3", "e5"}} {
+		synctest.Test(t, func(t *testing.T) {
+			s, load := newStage(t), standard()
+			load.EphemeralClients = 6
+			load.Leaving = 1
+			load.Silences = []model.Silence{{Client: 1, From: 20 * time.Second}}
+			load.Variety.AlwaysFullHeartbeats = always
+			// The fake reads no full heartbeat, so it refuses exactly those.
+			var refused []string
+			changes := map[string]bool{}
+			for _, o := range s.run(t, load, 7, 30*time.Second).Operations() {
+				switch client := o.Invoked.Client; o.Invoked.Call {
+				case model.Heartbeat:
+					if o.Completed.Phase == model.Fail && !slices.Contains(refused, client) {
+						refused = append(refused, client)
+					}
+				case model.Update, model.Deregister:
+					changes[client] = true
+				}
+			}
+			require.ElementsMatch(t, want, refused)
+			for _, client := range want {
+				require.False(t, changes[client], client)
+			}
 		})
 	}
 }
