@@ -12,6 +12,7 @@ import (
 	"muster/internal/system/fit"
 	"muster/model"
 	"muster/model/run"
+	"muster/registries"
 	"muster/scenarios"
 )
 
@@ -196,8 +197,10 @@ func (t *tour) suits(e scenarios.Episode) bool {
 			return t.space.Preempting == scenarios.PreemptNone
 		case kind.Family() == run.ClockFamily && d.HasWeakness(checker.WallClock):
 			return true // one wrong clock would void the promises of the whole tour
+		case kind.Cuts() && kind != run.KindIsolate && d.Avoids(registries.CutOffLeadersInTours):
+			return true // planOf can move only an isolation to a follower
 		case c.load().WatchWait > 0 && silencesConnections(step):
-			return true // so would this fault
+			return true // it would void the promise of pushes
 		default:
 			return !t.space.suits(c, kind)
 		}
@@ -209,11 +212,16 @@ func (t *tour) planOf(e scenarios.Episode, from time.Duration) scenarios.Plan {
 	plan := e.Plan(from)
 	for i := range plan {
 		fault := &plan[i].Fault
+		isSpared := fault.Kind == run.KindIsolate && t.space.system().Avoids(registries.CutOffLeadersInTours)
+		if isSpared {
+			fault.On = scenarios.Side(scenarios.Follower)
+		}
 		if !t.knowsLeader && slices.Contains(fault.On, scenarios.Leader) {
 			fault.On = scenarios.Side(scenarios.Node(e.Members[0]))
 		}
 		// After a set-up, no node may lead, and some may have exited.
-		fault.Optional = !fault.Kind.Ends() && (targetsLeader(*fault) || e.SetUp == scenarios.FailingDisks)
+		mayLackTarget := isSpared || targetsLeader(*fault) || e.SetUp == scenarios.FailingDisks
+		fault.Optional = mayLackTarget && !fault.Kind.Ends()
 	}
 	return plan
 }

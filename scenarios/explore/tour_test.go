@@ -34,17 +34,17 @@ func tours(t *testing.T, space Space, count int) (all []Case) {
 }
 
 func TestToursHaveTheFaultsThatTheirSystemCanHave(t *testing.T) {
-	everywhere := []run.Kind{run.KindIsolate, run.KindPartition, run.KindCut, run.KindPause, run.KindKill}
+	everywhere := []run.Kind{run.KindIsolate, run.KindPause, run.KindKill}
 	members := []run.Kind{run.KindUnlistNode, run.KindReplaceNode}
 	for name, test := range map[string]struct {
 		space      Space
 		has, lacks []run.Kind
 	}{
-		"own node": {Space{}, append([]run.Kind{run.KindClockJump, run.KindDiskErrors, run.KindPreempt}, members...), nil},
+		"own node": {Space{}, append([]run.Kind{run.KindClockJump, run.KindDiskErrors}, members...), nil},
 		"no file":  {Space{lacks: []string{membersFlag}}, nil, members},
 		"calm":     {Space{Preempting: scenarios.PreemptNone}, nil, []run.Kind{run.KindPreempt}},
-		"etcd":     {Space{Registry: etcd.Registry{}}, []run.Kind{run.KindCrash}, members},
-		"NATS":     {Space{Registry: nats.Registry{}}, nil, append([]run.Kind{run.KindClockJump}, members...)},
+		"etcd":     {Space{Registry: etcd.Registry{}}, []run.Kind{run.KindCrash, run.KindPartition, run.KindCut}, members},
+		"NATS":     {Space{Registry: nats.Registry{}}, nil, append([]run.Kind{run.KindClockJump, run.KindCut}, members...)},
 		"Consul":   {Space{Registry: consul.Registry{}}, []run.Kind{run.KindPreempt}, members},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -57,6 +57,16 @@ func TestToursHaveTheFaultsThatTheirSystemCanHave(t *testing.T) {
 				assert.NotContains(t, kinds, kind)
 			}
 		})
+	}
+}
+
+func TestToursOfNATSCutOffOnlyFollowers(t *testing.T) {
+	for _, c := range tours(t, Space{Registry: nats.Registry{}}, 30) {
+		for _, step := range c.Scenario.Plan {
+			if step.Fault.Kind.Cuts() {
+				require.Equal(t, scenarios.Side(scenarios.Follower), step.Fault.On)
+			}
+		}
 	}
 }
 
