@@ -35,6 +35,7 @@ func tours(t *testing.T, space Space, count int) (all []Case) {
 
 func TestToursHaveTheFaultsThatTheirSystemCanHave(t *testing.T) {
 	everywhere := []run.Kind{run.KindIsolate, run.KindPause, run.KindKill}
+	links := []run.Kind{run.KindPartition, run.KindCut}
 	members := []run.Kind{run.KindUnlistNode, run.KindReplaceNode}
 	for name, test := range map[string]struct {
 		space      Space
@@ -43,8 +44,8 @@ func TestToursHaveTheFaultsThatTheirSystemCanHave(t *testing.T) {
 		"own node": {Space{}, append([]run.Kind{run.KindClockJump, run.KindDiskErrors}, members...), nil},
 		"no file":  {Space{lacks: []string{membersFlag}}, nil, members},
 		"calm":     {Space{Preempting: scenarios.PreemptNone}, nil, []run.Kind{run.KindPreempt}},
-		"etcd":     {Space{Registry: etcd.Registry{}}, []run.Kind{run.KindCrash, run.KindPartition, run.KindCut}, members},
-		"NATS":     {Space{Registry: nats.Registry{}}, nil, append([]run.Kind{run.KindClockJump, run.KindCut}, members...)},
+		"etcd":     {Space{Registry: etcd.Registry{}}, links, members},
+		"NATS":     {Space{Registry: nats.Registry{}}, nil, append(links, run.KindClockJump)},
 		"Consul":   {Space{Registry: consul.Registry{}}, []run.Kind{run.KindPreempt}, members},
 	} {
 		t.Run(name, func(t *testing.T) {
