@@ -14,6 +14,9 @@ import (
 // it gives the same result on every computer.
 const budget = 1_500_000
 
+// minRuns is how many runs the budget allows, however long they are. A tour would otherwise get only a few.
+const minRuns = 40
+
 type (
 	candidate = cases.Case[cases.Setup]
 	trial     = reduce.Trial[cases.Setup, struct{}]
@@ -48,7 +51,7 @@ func (s *reduction) smallest(
 				return trial{}, err
 			}
 			t, err := s.trialOf(c, r.verdict, first, w.scratch)
-			t.Cost = r.made.TraceRecords
+			t.Cost = min(r.made.TraceRecords, budget/minRuns)
 			if s.Runs > 0 {
 				t.Cost = 1
 			}

@@ -53,7 +53,18 @@ func Scenario[R any](ctx context.Context, s *Shrinker[cases.Setup, R]) error {
 	}
 	// The steps that make later runs cheaper come early. The load is reduced late, because under a high load a failure
 	// survives other changes.
+	// Most of a long run, such as a search's tour, is episodes that do not matter, and the waits between them.
+	shortenLongRun := func() {
+		const long = 4 * time.Minute
+		if s.Best.Case.End() > long {
+			s.EndSooner(10 * time.Second)
+			s.RemoveFaults()
+			removePauses()
+			s.ShortenWaits()
+		}
+	}
 	return s.Reduce(ctx, nil, []func(){
+		shortenLongRun,
 		step(withoutKindsOfClients), func() { s.EndSooner(time.Second) }, step(withoutSettings),
 		roundTimes, s.RemoveFaults, removePauses, func() { restoreDefaults(s) }, step(withUsualSnapshots),
 		step(withFewerDefects), s.RemoveTargets, step(withFewerNodes), s.ShortenWaits, step(withFewerClients),
