@@ -25,3 +25,23 @@ func TestAStaleConnectionExcusesItsHealthButNoAbsence(t *testing.T) {
 		{"it was disabled", moved(disabled), Violated, ""},
 	})
 }
+
+func TestAConnectionThatExpiredBeforeTheCutExcusesNothing(t *testing.T) {
+	movedAfter := func(lastAtOldNode float64) *sketch {
+		s := ephemeralSketch(200).fault(run.KindIsolate, 100, 190).on("n1")
+		s.in.Run.Protocol = string(model.GRPC)
+		asks := func(call model.Call, node string, at float64) {
+			s.does("e1", call, node, at, at+0.1, model.OK, func(r, _ *model.Record) { r.Instance = &subject })
+		}
+		asks(model.Register, "n2", 5)
+		for at := 10.0; at <= lastAtOldNode; at += 5 {
+			asks(model.Heartbeat, "n2", at)
+		}
+		asks(model.Register, "n1", 101)
+		return s.observes("n1", 170, 171, subject).tolerating(StaleConnection)
+	}
+	checkExamples(t, NoGhost, []example{
+		{"it had expired", movedAfter(40), Violated, ""},
+		{"it was alive at the cut", movedAfter(95), Holds, "excused: stale-connection"},
+	})
+}

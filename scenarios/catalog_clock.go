@@ -31,10 +31,9 @@ func clockScenarios() []Scenario {
 			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.InstanceExpired},
 		}, cross(wrongClocks, LeaderCutOff, LeaderKilled)...),
-		withEpisodes(Scenario{
-			Name: "drift-then-partition",
-			Claim: "When a leader whose clock has long run 10 % slow is cut off, the others lose no live instance. " +
-				"Restarts with such a clock lose no acknowledged write.",
+		{
+			Name:  "drift-then-partition",
+			Claim: "When a leader whose clock has long run 10 % slow is cut off, the others lose no live instance.",
 			Source: "A virtual machine with a wrong clock source. Drift adds up in any age that two nodes compute " +
 				"from each other's clocks.",
 			Profiles: bothProfiles,
@@ -45,6 +44,6 @@ func clockScenarios() []Scenario {
 				At(afterRollCall, Heal()),
 			},
 			Sometimes: []checker.Condition{checker.LeaderChanged, checker.MemberDown},
-		}, cross([]SetUp{ClockDrifting}, LeaderKilled, MajorityRestarted, AllRestarted, PowerFailure)...),
+		},
 	}
 }

@@ -13,8 +13,8 @@ import (
 //	plan   |=====|<- bound ->| roll call |==| |==| |==|<- bound ->| roll call
 //	                                      a series of episodes
 
-// wrongClocks are the set-ups in which a wall clock is wrong at once.
-var wrongClocks = []SetUp{ClockBack, ClockFrozen, ClockForward}
+// wrongClocks are the set-ups of clocks.
+var wrongClocks = []SetUp{ClockBack, ClockFrozen, ClockForward, ClockDrifting}
 
 // cross returns a short episode for each pair of a set-up and a trigger.
 func cross(setUps []SetUp, triggers ...Trigger) (series []Episode) {

@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -41,6 +42,8 @@ type act struct {
 	steps Plan
 	// release ends what must not last into the trigger, and undo ends the rest.
 	release, undo []Fault
+	// settles is the time from a set-up's last step to the earliest trigger. Zero means 2 s.
+	settles time.Duration
 	// restarts is set for a trigger after which all nodes soon run again.
 	restarts bool
 }
@@ -56,11 +59,11 @@ func (a act) length() time.Duration {
 
 // MinLead returns how long the set-up needs before the trigger can come.
 func (e Episode) MinLead() time.Duration {
-	const settling = 2 * time.Second
 	if e.SetUp == "" {
 		return 0
 	}
-	return e.setUp().length() + settling
+	setUp := e.setUp()
+	return setUp.length() + cmp.Or(setUp.settles, 2*time.Second)
 }
 
 // Plan returns the steps of the episode when it begins at a time. It panics if the set-up or the trigger is not among

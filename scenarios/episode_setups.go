@@ -24,7 +24,7 @@ const (
 	LaggingNode SetUp = "lagging-node"
 	// AbsentNode cuts off one member until the end. It returns with an old log and an old term.
 	AbsentNode SetUp = "absent-node"
-	// FailingDisks makes a tenth of the disk calls of a majority fail, until the trigger.
+	// FailingDisks makes a tenth of the disk calls of a majority fail for 3 s.
 	FailingDisks SetUp = "failing-disks"
 	// EarlierFailover cuts off the leader until it is replaced.
 	EarlierFailover SetUp = "earlier-failover"
@@ -61,8 +61,9 @@ func (e Episode) setUp() act {
 	case FailingDisks:
 		failing := Fault{Kind: run.KindDiskErrors, On: e.majority(), Measures: Parameters{Share: 0.1}}
 		return act{
-			steps:   Plan{At(0, failing)},
-			release: []Fault{DiskRepair(Victims), Restart(Victims)}, // a node may have exited
+			// Nodes may have exited, so the cluster needs time to elect a leader that a trigger can hit.
+			steps:   Plan{At(0, failing), At(3*time.Second, DiskRepair(Victims)), At(3*time.Second, Restart(Victims))},
+			settles: 4 * time.Second,
 		}
 	case EarlierFailover:
 		return act{steps: Plan{At(0, Isolate(Leader)), At(5*time.Second, Heal())}}

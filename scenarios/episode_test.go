@@ -7,7 +7,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/model/run"
 	"muster/scenarios"
 )
 
@@ -78,10 +77,7 @@ func TestTheCatalogCrossesSetUpsWithTriggers(t *testing.T) {
 	for _, setUp := range setUps {
 		for _, trigger := range triggers {
 			episode := scenarios.Episode{SetUp: setUp, Trigger: trigger}
-			steps := slices.DeleteFunc(episode.Plan(0), func(step scenarios.Step) bool {
-				return step.Fault.Kind == run.KindClockReset // a clock may stay wrong for the next episode
-			})
-			isIn := func(s scenarios.Scenario) bool { return hasSteps(s.Plan, steps) }
+			isIn := func(s scenarios.Scenario) bool { return hasSteps(s.Plan, episode.Plan(0)) }
 			require.True(t, slices.ContainsFunc(catalog, isIn), "no scenario has %s", episode)
 		}
 	}

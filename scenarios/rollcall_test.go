@@ -90,16 +90,13 @@ func TestARollCallHasThePartsThatCanBeJudged(t *testing.T) {
 }
 
 func TestACopyFromAnEarlierReleaseKeepsItsRollCalls(t *testing.T) {
-	original, err := Find("long-isolation")
-	require.NoError(t, err)
-	require.True(t, original.expects(checker.Probed))
 	printed, err := os.ReadFile("testdata/long-isolation-8d1f950b.yaml")
 	require.NoError(t, err)
 	read := filled(t, string(printed))
 	require.True(t, read.IsBuiltIn())
 
-	slower := read.WithBounds(checker.Bounds{Converge: original.Bounds.Converge, Detect: 55 * time.Second})
-	require.Equal(t, "73 with expiry, 131 with expiry", rollCallsOf(slower))
+	slower := read.WithBounds(checker.Bounds{Detect: 55 * time.Second})
+	require.Equal(t, "73 with expiry, 136 with expiry", rollCallsOf(slower))
 	require.Equal(t, ", ", partsOf(slower))
 	require.False(t, slower.expects(checker.Probed))
 }
@@ -109,20 +106,20 @@ func TestTheCatalogFollowsItsBounds(t *testing.T) {
 		require.True(t, s.followsSchedule(), s.Name)
 		require.Equal(t, s, s.Rescheduled(s), s.Name)
 	}
-	original, err := Find("long-isolation")
+	killed, err := Find("leader-killed")
 	require.NoError(t, err)
-	require.Equal(t, "43 with expiry, 101 with expiry", rollCallsOf(original))
+	require.Equal(t, "43 with expiry, 101 with expiry", rollCallsOf(killed))
 
-	varied, err := original.Edited(map[string]string{"bounds.detect": "55s"})
+	varied, err := killed.Edited(map[string]string{"bounds.detect": "55s"})
 	require.NoError(t, err)
-	tuned := original.WithBounds(checker.Bounds{Converge: original.Bounds.Converge, Detect: 55 * time.Second})
+	tuned := killed.WithBounds(checker.Bounds{Converge: killed.Bounds.Converge, Detect: 55 * time.Second})
 	for _, slower := range []Scenario{varied, tuned} {
 		require.NoError(t, slower.Validate())
-		require.Equal(t, original.Plan[1].At+30*time.Second, slower.Plan[1].At)
+		require.Equal(t, killed.Plan[1].At+30*time.Second, slower.Plan[1].At)
 		require.Equal(t, "73 with expiry, 131 with expiry", rollCallsOf(slower))
 	}
 
-	brief, err := original.Edited(map[string]string{"plan[1].at": "30s"})
+	brief, err := killed.Edited(map[string]string{"plan[1].at": "30s"})
 	require.NoError(t, err)
 	require.Equal(t, "46 with expiry", rollCallsOf(brief))
 }

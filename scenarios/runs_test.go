@@ -76,7 +76,9 @@ func verdictsOn(
 	require.NoError(t, err)
 	require.Len(t, plan.Strikes, len(scenario.Drawn(seed).Plan))
 	for _, injection := range plan.Strikes {
-		require.Truef(t, injection.Skipped == "" || injection.Ends(),
+		// A defect can leave a cluster without the leader that a later episode aims at.
+		lacksTarget := injection.SkipCause == run.SkipNoTarget && len(scenario.Cluster.Defects()) > 0
+		require.Truef(t, injection.Skipped == "" || injection.Ends() || lacksTarget,
 			"%s: simulated machines support every fault", injection.Text)
 	}
 	events, err := folder.NodeEvents()

@@ -102,7 +102,8 @@ type Cluster struct {
 	Nodes int `json:"nodes"`
 	// Spares counts further nodes that start only when added to the cluster. They are numbered after the members.
 	Spares int `json:"spares,omitempty"`
-	// StartWithin lets the seed delay the first start of each simulated node by up to this time.
+	// StartWithin lets the seed delay the first start of each simulated node by up to this time. The delays
+	// leave at least 5 s of the warm-up.
 	StartWithin time.Duration `json:"start_within_ns,omitempty"`
 	// AsNacos makes muster's node imitate the behaviours of [NacosSwitches]. They are not among Defects.
 	AsNacos bool `json:"as_nacos,omitempty"`
@@ -342,9 +343,8 @@ func (s Scenario) problems() []problem {
 	if s.Cluster.Spares < 0 {
 		complain("cluster.spares", "spares must be 0 or more, got %d", s.Cluster.Spares)
 	}
-	if within := s.Cluster.StartWithin; within < 0 || within > s.Load.WarmUp {
-		complain("cluster.start_within", "start_within must be from 0 to load.warm_up, %v, got %v",
-			s.Load.WarmUp, within)
+	if s.Cluster.StartWithin < 0 {
+		complain("cluster.start_within", "start_within must be 0 or more, got %v", s.Cluster.StartWithin)
 	}
 	if s.Lasts <= 0 {
 		complain("lasts", "lasts must be above 0, got %v", s.Lasts)

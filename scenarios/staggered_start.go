@@ -11,9 +11,11 @@ import (
 // usualStartWithin lets the difference of two starts take any value in the period of the nodes' tasks, shortPeriod.
 const usualStartWithin = 3 * time.Second
 
+// forming is the time that a cluster gets from the start of its last node to its first clients or faults.
+const forming = warmUp - usualStartWithin
+
 // defaultStartWithin returns as much of usualStartWithin as leaves the cluster time to form before anything happens.
 func (s Scenario) defaultStartWithin() time.Duration {
-	const forming = warmUp - usualStartWithin
 	busyFrom := s.Load.WarmUp
 	if len(s.Plan) > 0 {
 		busyFrom = min(busyFrom, s.Plan[0].At)
@@ -33,12 +35,13 @@ func (s Scenario) defaultStartWithin() time.Duration {
 // starts at once.
 func (d Deployment) StartDelays() []time.Duration {
 	delays := make([]time.Duration, d.Cluster.Nodes)
-	if d.Cluster.StartWithin <= 0 {
+	within := min(d.Cluster.StartWithin, d.Load.WarmUp-forming)
+	if within <= 0 {
 		return delays
 	}
 	random := seeding{d.Seed, d.Scenario}.stream("starts")
 	for i := range delays {
-		delays[i] = time.Duration(random.Int64N(int64(d.Cluster.StartWithin))).Truncate(time.Millisecond)
+		delays[i] = time.Duration(random.Int64N(int64(within))).Truncate(time.Millisecond)
 	}
 	earliest := slices.Min(delays)
 	for i := range delays {

@@ -164,7 +164,7 @@ func (t *tour) drawEpisode(trigger scenarios.Trigger, room time.Duration) (scena
 	case "":
 	case scenarios.ClockDrifting:
 		e.Lead = min(pick.One(t.random, ladder[2:]...), room/2)
-	case scenarios.LaggingNode:
+	case scenarios.LaggingNode, scenarios.AbsentNode:
 		e.Lead = pick.One(t.random, brief, medium)
 	default:
 		e.Lead = brief
@@ -185,7 +185,8 @@ func (t *tour) drawEpisode(trigger scenarios.Trigger, room time.Duration) (scena
 // suits reports whether the system can have all faults of an episode, and the case still judges what it expects.
 func (t *tour) suits(e scenarios.Episode) bool {
 	d, c := t.space.system(), t.of
-	needsPeer := e.SetUp == scenarios.LaggingNode || e.Trigger == scenarios.LinkCut || e.Trigger == scenarios.OneWayCut
+	isolatesOne := e.SetUp == scenarios.LaggingNode || e.SetUp == scenarios.AbsentNode
+	needsPeer := isolatesOne || e.Trigger == scenarios.LinkCut || e.Trigger == scenarios.OneWayCut
 	if needsPeer && !c.isCluster() {
 		return false
 	}

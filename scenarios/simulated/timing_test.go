@@ -41,11 +41,12 @@ func TestAStepFollowsAnAcknowledgedWrite(t *testing.T) {
 func TestNodesStartOutOfStep(t *testing.T) {
 	scenario := short()
 	scenario.Cluster.StartWithin = 2 * time.Second
+	scenario.Load.WarmUp = 7 * time.Second
 	folder, err := drive(t.Context(), t, scenario)
 	require.NoError(t, err)
 	events, err := folder.NodeEvents()
 	require.NoError(t, err)
-	deployment := scenarios.Deployment{Scenario: scenario.Name, Seed: 1, Cluster: scenario.Cluster}
+	deployment := scenarios.Deployment{Scenario: scenario.Name, Seed: 1, Cluster: scenario.Cluster, Load: scenario.Load}
 	delays := deployment.StartDelays()
 	require.Zero(t, slices.Min(delays))
 	require.Len(t, slices.Compact(slices.Sorted(slices.Values(delays))), 3)
@@ -57,4 +58,6 @@ func TestNodesStartOutOfStep(t *testing.T) {
 	}
 	deployment.Seed = 2
 	require.NotEqual(t, delays, deployment.StartDelays())
+	deployment.Load.WarmUp = 2 * time.Second
+	require.Zero(t, slices.Max(deployment.StartDelays()), "a short warm-up has no time for it")
 }

@@ -1,4 +1,4 @@
-name: long-isolation
+name: my-isolation
 claim: When a node is isolated until each side has expired the other's instances, the heal removes no live instance.
 source: 'Healing a cut of 60 s removed 4 to 6 of 9 live instances from all nodes of a Nacos 2.5.1 cluster for up to 8.6 s: each side had expired the other''s.'
 copy_of: long-isolation

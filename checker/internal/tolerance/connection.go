@@ -58,13 +58,28 @@ func addStranded(c *allowed.Check, s *allowed.States) {
 		cutOff.Set(viewer, false) // after a restart it may have loaded a peer's copy of its own connection
 	}
 	whole := c.Groups.Periods(func(e *reach.Epoch) bool { return e.Calm && e.Running == e.Members })
-	removed := slices.ContainsFunc(whole, func(p facts.Span) bool {
-		return min(p.To, c.List.Asked) > c.Groups.Latest(max(p.From, last.Returned),
-			c.Instance.Promises.RemovedAfter+c.Instance.Promises.ExpirySlack)
-	})
-	if !cutOff.Empty() && !removed && s.Heard.To < facts.Never/2 {
+	isRemovedAfter := func(sign time.Duration) bool {
+		return slices.ContainsFunc(whole, func(p facts.Span) bool {
+			return min(p.To, c.List.Asked) > c.Groups.Latest(max(p.From, sign),
+				c.Instance.Promises.RemovedAfter+c.Instance.Promises.ExpirySlack)
+		})
+	}
+	for node := range cutOff.All() { // its connection may have expired before the client moved
+		cutOff.Set(node, !isRemovedAfter(lastRequestAt(c, node)))
+	}
+	if !cutOff.Empty() && !isRemovedAfter(last.Returned) && s.Heard.To < facts.Never/2 {
 		s.Heard.To = max(s.Heard.To, c.Allowed.Heard.To+c.Groups.Bounds.Orphaned-c.Instance.Promises.RemovedAfter)
 	}
+}
+
+// lastRequestAt returns when the last request for an instance ended that may have reached a node before a list.
+func lastRequestAt(c *allowed.Check, node int) (ended time.Duration) {
+	for _, a := range c.Instance.Actions {
+		if a.Invoked <= c.List.Answered && c.Groups.Asked(a).Has(node) {
+			ended = max(ended, a.Returned)
+		}
+	}
+	return ended
 }
 
 // strandedAt returns the nodes whose connections may still have a registration among some actions, and cannot account

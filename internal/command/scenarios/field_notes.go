@@ -147,7 +147,7 @@ var notes = withObjectives(map[string]note{
 		says: "On the `strict` disk, do not make the names of files and folders durable once the cluster has started."},
 	"cluster.start_within": {usual: "3s for muster's node and `--node`; less if something happens before 8s",
 		says: "On simulated machines, the seed delays each node's first start by up to this time, so that their " +
-			"periodic tasks are out of step."},
+			"periodic tasks are out of step. The delays leave at least 5s of `load.warm_up`."},
 	"cluster.resegment": {
 		says: "On simulated machines, TCP splits some writes and joins others. Otherwise each arrives as one piece."},
 	"cluster.accounts":                {says: "Enables authentication."},

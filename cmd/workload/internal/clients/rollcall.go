@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"muster/cmd/workload/internal/worker"
@@ -22,6 +23,8 @@ type rollCalls struct {
 	starts, ends []time.Time
 	// ephemeral and persistent hold their services, or none if the load registers no such instances.
 	ephemeral, persistent []model.Service
+	// hasSurvivor is set once a caller has become the server that stays.
+	hasSurvivor atomic.Bool
 }
 
 // joinRollCalls adds the clients of the roll calls, and the actor that starts them.
@@ -37,13 +40,7 @@ func (r *roster) joinRollCalls() *rollCalls {
 	}
 	firstPush := slices.IndexFunc(calls, func(c model.RollCall) bool { return c.Push })
 	expires := slices.ContainsFunc(calls, func(c model.RollCall) bool { return c.Expiry })
-	firstProbe := slices.IndexFunc(calls, func(c model.RollCall) bool { return c.Probe })
-	probes := firstProbe >= 0 && len(all.persistent) > 0
-	if probes {
-		r.join(model.RollCallPrefix+"survivor", 0, func(w *worker.Worker) (actor, error) {
-			return deferred{survivor{all.newServer(w, r.Process), calls[firstProbe].Wait}, all.begun[firstProbe]}, nil
-		})
-	}
+	probes := r.Load.ProbesInRollCall() && len(all.persistent) > 0
 	for i, n := range r.Cluster.Nodes {
 		add := func(role string, as become) {
 			r.join(model.RollCallPrefix+role+"-"+n.Name, i, as)
@@ -54,6 +51,9 @@ func (r *roster) joinRollCalls() *rollCalls {
 			})
 		}
 		if probes {
+			add("survivor", func(w *worker.Worker) (actor, error) {
+				return all.newCaller(w, func(c *caller, ctx context.Context) { c.survive(ctx, r.Process) }), nil
+			})
 			add("server", func(w *worker.Worker) (actor, error) {
 				return all.newCaller(w, func(c *caller, ctx context.Context) { c.serveAndDie(ctx, r.Process) }), nil
 			})

@@ -2,7 +2,6 @@ package clients
 
 import (
 	"context"
-	"time"
 
 	"muster/cmd/workload/internal/worker"
 	"muster/model"
@@ -21,20 +20,22 @@ func (r *rollCalls) newServer(w *worker.Worker, p Process) *server {
 	}
 }
 
-// survivor is a server that is down for a while after its registration, and then stays. It shows that a return is
-// noticed. The deaths of the others need it too, because Nacos lists all instances as healthy if none is.
-type survivor struct {
-	*server
-	outage time.Duration
-}
-
-func (s survivor) work(ctx context.Context) {
+// survive makes the first caller whose node answers a server that is down for a while after its registration, and then
+// stays. It shows that a return is noticed. The deaths of the others need it too, because Nacos lists all instances as
+// healthy if none is.
+func (c *caller) survive(ctx context.Context, p Process) {
+	isNeeded := c.call().Probe && !c.calls.hasSurvivor.Load()
+	if !isNeeded || !c.read(ctx, c.persistentQuery()) || c.calls.hasSurvivor.Swap(true) {
+		return
+	}
+	s := c.calls.newServer(c.Worker, p)
 	if !s.start(ctx) || !s.register(ctx) {
 		return
 	}
 	s.stop()
-	if s.Until(ctx, time.Now().Add(s.outage)) {
-		s.start(ctx)
+	if c.pause(ctx, c.wait()) && s.start(ctx) {
+		<-ctx.Done()
+		s.listener.Close()
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -95,7 +96,7 @@ func TestARollCallChangesUpdatesAndLetsServersDie(t *testing.T) {
 			require.NotEqual(t, provided.Service, changed.Service)
 		}
 		require.Equal(t, []string{"listens 7000 at 40", "register 7000 at 40", "gone 7000 at 40", "listens 7000 at 47"},
-			done["survivor"])
+			slices.Concat(done["survivor-n1"], done["survivor-n2"], done["survivor-n3"]))
 	})
 }
 
