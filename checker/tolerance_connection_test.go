@@ -28,7 +28,7 @@ func TestAStaleConnectionExcusesItsHealthButNoAbsence(t *testing.T) {
 
 func TestAConnectionThatExpiredBeforeTheCutExcusesNothing(t *testing.T) {
 	movedAfter := func(lastAtOldNode float64) *sketch {
-		s := ephemeralSketch(200).fault(run.KindIsolate, 100, 190).on("n1")
+		s := ephemeralSketch(230).fault(run.KindIsolate, 100, 190).on("n1")
 		s.in.Run.Protocol = string(model.GRPC)
 		asks := func(call model.Call, node string, at float64) {
 			s.does("e1", call, node, at, at+0.1, model.OK, func(r, _ *model.Record) { r.Instance = &subject })
@@ -38,7 +38,7 @@ func TestAConnectionThatExpiredBeforeTheCutExcusesNothing(t *testing.T) {
 			asks(model.Heartbeat, "n2", at)
 		}
 		asks(model.Register, "n1", 101)
-		return s.observes("n1", 170, 171, subject).tolerating(StaleConnection)
+		return s.observes("n1", 170, 171, subject).allObserve(226, 229).tolerating(StaleConnection)
 	}
 	checkExamples(t, NoGhost, []example{
 		{"it had expired", movedAfter(40), Violated, ""},

@@ -321,10 +321,7 @@ func (s Space) fit(c *Case, random *rand.Rand) bool {
 	isRegistry := d.Server.Is(system.AnyRegistry)
 	// A sync of all names at the start would hide that a node omits the sync of a folder.
 	c.Scenario.Cluster.UnsyncedStart = !isRegistry
-	if isOutOfStep := c.Seed%2 == 1; isOutOfStep { // timers in step have their own races
-		c.load().RandomPhases = true
-		c.Scenario.Cluster.StartWithin = c.load().WarmUp // fitting removes it for registries, and the stage limits it
-	}
+	c.load().RandomPhases = c.Seed%2 == 1 // timers in step have races of their own
 	if c.Scenario.Cluster.Defaults == scenarios.ServerDefaults {
 		effect, _ := fit.Assess(d, c.Scenario) // drawSettings reports the error
 		c.Volatile = effect.Volatile
