@@ -215,7 +215,7 @@ bench-explain: build/muster ## count the bugs that muster explain locates (LIMIT
 
 # Detection of changes. internal/tools/detect describes the methods, the sets of changes, and the words of ONLY.
 
-.PHONY: claims bugs server-bugs defects mutants bench-explore bench-against
+.PHONY: claims subtle-bugs bugs server-bugs defects mutants bench-explore bench-against
 
 # $(call detect,METHOD,LIMIT) is the command with a default for LIMIT. A target adds its flags and its set.
 detect = GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/detect $(1) -limit $(or $(LIMIT),$(2)) -seed $(SEED) \
@@ -224,7 +224,10 @@ detect = GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/detect $(1) -limit 
 claims: build/muster ## check that blunt bugs make each scenario fail (ONLY=^split/ SEED=1 JOBS=2 PATCHES=dir)
 	$(call detect,claims,2h) $(jobs) -out build/claims $(or $(PATCHES),internal/tools/patches/blunt)
 
-bugs: build/muster ## search for each bug that the search was not tuned on (LIMIT=2m SEED=1 ONLY=probe)
+subtle-bugs: build/muster ## count the bugs that fail the catalog, of those it was not tuned on (SEED=1 JOBS=2 PATCHES=dir)
+	$(call detect,catalog,2h) $(jobs) -out build/subtle-bugs $(or $(PATCHES),internal/tools/patches/subtle)
+
+bugs: build/muster ## search for each planted bug of the node (LIMIT=2m SEED=1 ONLY=probe)
 	$(call detect,search,2m) -out build/bugs internal/tools/patches/bugs
 
 server-bugs: build/muster ## search for bugs planted in etcd, NATS and Consul (LIMIT=3m SEED=1 ONLY=nats PATCHES=servers-tuned)

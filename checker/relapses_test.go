@@ -30,6 +30,15 @@ func TestCallsThatKeepFailingNowAndThen(t *testing.T) {
 		}
 		return s
 	}
+	refusedTwice := func(s *sketch) *sketch {
+		for _, t := range []float64{20, 40} {
+			s.does("c9", write, "n2", t, t+0.1, model.Fail, func(invoked, completed *model.Record) {
+				invoked.Instance = new(subject)
+				completed.Status = 400
+			}).does("c9", write, "n2", t+1, t+1.1, model.OK, func(r, _ *model.Record) { r.Instance = new(subject) })
+		}
+		return s
+	}
 	checkExamples(t, Available, []example{
 		{"every second write", calm().failsEvery(2, "n2", write, 20, 60), Violated,
 			"4 of 7 persistent writes and updates failed at n2 from 20.000 s to 26.100 s"},
@@ -41,6 +50,8 @@ func TestCallsThatKeepFailingNowAndThen(t *testing.T) {
 		{"in the minority", cut().failsEvery(5, "n1", write, 40, 90), Holds, ""},
 		{"one burst", calm().failsEvery(2, "n2", write, 20, 25), Holds, "3 calls failed"},
 		{"two losses", losesOne(calm(), 20, 40), Violated, "2 of 3"},
+		{"over a minute apart", losesOne(calm(), 20, 85), Holds, ""},
+		{"registrations of the wrong kind", refusedTwice(calm()), Holds, ""},
 		{"a fault lies between them", losesOne(calm().fault(run.KindClockOffset, 50, 0), 40, 60), Holds, ""},
 		{"each at another node", calm().recovers("n1", write, 20, 20).recovers("n2", write, 40, 40).
 			recovers("n3", write, 60, 60), Holds, ""},

@@ -42,6 +42,6 @@ func TestAConnectionThatExpiredBeforeTheCutExcusesNothing(t *testing.T) {
 	}
 	checkExamples(t, NoGhost, []example{
 		{"it had expired", movedAfter(40), Violated, ""},
-		{"it was alive at the cut", movedAfter(95), Holds, "excused: stale-connection"},
+		{"it was alive at the cut", movedAfter(95), Undecided, "excused: stale-connection"},
 	})
 }

@@ -23,16 +23,26 @@ func acknowledgesWrite(r model.Record) bool {
 	return r.Phase == model.OK && !r.Ephemeral && slices.Contains(writes, r.Call)
 }
 
-// awaitWrite advances until a write has been acknowledged in a period, or the period has ended. It stops at until, and
-// reports whether the wait is over.
+// awaitWrite advances to the first poll after a write that was acknowledged in a period, or else to the end of the
+// period. It reports whether that is before until, where it stops otherwise. So the moment does not depend on until.
 func (e *Execution) awaitWrite(ctx context.Context, from, to, until time.Duration) (isOver bool, err error) {
-	for e.recorder.lastWrite() < from && e.stage.Now() < to {
-		if e.stage.Now() >= until {
-			return false, nil
+	for now := e.stage.Now(); now < until; now = e.stage.Now() {
+		isWritten := e.recorder.lastWrite() >= from
+		// The time of real processes never stops at a poll.
+		isPoll := now%writePoll == 0 || e.stage.Name() != StageSimulated
+		if isWritten && isPoll || now >= to {
+			return true, nil
 		}
-		if err := e.advance(ctx, min((e.stage.Now()/writePoll+1)*writePoll, to, until)); err != nil {
+		if err := e.advance(ctx, min((now/writePoll+1)*writePoll, to, until)); err != nil {
 			return false, err
 		}
 	}
-	return true, nil
+	return false, nil
+}
+
+// isWaiting reports whether the next step may still be waiting for a write.
+func (e *Execution) isWaiting(now time.Duration) bool {
+	at, _ := e.Next()
+	step := e.scenario.Plan[len(e.plan.Strikes)]
+	return step.AfterWrite && now <= at+step.Within
 }

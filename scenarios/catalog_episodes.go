@@ -1,8 +1,6 @@
 package scenarios
 
 import (
-	"cmp"
-	"reflect"
 	"slices"
 	"time"
 )
@@ -32,17 +30,26 @@ func cross(setUps []SetUp, triggers ...Trigger) (series []Episode) {
 	return series
 }
 
+// The default load of a scenario with episodes is thinner, because so many faults meet enough calls.
+const (
+	episodeOperationsPerSecond = 25
+	episodeObserveInterval     = time.Second
+)
+
 // withEpisodes returns the scenario with a series of episodes after its plan and a roll call. Their faults are
 // optional, because a slow system may have no leader yet when the next one begins.
 func withEpisodes(s Scenario, series ...Episode) Scenario {
 	const pause = 4 * time.Second
 	s = withDefaults(s)
-	// So many faults meet enough calls at a lower rate.
-	s.Load.OperationsPerSecond = min(s.Load.OperationsPerSecond, 25)
-	s.Load.ObserveInterval = max(s.Load.ObserveInterval, time.Second)
+	if s.Load.OperationsPerSecond == defaultLoad().OperationsPerSecond {
+		s.Load.OperationsPerSecond = episodeOperationsPerSecond
+		s.Load.ObserveInterval = episodeObserveInterval
+	}
 	from := s.heldUntil(s.Plan[len(s.Plan)-1])
 	for _, episode := range series {
-		for _, step := range episode.Plan(from) {
+		steps := episode.Plan(from)
+		steps[0].Episode = episode.String()
+		for _, step := range steps {
 			step.Fault.Optional = !step.Fault.Kind.Ends()
 			s.Plan = append(s.Plan, step)
 		}
@@ -51,15 +58,18 @@ func withEpisodes(s Scenario, series ...Episode) Scenario {
 	return s
 }
 
-// WithoutEpisodes returns a scenario of the catalog with only its first act. It returns any other as it is.
+// WithoutEpisodes returns a scenario of the catalog with only its first act, under the full load. It returns any other
+// as it is.
 func (s Scenario) WithoutEpisodes() Scenario {
-	first := slices.IndexFunc(s.Plan, func(step Step) bool { return step.Fault.Optional })
+	first := slices.IndexFunc(s.Plan, func(step Step) bool { return step.Episode != "" })
 	if first < 0 || !s.IsBuiltIn() {
 		return s
 	}
-	if original, err := Find(cmp.Or(s.CopyOf, s.Name)); err != nil || !reflect.DeepEqual(original.Plan, s.Plan) {
-		return s
-	}
 	s.Plan = slices.Clone(s.Plan[:first])
+	l := &s.Load
+	if l.OperationsPerSecond == episodeOperationsPerSecond && l.ObserveInterval == episodeObserveInterval {
+		l.OperationsPerSecond = defaultLoad().OperationsPerSecond
+		l.ObserveInterval = defaultLoad().ObserveInterval
+	}
 	return s.scheduled(allTimes)
 }

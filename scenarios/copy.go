@@ -12,6 +12,15 @@ import (
 // of it to the system under test. What any other file sets applies as written.
 func (s Scenario) IsBuiltIn() bool { return s.File == "" || s.CopyOf != "" }
 
+// isOfCatalog is like IsBuiltIn, but false for a scenario that a Go program has made under a name of its own.
+func (s Scenario) isOfCatalog() bool {
+	if !s.IsBuiltIn() {
+		return false
+	}
+	_, err := Find(cmp.Or(s.CopyOf, s.Name))
+	return err == nil
+}
+
 // ExpectsAsBuiltIn reports whether the expectations are those of the catalog, and so apply only if the system under
 // test promises them. That is also true of an edited copy whose expectations are unchanged.
 func (s Scenario) ExpectsAsBuiltIn() bool { return s.IsBuiltIn() || s.open.expectsAs != "" }
@@ -61,6 +70,15 @@ func (s *Scenario) compareWithOriginal() error {
 // follow the system under test.
 func (s Scenario) asFormerlyPrinted() Scenario {
 	s = s.WithoutEpisodes().withPartsOf(nil)
+	switch s.Name {
+	case "leader-killed":
+		s.Load.PersistentClients = defaultLoad().PersistentClients
+		s.Load.ReadShare = defaultLoad().ReadShare
+	case "power-cut":
+		s.Plan[0].AfterWrite = false
+	case "snapshot-installed":
+		s.Cluster.Disk = ""
+	}
 	s.Expect = s.Expect.Without(checker.Steady)
 	s.Cluster.StartWithin = 0
 	s.Load.RandomPhases = false

@@ -83,7 +83,7 @@ func Defects() []Defect {
 			"muster timings: it shows only with keepBrokenConnections, and status 500 means an unknown outcome",
 		},
 		{
-			"consensus/patientElections",
+			patientElections,
 			"followers look for their leader every 5 to 6 s, and start an election after 5 s of silence",
 			"Nacos 2.5.1 (JRaft: electionTimeoutMs)",
 			"muster timings: an election takes as long as in a real cluster, which is late but not wrong",

@@ -18,7 +18,7 @@ func NacosSwitches() []string {
 // firstSwitches are the behaviours that older builds of the node have, which take them only as failpoints. Such builds
 // still run in replays and comparisons, so this list must not change.
 var firstSwitches = []string{
-	"consensus/keepBrokenConnections", "consensus/forwardToFormerLeader", "consensus/patientElections",
+	"consensus/keepBrokenConnections", "consensus/forwardToFormerLeader", patientElections,
 	"distro/changeFromAnyone", "distro/deleteFromAnyone", "distro/snapshotOverNative", "liveness/takeOverLastBeats",
 	"registry/healthOverwrites", "probe/countsPerRegistration", "registry/keepsOldConnections", "node/restartsLikeJava",
 	"distro/verifyRenews", "distro/offersNothing", "liveness/wallClock", "membership/ignoresTimeouts",
@@ -133,3 +133,6 @@ var nacosDefects = []Defect{
 		"Nacos 2.5, alibaba/nacos#14600", "muster conformance: the case v1-service/health-set",
 	},
 }
+
+// patientElections is the switch that gives the node the election timeout of Nacos.
+const patientElections = "consensus/patientElections"

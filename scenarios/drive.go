@@ -43,8 +43,9 @@ func newExecution(stage Stage, scenario Scenario, seed uint64, folder run.Folder
 		return nil, fmt.Errorf("%s has cluster.settings_file, which only the commands and package simtest read; "+
 			"put its settings into Cluster.Settings", scenario.Name)
 	}
-	if stage.Name() == StageLive && scenario.IsBuiltIn() { // a program may run the catalog without fitting it
-		scenario = scenario.WithoutRollCallProbes()
+	if stage.Name() == StageLive && scenario.isOfCatalog() { // a program may run the catalog without fitting it
+		scenario = scenario.WithoutEpisodes().WithoutRollCallProbes()
+		scenario.Expect = scenario.Expect.Without(checker.Steady)
 	}
 	scenario, phase := scenario.withDrawnPlan(seed).inPhase(seed)
 	details, err := scenario.JSON()
@@ -433,6 +434,9 @@ func (e *Execution) complete(ending Ending, wall time.Duration, interruption err
 	maps.Copy(e.run.Options, ending.Options)
 	if ending.Traits != nil {
 		e.run.Traits = new(ending.Traits.WithProfile(e.run.Profile))
+		if slices.Contains(e.scenario.Cluster.Defects(), patientElections) { // it asks for elections as slow as Nacos's
+			e.run.Traits.Promised = nil
+		}
 	}
 	if e.scenario.Tolerances == nil { // only now has the stage named the system
 		tolerances := tolerancesOf(e.run, e.scenario.Load, ending.Weaknesses)

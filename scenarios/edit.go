@@ -26,6 +26,9 @@ func (s Scenario) Edited(values map[string]string) (Scenario, error) {
 		edited.File = file
 		return edited, err
 	}
+	if _, resizes := values["cluster.nodes"]; resizes { // episodes name their nodes
+		s = s.WithoutEpisodes()
+	}
 	d, index, err := s.document()
 	if err != nil {
 		return s, err

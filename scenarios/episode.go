@@ -67,7 +67,7 @@ func (e Episode) MinLead() time.Duration {
 }
 
 // Plan returns the steps of the episode when it begins at a time. It panics if the set-up or the trigger is not among
-// [SetUps] or [Triggers].
+// [SetUps] or [Triggers], or needs more members.
 func (e Episode) Plan(from time.Duration) Plan {
 	setUp := e.setUp()
 	trigger := e.trigger()

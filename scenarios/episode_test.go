@@ -91,7 +91,14 @@ func TestOnlyTheCatalogLosesItsEpisodes(t *testing.T) {
 	require.Less(t, short.Lasts, whole.Plan[2].At)
 	require.NoError(t, short.Validate())
 
-	edited := whole
-	edited.Plan = whole.Plan[1:]
-	require.Equal(t, edited.Plan, edited.WithoutEpisodes().Plan)
+	slower, err := whole.Edited(map[string]string{"bounds.detect": "55s"})
+	require.NoError(t, err)
+	require.Len(t, slower.WithoutEpisodes().Plan, 2)
+	alone, err := whole.Edited(map[string]string{"cluster.nodes": "2"})
+	require.NoError(t, err)
+	require.Len(t, alone.Plan, 2, "the episodes name three nodes")
+
+	written := whole
+	written.File = "mine.yaml"
+	require.Equal(t, whole.Plan, written.WithoutEpisodes().Plan)
 }

@@ -207,7 +207,7 @@ func (e *Execution) fork(scenario Scenario, seed uint64, folder run.Folder) (*Ex
 		f.run.Fork = &run.Fork{Seed: e.seed, At: e.Now(), Folder: string(e.known), Of: e.run.Fork}
 		f.run.Replay = run.CommandLine("muster", "fork", string(e.known), "--at", e.Now().String(), "--seed",
 			strconv.FormatUint(seed, 10))
-	} else if at, more := f.Next(); more && at < e.Now() {
+	} else if at, more := f.Next(); more && at < e.Now() && !f.isWaiting(e.Now()) {
 		return nil, fmt.Errorf("%s has an earlier fault, at %v", scenario.Name, at)
 	}
 	// Clean up on failure, so that another run can use the folder.

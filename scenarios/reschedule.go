@@ -13,7 +13,8 @@ var allTimes = open{stop: true, lasts: true, rollCalls: true, lulls: true}
 
 // scheduled returns the scenario with some of its times derived from its plan, its bounds and its expectations.
 func (s Scenario) scheduled(times open) Scenario {
-	own, hadProbes := s.open, s.Load.ProbesInRollCall()
+	own := s.open
+	hadProbes := s.Load.ProbesInRollCall()
 	s.open = times
 	s.fillTimes(s.expects)
 	if hadProbes && !s.Load.ProbesInRollCall() && s.Load.Servers == 0 { // no roll call has the time any more

@@ -2,7 +2,6 @@ package scenarios
 
 import (
 	"fmt"
-	"os"
 	"strings"
 	"testing"
 	"time"
@@ -90,10 +89,13 @@ func TestARollCallHasThePartsThatCanBeJudged(t *testing.T) {
 }
 
 func TestACopyFromAnEarlierReleaseKeepsItsRollCalls(t *testing.T) {
-	printed, err := os.ReadFile("testdata/long-isolation-8d1f950b.yaml")
+	copies, err := ReadFile("testdata/printed-by-8d1f950b.yaml")
 	require.NoError(t, err)
-	read := filled(t, string(printed))
-	require.True(t, read.IsBuiltIn())
+	require.Len(t, copies, 12)
+	for _, s := range copies {
+		assert.True(t, s.IsBuiltIn(), s.Name)
+	}
+	read := copies[0]
 
 	slower := read.WithBounds(checker.Bounds{Detect: 55 * time.Second})
 	require.Equal(t, "73 with expiry, 136 with expiry", rollCallsOf(slower))

@@ -251,6 +251,8 @@ type Step struct {
 	Within time.Duration `json:"within_ns,omitempty"`
 	// AfterWrite replaces the random delay with a wait for a write; see [AfterWrite].
 	AfterWrite bool `json:"after_write,omitempty"`
+	// Episode names the episode of the catalog that begins with this step; see [Scenario.WithoutEpisodes].
+	Episode string `json:"episode,omitempty"`
 	// Fault is the fault to inject.
 	Fault Fault `json:"fault"`
 }

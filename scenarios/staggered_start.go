@@ -39,7 +39,7 @@ func (d Deployment) StartDelays() []time.Duration {
 	if within <= 0 {
 		return delays
 	}
-	random := seeding{d.Seed, d.Scenario}.stream("starts")
+	random := seeding{seed: d.Seed}.stream("starts") // without the name, because scenarios share their start
 	for i := range delays {
 		delays[i] = time.Duration(random.Int64N(int64(within))).Truncate(time.Millisecond)
 	}

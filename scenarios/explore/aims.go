@@ -9,7 +9,6 @@ import (
 
 	"muster/internal/base/pick"
 	"muster/internal/harness/search"
-	"muster/internal/system"
 	"muster/scenarios"
 )
 
@@ -32,7 +31,7 @@ var (
 // callAiming returns atCalls, with fewer forks for a Registry. There they find the least for their time.
 func (s Space) callAiming() aiming {
 	a := atCalls
-	if s.system().Server.Is(system.AnyRegistry) {
+	if s.isRegistry() {
 		a.branches = 3
 	}
 	return a
@@ -108,7 +107,8 @@ func (s *Search) vary(turn int, random *rand.Rand, sorts ...aiming) (r round) {
 
 // branches aims at different moments of a parent, and returns the variations in the order in which they leave it.
 func (s *Search) branches(parent Entry, a aiming, random *rand.Rand) (all []branch) {
-	for left := slices.Clone(*a.moments(&parent)); len(left) > 0 && len(all) < a.branches; {
+	left := slices.DeleteFunc(slices.Clone(*a.moments(&parent)), parent.Case.awaitsWriteAt)
+	for len(left) > 0 && len(all) < a.branches {
 		m := search.Weighted(random, left, s.corpus.targets.weight)
 		left = slices.DeleteFunc(left, func(o Moment) bool { return withoutStack(o.Label) == withoutStack(m.Label) })
 		for range attempts {
@@ -121,6 +121,14 @@ func (s *Search) branches(parent Entry, a aiming, random *rand.Rand) (all []bran
 	}
 	slices.SortStableFunc(all, func(a, b branch) int { return cmp.Compare(a.at, b.at) })
 	return all
+}
+
+// awaitsWriteAt reports whether a moment is in the period of a step that waits for a write. No other step can come
+// there, because the plan would be out of order.
+func (c Case) awaitsWriteAt(m Moment) bool {
+	return slices.ContainsFunc(c.Scenario.Plan, func(step scenarios.Step) bool {
+		return step.AfterWrite && step.At <= m.At && m.At <= step.At+step.Within
+	})
 }
 
 // aimAtEvent returns a variation with a fault at a node just after it has logged an event.

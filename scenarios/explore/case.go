@@ -248,6 +248,9 @@ func (s Space) draw(random *rand.Rand) Case {
 	}
 }
 
+// isRegistry reports whether the space tests another registry than muster's node or its replacement.
+func (s Space) isRegistry() bool { return s.system().Server.Is(system.AnyRegistry) }
+
 // drawFrom is like draw, with a given mix. frame may change the case before it gets clients. If only other clients have
 // something to judge, it returns false.
 func (s Space) drawFrom(m mix, random *rand.Rand, frame func(*Case)) (c Case, valid bool) {
@@ -278,7 +281,7 @@ func (s Space) withClients(c Case, mix mix, random *rand.Rand) (Case, bool) {
 // maybeUse adds a usage to a case by its chance, if it fits.
 func (s Space) maybeUse(c *Case, u usage, m mix, random *rand.Rand) {
 	chance := m.chance(u)
-	if factor := registryOdds[u.name]; factor > 0 && s.system().Server.Is(system.AnyRegistry) {
+	if factor := registryOdds[u.name]; factor > 0 && s.isRegistry() {
 		chance = factor * chance / (factor*chance + 1 - chance)
 	}
 	if random.Float64() < chance && s.has(u.needs...) && (u.fits == nil || u.fits(c)) {

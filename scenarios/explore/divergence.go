@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"muster/internal/base/pick"
-	"muster/internal/system"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -77,7 +76,7 @@ func (s Space) drawBacklog(random *rand.Rand) (Case, bool) {
 		scenarios.At(c.Until-2*time.Second, scenarios.Crash(other)), scenarios.At(c.Until, scenarios.Restart(other)),
 	})
 	// A registry may shorten its log only when it shuts down.
-	if s.system().Server.Is(system.AnyRegistry) && random.IntN(3) > 0 {
+	if s.isRegistry() && random.IntN(3) > 0 {
 		c.Scenario.Plan = c.Scenario.Plan.With(scenarios.Plan{
 			scenarios.At(returns-time.Second, scenarios.Terminate(other, scenarios.Node(order[2]+1))),
 			scenarios.At(returns, scenarios.Restart(scenarios.Victims)),
@@ -97,7 +96,7 @@ func (s Space) drawRestarts(random *rand.Rand) (Case, bool) {
 	})
 	c.Background, c.Resets = nil, false
 	kind := pick.One(random, run.KindCrash, run.KindKill)
-	if s.system().Server.Is(system.AnyRegistry) && random.IntN(3) == 0 { // it may write snapshots and indexes only then
+	if s.isRegistry() && random.IntN(3) == 0 { // it may write snapshots and indexes only then
 		kind = run.KindTerminate
 	}
 	for i := range c.Scenario.Cluster.Nodes {

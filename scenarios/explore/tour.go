@@ -8,7 +8,6 @@ import (
 	"muster/checker"
 	"muster/internal/base/facts"
 	"muster/internal/base/pick"
-	"muster/internal/system"
 	"muster/internal/system/fit"
 	"muster/model"
 	"muster/model/run"
@@ -40,7 +39,7 @@ func (s *Search) drawTour(random *rand.Rand) (Case, bool) {
 	space := s.options.Space
 	d := space.system()
 	room := seconds(random, 350, 550)
-	if d.Server.Is(system.AnyRegistry) { // released servers are expensive even when idle
+	if space.isRegistry() { // released servers are expensive even when idle
 		slower := max(0, d.Timers.Converge/time.Duration(d.Timers.Stretch())-checker.DefaultBounds().Converge)
 		room = min(room, seconds(random, 140, 240)+2*slower)
 	}

@@ -10,6 +10,7 @@ import (
 	"muster/model"
 	"muster/model/run"
 	"muster/scenarios"
+	"muster/scenarios/simulated"
 )
 
 func TestAStepFollowsAnAcknowledgedWrite(t *testing.T) {
@@ -46,7 +47,7 @@ func TestNodesStartOutOfStep(t *testing.T) {
 	require.NoError(t, err)
 	events, err := folder.NodeEvents()
 	require.NoError(t, err)
-	deployment := scenarios.Deployment{Scenario: scenario.Name, Seed: 1, Cluster: scenario.Cluster, Load: scenario.Load}
+	deployment := scenarios.Deployment{Seed: 1, Cluster: scenario.Cluster, Load: scenario.Load}
 	delays := deployment.StartDelays()
 	require.Zero(t, slices.Min(delays))
 	require.Len(t, slices.Compact(slices.Sorted(slices.Values(delays))), 3)
@@ -60,4 +61,33 @@ func TestNodesStartOutOfStep(t *testing.T) {
 	require.NotEqual(t, delays, deployment.StartDelays())
 	deployment.Load.WarmUp = 2 * time.Second
 	require.Zero(t, slices.Max(deployment.StartDelays()), "a short warm-up has no time for it")
+}
+
+// Shrinking renames a scenario, and a search or a debugger stops a run anywhere.
+func TestNeitherANameNorAPauseChangesARun(t *testing.T) {
+	const from = 8 * time.Second
+	scenario := short(scenarios.AfterWrite(from, time.Second, scenarios.Crash(scenarios.All)))
+	scenario.Cluster.StartWithin = 2 * time.Second
+	scenario.Load.WarmUp = 7 * time.Second
+	folder, err := drive(t.Context(), t, scenario)
+	require.NoError(t, err)
+	whole, err := folder.ReadRun()
+	require.NoError(t, err)
+	plan, err := folder.ReadPlan()
+	require.NoError(t, err)
+
+	scenario.Name = "renamed"
+	stage := simulated.New(guests(t), simulated.Options{})
+	defer stage.Close()
+	paused, err := scenarios.Begin(t.Context(), stage, scenario, 1, run.Folder(t.TempDir()))
+	require.NoError(t, err)
+	defer paused.Abandon()
+	require.NoError(t, paused.To(t.Context(), plan.Strikes[0].At-time.Nanosecond))
+	require.Empty(t, paused.Injections())
+	fork, err := paused.Fork(scenario, 1, run.Folder(t.TempDir()))
+	require.NoError(t, err)
+	defer fork.Stage().Close()
+	ended, err := fork.End(t.Context())
+	require.NoError(t, err)
+	require.Equal(t, whole.TraceHash, ended.TraceHash)
 }

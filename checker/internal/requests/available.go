@@ -33,7 +33,7 @@ import (
 func Available(_ context.Context, in history.Input) verdict.Verdict {
 	result := verdict.Verdict{Property: verdict.Available, Guarantee: fmt.Sprintf(
 		"No node fails all requests of one kind, or all for one ephemeral instance, for %s. Nor does it fail two "+
-			"requests of one kind at least that far apart, without %d successes in a row or a new fault in "+
+			"requests of one kind between that and a minute apart, without %d successes in a row or a new fault in "+
 			"between. A node must serve local reads while it runs, ephemeral writes %s after its group has lost a "+
 			"node, and linearizable reads %s after that if the group is a majority. Persistent writes, valid updates "+
 			"and valid writes of services need both. After a start or a heal it has %s.",
@@ -198,7 +198,8 @@ func (f *failures) add(o *model.Operation) {
 		f.coverage.Exempt(possiblyInvalid)
 		return
 	}
-	if history.NeedsLeader(o) && o.Completed.Phase == model.OK {
+	isCommitted := history.NeedsLeader(o) || history.WritesSettings(o) && f.in.Traits().KeepsOverrides
+	if isCommitted && o.Completed.Phase == model.OK {
 		delete(f.streaks, history.NodeOf(o))
 	}
 	isRightlyUnknown := facts.FoundNoInstance(o) && !f.denied[o]
@@ -248,7 +249,7 @@ func (f *failures) add(o *model.Operation) {
 		}
 	}
 	isReported := slices.ContainsFunc(all, func(s series) bool { return f.reported[s] })
-	if owed && !isReported && !f.ScriptOutOfTime(o) {
+	if owed && !isReported && !f.ScriptOutOfTime(o) && !f.mayBeInvalid(o) {
 		f.noteOwed(o, took, answered)
 	}
 }

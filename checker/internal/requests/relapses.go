@@ -2,6 +2,7 @@ package requests
 
 import (
 	"fmt"
+	"net/http"
 	"slices"
 	"time"
 
@@ -20,12 +21,14 @@ import (
 //	                        |<- Sync ->|
 //	lapses                  1             2             violated
 //
-// A correct node may lose some calls to each fault, so each step of the plan restarts the count.
+// A correct node may lose some calls to each fault, so the start or the end of a fault restarts the count.
 const (
 	// violatingLapses is how many lapses violate Available.
 	violatingLapses = 2
 	// successesToRecover is how many successes in a row restart the count.
 	successesToRecover = 20
+	// lapseMemory is how long a lapse counts. Two timeouts that are minutes apart may be a busy host's.
+	lapseMemory = time.Minute
 )
 
 // relapseKey identifies the calls of one kind, as named by kindOf, at one node.
@@ -58,6 +61,14 @@ func (f *failures) noteOwed(o *model.Operation, took facts.Span, answered bool) 
 			f.noteRelapse(key, o, took)
 		}
 	}
+}
+
+// mayBeInvalid reports whether a refusal may be right. A script may send an invalid request on purpose, and a
+// registration may conflict with the kind of its service.
+func (f *failures) mayBeInvalid(o *model.Operation) bool {
+	_, isScripted := f.Scripts[o.Invoked.Client]
+	mayConflict := o.Invoked.Call == model.Register && o.Completed.Status == http.StatusBadRequest
+	return isScripted && o.Completed.Status/100 == 4 || mayConflict
 }
 
 // noteRelapse adds a failure to a count, and reports the lapse that violates Available.
@@ -99,7 +110,8 @@ func (f *failures) continues(r *relapses, o *model.Operation, took facts.Span) b
 	hasChanged := slices.ContainsFunc(f.in.Plan.Strikes, func(s run.Injection) bool {
 		return s.Skipped == "" && s.Harms() && (isInPeriod(s.At) || isInPeriod(s.Until))
 	})
-	return r.successes < successesToRecover && !hasChanged && f.owes(o, period)
+	hasRecovered := r.successes >= successesToRecover || took.From-r.lastLapse > lapseMemory
+	return !hasRecovered && !hasChanged && f.owes(o, period)
 }
 
 // kindOf is like useOf, but all writes that may need the leader are one kind. Clients leave a node that fails, so it

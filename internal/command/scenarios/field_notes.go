@@ -432,6 +432,7 @@ var notes = withObjectives(map[string]note{
 		"not come before `at` plus `within`."},
 	"plan.after_write": {says: "Injects the fault as soon as a client has seen a persistent write acknowledged " +
 		"after `at`. `within` is then the longest wait."},
+	"plan.episode":    {says: "Written by muster: the episode of a built-in scenario that begins with this step."},
 	"plan.fault":      {required: true, says: "The fault."},
 	"plan.fault.kind": {required: true, values: spelled(run.Kinds()...), says: "It decides which other fields apply."},
 	"plan.fault.on":   {says: "The roles of the targets, or the clients of an operation, such as `e1`."},

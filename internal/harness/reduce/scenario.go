@@ -51,8 +51,6 @@ func Scenario[R any](ctx context.Context, s *Shrinker[cases.Setup, R]) error {
 			}
 		}
 	}
-	// The steps that make later runs cheaper come early. The load is reduced late, because under a high load a failure
-	// survives other changes.
 	// Most of a long run, such as a search's tour, is episodes that do not matter, and the waits between them.
 	shortenLongRun := func() {
 		const long = 4 * time.Minute
@@ -63,6 +61,8 @@ func Scenario[R any](ctx context.Context, s *Shrinker[cases.Setup, R]) error {
 			s.ShortenWaits()
 		}
 	}
+	// The steps that make later runs cheaper come early. The load is reduced late, because under a high load a failure
+	// survives other changes.
 	return s.Reduce(ctx, nil, []func(){
 		shortenLongRun,
 		step(withoutKindsOfClients), func() { s.EndSooner(time.Second) }, step(withoutSettings),

@@ -100,11 +100,8 @@ func steps(d system.Description) []step {
 	if isLive {
 		toContract = ToContractInRealTime
 	}
-	mayNotProbe := d.Server.Is(system.KindUsersNode) && !d.Can.ProbeInRollCalls
 	denied := d.Clients.PersistentDenied
 	return slices.DeleteFunc([]step{
-		{isLive || d.Server.ImitatesNacos, withoutEpisodes,
-			reasons{"": "real processes and their imitation run no episodes after the first act"}},
 		{true, useApplications, applicationReasons()},
 		{true, vary, protocolReasons(d.Clients.Protocol)},
 		{true, toLibrary, libraryReasons()},
@@ -115,7 +112,7 @@ func steps(d system.Description) []step {
 		{!d.Can.StartNodes, toTarget, targetReasons()},
 		// It comes last, because the other steps may compute the defaults again.
 		{isLive, withoutDefaultProbes, reasons{"": "real nodes may run without health checks"}},
-		{mayNotProbe, withoutDefaultProbes, reasons{"": "only the scenarios about probes require them of a --node"}},
+		{!d.Can.ProbeInRollCalls, withoutDefaultProbes, reasons{"": "only the scenarios about probes require them"}},
 	}, func(s step) bool { return !s.needed })
 }
 

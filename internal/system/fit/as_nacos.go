@@ -70,7 +70,7 @@ func judgedAsNacos(scenario scenarios.Scenario) scenarios.Scenario {
 		scenario.Expect = rest
 	}
 	scenario.Load.ReadModes = []model.ReadMode{model.ReadLocal}
-	return scenario.WithDefaultsFor(allButSteady)
+	return scenario.WithDefaultsFor(promisedOnHosts)
 }
 
 func realNacos() system.Description { return system.Registry(nacos.Registry{}, "") }

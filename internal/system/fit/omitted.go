@@ -142,6 +142,7 @@ func protocolReasons(protocol model.Protocol) reasons {
 // imitationReasons explains what imitate leaves out.
 func imitationReasons() reasons {
 	why := contractReasons(realNacos())
+	why["plan"] = "like real Nacos, it runs no episodes after the first act"
 	why[fieldAsNacos] = "only muster's own node has that mode"
 	return why
 }
@@ -177,6 +178,7 @@ func processReasons() reasons {
 	return reasons{
 		"":                     "only simulated nodes can be measured",
 		"cluster.disk":         "real processes cannot lose power",
+		"plan":                 "only simulated machines run the episodes after the first act",
 		fieldStartWithin:       "real processes start as fast as their host allows",
 		string(checker.Steady): "a busy host disturbs real processes even without a fault",
 	}

@@ -18,6 +18,7 @@ var simulatedOnly = []checker.Property{checker.Released, checker.Unblocked}
 
 // forRealProcesses removes what only simulated machines offer.
 func forRealProcesses(_ system.Description, s scenarios.Scenario) (scenarios.Scenario, error) {
+	s = s.WithoutEpisodes() // they need clocks and power, and would restart a real cluster a dozen times
 	for _, property := range simulatedOnly {
 		if len(s.Expect) > 1 {
 			s.Expect = s.Expect.Without(property)
@@ -31,14 +32,10 @@ func forRealProcesses(_ system.Description, s scenarios.Scenario) (scenarios.Sce
 	return s, nil
 }
 
-// withoutEpisodes removes the second acts of the catalog. They need clocks and power that muster can change, and would
-// restart a real cluster a dozen times.
-func withoutEpisodes(_ system.Description, s scenarios.Scenario) (scenarios.Scenario, error) {
-	return s.WithoutEpisodes(), nil
+// promisedOnHosts accepts the properties that muster's node promises on real processes, and in the role of Nacos.
+func promisedOnHosts(p checker.Property) bool {
+	return p != checker.MonotonicReads && p != checker.Steady
 }
-
-// allButSteady accepts the properties that muster's node promises by default, except for Steady.
-func allButSteady(p checker.Property) bool { return p != checker.MonotonicReads && p != checker.Steady }
 
 // withoutDefaultProbes removes the servers that muster has added to the roll calls. Whether real nodes may probe
 // depends on the host: without network namespaces they would probe the clients' made-up addresses too.
@@ -59,7 +56,7 @@ func withoutPersistent(_ system.Description, s scenarios.Scenario) (scenarios.Sc
 	if s.ExpectsAsBuiltIn() {
 		s.Expect = s.Expect.Without(checker.Durable).Without(checker.Linearizable).Without(checker.LocalReads)
 	}
-	return s.WithDefaultsFor(allButSteady), nil
+	return s.WithDefaultsFor(promisedOnHosts), nil
 }
 
 // hasSteps reports whether a scenario has planned or randomly drawn steps.

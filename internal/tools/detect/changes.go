@@ -50,7 +50,7 @@ type change struct {
 
 // changesOf returns the changes of a set, as the package's comment lists them.
 func (d *detector) changesOf(ctx context.Context, method, set string) ([]change, error) {
-	if method == "claims" {
+	if method == "claims" || method == "catalog" {
 		return claimsIn(set)
 	}
 	switch set {

@@ -5,6 +5,7 @@
 //	detect guidance [flags] SET      several such searches for each change, guided and at random
 //	detect against  [flags] SET      muster explore --against, between each change of the node and the node without it
 //	detect claims   [flags] FOLDER   each scenario of its claims.txt, without and with the bugs that must make it fail
+//	detect catalog  [flags] FOLDER   the whole catalog with each bug of its claims.txt, until a scenario fails
 //
 // A SET names the changes, and with them the system:
 //
@@ -50,10 +51,10 @@ type detector struct {
 
 var methods = map[string]func(*detector, context.Context, []change) error{
 	"search": (*detector).searchAll, "guidance": (*detector).guidance, "against": (*detector).against,
-	"claims": (*detector).claims,
+	"claims": (*detector).claims, "catalog": (*detector).catalog,
 }
 
-const usage = "usage: detect search|guidance|against|claims [flags] FOLDER|servers|defects|mutants|known"
+const usage = "usage: detect search|guidance|against|claims|catalog [flags] FOLDER|servers|defects|mutants|known"
 
 func main() {
 	log.SetFlags(0)

@@ -12,7 +12,8 @@ import (
 func TestPatchesFitTheNode(t *testing.T) {
 	tree := t.TempDir()
 	require.NoError(t, os.CopyFS(filepath.Join(tree, "nodes"), os.DirFS("../../../nodes")))
-	for _, folder := range []string{"bugs", "regressions", "harmless", "neutral", "contributed", "blunt", "blind"} {
+	folders := []string{"bugs", "regressions", "harmless", "neutral", "contributed", "blunt", "blind", "subtle"}
+	for _, folder := range folders {
 		all, err := In(folder)
 		require.NoError(t, err)
 		for _, patch := range all {
