@@ -67,7 +67,16 @@ func (s Scenario) becomesCalm() bool {
 			return false
 		}
 	}
-	return s.recovered()+s.Bounds.OrDefaults().Sync+2*s.rarestObservations() < s.Lasts
+	return !s.isSlowAt(s.Lasts) && s.recovered()+s.Bounds.OrDefaults().Sync+2*s.rarestObservations() < s.Lasts
+}
+
+// isSlowAt reports whether zones or faults add so much delay at a time that the timeouts of muster's node may expire.
+// It then loses leaders and forwarded writes without any further fault.
+func (s Scenario) isSlowAt(at time.Duration) bool {
+	const slow = 100 * time.Millisecond
+	begun := slices.DeleteFunc(slices.Clone(s.Plan), func(step Step) bool { return step.At > at })
+	isSlow := func(step Step) bool { return step.Fault.Delay >= slow }
+	return s.Cluster.longestZoneDelay() >= slow || slices.ContainsFunc(begun.InForce(), isSlow)
 }
 
 // Undecidable returns the properties that a file's default expectations lack only because of its own times, or of the

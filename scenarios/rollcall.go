@@ -78,7 +78,7 @@ func (s *Scenario) addRollCall(from, until time.Duration, judged func(checker.Pr
 		call.Change = true
 		call.Update = true
 		call.SeveralServices = s.Load.Registers(true)
-		call.Probe = judged(checker.Probed) && s.canProbe() && from+s.probeLength() <= until
+		call.Probe = judged(checker.Probed) && from+s.probeLength() <= until && s.canProbe(from)
 	}
 	if from+s.rollCallLength(false) <= until {
 		s.Load.RollCalls = append(slices.Clip(s.Load.RollCalls), call)

@@ -8,10 +8,12 @@ import (
 	"muster/checker"
 )
 
-// canProbe reports whether roll calls may have servers. A load with servers decides their outages itself.
-func (s Scenario) canProbe() bool {
+// canProbe reports whether a roll call that begins at a time may have servers. A load with servers decides their
+// outages itself.
+func (s Scenario) canProbe(at time.Duration) bool {
 	switchesOff := func(argument string) bool { return strings.Contains(argument, "-health-checks") }
-	return s.Load.Registers(false) && s.Load.Servers == 0 && !slices.ContainsFunc(s.Cluster.Arguments, switchesOff)
+	hasChecks := !slices.ContainsFunc(s.Cluster.Arguments, switchesOff)
+	return s.Load.Registers(false) && s.Load.Servers == 0 && hasChecks && !s.isSlowAt(at)
 }
 
 // probeLength returns how long a roll call takes until the deaths and the return of its servers have been observed

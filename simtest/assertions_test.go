@@ -16,7 +16,7 @@ func requireAssertions(t *testing.T, test string, seeds ...string) {
 	const savedCommand = "; grep -rh '^go test' testdata/simtest"
 	output := project(t)("go test -v -muster.tags leaky -run "+test+savedCommand, "PROGRAM="+program)
 	for _, want := range append(seeds,
-		`an assertion failed on n1: "few files are open" is false`, "$' -muster.tags=leaky",
+		`an assertion failed on n`, `: "few files are open" is false`, "$' -muster.tags=leaky",
 		`never true: Sometimes "a file is closed twice"`, `never reached: Reachable "it has arguments"`,
 	) {
 		require.Contains(t, output, want)

@@ -49,7 +49,7 @@ func TestASearchDrawsAllThatADriverOffers(t *testing.T) {
 			"rare keepalives",
 		},
 		nats.Registry{}:   {"short markers", "watched markers", "server defaults"},
-		consul.Registry{}: {"reads through the leader", "server defaults"},
+		consul.Registry{}: {"reads through the leader", "server defaults", "long watches"},
 	} {
 		d := system.Registry(registry, "")
 		seen := map[string]bool{}

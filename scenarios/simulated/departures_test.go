@@ -31,14 +31,14 @@ func TestASubscriberThatHasLeftIsOwedNothing(t *testing.T) {
 	slow.Test(t, "it makes several runs")
 	const unsubscribe = `{at: 15s, do: send, request: SubscribeServiceRequest, body: '{"namespace": "public", ` +
 		`"groupName": "DEFAULT_GROUP", "serviceName": "ephemeral-1", "subscribe": false}'}`
-	// The roll call has three further subscriptions.
+	// The roll call has six further subscriptions.
 	for _, c := range []struct{ name, text, subscriptions string }{
-		{"it hangs up", oneLeaves("grpc", `{at: 15s, do: silent, hang_up: true}`), " of 5 "},
-		{"it falls silent", oneLeaves("grpc", `{at: 15s, do: silent}`), " of 5 "},
+		{"it hangs up", oneLeaves("grpc", `{at: 15s, do: silent, hang_up: true}`), " of 8 "},
+		{"it falls silent", oneLeaves("grpc", `{at: 15s, do: silent}`), " of 8 "},
 		{"it hangs up, and still has steps", oneLeaves("grpc", `{at: 15s, do: silent, hang_up: true}, `+
-			`{at: 20s, do: deregister, every: 1s, until: 55s}`), " of 5 "},
-		{"it unsubscribes", oneLeaves("grpc", unsubscribe), " of 5 "},
-		{"it stops polling and returns", oneLeaves("http", `{at: 15s, do: silent}, {at: 35s, do: pushed}`), " of 6 "},
+			`{at: 20s, do: deregister, every: 1s, until: 55s}`), " of 8 "},
+		{"it unsubscribes", oneLeaves("grpc", unsubscribe), " of 8 "},
+		{"it stops polling and returns", oneLeaves("http", `{at: 15s, do: silent}, {at: 35s, do: pushed}`), " of 9 "},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			path := filepath.Join(t.TempDir(), "scenario.yaml")

@@ -33,10 +33,10 @@ import (
 func Available(_ context.Context, in history.Input) verdict.Verdict {
 	result := verdict.Verdict{Property: verdict.Available, Guarantee: fmt.Sprintf(
 		"No node fails all requests of one kind, or all for one ephemeral instance, for %s. Nor does it fail two "+
-			"requests of one kind between that and a minute apart, without %d successes in a row or a new fault in "+
-			"between. A node must serve local reads while it runs, ephemeral writes %s after its group has lost a "+
-			"node, and linearizable reads %s after that if the group is a majority. Persistent writes, valid updates "+
-			"and valid writes of services need both. After a start or a heal it has %s.",
+			"requests of one kind at least that far apart within a minute, without %d successes in a row or a "+
+			"new fault in between. A node must serve local reads while it runs, ephemeral writes %s after its "+
+			"group has lost a node, and linearizable reads %s after that if the group is a majority. Persistent "+
+			"writes, valid updates and valid writes of services need both. After a start or a heal it has %s.",
 		words.Bound(in.Bounds.Sync), successesToRecover, words.Bound(in.Bounds.Detect),
 		words.Bound(in.Bounds.Elect), words.Bound(in.Bounds.Converge))}
 	if in.Traits().AnyNodeServes {
@@ -48,7 +48,7 @@ func Available(_ context.Context, in history.Input) verdict.Verdict {
 		in: in, Groups: reach.Of(in), since: map[series]time.Duration{}, reported: map[series]bool{},
 		coverage: conclude.Counting("call"), witnesses: newWitnesses(in), denied: deniedHeartbeats(in),
 		excused: tolerance.Available.For(in, "outage"), unjudged: unjudged{}, undisturbed: undisturbedIn(in),
-		relapses: map[relapseKey]*relapses{},
+		relapses: map[relapseKey]*relapses{}, silences: facts.Silences(in.History, in.End()),
 	}
 	// The successor does not wait for a timeout, so its election is as fast as one attempt to replicate.
 	f.handovers, f.streaks = history.Handovers(in, in.Bounds.Sync/3), map[string]streak{}
@@ -174,6 +174,8 @@ type failures struct {
 	excused      *tolerance.Excuses[*model.Operation]
 	witnesses    witnesses
 	denied       map[*model.Operation]bool
+	// silences holds the silent periods of each client.
+	silences map[string][]facts.Span
 	// failedCount counts the calls without an answer, whether or not they were owed one.
 	failedCount int
 	unjudged    unjudged
@@ -249,7 +251,8 @@ func (f *failures) add(o *model.Operation) {
 		}
 	}
 	isReported := slices.ContainsFunc(all, func(s series) bool { return f.reported[s] })
-	if owed && !isReported && !f.ScriptOutOfTime(o) && !f.mayBeInvalid(o) {
+	isClientsFault := f.ScriptOutOfTime(o) || f.mayBeInvalid(o) || f.followsSilence(o)
+	if owed && !isReported && !isClientsFault {
 		f.noteOwed(o, took, answered)
 	}
 }

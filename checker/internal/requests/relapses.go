@@ -71,6 +71,17 @@ func (f *failures) mayBeInvalid(o *model.Operation) bool {
 	return isScripted && o.Completed.Status/100 == 4 || mayConflict
 }
 
+// followsSilence reports whether a call was sent on a connection that its node may have closed, because the client was
+// silent until just before.
+func (f *failures) followsSilence(o *model.Operation) bool {
+	if o.Completed.Phase == model.OK || o.Completed.Status != 0 || !f.UsesConnection(o.Invoked.Client) {
+		return false
+	}
+	return slices.ContainsFunc(f.silences[o.Invoked.Client], func(silence facts.Span) bool {
+		return silence.To <= o.Invoked.T && o.Invoked.T <= silence.To+f.Load.Timeout
+	})
+}
+
 // noteRelapse adds a failure to a count, and reports the lapse that violates Available.
 func (f *failures) noteRelapse(key relapseKey, o *model.Operation, took facts.Span) {
 	r := f.relapses[key]

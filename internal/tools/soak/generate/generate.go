@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"time"
 
+	"muster/checker"
 	"muster/model"
 	"muster/scenarios"
 )
@@ -110,6 +111,10 @@ func (d *draft) addRollCalls() {
 	if d.omits != (omissions{}) || d.Load.OnlyScripted() {
 		return
 	}
+	probes := d.Load.Servers == 0 && d.Expect[checker.Durable] == checker.Holds && !d.stays
+	if probes {
+		d.Expect[checker.Probed] = checker.Holds
+	}
 	bound := d.Bounds.OrDefaults().Detect + time.Second
 	for i := 1; i < len(d.Plan); i++ {
 		if from := d.Plan[i-1].At + d.Plan[i-1].Within + bound; from < d.Plan[i].At {
@@ -118,6 +123,9 @@ func (d *draft) addRollCalls() {
 	}
 	ended := d.Lasts
 	d.Scenario = d.WithRollCall(max(d.lastStep, d.Load.WarmUp)+bound, 0)
+	if probes && !d.Load.ProbesInRollCall() {
+		delete(d.Expect, checker.Probed)
+	}
 	if d.Lasts > ended {
 		d.Load.Lulls = []model.Lull{{From: ended, For: d.Lasts - ended}}
 	}

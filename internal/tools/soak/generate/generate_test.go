@@ -43,6 +43,8 @@ var neverWritten = map[string]string{
 	"cluster.settings_file":       "a file only adds to cluster.settings",
 	"cluster.defaults":            "muster changes none of its own node's settings",
 	"load.etcd":                   "the node's clients have no such options",
+	"load.watch_wait":             "only Consul has long polls",
+	"plan.episode":                "muster writes it",
 	"load.marker_ttl":             "only NATS has markers",
 	"load.ephemeral_read_modes":   "the node reads ephemeral services only locally",
 	"cluster.failpoints":          "the node must be undamaged",

@@ -107,6 +107,10 @@ func (d *draft) drawVariety() {
 // drawPhases draws the times of the varied load. Clients work at least until shortly before busy.
 func (d *draft) drawPhases(busy time.Duration) {
 	l, v := &d.Load, &d.Load.Variety
+	l.RandomPhases = d.chance(0.5)
+	if len(d.Cluster.Zones) == 0 { // a cluster across zones needs its whole warm-up
+		d.Cluster.StartWithin = sometimes(d.dice, 0.5, d.duration(time.Second, 4*time.Second))
+	}
 	if v.Providers > 0 && d.chance(0.2) {
 		v.QuietFrom, v.QuietFor = d.duration(l.WarmUp+10*time.Second, busy), d.duration(5*time.Second, 30*time.Second)
 	}

@@ -158,6 +158,7 @@ func (d *draft) order(began map[time.Duration]time.Duration) {
 			room = min(room, plan[i+1].At-plan[i].At)
 		}
 		plan[i].Within = sometimes(d.dice, 0.3, d.duration(0, room))
+		plan[i].AfterWrite = plan[i].Within > 0 && d.chance(0.3)
 		d.lastStep = plan[i].At + plan[i].Within
 	}
 	d.Plan = plan
