@@ -46,3 +46,13 @@ func (e *Execution) isWaiting(now time.Duration) bool {
 	step := e.scenario.Plan[len(e.plan.Strikes)]
 	return step.AfterWrite && now <= at+step.Within
 }
+
+// waitsInVain reports whether a step waits for a write that the load cannot make.
+func (s Scenario) waitsInVain(step Step) bool {
+	l := s.Load
+	if !step.AfterWrite || l.Store != "" || len(l.Scripted) > 0 {
+		return false
+	}
+	hasStopped := 0 < l.Stop && l.Stop < step.At
+	return !l.Registers(false) || step.At+step.Within <= l.WarmUp || hasStopped
+}

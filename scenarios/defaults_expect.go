@@ -89,6 +89,12 @@ func (s Scenario) Undecidable() (all []run.Omission) {
 	if why := s.briefFault(); why != "" && hasSchedule && s.expects(checker.Available) {
 		all = append(all, run.Omission{Kind: run.NotChecked, What: "the takeover during a fault", Why: why})
 	}
+	if slices.ContainsFunc(s.Plan, s.waitsInVain) {
+		all = append(all, run.Omission{
+			Kind: run.NotChecked, What: "a fault just after a write",
+			Why: "no client writes a persistent instance while a step with after_write waits",
+		})
+	}
 	if !s.open.expect {
 		return all
 	}

@@ -40,8 +40,8 @@ func (e Episode) String() string {
 type act struct {
 	// steps has times from the start of the act.
 	steps Plan
-	// release ends what must not last into the trigger, and undo ends the rest.
-	release, undo []Fault
+	// atTrigger comes just before the trigger, and undo at the end of the episode.
+	atTrigger, undo []Fault
 	// settles is the time from a set-up's last step to the earliest trigger. Zero means 2 s.
 	settles time.Duration
 	// restarts is set for a trigger after which all nodes soon run again.
@@ -73,8 +73,8 @@ func (e Episode) Plan(from time.Duration) Plan {
 	trigger := e.trigger()
 	triggeredAt := from + max(e.Lead, e.MinLead())
 	undoneAt := triggeredAt + max(e.Lasts, trigger.length())
-	return slices.Concat(setUp.steps.after(from), allAt(triggeredAt, setUp.release), trigger.steps.after(triggeredAt),
-		allAt(undoneAt, trigger.undo), allAt(undoneAt, setUp.undo))
+	return slices.Concat(setUp.steps.after(from), allAt(triggeredAt, setUp.atTrigger),
+		trigger.steps.after(triggeredAt), allAt(undoneAt, trigger.undo), allAt(undoneAt, setUp.undo))
 }
 
 // members returns the roles of all members.

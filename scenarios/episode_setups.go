@@ -12,7 +12,8 @@ type SetUp string
 
 // The set-ups. Those of a clock affect the leader.
 const (
-	// ClockBack sets a clock back by an hour, so that a deadline in wall time does not come.
+	// ClockBack sets a clock back by an hour, and again just before the trigger. A deadline in wall time then does
+	// not come.
 	ClockBack SetUp = "clock-back"
 	// ClockForward sets a clock forward by an hour, so that every deadline in wall time has passed.
 	ClockForward SetUp = "clock-forward"
@@ -46,7 +47,11 @@ func (e Episode) setUp() act {
 	case "":
 		return act{}
 	case ClockBack:
-		return wrongClock(ClockJump(Leader, -time.Hour))
+		// A lease that the leader renews in between is spoilt only by a jump within that lease.
+		jump := ClockJump(Leader, -time.Hour)
+		back := wrongClock(jump)
+		back.atTrigger = []Fault{jump}
+		return back
 	case ClockForward:
 		return wrongClock(ClockJump(Leader, time.Hour))
 	case ClockFrozen:
@@ -55,7 +60,7 @@ func (e Episode) setUp() act {
 		return wrongClock(ClockDrift(Leader, -100_000))
 	case LaggingNode:
 		// After resets, it connects again at once. Dropped packets would keep it out of the election.
-		return act{steps: Plan{At(0, Rejecting(Isolate(e.lastMember())))}, release: []Fault{Heal()}}
+		return act{steps: Plan{At(0, Rejecting(Isolate(e.lastMember())))}, atTrigger: []Fault{Heal()}}
 	case AbsentNode:
 		return act{steps: Plan{At(0, Isolate(e.lastMember()))}, undo: []Fault{Heal()}}
 	case FailingDisks:

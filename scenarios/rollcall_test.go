@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/model/run"
 )
 
 // rollCallsOf describes the beginning of each roll call, in seconds.
@@ -50,6 +52,20 @@ func TestARollCallFollowsEachBound(t *testing.T) {
 			notJudged = append(notJudged, o.What)
 		}
 		assert.Equal(t, c.notJudged, strings.Join(notJudged, " "), c.file)
+	}
+}
+
+func TestAWaitForAWriteThatCannotComeIsNamed(t *testing.T) {
+	const crash = "plan: [{at: 15s, within: 2s, after_write: true, fault: {kind: crash, on: [all]}}]\n"
+	for load, isVain := range map[string]bool{
+		"":                             false,
+		"load: {ephemeral_clients: 4}": true,
+		"load: {warm_up: 20s}":         true,
+	} {
+		isNamed := slices.ContainsFunc(filled(t, crash+load).Undecidable(), func(o run.Omission) bool {
+			return o.What == "a fault just after a write"
+		})
+		assert.Equal(t, isVain, isNamed, load)
 	}
 }
 

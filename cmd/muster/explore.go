@@ -13,9 +13,9 @@ import (
 )
 
 const exploreHelp = `Searches for a run in which the system violates a property. It needs no scenario: it generates the cluster,
-each node's settings, the load and the faults from the seed. Like a fuzzer, it keeps the runs that show new behaviour in
-a corpus, and varies them. To vary a run, it replays it until a node logs an event, and then injects a fault there. Some
-runs also preempt goroutines. A variation of such a run may stop a node while one of its goroutines is delayed.
+each node's settings, the load and the faults from the seed, and prefers faults that it has not tried. Some runs are
+tours of several overlapping faults. To vary a run, it replays it until a node logs an event, and injects a fault there.
+Some also preempt goroutines. A variation of such a run may stop a node while one of its goroutines is delayed.
 Many short runs fail, stall or interrupt a single system call, and some send generated requests to any route.
 A --registry is also used as a store with revisions, and gets faults that end near its timers. The triggers of its
 known bugs are left out.

@@ -95,7 +95,7 @@ var notes = withObjectives(map[string]note{
 	"shift_within": {usual: "with `objectives`, the longest period of the system's tasks",
 		says: "Lets the seed choose the `shift`, so that 8 seeds [cover this period](objectives.md#phases)."},
 	"lasts": {usual: "long enough for the recovery and a roll call", positive: true,
-		says: "The length of the run. The last roll call needs about 70 s after the last fault."},
+		says: "The length of the run. The last roll call needs about 63 s after the last fault."},
 	"expect": {usual: "`holds` for what the system promises and the run can decide",
 		keys:   spelled(checker.Properties...),
 		values: spelled(checker.Holds, checker.Violated, checker.Undecided),
@@ -216,8 +216,8 @@ var notes = withObjectives(map[string]note{
 	"load.heartbeat_phase": {says: "Written by muster in a run with a shift: when the first client sends a " +
 		"heartbeat. The others follow at even distances."},
 	"load.random_phases": {usual: "true",
-		says: "The seed chooses when each client first sends a heartbeat, polls and connects. Otherwise a few clients " +
-			"do that together."},
+		says: "The seed chooses when each client first sends a heartbeat, polls and connects. With `false`, the clients " +
+			"of a small load do that together."},
 	"load.observe_interval": {usual: "500ms; longer for more than 20 services, or a slow link",
 		says: "How often an observer at each node lists each service, and how long it waits for an answer. " +
 			"At 0 there are no observers, which most properties need."},
@@ -431,7 +431,7 @@ var notes = withObjectives(map[string]note{
 	"plan.within": {says: "Delays the step by a random time up to this, chosen by the seed. The next step must " +
 		"not come before `at` plus `within`."},
 	"plan.after_write": {says: "Injects the fault as soon as a client has seen a persistent write acknowledged " +
-		"after `at`. `within` is then the longest wait."},
+		"after `at`. `within` is then the longest wait, after which the fault comes anyway."},
 	"plan.episode":    {says: "Written by muster: the episode of a built-in scenario that begins with this step."},
 	"plan.fault":      {required: true, says: "The fault."},
 	"plan.fault.kind": {required: true, values: spelled(run.Kinds()...), says: "It decides which other fields apply."},
