@@ -28,6 +28,7 @@ var defective = []struct {
 	{"consensus/ackBeforeCommit", "leader-isolated", manyWrites, []checker.Property{checker.Linearizable}},
 	{"consensus/ackBeforeCommit", "leader-isolated", lastWrites, []checker.Property{checker.Durable}},
 	{"consensus/leaseReads", "leader-isolated", nil, []checker.Property{checker.Linearizable}},
+	{"consensus/wallClockLease", "clock-storm", nil, []checker.Property{checker.Linearizable}},
 	{"storage/neverSync", "power-cut", nil, []checker.Property{checker.Durable}},
 	{"distro/skipSync", "calm", nil, []checker.Property{checker.Converged, checker.NoLoss}},
 	{"liveness/neverExpire", "silent-clients", nil, []checker.Property{checker.Expiry, checker.NoGhost}},
