@@ -95,6 +95,10 @@ func (d *draft) drawSchedule() {
 	case d.chance(0.9):
 		l.Stop = max(d.lastFault+3*time.Second, busy+d.duration(-5*time.Second, 25*time.Second))
 	}
+	if hasDefaults := d.omits != (omissions{}); hasDefaults && l.Stop > 0 { // an earlier stop omits the last roll call
+		l.Stop = max(l.Stop, d.lastStep+d.Bounds.OrDefaults().Detect+2*time.Second)
+		d.Lasts = max(d.Lasts, l.Stop+20*time.Second)
+	}
 	if l.Stop > 0 {
 		d.Lasts = max(d.Lasts, (l.Stop + l.Timeout + 12*time.Second).Round(time.Second))
 		if l.EphemeralClients > 1 && d.chance(0.5) {

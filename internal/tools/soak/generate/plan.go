@@ -49,7 +49,8 @@ type episode struct {
 	shrinks bool
 }
 
-// drawPlan draws zero to four faults, or leaves them to the run's seed.
+// drawPlan draws zero to four faults, and more until one is sure to have an effect. Or it leaves them to the run's
+// seed.
 func (d *draft) drawPlan() {
 	at := max(d.Load.WarmUp, 6*time.Second) + d.duration(2*time.Second, 12*time.Second)
 	if d.Cluster.Nodes >= 3 && d.chance(0.07) {
@@ -65,11 +66,20 @@ func (d *draft) drawPlan() {
 	}
 	var end time.Duration
 	began := map[time.Duration]time.Duration{}
-	for i := range faults {
+	hasEffect := false
+	for i := 0; i < faults; i++ {
 		overlaps := at < end
 		// Roles such as leader are unknown while the cluster recovers.
 		settled := i == 0 && !d.early || at > end+15*time.Second
 		e := d.drawEpisode(target{draft: d, settled: settled, last: i == faults-1})
+		if i == faults-1 && e.mayIdle && !hasEffect { // a run in which no fault has an effect cannot pass
+			faults++
+			e = d.drawEpisode(target{draft: d, settled: settled})
+			for !e.mayIdle && d.chance(0.9) { // such faults stay about as frequent
+				e = d.drawEpisode(target{draft: d, settled: settled})
+			}
+		}
+		hasEffect = hasEffect || !e.mayIdle
 		for j, fault := range e.begin {
 			fault.Optional = !fault.Kind.Ends() && (e.mayIdle || overlaps || d.chance(0.05))
 			step := scenarios.At(at+time.Duration(j)*2*time.Second, fault)
