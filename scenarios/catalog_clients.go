@@ -14,6 +14,8 @@ func clientScenarios() []Scenario {
 	over := func(s Scenario) Scenario { return withDefaults(s).Over(model.GRPC) }
 	public := defaultLoad()
 	public.Variety.Scopes = false // the clients' account has access to one namespace
+	nearMisses := defaultLoad()
+	nearMisses.EphemeralClients = 8
 	return []Scenario{
 		{
 			Name: "accounts",
@@ -34,10 +36,17 @@ func clientScenarios() []Scenario {
 				"removed from every node, and no sooner.",
 			Source: "NacosRuntimeConnectionEjector; alibaba/nacos#10909, #11876, #12095: from 2.2.0 to 2.2.4 such " +
 				"instances stayed forever.",
-			Load: silent(defaultLoad(),
+			Load: silent(nearMisses,
 				model.Silence{Client: 1, From: 14 * time.Second},
 				model.Silence{Client: 2, From: 16 * time.Second},
-				model.Silence{Client: 3, From: 15 * time.Second, For: 33 * time.Second}),
+				model.Silence{Client: 3, From: 15 * time.Second, For: 33 * time.Second},
+				// Some of these are probed and answer just in time. They die later.
+				model.Silence{Client: 4, From: 10 * time.Second, For: 20500 * time.Millisecond},
+				model.Silence{Client: 4, From: 36 * time.Second},
+				model.Silence{Client: 5, From: 10 * time.Second, For: 21500 * time.Millisecond},
+				model.Silence{Client: 5, From: 36 * time.Second},
+				model.Silence{Client: 6, From: 10 * time.Second, For: 22500 * time.Millisecond},
+				model.Silence{Client: 6, From: 36 * time.Second}),
 			Sometimes: []checker.Condition{checker.InstanceExpired},
 		}),
 		over(withEpisodes(Scenario{

@@ -10,6 +10,9 @@ import (
 // LongQuiet outlasts every lease and timer of a Nacos node. The longest, for copies and tombstones, is three minutes.
 const LongQuiet = 200 * time.Second
 
+// quietFrom is when the clients of quietLoad stop changing anything.
+const quietFrom = 40 * time.Second
+
 // variedLoad returns a load whose clients use all features of the registry.
 func variedLoad() model.Load {
 	return model.Load{
@@ -21,9 +24,8 @@ func variedLoad() model.Load {
 
 // quietLoad returns a varied load that does nothing new for LongQuiet.
 func quietLoad() model.Load {
-	const from = 40 * time.Second
 	load := variedLoad()
-	load.Variety.QuietFrom, load.Variety.QuietFor, load.ObserveInterval = from, LongQuiet, 4*time.Second
+	load.Variety.QuietFrom, load.Variety.QuietFor, load.ObserveInterval = quietFrom, LongQuiet, 4*time.Second
 	return load
 }
 
@@ -60,6 +62,11 @@ func varietyScenarios() []Scenario {
 			Source: "Nacos's leases and cleaners: 30 s for UDP subscriptions, " +
 				"60 s for empty services and overrides, 180 s for copies of clients.",
 			Load: quietLoad(),
+			// A timer that follows the wall clock then stands still for longer than any lease.
+			Plan: Plan{
+				{At: quietFrom, Episode: string(ClockBack), Fault: ClockJump(Node(2), -time.Hour)},
+				At(quietFrom+LongQuiet, ClockReset(Victims)),
+			},
 		},
 	} {
 		s.Expect = expectUnderVariedLoad

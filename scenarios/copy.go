@@ -69,8 +69,12 @@ func (s *Scenario) compareWithOriginal() error {
 // asFormerlyPrinted returns a built-in scenario as releases up to 8d1f950b printed it, so that their copies still
 // follow the system under test.
 func (s Scenario) asFormerlyPrinted() Scenario {
-	s = s.WithoutEpisodes().withPartsOf(nil)
+	s = s.WithoutEpisodes()
 	switch s.Name {
+	case "connections-silent":
+		s.Load.EphemeralClients = defaultLoad().EphemeralClients
+		s.Load.Silences = s.Load.Silences[:3]
+		s = s.scheduled(allTimes)
 	case "leader-killed":
 		s.Load.PersistentClients = defaultLoad().PersistentClients
 		s.Load.ReadShare = defaultLoad().ReadShare
@@ -79,6 +83,7 @@ func (s Scenario) asFormerlyPrinted() Scenario {
 	case "snapshot-installed":
 		s.Cluster.Disk = ""
 	}
+	s = s.withPartsOf(nil)
 	s.Expect = s.Expect.Without(checker.Steady)
 	s.Cluster.StartWithin = 0
 	s.Load.RandomPhases = false

@@ -107,7 +107,7 @@ func TestARollCallHasThePartsThatCanBeJudged(t *testing.T) {
 func TestACopyFromAnEarlierReleaseKeepsItsRollCalls(t *testing.T) {
 	copies, err := ReadFile("testdata/printed-by-8d1f950b.yaml")
 	require.NoError(t, err)
-	require.Len(t, copies, 12)
+	require.Len(t, copies, 16)
 	for _, s := range copies {
 		assert.True(t, s.IsBuiltIn(), s.Name)
 	}

@@ -595,3 +595,181 @@ expect:
   no-loss: holds
   pushed: holds
   scoped: holds
+---
+name: my-full-disk
+claim: A follower whose disk is full loses no acknowledged write, and catches up when space is free again.
+source: The most common disk fault of all; a registry that keeps answering with what it could not store loses it at the next restart.
+copy_of: full-disk
+profiles: [nacos2]
+cluster:
+  nodes: 3
+load:
+  ephemeral_clients: 6
+  persistent_clients: 4
+  ephemeral_services: 3
+  persistent_services: 2
+  operations_per_second: 40
+  read_share: 0.5
+  read_modes: [linearizable]
+  timeout: 3s
+  heartbeat_interval: 5s
+  observe_interval: 500ms
+  warm_up: 8s
+  stop: 59s
+  roll_calls:
+    - {from: 55s, wait: 7s, push: true, expiry: true}
+  lulls:
+    - {from: 39s}
+  leaving: 2
+  variety:
+    scopes: true
+plan:
+  - {at: 15s, within: 2s, fault: {kind: full-disk, on: [follower], room_bytes: 2000}}
+  - {at: 28s, fault: {kind: disk-repair, on: [victims]}}
+  - {at: 29s, fault: {kind: restart, on: [victims]}}
+lasts: 1m37s
+expect:
+  as-written: holds
+  available: holds
+  converged: holds
+  durable: holds
+  exercised: holds
+  expiry: holds
+  linearizable: holds
+  no-ghost: holds
+  no-loss: holds
+  pushed: holds
+  scoped: holds
+bounds:
+  converge: 15s
+---
+name: my-long-quiet
+claim: Data and subscriptions that are untouched for over three minutes stay; empty services and the overrides of departed instances expire.
+source: 'Nacos''s leases and cleaners: 30 s for UDP subscriptions, 60 s for empty services and overrides, 180 s for copies of clients.'
+copy_of: long-quiet
+profiles: [nacos2, nacos1]
+cluster:
+  nodes: 3
+load:
+  timeout: 3s
+  heartbeat_interval: 5s
+  observe_interval: 4s
+  warm_up: 8s
+  stop: 4m30s
+  roll_calls:
+    - {from: 4m25s, wait: 9s, push: true, expiry: true}
+  lulls:
+    - {from: 4m40s}
+  variety:
+    providers: 6
+    consumers: 6
+    operators: 2
+    pace: 1s
+    quiet_from: 40s
+    quiet_for: 3m20s
+lasts: 5m11s
+expect:
+  as-written: holds
+  available: holds
+  converged: holds
+  durable: holds
+  exercised: holds
+  expiry: holds
+  no-ghost: holds
+  pushed: holds
+  released: holds
+  scoped: holds
+  services: holds
+---
+name: my-connections-long-quiet
+claim: Data and subscriptions that are untouched for over three minutes stay; empty services and the overrides of departed instances expire.
+source: 'Nacos''s leases and cleaners: 30 s for UDP subscriptions, 60 s for empty services and overrides, 180 s for copies of clients.'
+copy_of: connections-long-quiet
+profiles: [nacos2]
+cluster:
+  nodes: 3
+load:
+  protocol: grpc
+  timeout: 3s
+  heartbeat_interval: 5s
+  observe_interval: 4s
+  warm_up: 8s
+  stop: 4m30s
+  roll_calls:
+    - {from: 4m25s, wait: 9s, push: true, expiry: true}
+  lulls:
+    - {from: 4m40s}
+  variety:
+    providers: 6
+    consumers: 6
+    operators: 2
+    pace: 500ms
+    quiet_from: 40s
+    quiet_for: 3m20s
+lasts: 5m6s
+expect:
+  as-written: holds
+  available: holds
+  converged: holds
+  durable: holds
+  exercised: holds
+  expiry: holds
+  no-ghost: holds
+  pushed: holds
+  released: holds
+  scoped: holds
+  services: holds
+bounds:
+  unhealthy_after: 20s
+  removed_after: 20s
+  expiry_slack: 13s
+---
+name: my-connections-silent
+claim: A connection that goes silent without closing is dropped after 20 s; its instance is then removed from every node, and no sooner.
+source: 'NacosRuntimeConnectionEjector; alibaba/nacos#10909, #11876, #12095: from 2.2.0 to 2.2.4 such instances stayed forever.'
+copy_of: connections-silent
+profiles: [nacos2]
+cluster:
+  nodes: 3
+load:
+  ephemeral_clients: 6
+  persistent_clients: 4
+  ephemeral_services: 3
+  persistent_services: 2
+  protocol: grpc
+  subscribers: 3
+  operations_per_second: 40
+  read_share: 0.5
+  read_modes: [linearizable]
+  timeout: 3s
+  heartbeat_interval: 5s
+  observe_interval: 500ms
+  warm_up: 8s
+  stop: 53s
+  roll_calls:
+    - {from: 14s, wait: 7s, push: true, expiry: true}
+  leaving: 2
+  silences:
+    - {client: 1, from: 14s}
+    - {client: 2, from: 16s}
+    - {client: 3, from: 15s, for: 33s}
+  variety:
+    scopes: true
+lasts: 1m12s
+expect:
+  as-written: holds
+  available: holds
+  converged: holds
+  durable: holds
+  exercised: holds
+  expiry: holds
+  linearizable: holds
+  no-ghost: holds
+  no-loss: holds
+  pushed: holds
+  scoped: holds
+bounds:
+  unhealthy_after: 20s
+  removed_after: 20s
+  expiry_slack: 13s
+sometimes: [instance-expired]

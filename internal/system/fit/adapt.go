@@ -27,7 +27,7 @@ func Scenario(d system.Description, scenario scenarios.Scenario) (scenarios.Scen
 // also returns everything that it has removed. It returns an error, with the reason, if the system cannot run the
 // scenario.
 func Adapt(d system.Description, scenario scenarios.Scenario) (_ scenarios.Scenario, removed []run.Omission, _ error) {
-	if err := refusesSteps(d, scenario); err != nil {
+	if err := refusesSteps(d, scenario.WithoutEpisodes()); err != nil {
 		return scenario, nil, err
 	}
 	if d.Clients.Protocol != "" && scenario.Load.OnlyScripted() {

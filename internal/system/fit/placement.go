@@ -66,7 +66,7 @@ func hasSteps(s scenarios.Scenario) bool { return len(s.Plan) > 0 || s.Draw != n
 // that they write.
 func faultless() (names []string) {
 	for _, s := range scenarios.Catalog() {
-		if !hasSteps(s) && ownership.Check(OnRunningNodes(s, s.Cluster.Nodes).Load) == nil {
+		if !hasSteps(s.WithoutEpisodes()) && ownership.Check(OnRunningNodes(s, s.Cluster.Nodes).Load) == nil {
 			names = append(names, s.Name)
 		}
 	}
