@@ -224,7 +224,7 @@ detect = GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/detect $(1) -limit 
 claims: build/muster ## check that blunt bugs make each scenario fail (ONLY=^split/ SEED=1 JOBS=2 PATCHES=dir)
 	$(call detect,claims,2h) $(jobs) -out build/claims $(or $(PATCHES),internal/tools/patches/blunt)
 
-subtle-bugs: build/muster ## count the bugs that fail the catalog, of those it was not tuned on (SEED=1 JOBS=2 PATCHES=dir)
+subtle-bugs: build/muster ## count the subtle bugs of the node that fail the catalog (SEED=1 JOBS=2 PATCHES=dir)
 	$(call detect,catalog,2h) $(jobs) -out build/subtle-bugs $(or $(PATCHES),internal/tools/patches/subtle)
 
 bugs: build/muster ## search for each planted bug of the node (LIMIT=2m SEED=1 ONLY=probe)
