@@ -21,6 +21,9 @@ func cross(setUps []SetUp, triggers ...Trigger) (series []Episode) {
 	for _, trigger := range triggers {
 		for _, setUp := range setUps {
 			episode := Episode{SetUp: setUp, Trigger: trigger, Lead: lead, Lasts: lasts}
+			if slices.Contains(wrongClocks, setUp) { // a clock needs no writes
+				episode.Lead = 0
+			}
 			if setUp != AbsentNode && episode.trigger().restarts { // its nodes are back sooner
 				episode.Lasts = 4 * time.Second
 			}

@@ -25,7 +25,9 @@ func rolling(end, boot run.Kind, every, down time.Duration) Plan {
 
 // machineScenarios returns the scenarios of machine, process and membership faults.
 func machineScenarios() []Scenario {
-	beforeRestarts := slices.Concat([]SetUp{LaggingNode, AbsentNode, EarlierFailover}, wrongClocks)
+	beforeRestarts := slices.Concat([]SetUp{LaggingNode, EarlierFailover}, wrongClocks)
+	restarts := slices.Concat(cross([]SetUp{AbsentNode}, MajorityRestarted),
+		cross(beforeRestarts, MajorityRestarted, AllRestarted))
 	return []Scenario{
 		{
 			Name:  "rolling-upgrade",
@@ -138,7 +140,7 @@ func machineScenarios() []Scenario {
 			Plan:      oneFault(Kill(Leader, Others), 22*time.Second, Restart(Victims)),
 			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.WriteRefused},
-		}, cross(beforeRestarts, MajorityRestarted, AllRestarted)...),
+		}, restarts...),
 		{
 			Name:    "minority-down",
 			Claim:   "Two unresponsive nodes of five do not delay replication among the other three beyond 3 s.",

@@ -34,7 +34,7 @@ var harms = map[string]harm{
 		"registry/snapshotWithoutThreshold",
 	}},
 	"a list is old": {[]checker.Symptom{verdict.StaleRead}, []string{
-		"consensus/leaseReads", "node/servesBeforeCatchUp", "registry/staleRevision",
+		"consensus/leaseReads", "consensus/wallClockLease", "node/servesBeforeCatchUp", "registry/staleRevision",
 		"consensus/ackBeforeCommit", // a read may come between the acknowledgement and the commit
 	}},
 	"a live instance is missing or unhealthy": {[]checker.Symptom{verdict.MissingInstance}, []string{
