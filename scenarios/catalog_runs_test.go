@@ -100,13 +100,28 @@ func TestCatalog(t *testing.T) {
 		})
 	}
 	if *scenarioFlag == "" && slow.Enabled(t) {
-		var judged, total int
-		for _, of := range verdicts {
-			judged, total = judged+of[checker.NoLoss].Coverage.Judged, total+of[checker.NoLoss].Coverage.Total
-		}
-		t.Logf("no-loss has judged %d of %d listed instances", judged, total)
-		require.Greater(t, float64(judged), 0.85*float64(total), "faults excuse too many listed instances")
+		// A series of episodes leaves the cluster no time to become stable, so its share is counted apart.
+		requireJudgedShare(t, jobs, verdicts, false, 0.87)
+		requireJudgedShare(t, jobs, verdicts, true, 0.70)
 	}
+}
+
+// requireJudgedShare requires that no-loss has judged a share of the listed instances, in the runs with episodes or in
+// those without.
+func requireJudgedShare(
+	t *testing.T, jobs []scenarios.Job, verdicts []map[checker.Property]checker.Verdict, withEpisodes bool,
+	share float64,
+) {
+	var judged, total int
+	for i, job := range jobs {
+		hasEpisodes := len(job.Scenario.WithoutEpisodes().Plan) < len(job.Scenario.Plan)
+		if hasEpisodes == withEpisodes {
+			judged += verdicts[i][checker.NoLoss].Coverage.Judged
+			total += verdicts[i][checker.NoLoss].Coverage.Total
+		}
+	}
+	t.Logf("no-loss has judged %d of %d listed instances (episodes: %v)", judged, total, withEpisodes)
+	require.Greater(t, float64(judged), share*float64(total), "faults excuse too many listed instances")
 }
 
 func asExpected(t *testing.T, job scenarios.Job, verdicts map[checker.Property]checker.Verdict) {
