@@ -47,7 +47,7 @@ func runOwnProgram(t *testing.T, muster string, environment []string) {
 }
 
 // short is as calm, in less than the minute that calm takes in real time.
-const short = `scenarios --json calm | sed 's/"calm"/"short"/; /no-ghost/d; /"expiry"/d; /"push/d; ` +
+const short = `scenarios --json calm | sed 's/"calm"/"short"/; /no-ghost/d; /"probe/d; /"expiry"/d; /"push/d; ` +
 	`s/"warm_up_ns": 8/"warm_up_ns": 4/; s/"stop_ns": 38/"stop_ns": 16/; s/"lasts_ns": 57/"lasts_ns": 24/' >short.json`
 
 // useEverything runs the commands that need only muster's own programs, in an empty folder.
