@@ -33,7 +33,7 @@ func cross(setUps []SetUp, triggers ...Trigger) (series []Episode) {
 	return series
 }
 
-// The default load of a scenario with episodes is thinner, because so many faults meet enough calls.
+// The default load of a scenario with episodes is lighter. Its many faults still meet enough calls.
 const (
 	episodeOperationsPerSecond = 25
 	episodeObserveInterval     = time.Second
