@@ -17,7 +17,7 @@
 //	conclude    the outcome, the reason and the counts; see [Coverage]
 //
 // The table in property.go names the function of each guarantee. They are in the packages lists, linear, requests,
-// stores, servers and exercise. Package figures measures with the same model.
+// stores, servers and exercise. Package measure uses the same model.
 //
 // A subscriber's last push is judged like a node's list, so a lost push counts like a stale node. The package must not
 // import the simulator, the node or scenarios.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker/internal/figures"
+	"muster/checker/internal/measure"
 	"muster/internal/base/facts"
 	"muster/model"
 	"muster/model/run"
@@ -176,7 +176,7 @@ func BenchmarkJudgeHour(b *testing.B) {
 		for _, verdict := range judge(context.Background(), taken, expected, Objectives{}) {
 			require.Equal(b, Holds, verdict.Outcome, verdict)
 		}
-		require.NotEmpty(b, figures.Measure(taken).Expiries)
+		require.NotEmpty(b, measure.Measure(taken).Expiries)
 	}
 	b.ReportMetric(float64(len(in.History.Operations())), "operations")
 }

@@ -9,9 +9,9 @@ import (
 
 	"muster/checker/internal/conclude"
 	"muster/checker/internal/exercise"
-	"muster/checker/internal/figures"
 	"muster/checker/internal/history"
 	"muster/checker/internal/incident"
+	"muster/checker/internal/measure"
 	"muster/checker/internal/servers"
 	"muster/internal/base/facts"
 	"muster/internal/base/visible"
@@ -138,7 +138,7 @@ func checkSafely(ctx context.Context, checker guarantee, in history.Input) (verd
 
 // judgeObjectives returns a verdict for each objective. A met objective holds, and a missed one is violated.
 func judgeObjectives(ctx context.Context, in history.Input, objectives Objectives) (verdicts []Verdict) {
-	for _, kind := range figures.ImpactKinds {
+	for _, kind := range measure.ImpactKinds {
 		if limit, set := objectives.Limit(kind.Name); set {
 			check := func(context.Context, history.Input) Verdict { return kind.Judge(in.Measured(), limit) }
 			v := checkSafely(ctx, guarantee{kind.Name, check}, in)

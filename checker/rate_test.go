@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"muster/checker/internal/figures"
+	"muster/checker/internal/measure"
 	"muster/model"
 	"muster/model/run"
 )
@@ -32,9 +32,9 @@ func TestBurstsDoNotReachTheRate(t *testing.T) {
 	burst(1, time.Second, model.Register, "1")
 	burst(2, 30*time.Second, model.Register, "1")
 	burst(4, time.Minute, model.Deregister, "1")
-	assert.Equal(t, &MissedRate{Asked: 2}, figures.MissedRateOf(in.indexed()))
+	assert.Equal(t, &MissedRate{Asked: 2}, measure.MissedRateOf(in.indexed()))
 	burst(3, 40*time.Second, model.Register, "2")
-	assert.Nil(t, figures.MissedRateOf(in.indexed()), "these are updates")
+	assert.Nil(t, measure.MissedRateOf(in.indexed()), "these are updates")
 }
 
 func TestMissedRate(t *testing.T) {

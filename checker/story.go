@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"muster/checker/internal/exercise"
-	"muster/checker/internal/figures"
 	"muster/checker/internal/history"
 	"muster/checker/internal/incident"
+	"muster/checker/internal/measure"
 	"muster/checker/internal/reach"
 	"muster/internal/base/facts"
 	"muster/internal/story"
@@ -67,24 +67,24 @@ func storyOf(in history.Input, verdicts []Verdict) []Sentence {
 		Run: in.Run, Plan: in.Plan, History: in.History, Events: in.Events, Delays: in.Delays,
 		Bounds: storyBounds(in.Bounds), End: in.End(), Members: in.LastMembers(),
 		BoundsFor:  func(actions []facts.Action) story.Bounds { return storyBounds(reach.Of(in).BoundsFor(actions)) },
-		Operations: in.Operations(), FairCalls: figures.FairCalls(in), Routine: in.Routine(),
+		Operations: in.Operations(), FairCalls: measure.FairCalls(in), Routine: in.Routine(),
 		RollCalls: in.RollCalls(), Design: in.Design(),
-		Ephemeral: in.Record(true), Persistent: in.Record(false), Lists: figures.Followed(in),
-		Vacancies: figures.LeaderlessPeriods(in), HeartbeatInterval: load.BeatInterval,
+		Ephemeral: in.Record(true), Persistent: in.Record(false), Lists: measure.Followed(in),
+		Vacancies: measure.LeaderlessPeriods(in), HeartbeatInterval: load.BeatInterval,
 		VoterChanges: reach.Of(in).VoterChanges, Settings: in.Scenario().Cluster.Settings,
 		Request: in.Scenario().Applications.Request,
 		NeverRecovered: func(calls []*model.Operation, ofOneNode bool) bool {
 			if ofOneNode {
-				return figures.NodeNeverRecovered(in, calls)
+				return measure.NodeNeverRecovered(in, calls)
 			}
-			return figures.NeverRecovered(in, calls)
+			return measure.NeverRecovered(in, calls)
 		},
 	}, violations)
 }
 
-// measure returns the figures of a run, with the story's sentences about the faults of their table.
-func measure(in history.Input) Figures {
-	f := figures.Measure(in)
+// figuresOf returns the figures of a run, with the story's sentences about the faults of their table.
+func figuresOf(in history.Input) Figures {
+	f := measure.Measure(in)
 	f.Paths.Faults, f.Paths.OtherFaults = story.FaultsDuring(story.Input{
 		Run: in.Run, Plan: in.Plan, Events: in.Events, History: in.History, Bounds: storyBounds(in.Bounds),
 		End: in.End(), Routine: in.Routine(),
@@ -110,7 +110,7 @@ func addPrecedents(in history.Input, verdicts []Verdict) {
 	}
 	precedents := story.NewPrecedents(story.Input{
 		Run: in.Run, Plan: in.Plan, Events: in.Events, Delays: in.Delays, Bounds: storyBounds(in.Bounds),
-		End: in.End(), Operations: in.Operations(), Routine: in.Routine(), Vacancies: figures.LeaderlessPeriods(in),
+		End: in.End(), Operations: in.Operations(), Routine: in.Routine(), Vacancies: measure.LeaderlessPeriods(in),
 	})
 	for n, v := range verdicts {
 		for m, i := range v.Incidents {
@@ -136,7 +136,7 @@ func adviceOn(in history.Input, v Verdict) story.Advice {
 	if !ok {
 		return story.Advice{}
 	}
-	t, missed := reach.TimesOf(in), figures.MissedRateOf(in)
+	t, missed := reach.TimesOf(in), measure.MissedRateOf(in)
 	a := story.Adviser{
 		Property: v.Property, Cause: v.Cause, Subject: v.Subject, Run: in.Run, Plan: in.Plan, Load: load,
 		Bounds: storyBounds(in.Bounds), DefaultLinearize: DefaultBounds().Linearize,

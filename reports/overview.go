@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/internal/base/account"
 	"muster/internal/base/facts"
-	"muster/internal/base/paths"
 	"muster/internal/base/words"
 	"muster/model"
 	"muster/model/run"
@@ -55,10 +55,10 @@ func (s *story) overview(narrow bool) plots.Overview {
 	}
 	o.Windows = s.withSilences(o.Windows)
 	o.Kinds = []string{
-		string(paths.Writes), string(paths.Heartbeats), string(paths.Reads), string(paths.Lists), string(paths.Others),
+		string(account.Writes), string(account.Heartbeats), string(account.Reads), string(account.Lists), string(account.Others),
 	}
 	lanes := s.lanes()
-	for _, path := range []paths.Path{paths.Raft, paths.Distro, paths.Only} {
+	for _, path := range []account.Path{account.Raft, account.Distro, account.Only} {
 		blocks := s.blocks(path, lanes)
 		showsRoles := path == s.design().PathOf(false)
 		if !showsRoles && !slices.ContainsFunc(blocks, hasData) {
@@ -105,7 +105,7 @@ func (s *story) withSilences(faults []plots.Window) []plots.Window {
 func hasData(b plots.Block) bool { return len(b.Operations)+len(b.WrongLists) > 0 }
 
 // blocks returns a path's block for each node, and then those for unknown nodes and for subscribers, if they have data.
-func (s *story) blocks(path paths.Path, lanes []plots.Lane) (all []plots.Block) {
+func (s *story) blocks(path account.Path, lanes []plots.Lane) (all []plots.Block) {
 	index := map[string]int{}
 	for _, lane := range lanes {
 		index[lane.Node], all = len(all), append(all, plots.Block{Lane: lane, Address: s.addresses()[lane.Node]})
@@ -129,8 +129,8 @@ func (s *story) blocks(path paths.Path, lanes []plots.Lane) (all []plots.Block) 
 			})
 		}
 	}
-	ofPath := s.episodes(func(e paths.Episode) bool { return e.Path == path && !s.Run.HasApplication(e.Holder) })
-	wrong, blocks := facts.Grouped(ofPath, func(w paths.Episode) int {
+	ofPath := s.episodes(func(e account.Episode) bool { return e.Path == path && !s.Run.HasApplication(e.Holder) })
+	wrong, blocks := facts.Grouped(ofPath, func(w account.Episode) int {
 		if w.Subscriber {
 			return nodes + 1
 		}
@@ -146,7 +146,7 @@ func (s *story) blocks(path paths.Path, lanes []plots.Lane) (all []plots.Block) 
 // applicationBlocks returns a block for each provider and consumer.
 func (s *story) applicationBlocks() (all []plots.Block) {
 	for _, lane := range s.applications {
-		wrong := s.episodes(func(e paths.Episode) bool { return e.Holder == lane.Node })
+		wrong := s.episodes(func(e account.Episode) bool { return e.Holder == lane.Node })
 		all = append(all, plots.Block{Lane: lane, Application: true, WrongLists: wrongPeriods(wrong)})
 	}
 	return all
@@ -156,7 +156,7 @@ func (s *story) applicationBlocks() (all []plots.Block) {
 // swap that found another value is no sign of trouble.
 func experienced(o *model.Operation) plots.Outcome {
 	outcome := outcomeOf(o.Completed.Phase)
-	if paths.Succeeded(o) {
+	if account.Succeeded(o) {
 		outcome = plots.OK
 	}
 	if outcome == plots.OK && o.Completed.T-o.Invoked.T >= facts.Noticeable {
@@ -166,15 +166,15 @@ func experienced(o *model.Operation) plots.Outcome {
 }
 
 // episodes returns some of the episodes of flawed lists that the run's table was made from.
-func (s *story) episodes(selects func(paths.Episode) bool) []paths.Episode {
+func (s *story) episodes(selects func(account.Episode) bool) []account.Episode {
 	if s.Figures.Paths == nil {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(s.Figures.Paths.Episodes), func(e paths.Episode) bool { return !selects(e) })
+	return slices.DeleteFunc(slices.Clone(s.Figures.Paths.Episodes), func(e account.Episode) bool { return !selects(e) })
 }
 
 // wrongPeriods joins the sorted episodes that overlap. A label has the largest count of each flaw.
-func wrongPeriods(episodes []paths.Episode) (all []plots.Window) {
+func wrongPeriods(episodes []account.Episode) (all []plots.Window) {
 	for len(episodes) > 0 {
 		period := plots.Window{From: episodes[0].From, Until: episodes[0].From}
 		counts := map[string]int{}
@@ -184,7 +184,7 @@ func wrongPeriods(episodes []paths.Episode) (all []plots.Window) {
 			counts[e.Flaw] = max(counts[e.Flaw], e.Instances)
 		}
 		var flaws []string
-		for _, flaw := range paths.Flaws {
+		for _, flaw := range account.Flaws {
 			if counts[flaw] > 0 {
 				flaws = append(flaws, fmt.Sprint(counts[flaw], " ", flaw))
 			}

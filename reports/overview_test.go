@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/base/paths"
+	"muster/internal/base/account"
 	"muster/model"
 	"muster/model/kv"
 	"muster/model/run"
@@ -75,8 +75,8 @@ func TestOverviewOfALargeClusterShowsTheAffectedNodes(t *testing.T) {
 	}
 	s.Verdicts = []checker.Verdict{{Outcome: checker.Violated, Evidence: []checker.Evidence{{T: 1, Node: "n30"}}}}
 	s.plan.Strikes = []run.Injection{{At: time.Second, Kind: run.KindCrash, Machines: []string{"n12"}}}
-	s.Figures.Paths = &paths.Table{}
-	s.Figures.Paths.Episodes = []paths.Episode{
+	s.Figures.Paths = &account.Table{}
+	s.Figures.Paths.Episodes = []account.Episode{
 		{From: time.Second, To: 3 * time.Second, Holder: "n20", Flaw: "missing", Instances: 2},
 		{From: 2 * time.Second, To: 4 * time.Second, Holder: "n20", Flaw: "dead", Instances: 1},
 		{From: 2 * time.Second, To: 4 * time.Second, Holder: "s1", Subscriber: true, Flaw: "dead", Instances: 1},

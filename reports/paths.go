@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"muster/checker"
-	"muster/internal/base/paths"
+	"muster/internal/base/account"
 	"muster/internal/base/words"
 	"muster/internal/results/brief"
 	"muster/internal/story/opening"
@@ -30,9 +30,9 @@ func (r Result) withPaths() Result {
 }
 
 // design returns which path the run's calls take.
-func (r Result) design() paths.Design {
+func (r Result) design() account.Design {
 	if r.Figures.Paths == nil {
-		return paths.Design{GoTest: r.fromTest()}
+		return account.Design{GoTest: r.fromTest()}
 	}
 	return r.Figures.Paths.Design
 }
@@ -44,7 +44,7 @@ func (g group) table() opening.Table {
 	if len(g.results) == 1 {
 		return g.results[0].withPaths().table()
 	}
-	var tables []*paths.Table
+	var tables []*account.Table
 	for _, r := range g.results {
 		tables = append(tables, r.withPaths().Figures.Paths)
 	}

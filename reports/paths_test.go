@@ -10,21 +10,21 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/base/paths"
+	"muster/internal/base/account"
 )
 
-func resultWith(table *paths.Table) Result {
+func resultWith(table *account.Table) Result {
 	holds := checker.Verdict{Property: checker.Durable, Outcome: checker.Holds, Expected: checker.Holds}
 	return Result{Judged: true, Verdicts: []checker.Verdict{holds}, Figures: checker.Figures{Paths: table}}
 }
 
 func TestSeedsShowTheMedianAndTheWorst(t *testing.T) {
-	back := func(seconds time.Duration) paths.Cell {
-		return paths.Cell{Prompt: 9, Failed: 1, Back: &paths.Recovery{After: seconds * time.Second}}
+	back := func(seconds time.Duration) account.Cell {
+		return account.Cell{Prompt: 9, Failed: 1, Back: &account.Recovery{After: seconds * time.Second}}
 	}
 	unwatched := back(4)
 	unwatched.Back.Idle = 2 * time.Second
-	for want, cells := range map[string][]paths.Cell{
+	for want, cells := range map[string][]account.Cell{
 		"back within 2.0 s, worst 4.0 s\n":           {back(1), back(2), unwatched},
 		"back after 2.0 s, worst 9.0 s\n":            {back(9), back(1), back(2)},
 		"back after 1.0 s \\(2 of 3 runs\\)\n":       {back(1), back(1), {}},
@@ -33,9 +33,9 @@ func TestSeedsShowTheMedianAndTheWorst(t *testing.T) {
 	} {
 		var results []Result
 		for _, cell := range cells {
-			cell.Row = paths.Row{Path: paths.Raft, Use: paths.Writes}
-			side := paths.Column{Role: paths.Majority, Cells: []paths.Cell{cell}}
-			results = append(results, resultWith(&paths.Table{Sides: []paths.Column{side}}))
+			cell.Row = account.Row{Path: account.Raft, Use: account.Writes}
+			side := account.Column{Role: account.Majority, Cells: []account.Cell{cell}}
+			results = append(results, resultWith(&account.Table{Sides: []account.Column{side}}))
 		}
 		var text strings.Builder
 		require.NoError(t, Table(&text, results, false))
@@ -50,13 +50,13 @@ func TestAnyTableFitsATerminal(t *testing.T) {
 	nodes := func() []string { return names[:random.IntN(len(names)+1)] }
 	length := func() time.Duration { return time.Duration(random.IntN(3)-1) * time.Hour }
 	for range 200 {
-		table := &paths.Table{Periods: random.IntN(3), Faults: []paths.Fault{{Sentence: names[2]}}}
+		table := &account.Table{Periods: random.IntN(3), Faults: []account.Fault{{Sentence: names[2]}}}
 		for range random.IntN(6) {
-			c := paths.Column{Nodes: nodes(), Role: paths.Roles[random.IntN(len(paths.Roles))]}
-			for _, row := range paths.Rows[:6-random.IntN(20)/19] {
-				c.Cells = append(c.Cells, paths.Cell{
+			c := account.Column{Nodes: nodes(), Role: account.Roles[random.IntN(len(account.Roles))]}
+			for _, row := range account.Rows[:6-random.IntN(20)/19] {
+				c.Cells = append(c.Cells, account.Cell{
 					Row: row, Prompt: random.IntN(3), Failed: random.IntN(3), Failing: length(), Outage: length(),
-					OutageAt: nodes(), Untried: nodes(), Flawed: &paths.Flawed{Flaw: "stale", Longest: length()},
+					OutageAt: nodes(), Untried: nodes(), Flawed: &account.Flawed{Flaw: "stale", Longest: length()},
 				})
 			}
 			table.Sides = append(table.Sides, c)

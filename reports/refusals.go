@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"muster/checker"
-	"muster/internal/base/paths"
+	"muster/internal/base/account"
 	stories "muster/internal/story"
 	"muster/model"
 	"muster/model/run"
@@ -59,7 +59,7 @@ func (s *story) refusals() shownRefusals {
 }
 
 // refusalsOf groups the unsuccessful operations, except the observers' polls.
-func refusalsOf(design paths.Design, operations []model.Operation) []refusal {
+func refusalsOf(design account.Design, operations []model.Operation) []refusal {
 	type refusalKey struct {
 		node  string
 		kind  checker.Kind

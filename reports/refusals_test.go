@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/net/html"
 
-	"muster/internal/base/paths"
+	"muster/internal/base/account"
 	"muster/model"
 	"muster/model/run"
 )
@@ -42,8 +42,8 @@ func TestRefusalsAreGrouped(t *testing.T) {
 		{"n1", "persistent write", "failed", "bad", text, 2, 4 * time.Second, 9 * time.Second},
 		{"n1", "persistent write", "unknown", "unsure", text, 1, 2 * time.Second, 2 * time.Second},
 		{"n1", "linearizable read", "failed", "bad", text, 1, 3 * time.Second, 3 * time.Second},
-	}, refusalsOf(paths.Design{}, operations))
-	require.Empty(t, refusalsOf(paths.Design{}, refused(write, model.OK, "", 1, 2)))
+	}, refusalsOf(account.Design{}, operations))
+	require.Empty(t, refusalsOf(account.Design{}, refused(write, model.OK, "", 1, 2)))
 }
 
 func TestCutsSpareClients(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/base/paths"
+	"muster/internal/base/account"
 	"muster/model/run"
 )
 
@@ -193,7 +193,7 @@ func TestIndexPlotsEachObjectiveAgainstTheValue(t *testing.T) {
 func TestWhatIfShowsTheTableOfTheWorstRun(t *testing.T) {
 	results := slices.Concat(runsWith("lease=1m", 59, 61), runsWith("lease=2m", 121, 125, 122))
 	for i := range results {
-		results[i].Figures.Paths = &paths.Table{Sides: []paths.Column{{Cells: []paths.Cell{{Prompt: i}}}}}
+		results[i].Figures.Paths = &account.Table{Sides: []account.Column{{Cells: []account.Cell{{Prompt: i}}}}}
 	}
 	table, _ := whatIf(t, results)
 	assert.Regexp(t, `(?s)lease=2m seed 2 has the worst dead_listed: .* all 3 succeeded\n`, table)

@@ -12,8 +12,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/base/account"
 	"muster/internal/base/facts"
-	"muster/internal/base/paths"
 	"muster/internal/story/claim"
 	"muster/internal/testing/slow"
 	"muster/model"
@@ -76,27 +76,27 @@ func (r *records) kindOf(o model.Operation) checker.Kind {
 	return kind
 }
 
-func (r *records) rowOf(o model.Operation) paths.Row {
-	row := paths.Row{Path: paths.Raft}
+func (r *records) rowOf(o model.Operation) account.Row {
+	row := account.Row{Path: account.Raft}
 	if o.Invoked.Ephemeral && r.kindOf(o) != checker.MetadataUpdate {
-		row.Path = paths.Distro
+		row.Path = account.Distro
 	}
 	switch o.Invoked.Call {
 	case model.Register, model.Deregister, model.Update, model.ProbeWrite:
-		row.Use = paths.Writes
+		row.Use = account.Writes
 	case model.Heartbeat:
-		row.Use = paths.Heartbeats
+		row.Use = account.Heartbeats
 	case model.Query, model.Observe:
-		row.Use = paths.Lists
+		row.Use = account.Lists
 		if r.kindOf(o) == checker.LinearizableRead {
-			row.Use = paths.Reads
+			row.Use = account.Reads
 		}
 	}
 	return row
 }
 
 // callsIn returns the calls of a cell. Those before a node's first start do not count.
-func (r *records) callsIn(c paths.Column, row paths.Row) (calls []model.Operation) {
+func (r *records) callsIn(c account.Column, row account.Row) (calls []model.Operation) {
 	ready := map[string]time.Duration{}
 	for _, e := range r.Events {
 		if e.Name == run.EventNodeReady && ready[e.Machine] == 0 {
@@ -116,7 +116,7 @@ func (r *records) callsIn(c paths.Column, row paths.Row) (calls []model.Operatio
 	return calls
 }
 
-func recountCell(t *testing.T, calls []model.Operation, c paths.Column, cell paths.Cell, where string) {
+func recountCell(t *testing.T, calls []model.Operation, c account.Column, cell account.Cell, where string) {
 	successes := []time.Duration{c.From, c.To}
 	back := facts.Never
 	var failures []time.Duration
@@ -155,17 +155,17 @@ func recountCell(t *testing.T, calls []model.Operation, c paths.Column, cell pat
 		longestPause = max(longestPause, at-successes[i])
 	}
 	assert.LessOrEqual(t, cell.Outage, longestPause, where)
-	isDense := len(failures)/2 >= 5 && cell.Failing >= 10*time.Second && cell.Path == paths.Raft
+	isDense := len(failures)/2 >= 5 && cell.Failing >= 10*time.Second && cell.Path == account.Raft
 	if isDense && len(successes) == 2 {
 		assert.InDelta(t, cell.Failing, cell.Outage, float64(time.Second), "%s: no call succeeded", where)
 	}
-	if c.Role == paths.Down || c.Role == paths.Paused {
+	if c.Role == account.Down || c.Role == account.Paused {
 		assert.Zero(t, cell.Prompt+cell.Slow, where)
 	}
 }
 
 // recountIdle checks that a recovery counts as measured only if somebody kept trying until then.
-func recountIdle(t *testing.T, calls []model.Operation, c paths.Column, back *paths.Recovery, where string) {
+func recountIdle(t *testing.T, calls []model.Operation, c account.Column, back *account.Recovery, where string) {
 	recovered := c.From + back.After
 	wasTried := slices.ContainsFunc(calls, func(o model.Operation) bool {
 		isThere := slices.Contains(back.Nodes, cmp.Or(o.Completed.Node, o.Invoked.Node))
@@ -179,14 +179,14 @@ func recountIdle(t *testing.T, calls []model.Operation, c paths.Column, back *pa
 
 // compareWithPicture checks that a cell reports a flaw exactly if the picture draws one there. The picture also
 // draws the leases of clients that died after the fault.
-func compareWithPicture(t *testing.T, f checker.Figures, c paths.Column, cell paths.Cell, where string) {
-	drawn := slices.ContainsFunc(f.Paths.Episodes, func(e paths.Episode) bool {
+func compareWithPicture(t *testing.T, f checker.Figures, c account.Column, cell account.Cell, where string) {
+	drawn := slices.ContainsFunc(f.Paths.Episodes, func(e account.Episode) bool {
 		isThere := slices.Contains(c.Nodes, e.Holder) && e.Path == cell.Path
-		followsFault := c.From >= f.Paths.Sides[0].To && c.Role == paths.AllNodes
+		followsFault := c.From >= f.Paths.Sides[0].To && c.Role == account.AllNodes
 		isLaterExpiry := followsFault && e.WithinLease && e.From >= c.From
 		return isThere && e.From < c.To && e.To > c.From && !isLaterExpiry
 	})
-	if cell.Use == paths.Lists && cell.Prompt > 0 {
+	if cell.Use == account.Lists && cell.Prompt > 0 {
 		assert.Equal(t, drawn, cell.Flawed != nil, where)
 	}
 }
@@ -195,13 +195,13 @@ func compareWithPicture(t *testing.T, f checker.Figures, c paths.Column, cell pa
 func compareWithHarm(t *testing.T, f checker.Figures) {
 	for _, w := range f.WrongLists {
 		middle := time.Duration((w.From + w.To) / 2 * 1e6)
-		assert.True(t, slices.ContainsFunc(f.Paths.Episodes, func(e paths.Episode) bool {
+		assert.True(t, slices.ContainsFunc(f.Paths.Episodes, func(e account.Episode) bool {
 			return e.Holder == w.Holder && e.From-time.Millisecond <= middle && middle <= e.To+time.Millisecond
 		}), "the picture lacks %v", w)
 	}
 }
 
-func (r *records) recountLeader(t *testing.T, c paths.Column) {
+func (r *records) recountLeader(t *testing.T, c account.Column) {
 	if c.Leader == nil {
 		return // the table says nothing
 	}
@@ -223,11 +223,11 @@ func (r *records) recountLeader(t *testing.T, c paths.Column) {
 }
 
 // recountFaults checks that the table names each fault that was in force.
-func (r *records) recountFaults(t *testing.T, table *paths.Table) {
+func (r *records) recountFaults(t *testing.T, table *account.Table) {
 	period := table.Sides[0]
 	for _, s := range r.Plan.Strikes {
 		if s.Harms() && s.Bit && s.At < period.To && cmp.Or(s.Until, facts.Never) > period.From {
-			assert.True(t, slices.ContainsFunc(table.Faults, func(f paths.Fault) bool {
+			assert.True(t, slices.ContainsFunc(table.Faults, func(f account.Fault) bool {
 				return f.Kind == s.Kind && slices.Equal(f.Machines, s.Machines)
 			}), "%s: the table omits %s", r.Folder, s.Text)
 		}
@@ -265,7 +265,7 @@ func recountLists(t *testing.T, folder run.Folder, stretches []*wrongStretch) {
 				longest = max(longest, min(s.to, c.To)-max(s.from, c.From))
 			}
 		}
-		var said paths.Flawed
+		var said account.Flawed
 		for _, cell := range c.Cells {
 			if cell.Flawed != nil && cell.Flawed.Flaw == "missing" {
 				said = *cell.Flawed

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/base/account"
 	"muster/internal/base/facts"
-	"muster/internal/base/paths"
 	"muster/internal/base/verdict"
 	"muster/internal/base/visible"
 	"muster/internal/base/words"
@@ -134,12 +134,12 @@ func (p Precedents) describe(h event) string {
 // FaultsDuring describes the faults and the routine operations that were in force at some time in a period, and the
 // clients that fell silent in it. others has the rest of the run's faults. It needs neither the input's operations nor
 // its lists.
-func FaultsDuring(in Input, period span) (inForce, others []paths.Fault) {
+func FaultsDuring(in Input, period span) (inForce, others []account.Fault) {
 	p := Precedents{in: in, leaders: newDiagnosis(in)}
 	for _, h := range append(faultEvents(in), requestEvents(in)...) {
 		begins := period.From <= h.T && h.T < period.To
 		continues := h.T < period.From && h.during.To > period.From
-		fault := paths.Fault{
+		fault := account.Fault{
 			Kind: cmp.Or(h.kind, requestClass), Machines: h.machines, OfLeader: p.hitsLeader(h),
 			Sentence: p.describe(h),
 		}
@@ -153,7 +153,7 @@ func FaultsDuring(in Input, period span) (inForce, others []paths.Fault) {
 	}
 	for _, exit := range in.Plan.Exits {
 		text := fmt.Sprintf("%s exited at %s.", exit.Machine, words.Tenths(exit.At))
-		fault := paths.Fault{Kind: paths.Exit, Machines: []string{exit.Machine}, Sentence: text}
+		fault := account.Fault{Kind: account.Exit, Machines: []string{exit.Machine}, Sentence: text}
 		if exit.At >= period.From {
 			inForce = append(inForce, fault)
 		} else {
@@ -162,14 +162,14 @@ func FaultsDuring(in Input, period span) (inForce, others []paths.Fault) {
 	}
 	for _, h := range silences(in) {
 		if h.span.Overlaps(period) {
-			inForce = append(inForce, paths.Fault{Kind: paths.Silence, Sentence: h.clauses[0].text})
+			inForce = append(inForce, account.Fault{Kind: account.Silence, Sentence: h.clauses[0].text})
 		}
 	}
 	return append(inForce, serverDeaths(in, period)...), others
 }
 
 // serverDeaths describes the servers of persistent instances that stopped listening in a period, if any did.
-func serverDeaths(in Input, period span) []paths.Fault {
+func serverDeaths(in Input, period span) []account.Fault {
 	isDeath := func(r *model.Record) bool {
 		return r.Call == model.ServerGone && !model.OfRollCall(r.Client, r.Service)
 	}
@@ -184,7 +184,7 @@ func serverDeaths(in Input, period span) []paths.Fault {
 	}
 	text := fmt.Sprintf("Servers of persistent instances stopped %s, first at %s.",
 		words.Counted(len(times), "time"), words.Tenths(times[0]))
-	return []paths.Fault{{Kind: paths.Death, Sentence: text}}
+	return []account.Fault{{Kind: account.Death, Sentence: text}}
 }
 
 // lastAction describes the last action in a period that may concern some evidence, and counts the earlier ones. It

@@ -17,8 +17,8 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/base/account"
 	"muster/internal/base/facts"
-	"muster/internal/base/paths"
 	"muster/internal/base/verdict"
 	"muster/internal/base/words"
 	"muster/internal/story/claim"
@@ -44,7 +44,7 @@ type Input struct {
 	Operations, FairCalls []*model.Operation
 	// RollCalls are the operations that Operations leaves out.
 	RollCalls []*model.Operation
-	Design    paths.Design
+	Design    account.Design
 	// NeverRecovered reports whether some calls end in failures at nodes that should recover. It may be nil.
 	NeverRecovered        func(calls []*model.Operation, ofOneNode bool) bool
 	Routine               []facts.Routine

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"muster/checker"
-	"muster/internal/base/paths"
+	"muster/internal/base/account"
 	"muster/internal/base/stats"
 	"muster/internal/base/verdict"
 	"muster/internal/base/words"
@@ -235,7 +235,7 @@ func (s Series) unrecoveredClause() string {
 func (s Series) calls() string {
 	kind := s.measure().kind
 	ephemeral := kind == checker.EphemeralWrite || kind == checker.EphemeralRead || kind == checker.Heartbeat
-	if path := (paths.Design{TwoPaths: s.twoPaths}).PathOf(ephemeral); path != paths.Only {
+	if path := (account.Design{TwoPaths: s.twoPaths}).PathOf(ephemeral); path != account.Only {
 		return kind.Noun() + "s on " + path.Title()
 	}
 	return kind.Noun() + "s"

@@ -3,17 +3,17 @@ package opening
 import (
 	"fmt"
 
-	"muster/internal/base/paths"
+	"muster/internal/base/account"
 	"muster/internal/base/words"
 )
 
 // This file words what a table says about a team's own applications.
 
 // requestsKey identifies the row of the requests to the consumers.
-var requestsKey = paths.Row{Use: "requests"}
+var requestsKey = account.Row{Use: "requests"}
 
 // requestsRow returns that row. Requests belong to no node, so only the first side has a cell.
-func requestsRow(columns []paths.Column) Row {
+func requestsRow(columns []account.Column) Row {
 	row := Row{Name: string(requestsKey.Use), key: requestsKey, Cells: make([]Cell, len(columns))}
 	for i, c := range columns {
 		if c.Requests != nil {
@@ -23,7 +23,7 @@ func requestsRow(columns []paths.Column) Row {
 	return row
 }
 
-func requestsCell(r paths.Requests) Cell {
+func requestsCell(r account.Requests) Cell {
 	switch {
 	case r.Sent == 0:
 		return plain(unknown, "none sent")
@@ -38,7 +38,7 @@ func requestsCell(r paths.Requests) Cell {
 }
 
 // ofApplications returns the sentences of the footer about the applications.
-func ofApplications(t *paths.Table) (sentences []string) {
+func ofApplications(t *account.Table) (sentences []string) {
 	if len(t.Killed) > 0 {
 		killed := words.SortedNames(t.Killed)
 		sentences = append(sentences, fmt.Sprintf("%s %s killed at the end of the grace period.",

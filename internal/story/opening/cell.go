@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/base/account"
 	"muster/internal/base/facts"
-	"muster/internal/base/paths"
 	"muster/internal/base/verdict"
 	"muster/internal/base/words"
 )
@@ -87,15 +87,15 @@ func length(d time.Duration) string {
 	return fmt.Sprintf("%.0f s", d.Seconds())
 }
 
-func leaderCell(c paths.Column) Cell {
+func leaderCell(c account.Column) Cell {
 	l := c.Leader
 	switch {
-	case c.Role == paths.Down || c.Role == paths.Paused:
+	case c.Role == account.Down || c.Role == account.Paused:
 		return Cell{}
 	case l.Node == "":
 		return timed(stopped, "no leader for", l.Vacant)
 	case slices.Contains(c.Nodes, l.Node):
-	case c.Role == paths.CutOff || c.Role == paths.Minority:
+	case c.Role == account.CutOff || c.Role == account.Minority:
 		return plain(stopped, "no leader")
 	default:
 		return Cell{}
@@ -113,7 +113,7 @@ func leaderCell(c paths.Column) Cell {
 }
 
 // cellOf words the calls of a cell, and what their lists showed.
-func cellOf(cell paths.Cell, c paths.Column) Cell {
+func cellOf(cell account.Cell, c account.Column) Cell {
 	calls := callsCell(cell, c)
 	switch {
 	case calls.state >= stopped:
@@ -125,7 +125,7 @@ func cellOf(cell paths.Cell, c paths.Column) Cell {
 		calls = calls.inFull("%s; not tried at %s", calls.Text, namesOf(cell.Untried))
 	}
 	switch {
-	case cell.Use != paths.Lists:
+	case cell.Use != account.Lists:
 		return calls
 	case cell.Flawed == nil && calls.state == worked && cell.Back == nil:
 		return plain(worked, "up to date")
@@ -139,7 +139,7 @@ func cellOf(cell paths.Cell, c paths.Column) Cell {
 	return lists
 }
 
-func callsCell(cell paths.Cell, c paths.Column) Cell {
+func callsCell(cell account.Cell, c account.Column) Cell {
 	total := cell.Calls()
 	switch {
 	case len(known(cell.Stuck)) > 0:
@@ -165,10 +165,10 @@ func callsCell(cell paths.Cell, c paths.Column) Cell {
 }
 
 // isMostlyIdle reports whether the time of a recovery says more about the clients than about the nodes.
-func isMostlyIdle(r *paths.Recovery) bool { return r.Idle >= facts.LongOutage && 2*r.Idle > r.After }
+func isMostlyIdle(r *account.Recovery) bool { return r.Idle >= facts.LongOutage && 2*r.Idle > r.After }
 
 // lateTryCell adds to a cell that some nodes were left alone before their first success.
-func lateTryCell(counted Cell, r *paths.Recovery) Cell {
+func lateTryCell(counted Cell, r *account.Recovery) Cell {
 	note := fmt.Sprintf(" (%s first tried after %s)", namesOf(r.Nodes), length(r.Idle))
 	if counted.state != worked {
 		note = fmt.Sprintf("; %s served by %s", namesOf(r.Nodes), length(r.After))
@@ -177,7 +177,7 @@ func lateTryCell(counted Cell, r *paths.Recovery) Cell {
 }
 
 // countedCell words a cell in which some calls succeeded.
-func countedCell(cell paths.Cell, c paths.Column) Cell {
+func countedCell(cell account.Cell, c account.Column) Cell {
 	total := cell.Calls()
 	unserved := cell.Failed + cell.Open
 	rest := plain(worked, "all succeeded").inFull("all %d succeeded", total)
@@ -205,14 +205,14 @@ func countedCell(cell paths.Cell, c paths.Column) Cell {
 }
 
 // outageCell names the nodes of an outage, if nobody tried the column's others meanwhile.
-func outageCell(outage Cell, cell paths.Cell, c paths.Column) Cell {
+func outageCell(outage Cell, cell account.Cell, c account.Column) Cell {
 	if tried := known(cell.OutageAt); len(tried) > 0 && len(tried) < len(known(c.Nodes)) {
 		return outage.inFull("%s (only %s tried)", outage.Text, namesOf(tried))
 	}
 	return outage
 }
 
-func listsCell(f paths.Flawed, c paths.Column) Cell {
+func listsCell(f account.Flawed, c account.Column) Cell {
 	instances := words.Counted(f.Instances, f.Flaw+" instance")
 	switch {
 	case f.ToTheEnd:

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/base/paths"
+	"muster/internal/base/account"
 	"muster/internal/base/words"
 	"muster/model/run"
 )
@@ -25,15 +25,15 @@ const maxRoles = 3
 
 // OverSeeds returns the median and the worst of each cell over the runs of one scenario. The seed chooses the nodes, so
 // a column stands for all sides with one role, and each run counts with the worst of those. Tables may be nil.
-func OverSeeds(tables []*paths.Table) (over Table) {
-	tables = slices.DeleteFunc(slices.Clone(tables), func(t *paths.Table) bool { return t == nil || !isRectangular(t) })
+func OverSeeds(tables []*account.Table) (over Table) {
+	tables = slices.DeleteFunc(slices.Clone(tables), func(t *account.Table) bool { return t == nil || !isRectangular(t) })
 	if len(tables) == 0 {
 		return over
 	}
 	over.Captions = []string{captionOverSeeds(tables)}
 	over.Footer = footerOverSeeds(tables)
 	over.Head = headOverSeeds(tables)
-	samples := map[paths.Row][][]Cell{}
+	samples := map[account.Row][][]Cell{}
 	for _, t := range tables {
 		for _, row := range Of(run.Run{}, t).Rows {
 			if samples[row.key] == nil {
@@ -66,7 +66,7 @@ func withShare(c Cell, some, all int) Cell {
 	return plain(c.state, fmt.Sprintf("%s (%d of %d runs)", c.Text, some, all))
 }
 
-func captionOverSeeds(tables []*paths.Table) string {
+func captionOverSeeds(tables []*account.Table) string {
 	caption := "The median of " + words.Counted(len(tables), "run") + ", and the worst if it differs."
 	var kinds []string
 	var lengths []time.Duration
@@ -84,7 +84,7 @@ func captionOverSeeds(tables []*paths.Table) string {
 		return caption
 	}
 	period := "The period"
-	if slices.ContainsFunc(tables, func(t *paths.Table) bool { return t.Periods > 1 }) {
+	if slices.ContainsFunc(tables, func(t *account.Table) bool { return t.Periods > 1 }) {
 		period = "The worst period of each run"
 	}
 	slices.Sort(lengths)
@@ -93,11 +93,11 @@ func captionOverSeeds(tables []*paths.Table) string {
 }
 
 // footerOverSeeds describes the worst of the subscribers' lists, or returns "" if none was flawed.
-func footerOverSeeds(tables []*paths.Table) string {
+func footerOverSeeds(tables []*account.Table) string {
 	var cells []Cell
 	for _, t := range tables {
 		if t.Subscribers != nil {
-			cells = append(cells, listsCell(*t.Subscribers, paths.Column{}))
+			cells = append(cells, listsCell(*t.Subscribers, account.Column{}))
 		}
 	}
 	if len(cells) == 0 {
@@ -107,20 +107,20 @@ func footerOverSeeds(tables []*paths.Table) string {
 }
 
 // placeOf orders rows. A heading has no use, and precedes the writes of its path.
-func placeOf(key paths.Row) int {
+func placeOf(key account.Row) int {
 	if key == requestsKey {
 		return math.MinInt
 	}
 	if key.Use == "" {
-		return placeOf(paths.Row{Path: key.Path, Use: paths.Writes}) - 1
+		return placeOf(account.Row{Path: key.Path, Use: account.Writes}) - 1
 	}
-	return 2 * slices.Index(paths.Rows, key)
+	return 2 * slices.Index(account.Rows, key)
 }
 
-func headOverSeeds(tables []*paths.Table) (head []string) {
-	for _, role := range paths.Roles {
-		if slices.ContainsFunc(tables, func(t *paths.Table) bool {
-			return slices.ContainsFunc(t.Sides, func(side paths.Column) bool { return side.Role == role })
+func headOverSeeds(tables []*account.Table) (head []string) {
+	for _, role := range account.Roles {
+		if slices.ContainsFunc(tables, func(t *account.Table) bool {
+			return slices.ContainsFunc(t.Sides, func(side account.Column) bool { return side.Role == role })
 		}) {
 			head = append(head, cmp.Or(string(role), otherSides))
 		}
@@ -128,14 +128,14 @@ func headOverSeeds(tables []*paths.Table) (head []string) {
 	if len(head) == 0 || len(head) > maxRoles {
 		head = []string{worstSide}
 	}
-	if slices.ContainsFunc(tables, func(t *paths.Table) bool { return t.After != nil }) {
+	if slices.ContainsFunc(tables, func(t *account.Table) bool { return t.After != nil }) {
 		head = append(head, afterwards)
 	}
 	return head
 }
 
 // worstByColumn returns the worst of a run's cells for each column of head.
-func worstByColumn(t *paths.Table, row Row, head []string) []Cell {
+func worstByColumn(t *account.Table, row Row, head []string) []Cell {
 	worst := make([]Cell, len(head))
 	for i, cell := range row.Cells {
 		column := len(head) - 1

@@ -1,3 +1,0 @@
-// Package figures measures what clients experienced, and compares that with a user's objectives. No fault or tolerance
-// excuses any of it.
-package figures

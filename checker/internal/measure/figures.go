@@ -1,0 +1,383 @@
+package measure
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"sort"
+	"strings"
+	"time"
+
+	"muster/checker/internal/allowed"
+	"muster/checker/internal/compare"
+	"muster/checker/internal/conclude"
+	"muster/checker/internal/history"
+	"muster/checker/internal/reach"
+	"muster/internal/base/account"
+	"muster/internal/base/facts"
+	"muster/internal/base/verdict"
+	"muster/model"
+)
+
+// FiguresFormat is the version of figures.json that this code writes. Older versions stay readable.
+const FiguresFormat = 1
+
+// Figures are the measurements of one run, stored in figures.json. Times are in milliseconds.
+type Figures struct {
+	Format int `json:"format"`
+	// Operations has an entry for each kind that occurred, in the order of Kinds.
+	Operations []OperationFigures `json:"operations,omitempty"`
+	// Failovers has an entry for each fault on the leader after which another node was elected.
+	Failovers []Failover `json:"failovers,omitempty"`
+	// FailedFailovers describes each fault on the leader after which persistent writes never recovered, whether or not
+	// another node was elected. Older builds wrote none.
+	FailedFailovers []string `json:"failed_failovers,omitempty"`
+	// Convergence is the time from the last fault until all nodes listed the same ephemeral instances. It is nil
+	// without a fault, or if convergence was not observed.
+	Convergence *float64 `json:"convergence_ms,omitempty"`
+	// Expiries has an entry for each node that expired a silent instance while no fault was in force.
+	Expiries []ExpiryFigures `json:"expiries,omitempty"`
+	// Cuts has an entry for each cut that had an effect. Only readers of figures.json use it.
+	Cuts []CutFigures `json:"cuts,omitempty"`
+	// Silent are the nodes that answered nobody for a second or more, although they were called.
+	Silent []NodeUnavailability `json:"silent_nodes,omitempty"`
+	// Missing are the nodes that failed to list a live instance, longest absence first.
+	Missing []MissingFigures `json:"missing_instances,omitempty"`
+	// Living is the number of live instances that were checked.
+	Living int `json:"living_instances_count,omitempty"`
+	// MissedRate is nil unless the clients never reached the load's rate.
+	MissedRate *MissedRate `json:"missed_rate,omitempty"`
+	// FirstElection is when the first node logged that it is leader. It is nil if none did.
+	FirstElection *float64 `json:"first_election_ms,omitempty"`
+	// Harm is nil in runs without lists of instances, and in those that older builds measured.
+	Harm *Harm `json:"harm,omitempty"`
+	// WrongLists are sorted by their start. Older builds wrote none.
+	WrongLists []WrongLists `json:"wrong_lists,omitempty"`
+	// LostOverrides are sorted by when they were set. Older builds wrote none.
+	LostOverrides []LostOverride `json:"lost_overrides,omitempty"`
+	// Requests is nil unless requests were sent to a team's own consumers.
+	Requests *RequestFigures `json:"requests,omitempty"`
+	// Paths is the table with which results open. Older builds wrote none.
+	Paths *account.Table `json:"paths,omitempty"`
+	// Impacts has an entry for each impact that the run shows, in the order of ImpactNames. Older builds wrote none.
+	Impacts []verdict.Impact `json:"impacts,omitempty"`
+}
+
+// OperationFigures are the figures of one kind of operations.
+type OperationFigures struct {
+	Kind facts.Kind `json:"kind"`
+	// OK, Failed and Unknown count operations by outcome.
+	OK      int `json:"ok_count"`
+	Failed  int `json:"failed_count"`
+	Unknown int `json:"unknown_count"`
+	// Latency covers the successful operations. It is nil if there are none.
+	Latency *Latency `json:"latency,omitempty"`
+	// Unavailable covers the whole cluster. NodesUnavailable covers each node, in order.
+	Unavailable      Unavailability       `json:"unavailable"`
+	NodesUnavailable []NodeUnavailability `json:"nodes_unavailable,omitempty"`
+}
+
+// Latency is the time from invocation to answer at the client. Percentiles are by nearest rank.
+type Latency struct {
+	P50 float64 `json:"p50_ms"`
+	P95 float64 `json:"p95_ms"`
+	P99 float64 `json:"p99_ms"`
+	Max float64 `json:"max_ms"`
+}
+
+// Unavailability holds the windows in which operations were tried and none succeeded.
+type Unavailability struct {
+	Total   float64 `json:"total_ms"`
+	Longest float64 `json:"longest_ms"`
+	// NeverRecovered is set if the last attempts failed at nodes that should recover. Total and Longest are then lower
+	// bounds. Older builds never set it.
+	NeverRecovered bool `json:"never_recovered,omitempty"`
+	// Windows are sorted by time.
+	Windows []Window `json:"windows,omitempty"`
+}
+
+// add appends a window.
+func (u *Unavailability) add(window facts.Span) {
+	u.Windows = append(u.Windows, Window{milliseconds(window.From), milliseconds(window.To)})
+	u.Total = rounded(u.Total + milliseconds(window.Length()))
+	u.Longest = max(u.Longest, milliseconds(window.Length()))
+}
+
+// Window is a period without a success. It opens with the first operation after a success that fails before the next
+// success, or waits for a second or more. It closes at the next success, or else at the last failure.
+type Window struct {
+	From float64 `json:"from_ms"`
+	To   float64 `json:"to_ms"`
+}
+
+// NodeUnavailability is the unavailability of one node to its clients.
+type NodeUnavailability struct {
+	Node string `json:"node"`
+	Unavailability
+}
+
+// Failover is the time that recovery from a fault on the leader took.
+type Failover struct {
+	// At is when the fault was injected. Text describes it.
+	At   float64 `json:"at_ms"`
+	Text string  `json:"text"`
+	// Elected is the time from the fault until another node logged that it is leader.
+	Elected float64 `json:"elected_ms"`
+	// Write is the time from the fault until the first persistent write invoked after it was acknowledged. It is nil if
+	// there was none.
+	Write *float64 `json:"write_ms,omitempty"`
+}
+
+// ExpiryFigures hold the time from the last answered heartbeat until a node was seen to list an instance as unhealthy,
+// and to drop it. A time that was not observed is nil.
+type ExpiryFigures struct {
+	Node      string   `json:"node"`
+	Service   string   `json:"service"`
+	Instance  string   `json:"instance"`
+	Unhealthy *float64 `json:"unhealthy_ms,omitempty"`
+	Removed   *float64 `json:"removed_ms,omitempty"`
+}
+
+// Figure is one number of a run, for comparing it with others.
+type Figure struct {
+	// Name is stable and ends in the unit: "persistent_write_latency_p99_ms".
+	Name string `json:"name"`
+	// Value is 1e12 for an outage that never ended, which is worse than any time.
+	Value float64 `json:"value"`
+	// Unit is "ms", "operations" or "instance-seconds".
+	Unit          string `json:"unit"`
+	LowerIsBetter bool   `json:"lower_is_better"`
+}
+
+// Measure returns the figures of a run. What did not happen is left out, not zero.
+func Measure(whole history.Input) Figures {
+	in := whole.Measured()
+	figures := Figures{Format: FiguresFormat, Convergence: convergenceOf(in)}
+	operations := in.Operations()
+	figures.Cuts, figures.Silent = cutsOf(in, operations), silentNodes(in)
+	figures.Missing, figures.Living = missingOf(in)
+	figures.MissedRate, figures.Harm, figures.WrongLists = MissedRateOf(in), harmOf(in), wrongListsOf(in)
+	if elections := history.LeaderEvents(in.Events); len(elections) > 0 {
+		figures.FirstElection = unlessZero(elections[0].T)
+	}
+	all, _ := facts.Grouped(operations, func(o *model.Operation) facts.Kind {
+		kind, _ := in.Design().KindOf(&o.Invoked)
+		return kind
+	}, cmp.Compare[facts.Kind])
+	for _, kind := range facts.Kinds {
+		if len(all[kind]) > 0 {
+			figures.Operations = append(figures.Operations, operationFigures(in, kind, all[kind]))
+		}
+	}
+	figures.addFailovers(in)
+	figures.Expiries, figures.Impacts = expiryFigures(in), impactsOf(in)
+	figures.LostOverrides = lostOverrides(in)
+	figures.Requests = requestFigures(in)
+	figures.Paths = figures.tableOf(whole)
+	addRequests(in, figures.Paths)
+	addEnds(in, figures.Paths)
+	return figures
+}
+
+// operationFigures measures operations of one kind, which must be sorted by invocation.
+func operationFigures(in history.Input, kind facts.Kind, operations []*model.Operation) OperationFigures {
+	// The time for which a client was stopped says nothing about the registry's availability.
+	waited := slices.DeleteFunc(slices.Clone(operations), history.StalledClient(in))
+	figures := OperationFigures{Kind: kind, Unavailable: unavailability(in, waited)}
+	figures.Unavailable.NeverRecovered = NeverRecovered(in, waited)
+	var latencies []time.Duration
+	for _, o := range operations {
+		switch o.Completed.Phase {
+		case model.OK:
+			figures.OK++
+			latencies = append(latencies, o.Completed.T-o.Invoked.T)
+		case model.Fail:
+			figures.Failed++
+		default:
+			figures.Unknown++
+		}
+	}
+	figures.Latency = latencyOf(latencies)
+	byNode, _ := facts.Grouped(waited, history.NodeOf, strings.Compare)
+	for _, node := range in.LastMembers() {
+		if calls := byNode[node]; len(calls) > 0 {
+			u := NodeUnavailability{node, unavailability(in, calls)}
+			withAllOthers := figures.Unavailable.NeverRecovered && NeverRecovered(in, calls)
+			u.NeverRecovered = withAllOthers || NodeNeverRecovered(in, calls)
+			figures.NodesUnavailable = append(figures.NodesUnavailable, u)
+		}
+	}
+	return figures
+}
+
+// latencyOf sorts and summarizes times. It returns nil if there are none.
+func latencyOf(times []time.Duration) *Latency {
+	if len(times) == 0 {
+		return nil
+	}
+	slices.Sort(times)
+	return &Latency{
+		P50: milliseconds(facts.Percentile(times, 50)), P95: milliseconds(facts.Percentile(times, 95)),
+		P99: milliseconds(facts.Percentile(times, 99)), Max: milliseconds(times[len(times)-1]),
+	}
+}
+
+// unavailability finds the windows among operations sorted by invocation. In a lull, the next success may come many
+// seconds after a single failure, only because nobody has called. There a window needs the calls of an outage.
+func unavailability(in history.Input, operations []*model.Operation) (all Unavailability) {
+	load, _ := in.Load()
+	outages := facts.OutagesOf(operations)
+	var lastSuccess time.Duration
+	for _, o := range operations {
+		if o.Completed.Phase == model.OK {
+			lastSuccess = max(lastSuccess, o.Completed.T)
+		}
+	}
+	for _, gap := range facts.Gaps(operations) {
+		isInLull := slices.ContainsFunc(load.Lulls, func(l model.Lull) bool {
+			hasEnded := l.For > 0 && gap.From >= l.From+l.For
+			return l.From <= gap.From && !hasEnded
+		})
+		isOutage := slices.ContainsFunc(outages, func(o facts.Outage) bool { return o.Span == gap })
+		if !isInLull || isOutage || gap.To > lastSuccess {
+			all.add(gap)
+		}
+	}
+	return all
+}
+
+// addFailovers measures the recovery from each fault on the leader. It needs f.Operations.
+func (f *Figures) addFailovers(in history.Input) {
+	elections := history.LeaderEvents(in.Events)
+	stuck := slices.ContainsFunc(f.Operations, func(o OperationFigures) bool {
+		return o.Kind == facts.PersistentWrite && o.Unavailable.NeverRecovered
+	})
+	for _, fault := range in.Plan.Strikes {
+		if fault.Skipped != "" || !fault.Harms() {
+			continue
+		}
+		next := sort.Search(len(elections), func(i int) bool { return elections[i].T > fault.At })
+		if next == 0 {
+			continue
+		}
+		leader := elections[next-1].Machine
+		if leader == "" || !slices.Contains(fault.Machines, leader) {
+			continue
+		}
+		write := firstWrite(in, fault.At)
+		if write == nil && stuck {
+			f.FailedFailovers = append(f.FailedFailovers, fault.Text)
+		}
+		for _, e := range elections[next:] {
+			if e.Machine != leader {
+				f.Failovers = append(f.Failovers, Failover{
+					At: milliseconds(fault.At), Text: fault.Text, Elected: milliseconds(e.T - fault.At),
+					Write: write,
+				})
+				break
+			}
+		}
+	}
+}
+
+// firstWrite returns the time from a fault until a persistent write invoked after it was acknowledged, or nil.
+func firstWrite(in history.Input, injected time.Duration) *float64 {
+	first := facts.Never
+	for _, o := range facts.InvokedFrom(in.Operations(), injected) {
+		if o.Invoked.T > first {
+			break
+		}
+		if kind, ok := facts.KindOf(o.Invoked); ok && kind == facts.PersistentWrite && o.Completed.Phase == model.OK {
+			first = min(first, o.Completed.T)
+		}
+	}
+	if first == facts.Never {
+		return nil
+	}
+	return new(milliseconds(first - injected))
+}
+
+// convergenceOf returns Figures.Convergence.
+func convergenceOf(in history.Input) *float64 {
+	times := reach.TimesOf(in)
+	ephemeral := in.Record(true)
+	observed := slices.DeleteFunc(ephemeral.Observed(), func(v facts.View) bool { return v.Asked < times.Healed })
+	if times.Healed == 0 || reach.Unobserved(in, observed, times.Healed).Exists() {
+		return nil
+	}
+	at := compare.ConvergedAt(in, observed, times)
+	_, instances, _ := compare.Comparable(allowed.Of(in), observed, ephemeral.Actions, &conclude.Counter{})
+	if instances == 0 || reach.Unobserved(in, observed, at).Exists() {
+		return nil
+	}
+	return new(milliseconds(at - times.Healed))
+}
+
+// Values returns the figures that are worth comparing between runs, in a fixed order.
+func (f Figures) Values() []Figure {
+	var values []Figure
+	add := func(value float64, unit string, lowerIsBetter bool, name string, arguments ...any) {
+		values = append(values, Figure{
+			Name: fmt.Sprintf(name, arguments...), Value: value, Unit: unit, LowerIsBetter: lowerIsBetter,
+		})
+	}
+	for _, o := range f.Operations {
+		if o.Latency != nil {
+			add(o.Latency.P50, "ms", true, "%s_latency_p50_ms", o.Kind)
+			add(o.Latency.P95, "ms", true, "%s_latency_p95_ms", o.Kind)
+			add(o.Latency.P99, "ms", true, "%s_latency_p99_ms", o.Kind)
+			add(o.Latency.Max, "ms", true, "%s_latency_max_ms", o.Kind)
+		}
+		add(float64(o.OK), "operations", false, "%s_ok_count", o.Kind)
+		add(float64(o.Failed+o.Unknown), "operations", true, "%s_refused_count", o.Kind)
+		never := o.Unavailable.NeverRecovered
+		add(verdict.OrNever(o.Unavailable.Total, never), "ms", true, "%s_unavailable_total_ms", o.Kind)
+		add(verdict.OrNever(o.Unavailable.Longest, never), "ms", true, "%s_unavailable_longest_ms", o.Kind)
+	}
+	var elected, written, unhealthy, removed *float64
+	for _, failover := range f.Failovers {
+		elected, written = larger(elected, &failover.Elected), larger(written, failover.Write)
+	}
+	if len(f.FailedFailovers) > 0 {
+		written = new(verdict.Never)
+	}
+	for _, e := range f.Expiries {
+		unhealthy, removed = larger(unhealthy, e.Unhealthy), larger(removed, e.Removed)
+	}
+	addTime := func(name string, ms *float64) {
+		if ms != nil {
+			add(*ms, "ms", true, "%s_ms", name)
+		}
+	}
+	addTime("election", elected)
+	addTime("first_election", f.FirstElection)
+	addTime("failover", written)
+	addTime("convergence", f.Convergence)
+	addTime("expiry_unhealthy_max", unhealthy)
+	addTime("expiry_removed_max", removed)
+	return slices.Concat(values, f.harmValues(), f.Requests.values())
+}
+
+// larger returns the larger of two optional values.
+func larger(a, b *float64) *float64 {
+	if a == nil || b == nil {
+		return cmp.Or(a, b)
+	}
+	if *b > *a {
+		return b
+	}
+	return a
+}
+
+// milliseconds converts d, rounded to the microsecond.
+func milliseconds(d time.Duration) float64 { return rounded(float64(d) / float64(time.Millisecond)) }
+
+func rounded(ms float64) float64 { return math.Round(ms*1000) / 1000 }
+
+func unlessZero(d time.Duration) *float64 {
+	if d == 0 {
+		return nil
+	}
+	return new(milliseconds(d))
+}

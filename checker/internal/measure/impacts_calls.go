@@ -1,0 +1,221 @@
+package measure
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"muster/checker/internal/allowed"
+	"muster/checker/internal/conclude"
+	"muster/checker/internal/history"
+	"muster/internal/base/facts"
+	"muster/internal/base/verdict"
+	"muster/internal/base/words"
+	"muster/model"
+)
+
+// This file measures the impacts that the clients' calls show.
+
+// callsByKind returns the clients' calls of some kinds, by kind. It omits those that had just been sent when the run
+// ended.
+func callsByKind(in history.Input, calls []*model.Operation, kinds []facts.Kind) map[facts.Kind][]*model.Operation {
+	of := map[facts.Kind][]*model.Operation{}
+	for _, o := range calls {
+		kind, ok := in.Design().KindOf(&o.Invoked)
+		if ok && slices.Contains(kinds, kind) && !cutShort(in, o) {
+			of[kind] = append(of[kind], o)
+		}
+	}
+	return of
+}
+
+func noCalls(noun string) conclude.Doubt {
+	advice := "set load.operations_per_second above 0, and load.read_share between 0 and 1"
+	if noun == "heartbeat" {
+		advice = "set load.ephemeral_clients"
+	}
+	return conclude.Doubtf(verdict.CauseNothingToJudge, "clients sent no %s that shows it; to decide it, %s", noun,
+		advice)
+}
+
+// outageOf measures the longest Window of some kinds of calls. Writes include those of the failover probe.
+func outageOf(noun string, kinds ...facts.Kind) measureFunc {
+	return func(in history.Input, i *verdict.Impact) conclude.Doubt {
+		series := callsByKind(in, slices.DeleteFunc(slices.Clone(in.Operations()), history.StalledClient(in)), kinds)
+		all := [][]*model.Operation{}
+		for _, kind := range kinds {
+			all = append(all, series[kind])
+		}
+		if slices.Contains(kinds, facts.PersistentWrite) {
+			all = append(all, in.Probes())
+		}
+		var lastCall time.Duration
+		for _, calls := range all {
+			var lastSuccess time.Duration
+			for _, o := range calls {
+				lastCall = max(lastCall, o.Invoked.T)
+				if o.Completed.Phase == model.OK {
+					lastSuccess = max(lastSuccess, o.Completed.T)
+				}
+			}
+			for _, w := range unavailability(in, calls).Windows {
+				from, to := fromMilliseconds(w.From), fromMilliseconds(w.To)
+				neverEnded := w.To > milliseconds(lastSuccess) && to-from >= facts.Noticeable
+				i.AtLeast = i.AtLeast || neverEnded
+				raise(i, to-from, func() verdict.Evidence { return outageEvidence(in, calls[0], w) })
+			}
+		}
+		for _, calls := range all {
+			if NeverRecovered(in, calls) {
+				markUnrecovered(in, i, calls)
+			}
+		}
+		if lastCall == 0 {
+			return noCalls(noun)
+		}
+		faults, _ := facts.FaultsByEffect(in.Plan)
+		for _, fault := range faults { // an outage shows only if somebody calls
+			met := func(calls []*model.Operation) bool {
+				return len(facts.InvokedDuring(calls, facts.Span{From: fault.At, To: fault.At + facts.LongOutage})) > 0
+			}
+			unmet := facts.HitsNode(in.Run, fault) && !slices.ContainsFunc(all, met)
+			i.AtLeast = i.AtLeast || unmet
+		}
+		return conclude.Doubt{}
+	}
+}
+
+// markUnrecovered makes the last outage of some calls the worst case, even if an earlier one was longer.
+func markUnrecovered(in history.Input, i *verdict.Impact, calls []*model.Operation) {
+	if windows := unavailability(in, calls).Windows; len(windows) > 0 && !i.NeverRecovered {
+		i.NeverRecovered = true
+		i.Worst = new(outageEvidence(in, calls[0], windows[len(windows)-1]))
+	}
+}
+
+func outageEvidence(in history.Input, like *model.Operation, w Window) verdict.Evidence {
+	from := fromMilliseconds(w.From)
+	return verdict.Evidence{T: from, Text: fmt.Sprintf("no %s succeeded from %s to %s",
+		nounFor(in, like), words.Tenths(from), words.Tenths(fromMilliseconds(w.To)))}
+}
+
+// nounFor names the kind of a call.
+func nounFor(in history.Input, o *model.Operation) string {
+	kind, ok := in.Design().KindOf(&o.Invoked)
+	if !ok {
+		return "write of the failover probe"
+	}
+	return kind.Noun()
+}
+
+func fromMilliseconds(ms float64) time.Duration { return time.Duration(ms * float64(time.Millisecond)) }
+
+// slowestOf measures the highest 99th percentile of some kinds of calls.
+func slowestOf(noun string, kinds ...facts.Kind) measureFunc {
+	return func(in history.Input, i *verdict.Impact) conclude.Doubt {
+		series, why := callsByKind(in, in.Operations(), kinds), noCalls(noun)
+		for _, kind := range kinds {
+			calls := slices.DeleteFunc(series[kind], func(o *model.Operation) bool {
+				return o.Completed.Phase != model.OK
+			})
+			if len(calls) == 0 {
+				continue
+			}
+			took := func(o *model.Operation) time.Duration { return o.Completed.T - o.Invoked.T }
+			slices.SortStableFunc(calls, func(a, b *model.Operation) int { return cmp.Compare(took(a), took(b)) })
+			o := facts.Percentile(calls, 99)
+			raise(i, took(o), func() verdict.Evidence {
+				return callEvidence(o, "that is the latency of the %s of %s at %s, among %d",
+					kind.Noun(), o.Invoked.Client, words.Tenths(o.Invoked.T), len(calls))
+			})
+			why = conclude.Doubt{}
+		}
+		return why
+	}
+}
+
+func callEvidence(o *model.Operation, format string, arguments ...any) verdict.Evidence {
+	return verdict.Evidence{
+		T: o.Invoked.T, Client: o.Invoked.Client, Op: o.Invoked.Op, Node: history.NodeOf(o),
+		Text: fmt.Sprintf(format, arguments...),
+	}
+}
+
+// failuresOf counts the calls of some kinds that did not succeed.
+func failuresOf(noun string, kinds ...facts.Kind) measureFunc {
+	return func(in history.Input, i *verdict.Impact) conclude.Doubt {
+		series, why := callsByKind(in, in.Operations(), kinds), noCalls(noun)
+		for _, kind := range kinds {
+			for _, o := range series[kind] {
+				why = (conclude.Doubt{})
+				if o.Completed.Phase == model.OK {
+					continue
+				}
+				i.Value++
+				if i.Worst == nil || o.Invoked.T < i.Worst.T {
+					i.Worst = new(callEvidence(o, "the first was the %s of %s at %s",
+						kind.Noun(), o.Invoked.Client, words.Tenths(o.Invoked.T)))
+				}
+			}
+		}
+		return why
+	}
+}
+
+// clientsByNode counts each client at the node that acknowledged its last heartbeat, unless it is dead or has
+// deregistered all the instances for which it sent any. It returns nil if no heartbeat was acknowledged.
+func clientsByNode(in history.Input) map[string]int {
+	type instance struct {
+		service model.Service
+		key     model.InstanceKey
+	}
+	at, kept := map[string]string{}, map[string]map[instance]bool{}
+	for j := range in.History.Records {
+		r := &in.History.Records[j]
+		var own instance
+		if r.Instance != nil {
+			own = instance{r.Service, history.InCluster(*r.Instance).Key()}
+		}
+		switch {
+		case model.OfRollCall(r.Client, r.Service):
+		case r.Call == model.Heartbeat && r.Phase == model.Invoke:
+			if kept[r.Client] == nil {
+				kept[r.Client] = map[instance]bool{}
+			}
+			kept[r.Client][own] = true
+		case r.Call == model.Heartbeat && r.Phase == model.OK && r.Node != "":
+			at[r.Client] = r.Node
+		case r.Call == model.Deregister && r.Phase == model.Invoke:
+			delete(kept[r.Client], own)
+		}
+	}
+	if len(at) == 0 {
+		return nil
+	}
+	counts := map[string]int{}
+	for _, node := range in.LastMembers() {
+		counts[node] = 0
+	}
+	end := in.End()
+	for client, node := range at {
+		if len(kept[client]) > 0 && allowed.Of(in).Alive(client, facts.Span{From: end, To: end}) {
+			counts[node]++
+		}
+	}
+	return counts
+}
+
+func clientsAtNode(in history.Input, i *verdict.Impact) conclude.Doubt {
+	counts := clientsByNode(in)
+	if counts == nil {
+		return noCalls("heartbeat")
+	}
+	var shares []string
+	for _, node := range words.SortedNames(slices.Collect(maps.Keys(counts))) {
+		i.Value, shares = max(i.Value, float64(counts[node])), append(shares, fmt.Sprint(counts[node], " at ", node))
+	}
+	i.Worst = &verdict.Evidence{T: in.End(), Text: "the run ended with " + words.ListOf(shares)}
+	return conclude.Doubt{}
+}

@@ -1,0 +1,126 @@
+// Package account holds the figures with which every result of a run opens: for each path and each side of a fault, what
+// worked, what stopped, and how soon it was back. The checker measures them, and package opening words them.
+package account
+
+import (
+	"muster/internal/base/facts"
+	"muster/model"
+)
+
+// Path is the protocol that serves a call.
+type Path string
+
+// A system has either the first two paths, or the last.
+const (
+	Raft   Path = "raft"
+	Distro Path = "distro"
+	Only   Path = ""
+)
+
+// Title names a path for people. That of Only is empty.
+func (p Path) Title() string {
+	switch p {
+	case Raft:
+		return "Raft (CP)"
+	case Distro:
+		return "Distro (AP)"
+	}
+	return ""
+}
+
+// Use is what some calls ask of a path.
+type Use string
+
+// The uses.
+const (
+	Writes     Use = "writes"
+	Heartbeats Use = "heartbeats"
+	// Reads go through the leader, or read keys.
+	Reads Use = "reads"
+	// Lists are the look-ups and polls that a node answers from its own copy.
+	Lists Use = "lists"
+	// Others are a Go test's calls on counters, queues, leases and models.
+	Others Use = "calls"
+)
+
+// Row is a row of the table, and a lane of the picture.
+type Row struct {
+	Path Path `json:"path,omitempty"`
+	Use  Use  `json:"use"`
+}
+
+// Rows lists all rows in their order.
+var Rows = []Row{
+	{Raft, Writes}, {Raft, Reads}, {Raft, Lists},
+	{Distro, Writes}, {Distro, Heartbeats}, {Distro, Lists},
+	{Only, Writes}, {Only, Heartbeats}, {Only, Reads}, {Only, Lists}, {Only, Others},
+}
+
+// Design says which path a system's calls take.
+type Design struct {
+	// TwoPaths is set if Raft replicates the persistent instances, and Distro the ephemeral ones.
+	TwoPaths bool `json:"two_paths,omitempty"`
+	// UpdatesNeedRaft is set if Raft also replicates the updates of ephemeral instances.
+	UpdatesNeedRaft bool `json:"updates_need_raft,omitempty"`
+	// GoTest is set if calls without a kind count as Others.
+	GoTest bool `json:"go_test,omitempty"`
+}
+
+// PathOf returns the path of the ephemeral or the persistent instances.
+func (d Design) PathOf(ephemeral bool) Path {
+	switch {
+	case !d.TwoPaths:
+		return Only
+	case ephemeral:
+		return Distro
+	}
+	return Raft
+}
+
+// KindOf is like facts.KindOf, but separates the updates of ephemeral instances that need Raft.
+func (d Design) KindOf(invoked *model.Record) (kind facts.Kind, ok bool) {
+	if d.UpdatesNeedRaft && invoked.Ephemeral && invoked.Call == model.Update {
+		return facts.MetadataUpdate, true
+	}
+	return facts.KindOf(*invoked)
+}
+
+// RowOf returns the row of an invoked operation. ok is false for calls on services, namespaces and the cluster.
+func (d Design) RowOf(invoked *model.Record) (row Row, ok bool) {
+	switch kind, _ := d.KindOf(invoked); {
+	case invoked.Call == model.Observe:
+		return Row{d.PathOf(invoked.Ephemeral), Lists}, true
+	case invoked.Call == model.ProbeWrite:
+		return d.RowOfKind(facts.PersistentWrite), true
+	case kind != "":
+		return d.RowOfKind(kind), true
+	}
+	return Row{Only, Others}, d.GoTest
+}
+
+// RowOfKind returns the row that counts a kind of calls.
+func (d Design) RowOfKind(kind facts.Kind) Row {
+	switch kind {
+	case facts.PersistentWrite, facts.MetadataUpdate:
+		return Row{d.PathOf(false), Writes}
+	case facts.LinearizableRead, facts.LeaderRead:
+		return Row{d.PathOf(false), Reads}
+	case facts.LocalRead:
+		return Row{d.PathOf(false), Lists}
+	case facts.EphemeralWrite:
+		return Row{d.PathOf(true), Writes}
+	case facts.Heartbeat:
+		return Row{d.PathOf(true), Heartbeats}
+	case facts.EphemeralRead:
+		return Row{d.PathOf(true), Lists}
+	case facts.StoreWrite:
+		return Row{Only, Writes}
+	}
+	return Row{Only, Reads}
+}
+
+// Succeeded reports whether a call was served. A swap that found another value was.
+func Succeeded(o *model.Operation) bool {
+	mismatched := o.Completed.Data != nil && o.Completed.Data.Mismatch
+	return o.Completed.Phase == model.OK || mismatched
+}
