@@ -46,8 +46,10 @@ func runOwnProgram(t *testing.T, muster string, environment []string) {
 	require.Contains(t, shell(t, project, environment, muster+" run . --for 1s"), "n1  hello")
 }
 
-// short is as calm, in less than the minute that calm takes in real time.
+// short is as calm, in less than the minute that calm takes in real time. Like calm on real processes, it does not
+// expect steady, which a host violates by stalling for a few seconds.
 const short = `scenarios --json calm | sed 's/"calm"/"short"/; /no-ghost/d; /"probe/d; /"expiry"/d; /"push/d; ` +
+	`/"steady"/d; ` +
 	`s/"warm_up_ns": 8/"warm_up_ns": 4/; s/"stop_ns": 38/"stop_ns": 16/; s/"lasts_ns": 57/"lasts_ns": 24/' >short.json`
 
 // useEverything runs the commands that need only muster's own programs, in an empty folder.
