@@ -23,8 +23,8 @@ type Latency = measure.Latency
 // Unavailability holds the windows in which operations were tried and none succeeded.
 type Unavailability = measure.Unavailability
 
-// Window is a period without a success. It opens with the first operation after a success that fails before the next
-// success, or waits for a second or more. It closes at the next success, or else at the last failure.
+// Window is a period without a success. It opens with the first operation that fails or waits for a second, or with the
+// fault that came within a second of that. It closes at the next success on the same path, or else at the last failure.
 type Window = measure.Window
 
 // NodeUnavailability is the unavailability of one node to its clients.
@@ -91,4 +91,7 @@ func FormatImpact(value float64, unit string) string { return verdict.FormatImpa
 type Objective = verdict.Objective
 
 // Measure returns the figures of a run. What did not happen is left out, not zero.
-func Measure(in Input) Figures { return figuresOf(in.indexed()) }
+func Measure(in Input) Figures {
+	indexed := in.indexed()
+	return figuresOf(indexed, onlyAvailable(indexed))
+}

@@ -199,7 +199,7 @@ func JudgeNewFolder(ctx context.Context, folder run.Folder) ([]Verdict, Input, e
 func judgeAndWrite(ctx context.Context, in Input, expected map[Property]Outcome) ([]Verdict, Figures, error) {
 	indexed := in.indexed()
 	verdicts := judge(ctx, indexed, expected, in.Objectives)
-	measured := figuresOf(indexed)
+	measured := figuresOf(indexed, verdicts)
 	if err := WriteStory(in.Folder, storyOf(indexed, verdicts), verdicts); err != nil {
 		return nil, Figures{}, err
 	}

@@ -176,7 +176,7 @@ func BenchmarkJudgeHour(b *testing.B) {
 		for _, verdict := range judge(context.Background(), taken, expected, Objectives{}) {
 			require.Equal(b, Holds, verdict.Outcome, verdict)
 		}
-		require.NotEmpty(b, measure.Measure(taken).Expiries)
+		require.NotEmpty(b, measure.Measure(taken, nil).Expiries)
 	}
 	b.ReportMetric(float64(len(in.History.Operations())), "operations")
 }

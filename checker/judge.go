@@ -26,7 +26,10 @@ type guarantee struct {
 func (g guarantee) Property() Property { return g.property }
 
 func (g guarantee) Check(ctx context.Context, in Input) Verdict {
-	return incident.Complete(g.check(ctx, in.indexed()))
+	indexed := in.indexed()
+	v := incident.Complete(g.check(ctx, indexed))
+	measure.SetLengths(indexed, v)
+	return v
 }
 
 // Judge runs the checkers of the expected properties, in the order of Properties. Zero bounds mean the defaults, and
@@ -42,9 +45,10 @@ func (g guarantee) Check(ctx context.Context, in Input) Verdict {
 // scenario ignores them or the system does not promise them. These verdicts follow those on the other properties, and
 // are left out if they are undecided.
 //
-// A run in which a server exited unexpectedly, or after a fault of its disk, always gets a verdict on Running. A
-// run of programs that use the Antithesis SDK always gets one on Asserted. The verdicts on the input's Objectives come
-// last. The known failures of the input's Run set Verdict.Known and Incident.Known.
+// A run in which a server exited unexpectedly, or after a fault of its disk, always gets a verdict on Running. One in
+// which calls never recovered always gets one on Available. A run of programs that use the Antithesis SDK always gets
+// one on Asserted. The verdicts on the input's Objectives come last. The known failures of the input's Run set
+// Verdict.Known and Incident.Known.
 func Judge(ctx context.Context, in Input, expected map[Property]Outcome) []Verdict {
 	return judge(ctx, in.indexed(), expected, in.Objectives)
 }
@@ -66,6 +70,8 @@ func judge(ctx context.Context, in history.Input, expected map[Property]Outcome,
 			outcome = Holds // no scenario may expect that its faults do nothing
 		case checker.property == Running && outcome == "" && anyExit:
 			outcome = Holds
+		case checker.property == Available && outcome == "" && len(in.Run.Details) > 0 && needsAvailable(in):
+			outcome = Holds
 		case checker.property == Asserted && !named && servers.Asserts(in):
 			outcome = servers.AssertedByDefault(in, expected)
 		case !named:
@@ -75,6 +81,7 @@ func judge(ctx context.Context, in history.Input, expected map[Property]Outcome,
 			outcome = Holds
 		}
 		verdict := checkCounting(ctx, checker, in, strict)
+		measure.SetLengths(in, verdict)
 		if in.Run.Interrupted != "" && verdict.Outcome == Holds {
 			verdict = conclude.Undecided(verdict, CauseInterrupted, "the run was interrupted; until then, %s",
 				verdict.Reason)
@@ -140,7 +147,7 @@ func checkSafely(ctx context.Context, checker guarantee, in history.Input) (verd
 func judgeObjectives(ctx context.Context, in history.Input, objectives Objectives) (verdicts []Verdict) {
 	for _, kind := range measure.ImpactKinds {
 		if limit, set := objectives.Limit(kind.Name); set {
-			check := func(context.Context, history.Input) Verdict { return kind.Judge(in.Measured(), limit) }
+			check := func(context.Context, history.Input) Verdict { return kind.Judge(in, limit) }
 			v := checkSafely(ctx, guarantee{kind.Name, check}, in)
 			v.Expected, v.Objective = Holds, cmp.Or(v.Objective, &Objective{Limit: limit, Unit: kind.Unit})
 			verdicts = append(verdicts, inSingleLines(v))

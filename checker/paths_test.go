@@ -56,6 +56,15 @@ func TestTheTableSaysWhatEachSideDid(t *testing.T) {
 		s.in.Run.Traits = &traits
 		return s
 	}
+	failsUpdates := func(s *sketch) *sketch {
+		for t := 50.0; t < 90; t++ {
+			s.does("e1", model.Update, "n1", t, t+0.1, model.Unknown, func(invoked, _ *model.Record) {
+				invoked.Instance = new(instance(2, "1"))
+				invoked.Ephemeral = true
+			})
+		}
+		return s
+	}
 	twoKills := func() *sketch {
 		return persistentSketch().fault(run.KindKill, 10, 20).fault(run.KindKill, 40, 50).on("n3").
 			failsWrites("n2", 10, 19).acceptsWrites("n2", 19, 97).acceptsWrites("n1", 20, 40)
@@ -85,7 +94,8 @@ func TestTheTableSaysWhatEachSideDid(t *testing.T) {
 			"| 2 of 124 failed, over 0.6 s; n1 served by 20 s",
 		},
 		"a relapse is no recovery": {
-			failedOver().failsWrites("n3", 20, 21).acceptsWrites("n3", 21, 22), "writes | 6 of 44 failed, over 11 s",
+			failedOver().failsWrites("n3", 20, 21).acceptsWrites("n3", 21, 22),
+			"writes | stopped for 2.1 s (only n2 tried); 6/44 failed, over 11 s",
 		},
 		"all faults in force": {
 			failedOver().fault(run.KindClockFreeze, 20, 0), "from 10.0 s to 30.0 s. From 20.0 s until the end",
@@ -96,7 +106,7 @@ func TestTheTableSaysWhatEachSideDid(t *testing.T) {
 		"an update replaces": {updates(run.Traits{UpdateReplaces: true}), "Distro (AP) | \nwrites | 2 of 12 failed"},
 		"one path":           {updates(run.Traits{Watches: true}), "all nodes\nwrites | 2 of 12 failed"},
 		"the worst period":   {twoKills(), "The worst of 2 periods with faults was from 10.0 s to 20.0 s."},
-		"the other faults":   {twoKills(), "At other times: kill (n3)."},
+		"the other faults":   {twoKills(), "At other times: n3 was killed at 40.0 s"},
 		"a good end after the worst period": {
 			twoKills().acceptsWrites("n3", 51, 60), "After the last fault, all members served again.",
 		},
@@ -128,10 +138,30 @@ func TestTheTableSaysWhatEachSideDid(t *testing.T) {
 		},
 		"an outage lasts to the end of its column": {
 			persistentSketch().fault(run.KindSlowDisk, 10, 30).acceptsWrites("n1", 10, 15).failsWrites("n1", 15, 25),
-			"stopped for the last 15 s",
+			"stopped for 9.6 s, until the last try",
 		},
 		"a bad end after the worst period": {
-			twoKills().failsWrites("n3", 94, 97), "back after 9.1 s | no calls | never recovered at n3",
+			twoKills().failsWrites("n3", 90, 97), "back after 9.1 s | no calls | never recovered at n3",
+		},
+		"a few last failures": {twoKills().failsWrites("n3", 94, 97), "| no calls | last call to n3 failed"},
+		"a node whose last calls succeeded has recovered": {
+			failedOver().callsOften(model.Update, "n1", 50, 60, model.Unknown).acceptsWrites("n1", 70, 72).
+				failsWrites("n3", 50, 90),
+			"| never recovered at n3; back after 30 s at n1",
+		},
+		"only updates never recover": {
+			failsUpdates(failedOver().acceptsWrites("n1", 30, 90)), "metadata updates never recovered at n1",
+		},
+		"an outage has one length in two columns": {
+			persistentSketch().fault(run.KindSlowDisk, 10, 30).acceptsWrites("n1", 10, 15).failsWrites("n1", 15, 34).
+				acceptsWrites("n1", 34, 40),
+			"| stopped for 19 s, until 34.1 s | back after 4.1 s",
+		},
+		"another period's outage": {
+			persistentSketch().fault(run.KindKill, 10, 20).fault(run.KindKill, 40, 50).on("n3").
+				failsWrites("n2", 10, 19).acceptsWrites("n2", 19, 40).failsWrites("n2", 40, 43).
+				acceptsWrites("n2", 43, 97).acceptsWrites("n1", 20, 40).acceptsWrites("n3", 51, 60),
+			"Longest stops at other times: Raft writes for 3.1 s from 40.0 s.",
 		},
 		"a cut outlasts another fault": {
 			failedOver().fault(run.KindPause, 12, 13).on("n3"), "from 13.0 s to 30.0 s.",

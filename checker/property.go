@@ -115,7 +115,7 @@ var guarantees = []guarantee{
 	{Pushed, pushed},
 	{Served, discovery.Served},
 	{NoRepeat, lists.NoRepeat},
-	{Available, requests.Available},
+	{Available, available},
 	{Steady, requests.Steady},
 	{WellFormed, requests.WellFormed},
 	{Answers, requests.Answers},

@@ -27,20 +27,21 @@ func TestOutagesThatNeverEnd(t *testing.T) {
 		s := persistentSketch().leadsTerm("n1", 0.5, 2).fault(run.KindIsolate, 10, 30).allObserve(1, 99)
 		return writes(writes(s, "n1", 1, 9, model.OK), node, 11, until, model.Unknown)
 	}
-	probed := fails("n2", 40).does("probe", model.ProbeWrite, "n2", 60, 60.1, model.OK, func(_, _ *model.Record) {})
+	probed := fails("n2", 70).does("probe", model.ProbeWrite, "n2", 80, 80.1, model.OK, func(_, _ *model.Record) {})
 	for name, c := range map[string]struct {
 		sketch        *sketch
 		cluster, node bool
 	}{
-		"the new leader refuses writes": {fails("n2", 40).leadsTerm("n2", 12, 3), true, true},
-		"nobody is elected":             {fails("n2", 40), true, true},
-		"writes return":                 {writes(fails("n2", 40), "n2", 41, 42, model.OK), false, false},
-		"only the lost node is asked":   {fails("n1", 29), false, false},
-		"clients leave the lost node":   {writes(fails("n1", 33), "n2", 13, 90, model.OK), false, false},
-		"the lost node stays useless":   {writes(fails("n1", 80), "n2", 13, 90, model.OK), false, true},
-		"no majority remains":           {fails("n2", 40).fault(run.KindKill, 15, 0).on("n1", "n3"), false, false},
-		"another series succeeds":       {probed, false, false},
-		"one last failure":              {fails("n2", 11), false, false},
+		"the new leader refuses writes":     {fails("n2", 70).leadsTerm("n2", 12, 3), true, true},
+		"nobody is elected":                 {fails("n2", 70), true, true},
+		"the clients stop within the bound": {fails("n2", 40), false, false},
+		"writes return":                     {writes(fails("n2", 70), "n2", 71, 72, model.OK), false, false},
+		"only the lost node is asked":       {fails("n1", 29), false, false},
+		"clients leave the lost node":       {writes(fails("n1", 33), "n2", 13, 90, model.OK), false, false},
+		"the lost node stays useless":       {writes(fails("n1", 80), "n2", 13, 90, model.OK), false, true},
+		"no majority remains":               {fails("n2", 70).fault(run.KindKill, 15, 0).on("n1", "n3"), false, false},
+		"another series succeeds":           {probed, false, false},
+		"one last failure":                  {fails("n2", 11), false, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			figures := Measure(c.sketch.input())
@@ -56,6 +57,9 @@ func TestOutagesThatNeverEnd(t *testing.T) {
 			stuck := func(i Impact) bool { return i.Name == "leaderless" && i.NeverRecovered }
 			if name == "writes return" {
 				assert.False(t, slices.ContainsFunc(figures.Impacts, stuck), "somebody leads, without logging it")
+			}
+			if c.node || name == "the clients stop within the bound" {
+				assert.NotEqual(t, Holds, c.sketch.judged(t, Available).Outcome)
 			}
 			story := fmt.Sprint(Tell(c.sketch.input(), nil))
 			assert.Equal(t, c.cluster, strings.Contains(story, "never recovered"), story)

@@ -60,6 +60,7 @@ func storyOf(in history.Input, verdicts []Verdict) []Sentence {
 			return model.OfRollCall(e.Client, *cmp.Or(e.Service, &model.Service{}))
 		})
 	}
+	outages := measure.WithStandings(in, verdicts)
 	if !slices.ContainsFunc(violations, ofRollCall) {
 		in = in.Measured()
 	}
@@ -67,24 +68,17 @@ func storyOf(in history.Input, verdicts []Verdict) []Sentence {
 		Run: in.Run, Plan: in.Plan, History: in.History, Events: in.Events, Delays: in.Delays,
 		Bounds: storyBounds(in.Bounds), End: in.End(), Members: in.LastMembers(),
 		BoundsFor:  func(actions []facts.Action) story.Bounds { return storyBounds(reach.Of(in).BoundsFor(actions)) },
-		Operations: in.Operations(), FairCalls: measure.FairCalls(in), Routine: in.Routine(),
-		RollCalls: in.RollCalls(), Design: in.Design(),
+		Operations: in.Operations(), Outages: outages, Routine: in.Routine(), Design: in.Design(),
 		Ephemeral: in.Record(true), Persistent: in.Record(false), Lists: measure.Followed(in),
 		Vacancies: measure.LeaderlessPeriods(in), HeartbeatInterval: load.BeatInterval,
 		VoterChanges: reach.Of(in).VoterChanges, Settings: in.Scenario().Cluster.Settings,
 		Request: in.Scenario().Applications.Request,
-		NeverRecovered: func(calls []*model.Operation, ofOneNode bool) bool {
-			if ofOneNode {
-				return measure.NodeNeverRecovered(in, calls)
-			}
-			return measure.NeverRecovered(in, calls)
-		},
 	}, violations)
 }
 
 // figuresOf returns the figures of a run, with the story's sentences about the faults of their table.
-func figuresOf(in history.Input) Figures {
-	f := measure.Measure(in)
+func figuresOf(in history.Input, verdicts []Verdict) Figures {
+	f := measure.Measure(in, verdicts)
 	f.Paths.Faults, f.Paths.OtherFaults = story.FaultsDuring(story.Input{
 		Run: in.Run, Plan: in.Plan, Events: in.Events, History: in.History, Bounds: storyBounds(in.Bounds),
 		End: in.End(), Routine: in.Routine(),

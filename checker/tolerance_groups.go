@@ -8,6 +8,7 @@ import (
 	"muster/checker/internal/conclude"
 	"muster/checker/internal/history"
 	"muster/checker/internal/reach"
+	"muster/internal/base/verdict"
 	"muster/internal/base/words"
 )
 
@@ -63,6 +64,9 @@ func withExcused(v Verdict, name Tolerance, failed []Evidence) Verdict {
 	if at < 0 {
 		at = len(v.Excused)
 		v.Excused = append(v.Excused, Excuse{Tolerance: name, First: failed[0]})
+	}
+	for _, e := range failed {
+		verdict.AddSighting(&v.Excused[at], e)
 	}
 	v.Excused[at].Count += cases
 	v.Excused[at].Lists += cases

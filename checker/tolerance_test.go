@@ -400,8 +400,10 @@ func TestEachToleranceExcusesAndCounts(t *testing.T) {
 
 			with := c.sketch.tolerating(c.tolerance).judged(t, c.property)
 			require.Equal(t, c.outcome, with.Outcome, with.Reason)
-			require.Equal(t, []Excuse{{Tolerance: c.tolerance, Count: 1, Lists: c.lists, First: without.Evidence[0]}},
-				with.Excused)
+			require.Len(t, with.Excused, 1)
+			want := Excuse{Tolerance: c.tolerance, Count: 1, Lists: c.lists, First: without.Evidence[0]}
+			want.Length = with.Excused[0].Length // see TestAnExcuseHasTheLengthOfItsOutage
+			require.Equal(t, want, with.Excused[0])
 			require.Contains(t, with.Reason, "; "+c.says+" excused: "+string(c.tolerance))
 			require.Contains(t, with.Guarantee, c.tolerance)
 			requireIndependent(t, c.sketch.input(), c.property)

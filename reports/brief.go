@@ -33,7 +33,7 @@ func (r Result) brief() brief.Brief {
 	case r.Unchecked():
 		b.Outcome = nothingChecked
 	}
-	b.Notes = append(b.Notes, unjudgedFailures([]Result{r})...)
+	b.Notes = append(b.Notes, caveats(r)...)
 	b.Notes = append(b.Notes, r.lostOverrideNotes()...)
 	requestedOmissions(r).each(func(key omissionKey, names, _ string) {
 		b.Notes = append(b.Notes, brief.Note{Label: string(key.kind), Text: names, Why: key.why})

@@ -7,7 +7,6 @@ import (
 
 	"muster/checker"
 	"muster/internal/results/brief"
-	"muster/model/run"
 )
 
 // coverageNote says what share of their checks the verdicts of some runs have judged. It leaves out the properties that
@@ -28,29 +27,6 @@ func coverageNote(results []Result) string {
 		return ""
 	}
 	return "share of the checks that no fault or recent write left open: " + strings.Join(shares, ", ")
-}
-
-// unjudgedFailures says which calls failed under a fault for which the system promises nothing. Of several runs, it
-// gives the first with such calls.
-func unjudgedFailures(results []Result) []brief.Note {
-	var affected []Result
-	for _, r := range results {
-		if v, _ := r.verdict(checker.Available); v.Unjudged != "" {
-			affected = append(affected, r)
-		}
-	}
-	if len(affected) == 0 {
-		return nil
-	}
-	first, _ := affected[0].verdict(checker.Available)
-	text := first.Unjudged
-	if len(results) > 1 {
-		text = fmt.Sprintf("calls failed in %d of %d runs; in %s, %s", len(affected), len(results),
-			affected[0].title(), text)
-	}
-	// As a Why, the reason would be dropped on a full screen, and the text joined with the names of properties.
-	text += " (not promised under this fault)"
-	return []brief.Note{{Label: string(run.NotJudged), Text: text, IsResult: true}}
 }
 
 // partlyChecked names the properties that hold although a part of them could not be checked. For a single run it gives

@@ -52,9 +52,9 @@ func impactsOf(r Result) (rows []shownImpact) {
 func keyFigures(f checker.Figures) []pair {
 	var key []pair
 	for _, failover := range f.Failovers {
-		key = append(key, pair{"new leader after " + failover.Text, milliseconds(failover.Elected)})
+		key = append(key, pair{"new leader after " + failover.Text, asInTable(failover.Elected)})
 		if failover.Write != nil {
-			key = append(key, pair{"first write after " + failover.Text, milliseconds(*failover.Write)})
+			key = append(key, pair{"first write after " + failover.Text, asInTable(*failover.Write)})
 		}
 	}
 	for _, fault := range f.FailedFailovers {
@@ -66,7 +66,7 @@ func keyFigures(f checker.Figures) []pair {
 		}
 	}
 	if f.Convergence != nil {
-		key = append(key, pair{"convergence after the last fault", milliseconds(*f.Convergence)})
+		key = append(key, pair{"convergence after the last fault", asInTable(*f.Convergence)})
 	}
 	if f.Harm != nil {
 		key = append(key, harmFigures(*f.Harm)...)
@@ -121,11 +121,19 @@ func operationsOf(f checker.Figures) []shownOperations {
 }
 
 func totalOutage(u checker.Unavailability) string {
-	return milliseconds(verdict.OrNever(u.Total, u.NeverRecovered))
+	return asInTable(verdict.OrNever(u.Total, u.NeverRecovered))
 }
 
 func longestOutage(u checker.Unavailability) string {
-	return milliseconds(verdict.OrNever(u.Longest, u.NeverRecovered))
+	return asInTable(verdict.OrNever(u.Longest, u.NeverRecovered))
+}
+
+// asInTable is like milliseconds, but rounds seconds to tenths, as the table and the objectives do.
+func asInTable(ms float64) string {
+	if ms < 1000 || verdict.IsNever(ms) {
+		return milliseconds(ms)
+	}
+	return fmt.Sprintf("%.1f\u00a0s", ms/1000)
 }
 
 // milliseconds formats a time with a non-breaking space before the unit. From 1 s on the unit is seconds.

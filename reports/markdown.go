@@ -42,7 +42,7 @@ func WriteMarkdown(w io.Writer, results []Result, out, linked string) error {
 	headline, _ := countRuns(results).headline()
 	notes := slices.Concat(lostOverrideLines(results), phaseNotes(results), omitted.lines(),
 		knownOf(results...).Lines())
-	for _, note := range unjudgedFailures(results) {
+	for _, note := range caveats(results...) {
 		notes = append(notes, note.String())
 	}
 	rows := fmt.Sprintf("%s%s%s\n", markdownList(notes),

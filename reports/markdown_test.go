@@ -31,7 +31,8 @@ func TestMarkdown(t *testing.T) {
 		require.Equal(t, "### calm", lines[2])
 		lines = lines[slices.IndexFunc(lines, func(line string) bool { return strings.HasPrefix(line, "- ") }):]
 		require.Regexp(t, `^- not injected: .* \(this stage cannot cut one way\)$`, lines[0])
-		rows := lines[4:7] // what failed comes first
+		lines = lines[slices.Index(lines, "|---|---|---|---|"):]
+		rows := lines[1:4] // what failed comes first
 		require.Contains(t, rows[0], "| ❌ | ")
 		require.Contains(t, rows[0], "ended early: n1 could not bind \\| its port.<br>undecided: converged, no-loss |",
 			"once, not for each property")

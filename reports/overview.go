@@ -45,7 +45,7 @@ const anyNode, subscribers = "any node", "subscribers"
 
 // overview gathers the data of the run's overview.
 func (s *story) overview(narrow bool) plots.Overview {
-	o := plots.Overview{Timeline: s.timeline, Narrow: narrow}
+	o := plots.Overview{Timeline: s.timeline, Narrow: narrow, Clocks: s.offsets()}
 	for _, v := range s.violated() {
 		mark := plots.Violation{At: s.timeline.Lasted, Property: string(v.Property)}
 		if at := slices.IndexFunc(v.Evidence, func(e checker.Evidence) bool { return e.T > 0 }); at >= 0 {
@@ -118,11 +118,11 @@ func (s *story) blocks(path account.Path, lanes []plots.Lane) (all []plots.Block
 		}
 		return nodes
 	}
-	design := s.design()
-	operations := s.operations()
-	for i := range operations {
-		o := &operations[i]
-		if row, ok := design.RowOf(&o.Invoked); ok && row.Path == path && !facts.FoundNoInstance(o) {
+	for _, row := range account.Rows {
+		if row.Path != path {
+			continue
+		}
+		for _, o := range s.calls()[row] {
 			b := &all[blockOf(cmp.Or(o.Completed.Node, o.Invoked.Node))]
 			b.Operations = append(b.Operations, plots.Operation{
 				Kind: string(row.Use), Invoked: o.Invoked.T, Took: o.Completed.T - o.Invoked.T, Outcome: experienced(o),
@@ -152,25 +152,24 @@ func (s *story) applicationBlocks() (all []plots.Block) {
 	return all
 }
 
-// experienced returns an operation's outcome for its client. A success after a long wait is no sign of health, and a
-// swap that found another value is no sign of trouble.
+// experienced returns an operation's outcome for its client. A success after a long wait is no sign of health.
 func experienced(o *model.Operation) plots.Outcome {
-	outcome := outcomeOf(o.Completed.Phase)
-	if account.Succeeded(o) {
-		outcome = plots.OK
-	}
+	outcome := outcomeOf(o)
 	if outcome == plots.OK && o.Completed.T-o.Invoked.T >= facts.Noticeable {
 		return plots.Unknown
 	}
 	return outcome
 }
 
-// episodes returns some of the episodes of flawed lists that the run's table was made from.
+// episodes returns some of the episodes of flawed lists that the run's table was made from. An instance that expires on
+// time is no flaw.
 func (s *story) episodes(selects func(account.Episode) bool) []account.Episode {
 	if s.Figures.Paths == nil {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(s.Figures.Paths.Episodes), func(e account.Episode) bool { return !selects(e) })
+	return slices.DeleteFunc(slices.Clone(s.Figures.Paths.Episodes), func(e account.Episode) bool {
+		return e.WithinLease || !selects(e)
+	})
 }
 
 // wrongPeriods joins the sorted episodes that overlap. A label has the largest count of each flaw.

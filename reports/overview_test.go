@@ -2,6 +2,7 @@ package reports
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -31,25 +32,32 @@ func TestOverviewAgreesWithTheFigures(t *testing.T) {
 		"Raft (CP) n1", "Raft (CP) n2", "Raft (CP) n3", "Distro (AP) n1", "Distro (AP) n2", "Distro (AP) n3",
 	}, blocks)
 	require.Equal(t, o.Blocks, s.overview(true).Blocks, "a phone shows the same lanes")
-	measured, drawn := 0, 0
-	for _, figures := range s.Figures.Operations {
-		measured += figures.OK + figures.Failed + figures.Unknown
-	}
 	for _, b := range o.Blocks {
-		drawn += len(b.Operations)
 		require.Empty(t, b.Address, "a simulated address helps nobody")
 	}
-	for _, call := range s.operations() {
-		if call.Invoked.Call == model.Observe {
-			measured++
+	for _, side := range s.Figures.Paths.Sides {
+		for _, cell := range side.Cells {
+			drawn := 0
+			for _, b := range o.Blocks {
+				for _, call := range b.Operations {
+					isOfCell := b.Group == cell.Path.Title() && call.Kind == string(cell.Use) &&
+						slices.Contains(side.Nodes, b.Node) && side.From <= call.Invoked && call.Invoked < side.To
+					isJustSent := call.Invoked+call.Took > side.To && side.To-call.Invoked < time.Second
+					if isOfCell && !isJustSent {
+						drawn++
+					}
+				}
+			}
+			require.Equal(t, cell.Calls(), drawn, "%s at %v", cell.Title(), side.Nodes)
 		}
 	}
-	require.Equal(t, measured, drawn)
+	require.Len(t, o.Clocks, 3)
 
 	require.NotEmpty(t, o.Blocks[3].WrongLists)
 	older := s.Result
 	older.Figures.WrongLists = nil
 	older.Figures.Paths = nil
+	older.Figures.Account = nil
 	require.Equal(t, s.table(), older.withPaths().table(), "the run of an older build is measured again")
 	require.Equal(t, s.Figures.WrongLists, older.withPaths().Figures.WrongLists)
 }

@@ -14,9 +14,10 @@ import (
 
 // This file puts the table of paths and sides at the top of a run's results.
 
-// withPaths returns the result with its table. Older builds stored none, so it measures their histories again.
+// withPaths returns the result with its account and its table. Older builds stored no account, so it
+// measures their histories again.
 func (r Result) withPaths() Result {
-	if r.Figures.Paths != nil || r.Folder == "" {
+	if r.Figures.Account != nil || r.Folder == "" {
 		return r
 	}
 	in, _, err := checker.ReadInput(r.Folder)
@@ -25,6 +26,7 @@ func (r Result) withPaths() Result {
 	}
 	measured := checker.Measure(in)
 	r.Figures.Paths = measured.Paths
+	r.Figures.Account = measured.Account
 	r.Figures.WrongLists = measured.WrongLists
 	return r
 }
@@ -61,6 +63,7 @@ func tableText(title string, t opening.Table) string {
 
 // firstScreen returns all that a terminal shows of a single run.
 func (r Result) firstScreen(colour bool) string {
+	r = r.withPaths()
 	b := r.brief()
 	if len(b.Items) == 0 {
 		b.Holding = r.holding()
@@ -82,7 +85,7 @@ func (r Result) firstScreen(colour bool) string {
 			})
 		}
 	}
-	b.Notes = append(notable, b.Notes...)
+	b.Notes = slices.Concat(notable, r.clockNotes(), b.Notes)
 	for _, note := range knownOf(r).Notes() {
 		b.Notes = append(b.Notes, brief.Note{Text: note})
 	}
@@ -94,7 +97,7 @@ func (r Result) firstScreen(colour bool) string {
 		b.Notes = append(b.Notes, brief.Note{Text: note, IsResult: true})
 		rows = append([]brief.Row{{Label: "phases", Text: command}}, rows...)
 	}
-	lines := b.ScreenWithTable(r.title(), r.withPaths().table(), rows...)
+	lines := b.ScreenWithTable(r.title(), r.table(), rows...)
 	if colour && slices.ContainsFunc(b.Items, brief.Item.Fails) {
 		red := coloured(b.Result(), checker.Verdict{Outcome: checker.Violated, Expected: checker.Holds}, colour)
 		lines[0] = strings.Replace(lines[0], ": "+b.Result(), ": "+red, 1)

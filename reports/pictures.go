@@ -1,11 +1,13 @@
 package reports
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
 
 	"muster/checker"
+	"muster/internal/base/account"
 	"muster/model"
 	"muster/model/run"
 	"muster/reports/plots"
@@ -14,11 +16,12 @@ import (
 // kindName returns a kind's display name: "persistent writes".
 func kindName(kind checker.Kind) string { return kind.Noun() + "s" }
 
-func outcomeOf(phase model.Phase) plots.Outcome {
-	switch phase {
-	case model.OK:
+// outcomeOf returns how an operation ended. A swap that found another value is no sign of trouble.
+func outcomeOf(o *model.Operation) plots.Outcome {
+	switch {
+	case account.Succeeded(o):
 		return plots.OK
-	case model.Fail:
+	case o.Completed.Phase == model.Fail:
 		return plots.Fail
 	}
 	return plots.Unknown
@@ -30,22 +33,25 @@ func (s *story) pictures() []plots.Picture {
 	if len(s.applications) > 0 {
 		all = append(all, plots.Applications(s.timeline, s.applications))
 	}
+	var titles []string
 	var timed []plots.Operation
-	for _, o := range s.measured() {
-		if kind, ok := s.design().KindOf(&o.Invoked); ok {
+	var available []plots.Available
+	for _, row := range account.Rows {
+		calls := s.calls()[row]
+		if len(calls) == 0 {
+			continue
+		}
+		title := row.Title()
+		titles = append(titles, title)
+		available = append(available, s.availability(row))
+		for _, o := range calls {
 			timed = append(timed, plots.Operation{
-				Kind: kindName(kind), Invoked: o.Invoked.T, Took: o.Completed.T - o.Invoked.T,
-				Outcome: outcomeOf(o.Completed.Phase),
+				Kind: title, Invoked: o.Invoked.T, Took: o.Completed.T - o.Invoked.T, Outcome: outcomeOf(o),
 			})
 		}
 	}
 	if len(timed) > 0 {
-		var kinds []string
-		for _, kind := range checker.Kinds {
-			kinds = append(kinds, kindName(kind))
-		}
-		all = append(all, plots.Availability(s.timeline, s.availability(timed)),
-			plots.Latency(s.timeline, kinds, timed))
+		all = append(all, plots.Availability(s.timeline, available), plots.Latency(s.timeline, titles, timed))
 	}
 	if len(s.events) > 0 && !s.fromTest() {
 		all = append(all, plots.Lanes(s.timeline, s.lanes()))
@@ -60,55 +66,35 @@ func (s *story) pictures() []plots.Picture {
 	return all
 }
 
-// availability counts operations per second and adds the measured outages. Heartbeats are left out, because clients
-// retry them on their own.
-func (s *story) availability(operations []plots.Operation) []plots.Available {
-	var all []plots.Available
-	for _, kind := range checker.Kinds {
-		if kind == checker.Heartbeat {
-			continue
+// availability counts the calls of a row per second, and adds the row's outages in the whole cluster.
+func (s *story) availability(row account.Row) plots.Available {
+	byStart := map[time.Duration]plots.Second{}
+	for _, o := range s.calls()[row] {
+		start := o.Invoked.T.Truncate(time.Second)
+		second := byStart[start]
+		second.At = start
+		switch outcomeOf(o) {
+		case plots.OK:
+			second.OK++
+		case plots.Fail:
+			second.Fail++
+		default:
+			second.Unknown++
 		}
-		byStart := map[time.Duration]plots.Second{}
-		for _, o := range operations {
-			if o.Kind != kindName(kind) {
-				continue
-			}
-			start := o.Invoked.Truncate(time.Second)
-			second := byStart[start]
-			second.At = start
-			switch o.Outcome {
-			case plots.OK:
-				second.OK++
-			case plots.Fail:
-				second.Fail++
-			default:
-				second.Unknown++
-			}
-			byStart[start] = second
-		}
-		if len(byStart) == 0 {
-			continue
-		}
-		available := plots.Available{Kind: kindName(kind)}
-		for _, start := range slices.Sorted(maps.Keys(byStart)) {
-			available.Seconds = append(available.Seconds, byStart[start])
-		}
-		for _, figures := range s.Figures.Operations {
-			if figures.Kind == kind {
-				available.NeverRecovered = figures.Unavailable.NeverRecovered
-				for _, w := range figures.Unavailable.Windows {
-					available.Outages = append(available.Outages, plots.Outage{
-						From: fromMilliseconds(w.From), Until: fromMilliseconds(w.To),
-					})
-				}
-			}
-		}
-		all = append(all, available)
+		byStart[start] = second
 	}
-	return all
+	available := plots.Available{Kind: row.Title()}
+	for _, start := range slices.Sorted(maps.Keys(byStart)) {
+		available.Seconds = append(available.Seconds, byStart[start])
+	}
+	for _, o := range cmp.Or(s.Figures.Account, &account.Account{}).Outages {
+		if o.Row == row && o.Node == "" && !o.IsPartial && !o.HasFewCalls {
+			available.Outages = append(available.Outages, plots.Outage{From: o.From, Until: o.To})
+			available.NeverRecovered = o.NeverRecovered
+		}
+	}
+	return available
 }
-
-func fromMilliseconds(ms float64) time.Duration { return time.Duration(ms * float64(time.Millisecond)) }
 
 // offsets groups the clock samples by machine, in the order of run.json.
 func (s *story) offsets() []plots.Clock {

@@ -106,7 +106,9 @@ type runPage struct {
 	Untold          []string
 	Omitted         []string
 	LostOverrides   []brief.Note
-	Unjudged        []brief.Note
+	Caveats, Clocks []brief.Note
+	Outages         []shownOutage
+	UnlistedOutages int
 	Length          time.Duration
 	// Applications is nil if the run has none.
 	Applications *shownApplications
@@ -170,7 +172,9 @@ func (s *story) page() (runPage, error) {
 	p.Headline, p.Mood = headline(s.Result)
 	p.Brief = s.showBrief()
 	p.LostOverrides = s.lostOverrideNotes()
-	p.Unjudged = unjudgedFailures([]Result{s.Result})
+	p.Caveats = caveats(s.Result)
+	p.Clocks = s.clockNotes()
+	p.Outages, p.UnlistedOutages = showOutages(s.Figures.Account)
 	whole := s.wholeStory()
 	p.Summary, p.Overviews = s.opening(whole), []shownOverview{s.showOverview(false), s.showOverview(true)}
 	p.Story, p.Shown = clauses(whole)

@@ -201,7 +201,8 @@ func TestPicturesDrawEverySeries(t *testing.T) {
 	require.Len(t, series["clocks"], 3)
 	require.Equal(t, []string{"leader", "candidate", "follower", "running, role unknown", "down",
 		"sees n1 as leader", "sees n2 as leader"}, series["leaders"])
-	require.Contains(t, strings.Join(series["availability"], "\n"), "persistent writes: unavailable")
+	require.Contains(t, strings.Join(series["availability"], "\n"), "Raft writes: unavailable")
+	require.Contains(t, series["availability"], "Distro heartbeats: no calls", "idle is not drawn like a failure")
 }
 
 func TestViewsCountWhatANodeLacks(t *testing.T) {

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/base/account"
 	"muster/internal/base/records"
 	"muster/model"
 	"muster/model/run"
@@ -22,8 +23,9 @@ type story struct {
 	Result
 	plan    run.Plan
 	history model.History
-	joined  []model.Operation // see operations
-	counted []model.Operation // see measured
+	joined  []model.Operation                  // see operations
+	counted []model.Operation                  // see measured
+	byRow   map[account.Row][]*model.Operation // see calls
 	// absentFiles names the files that the folder lacks and that a picture or table would need.
 	absentFiles  []string
 	events       []run.NodeEvent
@@ -90,6 +92,23 @@ func (s *story) operations() []model.Operation {
 		s.joined = s.history.Operations()
 	}
 	return s.joined
+}
+
+// calls returns the operations that the table counts, by row.
+func (s *story) calls() map[account.Row][]*model.Operation {
+	if s.byRow != nil {
+		return s.byRow
+	}
+	s.byRow = map[account.Row][]*model.Operation{}
+	design := s.design()
+	operations := s.operations()
+	for i := range operations {
+		o := &operations[i]
+		if row, hasRow := design.RowOf(&o.Invoked); hasRow && s.Figures.Account.Counts(o) {
+			s.byRow[row] = append(s.byRow[row], o)
+		}
+	}
+	return s.byRow
 }
 
 // measured returns the operations that the figures count, which are those outside the roll calls.

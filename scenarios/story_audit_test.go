@@ -307,28 +307,20 @@ func failedOrHung(o model.Operation) bool {
 }
 
 func (a *audit) outage(c claim.Outage) {
-	var failed []model.Operation
-	var affected, all []string
-	ended := false
-	for _, o := range a.operations {
-		if kind := a.kindOf(o); c.Kind != "" && kind != c.Kind ||
-			c.Node != "" && o.Invoked.Node != c.Node {
-			continue
-		}
-		done := o.Completed.T
-		assert.False(a.t, succeeded(o) && c.During.From < done && done < c.During.To, "%s: one did at %v", c, done)
-		ended, all = ended || done == c.During.To, append(all, o.Invoked.Client)
-		if failedOrHung(o) && c.During.From <= o.Invoked.T && (o.Invoked.T < c.During.To || done == c.During.To) {
-			failed, affected = append(failed, o), append(affected, o.Invoked.Client)
-		}
-	}
+	failed := a.recountOutage(a.t, c.Outage)
 	require.GreaterOrEqual(a.t, len(failed), 3, c)
-	assert.True(a.t, ended, c)
-	a.says(c.During.From, failed[0].Invoked.T)
 	a.says(c.Causes.Calls(), len(failed))
-	if c.Kind != "" {
-		a.names(c.Clients, affected)
-		a.says(c.Of, len(words.SortedNames(all)))
+	if c.Use != "" {
+		clientsOf := func(calls []model.Operation) (clients []string) {
+			for _, o := range calls {
+				if c.Has(a.kindOf(o)) && !model.OfRollCall(o.Invoked.Client, o.Invoked.Service) {
+					clients = append(clients, o.Invoked.Client)
+				}
+			}
+			return words.SortedNames(clients)
+		}
+		a.names(c.Clients, clientsOf(failed))
+		a.says(c.Of, len(clientsOf(a.operations)))
 	}
 	for _, cause := range c.Causes {
 		a.cause(cause, failed)

@@ -31,7 +31,7 @@ func TestStoriesAgreeWithTheHistory(t *testing.T) {
 		"nodes-start-empty": func(t *testing.T, _, all []checker.Sentence) {
 			require.Equal(t, facts.FlawMissing, firstClaim[claim.WrongLists](t, all).Class)
 			outage := firstClaim[claim.Outage](t, all)
-			require.Equal(t, 9*time.Second, outage.During.From.Truncate(time.Second))
+			require.Equal(t, 9*time.Second, outage.From.Truncate(time.Second))
 			require.Equal(t, claim.Down, outage.Causes[0].State)
 			require.Len(t, outage.Causes[0].Nodes, 3)
 		},

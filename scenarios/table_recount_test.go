@@ -14,7 +14,6 @@ import (
 	"muster/checker"
 	"muster/internal/base/account"
 	"muster/internal/base/facts"
-	"muster/internal/story/claim"
 	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/model/run"
@@ -51,20 +50,23 @@ func recountTable(t *testing.T, folder run.Folder) {
 	for _, c := range table.Columns() {
 		for _, cell := range c.Cells {
 			where := fmt.Sprintf("%s: %v at %v from %v", folder, cell.Row, c.Nodes, c.From)
-			recountCell(t, r.callsIn(c, cell.Row), c, cell, where)
+			calls := r.callsIn(c, cell.Row)
+			recountCell(t, calls, c, cell, where)
+			isNotDrawn := func(o model.Operation) bool { return !result.Figures.Account.Counts(&o) }
+			assert.Len(t, slices.DeleteFunc(calls, isNotDrawn), cell.Calls(), "%s: the plots show other calls", where)
 			compareWithPicture(t, result.Figures, c, cell, where)
 		}
 		r.recountLeader(t, c)
 	}
 	compareWithHarm(t, result.Figures)
 	r.recountFaults(t, table)
-	r.compareWithStory(t, result)
+	r.recountAccount(t, result)
 
 	var screen strings.Builder
 	require.NoError(t, reports.Table(&screen, []reports.Result{result}, false))
 	if result.AsExpected() {
 		assert.LessOrEqual(t, strings.Count(screen.String(), "\n"), 15, screen.String())
-		assert.NotContains(t, screen.String(), "wrong")
+		assert.NotRegexp(t, "wrong  |never recovered", screen.String())
 	}
 }
 
@@ -154,7 +156,9 @@ func recountCell(t *testing.T, calls []model.Operation, c account.Column, cell a
 	for i, at := range successes[1:] {
 		longestPause = max(longestPause, at-successes[i])
 	}
-	assert.LessOrEqual(t, cell.Outage, longestPause, where)
+	if cell.Whole != nil && !cell.Whole.IsPartial {
+		assert.LessOrEqual(t, cell.Outage, longestPause+time.Second/10, where) // an answer may arrive after the fault
+	}
 	isDense := len(failures)/2 >= 5 && cell.Failing >= 10*time.Second && cell.Path == account.Raft
 	if isDense && len(successes) == 2 {
 		assert.InDelta(t, cell.Failing, cell.Outage, float64(time.Second), "%s: no call succeeded", where)
@@ -177,8 +181,8 @@ func recountIdle(t *testing.T, calls []model.Operation, c account.Column, back *
 	}
 }
 
-// compareWithPicture checks that a cell reports a flaw exactly if the picture draws one there. The picture also
-// draws the leases of clients that died after the fault.
+// compareWithPicture checks that a cell reports a flaw exactly if the picture's episodes have one there. They also
+// have the leases of clients that died after the fault.
 func compareWithPicture(t *testing.T, f checker.Figures, c account.Column, cell account.Cell, where string) {
 	drawn := slices.ContainsFunc(f.Paths.Episodes, func(e account.Episode) bool {
 		isThere := slices.Contains(c.Nodes, e.Holder) && e.Path == cell.Path
@@ -231,24 +235,6 @@ func (r *records) recountFaults(t *testing.T, table *account.Table) {
 				return f.Kind == s.Kind && slices.Equal(f.Machines, s.Machines)
 			}), "%s: the table omits %s", r.Folder, s.Text)
 		}
-	}
-}
-
-// compareWithStory checks that each outage of the story is true, and is a window of the figures that are compared.
-func (r *records) compareWithStory(t *testing.T, result reports.Result) {
-	for _, outage := range claimsOf[claim.Outage](checker.Tell(r.Input, nil)) {
-		if outage.Kind == "" {
-			continue
-		}
-		assert.Equal(t, outage.RollCalls, slices.ContainsFunc(r.operations, func(o model.Operation) bool {
-			isInside := outage.During.From < o.Completed.T && o.Completed.T < outage.During.To
-			return succeeded(o) && isInside && r.kindOf(o) == outage.Kind
-		}), "%s: %s", r.Folder, outage)
-		assert.True(t, slices.ContainsFunc(result.Figures.Operations, func(o checker.OperationFigures) bool {
-			return o.Kind == outage.Kind && slices.ContainsFunc(o.Unavailable.Windows, func(w checker.Window) bool {
-				return (time.Duration(w.To*1e6) - outage.During.To).Abs() < time.Millisecond
-			})
-		}), "%s: the figures lack: %s", r.Folder, outage)
 	}
 }
 

@@ -125,8 +125,10 @@ func (p Precedents) describe(h event) string {
 	if !p.hitsLeader(h) {
 		return text
 	}
-	if rest, isSubject := strings.CutPrefix(text, h.machines[0]+" "); isSubject {
-		return h.machines[0] + ", the leader, " + rest
+	before, after, isNamed := strings.Cut(text, h.machines[0]+" ")
+	isInSubject := before == "" || h.kind.Family() == run.ClockFamily
+	if isNamed && isInSubject {
+		return before + h.machines[0] + ", the leader, " + after
 	}
 	return text
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/base/account"
 	"muster/internal/base/facts"
 	"muster/internal/base/verdict"
 	"muster/internal/story/claim"
@@ -86,11 +87,12 @@ func TestReasonsOfFailedCalls(t *testing.T) {
 func TestSummaryPutsTheCauseNextToTheOutage(t *testing.T) {
 	in := leaderFails(run.KindIsolate, "10.0.0.%d:8848")
 	for second := 24; second < 32; second++ {
-		read := failedWrite(second, "n1", 200, "")
-		read.Invoked.Call, read.Completed.Phase, read.Completed.T = model.Query, model.OK, read.Invoked.T
-		in.Operations = append(in.Operations, read, failedWrite(second, in.Members[second%3], 500, "10.0.0.2:8848"))
+		in.Operations = append(in.Operations, failedWrite(second, in.Members[second%3], 500, "10.0.0.2:8848"))
 	}
-	in.FairCalls = in.Operations
+	in.Outages = []account.Outage{{
+		Row: account.Row{Use: account.Writes}, Kinds: []facts.Kind{facts.PersistentWrite},
+		From: 24 * time.Second, To: 32 * time.Second, Troubled: in.Operations,
+	}}
 	require.Equal(t, "No persistent write succeeded from 24.0 s to 32.0 s (8.0 s): n1 and n3 still forwarded calls to "+
 		"n2, which was cut off, although n1 had led since 18.0 s (5 of 8 calls); 3 went to n2 directly.",
 		Write(in, nil)[0].Text)

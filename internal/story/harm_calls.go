@@ -1,68 +1,50 @@
 package story
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
+	"muster/internal/base/account"
 	"muster/internal/base/facts"
 	"muster/internal/base/words"
 	"muster/internal/story/claim"
 	"muster/model"
 )
 
-// outageHarms describes when no call at all succeeded, then the outages of single kinds of calls, of single clients'
-// heartbeats and of single nodes. It omits the outages that add little to an outage of all calls.
+// outageHarms describes when no call at all succeeded, then the outages of single rows, of single clients' heartbeats
+// and of single nodes. It omits the outages that add little to an outage of all calls.
 func outageHarms(d *diagnosis) []harm {
-	calls := d.in.FairCalls
-	var total, ofKinds, ofNodes []harm
+	outages := slices.DeleteFunc(slices.Clone(d.in.Outages), func(o account.Outage) bool { return o.HasFewCalls })
+	var total, ofRows, ofNodes []harm
 	var covered []span
-	for _, o := range facts.OutagesOf(calls) {
-		failed := o.Among(calls)
-		nodes := distinct(failed, func(r *model.Record) string { return r.Node })
-		if (len(nodes) != 1 || nodes[0] == "") &&
-			slices.ContainsFunc(failed, func(o *model.Operation) bool { return o.Invoked.Call != model.Heartbeat }) {
-			total = append(total, d.outageHarm(claim.Outage{During: o.Span}, failed))
-			covered = append(covered, o.Span)
+	for _, o := range outages {
+		nodes := distinct(o.Troubled, func(r *model.Record) string { return r.Node })
+		isOfOneNode := len(nodes) == 1 && nodes[0] != ""
+		isOfHeartbeats := slices.Equal(o.Kinds, []facts.Kind{facts.Heartbeat})
+		if o.Use == "" && o.Node == "" && !isOfOneNode && !isOfHeartbeats {
+			total = append(total, d.outageHarm(o))
+			covered = append(covered, o.Span())
 		}
 	}
-	further := func(calls []*model.Operation) []facts.Outage {
-		return slices.DeleteFunc(facts.OutagesOf(calls), func(o facts.Outage) bool {
-			left := o.Span.Without(covered)
-			return !slices.ContainsFunc(left, func(s span) bool {
-				return s == o.Span || s.Length() >= facts.LongOutage
-			})
+	var heartbeats []account.Outage
+	for _, o := range outages {
+		addsMuch := slices.ContainsFunc(o.Span().Without(covered), func(s span) bool {
+			return s == o.Span() || s.Length() >= facts.LongOutage
 		})
-	}
-	byKind, _ := facts.Grouped(calls, func(o *model.Operation) facts.Kind {
-		kind, _ := d.in.Design.KindOf(&o.Invoked)
-		return kind
-	}, cmp.Compare[facts.Kind])
-	for _, kind := range facts.Kinds {
-		if kind == facts.Heartbeat {
-			continue
-		}
-		users := len(distinct(byKind[kind], clientOf))
-		for _, o := range further(byKind[kind]) {
-			failed := o.Among(byKind[kind])
-			outage := claim.Outage{During: o.Span, Kind: kind, Clients: distinct(failed, clientOf), Of: users}
-			ofKinds = append(ofKinds, d.outageHarm(outage, failed))
+		switch {
+		case !addsMuch:
+		case o.Client != "" && o.Use == account.Heartbeats:
+			heartbeats = append(heartbeats, o)
+		case o.Client != "", o.Use == account.Heartbeats:
+		case o.Use != "" && o.Node == "":
+			ofRows = append(ofRows, d.outageHarm(o))
+		case o.Use == "" && o.Node != "":
+			ofNodes = append(ofNodes, d.outageHarm(o))
 		}
 	}
-	byNode, nodes := facts.Grouped(calls, func(o *model.Operation) string { return o.Invoked.Node }, strings.Compare)
-	delete(byNode, "")
-	for _, node := range words.SortedNames(nodes) {
-		for _, o := range further(byNode[node]) {
-			failed := o.Among(byNode[node])
-			h := d.outageHarm(claim.Outage{During: o.Span, Node: node}, failed)
-			h.nodes = []string{node}
-			ofNodes = append(ofNodes, h)
-		}
-	}
-	heartbeats := d.heartbeatHarms(byKind[facts.Heartbeat], further)
-	return slices.Concat(worst(total), worst(ofKinds), worst(heartbeats), d.subscriptionHarms(), worst(ofNodes))
+	return slices.Concat(worst(total), worst(ofRows), worst(d.heartbeatHarms(heartbeats)), d.subscriptionHarms(),
+		worst(ofNodes))
 }
 
 func clientOf(r *model.Record) string { return r.Client }
@@ -76,19 +58,29 @@ func distinct(calls []*model.Operation, field func(*model.Record) string) []stri
 	return words.SortedNames(slices.Collect(maps.Keys(seen)))
 }
 
-// outageHarm completes an outage with the causes of its failed calls.
-func (d *diagnosis) outageHarm(o claim.Outage, failed []*model.Operation) harm {
-	o.Causes = d.causesOf(failed)
-	o.Polls = !slices.ContainsFunc(failed, isOfClient)
-	o.RollCalls = slices.ContainsFunc(d.in.RollCalls, func(call *model.Operation) bool {
-		isInside := o.During.From < call.Completed.T && call.Completed.T < o.During.To
-		return call.Completed.Phase == model.OK && isInside && d.concerns(o, call)
-	})
-	o.NeverRecovered = d.neverRecovered(o)
-	if needsLeader(o.Kind) {
-		d.addSuccessors(o.Causes)
+// outageHarm states an outage with the causes of its failed calls.
+func (d *diagnosis) outageHarm(o account.Outage) harm {
+	c := claim.Outage{Outage: o, Causes: d.causesOf(o.Troubled)}
+	if o.Use != "" {
+		c.Clients = d.clientsOf(o.Troubled, o.Kinds)
+		c.Of = len(d.clientsOf(d.in.Operations, o.Kinds))
 	}
-	return newHarm(o.During, stating(o, citeCalls(failed)))
+	if o.Use != "" && slices.ContainsFunc(o.Kinds, needsLeader) {
+		d.addSuccessors(c.Causes)
+	}
+	h := newHarm(o.Span(), stating(c, citeCalls(o.Troubled)))
+	if o.Node != "" {
+		h.nodes = []string{o.Node}
+	}
+	return h
+}
+
+// clientsOf returns the clients that made those of some calls which have some kinds, apart from the roll calls.
+func (d *diagnosis) clientsOf(calls []*model.Operation, kinds []facts.Kind) []string {
+	return distinct(slices.DeleteFunc(slices.Clone(calls), func(o *model.Operation) bool {
+		kind, _ := d.in.Design.KindOf(&o.Invoked)
+		return !slices.Contains(kinds, kind) || model.OfRollCall(o.Invoked.Client, o.Invoked.Service)
+	}), clientOf)
 }
 
 // isOfClient reports whether a story's totals count a call.
@@ -97,53 +89,20 @@ func isOfClient(o *model.Operation) bool {
 	return hasKind || o.Invoked.Call == model.Send
 }
 
-// concerns reports whether a call has the kind and the node of an outage.
-func (d *diagnosis) concerns(outage claim.Outage, o *model.Operation) bool {
-	kind, _ := d.in.Design.KindOf(&o.Invoked)
-	otherKind := outage.Kind != "" && kind != outage.Kind
-	otherNode := outage.Node != "" && o.Invoked.Node != outage.Node
-	return !otherKind && !otherNode
-}
-
-// neverRecovered reports whether an outage lasted to the last of its calls, at nodes that should recover.
-func (d *diagnosis) neverRecovered(outage claim.Outage) bool {
-	var since []*model.Operation
-	for _, o := range facts.InvokedFrom(d.in.FairCalls, outage.During.From) {
-		if !d.concerns(outage, o) {
-			continue
+// heartbeatHarms describes the outages of single clients' heartbeats. Heartbeats are rare and failed ones are repeated,
+// so a period without any success may have affected only a few clients.
+func (d *diagnosis) heartbeatHarms(outages []account.Outage) (all []harm) {
+	for _, e := range episodesOf(outages, 0, account.Outage.Span) {
+		missed := claim.MissedHeartbeats{
+			During: e.span, Of: len(d.clientsOf(d.in.Operations, []facts.Kind{facts.Heartbeat})),
 		}
-		if o.Completed.Phase == model.OK {
-			return false
-		}
-		since = append(since, o)
-	}
-	return d.in.NeverRecovered != nil && d.in.NeverRecovered(since, outage.Node != "")
-}
-
-// heartbeatHarms describes outages of heartbeats client by client. Heartbeats are rare and failed ones are repeated, so
-// a period without any success may have affected only a few clients.
-func (d *diagnosis) heartbeatHarms(
-	heartbeats []*model.Operation, outagesOf func([]*model.Operation) []facts.Outage,
-) (all []harm) {
-	type gap struct {
-		span
-		failed []*model.Operation
-	}
-	var gaps []gap
-	of, clients := facts.Grouped(heartbeats,
-		func(o *model.Operation) string { return o.Invoked.Client }, strings.Compare)
-	for _, client := range clients {
-		for _, o := range outagesOf(of[client]) {
-			gaps = append(gaps, gap{o.Span, o.Among(of[client])})
-		}
-	}
-	for _, e := range episodesOf(gaps, 0, func(g gap) span { return g.span }) {
-		missed := claim.MissedHeartbeats{During: e.span, Of: len(clients)}
 		var failed []*model.Operation
-		for _, g := range e.parts {
-			missed.Longest, failed = max(missed.Longest, g.Length()), append(failed, g.failed...)
+		for _, o := range e.parts {
+			missed.Longest = max(missed.Longest, o.Length())
+			failed = append(failed, o.Troubled...)
 		}
-		missed.Clients, missed.Causes = distinct(failed, clientOf), d.causesOf(failed)
+		missed.Clients = distinct(failed, clientOf)
+		missed.Causes = d.causesOf(failed)
 		all = append(all, newHarm(e.span, stating(missed, citeCalls(failed))))
 	}
 	return all

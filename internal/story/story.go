@@ -6,8 +6,8 @@
 //   - A live instance is an ephemeral one, from its registration until its client dies or tries to deregister it.
 //   - A list is stale if it lacks a persistent write that was acknowledged Bounds.Sync earlier. A linearizable read is
 //     stale if it lacks any earlier write.
-//   - "No call succeeded" means that five or more calls or polls failed or hung during at least 1 s, or three during at
-//     least 5 s. A paused client's calls do not count. "Heartbeats failed" means the same for one client's heartbeats.
+//   - "No call succeeded" states an outage of the run's account that has enough calls. "Heartbeats failed" means the
+//     same for one client's heartbeats.
 //   - "Meanwhile" and "Before that" name the faults in force, and recent ones. They are leads, not proof.
 package story
 
@@ -39,14 +39,11 @@ type Input struct {
 	// End is the length of the run. Members are the cluster's nodes at that time.
 	End     time.Duration
 	Members []string
-	// Operations are in the order of invocation. FairCalls are the operations whose outcome says something about the
-	// registry.
-	Operations, FairCalls []*model.Operation
-	// RollCalls are the operations that Operations leaves out.
-	RollCalls []*model.Operation
-	Design    account.Design
-	// NeverRecovered reports whether some calls end in failures at nodes that should recover. It may be nil.
-	NeverRecovered        func(calls []*model.Operation, ofOneNode bool) bool
+	// Operations are in the order of invocation.
+	Operations []*model.Operation
+	// Outages are all of the run's account, with their calls.
+	Outages               []account.Outage
+	Design                account.Design
 	Routine               []facts.Routine
 	Ephemeral, Persistent record
 	Lists                 *facts.Lists

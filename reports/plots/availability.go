@@ -2,7 +2,10 @@ package plots
 
 import (
 	"fmt"
+	"slices"
 	"time"
+
+	"muster/internal/base/words"
 )
 
 // Second counts the outcomes of the operations invoked in one second.
@@ -53,7 +56,8 @@ func Availability(t Timeline, kinds []Available) Picture {
 		p.plot.Y.Min, p.plot.Y.Max = 0, 118
 		p.plot.Y.Tick.Marker = ticker(percents)
 		bars := make([][]span, len(outcomes))
-		for _, second := range summed(kind.Seconds, width) {
+		sums := summed(kind.Seconds, width)
+		for _, second := range sums {
 			total := float64(second.OK + second.Fail + second.Unknown)
 			if total == 0 {
 				continue
@@ -81,6 +85,10 @@ func Availability(t Timeline, kinds []Available) Picture {
 			p.add(spans{boxes: bars[i], hue: h})
 			p.legend = append(p.legend, entry{look.label, h, block})
 		}
+		if idle := idleSpans(sums, width, t.length()); len(idle) > 0 {
+			p.add(spans{boxes: idle, hue: absent})
+			p.legend = append(p.legend, entry{"no calls", absent, block})
+		}
 		var outages []span
 		for _, o := range kind.Outages {
 			outages = append(outages, span{o.From.Seconds(), o.Until.Seconds(), 103, 116, ""})
@@ -93,8 +101,24 @@ func Availability(t Timeline, kinds []Available) Picture {
 	}
 	return render("availability", "Whether clients were served",
 		"The share of the operations invoked in each "+period+" that succeeded, failed or had an unknown outcome; "+
-			"seconds without operations are empty. The bar on top marks the periods in which none succeeded.",
+			"grey means that nobody called. The bar on top marks the periods in which none succeeded at any node. "+
+			"These are the calls that the table counts, with polls, heartbeats and roll calls.",
 		newFaultLabels(t), panels...)
+}
+
+// idleSpans returns the boxes between some sums. They are as high as a full bar, because a low one reads as an outage.
+func idleSpans(sums []Second, width, end time.Duration) (idle []span) {
+	var from time.Duration
+	for _, s := range append(slices.Clip(sums), Second{At: end, OK: 1}) {
+		if s.OK+s.Fail+s.Unknown == 0 {
+			continue
+		}
+		if from < s.At {
+			idle = append(idle, span{from.Seconds(), s.At.Seconds(), 0, 100, ""})
+		}
+		from = s.At + width
+	}
+	return idle
 }
 
 func describe(outages []Outage, neverRecovered bool) string {
@@ -107,8 +131,8 @@ func describe(outages []Outage, neverRecovered bool) string {
 		longest = max(longest, o.Until-o.From)
 	}
 	if len(outages) == 1 {
-		return "unavailable for " + short(total)
+		return "unavailable for " + words.Tenths(total)
 	}
 	return fmt.Sprintf("unavailable %d times, %s in total, longest %s",
-		len(outages), short(total), short(longest))
+		len(outages), words.Tenths(total), words.Tenths(longest))
 }

@@ -2,6 +2,7 @@ package plots
 
 import (
 	"fmt"
+	"math"
 	"time"
 
 	"gonum.org/v1/plot/vg"
@@ -61,10 +62,21 @@ func signed(d time.Duration) string {
 	case d == 0:
 		return "correct"
 	case d > 0:
-		return "+" + short(d)
+		return "+" + coarse(d)
 	default:
-		return short(d)
+		return coarse(d)
 	}
+}
+
+// coarse is like short, with minutes and hours.
+func coarse(d time.Duration) string {
+	switch {
+	case d.Abs() >= time.Hour:
+		return fmt.Sprintf("%.4g h", math.Round(10*d.Hours())/10)
+	case d.Abs() >= 2*time.Minute:
+		return fmt.Sprintf("%.3g min", d.Minutes())
+	}
+	return short(d)
 }
 
 // lineWidth makes earlier lines wider, so that overlapping lines stay visible.

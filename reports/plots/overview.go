@@ -24,6 +24,8 @@ type Overview struct {
 	// Kinds are the kinds of operations, in the order of their rows.
 	Kinds  []string
 	Blocks []Block
+	// Clocks get a row each, if they were ever wrong.
+	Clocks []Clock
 	// Note says what the picture leaves out, if anything.
 	Note string
 	// Narrow selects the layout for a phone.
@@ -92,7 +94,7 @@ func (o Overview) Draw() (picture Picture, axis Area, areas []Area) {
 		full = phoneWidth
 		ticks = 5
 	}
-	blocks := o.blockRows()
+	blocks := append(o.clockRows(), o.blockRows()...)
 	for _, r := range blocks {
 		left = max(left, indent+widthOf(r.name)+widthOf(r.remark))
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/base/account"
 	"muster/model"
 	"muster/model/run"
 	"muster/scenarios"
@@ -178,14 +179,12 @@ func TestTheDeadThatStayOrReturn(t *testing.T) {
 }
 
 func TestAnOutageThatNeverEndedHasNoLength(t *testing.T) {
-	var history model.History
-	history.Records = append(operation("a", 1, model.Register, 1, 3, model.OK, "a-1"),
-		operation("b", 1, model.Register, 4, 9, model.Fail, "b-1")...)
 	measured := func(neverRecovered bool) Outage {
-		figures := checker.Figures{Operations: []checker.OperationFigures{
-			{Kind: checker.EphemeralWrite, Unavailable: checker.Unavailability{NeverRecovered: neverRecovered}},
-		}}
-		return Outage{Registering: unavailability(history.Operations(), figures, checker.EphemeralWrite)}
+		waits := account.Waits{Longest: []time.Duration{2 * time.Second, 5 * time.Second}}
+		if neverRecovered {
+			waits = account.Waits{Longest: waits.Longest[:1], Stuck: 1}
+		}
+		return Outage{Registering: longestWaits(waits)}
 	}
 	for want, outages := range map[string][]Outage{
 		"2.0 s, at worst 5.0 s":                          {measured(false)},

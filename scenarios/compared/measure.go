@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/internal/base/account"
 	"muster/internal/base/records"
 	"muster/internal/base/verdict"
 	"muster/model"
@@ -40,7 +41,7 @@ func Measure(folder run.Folder) (Outage, error) {
 	if err != nil {
 		return Outage{}, err
 	}
-	figures, err := checker.ReadFigures(folder)
+	figures, err := readFigures(folder)
 	if err != nil {
 		return Outage{}, err
 	}
@@ -53,8 +54,8 @@ func Measure(folder run.Folder) (Outage, error) {
 	})
 	operations := history.Operations()
 	outage := Outage{
-		Registering: unavailability(operations, figures, checker.EphemeralWrite),
-		Reading:     unavailability(operations, figures, checker.EphemeralRead),
+		Registering: longestWaits(figures.Account.WaitsOf(checker.EphemeralWrite)),
+		Reading:     longestWaits(figures.Account.WaitsOf(checker.EphemeralRead)),
 	}
 	outage.Lingered, outage.Returned = afterDeath(history, operations)
 	outage.Back, outage.Reads = nonMonotonicReads(operations)
@@ -78,64 +79,26 @@ func Measure(folder run.Folder) (Outage, error) {
 
 func milliseconds(ms float64) time.Duration { return time.Duration(ms * float64(time.Millisecond)) }
 
-// unavailability returns each client's longest outage for a kind of operation, in ascending order. An outage lasts from
-// the first operation that failed or was slow to the next that succeeded, or to the client's last attempt.
-func unavailability(operations []model.Operation, figures checker.Figures, kind checker.Kind) []time.Duration {
-	type client struct {
-		longest, since time.Duration
-		trying         bool
-		last           model.Operation
-	}
-	clients := map[string]*client{}
-	for _, o := range operations {
-		if of, counts := checker.KindOf(o.Invoked); !counts || of != kind {
-			continue
-		}
-		c := clients[o.Invoked.Client]
-		if c == nil {
-			c = &client{}
-			clients[o.Invoked.Client] = c
-		}
-		if !c.trying {
-			c.since = o.Invoked.T
-		}
-		succeeded := o.Completed.Phase == model.OK
-		if c.trying || !succeeded || o.Completed.T-o.Invoked.T >= noticeable {
-			c.longest = max(c.longest, o.Completed.T-c.since)
-		}
-		c.trying = !succeeded
-		c.last = o
-	}
-	var longest []time.Duration
-	for _, c := range clients {
-		if c.trying && neverRecovered(figures, c.last) {
-			c.longest = never
-		}
-		longest = append(longest, c.longest)
-	}
-	slices.Sort(longest)
-	return longest
+// longestWaits returns each client's longest outage, in ascending order.
+func longestWaits(w account.Waits) []time.Duration {
+	return slices.Concat(make([]time.Duration, w.Spared), w.Longest, slices.Repeat([]time.Duration{never}, w.Stuck))
 }
 
 // never is the length of an outage that never ended.
 const never = verdict.Never * time.Millisecond
 
-// neverRecovered reports whether an operation's kind never recovered, in the whole cluster or at its node.
-func neverRecovered(figures checker.Figures, last model.Operation) bool {
-	kind, _ := checker.KindOf(last.Invoked)
-	if figures.Paths != nil {
-		kind, _ = figures.Paths.KindOf(&last.Invoked)
+// readFigures reads the figures of a run. It measures those of older builds again, because they have no account.
+func readFigures(folder run.Folder) (checker.Figures, error) {
+	figures, err := checker.ReadFigures(folder)
+	if err != nil || figures.Account != nil {
+		return figures, err
 	}
-	node := cmp.Or(last.Completed.Node, last.Invoked.Node)
-	atNode := func(u checker.NodeUnavailability) bool { return u.Node == node && u.NeverRecovered }
-	return slices.ContainsFunc(figures.Operations, func(o checker.OperationFigures) bool {
-		isStuck := o.Unavailable.NeverRecovered || slices.ContainsFunc(o.NodesUnavailable, atNode)
-		return o.Kind == kind && isStuck
-	})
+	in, _, err := checker.ReadInput(folder)
+	if err != nil {
+		return figures, err
+	}
+	return checker.Measure(in), nil
 }
-
-// noticeable is the duration from which a successful operation counts as an outage.
-const noticeable = time.Second
 
 // nonMonotonicReads counts the reads that showed an older version of an instance than the same client had read before.
 func nonMonotonicReads(operations []model.Operation) (back, reads int) {

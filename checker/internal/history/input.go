@@ -34,7 +34,6 @@ type Input struct {
 // index holds what all checkers derive from a run. Building it costs more than most checks.
 type index struct {
 	operations, probes    []*model.Operation
-	rollCalls             []*model.Operation
 	effects               []*model.Operation
 	routine               []facts.Routine
 	ephemeral, persistent facts.Record
@@ -50,6 +49,8 @@ type index struct {
 	moved   []verdict.Tolerance
 	unmoved Bounds
 	derived map[any]any
+	// whole is the input from which Measured has made this one, or nil.
+	whole *Input
 }
 
 // Indexed returns the input with a new index, which its copies share. All other methods need it.

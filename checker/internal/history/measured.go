@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"slices"
 
 	"muster/internal/base/facts"
@@ -18,9 +19,7 @@ func (in Input) Measured() Input {
 	}
 	return Cached(in, key{}, func(in Input) Input {
 		measured := in.without(model.OfRollCall)
-		measured.index.rollCalls = omitting(in.index.operations, func(o *model.Operation) bool {
-			return !model.OfRollCall(o.Invoked.Client, o.Invoked.Service)
-		})
+		measured.index.whole = &in
 		measured.index.derived[key{}] = measured
 		return measured
 	})
@@ -29,7 +28,7 @@ func (in Input) Measured() Input {
 // OnlyRollCalls returns what Measured leaves out. found is false if the run has no roll calls, or has applications.
 func (in Input) OnlyRollCalls() (_ Input, found bool) {
 	type key struct{}
-	if len(in.Measured().RollCalls()) == 0 || in.HasApplications() {
+	if len(in.Measured().Operations()) == len(in.Operations()) || in.HasApplications() {
 		return in, false
 	}
 	return Cached(in, key{}, func(in Input) Input {
@@ -56,8 +55,8 @@ func (in Input) without(omitted func(client string, s model.Service) bool) Input
 	return in
 }
 
-// RollCalls returns the operations that Measured has left out of the input.
-func (in Input) RollCalls() []*model.Operation { return in.index.rollCalls }
+// Whole undoes Measured.
+func (in Input) Whole() Input { return *cmp.Or(in.index.whole, &in) }
 
 func omitting[T any](all []T, omitted func(T) bool) []T {
 	return slices.DeleteFunc(slices.Clone(all), omitted)

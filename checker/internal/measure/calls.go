@@ -1,34 +1,141 @@
 package measure
 
 import (
+	"cmp"
 	"encoding/json"
 	"slices"
 	"time"
 
 	"muster/checker/internal/history"
 	"muster/checker/internal/reach"
+	"muster/internal/base/account"
 	"muster/internal/base/facts"
 	"muster/model"
 	"muster/model/run"
 )
 
-// FairCalls returns the calls and polls whose outcome says something about the registry. It omits the calls sent before
-// a node's first start or to a spare that had not joined, the polls of nodes that were not members, and the calls
-// during which the client itself was stopped.
-func FairCalls(in history.Input) []*model.Operation {
+// This file selects the calls that count.
+
+// counted holds the calls, polls and probes whose outcome says something about the registry, by invocation.
+type counted struct {
+	// all includes the calls without a row.
+	all   []*model.Operation
+	byRow map[account.Row][]*model.Operation
+	// answersByRow also has the heartbeats that found no instance, as successes. They show that a node is back.
+	answersByRow map[account.Row][]*model.Operation
+}
+
+// countedIn returns the calls of a run that count, with those of its roll calls.
+func countedIn(whole history.Input) *counted {
+	type key struct{}
+	return history.Cached(whole, key{}, func(in history.Input) *counted {
+		calls := slices.Concat(slices.DeleteFunc(slices.Clone(in.Operations()), unfairIn(in)), in.Probes())
+		slices.SortStableFunc(calls, func(a, b *model.Operation) int { return cmp.Compare(a.Invoked.T, b.Invoked.T) })
+		c := &counted{byRow: map[account.Row][]*model.Operation{}, answersByRow: map[account.Row][]*model.Operation{}}
+		design := in.Design()
+		for _, o := range calls {
+			row, hasRow := design.RowOf(&o.Invoked)
+			switch wasSent := o.Completed.Error != model.ClosedConnection; {
+			case !wasSent || cutShort(in, o):
+			case facts.FoundNoInstance(o):
+				answered := *o
+				answered.Completed.Phase = model.OK
+				c.answersByRow[row] = append(c.answersByRow[row], &answered)
+			case hasRow:
+				c.byRow[row] = append(c.byRow[row], o)
+				c.answersByRow[row] = append(c.answersByRow[row], o)
+				fallthrough
+			default:
+				c.all = append(c.all, o)
+			}
+		}
+		return c
+	})
+}
+
+// unfairIn returns a test for the calls that were sent before a node's first start or to a spare that had not joined,
+// the polls of nodes that were not members, and the calls during which the client itself was stopped.
+func unfairIn(in history.Input) func(*model.Operation) bool {
 	ready := joinTimes(in)
 	for _, e := range slices.Backward(in.Events) {
 		if e.Name == run.EventNodeReady {
 			ready[e.Machine] = e.T
 		}
 	}
-	members, stalled := reach.Of(in), history.StalledClient(in)
-	return slices.DeleteFunc(slices.Clone(in.Operations()), func(o *model.Operation) bool {
+	members := reach.Of(in)
+	stalled := history.StalledClient(in)
+	return func(o *model.Operation) bool {
 		mayBeInvalid := o.Invoked.Call == model.Send && o.Completed.Status/100 == 4
 		pollsOutsider := o.Invoked.Call == model.Observe &&
 			!members.Member(facts.View{Node: o.Invoked.Node, Answered: o.Completed.T})
 		return o.Invoked.T < ready[o.Invoked.Node] || stalled(o) || mayBeInvalid || pollsOutsider
-	})
+	}
+}
+
+// cutShort reports whether a call had just been sent when the run ended.
+func cutShort(in history.Input, o *model.Operation) bool {
+	return o.Completed.Phase == model.Unknown && o.Completed.T >= in.End() && in.End()-o.Invoked.T < facts.Noticeable
+}
+
+// troubled reports whether a call failed or was slow.
+func troubled(o *model.Operation) bool {
+	return !account.Succeeded(o) || o.Completed.T-o.Invoked.T >= facts.Noticeable
+}
+
+func isPoll(o *model.Operation) bool { return o.Invoked.Call == model.Observe }
+
+func ofRollCall(o *model.Operation) bool {
+	return model.OfRollCall(o.Invoked.Client, o.Invoked.Service)
+}
+
+// selected returns the calls that a test accepts.
+func selected(calls []*model.Operation, accepts func(*model.Operation) bool) (some []*model.Operation) {
+	for _, o := range calls {
+		if accepts(o) {
+			some = append(some, o)
+		}
+	}
+	return some
+}
+
+// uncountedIn returns Account.Uncounted.
+func uncountedIn(whole history.Input) map[string][]account.Calls {
+	type call struct {
+		client string
+		op     int64
+		// sent leaves out the nanosecond by which the checkers may have moved the call.
+		sent time.Duration
+	}
+	idOf := func(r *model.Record) call { return call{r.Client, r.Op, r.T.Truncate(time.Second)} }
+	counts := map[call]bool{}
+	for _, calls := range countedIn(whole).answersByRow {
+		for _, o := range calls {
+			counts[idOf(&o.Invoked)] = true
+		}
+	}
+	all := map[string][]account.Calls{}
+	continues := map[string]bool{} // by client: its last call did not count
+	design := whole.Design()
+	for i := range whole.History.Records {
+		r := &whole.History.Records[i]
+		if _, hasRow := design.RowOf(r); r.Phase != model.Invoke || !hasRow {
+			continue
+		}
+		own := all[r.Client]
+		switch {
+		case counts[idOf(r)]:
+		case continues[r.Client]:
+			last := &own[len(own)-1]
+			*last = account.Calls{From: last.From, To: r.T, First: min(last.First, r.Op), Last: max(last.Last, r.Op)}
+		default:
+			all[r.Client] = append(own, account.Calls{From: r.T, To: r.T, First: r.Op, Last: r.Op})
+		}
+		continues[r.Client] = !counts[idOf(r)]
+	}
+	if len(all) == 0 {
+		return nil
+	}
+	return all
 }
 
 // joinTimes returns when each spare node was first added to the cluster, which may be never.

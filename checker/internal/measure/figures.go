@@ -6,7 +6,6 @@ import (
 	"math"
 	"slices"
 	"sort"
-	"strings"
 	"time"
 
 	"muster/checker/internal/allowed"
@@ -18,6 +17,7 @@ import (
 	"muster/internal/base/facts"
 	"muster/internal/base/verdict"
 	"muster/model"
+	"muster/model/run"
 )
 
 // FiguresFormat is the version of figures.json that this code writes. Older versions stay readable.
@@ -60,6 +60,8 @@ type Figures struct {
 	Requests *RequestFigures `json:"requests,omitempty"`
 	// Paths is the table with which results open. Older builds wrote none.
 	Paths *account.Table `json:"paths,omitempty"`
+	// Account holds the outages with their standings, and what was not judged or not observed. Older builds wrote none.
+	Account *account.Account `json:"account,omitempty"`
 	// Impacts has an entry for each impact that the run shows, in the order of ImpactNames. Older builds wrote none.
 	Impacts []verdict.Impact `json:"impacts,omitempty"`
 }
@@ -104,8 +106,23 @@ func (u *Unavailability) add(window facts.Span) {
 	u.Longest = max(u.Longest, milliseconds(window.Length()))
 }
 
-// Window is a period without a success. It opens with the first operation after a success that fails before the next
-// success, or waits for a second or more. It closes at the next success, or else at the last failure.
+// unavailability sums up the selected outages.
+func unavailability(outages []account.Outage, selects func(account.Outage) bool) (u Unavailability) {
+	var spans []facts.Span
+	for _, o := range outages {
+		if o.Client == "" && selects(o) {
+			spans = append(spans, o.Span())
+			u.NeverRecovered = u.NeverRecovered || o.NeverRecovered
+		}
+	}
+	for _, window := range facts.Joined(spans) { // a partial outage may contain those of its row
+		u.add(window)
+	}
+	return u
+}
+
+// Window is a period without a success. It opens with the first operation that fails or waits for a second, or with the
+// fault that came within a second of that. It closes at the next success on the same path, or else at the last failure.
 type Window struct {
 	From float64 `json:"from_ms"`
 	To   float64 `json:"to_ms"`
@@ -124,8 +141,8 @@ type Failover struct {
 	Text string  `json:"text"`
 	// Elected is the time from the fault until another node logged that it is leader.
 	Elected float64 `json:"elected_ms"`
-	// Write is the time from the fault until the first persistent write invoked after it was acknowledged. It is nil if
-	// there was none.
+	// Write is the time from the fault until the first write through the leader that was invoked after it was
+	// acknowledged. It is nil if there was none.
 	Write *float64 `json:"write_ms,omitempty"`
 }
 
@@ -150,44 +167,60 @@ type Figure struct {
 	LowerIsBetter bool   `json:"lower_is_better"`
 }
 
-// Measure returns the figures of a run. What did not happen is left out, not zero.
-func Measure(whole history.Input) Figures {
+// Measure returns the figures of a run with some verdicts. What did not happen is left out, not zero.
+func Measure(whole history.Input, verdicts []verdict.Verdict) Figures {
 	in := whole.Measured()
-	figures := Figures{Format: FiguresFormat, Convergence: convergenceOf(in)}
-	operations := in.Operations()
-	figures.Cuts, figures.Silent = cutsOf(in, operations), silentNodes(in)
+	outages := WithStandings(whole, verdicts)
+	figures := Figures{
+		Format: FiguresFormat, Convergence: convergenceOf(in), Cuts: cutsOf(in), Silent: silentNodes(outages),
+		MissedRate: MissedRateOf(in), Harm: harmOf(in, outages), WrongLists: wrongListsOf(in),
+		Expiries: expiryFigures(in), Impacts: impactsOf(whole, outages), LostOverrides: lostOverrides(in),
+		Requests: requestFigures(in),
+	}
 	figures.Missing, figures.Living = missingOf(in)
-	figures.MissedRate, figures.Harm, figures.WrongLists = MissedRateOf(in), harmOf(in), wrongListsOf(in)
 	if elections := history.LeaderEvents(in.Events); len(elections) > 0 {
 		figures.FirstElection = unlessZero(elections[0].T)
 	}
-	all, _ := facts.Grouped(operations, func(o *model.Operation) facts.Kind {
+	all, _ := facts.Grouped(in.Operations(), func(o *model.Operation) facts.Kind {
 		kind, _ := in.Design().KindOf(&o.Invoked)
 		return kind
 	}, cmp.Compare[facts.Kind])
 	for _, kind := range facts.Kinds {
 		if len(all[kind]) > 0 {
-			figures.Operations = append(figures.Operations, operationFigures(in, kind, all[kind]))
+			figures.Operations = append(figures.Operations, operationFigures(in, kind, all[kind], outages))
 		}
 	}
-	figures.addFailovers(in)
-	figures.Expiries, figures.Impacts = expiryFigures(in), impactsOf(in)
-	figures.LostOverrides = lostOverrides(in)
-	figures.Requests = requestFigures(in)
-	figures.Paths = figures.tableOf(whole)
+	figures.addFailovers(whole, outages)
+	t := newTabulator(whole, outages)
+	figures.Paths = t.worstTable()
 	addRequests(in, figures.Paths)
 	addEnds(in, figures.Paths)
+	isJudged := slices.ContainsFunc(verdicts, func(v verdict.Verdict) bool { return v.Property == verdict.Available })
+	figures.Account = &account.Account{
+		Outages: slices.DeleteFunc(slices.Clone(outages), func(o account.Outage) bool {
+			return o.Client != "" || !o.Notable()
+		}),
+		Unjudged: Unjudged(whole, isJudged), Unobserved: unobservedIn(whole), Clocks: t.clocks(verdicts),
+		Waits: waitsOf(whole, outages), Uncounted: uncountedIn(whole),
+	}
+	for i := range figures.Account.Outages {
+		figures.Account.Outages[i].Troubled = nil // as if it had been read from its file
+	}
 	return figures
 }
 
-// operationFigures measures operations of one kind, which must be sorted by invocation.
-func operationFigures(in history.Input, kind facts.Kind, operations []*model.Operation) OperationFigures {
-	// The time for which a client was stopped says nothing about the registry's availability.
-	waited := slices.DeleteFunc(slices.Clone(operations), history.StalledClient(in))
-	figures := OperationFigures{Kind: kind, Unavailable: unavailability(in, waited)}
-	figures.Unavailable.NeverRecovered = NeverRecovered(in, waited)
+// operationFigures measures the operations of one kind.
+func operationFigures(
+	in history.Input, kind facts.Kind, operations []*model.Operation, outages []account.Outage,
+) OperationFigures {
+	atNode := func(node string) Unavailability {
+		return unavailability(outages, func(o account.Outage) bool { return o.Use != "" && o.Node == node && o.Has(kind) })
+	}
+	figures := OperationFigures{Kind: kind, Unavailable: atNode("")}
 	var latencies []time.Duration
+	isCalled := map[string]bool{}
 	for _, o := range operations {
+		isCalled[history.NodeOf(o)] = true
 		switch o.Completed.Phase {
 		case model.OK:
 			figures.OK++
@@ -199,13 +232,9 @@ func operationFigures(in history.Input, kind facts.Kind, operations []*model.Ope
 		}
 	}
 	figures.Latency = latencyOf(latencies)
-	byNode, _ := facts.Grouped(waited, history.NodeOf, strings.Compare)
 	for _, node := range in.LastMembers() {
-		if calls := byNode[node]; len(calls) > 0 {
-			u := NodeUnavailability{node, unavailability(in, calls)}
-			withAllOthers := figures.Unavailable.NeverRecovered && NeverRecovered(in, calls)
-			u.NeverRecovered = withAllOthers || NodeNeverRecovered(in, calls)
-			figures.NodesUnavailable = append(figures.NodesUnavailable, u)
+		if isCalled[node] {
+			figures.NodesUnavailable = append(figures.NodesUnavailable, NodeUnavailability{node, atNode(node)})
 		}
 	}
 	return figures
@@ -223,72 +252,51 @@ func latencyOf(times []time.Duration) *Latency {
 	}
 }
 
-// unavailability finds the windows among operations sorted by invocation. In a lull, the next success may come many
-// seconds after a single failure, only because nobody has called. There a window needs the calls of an outage.
-func unavailability(in history.Input, operations []*model.Operation) (all Unavailability) {
-	load, _ := in.Load()
-	outages := facts.OutagesOf(operations)
-	var lastSuccess time.Duration
-	for _, o := range operations {
-		if o.Completed.Phase == model.OK {
-			lastSuccess = max(lastSuccess, o.Completed.T)
-		}
-	}
-	for _, gap := range facts.Gaps(operations) {
-		isInLull := slices.ContainsFunc(load.Lulls, func(l model.Lull) bool {
-			hasEnded := l.For > 0 && gap.From >= l.From+l.For
-			return l.From <= gap.From && !hasEnded
-		})
-		isOutage := slices.ContainsFunc(outages, func(o facts.Outage) bool { return o.Span == gap })
-		if !isInLull || isOutage || gap.To > lastSuccess {
-			all.add(gap)
-		}
-	}
-	return all
-}
-
-// addFailovers measures the recovery from each fault on the leader. It needs f.Operations.
-func (f *Figures) addFailovers(in history.Input) {
-	elections := history.LeaderEvents(in.Events)
-	stuck := slices.ContainsFunc(f.Operations, func(o OperationFigures) bool {
-		return o.Kind == facts.PersistentWrite && o.Unavailable.NeverRecovered
-	})
-	for _, fault := range in.Plan.Strikes {
-		if fault.Skipped != "" || !fault.Harms() {
-			continue
-		}
+// addFailovers measures the recovery from each fault on the leader.
+func (f *Figures) addFailovers(whole history.Input, outages []account.Outage) {
+	elections := history.LeaderEvents(whole.Events)
+	row := whole.Design().RowOfKind(facts.PersistentWrite)
+	isStuck := unavailability(outages, func(o account.Outage) bool { return o.Row == row && o.Node == "" }).NeverRecovered
+	for _, fault := range whole.Plan.Strikes {
 		next := sort.Search(len(elections), func(i int) bool { return elections[i].T > fault.At })
-		if next == 0 {
+		if fault.Skipped != "" || !fault.Harms() || next == 0 {
 			continue
 		}
 		leader := elections[next-1].Machine
 		if leader == "" || !slices.Contains(fault.Machines, leader) {
 			continue
 		}
-		write := firstWrite(in, fault.At)
-		if write == nil && stuck {
+		write := firstWrite(whole, row, fault.At)
+		if write == nil && isStuck {
 			f.FailedFailovers = append(f.FailedFailovers, fault.Text)
 		}
-		for _, e := range elections[next:] {
-			if e.Machine != leader {
-				f.Failovers = append(f.Failovers, Failover{
-					At: milliseconds(fault.At), Text: fault.Text, Elected: milliseconds(e.T - fault.At),
-					Write: write,
-				})
-				break
-			}
+		successor := slices.IndexFunc(elections[next:], func(e run.NodeEvent) bool { return e.Machine != leader })
+		if successor < 0 {
+			continue
+		}
+		elected := elections[next+successor].T
+		// A wrong clock on the leader is not the fault that a later cut has made it lose the leadership to.
+		hasOtherCause := slices.ContainsFunc(LeaderlessPeriods(whole), func(v facts.Vacancy) bool {
+			return v.Forced && v.Span.To == elected && v.Span.From != fault.At
+		})
+		if !hasOtherCause {
+			f.Failovers = append(f.Failovers, Failover{
+				At: milliseconds(fault.At), Text: fault.Text, Elected: milliseconds(elected - fault.At), Write: write,
+			})
 		}
 	}
 }
 
-// firstWrite returns the time from a fault until a persistent write invoked after it was acknowledged, or nil.
-func firstWrite(in history.Input, injected time.Duration) *float64 {
+// firstWrite returns the time from a fault until a write of a row that was invoked after it was acknowledged, or nil.
+// It leaves out the ephemeral writes of a system with one path.
+func firstWrite(whole history.Input, row account.Row, injected time.Duration) *float64 {
 	first := facts.Never
-	for _, o := range facts.InvokedFrom(in.Operations(), injected) {
+	for _, o := range facts.InvokedFrom(countedIn(whole).byRow[row], injected) {
 		if o.Invoked.T > first {
 			break
 		}
-		if kind, ok := facts.KindOf(o.Invoked); ok && kind == facts.PersistentWrite && o.Completed.Phase == model.OK {
+		kind := whole.Design().AnyKindOf(&o.Invoked)
+		if kind != facts.EphemeralWrite && kind != facts.StoreWrite && account.Succeeded(o) {
 			first = min(first, o.Completed.T)
 		}
 	}

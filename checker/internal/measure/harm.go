@@ -7,6 +7,7 @@ import (
 
 	"muster/checker/internal/allowed"
 	"muster/checker/internal/history"
+	"muster/internal/base/account"
 	"muster/internal/base/facts"
 	"muster/internal/base/verdict"
 	"muster/model"
@@ -28,7 +29,7 @@ type Harm struct {
 }
 
 // harmOf returns nil if nobody listed instances or probed.
-func harmOf(in history.Input) *Harm {
+func harmOf(in history.Input, outages []account.Outage) *Harm {
 	if len(in.Record(true).Views)+len(in.Record(false).Views)+len(in.Subscriptions())+len(in.Probes()) == 0 {
 		return nil
 	}
@@ -42,7 +43,8 @@ func harmOf(in history.Input) *Harm {
 		Dead: seconds(facts.FlawLingering), Stale: seconds(facts.FlawLost), PushDelay: latencyOf(pushDelays(in)),
 	}
 	if probes := in.Probes(); len(probes) > 0 {
-		harm.Probe = new(operationFigures(in, facts.PersistentWrite, probes))
+		harm.Probe = new(operationFigures(in, account.Probe, probes, outages))
+		harm.Probe.Kind = facts.PersistentWrite
 	}
 	return harm
 }

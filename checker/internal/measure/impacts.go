@@ -6,6 +6,7 @@ import (
 
 	"muster/checker/internal/conclude"
 	"muster/checker/internal/history"
+	"muster/internal/base/account"
 	"muster/internal/base/facts"
 	"muster/internal/base/verdict"
 )
@@ -46,9 +47,9 @@ var ImpactKinds = []impactKind{
 		emptyLists},
 	{"change_delay", verdict.UnitTime, "the longest time for which a node or subscriber did not show an acknowledged " +
 		"registration, change or deregistration", changeDelay},
-	{"write_outage", verdict.UnitTime, "the longest time in which clients tried one kind of write, and none succeeded",
+	{"write_outage", verdict.UnitTime, "the longest time in which clients tried to write on one path, and none succeeded",
 		ofOwnClients(outageOf("write", writeKinds...))},
-	{"read_outage", verdict.UnitTime, "the longest time in which clients tried one kind of read, and none succeeded",
+	{"read_outage", verdict.UnitTime, "the longest time in which clients tried to read on one path, and none succeeded",
 		ofOwnClients(outageOf("read", facts.Reads...))},
 	{"write_latency", verdict.UnitTime, "the 99th percentile of the latency of successful writes, for the slowest kind",
 		ofOwnClients(slowestOf("write", writeKinds...))},
@@ -87,16 +88,39 @@ func ImpactMeaning(name verdict.Property) string {
 	return ""
 }
 
-func (k impactKind) of(in history.Input) (verdict.Impact, conclude.Doubt) {
+// of measures the impact in a run with its roll calls.
+func (k impactKind) of(whole history.Input) (verdict.Impact, conclude.Doubt) {
 	impact := verdict.Impact{Name: k.Name, Unit: k.Unit}
-	why := k.measure(in, &impact)
+	why := k.measure(whole.Measured(), &impact)
+	_, isUnobserved := k.unobserved(whole)
+	impact.AtLeast = impact.AtLeast || isUnobserved
 	return impact, why
 }
 
-// impactsOf returns the impacts that a run shows.
-func impactsOf(in history.Input) (all []verdict.Impact) {
+// ofOutages are the impacts that outages show.
+var ofOutages = []verdict.Property{"write_outage", "read_outage"}
+
+// ofLists are the impacts that a node's lists show.
+var ofLists = []verdict.Property{
+	"dead_listed", "dead_healthy", "live_missing", "live_unhealthy", "listed_twice", "change_delay",
+}
+
+// unobserved returns the longest time in which the impact could have occurred unseen.
+func (k impactKind) unobserved(whole history.Input) (longest account.Unobserved, found bool) {
+	all := unobservedIn(whole)
+	if len(all) == 0 || !slices.Contains(ofLists, k.Name) {
+		return longest, false
+	}
+	return account.Longest(all), true
+}
+
+// impactsOf returns the impacts that a run shows. outages have their standings.
+func impactsOf(whole history.Input, outages []account.Outage) (all []verdict.Impact) {
+	isStuck := slices.ContainsFunc(outages, func(o account.Outage) bool { return o.NeverRecovered })
 	for _, kind := range ImpactKinds {
-		if impact, why := kind.of(in); !why.Exists() {
+		if impact, why := kind.of(whole); !why.Exists() {
+			isExcused := !isStuck && slices.Contains(ofOutages, kind.Name) // by a known failure
+			impact.NeverRecovered = impact.NeverRecovered && !isExcused
 			all = append(all, impact)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"muster/checker/internal/allowed"
 	"muster/checker/internal/conclude"
 	"muster/checker/internal/history"
+	"muster/internal/base/account"
 	"muster/internal/base/facts"
 	"muster/internal/base/verdict"
 	"muster/internal/base/words"
@@ -40,74 +41,48 @@ func noCalls(noun string) conclude.Doubt {
 		advice)
 }
 
-// outageOf measures the longest Window of some kinds of calls. Writes include those of the failover probe.
+// outageOf measures the longest outage of the cluster in the rows of some kinds of calls.
 func outageOf(noun string, kinds ...facts.Kind) measureFunc {
 	return func(in history.Input, i *verdict.Impact) conclude.Doubt {
-		series := callsByKind(in, slices.DeleteFunc(slices.Clone(in.Operations()), history.StalledClient(in)), kinds)
-		all := [][]*model.Operation{}
-		for _, kind := range kinds {
-			all = append(all, series[kind])
+		design := in.Design()
+		isMeant := func(row account.Row) bool {
+			return slices.ContainsFunc(kinds, func(kind facts.Kind) bool { return design.RowOfKind(kind) == row })
 		}
-		if slices.Contains(kinds, facts.PersistentWrite) {
-			all = append(all, in.Probes())
-		}
-		var lastCall time.Duration
-		for _, calls := range all {
-			var lastSuccess time.Duration
-			for _, o := range calls {
-				lastCall = max(lastCall, o.Invoked.T)
-				if o.Completed.Phase == model.OK {
-					lastSuccess = max(lastSuccess, o.Completed.T)
-				}
-			}
-			for _, w := range unavailability(in, calls).Windows {
-				from, to := fromMilliseconds(w.From), fromMilliseconds(w.To)
-				neverEnded := w.To > milliseconds(lastSuccess) && to-from >= facts.Noticeable
-				i.AtLeast = i.AtLeast || neverEnded
-				raise(i, to-from, func() verdict.Evidence { return outageEvidence(in, calls[0], w) })
-			}
-		}
-		for _, calls := range all {
-			if NeverRecovered(in, calls) {
-				markUnrecovered(in, i, calls)
-			}
-		}
-		if lastCall == 0 {
+		ofClients := selected(countedIn(in.Whole()).all, func(o *model.Operation) bool {
+			row, hasRow := design.RowOf(&o.Invoked)
+			return hasRow && isMeant(row) && o.Invoked.Call != model.Observe && !ofRollCall(o)
+		})
+		if len(ofClients) == 0 {
 			return noCalls(noun)
+		}
+		outages := outagesWhere(in.Whole(), func(o account.Outage) bool { return ofCluster(o) && isMeant(o.Row) })
+		for _, o := range outages {
+			hasNoEnd := o.IsOngoing || o.EndsUnseen
+			mayBeLonger := hasNoEnd && o.Length() >= facts.Noticeable
+			i.AtLeast = i.AtLeast || mayBeLonger
+			raise(i, o.Length(), func() verdict.Evidence { return outageEvidence(o) })
+		}
+		// An outage that never ended is the worst case, even if an earlier one was longer.
+		if at := slices.IndexFunc(outages, func(o account.Outage) bool { return o.NeverRecovered }); at >= 0 {
+			i.NeverRecovered = true
+			i.Worst = new(outageEvidence(outages[at]))
 		}
 		faults, _ := facts.FaultsByEffect(in.Plan)
 		for _, fault := range faults { // an outage shows only if somebody calls
-			met := func(calls []*model.Operation) bool {
-				return len(facts.InvokedDuring(calls, facts.Span{From: fault.At, To: fault.At + facts.LongOutage})) > 0
-			}
-			unmet := facts.HitsNode(in.Run, fault) && !slices.ContainsFunc(all, met)
-			i.AtLeast = i.AtLeast || unmet
+			soon := facts.Span{From: fault.At, To: fault.At + facts.LongOutage}
+			isUnmet := facts.HitsNode(in.Run, fault) && len(facts.InvokedDuring(ofClients, soon)) == 0
+			i.AtLeast = i.AtLeast || isUnmet
 		}
 		return conclude.Doubt{}
 	}
 }
 
-// markUnrecovered makes the last outage of some calls the worst case, even if an earlier one was longer.
-func markUnrecovered(in history.Input, i *verdict.Impact, calls []*model.Operation) {
-	if windows := unavailability(in, calls).Windows; len(windows) > 0 && !i.NeverRecovered {
-		i.NeverRecovered = true
-		i.Worst = new(outageEvidence(in, calls[0], windows[len(windows)-1]))
+func outageEvidence(o account.Outage) verdict.Evidence {
+	text := fmt.Sprintf("no %s succeeded from %s to %s", o.Noun(), words.Tenths(o.From), words.Tenths(o.To))
+	if nodes := words.SomeOf(nodesOf(o.Troubled)); o.HasFewCalls && nodes != "" {
+		text += fmt.Sprintf(" (%s, to %s)", words.Counted(o.Calls, "call"), nodes)
 	}
-}
-
-func outageEvidence(in history.Input, like *model.Operation, w Window) verdict.Evidence {
-	from := fromMilliseconds(w.From)
-	return verdict.Evidence{T: from, Text: fmt.Sprintf("no %s succeeded from %s to %s",
-		nounFor(in, like), words.Tenths(from), words.Tenths(fromMilliseconds(w.To)))}
-}
-
-// nounFor names the kind of a call.
-func nounFor(in history.Input, o *model.Operation) string {
-	kind, ok := in.Design().KindOf(&o.Invoked)
-	if !ok {
-		return "write of the failover probe"
-	}
-	return kind.Noun()
+	return verdict.Evidence{T: o.From, Text: text}
 }
 
 func fromMilliseconds(ms float64) time.Duration { return time.Duration(ms * float64(time.Millisecond)) }

@@ -18,6 +18,11 @@ import (
 
 // LeaderlessPeriods returns the times without a leader that lasted into the clients' calls.
 func LeaderlessPeriods(in history.Input) []facts.Vacancy {
+	type key struct{}
+	return history.Cached(in.Measured(), key{}, findVacancies)
+}
+
+func findVacancies(in history.Input) []facts.Vacancy {
 	began, end := time.Duration(0), in.End()
 	for _, o := range in.Operations() {
 		if _, ok := facts.KindOf(o.Invoked); ok {

@@ -166,6 +166,8 @@ func (h holder) addLapses(
 		l.Since = l.Span.From
 		if whole := l.Span.Among(lateOnes); len(whole) > 0 {
 			l.Since = min(l.Since, whole[0].From)
+			// The next list may come long after a deregistration, with which an instance has ceased to be missing.
+			l.Span.To = min(l.Span.To, whole[len(whole)-1].To)
 		}
 		all.Overdue = append(all.Overdue, l)
 	}

@@ -70,8 +70,9 @@ func (o Objectives) Only(name verdict.Property) (only Objectives) {
 	return only
 }
 
-// Judge compares the impact with a limit in its unit.
-func (k impactKind) Judge(in history.Input, limit float64) verdict.Verdict {
+// Judge compares the impact with a limit in its unit. The input must have its roll calls.
+func (k impactKind) Judge(whole history.Input, limit float64) verdict.Verdict {
+	in := whole.Measured()
 	bound := verdict.FormatImpact(limit, k.Unit)
 	if k.Unit == verdict.UnitTime {
 		bound = words.Bound(fromMilliseconds(limit))
@@ -81,7 +82,7 @@ func (k impactKind) Judge(in history.Input, limit float64) verdict.Verdict {
 		Guarantee: fmt.Sprintf("%s is at most %s. Nothing excuses a higher value.",
 			words.Capitalized(k.meaning), bound),
 	}
-	impact, why := k.of(in)
+	impact, why := k.of(whole)
 	if why.Exists() {
 		return conclude.UndecidedBy(v, why)
 	}
@@ -97,12 +98,15 @@ func (k impactKind) Judge(in history.Input, limit float64) verdict.Verdict {
 	if impact.Worst != nil {
 		measured, v.Evidence = measured+": "+impact.Worst.Text, []verdict.Evidence{*impact.Worst}
 	}
-	switch {
+	switch unobserved, isUnobserved := k.unobserved(whole); {
 	case impact.Value > limit:
 		return conclude.Violated(v, verdict.CauseOverLimit, "%s", measured)
 	case in.Run.Interrupted != "":
 		return conclude.Undecided(v, verdict.CauseInterrupted, "the run was interrupted; until then, %s", measured)
-	case impact.AtLeast && slices.Contains([]verdict.Property{"write_outage", "read_outage"}, k.Name):
+	case isUnobserved:
+		return conclude.Undecided(v, verdict.CauseUnobserved,
+			"%s; to decide it, leave a machine of the clients that runs and reaches each running node", unobserved)
+	case impact.AtLeast && slices.Contains(ofOutages, k.Name):
 		return conclude.Undecided(v, verdict.CauseLoadStopped,
 			"%s; to decide it, make clients call through each fault and its "+
 				"recovery, with load.operations_per_second, load.stop and lasts", measured)

@@ -18,35 +18,38 @@ import (
 
 // tabulator holds what the columns of a run's table are measured from.
 type tabulator struct {
-	// in lacks the roll calls, but calls and flaws include them.
-	in    history.Input
-	steps []step
-	// calls are sorted by invocation.
-	calls map[account.Row][]*model.Operation
-	// answers also has the heartbeats that found no instance, as successes. They show that a node is back.
-	answers map[account.Row][]*model.Operation
-	flaws   []flaw
-	// stuck holds the nodes that never recovered, by the other figures.
-	stuck     map[account.Row][]string
+	// in lacks the roll calls, but calls, outages and flaws include them.
+	in     history.Input
+	finder *outageFinder
+	steps  []step
+	// calls and answers are as in counted.
+	calls, answers map[account.Row][]*model.Operation
+	outages        []account.Outage
+	// ofSides caches outagesAt.
+	ofSides   map[string][]account.Outage
+	flaws     []flaw
 	elections []run.NodeEvent
 	vacancies []facts.Vacancy
 }
 
-// tableOf returns the table of a run without its Faults. It needs f.Operations and f.Silent.
-func (f *Figures) tableOf(whole history.Input) *account.Table {
+func newTabulator(whole history.Input, outages []account.Outage) *tabulator {
 	in := whole.Measured()
-	t := &tabulator{
-		in: in, steps: stepsOf(in), flaws: flawsOf(whole), stuck: f.stuckNodes(in),
-		elections: history.LeaderEvents(in.Events), vacancies: LeaderlessPeriods(in),
+	return &tabulator{
+		in: in, finder: newOutageFinder(whole), steps: stepsOf(in), calls: countedIn(whole).byRow,
+		answers: countedIn(whole).answersByRow, outages: outages, ofSides: map[string][]account.Outage{},
+		flaws: flawsOf(whole), elections: history.LeaderEvents(in.Events), vacancies: LeaderlessPeriods(in),
 	}
-	t.calls, t.answers = callsByRow(whole)
+}
+
+// worstTable returns the table of a run without its Faults.
+func (t *tabulator) worstTable() *account.Table {
 	periods := periodsOf(t.steps)
 	if len(periods) == 0 {
-		return t.withLists(t.table(facts.Span{To: in.End()}, in.End()))
+		return t.withLists(t.table(facts.Span{To: t.in.End()}, t.in.End()))
 	}
 	var tables []*account.Table
 	for i, period := range periods {
-		next := in.End()
+		next := t.in.End()
 		if i+1 < len(periods) {
 			next = periods[i+1].From
 		}
@@ -54,7 +57,28 @@ func (f *Figures) tableOf(whole history.Input) *account.Table {
 	}
 	worst := worstOf(tables)
 	worst.Periods = len(periods)
+	worst.Elsewhere = t.outagesOutside(worst)
 	return t.withLists(worst)
+}
+
+// outagesOutside returns Table.Elsewhere.
+func (t *tabulator) outagesOutside(table *account.Table) (all []account.Outage) {
+	for _, row := range account.Rows {
+		var longest account.Outage
+		for _, o := range t.outages {
+			isShown := slices.ContainsFunc(table.Columns(), func(c account.Column) bool {
+				return clipped(o.Span(), c.Span()).Length() > 0
+			})
+			if ofCluster(o) && o.Row == row && !o.HasFewCalls && !isShown && o.Length() > longest.Length() {
+				longest = o
+			}
+		}
+		if longest.Length() > 0 {
+			longest.Troubled = nil
+			all = append(all, longest)
+		}
+	}
+	return all
 }
 
 // table measures a period, and the time from its end to a moment.
@@ -127,6 +151,7 @@ func (t *tabulator) measure(c account.Column, during facts.Span, before []accoun
 		}
 		calls := sentTo(t.calls[row], c.Nodes, during)
 		cell := countCalls(row, calls, during)
+		t.addOutage(&cell, c, calls)
 		if before != nil {
 			stopped := stoppedAmong(before, len(c.Cells), c.Nodes)
 			answers := sentTo(t.answers[row], c.Nodes, during)
@@ -134,10 +159,11 @@ func (t *tabulator) measure(c account.Column, during facts.Span, before []accoun
 			cell.Untried = untried(answers, stopped)
 			cell.Unconfirmed = t.unconfirmed(row, c.Nodes, facts.Span{From: before[0].From, To: during.To})
 		} else if len(t.steps) > 0 && !isSparse(row) {
-			cell.Back = recoveryDuring(calls, c.Nodes, during)
+			cell.Back = t.recoveryDuring(row, calls, c.Nodes, during)
 		}
 		if during.To == t.in.End() {
-			cell.Stuck = t.stuckAmong(row, c.Nodes)
+			t.addStuck(&cell, c.Nodes)
+			cell.OthersBack = lastRecovery(calls, cell, during)
 		}
 		if row.Use == account.Lists && cell.Prompt+cell.Slow > 0 {
 			cell.Flawed = t.worstFlaw(during, func(f *flaw) bool {

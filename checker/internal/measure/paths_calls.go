@@ -1,7 +1,7 @@
 package measure
 
 import (
-	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -14,29 +14,6 @@ import (
 )
 
 // This file measures the calls in one cell of a run's table.
-
-// callsByRow returns tabulator.calls and tabulator.answers: the fair calls and the writes of the failover probe.
-func callsByRow(in history.Input) (counted, answers map[account.Row][]*model.Operation) {
-	calls := append(FairCalls(in), in.Probes()...)
-	slices.SortStableFunc(calls, func(a, b *model.Operation) int { return cmp.Compare(a.Invoked.T, b.Invoked.T) })
-	counted = map[account.Row][]*model.Operation{}
-	answers = map[account.Row][]*model.Operation{}
-	design := in.Design()
-	for _, o := range calls {
-		wasSent := o.Completed.Error != model.ClosedConnection
-		switch row, ok := design.RowOf(&o.Invoked); {
-		case !ok || !wasSent || cutShort(in, o):
-		case facts.FoundNoInstance(o):
-			answered := *o
-			answered.Completed.Phase = model.OK
-			answers[row] = append(answers[row], &answered)
-		default:
-			counted[row] = append(counted[row], o)
-			answers[row] = append(answers[row], o)
-		}
-	}
-	return counted, answers
-}
 
 // sentTo returns the calls to some nodes in a period, except those that had just been sent when it ended.
 func sentTo(calls []*model.Operation, nodes []string, during facts.Span) (sent []*model.Operation) {
@@ -53,7 +30,6 @@ func sentTo(calls []*model.Operation, nodes []string, during facts.Span) (sent [
 func countCalls(row account.Row, calls []*model.Operation, during facts.Span) account.Cell {
 	cell := account.Cell{Row: row, Stopped: stoppedNodes(calls, during)}
 	firstFailure := facts.Never
-	var lastSuccess time.Duration
 	for _, o := range calls {
 		took := o.Completed.T - o.Invoked.T
 		switch {
@@ -67,28 +43,66 @@ func countCalls(row account.Row, calls []*model.Operation, during facts.Span) ac
 		default:
 			cell.Prompt++
 		}
-		if servedIn(o, during) {
-			lastSuccess = max(lastSuccess, o.Completed.T)
-		} else {
+		if !servedIn(o, during) {
 			firstFailure = min(firstFailure, o.Invoked.T)
 			cell.Failing = max(cell.Failing, min(o.Completed.T, during.To)-firstFailure)
 		}
 	}
-	mismatched := func(o *model.Operation) bool { return account.Succeeded(o) && o.Completed.Phase != model.OK }
-	if slices.ContainsFunc(calls, mismatched) {
-		return cell // an outage would count these answers as failures
+	return cell
+}
+
+// addOutage adds to a cell the longest outage at the nodes of its column. calls are those of the cell.
+func (t *tabulator) addOutage(cell *account.Cell, c account.Column, calls []*model.Operation) {
+	for _, o := range t.outagesAt(cell.Row, c.Nodes) {
+		inside := clipped(o.Span(), c.Span())
+		tried := sentTo(o.Troubled, c.Nodes, c.Span())
+		isSliver := inside.Length() < facts.Noticeable || len(tried) == 0
+		mayBeRetries := isSparse(cell.Row) && timeInProgress(tried, c.Span()) < 2*facts.LongOutage
+		if o.HasFewCalls || isSliver || mayBeRetries || inside.Length() <= cell.Outage {
+			continue
+		}
+		cell.Outage = inside.Length()
+		cell.OutageFrom = inside.From
+		cell.OutageAt = nodesOf(tried)
+		cell.Ongoing = !slices.ContainsFunc(calls, func(call *model.Operation) bool {
+			isAlike := !o.IsPartial || o.Has(t.finder.design.AnyKindOf(&call.Invoked))
+			return isAlike && servedIn(call, c.Span()) && call.Completed.T >= o.To
+		})
+		o.Troubled = nil
+		cell.Whole = &o
 	}
-	for _, outage := range facts.OutagesOf(calls) {
-		length := clipped(outage.Span, during).Length()
-		mayBeRetries := isSparse(row) && timeInProgress(outage.Among(calls), during) < 2*facts.LongOutage
-		if length > cell.Outage && !mayBeRetries {
-			cell.Outage = length
-			cell.OutageFrom = max(outage.Span.From, during.From)
-			cell.Ongoing = outage.Span.To > lastSuccess
-			cell.OutageAt = nodesOf(outage.Among(calls))
+}
+
+// outagesAt returns the outages of a row at some nodes together. An outage of the whole cluster is one of theirs too,
+// also for the time in which only other nodes were tried.
+func (t *tabulator) outagesAt(row account.Row, nodes []string) []account.Outage {
+	key := fmt.Sprint(row, nodes)
+	if all, found := t.ofSides[key]; found {
+		return all
+	}
+	all := t.finder.atNodes(row, selected(t.calls[row], func(o *model.Operation) bool {
+		return slices.Contains(nodes, history.NodeOf(o))
+	}))
+	for _, everywhere := range t.outages {
+		if !ofCluster(everywhere) || everywhere.Row != row {
+			continue
+		}
+		isFound := false
+		for i, o := range all {
+			isAlike := o.IsPartial == everywhere.IsPartial
+			if isAlike && clipped(o.Span(), everywhere.Span()).Length() > 0 {
+				all[i].From = min(o.From, everywhere.From)
+				all[i].To = max(o.To, everywhere.To)
+				all[i].HasFewCalls = o.HasFewCalls && everywhere.HasFewCalls
+				isFound = true
+			}
+		}
+		if !isFound {
+			all = append(all, everywhere)
 		}
 	}
-	return cell
+	t.ofSides[key] = all
+	return all
 }
 
 // stoppedNodes returns the nodes at which no call succeeded in a period, although they were tried for a long outage.
@@ -135,14 +149,15 @@ func servedIn(o *model.Operation, during facts.Span) bool {
 	return account.Succeeded(o) && o.Completed.T <= during.To
 }
 
-// troubled reports whether a call failed or was slow.
-func troubled(o *model.Operation) bool {
-	return !account.Succeeded(o) || o.Completed.T-o.Invoked.T >= facts.Noticeable
-}
-
-// recoveryDuring returns the recovery of a side whose calls stopped as a period began, or nil.
-func recoveryDuring(calls []*model.Operation, nodes []string, during facts.Span) *account.Recovery {
-	if len(calls) == 0 || !troubled(calls[0]) || calls[0].Invoked.T-during.From >= facts.Noticeable {
+// recoveryDuring returns the recovery of a side whose calls of a row stopped as a period began, or nil.
+func (t *tabulator) recoveryDuring(
+	row account.Row, calls []*model.Operation, nodes []string, during facts.Span,
+) *account.Recovery {
+	stopsAtOnce := len(calls) > 0 && troubled(calls[0]) && calls[0].Invoked.T-during.From < facts.Noticeable
+	stopsEverywhere := slices.ContainsFunc(t.outages, func(o account.Outage) bool {
+		return ofCluster(o) && o.Row == row && !o.IsPartial && o.From == during.From && o.Length() >= facts.Noticeable
+	})
+	if !stopsAtOnce && !stopsEverywhere {
 		return nil
 	}
 	return recoveryAt(calls, nodes, during)
@@ -191,6 +206,25 @@ func recoveryAt(calls []*model.Operation, nodes []string, during facts.Span) *ac
 	return recovery
 }
 
+// lastRecovery returns Cell.OthersBack, given the cell's calls.
+func lastRecovery(calls []*model.Operation, cell account.Cell, during facts.Span) *account.Recovery {
+	if len(cell.Stuck) == 0 {
+		return nil
+	}
+	unrecovered := slices.Concat(cell.Stuck, cell.Unconfirmed)
+	calls = selected(calls, func(o *model.Operation) bool { return !slices.Contains(unrecovered, history.NodeOf(o)) })
+	failed := selected(calls, func(o *model.Operation) bool { return !account.Succeeded(o) })
+	if len(failed) == 0 {
+		return nil
+	}
+	for _, o := range facts.InvokedFrom(calls, failed[len(failed)-1].Invoked.T) {
+		if servedIn(o, during) {
+			return &account.Recovery{Nodes: nodesOf(failed), After: o.Completed.T - during.From}
+		}
+	}
+	return nil
+}
+
 // stoppedAmong returns those of some nodes on whose sides the row with an index did not work in the end.
 func stoppedAmong(sides []account.Column, row int, among []string) (nodes []string) {
 	for _, side := range sides {
@@ -235,35 +269,32 @@ func (t *tabulator) unconfirmed(row account.Row, nodes []string, period facts.Sp
 	return found
 }
 
-// stuckNodes returns the nodes at which some calls of each row never recovered.
-func (f *Figures) stuckNodes(in history.Input) map[account.Row][]string {
-	stuck := map[account.Row][]string{}
-	add := func(row account.Row, nodes []NodeUnavailability) {
-		for _, u := range nodes {
-			if u.NeverRecovered {
-				stuck[row] = append(stuck[row], u.Node)
-			}
-		}
-	}
-	for _, o := range f.Operations {
-		row := in.Design().RowOfKind(o.Kind)
-		add(row, o.NodesUnavailable)
-		if o.Unavailable.NeverRecovered && len(stuck[row]) == 0 {
-			stuck[row] = []string{""}
-		}
-	}
-	for _, row := range account.Rows {
-		add(row, f.Silent)
-	}
-	return stuck
+// mayBeRightRefusal reports whether a node may have refused a call because its instance does not exist.
+func mayBeRightRefusal(o *model.Operation) bool {
+	needsInstance := o.Invoked.Call == model.Heartbeat || o.Invoked.Call == model.Update
+	return needsInstance && o.Completed.Phase == model.Fail && o.Completed.Status < 500
 }
 
-// stuckAmong returns those of some nodes at which a row never recovered.
-func (t *tabulator) stuckAmong(row account.Row, nodes []string) (stuck []string) {
-	for _, node := range nodes {
-		if slices.Contains(t.stuck[row], node) {
-			stuck = append(stuck, node)
+// addStuck adds to a cell those of some nodes at which its row never recovered. The unknown node stands for a cluster
+// that never recovered, if no node is to blame.
+func (t *tabulator) addStuck(cell *account.Cell, nodes []string) {
+	var stuck []string
+	var kinds []facts.Kind
+	isPartial := true
+	for _, o := range t.outages {
+		ofAllCalls := o.Use == "" && o.Node != ""
+		isOfRow := o.Row == cell.Row || ofAllCalls
+		if o.NeverRecovered && o.Client == "" && isOfRow && slices.Contains(nodes, o.Node) {
+			stuck = append(stuck, o.Node)
+			kinds = append(kinds, o.Kinds...)
+			isPartial = isPartial && o.IsPartial
 		}
 	}
-	return stuck
+	cell.Stuck = words.SortedNames(stuck)
+	if len(cell.Stuck) > 1 && cell.Stuck[0] == "" {
+		cell.Stuck = cell.Stuck[1:]
+	}
+	if kinds = slices.Compact(kinds); isPartial && len(kinds) == 1 {
+		cell.StuckKind = kinds[0]
+	}
 }

@@ -27,7 +27,12 @@ type flaw struct {
 func (f *flaw) isLaterExpiry(moment time.Duration) bool { return !f.Late && f.Span.From >= moment }
 
 // flawsOf returns the lapses that outlasted the registry's bounds, and those of clients that died by the user's plan.
-func flawsOf(whole history.Input) (all []flaw) {
+func flawsOf(whole history.Input) []flaw {
+	type key struct{}
+	return history.Cached(whole, key{}, findFlaws)
+}
+
+func findFlaws(whole history.Input) (all []flaw) {
 	add := func(in history.Input, ofRollCall bool) {
 		lists := Followed(in)
 		for _, l := range lists.Lapses {
@@ -83,11 +88,13 @@ func (t *tabulator) worstFlaw(during facts.Span, selects func(*flaw) bool) *acco
 	}
 	stays := func(f *flaw) bool { return f.Late && f.ToTheEnd && during.To == t.in.End() }
 	compare := func(a, b *flaw) int {
-		return cmp.Or(trueFirst(stays(a), stays(b)), trueFirst(a.Late, b.Late),
+		return cmp.Or(trueFirst(stays(a), stays(b)), trueFirst(a.Late, b.Late), trueFirst(!a.ofRollCall, !b.ofRollCall),
 			slices.Index(account.Flaws, a.name)-slices.Index(account.Flaws, b.name))
 	}
 	worst := slices.MinFunc(all, compare)
-	found := &account.Flawed{Flaw: worst.name, ToTheEnd: stays(worst), WithinLease: !worst.Late}
+	found := &account.Flawed{
+		Flaw: worst.name, ToTheEnd: stays(worst), WithinLease: !worst.Late, OfRollCall: worst.ofRollCall,
+	}
 	instances := map[facts.InstanceID]bool{}
 	for _, f := range all {
 		if worst.Late && !f.Late {
@@ -103,6 +110,7 @@ func (t *tabulator) worstFlaw(during facts.Span, selects func(*flaw) bool) *acco
 		instances[f.ID] = true
 		found.Holders = append(found.Holders, f.Holder)
 		found.Longest = max(found.Longest, clipped(f.Span, during).Length())
+		found.Whole = max(found.Whole, f.Span.Length())
 		found.Inherited = found.Inherited || f.Span.From < during.From
 	}
 	found.EndsInAbsence = slices.ContainsFunc(all, func(f *flaw) bool {

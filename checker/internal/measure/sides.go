@@ -6,7 +6,9 @@ import (
 	"strings"
 
 	"muster/checker/internal/history"
+	"muster/internal/base/account"
 	"muster/internal/base/facts"
+	"muster/internal/base/words"
 	"muster/model"
 	"muster/model/run"
 )
@@ -41,7 +43,7 @@ type CallCount struct {
 }
 
 // cutsOf measures each cut that had an effect.
-func cutsOf(in history.Input, operations []*model.Operation) []CutFigures {
+func cutsOf(in history.Input) []CutFigures {
 	var found []CutFigures
 	all, end := in.LastMembers(), in.End()
 	for _, s := range in.Plan.Strikes {
@@ -68,7 +70,7 @@ func cutsOf(in history.Input, operations []*model.Operation) []CutFigures {
 		}
 		during := facts.Span{From: s.At, To: cmp.Or(s.Until, end)}
 		for i := range sides {
-			sides[i].Calls = callsOf(in, facts.InvokedDuring(operations, during), func(o *model.Operation) bool {
+			sides[i].Calls = callsOf(in, facts.InvokedDuring(in.Operations(), during), func(o *model.Operation) bool {
 				return slices.Contains(sides[i].Nodes, at(o))
 			})
 		}
@@ -124,7 +126,8 @@ func callsOf(in history.Input, operations []*model.Operation, counts func(*model
 		if len(of[kind]) == 0 {
 			continue
 		}
-		call := CallCount{Kind: kind, Total: len(of[kind]), Unavailable: unavailability(in, of[kind]).Total}
+		outages := unavailability(newOutageFinder(in).aligned(of[kind]), func(account.Outage) bool { return true })
+		call := CallCount{Kind: kind, Total: len(of[kind]), Unavailable: outages.Total}
 		for _, o := range of[kind] {
 			if o.Completed.Phase == model.OK {
 				call.OK++
@@ -137,19 +140,17 @@ func callsOf(in history.Input, operations []*model.Operation, counts func(*model
 
 // silentNodes returns the nodes that served no client or observer for a second or more although they were called,
 // whether or not a fault targeted them.
-func silentNodes(in history.Input) (silent []NodeUnavailability) {
-	calls := FairCalls(in)
-	outages, names := facts.NodeOutages(calls)
-	byNode, _ := facts.Grouped(calls, history.NodeOf, strings.Compare)
-	for _, node := range names {
-		u := NodeUnavailability{Node: node}
-		for _, o := range outages[node] {
-			u.add(o.Span)
+func silentNodes(outages []account.Outage) (silent []NodeUnavailability) {
+	isSilence := func(o account.Outage) bool { return o.Use == "" && o.Node != "" && !o.HasFewCalls }
+	var nodes []string
+	for _, o := range outages {
+		if isSilence(o) {
+			nodes = append(nodes, o.Node)
 		}
-		if len(u.Windows) > 0 {
-			u.NeverRecovered = NodeNeverRecovered(in, byNode[node])
-			silent = append(silent, u)
-		}
+	}
+	for _, node := range words.SortedNames(nodes) {
+		own := unavailability(outages, func(o account.Outage) bool { return isSilence(o) && o.Node == node })
+		silent = append(silent, NodeUnavailability{node, own})
 	}
 	return silent
 }

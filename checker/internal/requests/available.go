@@ -2,7 +2,6 @@ package requests
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"slices"
 	"time"
@@ -12,12 +11,12 @@ import (
 	"muster/checker/internal/incident"
 	"muster/checker/internal/reach"
 	"muster/checker/internal/tolerance"
+	"muster/internal/base/account"
 	"muster/internal/base/facts"
 	"muster/internal/base/verdict"
 	"muster/internal/base/words"
 	"muster/model"
 	"muster/model/api"
-	"muster/model/run"
 )
 
 // Available judges whether the nodes serve the requests that they have to; see Groups.Answers. Without it, a
@@ -29,8 +28,9 @@ import (
 //	                                   |<- Sync ->|           violated
 //
 // Nor may requests keep failing now and then; see relapses.go. It sees only the requests that clients make; witness.go
-// says what their absence means.
-func Available(_ context.Context, in history.Input) verdict.Verdict {
+// says what their absence means. unrecovered are the outages of the run's account that never ended. Each violates it,
+// whatever its kind of call.
+func Available(in history.Input, unrecovered []account.Outage) verdict.Verdict {
 	result := verdict.Verdict{Property: verdict.Available, Guarantee: fmt.Sprintf(
 		"No node fails all requests of one kind, or all for one ephemeral instance, for %s. Nor does it fail two "+
 			"requests of one kind at least that far apart within a minute, without %d successes in a row or a "+
@@ -45,22 +45,15 @@ func Available(_ context.Context, in history.Input) verdict.Verdict {
 	}
 	times, members := reach.TimesOf(in), reach.Survivors(in)
 	f := failures{
-		in: in, Groups: reach.Of(in), since: map[series]time.Duration{}, reported: map[series]bool{},
+		Duties: DutiesOf(in), since: map[series]time.Duration{}, reported: map[series]bool{},
 		coverage: conclude.Counting("call"), witnesses: newWitnesses(in), denied: deniedHeartbeats(in),
-		excused: tolerance.Available.For(in, "outage"), unjudged: unjudged{}, undisturbed: undisturbedIn(in),
-		relapses: map[relapseKey]*relapses{}, silences: facts.Silences(in.History, in.End()),
+		excused: tolerance.Available.For(in, "outage"), relapses: map[relapseKey]*relapses{},
+		streaks: map[string]streak{},
 	}
-	// The successor does not wait for a timeout, so its election is as fast as one attempt to replicate.
-	f.handovers, f.streaks = history.Handovers(in, in.Bounds.Sync/3), map[string]streak{}
 	f.excused.Subject = "A failed request"
-	for _, exit := range in.Plan.Exits { // unlike a node that the plan has stopped, it is meant to serve
-		if slices.ContainsFunc(in.Plan.Strikes, func(s run.Injection) bool { return cripples(s, exit) }) ||
-			slices.ContainsFunc(in.DataLoss.Exits, func(lost history.Exit) bool { return lost.Exit == exit }) {
-			continue
-		}
-		f.exited = append(f.exited, exit.Machine)
-		if !slices.Contains(members, exit.Machine) {
-			members = append(members, exit.Machine)
+	for _, node := range f.exited {
+		if !slices.Contains(members, node) {
+			members = append(members, node)
 		}
 	}
 	served, asked := map[string]bool{}, map[string]bool{}
@@ -73,6 +66,9 @@ func Available(_ context.Context, in history.Input) verdict.Verdict {
 		if o.Completed.Phase == model.OK || failedAtNode {
 			f.add(o) // otherwise the client ended it
 		}
+	}
+	if len(f.evidence) == 0 {
+		f.reportUnrecovered(unrecovered)
 	}
 	result.Evidence = f.evidence
 	result.Incidents = append(f.outages.Incidents(), incident.Episodes(verdict.Wrong, "", f.wrongAnswers)...)
@@ -89,15 +85,15 @@ func Available(_ context.Context, in history.Input) verdict.Verdict {
 	} else if reach.Leaderless(in).Exists() {
 		ending = reach.Leaderless(in)
 	}
-	unrecovered, untried := f.missingWitnesses()
+	unconfirmed, untried := f.missingWitnesses()
 	ending = cmp.Or(ending, untried)
 	switch {
 	case len(f.evidence) > 0:
 		result = conclude.Violated(result, verdict.CauseRefused,
 			"nodes keep failing requests that they must serve, in %s",
 			words.Counted(len(f.evidence), "case"))
-	case unrecovered.Exists():
-		result = conclude.UndecidedBy(result, unrecovered)
+	case unconfirmed.Exists():
+		result = conclude.UndecidedBy(result, unconfirmed)
 	case ending.Exists() && f.coverage.Judged == 0:
 		result = conclude.UndecidedBy(result, ending)
 	case f.failedCount > 0:
@@ -111,19 +107,7 @@ func Available(_ context.Context, in history.Input) verdict.Verdict {
 	default:
 		result = conclude.Holds(result, "all %s served their clients", words.Counted(len(members), "node"))
 	}
-	if result.Unjudged = f.unjudged.describe(in.Bounds.Sync); result.Unjudged != "" {
-		result.Reason += "; not judged: " + result.Unjudged
-	}
 	return f.coverage.AddTo(f.excused.AddTo(result))
-}
-
-// cripples reports whether a step has left a node that exited without a usable disk: it damaged the data, or is a fault
-// that was never undone.
-func cripples(s run.Injection, exit run.Exit) bool {
-	fault := s.Kind.Fault()
-	permanent := fault.Stays || fault.Stops || s.Until == 0
-	return s.Skipped == "" && fault.Fells && s.At <= exit.At && slices.Contains(s.Machines, exit.Machine) &&
-		permanent
 }
 
 // series identifies requests of which one must succeed now and then: the requests of one kind at one node, or the signs
@@ -156,17 +140,12 @@ func seriesOf(o *model.Operation) (all []series) {
 
 // failures follows the series of requests that fail although they are owed an answer.
 type failures struct {
-	*reach.Groups
-	// handovers are the periods in which an operator's transfer of the leadership may keep Raft from serving.
-	handovers []facts.Span
-	streaks   map[string]streak
-	// exited are the nodes that stopped on their own. They owe answers whenever the rest of the cluster is calm.
-	exited []string
+	*Duties
+	streaks map[string]streak
 	// since holds when the first request was sent of each series that is failing.
 	since    map[series]time.Duration
 	reported map[series]bool
 	// outages follows the reported series until they succeed. wrongAnswers are the evidence of other incidents.
-	in           history.Input
 	outages      incident.Tracker[series]
 	wrongAnswers []verdict.Evidence
 	evidence     []verdict.Evidence
@@ -174,12 +153,8 @@ type failures struct {
 	excused      *tolerance.Excuses[*model.Operation]
 	witnesses    witnesses
 	denied       map[*model.Operation]bool
-	// silences holds the silent periods of each client.
-	silences map[string][]facts.Span
 	// failedCount counts the calls without an answer, whether or not they were owed one.
 	failedCount int
-	unjudged    unjudged
-	undisturbed undisturbed
 	relapses    map[relapseKey]*relapses
 }
 
@@ -189,7 +164,10 @@ func (f *failures) add(o *model.Operation) {
 		all = append(all, series{node: history.NodeOf(o), call: o.Invoked.Call, ephemeral: o.Invoked.Ephemeral})
 	}
 	if len(all) == 0 {
-		f.noteOtherCall(o, took)
+		isAnsweredScript := o.Invoked.Call == model.Send && o.Completed.Status != 0 // it may be meant to be refused
+		if o.Completed.Phase != model.OK && !isAnsweredScript {
+			f.failedCount++
+		}
 		return
 	}
 	if rightlyRefused(f.Groups, o) {
@@ -224,9 +202,6 @@ func (f *failures) add(o *model.Operation) {
 	}
 	if !answered {
 		f.failedCount++
-	}
-	if !answered && !owed && !exempt {
-		f.noteUnjudged(o, took)
 	}
 	if owed && f.misread(o, took) {
 		f.reportMisread(o)
@@ -310,13 +285,16 @@ func (f *failures) handedOver(o *model.Operation, took facts.Span) bool {
 	s.calls++
 	f.streaks[history.NodeOf(o)] = s
 	brief := s.calls <= longestStreak || took.From-s.since < f.Bounds.Elect
-	return brief &&
-		slices.ContainsFunc(f.handovers, func(s facts.Span) bool { return s.From <= took.To && took.From <= s.To })
+	return brief && slices.ContainsFunc(f.handovers, took.Overlaps)
 }
 
-func (f *failures) owes(o *model.Operation, period facts.Span) bool {
-	exitedInCalm := slices.Contains(f.exited, history.NodeOf(o)) && f.Calm(period)
-	return f.Answers(o, period) || exitedInCalm
+// reportUnrecovered records outages that never ended.
+func (f *failures) reportUnrecovered(outages []account.Outage) {
+	for _, outage := range outages {
+		if last, period := f.Overdue(outage.Troubled); last != nil {
+			f.report(series{node: cmp.Or(history.NodeOf(last), "any node"), call: last.Invoked.Call}, last, period)
+		}
+	}
 }
 
 // report records that a series has failed for too long, up to an operation.

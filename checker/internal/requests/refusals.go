@@ -12,22 +12,22 @@ import (
 // mayBeRefused reports whether a node has refused an update or a write of a service, and may be right. The instance or
 // the service may be gone, a new service may exist already, and one to delete may have instances. A refusal is wrong
 // only if an undisturbed node must have what a client of the load updates.
-func (f *failures) mayBeRefused(o *model.Operation, took facts.Span) bool {
+func (d *Duties) mayBeRefused(o *model.Operation, took facts.Span) bool {
 	status := o.Completed.Status
 	isDenial := status == http.StatusUnauthorized || status == http.StatusForbidden
 	isRefusal := o.Completed.Phase == model.Fail && status/100 == 4
 	if !history.WritesSettings(o) || !isRefusal {
 		return false
 	}
-	if _, scripted := f.Scripts[o.Invoked.Client]; scripted {
+	if _, scripted := d.Scripts[o.Invoked.Client]; scripted {
 		return true
 	}
-	return !isDenial && !(f.undisturbed.covers(took, history.NodeOf(o)) && f.mustHaveSubject(o, took))
+	return !isDenial && !(d.undisturbed.covers(took, history.NodeOf(o)) && d.mustHaveSubject(o, took))
 }
 
 // mustHaveSubject reports whether an operation updates an instance or a service that its node must have.
-func (f *failures) mustHaveSubject(o *model.Operation, took facts.Span) bool {
-	m, node := allowed.Of(f.in), history.NodeOf(o)
+func (d *Duties) mustHaveSubject(o *model.Operation, took facts.Span) bool {
+	m, node := allowed.Of(d.in), history.NodeOf(o)
 	v := facts.View{Service: o.Invoked.Service, Node: node, Sender: node, Asked: took.From, Answered: took.To}
 	switch {
 	case o.Invoked.Call == model.Update && o.Invoked.Instance != nil:

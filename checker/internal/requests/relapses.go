@@ -33,7 +33,7 @@ const (
 
 // relapseKey identifies the calls of one kind, as named by kindOf, at one node.
 type relapseKey struct {
-	callsAt
+	kind, node string
 	// withExcused is set for a second count that includes the failures which a tolerance explains. It shows whether the
 	// verdict depends on that tolerance.
 	withExcused bool
@@ -51,7 +51,7 @@ type relapses struct {
 // noteOwed adds an operation that its node had to serve.
 func (f *failures) noteOwed(o *model.Operation, took facts.Span, answered bool) {
 	for _, withExcused := range []bool{false, true} {
-		key := relapseKey{callsAt{kind: kindOf(o), node: history.NodeOf(o)}, withExcused}
+		key := relapseKey{kind: kindOf(o), node: history.NodeOf(o), withExcused: withExcused}
 		switch r := f.relapses[key]; {
 		case answered && r != nil:
 			r.calls++
@@ -65,20 +65,20 @@ func (f *failures) noteOwed(o *model.Operation, took facts.Span, answered bool) 
 
 // mayBeInvalid reports whether a refusal may be right. A script may send an invalid request on purpose, and a
 // registration may conflict with the kind of its service.
-func (f *failures) mayBeInvalid(o *model.Operation) bool {
-	_, isScripted := f.Scripts[o.Invoked.Client]
+func (d *Duties) mayBeInvalid(o *model.Operation) bool {
+	_, isScripted := d.Scripts[o.Invoked.Client]
 	mayConflict := o.Invoked.Call == model.Register && o.Completed.Status == http.StatusBadRequest
 	return isScripted && o.Completed.Status/100 == 4 || mayConflict
 }
 
 // followsSilence reports whether a call was sent on a connection that its node may have closed, because the client was
 // silent until just before.
-func (f *failures) followsSilence(o *model.Operation) bool {
-	if o.Completed.Phase == model.OK || o.Completed.Status != 0 || !f.UsesConnection(o.Invoked.Client) {
+func (d *Duties) followsSilence(o *model.Operation) bool {
+	if o.Completed.Phase == model.OK || o.Completed.Status != 0 || !d.UsesConnection(o.Invoked.Client) {
 		return false
 	}
-	return slices.ContainsFunc(f.silences[o.Invoked.Client], func(silence facts.Span) bool {
-		return silence.To <= o.Invoked.T && o.Invoked.T <= silence.To+f.Load.Timeout
+	return slices.ContainsFunc(d.silences[o.Invoked.Client], func(silence facts.Span) bool {
+		return silence.To <= o.Invoked.T && o.Invoked.T <= silence.To+d.Load.Timeout
 	})
 }
 

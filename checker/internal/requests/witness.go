@@ -160,14 +160,6 @@ func (f *failures) missingWitnesses() (unrecovered, untried conclude.Doubt) {
 	return unrecovered, untried
 }
 
-// owesInTheEnd reports whether a node would have to serve an operation once all bounds have passed.
-func (f *failures) owesInTheEnd(o model.Operation, node string) bool {
-	o.Invoked.Node = node
-	o.Completed.Node = node
-	end := max(f.Final().From, f.Bounds.Start)
-	return f.Answers(&o, facts.Span{From: end, To: end})
-}
-
 // endedFailing reports whether the last attempts at a node have failed, and nothing shows that they would succeed.
 func (w *witnesses) endedFailing(u *use, a *attempts) bool {
 	switch {

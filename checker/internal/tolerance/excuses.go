@@ -74,6 +74,7 @@ func (e *Excuses[W]) Count(of Case, list verdict.Evidence) {
 		e.counts[of.Tolerance] = total
 	}
 	total.Lists++
+	verdict.AddSighting(total, list)
 	if list.T < total.First.T {
 		total.First = list
 	}

@@ -1,8 +1,9 @@
-// Package account holds the figures with which every result of a run opens: for each path and each side of a fault, what
-// worked, what stopped, and how soon it was back. The checker measures them, and package opening words them.
 package account
 
 import (
+	"cmp"
+	"strings"
+
 	"muster/internal/base/facts"
 	"muster/model"
 )
@@ -28,6 +29,12 @@ func (p Path) Title() string {
 	return ""
 }
 
+// Name is like Title, but only names the protocol.
+func (p Path) Name() string {
+	name, _, _ := strings.Cut(p.Title(), " ")
+	return name
+}
+
 // Use is what some calls ask of a path.
 type Use string
 
@@ -47,6 +54,11 @@ const (
 type Row struct {
 	Path Path `json:"path,omitempty"`
 	Use  Use  `json:"use"`
+}
+
+// Title names the calls of a row: "Raft writes".
+func (r Row) Title() string {
+	return strings.TrimSpace(r.Path.Name() + " " + string(cmp.Or(r.Use, Others)))
 }
 
 // Rows lists all rows in their order.
@@ -83,6 +95,24 @@ func (d Design) KindOf(invoked *model.Record) (kind facts.Kind, ok bool) {
 		return facts.MetadataUpdate, true
 	}
 	return facts.KindOf(*invoked)
+}
+
+// The kinds of the calls that muster makes in order to watch a system. No client makes them.
+const (
+	Poll  facts.Kind = "poll"
+	Probe facts.Kind = "probe_write"
+)
+
+// AnyKindOf is like KindOf, but knows Poll and Probe. It returns "" for a call without a kind.
+func (d Design) AnyKindOf(invoked *model.Record) facts.Kind {
+	switch invoked.Call {
+	case model.Observe:
+		return Poll
+	case model.ProbeWrite:
+		return Probe
+	}
+	kind, _ := d.KindOf(invoked)
+	return kind
 }
 
 // RowOf returns the row of an invoked operation. ok is false for calls on services, namespaces and the cluster.

@@ -25,6 +25,8 @@ type Table struct {
 	After *Column `json:"after,omitempty"`
 	// Remedy is the kind of the step with which After begins, if that step ends the period.
 	Remedy run.Kind `json:"remedy,omitempty"`
+	// Elsewhere has the longest outage of each row that no column shows, if it is Notable.
+	Elsewhere []Outage `json:"elsewhere,omitempty"`
 	// Recovered is set if After ends before the last fault, and all members served again after that fault.
 	Recovered bool `json:"recovered,omitempty"`
 	// Subscribers is the worst flaw in the lists of subscribers or consumers, from the period on.
@@ -118,8 +120,7 @@ type Leader struct {
 	Vacant time.Duration `json:"vacant_ns,omitempty"`
 }
 
-// Cell holds the figures of one row in one column. Unlike other figures, it includes polls and roll calls. It
-// leaves out the heartbeats that found no instance.
+// Cell holds the figures of one row in one column. It has the calls that [Account.Counts] accepts.
 type Cell struct {
 	Row
 	// Each call is counted once. A Slow one succeeded after a second or more. An Open one had waited that long when the
@@ -138,6 +139,8 @@ type Cell struct {
 	// OutageFrom is when the Outage began, and OutageAt are the nodes that were tried in it.
 	OutageFrom time.Duration `json:"outage_from_ns,omitempty"`
 	OutageAt   []string      `json:"outage_at,omitempty"`
+	// Whole is the account's outage of which Outage is the part within the column. Older builds wrote none.
+	Whole *Outage `json:"whole_outage,omitempty"`
 	// Stopped are the nodes that were tried for several seconds, and at which no call succeeded.
 	Stopped []string `json:"stopped,omitempty"`
 	// Untried are the nodes that had stopped in the period before, and got no call.
@@ -147,6 +150,10 @@ type Cell struct {
 	// Stuck are the nodes that never recovered. Unconfirmed are those at which no call succeeded after a failure.
 	Stuck       []string `json:"stuck,omitempty"`
 	Unconfirmed []string `json:"unconfirmed,omitempty"`
+	// OthersBack is set if some nodes are Stuck, and others recovered for good after failures.
+	OthersBack *Recovery `json:"others_back,omitempty"`
+	// StuckKind is set if only one kind of the row's calls never recovered.
+	StuckKind facts.Kind `json:"stuck_kind,omitempty"`
 	// Flawed is the worst flaw in the lists, if the row has any.
 	Flawed *Flawed `json:"flawed,omitempty"`
 }
@@ -186,8 +193,12 @@ type Flawed struct {
 	Flaw      string   `json:"flaw"`
 	Instances int      `json:"instances_count"`
 	Holders   []string `json:"holders"`
-	// Longest is the longest time for which one holder had one instance flawed.
+	// Longest is the longest time for which one holder had one instance flawed. Whole is the same with the times
+	// outside the column, as objectives count it. Older builds wrote no Whole.
 	Longest time.Duration `json:"longest_ns"`
+	Whole   time.Duration `json:"whole_ns,omitempty"`
+	// OfRollCall is set if the instances are a roll call's, which objectives leave out.
+	OfRollCall bool `json:"of_roll_call,omitempty"`
 	// Until is when the last flaw of any kind ended. ToTheEnd is set if this one outlasted the run.
 	Until    time.Duration `json:"until_ns"`
 	ToTheEnd bool          `json:"to_the_end,omitempty"`

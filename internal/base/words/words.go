@@ -25,11 +25,27 @@ func Plural(n int, one, many string) string {
 }
 
 // ListOf joins names: "n1, n2 and n3".
-func ListOf(names []string) string {
+func ListOf(names []string) string { return joined(names, " and ") }
+
+// Either joins alternatives: "n1, n2 or n3".
+func Either(names []string) string { return joined(names, " or ") }
+
+func joined(names []string, beforeLast string) string {
 	if len(names) < 2 {
 		return strings.Join(names, "")
 	}
-	return strings.Join(names[:len(names)-1], ", ") + " and " + names[len(names)-1]
+	return strings.Join(names[:len(names)-1], ", ") + beforeLast + names[len(names)-1]
+}
+
+// Duration formats a time exactly, in the largest unit that needs no fraction: "1 h", "90 min", "2.5 s".
+func Duration(d time.Duration) string {
+	switch {
+	case d != 0 && d%time.Hour == 0:
+		return fmt.Sprintf("%d h", d/time.Hour)
+	case d.Abs() > time.Minute && d%time.Minute == 0:
+		return fmt.Sprintf("%d min", d/time.Minute)
+	}
+	return Bound(d)
 }
 
 // SortedNames returns distinct names, with "n2" before "n10".

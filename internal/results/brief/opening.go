@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"muster/internal/base/words"
 	"muster/internal/story/opening"
 )
 
@@ -50,7 +51,20 @@ func (b Brief) screenOfPass(title string, table opening.Table, rows []Row) []str
 	body := table.FewLines()
 	notes := b.notesOfPass()
 	room := MaxOfPass - len(heading) - len(body) - len(last)
-	return slices.Concat(heading, body, linesOf(shortened(notes[len(notes)-1], room)), last)
+	return slices.Concat(heading, body, inOneParagraph(notes[len(notes)-1], max(room, 1)), last)
+}
+
+// inOneParagraph fits blocks into some lines. It cuts their end, because the results come first.
+func inOneParagraph(blocks []block, room int) []string {
+	var sentences []string
+	for _, one := range blocks {
+		sentences = append(sentences, sentence(one.text))
+	}
+	whole := block{prefix: "  ", text: strings.Join(sentences, " ")}
+	for length := room * words.Width; len(whole.lines()) > room; length -= 8 {
+		whole.text = words.Truncated(whole.text, length)
+	}
+	return whole.lines()
 }
 
 // notesOfPass returns what follows the table of a run that has passed, from the longest form to the shortest.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/base/account"
 	"muster/internal/base/facts"
 	"muster/internal/base/verdict"
 	"muster/internal/base/words"
@@ -25,43 +26,34 @@ func (c Calls) String() string {
 	return fmt.Sprintf("%d of %s succeeded%s.", c.Succeeded, words.Counted(c.Total, "call"), slow)
 }
 
-// Outage states that no call succeeded in a period. Kind or Node, if set, restricts it to some calls.
+// Outage states an outage of a run's account.
 type Outage struct {
-	During facts.Span
-	Kind   facts.Kind
-	Node   string
-	// Polls is set if only observers tried, whose polls Calls does not count.
-	Polls bool
-	// RollCalls is set if a call of a roll call succeeded meanwhile.
-	RollCalls bool
-	// NeverRecovered is set if no later call succeeded either, at nodes that should recover.
-	NeverRecovered bool
-	// Clients are those that tried meanwhile, and Of counts all that ever made a call of the Kind. Both need a Kind.
+	account.Outage
+	// Clients are those that tried meanwhile, and Of counts all that ever made such calls. Both need a Row.
 	Clients []string
 	Of      int
 	Causes  Causes
 }
 
 func (c Outage) String() string {
-	which, who := cmp.Or(c.Kind.Noun(), "call"), ""
-	if c.Node != "" && c.Polls {
-		which = "observer's poll of " + c.Node
+	which := c.Noun()
+	if c.Node != "" && slices.Equal(c.Kinds, []facts.Kind{account.Poll}) {
+		which += " of " + c.Node
 	} else if c.Node != "" {
 		which += " to " + c.Node
-	} else if c.Polls {
-		which = "observer's poll"
 	}
-	if c.RollCalls {
+	if c.IsPartial {
 		which += " outside the roll calls"
 	}
-	if len(c.Clients) < c.Of {
+	who := ""
+	if 0 < len(c.Clients) && len(c.Clients) < c.Of {
 		who = fmt.Sprintf(", which affected %s (%s)", share(len(c.Clients), c.Of, "client"), words.SomeOf(c.Clients))
 	}
-	length := words.Tenths(c.During.Length())
+	length := words.Tenths(c.Length())
 	if c.NeverRecovered {
 		length = verdict.NeverRecovered
 	}
-	return fmt.Sprintf("No %s succeeded %s (%s)%s: %s.", which, period(c.During), length, who, c.Causes.describe())
+	return fmt.Sprintf("No %s succeeded %s (%s)%s: %s.", which, period(c.Span()), length, who, c.Causes.describe())
 }
 
 // MissedHeartbeats states that each of some clients had a period without a successful heartbeat.

@@ -32,7 +32,7 @@ func (c Lesser) String() string {
 		what = "Calls also failed"
 		if like.Node != "" {
 			what = "All calls to some node also failed"
-		} else if like.Kind != "" {
+		} else if like.Use != "" {
 			what = "All calls of some kind also failed"
 		}
 	case MissedHeartbeats:

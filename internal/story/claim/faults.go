@@ -3,6 +3,7 @@ package claim
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"regexp"
 	"slices"
 	"strings"
@@ -51,8 +52,39 @@ func (c Fault) String() string {
 		return fmt.Sprintf("%s: %s%s.", words.Capitalized(when), cmp.Or(s.Text, string(s.Kind)), effect)
 	}
 	_, object, _ := strings.Cut(s.Text, " ")
+	if text, ok := ofClocks(s); ok {
+		return fmt.Sprintf("%s %s%s.", text, when, effect)
+	}
 	return fmt.Sprintf("muster %s %s %s%s.", s.Kind.Fault().Past, object, when, effect)
 }
+
+// ofClocks words a step on clocks with the clocks as its subject: "The clock of n2 was set 1 h behind". ok is false for
+// other steps.
+func ofClocks(s run.Injection) (text string, ok bool) {
+	number := len(s.Machines)
+	if s.Kind.Family() != run.ClockFamily || number == 0 {
+		return "", false
+	}
+	subject := "The clock of " + s.Machines[0]
+	if number > 1 {
+		subject = "The clocks of " + words.ListOf(s.Machines)
+	}
+	if s.Kind == run.KindClockDrift {
+		pace := "fast"
+		if s.Drift < 0 {
+			pace = "slow"
+		}
+		return fmt.Sprintf("%s ran %.4g %% %s", subject, math.Abs(s.Drift)/1e4, pace), true
+	}
+	amount := goDuration.ReplaceAllStringFunc(afterTargets(s), func(text string) string {
+		d, _ := time.ParseDuration(text)
+		return words.Duration(d)
+	})
+	return fmt.Sprintf("%s %s %s%s", subject, words.Were(number), s.Kind.Fault().Past, amount), true
+}
+
+// goDuration matches what time.Duration.String returns, from a millisecond on.
+var goDuration = regexp.MustCompile(`\b(\d+h)?(\d+m)?[\d.]+m?s\b`)
 
 // beginsWithVerb reports whether a step's text begins with the verb of its kind's template, so that it can be
 // rephrased. Another build may have had another template, and that of an observed outage has no verb.

@@ -33,8 +33,8 @@ func requestsCell(r account.Requests) Cell {
 		return plain(stopped, "none succeeded").inFull("0 of %d succeeded", r.Sent)
 	}
 	return timed(impaired, "some failed for", r.Outage).
-		inFull("%d of %d failed, for up to %s", r.Failed, r.Sent, length(r.Outage)).
-		orElse("%d/%d failed, %s", r.Failed, r.Sent, length(r.Outage))
+		inFull("%d of %d failed, for up to %s", r.Failed, r.Sent, Length(r.Outage)).
+		orElse("%d/%d failed, %s", r.Failed, r.Sent, Length(r.Outage))
 }
 
 // ofApplications returns the sentences of the footer about the applications.

@@ -56,14 +56,14 @@ func (c Cell) short() string {
 	if c.took == 0 {
 		return c.gist
 	}
-	return c.gist + " " + length(c.took)
+	return c.gist + " " + Length(c.took)
 }
 
 // plain returns a cell without a time, and timed one whose text ends in a time.
 func plain(s state, text string) Cell { return Cell{Text: text, state: s, gist: text} }
 
 func timed(s state, gist string, took time.Duration) Cell {
-	return Cell{Text: gist + " " + length(took), state: s, gist: gist, took: max(took, 1)}
+	return Cell{Text: gist + " " + Length(took), state: s, gist: gist, took: max(took, 1)}
 }
 
 // inFull returns the cell with a more exact Text.
@@ -79,8 +79,8 @@ func (c Cell) orElse(format string, arguments ...any) Cell {
 	return c
 }
 
-// length formats a duration, with tenths below 10 s.
-func length(d time.Duration) string {
+// Length formats a duration, with tenths below 10 s.
+func Length(d time.Duration) string {
 	if d.Round(time.Second/10) < 10*time.Second {
 		return words.Tenths(max(d, time.Second/10))
 	}
@@ -103,9 +103,9 @@ func leaderCell(c account.Column) Cell {
 	switch {
 	case l.Elections > 1:
 		return timed(impaired, "new leader in", l.Vacant).
-			inFull("%d elections of up to %s", l.Elections, length(l.Vacant))
+			inFull("%d elections of up to %s", l.Elections, Length(l.Vacant))
 	case l.Elections == 1:
-		return timed(impaired, "new leader in", l.Vacant).inFull("%s elected in %s", l.Node, length(l.Vacant))
+		return timed(impaired, "new leader in", l.Vacant).inFull("%s elected in %s", l.Node, Length(l.Vacant))
 	case l.Vacant > 0:
 		return timed(impaired, "no leader for", l.Vacant)
 	}
@@ -129,7 +129,7 @@ func cellOf(cell account.Cell, c account.Column) Cell {
 		return calls
 	case cell.Flawed == nil && calls.state == worked && cell.Back == nil:
 		return plain(worked, "up to date")
-	case cell.Flawed == nil:
+	case cell.Flawed == nil, cell.Flawed.WithinLease && calls.state >= impaired:
 		return calls
 	}
 	lists := listsCell(*cell.Flawed, c)
@@ -142,10 +142,8 @@ func cellOf(cell account.Cell, c account.Column) Cell {
 func callsCell(cell account.Cell, c account.Column) Cell {
 	total := cell.Calls()
 	switch {
-	case len(known(cell.Stuck)) > 0:
-		return plain(stuck, verdict.NeverRecovered).inFull("%s at %s", verdict.NeverRecovered, namesOf(cell.Stuck))
 	case len(cell.Stuck) > 0:
-		return plain(stuck, verdict.NeverRecovered)
+		return stuckCell(cell)
 	case total == 0:
 		return plain(unknown, "no calls")
 	case cell.Failed+cell.Open == total:
@@ -159,9 +157,23 @@ func callsCell(cell account.Cell, c account.Column) Cell {
 	case cell.Back != nil:
 		return timed(impaired, backAfter, cell.Back.After)
 	case cell.Ongoing:
-		return outageCell(timed(stopped, "stopped for the last", c.To-cell.OutageFrom), cell, c)
+		return outageCell(stopped, cell, c)
 	}
 	return countedCell(cell, c)
+}
+
+func stuckCell(cell account.Cell) Cell {
+	text := verdict.NeverRecovered
+	if cell.StuckKind != "" {
+		text = cell.StuckKind.Noun() + "s " + text
+	}
+	if len(known(cell.Stuck)) > 0 {
+		text += " at " + namesOf(cell.Stuck)
+	}
+	if back := cell.OthersBack; back != nil {
+		text += fmt.Sprintf("; %s %s at %s", backAfter, Length(back.After), namesOf(back.Nodes))
+	}
+	return plain(stuck, verdict.NeverRecovered).inFull("%s", text)
 }
 
 // isMostlyIdle reports whether the time of a recovery says more about the clients than about the nodes.
@@ -169,9 +181,9 @@ func isMostlyIdle(r *account.Recovery) bool { return r.Idle >= facts.LongOutage 
 
 // lateTryCell adds to a cell that some nodes were left alone before their first success.
 func lateTryCell(counted Cell, r *account.Recovery) Cell {
-	note := fmt.Sprintf(" (%s first tried after %s)", namesOf(r.Nodes), length(r.Idle))
+	note := fmt.Sprintf(" (%s first tried after %s)", namesOf(r.Nodes), Length(r.Idle))
 	if counted.state != worked {
-		note = fmt.Sprintf("; %s served by %s", namesOf(r.Nodes), length(r.After))
+		note = fmt.Sprintf("; %s served by %s", namesOf(r.Nodes), Length(r.After))
 	}
 	return counted.inFull("%s%s", counted.Text, note).orElse("%s", counted.narrowed())
 }
@@ -186,35 +198,51 @@ func countedCell(cell account.Cell, c account.Column) Cell {
 		rest = plain(impaired, "one failed").inFull("1 of %d failed", total)
 	case unserved > 1:
 		rest = timed(impaired, "some failed for", cell.Failing).
-			inFull("%d of %d failed, over %s", unserved, total, length(cell.Failing)).
-			orElse("%d/%d failed, over %s", unserved, total, length(cell.Failing))
+			inFull("%d of %d failed, over %s", unserved, total, Length(cell.Failing)).
+			orElse("%d/%d failed, over %s", unserved, total, Length(cell.Failing))
 	case cell.Slow > 0:
 		rest = timed(impaired, "some took up to", cell.Slowest).
-			inFull("%d of %d slow, up to %s", cell.Slow, total, length(cell.Slowest))
+			inFull("%d of %d slow, up to %s", cell.Slow, total, Length(cell.Slowest))
 	case total == 1:
 		rest = rest.inFull("1 of 1 succeeded")
 	}
 	if cell.Outage == 0 {
 		return rest
 	}
-	outage := outageCell(timed(impaired, "stopped for", cell.Outage), cell, c)
+	outage := outageCell(impaired, cell, c)
 	if cell.Failing < cell.Outage+facts.LongOutage {
 		return outage
 	}
 	return rest.inFull("%s; %s", outage.Text, rest.narrowed())
 }
 
-// outageCell names the nodes of an outage, if nobody tried the column's others meanwhile.
-func outageCell(outage Cell, cell account.Cell, c account.Column) Cell {
+// outageCell gives the whole length of a cell's outage, with its times if it reaches beyond the column. It names the
+// nodes of the outage, if nobody tried the column's others meanwhile.
+func outageCell(s state, cell account.Cell, c account.Column) Cell {
+	whole := cmp.Or(cell.Whole, &account.Outage{From: cell.OutageFrom, To: cell.OutageFrom + cell.Outage})
+	outage := timed(s, "stopped for", whole.Length())
+	if whole.IsPartial {
+		outage = outage.inFull("%s %s", whole.Title(), outage.Text)
+	}
+	brief := outage.Text
+	if whole.IsOngoing || whole.EndsUnseen {
+		outage = outage.inFull("%s, until the last try", brief).orElse("%s", brief)
+	} else if cell.Ongoing || whole.From < c.From {
+		outage = outage.inFull("%s, until %s", brief, words.Tenths(whole.To)).orElse("%s", brief)
+	}
 	if tried := known(cell.OutageAt); len(tried) > 0 && len(tried) < len(known(c.Nodes)) {
-		return outage.inFull("%s (only %s tried)", outage.Text, namesOf(tried))
+		return outage.inFull("%s (only %s tried)", brief, namesOf(tried))
 	}
 	return outage
 }
 
 func listsCell(f account.Flawed, c account.Column) Cell {
-	instances := words.Counted(f.Instances, f.Flaw+" instance")
+	instances := flawedInstances(f)
+	longest := cmp.Or(f.Whole, f.Longest)
 	switch {
+	case f.WithinLease: // the system works as it should
+		return timed(worked, "dead ones expired in", longest).
+			inFull("%d dead expired on time (%s)", f.Instances, Length(longest))
 	case f.ToTheEnd:
 		return plain(stuck, "some "+f.Flaw+" to the end").
 			inFull("%s to the end", instances).
@@ -222,10 +250,17 @@ func listsCell(f account.Flawed, c account.Column) Cell {
 	case f.Inherited && f.Until < c.To:
 		return timed(impaired, "up to date after", f.Until-c.From)
 	}
-	return timed(impaired, "some "+f.Flaw+" for", f.Longest).
-		inFull("%s for up to %s", instances, length(f.Longest)).
-		orElse("%d %s for up to %s", f.Instances, f.Flaw, length(f.Longest))
+	whose := ""
+	if f.OfRollCall {
+		whose = " (roll call)"
+	}
+	return timed(impaired, "some "+f.Flaw+" for", longest).
+		inFull("%s for up to %s%s", instances, Length(longest), whose).
+		orElse("%d %s for up to %s%s", f.Instances, f.Flaw, Length(longest), whose)
 }
+
+// flawedInstances counts the instances with a flaw: "2 missing instances".
+func flawedInstances(f account.Flawed) string { return words.Counted(f.Instances, f.Flaw+" instance") }
 
 func compareCells(a, b Cell) int {
 	return cmp.Or(cmp.Compare(a.state, b.state), cmp.Compare(a.took, b.took))

@@ -83,12 +83,12 @@ func captionOverSeeds(tables []*account.Table) string {
 	if len(kinds) == 0 {
 		return caption
 	}
-	period := "The period"
+	period := "The faults"
 	if slices.ContainsFunc(tables, func(t *account.Table) bool { return t.Periods > 1 }) {
-		period = "The worst period of each run"
+		period = "The faults of each run's worst period"
 	}
 	slices.Sort(lengths)
-	return fmt.Sprintf("%s %s lasts %s, with: %s.", caption, period, length(lengths[(len(lengths)-1)/2]),
+	return fmt.Sprintf("%s %s, in force for %s: %s.", caption, period, Length(lengths[(len(lengths)-1)/2]),
 		strings.Join(words.SortedNames(kinds), ", "))
 }
 
@@ -167,7 +167,7 @@ func medianAndWorst(cells []Cell, row Row) Cell {
 	case median.short() == worst.short():
 		return plain(worst.state, worst.short())
 	case median.gist == worst.gist:
-		return plain(worst.state, median.short()+", worst "+length(worst.took))
+		return plain(worst.state, median.short()+", worst "+Length(worst.took))
 	}
 	return plain(worst.state, median.short()+"; worst: "+worst.short())
 }

@@ -1,0 +1,203 @@
+package checker
+
+import (
+	"cmp"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"muster/internal/base/account"
+	"muster/internal/story/opening"
+	"muster/model"
+	"muster/model/run"
+)
+
+// accounted returns the verdicts and the figures of a sketch that expects some properties to hold.
+func (s *sketch) accounted(t *testing.T, properties ...Property) ([]Verdict, Figures) {
+	expected := map[Property]Outcome{}
+	for _, p := range properties {
+		expected[p] = Holds
+	}
+	in := s.input().indexed()
+	verdicts := judge(t.Context(), in, expected, s.in.Objectives)
+	return verdicts, figuresOf(in, verdicts)
+}
+
+func verdictOn(t *testing.T, verdicts []Verdict, p Property) Verdict {
+	at := slices.IndexFunc(verdicts, func(v Verdict) bool { return v.Property == p })
+	require.GreaterOrEqual(t, at, 0, "no verdict on %s", p)
+	return verdicts[at]
+}
+
+// leaderCutOff has n1 cut off from 10 s to 30 s. n2 takes over, and serves from 12.1 s on.
+func leaderCutOff() *sketch {
+	return persistentSketch().leadsTerm("n1", 0.5, 2).onLinks(run.KindIsolate, 10, 30, "n1", "n2", "n3").
+		leadsTerm("n2", 11.5, 3).allObserve(1, 99).acceptsWrites("n2", 1, 10).failsWrites("n2", 10.3, 12).
+		failsWrites("n1", 10.3, 30)
+}
+
+func TestOneFailoverHasOneTime(t *testing.T) {
+	// Updates come back first, and the next registration only after five seconds.
+	s := leaderCutOff().callsOften(model.Update, "n2", 12, 15, model.OK).acceptsWrites("n2", 15, 90)
+	s.in.Objectives.WriteOutage = new(time.Second)
+	verdicts, figures := s.accounted(t)
+	const want = 2100.0
+	assert.Equal(t, want, verdictOn(t, verdicts, "write_outage").Objective.Measured.Value)
+	assert.Equal(t, want, *figures.Failovers[0].Write)
+	assert.Equal(t, want, figures.Operations[0].Unavailable.Longest)
+	assert.Equal(t, 2100*time.Millisecond, figures.Paths.Sides[0].Cells[0].Back.After)
+	assert.Contains(t, Tell(s.input(), nil)[1].Text+Tell(s.input(), nil)[0].Text, "from 10.0 s to 12.1 s (2.1 s)")
+}
+
+func TestWhatIsAnOutageOfTheCluster(t *testing.T) {
+	killed := func() *sketch {
+		return persistentSketch().leadsTerm("n2", 0.5, 2).fault(run.KindKill, 10, 60).acceptsWrites("n2", 1, 20)
+	}
+	hangs := func(s *sketch, node string, from, to float64) *sketch {
+		return s.does("p9", model.Register, node, from, to, model.Unknown, func(r, _ *model.Record) {
+			r.Instance = new(instance(9, "1"))
+		})
+	}
+	rollCall := func(s *sketch, at float64) *sketch {
+		return s.does(model.RollCallPrefix+"-writer-n2", model.Register, "n2", at, at+0.1, model.OK,
+			func(r, _ *model.Record) { r.Instance = new(instance(8, "1")) })
+	}
+	for name, c := range map[string]struct {
+		sketch *sketch
+		want   []Window
+	}{
+		"one call to a dead node":    {hangs(killed(), "n1", 20, 23).acceptsWrites("n2", 23, 30), nil},
+		"one long call to it":        {hangs(killed(), "n1", 20, 40).acceptsWrites("n2", 40, 50), []Window{{20e3, 40.1e3}}},
+		"one call to a running node": {hangs(killed(), "n2", 20, 23).acceptsWrites("n2", 23, 30), []Window{{20e3, 23.1e3}}},
+		"a roll call comes later":    {rollCall(hangs(killed(), "n2", 20, 23), 50), []Window{{20e3, 23e3}}},
+		"a roll call succeeds meanwhile": {
+			rollCall(killed().failsWrites("n3", 20, 40), 30.2).acceptsWrites("n2", 40, 50), []Window{{20e3, 40.1e3}},
+		},
+	} {
+		assert.Equal(t, c.want, Measure(c.sketch.input()).Operations[0].Unavailable.Windows, name)
+	}
+}
+
+func TestEachOutageHasOneStanding(t *testing.T) {
+	failedOver := func() *sketch { return leaderCutOff().acceptsWrites("n2", 12, 90) }
+	staleRoute := func() *sketch { return failsWithoutN1(run.KindIsolate, model.Query, 60) }
+	for name, c := range map[string]struct {
+		sketch *sketch
+		judged []Property
+		node   string
+		want   account.Standing
+		excuse string
+	}{
+		"an election": {failedOver(), []Property{Available}, "n2", account.WithinBound, ""},
+		"a minority":  {failedOver(), []Property{Available}, "n1", account.ByDesign, ""},
+		"a partial partition": {
+			oneLinkCut(persistentSketch()).leadsTerm("n1", 0.5, 2).failsWrites("n2", 50, 60).acceptsWrites("n2", 60, 61),
+			[]Property{Available}, "n2", account.NotJudged, "",
+		},
+		"a late recovery": {
+			failedOver().failsWrites("n3", 60, 70).acceptsWrites("n3", 70, 72), []Property{Available}, "n3",
+			account.Violated, "",
+		},
+		"the same without a check": {
+			failedOver().failsWrites("n3", 60, 70).acceptsWrites("n3", 70, 72), nil, "n3", account.NotJudged, "",
+		},
+		"a tolerance": {staleRoute().tolerating(StaleRoute), []Property{Available}, "n2", account.Excused, "stale-route"},
+	} {
+		_, figures := c.sketch.accounted(t, c.judged...)
+		at := slices.IndexFunc(figures.Account.Outages, func(o account.Outage) bool {
+			return o.Node == c.node && o.Use != ""
+		})
+		require.GreaterOrEqual(t, at, 0, name)
+		assert.Equal(t, c.want, figures.Account.Outages[at].Standing, name)
+		assert.Equal(t, c.excuse, figures.Account.Outages[at].Excuse, name)
+	}
+}
+
+func TestAnExcuseHasTheLengthOfItsOutage(t *testing.T) {
+	verdicts, figures := failsWithoutN1(run.KindIsolate, model.Query, 60).tolerating(StaleRoute).accounted(t, Available)
+	at := slices.IndexFunc(figures.Account.Outages, func(o account.Outage) bool {
+		return o.Standing == account.Excused && o.Node == "n2" && o.Use != ""
+	})
+	require.GreaterOrEqual(t, at, 0)
+	assert.Equal(t, figures.Account.Outages[at].Length(), verdictOn(t, verdicts, Available).Excused[0].Length)
+}
+
+func TestNeverRecoveredNeverPasses(t *testing.T) {
+	for _, call := range []model.Call{model.Register, model.Update, model.Query, model.Observe, model.ProbeWrite} {
+		for _, named := range [][]Property{{Available}, {OneLeader}} {
+			s := persistentSketch().leadsTerm("n1", 0.5, 2).acceptsWrites("n1", 1, 99).
+				callsOften(call, "n2", 60, 99, model.Unknown)
+			s.in.Run.Details = []byte(`{"load": {}}`)
+			verdicts, figures := s.accounted(t, named...)
+			assert.True(t, slices.ContainsFunc(figures.Account.Outages, func(o account.Outage) bool {
+				return o.NeverRecovered && o.Standing == account.Violated
+			}), call)
+			v := verdictOn(t, verdicts, Available)
+			assert.Equal(t, Violated, v.Outcome, call)
+			assert.False(t, v.AsExpected(), call)
+		}
+	}
+}
+
+func TestWhatNobodyObservedMeetsNoObjective(t *testing.T) {
+	subject := instance(1, "1")
+	// registered has a live instance, and observers that see nothing at n3 from 20 s to 60 s.
+	registered := func() *sketch {
+		s := ephemeralSketch(100).registers("e1", subject, 1, 1.1).observes("n1", 2, 100, subject).
+			observes("n2", 2, 100, subject).observes("n3", 2, 20, subject)
+		s.in.Run.Details = []byte(`{"load": {"observe_interval_ns": 500000000}}`)
+		s.in.Objectives.LiveMissing = new(10 * time.Second)
+		return s
+	}
+	for name, c := range map[string]struct {
+		sketch *sketch
+		want   Outcome
+		unseen int
+	}{
+		"nobody polls":     {registered().observes("n3", 60, 100, subject), Undecided, 1},
+		"the node is down": {registered().observes("n3", 60, 100, subject).fault(run.KindKill, 20, 59).on("n3"), Holds, 0},
+		"it refuses": {
+			registered().callsOften(model.Observe, "n3", 20, 60, model.Fail).observes("n3", 60, 100, subject), Holds, 0,
+		},
+		"what was seen misses it": {
+			registered().observes("n3", 60, 80).observes("n3", 80, 100, subject), Violated, 1,
+		},
+	} {
+		verdicts, figures := c.sketch.accounted(t)
+		v := verdictOn(t, verdicts, "live_missing")
+		assert.Equal(t, c.want, v.Outcome, "%s: %s", name, v.Reason)
+		assert.Len(t, figures.Account.Unobserved, c.unseen, name)
+	}
+}
+
+func TestAnInstanceStopsBeingMissingWithItsDeregistration(t *testing.T) {
+	subject := instance(1, "1")
+	s := ephemeralSketch(100).registers("e1", subject, 1, 1.1).deregisters("e1", subject, 31, 31.1).
+		observes("n1", 2, 20, subject).observes("n1", 20, 31).observes("n1", 35, 100)
+	figures := Measure(s.input())
+	assert.InDelta(t, 11, figures.Harm.Missing, 0.1)
+	assert.InDelta(t, 11_000, figures.Missing[0].Longest, 100)
+}
+
+func TestWhatTheClocksDid(t *testing.T) {
+	skewed := func() *sketch {
+		return persistentSketch().leadsTerm("n1", 0.5, 2).fault(run.KindClockFreeze, 10, 90).acceptsWrites("n2", 1, 40)
+	}
+	for want, s := range map[string]*sketch{
+		"they made no difference to Raft": skewed(),
+		"they made a difference to Raft (lost its leader 1 time, 4 calls failed or slow)": skewed().
+			leadsTerm("n2", 42, 3).failsWrites("n2", 40, 42).acceptsWrites("n2", 42, 50),
+		"alone they made no difference to Raft; with other faults on top, the same bounds held as with right clocks": skewed().
+			fault(run.KindKill, 40, 50).leadsTerm("n2", 42, 3).failsWrites("n2", 40, 42).acceptsWrites("n2", 42, 99),
+		"alone they made no difference to Raft; with other faults on top a bound was exceeded, which the clocks may " +
+			"have caused": skewed().fault(run.KindKill, 40, 0).leadsTerm("n2", 42, 3).failsWrites("n2", 40, 80).
+			acceptsWrites("n2", 80, 99),
+	} {
+		_, figures := s.accounted(t, Available)
+		assert.Equal(t, want, opening.Clocks(*cmp.Or(figures.Account.Clocks, &account.Clocks{})))
+	}
+	assert.Nil(t, Measure(leaderCutOff().input()).Account.Clocks)
+}

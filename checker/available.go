@@ -1,0 +1,41 @@
+package checker
+
+import (
+	"context"
+
+	"muster/checker/internal/history"
+	"muster/checker/internal/incident"
+	"muster/checker/internal/measure"
+	"muster/checker/internal/requests"
+)
+
+// This file joins the verdict on Available with the account of a run, so that the two cannot disagree.
+
+// available judges Available. An outage that never recovered violates it.
+func available(_ context.Context, in history.Input) Verdict {
+	v := requests.Available(in, measure.Unrecovered(in))
+	if unjudged := measure.Unjudged(in, true); unjudged != nil {
+		v.Unjudged = unjudged.String()
+		v.Reason += "; not judged: " + v.Unjudged
+	}
+	return v
+}
+
+// needsAvailable reports whether a run that does not name Available gets a verdict on it nonetheless.
+func needsAvailable(in history.Input) bool { return len(measure.Unrecovered(in)) > 0 }
+
+// onlyAvailable returns the verdict that gives outages their standings, if the run would get one.
+func onlyAvailable(in history.Input) []Verdict {
+	expected, isNamed := in.Run.Expect[string(Available)]
+	if !isNamed && !needsAvailable(in) {
+		return nil
+	}
+	verdicts := []Verdict{checkSafely(context.Background(), guarantee{Available, available}, in)}
+	verdicts[0].Expected = Holds
+	if expected != "" {
+		verdicts[0].Expected = Outcome(expected)
+	}
+	addPrecedents(in, verdicts)
+	incident.MarkKnown(in, verdicts)
+	return verdicts
+}

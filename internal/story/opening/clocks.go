@@ -1,0 +1,63 @@
+package opening
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"muster/internal/base/account"
+	"muster/internal/base/words"
+)
+
+// Clocks says whether each path behaved differently from a run with right clocks, without a full stop.
+func Clocks(c account.Clocks) string {
+	var clauses []string
+	if c.Alone > 0 {
+		clauses = append(clauses, whileAlone(c))
+	}
+	switch {
+	case c.Beside == 0:
+	case c.ExceededBeside:
+		clauses = append(clauses, "with other faults on top a bound was exceeded, which the clocks may have caused")
+	default:
+		clauses = append(clauses, "with other faults on top, the same bounds held as with right clocks")
+	}
+	return strings.Join(clauses, "; ")
+}
+
+// whileAlone words what happened while only clocks were wrong.
+func whileAlone(c account.Clocks) string {
+	var unchanged, changed []string
+	for _, e := range c.Paths {
+		name := cmp.Or(e.Path.Name(), "clients")
+		if e.Differs() {
+			changed = append(changed, fmt.Sprintf("%s (%s)", name, differences(e)))
+		} else {
+			unchanged = append(unchanged, name)
+		}
+	}
+	text := "made a difference to " + words.ListOf(changed)
+	if len(changed) == 0 {
+		text = "made no difference to " + words.Either(unchanged)
+	} else if len(unchanged) > 0 {
+		text += ", but none to " + words.Either(unchanged)
+	}
+	if c.Beside > 0 {
+		return "alone they " + text
+	}
+	return "they " + text
+}
+
+func differences(e account.ClockEffect) string {
+	var all []string
+	if f := e.Flawed; f != nil {
+		all = append(all, fmt.Sprintf("%s for up to %s", flawedInstances(*f), Length(f.Whole)))
+	}
+	if e.Elections > 0 {
+		all = append(all, "lost its leader "+words.Plural(e.Elections, "time", "times"))
+	}
+	if e.Troubled > 0 {
+		all = append(all, words.Counted(e.Troubled, "call")+" failed or slow")
+	}
+	return strings.Join(all, ", ")
+}

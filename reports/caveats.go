@@ -1,0 +1,119 @@
+package reports
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"muster/checker"
+	"muster/internal/base/account"
+	"muster/internal/base/facts"
+	"muster/internal/base/words"
+	"muster/internal/results/brief"
+	"muster/internal/story/opening"
+	"muster/model/run"
+)
+
+// This file has the notes without which a result would look better than it is. No screen drops or joins them.
+
+// caveats says what some runs have not judged, have excused, and have not observed.
+func caveats(results ...Result) []brief.Note {
+	notes := []brief.Note{
+		{Label: string(run.NotJudged), Text: ofFirstAffected(results, "calls failed", Result.unjudged)},
+		{Label: string(account.Excused), Text: excuses(results)},
+		{Label: "not observed", Text: ofFirstAffected(results, "lists were unseen", Result.unobserved)},
+	}
+	for i := range notes {
+		notes[i].IsResult = true
+	}
+	return slices.DeleteFunc(notes, func(n brief.Note) bool { return n.Text == "" })
+}
+
+// ofFirstAffected returns the first text that describe has for some runs. Of several runs, it also counts those with
+// one. what says what they have in common.
+func ofFirstAffected(results []Result, what string, describe func(Result) string) string {
+	affected := slices.DeleteFunc(slices.Clone(results), func(r Result) bool { return describe(r) == "" })
+	switch {
+	case len(affected) == 0:
+		return ""
+	case len(results) == 1:
+		return describe(affected[0])
+	}
+	return fmt.Sprintf("%s in %d of %d runs; in %s, %s", what, len(affected), len(results), affected[0].title(),
+		describe(affected[0]))
+}
+
+// unjudged says what went wrong while nothing was promised, or returns "".
+func (r Result) unjudged() string {
+	v, isJudged := r.verdict(checker.Available)
+	switch a := r.Figures.Account; {
+	case v.Unjudged != "":
+		return v.Unjudged + " (not promised under this fault)"
+	case !isJudged && a != nil && a.Unjudged != nil:
+		return a.Unjudged.String() + " (no check covers that)"
+	}
+	return ""
+}
+
+// unobserved describes the longest time in which nobody could list, or returns "".
+func (r Result) unobserved() string {
+	a := r.Figures.Account
+	if a == nil || len(a.Unobserved) == 0 {
+		return ""
+	}
+	text := account.Longest(a.Unobserved).String()
+	if others := len(a.Unobserved) - 1; others > 0 {
+		text += ", and " + words.Plural(others, "more time", "more times")
+	}
+	return text
+}
+
+// excuses names the tolerances that have excused something in some runs, each with its longest case.
+func excuses(results []Result) string {
+	type use struct {
+		runs, cases int
+		longest     time.Duration
+	}
+	uses := map[checker.Tolerance]use{}
+	for _, r := range results {
+		cases := map[checker.Tolerance]int{}
+		for _, v := range r.Verdicts {
+			for _, e := range v.Excused {
+				u := uses[e.Tolerance]
+				u.longest = max(u.longest, e.Length)
+				uses[e.Tolerance] = u
+				cases[e.Tolerance] = max(cases[e.Tolerance], e.Count) // several properties may see one case
+			}
+		}
+		for name, count := range cases {
+			u := uses[name]
+			u.runs++
+			u.cases += count
+			uses[name] = u
+		}
+	}
+	var texts []string
+	for _, name := range facts.SortedKeys(uses, cmp.Compare[checker.Tolerance]) {
+		u := uses[name]
+		details := words.Counted(u.cases, "case")
+		if len(results) > 1 {
+			details = words.Counted(u.runs, "run")
+		}
+		if u.longest > 0 {
+			details += ", up to " + opening.Length(u.longest)
+		}
+		texts = append(texts, fmt.Sprintf("%s (%s)", name, details))
+	}
+	return strings.Join(texts, ", ")
+}
+
+// clockNotes says what wrong clocks did in a run, if it had any.
+func (r Result) clockNotes() []brief.Note {
+	a := r.Figures.Account
+	if a == nil || a.Clocks == nil || len(a.Clocks.Paths) == 0 {
+		return nil
+	}
+	return []brief.Note{{Label: "wrong clocks", Text: opening.Clocks(*a.Clocks), IsResult: true}}
+}

@@ -1,0 +1,75 @@
+package reports
+
+import (
+	"cmp"
+	"slices"
+
+	"muster/internal/base/account"
+	"muster/internal/base/facts"
+	"muster/internal/base/verdict"
+	"muster/internal/base/words"
+)
+
+// shownOutage is a row of the table of outages.
+type shownOutage struct{ Calls, Where, From, To, Length, Standing, Mood string }
+
+// maxListedOutages limits the outages on a page. figures.json has all.
+const maxListedOutages = 50
+
+// showOutages returns the first outages of a run, and counts the rest. It leaves out those that a wider one accounts
+// for: a row's at a node that served nothing, and a node's while no node served.
+func showOutages(a *account.Account) (rows []shownOutage, unlisted int) {
+	if a == nil {
+		return nil, 0
+	}
+	all := slices.DeleteFunc(slices.Clone(a.Outages), func(o account.Outage) bool {
+		return o.HasFewCalls || o.Use == "" && o.Node == ""
+	})
+	for _, o := range all {
+		switch {
+		case slices.ContainsFunc(all, func(wider account.Outage) bool { return accountsFor(wider, o) }):
+		case len(rows) == maxListedOutages:
+			unlisted++
+		default:
+			rows = append(rows, showOutage(o))
+		}
+	}
+	return rows, unlisted
+}
+
+// accountsFor reports whether an outage makes that of one row at one node no news.
+func accountsFor(wider, o account.Outage) bool {
+	isOfItsNode := wider.Use == "" && wider.Node == o.Node
+	isOfItsRow := wider.Row == o.Row && wider.Node == ""
+	isNarrow := o.Use != "" && o.Node != ""
+	isMinor := o.Standing == wider.Standing || o.Standing == account.ByDesign || o.Standing == account.WithinBound
+	covers := wider.From-facts.LongOutage < o.From && o.To < wider.To+facts.LongOutage
+	isWider := isOfItsNode || isOfItsRow
+	return isNarrow && isWider && isMinor && covers
+}
+
+func showOutage(o account.Outage) shownOutage {
+	row := shownOutage{
+		Calls: o.Title(), Where: cmp.Or(o.Node, "all nodes"), From: words.Tenths(o.From), To: words.Tenths(o.To),
+		Length: words.Tenths(o.Length()), Standing: string(o.Standing), Mood: "quiet",
+	}
+	if o.Use == "" {
+		row.Calls = "all calls"
+	}
+	if o.IsOngoing || o.EndsUnseen {
+		row.To += ", the last try"
+	}
+	if o.NeverRecovered {
+		row.Length = verdict.NeverRecovered
+	}
+	switch o.Standing {
+	case account.Violated:
+		row.Mood = "bad"
+	case account.Excused:
+		row.Standing += ": " + o.Excuse
+		row.Mood = "unsure"
+	case account.NotJudged:
+		row.Mood = "unsure"
+	}
+	return row
+}
