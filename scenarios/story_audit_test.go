@@ -142,11 +142,12 @@ func (a *audit) check(c claim.Claim) {
 	case claim.Circumstance:
 		a.check(c.Event)
 	case claim.Fault:
-		assert.Contains(a.t, a.Plan.Strikes, c.Step)
+		a.step(c.Step)
 	case claim.Losses:
 		assert.Contains(a.t, a.Plan.Strikes, c.Step)
 	case claim.Reboot:
-		assert.Subset(a.t, a.Plan.Strikes, []run.Injection{c.Step, c.Boot})
+		a.step(c.Step)
+		a.step(c.Boot)
 		a.says(c.Boot.At, c.Step.Until)
 	case claim.Logged:
 		a.logged(c.Event, facts.Span{From: c.At, To: c.At}, []string{c.Node})
@@ -163,6 +164,22 @@ func (a *audit) check(c claim.Claim) {
 	default:
 		a.t.Errorf("no check for %T: %v", c, c)
 	}
+}
+
+// step checks that the plan has a step. A slow remedy may be dated by its start.
+func (a *audit) step(stated run.Injection) {
+	assert.True(a.t, slices.ContainsFunc(a.Plan.Strikes, func(s run.Injection) bool {
+		for _, remedy := range a.Plan.Strikes {
+			isSlow := remedy.Ends() && remedy.Began > 0
+			if isSlow && s.Until == remedy.At && stated.Until == remedy.Began {
+				s.Until = remedy.Began
+			}
+		}
+		if s.Ends() && s.Began > 0 {
+			s.At = s.Began
+		}
+		return assert.ObjectsAreEqual(s, stated)
+	}), stated)
 }
 
 // take removes and returns the undescribed stretches of a class that begin in a period.

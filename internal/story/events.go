@@ -160,10 +160,11 @@ func faultEvents(in Input) (all []event) {
 			h.class = string(s.Kind) + " step"
 		}
 		boots := bootsAfter(in.Plan, i)
-		step := stating(claim.Fault{Run: &in.Run, Step: s, Booted: len(boots) > 0}, citeFault(s))
+		stated := asBegun(in.Plan, s)
+		step := stating(claim.Fault{Run: &in.Run, Step: stated, Booted: len(boots) > 0}, citeFault(s))
 		if len(boots) == 1 {
 			boot := in.Plan.Strikes[boots[0]]
-			if both := (claim.Reboot{Run: &in.Run, Step: s, Boot: boot}); both.Fits() {
+			if both := (claim.Reboot{Run: &in.Run, Step: stated, Boot: asBegun(in.Plan, boot)}); both.Fits() {
 				merged[boots[0]], step = true, stating(both, citeFault(s)+"; "+citeFault(boot))
 				if boot.Kind != run.KindRestart {
 					h.class = fmt.Sprintf("%s and %s fault", s.Kind, boot.Kind)
@@ -175,7 +176,7 @@ func faultEvents(in Input) (all []event) {
 			summary = append(summary, stating(claim.Losses{Step: s}, citeFault(s)))
 		}
 		if s.Kind != run.KindDelay || len(each) == 0 { // otherwise the delay says it all
-			h.Sentence = sentence(s.At, "", append([]clause{step}, summary...)...)
+			h.Sentence = sentence(stated.At, "", append([]clause{step}, summary...)...)
 			all = append(all, h)
 		}
 		for _, one := range each {
@@ -184,6 +185,23 @@ func faultEvents(in Input) (all []event) {
 		}
 	}
 	return all
+}
+
+// asBegun returns a step with the time at which it began if it is a remedy, or else at which its remedy did. A slow
+// restart is recorded only once the node serves again, but the table counts that time as part of the recovery.
+func asBegun(plan run.Plan, s run.Injection) run.Injection {
+	if s.Ends() && s.Began > 0 {
+		s.At = s.Began
+		s.Until = min(s.Until, s.Began)
+		return s
+	}
+	for _, remedy := range plan.Strikes {
+		if remedy.Ends() && remedy.At == s.Until && remedy.Began > 0 && remedy.Began >= s.At {
+			s.Until = remedy.Began
+			break
+		}
+	}
+	return s
 }
 
 func citeFault(s run.Injection) string {

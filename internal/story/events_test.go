@@ -27,3 +27,21 @@ func TestANodeThatLeftRaftIsNamedEvenIfItIsNoSuspect(t *testing.T) {
 	require.Len(t, events, 1)
 	require.Equal(t, "n2 left Raft after a failed append at 15.0 s.", events[0].Text)
 }
+
+func TestASlowRestartIsDatedByItsStart(t *testing.T) {
+	const s = time.Second
+	n3 := []string{"n3"}
+	kill := run.Injection{Kind: run.KindKill, Text: "kill n3", At: 20 * s, Until: 50 * s, Machines: n3, Bit: true}
+	cut := run.Injection{Kind: run.KindIsolate, Text: "isolate n3", At: 30 * s, Until: 50 * s, Machines: n3, Bit: true}
+	restart := run.Injection{Kind: run.KindRestart, Text: "restart n3", Began: 40 * s, At: 50 * s, Machines: n3, Bit: true}
+	heal := run.Injection{Kind: run.KindHeal, Began: 45 * s, At: 50 * s, Bit: true}
+	for want, steps := range map[string][]run.Injection{
+		"n3 was killed at 20.0 s and was restarted at 40.0 s.":       {kill, restart},
+		"n3 was cut off from the other nodes from 30.0 s to 45.0 s.": {cut, heal},
+	} {
+		nodes := run.Run{Machines: []run.Machine{{Name: "n3", Role: "node"}}}
+		events := faultEvents(Input{Run: nodes, Plan: run.Plan{Strikes: steps}})
+		require.Len(t, events, 1)
+		require.Equal(t, want, events[0].Text)
+	}
+}
