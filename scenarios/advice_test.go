@@ -2,11 +2,14 @@ package scenarios_test
 
 import (
 	"cmp"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 	"go.yaml.in/yaml/v3"
@@ -66,17 +69,34 @@ type adviceCase struct {
 	fields string
 }
 
-// follow runs a scenario and applies the advice, until the property holds.
-func (c adviceCase) follow(t *testing.T) {
+// requireProgress fails if an edit gives a field the value that a file has, or makes a run or its load shorter.
+func requireProgress(t *testing.T, file map[string]any, e checker.Edit) {
+	t.Helper()
+	var value any = file
+	for key := range strings.SplitSeq(e.Field, ".") {
+		parent, _ := value.(map[string]any)
+		value = parent[key]
+	}
+	require.NotEqual(t, fmt.Sprint(value), e.Value, e)
+	if text, isSet := value.(string); isSet && slices.Contains([]string{"lasts", "load.stop"}, e.Field) {
+		before, err := time.ParseDuration(text)
+		require.NoError(t, err)
+		after, err := time.ParseDuration(e.Value)
+		require.NoError(t, err)
+		require.Greater(t, after, before, e)
+	}
+}
+
+// follow changes a scenario, runs it and applies the advice, until the property holds. It returns the changed fields.
+func (c adviceCase) follow(t *testing.T, scenario string) (changed []string) {
 	var file map[string]any
-	require.NoError(t, yaml.Unmarshal([]byte(decidesLittle), &file))
+	require.NoError(t, yaml.Unmarshal([]byte(scenario), &file))
 	for change := range strings.SplitSeq("expect."+string(c.property)+"=holds; "+c.changes, ";") {
 		if field, value, ok := strings.Cut(strings.TrimSpace(change), "="); ok {
 			edited(t, file, checker.Edit{Field: field, Value: value})
 		}
 	}
 	const maxEdits = 10
-	var changed []string
 	for {
 		text, err := yaml.Marshal(file)
 		require.NoError(t, err)
@@ -91,14 +111,13 @@ func (c adviceCase) follow(t *testing.T) {
 		v := verdicts[slices.IndexFunc(verdicts, func(v checker.Verdict) bool { return v.Property == c.property })]
 		if t.Log(v); v.Outcome != checker.Undecided {
 			require.Equal(t, checker.Holds, v.Outcome)
-			require.Subset(t, changed, strings.Fields(c.fields))
-			require.Equal(t, c.fields == "", len(changed) == 0)
-			return
+			return changed
 		}
 		edits := checker.Advise(in, v)
 		require.NotEmpty(t, edits)
 		for _, e := range edits {
 			require.Contains(t, v.Reason, e.String())
+			requireProgress(t, file, e)
 			edited(t, file, e)
 			changed = append(changed, strings.TrimSuffix(strings.TrimPrefix(e.Field, "load."), "[]"))
 		}
@@ -122,7 +141,9 @@ func followAll(t *testing.T, cases []adviceCase) {
 	for _, c := range cases {
 		t.Run(string(c.property)+" "+cmp.Or(c.fields, "at once"), func(t *testing.T) {
 			t.Parallel()
-			c.follow(t)
+			changed := c.follow(t, decidesLittle)
+			require.Subset(t, changed, strings.Fields(c.fields))
+			require.Equal(t, c.fields == "", len(changed) == 0)
 		})
 	}
 }
@@ -171,4 +192,52 @@ func TestFollowingRareAdviceDecidesTheVerdict(t *testing.T) {
 		{checker.Exercised, calling + "sometimes=[member-down]", "sometimes.member-down"},
 		{checker.Exercised, calling + resumed + "load.warm_up=8s; lasts=12s", "warm_up"},
 	})
+}
+
+// failsOver is a complete file without roll calls. Its clients stop after the recovery, but they stay with the node
+// that last served them.
+const failsOver = `
+name: fails-over
+claim: Following the advice decides the verdict.
+profiles: [nacos2]
+cluster: {nodes: 3}
+load: {ephemeral_clients: 6, persistent_clients: 4, ephemeral_services: 1, persistent_services: 1, read_share: 0.5,
+  operations_per_second: 0.3, read_modes: [linearizable], timeout: 3s, heartbeat_interval: 5s, observe_interval: 2s,
+  warm_up: 8s, stop: 65s, leaving: 2}
+plan:
+  - {at: 15s, within: 2s, fault: {kind: kill, on: [all]}}
+  - {at: 36s, fault: {kind: restart, on: [victims]}}
+lasts: 80s
+expect: {}
+bounds: {converge: 15s, min_operations: 10}
+`
+
+func TestFollowingAdviceDecidesARecoveryThatNobodyTried(t *testing.T) {
+	slow.Test(t, "it makes about twenty runs of a minute")
+	t.Parallel()
+	const stopsInFault = "load.operations_per_second=5; load.stop=30s; "
+	var mutex sync.Mutex
+	var changed []string
+	// The seed decides where a client fails last, so only the cases together must need each kind of advice.
+	t.Cleanup(func() { require.Subset(t, changed, []string{"stop", "lasts", "roll_calls"}) })
+	for name, changes := range map[string]string{
+		"a late stop":        "",
+		"no stop":            "load.stop=",
+		"five nodes":         "cluster.nodes=5",
+		"seven nodes":        "cluster.nodes=7; load.operations_per_second=2",
+		"gRPC":               stopsInFault + "load.protocol=grpc; cluster.nodes=5",
+		"an early end":       stopsInFault + "lasts=40s",
+		"default roll calls": stopsInFault + "claim=; lasts=40s",
+		"an early roll call": "load.roll_calls=[{from: 8s, for: 6s, wait: 2s}]",
+		"a killed leader": "cluster.nodes=7; load.operations_per_second=10; load.stop=17s; " +
+			"plan=[{at: 15s, fault: {kind: kill, on: [leader]}}, {at: 36s, fault: {kind: restart, on: [victims]}}]",
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			fields := adviceCase{property: checker.Available, changes: changes}.follow(t, failsOver)
+			mutex.Lock()
+			defer mutex.Unlock()
+			changed = append(changed, fields...)
+		})
+	}
 }

@@ -108,7 +108,7 @@ func (a Adviser) first(preconditions ...precondition) Advice {
 var byCause = map[verdict.Cause][]precondition{
 	verdict.CauseFaultRemains:    {faultsEnd},
 	verdict.CauseNoMajority:      {faultsEnd},
-	verdict.CauseLoadStopped:     {loadOutlastsRecovery},
+	verdict.CauseLoadStopped:     {loadOutlastsRecovery, hasLastRollCall},
 	verdict.CauseTooManyOrders:   {searchable},
 	verdict.CauseFaultSkipped:    {faultsInjected},
 	verdict.CauseFaultIdle:       {faultsHaveEffect},
@@ -246,12 +246,58 @@ func outlastsRecovery(a Adviser) Advice {
 	return a.lasts(max(a.Settled, a.Load.WarmUp) + 2*a.Bounds.Sync)
 }
 
+// loadOutlastsRecovery asks for clients that still call after the cluster has recovered.
 func loadOutlastsRecovery(a Adviser) Advice {
 	stop := a.Settled + 2*a.Bounds.Sync
-	if a.Load.Stop == 0 {
-		return a.lasts(stop)
+	switch {
+	case !a.Recovers:
+		return Advice{}
+	case a.Load.Stop == 0 || a.Load.Stop >= stop:
+		return a.lasts(stop + a.quiet())
 	}
-	return Advice{Edits: append([]Edit{setTo("load.stop", stop)}, a.lasts(stop+a.quiet()).Edits...)}
+	return a.within(stop+a.quiet(), setTo("load.stop", stop))
+}
+
+// hasLastRollCall asks for a roll call after the recovery. Other clients stay with the node that last served them, so
+// they may never try again where they have failed, however long they call.
+func hasLastRollCall(a Adviser) Advice {
+	registers := a.Load.Registers(true) || a.Load.Registers(false)
+	if !a.Recovers || !registers {
+		return Advice{}
+	}
+	from, wait := a.calmFrom()+time.Second, a.Bounds.Sync+2*time.Second
+	var last model.RollCall
+	if calls := a.Load.RollCalls; len(calls) > 0 {
+		last = calls[len(calls)-1]
+	}
+	hasNoEnd := last.From > 0 && last.For == 0
+	switch {
+	case last.From >= a.LastStep && last.From > 0:
+		if longer := a.lasts(last.From + last.Wait + a.quiet()); longer.exists() {
+			return longer
+		}
+		return Advice{suspicion: "no value of load.stop or lasts helps, because even the last roll call did not make " +
+			"that call there"}
+	case hasNoEnd:
+		return Advice{instruction: "move the last of load.roll_calls to " + wholeSeconds(from)}
+	}
+	from = max(from, last.From+last.For)
+	return a.within(from+wait+a.quiet(), addTo("load.roll_calls", "{from: %s, wait: %s, update: true}",
+		wholeSeconds(from), wholeSeconds(wait)))
+}
+
+// within asks for an edit that names a time, and for a run that lasts until end. A file is checked against its own
+// lasts, so the advice has that field too if muster has made the run longer than the file says.
+func (a Adviser) within(end time.Duration, edit Edit) Advice {
+	restarts := slices.ContainsFunc(a.Plan.Strikes, func(s run.Injection) bool {
+		return s.Kind == run.KindRestart || s.Kind == run.KindUpgrade
+	})
+	isLiveRegistry := a.Run.Stage == "live" && a.Run.Registry() != ""
+	restartsLikeNacos := restarts && a.Run.Options[run.OptionAsNacos] != ""
+	if isLiveRegistry || restartsLikeNacos {
+		return Advice{Edits: []Edit{edit, setTo("lasts", max(end, a.End))}}
+	}
+	return Advice{Edits: append([]Edit{edit}, a.lasts(end).Edits...)}
 }
 
 func outlastsElection(a Adviser) Advice { return a.lasts(a.Bounds.Converge) }

@@ -48,7 +48,7 @@ func callsMeetFaults(a Adviser) Advice {
 	case a.Load.Stop > 0 && a.Load.Stop < stop:
 		last := slices.MaxFunc(faults, func(a, b run.Injection) int { return cmp.Compare(a.Until, b.Until) })
 		stop = max(stop, last.Until)
-		return Advice{Edits: append([]Edit{setTo("load.stop", stop)}, a.lasts(stop+2*a.Bounds.Sync).Edits...)}
+		return a.within(stop+2*a.Bounds.Sync, setTo("load.stop", stop))
 	case a.Load.WarmUp > first:
 		return Advice{Edits: []Edit{setTo("load.warm_up", first/2)}}
 	}
@@ -83,7 +83,6 @@ func hasTraffic(a Adviser) Advice {
 		return found
 	}
 	invoked, succeeded := a.Invoked, a.Succeeded
-	lower := setTo("bounds.min_operations", max(1, min(succeeded[""], 10*succeeded[kind])))
 	switch {
 	case invoked[kind] >= a.Needed:
 		return Advice{
@@ -94,7 +93,11 @@ func hasTraffic(a Adviser) Advice {
 	case kind == facts.Heartbeat && succeeded[kind] == 0:
 		return outlastsHeartbeats(a)
 	case kind == facts.Heartbeat || !a.paced() || a.Saturated: // a higher rate would not be reached
-		return Advice{Edits: []Edit{lower}}
+		reached := max(1, min(succeeded[""], 10*succeeded[kind]))
+		if reached >= a.Bounds.MinOperations {
+			return Advice{suspicion: "no value of bounds.min_operations or load.operations_per_second helps"}
+		}
+		return Advice{Edits: []Edit{setTo("bounds.min_operations", reached)}}
 	}
 	rate := math.Ceil(2 * max(a.Load.OperationsPerSecond, float64(a.Bounds.MinOperations)/a.busy().Seconds()))
 	return Advice{Edits: []Edit{setTo("load.operations_per_second", rate)}}

@@ -121,6 +121,12 @@ func searchable(a Adviser) Advice {
 	if a.Load.PersistentServices < a.Load.PersistentClients {
 		return Advice{Edits: []Edit{setTo("load.persistent_services", 2*a.Load.PersistentServices)}}
 	}
+	if a.Load.OperationsPerSecond == 0 || !a.paced() {
+		return Advice{
+			suspicion:   "no value of load.operations_per_second helps, because it does not pace these calls",
+			instruction: "let fewer clients write to one service",
+		}
+	}
 	return Advice{Edits: []Edit{setTo("load.operations_per_second", a.Load.OperationsPerSecond/2)}}
 }
 
@@ -217,5 +223,5 @@ func (a Adviser) stops() Advice {
 		return a.lasts(a.Load.Stop + quiet)
 	}
 	stop := max(a.End-quiet, a.Load.WarmUp+a.Bounds.Sync).Truncate(time.Second)
-	return Advice{Edits: append([]Edit{setTo("load.stop", stop)}, a.lasts(stop+quiet).Edits...)}
+	return a.within(stop+quiet, setTo("load.stop", stop))
 }
