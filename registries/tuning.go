@@ -63,10 +63,12 @@ type Effect struct {
 	Startup time.Duration
 	// Period is that of the slowest periodic task that can change what clients see. It may be 0 if that is at most 5 s.
 	Period time.Duration
-	// Timer is the longest time after which nodes still act on a fault, apart from leases. TimerEffect says what they
-	// do then, as in "removes the clients of a lost node".
-	Timer       time.Duration
-	TimerEffect string
+	// Timer is the longest time after which nodes still act on any outage, apart from leases. TimerEffect says what
+	// they do then, as in "removes the clients of a lost node". TimerSetting is the setting that governs it, if any.
+	Timer                     time.Duration
+	TimerEffect, TimerSetting string
+	// Timers are those that only some faults start, or that only some loads feel.
+	Timers []run.Timer
 	// Election and Retention, if not zero, replace those of the Promises.
 	Election, Retention time.Duration
 	// Volatile is set if a power cut may lose acknowledged writes.

@@ -8,7 +8,9 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 
+	"muster/checker"
 	"muster/model/run"
 )
 
@@ -22,7 +24,43 @@ func readOmitted(folder run.Folder) ([]run.Omission, error) {
 			omitted = append(omitted, skipped)
 		}
 	}
-	return omitted, err
+	return withRelevantTimers(folder, omitted), err
+}
+
+// withRelevantTimers puts the timers that may explain an incident of a run on its first screen. It removes the others
+// that the run has outlasted.
+func withRelevantTimers(folder run.Folder, omitted []run.Omission) (kept []run.Omission) {
+	verdicts := sync.OnceValue(func() []checker.Verdict {
+		_, verdicts, _ := checker.ReadStory(folder) // ReadResult reports a damaged file
+		return verdicts
+	})
+	for _, o := range omitted {
+		switch {
+		case o.IsTimer() && slices.ContainsFunc(verdicts(), func(v checker.Verdict) bool { return mayExplain(o, v) }):
+			o.OfDefault = false
+		case o.Kind == run.Outlasted:
+			continue
+		}
+		kept = append(kept, o)
+	}
+	return kept
+}
+
+// timedProperties are those on the state that timers remove.
+var timedProperties = []checker.Property{
+	checker.Converged, checker.NoLoss, checker.NoGhost, checker.Expiry, checker.Kept, checker.Spread, checker.AsWritten,
+	checker.Pushed, checker.Listed,
+}
+
+// mayExplain reports whether a verdict has an incident that waits for a timer, or that lasts until it is due.
+func mayExplain(timer run.Omission, v checker.Verdict) bool {
+	if v.Outcome != checker.Violated || !slices.Contains(timedProperties, v.Property) {
+		return false
+	}
+	return slices.ContainsFunc(v.Incidents, func(i checker.Incident) bool {
+		waits := i.Kind == checker.Stuck && timer.Kind == run.MayCome
+		return waits || i.To >= timer.Due
+	})
 }
 
 // notableChanges returns an omission for each of muster's changes that a user must know of.

@@ -147,7 +147,7 @@ func TestARunOutlastsTheTimersOfItsFaults(t *testing.T) {
 		"a long lease":       {text: kill + missing + "load: {lease: 8m}", timer: timer, outlasts: 8 * time.Minute},
 		"an outage":          {text: kill + outage, timer: timer, outlasts: timer, keepsCalls: true},
 		"an early stop":      {text: kill + outage + stop, timer: timer, outlasts: timer, mayStillCome: effect},
-		"no objectives":      {text: kill, timer: timer},
+		"no objectives":      {text: kill, timer: timer, outlasts: timer},
 		"no fault":           {text: missing + "plan: []", timer: timer},
 		"a long own length":  {text: kill + missing + "lasts: 4m", timer: timer},
 		"a short own length": {text: kill + missing + "lasts: 2m", timer: timer, mayStillCome: "up to 180 s"},
@@ -161,6 +161,7 @@ func TestARunOutlastsTheTimersOfItsFaults(t *testing.T) {
 			assert.Greater(t, after.Lasts, 30*time.Second+c.outlasts, name)
 		}
 		assert.Equal(t, c.keepsCalls, after.Load.Stop > before.Load.Stop, name)
+		omitted = slices.DeleteFunc(omitted, func(o run.Omission) bool { return o.OfDefault })
 		if c.mayStillCome == "" {
 			assert.Empty(t, omitted, name)
 		} else if assert.Len(t, omitted, 1, name) {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io/fs"
 	"os"
+	"time"
 )
 
 const (
@@ -24,7 +25,12 @@ type Omission struct {
 	OfSettings bool `json:"of_settings,omitempty"`
 	// OfDefault is set if the user never asked for it. Terminals then leave it to the report.
 	OfDefault bool `json:"of_default,omitempty"`
+	// Due is the earliest time at which the timer of MayCome or Outlasted can have its effect.
+	Due time.Duration `json:"due_ns,omitempty"`
 }
+
+// IsTimer reports whether the omission names a timer that a fault starts.
+func (o Omission) IsTimer() bool { return o.Kind == MayCome || o.Kind == Outlasted }
 
 // OmissionKind says what did not happen. Reports show it as it is.
 type OmissionKind string
@@ -50,6 +56,8 @@ const (
 	NotTried OmissionKind = "not tried"
 	// MayCome is the effect of a timer that a run does not outlast.
 	MayCome OmissionKind = "may still come"
+	// Outlasted is the effect of a timer that a run does outlast. Reports show it if it may explain an incident.
+	Outlasted OmissionKind = "timer"
 	// MeasuredWith is the client that the figures of objectives describe. No other client was measured.
 	MeasuredWith OmissionKind = "measured with"
 	// Applied and Replaced are the settings of a server's file that the nodes have, and those that muster decides.

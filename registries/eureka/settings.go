@@ -103,6 +103,7 @@ func (registry Registry) Assess(tuning registries.Tuning) (registries.Effect, er
 		r.Period = max(r.Period, time.Minute) // it counts renewals by the minute
 		r.Timer = r.Time(thresholdUpdate, time.Millisecond, 15*time.Minute)
 		r.TimerEffect = "adjusts the renewals that self-preservation expects"
+		r.TimerSetting = thresholdUpdate
 	}
 	return r.Result()
 }

@@ -154,7 +154,9 @@ func TestEffectsOfSettings(t *testing.T) {
 		c.effect.Applied, c.effect.Ignored = c.tuning, settings{}
 		got.Given, got.Changes = nil, nil                 // TestNoSettingIsHidden has them
 		got.Period, got.Timer, got.TimerEffect = 0, 0, "" // TestTimersFollowTheSettings has them
-		got.Election = 0                                  // TestDeadlinesFollowTheSettings has it
+		got.TimerSetting = ""
+		got.Timers = nil
+		got.Election = 0 // TestDeadlinesFollowTheSettings has it
 		assert.Equal(t, c.effect, got, "%s %v", c.registry, c.tuning)
 	}
 }

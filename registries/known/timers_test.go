@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"muster/model/run"
 	"muster/registries"
 	"muster/registries/known"
 )
@@ -39,7 +40,11 @@ func TestTimersFollowTheSettings(t *testing.T) {
 		effect, err := registries.Assess(registry, tuning)
 		require.NoError(t, err)
 		assert.Equal(t, c.period, effect.Period, c)
-		assert.Equal(t, c.timer, effect.Timer, c)
-		assert.Equal(t, c.timer > 0, effect.TimerEffect != "", c)
+		first := run.Timer{Length: effect.Timer, Effect: effect.TimerEffect}
+		if len(effect.Timers) > 0 {
+			first = effect.Timers[0]
+		}
+		assert.Equal(t, c.timer, first.Length, c)
+		assert.Equal(t, c.timer > 0, first.Effect != "", c)
 	}
 }

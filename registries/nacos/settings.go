@@ -234,8 +234,7 @@ func assess(r *manual.Reading, likeNacos bool) (registries.Effect, error) {
 	const subscribersPoll = 10 * time.Second
 	r.Period = max(subscribersPoll, r.Time(verifyInterval, time.Millisecond, 0))
 	if !isNacos1(r.Applied) {
-		r.Timer = r.Time(clientExpiry, time.Millisecond, 3*time.Minute) + 5*time.Second // it looks that often
-		r.TimerEffect = "removes the clients that no other node has confirmed"
+		r.Timers = timersOf(r, likeNacos)
 	}
 	if likeNacos {
 		r.Recovery += longer(electionTimeout, 5*time.Second) // followers look for the new leader once in each timeout

@@ -56,8 +56,13 @@ func (r Registry) Assess(tuning registries.Tuning) (registries.Effect, error) {
 	reading.Volatile = !strings.HasSuffix(synced, "always")
 	reading.Period = routePings(reading)
 	unanswered := reading.Number("cluster.ping_max", reading.Number("ping_max", 2))
-	reading.Timer = reading.Period * time.Duration(1+min(max(unanswered, 0), 1000))
-	reading.TimerEffect = "closes the routes that have stayed silent"
+	silence := reading.Period * time.Duration(1+min(max(unanswered, 0), 1000))
+	reading.Timers = []run.Timer{{
+		Length: silence, Effect: "a node closes the routes that have stayed silent",
+		Setting:   "cluster.ping_interval and cluster.ping_max",
+		StartedBy: run.NodesCut | run.NodeFallsSilent, FromStart: true,
+		MinFault: silence / 2, // after a heal, TCP may wait as long again
+	}}
 	return reading.Result()
 }
 

@@ -167,6 +167,7 @@ func (s Session) Run(ctx context.Context) (err error) {
 	job := on.Job(s.Out, fitted[0], s.Seed)
 	if s.Commands == nil {
 		job.Scenario.Plan = nil // see toFit
+		job.Omitted = slices.DeleteFunc(slices.Clone(job.Omitted), run.Omission.IsTimer)
 	}
 	if noStatus {
 		job = withoutLeaderChange(job)

@@ -94,7 +94,7 @@ var notes = withObjectives(map[string]note{
 		"With `0s`, a run with `objectives` keeps the written times."},
 	"shift_within": {usual: "with `objectives`, the longest period of the system's tasks",
 		says: "Lets the seed choose the `shift`, so that 8 seeds [cover this period](objectives.md#phases)."},
-	"lasts": {usual: "long enough for the recovery and a roll call", positive: true,
+	"lasts": {usual: "long enough for the recovery, a roll call, and the timers that the faults start", positive: true,
 		says: "The length of the run. The last roll call needs about 63 s after the last fault."},
 	"expect": {usual: "`holds` for what the system promises and the run can decide",
 		keys:   spelled(checker.Properties...),

@@ -61,14 +61,14 @@ func Adapt(d system.Description, scenario scenarios.Scenario) (_ scenarios.Scena
 		scenario, removed = judged, append(removed, omitted(scenario, judged, applicationReasons())...)
 		removed = withHeartbeatOmission(removed)
 	}
-	if hasObjectives(scenario) {
-		var unseen []run.Omission
-		if scenario, unseen, err = forObjectives(d, scenario); err != nil {
-			return scenario, nil, err
-		}
-		removed = append(removed, describeClients(d, scenario))
-		removed = slices.Concat(removed, unseen, changedOptions(d, scenario))
+	scenario, unseen, err := toTimers(d, scenario)
+	if err != nil {
+		return scenario, nil, err
 	}
+	if hasObjectives(scenario) {
+		unseen = slices.Concat([]run.Omission{describeClients(d, scenario)}, unseen, changedOptions(d, scenario))
+	}
+	removed = append(removed, unseen...)
 	if err := scenario.CheckSize(); err != nil && !scenario.IsBuiltIn() {
 		return scenario, nil, fmt.Errorf("%s, with the length that this system and its settings need: %w",
 			scenario.File, err)

@@ -107,6 +107,12 @@ func anyOf(effects []registries.Effect, scenario scenarios.Scenario) registries.
 		if e.Timer > all.Timer {
 			all.Timer = e.Timer
 			all.TimerEffect = e.TimerEffect
+			all.TimerSetting = e.TimerSetting
+		}
+		for _, timer := range e.Timers {
+			if !slices.Contains(all.Timers, timer) {
+				all.Timers = append(slices.Clip(all.Timers), timer)
+			}
 		}
 		all.Warmup = max(all.Warmup, e.Warmup)
 		all.ShortMetadata = all.ShortMetadata || e.ShortMetadata

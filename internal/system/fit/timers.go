@@ -2,6 +2,7 @@ package fit
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"muster/checker"
@@ -56,9 +57,9 @@ func fitBounds(d system.Description, scenario *scenarios.Scenario, before scenar
 	}
 }
 
-// forObjectives lets seeds move a fitted scenario against the system's periodic tasks, and makes it outlast the
-// system's timers. It returns what the runs will not show.
-func forObjectives(d system.Description, scenario scenarios.Scenario) (scenarios.Scenario, []run.Omission, error) {
+// toTimers makes a fitted scenario outlast the timers that its faults start. If it has objectives, seeds also move it
+// against the system's periodic tasks. It returns what the runs will not show.
+func toTimers(d system.Description, scenario scenarios.Scenario) (scenarios.Scenario, []run.Omission, error) {
 	effect, err := Assess(d, scenario)
 	if err != nil {
 		return scenario, nil, err
@@ -67,7 +68,17 @@ func forObjectives(d system.Description, scenario scenarios.Scenario) (scenarios
 	if d.Can.StartNodes { // the tasks of a running cluster have no known phase
 		scenario, untried = scenario.WithPhases(effect.Period)
 	}
-	scenario, unseen := scenario.Outlasting(effect.Timer, "a node "+effect.TimerEffect)
+	timers := append(slices.Clip(effect.Timers), run.Timer{
+		Length: effect.Timer, Effect: "a node " + effect.TimerEffect, Setting: effect.TimerSetting,
+		StartedBy: run.AnyOutage,
+	})
+	// Minutes of real time are spent only on figures that the user has asked for.
+	mayLengthen := d.Placement.IsSimulated() || hasObjectives(scenario)
+	var restart time.Duration
+	if !d.Placement.IsSimulated() {
+		restart = d.Timers.Restart
+	}
+	scenario, unseen := scenario.OutlastingTimers(timers, restart, mayLengthen)
 	return scenario, append(untried, unseen...), nil
 }
 

@@ -1,0 +1,49 @@
+package nacos
+
+import (
+	"time"
+
+	"muster/model/run"
+	"muster/registries/internal/manual"
+)
+
+// timersOf returns the timers that faults start in Nacos 2, or in a node that has its settings without its weaknesses.
+func timersOf(r *manual.Reading, likeNacos bool) []run.Timer {
+	const checkInterval = 5 * time.Second
+	copies := run.Timer{
+		Length:  r.Time(clientExpiry, time.Millisecond, 3*time.Minute) + checkInterval,
+		Effect:  "a node removes the clients that no other node has confirmed",
+		Setting: clientExpiry, Affects: run.EphemeralCopies,
+	}
+	if !likeNacos {
+		// Such a node hides the copy of a connection whose client has moved, and drops the copies that a peer no
+		// longer lists. That leaves the connections of which it hears nothing at all.
+		copies.OverGRPC = run.NodesCut | run.ClientEndsWithNode
+		copies.MinFault = copies.Length / 2 // after a heal, TCP may wait as long again
+		copies.FromStart = true
+		return []run.Timer{copies}
+	}
+	// Nacos keeps a copy whose removal it has missed, and nobody reports the end of a lost node's connections. A node
+	// that starts loads those copies, and counts their age from then.
+	copies.StartedBy = run.NodesCut | run.NodeFallsSilent
+	copies.OverGRPC = run.NodeEnds
+	copies.MinFault = r.Time(syncTimeout, time.Millisecond, 3*time.Second)
+	if r.Keeps { // nothing else removes a silent HTTP client
+		copies.StartedBy |= run.ClientsCut
+	}
+
+	// An operator's change expires after any connection of its instance has ended (alibaba/nacos#11890).
+	metadata := r.Time(metadataAge, time.Millisecond, time.Minute) +
+		r.Time(metadataChecks, time.Millisecond, checkInterval)
+	overrides := func(connectionEnds time.Duration, causes run.Disruptions) run.Timer {
+		return run.Timer{
+			Length: connectionEnds + metadata, Effect: "a node undoes an operator's change of an instance that has moved",
+			Setting: metadataAge, OverGRPC: causes, Affects: run.Overrides,
+		}
+	}
+	return []run.Timer{
+		copies,
+		overrides(0, run.ClientsReset|run.ClientsCut),
+		overrides(copies.Length, run.NodeEnds|run.NodeFallsSilent),
+	}
+}
