@@ -167,6 +167,8 @@ func TestFollowingRareAdviceDecidesTheVerdict(t *testing.T) {
 		{checker.Linearizable, calling + ephemeral + "load.persistent_clients=0", "persistent_clients"},
 		{checker.Linearizable, calling + "load.read_share=1; load.read_modes=[local]", "read_share read_modes"},
 		{checker.Linearizable, calling + "load.operations_per_second=0.01", ""},
+		{checker.Durable, calling + observed + "cluster.nodes=3; load.warm_up=1s; lasts=7s; " +
+			"plan[]={at: 1.001s, fault: {kind: kill, on: [n1, n2]}}", "plan"},
 		{checker.MonotonicReads, calling + "load.warm_up=20s; lasts=12s", "warm_up"},
 		{checker.Durable, calling + "load.read_share=0; load.observe_interval=1m; lasts=9s", "observe_interval"},
 		{checker.Durable, calling + observed + resumed, ""},
@@ -229,6 +231,10 @@ func TestFollowingAdviceDecidesARecoveryThatNobodyTried(t *testing.T) {
 		"an early end":       stopsInFault + "lasts=40s",
 		"default roll calls": stopsInFault + "claim=; lasts=40s",
 		"an early roll call": "load.roll_calls=[{from: 8s, for: 6s, wait: 2s}]",
+		"a busy cluster of seven": "cluster.nodes=7; load.operations_per_second=40; load.observe_interval=500ms; " +
+			"load.ephemeral_services=3; load.persistent_services=2; load.variety.scopes=true; name=n7; plan=[" +
+			"{at: 15s, within: 2s, fault: {kind: kill, on: [leader]}}, " +
+			"{at: 36s, fault: {kind: restart, on: [victims]}}]",
 		"a killed leader": "cluster.nodes=7; load.operations_per_second=10; load.stop=17s; " +
 			"plan=[{at: 15s, fault: {kind: kill, on: [leader]}}, {at: 36s, fault: {kind: restart, on: [victims]}}]",
 	} {

@@ -135,7 +135,7 @@ func TestARunOutlastsTheTimersOfItsFaults(t *testing.T) {
 	const kill = "plan: [{at: 30s, fault: {kind: kill, on: [any]}}]\n"
 	const missing, effect = "objectives: {live_missing: 0s}\n", "a node forgets"
 	const outage, stop = "objectives: {write_outage: 5s}\n", "load: {stop: 1m}"
-	const timer = 3 * time.Minute
+	const timer, lease = 3 * time.Minute, 30 * time.Second
 	for name, c := range map[string]struct {
 		text         string
 		timer        time.Duration
@@ -151,7 +151,9 @@ func TestARunOutlastsTheTimersOfItsFaults(t *testing.T) {
 		"no fault":           {text: missing + "plan: []", timer: timer},
 		"a long own length":  {text: kill + missing + "lasts: 4m", timer: timer},
 		"a short own length": {text: kill + missing + "lasts: 2m", timer: timer, mayStillCome: "up to 180 s"},
-		"a timer of an hour": {text: kill + missing, timer: time.Hour, mayStillCome: effect + ", up to 3600 s"},
+		"a timer of an hour": {
+			text: kill + missing, timer: time.Hour, outlasts: lease, mayStillCome: effect + ", up to 3600 s",
+		},
 	} {
 		before := readText(t, c.text)
 		after, omitted := before.Outlasting(c.timer, effect)
@@ -159,6 +161,7 @@ func TestARunOutlastsTheTimersOfItsFaults(t *testing.T) {
 			assert.Equal(t, before.Lasts, after.Lasts, name)
 		} else {
 			assert.Greater(t, after.Lasts, 30*time.Second+c.outlasts, name)
+			assert.Less(t, after.Lasts, 2*time.Minute+c.outlasts, name)
 		}
 		assert.Equal(t, c.keepsCalls, after.Load.Stop > before.Load.Stop, name)
 		omitted = slices.DeleteFunc(omitted, func(o run.Omission) bool { return o.OfDefault })

@@ -131,6 +131,7 @@ func (s Scenario) disruptionsOf(f Fault) (all run.Disruptions) {
 	case kind.Stops || kind.Fells:
 		closes := f.Kind == run.KindKill || f.Kind == run.KindTerminate || kind.Fells
 		addIf(hitsNode && f.Kind != run.KindPause, run.NodeEnds)
+		addIf(hitsNode && f.Kind == run.KindPause, run.NodePauses)
 		addIf(hitsNode && !closes, run.NodeFallsSilent)
 		addIf(hasClient(f.roles()) && kind.Stops, run.ClientsCut)
 	case f.Kind == run.KindRemoveNode, f.Kind == run.KindReplaceNode:

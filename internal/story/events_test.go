@@ -33,7 +33,9 @@ func TestASlowRestartIsDatedByItsStart(t *testing.T) {
 	n3 := []string{"n3"}
 	kill := run.Injection{Kind: run.KindKill, Text: "kill n3", At: 20 * s, Until: 50 * s, Machines: n3, Bit: true}
 	cut := run.Injection{Kind: run.KindIsolate, Text: "isolate n3", At: 30 * s, Until: 50 * s, Machines: n3, Bit: true}
-	restart := run.Injection{Kind: run.KindRestart, Text: "restart n3", Began: 40 * s, At: 50 * s, Machines: n3, Bit: true}
+	restart := run.Injection{
+		Kind: run.KindRestart, Text: "restart n3", Began: 40 * s, At: 50 * s, Machines: n3, Bit: true,
+	}
 	heal := run.Injection{Kind: run.KindHeal, Began: 45 * s, At: 50 * s, Bit: true}
 	for want, steps := range map[string][]run.Injection{
 		"n3 was killed at 20.0 s and was restarted at 40.0 s.":       {kill, restart},

@@ -30,6 +30,8 @@ const (
 	NodeEnds Disruptions = 1 << iota
 	// NodeFallsSilent: a node stops answering, and does not close its connections.
 	NodeFallsSilent
+	// NodePauses: it does so with its memory intact.
+	NodePauses
 	// NodesCut: some nodes cannot reach each other.
 	NodesCut
 	// ClientsCut: some clients cannot reach a node that runs, or do not run themselves.

@@ -25,7 +25,7 @@ func timersOf(r *manual.Reading, likeNacos bool) []run.Timer {
 	}
 	// Nacos keeps a copy whose removal it has missed, and nobody reports the end of a lost node's connections. A node
 	// that starts loads those copies, and counts their age from then.
-	copies.StartedBy = run.NodesCut | run.NodeFallsSilent
+	copies.StartedBy = run.NodesCut | run.NodePauses
 	copies.OverGRPC = run.NodeEnds
 	copies.MinFault = r.Time(syncTimeout, time.Millisecond, 3*time.Second)
 	if r.Keeps { // nothing else removes a silent HTTP client
@@ -37,13 +37,13 @@ func timersOf(r *manual.Reading, likeNacos bool) []run.Timer {
 		r.Time(metadataChecks, time.Millisecond, checkInterval)
 	overrides := func(connectionEnds time.Duration, causes run.Disruptions) run.Timer {
 		return run.Timer{
-			Length: connectionEnds + metadata, Effect: "a node undoes an operator's change of an instance that has moved",
-			Setting: metadataAge, OverGRPC: causes, Affects: run.Overrides,
+			Effect: "a node undoes an operator's change of an instance that has moved",
+			Length: connectionEnds + metadata, Setting: metadataAge, OverGRPC: causes, Affects: run.Overrides,
 		}
 	}
 	return []run.Timer{
 		copies,
 		overrides(0, run.ClientsReset|run.ClientsCut),
-		overrides(copies.Length, run.NodeEnds|run.NodeFallsSilent),
+		overrides(copies.Length, run.NodeEnds|run.NodePauses),
 	}
 }

@@ -75,6 +75,7 @@ func TestARunOutlastsOnlyTheTimersThatItsFaultsStart(t *testing.T) {
 		"a silent route":      {nats, overHTTP + isolated, 110 * s, "ping_max"},
 		"a long lease":        {own, "load: {ephemeral_clients: 2, lease: 6m}\n" + clientsCut, 380 * s, ""},
 		"a restart over HTTP": {spec: nacos, text: overHTTP + restarted},
+		"a crash over HTTP":   {spec: nacos, text: overHTTP + plan("crash, on: [n3]", "restart, on: [n3]")},
 		"no ephemeral client": {spec: nacos, text: onlyPersistent + restarted},
 		"one node":            {spec: nacos, text: overGRPC + alone},
 		"a clock":             {spec: nacos, text: overGRPC + plan("clock-jump, on: [n3], offset: 1s", "")},
