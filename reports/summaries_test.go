@@ -60,7 +60,7 @@ func TestAPassShowsOnlyWhatTheUserAskedFor(t *testing.T) {
 		{Kind: run.NotJudged, What: "no-ghost", Why: "no promise", OfDefault: true},
 		{Kind: run.NotApplied, What: "cluster.disk", Why: "no disks"},
 	}
-	screen := r.firstScreen(false)
+	screen := strings.Join(strings.Fields(r.firstScreen(false)), " ")
 	require.Regexp(t, `^calm seed 7: passed\. `, screen)
 	require.Contains(t, screen, "violated, as expected: local-reads-linearizable")
 	require.Contains(t, screen, "1 other check does not apply here")

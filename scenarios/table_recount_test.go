@@ -156,8 +156,8 @@ func recountCell(t *testing.T, calls []model.Operation, c account.Column, cell a
 	for i, at := range successes[1:] {
 		longestPause = max(longestPause, at-successes[i])
 	}
-	if cell.Whole != nil && !cell.Whole.IsPartial {
-		assert.LessOrEqual(t, cell.Outage, longestPause+time.Second/10, where) // an answer may arrive after the fault
+	if cell.Whole == nil || !cell.Whole.IsPartial {
+		assert.LessOrEqual(t, cell.Outage, longestPause, where)
 	}
 	isDense := len(failures)/2 >= 5 && cell.Failing >= 10*time.Second && cell.Path == account.Raft
 	if isDense && len(successes) == 2 {

@@ -54,20 +54,26 @@ func countCalls(row account.Row, calls []*model.Operation, during facts.Span) ac
 // addOutage adds to a cell the longest outage at the nodes of its column. calls are those of the cell.
 func (t *tabulator) addOutage(cell *account.Cell, c account.Column, calls []*model.Operation) {
 	for _, o := range t.outagesAt(cell.Row, c.Nodes) {
-		inside := clipped(o.Span(), c.Span())
 		tried := sentTo(o.Troubled, c.Nodes, c.Span())
-		isSliver := inside.Length() < facts.Noticeable || len(tried) == 0
+		if o.HasFewCalls || len(tried) == 0 {
+			continue
+		}
+		isOngoing := !slices.ContainsFunc(calls, func(call *model.Operation) bool {
+			isAlike := !o.IsPartial || o.Has(t.finder.design.AnyKindOf(&call.Invoked))
+			return isAlike && servedIn(call, c.Span()) && call.Completed.T >= o.To
+		})
+		inside := clipped(facts.Span{From: tried[0].Invoked.T, To: o.To}, c.Span())
+		if isOngoing {
+			inside.To = min(inside.To, lastEnd(tried))
+		}
 		mayBeRetries := isSparse(cell.Row) && timeInProgress(tried, c.Span()) < 2*facts.LongOutage
-		if o.HasFewCalls || isSliver || mayBeRetries || inside.Length() <= cell.Outage {
+		if inside.Length() < facts.Noticeable || mayBeRetries || inside.Length() <= cell.Outage {
 			continue
 		}
 		cell.Outage = inside.Length()
 		cell.OutageFrom = inside.From
 		cell.OutageAt = nodesOf(tried)
-		cell.Ongoing = !slices.ContainsFunc(calls, func(call *model.Operation) bool {
-			isAlike := !o.IsPartial || o.Has(t.finder.design.AnyKindOf(&call.Invoked))
-			return isAlike && servedIn(call, c.Span()) && call.Completed.T >= o.To
-		})
+		cell.Ongoing = isOngoing
 		o.Troubled = nil
 		cell.Whole = &o
 	}

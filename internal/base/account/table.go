@@ -139,7 +139,7 @@ type Cell struct {
 	// OutageFrom is when the Outage began, and OutageAt are the nodes that were tried in it.
 	OutageFrom time.Duration `json:"outage_from_ns,omitempty"`
 	OutageAt   []string      `json:"outage_at,omitempty"`
-	// Whole is the account's outage of which Outage is the part within the column. Older builds wrote none.
+	// Whole is the account's outage of which Outage is the part that the column has tried. Older builds wrote none.
 	Whole *Outage `json:"whole_outage,omitempty"`
 	// Stopped are the nodes that were tried for several seconds, and at which no call succeeded.
 	Stopped []string `json:"stopped,omitempty"`
