@@ -61,6 +61,7 @@ func TestWhatIsAnOutageOfTheCluster(t *testing.T) {
 			r.Instance = new(instance(9, "1"))
 		})
 	}
+	window := func(from, to float64) []Window { return []Window{{From: from, To: to}} }
 	rollCall := func(s *sketch, at float64) *sketch {
 		return s.does(model.RollCallPrefix+"-writer-n2", model.Register, "n2", at, at+0.1, model.OK,
 			func(r, _ *model.Record) { r.Instance = new(instance(8, "1")) })
@@ -69,12 +70,16 @@ func TestWhatIsAnOutageOfTheCluster(t *testing.T) {
 		sketch *sketch
 		want   []Window
 	}{
-		"one call to a dead node":    {hangs(killed(), "n1", 20, 23).acceptsWrites("n2", 23, 30), nil},
-		"one long call to it":        {hangs(killed(), "n1", 20, 40).acceptsWrites("n2", 40, 50), []Window{{20e3, 40.1e3}}},
-		"one call to a running node": {hangs(killed(), "n2", 20, 23).acceptsWrites("n2", 23, 30), []Window{{20e3, 23.1e3}}},
-		"a roll call comes later":    {rollCall(hangs(killed(), "n2", 20, 23), 50), []Window{{20e3, 23e3}}},
+		"one call to a dead node": {hangs(killed(), "n1", 20, 23).acceptsWrites("n2", 23, 30), nil},
+		"one long call to it": {
+			hangs(killed(), "n1", 20, 40).acceptsWrites("n2", 40, 50), window(20e3, 40.1e3),
+		},
+		"one call to a running node": {
+			hangs(killed(), "n2", 20, 23).acceptsWrites("n2", 23, 30), window(20e3, 23.1e3),
+		},
+		"a roll call comes later": {rollCall(hangs(killed(), "n2", 20, 23), 50), window(20e3, 23e3)},
 		"a roll call succeeds meanwhile": {
-			rollCall(killed().failsWrites("n3", 20, 40), 30.2).acceptsWrites("n2", 40, 50), []Window{{20e3, 40.1e3}},
+			rollCall(killed().failsWrites("n3", 20, 40), 30.2).acceptsWrites("n2", 40, 50), window(20e3, 40.1e3),
 		},
 	} {
 		assert.Equal(t, c.want, Measure(c.sketch.input()).Operations[0].Unavailable.Windows, name)
@@ -94,7 +99,8 @@ func TestEachOutageHasOneStanding(t *testing.T) {
 		"an election": {failedOver(), []Property{Available}, "n2", account.WithinBound, ""},
 		"a minority":  {failedOver(), []Property{Available}, "n1", account.ByDesign, ""},
 		"a partial partition": {
-			oneLinkCut(persistentSketch()).leadsTerm("n1", 0.5, 2).failsWrites("n2", 50, 60).acceptsWrites("n2", 60, 61),
+			oneLinkCut(persistentSketch()).leadsTerm("n1", 0.5, 2).failsWrites("n2", 50, 60).
+				acceptsWrites("n2", 60, 61),
 			[]Property{Available}, "n2", account.NotJudged, "",
 		},
 		"a late recovery": {
@@ -104,7 +110,9 @@ func TestEachOutageHasOneStanding(t *testing.T) {
 		"the same without a check": {
 			failedOver().failsWrites("n3", 60, 70).acceptsWrites("n3", 70, 72), nil, "n3", account.NotJudged, "",
 		},
-		"a tolerance": {staleRoute().tolerating(StaleRoute), []Property{Available}, "n2", account.Excused, "stale-route"},
+		"a tolerance": {
+			staleRoute().tolerating(StaleRoute), []Property{Available}, "n2", account.Excused, "stale-route",
+		},
 	} {
 		_, figures := c.sketch.accounted(t, c.judged...)
 		at := slices.IndexFunc(figures.Account.Outages, func(o account.Outage) bool {
@@ -157,8 +165,10 @@ func TestWhatNobodyObservedMeetsNoObjective(t *testing.T) {
 		want   Outcome
 		unseen int
 	}{
-		"nobody polls":     {registered().observes("n3", 60, 100, subject), Undecided, 1},
-		"the node is down": {registered().observes("n3", 60, 100, subject).fault(run.KindKill, 20, 59).on("n3"), Holds, 0},
+		"nobody polls": {registered().observes("n3", 60, 100, subject), Undecided, 1},
+		"the node is down": {
+			registered().observes("n3", 60, 100, subject).fault(run.KindKill, 20, 59).on("n3"), Holds, 0,
+		},
 		"it refuses": {
 			registered().callsOften(model.Observe, "n3", 20, 60, model.Fail).observes("n3", 60, 100, subject), Holds, 0,
 		},
@@ -190,8 +200,9 @@ func TestWhatTheClocksDid(t *testing.T) {
 		"they made no difference to Raft": skewed(),
 		"they made a difference to Raft (lost its leader 1 time, 4 calls failed or slow)": skewed().
 			leadsTerm("n2", 42, 3).failsWrites("n2", 40, 42).acceptsWrites("n2", 42, 50),
-		"alone they made no difference to Raft; with other faults on top, the same bounds held as with right clocks": skewed().
-			fault(run.KindKill, 40, 50).leadsTerm("n2", 42, 3).failsWrites("n2", 40, 42).acceptsWrites("n2", 42, 99),
+		"alone they made no difference to Raft; with other faults on top, the same bounds held as with " +
+			"right clocks": skewed().fault(run.KindKill, 40, 50).leadsTerm("n2", 42, 3).failsWrites("n2", 40, 42).
+			acceptsWrites("n2", 42, 99),
 		"alone they made no difference to Raft; with other faults on top a bound was exceeded, which the clocks may " +
 			"have caused": skewed().fault(run.KindKill, 40, 0).leadsTerm("n2", 42, 3).failsWrites("n2", 40, 80).
 			acceptsWrites("n2", 80, 99),

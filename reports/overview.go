@@ -55,7 +55,8 @@ func (s *story) overview(narrow bool) plots.Overview {
 	}
 	o.Windows = s.withSilences(o.Windows)
 	o.Kinds = []string{
-		string(account.Writes), string(account.Heartbeats), string(account.Reads), string(account.Lists), string(account.Others),
+		string(account.Writes), string(account.Heartbeats), string(account.Reads), string(account.Lists),
+		string(account.Others),
 	}
 	lanes := s.lanes()
 	for _, path := range []account.Path{account.Raft, account.Distro, account.Only} {

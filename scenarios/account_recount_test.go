@@ -19,7 +19,9 @@ import (
 // objectives, the figures and the story give an outage the same times.
 func (r *records) recountAccount(t *testing.T, result reports.Result) {
 	all := result.Figures.Account.Outages
-	isViolated := slices.ContainsFunc(result.Verdicts, func(v checker.Verdict) bool { return v.Outcome == checker.Violated })
+	isViolated := slices.ContainsFunc(result.Verdicts, func(v checker.Verdict) bool {
+		return v.Outcome == checker.Violated
+	})
 	for _, o := range all {
 		r.recountOutage(t, o)
 		assert.Contains(t, account.Standings, o.Standing, "%s: %+v", r.Folder, o)
@@ -43,7 +45,8 @@ func (r *records) recountOutage(t *testing.T, o account.Outage) (failed []model.
 		isOfRollCall := model.OfRollCall(call.Invoked.Client, call.Invoked.Service)
 		isOfRow := o.Use == "" || r.rowOf(call) == o.Row
 		isThere := o.Node == "" || cmp.Or(call.Completed.Node, call.Invoked.Node) == o.Node
-		isOfKind := !o.IsPartial || o.Has(r.kindOf(call)) && !isOfRollCall || isOfRollCall && !succeeded(call)
+		isOtherSuccess := succeeded(call) && isOfRollCall
+		isOfKind := !o.IsPartial || o.Has(r.kindOf(call)) && !isOtherSuccess
 		if !isOfRow || !isThere || !isOfKind || call.Completed.NotRegistered {
 			continue
 		}
@@ -94,7 +97,8 @@ func (r *records) findOmittedOutages(t *testing.T, row account.Row, all []accoun
 func (r *records) isStopped(call model.Operation) bool {
 	for _, s := range r.Plan.Strikes {
 		ofClients := slices.ContainsFunc(s.Machines, func(name string) bool { return len(r.Run.Clients[name]) > 0 })
-		if s.Kind.Fault().Stops && ofClients && s.At <= call.Completed.T && call.Invoked.T < cmp.Or(s.Until, r.Run.Lasted) {
+		overlaps := s.At <= call.Completed.T && call.Invoked.T < cmp.Or(s.Until, r.Run.Lasted)
+		if s.Kind.Fault().Stops && ofClients && overlaps {
 			return true
 		}
 	}
@@ -115,7 +119,7 @@ func compareTimes(t *testing.T, result reports.Result) {
 		}
 		for _, failover := range f.Failovers {
 			if (time.Duration(failover.At*1e6) - o.From).Abs() < time.Microsecond {
-				assert.InDelta(t, o.Length().Seconds(), *failover.Write/1000, 1e-3, "%s: %s", result.Folder, failover.Text)
+				assert.InDelta(t, o.Length().Seconds(), *failover.Write/1000, 1e-3, result.Folder)
 			}
 		}
 		for _, side := range f.Paths.Sides {

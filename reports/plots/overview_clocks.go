@@ -1,6 +1,7 @@
 package plots
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"time"
@@ -12,7 +13,7 @@ import (
 // This file draws the offsets of wrong clocks in an overview.
 
 // clockHeight is that of a clock's row, whose middle is true time.
-const clockHeight vg.Length = 24
+const clockHeight vg.Length = 27
 
 // maxClockRows limits the clocks in an overview. The picture of Clocks has all.
 const maxClockRows = 7
@@ -23,7 +24,8 @@ func (o Overview) clockRows() (rows []overviewRow) {
 		isWrong := slices.ContainsFunc(c.Samples, func(s Offset) bool { return s.Offset != 0 })
 		if isWrong && len(rows) < maxClockRows {
 			rows = append(rows, overviewRow{
-				name: c.Machine + " clock", minor: true, height: clockHeight, draw: func(s strip) { s.offsets(c.Samples) },
+				name: c.Machine + " clock", minor: true, height: clockHeight,
+				draw: func(s strip) { s.offsets(c.Samples) },
 			})
 		}
 	}
@@ -37,6 +39,7 @@ func (s strip) offsets(samples []Offset) {
 	for _, sample := range samples {
 		largest = max(largest, sample.Offset.Abs())
 	}
+	s.bar(absent.faded(0.6), 0, s.sheet.length())
 	middle := s.Center().Y
 	unit := min(time.Second, largest).Seconds()
 	heightOf := func(offset time.Duration) vg.Length {
@@ -60,11 +63,12 @@ func (s strip) offsets(samples []Offset) {
 // half, as far as there is room.
 func (s strip) labelOffsets(samples []Offset) {
 	free := s.Min.X
+	previous := ""
 	for len(samples) > 0 {
 		first := samples[0]
 		largest := first.Offset
 		sameSide := func(o Offset) bool {
-			return (o.Offset > 0) == (first.Offset > 0) && (o.Offset < 0) == (first.Offset < 0)
+			return cmp.Compare(o.Offset, 0) == cmp.Compare(first.Offset, 0)
 		}
 		for ; len(samples) > 0 && sameSide(samples[0]); samples = samples[1:] {
 			if samples[0].Offset.Abs() > largest.Abs() {
@@ -76,7 +80,11 @@ func (s strip) labelOffsets(samples []Offset) {
 			label = "up to " + label
 		}
 		left := min(s.sheet.scale.x(first.At)+2, s.Max.X-widthOf(label))
-		if largest == 0 || left < free {
+		isRepeated := label == previous && left < free+widthOf(label)
+		if isRepeated { // a clock that is toggled
+			free = max(free, left)
+		}
+		if largest == 0 || left < free || isRepeated {
 			continue
 		}
 		half := s
@@ -87,5 +95,6 @@ func (s strip) labelOffsets(samples []Offset) {
 		}
 		half.write(ink, label, left, s.Max.X+1)
 		free = left + widthOf(label) + 4
+		previous = label
 	}
 }

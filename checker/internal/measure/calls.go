@@ -54,7 +54,7 @@ func countedIn(whole history.Input) *counted {
 }
 
 // unfairIn returns a test for the calls that were sent before a node's first start or to a spare that had not joined,
-// the failed polls of nodes that were not members, and the calls during which the client itself was stopped.
+// the failed polls and roll calls of nodes that were not members, and the calls during which the client was stopped.
 func unfairIn(in history.Input) func(*model.Operation) bool {
 	ready := joinTimes(in)
 	for _, e := range slices.Backward(in.Events) {
@@ -66,7 +66,8 @@ func unfairIn(in history.Input) func(*model.Operation) bool {
 	stalled := history.StalledClient(in)
 	return func(o *model.Operation) bool {
 		mayBeInvalid := o.Invoked.Call == model.Send && o.Completed.Status/100 == 4
-		missesOutsider := isPoll(o) && !account.Succeeded(o) &&
+		isOwn := isPoll(o) || ofRollCall(o)
+		missesOutsider := isOwn && !account.Succeeded(o) &&
 			!members.Member(facts.View{Node: o.Invoked.Node, Answered: o.Completed.T})
 		return o.Invoked.T < ready[o.Invoked.Node] || stalled(o) || mayBeInvalid || missesOutsider
 	}

@@ -37,7 +37,7 @@ func (t *tabulator) clocks(verdicts []verdict.Verdict) *account.Clocks {
 		alone = append(alone, period.Without(others)...)
 		beside = append(beside, period.Within(others)...)
 	}
-	c := &account.Clocks{ExceededBeside: exceedsBound(verdicts, beside)}
+	c := &account.Clocks{ExceededAlone: exceedsBound(verdicts, alone), ExceededBeside: exceedsBound(verdicts, beside)}
 	for _, period := range facts.Joined(wrong) {
 		c.Alone += totalLength(period.Without(others))
 		c.Beside += totalLength(period.Within(others))
@@ -68,16 +68,18 @@ func (t *tabulator) clockEffect(path account.Path, periods []facts.Span) account
 		}
 	}
 	effect.Flawed = t.worstFlaw(facts.Span{To: t.in.End()}, func(f *flaw) bool {
-		return f.path == path && f.Late && isInside(f.Span.From)
+		// A subscriber that polls is often some seconds behind, whatever the clocks say.
+		mayBePolling := f.Lists[0].Pushed() && f.Span.Length() <= t.in.Bounds.Converge
+		return f.path == path && f.Late && !mayBePolling && isInside(f.Span.From)
 	})
 	return effect
 }
 
-// exceedsBound reports whether a property was violated in some periods, or would have been without a tolerance.
+// exceedsBound reports whether an incident began in some periods, or would have without a tolerance for clocks.
 func exceedsBound(verdicts []verdict.Verdict, periods []facts.Span) bool {
 	for _, v := range verdicts {
 		for _, i := range v.Incidents {
-			if len(facts.Span{From: i.From, To: i.To}.Among(periods)) > 0 {
+			if facts.Within(periods, i.From, i.From) {
 				return true
 			}
 		}

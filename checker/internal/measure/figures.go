@@ -214,7 +214,9 @@ func operationFigures(
 	in history.Input, kind facts.Kind, operations []*model.Operation, outages []account.Outage,
 ) OperationFigures {
 	atNode := func(node string) Unavailability {
-		return unavailability(outages, func(o account.Outage) bool { return o.Use != "" && o.Node == node && o.Has(kind) })
+		return unavailability(outages, func(o account.Outage) bool {
+			return o.Use != "" && o.Node == node && o.Has(kind)
+		})
 	}
 	figures := OperationFigures{Kind: kind, Unavailable: atNode("")}
 	var latencies []time.Duration
@@ -256,7 +258,9 @@ func latencyOf(times []time.Duration) *Latency {
 func (f *Figures) addFailovers(whole history.Input, outages []account.Outage) {
 	elections := history.LeaderEvents(whole.Events)
 	row := whole.Design().RowOfKind(facts.PersistentWrite)
-	isStuck := unavailability(outages, func(o account.Outage) bool { return o.Row == row && o.Node == "" }).NeverRecovered
+	isStuck := slices.ContainsFunc(outages, func(o account.Outage) bool {
+		return ofCluster(o) && o.Row == row && o.NeverRecovered
+	})
 	for _, fault := range whole.Plan.Strikes {
 		next := sort.Search(len(elections), func(i int) bool { return elections[i].T > fault.At })
 		if fault.Skipped != "" || !fault.Harms() || next == 0 {
@@ -288,7 +292,7 @@ func (f *Figures) addFailovers(whole history.Input, outages []account.Outage) {
 }
 
 // firstWrite returns the time from a fault until a write of a row that was invoked after it was acknowledged, or nil.
-// It leaves out the ephemeral writes of a system with one path.
+// It leaves out the ephemeral writes of a system with one path, and a roll call that ends no outage.
 func firstWrite(whole history.Input, row account.Row, injected time.Duration) *float64 {
 	first := facts.Never
 	for _, o := range facts.InvokedFrom(countedIn(whole).byRow[row], injected) {
@@ -296,7 +300,9 @@ func firstWrite(whole history.Input, row account.Row, injected time.Duration) *f
 			break
 		}
 		kind := whole.Design().AnyKindOf(&o.Invoked)
-		if kind != facts.EphemeralWrite && kind != facts.StoreWrite && account.Succeeded(o) {
+		endsOutage := func(outage account.Outage) bool { return outage.From == injected && outage.To == o.Completed.T }
+		isOfClients := !ofRollCall(o) || slices.ContainsFunc(Outages(whole), endsOutage)
+		if kind != facts.EphemeralWrite && kind != facts.StoreWrite && account.Succeeded(o) && isOfClients {
 			first = min(first, o.Completed.T)
 		}
 	}

@@ -47,9 +47,11 @@ var ImpactKinds = []impactKind{
 		emptyLists},
 	{"change_delay", verdict.UnitTime, "the longest time for which a node or subscriber did not show an acknowledged " +
 		"registration, change or deregistration", changeDelay},
-	{"write_outage", verdict.UnitTime, "the longest time in which clients tried to write on one path, and none succeeded",
+	{"write_outage", verdict.UnitTime,
+		"the longest time in which clients tried to write on one path, and none succeeded",
 		ofOwnClients(outageOf("write", writeKinds...))},
-	{"read_outage", verdict.UnitTime, "the longest time in which clients tried to read on one path, and none succeeded",
+	{"read_outage", verdict.UnitTime,
+		"the longest time in which clients tried to read on one path, and none succeeded",
 		ofOwnClients(outageOf("read", facts.Reads...))},
 	{"write_latency", verdict.UnitTime, "the 99th percentile of the latency of successful writes, for the slowest kind",
 		ofOwnClients(slowestOf("write", writeKinds...))},

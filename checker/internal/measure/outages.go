@@ -67,7 +67,17 @@ func (f *outageFinder) ofRow(row account.Row, calls []*model.Operation) []accoun
 			all = append(all, o)
 		}
 	}
+	if row == (account.Row{}) && slices.ContainsFunc(calls, isLocal) {
+		// Between two polls, a node without a leader may get only calls that need one. It has not stopped serving.
+		all = slices.DeleteFunc(all, func(o account.Outage) bool {
+			return o.Length() < facts.LongOutage && !slices.ContainsFunc(o.Troubled, isLocal)
+		})
+	}
 	return all
+}
+
+func isLocal(o *model.Operation) bool {
+	return !history.MayNeedLeader(o) && o.Invoked.Call != model.ProbeWrite
 }
 
 // inCluster returns the outages of a row at all nodes together. A roll call insists on nodes that are down, so its

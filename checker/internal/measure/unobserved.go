@@ -12,6 +12,7 @@ import (
 	"muster/internal/base/facts"
 	"muster/internal/base/words"
 	"muster/model"
+	"muster/model/run"
 )
 
 // This file finds the times in which nobody could see what a node listed.
@@ -39,7 +40,7 @@ func unobservedIn(whole history.Input) []account.Unobserved {
 			if !slices.ContainsFunc(byNode[name], isPoll) {
 				continue
 			}
-			for _, gap := range gapsBetweenLooks(g, name, byNode[name], in.End(), longGap) {
+			for _, gap := range gapsBetweenLooks(in, name, byNode[name], longGap) {
 				for _, blind := range gap.Within(runningPeriods(g, name, in.End())) {
 					if blind.Length() > longGap {
 						all = withUnobserved(all, name, alignedWithEpochs(g, blind, longGap/2), longGap)
@@ -54,8 +55,13 @@ func unobservedIn(whole history.Input) []account.Unobserved {
 
 // gapsBetweenLooks returns the long times between the look-ups that reached a node, and after the last.
 func gapsBetweenLooks(
-	g *reach.Groups, name string, lookUps []*model.Operation, end, longGap time.Duration,
+	in history.Input, name string, lookUps []*model.Operation, longGap time.Duration,
 ) (gaps []facts.Span) {
+	g := reach.Of(in)
+	end := in.End()
+	ofNetwork := slices.DeleteFunc(stepsOf(in), func(s step) bool {
+		return s.Kind.Family() != run.NetworkFamily && !s.Kind.Cuts()
+	})
 	node, known := g.Numbers[name]
 	seen := lookUps[0].Invoked.T
 	for _, o := range lookUps {
@@ -67,7 +73,9 @@ func gapsBetweenLooks(
 			return reached.Has(node)
 		}
 		isAnswered := o.Completed.Phase == model.OK || o.Completed.Status != 0
-		if !isAnswered && !g.Always(facts.Span{From: o.Invoked.T, To: max(o.Invoked.T, o.Completed.T)}, reaches) {
+		took := facts.Span{From: o.Invoked.T, To: max(o.Invoked.T, o.Completed.T)}
+		meetsFault := slices.ContainsFunc(ofNetwork, func(s step) bool { return s.during.Overlaps(took) })
+		if !isAnswered && meetsFault && !g.Always(took, reaches) {
 			continue
 		}
 		looked := o.Invoked.T

@@ -40,7 +40,7 @@ func DutiesOf(in history.Input) *Duties {
 		}
 		for _, exit := range in.Plan.Exits { // unlike a node that the plan has stopped, it is meant to serve
 			isCrippled := slices.ContainsFunc(in.Plan.Strikes, func(s run.Injection) bool { return cripples(s, exit) })
-			lostData := slices.ContainsFunc(in.DataLoss.Exits, func(lost history.Exit) bool { return lost.Exit == exit })
+			lostData := slices.ContainsFunc(in.DataLoss.Exits, func(e history.Exit) bool { return e.Exit == exit })
 			if !isCrippled && !lostData {
 				d.exited = append(d.exited, exit.Machine)
 			}
@@ -137,7 +137,7 @@ func (d *Duties) isUnpromised(o *model.Operation, took facts.Span) bool {
 	}
 	lately := facts.Span{From: d.Earliest(took.From, d.Bounds.Detect), To: took.To}
 	neverStable := d.Always(lately, func(e *reach.Epoch) bool { return !e.Stable.Has(node) })
-	outlastsBound := neverStable && !history.NeedsLeader(o)
+	outlastsBound := neverStable && !history.MayNeedLeader(o)
 	return outlastsBound || d.InNoGroup(node, took)
 }
 

@@ -121,7 +121,8 @@ type Clocks struct {
 	Beside time.Duration `json:"beside_ns"`
 	// Paths has an element for each path that the run uses.
 	Paths []ClockEffect `json:"paths"`
-	// ExceededBeside is set if a bound was exceeded, excused or not, in the time that Beside counts.
+	// ExceededAlone and ExceededBeside are set if a bound was exceeded in these times, excused or not.
+	ExceededAlone  bool `json:"exceeded_alone,omitempty"`
 	ExceededBeside bool `json:"exceeded_beside,omitempty"`
 }
 

@@ -37,9 +37,12 @@ func whileAlone(c account.Clocks) string {
 		}
 	}
 	text := "made a difference to " + words.ListOf(changed)
-	if len(changed) == 0 {
+	switch {
+	case len(changed) == 0 && c.ExceededAlone:
+		text = "may have caused a violation, although no call failed and no list was late"
+	case len(changed) == 0:
 		text = "made no difference to " + words.Either(unchanged)
-	} else if len(unchanged) > 0 {
+	case len(unchanged) > 0:
 		text += ", but none to " + words.Either(unchanged)
 	}
 	if c.Beside > 0 {

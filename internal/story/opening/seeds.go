@@ -26,7 +26,9 @@ const maxRoles = 3
 // OverSeeds returns the median and the worst of each cell over the runs of one scenario. The seed chooses the nodes, so
 // a column stands for all sides with one role, and each run counts with the worst of those. Tables may be nil.
 func OverSeeds(tables []*account.Table) (over Table) {
-	tables = slices.DeleteFunc(slices.Clone(tables), func(t *account.Table) bool { return t == nil || !isRectangular(t) })
+	tables = slices.DeleteFunc(slices.Clone(tables), func(t *account.Table) bool {
+		return t == nil || !isRectangular(t)
+	})
 	if len(tables) == 0 {
 		return over
 	}

@@ -29,7 +29,8 @@ func worstOf(tables []*account.Table) *account.Table {
 		worst.After = last.After
 		worst.Remedy = ""
 	default:
-		worst.Recovered = !slices.ContainsFunc(last.After.Cells, func(c account.Cell) bool { return len(c.Untried) > 0 })
+		hasUntried := func(c account.Cell) bool { return len(c.Untried) > 0 }
+		worst.Recovered = !slices.ContainsFunc(last.After.Cells, hasUntried)
 	}
 	return worst
 }

@@ -114,7 +114,8 @@ func (t *tabulator) splitByOutcome(sides []account.Column, period facts.Span) (s
 	}
 	for i, side := range sides {
 		with, outcomes := facts.Grouped(side.Nodes, stoppedRows, strings.Compare)
-		isMixed := len(outcomes) > 1 && slices.Contains([]account.Role{"", account.Targeted, account.Untargeted}, side.Role)
+		isVague := slices.Contains([]account.Role{"", account.Targeted, account.Untargeted}, side.Role)
+		isMixed := len(outcomes) > 1 && isVague
 		if !isMixed || len(split)+len(outcomes)+len(sides[i+1:]) > maxSides {
 			split = append(split, side)
 			continue
