@@ -34,10 +34,11 @@ func TestMain(m *testing.M) {
 		os.Stderr.WriteString(`{"msg":"node.ready","node":"127.0.0.1:1"}` + "\n")
 		time.Sleep(time.Minute)
 	case "starts-slowly":
+		os.Stderr.WriteString("it starts\n")
 		time.Sleep(100 * time.Millisecond)
 		hangups := make(chan os.Signal, 1)
 		signal.Notify(hangups, syscall.SIGHUP)
-		os.Stderr.WriteString("it starts\n")
+		os.Stderr.WriteString(`{"msg":"node.ready","node":"127.0.0.1:1"}` + "\n")
 		<-hangups
 		os.Stdout.WriteString("it reads again\n")
 	case "node":

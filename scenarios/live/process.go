@@ -388,8 +388,31 @@ func (p *process) send(signal os.Signal) error {
 	return p.command.Process.Signal(signal)
 }
 
-// reread sends SIGHUP, which makes a running node reload its files. A node that is down reads them when it starts.
-func (p *process) reread() error { return p.notify(syscall.SIGHUP, "reload its files") }
+// reread sends SIGHUP, which makes a running node reload its files. A node that is down reads them when it starts. One
+// that is starting gets the signal once it is ready: it would die without a handler, even if it has logged something.
+func (p *process) reread() error {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	if !p.runningLocked() {
+		return nil
+	}
+	program, ready, done := p.command.Process, p.ready, p.done
+	select {
+	case <-ready:
+		if err := program.Signal(syscall.SIGHUP); err != nil && !errors.Is(err, os.ErrProcessDone) {
+			return fmt.Errorf("cannot make %s reload its files: %w", p.name, err)
+		}
+	default:
+		go func() { // the plan must not wait: a later step may be the one that lets the node start
+			select {
+			case <-ready:
+				_ = program.Signal(syscall.SIGHUP) // it may have exited meanwhile
+			case <-done:
+			}
+		}()
+	}
+	return nil
+}
 
 // notify sends a signal that makes a running program do something. It first waits for the program's first log line:
 // before that, no handler is installed and the signal would kill it.

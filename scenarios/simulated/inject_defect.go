@@ -8,7 +8,6 @@ import (
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim"
-	"muster/sim/machine"
 )
 
 // failpointsFile is the path of a node's failpoints file.
@@ -32,10 +31,7 @@ func (s *Stage) setFailpoints(m *sim.Machine, lines []string) error {
 	if err := writeFile(m, failpointsFile, strings.Join(lines, "")); err != nil {
 		return err
 	}
-	if !s.started(m) {
-		return nil // it reads the file when it starts
-	}
-	return m.Signal(machine.Hangup)
+	return s.reload(m)
 }
 
 // listen counts the run.EventFailpointEnabled events of each node.

@@ -8,7 +8,6 @@ import (
 
 	"muster/model/run"
 	"muster/sim"
-	"muster/sim/machine"
 )
 
 // membersFile is the path of the member list, in scenarios that change membership.
@@ -21,10 +20,10 @@ func (s *Stage) list(members []string) error {
 		if err := s.writeMembers(m); err != nil {
 			return err
 		}
-		if !s.started(m) || s.world.Now() == 0 {
+		if s.world.Now() == 0 {
 			continue // it reads the file when it starts
 		}
-		if err := m.Signal(machine.Hangup); err != nil {
+		if err := s.reload(m); err != nil {
 			return err
 		}
 	}
@@ -63,21 +62,8 @@ var misleading = translation{evidence: hits("%d nodes got the list"),
 		return m.Restart()
 	}}
 
-// startWakes exceeds the number of times that delays can interrupt a program before it handles signals.
-const startWakes = 20
-
 // hasProgram reports whether a machine's program has not ended. A paused one receives its signals when it resumes.
 func hasProgram(m *sim.Machine) bool { return m.Status() == sim.Running || m.Status() == sim.Paused }
-
-// started reports whether a node has a program that can have installed its signal handlers. Preemption can delay it
-// before its first statement, which no program can prevent. Its first line of output shows that it is past that point.
-func (s *Stage) started(m *sim.Machine) bool {
-	delayable := false
-	for _, now := range s.injected {
-		delayable = delayable || now.injection.Kind.Family() == run.SchedulingFamily
-	}
-	return hasProgram(m) && (!delayable || len(m.LastWords()) > 0 || m.Wakes() > startWakes)
-}
 
 // changing adds, removes and replaces nodes.
 var changing = translation{whole: changeMembers, evidence: hits("%d nodes in the new member list")}

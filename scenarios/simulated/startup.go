@@ -36,6 +36,10 @@ func (s *Stage) runFor(d time.Duration) error {
 	if s.startup.pending {
 		d = min(d, s.startup.latest-s.world.Now())
 	}
+	d, err := s.retryReloads(d)
+	if err != nil {
+		return err
+	}
 	for len(s.waiting) > 0 {
 		next := s.waiting[0]
 		if left := next.at - s.world.Now(); left > 0 {
