@@ -18,27 +18,26 @@ import (
 // textWidth is the line width of Scenario.Text.
 const textWidth = 120
 
-// Text formats the scenario as a file for ReadFile, with readable durations, one fault per line and no zero values.
+// Text formats the scenario as plain JSON for ReadFile, with readable durations, one fault per line and no zero values.
 func (s Scenario) Text() string {
-	var text strings.Builder
-	text.WriteString("{\n")
+	var lines []string
 	for _, m := range membersOf(reflect.ValueOf(s)) {
 		line := "  " + m.key + ": "
 		switch {
 		case m.value.Type() == reflect.TypeFor[Plan]():
-			line += "[\n"
+			var steps []string
 			for i := range m.value.Len() {
-				line += "    " + inline(m.value.Index(i)) + ",\n"
+				steps = append(steps, "\n    "+inline(m.value.Index(i)))
 			}
-			line += "  ]"
+			line += "[" + strings.Join(steps, ",") + "\n  ]"
 		case m.value.Kind() == reflect.Struct:
 			line = wrapped(line+"{", m.value)
 		default:
 			line += inline(m.value)
 		}
-		text.WriteString(line + ",\n")
+		lines = append(lines, line)
 	}
-	return text.String() + "}\n"
+	return "{\n" + strings.Join(lines, ",\n") + "\n}\n"
 }
 
 // YAML is like Text, but in YAML, with one entry of each list of objects per line.
@@ -87,19 +86,17 @@ func wrapped(line string, object reflect.Value) string {
 		text := m.key + ": " + inline(m.value)
 		if i < len(members)-1 {
 			text += ","
-		} else {
-			text += "}"
 		}
 		switch {
 		case i == 0:
 			line += text
-		case len(line)+1+len(text) < textWidth:
+		case len(line)+1+len(text)+len("}") < textWidth:
 			line += " " + text
 		default:
 			lines, line = append(lines, line), "    "+text
 		}
 	}
-	return strings.Join(append(lines, line), "\n")
+	return strings.Join(append(lines, line), "\n") + "}"
 }
 
 // member is a non-zero field with its quoted key.

@@ -18,9 +18,9 @@ import (
 
 const shrinkHelp = `Takes a simulated run that violated a property, from muster simulate, sweep, explore or find. It removes
 faults, clients, operations, nodes and time, as long as the same seed still fails in the same way. It prints the
-remaining scenario and what happened in it. The reduced run is left in RUN_FOLDER-shrunk, and its
-scenario in RUN_FOLDER-shrunk.json. That file does not name the system, so give --node or --registry again when you
-simulate it.
+remaining scenario, after comments on what happened in it. The reduced run is left in RUN_FOLDER-shrunk, and its
+scenario as plain JSON in RUN_FOLDER-shrunk.json. That file does not name the system, so give --node or --registry again
+when you simulate it.
 
 Preemption is reduced to the one or two delays that matter, each with its source line. That takes about 100 more runs.
 
@@ -43,7 +43,7 @@ func newShrinkCommand() *cobra.Command {
 		Annotations: simulating,
 		Long:        shrinkHelp,
 		Example: `  muster shrink runs/leader-isolated-seed7
-  muster shrink runs/leader-isolated-seed7 > small.json && muster simulate small.json    # repeat --node or --registry
+  muster shrink runs/leader-isolated-seed7 > small.jsonc && muster simulate small.jsonc  # repeat --node or --registry
   muster shrink runs/calm-skipSync-seed1 --property no-loss   # if several properties were violated`,
 		Args: needs(1, 1, "the folder of a simulated run"),
 		RunE: func(command *cobra.Command, arguments []string) error {

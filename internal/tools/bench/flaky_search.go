@@ -84,7 +84,7 @@ func (s checkout) search(muster string, level, limit time.Duration) (r testResul
 		// Leave a fifth of the remaining time for shrinking.
 		runs = int(float64(runs) * min(4, 0.8*(limit-r.cpu).Seconds()/(r.cpu-spent).Seconds()))
 	}
-	return r, os.WriteFile(s.dir+".json", log, 0o666)
+	return r, os.WriteFile(s.dir+".jsonl", log, 0o666)
 }
 
 // read adds the output of muster test -json. There, each kind of failure ends with the attribute muster.cause.
