@@ -5,11 +5,10 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 
-	"muster/internal/base/visible"
+	"muster/internal/base/difference"
 	"muster/internal/base/words"
 	"muster/internal/results/regression"
 	"muster/model/run"
@@ -37,21 +36,6 @@ type shownChanges struct {
 	laterCaveats []string
 }
 
-type shownFinding struct {
-	regression.Finding
-	// Unconfirmed marks a suspicion that is shown among regressions.
-	Unconfirmed bool
-	Pictures    []plots.Picture
-}
-
-// Rest continues Lead.
-func (f shownFinding) Rest() string {
-	if f.Unconfirmed {
-		return f.Finding.Rest() + " Too few runs were made to confirm this, unlike what follows."
-	}
-	return f.Finding.Rest()
-}
-
 // withPortablePaths returns a copy whose commands work in another checkout.
 func (c Changes) withPortablePaths() Changes {
 	c.Regressions = slices.Clone(c.Regressions)
@@ -61,7 +45,7 @@ func (c Changes) withPortablePaths() Changes {
 	texts := []*string{&c.Base, &c.Changed, &c.Repeat, &c.Decide}
 	for _, findings := range [][]regression.Finding{c.Regressions, c.Suspicions} {
 		for i := range findings {
-			texts = append(texts, &findings[i].Replay)
+			texts = append(texts, &findings[i].Replay, &findings[i].Repeat)
 		}
 	}
 	for i := range c.Others {
@@ -114,7 +98,7 @@ func (c Changes) shown() shownChanges {
 	} else if c.Exact.Untested() {
 		s.Headline = untested(c.Exact) + "; " + s.Headline
 	} else if len(c.Exact.Differences) > 0 {
-		s.Headline = "different; whether it is worse is " + s.Headline
+		s.Headline += "; some answers differ"
 	}
 	if c.Exact.Fails() {
 		s.Mood = "bad"
@@ -132,19 +116,21 @@ func (c Changes) shown() shownChanges {
 	if len(c.Omissions) > 0 && c.Outcome != regression.Worse && c.Cases > 0 {
 		s.Headline += "; not everything was compared"
 	}
-	suspicionLeads := regression.Report(c).WorseSuspicion()
-	if suspicionLeads {
+	if regression.Report(c).WorseSuspicion() {
 		lead := hidden[0]
 		lead.Series = lead.Series[:1] // with so few runs, its lesser changes may be chance
 		if lead.Series[0].Failure == nil {
 			lead.Evidence = ""
 		}
-		findings = append([]regression.Finding{lead}, findings...)
+		s.Findings = append(s.Findings, showFinding(lead, 0))
 		hidden = hidden[1:]
 	}
 	for i, f := range findings {
-		f.Evidence = words.Elided(f.Evidence, 200)
-		s.Findings = append(s.Findings, shownFinding{Finding: f, Unconfirmed: suspicionLeads && i == 0})
+		number := i + 1
+		if c.Outcome != regression.Worse {
+			number = 0
+		}
+		s.Findings = append(s.Findings, showFinding(f, number))
 	}
 	base, changed := cmp.Or(c.Base, "the base"), cmp.Or(c.Changed, "the changed build")
 	s.Scope = fmt.Sprintf("Compared %s of %s with %d of %s, in %s.", words.Counted(c.ChangedRuns, "run"), changed,
@@ -155,7 +141,8 @@ func (c Changes) shown() shownChanges {
 		s.Scope = fmt.Sprintf("No case has runs of both %s and %s.", base, changed)
 	}
 	if e := c.Exact; e.Identical > 0 && !e.Same() {
-		s.Scope += fmt.Sprintf(" In %d of them, no client saw a difference.", e.Identical)
+		s.Scope += fmt.Sprintf(" In %s, no client saw a difference.", words.Plural(e.Identical, "pair of runs",
+			"pairs of runs"))
 	}
 	if e := c.Exact; e.Requests > 0 && !e.Same() {
 		s.Scope += " Both builds answered " + words.Counted(e.Requests, "generated request") + "."
@@ -164,8 +151,11 @@ func (c Changes) shown() shownChanges {
 		s.Scope += fmt.Sprintf(" The runs reached %d of %s.", e.Reached, words.Counted(e.Lines, "changed line"))
 	}
 	if len(hidden) > 0 {
-		s.Scope += fmt.Sprintf(" %s not confirmed, the first in %s.",
-			words.Plural(len(hidden), "more large change is", "more large changes are"), hidden[0].Case)
+		others := "The case " + hidden[0].Case
+		if len(hidden) > 1 {
+			others += " and " + words.Counted(len(hidden)-1, "other")
+		}
+		s.Scope += " " + others + " may be worse too, but too few runs were made to tell."
 	}
 	s.UnreachedTitle = "No run reached the changed lines in " + words.Counted(len(c.Unreached), "place")
 	return s
@@ -206,58 +196,15 @@ func (s shownChanges) paragraphs() []string {
 	return slices.DeleteFunc(all, func(text string) bool { return text == "" })
 }
 
-// WriteText writes the comparison for a terminal.
-func (c Changes) WriteText(w io.Writer) error {
-	var out strings.Builder
-	paragraph := func(first, text string) {
-		for _, line := range words.Wrapped(text, 116-len(first)) {
-			fmt.Fprintf(&out, "%s%s\n", first, line)
-			first = strings.Repeat(" ", len(first))
-		}
+// firstLines returns the changed lines of the first regression, or else of the first difference.
+func (s shownChanges) firstLines() []difference.Lines {
+	switch {
+	case len(s.Regressions) > 0 && len(s.Regressions[0].Lines) > 0:
+		return s.Regressions[0].Lines
+	case len(s.Differences) > 0:
+		return s.Differences[0].Lines
 	}
-	s := c.shown()
-	paragraph("", "Result: "+s.Headline)
-	for _, warning := range c.Warnings {
-		paragraph("", warning)
-	}
-	for i, f := range s.Findings {
-		out.WriteString("\n")
-		paragraph(fmt.Sprintf("%d. ", i+1), f.Lead()+f.Rest())
-		if f.Evidence != "" {
-			paragraph("   ", f.Evidence)
-		}
-		if f.Replay != "" {
-			fmt.Fprintf(&out, "   replay: %s\n", f.Replay)
-		}
-	}
-	for i, d := range s.Differences {
-		out.WriteString("\n")
-		paragraph(fmt.Sprintf("%d. ", len(s.Findings)+i+1), d.Title()+d.Place())
-		for _, line := range d.block() {
-			fmt.Fprintf(&out, "   %s\n", visible.OneLine(line))
-		}
-		if d.Repeat != "" {
-			fmt.Fprintf(&out, "   repeat: %s\n", d.Repeat)
-		}
-	}
-	if s.Decide != "" {
-		fmt.Fprintf(&out, "\nTo decide:\n   %s\n", strings.ReplaceAll(s.Decide, "\n", "\n   "))
-	}
-	for _, f := range s.Others {
-		fmt.Fprintf(&out, "\n%s\n   %s\n", f.Sentence(), f.Replay)
-	}
-	out.WriteString("\n")
-	for _, text := range append(s.Limits(false), s.paragraphs()...) {
-		paragraph("", text)
-	}
-	if n := len(c.Unreached); n > 0 {
-		fmt.Fprintf(&out, "%s:\n   %s\n", s.UnreachedTitle, strings.Join(c.Unreached[:min(n, maxUnreached)], "\n   "))
-		if n > maxUnreached {
-			fmt.Fprintf(&out, "   and %d more\n", n-maxUnreached)
-		}
-	}
-	_, err := io.WriteString(w, out.String())
-	return err
+	return nil
 }
 
 // junit returns a failure for each regression, one error if the comparison is undecided, or else one passing case. A
@@ -267,10 +214,8 @@ func (c Changes) junit() junitSuites {
 	suite := junitSuite{Name: "comparison", Time: junitTime(0), Properties: []junitProperty{
 		{"outcome", s.Headline}, {"result", c.result()},
 	}}
-	for _, d := range s.Differences[:min(len(s.Differences), 1)] {
-		for _, l := range d.Lines {
-			suite.Properties = append(suite.Properties, junitProperty{"line", l.String()})
-		}
+	for _, l := range s.firstLines() {
+		suite.Properties = append(suite.Properties, junitProperty{"line", l.String()})
 	}
 	add := func(one junitCase) {
 		one.Classname, one.Time = "muster.comparison", junitTime(0)
@@ -326,7 +271,7 @@ func (c Changes) WriteFiles(dir string) error {
 }
 
 func plotSeries(s regression.Series) plots.Picture {
-	title := s.Subject()
+	title := strings.ReplaceAll(s.Subject(), " …", "\u00a0…")
 	if failed, ok := asFailures(s); ok {
 		return plots.FailedRuns(title, failed.Base, failed.Changed)
 	}

@@ -17,10 +17,10 @@ type shownDifference struct{ regression.Difference }
 // Title returns the kind as the beginning of a sentence.
 func (d shownDifference) Title() string { return words.Capitalized(d.Kind) }
 
-// Place continues Title: ", in 12 runs. The smallest is in split with seed 3, at 41.200 s."
+// Place continues Title: ", in 12 runs. The simplest example is in split with seed 3, at 41.200 s."
 func (d shownDifference) Place() string {
 	if d.Runs > 1 {
-		return fmt.Sprintf(", in %d runs. The smallest is %s.", d.Runs, d.Where)
+		return fmt.Sprintf(", in %d runs. The simplest example is %s.", d.Runs, d.Where)
 	}
 	return ", " + d.Where + "."
 }

@@ -19,8 +19,8 @@ func (c Changes) WriteMarkdown(w io.Writer) error {
 	return err
 }
 
-// markdown returns one screen: the outcome, the first regression with its plot, the first difference, the lines that no
-// run reached, and one command. A click shows the rest, followed by more Markdown.
+// markdown returns one screen: the outcome, the first regression or else the first difference, one command, and the
+// lines that no run reached. A click shows the rest, followed by more Markdown.
 func (c Changes) markdown(more string) string {
 	var out, rest strings.Builder
 	s := c.shown()
@@ -31,24 +31,22 @@ func (c Changes) markdown(more string) string {
 	label, command := s.firstCommand()
 	for i, f := range s.Findings {
 		to := &rest
-		isFirstConfirmed := i == 1 && s.Findings[0].Unconfirmed
-		if i == 0 || isFirstConfirmed {
+		if i == 0 || f.Number == 1 {
 			to = &out
 		}
-		fmt.Fprintf(to, "**%s**%s %s\n\n", cell(f.Lead()), cell(f.Rest()), cell(f.Evidence))
-		if i == 0 {
-			writeCode(to, textPlot(f.Series[0])...)
-		}
-		if f.Replay != "" && f.Replay != command {
-			fmt.Fprintf(&rest, "To replay %s: %s\n\n", cell(f.Case), codeSpan(f.Replay))
+		writeFinding(to, f)
+		for _, c := range f.commands() {
+			if c.Text != command {
+				fmt.Fprintf(&rest, "To %s %s: %s\n\n", c.Label, cell(f.Case), codeSpan(c.Text))
+			}
 		}
 	}
 	for i, d := range s.Differences {
 		to := &rest
-		if i == 0 {
+		if i == 0 && len(s.Findings) == 0 {
 			to = &out
 		}
-		fmt.Fprintf(to, "**%s**%s\n\n", cell(d.Title()), cell(d.Place()))
+		fmt.Fprintf(to, "Difference: %s\n\n", cell(d.Title()+d.Place()))
 		const maxRequests = 6
 		if skipped := len(d.Requests) - maxRequests; skipped > 1 {
 			earlier := fmt.Sprintf("%d steps, which %s has", skipped, ComparisonFile)
@@ -56,8 +54,12 @@ func (c Changes) markdown(more string) string {
 		}
 		writeCode(to, d.block()...)
 		if d.Repeat != "" && d.Repeat != command {
-			fmt.Fprintf(&rest, "To repeat that %s: %s\n\n", cell(d.Kind), codeSpan(d.Repeat))
+			fmt.Fprintf(to, "To repeat it: %s\n\n", codeSpan(d.Repeat))
 		}
+	}
+	if command != "" {
+		fmt.Fprintf(&out, "%s:\n\n", label)
+		writeCode(&out, strings.Split(command, "\n")...)
 	}
 	if n := len(c.Unreached); n > 0 {
 		fmt.Fprintf(&out, "%s:\n\n", s.UnreachedTitle)
@@ -66,10 +68,6 @@ func (c Changes) markdown(more string) string {
 			rest.WriteString("Further changed lines that no run reached:\n\n")
 			writeList(&rest, c.Unreached[maxUnreached:])
 		}
-	}
-	if command != "" {
-		fmt.Fprintf(&out, "%s:\n\n", label)
-		writeCode(&out, strings.Split(command, "\n")...)
 	}
 	for _, text := range s.Limits(false) {
 		fmt.Fprintf(&out, "%s\n\n", cell(text))
@@ -84,11 +82,34 @@ func (c Changes) markdown(more string) string {
 	return out.String()
 }
 
+// writeFinding writes a finding without its commands. If its runs were not kept, a plot takes the place of their table.
+func writeFinding(to *strings.Builder, f shownFinding) {
+	fmt.Fprintf(to, "### %s: %s\n\n", f.Label(), cell(f.Lead()))
+	for _, row := range f.Story() {
+		fmt.Fprintf(to, "- **%s:** %s\n", words.Capitalized(row.Label), cell(row.Text))
+	}
+	var lines []string
+	for _, l := range f.Lines {
+		lines = append(lines, codeSpan(l.String()))
+	}
+	if len(lines) > 0 {
+		fmt.Fprintf(to, "- **Changed line:** %s\n", strings.Join(lines, ", or "))
+	}
+	if table := f.Harm.Table.Markdown(cell); table != "" {
+		fmt.Fprintf(to, "\n%s\n\n", strings.TrimSpace(table))
+		return
+	}
+	to.WriteString("\nAll runs of this case:\n\n")
+	writeCode(to, textPlot(f.Series[0])...)
+}
+
 // firstCommand returns the command that the reader needs next, or "".
 func (s shownChanges) firstCommand() (label, command string) {
 	switch {
 	case s.Decide != "":
 		return "To decide", s.Decide
+	case len(s.Findings) > 0 && s.Findings[0].Repeat != "":
+		return "To repeat", s.Findings[0].Repeat
 	case len(s.Findings) > 0 && s.Findings[0].Replay != "":
 		return "To replay the worst run", s.Findings[0].Replay
 	case len(s.Differences) > 0:
@@ -103,11 +124,14 @@ func (s shownChanges) restTitle() string {
 	if n := len(s.Findings) - 1; n > 0 {
 		parts = append(parts, words.Counted(n, "more finding"))
 	}
-	if n := len(s.Exact.Differences) - 1; n > 0 {
-		parts = append(parts, words.Counted(n, "more difference"))
+	switch n := len(s.Exact.Differences); {
+	case n > 0 && len(s.Findings) > 0:
+		parts = append(parts, words.Counted(n, "difference")+" in answers")
+	case n > 1:
+		parts = append(parts, words.Counted(n-1, "more difference"))
 	}
 	if n := len(s.Others); n > 0 {
-		parts = append(parts, words.Plural(n, "failure that is", "failures that are")+" not shown to be new")
+		parts = append(parts, words.Counted(n, "failure")+" that the base may have too")
 	}
 	return words.ListOf(parts)
 }

@@ -22,7 +22,7 @@ func TestEveryFormatHasTheOutcomeAndKeepsTextAsText(t *testing.T) {
 		election     float64
 		junit, shows string
 	}{
-		{10, 9800, `<failure message="Elections take 9.8 s, were 2.1 s"`, "muster replay"},
+		{10, 9800, `<failure message="Elections take 9.8 s (base: 2.1 s)"`, "muster replay"},
 		{4, 9800, `<error message="undecided, too few runs to confirm 1 large change"`, "muster decide"},
 		{0, 0, `<error message="undecided, nothing was compared"`, "muster decide"},
 		{4, 2100, `failures="0" errors="0"`, "elections longer by 2.1 s"},
@@ -64,7 +64,8 @@ func TestTheSummaryOfAPullRequestFitsOneScreen(t *testing.T) {
 	changes := Changes{Outcome: regression.Worse, Size: regression.Size{Cases: 40}, Repeat: "muster explore"}
 	for i := range 20 {
 		changes.Regressions = append(changes.Regressions, regression.Finding{
-			Case: fmt.Sprint("case", i), Replay: fmt.Sprint("muster replay ", i), Series: []regression.Series{{
+			Lines: []difference.Lines{{File: "raft.go", First: 3, Declaration: "vote"}},
+			Case:  fmt.Sprint("case", i), Replay: fmt.Sprint("muster replay ", i), Series: []regression.Series{{
 				Name: "election_ms", Unit: "ms", Base: []float64{2000, 2000, 2200}, Changed: []float64{9000, 10000},
 			}},
 		})
@@ -92,14 +93,17 @@ func TestTheSummaryOfAPullRequestFitsOneScreen(t *testing.T) {
 	require.NotContains(t, screen, "`muster ")
 	for _, want := range []string{
 		"## muster: worse, 20 regressions\n", "Some runs cannot be read.",
-		"Elections take 9.5 s", "Kind 0", "line     node.go:7-9 in start",
+		"### Regression 1: Elections take 9.5 s", "**Changed line:** `raft.go:3 in vote`",
 		"log.go:4", "muster replay 0", "Both builds read lib.",
 		"base     |          21                                       |",
 		"changed  |                                             1    1|",
 	} {
 		require.Contains(t, screen, want)
 	}
-	for _, want := range []string{"muster replay 19", "Kind 2", "kind 3", "log.go:19", "A note."} {
+	require.NotContains(t, screen, "Kind 0", "a mere difference does not compete with a regression")
+	for _, want := range []string{
+		"muster replay 19", "Difference: Kind 0", "line     node.go:7-9 in start", "kind 3", "log.go:19", "A note.",
+	} {
 		require.Contains(t, rest, want)
 	}
 	for line := range strings.Lines(read("md")) {
@@ -110,7 +114,7 @@ func TestTheSummaryOfAPullRequestFitsOneScreen(t *testing.T) {
 	require.Contains(t, read("html"), "node.go:7-9 in start")
 	require.NoError(t, checkJUnit(read("xml")))
 	require.Contains(t, read("xml"), `<failure message="Kind 0" type="different"`)
-	require.Contains(t, read("xml"), `<property name="line" value="node.go:7-9 in start"`)
+	require.Contains(t, read("xml"), `<property name="line" value="raft.go:3 in vote"`)
 }
 
 func TestAFailureOfSeveralRunsHasOneScreen(t *testing.T) {

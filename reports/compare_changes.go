@@ -39,12 +39,26 @@ func (c Comparison) Changes(baseline, current []Result) Changes {
 		}
 		return samples
 	})
+	for _, findings := range [][]regression.Finding{r.Regressions, r.Suspicions} {
+		for i, f := range findings {
+			findings[i].Folder = folderOf(c.sides[f.Case].now.among(current), f.Seed)
+			findings[i].BaseFolder = folderOf(c.sides[f.Case].before.among(baseline), f.Seed)
+		}
+	}
 	r.Caveats = c.caveats()
 	c.addOmissions(&r)
 	if r.Outcome == regression.Undecided {
 		r.Decide = c.decide(r.Suspicions, baseline, current)
 	}
 	return Changes(r)
+}
+
+// folderOf returns the folder of the run with a seed, or "" if there is none.
+func folderOf(results []Result, seed uint64) run.Folder {
+	if at := slices.IndexFunc(results, func(r Result) bool { return r.Run.Seed == seed }); at >= 0 {
+		return results[at].Folder
+	}
+	return ""
 }
 
 func (f FigureChange) series() regression.Series {

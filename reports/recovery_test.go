@@ -20,7 +20,7 @@ func TestNeverRecoveredIsWorseThanAnyTime(t *testing.T) {
 		says              string
 	}{
 		"in all runs": {from(2500, 0, 8), never, regression.Worse,
-			"Persistent writes never recovered in 8 of 8 runs, was an outage of 2.5 s"},
+			"Persistent writes never recovered in 8 of 8 runs (base: an outage of 2.5 s)"},
 		"in one run":    {from(2500, 1, 8), append(from(2500, 1, 7), verdict.Never), regression.Undecided, "in 1 of 8"},
 		"on both sides": {never, never, regression.NoWorse, ""},
 		"no longer":     {never, from(900_000, 1, 8), regression.NoWorse, "never recovered (8)"},

@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"encoding/json"
 	"errors"
 	"flag"
 	"fmt"
@@ -39,6 +40,7 @@ func TestMain(m *testing.M) {
 //	session CODE FILE         runs each line of FILE that begins with "$ ", which must exit with CODE, and prints the
 //	                          lines with their output; follow it with "cmp stdout FILE"
 //	fits LINES                checks that the last output has at most LINES lines of 120 columns
+//	plainjson FOLDER          checks that each file named *.json below FOLDER is plain JSON
 //	next CODE                 runs the one next command of the last output, which must exit with CODE
 //	accept REPORT FILE        appends the known failures that a report offers to FILE
 //	mask REGEXP REPLACEMENT   rewrites the output of later sessions, to hide what depends on the seed or the host
@@ -57,6 +59,7 @@ func TestScripts(t *testing.T) {
 		Dir: "testdata/script", UpdateScripts: *update, RequireUniqueNames: true, Setup: setUpScript,
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"exits": exits, "session": session, "mask": mask, "fits": fits, "next": runNext, "accept": accept,
+			"plainjson": plainJSON,
 		},
 		Condition: func(name string) (bool, error) {
 			if name != "slow" {
@@ -193,6 +196,16 @@ func fits(ts *testscript.TestScript, _ bool, args []string) {
 	if lines > limit || regexp.MustCompile(".{121}").MatchString(out) {
 		ts.Fatalf("the output exceeds %d lines of 120 columns", limit)
 	}
+}
+
+// plainJSON checks that a strict parser accepts every file named *.json below a folder.
+func plainJSON(ts *testscript.TestScript, _ bool, args []string) {
+	ts.Check(filepath.WalkDir(ts.MkAbs(args[0]), func(path string, _ os.DirEntry, err error) error {
+		if filepath.Ext(path) == ".json" && !json.Valid([]byte(ts.ReadFile(path))) {
+			ts.Fatalf("%s is not plain JSON", path)
+		}
+		return err
+	}))
 }
 
 func runNext(ts *testscript.TestScript, _ bool, args []string) {

@@ -158,7 +158,11 @@ func subject(r model.Record) string {
 	case model.ClientUnserved:
 		return "an error of a connection or subscription"
 	}
-	return "the answer to a " + callName(r.Call) + " request"
+	name, article := callName(r.Call), "a "
+	if strings.IndexAny(name, "aeiou") == 0 {
+		article = "an "
+	}
+	return "the answer to " + article + name + " request"
 }
 
 func callName(call model.Call) string {

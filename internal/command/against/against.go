@@ -38,7 +38,7 @@ type Options struct {
 	Seed *uint64
 	Jobs int
 	// The comparison ends Limit after both builds are ready, or when it has confirmed StopAfter regressions. It then
-	// repeats at most maxReruns + maxShown runs for the report.
+	// repeats a few runs for the report; see maxReruns and maxShown.
 	Limit     time.Duration
 	StopAfter int
 	// FailOnDifference gives any difference the exit code of a regression.

@@ -145,7 +145,7 @@ func (c *comparison) describeAPI(r *regression.Report) {
 			Kind:  d.Kind,
 			Where: "in " + words.Counted(len(d.Steps), "generated step") + " without faults", Requests: d.Steps,
 			Base: d.Field + " " + d.Base, Changed: d.Field + " " + d.Changed,
-			Lines: lines,
+			Lines: c.withLocalFiles(lines),
 		}})
 	}
 	if c.api.dropped > 0 && len(found) == 0 {

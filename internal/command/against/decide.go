@@ -19,11 +19,28 @@ const decidingTime, decidingSeeds = 10 * time.Minute, 16
 // decide returns the commands that compare the open cases with more time, one on each line, and saves the scenario
 // files that they name. The suspects, the unanswered cases and the unfinished ones each need other seeds.
 func (c *comparison) decide(r regression.Report, unanswered, unfinished []*candidate) (_ string, err error) {
-	var commands, files []string
+	var commands, files, drawn []string
 	include := func(of *candidate, seed uint64) {
 		file, unsaved := c.saveScenario(of, seed)
-		files, err = append(files, file), cmp.Or(err, unsaved)
+		err = cmp.Or(err, unsaved)
+		if of.label != "" {
+			drawn = append(drawn, file)
+		} else {
+			files = append(files, file)
+		}
 		unfinished = slices.DeleteFunc(unfinished, func(s *candidate) bool { return s == of })
+	}
+	// compareIncluded gives each drawn case its own command, because the scenarios of a command need distinct names.
+	compareIncluded := func(flags ...[]string) {
+		groups := slices.Collect(slices.Chunk(drawn, 1))
+		if len(files) > 0 {
+			groups = append(groups, files)
+		}
+		for _, group := range groups {
+			commands = append(commands, c.command("simulate", c.specOfFiles(), group, slices.Concat(flags...)))
+		}
+		files = nil
+		drawn = nil
 	}
 
 	var fresh uint64 // the seeds that raised a suspicion are no evidence
@@ -36,21 +53,16 @@ func (c *comparison) decide(r regression.Report, unanswered, unfinished []*candi
 			fresh = max(fresh, also.seed)
 		}
 	}
-	if len(files) > 0 {
-		commands = append(commands, c.command("simulate", c.specOfFiles(), files,
-			numberFlag("--seed", &fresh), countFlag("--seeds", max(decidingSeeds, c.seeds))))
-	}
+	compareIncluded(numberFlag("--seed", &fresh), countFlag("--seeds", max(decidingSeeds, c.seeds)))
 
-	files = nil
 	for _, s := range unanswered { // each file has the seed that failed
 		include(s, s.unanswered.Sample.Seed)
 	}
-	if len(files) > 0 {
-		if c.listed != nil { // a name from the catalog has no seed
-			files = append(files, numberFlag("--seed", c.Seed)...)
-		}
-		commands = append(commands, c.command("simulate", c.specOfFiles(), files, countFlag("--seeds", c.seeds)))
+	var firstSeed []string
+	if c.listed != nil { // a name from the catalog has no seed
+		firstSeed = numberFlag("--seed", c.Seed)
 	}
+	compareIncluded(firstSeed, countFlag("--seeds", c.seeds))
 
 	named, seed := argumentsFor(unfinished), numberFlag("--seed", c.Seed)
 	switch {

@@ -24,6 +24,8 @@ type pair struct {
 	broken bool
 	// planned is set once a task will confirm it, and controlled once that task has ended.
 	planned, controlled bool
+	// suspects caches suspectLines.
+	suspects []difference.Lines
 }
 
 func (p *pair) kind() string { return p.Answers[0].Kind }
@@ -125,7 +127,7 @@ func smaller(a, b *pair) int {
 	return cmp.Or(len(a.scenario.Plan)-len(b.scenario.Plan), cmp.Compare(a.Answers[0].At, b.Answers[0].At))
 }
 
-// maxShown limits the kinds of difference in cases whose changed lines are located, which costs a run each.
+// maxShown limits the findings, and the kinds of difference, whose changed lines are located. That costs a run each.
 const maxShown = 3
 
 // describeDifferences adds the exact comparison to a report.
@@ -146,13 +148,13 @@ func (c *comparison) describeDifferences(ctx context.Context, r *regression.Repo
 	}
 	for i, group := range c.groups(r.Regressions) {
 		p := group[0]
-		where := fmt.Sprintf("in %s with seed %d, ", p.scenario.Name, p.seed)
+		where := fmt.Sprintf("in %s with seed %d, ", p.name(), p.seed)
 		d := regression.Difference{Difference: p.Difference(where), Runs: len(group)}
 		if i < maxShown {
 			d.Lines = c.suspectLines(ctx, p)
 		}
 		var unsaved error
-		d.Repeat, unsaved = c.repeatPair(p)
+		d.Repeat, unsaved = c.repeatPair(p.candidate, p.seed)
 		e.Differences, err = append(e.Differences, d), cmp.Or(err, unsaved)
 	}
 	if len(e.Differences)+len(c.api.found) > 0 {
@@ -160,7 +162,7 @@ func (c *comparison) describeDifferences(ctx context.Context, r *regression.Repo
 	}
 	if open := c.pairs.where(func(p *pair) bool { return p.Class == exact.Doubtful && !p.controlled }); len(open) > 0 {
 		r.Caveats = append(r.Caveats, "answers differ in "+words.Counted(len(open), "run")+
-			" that there was no time to tell from chance")
+			", perhaps by chance")
 	}
 	r.Notes = append(r.Notes, c.describeLesserEffects(ctx)...)
 	return err
@@ -170,7 +172,7 @@ func (c *comparison) describeDifferences(ctx context.Context, r *regression.Repo
 // regression come first, and then the largest.
 func (c *comparison) groups(regressions []regression.Finding) (groups [][]*pair) {
 	regressed := func(p *pair) bool {
-		return slices.ContainsFunc(regressions, func(f regression.Finding) bool { return f.Case == p.scenario.Name })
+		return slices.ContainsFunc(regressions, func(f regression.Finding) bool { return f.Case == p.name() })
 	}
 	// The statistics have shown that a regression is no chance.
 	established := func(p *pair) bool { return p.Class == exact.Different || !c.differs() && regressed(p) }
@@ -192,19 +194,11 @@ func (c *comparison) groups(regressions []regression.Finding) (groups [][]*pair)
 	return groups
 }
 
-// suspectLines returns the changed lines that may have caused a pair to diverge. After an error it adds a note.
-func (c *comparison) suspectLines(ctx context.Context, p *pair) []difference.Lines {
-	lines, err := c.builds.Suspects(ctx, p.scenario, p.seed, p.Pair, c.pairs.evidence)
-	if err != nil && ctx.Err() == nil {
-		c.notes = append(c.notes, fmt.Sprintf("The changed line of a difference was not found: %v.", err))
-	}
-	return lines
-}
-
-// repeatPair returns the command that compares only one pair, and saves the scenario file that it names.
-func (c *comparison) repeatPair(p *pair) (string, error) {
-	file, err := c.saveScenario(p.candidate, p.seed)
-	flags := slices.Concat(numberFlag("--seed", &p.seed), countFlag("--seeds", 1))
+// repeatPair returns the command that compares the builds in one case, beginning with a seed. It saves the scenario
+// file that the command names.
+func (c *comparison) repeatPair(of *candidate, seed uint64) (string, error) {
+	file, err := c.saveScenario(of, seed)
+	flags := slices.Concat(numberFlag("--seed", &seed), countFlag("--seeds", 1))
 	return c.commandFor(0, "simulate", c.specOfFiles(), []string{file}, flags), err
 }
 
@@ -223,7 +217,7 @@ func (c *comparison) describeLesserEffects(ctx context.Context) (notes []string)
 	if len(diverged) == 0 {
 		return notes
 	}
-	note := "The nodes sent or stored something else in " + runs(diverged)
+	note := "The nodes' messages or disk writes differed in " + runs(diverged)
 	first := slices.MinFunc(diverged, func(a, b *pair) int { return cmp.Compare(a.Machines.To, b.Machines.To) })
 	if lines := c.suspectLines(ctx, first); len(lines) > 0 {
 		note += ", probably because of " + lines[0].String()

@@ -39,7 +39,7 @@ func TestResults(t *testing.T) {
 		{exact.Identical, "", true, exit.OK, "Result: the same: no client saw a difference in 2 cases\n"},
 		{exact.Rescheduled, "a list is short", true, exit.OK, "Result: no worse; 1 run with preemption or a slow CPU"},
 		{exact.Shifted, "", true, exit.OK, "Result: no worse\n"},
-		{exact.Doubtful, "a list is short", true, exit.OK, "Result: no worse; answers differ in 1 run that there was"},
+		{exact.Doubtful, "a list is short", true, exit.OK, "Result: no worse; answers differ in 1 run, perhaps by"},
 		{exact.Different, "a list is short", false, exit.OK, "Result: different in 1 way, but no worse\n"},
 		{exact.Different, "a list is short", true, exit.Unexpected, "which --fail-on-difference forbids\n"},
 		{exact.Different, "a list is short", true, exit.Unexpected, "--against main --fail-on-difference\n"},
@@ -63,13 +63,13 @@ func TestDifferencesAreGroupedAndTheSmallestIsShown(t *testing.T) {
 	s.saw("chance", 0, exact.Doubtful, "a list comes later")
 	_, text := s.result(t)
 	require.Contains(t, text, `
-1. A list is short, in 3 runs. The smallest is in small with seed 1, at 1.000 s.
-   request  c1: list
-   base     2
-   changed  1
-   repeat: muster simulate small-seed1.json --seed 1 --seeds 1 --against main
+Difference: A list is short, in 3 runs. The simplest example is in small with seed 1, at 1.000 s.
+  request  c1: list
+  base     2
+  changed  1
+  repeat   muster simulate small-seed1.json --seed 1 --seeds 1 --against main
 
-2. A push is missing, in rare with seed 1, at 1.000 s.
+Difference: A push is missing, in rare with seed 1, at 1.000 s.
 `)
 	require.NotContains(t, text, "comes later")
 	require.FileExists(t, "small-seed1.json")

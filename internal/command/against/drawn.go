@@ -3,8 +3,6 @@ package against
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
-	"fmt"
 	"math/rand/v2"
 	"slices"
 
@@ -107,13 +105,12 @@ func (d *drawn) variation(started, suspects []*candidate) (_ explore.Case, found
 	return d.generator.Around(d.cases[parent], chosen.at, d.varying), true
 }
 
-// candidate names a case after its content.
+// candidate makes a drawn case ready for a comparison.
 func (d *drawn) candidate(of explore.Case) *candidate {
 	c := &candidate{scenario: of.Scenario, seed: of.Seed}
 	if of.Special == "" { // a special case has no room for further clients
 		c.scenario = c.scenario.WithFailoverProbe()
 	}
-	c.scenario.Name = fmt.Sprintf("case-%.4x", sha256.Sum256(fmt.Append(nil, of.Scenario.Text(), of.Seed)))
 	d.cases[c] = of
 	return c
 }

@@ -7,6 +7,7 @@ import (
 	"io"
 	"math/rand/v2"
 
+	"muster/internal/base/facts"
 	"muster/internal/system/open"
 	"muster/scenarios"
 )
@@ -19,10 +20,16 @@ func (c *comparison) list(fitted []scenarios.Scenario, named bool) *listed {
 	l := &listed{}
 	for _, s := range fitted {
 		s = c.builds.WithoutDefects(s)
+		if !facts.IsSearched(s.Name) { // further clients would make it another run than the one that was saved
+			s = s.WithFailoverProbe()
+		}
 		l.waiting = append(l.waiting, &candidate{
-			scenario: s.WithFailoverProbe(), seed: *cmp.Or(c.Seed, s.Seed, new(uint64(1))), named: named,
+			scenario: s, seed: *cmp.Or(c.Seed, s.Seed, new(uint64(1))), named: named,
 			minimum: cmp.Or(c.seeds, (minPairs+len(fitted)-1)/len(fitted)),
 		})
+	}
+	for _, each := range l.waiting {
+		each.labelAmong(l.waiting)
 	}
 	if !named { // the catalog is sorted by topic, and the time may not suffice for all of it
 		rand.New(rand.NewPCG(1, 1)).Shuffle(len(l.waiting), func(i, j int) {

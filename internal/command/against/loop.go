@@ -29,8 +29,9 @@ type caseSource interface {
 
 // candidate is a case, and what its runs have shown.
 type candidate struct {
-	// scenario lacks the defects of the new build. Its name is unique.
+	// scenario lacks the defects of the new build. label, if not empty, replaces its name; see labelAmong.
 	scenario scenarios.Scenario
+	label    string
 	// seed is the next unused one.
 	seed uint64
 	// minimum is how many pairs of runs it gets if it reaches the change. If the user has named it, it always gets
@@ -153,7 +154,7 @@ func (c *comparison) loop(ctx context.Context) error {
 			case t.err != nil && t.aside != nil:
 				return t.err
 			case t.err != nil:
-				return fmt.Errorf("%s with seed %d: %w", t.scenario.Name, t.seed, t.err)
+				return fmt.Errorf("%s with seed %d: %w", t.name(), t.seed, t.err)
 			case t.aside != nil:
 				t.record()
 			default:
@@ -275,6 +276,9 @@ func (c *comparison) start(suspects []*candidate) task {
 	if fresh == nil {
 		return task{}
 	}
+	if c.listed == nil {
+		fresh.labelAmong(c.started)
+	}
 	c.started = append(c.started, fresh)
 	return fresh.task(false)
 }
@@ -297,7 +301,7 @@ func (c *comparison) suspects() (all []*candidate) {
 
 // find returns a case that has started.
 func (c *comparison) find(name string) *candidate {
-	return c.started[slices.IndexFunc(c.started, func(s *candidate) bool { return s.scenario.Name == name })]
+	return c.started[slices.IndexFunc(c.started, func(s *candidate) bool { return s.name() == name })]
 }
 
 // record takes in a finished task.
@@ -366,7 +370,7 @@ func (c *comparison) screen(t task) {
 // compare takes in a pair of runs.
 func (c *comparison) compare(t task) {
 	c.addPair(t)
-	c.test.Add(t.scenario.Name, t.base.Sample, t.changed.Sample)
+	c.test.Add(t.name(), t.base.Sample, t.changed.Sample)
 	if t.changed.broken() && !t.base.broken() {
 		t.violations++
 	}

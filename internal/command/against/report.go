@@ -28,7 +28,7 @@ import (
 )
 
 const (
-	// maxReruns limits the runs that are repeated for the report, after the time of --for.
+	// maxReruns limits the runs of the new build that are repeated for the report, after the time of --for.
 	maxReruns = 4
 	outOfTime = "the time ran out (--for)"
 )
@@ -40,6 +40,7 @@ func (c *comparison) report(ctx context.Context, ended error) error {
 		ended = exit.Failedf("interrupted; the runs of the base are cached")
 	}
 	unsaved := c.describeDifferences(ctx, &r)
+	c.locateFindings(ctx, &r)
 	ctx = context.WithoutCancel(ctx)
 	unsaved = cmp.Or(unsaved, c.keepFindings(ctx, &r), c.keepOtherFailures(ctx, &r))
 	why := outOfTime
@@ -125,7 +126,7 @@ func (c *comparison) write(r regression.Report, earlier error) error {
 // job returns a run of the new build, in the comparison's folder.
 func (c *comparison) job(of *candidate, seed uint64) scenarios.Job {
 	j := scenarios.Job{
-		Scenario: c.builds.WithDefects(of.scenario), Seed: seed, Folder: runs.Folder(c.folder, seed, of.scenario.Name),
+		Scenario: c.builds.WithDefects(of.scenario), Seed: seed, Folder: runs.Folder(c.folder, seed, of.name()),
 	}
 	j.Scenario.Seed, j.Scenario.Known = &seed, c.Spec.KnownFor(of.scenario)
 	return j
@@ -152,8 +153,8 @@ func (c *comparison) specOfFiles() source.Spec {
 }
 
 // keep repeats a run of the new build into a run folder, with a scenario file beside it. It returns the run's replay
-// command and the URL of its report. After maxReruns it writes only the file, and there is no report.
-func (c *comparison) keep(ctx context.Context, of *candidate, seed uint64) (replay, page string, _ error) {
+// command and its folder. After maxReruns it writes only the file, and there is no folder.
+func (c *comparison) keep(ctx context.Context, of *candidate, seed uint64) (replay string, _ run.Folder, _ error) {
 	if c.reruns >= maxReruns {
 		file, err := c.saveScenario(of, seed)
 		command := []string{"muster", "simulate", file, "--seed", fmt.Sprint(seed)}
@@ -167,21 +168,46 @@ func (c *comparison) keep(ctx context.Context, of *candidate, seed uint64) (repl
 	c.reruns++
 	j := c.job(of, seed)
 	result := c.rerun(ctx, c.builds.changed, j)
-	return result.Run.Replay, path.Join(filepath.Base(string(j.Folder)), run.ReportFile), result.Err
+	return result.Run.Replay, j.Folder, result.Err
 }
 
 // keepFindings saves the worst run of each finding.
 func (c *comparison) keepFindings(ctx context.Context, r *regression.Report) (err error) {
 	for _, findings := range [][]regression.Finding{r.Regressions, r.Suspicions} {
-		for i, f := range findings {
-			replay, page, unsaved := c.keep(ctx, c.find(f.Case), f.Seed)
-			findings[i].Replay, err = "", cmp.Or(err, unsaved)
-			if unsaved == nil {
-				findings[i].Replay, findings[i].Page = replay, page
-			}
+		for i := range findings {
+			err = cmp.Or(err, c.keepFinding(ctx, &findings[i]))
 		}
 	}
 	return err
+}
+
+// baseFolder holds the runs of the base, within the comparison's folder.
+const baseFolder = "base"
+
+// keepFinding saves the worst run of a finding, and the base's run with the same seed.
+func (c *comparison) keepFinding(ctx context.Context, f *regression.Finding) error {
+	of := c.find(f.Case)
+	f.Replay = ""
+	replay, folder, err := c.keep(ctx, of, f.Seed)
+	if err != nil {
+		return err
+	}
+	f.Replay = replay
+	if f.Repeat, err = c.repeatPair(of, f.Seed); err != nil || folder == "" {
+		return err
+	}
+	f.Folder = folder
+	f.Page = path.Join(filepath.Base(string(folder)), run.ReportFile)
+
+	j := c.job(of, f.Seed)
+	j.Scenario.Cluster = of.scenario.Cluster // without the defects of the new build
+	j.Folder = runs.Folder(filepath.Join(c.folder, baseFolder), f.Seed, of.name())
+	if err := c.rerun(ctx, c.builds.base, j).Err; err != nil {
+		return err
+	}
+	f.BaseFolder = j.Folder
+	f.BasePage = path.Join(baseFolder, f.Page)
+	return nil
 }
 
 // keepOtherFailures saves a run for each kind of failure of the new build that no regression explains. Such a run
@@ -190,7 +216,7 @@ func (c *comparison) keepOtherFailures(ctx context.Context, r *regression.Report
 	for _, kind := range slices.Sorted(maps.Keys(c.failing)) {
 		t := c.failing[kind]
 		if r.Outcome == regression.Worse && !c.test.BaseHas(kind) ||
-			slices.ContainsFunc(r.Suspicions, func(f regression.Finding) bool { return f.Case == t.scenario.Name }) {
+			slices.ContainsFunc(r.Suspicions, func(f regression.Finding) bool { return f.Case == t.name() }) {
 			continue
 		}
 		replay, _, err := c.keep(ctx, t.candidate, t.seed)
@@ -211,7 +237,7 @@ func (c *comparison) describeOmissions(r *regression.Report, ended string) (unfi
 	}
 	uncompared := c.test.Uncompared()
 	for _, s := range all {
-		name := s.scenario.Name
+		name := s.name()
 		regressed := slices.ContainsFunc(r.Regressions, func(f regression.Finding) bool {
 			return f.Case == name || slices.Contains(f.Also, name)
 		})
@@ -242,7 +268,11 @@ func (c *comparison) describeReach(r *regression.Report) {
 		return
 	}
 	missed, unreached := c.aim.Unreached(c.aim.reached)
-	r.Exact.Lines, r.Exact.Reached, r.Unreached = c.aim.Lines(), c.aim.Lines()-missed, unreached
+	r.Exact.Lines = c.aim.Lines()
+	r.Exact.Reached = c.aim.Lines() - missed
+	for _, place := range unreached {
+		r.Unreached = append(r.Unreached, c.withLocalFile(place))
+	}
 	r.Exact.Unmeasured = c.aim.Unmeasured
 	if c.aim.Unmeasured > 0 {
 		r.Notes = append(r.Notes, fmt.Sprintf("Coverage cannot show whether %d of the changed lines ran.",

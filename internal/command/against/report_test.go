@@ -25,7 +25,7 @@ import (
 // staged is a comparison whose runs the test supplies.
 type staged struct {
 	*comparison
-	repeated int
+	repeated []run.Folder
 }
 
 func stage(t *testing.T) *staged {
@@ -35,7 +35,7 @@ func stage(t *testing.T) *staged {
 		builds: builds{changed: &open.System{}}, worst: map[string]float64{}, failing: map[string]task{},
 	}}
 	s.rerun = func(_ context.Context, _ *open.System, j scenarios.Job) runner.Result {
-		s.repeated++
+		s.repeated = append(s.repeated, j.Folder)
 		return runner.Result{Run: run.Run{Replay: "replay " + j.Scenario.Name}}
 	}
 	return s
@@ -132,8 +132,8 @@ func TestOnlyAFewRunsAreRepeated(t *testing.T) {
 		s.first(c, took(2000, property), took(2000, property))
 	}
 	_, text := s.result(t)
-	require.Equal(t, 4, s.repeated)
-	require.Contains(t, text, "property p7 is violated:\n   muster simulate h-seed1.json --seed 1\n")
+	require.Len(t, s.repeated, 4)
+	require.Contains(t, text, "(property p7 is violated):\n   muster simulate h-seed1.json --seed 1\n")
 	require.FileExists(t, "h-seed1.json")
 }
 
@@ -146,7 +146,7 @@ func TestARunThatEndsAtAFaultHasAReplayCommand(t *testing.T) {
 	s.record(second)
 	_, text := s.result(t)
 	require.Contains(t, text, "1 case fails on both builds")
-	require.Contains(t, text, "the run ends early:\n   replay stuck")
+	require.Contains(t, text, "(the run ends early):\n   replay stuck")
 }
 
 func TestARegressionDoesNotHideAFailureOfBothBuilds(t *testing.T) {
@@ -161,8 +161,8 @@ func TestARegressionDoesNotHideAFailureOfBothBuilds(t *testing.T) {
 	}
 	code, text := s.result(t)
 	require.Equal(t, exit.Unexpected, code)
-	require.Contains(t, text, "but property kept is violated:\n   replay old\n")
-	require.NotContains(t, text, "but property durable")
+	require.Contains(t, text, "may have too (property kept is violated):\n   replay old\n")
+	require.NotContains(t, text, "may have too (property durable")
 	for _, file := range []string{"comparison.md", "comparison.html"} {
 		page, err := os.ReadFile(file)
 		require.NoError(t, err)
@@ -250,6 +250,6 @@ func TestASideEffectDoesNotEndTheComparison(t *testing.T) {
 	}
 	require.True(t, s.knowsHarm())
 	_, text := s.result(t)
-	require.Contains(t, text, "1. Property available is violated in 1 of 1 run, was 0 of 1 (writes). Too few runs")
-	require.Contains(t, text, "2. Property probed")
+	require.Contains(t, text, "Suspected, not confirmed: Property available is violated in 1 of 1 run (base: 0 of 1)")
+	require.Contains(t, text, "Regression 1: Property probed")
 }

@@ -81,7 +81,8 @@ func TestThreeOutcomes(t *testing.T) {
 			"no worse; too few seeds to confirm any change (the baseline needs 1 more, the current runs 2)"},
 		{4, 9800, exit.Failed, "muster simulate split --node new --seed 5 --seeds 12 --out decide/changed\n"},
 		{12, 9800, exit.Unexpected,
-			"Elections take 9.8 s, were 2.1 s (split).\n   replay: muster simulate split --seed 12 --node new\n"},
+			"Regression 1: Elections take 9.8 s (base: 2.1 s)\n  case     split, seed 12.\n"},
+		{12, 9800, exit.Unexpected, "  replay   muster simulate split --seed 12 --node new\n"},
 	} {
 		var stdout strings.Builder
 		comparison := Comparison{

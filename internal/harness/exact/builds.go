@@ -26,6 +26,8 @@ type Builds struct {
 	// Targets holds the changed code, and Blocks all probed blocks of the changed build. Locate sets them.
 	Targets changes.Targets
 	Blocks  coverage.Blocks
+	// Paths holds where the sources of the changed build are, by their names in stack traces. Locate sets it.
+	Paths map[string]string
 }
 
 // Locate finds the changed lines of an application, or else of the node, and gives the changed build probes for them.
@@ -40,6 +42,10 @@ func (b *Builds) Locate(ctx context.Context) error {
 	is, err := b.Changed.Examined().Guest().Sources(ctx)
 	if err != nil || len(was) == 0 || len(is) == 0 {
 		return cmp.Or(err, errors.New("the sources of a build are missing"))
+	}
+	b.Paths = map[string]string{}
+	for _, source := range is {
+		b.Paths[source.Name] = source.Path
 	}
 	found, err := changes.Between(was, is, b.Defects)
 	if err != nil {

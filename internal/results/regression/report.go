@@ -2,14 +2,14 @@ package regression
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
-	"unicode"
 
+	"muster/internal/base/difference"
 	"muster/internal/base/facts"
 	"muster/internal/base/verdict"
 	"muster/internal/base/words"
+	"muster/model/run"
 )
 
 // Outcome is the result of a whole comparison.
@@ -73,7 +73,9 @@ type Report struct {
 type OtherFailure struct{ Kind, Replay string }
 
 // Sentence introduces the command.
-func (f OtherFailure) Sentence() string { return "Not shown to be new, but " + f.Kind + ":" }
+func (f OtherFailure) Sentence() string {
+	return "Another failure, which the base may have too (" + f.Kind + "):"
+}
 
 // Finding is a change for the worse.
 type Finding struct {
@@ -85,8 +87,17 @@ type Finding struct {
 	// Seed and Replay identify the changed build's worst run. Evidence describes its failure, if it has one.
 	Seed             uint64
 	Replay, Evidence string
-	// Page is the URL of that run's report, if the caller sets it.
-	Page string
+
+	// The caller sets the remaining fields, as far as it knows them.
+
+	// Folder holds that run, and BaseFolder the base's run with the same seed. Page and BasePage are the URLs of their
+	// reports.
+	Folder, BaseFolder run.Folder
+	Page, BasePage     string
+	// Lines are the changed lines that may be at fault, the likeliest first.
+	Lines []difference.Lines
+	// Repeat is the command that compares the builds in only this case.
+	Repeat string
 }
 
 // NewReport summarizes tested series. changed returns the changed build's runs of a case, as far as they are known.
@@ -150,22 +161,22 @@ func (f Finding) withRuns(runs []Sample) Finding {
 		f.Evidence = f.Series[failure].Failure.Evidence
 	}
 	var worst []float64
-	for _, run := range runs {
-		value, evidence, measured := lead.value(run)
+	for _, sample := range runs {
+		value, evidence, measured := lead.value(sample)
 		var endless, failed float64
 		if verdict.IsNever(value) {
 			endless = 1
 		}
 		if failure >= 0 {
-			failed, evidence, measured = f.Series[failure].value(run)
+			failed, evidence, measured = f.Series[failure].value(sample)
 		}
 		if lead.HigherIsBetter {
 			value = -value
 		}
 		if rank := []float64{endless, failed, value}; measured && slices.Compare(rank, worst) > 0 {
 			worst = rank
-			f.Seed = run.Seed
-			f.Replay = run.Replay
+			f.Seed = sample.Seed
+			f.Replay = sample.Replay
 			f.Evidence = evidence
 		}
 	}
@@ -205,26 +216,20 @@ func merged(all []Finding) (distinct []Finding) {
 	return distinct
 }
 
-// Lead returns the beginning of the finding's sentence: "Failover takes 10 s, was 2.3 s".
-func (f Finding) Lead() string {
-	clause := []rune(f.Series[0].Clause())
-	clause[0] = unicode.ToUpper(clause[0])
-	return string(clause)
-}
+// Lead describes the worst change: "Failover takes 10 s (base: 2.3 s)".
+func (f Finding) Lead() string { return words.Capitalized(f.Series[0].Clause()) }
 
-// Rest returns the rest of the sentence: "; elections take 9.8 s, were 2.1 s (split; also leader-killed).".
-func (f Finding) Rest() (text string) {
+// Rest describes the other changes in a sentence: "Elections take 9.8 s (base: 2.1 s).". It is empty if there are none.
+func (f Finding) Rest() string {
+	var clauses []string
 	for _, s := range f.Series[1:] {
-		text += "; " + s.Clause()
+		clauses = append(clauses, s.Clause())
 	}
-	where := f.Case
-	if len(f.Also) > 3 {
-		where += fmt.Sprintf("; also %s and %d more", strings.Join(f.Also[:2], ", "), len(f.Also)-2)
-	} else if len(f.Also) > 0 {
-		where += "; also " + words.ListOf(f.Also)
+	if len(clauses) == 0 {
+		return ""
 	}
-	return fmt.Sprintf("%s (%s).", text, where)
+	return words.Capitalized(strings.Join(clauses, "; ")) + "."
 }
 
-// Sentence describes the finding.
-func (f Finding) Sentence() string { return f.Lead() + f.Rest() }
+// Sentence describes all changes of the finding.
+func (f Finding) Sentence() string { return strings.TrimSpace(f.Lead() + ". " + f.Rest()) }

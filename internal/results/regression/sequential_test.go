@@ -241,8 +241,9 @@ func TestOneSentenceForOneCause(t *testing.T) {
 	require.Empty(t, test.Wanted())
 	found := test.Report().Regressions
 	require.Len(t, found, 1)
-	require.Equal(t, "Failover takes 10 s, was 2.3 s; elections take 9.8 s, were 2.1 s (split; also leader-killed).",
-		found[0].Sentence())
+	require.Equal(t, "Failover takes 10 s (base: 2.3 s). Elections take 9.8 s (base: 2.1 s).", found[0].Sentence())
+	require.Equal(t, "split", found[0].Case)
+	require.Equal(t, []string{"leader-killed"}, found[0].Also)
 	require.Equal(t, "replay 3", found[0].Replay)
 }
 

@@ -46,7 +46,7 @@ func (s Series) measure() measure {
 		}
 		return m
 	}
-	return measure{phrase: strings.ReplaceAll(s.Name, "%", "%%") + " is %s", was: "was", order: len(measures)}
+	return measure{phrase: strings.ReplaceAll(s.Name, "%", "%%") + " is %s", order: len(measures)}
 }
 
 // sides returns the values so that high exceeds low if the changed build is worse.
@@ -199,14 +199,14 @@ func (s Series) Subject() string {
 	return fmt.Sprintf(phrase, "…")
 }
 
-// Clause describes the change: "elections take 9.8 s, were 2.1 s".
+// Clause describes the change: "elections take 9.8 s (base: 2.1 s)".
 func (s Series) Clause() string {
 	if s.Failure != nil {
 		text := fmt.Sprintf("%s in %.0f of %s", s.Name, sum(s.Changed), words.Counted(len(s.Changed), "run"))
 		if len(s.Base) == 0 {
-			return text + ", and the base did not check it"
+			return text + " (base: not checked)"
 		}
-		return fmt.Sprintf("%s, was %.0f of %d", text, sum(s.Base), len(s.Base))
+		return fmt.Sprintf("%s (base: %.0f of %d)", text, sum(s.Base), len(s.Base))
 	}
 	if Unrecovered(s.Base)+Unrecovered(s.Changed) > 0 {
 		return s.unrecoveredClause()
@@ -217,17 +217,17 @@ func (s Series) Clause() string {
 		was = amount(base, s.Unit)
 	}
 	phrase := strings.Replace(s.measure().phrase, "CALLS", s.calls(), 1)
-	return fmt.Sprintf(phrase, amount(changed, s.Unit)) + ", " + s.measure().was + " " + was
+	return fmt.Sprintf(phrase, amount(changed, s.Unit)) + " (base: " + was + ")"
 }
 
 // unrecoveredClause is Clause for an outage that some run never ended: "persistent writes never recovered in 3 of 8
-// runs, was an outage of 2.5 s".
+// runs (base: an outage of 2.5 s)".
 func (s Series) unrecoveredClause() string {
 	was := "an outage of " + amount(stats.Median(s.Base), s.Unit)
 	if runs := Unrecovered(s.Base); runs > 0 || stats.Median(s.Base) == 0 {
 		was = fmt.Sprintf("%d of %d", runs, len(s.Base))
 	}
-	return fmt.Sprintf("%s %s in %d of %s, was %s", s.outageSubject(), verdict.NeverRecovered,
+	return fmt.Sprintf("%s %s in %d of %s (base: %s)", s.outageSubject(), verdict.NeverRecovered,
 		Unrecovered(s.Changed), words.Counted(len(s.Changed), "run"), was)
 }
 

@@ -1,0 +1,92 @@
+package reports
+
+import (
+	"fmt"
+	"io"
+	"strings"
+
+	"muster/internal/base/difference"
+	"muster/internal/base/visible"
+	"muster/internal/base/words"
+)
+
+// WriteText writes the comparison for a terminal.
+func (c Changes) WriteText(w io.Writer) error {
+	var out changesText
+	s := c.shown()
+	out.paragraph("", "Result: "+s.Headline)
+	for _, warning := range c.Warnings {
+		out.paragraph("", warning)
+	}
+	for _, f := range s.Findings {
+		out.finding(f)
+	}
+	for _, d := range s.Differences {
+		if len(s.Regressions) == 0 {
+			out.difference(d)
+		}
+	}
+	if s.Decide != "" {
+		fmt.Fprintf(&out, "\nTo decide:\n   %s\n", strings.ReplaceAll(s.Decide, "\n", "\n   "))
+	}
+	for _, f := range s.Others {
+		fmt.Fprintf(&out, "\n%s\n   %s\n", f.Sentence(), f.Replay)
+	}
+	out.WriteString("\n")
+	if n := len(c.Exact.Differences); n > 0 && len(s.Regressions) > 0 {
+		s.Further = "The page also lists " + words.Plural(n, "kind", "kinds") + " of differing answers."
+	}
+	for _, text := range append(s.Limits(false), s.paragraphs()...) {
+		out.paragraph("", text)
+	}
+	if n := len(c.Unreached); n > 0 {
+		fmt.Fprintf(&out, "%s:\n   %s\n", s.UnreachedTitle, strings.Join(c.Unreached[:min(n, maxUnreached)], "\n   "))
+		if n > maxUnreached {
+			fmt.Fprintf(&out, "   and %d more\n", n-maxUnreached)
+		}
+	}
+	_, err := io.WriteString(w, out.String())
+	return err
+}
+
+// changesText lays out the parts of a comparison.
+type changesText struct{ strings.Builder }
+
+// paragraph wraps a text. first begins its first line, and the other lines are indented as far.
+func (out *changesText) paragraph(first, text string) {
+	for _, line := range words.Wrapped(text, 116-len(first)) {
+		fmt.Fprintf(out, "%s%s\n", first, line)
+		first = strings.Repeat(" ", len(first))
+	}
+}
+
+func rowLabel(row difference.Row) string { return fmt.Sprintf("  %-7s  ", row.Label) }
+
+// rows writes lines that are never wrapped, so that they can be copied.
+func (out *changesText) rows(rows ...difference.Row) {
+	for _, row := range rows {
+		fmt.Fprintf(out, "%s%s\n", rowLabel(row), visible.OneLine(row.Text))
+	}
+}
+
+func (out *changesText) finding(f shownFinding) {
+	out.WriteString("\n")
+	out.paragraph(f.Label()+": ", f.Lead())
+	for _, row := range f.Story() {
+		out.paragraph(rowLabel(row), row.Text)
+	}
+	if lines := f.Harm.Table.Lines(); len(lines) > 0 {
+		fmt.Fprintf(out, "\n%s\n\n", strings.Join(lines, "\n"))
+	}
+	out.rows(f.Causes()...)
+	out.rows(f.commands()...)
+}
+
+func (out *changesText) difference(d shownDifference) {
+	out.WriteString("\n")
+	out.paragraph("Difference: ", d.Title()+d.Place())
+	out.rows(d.Rows()...)
+	if d.Repeat != "" {
+		out.rows(difference.Row{Label: "repeat", Text: d.Repeat})
+	}
+}
