@@ -182,11 +182,13 @@ func contrasted(was, is []namedCell) opening.Table {
 	longer := func(c namedCell) time.Duration { return c.longest - base[c.name].longest }
 	var stopped, others []namedCell
 	for _, c := range is {
-		_, isShared := base[c.name] // the columns follow the leader, which may be another node
+		// The base may have had no such calls, or no such column, since the columns follow the leader.
+		isComparable := base[c.name].Mood() != "quiet"
 		hasStopped := harmOf(c.Cell) == 2
-		lastsLonger := growth(c) == 0 && harmOf(c.Cell) > 0 && longer(c) >= minLonger && c.Text != base[c.name].Text
+		// If no call succeeded on either build, the times say only when clients tried.
+		lastsLonger := growth(c) == 0 && harmOf(c.Cell) == 1 && longer(c) >= minLonger && c.Text != base[c.name].Text
 		switch {
-		case !isShared:
+		case !isComparable:
 		case growth(c) > 0 && hasStopped:
 			stopped = append(stopped, c)
 		case growth(c) > 0, lastsLonger:
