@@ -150,6 +150,49 @@ func TestNeverRecoveredNeverPasses(t *testing.T) {
 	}
 }
 
+func TestOnlyARunThatChecksAvailableSaysNeverRecovered(t *testing.T) {
+	for name, c := range map[string]struct {
+		scenario, details string
+		node              string
+		isStuck           bool
+	}{
+		"a user's file":     {"mine", `{"file": "mine.yaml"}`, "n2", true},
+		"a search":          {"explored", `{"file": "saved.json"}`, "n2", false},
+		"an experiment":     {"timings", `{}`, "n2", false},
+		"behind a balancer": {"mine", `{"file": "mine.yaml"}`, "", true},
+	} {
+		s := persistentSketch().leadsTerm("n1", 0.5, 2).acceptsWrites("n1", 1, 60).failsWrites(c.node, 60, 99)
+		s.in.Run.Scenario = c.scenario
+		s.in.Run.Details = []byte(c.details)
+		s.in.Run.Expect = map[string]string{string(OneLeader): string(Holds)}
+		verdicts, figures := s.accounted(t, OneLeader)
+		fails := slices.ContainsFunc(verdicts, func(v Verdict) bool { return v.Outcome == Violated })
+		assert.Equal(t, c.isStuck, fails, name)
+		assert.Equal(t, c.isStuck, figures.Operations[0].Unavailable.NeverRecovered, name)
+		assert.Equal(t, !c.isStuck, figures.Account.Unjudged != nil, name)
+	}
+}
+
+func TestCallsBehindABalancer(t *testing.T) {
+	served := func() *sketch {
+		return persistentSketch().leadsTerm("n2", 0.5, 2).allObserve(1, 9).acceptsWrites("", 1, 60)
+	}
+	verdicts, _ := served().fault(run.KindKill, 10, 0).failsWrites("", 60, 99).accounted(t, Available)
+	assert.NotEqual(t, Violated, verdictOn(t, verdicts, Available).Outcome, "they may have gone to the dead node")
+
+	_, figures := served().failsWrites("", 60, 80).acceptsWrites("", 80, 99).accounted(t, Available)
+	require.NotNil(t, figures.Account.Unjudged)
+	assert.Equal(t, account.NotJudged, figures.Account.Outages[0].Standing)
+}
+
+func TestPollsHideNoOutageOfTheClientsReads(t *testing.T) {
+	s := ephemeralSketch(60).allObserve(1, 60).callsOften(model.Query, "n1", 10, 20, model.OK).
+		callsOften(model.Query, "n1", 20, 21, model.Fail).callsOften(model.Query, "n1", 24, 30, model.OK)
+	s.in.Objectives.ReadOutage = new(2 * time.Second)
+	verdicts, _ := s.accounted(t)
+	assert.Equal(t, Violated, verdictOn(t, verdicts, "read_outage").Outcome)
+}
+
 func TestWhatNobodyObservedMeetsNoObjective(t *testing.T) {
 	subject := instance(1, "1")
 	// registered has a live instance, and observers that see nothing at n3 from 20 s to 60 s.
@@ -203,8 +246,8 @@ func TestWhatTheClocksDid(t *testing.T) {
 		"alone they made no difference to Raft; with other faults on top, the same bounds held as with " +
 			"right clocks": skewed().fault(run.KindKill, 40, 50).leadsTerm("n2", 42, 3).failsWrites("n2", 40, 42).
 			acceptsWrites("n2", 42, 99),
-		"alone they made no difference to Raft; with other faults on top a bound was exceeded, which the clocks may " +
-			"have caused": skewed().fault(run.KindKill, 40, 0).leadsTerm("n2", 42, 3).failsWrites("n2", 40, 80).
+		"alone they made no difference to Raft; with other faults on top, they may have " +
+			"done harm": skewed().fault(run.KindKill, 40, 0).leadsTerm("n2", 42, 3).failsWrites("n2", 40, 80).
 			acceptsWrites("n2", 80, 99),
 	} {
 		_, figures := s.accounted(t, Available)

@@ -46,7 +46,7 @@ func (g guarantee) Check(ctx context.Context, in Input) Verdict {
 // are left out if they are undecided.
 //
 // A run in which a server exited unexpectedly, or after a fault of its disk, always gets a verdict on Running. One in
-// which calls never recovered always gets one on Available. A run of programs that use the Antithesis SDK always gets
+// which calls never recovered gets one on Available. A run of programs that use the Antithesis SDK always gets
 // one on Asserted. The verdicts on the input's Objectives come last. The known failures of the input's Run set
 // Verdict.Known and Incident.Known.
 func Judge(ctx context.Context, in Input, expected map[Property]Outcome) []Verdict {
@@ -70,7 +70,7 @@ func judge(ctx context.Context, in history.Input, expected map[Property]Outcome,
 			outcome = Holds // no scenario may expect that its faults do nothing
 		case checker.property == Running && outcome == "" && anyExit:
 			outcome = Holds
-		case checker.property == Available && outcome == "" && len(in.Run.Details) > 0 && needsAvailable(in):
+		case checker.property == Available && outcome == "" && needsAvailable(in):
 			outcome = Holds
 		case checker.property == Asserted && !named && servers.Asserts(in):
 			outcome = servers.AssertedByDefault(in, expected)

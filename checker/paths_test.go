@@ -161,7 +161,7 @@ func TestTheTableSaysWhatEachSideDid(t *testing.T) {
 			persistentSketch().fault(run.KindKill, 10, 20).fault(run.KindKill, 40, 50).on("n3").
 				failsWrites("n2", 10, 19).acceptsWrites("n2", 19, 40).failsWrites("n2", 40, 43).
 				acceptsWrites("n2", 43, 97).acceptsWrites("n1", 20, 40).acceptsWrites("n3", 51, 60),
-			"Longest stops at other times: Raft writes for 3.1 s from 40.0 s.",
+			"Stopped at all nodes: Raft writes for 3.1 s from 40.0 s.",
 		},
 		"a cut outlasts another fault": {
 			failedOver().fault(run.KindPause, 12, 13).on("n3"), "from 13.0 s to 30.0 s.",

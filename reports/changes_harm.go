@@ -143,7 +143,7 @@ func namedCells(r Result) (cells []namedCell) {
 			if isOfCalls {
 				cell.longest = longestIn(columns[i].Cells[next])
 			} else if leader := columns[i].Leader; leader != nil {
-				cell.longest = leader.Vacant
+				cell.longest = max(leader.Vacant, leader.Whole)
 			}
 			cells = append(cells, cell)
 		}
@@ -160,7 +160,10 @@ func longestIn(c account.Cell) time.Duration {
 		longest = max(longest, c.Back.After)
 	}
 	if c.Flawed != nil {
-		longest = max(longest, c.Flawed.Longest)
+		longest = max(longest, c.Flawed.Longest, c.Flawed.Whole)
+	}
+	if c.Whole != nil {
+		longest = max(longest, c.Whole.Length())
 	}
 	return longest
 }

@@ -23,7 +23,9 @@ func showOutages(a *account.Account) (rows []shownOutage, unlisted int) {
 		return nil, 0
 	}
 	all := slices.DeleteFunc(slices.Clone(a.Outages), func(o account.Outage) bool {
-		return o.HasFewCalls || o.Use == "" && o.Node == ""
+		isOfAllCalls := o.Use == "" && o.Node == ""
+		isMinor := o.HasFewCalls && o.Node != "" && o.Standing != account.Violated && o.Standing != account.Excused
+		return isOfAllCalls || isMinor
 	})
 	for _, o := range all {
 		switch {

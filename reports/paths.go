@@ -14,10 +14,9 @@ import (
 
 // This file puts the table of paths and sides at the top of a run's results.
 
-// withPaths returns the result with its account and its table. Older builds stored no account, so it
-// measures their histories again.
+// withPaths returns the result with its table. Older builds stored none, so it measures their histories again.
 func (r Result) withPaths() Result {
-	if r.Figures.Account != nil || r.Folder == "" {
+	if r.Figures.Paths != nil || r.Folder == "" {
 		return r
 	}
 	in, _, err := checker.ReadInput(r.Folder)
@@ -26,7 +25,8 @@ func (r Result) withPaths() Result {
 	}
 	measured := checker.Measure(in)
 	r.Figures.Paths = measured.Paths
-	r.Figures.Account = measured.Account
+	// The standings of a new account could contradict the stored verdicts.
+	r.Figures.Account = &account.Account{Uncounted: measured.Account.Uncounted}
 	r.Figures.WrongLists = measured.WrongLists
 	return r
 }

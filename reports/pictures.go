@@ -88,7 +88,7 @@ func (s *story) availability(row account.Row) plots.Available {
 		available.Seconds = append(available.Seconds, byStart[start])
 	}
 	for _, o := range cmp.Or(s.Figures.Account, &account.Account{}).Outages {
-		if o.Row == row && o.Node == "" && !o.IsPartial && !o.HasFewCalls {
+		if o.Row == row && o.Node == "" && !o.IsPartial {
 			available.Outages = append(available.Outages, plots.Outage{From: o.From, Until: o.To})
 			available.NeverRecovered = o.NeverRecovered
 		}

@@ -15,6 +15,7 @@ import (
 	"golang.org/x/net/html"
 
 	"muster/checker"
+	"muster/internal/base/account"
 	"muster/model/run"
 )
 
@@ -440,4 +441,17 @@ func TestTableOfARunThatEndedEarly(t *testing.T) {
 		require.NotContains(t, text.String(), test.never, name)
 	}
 	require.Empty(t, Result{Folder: "out"}.EndedEarly())
+}
+
+func TestAFullScreenKeepsItsCaveats(t *testing.T) {
+	r := resultsOf(t, asExpected(7))[0]
+	r.Verdicts[0].Excused = []checker.Excuse{{Tolerance: checker.MemoryOnly, Count: 2, Length: 12 * time.Second}}
+	r.Figures.Account.Unobserved = []account.Unobserved{{Nodes: []string{"n3"}, From: time.Second, To: time.Minute}}
+	for i := range 40 {
+		r.Omitted = append(r.Omitted, run.Omission{Kind: run.NotApplied, What: fmt.Sprint("field", i), Why: "no means"})
+	}
+	screen := r.firstScreen(false)
+	require.LessOrEqual(t, strings.Count(screen, "\n"), 15)
+	require.Regexp(t, `clocks: .* not judged: .* excused: memory-only \(2 cases, up to 12 s\)\. not observed: .* 59\.0 s`,
+		strings.Join(strings.Fields(screen), " "))
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/checker/internal/requests"
 	"muster/internal/base/account"
 	"muster/internal/base/facts"
 	"muster/internal/base/verdict"
@@ -58,7 +59,11 @@ func (t *tabulator) clockEffect(path account.Path, periods []facts.Span) account
 	for _, row := range account.Rows {
 		if row.Path == path {
 			effect.Troubled += len(selected(t.calls[row], func(o *model.Operation) bool {
-				return troubled(o) && !mayBeRightRefusal(o) && isInside(o.Invoked.T)
+				if !troubled(o) || !isInside(o.Invoked.T) {
+					return false
+				}
+				standing, _ := requests.DutiesOf(t.in.Whole()).Standing(o)
+				return standing != account.ByDesign // such as the refusal of an invalid request
 			}))
 		}
 	}
@@ -75,7 +80,7 @@ func (t *tabulator) clockEffect(path account.Path, periods []facts.Span) account
 	return effect
 }
 
-// exceedsBound reports whether an incident began in some periods, or would have without a tolerance for clocks.
+// exceedsBound reports whether an incident began in some periods, or may have without a tolerance for clocks.
 func exceedsBound(verdicts []verdict.Verdict, periods []facts.Span) bool {
 	for _, v := range verdicts {
 		for _, i := range v.Incidents {
@@ -84,7 +89,8 @@ func exceedsBound(verdicts []verdict.Verdict, periods []facts.Span) bool {
 			}
 		}
 		for _, e := range v.Excused {
-			if slices.Contains(clockTolerances, e.Tolerance) && facts.Within(periods, e.First.T, e.First.T) {
+			mayReach := len(periods) > 0 && e.First.T <= periods[len(periods)-1].To // only its first case is known
+			if slices.Contains(clockTolerances, e.Tolerance) && mayReach {
 				return true
 			}
 		}

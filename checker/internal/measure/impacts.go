@@ -104,7 +104,7 @@ var ofOutages = []verdict.Property{"write_outage", "read_outage"}
 
 // ofLists are the impacts that a node's lists show.
 var ofLists = []verdict.Property{
-	"dead_listed", "dead_healthy", "live_missing", "live_unhealthy", "listed_twice", "change_delay",
+	"dead_listed", "dead_healthy", "live_missing", "live_unhealthy", "listed_twice", "empty_lists", "change_delay",
 }
 
 // unobserved returns the longest time in which the impact could have occurred unseen.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"muster/checker/internal/allowed"
@@ -78,7 +79,8 @@ func outageOf(noun string, kinds ...facts.Kind) measureFunc {
 }
 
 func outageEvidence(o account.Outage) verdict.Evidence {
-	text := fmt.Sprintf("no %s succeeded from %s to %s", o.Noun(), words.Tenths(o.From), words.Tenths(o.To))
+	noun := strings.TrimSuffix(o.Title(), "s") // as in the table
+	text := fmt.Sprintf("no %s succeeded from %s to %s", noun, words.Tenths(o.From), words.Tenths(o.To))
 	if nodes := words.SomeOf(nodesOf(o.Troubled)); o.HasFewCalls && nodes != "" {
 		text += fmt.Sprintf(" (%s, to %s)", words.Counted(o.Calls, "call"), nodes)
 	}

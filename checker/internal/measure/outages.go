@@ -62,7 +62,8 @@ func (f *outageFinder) ofRow(row account.Row, calls []*model.Operation) []accoun
 		for _, o := range f.atNodes(row, byNode[node]) {
 			o.Node = node
 			// Clients that wander from node to node leave too few failures at each.
-			stuckWithOthers := isStuck && o.IsOngoing && slices.ContainsFunc(o.Troubled, f.hadToSucceed)
+			stuckWithOthers := isStuck && o.IsOngoing && slices.ContainsFunc(o.Troubled, f.hadToSucceed) &&
+				!f.isAnsweredLater(o)
 			o.NeverRecovered = f.neverRecovered(o) || stuckWithOthers
 			all = append(all, o)
 		}
@@ -101,9 +102,7 @@ func (f *outageFinder) showsNothing(o account.Outage) bool {
 	if !o.HasFewCalls {
 		return false
 	}
-	areOfObservers := !slices.ContainsFunc(o.Troubled, func(call *model.Operation) bool {
-		return call.Invoked.Call != model.Observe
-	})
+	areOfObservers := slices.Equal(o.Kinds, []facts.Kind{account.Poll})
 	isInLull := !o.IsOngoing && slices.ContainsFunc(f.lulls, func(lull facts.Span) bool {
 		return lull.From <= o.From && o.From < lull.To
 	})
@@ -162,20 +161,23 @@ func (f *outageFinder) withPartial(
 	return all
 }
 
-// failsAlone reports whether the outage of one kind of calls is an event of its own: its calls failed in numbers after
-// another call of the row had succeeded.
+// failsAlone reports whether the outage of one kind of calls is an event of its own: its calls went on failing after
+// another call of the row had succeeded. A few are enough if only muster's own polls or roll calls succeeded.
 func failsAlone(o account.Outage, row []*model.Operation) bool {
 	firstSuccess := facts.Never
+	servedClients := false
 	for _, call := range facts.InvokedDuring(row, o.Span()) {
-		if account.Succeeded(call) {
+		if account.Succeeded(call) && call.Completed.T < o.To {
 			firstSuccess = min(firstSuccess, call.Completed.T)
+			isOwn := isPoll(call) || ofRollCall(call)
+			servedClients = servedClients || !isOwn
 		}
 	}
 	later := facts.InvokedFrom(o.Troubled, firstSuccess)
 	if len(later) == 0 {
 		return false
 	}
-	return !areFew(later, facts.Span{From: later[0].Invoked.T, To: o.To})
+	return !servedClients || !areFew(later, facts.Span{From: later[0].Invoked.T, To: o.To})
 }
 
 // clientKinds are the kinds of calls whose outages are also found for each client.
@@ -210,36 +212,45 @@ func (f *outageFinder) hadToSucceed(o *model.Operation) bool {
 	return standing == account.Violated
 }
 
-// neverRecovered reports whether an outage never ended although its calls had to succeed. That is never true of nodes
-// that went on serving: any later answer of the row counts, and for a partial outage one that came much later.
+// neverRecovered reports whether an outage never ended although its calls had to succeed.
 func (f *outageFinder) neverRecovered(o account.Outage) bool {
 	if !o.IsOngoing {
 		return false
 	}
 	last, _ := requests.DutiesOf(f.in).Overdue(o.Troubled)
-	if last == nil {
-		return false
-	}
+	return last != nil && !f.isAnsweredLater(o)
+}
+
+// isAnsweredLater reports whether the nodes of an outage went on serving. Any later answer of its row counts, but for a
+// partial outage only one of its kind, or one that came much later.
+func (f *outageFinder) isAnsweredLater(o account.Outage) bool {
 	lastTry := o.Troubled[len(o.Troubled)-1].Invoked.T
-	return !slices.ContainsFunc(facts.InvokedFrom(countedIn(f.in).answersByRow[o.Row], lastTry+1),
-		func(later *model.Operation) bool {
-			isThere := o.Node == "" || history.NodeOf(later) == o.Node
-			isOwn := o.Client == "" || later.Invoked.Client == o.Client
-			isSimilar := !o.IsPartial || o.Has(f.design.AnyKindOf(&later.Invoked)) ||
-				later.Invoked.T > lastTry+facts.LongOutage
-			return isThere && isOwn && isSimilar && account.Succeeded(later)
-		})
+	showsRecovery := func(later *model.Operation) bool {
+		isThere := o.Node == "" || history.NodeOf(later) == o.Node
+		isOwn := o.Client == "" || later.Invoked.Client == o.Client
+		isSimilar := !o.IsPartial || o.Has(f.design.AnyKindOf(&later.Invoked)) ||
+			later.Invoked.T > lastTry+facts.LongOutage
+		return isThere && isOwn && isSimilar && account.Succeeded(later)
+	}
+	return slices.ContainsFunc(account.Rows, func(row account.Row) bool {
+		isMeant := o.Use == "" || row == o.Row
+		answers := facts.InvokedFrom(countedIn(f.in).answersByRow[row], lastTry+1)
+		return isMeant && slices.ContainsFunc(answers, showsRecovery)
+	})
 }
 
 // waitsOf returns Account.Waits.
 func waitsOf(whole history.Input, outages []account.Outage) (all []account.Waits) {
 	f := newOutageFinder(whole)
 	for _, kind := range []facts.Kind{facts.EphemeralWrite, facts.EphemeralRead} {
+		isStuck := slices.ContainsFunc(outages, func(o account.Outage) bool {
+			return o.NeverRecovered && o.Client == "" && o.Has(kind)
+		})
 		longest := map[string]time.Duration{}
 		for _, o := range outages {
 			switch {
 			case o.Client == "" || !o.Has(kind):
-			case o.NeverRecovered:
+			case o.NeverRecovered && isStuck:
 				longest[o.Client] = facts.Never
 			default:
 				longest[o.Client] = max(longest[o.Client], o.Length())

@@ -21,14 +21,31 @@ import (
 // WithStandings returns the outages of a run with the standings that its verdicts give them.
 func WithStandings(whole history.Input, verdicts []verdict.Verdict) []account.Outage {
 	all := slices.Clone(Outages(whole))
+	duties := requests.DutiesOf(whole)
 	ofCalls := slices.DeleteFunc(slices.Clone(verdicts), func(v verdict.Verdict) bool {
 		return v.Property != verdict.Available && v.Property != verdict.Steady
 	})
 	for i := range all {
 		o := &all[i]
 		o.Standing = account.ByDesign
+		ifOwed, knownAs := standingByIncidents(*o, ofCalls)
 		for _, call := range o.Troubled {
-			standing, excuse := standingOf(whole, call, *o, ofCalls)
+			standing, tolerance := duties.Standing(call)
+			excuse := string(tolerance)
+			isCounted := slices.ContainsFunc(ofCalls, func(v verdict.Verdict) bool {
+				return slices.ContainsFunc(v.Excused, func(e verdict.Excuse) bool { return e.Tolerance == tolerance })
+			})
+			isLong := o.Length() >= whole.Bounds.Sync
+			escapesChecks := ifOwed == account.WithinBound && isLong && !requests.IsFollowed(call)
+			switch isOwed := standing == account.Violated || standing == account.Excused; {
+			case !isOwed || isCounted:
+			case escapesChecks:
+				standing = account.NotJudged
+				excuse = ""
+			default:
+				standing = ifOwed
+				excuse = knownAs
+			}
 			if slices.Index(account.Standings, standing) > slices.Index(account.Standings, o.Standing) {
 				o.Standing = standing
 				o.Excuse = excuse
@@ -42,22 +59,14 @@ func WithStandings(whole history.Input, verdicts []verdict.Verdict) []account.Ou
 	return all
 }
 
-// standingOf returns the standing that one call gives to its outage, and the name of its excuse.
-func standingOf(
-	whole history.Input, call *model.Operation, o account.Outage, verdicts []verdict.Verdict,
-) (_ account.Standing, excuse string) {
-	standing, tolerance := requests.DutiesOf(whole).Standing(call)
-	if standing != account.Violated && standing != account.Excused {
-		return standing, ""
-	}
+// standingByIncidents returns the standing of an outage whose calls had to succeed, and the name of the known failure
+// that excuses it, if any.
+func standingByIncidents(o account.Outage, verdicts []verdict.Verdict) (standing account.Standing, knownAs string) {
 	if len(verdicts) == 0 {
 		return account.NotJudged, ""
 	}
 	standing = account.WithinBound // no verdict minds a failure or two
 	for _, v := range verdicts {
-		if slices.ContainsFunc(v.Excused, func(e verdict.Excuse) bool { return e.Tolerance == tolerance }) {
-			return account.Excused, string(tolerance)
-		}
 		for _, i := range v.Incidents {
 			isThere := len(i.Viewers) == 0 || o.Node == "" || slices.Contains(i.Viewers, o.Node)
 			switch {
@@ -66,23 +75,26 @@ func standingOf(
 				return account.Violated, ""
 			default:
 				standing = account.Excused
-				excuse = i.Known
+				knownAs = i.Known
 			}
 		}
 	}
-	return standing, excuse
+	return standing, knownAs
 }
 
 // Unjudged returns what went wrong while nothing was promised, or nil. With isJudged false, Available has no verdict,
 // so the calls that had to succeed count too. It leaves out what went wrong at a node for less than Bounds.Sync.
 func Unjudged(whole history.Input, isJudged bool) *account.Unjudged {
 	duties := requests.DutiesOf(whole)
+	unrecovered := Unrecovered(whole)
 	failed := selected(countedIn(whole).all, func(o *model.Operation) bool {
 		if account.Succeeded(o) {
 			return false
 		}
 		standing, _ := duties.Standing(o)
-		lacksVerdict := !isJudged && standing == account.Violated
+		isFollowed := isJudged && requests.IsFollowed(o)
+		isStuck := slices.ContainsFunc(unrecovered, func(u account.Outage) bool { return u.Span().Holds(o.Invoked.T) })
+		lacksVerdict := standing == account.Violated && !isFollowed && !isStuck
 		return standing == account.NotJudged || lacksVerdict
 	})
 	u := &account.Unjudged{}
@@ -121,10 +133,13 @@ func Unjudged(whole history.Input, isJudged bool) *account.Unjudged {
 // addUnjudgedFlaws adds the flaws of lists that began under a partial partition, of a system that promises nothing
 // then. It returns their times under that partition.
 func addUnjudgedFlaws(whole history.Input, u *account.Unjudged) (periods []facts.Span) {
-	if whole.Traits().AnyNodeServes {
+	g := reach.Of(whole)
+	hasPartial := slices.ContainsFunc(g.Nodes, func(name string) bool {
+		return g.InNoGroup(g.Numbers[name], facts.Span{To: whole.End()})
+	})
+	if whole.Traits().AnyNodeServes || !hasPartial {
 		return nil
 	}
-	g := reach.Of(whole)
 	names := map[string]bool{}
 	for _, f := range flawsOf(whole) {
 		node, isNode := g.Numbers[f.Holder]

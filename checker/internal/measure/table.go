@@ -57,19 +57,17 @@ func (t *tabulator) worstTable() *account.Table {
 	}
 	worst := worstOf(tables)
 	worst.Periods = len(periods)
-	worst.Elsewhere = t.outagesOutside(worst)
+	worst.Elsewhere = t.outagesWithoutCell(worst)
 	return t.withLists(worst)
 }
 
-// outagesOutside returns Table.Elsewhere.
-func (t *tabulator) outagesOutside(table *account.Table) (all []account.Outage) {
+// outagesWithoutCell returns Table.Elsewhere.
+func (t *tabulator) outagesWithoutCell(table *account.Table) (all []account.Outage) {
 	for _, row := range account.Rows {
 		var longest account.Outage
 		for _, o := range t.outages {
-			isShown := slices.ContainsFunc(table.Columns(), func(c account.Column) bool {
-				return clipped(o.Span(), c.Span()).Length() > 0
-			})
-			if ofCluster(o) && o.Row == row && !o.HasFewCalls && !isShown && o.Length() > longest.Length() {
+			isOfRow := ofCluster(o) && o.Row == row && !o.HasFewCalls
+			if isOfRow && o.Length() > longest.Length() && !givesLength(table, o) {
 				longest = o
 			}
 		}
@@ -79,6 +77,23 @@ func (t *tabulator) outagesOutside(table *account.Table) (all []account.Outage) 
 		}
 	}
 	return all
+}
+
+// givesLength reports whether a cell of a table says how long an outage of the cluster lasted, or that it never ended.
+func givesLength(table *account.Table, o account.Outage) bool {
+	for _, c := range table.Columns() {
+		for _, cell := range c.Cells {
+			isRecovery := cell.Back != nil && c.From == o.From
+			isStop := cell.Back == nil && cell.Prompt+cell.Slow > 0 && len(cell.Stopped) == 0 &&
+				cell.Whole != nil && cell.Whole.From == o.From
+			isStuck := len(cell.Stuck) > 0 && o.NeverRecovered
+			isGiven := isRecovery || isStop || isStuck
+			if cell.Row == o.Row && isGiven {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // table measures a period, and the time from its end to a moment.
@@ -206,6 +221,7 @@ func (t *tabulator) leaderDuring(during facts.Span) *account.Leader {
 		case v.Span.To >= during.To:
 			l.Node = ""
 			l.Vacant = clipped(v.Span, during).Length()
+			l.Whole = min(v.Span.To, t.in.End()) - v.Span.From
 		default:
 			l.Vacant = max(l.Vacant, clipped(v.Span, during).Length())
 			if !v.Resumed {

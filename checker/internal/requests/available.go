@@ -67,9 +67,7 @@ func Available(in history.Input, unrecovered []account.Outage) verdict.Verdict {
 			f.add(o) // otherwise the client ended it
 		}
 	}
-	if len(f.evidence) == 0 {
-		f.reportUnrecovered(unrecovered)
-	}
+	f.reportUnrecovered(unrecovered)
 	result.Evidence = f.evidence
 	result.Incidents = append(f.outages.Incidents(), incident.Episodes(verdict.Wrong, "", f.wrongAnswers)...)
 	idle := slices.DeleteFunc(slices.Clone(members), func(node string) bool { return served[node] })
@@ -288,10 +286,14 @@ func (f *failures) handedOver(o *model.Operation, took facts.Span) bool {
 	return brief && slices.ContainsFunc(f.handovers, took.Overlaps)
 }
 
-// reportUnrecovered records outages that never ended.
+// reportUnrecovered records those of some outages that never ended for which no series is stuck.
 func (f *failures) reportUnrecovered(outages []account.Outage) {
 	for _, outage := range outages {
-		if last, period := f.Overdue(outage.Troubled); last != nil {
+		isReported := slices.ContainsFunc(f.outages.Incidents(), func(i verdict.Incident) bool {
+			isThere := outage.Node == "" || slices.Contains(i.Viewers, outage.Node)
+			return i.Kind == verdict.Stuck && isThere && outage.Span().Overlaps(facts.Span{From: i.From, To: i.To})
+		})
+		if last, period := f.Overdue(outage.Troubled); last != nil && !isReported {
 			f.report(series{node: cmp.Or(history.NodeOf(last), "any node"), call: last.Invoked.Call}, last, period)
 		}
 	}

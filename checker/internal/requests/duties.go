@@ -22,8 +22,9 @@ type Duties struct {
 	// exited are the nodes that stopped on their own. They owe answers whenever the rest of the cluster is calm.
 	exited []string
 	// silences holds the silent periods of each client.
-	silences    map[string][]facts.Span
-	undisturbed undisturbed
+	silences        map[string][]facts.Span
+	undisturbed     undisturbed
+	checksAvailable bool
 	// rules only finds tolerances. A checker counts them in a value of its own.
 	rules *tolerance.Excuses[*model.Operation]
 }
@@ -35,6 +36,7 @@ func DutiesOf(in history.Input) *Duties {
 		d := &Duties{
 			Groups: reach.Of(in), in: in, silences: facts.Silences(in.History, in.End()),
 			undisturbed: undisturbedIn(in), rules: tolerance.Available.For(in, "outage"),
+			checksAvailable: checksAvailable(in),
 			// The successor does not wait for a timeout, so its election is as fast as one attempt to replicate.
 			handovers: history.Handovers(in, in.Bounds.Sync/3),
 		}
@@ -100,14 +102,38 @@ func (d *Duties) Standing(o *model.Operation) (account.Standing, verdict.Toleran
 	return account.Violated, ""
 }
 
-// judges reports whether Available can judge a call. It knows nothing of stores, nor of what a Go test promises.
+// checksAvailable reports whether an outage that never ends fails a run. A user's file need not name Available for
+// that. But a search or a hunt leaves it out on purpose, and nodes that have lost their data may never serve again.
+func checksAvailable(in history.Input) bool {
+	name := string(verdict.Available)
+	switch {
+	case in.IsGoTest():
+		return false
+	case in.Run.Expect[name] != "":
+		return true
+	case slices.Contains(in.Traits().Unpromised, name), facts.IsSearched(in.Run.Scenario):
+		return false
+	case in.Scenario().File != "":
+		return in.ConsensusUntil() == facts.Never
+	}
+	return len(in.Run.Expect) == 0 // the caller of the checkers has the expectations
+}
+
+// judges reports whether Available can judge a call. It knows nothing of stores.
 func (d *Duties) judges(o *model.Operation) bool {
 	isKnown := len(seriesOf(o)) > 0 || history.WritesSettings(o) || o.Invoked.Call == model.ProbeWrite
-	return isKnown && !d.in.IsGoTest() && !slices.Contains(d.in.Traits().Unpromised, string(verdict.Available))
+	return isKnown && d.checksAvailable
+}
+
+// IsFollowed reports whether Available judges a call that had to succeed even if later ones do. It judges probes, and
+// calls whose node is unknown, only if they never recover.
+func IsFollowed(o *model.Operation) bool {
+	return history.NodeOf(o) != "" && o.Invoked.Call != model.ProbeWrite
 }
 
 // judgedAs returns a call with the same duties as a call. One that no series has may need the leader, like a persistent
-// write. Behind a load balancer the node is unknown, so the call counts as one to the least affected node.
+// write. Behind a load balancer the node is unknown, so the call counts as one to a member that need not serve it, if
+// there is any.
 func (d *Duties) judgedAs(o *model.Operation) *model.Operation {
 	like := *o
 	if len(seriesOf(o)) == 0 && !history.WritesSettings(o) {
@@ -117,8 +143,8 @@ func (d *Duties) judgedAs(o *model.Operation) *model.Operation {
 	if history.NodeOf(o) != "" {
 		return &like
 	}
-	for _, like.Completed.Node = range d.Nodes {
-		if d.Answers(&like, facts.Span{From: o.Invoked.T, To: max(o.Invoked.T, o.Completed.T)}) {
+	for _, like.Completed.Node = range d.Named(d.Epochs[d.At(o.Invoked.T)].Members) {
+		if !d.Answers(&like, facts.Span{From: o.Invoked.T, To: max(o.Invoked.T, o.Completed.T)}) {
 			break
 		}
 	}

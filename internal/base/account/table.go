@@ -25,7 +25,7 @@ type Table struct {
 	After *Column `json:"after,omitempty"`
 	// Remedy is the kind of the step with which After begins, if that step ends the period.
 	Remedy run.Kind `json:"remedy,omitempty"`
-	// Elsewhere has the longest outage of each row that no column shows, if it is Notable.
+	// Elsewhere has, for each row, the longest outage of the cluster whose length no cell gives.
 	Elsewhere []Outage `json:"elsewhere,omitempty"`
 	// Recovered is set if After ends before the last fault, and all members served again after that fault.
 	Recovered bool `json:"recovered,omitempty"`
@@ -118,6 +118,8 @@ type Leader struct {
 	Elections int    `json:"elections_count,omitempty"`
 	// Vacant is the longest time without a leader, or the last such time if Node is empty.
 	Vacant time.Duration `json:"vacant_ns,omitempty"`
+	// Whole is that last time with its parts outside the column. Older builds wrote none.
+	Whole time.Duration `json:"whole_ns,omitempty"`
 }
 
 // Cell holds the figures of one row in one column. It has the calls that [Account.Counts] accepts.

@@ -54,17 +54,23 @@ func (b Brief) screenOfPass(title string, table opening.Table, rows []Row) []str
 	return slices.Concat(heading, body, inOneParagraph(notes[len(notes)-1], max(room, 1)), last)
 }
 
-// inOneParagraph fits blocks into some lines. It cuts their end, because the results come first.
+// inOneParagraph fits blocks into some lines. The longest lose their middles, so that none vanishes.
 func inOneParagraph(blocks []block, room int) []string {
-	var sentences []string
-	for _, one := range blocks {
-		sentences = append(sentences, sentence(one.text))
+	const shortest = 16
+	for limit := room * words.Width; ; limit -= 4 {
+		var sentences []string
+		for _, one := range blocks {
+			text := sentence(strings.TrimSpace(one.prefix) + " " + one.text)
+			sentences = append(sentences, words.Elided(text, limit))
+		}
+		whole := block{prefix: "  ", text: strings.Join(sentences, " ")}
+		if limit <= shortest {
+			whole.maxLines = room
+		}
+		if lines := whole.lines(); len(lines) <= room {
+			return lines
+		}
 	}
-	whole := block{prefix: "  ", text: strings.Join(sentences, " ")}
-	for length := room * words.Width; len(whole.lines()) > room; length -= 8 {
-		whole.text = words.Truncated(whole.text, length)
-	}
-	return whole.lines()
 }
 
 // notesOfPass returns what follows the table of a run that has passed, from the longest form to the shortest.

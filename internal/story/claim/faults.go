@@ -52,6 +52,9 @@ func (c Fault) String() string {
 		return fmt.Sprintf("%s: %s%s.", words.Capitalized(when), cmp.Or(s.Text, string(s.Kind)), effect)
 	}
 	_, object, _ := strings.Cut(s.Text, " ")
+	if one, other, _ := strings.Cut(object, " | "); s.Kind == run.KindPartition && len(s.Sides) == 2 {
+		return fmt.Sprintf("A partition separated %s from %s, %s%s.", one, other, when, effect)
+	}
 	if text, ok := ofClocks(s); ok {
 		return fmt.Sprintf("%s %s%s.", text, when, effect)
 	}

@@ -93,7 +93,7 @@ func leaderCell(c account.Column) Cell {
 	case c.Role == account.Down || c.Role == account.Paused:
 		return Cell{}
 	case l.Node == "":
-		return timed(stopped, "no leader for", l.Vacant)
+		return timed(stopped, "no leader for", cmp.Or(l.Whole, l.Vacant))
 	case slices.Contains(c.Nodes, l.Node):
 	case c.Role == account.CutOff || c.Role == account.Minority:
 		return plain(stopped, "no leader")

@@ -18,7 +18,7 @@ func Clocks(c account.Clocks) string {
 	switch {
 	case c.Beside == 0:
 	case c.ExceededBeside:
-		clauses = append(clauses, "with other faults on top a bound was exceeded, which the clocks may have caused")
+		clauses = append(clauses, "with other faults on top, they may have done harm")
 	default:
 		clauses = append(clauses, "with other faults on top, the same bounds held as with right clocks")
 	}
@@ -39,7 +39,7 @@ func whileAlone(c account.Clocks) string {
 	text := "made a difference to " + words.ListOf(changed)
 	switch {
 	case len(changed) == 0 && c.ExceededAlone:
-		text = "may have caused a violation, although no call failed and no list was late"
+		text = "may have done harm, although no call failed and no list was late"
 	case len(changed) == 0:
 		text = "made no difference to " + words.Either(unchanged)
 	case len(unchanged) > 0:
