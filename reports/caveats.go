@@ -75,6 +75,7 @@ func excuses(results []Result) string {
 	type use struct {
 		runs, cases int
 		longest     time.Duration
+		properties  []string
 	}
 	uses := map[checker.Tolerance]use{}
 	for _, r := range results {
@@ -83,6 +84,7 @@ func excuses(results []Result) string {
 			for _, e := range v.Excused {
 				u := uses[e.Tolerance]
 				u.longest = max(u.longest, e.Length)
+				u.properties = append(u.properties, string(v.Property))
 				uses[e.Tolerance] = u
 				cases[e.Tolerance] = max(cases[e.Tolerance], e.Count) // several properties may see one case
 			}
@@ -100,6 +102,8 @@ func excuses(results []Result) string {
 		details := words.Counted(u.cases, "case")
 		if len(results) > 1 {
 			details = words.Counted(u.runs, "run")
+		} else if results[0].failed() { // the same lists may violate another property
+			details += " of " + words.ListOf(u.properties)
 		}
 		if u.longest > 0 {
 			details += ", up to " + opening.Length(u.longest)

@@ -39,7 +39,7 @@ func (f shownFinding) Story() (rows []difference.Row) {
 			rows = append(rows, difference.Row{Label: label, Text: text})
 		}
 	}
-	add("overall", f.Rest())
+	add("typical", f.Rest())
 	add("case", strings.TrimSpace(f.place()+" "+f.Harm.Faults))
 	add("before", f.Harm.Before)
 	add("after", f.Harm.After)

@@ -24,7 +24,8 @@ func showOutages(a *account.Account) (rows []shownOutage, unlisted int) {
 	}
 	all := slices.DeleteFunc(slices.Clone(a.Outages), func(o account.Outage) bool {
 		isOfAllCalls := o.Use == "" && o.Node == ""
-		isMinor := o.HasFewCalls && o.Node != "" && o.Standing != account.Violated && o.Standing != account.Excused
+		isSlight := o.Node != "" || o.Length() < 2*facts.Noticeable
+		isMinor := o.HasFewCalls && isSlight && o.Standing != account.Violated && o.Standing != account.Excused
 		return isOfAllCalls || isMinor
 	})
 	for _, o := range all {
@@ -54,6 +55,9 @@ func showOutage(o account.Outage) shownOutage {
 	row := shownOutage{
 		Calls: o.Title(), Where: cmp.Or(o.Node, "all nodes"), From: words.Tenths(o.From), To: words.Tenths(o.To),
 		Length: words.Tenths(o.Length()), Standing: string(o.Standing), Mood: "quiet",
+	}
+	if tried := words.ListOf(o.TriedAt); o.Node == "" && o.IsNarrow() && tried != "" {
+		row.Where = tried + "; no other node got such a call"
 	}
 	if o.Use == "" {
 		row.Calls = "all calls"

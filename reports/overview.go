@@ -173,22 +173,18 @@ func (s *story) episodes(selects func(account.Episode) bool) []account.Episode {
 	})
 }
 
-// wrongPeriods joins the sorted episodes that overlap. A label has the largest count of each flaw.
+// wrongPeriods joins the sorted episodes that overlap. A label names the flaws. It has no counts, which would
+// differ from those of the table's periods.
 func wrongPeriods(episodes []account.Episode) (all []plots.Window) {
 	for len(episodes) > 0 {
 		period := plots.Window{From: episodes[0].From, Until: episodes[0].From}
-		counts := map[string]int{}
+		hasFlaw := map[string]bool{}
 		for ; len(episodes) > 0 && episodes[0].From <= period.Until; episodes = episodes[1:] {
 			e := episodes[0]
 			period.Until = max(period.Until, e.To)
-			counts[e.Flaw] = max(counts[e.Flaw], e.Instances)
+			hasFlaw[e.Flaw] = true
 		}
-		var flaws []string
-		for _, flaw := range account.Flaws {
-			if counts[flaw] > 0 {
-				flaws = append(flaws, fmt.Sprint(counts[flaw], " ", flaw))
-			}
-		}
+		flaws := slices.DeleteFunc(slices.Clone(account.Flaws), func(flaw string) bool { return !hasFlaw[flaw] })
 		period.Label = strings.Join(flaws, ", ")
 		all = append(all, period)
 	}

@@ -16,7 +16,7 @@ import (
 //	faults          [isolate n1 (leader)   ]
 //	n1       [leader   ][candidate          ][follower    ]
 //	  writes ▪▪▪▪▪▪▪××××××××××××××××××××××××▪▪▪▪▪▪▪▪▪▪▪▪▪▪
-//	  out of date        [4 missing            ]
+//	  out of date        [missing              ]
 type Overview struct {
 	Timeline
 	// Violations are in the order of their importance.

@@ -105,7 +105,7 @@ func (k impactKind) Judge(whole history.Input, limit float64) verdict.Verdict {
 		return conclude.Undecided(v, verdict.CauseInterrupted, "the run was interrupted; until then, %s", measured)
 	case isUnobserved:
 		return conclude.Undecided(v, verdict.CauseUnobserved,
-			"%s; to decide it, leave a machine of the clients that runs and reaches each running node", unobserved)
+			"%s; to decide it, let some clients keep running and reaching each node", unobserved)
 	case impact.AtLeast && slices.Contains(ofOutages, k.Name):
 		return conclude.Undecided(v, verdict.CauseLoadStopped,
 			"%s; to decide it, make clients call through each fault and its "+

@@ -62,7 +62,7 @@ func (f *outageFinder) among(calls []*model.Operation) (all []account.Outage) {
 func (f *outageFinder) outage(gap facts.Span, calls []*model.Operation, isOngoing bool) account.Outage {
 	o := account.Outage{
 		From: gap.From, To: gap.To, Troubled: calls, Calls: len(calls), HasFewCalls: areFew(calls, gap),
-		IsOngoing: isOngoing,
+		IsOngoing: isOngoing, TriedAt: nodesOf(calls),
 	}
 	for _, call := range calls {
 		if kind := f.design.AnyKindOf(&call.Invoked); kind != "" && !o.Has(kind) {

@@ -28,6 +28,7 @@ func WithStandings(whole history.Input, verdicts []verdict.Verdict) []account.Ou
 	for i := range all {
 		o := &all[i]
 		o.Standing = account.ByDesign
+		byDesign := 0
 		ifOwed, knownAs := standingByIncidents(*o, ofCalls)
 		for _, call := range o.Troubled {
 			standing, tolerance := duties.Standing(call)
@@ -46,10 +47,17 @@ func WithStandings(whole history.Input, verdicts []verdict.Verdict) []account.Ou
 				standing = ifOwed
 				excuse = knownAs
 			}
+			if standing == account.ByDesign {
+				byDesign++
+			}
 			if slices.Index(account.Standings, standing) > slices.Index(account.Standings, o.Standing) {
 				o.Standing = standing
 				o.Excuse = excuse
 			}
+		}
+		// Most outages end with a few calls that fall into the recovery.
+		if o.Standing == account.WithinBound && 2*byDesign > o.Calls {
+			o.Standing = account.ByDesign
 		}
 		if o.NeverRecovered && o.Standing != account.Excused {
 			o.Standing = account.Violated
@@ -113,7 +121,7 @@ func Unjudged(whole history.Input, isJudged bool) *account.Unjudged {
 			if own := failingPeriods(byNode[node], whole.Bounds.Detect); totalLength(own) >= whole.Bounds.Sync {
 				count.Count += len(byNode[node])
 				u.Nodes = append(u.Nodes, node)
-				periods = append(periods, own...)
+				periods = slices.Concat(periods, own, outagesAround(whole, count.Row, node, own))
 			}
 		}
 		if count.Count > 0 {
@@ -128,6 +136,17 @@ func Unjudged(whole history.Input, isJudged bool) *account.Unjudged {
 	u.From = periods[0].From
 	u.Length = totalLength(periods)
 	return u
+}
+
+// outagesAround returns the times of the outages of a row at a node that lie mostly within some periods.
+func outagesAround(whole history.Input, row account.Row, node string, periods []facts.Span) (spans []facts.Span) {
+	for _, o := range Outages(whole) {
+		isThere := o.Row == row && o.Node == node && o.Client == ""
+		if isThere && 2*totalLength(o.Span().Within(periods)) > o.Length() {
+			spans = append(spans, o.Span())
+		}
+	}
+	return spans
 }
 
 // addUnjudgedFlaws adds the flaws of lists that began under a partial partition, of a system that promises nothing

@@ -66,7 +66,8 @@ func (t *tabulator) outagesWithoutCell(table *account.Table) (all []account.Outa
 	for _, row := range account.Rows {
 		var longest account.Outage
 		for _, o := range t.outages {
-			isOfRow := ofCluster(o) && o.Row == row && !o.HasFewCalls
+			missedServingNodes := o.IsPartial && o.Standing == account.ByDesign
+			isOfRow := ofCluster(o) && o.Row == row && !o.HasFewCalls && !missedServingNodes
 			if isOfRow && o.Length() > longest.Length() && !givesLength(table, o) {
 				longest = o
 			}

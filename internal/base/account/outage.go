@@ -25,6 +25,8 @@ type Outage struct {
 	// succeeded meanwhile.
 	Kinds     []facts.Kind `json:"kinds,omitempty"`
 	IsPartial bool         `json:"partial,omitempty"`
+	// TriedAt are the nodes that were tried. The unknown node is "".
+	TriedAt []string `json:"tried_at,omitempty"`
 
 	From time.Duration `json:"from_ns"`
 	To   time.Duration `json:"to_ns"`
@@ -54,6 +56,10 @@ func (o Outage) Length() time.Duration { return o.To - o.From }
 
 // Notable reports whether the outage is worth naming.
 func (o Outage) Notable() bool { return !o.HasFewCalls || o.Length() >= facts.Noticeable }
+
+// IsNarrow reports whether an outage of the cluster says little about the nodes that were not tried: it has few calls,
+// or those nodes served other calls meanwhile.
+func (o Outage) IsNarrow() bool { return o.HasFewCalls || o.IsPartial }
 
 // Has reports whether calls of a kind were tried in the outage.
 func (o Outage) Has(kind facts.Kind) bool { return slices.Contains(o.Kinds, kind) }
@@ -105,5 +111,6 @@ const (
 	Violated Standing = "violated"
 )
 
-// Standings lists them from the least to the most serious. An outage has the most serious one of its calls.
+// Standings lists them from the least to the most serious. An outage has the most serious one of its calls,
+// except that the majority of them decides between the first two.
 var Standings = []Standing{ByDesign, WithinBound, NotJudged, Excused, Violated}

@@ -242,7 +242,8 @@ func listsCell(f account.Flawed, c account.Column) Cell {
 	switch {
 	case f.WithinLease: // the system works as it should
 		return timed(worked, "dead ones expired in", longest).
-			inFull("%d dead expired on time (%s)", f.Instances, Length(longest))
+			inFull("%s expired on time, after %s", instances, Length(longest)).
+			orElse("%d expired on time, after %s", f.Instances, Length(longest))
 	case f.ToTheEnd:
 		return plain(stuck, "some "+f.Flaw+" to the end").
 			inFull("%s to the end", instances).

@@ -3,24 +3,27 @@ package opening
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"muster/internal/base/account"
+	"muster/internal/base/facts"
 	"muster/internal/base/words"
 )
 
 // Clocks says whether each path behaved differently from a run with right clocks, without a full stop.
 func Clocks(c account.Clocks) string {
 	var clauses []string
-	if c.Alone > 0 {
+	isConclusive := c.Alone >= 2*facts.LongOutage || c.Beside == 0
+	if isConclusive || c.ExceededAlone || slices.ContainsFunc(c.Paths, account.ClockEffect.Differs) {
 		clauses = append(clauses, whileAlone(c))
 	}
 	switch {
 	case c.Beside == 0:
 	case c.ExceededBeside:
-		clauses = append(clauses, "with other faults on top, they may have done harm")
+		clauses = append(clauses, "under other faults, they may have done harm")
 	default:
-		clauses = append(clauses, "with other faults on top, the same bounds held as with right clocks")
+		clauses = append(clauses, "under other faults, any effect stayed within the usual bounds")
 	}
 	return strings.Join(clauses, "; ")
 }
