@@ -14,6 +14,23 @@ func (s *sketch) inspects(node string, from float64, revision uint64, value stri
 	})
 }
 
+// inspectsCreation adds a read of a replica at revision 9, whose key was created at a revision.
+func (s *sketch) inspectsCreation(node string, created uint64) *sketch {
+	return s.does("inspector", model.Inspect, node, 50, 50.1, model.OK, func(_, completed *model.Record) {
+		completed.Data = &kv.Data{Revision: 9, Entries: []kv.Entry{{Key: "k", Value: "b", CreateRevision: created}}}
+	})
+}
+
+func TestAlikeComparesTheRevisionsThatCreatedKeys(t *testing.T) {
+	two := func() *sketch {
+		return persistentSketch().fault("crash", 10, 20).inspectsCreation("n1", 4).inspectsCreation("n2", 4)
+	}
+	checkExamples(t, Alike, []example{
+		{"all agree", two().inspectsCreation("n3", 4), Holds, "n1, n2 and n3"},
+		{"one has another", two().inspectsCreation("n3", 7), Violated, "differ at the same revision"},
+	})
+}
+
 // Faults last from 10 s to 20 s and have settled by 40 s.
 func TestAlike(t *testing.T) {
 	two := func() *sketch {

@@ -46,6 +46,9 @@ type Entry struct {
 	Value string `json:"value,omitempty"`
 	// Revision is the revision of the write that produced the entry.
 	Revision uint64 `json:"revision,omitempty"`
+	// CreateRevision is the revision of the write that created the key. Only a read of a node's own replica has it,
+	// if the server reports it.
+	CreateRevision uint64 `json:"create_revision,omitempty"`
 	// Deleted marks a watch event for a deletion.
 	Deleted bool `json:"deleted,omitempty"`
 	// Created marks a watch event for a new key.

@@ -35,7 +35,8 @@ type Client interface {
 
 // Inspector is a Client that can read its server's local replica.
 type Inspector interface {
-	// Inspect returns all keys of a store in order, and the revision that the replica has reached.
+	// Inspect returns all keys of a store in order, and the revision that the replica has reached. Replicas are
+	// compared in all fields of their entries, so it should set kv.Entry.CreateRevision if it can.
 	Inspect(ctx context.Context, store string) (kv.Data, error)
 }
 

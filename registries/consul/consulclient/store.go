@@ -83,7 +83,15 @@ func (c *storeClient) Do(ctx context.Context, call model.Call, asked kv.Data) (a
 
 // Inspect reads without asking the leader.
 func (c *storeClient) Inspect(ctx context.Context, name string) (kv.Data, error) {
-	return c.list(name, (&api.QueryOptions{AllowStale: true}).WithContext(ctx))
+	pairs, meta, err := c.servers[c.at].KV().List(name, (&api.QueryOptions{AllowStale: true}).WithContext(ctx))
+	if err != nil {
+		return kv.Data{}, err
+	}
+	answer := kv.Data{Revision: meta.LastIndex, Entries: entries(pairs...)}
+	for i, pair := range pairs {
+		answer.Entries[i].CreateRevision = pair.CreateIndex
+	}
+	return answer, nil
 }
 
 // Operate does what consul leave does. A server that was only removed from Raft would be added again.

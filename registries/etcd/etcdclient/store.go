@@ -129,7 +129,15 @@ func refusedIf(err, refusal error) error {
 
 // Inspect reads without asking the leader.
 func (c storeClient) Inspect(ctx context.Context, name string) (kv.Data, error) {
-	return c.read(ctx, name, clientv3.WithPrefix(), clientv3.WithSerializable())
+	found, err := c.Get(ctx, name, clientv3.WithPrefix(), clientv3.WithSerializable())
+	if err != nil {
+		return kv.Data{}, err
+	}
+	answer := answerOf(found)
+	for i, e := range found.Kvs {
+		answer.Entries[i].CreateRevision = uint64(e.CreateRevision)
+	}
+	return answer, nil
 }
 
 func (c storeClient) read(ctx context.Context, key string, options ...clientv3.OpOption) (kv.Data, error) {
@@ -137,11 +145,15 @@ func (c storeClient) read(ctx context.Context, key string, options ...clientv3.O
 	if err != nil {
 		return kv.Data{}, err
 	}
+	return answerOf(found), nil
+}
+
+func answerOf(found *clientv3.GetResponse) kv.Data {
 	answer := kv.Data{Revision: uint64(found.Header.Revision), Entries: []kv.Entry{}}
 	for _, e := range found.Kvs {
 		answer.Entries = append(answer.Entries, entry(e))
 	}
-	return answer, nil
+	return answer
 }
 
 func entry(e *mvccpb.KeyValue) kv.Entry {
