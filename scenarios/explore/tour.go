@@ -99,6 +99,8 @@ type tour struct {
 	members []int
 	// deaths counts the clients that die in them.
 	deaths int
+	// hasEarlyDeaths is set once clients have died whose instances expire before an episode.
+	hasEarlyDeaths bool
 }
 
 // drawEpisodes fills the case's period of faults with episodes.
@@ -226,22 +228,16 @@ func (t *tour) planOf(e scenarios.Episode, from time.Duration) scenarios.Plan {
 	return plan
 }
 
-// add appends an episode's steps. If it ends a node's process, clients die at that moment. They are spread over the
-// nodes and protocols by their numbers, so some of each protocol probably die together with their node.
+// add appends an episode's steps. If it ends a node's process, clients die at that moment. Before the first such
+// episode that leaves the time, others die so early that their instances have just expired. A start may revive those.
 func (t *tour) add(e scenarios.Episode, plan scenarios.Plan) {
-	// The first clients have the silences of the usages, and the last ones leave.
-	const firstVictim = 4
-	c, load := t.of, t.of.load()
+	c := t.of
 	t.plan = append(t.plan, plan...)
 	if i := slices.IndexFunc(plan, endsProcess); i >= 0 && c.fallsSilent() {
-		victims := c.Scenario.Cluster.Nodes
-		if load.Mixed() {
-			victims *= 2
-		}
-		for range victims {
-			load.Silences = append(load.Silences, model.Silence{Client: firstVictim + t.deaths, From: plan[i].At})
-			load.EphemeralClients++
-			t.deaths++
+		t.addDeaths(plan[i].At)
+		if early := plan[i].At - t.overdueAfter(); early > c.from() && !t.hasEarlyDeaths {
+			t.addDeaths(early)
+			t.hasEarlyDeaths = true
 		}
 	}
 	if e.Trigger == scenarios.NodeReplaced {
@@ -249,6 +245,28 @@ func (t *tour) add(e scenarios.Episode, plan scenarios.Plan) {
 		c.Scenario.Cluster.Spares++
 	}
 	c.Runbook = c.Runbook || slices.ContainsFunc(plan, mayChangeMembers)
+}
+
+// addDeaths adds clients that die at a time. They are spread over the nodes and protocols by their numbers, so each
+// node probably has some of each protocol.
+func (t *tour) addDeaths(at time.Duration) {
+	// The first clients have the silences of the usages, and the last ones leave.
+	const firstVictim = 4
+	load := t.of.load()
+	victims := t.of.Scenario.Cluster.Nodes
+	if load.Mixed() {
+		victims *= 2
+	}
+	for range victims {
+		load.Silences = append(load.Silences, model.Silence{Client: firstVictim + t.deaths, From: at})
+		load.EphemeralClients++
+		t.deaths++
+	}
+}
+
+// overdueAfter returns how long after its client's death an instance must be gone from all lists.
+func (t *tour) overdueAfter() time.Duration {
+	return t.bounds.RemovedAfter + t.bounds.ExpirySlack + t.bounds.Sync
 }
 
 // endsProcess reports whether a step stops a node, for a while or for good.

@@ -100,6 +100,25 @@ func TestToursJudgeEachEpisodeToItsEnd(t *testing.T) {
 	require.Greater(t, longest, 3*time.Minute)
 }
 
+func TestToursStopNodesJustAfterInstancesHaveExpired(t *testing.T) {
+	for _, space := range []Space{{}, {Registry: etcd.Registry{}}, {Registry: consul.Registry{}}} {
+		stopping := 0
+		for _, c := range tours(t, space, 40) {
+			bounds := c.Scenario.Bounds.OrDefaults()
+			age := bounds.RemovedAfter + bounds.ExpirySlack + bounds.Sync
+			i := slices.IndexFunc(c.Scenario.Plan, endsProcess)
+			if i < 0 || c.Scenario.Plan[i].At-age <= c.from() {
+				continue
+			}
+			stopping++
+			diesLater := func(s model.Silence) bool { return s.From != c.Scenario.Plan[i].At-age }
+			expired := slices.DeleteFunc(slices.Clone(c.load().Silences), diesLater)
+			require.GreaterOrEqual(t, len(expired), c.Scenario.Cluster.Nodes, c.Scenario.Text())
+		}
+		require.Greater(t, stopping, 5)
+	}
+}
+
 func TestAVariationOfATourKeepsItsLaterEpisodes(t *testing.T) {
 	s, random := dry(Options{}), rand.New(rand.NewPCG(1, 1))
 	varied := 0
