@@ -243,10 +243,10 @@ func TestWhatTheClocksDid(t *testing.T) {
 		"they made no difference to Raft": skewed(),
 		"they made a difference to Raft (lost its leader 1 time, 4 calls failed or slow)": skewed().
 			leadsTerm("n2", 42, 3).failsWrites("n2", 40, 42).acceptsWrites("n2", 42, 50),
-		"alone they made no difference to Raft; under other faults, any effect stayed within the " +
+		"alone they made no difference to Raft; around other faults, any effect stayed within the " +
 			"usual bounds": skewed().fault(run.KindKill, 40, 50).leadsTerm("n2", 42, 3).failsWrites("n2", 40, 42).
 			acceptsWrites("n2", 42, 99),
-		"alone they made no difference to Raft; under other faults, they may have " +
+		"alone they made no difference to Raft; around other faults, they may have " +
 			"done harm": skewed().fault(run.KindKill, 40, 0).leadsTerm("n2", 42, 3).failsWrites("n2", 40, 80).
 			acceptsWrites("n2", 80, 99),
 	} {

@@ -455,3 +455,20 @@ func TestAFullScreenKeepsItsCaveats(t *testing.T) {
 	require.Regexp(t, `clocks: .* not judged: .* excused: memory-only \(2 cases, up to 12 s\)\. not observed: .* 59\.0 s`,
 		strings.Join(strings.Fields(screen), " "))
 }
+
+func TestACrowdedScreenLeavesOutTheRowsWithoutTrouble(t *testing.T) {
+	r := resultsOf(t, asExpected(7))[0]
+	for _, c := range r.Figures.Paths.Columns() {
+		for i := range c.Cells {
+			c.Cells[i] = account.Cell{Row: c.Cells[i].Row, Prompt: 5}
+		}
+		c.Cells[0].Failed = 2
+	}
+	for _, name := range checker.Tolerances()[:10] {
+		r.Verdicts[0].Excused = append(r.Verdicts[0].Excused, checker.Excuse{Tolerance: name, Length: time.Minute})
+	}
+	screen := r.firstScreen(false)
+	require.LessOrEqual(t, strings.Count(screen, "\n"), 15)
+	require.NotRegexp(t, "…|heartbeats  ", screen)
+	require.Contains(t, screen, "2 of 7 failed")
+}

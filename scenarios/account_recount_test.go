@@ -46,7 +46,8 @@ func (r *records) recountOutage(t *testing.T, o account.Outage) (failed []model.
 		isOfRow := o.Use == "" || r.rowOf(call) == o.Row
 		isThere := o.Node == "" || cmp.Or(call.Completed.Node, call.Invoked.Node) == o.Node
 		isOtherSuccess := succeeded(call) && isOfRollCall
-		isOfKind := !o.IsPartial || o.Has(r.kindOf(call)) && !isOtherSuccess
+		isAlike := o.Has(r.kindOf(call)) && !isOtherSuccess
+		isOfKind := !o.IsPartial || isAlike
 		if !isOfRow || !isThere || !isOfKind || call.Completed.NotRegistered {
 			continue
 		}
@@ -55,7 +56,9 @@ func (r *records) recountOutage(t *testing.T, o account.Outage) (failed []model.
 		assert.False(t, isInside && succeeded(call), "%s: a call succeeded at %v, in %+v", r.Folder, done, o)
 		hasEnd = hasEnd || done == o.To
 		isOpen := done >= o.From && call.Invoked.T > o.From-time.Second && call.Invoked.T < o.From
-		isTried := o.From <= call.Invoked.T && (call.Invoked.T < o.To || done == o.To) || isOpen
+		isBeforeEnd := call.Invoked.T < o.To || done == o.To
+		isSentInside := o.From <= call.Invoked.T && isBeforeEnd
+		isTried := isSentInside || isOpen
 		insists := isOfRollCall && o.Node == "" && !succeeded(call)
 		if failedOrHung(call) && isTried && !insists {
 			failed = append(failed, call)

@@ -30,7 +30,8 @@ func (e *Execution) awaitWrite(ctx context.Context, from, to, until time.Duratio
 		isWritten := e.recorder.lastWrite() >= from
 		// The time of real processes never stops at a poll.
 		isPoll := now%writePoll == 0 || e.stage.Name() != StageSimulated
-		if isWritten && isPoll || now >= to {
+		hasSeenWrite := isWritten && isPoll
+		if hasSeenWrite || now >= to {
 			return true, nil
 		}
 		if err := e.advance(ctx, min((now/writePoll+1)*writePoll, to, until)); err != nil {

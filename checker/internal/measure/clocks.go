@@ -38,7 +38,8 @@ func (t *tabulator) clocks(verdicts []verdict.Verdict) *account.Clocks {
 		alone = append(alone, period.Without(others)...)
 		beside = append(beside, period.Within(others)...)
 	}
-	c := &account.Clocks{ExceededAlone: exceedsBound(verdicts, alone), ExceededBeside: exceedsBound(verdicts, beside)}
+	c := &account.Clocks{ExceededAlone: exceedsBound(verdicts, alone)}
+	c.ExceededBeside = c.ExceededAlone || exceedsBound(verdicts, beside) // only the first excused case is known
 	for _, period := range facts.Joined(wrong) {
 		c.Alone += totalLength(period.Without(others))
 		c.Beside += totalLength(period.Within(others))
@@ -80,7 +81,7 @@ func (t *tabulator) clockEffect(path account.Path, periods []facts.Span) account
 	return effect
 }
 
-// exceedsBound reports whether an incident began in some periods, or may have without a tolerance for clocks.
+// exceedsBound reports whether an incident began in some periods, or would have without a tolerance for clocks.
 func exceedsBound(verdicts []verdict.Verdict, periods []facts.Span) bool {
 	for _, v := range verdicts {
 		for _, i := range v.Incidents {
@@ -89,8 +90,7 @@ func exceedsBound(verdicts []verdict.Verdict, periods []facts.Span) bool {
 			}
 		}
 		for _, e := range v.Excused {
-			mayReach := len(periods) > 0 && e.First.T <= periods[len(periods)-1].To // only its first case is known
-			if slices.Contains(clockTolerances, e.Tolerance) && mayReach {
+			if slices.Contains(clockTolerances, e.Tolerance) && facts.Within(periods, e.First.T, e.First.T) {
 				return true
 			}
 		}

@@ -80,6 +80,9 @@ func outageOf(noun string, kinds ...facts.Kind) measureFunc {
 
 func outageEvidence(o account.Outage) verdict.Evidence {
 	noun := strings.TrimSuffix(o.Title(), "s") // as in the table
+	if o.IsPartial {
+		noun += " outside the roll calls"
+	}
 	text := fmt.Sprintf("no %s succeeded from %s to %s", noun, words.Tenths(o.From), words.Tenths(o.To))
 	if nodes := words.SomeOf(o.TriedAt); o.IsNarrow() && nodes != "" {
 		text += fmt.Sprintf(" (%s, to %s)", words.Counted(o.Calls, "call"), nodes)

@@ -109,9 +109,9 @@ func (k impactKind) Judge(whole history.Input, limit float64) verdict.Verdict {
 	case impact.AtLeast && slices.Contains(ofOutages, k.Name):
 		return conclude.Undecided(v, verdict.CauseLoadStopped,
 			"%s; to decide it, make clients call through each fault and its "+
-				"recovery, with load.operations_per_second, load.stop and lasts", measured)
+				"recovery: leave out load.stop and lasts, and set load.operations_per_second", measured)
 	case impact.AtLeast:
-		return conclude.Undecided(v, verdict.CauseTooShort, "%s; to decide it, raise lasts", measured)
+		return conclude.Undecided(v, verdict.CauseTooShort, "%s; to decide it, raise lasts or leave it out", measured)
 	}
 	v = exercise.WithSkipped(in.Plan, conclude.Holds(v, "%s", measured))
 	return conclude.Without(v, unmeasuredPart(in, k.Name))

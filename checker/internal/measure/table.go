@@ -66,7 +66,9 @@ func (t *tabulator) outagesWithoutCell(table *account.Table) (all []account.Outa
 	for _, row := range account.Rows {
 		var longest account.Outage
 		for _, o := range t.outages {
-			missedServingNodes := o.IsPartial && o.Standing == account.ByDesign
+			leftOutNodes := o.Path == account.Distro && len(o.TriedAt) < len(t.in.LastMembers())
+			mayBeServedElsewhere := leftOutNodes || o.IsPartial
+			missedServingNodes := mayBeServedElsewhere && o.Standing == account.ByDesign
 			isOfRow := ofCluster(o) && o.Row == row && !o.HasFewCalls && !missedServingNodes
 			if isOfRow && o.Length() > longest.Length() && !givesLength(table, o) {
 				longest = o

@@ -176,7 +176,8 @@ func (f *failures) add(o *model.Operation) {
 		f.coverage.Exempt(possiblyInvalid)
 		return
 	}
-	isCommitted := history.NeedsLeader(o) || history.WritesSettings(o) && f.in.Traits().KeepsOverrides
+	commitsSettings := history.WritesSettings(o) && f.in.Traits().KeepsOverrides
+	isCommitted := history.NeedsLeader(o) || commitsSettings
 	if isCommitted && o.Completed.Phase == model.OK {
 		delete(f.streaks, history.NodeOf(o))
 	}

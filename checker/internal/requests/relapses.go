@@ -68,7 +68,8 @@ func (f *failures) noteOwed(o *model.Operation, took facts.Span, answered bool) 
 func (d *Duties) mayBeInvalid(o *model.Operation) bool {
 	_, isScripted := d.Scripts[o.Invoked.Client]
 	mayConflict := o.Invoked.Call == model.Register && o.Completed.Status == http.StatusBadRequest
-	return isScripted && o.Completed.Status/100 == 4 || mayConflict
+	mayBeMeant := isScripted && o.Completed.Status/100 == 4
+	return mayBeMeant || mayConflict
 }
 
 // followsSilence reports whether a call was sent on a connection that its node may have closed, because the client was

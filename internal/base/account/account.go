@@ -121,7 +121,7 @@ type Clocks struct {
 	Beside time.Duration `json:"beside_ns"`
 	// Paths has an element for each path that the run uses.
 	Paths []ClockEffect `json:"paths"`
-	// ExceededAlone and ExceededBeside are set if a bound was exceeded in these times, excused or not.
+	// ExceededAlone and ExceededBeside are set if a bound may have been exceeded in these times, excused or not.
 	ExceededAlone  bool `json:"exceeded_alone,omitempty"`
 	ExceededBeside bool `json:"exceeded_beside,omitempty"`
 }

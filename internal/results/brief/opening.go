@@ -6,6 +6,7 @@ import (
 
 	"muster/internal/base/words"
 	"muster/internal/story/opening"
+	"muster/model/run"
 )
 
 // MaxOfPass limits the screen of a run that has passed.
@@ -25,8 +26,7 @@ func (b Brief) ScreenWithTable(title string, table opening.Table, rows ...Row) [
 	return slices.Insert(screen, afterTitle, slices.Concat(caption.lines(), table.Lines(), []string{""})...)
 }
 
-// screenOfPass shortens the notes, then the cells, and then the caption, until the screen fits. At worst
-// it leaves the footer to the report.
+// screenOfPass shortens the notes, then the cells, and then the caption, until the screen fits.
 func (b Brief) screenOfPass(title string, table opening.Table, rows []Row) []string {
 	headings := []block{{text: title + ": " + b.Result()}}
 	if len(table.Captions) > 0 {
@@ -47,11 +47,39 @@ func (b Brief) screenOfPass(title string, table opening.Table, rows []Row) []str
 		}
 	}
 	heading := slices.MinFunc(headings, func(a, b block) int { return len(a.lines()) - len(b.lines()) }).lines()
+	return b.crowdedScreen(heading, table, last)
+}
+
+// crowdedScreen is the screen of a pass whose notes do not fit below its table. It leaves to the report first the
+// footer, then the notes that are no results, and then the rows without trouble. Only then does it cut sentences.
+func (b Brief) crowdedScreen(heading []string, table opening.Table, last []string) []string {
 	table.Footer = ""
-	body := table.FewLines()
-	notes := b.notesOfPass()
-	room := MaxOfPass - len(heading) - len(body) - len(last)
-	return slices.Concat(heading, body, inOneParagraph(notes[len(notes)-1], max(room, 1)), last)
+	essential := b
+	essential.Notes = slices.DeleteFunc(slices.Clone(b.Notes), func(n Note) bool {
+		return !n.IsResult && n.Label != string(run.MayCome)
+	})
+	if len(essential.Notes) < len(b.Notes) {
+		essential.Notes = append(essential.Notes, Note{Text: "The report has more notes"})
+	}
+	troubled := table.OnlyTroubled()
+	withFewRows := essential
+	if len(troubled.Rows) < len(table.Rows) {
+		withFewRows.Holding = strings.TrimSpace("The other rows show no trouble. " + b.Holding)
+	}
+	var top []string
+	var notes []block
+	for _, form := range []struct {
+		brief Brief
+		table opening.Table
+	}{{b, table}, {essential, table}, {withFewRows, troubled}} {
+		forms := form.brief.notesOfPass()
+		top = slices.Concat(heading, form.table.FewLines())
+		notes = forms[len(forms)-1]
+		if lines := slices.Concat(top, inOneParagraph(notes, MaxOfPass), last); len(lines) <= MaxOfPass {
+			return lines
+		}
+	}
+	return slices.Concat(top, inOneParagraph(notes, max(MaxOfPass-len(top)-len(last), 1)), last)
 }
 
 // inOneParagraph fits blocks into some lines. The longest lose their middles, so that none vanishes.

@@ -21,9 +21,9 @@ func Clocks(c account.Clocks) string {
 	switch {
 	case c.Beside == 0:
 	case c.ExceededBeside:
-		clauses = append(clauses, "under other faults, they may have done harm")
+		clauses = append(clauses, "around other faults, they may have done harm")
 	default:
-		clauses = append(clauses, "under other faults, any effect stayed within the usual bounds")
+		clauses = append(clauses, "around other faults, any effect stayed within the usual bounds")
 	}
 	return strings.Join(clauses, "; ")
 }
