@@ -95,7 +95,7 @@ func TestOverviewOfALargeClusterShowsTheAffectedNodes(t *testing.T) {
 		names = append(names, b.Node)
 	}
 	require.Equal(t, []string{"n1", "n2", "n3", "n4", "n12", "n20", "n30", "subscribers"}, names)
-	require.Equal(t, []plots.Window{{From: time.Second, Until: 4 * time.Second, Label: "2 missing, 1 dead"}},
+	require.Equal(t, []plots.Window{{From: time.Second, Until: 4 * time.Second, Label: "missing, dead"}},
 		o.Blocks[5].WrongLists)
 	require.Contains(t, string(s.showOverview(false).SVG), "The 7 most affected of 30 nodes.")
 }

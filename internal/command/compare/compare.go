@@ -77,8 +77,9 @@ func (c Comparison) Run(ctx context.Context) error {
 		if sideBySide, err = describePair(ctx, pair); err != nil {
 			fmt.Fprintf(c.Stderr, "the runs cannot be shown side by side: %v\n", err)
 		} else {
-			for i := range changes.Regressions {
-				changes.Regressions[i].Evidence = "" // the side-by-side view has it
+			for i := range changes.Regressions { // the side-by-side view describes both runs
+				changes.Regressions[i].Evidence = ""
+				changes.Regressions[i].Folder = ""
 			}
 		}
 	} else if c.Messages {
