@@ -211,8 +211,8 @@ func TestIndexInABrowser(t *testing.T) {
 	require.NoError(t, WriteIndex(t.Context(), out, folders))
 	path := run.Folder(out).Path(IndexFile)
 	requests, complaints := inBrowser(t, "file://"+path, func(ctx context.Context) {
-		require.Equal(t, 7, evaluate[int](t, ctx, picturesDrawn),
-			"of failovers, of each kind of operation that was not served, and of convergence")
+		require.Equal(t, 3, evaluate[int](t, ctx, picturesDrawn),
+			"of failovers, of the writes that no node served, and of convergence")
 	})
 	require.Equal(t, []string{"file://" + path}, requests)
 	require.Empty(t, complaints)

@@ -58,6 +58,7 @@ func TestMeasure(t *testing.T) {
 	var text strings.Builder
 	require.NoError(t, model.WriteHistory(&text, history))
 	require.NoError(t, folder.WriteJSON(run.RunFile, run.Run{Format: run.Format}))
+	require.NoError(t, folder.WriteJSON(run.PlanFile, run.Plan{Format: run.Format}))
 	require.NoError(t, os.WriteFile(folder.Path(run.HistoryFile), []byte(text.String()), 0o600))
 	require.NoError(t, checker.WriteVerdicts(folder, []checker.Verdict{
 		{Property: checker.Durable, Outcome: checker.Holds},

@@ -87,7 +87,7 @@ func longestWaits(w account.Waits) []time.Duration {
 // never is the length of an outage that never ended.
 const never = verdict.Never * time.Millisecond
 
-// readFigures reads the figures of a run. It measures those of older builds again, because they have no account.
+// readFigures reads the figures of a run. It adds the account, if an older build has stored none.
 func readFigures(folder run.Folder) (checker.Figures, error) {
 	figures, err := checker.ReadFigures(folder)
 	if err != nil || figures.Account != nil {
@@ -97,7 +97,8 @@ func readFigures(folder run.Folder) (checker.Figures, error) {
 	if err != nil {
 		return figures, err
 	}
-	return checker.Measure(in), nil
+	figures.Account = checker.Measure(in).Account
+	return figures, nil
 }
 
 // nonMonotonicReads counts the reads that showed an older version of an instance than the same client had read before.

@@ -220,10 +220,11 @@ func countedCell(cell account.Cell, c account.Column) Cell {
 // nodes of the outage, if nobody tried the column's others meanwhile.
 func outageCell(s state, cell account.Cell, c account.Column) Cell {
 	whole := cmp.Or(cell.Whole, &account.Outage{From: cell.OutageFrom, To: cell.OutageFrom + cell.Outage})
-	outage := timed(s, "stopped for", whole.Length())
-	if whole.IsPartial {
-		outage = outage.inFull("%s %s", whole.Title(), outage.Text)
+	gist := "stopped for"
+	if whole.IsPartial && cell.Use != account.Heartbeats {
+		gist = whole.Title() + " " + gist
 	}
+	outage := timed(s, gist, whole.Length())
 	brief := outage.Text
 	if whole.IsOngoing || whole.EndsUnseen {
 		outage = outage.inFull("%s, until the last try", brief).orElse("%s", brief)
