@@ -71,6 +71,7 @@ func TestWhatIsAnOutageOfTheCluster(t *testing.T) {
 		want   []Window
 	}{
 		"one call to a dead node": {hangs(killed(), "n1", 20, 23).acceptsWrites("n2", 23, 30), nil},
+		"and then a long pause":   {hangs(killed(), "n1", 20, 23).acceptsWrites("n2", 28, 30), nil},
 		"one long call to it": {
 			hangs(killed(), "n1", 20, 40).acceptsWrites("n2", 40, 50), window(20e3, 40.1e3),
 		},

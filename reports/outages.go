@@ -40,15 +40,20 @@ func showOutages(a *account.Account) (rows []shownOutage, unlisted int) {
 	return rows, unlisted
 }
 
-// accountsFor reports whether an outage makes that of one row at one node no news.
+// accountsFor reports whether an outage makes a narrower one no news: that of one row at one node, or that of a cluster
+// of which only one node was tried.
 func accountsFor(wider, o account.Outage) bool {
+	if o.Node == "" {
+		isOfItsCalls := wider.Use == "" || wider.Row == o.Row
+		isOnlyThere := wider.Node != "" && slices.Equal(o.TriedAt, []string{wider.Node})
+		return isOfItsCalls && isOnlyThere && o.Standing == account.ByDesign && wider.From <= o.From && o.From < wider.To
+	}
 	isOfItsNode := wider.Use == "" && wider.Node == o.Node
-	isOfItsRow := wider.Row == o.Row && wider.Node == ""
-	isNarrow := o.Use != "" && o.Node != ""
+	isOfItsRow := wider.Row == o.Row && wider.Node == "" && len(wider.TriedAt) > 1
 	isMinor := o.Standing == wider.Standing || o.Standing == account.ByDesign || o.Standing == account.WithinBound
 	covers := wider.From-facts.LongOutage < o.From && o.To < wider.To+facts.LongOutage
 	isWider := isOfItsNode || isOfItsRow
-	return isNarrow && isWider && isMinor && covers
+	return o.Use != "" && isWider && isMinor && covers
 }
 
 func showOutage(o account.Outage) shownOutage {
@@ -57,7 +62,7 @@ func showOutage(o account.Outage) shownOutage {
 		Length: words.Tenths(o.Length()), Standing: string(o.Standing), Mood: "quiet",
 	}
 	if tried := words.ListOf(o.TriedAt); o.Node == "" && o.IsNarrow() && tried != "" {
-		row.Where = tried + "; no other node got such a call"
+		row.Where += " (only " + tried + " tried)"
 	}
 	if o.Use == "" {
 		row.Calls = "all calls"

@@ -115,7 +115,7 @@ func (f *outageFinder) showsNothing(o account.Outage) bool {
 			func(v facts.Vacancy) bool { return v.Span.Overlaps(during) })
 		return !known || lackedLeader || g.Always(during, isUp)
 	})
-	isBriefMiss := missedServingNodes && o.Length() < facts.LongOutage
+	isBriefMiss := missedServingNodes && lastEnd(o.Troubled)-o.From < facts.LongOutage
 	return areOfObservers || isInLull || isBriefMiss
 }
 

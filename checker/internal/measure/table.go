@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"muster/checker/internal/history"
+	"muster/checker/internal/reach"
 	"muster/internal/base/account"
 	"muster/internal/base/facts"
 	"muster/model"
@@ -66,7 +67,9 @@ func (t *tabulator) outagesWithoutCell(table *account.Table) (all []account.Outa
 	for _, row := range account.Rows {
 		var longest account.Outage
 		for _, o := range t.outages {
-			leftOutNodes := o.Path == account.Distro && len(o.TriedAt) < len(t.in.LastMembers())
+			g := reach.Of(t.in)
+			othersCanServe := o.Path == account.Distro || !g.Epochs[g.At(o.From+o.Length()/2)].Quorum.Empty()
+			leftOutNodes := othersCanServe && len(o.TriedAt) < len(t.in.LastMembers())
 			mayBeServedElsewhere := leftOutNodes || o.IsPartial
 			missedServingNodes := mayBeServedElsewhere && o.Standing == account.ByDesign
 			isOfRow := ofCluster(o) && o.Row == row && !o.HasFewCalls && !missedServingNodes
