@@ -46,7 +46,8 @@ func accountsFor(wider, o account.Outage) bool {
 	if o.Node == "" {
 		isOfItsCalls := wider.Use == "" || wider.Row == o.Row
 		isOnlyThere := wider.Node != "" && slices.Equal(o.TriedAt, []string{wider.Node})
-		return isOfItsCalls && isOnlyThere && o.Standing == account.ByDesign && wider.From <= o.From && o.From < wider.To
+		beginsInside := wider.From <= o.From && o.From < wider.To
+		return isOfItsCalls && isOnlyThere && beginsInside && o.Standing == account.ByDesign
 	}
 	isOfItsNode := wider.Use == "" && wider.Node == o.Node
 	isOfItsRow := wider.Row == o.Row && wider.Node == "" && len(wider.TriedAt) > 1
