@@ -226,7 +226,7 @@ func endOf(plan run.Plan, i int, lasted time.Duration) time.Duration {
 
 // undoes reports whether one injected fault ends another.
 func undoes(later, earlier run.Injection) bool {
-	if !slices.Contains(earlier.Kind.UndoneBy(), later.Kind) {
+	if later.IsSelective || !slices.Contains(earlier.Kind.UndoneBy(), later.Kind) {
 		return false
 	}
 	return later.Kind == run.KindHeal || share(later.Machines, earlier.Machines)

@@ -219,9 +219,8 @@ func (s Scenario) outlook() (o outlook) {
 
 // undoneAt returns when the fault of the step with an index is undone. If it stays, that is the end of the run.
 func (s Scenario) undoneAt(step int) (at time.Duration, stays bool) {
-	remedies := s.Plan[step].Fault.Kind.UndoneBy()
 	for _, later := range s.Plan[step+1:] {
-		if slices.Contains(remedies, later.Fault.Kind) {
+		if later.Fault.Reverts(s.Plan[step].Fault) {
 			return later.At, false
 		}
 	}
@@ -231,6 +230,7 @@ func (s Scenario) undoneAt(step int) (at time.Duration, stays bool) {
 // loses returns how many of the nodes a fault takes from the largest group. clean is false if the fault leaves no clear
 // groups, because it makes them overlap, or impairs links or nodes. sync is that bound.
 func (f Fault) loses(nodes int, sync time.Duration) (lost int, clean bool) {
+	f = f.withSingleFollowers(nodes)
 	count := func(roles []Role) int {
 		if slices.Contains(roles, All) || slices.Contains(roles, Others) {
 			return nodes - (len(f.roles()) - len(roles))
@@ -256,6 +256,28 @@ func (f Fault) loses(nodes int, sync time.Duration) (lost int, clean bool) {
 		all, largest = all+count(side), max(largest, count(side))
 	}
 	return nodes - largest, all >= nodes // a node on no side reaches all sides
+}
+
+// withSingleFollowers returns the fault with a Follower for each of the nodes that Followers stands for.
+func (f Fault) withSingleFollowers(nodes int) Fault {
+	count := nodes - 1
+	for _, role := range f.roles() {
+		if !role.isClient() && !slices.Contains([]Role{Leader, Followers, Others, All}, role) {
+			count--
+		}
+	}
+	single := func(roles []Role) []Role {
+		if at := slices.Index(roles, Followers); at >= 0 {
+			return slices.Concat(roles[:at], slices.Repeat(Side(Follower), max(count, 0)), roles[at+1:])
+		}
+		return roles
+	}
+	f.On = single(f.On)
+	f.Sides = slices.Clone(f.Sides)
+	for i, side := range f.Sides {
+		f.Sides[i] = single(side)
+	}
+	return f
 }
 
 // ofInstances are the properties that follow each instance from its writes to the lists.

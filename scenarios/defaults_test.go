@@ -193,7 +193,7 @@ func TestMistakesInShortFiles(t *testing.T) {
 		"name: own\nplan:\n":               "the scenario has no plan, draw or load",
 		"plan: []\nlasts: 0":               "lasts must be above 0",
 		"load: {}\nstop: 40s":              `stop: unknown field "stop": it belongs under load; indent it`,
-		"plan: []\nnodes: 5":               "it belongs under cluster",
+		"plan: []\nspares: 5":              "it belongs under cluster",
 		"plan: []\nplan: []":               "plan: this field is set twice; remove one",
 		planOf("2000000h heal"):            "at must be at most 365 days",
 		planOf("15s murder"):               `unknown kind of fault "murder"`,

@@ -207,6 +207,9 @@ func faultTimeOption(number int) string { return fmt.Sprintf("strike-%d-at", num
 // draw returns when a step is injected, and records the time if it is random.
 func (e *Execution) draw(number int, step Step) time.Duration {
 	at := step.drawn(seeding{e.seed, e.scenario.Name}, number)
+	if step.Within > 0 && step.Fault.Undoes != "" {
+		at = step.At + e.sharedDelay(step)
+	}
 	if step.Within > 0 && !step.AfterWrite {
 		e.run.Options[faultTimeOption(number)] = at.String()
 	}
@@ -326,6 +329,7 @@ func (e *Execution) inject(ctx context.Context, number int, fault Fault) error {
 			if injection.Kind == run.KindDiskRepair {
 				e.recorder.repairs(injection, e.failedDisks(), record.At+e.scenario.Bounds.OrDefaults().Sync)
 			}
+			injection.At = record.At
 			e.recorder.injected(injection)
 			interruption = e.awaitRestarts(ctx, &record, injection.Undone)
 			e.undo(&record, injection)
@@ -355,6 +359,12 @@ func (e *Execution) failedDisks() (numbers []int) {
 func (e *Execution) undo(record *run.Injection, injection Injection) {
 	if !record.Ends() {
 		return
+	}
+	record.IsSelective = injection.Undoes != ""
+	for _, kept := range injection.Kept {
+		if kept.Kind.Fault().Stops { // the checkers take the machines of a resume to run again
+			record.Machines = without(record.Machines, kept.Machines)
+		}
 	}
 	var undone []string
 	for _, number := range injection.Undone {

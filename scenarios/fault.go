@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"muster/model/run"
-	"muster/model/spelling"
 )
 
 // Fault is a fault as a scenario states it, with roles for targets. Build one with a function such as [Isolate] or
@@ -19,14 +18,20 @@ import (
 type Fault struct {
 	Kind run.Kind `json:"kind"`
 	// On holds the targets. It is empty for kinds with sides and for a heal.
-	On []Role `json:"on,omitempty"`
+	On []Role `json:"on,omitempty" single:"true" example:"[leader]"`
 	// Sides are the sides of a partition, the source and destination of a cut, or the two ends of a link fault. A link
 	// fault affects both directions, and all links if it has no sides.
-	Sides [][]Role `json:"sides,omitempty"`
+	Sides [][]Role `json:"sides,omitempty" single:"true" example:"[[leader], [followers]]"`
 	// Optional lets checker.Exercised hold although this fault is skipped or has no effect, as long as another has one.
 	// The faults of a Draw are optional.
 	Optional bool `json:"optional,omitempty"`
-	Measures      // an alias of Parameters
+	// For is how long the fault lasts. Only a file may set it: [ReadFile] replaces it by a step that undoes this fault
+	// and no other.
+	For time.Duration `json:"for_ns,omitempty" also:"duration"`
+	// ID names the fault for a later step. Undoes limits a step such as a heal to the fault with that ID.
+	ID       string `json:"id,omitempty"`
+	Undoes   string `json:"undoes,omitempty"`
+	Measures        // an alias of Parameters
 }
 
 // Parameters are a fault's parameters. The kind decides which apply.
@@ -34,17 +39,17 @@ type Parameters struct {
 	// Offset is the shift of a clock-offset, clock-jump or clock-strobe.
 	Offset time.Duration `json:"offset_ns,omitempty"`
 	// Drift is the rate of a clock-drift in parts per million. At 1000 a clock gains a millisecond a second.
-	Drift float64 `json:"drift_ppm,omitempty"`
+	Drift float64 `json:"drift_ppm,omitempty" example:"100000 for a clock that is 10% fast"`
 	// Delay is added in each direction by a slow-link or long-tail, and to each fsync by a slow-disk. For the kind
 	// delay it is the goroutine's wait, and for a preempt the longest wait.
 	Delay time.Duration `json:"delay_ns,omitempty"`
 	// Share is a fraction from 0 to 1: of the packets for link faults, of the calls for disk-errors, of the
 	// processor that a slow-cpu leaves, and of the sites that a preempt makes slow at a time.
-	Share float64 `json:"share,omitempty"`
+	Share float64 `json:"share,omitempty" example:"0.3 for 30%"`
 	// Rate is the bandwidth of a narrow-link in bytes per second, each way.
-	Rate int64 `json:"rate_bytes_per_second,omitempty"`
+	Rate int64 `json:"rate_bytes_per_second,omitempty" example:"125000 for 1 Mbit/s"`
 	// Room is the free space that a full-disk leaves, in bytes.
-	Room int64 `json:"room_bytes,omitempty"`
+	Room int64 `json:"room_bytes,omitempty" example:"4096 for 4 KiB"`
 	// Bits is how many bits a bit-rot flips on each disk.
 	Bits int `json:"bits,omitempty"`
 	// Period is the cycle of a clock-strobe or a Flapping cut. The fault is active for half of it.
@@ -77,46 +82,94 @@ func (f Fault) roles() []Role { return slices.Concat(f.On, slices.Concat(f.Sides
 
 // validate checks the fault against a cluster's size. The machines in names count as valid roles too.
 func (f Fault) validate(nodes, spares int, names ...string) error {
+	var wrong []error
+	for _, mistake := range f.mistakes(nodes, spares, names...) {
+		wrong = append(wrong, mistake.error)
+	}
+	return errors.Join(wrong...)
+}
+
+// mistakes returns the errors of validate, each with the key that it concerns.
+func (f Fault) mistakes(nodes, spares int, names ...string) (wrong []partError) {
+	add := func(key string, err error) {
+		isRepeated := func(other partError) bool { return other.Error() == err.Error() }
+		if err != nil && !slices.ContainsFunc(wrong, isRepeated) {
+			wrong = append(wrong, partError{err, "fault." + key})
+		}
+	}
 	kind := f.Kind.Fault()
-	if !f.Kind.Known() {
-		return fmt.Errorf("unknown kind of fault %q: %s", f.Kind, spelling.Hint(f.Kind, run.Kinds()))
-	}
-	if wrong := beyondLimits(reflect.ValueOf(f), "plan.fault", ""); len(wrong) > 0 {
-		return fmt.Errorf("%s: %w", f.Kind, wrong[0].err)
-	}
-	if f.Kind == run.KindDelay && f.Site == "" {
-		return fmt.Errorf("%s: site is missing; give a file and a line, such as store.go:88, to delay a goroutine, or "+
-			"use the kind %s to delay packets", f.Kind, run.KindSlowLink)
-	}
-	if err := f.validateNames(kind.Names); err != nil {
-		return err
-	}
-	if err := f.validateParameters(kind); err != nil {
-		return err
-	}
-	if nodes < kind.Nodes {
-		return fmt.Errorf("%s cannot run on %d nodes; it needs at least %d", f.Kind, nodes, kind.Nodes)
-	}
-	for _, role := range f.roles() {
-		if err := role.validateOperand(kind); err != nil && f.Kind.IsOperation() {
-			return err
-		}
-		if slices.Contains(names, string(role)) || kind.Names == run.NamesClients {
-			continue
-		}
-		if err := role.validate(f, nodes+spares); err != nil {
-			return fmt.Errorf("%s: %w", f.Kind, err)
-		}
-		if role == All {
-			if err := f.validateAll(kind); err != nil {
-				return err
+	beyond := beyondLimits(reflect.ValueOf(f), "plan.fault", "")
+	switch {
+	case !f.Kind.Known():
+		add("kind", unknownKind(f.Kind))
+	case len(beyond) > 0:
+		add("kind", fmt.Errorf("%s: %w", f.Kind, beyond[0].err))
+		return wrong
+	case f.Kind == run.KindDelay && f.Site == "":
+		add("kind", fmt.Errorf("%s: site is missing; give a file and a line, such as store.go:88, to delay a "+
+			"goroutine, or use the kind %s to delay packets: %s", f.Kind, run.KindSlowLink, formOf(run.KindSlowLink)))
+	case nodes < kind.Nodes:
+		add("kind", fmt.Errorf("%s cannot run on %d nodes; it needs at least %d", f.Kind, nodes, kind.Nodes))
+	default:
+		add(targetsKey(kind), f.validateNames(kind.Names))
+		add("kind", f.validateManner(kind))
+		optional := slices.DeleteFunc(slices.Clone(kind.Optional), f.omits)
+		for _, parameter := range slices.Concat(kind.Measures, optional) {
+			if err := f.check(parameter); err != nil {
+				add(string(parameter), fmt.Errorf("%s: %w", f.Kind, err))
 			}
 		}
-		if role == Victims && !f.Kind.Ends() {
-			return fmt.Errorf("%s(%s): this role is valid only in a step that undoes a fault", f.Kind, Victims)
+	}
+	if f.For != 0 {
+		add("for", fmt.Errorf("%s: only ReadFile turns For into a step; add the step that undoes the fault", f.Kind))
+	}
+	for _, role := range f.roles() {
+		if len(wrong) <= maxProblems && !slices.Contains(names, string(role)) {
+			add("roles", f.validateRole(role, nodes+spares))
 		}
 	}
-	return f.validateSides()
+	add("roles", f.validateSides())
+	return wrong
+}
+
+// validateRole checks one of the fault's roles against a cluster's size.
+func (f Fault) validateRole(role Role, nodes int) error {
+	kind := f.Kind.Fault()
+	if err := role.validateOperand(kind); err != nil && f.Kind.IsOperation() {
+		return err
+	}
+	if kind.Names == run.NamesClients || !f.Kind.Known() && role.namesInstances() {
+		return nil
+	}
+	switch err := role.validate(f, nodes); {
+	case err != nil && f.Kind == "":
+		return err
+	case err != nil:
+		return fmt.Errorf("%s: %w", f.Kind, err)
+	case role == All:
+		return f.validateAll(kind)
+	case role == Followers:
+		return f.validateFollowers(kind, nodes)
+	case role == Victims && f.Kind.Known() && !f.Kind.Ends():
+		return fmt.Errorf("%s(%s): this role is valid only in a step that undoes a fault", f.Kind, Victims)
+	}
+	return nil
+}
+
+// validateFollowers refuses the uses of the role Followers that can never be resolved.
+func (f Fault) validateFollowers(kind run.Fault, nodes int) error {
+	hasNone := func(side []Role) bool { return !slices.Contains(side, Followers) }
+	sides := slices.DeleteFunc(slices.Clone(f.Sides), hasNone)
+	switch {
+	case nodes == 1:
+		return fmt.Errorf("%s: a single node has no %s", f.Kind, Followers)
+	case kind.Names == run.NamesOne || kind.Family == run.MembershipFamily:
+		return fmt.Errorf("%s cannot have the role %s; name single nodes", f.Kind, Followers)
+	case len(sides) > 1:
+		return fmt.Errorf("%s: only one side can be %s, which are all of them; write %s for one", f.Kind, Followers,
+			Follower)
+	}
+	return nil
 }
 
 // validateSides refuses a partition that puts one numbered node on two sides.
@@ -195,8 +248,8 @@ func (f Fault) validateNames(names run.Naming) error {
 	return nil
 }
 
-// validateParameters returns an error unless the fault has the parameters that its kind takes.
-func (f Fault) validateParameters(kind run.Fault) error {
+// validateManner returns an error if the fault has a parameter that is reserved for other kinds.
+func (f Fault) validateManner(kind run.Fault) error {
 	if f.Period != 0 && !kind.Cuts && !slices.Contains(kind.Measures, run.ParameterPeriod) {
 		return fmt.Errorf("%s cannot have a period; only cuts can be intermittent", f.Kind)
 	}
@@ -225,13 +278,7 @@ func (f Fault) validateParameters(kind run.Fault) error {
 			return fmt.Errorf("%s cannot have %q; leave it out, or choose a kind that takes it", f.Kind, parameter)
 		}
 	}
-	var wrong []error
-	for _, parameter := range slices.Concat(kind.Measures, slices.DeleteFunc(slices.Clone(kind.Optional), f.omits)) {
-		if err := f.check(parameter); err != nil {
-			wrong = append(wrong, fmt.Errorf("%s: %w", f.Kind, err))
-		}
-	}
-	return errors.Join(wrong...)
+	return nil
 }
 
 // omits reports whether an optional parameter is left out.

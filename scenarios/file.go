@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -70,17 +71,16 @@ func decodeFile(path string, written []byte) ([]Scenario, error) {
 // decodeDocument decodes and validates the scenarios of the file at path. An empty path stands for the catalog,
 // whose scenarios pass through retime before they are validated.
 func decodeDocument(path string, d *document.Document, retime func(*Scenario)) (found []Scenario, err error) {
+	// The checks below also run after an error, so that one message has all mistakes.
+	d.Hint = stepHint
 	if d.IsList() {
 		err = d.Decode(&found)
 	} else {
 		found = make([]Scenario, 1)
 		err = d.Decode(&found[0])
 	}
-	switch {
-	case err != nil:
-		return nil, err
-	case len(found) == 0:
-		return nil, errors.New("the file has no scenarios; " + exampleHint)
+	if len(found) == 0 {
+		return nil, cmp.Or(err, errors.New("the file has no scenarios; "+exampleHint))
 	}
 	inCatalog, named := map[string]bool{}, map[string]bool{}
 	for _, s := range Catalog() {
@@ -94,17 +94,31 @@ func decodeDocument(path string, d *document.Document, retime func(*Scenario)) (
 		if d.IsList() {
 			within = fmt.Sprintf("[%d].", i)
 		}
-		complain := func(field, format string, arguments ...any) {
+		refused := func(field string) bool { return d.Refused(within + field) }
+		report := func(field string, err error) {
 			if errs++; errs <= maxProblems {
-				d.Errorf(within+field, format, arguments...)
+				d.Errorf(within+field, "%w", err)
 			}
 		}
-		given := func(field string) bool { return d.Has(within + field) }
+		complain := func(field, format string, arguments ...any) {
+			if !refused(field) {
+				report(field, fmt.Errorf(format, arguments...))
+			}
+		}
+		given := func(field string) bool { return d.Has(within+field) && !refused(field) }
+		if refused("cluster.zones") { // most other checks depend on them
+			continue
+		}
+		hasFor := slices.ContainsFunc(s.Plan, func(step Step) bool { return step.Fault.For != 0 })
+		if hasFor && len(s.limitProblems()) == 0 {
+			s.writtenPlan = s.Plan
+			s.Plan = s.Plan.expanded()
+		}
 		if !forAll(completing, given) {
 			s.writtenBounds = slices.DeleteFunc(facts.BoundNames(), func(name string) bool {
 				return !given("bounds." + name)
 			})
-			if !slices.ContainsFunc([]string{"plan", "draw", "load", "applications"}, given) {
+			if err == nil && !slices.ContainsFunc([]string{"plan", "draw", "load", "applications"}, given) {
 				d.Errorf(strings.TrimSuffix(within, "."), "the scenario has no plan, draw or load; %s", planHint)
 				errs++
 				continue
@@ -128,12 +142,14 @@ func decodeDocument(path string, d *document.Document, retime func(*Scenario)) (
 				complain("copy_of", "%w", err)
 			}
 		}
-		wrong := s.problems()
-		if len(wrong) == 0 {
+		wrong := s.writtenProblems(given)
+		if len(wrong) == 0 && err == nil {
 			wrong = s.sizeProblems()
 		}
 		for _, p := range wrong {
-			complain(p.field, "%w", p.err)
+			if !refused(p.cause()) {
+				report(p.field, p.err)
+			}
 		}
 		for j, client := range s.Load.Scripted {
 			if all := s.Cluster.Nodes + s.Cluster.Spares; max(client.Node, client.Owner) > all {
@@ -171,7 +187,37 @@ func decodeDocument(path string, d *document.Document, retime func(*Scenario)) (
 	if errs > maxProblems {
 		return nil, errors.Join(d.Err(), errors.New("and more errors"))
 	}
-	return found, d.Err()
+	if err := d.Err(); err != nil {
+		return nil, err
+	}
+	return found, nil
+}
+
+// writtenProblems is like problems, but counts the steps as the scenario's file has them. given reports whether the
+// file sets a field.
+func (s Scenario) writtenProblems(given func(field string) bool) []problem {
+	written := s.WrittenPlan()
+	expanded := s
+	s.Plan = written
+	if wrong := s.limitProblems(); len(wrong) > 0 {
+		return wrong
+	}
+	hasFor := func(step int) bool { return given(fmt.Sprintf("plan[%d].fault.for", step)) }
+	s.Plan = written.withoutFor()
+	wrong := slices.Concat(s.problems(), written.forProblems(s.Lasts, hasFor))
+	for i, step := range written {
+		for _, key := range step.Fault.idleKeys() {
+			// Earlier releases have ignored such a key, so only a step in a newer form can be refused.
+			if hasFor(i) || given(fmt.Sprintf("plan[%d].%s", i, key)) {
+				wrong = append(wrong, problem{fmt.Sprintf("plan[%d].fault.%s", i, key), fmt.Errorf(
+					"step %d: %s takes no %s; the form is %s", i+1, step.Fault.Kind, key, formOf(step.Fault.Kind))})
+			}
+		}
+	}
+	if len(wrong) == 0 && s.writtenPlan != nil {
+		return expanded.problems()
+	}
+	return wrong
 }
 
 // locateApplications makes the relative paths in the applications' commands begin at the file at path, if there is one.

@@ -289,7 +289,7 @@ func changes(s Step) bool {
 // undo ends the faults of a kind, and all faults that have the same remedy. It may do nothing while a node is shutting
 // down.
 func (p *Planner) undo(at time.Duration, kind run.Kind) {
-	remedy := Fault{Kind: remedyOf(kind)}
+	remedy := Fault{Kind: kind.Remedy()}
 	if remedy.Kind != run.KindHeal {
 		remedy.On = Side(Victims)
 	}
@@ -352,9 +352,6 @@ func (p *Planner) repairHungDisks(now time.Duration) {
 // mayExit reports whether a step is a disk fault under which its node may exit.
 func mayExit(s Step) bool { return s.Fault.Kind.Fault().Fells }
 
-// remedyOf returns the kind that usually undoes a lasting kind.
-func remedyOf(kind run.Kind) run.Kind { return kind.Fault().UndoneBy[0] }
-
 // InForce returns the faults of a generated plan that no later step undoes. In such a plan, a step undoes its kinds on
 // all nodes.
 func (p Plan) InForce() (open Plan) {
@@ -369,7 +366,5 @@ func stillInForce(open Plan, step Step) Plan {
 	if step.Fault.Kind.Lasts() {
 		return append(open, step)
 	}
-	return slices.DeleteFunc(open, func(s Step) bool {
-		return slices.Contains(s.Fault.Kind.Fault().UndoneBy, step.Fault.Kind)
-	})
+	return slices.DeleteFunc(open, func(s Step) bool { return step.Fault.Reverts(s.Fault) })
 }

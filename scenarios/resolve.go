@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -14,13 +15,16 @@ import (
 
 // resolve resolves a fault's roles to the machines that have them now. It also returns a description.
 func (c *roster) resolve(number int, fault Fault) (injection Injection, text string, err error) {
-	injection = Injection{Number: number, Kind: fault.Kind, Measures: fault.Measures}
+	injection = Injection{
+		Number: number, Kind: fault.Kind, ID: fault.ID, Undoes: fault.Undoes, Measures: fault.Measures,
+	}
 	c.leaderAt[number] = c.leader
 	if fault.Kind.Fault().Names == run.NamesClients {
 		err = c.resolveOperations(&injection, fault)
 		return injection, describe(injection, nil), err
 	}
 	named := resolution{roster: c, number: number, kind: fault.Kind, words: map[string]string{}}
+	named.reverted = c.revertedBy(injection)
 	if err := named.take(fault.roles()); err != nil {
 		return injection, "", err
 	}
@@ -54,18 +58,43 @@ func (c *roster) resolve(number int, fault Fault) (injection Injection, text str
 	if err := c.needed(injection); err != nil {
 		return injection, "", err
 	}
+	injection.Undone = c.undone(injection)
+	if injection.Undoes != "" {
+		text = describe(injection, named.words) + " (only " + injection.Undoes + ")"
+		c.keepOthers(&injection)
+	}
 	if fault.Kind.IsOperation() {
 		if err := c.resolveOperations(&injection, fault); err != nil {
 			return injection, "", err
 		}
 	}
-	injection.Undone = c.undone(injection)
 	for _, machine := range injection.Machines {
 		if c.down(machine) {
 			injection.Down = append(injection.Down, machine)
 		}
 	}
-	return injection, describe(injection, named.words), nil
+	return injection, cmp.Or(text, describe(injection, named.words)), nil
+}
+
+// revertedBy returns the faults in force that a step undoes on its machines.
+func (c *roster) revertedBy(step Injection) []Injection {
+	return slices.DeleteFunc(slices.Clone(c.inForce), func(s Injection) bool { return !step.reverts(s) })
+}
+
+// keepOthers completes a step that undoes only one fault with the other faults that its kind would undo. A node cannot
+// be half started, listed or drained, so such a step leaves out the machines that another fault holds.
+func (c *roster) keepOthers(step *Injection) {
+	isWhole := boots(step.Kind) || step.Kind == run.KindRightMembers || step.Kind.IsOperation()
+	for _, s := range c.inForce {
+		isExit := s.Number == 0
+		if isExit || step.reverts(s) || !slices.Contains(s.Kind.UndoneBy(), step.Kind) {
+			continue
+		}
+		step.Kept = append(step.Kept, s)
+		if isWhole {
+			step.Machines = without(step.Machines, s.Machines)
+		}
+	}
 }
 
 // clientsBeside returns the machines of the clients that contact some nodes first.
@@ -98,16 +127,17 @@ func (c *roster) needed(injection Injection) error {
 			return fmt.Errorf("%s is not on the member list", node)
 		}
 	}
-	undoes := injection.Kind.Undoes()
-	if len(undoes) == 0 || c.named != nil { // an Injector does not know all faults
+	reverted := c.revertedBy(injection)
+	if injection.Undoes != "" && len(reverted) == 0 {
+		return fmt.Errorf("the fault %s is not in force", injection.Undoes)
+	}
+	if !injection.Kind.Ends() || c.named != nil { // an Injector does not know all faults
 		return nil
 	}
 	affected := func(machine string) bool {
-		return slices.ContainsFunc(c.inForce, func(s Injection) bool {
-			return slices.Contains(undoes, s.Kind) && (machine == "" || slices.Contains(s.Machines, machine))
-		})
+		return slices.ContainsFunc(reverted, func(s Injection) bool { return slices.Contains(s.Machines, machine) })
 	}
-	if injection.Kind == run.KindHeal && !affected("") {
+	if injection.Kind == run.KindHeal && len(reverted) == 0 {
 		return errors.New("there is no network fault to heal")
 	}
 	for _, machine := range injection.Machines {
@@ -118,13 +148,10 @@ func (c *roster) needed(injection Injection) error {
 	return nil
 }
 
-// undone returns the numbers of the faults that injection ends completely. A heal ends all network faults.
+// undone returns the numbers of the faults that injection ends completely. A heal has no targets.
 func (c *roster) undone(injection Injection) []int {
 	var numbers []int
-	for _, s := range c.inForce {
-		if !slices.Contains(injection.Kind.Undoes(), s.Kind) {
-			continue
-		}
+	for _, s := range c.revertedBy(injection) {
 		if s.Number == 0 {
 			continue // an exit caused by a disk fault, not a step of the plan
 		}
@@ -140,6 +167,8 @@ type resolution struct {
 	roster *roster
 	number int
 	kind   run.Kind
+	// reverted holds the faults in force that this step undoes.
+	reverted []Injection
 	// taken holds the machines resolved so far. Others and drawn roles exclude them.
 	taken []string
 	// found holds the result of each mention of a role.
@@ -152,17 +181,19 @@ type found struct {
 	machines []string
 }
 
-// take resolves all roles of a fault: fixed roles, then drawn roles, then Others and All.
+// take resolves all roles of a fault: fixed roles, then drawn roles, then Followers, Others and All.
 func (r *resolution) take(roles []Role) error {
 	order := slices.Clone(roles)
 	rank := func(role Role) int {
 		switch role {
 		case Follower, Any:
 			return 1
-		case Others:
+		case Followers:
 			return 2
-		case All:
+		case Others:
 			return 3
+		case All:
+			return 4
 		}
 		return 0
 	}
@@ -215,6 +246,8 @@ func (r *resolution) find(role Role) ([]string, error) {
 			return nil, errors.New("no node reports being the leader, so the followers are unknown")
 		}
 		return r.draw(role, without(r.running(), []string{c.leader}))
+	case Followers:
+		return r.followers()
 	case Any:
 		return r.draw(role, r.running())
 	case Others:
@@ -309,10 +342,8 @@ func (r *resolution) inZone(role Role, nodes []string) ([]string, error) {
 
 // victims returns the machines that have a fault which this one undoes.
 func (r *resolution) victims() (victims []string) {
-	for _, injection := range r.roster.inForce {
-		if slices.Contains(r.kind.Undoes(), injection.Kind) {
-			victims = appendNew(victims, injection.Machines...)
-		}
+	for _, injection := range r.reverted {
+		victims = appendNew(victims, injection.Machines...)
 	}
 	return victims
 }
@@ -323,10 +354,7 @@ func (r *resolution) formerHolders(role Role) (nodes []string) {
 	if r.roster.named != nil { // an Injector does not know all faults
 		return nil
 	}
-	for _, injection := range r.roster.inForce {
-		if !slices.Contains(r.kind.Undoes(), injection.Kind) {
-			continue
-		}
+	for _, injection := range r.reverted {
 		for _, node := range without(injection.Machines, slices.Concat(r.taken, r.roster.clients())) {
 			leader := r.roster.leaderAt[injection.Number]
 			held := map[Role]bool{Any: true, Leader: node == leader, Follower: leader != "" && node != leader}
@@ -336,6 +364,21 @@ func (r *resolution) formerHolders(role Role) (nodes []string) {
 		}
 	}
 	return nodes
+}
+
+// followers returns the nodes of the role Followers.
+func (r *resolution) followers() ([]string, error) {
+	if former := r.formerHolders(Follower); len(former) > 0 {
+		return former, nil
+	}
+	if r.roster.leader == "" {
+		return nil, errors.New("no node reports being the leader, so the followers are unknown")
+	}
+	all, _ := r.all() // it has no nodes if it fails
+	if followers := without(all, []string{r.roster.leader}); len(followers) > 0 {
+		return followers, nil
+	}
+	return nil, fmt.Errorf("%s applies to none of the %s", r.kind, Followers)
 }
 
 // all returns the members that the fault does not name otherwise, and to which it can apply.

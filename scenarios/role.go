@@ -25,6 +25,9 @@ const (
 	// Follower is a running node that does not lead, drawn from the run's seed. Named twice in one fault, it is two
 	// nodes.
 	Follower Role = "follower"
+	// Followers are all members that do not lead, and that the fault does not name otherwise. As with All, a step that
+	// stops nodes affects only the running ones. A step that undoes faults affects the victims that were followers.
+	Followers Role = "followers"
 	// Any is a running node, drawn from the run's seed.
 	Any Role = "any"
 	// Others are all nodes that the fault does not name otherwise.
@@ -62,7 +65,7 @@ var registrant = regexp.MustCompile(`^[ep][1-9][0-9]*$`)
 // validate checks a role of a fault against a cluster's size.
 func (r Role) validate(f Fault, nodes int) error {
 	switch r {
-	case Leader, Follower, Any, All, Others, Victims, Clients:
+	case Leader, Follower, Followers, Any, All, Others, Victims, Clients:
 		return nil
 	}
 	if r.isZone() || r.isApplication() || r.isWorkload() {
@@ -105,10 +108,21 @@ func (r Role) hint(f Fault, nodes int) string {
 			"load.silences stops one ephemeral client", NodeOf(string(r)), Clients)
 	case otherClient.MatchString(string(r)):
 		return fmt.Sprintf("this client has no machine of its own; write %s for that of all clients", Clients)
+	case shareOfNodes.MatchString(string(r)):
+		return "name each node: [follower, follower] are two followers, [leader, follower] includes the leader, and " +
+			"followers are all of them"
 	}
 	roles := []Role{
-		Leader, Follower, Any, All, Others, Victims, Clients, Node(1), ResponsibleFor("10.1.0.1:8080"), NodeOf("e3"),
-		Providers, Consumers, Provider(1), Consumer(1),
+		Leader, Follower, Followers, Any, All, Others, Victims, Clients, Node(1), ResponsibleFor("10.1.0.1:8080"),
+		NodeOf("e3"), Providers, Consumers, Provider(1), Consumer(1),
+	}
+	// One follower and all of them are different experiments, so the hint keeps the number.
+	otherNumber := Followers
+	if word := strings.ToLower(string(r)); strings.HasSuffix(word, "s") {
+		otherNumber = Follower
+	}
+	if len(spelling.Near(string(r), []string{string(Follower), string(Followers)})) > 0 {
+		roles = slices.DeleteFunc(roles, func(role Role) bool { return role == otherNumber })
 	}
 	return spelling.Hint(r, slices.DeleteFunc(roles, func(role Role) bool {
 		switch role {

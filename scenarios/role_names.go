@@ -18,6 +18,9 @@ var (
 	clientMachine = regexp.MustCompile(`^` + workloadName + `(-n?[0-9]+)+$`)
 	// misspeltMachine matches other spellings of a numberedMachine, such as "2", "Node-2" and "n2 (leader)".
 	misspeltMachine = regexp.MustCompile(`(?i)^(?:n|node|(provider|consumer))?[-_: ]*n?0*([1-9][0-9]*)(?: \(.*\))?$`)
+	// shareOfNodes matches words for some of the nodes, such as "majority", "two followers" and "follower2".
+	shareOfNodes = regexp.MustCompile(
+		`(?i)^(m(aj|in)ority|quorum|half|(\d+|two|three)[-_ ]*(followers|nodes)|followers?[-_: ]*\d+)$`)
 	// otherClient matches the names of the numbered clients that are no registrant.
 	otherClient = regexp.MustCompile(`^([sv]|(rival|operator|watcher)-)[1-9][0-9]*$`)
 )

@@ -209,7 +209,7 @@ func (c *roster) exitsOnDisk(exit checker.Exit) bool {
 // have met an error just before the repair. effective holds the numbers of the faults that have taken effect.
 func (c *roster) repairs(injection Injection, effective []int, until time.Duration) {
 	for _, s := range c.inForce {
-		if fault := s.Kind.Fault(); !fault.Fells || fault.Stops || !slices.Contains(fault.UndoneBy, injection.Kind) ||
+		if fault := s.Kind.Fault(); !fault.Fells || fault.Stops || !injection.reverts(s) ||
 			!slices.Contains(effective, s.Number) {
 			continue
 		}
@@ -284,9 +284,9 @@ func (c *roster) injected(injection Injection) {
 			delete(c.repaired, node)
 		}
 	}
-	undoes := injection.Kind.Undoes()
 	for i, s := range c.inForce {
-		if slices.Contains(undoes, s.Kind) {
+		endsExit := s.Number == 0 && s.Kind == run.KindKill && boots(injection.Kind)
+		if injection.reverts(s) || endsExit {
 			c.inForce[i].Machines = without(s.Machines, injection.Machines)
 		}
 	}

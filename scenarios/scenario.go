@@ -39,9 +39,9 @@ type Scenario struct {
 	// the server's name.
 	Profiles []Profile `json:"profiles"`
 	// Cluster is what runs.
-	Cluster Cluster `json:"cluster"`
+	Cluster Cluster `json:"cluster" flat:"nodes"`
 	// Load is what the clients do.
-	Load model.Load `json:"load"`
+	Load model.Load `json:"load" example:"{ephemeral_clients: 20}"`
 	// Applications, if there are any, are what the run judges. Load then only shows whether the registry works. The
 	// plan waits until they have started, and the run continues after Lasts until they have followed a last change.
 	Applications model.Applications `json:"applications,omitzero"`
@@ -55,13 +55,13 @@ type Scenario struct {
 	Shift       *time.Duration `json:"shift_ns,omitempty"`
 	ShiftWithin time.Duration  `json:"shift_within_ns,omitempty"`
 	// Lasts is the run's length in true time.
-	Lasts time.Duration `json:"lasts_ns"`
+	Lasts time.Duration `json:"lasts_ns" also:"duration"`
 	// Expect holds the expected verdicts. Of the other properties, only the safety checks that apply are judged.
-	Expect Expect `json:"expect"`
+	Expect Expect `json:"expect" example:"{linearizable: holds}"`
 	// Ignore switches off safety checks that are judged by default: scoped, well-formed or one-leader.
 	Ignore []checker.Property `json:"ignore,omitempty"`
 	// Objectives are limits on what clients experience. A run that exceeds one fails.
-	Objectives checker.Objectives `json:"objectives,omitzero"`
+	Objectives checker.Objectives `json:"objectives,omitzero" example:"{write_outage: 5s}"`
 	// Bounds are the checkers' limits. Zero values mean the defaults.
 	Bounds checker.Bounds `json:"bounds,omitzero"`
 	// Sometimes lists conditions that must occur at least once, or the run has tested too little.
@@ -82,6 +82,8 @@ type Scenario struct {
 	open open
 	// writtenBounds becomes run.Run.WrittenBounds.
 	writtenBounds []string
+	// writtenPlan is the plan of a file that has a Fault.For, before that was replaced by a step.
+	writtenPlan Plan
 }
 
 // Profile is a generation of Nacos. It decides the nodes' data model and replication.
@@ -247,14 +249,14 @@ func (p Plan) needs() []run.Need {
 type Step struct {
 	// At is when the fault is injected, measured from the start of the run.
 	At time.Duration `json:"at_ns"`
-	// Within is the maximum random delay after At.
+	// Within is the maximum random delay after At. A step with Fault.Undoes is as late as that fault was, up to this.
 	Within time.Duration `json:"within_ns,omitempty"`
 	// AfterWrite replaces the random delay with a wait for a write; see [AfterWrite].
 	AfterWrite bool `json:"after_write,omitempty"`
 	// Episode names the episode of the catalog that begins with this step; see [Scenario.WithoutEpisodes].
 	Episode string `json:"episode,omitempty"`
 	// Fault is the fault to inject.
-	Fault Fault `json:"fault"`
+	Fault Fault `json:"fault" flat:"*"`
 }
 
 // At returns a step that injects a fault at an exact time.
@@ -450,53 +452,4 @@ func each(err error) []error {
 		return nil
 	}
 	return []error{err}
-}
-
-// planProblems returns what is wrong with the plan.
-func (s Scenario) planProblems() []problem {
-	var wrong []problem
-	for i, step := range s.Plan {
-		if len(wrong) > maxProblems {
-			break
-		}
-		field := fmt.Sprintf("plan[%d]", i)
-		complain := func(part, format string, arguments ...any) {
-			wrong = append(wrong, problem{field + part, fmt.Errorf(format, arguments...)})
-		}
-		switch {
-		case step.At < 0 || step.Within < 0:
-			complain(".at", "step %d: at and within must be 0 or more, got %v and %v", i+1, step.At, step.Within)
-		case step.AfterWrite && step.Within == 0:
-			complain(".after_write", "step %d: after_write needs within, the longest wait for a write, such as 2s", i+1)
-		case step.At+step.Within >= s.Lasts:
-			complain(".at", "step %d may come as late as %v, but the run lasts only %v", i+1,
-				step.At+step.Within, s.Lasts)
-		case i > 0 && step.At < s.Plan[i-1].At+s.Plan[i-1].Within:
-			complain(".at",
-				"step %d may come at %v, before step %d, which may come as late as %v; steps must be in order",
-				i+1, step.At, i, s.Plan[i-1].At+s.Plan[i-1].Within)
-		}
-		if err := s.validateTargets(step.Fault); err != nil {
-			complain(".fault", "step %d: %w", i+1, err)
-		} else if err := step.Fault.validate(s.Cluster.Nodes, s.Cluster.Spares); err != nil {
-			part := ".fault"
-			if !step.Fault.Kind.Known() {
-				part = ".fault.kind"
-			}
-			complain(part, "step %d: %w", i+1, err)
-		}
-		if step.Fault.Kind == run.KindRestoreDisk && !slices.Contains(s.Plan[:i].Kinds(), run.KindBackUpDisk) {
-			complain(".fault.kind", "step %d: %s needs an earlier step of kind %s", i+1, run.KindRestoreDisk,
-				run.KindBackUpDisk)
-		}
-		if err := s.validateOperation(step); err != nil {
-			complain(".fault", "step %d: %w", i+1, err)
-		}
-		for _, role := range step.Fault.roles() {
-			if err := role.validateClient(s.Load, step.At); err != nil {
-				complain(".fault", "step %d: %w", i+1, err)
-			}
-		}
-	}
-	return wrong
 }

@@ -2,7 +2,6 @@ package scenarios
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"muster/internal/base/size"
@@ -98,11 +97,7 @@ func (s Scenario) retrying() (total time.Duration) {
 		if !kind.Stops && !kind.Cuts {
 			continue
 		}
-		until := s.Lasts
-		undoes := func(later Step) bool { return slices.Contains(kind.UndoneBy, later.Fault.Kind) }
-		if j := slices.IndexFunc(s.Plan[i+1:], undoes); j >= 0 {
-			until = s.Plan[i+1+j].At
-		}
+		until, _ := s.undoneAt(i)
 		lost, _ := step.Fault.loses(s.Cluster.Nodes, 0)
 		if lost < s.Cluster.Nodes && !step.Fault.namesWorkload() {
 			until = min(until, step.At+ofSomeNodes)

@@ -181,6 +181,13 @@ type Injection struct {
 	Everywhere bool
 	// Undone holds the numbers of the faults that this one undoes.
 	Undone []int
+	// ID and Undoes are those of the Fault.
+	ID     string `json:",omitempty"`
+	Undoes string `json:",omitempty"`
+	// Kept holds the faults in force that this kind would undo, but that must stay because of Undoes, oldest first.
+	Kept []Injection `json:",omitempty"`
+	// At is the true time at which a fault in Kept was injected.
+	At time.Duration `json:",omitempty"`
 	// Down holds the targets that an earlier fault has stopped or paused.
 	Down []string
 	// Operations has an element for each target of a routine operation. The stage passes them on; see OperationsFile.
@@ -189,6 +196,12 @@ type Injection struct {
 	// exit.
 	Exited   time.Duration
 	Measures // an alias of Parameters
+}
+
+// KeptOn returns the faults in Kept that a machine has.
+func (s Injection) KeptOn(machine string) []Injection {
+	isElsewhere := func(kept Injection) bool { return !slices.Contains(kept.Machines, machine) }
+	return slices.DeleteFunc(slices.Clone(s.Kept), isElsewhere)
 }
 
 // Change returns the nodes that a membership change adds and removes. Both are nil for other kinds.

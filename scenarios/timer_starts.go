@@ -102,13 +102,12 @@ func (p Plan) doneTimes(restart time.Duration) []time.Duration {
 // is the last of the remedies that precede the next such fault.
 func (p Plan) lastRemedy(step int) (remedy int, exists bool) {
 	kind := p[step].Fault.Kind
-	remedies := kind.UndoneBy()
-	for i := step + 1; i < len(p) && len(remedies) > 0; i++ {
+	for i := step + 1; i < len(p) && kind.Lasts(); i++ {
 		switch later := p[i].Fault.Kind; {
-		case slices.Contains(remedies, later):
+		case p[i].Fault.Reverts(p[step].Fault):
 			remedy = i
 			exists = true
-			if later.Fault().Names == run.NamesNobody { // it undoes all
+			if later.Fault().Names == run.NamesNobody || p[i].Fault.Undoes != "" { // it undoes all of the fault
 				return remedy, true
 			}
 		case exists && later == kind:

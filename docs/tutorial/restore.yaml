@@ -6,7 +6,6 @@ cluster: {nodes: 3, arguments: [--snapshot-every, "4"]}
 load: {persistent_clients: 12, persistent_services: 2, operations_per_second: 6, read_share: 0.5,
   timeout: 1s, warm_up: 3s, stop: 35s, observe_interval: 2s}
 plan:
-  - {at: 25s, fault: {kind: kill, on: [follower]}}
-  - {at: 26s, fault: {kind: restart, on: [victims]}}
+  - {at: 25s, for: 1s, fault: {kind: kill, on: [follower]}}
 lasts: 50s
 expect: {durable: holds, exercised: holds}

@@ -232,6 +232,9 @@ func bootsAfter(plan run.Plan, i int) (boots []int) {
 // impliedByFaults reports whether a step only ends faults in the usual way, so that their own sentences say it all. A
 // boot is never implied, because the node starts afresh.
 func impliedByFaults(plan run.Plan, s run.Injection) bool {
+	if s.IsSelective && len(s.Machines) == 0 { // other faults hold them
+		return true
+	}
 	if !s.Ends() || s.Kind == run.KindHeal || slices.ContainsFunc(s.Kind.Undoes(), facts.NeedsBoot) {
 		return s.Kind == run.KindHeal
 	}

@@ -1,18 +1,13 @@
 package document
 
 import (
-	"cmp"
 	"encoding"
 	"fmt"
 	"math"
 	"reflect"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
-
-	"muster/model/internal/synonym"
-	"muster/model/spelling"
 )
 
 const (
@@ -33,10 +28,16 @@ const (
 //   - A map of strings also takes numbers and booleans, as they are written.
 //   - With the tag nested:"true", such a map also takes objects, whose keys it joins with dots, and lists, as JSON.
 //   - With a tag such as prefix:"n", a whole number or a list of them also takes names: n2 is 2.
+//   - A tag such as also:"duration" gives a field a key that is accepted, but never shown.
+//   - With the tag single:"true", a list also takes one element without brackets. So do the lists in it.
+//   - A tag such as flat:"nodes" names keys of a struct that may also stand beside it, and flat:"*" all of them. A
+//     scalar in place of such a struct sets its first field.
+//   - A tag such as example:"0.5" completes the error for a value of the wrong type.
 //   - null is an error for a number, for a duration and in a list. Elsewhere it leaves the value unchanged.
 func (d *Document) Decode(into any) error {
 	d.into = reflect.TypeOf(into)
 	d.decode(d.root, reflect.ValueOf(into).Elem(), "")
+	d.refused = len(d.wrong)
 	return d.Err()
 }
 
@@ -237,6 +238,7 @@ type field struct {
 	prefix string
 	index  []int
 	typ    reflect.Type
+	tag    reflect.StructTag
 }
 
 // fieldsOf returns the tagged fields of a struct, including embedded ones.
@@ -246,52 +248,70 @@ func fieldsOf(t reflect.Type) []field {
 		if keys := Keys(f); keys != nil {
 			name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
 			numeric, nested := strings.HasSuffix(name, nanoseconds), f.Tag.Get("nested") == "true"
-			fields = append(fields, field{keys, numeric, nested, f.Tag.Get("prefix"), f.Index, f.Type})
+			keys = append(keys, strings.Fields(f.Tag.Get("also"))...)
+			fields = append(fields, field{keys, numeric, nested, f.Tag.Get("prefix"), f.Index, f.Type, f.Tag})
 		}
 	}
 	return fields
 }
 
 func (d *Document) decodeStruct(from *value, into reflect.Value, path string) {
-	fields, known := d.fields[into.Type()]
-	if !known {
-		fields = fieldsOf(into.Type())
-		d.fields[into.Type()] = fields
+	fields := d.fieldsOf(into.Type())
+	members, moved := d.regrouped(d.corrected(from, fields, path), fields)
+	for _, key := range moved {
+		d.set[below(path, key)] = true
 	}
 	seen := map[string]string{}
-	for _, m := range from.members {
-		written := below(path, m.key)
-		d.at[written] = m.position
+	for _, m := range members {
+		if m.mistake != nil {
+			d.at[m.mistake.path] = m.position
+			d.Errorf(m.mistake.path, "unknown field %q: %s", m.mistake.key, m.mistake.hint)
+		}
 		f, suffixed, found := fieldFor(fields, m.key)
 		if !found {
-			if m.key != schemaKey {
-				d.unknown(fields, path, m.key)
-			}
 			continue
 		}
+		d.at[below(path, m.key)] = m.position
 		key := f.keys[0]
 		if before, twice := seen[key]; twice {
 			d.repeated(path, before, m.key)
 			continue
 		}
 		seen[key], d.set[below(path, key)] = m.key, m.value.kind != kindNull
-		switch at, target := below(path, key), into.FieldByIndex(f.index); {
-		case f.nested:
-			d.decode(m.value.flattened(), target, at)
-		case f.prefix != "":
-			d.decodeNumbered(m.value, target, at, f.prefix)
-		case !f.numeric:
-			d.decode(m.value, target, at)
-		case !suffixed:
-			d.decodeDuration(m.value, target, at, key+nanoseconds)
-		case m.value.kind == kindNumber:
-			d.at[at] = m.value.position
-			d.decodeNumber(m.value, allocated(target), at)
-		default:
-			d.at[at] = m.value.position
-			d.Errorf(at, `got %s, but the value must be a number of nanoseconds, or a string such as "15s" under the `+
-				"key without %s", d.describe(m.value), nanoseconds)
+		at, errs := below(path, key), len(d.wrong)
+		d.decodeField(f.listed(m.value), into.FieldByIndex(f.index), at, f, suffixed)
+		if example := f.tag.Get("example"); example != "" && len(d.wrong) > errs && d.wrongPaths[errs] == at {
+			d.wrong[errs] = fmt.Errorf("%w, such as %s", d.wrong[errs], example)
 		}
+	}
+}
+
+// fieldsOf is like the function, with a cache.
+func (d *Document) fieldsOf(t reflect.Type) []field {
+	if _, known := d.fields[t]; !known {
+		d.fields[t] = fieldsOf(t)
+	}
+	return d.fields[t]
+}
+
+// decodeField decodes the value of a struct's field. suffixed says whether its key has the suffix _ns.
+func (d *Document) decodeField(from *value, into reflect.Value, path string, f field, suffixed bool) {
+	switch {
+	case f.nested:
+		d.decode(from.flattened(), into, path)
+	case f.prefix != "":
+		d.decodeNumbered(from, into, path, f.prefix)
+	case !f.numeric:
+		d.decode(from, into, path)
+	case !suffixed:
+		d.decodeDuration(from, into, path, f.keys[0]+nanoseconds)
+	case from.kind == kindNumber:
+		d.at[path] = from.position
+		d.decodeNumber(from, allocated(into), path)
+	default:
+		d.at[path] = from.position
+		d.Errorf(path, `got %s, but the value must be a number of nanoseconds, or a string such as "15s" under the `+
+			"key without %s", d.describe(from), nanoseconds)
 	}
 }
 
@@ -319,39 +339,6 @@ func fieldFor(fields []field, key string) (_ field, suffixed, found bool) {
 		}
 	}
 	return field{}, false, false
-}
-
-// unknown records the error for a key that is none of the fields of the object at path.
-func (d *Document) unknown(fields []field, path, key string) {
-	if len(d.wrong) == maxErrors {
-		d.unsaid++ // without the search for a hint
-		return
-	}
-	var keys []string
-	for _, f := range fields {
-		keys = append(keys, f.keys[0])
-	}
-	written := below(path, key)
-	key = shortened(key, 100)
-	hint := spelling.Hint(key, keys)
-	advice := synonym.Advice(key, keys)
-	meantHere := spelling.Closest(key, keys) != "" || len(synonym.Among(key, keys)) > 0
-	abbreviated := slices.ContainsFunc(keys, func(valid string) bool { return strings.Contains(valid, key) })
-	switch place := d.misplaced(path, key); {
-	case advice != "":
-		hint = advice
-	case place != "" && meantHere:
-		hint += " Otherwise " + place
-	case place != "":
-		hint = place
-	case strings.HasPrefix(key, "\u00a0"):
-		hint = "it is indented with no-break spaces (U+00A0); use ordinary ones"
-	case strings.Contains(key, ":"):
-		hint = "put a space after the colon"
-	case !meantHere && !abbreviated:
-		hint = cmp.Or(d.misplacedSynonym(path, key), hint)
-	}
-	d.Errorf(written, "unknown field %q: %s", key, hint)
 }
 
 var stringType = reflect.TypeFor[string]()

@@ -56,6 +56,9 @@ func HasExtension(path string) bool {
 type Document struct {
 	// Secret keeps values out of the errors of Decode.
 	Secret bool
+	// Hint, if set, is asked about each unknown key of the object at a path. A hint that is not empty replaces that of
+	// Decode. If meant is not empty, the value is also checked as if it had that key.
+	Hint func(path, key string, object Node) (hint, meant string)
 
 	root *value
 	// into is the type that is being decoded.
@@ -67,6 +70,9 @@ type Document struct {
 	fields map[reflect.Type][]field
 	wrong  []error
 	unsaid int // errors beyond maxErrors
+	// wrongPaths holds the path of each error. The first refused of them are those of Decode.
+	wrongPaths []string
+	refused    int
 	// edited is set once Set has changed the document.
 	edited bool
 }
@@ -109,6 +115,8 @@ type member struct {
 	position
 	key   string
 	value *value
+	// mistake is set for an unknown key. If key differs from the written one, it is what the author has meant.
+	mistake *mistake
 }
 
 // ReadFile reads and parses a file. Its errors name the file; the errors of the Document do not.
@@ -164,6 +172,20 @@ func (d *Document) Mentions(keys ...string) bool {
 // those of [Document.Errorf].
 func (d *Document) Has(path string) bool { return d.set[path] }
 
+// Refused reports whether Decode has refused the value at a path, a part of it, or a value that contains it. What was
+// decoded there says nothing about the file. After too many errors, that holds for every path.
+func (d *Document) Refused(path string) bool {
+	return d.refused == maxErrors || slices.ContainsFunc(d.wrongPaths[:d.refused], func(wrong string) bool {
+		return encloses(wrong, path) || encloses(path, wrong)
+	})
+}
+
+// encloses reports whether the value at one path is, or contains, that at another.
+func encloses(outer, inner string) bool {
+	rest, found := strings.CutPrefix(inner, outer)
+	return found && (outer == "" || rest == "" || rest[0] == '.' || rest[0] == '[')
+}
+
 // Errorf records an error about the decoded value at a path, such as "users[2].name". Paths of durations omit _ns. An
 // absent value gets the position of the nearest enclosing one.
 func (d *Document) Errorf(path, format string, arguments ...any) {
@@ -187,6 +209,7 @@ func (d *Document) Errorf(path, format string, arguments ...any) {
 		err = d.at[known].errorf("%w", err)
 	}
 	d.wrong = append(d.wrong, err)
+	d.wrongPaths = append(d.wrongPaths, path)
 }
 
 // Err returns the recorded errors, one on each line, or nil.

@@ -76,7 +76,8 @@ func fromJSON(from *hujson.Value, c *cursor) *value {
 		for i := range parsed.Members {
 			m := &parsed.Members[i]
 			at := c.at(m.Name.StartOffset)
-			v.members = append(v.members, member{at, m.Name.Value.(hujson.Literal).String(), fromJSON(&m.Value, c)})
+			key := m.Name.Value.(hujson.Literal).String()
+			v.members = append(v.members, member{position: at, key: key, value: fromJSON(&m.Value, c)})
 		}
 	case *hujson.Array:
 		v.kind = kindList

@@ -26,7 +26,7 @@ func (d *Document) Set(into reflect.Type, path, yaml string) error {
 		if into.Kind() == reflect.Pointer {
 			into = into.Elem()
 		}
-		if at, into, rest = at.descend(into, rest); at == nil {
+		if at, into, rest = d.descend(at, into, rest); at == nil {
 			return fmt.Errorf("%s is not written in the file; add it there first", strings.TrimSuffix(path, rest))
 		}
 	}
@@ -36,7 +36,7 @@ func (d *Document) Set(into reflect.Type, path, yaml string) error {
 
 // descend follows the first step of a path from a value of type t. It returns the value there, which is nil if there is
 // none, its type, and the rest of the path.
-func (v *value) descend(t reflect.Type, path string) (_ *value, _ reflect.Type, rest string) {
+func (d *Document) descend(v *value, t reflect.Type, path string) (_ *value, _ reflect.Type, rest string) {
 	end := strings.IndexAny(path+".", ".[")
 	switch key := path[:end]; t.Kind() {
 	case reflect.Slice:
@@ -51,7 +51,8 @@ func (v *value) descend(t reflect.Type, path string) (_ *value, _ reflect.Type, 
 		}
 		return v.member(key, func(written string) bool { return written == key }), t.Elem(), path[len(key):]
 	case reflect.Struct:
-		fields := fieldsOf(t)
+		fields := d.fieldsOf(t)
+		v.members, _ = d.regrouped(v.members, fields)
 		if f, _, found := fieldFor(fields, key); found {
 			found := v.member(f.keys[0], func(written string) bool {
 				_, _, same := fieldFor([]field{f}, written)
@@ -60,6 +61,7 @@ func (v *value) descend(t reflect.Type, path string) (_ *value, _ reflect.Type, 
 			if f.nested {
 				*found = *found.flattened()
 			}
+			*found = *f.listed(new(*found))
 			return found, f.typ, path[end:]
 		}
 	}

@@ -129,7 +129,8 @@ func (e *expansion) convertMembers(node *yaml.Node, object *value, depth int) er
 			return err
 		}
 		if key.ShortTag() != "!!merge" {
-			object.members, has[key.Value] = append(object.members, member{at, key.Value, v}), true
+			object.members = append(object.members, member{position: at, key: key.Value, value: v})
+			has[key.Value] = true
 			continue
 		}
 		sources := []*value{v}

@@ -213,6 +213,20 @@ func (k Kind) Needs(need Need) bool { return slices.Contains(k.Fault().Needs, ne
 // UndoneBy returns the kinds that undo this one, the usual one first.
 func (k Kind) UndoneBy() []Kind { return slices.Clone(k.Fault().UndoneBy) }
 
+// Remedy returns the kind that usually undoes this one, or "" if there is none. Unlike UndoneBy, it also knows the
+// steps that are no lasting fault, but that another with the same targets takes back.
+func (k Kind) Remedy() Kind {
+	switch {
+	case k.Lasts():
+		return k.Fault().UndoneBy[0]
+	case k == KindTakeOffline:
+		return KindBringOnline
+	case k == KindUnlistNode:
+		return KindRelistNode
+	}
+	return ""
+}
+
 // Undoes returns the kinds that this one undoes; none for a kind that does harm.
 func (k Kind) Undoes() []Kind {
 	var names []Kind

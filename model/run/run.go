@@ -289,6 +289,8 @@ type Injection struct {
 	Port int `json:"port,omitempty"`
 	// UDP is set if a cut affects only datagrams.
 	UDP bool `json:"udp,omitempty"`
+	// IsSelective is set for a step that undoes only one fault, and leaves others that its kind undoes.
+	IsSelective bool `json:"selective,omitempty"`
 	// Skipped says why the stage could not inject the fault. It is empty if the fault was injected.
 	Skipped string `json:"skipped,omitempty"`
 	// SkipCause classifies Skipped for programs. Older builds wrote none.

@@ -22,7 +22,7 @@ func Hint[W ~string](typed W, words []W) string {
 			return fmt.Sprintf("did you mean %s?", name)
 		}
 	}
-	if found := near(string(typed), names); len(found) > 0 && len(found) < 4 {
+	if found := Near(string(typed), names); len(found) > 0 && len(found) < 4 {
 		return fmt.Sprintf("did you mean %s?", joinOr(found))
 	}
 	return "choose one of " + strings.Join(names, ", ")
@@ -30,7 +30,7 @@ func Hint[W ~string](typed W, words []W) string {
 
 // Guess returns a question such as "did you mean a or b?", or "" if no name is like the typed one.
 func Guess(typed string, names []string) string {
-	if found := near(typed, names); len(found) > 0 {
+	if found := Near(typed, names); len(found) > 0 {
 		return fmt.Sprintf("did you mean %s?", joinOr(found))
 	}
 	return ""
@@ -39,9 +39,9 @@ func Guess(typed string, names []string) string {
 // longestName bounds the cost of comparing names.
 const longestName = 256
 
-// near returns the names that typed may mean, ignoring case. It prefers its synonyms, then names within a small edit
+// Near returns the names that typed may mean, ignoring case. It prefers its synonyms, then names within a small edit
 // distance, then those that its words point to, and then any that share a word with it.
-func near(typed string, names []string) []string {
+func Near(typed string, names []string) []string {
 	if len(typed) > longestName {
 		return nil
 	}
@@ -53,7 +53,7 @@ func near(typed string, names []string) []string {
 	if found := synonym.Among(typed, names); len(found) > 0 {
 		return found
 	}
-	if found := matching(Misspelt); len(found) > 0 {
+	if found := matching(isSlip); len(found) > 0 {
 		return found
 	}
 	if found := byWords(typed, names); len(found) > 0 {
@@ -104,6 +104,16 @@ func wordsOf(name string) []string {
 // Misspelt reports whether typed differs from name by no more than a few typing mistakes. It ignores case.
 func Misspelt(typed, name string) bool {
 	return len(typed) <= longestName && distance(strings.ToLower(typed), strings.ToLower(name)) <= max(2, len(name)/4)
+}
+
+// isSlip is like Misspelt, except that two mistakes turn a short word into another one, unless they swap letters.
+func isSlip(typed, name string) bool {
+	const short = 4
+	if min(len(typed), len(name)) > short || distance(typed, name) < 2 {
+		return Misspelt(typed, name)
+	}
+	sorted := func(word string) []rune { return slices.Sorted(slices.Values([]rune(word))) }
+	return slices.Equal(sorted(typed), sorted(name))
 }
 
 // sharesWord reports whether one name contains the other, or both contain nearly the same word.

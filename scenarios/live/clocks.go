@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/stage/clockfault"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim/clock"
@@ -94,7 +95,7 @@ var skewing = translation{
 			return fmt.Errorf("%w: %s", scenarios.ErrUnsupported, why)
 		}
 		for _, name := range now.injection.Machines {
-			if err := s.clocks[name].inject(int64(s.Now()), now.injection); err != nil {
+			if err := s.clocks[name].inject(s.Now(), name, now.injection); err != nil {
 				return err
 			}
 		}
@@ -113,23 +114,15 @@ var skewing = translation{
 	},
 }
 
-func (c *fakeClock) inject(now int64, injection scenarios.Injection) error {
-	switch injection.Kind {
-	case run.KindClockOffset:
-		c.SetSkew(now, injection.Offset)
-	case run.KindClockJump:
-		c.Jump(now, injection.Offset)
-	case run.KindClockDrift:
-		return c.SetDrift(now, injection.Drift)
-	case run.KindClockFreeze:
-		c.Freeze(now)
-	case run.KindClockStrobe:
-		return c.Strobe(now, injection.Offset, injection.Period/2)
-	case run.KindClockReset:
-		c.Reset(now)
-		c.lied = false
+// inject applies a step to the clock of a node.
+func (c *fakeClock) inject(now time.Duration, node string, injection scenarios.Injection) (err error) {
+	if injection.Kind != run.KindClockReset {
+		return clockfault.Apply(&c.Clock, now, injection)
 	}
-	return nil
+	kept := injection.KeptOn(node)
+	c.lied = c.lied && len(kept) > 0
+	c.Clock, err = clockfault.Replay(kept)
+	return err
 }
 
 // Clocks returns the wall clock skew of each node under libfaketime. Other processes share the host's clock.

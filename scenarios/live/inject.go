@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"syscall"
 	"time"
 
 	"muster/internal/system"
@@ -117,15 +118,28 @@ var translations = map[run.Kind]translation{
 		},
 		unseen: ", and was throttled from then on; this host does not report how much CPU time it lost",
 	},
-	run.KindResume: {each: func(_ *Stage, _ *injected, p *process) error {
+	run.KindResume: {each: func(_ *Stage, now *injected, p *process) error {
 		p.unthrottle()
+		kept := now.injection.KeptOn(p.name)
+		if slices.ContainsFunc(kept, func(k scenarios.Injection) bool { return k.Kind == run.KindPause }) {
+			return p.signal(syscall.SIGSTOP) // throttling may have let it run
+		}
+		if len(kept) > 0 {
+			p.throttle(kept[len(kept)-1].Share)
+			return nil
+		}
 		return p.resume()
 	}},
 	run.KindFullDisk: {
 		each:   func(s *Stage, now *injected, p *process) error { return s.disks[p.name].fill(now.injection.Room) },
 		unseen: ", and its disk was filled; it is unknown whether a write failed",
 	},
-	run.KindDiskRepair: {each: func(s *Stage, _ *injected, p *process) error { return s.disks[p.name].empty() }},
+	run.KindDiskRepair: {each: func(s *Stage, now *injected, p *process) error {
+		if len(now.injection.KeptOn(p.name)) > 0 { // another full-disk
+			return nil
+		}
+		return s.disks[p.name].empty()
+	}},
 	run.KindBitRot: {
 		each: func(s *Stage, now *injected, p *process) error {
 			turned, err := rot(s.dataFolder(p.name), now.injection.Files, now.injection.Bits,

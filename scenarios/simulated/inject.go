@@ -134,6 +134,8 @@ func (s *Stage) do(ctx context.Context, now *injected) error {
 	switch {
 	case !known:
 		return fmt.Errorf("%w: unknown kind of fault %q", scenarios.ErrUnsupported, now.injection.Kind)
+	case len(now.injection.Kept) > 0 && now.injection.Kind == run.KindHeal:
+		return s.healOnly(ctx, now.injection)
 	case t.whole != nil:
 		return t.whole(s, now)
 	case t.link != nil:
@@ -149,7 +151,11 @@ func (s *Stage) do(ctx context.Context, now *injected) error {
 		if err := endShutdown(now.injection, m); err != nil {
 			return err
 		}
-		if err := t.each(ctx, s, now, m); err != nil {
+		if len(now.injection.KeptOn(name)) > 0 {
+			if err := s.undoOnly(ctx, now, m); err != nil {
+				return err
+			}
+		} else if err := t.each(ctx, s, now, m); err != nil {
 			return err
 		}
 		if hadPower && m.Status() == sim.Crashed {

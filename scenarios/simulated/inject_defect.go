@@ -17,12 +17,16 @@ const failpointsFile = "/failpoints"
 var defectFaults = map[run.Kind]translation{
 	run.KindFailpoint: {evidence: switchedOn,
 		each: func(_ context.Context, s *Stage, now *injected, m *sim.Machine) error {
-			line := now.injection.Failpoint + "=" + now.injection.Term + "\n"
-			return s.setFailpoints(m, append(s.failpoints[m.Name()], line))
+			return s.setFailpoints(m, append(s.failpoints[m.Name()], failpointLine(now.injection)))
 		}},
 	run.KindFailpointOff: {each: func(_ context.Context, s *Stage, _ *injected, m *sim.Machine) error {
 		return s.setFailpoints(m, nil)
 	}},
+}
+
+// failpointLine returns the line of a failpoints file that enables a fault's defect.
+func failpointLine(fault scenarios.Injection) string {
+	return fault.Failpoint + "=" + fault.Term + "\n"
 }
 
 // setFailpoints writes a node's failpoints file and makes the node reload it.

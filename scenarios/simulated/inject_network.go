@@ -156,7 +156,13 @@ func (s *Stage) Toggle(ctx context.Context, number int, active bool) error {
 		s.cut(now.injection)
 		return nil
 	}
-	for _, link := range now.injection.Ways {
+	s.uncut(now.injection)
+	return nil
+}
+
+// uncut lets packets pass on the links of a cut that is lifted or over, except where another cut covers them.
+func (s *Stage) uncut(injection scenarios.Injection) {
+	for _, link := range injection.Ways {
 		s.world.Uncut(s.ends(link))
 	}
 	for _, other := range s.cutting {
@@ -164,7 +170,6 @@ func (s *Stage) Toggle(ctx context.Context, number int, active bool) error {
 			s.cut(s.injected[other].injection)
 		}
 	}
-	return nil
 }
 
 // delaying is like onLinks, for a fault that lasts until the packets that it has delayed arrive.

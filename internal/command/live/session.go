@@ -221,7 +221,7 @@ func (s Session) missingStatus(probes []probe, scenario scenarios.Scenario) (boo
 		visible.OneLine(probes[at].noStatus.Error()))
 	for _, step := range scenario.Drawn(s.Seed).Plan {
 		for _, role := range slices.Concat(step.Fault.On, slices.Concat(step.Fault.Sides...)) {
-			if role == scenarios.Leader || role == scenarios.Follower {
+			if role == scenarios.Leader || role == scenarios.Follower || role == scenarios.Followers {
 				return true, fmt.Errorf("%s needs to know the leader, but %w; "+
 					"choose a scenario with fixed nodes, such as rolling-restart", scenario.Name, why)
 			}

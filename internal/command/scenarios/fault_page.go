@@ -25,7 +25,8 @@ Each step of a plan gives a time, the kind of fault, the machines that it target
 ` + "```" + `
 
 Targets are given in ` + "`on`, a list of [roles](scenarios.md#roles), or in `sides`" + `, a list of such lists.
-A lasting fault stays active until a later step undoes it. A run whose faults had no effect does not count as passed.
+A lasting fault stays active [for a given time](scenarios.md#how-long-a-fault-lasts), or until a later step undoes it.
+A run whose faults had no effect does not count as passed.
 
 All faults work on simulated machines, and [most on real processes](#on-real-processes).
 `

@@ -51,8 +51,8 @@ var (
 	protocols = spelled(model.HTTP, model.GRPC)
 	bounds    = checker.DefaultBounds()
 	// roles are the roles without an argument, and rolePattern matches the others.
-	roles = spelled(scenarios.Leader, scenarios.Follower, scenarios.Any, scenarios.All, scenarios.Others,
-		scenarios.Victims, scenarios.Clients, scenarios.Providers, scenarios.Consumers)
+	roles = spelled(scenarios.Leader, scenarios.Follower, scenarios.Followers, scenarios.Any, scenarios.All,
+		scenarios.Others, scenarios.Victims, scenarios.Clients, scenarios.Providers, scenarios.Consumers)
 )
 
 const rolePattern = `^((n|node:|provider:?|consumer:?)[1-9][0-9]*|clients(-n?[1-9][0-9]*)+|` +
@@ -436,6 +436,11 @@ var notes = withObjectives(map[string]note{
 	"plan.fault":      {required: true, says: "The fault."},
 	"plan.fault.kind": {required: true, values: spelled(run.Kinds()...), says: "It decides which other fields apply."},
 	"plan.fault.on":   {says: "The roles of the targets, or the clients of an operation, such as `e1`."},
+	"plan.fault.for": {says: "How long the fault lasts. muster then undoes [this fault and no other]" +
+		"(scenarios.md#how-long-a-fault-lasts). It may also stand beside `at`."},
+	"plan.fault.id": {says: "A name for `undoes`."},
+	"plan.fault.undoes": {says: "Limits a step such as `heal` to the earlier fault with this `id`. With `within`, " +
+		"the step is as late as that fault was."},
 	"plan.fault.optional": {says: "Lets `exercised` hold although this fault is skipped or has no effect, as long as " +
 		"another has one. The faults of a `draw` are optional."},
 	"plan.fault.sides": {says: "Lists of roles: the sides of a partition, the source and destination of a cut, or " +

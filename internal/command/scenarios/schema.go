@@ -105,6 +105,9 @@ func structSchema(t reflect.Type, path string) object {
 	if t == reflect.TypeFor[scenarios.Fault]() {
 		rules = append(rules, faultRules(fields)...)
 	}
+	if t == reflect.TypeFor[scenarios.Step]() {
+		rules = append(rules, addFor(properties, path))
+	}
 	schema := object{"type": "object", "properties": properties, "additionalProperties": false}
 	if len(rules) > 0 {
 		schema["allOf"] = rules
@@ -113,6 +116,22 @@ func structSchema(t reflect.Type, path string) object {
 		schema["dependencies"] = dependencies
 	}
 	return schema
+}
+
+// addFor adds the keys of a fault's "for" to the properties of a step, and returns the rule for them.
+func addFor(properties object, path string) object {
+	fields := fieldsOf(reflect.TypeFor[scenarios.Fault](), path+".fault")
+	f := fields[slices.IndexFunc(fields, func(f field) bool { return f.key == "for" })]
+	for _, key := range f.spellings() {
+		properties[key] = keySchema(f, key)
+	}
+	once := object{"not": requiring(f.spellings()), "properties": object{"kind": object{"enum": timedKinds()}}}
+	return object{"if": requiring(f.spellings()), "then": object{"properties": object{"fault": once}}}
+}
+
+// timedKinds returns the kinds that may have "for".
+func timedKinds() []run.Kind {
+	return slices.DeleteFunc(run.Kinds(), func(kind run.Kind) bool { return kind.Remedy() == "" })
 }
 
 // valueSchema returns the schema of a field, or of an element of type t in it.
@@ -221,6 +240,8 @@ func faultRules(fields []field) (rules []object) {
 				requiring(f.spellings()))
 		}
 	}
+	rule(func(kind run.Fault) bool { return kind.Kind.Remedy() == "" },
+		object{"not": requiring([]string{"for", "for" + nanoseconds})})
 	rule(func(kind run.Fault) bool { return !kind.Cuts },
 		object{"properties": object{
 			"rejects": object{"const": false}, "port": object{"const": 0}, "udp": object{"const": false},

@@ -105,6 +105,9 @@ func TestSchemaAcceptsTheCatalogAndTheExamples(t *testing.T) {
 		accepts(".yaml", s.YAML())
 	}
 	accepts(".yaml", "plan: [{at: 15s, fault: {kind: kill, on: [leader]}}]")
+	accepts(".yaml", "plan: [{at: 15s, for: 9s, fault: {kind: kill, on: [followers]}}]")
+	accepts(".yaml", "plan: [{at: 15s, fault: {kind: kill, on: [n1], for: 9s}}, "+
+		"{at: 16s, fault: {kind: kill, on: [n2]}}]")
 	accepts(".yaml", "load: {ephemeral_clients: 20}")
 	accepts(".yaml", `{cluster: {zones: [{name: a, nodes: [n1, 2, n3]}]}, applications: {service: shop},
   load: {silences: [{client: e1}]}, plan: [{at: 15s, fault: {kind: isolate, on: [n1, clients-n2, provider1]}}]}`)
@@ -123,7 +126,7 @@ func TestSchemaAcceptsTheCatalogAndTheExamples(t *testing.T) {
 		require.NoError(t, err)
 		for _, found := range block.FindAllStringSubmatch(string(text), -1) {
 			if strings.Contains(found[2], "claim") && strings.Contains(found[2], "lasts") ||
-				filepath.Base(page) == "scenarios.md" {
+				filepath.Base(page) == "scenarios.md" || page == "../../../README.md" {
 				accepts("."+found[1], found[2])
 				shown++
 			}
@@ -159,6 +162,9 @@ func TestSchemaAndMusterRefuseTheSame(t *testing.T) {
 		{`"plan"`, `"draw": {"until": "9s", "kinds": ["kill"]}, "plan"`},
 		{`"all"`, `"n0"`}, {`"stop": 0`, `"silences": [{"client": "n1"}]`},
 		{`"kill"`, `"murder"`}, {`"all"`, `"everyone"`}, {`"all"`, `"node:0"`}, {`"all"`, `null`}, {`["all"]`, `[]`},
+		{fault, `"kind": "heal", "for": "1s"`}, {fault, fault + `, "for": 5`},
+		{`"fault": {` + fault, `"for": "1s", "fault": {"kind": "heal"`},
+		{`"fault": {`, `"for": "1s", "fault": {"for": "2s", `},
 		{fault, `"kind": "kill"`}, {fault, `"kind": "heal", "on": ["any"]`}, {fault, fault + `, "rejects": true`},
 		{fault, `"kind": "partition", "sides": [["leader"]]`}, {fault, `"kind": "cut", "sides": [["leader"], []]`},
 		{fault, `"kind": "bridge", "on": ["any", "any"]`}, {fault, `"kind": "slow-link"`},

@@ -61,7 +61,7 @@ func calmFrom[L cases.Load[L]](c cases.Case[L], at time.Duration) cases.Case[L] 
 		undoing := slices.DeleteFunc(reduce.WithoutFaults(faults, 0, 0), func(f cases.Fault) bool { return f.At < end })
 		faults = append(slices.DeleteFunc(faults, func(f cases.Fault) bool { return f.At >= end }), undoing...)
 		for i, f := range faults {
-			undoes := func(later cases.Fault) bool { return slices.Contains(f.Kind.UndoneBy(), later.Kind) }
+			undoes := func(later cases.Fault) bool { return later.Reverts(f.Fault) }
 			stays := f.Until == 0 && len(f.Kind.UndoneBy()) > 0 && !slices.ContainsFunc(faults[i:], undoes)
 			faults[i].At = min(f.At, end)
 			if stays || f.Until > end {

@@ -19,7 +19,7 @@ func WithoutLastFault(s scenarios.Scenario) (scenarios.Scenario, string) {
 		if !step.Fault.Kind.Ends() {
 			isIdle := idleRemedies()
 			s.Plan = slices.DeleteFunc(minimize.Without(s.Plan, i, i+1), func(later scenarios.Step) bool {
-				return isIdle(later.Fault.Kind)
+				return isIdle(later.Fault)
 			})
 			return s, fmt.Sprintf("%s at %v", step.Fault.Kind, step.At)
 		}

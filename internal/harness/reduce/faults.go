@@ -7,7 +7,6 @@ import (
 
 	"muster/internal/base/minimize"
 	"muster/internal/harness/cases"
-	"muster/model/run"
 	"muster/scenarios"
 )
 
@@ -27,20 +26,18 @@ func (s *Shrinker[L, R]) RemoveFaults() {
 // WithoutFaults returns a new list without faults[from:to], and without the steps that then undo nothing.
 func WithoutFaults(faults []cases.Fault, from, to int) []cases.Fault {
 	isIdle := idleRemedies()
-	return slices.DeleteFunc(minimize.Without(faults, from, to), func(f cases.Fault) bool { return isIdle(f.Kind) })
+	return slices.DeleteFunc(minimize.Without(faults, from, to), func(f cases.Fault) bool { return isIdle(f.Fault) })
 }
 
-// idleRemedies returns a function to call with the kind of each step of a plan, in order. It reports whether the step
+// idleRemedies returns a function to call with the fault of each step of a plan, in order. It reports whether the step
 // would undo a fault that no earlier step has injected.
-func idleRemedies() func(run.Kind) bool {
-	var inForce []run.Kind
-	return func(kind run.Kind) bool {
-		if kind.Lasts() {
-			inForce = append(inForce, kind)
+func idleRemedies() func(scenarios.Fault) bool {
+	var injected []scenarios.Fault
+	return func(f scenarios.Fault) bool {
+		if f.Kind.Lasts() {
+			injected = append(injected, f)
 		}
-		return kind.Ends() && !slices.ContainsFunc(inForce, func(k run.Kind) bool {
-			return slices.Contains(kind.Undoes(), k)
-		})
+		return f.Kind.Ends() && !slices.ContainsFunc(injected, f.Reverts)
 	}
 }
 
@@ -52,7 +49,7 @@ func (s *Shrinker[L, R]) RemoveTargets() {
 			return nil
 		}
 		remedy := slices.IndexFunc(faults, func(later cases.Fault) bool {
-			return slices.Contains(later.Kind.Undoes(), f.Kind) && slices.Equal(later.On, f.On)
+			return later.Reverts(f.Fault) && slices.Equal(later.On, f.On)
 		})
 		for spared := range f.On {
 			fewer := slices.Clone(faults)

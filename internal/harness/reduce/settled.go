@@ -1,6 +1,7 @@
 package reduce
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -51,16 +52,19 @@ func settledFault(fault scenarios.Fault, actual []string) scenarios.Fault {
 		rest := actual[1:]
 		halves := scenarios.Partition(roles(rest[:len(rest)/2]), roles(rest[len(rest)/2:]))
 		halves.Measures = fault.Measures
+		halves.ID = fault.ID
 		return halves
 	}
-	named := len(fault.On)
-	for _, side := range fault.Sides {
-		named += len(side)
+	all := slices.Concat(fault.On, slices.Concat(fault.Sides...))
+	named := len(all)
+	isRest := func(role scenarios.Role) bool { return role == scenarios.Others || role == scenarios.All }
+	if slices.Contains(all, scenarios.Followers) && slices.ContainsFunc(all, isRest) {
+		return fault // actual does not show where one ends and the other begins
 	}
 	rest := actual
 	return mapRoles(fault, func(role scenarios.Role) scenarios.Role {
 		machines := 1
-		if role == scenarios.Others || role == scenarios.All {
+		if isRest(role) || role == scenarios.Followers {
 			machines = len(actual) - named + 1
 		}
 		if machines < 0 || machines > len(rest) {

@@ -41,10 +41,14 @@ func (f field) isDerived() bool {
 	return strings.HasPrefix(f.path, "load.roll_calls[") || strings.HasPrefix(f.path, "load.lulls[")
 }
 
+// isFaultLength reports whether the field is the "for" of a step.
+func (f field) isFaultLength() bool { return strings.HasSuffix(f.path, ".fault.for") }
+
 // fields holds all fields of a scenario, with those of each element of its lists.
 type fields []field
 
 func fieldsOf(s scenarios.Scenario) (all fields) {
+	s.Plan = s.WrittenPlan()
 	all.addParts(field{value: reflect.ValueOf(s)})
 	return all
 }
@@ -99,14 +103,19 @@ func (all fields) find(name string, anyWord bool) (_ field, guessed bool, _ erro
 		switch why := fixed[f.path]; {
 		case f.path == name && why != "":
 			return f, false, errors.New("this field cannot vary: " + why)
-		case f.path == name:
+		case f.path == name, strings.Replace(f.path, "].fault.", "].", 1) == name: // as in a flat step
 			return f, false, nil
 		}
 		// The periods that muster derives would make "from" and "for" ambiguous in every scenario.
-		hidden := f.isDerived() && !strings.Contains(name, "[")
+		// So would each fault that has no "for".
+		isUnsetFor := f.isFaultLength() && f.value.IsZero()
+		hidden := (f.isDerived() || isUnsetFor) && !strings.Contains(name, "[")
 		if strings.HasSuffix(f.path, "."+name) && !hidden {
 			found = append(found, f)
 		}
+	}
+	if slices.ContainsFunc(found, field.isFaultLength) { // the default silence has a "for" too
+		found = slices.DeleteFunc(found, func(f field) bool { return !f.isFaultLength() && f.value.IsZero() })
 	}
 	if isPresent := func(f field) bool { return !f.absent }; slices.ContainsFunc(found, isPresent) {
 		found = slices.DeleteFunc(found, func(f field) bool { return f.absent })

@@ -43,10 +43,14 @@ func expand(spec source.Spec, chosen []scenarios.Scenario, arguments ...string) 
 }
 
 func TestAValueActsAsIfTheFileHadIt(t *testing.T) {
+	const flat = "plan: [{at: 12s, for: 5s, kind: isolate, on: n1}, {at: 40s, kind: kill, on: n2}]"
 	silent := func(from string) string {
 		return "load: {ephemeral_clients: 4, silences: [{client: 1, " + from + "}]}"
 	}
 	for _, c := range []struct{ file, vary, written string }{
+		{flat, "for=20s", strings.Replace(flat, "5s", "20s", 1)},
+		{flat, "plan[0].for=20s", strings.Replace(flat, "5s", "20s", 1)},
+		{flat, "plan[1].fault.on[0]=n3", strings.Replace(flat, "n2", "n3", 1)},
 		{lostLeader, "cluster.nodes=5", lostLeader + "cluster: {nodes: 5}"},
 		{lostLeader, "nodes=5", lostLeader + "cluster: {nodes: 5}"},
 		{lostLeader + "load:", "load.timeout=20s", lostLeader + "load: {timeout: 20s}"},

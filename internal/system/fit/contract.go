@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"muster/checker"
 	"muster/internal/system"
@@ -62,10 +63,11 @@ func ToContract(d system.Description, scenario scenarios.Scenario) (scenarios.Sc
 		scenario.Plan = slices.Clone(scenario.Plan)
 		for i := range scenario.Plan {
 			fault := &scenario.Plan[i].Fault
-			fault.On = leaderless(fault.On)
+			followers := allButOne(*fault, scenario.Cluster.Nodes)
+			fault.On = leaderless(fault.On, followers)
 			fault.Sides = slices.Clone(fault.Sides)
 			for j := range fault.Sides {
-				fault.Sides[j] = leaderless(fault.Sides[j])
+				fault.Sides[j] = leaderless(fault.Sides[j], followers)
 			}
 		}
 	}
@@ -131,15 +133,33 @@ func fitExpectations(d system.Description, scenario *scenarios.Scenario) {
 	scenario.Expect = expect
 }
 
-// leaderless replaces the roles Leader and Follower by Any.
-func leaderless(roles []scenarios.Role) []scenarios.Role {
-	roles = slices.Clone(roles)
-	for i, role := range roles {
-		if role == scenarios.Leader || role == scenarios.Follower {
-			roles[i] = scenarios.Any
+// leaderless replaces the roles Leader and Follower by Any, and Followers by other roles.
+func leaderless(roles, followers []scenarios.Role) (replaced []scenarios.Role) {
+	for _, role := range roles {
+		switch role {
+		case scenarios.Leader, scenarios.Follower:
+			replaced = append(replaced, scenarios.Any)
+		case scenarios.Followers:
+			replaced = append(replaced, followers...)
+		default:
+			replaced = append(replaced, role)
 		}
 	}
-	return roles
+	return replaced
+}
+
+// allButOne returns the roles that stand for a fault's Followers in a cluster without a leader.
+func allButOne(fault scenarios.Fault, nodes int) []scenarios.Role {
+	count := nodes - 1
+	for _, role := range slices.Concat(fault.On, slices.Concat(fault.Sides...)) {
+		switch {
+		case role == scenarios.Leader:
+			return scenarios.Side(scenarios.Others)
+		case role == scenarios.Follower, role == scenarios.Any, strings.HasPrefix(string(role), "node"):
+			count--
+		}
+	}
+	return slices.Repeat(scenarios.Side(scenarios.Any), max(count, 1))
 }
 
 // Unplanned fits the scenario of a search before its faults are drawn. It is judged as if it had faults.

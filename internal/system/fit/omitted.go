@@ -119,7 +119,8 @@ func asksLeader(s scenarios.Scenario) bool {
 func aimsAtRoles(s scenarios.Scenario) bool {
 	return slices.ContainsFunc(s.Plan, func(step scenarios.Step) bool {
 		roles := slices.Concat(step.Fault.On, slices.Concat(step.Fault.Sides...))
-		return slices.Contains(roles, scenarios.Leader) || slices.Contains(roles, scenarios.Follower)
+		return slices.Contains(roles, scenarios.Leader) || slices.Contains(roles, scenarios.Follower) ||
+			slices.Contains(roles, scenarios.Followers)
 	})
 }
 

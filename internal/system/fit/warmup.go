@@ -23,7 +23,7 @@ func mayStartWithoutPeer(scenario scenarios.Scenario) bool {
 			switch role {
 			case scenarios.All:
 				n += nodes
-			case scenarios.Others:
+			case scenarios.Others, scenarios.Followers:
 				n += nodes - 1
 			default:
 				n++
@@ -34,18 +34,13 @@ func mayStartWithoutPeer(scenario scenarios.Scenario) bool {
 	var stopped []scenarios.Role
 	var starting int
 	var loaded time.Duration
-	faultyNetwork := false
-	for _, step := range scenario.Plan {
+	for i, step := range scenario.Plan {
 		kind, on := step.Fault.Kind, step.Fault.On
 		if step.At > loaded {
 			starting = 0
 		}
 		boots := slices.Contains(kind.Undoes(), run.KindKill)
 		switch {
-		case kind == run.KindHeal:
-			faultyNetwork = false
-		case kind.Family() == run.NetworkFamily:
-			faultyNetwork = faultyNetwork || kind.Lasts()
 		case kind.Fault().Stops:
 			stopped = append(stopped, on...)
 		case kind == run.KindAddNode, kind == run.KindReplaceNode:
@@ -54,6 +49,10 @@ func mayStartWithoutPeer(scenario scenarios.Scenario) bool {
 		case boots, kind == run.KindResume:
 			before := count(stopped)
 			endsAll := slices.Contains(on, scenarios.Victims) || slices.Contains(on, scenarios.All)
+			if step.Fault.Undoes != "" {
+				endsAll = false
+				on = targetsOf(scenario.Plan[:i], step.Fault.Undoes)
+			}
 			ends := func(role scenarios.Role) bool { return endsAll || slices.Contains(on, role) }
 			stopped = slices.DeleteFunc(stopped, ends)
 			if boots {
@@ -61,10 +60,24 @@ func mayStartWithoutPeer(scenario scenarios.Scenario) bool {
 				loaded = step.At + step.Within + warmupLoad
 			}
 		}
-		lacksPeer := faultyNetwork || starting+count(stopped) >= max(nodes, 2)
-		if starting > 0 && lacksPeer {
+		if starting == 0 {
+			continue
+		}
+		onNetwork := func(s scenarios.Step) bool { return s.Fault.Kind.Family() == run.NetworkFamily }
+		faultyNetwork := slices.ContainsFunc(scenario.Plan[:i+1].InForce(), onNetwork)
+		if faultyNetwork || starting+count(stopped) >= max(nodes, 2) {
 			return true
 		}
 	}
 	return false
+}
+
+// targetsOf returns the roles of the fault with an id.
+func targetsOf(plan scenarios.Plan, id string) []scenarios.Role {
+	for _, step := range plan {
+		if step.Fault.ID == id {
+			return step.Fault.On
+		}
+	}
+	return nil
 }

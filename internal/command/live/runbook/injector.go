@@ -46,8 +46,10 @@ func (in *Injector) Inject(ctx context.Context, injection scenarios.Injection) e
 		in.injected = map[int]scenarios.Injection{}
 	}
 	in.injected[injection.Number] = injection
+	in.handOver(injection)
 	ends := func(a *action) bool {
-		return slices.Contains(injection.Kind.Undoes(), a.kind) &&
+		isKept := slices.ContainsFunc(injection.Kept, func(k scenarios.Injection) bool { return k.Number == a.number })
+		return !isKept && slices.Contains(injection.Kind.Undoes(), a.kind) &&
 			(injection.Kind == run.KindHeal || slices.Contains(injection.Machines, a.run.Machine))
 	}
 	if onlyUndoes(injection.Kind) {
@@ -76,6 +78,26 @@ func (in *Injector) Inject(ctx context.Context, injection scenarios.Injection) e
 		}
 		return err
 	})
+}
+
+// handOver leaves an undo command of the faults that a step undoes to a kept fault, if it would end that one too: the
+// kept fault has the same undo command, or keeps the node down.
+func (in *Injector) handOver(step scenarios.Injection) {
+	for _, a := range in.pending {
+		if !slices.Contains(step.Undone, a.number) {
+			continue
+		}
+		isHeld := step.Kind != run.KindHeal && !slices.Contains(step.Machines, a.run.Machine)
+		for _, kept := range step.Kept {
+			wouldEnd := func(other *action) bool {
+				isOnNode := other.number == kept.Number && other.run.Machine == a.run.Machine
+				return isOnNode && (isHeld || slices.Equal(other.undo.Arguments, a.undo.Arguments))
+			}
+			if slices.ContainsFunc(in.pending, wouldEnd) {
+				a.number = kept.Number
+			}
+		}
+	}
 }
 
 // Toggle lifts or restores the intermittent cut with a number.

@@ -188,3 +188,24 @@ func TestAbandoned(t *testing.T) {
 	_, err = Abandoned()
 	require.ErrorContains(t, err, "must belong to you, and have the mode 700")
 }
+
+func TestAStepThatUndoesOneFaultLeavesTheOthers(t *testing.T) {
+	b := newBench(t)
+	cut := func(peers ...string) (injection scenarios.Injection) {
+		for _, peer := range peers {
+			injection.Ways = append(injection.Ways, scenarios.Link{From: "n1", To: peer})
+		}
+		injection.Kind = run.KindCut
+		return injection
+	}
+	require.NoError(t, b.inject(cut("n2", "n3")))
+	require.NoError(t, b.inject(cut("n3")))
+	pending := b.journaled() // the latest first
+	b.ran = nil
+	require.NoError(t, b.inject(scenarios.Injection{
+		Kind: run.KindHeal, Undone: []int{1}, Kept: []scenarios.Injection{{Number: 2}},
+	}))
+	require.Equal(t, pending[2:], b.ran, "the link to n3 belongs to both cuts")
+	require.NoError(t, b.inject(scenarios.Injection{Kind: run.KindHeal, Undone: []int{2}}))
+	require.ElementsMatch(t, pending, b.ran)
+}

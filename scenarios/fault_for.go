@@ -1,0 +1,209 @@
+package scenarios
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"muster/model/run"
+)
+
+// A file says how long a fault lasts with Fault.For. Reading replaces that by a step, which all other code sees:
+//
+//	{at: 10s, for: 40s, fault: {kind: isolate, on: [n1]}}    {at: 10s, fault: {kind: isolate, on: [n1], id: isolate-1}}
+//	{at: 20s, fault: {kind: isolate, on: [n2]}}              {at: 20s, fault: {kind: isolate, on: [n2]}}
+//	                                                         {at: 50s, fault: {kind: heal, undoes: isolate-1}}
+//
+// The fault gets an id only if a plain step could undo more, or would not share its delay.
+
+// Reverts reports whether this step undoes an earlier fault, on the machines that both have.
+func (f Fault) Reverts(earlier Fault) bool {
+	return reverts(f.Kind, f.Undoes, earlier.Kind, earlier.ID)
+}
+
+// reverts reports whether one injection undoes an earlier one, on the machines that both have.
+func (s Injection) reverts(earlier Injection) bool {
+	return reverts(s.Kind, s.Undoes, earlier.Kind, earlier.ID)
+}
+
+func reverts(remedy run.Kind, undoes string, fault run.Kind, id string) bool {
+	return (undoes == "" || undoes == id) && slices.Contains(fault.Fault().UndoneBy, remedy)
+}
+
+// WrittenPlan returns the plan as the scenario's file has it, with each Fault.For instead of its step. The paths of
+// [Scenario.Edited] refer to this plan.
+func (s Scenario) WrittenPlan() Plan {
+	if s.writtenPlan != nil {
+		return slices.Clone(s.writtenPlan)
+	}
+	return s.Plan
+}
+
+// withoutFor returns a copy of the plan in which the faults stay.
+func (p Plan) withoutFor() Plan {
+	p = slices.Clone(p)
+	for i := range p {
+		p[i].Fault.For = 0
+	}
+	return p
+}
+
+// moment is a written step, or the end of its Fault.For.
+type moment struct {
+	at    time.Duration
+	step  int
+	isEnd bool
+}
+
+// moments returns the steps of a written plan and the ends of their faults, in order. An end precedes the steps of the
+// same time, so that one fault can follow another directly.
+func (p Plan) moments() (all []moment) {
+	var ends []moment
+	for i, step := range p {
+		if f := step.Fault; f.For > 0 && f.Kind.Remedy() != "" {
+			ends = append(ends, moment{step.At + f.For, i, true})
+		}
+	}
+	slices.SortStableFunc(ends, func(a, b moment) int { return cmp.Compare(a.at, b.at) })
+	for i, step := range p {
+		for len(ends) > 0 && ends[0].at <= step.At && ends[0].step < i {
+			all = append(all, ends[0])
+			ends = ends[1:]
+		}
+		all = append(all, moment{step.At, i, false})
+	}
+	return append(all, ends...)
+}
+
+// expanded returns the plan with a step for each valid Fault.For.
+func (p Plan) expanded() (plan Plan) {
+	taken := map[string]bool{}
+	for _, step := range p {
+		taken[step.Fault.ID] = true
+	}
+	// open counts the faults that may be in force, by the kind that undoes them. Only their own ends count as such.
+	open := map[run.Kind]int{}
+	// held counts the steps such as take-offline that are in force, by target.
+	held := map[Role]int{}
+	position := make([]int, len(p))
+	for _, m := range p.moments() {
+		step := p[m.step]
+		kind := step.Fault.Kind
+		remedy := Step{At: m.at, Within: step.Within, Fault: Fault{Kind: kind.Remedy()}}
+		switch {
+		case !m.isEnd:
+			open[remedy.Fault.Kind]++
+			if f := kind.Fault(); f.Fells && !f.Stops { // the node may exit, which a restart undoes
+				open[run.KindRestart]++
+			}
+			for _, role := range step.Fault.On {
+				if !kind.Lasts() && kind.Remedy() != "" {
+					held[role]++
+				}
+			}
+			position[m.step] = len(plan)
+			step.Fault.For = 0
+			plan = append(plan, step)
+			continue
+		case !kind.Lasts():
+			for _, role := range step.Fault.On {
+				if held[role]--; held[role] == 0 {
+					remedy.Fault.On = append(remedy.Fault.On, role)
+				}
+			}
+			if len(remedy.Fault.On) == 0 {
+				continue
+			}
+		case remedy.Fault.Kind != run.KindHeal:
+			remedy.Fault.On = Side(Victims)
+		}
+		open[remedy.Fault.Kind]--
+		if fault := &plan[position[m.step]].Fault; kind.Lasts() && (open[remedy.Fault.Kind] > 0 || step.Within > 0) {
+			for id := fmt.Sprintf("%s-%d", kind, m.step+1); fault.ID == ""; id += "x" {
+				if !taken[id] {
+					fault.ID = id
+				}
+			}
+			remedy.Fault.Undoes = fault.ID
+		}
+		plan = append(plan, remedy)
+	}
+	return plan
+}
+
+// forProblems returns what is wrong with the Fault.For of a written plan, in a run of some length. isSet reports
+// whether the file gives a step one.
+func (p Plan) forProblems(lasts time.Duration, isSet func(step int) bool) (wrong []problem) {
+	complain := func(step int, format string, arguments ...any) {
+		err := fmt.Errorf("step %d: %w", step+1, fmt.Errorf(format, arguments...))
+		wrong = append(wrong, problem{fmt.Sprintf("plan[%d].fault.for", step), err})
+	}
+	for i, step := range p {
+		f := step.Fault
+		isUnnumbered := func(role Role) bool { return role.number(nodePrefix) == 0 }
+		switch end := step.At + step.Within + f.For; {
+		case !isSet(i) || !f.Kind.Known():
+		case f.Kind.Ends():
+			complain(i, "%s undoes a fault, and does not last; remove for", f.Kind)
+		case f.Kind.Remedy() == "":
+			complain(i, "%s cannot be undone; remove for", f.Kind)
+		case f.For <= 0:
+			complain(i, "for must be above 0, got %v; omit it for a fault that stays", f.For)
+		case !f.Kind.Lasts() && step.Within > 0:
+			complain(i, "%s cannot have both for and within; add a step of kind %s", f.Kind, f.Kind.Remedy())
+		case f.Kind == run.KindUnlistNode && slices.ContainsFunc(f.On, isUnnumbered):
+			complain(i, "only its number names a node after %s; write on: [n2] or the like", f.Kind)
+		case end >= lasts && step.At+step.Within < lasts:
+			complain(i, "the fault ends at %v, but the run lasts only %v; omit lasts, or shorten for", end, lasts)
+		}
+	}
+	var open []int // the steps whose ends are still to come
+	moments := p.moments()
+	for i, m := range moments {
+		if len(wrong) > maxProblems {
+			break
+		}
+		if i > 0 && (m.isEnd || moments[i-1].isEnd) {
+			previous := moments[i-1]
+			if latest := previous.at + p[previous.step].Within; previous.step != m.step && m.at < latest {
+				end, other := m, previous
+				if !m.isEnd {
+					end, other = previous, m
+				}
+				complain(end.step, "with within, the fault may end before or after step %d; "+
+					"steps must be in order, so move one of them by %v", other.step+1, latest-m.at)
+			}
+		}
+		f := p[m.step].Fault
+		undoesAll := f.Kind == run.KindHeal || slices.Contains(f.On, Victims) || slices.Contains(f.On, All)
+		switch {
+		case m.isEnd:
+			open = slices.DeleteFunc(open, func(step int) bool { return step == m.step })
+		case f.For > 0 && f.Kind.Lasts():
+			open = append(open, m.step)
+		case undoesAll:
+			for _, step := range open {
+				if f.Reverts(p[step].Fault) {
+					complain(step, "the %s of step %d already undoes this fault at %v; remove that step, and "+
+						"give each fault its own for", f.Kind, m.step+1, m.at)
+				}
+			}
+		}
+	}
+	return wrong
+}
+
+// sharedDelay returns by how much the fault that a step undoes came after its time, up to the step's Within.
+func (e *Execution) sharedDelay(step Step) time.Duration {
+	done := e.scenario.Plan[:len(e.plan.Strikes)]
+	i := slices.IndexFunc(done, func(earlier Step) bool { return earlier.Fault.ID == step.Fault.Undoes })
+	if i < 0 {
+		return 0
+	}
+	began := done[i].drawn(seeding{e.seed, e.scenario.Name}, i+1)
+	if record := e.plan.Strikes[i]; done[i].AfterWrite {
+		began = cmp.Or(record.Began, record.At) - e.postponed() - e.planDelay()
+	}
+	return min(max(began-done[i].At, 0), step.Within)
+}

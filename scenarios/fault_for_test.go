@@ -1,0 +1,168 @@
+package scenarios
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"muster/model/run"
+)
+
+// played runs a scenario without machines, and returns the stage and the records of its steps.
+func played(t *testing.T, s Scenario, seed uint64, script ...scripted) (*fakeStage, []run.Injection) {
+	t.Helper()
+	stage, folder := &fakeStage{name: StageSimulated, script: script}, run.Folder(t.TempDir())
+	_, err := Drive(t.Context(), stage, s, seed, folder)
+	require.NoError(t, err)
+	plan, err := folder.ReadPlan()
+	require.NoError(t, err)
+	return stage, plan.Strikes
+}
+
+// Defaults, roll calls and timers then follow as well.
+func TestForMeansTheStepThatUndoesEachKind(t *testing.T) {
+	for _, kind := range run.Kinds() {
+		before := "plan:\n- {at: 12s, fault: {kind: back-up-disk, on: [all]}}\n- {at: 15s, "
+		form, remedy := formOf(kind), kind.Remedy()
+		beside := before + "for: 50s, fault: " + form + "}\n"
+		if remedy == "" {
+			_, err := decodeFile("own.yaml", []byte(beside))
+			assert.ErrorContains(t, err, "plan[1].fault.for: step 2: "+string(kind), kind)
+			assert.ErrorContains(t, err, "remove for", kind)
+			filled(t, before+"fault: "+form+"}") // the form that errors show is valid
+			continue
+		}
+		want := filled(t, before+"fault: "+form+"}\n- {at: 65s, fault: "+formOf(remedy)+"}").YAML()
+		assert.Equal(t, want, filled(t, beside).YAML())
+		assert.Equal(t, want, filled(t, before+"fault: {for: 50s, "+form[1:]+"}").YAML())
+		assert.Equal(t, want, filled(t, before+"duration: 50s, "+form[1:]).YAML())
+	}
+}
+
+func TestWrongUsesOfFor(t *testing.T) {
+	const kill = "15s kill, on: [n1], for: "
+	for _, c := range [][2]string{
+		{planOf(kill + "0s"), "for must be above 0"},
+		{planOf(kill + "-1s"), "for must be above 0"},
+		{planOf(kill + "40"), `plan[0].fault.for: got 40, but a duration must be a string such as "15s"`},
+		{planOf(kill + "2000000h"), "for must be at most 365 days"},
+		{planOf(kill+"45s") + "lasts: 1m", "the fault ends at 1m0s, but the run lasts only 1m0s"},
+		{"plan: [{at: 1s, for: 1s, fault: {kind: kill, on: [n1], for: 2s}}]", "this field is set twice"},
+		{planOf("15s isolate, on: [n1], for: 40s", "20s slow-link, delay: 1ms", "30s heal"),
+			"step 1: the heal of step 3 already undoes this fault at 30s"},
+		{"plan: [{at: 15s, for: 10s, kind: kill, on: n1}, {at: 22s, within: 5s, kind: pause, on: n2}]",
+			"step 1: with within, the fault may end before or after step 2"},
+		{planOf("15s unlist-node, on: [leader], for: 1s"), "only its number names a node"},
+		{planOf(kill+"1s", "20s kill, on: [n0]"), "line 3, column 22: plan[1].fault: step 2: kill: role"},
+		{planOf("15s heal, undoes: a"), `no earlier fault has the id "a"`},
+		{planOf("15s kill, on: [n1], id: a", "16s heal, undoes: a"), "heal does not undo kill"},
+		{planOf("15s kill, on: [n1], id: a", "16s kill, on: [n2], id: a"), "ids must be unique"},
+	} {
+		_, err := decodeFile("own.yaml", []byte(c[0]))
+		assert.ErrorContains(t, err, c[1], c[0])
+	}
+	inGo := Kill(Leader)
+	inGo.For = time.Second
+	assert.ErrorContains(t, small(At(time.Second, inGo)).Validate(), "only ReadFile")
+}
+
+func TestForFollowsTheVictimsAndNotTheirRole(t *testing.T) {
+	s := filled(t, planOf("10s kill, on: [leader], for: 30s", "20s kill, on: [leader], for: 5s"))
+	_, steps := played(t, s, 1, leads(time.Second, "n2", 1), leads(12*time.Second, "n3", 2))
+	var texts []string
+	for _, step := range steps {
+		texts = append(texts, fmt.Sprint(step.At, " ", step.Text))
+	}
+	assert.Equal(t, []string{
+		"10s kill n2 (leader)", "20s kill n3 (leader)", "25s restart n3 (only kill-2)", "40s restart n2",
+	}, texts)
+}
+
+func TestForCountsFromTheMomentOfTheFault(t *testing.T) {
+	s := filled(t, "plan: [{at: 10s, within: 5s, for: 2s, kind: kill, on: n1}]")
+	starts := map[time.Duration]bool{}
+	for seed := range uint64(8) {
+		_, steps := played(t, s, seed)
+		assert.Equal(t, 2*time.Second, steps[0].Until-steps[0].At)
+		starts[steps[0].At] = true
+	}
+	assert.Greater(t, len(starts), 1)
+
+	s = filled(t, "plan: [{at: 10s, within: 5s, after_write: true, for: 2s, kind: kill, on: n1}]")
+	written := scripted{11 * time.Second, func(s *fakeStage) { s.recorder.roster.writtenAt = s.now }}
+	_, steps := played(t, s, 1, written)
+	assert.Equal(t, []time.Duration{11 * time.Second, 13 * time.Second}, []time.Duration{steps[0].At, steps[0].Until})
+}
+
+func TestForOfOverlappingOperations(t *testing.T) {
+	s := filled(t, planOf("15s take-offline, on: [e1, e2], for: 10s", "20s take-offline, on: [e1], for: 10s"))
+	assert.Equal(t, Plan{At(25*time.Second, BringOnline("e2")), At(30*time.Second, BringOnline("e1"))}, s.Plan[2:])
+}
+
+// In any plan, each fault lasts exactly as long as it says, and a node is down exactly while some fault stops it.
+func TestForUndoesOnlyItsFault(t *testing.T) {
+	kinds := []string{
+		"isolate", "kill", "crash", "pause", "slow-cpu, share: 0.5", "clock-freeze", "clock-jump, offset: 1s",
+		"full-disk", "slow-disk, delay: 1ms", "failpoint, failpoint: a/b, term: x", "silent-resolver", "preempt",
+	}
+	for seed := range uint64(100) {
+		random := rand.New(rand.NewPCG(seed, 1))
+		var written []string
+		var lengths []time.Duration
+		for at := 10; len(written) < 8; at += random.IntN(4) {
+			length := time.Duration(random.IntN(12)) * time.Second
+			step := fmt.Sprintf("%ds %s, on: [n%d]", at, kinds[random.IntN(len(kinds))], 1+random.IntN(3))
+			if length > 0 {
+				step += fmt.Sprint(", for: ", length)
+			}
+			written, lengths = append(written, step), append(lengths, length)
+		}
+		text := planOf(written...) + "lasts: 50s"
+		stage, steps := played(t, filled(t, text), seed)
+		faults := slices.DeleteFunc(slices.Clone(steps), run.Injection.Ends)
+		require.Len(t, faults, len(written), text)
+		for i, fault := range faults {
+			require.Empty(t, fault.Skipped, text)
+			require.Equal(t, lengths[i], max(fault.Until-fault.At, 0), "step %d of\n%s", i+1, text)
+		}
+		stops := map[string]int{}
+		for _, injection := range stage.injections {
+			switch {
+			case injection.Kind == run.KindKill, injection.Kind == run.KindCrash:
+				stops[injection.Machines[0]]++
+			case injection.Kind == run.KindRestart:
+				require.Len(t, injection.Undone, 1, text)
+				node := steps[injection.Undone[0]-1].Machines[0]
+				stops[node]--
+				require.Equal(t, stops[node] == 0, slices.Equal(injection.Machines, []string{node}), text)
+			}
+		}
+	}
+}
+
+func TestFollowers(t *testing.T) {
+	const five = "cluster: {nodes: 5}\n"
+	for _, c := range []struct{ plan, want string }{
+		{planOf("15s partition, sides: [[leader], [followers]]"), "n2 (leader) | n1, n3, n4, n5"},
+		{planOf("15s partition, sides: [[others], [followers]]"), "n2 | n1, n3, n4, n5"},
+		{planOf("15s partition, sides: [[followers], [leader, n1]]"), "n3, n4, n5 | n2 (leader), n1"},
+		{planOf("12s kill, on: [n1]", "15s kill, on: [followers]"), "kill n3, n4, n5"},
+		{planOf("15s kill, on: [all]", "20s restart, on: [followers]"), "restart n1, n3, n4, n5"},
+	} {
+		_, steps := played(t, filled(t, five+c.plan), 1, leads(time.Second, "n2", 1))
+		assert.True(t, strings.HasSuffix(steps[len(steps)-1].Text, c.want), "%s: %v", c.plan, steps)
+	}
+	// The default expectations know how many they are.
+	for followers, same := range map[string]string{
+		"kill, on: [followers]":                     "kill, on: [n2, n3, n4, n5]",
+		"partition, sides: [[leader], [followers]]": "partition, sides: [[leader], [others]]",
+	} {
+		assert.Equal(t, filled(t, five+planOf("15s "+same)).Expect, filled(t, five+planOf("15s "+followers)).Expect)
+	}
+}

@@ -1,0 +1,90 @@
+package scenarios
+
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+func TestShortFormsMeanTheFullOnes(t *testing.T) {
+	for _, same := range [][2]string{
+		{"plan: [{at: 15s, kind: kill, on: leader}]", planOf(killsLeader)},
+		{"plan: [{at: 15s, fault: kill, on: [leader]}]", planOf(killsLeader)},
+		{"plan: [{at: 15s, kind: cut, sides: [leader, [n2, n3]]}]", planOf("15s cut, sides: [[leader], [n2, n3]]")},
+		{planOf("15s clock-offset, on: n1, offset: +5m"), planOf("15s clock-offset, on: [n1], offset: 5m")},
+		{"nodes: 5\nduration: 2m\nload: {}", "cluster: {nodes: 5}\nlasts: 2m\nload: {}"},
+		{"nodes: 5\ncluster: {disk: strict}\nload: {}", "cluster: {nodes: 5, disk: strict}\nload: {}"},
+		{"cluster: 5\nload: {}", "cluster: {nodes: 5}\nload: {}"},
+	} {
+		assert.Equal(t, filled(t, same[1]), filled(t, same[0]))
+	}
+}
+
+// Each line of the message is listed, so a mistake must not cause further errors.
+func TestOneMessageHasEachMistakeAndWhatIsRight(t *testing.T) {
+	for _, c := range []struct {
+		file string
+		want []string
+	}{
+		{`plan:
+  - {at: 10s, fault: {kind: clock-drift, on: [leader], rate: 0.1}}
+  - {at: 20s, kind: skew, node: n1, by: +5m}
+  - {at: 20s, fault: {kind: isolate, on: [leader]}, for: 40s}`, []string{
+			`"rate": did you mean drift_ppm? It is in parts per million: 100000 is 10% fast`,
+			`"node": did you mean on?`,
+			`"by": did you mean offset? It is how far the clock is set ahead, or back with a minus`,
+			"The form is {kind: clock-offset, on: [leader], offset: 5s} or " +
+				"{kind: clock-drift, on: [leader], drift_ppm: 100000}",
+		}},
+		{planOf("15s narrow-link, rate: 1000"), []string{"It is in bytes, not bits: 125000 is 1 Mbit/s"}},
+		{planOf("15s kill, on: [n1], rate: 5"), []string{"kill takes kind, on and for; remove it"}},
+		{planOf("15s lossy-link, share: 30%"), []string{"must be a number, such as 0.3 for 30%"}},
+		{planOf("15s latency, delay: 1s"), []string{"did you mean slow-link? The form is {kind: slow-link, " +
+			"sides: [[leader], [followers]], delay: 200ms}"}},
+		{planOf("15s partition, on: [leader]"), []string{
+			"the form is {kind: partition, sides: [[leader], [followers]]}"}},
+		{planOf("15s kill, on: [n1], until: 1m"), []string{"as in for: 40s; muster then undoes it"}},
+		{"plan: [{at: 15s, kind: kill, on: n1, delay: 5s}]", []string{
+			"kill takes no delay; the form is {kind: kill, on: [leader]}"}},
+		{planOf("15s kill, on: [folowers, folower, replicas, minority]"), []string{
+			"did you mean followers?", "did you mean follower?", "did you mean followers?", "followers are all of them",
+		}},
+		{planOf("15s bridge, on: [followers]"), []string{"name single nodes"}},
+		{planOf("15s cut, sides: [[followers], [followers]]"), []string{"write follower for one"}},
+		{"steps: [{time: 15s, type: kill, target: primary}, {at: 20, fault: {kind: pause}}]\nexpect: [durable]",
+			[]string{
+				"did you mean plan?", "did you mean at? It is the time from the start of the run", "did you mean kind?",
+				"did you mean on?", "or nanoseconds under the key at_ns", "such as {linearizable: holds}",
+				"did you mean leader?", "the form is {kind: pause, on: [leader]}",
+			}},
+		{"clients: 50\n" + planOf(killsLeader), []string{"persistent_clients: 4} at the top level, with your numbers"}},
+		{"lasts: 60\n" + planOf(killsLeader), []string{"under the key lasts_ns"}},
+		{"plan: [kill the leader]", []string{"must be an object: {…}"}},
+	} {
+		_, err := decodeFile("own.yaml", []byte(c.file))
+		require.Error(t, err, c.file)
+		lines := strings.Split(err.Error(), "\n")
+		if !assert.Len(t, lines, len(c.want), "%s\n%v", c.file, err) {
+			continue
+		}
+		for i, want := range c.want {
+			assert.True(t, strings.HasSuffix(lines[i], want), "%s\nmust end in\n%s", lines[i], want)
+		}
+	}
+}
+
+func TestParametersThatFilesCouldAlwaysHaveStayValid(t *testing.T) {
+	filled(t, planOf("15s kill, on: [n1], delay: 5s"))
+}
+
+func TestTheReadmesScenario(t *testing.T) {
+	readme, err := os.ReadFile("../README.md")
+	require.NoError(t, err)
+	_, after, found := strings.Cut(string(readme), "```yaml\n")
+	require.True(t, found)
+	shown, _, _ := strings.Cut(after, "```")
+	assert.Len(t, filled(t, shown).Plan, 7)
+}
