@@ -11,9 +11,9 @@ import (
 
 // A file says how long a fault lasts with Fault.For. Reading replaces that by a step, which all other code sees:
 //
-//	{at: 10s, for: 40s, fault: {kind: isolate, on: [n1]}}    {at: 10s, fault: {kind: isolate, on: [n1], id: isolate-1}}
-//	{at: 20s, fault: {kind: isolate, on: [n2]}}              {at: 20s, fault: {kind: isolate, on: [n2]}}
-//	                                                         {at: 50s, fault: {kind: heal, undoes: isolate-1}}
+//	{at: 10s, for: 40s, kind: isolate, on: [n1]}    {at: 10s, kind: isolate, on: [n1], id: isolate-1}
+//	{at: 20s, kind: isolate, on: [n2]}              {at: 20s, kind: isolate, on: [n2]}
+//	                                                {at: 50s, kind: heal, undoes: isolate-1}
 //
 // The fault gets an id only if a plain step could undo more, or would not share its delay.
 
