@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"syscall"
 	"time"
 
 	"muster/internal/system"
@@ -108,12 +107,21 @@ var translations = map[run.Kind]translation{
 		return p.restart()
 	}},
 	run.KindPause: {
-		each:   simply((*process).pause),
+		each: func(_ *Stage, _ *injected, p *process) error {
+			p.unthrottle() // its next SIGCONT would end the pause
+			return p.pause()
+		},
 		unseen: ", and was sent SIGSTOP; this host does not report its state",
 	},
 	run.KindSlowCPU: {
-		each: func(_ *Stage, now *injected, p *process) error {
-			p.throttle(now.injection.Share)
+		each: func(s *Stage, now *injected, p *process) error {
+			pauses := func(other scenarios.Injection) bool {
+				return other.Kind == run.KindPause && slices.Contains(other.Machines, p.name)
+			}
+			isPaused := slices.Contains(now.injection.Down, p.name) && slices.ContainsFunc(s.inForce, pauses)
+			if !isPaused {
+				p.throttle(now.injection.Share)
+			}
 			return nil
 		},
 		unseen: ", and was throttled from then on; this host does not report how much CPU time it lost",
@@ -122,7 +130,7 @@ var translations = map[run.Kind]translation{
 		p.unthrottle()
 		kept := now.injection.KeptOn(p.name)
 		if slices.ContainsFunc(kept, func(k scenarios.Injection) bool { return k.Kind == run.KindPause }) {
-			return p.signal(syscall.SIGSTOP) // throttling may have let it run
+			return nil
 		}
 		if len(kept) > 0 {
 			p.throttle(kept[len(kept)-1].Share)
