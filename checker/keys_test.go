@@ -77,6 +77,27 @@ func (s *sketch) refuses(from float64, expected uint64, why string) *sketch {
 	})
 }
 
+func TestARefusedCreateMayHaveMetADelete(t *testing.T) {
+	k := kv.Data{Key: "k"}
+	deleted := func() *sketch {
+		return persistentSketch().answers(model.Put, 1, kv.Data{Key: "k", Value: "a"}, kv.Data{Revision: 7}).
+			answers(model.Delete, 3, k, kv.Data{Blind: true})
+	}
+	refused := func(s *sketch, answer kv.Data) *sketch {
+		answer.Mismatch = true
+		return s.does("c4", model.Swap, "", 5, 6, model.Fail, func(invoked, completed *model.Record) {
+			invoked.Data = &kv.Data{Key: "k", Value: "x", Expect: new(uint64)}
+			completed.Data = &answer
+		}).shows(7, 8)
+	}
+	checkExamples(t, KeysLinearizable, []example{
+		{"it names the marker", refused(deleted(), kv.Data{Blind: true, Revision: 8}), Holds, ""},
+		{"it names the deleted value", refused(deleted(), kv.Data{Blind: true, Revision: 7}), Violated, ""},
+		{"nothing was deleted", refused(persistentSketch(), kv.Data{Blind: true, Revision: 8}), Violated, ""},
+		{"the server has no markers", refused(deleted(), kv.Data{}), Violated, ""},
+	})
+}
+
 // The key k gets the value a as revision 7, and is read.
 func TestKeysWithRevisions(t *testing.T) {
 	const mismatch = "refused: k has another revision"

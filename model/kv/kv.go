@@ -23,7 +23,9 @@ type Data struct {
 	// Current is the store's revision at which a get, a delete that found nothing or a failed compare took effect, if
 	// the server reports it.
 	Current uint64 `json:"current,omitempty"`
-	// Found is set if a delete removed its key. Blind is set if the server does not report whether it did.
+	// Found is set if a delete removed its key. Blind is set if the server does not report whether it did. For a swap
+	// that expected no key and failed, Blind is set if the server reports only the key's last Revision, which may be
+	// that of a delete.
 	Found bool `json:"found,omitempty"`
 	Blind bool `json:"blind,omitempty"`
 	// Mismatch: a swap failed because its key was not at the expected revision.

@@ -136,6 +136,7 @@ func keyOpsOf(in history.Input, log *writeLog) (ops map[string][]keyOp, reads in
 		}
 		t := keyOp{Operation: o, key: asked.Key, from: o.Invoked.T}
 		switch {
+		case failedCompare(o) && log.mayHaveMetDelete(o): // it observes nothing
 		case failedCompare(o):
 			t.compare(otherValue, log)
 			ops[t.key] = append(ops[t.key], t)

@@ -170,6 +170,13 @@ func (l *writeLog) sourceOf(e kv.Entry, by time.Duration) (source *storeWrite) {
 	return source
 }
 
+// mayHaveMetDelete reports whether a swap that expected no key may have failed because of the marker of a delete.
+func (l *writeLog) mayHaveMetDelete(swap *model.Operation) bool {
+	result := resultOf(swap)
+	namesValue := slices.ContainsFunc(l.byRevision[result.Revision], func(w *storeWrite) bool { return !w.Deleted })
+	return result.Blind && !namesValue && l.mayHaveDeleted(swap.Invoked.Data.Key, swap.Completed.T)
+}
+
 // mayHaveDeleted reports whether a lease, or a delete of unknown revision, may have removed a key by a time.
 func (l *writeLog) mayHaveDeleted(key string, by time.Duration) bool {
 	return l.leased[key] || slices.ContainsFunc(l.deletes[key], func(w *storeWrite) bool {

@@ -3,6 +3,7 @@ package natsclient
 import (
 	"context"
 	"errors"
+	"fmt"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -11,7 +12,10 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/require"
 
+	"muster/model"
+	"muster/model/kv"
 	"muster/registries"
+	"muster/registries/store"
 )
 
 // formerLeader refuses every write, because it has one of its own that it cannot commit.
@@ -61,4 +65,40 @@ func TestARefusedWriteHasAnUnknownOutcome(t *testing.T) {
 		require.NotErrorIs(t, err, registries.ErrNotDone)
 		require.Equal(t, "new", string(l.value), "a renewal must not bring the old value back")
 	})
+}
+
+// refusingBucket refuses each write, and wraps the server's answer as nats.go does.
+type refusingBucket struct {
+	jetstream.KeyValue
+	answer *jetstream.APIError
+}
+
+func (b refusingBucket) Create(context.Context, string, []byte, ...jetstream.KVCreateOpt) (uint64, error) {
+	return 0, fmt.Errorf("%w: %w", b.answer, jetstream.ErrKeyExists)
+}
+
+func (b refusingBucket) Update(context.Context, string, []byte, uint64) (uint64, error) {
+	return 0, fmt.Errorf("%w: %w", b.answer, jetstream.ErrKeyRevisionMismatch)
+}
+
+func TestOnlyARefusalThatNamesARevisionIsAMismatch(t *testing.T) {
+	named := &jetstream.APIError{ErrorCode: 10071, Description: "wrong last sequence: 9"}
+	inFlight := &jetstream.APIError{ErrorCode: 10164, Description: "wrong last sequence"}
+	for _, c := range []struct {
+		refusal  *jetstream.APIError
+		expected uint64
+		answer   kv.Data
+	}{
+		{named, 0, kv.Data{Blind: true, Revision: 9}},
+		{named, 7, kv.Data{}},
+		{inFlight, 0, kv.Data{}},
+		{inFlight, 7, kv.Data{}},
+	} {
+		client := &storeClient{bucket: refusingBucket{answer: c.refusal}}
+		answer, _, err := client.Do(t.Context(), model.Swap, kv.Data{Key: "k", Expect: &c.expected})
+		require.Error(t, err)
+		require.Equal(t, c.refusal == named, errors.Is(err, store.ErrMismatch), c)
+		require.Equal(t, c.refusal == named, errors.Is(err, store.ErrRefused), c)
+		require.Equal(t, c.answer, answer, c)
+	}
 }

@@ -100,22 +100,36 @@ func (c *storeClient) Do(ctx context.Context, call model.Call, asked kv.Data) (a
 	case model.Put:
 		answer.Revision, err = c.bucket.Put(ctx, asked.Key, []byte(asked.Value))
 	case model.Swap:
-		if *asked.Expect == 0 {
-			answer.Revision, err = c.bucket.Create(ctx, asked.Key, []byte(asked.Value))
-		} else {
-			answer.Revision, err = c.bucket.Update(ctx, asked.Key, []byte(asked.Value), *asked.Expect)
-		}
-		var refused *jetstream.APIError
-		if errors.Is(err, jetstream.ErrKeyExists) ||
-			errors.As(err, &refused) && refused.ErrorCode == jetstream.JSErrCodeStreamWrongLastSequence {
-			err = fmt.Errorf("%w: %w", store.ErrMismatch, err)
-		}
+		answer, err = c.swap(ctx, asked)
 	case model.Delete:
 		answer.Blind, err = true, c.bucket.Delete(ctx, asked.Key)
 	default:
 		err = fmt.Errorf("%w: no %s in NATS", store.ErrRefused, call)
 	}
 	return answer, "", err
+}
+
+// swap writes a key that has the expected revision, or that is absent if that is 0.
+//
+// The server has two refusals. One names the last revision of the key. The other, code 10164, only says that a write of
+// the key is in flight, and that write may yet be lost. nats.go gives both the same errors, such as ErrKeyExists, so
+// only the code tells them apart. The outcome of the second is unknown, as in lease.write.
+func (c *storeClient) swap(ctx context.Context, asked kv.Data) (answer kv.Data, err error) {
+	creates := *asked.Expect == 0
+	if creates {
+		answer.Revision, err = c.bucket.Create(ctx, asked.Key, []byte(asked.Value))
+	} else {
+		answer.Revision, err = c.bucket.Update(ctx, asked.Key, []byte(asked.Value), *asked.Expect)
+	}
+	refusal, isRefused := errors.AsType[*jetstream.APIError](err)
+	if !isRefused || refusal.ErrorCode != jetstream.JSErrCodeStreamWrongLastSequence {
+		return answer, err
+	}
+	if creates { // the last revision may be the marker of a delete
+		answer.Blind = true
+		answer.Revision, _ = conflict(err, 0)
+	}
+	return answer, fmt.Errorf("%w: %w", store.ErrMismatch, err)
 }
 
 // operation is the header that says what a message in a bucket's stream does to its key.
