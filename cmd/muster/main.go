@@ -28,6 +28,13 @@ const verdictExitCodes = `Exit codes: 0 every verdict is as expected; 1 a verdic
 undecided, or the command could not run.`
 
 func main() {
+	needsEngine := simulates(withStandardSpelling(os.Args[1:]))
+	if needsEngine {
+		if err := fastengine.CheckLimits(os.Stderr); err != nil {
+			fmt.Fprintf(os.Stderr, "muster: %v\n", err)
+			os.Exit(exit.Failed)
+		}
+	}
 	completeIfNeeded(os.Stderr)
 	ending := []os.Signal{os.Interrupt, syscall.SIGTERM}
 	if !signal.Ignored(syscall.SIGHUP) { // nohup ignores it
@@ -43,7 +50,7 @@ func main() {
 		stdout, stderr = vitalStream{os.Stdout}, vitalStream{os.Stderr}
 		go awaitDeadline(notifyTermination(ending), stderr, quit)
 	}
-	if simulates(withStandardSpelling(os.Args[1:])) {
+	if needsEngine {
 		raiseHeapFloor()
 		if path := fastengine.Build(ctx, stderr); path != "" {
 			cleanUp(func() { fmt.Fprintf(os.Stderr, "muster: %v\n", fastengine.Exec(path)) }) // returns only on failure

@@ -51,6 +51,9 @@ func becomeComplete(stderr io.Writer) error {
 	if err != nil {
 		return err
 	}
+	if reason := machine.Translates(); reason != nil {
+		fmt.Fprintf(stderr, "muster: wazero is needed: %v\n", reason)
+	}
 	fmt.Fprintln(stderr, "muster: building the other commands, once …")
 	build := exec.Command("make", "-s", "-C", root, "build/muster")
 	build.Env = append(os.Environ(), "GOOS=", "GOARCH=", "MAKEFLAGS=", "GOFLAGS=", "GOWORK=off")

@@ -225,7 +225,7 @@ func (c *Code) newInstance(p *Process) (instance, error) {
 		return newJITInstance(p)
 	}
 	if c.translated != nil {
-		noteFallback(errors.New("there is no address space for another machine"))
+		noteFallback(jit.ExplainShortage(errors.New("there is no address space for another machine")))
 	}
 	return newWazeroInstance(p)
 }

@@ -18,13 +18,28 @@ func newLinearMemory(limit uint64) *linearMemory {
 		if size > math.MaxInt {
 			continue
 		}
-		space, err := unix.Mmap(-1, 0, int(size), unix.PROT_NONE, unix.MAP_PRIVATE|unix.MAP_ANON|unix.MAP_NORESERVE)
-		if err == nil {
+		if space, err := reserveSparingly(int(size)); err == nil {
 			m.space, m.reserved = space, space[jit.Below:]
 			break
 		}
 	}
 	return m
+}
+
+// heapRoom is the address space that memories leave to Go's heap, because a heap that cannot grow ends the process.
+const heapRoom = 1536 << 20
+
+// reserveSparingly reserves addresses. Under a limit, it fails unless heapRoom remains.
+func reserveSparingly(size int) ([]byte, error) {
+	const flags = unix.MAP_PRIVATE | unix.MAP_ANON | unix.MAP_NORESERVE
+	if _, isLimited := jit.AddressLimit(); isLimited {
+		room, err := unix.Mmap(-1, 0, heapRoom, unix.PROT_NONE, flags)
+		if err != nil {
+			return nil, err
+		}
+		defer unix.Munmap(room)
+	}
+	return unix.Mmap(-1, 0, size, unix.PROT_NONE, flags)
 }
 
 // heapStep is the most that a Go program adds to its memory for small objects. It soon touches all of that.

@@ -31,6 +31,9 @@ func Build(ctx context.Context, log io.Writer) string {
 		machine.Translates() == nil {
 		return ""
 	}
+	if chosen == "" && hasAddressLimit() {
+		return "" // the faster wazero needs 8 GiB of addresses for each machine, too
+	}
 	sources := scenarios.OwnSources()
 	if _, err := exec.LookPath("go"); err != nil || sources == "" {
 		return "" // simulations then take twice as long

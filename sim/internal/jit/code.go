@@ -18,6 +18,17 @@ const (
 	commitStep = 2 << 20
 )
 
+// ExplainShortage returns an error that names the limit on the address space, if there is one, and otherwise err.
+func ExplainShortage(err error) error {
+	limit, isLimited := AddressLimit()
+	if !isLimited {
+		return err
+	}
+	return fmt.Errorf("ulimit -v is %d (%.1f GiB), but muster's compiler needs %d GiB of addresses and %d GiB more "+
+		"for each machine; ulimit -v unlimited is enough", limit>>10, float64(limit)/(1<<30),
+		int64(spaceCount*spaceSize)>>30, int64(Reach)>>30)
+}
+
 // spaces holds the parts that are not in use.
 var spaces struct {
 	sync.Mutex

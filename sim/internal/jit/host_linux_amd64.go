@@ -21,7 +21,7 @@ var Supported = sync.OnceValue(func() error {
 	}
 	all, err := reserve(spaceCount*spaceSize + commitStep)
 	if err != nil {
-		return fmt.Errorf("reserving addresses for machine code: %w", err)
+		return fmt.Errorf("reserving addresses for machine code: %w", ExplainShortage(err))
 	}
 	aligned := all[-addressOf(all)%commitStep:][:spaceCount*spaceSize]
 	if err := allowCode(aligned[:commitStep]); err != nil {
@@ -38,6 +38,13 @@ var Supported = sync.OnceValue(func() error {
 	spaces.free = slices.Collect(slices.Chunk(aligned, spaceSize))
 	return errors.Join(intercept(unix.SIGSEGV), intercept(unix.SIGBUS))
 })
+
+// AddressLimit returns the limit on this process's address space in bytes, if it has one.
+func AddressLimit() (_ uint64, isLimited bool) {
+	var limit unix.Rlimit
+	err := unix.Getrlimit(unix.RLIMIT_AS, &limit)
+	return limit.Cur, err == nil && limit.Cur != unix.RLIM_INFINITY
+}
 
 const reserved = unix.MAP_PRIVATE | unix.MAP_ANON | unix.MAP_NORESERVE
 

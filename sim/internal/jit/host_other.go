@@ -12,6 +12,9 @@ var errPlatform = errors.New("muster's own engine runs only on linux/amd64")
 // Supported returns why this computer cannot run translated code.
 func Supported() error { return errPlatform }
 
+// AddressLimit reports no limit, because translated code does not run here.
+func AddressLimit() (_ uint64, isLimited bool) { return 0, false }
+
 // No module can be loaded, so nothing calls the following.
 
 const sampleSignal = 0
