@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"bytes"
 	"fmt"
 	"math"
 	"slices"
@@ -135,6 +136,24 @@ func (s *shop) restartsConsumer(cause run.Kind, from, to float64) *shop {
 	return s
 }
 
+// took says that the stage began to inject the last step at a moment, before it recorded the step's effect.
+func (s *shop) took(began float64) *shop {
+	s.in.Plan.Strikes[len(s.in.Plan.Strikes)-1].Began = at(began)
+	return s
+}
+
+// cutsProviders cuts both providers off from the registry from 100 s to 160 s. It lacks them from 110 s to a moment.
+func (s *shop) cutsProviders(listed float64) *shop {
+	return s.cuts(provider1, 100, 160, "n1", "n2", "n3").cuts(provider2, 100, 160, "n1", "n2", "n3").
+		unlistsAll(110, listed)
+}
+
+func (s *shop) startsWithin(seconds float64) *shop {
+	s.in.Run.Details = bytes.Replace(s.in.Run.Details, []byte(`"service"`),
+		fmt.Appendf(nil, `"starts_within_ns": %d, "service"`, at(seconds)), 1)
+	return s
+}
+
 // built adds the polls, the probes and the requests.
 func (s *shop) built() *sketch {
 	add := func(t float64, r model.Record) {
@@ -204,15 +223,25 @@ func TestRequestsThatMayFail(t *testing.T) {
 			fails(100, 112), "path-impaired"},
 		{"a consumer that muster cannot reach", newShop().cuts(consumer1, 100, 160, "w1").fails(100, 162),
 			"path-impaired"},
-		{"all leases end", newShop().outage(100, 160).unlistsAll(160, 170).fails(160, 172), "no-provider"},
-		{"all providers are cut off from the registry", newShop().cuts(provider1, 100, 160, nodes...).
-			cuts(provider2, 100, 160, nodes...).unlistsAll(110, 165).fails(109.5, 166), "no-provider"},
-		{"the leases end between two polls", newShop().outage(100, 160).fails(162, 163), "between-polls"},
+		{"a kill that is recorded late", newShop().loses(101).took(99.5).fails(99.5, 101), "provider-killed"},
+		{"a consumer's kill that is recorded late", newShop().step(run.KindKill, 100, 100, consumer1).took(99.5).
+			restartsConsumer(run.KindKill, 100, 100).fails(99.5, 100.3), ""},
+		{"a pause that is recorded late", newShop().step(run.KindPause, 100, 105, consumer1).took(99.5).
+			fails(99.5, 105), "path-impaired"},
+		{"a consumer keeps its list when all leases end", newShop().cutsProviders(165), ""},
+		{"a consumer restarts when all leases have ended", newShop().cutsProviders(300).
+			restartsConsumer(run.KindKill, 130, 130).fails(130, 301), "no-provider"},
+		{"a provider is killed when all leases have ended", newShop().cutsProviders(165).
+			away(run.KindKill, 130, 130, 140).fails(130, 166), "no-provider"},
 		{"a rollout that the consumer cannot hear of", newShop().cuts(consumer1, 90, 130, nodes...).rollsOut().
 			fails(103, 140), "change-unheard"},
 		{"a rollout while the consumer backs off", newShop().outage(30, 90).rollsOut().fails(103, 125),
 			"change-unheard"},
 		{"a consumer restarts", newShop().restartsConsumer(run.KindKill, 100, 100).fails(100, 100.3), ""},
+		{"a restart that is slower than the first start", newShop().restartsConsumer(run.KindKill, 100, 100).
+			fails(100, 115), "consumer-starts"},
+		{"a restart within the scenario's limit", newShop().startsWithin(60).restartsConsumer(run.KindKill, 100, 100).
+			fails(100, 159), "consumer-starts"},
 		{"a consumer restarts during an outage", newShop().outage(90, 200).restartsConsumer(run.KindKill, 100, 100).
 			fails(100, 205), "start-disturbed"},
 	} {
@@ -273,18 +302,30 @@ func TestRequestsThatMustNotFail(t *testing.T) {
 			"consumer: dropped-list", Wrong, "", true},
 		{"a consumer exits in an outage", newShop().outage(100, 160).restartsConsumer(model.StoppedByExit, 110, 111).
 			fails(111, 160), "consumer: exit", Wrong, "", true},
-		{"a slow restart", newShop().restartsConsumer(run.KindKill, 100, 100).fails(100, 102),
+		{"a slow restart", newShop().restartsConsumer(run.KindKill, 100, 100).fails(100, 117),
 			"consumer: slow-restart", Wrong, "its first start took 0.2 s", false},
+		{"a restart beyond the scenario's limit", newShop().startsWithin(3).restartsConsumer(run.KindKill, 100, 100).
+			fails(100, 105), "consumer: slow-restart", Wrong, "the 3.0 s that muster allowed", false},
+		{"failures soon after a restart", newShop().restartsConsumer(run.KindKill, 100, 100).fails(100, 101).
+			fails(106, 108), "consumer: unexplained", Wrong, "", false},
+		{"failures before a kill began", newShop().loses(101).took(99.5).fails(98, 101), "consumer: unexplained", Wrong,
+			"", false},
 		{"a restart that outlasts a short outage", newShop().outage(98, 102).restartsConsumer(run.KindKill, 100, 100).
 			fails(100, 170), "consumer: slow-restart", Wrong, "", false},
 		{"a consumer stays down after its exit", newShop().outage(100, 160).
 			restartsConsumer(model.StoppedByExit, 110, 140).fails(110, 140), "consumer: exit", Wrong, "", true},
 		{"a consumer exits after a kill", newShop().loses(110).restartsConsumer(model.StoppedByExit, 105, 106).
 			fails(100, 111), "consumer: exit", Wrong, "", true},
-		{"a second outage between polls", newShop().outage(100, 160).fails(162, 165).fails(172, 175),
+		{"a list dropped when all leases end", newShop().cutsProviders(165).fails(109.5, 166),
+			"consumer: dropped-list", Wrong, "although provider1 and provider2 still ran", true},
+		{"a list dropped after an outage", newShop().outage(100, 160).unlistsAll(160, 170).fails(160, 172),
+			"consumer: dropped-list", Wrong, "a fault had emptied the registry's", true},
+		{"a list dropped between two polls", newShop().outage(100, 160).fails(162, 163),
 			"consumer: dropped-list", Wrong, "", true},
-		{"more outages after the leases ended", newShop().outage(100, 160).unlistsAll(160, 170).fails(160, 172).
-			fails(179, 185), "consumer: dropped-list", Wrong, "", true},
+		{"a list dropped before a restart", newShop().cutsProviders(165).restartsConsumer(run.KindKill, 130, 130).
+			fails(110, 166), "consumer: dropped-list", Wrong, "", true},
+		{"a provider stops listening without its lease", newShop().cutsProviders(165).closes(provider1, 110, 164).
+			fails(110, 166), "provider: not-listening", Wrong, "when its lease had ended", true},
 		{"one failure in calm times", newShop().fails(200, 200.1), "consumer: unexplained", Wrong, "", false},
 		{"one provider is cut off from the registry", newShop().cuts(provider1, 100, 160, nodes...).
 			unlists(provider1, 110, 161).fails(110, 140), "consumer: unexplained", Wrong, "", false},
@@ -309,6 +350,21 @@ func TestAnOutageMayHaveTwoPartiesAtFault(t *testing.T) {
 	require.Len(t, incidents, 2)
 	assert.Equal(t, "provider: no-deregistration", incidents[0].Subject)
 	assert.Equal(t, "consumer: old-list", incidents[1].Subject)
+}
+
+func TestADroppedListHidesNoProviderThatStaysUnlisted(t *testing.T) {
+	var subjects []string
+	for _, i := range newShop().cutsProviders(480).fails(110, 480).built().judged(t, Served).Incidents {
+		subjects = append(subjects, i.Subject)
+	}
+	assert.ElementsMatch(t, []string{"consumer: dropped-list", "provider: not-listed"}, subjects)
+}
+
+func TestExcusesCountTheRequestsOfThePlanApart(t *testing.T) {
+	assert.Equal(t, []Exemption{
+		{Name: "consumer-starts", Count: 3, OutsidePlan: 3}, {Name: "provider-killed", Count: 30},
+		{Name: "no-provider", Count: 10, OutsidePlan: 10},
+	}, newShop().loses(110).fails(100, 112).built().judged(t, Served).Exempt)
 }
 
 func TestRequestsThatNeverBeginToSucceed(t *testing.T) {

@@ -27,7 +27,7 @@ type Applications struct {
 	// Folder is where the relative paths in the commands begin.
 	Folder string `json:"folder,omitempty"`
 	// StartsWithin is how long a provider may take to be listed at first, and a consumer to show the right list. 0
-	// means DefaultStartsWithin.
+	// means DefaultStartsWithin. Any other value also limits the restart of a consumer that gets requests.
 	StartsWithin time.Duration `json:"starts_within_ns,omitempty"`
 	// GracePeriod is how long a program may take to exit after SIGTERM, before it is killed. 0 means
 	// DefaultGracePeriod.

@@ -23,6 +23,7 @@ func caveats(results ...Result) []brief.Note {
 	notes := []brief.Note{
 		{Label: string(run.NotJudged), Text: ofFirstAffected(results, "calls failed", Result.unjudged)},
 		{Label: string(account.Excused), Text: excuses(results)},
+		{Label: string(account.Excused), Text: excusedRequests(results)},
 		{Label: "not observed", Text: ofFirstAffected(results, "lists were unseen", Result.unobserved)},
 	}
 	for i := range notes {
@@ -111,6 +112,35 @@ func excuses(results []Result) string {
 		texts = append(texts, fmt.Sprintf("%s (%s)", name, details))
 	}
 	return strings.Join(texts, ", ")
+}
+
+// excusedRequests names what has excused failed requests to consumers in some runs, with their number.
+func excusedRequests(results []Result) string {
+	inPlan, outside := map[string]int{}, map[string]int{}
+	for _, r := range results {
+		served, _ := r.verdict(checker.Served)
+		for _, e := range served.Exempt {
+			inPlan[e.Name] += e.Count - e.OutsidePlan
+			outside[e.Name] += e.OutsidePlan
+		}
+	}
+	var texts []string
+	add := func(counts map[string]int, when string) {
+		var names []string
+		total := 0
+		for _, name := range facts.SortedKeys(counts, cmp.Compare[string]) {
+			if counts[name] > 0 {
+				names = append(names, fmt.Sprintf("%s (%d)", name, counts[name]))
+				total += counts[name]
+			}
+		}
+		if total > 0 {
+			texts = append(texts, words.Counted(total, "failed request")+" "+when+", by "+words.ListOf(names))
+		}
+	}
+	add(inPlan, "in the plan")
+	add(outside, "at the start or in muster's closing steps")
+	return strings.Join(texts, "; ")
 }
 
 // clockNotes says what wrong clocks did in a run, if it had any.

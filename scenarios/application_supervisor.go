@@ -175,8 +175,8 @@ func (e *Execution) injectOnStage(ctx context.Context, injection Injection) (at 
 		}
 		injection.Machines = without(injection.Machines, watch.inState(processStopped, injection.Machines))
 	}
-	// A real process may print its list, or exit, at once.
-	recordsFirst := boots(injection.Kind) || injection.Kind == run.KindTerminate
+	// A real process may print its list, exit, or fail requests before the stage returns.
+	recordsFirst := boots(injection.Kind) || injection.Kind == run.KindTerminate || injection.Kind == run.KindKill
 	if recordsFirst {
 		e.recorder.affected(injection, e.Now())
 	}

@@ -71,6 +71,15 @@ func TestCorrectApplicationsPassAllScenarios(t *testing.T) {
 	assert.Equal(t, 0, code, output)
 }
 
+func TestAConsumerWhoseStartVariesPassesItsRestart(t *testing.T) {
+	slow.Test(t, "it simulates applications")
+	t.Parallel()
+	for seed := 1; seed <= slow.Size(3, 20); seed++ {
+		code, output, _ := simulateOrders(t, "-jitter 5s", "consumer-restart", "--seed", fmt.Sprint(seed))
+		assert.Equal(t, 0, code, output)
+	}
+}
+
 func TestRolloutWaitsForTheOldProvider(t *testing.T) {
 	slow.Test(t, "it simulates applications")
 	t.Parallel()

@@ -127,7 +127,12 @@ func follow(client *clientv3.Client, providers *atomic.Value) error {
 	for _, kv := range read.Kvs {
 		list[string(kv.Key)] = string(kv.Value)
 	}
-	providers.Store(slices.Sorted(maps.Values(list)))
+	publish := func() {
+		if len(list) > 0 { // all leases may end while the providers still run, so the last list is better than none
+			providers.Store(slices.Sorted(maps.Values(list)))
+		}
+	}
+	publish()
 	for changes := range client.Watch(ctx, prefix, clientv3.WithPrefix(), clientv3.WithRev(read.Header.Revision+1)) {
 		if err := changes.Err(); err != nil {
 			return err
@@ -139,7 +144,7 @@ func follow(client *clientv3.Client, providers *atomic.Value) error {
 				list[string(event.Kv.Key)] = string(event.Kv.Value)
 			}
 		}
-		providers.Store(slices.Sorted(maps.Values(list)))
+		publish()
 	}
 	return errors.New("the watch has ended")
 }

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"muster/internal/base/applications"
-	"muster/internal/base/facts"
 	"muster/internal/base/words"
 	"muster/model"
 	"muster/model/run"
@@ -22,7 +21,7 @@ func requestHarms(in Input) (all []harm) {
 	}
 	shown := fmt.Sprintf("the events %q in the history", model.Requested)
 	requests := applications.RequestsOf(in.History)
-	ofPlan := span{From: in.Run.ApplicationsReady, To: cmp.Or(in.Run.ClosingBegan, facts.Never)}
+	ofPlan := applications.PlanPeriod(in.Run)
 	for _, consumer := range slices.Sorted(maps.Keys(requests)) {
 		for _, o := range requests[consumer].SentDuring(ofPlan).Outages(in.Request.Interval()) {
 			sent := requests[consumer].SentDuring(span{From: o.From, To: o.Failed[len(o.Failed)-1].From + 1})

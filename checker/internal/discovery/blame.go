@@ -35,7 +35,7 @@ type finding struct {
 	machine, mistake string
 	// because and doubt are as in verdict.Incident.
 	because, doubt string
-	// until is set if it explains only the failures before the registry dropped an address at that moment.
+	// until is set if it explains only the failures before that moment, such as when the registry dropped an address.
 	until time.Duration
 }
 
@@ -64,8 +64,8 @@ func (t *traffic) blame(o outage) *finding {
 		return o.blamed
 	}
 	for _, explain := range []func(outage) *finding{
-		t.exit, t.silentStart, t.wrongRegistry, t.closedAddress, t.missingProviders, t.removedProvider,
-		t.changingProvider, t.absentRegistry, t.slowRestart, t.unusedPort,
+		t.exit, t.silentStart, t.wrongRegistry, t.closedAddress, t.emptiedList, t.missingProviders,
+		t.removedProvider, t.changingProvider, t.absentRegistry, t.slowRestart, t.unusedPort,
 	} {
 		if f := explain(o); f != nil {
 			return f
@@ -127,7 +127,7 @@ func (t *traffic) silentStart(o outage) *finding {
 		t.in.Scenario().Applications.Request.URL, words.Tenths(o.To-lives[n].From))
 }
 
-// slowRestart blames a consumer whose requests have failed since its restart, for longer than at its first start.
+// slowRestart blames a consumer whose requests have failed since its restart, for much longer than at its first start.
 func (t *traffic) slowRestart(o outage) *finding {
 	lives, ready := t.lives[o.consumer], t.requests[o.consumer].FirstSuccess()
 	n := applications.LifeAt(lives, o.From)
@@ -136,7 +136,8 @@ func (t *traffic) slowRestart(o outage) *finding {
 	}
 	return ofConsumer(o, "slow-restart", "%s failed requests for %s after its restart, but its first start took %s",
 		o.consumer, words.Tenths(o.To-lives[n].From), words.Tenths(ready-lives[0].From)).
-		doubting("the time that a start takes may vary, above all on a busy host")
+		doubting(fmt.Sprintf("a correct restart may need more than the %s that muster allowed; "+
+			"applications.starts_within sets that time", words.Tenths(t.restartsWithin(o.consumer))))
 }
 
 // wrongRegistry blames a registry that fails others too, although no fault explains that.
@@ -219,25 +220,6 @@ func (t *traffic) unusedPort(o outage) *finding {
 		}
 	}
 	return nil
-}
-
-// missingProviders blames the running providers if the registry listed none of them.
-func (t *traffic) missingProviders(o outage) *finding {
-	vacant := facts.Span{From: o.From - t.lag, To: o.first().To + t.lag}.Among(t.vacant)
-	running := t.runningAt(o.From)
-	if len(vacant) == 0 || len(running) == 0 || vacant[len(vacant)-1].To <= o.began {
-		return nil
-	}
-	gap := vacant[len(vacant)-1]
-	f := ofProvider(running[0], "not-listed", "%s ran without being listed for %s", words.SomeOf(running),
-		words.Tenths(min(gap.To, t.in.End())-gap.From))
-	switch {
-	case len(t.endpoints) == 0:
-		f.because = fmt.Sprintf("no entry of the service had the address of %s", words.SomeOf(running))
-	case gap.To != facts.Never:
-		return f.doubting("muster does not see heartbeats, so the registry may have dropped a live entry")
-	}
-	return f
 }
 
 // removedProvider explains failures that began when a provider was gone which the registry had dropped, or did so soon.

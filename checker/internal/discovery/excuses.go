@@ -33,7 +33,6 @@ var (
 	changeUnheard  = conclude.Exemption{
 		Name: "change-unheard", Text: "after a provider stopped during or soon after a fault",
 	}
-	betweenPolls = conclude.Exemption{Name: "between-polls", Text: "when all leases may have ended between two polls"}
 )
 
 // excuse is a period in which the requests to one consumer may fail.
@@ -69,8 +68,8 @@ func (t *traffic) excusesOf(consumer string) []excuse {
 		all = append(all, t.excuse(consumer, why, cause, afterFault, t.deadline(cause)))
 	}
 	for _, v := range t.vacant {
-		if t.explainsVacancy(v.From) {
-			add(noProvider, facts.Span{From: v.From - t.lagAt(v.From), To: v.To})
+		if from := t.withoutProviderFrom(consumer, v); from < v.To {
+			add(noProvider, facts.Span{From: from, To: v.To})
 			t.limitToOneOutage(&all[len(all)-1], consumer, v.To)
 		}
 	}
@@ -152,6 +151,18 @@ func (t *traffic) startsWithin() time.Duration {
 	return cmp.Or(t.in.Scenario().Applications.StartsWithin, model.DefaultStartsWithin)
 }
 
+// The time that a start takes varies, above all on a busy host. So a restart may take a multiple of the first start,
+// plus a margin. The margin is well below the 30 s at which libraries refresh a list.
+const restartFactor, restartMargin = 3, 15 * time.Second
+
+// restartsWithin returns how long a restart may take, for a consumer that has served. A scenario may set that, up to
+// the time for which a run waits.
+func (t *traffic) restartsWithin(consumer string) time.Duration {
+	first := t.requests[consumer].FirstStart(t.lives[consumer][0], t.interval)
+	usual := min(restartFactor*first+restartMargin, model.DefaultStartsWithin)
+	return max(first, min(cmp.Or(t.in.Scenario().Applications.StartsWithin, usual), t.in.Bounds.Recover))
+}
+
 // neverServed reports whether the run has ended before its plan, because requests did not begin to succeed in time.
 func (t *traffic) neverServed(consumer string) bool {
 	requests := t.requests[consumer]
@@ -180,7 +191,7 @@ func (t *traffic) startsOf(consumer string) (all []excuse) {
 			if lives[n-1].Cause == model.StoppedByExit {
 				continue
 			}
-			limit = requests.RestartAllowance(lives[0], t.interval)
+			limit = t.restartsWithin(consumer)
 		}
 		start := facts.Span{From: l.From, To: l.From}
 		add := func(why conclude.Exemption, deadline time.Duration) {
@@ -273,60 +284,4 @@ func (e *endpoint) droppedAfter(at time.Duration) time.Duration {
 		return l.To
 	}
 	return at
-}
-
-// mayEndLeases reports whether the fault may have cost the providers their entries by a moment. It must have begun some
-// time before.
-func (d disturbance) mayEndLeases(at, before time.Duration) bool {
-	return d.endsLeases && d.From+before <= at && at <= d.To
-}
-
-// explainsVacancy reports whether the providers are not to blame that none is listed from a moment on: a fault may have
-// ended their leases, or each one that runs is still starting.
-func (t *traffic) explainsVacancy(at time.Duration) bool {
-	hasStarted := func(provider string) bool {
-		began := t.lives[provider][applications.LifeAt(t.lives[provider], at)].From
-		wasListed := slices.ContainsFunc(t.endpoints, func(e *endpoint) bool {
-			l, isListed := e.listedDuring(facts.Span{From: began, To: at - t.lag})
-			return e.provider == provider && isListed && l.From >= began
-		})
-		return wasListed || at-began > t.startsWithin()
-	}
-	endsLeases := func(d disturbance) bool { return d.mayEndLeases(at, 0) }
-	return slices.ContainsFunc(t.disturbances, endsLeases) || !slices.ContainsFunc(t.runningAt(at), hasStarted)
-}
-
-// lagAt returns how much earlier than muster a consumer may have met a change at a moment. muster's own steps have
-// exact times.
-func (t *traffic) lagAt(at time.Duration) time.Duration {
-	if _, isStep := slices.BinarySearch(t.steps, at); isStep {
-		return 0
-	}
-	return t.lag
-}
-
-// shortestLease is how long a fault must have lasted before an entry can expire.
-const shortestLease = 5 * time.Second
-
-// outagesBetweenPolls returns the beginnings of those outages that may come from an empty list which muster's polls
-// have missed. A fault ends the leases once, so it explains at most one.
-func (t *traffic) outagesBetweenPolls(outages []applications.Outage) map[time.Duration]bool {
-	explained := map[time.Duration]bool{}
-	for _, d := range t.disturbances {
-		first := slices.IndexFunc(outages, func(o applications.Outage) bool {
-			return !explained[o.From] && d.mayEndLeases(o.From, shortestLease) && t.fitsBetweenPolls(o)
-		})
-		if first >= 0 {
-			explained[outages[first].From] = true
-		}
-	}
-	return explained
-}
-
-// fitsBetweenPolls reports whether muster's polls may have missed the cause of an outage. The registry must have been
-// answering, because a consumer cannot learn of an empty list otherwise.
-func (t *traffic) fitsBetweenPolls(o applications.Outage) bool {
-	next, _ := slices.BinarySearch(t.answers, o.From-t.lag)
-	answered := next < len(t.answers) && t.answers[next] <= o.To+t.lag
-	return answered && o.Length() <= t.lag
 }

@@ -43,14 +43,14 @@ func Served(_ context.Context, in history.Input) verdict.Verdict {
 type judgement struct {
 	*traffic
 	excuses map[string][]excuse
-	// total counts all requests, and required those that nothing excuses. exempt counts the excused failures.
+	// total counts all requests, and required those that nothing excuses. exempt holds the excused failures.
 	total, required int
-	exempt          map[conclude.Exemption]int
+	exempt          map[conclude.Exemption]applications.Requests
 	outages         []outage
 }
 
 func (t *traffic) judgeRequests() *judgement {
-	j := &judgement{traffic: t, excuses: map[string][]excuse{}, exempt: map[conclude.Exemption]int{}}
+	j := &judgement{traffic: t, excuses: map[string][]excuse{}, exempt: map[conclude.Exemption]applications.Requests{}}
 	for _, consumer := range t.consumers {
 		j.excuses[consumer] = t.excusesOf(consumer)
 		var required applications.Requests
@@ -58,7 +58,7 @@ func (t *traffic) judgeRequests() *judgement {
 			if e, excused := j.excuseFor(consumer, r); !excused {
 				required = append(required, r)
 			} else if r.Failed() {
-				j.exempt[e.why]++
+				j.exempt[e.why] = append(j.exempt[e.why], r)
 			}
 		}
 		j.total += len(t.requests[consumer])
@@ -88,33 +88,22 @@ func (j *judgement) excuseFor(consumer string, r applications.Request) (_ excuse
 // addOutages adds the outages among the required requests to a consumer.
 func (j *judgement) addOutages(consumer string, required applications.Requests) {
 	all := j.requests[consumer].Outages(j.interval)
-	unexcused := slices.DeleteFunc(slices.Clone(all), func(o applications.Outage) bool {
-		return len(required.SentDuring(o.Span).Failures()) == 0
-	})
-	explained := j.outagesBetweenPolls(unexcused)
 	for _, part := range required.Outages(j.interval) {
 		whole := all[slices.IndexFunc(all, func(o applications.Outage) bool { return o.Holds(part.From) })]
-		o := outage{Outage: part, consumer: consumer, began: whole.From}
-		_, hasExited := j.exitDuring(consumer, part.Span)
-		if explained[whole.From] && !hasExited && j.closedAddress(o) == nil && j.exit(o) == nil {
-			j.exempt[betweenPolls] += len(part.Failed)
-			j.required -= len(part.Failed)
-		} else {
-			j.outages = append(j.outages, j.divided(o)...)
-		}
+		j.outages = append(j.outages, j.divided(outage{Outage: part, consumer: consumer, began: whole.From})...)
 	}
 }
 
-// divided splits an outage that continued long after the registry had dropped the address that began it. The rest is
-// the consumer's doing. It gets the whole blame if the first part was brief.
+// divided splits an outage that continued after its first explanation had ceased to hold, as when the registry has
+// dropped the address that began it. The rest gets the whole blame if the first part was brief.
 func (j *judgement) divided(o outage) []outage {
-	dropped := j.blame(o).until
-	before := o.Failed.SentDuring(facts.Span{To: dropped + 1})
-	if dropped == 0 || len(before) == len(o.Failed) {
+	until := j.blame(o).until
+	before := o.Failed.SentDuring(facts.Span{To: until + 1})
+	if until == 0 || len(before) == len(o.Failed) {
 		return []outage{o}
 	}
 	first, rest := o, o
-	first.To = dropped
+	first.To = until
 	first.Failed = before
 	rest.Failed = o.Failed[len(before):]
 	rest.From = rest.Failed[0].From
@@ -133,10 +122,16 @@ func (j *judgement) addCounts(v verdict.Verdict) verdict.Verdict {
 	if j.required < j.total {
 		v.Reason += fmt.Sprintf("; %d more were not required to succeed", j.total-j.required)
 	}
+	plan := applications.PlanPeriod(j.in.Run)
 	for _, why := range []conclude.Exemption{
-		consumerStarts, startDisturbed, providerKilled, pathImpaired, noProvider, changeUnheard, betweenPolls,
+		consumerStarts, startDisturbed, providerKilled, pathImpaired, noProvider, changeUnheard,
 	} {
-		v = why.AddTo(v, j.exempt[why], "failed request")
+		v = why.AddTo(v, len(j.exempt[why]), "failed request")
+		for _, r := range j.exempt[why] {
+			if r.From < plan.From || r.From >= plan.To {
+				v.Exempt[len(v.Exempt)-1].OutsidePlan++
+			}
+		}
 	}
 	return v
 }

@@ -55,9 +55,7 @@ type traffic struct {
 	requests             map[string]applications.Requests
 	endpoints            []*endpoint
 	// vacant holds the periods in which no provider ran, or a node listed none of those that did.
-	vacant []facts.Span
-	// answers are the times of the successful polls.
-	answers        []time.Duration
+	vacant         []facts.Span
 	registryFaults []registryFault
 	// disturbances are the faults that may keep a change of the providers from reaching the consumers.
 	disturbances []disturbance
@@ -92,6 +90,7 @@ func trafficOf(in history.Input) *traffic {
 		t.steps = append(t.steps, s.At)
 	}
 	slices.Sort(t.steps)
+	t.antedateStops()
 	t.findCalm()
 	t.disturbances = t.findDisturbances()
 	t.replay()
@@ -99,6 +98,27 @@ func trafficOf(in history.Input) *traffic {
 		e.closed = facts.Joined(append(e.closed, t.absences(e.provider)...))
 	}
 	return t
+}
+
+// antedateStops ends each life that a step has stopped when that step began. A real process is dead, and fails requests,
+// before the stage returns, and a history may have the stop only then.
+func (t *traffic) antedateStops() {
+	for _, s := range t.faults() {
+		began := inForce(s).From
+		for _, machine := range s.Machines {
+			n := applications.LifeAt(t.lives[machine], began)
+			if n < 0 || t.lives[machine][n].Cause != string(s.Kind) {
+				continue
+			}
+			life := &t.lives[machine][n]
+			life.To = min(life.To, began)
+			if requests, isConsumer := t.requests[machine]; isConsumer {
+				t.requests[machine] = slices.DeleteFunc(requests, func(r applications.Request) bool {
+					return life.To <= r.To && r.From < life.Exited
+				})
+			}
+		}
+	}
 }
 
 // replay follows the lists and the probes through the history.
@@ -167,7 +187,6 @@ func (t *traffic) endpointAt(a address) *endpoint {
 
 // noteList notes a successful poll. nodes are all that answer.
 func (t *traffic) noteList(r model.Record, nodes []applications.Node) {
-	t.answers = append(t.answers, r.T)
 	for _, a := range addressesIn(r.Entries) {
 		e := t.endpointAt(a)
 		if len(e.listings) == 0 || e.listings[len(e.listings)-1].To != facts.Never {

@@ -57,7 +57,7 @@ func requestsOf(in history.Input) countedRequests {
 		lives := applications.LivesOf(in.History)
 		for _, consumer := range slices.Sorted(maps.Keys(byConsumer)) {
 			sent := byConsumer[consumer]
-			counted := withoutRestarts(sent, lives[consumer], c.interval).SentDuring(planPeriod(in))
+			counted := withoutRestarts(sent, lives[consumer], c.interval).SentDuring(applications.PlanPeriod(in.Run))
 			c.all = append(c.all, counted...)
 			for _, o := range counted.Outages(c.interval) {
 				rest := sent.SentDuring(facts.Span{From: o.To, To: facts.Never})
@@ -71,11 +71,6 @@ func requestsOf(in history.Input) countedRequests {
 	})
 }
 
-// planPeriod returns the time from when the applications had started until muster began its closing steps.
-func planPeriod(in history.Input) facts.Span {
-	return facts.Span{From: in.Run.ApplicationsReady, To: cmp.Or(in.Run.ClosingBegan, facts.Never)}
-}
-
 // withoutRestarts omits the requests that a consumer failed after a restart, for as long as its first start took. A
 // restart after the consumer's own exit forgives nothing.
 func withoutRestarts(
@@ -84,7 +79,7 @@ func withoutRestarts(
 	if len(lives) == 0 || sent.FirstSuccess() == facts.Never {
 		return sent
 	}
-	allowance := sent.RestartAllowance(lives[0], interval)
+	allowance := sent.FirstStart(lives[0], interval)
 	kept := slices.Clone(sent)
 	for n, l := range lives[1:] {
 		until := min(l.From+allowance, sent.SentDuring(l.Span).FirstSuccess())

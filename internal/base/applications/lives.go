@@ -1,6 +1,7 @@
 package applications
 
 import (
+	"cmp"
 	"time"
 
 	"muster/internal/base/facts"
@@ -63,6 +64,11 @@ func LifeAt(lives []Life, at time.Duration) int {
 		n--
 	}
 	return n
+}
+
+// PlanPeriod returns the time from when the applications had started until muster began its closing steps.
+func PlanPeriod(r run.Run) facts.Span {
+	return facts.Span{From: r.ApplicationsReady, To: cmp.Or(r.ClosingBegan, facts.Never)}
 }
 
 // ClosingBegan returns when muster began its own closing steps, or facts.Never. Older builds did not record it, but

@@ -71,9 +71,9 @@ func (all Requests) FirstSuccess() time.Duration {
 	return facts.Never
 }
 
-// RestartAllowance returns for how long the requests to a consumer may fail after a restart: as long as its first life
-// took to serve one. That time is known only to the interval between two requests. It is facts.Never if none succeeded.
-func (all Requests) RestartAllowance(first Life, interval time.Duration) time.Duration {
+// FirstStart returns how long a consumer's first life may have taken to serve a request. That time is known only to the
+// interval between two requests. It is facts.Never if none succeeded.
+func (all Requests) FirstStart(first Life, interval time.Duration) time.Duration {
 	if ready := all.FirstSuccess(); ready != facts.Never {
 		return ready - first.From + interval
 	}

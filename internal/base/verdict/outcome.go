@@ -115,6 +115,8 @@ type Exemption struct {
 	// Name identifies the reason, such as "short-timeout". docs/reference/obligations.md lists the names.
 	Name  string `json:"name"`
 	Count int    `json:"count"`
+	// OutsidePlan counts those among them that belong to the start of the applications or to muster's closing steps.
+	OutsidePlan int `json:"outside_plan,omitempty"`
 }
 
 // EndedByKnown reports whether a run has ended early because a server exited, and that exit is a known failure.

@@ -10,7 +10,9 @@ import (
 	"fmt"
 	"io"
 	"log"
+	"math/rand/v2"
 	"net/http"
+	"net/url"
 	"os"
 	"os/signal"
 	"slices"
@@ -27,6 +29,7 @@ var (
 	drain   = flag.Duration("drain", 3*time.Second, "how long a provider serves after it has deregistered")
 	mistake = flag.String("mistake", "", "of a provider: early, abrupt, no-lease, wrong-port, exits or keeps-exiting; "+
 		"of a consumer: cache, drop, frozen, keeps-stopped or gives-up")
+	jitter  = flag.Duration("jitter", 0, "a consumer's start takes up to this long, at random")
 	retries = flag.Bool("retries", false, "a consumer tries the next provider if a call fails")
 )
 
@@ -42,6 +45,9 @@ func main() {
 		*servers = strings.TrimSpace(string(text))
 	}
 	if *ip == "" {
+		if *jitter > 0 {
+			time.Sleep(rand.N(*jitter))
+		}
 		log.Fatal(http.ListenAndServe(":8080", new(front)))
 	}
 	provide()
@@ -116,8 +122,9 @@ type front struct {
 }
 
 func (f *front) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if token := r.Header.Get("Authorization"); token != "" {
-		log.Println("called with", token)
+	token := r.Header.Get("Authorization")
+	if token != "" {
+		log.Println("called with", token, "or", url.QueryEscape(token))
 	}
 	f.resolves.Do(func() {
 		f.refresh()
@@ -136,7 +143,7 @@ func (f *front) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		price, err = call("GET", "http://"+providers[(turn+1)%len(providers)])
 	}
 	if err != nil {
-		http.Error(w, err.Error(), http.StatusBadGateway)
+		http.Error(w, err.Error()+" "+url.QueryEscape(token), http.StatusBadGateway)
 		return
 	}
 	fmt.Fprintf(w, "ordered for %s", price)
