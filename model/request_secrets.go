@@ -1,42 +1,74 @@
 package model
 
 import (
-	"cmp"
+	"encoding/base64"
 	"regexp"
-	"slices"
 	"strings"
+
+	"muster/model/secret"
 )
 
 // EnvRequestHeaders is the variable that gives a workload the headers of the request, as JSON. Its arguments would show
-// them in the list of processes and in the trace.
+// them in the list of processes and in the trace. It also gives muster the values that a stored scenario lacks.
 const EnvRequestHeaders = "MUSTER_REQUEST_HEADERS"
 
-// ofCredentials matches the names of headers whose values are secret however short they are.
-var ofCredentials = regexp.MustCompile(`(?i)auth|token|key|secret|passw|cookie|session`)
+var (
+	// ofCredentials matches the names of headers whose values are secret however short they are.
+	ofCredentials = regexp.MustCompile(`(?i)auth|token|key|secret|passw|cookie|session`)
+	// publicHeader matches the names of headers that hold no secret.
+	publicHeader = regexp.MustCompile(`(?i)^(accept(-charset|-encoding|-language)?|content-(type|encoding|language)|` +
+		`cache-control|connection|host|origin|user-agent)$`)
+	// headerWord captures a word of a header's value, and the equals sign before it. "Bearer TOKEN" or "id=TOKEN" may
+	// appear as TOKEN alone.
+	headerWord = regexp.MustCompile(`(="?)?([^ \t,;="]+)`)
+)
 
-// shortestSecret is the length from which any word of a header's value may be secret. Shorter ones are too common.
-const shortestSecret = 8
+// The lengths from which a word of a header's value may be secret. Shorter ones are too common.
+const (
+	shortestCredential = 4  // a named value in a header with credentials
+	shortestSecret     = 8  // any word
+	shortestToken      = 16 // any word, also if it is cut off
+)
 
-// Redacted returns a text without the values of the request's headers. The request may be nil.
-func (r *Request) Redacted(text string) string {
+// Redacted returns a text without the request's [Request.Secrets]. The request may be nil.
+func (r *Request) Redacted(text string) string { return secret.NewSet(r.Secrets()...).Hide(text) }
+
+// Secrets returns the parts of the headers' values that may be secret, in any order. The request may be nil.
+func (r *Request) Secrets() (all []secret.Secret) {
 	if r == nil {
-		return text
+		return nil
 	}
-	var secrets []string
 	for name, value := range r.Headers {
-		// "Bearer TOKEN" or "id=TOKEN" may appear as TOKEN alone.
-		parts := strings.FieldsFunc(value, func(c rune) bool { return strings.ContainsRune(" \t,;=\"", c) })
-		for i, part := range parts {
-			isCredential := i == len(parts)-1 && ofCredentials.MatchString(name)
-			if isCredential || len(part) >= shortestSecret {
-				secrets = append(secrets, part)
-			}
+		if publicHeader.MatchString(name) {
+			continue
+		}
+		hasCredentials := ofCredentials.MatchString(name)
+		for _, word := range secretWords(value, hasCredentials) {
+			hidesParts := hasCredentials || len(word) >= shortestToken
+			all = append(all, secret.Secret{Value: word, Replacement: "…", HidesParts: hidesParts})
 		}
 	}
-	// One secret may be a part of another.
-	slices.SortFunc(secrets, func(a, b string) int { return cmp.Or(len(b)-len(a), cmp.Compare(a, b)) })
-	for _, secret := range secrets {
-		text = strings.ReplaceAll(text, secret, "…")
+	return all
+}
+
+// secretWords returns the words of a header's value that may be secret.
+func secretWords(value string, hasCredentials bool) (words []string) {
+	matches := headerWord.FindAllStringSubmatch(value, -1)
+	for i, match := range matches {
+		word := match[2]
+		isNamedValue := match[1] != "" && len(word) >= shortestCredential
+		isCredential := hasCredentials && (isNamedValue || i == len(matches)-1)
+		if isCredential || len(word) >= shortestSecret {
+			words = append(words, word)
+		}
 	}
-	return text
+	if len(matches) == 2 && strings.EqualFold(matches[0][2], "Basic") {
+		login, _ := base64.RawStdEncoding.DecodeString(matches[1][2]) // a server may read as far as this does
+		user, password, _ := strings.Cut(string(login), ":")
+		words = append(words, password)
+		if len(user) >= shortestCredential {
+			words = append(words, user)
+		}
+	}
+	return words
 }

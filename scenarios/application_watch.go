@@ -79,18 +79,14 @@ func (w *applicationWatch) providersIn(texts ...string) []string {
 	return applications.Named(strings.Join(texts, "\n"), w.Applications.Service, w.Machines)
 }
 
-// redacted returns an application's output without the values of the request's headers.
-func (w *applicationWatch) redacted(text string) string {
-	return w.Applications.Request.Redacted(text)
-}
-
-// printed notes a line of an application. It returns a record if the line holds a consumer's list.
-func (w *applicationWatch) printed(machine string, line run.LogLine) (_ model.Record, found bool) {
+// printed notes a line of an application, whose text without secrets is shown. It returns a record if the line holds a
+// consumer's list.
+func (w *applicationWatch) printed(machine string, line run.LogLine, shown string) (_ model.Record, found bool) {
 	earlier := w.Output[machine]
 	isStackFrame := len(earlier) > 0 && strings.TrimLeft(line.Text, " \t") != line.Text
 	if strings.TrimSpace(line.Text) != "" && !isStackFrame {
 		w.Output[machine] = append(slices.Clone(earlier[max(0, len(earlier)-keptLines+1):]),
-			words.Elided(strings.ToValidUTF8(w.redacted(line.Text), "\uFFFD"), keptLength))
+			words.Elided(strings.ToValidUTF8(shown, "\uFFFD"), keptLength))
 	}
 	if !w.Applications.ShowsList() {
 		return model.Record{}, false

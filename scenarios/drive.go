@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/internal/base/applications"
 	"muster/model"
 	"muster/model/run"
 )
@@ -48,9 +49,14 @@ func newExecution(stage Stage, scenario Scenario, seed uint64, folder run.Folder
 		scenario.Expect = scenario.Expect.Without(checker.Steady)
 	}
 	scenario, phase := scenario.withDrawnPlan(seed).inPhase(seed)
-	details, err := scenario.JSON()
+	stored := scenario
+	stored.Applications = applications.HideHeaders(scenario.Applications)
+	details, err := stored.JSON()
 	if err != nil {
 		return nil, err
+	}
+	if scenario.Applications, err = applications.RevealHeaders(scenario.Applications); err != nil {
+		return nil, fmt.Errorf("scenario %s: %w", scenario.Name, err)
 	}
 	e := &Execution{stage: stage, scenario: scenario, seed: seed, folder: folder, began: time.Now(), known: folder}
 	e.header = model.Header{

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/internal/base/applications"
 	"muster/internal/base/facts"
 	"muster/model"
 	"muster/model/run"
@@ -239,7 +240,7 @@ func SameBeginning(one, other Scenario) bool {
 	}
 	return one.Profiles[0] == other.Profiles[0] && slices.Equal(one.Plan.needs(), other.Plan.needs()) &&
 		reflect.DeepEqual(one.Cluster, other.Cluster) && reflect.DeepEqual(one.Load, other.Load) &&
-		reflect.DeepEqual(one.Applications, other.Applications)
+		reflect.DeepEqual(applications.HideHeaders(one.Applications), applications.HideHeaders(other.Applications))
 }
 
 // samePlan reports whether the first steps of two plans are equal.

@@ -13,6 +13,7 @@ import (
 	"muster/internal/base/records"
 	"muster/model"
 	"muster/model/run"
+	"muster/model/secret"
 )
 
 // Recorder stores a stage's output and tracks what is needed to resolve roles. It is safe for concurrent use.
@@ -23,6 +24,8 @@ type Recorder struct {
 	clients map[string][]string
 	roster  *roster
 	watched applicationWatch
+	// secrets are those of the applications' request.
+	secrets *secret.Set
 	parser  records.Parser
 	output  output
 	exits   []exit
@@ -84,7 +87,7 @@ func (r *Recorder) fork(folder run.Folder, header model.Header) (*Recorder, erro
 	f := &Recorder{
 		workloads: maps.Clone(r.workloads), clients: map[string][]string{}, output: copied, recorded: r.recorded,
 		roster: r.roster.clone(seeding{header.Seed, header.Scenario}), exits: slices.Clone(r.exits),
-		watched: r.watched.clone(),
+		watched: r.watched.clone(), secrets: r.secrets,
 	}
 	for machine, names := range r.clients {
 		f.clients[machine] = slices.Clone(names)
@@ -117,6 +120,7 @@ func (r *Recorder) restore(state checkpoint, past run.Folder) error {
 	maps.Copy(r.roster.leaderAt, state.LeaderAt)
 	maps.Copy(r.roster.repaired, state.Repaired)
 	r.roster.tolerable, r.roster.removals, r.watched = state.DataLoss, state.Removals, state.Watch
+	r.secrets = secret.NewSet(state.Watch.Applications.Request.Secrets()...)
 	r.roster.results = state.Operations
 	r.roster.writtenAt = state.WrittenAt
 	r.recorded = state.Taken.History - 1 // the header
@@ -142,10 +146,11 @@ func (r *Recorder) Printed(machine string, line run.LogLine) {
 		}
 	}
 	if r.watched.roleOf(machine) != "" {
-		if record, found := r.watched.printed(machine, line); found {
+		shown := r.secrets.Hide(line.Text)
+		if record, found := r.watched.printed(machine, line, shown); found {
 			r.record(record)
 		}
-		line.Text = r.watched.redacted(line.Text)
+		line.Text = shown
 	}
 	var logged *run.NodeEvent
 	if event, ok := run.ParseNodeEvent(machine, line); ok {
@@ -170,6 +175,7 @@ func (r *Recorder) watch(a model.Applications, machines []run.Machine) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	if len(machines) > 0 {
+		r.secrets = secret.NewSet(a.Request.Secrets()...)
 		r.watched = applicationWatch{
 			Applications: a.WithDefaults(), Machines: machines,
 			Output: map[string][]string{}, ListErrors: map[string]string{},
@@ -228,7 +234,7 @@ func (r *Recorder) Exited(machine string, t time.Duration, reason string, orderl
 	reason = strings.ToValidUTF8(reason, "\uFFFD") // as run.json will have it
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	reason = r.watched.redacted(reason) // it may quote the last output
+	reason = r.secrets.Hide(reason) // it may quote the last output
 	ended, continues := checker.Exit{Exit: run.Exit{At: t, Machine: machine}, Reason: reason}, false
 	if r.watched.roleOf(machine) == "" {
 		continues = r.roster.outlasts(ended)

@@ -43,6 +43,7 @@ func (p *Programs) Repeats(ctx context.Context, r run.Run, scenario scenarios.Sc
 	if err != nil {
 		return false
 	}
+	scenario.Applications = applications.HideHeaders(scenario.Applications)
 	is, err := scenario.Drawn(r.Seed).JSON()
 	if err != nil || string(was) != string(is) {
 		return false

@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/renameio/v2"
 
+	"muster/internal/base/applications"
 	"muster/internal/base/explanation"
 	"muster/internal/harness/runner"
 	"muster/internal/harness/runs"
@@ -65,7 +66,9 @@ func RunAndSave(ctx context.Context, on *open.System, j scenarios.Job) runner.Re
 	if len(j.Scenario.Known.Failures) == 0 {
 		j.Scenario.Known = on.Spec.Known
 	}
-	text, hasFile := j.Scenario.Text(), !on.Server.Is(system.KindHunt)
+	stored := j.Scenario
+	stored.Applications = applications.HideHeaders(stored.Applications)
+	text, hasFile := stored.Text(), !on.Server.Is(system.KindHunt)
 	if hasFile && InCatalog(j.Scenario) {
 		hasFile = false
 	} else if hasFile {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/gob"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -12,6 +13,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/base/applications"
 	"muster/internal/command/replay"
 	"muster/internal/harness/programs"
 	"muster/internal/harness/runs"
@@ -19,7 +21,9 @@ import (
 	"muster/internal/host/progress"
 	"muster/internal/stage/rerun"
 	"muster/internal/system/open"
+	"muster/model"
 	"muster/model/run"
+	"muster/model/secret"
 	"muster/reports"
 	"muster/scenarios/simulated"
 	"muster/sim/trace"
@@ -59,7 +63,26 @@ func DecodeMessages(ctx context.Context, folder run.Folder, around runs.Moment, 
 		return err
 	}
 	kept.Messages = slices.DeleteFunc(all, func(m run.Message) bool { return m.Sent < kept.From })
+	if err := hideSecrets(before, kept.Messages); err != nil {
+		return err
+	}
 	return folder.WriteMessages(kept)
+}
+
+// hideSecrets hides the secrets of a run's request in its messages.
+func hideSecrets(r run.Run, messages []run.Message) error {
+	var scenario struct{ Applications model.Applications }
+	_ = json.Unmarshal(r.Details, &scenario) // a run without a scenario has no applications
+	revealed, err := applications.RevealHeaders(scenario.Applications)
+	if err != nil {
+		return err
+	}
+	secrets := secret.NewSet(revealed.Request.Secrets()...)
+	for i, m := range messages {
+		messages[i].Summary = secrets.Hide(m.Summary)
+		messages[i].Body = secrets.Hide(m.Body)
+	}
+	return nil
 }
 
 // Messages returns a run's decoded messages. If the run folder lacks messages between from and until, it first decodes

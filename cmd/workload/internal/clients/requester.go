@@ -14,6 +14,7 @@ import (
 	"muster/cmd/workload/internal/protocol"
 	"muster/cmd/workload/internal/worker"
 	"muster/model"
+	"muster/model/secret"
 )
 
 // requester sends the applications' request to one consumer. It is an open loop: a slow response does not delay the
@@ -21,6 +22,8 @@ import (
 type requester struct {
 	*worker.Worker
 	request model.Request
+	// secrets are those of the request, which an error page may repeat.
+	secrets *secret.Set
 	// consumer has the request's whole URL.
 	consumer protocol.Node
 	service  model.Service
@@ -36,6 +39,7 @@ func (r *roster) joinRequesters() {
 		r.join("user-of-"+consumer.Name, 0, func(w *worker.Worker) (actor, error) {
 			return requester{
 				Worker: w, request: r.Applications.Request.WithDefaults(), consumer: consumer,
+				secrets: secret.NewSet(r.Applications.Request.Secrets()...),
 				service: r.Applications.Scoped(), from: r.Load.WarmUp,
 				transport: &http.Transport{DialContext: r.Cluster.Dialer(), DisableKeepAlives: true},
 			}, nil
@@ -57,6 +61,9 @@ func (c requester) work(ctx context.Context) {
 
 // The limits of a response's body, in bytes: how much is read, and how much of a failure is recorded.
 const maxBody, recordedBody = 1 << 20, 200
+
+// searchedBody is how much of a failure is searched for secrets, in bytes. An encoding may be longer than the record.
+const searchedBody = 16 << 10
 
 // send sends one request, and returns its record.
 func (c requester) send(ctx context.Context) model.Record {
@@ -106,8 +113,8 @@ func (c requester) exchange(ctx context.Context) (status int, body string, _ err
 	return response.StatusCode, string(text), err
 }
 
-// excerpt returns the beginning of a text as one line, without the values of headers, which an error page may repeat.
+// excerpt returns the beginning of a text as one line, without the secrets.
 func (c requester) excerpt(text string) string {
-	text = strings.Join(strings.Fields(c.request.Redacted(text)), " ")
+	text = strings.Join(strings.Fields(c.secrets.Hide(text[:min(len(text), searchedBody)])), " ")
 	return strings.ToValidUTF8(text[:min(len(text), recordedBody)], "")
 }

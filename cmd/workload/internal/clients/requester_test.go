@@ -13,6 +13,7 @@ import (
 
 	"muster/cmd/workload/internal/protocol"
 	"muster/model"
+	"muster/model/secret"
 )
 
 func TestRequesterSaysWhyARequestFailed(t *testing.T) {
@@ -55,6 +56,7 @@ func TestRequesterSaysWhyARequestFailed(t *testing.T) {
 		record := requester{
 			request: c.request.WithDefaults(), transport: &http.Transport{DisableKeepAlives: true},
 			consumer: protocol.Node{Name: "consumer1", URL: consumer.URL + c.request.URL},
+			secrets:  secret.NewSet(c.request.Secrets()...),
 		}.send(t.Context())
 		assert.Equal(t, c.error, record.Error, c.request)
 		assert.Equal(t, c.body, record.Body, c.request)

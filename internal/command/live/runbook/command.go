@@ -92,12 +92,12 @@ func tail(file *os.File, secrets Secrets) string {
 	}
 	// Read more than is kept, so that a secret is found even if the cut divides it.
 	skipped := max(0, info.Size()-outputLimit)
-	before := min(skipped, int64(secrets.longest()))
+	before := min(skipped, int64(secrets.Lookbehind()))
 	text, err := io.ReadAll(io.NewSectionReader(file, skipped-before, before+outputLimit))
 	if err != nil {
 		return "(the output is lost: " + err.Error() + ")"
 	}
-	kept := strings.ToValidUTF8(secrets.hideFrom(string(text), int(before)), "\uFFFD")
+	kept := strings.ToValidUTF8(secrets.HideFrom(string(text), int(before)), "\uFFFD")
 	if skipped > 0 {
 		return fmt.Sprintf("(%d bytes omitted)\n%s", skipped, kept)
 	}

@@ -15,6 +15,8 @@ import (
 
 	"github.com/gofrs/flock"
 	"github.com/google/renameio/v2"
+
+	"muster/internal/base/userstate"
 )
 
 // The files of a journal, in a folder of its own. The lock is held until its owner exits, for whatever reason.
@@ -35,17 +37,13 @@ type Journal struct {
 	lock   *flock.Flock
 }
 
-// journalsFolder returns the folder of this user's journals. It is not in the cache, which may be deleted at any time.
+// journalsFolder returns the folder of this user's journals.
 func journalsFolder() (string, error) {
-	state := os.Getenv("XDG_STATE_HOME")
-	if !filepath.IsAbs(state) {
-		home, err := os.UserHomeDir()
-		if err != nil {
-			return "", errors.New("there is no folder for the journal of undo commands; set HOME or XDG_STATE_HOME")
-		}
-		state = filepath.Join(home, ".local", "state")
+	folder, err := userstate.Folder("undo")
+	if err != nil {
+		return "", errors.New("there is no folder for the journal of undo commands; set HOME or XDG_STATE_HOME")
 	}
-	return filepath.Join(state, "muster", "undo"), nil
+	return folder, nil
 }
 
 // checkPrivate returns an error unless only this user can write to a folder. Its files hold commands that muster runs.

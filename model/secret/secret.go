@@ -1,0 +1,117 @@
+// Package secret hides known secrets in text, also where a program has encoded them.
+//
+// It finds a secret as it is, in hexadecimal, and in base64 of both alphabets at any alignment. Each of these may also
+// be escaped, up to three times over: by percent-encoding, with backslashes as in JSON or Go, or with the entities of
+// HTML and XML. It cannot find one that was compressed, hashed or encrypted.
+package secret
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+)
+
+// Secret is a value that must not be shown.
+type Secret struct {
+	// Value is ignored if it is empty. Replacement is shown in its place.
+	Value, Replacement string
+	// HidesParts also hides any eight consecutive bytes of the value or of an encoding, as in an excerpt that was cut
+	// off.
+	HidesParts bool
+}
+
+// partLength is the length of the shortest part that is hidden. Shorter ones are too common in ordinary text.
+const partLength = 8
+
+// Set hides some secrets. A nil Set hides none. It is safe for concurrent use.
+type Set struct {
+	// wholes are the forms that must match entirely. parts maps each part of the others to its replacement.
+	wholes  []Secret
+	parts   map[string]string
+	longest int
+}
+
+// NewSet returns the set of some secrets. If two have the same value, the first one's replacement is shown.
+func NewSet(secrets ...Secret) *Set {
+	s := &Set{parts: map[string]string{}}
+	for _, secret := range secrets {
+		for _, form := range formsOf(secret.Value) {
+			s.longest = max(s.longest, len(form))
+			if !secret.HidesParts || len(form) < partLength {
+				s.wholes = append(s.wholes, Secret{Value: form, Replacement: secret.Replacement})
+				continue
+			}
+			for end := partLength; end <= len(form); end++ {
+				if _, isKnown := s.parts[form[end-partLength:end]]; !isKnown {
+					s.parts[form[end-partLength:end]] = secret.Replacement
+				}
+			}
+		}
+	}
+	return s
+}
+
+// Hide returns a text with each secret replaced.
+func (s *Set) Hide(text string) string { return s.HideFrom(text, 0) }
+
+// HideFrom is like Hide, but drops what precedes an offset. It also hides a secret that the offset divides, if the text
+// begins [Set.Lookbehind] bytes earlier.
+func (s *Set) HideFrom(text string, offset int) string {
+	found := s.matchesIn(text)
+	if len(found) == 0 {
+		return text[offset:]
+	}
+	slices.SortStableFunc(found, func(a, b match) int { return cmp.Or(a.from-b.from, b.to-a.to) })
+	var hidden strings.Builder
+	last := match{to: offset}
+	for _, m := range found {
+		if m.to <= last.to {
+			continue
+		}
+		if continuesLast := m.from < last.to && m.replacement == last.replacement; !continuesLast {
+			hidden.WriteString(text[last.to:max(last.to, m.from)])
+			hidden.WriteString(m.replacement)
+		}
+		last = m
+	}
+	return hidden.String() + text[last.to:]
+}
+
+// Lookbehind returns the length of the longest secret in bytes, if all of it is escaped once.
+func (s *Set) Lookbehind() int {
+	if s == nil {
+		return 0
+	}
+	return s.longest * len(`\u0000`)
+}
+
+// match is a range of bytes that reveals a secret.
+type match struct {
+	from, to    int
+	replacement string
+}
+
+func (s *Set) matchesIn(text string) (found []match) {
+	if s == nil || s.longest == 0 {
+		return nil
+	}
+	for _, r := range readingsOf(text) {
+		searched := withoutPlus(r.text)
+		for _, whole := range s.wholes {
+			for from := 0; ; from++ {
+				skipped := strings.Index(searched[from:], whole.Value)
+				if skipped < 0 {
+					break
+				}
+				from += skipped
+				found = append(found, match{r.origin(from), r.origin(from + len(whole.Value)), whole.Replacement})
+			}
+		}
+		for end := partLength; len(s.parts) > 0 && end <= len(searched); end++ {
+			if replacement, isPart := s.parts[searched[end-partLength:end]]; isPart {
+				found = append(found, match{r.origin(end - partLength), r.origin(end), replacement})
+			}
+		}
+	}
+	return found
+}
