@@ -298,6 +298,10 @@ func (e *Execution) Keep(w io.Writer) error {
 		Flapping: e.flapping, Fork: e.run.Fork, Progress: e.progress, Changes: e.run.Changes,
 	}
 	e.recorder.keep(&state)
+	w, err := encrypting(w, e.scenario.Applications.Request)
+	if err != nil {
+		return fmt.Errorf("writing a checkpoint: %w", err)
+	}
 	if err := json.NewEncoder(w).Encode(state); err != nil {
 		return fmt.Errorf("writing a checkpoint: %w", err)
 	}
@@ -311,6 +315,13 @@ func Restore(
 ) (*Execution, error) {
 	if folder == NoFolder {
 		return nil, errNoFolder
+	}
+	revealed, err := applications.RevealHeaders(scenario.Applications)
+	if err == nil {
+		r, err = decrypting(r, revealed.Request)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("restoring a run: %w", err)
 	}
 	line, err := r.ReadBytes('\n')
 	if err != nil {

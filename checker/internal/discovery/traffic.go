@@ -100,8 +100,8 @@ func trafficOf(in history.Input) *traffic {
 	return t
 }
 
-// antedateStops ends each life that a step has stopped when that step began. A real process is dead, and fails requests,
-// before the stage returns, and a history may have the stop only then.
+// antedateStops ends each life that a step has stopped when that step began. A real process is dead, and fails
+// requests, before the stage returns, and a history may have the stop only then.
 func (t *traffic) antedateStops() {
 	for _, s := range t.faults() {
 		began := inForce(s).From

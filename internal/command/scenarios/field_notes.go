@@ -295,7 +295,8 @@ var notes = withObjectives(map[string]note{
 		says: "The text after which a consumer prints its list, or the URL at which it serves it: `:8080/providers`."},
 	"applications.folder": {says: "Where the relative paths in the commands begin.", usual: "the file's folder"},
 	"applications.starts_within": withDefault("How long a provider may take to be listed at first, and a consumer "+
-		"to show its list or to serve requests. If set, it also limits a consumer's restart.", model.DefaultStartsWithin),
+		"to show its list or to serve requests. If set, it also limits a consumer's restart.",
+		model.DefaultStartsWithin),
 	"applications.grace_period": withDefault("How long a program may take to exit after SIGTERM, before it is "+
 		"killed.", model.DefaultGracePeriod),
 	"applications.restart_on_exit": {says: "Restart a program that exits, after 1 s. The pause doubles with each " +
