@@ -20,10 +20,13 @@ import (
 
 // caveats says what some runs have not judged, have excused, and have not observed.
 func caveats(results ...Result) []brief.Note {
+	inPlan := func(e checker.Exemption) int { return e.Count - e.OutsidePlan }
+	outsidePlan := func(e checker.Exemption) int { return e.OutsidePlan }
 	notes := []brief.Note{
 		{Label: string(run.NotJudged), Text: ofFirstAffected(results, "calls failed", Result.unjudged)},
 		{Label: string(account.Excused), Text: excuses(results)},
-		{Label: string(account.Excused), Text: excusedRequests(results)},
+		{Label: string(account.Excused), Text: excusedRequests(results, "in the plan", inPlan)},
+		{Label: string(account.Excused), Text: excusedRequests(results, "before and after the plan", outsidePlan)},
 		{Label: "not observed", Text: ofFirstAffected(results, "lists were unseen", Result.unobserved)},
 	}
 	for i := range notes {
@@ -114,33 +117,27 @@ func excuses(results []Result) string {
 	return strings.Join(texts, ", ")
 }
 
-// excusedRequests names what has excused failed requests to consumers in some runs, with their number.
-func excusedRequests(results []Result) string {
-	inPlan, outside := map[string]int{}, map[string]int{}
+// excusedRequests names what has excused failed requests to consumers in a part of some runs, or returns "". count
+// returns the number of requests in that part.
+func excusedRequests(results []Result, part string, count func(checker.Exemption) int) string {
+	counts, total := map[string]int{}, 0
 	for _, r := range results {
 		served, _ := r.verdict(checker.Served)
 		for _, e := range served.Exempt {
-			inPlan[e.Name] += e.Count - e.OutsidePlan
-			outside[e.Name] += e.OutsidePlan
-		}
-	}
-	var texts []string
-	add := func(counts map[string]int, when string) {
-		var names []string
-		total := 0
-		for _, name := range facts.SortedKeys(counts, cmp.Compare[string]) {
-			if counts[name] > 0 {
-				names = append(names, fmt.Sprintf("%s (%d)", name, counts[name]))
-				total += counts[name]
+			if count(e) > 0 {
+				counts[e.Name] += count(e)
+				total += count(e)
 			}
 		}
-		if total > 0 {
-			texts = append(texts, words.Counted(total, "failed request")+" "+when+", by "+words.ListOf(names))
-		}
 	}
-	add(inPlan, "in the plan")
-	add(outside, "at the start or in muster's closing steps")
-	return strings.Join(texts, "; ")
+	if total == 0 {
+		return ""
+	}
+	var names []string
+	for _, name := range facts.SortedKeys(counts, cmp.Compare[string]) {
+		names = append(names, fmt.Sprintf("%s (%d)", name, counts[name]))
+	}
+	return fmt.Sprintf("%s %s, by %s", words.Counted(total, "failed request"), part, strings.Join(names, ", "))
 }
 
 // clockNotes says what wrong clocks did in a run, if it had any.

@@ -456,6 +456,23 @@ func TestAFullScreenKeepsItsCaveats(t *testing.T) {
 		strings.Join(strings.Fields(screen), " "))
 }
 
+func TestExcusedRequestsAreNamed(t *testing.T) {
+	r := resultsOf(t, asExpected(7))[0]
+	r.Verdicts = append(r.Verdicts, checker.Verdict{
+		Property: checker.Served, Outcome: checker.Holds, Exempt: []checker.Exemption{
+			{Name: "provider-killed", Count: 33, OutsidePlan: 3}, {Name: "consumer-starts", Count: 1, OutsidePlan: 1},
+		},
+	})
+	var table, summary strings.Builder
+	require.NoError(t, Table(&table, []Result{r}, false))
+	require.NoError(t, WriteMarkdown(&summary, []Result{r}, "", ""))
+	for _, text := range []string{r.firstScreen(false), table.String(), summary.String()} {
+		text = strings.Join(strings.Fields(text), " ")
+		require.Contains(t, text, "excused: 30 failed requests in the plan, by provider-killed (30)")
+		require.Contains(t, text, "4 failed requests before and after the plan, by consumer-starts (1), provider")
+	}
+}
+
 func TestACrowdedScreenLeavesOutTheRowsWithoutTrouble(t *testing.T) {
 	r := resultsOf(t, asExpected(7))[0]
 	for _, c := range r.Figures.Paths.Columns() {

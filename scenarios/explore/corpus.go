@@ -23,6 +23,8 @@ type Entry struct {
 	Undecided []checker.Property `json:"undecided,omitempty"`
 	// Excused counts the cases that each tolerance excused.
 	Excused map[checker.Tolerance]int `json:"excused,omitempty"`
+	// ExcusedRequests counts the failed requests to consumers that each excuse covered.
+	ExcusedRequests map[string]int `json:"excused_requests,omitempty"`
 	// Known counts the incidents of each known failure, by its name.
 	Known map[string]int `json:"known,omitempty"`
 	// Assertions holds the Sometimes and Reachable assertions that the run reached.
@@ -81,6 +83,8 @@ type Progress struct {
 	Unpromised map[checker.Property]int
 	// Excused counts the cases that each tolerance excused, in all runs.
 	Excused map[checker.Tolerance]int
+	// ExcusedRequests counts the failed requests to consumers that each excuse covered, in all runs.
+	ExcusedRequests map[string]int
 	// Known holds the Entry.Known of each run that has any.
 	Known []map[string]int
 	// Assertions is the union of Entry.Assertions.
@@ -110,7 +114,7 @@ func newCorpus() *corpus {
 		targets: targets{offered: map[string]int{}, tried: map[string]int{}, calls: map[string]int{}},
 		counted: Progress{
 			Held: map[checker.Property]int{}, Unpromised: map[checker.Property]int{},
-			Excused: map[checker.Tolerance]int{},
+			Excused: map[checker.Tolerance]int{}, ExcusedRequests: map[string]int{},
 		},
 	}
 	c.Adding = c.count
@@ -133,6 +137,9 @@ func (c *corpus) count(e Entry, novel []Feature) {
 	}
 	for tolerance, count := range e.Excused {
 		p.Excused[tolerance] += count
+	}
+	for name, count := range e.ExcusedRequests {
+		p.ExcusedRequests[name] += count
 	}
 	if len(e.Known) > 0 {
 		p.Known = append(p.Known, e.Known)

@@ -149,6 +149,12 @@ func entryOf(
 			}
 			entry.Excused[excuse.Tolerance] += excuse.Count
 		}
+		if v.Property == checker.Served {
+			entry.ExcusedRequests = map[string]int{}
+			for _, exemption := range v.Exempt {
+				entry.ExcusedRequests[exemption.Name] = exemption.Count
+			}
+		}
 		switch {
 		case v.Property == checker.Exercised:
 			if v.Outcome != checker.Holds {

@@ -294,7 +294,12 @@ func (r *report) showCounts(p explore.Progress) {
 	printRow(w, "held", "runs per property: "+cmp.Or(countsOf(judged, p.Held), "none"))
 
 	excused := slices.DeleteFunc(checker.Tolerances(), func(t checker.Tolerance) bool { return p.Excused[t] == 0 })
-	printRow(w, "excused", cmp.Or(countsOf(excused, p.Excused), "nothing"))
+	if len(excused) > 0 || len(p.ExcusedRequests) == 0 {
+		printRow(w, "excused", cmp.Or(countsOf(excused, p.Excused), "nothing"))
+	}
+	if names := slices.Sorted(maps.Keys(p.ExcusedRequests)); len(names) > 0 {
+		printRow(w, "excused", "failed requests: "+countsOf(names, p.ExcusedRequests))
+	}
 	for i, failure := range r.saved {
 		fmt.Fprintf(w, "  failed   %d like %s\n", p.Findings[i].Count, failure.Folder)
 	}
