@@ -94,6 +94,7 @@ func imageOf(n document.Node) string {
 // add adds the process that a part describes.
 func (v *values) add(part document.Node, isMain bool) {
 	p := Process{Line: part.Line, Names: []string{part.Key}, Partial: true, Auxiliary: !isMain, InKubernetes: true}
+	p.Names = append(p.Names, part.Get("kind").Text)
 	v.fill(&p, "", part)
 	v.processes = append(v.processes, p)
 }
@@ -101,6 +102,10 @@ func (v *values) add(part document.Node, isMain bool) {
 // fill adds the members of an object to a process. prefix is the object's path.
 func (v *values) fill(p *Process, prefix string, object document.Node) {
 	p.Image = cmp.Or(p.Image, imageOf(object))
+	p.Tag = cmp.Or(p.Tag, object.Get("image", "tag").Text, object.Get("imageTag").Text)
+	if v.server.Named(object.Get("kind").Text) {
+		p.Tag = cmp.Or(p.Tag, object.Get("spec", "version").Text)
+	}
 	command := wordsOf(object.Get("command"), p.substitute)
 	p.OwnStart = p.OwnStart || len(command) > 0
 	p.Command = append(command, p.Command...)

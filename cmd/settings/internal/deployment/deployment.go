@@ -36,6 +36,8 @@ type Process struct {
 	// Names are those of its service, container or unit. Image is empty if the file names none.
 	Names []string
 	Image string
+	// Tag is that of the image, if a chart or an operator takes it apart from the name.
+	Tag string
 	// Replicas is how many copies run, or 0 if that is not known.
 	Replicas int
 	// Variables are in the order in which they override each other.

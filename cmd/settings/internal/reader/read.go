@@ -150,6 +150,7 @@ func (r *reader) read() error {
 		return err
 	}
 	r.countMembers(servers)
+	r.nameRelease(servers)
 	return nil
 }
 

@@ -16,6 +16,7 @@ import (
 type view struct {
 	process  *deployment.Process
 	evidence evidence
+	image    string
 	// settings are in the order in which they override each other.
 	settings []setting
 	// unseen holds the lines that take settings from outside the file.
@@ -97,11 +98,6 @@ func (r *reader) named(name string) bool {
 	return len(words) > 0 && slices.Contains(r.launch.Names, words[len(words)-1])
 }
 
-var tag = regexp.MustCompile(`(:[^/]*)?(@.*)?$`)
-
-// repositoryOf returns the name of an image without its tag.
-func repositoryOf(image string) string { return tag.ReplaceAllString(value.Clean(image), "") }
-
 // commonTool matches the commands that keep a container busy with something other than its server.
 var commonTool = regexp.MustCompile(`(^|/)(sleep|tail|curl|wget|echo|true|cat|nc|chown|chmod|cp|mkdir)$`)
 
@@ -128,6 +124,7 @@ func (r *reader) viewsOf(p deployment.Process) (views []*view) {
 	}
 	for _, c := range starts {
 		v := &view{process: &p, unseen: slices.Clone(trace.Unseen), rest: slices.Clone(trace.Rest), edits: edits}
+		v.image = c.Image
 		g := gatherer{reader: r, view: v, call: c, files: trace.Files, explicit: explicit}
 		g.gather()
 		v.evidence = r.evidenceOf(v, c, explicit)

@@ -22,6 +22,12 @@ type File struct {
 	Undecided map[string]string
 	// Members is the size of the cluster that the file names, or 0.
 	Members int
+	// Release is the server's release, from a tag or a version in the file, without a leading v or a suffix. It may be
+	// partial, such as "2.12". It is empty if the file names none or several, or if muster cannot tell.
+	Release string
+	// Image is the server's image, with "…" for a private registry. It is empty if the file names none or several, or
+	// if the name is not the server's and so could be a secret.
+	Image string
 	// Notes says what became of the rest.
 	Notes []run.Omission
 }
