@@ -25,7 +25,8 @@ var file = &registries.SettingsFile{
 			bootstrap_expect retry_join* start_join* ports.* addresses.* datacenter primary_* serf_* tagged_addresses.*
 			translate_wan_addrs unix_sockets.* auto_config.* auto_reload_config disable_update_check
 			CONSUL_BIND_* CONSUL_CLIENT_* CONSUL_NODE_NAME CONSUL_RETRY_JOIN* CONSUL_DATACENTER`,
-		manual.Storage: "data_dir pid_file raft_boltdb.* snapshot_agent.* license_path config_file config_dir",
+		manual.Storage: "data_dir pid_file raft_boltdb.* snapshot_agent.* license_path config_file config_dir " +
+			"config_format",
 		manual.Logins: `acl* encrypt* auto_encrypt.* tls* verify_* ca_file ca_path cert_file key_file server_name
 			disable_keyring_file enable_agent_tls_for_checks`,
 		manual.Logs: "log_* telemetry.* enable_syslog syslog_facility enable_debug audit.*",
@@ -66,26 +67,16 @@ var launch = registries.Launch{
 	},
 	Agents: true,
 	Switches: strings.Fields(`server dev ui bootstrap rejoin syslog log-json enable-script-checks
-		enable-local-script-checks disable-host-node-id disable-keyring-file auto-reload-config`),
+		enable-local-script-checks disable-host-node-id disable-keyring-file auto-reload-config
+		non-voting-server read-replica`),
 	Modes: map[string]map[string]string{
 		"dev": manual.Pairs(raftMultiplier + `=1 gossip_lan.gossip_interval=100ms gossip_lan.probe_interval=100ms
 			gossip_lan.probe_timeout=100ms gossip_lan.suspicion_mult=3`),
 	},
 	Fragment: "hcl", FileOptions: []string{"config_file", "config_dir"},
-	Files: regexp.MustCompile(`^(/consul/config|/opt/bitnami/consul/conf)/[^/]*\.(hcl|json)$`),
-	Images: []registries.Image{
-		{
-			Repository: regexp.MustCompile(`bitnami.*/consul$`), Texts: localConfig,
-			Settings: manual.Pairs(`CONSUL_RAFT_MULTIPLIER=` + raftMultiplier + ` CONSUL_AGENT_MODE=server
-				CONSUL_BOOTSTRAP_EXPECT=bootstrap_expect`),
-			Defaults: map[string]string{raftMultiplier: "1", "server": "server"},
-		},
-		{Repository: regexp.MustCompile(`^consul$|(^|/)(library|hashicorp)/consul(-enterprise)?$`), Texts: localConfig},
-	},
+	FormatOption: "config_format", Images: images(),
 	Chart: map[string]string{"raftMultiplier": raftMultiplier},
 }
-
-var localConfig = map[string]registries.Syntax{"CONSUL_LOCAL_CONFIG": registries.JSON}
 
 // flags holds the key for each flag that is not just that key with hyphens.
 var flags = manual.Pairs(`rejoin=rejoin_after_leave node=node_name bind=bind_addr client=client_addr

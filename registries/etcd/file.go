@@ -71,14 +71,15 @@ var file = &registries.SettingsFile{
 
 var launch = registries.Launch{
 	Names: []string{"etcd"}, Program: regexp.MustCompile(`(^|/)etcd(\.exe)?$`),
-	Tools: regexp.MustCompile(`(^|/)(etcdctl|etcdutl|grpc-proxy|gateway|--?version)$`),
+	Tools: regexp.MustCompile(`(^|/)(etcdctl|etcdutl|grpc-proxy|gateway|--?(version|help|h))$`),
 	Serves: func(settings map[string]string) bool {
 		return settings["listen-client-urls"]+settings["listen-peer-urls"]+settings["initial-cluster"] != ""
 	},
 	Switches: slices.Concat(switches, strings.Fields(`auto-tls peer-auto-tls client-cert-auth peer-client-cert-auth
-		enable-pprof enable-v2 enable-grpc-gateway force-new-cluster debug`)),
-	FileOptions: []string{"config-file"}, Files: regexp.MustCompile(`^/opt/bitnami/etcd/conf/etcd\.yaml$`),
-	Exclusive: true,
+		enable-pprof enable-v2 enable-grpc-gateway force-new-cluster debug socket-reuse-port socket-reuse-address
+		enable-log-rotation enable-distributed-tracing experimental-enable-distributed-tracing memory-mlock
+		experimental-memory-mlock peer-skip-client-san-verification experimental-peer-skip-client-san-verification`)),
+	FileOptions: []string{"config-file"}, Exclusive: true, Images: images(),
 	Chart: manual.Pairs(`autoCompactionMode=auto-compaction-mode autoCompactionRetention=auto-compaction-retention
 		configuration.*=*`),
 }

@@ -32,8 +32,8 @@ var file = &registries.SettingsFile{
 			return slices.ContainsFunc(names, func(name string) bool { return settings[name] != "" })
 		},
 		Java: true, AlwaysHasFile: true, FileOptions: manual.SpringFileOptions,
-		Files:  regexp.MustCompile(`/application(-[\w-]+)?\.(properties|ya?ml)$`),
-		Images: []registries.Image{{Options: []string{"JAVA_OPTS", "JVM_OPTS", "JAVA_OPTIONS"}}},
+		DefaultFiles: manual.SpringFolders,
+		Images:       []registries.Image{{Options: []string{"JAVA_OPTS", "JVM_OPTS", "JAVA_OPTIONS"}}},
 	},
 }
 

@@ -48,15 +48,9 @@ var file = &registries.SettingsFile{
 		Names:   []string{"nacos"},
 		Program: regexp.MustCompile(`(^|/)(nacos-server\.jar|docker-startup\.sh|nacos[^/]*/bin/startup\.sh)$`),
 		Java:    true, AlwaysHasFile: true, FileOptions: manual.SpringFileOptions,
-		Files: regexp.MustCompile(`/(application(-[\w-]+)?\.(properties|ya?ml)|init\.d/custom\.properties)$`),
-		Images: []registries.Image{
-			{
-				Repository: regexp.MustCompile(`(^|/)nacos/nacos-server$`), IgnoresArguments: true,
-				Options: []string{"JAVA_OPT"}, Arguments: []string{"JAVA_OPT_EXT"},
-				Defaults: map[string]string{warmup: "true"}, WritesFile: true,
-			},
-			{Options: []string{"JAVA_OPTS", "JVM_OPTS"}},
-		},
+		DefaultFiles: manual.SpringFolders, Images: images(),
+		// The source is operator/pkg/service/operator/Kind.go in github.com/nacos-group/nacos-k8s.
+		Mounts: map[string]string{"Nacos spec.config": "/home/nacos/init.d/custom.properties"},
 	},
 }
 

@@ -43,10 +43,10 @@ var file = &registries.SettingsFile{
 
 var launch = registries.Launch{
 	Names: []string{"nats"}, Program: regexp.MustCompile(`(^|/)(nats-server|gnatsd)(\.exe)?$`),
-	Tools:       regexp.MustCompile(`(^|/)(nats|nsc|--?version)$`),
-	Switches:    strings.Fields("js jetstream D V DV VV DVV debug trace T logtime no_advertise tls tlsverify"),
-	FileOptions: []string{"config"},
-	Files:       regexp.MustCompile(`^(/etc/nats|/opt/bitnami/nats/conf)?/nats-server\.conf$`),
+	Tools: regexp.MustCompile(`(^|/)(nats|nsc|-{0,2}(version|help)|-[vht]|--?signal(=.*)?|-sl)$`),
+	Switches: strings.Fields(`js jetstream D V DV VV DVV debug trace T logtime logtime_utc no_advertise tls tlsverify s
+		syslog`),
+	FileOptions: []string{"config"}, Include: "include", Images: images(),
 	Chart: manual.Pairs(`config.merge.*=* config.cluster.merge.*=cluster.* config.jetstream.merge.*=jetstream.*
 		config.cluster.noAdvertise=cluster.no_advertise
 		limits.maxConnections=max_connections limits.maxSubscriptions=max_subscriptions limits.maxPayload=max_payload

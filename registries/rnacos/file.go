@@ -33,6 +33,10 @@ var file = &registries.SettingsFile{
 	},
 	Launch: registries.Launch{
 		Names: []string{"rnacos"}, Program: regexp.MustCompile(`(^|/)rnacos(\.exe)?$`),
-		FileOptions: []string{envFile}, Files: regexp.MustCompile(`/\.env$`),
+		FileOptions: []string{envFile}, DefaultFiles: []string{".env"},
+		Images: []registries.Image{{
+			Repository: regexp.MustCompile(`^qingpan/rnacos$`), Source: "github.com/nacos-group/r-nacos, Dockerfile",
+			Entrypoint: "/usr/bin/rnacos", Folder: "/io",
+		}},
 	},
 }

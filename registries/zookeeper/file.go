@@ -48,50 +48,16 @@ var file = &registries.SettingsFile{
 
 var launch = registries.Launch{
 	Names:   []string{"zookeeper", "zk", "zoo"},
-	Program: regexp.MustCompile(`(^|[/.])(zkServer\.sh|zookeeper-server-start(\.sh)?|QuorumPeerMain)$`),
+	Program: regexp.MustCompile(`(^|[/.])(zkServer\.sh|zookeeper-server-start(\.sh)?|QuorumPeerMain|ZooKeeperServerMain)$`),
 	Tools:   regexp.MustCompile(`(^|/)(zkCli\.sh|zookeeper-shell(\.sh)?|status|stop)$`),
 	Serves: func(settings map[string]string) bool {
 		return settings["ZOO_MY_ID"]+settings["ZOO_SERVER_ID"]+settings["ZOOKEEPER_CLIENT_PORT"] != ""
 	},
-	Java: true, Files: regexp.MustCompile(`/(zoo\.cfg|zookeeper\.properties)$`), FileWins: true,
-	AlwaysHasFile: true, FileArgument: regexp.MustCompile(`^[^-].*\.(cfg|properties)$`),
-	Images: []registries.Image{
-		{
-			Repository: regexp.MustCompile(`bitnami.*/zookeeper$`), WritesFile: true, Options: jvmFlags,
-			Settings: manual.Pairs(imageSettings + ` ZOO_MAX_SESSION_TIMEOUT=maxSessionTimeout ZOO_MAX_CNXNS=maxCnxns
-				ZOO_SNAPCOUNT=snapCount ZOO_PRE_ALLOC_SIZE=preAllocSize ZOO_AUTOPURGE_INTERVAL=autopurge.purgeInterval
-				ZOO_AUTOPURGE_RETAIN_COUNT=autopurge.snapRetainCount`),
-			Defaults: manual.Pairs("tickTime=2000 initLimit=10 syncLimit=5 maxSessionTimeout=40000"),
-			File:     "/opt/bitnami/zookeeper/conf/zoo.cfg",
-		},
-		{
-			Repository: regexp.MustCompile(`(^|^docker\.io/|library/)zookeeper$`), WritesFile: true, Options: jvmFlags,
-			Settings: manual.Pairs(imageSettings + ` ZOO_AUTOPURGE_PURGEINTERVAL=autopurge.purgeInterval
-				ZOO_AUTOPURGE_SNAPRETAINCOUNT=autopurge.snapRetainCount`),
-			Defaults: manual.Pairs("tickTime=2000 initLimit=5 syncLimit=2"),
-			Texts:    map[string]registries.Syntax{"ZOO_CFG_EXTRA": registries.Properties},
-			File:     "/conf/zoo.cfg",
-		},
-		{
-			Repository: regexp.MustCompile(`/cp-zookeeper$`), Options: []string{"KAFKA_OPTS"},
-			File: "/etc/kafka/zookeeper.properties",
-			Settings: manual.Pairs(`ZOOKEEPER_TICK_TIME=tickTime ZOOKEEPER_INIT_LIMIT=initLimit
-				ZOOKEEPER_SYNC_LIMIT=syncLimit ZOOKEEPER_MIN_SESSION_TIMEOUT=minSessionTimeout
-				ZOOKEEPER_MAX_SESSION_TIMEOUT=maxSessionTimeout ZOOKEEPER_MAX_CLIENT_CNXNS=maxClientCnxns
-				ZOOKEEPER_AUTOPURGE_PURGE_INTERVAL=autopurge.purgeInterval
-				ZOOKEEPER_AUTOPURGE_SNAP_RETAIN_COUNT=autopurge.snapRetainCount`),
-		},
-	},
+	Java: true, FileWins: true, AlwaysHasFile: true, DefaultFiles: []string{"zoo.cfg"},
+	FileArgument: regexp.MustCompile(`^[^-].*\.(cfg|properties)$`), Images: images(),
 	Chart: manual.Pairs(`tickTime=tickTime initLimit=initLimit syncLimit=syncLimit maxSessionTimeout=maxSessionTimeout
 		maxClientCnxns=maxClientCnxns preAllocSize=preAllocSize snapCount=snapCount autopurge.*=autopurge.*`),
 }
-
-// imageSettings are the variables that the official image and Bitnami's have in common.
-const imageSettings = `ZOO_TICK_TIME=tickTime ZOO_INIT_LIMIT=initLimit ZOO_SYNC_LIMIT=syncLimit
-	ZOO_MAX_CLIENT_CNXNS=maxClientCnxns`
-
-// jvmFlags are the variables that zkServer.sh passes to Java.
-var jvmFlags = []string{"SERVER_JVMFLAGS", "JVMFLAGS"}
 
 // interpret is a registries.SettingsFile.Interpret. ZooKeeper turns each key of its file that it does not read itself
 // into the property zookeeper.KEY.

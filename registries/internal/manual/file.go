@@ -89,6 +89,9 @@ func Pairs(list string) map[string]string {
 	return pairs
 }
 
+// SpringFolders are the folders in which a Spring application looks for its files.
+var SpringFolders = []string{".", "config", "config/*"}
+
 // SpringFileOptions are the settings that name the files of a Spring application.
 var SpringFileOptions = []string{
 	"spring.config.location", "spring.config.additional-location", "spring.config.additional.location",

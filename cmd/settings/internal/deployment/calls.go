@@ -1,65 +1,144 @@
 package deployment
 
 import (
+	"maps"
 	"path"
 	"regexp"
 	"slices"
 	"strings"
 
 	"muster/cmd/settings/internal/value"
+	"muster/registries"
 )
 
-// Call is a program that a process starts in the end, without the shells and wrappers around it.
+// Call is a program that a process starts in the end, without the shells, wrappers and known scripts around it.
 type Call struct {
-	// Words is empty, or lacks the program, if the image chooses that.
+	// Words is empty, or lacks the program, if an image that is not known chooses that.
 	Words     []value.Text
 	Variables []Variable
-	// Image is that of the process, or of a container that it runs. Direct is set if no start script of it is involved.
-	Image  string
+	// Folder is the working folder, or "" if it is not known. Files are those that exist when the call is made.
+	Folder string
+	Files  Files
+	// Losses are what the deployment has for the call, but does not give to it.
+	Losses []Loss
+
+	// Image is that of the process, or of a container that it runs. Known is its description, or nil.
+	Image string
+	Known *registries.Image
+	// Direct is set if the image's entry point is replaced, or there is no image.
 	Direct bool
+	// Assumed is set if the call passes through an entry point that is not known for certain.
+	Assumed bool
+	// Used holds the variables that the image's scripts have read. The value is why one is still without effect, or "".
+	Used map[string]string
+	// Unwritable is the line of a read-only mount into which those scripts must write, or 0.
+	Unwritable int
+	// Hidden is set if the program is mounted from elsewhere.
+	Hidden bool
+
+	isCopy bool
+	system *system
+}
+
+// Loss is a part of a command or of an environment that does not reach a program.
+type Loss struct {
+	Words     []value.Text
+	Variables []Variable
+	Why       string
+}
+
+// system is the state that the calls on one host or in one container share. Its fields are those of a Call.
+type system struct {
+	files      Files
+	used       map[string]string
+	unwritable int
+}
+
+func (s *system) add(files ...File) { s.files = s.files.with(files...) }
+
+// use records that a script has read a variable. The calls that were made before keep their own map.
+func (s *system) use(name, ignored string) {
+	used := map[string]string{}
+	maps.Copy(used, s.used)
+	used[name] = ignored
+	s.used = used
 }
 
 // Trace is what the command of a process does.
 type Trace struct {
 	// Calls has at least one call.
 	Calls []Call
-	// Files are those of the process, and those that its scripts write.
-	Files []File
-	// Unseen are those of the process, and the lines of its scripts that read variables from elsewhere.
-	Unseen []int
-	// Rest is text that may hold settings, but was not followed to a program.
-	Rest []value.Text
+	// Unseen holds the lines that take variables from another file, Sourced those that may do so, and Unparsed those at
+	// which a script begins that is not valid.
+	Unseen, Sourced, Unparsed []int
+	// Rest is text that may hold settings, but was not followed to a program. Edits is such text that may change a file.
+	Rest, Edits []value.Text
+
+	images Images
+	// units holds the units of systemd that a script writes.
+	units []value.Text
 }
 
-// Follow follows the command of a process through wrappers, shells and scripts. It runs nothing.
-func Follow(p Process) Trace {
-	t := Trace{Files: slices.Clone(p.Files), Unseen: slices.Clone(p.Unseen)}
-	t.follow(Call{Words: p.Command, Variables: p.Variables, Image: p.Image, Direct: p.OwnStart}, 0)
+// cutByCompose is the reason for Process.Cut.
+const cutByCompose = "Compose ends a command at the first ; & | < or > outside quotes"
+
+// Follow follows the command of a process through images, wrappers, shells and scripts. It runs nothing.
+func Follow(p Process, images Images) Trace {
+	t := Trace{images: images}
+	own := &system{files: p.Files}
+	t.start(p, own)
+	for _, text := range slices.Clone(t.units) { // they start when the script has written all its files
+		if service := unit("", text, own.files); service.OwnStart {
+			t.start(service, own)
+		} else {
+			t.Edits = append(t.Edits, text)
+		}
+	}
 	if len(t.Calls) == 0 {
-		t.Calls = []Call{{Variables: p.Variables, Image: p.Image}}
+		t.add(Call{Variables: p.Variables, Image: p.Image, system: own})
 	}
 	return t
 }
 
+// start adds the calls of a process.
+func (t *Trace) start(p Process, own *system) {
+	t.Unseen = append(t.Unseen, p.Unseen...)
+	c := Call{
+		Words: p.Command, Variables: p.Variables, Folder: p.Folder, Image: p.Image, Direct: p.OwnStart, system: own,
+	}
+	if len(p.Cut) > 0 {
+		c.Losses = []Loss{{Words: p.Cut, Why: cutByCompose}}
+	}
+	if hasTag := strings.Contains(path.Base(c.Image), ":"); c.Image != "" && p.Tag != "" && !hasTag {
+		c.Image += ":" + p.Tag
+	}
+	if p.InContainer {
+		c = t.enter(c, p.Line, p.IsTemplated())
+	}
+	t.follow(c, 0)
+}
+
+// add adds a call that leads to no other.
+func (t *Trace) add(c Call) {
+	c.Files = c.system.files
+	c.Used = c.system.used
+	c.Unwritable = c.system.unwritable
+	t.Calls = append(t.Calls, c)
+}
+
 var (
-	shell = regexp.MustCompile(`^(ba|a|da|z)?sh$`)
-	// wrapper matches the programs that start their arguments, and takesUser those whose first one is a user.
-	wrapper = regexp.MustCompile(`^(exec|env|nohup|sudo|tini|dumb-init|nice|ionice|chrt|taskset|numactl|setsid|` +
-		`gosu|su-exec|eval)$`)
-	takesUser  = regexp.MustCompile(`^(gosu|su-exec|-u|--user)$`)
-	option     = regexp.MustCompile(`^(-|\d+$)`)
-	assigning  = regexp.MustCompile(`^[\w.-]+=`)
+	shell      = regexp.MustCompile(`^(ba|a|da|z)?sh$`)
 	scriptFlag = regexp.MustCompile(`^-[a-z]*c[a-z]*$`)
 )
 
 // maxDepth limits the scripts that start each other, and maxCalls the calls of one process.
-const maxDepth, maxCalls = 4, 2000
+const maxDepth, maxCalls = 8, 2000
 
 // follow adds the calls that one call leads to.
 func (t *Trace) follow(c Call, depth int) {
 	c = c.unwrapped()
 	if len(c.Words) == 0 {
-		t.Calls = append(t.Calls, c)
+		t.add(c)
 		return
 	}
 	if depth > maxDepth || len(t.Calls) > maxCalls {
@@ -67,59 +146,52 @@ func (t *Trace) follow(c Call, depth int) {
 		return
 	}
 	program := path.Base(value.Clean(c.Words[0].Value))
-	own := slices.IndexFunc(t.Files, func(f File) bool { return f.Path == c.Words[0].Value && !f.Missing })
-	isMounted := slices.ContainsFunc(t.Files, func(f File) bool { return f.hides(c.Words[0].Value) })
-	if own < 0 && isMounted {
-		t.Unseen = append(t.Unseen, c.Words[0].Line)
-	}
-	isEngine := program == "docker" || program == "podman"
+	own := c.programFile()
+	c.Hidden = own.Missing
+	branch, isOfImage := c.script()
+	words, startsContainer := c.containerWords()
 	switch {
 	case shell.MatchString(program):
 		t.followShell(c, depth)
-	case own >= 0:
-		script := t.Files[own].Text
-		t.Files = slices.Delete(t.Files, own, own+1)
-		t.run(script, c, c.Words[1:], depth+1)
-	case strings.Contains(program, "entrypoint"):
-		c.Words = c.Words[1:]
-		c.Direct = false
-		t.follow(c, depth+1)
-	case isEngine && len(c.Words) > 1 && c.Words[1].Value == "run":
-		t.follow(t.contained(c), depth+1)
-	default:
-		t.Calls = append(t.Calls, c)
-	}
-}
-
-// hides reports whether a program is, or may be inside, a file or a folder whose content is elsewhere.
-func (f File) hides(program string) bool {
-	program = path.Clean(value.Clean(program))
-	target := path.Clean(f.Path)
-	isInside := strings.HasPrefix(program+"/", target+"/")
-	hasName := !path.IsAbs(program) && path.Ext(program) != "" && path.Base(program) == path.Base(target)
-	mayBeProgram := isInside || hasName
-	return f.Missing && mayBeProgram
-}
-
-// unwrapped returns a call without the wrappers at its start.
-func (c Call) unwrapped() Call {
-	wrapped := false
-	for len(c.Words) > 0 {
-		first := c.Words[0]
-		switch base := path.Base(first.Value); {
-		case wrapped && assigning.MatchString(first.Value) && !option.MatchString(first.Value):
-			c.Variables = append(slices.Clip(c.Variables), assigned(first))
-		case wrapper.MatchString(base), wrapped && option.MatchString(first.Value):
-			wrapped = true
-			if takesUser.MatchString(base) && len(c.Words) > 1 {
-				c.Words = c.Words[1:]
-			}
-		default:
-			return c
+	case own.Value != "":
+		c.system.add(File{Path: own.Path, Text: own.With("")}) // so it neither runs again nor counts as a file
+		t.run(own.Text, c, c.Words[1:], depth+1)
+	case isOfImage && !c.Hidden:
+		t.follow(c.through(branch), depth+1)
+	case strings.Contains(program, "entrypoint"): // by convention, such a script ends by starting its arguments
+		if c.Hidden {
+			t.Unseen = append(t.Unseen, own.Line)
 		}
 		c.Words = c.Words[1:]
+		c.Direct = false
+		c.Assumed = true
+		t.follow(c, depth+1)
+	case startsContainer:
+		t.follow(t.contained(c, words), depth+1)
+	default:
+		t.add(c)
 	}
-	return c
+}
+
+// programFile returns the file that a call runs, or the missing folder that holds it, or else the zero File.
+func (c Call) programFile() File {
+	program := value.Clean(c.Words[0].Value)
+	target := Resolve(c.Folder, program)
+	isScript := path.Ext(program) != ""
+	hasPath := strings.Contains(program, "/")
+	f, isExact := c.system.files.Find(target)
+	isInMissing := f.Missing && hasPath && f.Path != "/"
+	if isExact && (hasPath || isScript) || isInMissing {
+		return f
+	}
+	if mayBeAnywhere := !hasPath || !path.IsAbs(target); isScript && mayBeAnywhere {
+		for _, f := range c.system.files {
+			if !f.Unplaced && path.Base(f.Path) == path.Base(program) {
+				return f
+			}
+		}
+	}
+	return File{}
 }
 
 // followShell follows sh -c SCRIPT or sh FILE.
@@ -130,8 +202,14 @@ func (t *Trace) followShell(c Call, depth int) {
 		case strings.HasPrefix(word, "-"), word == "pipefail":
 			inline = inline || scriptFlag.MatchString(word)
 		case inline:
-			t.Rest = append(t.Rest, c.Words[i+1:]...)
-			t.run(c.Words[i], c, c.Words[min(i+2, len(c.Words)):], depth+1)
+			arguments := c.Words[min(i+2, len(c.Words)):]
+			if usesArguments.MatchString(word) {
+				t.Rest = append(t.Rest, c.Words[i+1:]...)
+			} else if i+1 < len(c.Words) {
+				loss := Loss{Words: c.Words[i+1:], Why: "sh -c runs only the word after it"}
+				c.Losses = append(slices.Clip(c.Losses), loss)
+			}
+			t.run(c.Words[i], c, arguments, depth+1)
 			return
 		default:
 			c.Words = c.Words[i:]
@@ -139,47 +217,7 @@ func (t *Trace) followShell(c Call, depth int) {
 			return
 		}
 	}
-	t.Calls = append(t.Calls, c)
+	t.add(c)
 }
 
-// dockerSwitch matches the options of docker run that take no value.
-var dockerSwitch = regexp.MustCompile(`^(-[ditP]+|--(rm|detach|init|privileged|interactive|tty|read-only|replace))$`)
-
-// contained returns the call that docker run makes.
-func (t *Trace) contained(outer Call) (c Call) {
-	words := outer.Words[2:]
-	for len(words) > 0 && strings.HasPrefix(words[0].Value, "-") {
-		name, text, joined := strings.Cut(words[0].Value, "=")
-		if !joined && !dockerSwitch.MatchString(name) && len(words) > 1 {
-			words = words[1:]
-			text = words[0].Value
-		}
-		switch at := words[0]; name {
-		case "-e", "--env":
-			if !strings.Contains(text, "=") {
-				text += "=" + value.Parameter(text, "", "", Lookup(outer.Variables))
-			}
-			c.Variables = append(c.Variables, assigned(at.With(text)))
-		case "--env-file":
-			t.Unseen = append(t.Unseen, at.Line)
-		case "-v", "--volume":
-			_, target, _ := strings.Cut(text, ":")
-			target, _, _ = strings.Cut(target, ":")
-			t.Files = append(t.Files, File{Path: target, Text: at.With(""), Missing: true})
-		case "--entrypoint":
-			c.Words = []value.Text{at.With(text)}
-			c.Direct = true
-		default:
-			t.Rest = append(t.Rest, at.With(name+"="+text))
-		}
-		words = words[1:]
-	}
-	for _, v := range outer.Variables { // the container does not inherit them
-		t.Rest = append(t.Rest, v.With(v.Name+"="+v.Value))
-	}
-	if len(words) > 0 {
-		c.Image = words[0].Value
-		c.Words = append(c.Words, words[1:]...)
-	}
-	return c
-}
+var usesArguments = regexp.MustCompile(`\$\{?[\d@*]`)

@@ -55,14 +55,16 @@ func (s Server) hasChartKey(n document.Node) bool {
 
 // values collects the processes of one document.
 type values struct {
-	server    Server
+	server Server
+	// kind is that of a resource of Kubernetes, or "".
+	kind      string
 	processes []Process
 }
 
 // chart returns the processes of a chart's values. The main one is the part that is named after the server. Without
 // such a part it is the whole document, if that mayBeServer.
 func chart(root document.Node, server Server, mayBeServer bool) []Process {
-	v := &values{server: server}
+	v := &values{server: server, kind: root.Get("kind").Text}
 	isOnlyCandidate := mayBeServer && !v.hasServerPart(root, true)
 	v.add(root, isOnlyCandidate || server.Named(imageOf(root)))
 	return v.processes
@@ -95,6 +97,7 @@ func imageOf(n document.Node) string {
 func (v *values) add(part document.Node, isMain bool) {
 	p := Process{Line: part.Line, Names: []string{part.Key}, Partial: true, Auxiliary: !isMain, InKubernetes: true}
 	p.Names = append(p.Names, part.Get("kind").Text)
+	p.InContainer = true
 	v.fill(&p, "", part)
 	v.processes = append(v.processes, p)
 }
@@ -127,7 +130,8 @@ func (v *values) fill(p *Process, prefix string, object document.Node) {
 		case argumentsKey.MatchString(key):
 			p.addArguments(n)
 		case textKey.MatchString(key) && n.Text != "":
-			p.Files = append(p.Files, File{Text: value.Of(n)})
+			target := v.server.Mounts[v.kind+" "+prefix+n.Key]
+			p.Files = append(p.Files, File{Path: target, Text: value.Of(n), Unplaced: target == ""})
 		case replicasKey.MatchString(key) && !strings.Contains(prefix, "persistence") && p.Replicas == 0:
 			p.Replicas, _ = strconv.Atoi(n.Text) // 0 if it is not a number
 		case n.IsObject && !isOwn && describesContainer(n):

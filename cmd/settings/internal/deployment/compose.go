@@ -2,8 +2,9 @@ package deployment
 
 import (
 	"cmp"
+	"path"
+	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"muster/cmd/settings/internal/value"
@@ -18,7 +19,8 @@ func servicesOf(root document.Node) document.Node {
 		}
 	}
 	services := root.Get("services")
-	isService := has("image", "build", "environment", "command", "extends", "env_file")
+	isService := has("image", "build", "environment", "command", "extends", "env_file", "environment"+overrideTag,
+		"command"+overrideTag)
 	if services.IsObject && slices.ContainsFunc(services.Children, isService) {
 		return services
 	}
@@ -34,79 +36,125 @@ func servicesOf(root document.Node) document.Node {
 // interpolate expands a value of a compose file. The variables are those of whoever runs it, so none is known.
 func interpolate(text string) string { return value.Expand(text, value.None) }
 
+// mergeTag matches a key whose value has one of Compose's tags, perhaps after an anchor.
+var mergeTag = regexp.MustCompile(`([\w.-]+)(:(?:[ \t]+&\S+)?\s+)(!override|!reset)\b`)
+
+// The tags that keep a service from inheriting a key. The first gives it another value.
+const overrideTag, resetTag = "!override", "!reset"
+
+// withTagsInKeys moves each of Compose's tags to the end of its key, since package document takes no tags.
+func withTagsInKeys(content string) string { return mergeTag.ReplaceAllString(content, "$1$3$2") }
+
+// layers holds a value of a service after those that it inherits.
+type layers []document.Node
+
+// get returns the layers of a key.
+func (l layers) get(key string) (found layers) {
+	for _, layer := range l {
+		switch own, replacement := layer.Get(key), layer.Get(key+overrideTag); {
+		case layer.Get(key + resetTag).Exists():
+			found = nil
+		case replacement.Exists():
+			found = layers{replacement}
+		case own.Exists():
+			found = append(found, own)
+		}
+	}
+	return found
+}
+
+// last returns the value of a key that is not merged.
+func (l layers) last(key string) document.Node {
+	if found := l.get(key); len(found) > 0 {
+		return found[len(found)-1]
+	}
+	return document.Node{}
+}
+
+// entries returns the entries of a key that is merged.
+func (l layers) entries(key string) (all []document.Node) {
+	for _, layer := range l.get(key) {
+		if layer.IsObject {
+			all = append(all, layer.Children...)
+		} else {
+			all = append(all, entries(layer)...)
+		}
+	}
+	return all
+}
+
+// inProfile is a reason for Process.Idle.
+const inProfile = "it is given to a service that Compose starts only with its profile"
+
 // compose returns a process for each service.
 func compose(root document.Node) (processes []Process) {
-	mounts := namedMounts(root)
-	for _, service := range servicesOf(root).Children {
-		p := Process{Line: service.Line, Names: []string{service.Key}, Replicas: 1}
-		var entrypoint, command document.Node
-		for _, layer := range p.layers(root, service) {
-			p.addService(root, layer, mounts)
-			if own := layer.Get("entrypoint"); own.Exists() {
-				entrypoint = own
-			}
-			if own := layer.Get("command"); own.Exists() {
-				command = own
-			}
+	mounts := sharedVolumes(root)
+	for _, node := range servicesOf(root).Children {
+		p := Process{Line: node.Line, Replicas: 1, InContainer: true}
+		service := p.layersOf(root, node)
+		p.Names = []string{strings.TrimSuffix(node.Key, overrideTag), service.last("container_name").Text}
+		p.Image = interpolate(service.last("image").Text)
+		p.Folder = interpolate(service.last("working_dir").Text)
+		if replicas := cmp.Or(service.get("deploy").last("replicas").Text, service.last("scale").Text); replicas != "" {
+			p.setReplicas(replicas)
 		}
-		p.OwnStart = entrypoint.Exists()
-		p.Command = append(wordsOf(entrypoint, interpolate), wordsOf(command, interpolate)...)
-		processes = append(processes, p)
+		if len(service.entries("profiles")) > 0 {
+			p.Idle = inProfile
+		}
+		entrypoint := service.last("entrypoint")
+		p.OwnStart = entrypoint.IsList || entrypoint.Quoted || entrypoint.Text != "" // null keeps the image's
+		p.addWords(entrypoint)
+		p.addWords(service.last("command"))
+		p.addEnvironment(service)
+		p.addMounts(root, service, mounts)
+		if !strings.HasSuffix(node.Key, resetTag) {
+			processes = append(processes, p)
+		}
 	}
 	return processes
 }
 
-// layers returns the services that a service extends, and then the service itself.
-func (p *Process) layers(root, service document.Node) []document.Node {
+// layersOf returns the services that a service extends, and then the service itself.
+func (p *Process) layersOf(root, service document.Node) layers {
 	const maxLayers = 20 // ends a cycle
-	layers := []document.Node{service}
-	for extends := service.Get("extends"); extends.Exists(); extends = layers[0].Get("extends") {
+	all := layers{service}
+	for extends := service.Get("extends"); extends.Exists(); extends = all[0].Get("extends") {
 		base := servicesOf(root).Get(cmp.Or(extends.Text, extends.Get("service").Text))
-		if extends.Get("file").Exists() || !base.Exists() || len(layers) == maxLayers {
+		if extends.Get("file").Exists() || !base.Exists() || len(all) == maxLayers {
 			p.Unseen = append(p.Unseen, extends.Line)
 			break
 		}
-		layers = slices.Insert(layers, 0, base)
+		all = slices.Insert(all, 0, base)
 	}
-	return layers
+	return all
 }
 
-// mountOf returns what an entry of a service's volumes mounts, and where.
-func mountOf(volume document.Node) (source, target string) {
-	if from, to, binds := strings.Cut(interpolate(volume.Text), ":/"); binds {
-		target, _, _ = strings.Cut("/"+to, ":")
-		return from, target
-	}
-	return volume.Get("source").Text, volume.Get("target").Text
-}
-
-// namedMounts counts the mounts of each named volume.
-func namedMounts(root document.Node) map[string]int {
-	mounts := map[string]int{}
-	for _, service := range servicesOf(root).Children {
-		for _, volume := range service.Get("volumes").Children {
-			if source, _ := mountOf(volume); root.Get("volumes", source).Exists() {
-				mounts[source]++
-			}
+// addWords adds an entry point or a command.
+func (p *Process) addWords(n document.Node) {
+	if n.IsList {
+		isEmpty := len(n.Children) == 1 && n.Children[0].Text == ""
+		if !isEmpty {
+			p.Command = append(p.Command, wordsOf(n, interpolate)...)
 		}
+		return
 	}
-	return mounts
+	words, cut := value.SplitAsCompose(value.Of(n).With(interpolate(n.Text)))
+	p.Command = append(p.Command, words...)
+	p.Cut = append(p.Cut, cut...)
 }
 
-// addService adds all that a service says, apart from its command. mounts holds the file's namedMounts.
-func (p *Process) addService(root, service document.Node, mounts map[string]int) {
-	p.Image = cmp.Or(interpolate(service.Get("image").Text), p.Image)
-	p.Names = append(p.Names, service.Get("container_name").Text)
-	if replicas := cmp.Or(service.Get("deploy", "replicas").Text, service.Get("scale").Text); replicas != "" {
-		p.Replicas, _ = strconv.Atoi(replicas) // 0 for a variable
-	}
-	for _, file := range entries(service.Get("env_file")) {
+func (p *Process) addEnvironment(service layers) {
+	for _, file := range service.entries("env_file") {
 		p.Unseen = append(p.Unseen, file.Line)
 	}
-	for _, entry := range service.Get("environment").Children {
+	for _, entry := range service.entries("environment") {
+		if name, isReset := strings.CutSuffix(entry.Key, resetTag); isReset {
+			p.Variables = slices.DeleteFunc(p.Variables, func(v Variable) bool { return v.Name == name })
+			continue
+		}
 		name, text, assigns := strings.Cut(entry.Text, "=")
 		if entry.Key != "" {
-			name = entry.Key
+			name = strings.TrimSuffix(entry.Key, overrideTag)
 			text = entry.Text
 			assigns = entry.Text != "" || entry.Quoted
 		}
@@ -115,21 +163,59 @@ func (p *Process) addService(root, service document.Node, mounts map[string]int)
 		}
 		p.Variables = append(p.Variables, Variable{name, value.Of(entry).With(interpolate(text))})
 	}
-	for _, volume := range service.Get("volumes").Children {
-		source, target := mountOf(volume)
-		file := File{Path: target, Text: value.Text{Line: volume.Line}, Missing: true, Shared: mounts[source] > 1}
-		startsEmpty := root.Get("volumes", source).Exists() && !file.Shared
-		if target != "" && !startsEmpty {
-			p.Files = append(p.Files, file)
+}
+
+// mountOf returns what an entry of a service's volumes mounts, and where.
+func mountOf(volume document.Node) (source, target string) {
+	if !volume.IsObject {
+		return splitMount(interpolate(volume.Text))
+	}
+	return interpolate(volume.Get("source").Text), interpolate(volume.Get("target").Text)
+}
+
+// sharedVolumes reports for each named volume whether something else than one service can write into it.
+func sharedVolumes(root document.Node) map[string]bool {
+	shared := map[string]bool{}
+	for _, service := range servicesOf(root).Children {
+		for _, volume := range (layers{service}).entries("volumes") {
+			if source, _ := mountOf(volume); isVolumeName(source) {
+				_, shared[source] = shared[source]
+			}
 		}
 	}
-	for _, config := range service.Get("configs").Children {
-		source := cmp.Or(config.Text, config.Get("source").Text)
-		file := File{Path: cmp.Or(config.Get("target").Text, "/"+source), Text: value.Text{Line: config.Line}}
-		content := root.Get("configs", source, "content")
-		if file.Missing = !content.Exists(); !file.Missing {
-			file.Text = value.Of(content).With(interpolate(content.Text))
+	return shared
+}
+
+// addMounts adds the volumes, configs and secrets of a service. shared holds the file's sharedVolumes.
+func (p *Process) addMounts(root document.Node, service layers, shared map[string]bool) {
+	missing := func(target string, at document.Node) File {
+		return File{Path: path.Join("/", value.Clean(target)), Text: value.Text{Line: at.Line}, Missing: true}
+	}
+	for _, other := range service.entries("volumes_from") {
+		p.Files = p.Files.with(missing("/", other))
+	}
+	for _, volume := range service.entries("volumes") {
+		source, target := mountOf(volume)
+		file := missing(target, volume)
+		file.Shared = shared[source]
+		declared := root.Get("volumes", source)
+		hasContent := file.Shared || declared.Get("external").Exists() || declared.Get("driver_opts").Exists()
+		isOfHost := source != "" && !isVolumeName(source)
+		if isOfHost || hasContent { // a new volume starts as the image's folder
+			p.Files = p.Files.with(file)
 		}
-		p.Files = append(p.Files, file)
+	}
+	for _, secret := range service.entries("secrets") {
+		target := cmp.Or(secret.Get("target").Text, secret.Get("source").Text, secret.Text)
+		p.Files = p.Files.with(missing(Resolve("/run/secrets", target), secret))
+	}
+	for _, config := range service.entries("configs") {
+		source := cmp.Or(config.Text, config.Get("source").Text)
+		file := missing(cmp.Or(interpolate(config.Get("target").Text), source), config)
+		if content := root.Get("configs", source, "content"); content.Exists() {
+			file.Text = value.Of(content).With(interpolate(content.Text))
+			file.Missing = false
+		}
+		p.Files = p.Files.with(file)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"path"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"muster/cmd/settings/internal/native"
@@ -42,10 +43,12 @@ type Process struct {
 	Replicas int
 	// Variables are in the order in which they override each other.
 	Variables []Variable
-	// Command goes to the image's start script, unless OwnStart is set.
-	Command  []value.Text
-	OwnStart bool
-	Files    []File
+	// Command goes to the image's entry point, unless OwnStart is set. Cut holds the words that Compose leaves out.
+	Command, Cut []value.Text
+	OwnStart     bool
+	// Folder is its working folder, if the file names one.
+	Folder string
+	Files  Files
 	// Keys are the other values of a chart.
 	Keys []native.Leaf
 	// Unseen holds the lines that take variables or arguments from outside the file.
@@ -54,7 +57,24 @@ type Process struct {
 	// Partial is set if the file is only one input of whatever starts the program. Auxiliary is set for a job, or for
 	// a part of a chart that is not the main one.
 	Partial, Auxiliary bool
-	InKubernetes       bool
+	// InContainer is set even if the file does not name the image.
+	InContainer, InKubernetes bool
+	// Idle, if not empty, is why the file does not start the process unless it is asked to.
+	Idle string
+}
+
+// IsTemplated reports whether a chart or an operator makes the real container from the process.
+func (p Process) IsTemplated() bool { return p.Partial && p.InKubernetes }
+
+// noReplicas is a reason for Process.Idle.
+const noReplicas = "it is given to a server with 0 replicas"
+
+// setReplicas takes the number of copies from a text, which may be a variable.
+func (p *Process) setReplicas(text string) {
+	p.Replicas, _ = strconv.Atoi(text) // 0 if it is not a number
+	if text == "0" {
+		p.Idle = noReplicas
+	}
 }
 
 // Variable is a variable of the environment. One without a name is a line that assigns nothing.
@@ -83,16 +103,6 @@ func Lookup(variables []Variable) value.Lookup {
 	}
 }
 
-// File is a file that a process can read. Its Path is relative if its folder is not known.
-type File struct {
-	Path string
-	value.Text
-	// Missing is set for a file or a folder whose content is elsewhere.
-	Missing bool
-	// Shared is set for a missing folder into which another container of the file can write.
-	Shared bool
-}
-
 // Server is what Parse must know of the server whose settings are sought.
 type Server struct {
 	Syntaxes []registries.Syntax
@@ -100,6 +110,8 @@ type Server struct {
 	Named func(name string) bool
 	// Knows reports whether a key belongs in the server's own file, and Tunes whether it is a safe setting there.
 	Knows, Tunes func(key string) bool
+	// Mounts is that of a registries.Launch.
+	Mounts map[string]string
 }
 
 // isTunedBy reports whether a value has a safe setting of the server's own file.
@@ -122,6 +134,7 @@ var foreign = []struct {
 
 var (
 	serviceSection = regexp.MustCompile(`(?m)^[ \t]*\[Service\][ \t]*$`)
+	writesUnit     = regexp.MustCompile(`(?m)<<-?\s*['"]?\w+.*\n(?:#.*\n|\n)*\[(Unit|Service)\]`)
 	deploymentKey  = regexp.MustCompile(`(?m)^(apiVersion|services):\s`)
 	// directive matches what only a template has outside quotes and comments.
 	directive = regexp.MustCompile(`(?m)^[^#"'\n]*(\{\{|\{%|<%|%\{)`)
@@ -130,20 +143,22 @@ var (
 // Parse returns the kind of a file, and its processes. The server's own file gives one process, which has that file.
 func Parse(name, content string, server Server) (Kind, []Process, error) {
 	whole := value.Text{Value: content, Line: 1, Verbatim: true}
-	if serviceSection.MatchString(content) {
-		return Unit, []Process{unit(name, content)}, nil
+	isScript := strings.HasPrefix(content, "#!/") || path.Ext(name) == ".sh" || writesUnit.MatchString(content)
+	if !isScript && serviceSection.MatchString(content) {
+		return Unit, []Process{unit(name, whole, nil)}, nil
 	}
-	if kind, processes, err := parseStructured(name, content, server); kind != "" || err != nil {
-		return kind, processes, Explain(content, err)
-	}
-	if err := Explain(content, nil); err != nil {
-		return "", nil, err
+	if !isScript { // a script may write a file of any kind
+		if kind, processes, err := parseStructured(name, content, server); kind != "" || err != nil {
+			return kind, processes, Explain(content, err)
+		}
+		if err := Explain(content, nil); err != nil {
+			return "", nil, err
+		}
 	}
 	variables, err := variablesOf(whole)
 	stray := slices.ContainsFunc(variables, func(v Variable) bool { return v.Name == "" })
 	lower := slices.ContainsFunc(variables, func(v Variable) bool { return v.Name != strings.ToUpper(v.Name) })
 	onlyVariables := err == nil && len(variables) > 0 && !stray
-	isScript := strings.HasPrefix(content, "#!/") || path.Ext(name) == ".sh"
 	switch {
 	case isScript && !onlyVariables:
 		command := []value.Text{whole.With("sh"), whole.With("-c"), whole}
@@ -152,7 +167,8 @@ func Parse(name, content string, server Server) (Kind, []Process, error) {
 		native.SyntaxOf(name, content, server.Syntaxes...) == registries.Environment:
 		return Variables, []Process{{Line: 1, Variables: variables, Partial: true}}, err
 	}
-	return Native, []Process{{Line: 1, Files: []File{{Path: path.Base(name), Text: whole}}, Partial: true}}, nil
+	own := File{Path: path.Base(name), Text: whole, Unplaced: true}
+	return Native, []Process{{Line: 1, Files: Files{own}, Partial: true}}, nil
 }
 
 // Explain returns an error that names the kind of a file that muster does not read. If parsing it failed, that may
@@ -186,12 +202,16 @@ func parseStructured(name, content string, server Server) (kind Kind, processes 
 	syntax := native.SyntaxOf(name, content, registries.YAML, registries.JSON)
 	isYAML := native.HasExtension(name, registries.YAML)
 	roots, err := native.Trees(syntax, content)
+	if err != nil && mergeTag.MatchString(content) {
+		roots, err = native.Trees(syntax, withTagsInKeys(content))
+	}
 	mustParse := isYAML || deploymentKey.MatchString(content)
 	if err != nil && mustParse {
 		return "", nil, err
 	}
 	hasNativeSyntax := slices.Contains(server.Syntaxes, syntax)
 	mayBeNative := hasNativeSyntax || !isYAML
+	mayBeValues := IsNamedValues(name) || slices.ContainsFunc(roots, server.hasChartKey)
 	switch {
 	case len(roots) == 0:
 		return "", nil, nil
@@ -201,14 +221,18 @@ func parseStructured(name, content string, server Server) (kind Kind, processes 
 		return "", nil, errors.New("the compose file has several documents; name the output of docker compose config")
 	case servicesOf(roots[0]).Exists():
 		return Compose, compose(roots[0]), nil
-	case mayBeNative && slices.ContainsFunc(roots, server.isTunedBy),
-		mayBeNative && !slices.ContainsFunc(roots, server.hasChartKey):
+	case mayBeNative && slices.ContainsFunc(roots, server.isTunedBy), mayBeNative && !mayBeValues:
 		return "", nil, nil
 	}
 	for _, root := range roots {
 		processes = append(processes, chart(root, server, true)...)
 	}
 	return Values, processes, nil
+}
+
+// IsNamedValues reports whether a file has a name such as values.yaml or values-prod.yaml.
+func IsNamedValues(name string) bool {
+	return native.HasExtension(name, registries.YAML) && slices.Contains(value.Words(path.Base(name)), "values")
 }
 
 // entries returns the elements of a list, or else the one value.

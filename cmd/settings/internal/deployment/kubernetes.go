@@ -5,7 +5,6 @@ import (
 	"path"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"muster/cmd/settings/internal/value"
@@ -84,6 +83,9 @@ func dataOf(object document.Node) (data []Variable) {
 		}
 		data = append(data, Variable{entry.Key, text})
 	}
+	for _, entry := range object.Get("binaryData").Children {
+		data = append(data, Variable{entry.Key, value.Text{Value: value.Referenced, Line: entry.Line}})
+	}
 	for _, entry := range object.Get("stringData").Children {
 		data = append(data, Variable{entry.Key, value.Of(entry)})
 	}
@@ -98,7 +100,7 @@ func (s *store) process() Process {
 	for _, entry := range s.data {
 		isText := strings.Contains(strings.TrimSpace(entry.Value), "\n") && entry.Name != strings.ToUpper(entry.Name)
 		if isText || fileName.MatchString(entry.Name) {
-			p.Files = append(p.Files, File{Path: entry.Name, Text: entry.Text})
+			p.Files = append(p.Files, File{Path: entry.Name, Text: entry.Text, Unplaced: true})
 		} else {
 			p.Variables = append(p.Variables, entry)
 		}
@@ -124,14 +126,14 @@ func processesOf(object document.Node, stores []*store, server Server) (processe
 	for i, container := range slices.Concat(containers, initial) {
 		p := s.container(container, pods[at].Get("volumes"))
 		if i < len(containers) {
-			p.Files = append(p.Files, prepared(container, initial, pods[at].Get("volumes"))...)
+			p.Files = p.Files.with(prepared(container, initial, pods[at].Get("volumes"))...)
 		}
 		p.Auxiliary = i >= len(containers) || strings.HasSuffix(kind, "Job")
 		if len(containers) == 1 {
 			p.Names = append(p.Names, name)
 		}
 		if kind != "Pod" { // each member has its own file of a static pod
-			p.Replicas, _ = strconv.Atoi(spec.Get("replicas").Text) // 0 if it is not a number
+			p.setReplicas(spec.Get("replicas").Text)
 		}
 		processes = append(processes, p)
 	}
@@ -144,7 +146,7 @@ func prepared(container document.Node, initial []document.Node, volumes document
 	isReadOnly := map[string]bool{}
 	for _, volume := range volumes.Children {
 		exists := func(kind string) bool { return volume.Get(kind).Exists() }
-		isReadOnly[volume.Get("name").Text] = slices.ContainsFunc([]string{"configMap", "secret", "projected"}, exists)
+		isReadOnly[volume.Get("name").Text] = slices.ContainsFunc(storeVolumes, exists)
 	}
 	written := map[place]bool{}
 	for _, other := range initial {
@@ -157,7 +159,7 @@ func prepared(container document.Node, initial []document.Node, volumes document
 		volume := mount.Get("name").Text
 		if written[place{volume, ""}] || written[place{volume, mount.Get("subPath").Text}] {
 			at := value.Text{Line: mount.Line}
-			folders = append(folders, File{Path: mount.Get("mountPath").Text, Text: at, Missing: true, Shared: true})
+			folders = append(folders, File{Path: targetOf(mount), Text: at, Missing: true, Shared: true})
 		}
 	}
 	return folders
@@ -187,6 +189,8 @@ func (p *Process) substitute(text string) string {
 func (s scope) container(container, volumes document.Node) Process {
 	p := Process{Line: container.Line, Names: []string{container.Get("name").Text}, InKubernetes: true}
 	p.Image = container.Get("image").Text
+	p.InContainer = true
+	p.Folder = container.Get("workingDir").Text
 	for _, source := range container.Get("envFrom").Children {
 		data, found := s.find("ConfigMap", source.Get("configMapRef", "name").Text)
 		if secret := source.Get("secretRef"); secret.Exists() {
@@ -205,11 +209,13 @@ func (s scope) container(container, volumes document.Node) Process {
 	p.OwnStart = len(container.Get("command").Children) > 0
 	p.Command = append(wordsOf(container.Get("command"), p.substitute), wordsOf(container.Get("args"), p.substitute)...)
 	for _, mount := range container.Get("volumeMounts").Children {
-		for _, volume := range volumes.Children {
-			if volume.Get("name").Text == mount.Get("name").Text {
-				p.Files = append(p.Files, s.mounted(mount, volume)...)
+		var volume document.Node // none for the claim of a StatefulSet
+		for _, candidate := range volumes.Children {
+			if candidate.Get("name").Text == mount.Get("name").Text {
+				volume = candidate
 			}
 		}
+		p.Files = p.Files.with(s.mounted(mount, volume)...)
 	}
 	return p
 }
@@ -236,11 +242,22 @@ func (s scope) variable(name string, entry document.Node, p *Process) Variable {
 	return Variable{name, value.Text{Value: value.Referenced, Line: entry.Line}}
 }
 
+func targetOf(mount document.Node) string { return path.Join("/", mount.Get("mountPath").Text) }
+
 // mounted returns the files that a mount of a volume gives.
 func (s scope) mounted(mount, volume document.Node) (files []File) {
-	target, only := mount.Get("mountPath").Text, mount.Get("subPath").Text
-	missing := File{Path: target, Text: value.Text{Line: mount.Line}, Missing: true}
-	if volume.Get("hostPath").Exists() {
+	target := targetOf(mount)
+	only := path.Clean(mount.Get("subPath").Text)
+	at := value.Text{Line: mount.Line}
+	folder := File{Path: target, Text: at, IsFolder: true, ReadOnly: true}
+	missing := File{Path: target, Text: at, Missing: true}
+	has := func(kind string) bool { return volume.Get(kind).Exists() }
+	switch {
+	case has("emptyDir"):
+		return []File{{Path: target, Text: at, IsFolder: true}}
+	case has("downwardAPI"):
+		return []File{folder}
+	case !slices.ContainsFunc(storeVolumes, has), mount.Get("subPathExpr").Exists():
 		return []File{missing}
 	}
 	for _, source := range slices.Concat([]document.Node{volume}, volume.Get("projected", "sources").Children) {
@@ -249,22 +266,25 @@ func (s scope) mounted(mount, volume document.Node) (files []File) {
 			kind = "Secret"
 			reference = source.Get("secret")
 		}
+		if !reference.Exists() {
+			continue
+		}
 		data, found := s.find(kind, reference.Get("name").Text+reference.Get("secretName").Text)
-		if reference.Exists() && !found {
-			files = append(files, missing)
+		if !found {
+			folder = missing
 		}
 		for _, entry := range data {
-			switch name := projectedName(entry.Name, reference.Get("items")); {
-			case name == "":
-			case only == "":
-				files = append(files, File{Path: path.Join(target, name), Text: entry.Text})
-			case only == name:
-				files = append(files, File{Path: target, Text: entry.Text})
+			name := projectedName(entry.Name, reference.Get("items"))
+			if rest, isInside := below(only, path.Clean(name)); name != "" && isInside {
+				files = append(files, File{Path: path.Join(target, rest), Text: entry.Text, ReadOnly: true})
 			}
 		}
 	}
-	return files
+	return append([]File{folder}, files...)
 }
+
+// storeVolumes are the kinds of volume that hold the entries of stores, and cannot be written.
+var storeVolumes = []string{"configMap", "secret", "projected"}
 
 // projectedName returns the name that a volume's items give to an entry of a store, or "" if they leave it out.
 func projectedName(key string, items document.Node) string {

@@ -22,6 +22,9 @@ type script struct {
 	exported  map[string]bool
 	// conditional is set while the statements may or may not run.
 	conditional bool
+	// piped is the here-document that cat has written into the current pipe. inPipe is set left of a |.
+	piped  value.Text
+	inPipe bool
 	// length is that of all expanded words, in bytes.
 	length int
 }
@@ -34,7 +37,7 @@ func (t *Trace) run(text value.Text, start Call, arguments []value.Text, depth i
 	file, err := syntax.NewParser().Parse(strings.NewReader(text.Value), "")
 	if err != nil {
 		t.Rest = append(t.Rest, text)
-		t.Unseen = append(t.Unseen, text.Line)
+		t.Unparsed = append(t.Unparsed, text.Line)
 		return
 	}
 	s := &script{trace: t, text: text, start: start, depth: depth, exported: map[string]bool{}}
@@ -69,6 +72,10 @@ func (s *script) statement(statement *syntax.Stmt) {
 			s.assign(assignment, command.Variant.Value == "export")
 		}
 	case *syntax.BinaryCmd:
+		if command.Op == syntax.Pipe {
+			s.pipe(command)
+			return
+		}
 		s.statement(command.X)
 		if command.Op == syntax.OrStmt || isTest(command.X) {
 			s.perhaps(command.Y)
@@ -169,11 +176,17 @@ func (s *script) call(command *syntax.CallExpr, redirections []*syntax.Redirect)
 		text := s.at(assignment, s.expand(assignment.Value, true))
 		c.Variables = append(c.Variables, Variable{assignment.Name.Value, text})
 	}
-	s.redirect(command.Args[0].Lit(), redirections)
+	if s.write(c.unwrapped(), redirections) {
+		return
+	}
 	switch program := command.Args[0].Lit(); {
 	case len(c.Words) == 0:
 	case program == "." || program == "source":
-		s.trace.Unseen = append(s.trace.Unseen, c.Words[0].Line)
+		s.trace.Sourced = append(s.trace.Sourced, c.Words[0].Line)
+	case program == "cd" && len(c.Words) == 2 && !s.conditional:
+		s.start.Folder = Resolve(s.start.Folder, c.Words[1].Value)
+	case program == "cd":
+		s.start.Folder = ""
 	case program == "unset":
 		for _, word := range c.Words[1:] {
 			s.unset(word)
@@ -196,26 +209,6 @@ func (s *script) unset(name value.Text) {
 		text = value.Computed
 	}
 	s.variables = append(s.variables, Variable{name.Value, name.With(text)})
-}
-
-// redirect keeps the here-document of a program. With cat and a target, it is a file.
-func (s *script) redirect(program string, redirections []*syntax.Redirect) {
-	var file File
-	for _, r := range redirections {
-		switch {
-		case r.Hdoc != nil:
-			file.Text = s.at(r.Hdoc, s.expand(r.Hdoc, true))
-			file.Verbatim = s.text.Verbatim
-		case r.Op == syntax.RdrOut:
-			file.Path = s.expand(r.Word, true)
-		}
-	}
-	if file.Value != "" && program == "cat" && file.Path != "" && !s.conditional {
-		s.trace.Files = slices.DeleteFunc(s.trace.Files, func(f File) bool { return f.Path == file.Path })
-		s.trace.Files = append(s.trace.Files, file)
-	} else if file.Value != "" {
-		s.trace.Calls = append(s.trace.Calls, Call{Words: []value.Text{file.With(program), file.Text}})
-	}
 }
 
 // expand returns the value of a word. Unless it is quoted, boundaries replace the spaces of its variables.

@@ -8,9 +8,10 @@ import (
 	"muster/cmd/settings/internal/value"
 )
 
-// unit returns the process of a systemd unit, or of a drop-in for one.
-func unit(name, content string) Process {
-	p := Process{Line: 1, Names: []string{strings.TrimSuffix(path.Base(name), ".service")}}
+// unit returns the process of a systemd unit, or of a drop-in for one. files are those known on its machine.
+func unit(name string, content value.Text, files Files) Process {
+	var ofFiles []Variable // they override Environment=
+	p := Process{Line: content.Line, Names: []string{strings.TrimSuffix(path.Base(name), ".service")}}
 	var start value.Text
 	inService := false
 	for _, statement := range statementsOf(content) {
@@ -28,13 +29,21 @@ func unit(name, content string) Process {
 				p.Variables = append(p.Variables, assigned(word.With(withoutSpecifiers(word.Value))))
 			}
 		case key == "EnvironmentFile" && right.Value != "":
-			p.Unseen = append(p.Unseen, statement.Line)
+			file, _ := files.Find(path.Clean(strings.TrimPrefix(value.Clean(right.Value), "-")))
+			variables, err := variablesOf(file.Text)
+			if file.Value == "" || err != nil {
+				p.Unseen = append(p.Unseen, statement.Line)
+			}
+			ofFiles = append(ofFiles, variables...)
+		case key == "WorkingDirectory":
+			p.Folder = strings.TrimPrefix(right.Value, "-")
 		case key == "ExecStart":
 			start = right
 		default: // such as a line that has lost its backslash, or an ExecStartPre that edits a file
 			p.Variables = append(p.Variables, Variable{Remark, statement})
 		}
 	}
+	p.Variables = append(p.Variables, ofFiles...)
 	p.Command = unitCommand(start, Lookup(p.Variables))
 	p.OwnStart = len(p.Command) > 0
 	p.Partial = !p.OwnStart
@@ -45,9 +54,9 @@ func unit(name, content string) Process {
 const Remark = "=remark"
 
 // statementsOf returns the statements of a unit. A continued one keeps its backslashes and lines, but no comments.
-func statementsOf(content string) (statements []value.Text) {
+func statementsOf(content value.Text) (statements []value.Text) {
 	continued := false
-	for i, line := range strings.Split(content, "\n") {
+	for i, line := range strings.Split(content.Value, "\n") {
 		line = strings.TrimSpace(line)
 		isComment := strings.HasPrefix(line, "#") || strings.HasPrefix(line, ";")
 		switch {
@@ -58,7 +67,9 @@ func statementsOf(content string) (statements []value.Text) {
 		case isComment, line == "":
 			continue
 		default:
-			statements = append(statements, value.Text{Value: line, Line: i + 1, Verbatim: true})
+			statement := content.With(line)
+			statement.Line = content.LineOf(i + 1)
+			statements = append(statements, statement)
 		}
 		if !isComment {
 			last := &statements[len(statements)-1]

@@ -3,6 +3,7 @@ package native
 import (
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/hashicorp/hcl/hcl/ast"
 	hcl "github.com/hashicorp/hcl/hcl/parser"
@@ -13,6 +14,9 @@ import (
 
 // parseHCL parses version 1 of HCL, with Consul's own parser. Version 2 rejects files that Consul accepts.
 func parseHCL(text string, _ value.Lookup) ([][]Leaf, error) {
+	if strings.HasPrefix(strings.TrimSpace(text), "{") { // JSON is a form of HCL
+		return parseTree(registries.JSON, text)
+	}
 	file, err := hcl.Parse([]byte(text))
 	if err != nil {
 		mistake := &syntaxError{syntax: registries.HCL}

@@ -14,130 +14,138 @@ import (
 	"muster/registries"
 )
 
-// fileOptions returns the paths that the call names as the server's files or folders.
-func (g *gatherer) fileOptions() (paths []value.Text) {
-	for _, s := range g.view.settings {
-		if !slices.Contains(g.launch.FileOptions, g.rules.Interpret(s.Given).Name) {
-			continue
+// reading is a file that the server reads.
+type reading struct {
+	deployment.File
+	// order is the index of its location, and profile that in the name of a file of Spring.
+	order   int
+	profile string
+	// assumption is what muster assumes in taking the file, or "".
+	assumption string
+}
+
+// addFiles adds the settings of the files that the server reads, and then those of the others as unused. presumed holds
+// the files that an unknown start script is assumed to write.
+func (g *gatherer) addFiles(presumed []reading) {
+	var readings []reading
+	locations := g.locations()
+	for i, l := range locations {
+		for _, found := range g.filesAt(l) {
+			found.order = i
+			readings = append(readings, found)
 		}
-		for entry := range strings.SplitSeq(value.Clean(s.Value), ",") {
-			entry = strings.TrimPrefix(strings.TrimPrefix(entry, "optional:"), "file:")
-			if entry != "" && !strings.HasPrefix(entry, "classpath:") {
-				paths = append(paths, value.Text{Value: path.Clean(entry), Line: s.line})
+	}
+	for _, f := range g.call.Files {
+		g.view.sharesFolder = g.view.sharesFolder || f.Shared
+		if f.Unplaced && !notSettings.MatchString(f.Path) {
+			readings = append(readings, g.unplaced(f, len(locations)))
+		}
+	}
+	for _, written := range presumed { // it lies among the files of its folder
+		isBeside := func(r reading) bool { return path.Dir(r.Path) == path.Dir(written.Path) }
+		if at := slices.IndexFunc(readings, isBeside); at >= 0 {
+			written.order = readings[at].order
+		}
+		readings = append(readings, written)
+	}
+	slices.SortStableFunc(readings, func(a, b reading) int { return cmp.Compare(g.sortKey(a), g.sortKey(b)) })
+	for _, r := range readings {
+		added := g.adding(func() { g.addFile(r) })
+		for i, s := range added {
+			added[i].assumption = r.assumption
+			if g.namesFile(s) && g.kind != deployment.Native {
+				g.view.addGap(otherFile, s.line)
 			}
 		}
 	}
-	for _, word := range g.call.Words {
-		argument := value.Clean(word.Value)
-		isFile := g.launch.FileArgument != nil && g.launch.FileArgument.MatchString(argument)
-		isOfImage := g.image != nil && argument == g.image.File
-		if g.explicit && isFile && !isOfImage {
-			paths = append(paths, word.With(path.Clean(argument)))
+	if isWhole := g.explicit || !g.view.process.Partial; g.launch.AlwaysHasFile && !g.hasFile && isWhole {
+		g.view.addGap(otherFile, g.line())
+	}
+	isNamed := slices.ContainsFunc(locations, func(l location) bool { return l.line > 0 })
+	for _, f := range g.call.Files {
+		isRead := func(r reading) bool { return r.Path == f.Path || r.Text == f.Text && f.Value != "" }
+		if !slices.ContainsFunc(readings, isRead) {
+			g.addUnread(f, isNamed)
 		}
 	}
-	return paths
 }
 
-var (
-	// configFolder matches the usual names of the folders for a server's files.
-	configFolder = regexp.MustCompile(`(conf|config|etc|\.d)$`)
-	// otherFile matches the names of the files that lie beside a server's own.
-	otherFile   = regexp.MustCompile(`(\.sh|\.xml|^cluster\.conf|^log4j.*)$`)
-	profileFile = regexp.MustCompile(`^application-(.+)\.\w+$`)
+// line returns the line of the call.
+func (g *gatherer) line() int {
+	if len(g.call.Words) == 0 {
+		return g.view.process.Line
+	}
+	return cmp.Or(g.call.Words[0].Line, g.view.process.Line)
+}
+
+// namesFile reports whether a setting of a file makes the server read another file.
+func (g *gatherer) namesFile(s setting) bool {
+	if g.rules.Spring {
+		return springName(s) == springImport && !strings.Contains(s.Value, "classpath:")
+	}
+	return g.launch.Include != "" && s.Name == g.launch.Include
+}
+
+// notSettings matches the names of the files that lie beside a server's own.
+var notSettings = regexp.MustCompile(`(\.sh|\.xml|^cluster\.conf|^log4j.*)$`)
+
+// unplaced returns the reading of a file that is given without a command, and so is taken for the server's.
+func (g *gatherer) unplaced(f deployment.File, order int) reading {
+	r := reading{File: f, order: order}
+	if g.kind != deployment.Native {
+		r.profile, _ = g.springProfile(f.Path)
+	}
+	if g.kind == deployment.Kubernetes {
+		r.assumption = trustsMount
+	}
+	return r
+}
+
+// sortKey orders the files. For Spring, properties override YAML, and a profile's file overrides all others.
+func (g *gatherer) sortKey(r reading) string {
+	name := path.Base(r.Path)
+	isProperties := g.rules.Spring && path.Ext(name) == ".properties"
+	return fmt.Sprintf("%t %06d %t %s", r.profile != "", r.order, isProperties, name)
+}
+
+// The reason why a file has no effect, and the doubt about one that may have.
+const (
+	notRead   = "the command that starts the server does not read its file"
+	mayBeRead = "is in a file, and muster cannot tell whether the server reads that"
 )
 
-// names reports whether the path of an option leads to a file. Scripts often copy one, so its folder may differ.
-func (g *gatherer) names(option string, f deployment.File) bool {
-	hasSyntax := slices.ContainsFunc(g.rules.Syntaxes, func(s registries.Syntax) bool {
-		return native.HasExtension(f.Path, s)
+// addUnread adds the settings of a file that the command does not name. isNamed is set if the deployment names others.
+func (g *gatherer) addUnread(f deployment.File, isNamed bool) {
+	isUsedByScript := slices.ContainsFunc(g.view.edits, func(t value.Text) bool {
+		folder := path.Dir(f.Path)
+		return strings.Contains(t.Value, path.Base(f.Path)) || len(folder) > 1 && strings.Contains(t.Value, folder)
 	})
-	isInFolder := hasSyntax && path.Base(path.Dir(f.Path)) == path.Base(option)
-	if g.rules.Spring {
-		isInFolder = isInFolder && g.launch.Files.MatchString(f.Path)
-	}
-	return isInFolder || path.Base(f.Path) == path.Base(option)
-}
-
-// isUsual reports whether the server reads a file, or a folder's, without an option.
-func (g *gatherer) isUsual(f deployment.File) bool {
-	isFolder := f.Missing && configFolder.MatchString(f.Path)
-	isUsualFolder := isFolder && g.launch.Files.MatchString(f.Path+"/"+g.rules.Usual)
-	return isUsualFolder || g.launch.Files.MatchString(f.Path)
-}
-
-// addFiles adds the settings of the files that the server reads.
-func (g *gatherer) addFiles() {
-	options := g.fileOptions()
-	order := func(f deployment.File) int { // -1 if no option names it
-		return slices.IndexFunc(options, func(option value.Text) bool { return g.names(option.Value, f) })
-	}
-	files := slices.Clone(g.files)
-	slices.SortStableFunc(files, func(a, b deployment.File) int {
-		return cmp.Or(cmp.Compare(order(a), order(b)), cmp.Compare(g.sortKey(a), g.sortKey(b)))
+	mayBeOfImage := g.call.Assumed && !isNamed
+	mayBeBehindGap := slices.ContainsFunc(g.view.gaps, func(gap gap) bool { // nothing else knows the image's own file
+		return f.Line > 0 || gap.kind == unknownWord
 	})
-	replacesUsual := len(options) > 0 && !g.rules.Spring && g.launch.Fragment == "" // the others merge their files
-	for _, f := range files {
-		isUnplaced := !path.IsAbs(f.Path) && !f.Missing && !otherFile.MatchString(f.Path)
-		isReadUnasked := g.isUsual(f) && !replacesUsual
-		isRead := order(f) >= 0 || isUnplaced || isReadUnasked
-		g.view.sharesFolder = g.view.sharesFolder || f.Shared
-		switch {
-		case !isRead:
-			g.view.rest = append(g.view.rest, f.Text)
-		case f.Missing:
-			g.view.unseen = append(g.view.unseen, f.Line)
-			g.hasFile = true
-		default:
-			g.addFile(f, isUnplaced && f.Path != "" && g.kind != deployment.Native)
-		}
+	isCertain := g.isFollowed && !mayBeOfImage && !mayBeBehindGap && !isUsedByScript
+	add := func() { g.addFile(reading{File: f}) }
+	switch {
+	case isCertain && f.Line == 0:
+		g.addUnused("the image writes it to a file that the command does not read", "", add)
+	case isCertain:
+		g.addUnused(notRead, "", add)
+	default:
+		g.addUnused("", mayBeRead, add)
 	}
-	for _, option := range options {
-		g.hasFile = true
-		isSeen := slices.ContainsFunc(files, func(f deployment.File) bool { return g.names(option.Value, f) })
-		if !isSeen && !g.isEmptyFolder(option.Value) {
-			g.view.unseen = append(g.view.unseen, option.Line)
-		}
-	}
-	g.addInstalledFile()
 }
 
-// addInstalledFile notes the file that the server has although the deployment neither shows nor names it.
-func (g *gatherer) addInstalledFile() {
-	isOfImage := g.image != nil && !g.skipsFile
-	isWhole := g.explicit || !g.view.process.Partial
-	if !g.launch.AlwaysHasFile || g.hasFile || isOfImage || !isWhole {
-		return
-	}
-	line := g.view.process.Line
-	if len(g.call.Words) > 0 {
-		line = g.call.Words[0].Line
-	}
-	g.view.unseen = append(g.view.unseen, line)
-}
-
-// isEmptyFolder reports whether a path is the folder of the server's files in an image, with nothing mounted there.
-func (g *gatherer) isEmptyFolder(folder string) bool {
-	return g.image != nil && path.Ext(folder) == "" && g.launch.Files.MatchString(folder+"/"+g.rules.Usual)
-}
-
-// sortKey orders the files of a folder. For Spring, properties override YAML, and a profile's file overrides both.
-func (g *gatherer) sortKey(f deployment.File) string {
-	name := path.Base(f.Path)
-	if !g.rules.Spring {
-		return name
-	}
-	return fmt.Sprint(profileFile.MatchString(name), path.Ext(name) == ".properties", name)
-}
-
-// addFile adds one file. mayBeOther is set if only its content can tell that it is the server's.
-func (g *gatherer) addFile(f deployment.File, mayBeOther bool) {
-	syntax := native.SyntaxOf(f.Path, f.Value, g.rules.Syntaxes...)
-	profile := ""
-	if found := profileFile.FindStringSubmatch(path.Base(f.Path)); found != nil && g.kind != deployment.Native {
-		profile = found[1]
-	}
+// addFile adds one file.
+func (g *gatherer) addFile(r reading) {
+	syntax := native.SyntaxOf(r.Path, r.Value, g.rules.Syntaxes...)
+	mayBeOther := r.Unplaced && r.Path != "" && g.kind != deployment.Native // only its content can tell
 	before := g.view.err
-	added := g.adding(func() { g.addText(syntax, inFile, f.Text, profile) })
+	added := g.adding(func() {
+		if r.Line > 0 && !r.Missing && !r.IsFolder {
+			g.addText(syntax, inFile, r.Text, r.profile)
+		}
+	})
 	if mayBeOther {
 		g.view.err = before
 	}
@@ -146,7 +154,23 @@ func (g *gatherer) addFile(f deployment.File, mayBeOther bool) {
 	if isOwn && syntax != registries.Environment {
 		g.hasFile = true
 	}
+	for _, a := range r.Additions {
+		if a.Syntax != "" {
+			g.addText(a.Syntax, inFile, a.Text, "")
+			continue
+		}
+		at := inFile
+		if a.Line == 0 && g.view.process.IsTemplated() { // a chart's value sets the variable that replaces it
+			at = imageDefault
+		}
+		s := g.add(registries.FromFile, at, a.Name, a.Text)
+		s.Plain = unquoted.MatchString(value.Clean(a.Value))
+		s.Quoted = !s.Plain
+	}
 }
+
+// unquoted matches the values that an image's script writes without quotes.
+var unquoted = regexp.MustCompile(`^([-+]?\d+(\.\d+)?|true|false)$`)
 
 // explain returns the error for a text that cannot be parsed.
 func (g *gatherer) explain(t value.Text, parsing error) error {

@@ -17,51 +17,39 @@ import (
 // gatherer fills a view with the settings that reach one call.
 type gatherer struct {
 	*reader
-	view  *view
-	call  deployment.Call
-	files []deployment.File
-	// explicit is set if the call names the server's program.
+	view *view
+	call deployment.Call
+	// explicit is set if the call names the server's program or start script.
 	explicit bool
-
-	// image is the entry of the call's image, or nil if that is not known.
-	image *registries.Image
-	// bypassed is set if the call starts the server without the image's script.
-	bypassed bool
-	// skipsFile is set if the call leaves out the script that would write the image's file.
-	skipsFile bool
+	// isFollowed is set if the call is the server's program itself, so that no unknown script comes after it.
+	isFollowed bool
 	// hasFile is set if the server reads a file of its own.
 	hasFile bool
 }
 
-// The reasons why a setting does not reach the server.
+// The reasons why a variable does not reach the server.
 const (
-	otherImage   = "this image's start script does not read its variable"
-	bypassed     = "the command starts the server without the script that would read its variable"
-	fileIsKept   = "the image does not use its variable, because the server has a file"
-	notPassed    = "this image's start script ignores its arguments"
-	afterArchive = "Java takes -D options only before -jar"
+	otherImage = "this image's start script does not read its variable"
+	bypassed   = "the command starts the server without the script that would read its variable"
 )
 
 // gather fills the view.
 func (g *gatherer) gather() {
-	for i, image := range g.launch.Images {
-		if image.Repository != nil && image.Repository.MatchString(repositoryOf(g.call.Image)) {
-			g.image = &g.launch.Images[i]
-			break
-		}
+	g.isFollowed = g.explicit && (!g.launch.Java || isJava(value.Clean(g.call.Words[0].Value)))
+	if g.call.Hidden && (!g.isFollowed || path.Ext(g.call.Words[0].Value) == ".sh") {
+		g.view.addGap(otherFile, g.line())
 	}
-	if words := cleanWords(g.call); len(words) > 0 {
-		isDirect := g.explicit && g.call.Direct
-		startsBinary := isDirect && path.Ext(words[0]) != ".sh"
-		g.bypassed = isJava(words[0]) || startsBinary
-		g.skipsFile = isDirect && g.image != nil && g.image.File != ""
+	if g.call.Unwritable > 0 {
+		g.fail(g.call.Unwritable, "the image's start script cannot write its file into this read-only mount")
 	}
-	ofImage := g.addVariables()
+	g.addVariables(g.call.Variables)
+	presumed := g.addImageVariables()
 	g.addCommand()
 	g.addModes()
 	g.addChartValues()
-	g.addFiles()
-	g.addImage(ofImage)
+	g.addFiles(presumed)
+	g.addLosses()
+	g.markUnknownStart()
 	v := g.view
 	g.sortByRank(v.settings)
 	if g.rules.Spring {
@@ -98,13 +86,59 @@ func ignore(settings []setting, why string) {
 	}
 }
 
+// addUnused adds the safe settings that a function adds, as ones that the server ignores for a reason or, without one,
+// as ones with a doubt. Nothing else of the function counts.
+func (g *gatherer) addUnused(why, doubt string, add func()) {
+	before := *g.view
+	hadFile := g.hasFile
+	added := slices.Clone(g.adding(add))
+	rest := slices.Clone(g.view.rest[len(before.rest):])
+	*g.view = before
+	g.hasFile = hadFile
+	for _, s := range added {
+		switch {
+		case s.isOfImage():
+		case g.isSafe(g.rules.Interpret(s.Given).Name):
+			s.taken.Ignored = why
+			s.doubt = doubt
+			s.document = nil
+			g.view.settings = append(g.view.settings, s)
+		default:
+			rest = append(rest, value.Text{Value: s.Name + "=" + s.Value, Line: s.line})
+		}
+	}
+	if why == "" {
+		g.view.rest = append(g.view.rest, rest...)
+	} else {
+		g.view.unused = append(g.view.unused, unusedText{rest, why})
+	}
+}
+
+// markUnknownStart marks the settings of a call that is not certain to give them to the server.
+func (g *gatherer) markUnknownStart() {
+	isOtherProgram := !g.explicit && len(g.call.Words) > 0 && !strings.HasPrefix(g.call.Words[0].Value, "-")
+	for i := range g.view.settings {
+		switch s := &g.view.settings[i]; {
+		case isOtherProgram && g.kind == deployment.Script && g.call.Image == "":
+			s.doubt = "is set in a script in which muster finds no call of " + g.name
+		case g.call.Assumed:
+			s.assumption = cmp.Or(s.assumption, trustsImage)
+		case isOtherProgram:
+			s.assumption = cmp.Or(s.assumption, trustsScript)
+		}
+	}
+}
+
 // interpret asks the driver what the server makes of a setting.
 func (g *gatherer) interpret(s *setting) {
 	s.defaulted = s.defaulted || strings.Contains(s.Value, value.Defaulted)
 	s.Value = strings.TrimSpace(value.Clean(s.Value))
 	why := s.taken.Ignored
 	s.taken = g.rules.Interpret(s.Given)
-	s.taken.Ignored = cmp.Or(why, s.taken.Ignored)
+	if why != "" { // the server never sees it
+		s.taken.Ignored = why
+		s.taken.Refused = ""
+	}
 	s.doubt = cmp.Or(s.doubt, value.Doubt(s.taken.Value))
 	if s.taken.Refused != "" {
 		s.doubt = cmp.Or(s.doubt, value.Doubt(s.Value))
@@ -140,17 +174,17 @@ func (g *gatherer) exclude() {
 // optionsVariable matches the variables through which a unit usually takes its program's flags.
 var optionsVariable = regexp.MustCompile(`^(\w+_)?(OPTS|OPTIONS|ARGS|FLAGS)$`)
 
-// addVariables adds the variables that the server reads itself, and returns those that an image's script reads.
-func (g *gatherer) addVariables() (ofImage []deployment.Variable) {
+// addVariables adds those of some variables that the server reads itself.
+func (g *gatherer) addVariables(variables []deployment.Variable) {
 	last := map[string]int{}
-	for i, v := range g.call.Variables {
+	for i, v := range variables {
 		last[v.Name] = i
 	}
-	for i, v := range g.call.Variables {
+	for i, v := range variables {
 		readByJava := v.Name == "JAVA_TOOL_OPTIONS" || v.Name == "JDK_JAVA_OPTIONS"
 		holdsFlags := g.kind == deployment.Variables && optionsVariable.MatchString(v.Name)
-		isRead := func(image registries.Image) bool { return reads(image, v.Name) }
 		isLast := last[v.Name] == i
+		isCleared := value.Clean(variables[last[v.Name]].Value) == "" // to a server in Go, it is then not set
 		switch {
 		case v.Name == deployment.Remark:
 			g.view.edits = append(slices.Clip(g.view.edits), v.Text)
@@ -164,99 +198,67 @@ func (g *gatherer) addVariables() (ofImage []deployment.Variable) {
 			if isLast {
 				g.addText(registries.JSON, inSpringJSON, v.Text, "")
 			}
-		case slices.ContainsFunc(g.launch.Images, isRead):
-			if isLast && value.Clean(v.Value) != "" {
-				ofImage = append(ofImage, v)
-			}
+		case g.readerOf(v.Name) != nil:
 		case holdsFlags && !g.launch.Java:
-			g.addFlags(value.Split(v.Text))
-		case value.Clean(v.Value) != "" || g.rules.Spring:
+			g.addFlags(value.Split(v.Text), false)
+		case g.rules.Spring, value.Clean(v.Value) != "" && !isCleared:
 			g.add(registries.FromVariable, inVariable, v.Name, v.Text)
-		case isLast: // to a server in Go, an empty variable is not set
-			g.view.settings = slices.DeleteFunc(g.view.settings, func(s setting) bool {
-				return s.Source == registries.FromVariable && s.Name == v.Name
-			})
 		}
 	}
-	return ofImage
 }
 
-// reads reports whether an image's script reads a variable.
-func reads(image registries.Image, name string) bool {
-	isList := slices.Contains(image.Options, name) || slices.Contains(image.Arguments, name)
-	return isList || image.Settings[name] != "" || image.Texts[name] != ""
-}
-
-// addImage adds what the image's script makes of its variables, and its defaults.
-func (g *gatherer) addImage(variables []deployment.Variable) {
-	keepsFile := g.image != nil && g.image.WritesFile && g.hasFile
-	if g.image != nil && !g.bypassed && !g.skipsFile && !keepsFile {
-		for _, name := range slices.Sorted(maps.Keys(g.image.Defaults)) {
-			g.add(registries.FromFile, imageDefault, name, value.Text{Value: g.image.Defaults[name]})
+// addImageVariables adds the variables of the images' scripts that no known script has used. It returns the files that
+// an unknown script is assumed to write from them.
+func (g *gatherer) addImageVariables() (presumed []reading) {
+	isMounted := func(f deployment.File) bool { return f.Unplaced || path.Base(f.Path) == g.rules.Usual }
+	for _, v := range deployment.Effective(g.call.Variables) {
+		image := g.readerOf(v.Name)
+		why, isUsed := g.call.Used[v.Name]
+		if image == nil || isUsed && why == "" {
+			continue
 		}
-	}
-	for _, v := range variables {
-		isRead := func(image registries.Image) bool { return reads(image, v.Name) }
-		image := g.launch.Images[slices.IndexFunc(g.launch.Images, isRead)]
-		added := g.adding(func() { g.addImageVariable(image, v) })
-		isForFile := image.Settings[v.Name] != "" || image.Texts[v.Name] != ""
+		add := func() { g.addImageVariable(v) }
+		written, isForFile := deployment.FileOf(image, v, g.call.Variables)
+		mayBeKept := image.WritesFile && image.TextFile == ""
 		switch {
-		case g.bypassed, g.skipsFile && isForFile:
-			ignore(added, bypassed)
-		case g.image != nil && !isRead(*g.image):
-			ignore(added, otherImage)
-		case image.WritesFile && g.hasFile && isForFile:
-			ignore(added, fileIsKept)
-		}
-		for i := range added {
-			added[i].presumed = g.image == nil
+		case isUsed:
+			g.addUnused(why, "", add)
+		case g.isFollowed && g.call.Known != nil && !reads(g.call.Known, v.Name):
+			g.addUnused(otherImage, "", add)
+		case g.isFollowed && g.call.Known == nil && g.call.Assumed && isForFile:
+			g.addUnused("", "is for the start script of an image, and muster does not know this image", add)
+		case g.isFollowed:
+			g.addUnused(bypassed, "", add)
+		case isForFile && mayBeKept && slices.ContainsFunc(g.call.Files, isMounted):
+			g.addUnused(deployment.FileIsKept, "", add)
+		case isForFile:
+			presumed = append(presumed, reading{File: written, assumption: trustsScript})
+		default:
+			added := g.adding(add)
+			for i := range added {
+				added[i].assumption = trustsScript
+			}
 		}
 	}
+	return presumed
 }
 
-func (g *gatherer) addImageVariable(image registries.Image, v deployment.Variable) {
-	switch syntax := image.Texts[v.Name]; {
-	case image.Settings[v.Name] != "":
-		g.add(registries.FromFile, imageVariable, image.Settings[v.Name], v.Text)
-	case syntax == registries.Properties:
-		lines := value.Text{Value: strings.Join(strings.Fields(v.Value), "\n"), Line: v.Line}
-		g.addText(syntax, inFile, lines, "")
-	case syntax != "":
-		g.addText(syntax, inFile, v.Text, "")
-	default:
-		g.addJava(value.Split(v.Text), slices.Contains(image.Arguments, v.Name))
-	}
-}
-
-// addCommand adds the flags and options of the call.
-func (g *gatherer) addCommand() {
-	words := g.call.Words
-	if len(words) == 0 {
+// addImageVariable adds what the first image that reads a variable makes of it, if any does.
+func (g *gatherer) addImageVariable(v deployment.Variable) {
+	image := g.readerOf(v.Name)
+	if image == nil {
 		return
 	}
-	first := value.Clean(words[0].Value)
-	onlyArguments := strings.HasPrefix(first, "-") || first == g.launch.Subcommand
+	written, isForFile := deployment.FileOf(image, v, g.call.Variables)
 	switch {
-	case g.launch.Java && isJava(first):
-		g.addJava(words[1:], false)
-	case !g.explicit && !onlyArguments:
-		g.view.rest = append(g.view.rest, words...)
-		isOfImage := g.image != nil || strings.HasPrefix(first, bitnamiScripts)
-		if !isOfImage && g.kind != deployment.Script { // an unknown program may give the server anything
-			g.view.unseen = append(g.view.unseen, words[0].Line)
-		}
-	case !g.launch.Java:
-		g.addFlags(words)
+	case isForFile:
+		g.addFile(reading{File: written})
+	case g.launch.Java:
+		g.addJava(value.Fields(v.Text), slices.Contains(image.Arguments, v.Name))
 	default:
-		added := g.adding(func() { g.addJava(words, true) })
-		if g.image != nil && g.image.IgnoresArguments {
-			ignore(added, notPassed)
-		}
+		g.addFlags(value.Fields(v.Text), false)
 	}
 }
-
-// bitnamiScripts is the folder of the start scripts in Bitnami's images.
-const bitnamiScripts = "/opt/bitnami/scripts/"
 
 // addModes adds the defaults that the call's switches give to other settings.
 func (g *gatherer) addModes() {
@@ -270,64 +272,6 @@ func (g *gatherer) addModes() {
 		}
 	}
 }
-
-// addJava adds a command line of Java. inProgram is set if it begins after the archive or the class.
-func (g *gatherer) addJava(words []value.Text, inProgram bool) {
-	for _, word := range words {
-		clean := value.Clean(word.Value)
-		name, text, assigns := strings.Cut(word.Value, "=")
-		switch {
-		case value.Opaque(clean), strings.HasPrefix(clean, "@"):
-			g.view.unseen = append(g.view.unseen, word.Line)
-		case assigns && strings.HasPrefix(name, "-D"):
-			if s := g.add(registries.FromProperty, inProperty, name[2:], word.With(text)); inProgram {
-				s.taken.Ignored = afterArchive
-			}
-		case assigns && strings.HasPrefix(name, "--") && inProgram:
-			g.add(registries.FromFlag, inFlag, name[2:], word.With(text))
-		default:
-			inProgram = inProgram || clean == "-jar"
-			g.view.rest = append(g.view.rest, word)
-		}
-	}
-}
-
-// addFlags adds a command line as Go's package flag reads it, apart from the words before the first flag.
-func (g *gatherer) addFlags(words []value.Text) {
-	words = slices.DeleteFunc(slices.Clone(words), func(w value.Text) bool { return value.Clean(w.Value) == "" })
-	var previous *setting
-	for i := 0; i < len(words); i++ {
-		word := words[i]
-		name, text, assigns := strings.Cut(strings.TrimLeft(word.Value, "-"), "=")
-		name = value.Clean(name)
-		takesNext := !assigns && !slices.Contains(g.launch.Switches, name) && i+1 < len(words)
-		switch {
-		case value.Opaque(word.Value):
-			g.view.unseen = append(g.view.unseen, word.Line)
-			continue
-		case !strings.HasPrefix(word.Value, "-"):
-			g.view.rest = append(g.view.rest, word)
-			if previous != nil && value.Doubt(previous.Value) == "" {
-				previous.doubt = "is followed by a word that is no flag, at which the server stops"
-			}
-			continue
-		case takesNext && !isFlag(words[i+1].Value):
-			i++
-			word = words[i]
-		case assigns:
-			word.Value = text
-		default:
-			word.Value = "true"
-		}
-		if previous = nil; name != "" && name == g.launch.Fragment {
-			g.addText(g.rules.Syntaxes[0], inFragment, word, "")
-		} else {
-			previous = g.add(registries.FromFlag, inFlag, name, word)
-		}
-	}
-}
-
-var isFlag = regexp.MustCompile(`^--?[a-zA-Z]`).MatchString
 
 // addChartValues adds the values that the well-known charts turn into settings.
 func (g *gatherer) addChartValues() {
@@ -354,7 +298,7 @@ func (g *gatherer) addChartValues() {
 // addText adds the settings of a text in a syntax. profile is that of a file of Spring, if any.
 func (g *gatherer) addText(syntax registries.Syntax, at rank, t value.Text, profile string) {
 	if value.Opaque(t.Value) {
-		g.view.unseen = append(g.view.unseen, t.Line)
+		g.view.addGap(otherFile, t.Line)
 		return
 	}
 	documents, err := native.Parse(syntax, t, deployment.Lookup(g.call.Variables))

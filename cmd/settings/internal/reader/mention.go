@@ -143,7 +143,7 @@ func (r *reader) unread(v *view) (found []mention, strays []setting) {
 		case pattern != "" && !r.isSafe(s.taken.Name) && r.kind != deployment.Native:
 			texts = append(texts, value.Text{Value: s.Value, Line: s.line}) // such as two assignments on one line
 		}
-		if letters := spelling.Letters(s.taken.Name); pattern != "" && s.rank != imageDefault {
+		if letters := spelling.Letters(s.taken.Name); pattern != "" && !s.isOfImage() {
 			if read[letters] == nil {
 				read[letters] = map[string]bool{}
 			}
@@ -178,9 +178,12 @@ func (r *reader) strayOf(name string, s setting) registries.Taken {
 // traces returns all safe settings of a view, read or not.
 func (r *reader) traces(v *view) (found []mention) {
 	for _, s := range v.settings {
-		if slices.Contains(r.rules.Safe, s.taken.Name) && s.rank != imageDefault {
+		if slices.Contains(r.rules.Safe, s.taken.Name) && !s.isOfImage() {
 			found = append(found, mention{s.taken.Name, s.line})
 		}
+	}
+	for _, unused := range v.unused {
+		found = append(found, r.mentionsIn(unused.texts, nil)...)
 	}
 	unread, _ := r.unread(v)
 	return append(found, unread...)

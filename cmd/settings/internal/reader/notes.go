@@ -22,6 +22,11 @@ const (
 const (
 	takesDefault = "muster takes the default of a variable, which your servers may set"
 	trustsScript = "muster assumes that your start script passes its variable on"
+	trustsImage  = "muster does not know the image, so the value is assumed to reach the server"
+	trustsPath   = "muster does not know where the server looks for files, so the value is assumed to be read"
+	trustsMount  = "nothing in the file mounts it, so the value is assumed to be read"
+	// trustsDefaults is for a server without any applied setting.
+	trustsDefaults = "muster does not know the image, so it is assumed to change none of them"
 )
 
 // notes collects what is said about the settings that a run does not get. Its zero value is empty.

@@ -9,6 +9,7 @@ package reader
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -65,7 +66,7 @@ type reader struct {
 	undecided map[string]cause
 	// identified is set if the file certainly starts the server.
 	identified bool
-	// recognized holds the names that the driver knows, and misspelt counts those that it nearly knows.
+	// recognized holds the names and prefixes that the driver knows, and misspelt counts those that it nearly knows.
 	recognized map[string]bool
 	misspelt   int
 	// meanings holds the results of meant.
@@ -103,7 +104,7 @@ func (r *reader) likelyRegistry() (likely registries.Facts) {
 		}
 		count := len(other.recognized)
 		hasOnlyNames := other.kind == deployment.Native || other.kind == deployment.Variables
-		sharesMany := hasOnlyNames && count >= best+enough
+		sharesMany := hasOnlyNames && count >= best+enough && r.kind != deployment.Values
 		convinces := sharesMany || len(other.file.Safe) > 0
 		if err == nil && count > best && convinces {
 			likely = facts
@@ -122,7 +123,7 @@ func (r *reader) read() error {
 		return r.rules.Interpret(registries.Given{Source: registries.FromFile, Name: key}).Name
 	}
 	server := deployment.Server{
-		Syntaxes: r.rules.Syntaxes, Named: r.named,
+		Syntaxes: r.rules.Syntaxes, Named: r.named, Mounts: r.launch.Mounts,
 		Knows: func(key string) bool { return r.patternOf(nameOf(key)) != "" },
 		Tunes: func(key string) bool { return r.isSafe(nameOf(key)) },
 	}
@@ -171,12 +172,13 @@ func (r *reader) choose(views []*view) (servers, others []*view) {
 	}
 	if r.launch.Agents {
 		isClient := func(v *view) bool {
-			isComplete := !v.process.Partial && len(v.unseen) == 0 && len(v.process.Command) > 0
+			isComplete := !v.process.Partial && len(v.gaps) == 0 && len(v.call.Words) > 0
 			return isComplete && !r.serves(v)
 		}
 		servers = slices.DeleteFunc(servers, isClient)
 		keepOnly(r.serves)
 	}
+	keepOnly(func(v *view) bool { return v.process.Idle == "" })
 	keepOnly(func(v *view) bool { return !v.process.Partial || len(r.traces(v)) > 0 })
 	return servers, slices.DeleteFunc(views, func(v *view) bool { return slices.Contains(servers, v) })
 }
@@ -205,14 +207,17 @@ func (r *reader) noServer(views []*view) error {
 // checkComplete fails if the run would have the server's defaults only because the settings are out of reach. foreign
 // holds the settings of what is not the server.
 func (r *reader) checkComplete(servers []*view, foreign []mention) error {
-	var unseen []int
+	var gaps []gap
 	hasSettings := false
 	for _, v := range servers {
-		unseen = append(unseen, v.unseen...)
+		gaps = append(gaps, v.gaps...)
+		for _, line := range v.asides {
+			r.notes.addLine(elsewhere, line)
+		}
 		hasSettings = hasSettings || len(v.settings) > 0
 	}
-	for _, line := range unseen {
-		r.notes.addLine(elsewhere, line)
+	for _, g := range gaps {
+		r.notes.addLine(elsewhere, g.line)
 	}
 	if r.kind == deployment.Values {
 		r.notes.add("muster renders no template; to include them, name the output of helm template",
@@ -224,14 +229,15 @@ func (r *reader) checkComplete(servers []*view, foreign []mention) error {
 	isUnrelated := !r.identified && len(r.recognized)+r.misspelt == 0
 	switch {
 	case r.own() > 0:
-	case len(unseen) > 0:
-		return fmt.Errorf("line %d takes the settings of %s from another file or variable, and this file has no "+
-			"timing of its own; muster reads only one file, so name the other", slices.Min(unseen), r.name)
+	case len(gaps) > 0:
+		byCause := func(a, b gap) int { return cmp.Or(cmp.Compare(a.kind, b.kind), cmp.Compare(a.line, b.line)) }
+		return slices.MinFunc(gaps, byCause).refusal(r.name)
 	case isPartial && len(foreign) > 0:
 		return fmt.Errorf("line %d has %s, but in a part that may not be the server's; name the output of helm "+
 			"template, or copy the setting to cluster.settings", foreign[0].line, foreign[0].name)
 	case isUnrelated && r.kind == deployment.Values && r.isAboutServer():
 		r.identified = true
+	case isUnrelated && r.kind == deployment.Values && deployment.IsNamedValues(r.file.Path):
 	case isUnrelated && !hasOnlyComments:
 		return fmt.Errorf("muster takes this for %s, and it has no setting of %s; name the file that the server "+
 			"reads, such as %s, or the file that starts it", r.kind, r.name, r.rules.Usual)

@@ -27,7 +27,7 @@ func splitImage(image string) []string {
 
 // releaseOf returns the release that a view runs, or "". The tag of an image with another name may be anything.
 func (r *reader) releaseOf(v *view) string {
-	parts := splitImage(v.image)
+	parts := splitImage(v.call.Image)
 	isOfVendor := strings.HasPrefix(path.Base(parts[1]), "cp-") // Confluent numbers its platform, not the server
 	if parts[1] != "" && !r.named(parts[1]) || isOfVendor {
 		return ""
@@ -40,23 +40,17 @@ func (r *reader) releaseOf(v *view) string {
 
 // shownImage returns what may be shown of a view's image. A private registry's address is left out.
 func (r *reader) shownImage(v *view) string {
-	image := value.Clean(v.image)
-	if image != "" && splitImage(image)[2] == "" && v.process.Tag != "" {
-		image += ":" + v.process.Tag
-	}
+	image := value.Clean(v.call.Image)
 	name := path.Base(image)
+	known, isCopy := r.imagesOf(image)
 	switch {
 	case !r.named(image) || !imageName.MatchString(name):
 		return ""
-	case name == image, publicImage.MatchString(path.Dir(image)):
+	case name == image, len(known) > 0 && !isCopy:
 		return image
 	}
 	return "…/" + name
 }
-
-// publicImage matches the places where the servers' makers and Bitnami publish their images.
-var publicImage = regexp.MustCompile(`^((docker|quay|gcr|registry\.k8s|k8s\.gcr)\.io(/|$))?` +
-	`(library|bitnami(legacy)?|hashicorp|nacos|coreos|etcd-development|confluentinc|qingpan)?$`)
 
 // nameRelease sets the file's release and image, if all servers have the same.
 func (r *reader) nameRelease(servers []*view) {

@@ -27,17 +27,35 @@ func (r *reader) sortServers(servers []*view) error {
 		each = append(each, winners)
 		maps.Copy(all, winners)
 	}
+	differsByRelease := func(i int, name string) bool {
+		for j, v := range servers {
+			isSameServer := v.process == servers[i].process && v.choice != servers[i].choice
+			if isSameServer && each[j][name].taken.Value != each[i][name].taken.Value {
+				return true
+			}
+		}
+		return false
+	}
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		s := all[name]
 		for i, winners := range each {
-			if other := winners[name]; other.taken.Value != s.taken.Value {
+			other := winners[name]
+			switch v := servers[i]; {
+			case other.taken.Value == s.taken.Value:
+				s.assumption = cmp.Or(s.assumption, other.assumption)
+			case differsByRelease(i, name):
+				r.undecide(name, s.line, "counts only in some builds of the image, and the tag does not say which runs")
+			default:
 				r.undecide(name, 0, fmt.Sprintf("differs among the servers: it is %s, but %s",
-					describe(s, servers[i]), describe(other, servers[i])))
+					describe(s, v), describe(other, v)))
 			}
 		}
 		if _, open := r.undecided[name]; !open {
 			r.apply(s)
 		}
+	}
+	if len(r.file.Safe) == 0 && slices.ContainsFunc(servers, func(v *view) bool { return v.call.Assumed }) {
+		put(&r.notes.unchecked, trustsDefaults, "the server's defaults")
 	}
 	runsAsKnown := r.kind == deployment.Native && len(r.file.Safe) > 0
 	for name, c := range r.undecided {
@@ -64,7 +82,7 @@ func describe(s setting, v *view) string {
 	switch {
 	case s.taken.Value == "":
 		return fmt.Sprintf("not set for the server at line %d", v.process.Line)
-	case s.rank == imageDefault:
+	case s.isOfImage():
 		return s.taken.Value + " by an image's default"
 	}
 	return fmt.Sprintf("%s at line %d", s.taken.Value, s.line)
@@ -80,14 +98,16 @@ func (r *reader) undecide(name string, line int, predicate string) {
 func (r *reader) apply(s setting) {
 	name := s.taken.Name
 	r.file.Safe[name] = s.taken.Value
-	if s.rank == imageDefault {
+	if s.isOfImage() {
 		r.file.OfImage = append(r.file.OfImage, name)
+	} else {
+		name = placed(name, s.line)
 	}
 	if s.defaulted {
-		put(&r.notes.unchecked, takesDefault, placed(name, s.line))
+		put(&r.notes.unchecked, takesDefault, name)
 	}
-	if s.presumed {
-		put(&r.notes.unchecked, trustsScript, placed(name, s.line))
+	if s.assumption != "" {
+		put(&r.notes.unchecked, s.assumption, name)
 	}
 }
 
@@ -113,11 +133,20 @@ func (r *reader) sortView(v *view) (map[string]setting, error) {
 			if err := r.check(s); err != nil {
 				return nil, err
 			}
-		} else if s.rank != imageDefault && s.Value != "" && s.Value != winner.Value {
-			r.notes.add(cmp.Or(s.taken.Ignored, fmt.Sprintf("line %d overrides it", winner.line)), r.shown(s))
+		} else if !s.isOfImage() && s.Value != "" && s.Value != winner.Value {
+			overridden := fmt.Sprintf("line %d overrides it", winner.line)
+			if winner.isOfImage() {
+				overridden = "the image's own file overrides it"
+			}
+			r.notes.add(cmp.Or(s.taken.Ignored, overridden), r.shown(s))
 		}
 	}
 	maps.DeleteFunc(winners, func(_ string, s setting) bool { return s.doubt != "" || s.taken.Value == "" })
+	for _, unused := range v.unused {
+		for _, m := range r.mentionsIn(unused.texts, nil) {
+			r.notes.add(unused.why, placed(m.name, m.line))
+		}
+	}
 	unread, strays := r.unread(v)
 	for _, m := range unread {
 		r.undecide(m.name, m.line, "seems to be set, but not in a way that muster can follow to "+r.name)
@@ -164,10 +193,10 @@ func isName(text string) bool {
 func (r *reader) sortOut(s setting) bool {
 	name := s.taken.Name
 	pattern := r.patternOf(name)
-	if pattern != "" && s.rank != imageDefault {
-		r.recognized[name] = true
+	if pattern != "" && !s.isOfImage() {
+		r.recognized[pattern] = true
 	}
-	isUnset := s.Value == "" || s.rank == imageDefault
+	isUnset := s.Value == "" || s.isOfImage()
 	switch topic, why := r.rules.Replaced[pattern], r.rules.Unused[pattern]; {
 	case topic+why != "" && isUnset:
 	case topic != "":
@@ -204,13 +233,17 @@ func (r *reader) passesBelowPrefix(s setting, pattern string) bool {
 
 // noteOthers notes the safe settings of what is not the server, and returns them.
 func (r *reader) noteOthers(others, servers []*view) (found []mention) {
+	idle := map[mention]string{}
 	for _, v := range others {
-		found = append(found, r.traces(v)...)
+		for _, m := range r.traces(v) {
+			found = append(found, m)
+			idle[m] = v.process.Idle
+		}
 	}
 	mayBePrepared := false
 	own := map[mention]bool{} // containers may take their variables from one place
 	for _, v := range servers {
-		if v.sharesFolder && len(v.unseen) > 0 {
+		if v.sharesFolder && len(v.gaps) > 0 {
 			mayBePrepared = true
 			for _, m := range r.traces(v) {
 				own[m] = true
@@ -223,7 +256,7 @@ func (r *reader) noteOthers(others, servers []*view) (found []mention) {
 		case mayBePrepared:
 			r.undecide(m.name, m.line, "is given to another container, which may write the server's file")
 		default:
-			r.notes.add(notServer, placed(m.name, m.line))
+			r.notes.add(cmp.Or(idle[m], notServer), placed(m.name, m.line))
 		}
 	}
 	return found

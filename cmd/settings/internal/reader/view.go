@@ -16,18 +16,29 @@ import (
 type view struct {
 	process  *deployment.Process
 	evidence evidence
-	image    string
+	call     deployment.Call
+	// choice tells apart the views of one call with the releases that its image may be.
+	choice int
 	// settings are in the order in which they override each other.
 	settings []setting
-	// unseen holds the lines that take settings from outside the file.
-	unseen []int
+	// gaps are where it takes settings from outside the file. asides holds the lines of mounts that hardly ever do.
+	gaps   []gap
+	asides []int
 	// sharesFolder is set if another container can write into one of its folders.
 	sharesFolder bool
 	// rest is text that may hold settings in a form that is not read. edits is such text in other commands of a script,
 	// which may change a setting that is read.
 	rest, edits []value.Text
-	// err is that of a file that the server would read.
+	// unused is such text that does not reach the server.
+	unused []unusedText
+	// err is why the server would not start, or that of a file that it would read.
 	err error
+}
+
+// unusedText is text that the server ignores for one reason.
+type unusedText struct {
+	texts []value.Text
+	why   string
 }
 
 // evidence is how certain it is that a process is the server.
@@ -50,11 +61,16 @@ type setting struct {
 	rank  rank
 	// doubt is why the value cannot be known, as value.Doubt says it.
 	doubt string
-	// defaulted is set if the value is the default of a variable, and presumed if an unknown image must pass it on.
-	defaulted, presumed bool
+	// defaulted is set if the value is the default of a variable.
+	defaulted bool
+	// assumption is what else muster assumes in taking it, or "".
+	assumption string
 	// document is the part of a file that it is in, if any.
 	document *part
 }
+
+// isOfImage reports whether a setting comes from the image, and not from the file.
+func (s setting) isOfImage() bool { return s.line == 0 }
 
 // rank orders the places of settings. A higher one overrides a lower one.
 type rank int
@@ -63,7 +79,6 @@ const (
 	imageDefault rank = iota
 	modeDefault
 	chartValue
-	imageVariable
 	inFile
 	inVariable
 	inProperty
@@ -99,38 +114,52 @@ func (r *reader) named(name string) bool {
 }
 
 // commonTool matches the commands that keep a container busy with something other than its server.
-var commonTool = regexp.MustCompile(`(^|/)(sleep|tail|curl|wget|echo|true|cat|nc|chown|chmod|cp|mkdir)$`)
+var commonTool = regexp.MustCompile(`(^|/)(sleep|tail|curl|wget|echo|true|cat|nc|chown|chmod|cp|mkdir|(ba|a)?sh)$`)
 
-// viewsOf returns a view for each call of the server in a process. If there is none, the image's script may make it.
-func (r *reader) viewsOf(p deployment.Process) (views []*view) {
+// viewsWith returns a view for each call of the server in a process. If there is none, an unknown script may make it.
+func (r *reader) viewsWith(p *deployment.Process, images deployment.Images) (views []*view) {
 	const maxStarts = 20
-	trace := deployment.Follow(p)
+	trace := deployment.Follow(*p, images)
+	isStart := func(c deployment.Call) bool {
+		isContainer := !p.InContainer && r.named(c.Image) && !r.doesOtherJob(c)
+		return r.startsServer(c) || isContainer
+	}
 	var starts []deployment.Call
-	var edits []value.Text
-	for _, c := range trace.Calls {
-		if r.startsServer(c) && len(starts) < maxStarts {
+	var hidden []int
+	edits := trace.Edits
+	hasStart := slices.ContainsFunc(trace.Calls, isStart)
+	for i, c := range trace.Calls {
+		switch isLast := i == len(trace.Calls)-1; {
+		case isStart(c), isLast && !hasStart:
 			starts = append(starts, c)
-		}
-	}
-	explicit := len(starts) > 0
-	if !explicit {
-		starts = trace.Calls[len(trace.Calls)-1:]
-		trace.Calls = trace.Calls[:len(trace.Calls)-1]
-	}
-	for _, c := range trace.Calls {
-		if !r.startsServer(c) {
+		case c.Hidden:
+			hidden = append(hidden, c.Words[0].Line)
+			fallthrough
+		case len(c.Words) > 0 && !harmless.MatchString(c.Words[0].Value):
 			edits = append(edits, c.Words...)
 		}
 	}
-	for _, c := range starts {
-		v := &view{process: &p, unseen: slices.Clone(trace.Unseen), rest: slices.Clone(trace.Rest), edits: edits}
-		v.image = c.Image
-		g := gatherer{reader: r, view: v, call: c, files: trace.Files, explicit: explicit}
+	for _, c := range starts[:min(len(starts), maxStarts)] {
+		v := &view{process: p, call: c, rest: slices.Clone(trace.Rest), edits: edits}
+		v.addGap(otherFile, trace.Unseen...)
+		v.addGap(possibleFile, slices.Concat(trace.Sourced, hidden)...)
+		v.addGap(invalidScript, trace.Unparsed...)
+		g := gatherer{reader: r, view: v, call: c, explicit: r.startsServer(c)}
 		g.gather()
-		v.evidence = r.evidenceOf(v, c, explicit)
+		v.evidence = r.evidenceOf(v, g.explicit)
 		views = append(views, v)
 	}
 	return views
+}
+
+// harmless matches the programs that change no setting, whatever file they name.
+var harmless = regexp.MustCompile(`^(chown|chmod|mkdir|ls|test|\[)$`)
+
+// doesOtherJob reports whether a call that does not name the server's program names a tool.
+func (r *reader) doesOtherJob(c deployment.Call) bool {
+	words := cleanWords(c)
+	usesCommonTool := len(words) > 0 && commonTool.MatchString(words[0])
+	return usesCommonTool || slices.ContainsFunc(words[:min(2, len(words))], r.isTool)
 }
 
 // startsServer reports whether a call names the server's program.
@@ -161,17 +190,14 @@ func cleanWords(c deployment.Call) (words []string) {
 func isJava(program string) bool { return path.Base(program) == "java" }
 
 // evidenceOf returns how certain it is that a call is the server's. explicit is set if it names the server's program.
-func (r *reader) evidenceOf(v *view, c deployment.Call, explicit bool) evidence {
-	p, words := v.process, cleanWords(c)
-	usesTool := slices.ContainsFunc(words[:min(2, len(words))], r.isTool)
-	usesCommonTool := len(words) > 0 && commonTool.MatchString(words[0])
-	doesOtherJob := usesTool || usesCommonTool
+func (r *reader) evidenceOf(v *view, explicit bool) evidence {
+	p, c := v.process, v.call
 	switch {
 	case p.Auxiliary:
 		return none
 	case explicit:
 		return byProgram
-	case doesOtherJob && r.kind != deployment.Script:
+	case r.doesOtherJob(c) && r.kind != deployment.Script:
 		return none
 	case r.named(c.Image):
 		return byProgram

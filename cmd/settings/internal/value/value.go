@@ -5,7 +5,6 @@ package value
 import (
 	"regexp"
 	"strings"
-	"unicode"
 
 	"muster/model/document"
 )
@@ -131,52 +130,6 @@ func Parameter(name, operator, word string, lookup Lookup) string {
 		return Unset
 	}
 	return value
-}
-
-// Split splits a command line at its spaces. Quotes and backslashes protect them, and so do a template's braces.
-func Split(t Text) (words []Text) {
-	var word strings.Builder
-	var quote, previous rune
-	var begun, escaped, inTemplate bool
-	line := 1
-	flush := func() {
-		if begun {
-			words = append(words, Text{Value: word.String(), Line: t.LineOf(line)})
-		}
-		word.Reset()
-		begun = false
-	}
-	for i, r := range t.Value {
-		switch {
-		case escaped && r == '\n':
-		case escaped:
-			word.WriteRune(r)
-			begun = true
-		case r == '\\' && quote != '\'':
-		case quote != 0 && r == quote:
-			quote = 0
-		case quote == 0 && strings.ContainsRune(`"'`, r):
-			quote = r
-			begun = true
-		case quote == 0 && !inTemplate && unicode.IsSpace(r):
-			flush()
-		default:
-			word.WriteRune(r)
-			begun = true
-		}
-		escaped = !escaped && r == '\\' && quote != '\''
-		if strings.HasPrefix(t.Value[i:], "{{") {
-			inTemplate = true
-		} else if r == '}' && previous == '}' {
-			inTemplate = false
-		}
-		if r == '\n' {
-			line++
-		}
-		previous = r
-	}
-	flush()
-	return words
 }
 
 var (

@@ -1,0 +1,49 @@
+package reader
+
+import "fmt"
+
+// gap is a line through which the server gets something that the file does not show.
+type gap struct {
+	kind gapKind
+	line int
+}
+
+// gapKind says what a gap hides.
+type gapKind int
+
+const (
+	otherFile gapKind = iota
+	possibleFile
+	unknownWord
+	unknownProgram
+	invalidScript
+)
+
+func (v *view) addGap(kind gapKind, lines ...int) {
+	for _, line := range lines {
+		v.gaps = append(v.gaps, gap{kind, line})
+	}
+}
+
+// refusal returns the error for a file that has the gap, and no timing of a server.
+func (g gap) refusal(server string) error {
+	const (
+		noTiming = ", and this file has no timing of its own; "
+		oneFile  = noTiming + "muster reads only one file, so name the other"
+		ownFile  = "name the server's own file, or write its timing in cluster.settings"
+	)
+	switch g.kind {
+	case possibleFile:
+		return fmt.Errorf("line %d may take the settings of %s from another file"+oneFile, g.line, server)
+	case unknownWord:
+		return fmt.Errorf("line %d gives %s an argument whose value is not in the file"+noTiming+
+			"write the value out, as docker compose config does", g.line, server)
+	case unknownProgram:
+		return fmt.Errorf("line %d starts a program that muster does not know, so it cannot tell what %s gets; "+
+			ownFile, g.line, server)
+	case invalidScript:
+		return fmt.Errorf("line %d begins a script that muster cannot parse, so it cannot tell what %s gets; "+
+			ownFile, g.line, server)
+	}
+	return fmt.Errorf("line %d takes the settings of %s from another file or variable"+oneFile, g.line, server)
+}
