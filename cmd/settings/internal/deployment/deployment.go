@@ -160,7 +160,7 @@ func Parse(name, content string, server Server) (Kind, []Process, error) {
 	lower := slices.ContainsFunc(variables, func(v Variable) bool { return v.Name != strings.ToUpper(v.Name) })
 	onlyVariables := err == nil && len(variables) > 0 && !stray
 	switch {
-	case isScript && !onlyVariables:
+	case isScript && (!onlyVariables || callsProgram(content)):
 		command := []value.Text{whole.With("sh"), whole.With("-c"), whole}
 		return Script, []Process{{Line: 1, Command: command, OwnStart: true, Partial: true}}, nil
 	case isScript, onlyVariables && !lower, native.HasExtension(name, registries.Environment),

@@ -23,6 +23,8 @@ type File struct {
 	IsFolder, ReadOnly bool
 	// Missing is set for a file or a folder whose content is elsewhere.
 	Missing bool
+	// Computed is set for a missing file that a command writes. Conditional is set if Text may or may not be written.
+	Computed, Conditional bool
 	// Shared is set for a missing folder into which another container of the file can write.
 	Shared bool
 }

@@ -49,8 +49,10 @@ func manifests(roots []document.Node, server Server) (processes []Process) {
 	var others []document.Node
 	for _, root := range roots {
 		objects := []document.Node{root}
-		if items := root.Get("items"); items.IsList {
-			objects = items.Children
+		for _, list := range []document.Node{root.Get("items"), root.Get("objects")} { // a List, or OpenShift's Template
+			if list.IsList {
+				objects = list.Children
+			}
 		}
 		for _, object := range objects {
 			if kind := object.Get("kind").Text; kind == "ConfigMap" || kind == "Secret" {

@@ -58,6 +58,15 @@ func (t *Trace) run(text value.Text, start Call, arguments []value.Text, depth i
 	}
 }
 
+// callsProgram reports whether a script has a statement such as NAME=value program, which looks like an assignment.
+func callsProgram(content string) bool {
+	file, err := syntax.NewParser().Parse(strings.NewReader(content), "")
+	return err == nil && slices.ContainsFunc(file.Stmts, func(statement *syntax.Stmt) bool {
+		call, isCall := statement.Cmd.(*syntax.CallExpr)
+		return isCall && len(call.Args) > 0
+	})
+}
+
 func (s *script) at(node syntax.Node, text string) value.Text {
 	return value.Text{Value: text, Line: s.text.LineOf(int(node.Pos().Line()))}
 }
@@ -175,6 +184,7 @@ func (s *script) call(command *syntax.CallExpr, redirections []*syntax.Redirect)
 	for _, assignment := range command.Assigns {
 		text := s.at(assignment, s.expand(assignment.Value, true))
 		c.Variables = append(c.Variables, Variable{assignment.Name.Value, text})
+		s.trace.Rest = append(s.trace.Rest, text.With(assignment.Name.Value+"="+text.Value))
 	}
 	if s.write(c.unwrapped(), redirections) {
 		return

@@ -42,7 +42,7 @@ func (s *script) write(c Call, redirections []*syntax.Redirect) bool {
 	hasOptions := len(operands) < len(c.Words)-1
 	input := s.piped
 	s.piped = value.Text{}
-	target := ""
+	var target, appended string
 	for _, r := range redirections {
 		switch {
 		case r.Hdoc != nil:
@@ -50,6 +50,7 @@ func (s *script) write(c Call, redirections []*syntax.Redirect) bool {
 		case r.Op == syntax.RdrOut && r.N == nil:
 			target = s.expand(r.Word, true)
 		case r.Op == syntax.AppOut:
+			appended = s.expand(r.Word, true)
 			hasOptions = true
 		case r.Op == syntax.RdrIn, r.Op == syntax.WordHdoc:
 			s.keep(s.at(r.Word, s.expand(r.Word, true)))
@@ -67,16 +68,26 @@ func (s *script) write(c Call, redirections []*syntax.Redirect) bool {
 	case serviceSection.MatchString(input.Value):
 		s.trace.units = append(s.trace.units, input)
 		return true
-	case passesInput && target != "" && input.Value != "" && !s.conditional:
-		s.start.system.add(File{Path: Resolve(c.Folder, target), Text: input})
+	case passesInput && target != "" && input.Value != "":
+		s.replace(File{Path: Resolve(c.Folder, target), Text: input, Conditional: s.conditional})
 		return true
 	case program == "cp" && len(operands) == 2 && !hasOptions && !s.conditional:
 		return s.copy(Resolve(c.Folder, operands[0].Value), operands[1])
 	case target != "" && !strings.HasPrefix(target, "/dev/"):
-		s.start.system.add(File{Path: Resolve(c.Folder, target), Text: c.Words[0].With(""), Missing: true})
+		s.replace(File{Path: Resolve(c.Folder, target), Text: c.Words[0].With(""), Missing: true, Computed: true})
+	case appended != "" && !s.start.system.files.mayHave(Resolve(c.Folder, appended)):
+		s.replace(File{Path: Resolve(c.Folder, appended), Text: c.Words[0].With(""), Missing: true, Computed: true})
 	}
 	s.keep(input)
 	return false
+}
+
+// replace writes a file. What it had before is kept, unless it is certain to be gone.
+func (s *script) replace(f File) {
+	if former, exists := s.start.system.files.Find(f.Path); exists && (s.conditional || f.Computed) {
+		s.keep(former.Text)
+	}
+	s.start.system.add(f)
 }
 
 // copy follows cp for one file, and reports whether it could.

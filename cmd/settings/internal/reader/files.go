@@ -53,8 +53,9 @@ func (g *gatherer) addFiles(presumed []reading) {
 		added := g.adding(func() { g.addFile(r) })
 		for i, s := range added {
 			added[i].assumption = r.assumption
-			if g.namesFile(s) && g.kind != deployment.Native {
-				g.view.addGap(otherFile, s.line)
+			g.includes = g.includes || g.namesFile(s)
+			if r.Conditional {
+				added[i].doubt = value.Doubt(value.Computed)
 			}
 		}
 	}
@@ -88,6 +89,9 @@ func (g *gatherer) namesFile(s setting) bool {
 
 // notSettings matches the names of the files that lie beside a server's own.
 var notSettings = regexp.MustCompile(`(\.sh|\.xml|^cluster\.conf|^log4j.*)$`)
+
+// mayBeSettings matches the paths of the mounts that an operator may believe to have the server's settings.
+var mayBeSettings = regexp.MustCompile(`(conf|config|\.d|\.(cfg|properties|ya?ml|json|hcl))$`)
 
 // unplaced returns the reading of a file that is given without a command, and so is taken for the server's.
 func (g *gatherer) unplaced(f deployment.File, order int) reading {
@@ -124,9 +128,16 @@ func (g *gatherer) addUnread(f deployment.File, isNamed bool) {
 	mayBeBehindGap := slices.ContainsFunc(g.view.gaps, func(gap gap) bool { // nothing else knows the image's own file
 		return f.Line > 0 || gap.kind == unknownWord
 	})
-	isCertain := g.isFollowed && !mayBeOfImage && !mayBeBehindGap && !isUsedByScript
+	isCertain := g.isFollowed && !mayBeOfImage && !mayBeBehindGap && !isUsedByScript && !g.includes
 	add := func() { g.addFile(reading{File: f}) }
 	switch {
+	case f.Missing && (f.Computed || !mayBeSettings.MatchString(f.Path) || notSettings.MatchString(path.Base(f.Path))):
+	case f.Missing && isCertain:
+		g.view.unreadMounts = append(g.view.unreadMounts, f.Line)
+	case f.Missing && isNamed:
+		g.view.asides = append(g.view.asides, f.Line)
+	case f.Missing:
+		g.view.addGap(possibleFile, f.Line)
 	case isCertain && f.Line == 0:
 		g.addUnused("the image writes it to a file that the command does not read", "", add)
 	case isCertain:

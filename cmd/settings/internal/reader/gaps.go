@@ -1,6 +1,10 @@
 package reader
 
-import "fmt"
+import (
+	"fmt"
+
+	"muster/cmd/settings/internal/deployment"
+)
 
 // gap is a line through which the server gets something that the file does not show.
 type gap struct {
@@ -14,6 +18,7 @@ type gapKind int
 const (
 	otherFile gapKind = iota
 	possibleFile
+	computedFile
 	unknownWord
 	unknownProgram
 	invalidScript
@@ -23,6 +28,23 @@ func (v *view) addGap(kind gapKind, lines ...int) {
 	for _, line := range lines {
 		v.gaps = append(v.gaps, gap{kind, line})
 	}
+}
+
+// addMissing adds the gap for a file that the server reads, but whose content is not known.
+func (v *view) addMissing(f deployment.File) {
+	if f.Computed {
+		v.addGap(computedFile, f.Line)
+	} else {
+		v.addGap(otherFile, f.Line)
+	}
+}
+
+// note returns why a run lacks what the gap may hide.
+func (g gap) note() string {
+	if g.kind == otherFile || g.kind == possibleFile || g.kind == unknownWord {
+		return elsewhere
+	}
+	return "muster cannot follow this command; if it sets timing, copy that to cluster.settings"
 }
 
 // refusal returns the error for a file that has the gap, and no timing of a server.
@@ -35,6 +57,9 @@ func (g gap) refusal(server string) error {
 	switch g.kind {
 	case possibleFile:
 		return fmt.Errorf("line %d may take the settings of %s from another file"+oneFile, g.line, server)
+	case computedFile:
+		return fmt.Errorf("line %d writes a file of %s with a command that muster does not follow; "+ownFile,
+			g.line, server)
 	case unknownWord:
 		return fmt.Errorf("line %d gives %s an argument whose value is not in the file"+noTiming+
 			"write the value out, as docker compose config does", g.line, server)

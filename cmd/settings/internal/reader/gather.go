@@ -25,6 +25,8 @@ type gatherer struct {
 	isFollowed bool
 	// hasFile is set if the server reads a file of its own.
 	hasFile bool
+	// includes is set if one of its files names another one.
+	includes bool
 }
 
 // The reasons why a variable does not reach the server.

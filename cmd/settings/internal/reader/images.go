@@ -120,6 +120,14 @@ func (r *reader) viewsOf(p deployment.Process) (views []*view) {
 	if len(views) == 0 { // otherwise the deployment is for a release with which it starts
 		return failed
 	}
+	for _, v := range views {
+		for i, g := range v.gaps {
+			lacksGap := func(other *view) bool { return other.choice != v.choice && !slices.Contains(other.gaps, g) }
+			if g.kind == otherFile && slices.ContainsFunc(views, lacksGap) {
+				v.gaps[i].kind = possibleFile
+			}
+		}
+	}
 	return views
 }
 

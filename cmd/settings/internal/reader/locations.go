@@ -185,7 +185,7 @@ func (g *gatherer) filesAt(l location) (found []reading) {
 			r.assumption = trustsPath
 		}
 		if f.Missing {
-			g.view.addGap(otherFile, f.Line)
+			g.view.addMissing(f)
 		}
 		found = append(found, r)
 	}
@@ -195,8 +195,8 @@ func (g *gatherer) filesAt(l location) (found []reading) {
 	switch mount, isExact := g.call.Files.Find(l.path); {
 	case mount.Missing && l.isOptional && !isExact:
 		g.view.asides = append(g.view.asides, mount.Line)
-	case mount.Missing && isExact:
-		g.view.addGap(otherFile, mount.Line)
+	case mount.Missing && (isExact || l.line > 0):
+		g.view.addMissing(mount)
 	case mount.Missing:
 		g.view.addGap(possibleFile, mount.Line)
 	case isSeen, l.isOptional, isEmptyFolder, isFolder && mount.IsFolder:

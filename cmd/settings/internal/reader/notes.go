@@ -14,8 +14,9 @@ import (
 const (
 	unknown = "muster does not know that it is safe, and shows no unknown name, which may be part of a secret; to " +
 		"pass a setting on, copy it to cluster.settings"
-	elsewhere = "muster reads no other file or variable; if that has timing, copy it to cluster.settings"
-	notServer = "it is not given to a server, but to another service, a client or a job"
+	elsewhere   = "muster reads no other file or variable; if that has timing, copy it to cluster.settings"
+	unreadMount = "the command that starts the server does not read what is mounted there"
+	notServer   = "it is not given to a server, but to another service, a client or a job"
 )
 
 // The assumptions on which a setting may be applied.

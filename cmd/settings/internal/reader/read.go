@@ -211,13 +211,16 @@ func (r *reader) checkComplete(servers []*view, foreign []mention) error {
 	hasSettings := false
 	for _, v := range servers {
 		gaps = append(gaps, v.gaps...)
+		for _, line := range v.unreadMounts {
+			r.notes.addLine(unreadMount, line)
+		}
 		for _, line := range v.asides {
 			r.notes.addLine(elsewhere, line)
 		}
 		hasSettings = hasSettings || len(v.settings) > 0
 	}
 	for _, g := range gaps {
-		r.notes.addLine(elsewhere, g.line)
+		r.notes.addLine(g.note(), g.line)
 	}
 	if r.kind == deployment.Values {
 		r.notes.add("muster renders no template; to include them, name the output of helm template",

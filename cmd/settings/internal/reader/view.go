@@ -24,6 +24,8 @@ type view struct {
 	// gaps are where it takes settings from outside the file. asides holds the lines of mounts that hardly ever do.
 	gaps   []gap
 	asides []int
+	// unreadMounts holds the lines that mount settings at which the server does not look.
+	unreadMounts []int
 	// sharesFolder is set if another container can write into one of its folders.
 	sharesFolder bool
 	// rest is text that may hold settings in a form that is not read. edits is such text in other commands of a script,
@@ -129,6 +131,11 @@ func (r *reader) viewsWith(p *deployment.Process, images deployment.Images) (vie
 	edits := trace.Edits
 	hasStart := slices.ContainsFunc(trace.Calls, isStart)
 	for i, c := range trace.Calls {
+		if !hasStart && i < len(trace.Calls)-1 { // any of the calls may lead to the server
+			for _, v := range c.Variables {
+				trace.Rest = append(trace.Rest, v.With(v.Name+"="+v.Value))
+			}
+		}
 		switch isLast := i == len(trace.Calls)-1; {
 		case isStart(c), isLast && !hasStart:
 			starts = append(starts, c)
