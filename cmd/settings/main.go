@@ -5,7 +5,7 @@
 // writes a result to standard output as JSON. It opens no file and runs no command of one. Its internal packages are:
 //
 //	reader      finds the server's processes, decides which values they use, and sorts those for a run
-//	deployment  finds the processes in compose files, manifests, charts' values, units and scripts
+//	deployment  finds the processes in compose files, manifests, charts' values, units and scripts, and their commands
 //	native      parses the servers' own syntaxes
 //	value       text with its line, in which some parts cannot be known
 package main

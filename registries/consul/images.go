@@ -28,9 +28,9 @@ func images() []registries.Image {
 	}
 
 	const bitnamiFolder = "/opt/bitnami/consul/conf"
-	bitnami := manual.Bitnami("consul", registries.Script{
-		Runs: "consul agent -config-dir=" + bitnamiFolder + " -server=${CONSUL_AGENT_MODE:-${CONSUL_SERVER_MODE:-server}}",
-	})
+	const mode = "${CONSUL_AGENT_MODE:-${CONSUL_SERVER_MODE:-server}}" // the script adds -server for "server"
+	bitnami := manual.Bitnami("consul",
+		registries.Script{Runs: "consul agent -config-dir=" + bitnamiFolder + " -server=" + mode})
 	bitnami.File = bitnamiFolder + "/consul.json"
 	bitnami.WritesFile = true
 	bitnami.Settings = manual.Pairs("CONSUL_RAFT_MULTIPLIER=" + raftMultiplier +

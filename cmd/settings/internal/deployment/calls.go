@@ -71,7 +71,7 @@ type Trace struct {
 	// Unseen holds the lines that take variables from another file, Sourced those that may do so, and Unparsed those at
 	// which a script begins that is not valid.
 	Unseen, Sourced, Unparsed []int
-	// Rest is text that may hold settings, but was not followed to a program. Edits is such text that may change a file.
+	// Rest is text that may hold settings, but was not followed to a program. Edits may also change a file.
 	Rest, Edits []value.Text
 
 	images Images

@@ -131,7 +131,8 @@ func (v *values) fill(p *Process, prefix string, object document.Node) {
 			p.addArguments(n)
 		case textKey.MatchString(key) && n.Text != "":
 			target := v.server.Mounts[v.kind+" "+prefix+n.Key]
-			p.Files = append(p.Files, File{Path: target, Text: value.Of(n), Unplaced: target == ""})
+			isExtra := !strings.HasPrefix(key, "config")
+			p.Files = append(p.Files, File{Path: target, Text: value.Of(n), Unplaced: target == "", IsExtra: isExtra})
 		case replicasKey.MatchString(key) && !strings.Contains(prefix, "persistence") && p.Replicas == 0:
 			p.Replicas, _ = strconv.Atoi(n.Text) // 0 if it is not a number
 		case n.IsObject && !isOwn && describesContainer(n):

@@ -11,11 +11,11 @@ import (
 
 var (
 	engine = regexp.MustCompile(`^(docker|podman|nerdctl)$`)
-	// dockerSwitch matches the options of docker run that take no value, and joinedOption a short one with its value.
+	// dockerSwitch matches the options of docker run that take no value.
 	dockerSwitch = regexp.MustCompile(`^(-[ditPq]+|--(rm|detach|init|privileged|interactive|tty|read-only|replace|` +
 		`publish-all|no-healthcheck|oom-kill-disable|sig-proxy|quiet))$`)
-	joinedOption = regexp.MustCompile(`^(-[a-z])=?(.+)$`)
-	mountField   = regexp.MustCompile(`(?:^|,)(?:(source|src)|target|destination|dst)=([^,]*)`)
+	// shortOption matches one that does, perhaps after switches and with its value.
+	shortOption = regexp.MustCompile(`^-[ditPq]*([a-z])=?((?s:.*))$`)
 )
 
 // containerWords returns the words after docker run, and whether a call is such a command.
@@ -36,12 +36,13 @@ func (t *Trace) contained(outer Call, words []value.Text) Call {
 	c := Call{system: &system{}}
 	for len(words) > 0 && strings.HasPrefix(words[0].Value, "-") {
 		name, text, joined := strings.Cut(words[0].Value, "=")
-		switch short := joinedOption.FindStringSubmatch(words[0].Value); {
-		case dockerSwitch.MatchString(name):
-		case short != nil:
-			name = short[1]
+		isSwitch := dockerSwitch.MatchString(name)
+		if short := shortOption.FindStringSubmatch(words[0].Value); short != nil {
+			name = "-" + short[1]
 			text = short[2]
-		case !joined && len(words) > 1:
+			joined = text != ""
+		}
+		if !isSwitch && !joined && len(words) > 1 {
 			words = words[1:]
 			text = words[0].Value
 		}
@@ -90,11 +91,12 @@ func (t *Trace) addOption(c *Call, outer Call, name string, text value.Text) {
 	case "-v", "--volume":
 		mount(splitMount(text.Value))
 	case "--mount":
-		isSource := map[bool]string{}
-		for _, field := range mountField.FindAllStringSubmatch(text.Value, -1) {
-			isSource[field[1] != ""] = field[2]
+		fields := map[string]string{}
+		for field := range strings.SplitSeq(text.Value, ",") {
+			key, content, _ := strings.Cut(field, "=")
+			fields[key] = content
 		}
-		mount(isSource[true], isSource[false])
+		mount(fields["source"]+fields["src"], fields["target"]+fields["destination"]+fields["dst"])
 	case "-w", "--workdir":
 		c.Folder = text.Value
 	case "--entrypoint":

@@ -18,7 +18,8 @@ type File struct {
 	// Additions are what the image puts into the file, after Text.
 	Additions []Addition
 	// Unplaced is set if the deployment does not say where the file is. Its Path is then only a name, or empty.
-	Unplaced bool
+	// IsExtra is set if a chart adds it to the server's own file.
+	Unplaced, IsExtra bool
 	// IsFolder is set for a folder that has nothing but the Files below it.
 	IsFolder, ReadOnly bool
 	// Missing is set for a file or a folder whose content is elsewhere.

@@ -131,7 +131,7 @@ func (c Call) writeFiles() {
 	if own.Path != c.expand(image.File) || own.IsFolder {
 		own = File{Path: c.expand(image.File), Additions: defaultsOf(image)}
 	}
-	isOwn := func(f File) bool { return f.Unplaced }
+	isOwn := func(f File) bool { return f.Unplaced && !f.IsExtra }
 	isKept := image.WritesFile && (c.system.files.mayHave(own.Path) || slices.ContainsFunc(c.system.files, isOwn))
 	isWritten := image.WritesFile && !isKept
 	var texts []Addition

@@ -49,7 +49,8 @@ func manifests(roots []document.Node, server Server) (processes []Process) {
 	var others []document.Node
 	for _, root := range roots {
 		objects := []document.Node{root}
-		for _, list := range []document.Node{root.Get("items"), root.Get("objects")} { // a List, or OpenShift's Template
+		// A List has items, and OpenShift's Template has objects.
+		for _, list := range []document.Node{root.Get("items"), root.Get("objects")} {
 			if list.IsList {
 				objects = list.Children
 			}

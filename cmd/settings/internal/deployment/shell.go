@@ -136,6 +136,7 @@ func uncertain(text string) string { return field.ReplaceAllString(text, "${0}"+
 
 func (s *script) assign(assignment *syntax.Assign, export bool) {
 	if assignment.Name == nil {
+		s.trace.Rest = append(s.trace.Rest, s.at(assignment, s.expand(assignment.Value, true)))
 		return
 	}
 	name := assignment.Name.Value

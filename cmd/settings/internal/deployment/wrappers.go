@@ -26,7 +26,9 @@ var wrappers = map[string]wrapper{
 var (
 	assigning = regexp.MustCompile(`^\w[\w.-]*=`)
 	// keepsAll matches the options with which sudo keeps the environment.
-	keepsAll = regexp.MustCompile(`^(-[A-Za-z]*E[A-Za-z]*|--preserve-env)$`)
+	keepsAll = regexp.MustCompile(`^(-[A-Za-z]*E[A-Za-z]*(=.*)?|--preserve-env)$`)
+	// joinedLetters matches a few short options in one word, of which only the last may take a value.
+	joinedLetters = regexp.MustCompile(`^-[A-Za-z]{2,3}$`)
 )
 
 // unwrapped returns a call without the wrappers at its start, and with the variables that they leave.
@@ -44,7 +46,11 @@ func (c Call) unwrapped() Call {
 		words := c.Words[1:]
 		for len(words) > 0 && strings.HasPrefix(words[0].Value, "-") {
 			option := words[0].Value
-			if slices.Contains(strings.Fields(w.valued), option) && len(words) > 1 {
+			last := option
+			if joinedLetters.MatchString(option) {
+				last = "-" + option[len(option)-1:]
+			}
+			if slices.Contains(strings.Fields(w.valued), last) && len(words) > 1 {
 				words = words[1:]
 				option += "=" + words[0].Value
 			}

@@ -60,7 +60,7 @@ func (g *gatherer) addFiles(presumed []reading) {
 		}
 	}
 	if isWhole := g.explicit || !g.view.process.Partial; g.launch.AlwaysHasFile && !g.hasFile && isWhole {
-		g.view.addGap(otherFile, g.line())
+		g.view.addGap(installedFile, g.line())
 	}
 	isNamed := slices.ContainsFunc(locations, func(l location) bool { return l.line > 0 })
 	for _, f := range g.call.Files {
@@ -90,8 +90,14 @@ func (g *gatherer) namesFile(s setting) bool {
 // notSettings matches the names of the files that lie beside a server's own.
 var notSettings = regexp.MustCompile(`(\.sh|\.xml|^cluster\.conf|^log4j.*)$`)
 
-// mayBeSettings matches the paths of the mounts that an operator may believe to have the server's settings.
-var mayBeSettings = regexp.MustCompile(`(conf|config|\.d|\.(cfg|properties|ya?ml|json|hcl))$`)
+var configFolder = regexp.MustCompile(`([/_-](conf|config)|\.d)$`)
+
+// mayHaveSettings reports whether an operator may believe that a mount has the server's settings.
+func (g *gatherer) mayHaveSettings(f deployment.File) bool {
+	hasSyntax := g.hasExtension(f.Path) || path.Ext(f.Path) == path.Ext(g.rules.Usual)
+	isOther := f.Computed || notSettings.MatchString(path.Base(f.Path))
+	return (hasSyntax || configFolder.MatchString(f.Path)) && !isOther
+}
 
 // unplaced returns the reading of a file that is given without a command, and so is taken for the server's.
 func (g *gatherer) unplaced(f deployment.File, order int) reading {
@@ -131,7 +137,7 @@ func (g *gatherer) addUnread(f deployment.File, isNamed bool) {
 	isCertain := g.isFollowed && !mayBeOfImage && !mayBeBehindGap && !isUsedByScript && !g.includes
 	add := func() { g.addFile(reading{File: f}) }
 	switch {
-	case f.Missing && (f.Computed || !mayBeSettings.MatchString(f.Path) || notSettings.MatchString(path.Base(f.Path))):
+	case f.Missing && !g.mayHaveSettings(f):
 	case f.Missing && isCertain:
 		g.view.unreadMounts = append(g.view.unreadMounts, f.Line)
 	case f.Missing && isNamed:

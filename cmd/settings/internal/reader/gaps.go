@@ -19,6 +19,7 @@ const (
 	otherFile gapKind = iota
 	possibleFile
 	computedFile
+	installedFile
 	unknownWord
 	unknownProgram
 	invalidScript
@@ -41,10 +42,11 @@ func (v *view) addMissing(f deployment.File) {
 
 // note returns why a run lacks what the gap may hide.
 func (g gap) note() string {
-	if g.kind == otherFile || g.kind == possibleFile || g.kind == unknownWord {
-		return elsewhere
+	switch g.kind {
+	case computedFile, unknownProgram, invalidScript:
+		return "muster cannot follow this command; if it sets timing, copy that to cluster.settings"
 	}
-	return "muster cannot follow this command; if it sets timing, copy that to cluster.settings"
+	return elsewhere
 }
 
 // refusal returns the error for a file that has the gap, and no timing of a server.
@@ -61,8 +63,11 @@ func (g gap) refusal(server string) error {
 		return fmt.Errorf("line %d writes a file of %s with a command that muster does not follow; "+ownFile,
 			g.line, server)
 	case unknownWord:
-		return fmt.Errorf("line %d gives %s an argument whose value is not in the file"+noTiming+
-			"write the value out, as docker compose config does", g.line, server)
+		return fmt.Errorf("line %d gives %s an argument whose value is not in the file, and which may be any flag"+
+			noTiming+"write the value out", g.line, server)
+	case installedFile:
+		return fmt.Errorf("line %d takes the settings of %s from another file, in an installation or an image that "+
+			"muster does not know"+oneFile, g.line, server)
 	case unknownProgram:
 		return fmt.Errorf("line %d starts a program that muster does not know, so it cannot tell what %s gets; "+
 			ownFile, g.line, server)

@@ -212,7 +212,12 @@ func (g *gatherer) addVariables(variables []deployment.Variable) {
 // addImageVariables adds the variables of the images' scripts that no known script has used. It returns the files that
 // an unknown script is assumed to write from them.
 func (g *gatherer) addImageVariables() (presumed []reading) {
-	isMounted := func(f deployment.File) bool { return f.Unplaced || path.Base(f.Path) == g.rules.Usual }
+	isMounted := func(f deployment.File) bool {
+		if f.Unplaced {
+			return !f.IsExtra
+		}
+		return path.Base(f.Path) == g.rules.Usual && !f.Computed && f.Line > 0
+	}
 	for _, v := range deployment.Effective(g.call.Variables) {
 		image := g.readerOf(v.Name)
 		why, isUsed := g.call.Used[v.Name]

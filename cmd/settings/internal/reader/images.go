@@ -18,15 +18,12 @@ var publicPrefix = regexp.MustCompile(`^(((index|registry-1)\.)?docker\.io/|publ
 // only the end of its name is known, as for a mirror.
 func (r *reader) imagesOf(name string) (found []*registries.Image, isCopy bool) {
 	repository := publicPrefix.ReplaceAllString(repositoryOf(name), "")
-	for more := true; more && len(found) == 0; {
-		for i := range r.launch.Images {
-			if image := &r.launch.Images[i]; image.Repository != nil && image.Repository.MatchString(repository) {
-				found = append(found, image)
-			}
-		}
-		if len(found) == 0 {
-			_, repository, more = strings.Cut(repository, "/")
-			isCopy = true
+	found = r.imagesNamed(repository)
+	for rest, more := repository, true; more && len(found) == 0; {
+		isCopy = true
+		// The server's plain name does not tell the official image from Bitnami's, or from one's own.
+		if _, rest, more = strings.Cut(rest, "/"); rest != r.launch.Names[0] {
+			found = r.imagesNamed(strings.TrimPrefix(rest, "library/"))
 		}
 	}
 	tag := splitImage(name)[2]
@@ -48,6 +45,15 @@ func (r *reader) imagesOf(name string) (found []*registries.Image, isCopy bool) 
 		isTooNew := image.Before != "" && reaches(release, image.Before)
 		return image.Variant != variant || !reaches(release, image.Since) || isTooNew
 	}), isCopy
+}
+
+func (r *reader) imagesNamed(repository string) (found []*registries.Image) {
+	for i := range r.launch.Images {
+		if image := &r.launch.Images[i]; image.Repository != nil && image.Repository.MatchString(repository) {
+			found = append(found, image)
+		}
+	}
+	return found
 }
 
 // reaches reports whether a release is another one or later. A partial one, such as 2.1, stands for its latest.
@@ -82,7 +88,8 @@ func (r *reader) readerOf(variable string) *registries.Image {
 // isScriptOfImage reports whether one of the known images has a start script with a path.
 func (r *reader) isScriptOfImage(program string) bool {
 	return slices.ContainsFunc(r.launch.Images, func(image registries.Image) bool {
-		return slices.ContainsFunc(image.Scripts, func(s registries.Script) bool { return s.Program.MatchString(program) })
+		isProgram := func(s registries.Script) bool { return s.Program.MatchString(program) }
+		return slices.ContainsFunc(image.Scripts, isProgram)
 	})
 }
 

@@ -23,7 +23,7 @@ type location struct {
 	isOptional, isAssumed bool
 }
 
-// The settings with which Spring chooses its files, by their springName.
+// The settings with which Spring chooses its files, in their usual spelling.
 const (
 	springLocation   = "spring.config.location"
 	springAdditional = "spring.config.additional-location"
@@ -48,8 +48,8 @@ func (g *gatherer) locations() []location {
 		return slices.Concat(defaults, g.springLocations(springAdditional), g.springLocations(springImport))
 	}
 	named := g.namedLocations()
-	switch merges := g.launch.FormatOption != ""; {
-	case merges:
+	switch {
+	case g.merges():
 		return append(g.assumedLocations(), named...)
 	case len(named) > 0:
 		return named[len(named)-1:]
@@ -87,7 +87,8 @@ func (g *gatherer) assumedLocations() (assumed []location) {
 		if image.TextFile != "" {
 			target = path.Dir(value.Clean(value.Expand(image.TextFile, deployment.Lookup(g.call.Variables))))
 		}
-		if l := (location{path: target, isOptional: true, isAssumed: true}); target != "" && !slices.Contains(assumed, l) {
+		l := location{path: target, isOptional: true, isAssumed: true}
+		if target != "" && !slices.Contains(assumed, l) {
 			assumed = append(assumed, l)
 		}
 	}
@@ -106,7 +107,8 @@ func (g *gatherer) springList(name string) (entries []value.Text) {
 			entries = nil
 		}
 		strongest = s.rank
-		for _, entry := range strings.FieldsFunc(value.Clean(s.Value), func(r rune) bool { return r == ',' || r == ';' }) {
+		isSeparator := func(r rune) bool { return r == ',' || r == ';' }
+		for _, entry := range strings.FieldsFunc(value.Clean(s.Value), isSeparator) {
 			entries = append(entries, value.Text{Value: strings.TrimSpace(entry), Line: s.line})
 		}
 	}
@@ -155,51 +157,66 @@ func (l location) is(target string) (matches, isGuess bool) {
 	return isOpen && (l.path == "." || strings.HasSuffix(target, "/"+l.path)), true
 }
 
+// readingAt reports whether the server reads a file at a location, or in that folder.
+func (g *gatherer) readingAt(l location, f deployment.File) (r reading, isRead bool) {
+	isAt, isGuess := l.is(f.Path)
+	isInside, isFolderGuess := l.is(path.Dir(f.Path))
+	r.File = f
+	switch {
+	case f.Unplaced, f.IsFolder:
+	case isAt && l.path != "." && g.takesName(f.Path):
+		isRead = true
+	case isInside && g.rules.Spring:
+		r.profile, isRead = g.springProfile(f.Path)
+		isGuess = isFolderGuess
+	case isInside && g.merges():
+		isRead = g.takesName(f.Path)
+		isGuess = isFolderGuess
+	}
+	if isGuess || l.isAssumed {
+		r.assumption = trustsPath
+	}
+	return r, isRead
+}
+
+// merges reports whether the server reads all files and folders that its options name, and not only the last file.
+func (g *gatherer) merges() bool { return g.launch.FormatOption != "" }
+
+// takesName reports whether the server reads a file with a name, once it has found it.
+func (g *gatherer) takesName(name string) bool {
+	if g.hasExtension(name) {
+		return true
+	}
+	if g.merges() {
+		isFormat := func(s setting) bool { return g.rules.Interpret(s.Given).Name == g.launch.FormatOption }
+		return slices.ContainsFunc(g.view.settings, isFormat)
+	}
+	return !g.rules.Spring
+}
+
 // filesAt returns the files that the server reads at a location. It records a gap for those that are elsewhere.
 func (g *gatherer) filesAt(l location) (found []reading) {
-	merges := g.launch.FormatOption != ""
-	takesAny := !merges || slices.ContainsFunc(g.view.settings, func(s setting) bool {
-		return g.rules.Interpret(s.Given).Name == g.launch.FormatOption
-	})
-	isSeen := false
 	for _, f := range g.call.Files {
-		r := reading{File: f}
-		isAt, isGuess := l.is(f.Path)
-		isRead := isAt && l.path != "." && (takesAny || g.hasExtension(f.Path))
-		if g.rules.Spring && !g.hasExtension(f.Path) {
-			isRead = false
-		}
-		if !isRead && (merges || g.rules.Spring) {
-			var isInside bool
-			isInside, isGuess = l.is(path.Dir(f.Path))
-			isRead = takesAny || g.hasExtension(f.Path)
-			if g.rules.Spring {
-				r.profile, isRead = g.springProfile(f.Path)
+		if r, isRead := g.readingAt(l, f); isRead {
+			found = append(found, r)
+			if f.Missing {
+				g.view.addMissing(f)
 			}
-			isRead = isRead && isInside
 		}
-		if isSeen = isSeen || isRead || isAt; !isRead || f.Unplaced || f.IsFolder {
-			continue
-		}
-		if isGuess || l.isAssumed {
-			r.assumption = trustsPath
-		}
-		if f.Missing {
-			g.view.addMissing(f)
-		}
-		found = append(found, r)
 	}
 	g.hasFile = g.hasFile || !l.isOptional
-	isFolder := (merges || g.rules.Spring) && !g.hasExtension(l.path)
-	isEmptyFolder := isFolder && g.call.Known != nil // the images have no settings but those of their description
-	switch mount, isExact := g.call.Files.Find(l.path); {
+	mount, isExact := g.call.Files.Find(l.path)
+	mayBeFolder := g.merges() || g.rules.Spring
+	isFolder := mayBeFolder && !g.hasExtension(l.path)
+	isListed := mount.IsFolder || g.call.Known != nil // an image has no settings but those of its description
+	switch {
 	case mount.Missing && l.isOptional && !isExact:
 		g.view.asides = append(g.view.asides, mount.Line)
 	case mount.Missing && (isExact || l.line > 0):
 		g.view.addMissing(mount)
 	case mount.Missing:
 		g.view.addGap(possibleFile, mount.Line)
-	case isSeen, l.isOptional, isEmptyFolder, isFolder && mount.IsFolder:
+	case len(found) > 0, isExact, l.isOptional, isFolder && isListed:
 	default:
 		g.view.addGap(otherFile, cmp.Or(l.line, g.line()))
 	}

@@ -1,7 +1,7 @@
 // Package reader decides which settings a file gives to a server, and sorts them into those that a run gets and those
 // that it does not.
 //
-//	a file ──► processes ──► a view of each ──► the server's views ──► the value that wins ──► settingsfile.File
+//	a file ──► processes ──► the calls that they make ──► the server's views ──► the value that wins
 //
 // Whatever it returns has only the names that a driver knows or nearly knows, and only values of safe settings that are
 // numbers or known words. For all else it gives a line.

@@ -241,13 +241,13 @@ func (r *reader) noteOthers(others, servers []*view) (found []mention) {
 		}
 	}
 	mayBePrepared := false
-	own := map[mention]bool{} // containers may take their variables from one place
+	own := map[mention]bool{} // containers may take their variables and files from one place
 	for _, v := range servers {
 		if v.sharesFolder && len(v.gaps) > 0 {
 			mayBePrepared = true
-			for _, m := range r.traces(v) {
-				own[m] = true
-			}
+		}
+		for _, m := range r.traces(v) {
+			own[m] = true
 		}
 	}
 	for _, m := range found {
