@@ -33,9 +33,12 @@ func (v *view) addGap(kind gapKind, lines ...int) {
 
 // addMissing adds the gap for a file that the server reads, but whose content is not known.
 func (v *view) addMissing(f deployment.File) {
-	if f.Computed {
+	switch {
+	case f.Computed:
 		v.addGap(computedFile, f.Line)
-	} else {
+	case f.Shared:
+		v.addGap(possibleFile, f.Line)
+	default:
 		v.addGap(otherFile, f.Line)
 	}
 }

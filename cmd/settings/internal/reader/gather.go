@@ -118,7 +118,7 @@ func (g *gatherer) addUnused(why, doubt string, add func()) {
 
 // markUnknownStart marks the settings of a call that is not certain to give them to the server.
 func (g *gatherer) markUnknownStart() {
-	isOtherProgram := !g.explicit && len(g.call.Words) > 0 && !strings.HasPrefix(g.call.Words[0].Value, "-")
+	isOtherProgram := g.runsOtherProgram(g.call)
 	for i := range g.view.settings {
 		switch s := &g.view.settings[i]; {
 		case isOtherProgram && g.kind == deployment.Script && g.call.Image == "":

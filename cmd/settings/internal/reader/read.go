@@ -178,9 +178,16 @@ func (r *reader) choose(views []*view) (servers, others []*view) {
 		servers = slices.DeleteFunc(servers, isClient)
 		keepOnly(r.serves)
 	}
+	keepOnly(func(v *view) bool { return !r.seemsHelper(v) })
 	keepOnly(func(v *view) bool { return v.process.Idle == "" })
 	keepOnly(func(v *view) bool { return !v.process.Partial || len(r.traces(v)) > 0 })
 	return servers, slices.DeleteFunc(views, func(v *view) bool { return slices.Contains(servers, v) })
+}
+
+// seemsHelper reports whether a container has nothing of a server but the image, and runs another program in it.
+func (r *reader) seemsHelper(v *view) bool {
+	isNamed := slices.ContainsFunc(v.process.Names, r.named)
+	return r.runsOtherProgram(v.call) && !isNamed && !r.serves(v) && len(r.traces(v)) == 0
 }
 
 func (r *reader) serves(v *view) bool { return r.launch.Serves != nil && r.launch.Serves(v.values()) }

@@ -183,6 +183,16 @@ func (r *reader) startsServer(c deployment.Call) bool {
 	return r.launch.Program.MatchString(words[0]) && !lacksSubcommand && !r.isTool(next)
 }
 
+// runsOtherProgram reports whether a call names a program, and that is neither the server nor a script of its images.
+func (r *reader) runsOtherProgram(c deployment.Call) bool {
+	words := cleanWords(c)
+	if len(words) == 0 || r.startsServer(c) {
+		return false
+	}
+	isArgument := strings.HasPrefix(words[0], "-") || words[0] == r.launch.Subcommand
+	return !isArgument && !r.isScriptOfImage(words[0])
+}
+
 func (r *reader) isTool(word string) bool {
 	return r.launch.Tools != nil && r.launch.Tools.MatchString(word)
 }
