@@ -2,6 +2,7 @@ package deployment
 
 import (
 	"cmp"
+	"fmt"
 	"path"
 	"regexp"
 	"slices"
@@ -87,11 +88,14 @@ func (l layers) entries(key string) (all []document.Node) {
 const inProfile = "it is given to a service that Compose starts only with its profile"
 
 // compose returns a process for each service.
-func compose(root document.Node) (processes []Process) {
+func compose(root document.Node) (processes []Process, _ error) {
 	mounts := sharedVolumes(root)
 	for _, node := range servicesOf(root).Children {
 		p := Process{Line: node.Line, Replicas: 1, InContainer: true}
-		service := p.layersOf(root, node)
+		service, err := p.layersOf(root, node)
+		if err != nil {
+			return nil, err
+		}
 		p.Names = []string{strings.TrimSuffix(node.Key, overrideTag), service.last("container_name").Text}
 		p.Image = interpolate(service.last("image").Text)
 		p.Folder = interpolate(service.last("working_dir").Text)
@@ -111,22 +115,26 @@ func compose(root document.Node) (processes []Process) {
 			processes = append(processes, p)
 		}
 	}
-	return processes
+	return processes, nil
 }
 
 // layersOf returns the services that a service extends, and then the service itself.
-func (p *Process) layersOf(root, service document.Node) layers {
+func (p *Process) layersOf(root, service document.Node) (layers, error) {
 	const maxLayers = 20 // ends a cycle
 	all := layers{service}
 	for extends := service.Get("extends"); extends.Exists(); extends = all[0].Get("extends") {
 		base := servicesOf(root).Get(cmp.Or(extends.Text, extends.Get("service").Text))
-		if extends.Get("file").Exists() || !base.Exists() || len(all) == maxLayers {
+		if extends.Get("file").Exists() {
 			p.Unseen = append(p.Unseen, extends.Line)
 			break
 		}
+		if !base.Exists() || len(all) == maxLayers {
+			return nil, fmt.Errorf("line %d: extends must name another service of this file, or else a file",
+				extends.Line)
+		}
 		all = slices.Insert(all, 0, base)
 	}
-	return all
+	return all, nil
 }
 
 // addWords adds an entry point or a command.

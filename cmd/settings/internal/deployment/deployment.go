@@ -143,7 +143,13 @@ var (
 // Parse returns the kind of a file, and its processes. The server's own file gives one process, which has that file.
 func Parse(name, content string, server Server) (Kind, []Process, error) {
 	whole := value.Text{Value: content, Line: 1, Verbatim: true}
-	isScript := strings.HasPrefix(content, "#!/") || path.Ext(name) == ".sh" || writesUnit.MatchString(content)
+	isScript := strings.HasPrefix(content, "#!/") || strings.EqualFold(path.Ext(name), ".sh")
+	if !isScript && writesUnit.MatchString(content) {
+		if err := Explain(content, nil); err != nil { // such as a guide that quotes a script
+			return "", nil, err
+		}
+		isScript = true
+	}
 	if !isScript && serviceSection.MatchString(content) {
 		return Unit, []Process{unit(name, whole, nil)}, nil
 	}
@@ -220,7 +226,8 @@ func parseStructured(name, content string, server Server) (kind Kind, processes 
 	case servicesOf(roots[0]).Exists() && len(roots) > 1:
 		return "", nil, errors.New("the compose file has several documents; name the output of docker compose config")
 	case servicesOf(roots[0]).Exists():
-		return Compose, compose(roots[0]), nil
+		processes, err = compose(roots[0])
+		return Compose, processes, err
 	case mayBeNative && slices.ContainsFunc(roots, server.isTunedBy), mayBeNative && !mayBeValues:
 		return "", nil, nil
 	}

@@ -125,6 +125,8 @@ func (g *gatherer) markUnknownStart() {
 			s.doubt = "is set in a script in which muster finds no call of " + g.name
 		case g.call.Assumed:
 			s.assumption = cmp.Or(s.assumption, trustsImage)
+		case g.view.process.Idle != "":
+			s.assumption = cmp.Or(s.assumption, trustsStart)
 		case isOtherProgram:
 			s.assumption = cmp.Or(s.assumption, trustsScript)
 		}

@@ -26,6 +26,7 @@ const (
 	trustsImage  = "muster does not know the image, so the value is assumed to reach the server"
 	trustsPath   = "muster does not know where the server looks for files, so the value is assumed to be read"
 	trustsMount  = "nothing in the file mounts it, so the value is assumed to be read"
+	trustsStart  = "the file does not start its server by default, and muster assumes that you do"
 	// trustsDefaults is for a server without any applied setting.
 	trustsDefaults = "muster does not know the image, so it is assumed to change none of them"
 )
