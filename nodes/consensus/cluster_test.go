@@ -212,7 +212,7 @@ func (c *cluster) start(name string) {
 		Self: name, Members: c.names, DataFolder: m.folder, Machine: m.machine, Listener: raftListener,
 		RaftAddress: func(member string) (string, error) { return m.raftTo[member], nil },
 		Peers:       m.pool, Logger: slog.New(slog.DiscardHandler), Refusals: []error{errBad},
-		ElectionTimeout: electionTimeout, CommitInterval: 10 * time.Millisecond, connect: c.network.dial,
+		ElectionTimeout: electionTimeout, CommitInterval: 10 * time.Millisecond, Dial: c.network.dial,
 	}
 	if c.tune != nil {
 		c.tune(&config)

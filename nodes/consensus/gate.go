@@ -28,7 +28,7 @@ type gate struct {
 	configured atomic.Pointer[func() []raft.Server]
 	// identity is Config.Identity.
 	identity string
-	// connect is Config.connect.
+	// connect is Config.Dial.
 	connect connector
 	// strangers counts the connections that are still in their handshake.
 	strangers atomic.Int64

@@ -31,10 +31,13 @@ const (
 )
 
 // newPeerClient makes the client that forwards requests. It keeps a few connections to each peer.
-func newPeerClient() *http.Client {
+func newPeerClient(dial peerDialer) *http.Client {
+	if dial == nil {
+		dial = new(net.Dialer).DialContext
+	}
 	return &http.Client{
 		Transport: &http.Transport{
-			DialContext:           dialPeer,
+			DialContext:           dial.connect,
 			ResponseHeaderTimeout: peerTimeout, MaxIdleConnsPerHost: 16, IdleConnTimeout: 30 * time.Second,
 			DisableCompression: true,
 		},
@@ -43,10 +46,15 @@ func newPeerClient() *http.Client {
 	}
 }
 
-// dialPeer connects with a linger time of 0, where the system supports it. Closing then drops unsent data, so a write
+// peerDialer is the type of Options.Dial.
+type peerDialer func(ctx context.Context, network, address string) (net.Conn, error)
+
+// connect connects with a linger time of 0, where the system supports it. Closing then drops unsent data, so a write
 // that failed cannot arrive after a partition heals.
-func dialPeer(ctx context.Context, network, address string) (net.Conn, error) {
-	connection, err := (&net.Dialer{Timeout: peerTimeout}).DialContext(ctx, network, address)
+func (dial peerDialer) connect(ctx context.Context, network, address string) (net.Conn, error) {
+	ctx, cancel := context.WithTimeout(ctx, peerTimeout)
+	defer cancel()
+	connection, err := dial(ctx, network, address)
 	if tcp, ok := connection.(*net.TCPConn); ok {
 		_ = tcp.SetLinger(0)
 	}

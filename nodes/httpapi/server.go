@@ -47,6 +47,8 @@ type Options struct {
 	Log      *slog.Logger
 	// Owner returns the member that is responsible for a routing key.
 	Owner func(tag string) string
+	// Dial connects to a member, to forward a request. The default is a net.Dialer.
+	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 	// Members returns this node's view of the members, sorted by address.
 	Members func() []Member
 	// Raft returns this node's view of the Raft group.
@@ -127,7 +129,7 @@ type Server struct {
 func New(options Options) *Server {
 	options.Profile = cmp.Or(options.Profile, registry.Nacos2)
 	s := &Server{
-		options: options, peers: newPeerClient(), began: time.Now(),
+		options: options, peers: newPeerClient(options.Dial), began: time.Now(),
 		owners: owners{clocks: map[string]clockReading{}, failedAt: map[string]time.Time{}},
 	}
 	if options.Metrics {
