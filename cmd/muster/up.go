@@ -22,9 +22,9 @@ func newUpCommand() *cobra.Command {
 removes its data. Without a REGISTRY it starts muster's own nodes, with their probes of persistent instances switched
 off. On the first use of another registry, Go, Maven or Cargo fetches it into the user's cache.
 
-Each of muster's nodes connects to its peers from its own address, so firewall rules can cut single links. Clients
-connect from 127.0.0.1, as n1 does, so such a rule must name the peers' ports, 7848 and 9849. The nodes of other
-registries may all connect from 127.0.0.1; to cut their links, use muster live --registry.
+Each of muster's nodes connects to its peers from its own address, and only to the ports 7848 and 9849, so firewall
+rules can cut single links. A rule must name these ports, because clients connect from 127.0.0.1, as n1 does. The nodes
+of other registries may all connect from 127.0.0.1; to cut their links, use muster live --registry.
 
 The cluster has no logins. Nacos also listens on all interfaces, for gRPC and Raft, so muster warns before it starts.
 

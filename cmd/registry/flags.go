@@ -105,6 +105,9 @@ func parseFlags(arguments []string, out io.Writer) (settings, error) {
 		"all members, including this node, as `ip:port,ip:port,…` (default: this node alone)")
 	flags.StringVar(&s.MembersFile, "members-file", "",
 		"`file` that lists all members, like Nacos's cluster.conf; reloaded while the node runs")
+	flags.BoolVar(&s.ForwardToPeerPort, "forward-to-peer-port", false,
+		"forward HTTP requests to a member's port p+1001 instead of p, so that a firewall can tell them from\n"+
+			"clients' requests; the same on all members")
 	flags.StringVar(&s.Data, "data", node.DefaultData, "`folder` for Raft's log and snapshots; one per node")
 	flags.StringVar(&s.failpoints, "failpoints", "",
 		"`file` of failpoints (deliberate defects), one name=term per line; read at startup and on SIGHUP")

@@ -36,6 +36,9 @@ type Options struct {
 	// Listen is the IP address or host name to bind, for containers and NAT. "0.0.0.0" and "::" bind all. Default: the
 	// host of Address.
 	Listen string
+	// ForwardToPeerPort forwards HTTP requests to the port of members instead of the HTTP port, and accepts them there.
+	// A firewall can then tell all traffic between members from that of clients. All members must agree on it.
+	ForwardToPeerPort bool
 	// Members are the addresses of all members; this one may be missing. Default: this node alone.
 	Members []string
 	// MembersFile overrides Members. It is reloaded every 3 s and on each signal from Reload.

@@ -47,7 +47,8 @@ func (n ownNode) Fetch(ctx context.Context, _, folder string, _ func(string)) er
 	return scenarios.BuildProgram(ctx, n.root, "./cmd/"+nodeProgram, filepath.Join(folder, nodeProgram))
 }
 
-// Command switches health checks off. They would probe the clients' made-up addresses on this host's network.
+// Command switches health checks off. They would probe the clients' made-up addresses on this host's network. Clients
+// connect from the first node's address, so only the port can tell a firewall that a request comes from that node.
 func (ownNode) Command(built string, members []registries.Member, self int, data string) (registries.Command, error) {
 	var addresses []string
 	for _, m := range members {
@@ -55,7 +56,7 @@ func (ownNode) Command(built string, members []registries.Member, self int, data
 	}
 	return registries.Command{Arguments: []string{
 		filepath.Join(built, nodeProgram), "--addr", addresses[self], "--members", strings.Join(addresses, ","),
-		"--data", data, "--insecure", "--health-checks=false",
+		"--data", data, "--insecure", "--health-checks=false", "--forward-to-peer-port",
 	}}, nil
 }
 
