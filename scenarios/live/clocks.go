@@ -1,82 +1,58 @@
 package live
 
 import (
-	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
-	"muster/internal/stage/clockfault"
+	"muster/internal/stage/fakeclock"
 	"muster/model/run"
 	"muster/scenarios"
-	"muster/sim/clock"
 )
 
-// clockStep is how often a skewed clock is updated. A drifting or frozen clock moves in steps of this size.
-const clockStep = 50 * time.Millisecond
+// sharedClock is the reason why a clock fault is skipped. muster's commands refuse such a scenario beforehand.
+const sharedClock = "it shares the host's clock; only Java servers under libfaketime, and the nodes that muster " +
+	"builds for clock faults, have their own"
 
-// sharedClock is the reason why clock faults are skipped for other programs.
-const sharedClock = "only Java servers take their time from libfaketime; other processes share the host's clock"
-
-// fakeClock is the wall clock of a node that runs under libfaketime. The library reads its skew from a file whenever
-// the program asks for the time. The monotonic clock stays the host's.
-type fakeClock struct {
-	clock.Clock
-	file string
-	// skew is the value in the file.
-	skew time.Duration
-	// lied reports whether a skew has been written since the last reset.
-	lied bool
-}
-
-// fakeTimeLibrary returns the path of the thread-safe libfaketime, or "" if it is not installed.
-func fakeTimeLibrary() string {
-	folders := []string{"/usr/lib/*/faketime", "/usr/lib*/faketime", "/usr/local/lib/faketime", "/usr/lib*"}
-	for _, folder := range folders {
-		if found, _ := filepath.Glob(filepath.Join(folder, "libfaketimeMT.so.1")); len(found) > 0 {
-			return found[0]
-		}
-	}
-	return ""
-}
-
-// fakeClocks runs Java servers under libfaketime. It slows them down, so only plans with clock faults get it.
+// fakeClocks gives the nodes clocks of their own, if the plan has clock faults and their program can take one.
 func (s *Stage) fakeClocks(nodes []string, faults []run.Kind) error {
-	library := fakeTimeLibrary()
-	planned := slices.ContainsFunc(faults, func(kind run.Kind) bool { return kind.Family() == run.ClockFamily })
-	if !planned || library == "" || !s.options.Release.java() {
+	if !slices.ContainsFunc(faults, func(kind run.Kind) bool { return kind.Family() == run.ClockFamily }) {
 		return nil
 	}
+	newClock := fakeclock.ForGo
+	if s.options.Release.java() {
+		library := fakeclock.FakeTimeLibrary()
+		if library == "" {
+			return nil
+		}
+		newClock = func(file string) (*fakeclock.Clock, error) { return fakeclock.ForJava(file, library) }
+	}
 	for _, name := range nodes {
-		c := &fakeClock{Clock: clock.New(0), file: filepath.Join(s.mark.Folder, name+".clock")}
-		if err := c.write(0); err != nil {
-			return err
+		c, err := newClock(filepath.Join(s.mark.Folder, name+".clock"))
+		if err != nil {
+			return fmt.Errorf("the clock of %s: %w", name, err)
 		}
 		s.clocks[name] = c
 		p := s.processes[name]
-		p.environment = append(p.environment, "LD_PRELOAD="+library, "FAKETIME_TIMESTAMP_FILE="+c.file,
-			"FAKETIME_NO_CACHE=1", "FAKETIME_DONT_FAKE_MONOTONIC=1",
-			"FAKETIME_FORCE_MONOTONIC_FIX=0") // with that fix, Java's timed waits return at once
+		p.environment = append(p.environment, c.Environment()...)
 	}
 	return nil
 }
 
-// write sets the skew in the file.
-func (c *fakeClock) write(skew time.Duration) error {
-	c.skew, c.lied = skew, c.lied || skew != 0
-	return replaceFile(c.file, fmt.Sprintf("%+.3f\n", skew.Seconds()))
+// hasClocks reports whether the nodes' program takes its time from Stage.clocks. A spare has not shown that yet, but
+// runs the same program.
+func (s *Stage) hasClocks() bool {
+	return slices.ContainsFunc(sortedNames(s.clocks), func(name string) bool { return s.clocks[name].IsRead() })
 }
 
-// setClocks writes the skews that have changed.
-func (s *Stage) setClocks() error {
-	var err error
+// refreshClocks keeps the nodes' clocks up to date.
+func (s *Stage) refreshClocks() (err error) {
 	for _, c := range s.clocks {
-		if skew := c.Skew(int64(s.Now())); skew != c.skew {
-			err = cmp.Or(err, c.write(skew))
-		}
+		err = errors.Join(err, c.Refresh())
 	}
 	return err
 }
@@ -85,51 +61,45 @@ func (s *Stage) setClocks() error {
 var skewing = translation{
 	whole: func(_ context.Context, s *Stage, now *injected) error {
 		for _, name := range now.injection.Machines {
-			if s.clocks[name] != nil {
-				continue
+			if s.clocks[name] == nil || !s.hasClocks() {
+				return fmt.Errorf("%w: %s: %s", scenarios.ErrUnsupported, name, sharedClock)
 			}
-			why := sharedClock
-			if s.options.Release.java() && len(s.clocks) == 0 {
-				why = "libfaketime is missing; install it with apt-get install libfaketime"
-			}
-			return fmt.Errorf("%w: %s", scenarios.ErrUnsupported, why)
 		}
 		for _, name := range now.injection.Machines {
-			if err := s.clocks[name].inject(s.Now(), name, now.injection); err != nil {
+			var err error
+			if kept := now.injection.KeptOn(name); len(kept) > 0 {
+				err = s.clocks[name].Keep(kept, s.Now())
+			} else {
+				err = s.clocks[name].Inject(now.injection.Kind, now.injection.Measures)
+			}
+			if err != nil {
 				return err
 			}
 		}
-		return s.setClocks()
+		return nil
 	},
-	evidence: func(s *Stage, now *injected) scenarios.Evidence {
+	evidence: func(s *Stage, now *injected) (evidence scenarios.Evidence) {
 		var texts []string
-		lied := false
 		for _, name := range now.injection.Machines {
 			c := s.clocks[name]
-			lied = lied || c.lied
-			skew := c.skew.Round(time.Millisecond)
-			texts = append(texts, fmt.Sprintf("the wall clock of %s was off by %v", name, skew))
+			wasSeen := now.ran || s.processes[name].running()
+			evidence.Bit = evidence.Bit || wasSeen && c.WasWrong()
+			texts = append(texts,
+				fmt.Sprintf("the wall clock of %s was off by %v", name, c.Skew().Round(time.Millisecond)))
 		}
-		return scenarios.Evidence{Bit: now.ran && lied, Text: strings.Join(texts, ", ")}
+		evidence.Text = strings.Join(texts, ", ")
+		return evidence
 	},
 }
 
-// inject applies a step to the clock of a node.
-func (c *fakeClock) inject(now time.Duration, node string, injection scenarios.Injection) (err error) {
-	if injection.Kind != run.KindClockReset {
-		return clockfault.Apply(&c.Clock, now, injection)
-	}
-	kept := injection.KeptOn(node)
-	c.lied = c.lied && len(kept) > 0
-	c.Clock, err = clockfault.Replay(kept)
-	return err
-}
-
-// Clocks returns the wall clock skew of each node under libfaketime. Other processes share the host's clock.
+// Clocks returns the wall clock skew of each node that has a clock of its own. Other processes share the host's clock.
 func (s *Stage) Clocks() []run.ClockSample {
+	if !s.hasClocks() {
+		return nil
+	}
 	var samples []run.ClockSample
 	for _, name := range sortedNames(s.clocks) {
-		samples = append(samples, run.ClockSample{T: s.Now(), Machine: name, Offset: s.clocks[name].skew})
+		samples = append(samples, run.ClockSample{T: s.Now(), Machine: name, Offset: s.clocks[name].Skew()})
 	}
 	return samples
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/stage/fakeclock"
 	"muster/model/run"
 	"muster/registries/leftovers"
 	"muster/registries/zookeeper"
@@ -17,7 +18,7 @@ import (
 
 // A program with a node's environment reads the time that the faults have set.
 func TestClocksOfJavaServersLie(t *testing.T) {
-	if fakeTimeLibrary() == "" {
+	if fakeclock.FakeTimeLibrary() == "" {
 		t.Skip("SKIPPED: libfaketime is missing: apt-get install libfaketime")
 	}
 	stage := New(Options{Release: &Release{Registry: zookeeper.Registry{}}})

@@ -170,27 +170,7 @@ var translations = map[run.Kind]translation{
 }
 
 // Cannot returns why the live stage never supports a kind, or "" if it does on a suitable host.
-func Cannot(kind run.Kind) string {
-	switch kind {
-	case run.KindCrash, run.KindTornCrash:
-		return "a process cannot lose power, because the kernel keeps what it wrote; use kill instead"
-	case run.KindMove, run.KindSilentResolver, run.KindFailingResolver, run.KindStaleResolver:
-		return "clients of real processes connect to fixed IP addresses"
-	case run.KindFailCall, run.KindFailSend, run.KindStallCall, run.KindCrashBeforeCall, run.KindCrashAfterCall:
-		return "muster does not intercept the system calls of a real process"
-	case run.KindLyingDisk:
-		return "the kernel cannot be made to ignore fsync"
-	case run.KindDiskErrors:
-		return "processes use the host's disk, which cannot be made to fail"
-	case run.KindSlowDisk:
-		return "processes use the host's disk, which cannot be slowed down"
-	case run.KindCloggedLink:
-		return "packets cannot be held back and delivered at the heal"
-	case run.KindPreempt, run.KindDelay, run.KindPreemptOff:
-		return "muster does not control the scheduler of a real process"
-	}
-	return ""
-}
+func Cannot(kind run.Kind) string { return fit.NeverLive(kind, scenarios.Parameters{}) }
 
 // injected is the record of an injected fault, from which its evidence is computed.
 type injected struct {
@@ -213,7 +193,7 @@ type injected struct {
 // Strike injects a fault and returns the true time at which it took effect. The error wraps scenarios.ErrUnsupported if
 // this host cannot inject it.
 func (s *Stage) Strike(ctx context.Context, injection scenarios.Injection) (time.Duration, error) {
-	if why := Cannot(injection.Kind); why != "" {
+	if why := fit.NeverLive(injection.Kind, injection.Measures); why != "" {
 		return 0, fmt.Errorf("%w: %s", scenarios.ErrUnsupported, why)
 	}
 	if injection.Kind.IsOperation() {
@@ -222,13 +202,6 @@ func (s *Stage) Strike(ctx context.Context, injection scenarios.Injection) (time
 	upgrades := injection.Kind == run.KindUpgrade && s.options.NextRelease != nil
 	if err := fit.Takes(injection.Kind); err != nil && !s.system.Server.Is(system.AnyNode) && !upgrades {
 		return 0, err
-	}
-	if injection.Port != 0 || injection.UDP {
-		return 0, fmt.Errorf("%w: live cuts redirect whole addresses, not single ports or protocols",
-			scenarios.ErrUnsupported)
-	}
-	if injection.Rejects {
-		return 0, fmt.Errorf("%w: live cuts can only drop packets, not reject them", scenarios.ErrUnsupported)
 	}
 	now := &injected{injection: injection, ran: true}
 	var err error

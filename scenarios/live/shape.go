@@ -102,6 +102,9 @@ func (n *namespaces) traffic() traffic {
 	return n.relay.traffic()
 }
 
+// resetNeeds is why a host cannot reset connections.
+const resetNeeds = "resetting connections needs ss -K (iproute2) and a kernel with CONFIG_INET_DIAG_DESTROY"
+
 // reset destroys, for each directed link, the sender's sockets that are connected to the receiver.
 func (n *namespaces) reset(ctx context.Context, links []scenarios.Link) (int, error) {
 	destroyed := 0
@@ -111,9 +114,7 @@ func (n *namespaces) reset(ctx context.Context, links []scenarios.Link) (int, er
 		output, err := command.CombinedOutput()
 		// Without kernel support, ss prints an error but exits with 0.
 		if err != nil || strings.Contains(string(output), "RTNETLINK answers") {
-			return destroyed, fmt.Errorf(
-				"%w: resetting connections needs ss -K (iproute2) and a kernel with CONFIG_INET_DIAG_DESTROY",
-				scenarios.ErrUnsupported)
+			return destroyed, fmt.Errorf("%w: %s", scenarios.ErrUnsupported, resetNeeds)
 		}
 		destroyed += socketsIn(string(output))
 	}

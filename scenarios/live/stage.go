@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"muster/internal/stage/fakeclock"
 	"muster/internal/system"
 	"muster/model"
 	"muster/model/run"
@@ -84,8 +85,8 @@ type Stage struct {
 	disks   map[string]disk
 	// misled holds, by node, the addresses in its wrong member list.
 	misled map[string][]string
-	// clocks holds the clocks of the nodes that run under libfaketime.
-	clocks map[string]*fakeClock
+	// clocks holds the nodes' own clocks, if the plan has clock faults.
+	clocks map[string]*fakeclock.Clock
 	// api is what a release of Nacos offers. It is empty for other systems.
 	api access.API
 	// watches poll the nodes that do not log their own state.
@@ -104,7 +105,7 @@ func NewOf(d system.Description, options Options) *Stage {
 		system:    d,
 		processes: map[string]*process{},
 		injected:  map[int]*injected{},
-		clocks:    map[string]*fakeClock{},
+		clocks:    map[string]*fakeclock.Clock{},
 		misled:    map[string][]string{},
 	}
 }
@@ -219,7 +220,7 @@ func (s *Stage) startNodes(ctx context.Context, deployment scenarios.Deployment,
 	if err := s.keepInstalled(running, deployment.Faults); err != nil {
 		return fmt.Errorf("live stage: %w", err)
 	}
-	if err := s.fakeClocks(running, deployment.Faults); err != nil {
+	if err := s.fakeClocks(names, deployment.Faults); err != nil {
 		return fmt.Errorf("live stage: %w", err)
 	}
 	for i, name := range running {
@@ -340,8 +341,8 @@ func (s *Stage) newProcess(name string, arguments []string, environment ...strin
 // Advance sleeps until the given true time, and keeps skewed clocks up to date.
 func (s *Stage) Advance(ctx context.Context, until time.Duration) error {
 	s.news.release()
-	for len(s.clocks) > 0 && until-s.Now() > clockStep {
-		if err := errors.Join(wait(ctx, clockStep), s.setClocks()); err != nil {
+	for len(s.clocks) > 0 && until-s.Now() > fakeclock.RefreshEvery {
+		if err := errors.Join(wait(ctx, fakeclock.RefreshEvery), s.refreshClocks()); err != nil {
 			return err
 		}
 	}
@@ -462,6 +463,10 @@ func (s *Stage) Close() error {
 	for _, name := range sortedNames(s.disks) {
 		failed = append(failed, s.disks[name].close())
 	}
+	for _, name := range sortedNames(s.clocks) {
+		failed = append(failed, s.clocks[name].Close())
+	}
+	clear(s.clocks)
 	if s.mark != nil {
 		failed = append(failed, s.mark.Close())
 	}

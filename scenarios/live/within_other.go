@@ -13,6 +13,8 @@ import (
 
 func (n *namespaces) dial(string) registries.Dial { return new(net.Dialer).DialContext }
 
+func (n *namespaces) within(string, func() error) error { return scenarios.ErrUnsupported }
+
 type relay struct{}
 
 func (n *namespaces) newRelay() (*relay, error) { return nil, scenarios.ErrUnsupported }

@@ -44,8 +44,8 @@ func (s *Stage) undoOnly(ctx context.Context, now *injected, m *sim.Machine) err
 		return nil
 	}
 	// A clock that drifts or is frozen keeps the error that it has gathered.
-	steady, err := clockfault.Replay(without(run.KindClockStrobe))
-	m.Clock().Offset(steady.Skew(int64(s.world.Now())))
+	skew, err := clockfault.Gathered(kept, s.world.Now())
+	m.Clock().Offset(skew)
 	return err
 }
 

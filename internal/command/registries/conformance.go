@@ -2,28 +2,36 @@ package registries
 
 import (
 	"context"
+	"errors"
 	"io"
 	"slices"
 
 	"muster/internal/system"
 	"muster/internal/system/fit"
+	"muster/internal/system/open"
 	"muster/model/run"
 	"muster/reports"
 	"muster/scenarios"
-	"muster/scenarios/live"
 )
 
 // tested returns what the conformance report says about an entry. With Catalog, it first makes the missing runs of the
 // scenarios that have no table.
 func (c Comparison) tested(ctx context.Context, e entry) (reports.Tested, error) {
 	tested := reports.Tested{Name: e.name}
+	var host fit.Host // stored runs may be of a host that lacked nothing
+	if c.Catalog && e.runner != nil {
+		var err error
+		if host, err = open.Host(ctx, e.spec); err != nil {
+			return tested, err
+		}
+	}
 	var all, missing []scenarios.Job
 	for _, s := range scenarios.Catalog() {
 		hasTable := slices.Contains(c.Scenarios, s.Name)
 		if !hasTable && !c.Catalog {
 			continue
 		}
-		if why := e.skips(ctx, s); why != "" && !hasTable {
+		if why := e.skips(ctx, s, host); why != "" && !hasTable {
 			tested.NotRun = append(tested.NotRun, run.Omission{Kind: run.NotRun, What: s.Name, Why: why})
 			continue
 		}
@@ -46,15 +54,13 @@ func (c Comparison) tested(ctx context.Context, e entry) (reports.Tested, error)
 }
 
 // skips returns why an entry cannot run a scenario of the catalog, or "".
-func (e entry) skips(ctx context.Context, s scenarios.Scenario) string {
+func (e entry) skips(ctx context.Context, s scenarios.Scenario, host fit.Host) string {
 	d := e.spec.Description
 	if why := fit.Skips(d, s); why != "" {
 		return why
 	}
-	for _, kind := range s.Plan.Kinds() {
-		if why := live.Cannot(kind); why != "" && !d.Placement.IsSimulated() {
-			return why
-		}
+	if refusal, isRefused := errors.AsType[*fit.NotApplicableError](fit.OnHost(d, s, host)); isRefused {
+		return refusal.Why
 	}
 	if e.runner == nil || !d.Server.Is(system.KindUsersNode) {
 		return ""

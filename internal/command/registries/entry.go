@@ -119,7 +119,10 @@ func entriesOf(spec source.Spec) ([]entry, error) {
 
 // newRunner fetches and builds a system.
 func (c Comparison) newRunner(ctx context.Context, spec source.Resolved) (runner.Runner, error) {
-	on, err := open.Build(ctx, spec, c.Stderr)
+	chosen := slices.DeleteFunc(scenarios.Catalog(), func(s scenarios.Scenario) bool {
+		return !c.Catalog && !slices.Contains(c.Scenarios, s.Name)
+	})
+	on, err := open.BuildFor(ctx, spec, chosen, c.Stderr)
 	r := runner.Runner{System: on, Options: simulated.Options{Trace: trace.Normal}, Jobs: c.Jobs}
 	if spec.Placement.IsSimulated() {
 		r.Jobs = runtime.NumCPU()

@@ -74,8 +74,15 @@ const operationsNote = "\n" +
 const liveHeading = `
 ## On real processes
 
-In [live runs](../limits.md#live-runs), clock faults move only the wall clock of Java servers, through libfaketime.
-These kinds are skipped:
+In [live runs](../limits.md#live-runs), clock faults leave the host's clock alone. For them, muster builds its node, or
+that of ` + "`--node`" + `, with an addition to Go's runtime. Both clocks of the node then behave as on a simulated machine,
+except that a fast clock's timer can be late by what the clock gains while the process sleeps. The first such build
+compiles all packages again. Java servers need libfaketime, which moves only the wall clock. Other servers, clients and
+applications share the host's clock.
+
+muster refuses a scenario before it starts if the host or the server cannot take one of its faults. It skips only
+optional and drawn faults. A live cut cannot be limited to a port or to UDP, or reject packets. These kinds cannot be
+injected at all:
 
 `
 

@@ -23,6 +23,7 @@ import (
 
 	"muster/internal/host/gocommand"
 	"muster/internal/host/progress"
+	"muster/internal/stage/fakeclock"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
 	"muster/sim"
@@ -208,6 +209,17 @@ func Absolute(pack string) string {
 // Native builds a user's main package for this host, and returns the path of the executable. name is its path below the
 // user's cache.
 func Native(ctx context.Context, pack, name string, tags ...string) (string, error) {
+	return native(ctx, gocommand.Build, pack, name, tags)
+}
+
+// NativeWithClock is like Native, but a live run can inject clock faults into the program.
+func NativeWithClock(ctx context.Context, pack, name string, tags ...string) (string, error) {
+	return native(ctx, fakeclock.Build, pack, filepath.Join("clocks", name), tags)
+}
+
+func native(
+	ctx context.Context, build func(context.Context, string, *exec.Cmd) error, pack, name string, tags []string,
+) (string, error) {
 	options, err := Options(ctx, pack)
 	if err != nil {
 		return "", err
@@ -222,7 +234,7 @@ func Native(ctx context.Context, pack, name string, tags ...string) (string, err
 		return "", fmt.Errorf("%s must be a main package, but is package %s", pack, clause)
 	}
 	if err == nil {
-		err = gocommand.Build(ctx, pack, goCommand("build", "-o", executable))
+		err = build(ctx, pack, goCommand("build", "-o", executable))
 	}
 	if err != nil {
 		return "", fmt.Errorf("building %s: %w", pack, err)

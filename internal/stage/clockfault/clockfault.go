@@ -10,31 +10,35 @@ import (
 )
 
 // Apply injects a fault of the clock family at a true time.
-func Apply(c *clock.Clock, at time.Duration, injection scenarios.Injection) error {
-	switch now := int64(at); injection.Kind {
+func Apply(c *clock.Clock, at time.Duration, kind run.Kind, p scenarios.Parameters) error {
+	switch now := int64(at); kind {
 	case run.KindClockOffset:
-		c.SetSkew(now, injection.Offset)
+		c.SetSkew(now, p.Offset)
 	case run.KindClockJump:
-		c.Jump(now, injection.Offset)
+		c.Jump(now, p.Offset)
 	case run.KindClockDrift:
-		return c.SetDrift(now, injection.Drift)
+		return c.SetDrift(now, p.Drift)
 	case run.KindClockFreeze:
 		c.Freeze(now)
 	case run.KindClockStrobe:
-		return c.Strobe(now, injection.Offset, injection.Period/2)
+		return c.Strobe(now, p.Offset, p.Period/2)
 	case run.KindClockReset:
 		c.Reset(now)
 	}
 	return nil
 }
 
-// Replay returns a clock that has had only some faults, each at its Injection.At.
-func Replay(faults []scenarios.Injection) (clock.Clock, error) {
+// Gathered returns how far a clock is off at a true time if it has had only some faults, each at its Injection.At. It
+// leaves out what a strobe adds.
+func Gathered(faults []scenarios.Injection, at time.Duration) (time.Duration, error) {
 	c := clock.New(0)
 	for _, fault := range faults {
-		if err := Apply(&c, fault.At, fault); err != nil {
-			return c, err
+		if fault.Kind == run.KindClockStrobe {
+			continue
+		}
+		if err := Apply(&c, fault.At, fault.Kind, fault.Measures); err != nil {
+			return 0, err
 		}
 	}
-	return c, nil
+	return c.Skew(int64(at)), nil
 }

@@ -2,7 +2,6 @@ package fit
 
 import (
 	"errors"
-	"fmt"
 
 	"muster/internal/system"
 	"muster/model/run"
@@ -39,7 +38,7 @@ func All(d system.Description, chosen []scenarios.Scenario) (Selection, error) {
 			all.NotRun = append(all.NotRun, run.Omission{Kind: run.NotRun, What: scenario.Name, Why: why})
 			continue
 		case why != "" && d.Server.Is(system.KindFile) && scenario.IsBuiltIn():
-			return all, fmt.Errorf("%s is not applicable to %s: %s", scenario.Name, d.Server.Name, why)
+			return all, &NotApplicableError{scenario.Name, d.Server.Name, why}
 		}
 		fitted, omitted, err := Adapt(d, scenario)
 		if err != nil {

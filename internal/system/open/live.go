@@ -14,6 +14,7 @@ import (
 	"muster/internal/base/checkout"
 	"muster/internal/harness/programs"
 	"muster/internal/host/progress"
+	"muster/internal/stage/fakeclock"
 	"muster/internal/stage/ownership"
 	"muster/internal/system"
 	"muster/internal/system/open/target"
@@ -28,7 +29,7 @@ import (
 	"muster/scenarios/simulated"
 )
 
-func openLive(ctx context.Context, spec source.Resolved, upgrades bool, log io.Writer) (_ *System, err error) {
+func openLive(ctx context.Context, spec source.Resolved, planned needs, log io.Writer) (_ *System, err error) {
 	RemoveLeftovers(log)
 	options := live.Options{Loopback: spec.Loopback, Node: spec.Node, Next: spec.Next, Tags: spec.TagList()}
 	if spec.Can.StartNodes && spec.Server.Is(system.AnyRegistry) {
@@ -36,7 +37,7 @@ func openLive(ctx context.Context, spec source.Resolved, upgrades bool, log io.W
 			return nil, err
 		}
 	}
-	if options.Programs, err = buildLive(ctx, spec, upgrades, log); err != nil {
+	if options.Programs, err = buildLive(ctx, spec, planned, log); err != nil {
 		return nil, err
 	}
 	if spec.Server.Is(system.KindFile) {
@@ -88,7 +89,7 @@ func (s *System) tryTarget(ctx context.Context, scenario scenarios.Scenario, log
 
 // buildLive builds the clients, and also the nodes unless a third-party registry or a target provides them.
 func buildLive(
-	ctx context.Context, spec source.Resolved, upgrades bool, log io.Writer,
+	ctx context.Context, spec source.Resolved, planned needs, log io.Writer,
 ) (built live.Programs, err error) {
 	root, into, err := programs.SourceTree()
 	if err != nil {
@@ -103,11 +104,15 @@ func buildLive(
 		return live.BuildWorkload(ctx, root, into)
 	}
 	// The user's packages come first: they are more likely to fail.
-	node, err := buildNative(ctx, spec.Server.Program)
+	native := programs.Native
+	if planned.setsClocks {
+		native = programs.NativeWithClock
+	}
+	node, err := buildWith(ctx, native, spec.Server.Program)
 	if err != nil {
 		return built, err
 	}
-	next, err := buildNative(ctx, nextProgram(spec.Server))
+	next, err := buildWith(ctx, native, nextProgram(spec.Server))
 	if err != nil {
 		return built, err
 	}
@@ -117,20 +122,44 @@ func buildLive(
 		built.Next = cmp.Or(next, node)
 		return built, err
 	}
-	if built, err = live.BuildPrograms(ctx, root, into); err == nil && upgrades && next == "" {
+	planned.upgrades = planned.upgrades && next == ""
+	built, err = buildOwnPrograms(ctx, root, into, planned)
+	built.Next = cmp.Or(next, built.Next)
+	return built, err
+}
+
+// buildOwnPrograms builds muster's node and clients from the source tree at root, into a folder.
+func buildOwnPrograms(ctx context.Context, root, into string, planned needs) (built live.Programs, err error) {
+	if !planned.setsClocks {
+		if built, err = live.BuildPrograms(ctx, root, into); err != nil || !planned.upgrades {
+			return built, err
+		}
 		return built.BuildNext(ctx, root, into)
 	}
-	built.Next = next
+	if built, err = live.BuildWorkload(ctx, root, into); err != nil {
+		return built, err
+	}
+	if built.Registry, err = fakeclock.BuildNode(ctx, root, into, false); err != nil || !planned.upgrades {
+		return built, err
+	}
+	built.Next, err = fakeclock.BuildNode(ctx, root, into, true)
 	return built, err
 }
 
 // buildNative builds a user's program for this host, and returns the executable. It returns "" for none.
 func buildNative(ctx context.Context, p system.Program) (string, error) {
+	return buildWith(ctx, programs.Native, p)
+}
+
+// buildWith is like buildNative, with a function like programs.Native.
+func buildWith(
+	ctx context.Context, native func(context.Context, string, string, ...string) (string, error), p system.Program,
+) (string, error) {
 	if p.Package == "" {
 		return "", nil
 	}
 	name := filepath.Join(source.Spec{Node: p.Package, Tags: p.Tags}.Slug(), filepath.Base(p.Package))
-	executable, err := programs.Native(ctx, p.Package, name, p.Tags...)
+	executable, err := native(ctx, p.Package, name, p.Tags...)
 	if err != nil {
 		return "", fmt.Errorf("%s: %w", p.Origin, err)
 	}

@@ -35,6 +35,9 @@ func Prepare(
 	if err != nil {
 		return nil, nil, err
 	}
+	if err := keepRunnable(ctx, spec, &fitted, len(chosen) == 0, log); err != nil {
+		return nil, nil, err
+	}
 	printSkipped(d, log, fitted.NotRun)
 	upgrades := slices.ContainsFunc(fitted.Scenarios, fit.Upgrades)
 	if d.Server.Next != nil && !upgrades {
@@ -43,7 +46,7 @@ func Prepare(
 	for _, scenario := range fitted.Scenarios {
 		spec.Spec = spec.WithPackagesOf(scenario)
 	}
-	on, err := build(ctx, spec, upgrades, log)
+	on, err := BuildFor(ctx, spec, fitted.Scenarios, log)
 	if err != nil {
 		return nil, nil, err
 	}

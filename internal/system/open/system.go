@@ -6,8 +6,10 @@ import (
 	"cmp"
 	"context"
 	"io"
+	"slices"
 
 	"muster/internal/system"
+	"muster/internal/system/fit"
 	"muster/internal/system/source"
 	"muster/model/run"
 	"muster/scenarios"
@@ -62,13 +64,22 @@ func New(ctx context.Context, spec source.Spec, log io.Writer) (*System, error) 
 
 // Build is New for a resolved spec.
 func Build(ctx context.Context, spec source.Resolved, log io.Writer) (*System, error) {
-	return build(ctx, spec, spec.Next != "", log)
+	return BuildFor(ctx, spec, nil, log)
 }
 
-// build is Build for scenarios that may upgrade nodes. Only live systems build the next version in advance.
-func build(ctx context.Context, spec source.Resolved, upgrades bool, log io.Writer) (s *System, err error) {
+// needs says what scenarios do that a live system must be built for.
+type needs struct{ upgrades, setsClocks bool }
+
+// BuildFor is Build for certain scenarios. Real nodes can take the upgrades and the clock faults of those.
+func BuildFor(
+	ctx context.Context, spec source.Resolved, chosen []scenarios.Scenario, log io.Writer,
+) (s *System, err error) {
 	if !spec.Placement.IsSimulated() {
-		s, err = openLive(ctx, spec, upgrades, log)
+		planned := needs{
+			upgrades:   spec.Next != "" || slices.ContainsFunc(chosen, fit.Upgrades),
+			setsClocks: slices.ContainsFunc(chosen, fit.SetsClocks),
+		}
+		s, err = openLive(ctx, spec, planned, log)
 	} else if s, err = openSimulated(ctx, spec, log); err == nil {
 		err = s.addApplications(ctx, log)
 	}

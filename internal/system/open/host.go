@@ -1,0 +1,55 @@
+package open
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+
+	"muster/internal/system/fit"
+	"muster/internal/system/source"
+	"muster/model/run"
+	"muster/scenarios"
+	"muster/scenarios/live"
+)
+
+// Host returns the argument of fit.OnHost for a spec. It inspects this computer only if muster starts real nodes on it.
+func Host(ctx context.Context, spec source.Resolved) (fit.Host, error) {
+	if !fit.RunsOnHost(spec.Description) {
+		return fit.Host{}, nil
+	}
+	host, err := live.InspectHost(ctx, spec.Loopback)
+	if err != nil {
+		return host, fmt.Errorf("finding out which faults this host can inject: %w", err)
+	}
+	return host, nil
+}
+
+// keepRunnable returns the error of fit.OnHost for the first scenario that cannot run live. If mayDrop is set, it moves
+// such scenarios to NotRun instead. It writes to log which optional faults the others will skip.
+func keepRunnable(ctx context.Context, spec source.Resolved, all *fit.Selection, mayDrop bool, log io.Writer) error {
+	if !fit.RunsOnHost(spec.Description) {
+		return nil
+	}
+	host, err := Host(ctx, spec)
+	if err != nil {
+		return err
+	}
+	var runnable []scenarios.Scenario
+	for _, s := range all.Scenarios {
+		refusal, isRefused := errors.AsType[*fit.NotApplicableError](fit.OnHost(spec.Description, s, host))
+		switch {
+		case isRefused && mayDrop:
+			all.NotRun = append(all.NotRun, run.Omission{Kind: run.NotRun, What: s.Name, Why: refusal.Why})
+		case isRefused:
+			return refusal
+		default:
+			runnable = append(runnable, s)
+			for _, o := range fit.MaySkip(spec.Description, s, host) {
+				fmt.Fprintf(log, "%s will skip any %s: %s\n", s.Name, o.What, o.Why)
+			}
+		}
+	}
+	all.Scenarios = runnable
+	return nil
+}
