@@ -98,6 +98,7 @@ func NewInput(r run.Run) (Input, map[Property]Outcome, error) {
 }
 
 // ReadInput reads the checkers' input and the expected outcomes from a run folder. It fails if the folder is damaged.
+// If a user's commands injected the faults, the plan says what the history shows of their effect.
 func ReadInput(folder run.Folder) (Input, map[Property]Outcome, error) {
 	return readInput(folder, folder.Intact, records.Read)
 }
@@ -150,6 +151,9 @@ func readInput(
 	in.Assertions, err = folder.Assertions()
 	if err != nil {
 		return in, nil, err
+	}
+	if r.Options[run.OptionCommands] != "" {
+		in.Plan = in.indexed().Plan
 	}
 	return in, expected, nil
 }

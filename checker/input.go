@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"muster/checker/internal/effect"
 	"muster/checker/internal/exercise"
 	"muster/checker/internal/history"
 	"muster/checker/internal/reach"
@@ -73,6 +74,7 @@ func (in Input) indexed() history.Input {
 		Run: in.Run, Plan: in.Plan, History: in.History, Events: in.Events, Delays: in.Delays, Bounds: in.Bounds,
 		Assertions: in.Assertions, DataLoss: in.DataLoss, Sometimes: in.Sometimes, Folder: in.Folder, Logs: in.Logs,
 	}.Indexed()
+	indexed.Plan = effect.Verified(indexed)
 	reach.Of(indexed) // marks the gaps in the views before a checker copies them
 	return indexed
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"muster/checker/internal/conclude"
+	"muster/checker/internal/effect"
 	"muster/checker/internal/exercise"
 	"muster/checker/internal/history"
 	"muster/checker/internal/incident"
@@ -39,7 +40,8 @@ func (g guarantee) Check(ctx context.Context, in Input) Verdict {
 //
 // A run with faults always gets a verdict on Exercised, so that it cannot pass if none of them had an effect or
 // met a call. If Exercised is not among the expected properties, that is all it requires, besides the injection of
-// each step of a scenario file's plan.
+// each step of a scenario file's plan. A fault of a user's commands that is seen not to have taken effect leaves it
+// undecided too, and so are the violations that those commands may have caused.
 //
 // A run of a scenario also gets verdicts on Running, OneLeader, WellFormed and Scoped where they apply, unless the
 // scenario ignores them or the system does not promise them. These verdicts follow those on the other properties, and
@@ -89,7 +91,7 @@ func judge(ctx context.Context, in history.Input, expected map[Property]Outcome,
 		if verdict.Property != Exercised && len(in.Run.Details) > 0 { // a Go test has no scenario that promises faults
 			verdict = exercise.WithSkipped(in.Plan, verdict)
 		}
-		verdict = exercise.WithStoppedWriters(in, verdict)
+		verdict = effect.WithoutBlame(in, exercise.WithStoppedWriters(in, verdict))
 		verdict.Expected = outcome
 		verdict.Reason += adviceOn(in, verdict).String()
 		if !isDefault {
@@ -148,7 +150,7 @@ func judgeObjectives(ctx context.Context, in history.Input, objectives Objective
 	for _, kind := range measure.ImpactKinds {
 		if limit, set := objectives.Limit(kind.Name); set {
 			check := func(context.Context, history.Input) Verdict { return kind.Judge(in, limit) }
-			v := checkSafely(ctx, guarantee{kind.Name, check}, in)
+			v := effect.WithoutBlame(in, checkSafely(ctx, guarantee{kind.Name, check}, in))
 			v.Expected, v.Objective = Holds, cmp.Or(v.Objective, &Objective{Limit: limit, Unit: kind.Unit})
 			verdicts = append(verdicts, inSingleLines(v))
 		}

@@ -18,11 +18,12 @@ import (
 
 // This file has the notes without which a result would look better than it is. No screen drops or joins them.
 
-// caveats says what some runs have not judged, have excused, and have not observed.
+// caveats says what some runs have assumed, have not judged, have excused, and have not observed.
 func caveats(results ...Result) []brief.Note {
 	inPlan := func(e checker.Exemption) int { return e.Count - e.OutsidePlan }
 	outsidePlan := func(e checker.Exemption) int { return e.OutsidePlan }
 	notes := []brief.Note{
+		{Label: "assumed", Text: ofFirstAffected(results, "faults were assumed", Result.assumed)},
 		{Label: string(run.NotJudged), Text: ofFirstAffected(results, "calls failed", Result.unjudged)},
 		{Label: string(account.Excused), Text: excuses(results)},
 		{Label: string(account.Excused), Text: excusedRequests(results, "in the plan", inPlan)},
@@ -47,6 +48,20 @@ func ofFirstAffected(results []Result, what string, describe func(Result) string
 	}
 	return fmt.Sprintf("%s in %d of %d runs; in %s, %s", what, len(affected), len(results), affected[0].title(),
 		describe(affected[0]))
+}
+
+// assumed names the faults of which nothing shows whether they took effect, or returns "".
+func (r Result) assumed() string {
+	a := r.Figures.Account
+	if a == nil || len(a.Assumed) == 0 {
+		return ""
+	}
+	const maxNamed = 3
+	named := a.Assumed
+	if len(named) > maxNamed {
+		named = append(slices.Clone(named[:maxNamed]), words.Counted(len(named)-maxNamed, "other fault"))
+	}
+	return strings.Join(named, "; ") + " (your commands succeeded, but muster cannot see their effect)"
 }
 
 // unjudged says what went wrong while nothing was promised, or returns "".

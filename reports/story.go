@@ -11,6 +11,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/checker"
 	"muster/internal/base/account"
 	"muster/internal/base/records"
 	"muster/model"
@@ -49,6 +50,11 @@ func readStory(ctx context.Context, folder run.Folder) (*story, error) {
 	s := &story{Result: result.withPaths()}
 	if s.plan, err = folder.ReadPlan(); err != nil {
 		return nil, fmt.Errorf("reading a run's plan: %w", err)
+	}
+	if result.Run.Options[run.OptionCommands] != "" { // only the history shows whether its faults took effect
+		if in, _, err := checker.ReadInput(folder); err == nil { // otherwise the page says what the folder lacks
+			s.plan = in.Plan
+		}
 	}
 	s.history, err = records.Read(folder)
 	switch {
@@ -205,6 +211,8 @@ func windowOf(plan run.Plan, i int, lasted time.Duration) plots.Window {
 	}
 	if !injection.Bit {
 		w.Label += " (no effect)"
+	} else if injection.Assumed {
+		w.Label += " (assumed)"
 	}
 	return w
 }

@@ -332,6 +332,9 @@ func (e *Execution) inject(ctx context.Context, number int, fault Fault) error {
 			record.Sides, record.Links, record.Drift = injection.Sides, linksOf(injection.Ways), injection.Drift
 			record.Delay, record.Share, record.Period = injection.Delay, injection.Share, injection.Period
 			record.Port, record.UDP = injection.Port, injection.UDP
+			if now := e.stage.Now(); e.stage.Name() != StageSimulated && record.Harms() && now > record.At {
+				record.Completed = now
+			}
 			if injection.Kind == run.KindDiskRepair {
 				e.recorder.repairs(injection, e.failedDisks(), record.At+e.scenario.Bounds.OrDefaults().Sync)
 			}

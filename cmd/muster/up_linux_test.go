@@ -76,16 +76,20 @@ type isolatedCluster struct {
 	target, warnings string
 }
 
+// upInNamespace starts a registry, or muster's own nodes if that is nil.
 func upInNamespace(t *testing.T, registry registries.Registry) isolatedCluster {
 	if output, err := exec.Command("unshare", "--net", "ip", "link", "set", "lo", "up").CombinedOutput(); err != nil {
 		t.Skipf("SKIPPED: it needs root, unshare and iproute2: %v: %s", err, output)
 	}
-	facts := registry.Facts()
 	livePrograms(t) // the namespace can download nothing
-	_, err := fetch.Registry(t.Context(), registry, facts.Versions[0], func(string) {})
-	require.NoError(t, err)
-	up := exec.CommandContext(t.Context(),
-		"unshare", "--net", "sh", "-c", `ip link set lo up && exec muster up "$1"`, "sh", facts.Name)
+	arguments := []string{"--net", "sh", "-c", `ip link set lo up && exec muster up "$@"`, "sh"}
+	if registry != nil {
+		facts := registry.Facts()
+		_, err := fetch.Registry(t.Context(), registry, facts.Versions[0], func(string) {})
+		require.NoError(t, err)
+		arguments = append(arguments, facts.Name)
+	}
+	up := exec.CommandContext(t.Context(), "unshare", arguments...)
 	up.Cancel = func() error { return up.Process.Signal(os.Interrupt) }
 	pipe, err := up.StdoutPipe()
 	require.NoError(t, err)

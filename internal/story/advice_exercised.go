@@ -22,7 +22,10 @@ func faultsInjected(a Adviser) Advice {
 	}
 }
 
-func faultsHaveEffect(Adviser) Advice {
+func faultsHaveEffect(a Adviser) Advice {
+	if slices.ContainsFunc(a.Plan.Strikes, func(s run.Injection) bool { return s.Refuted }) {
+		return Advice{instruction: "correct the commands or the nodes' names in " + a.Run.Options[run.OptionCommands]}
+	}
 	return Advice{
 		suspicion:   "either the nodes failed to do what the fault would disturb, or the step misses it",
 		instruction: "fix the nodes, or let that step of plan last longer or hit other machines",

@@ -76,6 +76,8 @@ const (
 	OptionSystem       = "system"
 	OptionSystemHash   = "system-hash"
 	OptionSystemServer = "system-server"
+	// OptionCommands is the path of the file with the user's commands, if those injected the faults.
+	OptionCommands = "commands"
 	// OptionTest names the Go test that made the run, with package simtest. Only that test can repeat or judge it.
 	OptionTest = "test"
 )
@@ -271,7 +273,10 @@ type Injection struct {
 	// restart waits until the node is ready. A simulated step has it only if it waited for several targets in turn, as
 	// torn-crash does. It is 0 in runs of older builds.
 	Began time.Duration `json:"began_ns,omitempty"`
-	Kind  Kind          `json:"kind"`
+	// Completed is when a live stage had finished injecting a fault, if that was after At: a user's command may take
+	// effect at any time until then. It is 0 in runs of older builds.
+	Completed time.Duration `json:"completed_ns,omitempty"`
+	Kind      Kind          `json:"kind"`
 	// Text describes it with roles resolved: "isolate n2 (leader)".
 	Text string `json:"text"`
 	// Machines are the resolved targets.
@@ -300,6 +305,10 @@ type Injection struct {
 	Bit bool `json:"bit"`
 	// Evidence describes the effect: "312 packets dropped".
 	Evidence string `json:"evidence,omitempty"`
+	// Assumed and Refuted describe a fault that a user's commands were to inject: nothing shows whether it took effect,
+	// or something shows that it did not. Package checker derives them from the history; plan.json has neither.
+	Assumed bool `json:"-"`
+	Refuted bool `json:"-"`
 	// Losses describes what a crash did to files: "on n1, /data/log vanished (8 bytes)". It is empty if nothing was
 	// lost, and in runs of older builds.
 	Losses string `json:"losses,omitempty"`

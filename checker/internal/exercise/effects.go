@@ -33,7 +33,7 @@ func idleSteps(in history.Input) (idle []run.Injection) {
 	}
 	for i, s := range in.Plan.Strikes {
 		switch {
-		case wronglySkipped(in, i):
+		case wronglySkipped(in, i), s.Refuted:
 			idle = append(idle, s)
 		case optional(in, i), s.Ends() && anyOptional:
 		case s.Skipped == "" && !s.Bit, s.Skipped != "" && !excused(in.Run, s):
@@ -49,12 +49,12 @@ func optional(in history.Input, step int) bool {
 	return step < len(plan) && plan[step].Fault.Optional
 }
 
-// SkippedSteps returns the steps of a user's own plan that had to be injected, and were not, and the operations that
-// failed. The run is then not the one that the user asked about.
+// SkippedSteps returns the steps of a user's own plan that had to be injected, and were not, the operations that
+// failed, and the faults that are refuted. The run is then not the one that the user asked about.
 func SkippedSteps(in history.Input) (skipped []run.Injection) {
 	for i, s := range in.Plan.Strikes {
 		failed := s.Kind.IsOperation() && s.Skipped == "" && !s.Bit && !optional(in, i)
-		if failed || wronglySkipped(in, i) {
+		if failed || s.Refuted || wronglySkipped(in, i) {
 			skipped = append(skipped, s)
 		}
 	}

@@ -134,7 +134,7 @@ func (d dirtyReads) shownOnlyByMinority(c *allowed.Check, state string, sent tim
 func (d dirtyReads) sideOf(node int, period facts.Span) reach.NodeSet {
 	cut := func(from, to string) bool {
 		return slices.ContainsFunc(d.in.Plan.Strikes, func(s run.Injection) bool {
-			total := s.Kind.Cuts() && s.Skipped == "" && !s.Partial() && s.Period == 0
+			total := s.Kind.Cuts() && s.Skipped == "" && !s.Refuted && !s.Partial() && s.Period == 0
 			lasts := s.Until == 0 || s.Until > period.To
 			return total && s.At < period.From && lasts && slices.Contains(s.Links[from], to)
 		})

@@ -22,7 +22,7 @@ import (
 func (t *tabulator) clocks(verdicts []verdict.Verdict) *account.Clocks {
 	var wrong, others []facts.Span
 	for _, s := range t.steps {
-		if s.Kind.Family() == run.ClockFamily {
+		if s.Kind.Family() == run.ClockFamily && !s.Assumed { // a clock that may be right shows nothing
 			wrong = append(wrong, s.during)
 		} else {
 			others = append(others, s.during)

@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 	"sort"
+	"strings"
 	"time"
 
 	"muster/checker/internal/allowed"
@@ -205,6 +206,12 @@ func Measure(whole history.Input, verdicts []verdict.Verdict) Figures {
 	}
 	for i := range figures.Account.Outages {
 		figures.Account.Outages[i].Troubled = nil // as if it had been read from its file
+	}
+	for _, s := range in.Plan.Strikes {
+		name := strings.TrimSuffix(fmt.Sprintf("%s of %s", s.Kind, strings.Join(s.Machines, ", ")), " of ")
+		if s.Assumed && !slices.Contains(figures.Account.Assumed, name) {
+			figures.Account.Assumed = append(figures.Account.Assumed, name)
+		}
 	}
 	return figures
 }

@@ -21,6 +21,8 @@ type Account struct {
 	Unjudged *Unjudged `json:"not_judged,omitempty"`
 	// Unobserved is sorted by its start.
 	Unobserved []Unobserved `json:"unobserved,omitempty"`
+	// Assumed names the faults of a user's commands of which nothing shows whether they took effect: "slow-disk of n1".
+	Assumed []string `json:"assumed,omitempty"`
 	// Clocks is nil unless a fault has changed a clock.
 	Clocks *Clocks `json:"clocks,omitempty"`
 	// Waits has an element for the ephemeral writes and for the ephemeral reads, if clients made any.

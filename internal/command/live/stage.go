@@ -243,7 +243,7 @@ func (s *stage) Finish(ctx context.Context) (scenarios.Ending, error) {
 	}
 	if !s.watches() {
 		ending.Flags = append(ending.Flags, "--commands", s.session.Commands.Path())
-		ending.Options["commands"] = s.session.Commands.Path()
+		ending.Options[run.OptionCommands] = s.session.Commands.Path()
 		return ending, errors.Join(undone, err)
 	}
 	ending.Flags = append(ending.Flags, "--watch")

@@ -24,6 +24,10 @@ type Fault struct {
 
 func (c Fault) String() string {
 	r, s := *c.Run, c.Step
+	if s.Refuted {
+		const text = "The commands to %s ran at %s, but the fault did not take effect."
+		return fmt.Sprintf(text, s.Text, words.Tenths(s.At))
+	}
 	when := "at " + words.Tenths(s.At)
 	switch phrased := s.Kind.Fault().Passive != "" && facts.NeedsBoot(s.Kind) && !s.Kind.Observed(); {
 	case phrased && (c.Booted || !s.Bit):
@@ -41,6 +45,8 @@ func (c Fault) String() string {
 	effect := ""
 	if !s.Bit {
 		effect = ", which had no effect"
+	} else if s.Assumed {
+		effect = " (assumed)"
 	}
 	if text, ok := inPassive(r, s); ok {
 		if manner := afterTargets(s); strings.HasPrefix(manner, ", ") {

@@ -1,0 +1,87 @@
+// Package effect decides whether the faults that a user's commands were to inject took effect. A command that succeeds
+// may have done nothing, or have hit other machines.
+//
+// A fault is refuted only by what it makes impossible, whatever the servers do: a write that crosses a cut, or an answer
+// of a paused node. So no bug can refute one. An isolated node that acknowledges writes may be half of a split brain,
+// and proves nothing until the other side lists them. Faults that muster injects itself are never in doubt.
+package effect
+
+import (
+	"slices"
+	"time"
+
+	"muster/checker/internal/history"
+	"muster/internal/base/facts"
+	"muster/model/run"
+)
+
+// Verified returns the run's plan with what the history shows of each fault, in Bit, Evidence, Assumed and Refuted. The
+// plan may already be verified.
+func Verified(in history.Input) run.Plan {
+	plan := in.Plan
+	if in.Run.Options[run.OptionCommands] == "" {
+		return plan
+	}
+	plan.Strikes = slices.Clone(plan.Strikes)
+	steps := in.Scenario().Plan
+	for i := range plan.Strikes {
+		s := &plan.Strikes[i]
+		commandFailed := !s.Bit && s.Began == 0
+		if s.Skipped != "" || !s.Harms() || commandFailed {
+			continue
+		}
+		during := certainlyInForce(in, *s)
+		var found finding
+		switch {
+		case s.Kind.Cuts():
+			found = examineCut(in, *s, during)
+		case s.Kind.Fault().Stops:
+			found = examineStop(in, *s, during)
+		}
+		isOptional := i < len(steps) && steps[i].Fault.Optional // it may be too short for the polls
+		switch {
+		case found.refutation != "":
+			s.Bit = false
+			s.Refuted = true
+			s.Evidence = found.refutation
+		case found.confirmation != "":
+			s.Bit = true
+			s.Evidence = found.confirmation
+		case !s.Bit: // the stage's polls should have seen it
+			s.Refuted = !isOptional
+		default:
+			s.Assumed = !s.Kind.Fault().Stops // polls see a stop, and cannot attribute anything else to a fault
+		}
+	}
+	return plan
+}
+
+// finding says what shows that a fault did not take effect, or that it did. Both may be empty.
+type finding struct{ refutation, confirmation string }
+
+// maxGrace is how long after its commands a fault may take effect. A network policy, for example, is applied later.
+const maxGrace = 5 * time.Second
+
+// certainlyInForce returns the period from shortly after a fault's commands until the first command that undoes it
+// begins. It is empty if the run has not recorded that.
+func certainlyInForce(in history.Input, s run.Injection) facts.Span {
+	until := in.End()
+	if s.Until == 0 && in.Run.Interrupted != "" { // muster has undone the fault at an unknown time
+		return facts.Span{}
+	}
+	for _, remedy := range in.Plan.Strikes {
+		hits := func(machine string) bool { return slices.Contains(s.Machines, machine) }
+		undoes := slices.Contains(remedy.Kind.Undoes(), s.Kind) && remedy.Skipped == "" && remedy.At >= s.At
+		if undoes && (remedy.Kind == run.KindHeal || slices.ContainsFunc(remedy.Machines, hits)) {
+			until = min(until, remedy.Began)
+		}
+	}
+	from := s.Completed
+	if from == 0 { // an older build has not recorded how long the commands took
+		from = (s.At + until) / 2
+	}
+	if until <= from {
+		return facts.Span{}
+	}
+	return facts.Span{From: from + min(maxGrace, (until-from)/3), To: until}
+}
