@@ -106,7 +106,8 @@ func (s *story) eventsOf(node string) (events []run.NodeEvent) {
 }
 
 func stops(injection run.Injection, node string) bool {
-	return injection.Skipped == "" && injection.Kind.Fault().Stops && slices.Contains(injection.Machines, node)
+	happened := injection.Skipped == "" && !injection.Refuted
+	return happened && injection.Kind.Fault().Stops && slices.Contains(injection.Machines, node)
 }
 
 // termOf returns "term N", or "" if the event has no term.

@@ -113,7 +113,7 @@ func refusalsOf(design account.Design, operations []model.Operation) []refusal {
 func cutsSpareClients(r run.Run, plan run.Plan) bool {
 	cut := false
 	for _, injection := range plan.Strikes {
-		if !injection.Kind.Cuts() || injection.Skipped != "" {
+		if !injection.Kind.Cuts() || injection.Skipped != "" || injection.Refuted {
 			continue
 		}
 		cut = true

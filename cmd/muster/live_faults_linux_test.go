@@ -74,7 +74,7 @@ plan: [{at: 3s, fault: {kind: clock-offset, on: ["node:2"], offset: 1h}}]`, noth
 func TestFirewallCutsTheNodesOfUp(t *testing.T) {
 	slow.Test(t, "it runs in real time")
 	cluster := upInNamespace(t, nil)
-	if output, err := exec.Command("unshare", "--net", "nft", "add", "table", "ip", "cut").CombinedOutput(); err != nil {
+	if output, err := exec.Command("unshare", "--net", "nft", "add table ip cut").CombinedOutput(); err != nil {
 		t.Skipf("SKIPPED: it needs nftables: %v: %s", err, output)
 	}
 	cluster.run(t, "nft", `add table ip cut; add set ip cut links { type ipv4_addr . ipv4_addr; };

@@ -19,8 +19,8 @@ type cut struct {
 	leader string
 }
 
-// examineCut follows the writes that clients made during a cut. One that a node lists beyond the cut refutes it. Several
-// that a node at the far end of a link never lists confirm it.
+// examineCut follows the writes that clients made during a cut. One that a node lists beyond the cut refutes it.
+// Several that a node at the far end of a link never lists confirm it.
 func examineCut(in history.Input, s run.Injection, during facts.Span) finding {
 	if s.Period != 0 || s.Partial() { // some packets are meant to pass
 		return finding{}

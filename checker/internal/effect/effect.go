@@ -1,9 +1,9 @@
 // Package effect decides whether the faults that a user's commands were to inject took effect. A command that succeeds
 // may have done nothing, or have hit other machines.
 //
-// A fault is refuted only by what it makes impossible, whatever the servers do: a write that crosses a cut, or an answer
-// of a paused node. So no bug can refute one. An isolated node that acknowledges writes may be half of a split brain,
-// and proves nothing until the other side lists them. Faults that muster injects itself are never in doubt.
+// A fault is refuted only by what it makes impossible, whatever the servers do: a write that crosses a cut, or an
+// answer of a paused node. So no bug can refute one. An isolated node that acknowledges writes may be half of a split
+// brain, and proves nothing until the other side lists them. Faults that muster injects itself are never in doubt.
 package effect
 
 import (
@@ -41,9 +41,11 @@ func Verified(in history.Input) run.Plan {
 		isOptional := i < len(steps) && steps[i].Fault.Optional // it may be too short for the polls
 		switch {
 		case found.refutation != "":
+			if s.Bit || s.Kind.Cuts() { // otherwise the polls have already said that the node never stopped
+				s.Evidence = found.refutation
+			}
 			s.Bit = false
 			s.Refuted = true
-			s.Evidence = found.refutation
 		case found.confirmation != "":
 			s.Bit = true
 			s.Evidence = found.confirmation
@@ -59,8 +61,12 @@ func Verified(in history.Input) run.Plan {
 // finding says what shows that a fault did not take effect, or that it did. Both may be empty.
 type finding struct{ refutation, confirmation string }
 
-// maxGrace is how long after its commands a fault may take effect. A network policy, for example, is applied later.
-const maxGrace = 5 * time.Second
+// A fault may take effect a little after its commands, as a network policy does. It gets a third of its length, within
+// these limits. The lower one covers a busy host, which records a call later than it happened.
+const (
+	minGrace = time.Second
+	maxGrace = 5 * time.Second
+)
 
 // certainlyInForce returns the period from shortly after a fault's commands until the first command that undoes it
 // begins. It is empty if the run has not recorded that.
@@ -80,8 +86,9 @@ func certainlyInForce(in history.Input, s run.Injection) facts.Span {
 	if from == 0 { // an older build has not recorded how long the commands took
 		from = (s.At + until) / 2
 	}
+	from += min(max((until-from)/3, minGrace), maxGrace)
 	if until <= from {
 		return facts.Span{}
 	}
-	return facts.Span{From: from + min(maxGrace, (until-from)/3), To: until}
+	return facts.Span{From: from, To: until}
 }

@@ -5,7 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
+	"slices"
 
+	"muster/internal/base/words"
 	"muster/internal/system/fit"
 	"muster/internal/system/source"
 	"muster/model/run"
@@ -45,11 +48,20 @@ func keepRunnable(ctx context.Context, spec source.Resolved, all *fit.Selection,
 			return refusal
 		default:
 			runnable = append(runnable, s)
-			for _, o := range fit.MaySkip(spec.Description, s, host) {
-				fmt.Fprintf(log, "%s will skip any %s: %s\n", s.Name, o.What, o.Why)
-			}
+			printSkippedFaults(log, s.Name, fit.MaySkip(spec.Description, s, host))
 		}
 	}
 	all.Scenarios = runnable
 	return nil
+}
+
+// printSkippedFaults writes a line for each reason why a scenario will skip faults.
+func printSkippedFaults(log io.Writer, scenario string, skipped []run.Omission) {
+	kinds := map[string][]string{}
+	for _, o := range skipped {
+		kinds[o.Why] = append(kinds[o.Why], o.What)
+	}
+	for _, why := range slices.Sorted(maps.Keys(kinds)) {
+		fmt.Fprintf(log, "%s will skip any %s: %s\n", scenario, words.Either(kinds[why]), why)
+	}
 }
