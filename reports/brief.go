@@ -40,10 +40,7 @@ func (r Result) brief() brief.Brief {
 	})
 	b.Notes = append(b.Notes, partlyChecked([]Result{r})...)
 	b.Notes = append(b.Notes, untestedCalls([]Result{r})...)
-	if r.Run.Options[run.OptionAsNacos] != "" {
-		b.Notes = append(b.Notes,
-			brief.Note{Text: "--as-nacos only imitates Nacos", Why: "see docs/reference/timings.md"})
-	}
+	b.Notes = append(b.Notes, imitationNotes(r)...)
 	return b
 }
 

@@ -164,7 +164,8 @@ func (o *omissions) add(omitted []run.Omission) map[*omissionGroup]bool {
 
 // omissionOrder has the most important kind of omission first.
 var omissionOrder = []run.OmissionKind{
-	run.NotRun, run.NotMeasured, run.NotJudged, run.NotInjected, run.NotRequired, run.Applied, run.Replaced,
+	run.NotRun, run.NotMeasured, run.NotJudged, run.NotInjected, run.NotRequired, run.Imitated, run.Applied,
+	run.Replaced,
 	run.Changed, run.NotApplied,
 }
 

@@ -193,7 +193,7 @@ func (r Result) subject() pair {
 func (r Result) Nodes() string {
 	var apart []string
 	if r.Run.Options[run.OptionAsNacos] != "" {
-		apart = append(apart, "as Nacos")
+		apart = append(apart, strings.TrimSpace("as Nacos "+r.Run.Options[run.OptionNacosRelease]))
 	}
 	if defects := r.Defects(); defects != "" {
 		apart = append(apart, "broken on purpose: "+defects)

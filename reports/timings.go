@@ -29,6 +29,8 @@ type Timings struct {
 	Source string `json:"source"`
 	// AsNacos is set if the nodes behaved as Nacos.
 	AsNacos bool `json:"as_nacos,omitempty"`
+	// NacosRelease is the release that they imitated, if one was named.
+	NacosRelease string `json:"nacos_release,omitempty"`
 	// Defects are the defects enabled in the nodes.
 	Defects []string `json:"defects,omitempty"`
 	// Experiments are in the order in which they ran.

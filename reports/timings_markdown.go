@@ -19,7 +19,7 @@ func (t Timings) markdown() []byte {
 	fmt.Fprintf(&text, "%s.\n\n%s\n\n%s %s\n\n", tallied(count), cell(t.Source), timing.Criteria, worse(count))
 	text.WriteString(markdownList(OmissionLines(t.Omitted)))
 	if t.AsNacos {
-		text.WriteString("The simulated nodes ran as Nacos.\n\n")
+		text.WriteString(strings.TrimSpace("The simulated nodes ran as Nacos "+t.NacosRelease) + ".\n\n")
 	}
 	if len(t.Defects) > 0 {
 		fmt.Fprintf(&text, "The simulated nodes ran with %s.\n\n", strings.Join(t.Defects, ", "))

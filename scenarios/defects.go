@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"muster/internal/base/nacosrelease"
 	"muster/model/spelling"
 )
 
@@ -42,18 +43,32 @@ func FindDefect(name string) (Defect, error) {
 	return Defect{}, fmt.Errorf("unknown defect: %s", spelling.Hint(name, names))
 }
 
+// ofNacos stands for the Source of a defect whose releases and evidence are in package nacosrelease.
+const ofNacos = ""
+
 // Defects returns all defects. TestDefectsAreNoticed checks every Noticed that begins with a scenario.
 func Defects() []Defect {
+	all := listedDefects()
+	for i, d := range all {
+		if s, found := nacosrelease.Find(d.Name); found {
+			all[i].Source = s.String()
+		}
+	}
+	return all
+}
+
+// listedDefects returns all defects as their tables have them.
+func listedDefects() []Defect {
 	return append([]Defect{
 		{
 			"connected/neverRedo", "after a reconnect, a client does not restore its registrations and subscriptions",
-			"Nacos's client before 2.0.3; nacos-sdk-go#587: it reconnects but registers nothing",
+			ofNacos,
 			"connections-move: converged",
 		},
 		{
 			"connected/redoUnwanted",
 			"after a reconnect, a client registers instances again that it had deregistered",
-			"Nacos's client before 2.2.1, alibaba/nacos#9816", "connections-reset (varied): no-ghost",
+			ofNacos, "connections-reset (varied): no-ghost",
 		},
 		{
 			"connected/newestByClock",
@@ -73,19 +88,19 @@ func Defects() []Defect {
 		{
 			"consensus/keepBrokenConnections",
 			"connections between members survive a cut, and stay unusable until TCP retransmits",
-			"Nacos 2.5.1: persistent lists stayed stale for up to 53 s after a heal",
+			ofNacos,
 			"muster timings: Raft recovers as slowly as in a real cluster, which is late but not wrong",
 		},
 		{
 			"consensus/forwardToFormerLeader",
 			"a follower forwards writes to the leader that it last saw, and keeps doing so during a cut",
-			"Nacos 2.5.1: with keepBrokenConnections, 148 and 183 refused writes took effect up to 115 s later",
+			ofNacos,
 			"muster timings: it shows only with keepBrokenConnections, and status 500 means an unknown outcome",
 		},
 		{
 			patientElections,
 			"followers look for their leader every 5 to 6 s, and start an election after 5 s of silence",
-			"Nacos 2.5.1 (JRaft: electionTimeoutMs)",
+			ofNacos,
 			"muster timings: an election takes as long as in a real cluster, which is late but not wrong",
 		},
 		{
@@ -94,25 +109,25 @@ func Defects() []Defect {
 		},
 		{
 			"distro/oneQueue", "a node syncs to its peers one after another, including the dead ones",
-			"Nacos before 2.1.1: a dead peer delays all others",
+			ofNacos,
 			"minority-down: spread",
 		},
 		{
 			"distro/snapshotOverNative",
 			"a peer's snapshot at start-up overwrites newer writes of this node's own clients",
-			"alibaba/nacos#15857",
+			ofNacos,
 			"long-isolation (varied): no-ghost",
 		},
 		{
 			"distro/changeFromAnyone",
 			"a peer's state of a client overwrites that of the node that receives its heartbeats",
-			"Nacos 2.5.1: healing a cut of 20 s marked live instances unhealthy for up to 10 s",
+			ofNacos,
 			"long-isolation (varied): kept",
 		},
 		{
 			"distro/deleteFromAnyone",
 			"a peer's removal of a client is applied even by the node that receives its heartbeats",
-			"Nacos 2.5.1: healing a cut of 60 s removed 4 to 6 of 9 live instances", "long-isolation: kept",
+			ofNacos, "long-isolation: kept",
 		},
 		{
 			"distro/ageByWallClock",
@@ -123,7 +138,7 @@ func Defects() []Defect {
 		{
 			"liveness/checkEverybody",
 			"a node expires instances that other nodes are responsible for and receive heartbeats from",
-			"Nacos 2.0.0", "calm (varied): no-loss",
+			ofNacos, "calm (varied): no-loss",
 		},
 		{
 			"liveness/neverExpire", "silent instances never expire",
@@ -136,7 +151,7 @@ func Defects() []Defect {
 		{
 			"liveness/takeOverLastBeats",
 			"a node that takes over a dead node's instances times their expiry from the last replicated heartbeat",
-			"Nacos 1.x, alibaba/nacos#1873, #7697 and #12895: 0 to 8 of 10 live instances removed",
+			ofNacos,
 			"leader-killed (varied): kept",
 		},
 		{
@@ -158,12 +173,12 @@ func Defects() []Defect {
 		},
 		{
 			"openapi/versionTwoStaysLocal", "version 2 of the open API is not routed to the responsible node",
-			"Nacos 2.2 to 3.2, alibaba/nacos#14992",
+			ofNacos,
 			"muster conformance: the clients of scenarios use version 1, as SDKs do",
 		},
 		{
 			"rpc/neverSuspect", "a connection whose other end is silent is never closed",
-			"Nacos 2.2.0 to 2.2.4, alibaba/nacos#10909", "connections-silent: expiry, no-ghost",
+			ofNacos, "connections-silent: expiry, no-ghost",
 		},
 		{
 			"probe/neverProbe", "persistent instances are never probed, and stay healthy",
@@ -172,39 +187,39 @@ func Defects() []Defect {
 		{
 			"probe/acrossNamespaces",
 			"if several namespaces have an instance under the same name, a probe's result applies to only one",
-			"Nacos before 2.4.1, alibaba/nacos#12301", "servers-die (varied): probed",
+			ofNacos, "servers-die (varied): probed",
 		},
 		{
 			"registry/forgetLate",
 			"a service drops an instance a second after its deregistration, even if it has registered again",
-			"Nacos before 2.0.2: registrations and deregistrations waited in separate queues",
+			ofNacos,
 			"calm: linearizable",
 		},
 		{
 			"registry/copyWithoutRevision", "a node does not store the revision of a peer's client",
-			"Nacos 2.1.2 to 2.2.4", byExploring,
+			ofNacos, byExploring,
 		},
 		{
 			"registry/staleRevision",
 			"a connection that registers again keeps its revision, so a lost sync is never repaired",
-			"Nacos before 2.3.0, for batches", "defect-for-a-while (varied): converged",
+			ofNacos, "defect-for-a-while (varied): converged",
 		},
 		{
 			"registry/copiesAsNative", "a node treats its copies of other nodes' connections as its own",
-			"Nacos between 2.1 and 2.2, commit f56dedc7fe", "connections-move (varied): no-ghost",
+			"Nacos before commit f56dedc7fe, but no release", "connections-move (varied): no-ghost",
 		},
 		{
 			"registry/ackDisconnected", "a node acknowledges the registration of a connection that has just ended",
-			"Nacos before 2.3.2",
+			ofNacos,
 			"only the tests of nodes/distro: clients see the same if the connection ends just after registering",
 		},
 		{
 			"registry/metadataExpireAtPeers", "peers let an operator's metadata expire although their instance is back",
-			"Nacos before 2.3.0", "muster conformance: the case http-random/metadata-expiry",
+			ofNacos, "muster conformance: the case http-random/metadata-expiry",
 		},
 		{
 			"registry/dropsServiceMetadata", "a service loses its threshold when its instances' metadata expire",
-			"Nacos before 2.5.0", "muster conformance: the case http-random/metadata-expiry",
+			ofNacos, "muster conformance: the case http-random/metadata-expiry",
 		},
 		{
 			"storage/neverSync", "log entries are acknowledged before they are synced to disk",

@@ -68,7 +68,7 @@ var exploredDefects = []Defect{
 	},
 	{
 		"consensus/replayUnheard", "entries that a node replays from its log at start-up do not appear in its lists",
-		"Nacos up to 2.1.1: persistent instances vanished at a restart", byExploring,
+		ofNacos, byExploring,
 	},
 	{
 		"storage/dropsLastEntry", "at start-up, a node treats the last entry of its log as torn and truncates it",
@@ -100,6 +100,6 @@ var exploredDefects = []Defect{
 	},
 	{
 		"distro/removalIgnored", "a node keeps its copy of a client that a peer has removed",
-		"Nacos before 1.4.2: removed instances stayed listed at peers", "silent-clients: converged, no-ghost",
+		ofNacos, "silent-clients: converged, no-ghost",
 	},
 }

@@ -89,6 +89,9 @@ func newExecution(stage Stage, scenario Scenario, seed uint64, folder run.Folder
 	if scenario.Cluster.AsNacos {
 		e.run.Options[run.OptionAsNacos] = "true"
 	}
+	if release := scenario.Cluster.release(); release != "" {
+		e.run.Options[run.OptionNacosRelease] = string(release)
+	}
 	if scenario.Tolerances != nil {
 		checker.RecordTolerances(&e.run, withImplied(scenario))
 	}
@@ -128,7 +131,7 @@ func ReplayCommand(stage string, scenario Scenario, seed uint64) string {
 		words = append(words, "--failover-probe")
 	}
 	if scenario.Cluster.AsNacos {
-		words = append(words, "--as-nacos")
+		words = append(words, scenario.Cluster.release().Flag())
 	}
 	if scenario.SettingsFlag != "" {
 		words = append(words, "--settings", scenario.SettingsFlag)

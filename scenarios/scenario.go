@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/internal/base/nacosrelease"
 	"muster/model"
 	"muster/model/run"
 	"muster/model/spelling"
@@ -109,6 +110,9 @@ type Cluster struct {
 	StartWithin time.Duration `json:"start_within_ns,omitempty"`
 	// AsNacos makes muster's node imitate the behaviours of [NacosSwitches]. They are not among Defects.
 	AsNacos bool `json:"as_nacos,omitempty"`
+	// NacosRelease, such as "2.2.3", makes AsNacos imitate that release: it adds the release's known defects, and
+	// leaves out the behaviours that it lacks. Fitting a scenario that has it sets AsNacos.
+	NacosRelease string `json:"nacos_release,omitempty"`
 	// Failpoints maps the defects enabled in all nodes and clients to their pingcap/failpoint terms, for example
 	// "muster/nodes/distro/skipSync": "return(true)".
 	Failpoints map[string]string `json:"failpoints,omitempty"`
@@ -152,14 +156,21 @@ func (c Cluster) Login() Login {
 func (c Cluster) FailpointEnvironment() []string {
 	var imitation []string
 	if c.AsNacos {
-		given := c.Failpoints // a file may give a behaviour another term, such as off
-		hasTerm := func(name string) bool { return given[failpointPrefix+name] != "" }
-		imitation = []string{"MUSTER_IMITATE=" + strings.Join(slices.DeleteFunc(NacosSwitches(), hasTerm), ",")}
-		c = c.With(firstSwitches...)
-		maps.Copy(c.Failpoints, given)
+		var behaviours []string
+		all := NacosSwitches()
+		for _, name := range c.Imitated() {
+			isBehaviour := slices.Contains(all, name)
+			if isBehaviour {
+				behaviours = append(behaviours, name)
+			}
+			if !isBehaviour || slices.Contains(firstSwitches, name) {
+				c = c.With(name)
+			}
+		}
+		imitation = []string{"MUSTER_IMITATE=" + strings.Join(behaviours, ",")}
 	}
 	if len(c.Failpoints) == 0 {
-		return nil
+		return imitation
 	}
 	var terms []string
 	for _, name := range slices.Sorted(maps.Keys(c.Failpoints)) {
@@ -172,13 +183,21 @@ func (c Cluster) FailpointEnvironment() []string {
 const failpointPrefix = "muster/nodes/"
 
 // With returns the cluster with defects enabled, such as "consensus/ackBeforeCommit".
-func (c Cluster) With(defects ...string) Cluster {
+func (c Cluster) With(defects ...string) Cluster { return c.withTerm("return(true)", defects) }
+
+// Without returns the cluster with defects or behaviours of Nacos switched off, even if AsNacos includes them.
+func (c Cluster) Without(defects ...string) Cluster { return c.withTerm(termOff, defects) }
+
+// termOff is the term of a failpoint that has no effect.
+const termOff = "off"
+
+func (c Cluster) withTerm(term string, defects []string) Cluster {
 	failpoints := maps.Clone(c.Failpoints)
 	for _, defect := range defects {
 		if failpoints == nil {
 			failpoints = map[string]string{}
 		}
-		failpoints[failpointPrefix+defect] = "return(true)"
+		failpoints[failpointPrefix+defect] = term
 	}
 	c.Failpoints = failpoints
 	return c
@@ -188,7 +207,9 @@ func (c Cluster) With(defects ...string) Cluster {
 func (c Cluster) Defects() []string {
 	var names []string
 	for _, name := range slices.Sorted(maps.Keys(c.Failpoints)) {
-		names = append(names, strings.TrimPrefix(name, failpointPrefix))
+		if c.Failpoints[name] != termOff {
+			names = append(names, strings.TrimPrefix(name, failpointPrefix))
+		}
 	}
 	return names
 }
@@ -343,6 +364,9 @@ func (s Scenario) problems() []problem {
 	}
 	if d := s.Cluster.Disk; d != "" && d != Ext4Disk && d != StrictDisk {
 		complain("cluster.disk", "disk must be %s or %s, got %q", Ext4Disk, StrictDisk, d)
+	}
+	if _, err := nacosrelease.Parse(s.Cluster.NacosRelease); err != nil && s.Cluster.NacosRelease != "" {
+		complain("cluster.nacos_release", "%v", err)
 	}
 	if s.Cluster.Spares < 0 {
 		complain("cluster.spares", "spares must be 0 or more, got %d", s.Cluster.Spares)

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"muster/findings"
+	"muster/internal/base/nacosrelease"
 	"muster/internal/command/simulate"
 	"muster/internal/harness/runner"
 	"muster/internal/system/source"
@@ -49,8 +50,7 @@ func systemFlags(command *cobra.Command, spec *source.Spec, unsupported ...strin
 	})
 	flags.StringArrayVar(&spec.Defects, "defect", nil,
 		"switch on this deliberate `DEFECT` (repeatable; muster scenarios --defects lists them)")
-	flags.BoolVar(&spec.AsNacos, "as-nacos", false,
-		"make muster's node behave as Nacos does, to predict a real cluster (see docs/reference/timings.md)")
+	asNacosFlag(command, &spec.Variant)
 	fileFlag(command, &spec.Settings, "settings", "put all settings into one file",
 		"run with the safe settings of this `FILE`, which your server reads (see docs/settings.md)")
 	flags.StringVar(&spec.Protocol, "protocol", "", "the clients' `protocol`: http or grpc (default: the scenario's)")
@@ -73,6 +73,35 @@ func systemFlags(command *cobra.Command, spec *source.Spec, unsupported ...strin
 	hideFlags(command, unsupported...)
 	if flags.Lookup("target") == nil {
 		refuseFlag(command, "target", "simulated machines cannot reach a running cluster; use muster live --target")
+	}
+}
+
+// asNacosFlag adds --as-nacos, which takes a boolean or a release.
+func asNacosFlag(command *cobra.Command, variant *source.Variant) {
+	const usage = "make muster's node behave as Nacos does, or with --as-nacos=2.2.3 as that release, " +
+		"to predict a real cluster (see docs/reference/timings.md)"
+	command.Flags().BoolFunc("as-nacos", usage, func(text string) (err error) {
+		variant.NacosRelease = ""
+		if variant.AsNacos, err = strconv.ParseBool(text); err == nil {
+			return nil
+		}
+		variant.AsNacos = true
+		variant.NacosRelease, err = nacosrelease.Parse(text)
+		return err
+	})
+	check := command.Args
+	command.Args = func(command *cobra.Command, arguments []string) error {
+		for _, argument := range arguments {
+			release, _ := nacosrelease.Nearest(argument)
+			isVersion := release != "" && strings.Contains(argument, ".") && !strings.ContainsAny(argument, "-_")
+			if isVersion && command.Flags().Changed("as-nacos") {
+				return fmt.Errorf("--as-nacos takes its release after an equals sign: --as-nacos=%s", argument)
+			}
+		}
+		if check == nil {
+			return nil
+		}
+		return check(command, arguments)
 	}
 }
 
@@ -108,7 +137,8 @@ func applicationFlags(command *cobra.Command, a *model.Applications) {
 // knownFlag adds --known.
 func knownFlag(command *cobra.Command, file *string) {
 	fileFlag(command, file, "known", "put all entries into one file",
-		"accept the failures that this `FILE` lists (see docs/reference/known-failures.md)")
+		"accept the failures that this `FILE` lists, or those of a release such as nats@2.15.2 "+
+			"(see docs/reference/known-failures.md)")
 }
 
 // fileFlag adds a flag that takes one file. advice is for a user who gives two.

@@ -8,6 +8,7 @@
 package system
 
 import (
+	"muster/internal/base/nacosrelease"
 	"muster/model"
 	"muster/model/run"
 	"muster/registries"
@@ -49,7 +50,9 @@ type Server struct {
 	Defects []string
 	// ImitatesNacos makes the node behave as Nacos does, and be judged like Nacos.
 	ImitatesNacos bool
-	Settings      Settings
+	// NacosRelease is the release to imitate. If it is empty, the scenario or its settings file may name one.
+	NacosRelease nacosrelease.Release
+	Settings     Settings
 }
 
 // Program is a main package of the user's.
@@ -86,6 +89,10 @@ type SettingsFile struct {
 	Safe map[string]string
 	// Undecided holds the cause for each setting whose value the file does not decide. A scenario must set it.
 	Undecided map[string]string
+	// Release is the whole or partial version that the file runs, and Image its image. Either may be empty.
+	Release, Image string
+	// Remedy follows the version that muster runs in a sentence, and says how to run Release instead.
+	Remedy string
 	// Summary says what became of the file's settings, if some nodes got those in applied.
 	Summary func(applied map[string]string, nodes int) []run.Omission
 }

@@ -63,6 +63,8 @@ const (
 	// Applied and Replaced are the settings of a server's file that the nodes have, and those that muster decides.
 	Applied  OmissionKind = "applied"
 	Replaced OmissionKind = "replaced"
+	// Imitated is the release of Nacos that such a file runs, if the nodes imitate it.
+	Imitated OmissionKind = "imitated"
 	// Changed is a notable [Change].
 	Changed OmissionKind = "changed"
 )

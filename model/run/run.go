@@ -60,6 +60,8 @@ const (
 	OptionDefects = "defects"
 	// OptionAsNacos is "true" if muster's node behaved as Nacos. OptionDefects does not list the switches for that.
 	OptionAsNacos = "as-nacos"
+	// OptionNacosRelease is the release that it imitated, such as "2.2.3", if one was named.
+	OptionNacosRelease = "nacos-release"
 	// OptionNode and OptionNext name the package that replaced muster's node, and the one that nodes were upgraded to.
 	OptionNode = "node"
 	OptionNext = "node-next"

@@ -13,9 +13,10 @@ import (
 const (
 	// CopyWithoutRevision leaves the revision of a peer's client at 0, so that every verification fails. Here 0
 	// also means that a client never published, so a node that takes such a copy over neither lists it to its peers nor
-	// expires it.
+	// expires it. In a node that imitates Nacos, a copy keeps its first revision instead.
 	CopyWithoutRevision defect.Name = "registry/copyWithoutRevision"
-	// StaleRevision keeps a connection's revision when it registers again. Nacos did so for batches.
+	// StaleRevision keeps a connection's revision when it registers again. Nacos did so only for batches, and so does a
+	// node that imitates it.
 	StaleRevision defect.Name = "registry/staleRevision"
 	// CopiesAsNative makes a node responsible for its copies of other nodes' connections.
 	CopiesAsNative defect.Name = "registry/copiesAsNative"

@@ -10,6 +10,10 @@ import (
 // Imitates reports whether the node imitates a behaviour of Nacos.
 func (r *Registry) Imitates(b imitation.Behaviour) bool { return r.options.Imitate.Has(b) }
 
+// ImitatesNacos reports whether the node was started to imitate Nacos. A defect that is modelled on Nacos then goes no
+// further than the real bug, so that it predicts a real cluster.
+func (r *Registry) ImitatesNacos() bool { return len(r.options.Imitate) > 0 }
+
 // TaskTime returns the current time of the clock by which views and syncs fall due.
 func (r *Registry) TaskTime() time.Time { return r.options.Imitate.Now(imitation.TasksByWallClock) }
 

@@ -228,7 +228,9 @@ func assess(r *manual.Reading, likeNacos bool) (registries.Effect, error) {
 	if r.Is(warmup, true) { // until it has tried again
 		r.Warmup = r.Settling + statusInterval
 	}
-	if likeNacos && !isNacos1(r.Applied) {
+	version := versionOf(r.Applied)
+	lacksLimit := version != "" && unread[clientExpiry].includes(version)
+	if likeNacos && !isNacos1(r.Applied) && !lacksLimit {
 		r.MaxLease = r.Time(clientExpiry, time.Millisecond, 3*time.Minute)
 	}
 	const subscribersPoll = 10 * time.Second

@@ -63,7 +63,7 @@ func TestTheImitationOfNacos1HasItsSettings(t *testing.T) {
 		effect, err := assess(registries.Tuning{AsNacos: true, Arguments: []string{"--profile", "nacos1"},
 			Settings: map[string]string{clientExpiry: "20000", cleanServices: "false"}})
 		require.NoError(t, err)
-		require.Equal(t, map[string]string{clientExpiry: "Nacos 1 does not have it"}, effect.Ignored)
+		require.Equal(t, map[string]string{clientExpiry: "Nacos has it only since 2.0.3"}, effect.Ignored)
 		require.Zero(t, effect.MaxLease)
 		require.True(t, effect.KeepsServices)
 	}

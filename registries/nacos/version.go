@@ -26,7 +26,7 @@ func (v versions) includes(version string) bool {
 // unread holds the releases that ignore a setting.
 var unread = map[string]versions{
 	cleanServices: {"v2.2.0", "", "Nacos ignores it since 2.2.0, and always removes empty services"},
-	clientExpiry:  {"", "v2.0.0", "Nacos 1 does not have it"},
+	clientExpiry:  {"", "v2.0.3", "Nacos has it only since 2.0.3"},
 	warmup:        {"v2.2.0", "v2.4.2", "Nacos 2.2.0 to 2.4.1 ignore it"},
 }
 

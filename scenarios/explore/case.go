@@ -56,6 +56,10 @@ type Space struct {
 
 // SpaceOf returns all cases of a system. It is for muster's commands, which have its description.
 func SpaceOf(d system.Description, preempting scenarios.Preempting, ignored []string) (Space, error) {
+	d, err := fit.ForRelease(d, scenarios.Scenario{})
+	if err != nil {
+		return Space{}, err
+	}
 	s := Space{
 		Registry: d.Server.Driver, Hunt: d.Clients.Case, Defects: d.Server.Defects, AsNacos: d.Server.ImitatesNacos,
 		Protocol: d.Clients.Protocol, Profile: d.Server.Profile, Preempting: preempting, described: &d,

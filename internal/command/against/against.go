@@ -27,6 +27,7 @@ import (
 	"muster/model/run"
 	"muster/reports"
 	"muster/scenarios"
+	"muster/scenarios/explore"
 )
 
 // Options configure a comparison.
@@ -96,10 +97,12 @@ func (o Options) Explore(ctx context.Context, ignored []string, limit int) error
 	if err := o.Spec.CheckTriggers(base.Description); err != nil {
 		return err
 	}
-	if note := base.TriggerNote(); note != "" {
-		c.notes = append(c.notes, words.Capitalized(note)+".")
+	for _, note := range []string{base.TriggerNote(), c.Spec.KnownNote()} {
+		if note != "" {
+			c.notes = append(c.notes, words.Capitalized(note)+".")
+		}
 	}
-	space, err := spaceOf(base, ignored)
+	space, err := explore.SpaceOf(base.Description, base.Preempting, ignored)
 	if err != nil {
 		return err
 	}

@@ -6,7 +6,6 @@ import (
 	"math/rand/v2"
 	"slices"
 
-	"muster/internal/system/source"
 	"muster/scenarios/explore"
 )
 
@@ -30,14 +29,6 @@ type drawn struct {
 	// cases holds what each candidate was made from, and varied counts its variations.
 	cases  map[*candidate]explore.Case
 	varied map[*candidate]int
-}
-
-// spaceOf returns the cases that a search of a base may draw.
-func spaceOf(base source.Resolved, ignored []string) (explore.Space, error) {
-	if !base.Applications.Any() { // the drawn cases of a comparison do not imitate Nacos
-		base.Server.ImitatesNacos = false
-	}
-	return explore.SpaceOf(base.Description, base.Preempting, ignored)
 }
 
 // draw returns the source of the cases that the base supports. If the new build lacks anything else, it is worse.

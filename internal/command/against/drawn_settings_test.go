@@ -9,6 +9,7 @@ import (
 
 	"muster/internal/system/source"
 	"muster/scenarios"
+	"muster/scenarios/explore"
 )
 
 func TestDrawnCasesGetTheSettingsFile(t *testing.T) {
@@ -16,7 +17,7 @@ func TestDrawnCasesGetTheSettingsFile(t *testing.T) {
 	require.NoError(t, os.WriteFile(path, []byte("election-timeout: 4000\n"), 0o666))
 	base, err := source.Spec{Registry: "etcd", Variant: source.Variant{Settings: path}}.Resolve()
 	require.NoError(t, err)
-	space, err := spaceOf(base, nil)
+	space, err := explore.SpaceOf(base.Description, base.Preempting, nil)
 	require.NoError(t, err)
 	calm, err := scenarios.Find("calm")
 	require.NoError(t, err)

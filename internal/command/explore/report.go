@@ -238,6 +238,9 @@ func (r *report) conclude(p explore.Progress, why string) {
 	if note := r.on.TriggerNote(); note != "" && hasRoom {
 		lines = append(lines, note)
 	}
+	if note := r.Spec.KnownNote(); note != "" {
+		lines = append(lines, note)
+	}
 	for _, line := range append(lines, r.knownLines(p)...) {
 		printWrapped(r.Stdout, line)
 	}

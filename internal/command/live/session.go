@@ -183,7 +183,8 @@ func (s Session) Run(ctx context.Context) (err error) {
 		return st
 	}
 	// A run on a real cluster cannot be repeated, so it must not replace an earlier one.
-	job.Folder = runs.Folder(s.Out, s.Seed, scenario.Name, spec.Slug(), time.Now().Format("20060102-150405"))
+	job.Folder = runs.Folder(s.Out, s.Seed, scenario.Name, spec.SlugAs(job.Scenario.Cluster.NacosRelease),
+		time.Now().Format("20060102-150405"))
 	if s.Commands == nil {
 		if err := ctx.Err(); err != nil {
 			return err

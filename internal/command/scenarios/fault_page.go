@@ -91,6 +91,8 @@ const defectsHeading = `
 
 Defects show that the checkers catch realistic bugs. ` + "`--defect NAME`" + ` switches one on in every node and client
 from the start. The fault ` + "`failpoint`" + ` switches one on during a run.
+` + "`--as-nacos=RELEASE`" + ` switches on [those of a release](timings.md#releases), except the client's. Each range of
+releases was checked in the source of their tags, unless it says *assumed*. Commits are those of alibaba/nacos.
 
 The last column names the scenario and the properties that detect each defect, or else the command or test that does.
 *(varied)* means that the scenario needs different times or a different load than it has in the catalog.

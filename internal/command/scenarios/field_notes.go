@@ -123,6 +123,8 @@ var notes = withObjectives(map[string]note{
 			"only once it accepts connections."},
 	"cluster.as_nacos": {says: "Makes muster's node behave as Nacos does, as with `--as-nacos`. " +
 		"Only the flag also lengthens the run for slow restarts."},
+	"cluster.nacos_release": {says: "[The release of Nacos](timings.md#releases) to imitate, such as `2.2.3`. " +
+		"`--as-nacos=RELEASE` replaces it."},
 	"cluster.failpoints": {says: "Defects that are on from the start, as with `--defect`: " +
 		"`{\"muster/nodes/distro/skipSync\": \"return(true)\"}`."},
 	"cluster.arguments": {says: "Further command-line arguments for every node."},

@@ -122,12 +122,16 @@ func (s Sweep) Run(interrupt context.Context) error {
 	t := newTally(s.Stderr, s.Out, len(tasks)*s.Seeds, s.StopAfter)
 	t.sum.Known = on.Spec.KnownInSearches() // a scenario may come from a search
 	t.sum.Skip(on.NotRun)
+	slugs := map[string]string{}
+	for _, scenario := range chosen {
+		slugs[scenario.Name] = on.Spec.SlugAs(scenario.Cluster.NacosRelease)
+	}
 	t.fetch = func(ctx context.Context, r run.Run) (run.Folder, error) {
 		packed, err := queue.Kept(ctx, w.build, sweep.Job{Task: tasks[r.Scenario], Seed: r.Seed})
 		if err != nil {
 			return "", err
 		}
-		folder := runs.Folder(s.Out, r.Seed, r.Scenario, on.Spec.Slug())
+		folder := runs.Folder(s.Out, r.Seed, r.Scenario, slugs[r.Scenario])
 		return folder, errors.Join(os.RemoveAll(string(folder)), unpackFolder(packed, string(folder)))
 	}
 	plan := sweep.Plan{Build: w.build, Groups: together(chosen, tasks), First: s.Seed, Seeds: s.Seeds, Files: files}

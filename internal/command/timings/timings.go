@@ -156,6 +156,7 @@ func (m Measurement) report(
 				continue
 			}
 			timed.Runs++
+			shown.NacosRelease = result.Job.Scenario.Cluster.NacosRelease
 			timings.Merge(all, samples)
 		}
 		if timed.Runs > 0 {

@@ -5,6 +5,7 @@ package knownfile
 import (
 	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 
@@ -19,7 +20,14 @@ import (
 const maxFailures = 1000
 
 // Read reads and checks a file. One without entries is valid. Errors name the file, the line and the column.
+//
+// If there is no such file, a path such as "nats@2.15.2" stands for the failures that muster knows of that release.
 func Read(path string) ([]run.KnownFailure, error) {
+	if _, err := os.Stat(path); err != nil {
+		if failures := ForRelease(path); len(failures) > 0 {
+			return failures, nil
+		}
+	}
 	d, err := document.ReadFile(path)
 	if errors.Is(err, document.ErrEmpty) {
 		return nil, nil

@@ -2,6 +2,7 @@ package knownfile
 
 import (
 	"embed"
+	"strings"
 
 	"muster/model/document"
 	"muster/model/run"
@@ -13,6 +14,17 @@ import (
 //
 //go:embed released
 var released embed.FS
+
+// ForRelease returns all known failures that apply to a release, given as NAME@VERSION.
+func ForRelease(release string) []run.KnownFailure {
+	name, _, hasVersion := strings.Cut(release, "@")
+	if !hasVersion {
+		return nil
+	}
+	own, _ := OfRelease(release) // a test reads all these files
+	shared, _ := OfRelease(name)
+	return append(own, shared...)
+}
 
 // OfRelease returns the known failures of a registry, given as NAME or NAME@VERSION. Most have none.
 func OfRelease(registry string) ([]run.KnownFailure, error) {

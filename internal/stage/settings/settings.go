@@ -11,14 +11,14 @@ import (
 	"muster/scenarios"
 )
 
-// Tuning returns the tuning of a node, without its Version.
+// Tuning returns the tuning of a node. It has a Version only if the node imitates a release of Nacos.
 func Tuning(d scenarios.Deployment, node string, simulated bool) registries.Tuning {
 	c, load := d.Cluster, size.Run{Load: d.Load, Lasts: d.Lasts}
 	tuning := registries.Tuning{
 		Settings: c.SettingsOf(node), Arguments: c.Arguments, ServerDefaults: c.Defaults == scenarios.ServerDefaults,
 		Lease: d.Load.Lease, Renewal: d.Load.BeatInterval, LargeValues: d.Load.Variety.Ballast || d.Load.Padding > 0,
 		Simulated: simulated, Instances: load.Instances(), Writes: load.Writes(), ZoneDelay: c.ZoneDelay,
-		AsNacos: c.AsNacos,
+		AsNacos: c.AsNacos, Version: c.NacosRelease,
 	}
 	for _, link := range c.ZoneLinks {
 		tuning.ZoneDelay = max(tuning.ZoneDelay, link.Delay)

@@ -30,6 +30,11 @@ func Adapt(d system.Description, scenario scenarios.Scenario) (_ scenarios.Scena
 	if err := refusesSteps(d, scenario.WithoutEpisodes()); err != nil {
 		return scenario, nil, err
 	}
+	d, err := ForRelease(d, scenario)
+	if err != nil {
+		return scenario, nil, err
+	}
+	removed = replacedRelease(d, scenario)
 	if d.Clients.Protocol != "" && scenario.Load.OnlyScripted() {
 		removed = append(removed,
 			run.Omission{Kind: run.NotApplied, What: "--protocol", Why: "scripted clients keep their own protocol"})

@@ -75,12 +75,19 @@ func judgedAsNacos(scenario scenarios.Scenario) scenarios.Scenario {
 
 func realNacos() system.Description { return system.Registry(nacos.Registry{}, "") }
 
-// imitate fits a scenario to --as-nacos, or to its own cluster.as_nacos. Only muster's node has that mode.
+// imitates reports whether a scenario runs as Nacos, by --as-nacos or by its own fields. Only muster's node has that
+// mode.
+func imitates(d system.Description, s scenarios.Scenario) bool {
+	return d.Server.Is(system.AnyNode) && (d.Server.ImitatesNacos || s.Cluster.AsNacos || s.Cluster.NacosRelease != "")
+}
+
+// imitate fits a scenario to the imitation of a system from [ForRelease].
 func imitate(d system.Description, scenario scenarios.Scenario) (scenarios.Scenario, error) {
-	if !d.Server.Is(system.AnyNode) {
-		scenario.Cluster.AsNacos = false
-	} else if d.Server.ImitatesNacos || scenario.Cluster.AsNacos {
+	if imitates(d, scenario) {
 		scenario = AsNacos(scenario)
+	} else {
+		scenario.Cluster.AsNacos = false
 	}
+	scenario.Cluster.NacosRelease = string(d.Server.NacosRelease)
 	return scenario, nil
 }

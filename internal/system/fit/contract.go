@@ -171,6 +171,7 @@ func Unplanned(d system.Description, scenario scenarios.Scenario) (_ scenarios.S
 	}
 	if d.Server.ImitatesNacos {
 		scenario = AsNacos(scenario)
+		scenario.Cluster.NacosRelease = string(d.Server.NacosRelease)
 	}
 	scenario.Draw = nil
 	return scenario, err

@@ -89,6 +89,7 @@ func lostFields(before, after scenarios.Scenario) map[string]bool {
 		"cluster.accounts":   was.Accounts != nil && is.Accounts == nil,
 		"cluster.arguments":  len(is.Arguments) < len(was.Arguments),
 		fieldAsNacos:         was.AsNacos && !is.AsNacos,
+		fieldNacosRelease:    was.NacosRelease != "" && is.NacosRelease == "",
 		"cluster.disk":       is.Disk != was.Disk,
 		"cluster.failpoints": len(is.Failpoints) < len(was.Failpoints),
 		"cluster.settings":   len(is.Settings) < len(was.Settings),
@@ -145,6 +146,7 @@ func imitationReasons() reasons {
 	why := contractReasons(realNacos())
 	why["plan"] = "like real Nacos, it runs no episodes after the first act"
 	why[fieldAsNacos] = "only muster's own node has that mode"
+	why[fieldNacosRelease] = why[fieldAsNacos]
 	return why
 }
 

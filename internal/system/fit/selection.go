@@ -32,8 +32,12 @@ func All(d system.Description, chosen []scenarios.Scenario) (Selection, error) {
 	case wholeCatalog:
 		chosen = scenarios.Catalog()
 	}
+	released, err := ForRelease(d, scenarios.Scenario{})
+	if err != nil && wholeCatalog {
+		return all, err
+	}
 	for _, scenario := range chosen {
-		switch why := Skips(d, scenario); {
+		switch why := Skips(released, scenario); {
 		case why != "" && wholeCatalog:
 			all.NotRun = append(all.NotRun, run.Omission{Kind: run.NotRun, What: scenario.Name, Why: why})
 			continue

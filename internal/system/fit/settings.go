@@ -64,9 +64,10 @@ func Configure(
 	}
 	scenario, omitted, err := tune(d, scenario, written, true)
 	maps.DeleteFunc(taken, func(name, _ string) bool { return scenario.Cluster.Settings[name] == "" })
-	summary = slices.Concat(file.Summary(taken, scenario.Cluster.Nodes), summary, omitted)
+	summary = slices.Concat(releaseSummary(d, scenario, file), file.Summary(taken, scenario.Cluster.Nodes), summary,
+		omitted)
 	if d.Server.Is(system.KindOwnNode) && !scenario.Cluster.AsNacos {
-		summary = append(summary, run.Omission{Kind: run.Replaced, What: "Nacos",
+		summary = append(summary, run.Omission{Kind: run.Replaced, What: strings.TrimSpace("Nacos " + file.Release),
 			Why: "this is muster's node, which recovers faster; to predict Nacos, add --as-nacos"})
 	}
 	for i := range summary {
@@ -85,7 +86,7 @@ func overrides(d system.Description, c scenarios.Cluster, name, value string) bo
 	if given, set := c.Settings[name]; set {
 		return given != value
 	}
-	written := registries.Tuning{Settings: c.SettingsOf(""), Arguments: c.Arguments}
+	written := registries.Tuning{Settings: c.SettingsOf(""), Arguments: c.Arguments, Version: c.NacosRelease}
 	effect, _ := d.Server.Settings.Assess(written) // tune reports the error
 	return slices.Contains(effect.Given, name)
 }
@@ -95,6 +96,7 @@ func notImitated(d system.Description, scenario scenarios.Scenario, key string) 
 	name := key[strings.Index(key, "/")+1:]
 	alone := registries.Tuning{Settings: map[string]string{name: scenario.Cluster.Settings[key]}}
 	alone.Arguments = scenario.Cluster.Arguments // they choose the generation of Nacos
+	alone.Version = scenario.Cluster.NacosRelease
 	if effect, err := (nacos.Registry{}).Assess(alone); err != nil || effect.Ignored[name] != "" {
 		return ""
 	}

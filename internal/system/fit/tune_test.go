@@ -312,5 +312,5 @@ func TestNacos1GetsNoAdviceToTryASettingThatItLacks(t *testing.T) {
 	spec := Spec{Variant: Variant{AsNacos: true, Profile: "nacos1"}}
 	fitted, omitted := tuned(t, spec, "cluster: {settings: {"+name+": 20000}}")
 	assert.Zero(t, fitted.Bounds.MaxLease)
-	assert.Contains(t, omitted, run.Omission{Kind: run.NotApplied, What: name, Why: "Nacos 1 does not have it"})
+	assert.Contains(t, omitted, run.Omission{Kind: run.NotApplied, What: name, Why: "Nacos has it only since 2.0.3"})
 }

@@ -15,6 +15,7 @@ import (
 	"muster/internal/base/facts"
 	"muster/internal/stage/released"
 	"muster/internal/testing/slow"
+	"muster/model/run"
 	"muster/registries"
 	"muster/scenarios"
 	"muster/sim/guest/release"
@@ -81,7 +82,7 @@ func TestACheckoutStandsInForAVersion(t *testing.T) {
 }
 
 func TestOnlySearchesAcceptTheBugsOfARelease(t *testing.T) {
-	for registry, want := range map[string]bool{"nats": true, "nats@/src/nats-server": true, "nats@2.15.3": false} {
+	for registry, want := range map[string]bool{"nats": true, "nats@/src/nats-server": false, "nats@2.15.3": false} {
 		spec := Spec{Registry: registry}
 		known := func(name string) bool {
 			return slices.Contains(spec.KnownFor(scenarios.Scenario{Name: name}).Released, "nats#catch-up")
@@ -89,6 +90,25 @@ func TestOnlySearchesAcceptTheBugsOfARelease(t *testing.T) {
 		assert.Equal(t, want, known(facts.SearchedScenario), registry)
 		assert.False(t, known("mine") || known("case-1234"), registry)
 	}
+}
+
+func TestACheckoutAcceptsTheBugsOfAReleaseOnlyOnRequest(t *testing.T) {
+	releases := map[string]string{"nats": "nats@2.15.2", "consul": "consul@1.12.9", "etcd": "etcd@3.6.18"}
+	for name, release := range releases {
+		spec := Spec{Registry: name + "@/src/server"}
+		assert.Empty(t, spec.KnownInSearches().Failures, name)
+		assert.Contains(t, spec.KnownNote(), "add --known "+release)
+		assert.Empty(t, Spec{Registry: name}.KnownNote())
+
+		spec.Known.File = release
+		asked, err := spec.readKnown()
+		require.NoError(t, err)
+		assert.NotEmpty(t, asked)
+		assert.Equal(t, Spec{Registry: name}.KnownInSearches().Failures, asked)
+		assert.Empty(t, spec.KnownNote())
+	}
+	_, err := Spec{Known: run.Known{File: "nats@0.1.0"}}.readKnown()
+	assert.ErrorContains(t, err, "nats@0.1.0")
 }
 
 func TestOnlyVersionsWithABugAvoidItsTrigger(t *testing.T) {

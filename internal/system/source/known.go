@@ -31,23 +31,39 @@ func (s Spec) readKnown() (all []run.KnownFailure, err error) {
 	return all, nil
 }
 
-// KnownInSearches returns Known, with the bugs of a built-in registry's version. A search is for new bugs, whereas a
-// scenario of the user's must show every failure. A checkout that states no version counts as the default one.
+// KnownInSearches returns Known, with the bugs of a built-in registry's release. A search is for new bugs, whereas a
+// scenario of the user's must show every failure. A checkout gets none of them, because it may be meant to fix one.
 func (s Spec) KnownInSearches() run.Known {
-	known := s.Known
+	release, isCheckout := s.nearestRelease()
+	if isCheckout {
+		return s.Known
+	}
+	return s.Known.WithReleased(knownfile.ForRelease(release))
+}
+
+// KnownNote says how a search of a checkout can accept the bugs of its release. It is empty for any other system, and
+// if --known is given.
+func (s Spec) KnownNote() string {
+	release, isCheckout := s.nearestRelease()
+	if !isCheckout || s.Known.File != "" || len(knownfile.ForRelease(release)) == 0 {
+		return ""
+	}
+	return "a checkout gets no known failures of a release; to accept those, add --known " + release
+}
+
+// nearestRelease returns NAME@VERSION of a built-in registry, or "". A checkout that states no version is nearest to
+// the default one.
+func (s Spec) nearestRelease() (release string, isCheckout bool) {
 	registry, version, err := s.builtIn()
 	if err != nil {
-		return known
+		return "", false
 	}
 	facts := registry.Facts()
-	if folder := s.Checkout(); folder != "" {
+	folder := s.Checkout()
+	if folder != "" {
 		version = strings.TrimPrefix(cmp.Or(checkout.Required(folder, facts.Guest.Sibling), facts.Versions[0]), "v")
 	}
-	for _, name := range []string{facts.Name + "@" + version, facts.Name} {
-		released, _ := knownfile.OfRelease(name) // a test reads all these files
-		known = known.WithReleased(released)
-	}
-	return known
+	return facts.Name + "@" + version, folder != ""
 }
 
 // KnownFor returns the known failures that apply to a scenario.

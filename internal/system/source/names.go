@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"muster/internal/base/checkout"
+	"muster/internal/base/nacosrelease"
 	"muster/internal/harness/programs"
 	"muster/internal/harness/runs"
 	"muster/scenarios"
@@ -70,7 +71,8 @@ func (s Spec) Slug() string {
 		s.Release = strings.Replace(s.Release, folder, checkout.Word(folder), 1)
 	}
 	words := []string{
-		word(s.Live, "live"), runs.Word(s.Registry), s.Protocol, s.Profile, word(s.AsNacos, "as-nacos"),
+		word(s.Live, "live"), runs.Word(s.Registry), s.Protocol, s.Profile,
+		word(s.AsNacos || s.imitated != "", "as-nacos"), string(s.imitated),
 		s.defectsWord(), packageWord("node", s.Node), packageWord("next", s.Next), word(s.Fixed, "mended"),
 		runs.Word(s.Release),
 		word(len(s.Tags) > 0, "tags"), runs.Word(s.TagList()), word(s.Loopback, "loopback"), string(s.Preempting),
@@ -80,6 +82,12 @@ func (s Spec) Slug() string {
 		words = append(words, "target", runs.Word(s.Target[0][strings.LastIndex(s.Target[0], "/")+1:]))
 	}
 	return runs.Name(words...)
+}
+
+// SlugAs is Slug for a run that imitates a release of Nacos, which its scenario may have named. release may be empty.
+func (s Spec) SlugAs(release string) string {
+	s.imitated = nacosrelease.Release(release)
+	return s.Slug()
 }
 
 // packageWord identifies a package in a folder's name. It includes a hash of the path, because base names such as
@@ -102,6 +110,6 @@ func (s Spec) Job(out string, scenario scenarios.Scenario, seed uint64) scenario
 		scenario = bug.On(build, seed)
 	}
 	scenario.Known = s.KnownFor(scenario)
-	folder := runs.Folder(out, seed, name, s.Slug(), runs.VariationWord(scenario.Varied))
+	folder := runs.Folder(out, seed, name, s.SlugAs(scenario.Cluster.NacosRelease), runs.VariationWord(scenario.Varied))
 	return scenarios.Job{Scenario: scenario, Seed: seed, Folder: folder}
 }

@@ -17,6 +17,7 @@ import (
 	"muster/internal/system/source/settingsfile"
 	"muster/model/text"
 	"muster/registries"
+	"muster/registries/known"
 	"muster/registries/nacos"
 )
 
@@ -38,7 +39,24 @@ func readSettings(server system.Server, path string) (none system.SettingsFile, 
 	if _, err := server.Settings.Assess(registries.Tuning{Settings: file.Safe}); err != nil {
 		return none, fmt.Errorf("%s: %w", path, err)
 	}
-	return system.SettingsFile{Safe: file.Safe, Undecided: file.Undecided, Summary: file.Summary}, nil
+	return system.SettingsFile{
+		Safe: file.Safe, Undecided: file.Undecided, Summary: file.Summary,
+		Release: file.Release, Image: file.Image, Remedy: remedy(owner, file.Release),
+	}, nil
+}
+
+// remedy returns SettingsFile.Remedy for a whole or partial release of a registry.
+func remedy(registry registries.Facts, release string) string {
+	if release == "" {
+		return ""
+	}
+	if _, version, err := known.Find(registry.Name + "@" + release); err == nil {
+		return fmt.Sprintf("; to run %s, use --registry %s@%[1]s", version, registry.Name)
+	}
+	if _, _, err := known.Find(registry.Name + "@" + release + ".999"); err == nil { // its last patch is unknown
+		return fmt.Sprintf("; to run %s, name its patch, as in --registry %s@%[1]s.N", release, registry.Name)
+	}
+	return ", and has no flag for that release"
 }
 
 // maxSettingsSize limits a file of settings, in bytes.

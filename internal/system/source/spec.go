@@ -12,8 +12,10 @@ import (
 	"fmt"
 
 	"muster/findings"
+	"muster/internal/base/nacosrelease"
 	"muster/internal/harness/programs"
 	"muster/internal/system"
+	"muster/internal/system/fit"
 	"muster/internal/system/source/systemfile"
 	"muster/model"
 	"muster/model/run"
@@ -69,6 +71,8 @@ type Spec struct {
 	next *Resolved
 	// settings is the content of Variant.Settings.
 	settings *system.SettingsFile
+	// imitated is the release of Nacos in the names of folders.
+	imitated nacosrelease.Release
 	// packages are the Go packages of the scenarios' applications. substitutes holds those that a base builds instead.
 	packages    []string
 	substitutes map[string]string
@@ -187,6 +191,7 @@ func (s Spec) describe() (Resolved, error) {
 	d.Server.Profile = scenarios.Profile(s.Profile)
 	d.Server.Defects = s.Defects
 	d.Server.ImitatesNacos = s.AsNacos
+	d.Server.NacosRelease = s.NacosRelease
 	d.Server.Settings.File = s.Settings
 	d.Server.Settings.Read = func(path string) (system.SettingsFile, error) {
 		if path == s.Settings {
@@ -209,5 +214,7 @@ func (s Spec) describe() (Resolved, error) {
 	case s.Live:
 		d = d.OnProcesses()
 	}
+	released, _ := fit.ForRelease(d, scenarios.Scenario{}) // fitting reports the error, unless a scenario avoids it
+	s.imitated = released.Server.NacosRelease
 	return Resolved{s, d}, nil
 }

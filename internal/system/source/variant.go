@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"muster/internal/base/nacosrelease"
 	"muster/model"
 	"muster/scenarios"
 )
@@ -19,6 +20,8 @@ type Variant struct {
 	Defects []string
 	// AsNacos makes muster's node behave as Nacos does, and judges it like Nacos.
 	AsNacos bool
+	// NacosRelease is the release that AsNacos names, if any.
+	NacosRelease nacosrelease.Release
 	// Settings is the path of the file that the server reads. It replaces that of the scenario.
 	Settings string
 	// Applications are a team's own providers and consumers. Their fields replace those of the scenario.
@@ -50,7 +53,7 @@ func (v Variant) Flags() (flags []string) {
 		flags = append(flags, "--profile", v.Profile)
 	}
 	if v.AsNacos {
-		flags = append(flags, "--as-nacos")
+		flags = append(flags, v.NacosRelease.Flag())
 	}
 	if v.Settings != "" {
 		flags = append(flags, "--settings", v.Settings)

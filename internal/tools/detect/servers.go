@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"muster/internal/results/knownfile"
 	"muster/internal/tools/patches"
 )
 
@@ -37,8 +38,12 @@ func serverBugs(ctx context.Context, folder, checkouts string) (all []change, _ 
 			return do()
 		}
 		if s.SystemFile == "" {
+			release := name + "@" + strings.TrimPrefix(s.Version, "v")
 			c.changed.flags = []string{"--registry", name + "@" + tree}
-			c.control.flags = []string{"--registry", name + "@" + strings.TrimPrefix(s.Version, "v")}
+			c.control.flags = []string{"--registry", release}
+			if len(knownfile.ForRelease(release)) > 0 { // the release's own bugs are not the planted one
+				c.changed.flags = append(c.changed.flags, "--known", release)
+			}
 		} else {
 			c.server = filepath.Join(tree, s.Command)
 			c.changed.flags = []string{"--system", s.SystemFile, "--node", c.server}

@@ -39,6 +39,7 @@ var neverWritten = map[string]string{
 	"shift_within":                "the generator draws the times itself",
 	"load.heartbeat_phase":        "muster writes it",
 	"tolerances":                  "the node is correct only with its own",
+	"cluster.nacos_release":       "it switches on the defects of Nacos",
 	"cluster.as_nacos":            "it switches on the weaknesses of Nacos",
 	"cluster.settings_file":       "a file only adds to cluster.settings",
 	"cluster.defaults":            "muster changes none of its own node's settings",
