@@ -16,6 +16,8 @@ func FuzzExplanation(f *testing.F) {
 	f.Add(`{"trace_hash": "1", "reduced": "<script>", "symptom": "<script>", "doubts": ["<script>"], "moment": {},
 		"lines": [{"text": "<script>", "machine": "a"}], "logs": [{"text": "<script>"}],
 		"messages": [{"from": "a", "to": "<script>", "summary": "\"><script>"}]}`)
+	f.Add(`{"trace_hash": "1", "cause": {"needs": [{"switches": ["<script>"], "settings": {"<script>": "<script>"}}, {}],
+		"behaviours": [{"name": "<script>", "does": "<script>", "releases": "<script>", "notes": ["<script>"]}]}}`)
 	f.Add(`{"trace_hash": "1"}`)
 	f.Add(`{"trace_hash": "2"}`)
 	f.Add(`{`)

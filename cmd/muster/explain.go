@@ -20,6 +20,10 @@ shrinks the case, unless muster shrink has left RUN_FOLDER-shrunk. It calls a fa
 away without it. It also finds the moment from which the failure is certain, and says how many clean seeds would confirm
 a fix.
 
+With --as-nacos, and for a missed objective, it first repeats the run without the imitated behaviours, and for an
+objective without the settings. It names those that the failure needs, the settings of Nacos that govern them, and the
+release that fixes them. The reduced case must still need them, and keeps all its nodes.
+
 If you know a revision without the failure, name it with --against; for uncommitted edits, that is HEAD. The explanation
 then begins with the first answer that differs from that build's, and with the changed line that ran before it.
 More seeds then run on both builds. If they do not confirm that the changes cause the failure, it says so.

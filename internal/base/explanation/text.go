@@ -17,6 +17,9 @@ const Top = 5
 // TopLines returns the source lines that are shown.
 func (e Explanation) TopLines() []Suspect { return e.Lines[:min(len(e.Lines), Top)] }
 
+// CauseRows returns the sentences on the cause.
+func (e Explanation) CauseRows() []Row { return e.Cause.Rows(e.Property) }
+
 // FaultsText says which faults the failure needs.
 func (e Explanation) FaultsText() string {
 	var needed, untested, sentences []string
@@ -134,6 +137,12 @@ func (e Explanation) String() string {
 		row("Change", e.Change.Text())
 		for _, r := range e.Change.Rows() {
 			row("Change", fmt.Sprintf("%-8s %s", r.Label, r.Text))
+		}
+	}
+	for _, r := range e.CauseRows() {
+		const margin = len("  Settings ")
+		for _, line := range words.Wrapped(visible.OneLine(r.Text), words.Width-margin) {
+			row(r.Label, line)
 		}
 	}
 	if e.Reduced != "" {

@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync"
 	"time"
 
 	"muster/checker"
@@ -72,13 +73,17 @@ func (r Request) Run(ctx context.Context) error {
 	if line, known := compared.firstLine(); known { // the rest may take minutes
 		fmt.Fprintf(r.Stderr, "the run first differs from %s after %s\n", base.name, line)
 	}
-	s, err := r.newSubject(ctx, failure)
+	cause, spent, err := r.findCause(ctx, failure)
 	if err != nil {
 		return err
 	}
-	began := self.CPUTime()
+	s, err := r.newSubject(ctx, failure, cause)
+	if err != nil {
+		return err
+	}
+	began := self.CPUTime() - spent
 	result, err := diagnose.Explain(ctx, s, diagnose.Options{
-		Code: &s.code, Budget: r.Budget, Jobs: r.Jobs, Unranked: !r.Guess,
+		Code: &s.code, Budget: r.Budget - spent, Jobs: r.Jobs, Unranked: !r.Guess,
 		Progress: func(stage string) {
 			fmt.Fprintf(r.Stderr, "%3.0f CPU s: %s …\n", (self.CPUTime() - began).Seconds(), stage)
 		},
@@ -109,11 +114,23 @@ func (r Request) Run(ctx context.Context) error {
 		result.Doubts = append(result.Doubts, fmt.Sprintf("There is no diagram of messages: %v.", err))
 	}
 	result.Lead(messages.Messages, reduced.Run.Nodes())
+	result.Cause = cause.Cause
 	result.Blame = blameIn(r.Reduced, failure.Property)
 	result.TraceHash, result.Property = before.TraceHash, string(failure.Property)
 	result.Nodes = explanation.Share{Count: len(reduced.Run.Nodes()), Of: len(before.Nodes())}
 	result.CPU = self.CPUTime() - began
 	return r.save(ctx, result.Explanation)
+}
+
+// findCause tests the nodes' switches and settings in up to half of the budget, and returns the CPU time that it used.
+func (r Request) findCause(ctx context.Context, failure shrink.Failure) (shrink.Cause, time.Duration, error) {
+	began := self.CPUTime()
+	announce := sync.OnceFunc(func() { fmt.Fprintln(r.Stderr, "  0 CPU s: testing the behaviours and settings …") })
+	cause, err := failure.FindCause(ctx, r.Jobs, func(uint64) bool {
+		announce()
+		return self.CPUTime()-began < r.Budget/2
+	})
+	return cause, self.CPUTime() - began, err
 }
 
 // explainTest has go test make the explanation, because only a test's own process can run its cases.
@@ -162,7 +179,7 @@ func (r Request) save(ctx context.Context, e explanation.Explanation) error {
 	if err := reports.WriteRun(ctx, r.Folder); err != nil {
 		return err
 	}
-	if !r.Guess && e.Change == nil {
+	if !r.Guess && e.Change == nil && len(e.Cause.Needs) == 0 {
 		fmt.Fprintln(r.Stdout, "For source lines, add --against and a revision that passes, or --guess.")
 	}
 	_, err := fmt.Fprintln(r.Stdout, "report:", r.Folder.Path(run.ReportFile))

@@ -36,6 +36,7 @@ type (
 // subject implements diagnose.Subject for a scenario.
 type subject struct {
 	failure shrinkcmd.Failure
+	cause   shrinkcmd.Cause
 	// shrunk is set if muster shrink has reduced the failure already.
 	shrunk bool
 	// file will hold the reduced scenario.
@@ -48,10 +49,20 @@ type subject struct {
 	first *checker.Verdict
 }
 
-func (r Request) newSubject(ctx context.Context, f shrinkcmd.Failure) (*subject, error) {
-	s := &subject{file: string(r.Reduced) + runs.ScenarioExtension, idle: make(chan *reduce.Forks, max(r.Jobs, 1))}
+func (r Request) newSubject(ctx context.Context, f shrinkcmd.Failure, cause shrinkcmd.Cause) (*subject, error) {
+	s := &subject{
+		cause: cause, file: string(r.Reduced) + runs.ScenarioExtension, idle: make(chan *reduce.Forks, max(r.Jobs, 1)),
+	}
 	if s.failure, s.shrunk = f.Shrunk(); s.failure.Folder != f.Folder {
-		fmt.Fprintf(r.Stderr, "reusing the shrunk run %s\n", s.failure.Folder)
+		hasCause, err := cause.KeptBy(ctx, s.failure.Scenario) // an older build may have lost it
+		if err != nil {
+			return nil, err
+		}
+		if s.shrunk = hasCause; hasCause {
+			fmt.Fprintf(r.Stderr, "reusing the shrunk run %s\n", s.failure.Folder)
+		} else {
+			s.failure = f
+		}
 	}
 	built := f.System.Programs.Examining(packageAtFault(f))
 	if r.Guess {
@@ -122,7 +133,12 @@ func (s *subject) Shrink(ctx context.Context, observe func(diagnose.Run) bool) (
 			return trial{}, err
 		}
 		t := s.failure.Trial(c, r.verdict, *s.first, r.delays)
-		return trial{Case: t.Case, Fails: t.Fails, At: t.At, Delays: t.Delays, Result: r.Run}, nil
+		if t.Fails {
+			if t.Fails, _, err = s.cause.KeptIn(ctx, cases.Scenario(c), r.verdict, r.injected); !t.Fails {
+				r.Run = diagnose.Run{} // it neither passes nor has this failure
+			}
+		}
+		return trial{Case: t.Case, Fails: t.Fails, At: t.At, Delays: t.Delays, Result: r.Run}, err
 	}
 	shrinker := reduce.Shrinker[cases.Setup, diagnose.Run]{
 		Key: s.key, Jobs: cap(s.idle), Counted: count, Run: func(ctx context.Context, c candidate) (trial, error) {
@@ -213,8 +229,9 @@ func (s *subject) Checks(reduced candidate) []diagnose.Check {
 // concluded is a run with what the shrinker needs of it.
 type concluded struct {
 	diagnose.Run
-	verdict checker.Verdict
-	delays  []run.Delay
+	verdict  checker.Verdict
+	injected run.Plan
+	delays   []run.Delay
 }
 
 // conclude completes and judges a run. The first run must fail.
@@ -228,6 +245,7 @@ func (s *subject) conclude(ctx context.Context, running *scenarios.Execution) (r
 	if end == run.Completed || end == s.failure.Run.Ending().Kind {
 		r.verdict, _ = result.Verdict(s.failure.Property)
 	}
+	r.injected = in.Plan
 	violated, outcome := r.verdict.Outcome == checker.Violated && !r.verdict.Known, diagnose.Passes
 	if s.first == nil {
 		s.first = new(r.verdict)

@@ -99,6 +99,9 @@ func (f Failure) Key(c candidate) string {
 	if c.Load.Bounds != f.Scenario.Bounds && !f.System.Server.Is(system.AnyNode) {
 		return "" // the default bounds are what Nacos promises, not this server
 	}
+	if !f.keepsCluster(c.Load.Cluster) {
+		return ""
+	}
 	return reduce.ScenarioKey(c)
 }
 

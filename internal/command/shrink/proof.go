@@ -83,6 +83,7 @@ func (s *reduction) prove(ctx context.Context, smallest scenarios.Scenario) (pro
 		controls = append(controls, variant{"Without the defect " + strings.Join(defects, ", "), s.main, healthy})
 	} else if healthy.Cluster.AsNacos {
 		healthy.Cluster.AsNacos = false
+		healthy.Cluster.NacosRelease = ""
 		controls = append(controls, variant{"Without --as-nacos", s.main, healthy})
 	}
 	if s.control != nil {

@@ -2,6 +2,7 @@ package shrink
 
 import (
 	"context"
+	"sync/atomic"
 
 	"muster/checker"
 	"muster/internal/harness/cases"
@@ -21,6 +22,15 @@ type (
 	candidate = cases.Case[cases.Setup]
 	trial     = reduce.Trial[cases.Setup, struct{}]
 )
+
+// findCause sets the cause. Its runs have a budget of their own, which --runs does not change.
+func (s *reduction) findCause(ctx context.Context) (err error) {
+	var spent atomic.Uint64
+	s.cause, err = s.failure.FindCause(ctx, s.Jobs, func(runCost uint64) bool {
+		return spent.Add(min(runCost, budget/minRuns)) <= 2*budget
+	})
+	return err
+}
 
 // smallest reduces a scenario that has just failed with a verdict. It returns the best result even with an error.
 func (s *reduction) smallest(
@@ -51,7 +61,11 @@ func (s *reduction) smallest(
 				return trial{}, err
 			}
 			t, err := s.trialOf(c, r.verdict, first, w.scratch)
-			t.Cost = min(r.made.TraceRecords, budget/minRuns)
+			var ofControls uint64
+			if t.Fails && err == nil {
+				t.Fails, ofControls, err = s.cause.KeptIn(ctx, cases.Scenario(c), r.verdict, r.injected)
+			}
+			t.Cost = min(r.made.TraceRecords+ofControls, budget/minRuns)
 			if s.Runs > 0 {
 				t.Cost = 1
 			}

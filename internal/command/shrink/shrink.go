@@ -14,6 +14,7 @@ import (
 	"github.com/jedib0t/go-pretty/v6/text"
 
 	"muster/checker"
+	"muster/internal/base/visible"
 	"muster/internal/command/simulate"
 	"muster/internal/harness/cases"
 	"muster/internal/harness/control"
@@ -59,6 +60,7 @@ func (r Request) Run(ctx context.Context) error {
 type reduction struct {
 	Request
 	failure Failure
+	cause   Cause
 	// control is nil if there is no different program.
 	control *control.Control
 	// main makes the first run and the runs of the proof.
@@ -84,6 +86,9 @@ func (s *reduction) shrink(ctx context.Context, scenario scenarios.Scenario) (er
 			s.failure.Property, describe(first))
 	}
 	scenario.Claim = fmt.Sprintf("The property %s holds.", first.Property)
+	if err := s.findCause(ctx); err != nil {
+		return err
+	}
 	smallest, ended := s.smallest(ctx, scenario, first)
 	if ended != nil && !errors.Is(ended, reduce.ErrBudget) && ctx.Err() == nil {
 		return ended
@@ -98,6 +103,9 @@ func (s *reduction) shrink(ctx context.Context, scenario scenarios.Scenario) (er
 	}
 	if err != nil {
 		return err
+	}
+	for _, row := range s.cause.Rows(string(s.failure.Property)) {
+		comments = append(comments, visible.OneLine(row.Text))
 	}
 	if ended != nil {
 		comments = append(comments, "The budget was used up. More runs (--runs) may find a smaller scenario.")

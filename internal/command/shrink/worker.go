@@ -36,6 +36,8 @@ type judged struct {
 	// verdict is that of the property that must stay violated.
 	verdict checker.Verdict
 	made    run.Run
+	// injected is zero if the run was not judged.
+	injected run.Plan
 }
 
 // try runs a scenario and judges it. A run that ends early is undecided, unless a program exited in it and in the
@@ -51,7 +53,8 @@ func (s *reduction) try(ctx context.Context, w *worker, scenario scenarios.Scena
 		r.verdict = checker.Verdict{Outcome: checker.Undecided, Reason: ended.Error()}
 		return r, nil
 	}
-	result, _ := runner.Evaluate(ctx, scenarios.Job{Scenario: scenario, Seed: w.forks.Seed, Folder: w.scratch}, ended)
+	result, in := runner.Evaluate(ctx, scenarios.Job{Scenario: scenario, Seed: w.forks.Seed, Folder: w.scratch}, ended)
+	r.injected = in.Plan
 	r.verdict, _ = result.Verdict(s.failure.Property)
 	exercised, judged := result.Verdict(checker.Exercised)
 	if judged && r.verdict.Outcome == checker.Holds && exercised.Outcome != checker.Holds {
