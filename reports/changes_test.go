@@ -127,7 +127,7 @@ func TestAFailureOfSeveralRunsHasOneScreen(t *testing.T) {
 	require.Equal(t, 1, strings.Count(text.String(), "n2 lacked the instance"), text.String())
 
 	var suite junitSuite
-	suite.add(r, r.Verdicts[0])
+	suite.add(r, r.Verdicts[0], r.Seed())
 	require.Equal(t, "violated, expected holds: a write was lost", suite.Cases[0].Failure.Message)
 	require.Contains(t, suite.Cases[0].Failure.Text, "n2 lacked the instance")
 }

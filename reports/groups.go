@@ -2,6 +2,7 @@ package reports
 
 import (
 	"cmp"
+	"path/filepath"
 	"slices"
 
 	"muster/checker"
@@ -55,6 +56,17 @@ func groups(results []Result) []group {
 		})
 	}
 	return all
+}
+
+// label returns the seed of the run at an index. If another has that seed too, it adds the name of the run's folder.
+func (g group) label(index int) string {
+	r := g.results[index]
+	for _, near := range []int{index - 1, index + 1} {
+		if near >= 0 && near < len(g.results) && g.results[near].Seed() == r.Seed() {
+			return r.Seed() + ", " + filepath.Base(string(r.Folder))
+		}
+	}
+	return r.Seed()
 }
 
 // has reports whether a run is one of the group's.

@@ -147,6 +147,10 @@ func indexOf(out string, results []Result) (indexPage, error) {
 		p.Headline = fmt.Sprintf("%s of %s, every verdict as expected",
 			words.Counted(len(results), "run"), words.Counted(len(p.Scenarios), "scenario"))
 	}
+	if p.Mood == "good" && omitted.has(run.Interrupted) {
+		p.Headline = "Interrupted after " + p.Headline
+		p.Mood = "unsure"
+	}
 	p.Matrix = newMatrix(rows)
 	linkOf := func(r Result) string { return links[r.Folder] }
 	p.Studies, p.Failures = showStudies(results, linkOf), showFailures(failures.List(), linkOf)

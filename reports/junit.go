@@ -66,12 +66,16 @@ const anyProperty = "any property"
 // WriteJUnit writes a test suite for each scenario and a test case for each property of each run. An unexpected verdict
 // is a failure, or an error if it is Undecided. An Undecided verdict without an expectation is skipped. So is a
 // known failure, and whatever the runs left out, in a suite of its own.
-func WriteJUnit(w io.Writer, folders []run.Folder) error {
+func WriteJUnit(w io.Writer, folders []run.Folder) error { return WriteJUnitOf(w, folders) }
+
+// WriteJUnitOf is like WriteJUnit, but also has what is missing from some folders of runs, which may hold none yet. A
+// scenario that was interrupted there is an error.
+func WriteJUnitOf(w io.Writer, folders []run.Folder, outs ...string) error {
 	results, err := ReadResults(folders)
 	if err != nil {
 		return err
 	}
-	omitted, err := overviewOmissions(results)
+	omitted, err := overviewOmissions(results, outs...)
 	if err != nil {
 		return err
 	}
@@ -81,7 +85,7 @@ func WriteJUnit(w io.Writer, folders []run.Folder) error {
 		suite := junitSuite{Name: g.title()}
 		var seeds []uint64
 		var wall time.Duration
-		for _, r := range g.results {
+		for i, r := range g.results {
 			seeds = append(seeds, r.Run.Seed)
 			wall += r.Run.Cost.Wall
 			if r.AsExpected() && r.Unchecked() {
@@ -89,7 +93,7 @@ func WriteJUnit(w io.Writer, folders []run.Folder) error {
 					checker.Verdict{Property: anyProperty, Outcome: checker.Undecided, Reason: nothingChecked})
 			}
 			for _, v := range r.Verdicts {
-				suite.add(r, v)
+				suite.add(r, v, g.label(i))
 			}
 		}
 		suite.Time = junitTime(wall)
@@ -115,9 +119,10 @@ func (s *junitSuites) add(suite junitSuite) {
 	s.Suites = append(s.Suites, suite)
 }
 
-func (s *junitSuite) add(r Result, v checker.Verdict) {
+// add appends the case of a verdict. label tells its run from the others of the suite.
+func (s *junitSuite) add(r Result, v checker.Verdict, label string) {
 	one := junitCase{
-		Name:      fmt.Sprintf("%s (seed %s)", v.Property, r.Seed()),
+		Name:      fmt.Sprintf("%s (seed %s)", v.Property, label),
 		Classname: "muster." + strings.ReplaceAll(r.Run.Scenario, ".", "-"),
 		// A run's time is divided evenly, so that the cases of a suite add up to it.
 		Time: junitTime(r.Run.Cost.Wall / time.Duration(len(r.Verdicts))),

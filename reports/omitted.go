@@ -128,16 +128,18 @@ func (r Result) unpromised() (n int) {
 	return n
 }
 
-// overviewOmissions is like omissionsOf, but adds the scenarios that are missing from the folders that hold the runs.
-func overviewOmissions(results []Result) (omissions, error) {
-	o, read := omissionsOf(results...), map[string]bool{}
-	var failed error
+// overviewOmissions is like omissionsOf, but adds the scenarios that are missing from the folders that hold the runs,
+// and from some further folders.
+func overviewOmissions(results []Result, outs ...string) (omissions, error) {
+	o := omissionsOf(results...)
 	for _, r := range results {
-		if out := filepath.Dir(string(r.Folder)); !read[out] {
-			notRun, err := run.Folder(out).ReadOmissions(run.NotRunFile)
-			read[out], failed = true, errors.Join(failed, err)
-			o.add(notRun)
-		}
+		outs = append(outs, filepath.Dir(string(r.Folder)))
+	}
+	var failed error
+	for _, out := range slices.Compact(slices.Sorted(slices.Values(outs))) {
+		notRun, err := run.Folder(out).ReadOmissions(run.NotRunFile)
+		failed = errors.Join(failed, err)
+		o.add(notRun)
 	}
 	return o, failed
 }
@@ -162,11 +164,19 @@ func (o *omissions) add(omitted []run.Omission) map[*omissionGroup]bool {
 	return touched
 }
 
+func (o omissions) has(kind run.OmissionKind) bool {
+	for key := range o.groups {
+		if key.kind == kind {
+			return true
+		}
+	}
+	return false
+}
+
 // omissionOrder has the most important kind of omission first.
 var omissionOrder = []run.OmissionKind{
-	run.NotRun, run.NotMeasured, run.NotJudged, run.NotInjected, run.NotRequired, run.Imitated, run.Applied,
-	run.Replaced,
-	run.Changed, run.NotApplied,
+	run.Interrupted, run.NotRun, run.NotMeasured, run.NotJudged, run.NotInjected, run.NotRequired, run.Imitated,
+	run.Applied, run.Replaced, run.Changed, run.NotApplied,
 }
 
 // each calls do for each line. runs is " in 2 of 5 runs" if only some runs are affected, and otherwise "".
@@ -191,16 +201,23 @@ func (o omissions) lines() (lines []string) {
 	return lines
 }
 
-// addTo adds a suite with a skipped case for each line, unless nothing was left out.
+// addTo adds a suite with a case for each line, unless nothing was left out. Interrupted work is an error, and the
+// other cases are skipped.
 func (o omissions) addTo(all *junitSuites) {
 	suite := junitSuite{Name: "left out", Time: junitTime(0)}
 	o.each(func(key omissionKey, names, runs string) {
 		if key.kind == run.Applied {
 			return
 		}
-		suite.newCase(fmt.Sprintf("%s: %s", key.kind, names)).Skipped = &junitResult{
-			Message: fmt.Sprintf("%s%s: %s", key.kind, runs, key.why),
+		one := suite.newCase(fmt.Sprintf("%s: %s", key.kind, names))
+		result := &junitResult{Message: fmt.Sprintf("%s%s: %s", key.kind, runs, key.why)}
+		if key.kind == run.Interrupted {
+			result.Type = string(key.kind)
+			one.Error = result
+			suite.Errors++
+			return
 		}
+		one.Skipped = result
 		suite.Skipped++
 	})
 	if suite.Tests > 0 {

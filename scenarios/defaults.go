@@ -174,7 +174,7 @@ func (s *Scenario) fillApplications(given func(path string) bool) {
 }
 
 // notInNames matches what a file's name may have, but a scenario's may not.
-var notInNames = regexp.MustCompile(`[^a-z0-9]+`)
+var notInNames = regexp.MustCompile(`[^` + inNames + `]+`)
 
 // defaultName returns a valid name for a scenario in the file at path. number counts the scenarios of a list from 1,
 // and is 0 for a single one.
@@ -182,7 +182,7 @@ func defaultName(path string, number int) string {
 	const longest = 100
 	name := strings.TrimSuffix(filepath.Base(path), filepath.Ext(path))
 	name = notInNames.ReplaceAllString(strings.ToLower(name), "-")
-	name = strings.Trim(name[:min(len(name), longest)], "-")
+	name = strings.Trim(strings.ToValidUTF8(name[:min(len(name), longest)], ""), "-")
 	if number > 0 {
 		name = strings.TrimPrefix(fmt.Sprintf("%s-%d", name, number), "-")
 	}

@@ -38,7 +38,8 @@ const killsLeader = "15s kill, on: [leader]"
 func TestDefaultNames(t *testing.T) {
 	for path, want := range map[string]string{
 		"a/lost-host.yaml": "lost-host", "Lost Host_2.v1.JSON": "lost-host-2-v1", "split.yml": "own-split",
-		"3-nodes.yaml": "own-3-nodes", "故障.yaml": "own", strings.Repeat("a", 250) + ".yaml": strings.Repeat("a", 100),
+		"故障 2.yaml": "故障-2", "Größe.yaml": "größe", strings.Repeat("区", 40) + ".yaml": strings.Repeat("区", 33),
+		"3-nodes.yaml": "own-3-nodes", "🔥.yaml": "own", strings.Repeat("a", 250) + ".yaml": strings.Repeat("a", 100),
 	} {
 		assert.Equal(t, want, defaultName(path, 0))
 	}

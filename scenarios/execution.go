@@ -16,6 +16,7 @@ import (
 	"muster/checker"
 	"muster/internal/base/applications"
 	"muster/internal/base/facts"
+	"muster/internal/base/runfiles"
 	"muster/model"
 	"muster/model/run"
 )
@@ -71,7 +72,10 @@ func prepare(stage Stage, scenario Scenario, seed uint64, folder run.Folder) (*E
 	if folder == NoFolder && stage.Name() != StageSimulated {
 		return nil, fmt.Errorf("a run on the %s stage needs a folder", stage.Name())
 	}
-	if err := clearFolder(folder); err != nil {
+	if folder == NoFolder {
+		return e, nil
+	}
+	if err := runfiles.Clear(folder); err != nil {
 		return nil, fmt.Errorf("run folder: %w", err)
 	}
 	return e, nil

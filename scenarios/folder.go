@@ -7,14 +7,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 
 	"github.com/google/renameio/v2"
 	"github.com/klauspost/compress/gzip"
 
+	"muster/internal/base/runfiles"
 	"muster/model"
 	"muster/model/run"
 )
@@ -158,48 +157,10 @@ func replaceFile(path string, write func(io.Writer) error) error {
 	return pending.CloseAtomicallyReplace()
 }
 
-// clearFolder creates a run folder or removes an earlier run's files from it. It refuses a folder that holds something
-// else.
-func clearFolder(folder run.Folder) error {
-	if folder == NoFolder {
-		return nil
-	}
-	entries, err := os.ReadDir(string(folder))
-	switch {
-	case errors.Is(err, fs.ErrNotExist):
-		return os.MkdirAll(string(folder), 0o777)
-	case err != nil:
-		return err
-	case len(entries) == 0:
-		return nil
-	}
-	// A run killed early may have left its other files but no run.json.
-	strange := func(entry fs.DirEntry) bool { return !slices.Contains(runFiles, entry.Name()) }
-	if _, err := os.Stat(folder.Path(run.RunFile)); err != nil && slices.ContainsFunc(entries, strange) {
-		return fmt.Errorf("%s is not empty and is not a run folder (it has no %s); empty it or choose another",
-			folder, run.RunFile)
-	}
-	return emptyFolder(folder)
-}
-
-// runFiles are the fixed names in a run folder. run.json is removed last.
-var runFiles = []string{
-	run.PlanFile, run.HistoryFile, run.TraceFile, run.FullTraceFile, run.OlderFullTraceFile, run.ClocksFile,
-	run.DelaysFile, run.EditedFile,
-	run.VerdictsFile, run.FiguresFile, run.ReportFile, run.LogsFolder, run.PlotsFolder,
-	run.AssertionsFile, run.OmittedFile, run.RerunFile, run.CompressedHistoryFile, run.CheckpointsFolder, run.RunFile,
-}
-
 // emptyFolder removes a run's files.
 func emptyFolder(folder run.Folder) error {
 	if folder == NoFolder {
 		return nil
 	}
-	pictures, _ := fs.Glob(os.DirFS(string(folder)), run.ViolationPicture("*")) // the pattern is valid
-	for _, name := range append(pictures, runFiles...) {
-		if err := os.RemoveAll(folder.Path(name)); err != nil {
-			return err
-		}
-	}
-	return nil
+	return runfiles.Remove(folder)
 }

@@ -310,8 +310,11 @@ func Parse(details json.RawMessage) (Scenario, error) {
 	return s, s.Validate()
 }
 
+// inNames are the characters of the words of a name: the digits and letters of any script, except capitals.
+const inNames = `\p{Ll}\p{Lo}\p{Lm}\p{Mn}\p{Mc}\p{Nd}`
+
 // nameForm matches a scenario's name, which must be safe in paths and on command lines.
-var nameForm = regexp.MustCompile(`^[a-z][a-z0-9]*(-[a-z0-9]+)*$`)
+var nameForm = regexp.MustCompile(`^[\p{Ll}\p{Lo}][` + inNames + `]*(-[` + inNames + `]+)*$`)
 
 // Validate returns an error that lists the invalid fields and their valid values.
 func (s Scenario) Validate() error {

@@ -3,6 +3,7 @@ package scenarios
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -10,6 +11,9 @@ import (
 	"muster/model/run"
 	"muster/model/spelling"
 )
+
+// zoneForm matches the name of a zone, which is a part of its machines' host names.
+var zoneForm = regexp.MustCompile(`^[a-z][a-z0-9]*(-[a-z0-9]+)*$`)
 
 // ClusterZone is a site of a cluster: some nodes, and the clients that contact them first.
 type ClusterZone struct {
@@ -137,7 +141,7 @@ func (s Scenario) zoneProblems() (wrong []problem) {
 	home := map[int]string{}
 	for i, zone := range c.Zones {
 		field := fmt.Sprintf("cluster.zones[%d]", i)
-		if !nameForm.MatchString(zone.Name) || slices.Contains(names, zone.Name) {
+		if !zoneForm.MatchString(zone.Name) || slices.Contains(names, zone.Name) {
 			complain(field+".name", "a zone needs a name of its own, of lowercase letters, digits and hyphens, got %q",
 				zone.Name)
 		}

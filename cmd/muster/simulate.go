@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	scenarioscmd "muster/internal/command/scenarios"
+	"muster/internal/harness/choose"
 	"muster/internal/harness/runner"
 	"muster/internal/harness/variation"
 	"muster/internal/system/source"
@@ -22,8 +22,8 @@ Each run leaves a folder OUT/SCENARIO-seedN. OUT also gets an index page and a J
 earlier ones. Options that change what is tested add a word to the folder's name, as in SCENARIO-grpc-seedN or
 SCENARIO-neverExpire-seedN. With --node, it is SCENARIO-node-PROGRAM-HASH-seedN; HASH identifies the path.
 
-After Ctrl-C or a full disk, finished and partial runs are kept; a second Ctrl-C exits at once. Repeat the command to
-resume. It skips finished runs of the same build, scenario and seed, unless you give --again.
+After Ctrl-C or a full disk, finished runs are kept; a second Ctrl-C exits at once. Repeat the command to resume. It
+skips finished runs of the same build, scenario and seed, unless you give --again. A second command on OUT waits.
 
 --defect switches on a deliberate bug, to see what detects it. Try distro/skipSync with calm, liveness/neverExpire or
 liveness/beatWrongInstance with silent-clients, or probe/neverProbe with servers-die. consensus/ackBeforeCommit needs a
@@ -104,7 +104,7 @@ func newSimulateCommand() *cobra.Command {
   muster simulate calm --node ../other/registry    # your own implementation of Nacos's API`,
 		ValidArgsFunction: completeScenarios,
 		RunE: func(command *cobra.Command, names []string) error {
-			chosen, err := scenarioscmd.Choose(names)
+			chosen, err := choose.Scenarios(names)
 			if err != nil {
 				return err
 			}

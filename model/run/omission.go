@@ -50,6 +50,8 @@ const (
 	NotInjected OmissionKind = "not injected"
 	// NotRun is a scenario.
 	NotRun OmissionKind = "not run"
+	// Interrupted is a scenario with a run that a command has not finished.
+	Interrupted OmissionKind = "interrupted"
 	// NotMeasured is an experiment.
 	NotMeasured OmissionKind = "not measured"
 	// NotTried are the phases of a plan that keeps its written times.

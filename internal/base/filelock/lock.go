@@ -3,30 +3,29 @@
 package filelock
 
 import (
-	"context"
 	"errors"
+	"fmt"
 	"os"
-	"sync"
 	"syscall"
-	"time"
 )
 
-// Lock locks a file, and calls waiting once if it has to wait for that. It fails only if ctx ends: the lock merely
-// saves a second build, so the caller may continue where locks do not work.
-func Lock(ctx context.Context, path string, waiting func()) (unlock func(), _ error) {
+// TryLock locks a file, which it creates, or a folder. It returns ErrHeld if another has the lock.
+func TryLock(path string) (unlock func(), _ error) {
 	file, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR, 0o666)
-	if err != nil {
-		return func() {}, nil
+	if errors.Is(err, syscall.EISDIR) {
+		file, err = os.Open(path)
 	}
-	unlock, waiting = func() { _ = file.Close() }, sync.OnceFunc(waiting)
-	for errors.Is(syscall.Flock(int(file.Fd()), syscall.LOCK_EX|syscall.LOCK_NB), syscall.EWOULDBLOCK) {
-		waiting()
-		select {
-		case <-ctx.Done():
-			unlock()
-			return nil, ctx.Err()
-		case <-time.After(100 * time.Millisecond):
-		}
+	if err != nil {
+		return nil, err
+	}
+	unlock = func() { _ = file.Close() } // nothing was written
+	switch err := syscall.Flock(int(file.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); {
+	case errors.Is(err, syscall.EWOULDBLOCK):
+		unlock()
+		return nil, ErrHeld
+	case err != nil:
+		unlock()
+		return nil, fmt.Errorf("locking %s: %w", path, err)
 	}
 	return unlock, nil
 }

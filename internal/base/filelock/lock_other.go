@@ -2,7 +2,5 @@
 
 package filelock
 
-import "context"
-
-// Lock does nothing on this system.
-func Lock(context.Context, string, func()) (unlock func(), _ error) { return func() {}, nil }
+// TryLock does nothing on this system.
+func TryLock(string) (unlock func(), _ error) { return func() {}, nil }

@@ -153,6 +153,11 @@ func (o Options) resolve(ctx context.Context, command string) (_ *comparison, er
 
 // run builds the base, compares the builds in the cases of a source, and reports.
 func (c *comparison) run(ctx context.Context, changed *open.System, openCases func() (caseSource, error)) (err error) {
+	release, err := runs.Claim(ctx, c.folder, c.Stderr)
+	if err != nil {
+		return err
+	}
+	defer release()
 	if c.builds, err = c.openBuilds(ctx, changed); err != nil {
 		return err
 	}

@@ -6,6 +6,7 @@ import (
 	"io"
 	"slices"
 
+	"muster/internal/harness/runs"
 	"muster/internal/system"
 	"muster/internal/system/fit"
 	"muster/internal/system/open"
@@ -46,7 +47,7 @@ func (c Comparison) tested(ctx context.Context, e entry) (reports.Tested, error)
 	}
 	err := c.run(ctx, e, missing)
 	for _, j := range all {
-		if result, err := reports.ReadResult(j.Folder); err == nil && result.Judged {
+		if result, err := reports.ReadResult(runs.Latest(j.Folder)); err == nil && result.Judged {
 			tested.Results = append(tested.Results, result)
 		}
 	}

@@ -15,6 +15,7 @@ import (
 	"muster/internal/base/markdown"
 	"muster/internal/base/verdict"
 	"muster/internal/command/simulate"
+	"muster/internal/harness/runs"
 	"muster/internal/results/exit"
 	"muster/internal/system/fit"
 	"muster/model/run"
@@ -94,6 +95,13 @@ func (c Comparison) Run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if !c.NoRun {
+		release, err := runs.Claim(ctx, c.Out, c.Stderr)
+		if err != nil {
+			return err
+		}
+		defer release()
+	}
 	var rows, published []compared.Row
 	var systems []reports.Tested
 	var failed []error
@@ -148,7 +156,7 @@ func (c Comparison) rows(ctx context.Context, e entry) (rows, publishable []comp
 		row := compared.Row{Scenario: c.Scenarios[i], Registry: e.name}
 		var measured []scenarios.Job
 		for _, j := range jobs {
-			if !measurable(j.Folder) {
+			if j.Folder = runs.Latest(j.Folder); !measurable(j.Folder) {
 				continue
 			}
 			if err := row.Add(j.Folder); err != nil {
@@ -188,6 +196,7 @@ func (c Comparison) jobs(ctx context.Context, e entry, s scenarios.Scenario) (al
 	for n := range uint64(c.Seeds) {
 		j := e.spec.Job(c.Out, s, c.Seed+n)
 		j.Omitted = omitted
+		j.Folder = runs.Latest(j.Folder) // a live run that was repeated has a folder of its own
 		all = append(all, j)
 		if !c.NoRun && !e.current(ctx, j, c.Publish != "") {
 			missing = append(missing, j)

@@ -8,11 +8,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
+	"iter"
 	"path/filepath"
 	"slices"
 
 	"muster/internal/harness/runner"
+	"muster/internal/harness/runs"
+	"muster/internal/host/progress"
 	"muster/internal/host/terminal"
 	"muster/internal/inspect/assertions"
 	"muster/internal/results/brief"
@@ -29,33 +31,43 @@ type Batch struct {
 	Resume bool
 	// InGroups starts Runner.Jobs runs at the same moment, and waits for all of them before it starts more.
 	InGroups bool
+	// Halts, if not nil, returns why no further run may follow a result. The runs are then made one at a time.
+	Halts func(runner.Result) error
+	// IsOpenEnded is set for a run that lasts until the user ends it, in a folder that no other command would choose.
+	// It gets no estimate, and other commands do not wait for it.
+	IsOpenEnded bool
 	// Verbose also prints each verdict with its counts, and the stories of failed runs.
 	Verbose bool
 	// Stdout gets the results, and Stderr the progress.
 	Stdout, Stderr io.Writer
 }
 
-// Run runs jobs with a progress display, and writes the report of each. It returns what Runner.All does.
-func (b Batch) Run(ctx context.Context, jobs []scenarios.Job) (results []runner.Result, full error) {
+// Run runs jobs with a progress display, and writes the report of each. It returns the results of the jobs that it has
+// started, and an error if it stopped for a full disk or because of Halts.
+func (b Batch) Run(ctx context.Context, jobs []scenarios.Job) (results []runner.Result, stopped error) {
 	passes := 1
 	if b.Runner.Verify {
 		passes = 2
 	}
-	bar := terminal.NewBar(b.Stderr, len(jobs), passes)
+	meter := progress.NewMeter(len(jobs), passes)
+	if b.Runner.Stage() == scenarios.StageLive && len(jobs) > 0 && !b.IsOpenEnded {
+		meter.Expect(b.announceTime(jobs))
+	}
+	bar := terminal.NewBar(b.Stderr, meter)
 	ctx = scenarios.WithProgress(ctx, bar.Advanced)
 	b.Runner.Done = func(ctx context.Context, result *runner.Result) {
 		writeReport(ctx, result)
 		bar.Finished(result.Job.String(), describe(*result), result.ExitCode() == exit.OK)
 	}
-	size := len(jobs)
-	if b.InGroups {
-		size = b.Runner.Jobs
-	}
-	for group := range slices.Chunk(jobs, max(size, 1)) {
+	for group := range b.groups(jobs) {
 		var some []runner.Result
-		some, full = b.Runner.All(ctx, group)
+		some, stopped = b.Runner.All(ctx, group)
 		results = append(results, some...)
-		if full != nil {
+		isLast := len(results) == len(jobs) || ctx.Err() != nil
+		if stopped == nil && b.Halts != nil && !isLast {
+			stopped = b.Halts(some[0])
+		}
+		if stopped != nil {
 			break
 		}
 	}
@@ -66,57 +78,105 @@ func (b Batch) Run(ctx context.Context, jobs []scenarios.Job) (results []runner.
 				"    Times and timeouts may reflect the host rather than the registry.\n", result.Job, host.Overloaded)
 		}
 	}
-	return results, full
+	return results, stopped
 }
 
-// Report runs jobs, prints the table of verdicts and writes the overview into out. Its error carries the exit code.
-func (b Batch) Report(ctx context.Context, out string, jobs []scenarios.Job) error {
-	if err := os.MkdirAll(out, 0o777); err != nil {
-		return fmt.Errorf("--out must be a writable folder: %w", err)
+// groups returns the jobs in groups, each of which ends before the next begins.
+func (b Batch) groups(jobs []scenarios.Job) iter.Seq[[]scenarios.Job] {
+	switch {
+	case b.Halts != nil:
+		return slices.Chunk(jobs, 1)
+	case b.InGroups:
+		return slices.Chunk(jobs, max(b.Runner.Jobs, 1))
 	}
-	judged := map[run.Folder]bool{}
-	var pending []scenarios.Job
-	for _, j := range jobs {
-		if judged[j.Folder] = b.Resume && ctx.Err() == nil && b.Runner.Finished(ctx, j); !judged[j.Folder] {
-			pending = append(pending, j)
-		} else if err := RefreshNext(ctx, j.Folder); err != nil {
+	return slices.Chunk(jobs, max(len(jobs), 1))
+}
+
+// Report runs jobs, prints the table of verdicts and writes the overview into out. It first waits for any other command
+// that writes there. Its error carries the exit code.
+func (b Batch) Report(ctx context.Context, out string, jobs []scenarios.Job) error {
+	if !b.IsOpenEnded {
+		release, err := runs.Claim(ctx, out, b.Stderr)
+		if err != nil {
 			return err
 		}
+		defer release()
 	}
-	if kept := len(jobs) - len(pending); kept > 0 {
-		fmt.Fprintf(b.Stderr, "keeping %d of %d runs that this build already finished (--again repeats them)\n",
-			kept, len(jobs))
+	finished, pending, err := b.resume(ctx, jobs)
+	if err != nil {
+		return err
 	}
-	results, full := b.Run(ctx, pending)
+	if len(pending) > 0 && !b.IsOpenEnded { // muster may be killed, or the disk may fill up
+		if err := b.markUnfinished(out, jobs, finished); err != nil {
+			return fmt.Errorf("--out must be a writable folder with some free space: %w", err)
+		}
+	}
+	results, stopped := b.Run(ctx, pending)
 
 	code := exit.OK
 	var failed []error
 	for _, result := range results {
-		judged[result.Job.Folder], code = result.Judged, exit.Worse(code, result.ExitCode())
+		code = exit.Worse(code, result.ExitCode())
+		if result.Judged {
+			finished[result.Job.String()] = result.Job.Folder
+		}
 		if result.Err != nil && !(result.Judged && result.Err.Error() == result.Run.Interrupted) { // the table has it
 			failed = append(failed, fmt.Errorf("%s: %w", result.Job, result.Err))
 		}
 	}
 	var folders []run.Folder
 	for _, j := range jobs {
-		if judged[j.Folder] {
-			folders = append(folders, j.Folder)
+		if folder, is := finished[j.String()]; is {
+			folders = append(folders, folder)
 		}
 	}
-	unrecorded := b.recordNotRun(out, jobs, judged)
+	unrecorded := b.recordNotRun(out, jobs, finished)
 	shown, err := b.show(context.WithoutCancel(ctx), out, folders)
 	err = cmp.Or(err, unrecorded)
 	switch {
-	case full != nil:
+	case runner.DiskFull(stopped) != nil:
 		return exit.Failedf(
 			"the disk is full after %d of %d runs (%w); free some space and repeat the command to resume",
-			len(folders), len(jobs), full)
+			len(folders), len(jobs), stopped)
 	case err != nil:
 		return err
 	case ctx.Err() != nil:
 		return exit.Failedf("interrupted: %d of %d runs finished%s", len(folders), len(jobs), unfinishedNote(results))
+	case stopped != nil:
+		code = exit.Worse(code, exit.Failed)
+		failed = append(failed, fmt.Errorf("stopped after %d of %d runs, because %w", len(results), len(jobs), stopped))
 	}
 	return exit.With(exit.Worse(code, shown), errors.Join(failed...))
+}
+
+// resume gives each job its folder. It returns the folders of the runs that need not be made again, by the names of
+// their jobs, and the other jobs.
+func (b Batch) resume(
+	ctx context.Context, jobs []scenarios.Job,
+) (finished map[string]run.Folder, pending []scenarios.Job, _ error) {
+	finished = map[string]run.Folder{}
+	for _, j := range jobs {
+		if b.Runner.Parent == nil { // the name of a fork's folder has that of its parent
+			j.Folder = runs.Place(j, b.Runner.Stage())
+		}
+		latest := j
+		if b.Resume && b.Runner.Stage() == scenarios.StageLive {
+			latest.Folder = runs.Latest(j.Folder)
+		}
+		if !b.Resume || ctx.Err() != nil || !b.Runner.Finished(ctx, latest) {
+			pending = append(pending, j)
+			continue
+		}
+		if err := RefreshNext(ctx, latest.Folder); err != nil {
+			return nil, nil, err
+		}
+		finished[j.String()] = latest.Folder
+	}
+	if len(finished) > 0 {
+		fmt.Fprintf(b.Stderr, "keeping %d of %d runs that this build already finished (--again repeats them)\n",
+			len(finished), len(jobs))
+	}
+	return finished, pending, nil
 }
 
 // RefreshNext updates the next command of a run that is kept, also in its report; see runner.RefreshEdits.
@@ -132,7 +192,7 @@ func RefreshNext(ctx context.Context, folder run.Folder) error {
 func (b Batch) show(ctx context.Context, out string, folders []run.Folder) (int, error) {
 	results, unread := reports.ReadResults(folders)
 	if len(results) == 0 || unread != nil {
-		return exit.OK, unread
+		return exit.OK, cmp.Or(unread, writeJUnit(out, withEarlier(out, nil)))
 	}
 	var unprinted error
 	if b.Verbose {

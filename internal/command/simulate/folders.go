@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -95,6 +96,9 @@ func InCatalog(s scenarios.Scenario) bool {
 func EachRun(ctx context.Context, paths []string, do func(run.Folder) error) error {
 	folders, err := runs.Find(paths)
 	failed := []error{err}
+	if len(folders) > 0 {
+		failed = append(failed, runs.Incomplete(paths))
+	}
 	var done []run.Folder
 	for i, folder := range folders {
 		if ctx.Err() != nil {
@@ -118,8 +122,12 @@ func WriteOverview(ctx context.Context, out string, folders []run.Folder) error 
 	if err := reports.WriteIndex(ctx, out, folders); err != nil {
 		return fmt.Errorf("writing the index page: %w", err)
 	}
+	return writeJUnit(out, folders)
+}
+
+func writeJUnit(out string, folders []run.Folder) error {
 	var junit bytes.Buffer
-	err := reports.WriteJUnit(&junit, folders)
+	err := reports.WriteJUnitOf(&junit, folders, out)
 	if err == nil {
 		err = renameio.WriteFile(filepath.Join(out, JUnitFile), junit.Bytes(), 0o666)
 	}
@@ -129,9 +137,22 @@ func WriteOverview(ctx context.Context, out string, folders []run.Folder) error 
 	return nil
 }
 
-// recordNotRun lists in out the scenarios that were skipped or lack a judged run, for the overview. Like the overview,
-// it keeps what earlier commands left about other scenarios.
-func (b Batch) recordNotRun(out string, jobs []scenarios.Job, judged map[run.Folder]bool) error {
+// markUnfinished makes the JUnit file say that the jobs without a finished run were interrupted. If it cannot, it
+// removes that file, which would stand for a pass, and uses its space for one without the earlier runs.
+func (b Batch) markUnfinished(out string, jobs []scenarios.Job, finished map[string]run.Folder) error {
+	err := b.recordNotRun(out, jobs, finished)
+	if err == nil {
+		err = writeJUnit(out, withEarlier(out, nil))
+	}
+	if err != nil && os.Remove(filepath.Join(out, JUnitFile)) == nil && b.recordNotRun(out, jobs, finished) == nil {
+		_ = writeJUnit(out, nil) // the first error says more
+	}
+	return err
+}
+
+// recordNotRun lists in out the scenarios that were skipped or lack a finished run, for the overview. Like the
+// overview, it keeps what earlier commands left about other scenarios.
+func (b Batch) recordNotRun(out string, jobs []scenarios.Job, finished map[string]run.Folder) error {
 	var notRun []run.Omission
 	if b.Runner.System != nil {
 		notRun = slices.Clone(b.Runner.System.NotRun)
@@ -141,11 +162,9 @@ func (b Batch) recordNotRun(out string, jobs []scenarios.Job, judged map[run.Fol
 		asked[o.What] = true
 	}
 	for _, j := range jobs {
-		missing := run.Omission{
-			Kind: run.NotRun, What: j.Scenario.Name, Why: "muster failed or was interrupted in at least one seed",
-		}
+		missing := run.Omission{Kind: run.Interrupted, What: j.Scenario.Name, Why: "muster did not finish all runs"}
 		asked[missing.What] = true
-		if !judged[j.Folder] && !slices.Contains(notRun, missing) {
+		if _, isFinished := finished[j.String()]; !isFinished && !slices.Contains(notRun, missing) {
 			notRun = append(notRun, missing)
 		}
 	}

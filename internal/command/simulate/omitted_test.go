@@ -79,9 +79,9 @@ func TestOverviewNamesRunsThatAnInterruptPrevented(t *testing.T) {
 		}}
 	})
 	_, _ = report(ctx, on, out, runnertest.Jobs(out, 2))
-	require.Contains(t, read(t, out, JUnitFile), "not run: calm")
+	require.Contains(t, read(t, out, JUnitFile), "interrupted: calm")
 	_, _ = report(t.Context(), on, out, runnertest.Jobs(out, 2))
-	require.NotContains(t, read(t, out, JUnitFile), "not run", "the command was resumed")
+	require.NotContains(t, read(t, out, JUnitFile), "interrupted", "the command was resumed")
 }
 
 func read(t *testing.T, folder, name string) string {

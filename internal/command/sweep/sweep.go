@@ -14,8 +14,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/gofrs/flock"
-
+	"muster/internal/base/filelock"
 	"muster/internal/harness/runs"
 	"muster/internal/results/exit"
 	"muster/internal/system/open"
@@ -161,16 +160,15 @@ func (s Sweep) sweep(ctx context.Context, plan sweep.Plan, w *worker, t *tally) 
 }
 
 // claimFolder locks a folder. Two sweeps in one folder would delete each other's runs.
-func claimFolder(folder string) (release func() error, err error) {
+func claimFolder(folder string) (release func(), err error) {
 	if err := os.MkdirAll(folder, 0o777); err != nil {
 		return nil, err
 	}
-	held := flock.New(filepath.Join(folder, "sweep.lock"))
-	alone, err := held.TryLock()
-	if err == nil && !alone {
+	release, err = filelock.TryLock(filepath.Join(folder, "sweep.lock"))
+	if errors.Is(err, filelock.ErrHeld) {
 		err = errors.New("another sweep is using this folder; wait for it, or choose another")
 	}
-	return held.Unlock, err
+	return release, err
 }
 
 // Join works for the sweep on a queue until the sweep is over, with up to jobs concurrent runs. It waits up to wait for

@@ -13,7 +13,7 @@ func TestOnlyOneSweepUsesAFolder(t *testing.T) {
 	require.NoError(t, err)
 	_, err = claimFolder(folder)
 	require.ErrorContains(t, err, "another sweep is using this folder")
-	require.NoError(t, release())
+	release()
 	_, err = claimFolder(folder)
 	require.NoError(t, err)
 }

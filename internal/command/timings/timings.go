@@ -16,6 +16,7 @@ import (
 	"muster/checker"
 	"muster/internal/command/simulate"
 	"muster/internal/harness/runner"
+	"muster/internal/harness/runs"
 	"muster/internal/results/exit"
 	"muster/internal/system"
 	"muster/internal/system/fit"
@@ -68,6 +69,13 @@ func (m Measurement) Run(ctx context.Context) (err error) {
 			}
 			jobs = append(jobs, m.system.Job(m.Out, scenario, m.Seed+i))
 		}
+	}
+	if !m.NoRun {
+		release, err := runs.Claim(ctx, m.Out, m.Stderr)
+		if err != nil {
+			return err
+		}
+		defer release()
 	}
 	results, refused, err := m.results(ctx, jobs)
 	if err != nil {

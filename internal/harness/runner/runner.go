@@ -3,6 +3,7 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,6 +14,8 @@ import (
 
 	"muster/checker"
 	"muster/internal/base/pool"
+	"muster/internal/base/runfiles"
+	"muster/internal/harness/runs"
 	"muster/internal/results/brief"
 	"muster/internal/system/open"
 	"muster/model/run"
@@ -39,15 +42,44 @@ type Runner struct {
 	Done func(context.Context, *Result)
 }
 
-// One runs and judges one job.
+// One runs and judges one job. A finished run in its folder is replaced only by another finished run. A live run cannot
+// be repeated, so it replaces nothing: if the folder is in use, the result's job has another one.
 func (r Runner) One(ctx context.Context, j scenarios.Job) Result {
-	switch {
-	case r.Parent != nil:
-		return r.conclude(ctx, j, r.Parent.fork(ctx, j))
-	case r.Checkpoints:
-		return r.conclude(ctx, j, driveWithCheckpoints(ctx, r.System.NewStage(r.Options), j))
+	if r.Stage() == scenarios.StageLive {
+		j.Folder = runs.Unused(j.Folder)
 	}
-	return r.conclude(ctx, j, r.drive(ctx, r.Options, j))
+	earlier, err := runfiles.SetAside(j.Folder)
+	switch {
+	case err != nil:
+		err = notStarted{err}
+	case r.Parent != nil:
+		err = r.Parent.fork(ctx, j)
+	case r.Checkpoints:
+		err = driveWithCheckpoints(ctx, r.System.NewStage(r.Options), j)
+	default:
+		err = r.drive(ctx, r.Options, j)
+	}
+	return replace(earlier, r.conclude(ctx, j, err))
+}
+
+// Stage returns the name of the stage of the runs.
+func (r Runner) Stage() string {
+	if r.System == nil { // only simulated runs have forks
+		return scenarios.StageSimulated
+	}
+	return cmp.Or(r.System.Placement.Stage, scenarios.StageSimulated)
+}
+
+// replace discards an earlier run if the new one is whole, and otherwise restores it.
+func replace(earlier runfiles.Earlier, result Result) Result {
+	isWhole := result.Judged && DiskFull(result.Err) == nil
+	if earlier.Exists() && !isWhole {
+		return Result{Job: result.Job, Err: errors.Join(result.Err, earlier.Restore())}
+	}
+	if err := earlier.Discard(); err != nil {
+		result.Err = errors.Join(result.Err, err)
+	}
+	return result
 }
 
 // All runs jobs until all are done, ctx ends or the disk is full. It returns the results of the started jobs, in the
@@ -120,8 +152,29 @@ func (r Runner) Family(ctx context.Context, jobs []scenarios.Job, f scenarios.Fa
 		done(f[0], r.One(ctx, jobs[f[0]]))
 		return
 	}
+	var ready scenarios.Family
+	earlier := map[int]runfiles.Earlier{}
+	for _, i := range f {
+		var err error
+		if earlier[i], err = runfiles.SetAside(jobs[i].Folder); err != nil {
+			done(i, r.conclude(ctx, jobs[i], notStarted{err}))
+			continue
+		}
+		ready = append(ready, i)
+	}
+	if len(ready) == 0 {
+		return
+	}
 	newStage := func() scenarios.Stage { return r.System.NewStage(r.Options) }
-	scenarios.Together(ctx, newStage, jobs, f, func(i int, err error) { done(i, r.conclude(ctx, jobs[i], err)) })
+	scenarios.Together(ctx, newStage, jobs, ready, func(i int, err error) {
+		done(i, replace(earlier[i], r.conclude(ctx, jobs[i], err)))
+		delete(earlier, i)
+	})
+	for _, i := range ready { // ctx has ended before these began
+		if err := earlier[i].Restore(); err != nil {
+			done(i, Result{Job: jobs[i], Err: err})
+		}
+	}
 }
 
 // Finished reports whether a job's folder already holds its run: complete, judged, undamaged and made by this build.
@@ -138,8 +191,8 @@ func (r Runner) Finished(ctx context.Context, j scenarios.Job) bool {
 // conclude judges and verifies a run that ended with err.
 func (r Runner) conclude(ctx context.Context, j scenarios.Job, err error) Result {
 	result := judgeNew(ctx, j, err)
-	if result.Run.Scenario != "" && len(j.Omitted) > 0 { // otherwise the folder may be somebody else's
-		result.Err = errors.Join(result.Err, j.Folder.WriteOmissions(run.OmittedFile, j.Omitted))
+	if result.Run.Scenario != "" { // otherwise the folder may be somebody else's
+		result.Err = errors.Join(result.Err, j.Folder.WriteOmissions(run.OmittedFile, j.Omitted), runs.RecordOrigin(j))
 	}
 	if r.System != nil && brief.Explainable(result.Run, result.Verdicts) && r.System.Edited(ctx) {
 		result.Err = errors.Join(result.Err, brief.RecordEdits(j.Folder, r.System.Edits()))

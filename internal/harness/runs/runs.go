@@ -68,6 +68,25 @@ func Find(paths []string) ([]run.Folder, error) {
 	return folders, errors.Join(missing...)
 }
 
+// Incomplete returns an error for each folder at or below paths that has a history, but has lost its run.json.
+func Incomplete(paths []string) error {
+	var all []error
+	for _, path := range paths {
+		_ = filepath.WalkDir(path, func(at string, entry fs.DirEntry, err error) error { // Find reports the errors
+			if err != nil || entry.Name() != run.HistoryFile && entry.Name() != run.CompressedHistoryFile {
+				return nil
+			}
+			folder := run.Folder(filepath.Dir(at))
+			if _, err := os.Lstat(folder.Path(run.RunFile)); errors.Is(err, fs.ErrNotExist) {
+				all = append(all, fmt.Errorf("%s is not a whole run folder: it has a history, but no %s; "+
+					"restore that file, or delete the folder", folder, run.RunFile))
+			}
+			return nil
+		})
+	}
+	return errors.Join(all...)
+}
+
 // Read reads the run in a folder. If there is none, the error describes what is at that path.
 func Read(folder run.Folder) (run.Run, error) {
 	r, err := folder.ReadRun()

@@ -10,10 +10,10 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"syscall"
 
 	"github.com/google/renameio/v2"
 
+	"muster/internal/base/filelock"
 	"muster/model/text"
 )
 
@@ -33,7 +33,8 @@ type header[C any] struct {
 
 // journal is the corpus on disk. Only one search at a time can open it.
 type journal struct {
-	file, lock *os.File
+	file   *os.File
+	unlock func()
 }
 
 // openJournal reads the journal in a folder into an empty corpus, or creates the journal.
@@ -41,27 +42,21 @@ func openJournal[C, E any](folder, build string, c *Corpus[C, E]) (*journal, err
 	if err := os.MkdirAll(folder, 0o777); err != nil {
 		return nil, err
 	}
-	lock, err := os.OpenFile(filepath.Join(folder, "lock"), os.O_CREATE|os.O_RDONLY, 0o666)
-	if err != nil {
+	unlock, err := filelock.TryLock(filepath.Join(folder, "lock"))
+	if errors.Is(err, filelock.ErrHeld) {
+		return nil, fmt.Errorf("another search is using %s; wait for it or choose another folder", folder)
+	} else if err != nil {
 		return nil, err
 	}
-	// A library for this would be a new requirement of every module that uses simtest.
-	switch err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); {
-	case errors.Is(err, syscall.EWOULDBLOCK):
-		lock.Close()
-		return nil, fmt.Errorf("another search is using %s; wait for it or choose another folder", folder)
-	case err != nil:
-		lock.Close()
-		return nil, fmt.Errorf("locking %s: %w", lock.Name(), err)
-	}
-	j := &journal{lock: lock}
+	j := &journal{unlock: unlock}
 	path := filepath.Join(folder, JournalFile)
 	err = recoverJournal(path, build, c)
 	if err == nil {
 		j.file, err = os.OpenFile(path, os.O_WRONLY|os.O_APPEND, 0)
 	}
 	if err != nil {
-		return nil, errors.Join(err, j.lock.Close())
+		unlock()
+		return nil, err
 	}
 	return j, nil
 }

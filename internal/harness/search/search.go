@@ -7,7 +7,6 @@ package search
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"math/rand/v2"
 
@@ -42,7 +41,8 @@ func (s *Search[C, E]) Close() error {
 	if s.journal == nil {
 		return nil
 	}
-	return errors.Join(s.journal.file.Close(), s.journal.lock.Close())
+	defer s.journal.unlock()
+	return s.journal.file.Close()
 }
 
 // Round makes the runs of a round. An error ends the search.

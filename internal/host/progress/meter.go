@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"math"
 	"strings"
 	"sync"
 	"time"
@@ -20,6 +21,8 @@ const waitingAfter = time.Second
 type Meter struct {
 	total, passes int
 	began         time.Time
+	// expected is the time that all runs should take, or 0 if unknown.
+	expected time.Duration
 
 	mutex    sync.Mutex
 	finished int
@@ -41,6 +44,12 @@ type passage struct {
 func NewMeter(total, passes int) *Meter {
 	return &Meter{total: total, passes: passes, began: time.Now(), running: map[string]*passage{}}
 }
+
+// Total returns the number of runs.
+func (m *Meter) Total() int { return m.total }
+
+// Expect sets the time that all runs should take, which is known for runs in real time. Call it before they begin.
+func (m *Meter) Expect(total time.Duration) { m.expected = total }
 
 // Advanced records that a run of length lasts has reached the time now.
 func (m *Meter) Advanced(name string, now, lasts time.Duration) {
@@ -86,22 +95,35 @@ func (m *Meter) Share() float64 {
 }
 
 // Estimate returns the time left in words, or "" if there is no basis for it. The total must be known.
-func (m *Meter) Estimate() string { return estimate(time.Since(m.began), m.Share()) }
+func (m *Meter) Estimate() string {
+	elapsed := time.Since(m.began)
+	if elapsed < m.expected {
+		return "about " + Rough(m.expected-elapsed) + " left"
+	}
+	return estimate(elapsed, m.Share())
+}
 
 func estimate(elapsed time.Duration, share float64) string {
 	if share <= 0 || share >= 1 {
 		return ""
 	}
-	switch left := elapsed.Seconds() * (1 - share) / share; {
-	case left < 100:
-		return fmt.Sprintf("about %.0f s left", max(left, 1))
-	case left < 100*60:
-		return fmt.Sprintf("about %.0f min left", left/60)
-	case left < 48*3600:
-		return fmt.Sprintf("about %.1f h left", left/3600)
-	default:
-		return fmt.Sprintf("about %.0f days left", left/(24*3600))
+	const longest = float64(math.MaxInt64 / 2)
+	return "about " + Rough(time.Duration(min(float64(elapsed)*(1-share)/share, longest))) + " left"
+}
+
+// Rough formats a time to wait, such as "80 s" or "3.5 min".
+func Rough(d time.Duration) string {
+	switch {
+	case d < 100*time.Second:
+		return fmt.Sprintf("%.0f s", max(d.Seconds(), 1))
+	case d < 5*time.Minute:
+		return strings.Replace(fmt.Sprintf("%.1f min", d.Minutes()), ".0", "", 1)
+	case d < 100*time.Minute:
+		return fmt.Sprintf("%.0f min", d.Minutes())
+	case d < 48*time.Hour:
+		return fmt.Sprintf("%.1f h", d.Hours())
 	}
+	return fmt.Sprintf("%.0f days", d.Hours()/24)
 }
 
 // line describes the oldest run that is advancing, and the time left. It returns "" if there is nothing to report.

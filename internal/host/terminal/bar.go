@@ -30,9 +30,9 @@ type Bar struct {
 // barSteps is the resolution of the bar.
 const barSteps = 1000
 
-// NewBar returns a display on w for total runs, each of which is made passes times.
-func NewBar(w io.Writer, total, passes int) *Bar {
-	b := &Bar{lines: w, total: total, meter: progress.NewMeter(total, passes)}
+// NewBar returns a display on w for the runs of a meter, whose total must be known.
+func NewBar(w io.Writer, meter *progress.Meter) *Bar {
+	b := &Bar{lines: w, total: meter.Total(), meter: meter}
 	if screen := Screen(w); screen != nil {
 		b.draw(screen)
 	} else {

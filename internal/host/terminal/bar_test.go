@@ -31,7 +31,7 @@ func TestBarIsRemoved(t *testing.T) {
 
 func TestEachRunGetsALineWithoutATerminal(t *testing.T) {
 	var lines bytes.Buffer
-	bar := NewBar(&lines, 12, 1)
+	bar := NewBar(&lines, progress.NewMeter(12, 1))
 	bar.Finished("calm seed 1", "as expected, 45 s", true)
 	bar.Finished("split seed 1", "durable is violated", false)
 	bar.Close()

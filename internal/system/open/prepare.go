@@ -57,11 +57,6 @@ func Prepare(
 		if fitted, err = fit.All(on.Description, chosen); err != nil {
 			return nil, nil, err
 		}
-		if !d.Can.InjectFaults { // otherwise the length depends on the operator
-			for _, s := range fitted.Scenarios {
-				fmt.Fprintf(log, "%s takes about %.0f s\n", s.Name, s.Lasts.Seconds())
-			}
-		}
 	}
 	chosen, refused, err := on.Supported(ctx, fitted.Scenarios, log)
 	on.omitted = fitted.Omitted
