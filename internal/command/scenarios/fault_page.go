@@ -80,9 +80,9 @@ except that a fast clock's timer can be late by what the clock gains while the p
 compiles all packages again. Java servers need libfaketime, which moves only the wall clock. Other servers, clients and
 applications share the host's clock.
 
-muster refuses a scenario before it starts if the host or the server cannot take one of its faults. It skips only
-optional and drawn faults. A live cut cannot be limited to a port or to UDP, or reject packets. These kinds cannot be
-injected at all:
+muster refuses a scenario before it starts if the host or the server cannot take one of its faults. Optional and
+drawn faults, and those of the catalog, are named then and skipped, if others remain. A live cut cannot be limited to a
+port or to UDP, or reject packets. These kinds cannot be injected at all:
 
 `
 

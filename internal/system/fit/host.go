@@ -38,8 +38,8 @@ func (e *NotApplicableError) Error() string {
 func RunsOnHost(d system.Description) bool { return d.Can.StartNodes && !d.Placement.IsSimulated() }
 
 // OnHost returns a *NotApplicableError if a live run of a scenario, fitted or not, could not start on a host, or could
-// not inject a fault of its plan. Optional and drawn faults may be skipped, unless the scenario has no others: see
-// [MaySkip]. It returns nil for simulated machines and for a target.
+// not inject a fault of its plan. Optional and drawn faults, and those of the catalog, may be skipped, unless the
+// scenario has no others: see [MaySkip]. It returns nil for simulated machines and for a target.
 func OnHost(d system.Description, scenario scenarios.Scenario, host Host) error {
 	if !RunsOnHost(d) {
 		return nil
@@ -85,9 +85,12 @@ func SetsClocks(s scenarios.Scenario) bool {
 	return slices.ContainsFunc(faultsOf(s.WithoutEpisodes()), isOfClock)
 }
 
-// faultsOf returns the faults of a scenario's plan, and an optional one for each kind that it may draw.
+// faultsOf returns the faults of a scenario's plan, and an optional one for each kind that it may draw. All faults of
+// the catalog are optional, because its scenarios are written for simulated machines, and run in part elsewhere.
 func faultsOf(s scenarios.Scenario) (faults []scenarios.Fault) {
+	isBuiltIn := s.IsBuiltIn()
 	for _, step := range s.Plan {
+		step.Fault.Optional = step.Fault.Optional || isBuiltIn
 		faults = append(faults, step.Fault)
 	}
 	if s.Draw != nil {
@@ -157,7 +160,8 @@ func obstacle(d system.Description, fault scenarios.Fault, host Host) string {
 // namesClients reports whether a role names machines other than nodes.
 func namesClients(role scenarios.Role) bool {
 	ofNodes := []scenarios.Role{
-		scenarios.Leader, scenarios.Follower, scenarios.Any, scenarios.Others, scenarios.All, scenarios.Victims,
+		scenarios.Leader, scenarios.Follower, scenarios.Followers, scenarios.Any, scenarios.Others, scenarios.All,
+		scenarios.Victims,
 	}
 	prefixes := []scenarios.Role{"node:", scenarios.NodeOf(""), scenarios.ResponsibleFor(""), scenarios.InZone("")}
 	hasPrefix := func(prefix scenarios.Role) bool { return strings.HasPrefix(string(role), string(prefix)) }
