@@ -61,7 +61,7 @@ func TestDryRunsOfTheExamples(t *testing.T) {
 		code, stdout, stderr := invoke(t, append([]string{"live", scenario}, flags...)...)
 		require.Equal(t, exit.OK, code, stderr)
 		require.Contains(t, stdout, c.want)
-		require.Regexp(t, `# It takes about \d+ s .* with faults from \d+ s to \d+ s`, stdout)
+		require.Regexp(t, `# It takes about \d+ s .* has faults from \d+ s to \d+ s`, stdout)
 		require.Len(t, regexp.MustCompile(`(?m)^\w`).FindAllString(stdout, -1), c.commands, stdout)
 		require.Contains(t, stderr, "a real run would be refused")
 	}

@@ -3,19 +3,22 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	livecmd "muster/internal/command/live"
-	"muster/internal/command/live/runbook"
-	scenarioscmd "muster/internal/command/scenarios"
+	"muster/internal/harness/choose"
+	"muster/internal/harness/operated"
+	"muster/internal/harness/runbook"
 	"muster/internal/host/terminal"
+	"muster/internal/system/source"
 	"muster/scenarios"
-	"muster/scenarios/live"
 )
 
 // operatorFlags select how muster live tests the failover of a running cluster.
@@ -33,7 +36,8 @@ func (f *operatorFlags) register(command *cobra.Command) {
 	flags.StringVar(&f.commands, "commands", "", "`file` with your commands that inject faults into the target")
 	flags.BoolVar(&f.allow, "allow-faults", false, "run the commands of --commands, which harm the target")
 	flags.BoolVar(&f.dryRun, "dry-run", false, "print the commands of --commands, and run nothing")
-	flags.Func("undo", "`action` for an earlier run's undo commands: run, list or discard", func(text string) error {
+	const undoUsage = "`action` for the faults and instances that a killed muster left: run, list or discard"
+	flags.Func("undo", undoUsage, func(text string) error {
 		f.undo = livecmd.UndoChoice(text)
 		if f.undo != livecmd.UndoRun && f.undo != livecmd.UndoList && f.undo != livecmd.UndoDiscard {
 			return errors.New("must be run, list or discard")
@@ -43,16 +47,20 @@ func (f *operatorFlags) register(command *cobra.Command) {
 	completeFlag(command, "undo", string(livecmd.UndoRun), string(livecmd.UndoList), string(livecmd.UndoDiscard))
 }
 
-// selected reports whether the flags ask for a session.
+// selected reports whether the flags ask for a test of the cluster's failover.
 func (f *operatorFlags) selected() bool { return f.watch || f.commands != "" }
 
 // check returns an error for flags that do not go together.
-func (f *operatorFlags) check(command *cobra.Command, target bool) error {
+func (f *operatorFlags) check(command *cobra.Command, s livecmd.Session) error {
 	switch limited := command.Flags().Changed("for"); {
 	case f.watch && f.commands != "":
 		return errors.New("--watch injects no faults, so it cannot be combined with --commands")
-	case f.selected() && !target:
+	case f.selected() && s.Addresses == "":
 		return errors.New("--watch and --commands need --target, the addresses of a running cluster")
+	case f.selected() && s.Axes.Given():
+		return errors.New("--vary cannot be combined with --watch or --commands")
+	case f.watch && s.Seeds > 1:
+		return errors.New("--seeds cannot be combined with --watch, which makes a single run")
 	case limited && !f.watch:
 		return errors.New("--for needs --watch; any other run lasts as long as its scenario")
 	case limited && (f.length < time.Second || f.length > livecmd.MaxWatch):
@@ -68,15 +76,10 @@ func (f *operatorFlags) check(command *cobra.Command, target bool) error {
 	return nil
 }
 
-// offerUndo deals with the undo commands that earlier runs have left. It refuses new faults while any are left.
-func (f *operatorFlags) offerUndo(command *cobra.Command, addresses string) error {
-	offer := livecmd.UndoOffer{Choice: f.undo, Output: command.ErrOrStderr()}
-	if addresses != "" {
-		urls, err := live.ParseTargets(addresses)
-		if err != nil {
-			return fmt.Errorf("--target: %w", err)
-		}
-		offer.Target = livecmd.Hosts(urls)
+// offerUndo deals with what earlier runs have left. It refuses new faults while any undo command is left.
+func (f *operatorFlags) offerUndo(command *cobra.Command, spec source.Spec) error {
+	offer := livecmd.UndoOffer{
+		Choice: f.undo, Target: operated.Hosts(spec.Target), Login: spec.Login, Output: command.ErrOrStderr(),
 	}
 	if in, is := command.InOrStdin().(*os.File); is && terminal.Is(in) && terminal.Is(offer.Output) && !f.dryRun {
 		offer.Answers = in
@@ -85,50 +88,35 @@ func (f *operatorFlags) offerUndo(command *cobra.Command, addresses string) erro
 	case err != nil:
 		return err
 	case found == 0 && f.undo != "":
-		fmt.Fprintln(offer.Output, "no undo commands are left")
+		fmt.Fprintln(offer.Output, "no undo commands are left, and no instances")
 	case left > 0 && f.allow && !f.dryRun:
 		return errors.New("the faults of an earlier run may still be in force; add --undo run or --undo discard")
 	}
 	return nil
 }
 
-// scenario returns the scenario that the arguments name. A watch has its own by default.
-func (f *operatorFlags) scenario(names []string) (scenarios.Scenario, error) {
-	if watch := livecmd.WatchScenario(); f.watch && (len(names) == 0 || names[0] == watch.Name) {
-		return watch, nil
+// scenarios returns the scenarios that the arguments name. A watch has its own by default.
+func (f *operatorFlags) scenarios(names []string) ([]scenarios.Scenario, error) {
+	if watch := livecmd.WatchScenario(); f.watch && (len(names) == 0 || slices.Equal(names, []string{watch.Name})) {
+		return []scenarios.Scenario{watch}, nil
 	}
-	chosen, err := scenarioscmd.Choose(names)
-	if err != nil {
-		return scenarios.Scenario{}, err
-	}
-	if len(chosen) != 1 {
-		return scenarios.Scenario{},
-			fmt.Errorf("%s holds %d scenarios, but muster live runs exactly one", names[0], len(chosen))
-	}
-	return chosen[0], nil
+	return choose.Scenarios(names)
 }
 
-// run completes a session from the flags, and runs it. It contacts the cluster only if the session may run there.
-func (f *operatorFlags) run(command *cobra.Command, session livecmd.Session, addresses string) (err error) {
-	ctx := command.Context()
-	session.For, session.Stdout, session.Stderr = f.length, command.OutOrStdout(), command.ErrOrStderr()
-	if session.Spec.Target, err = live.ParseTargets(addresses); err != nil {
-		return fmt.Errorf("--target: %w", err)
+// run completes a session from the flags, and runs it.
+func (f *operatorFlags) run(ctx context.Context, session livecmd.Session) (err error) {
+	if count := len(session.Scenarios); f.watch && count > 1 {
+		return fmt.Errorf("--watch makes a single run, so it takes one scenario, got %d", count)
 	}
+	session.Watches = f.watch
+	session.For = f.length
 	if f.commands != "" {
-		if session.Commands, err = runbook.Read(f.commands, livecmd.Hosts(session.Spec.Target)); err != nil {
+		if session.Commands, err = runbook.Read(f.commands, operated.Hosts(session.Spec.Target)); err != nil {
 			return fmt.Errorf("--commands: %w", err)
 		}
 	}
 	if f.dryRun {
 		return session.DryRun(ctx)
-	}
-	if err := session.Check(); err != nil {
-		return err
-	}
-	session.Spec.Operated = true
-	if session.Spec, err = livecmd.WithTarget(ctx, session.Spec, addresses, session.Scenario); err != nil {
-		return err
 	}
 	hurry, stop := secondSignal()
 	defer stop()

@@ -3,33 +3,31 @@
 package main
 
 import (
-	"errors"
-	"io"
+	"cmp"
+	"fmt"
 
 	"github.com/spf13/cobra"
 
 	livecmd "muster/internal/command/live"
-	"muster/internal/harness/runner"
-	"muster/internal/harness/variation"
+	"muster/internal/harness/choose"
 	"muster/internal/system/source"
-	"muster/scenarios"
+	"muster/scenarios/live"
 )
 
 func newLiveCommand() *cobra.Command {
-	spec := source.Spec{Live: true}
-	var seed uint64
-	var seeds int
-	var out, addresses string
-	var axes variation.Axes
-	var again bool
+	s := livecmd.Session{Spec: source.Spec{Live: true}}
+	var only string
 	var login loginFlags
-	var operated operatorFlags
+	var operator operatorFlags
 	command := &cobra.Command{
-		Use:   "live SCENARIO",
-		Short: "Run a scenario in real time, on real processes or a running cluster",
-		Long: `Starts the scenario's nodes and clients as processes on this host and injects its faults. Faults that are
-not possible here are reported as skipped. The run folder, OUT/SCENARIO-live-seedN, has the same format as a simulated
-one. Each option that changes what is tested adds a word to its name.
+		Use:   "live SCENARIO...",
+		Short: "Run scenarios in real time, on real processes or a running cluster",
+		Long: `Starts each scenario's nodes and clients as processes on this host and injects its faults. What cannot run
+here is refused or named before anything starts. A SCENARIO is a name, a file or a folder, as for muster simulate.
+
+The run folder, OUT/SCENARIO-live-seedN, has the same format as a simulated one. Each option that changes what is tested
+adds a word to its name. A live run is never replaced: a later one gets the time in its name. OUT also gets an index
+page and a JUnit file for all its runs.
 
 --registry runs a third-party registry (muster up --help lists them). A package manager fetches it on first use. muster
 checks the guarantees that this registry gives and whatever a scenario file expects, and names what it does not judge.
@@ -39,8 +37,8 @@ checks the guarantees that this registry gives and whatever a scenario file expe
 --target points the clients at a running cluster. By default it is not harmed, and faults are refused. The clients
 change only what the run has created, and remove it at the end. If it lacks Nacos's API, name it with --registry.
 Linearizable reads are judged if the nodes offer them, as those of a plain muster up do.
-Some instances have no lease, and stay if muster is killed. For TLS and logins, set the variables of the registry's own
-client, such as ETCDCTL_CACERT, or MUSTER_CACERT and the others in docs/reference/live-clusters.md.
+If muster is killed, --undo run removes the rest. For TLS and logins, set the variables of the registry's own client,
+such as ETCDCTL_CACERT, or MUSTER_CACERT and the others in docs/reference/live-clusters.md.
 
 There are two ways to test the failover of such a cluster (see docs/your-cluster.md). --watch runs the clients while
 you work on it by hand, and needs no SCENARIO. Ctrl-C stops the load; muster waits for the cluster to settle, and judges
@@ -48,6 +46,7 @@ the run with the outages that it saw. --commands injects a scenario's faults thr
 
 ` + applicationsHelp + "\n\n" + varyHelp + "\n\n" + verdictExitCodes,
 		Example: `  muster live leader-killed
+  muster live leader-killed split clock-skew --seeds 2 --jobs 3
   muster live leader-killed --registry etcd                     # what etcd's clients see
   muster live leader-killed --node ../other/registry            # your own registry
   muster live leader-killed --registry etcd --vary election-timeout=1000,5000
@@ -55,84 +54,63 @@ the run with the outages that it saw. --commands injects a scenario's faults thr
   muster live calm --target 10.0.0.1:8848,10.0.0.2:8848,10.0.0.3:8848
   muster live --watch --registry etcd --target 10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379
   muster live leader-killed --target 10.0.0.1:8848,10.0.0.2:8848,10.0.0.3:8848 --commands staging.yaml --dry-run
-  muster live --undo run                                        # after muster was killed during a fault
+  muster live --undo run                                        # after muster was killed
   MUSTER_PASSWORD=… muster live calm --target 10.0.0.1:8848 --username shop    # a cluster that needs a login`,
 		Args: func(command *cobra.Command, names []string) error {
-			if err := spec.Check(); err != nil && len(names) == 0 { // --hunt takes no scenario, and cannot run live
+			if err := s.Spec.Check(); err != nil && len(names) == 0 { // --hunt takes no scenario, and cannot run live
 				return err
 			}
-			if len(names) == 0 && (operated.watch || operated.undo != "" && operated.commands == "") {
+			if len(names) == 0 && (operator.watch || operator.undo != "" && operator.commands == "") {
 				return nil
 			}
-			return needs(1, 1, "a SCENARIO (muster scenarios lists them) or a scenario file")(command, names)
+			return needs(1, 0, "a SCENARIO (muster scenarios lists them) or a scenario file")(command, names)
 		},
-		ValidArgsFunction: completeOneScenario,
-		RunE: func(command *cobra.Command, names []string) error {
-			ctx, log := command.Context(), command.ErrOrStderr()
-			if err := operated.check(command, addresses != ""); err != nil {
+		ValidArgsFunction: completeScenarios,
+		RunE: func(command *cobra.Command, names []string) (err error) {
+			if err := operator.check(command, s); err != nil {
 				return err
 			}
-			if axes.Given() && operated.selected() {
-				return errors.New("--vary cannot be combined with --watch or --commands, which make a single run")
-			}
-			if seeds > 1 && operated.selected() {
-				return errors.New("--seeds cannot be combined with --watch or --commands, which make a single run")
-			}
-			if err := axes.CheckRuns(seeds); err != nil {
+			onlyUndoes := len(names) == 0 && !operator.watch
+			if s.Spec.Login, err = login.read(s.Addresses != "" || onlyUndoes); err != nil {
 				return err
 			}
-			if err := operated.offerUndo(command, addresses); err != nil || len(names) == 0 && !operated.watch {
-				return err
-			}
-			scenario, err := operated.scenario(names)
-			if err != nil {
-				return err
-			}
-			if spec.Login, err = login.read(addresses != ""); err != nil {
-				return err
-			}
-			if operated.selected() {
-				session := livecmd.Session{
-					Spec: spec, Scenario: scenario, Seed: seed, Out: out, Verbose: isVerbose(command),
-				}
-				return operated.run(command, session, addresses)
-			}
-			chosen := []scenarios.Scenario{scenario}
-			if addresses != "" {
-				varied, err := axes.Expand(spec, chosen, io.Discard)
-				if err != nil {
-					return err
-				}
-				if spec, err = livecmd.WithTarget(ctx, spec, addresses, varied...); err != nil {
-					return err
+			if s.Addresses != "" {
+				if s.Spec.Target, err = live.ParseTargets(s.Addresses); err != nil {
+					return fmt.Errorf("--target: %w", err)
 				}
 			}
-			on, chosen, err := axes.Prepare(ctx, spec, chosen, log)
-			if err != nil {
+			if err := operator.offerUndo(command, s.Spec); err != nil || onlyUndoes {
 				return err
 			}
-			var jobs []scenarios.Job
-			for _, s := range chosen {
-				for i := range uint64(seeds) {
-					jobs = append(jobs, on.Job(out, s, seed+i))
-				}
+			if s.Scenarios, err = operator.scenarios(names); err != nil {
+				return err
 			}
-			b := newBatch(command, runner.Runner{System: on})
-			b.Resume = axes.Combinations() > 1 && !again // a single live run is always made again
-			return b.Report(ctx, out, jobs)
+			if s.Scenarios, err = choose.Only(s.Scenarios, only); err != nil {
+				return fmt.Errorf("--only: %w", err)
+			}
+			count := len(s.Scenarios)
+			if err := cmp.Or(checkRuns(count, s.Seeds), s.Axes.CheckRuns(count*s.Seeds)); err != nil {
+				return err
+			}
+			s.Stdout = command.OutOrStdout()
+			s.Stderr = command.ErrOrStderr()
+			s.Verbose = isVerbose(command)
+			return operator.run(command.Context(), s)
 		},
 	}
-	seedFlag(command, &seed, 1, "the seed for fault times, targets and the load")
-	countFlag(command, &seeds, "seeds", "", 1, "how many consecutive seeds, one after the other")
-	command.Flags().StringVarP(&out, "out", "o", "runs", "folder `OUT` in which to create the run folder")
-	command.Flags().StringVar(&addresses, "target", "",
+	seedFlag(command, &s.Seed, 1, "the first seed, for fault times, targets and the load")
+	countFlag(command, &s.Seeds, "seeds", "", 1, "how many consecutive seeds")
+	countFlag(command, &s.Jobs, "jobs", "j", 1, "how many clusters to run at once; a target gets one run at a time")
+	command.Flags().StringVarP(&s.Out, "out", "o", "runs", "folder `OUT` for the run folders")
+	command.Flags().StringVar(&s.Addresses, "target", "",
 		"`addresses` of all nodes of a running cluster, as ip:port,ip:port,ip:port")
+	command.Flags().StringVar(&only, "only", "", "of a file with several scenarios, run only the one with this `name`")
 	login.register(command)
-	operated.register(command)
-	systemFlags(command, &spec, "hunt")
-	varyFlag(command, &axes)
-	command.Flags().BoolVar(&again, "again", false, "with --vary: repeat runs that are already finished")
-	command.Flags().BoolVar(&spec.Loopback, "loopback", false,
+	operator.register(command)
+	systemFlags(command, &s.Spec, "hunt")
+	varyFlag(command, &s.Axes)
+	command.Flags().BoolVar(&s.Again, "again", false, "with --vary: repeat runs that are already finished")
+	command.Flags().BoolVar(&s.Spec.Loopback, "loopback", false,
 		"use the loopback interface even if network namespaces are available")
 	return command
 }

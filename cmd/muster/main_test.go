@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	scenarioscmd "muster/internal/command/scenarios"
+	"muster/internal/harness/choose"
 	"muster/internal/harness/runner"
 	"muster/internal/harness/runner/runnertest"
 	"muster/internal/results/exit"
@@ -45,7 +45,7 @@ func ownScenario(t *testing.T, names ...string) string {
 }
 
 func TestScenariosOfFilesAreChosen(t *testing.T) {
-	chosen, err := scenarioscmd.Choose([]string{"split", ownScenario(t, "mine", "yours"), "split"})
+	chosen, err := choose.Scenarios([]string{"split", ownScenario(t, "mine", "yours"), "split"})
 	require.NoError(t, err)
 	var names []string
 	for _, s := range chosen {

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	scenarioscmd "muster/internal/command/scenarios"
+	"muster/internal/harness/choose"
 	"muster/model/document"
 	"muster/scenarios"
 )
@@ -68,7 +69,7 @@ Pass the file, or a folder of such files, to muster simulate in place of a name.
 					return err
 				}
 			}
-			chosen, err := scenarioscmd.Choose(names)
+			chosen, err := choose.Scenarios(names)
 			if len(names) == 0 {
 				chosen = scenarios.Catalog()
 			}
@@ -118,14 +119,6 @@ func completeScenarios(_ *cobra.Command, given []string, start string) ([]string
 		return offers, cobra.ShellCompDirectiveFilterFileExt
 	}
 	return offers, cobra.ShellCompDirectiveNoFileComp
-}
-
-// completeOneScenario is completeScenarios for commands that take a single scenario.
-func completeOneScenario(command *cobra.Command, given []string, start string) ([]string, cobra.ShellCompDirective) {
-	if len(given) > 0 {
-		return nil, cobra.ShellCompDirectiveNoFileComp
-	}
-	return completeScenarios(command, given, start)
 }
 
 func completeFlag(command *cobra.Command, flag string, values ...string) {

@@ -31,7 +31,20 @@ func TestMain(m *testing.M) {
 	if filepath.Base(os.Args[0]) != "muster" {
 		raiseHeapFloor() // as main does for the commands that simulate
 	}
-	testscript.Main(m, map[string]func(){"muster": main})
+	testscript.Main(withOwnState{m}, map[string]func(){"muster": main})
+}
+
+// withOwnState runs the tests with a state folder of their own, so that no journal of theirs reaches the user's.
+type withOwnState struct{ *testing.M }
+
+func (m withOwnState) Run() int {
+	state, err := os.MkdirTemp("", "state")
+	if err != nil {
+		panic(err)
+	}
+	defer os.RemoveAll(state)
+	os.Setenv("XDG_STATE_HOME", state)
+	return m.M.Run()
 }
 
 // TestScripts runs the scripts in testdata/script. Besides the commands of package testscript, they have:

@@ -71,7 +71,7 @@ func replaceData(name, evidence string) translation {
 				return fmt.Errorf("%w %s", scenarios.ErrNoBackup, node)
 			}
 		}
-		if err := p.kill(); err != nil {
+		if err := errors.Join(p.kill(), s.keepServerLogs(p)); err != nil {
 			return err
 		}
 		lost, err := replaceFiles(s.dataFolder(p.name), s.copyFolder(p.name, name))

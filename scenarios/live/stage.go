@@ -62,6 +62,7 @@ type Stage struct {
 	host    host
 	// mark tags the stage's processes and networks for clean-up. Its folder holds the nodes' data.
 	mark     *leftovers.Mark
+	folder   run.Folder
 	recorder *scenarios.Recorder
 	stopwatch
 	processes map[string]*process
@@ -125,6 +126,7 @@ func (s *Stage) Boot(
 	if s.mark, err = leftovers.New(); err != nil {
 		return nil, fmt.Errorf("live stage: %w", err)
 	}
+	s.folder = deployment.Folder
 	s.asNacos = deployment.Cluster.AsNacos
 	workloads := deployment.Workloads()
 	clients := namesOf(slices.Concat(workloads, deployment.ApplicationMachines()))
@@ -392,6 +394,7 @@ func (s *Stage) Finish(ctx context.Context) (scenarios.Ending, error) {
 	var spent time.Duration
 	for _, name := range sortedNames(s.processes) {
 		spent += s.processes[name].spent()
+		failed = append(failed, s.keepServerLogs(s.processes[name]))
 	}
 	said := scenarios.Ending{
 		Guests:   guests,

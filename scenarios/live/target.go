@@ -14,6 +14,7 @@ import (
 
 	"muster/internal/stage/nacosapi"
 	"muster/internal/stage/ownership"
+	"muster/internal/stage/remains"
 	"muster/internal/system"
 	"muster/internal/system/fit"
 	"muster/model"
@@ -31,26 +32,22 @@ const targetClients = "clients"
 // namespaces of their own, which are emptied at the end. Boot refuses a load that could change anything else.
 type Target struct {
 	workload string
-	// addresses are the base URLs of the cluster's nodes.
-	addresses []string
-	login     scenarios.Login
-	access    access.Access
-	scope     ownership.Scope
-	recorder  *scenarios.Recorder
+	// data says where the clients write. entry is its note in the journal, or nil.
+	data        remains.Data
+	isJournaled bool
+	entry       *remains.Entry
+	login       scenarios.Login
+	access      access.Access
+	recorder    *scenarios.Recorder
 	stopwatch
 	clients *process
 	news    news
 	load    meter
-	nodes   string
-	// driver is the --registry flag for the workload and for muster. It is nil for the Nacos protocols.
-	driver []string
 	// system describes the registry that the cluster runs.
 	system system.Description
-	// scenarioLoad is what the clients do, with the names that they use on the target.
-	scenarioLoad model.Load
 	// heard is the function given to Listen, or nil.
 	heard    func(run.LogLine)
-	writes   writes
+	writes   remains.Writes
 	warnings io.Writer
 }
 
@@ -78,7 +75,7 @@ func OnRunningNodes(scenario scenarios.Scenario, nodes int) scenarios.Scenario {
 // consist of lowercase letters and digits. login may be empty. Its password is never written to the run folder.
 func NewTarget(workload string, addresses []string, token string, login scenarios.Login) *Target {
 	return &Target{
-		workload: workload, addresses: addresses, login: login, scope: ownership.Of(token), warnings: io.Discard,
+		workload: workload, data: remains.Data{URLs: addresses, Token: token}, login: login, warnings: io.Discard,
 		system: system.Registry(nacos.Registry{}, ""),
 	}
 }
@@ -96,16 +93,16 @@ func (t *Target) Name() string { return scenarios.StageLive }
 func (t *Target) Boot(
 	ctx context.Context, deployment scenarios.Deployment, recorder *scenarios.Recorder,
 ) ([]run.Machine, error) {
-	if deployment.Cluster.Nodes != len(t.addresses) {
+	if deployment.Cluster.Nodes != len(t.data.URLs) {
 		return nil, fmt.Errorf("live stage: the scenario has %d nodes, but the target has %d; adapt it with ForTarget",
-			deployment.Cluster.Nodes, len(t.addresses))
+			deployment.Cluster.Nodes, len(t.data.URLs))
 	}
-	confined, err := t.scope.Confine(deployment.Load)
+	confined, err := t.scope().Confine(deployment.Load)
 	if err != nil {
 		return nil, fmt.Errorf("live stage: %w", err)
 	}
 	if t.system.Can.SpeakNacos && t.access.API == "" {
-		t.access.API, err = nacosapi.Cluster{URLs: t.addresses, Access: t.access}.Detect(ctx)
+		t.access.API, err = nacosapi.Cluster{URLs: t.data.URLs, Access: t.access}.Detect(ctx)
 		if err != nil && !errors.Is(err, access.ErrDenied) { // the clients log in by themselves
 			return nil, fmt.Errorf("live stage: %w", err)
 		}
@@ -114,25 +111,22 @@ func (t *Target) Boot(
 		t.system.Traits.OnlyLocalReads = len(modes) > 0 && !slices.Contains(modes, model.ReadLinearizable)
 	}
 	t.announce(deployment.Load)
-	deployment.Load, t.scenarioLoad = confined, confined
+	deployment.Load = confined
 	var machines []run.Machine
-	var urls []string
-	for i, address := range t.addresses {
-		name := scenarios.NodeName(i + 1)
-		urls = append(urls, name+"="+address)
+	for i, address := range t.data.URLs {
 		_, host, _ := strings.Cut(address, "://")
-		machines = append(machines, run.Machine{Name: name, Address: host, Role: "node"})
+		machines = append(machines, run.Machine{Name: scenarios.NodeName(i + 1), Address: host, Role: "node"})
 	}
-	t.nodes = strings.Join(urls, ",")
 	t.recorder, t.began = recorder, time.Now()
-	arguments, err := deployment.WorkloadArguments(run.Machine{}, urls)
+	arguments, err := deployment.WorkloadArguments(run.Machine{}, t.data.Nodes())
 	if err != nil {
 		return nil, fmt.Errorf("live stage: %w", err)
 	}
 	if !t.system.Can.SpeakNacos {
 		arguments = append(arguments, "--withdraw")
 	}
-	t.clients = t.newProcess(slices.Concat([]string{t.workload}, arguments, t.workloadFlags()))
+	t.noteData(confined, deployment.Folder)
+	t.clients = t.newProcess(slices.Concat([]string{t.workload}, arguments, t.data.WorkloadFlags()))
 	if err := t.clients.start(); err != nil {
 		return nil, err
 	}
@@ -155,13 +149,7 @@ func AwaitTargetWith(ctx context.Context, addresses []string, a access.Access) e
 	return err
 }
 
-// workloadFlags returns the flags with which the workload speaks to the target.
-func (t *Target) workloadFlags() []string {
-	if t.access.API == "" {
-		return t.driver
-	}
-	return []string{"--api", string(t.access.API)}
-}
+func (t *Target) scope() ownership.Scope { return ownership.Of(t.data.Token) }
 
 func (t *Target) newProcess(arguments []string) *process {
 	return &process{
@@ -171,7 +159,7 @@ func (t *Target) newProcess(arguments []string) *process {
 		since:       t.began,
 		printed: func(line run.LogLine) {
 			if line.Stream == 1 {
-				t.writes.add(line.Text)
+				t.writes.Add(line.Text)
 			}
 			if t.heard != nil {
 				t.heard(line)
@@ -194,7 +182,7 @@ func (t *Target) StopLoad() error { return t.clients.notify(syscall.SIGUSR1, "st
 func (t *Target) CallRoll() error { return t.clients.notify(syscall.SIGUSR2, "begin a roll call") }
 
 // Namespace returns the namespace that the clients write to.
-func (t *Target) Namespace() string { return t.scope.Namespace() }
+func (t *Target) Namespace() string { return t.data.Namespace() }
 
 // Advance sleeps until the given true time.
 func (t *Target) Advance(ctx context.Context, until time.Duration) error {
@@ -237,7 +225,7 @@ func (t *Target) Finish(ctx context.Context) (scenarios.Ending, error) {
 	}
 	guests, err := Programs{Workload: t.workload}.identify()
 	options := map[string]string{
-		"target": strings.Join(t.addresses, ","), "target-registry": t.system.Server.Name, "namespace": t.Namespace(),
+		"target": strings.Join(t.data.URLs, ","), "target-registry": t.system.Server.Name, "namespace": t.Namespace(),
 	}
 	if t.access.API != "" {
 		options[optionAPI] = string(t.access.API)
@@ -261,11 +249,14 @@ func environment(login scenarios.Login) []string {
 
 // flags returns the flags of muster live that select this target.
 func (t *Target) flags() []string {
-	flags := []string{"--target", strings.Join(t.addresses, ",")}
+	flags := []string{"--target", strings.Join(t.data.URLs, ",")}
 	if t.login.Name != "" {
 		flags = append(flags, "--username", t.login.Name)
 	}
-	return append(flags, t.driver...)
+	if t.data.Registry != "" {
+		flags = append(flags, "--registry", t.data.Registry)
+	}
+	return flags
 }
 
 // Close kills the workload if it still runs.

@@ -19,6 +19,6 @@ func ForRegistryTarget(
 func NewRegistryTarget(workload string, addresses []string, token string, registry registries.Registry) *Target {
 	t := NewTarget(workload, addresses, token, scenarios.Login{})
 	t.system = system.Registry(registry, "")
-	t.driver = []string{"--registry", t.system.Server.Name}
+	t.data.Registry = t.system.Server.Name
 	return t
 }

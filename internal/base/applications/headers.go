@@ -82,19 +82,16 @@ func saveHeader(value string) error {
 	if _, isSaved := savedHeader(digestOf(value)); isSaved {
 		return nil
 	}
-	folder, err := userstate.Folder("headers")
+	folder, err := userstate.Create("headers")
 	if err != nil {
-		return err
-	}
-	if err := os.MkdirAll(folder, 0o700); err != nil {
 		return err
 	}
 	return renameio.WriteFile(filepath.Join(folder, digestOf(value)), []byte(value), 0o600)
 }
 
 func savedHeader(digest string) (value string, isSaved bool) {
-	folder, err := userstate.Folder("headers")
-	if err != nil {
+	folder, err := userstate.Find("headers")
+	if folder == "" || err != nil {
 		return "", false
 	}
 	content, err := os.ReadFile(filepath.Join(folder, digest))

@@ -21,6 +21,7 @@ import (
 
 	"muster/checker"
 	"muster/internal/command/conformance"
+	"muster/internal/harness/operated"
 	"muster/internal/results/exit"
 	"muster/internal/stage/nacosapi"
 	"muster/internal/system/source"
@@ -129,14 +130,15 @@ func forward(listener net.Listener, to string) {
 // watch runs a short watch as the command does.
 func (p *proxied) watch(t *testing.T, protocol string) (r *rig, err error) {
 	r = &rig{t: t, lines: make(chan string, 1000), printed: &sharedWriter{to: new(strings.Builder)}}
-	r.Session = Session{Scenario: WatchScenario(), Seed: 1, Out: t.TempDir(), For: 2 * time.Second}
+	r.Session = Session{Seed: 1, Seeds: 1, Out: t.TempDir(), For: 2 * time.Second}
+	r.Scenario = WatchScenario()
 	r.Stdout, r.Stderr = r, r
 	load := &r.Scenario.Load
 	load.WarmUp, load.BeatInterval, load.OperationsPerSecond, load.Subscribers = 0, time.Second/2, 50, 1
 	r.Scenario.Bounds = checker.Bounds{Converge: time.Second, Sync: time.Second}
 	r.Scenario.Expect = scenarios.Expect{checker.Scoped: checker.Holds}
 	spec := source.Spec{Live: true, Login: p.login, Variant: source.Variant{Protocol: protocol}}
-	if r.Spec, err = WithTarget(t.Context(), spec, p.address, r.Scenario); err != nil {
+	if r.Spec, err = operated.WithTarget(t.Context(), spec, p.address, r.Scenario); err != nil {
 		return r, err
 	}
 	return r, r.Run(t.Context())
@@ -241,7 +243,7 @@ func TestOtherCallsWithoutTheOldAPI(t *testing.T) {
 
 	scenario := WatchScenario()
 	scenario.Load.Variety.FullHeartbeats = true
-	_, err = WithTarget(ctx, source.Spec{Live: true}, p.address, scenario)
+	_, err = operated.WithTarget(ctx, source.Spec{Live: true}, p.address, scenario)
 	require.ErrorContains(t, err, "full_heartbeats needs HTTP API v1")
 
 	var printed, warned strings.Builder

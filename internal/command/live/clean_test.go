@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/harness/operated"
 	"muster/internal/harness/runner"
 	"muster/internal/system/open"
 	"muster/internal/system/source"
@@ -27,7 +28,7 @@ func (p *proxied) runScripts(
 	s := WatchScenario()
 	s.Load = model.Load{Timeout: 10 * time.Second, BeatInterval: 5 * time.Second, Scripted: scripts}
 	s.Lasts, s.Expect, s.Sometimes = 3*time.Second, scenarios.Expect{checker.Running: checker.Holds}, nil
-	spec, err := WithTarget(t.Context(), source.Spec{Live: true, Login: p.login}, p.address, s)
+	spec, err := operated.WithTarget(t.Context(), source.Spec{Live: true, Login: p.login}, p.address, s)
 	require.NoError(t, err)
 	var printed strings.Builder
 	on, fitted, err := open.Prepare(t.Context(), spec, []scenarios.Scenario{s}, &sharedWriter{to: &printed})

@@ -9,7 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/command/live/runbook"
+	"muster/internal/harness/operated"
+	"muster/internal/harness/runbook"
 	"muster/model"
 	"muster/model/run"
 	"muster/registries"
@@ -17,19 +18,37 @@ import (
 	"muster/scenarios/foreign"
 )
 
-// DryRun prints the commands that Run would run with the session's seed. It runs none, and contacts nothing.
+// DryRun prints the commands that Run would run. It runs none, and contacts nothing.
 func (s Session) DryRun(ctx context.Context) error {
-	scenario, err := s.fitUnseen()
-	if err != nil {
+	if err := s.check(); err != nil {
 		return err
 	}
-	r, err := s.rehearse(ctx, scenario)
+	separator := ""
+	for _, scenario := range s.Scenarios {
+		fitted, err := s.cluster().Fit(scenario)
+		if err != nil {
+			return err
+		}
+		for _, seed := range s.seeds() {
+			fmt.Fprint(s.Stdout, separator)
+			if err := s.printCommands(ctx, fitted, seed); err != nil {
+				return err
+			}
+			separator = "\n"
+		}
+	}
+	return nil
+}
+
+// printCommands prints the commands of one run of a fitted scenario.
+func (s Session) printCommands(ctx context.Context, scenario scenarios.Scenario, seed uint64) error {
+	r, err := s.rehearse(ctx, scenario, seed)
 	if err != nil {
 		return err
 	}
 	var text strings.Builder
-	fmt.Fprintf(&text, "# %s with seed %d. Nothing has run.\n", scenario.Name, s.Seed)
-	fmt.Fprintf(&text, "# It %s.\n", r.length())
+	fmt.Fprintf(&text, "# %s with seed %d. Nothing has run.\n", scenario.Name, seed)
+	fmt.Fprintf(&text, "# It takes about %.0f s plus the time of your commands, and %s.\n", r.now.Seconds(), r.harm())
 	text.WriteString("# Roles are examples: here the first running node leads. Slow commands postpone later steps.\n")
 	for i, step := range r.steps {
 		if step.Skipped != "" {
@@ -43,22 +62,22 @@ func (s Session) DryRun(ctx context.Context) error {
 	if _, err := fmt.Fprint(s.Stdout, text.String()); err != nil {
 		return err
 	}
-	if err := s.Commands.FindPrograms(scenario.Drawn(s.Seed).Plan.Kinds()); err != nil {
+	if err := s.Commands.FindPrograms(scenario.Drawn(seed).Plan.Kinds()); err != nil {
 		fmt.Fprintf(s.Stderr, "muster: a real run would be refused: %v\n", err)
 	}
 	return nil
 }
 
-// rehearse plays a fitted scenario with the session's seed, without running a command.
-func (s Session) rehearse(ctx context.Context, scenario scenarios.Scenario) (*rehearsal, error) {
+// rehearse plays a fitted scenario without running a command.
+func (s Session) rehearse(ctx context.Context, scenario scenarios.Scenario, seed uint64) (*rehearsal, error) {
 	scratch, err := os.MkdirTemp("", "muster-dry-run-")
 	if err != nil {
 		return nil, err
 	}
 	defer os.RemoveAll(scratch)
-	r := &rehearsal{addresses: Hosts(s.Spec.Target), commands: map[int][]string{}}
+	r := &rehearsal{addresses: operated.Hosts(s.Spec.Target), commands: map[int][]string{}}
 	r.injector = &runbook.Injector{File: s.Commands, Run: r.note, InOrder: true}
-	if _, err := scenarios.Drive(ctx, r, scenario, s.Seed, run.Folder(scratch)); err != nil {
+	if _, err := scenarios.Drive(ctx, r, scenario, seed, run.Folder(scratch)); err != nil {
 		return nil, err
 	}
 	plan, err := run.Folder(scratch).ReadPlan()
@@ -66,17 +85,16 @@ func (s Session) rehearse(ctx context.Context, scenario scenarios.Scenario) (*re
 	return r, err
 }
 
-// length says how long the run will occupy the cluster, and when it will harm it.
-func (r *rehearsal) length() string {
-	text := fmt.Sprintf("takes about %.0f s plus the time of your commands", r.now.Seconds())
+// harm says when the run will harm the cluster.
+func (r *rehearsal) harm() string {
 	if len(r.steps) == 0 {
-		return text
+		return "has no faults"
 	}
 	until := fmt.Sprintf("%.0f s", r.steps[len(r.steps)-1].At.Seconds())
 	if len(r.commands[0]) > 0 {
 		until = "the end"
 	}
-	return fmt.Sprintf("%s, with faults from %.0f s to %s", text, r.steps[0].At.Seconds(), until)
+	return fmt.Sprintf("has faults from %.0f s to %s", r.steps[0].At.Seconds(), until)
 }
 
 // rehearsal is a stage without machines. It lets an execution resolve roles and times as in a real run, and collects

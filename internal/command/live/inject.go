@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"muster/internal/command/live/runbook"
+	"muster/internal/harness/runbook"
 	"muster/model/run"
 	"muster/scenarios"
 )

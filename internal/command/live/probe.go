@@ -10,7 +10,8 @@ import (
 	"sync"
 	"time"
 
-	"muster/internal/command/live/runbook"
+	"muster/internal/harness/operated"
+	"muster/internal/harness/runbook"
 	"muster/internal/stage/nacosapi"
 	"muster/internal/system/source"
 	"muster/registries"
@@ -55,7 +56,7 @@ func newProbes(ctx context.Context, spec source.Resolved, file *runbook.File) []
 	}
 	probes := make([]probe, len(spec.Target))
 	var asking sync.WaitGroup
-	for i, address := range Hosts(spec.Target) {
+	for i, address := range operated.Hosts(spec.Target) {
 		probes[i] = probe{name: scenarios.NodeName(i + 1), address: address, access: spec.Access}
 		if file != nil {
 			probes[i].monitor, probes[i].ownName = file.Nodes[i].Monitor, file.Nodes[i].Name

@@ -16,8 +16,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/command/live/runbook"
+	"muster/internal/harness/operated"
 	"muster/internal/harness/programs"
+	"muster/internal/harness/runbook"
 	"muster/internal/results/exit"
 	"muster/internal/system/source"
 	"muster/internal/testing/slow"
@@ -53,9 +54,11 @@ var built = sync.OnceValues(func() (live.Programs, error) {
 // rig is a session on a cluster of muster's own node.
 type rig struct {
 	Session
-	t      *testing.T
-	nodes  []*os.Process
-	folder string
+	// Scenario runs before those of the session.
+	Scenario scenarios.Scenario
+	t        *testing.T
+	nodes    []*os.Process
+	folder   string
 	// printed is the output so far, and lines gets each write.
 	printed *sharedWriter
 	lines   chan string
@@ -69,7 +72,8 @@ func newRig(t *testing.T, nodes int) *rig {
 	addresses, err := loopback.Addresses(nodes)
 	require.NoError(t, err)
 	r := &rig{t: t, folder: t.TempDir(), lines: make(chan string, 1000)}
-	r.Session = Session{Spec: source.Spec{Live: true}, Scenario: WatchScenario(), Seed: 1, Out: t.TempDir()}
+	r.Session = Session{Spec: source.Spec{Live: true}, Seed: 1, Seeds: 1, Out: t.TempDir()}
+	r.Scenario = WatchScenario()
 	r.Stdout, r.Stderr, r.printed = r, r, &sharedWriter{to: new(strings.Builder)}
 	for _, address := range addresses {
 		node := exec.CommandContext(t.Context(), made.Registry, "--addr", address, "--members",
@@ -86,6 +90,14 @@ func newRig(t *testing.T, nodes int) *rig {
 	r.Scenario.Bounds = checker.Bounds{Converge: time.Second, Sync: time.Second, MinOperations: 10}
 	r.Scenario.Expect = scenarios.Expect{checker.Scoped: checker.Holds, checker.Exercised: checker.Holds}
 	return r
+}
+
+// Run runs the session, which watches unless it has commands.
+func (r *rig) Run(ctx context.Context) error {
+	s := r.Session
+	s.Scenarios = append([]scenarios.Scenario{r.Scenario}, s.Scenarios...)
+	s.Watches = s.Commands == nil
+	return s.Run(ctx)
 }
 
 func (r *rig) Write(p []byte) (int, error) {
@@ -110,7 +122,7 @@ func (r *rig) serves() bool {
 // pauseWith gives the session two scripts for a pause, which get a process ID, and a plan with such a fault.
 func (r *rig) pauseWith(do, undo string, plan ...scenarios.Step) {
 	text := "ready_within: 30s\nnodes:\n"
-	for i, address := range Hosts(r.Spec.Target) {
+	for i, address := range operated.Hosts(r.Spec.Target) {
 		text += fmt.Sprintf("  - {address: %q, name: %d}\n", address, r.nodes[i].Pid)
 	}
 	text += fmt.Sprintf("faults: {pause: {run: [sh, -c, %q, sh, '{node}'], undo: [sh, -c, %q, sh, '{node}']}}", do,
@@ -118,7 +130,7 @@ func (r *rig) pauseWith(do, undo string, plan ...scenarios.Step) {
 	path := filepath.Join(r.folder, "commands.yaml")
 	require.NoError(r.t, os.WriteFile(path, []byte(text), 0o666))
 	var err error
-	r.Commands, err = runbook.Read(path, Hosts(r.Spec.Target))
+	r.Commands, err = runbook.Read(path, operated.Hosts(r.Spec.Target))
 	require.NoError(r.t, err)
 	r.Scenario.Plan = plan
 }
@@ -160,7 +172,8 @@ func (r *rig) result() (run.Folder, run.Run, []run.Injection) {
 
 // left returns the number of undo commands that are left for the cluster, after a choice.
 func (r *rig) left(choice UndoChoice) int {
-	_, left, err := UndoOffer{Choice: choice, Target: Hosts(r.Spec.Target), Output: io.Discard}.Make(r.t.Context())
+	offer := UndoOffer{Choice: choice, Target: operated.Hosts(r.Spec.Target), Output: io.Discard}
+	_, left, err := offer.Make(r.t.Context())
 	require.NoError(r.t, err)
 	return left
 }
@@ -186,7 +199,8 @@ func TestCommandsInjectAPlan(t *testing.T) {
 	require.Contains(t, faults[0].Evidence, "does not answer")
 	require.GreaterOrEqual(t, faults[0].Until-faults[0].At, 3*time.Second, "the slow command postponed the next step")
 	require.Greater(t, ran.Lasted, faults[0].Until+time.Second)
-	require.Contains(t, r.output(), "takes about 4 s plus the time of your commands, with faults from 1 s to 2 s")
+	require.Contains(t, r.output(), "watch has faults from 1 s to 2 s")
+	require.Contains(t, r.output(), "watch takes about 8 s plus the time of your commands")
 	history, err := folder.ReadHistory()
 	require.NoError(t, err)
 	called := map[string]bool{}
@@ -207,7 +221,8 @@ func TestCommandsInjectAPlan(t *testing.T) {
 
 	r.Scenario.Load.ReadModes = nil
 	r.Scenario.Expect = scenarios.Expect{checker.Linearizable: checker.Holds}
-	require.NoError(t, r.Check(), "only the cluster can say that it has no linearizable reads")
+	_, err = r.cluster().Fit(r.Scenario, r.Seed)
+	require.NoError(t, err, "only the cluster can say that it has no linearizable reads")
 }
 
 func TestACommandThatDoesNothingCannotPass(t *testing.T) {
@@ -217,7 +232,7 @@ func TestACommandThatDoesNothingCannotPass(t *testing.T) {
 	r.Scenario.Lasts = 2 * time.Second
 	_, wait := r.start()
 	require.Equal(t, exit.Failed, wait(), r.output())
-	require.Contains(t, r.output(), "with faults from 1 s to the end")
+	require.Contains(t, r.output(), "has faults from 1 s to the end")
 	require.Contains(t, r.output(), "polls saw no change at n1")
 	require.FileExists(t, filepath.Join(r.folder, "undone"), "a fault that the plan leaves is undone at the end")
 }
@@ -277,6 +292,23 @@ func TestNoFaultFollowsANodeThatStaysDown(t *testing.T) {
 	require.Contains(t, ran.Interrupted, "n1 did not serve within 100ms")
 	require.Contains(t, faults[0].Evidence, "n1 does not answer")
 	require.Equal(t, 1, strings.Count(r.output(), "kill -STOP"))
+}
+
+func TestNoRunFollowsOneThatMayHaveLeftHarm(t *testing.T) {
+	slow.Test(t, "it runs in real time")
+	r := newRig(t, 1)
+	quiet := r.Scenario
+	quiet.Name = "quiet"
+	r.pauseWith("test ! -e once && touch once && "+stop, resume, pauseOne,
+		scenarios.At(3*time.Second, scenarios.Resume(scenarios.Victims)))
+	r.Scenarios = []scenarios.Scenario{r.Scenario}
+	r.Scenario = quiet
+	r.Seeds = 3
+	_, wait := r.start()
+	require.Equal(t, exit.Failed, wait())
+	require.Contains(t, r.output(), "stopped after 5 of 6 runs, because the cluster may not have recovered")
+	require.Contains(t, r.output(), "quiet seed 3: passed")
+	require.Equal(t, 2, strings.Count(r.output(), "$ sh -c 'test ! -e once"))
 }
 
 func TestWatch(t *testing.T) {

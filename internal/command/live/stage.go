@@ -13,7 +13,8 @@ import (
 	"time"
 
 	"muster/internal/base/visible"
-	"muster/internal/command/live/runbook"
+	"muster/internal/harness/operated"
+	"muster/internal/harness/runbook"
 	"muster/model"
 	"muster/model/run"
 	"muster/registries"
@@ -25,7 +26,9 @@ import (
 // stage adds polls, an open end and the operator's commands to the stage of a running cluster.
 type stage struct {
 	*live.Target
-	session  Session
+	session Session
+	// jobs are the session's runs, and scenario is that of this one.
+	jobs     []scenarios.Job
 	scenario scenarios.Scenario
 	log      io.Writer
 	secrets  runbook.Secrets
@@ -65,6 +68,8 @@ func (s *stage) say(format string, arguments ...any) {
 func (s *stage) Boot(
 	ctx context.Context, deployment scenarios.Deployment, recorder *scenarios.Recorder,
 ) ([]run.Machine, error) {
+	isThisRun := func(j scenarios.Job) bool { return j.Scenario.Name == deployment.Scenario }
+	s.scenario = s.jobs[slices.IndexFunc(s.jobs, isThisRun)].Scenario
 	var names, nodes []string
 	for _, p := range s.probes {
 		names, nodes = append(names, p.name), append(nodes, p.name+" is "+p.address)
@@ -242,7 +247,9 @@ func (s *stage) Finish(ctx context.Context) (scenarios.Ending, error) {
 		return ending, errors.Join(undone, err)
 	}
 	if !s.watches() {
-		ending.Flags = append(ending.Flags, "--commands", s.session.Commands.Path())
+		if operated.HasFaults(s.scenario) {
+			ending.Flags = append(ending.Flags, "--commands", s.session.Commands.Path())
+		}
 		ending.Options[run.OptionCommands] = s.session.Commands.Path()
 		return ending, errors.Join(undone, err)
 	}

@@ -7,43 +7,42 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
-	"muster/internal/command/live/runbook"
+	"muster/internal/harness/runbook"
+	"muster/scenarios"
 )
 
-// UndoChoice says what to do with the undo commands that earlier runs have left.
+// UndoChoice says what to do with the undo commands and the data that earlier runs have left.
 type UndoChoice string
 
-// The choices. The zero value asks the user, if there is one, and otherwise lists the commands.
+// The choices. The zero value asks the user, if there is one, and otherwise lists what is left.
 const (
 	UndoList    UndoChoice = "list"
 	UndoRun     UndoChoice = "run"
 	UndoDiscard UndoChoice = "discard"
 )
 
-// UndoOffer deals with the undo commands that a killed muster, or a failed command, has left.
+// UndoOffer deals with the undo commands and the data that a killed muster, or a failure, has left.
 type UndoOffer struct {
 	Choice UndoChoice
-	// Target, if not empty, limits Choice to the cluster with these addresses. Commands for other clusters are only
+	// Target, if not empty, limits Choice to the cluster with these addresses. What is left of other clusters is only
 	// listed.
 	Target []string
+	// Login is that of the flags, for removing data.
+	Login scenarios.Login
 	// Answers is where the user types. It is nil if there is nobody to ask.
 	Answers io.Reader
 	Output  io.Writer
 }
 
-// Make lists the commands and applies the choice. It returns how many commands there were, and how many for Target are
-// left.
+// Make lists what is left and applies the choice. It returns how many commands and runs with data there were, and how
+// many commands for Target are left.
 func (o UndoOffer) Make(ctx context.Context) (found, left int, _ error) {
 	journals, unreadable := runbook.Abandoned()
-	var failed []error
-	if o.Choice != "" {
-		failed = append(failed, unreadable)
-	} else if unreadable != nil {
-		fmt.Fprintln(o.Output, "muster:", unreadable)
-	}
+	failed := []error{o.unlessUnasked(unreadable)}
 	secrets := runbook.SecretsOf(os.Environ())
 	var answers *bufio.Scanner
 	if o.Answers != nil {
@@ -56,28 +55,49 @@ func (o UndoOffer) Make(ctx context.Context) (found, left int, _ error) {
 		for _, c := range j.Undo {
 			fmt.Fprintf(o.Output, "  %s    # in %s\n", secrets.Hide(c.String()), c.Folder)
 		}
-		choice, concerned := o.Choice, len(o.Target) == 0 || j.Concerns(o.Target)
-		switch {
-		case choice == "" && answers != nil:
-			choice = o.ask(ctx, answers)
-		case !concerned:
-			choice = UndoList
-		}
+		choice := o.choose(ctx, j.Target, "Run them now? [y]es, [n]ot now, [d]iscard them: ", answers)
 		failed = append(failed, o.apply(ctx, choice, j, secrets))
-		if concerned {
+		if o.concerns(j.Target) {
 			left += len(j.Undo)
 		}
 		failed = append(failed, j.Close())
 	}
-	return found, left, errors.Join(append(failed, ctx.Err())...)
+	runs, err := o.offerData(ctx, answers) // only a cluster that is restored can remove its data
+	return found + runs, left, errors.Join(append(failed, err, ctx.Err())...)
 }
 
-// ask returns the user's choice. Anything but a clear answer keeps the commands.
-func (o UndoOffer) ask(ctx context.Context, answers *bufio.Scanner) UndoChoice {
+// unlessUnasked returns an error if the user has made a choice. Otherwise it only prints it.
+func (o UndoOffer) unlessUnasked(err error) error {
+	if err != nil && o.Choice == "" {
+		fmt.Fprintln(o.Output, "muster:", err)
+		return nil
+	}
+	return err
+}
+
+// concerns reports whether Choice applies to the cluster with some addresses.
+func (o UndoOffer) concerns(cluster []string) bool {
+	isNamed := func(address string) bool { return slices.Contains(o.Target, address) }
+	return len(o.Target) == 0 || slices.ContainsFunc(cluster, isNamed)
+}
+
+// choose returns the choice for the cluster with some addresses. answers is nil if there is nobody to ask.
+func (o UndoOffer) choose(ctx context.Context, cluster []string, question string, answers *bufio.Scanner) UndoChoice {
+	switch {
+	case o.Choice == "" && answers != nil:
+		return o.ask(ctx, question, answers)
+	case !o.concerns(cluster):
+		return UndoList
+	}
+	return o.Choice
+}
+
+// ask returns the user's choice. Anything but a clear answer changes nothing.
+func (o UndoOffer) ask(ctx context.Context, question string, answers *bufio.Scanner) UndoChoice {
 	if ctx.Err() != nil {
 		return UndoList
 	}
-	fmt.Fprint(o.Output, "Run them now? [y]es, [n]ot now, [d]iscard them: ")
+	fmt.Fprint(o.Output, question)
 	typed := make(chan string, 1)
 	go func() {
 		answers.Scan()
@@ -115,7 +135,7 @@ func (o UndoOffer) apply(ctx context.Context, choice UndoChoice, j *runbook.Jour
 			return fmt.Errorf("%w\nthe failed commands are kept; once the cluster is restored, "+
 				"remove them with: muster live --undo discard", err)
 		}
-		fmt.Fprintln(o.Output, "Undone.")
+		fmt.Fprintln(o.Output, "The faults are undone.")
 		return nil
 	}
 	fmt.Fprintln(o.Output, "muster live --undo run runs them, and muster live --undo discard forgets them.")

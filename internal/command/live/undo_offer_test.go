@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/command/live/runbook"
+	"muster/internal/harness/runbook"
 	"muster/model/run"
 	"muster/scenarios"
 )

@@ -48,7 +48,9 @@ func openLive(ctx context.Context, spec source.Resolved, planned needs, log io.W
 	}
 	s := &System{Resolved: spec, workload: options.Programs.Workload}
 	if !spec.Can.StartNodes {
-		s.NewStage = func(simulated.Options) scenarios.Stage { return s.newTarget().Secure(spec.Access).WarnTo(log) }
+		s.NewStage = func(simulated.Options) scenarios.Stage {
+			return s.newTarget().Secure(spec.Access).WarnTo(log).Journaled()
+		}
 		return s, nil
 	}
 	s.NewStage = func(simulated.Options) scenarios.Stage { return live.NewOf(spec.Description, options) }

@@ -168,7 +168,8 @@ func TestAbandoned(t *testing.T) {
 	other, err := NewJournal([]string{"c:1"})
 	require.NoError(t, err)
 
-	require.NoError(t, errors.Join(b.Journal.lock.Close(), other.lock.Close()), "as a kill does")
+	b.Journal.unlock() // as a kill does
+	other.unlock()
 	journals, err = Abandoned()
 	require.NoError(t, err)
 	require.Len(t, journals, 1)

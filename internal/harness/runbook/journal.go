@@ -10,12 +10,11 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"syscall"
 	"time"
 
-	"github.com/gofrs/flock"
 	"github.com/google/renameio/v2"
 
+	"muster/internal/base/filelock"
 	"muster/internal/base/userstate"
 )
 
@@ -24,6 +23,9 @@ const (
 	journalFile = "undo.json"
 	lockFile    = "lock"
 )
+
+// journalsFolder holds this user's journals; see package userstate.
+const journalsFolder = "undo"
 
 // Journal holds the undo commands of one run that have not succeeded yet.
 type Journal struct {
@@ -34,52 +36,23 @@ type Journal struct {
 	Undo []Command `json:"undo"`
 
 	folder string
-	lock   *flock.Flock
-}
-
-// journalsFolder returns the folder of this user's journals.
-func journalsFolder() (string, error) {
-	folder, err := userstate.Folder("undo")
-	if err != nil {
-		return "", errors.New("there is no folder for the journal of undo commands; set HOME or XDG_STATE_HOME")
-	}
-	return folder, nil
-}
-
-// checkPrivate returns an error unless only this user can write to a folder. Its files hold commands that muster runs.
-func checkPrivate(folder string) error {
-	info, err := os.Stat(folder)
-	if err != nil {
-		return err
-	}
-	owner, known := info.Sys().(*syscall.Stat_t)
-	if info.Mode().Perm()&0o022 != 0 || known && int(owner.Uid) != os.Getuid() {
-		return fmt.Errorf("%s holds commands that muster runs, so it must belong to you, and have the mode 700", folder)
-	}
-	return nil
+	unlock func()
 }
 
 // NewJournal starts the journal of a run on a cluster. It fails if another muster is injecting faults there.
 func NewJournal(target []string) (*Journal, error) {
-	parent, err := journalsFolder()
+	parent, err := userstate.Create(journalsFolder)
 	if err != nil {
-		return nil, err
-	}
-	if err := os.MkdirAll(parent, 0o700); err != nil {
 		return nil, fmt.Errorf("creating the journal of undo commands: %w", err)
-	}
-	if err := checkPrivate(parent); err != nil {
-		return nil, err
 	}
 	j := &Journal{Target: target, Began: time.Now()}
 	if j.folder, err = os.MkdirTemp(parent, j.Began.UTC().Format("20060102-150405-")); err != nil {
 		return nil, fmt.Errorf("creating the journal of undo commands: %w", err)
 	}
-	j.lock = flock.New(filepath.Join(j.folder, lockFile))
-	if err = j.lock.Lock(); err == nil {
-		err = j.save()
+	if j.unlock, err = filelock.TryLock(filepath.Join(j.folder, lockFile)); err != nil {
+		return nil, errors.Join(fmt.Errorf("creating the journal of undo commands: %w", err), os.RemoveAll(j.folder))
 	}
-	if err != nil {
+	if err := j.save(); err != nil {
 		return nil, errors.Join(fmt.Errorf("creating the journal of undo commands: %w", err), j.Close())
 	}
 	// Look for other journals only now, so that two runs that start together cannot miss each other.
@@ -123,38 +96,38 @@ func readJournal(folder string) (*Journal, error) {
 // Abandoned returns the journals with undo commands whose muster has exited, latest first. The caller must close them.
 // The error names the journals that cannot be read.
 func Abandoned() (journals []*Journal, _ error) {
-	parent, err := journalsFolder()
-	if err != nil {
-		return nil, nil // so none was written
-	}
-	if err := checkPrivate(parent); errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) {
-		return nil, nil
-	} else if err != nil {
+	parent, err := userstate.Find(journalsFolder)
+	if parent == "" || err != nil {
 		return nil, err
 	}
 	var failed []error
 	for _, folder := range journalFolders(parent) {
-		lock := flock.New(filepath.Join(folder, lockFile))
-		locked, err := lock.TryLock()
-		var j *Journal
-		if locked {
-			j, err = readJournal(folder)
-		}
-		if j == nil {
-			if !errors.Is(err, fs.ErrNotExist) { // otherwise its run has just ended
-				failed = append(failed, err)
-			}
-			failed = append(failed, lock.Close())
-			continue
-		}
-		j.lock = lock
-		if len(j.Undo) == 0 {
+		switch j, err := takeJournal(folder); {
+		case errors.Is(err, filelock.ErrHeld), errors.Is(err, fs.ErrNotExist): // its run lives, or has just ended
+		case err != nil:
+			failed = append(failed, err)
+		case len(j.Undo) == 0:
 			failed = append(failed, j.Close())
-		} else {
+		default:
 			journals = append(journals, j)
 		}
 	}
 	return journals, errors.Join(failed...)
+}
+
+// takeJournal locks and reads the journal in a folder.
+func takeJournal(folder string) (*Journal, error) {
+	unlock, err := filelock.TryLock(filepath.Join(folder, lockFile))
+	if err != nil {
+		return nil, err
+	}
+	j, err := readJournal(folder)
+	if err != nil {
+		unlock()
+		return nil, err
+	}
+	j.unlock = unlock
+	return j, nil
 }
 
 // Concerns reports whether the journal's cluster has one of the addresses.
@@ -195,9 +168,9 @@ func (j *Journal) save() error {
 
 // Close releases the journal, and deletes it unless it has commands.
 func (j *Journal) Close() error {
-	var err error
-	if len(j.Undo) == 0 {
-		err = os.RemoveAll(j.folder)
+	defer j.unlock()
+	if len(j.Undo) > 0 {
+		return nil
 	}
-	return errors.Join(err, j.lock.Close())
+	return os.RemoveAll(j.folder)
 }

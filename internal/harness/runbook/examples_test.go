@@ -44,7 +44,7 @@ func TestExamplesUndoOnlyTheirOwnFaults(t *testing.T) {
 		require.NoError(t, os.WriteFile(filepath.Join(bin, name), []byte(script), 0o755))
 	}
 	t.Setenv("PATH", bin)
-	const examples, own = "../../../../examples/commands/", "-m comment --comment muster -d peer "
+	const examples, own = "../../../examples/commands/", "-m comment --comment muster -d peer "
 	systemd, err := Read(examples+"systemd.yaml", []string{"10.0.0.1:2379", "10.0.0.2:2379", "10.0.0.3:2379"})
 	require.NoError(t, err)
 	compose, err := Read(examples+"compose.jsonc", []string{"127.0.0.1:8848", "127.0.0.1:8858", "127.0.0.1:8868"})

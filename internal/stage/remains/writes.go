@@ -1,4 +1,4 @@
-package live
+package remains
 
 import (
 	"bytes"
@@ -11,11 +11,12 @@ import (
 	"muster/internal/base/records"
 	"muster/internal/stage/ownership"
 	"muster/model"
+	"muster/model/text"
 )
 
-// writes follows the clients' history, to know what they may have left in a target. The clients print each invocation
+// Writes follows the clients' history, to know what they may have left in a target. The clients print each invocation
 // before they send it, so this holds even if they are killed. It is safe for concurrent use.
-type writes struct {
+type Writes struct {
 	mutex  sync.Mutex
 	parser records.Parser
 	// open holds the writes without a completion, and done those that have not certainly failed.
@@ -36,8 +37,8 @@ type written struct {
 	ephemeral bool
 }
 
-// add takes a line of the clients' standard output.
-func (w *writes) add(line string) {
+// Add takes a line of the clients' standard output.
+func (w *Writes) Add(line string) {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
 	r, err := w.parser.Parse(line)
@@ -62,9 +63,32 @@ func (w *writes) add(line string) {
 	}
 }
 
+// Recorded returns the writes in the run's history. A run that was killed may have made a few more, and its folder may
+// be gone. The clean-up also removes whatever the cluster lists.
+func (d Data) Recorded() *Writes {
+	all := new(Writes)
+	history, err := d.Folder.OpenHistory()
+	if err != nil {
+		return all
+	}
+	defer history.Close()
+	for lines := text.NewLines(history); ; {
+		line, _, _, err := lines.Next()
+		if err != nil {
+			break
+		}
+		all.Add(string(line))
+	}
+	// Another run may have got the folder since.
+	scope := ownership.Of(d.Token)
+	maps.DeleteFunc(all.open, func(_ operationID, w written) bool { return !scope.Owns(w.service.Namespace) })
+	maps.DeleteFunc(all.done, func(w written, _ bool) bool { return !scope.Owns(w.service.Namespace) })
+	return all
+}
+
 // toRevert returns the writes that may have taken effect, in the format of the workload's flag --written. It leaves
 // out those that are outside the scope, and then also returns an error.
-func (w *writes) toRevert(scope ownership.Scope) ([]byte, error) {
+func (w *Writes) toRevert(scope ownership.Scope) ([]byte, error) {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
 	all := maps.Clone(w.done)
@@ -90,10 +114,10 @@ func (w *writes) toRevert(scope ownership.Scope) ([]byte, error) {
 		lines = append(lines, line)
 	}
 	slices.SortFunc(lines, bytes.Compare)
-	text := bytes.Join(lines, []byte("\n"))
+	joined := bytes.Join(lines, []byte("\n"))
 	if len(outside) > 0 {
-		return text, fmt.Errorf("%w, so it does not revert the clients' writes to the namespaces %q",
+		return joined, fmt.Errorf("%w, so it does not revert the clients' writes to the namespaces %q",
 			ownership.ErrRefused, slices.Sorted(maps.Keys(outside)))
 	}
-	return text, nil
+	return joined, nil
 }

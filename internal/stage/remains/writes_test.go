@@ -1,4 +1,4 @@
-package live
+package remains
 
 import (
 	"encoding/json"
@@ -11,14 +11,14 @@ import (
 )
 
 func TestTheCleanUpRevertsOnlyWhatTheRunOwns(t *testing.T) {
-	var w writes
+	var w Writes
 	for _, namespace := range []string{"muster-1-qa", "staging"} {
 		line, err := json.Marshal(model.Record{
 			Client: namespace, Op: 1, Node: "n1", Phase: model.Invoke, Call: model.CreateNamespace,
 			Service: model.Service{Namespace: namespace, Group: model.DefaultGroup}.Scope(),
 		})
 		require.NoError(t, err)
-		w.add(string(line))
+		w.Add(string(line))
 	}
 	text, err := w.toRevert(ownership.Of("1"))
 	require.ErrorIs(t, err, ownership.ErrRefused)

@@ -1,4 +1,5 @@
-package scenarios
+// Package choose finds the scenarios that a user names.
+package choose
 
 import (
 	"fmt"
@@ -7,12 +8,13 @@ import (
 	"muster/internal/harness/runs"
 	"muster/internal/system/source/systemfile"
 	"muster/model/document"
+	"muster/model/spelling"
 	"muster/registries/known"
 	"muster/scenarios"
 )
 
-// Choose returns the scenarios given by name or file, without duplicates. It returns none for no names.
-func Choose(names []string) ([]scenarios.Scenario, error) {
+// Scenarios returns the scenarios given by name or file, without duplicates. It returns none for no names.
+func Scenarios(names []string) ([]scenarios.Scenario, error) {
 	var chosen []scenarios.Scenario
 	from := map[string]string{}
 	for _, name := range names {
@@ -30,6 +32,21 @@ func Choose(names []string) ([]scenarios.Scenario, error) {
 		}
 	}
 	return chosen, nil
+}
+
+// Only returns the one of some scenarios that has a name, or all if the name is empty.
+func Only(all []scenarios.Scenario, name string) ([]scenarios.Scenario, error) {
+	if name == "" {
+		return all, nil
+	}
+	var names []string
+	for _, s := range all {
+		if s.Name == name {
+			return []scenarios.Scenario{s}, nil
+		}
+		names = append(names, s.Name)
+	}
+	return nil, fmt.Errorf("unknown scenario %q: %s", name, spelling.Hint(name, names))
 }
 
 // named returns the catalog's scenario with that name, or the scenarios in that file or folder.
