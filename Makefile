@@ -65,12 +65,18 @@ endif
 simulate: build/muster ## simulate scenarios (SCENARIO=leader-isolated SEED=7 SEEDS=20 JOBS=2 OUT=runs)
 	build/muster simulate $(SCENARIO) $(SIMULATE_FLAGS)
 
-test-conformance: $(fast) ## run the conformance suite in go test: linearizability and failover (SCENARIO=split SEEDS=4)
-	$(go_test) -v ./conformance -run TestGuarantees -muster.seed $(SEED) -muster.seeds $(SEEDS) \
-	  -scenarios '$(or $(SCENARIO),leader-isolated leader-killed clock-skew clock-storm)' $(if $(JOBS),-parallel $(JOBS))
+# go test runs in the package's folder, so OUT must be absolute.
+suite_flags  = -muster.seed $(SEED) -muster.seeds $(SEEDS) $(if $(JOBS),-parallel $(JOBS))
+suite_flags += -muster.out '$(if $(filter /%,$(firstword $(OUT))),,$(CURDIR)/)$(OUT)' $(if $(SYSTEM),-system '$(SYSTEM)')
+suite_flags += $(if $(TARGET),-muster.target '$(TARGET)') $(if $(COMMANDS),-muster.commands '$(COMMANDS)')
+suite_flags += $(if $(ALLOW_FAULTS),-muster.allow-faults=$(ALLOW_FAULTS))
+test-conformance: $(fast) ## run the conformance suite in go test (SCENARIO='split my.yaml' SEEDS=4 TARGET=ip:port,…)
+	$(go_test) -timeout 0 -v ./conformance -run TestGuarantees $(suite_flags) \
+	  -scenarios '$(or $(SCENARIO),leader-isolated leader-killed clock-skew clock-storm)'
 
 live: build ## test a live cluster: a new one (SCENARIO=leader-killed), or one that runs (TARGET=ip:port,…)
-	build/muster live $(or $(SCENARIO),calm) --seed $(SEED) --out $(OUT) $(if $(TARGET),--target '$(TARGET)')
+	build/muster live $(or $(SCENARIO),calm) $(SIMULATE_FLAGS) $(if $(TARGET),--target '$(TARGET)') \
+	  $(if $(COMMANDS),--commands '$(COMMANDS)') $(if $(ALLOW_FAULTS),--allow-faults=$(ALLOW_FAULTS))
 
 regress: build/muster ## report regressions since the last release (AGAINST=main FOR=3m SEED=1 CASES=40)
 	build/muster explore --against '$(or $(AGAINST),$(RELEASE))' --for $(or $(FOR),3m) --seed $(SEED) \

@@ -5,7 +5,8 @@
 //	make conformance                                           # natively too, case by case the same
 //	go test ./conformance -v -run Target -target 10.0.0.1:8848,10.0.0.2:8848,10.0.0.3:8848
 //
-// Its test TestGuarantees also runs scenarios with faults against the node, as make test-conformance does.
+// Its test TestGuarantees is something else: the conformance suite, which runs scenarios with faults, as
+// make test-conformance does. It takes a running cluster with -muster.target.
 //
 // Waiting is free on simulated machines, so cases run one by one there, as they were recorded. Each file starts in a
 // fork of the same freshly booted cluster. Native cases run concurrently, because they mostly wait.

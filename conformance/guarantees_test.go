@@ -11,12 +11,19 @@ import (
 	"muster/simtest"
 )
 
-var scenariosFlag = flag.String("scenarios", "leader-isolated",
-	"the `names` of the scenarios of TestGuarantees, separated by spaces; empty for the whole catalog")
+var (
+	scenariosFlag = flag.String("scenarios", "leader-isolated",
+		"the `names` or files of the scenarios of TestGuarantees, separated by spaces; empty for the whole catalog")
+	systemFlag = flag.String("system", "",
+		"what TestGuarantees tests: a registry's `name`, a system file or a node's package (default: muster's node)")
+)
 
-// TestGuarantees is the conformance suite for muster's registry. By default it checks linearizability, failover and
-// convergence under a partition. make test-conformance adds a kill and a skewed clock.
+// TestGuarantees is the conformance suite. By default it checks linearizability, failover and convergence of muster's
+// registry under a partition. make test-conformance adds a kill and wrong clocks.
 func TestGuarantees(t *testing.T) {
 	slow.Long(t)
-	simtest.Catalog(t, "../cmd/registry", strings.Fields(*scenariosFlag)...)
+	if *targetFlag != "" && flag.Lookup("muster.target").Value.String() == "" {
+		t.Skip("-target is for the recordings of TestTarget; to run the suite on that cluster, use -muster.target")
+	}
+	simtest.Catalog(t, *systemFlag, strings.Fields(*scenariosFlag)...)
 }

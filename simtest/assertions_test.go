@@ -13,8 +13,8 @@ import (
 func requireAssertions(t *testing.T, test string, seeds ...string) {
 	program, err := filepath.Abs("../cmd/muster/testdata/asserts")
 	require.NoError(t, err)
-	const savedCommand = "; grep -rh '^go test' testdata/simtest"
-	output := project(t)("go test -v -muster.tags leaky -run "+test+savedCommand, "PROGRAM="+program)
+	const savedCommand = "; grep -rh '^go test' testdata/simtest; cat runs/*/assertions.txt"
+	output := project(t)("go test -v -muster.tags leaky -muster.out runs -run "+test+savedCommand, "PROGRAM="+program)
 	for _, want := range append(seeds,
 		`an assertion failed on n`, `: "few files are open" is false`, "$' -muster.tags=leaky",
 		`never true: Sometimes "a file is closed twice"`, `never reached: Reachable "it has arguments"`,

@@ -62,6 +62,9 @@ type screen struct {
 // ending returns the end of a failing seed's log: its failure, unless another seed has shown that, and one command.
 // Without a run folder to examine, the command repeats the seed.
 func (a *attempt) ending() string {
+	if a.screen != "" {
+		return "\n" + a.screen
+	}
 	rows := []brief.Row{{Label: "next", Text: cmp.Or(a.next, a.command())}}
 	if a.failure == nil || a.repeats {
 		return "next    " + rows[0].Text

@@ -50,6 +50,8 @@ type attempt struct {
 	// report of its run folder.
 	failure *screen
 	next    string
+	// screen, if not empty, replaces both.
+	screen string
 }
 
 // maxSeeds limits -muster.seeds. Package testing keeps every subtest in memory.
@@ -66,7 +68,7 @@ func each(t *testing.T, pack string, kinds *failureKinds, simulate func(*testing
 		t.Fatal(err)
 	}
 	// The saved seeds finish first, so that no other seed is saved for one of their failures.
-	seeds := choose(kept, flag.Lookup("test.run").Value.String())
+	seeds := chooseSeeds(kept, flag.Lookup("test.run").Value.String())
 	for _, group := range [][]uint64{seeds[:len(kept)], seeds[len(kept):]} {
 		pool.Each(parallel(), group, func(seed uint64) { runSeed(t, pack, seed, kinds, simulate) })
 	}
@@ -110,8 +112,8 @@ var wanted = regexp.MustCompile(`seed=(\d+)`)
 // picksSeeds reports whether -run names seeds.
 func picksSeeds() bool { return wanted.MatchString(flag.Lookup("test.run").Value.String()) }
 
-// choose lists the seeds to be run, in order.
-func choose(kept []uint64, pattern string) []uint64 {
+// chooseSeeds lists the seeds to be run, in order.
+func chooseSeeds(kept []uint64, pattern string) []uint64 {
 	var seeds []uint64
 	chosen := map[uint64]bool{}
 	add := func(seed uint64) {

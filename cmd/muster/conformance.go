@@ -13,6 +13,9 @@ const conformanceHelp = `Replays requests that were recorded from real Nacos clu
 HTTP v1 and v2, gRPC with its pushes, and UDP pushes. They come from three-node clusters of Nacos 2.5.1, of 1.4.8, and
 of 2.5.0 with authentication.
 
+This is not the conformance suite, which injects faults: for that, use make test-conformance or simtest.Catalog (see
+docs/reference/conformance.md).
+
 A case is identical if everything matches the recording. It is compatible if everything that a client acts on matches:
 whether requests succeed, the codes and fields that SDKs read, and which pushes arrive. Identical cases also count as
 compatible. nodes/golden/doc.go has the rules.

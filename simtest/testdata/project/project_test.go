@@ -3,6 +3,7 @@ package project
 
 import (
 	"os"
+	"strings"
 	"testing"
 	"time"
 
@@ -79,6 +80,10 @@ func TestOddName(t *testing.T) {
 
 func TestCatalog(t *testing.T) {
 	simtest.Catalog(t, "./node", "calm", "members-change")
+}
+
+func TestSuite(t *testing.T) {
+	simtest.Catalog(t, os.Getenv("PROGRAM"), strings.Fields(os.Getenv("SCENARIOS"))...)
 }
 
 func TestBoots(t *testing.T) {

@@ -1,0 +1,191 @@
+package simtest
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"strconv"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"muster/internal/harness/operated"
+	"muster/internal/harness/programs"
+	"muster/internal/harness/runbook"
+	"muster/internal/system/fit"
+	"muster/internal/system/source"
+	"muster/scenarios"
+	"muster/scenarios/live"
+)
+
+var (
+	targetFlag = flag.String("muster.target", "",
+		"the `addresses` of all nodes of a running cluster, which Catalog tests instead of simulating one")
+	commandsFlag = flag.String("muster.commands", "", "the `file` with your commands for the faults on the target")
+	allowsFaults = flag.Bool("muster.allow-faults", false, "run the -muster.commands, which harm the target")
+)
+
+// target is the running cluster of a call of Catalog.
+type target struct {
+	operated.Cluster
+	// addresses is the cluster as the user has written it.
+	addresses string
+}
+
+// targetOf returns the cluster that the flags or the argument of Catalog name, or nil. It contacts nothing.
+func targetOf(program string) (_ *target, err error) {
+	on := &target{addresses: *targetFlag}
+	if _, err := live.ParseTargets(program); err == nil && !exists(program) {
+		on.addresses = cmp.Or(on.addresses, program)
+		program = ""
+	}
+	switch {
+	case on.addresses == "" && (*commandsFlag != "" || *allowsFaults):
+		return nil, errors.New("-muster.commands and -muster.allow-faults need -muster.target, " +
+			"the addresses of a running cluster")
+	case on.addresses == "":
+		return nil, nil
+	case *allowsFaults && *commandsFlag == "":
+		return nil, errors.New("-muster.allow-faults needs -muster.commands, a file with your commands for the faults")
+	}
+	named := specOf(program)
+	if named.System != "" {
+		return nil, fmt.Errorf("-muster.target cannot test the system file %s, because muster cannot confine an "+
+			"adapter to a namespace of its own; use muster live --system, which starts the nodes", program)
+	}
+	on.Spec = source.Spec{Live: true, Registry: named.Registry}
+	on.Spec.Known.File = knownPath()
+	if on.Spec.Target, err = live.ParseTargets(on.addresses); err != nil {
+		return nil, fmt.Errorf("-muster.target: %w", err)
+	}
+	if *commandsFlag != "" {
+		on.Commands, err = runbook.Read(programs.Absolute(locate(*commandsFlag)), operated.Hosts(on.Spec.Target))
+		if err != nil {
+			return nil, fmt.Errorf("-muster.commands: %w", err)
+		}
+	}
+	return on, nil
+}
+
+// runSuite runs each scenario as a subtest, which all counts.
+func (on *target) runSuite(t *testing.T, chosen []scenarios.Scenario, out string, all *skips) {
+	t.Helper()
+	preventCaching()
+	release, err := operated.Suites.Await(t.Context(), on.Spec.Target, t.Output())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer release()
+	if on.Spec, err = operated.WithTarget(t.Context(), on.Spec, on.addresses); err != nil {
+		t.Fatal(err)
+	}
+	seeds := chooseSeeds(nil, flag.Lookup("test.run").Value.String()) // a saved seed would not repeat its failure
+	for _, s := range chosen {
+		t.Run(s.Name, func(t *testing.T) {
+			defer all.count(t)
+			fitted, err := on.fit(s, seeds)
+			if err != nil {
+				t.Skip(err)
+			}
+			var made skips
+			for _, seed := range seeds {
+				t.Run(fmt.Sprintf("seed=%d", seed), func(t *testing.T) {
+					defer made.count(t)
+					on.run(t, fitted, seed, out)
+				})
+			}
+			made.skipIfNoneRan(t)
+		})
+	}
+}
+
+// preventCaching keeps go test from reusing this result, which depends on something that it cannot see. It caches
+// nothing for a test whose log of inputs is missing.
+func preventCaching() {
+	if log := flag.Lookup("test.testlogfile"); log != nil && log.Value.String() != "" {
+		_ = os.Remove(log.Value.String()) // an earlier test may have done so
+	}
+}
+
+// fit returns a scenario as it will run, or why it cannot.
+func (on *target) fit(s scenarios.Scenario, seeds []uint64) (scenarios.Scenario, error) {
+	if !operated.HasFaults(s) {
+		spec, err := on.Spec.Resolve()
+		if err != nil {
+			return s, err
+		}
+		return fit.Scenario(spec.Description, s)
+	}
+	if on.Commands == nil {
+		return s, fmt.Errorf("%s injects faults, which the target gets only with -muster.commands and "+
+			"-muster.allow-faults", s.Name)
+	}
+	fitted, err := on.Fit(s, seeds...)
+	if err == nil && !*allowsFaults {
+		err = fmt.Errorf("%s harms the target, so it needs -muster.allow-faults", s.Name)
+	}
+	return fitted, err
+}
+
+// undoTime is what go test's timeout must leave for undoing the faults and removing the run's data.
+const undoTime = 30 * time.Second
+
+// run makes one run of a fitted scenario with muster live. That process undoes its faults even if the test's own is
+// interrupted or panics.
+func (on *target) run(t *testing.T, s scenarios.Scenario, seed uint64, out string) {
+	program, err := musterCommand(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	ctx := t.Context()
+	if deadline, isLimited := t.Deadline(); isLimited {
+		if left := time.Until(deadline); left < s.Lasts+undoTime {
+			t.Fatalf("%s needs %.0f s, but go test stops in %.0f s; give a longer -timeout, or 0 for none",
+				s.Name, (s.Lasts + undoTime).Seconds(), left.Seconds())
+		}
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithDeadline(ctx, deadline.Add(-undoTime/2))
+		defer cancel()
+	}
+	var screen bytes.Buffer
+	command := exec.CommandContext(ctx, program, on.arguments(s, seed, out)...)
+	command.Env = append(os.Environ(), on.Spec.Access.Environment()...)
+	command.Stdout = &screen
+	command.Stderr = t.Output()
+	command.Cancel = func() error { return command.Process.Signal(syscall.SIGTERM) }
+	err = command.Run()
+	if screen.Len() > 0 {
+		t.Log("\n" + strings.TrimRight(screen.String(), "\n"))
+	}
+	switch _, hasExited := errors.AsType[*exec.ExitError](err); {
+	case ctx.Err() != nil:
+		t.Error("the run was stopped before go test's timeout; give a longer -timeout, or 0 for none")
+	case hasExited: // it has said why
+		t.Fail()
+	case err != nil:
+		t.Error(err)
+	}
+}
+
+// arguments returns those of the muster command for one run.
+func (on *target) arguments(s scenarios.Scenario, seed uint64, out string) []string {
+	urls := strings.Join(on.Spec.Target, ",") // a login in the addresses goes into the environment
+	arguments := []string{"live", "--target", urls, "--seed", strconv.FormatUint(seed, 10), "--out", out}
+	arguments = append(arguments, on.Spec.Flags()...)
+	if known := on.Spec.Known.File; known != "" {
+		arguments = append(arguments, "--known", known)
+	}
+	if operated.HasFaults(s) {
+		arguments = append(arguments, "--commands", on.Commands.Path(), "--allow-faults")
+	}
+	if s.File == "" {
+		return append(arguments, s.Name)
+	}
+	return append(arguments, "--only", s.Name, "--", s.File)
+}

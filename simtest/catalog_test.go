@@ -1,0 +1,142 @@
+package simtest_test
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/internal/harness/programs"
+	"muster/internal/testing/slow"
+	"muster/registries/cluster"
+	"muster/registries/nacos"
+	"muster/scenarios/live"
+)
+
+// subtests finds what go test -v says of the scenarios of TestSuite.
+func subtests(output string) (all []string) {
+	for _, found := range regexp.MustCompile(`--- (\w+): TestSuite/([^/ ]+) `).FindAllStringSubmatch(output, -1) {
+		all = append(all, found[1]+" "+found[2])
+	}
+	return all
+}
+
+// requireReports checks that the log names some reports, and that they exist.
+func requireReports(t *testing.T, output string, count int) {
+	t.Helper()
+	found := regexp.MustCompile(`  report  (\S+)`).FindAllStringSubmatch(output, -1)
+	require.Len(t, found, count, output)
+	for _, report := range found {
+		require.FileExists(t, report[1])
+	}
+}
+
+func TestTheSuiteSimulatesNamesAndFiles(t *testing.T) {
+	slow.Test(t, "it runs go test in another module")
+	t.Parallel()
+	run := project(t)
+	const test = "go test -v -run TestSuite -parallel 1 -muster.out runs"
+	output := run(test, "SCENARIOS=calm suite/paused.yaml")
+	require.Equal(t, []string{"PASS calm", "PASS paused", "FAIL impatient"}, subtests(output), output)
+	require.Contains(t, output, "Raft (CP)")
+	require.Contains(t, output, "next    muster explain ")
+	require.NotContains(t, output, "never")
+	requireReports(t, output, 3)
+
+	output = run(test, "PROGRAM=./node", "SCENARIOS=members-change")
+	require.Contains(t, output, "nothing was tested")
+	require.Contains(t, output, "--- FAIL: TestSuite ")
+}
+
+// freeAddresses returns loopback addresses at which nodes can listen.
+func freeAddresses(t *testing.T, count int) (addresses []string) {
+	members, err := cluster.Place(nacos.Registry{}.Facts(), count, "")
+	require.NoError(t, err)
+	for _, m := range members {
+		addresses = append(addresses, m.Address(0))
+	}
+	return addresses
+}
+
+// startCluster starts three of muster's nodes. It returns their addresses, and a file of commands that pause them.
+func startCluster(t *testing.T) (target, commands string) {
+	root, into, err := programs.SourceTree()
+	require.NoError(t, err)
+	built, err := live.BuildPrograms(t.Context(), root, into)
+	require.NoError(t, err)
+	addresses := freeAddresses(t, 3)
+	target = strings.Join(addresses, ",")
+	text := `faults:
+  pause:
+    run: [sh, -c, 'kill -STOP $1', sh, "{node}"]
+    undo: [sh, -c, 'kill -CONT $1', sh, "{node}"]
+nodes:
+`
+	for _, address := range addresses {
+		node := exec.CommandContext(t.Context(), built.Registry,
+			"--addr", address, "--members", target, "--data", t.TempDir(), "--insecure", "--health-checks=false")
+		require.NoError(t, node.Start())
+		t.Cleanup(func() { _ = node.Wait() }) // the context has killed it
+		text += fmt.Sprintf("  - {address: %q, name: %d}\n", address, node.Process.Pid)
+	}
+	urls, err := live.ParseTargets(target)
+	require.NoError(t, err)
+	require.Eventually(t, func() bool { return live.AwaitTarget(t.Context(), urls) == nil }, time.Minute, time.Second)
+	commands = filepath.Join(t.TempDir(), "commands.yaml")
+	require.NoError(t, os.WriteFile(commands, []byte(text), 0o666))
+	return target, commands
+}
+
+func TestTheSuiteRunsOnACluster(t *testing.T) {
+	slow.Test(t, "it runs in real time")
+	t.Parallel()
+	project := project(t)
+	target, commands := startCluster(t)
+	state := "XDG_STATE_HOME=" + t.TempDir()
+	run := func(flags string, environment ...string) string {
+		return project("go test -v -run TestSuite -muster.out runs "+flags, append(environment, state)...)
+	}
+	withCommands := "-muster.target " + target + " -muster.commands " + commands
+	free := freeAddresses(t, 1)
+	for _, c := range []struct{ flags, program, want string }{
+		{"-muster.target " + target, "", "paused injects faults, which the target gets only with -muster.commands"},
+		{withCommands, "", "paused harms the target, so it needs -muster.allow-faults"},
+		{withCommands + " -muster.allow-faults -timeout 35s", "", "give a longer -timeout"},
+		{"-muster.target " + target + " -muster.allow-faults", "", "-muster.allow-faults needs -muster.commands"},
+		{"-muster.commands " + commands, "", "need -muster.target"},
+		{"-muster.target " + free[0], "", free[0]},
+		{"", free[0], free[0]},
+	} {
+		output := run(c.flags, "PROGRAM="+c.program, "SCENARIOS=suite/paused.yaml")
+		require.Contains(t, output, c.want)
+		require.Contains(t, output, "--- FAIL: TestSuite ", "nothing ran")
+		requireReports(t, output, 0)
+	}
+
+	output := run(withCommands+" -muster.allow-faults", "SCENARIOS=leader-killed suite/paused.yaml")
+	require.Equal(t, []string{"SKIP leader-killed", "PASS paused", "FAIL impatient"}, subtests(output), output)
+	require.Contains(t, output, "has no commands for kill")
+	require.Contains(t, output, "Raft (CP)")
+	requireReports(t, output, 2)
+
+	// go test would cache this command, since no flag of muster's is given.
+	project("find . -type f -exec touch -t 202601010000 {} +")
+	cache := "XDG_CACHE_HOME=" + t.TempDir() // for the runs
+	for range 2 {
+		output = project("go test -run TestSuite .", state, cache, "GOCACHE="+goCache(t),
+			"PROGRAM="+target, "SCENARIOS=suite/quiet.yaml")
+		require.Regexp(t, `^ok .*\ds\n$`, output)
+	}
+}
+
+func goCache(t *testing.T) string {
+	output, err := exec.Command("go", "env", "GOCACHE").Output()
+	require.NoError(t, err)
+	return strings.TrimSpace(string(output))
+}
