@@ -85,12 +85,13 @@ func SetsClocks(s scenarios.Scenario) bool {
 	return slices.ContainsFunc(faultsOf(s.WithoutEpisodes()), isOfClock)
 }
 
-// faultsOf returns the faults of a scenario's plan, and an optional one for each kind that it may draw. All faults of
-// the catalog are optional, because its scenarios are written for simulated machines, and run in part elsewhere.
+// faultsOf returns the faults of a scenario's plan, and an optional one for each kind that it may draw. The faults of
+// the catalog are optional, because its scenarios are written for simulated machines, and run in part elsewhere. A step
+// such as an upgrade is not: without it, a node would stay down.
 func faultsOf(s scenarios.Scenario) (faults []scenarios.Fault) {
 	isBuiltIn := s.IsBuiltIn()
 	for _, step := range s.Plan {
-		step.Fault.Optional = step.Fault.Optional || isBuiltIn
+		step.Fault.Optional = step.Fault.Optional || isBuiltIn && !step.Fault.Kind.Ends()
 		faults = append(faults, step.Fault)
 	}
 	if s.Draw != nil {

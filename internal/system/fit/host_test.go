@@ -24,7 +24,7 @@ func TestOnHost(t *testing.T) {
 		return s
 	}
 	with := func(faults ...scenarios.Fault) scenarios.Scenario {
-		s := scenarios.Scenario{Name: "mine", Cluster: scenarios.Nodes(3)}
+		s := scenarios.Scenario{Name: "mine", File: "mine.yaml", Cluster: scenarios.Nodes(3)}
 		for _, fault := range faults {
 			s.Plan = append(s.Plan, scenarios.At(10*time.Second, fault))
 		}
