@@ -144,8 +144,11 @@ func (p Plan) forProblems(lasts time.Duration, isSet func(step int) bool) (wrong
 		isUnnumbered := func(role Role) bool { return role.number(nodePrefix) == 0 }
 		switch end := step.At + step.Within + f.For; {
 		case !isSet(i) || !f.Kind.Known():
+		case f.Kind.Ends() && usualFault(f.Kind) == "":
+			complain(i, "%s does not last; remove for, and stop the node for that time in an earlier step", f.Kind)
 		case f.Kind.Ends():
-			complain(i, "%s undoes a fault, and does not last; remove for", f.Kind)
+			complain(i, "%s only undoes a fault; give for to the fault itself, as in {kind: %s, for: %v}, which "+
+				"ends with a %[1]s", f.Kind, usualFault(f.Kind), f.For)
 		case f.Kind.Remedy() == "":
 			complain(i, "%s cannot be undone; remove for", f.Kind)
 		case f.For <= 0:

@@ -34,7 +34,7 @@ func TestForMeansTheStepThatUndoesEachKind(t *testing.T) {
 		if remedy == "" {
 			_, err := decodeFile("own.yaml", []byte(beside))
 			assert.ErrorContains(t, err, "plan[1].fault.for: step 2: "+string(kind), kind)
-			assert.ErrorContains(t, err, "remove for", kind)
+			assert.Regexp(t, "remove for|give for to the fault itself", err, kind)
 			filled(t, before+"fault: "+form+"}") // the form that errors show is valid
 			continue
 		}

@@ -216,7 +216,8 @@ func stepHint(path, key string, object document.Node) (hint, meant string) {
 	}
 	switch {
 	case len(found) == 0 && len(kinds) == 1:
-		return fmt.Sprintf("%s takes %s; remove it", kinds[0], words.ListOf(valid)), ""
+		return fmt.Sprintf("%s takes only %s; `muster scenarios --faults` describes the other kinds", kinds[0],
+			words.ListOf(valid)), ""
 	case len(found) == 0:
 		return "a step has at and a fault, such as " + formOf(run.KindKill), ""
 	case len(found) > 1:
@@ -282,4 +283,17 @@ func (f Fault) idleKeys() (keys []string) {
 	}
 	slices.Sort(keys)
 	return keys
+}
+
+// usualFault returns the kind that most probably precedes a kind which undoes faults, or "".
+func usualFault(remedy run.Kind) run.Kind {
+	if remedy == run.KindRestart { // somebody who writes only that means an orderly one
+		return run.KindTerminate
+	}
+	for _, kind := range run.Kinds() {
+		if kind.Remedy() == remedy {
+			return kind
+		}
+	}
+	return ""
 }

@@ -17,6 +17,8 @@ func TestShortFormsMeanTheFullOnes(t *testing.T) {
 		{planOf("15s clock-offset, on: n1, offset: +5m"), planOf("15s clock-offset, on: [n1], offset: 5m")},
 		{"nodes: 5\nduration: 2m\nload: {}", "cluster: {nodes: 5}\nlasts: 2m\nload: {}"},
 		{"nodes: 5\ncluster: {disk: strict}\nload: {}", "cluster: {nodes: 5, disk: strict}\nload: {}"},
+		{"cluster: {zones: {a: [n1, n2], b: [3]}}\nload: {}",
+			"cluster: {zones: [{name: a, nodes: [1, 2]}, {name: b, nodes: [3]}]}\nload: {}"},
 		{"cluster: 5\nload: {}", "cluster: {nodes: 5}\nload: {}"},
 	} {
 		assert.Equal(t, filled(t, same[1]), filled(t, same[0]))
@@ -40,7 +42,13 @@ func TestOneMessageHasEachMistakeAndWhatIsRight(t *testing.T) {
 				"{kind: clock-drift, on: [leader], drift_ppm: 100000}",
 		}},
 		{planOf("15s narrow-link, rate: 1000"), []string{"It is in bytes, not bits: 125000 is 1 Mbit/s"}},
-		{planOf("15s kill, on: [n1], rate: 5"), []string{"kill takes kind, on and for; remove it"}},
+		{planOf("15s kill, on: n1, rate: 5"), []string{"and for; `muster scenarios --faults` describes the other kinds"}},
+		{planOf("15s restart, on: [n1], for: 10s"), []string{"{kind: terminate, for: 10s}, which ends with a restart"}},
+		{planOf("15s heal, for: 10s"), []string{"which ends with a heal"}},
+		{planOf("15s partition, sides: [n1, n2], one_way: true"), []string{"what the first side sends to the second"}},
+		{planOf("15s isolate, on: n1, times: 3"), []string{"is in force for 5 s of every 10 s"}},
+		{planOf("15s kill, on: n1, ephemeral_clients: 30"), []string{"as in load: {ephemeral_clients: 300}"}},
+		{"cluster: {zones: [[n1]]}\nload: {}", []string{"must be an object: {name: …, nodes: …}"}},
 		{planOf("15s lossy-link, share: 30%"), []string{"must be a number, such as 0.3 for 30%"}},
 		{planOf("15s latency, delay: 1s"), []string{"did you mean slow-link? The form is {kind: slow-link, " +
 			"sides: [[leader], [followers]], delay: 200ms}"}},
@@ -62,7 +70,7 @@ func TestOneMessageHasEachMistakeAndWhatIsRight(t *testing.T) {
 			}},
 		{"clients: 50\n" + planOf(killsLeader), []string{"persistent_clients: 4} at the top level, with your numbers"}},
 		{"lasts: 60\n" + planOf(killsLeader), []string{"under the key lasts_ns"}},
-		{"plan: [kill the leader]", []string{"must be an object: {…}"}},
+		{"plan: [kill the leader]", []string{"must be an object: {at: …, within: …, after_write: …, fault: …}"}},
 	} {
 		_, err := decodeFile("own.yaml", []byte(c.file))
 		require.Error(t, err, c.file)

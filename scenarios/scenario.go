@@ -129,7 +129,7 @@ type Cluster struct {
 	Defaults Defaults `json:"defaults,omitempty"`
 	// Zones, if not empty, place each node and spare at a site. Messages between two zones take ZoneDelay longer in
 	// each direction, unless ZoneLinks has that pair. These delays are no fault.
-	Zones     []ClusterZone `json:"zones,omitempty"`
+	Zones     []ClusterZone `json:"zones,omitempty" keyed:"true"`
 	ZoneDelay time.Duration `json:"zone_delay_ns,omitempty"`
 	ZoneLinks []ZoneLink    `json:"zone_links,omitempty"`
 	// Disk is the mode of the machines' disks. Real processes ignore it, since they cannot lose power.

@@ -30,6 +30,7 @@ const (
 //   - With a tag such as prefix:"n", a whole number or a list of them also takes names: n2 is 2.
 //   - A tag such as also:"duration" gives a field a key that is accepted, but never shown.
 //   - With the tag single:"true", a list also takes one element without brackets. So do the lists in it.
+//   - With the tag keyed:"true", a list of structs with two fields also takes an object from the first to the second.
 //   - A tag such as flat:"nodes" names keys of a struct that may also stand beside it, and flat:"*" all of them. A
 //     scalar in place of such a struct sets its first field.
 //   - A tag such as example:"0.5" completes the error for a value of the wrong type.
@@ -69,6 +70,12 @@ func (d *Document) decode(from *value, into reflect.Value, path string) {
 	case from.kind == kindObject && into.Kind() == reflect.Slice && into.Type().Elem().Kind() == reflect.Struct:
 		d.Errorf(path,
 			`got an object, but the value must be a list: start each entry with "- ", or enclose them in […]`)
+	case into.Kind() == reflect.Struct && len(d.fieldsOf(into.Type())) <= fewKeys:
+		var keys []string
+		for _, f := range d.fieldsOf(into.Type()) {
+			keys = append(keys, f.keys[0]+": …")
+		}
+		d.Errorf(path, "got %s, but the value must be an object: {%s}", d.describe(from), strings.Join(keys, ", "))
 	default:
 		truth, known := truths[strings.ToLower(from.text)]
 		if known && into.Kind() == reflect.Bool && (from.kind == kindBool || from.plain) {
@@ -78,6 +85,9 @@ func (d *Document) decode(from *value, into reflect.Value, path string) {
 		d.Errorf(path, "got %s, but the value must be %s", d.describe(from), expected(into.Type()))
 	}
 }
+
+// fewKeys is how many keys of an object an error lists.
+const fewKeys = 4
 
 // allocated points a pointer at a new value, and returns that. It returns any other value unchanged.
 func allocated(v reflect.Value) reflect.Value {

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// This file rewrites the short forms that the tags flat and single allow into the full ones.
+// This file rewrites the short forms that the tags flat, single and keyed allow into the full ones.
 
 // flatField returns the field that a key sets within one of an object's structs, if the key may stand beside that
 // struct. outer is the struct's own field.
@@ -66,10 +66,26 @@ func (v *value) isScalar() bool {
 
 // listed returns a value of the field with the brackets that it may omit.
 func (f field) listed(v *value) *value {
-	if f.tag.Get("single") != "true" {
-		return v
+	switch {
+	case f.tag.Get("single") == "true":
+		return v.listed(f.typ)
+	case f.tag.Get("keyed") == "true" && v.kind == kindObject:
+		return v.pairs(fieldsOf(f.typ.Elem()))
 	}
-	return v.listed(f.typ)
+	return v
+}
+
+// pairs returns an object as a list of structs with two fields: one for each key, and one for its value.
+func (v *value) pairs(fields []field) *value {
+	list := &value{position: v.position, kind: kindList}
+	for _, m := range v.members {
+		name := &value{position: m.position, kind: kindString, text: m.key}
+		list.elements = append(list.elements, &value{position: m.position, kind: kindObject, members: []member{
+			{position: m.position, key: fields[0].keys[0], value: name},
+			{position: m.position, key: fields[1].keys[0], value: m.value},
+		}})
+	}
+	return list
 }
 
 func (v *value) listed(t reflect.Type) *value {
