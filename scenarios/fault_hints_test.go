@@ -46,7 +46,7 @@ func TestOneMessageHasEachMistakeAndWhatIsRight(t *testing.T) {
 		{planOf("15s restart, on: [n1], for: 10s"), []string{"{kind: terminate, for: 10s}, which ends with a restart"}},
 		{planOf("15s heal, for: 10s"), []string{"which ends with a heal"}},
 		{planOf("15s partition, sides: [n1, n2], one_way: true"), []string{"what the first side sends to the second"}},
-		{planOf("15s isolate, on: n1, times: 3"), []string{"is in force for 5 s of every 10 s"}},
+		{planOf("15s isolate, on: n1, every: 30s"), []string{"is in force for 5 s of every 10 s"}},
 		{planOf("15s kill, on: n1, ephemeral_clients: 30"), []string{"as in load: {ephemeral_clients: 300}"}},
 		{"cluster: {zones: [[n1]]}\nload: {}", []string{"must be an object: {name: …, nodes: …}"}},
 		{planOf("15s lossy-link, share: 30%"), []string{"must be a number, such as 0.3 for 30%"}},
@@ -70,7 +70,7 @@ func TestOneMessageHasEachMistakeAndWhatIsRight(t *testing.T) {
 			}},
 		{"clients: 50\n" + planOf(killsLeader), []string{"persistent_clients: 4} at the top level, with your numbers"}},
 		{"lasts: 60\n" + planOf(killsLeader), []string{"under the key lasts_ns"}},
-		{"plan: [kill the leader]", []string{"must be an object: {at: …, within: …, after_write: …, fault: …}"}},
+		{"plan: [kill the leader]", []string{"must be an object: {…}"}},
 	} {
 		_, err := decodeFile("own.yaml", []byte(c.file))
 		require.Error(t, err, c.file)

@@ -159,7 +159,7 @@ var gaps = []struct{ beside, words, advice string }{
 	{"fault sides", "after when",
 		"write at, the time from the start of the run; to undo a fault after some time, give that fault a for"},
 	{"fault sides", "count", "name each target, as in on: [follower, follower]"},
-	{"fault sides", "repeat every times",
+	{"fault sides", "repeat every repetitions",
 		"write a step for each time; with period: 10s, a partition of any kind is in force for 5 s of every 10 s"},
 	{"fault sides", "one-way oneway asymmetric unidirectional",
 		"use {kind: cut, sides: [[followers], [leader]]}, which drops only what the first side sends to the second"},
