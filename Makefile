@@ -65,9 +65,10 @@ endif
 simulate: build/muster ## simulate scenarios (SCENARIO=leader-isolated SEED=7 SEEDS=20 JOBS=2 OUT=runs)
 	build/muster simulate $(SCENARIO) $(SIMULATE_FLAGS)
 
-# go test runs in the package's folder, so OUT must be absolute.
+# go test runs in the package's folder, so OUT must be absolute. Some CI systems export a SYSTEM of their own.
 suite_flags  = -muster.seed $(SEED) -muster.seeds $(SEEDS) $(if $(JOBS),-parallel $(JOBS))
-suite_flags += -muster.out '$(if $(filter /%,$(firstword $(OUT))),,$(CURDIR)/)$(OUT)' $(if $(SYSTEM),-system '$(SYSTEM)')
+suite_flags += -muster.out '$(if $(filter /%,$(firstword $(OUT))),,$(CURDIR)/)$(OUT)'
+suite_flags += $(if $(filter command,$(origin SYSTEM)),-system '$(SYSTEM)')
 suite_flags += $(if $(TARGET),-muster.target '$(TARGET)') $(if $(COMMANDS),-muster.commands '$(COMMANDS)')
 suite_flags += $(if $(ALLOW_FAULTS),-muster.allow-faults=$(ALLOW_FAULTS))
 test-conformance: $(fast) ## run the conformance suite in go test (SCENARIO='split my.yaml' SEEDS=4 TARGET=ip:port,…)

@@ -95,10 +95,10 @@ func TestEffectOfCommands(t *testing.T) {
 		"a split brain that the polls do not see": {
 			withheld(cut(aroundN1), "n1", "n1").changed(unseen), effective,
 		},
-		"nobody writes":           {cut(aroundN1), assumed},
-		"the polls saw no change": {cut(aroundN1).changed(unseen), refuted},
-		"a write before the cut":  {cut(aroundN1).spreads("n1", 9, "n2").observes("n3", 20, 21, a), assumed},
-		"a rule that comes late":  {cut(aroundN1).spreads("n1", 14, "n2"), assumed},
+		"nobody writes":             {cut(aroundN1), assumed},
+		"a shorter fault is undone": {cut(aroundN1).spreads("n1", 20, "n2").healsAnother(12), refuted},
+		"a write before the cut":    {cut(aroundN1).spreads("n1", 9, "n2").observes("n3", 20, 21, a), assumed},
+		"a rule that comes late":    {cut(aroundN1).spreads("n1", 14, "n2"), assumed},
 		"slow commands": {
 			cut(aroundN1).spreads("n1", 30, "n2").changed(func(f *run.Injection) { f.Completed = at(40) }), assumed,
 		},
@@ -154,6 +154,24 @@ func TestEffectOfCommands(t *testing.T) {
 			require.Equal(t, c.effect == assumed, strings.Contains(story.String(), "(assumed)"), &story)
 		})
 	}
+}
+
+// healsAnother adds a heal that undoes only another fault.
+func (s *sketch) healsAnother(t float64) *sketch {
+	s.in.Plan.Strikes = append(s.in.Plan.Strikes,
+		run.Injection{At: at(t), Began: at(t), Kind: run.KindHeal, Bit: true, IsSelective: true})
+	return s
+}
+
+// A leader that keeps its role in a cut changes nothing for the polls.
+func TestABugCannotRefuteACut(t *testing.T) {
+	s := commanded(persistentSketch()).command(run.KindIsolate, 10, 60, aroundN1)
+	s.examined().Bit = false
+	got := s.input().indexed().Plan.Strikes[2]
+	require.False(t, got.Refuted, "the nodes stay to blame for what goes wrong")
+	verdicts := Judge(t.Context(), s.input(), map[Property]Outcome{Exercised: Holds})
+	isUndecided := func(v Verdict) bool { return v.Property == Exercised && v.Outcome == Undecided }
+	require.True(t, slices.ContainsFunc(verdicts, isUndecided), "the run cannot pass")
 }
 
 func olderRun(f *run.Injection) { f.Completed = 0 }

@@ -21,6 +21,8 @@ var (
 	// headerWord captures a word of a header's value, and the equals sign before it. "Bearer TOKEN" or "id=TOKEN" may
 	// appear as TOKEN alone.
 	headerWord = regexp.MustCompile(`(="?)?([^ \t,;="]+)`)
+	// shortLastPair captures the last of several pairs if its value is shorter than shortestCredential.
+	shortLastPair = regexp.MustCompile(`[ \t,;]([^ \t,;="]+="?)([^ \t,;="]{1,3})"?$`)
 )
 
 // The lengths from which a word of a header's value may be secret. Shorter ones are too common.
@@ -47,6 +49,10 @@ func (r *Request) Secrets() (all []secret.Secret) {
 			hidesParts := hasCredentials || len(word) >= shortestToken
 			all = append(all, secret.Secret{Value: word, Replacement: "…", HidesParts: hidesParts})
 		}
+		// A value this short would be found in every address and date, so it is hidden only after its name.
+		if short := shortLastPair.FindStringSubmatch(value); short != nil && hasCredentials {
+			all = append(all, secret.Secret{Value: short[1] + short[2], Replacement: short[1] + "…"})
+		}
 	}
 	return all
 }
@@ -57,7 +63,8 @@ func secretWords(value string, hasCredentials bool) (words []string) {
 	for i, match := range matches {
 		word := match[2]
 		isNamedValue := match[1] != "" && len(word) >= shortestCredential
-		isCredential := hasCredentials && (isNamedValue || i == len(matches)-1)
+		isOnlyValue := i == len(matches)-1 && len(matches) <= 2 // alone, or after a scheme or a name
+		isCredential := hasCredentials && (isNamedValue || isOnlyValue)
 		if isCredential || len(word) >= shortestSecret {
 			words = append(words, word)
 		}

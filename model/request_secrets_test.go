@@ -15,6 +15,7 @@ func TestHeadersAreRedacted(t *testing.T) {
 	}}
 	assert.Equal(t, "test: Bearer …, …, a=…, b=…",
 		request.Redacted("test: Bearer made-for-tests, k3y, a=made-for-tests-too, b=c2"))
+	assert.Equal(t, "client c2", request.Redacted("client c2"), "a short value is hidden only after its name")
 	assert.Equal(t, "k3y", (*model.Request)(nil).Redacted("k3y"))
 }
 

@@ -75,6 +75,9 @@ func prepare(stage Stage, scenario Scenario, seed uint64, folder run.Folder) (*E
 	if folder == NoFolder {
 		return e, nil
 	}
+	if err := runfiles.RefuseLive(folder); err != nil && stage.Name() == StageSimulated {
+		return nil, fmt.Errorf("run folder: %w", err)
+	}
 	if err := runfiles.Clear(folder); err != nil {
 		return nil, fmt.Errorf("run folder: %w", err)
 	}

@@ -61,7 +61,10 @@ func Catalog(t *testing.T, program string, names ...string) {
 		on.runSuite(t, chosen, out, &all)
 	}
 	isFilteredOut := all.subtests.Load() == 0 && strings.Contains(flag.Lookup("test.run").Value.String(), "/")
-	if all.noneRan() && !isFilteredOut {
+	switch {
+	case isFilteredOut: // the pattern may be meant for another test
+		t.Skip("nothing was tested: no scenario matches -run")
+	case all.noneRan():
 		t.Error("nothing was tested: every scenario was skipped; go test -v says why")
 	}
 }

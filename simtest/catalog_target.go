@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -18,8 +19,10 @@ import (
 	"muster/internal/harness/operated"
 	"muster/internal/harness/programs"
 	"muster/internal/harness/runbook"
+	"muster/internal/harness/runs"
 	"muster/internal/system/fit"
 	"muster/internal/system/source"
+	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/live"
 )
@@ -36,6 +39,8 @@ type target struct {
 	operated.Cluster
 	// addresses is the cluster as the user has written it.
 	addresses string
+	// halt, if not empty, says why no further run may follow.
+	halt string
 }
 
 // targetOf returns the cluster that the flags or the argument of Catalog name, or nil. It contacts nothing.
@@ -86,6 +91,9 @@ func (on *target) runSuite(t *testing.T, chosen []scenarios.Scenario, out string
 		t.Fatal(err)
 	}
 	seeds := chooseSeeds(nil, flag.Lookup("test.run").Value.String()) // a saved seed would not repeat its failure
+	if err := on.recordSkipped(t, chosen, seeds, out); err != nil {
+		t.Fatal(err)
+	}
 	for _, s := range chosen {
 		t.Run(s.Name, func(t *testing.T) {
 			defer all.count(t)
@@ -97,12 +105,44 @@ func (on *target) runSuite(t *testing.T, chosen []scenarios.Scenario, out string
 			for _, seed := range seeds {
 				t.Run(fmt.Sprintf("seed=%d", seed), func(t *testing.T) {
 					defer made.count(t)
+					if on.halt != "" {
+						t.Skip(on.halt)
+					}
+					began := time.Now()
 					on.run(t, fitted, seed, out)
+					if operated.HasFaults(fitted) && endedEarly(out, began) {
+						on.halt = t.Name() + " has ended early, so the cluster may not have recovered"
+					}
 				})
 			}
 			made.skipIfNoneRan(t)
 		})
 	}
+}
+
+// recordSkipped lists the scenarios that cannot run in out, so that its index and its JUnit file name them.
+func (on *target) recordSkipped(t *testing.T, chosen []scenarios.Scenario, seeds []uint64, out string) error {
+	release, err := runs.Claim(t.Context(), out, t.Output())
+	if err != nil {
+		return err
+	}
+	defer release()
+	var skipped []run.Omission
+	for _, s := range chosen {
+		if _, err := on.fit(s, seeds); err != nil {
+			skipped = append(skipped, run.Omission{Kind: run.NotRun, What: s.Name, Why: err.Error()})
+		}
+	}
+	return run.Folder(out).WriteOmissions(run.NotRunFile, skipped)
+}
+
+// endedEarly reports whether a run that began after some time in a folder of runs has not been completed.
+func endedEarly(out string, since time.Time) bool {
+	folders, _ := run.Find(out) // then no run has begun
+	return slices.ContainsFunc(folders, func(folder run.Folder) bool {
+		r, err := folder.ReadRun()
+		return err == nil && r.Began.After(since) && r.Ending().Kind != run.Completed
+	})
 }
 
 // preventCaching keeps go test from reusing this result, which depends on something that it cannot see. It caches

@@ -124,6 +124,16 @@ func TestTheSuiteRunsOnACluster(t *testing.T) {
 	require.Contains(t, output, "has no commands for kill")
 	require.Contains(t, output, "Raft (CP)")
 	requireReports(t, output, 2)
+	require.Contains(t, project("cat runs/TestSuite/junit.xml"), `name="not run: leader-killed"`)
+
+	failing := filepath.Join(t.TempDir(), "failing.yaml")
+	text, err := os.ReadFile(commands)
+	require.NoError(t, err)
+	require.NoError(t, os.WriteFile(failing, []byte(strings.Replace(string(text), "kill -STOP $1", "false", 1)), 0o666))
+	output = run("-muster.allow-faults -muster.target "+target+" -muster.commands "+failing,
+		"SCENARIOS=suite/paused.yaml")
+	require.Equal(t, []string{"FAIL paused", "SKIP impatient"}, subtests(output), output)
+	require.Contains(t, output, "the cluster may not have recovered")
 
 	// go test would cache this command, since no flag of muster's is given.
 	project("find . -type f -exec touch -t 202601010000 {} +")

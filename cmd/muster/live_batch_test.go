@@ -109,6 +109,12 @@ func TestUndoRemovesWhatAKilledMusterLeft(t *testing.T) {
 	require.Error(t, killed.Wait())
 	require.NotEqual(t, before, cluster.read())
 
+	stranger := muster("--undo", "run")
+	stranger.Env = append(stranger.Env, "MUSTER_USERNAME=shop", "MUSTER_PASSWORD=of another cluster")
+	output, err := stranger.CombinedOutput()
+	require.Error(t, err)
+	require.Contains(t, string(output), "the run had another login")
+
 	for _, step := range [][2]string{
 		{"list", "did not remove its instances from the namespace muster-"},
 		{"run", "cleaned up the namespace muster-"},

@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"muster/internal/command/simulate"
 	"muster/internal/harness/choose"
 	"muster/internal/harness/runner"
 	"muster/internal/harness/variation"
@@ -123,7 +124,7 @@ func newSimulateCommand() *cobra.Command {
 			}
 			if r.System, chosen, err = axes.Prepare(command.Context(), f.spec, chosen,
 				command.ErrOrStderr()); err != nil {
-				return err
+				return simulate.MarkInterrupted(command.Context(), f.out, err)
 			}
 			defer endAtSecondSignal(command.ErrOrStderr())()
 			var jobs []scenarios.Job

@@ -42,6 +42,7 @@ func (t *Target) announce(load model.Load) {
 // noteData completes the description of the run's data, and adds it to the journal. The load has the target's names.
 func (t *Target) noteData(load model.Load, folder run.Folder) {
 	t.data.API = t.access.API
+	t.data.LoginHash = t.data.HashLogin(t.access)
 	t.data.Load = load
 	t.data.Began = time.Now()
 	if !t.isJournaled {

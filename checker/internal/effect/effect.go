@@ -49,8 +49,8 @@ func Verified(in history.Input) run.Plan {
 		case found.confirmation != "":
 			s.Bit = true
 			s.Evidence = found.confirmation
-		case !s.Bit: // the stage's polls should have seen it
-			s.Refuted = !isOptional
+		case !s.Bit: // the polls saw no change; after a cut, that may be a bug of the node
+			s.Refuted = s.Kind.Fault().Stops && !isOptional
 		default:
 			s.Assumed = !s.Kind.Fault().Stops // polls see a stop, and cannot attribute anything else to a fault
 		}
@@ -78,7 +78,8 @@ func certainlyInForce(in history.Input, s run.Injection) facts.Span {
 	for _, remedy := range in.Plan.Strikes {
 		hits := func(machine string) bool { return slices.Contains(s.Machines, machine) }
 		undoes := slices.Contains(remedy.Kind.Undoes(), s.Kind) && remedy.Skipped == "" && remedy.At >= s.At
-		if undoes && (remedy.Kind == run.KindHeal || slices.ContainsFunc(remedy.Machines, hits)) {
+		isForAnother := remedy.IsSelective && remedy.At != s.Until
+		if undoes && !isForAnother && (remedy.Kind == run.KindHeal || slices.ContainsFunc(remedy.Machines, hits)) {
 			until = min(until, remedy.Began)
 		}
 	}

@@ -17,9 +17,12 @@ const earlierSuffix = ".earlier"
 type Earlier struct{ place, aside run.Folder }
 
 // SetAside renames a folder that holds a finished run. For any other folder it returns the zero Earlier. It first
-// completes what a killed process has left undone there.
+// completes what a killed process has left undone there. It refuses a live run.
 func SetAside(folder run.Folder) (Earlier, error) {
-	e := Earlier{place: folder, aside: run.Folder(filepath.Clean(string(folder)) + earlierSuffix)}
+	if err := RefuseLive(folder); err != nil {
+		return Earlier{}, err
+	}
+	e := Earlier{place: folder, aside: asideOf(folder)}
 	var err error
 	switch wasLeftAside := isFinished(e.aside); {
 	case wasLeftAside && isFinished(folder):
@@ -34,6 +37,19 @@ func SetAside(folder run.Folder) (Earlier, error) {
 		return Earlier{}, fmt.Errorf("setting the earlier run aside: %w", err)
 	}
 	return e, nil
+}
+
+func asideOf(folder run.Folder) run.Folder {
+	return run.Folder(filepath.Clean(string(folder)) + earlierSuffix)
+}
+
+// Occupant returns where the run is that a folder belongs to. That is the folder itself, unless a killed process has
+// left the run aside.
+func Occupant(folder run.Folder) run.Folder {
+	if aside := asideOf(folder); isFinished(aside) {
+		return aside
+	}
+	return folder
 }
 
 func isFinished(folder run.Folder) bool {

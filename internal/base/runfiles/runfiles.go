@@ -29,6 +29,14 @@ func isForeign(entry fs.DirEntry) bool {
 	return !isPicture && !slices.Contains(names, entry.Name())
 }
 
+// RefuseLive returns an error if a folder holds a live run, which cannot be made again.
+func RefuseLive(folder run.Folder) error {
+	if r, err := folder.ReadRun(); err == nil && r.Stage == "live" {
+		return fmt.Errorf("%s holds a live run, which muster never replaces; choose another folder", folder)
+	}
+	return nil
+}
+
 // Clear creates a run folder or removes an earlier run's files from it. It refuses a folder that holds something else.
 func Clear(folder run.Folder) error {
 	entries, err := os.ReadDir(string(folder))

@@ -12,6 +12,7 @@ import (
 
 	"muster/checker"
 	"muster/internal/base/visible"
+	"muster/internal/command/simulate"
 	"muster/internal/harness/runbook"
 	"muster/internal/harness/runner"
 	"muster/internal/harness/runs"
@@ -48,7 +49,7 @@ func (s Session) operate(ctx context.Context, journal *runbook.Journal) error {
 	// Prepare fits the scenarios again, since only then is it known what the cluster permits.
 	on, fitted, err := open.Prepare(ctx, spec.Spec, expecting, s.Stderr)
 	if err != nil {
-		return err
+		return simulate.MarkInterrupted(ctx, s.Out, err)
 	}
 	jobs := s.jobs(on, fitted)
 	for i := range jobs {

@@ -117,14 +117,14 @@ func (s Session) Run(ctx context.Context) (err error) {
 		defer release()
 	}
 	if s.Spec, err = s.contact(ctx); err != nil {
-		return err
+		return simulate.MarkInterrupted(ctx, s.Out, err)
 	}
 	if s.isOperated() {
 		return s.operate(ctx, journal)
 	}
 	on, chosen, err := s.Axes.Prepare(ctx, s.Spec, s.Scenarios, s.Stderr)
 	if err != nil {
-		return err
+		return simulate.MarkInterrupted(ctx, s.Out, err)
 	}
 	b := s.batch(on)
 	b.Resume = s.Axes.Combinations() > 1 && !s.Again // any other live run is always made again

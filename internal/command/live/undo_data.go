@@ -14,6 +14,7 @@ import (
 	"muster/internal/harness/programs"
 	"muster/internal/stage/remains"
 	"muster/internal/system/open"
+	"muster/internal/system/open/target"
 	"muster/internal/system/source"
 	"muster/model/run"
 	"muster/registries/access"
@@ -53,8 +54,16 @@ func (o UndoOffer) offerData(ctx context.Context, answers *bufio.Scanner) (found
 // remove removes a run's data from its cluster.
 func (o UndoOffer) remove(ctx context.Context, d remains.Data) error {
 	open.RemoveLeftovers(o.Output) // the run's clients must write no more
+	addresses := strings.Join(d.URLs, ",")
+	cluster, err := target.Parse(d.Registry, addresses, o.Login)
+	if err != nil {
+		return err
+	}
+	if login := d.HashLogin(cluster.Access); login != "" && login != d.LoginHash && len(o.Target) == 0 {
+		return fmt.Errorf("the run had another login; to send this one to its cluster, add --target %s", addresses)
+	}
 	spec := source.Spec{Live: true, Registry: d.Registry, Login: o.Login}
-	spec, err := operated.WithTarget(ctx, spec, strings.Join(d.URLs, ","))
+	spec, err = operated.WithTarget(ctx, spec, addresses)
 	if err != nil {
 		return err
 	}

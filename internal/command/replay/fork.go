@@ -114,8 +114,14 @@ func (f Fork) jobs(before run.Run) (jobs []scenarios.Job, _ error) {
 	if f.Seed != nil {
 		first = *f.Seed
 	}
+	isOwn := func(r run.Run, _ run.Folder) bool {
+		if r.Seed == before.Seed { // it is the original again, whatever the time of the fork
+			return r.Replay == before.Replay
+		}
+		return r.Fork != nil && r.Fork.At == f.At && runs.SameFolder(run.Folder(r.Fork.Folder), f.Folder)
+	}
 	for i := range uint64(f.Seeds) {
-		folder := runs.Folder(f.Out, first+i, filepath.Base(absolute))
+		folder := runs.Apart(runs.Folder(f.Out, first+i, filepath.Base(absolute)), fmt.Sprint(absolute, f.At), isOwn)
 		jobs = append(jobs, scenarios.Job{Scenario: scenario, Seed: first + i, Folder: folder, Omitted: omitted})
 	}
 	return jobs, nil

@@ -10,6 +10,7 @@ import (
 	"os"
 	"slices"
 
+	"muster/internal/base/runfiles"
 	"muster/internal/harness/runs"
 	"muster/internal/harness/simtestcore"
 	"muster/internal/results/exit"
@@ -67,6 +68,9 @@ func Compare(ctx context.Context, original, keep run.Folder, log io.Writer) (str
 	}
 	if runs.SameFolder(original, keep) {
 		return "", fmt.Errorf("--out %s would overwrite the original run; choose another folder", keep)
+	}
+	if err := runfiles.RefuseLive(keep); err != nil && keep != "" {
+		return "", fmt.Errorf("--out: %w", err)
 	}
 	again := keep
 	if keep == "" {

@@ -14,6 +14,7 @@ import (
 	"github.com/jedib0t/go-pretty/v6/text"
 
 	"muster/checker"
+	"muster/internal/base/runfiles"
 	"muster/internal/base/visible"
 	"muster/internal/command/simulate"
 	"muster/internal/harness/cases"
@@ -40,6 +41,9 @@ type Request struct {
 
 // Run reduces the run, and prints the smallest scenario with its proof.
 func (r Request) Run(ctx context.Context) error {
+	if err := runfiles.RefuseLive(r.Out); err != nil && r.Out != "" {
+		return fmt.Errorf("--out: %w", err)
+	}
 	if runs.SameFolder(r.Folder, r.Out) {
 		return errors.New("--out would overwrite the run; choose another folder")
 	}

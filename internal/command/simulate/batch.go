@@ -156,7 +156,7 @@ func (b Batch) resume(
 ) (finished map[string]run.Folder, pending []scenarios.Job, _ error) {
 	finished = map[string]run.Folder{}
 	for _, j := range jobs {
-		if b.Runner.Parent == nil { // the name of a fork's folder has that of its parent
+		if b.Runner.Parent == nil { // a fork has been placed by its parent
 			j.Folder = runs.Place(j, b.Runner.Stage())
 		}
 		latest := j

@@ -15,6 +15,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/base/runfiles"
 	"muster/internal/harness/runner"
 	"muster/internal/harness/runner/runnertest"
 	"muster/internal/harness/runs"
@@ -108,6 +109,20 @@ func TestTheJUnitFileSaysInterruptedUntilAllRunsAreFinished(t *testing.T) {
 	require.NotContains(t, junitOf(t, out), interruptedCase)
 }
 
+func TestAnInterruptedBuildIsNoPass(t *testing.T) {
+	out := t.TempDir()
+	jobs, r := runnertest.Jobs(out, 1), runner.Runner{System: runnertest.Quiet()}
+	require.Error(t, again(t.Context(), r, out, jobs...))
+	ctx, cancel := context.WithCancel(t.Context())
+	require.Equal(t, io.EOF, MarkInterrupted(ctx, out, io.EOF))
+	require.NotContains(t, junitOf(t, out), interruptedCase, "the command was refused")
+	cancel()
+	require.Equal(t, io.EOF, MarkInterrupted(ctx, out, io.EOF))
+	require.Contains(t, junitOf(t, out), interruptedCase)
+	require.Error(t, again(t.Context(), r, out, jobs...))
+	require.NotContains(t, junitOf(t, out), interruptedCase)
+}
+
 // liveStage is a stage in real time by its name only.
 type liveStage struct{ runnertest.Stage }
 
@@ -143,6 +158,11 @@ func TestALiveRunIsNeverReplaced(t *testing.T) {
 
 	require.Error(t, again(t.Context(), runner.Runner{System: runnertest.Quiet()}, out, job))
 	require.Equal(t, first, contents(t, job.Folder), "nor does a simulated run with that folder's name replace it")
+	result := runner.Runner{System: runnertest.Quiet()}.One(t.Context(), job)
+	require.ErrorContains(t, result.Err, "holds a live run", "nor one whose folder the user has named")
+	_, err := scenarios.Drive(t.Context(), new(runnertest.Stage), job.Scenario, 1, job.Folder)
+	require.ErrorContains(t, err, "holds a live run")
+	require.Equal(t, first, contents(t, job.Folder))
 }
 
 func TestTwoScenarioFilesNeverShareAFolder(t *testing.T) {
@@ -166,6 +186,11 @@ func TestTwoScenarioFilesNeverShareAFolder(t *testing.T) {
 	require.Len(t, folderNames(t, "../runs"), 3)
 	simulate("../runs", "x.yaml", "x")
 	require.Len(t, folderNames(t, "../runs"), 4)
+
+	_, err := runfiles.SetAside("../runs/x-seed1") // muster is killed just after this
+	require.NoError(t, err)
+	simulate("../runs", "other.yaml", "x")
+	require.Len(t, folderNames(t, "../runs"), 5)
 }
 
 // notifying closes a channel at its first write.

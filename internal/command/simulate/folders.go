@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -137,6 +138,25 @@ func writeJUnit(out string, folders []run.Folder) error {
 	return nil
 }
 
+// preparation stands for the scenarios of a command that has not got as far as choosing its runs.
+const preparation = "the build"
+
+// MarkInterrupted makes the JUnit file in out say that a command was interrupted before its first run, if ctx has
+// ended. It leaves a folder that another command is writing to. It returns err.
+func MarkInterrupted(ctx context.Context, out string, err error) error {
+	if ctx.Err() == nil {
+		return err
+	}
+	release, unclaimed := runs.Claim(ctx, out, io.Discard) // it does not wait, since ctx has ended
+	if unclaimed != nil {
+		return err
+	}
+	defer release()
+	unstarted := []scenarios.Job{{Scenario: scenarios.Scenario{Name: preparation}}}
+	_ = Batch{}.markUnfinished(out, unstarted, nil) // err says more
+	return err
+}
+
 // markUnfinished makes the JUnit file say that the jobs without a finished run were interrupted. If it cannot, it
 // removes that file, which would stand for a pass, and uses its space for one without the earlier runs.
 func (b Batch) markUnfinished(out string, jobs []scenarios.Job, finished map[string]run.Folder) error {
@@ -157,7 +177,7 @@ func (b Batch) recordNotRun(out string, jobs []scenarios.Job, finished map[strin
 	if b.Runner.System != nil {
 		notRun = slices.Clone(b.Runner.System.NotRun)
 	}
-	asked := map[string]bool{}
+	asked := map[string]bool{preparation: true}
 	for _, o := range notRun {
 		asked[o.What] = true
 	}

@@ -9,6 +9,10 @@ import (
 	"os"
 	"path/filepath"
 
+	"muster/internal/base/runfiles"
+	"muster/internal/harness/runs"
+	"muster/scenarios"
+
 	"github.com/klauspost/compress/zstd"
 )
 
@@ -66,4 +70,22 @@ func unpackFile(root *os.Root, name string, content io.Reader) error {
 	}
 	_, err = io.Copy(file, content)
 	return errors.Join(err, file.Close())
+}
+
+// unpackRun unpacks a job's run into its folder. An earlier run there stays if that fails.
+func unpackRun(packed []byte, j scenarios.Job) error {
+	earlier, err := runfiles.SetAside(j.Folder)
+	if err == nil {
+		err = runfiles.Clear(j.Folder)
+	}
+	if err == nil {
+		err = unpackFolder(packed, string(j.Folder))
+	}
+	if err == nil {
+		err = runs.RecordOrigin(j)
+	}
+	if err != nil {
+		return errors.Join(err, earlier.Restore())
+	}
+	return earlier.Discard()
 }

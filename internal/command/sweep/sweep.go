@@ -99,6 +99,11 @@ func (s Sweep) Run(interrupt context.Context) error {
 		return fmt.Errorf("--out %s: %w", s.Out, err)
 	}
 	defer release()
+	releaseOut, err := runs.Claim(ctx, s.Out, s.Stderr)
+	if err != nil {
+		return err
+	}
+	defer releaseOut()
 	// Runs in progress are kept next to the queue's data. Remove any runs that a killed sweep left there.
 	scratch := filepath.Join(s.Out, "queue", "making")
 	if err := errors.Join(os.RemoveAll(scratch), os.MkdirAll(scratch, 0o777)); err != nil {
@@ -121,17 +126,19 @@ func (s Sweep) Run(interrupt context.Context) error {
 	t := newTally(s.Stderr, s.Out, len(tasks)*s.Seeds, s.StopAfter)
 	t.sum.Known = on.Spec.KnownInSearches() // a scenario may come from a search
 	t.sum.Skip(on.NotRun)
-	slugs := map[string]string{}
+	named := map[string]scenarios.Scenario{}
 	for _, scenario := range chosen {
-		slugs[scenario.Name] = on.Spec.SlugAs(scenario.Cluster.NacosRelease)
+		named[scenario.Name] = scenario
 	}
 	t.fetch = func(ctx context.Context, r run.Run) (run.Folder, error) {
 		packed, err := queue.Kept(ctx, w.build, sweep.Job{Task: tasks[r.Scenario], Seed: r.Seed})
 		if err != nil {
 			return "", err
 		}
-		folder := runs.Folder(s.Out, r.Seed, r.Scenario, slugs[r.Scenario])
-		return folder, errors.Join(os.RemoveAll(string(folder)), unpackFolder(packed, string(folder)))
+		j := scenarios.Job{Scenario: named[r.Scenario], Seed: r.Seed}
+		j.Folder = runs.Folder(s.Out, r.Seed, r.Scenario, on.Spec.SlugAs(j.Scenario.Cluster.NacosRelease))
+		j.Folder = runs.Place(j, scenarios.StageSimulated)
+		return j.Folder, unpackRun(packed, j)
 	}
 	plan := sweep.Plan{Build: w.build, Groups: together(chosen, tasks), First: s.Seed, Seeds: s.Seeds, Files: files}
 	swept := s.sweep(ctx, plan, w, t)

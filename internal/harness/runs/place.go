@@ -104,34 +104,36 @@ func resolved(path string) string {
 // RecordOrigin notes in a job's folder which file its scenario is from, if any.
 func RecordOrigin(j scenarios.Job) error {
 	if j.Scenario.File == "" {
-		return nil
+		return os.RemoveAll(j.Folder.Path(runfiles.OriginFile)) // a worker of a sweep may have had a file
 	}
 	return j.Folder.WriteJSON(runfiles.OriginFile, originOf(j))
 }
 
-// Place returns the folder for a job's run on a stage. That is the job's own, unless the run of another scenario, file
-// or stage is there. The name then gets a hash.
-func Place(j scenarios.Job, stage string) run.Folder {
-	sum := sha256.Sum256([]byte(strings.Join([]string{j.Scenario.Name, originOf(j).File, stage}, "\n")))
-	if apart := withWord(j.Folder, fmt.Sprintf("%x", sum[:3])); isUsed(apart) || holdsAnother(j, stage) {
+// Apart returns a folder, unless it belongs to a run that isOwn rejects. The name then gets a hash of identity. isOwn
+// also gets the folder in which that run is.
+func Apart(folder run.Folder, identity string, isOwn func(run.Run, run.Folder) bool) run.Folder {
+	sum := sha256.Sum256([]byte(identity))
+	apart := withWord(folder, fmt.Sprintf("%x", sum[:3]))
+	occupant := runfiles.Occupant(folder)
+	r, err := occupant.ReadRun()
+	if isUsed(runfiles.Occupant(apart)) || err == nil && !isOwn(r, occupant) {
 		return apart
 	}
-	return j.Folder
+	return folder
 }
 
-// holdsAnother reports whether a job's folder holds a run that is not an earlier one of that job.
-func holdsAnother(j scenarios.Job, stage string) bool {
-	r, err := j.Folder.ReadRun()
-	if err != nil {
-		return false
-	}
-	if r.Scenario != j.Scenario.Name || r.Stage != stage {
-		return true
-	}
-	var recorded origin
-	if j.Folder.ReadJSON(runfiles.OriginFile, &recorded) == nil {
-		return recorded != originOf(j)
-	}
-	// A run that was killed, or made by an older release, names its file only in its command.
-	return j.Scenario.File != "" && !strings.Contains(r.Replay, " "+run.CommandLine(j.Scenario.File)+" ")
+// Place returns the folder for a job's run on a stage, [Apart] from the run of any other scenario, file or stage.
+func Place(j scenarios.Job, stage string) run.Folder {
+	own := originOf(j)
+	return Apart(j.Folder, j.Scenario.Name+"\n"+own.File+"\n"+stage, func(r run.Run, at run.Folder) bool {
+		if r.Scenario != j.Scenario.Name || r.Stage != stage {
+			return false
+		}
+		var recorded origin
+		if at.ReadJSON(runfiles.OriginFile, &recorded) == nil {
+			return recorded == own
+		}
+		// A run that was killed, or made by an older release, names its file only in its command.
+		return j.Scenario.File == "" || strings.Contains(r.Replay, " "+run.CommandLine(j.Scenario.File)+" ")
+	})
 }

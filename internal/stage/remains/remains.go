@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -33,6 +34,8 @@ type Data struct {
 	API      access.API `json:"api,omitempty"`
 	// Token is the run's random name; see package ownership.
 	Token string `json:"token"`
+	// LoginHash is the result of HashLogin for the run's login.
+	LoginHash string `json:"login_hash,omitempty"`
 	// Load is what the clients do, with the names that they use on the target.
 	Load model.Load `json:"load"`
 	// Folder is the absolute path of the run's folder.
@@ -42,6 +45,15 @@ type Data struct {
 
 // Namespace returns the run's main namespace.
 func (d Data) Namespace() string { return ownership.Of(d.Token).Namespace() }
+
+// HashLogin identifies a login, so that it is not sent to a cluster that has another. It returns "" for none.
+func (d Data) HashLogin(a access.Access) string {
+	secrets := a.Password + a.Token
+	if secrets == "" {
+		return ""
+	}
+	return fmt.Sprintf("%.2x", sha256.Sum256([]byte(d.Token+a.Username+secrets))) // too short to find a password by
+}
 
 // Nodes returns the nodes as the workload's flag --nodes lists them.
 func (d Data) Nodes() (nodes []string) {
