@@ -19,7 +19,7 @@ ifneq ($(CHECKED),)
 export MUSTER_ENGINE := checked
 else
 patched       := build/fast.mod
-patched_flags  = $(lean) -tags=unchecked,minimal$(tier) '-modfile=$(CURDIR)/build/fast.mod'
+patched_flags  = $(lean) -tags=unchecked,minimal '-modfile=$(CURDIR)/build/fast.mod'
 ifeq ($(ENGINE),wazero)
 export MUSTER_ENGINE := wazero
 endif
@@ -42,7 +42,7 @@ install dist: export GOFLAGS += $(patched_flags) $(parallel)
 # Compiling without debug information is faster (docs/reference/performance.md). For a debugger, build with the go command.
 lean := -gcflags=all=-dwarf=false -ldflags=-w
 # The go command compiles every package again for other flags, so the tools and the other modules use these too.
-stock_flags = $(lean) -tags=minimal$(tier)
+stock_flags = $(lean) -tags=minimal
 
 # A build takes less time if the compiler and the linker collect garbage only above a limit that few packages reach.
 # On two cores, compilers with several threads would only compete. Never switch off optimization for only some packages:
@@ -89,48 +89,50 @@ scenarios: build/muster ## list the scenarios
 verify: build/muster ## simulate each scenario twice, and compare the traces
 	build/muster simulate $(SCENARIO) $(SIMULATE_FLAGS) --verify
 
-# make test does not even compile these: the maintainers' tools, what needs released servers or their libraries, and
-# the long simulations.
-slow_packages := ./internal/tools/... ./packaging/... ./scenarios/bench ./cmd/queue ./registries/.../...client
-slow_packages += ./registries/registrytest ./findings/... ./internal/command/find/... ./internal/command/registries
-slow_packages += ./scenarios/compared ./scenarios/timings ./internal/command/timings ./sim/machine/unchecked
-slow_packages += ./sim/internal/jit ./sim/guest/restructure ./sim/guest/release ./internal/inspect/coverage
-# Each of these links most of muster, for the unit tests of one further command.
-slow_packages += $(addprefix ./internal/command/,against explore shrink sweep test trace)
-slow_packages += $(addprefix ./internal/harness/,apidiff dependency diagnose exact history reduce)
-slow_packages += $(addprefix ./internal/,command/explain command/stored harness/control system/open system/source)
-slow_packages += ./internal/system/source/settingsfile
-slow_packages += $(addprefix ./internal/,results/brief results/knownfile stage/ownership testing/native)
-slow_packages += ./registries/cluster ./registries/entries
-# The tag noslow leaves out single files whose imports take long to compile, and which make test does not need.
-noslow := ,noslow
-test: tier = $(if $(MUSTER_SLOW)$(PACKAGES),,$(noslow))
-# These start first, because they take longest or mostly wait. An extra slot uses the time that they leave.
-first_packages := ./scenarios/live ./sim ./cmd/muster ./scenarios ./simtest
 tested = $(shell $(GO) list -e -find -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' $(1))
-usual_packages = $(filter-out $(if $(MUSTER_SLOW),,$(call tested,$(slow_packages))),\
-  $(call tested,$(first_packages) ./...))
 
 # make lint runs go vet. Fewer garbage collections save CPU time in the tests too.
 go_test = $(GO) test -vet=off -timeout 30m -toolexec 'env $(quick)'
-test_all = echo "compiling the tests …" && $(quick) $(GO) list $(parallel) -export -test $(1) >/dev/null && \
-  $(go_test) -p $$(($(processors) + 1)) $(one_thread) $(TESTFLAGS) $(1)
 test test-conformance test-slow test-race test-modules lint: export GOGC ?= 400
-test: $(fast) ## run the tests, except slow tests and packages (PACKAGES=./sim/...)
-	@$(if $(PACKAGES),$(go_test) $(TESTFLAGS) $(PACKAGES),$(call test_all,$(usual_packages)))
 
-test-slow: $(fast) ## run the slow tests of this module too, including every scenario
-	MUSTER_SLOW=1 $(go_test) -p 1 -timeout 2h $(or $(PACKAGES),./...)
+# The tests have two tiers: with and without -short. MUSTER_SLOW=1 is the former way to leave that flag out.
+short := $(if $(filter 1 true,$(MUSTER_SLOW)),,-short)
+# These start first, because they take longest or mostly wait. An extra slot uses the time that they leave.
+first_packages := ./scenarios/live ./sim ./cmd/muster ./scenarios ./simtest
+test: $(fast) ## run the quick tests of every package, as go test -short does (PACKAGES=./sim/...)
+ifeq ($(PACKAGES),)
+	@echo "compiling the tests …" && $(quick) $(GO) list $(parallel) -export -test ./... >/dev/null
+	@$(go_test) $(short) -p $$(($(processors) + 1)) $(one_thread) $(TESTFLAGS) $(call tested,$(first_packages) ./...)
+	@echo "Left out:$(if $(short), the slow tests (make test-slow) and) the other modules (make test-modules)."
+else
+	@$(go_test) $(short) $(TESTFLAGS) $(PACKAGES)
+endif
 
-# The node, and the harness's pools of jobs. .ci/run reads these lines.
+# Busy processors would disturb the tests that run in real time, so those come first. The drivers' tests build servers,
+# and take turns. The others mostly wait, and overlap.
+drivers   := ./registries/...
+real_time := ./conformance ./scenarios/live ./internal/command/live ./cmd/queue
+all_tests  = $(go_test) -timeout $(if $(filter 1,$(MUSTER_CAMPAIGNS)),3h,1h) $(TESTFLAGS)
+test-slow: $(fast) ## run all tests of this module, including every scenario; takes half an hour (PACKAGES=./checker)
+ifeq ($(PACKAGES),)
+	@status=0; $(all_tests) -p 4 -parallel 4 $(real_time) || status=1; $(all_tests) -p 1 $(drivers) || status=1; \
+	  $(all_tests) $(filter-out $(call tested,$(real_time) $(drivers)),$(call tested,./cmd/muster ./packaging ./...)) && \
+	  exit $$status
+else
+	@$(all_tests) $(PACKAGES)
+endif
+
+# The node, and the harness's pools of jobs.
 RACE_PACKAGES := ./nodes/... ./cmd/registry ./internal/base/pool ./internal/harness/runner ./internal/harness/reduce
 RACE_PACKAGES += ./internal/harness/diagnose ./internal/harness/simtestcore ./internal/system/open/target
 RACE_PACKAGES += ./internal/command/test
 # The race detector needs cgo. The programs that the tests build do not. With several processors, the detector can crash
-# on the timers of testing/synctest (go.dev/issue/78156). It finds races with one too.
+# on the timers of testing/synctest (go.dev/issue/78156). It finds races with one too. It makes the tests of huge
+# messages many times slower, so only test-slow runs those.
 test-race: PACKAGES = $(RACE_PACKAGES)
 test-race: $(fast) ## run the tests of the node and the harness with the race detector; needs a C compiler
-	CGO_ENABLED=1 $(go_test) -race -parallel 2 -exec 'env CGO_ENABLED=0 GOMAXPROCS=1' $(PACKAGES)
+	@CGO_ENABLED=1 $(all_tests) -race -parallel 2 -exec 'env CGO_ENABLED=0 GOMAXPROCS=1' \
+	  -skip '^Test(ClientsBeyondAMessageComeInParts|ListsBeyondAMessage)' $(PACKAGES)
 
 # muster test exits with 1 for the expected failures too, so the list decides.
 standard := .ci/standard

@@ -13,7 +13,7 @@ differential bench-node prediction generate releases: export GOFLAGS += $(lean)
 # These targets run their tests in full.
 campaigns conformance generated examples doors releases defects: export MUSTER_CAMPAIGNS := 1
 
-slow_test := MUSTER_SLOW=1 $(GO) test -vet=off -count=1 -timeout 30m -v
+slow_test := $(GO) test -vet=off -count=1 -timeout 30m -v
 # $(call seeds,N) is SEEDS, or N if SEEDS is 1, its default.
 seeds = $(if $(filter 1,$(SEEDS)),$(1),$(SEEDS))
 
@@ -32,6 +32,7 @@ guests: $(fast)
 
 .PHONY: api baseline conformance differential examples doors mysql releases simulate-releases fuzz
 .PHONY: campaigns generated soak sweep-examples test-modules list-modules build/expect
+.PHONY: ci-checks ci-regress ci-claims ci-standard test-engines
 
 ACTIONLINT := GOFLAGS='$(stock_flags)' $(GO) run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 
@@ -112,8 +113,25 @@ list-modules:
 test-modules: PACKAGES = .
 test-modules: ## run the tests of the other modules in this repository (MODULES=examples/echo)
 	status=0; for module in $(MODULES); do \
-	  GOFLAGS='$(stock_flags)' $(GO) -C $$module test -timeout 30m -toolexec 'env $(quick)' $(PACKAGES) || status=1; \
+	  GOFLAGS='$(stock_flags)' $(GO) -C $$module test -timeout 1h -toolexec 'env $(quick)' $(TESTFLAGS) $(PACKAGES) || \
+	    status=1; \
 	done; exit $$status
+
+# What CI checks besides the tests. Without campaigns, each check takes a sample. regress has a fixed number of cases and
+# jobs, so that its result does not depend on the speed of the computer. Without a stamp, build/muster is not linked
+# again while a test runs it.
+size = $(if $(filter 1,$(MUSTER_CAMPAIGNS)),$(2),$(1))
+ci-checks: lint test-engines ci-regress ci-claims ci-standard
+ci-regress:
+	$(MAKE) regress CASES=$(call size,4,20) JOBS=2 FOR=2h stamp=
+ci-claims:
+	$(MAKE) claims ONLY=$(call size,everyday,.)
+ci-standard:
+	awk '/^[a-z]/ {keep = $$1 ~ /$(call size,^(os|sync|syscall),.)/} keep' .ci/standard >build/standard.txt
+	$(MAKE) test-standard standard=build/standard.txt
+
+test-engines: simulate-releases ## test the engine of other platforms, and simulate with the other releases of Go
+	$(MAKE) test-slow ENGINE=wazero PACKAGES="./sim/machine ./sim -run 'Unchecked|Checks|Stray|TestSpeedChangesNothing|TestSpin'"
 
 build/expect:
 	GOFLAGS='$(stock_flags)' $(GO) build -o $@ ./internal/tools/expect

@@ -24,7 +24,6 @@ var promisedBy = map[dialect][]Property{
 }
 
 func TestCorrectStoresHold(t *testing.T) {
-	slow.Long(t)
 	for d, properties := range promisedBy {
 		for seed := range uint64(30) {
 			recorded := newReferenceStore(d, seed).sketch()

@@ -99,7 +99,6 @@ var forbidden = map[Property][]corruption{
 
 // TestCorruptionsAreNoticed measures what the checkers see: each corruption of a passing run must fail it.
 func TestCorruptionsAreNoticed(t *testing.T) {
-	slow.Long(t)
 	var references []*reference
 	for seed := range slow.Size[uint64](1, 4) {
 		references = append(references, newReference(seed))

@@ -9,7 +9,6 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"muster/checker"
-	"muster/internal/testing/slow"
 	"muster/model"
 )
 
@@ -65,7 +64,6 @@ func describe(verdicts ...checker.Verdict) (text string) {
 }
 
 func TestIdealHistoriesAreAccepted(t *testing.T) {
-	slow.Long(t)
 	judged, held := map[checker.Property]int{}, map[checker.Property]int{}
 	seeds := *idealSeeds
 	if !*idealAll {
@@ -100,7 +98,6 @@ func TestIdealHistoriesAreAccepted(t *testing.T) {
 }
 
 func TestIdealHistoriesAreRejectedOnceMutated(t *testing.T) {
-	slow.Long(t)
 	all := mutations()
 	tried := make([]uint64, len(all))
 	for i := range *idealSeeds {

@@ -8,7 +8,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/slow"
 	"muster/model"
 )
 
@@ -54,7 +53,6 @@ func TestMonotonicReads(t *testing.T) {
 // A session that reads the writes in order passes, however far it lags. Replacing any of its reads with an earlier
 // state of the instance than the read before it showed is a violation.
 func TestMonotonicReadsFindsSeededCorruptions(t *testing.T) {
-	slow.Long(t)
 	for seed := range uint64(20) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		ephemeral := seed%2 == 0

@@ -43,7 +43,6 @@ var buildGuests = sync.OnceValues(func() (*conformance.Programs, error) {
 
 // guests returns the programs for simulated machines, which are built once for all tests.
 func guests(t *testing.T) *conformance.Programs {
-	slow.Long(t)
 	programs, err := buildGuests()
 	require.NoError(t, err)
 	return programs

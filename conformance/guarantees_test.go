@@ -1,5 +1,3 @@
-//go:build !noslow
-
 package conformance_test
 
 import (
@@ -21,7 +19,7 @@ var (
 // TestGuarantees is the conformance suite. By default it checks linearizability, failover and convergence of muster's
 // registry under a partition. make test-conformance adds a kill and wrong clocks.
 func TestGuarantees(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it builds the muster command")
 	if *targetFlag != "" && flag.Lookup("muster.target").Value.String() == "" {
 		t.Skip("-target is for the recordings of TestTarget; to run the suite on that cluster, use -muster.target")
 	}

@@ -11,14 +11,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/conformance"
-	"muster/internal/testing/slow"
 	"muster/nodes/golden"
 	"muster/scenarios"
 )
 
 // A registry that rejects every authenticated request is compatible in the cases that Nacos rejects too.
 func TestReplayAgainstTarget(t *testing.T) {
-	slow.Long(t)
 	var strangers atomic.Int32
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if strings.HasSuffix(r.URL.Path, "/auth/login") &&

@@ -8,7 +8,6 @@ import (
 
 	"muster/checker"
 	"muster/findings"
-	"muster/internal/testing/slow"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -107,7 +106,6 @@ func TestShows(t *testing.T) {
 
 // A hunt draws valid scenarios, undoes every fault in time, and expects every guarantee to hold.
 func TestHunts(t *testing.T) {
-	slow.Long(t)
 	const seeds = 200
 	for _, hunt := range findings.Hunts() {
 		kinds, runsWith := map[run.Kind]bool{}, map[string]int{}
@@ -170,7 +168,6 @@ func traitsOf(s scenarios.Scenario) map[string]bool {
 
 // Preemption comes on top of what a seed draws, and the command that repeats a run says so.
 func TestHuntsPreempt(t *testing.T) {
-	slow.Long(t)
 	for _, hunt := range findings.Hunts() {
 		all, none, some := hunt.Preempting(scenarios.PreemptAll), hunt.Preempting(scenarios.PreemptNone), 0
 		for seed := range uint64(90) {

@@ -1,5 +1,3 @@
-//go:build !noslow
-
 package reports
 
 import (
@@ -299,7 +297,6 @@ func staleRead(t *testing.T) run.Folder {
 }
 
 func TestAFramedPictureShowsTheFailingOperationInABrowser(t *testing.T) {
-	slow.Long(t)
 	register := porcupine.Model{
 		Init: func() any { return 0 },
 		Step: func(state, _, output any) (bool, any) { return output == state, state },

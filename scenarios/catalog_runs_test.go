@@ -11,7 +11,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/testing/slow"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -40,7 +39,7 @@ var sample = []string{"leader-isolated", "connections-move"}
 
 // jobsOfCatalog returns the sample, the whole catalog in the slow tier, or the flag's scenario in all its profiles.
 func jobsOfCatalog(t *testing.T) (jobs []scenarios.Job) {
-	folder, whole := t.TempDir(), slow.Enabled(t)
+	folder, whole := t.TempDir(), !testing.Short()
 	for _, scenario := range scenarios.Catalog() {
 		for i, profile := range scenario.Profiles {
 			switch {
@@ -65,7 +64,6 @@ func jobsOfCatalog(t *testing.T) (jobs []scenarios.Job) {
 
 // TestCatalog ends before the parallel tests begin, which use its runs as controls.
 func TestCatalog(t *testing.T) {
-	slow.Long(t)
 	jobs := jobsOfCatalog(t)
 	verdicts := make([]map[checker.Property]checker.Verdict, len(jobs))
 	programs, err := guests()
@@ -99,7 +97,7 @@ func TestCatalog(t *testing.T) {
 			}
 		})
 	}
-	if *scenarioFlag == "" && slow.Enabled(t) {
+	if *scenarioFlag == "" && !testing.Short() {
 		// A series of episodes leaves the cluster no time to become stable, so its share is counted apart.
 		requireJudgedShare(t, jobs, verdicts, false, 0.87)
 		requireJudgedShare(t, jobs, verdicts, true, 0.70)

@@ -8,7 +8,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/slow"
 	"muster/model/run"
 )
 
@@ -57,7 +56,6 @@ func TestDrawnPlansAreSoundAndEndQuietly(t *testing.T) {
 }
 
 func TestDrawsHoldEveryShapeOfPartialPartition(t *testing.T) {
-	slow.Long(t)
 	const held = 43 * time.Second // the bound and a roll call
 	for kind, fewestNodes := range map[run.Kind]int{
 		run.KindPartition: 3, run.KindCut: 3, run.KindBridge: 3, run.KindMajorityRing: 4,

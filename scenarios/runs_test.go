@@ -10,7 +10,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/testing/slow"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -29,7 +28,6 @@ var guests = sync.OnceValues(func() (*simulated.Programs, error) {
 // runOnce executes one run on the simulated stage.
 func runOnce(t *testing.T, scenario scenarios.Scenario, seed uint64, level trace.Level) (run.Run, run.Folder) {
 	t.Helper()
-	slow.Long(t)
 	programs, err := guests()
 	require.NoError(t, err)
 	folder := run.Folder(filepath.Join(t.TempDir(), "run"))

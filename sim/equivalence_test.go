@@ -27,7 +27,6 @@ func slowest(t testing.TB, name string) sim.Program {
 }
 
 func loadChecked(t testing.TB, o guest.Options) sim.Program {
-	slow.Long(t)
 	built, err := guest.Build(context.Background(), o)
 	require.NoError(t, err)
 	cache, err := machine.DefaultCache()

@@ -153,7 +153,6 @@ func TestReality(t *testing.T) {
 
 // buildNatively builds a program in testdata for this machine.
 func buildNatively(t *testing.T, name string) string {
-	slow.Long(t)
 	binary := filepath.Join(t.TempDir(), name)
 	build := exec.Command("go", "build", "-o", binary, "./testdata/"+name)
 	build.Env = append(os.Environ(), "CGO_ENABLED=0") // or names would be looked up by the C library

@@ -10,7 +10,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/slow"
 	"muster/sim"
 	"muster/sim/guest"
 )
@@ -24,7 +23,6 @@ var programs struct {
 // load builds a guest in testdata, once.
 func load(t testing.TB, name string) sim.Program {
 	t.Helper()
-	slow.Long(t)
 	programs.Lock()
 	defer programs.Unlock()
 	if p, ok := programs.loaded[name]; ok {

@@ -99,7 +99,6 @@ func journalTest(arguments []string, options ...ChaosOption) func(*World) {
 }
 
 func TestCorrectProgramPassesAndRepeats(t *testing.T) {
-	slow.Long(t)
 	// The journal does not repair a write that was cut short.
 	f := journalTest(nil, Except(run.KindTornCrash, run.KindFullDisk, run.KindDiskErrors))
 	for seed := uint64(1); seed <= 8; seed++ {
@@ -119,7 +118,6 @@ func TestCorrectProgramPassesAndRepeats(t *testing.T) {
 }
 
 func TestLostWriteIsShrunk(t *testing.T) {
-	slow.Long(t)
 	s := shrunk(t, journalTest([]string{"no-sync"}, Only("crash", "network", "clock")))
 	require.True(t, s.Thorough)
 	require.Len(t, s.Actual.Phases[0].Faults, 1)
@@ -138,7 +136,6 @@ func TestLostWriteIsShrunk(t *testing.T) {
 }
 
 func TestPreemptionIsShrunkToADelay(t *testing.T) {
-	slow.Long(t)
 	s := shrunk(t, func(w *World) {
 		w.Boot("bank", "./testdata/racy")
 		w.Preempt()
@@ -150,7 +147,6 @@ func TestPreemptionIsShrunkToADelay(t *testing.T) {
 }
 
 func TestOwnFaultIsShrunk(t *testing.T) {
-	slow.Long(t)
 	s := shrunk(t, func(w *World) {
 		nodes := w.Cluster(3, "./testdata/journal")
 		nodes.AddFault("compact", func() error {
@@ -166,7 +162,6 @@ func TestOwnFaultIsShrunk(t *testing.T) {
 }
 
 func TestEveryKindCanBeInjected(t *testing.T) {
-	slow.Long(t)
 	one, other := scenarios.Side("n1"), scenarios.Side(scenarios.Others)
 	links := scenarios.Between(one, scenarios.Side("test"))
 	faults := []scenarios.Fault{
@@ -220,7 +215,6 @@ func TestEveryKindCanBeInjected(t *testing.T) {
 }
 
 func TestFaultsThroughSimAreLogged(t *testing.T) {
-	slow.Long(t)
 	r, log := execute(t, simtestcore.Case{Seed: 1}, func(w *World) {
 		w.Boot("n1", "./testdata/journal").Pause()
 		world := w.Sim()
@@ -235,7 +229,6 @@ func TestFaultsThroughSimAreLogged(t *testing.T) {
 }
 
 func TestWhatFailsAnExecution(t *testing.T) {
-	slow.Long(t)
 	journal := func(w *World) *Cluster { return w.Cluster(1, "./testdata/journal") }
 	ok := func(string) error { return nil }
 	for want, f := range map[string]func(*World){
@@ -327,7 +320,6 @@ func TestWhatFailsAnExecution(t *testing.T) {
 }
 
 func TestClusterArguments(t *testing.T) {
-	slow.Long(t)
 	Run(t, func(w *World) {
 		w.Boot("n2", "./testdata/journal")
 		nodes := w.Cluster(2, "./testdata/journal", "{n}={name}", "{all}", "{all:7}/{x}")

@@ -7,11 +7,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/internal/harness/simtestcore"
-	"muster/internal/testing/slow"
 )
 
 func TestTheLogAndTheStorySayWhatACrashLost(t *testing.T) {
-	slow.Long(t)
 	for name, crash := range map[string]func(*World){
 		"as a fault":  func(w *World) { w.program("n1").Crash() },
 		"through Sim": func(w *World) { require.NoError(w, w.Sim().Machine("n1").Crash()) },

@@ -19,7 +19,6 @@ import (
 const teller = "./testdata/service/cmd/teller"
 
 func TestBootFromAnotherModuleAndFromAFile(t *testing.T) {
-	slow.Long(t)
 	_, file, err := programs.Export(t.Context(), io.Discard, teller, t.TempDir())
 	require.NoError(t, err)
 	simtest.Run(t, func(w *simtest.World) {
@@ -49,7 +48,6 @@ func TestBootARelease(t *testing.T) {
 }
 
 func TestRestartWithAnotherProgram(t *testing.T) {
-	slow.Long(t)
 	simtest.Run(t, func(w *simtest.World) {
 		w.Setenv("SIZE", "large")
 		m := w.Boot("n1", "./testdata/echo", ":7")
@@ -69,7 +67,6 @@ func TestRestartWithAnotherProgram(t *testing.T) {
 
 // With -mod=mod in its configuration file, the go command would add the missing requirement.
 func TestBuildNeverEditsGoMod(t *testing.T) {
-	slow.Long(t)
 	folder := t.TempDir()
 	require.NoError(t, os.CopyFS(folder, os.DirFS("testdata/service")))
 	const untidy = "module example.com/service\n\ngo 1.26.0\n\nreplace example.com/tea => ./tea\n"

@@ -20,7 +20,6 @@ import (
 // project copies testdata/project, a module that requires this one, to a temporary folder. run runs a command there.
 func project(t *testing.T) (run func(command string, environment ...string) string) {
 	t.Helper()
-	slow.Long(t)
 	// With the flags of this build, muster is not compiled again. But its -modfile does not suit another module.
 	flags := os.Getenv("GOFLAGS")
 	if strings.Contains(flags, "-modfile") {

@@ -13,7 +13,6 @@ import (
 
 	"muster/checker"
 	"muster/internal/harness/simtestcore"
-	"muster/internal/testing/slow"
 	"muster/model/run"
 )
 
@@ -55,7 +54,6 @@ func TestSession(t *testing.T) {
 		Run(t, subject)
 		return
 	}
-	slow.Long(t)
 	self, err := os.Executable()
 	require.NoError(t, err)
 	folder, cache := t.TempDir(), t.TempDir()

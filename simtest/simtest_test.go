@@ -16,7 +16,6 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/slow"
 	"muster/simtest"
 )
 
@@ -88,7 +87,6 @@ func TestTimeIsTheWorlds(t *testing.T) {
 }
 
 func TestHTTPBothWays(t *testing.T) {
-	slow.Long(t)
 	simtest.Run(t, func(w *simtest.World) {
 		w.Setenv("SUPPLIER", "http://nobody")
 		w.Setenv("SUPPLIER", "http://test")

@@ -46,7 +46,10 @@ jobs:
       - uses: actions/download-artifact@v8
         with:
           name: dist
-      - run: gh release create "$GITHUB_REF_NAME" --verify-tag --notes-file notes.md ./*.tar.gz SHA256SUMS
+      - run: >-
+          gh release create "$GITHUB_REF_NAME" --verify-tag --prerelease="$IS_CANDIDATE" --notes-file notes.md
+          ./*.tar.gz SHA256SUMS
         env:
+          IS_CANDIDATE: ${{ contains(github.ref_name, '-') }} # as in v1.2.0-rc1
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}

@@ -135,7 +135,6 @@ func TestALiveSystemLeavesNoTrace(t *testing.T) {
 }
 
 func TestARunningCommandKeepsItsFolderAndProcesses(t *testing.T) {
-	slow.Long(t)
 	s := newSandbox(t, installUntidyGo(t))
 	t.Parallel()
 	running := s.muster("run", "./testdata/ring")
@@ -157,7 +156,6 @@ func TestARunningCommandKeepsItsFolderAndProcesses(t *testing.T) {
 
 // Other programs of the user share the daemons that a tool starts.
 func TestDaemonsOfToolsOutliveACommand(t *testing.T) {
-	slow.Long(t)
 	for name, start := range map[string]string{
 		"in its own session": `setsid sh -c 'sleep 600 &' >/dev/null 2>&1`,
 		"of git's credentials": `printf 'protocol=https\nhost=example.com\nusername=a\npassword=b\n' |

@@ -15,7 +15,6 @@ import (
 )
 
 func TestConformance(t *testing.T) {
-	slow.Long(t)
 	t.Parallel()
 	out := t.TempDir()
 	code, stdout, stderr := invoke(t, "conformance", "--profile", "nacos2", "--only",

@@ -159,7 +159,6 @@ func TestEveryCommandLeavesNoTraceAndPrintsOnlyText(t *testing.T) {
 }
 
 func TestAbruptEndsLeaveNoTrace(t *testing.T) {
-	slow.Long(t)
 	bin := installUntidyGo(t)
 	t.Parallel()
 	t.Run("nobody reads the output", func(t *testing.T) {

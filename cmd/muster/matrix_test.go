@@ -153,7 +153,6 @@ func TestMatrixOfSystemsAndCommands(t *testing.T) {
 			t.Run(row.name+"/"+strings.Fields(c.line)[0], func(t *testing.T) {
 				t.Parallel()
 				if c.quick {
-					slow.Long(t)
 				} else if c.refused == "" {
 					slow.Test(t, "it builds another program, or makes long runs")
 				}

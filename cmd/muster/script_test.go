@@ -19,7 +19,6 @@ import (
 
 	"muster/internal/harness/runner/runnertest"
 	"muster/internal/testing/salt"
-	"muster/internal/testing/slow"
 	"muster/nodes/loopback"
 	"muster/sim/machine"
 )
@@ -58,27 +57,20 @@ func (m withOwnState) Run() int {
 //	accept REPORT FILE        appends the known failures that a report offers to FILE
 //	mask REGEXP REPLACEMENT   rewrites the output of later sessions, to hide what depends on the seed or the host
 //
-// The conditions [short] and [slow] name the tier. A script starts in a folder with the scenarios brief.json and
+// The condition [short] holds in the quick tier. A script starts in a folder with the scenarios brief.json and
 // short.json. $TESTDATA is the folder testdata, and $FREE1 to $FREE3 are loopback addresses at which nothing listens.
 // Sessions print these names instead of their values. No script may leave a temporary file, and no command of exits or
 // session may print a control character.
 //
-// After a change of wording, run MUSTER_SLOW=1 go test ./cmd/muster -run Scripts -update, and review the difference.
+// After a change of wording, run go test ./cmd/muster -run Scripts -update, and review the difference.
 // That never changes an expected exit code.
 func TestScripts(t *testing.T) {
 	t.Parallel()
-	isSlow := slow.Enabled(t)
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata/script", UpdateScripts: *update, RequireUniqueNames: true, Setup: setUpScript,
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"exits": exits, "session": session, "mask": mask, "fits": fits, "next": runNext, "accept": accept,
 			"plainjson": plainJSON,
-		},
-		Condition: func(name string) (bool, error) {
-			if name != "slow" {
-				return false, fmt.Errorf("unknown condition %q", name)
-			}
-			return isSlow, nil
 		},
 	})
 }

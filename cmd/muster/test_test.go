@@ -191,7 +191,6 @@ func TestTestEndsEachTestOnceInJSON(t *testing.T) {
 }
 
 func TestTestOutcomes(t *testing.T) {
-	slow.Long(t)
 	t.Parallel()
 	for _, row := range []struct {
 		arguments string
@@ -245,7 +244,6 @@ func TestTestOutcomes(t *testing.T) {
 }
 
 func TestTestChecksGOFLAGS(t *testing.T) {
-	slow.Long(t)
 	t.Parallel()
 	for _, row := range []struct {
 		flags  string

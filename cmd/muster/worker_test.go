@@ -16,7 +16,6 @@ import (
 )
 
 func TestWorkerThatCannotConnectSaysWhy(t *testing.T) {
-	slow.Long(t)
 	t.Parallel()
 	for name, c := range map[string]struct {
 		serverSays, wait, want string

@@ -19,7 +19,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/slow"
 	"muster/nodes/loopback"
 	"muster/sweep"
 )
@@ -119,7 +118,6 @@ func workOnAll(address string) error {
 // TestNothingIsLostNorCountedTwice kills workers, the sweep and the queue at random moments, starts them again, and
 // expects each result exactly once.
 func TestNothingIsLostNorCountedTwice(t *testing.T) {
-	slow.Long(t)
 	var want []string
 	for _, group := range plan().Groups {
 		for _, task := range group {

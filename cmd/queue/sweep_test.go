@@ -15,7 +15,6 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/slow"
 	"muster/sweep"
 )
 
@@ -73,7 +72,6 @@ func TestMismatchedClientsAreRejected(t *testing.T) {
 // TestANewBuildReusesAKilledSweepsQueue: a new build can reuse the queue after a crash, even if its worker looks for
 // the sweep before the sweep has begun.
 func TestANewBuildReusesAKilledSweepsQueue(t *testing.T) {
-	slow.Long(t)
 	t.Parallel()
 	_, address := startQueue(t, t.TempDir(), "127.0.0.1:0")
 	killed, err := sweep.Connect(address, sweep.Login{})
@@ -222,7 +220,6 @@ func TestALateWorkerChangesNothing(t *testing.T) {
 
 // TestAWorkerThatOutlivesItsSweep does not take the work of the next one, of another build, for its own.
 func TestAWorkerThatOutlivesItsSweep(t *testing.T) {
-	slow.Long(t)
 	t.Parallel()
 	_, address := startQueue(t, t.TempDir(), "127.0.0.1:0")
 	killed, queue := connectTo(t, address, sweep.Login{}), connectTo(t, address, sweep.Login{})
@@ -262,7 +259,6 @@ func TestAFullQueue(t *testing.T) {
 
 // TestWorkThatTheQueueLostIsHandedOutAgain, by the sweep that runs.
 func TestWorkThatTheQueueLostIsHandedOutAgain(t *testing.T) {
-	slow.Long(t)
 	t.Parallel()
 	address := ownServer(t, &server.Options{}).ClientURL()
 	admin := must(nats.Connect(address, nats.Timeout(time.Hour)))
@@ -283,7 +279,6 @@ func TestWorkThatTheQueueLostIsHandedOutAgain(t *testing.T) {
 
 // TestResultsThatTakeTheNumbersOfLostOnes are read, as after a server's power loss. None is reported twice.
 func TestResultsThatTakeTheNumbersOfLostOnes(t *testing.T) {
-	slow.Long(t)
 	t.Parallel()
 	own, ctx := ownServer(t, &server.Options{}), t.Context()
 	queue := connectTo(t, own.ClientURL(), sweep.Login{})

@@ -12,13 +12,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"golang.org/x/crypto/bcrypt"
-
-	"muster/internal/testing/slow"
 )
 
 // Members that know each other make a cluster that takes writes from those who may write, and from nobody else.
 func TestAccountsOfACluster(t *testing.T) {
-	slow.Long(t)
 	hash, err := bcrypt.GenerateFromPassword([]byte("secret"), bcrypt.MinCost)
 	require.NoError(t, err)
 	accounts := filepath.Join(t.TempDir(), "accounts.json")

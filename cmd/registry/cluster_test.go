@@ -92,7 +92,6 @@ func (c *trio) requireRefusal() {
 }
 
 func TestFolderOfAnotherClusterIsRefused(t *testing.T) {
-	slow.Long(t)
 	c := newTrio(t)
 	for i := range c.nodes {
 		c.start(i, os.Args[0])

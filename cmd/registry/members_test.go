@@ -14,7 +14,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/slow"
 	"muster/nodes/rpc"
 )
 
@@ -50,7 +49,6 @@ func launchProgram(t *testing.T, program, address string, flags ...string) *proc
 }
 
 func TestNodesJoinAndLeaveARunningCluster(t *testing.T) {
-	slow.Long(t)
 	conf := filepath.Join(t.TempDir(), "cluster.conf")
 	var addresses []string
 	for len(addresses) < 4 {

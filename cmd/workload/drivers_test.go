@@ -1,5 +1,3 @@
-//go:build !noslow
-
 package main
 
 import (

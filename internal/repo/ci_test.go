@@ -3,32 +3,23 @@ package repo
 import (
 	"os/exec"
 	"path"
-	"runtime"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-
-	"muster/internal/testing/slow"
 )
 
-// TestCIRunsEveryTest checks that each folder with tests belongs to one part of .ci/run. Within a folder,
-// internal/tools/expect fails CI if a test is skipped and not listed.
-func TestCIRunsEveryTest(t *testing.T) {
+// make test-slow runs the tests of this module, and make test-modules those in the top folder of each other module.
+func TestEveryTestHasATarget(t *testing.T) {
 	t.Chdir(root)
-	slow.Test(t, "it lists all packages many times")
-	if runtime.GOOS != "linux" {
-		t.Skip("SKIPPED: run this on Linux, as CI does")
-	}
-	listed, err := exec.Command("bash", ".ci/run", "--list").Output()
+	packages, err := exec.Command("go", "list", "-e", "-find", "-f", "{{slice .Dir (len .Module.Dir)}}", "./...").Output()
 	require.NoError(t, err)
-	partsOf := map[string][]string{}
-	for line := range strings.Lines(string(listed)) {
-		words := strings.Fields(line)
-		for _, folder := range words[1:] {
-			partsOf[path.Clean(folder)] = append(partsOf[path.Clean(folder)], words[0])
-		}
+	modules, err := exec.Command("make", "-s", "list-modules").Output()
+	require.NoError(t, err)
+	isTested := map[string]bool{}
+	for folder := range strings.FieldsSeq(string(packages) + string(modules)) {
+		isTested[strings.TrimPrefix(folder, "/")] = true
 	}
 
 	// The tests under testdata are the input of other tests.
@@ -36,6 +27,6 @@ func TestCIRunsEveryTest(t *testing.T) {
 	require.NoError(t, err)
 	require.NotEmpty(t, files)
 	for file := range strings.FieldsSeq(string(files)) {
-		assert.Len(t, partsOf[path.Dir(file)], 1, "the parts of .ci/run that run %s", file)
+		assert.True(t, isTested[path.Dir(file)], "no target runs %s", file)
 	}
 }

@@ -10,7 +10,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/slow"
 	"muster/nodes/auth"
 )
 
@@ -197,7 +196,6 @@ func TestLengthLimits(t *testing.T) {
 }
 
 func TestSeedingIsTriedUntilTheClusterAnswers(t *testing.T) {
-	slow.Long(t)
 	d := auth.NewDirectory()
 	e := editor(d)
 	tries := 0

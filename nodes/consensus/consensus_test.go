@@ -18,7 +18,6 @@ import (
 	"github.com/pingcap/failpoint"
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/slow"
 	"muster/model/run"
 	"muster/nodes/loopback"
 )
@@ -391,7 +390,6 @@ func TestTransportCountsOnlyAnswersToLaterMessages(t *testing.T) {
 }
 
 func TestTransportRetriesUnreachableMembers(t *testing.T) {
-	slow.Long(t)
 	nobody, err := loopback.Addresses(1)
 	require.NoError(t, err)
 	at := map[string]string{"b": nobody[0]}

@@ -148,7 +148,6 @@ func TestMentionLimit(t *testing.T) {
 // A verification of many clients takes several messages, each about some ids: what one does not mention of the others'
 // stays.
 func TestManyClientsAreVerifiedPieceByPiece(t *testing.T) {
-	slow.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, "a:1", "b:2")
 		time.Sleep(41 * time.Second)
@@ -182,7 +181,6 @@ func TestManyClientsAreVerifiedPieceByPiece(t *testing.T) {
 
 // A list larger than a message is sent in several. The peer gains its missing instances and drops its extra ones.
 func TestManyListsAreVerifiedPieceByPiece(t *testing.T) {
-	slow.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t)
 		c.profile = registry.Nacos1
@@ -239,7 +237,6 @@ func TestListsBeyondAMessage(t *testing.T) {
 }
 
 func TestLoadingSaysWhetherWaitingIsOfUse(t *testing.T) {
-	slow.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, "a:1", "b:2")
 		time.Sleep(41 * time.Second)

@@ -11,7 +11,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/slow"
 	"muster/nodes/jackson"
 	"muster/nodes/registry"
 )
@@ -84,7 +83,6 @@ func TestParseSelector(t *testing.T) {
 
 // A body of many names is parsed in linear time; a quadratic search would take minutes.
 func TestManyNames(t *testing.T) {
-	slow.Long(t)
 	var query strings.Builder
 	const count = 300_000
 	for i := range count {

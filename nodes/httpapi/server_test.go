@@ -20,7 +20,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/slow"
 	"muster/nodes/auth"
 	"muster/nodes/balancer"
 	"muster/nodes/imitation"
@@ -213,7 +212,6 @@ func TestRaftFailuresAreErrors(t *testing.T) {
 }
 
 func TestForwarding(t *testing.T) {
-	slow.Long(t)
 	owner := newNode(t, nil)
 	n := newNode(t, func(o *Options) { o.Owner = func(string) string { return owner.address } })
 	for range 3 { // over a connection that is kept
@@ -333,7 +331,6 @@ func TestHostileClients(t *testing.T) {
 
 // FuzzServe sends anything to every path. The node answers, and no handler panics.
 func FuzzServe(f *testing.F) {
-	slow.Long(f)
 	profiles := []registry.Profile{registry.Nacos1, registry.Nacos2}
 	for _, profile := range profiles {
 		for path, verbs := range New(optionsFor("127.0.0.1:8848", profile, io.Discard)).routes {

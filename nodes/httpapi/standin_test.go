@@ -14,7 +14,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/nodes/imitation"
 	"muster/nodes/liveness"
@@ -100,7 +99,6 @@ func TestWhoServesWhileTheNodesDisagree(t *testing.T) {
 
 // The link holds a registration until the client has deregistered.
 func TestALateForwardedWriteHasNoEffect(t *testing.T) {
-	slow.Long(t)
 	owner := newNode(t, nil)
 	var clogged atomic.Bool
 	held := make(chan *http.Request, 10)
@@ -131,7 +129,6 @@ func TestALateForwardedWriteHasNoEffect(t *testing.T) {
 }
 
 func TestAnOwnerThatStallsBeforeAWriteDropsIt(t *testing.T) {
-	slow.Long(t)
 	stalled, resumed := make(chan struct{}), make(chan struct{})
 	options := optionsFor("10.0.0.9:8848", registry.Nacos2, io.Discard)
 	options.CheckKind = func(context.Context, model.Service, bool) error {

@@ -9,7 +9,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/nodes/client/connected"
 	"muster/nodes/loopback"
@@ -18,7 +17,6 @@ import (
 
 // The second registration follows at once, before the first one has been replicated.
 func TestTheOtherKindIsRefusedAtEveryNode(t *testing.T) {
-	slow.Long(t)
 	addresses, err := loopback.Addresses(3)
 	require.NoError(t, err)
 	var starting sync.WaitGroup

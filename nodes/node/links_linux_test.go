@@ -13,7 +13,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/slow"
 	"muster/nodes/loopback"
 	"muster/nodes/node"
 	"muster/nodes/rpc"
@@ -21,7 +20,6 @@ import (
 
 // A firewall can tell each link between nodes on loopback by its addresses, and tell it from a client's by its port.
 func TestLinksBetweenNodesHaveTheirAddressesAndPeerPorts(t *testing.T) {
-	slow.Long(t)
 	var addresses []string
 	for range 3 { // each on a host of its own
 		free, err := loopback.Addresses(1)

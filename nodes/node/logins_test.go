@@ -11,7 +11,6 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/crypto/bcrypt"
 
-	"muster/internal/testing/slow"
 	"muster/nodes/auth"
 	"muster/nodes/loopback"
 	"muster/nodes/node"
@@ -20,7 +19,6 @@ import (
 // After a restart all clients behind a balancer log in at once: hundreds that share a user, and dozens that have one
 // each.
 func TestAllLogInAtOnce(t *testing.T) {
-	slow.Long(t)
 	const clients, users = 500, 60
 	shared, err := bcrypt.GenerateFromPassword([]byte("secret"), bcrypt.DefaultCost)
 	require.NoError(t, err)

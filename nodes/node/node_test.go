@@ -14,7 +14,6 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/protobuf/types/known/emptypb"
 
-	"muster/internal/testing/slow"
 	"muster/nodes/intake"
 	"muster/nodes/loopback"
 	"muster/nodes/node"
@@ -23,7 +22,6 @@ import (
 
 // A program starts a cluster in itself, and its members know each other.
 func TestStart(t *testing.T) {
-	slow.Long(t)
 	addresses, err := loopback.Addresses(2)
 	require.NoError(t, err)
 	started := make(chan *node.Node, len(addresses))
@@ -52,7 +50,6 @@ func TestStart(t *testing.T) {
 // A client or peer that has lost power never confirms the shutdown of its gRPC connection. gRPC alone would
 // wait 5 s for that, and then send a second GOAWAY frame.
 func TestStopsInSpiteOfSilentConnections(t *testing.T) {
-	slow.Long(t)
 	addresses, err := loopback.Addresses(1)
 	require.NoError(t, err)
 	n, err := node.Start(t.Context(),

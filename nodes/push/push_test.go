@@ -13,7 +13,6 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/protobuf/types/known/anypb"
 
-	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/nodes/push"
 	"muster/nodes/registry"
@@ -59,7 +58,6 @@ func TestServiceInfo(t *testing.T) {
 
 // A subscriber that refuses a push is sent the service again, as it is by then.
 func TestPushUntilTaken(t *testing.T) {
-	slow.Long(t)
 	state := registry.New(registry.Options{})
 	server := rpc.NewSDK(rpc.SDKOptions{Log: slog.New(slog.DiscardHandler),
 		Opened: func(c *rpc.Connection) {

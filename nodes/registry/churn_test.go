@@ -9,13 +9,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/slow"
 	"muster/model"
 )
 
 // What comes and goes leaves nothing behind: neither entries nor the room that they took.
 func TestChurnLeavesNothing(t *testing.T) {
-	slow.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		r := New(Options{Self: "10.0.0.1:8848"})
 		rest := func() {

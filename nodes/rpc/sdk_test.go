@@ -14,8 +14,6 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/protobuf/types/known/anypb"
-
-	"muster/internal/testing/slow"
 )
 
 // sdkClient is one connection to an SDK's port.
@@ -127,7 +125,6 @@ func (c *sdkClient) setUp(opened chan *Connection, labels string) *Connection {
 }
 
 func TestAsk(t *testing.T) {
-	slow.Long(t)
 	server, client, opened, _ := serveSDK(t)
 	c := client.setUp(opened, `{}`)
 	heard := make(chan error, 9)

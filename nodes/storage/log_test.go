@@ -13,8 +13,6 @@ import (
 
 	"github.com/hashicorp/raft"
 	"github.com/stretchr/testify/require"
-
-	"muster/internal/testing/slow"
 )
 
 func discard() *slog.Logger { return slog.New(slog.DiscardHandler) }
@@ -131,7 +129,6 @@ func TestLogRollsOverSegments(t *testing.T) {
 // A machine that dies in the middle of a write leaves any prefix of it, or its length with zeros in place of the
 // content.
 func TestLogSurvivesATornTail(t *testing.T) {
-	slow.Long(t)
 	origin := t.TempDir()
 	log := openLog(t, origin)
 	require.NoError(t, log.StoreLogs(entries(1, 9)))

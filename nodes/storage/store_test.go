@@ -9,8 +9,6 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 	"github.com/stretchr/testify/require"
-
-	"muster/internal/testing/slow"
 )
 
 func openStore(t *testing.T, folder string) *Store {
@@ -161,7 +159,6 @@ func TestStoreChecksThatSnapshotAndLogMeet(t *testing.T) {
 // Whatever a power failure leaves of a snapshot, the folder opens, and raft finds this snapshot whole or the one
 // before.
 func TestStoreOpensWithAnyPartOfASnapshot(t *testing.T) {
-	slow.Long(t)
 	members := raft.Configuration{
 		Servers: []raft.Server{{ID: "a:1", Address: "a:1"}, {ID: "b:2", Address: "b:2", Suffrage: raft.Nonvoter}},
 	}

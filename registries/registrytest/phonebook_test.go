@@ -18,7 +18,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/registries"
 	"muster/registries/cluster"
@@ -213,7 +212,6 @@ func TestMain(m *testing.M) {
 
 // The example passes the driver checks, on a cluster that is started like any other.
 func TestPhonebook(t *testing.T) {
-	slow.Long(t)
 	members, err := cluster.Place(phonebook{}.Facts(), 1, fmt.Sprintf("127.77.%d", os.Getpid()%256))
 	require.NoError(t, err)
 	started, err := cluster.Start(t.Context(), phonebook{}, "", members)

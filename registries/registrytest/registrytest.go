@@ -15,7 +15,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/registries"
 	"muster/registries/cluster"
@@ -212,7 +211,7 @@ func mayFetch(t *testing.T, facts registries.Facts) bool {
 	_, noJava := exec.LookPath("java")
 	_, noMaven := exec.LookPath("mvn")
 	hasTools := !facts.Java || noJava == nil && noMaven == nil
-	return os.Getenv("MUSTER_FETCH") != "" || slow.Enabled(t) && hasTools
+	return os.Getenv("MUSTER_FETCH") != "" || !testing.Short() && hasTools
 }
 
 // Cluster starts three nodes of the registry's default version, and returns their client addresses. It skips the test

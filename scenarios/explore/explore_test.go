@@ -37,7 +37,6 @@ var built = sync.OnceValues(func() (*simulated.Programs, error) {
 
 func opened(t *testing.T, folder string) *Search {
 	t.Helper()
-	slow.Long(t)
 	programs, err := built()
 	require.NoError(t, err)
 	s, err := Open(folder, programs, Options{Seed: 1})

@@ -10,12 +10,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/internal/harness/search"
-	"muster/internal/testing/slow"
 	"muster/scenarios"
 )
 
 func TestGuidanceTriesMoreForTheSameWork(t *testing.T) {
-	slow.Long(t)
 	tried := func(unguided bool) (traits, aimed int) {
 		s := dry(Options{Unguided: unguided, Space: Space{Preempting: scenarios.PreemptNone}}) // that is not guided
 		for work := 0.0; work < 60_000; {
@@ -45,7 +43,6 @@ func TestASearchForRacesVariesItsCorpus(t *testing.T) {
 
 // Both plans of a load are compared with the same corpus. The traits are finite, so two corpora converge.
 func TestChosenFaultsTryMoreWithTheSameLoads(t *testing.T) {
-	slow.Long(t)
 	s, random := dry(Options{}), rand.New(rand.NewPCG(1, 1))
 	untried := func(c Case) int {
 		return len(slices.DeleteFunc(traitsOf(c), func(trait string) bool { return s.corpus.Tried[trait] > 0 }))
@@ -63,7 +60,6 @@ func TestChosenFaultsTryMoreWithTheSameLoads(t *testing.T) {
 
 // A fork needs that. The rounds include calm ones, and those with preemption alone.
 func TestVariationsBeginLikeTheirParents(t *testing.T) {
-	slow.Long(t)
 	s, varied := dry(Options{}), 0
 	for number := range 60 {
 		parent := pretend(s.planned(number).trunk, "a")

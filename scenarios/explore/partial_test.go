@@ -12,7 +12,6 @@ import (
 	"muster/checker"
 	"muster/internal/harness/search"
 	"muster/internal/system"
-	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/model/run"
 	"muster/registries"
@@ -37,7 +36,6 @@ func heldCut(t *testing.T, c Case) scenarios.Fault {
 }
 
 func TestSearchesHoldEveryShapeOfPartialPartition(t *testing.T) {
-	slow.Long(t)
 	s := dry(Options{})
 	random := rand.New(rand.NewPCG(1, 1))
 	seen := map[string]bool{}

@@ -8,13 +8,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/slow"
 	"muster/model/run"
 	"muster/scenarios"
 )
 
 func TestASingleFaultLastsUntilTheRecovery(t *testing.T) {
-	slow.Long(t)
 	s, random, classes := dry(Options{}), rand.New(rand.NewPCG(1, 1)), map[string]bool{}
 	restarts := 0
 	for range 200 {

@@ -35,7 +35,6 @@ var buildForTest = sync.OnceValues(func() (Programs, error) {
 
 // programsForTest returns the node and the workload, which are built once for all tests.
 func programsForTest(t *testing.T) Programs {
-	slow.Long(t)
 	programs, err := buildForTest()
 	require.NoError(t, err)
 	return programs

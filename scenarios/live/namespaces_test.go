@@ -13,7 +13,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/slow"
 	"muster/registries/leftovers"
 	"muster/scenarios"
 )
@@ -83,7 +82,6 @@ func ping(address string) {
 
 // machinesForTest makes namespaces, or skips where that is not permitted.
 func machinesForTest(t *testing.T, names ...string) *namespaces {
-	slow.Long(t)
 	if os.Geteuid() != 0 {
 		t.Skip(
 			"SKIPPED: network namespaces need root; run this test as root to have partitions of the live stage tested")

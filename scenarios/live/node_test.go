@@ -13,7 +13,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/testing/slow"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -73,7 +72,6 @@ func driveNode(t *testing.T, does string, options Options, lasts time.Duration, 
 }
 
 func TestUsersNodeIsReadyOnceItAcceptsConnections(t *testing.T) {
-	slow.Long(t)
 	for _, loopback := range []bool{true, false} {
 		folder := driveNode(t, "serves", Options{Next: "/my/next", Loopback: loopback}, time.Second,
 			scenarios.At(0, scenarios.Terminate(scenarios.Node(1))),
@@ -93,7 +91,6 @@ func TestUsersNodeIsReadyOnceItAcceptsConnections(t *testing.T) {
 }
 
 func TestExitsOfAUsersNode(t *testing.T) {
-	slow.Long(t)
 	for _, c := range []struct{ does, exit, refusal string }{
 		{does: "panics at start", exit: "exit status 2, panic: invalid data, in live.actAsNode()"},
 		{does: "fails at start", exit: "exit status 1: open /data/log: no such file or directory"},

@@ -26,7 +26,6 @@ var buildGuests = sync.OnceValues(func() (*simulated.Programs, error) {
 
 // guests returns the programs for simulated machines, which are built once for all tests.
 func guests(t *testing.T) *simulated.Programs {
-	slow.Long(t)
 	programs, err := buildGuests()
 	require.NoError(t, err)
 	return programs

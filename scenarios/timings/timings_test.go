@@ -20,7 +20,7 @@ import (
 	"muster/sim/trace"
 )
 
-// To look at one experiment closely: MUSTER_SLOW=1 go test ./scenarios/timings -v -run Experiments -experiment
+// To look at one experiment closely: go test ./scenarios/timings -v -run Experiments -experiment
 // isolate-leader-20s -seed 7
 var (
 	seedFlag       = flag.Uint64("seed", 1, "the seed of the experiments' runs")

@@ -15,7 +15,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/slow"
 	"muster/sim/disk"
 )
 
@@ -40,7 +39,6 @@ func errnoOf(t *testing.T, err error) disk.Errno {
 // TestLinksAreAsOnTheHost does random things with symbolic and hard links to a disk and to a folder of the host's, and
 // compares what comes of it.
 func TestLinksAreAsOnTheHost(t *testing.T) {
-	slow.Long(t)
 	loops, followed, named := 0, 0, 0
 	for seed := range uint64(60) {
 		choices := rand.New(rand.NewPCG(seed, 0))

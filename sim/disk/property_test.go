@@ -11,7 +11,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/slow"
 	"muster/sim/disk"
 	"muster/sim/random"
 )
@@ -264,7 +263,6 @@ func step(t *testing.T, random *rand.Rand, d *disk.Disk, r *reference) {
 // TestDiskIsAsTheModelSays does random things to a disk and to a simple model of it, and compares them, also after
 // losses of power.
 func TestDiskIsAsTheModelSays(t *testing.T) {
-	slow.Long(t)
 	for seed := range uint64(100) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()

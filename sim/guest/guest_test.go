@@ -24,7 +24,6 @@ func writeSource(t *testing.T, dir, name, source string) {
 
 // module writes a small module and returns its folder.
 func module(t *testing.T, source string) string {
-	slow.Long(t)
 	dir := t.TempDir()
 	writeSource(t, dir, "go.mod", "module example/hello\n\ngo 1.26\n")
 	writeSource(t, dir, "main.go", source)
@@ -42,7 +41,6 @@ var graftOnce = sync.OnceValue(func() error {
 // newCache returns a cache without programs. It refers to the standard library of sharedCache, because grafting takes
 // longer than building a small program.
 func newCache(t *testing.T) string {
-	slow.Long(t)
 	require.NoError(t, graftOnce())
 	overlays, err := fs.Glob(os.DirFS(sharedCache), "_library-*/whole.json")
 	require.NoError(t, err)

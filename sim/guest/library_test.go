@@ -116,7 +116,6 @@ func TestPlainLibrary(t *testing.T) {
 }
 
 func TestLibrariesThatNobodyUsesGo(t *testing.T) {
-	slow.Long(t)
 	tools, err := findToolchain(t.Context(), ".", "")
 	require.NoError(t, err)
 	cache := t.TempDir()

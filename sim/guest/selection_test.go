@@ -49,7 +49,6 @@ const (
 // downloading returns a program that requires a module example.com/far with these files, from a proxy in a folder. The
 // test gets a module cache of its own. Replacements have the form MODULE=FOLDER.
 func downloading(t *testing.T, files map[string]string, replacements ...string) guest.Options {
-	slow.Long(t)
 	var archive bytes.Buffer
 	w := zip.NewWriter(&archive)
 	for _, name := range slices.Sorted(maps.Keys(files)) {

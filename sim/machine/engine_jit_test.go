@@ -19,7 +19,6 @@ import (
 )
 
 func helloModule(t *testing.T) []byte {
-	slow.Long(t)
 	built, err := guest.Build(t.Context(), guest.Options{Package: "../testdata/hello", Cache: "../../build/guests"})
 	require.NoError(t, err)
 	module, err := built.Read()

@@ -7,7 +7,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/slow"
 	"muster/sim/guest"
 	"muster/sim/internal/wasm"
 )
@@ -15,7 +14,6 @@ import (
 // TestInstancesHoldNothingElse makes sure that a guest has no globals but the registers that Frozen knows, so that
 // memory is all there is to keep of an instance.
 func TestInstancesHoldNothingElse(t *testing.T) {
-	slow.Long(t)
 	built, err := guest.Build(context.Background(), guest.Options{
 		Package: "../testdata/hello", Cache: "../../build/guests",
 	})

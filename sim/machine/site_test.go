@@ -6,13 +6,10 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
-
-	"muster/internal/testing/slow"
 )
 
 // TestStandardPackagesAreKnown fails when a release of Go adds a package.
 func TestStandardPackagesAreKnown(t *testing.T) {
-	slow.Long(t)
 	const withCode = "{{if .GoFiles}}{{.ImportPath}}{{end}}"
 	packages, err := exec.CommandContext(t.Context(), "go", "list", "-find", "-f", withCode, "std").Output()
 	require.NoError(t, err)

@@ -8,7 +8,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/slow"
 	"muster/sim/network"
 	"muster/sim/queue"
 )
@@ -131,7 +130,6 @@ func (c *chaos) heal() {
 // TestEverythingArrives shows that bytes arrive in order and once, whatever happens, and that all of them do when the
 // links are sound for long enough: for the longest back-off.
 func TestEverythingArrives(t *testing.T) {
-	slow.Long(t)
 	for seed := range uint64(60) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()

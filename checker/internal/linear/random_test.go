@@ -17,7 +17,6 @@ import (
 	"muster/internal/base/facts"
 	"muster/internal/base/linearizability"
 	"muster/internal/base/verdict"
-	"muster/internal/testing/slow"
 	"muster/model"
 )
 
@@ -277,7 +276,6 @@ func plainSearch(steps []step, b *linearizability.Budget) linearizability.Result
 // TestFewOperationsProveAViolation damages one list of a correct history. The few operations must have no order, must
 // need each of their lists, and must include the damaged one: leaving out made no violation up.
 func TestFewOperationsProveAViolation(t *testing.T) {
-	slow.Long(t)
 	ample := func() *linearizability.Budget {
 		return history.SearchBudget(t.Context(), history.Bounds{Linearize: time.Hour})
 	}

@@ -88,7 +88,6 @@ func tangledSteps(random *rand.Rand) []step {
 }
 
 func TestTheReserveChangesNothing(t *testing.T) {
-	slow.Long(t)
 	in := history.Input{Bounds: history.DefaultBounds()}
 	ample := func() *linearizability.Budget { return history.SearchBudget(t.Context(), in.Bounds) }
 	seeds := slow.Size[uint64](4000, 200_000)

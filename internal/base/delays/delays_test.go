@@ -10,7 +10,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/internal/base/delays"
-	"muster/internal/testing/slow"
 	"muster/model/run"
 )
 
@@ -87,7 +86,6 @@ func TestThousandsOfDelaysBecomeOne(t *testing.T) {
 }
 
 func TestARaceOfTwoSitesKeepsBoth(t *testing.T) {
-	slow.Long(t)
 	programs, runs := failing(3, "server.go:17", "server.go:40")
 	for i, p := range programs {
 		narrow, err := delays.Narrow(runs[i], p.try)

@@ -183,7 +183,6 @@ const stop, resume = `kill -STOP "$1"`, `kill -CONT "$1"`
 var pauseOne = scenarios.At(time.Second, scenarios.Pause(scenarios.Node(1)))
 
 func TestCommandsInjectAPlan(t *testing.T) {
-	slow.Long(t)
 	r := newRig(t, 3)
 	r.pauseWith(stop+"; echo logged in with $OPERATOR_TOKEN; sleep 2", resume,
 		scenarios.At(time.Second, scenarios.Pause(scenarios.Follower)),
@@ -238,7 +237,6 @@ func TestACommandThatDoesNothingCannotPass(t *testing.T) {
 }
 
 func TestFaultsAreUndoneAtAnInterrupt(t *testing.T) {
-	slow.Long(t)
 	r := newRig(t, 1)
 	r.pauseWith(stop, resume, pauseOne)
 	r.Scenario.Lasts = time.Hour

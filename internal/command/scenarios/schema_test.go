@@ -20,7 +20,6 @@ import (
 	"github.com/tailscale/hujson"
 	"go.yaml.in/yaml/v3"
 
-	"muster/internal/testing/slow"
 	"muster/scenarios"
 )
 
@@ -89,7 +88,6 @@ func judges(t *testing.T) func(extension, text string) (bySchema, byMuster error
 }
 
 func TestSchemaAcceptsTheCatalogAndTheExamples(t *testing.T) {
-	slow.Long(t)
 	judge := judges(t)
 	accepts := func(extension, text string) {
 		bySchema, byMuster := judge(extension, text)

@@ -121,7 +121,6 @@ func TestShrink(t *testing.T) {
 
 // A blind-balancer puts a balancer in front of the nodes from the start, even if its step is skipped.
 func TestTheFirstScenarioRepeatsTheRun(t *testing.T) {
-	slow.Long(t)
 	t.Parallel()
 	scenario, on := runnertest.Brief(), runnertest.Own(t)
 	scenario.Cluster = scenarios.Nodes(1)

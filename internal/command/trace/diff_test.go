@@ -14,7 +14,6 @@ import (
 	"muster/internal/harness/runner"
 	"muster/internal/harness/runner/runnertest"
 	"muster/internal/harness/runs"
-	"muster/internal/testing/slow"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -37,7 +36,6 @@ func TestDiffNamesDifferentInputs(t *testing.T) {
 
 // Even if the full traces diverge at the very record that was already known, the diff shows what both runs do next.
 func TestCompareInFullLooksPastTheDivergence(t *testing.T) {
-	slow.Long(t)
 	job := scenarios.Job{Scenario: runnertest.Brief(), Seed: 5, Folder: runs.Folder(t.TempDir(), 5, "brief")}
 	require.NoError(t, runner.Runner{System: runnertest.Own(t)}.One(t.Context(), job).Err)
 	out := t.TempDir()

@@ -102,7 +102,6 @@ func TestFindsAndReducesADefect(t *testing.T) {
 
 // Each protocol's pushes arrive, and the same sequence gets the same answers again.
 func TestPushesAreCompared(t *testing.T) {
-	slow.Long(t)
 	const service = `"namespace":"public","groupName":"DEFAULT_GROUP","serviceName":"s","clusters":""`
 	s := sequenceOf()
 	for _, text := range []string{

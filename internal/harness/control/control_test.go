@@ -30,7 +30,6 @@ func TestMustersNodeIsNoControlForItself(t *testing.T) {
 
 // The clients contain a system file's adapter.
 func TestOtherClientsMakeAnotherProgram(t *testing.T) {
-	slow.Long(t)
 	build := func(pack string) guest.Program {
 		built, err := guest.Build(t.Context(), guest.Options{Package: pack, Cache: "../../../build/guests"})
 		require.NoError(t, err)

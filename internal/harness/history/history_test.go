@@ -14,7 +14,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/testing/slow"
 	"muster/model"
 )
 
@@ -161,7 +160,6 @@ func TestModelThatPanicsIsUndecided(t *testing.T) {
 }
 
 func TestRegisterThatIsTooHardIsUndecidedWithoutReads(t *testing.T) {
-	slow.Long(t)
 	var ops []string
 	for i := range 30 {
 		ops = append(ops, fmt.Sprintf("%d-%d c%d Swap - v%d no", 2*i+1, 100+i, i, i),

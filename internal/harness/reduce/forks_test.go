@@ -8,7 +8,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/internal/harness/reduce"
-	"muster/internal/testing/slow"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -16,7 +15,6 @@ import (
 )
 
 func TestForkedRunsAreThoseMadeFromTheStart(t *testing.T) {
-	slow.Long(t)
 	root, err := scenarios.ModuleRoot(".")
 	require.NoError(t, err)
 	programs, err := simulated.BuildPrograms(t.Context(), root)

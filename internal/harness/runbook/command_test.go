@@ -10,7 +10,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/slow"
 	"muster/registries/leftovers"
 )
 
@@ -46,7 +45,6 @@ func TestCommandsAreNotConfined(t *testing.T) {
 }
 
 func TestTimeoutEndsChildrenToo(t *testing.T) {
-	slow.Long(t)
 	t.Parallel()
 	c := script(t, "(trap '' TERM; sleep 1; touch late) & wait")
 	c.Timeout = 200 * time.Millisecond

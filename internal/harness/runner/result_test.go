@@ -10,7 +10,6 @@ import (
 
 	"muster/checker"
 	"muster/internal/harness/runner/runnertest"
-	"muster/internal/testing/slow"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -18,7 +17,6 @@ import (
 
 // The fork is judged before its parent ends, so the test also fails if a checker changes the records that they share.
 func TestRunInMemoryEqualsRunInFolder(t *testing.T) {
-	slow.Long(t)
 	scenario := runnertest.Brief()
 	scenario.Plan = append(scenarios.Plan{scenarios.At(2*time.Second, scenarios.Preempt(scenarios.Node(1)))},
 		scenario.Plan...)

@@ -6,13 +6,10 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
-
-	"muster/internal/testing/slow"
 )
 
 // newModule returns a module with an empty build cache. Its packages import nothing of Go's library.
 func newModule(t *testing.T, files map[string]string) (dir string, variables []string) {
-	slow.Long(t)
 	dir = t.TempDir()
 	files["go.mod"] = "module shop\n"
 	for name, source := range files {

@@ -269,7 +269,6 @@ func (c baseCase) run(t *testing.T) {
 }
 
 func TestCheckOfASecondCheckout(t *testing.T) {
-	slow.Long(t)
 	t.Setenv("GOWORK", "")
 	for _, c := range []struct{ script, base, want string }{
 		{`app . ./lib; lib lib a; commit; git clone -q . ../old`, "old", `^\[\] <nil>`},

@@ -8,13 +8,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/internal/inspect/assertions"
-	"muster/internal/testing/slow"
 	"muster/sim"
 	"muster/sim/guest"
 )
 
 func TestReportNamesWhatNoRunReached(t *testing.T) {
-	slow.Long(t)
 	built, err := guest.Build(t.Context(), guest.Options{Package: "./testdata/program", Cache: "../../../build/guests"})
 	require.NoError(t, err)
 	program, err := sim.Load(t.Context(), built)

@@ -12,14 +12,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/internal/inspect/coverage"
-	"muster/internal/testing/slow"
 	"muster/sim"
 	"muster/sim/guest"
 )
 
 // runSubject returns the subject's only file, its blocks, and what a run without arguments reaches.
 func runSubject(t *testing.T) (_ guest.Source, _ coverage.Blocks, reached coverage.Set) {
-	slow.Long(t)
 	built, err := guest.Build(t.Context(), guest.Options{Package: "./testdata/subject", Cache: "../../../build/guests"})
 	require.NoError(t, err)
 	program, err := sim.Load(t.Context(), built)

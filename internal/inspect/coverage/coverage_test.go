@@ -24,7 +24,6 @@ const subject = "./testdata/subject"
 var libraries = coverage.Packages{"go.yaml.in/yaml/v3", "golang.org/x/mod/modfile"}
 
 func build(t *testing.T) guest.Program {
-	slow.Long(t)
 	built, err := guest.Build(t.Context(), guest.Options{Package: subject, Cache: "../../../build/guests"})
 	require.NoError(t, err)
 	return built

@@ -11,7 +11,6 @@ import (
 	"muster/findings"
 	"muster/internal/system"
 	"muster/internal/system/source"
-	"muster/internal/testing/slow"
 	"muster/registries/known"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -19,7 +18,6 @@ import (
 
 // Another computer gets the same programs from a bundle's JSON and its files. One small guest stands for each module.
 func TestBundleRoundTrip(t *testing.T) {
-	slow.Long(t)
 	own, err := New(t.Context(), source.Spec{}, io.Discard)
 	require.NoError(t, err)
 	own.Spec = source.Spec{} // as unresolved as the others

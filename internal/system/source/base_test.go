@@ -98,7 +98,6 @@ func TestAGuestOfARevisionIgnoresTheWorkTreesWorkspace(t *testing.T) {
 }
 
 func TestARevisionBringsItsSystemFileAndItsServer(t *testing.T) {
-	slow.Long(t)
 	for server, script := range map[string]string{
 		"./server":        "mv server moved; sed -i.old s,/server,/moved, system.yaml",
 		"$PWD/server":     "",
@@ -116,7 +115,6 @@ func TestARevisionBringsItsSystemFileAndItsServer(t *testing.T) {
 }
 
 func TestWhatABaseCannotFollow(t *testing.T) {
-	slow.Long(t)
 	top := shop(t, "./server", "")
 	_, err := baseOf(t, Spec{Node: "a.b/lib"}, "HEAD")
 	require.ErrorContains(t, err, "name its folder, "+top+"/lib")

@@ -11,17 +11,17 @@ import (
 // recorder notes a skip instead of ending the test.
 type recorder struct {
 	testing.TB
-	skipped bool
-	tier    string
+	skipped   bool
+	attribute string
 }
 
 func (r *recorder) Skip(...any)          { r.skipped = true }
 func (r *recorder) Skipf(string, ...any) { r.skipped = true }
 
-func (r *recorder) Attr(_, tier string) { r.tier = tier }
+func (r *recorder) Attr(key, _ string) { r.attribute = key }
 
 func TestCampaigns(t *testing.T) {
-	for value, want := range map[string]recorder{"": {t, true, TierCampaign}, "1": {t, false, ""}} {
+	for value, want := range map[string]recorder{"": {t, true, CampaignKey}, "1": {t, false, ""}} {
 		t.Setenv(campaigns, value)
 		r := recorder{TB: t}
 		Campaign(&r, "this test")
@@ -30,22 +30,12 @@ func TestCampaigns(t *testing.T) {
 	}
 }
 
-func TestSwitch(t *testing.T) {
-	for value, skipped := range map[string]bool{"": true, "0": true, "1": false} {
-		t.Setenv("MUSTER_SLOW", value)
-		r := &recorder{TB: t}
-		Test(r, "this tests the switch")
-		require.Equal(t, skipped, r.skipped, "MUSTER_SLOW=%s", value)
-		require.Equal(t, skipped, r.tier == TierSlow)
-	}
-}
-
-func TestShortSkipsLongTests(t *testing.T) {
+func TestShortSkipsSlowTests(t *testing.T) {
 	defer flag.Set("test.short", strconv.FormatBool(testing.Short()))
 	for _, short := range []bool{false, true} {
 		require.NoError(t, flag.Set("test.short", strconv.FormatBool(short)))
 		r := &recorder{TB: t}
-		Long(r)
+		Test(r, "this tests the switch")
 		require.Equal(t, short, r.skipped)
 	}
 }

@@ -11,8 +11,6 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
-
-	"muster/internal/testing/slow"
 )
 
 func TestCompleteLists(t *testing.T) {
@@ -24,7 +22,6 @@ func TestCompleteLists(t *testing.T) {
 
 // TestRows measures some rows in small, at nodes that are started for them.
 func TestRows(t *testing.T) {
-	slow.Long(t)
 	registry := filepath.Join(t.TempDir(), "registry")
 	output, err := exec.Command("go", "build", "-o", registry, "../../../cmd/registry").CombinedOutput()
 	require.NoError(t, err, "%s", output)

@@ -12,13 +12,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/internal/base/markdown"
-	"muster/internal/testing/slow"
 	"muster/sim/guest"
 )
 
 // TestSmallPrograms runs three programs that compile quickly. make programs runs all.
 func TestSmallPrograms(t *testing.T) {
-	slow.Long(t)
 	if runtime.GOOS != "linux" {
 		t.Skip("SKIPPED: run this on Linux, which simulated machines are compared with")
 	}
@@ -34,7 +32,6 @@ func TestSmallPrograms(t *testing.T) {
 }
 
 func TestFailuresAreNoticed(t *testing.T) {
-	slow.Long(t)
 	m, err := openModule()
 	require.NoError(t, err)
 	bbolt, err := load(t.Context(), m.options("bbolt"))

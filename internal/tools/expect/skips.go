@@ -48,7 +48,7 @@ func checkSkips(list string, events io.Reader, out io.Writer) error {
 	campaigns := map[test]bool{}
 	err = follow(events, out, func(e event, output []byte) {
 		switch {
-		case e.Key == slow.TierKey && e.Value == slow.TierCampaign:
+		case e.Key == slow.CampaignKey:
 			campaigns[e.test] = true
 		case e.Action != "skip", e.Name == "", campaigns[e.test]:
 		case !slices.ContainsFunc(allowed, func(listed entry) bool { return listed.allows(e.test) }):

@@ -33,7 +33,7 @@ func TestCheckSkips(t *testing.T) {
 		"a timeout":               {oneTest("TestA", "", "fail"), "its result\nits log\n", "m/sim failed"},
 		"a compile error":         {`{"Action":"build-output","Output":"undefined"}`, "undefined", "no package passed"},
 		"a campaign": {
-			`{"Action":"attr","Package":"m/sim","Test":"TestA","Key":"tier","Value":"campaign"}` + "\n" +
+			`{"Action":"attr","Package":"m/sim","Test":"TestA","Key":"campaign","Value":"skipped"}` + "\n" +
 				oneTest("TestA", "skip", "pass"),
 			"its result\ntests left to make campaigns: 1\n", "",
 		},

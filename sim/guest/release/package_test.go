@@ -11,7 +11,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/slow"
 	"muster/sim/guest/release"
 )
 
@@ -39,7 +38,6 @@ func publish(t *testing.T, proxy, module, version, directives string, files ...s
 }
 
 func TestFetchFollowsTheModulesOwnGoMod(t *testing.T) {
-	slow.Long(t)
 	proxy, cache := t.TempDir(), t.TempDir()
 	t.Setenv("GOPROXY", "file://"+proxy)
 	t.Setenv("GOSUMDB", "off")

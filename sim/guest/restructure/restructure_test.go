@@ -12,7 +12,6 @@ import (
 	"github.com/tetratelabs/wazero"
 	"github.com/tetratelabs/wazero/api"
 
-	"muster/internal/testing/slow"
 	"muster/sim/internal/wasm"
 )
 
@@ -79,7 +78,6 @@ func requireSame(t *testing.T, runtime wazero.Runtime, data []byte) {
 }
 
 func TestRandomFunctionsDoTheSame(t *testing.T) {
-	slow.Long(t)
 	runtime := interpreter(t)
 	source := rand.New(rand.NewPCG(1, 2))
 	for range 300 {

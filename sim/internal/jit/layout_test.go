@@ -13,7 +13,6 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/tetratelabs/wazero"
 
-	"muster/internal/testing/slow"
 	"muster/sim/internal/wasm"
 )
 
@@ -26,7 +25,6 @@ func (m *Module) relayout(t testing.TB, l layout) {
 
 // Threads lose increments, and later runs take other paths, so a layout must be right for any counts.
 func TestLayoutsChangeNoResult(t *testing.T) {
-	slow.Long(t)
 	interpreter := newReference(t, wazero.NewRuntimeConfigInterpreter())
 	for seed := range uint64(*programs / 4) {
 		module, random := randomProgram(seed).encode(), rand.New(rand.NewPCG(seed, 1))

@@ -8,7 +8,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/slow"
 	"muster/sim/guest"
 	"muster/sim/guest/restructure"
 	"muster/sim/internal/wasm"
@@ -35,7 +34,6 @@ func translateAll(t testing.TB, m *Module) {
 
 // TestAllFunctionsTranslate covers the functions that no run calls.
 func TestAllFunctionsTranslate(t *testing.T) {
-	slow.Long(t)
 	m := load(t, realModule(t))
 	translateAll(t, m)
 	require.Greater(t, len(m.current.order), 5000)

@@ -12,7 +12,6 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/tetratelabs/wazero"
 
-	"muster/internal/testing/slow"
 	"muster/sim/internal/wasm"
 )
 
@@ -317,7 +316,6 @@ func (a *author) value(typ byte, depth int) []byte {
 }
 
 func TestRandomPrograms(t *testing.T) {
-	slow.Long(t)
 	interpreter := newReference(t, wazero.NewRuntimeConfigInterpreter())
 	ended := 0
 	for seed := range *programs {

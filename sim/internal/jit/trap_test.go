@@ -109,7 +109,6 @@ func TestInvalidFunctionsAreNotRun(t *testing.T) {
 
 // Calls are patched while other threads run them.
 func TestInstancesShareCode(t *testing.T) {
-	slow.Long(t)
 	for seed := range uint64(100) {
 		module := randomProgram(seed).encode()
 		alone, shared := load(t, module), load(t, module)

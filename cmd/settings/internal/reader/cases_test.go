@@ -103,7 +103,6 @@ func withProductionFiles(t testing.TB) []sample {
 
 // A slip of the hand may join or cut any lines, and a secret may look like a name. No piece of one may be revealed.
 func TestDamagedFilesKeepTheirSecrets(t *testing.T) {
-	slow.Long(t)
 	random := rand.New(rand.NewPCG(salt.Mix(1), 0))
 	const piece = "qzq" // each part of a secret has it, and no message does
 	shapes := []string{
@@ -129,7 +128,6 @@ func TestDamagedFilesKeepTheirSecrets(t *testing.T) {
 
 // Whatever surrounds a timing setting, the result must name it, unless the file is refused.
 func TestNoTimingSettingIsDroppedInSilence(t *testing.T) {
-	slow.Long(t)
 	random := rand.New(rand.NewPCG(salt.Mix(2), 0))
 	spellings := []string{"ETCD_CORRUPT_CHECK_TIME=9s", "--corrupt-check-time=9s", "-corrupt-check-time 9s"}
 	places := regexp.MustCompile(`(?m)(--name |^ETCD_|^export |^Environment=|exec etcd )`)

@@ -11,7 +11,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/internal/testing/fakenacos"
-	"muster/internal/testing/slow"
 	"muster/model"
 )
 
@@ -26,7 +25,6 @@ func isWrite(o model.Operation) bool {
 // A persistent write of unknown outcome is sent again word for word until it is acknowledged, at another node each
 // time; meanwhile its client only reads, and afterwards leaves the instance alone.
 func TestUnknownPersistentWrites(t *testing.T) {
-	slow.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := newStage(t)
 		random := rand.New(rand.NewPCG(1, 1))
@@ -177,7 +175,6 @@ func TestReadsAvoidWhereTheyFail(t *testing.T) {
 // e1 is silent from 10 s to 50 s, e2 from 20 s to the end. e1's instance expires meanwhile; its first heartbeat tells
 // it so.
 func TestSilence(t *testing.T) {
-	slow.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		load := standard()
 		load.Silences = []model.Silence{
@@ -225,7 +222,6 @@ func TestSilence(t *testing.T) {
 // The last of the clients leaves when its work is done: it deregisters, at another node if the first does not answer,
 // and is not heard of again. The others keep sending heartbeats.
 func TestLeaving(t *testing.T) {
-	slow.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := newStage(t)
 		began := time.Now()
@@ -310,7 +306,6 @@ func TestHeartbeatsFailOver(t *testing.T) {
 // Writes of ephemeral clients that end as unknown are sent again, too, and an instance whose registration may still
 // come is not deregistered.
 func TestUnknownEphemeralWrites(t *testing.T) {
-	slow.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := newStage(t)
 		random := rand.New(rand.NewPCG(1, 1))

@@ -9,12 +9,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/slow"
 	"muster/model"
 )
 
 func TestOnlyRoamingClientsLeaveAHealthyNode(t *testing.T) {
-	slow.Long(t)
 	for _, roaming := range []bool{false, true} {
 		synctest.Test(t, func(t *testing.T) {
 			load := standard()
@@ -36,7 +34,6 @@ func TestOnlyRoamingClientsLeaveAHealthyNode(t *testing.T) {
 }
 
 func TestSubscribingProvidersGetPushes(t *testing.T) {
-	slow.Long(t)
 	for subscribing, want := range map[bool]int{false: 0, true: standard().EphemeralClients} {
 		synctest.Test(t, func(t *testing.T) {
 			s, load := newStage(t), overGRPC()
@@ -54,7 +51,6 @@ func TestSubscribingProvidersGetPushes(t *testing.T) {
 }
 
 func TestOnlyClientsThatStaySendFullHeartbeats(t *testing.T) {
-	slow.Long(t)
 	for always, want := range map[bool][]string{false: nil, true: {"e2", "e3", "e5"}} {
 		synctest.Test(t, func(t *testing.T) {
 			s, load := newStage(t), standard()

@@ -16,7 +16,6 @@ import (
 	"muster/cmd/workload/internal/history"
 	"muster/cmd/workload/internal/naming"
 	"muster/internal/testing/fakenacos"
-	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/nodes/client/clienttest"
 )
@@ -160,7 +159,6 @@ func TestPreferredNodes(t *testing.T) {
 
 // Given the same answers, a seed decides everything: what each client does, when, and where.
 func TestSeed(t *testing.T) {
-	slow.Long(t)
 	record := func(seed uint64) map[string][]string {
 		var lines map[string][]string
 		synctest.Test(t, func(t *testing.T) {

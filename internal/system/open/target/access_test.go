@@ -13,14 +13,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/slow"
 	"muster/internal/testing/tlstest"
 	"muster/scenarios"
 )
 
 // Each mistake with TLS is reported before any build, with the variable to change.
 func TestMistakesWithTLS(t *testing.T) {
-	slow.Long(t)
 	authority, foreign := tlstest.NewAuthority(t), tlstest.NewAuthority(t)
 	serve := func(as *tlstest.Identity) string {
 		server := httptest.NewUnstartedServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))

@@ -68,7 +68,6 @@ func TestFilesAreValid(t *testing.T) {
 }
 
 func TestFilesHoldEveryShapeOfPartialPartition(t *testing.T) {
-	slow.Long(t)
 	const held = 43 * time.Second // the bound and a roll call
 	seen := map[string]bool{}
 	for number := range 30_000 {
