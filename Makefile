@@ -112,7 +112,7 @@ endif
 # and take turns. The others mostly wait, and overlap.
 drivers   := ./registries/...
 real_time := ./conformance ./scenarios/live ./internal/command/live ./cmd/queue
-all_tests  = $(go_test) -timeout $(if $(filter 1,$(MUSTER_CAMPAIGNS)),3h,1h) $(TESTFLAGS)
+all_tests  = MUSTER_FETCH=1 $(go_test) -timeout $(if $(filter 1,$(MUSTER_CAMPAIGNS)),3h,1h) $(TESTFLAGS)
 test-slow: $(fast) ## run all tests of this module, including every scenario; takes half an hour (PACKAGES=./checker)
 ifeq ($(PACKAGES),)
 	@status=0; $(all_tests) -p 4 -parallel 4 $(real_time) || status=1; $(all_tests) -p 1 $(drivers) || status=1; \

@@ -13,7 +13,7 @@ differential bench-node prediction generate releases: export GOFLAGS += $(lean)
 # These targets run their tests in full.
 campaigns conformance generated examples doors releases defects: export MUSTER_CAMPAIGNS := 1
 
-slow_test := $(GO) test -vet=off -count=1 -timeout 30m -v
+slow_test := MUSTER_FETCH=1 $(GO) test -vet=off -count=1 -timeout 30m -v
 # $(call seeds,N) is SEEDS, or N if SEEDS is 1, its default.
 seeds = $(if $(filter 1,$(SEEDS)),$(1),$(SEEDS))
 

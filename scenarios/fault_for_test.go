@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/model/run"
 )
 
@@ -107,6 +108,7 @@ func TestForOfOverlappingOperations(t *testing.T) {
 
 // In any plan, each fault lasts exactly as long as it says, and a node is down exactly while some fault stops it.
 func TestForUndoesOnlyItsFault(t *testing.T) {
+	slow.Test(t, "it reads a hundred plans")
 	kinds := []string{
 		"isolate", "kill", "crash", "pause", "slow-cpu, share: 0.5", "clock-freeze", "clock-jump, offset: 1s",
 		"full-disk", "slow-disk, delay: 1ms", "failpoint, failpoint: a/b, term: x", "silent-resolver", "preempt",

@@ -42,7 +42,7 @@ func TestOneMessageHasEachMistakeAndWhatIsRight(t *testing.T) {
 				"{kind: clock-drift, on: [leader], drift_ppm: 100000}",
 		}},
 		{planOf("15s narrow-link, rate: 1000"), []string{"It is in bytes, not bits: 125000 is 1 Mbit/s"}},
-		{planOf("15s kill, on: n1, rate: 5"), []string{"and for; `muster scenarios --faults` describes the other kinds"}},
+		{planOf("15s kill, on: n1, rate: 5"), []string{"for; `muster scenarios --faults` describes the other kinds"}},
 		{planOf("15s restart, on: [n1], for: 10s"), []string{"{kind: terminate, for: 10s}, which ends with a restart"}},
 		{planOf("15s heal, for: 10s"), []string{"which ends with a heal"}},
 		{planOf("15s partition, sides: [n1, n2], one_way: true"), []string{"what the first side sends to the second"}},

@@ -93,7 +93,7 @@ func TestWhatFailsIsNamed(t *testing.T) {
 		{"TestPanics", []string{"panic: a mistake in the test", "FAIL"}, true},
 		{"TestCatalog", []string{
 			"--- FAIL: TestCatalog/calm/seed=1",
-			"calm seed 1: FAILED", "panic: out of tea", "next    muster explain ",
+			"calm [node: node] seed 1: FAILED", "panic: out of tea", "next    muster explain ",
 			"--- SKIP: TestCatalog/members-change", "node does not accept the flag --members-file",
 		}, false}, // its seeds are saved by scenario
 	} {

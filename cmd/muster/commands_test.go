@@ -150,15 +150,10 @@ func TestFailoverOfAClusterFromUp(t *testing.T) {
 		}
 		return all, nil
 	}
-	// abandoned is the namespace of the run that gets SIGKILL. Only that run leaves instances behind.
-	abandoned := ""
 	requireRestored := func() {
 		left, err := keys()
 		require.NoError(t, err)
-		require.Equal(t, abandoned != "", len(left) > 0, "the keys: %v", left)
-		for _, key := range left {
-			require.Contains(t, key, abandoned)
-		}
+		require.Empty(t, left)
 	}
 
 	code, output := runLive(paused, duringTheFault(syscall.SIGTERM))
@@ -166,7 +161,7 @@ func TestFailoverOfAClusterFromUp(t *testing.T) {
 	requireRestored()
 
 	_, output = runLive(paused, duringTheFault(os.Kill))
-	_, abandoned, _ = strings.Cut(output, "the clients write to the namespace ")
+	_, abandoned, _ := strings.Cut(output, "the clients write to the namespace ")
 	abandoned, _, _ = strings.Cut(abandoned, "\n")
 	require.NotEmpty(t, abandoned, output)
 	_, err := keys()
@@ -177,7 +172,8 @@ func TestFailoverOfAClusterFromUp(t *testing.T) {
 	require.Contains(t, output, "add --undo run or --undo discard")
 	code, output = runLive(append(paused, "--undo", "run"), func(string, *os.Process) {})
 	require.Equal(t, exit.OK, code, output)
-	require.Contains(t, output, "Undone.")
+	require.Contains(t, output, "The faults are undone.")
+	require.Contains(t, output, "cleaned up the namespace "+abandoned)
 	requireRestored()
 
 	code, output = runLive(append(target, "--watch"), func(line string, p *os.Process) {

@@ -13,7 +13,8 @@ import (
 // make test-slow runs the tests of this module, and make test-modules those in the top folder of each other module.
 func TestEveryTestHasATarget(t *testing.T) {
 	t.Chdir(root)
-	packages, err := exec.Command("go", "list", "-e", "-find", "-f", "{{slice .Dir (len .Module.Dir)}}", "./...").Output()
+	const folder = "{{slice .Dir (len .Module.Dir)}}"
+	packages, err := exec.Command("go", "list", "-e", "-find", "-f", folder, "./...").Output()
 	require.NoError(t, err)
 	modules, err := exec.Command("make", "-s", "list-modules").Output()
 	require.NoError(t, err)

@@ -206,19 +206,19 @@ func Holds(t *testing.T, registry registries.Connector, nodes []string, lease ti
 	})
 }
 
-// mayFetch reports whether a test may install a registry. muster's own slow tests do so if they have the tools.
-func mayFetch(t *testing.T, facts registries.Facts) bool {
+// mayFetch reports whether a test may install a registry, and has the tools for that. make test-slow allows it.
+func mayFetch(facts registries.Facts) bool {
 	_, noJava := exec.LookPath("java")
 	_, noMaven := exec.LookPath("mvn")
 	hasTools := !facts.Java || noJava == nil && noMaven == nil
-	return os.Getenv("MUSTER_FETCH") != "" || !testing.Short() && hasTools
+	return os.Getenv("MUSTER_FETCH") != "" && hasTools
 }
 
 // Cluster starts three nodes of the registry's default version, and returns their client addresses. It skips the test
 // if that version is not installed, unless MUSTER_FETCH=1 allows installing it.
 func Cluster(t *testing.T, registry registries.Registry) []string {
 	facts := registry.Facts()
-	if !fetch.Done(registry, facts.Versions[0]) && !mayFetch(t, facts) {
+	if !fetch.Done(registry, facts.Versions[0]) && !mayFetch(facts) {
 		t.Skipf("SKIPPED: %s %s has not been fetched: run muster up %s once, or set MUSTER_FETCH=1", facts.Name,
 			facts.Versions[0], facts.Name)
 	}

@@ -4,11 +4,13 @@ import (
 	"testing"
 	"time"
 
+	"muster/internal/testing/slow"
 	"muster/registries/etcd/etcdclient"
 	"muster/registries/registrytest"
 )
 
 // A real cluster of three does what the workload asks of a registry.
 func TestDriver(t *testing.T) {
+	slow.Test(t, "it starts a released server")
 	registrytest.Holds(t, etcdclient.Registry{}, registrytest.Cluster(t, etcdclient.Registry{}), 2*time.Second)
 }
