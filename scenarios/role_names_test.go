@@ -68,6 +68,8 @@ func TestWrongNamesGetAHint(t *testing.T) {
 		{planOf("15s leader-killed"), "did you mean kill?"},
 		{planOf("15s delay, delay: 1s"), "slow-link"},
 		{"draw: {until: 30s, kinds: [hammer-time]}", "did you mean pause?"},
+		{"cluster: {as_nacos: 2.2.3}", "true or false; to name a release, write nacos_release: 2.2.3"},
+		{"cluster: {as_nacos: 2.2}", "write nacos_release"},
 		{"length: 1m", "did you mean lasts?"},
 		{"draw: {duration: 1m}", "did you mean until?"},
 		{"load: {silences: [{duration: 1m}]}", "did you mean for?"},

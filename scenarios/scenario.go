@@ -109,7 +109,7 @@ type Cluster struct {
 	// leave at least 5 s of the warm-up.
 	StartWithin time.Duration `json:"start_within_ns,omitempty"`
 	// AsNacos makes muster's node imitate the behaviours of [NacosSwitches]. They are not among Defects.
-	AsNacos bool `json:"as_nacos,omitempty"`
+	AsNacos bool `json:"as_nacos,omitempty" hint:"to name a release, write nacos_release: 2.2.3"`
 	// NacosRelease, such as "2.2.3", makes AsNacos imitate that release: it adds the release's known defects, and
 	// leaves out the behaviours that it lacks. Fitting a scenario that has it sets AsNacos.
 	NacosRelease string `json:"nacos_release,omitempty"`

@@ -87,10 +87,16 @@ type Assessor func(registries.Tuning) (registries.Effect, error)
 type SettingsFile struct {
 	// Safe holds the settings that muster may give to its nodes.
 	Safe map[string]string
-	// Undecided holds the cause for each setting whose value the file does not decide. A scenario must set it.
-	Undecided map[string]string
+	// OfImage names those of Safe that are defaults of a container image.
+	OfImage []string
+	// Undecided names the settings whose values the file does not decide, sorted. A scenario must set them.
+	Undecided []string
+	// Refusal returns the error for those of Undecided that a scenario does not set.
+	Refusal func(names []string) error
 	// Release is the whole or partial version that the file runs, and Image its image. Either may be empty.
 	Release, Image string
+	// ReleaseDoubt, if not empty, says why Release is empty, or else on what assumption it rests.
+	ReleaseDoubt string
 	// Remedy follows the version that muster runs in a sentence, and says how to run Release instead.
 	Remedy string
 	// Summary says what became of the file's settings, if some nodes got those in applied.

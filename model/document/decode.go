@@ -33,7 +33,7 @@ const (
 //   - With the tag keyed:"true", a list of structs with two fields also takes an object from the first to the second.
 //   - A tag such as flat:"nodes" names keys of a struct that may also stand beside it, and flat:"*" all of them. A
 //     scalar in place of such a struct sets its first field.
-//   - A tag such as example:"0.5" completes the error for a value of the wrong type.
+//   - A tag such as example:"0.5" completes the error for a value of the wrong type. The tag hint adds advice.
 //   - null is an error for a number, for a duration and in a list. Elsewhere it leaves the value unchanged.
 func (d *Document) Decode(into any) error {
 	d.into = reflect.TypeOf(into)
@@ -290,8 +290,12 @@ func (d *Document) decodeStruct(from *value, into reflect.Value, path string) {
 		seen[key], d.set[below(path, key)] = m.key, m.value.kind != kindNull
 		at, errs := below(path, key), len(d.wrong)
 		d.decodeField(f.listed(m.value), into.FieldByIndex(f.index), at, f, suffixed)
-		if example := f.tag.Get("example"); example != "" && len(d.wrong) > errs && d.wrongPaths[errs] == at {
+		isRefused := len(d.wrong) > errs && d.wrongPaths[errs] == at
+		if example := f.tag.Get("example"); example != "" && isRefused {
 			d.wrong[errs] = fmt.Errorf("%w, such as %s", d.wrong[errs], example)
+		}
+		if hint := f.tag.Get("hint"); hint != "" && isRefused {
+			d.wrong[errs] = fmt.Errorf("%w; %s", d.wrong[errs], hint)
 		}
 	}
 }

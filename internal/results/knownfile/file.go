@@ -23,10 +23,8 @@ const maxFailures = 1000
 //
 // If there is no such file, a path such as "nats@2.15.2" stands for the failures that muster knows of that release.
 func Read(path string) ([]run.KnownFailure, error) {
-	if _, err := os.Stat(path); err != nil {
-		if failures := ForRelease(path); len(failures) > 0 {
-			return failures, nil
-		}
+	if _, err := os.Stat(path); err != nil && namesRelease(path) {
+		return readRelease(path)
 	}
 	d, err := document.ReadFile(path)
 	if errors.Is(err, document.ErrEmpty) {

@@ -10,19 +10,35 @@ import (
 
 	"muster/internal/system"
 	"muster/internal/system/fit"
+	"muster/model"
 	"muster/model/run"
 	"muster/scenarios"
 )
 
 // running returns a system whose settings file runs a release.
 func running(t *testing.T, spec Spec, release string) system.Description {
-	d := describe(t, spec)
-	d.Server.Settings.File = "pod.yaml"
-	d.Server.Settings.Read = func(string) (system.SettingsFile, error) {
-		summary := func(map[string]string, int) []run.Omission { return nil }
-		return system.SettingsFile{Release: release, Image: "server:" + release, Summary: summary}, nil
+	file := system.SettingsFile{Release: release, Image: "server:" + release}
+	if release == "" {
+		file.ReleaseDoubt = "its tag names none"
 	}
+	return withFile(t, spec, file)
+}
+
+// withFile returns a system with a settings file.
+func withFile(t *testing.T, spec Spec, file system.SettingsFile) system.Description {
+	d := describe(t, spec)
+	file.Summary = func(map[string]string, int) []run.Omission { return nil }
+	d.Server.Settings.File = "pod.yaml"
+	d.Server.Settings.Read = func(string) (system.SettingsFile, error) { return file, nil }
 	return d
+}
+
+// linesOf returns a line for each omission.
+func linesOf(omitted []run.Omission) (said string) {
+	for _, o := range omitted {
+		said += fmt.Sprintf("%s: %s (%s)\n", o.Kind, o.What, o.Why)
+	}
+	return said
 }
 
 func TestWhatSelectsTheImitatedRelease(t *testing.T) {
@@ -45,7 +61,7 @@ func TestWhatSelectsTheImitatedRelease(t *testing.T) {
 		"the scenario": {Spec{}, "2.2.3", "2.4", "2.4.3 nacos2", "(muster imitates Nacos 2.4.3, as you asked)"},
 		"the flag and the scenario": {as(Variant{NacosRelease: "2.3.0"}), "2.3.0", "2.4", "2.3.0 nacos2",
 			"not applied: cluster.nacos_release"},
-		"another profile": {as(Variant{Profile: "nacos1"}), "2.2.3", "", " nacos1", "Nacos 1.4, because --profile"},
+		"another profile": {as(Variant{Profile: "nacos1"}), "2.2.3", "", " nacos1", "nacos2; leave out --profile"},
 		"no imitation":    {Spec{}, "2.2.3", "", " nacos2", "replaced: Nacos 2.2.3 (this is muster's node"},
 		"another etcd": {Spec{Registry: "etcd"}, "3.5.15", "", " nacos2",
 			"not applied: etcd 3.5.15 of the file (muster runs etcd@3.6.18"},
@@ -59,10 +75,7 @@ func TestWhatSelectsTheImitatedRelease(t *testing.T) {
 			require.NoError(t, err)
 			assert.Equal(t, c.want, fitted.Cluster.NacosRelease+" "+string(fitted.Profiles[0]))
 			assert.Equal(t, fitted.Profiles[0] == scenarios.Nacos1, slices.Contains(fitted.Cluster.Arguments, "nacos1"))
-			var said string
-			for _, o := range omitted {
-				said += fmt.Sprintf("%s: %s (%s)\n", o.Kind, o.What, o.Why)
-			}
+			said := linesOf(omitted)
 			assert.Contains(t, said, c.says)
 			assert.NotContains(t, said, "etcd 3.6 of the file")
 		})
@@ -76,4 +89,52 @@ func TestTheCatalogOfNacos1SkipsWhatNeedsNacos2(t *testing.T) {
 	require.NoError(t, err)
 	require.NotEmpty(t, byRelease.NotRun)
 	require.Equal(t, byProfile.NotRun, byRelease.NotRun)
+}
+
+func TestTheSummarySaysWhatIsNotInTheFile(t *testing.T) {
+	const warmup = "nacos.naming.data.warmup"
+	asNacos, etcd := Spec{Variant: Variant{AsNacos: true}}, Spec{Registry: "etcd"}
+	unknown := system.SettingsFile{ReleaseDoubt: "why"}
+	assumed := system.SettingsFile{Release: "2.2.3", ReleaseDoubt: "why"}
+	for _, c := range []struct {
+		spec Spec
+		file system.SettingsFile
+		says string
+	}{
+		{asNacos, unknown, "not checked: the release of the file's servers (why; muster imitates Nacos 2.5"},
+		{etcd, unknown, "not checked: the release of the file's servers (why; muster runs etcd@3.6.18"},
+		{asNacos, assumed, "(the file is assumed to run 2.2.3)\nnot checked: the release 2.2.3 (why)"},
+		{etcd, system.SettingsFile{Release: "3.6", ReleaseDoubt: "why"}, "not checked: the release 3.6 (why)"},
+		{asNacos, system.SettingsFile{
+			Release: "2.2.3", Safe: map[string]string{warmup: "true"}, OfImage: []string{warmup},
+		}, "not applied: the image's default " + warmup},
+	} {
+		calm, err := scenarios.Find("calm")
+		require.NoError(t, err)
+		_, omitted, err := fit.Adapt(withFile(t, c.spec, c.file), calm)
+		require.NoError(t, err)
+		assert.Contains(t, linesOf(omitted), c.says)
+	}
+}
+
+func TestATagRulesOutNoScenario(t *testing.T) {
+	asNacos := Spec{Variant: Variant{AsNacos: true}}
+	for why, change := range map[string]func(*scenarios.Scenario){
+		"has no gRPC":              func(s *scenarios.Scenario) { s.Load.Protocol = model.GRPC },
+		"needs the profile nacos1": func(s *scenarios.Scenario) { s.Profiles = []scenarios.Profile{scenarios.Nacos2} },
+	} {
+		calm, err := scenarios.Find("calm")
+		require.NoError(t, err)
+		change(&calm)
+		fitted, omitted, err := fit.Adapt(running(t, asNacos, "1.4.1"), calm)
+		require.NoError(t, err)
+		assert.Empty(t, fitted.Cluster.NacosRelease)
+		assert.Contains(t, linesOf(omitted),
+			"not applied: Nacos 1.4.1 of the file (muster imitates Nacos 2.5, because the file's release "+why)
+	}
+	tagged, err := fit.All(running(t, asNacos, "1.4.1"), nil)
+	require.NoError(t, err)
+	untagged, err := fit.All(running(t, asNacos, ""), nil)
+	require.NoError(t, err)
+	assert.Equal(t, untagged.NotRun, tagged.NotRun)
 }

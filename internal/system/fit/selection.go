@@ -36,6 +36,9 @@ func All(d system.Description, chosen []scenarios.Scenario) (Selection, error) {
 	if err != nil && wholeCatalog {
 		return all, err
 	}
+	if d.Server.NacosRelease == "" { // an image's tag rules out no scenario
+		released = d
+	}
 	for _, scenario := range chosen {
 		switch why := Skips(released, scenario); {
 		case why != "" && wholeCatalog:

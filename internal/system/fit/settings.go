@@ -43,12 +43,15 @@ func Configure(
 	if err != nil {
 		return scenario, nil, fmt.Errorf("%s: %s: %w", cmp.Or(scenario.File, scenario.Name), fieldSettingsFile, err)
 	}
-	for _, name := range slices.Sorted(maps.Keys(file.Undecided)) {
+	var open []string
+	for _, name := range file.Undecided {
 		if !overrides(d, *c, name, "") {
-			return scenario, nil, fmt.Errorf("%s: %s; write one plain value there, or set %s in cluster.settings or "+
-				"with --vary", path, file.Undecided[name], name)
+			open = append(open, name)
 		}
-		summary = append(summary, setByScenario(name))
+		summary = append(summary, setByScenario(file, name))
+	}
+	if len(open) > 0 {
+		return scenario, nil, file.Refusal(open)
 	}
 	own, taken := c.Settings, map[string]string{}
 	for _, name := range slices.Sorted(maps.Keys(file.Safe)) {
@@ -56,13 +59,18 @@ func Configure(
 			taken[name] = file.Safe[name]
 			continue
 		}
-		summary = append(summary, setByScenario(name))
+		summary = append(summary, setByScenario(file, name))
 	}
 	if len(taken) > 0 {
 		c.Settings = maps.Clone(taken)
 		maps.Copy(c.Settings, own)
 	}
 	scenario, omitted, err := tune(d, scenario, written, true)
+	for i, o := range omitted {
+		if taken[o.What] != "" && slices.Contains(file.OfImage, o.What) {
+			omitted[i].What = ofImage + o.What
+		}
+	}
 	maps.DeleteFunc(taken, func(name, _ string) bool { return scenario.Cluster.Settings[name] == "" })
 	summary = slices.Concat(releaseSummary(d, scenario, file), file.Summary(taken, scenario.Cluster.Nodes), summary,
 		omitted)
@@ -76,9 +84,16 @@ func Configure(
 	return scenario, summary, err
 }
 
+// ofImage precedes the name of a setting that is not written in the file.
+const ofImage = "the image's default "
+
 // setByScenario says that a scenario replaces a setting of its file.
-func setByScenario(name string) run.Omission {
-	return run.Omission{Kind: run.NotApplied, What: name + " of the file", Why: "the scenario or --vary sets it"}
+func setByScenario(file system.SettingsFile, name string) run.Omission {
+	what := name + " of the file"
+	if slices.Contains(file.OfImage, name) {
+		what = ofImage + name
+	}
+	return run.Omission{Kind: run.NotApplied, What: what, Why: "the scenario or --vary sets it"}
 }
 
 // overrides reports whether a cluster gives all its nodes a setting in any spelling, other than with this very value.

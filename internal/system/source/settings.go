@@ -8,7 +8,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os/exec"
+	"slices"
 	"sync"
 	"time"
 
@@ -40,8 +42,9 @@ func readSettings(server system.Server, path string) (none system.SettingsFile, 
 		return none, fmt.Errorf("%s: %w", path, err)
 	}
 	return system.SettingsFile{
-		Safe: file.Safe, Undecided: file.Undecided, Summary: file.Summary,
-		Release: file.Release, Image: file.Image, Remedy: remedy(owner, file.Release),
+		Safe: file.Safe, OfImage: file.OfImage, Summary: file.Summary,
+		Undecided: slices.Sorted(maps.Keys(file.Undecided)), Refusal: file.Refusal,
+		Release: file.Release, ReleaseDoubt: file.ReleaseDoubt, Image: file.Image, Remedy: remedy(owner, file.Release),
 	}, nil
 }
 

@@ -3,8 +3,10 @@ package deployment
 import (
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
+	"mvdan.cc/sh/v3/expand"
 	"mvdan.cc/sh/v3/syntax"
 
 	"muster/cmd/settings/internal/value"
@@ -250,6 +252,8 @@ func (s *script) expandParts(parts []syntax.WordPart, quoted bool) string {
 			text = part.Value
 		case *syntax.DblQuoted:
 			text = s.expandParts(part.Parts, true)
+		case *syntax.ArithmExp:
+			text = calculate(part)
 		case *syntax.ParamExp:
 			if text = s.parameter(part); !quoted {
 				text = spaces.ReplaceAllString(text, boundary)
@@ -261,6 +265,22 @@ func (s *script) expandParts(parts []syntax.WordPart, quoted bool) string {
 		expanded.WriteString(text)
 	}
 	return expanded.String()
+}
+
+// constant matches arithmetic on decimal numbers. The library would take a variable for 0, and 010 for ten.
+var constant = regexp.MustCompile(`^\$[( ]*(0|[1-9]\d{0,17})([) ]*[-+*/][( ]*(0|[1-9]\d{0,17}))*[) ]*$`)
+
+// calculate returns the value of $((…)) if that is a constant, and otherwise value.Computed.
+func calculate(expression *syntax.ArithmExp) string {
+	var written strings.Builder
+	if err := syntax.NewPrinter().Print(&written, expression); err != nil || !constant.MatchString(written.String()) {
+		return value.Computed
+	}
+	number, err := expand.Arithm(&expand.Config{}, expression.X)
+	if err != nil {
+		return value.Computed
+	}
+	return strconv.Itoa(number)
 }
 
 var knownOperator = regexp.MustCompile(`^:?[-=+?]$`)

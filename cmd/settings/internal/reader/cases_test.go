@@ -25,7 +25,7 @@ import (
 //	#= a=1 b=2   exactly these settings are passed on
 //	#~ text      the summary has the text
 //	#! text      the summary lacks it
-//	#? text      it is in the cause of an undecided setting
+//	#? text      it is in the refusal of the undecided settings
 //	#x text      the file is refused with it
 type sample struct{ registry, name, content string }
 
@@ -79,7 +79,7 @@ func TestFilesGiveTheSettingsThatTheServerWouldUse(t *testing.T) {
 				case "!":
 					assert.NotContains(t, summaryOf(f), e[2])
 				case "?":
-					assert.Contains(t, strings.Join(slices.Collect(maps.Values(f.Undecided)), "\n"), e[2])
+					assert.Contains(t, fmt.Sprint(f.Refusal(slices.Sorted(maps.Keys(f.Undecided)))), e[2])
 				}
 			}
 			all := outcome(t, s)

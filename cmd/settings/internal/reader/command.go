@@ -131,6 +131,7 @@ func (g *gatherer) addFlags(words []value.Text, isExact bool) {
 			g.view.rest = append(g.view.rest, word)
 			if previous != nil && value.Doubt(previous.Value) == "" {
 				previous.doubt = "is followed by a word that is no flag, at which the server stops"
+				previous.advice = "remove that word, or join it to the flag with ="
 			}
 			continue
 		case isCertain && strings.Contains(name, " "):

@@ -103,6 +103,7 @@ func (g *gatherer) addUnused(why, doubt string, add func()) {
 		case g.isSafe(g.rules.Interpret(s.Given).Name):
 			s.taken.Ignored = why
 			s.doubt = doubt
+			s.advice = nameOwnFile
 			s.document = nil
 			g.view.settings = append(g.view.settings, s)
 		default:
@@ -123,6 +124,10 @@ func (g *gatherer) markUnknownStart() {
 		switch s := &g.view.settings[i]; {
 		case isOtherProgram && g.kind == deployment.Script && g.call.Image == "":
 			s.doubt = "is set in a script in which muster finds no call of " + g.name
+			s.advice = "add the command that starts " + g.name
+			if s.Source == registries.FromFile {
+				s.advice = "name the file that the script writes, " + s.advice
+			}
 		case g.call.Assumed:
 			s.assumption = cmp.Or(s.assumption, trustsImage)
 		case g.view.process.Idle != "":

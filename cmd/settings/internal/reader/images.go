@@ -152,3 +152,16 @@ func (r *reader) refutesCopy(v *view) bool {
 	}
 	return slices.ContainsFunc(v.call.Variables, isOfOther)
 }
+
+// whyOrdinary returns why a run needs no variable of a name that is usual with the known images, or "" for any other.
+func whyOrdinary(variable string) string {
+	switch variable {
+	case "JVM_XMS", "JVM_XMX", "JVM_XMN", "JVM_MS", "JVM_MMS", "ZOO_HEAP_SIZE", "ZK_SERVER_HEAP", "KAFKA_HEAP_OPTS":
+		return "muster does not take the size of Java's memory from a file"
+	case "ALLOW_NONE_AUTHENTICATION", "ALLOW_ANONYMOUS_LOGIN", "ZOO_ENABLE_AUTH", "NATS_ENABLE_AUTH":
+		return "it is for the image's logins, and muster starts a cluster of its own"
+	case "TZ", "TIME_ZONE", "LANG", "LC_ALL", "BITNAMI_DEBUG", "NACOS_DEBUG", "TOMCAT_ACCESSLOG_ENABLED", "ETCDCTL_API":
+		return "it is for the container's locale, logs or tools, and sets no timing"
+	}
+	return ""
+}

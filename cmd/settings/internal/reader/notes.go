@@ -17,6 +17,13 @@ const (
 	elsewhere   = "muster reads no other file or variable; if that has timing, copy it to cluster.settings"
 	unreadMount = "the command that starts the server does not read what is mounted there"
 	notServer   = "it is not given to a server, but to another service, a client or a job"
+	unknownKey  = "muster cannot tell whether the chart or the operator gives this key to the server"
+)
+
+// The advice for a setting that has no known value.
+const (
+	writePlain  = "write one plain value there"
+	nameOwnFile = "name the file that the server reads"
 )
 
 // The assumptions on which a setting may be applied.

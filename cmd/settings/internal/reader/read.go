@@ -81,7 +81,9 @@ func newReader(path, content string, registry registries.Registry) *reader {
 		content: content, registry: registry, name: facts.Name, rules: facts.SettingsFile,
 		launch: facts.SettingsFile.Launch, recognized: map[string]bool{}, meanings: map[string]string{},
 		undecided: map[string]cause{},
-		file:      settingsfile.File{Path: path, Safe: map[string]string{}, Undecided: map[string]string{}},
+		file: settingsfile.File{
+			Path: path, Safe: map[string]string{}, Undecided: map[string]settingsfile.Doubt{},
+		},
 	}
 }
 
@@ -202,10 +204,19 @@ func (r *reader) noServer(views []*view) error {
 		}
 	}
 	for _, v := range views {
-		if found := r.traces(v); len(found) > 0 {
-			return fmt.Errorf("line %d has %s, but no image, program or name says that it belongs to a server of %s; "+
-				"copy the server's settings to a file of their own", found[0].line, found[0].name, r.name)
+		found := r.traces(v)
+		if len(found) == 0 {
+			continue
 		}
+		why := "no image, program or name says that it belongs to a server of " + r.name
+		switch {
+		case v.process.Auxiliary:
+			why = "in a job or another part that muster does not take for a server of " + r.name
+		case r.doesOtherJob(v.call):
+			why = "the entry point or command there does not start " + r.name + ", as far as muster can tell"
+		}
+		return fmt.Errorf("line %d has %s, but %s; copy the server's settings to a file of their own",
+			found[0].line, found[0].name, why)
 	}
 	return fmt.Errorf("this is %s that starts no server of %s; name the file that does, or the server's own, "+
 		"such as %s", r.kind, r.name, r.rules.Usual)
@@ -230,8 +241,8 @@ func (r *reader) checkComplete(servers []*view, foreign []mention) error {
 		r.notes.addLine(g.note(), g.line)
 	}
 	if r.kind == deployment.Values {
-		r.notes.add("muster renders no template; to include them, name the output of helm template",
-			"the chart's own defaults")
+		r.notes.add("they may become settings, but muster renders no template; to include them, name the output of "+
+			"helm template", "the chart's own defaults, and the keys that muster does not know")
 	}
 	startsNothing := r.kind == deployment.Native || r.kind == deployment.Variables
 	hasOnlyComments := startsNothing && !hasSettings

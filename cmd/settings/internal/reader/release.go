@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"path"
 	"regexp"
-	"slices"
 	"strings"
 
 	"muster/cmd/settings/internal/value"
@@ -25,17 +24,35 @@ func splitImage(image string) []string {
 	return reference.FindStringSubmatch(strings.ReplaceAll(value.Clean(image), "\n", " "))
 }
 
-// releaseOf returns the release that a view runs, or "". The tag of an image with another name may be anything.
-func (r *reader) releaseOf(v *view) string {
+// release is the release that a server runs, with a doubt as in settingsfile.File.
+type release struct{ number, doubt string }
+
+// releaseOf returns the release that a view runs. Only the tags of known images and their mirrors are releases.
+func (r *reader) releaseOf(v *view) release {
 	parts := splitImage(v.call.Image)
-	isOfVendor := strings.HasPrefix(path.Base(parts[1]), "cp-") // Confluent numbers its platform, not the server
-	if parts[1] != "" && !r.named(parts[1]) || isOfVendor {
-		return ""
+	repository, tag := parts[1], cmp.Or(parts[2], value.Clean(v.process.Tag))
+	_, isCopy := r.imagesOf(v.call.Image)
+	isUnknown := repository != "" && isCopy && v.call.Known == nil
+	isOfVendor := strings.HasPrefix(path.Base(repository), "cp-") // Confluent numbers its platform, not the server
+	written := path.Base(v.call.Image) + v.process.Tag
+	switch found := releaseTag.FindStringSubmatch(tag); {
+	case repository+tag == "" && !v.process.InContainer:
+		return release{}
+	case repository+tag == "":
+		return release{doubt: "the file names no image"}
+	case found == nil && value.Doubt(written) != "":
+		return release{doubt: "the image's tag " + value.Doubt(written)}
+	case isUnknown:
+		return release{doubt: "muster does not know the image, whose tag may be any number"}
+	case found == nil, isOfVendor:
+		return release{doubt: "its tag names none"}
+	case strings.Contains(written, value.Defaulted):
+		return release{found[1], takesDefault}
+	case repository != "" && isCopy:
+		return release{found[1], "muster takes the image for a mirror of one that it knows, with the same tags"}
+	default:
+		return release{number: found[1]}
 	}
-	if found := releaseTag.FindStringSubmatch(cmp.Or(parts[2], v.process.Tag)); found != nil {
-		return found[1]
-	}
-	return ""
 }
 
 // shownImage returns what may be shown of a view's image. A private registry's address is left out.
@@ -54,12 +71,22 @@ func (r *reader) shownImage(v *view) string {
 
 // nameRelease sets the file's release and image, if all servers have the same.
 func (r *reader) nameRelease(servers []*view) {
-	common := func(of func(*view) string) string {
-		if slices.ContainsFunc(servers, func(v *view) bool { return of(v) != of(servers[0]) }) {
-			return ""
-		}
-		return of(servers[0])
+	var numbers, images []string
+	for _, v := range servers {
+		own := r.releaseOf(v)
+		numbers = append(numbers, own.number)
+		images = append(images, r.shownImage(v))
+		r.file.ReleaseDoubt = cmp.Or(r.file.ReleaseDoubt, own.doubt)
 	}
-	r.file.Release = common(r.releaseOf)
-	r.file.Image = common(r.shownImage)
+	if len(distinct(images)) == 1 {
+		r.file.Image = images[0]
+	}
+	switch numbers = distinct(numbers); {
+	case len(numbers) == 1:
+		r.file.Release = numbers[0]
+	case numbers[0] == "":
+		r.file.ReleaseDoubt = "muster can tell it only for some of the servers"
+	default:
+		r.file.ReleaseDoubt = "the servers differ: they run " + firstOf(numbers, maxUnused)
+	}
 }

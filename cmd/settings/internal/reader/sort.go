@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"muster/cmd/settings/internal/deployment"
+	"muster/internal/system/source/settingsfile"
 	"muster/model/spelling"
 	"muster/registries"
 )
@@ -44,10 +45,11 @@ func (r *reader) sortServers(servers []*view) error {
 			case other.taken.Value == s.taken.Value:
 				s.assumption = cmp.Or(s.assumption, other.assumption)
 			case differsByRelease(i, name):
-				r.undecide(name, s.line, "counts only in some builds of the image, and the tag does not say which runs")
+				r.undecide(name, s.line, "counts only in some builds of the image, and the tag does not say which runs",
+					nameOwnFile)
 			default:
 				r.undecide(name, 0, fmt.Sprintf("differs among the servers: it is %s, but %s",
-					describe(s, v), describe(other, v)))
+					describe(s, v), describe(other, v)), writePlain)
 			}
 		}
 		if _, open := r.undecided[name]; !open {
@@ -65,7 +67,7 @@ func (r *reader) sortServers(servers []*view) error {
 		if runsAsKnown {
 			r.notes.add("it "+c.predicate+"; write the value in cluster.settings", name)
 		} else {
-			r.file.Undecided[c.name] = name + " " + c.predicate
+			r.file.Undecided[c.name] = settingsfile.Doubt{What: name, Why: c.predicate, Advice: c.advice}
 		}
 	}
 	return nil
@@ -74,7 +76,7 @@ func (r *reader) sortServers(servers []*view) error {
 // cause is why a setting has no known value. Its line is 0 if it has several.
 type cause struct {
 	mention
-	predicate string
+	predicate, advice string
 }
 
 // describe returns the value and the place of a setting that has won, or says that a view lacks it.
@@ -89,9 +91,9 @@ func describe(s setting, v *view) string {
 }
 
 // undecide records the first cause for which a setting has no known value.
-func (r *reader) undecide(name string, line int, predicate string) {
+func (r *reader) undecide(name string, line int, predicate, advice string) {
 	if _, recorded := r.undecided[name]; !recorded {
-		r.undecided[name] = cause{mention{name, line}, predicate}
+		r.undecided[name] = cause{mention{name, line}, predicate, advice}
 	}
 }
 
@@ -148,8 +150,12 @@ func (r *reader) sortView(v *view) (map[string]setting, error) {
 		}
 	}
 	unread, strays := r.unread(v)
+	advice := nameOwnFile
+	if r.kind == deployment.Values {
+		advice = "name the output of helm template"
+	}
 	for _, m := range unread {
-		r.undecide(m.name, m.line, "seems to be set, but not in a way that muster can follow to "+r.name)
+		r.undecide(m.name, m.line, "seems to be set, but not in a way that muster can follow to "+r.name, advice)
 	}
 	for _, s := range strays {
 		r.notes.add("muster cannot follow it to "+r.name+", and takes the setting from another line", r.shown(s))
@@ -161,7 +167,7 @@ func (r *reader) sortView(v *view) (map[string]setting, error) {
 func (r *reader) check(s setting) error {
 	switch {
 	case s.doubt != "":
-		r.undecide(s.taken.Name, s.line, s.doubt)
+		r.undecide(s.taken.Name, s.line, s.doubt, cmp.Or(s.advice, writePlain))
 	case s.taken.Refused != "":
 		return fmt.Errorf("line %d: %s", s.line, s.taken.Refused)
 	case s.taken.Value != "" && !r.isPlain(s.taken.Value):
@@ -205,6 +211,8 @@ func (r *reader) sortOut(s setting) bool {
 		r.notes.add(why, pattern)
 	case pattern == name && name != "":
 		return true
+	case s.Source == registries.FromVariable && whyOrdinary(s.Name) != "":
+		r.notes.add(whyOrdinary(s.Name), s.Name)
 	case r.meant(name) != "" && isName(name):
 		r.misspelt++
 		r.notes.add("muster does not know it; did you mean "+r.meant(name)+"?", placed(name, s.line))
@@ -233,11 +241,14 @@ func (r *reader) passesBelowPrefix(s setting, pattern string) bool {
 
 // noteOthers notes the safe settings of what is not the server, and returns them.
 func (r *reader) noteOthers(others, servers []*view) (found []mention) {
-	idle := map[mention]string{}
+	reasons := map[mention]string{}
 	for _, v := range others {
 		for _, m := range r.traces(v) {
 			found = append(found, m)
-			idle[m] = v.process.Idle
+			reasons[m] = cmp.Or(v.process.Idle, notServer)
+			if v.process.IsTemplated() {
+				reasons[m] = cmp.Or(v.process.Idle, unknownKey)
+			}
 		}
 	}
 	mayBePrepared := false
@@ -254,9 +265,9 @@ func (r *reader) noteOthers(others, servers []*view) (found []mention) {
 		switch {
 		case own[m]:
 		case mayBePrepared:
-			r.undecide(m.name, m.line, "is given to another container, which may write the server's file")
+			r.undecide(m.name, m.line, "is given to another container, which may write the server's file", nameOwnFile)
 		default:
-			r.notes.add(cmp.Or(idle[m], notServer), placed(m.name, m.line))
+			r.notes.add(reasons[m], placed(m.name, m.line))
 		}
 	}
 	return found

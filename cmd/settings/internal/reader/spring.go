@@ -83,6 +83,7 @@ func (g *gatherer) applySpring() {
 		case !d.hasProfile():
 		case isUnknown:
 			settings[i].doubt = "is in a profile, and the file does not say which profiles are active"
+			settings[i].advice = "activate the profiles in the file"
 		case d.profile != "" && !slices.Contains(active, d.profile), !accepts(d.expression, active):
 			ignore(settings[i:i+1], inactiveProfile)
 		}

@@ -63,6 +63,8 @@ type setting struct {
 	rank  rank
 	// doubt is why the value cannot be known, as value.Doubt says it.
 	doubt string
+	// advice says how to remove a doubt, unless writing a plain value does.
+	advice string
 	// defaulted is set if the value is the default of a variable.
 	defaulted bool
 	// assumption is what else muster assumes in taking it, or "".

@@ -15,7 +15,7 @@ const (
 	Unset = "\uE000"
 	// Referenced stands for the content of an object outside the file, such as a Secret.
 	Referenced = "\uE001"
-	// Computed stands for, or follows, what depends on a command or a condition.
+	// Computed stands for, or follows, what depends on a command, a condition or an expression.
 	Computed = "\uE002"
 	// Defaulted follows the default that a variable has got. The value is still known.
 	Defaulted = "\uE003"
@@ -62,7 +62,7 @@ func Doubt(value string) string {
 	case strings.Contains(value, Referenced):
 		return "refers to an object that is not in the file"
 	case strings.Contains(value, Computed):
-		return "depends on a command or a condition"
+		return "depends on a command, a condition or an expression that muster does not evaluate"
 	case strings.Contains(value, Unset):
 		return "comes from a variable that the file does not set"
 	case template.MatchString(value):

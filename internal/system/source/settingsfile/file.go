@@ -5,6 +5,8 @@
 package settingsfile
 
 import (
+	"errors"
+	"fmt"
 	"maps"
 	"slices"
 
@@ -19,17 +21,53 @@ type File struct {
 	Safe    map[string]string
 	OfImage []string
 	// Undecided holds the cause for each safe setting that the file sets, but not to one known value.
-	Undecided map[string]string
+	Undecided map[string]Doubt
 	// Members is the size of the cluster that the file names, or 0.
 	Members int
 	// Release is the server's release, from a tag or a version in the file, without a leading v or a suffix. It may be
 	// partial, such as "2.12". It is empty if the file names none or several, or if muster cannot tell.
 	Release string
+	// ReleaseDoubt says why Release is empty, or else on what assumption it rests. It is empty if Release is certain,
+	// and for a file without a container.
+	ReleaseDoubt string
 	// Image is the server's image, with "…" for a private registry. It is empty if the file names none or several, or
 	// if the name is not the server's and so could be a secret.
 	Image string
 	// Notes says what became of the rest.
 	Notes []run.Omission
+}
+
+// Doubt says why a setting has no known value.
+type Doubt struct {
+	// What is the setting, with its line if it has only one. Why is the predicate of a sentence about it.
+	What, Why string
+	// Advice says what to change in or about the file.
+	Advice string
+}
+
+// Refusal returns the error for some names of Undecided, with one line for each cause.
+func (f File) Refusal(names []string) error {
+	var causes []Doubt
+	settings := map[Doubt][]string{}
+	for _, name := range names {
+		doubt := f.Undecided[name]
+		cause := Doubt{Why: doubt.Why, Advice: doubt.Advice}
+		if settings[cause] == nil {
+			causes = append(causes, cause)
+		}
+		settings[cause] = append(settings[cause], doubt.What)
+	}
+	var all []error
+	for _, cause := range causes {
+		subject, pronoun := settings[cause][0], "it"
+		if len(settings[cause]) > 1 {
+			subject = "each of " + words.ListOf(settings[cause])
+			pronoun = "them"
+		}
+		all = append(all, fmt.Errorf("%s: %s %s; %s, or set %s in cluster.settings or with --vary",
+			f.Path, subject, cause.Why, cause.Advice, pronoun))
+	}
+	return errors.Join(all...)
 }
 
 // Summary says what became of the file's settings, in a run with some nodes. applied holds those of Safe that the nodes
