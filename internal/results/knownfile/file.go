@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -19,12 +20,20 @@ import (
 // maxFailures limits the entries of a file.
 const maxFailures = 1000
 
+// fullVersion matches a version such as 3.6.18 or v3.7.0-alpha.0.
+var fullVersion = regexp.MustCompile(`^v?\d+\.\d+\.\d+(-[\w.-]+)?$`)
+
 // Read reads and checks a file. One without entries is valid. Errors name the file, the line and the column.
 //
 // If there is no such file, a path such as "nats@2.15.2" stands for the failures that muster knows of that release.
 func Read(path string) ([]run.KnownFailure, error) {
-	if _, err := os.Stat(path); err != nil && namesRelease(path) {
-		return readRelease(path)
+	if _, err := os.Stat(path); err != nil {
+		if failures := ForRelease(path); len(failures) > 0 {
+			if name, version, _ := strings.Cut(path, "@"); !fullVersion.MatchString(version) {
+				return nil, fmt.Errorf("%s is neither a file nor a release; write %s@X.Y.Z", path, name)
+			}
+			return failures, nil
+		}
 	}
 	d, err := document.ReadFile(path)
 	if errors.Is(err, document.ErrEmpty) {

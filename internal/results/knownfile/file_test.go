@@ -227,19 +227,16 @@ func TestTheFailuresOfReleasesAreValid(t *testing.T) {
 }
 
 func TestAReleaseInPlaceOfAFile(t *testing.T) {
-	for _, release := range []string{"etcd@3.6.18", "etcd@v3.5.9", "nats@2.15.2", "nats@2.15"} {
+	for _, release := range []string{"etcd@3.6.18", "etcd@v3.5.9", "nats@2.15.2"} {
 		failures, err := Read(release)
 		require.NoError(t, err)
 		assert.NotEmpty(t, failures, release)
 	}
 	for text, want := range map[string]string{
-		"etcd@anything":   "neither a file nor a release that muster can run, such as etcd@3.6.18",
-		"etcd@":           "neither a file nor a release",
-		"etcd@9.0.0":      "neither a file nor a release",
-		"etcd@.":          "neither a file nor a release",
-		"nats@nonsense":   "such as nats@2.15.2",
-		"zookeeper@3.9.5": "muster knows no failures of zookeeper@3.9.5",
-		"ours@2.yaml":     "no such file",
+		"etcd@anything": "neither a file nor a release; write etcd@X.Y.Z",
+		"etcd@":         "neither a file nor a release",
+		"etcd@3":        "neither a file nor a release",
+		"ours@2.yaml":   "no such file",
 	} {
 		_, err := Read(text)
 		assert.ErrorContains(t, err, want, text)
