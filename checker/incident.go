@@ -6,7 +6,36 @@ import (
 )
 
 // Incident is a series of mismatches that belong together. It has one Kind, and says which Properties its Viewers
-// violated From when To when. A late one has a Duration and a Bound. Its String method describes it.
+// violated From when To when. A late one has a Duration and a Bound.
+//
+// Fields, which go doc muster/internal/base/verdict.Incident explains:
+//
+//	Kind        IncidentKind
+//	Properties  []Property
+//	Viewers     []string
+//	From        time.Duration
+//	To          time.Duration
+//	What        string
+//	Symptoms    []Symptom
+//	Duration    time.Duration
+//	After       string
+//	Longest     time.Duration
+//	Bound       *Bound
+//	Evidence    Evidence
+//	Subject     string
+//	AtFault     Party
+//	Because     string
+//	Doubt       string
+//	Output      []string
+//	Blocked     string
+//	Before      Before
+//	Since       run.EarlierFault
+//	Known       string
+//	Unlike      string
+//	func Blame() string
+//	func Harm() string
+//	func Lasted() time.Duration
+//	func String() string
 type Incident = verdict.Incident
 
 // IncidentKind says whether a delay explains an incident, and whether it ended.
@@ -36,9 +65,23 @@ const (
 )
 
 // Before holds the Faults and Events that preceded an incident or a missed objective.
+//
+// Fields, which go doc muster/internal/base/verdict.Before explains:
+//
+//	Faults  []run.Kind
+//	Events  []Event
+//	Others  int
+//	Calm    bool
 type Before = verdict.Before
 
 // Bound is the limit that a late incident exceeds: its Name in a scenario file, its Limit and its Origin.
+//
+// Fields, which go doc muster/internal/base/verdict.Bound explains:
+//
+//	Name    string
+//	Limit   time.Duration
+//	Origin  Origin
+//	func String() string
 type Bound = verdict.Bound
 
 // Origin says who has set a bound.

@@ -13,9 +13,24 @@ import (
 func DefaultBounds() Bounds { return history.DefaultBounds() }
 
 // DataLoss is the part of plan.json about exits that only a tolerance can excuse. Older builds wrote none.
+//
+// Fields, which go doc muster/checker/internal/history.DataLoss explains:
+//
+//	Exits        []Exit
+//	AfterRepair  []Exit
+//	DuringFault  []Exit
+//	func All() []Exit
 type DataLoss = history.DataLoss
 
 // Exit is the end of a node's program, with a reason like that of run.End.
+//
+// Fields, which go doc muster/checker/internal/history.Exit explains:
+//
+//	run.Exit  (embedded)
+//	Reason    string
+//	func Complies() bool
+//	func Crashed() bool
+//	func RuntimeError() bool
 type Exit = history.Exit
 
 // Conditions returns all conditions, sorted.
@@ -23,6 +38,32 @@ func Conditions() []Condition { return exercise.Conditions() }
 
 // Bounds are the limits that a scenario sets, in true time. Zero values mean the defaults of DefaultBounds.
 // docs/reference/fields.md describes its fields, such as Converge and Sync.
+//
+// Fields, which go doc muster/checker/internal/history.Bounds explains:
+//
+//	Converge        time.Duration
+//	Detect          time.Duration
+//	Elect           time.Duration
+//	Start           time.Duration
+//	Sync            time.Duration
+//	Push            time.Duration
+//	UnhealthyAfter  time.Duration
+//	RemovedAfter    time.Duration
+//	ExpirySlack     time.Duration
+//	MaxLease        time.Duration
+//	Orphaned        time.Duration
+//	Retained        time.Duration
+//	EmptyService    time.Duration
+//	UnusedOverride  time.Duration
+//	ExtraTrips      int
+//	ProbedDown      time.Duration
+//	ProbedUp        time.Duration
+//	Recover         time.Duration
+//	MinOperations   int
+//	Linearize       time.Duration
+//	func OfConnections() Bounds
+//	func OrDefaults() Bounds
+//	func ToNoticeOutage(probe model.Probe) time.Duration
 type Bounds = history.Bounds
 
 // Condition is something that must occur at least once for a run to be meaningful, like Antithesis's Sometimes

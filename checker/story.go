@@ -19,9 +19,22 @@ import (
 // Sentence is one sentence of a run's story, or a few that belong together. It has the time T at which the event began,
 // and a Text that its Clauses make up. Property is the violated property that it explains, if any. About is
 // "summary", AboutClients or "failed calls", or names the nodes that were wrong.
+//
+// Fields, which go doc muster/internal/story.Sentence explains:
+//
+//	T         time.Duration
+//	Text      string
+//	Property  verdict.Property
+//	About     string
+//	Clauses   []Clause
 type Sentence = story.Sentence
 
 // Clause is a part of a sentence: its Text, and in Shown the record of the run folder that backs it.
+//
+// Fields, which go doc muster/internal/story.Clause explains:
+//
+//	Text   string
+//	Shown  string
 type Clause = story.Clause
 
 // AboutClients marks the sentences about what clients experienced.
@@ -29,6 +42,12 @@ const AboutClients = story.AboutClients
 
 // Edit is a change of one field of a scenario file. Field is its path, such as "load.stop", and Value the new value in
 // YAML. An empty Value removes the field, and a Field that ends in [] adds Value to a list.
+//
+// Fields, which go doc muster/internal/story.Edit explains:
+//
+//	Field  string
+//	Value  string
+//	func String() string
 type Edit = story.Edit
 
 // Tell returns the story of a run, in these parts:

@@ -59,9 +59,22 @@ const (
 func Tolerances() []Tolerance { return verdict.Tolerances() }
 
 // Granted holds the tolerances that follow from the settings of a system. They add to a run's other tolerances.
+//
+// Fields, which go doc muster/internal/base/verdict.Granted explains:
+//
+//	Tolerances  []Tolerance
+//	Except      []Property
 type Granted = verdict.Granted
 
 // Excuse counts the cases that would have violated a property without a tolerance.
+//
+// Fields, which go doc muster/internal/base/verdict.Excuse explains:
+//
+//	Tolerance  Tolerance
+//	Count      int
+//	Lists      int
+//	First      Evidence
+//	Length     time.Duration
 type Excuse = verdict.Excuse
 
 // SystemTolerances returns the tolerances of a run's system, for a run that has recorded none. Unknown systems get
