@@ -112,10 +112,13 @@ func suggestFlag(command *cobra.Command, err error) error {
 func newRoot() *cobra.Command {
 	root := &cobra.Command{
 		Use:   "muster",
-		Short: "Test a service registry under network, clock, disk and machine faults",
-		Long: `muster injects faults into a service registry and checks what its clients saw. A scenario describes the
-cluster, the clients' load and the faults; the catalog is the set of built-in scenarios. Each run gets one verdict per
-property, such as "no acknowledged write is lost". By default, the registry is muster's own Nacos-compatible node.
+		Short: "Test service registries under partitions, clock skew, crashes and disk faults",
+		Long: `muster tests service registries under partitions, clock skew, crashes and disk faults. It checks what the
+clients saw: linearizability on the Raft (CP) path, and availability and convergence on the Distro (AP) path.
+
+A scenario describes the cluster, the clients' load and the faults; the catalog is the set of built-in scenarios. Each
+run gets one verdict per property, such as "no acknowledged write is lost". By default, the registry is muster's own
+Nacos-compatible node.
 
 On simulated machines, the same build and seed repeat a run bit for bit. muster live runs scenarios on real processes.
 Every run leaves a folder with the clients' history, the nodes' logs, the verdicts and a report.
