@@ -1,12 +1,17 @@
-// Package checker judges runs. A checker is a pure function of a run's history, faults and
-// node events, and of the scenario's bounds. It therefore works on both simulated and live runs, and can judge an old
-// run folder again. Start with [JudgeFolder] or [Judge]. [Tell] and [Advise] explain verdicts in words; they are
-// implemented in internal/story.
+// Package checker judges runs. Each guarantee is a [Property], and its checker is a pure function of an [Input]: a
+// run's history, faults and node events, and the scenario's bounds. It therefore works on both simulated and live runs,
+// and can judge an old run folder again.
 //
-// A verdict is Holds, Violated or Undecided, quotes the guarantee in one sentence, and carries evidence. A checker that
-// found nothing to check says Undecided, never Holds.
+// Call [JudgeFolder] or [Judge]. A [Verdict] is Holds, Violated or Undecided, quotes the guarantee in one sentence, and
+// carries evidence. A checker that found nothing to check says Undecided, never Holds. [Measure] returns a run's
+// [Figures], and [Tell] and [Advise] explain verdicts in words.
 //
-// Faults switch no property off. A run goes through these steps, each in a package below checker/internal:
+// Start reading at property.go, whose table names the function of each guarantee, and then judge.go.
+//
+// # How lists are judged
+//
+// Faults switch no property off. A subscriber's last push is judged like a node's list. A run goes through these steps,
+// each in a package below checker/internal:
 //
 //	history     what the run has recorded, with its bounds, tolerances and traits
 //	reach       who reaches whom at each moment, and so what a node must know
@@ -14,11 +19,22 @@
 //	compare     where two viewers differ
 //	tolerance   the table of tolerances, which excuse some mismatches
 //	incident    whether the other mismatches are wrong, stuck or late
-//	conclude    the outcome, the reason and the counts; see [Coverage]
+//	conclude    the outcome, the reason and the counts
 //
-// The table in property.go names the function of each guarantee. They are in the packages lists, linear, requests,
-// stores, servers and exercise. Package measure uses the same model.
+// # Where to change what
 //
-// A subscriber's last push is judged like a node's list, so a lost push counts like a stale node. The package must not
-// import the simulator, the node or scenarios.
+//	a new guarantee                              the steps in property.go
+//	the rule of a guarantee                      the function that property.go names
+//	linearizability, checked with porcupine      checker/internal/linear/linearizable.go
+//	a default bound, such as that of converge    checker/internal/history/bounds.go
+//	a tolerance                                  checker/internal/tolerance/table.go
+//	what counts as an outage                     checker/internal/measure/outage_spans.go
+//	a figure for objectives                      checker/internal/measure/impacts.go
+//	the key that sets its limit                  checker/internal/measure/objectives.go
+//	the figures in the table of a run            checker/internal/measure/table.go
+//	a new row in that table                      the steps at Rows in internal/base/account/design.go
+//	the story, and the advice when undecided     internal/story/story.go, internal/story/advice.go
+//
+// Most types here are aliases, because the internal packages need them too. make generate copies their fields into
+// their doc comments. The package must not import the simulator, the node or scenarios.
 package checker

@@ -96,6 +96,17 @@ const (
 )
 
 // guarantees is the table of properties, in the order in which reports show them.
+//
+// To add a guarantee:
+//
+//  1. Name it in internal/base/verdict/verdict.go, and export the name above.
+//  2. Write its function in the package below checker/internal that judges the same things, and add its row here.
+//     checker/internal/lists/repeats.go is a short example.
+//  3. Say which scenarios can decide it in scenarios/defaults_expect.go, and which registries promise it in
+//     internal/system/contract.go.
+//  4. Add its advice to internal/story/advice.go, its line to reports/meanings.go, and its definition to
+//     docs/reference/properties.md. Run make generate.
+//  5. Test it on a history that violates it, and with a defect of the node (scenarios/defects.go).
 var guarantees = []guarantee{
 	{Linearizable, linear.Linearizable},
 	{LocalReads, linear.LocalReads},

@@ -1,15 +1,26 @@
 // Package reports presents run folders: as HTML pages and terminal tables for people, and as JUnit files and
-// comparisons for CI.
+// comparisons for CI. It only words and draws: verdicts and figures come from package checker.
 //
-//	WriteRun       one run's page: verdict and overview, properties, timeline, story, figures, plots and events
-//	WriteIndex     a page with a matrix of many runs
-//	WriteJUnit     a test case for each property of each run
-//	WriteSuites    a JUnit file of other test results
-//	Table          a table of runs for a terminal
-//	Compare        two sets of runs: did a verdict or a figure get worse?
-//	WritePair      two runs of one seed: where they diverged, and with what result
-//	WriteBaseline  a set of runs as one small file, to be kept next to the code
+// Start reading at result.go, whose [Result] is what was read of one run, and then run.go. [WriteRun] writes one run's
+// page, and [WriteIndex] a matrix of many. [Table] prints runs in a terminal, and [WriteJUnit] writes them for CI.
+// [Compare] says whether one set of runs is worse than another, which [WriteBaseline] may have stored. [WritePair]
+// shows where two runs of one seed diverged.
+//
+// # Where to change what
+//
+//	a new row in the table of a run                the steps at Rows in internal/base/account/design.go
+//	the words in that table's cells                internal/story/opening/cell.go
+//	the rest of a run's screen in a terminal       internal/results/brief/brief.go
+//	the list of many runs in a terminal            table.go
+//	a section of a run's page                      run.go, templates/run.html
+//	the picture at the top of that page            overview.go, plots/overview.go
+//	another plot, drawn with gonum/plot            pictures.go, and a file in reports/plots
+//	the interactive timeline                       timeline.go, reports/timeline
+//	a sentence of a run's story                    internal/story/story.go
+//	the regression report                          changes.go; internal/results/regression decides
+//	JUnit and Markdown                             junit.go, markdown.go
 //
 // The package reads only run folders, so it works on old ones. It must not import a stage, the simulator, the node or
-// scenarios. Pages are self-contained, and the same folder gives the same bytes. Only the timeline needs JavaScript.
+// scenarios. Pages are self-contained, and the same folder gives the same bytes. Only the timeline and a few controls,
+// such as filters, need JavaScript.
 package reports

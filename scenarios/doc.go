@@ -1,11 +1,26 @@
 // Package scenarios defines scenarios, holds their [Catalog] and runs them. A [Scenario] is a value: a cluster, a load,
-// a plan of faults and the expected verdicts. The files fault_*.go build faults, whose kinds are defined in model/run.
-// A fault names its targets by [Role], such as the current leader. An [Injection] is a fault with its
-// roles resolved to machines.
+// a plan of faults and the expected verdicts. A [Fault] names its targets by [Role], such as the current leader. An
+// [Injection] is a fault with its roles resolved to machines.
 //
-// [Drive] runs a scenario on a stage and writes a run folder. A run in progress is an [Execution], which some stages
+// Start reading at scenario.go, with catalog_network.go for examples, and then drive.go. [Drive] runs a scenario on a
+// [Stage] and writes a run folder, which package checker judges. A run in progress is an [Execution], which some stages
 // can fork or checkpoint. [Together] uses forks to simulate a shared beginning only once.
 //
-// A [Stage] is where a scenario runs: scenarios/simulated on simulated machines, scenarios/live on real processes. This
-// package imports model and checker. It must not import a stage, the simulator, the node or reports.
+// There are two stages: scenarios/simulated on simulated machines, and scenarios/live on real processes. This package
+// must not import a stage, the simulator, the node or reports.
+//
+// # Where to change what
+//
+//	a new scenario of the catalog                  the steps in catalog.go
+//	a new kind of fault                            the steps in model/run/fault.go
+//	what a fault does to simulated machines        simulated/inject_*.go
+//	what a fault does to real processes            live/inject.go
+//	a new role, such as leader                     role.go, resolve.go
+//	how a scenario file is read and checked        file.go, limits.go, plan_problems.go
+//	a new field of scenario files                  scenario.go, limits.go, internal/command/scenarios/field_notes.go
+//	the defaults of omitted fields                 defaults.go, defaults_times.go, defaults_expect.go
+//	the list of the node's deliberate bugs         defects.go
+//	how random faults are drawn                    planner.go, drawings.go
+//	the search for failures                        explore/search.go
+//	how a failure is reduced                       shrink/shrink.go
 package scenarios

@@ -6,9 +6,11 @@
 //	…
 //	c, err := net.DialTimeout("tcp", "server:7", time.Second)
 //
-// is built as WebAssembly from its Linux files (package guest), and booted on machines. Each machine has its own
-// address, disk and clock. Simulated time jumps from event to event. One seed determines all randomness, so a run
-// repeats bit for bit on any computer; [World.TraceHash] verifies that.
+// is built as WebAssembly from its Linux files (package guest), and booted on machines, which answer its system calls.
+// Each machine has its own address, disk and clock. Simulated time jumps from event to event. One seed determines all
+// randomness, so a run of the same build repeats bit for bit; [World.TraceHash] verifies that.
+//
+// Start reading at world.go, where [World.Run] is the loop of events, and then machine.go.
 //
 // Faults are injected between calls of [World.Run]:
 //   - network: Cut, Clog, Partition, SetLink
@@ -45,32 +47,28 @@
 //
 // # Fidelity
 //
-// TestReality runs small programs natively and on simulated machines. They cover clocks, timers, files, TCP, UDP, DNS,
-// HTTP, TLS, signals and exits, and must print the same, including error texts. The test lists each difference with its
-// reason: a machine runs one program, and there is no IPv6.
+// reality_test.go runs small programs natively and on simulated machines. They cover clocks, timers, files, TCP, UDP,
+// DNS, HTTP, TLS, signals and exits, and must print the same, including error texts. The test lists each difference
+// with its reason. docs/limits.md says what a machine lacks, such as IPv6 and a second process.
 //
 // Machines boot from scratch, not from an initialized image. A Go program reads its arguments, environment, clock and
-// random numbers before main, so no image fits all machines. Booting is cheap anyway: three registry nodes take 33 ms
-// of CPU time.
+// random numbers before main, so no image fits all machines.
 //
-// # Speed
+// # Where to change what
 //
-// Guest code takes four fifths of a loaded cluster's CPU time, and no function takes 3%. The optimizations are
-// therefore general: no bounds checks (package machine), structured control flow (package restructure), and hot code
-// laid out together (sim/machine/unchecked). Profile-guided compilation, folding stack pointer additions into offsets,
-// and storing constants without a register bring no measurable gain.
+// This package orders events and holds the machines' states. Each subpackage decides one thing, and none knows about
+// registries.
 //
-// # Packages
-//
-// This package orders events and holds the machines' states. Each subpackage alone decides one thing, and none knows
-// about registries:
-//   - network: what happens to packets
-//   - names: how DNS queries are answered
-//   - disk: what survives a crash
-//   - clock: what time a machine sees
-//   - machine: how a program runs, and its system calls
-//   - guest: how a program is built
-//   - trace: what is recorded
-//   - random, queue: random numbers and the order of events
-//   - plain: how state is serialized
+//	a new kind of fault for scenarios         the steps in model/run/fault.go
+//	the methods that inject faults            faults.go, machine_faults.go, clock.go, names.go, preempt.go
+//	what happens to packets                   network/link.go, network/fault.go, network/tcp.go
+//	how DNS queries are answered              names/answer.go
+//	what survives a crash, and disk errors    disk/crash.go, disk/fault.go
+//	what time a machine sees                  clock/clock.go
+//	a system call                             machine/linux_*.go
+//	how a program is built                    guest/build.go; the changes to Go's library are in guest/_library
+//	how WebAssembly is run                    machine/engine.go, which chooses sim/internal/jit or wazero
+//	what is recorded                          trace/kind.go, trace/record.go
+//	random numbers, and the order of events   random/random.go, queue/queue.go
+//	how state is saved                        snapshot.go, plain/codec.go
 package sim

@@ -23,6 +23,11 @@
 // The programs need no changes; see package sim for what they run on. They are built when first booted, and cached.
 // Their output appears in the test's log with the simulated time.
 //
+// [Catalog] is the conformance suite: it runs muster's scenarios against a registry, as subtests.
+//
+// Start reading at run.go and world.go. chaos.go draws the faults, history.go records and judges the calls, and
+// catalog.go has the suite.
+//
 // # Time
 //
 // The test and its world share simulated time (see testing/synctest). It advances only while all of the test's

@@ -16,6 +16,9 @@
 //   - Kind. Before the first registration in a service, a node asks its peers for instances of the other kind.
 //   - Size. No message exceeds rpc.MaxMessage. A large client is sent in parts and reassembled.
 //
+// Start reading at target.go, which sends the syncs and verifications to one peer. receive.go handles them there,
+// message.go defines them, and [Config] in distro.go has the delays.
+//
 // Every message states how long the client has been silent. A receiver with more recent information refuses it (see
 // package registry). Nacos applies every message and so loses live instances when a partition heals; this package's
 // defects reproduce that. A message's time in transit also counts as silence. To measure that time, a process repeats

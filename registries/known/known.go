@@ -19,7 +19,7 @@ import (
 	"muster/registries/zookeeper"
 )
 
-// All returns the registries, in the order in which they are listed.
+// All returns the registries, in the order in which they are listed. registries/doc.go has the steps for adding one.
 func All() []registries.Registry {
 	return []registries.Registry{
 		etcd.Registry{}, zookeeper.Registry{}, consul.Registry{}, eureka.Registry{},

@@ -15,7 +15,7 @@ import (
 	"muster/model/run"
 )
 
-// This file measures the table with which a run's results open.
+// This file measures the table with which a run's results open. account.Rows has the steps for adding a row.
 
 // tabulator holds what the columns of a run's table are measured from.
 type tabulator struct {

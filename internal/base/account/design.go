@@ -61,7 +61,17 @@ func (r Row) Title() string {
 	return strings.TrimSpace(r.Path.Name() + " " + string(cmp.Or(r.Use, Others)))
 }
 
-// Rows lists all rows in their order.
+// Rows lists all rows of a run's table in their order. A run shows those for which it has calls.
+//
+// To add a row:
+//
+//  1. Add it here. If its Use is new, declare that above, and add it to Kinds in reports/overview.go for the picture.
+//  2. Assign calls to it in [Design.RowOf] or [Design.RowOfKind]. checker/internal/measure/table.go then measures it.
+//  3. If its cells need other words than counts of calls, add them to internal/story/opening/cell.go.
+//  4. Describe it in docs/reference/results.md.
+//
+// A row that counts no calls, such as the leader's, is instead a field of [Column]. checker/internal/measure/table.go
+// sets it, and internal/story/opening/table.go shows it.
 var Rows = []Row{
 	{Raft, Writes}, {Raft, Reads}, {Raft, Lists},
 	{Distro, Writes}, {Distro, Heartbeats}, {Distro, Lists},
