@@ -29,15 +29,16 @@ func (r *Registry) Audit() {
 	wrong := r.wrongRevisions()
 	assert.Always(wrong == nil, "a client's revision follows what it publishes",
 		checks.Harm(details(wrong), "nodes do not notice that their copies differ, and keep wrong lists"))
-	wrong = r.unpushed()
+	wrong = r.outdatedViews()
 	assert.Always(wrong == nil, "each change of a service is pushed, or a push is scheduled",
 		checks.Harm(details(wrong), "subscribers keep an old list"))
-	size, harm := r.size(), "the node refuses valid writes although it has room"
-	if r.kept < size {
+	size := r.size()
+	harm := "the node refuses valid writes although it has room"
+	if r.usedBytes < size {
 		harm = "the node can run out of memory"
 	}
-	assert.Always(r.kept == size, "the memory that counts against the limit is that of the state",
-		checks.Harm(map[string]any{"counted": r.kept, "state": size}, harm))
+	assert.Always(r.usedBytes == size, "the memory that counts against the limit is that of the state",
+		checks.Harm(map[string]any{"counted": r.usedBytes, "state": size}, harm))
 }
 
 // details names the first of the things that break an invariant.
@@ -50,7 +51,7 @@ func details(wrong []string) map[string]any {
 
 func (r *Registry) wrongPublishers() (missing, extra []string) {
 	for id, c := range r.clients {
-		for _, p := range c.published {
+		for _, p := range c.publications {
 			if s := r.services[*p.service]; s == nil || s.publishers[id] != c {
 				missing = append(missing, id+" in "+p.service.String())
 			}
@@ -58,7 +59,7 @@ func (r *Registry) wrongPublishers() (missing, extra []string) {
 	}
 	for key, s := range r.services {
 		for id, c := range s.publishers {
-			if r.clients[id] != c || c.published.of(key) == nil {
+			if r.clients[id] != c || c.publications.of(key) == nil {
 				extra = append(extra, id+" in "+key.String())
 			}
 		}
@@ -69,7 +70,7 @@ func (r *Registry) wrongPublishers() (missing, extra []string) {
 func (r *Registry) wrongSubscribers() (missing, extra []string) {
 	overUDP := 0
 	for id, c := range r.clients {
-		for key := range c.subscribed {
+		for key := range c.subscriptions {
 			if r.subscribers[key][id] != c {
 				missing = append(missing, id+" of "+key.String())
 			}
@@ -80,12 +81,12 @@ func (r *Registry) wrongSubscribers() (missing, extra []string) {
 	}
 	for key, subscribers := range r.subscribers {
 		for id, c := range subscribers {
-			if _, subscribes := c.subscribed[key]; r.clients[id] != c || !subscribes {
+			if _, subscribes := c.subscriptions[key]; r.clients[id] != c || !subscribes {
 				extra = append(extra, id+" of "+key.String())
 			}
 		}
 	}
-	if overUDP != r.overUDP {
+	if overUDP != r.udpSubscriptions {
 		extra = append(extra, "the number of subscriptions over UDP")
 	}
 	return missing, extra
@@ -96,25 +97,25 @@ func (r *Registry) wrongSubscribers() (missing, extra []string) {
 func (r *Registry) wrongRevisions() (wrong []string) {
 	for id, c := range r.clients {
 		var content digest
-		for _, p := range c.published {
+		for _, p := range c.publications {
 			content += p.content()
 		}
-		own := c.connection != nil && len(c.published) > 0
-		if content != c.content || own && c.revision != c.contentRevision() {
+		own := c.connection != nil && len(c.publications) > 0
+		if content != c.contentDigest || own && c.revision != c.contentRevision() {
 			wrong = append(wrong, id)
 		}
 	}
 	return wrong
 }
 
-// unpushed returns the services whose cached or last pushed view is out of date, with no new view scheduled.
-func (r *Registry) unpushed() (wrong []string) {
+// outdatedViews returns the services whose cached or last pushed view is out of date, with no new view scheduled.
+func (r *Registry) outdatedViews() (wrong []string) {
 	for key, s := range r.services {
-		if a := r.awaited[key]; a != nil && a.all {
+		if a := r.scheduledViews[key]; a != nil && a.isForAll {
 			continue
 		}
-		hosts := r.compute(s).Hosts
-		if !slices.EqualFunc(s.pushed, hosts, (*Host).equal) ||
+		hosts := r.computeView(s).Hosts
+		if !slices.EqualFunc(s.pushedHosts, hosts, (*Host).equal) ||
 			s.view != nil && !slices.EqualFunc(s.view.Hosts, hosts, (*Host).equal) {
 			wrong = append(wrong, key.String())
 		}
@@ -122,23 +123,23 @@ func (r *Registry) unpushed() (wrong []string) {
 	return wrong
 }
 
-// size adds up what Registry.kept counts step by step.
+// size adds up what Registry.usedBytes counts step by step.
 func (r *Registry) size() (bytes int64) {
 	for _, s := range r.services {
-		bytes += s.takes
+		bytes += s.usedBytes
 	}
 	for _, c := range r.clients {
-		for _, p := range c.published {
+		for _, p := range c.publications {
 			bytes += p.size()
 		}
-		for _, sub := range c.subscribed {
+		for _, sub := range c.subscriptions {
 			bytes += sub.size()
 		}
 	}
 	for id := range r.tombstones {
 		bytes += tombstoneSize + int64(len(id))
 	}
-	for id, all := range r.deregistered {
+	for id, all := range r.recentDeregistrations {
 		for _, d := range all {
 			bytes += d.size(id)
 		}
@@ -152,7 +153,7 @@ func assertCompared(c *client, old *publication, instances []Published) {
 	if !checks.On || old == nil {
 		return
 	}
-	theirs := publication{Published: instances[0], more: instances[1:], service: old.service}
+	theirs := publication{Published: instances[0], batchRest: instances[1:], service: old.service}
 	if old.publishes(instances) != (old.digest == theirs.content()) {
 		assert.Unreachable("instances are equal although their digests differ, or the reverse",
 			checks.Harm(map[string]any{"client": c.id, "service": old.service.String()},
@@ -166,5 +167,5 @@ func (r *Registry) assertForward(earlier, stamp int64) {
 		assert.Unreachable("the timestamp of a list goes back",
 			checks.Harm(map[string]any{"from": earlier, "to": stamp}, "clients take a new list for an old one"))
 	}
-	r.stamped.Store(stamp)
+	r.recentTimestamp.Store(stamp)
 }

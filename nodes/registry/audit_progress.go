@@ -22,8 +22,9 @@ func (r *Registry) Auditor(connected func(clientID string) bool, cleanEvery time
 	return func() {
 		snapshots.audit(r)
 		r.mu.RLock()
-		unpushed, unused := r.dueViews(), r.unused(cleanEvery)
-		ids := r.matching(func(c *client) bool { return c.connection != nil })
+		unpushed := r.dueViews()
+		unused := r.overdueCleanups(cleanEvery)
+		ids := r.clientIDsLocked(func(c *client) bool { return c.connection != nil })
 		r.mu.RUnlock()
 		if late := views.Overdue(unpushed); late != nil {
 			assert.Unreachable("a view is overdue", checks.Harm(late, "subscribers keep an old list"))
@@ -43,8 +44,8 @@ func (r *Registry) Auditor(connected func(clientID string) bool, cleanEvery time
 	}
 }
 
-// givenView holds the hosts of the last view of a subscription, and counts its views.
-type givenView struct {
+// pushedView holds the hosts of the last view of a subscription, and counts its views.
+type pushedView struct {
 	hosts []*Host
 	count int64
 }
@@ -55,12 +56,12 @@ func (r *Registry) noteView(view *View, audience []Subscriber) {
 	defer r.mu.Unlock()
 	for _, to := range audience {
 		if c := r.clients[to.ID]; c != nil && c.connection != nil {
-			if c.given == nil {
-				c.given = map[model.Service]givenView{}
+			if c.pushedViews == nil {
+				c.pushedViews = map[model.Service]pushedView{}
 			}
-			c.given[view.Service] = givenView{view.Hosts, c.given[view.Service].count + 1}
-			if len(c.given) > len(c.subscribed) {
-				maps.DeleteFunc(c.given, func(key model.Service, _ givenView) bool {
+			c.pushedViews[view.Service] = pushedView{view.Hosts, c.pushedViews[view.Service].count + 1}
+			if len(c.pushedViews) > len(c.subscriptions) {
+				maps.DeleteFunc(c.pushedViews, func(key model.Service, _ pushedView) bool {
 					return r.subscribers[key][c.id] != c
 				})
 			}
@@ -72,22 +73,22 @@ func (r *Registry) noteView(view *View, audience []Subscriber) {
 // new one is scheduled.
 func (r *Registry) dueViews() (tasks []checks.Task) {
 	now := r.TaskTime()
-	for key, a := range r.awaited {
-		if now.After(a.due) {
-			tasks = append(tasks, checks.Task{Name: key.String(), Step: int64(a.due.Sub(r.began))})
+	for key, a := range r.scheduledViews {
+		if now.After(a.dueAt) {
+			tasks = append(tasks, checks.Task{Name: key.String(), Step: int64(a.dueAt.Sub(r.createdAt))})
 		}
 	}
 	if !r.switches.PushEnabled || r.options.QuietPersistent {
 		return tasks
 	}
 	for key, subscribers := range r.subscribers {
-		if r.awaited[key] != nil {
+		if r.scheduledViews[key] != nil {
 			continue
 		}
-		hosts := cmp.Or(r.services[key], &service{}).pushed
+		hosts := cmp.Or(r.services[key], &service{}).pushedHosts
 		same := func(a, b *Host) bool { return a == b || a.equal(b) }
 		for id, c := range subscribers {
-			given := c.given[key]
+			given := c.pushedViews[key]
 			if c.connection != nil && (given.count == 0 || !slices.EqualFunc(given.hosts, hosts, same)) {
 				tasks = append(tasks, checks.Task{Name: key.String() + " for " + id, Step: given.count})
 			}
@@ -96,25 +97,26 @@ func (r *Registry) dueViews() (tasks []checks.Task) {
 	return tasks
 }
 
-// unused returns the data whose retention time is over.
-func (r *Registry) unused(cleanEvery time.Duration) (tasks []checks.Task) {
-	now, ages := r.ageTime(), r.options.Ages
+// overdueCleanups returns the data whose retention time is over.
+func (r *Registry) overdueCleanups(cleanEvery time.Duration) (tasks []checks.Task) {
+	now := r.ageTime()
+	ages := r.options.Ages
 	add := func(what, id string) { tasks = append(tasks, checks.Task{Name: what + id, Limit: cleanEvery}) }
 	for id, c := range r.clients {
-		if IsConnection(id) && c.connection == nil && now.Sub(c.verified) > ages.Copy {
+		if IsConnection(id) && c.connection == nil && now.Sub(c.verifiedAt) > ages.Copy {
 			add("the copy of ", id)
 		}
-		if c.socket != nil && time.Since(c.asked) > r.options.Profile.lease() {
+		if c.socket != nil && time.Since(c.queriedAt) > r.options.Profile.lease() {
 			add("the subscriptions of ", id)
 		}
 	}
 	for id, g := range r.tombstones {
-		if now.Sub(g.created) > tombstoneAge {
+		if now.Sub(g.createdAt) > tombstoneAge {
 			add("the tombstone of ", id)
 		}
 	}
 	for key, s := range r.services {
-		if len(s.publishers) == 0 && !ages.KeepEmptyServices && now.Sub(s.touched) > ages.EmptyService &&
+		if len(s.publishers) == 0 && !ages.KeepEmptyServices && now.Sub(s.updatedAt) > ages.EmptyService &&
 			r.metadata(key) == nil {
 			add("the service ", key.String())
 		}

@@ -21,7 +21,7 @@ func (r *Registry) assertApplied(c Command) {
 	if !checks.On {
 		return
 	}
-	if r.commands++; !r.shows(c) {
+	if r.appliedCommands++; !r.shows(c) {
 		assert.Unreachable("a command has succeeded without its effect",
 			checks.Harm(map[string]any{"kind": c.Kind, "service": c.Service.String()}, "an acknowledged write is lost"))
 	}
@@ -32,7 +32,7 @@ func (r *Registry) shows(c Command) bool {
 	var stored *publication
 	if i := c.Instance; i != nil {
 		if owner := r.clients[r.InstanceClient(c.Service, i.IP, i.Port, i.Cluster, false)]; owner != nil {
-			stored = owner.published.of(c.Service)
+			stored = owner.publications.of(c.Service)
 		}
 	}
 	switch c.Kind {
@@ -65,7 +65,7 @@ func (r *Registry) assertUnlisted(s *service, metadataID string) {
 	if !checks.On || s == nil {
 		return
 	}
-	for _, h := range r.compute(s).Hosts {
+	for _, h := range r.computeView(s).Hosts {
 		if h.metadataID() == metadataID {
 			assert.Unreachable("the operator's metadata of a listed instance expire",
 				checks.Harm(map[string]any{"service": s.key.String(), "instance": metadataID},
@@ -77,13 +77,14 @@ func (r *Registry) assertUnlisted(s *service, metadataID string) {
 // snapshotAudit restores a snapshot into an empty registry, and compares the two. It then restores an empty snapshot
 // there, which must leave nothing. That is expensive, so it waits until no command has come for two audits, and checks
 // each state once.
-type snapshotAudit struct{ commands, rested int64 }
+type snapshotAudit struct{ commandCount, idleAudits int64 }
 
 func (a *snapshotAudit) audit(r *Registry) {
-	if commands := r.commandCount(); commands != a.commands {
-		a.commands, a.rested = commands, 0
+	if commands := r.commandCount(); commands != a.commandCount {
+		a.commandCount = commands
+		a.idleAudits = 0
 	}
-	if a.rested++; a.rested != 3 || a.commands == 0 {
+	if a.idleAudits++; a.idleAudits != 3 || a.commandCount == 0 {
 		return
 	}
 	restored := New(Options{Profile: r.options.Profile})
@@ -118,7 +119,7 @@ func (r *Registry) copyTo(other *Registry) error {
 func (r *Registry) commandCount() int64 {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
-	return r.commands
+	return r.appliedCommands
 }
 
 // entry names a part of the replicated state.
@@ -137,8 +138,8 @@ func (r *Registry) replicatedState() map[entry]digest {
 	}
 	all := map[entry]digest{{name: "switches"}: of(r.switches), {name: "namespaces"}: of(r.namespaces)}
 	for id, c := range r.clients {
-		if !c.ephemeral {
-			all[entry{name: id}] = c.content
+		if !c.isEphemeral {
+			all[entry{name: id}] = c.contentDigest
 		}
 	}
 	for key, metadata := range r.serviceMetadata {

@@ -64,9 +64,9 @@ func TestChurnLeavesNothing(t *testing.T) {
 		require.Empty(t, r.tombstones)
 		require.Empty(t, r.services)
 		require.Empty(t, r.subscribers)
-		require.Empty(t, r.awaited)
-		require.Empty(t, r.orphans)
-		require.Zero(t, r.kept)
+		require.Empty(t, r.scheduledViews)
+		require.Empty(t, r.orphanedAt)
+		require.Zero(t, r.usedBytes)
 		left := heap() - before
 		runtime.KeepAlive(r)
 		require.Greater(t, grown, 20<<20, "there was something to be given back")

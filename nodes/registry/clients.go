@@ -27,17 +27,17 @@ func (r *Registry) Client(id string) (ClientInfo, bool) {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	if c := r.clients[id]; c != nil {
-		return ClientInfo{ID: id, Ephemeral: c.ephemeral, Updated: c.updated()}, true
+		return ClientInfo{ID: id, Ephemeral: c.isEphemeral, Updated: c.updatedAt()}, true
 	}
-	if g, found := r.tombstones[id]; found && !IsConnection(id) && time.Since(g.emptied) < emptyClientAge {
-		return ClientInfo{ID: id, Ephemeral: true, Updated: g.emptied}, true
+	if g, found := r.tombstones[id]; found && !IsConnection(id) && time.Since(g.removedAt) < emptyClientAge {
+		return ClientInfo{ID: id, Ephemeral: true, Updated: g.removedAt}, true
 	}
 	return ClientInfo{}, false
 }
 
-func (c *client) updated() time.Time {
-	latest := c.verified
-	for _, at := range []time.Time{c.heard, c.asked} {
+func (c *client) updatedAt() time.Time {
+	latest := c.verifiedAt
+	for _, at := range []time.Time{c.heardAt, c.queriedAt} {
 		if at.After(latest) {
 			latest = at
 		}
@@ -50,7 +50,7 @@ func (r *Registry) Clients() []string {
 	ids := r.clientIDs(func(*client) bool { return true })
 	r.mu.RLock()
 	for id, g := range r.tombstones {
-		if !IsConnection(id) && time.Since(g.emptied) < emptyClientAge {
+		if !IsConnection(id) && time.Since(g.removedAt) < emptyClientAge {
 			ids = append(ids, id)
 		}
 	}
@@ -75,8 +75,8 @@ func (r *Registry) Publishers(key model.Service) []ClientPublished {
 	}
 	list := make([]ClientPublished, 0, len(s.publishers))
 	for id, c := range s.publishers {
-		for i := range c.published.of(key).count() {
-			list = append(list, ClientPublished{ClientID: id, Published: *c.published.of(key).at(i)})
+		for i := range c.publications.of(key).count() {
+			list = append(list, ClientPublished{ClientID: id, Published: *c.publications.of(key).at(i)})
 		}
 	}
 	slices.SortStableFunc(list, func(a, b ClientPublished) int { // a batch may have several of one port

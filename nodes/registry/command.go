@@ -151,7 +151,8 @@ func (r *Registry) apply(c Command) error {
 }
 
 func (r *Registry) applyInstance(command Command) {
-	key, instance := command.Service, *command.Instance
+	key := command.Service
+	instance := *command.Instance
 	id := r.InstanceClient(key, instance.IP, instance.Port, instance.Cluster, false)
 	c := r.clients[id]
 	if command.Kind == RegisterPersistent {
@@ -164,13 +165,13 @@ func (r *Registry) applyInstance(command Command) {
 		r.publish(c, key, []Published{instance}, time.Now())
 		return
 	}
-	if command.MakesService && r.services[key] == nil && !r.options.Profile.mixes() {
-		r.singleton(key, false)
+	if command.MakesService && r.services[key] == nil && !r.options.Profile.allowsMixedKinds() {
+		r.ensureService(key, false)
 	}
 	if command.Kind == DeregisterPersistent {
-		delete(r.announced, id)
+		delete(r.announcedClients, id)
 	}
-	if c == nil || c.published.of(key) == nil {
+	if c == nil || c.publications.of(key) == nil {
 		return
 	}
 	if command.Kind == SetHealth && r.Imitates(imitation.HealthOverwrites) {
@@ -182,7 +183,7 @@ func (r *Registry) applyInstance(command Command) {
 		return
 	}
 	r.unpublish(c, key)
-	if len(c.published) == 0 {
+	if len(c.publications) == 0 {
 		delete(r.clients, id)
 	}
 }
@@ -198,7 +199,7 @@ func (r *Registry) applyInstanceMetadata(c Command) {
 	} else if old, set := covers[c.MetadataID]; set && old.equal(*c.InstanceMetadata) {
 		delete(covers, c.MetadataID)
 		if s := r.services[c.Service]; s != nil && s.publishes(c.MetadataID) {
-			delete(s.left, c.MetadataID) // or the instance's next override would expire at once
+			delete(s.leftAt, c.MetadataID) // or the instance's next override would expire at once
 		}
 		if len(covers) == 0 {
 			delete(r.instanceMetadata, c.Service)
@@ -208,7 +209,7 @@ func (r *Registry) applyInstanceMetadata(c Command) {
 		}
 	}
 	if s := r.services[c.Service]; s != nil {
-		r.changed(s)
+		r.scheduleChange(s)
 	}
 }
 
@@ -230,20 +231,20 @@ func (r *Registry) applyService(kind CommandKind, key model.Service, metadata Se
 		metadata = changed
 	}
 	r.serviceMetadata[key] = metadata
-	r.singleton(key, metadata.Ephemeral).touched = time.Now()
+	r.ensureService(key, metadata.Ephemeral).updatedAt = time.Now()
 	return nil
 }
 
 func (r *Registry) deleteService(key model.Service) error {
-	earlier := r.awaited[key]
-	changePending := earlier != nil && earlier.all
-	if r.options.Profile.mixes() {
+	earlier := r.scheduledViews[key]
+	changePending := earlier != nil && earlier.isForAll
+	if r.options.Profile.allowsMixedKinds() {
 		r.removeInstances(key)
 	}
 	s := r.services[key]
 	if s != nil {
 		for _, c := range s.publishers {
-			if !c.ephemeral {
+			if !c.isEphemeral {
 				return ErrServiceNotEmpty
 			}
 		}
@@ -252,13 +253,13 @@ func (r *Registry) deleteService(key model.Service) error {
 	delete(r.instanceMetadata, key)
 	if s != nil {
 		if len(s.publishers) > 0 { // ephemeral instances were registered meanwhile
-			r.changed(s)
+			r.scheduleChange(s)
 		} else {
 			r.dropService(s)
 		}
 	}
-	if a := r.awaited[key]; a != nil && r.options.Profile.mixes() {
-		a.all = changePending // Nacos 1.x does not push a deletion
+	if a := r.scheduledViews[key]; a != nil && r.options.Profile.allowsMixedKinds() {
+		a.isForAll = changePending // Nacos 1.x does not push a deletion
 	}
 	return nil
 }
@@ -272,8 +273,9 @@ func (r *Registry) removeInstances(key model.Service) {
 	}
 	now := time.Now()
 	for _, c := range s.publishers {
-		if c.ephemeral {
-			c.heard, c.heardHere = now, now
+		if c.isEphemeral {
+			c.heardAt = now
+			c.heardHereAt = now
 			r.removeClient(c)
 		} else {
 			r.unpublish(c, key)
@@ -292,10 +294,10 @@ func compareInstances(a, b ServicePublished) int {
 type persistentState struct {
 	Format    int                `json:"format"`
 	Instances []ServicePublished `json:"instances"`
-	// Services and Covers are sorted, so that equal states encode to equal bytes.
-	Services []serviceState `json:"services"`
-	Covers   []coverState   `json:"instance_metadata"`
-	Switches Switches       `json:"switches"`
+	// Services and Overrides are sorted, so that equal states encode to equal bytes.
+	Services  []serviceState  `json:"services"`
+	Overrides []overrideState `json:"instance_metadata"`
+	Switches  Switches        `json:"switches"`
 	// Namespaces is absent from older snapshots.
 	Namespaces []Namespace `json:"namespaces,omitempty"`
 }
@@ -305,9 +307,9 @@ type serviceState struct {
 	Metadata ServiceMetadata `json:"metadata"`
 }
 
-type coverState struct {
-	Service model.Service               `json:"service"`
-	Covers  map[string]InstanceMetadata `json:"instances"`
+type overrideState struct {
+	Service   model.Service               `json:"service"`
+	Overrides map[string]InstanceMetadata `json:"instances"`
 }
 
 const persistentFormat = 1
@@ -318,10 +320,10 @@ func (r *Registry) SnapshotPersistent() ([]byte, error) {
 	defer r.mu.RUnlock()
 	state := persistentState{Format: persistentFormat, Switches: r.switches, Namespaces: r.sortedNamespaces()}
 	for _, c := range r.clients {
-		if c.ephemeral {
+		if c.isEphemeral {
 			continue
 		}
-		for _, p := range c.published {
+		for _, p := range c.publications {
 			state.Instances = append(state.Instances, ServicePublished{Service: *p.service, Published: p.Published})
 		}
 	}
@@ -331,14 +333,14 @@ func (r *Registry) SnapshotPersistent() ([]byte, error) {
 	}
 	slices.SortFunc(state.Services, func(a, b serviceState) int { return a.Service.Compare(b.Service) })
 	for key, covers := range r.instanceMetadata {
-		state.Covers = append(state.Covers, coverState{key, covers})
+		state.Overrides = append(state.Overrides, overrideState{key, covers})
 	}
-	slices.SortFunc(state.Covers, func(a, b coverState) int { return a.Service.Compare(b.Service) })
+	slices.SortFunc(state.Overrides, func(a, b overrideState) int { return a.Service.Compare(b.Service) })
 	text, err := json.Marshal(state)
 	if err != nil {
 		return nil, fmt.Errorf("snapshot of the persistent services: %w", err)
 	}
-	r.replicated.Store(int64(len(text)))
+	r.snapshotBytes.Store(int64(len(text)))
 	return text, nil
 }
 
@@ -356,15 +358,15 @@ func (r *Registry) RestorePersistent(from io.Reader) error {
 		return fmt.Errorf("snapshot of the persistent services has format %d, but this build reads format %d",
 			state.Format, persistentFormat)
 	}
-	r.replicated.Store(decoder.InputOffset())
+	r.snapshotBytes.Store(decoder.InputOffset())
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	merged := defect.On(SnapshotMerged)
 	for id, c := range r.clients {
-		if c.ephemeral || merged {
+		if c.isEphemeral || merged {
 			continue
 		}
-		for _, key := range c.published.services() {
+		for _, key := range c.publications.services() {
 			r.unpublish(c, key)
 		}
 		delete(r.clients, id)
@@ -376,11 +378,11 @@ func (r *Registry) RestorePersistent(from io.Reader) error {
 	}
 	for key := range r.instanceMetadata { // the snapshot may no longer have these overrides
 		if s := r.services[key]; s != nil {
-			r.changed(s)
+			r.scheduleChange(s)
 		}
 	}
 	r.serviceMetadata = make(map[model.Service]ServiceMetadata, len(state.Services))
-	r.instanceMetadata = make(map[model.Service]map[string]InstanceMetadata, len(state.Covers))
+	r.instanceMetadata = make(map[model.Service]map[string]InstanceMetadata, len(state.Overrides))
 	r.setSwitches(state.Switches)
 	r.namespaces = make(map[string]Namespace, len(state.Namespaces))
 	for _, n := range state.Namespaces {
@@ -391,12 +393,12 @@ func (r *Registry) RestorePersistent(from io.Reader) error {
 			s.Metadata.ProtectThreshold = 0
 		}
 		r.serviceMetadata[s.Service] = s.Metadata
-		r.singleton(s.Service, s.Metadata.Ephemeral)
+		r.ensureService(s.Service, s.Metadata.Ephemeral)
 	}
-	for _, c := range state.Covers {
-		r.instanceMetadata[c.Service] = c.Covers
+	for _, c := range state.Overrides {
+		r.instanceMetadata[c.Service] = c.Overrides
 		if s := r.services[c.Service]; s != nil {
-			r.changed(s)
+			r.scheduleChange(s)
 		}
 	}
 	for _, p := range state.Instances {

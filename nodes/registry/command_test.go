@@ -96,7 +96,8 @@ func TestDeregistrationMakesService(t *testing.T) {
 }
 
 func TestEqualCommandsMakeEqualStates(t *testing.T) {
-	plain, busy := registry.New(registry.Options{Self: nodeA}), registry.New(registry.Options{Self: nodeB})
+	plain := registry.New(registry.Options{Self: nodeA})
+	busy := registry.New(registry.Options{Self: nodeB})
 	for i, c := range script() {
 		p := instance()
 		p.IP = fmt.Sprintf("10.9.0.%d", i)
@@ -214,7 +215,8 @@ func FuzzRestore(f *testing.F) {
 	f.Add([]byte(`{"format":1,"instances":[{"Service":"a/b/c"},{"Service":""}],` +
 		`"services":[{"service":"a/b/c","metadata":null}],"switches":null}`))
 	f.Fuzz(func(t *testing.T, text []byte) {
-		r, again := registry.New(registry.Options{Self: nodeA}), registry.New(registry.Options{Self: nodeA})
+		r := registry.New(registry.Options{Self: nodeA})
+		again := registry.New(registry.Options{Self: nodeA})
 		if r.RestorePersistent(bytes.NewReader(text)) != nil {
 			return
 		}

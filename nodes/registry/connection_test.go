@@ -42,7 +42,8 @@ func carry(t *testing.T, from, to *registry.Registry) error {
 
 func TestConnectionOwnsWhatItPublishes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		a, b := registry.New(registry.Options{Self: nodeA}), registry.New(registry.Options{Self: nodeB})
+		a := registry.New(registry.Options{Self: nodeA})
+		b := registry.New(registry.Options{Self: nodeB})
 		told := &changes{}
 		told.of(a)
 		require.ErrorIs(t, a.PublishConnected(connected, orders, instance()), registry.ErrNotConnected)
@@ -223,7 +224,8 @@ func TestPersistentServicesAreNotShownIfSoWished(t *testing.T) {
 			var shown atomic.Int64
 			r.OnView(func(*registry.View, []registry.Subscriber) { shown.Add(1) })
 			r.Connect(connection())
-			persistent, ephemeral := orders, orders
+			persistent := orders
+			ephemeral := orders
 			persistent.Name = "kept"
 			require.NoError(t, r.Subscribe(connected, registry.Subscription{Service: persistent}))
 			require.NoError(t, r.Subscribe(connected, registry.Subscription{Service: ephemeral}))
@@ -246,7 +248,8 @@ func TestPersistentServicesAreNotShownIfSoWished(t *testing.T) {
 // A subscriber keeps the last list that it got, so a push that is held up must not be overtaken.
 func TestViewsOfAServiceArePushedInOrder(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		r, pushed := registry.New(registry.Options{}), make(chan int, 2)
+		r := registry.New(registry.Options{})
+		pushed := make(chan int, 2)
 		r.OnView(func(view *registry.View, _ []registry.Subscriber) {
 			if len(view.Hosts) == 1 {
 				time.Sleep(4 * registry.ViewDelay)

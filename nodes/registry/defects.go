@@ -44,8 +44,8 @@ const (
 	SnapshotWithoutThreshold defect.Name = "registry/snapshotWithoutThreshold"
 )
 
-// namesakeSubscribers returns the subscribers of a service's name in other namespaces; see PushAcrossNamespaces.
-func (r *Registry) namesakeSubscribers(key model.Service) (all []Subscriber) {
+// sameNameSubscribers returns the subscribers of a service's name in other namespaces; see PushAcrossNamespaces.
+func (r *Registry) sameNameSubscribers(key model.Service) (all []Subscriber) {
 	for _, other := range slices.SortedFunc(maps.Keys(r.subscribers), model.Service.Compare) {
 		if other != key && other.GroupedName() == key.GroupedName() {
 			all = append(all, r.subscribersOf(other, func(string) bool { return true })...)
@@ -71,7 +71,7 @@ func (r *Registry) cachedView(key model.Service) *View {
 		defer r.mu.RUnlock()
 		return s.view
 	}
-	view := r.compute(s)
+	view := r.computeView(s)
 	r.mu.RUnlock()
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -97,7 +97,7 @@ func (r *Registry) listPublishers(key model.Service) func(*service) *View {
 		for _, id := range ids {
 			listed.publishers[id] = r.clients[id]
 		}
-		return r.compute(&listed)
+		return r.computeView(&listed)
 	}
 }
 
@@ -115,6 +115,6 @@ func (r *Registry) forgetPublisher(key model.Service, clientID string) {
 	defer r.mu.Unlock()
 	if s := r.services[key]; s != nil {
 		delete(s.publishers, clientID)
-		r.changed(s)
+		r.scheduleChange(s)
 	}
 }

@@ -78,7 +78,9 @@ func TestAnOlderNodesCopyIsOrderedByItsLastHeartbeat(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			a, b := lateBeat(t)
 			data, _ := b.Snapshot(client)
-			data.Silent, data.Published[0].RegisteredFor, data.Published[0].Serial = silent, 0, 0
+			data.Silent = silent
+			data.Published[0].RegisteredFor = 0
+			data.Published[0].Serial = 0
 			require.ErrorIs(t, a.ApplySync(data), want)
 			time.Sleep(time.Second) // for the view's timer
 		})

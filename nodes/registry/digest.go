@@ -52,8 +52,8 @@ func (d digest) content(p *Published) digest {
 	return d
 }
 
-// mixed applies MurmurHash3's 64-bit finalizer, so that digests can be summed safely.
-func (d digest) mixed() digest {
+// finalize applies MurmurHash3's 64-bit finalizer, so that digests can be summed safely.
+func (d digest) finalize() digest {
 	d = (d ^ d>>33) * 0xff51afd7ed558ccd
 	d = (d ^ d>>33) * 0xc4ceb9fe1a85ec53
 	return d ^ d>>33
@@ -65,11 +65,11 @@ func (p *publication) content() digest {
 	for i := range p.count() {
 		d = d.content(p.at(i))
 	}
-	return d.mixed()
+	return d.finalize()
 }
 
 // contentRevision returns a hash of everything the client publishes. Unlike Nacos's DistroUtils.hash it includes
 // health, so verification finds a copy with the wrong health. put and drop maintain it incrementally.
 func (c *client) contentRevision() int64 {
-	return int64(digestStart.text(c.id).number(uint64(c.content)) | 1)
+	return int64(digestStart.text(c.id).number(uint64(c.contentDigest)) | 1)
 }

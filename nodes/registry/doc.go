@@ -5,7 +5,7 @@
 //     If different nodes have accepted different kinds, it lists both, and counts as persistent.
 //   - A client owns what it publishes: one instance or batch per service. An HTTP client is identified by its
 //     instance's address, as "ip:port#true" (ephemeral) or "ip:port#false" (persistent).
-//   - Operators' metadata are stored apart from published values and override ("cover") them in the view. For an
+//   - Operators' metadata are stored apart from published values and override them in the view. For an
 //     instance they are weight, enabled and key-value pairs; for a service, threshold, selector and clusters.
 //   - A connected client ([Registry.Connect]) publishes and subscribes until its connection ends. Subscriptions are not
 //     replicated.

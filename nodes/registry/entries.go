@@ -2,7 +2,7 @@ package registry
 
 // PersistentClients counts the addresses of persistent instances.
 func (r *Registry) PersistentClients() int {
-	return len(r.clientIDs(func(c *client) bool { return !c.ephemeral && len(c.published) > 0 }))
+	return len(r.clientIDs(func(c *client) bool { return !c.isEphemeral && len(c.publications) > 0 }))
 }
 
 // Entries returns the sizes of the tables that drain once no client is left. clients counts the ephemeral clients,
@@ -11,7 +11,7 @@ func (r *Registry) Entries() (clients, subscriptions int) {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	for id, c := range r.clients {
-		if c.ephemeral && (IsConnection(id) || len(c.published) == 0) {
+		if c.isEphemeral && (IsConnection(id) || len(c.publications) == 0) {
 			clients++
 		}
 	}
@@ -23,5 +23,5 @@ func (r *Registry) Entries() (clients, subscriptions int) {
 
 // ResponsiblePersistent returns the sorted ids of the persistent clients that this node is responsible for.
 func (r *Registry) ResponsiblePersistent() []string {
-	return r.clientIDs(func(c *client) bool { return !c.ephemeral && r.responsibleFor(c) })
+	return r.clientIDs(func(c *client) bool { return !c.isEphemeral && r.responsibleFor(c) })
 }

@@ -26,7 +26,7 @@ func (r *Registry) AnnouncePersistent(clientID string) {
 	if r.Imitates(imitation.SkipsUnknownAddress) {
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		r.announced[clientID] = true
+		r.announcedClients[clientID] = true
 	}
 }
 
@@ -35,7 +35,7 @@ func (r *Registry) AnnouncePersistent(clientID string) {
 func (r *Registry) SkipsDeregistration(clientID string) bool {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
-	return r.clients[clientID] == nil && !r.announced[clientID] && r.Imitates(imitation.SkipsUnknownAddress)
+	return r.clients[clientID] == nil && !r.announcedClients[clientID] && r.Imitates(imitation.SkipsUnknownAddress)
 }
 
 // ExpireCapped removes this node's own HTTP clients that have been silent for Ages.Copy, and returns their ids, sorted.
@@ -46,8 +46,8 @@ func (r *Registry) ExpireCapped() []string {
 	}
 	now := r.ageTime()
 	ids := r.removeClients(func(c *client) bool {
-		sendsHeartbeats := c.ephemeral && !IsConnection(c.id) && c.socket == nil
-		return sendsHeartbeats && now.Sub(c.verified) > r.options.Ages.Copy && r.responsibleFor(c)
+		sendsHeartbeats := c.isEphemeral && !IsConnection(c.id) && c.socket == nil
+		return sendsHeartbeats && now.Sub(c.verifiedAt) > r.options.Ages.Copy && r.responsibleFor(c)
 	})
 	for _, id := range ids {
 		r.report(id, true)
@@ -61,7 +61,7 @@ func (r *Registry) EmptyClients() (ids []string) {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	for id, g := range r.tombstones {
-		recent := !g.emptied.IsZero() && time.Since(g.heardHere) < emptyClientAge
+		recent := !g.removedAt.IsZero() && time.Since(g.heardHereAt) < emptyClientAge
 		if recent && !IsConnection(id) && r.owns(id) {
 			ids = append(ids, id)
 		}

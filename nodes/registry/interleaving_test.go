@@ -34,14 +34,14 @@ func TestNoExpiryAfterAnAcknowledgedHeartbeat(t *testing.T) {
 			runtime.Gosched() // a heartbeat counts only if the clock has advanced
 		}
 		var wait sync.WaitGroup
-		var beat, expired bool
+		var acknowledged, expired bool
 		r.mu.Lock()
-		wait.Go(func() { beat = r.Beat(raced, racedClient) })
+		wait.Go(func() { acknowledged = r.Beat(raced, racedClient) })
 		wait.Go(func() { expired = r.Expire(raced, racedClient, judged) })
 		runtime.Gosched()
 		r.mu.Unlock()
 		wait.Wait()
-		require.NotEqual(t, beat, expired, "the beat was acknowledged, or the instance expired, and not both")
+		require.NotEqual(t, acknowledged, expired, "the beat was acknowledged, or the instance expired, and not both")
 	}
 }
 
@@ -69,7 +69,8 @@ func TestNoRemovalAfterAnAcknowledgedSign(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				var r *Registry
 				var wait sync.WaitGroup
-				looking, acknowledged := false, false
+				looking := false
+				acknowledged := false
 				r = New(Options{Self: "10.0.0.2:8848", Owner: func(string) string { // is asked in the midst of the look
 					if looking {
 						looking = false

@@ -105,21 +105,21 @@ func (s Subscription) size() int64 {
 	return int64(bytes)
 }
 
-// fits returns ErrFull if growing from before to now bytes exceeds the limit. Shrinking always fits.
-func (r *Registry) fits(what string, now, before int64) error {
-	if grows := now - before; grows > 0 && r.kept+grows > r.limits.Bytes {
+// checkSize returns ErrFull if growing from before to now bytes exceeds the limit. Shrinking always fits.
+func (r *Registry) checkSize(what string, now, before int64) error {
+	if grows := now - before; grows > 0 && r.usedBytes+grows > r.limits.Bytes {
 		return fmt.Errorf("%w: %s would bring client data to more than %d bytes", ErrFull, what, r.limits.Bytes)
 	}
 	return nil
 }
 
-// roomFor returns ErrFull if the client may not publish the instances. c is nil for a new client.
-func (r *Registry) roomFor(c *client, key model.Service, instances []Published) error {
+// checkRoomToPublish returns ErrFull if the client may not publish the instances. c is nil for a new client.
+func (r *Registry) checkRoomToPublish(c *client, key model.Service, instances []Published) error {
 	var before *publication
 	if c != nil {
-		before = c.published.of(key)
+		before = c.publications.of(key)
 	}
-	if before == nil && c != nil && c.connection != nil && len(c.published) >= r.limits.ServicesPerConnection {
+	if before == nil && c != nil && c.connection != nil && len(c.publications) >= r.limits.ServicesPerConnection {
 		return fmt.Errorf("%w: a connection may publish in at most %d services",
 			ErrFull, r.limits.ServicesPerConnection)
 	}
@@ -130,16 +130,17 @@ func (r *Registry) roomFor(c *client, key model.Service, instances []Published) 
 				ErrFull, takes, r.limits.InstanceBytes)
 		}
 	}
-	return r.fits("the instance", size(instances...)+r.overhead(key, instances, before), before.size())
+	return r.checkSize("the instance", size(instances...)+r.overhead(key, instances, before), before.size())
 }
 
 // overhead estimates the memory of the service, clusters and moves that new instances add. It can outlast them.
 func (r *Registry) overhead(key model.Service, instances []Published, before *publication) (bytes int64) {
 	s := r.services[key]
 	if s == nil {
-		s, bytes = &service{}, sizeOfService(key)
+		s = &service{}
+		bytes = sizeOfService(key)
 	}
-	had := before.places()
+	had := before.instanceKeys()
 	for i := range instances {
 		p := &instances[i]
 		if !s.clusters[p.Cluster] {
@@ -152,25 +153,25 @@ func (r *Registry) overhead(key model.Service, instances []Published, before *pu
 	return bytes
 }
 
-// roomToSubscribe returns ErrFull if the client may not subscribe. c is nil for a new client.
-func (r *Registry) roomToSubscribe(c *client, sub Subscription, overUDP bool) error {
+// checkRoomToSubscribe returns ErrFull if the client may not subscribe. c is nil for a new client.
+func (r *Registry) checkRoomToSubscribe(c *client, sub Subscription, overUDP bool) error {
 	var before int64
 	again := false
 	if c != nil {
 		var old Subscription
-		if old, again = c.subscribed[sub.Service]; again {
+		if old, again = c.subscriptions[sub.Service]; again {
 			before = old.size()
 		}
 	}
 	switch {
 	case again:
-	case overUDP && r.overUDP >= r.limits.SocketSubscriptions:
+	case overUDP && r.udpSubscriptions >= r.limits.SocketSubscriptions:
 		return fmt.Errorf("%w: at most %d UDP subscriptions are allowed", ErrFull, r.limits.SocketSubscriptions)
-	case !overUDP && len(c.subscribed) >= r.limits.ServicesPerConnection:
+	case !overUDP && len(c.subscriptions) >= r.limits.ServicesPerConnection:
 		return fmt.Errorf("%w: a connection may subscribe to at most %d services",
 			ErrFull, r.limits.ServicesPerConnection)
 	}
-	return r.fits("the subscription", sub.size(), before)
+	return r.checkSize("the subscription", sub.size(), before)
 }
 
 // Admit returns ErrFull if a client's command must not be proposed to Raft.
@@ -181,7 +182,7 @@ func (r *Registry) Admit(c Command, encoded []byte) error {
 	}
 	switch c.Kind {
 	case RegisterPersistent, CreateService, UpdateService, SetCluster, SetInstanceMetadata, CreateNamespace:
-		if size := r.replicated.Load(); size > r.limits.Bytes {
+		if size := r.snapshotBytes.Load(); size > r.limits.Bytes {
 			return fmt.Errorf("%w: the replicated state took %d bytes in the last snapshot, but at most %d are allowed",
 				ErrFull, size, r.limits.Bytes)
 		}
@@ -189,11 +190,11 @@ func (r *Registry) Admit(c Command, encoded []byte) error {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	if c.MakesService && r.services[c.Service] == nil {
-		return r.fits("the service", sizeOfService(c.Service), 0)
+		return r.checkSize("the service", sizeOfService(c.Service), 0)
 	}
 	if c.Kind != RegisterPersistent || c.Instance == nil {
 		return nil
 	}
 	publisher := r.clients[r.InstanceClient(c.Service, c.Instance.IP, c.Instance.Port, c.Instance.Cluster, false)]
-	return r.roomFor(publisher, c.Service, []Published{*c.Instance})
+	return r.checkRoomToPublish(publisher, c.Service, []Published{*c.Instance})
 }

@@ -15,7 +15,8 @@ import (
 // applies the threshold, and does so before it filters out disabled and unhealthy hosts.
 func (v *View) SelectList(want Selection, threshold float32) []*Host {
 	wanted := wantedClusters(want.Clusters)
-	candidates, healthy := make([]*Host, 0, len(v.Hosts)), 0
+	candidates := make([]*Host, 0, len(v.Hosts))
+	healthy := 0
 	for _, h := range v.Hosts {
 		if wanted == nil || slices.Contains(wanted, h.Cluster) {
 			candidates = append(candidates, h)
@@ -58,11 +59,11 @@ func (r *Registry) MakeService(key model.Service) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.services[key] == nil {
-		if err := r.fits("the service", sizeOfService(key), 0); err != nil {
+		if err := r.checkSize("the service", sizeOfService(key), 0); err != nil {
 			return err
 		}
 	}
-	r.singleton(key, true)
+	r.ensureService(key, true)
 	return nil
 }
 
@@ -90,11 +91,11 @@ type List struct {
 
 func listName(key model.Service) string { return key.Namespace + listMark + key.GroupedName() }
 
-// listed returns the sorted ids of the service's ephemeral HTTP clients.
-func (s *service) listed() []string {
+// listedClientIDs returns the sorted ids of the service's ephemeral HTTP clients.
+func (s *service) listedClientIDs() []string {
 	ids := make([]string, 0, len(s.publishers))
 	for id, c := range s.publishers {
-		if c.ephemeral && !IsConnection(id) {
+		if c.isEphemeral && !IsConnection(id) {
 			ids = append(ids, id)
 		}
 	}
@@ -104,7 +105,8 @@ func (s *service) listed() []string {
 
 // list summarises a service's list.
 func (r *Registry) list(s *service) (List, []string) {
-	ids, h := s.listed(), fnv.New64a()
+	ids := s.listedClientIDs()
+	h := fnv.New64a()
 	for _, id := range ids {
 		fmt.Fprintln(h, id, r.clients[id].revision)
 	}
@@ -129,7 +131,7 @@ func (r *Registry) ResponsibleLists() []List {
 		}
 		if list, ids := r.list(r.services[key]); len(ids) > 0 {
 			for _, id := range ids {
-				list.SilentMillis = append(list.SilentMillis, time.Since(r.clients[id].heard).Milliseconds())
+				list.SilentMillis = append(list.SilentMillis, time.Since(r.clients[id].heardAt).Milliseconds())
 			}
 			lists = append(lists, list)
 		}
@@ -138,8 +140,8 @@ func (r *Registry) ResponsibleLists() []List {
 	return lists
 }
 
-// named finds a service by the name of its list.
-func (r *Registry) named(list string) *service {
+// serviceOfList finds a service by the name of its list.
+func (r *Registry) serviceOfList(list string) *service {
 	namespace, grouped, _ := cutLast(list, listMark)
 	group, name, _ := strings.Cut(grouped, "@@")
 	return r.services[model.Service{Namespace: namespace, Group: group, Name: name}]
@@ -155,7 +157,9 @@ func cutLast(text, separator string) (before, after string, found bool) {
 // List returns the named list and the snapshots of its clients. An unknown list is empty.
 func (r *Registry) List(name string) (List, []ClientData) {
 	r.mu.RLock()
-	s, list, ids := r.named(name), List{Name: name}, []string(nil)
+	s := r.serviceOfList(name)
+	list := List{Name: name}
+	ids := []string(nil)
 	if s != nil {
 		list, ids = r.list(s)
 	}
@@ -174,7 +178,7 @@ func (r *Registry) List(name string) (List, []ClientData) {
 func (r *Registry) RenewList(theirs List) (same bool, clientIDs []string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	s := r.named(theirs.Name)
+	s := r.serviceOfList(theirs.Name)
 	if s == nil {
 		return false, nil
 	}
@@ -185,8 +189,8 @@ func (r *Registry) RenewList(theirs List) (same bool, clientIDs []string) {
 	now := time.Now()
 	for _, id := range ids {
 		c := r.clients[id]
-		if c.verified = now; len(theirs.SilentMillis) == 0 {
-			c.vouched = now
+		if c.verifiedAt = now; len(theirs.SilentMillis) == 0 {
+			c.legacyVerifiedAt = now
 		}
 	}
 	return true, ids
@@ -200,12 +204,12 @@ func (r *Registry) DropOthers(
 	r.mu.RLock()
 	wanted := map[model.Service]bool{}
 	for _, list := range lists {
-		if s := r.named(list.Name); s != nil {
+		if s := r.serviceOfList(list.Name); s != nil {
 			wanted[s.key] = true
 		}
 	}
 	for id, c := range r.clients {
-		for _, p := range c.published {
+		for _, p := range c.publications {
 			listed[id] = listed[id] || !wanted[*p.service]
 		}
 	}
@@ -218,8 +222,8 @@ func (r *Registry) ServiceSince(clientID string) time.Time {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	if c := r.clients[clientID]; c != nil {
-		for _, p := range c.published {
-			return r.services[*p.service].made
+		for _, p := range c.publications {
+			return r.services[*p.service].createdAt
 		}
 	}
 	return time.Time{}

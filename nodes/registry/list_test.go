@@ -52,7 +52,8 @@ func TestInstancesByThemselves(t *testing.T) {
 // Lists that differ are sent whole, and then are the same; what the owner does not have goes after a while.
 func TestLists(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		owner, peer := member("a:1"), member("b:1")
+		owner := member("a:1")
+		peer := member("b:1")
 		for _, ip := range []string{"10.0.0.1", "10.0.0.2"} {
 			require.NoError(t, owner.RegisterEphemeral(orders, inCluster(ip, "c1")))
 		}
@@ -96,7 +97,8 @@ func TestSelectList(t *testing.T) {
 	r := member("a:1")
 	for i, shape := range []struct{ healthy, enabled bool }{{true, true}, {false, true}, {true, false}} {
 		p := inCluster("10.0.0."+string(rune('1'+i)), "c1")
-		p.Healthy, p.Enabled = shape.healthy, shape.enabled
+		p.Healthy = shape.healthy
+		p.Enabled = shape.enabled
 		require.NoError(t, r.RegisterEphemeral(orders, p))
 	}
 	for _, test := range []struct {

@@ -21,66 +21,68 @@ import (
 
 // replica is one node's copy of an HTTP client.
 type replica struct {
-	// heard is when the client was last heard from. The durations in published count back from it.
-	heard        time.Time
-	published    []ServicePublished
-	deregistered []Deregistration
+	// heardAt is when the client was last heard from. The durations in instances count back from it.
+	heardAt         time.Time
+	instances       []ServicePublished
+	deregistrations []Deregistration
 }
 
-func (d ClientData) replica(heard time.Time) replica {
-	return replica{heard, d.Published, d.Deregistered}
+func (d ClientData) replica(heardAt time.Time) replica {
+	return replica{heardAt, d.Published, d.Deregistered}
 }
 
 // replicaOf returns this node's copy of a client, which it need not have.
 func (r *Registry) replicaOf(clientID string) replica {
-	own := replica{heard: r.tombstones[clientID].heard, deregistered: r.deregistrations(clientID)}
+	own := replica{heardAt: r.tombstones[clientID].heardAt, deregistrations: r.deregistrations(clientID)}
 	if c := r.clients[clientID]; c != nil {
-		own.heard = c.heard
-		for _, p := range c.published {
-			own.published = append(own.published, ServicePublished{
+		own.heardAt = c.heardAt
+		for _, p := range c.publications {
+			own.instances = append(own.instances, ServicePublished{
 				Service: *p.service, Published: p.Published,
-				RegisteredFor: c.heard.Sub(p.registered), Lag: c.heard.Sub(p.beat), Serial: p.serial,
+				RegisteredFor: c.heardAt.Sub(p.registeredAt), Lag: c.heardAt.Sub(p.lastHeartbeatAt), Serial: p.serial,
 			})
 		}
 	}
 	return own
 }
 
-func (c replica) beat(p ServicePublished) time.Time       { return c.heard.Add(-p.Lag) }
-func (c replica) registered(p ServicePublished) time.Time { return c.heard.Add(-p.RegisteredFor) }
+func (c replica) lastHeartbeatAt(p ServicePublished) time.Time { return c.heardAt.Add(-p.Lag) }
+func (c replica) registeredAt(p ServicePublished) time.Time    { return c.heardAt.Add(-p.RegisteredFor) }
 
 // merge returns the later copy's instances with those that its node has missed, or nil if it has missed none.
 func (r *Registry) merge(later, earlier replica) []ServicePublished {
-	if len(later.published)+len(later.deregistered) == 0 {
+	if len(later.instances)+len(later.deregistrations) == 0 {
 		return nil // the client has expired as a whole
 	}
-	basis := make(map[model.Service]ServicePublished, len(later.published))
-	for _, p := range later.published {
+	basis := make(map[model.Service]ServicePublished, len(later.instances))
+	for _, p := range later.instances {
 		basis[p.Service] = p
 	}
 	var merged []ServicePublished
-	for _, p := range earlier.published {
-		beat, registered := earlier.beat(p), earlier.registered(p)
+	for _, p := range earlier.instances {
+		heartbeatAt := earlier.lastHeartbeatAt(p)
+		registered := earlier.registeredAt(p)
 		ended := func(d Deregistration) bool {
-			return d.Service == p.Service && d.remembered().mayEnd(registered, p.Serial, beat)
+			return d.Service == p.Service && d.record().mayEnd(registered, p.Serial, heartbeatAt)
 		}
 		q, listed := basis[p.Service]
-		isRewritten := listed && rewrites(p, q, registered.Sub(later.registered(q)))
+		isRewritten := listed && rewrites(p, q, registered.Sub(later.registeredAt(q)))
 		if listed {
-			missedHeartbeats := beat.Sub(later.beat(q)) > tolerance &&
-				later.registered(q).Sub(registered) <= clearlyLater
+			missedHeartbeats := heartbeatAt.Sub(later.lastHeartbeatAt(q)) > delayAllowance &&
+				later.registeredAt(q).Sub(registered) <= clearlyLater
 			if !missedHeartbeats && !isRewritten {
 				continue
 			}
-			if later.beat(q).After(beat) {
-				beat = later.beat(q)
+			if later.lastHeartbeatAt(q).After(heartbeatAt) {
+				heartbeatAt = later.lastHeartbeatAt(q)
 				p.Healthy = q.Healthy
 			}
-		} else if slices.ContainsFunc(later.deregistered, ended) {
+		} else if slices.ContainsFunc(later.deregistrations, ended) {
 			continue
 		}
-		if isRewritten || r.farFromExpiry(p, beat) {
-			p.Lag, p.RegisteredFor = later.heard.Sub(beat), later.heard.Sub(registered)
+		if isRewritten || r.farFromExpiry(p, heartbeatAt) {
+			p.Lag = later.heardAt.Sub(heartbeatAt)
+			p.RegisteredFor = later.heardAt.Sub(registered)
 			merged = append(merged, p)
 			delete(basis, p.Service)
 		}
@@ -88,7 +90,7 @@ func (r *Registry) merge(later, earlier replica) []ServicePublished {
 	if merged == nil {
 		return nil
 	}
-	for _, p := range later.published {
+	for _, p := range later.instances {
 		if _, stays := basis[p.Service]; stays {
 			merged = append(merged, p)
 		}
@@ -102,31 +104,31 @@ func rewrites(p, q ServicePublished, lead time.Duration) bool {
 	q.Healthy = p.Healthy
 	seemsLater := lead > sameInstant && !p.Serial.before(q.Serial)
 	isLater := seemsLater || q.Serial.before(p.Serial)
-	// Steady heartbeats count as a registration too, which has no serial and wrote no values; see noteBeat.
+	// Steady heartbeats count as a registration too, which has no serial and wrote no values; see noteHeartbeat.
 	wasServed := p.Serial != 0 || p.RegisteredFor-p.Lag < steadyFor-clearlyLater
 	return wasServed && isLater && !p.equal(q.Published)
 }
 
 // farFromExpiry reports whether no node can have removed an instance for its silence yet, even with a fast clock. It is
 // false for an instance that never expires: if that was deregistered, a merge would bring it back permanently.
-func (r *Registry) farFromExpiry(p ServicePublished, beat time.Time) bool {
-	one := []Publication{r.timed(p, beat)}
-	return r.canExpire(one) && livesAt(one, time.Now().Add(Untold))
+func (r *Registry) farFromExpiry(p ServicePublished, heartbeatAt time.Time) bool {
+	one := []Publication{r.withHeartbeat(p, heartbeatAt)}
+	return r.canExpire(one) && anyUnexpiredAt(one, time.Now().Add(Untold))
 }
 
-// timed returns an instance with its last heartbeat, and the operator's metadata that may set its timeouts.
-func (r *Registry) timed(p ServicePublished, beat time.Time) Publication {
-	timed := Publication{Service: p.Service, Published: p.Published, Beat: beat}
+// withHeartbeat returns an instance with its last heartbeat, and the operator's metadata that may set its timeouts.
+func (r *Registry) withHeartbeat(p ServicePublished, heartbeatAt time.Time) Publication {
+	timed := Publication{Service: p.Service, Published: p.Published, Beat: heartbeatAt}
 	if cover, set := r.instanceMetadata[p.Service][p.metadataID()]; set {
 		timed.Cover = &cover
 	}
 	return timed
 }
 
-// mergeable reports whether an instance that this node's copy of a client lacks has either expired, or has a
+// isMergeable reports whether an instance that this node's copy of a client lacks has either expired, or has a
 // remembered deregistration, or was never known here.
-func (r *Registry) mergeable(clientID string) bool {
-	return !IsConnection(clientID) && (r.overflowed.IsZero() || time.Since(r.overflowed) > tombstoneAge)
+func (r *Registry) isMergeable(clientID string) bool {
+	return !IsConnection(clientID) && (r.overflowedAt.IsZero() || time.Since(r.overflowedAt) > tombstoneAge)
 }
 
 // keepMissed applies a peer's later copy of a client, except for the instances that the peer has missed. If there are
@@ -141,15 +143,15 @@ func (r *Registry) keepMissed(c *client, data ClientData, theirs time.Time) bool
 // takeMissed takes the instances that this node has missed from a peer's earlier copy of a client. It reports whether
 // there were any.
 func (r *Registry) takeMissed(data ClientData, theirs time.Time) bool {
-	if !data.Mergeable || !r.mergeable(data.ID) {
+	if !data.Mergeable || !r.isMergeable(data.ID) {
 		return false
 	}
 	own := r.replicaOf(data.ID)
-	return r.store(data.ID, r.merge(own, data.replica(theirs)), own.heard)
+	return r.store(data.ID, r.merge(own, data.replica(theirs)), own.heardAt)
 }
 
 // store makes a client publish the result of a merge, and reports whether there is one.
-func (r *Registry) store(clientID string, merged []ServicePublished, heard time.Time) bool {
+func (r *Registry) store(clientID string, merged []ServicePublished, heardAt time.Time) bool {
 	assert.Sometimes(merged != nil, "two copies of a client are merged", nil)
 	if merged == nil {
 		return false
@@ -158,11 +160,13 @@ func (r *Registry) store(clientID string, merged []ServicePublished, heard time.
 	if c == nil {
 		c = r.newClient(clientID)
 	}
-	ended := slices.Clone(r.deregistered[clientID])
-	r.replace(c, merged, heard)
-	c.noteRegistrations(merged, heard)
-	c.noteBeats(merged, heard)
-	c.heard, c.verified, c.revision = heard, time.Now(), c.contentRevision()
-	r.resumeBeats(c, ended)
+	ended := slices.Clone(r.recentDeregistrations[clientID])
+	r.replace(c, merged, heardAt)
+	c.noteRegistrations(merged, heardAt)
+	c.noteHeartbeats(merged, heardAt)
+	c.heardAt = heardAt
+	c.verifiedAt = time.Now()
+	c.revision = c.contentRevision()
+	r.resumeHeartbeats(c, ended)
 	return true
 }

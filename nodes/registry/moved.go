@@ -26,19 +26,19 @@ func (r *Registry) noteMoves(s *service, c *client, p *publication, old *publica
 	if !IsConnection(c.id) || r.Imitates(imitation.KeepsOldConnections) {
 		return
 	}
-	had := old.places()
+	had := old.instanceKeys()
 	for i := range p.count() {
 		if had.has(p.at(i)) {
 			continue
 		}
-		if s.moved == nil {
-			s.moved = map[string]move{}
+		if s.moves == nil {
+			s.moves = map[string]move{}
 		}
 		id := p.at(i).metadataID()
-		if _, known := s.moved[id]; !known {
-			r.account(s, moveSize+int64(len(id)))
+		if _, known := s.moves[id]; !known {
+			r.addUsedBytes(s, moveSize+int64(len(id)))
 		}
-		s.moved[id] = move{from: s.moved[id].to, to: c.id, at: time.Now()}
+		s.moves[id] = move{from: s.moves[id].to, to: c.id, at: time.Now()}
 	}
 }
 
@@ -46,28 +46,28 @@ func (r *Registry) noteMoves(s *service, c *client, p *publication, old *publica
 // after its client has moved on, which looks like a move back. So the instances return to the previous connection, if
 // that was opened later. An id begins with that time, by its node's clock, which is too unreliable to order all moves.
 func (r *Registry) undoLateMoves(ended *client) {
-	for _, p := range ended.published {
+	for _, p := range ended.publications {
 		s := r.services[*p.service]
 		if s == nil {
 			continue
 		}
 		for i := range p.count() {
 			id := p.at(i).metadataID()
-			if moved := s.moved[id]; moved.to == ended.id && moved.from > ended.id {
+			if moved := s.moves[id]; moved.to == ended.id && moved.from > ended.id {
 				assert.Reachable("a late report of a connection is undone", nil)
-				s.moved[id] = move{to: moved.from, at: moved.at}
+				s.moves[id] = move{to: moved.from, at: moved.at}
 			}
 		}
 	}
 }
 
-// superseded reports whether an instance moved to another connection after c was last confirmed.
-func (s *service) superseded(c *client, p *Published) bool {
-	if len(s.moved) == 0 || c.connection != nil || !IsConnection(c.id) {
+// isSuperseded reports whether an instance moved to another connection after c was last confirmed.
+func (s *service) isSuperseded(c *client, p *Published) bool {
+	if len(s.moves) == 0 || c.connection != nil || !IsConnection(c.id) {
 		return false
 	}
-	moved, ever := s.moved[p.metadataID()]
-	return ever && moved.to != c.id && c.verified.Before(moved.at)
+	moved, ever := s.moves[p.metadataID()]
+	return ever && moved.to != c.id && c.verifiedAt.Before(moved.at)
 }
 
 // anySuperseded reports whether any of the client's instances in a service is superseded.
@@ -76,8 +76,8 @@ func (r *Registry) anySuperseded(c *client, key model.Service) bool {
 	if s == nil {
 		return false
 	}
-	for i := range c.published.of(key).count() {
-		if s.superseded(c, c.published.of(key).at(i)) {
+	for i := range c.publications.of(key).count() {
+		if s.isSuperseded(c, c.publications.of(key).at(i)) {
 			return true
 		}
 	}
@@ -87,24 +87,24 @@ func (r *Registry) anySuperseded(c *client, key model.Service) bool {
 // confirm records a peer's report that the client is alive. Its superseded instances become visible again.
 func (r *Registry) confirm(c *client, now time.Time) {
 	var shown []*service
-	for _, key := range c.published.services() {
+	for _, key := range c.publications.services() {
 		if r.anySuperseded(c, key) {
 			shown = append(shown, r.services[key])
 		}
 	}
 	assert.Sometimes(len(shown) > 0, "a hidden copy of a connection is confirmed again", nil)
-	c.verified = now
+	c.verifiedAt = now
 	for _, s := range shown {
-		r.changed(s)
+		r.scheduleChange(s)
 	}
 }
 
 // forgetMoves drops the moves that are older than any copy they could hide.
 func (r *Registry) forgetMoves(s *service, now time.Time) {
-	for id, moved := range s.moved {
+	for id, moved := range s.moves {
 		if now.Sub(moved.at) > max(copyAge, r.options.Ages.Copy) {
-			delete(s.moved, id)
-			r.account(s, -moveSize-int64(len(id)))
+			delete(s.moves, id)
+			r.addUsedBytes(s, -moveSize-int64(len(id)))
 		}
 	}
 }

@@ -15,7 +15,8 @@ import (
 // connection, unless the old node turns out to live.
 func TestInstancesMoveToNewConnections(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		died, survivor := registry.New(registry.Options{Self: nodeA}), registry.New(registry.Options{Self: nodeB})
+		died := registry.New(registry.Options{Self: nodeA})
+		survivor := registry.New(registry.Options{Self: nodeB})
 		died.Connect(connection())
 		require.NoError(t, died.PublishConnected(connected, orders, at("10.1.0.1"), at("10.1.0.2")))
 		require.NoError(t, carry(t, died, survivor))
@@ -89,7 +90,8 @@ func TestLateNewsOfAFormerConnectionHideNothing(t *testing.T) {
 
 func TestOverridesSurviveTheEndOfAFormerConnection(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		r, instance := registry.New(registry.Options{Self: nodeA}), at("10.1.0.1")
+		r := registry.New(registry.Options{Self: nodeA})
+		instance := at("10.1.0.1")
 		const reconnected = "1700000009000_10.1.0.1_50001"
 		for _, id := range []string{connected, reconnected} {
 			r.Connect(registry.Connection{ID: id})

@@ -31,7 +31,7 @@ func (r *Registry) Disputed() bool { return r.options.Disputed != nil && r.optio
 func (r *Registry) CheckedClients() []string {
 	disputed := r.Disputed()
 	return r.clientIDs(func(c *client) bool {
-		sendsHeartbeats := c.ephemeral && !IsConnection(c.id) && c.revision != 0
+		sendsHeartbeats := c.isEphemeral && !IsConnection(c.id) && c.revision != 0
 		return sendsHeartbeats && (disputed || r.owns(c.id))
 	})
 }
@@ -53,7 +53,7 @@ func (r *Registry) revivesExpired(data ClientData, theirs time.Time) bool {
 // servicesStillOverdue returns those in which this node has marked an instance that is overdue in a peer's copy too.
 func (r *Registry) servicesStillOverdue(c *client, data ClientData, theirs time.Time) (services []model.Service) {
 	for _, p := range data.Published {
-		own := c.published.of(p.Service)
+		own := c.publications.of(p.Service)
 		undoesMark := p.Healthy && own != nil && !own.Healthy && !IsConnection(c.id)
 		if undoesMark && r.Disputed() && r.isOverdue(p, theirs, BeatTimeoutKey) {
 			services = append(services, p.Service)
@@ -64,6 +64,6 @@ func (r *Registry) servicesStillOverdue(c *client, data ClientData, theirs time.
 
 // isOverdue reports whether an instance of a peer's copy has been silent beyond the timeout with a key.
 func (r *Registry) isOverdue(p ServicePublished, theirs time.Time, key string) bool {
-	timed := r.timed(p, theirs.Add(-p.Lag))
+	timed := r.withHeartbeat(p, theirs.Add(-p.Lag))
 	return r.switches.HealthCheckEnabled && !timed.Exempt() && time.Since(timed.Beat) > timed.Timeout(key)
 }

@@ -63,7 +63,8 @@ func hosts(r *registry.Registry) []*registry.Host { return r.FreshView(orders).H
 
 // twoNodes returns a node a at which the client has registered, and a node b that has a copy of the client.
 func twoNodes(t *testing.T) (a, b *registry.Registry) {
-	a, b = registry.New(registry.Options{Self: nodeA}), registry.New(registry.Options{Self: nodeB})
+	a = registry.New(registry.Options{Self: nodeA})
+	b = registry.New(registry.Options{Self: nodeB})
 	require.NoError(t, a.RegisterEphemeral(orders, instance()))
 	require.NoError(t, replicate(t, a, b))
 	require.Len(t, hosts(b), 1)
@@ -297,7 +298,9 @@ func TestPersistentClientsAreNotForDistro(t *testing.T) {
 
 func TestClientDataJSON(t *testing.T) {
 	p := instance()
-	p.Weight, p.Enabled, p.InstanceID = 2.5, false, "id"
+	p.Weight = 2.5
+	p.Enabled = false
+	p.InstanceID = "id"
 	p.Metadata = map[string]string{"customInstanceId": "mine", "é": `"`}
 	data := registry.ClientData{
 		ID: client, Revision: 7, Silent: 1500 * time.Millisecond,
@@ -388,7 +391,8 @@ func TestAnExpiryIsTakenDespiteDrift(t *testing.T) {
 func TestAnOldRemovalSparesACopyThatMayLive(t *testing.T) {
 	for age, want := range map[time.Duration]error{4 * time.Second: registry.ErrStale, 9 * time.Second: nil} {
 		synctest.Test(t, func(t *testing.T) {
-			owner, peer := registry.New(registry.Options{Self: nodeA}), registry.New(registry.Options{Self: nodeB})
+			owner := registry.New(registry.Options{Self: nodeA})
+			peer := registry.New(registry.Options{Self: nodeB})
 			hasty := instance()
 			hasty.Metadata = map[string]string{registry.DeleteTimeoutKey: "3000"}
 			require.NoError(t, owner.RegisterEphemeral(orders, hasty))
@@ -402,7 +406,8 @@ func TestAnOldRemovalSparesACopyThatMayLive(t *testing.T) {
 
 func TestAnOldRemovalSparesAClientWithALongTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		r, patient := registry.New(registry.Options{Self: nodeA}), instance()
+		r := registry.New(registry.Options{Self: nodeA})
+		patient := instance()
 		patient.Metadata = map[string]string{registry.DeleteTimeoutKey: "3600000"}
 		require.NoError(t, r.RegisterEphemeral(orders, patient))
 		time.Sleep(20 * time.Minute)
@@ -412,7 +417,8 @@ func TestAnOldRemovalSparesAClientWithALongTimeout(t *testing.T) {
 
 func TestAnExpiryKeepsLaterNewsAgainstOldCopies(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		owner, peer := registry.New(registry.Options{Self: nodeA}), registry.New(registry.Options{Self: nodeB})
+		owner := registry.New(registry.Options{Self: nodeA})
+		peer := registry.New(registry.Options{Self: nodeB})
 		require.NoError(t, owner.RegisterEphemeral(orders, instance()))
 		require.NoError(t, replicate(t, owner, peer))
 		old, _ := owner.Snapshot(client)
@@ -427,7 +433,8 @@ func TestAnExpiryKeepsLaterNewsAgainstOldCopies(t *testing.T) {
 // A subscriber is replicated although it sends no heartbeats. If its copy survived a removal, the copy would be sent
 // back to the responsible node after each one.
 func TestTheCopyOfAClientWithoutInstancesIsRemoved(t *testing.T) {
-	a, b := registry.New(registry.Options{Self: nodeA}), registry.New(registry.Options{Self: nodeB})
+	a := registry.New(registry.Options{Self: nodeA})
+	b := registry.New(registry.Options{Self: nodeB})
 	require.NoError(t, b.ApplySync(registry.ClientData{ID: client, Revision: 1, Silent: time.Hour}))
 	require.NoError(t, replicate(t, a, b))
 	clients, _ := b.Entries()

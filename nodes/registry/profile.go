@@ -40,8 +40,8 @@ func (p Profile) lease() time.Duration {
 // expiresClients reports whether a silent client is removed as a whole. Nacos 1.x has no clients.
 func (p Profile) expiresClients() bool { return p != Nacos1 }
 
-// mixes reports whether a service may hold instances of both kinds.
-func (p Profile) mixes() bool { return p == Nacos1 }
+// allowsMixedKinds reports whether a service may hold instances of both kinds.
+func (p Profile) allowsMixedKinds() bool { return p == Nacos1 }
 
 // clientID returns the id of the HTTP client that publishes an instance. Nacos 1.x has no clients, so each instance
 // gets its own. Its kind and its conflicts are then independent of the others.

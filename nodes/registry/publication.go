@@ -12,67 +12,67 @@ type publication struct {
 	Published
 	// service points to the service's own key, to save memory.
 	service *model.Service
-	// more are the further instances of a batch.
-	more []Published
-	// beat is the time of the last heartbeat (Nacos: lastHeartBeatTime).
-	beat time.Time
-	// registered is when an HTTP client last registered the instance at any node, as far as this one knows. steadySince
-	// is when the current series of heartbeats began. See deregistered.go.
-	registered, steadySince time.Time
+	// batchRest holds the further instances of a batch.
+	batchRest []Published
+	// lastHeartbeatAt is the time of the last heartbeat (Nacos: lastHeartBeatTime).
+	lastHeartbeatAt time.Time
+	// registeredAt is when an HTTP client last registered the instance at any node, as far as this one knows.
+	// steadySince is when the current series of heartbeats began. See deregistered.go.
+	registeredAt, steadySince time.Time
 	// serial is that of the registration.
 	serial Serial
-	// digest is this publication's share of client.content.
+	// digest is this publication's share of client.contentDigest.
 	digest digest
 }
 
 // count returns the number of instances.
-func (p *publication) count() int { return 1 + len(p.more) }
+func (p *publication) count() int { return 1 + len(p.batchRest) }
 
 func (p *publication) at(i int) *Published {
 	if i == 0 {
 		return &p.Published
 	}
-	return &p.more[i-1]
+	return &p.batchRest[i-1]
 }
 
 // publishes reports whether the publication consists of exactly these instances.
 func (p *publication) publishes(instances []Published) bool {
 	return p.count() == len(instances) && p.equal(instances[0]) &&
-		slices.EqualFunc(p.more, instances[1:], Published.equal)
+		slices.EqualFunc(p.batchRest, instances[1:], Published.equal)
 }
 
-// place identifies an instance within a service.
-type place struct {
+// instanceKey identifies an instance within a service.
+type instanceKey struct {
 	ip, cluster string
 	port        int
 }
 
-func (p *Published) place() place { return place{p.IP, p.Cluster, p.Port} }
+func (p *Published) instanceKey() instanceKey { return instanceKey{p.IP, p.Cluster, p.Port} }
 
-// places is the set of a publication's instances. The usual set of one needs no allocation.
-type places struct {
-	one  *publication
-	many map[place]bool
+// instanceKeys is the set of a publication's instances. The usual set of one needs no allocation.
+type instanceKeys struct {
+	single *publication
+	batch  map[instanceKey]bool
 }
 
-// places returns the set of instances. p may be nil.
-func (p *publication) places() places {
-	if p == nil || len(p.more) == 0 {
-		return places{one: p}
+// instanceKeys returns the set of instances. p may be nil.
+func (p *publication) instanceKeys() instanceKeys {
+	if p == nil || len(p.batchRest) == 0 {
+		return instanceKeys{single: p}
 	}
-	many := make(map[place]bool, p.count())
+	many := make(map[instanceKey]bool, p.count())
 	for i := range p.count() {
-		many[p.at(i).place()] = true
+		many[p.at(i).instanceKey()] = true
 	}
-	return places{many: many}
+	return instanceKeys{batch: many}
 }
 
 // has reports whether an instance is among them.
-func (l places) has(q *Published) bool {
-	if l.many != nil {
-		return l.many[q.place()]
+func (l instanceKeys) has(q *Published) bool {
+	if l.batch != nil {
+		return l.batch[q.instanceKey()]
 	}
-	return l.one != nil && l.one.place() == q.place()
+	return l.single != nil && l.single.instanceKey() == q.instanceKey()
 }
 
 // publications holds what a client publishes, sorted by service. Most clients publish one instance, for which a slice
@@ -96,20 +96,20 @@ func (l publications) of(key model.Service) *publication {
 
 // put adds or replaces a publication and updates the client's digest.
 func (c *client) put(p *publication) {
-	if old := c.published.of(*p.service); old != nil {
-		c.content -= old.digest
+	if old := c.publications.of(*p.service); old != nil {
+		c.contentDigest -= old.digest
 	}
 	p.digest = p.content()
-	c.content += p.digest
-	c.published.put(p)
+	c.contentDigest += p.digest
+	c.publications.put(p)
 }
 
 // drop removes a publication and updates the client's digest.
 func (c *client) drop(key model.Service) {
-	if old := c.published.of(key); old != nil {
-		c.content -= old.digest
+	if old := c.publications.of(key); old != nil {
+		c.contentDigest -= old.digest
 	}
-	c.published.drop(key)
+	c.publications.drop(key)
 }
 
 // put adds or replaces a publication.

@@ -46,9 +46,10 @@ func checkWeights(instances ...Published) error {
 // noMetadata is shared by all instances with empty metadata. It is never modified.
 var noMetadata = map[string]string{}
 
-// owned returns p with its strings cloned. They are often substrings that would keep a whole request alive.
-func (p Published) owned() Published {
-	p.InstanceID, p.App = strings.Clone(p.InstanceID), strings.Clone(p.App)
+// withClonedStrings returns p with its strings cloned. They are often substrings that would keep a whole request alive.
+func (p Published) withClonedStrings() Published {
+	p.InstanceID = strings.Clone(p.InstanceID)
+	p.App = strings.Clone(p.App)
 	if strings.HasPrefix(p.InstanceID, p.IP) { // as most ids do
 		p.IP = p.InstanceID[:len(p.IP)]
 	} else {

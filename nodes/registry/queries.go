@@ -31,7 +31,7 @@ func (r *Registry) Service(key model.Service) (ServiceInfo, bool) {
 
 func (r *Registry) info(s *service) ServiceInfo {
 	return ServiceInfo{
-		Service: s.key, Ephemeral: s.ephemeral, Metadata: r.metadata(s.key), Instances: len(s.publishers),
+		Service: s.key, Ephemeral: s.isEphemeral, Metadata: r.metadata(s.key), Instances: len(s.publishers),
 	}
 }
 
@@ -100,18 +100,18 @@ type Counts struct {
 func (r *Registry) Counts() Counts {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
-	counts := Counts{Services: len(r.services), SocketSubscribers: r.overUDP}
+	counts := Counts{Services: len(r.services), SocketSubscribers: r.udpSubscriptions}
 	for _, c := range r.clients {
 		instances := 0
-		for _, p := range c.published {
+		for _, p := range c.publications {
 			instances += p.count()
 		}
 		counts.Instances += instances
-		counts.Subscribers += len(c.subscribed)
+		counts.Subscribers += len(c.subscriptions)
 		switch {
 		case IsConnection(c.id):
 			counts.Connections++
-		case c.ephemeral:
+		case c.isEphemeral:
 			counts.EphemeralClients++
 		default:
 			counts.PersistentClients++
@@ -171,9 +171,10 @@ func (r *Registry) AppendPublications(list []Publication, clientID string) []Pub
 }
 
 func (r *Registry) appendPublications(list []Publication, c *client) []Publication {
-	for _, published := range c.published {
+	for _, published := range c.publications {
 		p := Publication{
-			Service: *published.service, ClientID: c.id, Published: published.Published, Beat: published.beat,
+			Service: *published.service, ClientID: c.id, Published: published.Published,
+			Beat: published.lastHeartbeatAt,
 		}
 		if cover, set := r.instanceMetadata[p.Service][p.metadataID()]; set {
 			p.Cover = &cover
@@ -188,8 +189,8 @@ func (r *Registry) appendPublications(list []Publication, c *client) []Publicati
 func (r *Registry) Published(key model.Service, clientID string) (Published, bool) {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
-	if c := r.clients[clientID]; c != nil && c.published.of(key) != nil {
-		return c.published.of(key).Published, true
+	if c := r.clients[clientID]; c != nil && c.publications.of(key) != nil {
+		return c.publications.of(key).Published, true
 	}
 	return Published{}, false
 }
@@ -198,8 +199,8 @@ func (r *Registry) Published(key model.Service, clientID string) (Published, boo
 func (r *Registry) LastBeat(key model.Service, clientID string) time.Time {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
-	if c := r.clients[clientID]; c != nil && c.published.of(key) != nil {
-		return c.published.of(key).beat
+	if c := r.clients[clientID]; c != nil && c.publications.of(key) != nil {
+		return c.publications.of(key).lastHeartbeatAt
 	}
 	return time.Time{}
 }
@@ -210,8 +211,8 @@ func (r *Registry) HeardFirstHand(clientID string, since time.Time) bool {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	c := r.clients[clientID]
-	return c != nil && !c.heardHere.Before(since) && !c.heardHere.IsZero() && !c.heardHere.Before(c.heard) &&
-		!slices.ContainsFunc(c.published.services(), func(key model.Service) bool {
-			return c.published.of(key).beat.Before(since)
+	return c != nil && !c.heardHereAt.Before(since) && !c.heardHereAt.IsZero() && !c.heardHereAt.Before(c.heardAt) &&
+		!slices.ContainsFunc(c.publications.services(), func(key model.Service) bool {
+			return c.publications.of(key).lastHeartbeatAt.Before(since)
 		})
 }

@@ -14,9 +14,9 @@ type Serial uint64
 const countBits = 40
 
 // firstSerial returns the Serial from which a run of a node counts.
-func firstSerial(self string, began time.Time) Serial {
+func firstSerial(self string, startedAt time.Time) Serial {
 	h := fnv.New64a()
-	fmt.Fprint(h, began.UnixNano(), self)
+	fmt.Fprint(h, startedAt.UnixNano(), self)
 	return Serial(h.Sum64() << countBits)
 }
 
@@ -28,6 +28,6 @@ func (s Serial) sameRun(other Serial) bool { return s != 0 && s>>countBits == ot
 
 // nextSerial issues a Serial.
 func (r *Registry) nextSerial() Serial {
-	r.serial++
-	return r.serial
+	r.lastSerial++
+	return r.lastSerial
 }

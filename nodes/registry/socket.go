@@ -16,27 +16,27 @@ func (r *Registry) SubscribeSocket(at Connection, sub Subscription) error {
 	at.ID = r.options.Profile.subscriberID(at, sub)
 	now := time.Now()
 	c := r.clients[at.ID]
-	if err := r.roomToSubscribe(c, sub, true); err != nil {
+	if err := r.checkRoomToSubscribe(c, sub, true); err != nil {
 		return err
 	}
 	if c == nil {
 		c = r.newClient(at.ID)
 		c.revision = r.options.Profile.subscriberRevision(c)
 	}
-	if c.subscribed == nil {
-		c.subscribed = map[model.Service]Subscription{}
+	if c.subscriptions == nil {
+		c.subscriptions = map[model.Service]Subscription{}
 	}
-	if c.asked.IsZero() || !defect.On(LeaseNotRenewed) {
-		c.asked = now
+	if c.queriedAt.IsZero() || !defect.On(LeaseNotRenewed) {
+		c.queriedAt = now
 	}
 	c.socket = &at
 	r.subscribe(c, sub, r.options.Profile.pushesFirst())
 	return nil
 }
 
-// reachable reports whether a subscriber is connected or has an unexpired UDP lease.
-func (r *Registry) reachable(c *client, now time.Time) bool {
-	return c.connection != nil || c.socket != nil && now.Sub(c.asked) <= r.options.Profile.lease()
+// isReachable reports whether a subscriber is connected or has an unexpired UDP lease.
+func (r *Registry) isReachable(c *client, now time.Time) bool {
+	return c.connection != nil || c.socket != nil && now.Sub(c.queriedAt) <= r.options.Profile.lease()
 }
 
 // ExpireSockets ends the UDP subscriptions whose lease has expired, and removes the clients left idle. It returns their
@@ -45,13 +45,13 @@ func (r *Registry) ExpireSockets() []string {
 	now := time.Now()
 	r.mu.Lock()
 	var told []string
-	gone := r.matching(func(c *client) bool {
-		return c.ephemeral && c.connection == nil && !IsConnection(c.id) &&
-			len(c.published) == 0 && !r.reachable(c, now) &&
-			now.Sub(c.updated()) > r.options.Profile.lease()
+	gone := r.clientIDsLocked(func(c *client) bool {
+		return c.isEphemeral && c.connection == nil && !IsConnection(c.id) &&
+			len(c.publications) == 0 && !r.isReachable(c, now) &&
+			now.Sub(c.updatedAt()) > r.options.Profile.lease()
 	})
 	for _, c := range r.clients {
-		if c.socket != nil && !r.reachable(c, now) {
+		if c.socket != nil && !r.isReachable(c, now) {
 			r.dropSocket(c)
 		}
 	}
@@ -70,7 +70,7 @@ func (r *Registry) ExpireSockets() []string {
 
 // dropSocket ends all of a client's UDP subscriptions.
 func (r *Registry) dropSocket(c *client) {
-	for key := range c.subscribed {
+	for key := range c.subscriptions {
 		r.dropSubscriber(c, key)
 	}
 	c.socket = nil

@@ -51,7 +51,8 @@ func TestSocketLease(t *testing.T) {
 // A client that only subscribes is verified at its peers, where it is empty; it goes when it has gone here.
 func TestSocketClientAtPeers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		here, peer := registry.New(registry.Options{}), registry.New(registry.Options{})
+		here := registry.New(registry.Options{})
+		peer := registry.New(registry.Options{})
 		here.OnClientChange(func(id string, removed bool) {
 			require.True(t, removed)
 			require.NoError(t, peer.RemoveSynced(id, here.Silent(id)))

@@ -89,10 +89,10 @@ func (s Switches) longestInterval() time.Duration {
 
 // setSwitches replaces the switches and releases held pushes.
 func (r *Registry) setSwitches(switches Switches) {
-	r.commands++ // RestorePersistent comes here too
+	r.appliedCommands++ // RestorePersistent comes here too
 	r.longestInterval = max(r.longestInterval, r.switches.longestInterval())
 	r.switches = switches
 	if switches.PushEnabled {
-		r.release()
+		r.resumePushes()
 	}
 }

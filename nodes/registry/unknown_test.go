@@ -11,7 +11,8 @@ import (
 
 func TestADeregistrationOutranksTheCopyOfAPeer(t *testing.T) {
 	r := New(Options{Self: "here", Owner: func(string) string { return "here" }})
-	service, id := model.Service{Namespace: "public", Group: "g", Name: "orders"}, ClientID("10.1.0.1", 80, true)
+	service := model.Service{Namespace: "public", Group: "g", Name: "orders"}
+	id := ClientID("10.1.0.1", 80, true)
 	require.False(t, r.Deregister(service, id), "this node never had it")
 	require.ErrorIs(t, r.ApplySync(ClientData{ID: id, Revision: 1, Silent: time.Hour}), ErrStale)
 	require.Empty(t, r.EphemeralClients())

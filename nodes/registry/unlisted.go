@@ -26,19 +26,19 @@ func (r *Registry) DropUnlisted(
 ) (dropped, living []string) {
 	now := time.Now()
 	dropped = r.removeClients(func(c *client) bool {
-		silent := min(now.Sub(c.lastHeard()), now.Sub(c.vouched))
-		if silent <= grace/2 || !c.ephemeral || IsConnection(c.id) || c.socket != nil || !covered(c.id) ||
+		silent := min(now.Sub(c.lastHeard()), now.Sub(c.legacyVerifiedAt))
+		if silent <= grace/2 || !c.isEphemeral || IsConnection(c.id) || c.socket != nil || !covered(c.id) ||
 			listed[c.id] || r.options.Owner == nil || r.options.Owner(r.options.Profile.tagOf(c.id)) != peer {
 			return false
 		}
 		all := r.appendPublications(nil, c)
 		if !r.canExpire(all) {
-			return min(silent, now.Sub(c.verified)) > grace
+			return min(silent, now.Sub(c.verifiedAt)) > grace
 		}
-		if livesAt(all, now.Add(tolerance)) {
+		if anyUnexpiredAt(all, now.Add(delayAllowance)) {
 			living = append(living, c.id)
 		}
-		return silent > grace && !livesAt(all, now.Add(-Untold))
+		return silent > grace && !anyUnexpiredAt(all, now.Add(-Untold))
 	})
 	assert.Sometimes(len(dropped) > 0, "a copy that its node no longer lists is dropped", nil)
 	slices.Sort(living)
@@ -53,17 +53,18 @@ func (r *Registry) canExpire(all []Publication) bool {
 	return !r.options.KeepSilent && r.switches.HealthCheckEnabled && !slices.ContainsFunc(all, Publication.Exempt)
 }
 
-// expired reports whether a client that sends heartbeats has been silent beyond the timeouts of all its instances.
+// isExpired reports whether a client that sends heartbeats has been silent beyond the timeouts of all its instances.
 // A client without instances has expired unless it subscribes here.
-func (r *Registry) expired(c *client) bool {
+func (r *Registry) isExpired(c *client) bool {
 	if IsConnection(c.id) {
 		return false
 	}
-	if len(c.published) == 0 {
+	if len(c.publications) == 0 {
 		return c.socket == nil
 	}
-	at, all := c.informedUntil(), r.appendPublications(nil, c)
-	// Unlike livesAt, this lets a long timeout count in full.
+	at := c.informedUntil()
+	all := r.appendPublications(nil, c)
+	// Unlike anyUnexpiredAt, this lets a long timeout count in full.
 	lives := func(p Publication) bool { return at.Sub(p.Beat) < p.Timeout(DeleteTimeoutKey) }
 	return r.canExpire(all) && !slices.ContainsFunc(all, lives)
 }
@@ -71,15 +72,15 @@ func (r *Registry) expired(c *client) bool {
 // informedUntil returns the time up to which this node knows the client's heartbeats. Second-hand information lags by
 // Untold.
 func (c *client) informedUntil() time.Time {
-	if c.heardHere.Before(c.heard) {
+	if c.heardHereAt.Before(c.heardAt) {
 		return time.Now().Add(-Untold)
 	}
 	return time.Now()
 }
 
-// livesAt reports whether one of the instances will not have expired at a time, even without further heartbeats. No
-// timeout counts for more than tombstoneAge, after which a deregistration would be forgotten.
-func livesAt(all []Publication, at time.Time) bool {
+// anyUnexpiredAt reports whether one of the instances will not have expired at a time, even without further heartbeats.
+// No timeout counts for more than tombstoneAge, after which a deregistration would be forgotten.
+func anyUnexpiredAt(all []Publication, at time.Time) bool {
 	return slices.ContainsFunc(all, func(p Publication) bool {
 		return at.Sub(p.Beat) < min(p.Timeout(DeleteTimeoutKey), tombstoneAge)
 	})
@@ -89,12 +90,12 @@ func livesAt(all []Publication, at time.Time) bool {
 // knows, or it could undo a deregistration. A node that has no room for tombstones cannot know, and returns ErrFull.
 func (r *Registry) Adopt(data ClientData) error {
 	r.mu.RLock()
-	err := r.fits("a peer's copy", tombstoneSize+int64(len(data.ID)), 0)
+	err := r.checkSize("a peer's copy", tombstoneSize+int64(len(data.ID)), 0)
 	r.mu.RUnlock()
 	if err != nil {
 		return err
 	}
-	if r.Silent(data.ID)-tolerance > data.Silent {
+	if r.Silent(data.ID)-delayAllowance > data.Silent {
 		assert.Reachable("a node adopts a copy that a peer offers", nil)
 		return r.ApplySync(data)
 	}

@@ -36,15 +36,15 @@ type View struct {
 	// Known reports whether there is such a service.
 	Known bool
 
-	encoding sync.Once
-	encoded  []byte
+	encodeOnce   sync.Once
+	encodedBytes []byte
 }
 
 // Encoded calls encode once and caches the result, so all callers must use the same encoding. The result must not be
 // modified.
 func (v *View) Encoded(encode func() []byte) []byte {
-	v.encoding.Do(func() { v.encoded = encode() })
-	return v.encoded
+	v.encodeOnce.Do(func() { v.encodedBytes = encode() })
+	return v.encodedBytes
 }
 
 // View returns a service's cached view, which is at most ViewDelay behind. An unknown service has an empty view.
@@ -76,11 +76,11 @@ func (r *Registry) DropViews() {
 // newer than the one they have. So if the clock is set back, timestamps advance at half speed until it has caught up.
 func (r *Registry) Timestamp() (stamp int64) {
 	if checks.On {
-		earlier := r.stamped.Load()
+		earlier := r.recentTimestamp.Load()
 		defer func() { r.assertForward(earlier, stamp) }()
 	}
 	now := time.Now()
-	slow := now.Sub(r.began).Milliseconds() / 2
+	slow := now.Sub(r.createdAt).Milliseconds() / 2
 	for {
 		last := r.stampBase.Load()
 		if base := max(last, now.UnixMilli()-slow); r.stampBase.CompareAndSwap(last, base) {
@@ -91,7 +91,7 @@ func (r *Registry) Timestamp() (stamp int64) {
 
 // FreshView computes the view at once.
 func (r *Registry) FreshView(key model.Service) *View {
-	if r.staleCacheFill {
+	if r.hasStaleCacheFill {
 		return r.cachedView(key)
 	}
 	r.mu.Lock()
@@ -100,11 +100,11 @@ func (r *Registry) FreshView(key model.Service) *View {
 	if s == nil {
 		return &View{Service: key}
 	}
-	s.view = r.compute(s)
+	s.view = r.computeView(s)
 	return s.view
 }
 
-func (r *Registry) compute(s *service) *View {
+func (r *Registry) computeView(s *service) *View {
 	v := &View{
 		Service: s.key, Hosts: make([]*Host, 0, len(s.publishers)),
 		Clusters: slices.Sorted(maps.Keys(s.clusters)), Known: true,
@@ -112,20 +112,20 @@ func (r *Registry) compute(s *service) *View {
 	covers := r.instanceMetadata[s.key]
 	var hosts []Host // allocated in bulk to save memory
 	for _, c := range s.publishers {
-		publication := c.published.of(s.key)
+		publication := c.publications.of(s.key)
 		for i := range publication.count() {
 			p := publication.at(i)
-			if s.superseded(c, p) {
+			if s.isSuperseded(c, p) {
 				continue
 			}
 			if cap(hosts) == len(hosts) {
 				hosts = make([]Host, 0, max(len(s.publishers)-len(v.Hosts), publication.count()-i))
 			}
-			hosts = append(hosts, Host{p, c.ephemeral})
+			hosts = append(hosts, Host{p, c.isEphemeral})
 			h := &hosts[len(hosts)-1]
 			if len(covers) > 0 {
 				if cover, covered := covers[p.metadataID()]; covered {
-					h.cover(cover)
+					h.applyOverrides(cover)
 				}
 			}
 			v.Hosts = append(v.Hosts, h)
@@ -181,11 +181,12 @@ func compareMaps(a, b map[string]string) int {
 	return 0
 }
 
-// cover applies an operator's overrides (Nacos: InstanceUtil.updateInstanceMetadata).
-func (h *Host) cover(metadata InstanceMetadata) {
+// applyOverrides applies an operator's overrides (Nacos: InstanceUtil.updateInstanceMetadata).
+func (h *Host) applyOverrides(metadata InstanceMetadata) {
 	covered := *h.Published
 	h.Published = &covered
-	h.Weight, h.Enabled = metadata.Weight, metadata.Enabled
+	h.Weight = metadata.Weight
+	h.Enabled = metadata.Enabled
 	if len(metadata.Extend) == 0 {
 		return
 	}

@@ -78,7 +78,9 @@ func viewOf(t *testing.T, hosts []string) *registry.View {
 	for i, text := range hosts {
 		p := instance()
 		p.Port += i
-		p.Cluster, p.Healthy, p.Enabled = text[:2], text[3] == 'H', text[5] == 'E'
+		p.Cluster = text[:2]
+		p.Healthy = text[3] == 'H'
+		p.Enabled = text[5] == 'E'
 		require.NoError(t, r.RegisterEphemeral(orders, p))
 	}
 	return r.View(orders)

@@ -29,18 +29,18 @@ import (
 
 // States is a set of states of an instance. A state is absence, or a write's values with a health.
 type States struct {
-	// Writes are the registrations that may be the last, the latest first. Removed is set if there may be none.
-	Writes  []*facts.Action
-	Removed bool
+	// Writes are the registrations that may be the last, the latest first. MayBeRemoved is set if there may be none.
+	Writes       []*facts.Action
+	MayBeRemoved bool
 	// Overrides are the updates that may lie on top of them. nil stands for none.
 	Overrides []*facts.Action
-	// Heard is when the timers of an ephemeral instance may have started. It reaches from LongAgo if no sign of life
-	// must have arrived, to never if no deadline is owed.
-	Heard facts.Span
-	// Passed keeps the deadlines that had passed before a fault moved Heard.
-	Passed PassedAge
-	// MayProtect is set if the list may show any instance as healthy, and Twice if it may show two copies.
-	MayProtect, Twice bool
+	// TimerStarts is when the timers of an ephemeral instance may have started. It reaches from LongAgo if no sign of
+	// life must have arrived, to never if no deadline applies.
+	TimerStarts facts.Span
+	// PassedAge keeps the deadlines that had passed before a fault moved TimerStarts.
+	PassedAge PassedAge
+	// MayProtect is set if the list may show any instance as healthy, and MayListTwice if it may show two copies.
+	MayProtect, MayListTwice bool
 }
 
 // List is a view, with what the checks of all its instances share.
@@ -48,14 +48,14 @@ type List struct {
 	facts.View
 	// Origins are the nodes whose state it shows.
 	Origins reach.NodeSet
-	// Read says which writes it must know, and committed which overrides and settings.
-	Read, committed Reading
-	// timers is the time from which its nodes must have watched for silent clients; see Groups.TimersStart.
-	timers time.Duration
-	// SurelyHealthy counts the listed instances that are certainly healthy. mustProtect is set if the protect threshold
+	// WriteReading says which writes it must know, and commitReading which overrides and settings.
+	WriteReading, commitReading Reading
+	// timersStartAt is the time from which its nodes must have watched for silent clients; see Groups.TimersStart.
+	timersStartAt time.Duration
+	// MinHealthy counts the listed instances that are certainly healthy. mustProtect is set if the protect threshold
 	// is certainly reached.
-	SurelyHealthy int
-	mustProtect   bool
+	MinHealthy  int
+	mustProtect bool
 }
 
 // ListOf returns a view of ephemeral or of persistent instances as a List.
@@ -64,8 +64,8 @@ func (m *Model) ListOf(v facts.View, ephemeral bool) *List {
 		v.Asked -= m.LossStaleness()
 	}
 	return &List{
-		View: v, Origins: m.Origins(v), Read: reading(m.Groups, v, ephemeral), committed: reading(m.Groups, v, false),
-		timers: m.TimersStart(v),
+		View: v, Origins: m.Origins(v), WriteReading: reading(m.Groups, v, ephemeral),
+		commitReading: reading(m.Groups, v, false), timersStartAt: m.TimersStart(v),
 	}
 }
 
@@ -75,9 +75,10 @@ type Check struct {
 	Model    *Model
 	Instance *Instance
 	List     *List
-	// Shown is the listed instance, and Second a further copy. Both may be nil.
-	Shown, Second *model.Instance
-	Allowed       States
+	// Entry is the listed instance, and Duplicate a further copy. Both may be nil.
+	Entry, Duplicate *model.Instance
+	// States are the states that the list may show, without any tolerance.
+	States States
 	// Sign is the newest sign of life that must have arrived, or nil.
 	Sign *facts.Action
 }
@@ -85,22 +86,23 @@ type Check struct {
 // NewCheck returns a check with the states that a list may show of an instance, before the protect threshold.
 func (m *Model) NewCheck(i *Instance, l *List) Check {
 	c := Check{Groups: m.Groups, Model: m, Instance: i, List: l}
-	c.Allowed.Overrides = m.overridesAt(i, l.committed)
-	c.Allowed.Add(i.Published.Possible(l.Read))
-	if i.Ephemeral {
+	c.States.Overrides = m.overridesAt(i, l.commitReading)
+	c.States.Add(i.Registrations.Possible(l.WriteReading))
+	if i.IsEphemeral {
 		c.Sign = oldestSign(l.Origins, func(node int) *facts.Action {
-			sign, own := i.leases.Sign(node, l.View), i.OwnLeases.Sign(node, l.View)
+			sign := i.leases.Sign(node, l.View)
+			own := i.OwnLeases.Sign(node, l.View)
 			if SentAt(own) > SentAt(sign) {
 				return own
 			}
 			return sign
 		})
 		arrival := c.LastArrival()
-		start := max(arrival, l.timers)
+		start := max(arrival, l.timersStartAt)
 		goneAfter := i.Promises.RemovedAfter + i.Promises.ExpirySlack
-		c.Allowed.Heard = facts.Span{From: SentAt(c.Sign), To: m.LastRestart(start, goneAfter, l.Answered)}
-		if len(c.Allowed.Writes) > 0 {
-			c.Allowed.Passed = c.findPassedAge(arrival)
+		c.States.TimerStarts = facts.Span{From: SentAt(c.Sign), To: m.LastRestart(start, goneAfter, l.Answered)}
+		if len(c.States.Writes) > 0 {
+			c.States.PassedAge = c.findPassedAge(arrival)
 		}
 	}
 	return c
@@ -121,16 +123,16 @@ func (c *Check) LastArrival() time.Duration {
 	if sent == 0 {
 		return reach.LongAgo
 	}
-	stillHeld := i.arrived[sent-1] > c.List.Answered && c.List.timers < c.List.Asked
+	stillHeld := i.arrivalTimes[sent-1] > c.List.Answered && c.List.timersStartAt < c.List.Asked
 	silent := i.Actions[sent-1].Invoked+i.Promises.UnhealthyAfter < c.List.Asked
-	if !stillHeld || !silent || i.Connected {
-		return i.arrived[sent-1]
+	if !stillHeld || !silent || i.HasConnection {
+		return i.arrivalTimes[sent-1]
 	}
-	last := i.arrived[0]
+	last := i.arrivalTimes[0]
 	for _, a := range i.Actions[:sent] {
 		switch {
 		case c.isHeldOutside(a):
-			last = max(last, c.List.timers)
+			last = max(last, c.List.timersStartAt)
 		case facts.SignOfLife(a):
 			last = max(last, c.Groups.Times.Arrival(a))
 		}
@@ -141,7 +143,7 @@ func (c *Check) LastArrival() time.Duration {
 // isHeldOutside reports whether an unanswered heartbeat has either arrived before the list's group became stable, or
 // waits behind a fault that still keeps it from that group.
 func (c *Check) isHeldOutside(a facts.Action) bool {
-	if a.Call != model.Heartbeat || a.Acknowledged() || a.Returned >= c.List.timers {
+	if a.Call != model.Heartbeat || a.Acknowledged() || a.Returned >= c.List.timersStartAt {
 		return false
 	}
 	return c.Groups.Always(facts.Span{From: a.Invoked, To: c.List.Answered}, func(e *reach.Epoch) bool {
@@ -156,20 +158,20 @@ func (s *States) Add(writes []*facts.Action, unwritten bool) {
 		updated := !removes(w) && w.Acknowledged()
 		return w.Call == model.Register || updated
 	}
-	s.Removed = s.Removed || unwritten || slices.ContainsFunc(writes, removes)
+	s.MayBeRemoved = s.MayBeRemoved || unwritten || slices.ContainsFunc(writes, removes)
 	if slices.ContainsFunc(writes, creates) {
 		s.Writes = append(slices.DeleteFunc(writes, removes), s.Writes...)
 	}
 }
 
-// Early reports whether the list came before an instance can have reached an age.
-func (c *Check) Early(s States, age time.Duration) bool {
-	return c.Instance.Ephemeral && c.List.Answered < c.Groups.Soonest(s.Heard.From, age)
+// IsEarly reports whether the list came before an instance can have reached an age.
+func (c *Check) IsEarly(s States, age time.Duration) bool {
+	return c.Instance.IsEphemeral && c.List.Answered < c.Groups.Soonest(s.TimerStarts.From, age)
 }
 
-// Late reports whether the list came after the nodes must have noticed an age.
-func (c *Check) Late(s States, age time.Duration) bool {
-	return c.Instance.Ephemeral && c.List.Asked > c.Deadline(s, age)
+// IsLate reports whether the list came after the nodes must have noticed an age.
+func (c *Check) IsLate(s States, age time.Duration) bool {
+	return c.Instance.IsEphemeral && c.List.Asked > c.Deadline(s, age)
 }
 
 // Deadline returns when the nodes must have noticed an age.
@@ -180,11 +182,11 @@ func (c *Check) Deadline(s States, age time.Duration) time.Duration {
 // Exists reports whether the instance must and whether it may exist. A lease outweighs a deregistration without an
 // answer, because it begins only with a sign of life that was sent too late for that.
 func (c *Check) Exists(s States) (must, may bool) {
-	may = len(s.Writes) > 0 && !c.Late(s, c.Instance.Promises.RemovedAfter)
-	if c.Instance.Ephemeral {
-		return may && c.Early(s, c.Instance.KeptFor), may
+	may = len(s.Writes) > 0 && !c.IsLate(s, c.Instance.Promises.RemovedAfter)
+	if c.Instance.IsEphemeral {
+		return may && c.IsEarly(s, c.Instance.MinRemovalAge), may
 	}
-	return may && !s.Removed, may
+	return may && !s.MayBeRemoved, may
 }
 
 // health returns the true health that the instance may have. Heartbeats and probes heal an instance that was
@@ -193,10 +195,10 @@ func (c *Check) health(s States) (healthy, unhealthy bool) {
 	written := func(healthy bool) bool {
 		return slices.ContainsFunc(s.Writes, func(w *facts.Action) bool { return w.Instance.Healthy == healthy })
 	}
-	sendsHeartbeats := c.Instance.Ephemeral && !c.Instance.Connected
-	wasHealthy := sendsHeartbeats || c.Instance.probed || written(true)
-	return wasHealthy && !c.Late(s, c.Instance.Promises.UnhealthyAfter),
-		written(false) || !c.Early(s, c.Instance.Promises.UnhealthyAfter)
+	sendsHeartbeats := c.Instance.IsEphemeral && !c.Instance.HasConnection
+	wasHealthy := sendsHeartbeats || c.Instance.isProbed || written(true)
+	return wasHealthy && !c.IsLate(s, c.Instance.Promises.UnhealthyAfter),
+		written(false) || !c.IsEarly(s, c.Instance.Promises.UnhealthyAfter)
 }
 
 // Hidden reports whether the list may leave out the instance although it exists, and whether it must.
@@ -204,15 +206,15 @@ func (c *Check) Hidden(s States) (may, must bool) {
 	if !c.List.Filter.Includes(c.Instance.ID.Key.Cluster) {
 		return true, true
 	}
-	may, must = s.disabled()
+	may, must = s.disabledStates()
 	if c.List.Filter.HealthyOnly && !may {
 		_, may = c.health(s)
 	}
 	return may, must
 }
 
-// disabled reports whether some of the states that exist are disabled, and whether all are.
-func (s States) disabled() (may, must bool) {
+// disabledStates reports whether some of the states that exist are disabled, and whether all are.
+func (s States) disabledStates() (may, must bool) {
 	must = true
 	for _, w := range s.Writes {
 		for _, override := range s.Overrides {
@@ -224,10 +226,10 @@ func (s States) disabled() (may, must bool) {
 	return may, must
 }
 
-// Constrained reports whether the allowed states exclude either presence or absence.
-func (c *Check) Constrained() bool {
-	mustExist, mayExist := c.Exists(c.Allowed)
-	mayHide, mustHide := c.Hidden(c.Allowed)
+// IsConstrained reports whether the allowed states exclude either presence or absence.
+func (c *Check) IsConstrained() bool {
+	mustExist, mayExist := c.Exists(c.States)
+	mayHide, mustHide := c.Hidden(c.States)
 	mustList := mustExist && !mayHide
 	return mustList || !mayExist || mustHide
 }
@@ -258,7 +260,7 @@ const (
 // Mismatch compares what the list shows with a set of states.
 func (c *Check) Mismatch(s States) (found Mismatch) {
 	must, may := c.Exists(s)
-	if c.Shown == nil {
+	if c.Entry == nil {
 		if hides, _ := c.Hidden(s); must && !hides {
 			return Missing
 		}
@@ -271,16 +273,16 @@ func (c *Check) Mismatch(s States) (found Mismatch) {
 		return Lingering
 	case !may:
 		found = Overdue
-	case c.Shown.Healthy && mayLookHealthy:
-	case c.Shown.Healthy && c.Late(s, c.Instance.Promises.UnhealthyAfter):
+	case c.Entry.Healthy && mayLookHealthy:
+	case c.Entry.Healthy && c.IsLate(s, c.Instance.Promises.UnhealthyAfter):
 		found = StillHealthy
-	case !c.Shown.Healthy && !unhealthy:
+	case !c.Entry.Healthy && !unhealthy:
 		found = Unhealthy
-	case c.Shown.Healthy, c.List.Filter.HealthyOnly, c.List.mustProtect && !s.Twice:
+	case c.Entry.Healthy, c.List.Filter.HealthyOnly, c.List.mustProtect && !s.MayListTwice:
 		found = Misjudged
 	}
-	wrongCopy := c.Second != nil && !(s.Twice && s.Explain(c.Second))
-	if !s.Explain(c.Shown) || wrongCopy || !c.List.Filter.Includes(c.Instance.ID.Key.Cluster) {
+	wrongCopy := c.Duplicate != nil && !(s.MayListTwice && s.Explain(c.Duplicate))
+	if !s.Explain(c.Entry) || wrongCopy || !c.List.Filter.Includes(c.Instance.ID.Key.Cluster) {
 		found |= Miswritten
 	}
 	return found
@@ -334,29 +336,33 @@ func topOf(registration, override *facts.Action) *model.Instance {
 // ChecksOf returns a check for each instance that was written to a view's service or that the view shows. It reuses the
 // memory of checks, which may be nil.
 func (m *Model) ChecksOf(v facts.View, ephemeral bool, checks []Check) []Check {
-	l, s := m.ListOf(v, ephemeral), cmp.Or(m.Services[v.Service], &Service{})
+	l := m.ListOf(v, ephemeral)
+	s := cmp.Or(m.Services[v.Service], &Service{})
 	checks = checks[:0]
 	for _, i := range s.Instances {
-		if i.Ephemeral == ephemeral {
+		if i.IsEphemeral == ephemeral {
 			checks = append(checks, m.NewCheck(i, l))
 		}
 	}
-	written, next := len(checks), 0
+	written := len(checks)
+	next := 0
 	for n := range l.Listed {
 		listed := &l.Listed[n]
-		at, known := next, next < written && checks[next].Instance.ID.Key == listed.Key() // lists are usually sorted
+		at := next // lists are usually sorted
+		known := next < written && checks[next].Instance.ID.Key == listed.Key()
 		if !known {
 			at, known = sort.Find(written, func(n int) int { return listed.Key().Compare(checks[n].Instance.ID.Key) })
 		}
 		next = at + 1
 		if !known {
 			unwritten := m.instanceOf(facts.InstanceID{Service: l.Service, Key: listed.Key()}, ephemeral, nil)
-			at, checks = len(checks), append(checks, m.NewCheck(unwritten, l))
+			at = len(checks)
+			checks = append(checks, m.NewCheck(unwritten, l))
 		}
-		if c := &checks[at]; c.Shown == nil {
-			c.Shown = listed
+		if c := &checks[at]; c.Entry == nil {
+			c.Entry = listed
 		} else {
-			c.Second = listed
+			c.Duplicate = listed
 		}
 	}
 	m.protect(s, l, checks)

@@ -29,36 +29,36 @@ type Horizon struct {
 // because a ZooKeeper list takes several reads, and a node may load its snapshot piece by piece.
 type Horizons struct {
 	Groups *reach.Groups
-	// faults holds the sorted times of each machine's own faults.
-	faults map[string][]time.Duration
-	shown  map[facts.Place]*progress
+	// faultTimes holds the sorted times of each machine's own faults.
+	faultTimes map[string][]time.Duration
+	progress   map[facts.Place]*progress
 }
 
 // progress follows the newest write that a node has shown of a service since its last fault or restart.
 type progress struct {
-	// asked is when the previous list was requested.
-	asked time.Duration
-	// recent are the lists that are not yet facts.ApplyGrace old. newest covers the older ones.
-	recent []shownWrite
-	newest time.Duration
+	// requestedAt is when the previous list was requested.
+	requestedAt time.Duration
+	// recentWrites are the lists that are not yet facts.ApplyGrace old. newestWriteAt covers the older ones.
+	recentWrites  []shownWrite
+	newestWriteAt time.Duration
 }
 
 // shownWrite records that a list answered at one time showed a write invoked at another.
-type shownWrite struct{ answered, invoked time.Duration }
+type shownWrite struct{ answeredAt, invokedAt time.Duration }
 
 // NewHorizons returns the horizons of a run, before its first list.
 func NewHorizons(in history.Input) Horizons {
-	h := Horizons{Groups: reach.Of(in), faults: map[string][]time.Duration{}, shown: map[facts.Place]*progress{}}
+	h := Horizons{Groups: reach.Of(in), faultTimes: map[string][]time.Duration{}, progress: map[facts.Place]*progress{}}
 	for _, s := range in.Plan.Strikes {
 		fault := s.Kind.Fault()
 		if s.Skipped != "" || s.Kind.Family() == run.NetworkFamily || fault.Harmless {
 			continue
 		}
 		for _, machine := range s.Machines {
-			h.faults[machine] = append(h.faults[machine], s.At)
+			h.faultTimes[machine] = append(h.faultTimes[machine], s.At)
 		}
 	}
-	for _, times := range h.faults {
+	for _, times := range h.faultTimes {
 		slices.Sort(times)
 	}
 	return h
@@ -66,7 +66,7 @@ func NewHorizons(in history.Input) Horizons {
 
 // Next returns the horizon of a view that shows a write invoked at newest. strict is the part that does not depend
 // on the groups, and that no tolerance excuses. Views must come in the order of their requests.
-func (h *Horizons) Next(v facts.View, newest time.Duration) (strict, owed Horizon) {
+func (h *Horizons) Next(v facts.View, newest time.Duration) (strict, required Horizon) {
 	strict = Horizon{min(newest, h.shownBefore(v, newest)), "the node shows a write that was sent after that"}
 	if v.Linearizable() && v.Asked >= strict.At {
 		strict = Horizon{v.Asked, "the read is linearizable"}
@@ -81,25 +81,26 @@ func (h *Horizons) Next(v facts.View, newest time.Duration) (strict, owed Horizo
 // before.
 func (h *Horizons) shownBefore(v facts.View, newest time.Duration) time.Duration {
 	at := facts.Place{Service: v.Service, Node: v.Node}
-	p := h.shown[at]
-	if p == nil || h.suffered(v.Node, facts.Span{From: p.asked, To: v.Answered}) {
+	p := h.progress[at]
+	if p == nil || h.hadFault(v.Node, facts.Span{From: p.requestedAt, To: v.Answered}) {
 		p = &progress{}
-		h.shown[at] = p
+		h.progress[at] = p
 	}
-	p.recent = slices.DeleteFunc(p.recent, func(w shownWrite) bool {
-		old := w.answered+facts.ApplyGrace <= v.Asked
+	p.recentWrites = slices.DeleteFunc(p.recentWrites, func(w shownWrite) bool {
+		old := w.answeredAt+facts.ApplyGrace <= v.Asked
 		if old {
-			p.newest = max(p.newest, w.invoked)
+			p.newestWriteAt = max(p.newestWriteAt, w.invokedAt)
 		}
 		return old
 	})
-	p.asked, p.recent = v.Asked, append(p.recent, shownWrite{v.Answered, newest})
-	return p.newest
+	p.requestedAt = v.Asked
+	p.recentWrites = append(p.recentWrites, shownWrite{v.Answered, newest})
+	return p.newestWriteAt
 }
 
-// suffered reports whether a fault of a node's own was injected during a period.
-func (h *Horizons) suffered(node string, during facts.Span) bool {
-	faults := h.faults[node]
+// hadFault reports whether a fault of a node's own was injected during a period.
+func (h *Horizons) hadFault(node string, during facts.Span) bool {
+	faults := h.faultTimes[node]
 	next, _ := slices.BinarySearch(faults, during.From)
 	return next < len(faults) && faults[next] <= during.To
 }

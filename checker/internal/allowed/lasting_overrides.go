@@ -19,7 +19,7 @@ import (
 //
 // Only routine operations are followed in this way. Clients replace their own overrides within seconds.
 
-// followOverrides sets Instance.overridden for the instances of routine operations.
+// followOverrides sets Instance.overriddenPeriods for the instances of routine operations.
 func (m *Model) followOverrides(in history.Input) {
 	followed := map[*Instance]bool{}
 	for _, r := range in.Routine() {
@@ -27,7 +27,8 @@ func (m *Model) followOverrides(in history.Input) {
 			continue
 		}
 		if i := m.Instance(history.ActionOf(r.Operation).ID, r.Invoked.Ephemeral); !followed[i] {
-			followed[i], i.overridden = true, m.overriddenPeriods(i, in.Record(i.Ephemeral).Observed())
+			followed[i] = true
+			i.overriddenPeriods = m.overriddenPeriods(i, in.Record(i.IsEphemeral).Observed())
 		}
 	}
 }
@@ -41,8 +42,8 @@ func (m *Model) overriddenPeriods(i *Instance, observed []facts.View) (periods [
 			continue
 		}
 		plain := States{Overrides: noOverride}
-		plain.Add(i.Published.Possible(Reading{Span: v.During()}))
-		isOverridden := facts.Within(i.present, v.Asked, v.Answered) && !plain.Admit(v.Entry(i.ID.Key))
+		plain.Add(i.Registrations.Possible(Reading{Span: v.During()}))
+		isOverridden := facts.Within(i.presentPeriods, v.Asked, v.Answered) && !plain.Admit(v.Entry(i.ID.Key))
 		switch last := len(periods) - 1; {
 		case isOverridden && isOpen:
 			periods[last].To = v.Asked
@@ -54,9 +55,9 @@ func (m *Model) overriddenPeriods(i *Instance, observed []facts.View) (periods [
 	return slices.DeleteFunc(periods, func(s facts.Span) bool { return s.Length() < m.Bounds.Converge })
 }
 
-// confirmed returns the latest time before a moment at which an override had been in force for Bounds.Converge, or 0.
-func (m *Model) confirmed(i *Instance, before time.Duration) time.Duration {
-	for _, period := range slices.Backward(i.overridden) {
+// confirmedAt returns the latest time before a moment at which an override had been in force for Bounds.Converge, or 0.
+func (m *Model) confirmedAt(i *Instance, before time.Duration) time.Duration {
+	for _, period := range slices.Backward(i.overriddenPeriods) {
 		if period.From+m.Bounds.Converge <= before {
 			return min(period.To, before)
 		}

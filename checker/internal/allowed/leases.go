@@ -25,8 +25,8 @@ type lease struct {
 	facts.Span
 	// sign is the last renewal.
 	sign *facts.Action
-	// pushed is when the node's subscribers must know too.
-	pushed time.Duration
+	// pushedAt is when the node's subscribers must know too.
+	pushedAt time.Duration
 }
 
 // leases holds the leases of each node, in the order of their beginnings.
@@ -40,7 +40,7 @@ func (all leases) Sign(node int, v facts.View) *facts.Action {
 	if begun == 0 || own[begun-1].To < v.Answered {
 		return nil
 	}
-	if v.Pushed() && v.Asked < own[begun-1].pushed {
+	if v.Pushed() && v.Asked < own[begun-1].pushedAt {
 		return nil
 	}
 	return own[begun-1].sign
@@ -60,16 +60,16 @@ func (all leases) end(node int, at time.Duration) {
 	}
 }
 
-// lessor follows the history of one instance, and grants its leases.
-type lessor struct {
+// leaseTracker follows the history of one instance, and grants its leases.
+type leaseTracker struct {
 	*reach.Groups
 	*Instance
-	// withdrawn is the latest time at which a deregistration, or the loss of a connection, may have taken effect.
-	withdrawn time.Duration
-	// off is the last deregistration, and first the first registration since then.
-	off, first *facts.Action
-	// lastDue holds, for each node, the last sign of life whose time for replication is over.
-	lastDue []*facts.Action
+	// withdrawnAt is the latest time at which a deregistration, or the loss of a connection, may have taken effect.
+	withdrawnAt time.Duration
+	// lastDeregistration is the last deregistration, and firstRegistration the first registration since then.
+	lastDeregistration, firstRegistration *facts.Action
+	// lastDueSigns holds, for each node, the last sign of life whose time for replication is over.
+	lastDueSigns []*facts.Action
 	// series holds, for each node, the first and the last of the signs that it has acknowledged without a break.
 	series []renewals
 	// discountsPauses is that trait.
@@ -80,14 +80,15 @@ type renewals struct{ first, last *facts.Action }
 
 // grantLeases sets the leases of an instance. failures are the times at which its client may have lost its connection.
 func (m *Model) grantLeases(i *Instance, failures []time.Duration) {
-	i.leases, i.OwnLeases = make(leases, len(m.Nodes)), make(leases, len(m.Nodes))
-	l := &lessor{Groups: m.Groups, Instance: i, withdrawn: -1, series: make([]renewals, len(m.Nodes))}
+	i.leases = make(leases, len(m.Nodes))
+	i.OwnLeases = make(leases, len(m.Nodes))
+	l := &leaseTracker{Groups: m.Groups, Instance: i, withdrawnAt: -1, series: make([]renewals, len(m.Nodes))}
 	l.discountsPauses = m.Traits.DiscountsPauses
-	l.lastDue = make([]*facts.Action, len(m.Nodes))
+	l.lastDueSigns = make([]*facts.Action, len(m.Nodes))
 	var changes []reach.Change
 	for e := range m.Epochs[1:] {
 		changes = append(changes, reach.Change{At: m.Epochs[e+1].From, Apply: func() {
-			l.regroup(&m.Epochs[e], &m.Epochs[e+1])
+			l.applyEpoch(&m.Epochs[e], &m.Epochs[e+1])
 		}})
 	}
 	for _, at := range failures {
@@ -96,24 +97,26 @@ func (m *Model) grantLeases(i *Instance, failures []time.Duration) {
 	for n := range i.Actions {
 		switch a := &i.Actions[n]; {
 		case a.Call == model.Deregister:
-			changes = append(changes, reach.Change{At: a.Invoked, Apply: func() { l.off = a }},
+			changes = append(changes, reach.Change{At: a.Invoked, Apply: func() { l.lastDeregistration = a }},
 				reach.Change{At: a.Invoked, Apply: func() { l.withdraw(a.Invoked, m.Times.LateUntil(*a)) }})
 		case facts.SignOfLife(*a) && a.Acknowledged():
-			changes = append(changes, reach.Change{At: a.Returned, Apply: func() { l.renew(a); l.keep(a) }})
+			changes = append(changes, reach.Change{At: a.Returned, Apply: func() { l.renew(a); l.grantOwn(a) }})
 			if a.Call == model.Register {
-				changes = append(changes, reach.Change{At: a.Invoked, Apply: func() { l.first = cmp.Or(l.first, a) }})
+				changes = append(changes, reach.Change{
+					At: a.Invoked, Apply: func() { l.firstRegistration = cmp.Or(l.firstRegistration, a) },
+				})
 			}
 			for node := range m.Nodes {
 				due := l.dueAt(node, a)
 				changes = append(changes, reach.Change{At: due, Apply: func() {
-					l.lastDue[node] = a
+					l.lastDueSigns[node] = a
 					l.begin(node, due)
 				}})
 			}
 		}
 	}
 	for _, seen := range m.sightings[i.ID] {
-		changes = append(changes, reach.Change{At: seen.To, Apply: func() { l.sighted(seen) }})
+		changes = append(changes, reach.Change{At: seen.To, Apply: func() { l.grantOnSighting(seen) }})
 	}
 	slices.SortStableFunc(changes, func(a, b reach.Change) int { return cmp.Compare(a.At, b.At) })
 	for _, c := range changes {
@@ -121,25 +124,26 @@ func (m *Model) grantLeases(i *Instance, failures []time.Duration) {
 	}
 }
 
-func (l *lessor) withdraw(at, until time.Duration) {
+func (l *leaseTracker) withdraw(at, until time.Duration) {
 	for node := range l.Nodes {
 		l.leases.end(node, at)
 		l.OwnLeases.end(node, at)
 	}
-	l.withdrawn, l.first = max(l.withdrawn, until), nil
+	l.withdrawnAt = max(l.withdrawnAt, until)
+	l.firstRegistration = nil
 	clear(l.series)
 }
 
-// healthy reports whether a lease, which may be nil, keeps the instance healthy at a moment.
-func (l *lessor) healthy(held *lease, at time.Duration) bool {
+// keepsHealthy reports whether a lease, which may be nil, keeps the instance healthy at a moment.
+func (l *leaseTracker) keepsHealthy(held *lease, at time.Duration) bool {
 	return held != nil && at <= l.Soonest(held.sign.Invoked, l.Promises.UnhealthyAfter)
 }
 
 // grant gives a node a lease from now on, unless it has one with a later sign.
-func (l *lessor) grant(all leases, node int, sign *facts.Action, now time.Duration) {
+func (l *leaseTracker) grant(all leases, node int, sign *facts.Action, now time.Duration) {
 	switch held := all.open(node); {
 	case held != nil && held.sign.Invoked >= sign.Invoked:
-	case l.healthy(held, now):
+	case l.keepsHealthy(held, now):
 		held.sign = sign
 	default:
 		all[node] = append(all[node], lease{facts.Span{From: now, To: facts.Never}, sign, now})
@@ -147,65 +151,69 @@ func (l *lessor) grant(all leases, node int, sign *facts.Action, now time.Durati
 }
 
 // connects reports whether an epoch leaves intact the connection, if any, over which a sign came.
-func (l *lessor) connects(e *reach.Epoch, sign *facts.Action) bool {
-	if !l.Connected {
+func (l *leaseTracker) connects(e *reach.Epoch, sign *facts.Action) bool {
+	if !l.HasConnection {
 		return true
 	}
-	home, via := l.Homes[sign.Client], l.Asked(*sign)
+	home := l.Homes[sign.Client]
+	via := l.Asked(*sign)
 	unbroken := e.From <= sign.Invoked || e.Dropped[home].Intersection(via).Empty()
 	return e.Connected[home].Contains(via) && unbroken
 }
 
-// stands reports whether nothing has withdrawn a sign by a moment, and a condition has held since it was sent.
-func (l *lessor) stands(sign *facts.Action, until time.Duration, holds func(*reach.Epoch) bool) bool {
-	registersAtOnce := sign.Invoked == l.withdrawn && sign.Call == model.Register
-	later := sign.Invoked > l.withdrawn || registersAtOnce
-	return later && !l.stale(sign) &&
+// remainsValid reports whether nothing has withdrawn a sign by a moment, and a condition has held since it was sent.
+func (l *leaseTracker) remainsValid(sign *facts.Action, until time.Duration, holds func(*reach.Epoch) bool) bool {
+	registersAtOnce := sign.Invoked == l.withdrawnAt && sign.Call == model.Register
+	later := sign.Invoked > l.withdrawnAt || registersAtOnce
+	return later && !l.isStale(sign) &&
 		l.Always(facts.Span{From: sign.Invoked, To: until}, func(e *reach.Epoch) bool {
 			return holds(e) && l.connects(e, sign)
 		})
 }
 
-// stale reports whether a heartbeat may have renewed a copy from before the last deregistration, at a node that has yet
-// to learn of that.
-func (l *lessor) stale(sign *facts.Action) bool {
-	if sign.Call != model.Heartbeat || l.Connected || l.off == nil || !l.off.Acknowledged() {
+// isStale reports whether a heartbeat may have renewed a copy from before the last deregistration, at a node that has
+// yet to learn of that.
+func (l *leaseTracker) isStale(sign *facts.Action) bool {
+	if sign.Call != model.Heartbeat || l.HasConnection || l.lastDeregistration == nil ||
+		!l.lastDeregistration.Acknowledged() {
 		return false
 	}
 	via := l.Asked(*sign)
 	then := facts.View{Node: sign.Node, Client: sign.Client, Asked: sign.Invoked, Answered: sign.Invoked}
-	missedRemoval := !l.Holders(*l.off).Contains(via) && !l.Shows(then, *l.off, true)
-	missedReturn := l.first == nil || !l.Holders(*l.first).Contains(via)
+	missedRemoval := !l.Holders(*l.lastDeregistration).Contains(via) && !l.Shows(then, *l.lastDeregistration, true)
+	missedReturn := l.firstRegistration == nil || !l.Holders(*l.firstRegistration).Contains(via)
 	return missedRemoval && missedReturn
 }
 
-// reaches is like stands, and also requires that neither a node nor any holder of the sign has restarted.
-func (l *lessor) reaches(node int, sign *facts.Action, until time.Duration, holds func(*reach.Epoch) bool) bool {
+// reaches is like remainsValid, and also requires that neither a node nor any holder of the sign has restarted.
+func (l *leaseTracker) reaches(node int, sign *facts.Action, until time.Duration, holds func(*reach.Epoch) bool) bool {
 	involved := l.Holders(*sign).Union(reach.SetOf(node))
-	return l.stands(sign, until, func(e *reach.Epoch) bool {
+	return l.remainsValid(sign, until, func(e *reach.Epoch) bool {
 		noRestart := e.From <= sign.Invoked || e.Started.Intersection(involved).Empty()
 		return holds(e) && noRestart
 	})
 }
 
 // dueAt returns when a sign must have reached a node.
-func (l *lessor) dueAt(node int, sign *facts.Action) time.Duration {
+func (l *leaseTracker) dueAt(node int, sign *facts.Action) time.Duration {
 	return l.Paces[node].Latest(sign.Returned, l.Bounds.Sync)
 }
 
 // begin grants a node a lease if the last sign that is due must have reached it: the node was in touch with all holders
 // of the sign, or the node that acknowledged it must inform it, or is in a stable group with it.
-func (l *lessor) begin(node int, now time.Duration) {
-	sign, held := l.lastDue[node], l.leases.open(node)
+func (l *leaseTracker) begin(node int, now time.Duration) {
+	sign := l.lastDueSigns[node]
+	held := l.leases.open(node)
 	if sign == nil {
 		return
 	}
 	if held != nil && held.sign.Invoked >= sign.Invoked {
 		return
 	}
-	holders, e := l.Holders(*sign), &l.Epochs[l.At(now)]
+	holders := l.Holders(*sign)
+	e := &l.Epochs[l.At(now)]
 	// Only the responsible node hears a heartbeat, and a node that returns may replace that one.
-	revives := sign.Call == model.Heartbeat && !l.healthy(held, now)
+	revives := sign.Call == model.Heartbeat && !l.keepsHealthy(held, now)
 	prompt := func(e *reach.Epoch) bool {
 		sameResponsible := !revives || holders.Contains(e.Reach[node])
 		return e.Prompt[node].Contains(holders) && sameResponsible
@@ -217,45 +225,47 @@ func (l *lessor) begin(node int, now time.Duration) {
 		return
 	}
 	inStableGroup := e.Stable.Has(node) && e.Reach[node].Contains(l.Asked(*sign))
-	if inStableGroup && l.stands(sign, now, func(*reach.Epoch) bool { return true }) {
+	if inStableGroup && l.remainsValid(sign, now, func(*reach.Epoch) bool { return true }) {
 		l.grant(l.leases, node, sign, now)
 	}
 }
 
-// lost reports whether an epoch separates a node from the connection, if any, over which a sign came.
-func (l *lessor) lost(e *reach.Epoch, node int, sign *facts.Action) bool {
+// isSeparated reports whether an epoch separates a node from the connection, if any, over which a sign came.
+func (l *leaseTracker) isSeparated(e *reach.Epoch, node int, sign *facts.Action) bool {
 	reached := e.Linked[node].Minus(e.Started.Minus(reach.SetOf(node)))
-	outOfReach := l.Connected && !reached.Contains(l.Asked(*sign))
+	outOfReach := l.HasConnection && !reached.Contains(l.Asked(*sign))
 	return !l.connects(e, sign) || outOfReach
 }
 
 // renew prolongs the leases of the nodes that hear of a sign before theirs ends. They need not be in touch with its
 // holders for long, because they have the instance already. A sign counts at once at the node that acknowledged it. One
 // over another connection is a new registration, though.
-func (l *lessor) renew(sign *facts.Action) {
-	holders, via := l.Holders(*sign), l.Asked(*sign)
+func (l *leaseTracker) renew(sign *facts.Action) {
+	holders := l.Holders(*sign)
+	via := l.Asked(*sign)
 	for node := range holders.All() {
-		held, arrives := l.leases.open(node), l.dueAt(node, sign)
-		answeredInTime := via == reach.SetOf(node) && l.healthy(held, sign.Returned)
-		if !answeredInTime && !l.healthy(held, arrives) {
+		held := l.leases.open(node)
+		arrives := l.dueAt(node, sign)
+		answeredInTime := via == reach.SetOf(node) && l.keepsHealthy(held, sign.Returned)
+		if !answeredInTime && !l.keepsHealthy(held, arrives) {
 			continue
 		}
 		hears := func(e *reach.Epoch) bool {
-			oneResponsible := l.Connected || !e.Noticing(node, holders)
+			oneResponsible := l.HasConnection || !e.Noticing(node, holders)
 			return e.Heard[node].Contains(via) && e.Linked[node].Contains(holders) && oneResponsible
 		}
-		sameConnection := !l.Connected || held.sign.Node == sign.Node
+		sameConnection := !l.HasConnection || held.sign.Node == sign.Node
 		if sameConnection && l.reaches(node, sign, arrives, hears) {
 			l.grant(l.leases, node, sign, sign.Returned)
 		}
 	}
 }
 
-// keep grants a lease to the node that acknowledged a sign, once it has done so for Bounds.Converge without a fault of
-// its own. It needs no peer for that, so its links do not matter.
-func (l *lessor) keep(sign *facts.Action) {
+// grantOwn grants a lease to the node that acknowledged a sign, once it has done so for Bounds.Converge without a fault
+// of its own. It needs no peer for that, so its links do not matter.
+func (l *leaseTracker) grantOwn(sign *facts.Action) {
 	node, known := l.Numbers[sign.Node]
-	if !known || !l.stands(sign, sign.Returned, func(e *reach.Epoch) bool { return e.Linked[node].Has(node) }) {
+	if !known || !l.remainsValid(sign, sign.Returned, func(e *reach.Epoch) bool { return e.Linked[node].Has(node) }) {
 		return
 	}
 	s := &l.series[node]
@@ -268,23 +278,24 @@ func (l *lessor) keep(sign *facts.Action) {
 	}
 }
 
-// regroup applies a new epoch. A node that starts inherits the shortest lease of its sources, also for a
+// applyEpoch applies a new epoch. A node that starts inherits the shortest lease of its sources, also for a
 // connection at a node that it does not reach. It cannot lose touch with that node, so it has no reason to drop the
 // copy:
 //
 //	n2 and n3 are cut   |==========================
 //	heartbeats at n2       |    |    |    |    |
 //	n3 loads from n1              ^<- timeout ->|
-func (l *lessor) regroup(before, e *reach.Epoch) {
+func (l *leaseTracker) applyEpoch(before, e *reach.Epoch) {
 	for node := range l.Nodes {
 		held := l.leases.open(node)
 		broke := held != nil && !l.connects(e, held.sign)
-		lostTouch := held != nil && l.lost(e, node, held.sign) && !l.lost(before, node, held.sign)
+		lostTouch := held != nil && l.isSeparated(e, node, held.sign) && !l.isSeparated(before, node, held.sign)
 		if e.Forgetful.Has(node) || broke || lostTouch {
 			l.leases.end(node, e.From)
 		}
-		last, hit := l.series[node].last, !e.Linked[node].Has(node) || e.Forgetful.Has(node)
-		lostOwnConnection := last != nil && l.lost(e, node, last)
+		last := l.series[node].last
+		hit := !e.Linked[node].Has(node) || e.Forgetful.Has(node)
+		lostOwnConnection := last != nil && l.isSeparated(e, node, last)
 		if hit || lostOwnConnection {
 			l.OwnLeases.end(node, e.From)
 			l.series[node] = renewals{}

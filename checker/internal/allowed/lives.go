@@ -14,9 +14,9 @@ import (
 	"muster/model/run"
 )
 
-// Alive reports whether a client lives throughout a period. It is dead while it is silent, or its machine is down. One
-// that is paused or cut off is alive.
-func (m *Model) Alive(client string, period facts.Span) bool {
+// IsAlive reports whether a client lives throughout a period. It is dead while it is silent, or its machine is down.
+// One that is paused or cut off is alive.
+func (m *Model) IsAlive(client string, period facts.Span) bool {
 	return len(period.Among(m.deaths[client])) == 0
 }
 
@@ -28,52 +28,58 @@ func (m *Model) Alive(client string, period facts.Span) bool {
 //	Dead                                   =========
 //	Gone                                                               ====
 type Life struct {
-	// Live are the periods in which it must be listed, and Healthy those in which it must be listed as healthy.
-	Live, Healthy []facts.Span
-	// Gone are the periods in which it is deregistered, and Dead those in which it has no living client.
-	Gone, Dead []facts.Span
+	// LivePeriods are the periods in which it must be listed, and HealthyPeriods those in which it must be listed as
+	// healthy.
+	LivePeriods, HealthyPeriods []facts.Span
+	// GonePeriods are the periods in which it is deregistered, and DeadPeriods those in which it has no living client.
+	GonePeriods, DeadPeriods []facts.Span
 }
 
 // LivesOf returns the client that first registered an ephemeral instance, or "", and two versions of its life. In
 // exact, a list has no time to follow a change. In bounded it has the registry's bounds, after which a dead instance is
-// Gone.
+// in GonePeriods.
 func LivesOf(in history.Input, i *Instance) (owner string, exact, bounded Life) {
-	type offsKey struct{}
+	type removalsKey struct{}
 	type heartbeatsKey struct{}
-	m, own, end := Of(in), i.Actions, in.End()
+	m := Of(in)
+	own := i.Actions
+	end := in.End()
 	first := slices.IndexFunc(own, func(a facts.Action) bool { return a.Call == model.Register })
 	if first < 0 {
 		return "", exact, bounded
 	}
-	offs := history.Cached(in, offsKey{}, deregistrationAttempts)[i.ID]
+	removals := history.Cached(in, removalsKey{}, deregistrationAttempts)[i.ID]
 	heartbeats := history.Cached(in, heartbeatsKey{}, heartbeatAttempts)[i.ID]
-	owner, absent := own[first].Client, m.deaths
+	owner = own[first].Client
+	absent := m.deaths
 	if m.Load.Variety.Lapses && !m.UsesConnection(owner) {
-		absent = withSkippedHeartbeats(in, absent, owner, own, heartbeatGaps(own, offs, heartbeats, end))
+		absent = withSkippedHeartbeats(in, absent, owner, own, heartbeatGaps(own, removals, heartbeats, end))
 	}
 	lifeWith := func(allowance time.Duration) (l Life) {
-		disabled, unhealthy := m.Withheld(i, allowance)
-		for _, period := range livePeriods(own, offs, absent, end, allowance) {
-			l.Live = append(l.Live, period.Without(disabled)...)
+		disabled, unhealthy := m.WithheldPeriods(i, allowance)
+		for _, period := range livePeriods(own, removals, absent, end, allowance) {
+			l.LivePeriods = append(l.LivePeriods, period.Without(disabled)...)
 		}
-		for _, period := range l.Live {
-			l.Healthy = append(l.Healthy, period.Without(unhealthy)...)
+		for _, period := range l.LivePeriods {
+			l.HealthyPeriods = append(l.HealthyPeriods, period.Without(unhealthy)...)
 		}
-		l.Gone = facts.Joined(gonePeriods(own, end, allowance))
+		l.GonePeriods = facts.Joined(gonePeriods(own, end, allowance))
 		return l
 	}
-	exact, bounded = lifeWith(0), lifeWith(in.Bounds.Sync)
-	bounded.Gone = facts.Joined(append(bounded.Gone, expiredPeriods(own, absent[owner], in.Bounds)...))
+	exact = lifeWith(0)
+	bounded = lifeWith(in.Bounds.Sync)
+	bounded.GonePeriods = facts.Joined(append(bounded.GonePeriods, expiredPeriods(own, absent[owner], in.Bounds)...))
 	if m.UsesConnection(owner) { // the connection is its sign of life, and outlasts a failed deregistration
-		offs, heartbeats = nil, nil
+		removals = nil
+		heartbeats = nil
 	}
-	exact.Dead = deadPeriods(own, absent[owner], offs, heartbeats, exact.Gone, end)
+	exact.DeadPeriods = deadPeriods(own, absent[owner], removals, heartbeats, exact.GonePeriods, end)
 	return owner, exact, bounded
 }
 
-// Withheld returns the periods in which clients want an instance to be disabled, and to be unhealthy. Each lasts until
-// an allowance after the write that ends it.
-func (m *Model) Withheld(i *Instance, allowance time.Duration) (disabled, unhealthy []facts.Span) {
+// WithheldPeriods returns the periods in which clients want an instance to be disabled, and to be unhealthy. Each lasts
+// until an allowance after the write that ends it.
+func (m *Model) WithheldPeriods(i *Instance, allowance time.Duration) (disabled, unhealthy []facts.Span) {
 	while := func(holds func(States) bool) []facts.Span {
 		return i.Periods(allowance, func(horizon, answered time.Duration) bool {
 			return holds(m.Intended(i, horizon, answered))
@@ -135,7 +141,8 @@ func clientDeaths(in history.Input) map[string][]facts.Span {
 func withSkippedHeartbeats(
 	in history.Input, absent map[string][]facts.Span, owner string, actions []facts.Action, gaps []facts.Span,
 ) map[string][]facts.Span {
-	all, load := map[string][]facts.Span{}, reach.Of(in).Load
+	all := map[string][]facts.Span{}
+	load := reach.Of(in).Load
 	for _, a := range actions {
 		all[a.Client] = slices.Clip(absent[a.Client])
 	}
@@ -160,7 +167,7 @@ func withSkippedHeartbeats(
 
 // heartbeatGaps returns the periods from each acknowledged heartbeat to the next request for its instance.
 func heartbeatGaps(
-	actions []facts.Action, offs []facts.Span, heartbeats []time.Duration, end time.Duration,
+	actions []facts.Action, removals []facts.Span, heartbeats []time.Duration, end time.Duration,
 ) (gaps []facts.Span) {
 	for _, a := range actions {
 		if a.Call != model.Heartbeat || !a.Acknowledged() {
@@ -170,8 +177,9 @@ func heartbeatGaps(
 		if at, _ := slices.BinarySearch(heartbeats, a.Invoked+1); at < len(heartbeats) {
 			next = min(next, heartbeats[at])
 		}
-		if at := sort.Search(len(offs), func(i int) bool { return offs[i].From > a.Invoked }); at < len(offs) {
-			next = min(next, offs[at].From)
+		isLater := func(i int) bool { return removals[i].From > a.Invoked }
+		if at := sort.Search(len(removals), isLater); at < len(removals) {
+			next = min(next, removals[at].From)
 		}
 		if next > a.Returned {
 			gaps = append(gaps, facts.Span{From: a.Returned, To: next})
@@ -184,22 +192,22 @@ func heartbeatGaps(
 // until the next attempt to deregister it. An absence of its client interrupts that, until the allowance after the next
 // acknowledged sign of life.
 func livePeriods(
-	actions []facts.Action, offs []facts.Span, absent map[string][]facts.Span, end, allowance time.Duration,
+	actions []facts.Action, removals []facts.Span, absent map[string][]facts.Span, end, allowance time.Duration,
 ) []facts.Span {
 	registered := map[string][]facts.Span{}
-	var offUntil time.Duration
+	var removingUntil time.Duration
 	for _, a := range actions {
 		if a.Call != model.Register || !a.Acknowledged() {
 			continue
 		}
-		for ; len(offs) > 0 && offs[0].From < a.Invoked; offs = offs[1:] {
-			offUntil = max(offUntil, offs[0].To)
+		for ; len(removals) > 0 && removals[0].From < a.Invoked; removals = removals[1:] {
+			removingUntil = max(removingUntil, removals[0].To)
 		}
 		period := facts.Span{From: a.Returned + allowance, To: end}
-		if len(offs) > 0 {
-			period.To = offs[0].From
+		if len(removals) > 0 {
+			period.To = removals[0].From
 		}
-		if offUntil <= a.Invoked && period.Length() > 0 {
+		if removingUntil <= a.Invoked && period.Length() > 0 {
 			registered[a.Client] = append(registered[a.Client], period)
 		}
 	}
@@ -255,7 +263,7 @@ func expiredPeriods(actions []facts.Action, absent []facts.Span, bounds history.
 // deadPeriods returns when an instance has no living client, although it is not known to be deregistered. That is so
 // during the client's absences, counted from the last heartbeat that it sent, and after a deregistration that failed.
 // Without heartbeats, an absence counts from its start.
-func deadPeriods(actions []facts.Action, absent, offs []facts.Span, heartbeats []time.Duration, gone []facts.Span,
+func deadPeriods(actions []facts.Action, absent, removals []facts.Span, heartbeats []time.Duration, gone []facts.Span,
 	end time.Duration,
 ) (dead []facts.Span) {
 	for _, s := range absent {
@@ -269,11 +277,12 @@ func deadPeriods(actions []facts.Action, absent, offs []facts.Span, heartbeats [
 		}
 		dead = append(dead, s)
 	}
-	for _, off := range offs {
-		if facts.Within(gone, off.To, off.To) || history.LastSign(actions, off.From) == nil {
+	for _, removal := range removals {
+		if facts.Within(gone, removal.To, removal.To) || history.LastSign(actions, removal.From) == nil {
 			continue
 		}
-		dead = append(dead, facts.Span{From: off.To, To: min(end, nextSign(actions, off.From))}.Without(gone)...)
+		silence := facts.Span{From: removal.To, To: min(end, nextSign(actions, removal.From))}
+		dead = append(dead, silence.Without(gone)...)
 	}
 	return facts.Joined(dead)
 }
@@ -307,7 +316,7 @@ func HeardAgain(actions []facts.Action, after time.Duration) time.Duration {
 // shows those of an instance that must be disabled then, unless a dead one is enabled afterwards.
 func (m *Model) Listable(i *Instance, owner string, exact Life) (deaths, deregistrations int) {
 	isDisabled := func(at time.Duration) bool { return m.Intended(i, at, at).mustBeDisabled() }
-	for _, dead := range exact.Dead {
+	for _, dead := range exact.DeadPeriods {
 		died := dead.From
 		if absences := dead.Among(m.deaths[owner]); len(absences) > 0 {
 			died = max(died, absences[0].From) // the period begins earlier, with its last heartbeat
@@ -320,7 +329,7 @@ func (m *Model) Listable(i *Instance, owner string, exact Life) (deaths, deregis
 			deaths++
 		}
 	}
-	for _, gone := range exact.Gone {
+	for _, gone := range exact.GonePeriods {
 		ends := func(a facts.Action) bool { return a.Call == model.Deregister && a.Returned == gone.From }
 		if at := slices.IndexFunc(i.Actions, ends); at < 0 || !isDisabled(i.Actions[at].Invoked-1) {
 			deregistrations++

@@ -18,22 +18,22 @@ import (
 // what a list may show.
 type Model struct {
 	*reach.Groups
-	// unsettled are the periods in which the cluster is not calm. Silences holds those of each client.
-	unsettled []facts.Span
-	Silences  map[string][]facts.Span
-	// deaths holds the joined periods in which each client was dead; see Alive.
+	// unsettledPeriods are the periods in which the cluster is not calm. Silences holds those of each client.
+	unsettledPeriods []facts.Span
+	Silences         map[string][]facts.Span
+	// deaths holds the joined periods in which each client was dead; see IsAlive.
 	deaths map[string][]facts.Span
-	// failures holds the times at which each client with a connection may have lost it: it hung up, or began a call
-	// that a fault made fail.
-	failures map[string][]time.Duration
+	// disconnectTimes holds the times at which each client with a connection may have lost it: it hung up, or began a
+	// call that a fault made fail.
+	disconnectTimes map[string][]time.Duration
 	// sightings holds when the nodes began to list each ephemeral instance.
 	sightings map[facts.InstanceID][]sighting
-	// pairs caches the results of Together.
-	pairs    map[Pair][]facts.Span
-	Traits   run.Traits
-	Services map[model.Service]*Service
-	// Names are the keys of Services, sorted.
-	Names []model.Service
+	// agreementPeriods caches the results of AgreementPeriods.
+	agreementPeriods map[Pair][]facts.Span
+	Traits           run.Traits
+	Services         map[model.Service]*Service
+	// ServiceNames are the keys of Services, sorted.
+	ServiceNames []model.Service
 }
 
 // Service holds the writes of one service and of its instances.
@@ -41,45 +41,45 @@ type Service struct {
 	// Instances are sorted by kind and key.
 	Instances []*Instance
 	Settings  Timeline
-	// occupied are the periods in which every node certainly had an instance of the service. vacant are the long gaps
-	// between them.
-	occupied []facts.Span
-	vacant   vacancy
+	// occupiedPeriods are the periods in which every node certainly had an instance of the service. vacancy holds the
+	// long gaps between them.
+	occupiedPeriods []facts.Span
+	vacancy         vacancy
 }
 
 // Instance holds the writes of one instance.
 type Instance struct {
-	ID        facts.InstanceID
-	Ephemeral bool
-	// probed is true if a server listens at its address at times, and Connected if it belongs to a connection.
-	probed, Connected bool
-	// Promises are the bounds of its expiry. KeptFor is the age until which it must stay: Promises.RemovedAfter, unless
-	// a tolerance has moved that.
-	Promises history.Bounds
-	KeptFor  time.Duration
-	Actions  []facts.Action
-	// acknowledged holds the times at which its writes were acknowledged, in order.
-	acknowledged []time.Duration
-	// arrived[i] is the latest time at which a sign of life among Actions[:i+1] can have arrived.
-	arrived []time.Duration
+	ID          facts.InstanceID
+	IsEphemeral bool
+	// isProbed is true if a server listens at its address at times, and HasConnection if it belongs to a connection.
+	isProbed, HasConnection bool
+	// Promises are the bounds of its expiry. MinRemovalAge is the age until which it must stay: Promises.RemovedAfter,
+	// unless a tolerance has moved that.
+	Promises      history.Bounds
+	MinRemovalAge time.Duration
+	Actions       []facts.Action
+	// ackTimes holds the times at which its writes were acknowledged, in order.
+	ackTimes []time.Duration
+	// arrivalTimes[i] is the latest time at which a sign of life among Actions[:i+1] can have arrived.
+	arrivalTimes []time.Duration
 	// leases are those that its group gives each node, and OwnLeases those that a node takes on by its own answers.
 	leases, OwnLeases leases
-	// states caches WritesOf.
-	states map[string][]facts.Span
-	// described and description cache the last call of State.
-	described   *model.Instance
-	description string
-	// Published holds its registrations and deregistrations. Lossy holds the same, but assumes that an ephemeral write
-	// affected by a fault may have been lost.
-	Published, Lossy Timeline
-	Overrides        Timeline
-	// present are the periods in which every node certainly had it, and vacant the long gaps between them.
-	present []facts.Span
-	vacant  vacancy
-	// overridden are long periods in which it certainly had an override; see followOverrides.
-	overridden []facts.Span
-	// partial caches the results of its partial updates.
-	partial map[*facts.Action][]*facts.Action
+	// writesByState caches WritesOf.
+	writesByState map[string][]facts.Span
+	// describedEntry and description cache the last call of State.
+	describedEntry *model.Instance
+	description    string
+	// Registrations holds its registrations and deregistrations. LossyRegistrations holds the same, but assumes that an
+	// ephemeral write affected by a fault may have been lost.
+	Registrations, LossyRegistrations Timeline
+	Overrides                         Timeline
+	// presentPeriods are the periods in which every node certainly had it, and vacancy the long gaps between them.
+	presentPeriods []facts.Span
+	vacancy        vacancy
+	// overriddenPeriods are long periods in which it certainly had an override; see followOverrides.
+	overriddenPeriods []facts.Span
+	// partialResults caches the results of its partial updates.
+	partialResults map[*facts.Action][]*facts.Action
 }
 
 // Of returns the model of the history.
@@ -90,32 +90,34 @@ func Of(in history.Input) *Model {
 
 func newModel(in history.Input) *Model {
 	m := &Model{
-		Groups: reach.Of(in), Traits: in.Traits(), pairs: map[Pair][]facts.Span{},
-		Services: map[model.Service]*Service{}, failures: map[string][]time.Duration{},
+		Groups: reach.Of(in), Traits: in.Traits(), agreementPeriods: map[Pair][]facts.Span{},
+		Services: map[model.Service]*Service{}, disconnectTimes: map[string][]time.Duration{},
 	}
 	m.deaths = clientDeaths(in)
 	m.sightings = sightingsOf(m.Groups, in.Record(true).Observed())
-	m.unsettled, m.Silences = m.Troubled(), facts.Silences(in.History, m.Times.End)
+	m.unsettledPeriods = m.Troubled()
+	m.Silences = facts.Silences(in.History, m.Times.End)
 	for _, o := range in.Operations() {
-		took, client := facts.Span{From: o.Invoked.T, To: max(o.Invoked.T, o.Completed.T)}, o.Invoked.Client
+		took := facts.Span{From: o.Invoked.T, To: max(o.Invoked.T, o.Completed.T)}
+		client := o.Invoked.Client
 		if o.Completed.Phase == model.OK || !m.UsesConnection(client) {
 			continue
 		}
 		if !m.Calm(took) || m.Impatient(o, took) {
-			m.failures[client] = append(m.failures[client], took.From)
+			m.disconnectTimes[client] = append(m.disconnectTimes[client], took.From)
 		}
 	}
 	for _, script := range m.Load.Scripted {
 		if m.Scripts[script.Name] && slices.ContainsFunc(script.Deeds, func(a model.Action) bool { return a.HangUp }) {
 			for _, silence := range m.Silences[script.Name] {
-				m.failures[script.Name] = append(m.failures[script.Name], silence.From)
+				m.disconnectTimes[script.Name] = append(m.disconnectTimes[script.Name], silence.From)
 			}
 		}
 	}
 	for _, silence := range m.Load.Silences {
 		client := fmt.Sprint("e", silence.Client)
 		if periods := m.Silences[client]; silence.HangUp && m.UsesConnection(client) && len(periods) > 0 {
-			m.failures[client] = append(m.failures[client], periods[len(periods)-1].From)
+			m.disconnectTimes[client] = append(m.disconnectTimes[client], periods[len(periods)-1].From)
 		}
 	}
 	servers := history.ServersOf(in, in.Record(false))
@@ -123,9 +125,10 @@ func newModel(in history.Input) *Model {
 		actions, ids := in.Record(ephemeral).ByInstance()
 		for _, id := range ids {
 			i := m.instanceOf(id, ephemeral, actions[id])
-			i.probed = slices.ContainsFunc(servers, func(s history.Server) bool { return s.ID == id })
+			i.isProbed = slices.ContainsFunc(servers, func(s history.Server) bool { return s.ID == id })
 			s := m.service(id.Service)
-			s.Instances, s.occupied = append(s.Instances, i), append(s.occupied, i.present...)
+			s.Instances = append(s.Instances, i)
+			s.occupiedPeriods = append(s.occupiedPeriods, i.presentPeriods...)
 		}
 	}
 	var writes []facts.Action
@@ -143,10 +146,10 @@ func newModel(in history.Input) *Model {
 	for _, service := range written {
 		m.service(service).Settings = TimelineOf(m.Groups, ofService[service], facts.Action.Effective, nil)
 	}
-	m.Names = facts.SortedKeys(m.Services, model.Service.Compare)
+	m.ServiceNames = facts.SortedKeys(m.Services, model.Service.Compare)
 	for _, s := range m.Services {
-		s.occupied = facts.Joined(s.occupied)
-		s.vacant = vacancies(s.occupied, retainedAtLeast(m.Groups))
+		s.occupiedPeriods = facts.Joined(s.occupiedPeriods)
+		s.vacancy = vacancies(s.occupiedPeriods, minRetention(m.Groups))
 	}
 	m.followOverrides(in)
 	return m
@@ -155,9 +158,9 @@ func newModel(in history.Input) *Model {
 // Instances yields the ephemeral or the persistent instances that clients have written, in a fixed order.
 func (m *Model) Instances(ephemeral bool) iter.Seq[*Instance] {
 	return func(yield func(*Instance) bool) {
-		for _, name := range m.Names {
+		for _, name := range m.ServiceNames {
 			for _, i := range m.Services[name].Instances {
-				if i.Ephemeral == ephemeral && !yield(i) {
+				if i.IsEphemeral == ephemeral && !yield(i) {
 					return
 				}
 			}
@@ -168,7 +171,7 @@ func (m *Model) Instances(ephemeral bool) iter.Seq[*Instance] {
 // Instance returns an instance, which has no writes if no client has written it.
 func (m *Model) Instance(id facts.InstanceID, ephemeral bool) *Instance {
 	for _, i := range cmp.Or(m.Services[id.Service], &Service{}).Instances {
-		if i.ID == id && i.Ephemeral == ephemeral {
+		if i.ID == id && i.IsEphemeral == ephemeral {
 			return i
 		}
 	}
@@ -196,45 +199,47 @@ func (m *Model) instanceOf(id facts.InstanceID, ephemeral bool, actions []facts.
 			published = append(published, a)
 		}
 	}
-	i := &Instance{ID: id, Ephemeral: ephemeral, Actions: actions, Promises: m.BoundsFor(actions)}
-	i.KeptFor = m.EarliestRemoval(actions)
+	i := &Instance{ID: id, IsEphemeral: ephemeral, Actions: actions, Promises: m.BoundsFor(actions)}
+	i.MinRemovalAge = m.EarliestRemoval(actions)
 	ended := facts.Action.Effective
 	if ephemeral {
 		ended = m.Times.LateUntil
 	}
-	i.Published, i.Overrides = TimelineOf(m.Groups, published, ended, nil),
-		TimelineOf(m.Groups, overrides, facts.Action.Effective, nil)
-	i.Lossy = TimelineOf(m.Groups, published, ended, func(a facts.Action) bool {
+	i.Registrations = TimelineOf(m.Groups, published, ended, nil)
+	i.Overrides = TimelineOf(m.Groups, overrides, facts.Action.Effective, nil)
+	i.LossyRegistrations = TimelineOf(m.Groups, published, ended, func(a facts.Action) bool {
 		afterwards := facts.View{Node: a.Node, Asked: a.Invoked, Answered: m.Times.End}
 		return ephemeral && !m.Always(facts.Span{From: a.Invoked, To: m.Due(a)}, (*reach.Epoch).Complete) &&
 			!m.Stable(afterwards)
 	})
-	for _, a := range slices.Concat(i.Published.answers, i.Overrides.answers) {
-		i.acknowledged = append(i.acknowledged, a.at)
+	for _, a := range slices.Concat(i.Registrations.answers, i.Overrides.answers) {
+		i.ackTimes = append(i.ackTimes, a.at)
 	}
-	slices.Sort(i.acknowledged)
+	slices.Sort(i.ackTimes)
 	if ephemeral {
 		m.followSigns(i)
 	}
-	for _, s := range facts.Joined(m.registered(i)) {
-		i.present = append(i.present, s.Without(m.unsettled)...)
+	for _, s := range facts.Joined(m.registeredPeriods(i)) {
+		i.presentPeriods = append(i.presentPeriods, s.Without(m.unsettledPeriods)...)
 	}
-	i.vacant = vacancies(i.present, retainedAtLeast(m.Groups))
+	i.vacancy = vacancies(i.presentPeriods, minRetention(m.Groups))
 	return i
 }
 
 // followSigns sets when the signs of life of an ephemeral instance must and can have arrived.
 func (m *Model) followSigns(i *Instance) {
 	var failures []time.Duration
-	clients, last := map[string]bool{}, reach.LongAgo
+	clients := map[string]bool{}
+	last := reach.LongAgo
 	for _, a := range i.Actions {
 		if !clients[a.Client] {
-			clients[a.Client], i.Connected = true, i.Connected || m.UsesConnection(a.Client)
-			failures = append(failures, m.failures[a.Client]...)
+			clients[a.Client] = true
+			i.HasConnection = i.HasConnection || m.UsesConnection(a.Client)
+			failures = append(failures, m.disconnectTimes[a.Client]...)
 		}
 		if facts.SignOfLife(a) {
 			arrived := m.Times.Arrival(a)
-			if i.Connected {
+			if i.HasConnection {
 				arrived = m.lastTraffic(a, arrived)
 			}
 			last = max(last, arrived)
@@ -242,7 +247,7 @@ func (m *Model) followSigns(i *Instance) {
 			// The first write registers, even if it is an update.
 			last = m.Times.Arrival(a)
 		}
-		i.arrived = append(i.arrived, last)
+		i.arrivalTimes = append(i.arrivalTimes, last)
 	}
 	m.grantLeases(i, failures)
 }
@@ -262,20 +267,21 @@ func (m *Model) lastTraffic(sign facts.Action, arrived time.Duration) time.Durat
 	return max(m.Times.HeldUntil(held), m.Times.Retransmitted(held))
 }
 
-// registered returns the periods in which the nodes of a calm cluster must have an instance.
-func (m *Model) registered(i *Instance) (all []facts.Span) {
+// registeredPeriods returns the periods in which the nodes of a calm cluster must have an instance.
+func (m *Model) registeredPeriods(i *Instance) (all []facts.Span) {
 	for _, l := range slices.Concat(i.leases...) {
 		all = append(all, facts.Span{
-			From: l.pushed, To: min(l.To, m.Soonest(l.sign.Invoked, i.Promises.UnhealthyAfter)),
+			From: l.pushedAt, To: min(l.To, m.Soonest(l.sign.Invoked, i.Promises.UnhealthyAfter)),
 		})
 	}
-	for n, to := len(i.Published.Writes)-1, facts.Never; n >= 0 && !i.Ephemeral; n-- {
-		w := i.Published.Writes[n]
+	to := facts.Never
+	for n := len(i.Registrations.Writes) - 1; n >= 0 && !i.IsEphemeral; n-- {
+		w := i.Registrations.Writes[n]
 		var s States
-		s.Add(i.Published.Possible(Reading{Span: facts.Span{From: m.Due(w) + 1, To: m.Due(w) + 1}}))
+		s.Add(i.Registrations.Possible(Reading{Span: facts.Span{From: m.Due(w) + 1, To: m.Due(w) + 1}}))
 		if w.Call == model.Deregister {
 			to = w.Invoked
-		} else if !s.Removed {
+		} else if !s.MayBeRemoved {
 			all = append(all, facts.Span{From: m.Due(w), To: to})
 		}
 	}
@@ -296,13 +302,13 @@ func (m *Model) DependsOnCommits(id facts.InstanceID) bool {
 
 // Has reports whether the nodes behind a view must have an instance.
 func (m *Model) Has(v facts.View, i *Instance) bool {
-	c := m.NewCheck(i, m.ListOf(v, i.Ephemeral))
-	must, _ := c.Exists(c.Allowed)
+	c := m.NewCheck(i, m.ListOf(v, i.IsEphemeral))
+	must, _ := c.Exists(c.States)
 	return must
 }
 
-// absent reports whether the instance is certainly not registered during a period.
-func (i *Instance) absent(during facts.Span) bool {
-	writes, _ := i.Lossy.Possible(Reading{Span: during})
+// isAbsent reports whether the instance is certainly not registered during a period.
+func (i *Instance) isAbsent(during facts.Span) bool {
+	writes, _ := i.LossyRegistrations.Possible(Reading{Span: during})
 	return !slices.ContainsFunc(writes, func(w *facts.Action) bool { return w.Call != model.Deregister })
 }

@@ -18,22 +18,23 @@ type PassedAge struct {
 
 // TimerStart returns the latest time from which the nodes may count until an age.
 func (s States) TimerStart(age time.Duration) time.Duration {
-	if s.Passed.watch != nil && age <= s.Passed.Age {
-		return min(s.Passed.Since, s.Heard.To)
+	if s.PassedAge.watch != nil && age <= s.PassedAge.Age {
+		return min(s.PassedAge.Since, s.TimerStarts.To)
 	}
-	return s.Heard.To
+	return s.TimerStarts.To
 }
 
 // Renew adds the states of an instance whose timers began again at a moment, which may be never.
 func (s *States) Renew(at time.Duration) {
-	s.Heard.To = max(s.Heard.To, at)
-	s.Passed.Since = max(s.Passed.Since, at)
+	s.TimerStarts.To = max(s.TimerStarts.To, at)
+	s.PassedAge.Since = max(s.PassedAge.Since, at)
 }
 
 // findPassedAge returns the greatest age that was due before a fault, and that the list's nodes cannot have forgotten.
 // arrival is LastArrival.
 func (c *Check) findPassedAge(arrival time.Duration) PassedAge {
-	g, promises := c.Groups, &c.Instance.Promises
+	g := c.Groups
+	promises := &c.Instance.Promises
 	for _, age := range []time.Duration{promises.RemovedAfter, promises.UnhealthyAfter} {
 		limit := age + promises.ExpirySlack
 		for n := len(g.Watches) - 1; n >= 0 && arrival+limit < g.Watches[n].To; n-- {
@@ -50,20 +51,20 @@ func (c *Check) findPassedAge(arrival time.Duration) PassedAge {
 // ExcuseOverdue lets the fault restart the timers after all, if a widening would have excused the instance just before
 // it, at any node that had to notice its age.
 func (c *Check) ExcuseOverdue(s *States, widen func(*Check, *States)) {
-	w := s.Passed.watch
-	if w == nil || c.Shown == nil {
+	w := s.PassedAge.watch
+	if w == nil || c.Entry == nil {
 		return
 	}
 	isExcused := slices.ContainsFunc(c.Groups.Named(w.Nodes), func(node string) bool {
 		v := facts.View{Service: c.List.Service, Node: node, Sender: node, Asked: w.To - 1, Answered: w.To - 1}
 		then := c.Model.NewCheck(c.Instance, c.Model.ListOf(v, true))
-		then.Shown = c.Shown
-		then.Allowed.Passed = PassedAge{}
-		states := then.Allowed
+		then.Entry = c.Entry
+		then.States.PassedAge = PassedAge{}
+		states := then.States
 		widen(&then, &states)
-		return states.Heard.To > then.Allowed.Heard.To && !then.Late(states, s.Passed.Age)
+		return states.TimerStarts.To > then.States.TimerStarts.To && !then.IsLate(states, s.PassedAge.Age)
 	})
 	if isExcused {
-		s.Passed = PassedAge{}
+		s.PassedAge = PassedAge{}
 	}
 }

@@ -24,12 +24,12 @@ func (m *Model) overridesBefore(i *Instance, read Reading, sent time.Duration) (
 	}
 	writes, none := i.Overrides.Possible(read)
 	writes = slices.DeleteFunc(writes, func(w *facts.Action) bool { return w.Invoked >= sent })
-	confirmed := m.confirmed(i, read.From)
+	confirmed := m.confirmedAt(i, read.From)
 	settings := m.Services[i.ID.Service].Settings.Writes
 	all = make([]*facts.Action, 0, len(writes)+1)
 	for _, w := range writes {
 		switch {
-		case read.Shows == nil && m.outlived(i, w, read.From):
+		case read.Shows == nil && m.isOverrideExpired(i, w, read.From):
 		case len(w.Kept) == 0:
 			all = append(all, w)
 		default:
@@ -39,7 +39,7 @@ func (m *Model) overridesBefore(i *Instance, read Reading, sent time.Duration) (
 			continue
 		}
 		replaced := !m.Traits.KeepsOverrides && i.writtenSince(max(w.Invoked, confirmed-m.Bounds.Converge), read.To)
-		expired := i.vacant.mayExpire(confirmed, facts.Span{From: m.Replicated(w.Invoked), To: read.To})
+		expired := i.vacancy.mayExpire(confirmed, facts.Span{From: m.Replicated(w.Invoked), To: read.To})
 		none = expired || replaced ||
 			slices.ContainsFunc(settings, func(a facts.Action) bool {
 				return a.Call == model.DeleteService && a.Invoked <= read.To && a.Effective() >= w.Invoked
@@ -54,8 +54,8 @@ func (m *Model) overridesBefore(i *Instance, read Reading, sent time.Duration) (
 // resultsOf returns the overrides that a partial update can leave. It keeps parts of the override that its node
 // had, and that node may lag like one that answers a list.
 func (m *Model) resultsOf(i *Instance, update *facts.Action) []*facts.Action {
-	if i.partial[update] != nil {
-		return i.partial[update]
+	if i.partialResults[update] != nil {
+		return i.partialResults[update]
 	}
 	handled := facts.View{
 		Service: i.ID.Service, Client: update.Client, Node: update.Node, Call: model.Query,
@@ -69,7 +69,8 @@ func (m *Model) resultsOf(i *Instance, update *facts.Action) []*facts.Action {
 		}
 	}
 	for _, earlier := range merged {
-		result, had := *update, model.Instance{Weight: 1, Enabled: true}
+		result := *update
+		had := model.Instance{Weight: 1, Enabled: true}
 		if earlier != nil {
 			had = earlier.Instance
 		}
@@ -80,36 +81,38 @@ func (m *Model) resultsOf(i *Instance, update *facts.Action) []*facts.Action {
 			results = append(results, &result)
 		}
 	}
-	if i.partial == nil {
-		i.partial = map[*facts.Action][]*facts.Action{}
+	if i.partialResults == nil {
+		i.partialResults = map[*facts.Action][]*facts.Action{}
 	}
-	i.partial[update] = results
+	i.partialResults[update] = results
 	return results
 }
 
 // writtenSince reports whether a registration or deregistration that was sent by a moment may have taken effect since
 // an earlier one.
 func (i *Instance) writtenSince(since, by time.Duration) bool {
-	last := facts.Sent(i.Published.Writes, by) - 1
-	endedLater := last >= 0 && i.Published.returned[last] >= since
-	stillOpen := len(i.Published.open) > 0 && i.Published.open[0] <= last
+	last := facts.Sent(i.Registrations.Writes, by) - 1
+	endedLater := last >= 0 && i.Registrations.maxEndTimes[last] >= since
+	stillOpen := len(i.Registrations.openIndices) > 0 && i.Registrations.openIndices[0] <= last
 	return endedLater || stillOpen
 }
 
-// outlived reports whether an override must have expired by a moment, because its instance was certainly gone for long
-// enough.
-func (m *Model) outlived(i *Instance, override *facts.Action, by time.Duration) bool {
+// isOverrideExpired reports whether an override must have expired by a moment, because its instance was certainly gone
+// for long enough.
+func (m *Model) isOverrideExpired(i *Instance, override *facts.Action, by time.Duration) bool {
 	if !override.Acknowledged() || by-override.Returned < m.Bounds.UnusedOverride {
 		return false
 	}
-	writes := i.Published.Writes
-	for _, off := range writes[facts.Sent(writes, override.Returned):] {
-		if off.Returned+m.Bounds.UnusedOverride >= by {
+	writes := i.Registrations.Writes
+	for _, removal := range writes[facts.Sent(writes, override.Returned):] {
+		if removal.Returned+m.Bounds.UnusedOverride >= by {
 			break
 		}
-		gone := facts.Span{From: off.Returned + 2*m.Sync(off.Returned), To: off.Returned + m.Bounds.UnusedOverride}
-		if off.Call == model.Deregister && off.Invoked > m.Due(*override) && gone.To < by &&
-			m.Calm(facts.Span{From: off.Invoked, To: gone.To}) && i.absent(gone) {
+		gone := facts.Span{
+			From: removal.Returned + 2*m.Sync(removal.Returned), To: removal.Returned + m.Bounds.UnusedOverride,
+		}
+		if removal.Call == model.Deregister && removal.Invoked > m.Due(*override) && gone.To < by &&
+			m.Calm(facts.Span{From: removal.Invoked, To: gone.To}) && i.isAbsent(gone) {
 			return true
 		}
 	}

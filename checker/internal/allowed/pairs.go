@@ -10,15 +10,15 @@ import (
 
 // Pair is two viewers of a service. committed is set if they are compared on something that a majority must commit.
 type Pair struct {
-	Viewers   [2]string
-	Service   model.Service
-	Committed bool
+	Viewers     [2]string
+	Service     model.Service
+	NeedsCommit bool
 }
 
-// Together returns the periods in which two viewers must agree: two nodes in one stable group, or a subscriber with any
-// viewer while the cluster is calm.
-func (m *Model) Together(p Pair) []facts.Span {
-	if all, cached := m.pairs[p]; cached {
+// AgreementPeriods returns the periods in which two viewers must agree: two nodes in one stable group, or a subscriber
+// with any viewer while the cluster is calm.
+func (m *Model) AgreementPeriods(p Pair) []facts.Span {
+	if all, cached := m.agreementPeriods[p]; cached {
 		return all
 	}
 	a, knownA := m.Numbers[p.Viewers[0]]
@@ -31,7 +31,7 @@ func (m *Model) Together(p Pair) []facts.Span {
 	}
 	for _, period := range m.Periods(func(e *reach.Epoch) bool {
 		if knownA && knownB {
-			canAgree := !p.Committed || e.Commits(a)
+			canAgree := !p.NeedsCommit || e.Commits(a)
 			return e.Stable.Has(a) && e.Reach[a].Has(b) && canAgree
 		}
 		runsA := !knownA || e.Running.Has(a)
@@ -40,6 +40,6 @@ func (m *Model) Together(p Pair) []facts.Span {
 	}) {
 		all = append(all, period.Without(behind)...)
 	}
-	m.pairs[p] = all
+	m.agreementPeriods[p] = all
 	return all
 }

@@ -14,10 +14,10 @@ import (
 //	n1                 ======                  ======<- timeout ->|
 //
 // It requires that the pause was the only fault, so that no other node has had a reason to expire the instance.
-func (l *lessor) resume(node int, before, e *reach.Epoch) {
+func (l *leaseTracker) resume(node int, before, e *reach.Epoch) {
 	held := l.leases.open(node)
 	pausedAt := l.Since(before.From, func(e *reach.Epoch) bool { return !e.Running.Has(node) })
-	if l.Connected || !l.healthy(held, pausedAt) {
+	if l.HasConnection || !l.keepsHealthy(held, pausedAt) {
 		return
 	}
 	last := held.sign
@@ -31,7 +31,7 @@ func (l *lessor) resume(node int, before, e *reach.Epoch) {
 	others := e.Members.Minus(reach.SetOf(node))
 	othersAreIntact := func(e *reach.Epoch) bool { return e.Started.Empty() && e.LinkedToAll(others).Contains(others) }
 	isAlive := e.From <= l.Soonest(last.Invoked, l.Promises.UnhealthyAfter)
-	if isAlive && l.stands(held.sign, e.From, othersAreIntact) {
+	if isAlive && l.remainsValid(held.sign, e.From, othersAreIntact) {
 		l.grant(l.leases, node, last, e.From)
 	}
 }

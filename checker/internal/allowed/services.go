@@ -26,7 +26,7 @@ func (s *Service) CreatedTwice() (first, second *facts.Action) {
 			deletes := func(a facts.Action) bool {
 				return a.Call == model.DeleteService && a.Invoked <= both.To && a.Effective() >= both.From
 			}
-			if both.Length() < s.vacant.retained && !slices.ContainsFunc(s.Settings.Writes, deletes) {
+			if both.Length() < s.vacancy.retention && !slices.ContainsFunc(s.Settings.Writes, deletes) {
 				return first, w
 			}
 		}
@@ -38,7 +38,7 @@ func (s *Service) CreatedTwice() (first, second *facts.Action) {
 // Exists explains why a service must exist in a view; "" if it need not.
 func (m *Model) Exists(s *Service, v facts.View) string {
 	switch during := (Reading{Span: v.During()}); {
-	case facts.Within(s.occupied, v.Asked, v.Answered),
+	case facts.Within(s.occupiedPeriods, v.Asked, v.Answered),
 		slices.ContainsFunc(s.Instances, func(i *Instance) bool { return m.Has(v, i) }):
 		return "it has instances"
 	case !slices.Contains(s.SettingsAt(during), nil):
@@ -70,7 +70,7 @@ func (m *Model) Ended(s *Service, during facts.Span) string {
 		return false
 	}
 	if busy(s.Settings.Writes, idle.From) || slices.ContainsFunc(s.Instances, func(i *Instance) bool {
-		return busy(i.Actions, idle.From) || !i.absent(facts.Span{From: idle.From + m.Bounds.Sync, To: idle.To})
+		return busy(i.Actions, idle.From) || !i.isAbsent(facts.Span{From: idle.From + m.Bounds.Sync, To: idle.To})
 	}) {
 		return ""
 	}
@@ -130,7 +130,7 @@ func (s *Service) SettingsAt(read Reading) (all []*model.ServiceSettings) {
 			continue
 		}
 		all = append(all, w.Settings)
-		none = none || s.vacant.mayExpire(w.Invoked, facts.Span{From: w.Invoked, To: read.To})
+		none = none || s.vacancy.mayExpire(w.Invoked, facts.Span{From: w.Invoked, To: read.To})
 	}
 	if none {
 		all = append(all, nil)
@@ -140,15 +140,16 @@ func (s *Service) SettingsAt(read Reading) (all []*model.ServiceSettings) {
 
 // LastDue returns when the last write of a service or of its instances was acknowledged that is due at a moment, or 0.
 func (m *Model) LastDue(service model.Service, at time.Duration) (last time.Duration) {
-	s, horizon := cmp.Or(m.Services[service], &Service{}), m.Replicated(at)
+	s := cmp.Or(m.Services[service], &Service{})
+	horizon := m.Replicated(at)
 	for _, a := range s.Settings.answers {
 		if a.at < horizon {
 			last = a.at
 		}
 	}
 	for _, i := range s.Instances {
-		if n, _ := slices.BinarySearch(i.acknowledged, horizon); n > 0 {
-			last = max(last, i.acknowledged[n-1])
+		if n, _ := slices.BinarySearch(i.ackTimes, horizon); n > 0 {
+			last = max(last, i.ackTimes[n-1])
 		}
 	}
 	return last

@@ -15,7 +15,8 @@ type sighting struct {
 
 // sightingsOf returns the sightings of each instance in the observers' lists. A run begins with empty lists.
 func sightingsOf(g *reach.Groups, observed []facts.View) map[facts.InstanceID][]sighting {
-	all, before := map[facts.InstanceID][]sighting{}, map[facts.Place]*facts.View{}
+	all := map[facts.InstanceID][]sighting{}
+	before := map[facts.Place]*facts.View{}
 	for n := range observed {
 		v := &observed[n]
 		last := cmp.Or(before[facts.Place{Service: v.Service, Node: v.Node}], &facts.View{})
@@ -33,19 +34,20 @@ func sightingsOf(g *reach.Groups, observed []facts.View) map[facts.InstanceID][]
 	return all
 }
 
-// sighted grants a lease to a node that has shown a new registration, whatever its links are.
-func (l *lessor) sighted(seen sighting) {
+// grantOnSighting grants a lease to a node that has shown a new registration, whatever its links are.
+func (l *leaseTracker) grantOnSighting(seen sighting) {
 	e := &l.Epochs[l.At(seen.To)]
-	if l.first == nil || seen.From <= l.withdrawn || l.leases.open(seen.node) != nil || !e.Running.Has(seen.node) ||
-		l.lost(e, seen.node, l.first) ||
-		!l.reaches(seen.node, l.first, seen.To, func(*reach.Epoch) bool { return true }) {
+	if l.firstRegistration == nil || seen.From <= l.withdrawnAt || l.leases.open(seen.node) != nil ||
+		!e.Running.Has(seen.node) ||
+		l.isSeparated(e, seen.node, l.firstRegistration) ||
+		!l.reaches(seen.node, l.firstRegistration, seen.To, func(*reach.Epoch) bool { return true }) {
 		return
 	}
 	// Unless it must know of the last deregistration, it may have got a copy from before that.
 	then := facts.View{Node: l.Nodes[seen.node], Asked: seen.From, Answered: seen.To}
-	if l.off != nil && !l.Shows(then, *l.off, true) {
+	if l.lastDeregistration != nil && !l.Shows(then, *l.lastDeregistration, true) {
 		return
 	}
-	l.grant(l.leases, seen.node, l.first, seen.To)
-	l.leases.open(seen.node).pushed = l.Latest(seen.To, l.Bounds.Sync)
+	l.grant(l.leases, seen.node, l.firstRegistration, seen.To)
+	l.leases.open(seen.node).pushedAt = l.Latest(seen.To, l.Bounds.Sync)
 }

@@ -20,22 +20,23 @@ import (
 type Timeline struct {
 	// Writes are in the order of invocation.
 	Writes []facts.Action
-	// final are the indices of the writes that replace earlier ones. due[i] is when final[:i+1] must all be visible.
-	final []int
-	due   []time.Duration
-	// ended[i] is the latest time at which writes[i] can take effect, and returned[i] the latest of these times among
-	// writes[:i+1], apart from the open ones.
-	ended, returned []time.Duration
-	// open are the indices of the writes that can take effect at any time.
-	open []int
+	// finalIndices are the indices of the writes that replace earlier ones. dueTimes[i] is when finalIndices[:i+1] must
+	// all be visible.
+	finalIndices []int
+	dueTimes     []time.Duration
+	// endTimes[i] is the latest time at which Writes[i] can take effect, and maxEndTimes[i] the latest of these times
+	// among Writes[:i+1], apart from the open ones.
+	endTimes, maxEndTimes []time.Duration
+	// openIndices are the indices of the writes that can take effect at any time.
+	openIndices []int
 	// answers holds the acknowledged writes, in the order of their answers.
 	answers []answer
 }
 
 // answer is the time of an acknowledgement, with the highest index of the writes that were acknowledged by then.
 type answer struct {
-	at   time.Duration
-	last int
+	at       time.Duration
+	maxIndex int
 }
 
 // TimelineOf indexes writes. ended gives the latest time at which a write can take effect. An acknowledged write
@@ -46,25 +47,26 @@ func TimelineOf(
 	l := Timeline{Writes: writes}
 	var returned, due time.Duration
 	for i, w := range writes {
-		l.ended = append(l.ended, ended(w))
-		if l.ended[i] == facts.Never {
-			l.open = append(l.open, i)
+		l.endTimes = append(l.endTimes, ended(w))
+		if l.endTimes[i] == facts.Never {
+			l.openIndices = append(l.openIndices, i)
 		} else {
-			returned = max(returned, l.ended[i])
+			returned = max(returned, l.endTimes[i])
 		}
 		lost := mayBeLost != nil && mayBeLost(w)
 		if w.Acknowledged() && !lost {
 			due = max(due, g.Due(w))
-			l.final, l.due = append(l.final, i), append(l.due, due)
+			l.finalIndices = append(l.finalIndices, i)
+			l.dueTimes = append(l.dueTimes, due)
 		}
-		l.returned = append(l.returned, returned)
+		l.maxEndTimes = append(l.maxEndTimes, returned)
 	}
-	for _, i := range l.final {
+	for _, i := range l.finalIndices {
 		l.answers = append(l.answers, answer{writes[i].Returned, i})
 	}
 	slices.SortStableFunc(l.answers, func(a, b answer) int { return cmp.Compare(a.at, b.at) })
 	for i := 1; i < len(l.answers); i++ {
-		l.answers[i].last = max(l.answers[i].last, l.answers[i-1].last)
+		l.answers[i].maxIndex = max(l.answers[i].maxIndex, l.answers[i-1].maxIndex)
 	}
 	return l
 }
@@ -73,10 +75,11 @@ func TimelineOf(
 type Reading struct {
 	facts.Span
 	Shows func(facts.Action) bool
-	// immediate is set if the read gets no time for replication, and must show all that was acknowledged before it.
-	immediate bool
-	// intended is set if an acknowledged write also replaces the earlier ones without an answer, as their client means.
-	intended bool
+	// isImmediate is set if the read gets no time for replication, and must show all that was acknowledged before it.
+	isImmediate bool
+	// followsIntent is set if an acknowledged write also replaces the earlier ones without an answer, as their client
+	// means.
+	followsIntent bool
 }
 
 // reading returns a view as a read of ephemeral writes, or of writes that a majority commits.
@@ -89,14 +92,14 @@ func reading(g *reach.Groups, v facts.View, ephemeral bool) Reading {
 
 // required returns the index of the last write that a read must know, or -1.
 func (l Timeline) required(read Reading) int {
-	if read.immediate {
+	if read.isImmediate {
 		if n := sort.Search(len(l.answers), func(i int) bool { return l.answers[i].at >= read.From }); n > 0 {
-			return l.answers[n-1].last
+			return l.answers[n-1].maxIndex
 		}
 		return -1
 	}
-	due := sort.Search(len(l.due), func(i int) bool { return l.due[i] >= read.From })
-	for _, i := range slices.Backward(l.final[:due]) {
+	due := sort.Search(len(l.dueTimes), func(i int) bool { return l.dueTimes[i] >= read.From })
+	for _, i := range slices.Backward(l.finalIndices[:due]) {
 		if read.Shows == nil || read.Shows(l.Writes[i]) {
 			return i
 		}
@@ -118,18 +121,19 @@ func (l Timeline) Possible(read Reading) (writes []*facts.Action, unwritten bool
 		return writes, true
 	}
 	final := &l.Writes[first]
-	for i := first - 1; i >= 0 && l.returned[i] >= final.Invoked; i-- {
-		w, ended := &l.Writes[i], l.ended[i]
+	for i := first - 1; i >= 0 && l.maxEndTimes[i] >= final.Invoked; i-- {
+		w := &l.Writes[i]
+		ended := l.endTimes[i]
 		simultaneous := ended == final.Invoked && w.Client != final.Client
 		concurrent := ended > final.Invoked || simultaneous
 		if ended != facts.Never && concurrent {
 			writes = append(writes, w)
 		}
 	}
-	for _, i := range l.open[:sort.SearchInts(l.open, first)] {
+	for _, i := range l.openIndices[:sort.SearchInts(l.openIndices, first)] {
 		writes = append(writes, &l.Writes[i])
 	}
-	if read.intended {
+	if read.followsIntent {
 		writes = slices.DeleteFunc(writes, func(w *facts.Action) bool {
 			return !w.Acknowledged() && w.Returned <= final.Invoked
 		})

@@ -9,20 +9,20 @@ import (
 	"muster/internal/base/facts"
 )
 
-// retainedAtLeast is Bounds.Retained for nodes that count from different moments.
-func retainedAtLeast(g *reach.Groups) time.Duration { return g.Bounds.Retained - 5*time.Second }
+// minRetention is Bounds.Retained for nodes that count from different moments.
+func minRetention(g *reach.Groups) time.Duration { return g.Bounds.Retained - 5*time.Second }
 
 // vacancy holds the periods in which something may have been unused for long enough that Nacos expires its data.
 type vacancy struct {
 	gaps []facts.Span
-	// retained is how long that takes.
-	retained time.Duration
+	// retention is how long that takes.
+	retention time.Duration
 }
 
 // vacancies returns the gaps in present that last for retained.
-func vacancies(present []facts.Span, retained time.Duration) vacancy {
-	short := func(gap facts.Span) bool { return gap.Length() < retained }
-	return vacancy{slices.DeleteFunc(facts.Span{From: 0, To: facts.Never}.Without(present), short), retained}
+func vacancies(present []facts.Span, retention time.Duration) vacancy {
+	short := func(gap facts.Span) bool { return gap.Length() < retention }
+	return vacancy{slices.DeleteFunc(facts.Span{From: 0, To: facts.Never}.Without(present), short), retention}
 }
 
 // mayExpire reports whether one of the gaps reaches into a period, and has lasted long enough by its end. Counting
@@ -33,7 +33,7 @@ func (v vacancy) mayExpire(since time.Duration, during facts.Span) bool {
 		if gap.From > during.To {
 			break
 		}
-		if min(gap.To, during.To)-max(gap.From, since) >= v.retained {
+		if min(gap.To, during.To)-max(gap.From, since) >= v.retention {
 			return true
 		}
 	}

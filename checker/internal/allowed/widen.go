@@ -11,7 +11,7 @@ import (
 // LoseIf adds the states of an instance whose signs of life did not arrive.
 func (s *States) LoseIf(lost bool) {
 	if lost {
-		s.Heard.From = reach.LongAgo
+		s.TimerStarts.From = reach.LongAgo
 	}
 }
 
@@ -28,7 +28,7 @@ func (c *Check) Ignoring(read Reading, lost func(facts.Action) bool) Reading {
 
 // Undo adds the states that the list may show if some writes were lost.
 func (c *Check) Undo(s *States, lost func(facts.Action) bool) {
-	s.Add(c.Instance.Published.Possible(c.Ignoring(c.List.Read, lost)))
+	s.Add(c.Instance.Registrations.Possible(c.Ignoring(c.List.WriteReading, lost)))
 }
 
 // AddSent adds some of the writes that were sent before the list's answer.
@@ -43,7 +43,7 @@ func (c *Check) AddSent(s *States, chosen func(*facts.Action) bool) {
 
 // AddPastOverrides adds every override that the instance has ever had.
 func (c *Check) AddPastOverrides(s *States) {
-	s.Overrides = append(c.Model.overridesAt(c.Instance, c.Ignoring(c.List.committed, nil)), s.Overrides...)
+	s.Overrides = append(c.Model.overridesAt(c.Instance, c.Ignoring(c.List.commitReading, nil)), s.Overrides...)
 }
 
 // AddPast adds every state that the instance has ever had, with either health, and also listed twice.
@@ -53,21 +53,21 @@ func (c *Check) AddPast(s *States) {
 	s.LoseIf(true)
 	s.Renew(facts.Never)
 	s.MayProtect = true
-	s.Twice = true
+	s.MayListTwice = true
 }
 
 // AddEarlier adds some states of an earlier check of the same instance, with the ages that they had then.
 func (c *Check) AddEarlier(s *States, earlier *Check, then States) {
 	s.Writes = slices.Concat(then.Writes, s.Writes)
-	s.Removed = s.Removed || then.Removed
+	s.MayBeRemoved = s.MayBeRemoved || then.MayBeRemoved
 	s.Overrides = slices.Concat(then.Overrides, s.Overrides)
-	s.Heard.From = min(s.Heard.From, then.Heard.From+c.List.Answered-earlier.List.Answered)
+	s.TimerStarts.From = min(s.TimerStarts.From, then.TimerStarts.From+c.List.Answered-earlier.List.Answered)
 	if _, existed := earlier.Exists(then); existed {
 		s.Renew(facts.Never)
 	}
 	// The protect threshold depends on the other instances of that time, and two entries may have overlapped.
 	s.MayProtect = true
-	s.Twice = s.Twice || c.Instance.Connected || c.Model.MayBelongToNodes() || c.List.mustProtect
+	s.MayListTwice = s.MayListTwice || c.Instance.HasConnection || c.Model.MayBelongToNodes() || c.List.mustProtect
 }
 
 // MayBelongToNodes reports whether each node that registers an instance may have its own entry of it. The runs of older
@@ -82,9 +82,9 @@ func (c *Check) SentBy() []facts.Action {
 	return c.Instance.Actions[:facts.Sent(c.Instance.Actions, c.List.Answered)]
 }
 
-// Invented reports whether the list shows the instance in a state that it has never had.
-func (c *Check) Invented() bool {
-	past := c.Allowed
+// IsInvented reports whether the list shows the instance in a state that it has never had.
+func (c *Check) IsInvented() bool {
+	past := c.States
 	c.AddPast(&past)
 	return c.Mismatch(past)&(Miswritten|Lingering) != 0
 }

@@ -20,12 +20,12 @@ import (
 
 // since returns the reading of a list with a horizon.
 func since(horizon, answered time.Duration) Reading {
-	return Reading{Span: facts.Span{From: horizon, To: answered}, immediate: true}
+	return Reading{Span: facts.Span{From: horizon, To: answered}, isImmediate: true}
 }
 
 func (m *Model) statesOf(i *Instance, writes, overrides Reading) States {
 	s := States{Overrides: m.overridesAt(i, overrides)}
-	s.Add(i.Published.Possible(writes))
+	s.Add(i.Registrations.Possible(writes))
 	return s
 }
 
@@ -38,14 +38,14 @@ func (m *Model) Written(i *Instance, horizon, answered time.Duration) States {
 // client no longer wants it, although it may yet take effect.
 func (m *Model) Intended(i *Instance, horizon, answered time.Duration) States {
 	read := since(horizon, answered)
-	read.intended = true
+	read.followsIntent = true
 	return m.statesOf(i, read, read)
 }
 
 // Written is like Model.Written for a check. The overrides stay those of the check, because a registry may replicate
 // them apart from the registrations.
 func (c *Check) Written(horizon time.Duration) States {
-	return c.Model.statesOf(c.Instance, since(horizon, c.List.Answered), c.List.committed)
+	return c.Model.statesOf(c.Instance, since(horizon, c.List.Answered), c.List.commitReading)
 }
 
 // Admit reports whether a list may have an entry, whatever its health and age. nil stands for no entry.
@@ -53,18 +53,18 @@ func (s States) Admit(listed *model.Instance) bool {
 	if listed != nil {
 		return s.Explain(listed)
 	}
-	return s.Removed || len(s.Writes) == 0 || s.MayBeDisabled()
+	return s.MayBeRemoved || len(s.Writes) == 0 || s.MayBeDisabled()
 }
 
 // MayBeDisabled reports whether the instance may exist without being listed.
 func (s States) MayBeDisabled() bool {
-	may, _ := s.disabled()
+	may, _ := s.disabledStates()
 	return may
 }
 
 // mustBeDisabled reports whether the instance may exist, but no list may show it.
 func (s States) mustBeDisabled() bool {
-	_, must := s.disabled()
+	_, must := s.disabledStates()
 	return must && len(s.Writes) > 0
 }
 
@@ -75,8 +75,8 @@ func (s States) MayBeUnhealthy() bool {
 
 // Required returns the last registration or deregistration that a list with a horizon must know, or nil.
 func (i *Instance) Required(horizon time.Duration) *facts.Action {
-	if n := i.Published.required(since(horizon, facts.Never)); n >= 0 {
-		return &i.Published.Writes[n]
+	if n := i.Registrations.required(since(horizon, facts.Never)); n >= 0 {
+		return &i.Registrations.Writes[n]
 	}
 	return nil
 }
@@ -86,8 +86,8 @@ func (i *Instance) Required(horizon time.Duration) *facts.Action {
 func (m *Model) FirstMissed(
 	i *Instance, listed *model.Instance, answered time.Duration,
 ) (at time.Duration, found bool) {
-	end, _ := slices.BinarySearch(i.acknowledged, answered+1)
-	misses := func(n int) bool { return !m.Written(i, i.acknowledged[n]+1, answered).Admit(listed) }
+	end, _ := slices.BinarySearch(i.ackTimes, answered+1)
+	misses := func(n int) bool { return !m.Written(i, i.ackTimes[n]+1, answered).Admit(listed) }
 	// An early horizon admits many writes and is expensive, so the search goes back from the latest in
 	// steps that double. A horizon one nanosecond after an acknowledgement is the first to require that write.
 	from := end - 1
@@ -99,7 +99,7 @@ func (m *Model) FirstMissed(
 	if first == end {
 		return 0, false
 	}
-	return i.acknowledged[first], first > 0 || m.Written(i, 0, answered).Admit(listed)
+	return i.ackTimes[first], first > 0 || m.Written(i, 0, answered).Admit(listed)
 }
 
 // Periods returns when a condition holds for a list whose horizon lies a time before it.
@@ -132,10 +132,10 @@ func (i *Instance) Periods(
 func NewestShown(checks []Check) (newest time.Duration) {
 	for n := range checks {
 		c := &checks[n]
-		if c.Shown == nil || c.Instance.MayBeOverridden(c.Shown, c.List.Answered) { // an override dates no registration
+		if c.Entry == nil || c.Instance.MayBeOverridden(c.Entry, c.List.Answered) { // an override dates no registration
 			continue
 		}
-		writes := c.Instance.WritesOf(c.Instance.State(c.Shown))
+		writes := c.Instance.WritesOf(c.Instance.State(c.Entry))
 		if len(writes) > 0 && writes[0].From <= c.List.Answered {
 			newest = max(newest, writes[0].From)
 		}
@@ -148,8 +148,9 @@ func (i *Instance) State(listed *model.Instance) string {
 	if listed == nil {
 		return ""
 	}
-	if i.described == nil || !history.SameInstance(*i.described, *listed) {
-		i.described, i.description = listed, facts.Showing(facts.View{Listed: []model.Instance{*listed}}, i.ID.Key)
+	if i.describedEntry == nil || !history.SameInstance(*i.describedEntry, *listed) {
+		i.describedEntry = listed
+		i.description = facts.Showing(facts.View{Listed: []model.Instance{*listed}}, i.ID.Key)
 	}
 	return i.description
 }
@@ -157,22 +158,23 @@ func (i *Instance) State(listed *model.Instance) string {
 // WritesOf returns the periods in which a write may have established a state, in the order of invocation. The instance
 // is absent before the run, and while it is disabled.
 func (i *Instance) WritesOf(state string) []facts.Span {
-	if i.states == nil {
-		i.states = map[string][]facts.Span{"": {{From: -1, To: -1}}}
+	if i.writesByState == nil {
+		i.writesByState = map[string][]facts.Span{"": {{From: -1, To: -1}}}
 		var overrides []string // they outlive the instance, and return with its next registration
 		for _, a := range i.Actions {
-			written, period := "", facts.Span{From: a.Invoked, To: a.Effective()}
+			written := ""
+			period := facts.Span{From: a.Invoked, To: a.Effective()}
 			setsValues := a.Call == model.Register || a.Call == model.Update
 			if setsValues && a.Instance.Enabled {
 				written = facts.Showing(facts.View{Listed: []model.Instance{a.Instance}}, i.ID.Key)
 			}
 			if a.Call != model.Heartbeat {
-				i.states[written] = append(i.states[written], period)
+				i.writesByState[written] = append(i.writesByState[written], period)
 			}
 			switch {
 			case a.Call == model.Register:
 				for _, state := range overrides {
-					i.states[state] = append(i.states[state], period)
+					i.writesByState[state] = append(i.writesByState[state], period)
 				}
 			case a.Call != model.Update || len(i.Overrides.Writes) == 0:
 			case a.Acknowledged():
@@ -182,5 +184,5 @@ func (i *Instance) WritesOf(state string) []facts.Span {
 			}
 		}
 	}
-	return i.states[state]
+	return i.writesByState[state]
 }

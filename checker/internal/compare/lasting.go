@@ -92,8 +92,8 @@ func Lasting(m *allowed.Model, all []Difference) (found []Difference) {
 		if d.Span.Length() <= m.Bounds.Sync {
 			continue
 		}
-		pair := allowed.Pair{Viewers: d.Nodes, Service: d.ID.Service, Committed: m.DependsOnCommits(d.ID)}
-		for _, period := range d.Span.Among(m.Together(pair)) {
+		pair := allowed.Pair{Viewers: d.Nodes, Service: d.ID.Service, NeedsCommit: m.DependsOnCommits(d.ID)}
+		for _, period := range d.Span.Among(m.AgreementPeriods(pair)) {
 			part := d
 			part.Span = facts.Span{From: max(d.Span.From, period.From-m.Bounds.Converge), To: min(d.Span.To, period.To)}
 			part.Owed = max(part.Span.From, period.From)
@@ -142,7 +142,8 @@ func Comparable(
 				common := facts.Span{From: max(a[0].Asked, b[0].Asked), To: min(a[len(a)-1].Answered,
 					b[len(b)-1].Answered)}
 				own = append(own, common.Within(
-					m.Together(allowed.Pair{Viewers: [2]string{viewer, node}, Service: service, Committed: false}))...)
+					m.AgreementPeriods(allowed.Pair{Viewers: [2]string{viewer, node}, Service: service,
+						NeedsCommit: false}))...)
 			}
 			own = facts.Joined(own)
 			for _, v := range ofNode[viewer] {

@@ -53,7 +53,7 @@ func (t *track) firstMismatch(period facts.Span) *facts.View {
 	})
 	first := sort.Search(len(lists), func(i int) bool {
 		c := t.check(*lists[i])
-		return c.Mismatch(c.Allowed) != 0
+		return c.Mismatch(c.States) != 0
 	})
 	if first == len(lists) {
 		return nil

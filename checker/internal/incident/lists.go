@@ -115,41 +115,41 @@ func (t *track) recovery(c *allowed.Check, n int) (at time.Duration, recovered b
 
 // ends reports whether a later list with an entry ends the mismatch of a check.
 func (t *track) ends(c *allowed.Check, later *facts.View, entry *model.Instance) bool {
-	if c.Second != nil {
+	if c.Duplicate != nil {
 		return !later.ListsTwice(t.id.Key)
 	}
 	// A list that missed a write must show that write or a later one.
-	written, missed := t.model.FirstMissed(t.instance, c.Shown, c.List.Answered)
-	if missed && !c.Allowed.Admit(c.Shown) {
+	written, missed := t.model.FirstMissed(t.instance, c.Entry, c.List.Answered)
+	if missed && !c.States.Admit(c.Entry) {
 		if t.model.Written(t.instance, written+1, later.Answered).Admit(entry) {
 			return true
 		}
 	}
-	unchanged := t.instance.State(entry) == t.instance.State(c.Shown)
-	ofHealth := c.Mismatch(c.Allowed)&^(allowed.Unhealthy|allowed.StillHealthy|allowed.Misjudged) == 0
+	unchanged := t.instance.State(entry) == t.instance.State(c.Entry)
+	ofHealth := c.Mismatch(c.States)&^(allowed.Unhealthy|allowed.StillHealthy|allowed.Misjudged) == 0
 	if ofHealth {
-		unchanged = sameEntry(entry, c.Shown)
+		unchanged = sameEntry(entry, c.Entry)
 	}
 	if unchanged && !t.model.Calm(later.During()) { // a fault only suspends what the viewer must show
 		return false
 	}
 	again := t.check(*later)
-	return again.Mismatch(again.Allowed) == 0
+	return again.Mismatch(again.States) == 0
 }
 
 // delay says in what way a check in phase n is out of date, and which deadline it has missed.
 func (t *track) delay(c *allowed.Check, n int) (what string, d Deadline) {
-	found, at := c.Mismatch(c.Allowed), c.List.Asked
+	found, at := c.Mismatch(c.States), c.List.Asked
 	if found&(allowed.Overdue|allowed.StillHealthy) != 0 {
 		return t.overdue(c, found)
 	}
-	written, missed := t.model.FirstMissed(t.instance, c.Shown, c.List.Answered)
+	written, missed := t.model.FirstMissed(t.instance, c.Entry, c.List.Answered)
 	if !missed {
 		written = t.model.LastDue(t.id.Service, at)
 	}
 	d = After(t.in, "a write", written, facts.BoundSync)
 	switch {
-	case c.Second != nil:
+	case c.Duplicate != nil:
 		what = "listed instances twice"
 	case !t.ephemeral:
 		what = "served old persistent instances"
@@ -181,7 +181,7 @@ func (t *track) overdue(c *allowed.Check, found allowed.Mismatch) (what string, 
 	if found&allowed.Overdue != 0 {
 		what, age = "listed expired instances", t.instance.Promises.RemovedAfter
 	}
-	start := c.Allowed.TimerStart(age)
+	start := c.States.TimerStart(age)
 	d = After(t.in, "their timeout of "+words.Bound(age), start+age, facts.BoundExpirySlack)
 	if start > c.LastArrival() {
 		d.Event += " (which a fault had restarted)"

@@ -10,8 +10,8 @@ import (
 // symptom names the harm of a check in phase n.
 func (t *track) symptom(c *allowed.Check, n int, kind verdict.IncidentKind) verdict.Symptom {
 	const ofHealth = allowed.Unhealthy | allowed.StillHealthy | allowed.Misjudged
-	switch found := c.Mismatch(c.Allowed); {
-	case c.Second != nil || c.Invented():
+	switch found := c.Mismatch(c.States); {
+	case c.Duplicate != nil || c.IsInvented():
 		return verdict.WrongData
 	case kind != verdict.Late && t.lost(c, n):
 		return verdict.LostWrite
@@ -31,7 +31,7 @@ func (t *track) lost(c *allowed.Check, n int) bool {
 	if c.List.Pushed() {
 		return false
 	}
-	inPhase := n >= 0 && sameEntry(t.phases[n].entry, c.Shown)
+	inPhase := n >= 0 && sameEntry(t.phases[n].entry, c.Entry)
 	steppedBack := inPhase && t.phases[n].undoes != nil && t.undone(c, &t.phases[n])
 	return steppedBack || t.showsLaterWrite(c) || t.overwrittenUnseen(c, t.in.End())
 }
@@ -39,7 +39,7 @@ func (t *track) lost(c *allowed.Check, n int) bool {
 // showsLaterWrite reports whether a list of persistent instances shows a write that was sent after one that it misses
 // was acknowledged. No replica that is only behind has such a state.
 func (t *track) showsLaterWrite(c *allowed.Check) bool {
-	written, missed := t.model.FirstMissed(t.instance, c.Shown, c.List.Answered)
+	written, missed := t.model.FirstMissed(t.instance, c.Entry, c.List.Answered)
 	return missed && !t.ephemeral && allowed.NewestShown(t.model.ChecksOf(c.List.View, false, nil)) > written
 }
 
@@ -48,7 +48,7 @@ func OfRead(in history.Input, v facts.View, e verdict.Evidence) verdict.Incident
 	i := Of(verdict.Wrong, e)
 	m := allowed.Of(in)
 	for _, c := range m.ChecksOf(v, false, nil) {
-		if c.Second == nil && c.Written(v.Asked).Admit(c.Shown) {
+		if c.Duplicate == nil && c.Written(v.Asked).Admit(c.Entry) {
 			continue
 		}
 		t := trackOf(in, subject{v.Node, c.Instance.ID, false})

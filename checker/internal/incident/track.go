@@ -134,7 +134,7 @@ func (t *track) phaseOf(v facts.View) int {
 // check compares one of the viewer's lists with the model.
 func (t *track) check(v facts.View) *allowed.Check {
 	c := t.model.NewCheck(t.instance, t.model.ListOf(v, t.ephemeral))
-	c.Shown = v.Entry(t.id.Key)
+	c.Entry = v.Entry(t.id.Key)
 	service := t.model.Services[t.id.Service]
 	if !v.ListsTwice(t.id.Key) && service != nil && len(service.Settings.Writes) == 0 {
 		return &c

@@ -13,19 +13,19 @@ import (
 
 // impossible says what the viewer did if no delay explains a check in phase n, and otherwise returns "".
 func (t *track) impossible(c *allowed.Check, n int) string {
-	found := c.Mismatch(c.Allowed)
+	found := c.Mismatch(c.States)
 	switch {
-	case c.Second != nil && !c.Instance.Connected: // the copy of an old connection may be removed late
+	case c.Duplicate != nil && !c.Instance.HasConnection: // the copy of an old connection may be removed late
 		return "listed an instance twice"
-	case c.Invented():
+	case c.IsInvented():
 		return "listed an instance as nobody had written it"
-	case found == allowed.Misjudged && c.List.Filter.HealthyOnly && !c.Shown.Healthy:
+	case found == allowed.Misjudged && c.List.Filter.HealthyOnly && !c.Entry.Healthy:
 		return "listed an unhealthy instance against the filter"
 	case c.List.Linearizable() && !t.ephemeral:
 		return StaleRead
 	case t.skipped(c, n):
 		return "missed a change, but got a later one"
-	case n <= 0 || !sameEntry(t.phases[n].entry, c.Shown):
+	case n <= 0 || !sameEntry(t.phases[n].entry, c.Entry):
 		return ""
 	}
 	p, before := &t.phases[n], &t.phases[n-1]
@@ -44,9 +44,9 @@ func (t *track) impossible(c *allowed.Check, n int) string {
 	}
 	// An expiry that was allowed when it happened, as during a cut, may be repaired late.
 	change := t.check(*p.lists[0])
-	atChange := change.Mismatch(change.Allowed) & found
+	atChange := change.Mismatch(change.States) & found
 	switch {
-	case atChange&allowed.Missing != 0 && t.ephemeral && c.Allowed.Explain(before.entry):
+	case atChange&allowed.Missing != 0 && t.ephemeral && c.States.Explain(before.entry):
 		return "stopped listing an instance before it could expire"
 	case atChange&allowed.Unhealthy != 0 && before.entry != nil && before.entry.Healthy:
 		return "listed an instance as unhealthy too early"
@@ -59,7 +59,7 @@ func (t *track) impossible(c *allowed.Check, n int) string {
 // returned reports whether a viewer in a calm cluster has begun to list an instance that it had hidden since an
 // operator took it offline.
 func (t *track) returned(c *allowed.Check, p, before *phase) bool {
-	offline := c.Allowed.TakenOffline()
+	offline := c.States.TakenOffline()
 	if offline == nil || p.entry == nil || before.entry != nil {
 		return false
 	}
@@ -132,7 +132,7 @@ func (t *track) movedBehind(p *phase) bool {
 // than Bounds.Sync, and no node has listed any. The mismatch then ended at until only because a further write replaced
 // them.
 func (t *track) overwrittenUnseen(c *allowed.Check, until time.Duration) bool {
-	written, missed := t.model.FirstMissed(t.instance, c.Shown, c.List.Answered)
+	written, missed := t.model.FirstMissed(t.instance, c.Entry, c.List.Answered)
 	due := t.model.Latest(written, t.in.Bounds.Sync)
 	for _, a := range t.instance.Actions[facts.Sent(t.instance.Actions, written):] {
 		if a.Call != model.Heartbeat && a.Invoked <= due {
@@ -156,7 +156,7 @@ func (t *track) overwrittenUnseen(c *allowed.Check, until time.Duration) bool {
 // skipped reports whether a subscriber has lost an event. It then misses a write that all nodes show, and has received
 // one that was sent after that write was due.
 func (t *track) skipped(c *allowed.Check, n int) bool {
-	written, missed := t.model.FirstMissed(t.instance, c.Shown, c.List.Answered)
+	written, missed := t.model.FirstMissed(t.instance, c.Entry, c.List.Answered)
 	if !c.List.Pushed() || !missed || n < 0 {
 		return false
 	}
@@ -165,8 +165,8 @@ func (t *track) skipped(c *allowed.Check, n int) bool {
 			continue
 		}
 		later := t.check(*v)
-		if later.Mismatch(later.Allowed) == 0 ||
-			t.anyNodeLists(later.Shown, facts.Span{From: t.model.Replicated(v.Asked), To: v.Answered}) {
+		if later.Mismatch(later.States) == 0 ||
+			t.anyNodeLists(later.Entry, facts.Span{From: t.model.Replicated(v.Asked), To: v.Answered}) {
 			continue
 		}
 		if allowed.NewestShown(t.model.ChecksOf(*v, t.ephemeral, nil)) > t.model.Latest(written, t.in.Bounds.Sync) {

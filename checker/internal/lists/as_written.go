@@ -54,7 +54,7 @@ func concludeAsWritten(t *tally, _ *classes, _ history.Input, v verdict.Verdict)
 // undone reports whether the listed instance is one whose deregistration a fault may have undone. That contradicts no
 // value, so it is only a ghost.
 func (s situation) undone() bool {
-	earlier := allowed.States{Overrides: s.Allowed.Overrides}
-	earlier.Add(s.Instance.Lossy.Possible(s.List.Read))
-	return s.Instance.Ephemeral && earlier.Explain(s.Shown)
+	earlier := allowed.States{Overrides: s.States.Overrides}
+	earlier.Add(s.Instance.LossyRegistrations.Possible(s.List.WriteReading))
+	return s.Instance.IsEphemeral && earlier.Explain(s.Entry)
 }

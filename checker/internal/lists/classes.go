@@ -44,10 +44,10 @@ type situation struct {
 
 func situationOf(c *allowed.Check) situation {
 	s := situation{Check: c}
-	if !c.Instance.Ephemeral {
+	if !c.Instance.IsEphemeral {
 		return s
 	}
-	writes, unwritten := c.Instance.Published.Possible(allowed.Reading{Span: c.List.During()})
+	writes, unwritten := c.Instance.Registrations.Possible(allowed.Reading{Span: c.List.During()})
 	removals := 0
 	for _, w := range writes {
 		if w.Call == model.Deregister {
@@ -59,7 +59,7 @@ func situationOf(c *allowed.Check) situation {
 	}
 	last := history.LastSign(c.Instance.Actions, c.List.Answered)
 	s.recent = last != nil && c.List.Answered <= last.Invoked+c.Instance.Promises.UnhealthyAfter
-	s.mute = !s.recent || !c.Model.Alive(last.Client, c.List.During())
+	s.mute = !s.recent || !c.Model.IsAlive(last.Client, c.List.During())
 	switch {
 	case unwritten || last == nil:
 	case removals == len(writes):
@@ -156,7 +156,7 @@ func classify(m *allowed.Model, in history.Input, all *classes, ephemeral bool) 
 		}
 		for number := range checks {
 			s := situationOf(&checks[number])
-			found := s.Mismatch(s.Allowed) | reader.follow(s.Check, number)
+			found := s.Mismatch(s.States) | reader.follow(s.Check, number)
 			all.expiries.note(s, found)
 			for _, t := range all.tallies {
 				t.add(s, found, reader)
@@ -167,18 +167,18 @@ func classify(m *allowed.Model, in history.Input, all *classes, ephemeral bool) 
 
 // add puts a check into its class, if it concerns the property. A mismatch that the property names always does.
 func (t *tally) add(s situation, found allowed.Mismatch, r *reader) {
-	if !s.Instance.Ephemeral && !t.persistent {
+	if !s.Instance.IsEphemeral && !t.persistent {
 		return
 	}
-	constrained := func() bool { return t.property == verdict.MonotonicReads || s.Constrained() }
+	constrained := func() bool { return t.property == verdict.MonotonicReads || s.IsConstrained() }
 	switch {
 	case found != 0 && t.names(s, found):
 		t.addMismatch(s, found, r)
 	case t.concerns(s, r) && t.Count(constrained()):
-		if s.Shown != nil || t.property == verdict.NoGhost {
+		if s.Entry != nil || t.property == verdict.NoGhost {
 			t.right[s.Instance] = true
 		}
-		if t.judgesHealth && s.Shown != nil && s.recent && !s.Early(s.Allowed, s.Instance.Promises.UnhealthyAfter) {
+		if t.judgesHealth && s.Entry != nil && s.recent && !s.IsEarly(s.States, s.Instance.Promises.UnhealthyAfter) {
 			t.AnyHealth++
 		}
 		if t.property == verdict.Spread && !t.reduced {
@@ -191,7 +191,7 @@ func (t *tally) add(s situation, found allowed.Mismatch, r *reader) {
 
 // addMismatch counts a check as excused if the property's tolerances add the state that it shows, and else as wrong.
 func (t *tally) addMismatch(s situation, found allowed.Mismatch, r *reader) {
-	widened, left := s.Allowed, found
+	widened, left := s.States, found
 	for _, w := range t.rules {
 		w.Rule.Widen(s.Check, &widened)
 		left = s.Mismatch(widened)
@@ -239,5 +239,5 @@ func mismatchOf(c *allowed.Check, e verdict.Evidence) incident.Mismatch {
 	if v.Pushed() { // the model dates it back while packets are lost
 		v.Asked = v.Answered
 	}
-	return incident.Mismatch{View: v, ID: c.Instance.ID, Ephemeral: c.Instance.Ephemeral, Evidence: e}
+	return incident.Mismatch{View: v, ID: c.Instance.ID, Ephemeral: c.Instance.IsEphemeral, Evidence: e}
 }

@@ -52,7 +52,7 @@ func (a *durableAudit) checkCommitted(d dirtyReads, c *allowed.Check, horizon ti
 	if v.Pushed() || v.Answered >= d.until {
 		return
 	}
-	at, state := conclude.InstanceAtNode{ID: id, Node: v.Node}, c.Instance.State(c.Shown)
+	at, state := conclude.InstanceAtNode{ID: id, Node: v.Node}, c.Instance.State(c.Entry)
 	if d.shown[at] == state {
 		return
 	}
@@ -104,10 +104,10 @@ func unansweredWrite(c *allowed.Check, state string, horizon time.Duration) (sen
 	if !found {
 		return 0, false
 	}
-	if c.Shown != nil || len(c.Instance.Overrides.Writes) > 0 {
+	if c.Entry != nil || len(c.Instance.Overrides.Writes) > 0 {
 		horizon = 0 // an override may be older than the registrations
 	}
-	return sent, !c.Model.Written(c.Instance, min(horizon, sent-1), sent-1).Admit(c.Shown)
+	return sent, !c.Model.Written(c.Instance, min(horizon, sent-1), sent-1).Admit(c.Entry)
 }
 
 // shownOnlyByMinority reports whether a list's node has been cut off from any majority since a write was sent, and no

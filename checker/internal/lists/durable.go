@@ -91,7 +91,7 @@ func (a *durableAudit) checkLists(in history.Input) {
 			if c.Instance.Required(owed.At) != nil {
 				a.required++
 			}
-			if c.Second != nil || !c.Written(owed.At).Admit(c.Shown) {
+			if c.Duplicate != nil || !c.Written(owed.At).Admit(c.Entry) {
 				a.addMismatch(c, strict, owed)
 			} else {
 				a.checkCommitted(dirty, c, owed.At)
@@ -105,21 +105,21 @@ func (a *durableAudit) addMismatch(c *allowed.Check, strict, owed allowed.Horizo
 	v, id, why := c.List.View, c.Instance.ID, undurableText(c, owed)
 	of, evidence := tolerance.Case{ID: id}, conclude.ViewEvidence(v, id, "%s", why)
 	required := c.Instance.Required(owed.At)
-	if c.Shown == nil && required != nil &&
+	if c.Entry == nil && required != nil &&
 		a.deleted.Excuse(tolerance.Deletion{Write: *required, By: v.Answered}, of, evidence) {
 		return
 	}
 	delayed := c.Written(strict.At)
 	c.AddPastOverrides(&delayed)
-	mayBeDelayed := c.Second == nil && delayed.Admit(c.Shown)
+	mayBeDelayed := c.Duplicate == nil && delayed.Admit(c.Entry)
 	old := c.Written(tolerance.OldestHorizon(a.in, v))
 	c.AddPastOverrides(&old)
-	if mayBeDelayed && old.Admit(c.Shown) && a.excused.Excuse(v, of, evidence) {
+	if mayBeDelayed && old.Admit(c.Entry) && a.excused.Excuse(v, of, evidence) {
 		return
 	}
 	m := mismatchOf(c, a.wrong.Add(v, id, "%s", why))
 	switch {
-	case mayBeDelayed || c.Second != nil || c.Invented(): // package incident distinguishes these
+	case mayBeDelayed || c.Duplicate != nil || c.IsInvented(): // package incident distinguishes these
 	case v.Linearizable():
 		m.Impossible = incident.StaleRead
 	default:

@@ -96,16 +96,16 @@ func (e *expiries) note(s situation, found allowed.Mismatch) {
 		*e = expiries{map[silence]bool{}, map[silence]bool{}, map[silence]time.Duration{}}
 	}
 	of, age := silence{s.Instance.ID, s.LastArrival()}, s.Instance.Promises.RemovedAfter
-	hides, _ := s.Hidden(s.Allowed)
-	switch due := s.Late(s.Allowed, s.Instance.Promises.UnhealthyAfter); {
-	case s.Shown == nil:
+	hides, _ := s.Hidden(s.States)
+	switch due := s.IsLate(s.States, s.Instance.Promises.UnhealthyAfter); {
+	case s.Entry == nil:
 		if due && !hides {
 			e.removed[of] = true
 		}
 		return
-	case s.Shown.Healthy && !s.Allowed.MayProtect:
+	case s.Entry.Healthy && !s.States.MayProtect:
 		age = s.Instance.Promises.UnhealthyAfter
-	case due && !s.Shown.Healthy:
+	case due && !s.Entry.Healthy:
 		e.unhealthy[of] = true
 	}
 	by := s.List.Asked - s.Groups.Latest(of.since, age+s.Instance.Promises.ExpirySlack)

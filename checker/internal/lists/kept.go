@@ -33,8 +33,8 @@ func Kept(_ context.Context, in history.Input) verdict.Verdict {
 var keptChecks = listProperty{
 	property: verdict.Kept, site: tolerance.Kept, judgesHealth: true, unit: "listed instance",
 	concerns: func(s situation, _ *reader) bool {
-		hides, _ := s.Hidden(s.Allowed)
-		return !hides && s.Early(s.ownLease(), s.Instance.KeptFor)
+		hides, _ := s.Hidden(s.States)
+		return !hides && s.IsEarly(s.ownLease(), s.Instance.MinRemovalAge)
 	},
 	names: func(s situation, found allowed.Mismatch) bool {
 		return found&s.Mismatch(s.ownLease())&allowed.TooSoon != 0
@@ -58,10 +58,10 @@ func concludeKept(t *tally, _ *classes, _ history.Input, v verdict.Verdict) verd
 
 // ownLease returns the states that the heartbeats which the list's own node acknowledged would allow.
 func (s situation) ownLease() allowed.States {
-	own := s.Allowed
-	own.Heard.From = reach.LongAgo
+	own := s.States
+	own.TimerStarts.From = reach.LongAgo
 	if node, known := s.Groups.Numbers[s.List.Node]; known {
-		own.Heard.From = allowed.SentAt(s.Instance.OwnLeases.Sign(node, s.List.View))
+		own.TimerStarts.From = allowed.SentAt(s.Instance.OwnLeases.Sign(node, s.List.View))
 	}
 	return own
 }

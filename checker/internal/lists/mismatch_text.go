@@ -22,7 +22,7 @@ func lists(c *allowed.Check) string {
 
 // lastRemoval returns the last deregistration that the list must know, or nil.
 func lastRemoval(c *allowed.Check) (last *facts.Action) {
-	writes, _ := c.Instance.Published.Possible(c.List.Read)
+	writes, _ := c.Instance.Registrations.Possible(c.List.WriteReading)
 	for _, w := range writes {
 		if w.Call == model.Deregister && w.Acknowledged() {
 			last = w
@@ -34,19 +34,19 @@ func lastRemoval(c *allowed.Check) (last *facts.Action) {
 func mistimedText(s situation, found allowed.Mismatch, _ *reader) string {
 	age, state := s.Instance.Promises.RemovedAfter, "gone"
 	if found&allowed.Missing != 0 {
-		age = s.Instance.KeptFor
+		age = s.Instance.MinRemovalAge
 	}
 	if found&(allowed.Unhealthy|allowed.StillHealthy) != 0 {
 		age, state = s.Instance.Promises.UnhealthyAfter, "unhealthy"
 	}
 	why := fmt.Sprintf("its last heartbeat rules that out until %s",
-		words.Seconds(s.Groups.Soonest(s.Allowed.Heard.From, age)))
+		words.Seconds(s.Groups.Soonest(s.States.TimerStarts.From, age)))
 	switch {
 	case found&allowed.TooSoon == 0:
 		why = fmt.Sprintf("its last sign of life was at %s and it must be %s by %s",
 			words.Seconds(cmp.Or(history.LastSign(s.Instance.Actions, s.List.Answered),
 				&s.Instance.Actions[0]).Returned), state,
-			words.Seconds(s.Deadline(s.Allowed, age)))
+			words.Seconds(s.Deadline(s.States, age)))
 	case s.Sign.Invoked > s.List.Asked:
 		why = "its heartbeats were acknowledged until " + words.Seconds(s.Sign.Returned)
 	}
@@ -54,26 +54,26 @@ func mistimedText(s situation, found allowed.Mismatch, _ *reader) string {
 }
 
 func miswrittenText(s situation, found allowed.Mismatch, _ *reader) string {
-	key, writes := s.Instance.ID.Key, s.Allowed.Writes
+	key, writes := s.Instance.ID.Key, s.States.Writes
 	describe := func(verb string, a *facts.Action) string {
 		text := history.Look(facts.View{Listed: []model.Instance{a.Instance}}, key)
 		return fmt.Sprintf("%s %s %s at %s", a.Client, verb, text, words.Seconds(a.Returned))
 	}
 	why := []string{"nobody had registered it yet"}
-	switch off, offline := lastRemoval(s.Check), s.Allowed.TakenOffline(); {
-	case s.Second != nil:
+	switch off, offline := lastRemoval(s.Check), s.States.TakenOffline(); {
+	case s.Duplicate != nil:
 		return fmt.Sprintf("lists %s twice", key)
-	case s.Shown != nil && offline != nil:
+	case s.Entry != nil && offline != nil:
 		why[0] = fmt.Sprintf("%s disabled it at %s", offline.Client, words.Seconds(offline.Returned))
 	case found&(allowed.Missing|allowed.Lingering|allowed.Miswritten) != 0 && len(writes) > 0:
 		why[0] = describe("wrote", writes[0])
-		if s.Allowed.Overrides[0] != nil {
-			why = append(why, describe("overrode it with", s.Allowed.Overrides[0]))
+		if s.States.Overrides[0] != nil {
+			why = append(why, describe("overrode it with", s.States.Overrides[0]))
 		}
 	case found&allowed.Lingering != 0 && off != nil:
 		why[0] = fmt.Sprintf("%s deregistered it at %s", off.Client, words.Seconds(off.Returned))
 	case found&allowed.Lingering != 0:
-	case s.Shown.Healthy:
+	case s.Entry.Healthy:
 		return fmt.Sprintf("lists %s as healthy, but it is unhealthy and the protect threshold is not reached", key)
 	case s.List.Filter.HealthyOnly:
 		return fmt.Sprintf("lists %s as unhealthy, although only healthy instances were requested", key)
@@ -126,7 +126,7 @@ func ghostText(s situation, found allowed.Mismatch, _ *reader) string {
 
 func unkeptText(s situation, _ allowed.Mismatch, _ *reader) string {
 	return fmt.Sprintf("%s, although it acknowledged a heartbeat for it %s earlier", lists(s.Check),
-		words.Seconds(s.List.Answered-min(s.ownLease().Heard.From,
+		words.Seconds(s.List.Answered-min(s.ownLease().TimerStarts.From,
 			allowed.SentAt(history.LastSign(s.Instance.Actions, s.List.Asked-1)))))
 }
 
@@ -146,13 +146,13 @@ func outcomeOf(a facts.Action) string {
 func undurableText(c *allowed.Check, h allowed.Horizon) string {
 	key := c.Instance.ID.Key
 	switch {
-	case c.Second != nil:
+	case c.Duplicate != nil:
 		return fmt.Sprintf("lists %s twice", key)
 	case len(c.Instance.Actions) == 0:
 		return fmt.Sprintf("lists %s, which no client registered in this service", key)
 	}
 	shown := history.Look(c.List.View, key)
-	if c.Shown != nil && c.Shown.Ephemeral {
+	if c.Entry != nil && c.Entry.Ephemeral {
 		shown += " ephemeral"
 	}
 	text := fmt.Sprintf("%s at %s", history.ListsAs(key, shown), words.Seconds(c.List.Answered))
@@ -160,7 +160,7 @@ func undurableText(c *allowed.Check, h allowed.Horizon) string {
 	if last == nil {
 		return text + ", which no client had written"
 	}
-	if override := c.Allowed.Overrides[0]; override != nil && last.Call != model.Deregister &&
+	if override := c.States.Overrides[0]; override != nil && last.Call != model.Deregister &&
 		last.Invoked < override.Invoked && override.Effective() < h.At {
 		last = override
 	}

@@ -89,12 +89,12 @@ func (r *reader) follow(c *allowed.Check, number int) (found allowed.Mismatch) {
 		r.instances = append(r.instances, position{since: -1, list: &allowed.List{}})
 	}
 	p := &r.instances[number]
-	sameEntry := c.Shown != nil && p.shown != nil && history.SameInstance(*c.Shown, *p.shown)
-	if c.Shown == p.shown || sameEntry {
+	sameEntry := c.Entry != nil && p.shown != nil && history.SameInstance(*c.Entry, *p.shown)
+	if c.Entry == p.shown || sameEntry {
 		p.list = c.List
 		return 0
 	}
-	state := c.Instance.State(c.Shown)
+	state := c.Instance.State(c.Entry)
 	writes := c.Instance.WritesOf(state)
 	writes = writes[:sort.Search(len(writes), func(i int) bool { return writes[i].From > c.List.Answered })]
 	if p.appeared == nil {
@@ -104,7 +104,7 @@ func (r *reader) follow(c *allowed.Check, number int) (found allowed.Mismatch) {
 	case len(writes) == 0: // nobody wrote it, which is another mismatch
 		return 0
 	case state == p.state:
-	case state == "" && c.Instance.Ephemeral:
+	case state == "" && c.Instance.IsEphemeral:
 		r.changes++
 	case first >= 0 && p.appeared[state] < len(writes):
 		r.changes++
@@ -118,7 +118,7 @@ func (r *reader) follow(c *allowed.Check, number int) (found allowed.Mismatch) {
 		// A return to the newer state is not a second violation.
 		found, p.since, p.appeared = allowed.Regressed, -1, map[string]int{state: 1}
 	}
-	p.state, p.shown, p.list = state, c.Shown, c.List
+	p.state, p.shown, p.list = state, c.Entry, c.List
 	return found
 }
 

@@ -33,7 +33,7 @@ var noGhostChecks = listProperty{
 	property: verdict.NoGhost, site: tolerance.NoGhost, unit: "absence",
 	concerns: func(s situation, _ *reader) bool {
 		expired := s.intent == silent &&
-			s.Late(allowed.States{Heard: facts.Span{To: s.LastArrival()}}, s.Instance.Promises.RemovedAfter)
+			s.IsLate(allowed.States{TimerStarts: facts.Span{To: s.LastArrival()}}, s.Instance.Promises.RemovedAfter)
 		return s.intent == withdrawn || expired
 	},
 	names: func(_ situation, found allowed.Mismatch) bool { return found&(allowed.Lingering|allowed.Overdue) != 0 },

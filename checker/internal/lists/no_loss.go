@@ -30,8 +30,8 @@ func NoLoss(_ context.Context, in history.Input) verdict.Verdict {
 var noLossChecks = listProperty{
 	property: verdict.NoLoss, site: tolerance.NoLoss, judgesHealth: true, unit: "listed instance",
 	concerns: func(s situation, _ *reader) bool {
-		hides, _ := s.Hidden(s.Allowed)
-		visible := !hides || s.Shown != nil
+		hides, _ := s.Hidden(s.States)
+		visible := !hides || s.Entry != nil
 		return s.intent == live && visible
 	},
 	names: func(s situation, found allowed.Mismatch) bool { return found&allowed.TooSoon != 0 && !s.mute },

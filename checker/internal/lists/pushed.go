@@ -82,7 +82,7 @@ func inventedPush(in history.Input, s *history.Subscription) (e verdict.Evidence
 		checks = allowed.Of(in).ChecksOf(push, s.Ephemeral, checks)
 		for n := range checks {
 			c := &checks[n]
-			if c.Shown == nil || c.Allowed.Explain(c.Shown) || !c.Invented() {
+			if c.Entry == nil || c.States.Explain(c.Entry) || !c.IsInvented() {
 				continue
 			}
 			id := c.Instance.ID

@@ -94,9 +94,9 @@ func unseenChanges(m *allowed.Model, s *allowed.Service) (periods []facts.Span, 
 		for _, w := range i.Overrides.Writes {
 			configured = min(configured, w.Invoked)
 		}
-		for _, w := range i.Published.Writes {
+		for _, w := range i.Registrations.Writes {
 			ended := w.Effective()
-			if i.Ephemeral {
+			if i.IsEphemeral {
 				ended = m.Times.LateUntil(w)
 			}
 			periods = append(periods, facts.Span{From: w.Invoked, To: m.Latest(ended, m.Bounds.Sync)})

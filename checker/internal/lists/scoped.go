@@ -67,7 +67,7 @@ func Scoped(_ context.Context, in history.Input) verdict.Verdict {
 		return conclude.Undecided(result, verdict.CauseNothingToJudge, "all lists were empty")
 	}
 	return conclude.Holds(result, "%s of %s show only data from their own "+
-		"scope", words.Counted(lists, "list"), words.Counted(len(m.Names), "service"))
+		"scope", words.Counted(lists, "list"), words.Counted(len(m.ServiceNames), "service"))
 }
 
 // origin is something that was written of an instance: the instance itself, a weight, or a pair of its metadata.

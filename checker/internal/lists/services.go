@@ -44,7 +44,7 @@ func Services(_ context.Context, in history.Input) verdict.Verdict {
 			a.checkRead(o)
 		}
 	}
-	for _, service := range m.Names {
+	for _, service := range m.ServiceNames {
 		if first, second := m.Services[service].CreatedTwice(); second != nil {
 			a.addWrong(facts.View{
 				Node: second.Node, Client: second.Client, Op: second.Op, Answered: second.Returned,
@@ -88,8 +88,8 @@ func (a *serviceAudit) excusesAbsence(service model.Service, v facts.View) bool 
 	}
 	v.Service = service
 	for _, i := range s.Instances {
-		c := m.NewCheck(i, m.ListOf(v, i.Ephemeral))
-		widened := c.Allowed
+		c := m.NewCheck(i, m.ListOf(v, i.IsEphemeral))
+		widened := c.States
 		for n := 0; ; n++ {
 			if must, _ := c.Exists(widened); !must {
 				break
@@ -166,7 +166,7 @@ func (a *serviceAudit) checkRead(o *model.Operation) {
 // checkList checks the names in a list of services.
 func (a *serviceAudit) checkList(v facts.View, names []string) {
 	m := a.m
-	for _, service := range m.Names {
+	for _, service := range m.ServiceNames {
 		if service.Scope() != v.Service {
 			continue
 		}

@@ -59,7 +59,7 @@ func concludeSpread(t *tally, _ *classes, in history.Input, v verdict.Verdict) v
 // spreads reports whether the instance was written within a lease of the list, in a group that
 // has had no new or impaired link since.
 func (s situation) spreads() bool {
-	if s.intent == changing || s.write == nil || s.List.Answered > s.write.Invoked+s.Instance.KeptFor {
+	if s.intent == changing || s.write == nil || s.List.Answered > s.write.Invoked+s.Instance.MinRemovalAge {
 		return false
 	}
 	viewer, known := s.Groups.Numbers[s.List.Node]

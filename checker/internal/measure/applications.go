@@ -232,11 +232,12 @@ func (a applicationRecord) follow(all *facts.Lists, in history.Input) {
 			id := facts.InstanceID{Service: a.service, Key: model.InstanceKey{IP: name}}
 			exact := a.lifeOf(own, in.End(), 0, 0)
 			bounded := a.lifeOf(own, in.End(), in.Bounds.Sync, in.Bounds.RemovedAfter+in.Bounds.ExpirySlack)
-			bounded.Gone, bounded.Dead = bounded.Dead, nil // beyond its lease, a dead provider lingers
-			all.Owners[id], all.Live[id], all.Deaths = provider, bounded.Live, all.Deaths+len(exact.Dead)
+			// beyond its lease, a dead provider lingers
+			bounded.GonePeriods, bounded.DeadPeriods = bounded.DeadPeriods, nil
+			all.Owners[id], all.Live[id], all.Deaths = provider, bounded.LivePeriods, all.Deaths+len(exact.DeadPeriods)
 			for _, h := range holders {
 				h.addLapses(all, id, againstLife(exact, id), againstLife(bounded, id), periodOfLife(exact, id))
-				h.addDeadHealthy(all, id, exact.Dead, exact.Dead)
+				h.addDeadHealthy(all, id, exact.DeadPeriods, exact.DeadPeriods)
 			}
 		}
 	}
@@ -261,12 +262,12 @@ func (a applicationRecord) lifeOf(lives []life, end, toAppear, toExpire time.Dur
 			next = lives[i+1].From
 		}
 		if from := l.due + toAppear; from < min(l.To, end) && l.From < a.closing {
-			periods.Live = append(periods.Live, facts.Span{From: from, To: l.To})
+			periods.LivePeriods = append(periods.LivePeriods, facts.Span{From: from, To: l.To})
 		}
 		if l.To < a.closing && l.To+toExpire < next {
-			periods.Dead = append(periods.Dead, facts.Span{From: l.To + toExpire, To: next})
+			periods.DeadPeriods = append(periods.DeadPeriods, facts.Span{From: l.To + toExpire, To: next})
 		}
 	}
-	periods.Healthy = periods.Live
+	periods.HealthyPeriods = periods.LivePeriods
 	return periods
 }

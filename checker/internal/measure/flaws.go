@@ -32,14 +32,14 @@ func againstLife(l allowed.Life, id facts.InstanceID) flawRule {
 	find := finder(id.Key)
 	return func(v *facts.View) facts.Flaw {
 		switch listed := find(v); {
-		case listed == nil && facts.Within(l.Live, v.Asked, v.Answered):
+		case listed == nil && facts.Within(l.LivePeriods, v.Asked, v.Answered):
 			return facts.FlawMissing
 		case listed == nil:
-		case !listed.Healthy && facts.Within(l.Healthy, v.Asked, v.Answered):
+		case !listed.Healthy && facts.Within(l.HealthyPeriods, v.Asked, v.Answered):
 			return facts.FlawUnhealthy
-		case facts.Within(l.Gone, v.Asked, v.Answered):
+		case facts.Within(l.GonePeriods, v.Asked, v.Answered):
 			return facts.FlawLingering
-		case facts.Within(l.Dead, v.Asked, v.Answered):
+		case facts.Within(l.DeadPeriods, v.Asked, v.Answered):
 			return facts.FlawDead
 		}
 		return facts.FlawNone
@@ -51,16 +51,16 @@ func againstLife(l allowed.Life, id facts.InstanceID) flawRule {
 func periodOfLife(l allowed.Life, id facts.InstanceID) func(*facts.View) facts.Span {
 	flawIn := againstLife(l, id)
 	return func(v *facts.View) facts.Span {
-		periods := l.Live
+		periods := l.LivePeriods
 		switch flawIn(v) {
 		case facts.FlawNone:
 			return v.During()
 		case facts.FlawUnhealthy:
-			periods = l.Healthy
+			periods = l.HealthyPeriods
 		case facts.FlawLingering:
-			periods = l.Gone
+			periods = l.GonePeriods
 		case facts.FlawDead:
-			periods = l.Dead
+			periods = l.DeadPeriods
 		}
 		return facts.Span{From: v.Asked, To: v.Asked}.Among(periods)[0]
 	}

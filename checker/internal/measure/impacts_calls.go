@@ -180,7 +180,7 @@ func clientsByNode(in history.Input) map[string]int {
 	}
 	end := in.End()
 	for client, node := range at {
-		if len(kept[client]) > 0 && allowed.Of(in).Alive(client, facts.Span{From: end, To: end}) {
+		if len(kept[client]) > 0 && allowed.Of(in).IsAlive(client, facts.Span{From: end, To: end}) {
 			counts[node]++
 		}
 	}

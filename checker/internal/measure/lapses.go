@@ -66,23 +66,24 @@ func followEphemeral(all *facts.Lists, in history.Input) {
 			continue
 		}
 		id, missed := i.ID, sinceMissedWrite(m, i)
-		all.Owners[id], all.Live[id] = owner, bounded.Live
+		all.Owners[id], all.Live[id] = owner, bounded.LivePeriods
 		if len(holders[id.Service]) > 0 {
 			deaths, deregistrations := m.Listable(i, owner, exact)
 			all.Deaths, all.Deregistrations = all.Deaths+deaths, all.Deregistrations+deregistrations
 		}
 		for _, h := range holders[id.Service] {
-			if len(i.Published.Writes)+len(i.Overrides.Writes) > 1 {
+			if len(i.Registrations.Writes)+len(i.Overrides.Writes) > 1 {
 				for l, before := range h.follow(id, againstValues(m, i)) {
 					all.Outdated = append(all.Outdated, byWrite(h.fitted(l, before, missed), missed)...)
 				}
 			}
 			h.addLapses(all, id, againstLife(exact, id), againstLife(bounded, id), periodOfLife(exact, id))
 			if h.skips {
-				h.addSkippedLive(all, id, exact.Healthy)
+				h.addSkippedLive(all, id, exact.HealthyPeriods)
 			}
-			if len(exact.Dead)+len(exact.Gone) > 0 {
-				h.addDeadHealthy(all, id, facts.Joined(slices.Concat(exact.Dead, exact.Gone)), exact.Dead)
+			if len(exact.DeadPeriods)+len(exact.GonePeriods) > 0 {
+				h.addDeadHealthy(all, id, facts.Joined(slices.Concat(exact.DeadPeriods, exact.GonePeriods)),
+					exact.DeadPeriods)
 			}
 		}
 	}

@@ -53,7 +53,7 @@ func firstProtected(in history.Input) (_ facts.View, found bool) {
 			continue
 		}
 		checks = m.ChecksOf(v, true, checks)
-		if slices.ContainsFunc(checks, func(c allowed.Check) bool { return c.Shown != nil && c.Allowed.MayProtect }) {
+		if slices.ContainsFunc(checks, func(c allowed.Check) bool { return c.Entry != nil && c.States.MayProtect }) {
 			return v, true
 		}
 	}

@@ -93,7 +93,7 @@ func refusedWrites(in history.Input) []Widening {
 		func(c *allowed.Check, s *allowed.States) {
 			sign := history.LastSign(c.Instance.Actions, c.List.Answered)
 			for _, o := range refused[c.Instance.ID] {
-				if c.Instance.Connected && o.Invoked.T <= c.List.Answered && sign != nil &&
+				if c.Instance.HasConnection && o.Invoked.T <= c.List.Answered && sign != nil &&
 					sign.Client == o.Invoked.Client && sign.Node == history.NodeOf(o) {
 					s.Renew(o.Completed.T)
 				}

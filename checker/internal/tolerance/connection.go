@@ -27,7 +27,7 @@ func staleConnections(history.Input) []Widening {
 func unhealthyConnections(history.Input) []Widening {
 	when := "it shows what was registered as unhealthy over a connection to a node that a fault has cut off"
 	return []Widening{{when, func(c *allowed.Check, s *allowed.States) {
-		if c.Shown != nil {
+		if c.Entry != nil {
 			addStranded(c, s)
 		}
 	}}}
@@ -37,8 +37,8 @@ func unhealthyConnections(history.Input) []Widening {
 // silence.
 func addStranded(c *allowed.Check, s *allowed.States) {
 	last := history.LastSign(c.Instance.Actions, c.List.Answered)
-	overHTTP := mayMix(c.Groups) && !c.Instance.Connected
-	if !c.Instance.Ephemeral || last == nil || overHTTP {
+	overHTTP := mayMix(c.Groups) && !c.Instance.HasConnection
+	if !c.Instance.IsEphemeral || last == nil || overHTTP {
 		return
 	}
 	cutOff, unserved := strandedAt(c.Groups, c.List.View, c.SentBy())
@@ -46,8 +46,8 @@ func addStranded(c *allowed.Check, s *allowed.States) {
 	c.AddSent(s, func(a *facts.Action) bool {
 		return a.Call == model.Register && stranded.Contains(c.Groups.Asked(*a))
 	})
-	earlier := c.Instance.Published.Writes[:max(facts.Sent(c.Instance.Published.Writes, c.List.Answered)-1, 0)]
-	s.Twice = s.Twice || slices.ContainsFunc(earlier, func(a facts.Action) bool {
+	earlier := c.Instance.Registrations.Writes[:max(facts.Sent(c.Instance.Registrations.Writes, c.List.Answered)-1, 0)]
+	s.MayListTwice = s.MayListTwice || slices.ContainsFunc(earlier, func(a facts.Action) bool {
 		// A closed connection is recorded as a deregistration without an answer. Peers learn of it only with a sync.
 		closing := a.Call == model.Deregister && !a.Acknowledged() &&
 			c.List.Asked <= c.Groups.Latest(a.Returned, c.Groups.Bounds.Sync)
@@ -67,8 +67,9 @@ func addStranded(c *allowed.Check, s *allowed.States) {
 	for node := range cutOff.All() { // its connection may have expired before the client moved
 		cutOff.Set(node, !isRemovedAfter(lastRequestAt(c, node)))
 	}
-	if !cutOff.Empty() && !isRemovedAfter(last.Returned) && s.Heard.To < facts.Never/2 {
-		s.Heard.To = max(s.Heard.To, c.Allowed.Heard.To+c.Groups.Bounds.Orphaned-c.Instance.Promises.RemovedAfter)
+	if !cutOff.Empty() && !isRemovedAfter(last.Returned) && s.TimerStarts.To < facts.Never/2 {
+		s.TimerStarts.To = max(s.TimerStarts.To,
+			c.States.TimerStarts.To+c.Groups.Bounds.Orphaned-c.Instance.Promises.RemovedAfter)
 	}
 }
 

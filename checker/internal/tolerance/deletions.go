@@ -30,8 +30,8 @@ func deletedInstances(in history.Input) []Widening {
 	}
 	return []Widening{{deletedWithService, func(c *allowed.Check, s *allowed.States) {
 		deleted := func(w *facts.Action) bool { return deletedSince(c.Model, *w, c.List.Answered) }
-		if c.Shown == nil && slices.ContainsFunc(c.Allowed.Writes, deleted) {
-			s.Removed = true
+		if c.Entry == nil && slices.ContainsFunc(c.States.Writes, deleted) {
+			s.MayBeRemoved = true
 			s.LoseIf(true)
 		}
 	}}}
@@ -77,16 +77,16 @@ func differsSinceDeletion(in history.Input) []rule[Disagreement] {
 // heldSinceDeletion adds the states that a subscriber can have held when its service was deleted. The deletion removes
 // the instances whose deregistration or expiry has yet to reach its node, so nothing is left to push for those.
 func heldSinceDeletion(c *allowed.Check, s *allowed.States) {
-	if c.Shown == nil || !c.List.Pushed() || !c.List.Sampled {
+	if c.Entry == nil || !c.List.Pushed() || !c.List.Sampled {
 		return
 	}
-	heard := min(s.Heard.To, c.List.Asked)
+	heard := min(s.TimerStarts.To, c.List.Asked)
 	for deletion, period := range afterDeletions(c.Model, facts.Place{Service: c.List.Service, Node: c.List.Client}) {
 		if c.List.Asked < period.From || period.To < c.List.Answered {
 			continue
 		}
 		unseen := func(a facts.Action) bool { return c.Groups.Due(a) > deletion.Invoked }
-		writes, _ := c.Instance.Published.Possible(c.Ignoring(c.List.Read, unseen))
+		writes, _ := c.Instance.Registrations.Possible(c.Ignoring(c.List.WriteReading, unseen))
 		held := allowed.States{}
 		held.Add(slices.DeleteFunc(writes, func(w *facts.Action) bool { return w.Invoked > deletion.Returned }), false)
 		if len(held.Writes) > 0 {
@@ -99,7 +99,7 @@ func heldSinceDeletion(c *allowed.Check, s *allowed.States) {
 
 // deletesServices reports whether a client has tried to delete any service.
 func deletesServices(m *allowed.Model) bool {
-	return slices.ContainsFunc(m.Names, func(name model.Service) bool {
+	return slices.ContainsFunc(m.ServiceNames, func(name model.Service) bool {
 		return deletedSince(m, facts.Action{ID: facts.InstanceID{Service: name}}, facts.Never)
 	})
 }

@@ -32,7 +32,7 @@ func pausedLeader(in history.Input) []Widening {
 	when := fmt.Sprintf("it lacks an instance whose lease ran out at a paused leader, within %s after that node "+
 		"has resumed", words.Bound(m.Bounds.Converge))
 	return []Widening{{when, func(c *allowed.Check, s *allowed.States) {
-		s.LoseIf(c.Shown == nil && slices.ContainsFunc(pauses, func(pause run.Injection) bool {
+		s.LoseIf(c.Entry == nil && slices.ContainsFunc(pauses, func(pause run.Injection) bool {
 			from, resuming, renewed := cmp.Or(pause.Began, pause.At), pause.Until, facts.Never/2
 			if pause.Began > 0 { // a live run records the end only when the command that resumes the node has returned
 				resuming -= m.Bounds.Sync
@@ -43,7 +43,7 @@ func pausedLeader(in history.Input) []Widening {
 				}
 			}
 			return c.List.During().Overlaps(facts.Span{From: resuming, To: pause.Until + m.Bounds.Converge}) &&
-				m.Soonest(renewed, c.Instance.KeptFor) <= min(pause.Until, c.List.Answered)
+				m.Soonest(renewed, c.Instance.MinRemovalAge) <= min(pause.Until, c.List.Answered)
 		}))
 	}}}
 }

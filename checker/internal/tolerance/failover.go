@@ -69,7 +69,7 @@ func strandedEntries(in history.Input) []Widening {
 	}
 	when := "its node's group has not had time to notice the loss or return of a node that registered the instance"
 	return []Widening{{when, func(c *allowed.Check, s *allowed.States) {
-		if !c.Instance.Ephemeral || m.Stable(c.List.View) {
+		if !c.Instance.IsEphemeral || m.Stable(c.List.View) {
 			return
 		}
 		c.AddSent(s, func(a *facts.Action) bool {
@@ -78,7 +78,7 @@ func strandedEntries(in history.Input) []Widening {
 			}
 			s.LoseIf(true)
 			restored := mayRestore(in, c, a)
-			s.Twice = s.Twice || restored
+			s.MayListTwice = s.MayListTwice || restored
 			return restored
 		})
 	}}}
@@ -103,7 +103,7 @@ func mayRestore(in history.Input, c *allowed.Check, entry *facts.Action) bool {
 		}
 		spreading := facts.Span{From: w.Invoked, To: g.Due(w)}
 		if w.Node != entry.Node { // the old entry stays at its node until it expires
-			spreading.To = g.Latest(w.Returned, c.Instance.KeptFor+c.Instance.Promises.ExpirySlack)
+			spreading.To = g.Latest(w.Returned, c.Instance.MinRemovalAge+c.Instance.Promises.ExpirySlack)
 		}
 		since := facts.Span{From: w.Invoked, To: c.List.Answered}
 		forgot := slices.ContainsFunc(in.Plan.Strikes, func(s run.Injection) bool {

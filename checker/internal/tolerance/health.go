@@ -17,8 +17,8 @@ import (
 func protectThreshold(history.Input) []Widening {
 	when := "it shows an instance as healthy while no instance of the service is known to be healthy"
 	return []Widening{{when, func(c *allowed.Check, s *allowed.States) {
-		protectable := c.Instance.Ephemeral || c.Model.Traits.AlwaysProtects
-		if protectable && c.List.SurelyHealthy == 0 {
+		protectable := c.Instance.IsEphemeral || c.Model.Traits.AlwaysProtects
+		if protectable && c.List.MinHealthy == 0 {
 			s.MayProtect = true
 		}
 	}}}

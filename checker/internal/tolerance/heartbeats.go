@@ -32,7 +32,7 @@ func forwardedHeartbeat(in history.Input) []Widening {
 	when := "it lacks a heartbeat that came just before its node lost a peer, or before its group had noticed " +
 		"that or a cut of the members' port"
 	return []Widening{{when, func(c *allowed.Check, s *allowed.States) {
-		if c.Instance.Connected || c.Sign == nil {
+		if c.Instance.HasConnection || c.Sign == nil {
 			return
 		}
 		last := signBefore(c, c.List.Asked)
@@ -44,12 +44,12 @@ func forwardedHeartbeat(in history.Input) []Widening {
 		holders := m.Holders(*last)
 		for node := range c.List.Origins.All() {
 			if m.Epochs[m.At(last.Invoked)].Noticing(node, holders) { // it may miss one heartbeat, and no more
-				s.Heard.From = min(s.Heard.From, heardDespite(c, last, last.Invoked))
+				s.TimerStarts.From = min(s.TimerStarts.From, heardDespite(c, last, last.Invoked))
 			}
 			// A node that takes over waits before it reports an instance as unhealthy, so only its removal is early.
 			for _, e := range m.During(facts.Span{From: last.Invoked, To: m.Due(*last)}) {
-				if c.Shown == nil && e.From > last.Invoked && !e.Linked[node].Contains(holders) {
-					s.Heard.From = min(s.Heard.From, heardDespite(c, last, m.Replicated(e.From)))
+				if c.Entry == nil && e.From > last.Invoked && !e.Linked[node].Contains(holders) {
+					s.TimerStarts.From = min(s.TimerStarts.From, heardDespite(c, last, m.Replicated(e.From)))
 				}
 			}
 		}
@@ -107,14 +107,14 @@ func lateDeregistration(history.Input) []Widening {
 	when := "it lacks an instance whose last heartbeat renewed an old copy, at a node that had missed a " +
 		"deregistration"
 	return []Widening{{when, func(c *allowed.Check, s *allowed.States) {
-		s.LoseIf(c.Shown == nil && renewedOldCopy(c))
+		s.LoseIf(c.Entry == nil && renewedOldCopy(c))
 	}}}
 }
 
 // renewedOldCopy reports whether the last sign of life that is due is a heartbeat at a node that may have missed the
 // deregistration before it, and all registrations since.
 func renewedOldCopy(c *allowed.Check) bool {
-	if c.Instance.Connected || c.Sign == nil {
+	if c.Instance.HasConnection || c.Sign == nil {
 		return false
 	}
 	sign := signBefore(c, c.Groups.Replicated(c.List.Asked))
@@ -157,13 +157,13 @@ func retransmittedHeartbeat(in history.Input) []Widening {
 
 // renewedByRetransmission is the rule of RetransmittedHeartbeat. A heartbeat renews only an instance that still exists.
 func renewedByRetransmission(c *allowed.Check, s *allowed.States) {
-	if !c.Instance.Ephemeral || c.Instance.Connected || s.Heard.To >= c.List.Answered {
+	if !c.Instance.IsEphemeral || c.Instance.HasConnection || s.TimerStarts.To >= c.List.Answered {
 		return
 	}
-	expired := c.Groups.Latest(s.Heard.To, c.Instance.Promises.RemovedAfter+c.Instance.Promises.ExpirySlack)
+	expired := c.Groups.Latest(s.TimerStarts.To, c.Instance.Promises.RemovedAfter+c.Instance.Promises.ExpirySlack)
 	for _, a := range c.SentBy() {
 		if a.Call == model.Heartbeat && !a.Acknowledged() {
-			s.Heard.To = max(s.Heard.To, min(c.Groups.Times.Retransmitted(a), expired))
+			s.TimerStarts.To = max(s.TimerStarts.To, min(c.Groups.Times.Retransmitted(a), expired))
 		}
 	}
 }

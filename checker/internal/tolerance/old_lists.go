@@ -119,9 +119,9 @@ func (o oldLists) widen(c *allowed.Check, s *allowed.States, others []NamedRule[
 		c.AddPast(s)
 	}
 	for _, v := range views {
-		earlier := c.Model.NewCheck(c.Instance, c.Model.ListOf(v, c.Instance.Ephemeral))
-		earlier.Shown = c.Shown
-		states := earlier.Allowed
+		earlier := c.Model.NewCheck(c.Instance, c.Model.ListOf(v, c.Instance.IsEphemeral))
+		earlier.Entry = c.Entry
+		states := earlier.States
 		for _, w := range others {
 			w.Rule.Widen(&earlier, &states)
 		}
@@ -150,7 +150,7 @@ func expiringEarly(rules func(history.Input) []rule[facts.View]) func(history.In
 		for _, r := range rules(in) {
 			all = append(all, Widening{"an instance has expired early while " + r.when,
 				func(c *allowed.Check, s *allowed.States) {
-					if c.Instance.Ephemeral && r.applies(c.List.View) {
+					if c.Instance.IsEphemeral && r.applies(c.List.View) {
 						s.LoseIf(true)
 						c.AddPastOverrides(s)
 					}

@@ -57,7 +57,7 @@ func uncommittedWrites(in history.Input) (all []Widening) {
 	for _, r := range listsWithoutLeader(in) {
 		all = append(all, Widening{r.when, func(c *allowed.Check, s *allowed.States) {
 			if r.applies(c.List.View) {
-				c.Undo(s, func(facts.Action) bool { return !c.Instance.Ephemeral })
+				c.Undo(s, func(facts.Action) bool { return !c.Instance.IsEphemeral })
 				c.AddPastOverrides(s)
 			}
 		}})

@@ -32,7 +32,7 @@ func unreplicated(c *allowed.Check, s *allowed.States, observed []facts.View) {
 	lost := func(a facts.Action) bool {
 		died, found := diedBeforeSpread(&c.Groups.Times, a)
 		switch {
-		case !c.Instance.Ephemeral || !found || died > c.List.Answered:
+		case !c.Instance.IsEphemeral || !found || died > c.List.Answered:
 			return false
 		case a.Call == model.Deregister:
 			return !reachedAll(c, a, observed, died)
@@ -53,7 +53,7 @@ func unreplicated(c *allowed.Check, s *allowed.States, observed []facts.View) {
 	}
 	sent := c.Instance.Actions[:facts.Sent(c.Instance.Actions, c.List.Asked)]
 	if slices.ContainsFunc(sent[facts.Sent(sent, safe):], lost) {
-		s.Heard.From = min(s.Heard.From, safe)
+		s.TimerStarts.From = min(s.TimerStarts.From, safe)
 	}
 }
 

@@ -62,7 +62,7 @@ func unseenHealth(in history.Input) []rule[Disagreement] {
 		var revivals, unseen []facts.Span
 		for _, i := range s.Instances {
 			affectsHealth := protected || i.ID == d.ID
-			if i.Ephemeral && !i.Connected && affectsHealth {
+			if i.IsEphemeral && !i.HasConnection && affectsHealth {
 				revivals = append(revivals, revivalsOf(m, i)...)
 			}
 		}

@@ -20,7 +20,7 @@ import (
 func lateUpdate(history.Input) []Widening {
 	when := "it shows what an unanswered update wrote, which may have arrived after the deregistration"
 	return []Widening{{when, func(c *allowed.Check, s *allowed.States) {
-		if !c.Instance.Ephemeral || len(c.Allowed.Writes) > 0 {
+		if !c.Instance.IsEphemeral || len(c.States.Writes) > 0 {
 			return
 		}
 		var removed time.Duration
@@ -60,15 +60,15 @@ func lostUpdate(in history.Input) []Widening {
 		"could not know of the instance has since heard from the same address in another service"
 	return []Widening{{when, func(c *allowed.Check, s *allowed.States) {
 		s.LoseIf(replaced(c) || stillReplaced(c, observed[c.List.Service]))
-		if !c.Instance.Connected && len(s.Writes) > 0 {
-			s.Add(c.Instance.Lossy.Possible(c.List.Read))
+		if !c.Instance.HasConnection && len(s.Writes) > 0 {
+			s.Add(c.Instance.LossyRegistrations.Possible(c.List.WriteReading))
 		}
 	}}}
 }
 
 // replaceable reports whether the instance may share an HTTP client with an instance of another service.
 func replaceable(c *allowed.Check) bool {
-	return c.Instance.Ephemeral && !c.Instance.Connected && c.Groups.Load.Variety.Shares()
+	return c.Instance.IsEphemeral && !c.Instance.HasConnection && c.Groups.Load.Variety.Shares()
 }
 
 // replaced reports whether the list may lack the instance, or show it as unhealthy, because nodes replicate all
@@ -82,8 +82,8 @@ func replaced(c *allowed.Check) bool {
 	}
 	// A node lacks the instance if it has missed the registration, or all signs of life for a whole lease.
 	var registered, oldest facts.Action
-	lease := c.Instance.KeptFor
-	if c.Shown != nil {
+	lease := c.Instance.MinRemovalAge
+	if c.Entry != nil {
 		lease = c.Instance.Promises.UnhealthyAfter
 	}
 	due := facts.Sent(c.Instance.Actions, c.List.Asked-c.Groups.Bounds.Sync)
@@ -104,11 +104,11 @@ func replaced(c *allowed.Check) bool {
 			return cut.Length() >= lease-c.Groups.Load.BeatInterval-c.Groups.Bounds.Sync
 		})
 	// A new instance counts before its registration is due, because a node that has listed it must keep it.
-	recent := c.Allowed.Removed && slices.ContainsFunc(c.SentBy()[due:], func(a facts.Action) bool {
+	recent := c.States.MayBeRemoved && slices.ContainsFunc(c.SentBy()[due:], func(a facts.Action) bool {
 		return a.Call == model.Register && a.Acknowledged() && a.Returned < c.List.Asked && overwritten(c, a)
 	})
 	lostRegistration := recent || overwritten(c, registered)
-	neverArrived := c.Shown == nil && lostRegistration
+	neverArrived := c.Entry == nil && lostRegistration
 	expired := long && overwritten(c, oldest)
 	return neverArrived || expired
 }
@@ -116,7 +116,7 @@ func replaced(c *allowed.Check) bool {
 // stillReplaced reports whether an observer lacked the instance while it may have been replaced, and no node has listed
 // it or accepted a request for it since. observed are the observers' lists of the service.
 func stillReplaced(c *allowed.Check, observed []facts.View) bool {
-	if !replaceable(c) || c.Shown != nil {
+	if !replaceable(c) || c.Entry != nil {
 		return false
 	}
 	silent := reach.LongAgo
@@ -153,7 +153,8 @@ func overwritten(c *allowed.Check, sign facts.Action) bool {
 	}
 	for _, s := range c.Model.Services {
 		for _, other := range s.Instances {
-			if of := other.Actions; other.Ephemeral && !other.Connected && other.ID.Service != c.Instance.ID.Service &&
+			if of := other.Actions; other.IsEphemeral && !other.HasConnection &&
+				other.ID.Service != c.Instance.ID.Service &&
 				other.ID.Key.IP == c.Instance.ID.Key.IP && other.ID.Key.Port == c.Instance.ID.Key.Port &&
 				slices.ContainsFunc(of[facts.Sent(of, sign.Invoked):facts.Sent(of, c.List.Answered)], misses) {
 				return true
