@@ -55,7 +55,7 @@ func TestDelayedNodesAreStalled(t *testing.T) {
 		for delay, settled := range map[time.Duration]time.Duration{time.Second: 0, 2 * time.Second: at(40)} {
 			times := reach.TimesOf(persistentSketch().fault(kind, 10, 20).with(delayed(delay)).input().indexed())
 			require.Equal(t, []facts.Span{{From: at(10), To: at(20)}}, times.Stalls)
-			require.Equal(t, settled, times.Settled, "only a long delay needs a recovery")
+			require.Equal(t, settled, times.SettledAt, "only a long delay needs a recovery")
 		}
 	}
 }

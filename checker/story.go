@@ -153,7 +153,7 @@ func adviceOn(in history.Input, v Verdict) story.Advice {
 	a := story.Adviser{
 		Property: v.Property, Cause: v.Cause, Subject: v.Subject, Run: in.Run, Plan: in.Plan, Load: load,
 		Bounds: storyBounds(in.Bounds), DefaultLinearize: DefaultBounds().Linearize,
-		Nodes: len(t.Nodes), End: t.End, LastStep: history.LastStep(in), Settled: t.Settled,
+		Nodes: len(t.Nodes), End: t.End, LastStep: history.LastStep(in), Settled: t.SettledAt,
 		Recovers: reach.Recovers(in, v.Property), Obstacle: reach.Obstacle(in, v.Property),
 		Needed: exercise.Needed(in.Bounds, Kind(v.Subject)), Saturated: missed != nil && missed.Peak > 0,
 	}

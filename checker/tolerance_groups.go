@@ -17,7 +17,7 @@ import (
 
 // stricter returns an input without each of the tolerances that have changed the groups or the bounds.
 func stricter(in history.Input) (all []history.Input) {
-	for _, name := range slices.Concat(reach.Of(in).Tolerated, in.MovingBounds()) {
+	for _, name := range slices.Concat(reach.Of(in).AppliedTolerances, in.MovingBounds()) {
 		all = append(all, without(in, name))
 	}
 	return all

@@ -110,9 +110,9 @@ func Lasting(m *allowed.Model, all []Difference) (found []Difference) {
 func ConvergedAt(in history.Input, observed []facts.View, t reach.Times) time.Duration {
 	type key struct{}
 	return history.Cached(in, key{}, func(in history.Input) time.Duration {
-		at := t.Healed
+		at := t.HealedAt
 		for _, d := range Differences(observed, in.Record(true).Actions, in.Bounds.Sync, 0, history.Look) {
-			if d.Span.From <= t.Settled || d.Span.Length() > in.Bounds.Sync {
+			if d.Span.From <= t.SettledAt || d.Span.Length() > in.Bounds.Sync {
 				at = max(at, d.Span.To)
 			}
 		}
@@ -163,7 +163,7 @@ func Comparable(
 			if comparable(all) {
 				instances++
 			}
-			if comparable(facts.Span{From: m.Times.Settled, To: facts.Never}.Within(all)) {
+			if comparable(facts.Span{From: m.Times.SettledAt, To: facts.Never}.Within(all)) {
 				late++
 			}
 		}

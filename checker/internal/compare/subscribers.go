@@ -130,7 +130,7 @@ func (c *SubscriberComparison) compareTerm(
 	s *history.Subscription, t reach.Term, i polledInstance, a aspect, agreed []facts.Stretch,
 ) {
 	exceeds := func(d Difference) bool { return c.TooLong(d.Span) && d.Shows[0] != d.Shows[1] }
-	outside := facts.Joined(slices.Concat(s.Span.Among(i.writing), a.doubts[s], t.Outside))
+	outside := facts.Joined(slices.Concat(s.Span.Among(i.writing), a.doubts[s], t.OtherPeriods))
 	if slices.ContainsFunc(compared(s, i.id.Key, a.shows, agreed, outside), exceeds) {
 		c.differed[s] = true
 	} else if c.Judged[s] {

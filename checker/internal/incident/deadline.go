@@ -50,7 +50,7 @@ func (d Deadline) OrRecovery(in history.Input, at time.Duration) Deadline {
 
 // recoveriesFrom returns the deadlines that begin with an epoch.
 func recoveriesFrom(in history.Input, before, e *reach.Epoch) (all []Deadline) {
-	links := func(e *reach.Epoch) []reach.NodeSet { return slices.Concat(e.Linked, e.Reached) }
+	links := func(e *reach.Epoch) []reach.NodeSet { return slices.Concat(e.Linked, e.ReachedNodes) }
 	gained := !slices.EqualFunc(links(before), links(e), reach.NodeSet.Contains)
 	lost := !slices.EqualFunc(links(e), links(before), reach.NodeSet.Contains)
 	switch {

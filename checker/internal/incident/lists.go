@@ -101,7 +101,7 @@ func (t *track) recovery(c *allowed.Check, n int) (at time.Duration, recovered b
 			alive = alive || !v.Sampled
 			ended := alive && t.ends(c, v, p.entry)
 			node, known := t.model.Numbers[t.viewer]
-			if ended && known && t.model.Restarted(node, facts.Span{From: at, To: v.Asked}) {
+			if ended && known && t.model.HasRestarted(node, facts.Span{From: at, To: v.Asked}) {
 				return at, false // it never caught up by itself
 			}
 			at = v.Answered

@@ -158,5 +158,5 @@ func (t *track) keptState(period facts.Span) bool {
 	if !known {
 		return t.model.Calm(period)
 	}
-	return !t.model.Restarted(node, period)
+	return !t.model.HasRestarted(node, period)
 }

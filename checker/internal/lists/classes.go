@@ -213,7 +213,7 @@ func (t *tally) addMismatch(s situation, found allowed.Mismatch, r *reader) {
 	t.Count(true)
 	if s.List.Pushed() && t.late.Any() {
 		evidence := conclude.ViewEvidence(s.List.View, s.Instance.ID, "%s", t.why(s, found, r))
-		push := tolerance.Push{OnlyLate: incident.IsLate(t.in, mismatchOf(s.Check, evidence))}
+		push := tolerance.Push{IsOnlyLate: incident.IsLate(t.in, mismatchOf(s.Check, evidence))}
 		if t.late.Excuse(push, tolerance.Case{ID: s.Instance.ID}, evidence) {
 			t.Excused++
 			return

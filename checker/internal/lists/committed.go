@@ -158,7 +158,7 @@ func (d dirtyReads) olderInMajority(c *allowed.Check, sent time.Duration) (_ fac
 	v, i := c.List.View, c.Instance
 	later := d.observedIn(v.Service, v.Answered, d.until)
 	first := slices.IndexFunc(later, func(other facts.View) bool {
-		return other.Node != v.Node && d.groups.Current(other) && d.groups.Horizon(other) > v.Answered
+		return other.Node != v.Node && d.groups.IsFromMajority(other) && d.groups.Horizon(other) > v.Answered
 	})
 	if first < 0 || len(i.Overrides.Writes) > 0 { // an override may bring an older state back
 		return facts.View{}, false

@@ -47,7 +47,7 @@ func Converged(_ context.Context, in history.Input) verdict.Verdict {
 			continue
 		}
 		i := incident.OfDifference(in, d, true, facts.BoundSync, evidence)
-		push := tolerance.Push{OnlyLate: i.Kind == verdict.Late}
+		push := tolerance.Push{IsOnlyLate: i.Kind == verdict.Late}
 		if slices.ContainsFunc(i.Viewers, isSubscriber) && late.Excuse(push, of, evidence) {
 			continue
 		}
@@ -64,9 +64,9 @@ func concludeConverged(in history.Input, result verdict.Verdict, coverage *concl
 	times, observed := m.Times, ephemeral.Observed()
 	instances, afterFaults, listed := compare.Comparable(m, observed, ephemeral.Actions, coverage)
 	observed = slices.DeleteFunc(observed, func(v facts.View) bool {
-		return v.Asked < min(times.Healed, times.Settled)
+		return v.Asked < min(times.HealedAt, times.SettledAt)
 	})
-	ending := cmp.Or(reach.Unobserved(in, observed, times.Settled), reach.Unsettled(in, times.Settled))
+	ending := cmp.Or(reach.Unobserved(in, observed, times.SettledAt), reach.Unsettled(in, times.SettledAt))
 	switch {
 	case ending.Exists():
 	case !m.Final().Stable.Contains(m.Survivors()):
@@ -75,7 +75,7 @@ func concludeConverged(in history.Input, result verdict.Verdict, coverage *concl
 	case afterFaults == 0 && instances > 0:
 		ending = conclude.Doubtf(verdict.CauseNothingToJudge, "no instance went unchanged for %s after %s",
 			in.Bounds.Sync,
-			words.Seconds(times.Settled))
+			words.Seconds(times.SettledAt))
 	}
 	counted := words.Counted(instances, "instance")
 	switch {
@@ -93,7 +93,7 @@ func concludeConverged(in history.Input, result verdict.Verdict, coverage *concl
 			words.Counted(listed, "instance"), in.Bounds.Sync), ending)
 	case ending.Exists():
 		return conclude.Without(conclude.Holds(result, "%s listed identically in stable groups", counted), ending)
-	case times.Settled == 0:
+	case times.SettledAt == 0:
 		return conclude.Holds(result, "%s listed identically by %s", counted,
 			words.Counted(len(reach.Survivors(in)), "node"))
 	case m.Survivors() != m.Final().Members:
@@ -102,5 +102,5 @@ func concludeConverged(in history.Input, result verdict.Verdict, coverage *concl
 	}
 	return conclude.Holds(result, "%s listed identically by %s, starting %s after the last fault", counted,
 		words.Counted(len(reach.Survivors(in)), "node"),
-		words.Seconds(compare.ConvergedAt(in, observed, times)-times.Healed))
+		words.Seconds(compare.ConvergedAt(in, observed, times)-times.HealedAt))
 }

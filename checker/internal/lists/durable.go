@@ -106,7 +106,7 @@ func (a *durableAudit) addMismatch(c *allowed.Check, strict, owed allowed.Horizo
 	of, evidence := tolerance.Case{ID: id}, conclude.ViewEvidence(v, id, "%s", why)
 	required := c.Instance.Required(owed.At)
 	if c.Entry == nil && required != nil &&
-		a.deleted.Excuse(tolerance.Deletion{Write: *required, By: v.Answered}, of, evidence) {
+		a.deleted.Excuse(tolerance.Deletion{Write: *required, AnsweredAt: v.Answered}, of, evidence) {
 		return
 	}
 	delayed := c.Written(strict.At)
@@ -132,9 +132,9 @@ func (a *durableAudit) addMismatch(c *allowed.Check, strict, owed allowed.Horizo
 // progress. An unanswered write may take effect at any time, but must do so at all nodes.
 func (a *durableAudit) checkAgreement(in history.Input) {
 	persistent := in.Record(false)
-	agreed, g := reach.TimesOf(in).Agreed, reach.Of(in)
+	agreed, g := reach.TimesOf(in).AgreedAt, reach.Of(in)
 	observed := slices.DeleteFunc(persistent.Observed(), func(v facts.View) bool {
-		return v.Asked < agreed || !g.Current(v)
+		return v.Asked < agreed || !g.IsFromMajority(v)
 	})
 	long := func(s facts.Span) bool { return s.Length() > g.Sync(s.From) }
 	brief := func(d compare.Difference) bool { return !long(d.Span) }
@@ -185,7 +185,7 @@ func (a *durableAudit) word(in history.Input, result verdict.Verdict) verdict.Ve
 				"longer than %s",
 			words.Counted(a.inHealth, "time"), in.Bounds.Sync)
 	case unheard.Exists() || judged == 0:
-		ending := cmp.Or(unheard, reach.Unsettled(in, times.Agreed), conclude.Doubtf(verdict.CauseTooShort,
+		ending := cmp.Or(unheard, reach.Unsettled(in, times.AgreedAt), conclude.Doubtf(verdict.CauseTooShort,
 			"the run ended too early, at %s: it must continue for %s after the last fault and %s after the last write",
 			words.Seconds(times.End), in.Bounds.Converge, in.Bounds.Sync))
 		if a.required == 0 {
@@ -213,7 +213,7 @@ func seenInTheEnd(
 			continue
 		}
 		last := slices.MaxFunc(writes[id], func(a, b facts.Action) int { return cmp.Compare(a.Returned, b.Returned) })
-		from := max(t.Agreed, last.Returned+in.Bounds.Sync)
+		from := max(t.AgreedAt, last.Returned+in.Bounds.Sync)
 		switch why := reach.Unobserved(in, observed[id.Service], from); {
 		case !why.Exists():
 			seen++

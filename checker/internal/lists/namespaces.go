@@ -22,7 +22,7 @@ func (a *serviceAudit) checkNamespaces() (right int) {
 		switch isWrite := call == model.CreateNamespace || call == model.DeleteNamespace; {
 		case isWrite && phase != model.Fail:
 			writes = append(writes, history.ActionOf(o))
-		case call == model.ListNamespaces && phase == model.OK && a.coverage.Count(m.Current(history.ViewOf(o))):
+		case call == model.ListNamespaces && phase == model.OK && a.coverage.Count(m.IsFromMajority(history.ViewOf(o))):
 			lists = append(lists, o)
 		}
 	}

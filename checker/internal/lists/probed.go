@@ -52,7 +52,7 @@ func judgeProbes(in history.Input, coverage *conclude.Counter, excused *toleranc
 	for _, s := range p.servers {
 		for _, v := range views[s.ID.Service] {
 			if !facts.Within(p.listed[s.ID], v.Asked, v.Answered) ||
-				!coverage.Count(p.Current(v) && p.Always(v.During(), (*reach.Epoch).HasStableMajority)) {
+				!coverage.Count(p.IsFromMajority(v) && p.Always(v.During(), (*reach.Epoch).HasStableMajority)) {
 				continue
 			}
 			gone, mustBeDown := p.judges(v, s.Down, s.ID, down)

@@ -53,7 +53,7 @@ func Pushed(_ context.Context, in history.Input) verdict.Verdict {
 		d.Nodes[0] = d.Node
 		i := incident.OfDifference(in, d.Difference, d.Of.Ephemeral, facts.BoundPush, evidence)
 		stuck := i.Kind == verdict.Stuck && d.Span.Length() > reach.Of(in).Sync(d.Span.From)
-		push := tolerance.Push{OnlyLate: !stuck && i.Kind != verdict.Wrong}
+		push := tolerance.Push{IsOnlyLate: !stuck && i.Kind != verdict.Wrong}
 		of := tolerance.Case{ID: facts.InstanceID{Service: d.Of.Service}, Client: d.Of.Client}
 		if !late.Excuse(push, of, evidence) {
 			add(d.Of, i, evidence)
@@ -114,8 +114,8 @@ func concludePushed(
 	case wrong > 0:
 		result = conclude.Violated(result, verdict.CauseStale, "%s of %d held a wrong list for longer than %s",
 			words.Counted(wrong, "subscription"), len(all), words.Bound(limit))
-	case len(judged) == 0 && reach.Unsettled(in, reach.TimesOf(in).Settled).Exists():
-		result = conclude.UndecidedBy(result, reach.Unsettled(in, reach.TimesOf(in).Settled))
+	case len(judged) == 0 && reach.Unsettled(in, reach.TimesOf(in).SettledAt).Exists():
+		result = conclude.UndecidedBy(result, reach.Unsettled(in, reach.TimesOf(in).SettledAt))
 	case len(judged) == 0:
 		result = conclude.Undecided(result, verdict.CauseNothingToJudge,
 			"none of %s lasted for %s while its nodes served it and agreed",
@@ -141,7 +141,7 @@ func concludePushed(
 // it.
 func excusePush(excused *tolerance.Excuses[tolerance.Disagreement], d tolerance.Disagreement) bool {
 	of := tolerance.Case{Tolerance: excused.Find(d), ID: d.ID, Client: d.Nodes[1], Op: int64(d.Span.From)}
-	if of.Tolerance != "" && !excused.Seen[of] { // in another aspect
+	if of.Tolerance != "" && !excused.CountedCases[of] { // in another aspect
 		excused.Count(of, d.Evidence())
 	}
 	return of.Tolerance != ""

@@ -45,7 +45,7 @@ func NoRepeat(_ context.Context, in history.Input) verdict.Verdict {
 		for _, t := range m.TermsOf(s, func(e *reach.Epoch, nodes reach.NodeSet) bool {
 			return e.Stable.Contains(nodes)
 		}) {
-			stable = append(stable, t.Inside...)
+			stable = append(stable, t.ServedPeriods...)
 		}
 		explained = facts.Joined(slices.Concat(explained, s.Span.Without(facts.Joined(stable)),
 			[]facts.Span{{From: s.Span.From, To: m.Latest(s.Span.From, m.Bounds.Sync)}}))

@@ -70,7 +70,7 @@ func (s situation) spreads() bool {
 	since := facts.Span{From: s.write.Invoked, To: s.List.Answered}
 	return group.Contains(s.Groups.Asked(*s.write)) && s.Groups.Always(since, func(e *reach.Epoch) bool {
 		for node := range group.All() {
-			if e.Settled[node] != group || e.ForwardsTo(node) != group {
+			if e.SettledPeers[node] != group || e.ForwardsTo(node) != group {
 				return false
 			}
 		}

@@ -29,7 +29,7 @@ func (a *serviceAudit) checkSwitch() {
 		v, shown := history.ViewOf(o), o.Completed.Settings.Metadata
 		possible, unwritten := written.Possible(allowed.Reading{Span: v.During()})
 		explains := func(w *facts.Action) bool { return maps.Equal(w.Settings.Metadata, shown) }
-		if !a.coverage.Count(m.Current(v)) {
+		if !a.coverage.Count(m.IsFromMajority(v)) {
 			continue
 		}
 		if unwritten || slices.ContainsFunc(possible, explains) {

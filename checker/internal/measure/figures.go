@@ -323,8 +323,8 @@ func firstWrite(whole history.Input, row account.Row, injected time.Duration) *f
 func convergenceOf(in history.Input) *float64 {
 	times := reach.TimesOf(in)
 	ephemeral := in.Record(true)
-	observed := slices.DeleteFunc(ephemeral.Observed(), func(v facts.View) bool { return v.Asked < times.Healed })
-	if times.Healed == 0 || reach.Unobserved(in, observed, times.Healed).Exists() {
+	observed := slices.DeleteFunc(ephemeral.Observed(), func(v facts.View) bool { return v.Asked < times.HealedAt })
+	if times.HealedAt == 0 || reach.Unobserved(in, observed, times.HealedAt).Exists() {
 		return nil
 	}
 	at := compare.ConvergedAt(in, observed, times)
@@ -332,7 +332,7 @@ func convergenceOf(in history.Input) *float64 {
 	if instances == 0 || reach.Unobserved(in, observed, at).Exists() {
 		return nil
 	}
-	return new(milliseconds(at - times.Healed))
+	return new(milliseconds(at - times.HealedAt))
 }
 
 // Values returns the figures that are worth comparing between runs, in a fixed order.

@@ -66,7 +66,7 @@ func gapsBetweenLooks(
 	seen := lookUps[0].Invoked.T
 	for _, o := range lookUps {
 		reaches := func(e *reach.Epoch) bool {
-			reached := e.Reached[g.Homes[o.Invoked.Client]]
+			reached := e.ReachedNodes[g.Homes[o.Invoked.Client]]
 			if !known { // behind a load balancer
 				return !reached.Empty()
 			}

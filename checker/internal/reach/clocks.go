@@ -23,7 +23,7 @@ func WrongClocks(in history.Input, g *Groups, chosen func(run.Kind) bool) (wrong
 
 // TokenClocks returns the periods of TokenClock, and their description.
 func (g *Groups) TokenClocks(in history.Input) ([]facts.Span, string) {
-	if !g.LogsIn || !in.Tolerates(verdict.TokenClock) {
+	if !g.HasAccounts || !in.Tolerates(verdict.TokenClock) {
 		return nil, ""
 	}
 	return WrongClocks(in, g, func(run.Kind) bool { return true })

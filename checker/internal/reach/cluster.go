@@ -29,71 +29,73 @@ const (
 type cluster struct {
 	nodes   []string
 	numbers map[string]int
-	// machines counts the nodes and the clients' machines.
-	machines int
-	bounds   history.Bounds
-	// operated is set if a user's commands inject the faults.
-	operated bool
+	// machineCount counts the nodes and the clients' machines.
+	machineCount int
+	bounds       history.Bounds
+	// hasExternalFaults is set if a user's commands inject the faults.
+	hasExternalFaults bool
 	// protocol and ports decide what the cut of a port does; see ports.go.
 	protocol protocol
 	ports    map[int]protocol
-	// answers holds the times at which each node answered successfully, in order. committed is when the last
+	// answerTimes holds the times at which each node answered successfully, in order. lastCommitAt is when the last
 	// persistent registration was acknowledged.
-	answers   map[string][]time.Duration
-	committed time.Duration
-	// reconfigured is when the members last changed.
-	reconfigured time.Duration
+	answerTimes  map[string][]time.Duration
+	lastCommitAt time.Duration
+	// reconfiguredAt is when the members last changed.
+	reconfiguredAt time.Duration
 
 	members NodeSet
 	states  []machineState
 	// links holds the faults in force on each link, at [a*machines+b] for a <= b.
 	links []linkState
-	// blocked counts the cuts in force from one machine to another.
-	blocked map[[2]int]int
-	// novices are the nodes that have joined, moved or lost their data, and that the others may not count on yet.
-	novices NodeSet
-	// drained are the nodes that the clients' load balancer gives no new request or connection.
-	drained NodeSet
-	// scrambled counts the faults in force that disturb only datagrams, and healing the heals in progress.
-	scrambled, healing int
-	// failsEarly is set if EarlyDiskFault applies, and failedEarly once it has made a change.
-	failsEarly, failedEarly bool
+	// directedCuts counts the cuts in force from one machine to another.
+	directedCuts map[[2]int]int
+	// newcomers are the nodes that have joined, moved or lost their data, and that the others may not count on yet.
+	newcomers NodeSet
+	// drainedNodes are the nodes that the clients' load balancer gives no new request or connection.
+	drainedNodes NodeSet
+	// datagramFaultCount counts the faults in force that disturb only datagrams, and healsInProgress the heals in
+	// progress.
+	datagramFaultCount, healsInProgress int
+	// allowsEarlyDiskFault is set if EarlyDiskFault applies, and hadEarlyDiskFault once it has made a change.
+	allowsEarlyDiskFault, hadEarlyDiskFault bool
 	// anyNodeServes is that trait.
 	anyNodeServes bool
 }
 
 type machineState struct {
-	stopped, paused bool
-	// removed is set if a store's operator may have removed it. It then stays stopped.
-	removed bool
-	// unlisted is set while a node that need not have stopped is off the member list. The members ignore it, and it
-	// owes nothing.
-	unlisted bool
-	// lingers is set while a machine that was asked to shut down is too slow to do so at once.
-	lingers bool
-	// stuck is set while a machine that has started on a faulty disk may not have got past that.
-	stuck bool
-	// changing counts the steps that are being injected into it.
-	changing int
+	isStopped, isPaused bool
+	// mayBeRemoved is set if a store's operator may have removed it. It then stays stopped.
+	mayBeRemoved bool
+	// isUnlisted is set while a node that need not have stopped is off the member list. The members ignore it, and it
+	// is required to do nothing.
+	isUnlisted bool
+	// isShuttingDown is set while a machine that was asked to shut down is too slow to do so at once.
+	isShuttingDown bool
+	// isStuckOnDisk is set while a machine that has started on a faulty disk may not have got past that.
+	isStuckOnDisk bool
+	// stepsInProgress counts the steps that are being injected into it.
+	stepsInProgress int
 	// starts counts the starts of its program since the run began.
 	starts int
-	// returned is set if its last start is the end of an observed outage, which may have been a pause or a cut instead.
-	returned bool
+	// isBackFromOutage is set if its last start is the end of an observed outage, which may have been a pause or a cut
+	// instead.
+	isBackFromOutage bool
 	// impairments, slowdowns and diskFaults count the faults in force.
 	impairments, slowdowns, diskFaults int
 }
 
 type linkState struct {
-	// unresolved counts the faults of resolvers.
-	cuts, impairments, unresolved, resets int
-	delay                                 time.Duration
+	// cuts, impairments and resolverFaults count the faults in force, and resets all resets so far.
+	cuts, impairments, resolverFaults, resets int
+	delay                                     time.Duration
 }
 
 func newCluster(in history.Input, of protocol) *cluster {
 	c := &cluster{
-		numbers: map[string]int{}, blocked: map[[2]int]int{},
-		bounds: in.Bounds, operated: in.Run.Options[history.OptionTarget] != "",
-		protocol: of, ports: portsOf(in.Traits()), failsEarly: in.Tolerates(verdict.EarlyDiskFault),
+		numbers: map[string]int{}, directedCuts: map[[2]int]int{},
+		bounds: in.Bounds, hasExternalFaults: in.Run.Options[history.OptionTarget] != "",
+		protocol: of, ports: portsOf(in.Traits()), allowsEarlyDiskFault: in.Tolerates(verdict.EarlyDiskFault),
 		anyNodeServes: in.Traits().AnyNodeServes,
 	}
 	if len(in.Plan.Strikes) > 0 {
@@ -105,37 +107,41 @@ func newCluster(in history.Input, of protocol) *cluster {
 	for _, s := range slices.Backward(in.Plan.Strikes) {
 		if s.Kind.Family() == run.MembershipFamily && s.Kind.Fault().Stays && s.Skipped == "" {
 			for i, name := range s.Machines {
-				names, spare[name] = append(names, name), joins(s, i)
+				names = append(names, name)
+				spare[name] = joins(s, i)
 			}
 		}
 	}
 	for _, name := range names {
 		if _, known := c.numbers[name]; !known && len(c.nodes) < maxNodes {
 			c.members.Set(len(c.nodes), slices.Contains(first, name) && !spare[name])
-			c.numbers[name], c.nodes = len(c.nodes), append(c.nodes, name)
+			c.numbers[name] = len(c.nodes)
+			c.nodes = append(c.nodes, name)
 		}
 	}
-	c.machines = len(c.nodes)
+	c.machineCount = len(c.nodes)
 	for _, m := range in.Run.Machines {
-		if _, known := c.numbers[m.Name]; !known && m.Role == "workload" && c.machines < 2*maxNodes {
-			c.numbers[m.Name], c.machines = c.machines, c.machines+1
+		if _, known := c.numbers[m.Name]; !known && m.Role == "workload" && c.machineCount < 2*maxNodes {
+			c.numbers[m.Name] = c.machineCount
+			c.machineCount = c.machineCount + 1
 		}
 	}
-	c.machines = max(c.machines, len(c.nodes)+1)
-	c.states, c.links = make([]machineState, c.machines), make([]linkState, c.machines*c.machines)
+	c.machineCount = max(c.machineCount, len(c.nodes)+1)
+	c.states = make([]machineState, c.machineCount)
+	c.links = make([]linkState, c.machineCount*c.machineCount)
 	for node := range c.nodes {
-		c.states[node].stopped = !c.members.Has(node)
+		c.states[node].isStopped = !c.members.Has(node)
 	}
 	return c
 }
 
 func (c *cluster) noteAnswers(h model.History) {
-	c.answers = map[string][]time.Duration{}
+	c.answerTimes = map[string][]time.Duration{}
 	for i := range h.Records {
 		if r := &h.Records[i]; r.Phase == model.OK {
-			c.answers[r.Node] = append(c.answers[r.Node], r.T)
+			c.answerTimes[r.Node] = append(c.answerTimes[r.Node], r.T)
 			if r.Call == model.Register && !r.Ephemeral {
-				c.committed = r.T
+				c.lastCommitAt = r.T
 			}
 		}
 	}
@@ -143,7 +149,8 @@ func (c *cluster) noteAnswers(h model.History) {
 
 // answersAround returns a node's last answer before a moment, or 0, and its next one, or never.
 func (c *cluster) answersAround(node string, moment time.Duration) facts.Span {
-	all, around := c.answers[node], facts.Span{From: 0, To: facts.Never}
+	all := c.answerTimes[node]
+	around := facts.Span{From: 0, To: facts.Never}
 	next, _ := slices.BinarySearch(all, moment)
 	if next > 0 {
 		around.From = all[next-1]
@@ -162,42 +169,43 @@ func (c *cluster) number(name string) int {
 	return len(c.nodes)
 }
 
-func (c *cluster) link(a, b int) *linkState { return &c.links[min(a, b)*c.machines+max(a, b)] }
+func (c *cluster) link(a, b int) *linkState { return &c.links[min(a, b)*c.machineCount+max(a, b)] }
 
 // quality returns the present state of a link. That of a machine with itself is the state of the machine.
 func (c *cluster) quality(a, b int) quality {
-	if c.link(a, b).unresolved > 0 {
-		return max(c.established(a, b), impaired)
+	if c.link(a, b).resolverFaults > 0 {
+		return max(c.connectionQuality(a, b), impaired)
 	}
-	return c.established(a, b)
+	return c.connectionQuality(a, b)
 }
 
-// leaks reports whether a link between running machines is cut in one direction only. A connection that is already
-// open may then deliver in the other, so that a lost peer seems to be back.
-func (c *cluster) leaks(a, b int) bool {
-	return (c.blocked[[2]int{a, b}] == 0) != (c.blocked[[2]int{b, a}] == 0) &&
+// isCutOneWay reports whether a link between running machines is cut in one direction only. A connection that is
+// already open may then deliver in the other, so that a lost peer seems to be back.
+func (c *cluster) isCutOneWay(a, b int) bool {
+	return (c.directedCuts[[2]int{a, b}] == 0) != (c.directedCuts[[2]int{b, a}] == 0) &&
 		c.quality(a, a) != severed && c.quality(b, b) != severed
 }
 
-// established is like quality for the connections that are already open.
-func (c *cluster) established(a, b int) quality {
-	link, q := c.link(a, b), good
+// connectionQuality is like quality for the connections that are already open.
+func (c *cluster) connectionQuality(a, b int) quality {
+	link := c.link(a, b)
+	q := good
 	switch {
-	case link.cuts > 0 && c.healing == 0:
+	case link.cuts > 0 && c.healsInProgress == 0:
 		return severed
 	case link.cuts > 0 || link.impairments > 0 || link.delay > facts.MaxDelay(c.bounds.Sync):
 		q = impaired
 	}
 	for _, m := range []machineState{c.states[a], c.states[b]} {
-		exited := m.stopped && !m.lingers
-		down := m.paused || exited
-		stuckOnDisk := m.stuck && m.diskFaults > 0
+		exited := m.isStopped && !m.isShuttingDown
+		down := m.isPaused || exited
+		stuckOnDisk := m.isStuckOnDisk && m.diskFaults > 0
 		switch {
-		case m.changing == 0 && down:
+		case m.stepsInProgress == 0 && down:
 			return severed
-		case m.unlisted && a != b && max(a, b) < len(c.nodes):
+		case m.isUnlisted && a != b && max(a, b) < len(c.nodes):
 			return severed
-		case m.changing > 0 || m.impairments > 0 || m.lingers || m.unlisted || stuckOnDisk:
+		case m.stepsInProgress > 0 || m.impairments > 0 || m.isShuttingDown || m.isUnlisted || stuckOnDisk:
 			q = impaired
 		}
 	}

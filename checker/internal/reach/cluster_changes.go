@@ -21,7 +21,8 @@ type Change struct {
 
 // changes returns the changes that a plan and the operators make, in the order of time.
 func (c *cluster) changes(in history.Input) []Change {
-	plan, all := in.Plan, c.removals(in)
+	plan := in.Plan
+	all := c.removals(in)
 	var steps []run.Injection
 	for _, s := range plan.Strikes {
 		if s, remains := withoutApplications(in, s); remains && s.Skipped == "" {
@@ -32,7 +33,7 @@ func (c *cluster) changes(in history.Input) []Change {
 		all = append(append(all, c.transition(s)...), c.changesOf(s, steps[i+1:])...)
 	}
 	for _, exit := range plan.Exits {
-		all = append(all, Change{exit.At, func() { c.states[c.number(exit.Machine)].stopped = true }})
+		all = append(all, Change{exit.At, func() { c.states[c.number(exit.Machine)].isStopped = true }})
 	}
 	slices.SortStableFunc(all, func(a, b Change) int { return cmp.Compare(a.At, b.At) })
 	return all
@@ -52,7 +53,8 @@ func withoutApplications(in history.Input, s run.Injection) (_ run.Injection, re
 		}
 	}
 	lostLinks := len(s.Links) > 0 && len(links) == 0
-	s.Machines, s.Links = others(s.Machines), links
+	s.Machines = others(s.Machines)
+	s.Links = links
 	return s, len(s.Machines) > 0 && !lostLinks
 }
 
@@ -64,9 +66,9 @@ func (c *cluster) transition(s run.Injection) []Change {
 	}
 	meanwhile := run.Injection{At: s.Began, Until: s.At, Machines: s.Machines}
 	if s.Kind == run.KindHeal {
-		return whileInForce(meanwhile, func(n int) { c.healing += n })
+		return whileInForce(meanwhile, func(n int) { c.healsInProgress += n })
 	}
-	return c.lasting(meanwhile, func(machine, n int) { c.states[machine].changing += n })
+	return c.whileInForceAtTargets(meanwhile, func(machine, n int) { c.states[machine].stepsInProgress += n })
 }
 
 // changesOf returns the changes that one step makes. A kind that it does not know impairs its targets.
@@ -74,33 +76,34 @@ func (c *cluster) changesOf(s run.Injection, later []run.Injection) []Change {
 	fault := s.Kind.Fault()
 	switch {
 	case s.Kind == run.KindDrainNode, s.Kind == run.KindUndrainNode:
-		return []Change{c.each(s.At, s, func(node int) { c.drained.Set(node, s.Kind == run.KindDrainNode) })}
+		return []Change{c.atEachTarget(s.At, s,
+			func(node int) { c.drainedNodes.Set(node, s.Kind == run.KindDrainNode) })}
 	case facts.LeavesRunning(s):
 		return nil
 	case s.Kind == run.KindWrongMembers:
-		return append(c.lasting(s, c.impair), c.each(s.At, s, c.restartRunning))
+		return append(c.whileInForceAtTargets(s, c.impair), c.atEachTarget(s.At, s, c.restartRunning))
 	case s.Kind == run.KindRightMembers:
-		return []Change{c.each(s.At, s, c.restartRunning)}
+		return []Change{c.atEachTarget(s.At, s, c.restartRunning)}
 	case fault.Family == run.MembershipFamily:
 		return []Change{{s.At, func() { c.changeMembers(s) }}}
 	case s.Kind == run.KindMove:
-		return []Change{c.each(s.At, s, c.start), c.each(s.At, s, c.makeNovice)}
+		return []Change{c.atEachTarget(s.At, s, c.start), c.atEachTarget(s.At, s, c.markNewcomer)}
 	case slices.Contains(s.Kind.Undoes(), run.KindKill):
-		return append([]Change{c.each(s.At, s, c.start)}, c.faultsDuringStart(s, later)...)
+		return append([]Change{c.atEachTarget(s.At, s, c.start)}, c.faultsDuringStart(s, later)...)
 	case s.Kind == run.KindResume:
-		return []Change{c.each(s.At, s, c.resume)}
+		return []Change{c.atEachTarget(s.At, s, c.resume)}
 	case s.Ends():
 		return nil // the faults that it undoes record that
 	case fault.Stops:
-		return c.stops(s, later)
+		return c.stopChanges(s, later)
 	case fault.Family == run.NetworkFamily:
 		return append(c.linkChanges(s), c.sideEffects(s)...)
 	case fault.Family == run.DiskFamily:
 		return c.diskChanges(s, later)
 	case fault.Family == run.SchedulingFamily && facts.Slows(s, c.bounds.Sync):
-		return c.lasting(s, c.slowDown)
+		return c.whileInForceAtTargets(s, c.slowDown)
 	}
-	return c.lasting(s, c.impair)
+	return c.whileInForceAtTargets(s, c.impair)
 }
 
 // ExcusesNothing reports whether a fault is a normal state of a cluster: a wrong clock, or a fault that only
@@ -109,8 +112,8 @@ func ExcusesNothing(s run.Injection, bounds history.Bounds) bool {
 	return facts.LeavesRunning(s) || facts.Slows(s, bounds.Sync)
 }
 
-// each returns a change of every target of a step.
-func (c *cluster) each(at time.Duration, s run.Injection, apply func(machine int)) Change {
+// atEachTarget returns a change of every target of a step.
+func (c *cluster) atEachTarget(at time.Duration, s run.Injection, apply func(machine int)) Change {
 	return Change{at, func() {
 		for _, name := range s.Machines {
 			apply(c.number(name))
@@ -118,8 +121,8 @@ func (c *cluster) each(at time.Duration, s run.Injection, apply func(machine int
 	}}
 }
 
-// lasting returns the changes that add 1 for every target when a fault begins, and -1 when it ends.
-func (c *cluster) lasting(s run.Injection, add func(machine, n int)) []Change {
+// whileInForceAtTargets returns the changes that add 1 for every target when a fault begins, and -1 when it ends.
+func (c *cluster) whileInForceAtTargets(s run.Injection, add func(machine, n int)) []Change {
 	return whileInForce(s, func(n int) {
 		for _, name := range s.Machines {
 			add(c.number(name), n)
@@ -149,27 +152,31 @@ func (c *cluster) slowDown(machine, n int) {
 // finishShutdown ends a shutdown once no fault holds it up.
 func (c *cluster) finishShutdown(machine int) {
 	m := &c.states[machine]
-	m.lingers = m.lingers && m.impairments+m.slowdowns > 0
+	m.isShuttingDown = m.isShuttingDown && m.impairments+m.slowdowns > 0
 }
 
-func (c *cluster) resume(machine int) { c.states[machine].paused = false }
+func (c *cluster) resume(machine int) { c.states[machine].isPaused = false }
 
 func (c *cluster) start(machine int) {
 	m := &c.states[machine]
-	m.stopped, m.paused, m.lingers, m.returned, m.starts = m.removed, false, false, false, m.starts+1
-	m.stuck = m.diskFaults > 0
-	m.unlisted = machine < len(c.nodes) && !c.members.Has(machine)
+	m.isStopped = m.mayBeRemoved
+	m.isPaused = false
+	m.isShuttingDown = false
+	m.isBackFromOutage = false
+	m.starts++
+	m.isStuckOnDisk = m.diskFaults > 0
+	m.isUnlisted = machine < len(c.nodes) && !c.members.Has(machine)
 }
 
 func (c *cluster) restartRunning(machine int) {
-	if m := c.states[machine]; !m.stopped && !m.paused {
+	if m := c.states[machine]; !m.isStopped && !m.isPaused {
 		c.start(machine)
 	}
 }
 
-func (c *cluster) makeNovice(machine int) {
+func (c *cluster) markNewcomer(machine int) {
 	if machine < len(c.nodes) {
-		c.novices.Set(machine, true)
+		c.newcomers.Set(machine, true)
 	}
 }
 
@@ -180,53 +187,56 @@ func joins(s run.Injection, target int) bool {
 }
 
 func (c *cluster) changeMembers(s run.Injection) {
-	c.reconfigured = s.At
+	c.reconfiguredAt = s.At
 	for i, name := range s.Machines {
 		node := c.number(name)
 		if node >= len(c.nodes) {
 			continue
 		}
 		c.members.Set(node, joins(s, i))
-		c.states[node].unlisted = s.Kind == run.KindUnlistNode
+		c.states[node].isUnlisted = s.Kind == run.KindUnlistNode
 		switch {
 		case s.Kind == run.KindUnlistNode:
 		case s.Kind == run.KindRelistNode:
-			c.makeNovice(node)
+			c.markNewcomer(node)
 		case joins(s, i):
 			c.start(node)
-			c.makeNovice(node)
+			c.markNewcomer(node)
 		default:
-			c.states[node].stopped = true
+			c.states[node].isStopped = true
 		}
 	}
 }
 
-// stops returns the changes of a fault that stops or pauses machines. The steps that undo it bring them back, perhaps
-// one by one. An observed outage has no such step.
-func (c *cluster) stops(s run.Injection, later []run.Injection) []Change {
-	stop, undo := func(machine int) {
+// stopChanges returns the changes of a fault that stops or pauses machines. The steps that undo it bring them back,
+// perhaps one by one. An observed outage has no such step.
+func (c *cluster) stopChanges(s run.Injection, later []run.Injection) []Change {
+	stop := func(machine int) {
 		m := &c.states[machine]
-		m.stopped, m.lingers = true, s.Kind == run.KindTerminate && !m.stopped && m.impairments+m.slowdowns > 0
-	}, c.start
+		m.isShuttingDown = s.Kind == run.KindTerminate && !m.isStopped && m.impairments+m.slowdowns > 0
+		m.isStopped = true
+	}
+	undo := c.start
 	if s.Kind == run.KindPause {
-		stop, undo = func(machine int) { c.states[machine].paused = true }, c.resume
+		stop = func(machine int) { c.states[machine].isPaused = true }
+		undo = c.resume
 	}
 	if s.Kind.Observed() {
 		undo = func(machine int) {
 			c.start(machine)
-			c.states[machine].returned = true
+			c.states[machine].isBackFromOutage = true
 		}
 	}
-	changes := []Change{c.each(s.At, s, stop)}
+	changes := []Change{c.atEachTarget(s.At, s, stop)}
 	undoes := func(step run.Injection) bool {
 		return step.At == s.Until && slices.Contains(s.Kind.UndoneBy(), step.Kind)
 	}
 	endsWithoutStep := s.Kind.Observed() || !slices.ContainsFunc(later, undoes)
 	if s.Until > 0 && endsWithoutStep {
-		changes = append(changes, c.each(max(s.At, s.Until), s, undo))
+		changes = append(changes, c.atEachTarget(max(s.At, s.Until), s, undo))
 	}
 	if s.Kind.Fault().Fells { // it has replaced the node's data
-		changes = append(append(changes, c.each(s.At, s, c.makeNovice)), c.unnoticedExits(s, later)...)
+		changes = append(append(changes, c.atEachTarget(s.At, s, c.markNewcomer)), c.unnoticedExits(s, later)...)
 	}
 	return changes
 }
@@ -236,9 +246,10 @@ func (c *cluster) diskChanges(s run.Injection, later []run.Injection) []Change {
 	if facts.Slows(s, c.bounds.Sync) {
 		return nil
 	}
-	changes := c.lasting(s, func(machine, n int) {
+	changes := c.whileInForceAtTargets(s, func(machine, n int) {
 		m := &c.states[machine]
-		m.diskFaults, m.stuck = m.diskFaults+n, m.stuck && m.diskFaults+n > 0
+		m.diskFaults += n
+		m.isStuckOnDisk = m.isStuckOnDisk && m.diskFaults > 0
 	})
 	if s.Kind.Fault().Fells {
 		changes = append(changes, c.unnoticedExits(s, later)...)
@@ -250,7 +261,7 @@ func (c *cluster) diskChanges(s run.Injection, later []run.Injection) []Change {
 // answered. That is the rule of EarlyDiskFault.
 func (c *cluster) faultsDuringStart(start run.Injection, later []run.Injection) (changes []Change) {
 	for _, s := range later {
-		if !c.failsEarly || s.At > start.At+facts.MaxDelay(c.bounds.Sync) {
+		if !c.allowsEarlyDiskFault || s.At > start.At+facts.MaxDelay(c.bounds.Sync) {
 			break
 		}
 		if s.Kind.Family() != run.DiskFamily || s.Ends() || ExcusesNothing(s, c.bounds) {
@@ -258,8 +269,8 @@ func (c *cluster) faultsDuringStart(start run.Injection, later []run.Injection) 
 		}
 		for _, name := range s.Machines {
 			if slices.Contains(start.Machines, name) && c.answersAround(name, start.At).To > s.At {
-				c.failedEarly = true
-				changes = append(changes, Change{s.At, func() { c.states[c.number(name)].stuck = true }})
+				c.hadEarlyDiskFault = true
+				changes = append(changes, Change{s.At, func() { c.states[c.number(name)].isStuckOnDisk = true }})
 			}
 		}
 	}
@@ -280,14 +291,15 @@ func (c *cluster) unnoticedExits(s run.Injection, later []run.Injection) (change
 			if !slices.Contains(step.Machines, name) {
 				continue
 			}
-			last, starts := c.answersAround(name, step.At).From, slices.Contains(step.Kind.Undoes(), run.KindKill)
+			last := c.answersAround(name, step.At).From
+			starts := slices.Contains(step.Kind.Undoes(), run.KindKill)
 			if last > exitsBy {
 				break
 			}
-			hidesExit := starts || forgets(step.Kind)
+			hidesExit := starts || losesMemory(step.Kind)
 			if !stopped && hidesExit {
 				suspect := run.Injection{At: max(s.At, last), Until: step.At, Machines: []string{name}}
-				changes = append(changes, c.lasting(suspect, c.impair)...)
+				changes = append(changes, c.whileInForceAtTargets(suspect, c.impair)...)
 			}
 			staysStopped := stopped && !starts
 			stopped = facts.NeedsBoot(step.Kind) || staysStopped
@@ -311,9 +323,9 @@ func (c *cluster) linkChanges(s run.Injection) []Change {
 	case s.UDP && c.onlyPushes() && !c.reachesClients(s):
 		return whileInForce(s, func(int) {})
 	case s.Kind == run.KindDuplicatingLink, s.Kind == run.KindReorderingLink, s.UDP && c.onlyPushes():
-		return whileInForce(s, func(n int) { c.scrambled += n })
+		return whileInForce(s, func(n int) { c.datagramFaultCount += n })
 	case s.Kind == run.KindSilentResolver, s.Kind == run.KindFailingResolver, s.Kind == run.KindStaleResolver:
-		return onLinks(func(link *linkState, n int) { link.unresolved += n })
+		return onLinks(func(link *linkState, n int) { link.resolverFaults += n })
 	case s.Kind == run.KindReset:
 		return onLinks(func(link *linkState, _ int) { link.resets++ })[:1]
 	case CutsPort(s) && c.portQuality(s) == good:
@@ -323,7 +335,7 @@ func (c *cluster) linkChanges(s run.Injection) []Change {
 		return append(onLinks(func(link *linkState, n int) { link.cuts += n }), whileInForce(s, func(n int) {
 			for from, all := range s.Links {
 				for _, to := range all {
-					c.blocked[[2]int{c.number(from), c.number(to)}] += n
+					c.directedCuts[[2]int{c.number(from), c.number(to)}] += n
 				}
 			}
 		})...)
@@ -338,11 +350,11 @@ func (c *cluster) linkChanges(s run.Injection) []Change {
 // sideEffects impairs the links from the clients to the targets of a network fault that a user's command injects. Such
 // a command may block more than the links between nodes.
 func (c *cluster) sideEffects(s run.Injection) []Change {
-	if !c.operated {
+	if !c.hasExternalFaults {
 		return nil
 	}
-	return c.lasting(s, func(machine, n int) {
-		for home := len(c.nodes); home < c.machines && machine < len(c.nodes); home++ {
+	return c.whileInForceAtTargets(s, func(machine, n int) {
+		for home := len(c.nodes); home < c.machineCount && machine < len(c.nodes); home++ {
 			c.link(machine, home).impairments += n
 		}
 	})
@@ -354,20 +366,21 @@ func (c *cluster) linksOf(s run.Injection) (links []*linkState, exact bool) {
 	affected := make([]bool, len(c.links))
 	for from, all := range s.Links {
 		for _, to := range all {
-			a, b := c.number(from), c.number(to)
-			affected[min(a, b)*c.machines+max(a, b)] = true
+			a := c.number(from)
+			b := c.number(to)
+			affected[min(a, b)*c.machineCount+max(a, b)] = true
 		}
 	}
-	targets := make([]bool, c.machines)
+	targets := make([]bool, c.machineCount)
 	for _, name := range s.Machines {
 		targets[c.number(name)] = true
 	}
 	onlyTargets := s.Kind.Fault().Names == "" || s.Kind == run.KindFailSend // sides may have left machines out
-	for a := range c.machines {
-		for b := a + 1; b < c.machines; b++ {
+	for a := range c.machineCount {
+		for b := a + 1; b < c.machineCount; b++ {
 			inScope := targets[a] || targets[b] || !onlyTargets
 			presumed := len(s.Links) == 0 && inScope
-			if affected[a*c.machines+b] || presumed {
+			if affected[a*c.machineCount+b] || presumed {
 				links = append(links, c.link(a, b))
 			}
 		}
@@ -381,7 +394,8 @@ func (c *cluster) removals(in history.Input) (changes []Change) {
 	for _, o := range history.OperatorCalls(in, model.RemoveMember) {
 		changes = append(changes, Change{o.Invoked.T, func() {
 			m := &c.states[c.number(o.Invoked.Node)]
-			m.stopped, m.removed = true, true
+			m.isStopped = true
+			m.mayBeRemoved = true
 		}})
 	}
 	return changes

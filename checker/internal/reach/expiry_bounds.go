@@ -25,9 +25,11 @@ func (g *Groups) BoundsFor(actions []facts.Action) history.Bounds {
 		b = g.BoundsOverHTTP()
 	}
 	unhealthy, removed := actions[0].Instance.Lease()
-	b.UnhealthyAfter, b.RemovedAfter = cmp.Or(unhealthy, b.UnhealthyAfter), cmp.Or(removed, b.RemovedAfter)
+	b.UnhealthyAfter = cmp.Or(unhealthy, b.UnhealthyAfter)
+	b.RemovedAfter = cmp.Or(removed, b.RemovedAfter)
 	if b.MaxLease > 0 && !g.UsesConnection(actions[0].Client) {
-		b.UnhealthyAfter, b.RemovedAfter = min(b.UnhealthyAfter, b.MaxLease), min(b.RemovedAfter, b.MaxLease)
+		b.UnhealthyAfter = min(b.UnhealthyAfter, b.MaxLease)
+		b.RemovedAfter = min(b.RemovedAfter, b.MaxLease)
 	}
 	return b
 }
@@ -41,11 +43,14 @@ func (g *Groups) EarliestRemoval(actions []facts.Action) time.Duration {
 
 // BoundsOverHTTP returns the bounds for instances that send heartbeats, whichever protocol the run has.
 func (g *Groups) BoundsOverHTTP() history.Bounds {
-	b, d := g.Bounds, history.DefaultBounds()
+	b := g.Bounds
+	d := history.DefaultBounds()
 	if g.protocol == model.GRPC {
 		// Scripts have no bounds of their own.
 		slower := max(slowerSync(b), b.ExpirySlack-b.OfConnections().ExpirySlack)
-		b.UnhealthyAfter, b.RemovedAfter, b.ExpirySlack = d.UnhealthyAfter, d.RemovedAfter, d.ExpirySlack+slower
+		b.UnhealthyAfter = d.UnhealthyAfter
+		b.RemovedAfter = d.RemovedAfter
+		b.ExpirySlack = d.ExpirySlack + slower
 	}
 	return b
 }

@@ -13,19 +13,20 @@ import (
 	"muster/model/run"
 )
 
-// Groups says which nodes run and reach each other at each moment of a run. Every property asks it what a node owed.
+// Groups says which nodes run and reach each other at each moment of a run. Every property asks it what a node was
+// required to do.
 //
-// A group is a set of running nodes that all reach each other, and reach no other node. It owes its clients what a
-// cluster without faults owes, once it has had time to notice its last change:
+// A group is a set of running nodes that all reach each other, and reach no other node. It must serve its clients as a
+// cluster without faults does, once it has had time to notice its last change:
 //
 //	n3 is cut off    |==============================|
 //	n1, n2 stable  ==|<- Detect ->|=================|<- Converge ->|== all three ==
 //	n3 stable      ==|<- Detect ->|=================|
 //	majority       ==|<- Elect ->|==================|<- Converge ->|===============
 //
-// Meanwhile, and where a bridge or an impaired link leaves no such groups, a node still owes what does not depend on
+// Meanwhile, and where a bridge or an impaired link leaves no such groups, a node must still do what does not depend on
 // the change. See knowledge.go for writes, package allowed for live instances, and serving.go for clients. Some
-// systems owe more; see partial.go.
+// systems promise more; see partial.go.
 type Groups struct {
 	Pace
 	// Paces holds the pace of each node.
@@ -38,19 +39,19 @@ type Groups struct {
 	earliestRemoval time.Duration
 	// Epochs cover the run and the time after it. The first begins at 0.
 	Epochs []Epoch
-	// Homes maps clients to their machine's index in Epoch.Reached. The default is 0.
+	// Homes maps clients to their machine's index in Epoch.ReachedNodes. The default is 0.
 	Homes map[string]int
 	// Scripts says of each scripted client whether it uses a connection. The others speak protocol.
 	Scripts  map[string]bool
 	protocol model.Protocol
-	// watches is set if subscribers keep a watch open at one node.
-	watches bool
+	// usesWatches is set if subscribers keep a watch open at one node.
+	usesWatches bool
 	// writesToLeader and anyNodeServes are those traits.
 	writesToLeader, anyNodeServes bool
 	// Load is empty for a run without a scenario.
 	Load model.Load
-	// LogsIn is set if the cluster has accounts.
-	LogsIn bool
+	// HasAccounts is set if the cluster has accounts.
+	HasAccounts bool
 	// Pollers holds the subscribers. PushLease is how long a node pushes to one after its last poll.
 	Pollers   map[facts.Place]Poller
 	PushLease time.Duration
@@ -66,11 +67,11 @@ type Groups struct {
 	takeovers []facts.Span
 	// Watches are in the order of time.
 	Watches []Watch
-	// Tolerated holds the tolerances that have changed the epochs.
-	Tolerated []verdict.Tolerance
-	// known caches knowledge, and behind CatchingUp.
-	known  map[delivery][]NodeSet
-	behind map[facts.Place][]facts.Span
+	// AppliedTolerances holds the tolerances that have changed the epochs.
+	AppliedTolerances []verdict.Tolerance
+	// knowledgeCache caches knowledge, and catchUpCache caches CatchingUp.
+	knowledgeCache map[delivery][]NodeSet
+	catchUpCache   map[facts.Place][]facts.Span
 }
 
 // Of returns the groups of a run. The first call also marks the gaps in the input's views; see markGaps.
@@ -85,7 +86,7 @@ func newGroups(in history.Input) *Groups {
 		g.takeMajority(groupsFor(in, raft))
 		g.takeForwarding(groupsFor(in, forwarding))
 	}
-	g.Watches = g.findWatches(in)
+	g.Watches = g.findExpiryWatches(in)
 	g.Times = newTimes(in, g)
 	if slices.ContainsFunc(in.Plan.Strikes, run.Injection.Harms) {
 		g.markGaps(in.Record(true).Views)
@@ -93,7 +94,8 @@ func newGroups(in history.Input) *Groups {
 	}
 	g.slowSetUps = ClientsBehind(in, min(g.Load.Timeout, setUpLimit), setUpTrips)
 	g.findFailedSetUps(in.History)
-	g.Pollers, g.PushLease = pollersOf(in, g), cmp.Or(in.Traits().PushLease, 3*PollInterval)
+	g.Pollers = pollersOf(in, g)
+	g.PushLease = cmp.Or(in.Traits().PushLease, 3*PollInterval)
 	return g
 }
 
@@ -102,13 +104,15 @@ func groupsFor(in history.Input, of protocol) *Groups {
 	c := newCluster(in, of)
 	g := &Groups{
 		Pace: paceOf(in), Bounds: in.Bounds, Nodes: c.nodes, Numbers: map[string]int{}, Homes: map[string]int{},
-		Scripts: map[string]bool{}, protocol: model.Protocol(in.Run.Protocol), known: map[delivery][]NodeSet{},
-		behind: map[facts.Place][]facts.Span{}, watches: in.Traits().Watches,
+		Scripts: map[string]bool{}, protocol: model.Protocol(in.Run.Protocol),
+		knowledgeCache: map[delivery][]NodeSet{},
+		catchUpCache:   map[facts.Place][]facts.Span{}, usesWatches: in.Traits().Watches,
 		writesToLeader: in.Traits().WritesToLeader, earliestRemoval: in.EarliestRemoval(),
 		anyNodeServes: c.anyNodeServes,
 	}
 	for number, name := range c.nodes {
-		g.Numbers[name], g.Paces = number, append(g.Paces, g.of(name))
+		g.Numbers[name] = number
+		g.Paces = append(g.Paces, g.of(name))
 	}
 	for machine, clients := range in.Run.Clients {
 		for _, client := range clients {
@@ -116,7 +120,7 @@ func groupsFor(in history.Input, of protocol) *Groups {
 		}
 	}
 	g.Load, _ = in.Load()
-	g.LogsIn = in.Scenario().Cluster.Accounts != nil
+	g.HasAccounts = in.Scenario().Cluster.Accounts != nil
 	for _, s := range g.Slowdowns {
 		if s.hitsClients {
 			g.ClientLosses = facts.Joined(
@@ -127,8 +131,8 @@ func groupsFor(in history.Input, of protocol) *Groups {
 		g.Scripts[script.Name] = script.Protocol == model.GRPC
 	}
 	changes := c.changes(in)
-	if c.failedEarly {
-		g.Tolerated = append(g.Tolerated, verdict.EarlyDiskFault)
+	if c.hadEarlyDiskFault {
+		g.AppliedTolerances = append(g.AppliedTolerances, verdict.EarlyDiskFault)
 	}
 	moments := []time.Duration{0}
 	for _, change := range changes {
@@ -147,14 +151,14 @@ func groupsFor(in history.Input, of protocol) *Groups {
 		moments = append(moments, max(event.T, 0))
 	}
 	slices.Sort(moments)
-	ages := newAges(c, g.Pace, elections, proposals)
+	builder := newEpochBuilder(c, g.Pace, elections, proposals)
 	for _, at := range slices.Compact(moments) {
 		for ; len(changes) > 0 && changes[0].At <= at; changes = changes[1:] {
 			changes[0].Apply()
 		}
-		g.Epochs = append(g.Epochs, ages.epochAt(at))
+		g.Epochs = append(g.Epochs, builder.epochAt(at))
 	}
-	g.VoterChanges = ages.voterChanges
+	g.VoterChanges = builder.voterChanges
 	// A design that stores the time of each heartbeat lets a successor continue the timers.
 	leaderHoldsTimers := in.Tolerates(verdict.NeedsMajority) && !in.Tolerates(verdict.WallClock)
 	if leaderHoldsTimers {
@@ -221,25 +225,28 @@ func (g *Groups) Since(moment time.Duration, holds func(*Epoch) bool) time.Durat
 	return g.Epochs[i].From
 }
 
-// Calm reports whether the whole cluster owes everything throughout a period. It then has no fault, except for wrong
-// clocks, slow links and a minority of members that are long dead.
+// Calm reports whether the whole cluster must keep all its promises throughout a period. It then has no fault, except
+// for wrong clocks, slow links and a minority of members that are long dead.
 func (g *Groups) Calm(period facts.Span) bool {
 	return g.Always(period, func(e *Epoch) bool { return e.Calm })
 }
 
-// Member reports whether the node of a view belonged to the cluster when it answered. A subscriber counts as a member.
+// Member reports whether the node of a view belonged to the cluster when it answered. A subscriber counts as a
+// member.
 func (g *Groups) Member(v facts.View) bool {
 	node, known := g.Numbers[v.Node]
 	return !known || g.Epochs[g.At(v.Answered)].Members.Has(node)
 }
 
 // Troubled returns the periods that are not calm, in order.
-func (g *Groups) Troubled() []facts.Span { return g.Periods(func(e *Epoch) bool { return !e.Calm }) }
+func (g *Groups) Troubled() []facts.Span {
+	return g.Periods(func(e *Epoch) bool { return !e.Calm })
+}
 
 // Named returns the names of some nodes.
-func (g *Groups) Named(set NodeSet) []string { return named(g.Nodes, set) }
+func (g *Groups) Named(set NodeSet) []string { return namesOf(g.Nodes, set) }
 
-func named(nodes []string, set NodeSet) (names []string) {
+func namesOf(nodes []string, set NodeSet) (names []string) {
 	for node := range set.All() {
 		names = append(names, nodes[node])
 	}

@@ -29,10 +29,10 @@ func (g *Groups) Holders(write facts.Action) (holders NodeSet) {
 // delivery identifies the writes that the same nodes know at the same times.
 type delivery struct {
 	holders NodeSet
-	// informed are the nodes that know the write when it is due, whichever node holds it.
-	informed NodeSet
-	// due is the epoch that contains the end of Bounds.Sync.
-	due int
+	// informedNodes are the nodes that know the write when it is due, whichever node holds it.
+	informedNodes NodeSet
+	// dueEpoch is the epoch that contains the end of Bounds.Sync.
+	dueEpoch int
 }
 
 // knowledge returns the nodes that must show an ephemeral write, for each epoch from the one in which it is due to
@@ -42,21 +42,22 @@ type delivery struct {
 //   - It is in a stable group with a node that knows the write.
 //   - It starts, and all its sources know the write.
 //
-// In a group, all nodes reach all holders. Where n2 is a bridge between n1 and n3, n2 owes all writes, but n1 owes only
+// In a group, all nodes reach all holders. Where n2 is a bridge between n1 and n3, n2 must show all writes, but n1 only
 // the writes that it acknowledged itself: n2 may have forwarded any other to n3. For the exception, see partial.go.
 func (g *Groups) knowledge(d delivery, last int) []NodeSet {
-	all := g.known[d]
-	known := d.informed
+	all := g.knowledgeCache[d]
+	known := d.informedNodes
 	if len(all) > 0 {
 		known = all[len(all)-1]
 	}
-	for i := d.due + len(all); i <= last; i++ {
+	for i := d.dueEpoch + len(all); i <= last; i++ {
 		e := &g.Epochs[i]
-		before, holders := known, d.holders.Minus(e.Gone)
+		before := known
+		holders := d.holders.Minus(e.GoneNodes)
 		known = known.Minus(e.Forgetful)
 		for node := range e.Running.All() {
 			sources := e.Sources[node]
-			replicated := !holders.Empty() && e.Settled[node].Contains(holders)
+			replicated := !holders.Empty() && e.SettledPeers[node].Contains(holders)
 			loaded := !sources.Empty() && before.Contains(sources)
 			if replicated || loaded {
 				known.Set(node, true)
@@ -67,8 +68,8 @@ func (g *Groups) knowledge(d delivery, last int) []NodeSet {
 		}
 		all = append(all, known)
 	}
-	g.known[d] = all
-	return all[:last-d.due+1]
+	g.knowledgeCache[d] = all
+	return all[:last-d.dueEpoch+1]
 }
 
 // Shows reports whether a view must show an acknowledged write, or one that followed it.
@@ -87,8 +88,8 @@ func (g *Groups) Shows(v facts.View, write facts.Action, ephemeral bool) bool {
 	if origins.Empty() {
 		return false
 	}
-	d := delivery{holders: g.Holders(write), informed: g.informedOf(write, due), due: g.At(due)}
-	for _, known := range g.knowledge(d, g.At(v.Answered))[g.At(v.Asked)-d.due:] {
+	d := delivery{holders: g.Holders(write), informedNodes: g.informedOf(write, due), dueEpoch: g.At(due)}
+	for _, known := range g.knowledge(d, g.At(v.Answered))[g.At(v.Asked)-d.dueEpoch:] {
 		if !known.Contains(origins) {
 			return false
 		}
@@ -117,7 +118,8 @@ func (g *Groups) Complete(v facts.View) bool {
 
 // Horizon returns the time before which a view must show all acknowledged persistent writes; 0 if it need show none.
 func (g *Groups) Horizon(v facts.View) time.Duration {
-	horizon, origins := g.Replicated(v.Asked), g.Origins(v)
+	horizon := g.Replicated(v.Asked)
+	origins := g.Origins(v)
 	if origins.Empty() {
 		return 0
 	}
@@ -129,8 +131,9 @@ func (g *Groups) Horizon(v facts.View) time.Duration {
 	return horizon
 }
 
-// Current reports whether a view comes from the majority, and so must show all persistent writes within Bounds.Sync.
-func (g *Groups) Current(v facts.View) bool {
+// IsFromMajority reports whether a view comes from the majority, and so must show all persistent writes within
+// Bounds.Sync.
+func (g *Groups) IsFromMajority(v facts.View) bool {
 	return g.From(v, func(e *Epoch) NodeSet { return e.Majority })
 }
 
@@ -149,9 +152,9 @@ func (g *Groups) From(v facts.View, set func(*Epoch) NodeSet) bool {
 // each change of a group, because a new leader or responsible node cannot know the last heartbeat. It returns never
 // unless those nodes have adapted to their last change. For what was due before that change, see Watch.
 func (g *Groups) TimersStart(v facts.View) time.Duration {
-	if !g.From(v, func(e *Epoch) NodeSet { return e.adapted }) {
+	if !g.From(v, func(e *Epoch) NodeSet { return e.adaptedNodes }) {
 		return facts.Never
 	}
 	nodes := g.Origins(v)
-	return g.Since(v.Asked, func(e *Epoch) bool { return e.adapted.Contains(nodes) })
+	return g.Since(v.Asked, func(e *Epoch) bool { return e.adaptedNodes.Contains(nodes) })
 }

@@ -28,21 +28,22 @@ const RedoInterval = 3 * time.Second
 
 // Poller is what a history shows of the polls of one subscriber.
 type Poller struct {
-	// Polls is false if it is known to use a connection instead.
-	Polls bool
-	// watches is set for a client that has a working watch whenever it gets a list.
-	watches bool
-	// empty are the periods in which a poll may have found no instance, and filled the times of the other lists.
-	empty  []facts.Span
-	filled []time.Duration
-	// Lists are the times of all its lists.
-	Lists []time.Duration
-	// Unanswered are the polls that failed before its first instance, or during a fault. TimedOut are the other
+	// IsPolling is false if it is known to use a connection instead.
+	IsPolling bool
+	// usesWatch is set for a client that has a working watch whenever it gets a list.
+	usesWatch bool
+	// emptyPeriods are the periods in which a poll may have found no instance, and nonEmptyListTimes the times of the
+	// other lists.
+	emptyPeriods      []facts.Span
+	nonEmptyListTimes []time.Duration
+	// ListTimes are the times of all its lists.
+	ListTimes []time.Duration
+	// UnansweredPolls are the polls that failed before its first instance, or during a fault. Timeouts are the other
 	// polls, or the connections, that failed while its link was too slow, and the connections that failed at a node
 	// that did not serve it. Connections belong to no service.
-	Unanswered, TimedOut []facts.Span
-	// Refused are the times at which it was forbidden while a wrong clock may have made its token expire.
-	Refused []time.Duration
+	UnansweredPolls, Timeouts []facts.Span
+	// RefusalTimes are the times at which it was forbidden while a wrong clock may have made its token expire.
+	RefusalTimes []time.Duration
 }
 
 // pollersOf returns the subscribers of a run. Only a node that lists no instance makes a poll find none, so a
@@ -67,16 +68,17 @@ func pollersOf(in history.Input, g *Groups) map[facts.Place]Poller {
 		if failed, ever := firstFailure[facts.Place{Service: s.Service, Node: s.Client}]; ever {
 			subscribed = min(subscribed, failed)
 		}
-		p, of := all[facts.Place{Service: s.Service, Node: s.Client}], selection{s.Service, s.Filter}
-		p.watches = in.Traits().Watches
-		p.Polls = p.Polls || s.Polls || !g.UsesConnection(s.Client)
+		p := all[facts.Place{Service: s.Service, Node: s.Client}]
+		of := selection{s.Service, s.Filter}
+		p.usesWatch = in.Traits().Watches
+		p.IsPolling = p.IsPolling || s.Polls || !g.UsesConnection(s.Client)
 		for i, push := range s.Pushes {
-			p.Lists = append(p.Lists, push.Answered)
+			p.ListTimes = append(p.ListTimes, push.Answered)
 			if len(push.Listed) > 0 {
-				p.filled = append(p.filled, push.Answered)
+				p.nonEmptyListTimes = append(p.nonEmptyListTimes, push.Answered)
 				continue
 			}
-			if p.watches {
+			if p.usesWatch {
 				continue
 			}
 			if vacant[of] == nil {
@@ -84,7 +86,8 @@ func pollersOf(in history.Input, g *Groups) map[facts.Place]Poller {
 			}
 			unseen := facts.Span{From: push.Answered, To: push.Answered + g.Load.ObserveInterval + g.Bounds.Sync}
 			held := facts.Span{From: max(push.Answered, subscribed+firstPoll), To: s.Until(i)}
-			p.empty = append(p.empty, held.Within(facts.Joined(append(slices.Clip(held.Among(vacant[of])), unseen)))...)
+			p.emptyPeriods = append(p.emptyPeriods,
+				held.Within(facts.Joined(append(slices.Clip(held.Among(vacant[of])), unseen)))...)
 		}
 		all[facts.Place{Service: s.Service, Node: s.Client}] = p
 	}
@@ -105,23 +108,23 @@ func pollersOf(in history.Input, g *Groups) map[facts.Place]Poller {
 			failed := facts.Span{From: r.T, To: r.T + firstPoll}
 			connects := g.UsesConnection(r.Client)
 			polledInFault := !connects && !g.Calm(failed)
-			if len(p.filled) == 0 || r.T < p.filled[0] || g.LosesPackets(r.T) || polledInFault {
-				p.Unanswered = append(p.Unanswered, failed)
+			if len(p.nonEmptyListTimes) == 0 || r.T < p.nonEmptyListTimes[0] || g.LosesPackets(r.T) || polledInFault {
+				p.UnansweredPolls = append(p.UnansweredPolls, failed)
 			}
 			if r.Status == http.StatusForbidden && facts.Within(expiring, r.T, r.T) {
-				p.Refused = append(p.Refused, r.T)
+				p.RefusalTimes = append(p.RefusalTimes, r.T)
 			}
 			waited := facts.Span{From: r.T - g.Load.Timeout, To: r.T}
 			node, known := g.Numbers[r.Node]
-			unserved := known && !g.Epochs[g.At(r.T)].Served[g.Homes[r.Client]].Has(node)
+			unserved := known && !g.Epochs[g.At(r.T)].ServingNodes[g.Homes[r.Client]].Has(node)
 			if !unserved {
 				refusals[r.Client]++
 			}
-			uncounted := connects || !slices.Contains(p.Unanswered, failed)
+			uncounted := connects || !slices.Contains(p.UnansweredPolls, failed)
 			onSlowLink := len(waited.Among(tooSlow[connects])) > 0 && uncounted
 			atLostNode := connects && unserved && refusals[r.Client] < 2
 			if onSlowLink || atLostNode {
-				p.TimedOut = append(p.TimedOut, failed)
+				p.Timeouts = append(p.Timeouts, failed)
 			}
 			all[facts.Place{Service: r.Service, Node: r.Client}] = p
 		}
@@ -137,7 +140,8 @@ func emptyAtNodes(observed []facts.View, filter model.Filter) []facts.Span {
 	}
 	var all []facts.Span
 	for _, node := range nodes {
-		since, empty := time.Duration(0), true
+		since := time.Duration(0)
+		empty := true
 		for _, v := range ofNode[node] {
 			was := empty
 			empty = !slices.ContainsFunc(v.Listed, func(i model.Instance) bool { return filter.Includes(i.Cluster) })
@@ -161,7 +165,7 @@ func (g *Groups) LosesPackets(at time.Duration) bool {
 // wait returns the longest wait for the next poll, after polls at an interval have failed during a period.
 func (p Poller) wait(interval time.Duration, failing facts.Span) time.Duration {
 	wait := 2 * interval
-	for range failing.Among(facts.Joined(p.Unanswered)) {
+	for range failing.Among(facts.Joined(p.UnansweredPolls)) {
 		wait = min(2*wait, PollLimit)
 	}
 	for left := failing.Length(); left >= wait && wait < PollLimit; wait *= 2 {
@@ -170,11 +174,12 @@ func (p Poller) wait(interval time.Duration, failing facts.Span) time.Duration {
 	return min(wait, PollLimit)
 }
 
-// CatchingUp returns the periods in which a subscriber may be behind although its nodes are not. After a fault, a call
-// that began earlier must time out first, and then the next poll must come.
+// CatchingUp returns the periods in which a subscriber may be behind although its nodes are not. After a fault, a
+// call that began earlier must time out first, and then the next poll must come.
 func (g *Groups) CatchingUp(client string, service model.Service) []facts.Span {
-	at, home := facts.Place{Service: service, Node: client}, g.Homes[client]
-	if all, cached := g.behind[at]; cached {
+	at := facts.Place{Service: service, Node: client}
+	home := g.Homes[client]
+	if all, cached := g.catchUpCache[at]; cached {
 		return all
 	}
 	var all []facts.Span
@@ -186,46 +191,47 @@ func (g *Groups) CatchingUp(client string, service model.Service) []facts.Span {
 		add(p, 0)
 	}
 	if g.UsesConnection(client) {
-		for _, p := range g.Pollers[at].Unanswered {
+		for _, p := range g.Pollers[at].UnansweredPolls {
 			add(p, g.Bounds.Converge)
 		}
 	} else {
-		hindered := func(e *Epoch) bool { return !e.Reached[home].Contains(e.Members.Minus(e.abandoned)) }
+		hindered := func(e *Epoch) bool { return !e.ReachedNodes[home].Contains(e.Members.Minus(e.abandonedNodes)) }
 		for _, p := range g.Periods(hindered) {
 			add(p, PollInterval)
 		}
 		// A node that resumes still has its subscribers, and may push an old list before it drops them.
 		for i := 1; i < len(g.Epochs); i++ {
-			before, e := &g.Epochs[i-1], &g.Epochs[i]
-			paused := before.Members.Intersection(before.abandoned).Minus(before.Gone)
+			before := &g.Epochs[i-1]
+			e := &g.Epochs[i]
+			paused := before.Members.Intersection(before.abandonedNodes).Minus(before.GoneNodes)
 			if !paused.Intersection(e.Running).Minus(e.Started).Empty() {
 				add(facts.Span{From: e.From, To: e.From}, PollInterval)
 			}
 		}
-		failing := facts.Joined(slices.Concat(outages, g.Pollers[at].Unanswered))
-		all = append(all, g.Forgotten(g.Pollers[at], failing, nil)...)
+		failing := facts.Joined(slices.Concat(outages, g.Pollers[at].UnansweredPolls))
+		all = append(all, g.ForgottenPeriods(g.Pollers[at], failing, nil)...)
 	}
-	g.behind[at] = facts.Joined(all)
-	return g.behind[at]
+	g.catchUpCache[at] = facts.Joined(all)
+	return g.catchUpCache[at]
 }
 
 // Outages returns the periods in which a client reaches no node for certain. Polls reach no drained node.
 func (g *Groups) Outages(client string) []facts.Span {
 	avoidsDrained := g.isBalanced(client) && !g.staysAtNode(client)
 	return g.Periods(func(e *Epoch) bool {
-		reached := e.Reached[g.Homes[client]]
+		reached := e.ReachedNodes[g.Homes[client]]
 		if avoidsDrained {
-			reached = reached.Minus(e.drained)
+			reached = reached.Minus(e.drainedNodes)
 		}
 		return reached.Empty()
 	})
 }
 
-// Forgotten returns the periods in which no node may know of a subscriber, because it polls too rarely. A poll that
-// failed during one of the stalls may still arrive at that stall's end.
-func (g *Groups) Forgotten(of Poller, outages, stalls []facts.Span) (all []facts.Span) {
+// ForgottenPeriods returns the periods in which no node may know of a subscriber, because it polls too rarely. A poll
+// that failed during one of the stalls may still arrive at that stall's end.
+func (g *Groups) ForgottenPeriods(of Poller, outages, stalls []facts.Span) (all []facts.Span) {
 	failing := facts.Span{From: LongAgo, To: LongAgo} // from the first failure in a row to the next poll
-	for _, p := range facts.Joined(slices.Concat(outages, of.empty)) {
+	for _, p := range facts.Joined(slices.Concat(outages, of.emptyPeriods)) {
 		if p.From > failing.To {
 			failing.From = p.From
 		}
@@ -236,16 +242,16 @@ func (g *Groups) Forgotten(of Poller, outages, stalls []facts.Span) (all []facts
 		for _, stall := range p.Among(stalls) {
 			arrived = max(arrived, stall.To)
 		}
-		next, _ := slices.BinarySearch(of.filled, g.Latest(arrived, g.PushLease+g.Load.Timeout))
-		if next < len(of.filled) {
-			failing.To = min(failing.To, of.filled[next]-1)
+		next, _ := slices.BinarySearch(of.nonEmptyListTimes, g.Latest(arrived, g.PushLease+g.Load.Timeout))
+		if next < len(of.nonEmptyListTimes) {
+			failing.To = min(failing.To, of.nonEmptyListTimes[next]-1)
 		}
-		if next, _ := slices.BinarySearch(of.Lists, p.To-firstPoll+1); of.watches && next < len(of.Lists) {
-			failing.To = min(failing.To, g.Latest(max(p.To, of.Lists[next]), g.Load.Timeout))
+		if next, _ := slices.BinarySearch(of.ListTimes, p.To-firstPoll+1); of.usesWatch && next < len(of.ListTimes) {
+			failing.To = min(failing.To, g.Latest(max(p.To, of.ListTimes[next]), g.Load.Timeout))
 		}
-		if len(of.filled) > 0 && p.To < of.Lists[0] { // no node had told it to poll less often
+		if len(of.nonEmptyListTimes) > 0 && p.To < of.ListTimes[0] { // no node had asked it to poll less often
 			polled := g.Latest(p.To, of.wait(firstPoll, facts.Span{From: failing.From, To: p.To})+g.Load.Timeout)
-			failing.To = min(failing.To, max(polled, of.filled[0]))
+			failing.To = min(failing.To, max(polled, of.nonEmptyListTimes[0]))
 		}
 		if len(facts.Span{From: failing.From, To: p.To}.Among(outages)) > 0 {
 			all = append(all, facts.Span{From: p.From, To: failing.To})

@@ -22,10 +22,10 @@ import (
 type Watch struct {
 	facts.Span
 	Nodes NodeSet
-	// next is the index of the first epoch after the period. current holds, for each epoch from that one on, the nodes
-	// that can show no older state than Nodes had at its end.
-	next    int
-	current []NodeSet
+	// nextEpoch is the index of the first epoch after the period. currentNodes holds, for each epoch from that one on,
+	// the nodes that can show no older state than Nodes had at its end.
+	nextEpoch    int
+	currentNodes []NodeSet
 }
 
 // Binds reports whether the nodes behind a view that ends after a watch can show no older state than the watch had.
@@ -34,19 +34,20 @@ func (g *Groups) Binds(w *Watch, v facts.View) bool {
 	if v.Answered < w.To || origins.Empty() {
 		return false
 	}
-	first := max(g.At(v.Asked)-w.next, 0)
+	first := max(g.At(v.Asked)-w.nextEpoch, 0)
 	lacksOrigin := func(current NodeSet) bool { return !current.Contains(origins) }
-	return !slices.ContainsFunc(w.current[first:g.At(v.Answered)-w.next+1], lacksOrigin)
+	return !slices.ContainsFunc(w.currentNodes[first:g.At(v.Answered)-w.nextEpoch+1], lacksOrigin)
 }
 
-// findWatches returns the watches in order. It needs the sources of the started nodes.
-func (g *Groups) findWatches(in history.Input) (watches []Watch) {
+// findExpiryWatches returns the watches in order. It needs the sources of the started nodes.
+func (g *Groups) findExpiryWatches(in history.Input) (watches []Watch) {
 	watching := func(e *Epoch) NodeSet { return e.Majority.Intersection(e.Stable) }
 	rolledBack := g.findRollbacks(in)
 	var everMembers NodeSet
 	var since time.Duration
 	for next := 1; next < len(g.Epochs); next++ {
-		before, e := &g.Epochs[next-1], &g.Epochs[next]
+		before := &g.Epochs[next-1]
+		e := &g.Epochs[next]
 		everMembers = everMembers.Union(before.Members)
 		nodes := watching(before)
 		if nodes == watching(e) {
@@ -54,8 +55,8 @@ func (g *Groups) findWatches(in history.Input) (watches []Watch) {
 		}
 		if !nodes.Empty() {
 			watches = append(watches, Watch{
-				Span: facts.Span{From: since, To: e.From}, Nodes: nodes, next: next,
-				current: currentNodes(g.Epochs[next:], everMembers.Minus(nodes), rolledBack[next:]),
+				Span: facts.Span{From: since, To: e.From}, Nodes: nodes, nextEpoch: next,
+				currentNodes: currentNodes(g.Epochs[next:], everMembers.Minus(nodes), rolledBack[next:]),
 			})
 		}
 		since = e.From
@@ -105,7 +106,7 @@ func currentNodes(epochs []Epoch, outdated NodeSet, rolledBack []NodeSet) []Node
 		for node := range e.Started.All() {
 			replaying.Set(node, e.Sources[node].Empty())
 		}
-		replaying = replaying.Minus(e.adapted)
+		replaying = replaying.Minus(e.adaptedNodes)
 		current[i] = e.Running.Minus(outdated).Minus(replaying)
 	}
 	return current

@@ -29,11 +29,11 @@ type slowdown struct {
 	facts.Span
 	// delay is added to each message, and backoff once: for retransmissions, or for stalled goroutines.
 	delay, backoff time.Duration
-	// fast and slow are the shares by which a clock gains and loses.
-	fast, slow float64
-	// between holds the ends of its links, if it affects only links between nodes. hitsClients is set if clients lose
+	// clockGain and clockLoss are the shares by which a clock gains and loses.
+	clockGain, clockLoss float64
+	// linkEnds holds the ends of its links, if it affects only links between nodes. hitsClients is set if clients lose
 	// packets.
-	between     []string
+	linkEnds    []string
 	hitsClients bool
 }
 
@@ -60,7 +60,8 @@ func paceOf(in history.Input) Pace {
 		case s.Skipped != "" || s.Ends():
 			continue
 		case s.Kind == run.KindClockDrift && facts.HitsNode(in.Run, s):
-			own.fast, own.slow = max(s.Drift, 0)/1e6, max(-s.Drift, 0)/1e6
+			own.clockGain = max(s.Drift, 0) / 1e6
+			own.clockLoss = max(-s.Drift, 0) / 1e6
 		case !facts.Slows(s, in.Bounds.Sync):
 			continue
 		case s.Kind == run.KindLossyLink: // each pause is twice the last, and only one of them outlasts the fault
@@ -74,7 +75,7 @@ func paceOf(in history.Input) Pace {
 		}
 		if !touchesClients(in, s) {
 			for from, to := range s.Links {
-				own.between = append(append(own.between, from), to...)
+				own.linkEnds = append(append(own.linkEnds, from), to...)
 			}
 		}
 		all = append(all, own)
@@ -82,12 +83,13 @@ func paceOf(in history.Input) Pace {
 	for i := len(all) - 1; i > 0; i-- {
 		for _, earlier := range all[:i] {
 			if s := &all[i]; earlier.To > s.From {
-				s.delay, s.backoff = s.delay+earlier.delay, s.backoff+earlier.backoff
-				s.slow = max(s.slow, earlier.slow)
-				if earlier.between == nil {
-					s.between = nil
-				} else if s.between != nil {
-					s.between = slices.Concat(s.between, earlier.between)
+				s.delay = s.delay + earlier.delay
+				s.backoff = s.backoff + earlier.backoff
+				s.clockLoss = max(s.clockLoss, earlier.clockLoss)
+				if earlier.linkEnds == nil {
+					s.linkEnds = nil
+				} else if s.linkEnds != nil {
+					s.linkEnds = slices.Concat(s.linkEnds, earlier.linkEnds)
 				}
 			}
 		}
@@ -113,14 +115,16 @@ func longestStalls(delays []run.Delay) map[int]time.Duration {
 		machine string
 		number  int64
 	}
-	longest, stalls := map[int]time.Duration{}, map[goroutine]facts.Span{}
+	longest := map[int]time.Duration{}
+	stalls := map[goroutine]facts.Span{}
 	for _, d := range delays {
 		stall := stalls[goroutine{d.Machine, d.Goroutine}]
 		if d.T-stall.To > d.For { // it has run for longer than it now waits
 			stall.From = d.T
 		}
 		stall.To = d.T + d.For
-		stalls[goroutine{d.Machine, d.Goroutine}], longest[d.Fault] = stall, max(longest[d.Fault], stall.Length())
+		stalls[goroutine{d.Machine, d.Goroutine}] = stall
+		longest[d.Fault] = max(longest[d.Fault], stall.Length())
 	}
 	return longest
 }
@@ -128,14 +132,14 @@ func longestStalls(delays []run.Delay) map[int]time.Duration {
 // of returns the pace of the messages that a node receives from its peers.
 func (p Pace) of(node string) Pace {
 	p.Slowdowns = slices.DeleteFunc(slices.Clone(p.Slowdowns), func(s slowdown) bool {
-		return s.between != nil && !slices.Contains(s.between, node)
+		return s.linkEnds != nil && !slices.Contains(s.linkEnds, node)
 	})
 	return p
 }
 
-// takes returns the most true time that a limit may take under a slowdown, if its work needs some round trips.
-func (s slowdown) takes(limit time.Duration, trips int) time.Duration {
-	return time.Duration(float64(limit)/max(1-s.slow, maxSlew)) + time.Duration(2*trips)*s.delay + s.backoff
+// maxDuration returns the maximum true time that a limit may take under a slowdown, if its work needs some round trips.
+func (s slowdown) maxDuration(limit time.Duration, trips int) time.Duration {
+	return time.Duration(float64(limit)/max(1-s.clockLoss, maxSlew)) + time.Duration(2*trips)*s.delay + s.backoff
 }
 
 // Latest returns when a limit that begins at a moment has ended at the latest. A limit that begins at never does not
@@ -147,7 +151,7 @@ func (p Pace) Latest(from, limit time.Duration) time.Duration {
 	end := from + limit
 	for _, s := range p.Slowdowns {
 		if s.From <= end {
-			end = max(end, min(from+s.takes(limit, p.trips), s.To+max(limit, p.recovery)))
+			end = max(end, min(from+s.maxDuration(limit, p.trips), s.To+max(limit, p.recovery)))
 		}
 	}
 	return end
@@ -158,16 +162,16 @@ func (p Pace) Earliest(end, limit time.Duration) time.Duration {
 	from := end - limit
 	for _, s := range p.Slowdowns {
 		if s.From <= end && end < s.To+max(limit, p.recovery) {
-			from = min(from, end-s.takes(limit, p.trips))
+			from = min(from, end-s.maxDuration(limit, p.trips))
 		}
 	}
 	return from
 }
 
-// Needs returns how much longer a call with some round trips may take during a period.
-func (p Pace) Needs(period facts.Span, trips int) (longest time.Duration) {
+// ExtraTime returns how much longer a call with some round trips may take during a period.
+func (p Pace) ExtraTime(period facts.Span, trips int) (longest time.Duration) {
 	for _, s := range p.Slowdowns {
-		if takes := s.takes(0, trips); s.From <= period.To && period.From <= s.To+takes {
+		if takes := s.maxDuration(0, trips); s.From <= period.To && period.From <= s.To+takes {
 			longest = max(longest, takes)
 		}
 	}
@@ -177,7 +181,7 @@ func (p Pace) Needs(period facts.Span, trips int) (longest time.Duration) {
 // mayDepose reports whether things are so slow at a moment that a leader may lose its followers. No bound says how
 // patient they are, so that is when the added time alone exceeds half of Bounds.Sync.
 func (p Pace) mayDepose(at time.Duration, b history.Bounds) bool {
-	return 2*p.Needs(facts.Span{From: at, To: at}, facts.WriteTrips) > b.Sync
+	return 2*p.ExtraTime(facts.Span{From: at, To: at}, facts.WriteTrips) > b.Sync
 }
 
 // Soonest returns when a node's timer that starts at a moment fires at the earliest.
@@ -185,7 +189,7 @@ func (p Pace) Soonest(from, limit time.Duration) time.Duration {
 	fast := 0.0
 	for _, s := range p.Slowdowns {
 		if s.From <= from+limit && from <= s.To {
-			fast = max(fast, s.fast)
+			fast = max(fast, s.clockGain)
 		}
 	}
 	return from + time.Duration(float64(limit)/(1+fast+maxSlew))
@@ -195,7 +199,9 @@ func (p Pace) Soonest(from, limit time.Duration) time.Duration {
 func (g *Groups) Sync(at time.Duration) time.Duration { return g.Latest(at, g.Bounds.Sync) - at }
 
 // Replicated returns the time before which all changes must have been replicated at a moment.
-func (g *Groups) Replicated(at time.Duration) time.Duration { return g.Earliest(at, g.Bounds.Sync) }
+func (g *Groups) Replicated(at time.Duration) time.Duration {
+	return g.Earliest(at, g.Bounds.Sync)
+}
 
 // Due returns when an acknowledged write must have been replicated.
 func (g *Groups) Due(write facts.Action) time.Duration {

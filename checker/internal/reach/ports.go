@@ -58,17 +58,17 @@ func (c *cluster) portQuality(s run.Injection) quality {
 // takeForwarding adds the links over which requests can be forwarded, from groups with the same epochs.
 func (g *Groups) takeForwarding(of *Groups) {
 	for i := range g.Epochs {
-		g.Epochs[i].forwards = of.Epochs[i].Reach
+		g.Epochs[i].forwardTargets = of.Epochs[i].Reach
 	}
 }
 
 // ForwardsTo returns the nodes to which a node may forward a write. Until it has noticed a cut of the members' port,
 // that includes nodes outside its group.
 func (e *Epoch) ForwardsTo(node int) NodeSet {
-	if e.forwards == nil || e.Stable.Has(node) {
+	if e.forwardTargets == nil || e.Stable.Has(node) {
 		return e.Reach[node]
 	}
-	return e.forwards[node]
+	return e.forwardTargets[node]
 }
 
 // ForwardedFrom returns the nodes to which any of some nodes may forward a write.
@@ -79,8 +79,8 @@ func (e *Epoch) ForwardedFrom(nodes NodeSet) (all NodeSet) {
 	return all
 }
 
-// Undivided reports whether the nodes of the majority are also in one group for Distro.
-func (e *Epoch) Undivided() bool {
+// IsUndivided reports whether the nodes of the majority are also in one group for Distro.
+func (e *Epoch) IsUndivided() bool {
 	for node := range e.Majority.All() {
 		if !e.Reach[node].Contains(e.Majority) {
 			return false
@@ -92,9 +92,10 @@ func (e *Epoch) Undivided() bool {
 // takeMajority replaces what concerns persistent writes by that of Raft's groups, which have the same epochs.
 func (g *Groups) takeMajority(of *Groups) {
 	for i := range g.Epochs {
-		e, other := &g.Epochs[i], &of.Epochs[i]
-		e.Quorum, e.Majority, e.horizons, e.Calm = other.Quorum, other.Majority, other.horizons, e.Calm && other.Calm
-		e.suffrage = other.suffrage
+		e := &g.Epochs[i]
+		other := &of.Epochs[i]
+		e.Consensus = other.Consensus
+		e.Calm = e.Calm && other.Calm
 	}
 	g.VoterChanges = of.VoterChanges
 }

@@ -9,7 +9,8 @@ import (
 	"muster/model"
 )
 
-// Impatient reports whether an operation failed because its timeout is too short for the delays and losses in force.
+// Impatient reports whether an operation failed because its timeout is too short for the delays and losses in
+// force.
 func (g *Groups) Impatient(o *model.Operation, took facts.Span) bool {
 	timeout := g.Load.Timeout
 	if history.PollsOneNode(o) {
@@ -44,7 +45,8 @@ func (g *Groups) outOfTime(o *model.Operation, took facts.Span, timeout time.Dur
 	if o.Invoked.Instance == nil && !o.Invoked.Read.NeedsLeader() {
 		trips = facts.ReadTrips
 	}
-	return o.Completed.Phase != model.OK && o.Completed.Status == 0 && 0 < timeout && timeout <= g.Needs(took, trips) &&
+	return o.Completed.Phase != model.OK && o.Completed.Status == 0 && 0 < timeout &&
+		timeout <= g.ExtraTime(took, trips) &&
 		took.To >= g.Soonest(took.From, timeout)
 }
 

@@ -8,7 +8,7 @@ import (
 	"muster/model"
 )
 
-// This file says what nodes owe to the machines of the clients.
+// This file says what nodes must do for the machines of the clients.
 
 // UsesConnection reports whether a client keeps one gRPC connection, on which its instances and subscriptions depend.
 func (g *Groups) UsesConnection(client string) bool {
@@ -27,9 +27,11 @@ func (g *Groups) UsesConnection(client string) bool {
 // was not a running member or the subscriber was not served.
 func (g *Groups) Origins(v facts.View) NodeSet {
 	first := &g.Epochs[g.At(v.Asked)]
-	origins, serves := first.Running, func(e *Epoch) bool { return e.Calm }
+	origins := first.Running
+	serves := func(e *Epoch) bool { return e.Calm }
 	if node, known := g.Numbers[v.Node]; known {
-		origins, serves = SetOf(node), func(e *Epoch) bool { return e.Running.Has(node) }
+		origins = SetOf(node)
+		serves = func(e *Epoch) bool { return e.Running.Has(node) }
 	} else if v.Pushed() {
 		origins = g.publishers(first, v)
 		serves = func(e *Epoch) bool {
@@ -49,11 +51,11 @@ func (g *Groups) publishers(e *Epoch, push facts.View) NodeSet {
 	if g.isStranded(e, push) {
 		return NodeSet{}
 	}
-	served := e.Served[g.Homes[push.Client]]
+	served := e.ServingNodes[g.Homes[push.Client]]
 	if node, known := g.Numbers[push.Sender]; known && g.UsesConnection(push.Client) && !e.Calm {
 		return SetOf(node).Intersection(served)
 	}
-	hearsAll := !e.scrambled && served.Contains(e.Members.Minus(e.abandoned))
+	hearsAll := !e.hasDatagramFault && served.Contains(e.Members.Minus(e.abandonedNodes))
 	if e.Calm || hearsAll {
 		return e.Running
 	}
@@ -64,11 +66,11 @@ func (g *Groups) publishers(e *Epoch, push facts.View) NodeSet {
 // connection or a watch that is still open needs no load balancer.
 func (g *Groups) isStranded(e *Epoch, push facts.View) bool {
 	home := g.Homes[push.Client]
-	if !e.stranded[home] || !g.isBalanced(push.Client) {
+	if !e.isStranded[home] || !g.isBalanced(push.Client) {
 		return false
 	}
 	node, known := g.Numbers[push.Sender]
-	staysOpen := known && g.staysAtNode(push.Client) && e.Served[home].Minus(e.closed[home]).Has(node)
+	staysOpen := known && g.staysAtNode(push.Client) && e.ServingNodes[home].Minus(e.closedByDrain[home]).Has(node)
 	return !staysOpen
 }
 
@@ -79,12 +81,12 @@ func (g *Groups) isBalanced(client string) bool {
 }
 
 // staysAtNode reports whether a subscriber keeps a connection or a watch open, instead of polling any node.
-func (g *Groups) staysAtNode(client string) bool { return g.watches || g.UsesConnection(client) }
+func (g *Groups) staysAtNode(client string) bool { return g.usesWatches || g.UsesConnection(client) }
 
-// Term is the part of a subscription in which the same nodes served it. outside is the rest of its time.
+// Term is the part of a subscription in which the same nodes served it. OtherPeriods are the rest of its time.
 type Term struct {
-	Nodes           NodeSet
-	Inside, Outside []facts.Span
+	Nodes                       NodeSet
+	ServedPeriods, OtherPeriods []facts.Span
 }
 
 // TermsOf returns the terms of a subscription in which a condition holds, in the order of their beginnings.
@@ -97,31 +99,35 @@ func (g *Groups) TermsOf(s *history.Subscription, holds func(e *Epoch, publisher
 		}
 		epochs := g.During(facts.Span{From: push.Answered, To: s.Until(i)})
 		for j := range epochs {
-			e, period := &epochs[j], facts.Span{From: max(push.Answered, epochs[j].From), To: s.Until(i)}
+			e := &epochs[j]
+			period := facts.Span{From: max(push.Answered, epochs[j].From), To: s.Until(i)}
 			if j+1 < len(epochs) {
 				period.To = epochs[j+1].From
 			}
 			if i < 0 && e.Running != e.Members { // its first requests may wait for nodes that are down
 				period.From = max(period.From, s.Span.From+g.Bounds.Converge)
 			}
-			nodes, served := g.publishers(e, push), period.Without(behind)
+			nodes := g.publishers(e, push)
+			served := period.Without(behind)
 			if nodes.Empty() || len(served) == 0 || !holds(e, nodes) {
 				continue
 			}
 			n := slices.IndexFunc(terms, func(t Term) bool { return t.Nodes == nodes })
 			if n < 0 {
-				n, terms = len(terms), append(terms, Term{Nodes: nodes})
+				n = len(terms)
+				terms = append(terms, Term{Nodes: nodes})
 			}
-			terms[n].Inside = append(terms[n].Inside, served...)
+			terms[n].ServedPeriods = append(terms[n].ServedPeriods, served...)
 		}
 	}
 	for n := range terms {
-		terms[n].Outside = s.Span.Without(terms[n].Inside)
+		terms[n].OtherPeriods = s.Span.Without(terms[n].ServedPeriods)
 	}
 	return terms
 }
 
-// Answers reports whether a node owes a successful answer to an operation throughout a period after Bounds.Start:
+// MustAnswer reports whether a node must give a successful answer to an operation throughout a period after
+// Bounds.Start:
 //
 //	a local read                 if it has run, and its client has reached it, for Bounds.Converge
 //	an ephemeral write           if its group is also stable, so that all agree who is responsible
@@ -130,14 +136,14 @@ func (g *Groups) TermsOf(s *history.Subscription, holds func(e *Epoch, publisher
 //	a write of settings          if both; see history.WritesSettings
 //
 // Under Traits.AnyNodeServes, a failing link does not excuse writes; see partial.go.
-func (g *Groups) Answers(o *model.Operation, period facts.Span) bool {
+func (g *Groups) MustAnswer(o *model.Operation, period facts.Span) bool {
 	node, known := g.Numbers[history.NodeOf(o)]
 	writes := slices.Contains([]model.Call{model.Register, model.Deregister, model.Heartbeat}, o.Invoked.Call)
 	commits := writes && !o.Invoked.Ephemeral
 	agreed := commits || o.Invoked.Read.NeedsLeader()
 	return known && period.From >= g.Bounds.Start && g.Always(period, func(e *Epoch) bool {
 		switch {
-		case !e.Served[g.Homes[o.Invoked.Client]].Has(node):
+		case !e.ServingNodes[g.Homes[o.Invoked.Client]].Has(node):
 			return false
 		case history.WritesSettings(o):
 			return e.Stable.Has(node) && e.Commits(node)
@@ -148,7 +154,7 @@ func (g *Groups) Answers(o *model.Operation, period facts.Span) bool {
 		case writes && agreed:
 			return e.Stable.Has(node) && e.Commits(node)
 		case writes:
-			return e.Stable.Has(node) || e.allAccept
+			return e.Stable.Has(node) || e.allAcceptWrites
 		case agreed:
 			return e.Majority.Has(node)
 		}

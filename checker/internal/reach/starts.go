@@ -18,28 +18,29 @@ func (g *Groups) findSources(c *cluster, in history.Input) {
 	if in.Tolerates(verdict.UnseenChange) {
 		events = in.Events
 	}
-	ready := make([]time.Duration, len(g.Nodes)) // when each node first answered after its last start
-	gives := make([]time.Duration, len(g.Nodes)) // like ready, or when it has loaded if that is earlier
+	readyAt := make([]time.Duration, len(g.Nodes))   // when each node first answered after its last start
+	canGiveAt := make([]time.Duration, len(g.Nodes)) // like readyAt, or when it has loaded if that is earlier
 	for i := range g.Epochs {
 		e := &g.Epochs[i]
 		for node := range e.Started.All() {
-			ready[node] = c.answersAround(g.Nodes[node], e.From).To
-			gives[node] = min(ready[node], loadedAfter(events, g.Nodes[node], e.From))
+			readyAt[node] = c.answersAround(g.Nodes[node], e.From).To
+			canGiveAt[node] = min(readyAt[node], loadedAfter(events, g.Nodes[node], e.From))
 		}
 		for node := range e.Started.All() {
 			same := func(later *Epoch) bool {
 				noRestart := later == e || later.Started.Intersection(e.Reach[node]).Empty()
-				return later.Linked[node] == e.Reach[node] && later.Reach[node] == e.Reach[node] && noRestart
+				return later.Linked[node] == e.Reach[node] &&
+					later.Reach[node] == e.Reach[node] && noRestart
 			}
-			if e.returned.Has(node) || ready[node] == facts.Never ||
-				!g.Always(facts.Span{From: e.From, To: ready[node]}, same) {
+			if e.returnedNodes.Has(node) || readyAt[node] == facts.Never ||
+				!g.Always(facts.Span{From: e.From, To: readyAt[node]}, same) {
 				continue
 			}
 			for peer := range e.Reach[node].All() {
-				e.Sources[node].Set(peer, gives[peer] < e.From)
-				if gives[peer] < e.From && e.From <= ready[peer] &&
-					!slices.Contains(g.Tolerated, verdict.UnseenChange) {
-					g.Tolerated = append(g.Tolerated, verdict.UnseenChange)
+				e.Sources[node].Set(peer, canGiveAt[peer] < e.From)
+				if canGiveAt[peer] < e.From && e.From <= readyAt[peer] &&
+					!slices.Contains(g.AppliedTolerances, verdict.UnseenChange) {
+					g.AppliedTolerances = append(g.AppliedTolerances, verdict.UnseenChange)
 				}
 			}
 		}
@@ -60,7 +61,8 @@ func loadedAfter(events []run.NodeEvent, node string, moment time.Duration) time
 // node gets the one of the majority that it joins.
 func (g *Groups) findHorizons() {
 	for i := 1; i < len(g.Epochs); i++ {
-		before, e := &g.Epochs[i-1], &g.Epochs[i]
+		before := &g.Epochs[i-1]
+		e := &g.Epochs[i]
 		for node := range g.Nodes {
 			joins := !e.Sources[node].Empty() && e.Sources[node] == before.Majority
 			wasCurrent := before.Majority.Has(node) && !e.Forgetful.Has(node)
@@ -74,7 +76,7 @@ func (g *Groups) findHorizons() {
 	}
 }
 
-// Restarted reports whether a node has started during a period.
-func (g *Groups) Restarted(node int, period facts.Span) bool {
+// HasRestarted reports whether a node has started during a period.
+func (g *Groups) HasRestarted(node int, period facts.Span) bool {
 	return !g.Always(period, func(e *Epoch) bool { return e.From <= period.From || !e.Started.Has(node) })
 }

@@ -29,23 +29,25 @@ func (g *Groups) Survivors() NodeSet {
 		}
 	}
 	if found.Empty() {
-		found = e.quiet
+		found = e.quietNodes
 	}
 	var served NodeSet
-	for _, nodes := range e.Served {
+	for _, nodes := range e.ServingNodes {
 		served = served.Union(nodes)
 	}
 	return found.Intersection(served)
 }
 
-// Settled returns the time from which the survivors owe all that they owe in the end.
-func (g *Groups) Settled() time.Duration {
-	final, survivors := g.Final(), g.Survivors()
+// SettledAt returns the time from which the survivors must do all that is required of them in the end.
+func (g *Groups) SettledAt() time.Duration {
+	final := g.Final()
+	survivors := g.Survivors()
 	return g.Since(final.From, func(e *Epoch) bool {
 		sameMajority := e.Majority == final.Majority || final.Quorum.Empty()
-		return e.quiet.Contains(survivors) && sameMajority &&
-			e.Calm == final.Calm && e.Stable.Intersection(survivors) == final.Stable.Intersection(survivors) &&
-			slices.EqualFunc(e.Served, final.Served, func(now, last NodeSet) bool {
+		return e.quietNodes.Contains(survivors) && sameMajority &&
+			e.Calm == final.Calm &&
+			e.Stable.Intersection(survivors) == final.Stable.Intersection(survivors) &&
+			slices.EqualFunc(e.ServingNodes, final.ServingNodes, func(now, last NodeSet) bool {
 				return now.Contains(last.Intersection(survivors))
 			})
 	})
@@ -93,26 +95,29 @@ func NeverSettles(in history.Input) conclude.Doubt {
 
 // Leaderless explains that a run ended without an established leader, while things were slow enough to cause that.
 func Leaderless(in history.Input) conclude.Doubt {
-	if g, end := Of(in), in.End(); g.mayDepose(end, g.Bounds) && g.Epochs[g.At(end)].Majority.Empty() &&
+	g := Of(in)
+	end := in.End()
+	if g.mayDepose(end, g.Bounds) && g.Epochs[g.At(end)].Majority.Empty() &&
 		g.Epochs[g.At(end)].Stable == g.Final().Members {
 		return conclude.Doubtf(verdict.CauseFaultRemains, "the cluster is so slow that no leader stays in office")
 	}
 	return conclude.Doubt{}
 }
 
-// Unsettled explains why a run shows no recovered cluster from a moment on, such as Times.Settled. There is no doubt if
-// the run continued for Bounds.Sync after that, or was interrupted.
+// Unsettled explains why a run shows no recovered cluster from a moment on, such as Times.SettledAt. There is no doubt
+// if the run continued for Bounds.Sync after that, or was interrupted.
 func Unsettled(in history.Input, from time.Duration) conclude.Doubt {
-	t, g := TimesOf(in), Of(in)
-	recovered := t.Settled
-	if from >= t.Agreed {
-		recovered = t.Agreed
+	t := TimesOf(in)
+	g := Of(in)
+	recovered := t.SettledAt
+	if from >= t.AgreedAt {
+		recovered = t.AgreedAt
 	}
 	switch lost := g.Final().Members.Minus(g.Survivors()); {
 	case in.Run.Interrupted != "" || recovered+in.Bounds.Sync <= t.End:
 	case Leaderless(in).Exists():
 		return Leaderless(in)
-	case recovered != g.Settled():
+	case recovered != g.SettledAt():
 		return NeverSettles(in)
 	case !lost.Empty():
 		return conclude.Doubtf(verdict.CauseTooShort,
@@ -167,7 +172,7 @@ func Unobserved(in history.Input, observed []facts.View, from time.Duration) con
 	missed := func(reason string, arguments ...any) conclude.Doubt {
 		g := Of(in)
 		if timeout := min(g.Load.Timeout, g.Load.ObserveInterval); 0 < timeout &&
-			timeout <= g.Needs(facts.Span{From: in.End(), To: in.End()}, facts.ReadTrips) {
+			timeout <= g.ExtraTime(facts.Span{From: in.End(), To: in.End()}, facts.ReadTrips) {
 			return conclude.Doubtf(verdict.CauseFaultRemains,
 				"the observers give up after %s, which is too soon for the slow links; raise load.observe_interval",
 				timeout)

@@ -11,28 +11,28 @@ import (
 	"muster/model/run"
 )
 
-// Times holds when faults can have delayed or lost a request, and when the last of them is over. What the nodes owe
-// meanwhile is in groups.
+// Times holds when faults can have delayed or lost a request, and when the last of them is over. What the nodes must do
+// meanwhile is in Groups.
 type Times struct {
 	Groups *Groups
 	End    time.Duration
 	// Nodes are the cluster's first members.
 	Nodes []string
-	// holding are the periods in which a fault, or the recovery after it, may hold up a request. They are joined.
-	holding []facts.Span
-	// Lossy are the periods of the faults that lose or hold back TCP's packets. They are joined.
-	Lossy []facts.Span
-	// Delaying are the periods in which a fault, or the recovery after it, may hold up replication.
-	Delaying []facts.Span
+	// requestDelays are the periods in which a fault, or the recovery after it, may hold up a request. They are joined.
+	requestDelays []facts.Span
+	// PacketLosses are the periods of the faults that lose or hold back TCP's packets. They are joined.
+	PacketLosses []facts.Span
+	// ReplicationDelays are the periods in which a fault, or the recovery after it, may hold up replication.
+	ReplicationDelays []facts.Span
 	// Stalls are the periods in which a node was paused, slowed down or preempted. Requests wait meanwhile.
 	Stalls []facts.Span
-	// Forgetting are the faults in which nodes lost their memory.
-	Forgetting []run.Injection
-	// Healed is when the last fault was undone, or began if it stays; 0 if there was none.
-	Healed time.Duration
-	// Settled is when the survivors must have recovered; 0 if no fault needs a recovery. Agreed is the same if they are
-	// a majority. Both lie after the end of the run if that never happens.
-	Settled, Agreed time.Duration
+	// MemoryLosses are the faults in which nodes lost their memory.
+	MemoryLosses []run.Injection
+	// HealedAt is when the last fault was undone, or began if it stays; 0 if there was none.
+	HealedAt time.Duration
+	// SettledAt is when the survivors must have recovered; 0 if no fault needs a recovery. AgreedAt is the same if they
+	// are a majority. Both lie after the end of the run if that never happens.
+	SettledAt, AgreedAt time.Duration
 }
 
 // harmlessToTCP are the network's faults that cause no retransmission.
@@ -54,22 +54,23 @@ func newTimes(in history.Input, g *Groups) Times {
 		if s.Kind == run.KindUnlistNode {
 			s = asIsolation(s, faults[i+1:])
 		}
-		if s.Skipped == "" && forgets(s.Kind) && facts.HitsNode(in.Run, s) {
-			t.Forgetting = append(t.Forgetting, s)
+		if s.Skipped == "" && losesMemory(s.Kind) && facts.HitsNode(in.Run, s) {
+			t.MemoryLosses = append(t.MemoryLosses, s)
 		}
 		if s.Skipped == "" && s.Harms() {
 			t.add(in, s)
 		}
 	}
-	slices.SortStableFunc(t.Delaying, func(a, b facts.Span) int { return cmp.Compare(a.From, b.From) })
-	t.holding, t.Lossy = facts.Joined(t.holding), facts.Joined(t.Lossy)
-	t.Settled = g.Settled()
-	t.Agreed = t.Settled
+	slices.SortStableFunc(t.ReplicationDelays, func(a, b facts.Span) int { return cmp.Compare(a.From, b.From) })
+	t.requestDelays = facts.Joined(t.requestDelays)
+	t.PacketLosses = facts.Joined(t.PacketLosses)
+	t.SettledAt = g.SettledAt()
+	t.AgreedAt = t.SettledAt
 	if g.Final().Majority.Intersection(g.Final().Quorum).Intersection(g.Survivors()).Empty() {
-		t.Agreed = max(t.Settled, t.End) + in.Bounds.Converge
+		t.AgreedAt = max(t.SettledAt, t.End) + in.Bounds.Converge
 	}
 	if g.Survivors().Empty() {
-		t.Settled = t.Agreed
+		t.SettledAt = t.AgreedAt
 	}
 	return t
 }
@@ -77,7 +78,8 @@ func newTimes(in history.Input, g *Groups) Times {
 // asIsolation returns the cut that taking nodes off the member list amounts to. It lasts until they all are listed
 // again or removed.
 func asIsolation(s run.Injection, later []run.Injection) run.Injection {
-	s.Kind, s.Until = run.KindIsolate, 0
+	s.Kind = run.KindIsolate
+	s.Until = 0
 	left := slices.Clone(s.Machines)
 	for _, step := range later {
 		if step.Skipped != "" || step.Kind.Family() != run.MembershipFamily || !step.Kind.Fault().Stays {
@@ -99,7 +101,7 @@ func (t *Times) add(in history.Input, s run.Injection) {
 	if facts.HitsNode(in.Run, s) && stalls {
 		t.Stalls = append(t.Stalls, fault)
 	}
-	t.Healed = max(t.Healed, s.At, s.Until)
+	t.HealedAt = max(t.HealedAt, s.At, s.Until)
 	if ExcusesNothing(s, in.Bounds) {
 		return
 	}
@@ -108,19 +110,19 @@ func (t *Times) add(in history.Input, s run.Injection) {
 		fault.To = s.At + in.Bounds.Detect // what it holds back never arrives
 	}
 	recovery := facts.Span{From: fault.From, To: fault.To + in.Bounds.Converge}
-	t.holding = append(t.holding, recovery)
+	t.requestDelays = append(t.requestDelays, recovery)
 	// A node that is down holds up no other node, but a node that has just returned may miss a write.
 	if facts.NeedsBoot(s.Kind) {
 		recovery.From = fault.To
 	}
-	t.Delaying = append(t.Delaying, recovery)
+	t.ReplicationDelays = append(t.ReplicationDelays, recovery)
 	if slices.Contains(s.Kind.UndoneBy(), run.KindHeal) && !slices.Contains(harmlessToTCP, s.Kind) && !s.UDP {
-		t.Lossy = append(t.Lossy, fault)
+		t.PacketLosses = append(t.PacketLosses, fault)
 	}
 }
 
-// forgets reports whether a kind of step ends a program, so that its memory is lost.
-func forgets(kind run.Kind) bool {
+// losesMemory reports whether a kind of step ends a program, so that its memory is lost.
+func losesMemory(kind run.Kind) bool {
 	removes := kind.Family() == run.MembershipFamily && kind != run.KindAddNode && !kind.OnlyLists()
 	return slices.Contains(kind.UndoneBy(), run.KindRestart) || removes
 }
@@ -133,7 +135,7 @@ func (t *Times) PeriodOf(s run.Injection) facts.Span {
 // HeldUntil returns the time until which faults may have held up an unanswered request, without the recovery.
 func (t *Times) HeldUntil(a facts.Action) time.Duration {
 	until := t.Groups.Latest(a.Returned, 0)
-	for _, period := range (facts.Span{From: a.Invoked, To: t.Retransmitted(a)}).Among(t.holding) {
+	for _, period := range (facts.Span{From: a.Invoked, To: t.Retransmitted(a)}).Among(t.requestDelays) {
 		until = max(until, period.To-t.Groups.Bounds.Converge)
 	}
 	return until
@@ -143,7 +145,7 @@ func (t *Times) HeldUntil(a facts.Action) time.Duration {
 // backoff, even after the sender has given up. So the next attempt can come as long after a heal as the cut had lasted.
 func (t *Times) Retransmitted(a facts.Action) time.Duration {
 	by := a.Returned
-	for _, fault := range (facts.Span{From: a.Invoked, To: facts.Never}).Among(t.Lossy) {
+	for _, fault := range (facts.Span{From: a.Invoked, To: facts.Never}).Among(t.PacketLosses) {
 		if fault.From > by {
 			break
 		}

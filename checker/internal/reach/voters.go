@@ -16,26 +16,26 @@ import (
 //	n2 is down                   |=========================
 //	majority       ==============|                            n1 and n3 run, but n1 is only one of two voters
 
-// suffrage says which members do not vote.
-type suffrage struct {
-	voteless NodeSet
+// votingRights says which members do not vote.
+type votingRights struct {
+	nonVoters NodeSet
 	// proposer holds the leader, if any, that has logged a change but cannot have committed it. It already counts by
 	// that change, in which the members in proposed do not vote.
-	proposer, proposed NodeSet
+	proposer, proposedNonVoters NodeSet
 }
 
 // Voters returns the members that vote.
-func (e *Epoch) Voters() NodeSet { return e.Members.Minus(e.voteless) }
+func (e *Epoch) Voters() NodeSet { return e.Members.Minus(e.nonVoters) }
 
 // IsMajority reports whether some nodes have enough votes to elect a leader.
 func (e *Epoch) IsMajority(nodes NodeSet) bool {
 	ignoresProposal := nodes.Intersection(e.proposer).Empty()
-	satisfiesProposer := ignoresProposal || e.isMajorityWithout(e.proposed, nodes)
-	return e.isMajorityWithout(e.voteless, nodes) && satisfiesProposer
+	satisfiesProposer := ignoresProposal || e.isMajorityWithout(e.proposedNonVoters, nodes)
+	return e.isMajorityWithout(e.nonVoters, nodes) && satisfiesProposer
 }
 
-func (e *Epoch) isMajorityWithout(voteless, nodes NodeSet) bool {
-	return 2*nodes.Minus(voteless).Size() > e.Members.Minus(voteless).Size()
+func (e *Epoch) isMajorityWithout(nonVoters, nodes NodeSet) bool {
+	return 2*nodes.Minus(nonVoters).Size() > e.Members.Minus(nonVoters).Size()
 }
 
 // voterEvents returns the events in which leaders chose the voters.
@@ -50,48 +50,49 @@ func voterEvents(events []run.NodeEvent) (all []run.NodeEvent) {
 
 // findVoters sets the suffrage of an epoch whose links are known. A change takes effect once its leader may reach a
 // majority of the new voters. It is void if another node is elected first.
-func (a *ages) findVoters(e *Epoch) {
-	e.suffrage = a.previous.suffrage
-	for ; len(a.proposals) > 0 && a.proposals[0].T <= e.From; a.proposals = a.proposals[1:] {
-		a.proposal = a.proposals[0]
-		leader := a.number(a.proposal.Machine)
-		if leader >= len(a.nodes) {
+func (b *epochBuilder) findVoters(e *Epoch) {
+	e.votingRights = b.previous.votingRights
+	for ; len(b.proposals) > 0 && b.proposals[0].T <= e.From; b.proposals = b.proposals[1:] {
+		b.proposal = b.proposals[0]
+		leader := b.number(b.proposal.Machine)
+		if leader >= len(b.nodes) {
 			continue
 		}
-		e.proposer, e.proposed = SetOf(leader), e.Members
-		for name := range strings.FieldsSeq(a.proposal.Text("voters")) {
-			if node := a.number(name); node < len(a.nodes) {
-				e.proposed.Set(node, false)
+		e.proposer = SetOf(leader)
+		e.proposedNonVoters = e.Members
+		for name := range strings.FieldsSeq(b.proposal.Text("voters")) {
+			if node := b.number(name); node < len(b.nodes) {
+				e.proposedNonVoters.Set(node, false)
 			}
 		}
 		// A leader that is shutting down counts as stopped, but it can still remove itself.
 		followers := SetOf(leader)
 		for peer := range e.Running.All() {
-			followers.Set(peer, a.link(leader, peer).cuts == 0)
+			followers.Set(peer, b.link(leader, peer).cuts == 0)
 		}
-		a.commit(e, followers)
+		b.commit(e, followers)
 	}
-	switch leads := a.leader >= 0 && a.elected != facts.Never; {
+	switch leads := b.leader >= 0 && b.electedAt != facts.Never; {
 	case e.proposer.Empty() || !leads:
-	case e.proposer.Has(a.leader):
-		a.commit(e, e.Reach[a.leader])
+	case e.proposer.Has(b.leader):
+		b.commit(e, e.Reach[b.leader])
 	default:
-		e.suffrage = suffrage{voteless: e.voteless}
+		e.votingRights = votingRights{nonVoters: e.nonVoters}
 	}
 }
 
 // commit lets the proposed change take effect, if the nodes that its leader reaches are enough.
-func (a *ages) commit(e *Epoch, reached NodeSet) {
-	if !e.isMajorityWithout(e.proposed, reached) {
+func (b *epochBuilder) commit(e *Epoch, reached NodeSet) {
+	if !e.isMajorityWithout(e.proposedNonVoters, reached) {
 		return
 	}
 	before := e.Voters()
-	e.suffrage = suffrage{voteless: e.proposed}
+	e.votingRights = votingRights{nonVoters: e.proposedNonVoters}
 	if now := e.Voters(); now != before {
-		a.voters = now
-		a.voterChanges = append(a.voterChanges, facts.VoterChange{
-			At: e.From, Leader: a.proposal.Machine, Logged: a.proposal.T, Voters: named(a.nodes, now),
-			Lost: named(a.nodes, before.Minus(now)), Gained: named(a.nodes, now.Minus(before)),
+		b.voters = now
+		b.voterChanges = append(b.voterChanges, facts.VoterChange{
+			At: e.From, Leader: b.proposal.Machine, Logged: b.proposal.T, Voters: namesOf(b.nodes, now),
+			Lost: namesOf(b.nodes, before.Minus(now)), Gained: namesOf(b.nodes, now.Minus(before)),
 		})
 	}
 }
@@ -100,13 +101,15 @@ func (a *ages) commit(e *Epoch, reached NodeSet) {
 // votes, or nil.
 func (g *Groups) LostVotes(period facts.Span) *facts.LostVotes {
 	for _, e := range g.During(period) {
-		for node := range e.grouped().All() {
+		for node := range e.groupedNodes().All() {
 			group := e.Reach[node]
-			voteless := group.Intersection(e.voteless)
-			if voteless.Empty() || e.IsMajority(group) || !e.isMajorityWithout(NodeSet{}, group) {
+			nonVoters := group.Intersection(e.nonVoters)
+			if nonVoters.Empty() || e.IsMajority(group) || !e.isMajorityWithout(NodeSet{}, group) {
 				continue
 			}
-			lost := &facts.LostVotes{Group: g.Named(group), Nodes: g.Named(voteless), Voters: g.Named(e.Voters())}
+			lost := &facts.LostVotes{
+				Group: g.Named(group), Nodes: g.Named(nonVoters), Voters: g.Named(e.Voters()),
+			}
 			isLost := func(name string) bool { return slices.Contains(lost.Nodes, name) }
 			for _, change := range g.VoterChanges {
 				if change.At <= e.From && slices.ContainsFunc(change.Lost, isLost) {

@@ -19,7 +19,7 @@ import (
 	"muster/model/api"
 )
 
-// Available judges whether the nodes serve the requests that they have to; see Groups.Answers. Without it, a
+// Available judges whether the nodes serve the requests that they have to; see Groups.MustAnswer. Without it, a
 // cluster that never recovers would only leave the other verdicts undecided.
 //
 //	n3 is cut off   |=====================================|
@@ -58,8 +58,8 @@ func Available(in history.Input, unrecovered []account.Outage) verdict.Verdict {
 	}
 	served, asked := map[string]bool{}, map[string]bool{}
 	for _, o := range in.Operations() {
-		asked[history.NodeOf(o)] = asked[history.NodeOf(o)] || o.Invoked.T >= f.Latest(times.Settled, in.Bounds.Sync)
-		if o.Completed.Phase == model.OK && o.Invoked.T >= times.Settled {
+		asked[history.NodeOf(o)] = asked[history.NodeOf(o)] || o.Invoked.T >= f.Latest(times.SettledAt, in.Bounds.Sync)
+		if o.Completed.Phase == model.OK && o.Invoked.T >= times.SettledAt {
 			served[history.NodeOf(o)] = true
 		}
 		failedAtNode := o.Completed.Error != model.ClosedConnection && o.Completed.T < times.End
@@ -77,9 +77,9 @@ func Available(in history.Input, unrecovered []account.Outage) verdict.Verdict {
 		if !slices.ContainsFunc(idle, func(node string) bool { return asked[node] }) && f.coverage.Judged > 0 {
 			cause = verdict.CauseLoadStopped
 		}
-		ending = cmp.Or(reach.Unsettled(in, times.Settled),
+		ending = cmp.Or(reach.Unsettled(in, times.SettledAt),
 			conclude.Doubtf(cause, "%d of %s answered no request after %s",
-				len(idle), words.Counted(len(members), "node"), words.Seconds(times.Settled)))
+				len(idle), words.Counted(len(members), "node"), words.Seconds(times.SettledAt)))
 	} else if reach.Leaderless(in).Exists() {
 		ending = reach.Leaderless(in)
 	}

@@ -63,7 +63,7 @@ func cripples(s run.Injection, exit run.Exit) bool {
 // owes reports whether a node has to serve an operation throughout a period.
 func (d *Duties) owes(o *model.Operation, period facts.Span) bool {
 	exitedInCalm := slices.Contains(d.exited, history.NodeOf(o)) && d.Calm(period)
-	return d.Answers(o, period) || exitedInCalm
+	return d.MustAnswer(o, period) || exitedInCalm
 }
 
 // owesInTheEnd reports whether a node would have to serve an operation once all bounds have passed.
@@ -71,7 +71,7 @@ func (d *Duties) owesInTheEnd(o model.Operation, node string) bool {
 	o.Invoked.Node = node
 	o.Completed.Node = node
 	end := max(d.Final().From, d.Bounds.Start)
-	return d.Answers(&o, facts.Span{From: end, To: end})
+	return d.MustAnswer(&o, facts.Span{From: end, To: end})
 }
 
 // Standing returns the standing that a call which failed or was slow gives to its outage, if that lasts. Violated means
@@ -144,7 +144,7 @@ func (d *Duties) judgedAs(o *model.Operation) *model.Operation {
 		return &like
 	}
 	for _, like.Completed.Node = range d.Named(d.Epochs[d.At(o.Invoked.T)].Members) {
-		if !d.Answers(&like, facts.Span{From: o.Invoked.T, To: max(o.Invoked.T, o.Completed.T)}) {
+		if !d.MustAnswer(&like, facts.Span{From: o.Invoked.T, To: max(o.Invoked.T, o.Completed.T)}) {
 			break
 		}
 	}
@@ -155,7 +155,7 @@ func (d *Duties) judgedAs(o *model.Operation) *model.Operation {
 // partition, or under a series of changes that left it no time to adapt.
 func (d *Duties) isUnpromised(o *model.Operation, took facts.Span) bool {
 	node, known := d.Numbers[history.NodeOf(o)]
-	isReached := func(e *reach.Epoch) bool { return e.Served[d.Homes[o.Invoked.Client]].Has(node) }
+	isReached := func(e *reach.Epoch) bool { return e.ServingNodes[d.Homes[o.Invoked.Client]].Has(node) }
 	writes := slices.Contains([]model.Call{model.Register, model.Heartbeat, model.Deregister}, o.Invoked.Call)
 	isWithinBound := writes && o.Invoked.Ephemeral && d.in.Traits().AnyNodeServes // or it would be owed an answer
 	if !known || isWithinBound || took.From < d.Bounds.Start || !d.Always(took, isReached) {
@@ -173,7 +173,7 @@ func (d *Duties) isImpossible(o *model.Operation, took facts.Span) bool {
 	node, known := d.Numbers[history.NodeOf(o)]
 	return known && !d.Always(took, func(e *reach.Epoch) bool {
 		hasMajority := e.Quorum.Has(node) || e.Majority.Has(node) || !history.MayNeedLeader(o)
-		return e.Running.Has(node) && e.Reached[d.Homes[o.Invoked.Client]].Has(node) && hasMajority
+		return e.Running.Has(node) && e.ReachedNodes[d.Homes[o.Invoked.Client]].Has(node) && hasMajority
 	})
 }
 

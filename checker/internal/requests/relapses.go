@@ -105,7 +105,7 @@ func (f *failures) noteRelapse(key relapseKey, o *model.Operation, took facts.Sp
 	case r.lapses != violatingLapses:
 	case key.withExcused:
 		outage := tolerance.Case{Tolerance: f.excused.Find(o), Client: key.node}
-		if outage.Tolerance != "" && !f.excused.Seen[outage] { // a series may have counted it
+		if outage.Tolerance != "" && !f.excused.CountedCases[outage] { // a series may have counted it
 			f.excused.Count(outage, e)
 		}
 	default:

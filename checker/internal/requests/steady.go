@@ -57,7 +57,7 @@ func Steady(_ context.Context, in history.Input) verdict.Verdict {
 			"a calm cluster had an election, a suspicion or an error, %s",
 			words.Counted(len(result.Evidence), "time"))
 	case coverage.Judged == 0:
-		result = conclude.UndecidedBy(result, cmp.Or(reach.Unsettled(in, u.Times.Settled+in.Bounds.Sync),
+		result = conclude.UndecidedBy(result, cmp.Or(reach.Unsettled(in, u.Times.SettledAt+in.Bounds.Sync),
 			conclude.Doubtf(verdict.CauseNothingToJudge, "no request was sent while the cluster was calm")))
 	default:
 		result = conclude.Holds(result, "nothing failed while the cluster was calm")

@@ -119,7 +119,7 @@ func (f *failures) noteAttempt(o *model.Operation, took facts.Span, answered boo
 		return
 	}
 	inRollCall := took.From >= w.lastRollCall && model.OfRollCall(o.Invoked.Client, o.Invoked.Service)
-	*a = attempts{served: o, witnessed: a.witnessed || inRollCall || took.From >= f.Times.Settled}
+	*a = attempts{served: o, witnessed: a.witnessed || inRollCall || took.From >= f.Times.SettledAt}
 	u.served = took.From
 }
 
@@ -138,7 +138,7 @@ func (f *failures) missingWitnesses() (unrecovered, untried conclude.Doubt) {
 			case !f.owesInTheEnd(*cmp.Or(a.last, a.served, u.example), node):
 			case f.witnesses.endedFailing(u, a):
 				unrecovered = cmp.Or(unrecovered, f.unrecovered(u, a.last))
-			case !a.witnessed && f.Times.Settled > 0:
+			case !a.witnessed && f.Times.SettledAt > 0:
 				names = append(names, u.name)
 				nodes = append(nodes, node)
 			}
@@ -149,7 +149,7 @@ func (f *failures) missingWitnesses() (unrecovered, untried conclude.Doubt) {
 		slices.Sort(names)
 		slices.Sort(nodes)
 		gaps = append(gaps, fmt.Sprintf("%s, which clients did not try at %s after %s",
-			words.ListOf(slices.Compact(names)), words.ListOf(slices.Compact(nodes)), words.Seconds(f.Times.Settled)))
+			words.ListOf(slices.Compact(names)), words.ListOf(slices.Compact(nodes)), words.Seconds(f.Times.SettledAt)))
 	}
 	if len(unowed) > 0 {
 		gaps = append(gaps, words.ListOf(unowed)+", which no node is required to serve after these faults")

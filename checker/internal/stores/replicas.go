@@ -35,7 +35,7 @@ func ReplicasIdentical(_ context.Context, in history.Input) verdict.Verdict {
 				words.Seconds(read.Completed.T)) + fmt.Sprintf(format, arguments...),
 		})
 	}
-	settled := reach.TimesOf(in).Agreed
+	settled := reach.TimesOf(in).AgreedAt
 	writes := writeLogOf(in, model.Inspect)
 	removed := map[string]bool{}
 	for _, o := range history.OperatorCalls(in, model.RemoveMember) {
@@ -49,7 +49,8 @@ func ReplicasIdentical(_ context.Context, in history.Input) verdict.Verdict {
 			continue
 		}
 		reads = append(reads, read)
-		if read.Invoked.T >= settled && !removed[read.Invoked.Node] && reach.Of(in).Current(history.ViewOf(read)) {
+		if read.Invoked.T >= settled && !removed[read.Invoked.Node] &&
+			reach.Of(in).IsFromMajority(history.ViewOf(read)) {
 			last[read.Invoked.Node] = read
 		}
 		if other := first[found.Revision]; other == nil {
@@ -85,7 +86,7 @@ func ReplicasIdentical(_ context.Context, in history.Input) verdict.Verdict {
 				behind = append(behind, node)
 				complain(read, "although %s had reached revision %d at "+
 					"%s", other.Invoked.Node, ahead, words.Seconds(other.Completed.T))
-				deadline := incident.After(in, "the last fault", reach.TimesOf(in).Healed, facts.BoundConverge)
+				deadline := incident.After(in, "the last fault", reach.TimesOf(in).HealedAt, facts.BoundConverge)
 				result.Incidents = append(result.Incidents, deadline.Missed("lagged behind another replica",
 					result.Evidence[len(behind)-1], read.Completed.T, false))
 				break
@@ -96,8 +97,8 @@ func ReplicasIdentical(_ context.Context, in history.Input) verdict.Verdict {
 	case len(behind) > 0:
 		return conclude.Violated(result, verdict.CauseStale,
 			"a replica has not caught up, although all faults have ended: %s", words.ListOf(behind))
-	case len(nodes) < max(all, 2) && reach.Unsettled(in, reach.TimesOf(in).Agreed).Exists():
-		return conclude.UndecidedBy(result, reach.Unsettled(in, reach.TimesOf(in).Agreed))
+	case len(nodes) < max(all, 2) && reach.Unsettled(in, reach.TimesOf(in).AgreedAt).Exists():
+		return conclude.UndecidedBy(result, reach.Unsettled(in, reach.TimesOf(in).AgreedAt))
 	case len(nodes) < max(all, 2):
 		return conclude.Undecided(result, verdict.CauseUnobserved,
 			"only %d of %s answered a read of their replica after %s, when recovery must be "+

@@ -42,12 +42,12 @@ func Stored(_ context.Context, in history.Input) verdict.Verdict {
 	reused := log.misnumbered(horizonOf(writes))
 	overwritten := log.lostUpdates()
 	if len(last)+len(reused)+len(overwritten) == 0 {
-		if why := reach.Unsettled(in, reach.TimesOf(in).Agreed); why.Exists() {
+		if why := reach.Unsettled(in, reach.TimesOf(in).AgreedAt); why.Exists() {
 			return conclude.UndecidedBy(result, why)
 		}
 		return conclude.Undecided(result, verdict.CauseUnobserved,
 			"no full read succeeded after %s, when recovery must be complete, so losses cannot be detected",
-			words.Seconds(reach.TimesOf(in).Agreed))
+			words.Seconds(reach.TimesOf(in).AgreedAt))
 	}
 	missing := map[*model.Operation]int{} // in how many of the last reads
 	judged, absent := 0, 0
@@ -74,7 +74,7 @@ func Stored(_ context.Context, in history.Input) verdict.Verdict {
 				Text: foundIn(read, lacked),
 			})
 			if !holes {
-				deadline := incident.After(in, "the last fault", reach.TimesOf(in).Healed, facts.BoundConverge)
+				deadline := incident.After(in, "the last fault", reach.TimesOf(in).HealedAt, facts.BoundConverge)
 				behind = append(behind, deadline.Missed("lacked acknowledged writes",
 					result.Evidence[len(result.Evidence)-1], read.Completed.T, false))
 			}
@@ -152,7 +152,7 @@ func acknowledgedWrites(in history.Input) []*model.Operation {
 // lastReads returns each node's last full read after faults have settled, in the order of invocation. If the server
 // does not identify itself, reads are grouped by client.
 func lastReads(in history.Input) []*model.Operation {
-	settled := reach.TimesOf(in).Agreed
+	settled := reach.TimesOf(in).AgreedAt
 	last := map[string]*model.Operation{}
 	for _, o := range in.Operations() {
 		fullRange := o.Invoked.Call == model.Range && o.Invoked.Data != nil && o.Invoked.Data.Key == ""

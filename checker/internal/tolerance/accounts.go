@@ -15,10 +15,10 @@ import (
 
 // awaitingAccounts returns the nodes that a request may need, and that may lack their accounts by AccountsNeedLeader.
 func awaitingAccounts(in history.Input) func(*model.Operation) reach.NodeSet {
-	if !reach.Of(in).LogsIn || !in.Tolerates(verdict.AccountsNeedLeader) {
+	if !reach.Of(in).HasAccounts || !in.Tolerates(verdict.AccountsNeedLeader) {
 		return func(*model.Operation) reach.NodeSet { return reach.NodeSet{} }
 	}
-	return startsOf(in).unserved
+	return startsOf(in).unservedNodes
 }
 
 // withoutAccounts returns the rule of AccountsNeedLeader.
@@ -27,8 +27,9 @@ func awaitingAccounts(in history.Input) func(*model.Operation) reach.NodeSet {
 //	n3 restarts          ^
 //	requests at n3         x  x  x  x  x    excused, until one succeeds
 func withoutAccounts(in history.Input) []rule[*model.Operation] {
-	g, awaiting := reach.Of(in), awaitingAccounts(in)
-	if !g.LogsIn {
+	g := reach.Of(in)
+	awaiting := awaitingAccounts(in)
+	if !g.HasAccounts {
 		return nil
 	}
 	when := "it needs the accounts of a node that is in no majority, and has served no request since its start"
@@ -57,14 +58,16 @@ func expiredTokens(in history.Input) []rule[*model.Operation] {
 func afterRefusals(g *reach.Groups, of facts.Place, _ time.Duration) (all []facts.Span) {
 	p := g.Pollers[of]
 	// Within the lease, a list may be a push for an earlier poll.
-	retry, lease := reach.PollLimit, g.PushLease
+	retry := reach.PollLimit
+	lease := g.PushLease
 	if g.UsesConnection(of.Node) {
-		retry, lease = reach.RedoInterval, 0
+		retry = reach.RedoInterval
+		lease = 0
 	}
-	for _, at := range p.Refused {
+	for _, at := range p.RefusalTimes {
 		period := facts.Span{From: at, To: g.Latest(at, retry+2*g.Load.Timeout)}
-		if next, _ := slices.BinarySearch(p.Lists, g.Latest(at, lease)); next < len(p.Lists) {
-			period.To = min(period.To, p.Lists[next]-1)
+		if next, _ := slices.BinarySearch(p.ListTimes, g.Latest(at, lease)); next < len(p.ListTimes) {
+			period.To = min(period.To, p.ListTimes[next]-1)
 		}
 		all = append(all, period)
 	}

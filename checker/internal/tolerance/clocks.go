@@ -10,9 +10,9 @@ import (
 	"muster/model/run"
 )
 
-// agreedAge is by how much the ages of a heartbeat at two of muster's nodes may differ, before one refuses the other's
-// copy.
-const agreedAge = 2 * time.Second
+// maxAgeDifference is by how much the ages of a heartbeat at two of muster's nodes may differ, before one refuses the
+// other's copy.
+const maxAgeDifference = 2 * time.Second
 
 // driftedTimers returns the rule of DriftedTimer, or none if no node's clock drifts. Any node's clock counts, because
 // its early expiry may reach one peer and not another.
@@ -48,7 +48,7 @@ func driftedTimers(in history.Input) []rule[Disagreement] {
 		}
 		promises := m.BoundsFor(actions[d.ID])
 		gone := m.Latest(m.Times.Arrival(*sign), promises.RemovedAfter+promises.ExpirySlack) + skew + m.Bounds.Sync
-		return skew > agreedAge && d.Span.From >= m.Soonest(sign.Invoked, promises.UnhealthyAfter) &&
+		return skew > maxAgeDifference && d.Span.From >= m.Soonest(sign.Invoked, promises.UnhealthyAfter) &&
 			d.Span.To <= gone && d.Span.Length() <= skew+2*m.Bounds.Sync
 	}}}
 }

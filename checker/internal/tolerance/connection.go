@@ -54,7 +54,7 @@ func addStranded(c *allowed.Check, s *allowed.States) {
 		return closing || stranded.Contains(c.Groups.Asked(a))
 	})
 	viewer, known := c.Groups.Numbers[c.List.Node]
-	if known && !c.Groups.Restarted(viewer, facts.Span{To: c.List.Answered}) {
+	if known && !c.Groups.HasRestarted(viewer, facts.Span{To: c.List.Answered}) {
 		cutOff.Set(viewer, false) // after a restart it may have loaded a peer's copy of its own connection
 	}
 	whole := c.Groups.Periods(func(e *reach.Epoch) bool { return e.Calm && e.Running == e.Members })
@@ -98,20 +98,21 @@ func strandedAt(g *reach.Groups, v facts.View, actions []facts.Action) (cutOff, 
 		case known && a.Call == model.Register && !found:
 			registered[node] = a.Invoked
 		case known && a.Call == model.Deregister && a.Acknowledged() && g.Due(a) <= v.Asked &&
-			!g.Restarted(node, facts.Span{From: since, To: a.Invoked}) &&
+			!g.HasRestarted(node, facts.Span{From: since, To: a.Invoked}) &&
 			g.Always(facts.Span{From: a.Invoked, To: g.Due(a)}, linked):
 			delete(registered, node)
 		}
 	}
 	for node, since := range registered {
-		restarted := g.Restarted(node, facts.Span{From: since, To: v.Answered})
+		restarted := g.HasRestarted(node, facts.Span{From: since, To: v.Answered})
 		cutOff.Set(node, !g.Always(v.During(), func(e *reach.Epoch) bool {
 			accountedFor := !restarted || e.Reach[node] == e.Members
-			return e.Settled[node].Contains(origins.Union(reach.SetOf(node))) && e.Settled[node] == e.Reach[node] &&
+			return e.SettledPeers[node].Contains(origins.Union(reach.SetOf(node))) &&
+				e.SettledPeers[node] == e.Reach[node] &&
 				accountedFor
 		}))
 		unserved.Set(node, !g.Always(v.During(), func(e *reach.Epoch) bool {
-			return !slices.ContainsFunc(e.Served, func(served reach.NodeSet) bool { return !served.Has(node) })
+			return !slices.ContainsFunc(e.ServingNodes, func(served reach.NodeSet) bool { return !served.Has(node) })
 		}))
 	}
 	return cutOff, unserved

@@ -43,7 +43,7 @@ func deletedWrites(in history.Input) []rule[Deletion] {
 		return nil
 	}
 	return []rule[Deletion]{{deletedWithService, func(d Deletion) bool {
-		return deletedSince(allowed.Of(in), d.Write, d.By)
+		return deletedSince(allowed.Of(in), d.Write, d.AnsweredAt)
 	}}}
 }
 
@@ -115,8 +115,9 @@ func deletedSince(m *allowed.Model, write facts.Action, by time.Duration) bool {
 // afterDeletions yields each deletion of a service, with the period from it to a subscriber's next poll.
 func afterDeletions(m *allowed.Model, of facts.Place) iter.Seq2[facts.Action, facts.Span] {
 	return func(yield func(facts.Action, facts.Span) bool) {
-		p, s := m.Pollers[of], m.Services[of.Service]
-		if !p.Polls || s == nil {
+		p := m.Pollers[of]
+		s := m.Services[of.Service]
+		if !p.IsPolling || s == nil {
 			return
 		}
 		for _, w := range s.Settings.Writes {
@@ -124,8 +125,8 @@ func afterDeletions(m *allowed.Model, of facts.Place) iter.Seq2[facts.Action, fa
 				continue
 			}
 			period := facts.Span{From: w.Invoked, To: m.Latest(m.Due(w), reach.PollInterval)}
-			if next, _ := slices.BinarySearch(p.Lists, m.Due(w)); next < len(p.Lists) {
-				period.To = min(period.To, p.Lists[next])
+			if next, _ := slices.BinarySearch(p.ListTimes, m.Due(w)); next < len(p.ListTimes) {
+				period.To = min(period.To, p.ListTimes[next])
 			}
 			if !yield(w, period) {
 				return
@@ -134,8 +135,8 @@ func afterDeletions(m *allowed.Model, of facts.Place) iter.Seq2[facts.Action, fa
 	}
 }
 
-// Deletion is the absence of an acknowledged write from a list. by is when the list was answered.
+// Deletion is the absence of an acknowledged write from a list. AnsweredAt is when the list was answered.
 type Deletion struct {
-	Write facts.Action
-	By    time.Duration
+	Write      facts.Action
+	AnsweredAt time.Duration
 }

@@ -33,7 +33,9 @@ func pausedLeader(in history.Input) []Widening {
 		"has resumed", words.Bound(m.Bounds.Converge))
 	return []Widening{{when, func(c *allowed.Check, s *allowed.States) {
 		s.LoseIf(c.Entry == nil && slices.ContainsFunc(pauses, func(pause run.Injection) bool {
-			from, resuming, renewed := cmp.Or(pause.Began, pause.At), pause.Until, facts.Never/2
+			from := cmp.Or(pause.Began, pause.At)
+			resuming := pause.Until
+			renewed := facts.Never / 2
 			if pause.Began > 0 { // a live run records the end only when the command that resumes the node has returned
 				resuming -= m.Bounds.Sync
 			}

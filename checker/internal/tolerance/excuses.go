@@ -19,8 +19,8 @@ type Excuses[W any] struct {
 	rules         []NamedRule[rule[W]]
 	counts        map[verdict.Tolerance]*verdict.Excuse
 	// Nouns replaces noun for some tolerances.
-	Nouns map[verdict.Tolerance]string
-	Seen  map[Case]bool
+	Nouns        map[verdict.Tolerance]string
+	CountedCases map[Case]bool
 }
 
 // Case identifies what Excuse.Count counts. Client and Op identify a deregistration, or a subscriber
@@ -40,7 +40,8 @@ func (s *Site[M]) For(in history.Input, noun string) *Excuses[M] {
 func newExcuses[W any](rules []NamedRule[rule[W]], noun string) *Excuses[W] {
 	return &Excuses[W]{
 		noun: noun, Subject: "A flawed list", rules: rules,
-		counts: map[verdict.Tolerance]*verdict.Excuse{}, Seen: map[Case]bool{}, Nouns: map[verdict.Tolerance]string{},
+		counts: map[verdict.Tolerance]*verdict.Excuse{}, CountedCases: map[Case]bool{},
+		Nouns: map[verdict.Tolerance]string{},
 	}
 }
 
@@ -78,8 +79,8 @@ func (e *Excuses[W]) Count(of Case, list verdict.Evidence) {
 	if list.T < total.First.T {
 		total.First = list
 	}
-	if !e.Seen[of] {
-		e.Seen[of] = true
+	if !e.CountedCases[of] {
+		e.CountedCases[of] = true
 		total.Count++
 	}
 }

@@ -88,7 +88,7 @@ func strandedEntries(in history.Input) []Widening {
 func isInTouch(g *reach.Groups, name string, period facts.Span) bool {
 	node, known := g.Numbers[name]
 	return known && g.Always(period, func(e *reach.Epoch) bool {
-		return e.Quorum.Has(node) && e.Settled[node].Has(node) && e.Heard[node].Contains(e.Quorum)
+		return e.Quorum.Has(node) && e.SettledPeers[node].Has(node) && e.Heard[node].Contains(e.Quorum)
 	})
 }
 
@@ -128,6 +128,6 @@ func withoutMajority(in history.Input) []rule[*model.Operation] {
 			o.Completed.T)}
 		disksWork := func(e *reach.Epoch) bool { return e.Faulty.Intersection(e.Quorum).Empty() }
 		mayReadBadDisk := anyReplica && isRead(o) && !g.Always(v.During(), disksWork)
-		return !g.Current(v) || mayReadBadDisk
+		return !g.IsFromMajority(v) || mayReadBadDisk
 	}}}
 }

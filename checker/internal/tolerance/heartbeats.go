@@ -44,21 +44,22 @@ func forwardedHeartbeat(in history.Input) []Widening {
 		holders := m.Holders(*last)
 		for node := range c.List.Origins.All() {
 			if m.Epochs[m.At(last.Invoked)].Noticing(node, holders) { // it may miss one heartbeat, and no more
-				s.TimerStarts.From = min(s.TimerStarts.From, heardDespite(c, last, last.Invoked))
+				s.TimerStarts.From = min(s.TimerStarts.From, lastSignDespiteLoss(c, last, last.Invoked))
 			}
 			// A node that takes over waits before it reports an instance as unhealthy, so only its removal is early.
 			for _, e := range m.During(facts.Span{From: last.Invoked, To: m.Due(*last)}) {
 				if c.Entry == nil && e.From > last.Invoked && !e.Linked[node].Contains(holders) {
-					s.TimerStarts.From = min(s.TimerStarts.From, heardDespite(c, last, m.Replicated(e.From)))
+					s.TimerStarts.From = min(s.TimerStarts.From,
+						lastSignDespiteLoss(c, last, m.Replicated(e.From)))
 				}
 			}
 		}
 	}}}
 }
 
-// heardDespite returns when the last acknowledged sign of life was sent, if the heartbeats from a moment up to the last
-// one were lost. It returns LongAgo if there is none.
-func heardDespite(c *allowed.Check, last *facts.Action, lost time.Duration) time.Duration {
+// lastSignDespiteLoss returns when the last acknowledged sign of life was sent, if the heartbeats from a moment up to
+// the last one were lost. It returns LongAgo if there is none.
+func lastSignDespiteLoss(c *allowed.Check, last *facts.Action, lost time.Duration) time.Duration {
 	for _, a := range slices.Backward(c.Instance.Actions[:facts.Sent(c.Instance.Actions, last.Invoked)]) {
 		earlierHeartbeat := a.Call == model.Heartbeat && a.Invoked < lost
 		arrived := a.Call == model.Register || earlierHeartbeat
@@ -77,16 +78,16 @@ func heardDespite(c *allowed.Check, last *facts.Action, lost time.Duration) time
 func lateHeartbeat(history.Input) []Widening {
 	when := "an unanswered heartbeat may have waited in a stalled node during the deregistration"
 	return []Widening{{when, func(c *allowed.Check, s *allowed.States) {
-		c.Undo(s, func(off facts.Action) bool { return overtaken(c, off) })
+		c.Undo(s, func(removal facts.Action) bool { return mayHaveOvertaken(c, removal) })
 	}}}
 }
 
-// overtaken reports whether a deregistration may have overtaken a heartbeat that waited in a stalled node. Any such
-// node counts, because the history does not show where a heartbeat was forwarded.
-func overtaken(c *allowed.Check, off facts.Action) bool {
-	return off.Call == model.Deregister && slices.ContainsFunc(c.Groups.Times.Stalls, func(stall facts.Span) bool {
-		return stall.Overlaps(facts.Span{From: off.Invoked, To: off.Returned}) &&
-			slices.ContainsFunc(c.Instance.Actions[:facts.Sent(c.Instance.Actions, off.Returned)],
+// mayHaveOvertaken reports whether a deregistration may have overtaken a heartbeat that waited in a stalled node. Any
+// such node counts, because the history does not show where a heartbeat was forwarded.
+func mayHaveOvertaken(c *allowed.Check, removal facts.Action) bool {
+	return removal.Call == model.Deregister && slices.ContainsFunc(c.Groups.Times.Stalls, func(stall facts.Span) bool {
+		return stall.Overlaps(facts.Span{From: removal.Invoked, To: removal.Returned}) &&
+			slices.ContainsFunc(c.Instance.Actions[:facts.Sent(c.Instance.Actions, removal.Returned)],
 				func(a facts.Action) bool {
 					return a.Call == model.Heartbeat && !a.Acknowledged() && stall.From <= a.Returned
 				})
@@ -148,7 +149,7 @@ func renewedOldCopy(c *allowed.Check) bool {
 //	a cut       |=======|
 //	heartbeat    [--- - - - - ->| may still arrive
 func retransmittedHeartbeat(in history.Input) []Widening {
-	if len(reach.TimesOf(in).Lossy) == 0 {
+	if len(reach.TimesOf(in).PacketLosses) == 0 {
 		return nil
 	}
 	when := "TCP may have delivered an unanswered heartbeat after a fault, before the instance had to expire"

@@ -27,7 +27,7 @@ func failedDiskCall(in history.Input) []rule[run.Assertion] {
 			return false
 		}
 		callFailed := details.reportsDiskError(a.File) && diskFails(plan, a.Machine, a.T)
-		discardedLog := details.Index < details.Commit && hasHad(plan, a.Machine, a.T, run.KindBitRot)
+		discardedLog := details.Index < details.Commit && hadFault(plan, a.Machine, a.T, run.KindBitRot)
 		return callFailed || discardedLog
 	}}}
 }
@@ -47,8 +47,8 @@ func (d natsDetails) reportsDiskError(file string) bool {
 	return d.Err != nil && !resets
 }
 
-// hasHad reports whether a machine has had a fault of one of some kinds by a time.
-func hasHad(plan run.Plan, machine string, at time.Duration, kinds ...run.Kind) bool {
+// hadFault reports whether a machine has had a fault of one of some kinds by a time.
+func hadFault(plan run.Plan, machine string, at time.Duration, kinds ...run.Kind) bool {
 	return slices.ContainsFunc(plan.Strikes, func(s run.Injection) bool {
 		return slices.Contains(kinds, s.Kind) && s.Skipped == "" && s.At <= at && slices.Contains(s.Machines, machine)
 	})
@@ -68,7 +68,7 @@ func diskFails(plan run.Plan, machine string, at time.Duration) (fails bool) {
 			fails = false
 		}
 	}
-	return fails || hasHad(plan, machine, at, run.KindBitRot)
+	return fails || hadFault(plan, machine, at, run.KindBitRot)
 }
 
 // routeTimeout is how long nats-server keeps a silent route: it pings every 30 s, and allows two without an answer.

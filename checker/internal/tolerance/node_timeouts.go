@@ -36,12 +36,12 @@ const slowVotes = 100 * time.Millisecond
 // peerTimeouts holds the periods of PeerTimeout. Each includes the recovery after it.
 type peerTimeouts struct {
 	*reach.Groups
-	// far are the periods of farPeers, slow those of slowPeers, lost those of lostPeers and of large messages on lossy
-	// links, and electing those of elections with slow votes. In suspected, stalled goroutines or late packets have
-	// made a node give up on a peer.
-	far, slow, lost, electing, suspected []facts.Span
-	// forwarding are the periods in which a forwarded persistent write can reach forwardLimit.
-	forwarding []facts.Span
+	// farPeriods are the periods of farPeers, slowPeriods those of slowPeers, lostPeriods those of lostPeers and of
+	// large messages on lossy links, and slowElections those of elections with slow votes. In suspicions, stalled
+	// goroutines or late packets have made a node give up on a peer.
+	farPeriods, slowPeriods, lostPeriods, slowElections, suspicions []facts.Span
+	// slowForwarding are the periods in which a forwarded persistent write can reach forwardLimit.
+	slowForwarding []facts.Span
 }
 
 func peerTimeoutsOf(in history.Input) peerTimeouts {
@@ -61,30 +61,35 @@ func findPeerTimeouts(in history.Input) peerTimeouts {
 	if len(g.Slowdowns) == 0 {
 		return p
 	}
-	p.far, p.slow = recovering(reach.PeersBehind(in, farPeers)), recovering(reach.PeersBehind(in, slowPeers))
-	p.lost, p.forwarding = recovering(reach.PeersBehind(in, lostPeers)), p.far
+	p.farPeriods = recovering(reach.PeersBehind(in, farPeers))
+	p.slowPeriods = recovering(reach.PeersBehind(in, slowPeers))
+	p.lostPeriods = recovering(reach.PeersBehind(in, lostPeers))
+	p.slowForwarding = p.farPeriods
 	if in.Traits().WaitsUntilVisible {
-		p.forwarding = recovering(reach.PeersBehind(in, farPeersIfWaiting))
+		p.slowForwarding = recovering(reach.PeersBehind(in, farPeersIfWaiting))
 	}
 	if v := g.Load.Variety; v.Ballast && v.Batchers > 0 { // each of a message's hundreds of packets can be lost
-		p.lost = recovering(append(reach.PeersBehind(in, lostPeers), reach.PeersLosing(in)...))
+		p.lostPeriods = recovering(append(reach.PeersBehind(in, lostPeers), reach.PeersLosing(in)...))
 	}
 	stalls := reach.LongStalls(in, peerLimit)
 	for pair, periods := range suspicions(g, in) {
 		// A member that is down or cut off is suspected rightly, whatever the tail does.
 		tails := recovering(reach.LongTails(in, pair, peerLimit))
-		apart := g.Periods(func(e *reach.Epoch) bool { return !e.Reach[g.Numbers[pair[0]]].Has(g.Numbers[pair[1]]) })
+		apart := g.Periods(func(e *reach.Epoch) bool {
+			return !e.Reach[g.Numbers[pair[0]]].Has(g.Numbers[pair[1]])
+		})
 		for _, period := range periods {
-			p.suspected = append(p.suspected, period.Within(stalls)...)
+			p.suspicions = append(p.suspicions, period.Within(stalls)...)
 			for _, inTail := range period.Within(tails) {
-				p.suspected = append(p.suspected, inTail.Without(apart)...)
+				p.suspicions = append(p.suspicions, inTail.Without(apart)...)
 			}
 		}
 	}
-	p.suspected = facts.Joined(p.suspected)
-	if votes := facts.Joined(slices.Concat(p.far, recovering(reach.DisksBehind(in, slowVotes)))); len(votes) > 0 {
+	p.suspicions = facts.Joined(p.suspicions)
+	if votes := facts.Joined(slices.Concat(p.farPeriods,
+		recovering(reach.DisksBehind(in, slowVotes)))); len(votes) > 0 {
 		for _, election := range elections(g, in.Events) {
-			p.electing = append(p.electing, election.Within(votes)...)
+			p.slowElections = append(p.slowElections, election.Within(votes)...)
 		}
 	}
 	return p
@@ -146,7 +151,8 @@ func suspicions(g *reach.Groups, in history.Input) map[[2]string][]facts.Span {
 				pair[1] = m.Name
 			}
 		}
-		periods, up := all[pair], event.Text("state") == "UP"
+		periods := all[pair]
+		up := event.Text("state") == "UP"
 		if open := len(periods) > 0 && periods[len(periods)-1].To == facts.Never; open && up {
 			periods[len(periods)-1].To = g.Latest(event.T, g.Bounds.Sync)
 		} else if !open && !up {

@@ -23,8 +23,8 @@ import (
 // oldLists holds the rules under which a run's lists may be out of date.
 type oldLists struct {
 	*reach.Groups
-	rules      []NamedRule[rule[facts.View]]
-	anyReplica bool
+	rules           []NamedRule[rule[facts.View]]
+	readsAnyReplica bool
 }
 
 func oldListsOf(in history.Input, site *Site[facts.View]) oldLists {
@@ -73,7 +73,7 @@ func (o oldLists) sources(v facts.View) (views []facts.View, bounded bool) {
 	}
 	for node, name := range o.Nodes {
 		running := func(e *reach.Epoch) bool { return e.Running.Has(node) }
-		if isNode && node != own && !o.mayStandIn(node, own, v) {
+		if isNode && node != own && !o.mayAnswerFor(node, own, v) {
 			continue
 		}
 		source := facts.View{Service: v.Service, Node: name, Sender: name, Filter: v.Filter}
@@ -90,14 +90,16 @@ func (o oldLists) sources(v facts.View) (views []facts.View, bounded bool) {
 	return views, true
 }
 
-// mayStandIn reports whether a replica can have answered a read that another node got.
-func (o oldLists) mayStandIn(replica, asked int, v facts.View) bool {
-	return o.anyReplica && !o.Always(v.During(), func(e *reach.Epoch) bool { return !e.Reach[asked].Has(replica) })
+// mayAnswerFor reports whether a replica can have answered a read that another node got.
+func (o oldLists) mayAnswerFor(replica, asked int, v facts.View) bool {
+	return o.readsAnyReplica && !o.Always(v.During(), func(e *reach.Epoch) bool {
+		return !e.Reach[asked].Has(replica)
+	})
 }
 
 // mayReplay reports whether a list may come from a node that has restarted in a period, and has yet to replay its log.
 func (o oldLists) mayReplay(node int, period facts.Span, v facts.View) bool {
-	if sender, known := o.Numbers[v.Sender]; known && node != sender && !o.mayStandIn(node, sender, v) {
+	if sender, known := o.Numbers[v.Sender]; known && node != sender && !o.mayAnswerFor(node, sender, v) {
 		return false
 	}
 	for _, e := range slices.Backward(o.During(facts.Span{From: period.From, To: v.Asked})) {
@@ -109,7 +111,7 @@ func (o oldLists) mayReplay(node int, period facts.Span, v facts.View) bool {
 			break
 		}
 	}
-	return o.Restarted(node, period)
+	return o.HasRestarted(node, period)
 }
 
 // widen adds the states of an old list. Its sources may have needed one of the other widenings.

@@ -17,16 +17,16 @@ import (
 //	may be out of date  |========================|
 func listsWithoutPeers(in history.Input) []rule[facts.View] {
 	p := peerTimeoutsOf(in)
-	if len(p.slow)+len(p.lost)+len(p.suspected) == 0 {
+	if len(p.slowPeriods)+len(p.lostPeriods)+len(p.suspicions) == 0 {
 		return nil
 	}
 	when := "messages between the nodes time out, or its node has just started while a link has a delay of 500 ms"
 	return []rule[facts.View]{{when, func(v facts.View) bool {
 		lately := facts.Span{From: p.Earliest(v.Asked, p.Bounds.Converge), To: v.Answered}
-		timedOut := len(v.During().Among(p.lost))+len(v.During().Among(p.suspected)) > 0
+		timedOut := len(v.During().Among(p.lostPeriods))+len(v.During().Among(p.suspicions)) > 0
 		return timedOut || slices.ContainsFunc(p.During(lately), func(e reach.Epoch) bool {
 			return e.From >= lately.From && !e.Started.Intersection(p.Origins(v)).Empty() &&
-				len(facts.Span{From: e.From, To: e.From}.Among(p.slow)) > 0
+				len(facts.Span{From: e.From, To: e.From}.Among(p.slowPeriods)) > 0
 		})
 	}}}
 }
@@ -34,12 +34,12 @@ func listsWithoutPeers(in history.Input) []rule[facts.View] {
 // ofCommits returns the rule for what a leader must commit, or none if the run cannot need it. during returns the
 // period of a wrong list or a request, and whether it depends on a commit.
 func ofCommits[W any](p peerTimeouts, during func(W) (facts.Span, bool)) []rule[W] {
-	if len(p.electing) == 0 {
+	if len(p.slowElections) == 0 {
 		return nil
 	}
 	return []rule[W]{{"it needs a leader, and slow links or disks hold up the election", func(w W) bool {
 		period, commits := during(w)
-		return commits && len(period.Among(p.electing)) > 0
+		return commits && len(period.Among(p.slowElections)) > 0
 	}}}
 }
 
@@ -69,14 +69,14 @@ func uncommittedWrites(in history.Input) (all []Widening) {
 func uncommittedOverrides(in history.Input) []rule[Disagreement] {
 	p := peerTimeoutsOf(in)
 	return ofCommits(p, func(d Disagreement) (facts.Span, bool) {
-		return d.Span, allowed.Of(in).DependsOnCommits(d.ID) && d.briefWithout(p.electing)
+		return d.Span, allowed.Of(in).DependsOnCommits(d.ID) && d.briefWithout(p.slowElections)
 	})
 }
 
 // stalledReplication lets nodes disagree on a persistent instance while nothing can be committed.
 func stalledReplication(in history.Input) []rule[Disagreement] {
 	p := peerTimeoutsOf(in)
-	stalled := facts.Joined(slices.Concat(p.lost, p.electing))
+	stalled := facts.Joined(slices.Concat(p.lostPeriods, p.slowElections))
 	if len(stalled) == 0 {
 		return nil
 	}
@@ -99,22 +99,22 @@ func requestsWithoutPeers(in history.Input) []rule[*model.Operation] {
 	}
 	led := dependsOnLeader(in)
 	rules := ofCommits(p, func(o *model.Operation) (facts.Span, bool) { return took(o), led(o) })
-	if len(p.lost) > 0 {
+	if len(p.lostPeriods) > 0 {
 		rules = append(rules, rule[*model.Operation]{"it needs other nodes, whose messages time out",
 			func(o *model.Operation) bool {
 				needsPeer := led(o) || o.Invoked.Instance != nil
-				return needsPeer && len(took(o).Among(p.lost)) > 0
+				return needsPeer && len(took(o).Among(p.lostPeriods)) > 0
 			}})
 	}
-	if len(p.forwarding) > 0 {
+	if len(p.slowForwarding) > 0 {
 		// The round trips double if a write goes by way of the responsible node, or a connection needs a handshake.
 		rules = append(rules, rule[*model.Operation]{
 			"it needs the leader, and forwarding or a handshake over a slow link takes too long",
 			func(o *model.Operation) bool {
 				forwarded := o.Invoked.Instance != nil && !p.UsesConnection(o.Invoked.Client)
-				timedOut := forwarded && took(o).Length() >= forwardLimit && len(took(o).Among(p.forwarding)) > 0
-				doubled := forwarded || p.LogsIn
-				failedSooner := doubled && len(took(o).Among(p.slow)) > 0
+				timedOut := forwarded && took(o).Length() >= forwardLimit && len(took(o).Among(p.slowForwarding)) > 0
+				doubled := forwarded || p.HasAccounts
+				failedSooner := doubled && len(took(o).Among(p.slowPeriods)) > 0
 				tooSlow := timedOut || failedSooner
 				return history.MayNeedLeader(o) && tooSlow
 			}})

@@ -23,12 +23,12 @@ func unreplicatedWrite(in history.Input) []Widening {
 	observed := observedByService(in)
 	when := "a node died before the write or heartbeat that contradicts it had reached all nodes"
 	return []Widening{{when, func(c *allowed.Check, s *allowed.States) {
-		unreplicated(c, s, observed[c.List.Service])
+		addUnreplicated(c, s, observed[c.List.Service])
 	}}}
 }
 
-// unreplicated is the rule of UnreplicatedWrite. observed are the observers' lists of the service.
-func unreplicated(c *allowed.Check, s *allowed.States, observed []facts.View) {
+// addUnreplicated is the rule of UnreplicatedWrite. observed are the observers' lists of the service.
+func addUnreplicated(c *allowed.Check, s *allowed.States, observed []facts.View) {
 	lost := func(a facts.Action) bool {
 		died, found := diedBeforeSpread(&c.Groups.Times, a)
 		switch {
@@ -59,19 +59,20 @@ func unreplicated(c *allowed.Check, s *allowed.States, observed []facts.View) {
 
 // reachedAll reports whether every node was seen to apply a deregistration by a time: it listed the instance after the
 // last registration, and its latest list, taken after the deregistration, lacks it.
-func reachedAll(c *allowed.Check, off facts.Action, observed []facts.View, by time.Duration) bool {
+func reachedAll(c *allowed.Check, removal facts.Action, observed []facts.View, by time.Duration) bool {
 	var registered time.Duration
-	for _, a := range c.Instance.Actions[:facts.Sent(c.Instance.Actions, off.Returned)] {
+	for _, a := range c.Instance.Actions[:facts.Sent(c.Instance.Actions, removal.Returned)] {
 		if a.Call == model.Register {
 			registered = max(registered, a.Returned)
 		}
 	}
-	had, dropped := map[string]bool{}, map[string]bool{}
+	had := map[string]bool{}
+	dropped := map[string]bool{}
 	for _, v := range observed {
 		if v.Asked >= registered && v.Answered <= by {
 			_, listed := v.Find(c.Instance.ID.Key)
 			had[v.Node] = had[v.Node] || listed
-			dropped[v.Node] = had[v.Node] && !listed && v.Asked >= off.Invoked
+			dropped[v.Node] = had[v.Node] && !listed && v.Asked >= removal.Invoked
 		}
 	}
 	return !slices.ContainsFunc(c.Groups.Times.Nodes, func(node string) bool { return !dropped[node] })
@@ -80,17 +81,18 @@ func reachedAll(c *allowed.Check, off facts.Action, observed []facts.View, by ti
 // diedBeforeSpread returns the first time at which a holder of an ephemeral write lost its memory before the write was
 // due at all nodes. A write over a connection is not forwarded, so its only holder is the node that was asked.
 func diedBeforeSpread(t *reach.Times, write facts.Action) (at time.Duration, died bool) {
-	due, holders := t.Groups.Due(write), t.Groups.Named(t.Groups.Holders(write))
+	due := t.Groups.Due(write)
+	holders := t.Groups.Named(t.Groups.Holders(write))
 	if t.Groups.UsesConnection(write.Client) {
 		holders = t.Groups.Named(t.Groups.Asked(write))
 	}
-	for _, delay := range t.Delaying {
+	for _, delay := range t.ReplicationDelays {
 		if delay.From > due {
 			break
 		}
 		due = max(due, delay.To)
 	}
-	for _, s := range t.Forgetting {
+	for _, s := range t.MemoryLosses {
 		held := slices.ContainsFunc(s.Machines, func(node string) bool { return slices.Contains(holders, node) })
 		if held && write.Invoked <= s.At && s.At <= due {
 			return s.At, true
@@ -110,8 +112,9 @@ func memoryOnly(history.Input) []Widening {
 		if c.Sign == nil {
 			return
 		}
-		from, to := signBefore(c, c.Groups.Replicated(c.List.Asked)).Invoked, c.List.Asked
-		s.LoseIf(allDied(c.Groups.Times.Forgetting, membersBetween(c.Groups, from, to), from, to))
+		from := signBefore(c, c.Groups.Replicated(c.List.Asked)).Invoked
+		to := c.List.Asked
+		s.LoseIf(allDied(c.Groups.Times.MemoryLosses, membersBetween(c.Groups, from, to), from, to))
 	}}}
 }
 
@@ -128,7 +131,8 @@ func membersBetween(g *reach.Groups, from, to time.Duration) []string {
 // allDied reports whether each of some nodes lost its memory between two moments. A node that was already down counts
 // if it stayed down until the others had died, so that it could copy nothing.
 func allDied(deaths []run.Injection, nodes []string, from, to time.Duration) bool {
-	last, returned := from, facts.Never
+	last := from
+	returned := facts.Never
 	for _, node := range nodes {
 		died := slices.IndexFunc(deaths, func(s run.Injection) bool {
 			return from <= s.At && s.At <= to && slices.Contains(s.Machines, node)

@@ -20,7 +20,7 @@ func TestANodeThatWasDownHasNoCopy(t *testing.T) {
 			{Kind: run.KindKill, At: 20 * time.Second, Until: 21 * time.Second, Machines: []string{"n1", "n2"}},
 		}
 		times := reach.TimesOf(in.Indexed())
-		require.Equal(t, want, allDied(times.Forgetting, times.Nodes, 11*time.Second, 34*time.Second),
+		require.Equal(t, want, allDied(times.MemoryLosses, times.Nodes, 11*time.Second, 34*time.Second),
 			"n3 returns at %v s", restart)
 	}
 }

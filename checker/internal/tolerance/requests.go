@@ -50,7 +50,7 @@ func brokeInSilence(in history.Input) []rule[*model.Operation] {
 //	                    excused     violated
 func waitsForLogin(in history.Input) []rule[*model.Operation] {
 	g := reach.Of(in)
-	if !g.LogsIn {
+	if !g.HasAccounts {
 		return nil
 	}
 	when := "it timed out while its client was logging in over a slow link, or at a node that it does not reach"
@@ -60,13 +60,13 @@ func waitsForLogin(in history.Input) []rule[*model.Operation] {
 			took.To < g.Soonest(took.From, g.Load.Timeout) {
 			return false
 		}
-		if g.Load.Timeout <= g.Needs(took, 2*facts.ReadTrips) { // a login takes as long as a read
+		if g.Load.Timeout <= g.ExtraTime(took, 2*facts.ReadTrips) { // a login takes as long as a read
 			return true
 		}
 		// A heartbeat needs no token.
 		_, failed := lastAnswer(in, o, func(o *model.Operation) bool { return o.Invoked.Call != model.Heartbeat })
 		return !g.Always(took, func(e *reach.Epoch) bool {
-			return e.Members.Minus(e.Reached[g.Homes[o.Invoked.Client]]).Size() <= failed
+			return e.Members.Minus(e.ReachedNodes[g.Homes[o.Invoked.Client]]).Size() <= failed
 		})
 	}}}
 }
@@ -92,7 +92,8 @@ func lastAnswer(
 		switch {
 		case earlier.Invoked.Client != o.Invoked.Client || earlier.Invoked.T >= o.Invoked.T || !chosen(earlier):
 		case earlier.Completed.Phase == model.OK:
-			last, failed = earlier, 0
+			last = earlier
+			failed = 0
 		default:
 			failed++
 		}

@@ -19,7 +19,7 @@ func exitOnDiskFault(in history.Input) []rule[history.Exit] {
 	}
 	when := "the server's disk had bit rot, or was failing or full and the exit was no runtime error"
 	return []rule[history.Exit]{{when, func(exit history.Exit) bool {
-		mishandled := exit.RuntimeError() && !hasHad(in.Plan, exit.Machine, exit.At, run.KindBitRot)
+		mishandled := exit.RuntimeError() && !hadFault(in.Plan, exit.Machine, exit.At, run.KindBitRot)
 		return diskFails(in.Plan, exit.Machine, exit.At) && !mishandled
 	}}}
 }
@@ -28,7 +28,7 @@ func exitOnDiskFault(in history.Input) []rule[history.Exit] {
 func exitAfterDataLoss(in history.Input) []rule[history.Exit] {
 	return []rule[history.Exit]{{"the server had lost data that it had synced, and did not crash",
 		func(exit history.Exit) bool {
-			lost := hasHad(in.Plan, exit.Machine, exit.At, run.KindWipeDisk, run.KindRestoreDisk)
+			lost := hadFault(in.Plan, exit.Machine, exit.At, run.KindWipeDisk, run.KindRestoreDisk)
 			return (lost || slices.Contains(in.DataLoss.Exits, exit)) && refusesData(exit)
 		}}}
 }

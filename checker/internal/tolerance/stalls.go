@@ -18,12 +18,12 @@ func stalledWork(in history.Input) []rule[run.Assertion] {
 	when := "it reports overdue work, and a fault has stalled that machine's goroutines, processor or disk meanwhile"
 	return []rule[run.Assertion]{{when, func(a run.Assertion) bool {
 		var details struct {
-			Waited int32 `json:"waited_ms"`
+			WaitedMillis int32 `json:"waited_ms"`
 		}
-		if json.Unmarshal([]byte(a.Details), &details) != nil || details.Waited <= 0 {
+		if json.Unmarshal([]byte(a.Details), &details) != nil || details.WaitedMillis <= 0 {
 			return false
 		}
-		since := a.T - time.Duration(details.Waited)*time.Millisecond
+		since := a.T - time.Duration(details.WaitedMillis)*time.Millisecond
 		return slices.ContainsFunc(in.Plan.Strikes, func(s run.Injection) bool {
 			feltSince := s.Until == 0 || s.Until+s.Delay >= since
 			return s.Skipped == "" && stallsWork(s, in.Bounds) && slices.Contains(s.Machines, a.Machine) &&

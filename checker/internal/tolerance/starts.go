@@ -11,30 +11,30 @@ import (
 	"muster/model/run"
 )
 
-// starts says when the nodes have shown that their start is complete.
-type starts struct {
+// nodeStarts says when the nodes have shown that their start is complete.
+type nodeStarts struct {
 	*reach.Groups
-	// served holds when each run of a node first served a request.
-	served map[nodeRun]time.Duration
+	// firstServedAt holds when each run of a node first served a request.
+	firstServedAt map[nodeRun]time.Duration
 }
 
 // nodeRun identifies a run of a node by the epoch of its start.
 type nodeRun struct{ node, epoch int }
 
-func startsOf(in history.Input) starts {
-	s := starts{reach.Of(in), map[nodeRun]time.Duration{}}
+func startsOf(in history.Input) nodeStarts {
+	s := nodeStarts{reach.Of(in), map[nodeRun]time.Duration{}}
 	for _, o := range in.Operations() {
 		if node, known := s.Numbers[history.NodeOf(o)]; known && o.Completed.Phase == model.OK {
 			of := s.runOf(node, o.Invoked.T)
-			if first, found := s.served[of]; !found || o.Completed.T < first {
-				s.served[of] = o.Completed.T
+			if first, found := s.firstServedAt[of]; !found || o.Completed.T < first {
+				s.firstServedAt[of] = o.Completed.T
 			}
 		}
 	}
 	return s
 }
 
-func (s starts) runOf(node int, at time.Duration) nodeRun {
+func (s nodeStarts) runOf(node int, at time.Duration) nodeRun {
 	i := s.At(at)
 	for i > 0 && !s.Epochs[i].Started.Has(node) {
 		i--
@@ -42,10 +42,10 @@ func (s starts) runOf(node int, at time.Duration) nodeRun {
 	return nodeRun{node, i}
 }
 
-// firstServed returns when any run of a node first served a request, or never.
-func (s starts) firstServed(node int) time.Duration {
+// earliestServedAt returns when any run of a node first served a request, or never.
+func (s nodeStarts) earliestServedAt(node int) time.Duration {
 	first := facts.Never
-	for of, at := range s.served {
+	for of, at := range s.firstServedAt {
 		if of.node == node {
 			first = min(first, at)
 		}
@@ -53,8 +53,8 @@ func (s starts) firstServed(node int) time.Duration {
 	return first
 }
 
-// involved returns the nodes that a request may need.
-func (s starts) involved(o *model.Operation) (nodes reach.NodeSet) {
+// involvedNodes returns the nodes that a request may need.
+func (s nodeStarts) involvedNodes(o *model.Operation) (nodes reach.NodeSet) {
 	node, known := s.Numbers[history.NodeOf(o)]
 	if !known {
 		return nodes
@@ -66,10 +66,10 @@ func (s starts) involved(o *model.Operation) (nodes reach.NodeSet) {
 	return nodes
 }
 
-// unserved returns the nodes that a request may need, and that have served none since their start.
-func (s starts) unserved(o *model.Operation) (waiting reach.NodeSet) {
-	for node := range s.involved(o).All() {
-		first, found := s.served[s.runOf(node, o.Invoked.T)]
+// unservedNodes returns the nodes that a request may need, and that have served none since their start.
+func (s nodeStarts) unservedNodes(o *model.Operation) (waiting reach.NodeSet) {
+	for node := range s.involvedNodes(o).All() {
+		first, found := s.firstServedAt[s.runOf(node, o.Invoked.T)]
 		waiting.Set(node, !found || o.Invoked.T < first)
 	}
 	return waiting
@@ -98,7 +98,7 @@ func coldStart(in history.Input) []rule[*model.Operation] {
 	}
 	when := "it needs a node that has lacked a peer since its start, and has not yet had time to load a peer's data"
 	return []rule[*model.Operation]{{when, func(o *model.Operation) bool {
-		for node := range s.involved(o).All() {
+		for node := range s.involvedNodes(o).All() {
 			if isCold(node, o.Invoked.T) {
 				return true
 			}
@@ -120,7 +120,7 @@ func startsOnFaultyDisks(in history.Input) []rule[*model.Operation] {
 	when := "its node has served no request since its start, and its disk is faulty or was lately"
 	return []rule[*model.Operation]{{when, func(o *model.Operation) bool {
 		node, known := s.Numbers[history.NodeOf(o)]
-		return known && s.Epochs[s.At(o.Invoked.T)].Faulty.Has(node) && s.unserved(o).Has(node)
+		return known && s.Epochs[s.At(o.Invoked.T)].Faulty.Has(node) && s.unservedNodes(o).Has(node)
 	}}}
 }
 
@@ -130,7 +130,9 @@ func startsOnFaultyDisks(in history.Input) []rule[*model.Operation] {
 //	n3 has never known a leader  ===============
 //	persistent writes              x  x  x  x     excused: n1 has no majority without n3
 func emptyNode(in history.Input) []rule[*model.Operation] {
-	g, joinedAt, led := reach.Of(in), firstLeaders(in), dependsOnLeader(in)
+	g := reach.Of(in)
+	joinedAt := firstLeaders(in)
+	led := dependsOnLeader(in)
 	// waits reports whether a node, or the majority that it needs, is empty and does not hear from all members.
 	waits := func(node int, at time.Duration) bool {
 		e := &g.Epochs[g.At(at)]
@@ -139,13 +141,15 @@ func emptyNode(in history.Input) []rule[*model.Operation] {
 			first, ever := joinedAt[g.Nodes[peer]]
 			empty := !ever || first > at
 			waiting.Set(peer, empty && slices.Contains(g.Times.Nodes, g.Nodes[peer]) &&
-				!e.Settled[peer].Contains(e.Members))
+				!e.SettledPeers[peer].Contains(e.Members))
 		}
 		lacksMajority := !waiting.Empty() && !e.IsMajority(e.Reach[node].Minus(waiting))
 		return waiting.Has(node) || lacksMajority
 	}
 	if !slices.ContainsFunc(g.Epochs, func(e reach.Epoch) bool {
-		return slices.ContainsFunc(slices.Collect(e.Running.All()), func(node int) bool { return waits(node, e.From) })
+		return slices.ContainsFunc(slices.Collect(e.Running.All()), func(node int) bool {
+			return waits(node, e.From)
+		})
 	}) {
 		return nil
 	}
@@ -173,7 +177,7 @@ func disturbedStart(in history.Input) []rule[*model.Operation] {
 	when := "its node has yet to serve, after a fault during the cluster's first start"
 	return []rule[*model.Operation]{{when, func(o *model.Operation) bool {
 		node, known := g.Numbers[history.NodeOf(o)]
-		at := s.firstServed(node)
+		at := s.earliestServedAt(node)
 		return known && o.Invoked.T < at && at <= g.Latest(g.Bounds.Start, g.Bounds.Converge)
 	}}}
 }

@@ -12,15 +12,15 @@ import (
 	"muster/model"
 )
 
-// Push is a subscriber's wrong list. OnlyLate is set if a delay explains it, and the subscriber is not stuck.
-type Push struct{ OnlyLate bool }
+// Push is a subscriber's wrong list. IsOnlyLate is set if a delay explains it, and the subscriber is not stuck.
+type Push struct{ IsOnlyLate bool }
 
 // latePush returns the rule of LatePush, or none if the system or the scenario limits the delay of a subscriber.
 func latePush(in history.Input) []rule[Push] {
 	if !in.Traits().UntimedPushes || in.Bounds.Push > 0 {
 		return nil
 	}
-	return []rule[Push]{{"its subscriber is only late", func(p Push) bool { return p.OnlyLate }}}
+	return []rule[Push]{{"its subscriber is only late", func(p Push) bool { return p.IsOnlyLate }}}
 }
 
 // lag is a reason for which no node pushes to a subscriber:
@@ -40,15 +40,16 @@ type lag struct {
 
 // The lags of FormerMember, PinnedClient, ClientTimeout and TokenClock.
 var (
-	departed = lag{
+	formerMemberLag = lag{
 		"its subscriber may have polled only a node that has left the cluster", anyNodeLeaves, departures,
 	}
-	pinned   = lag{"its subscriber asks only one node, which does not serve it", anyScriptIsStuck, stuck}
-	timedOut = lag{
+	pinnedClientLag = lag{"its subscriber asks only one node, which does not serve it", anyScriptIsStuck,
+		pinnedPeriods}
+	clientTimeoutLag = lag{
 		"its subscriber had backed off, or timed out on a slow link or at a node that is down", anySubscriberWaits,
 		afterTimeouts,
 	}
-	refusedToken = lag{
+	tokenClockLag = lag{
 		"its subscriber has lately been refused while a node's clock was wrong", anySubscriberIsRefused,
 		afterRefusals,
 	}
@@ -60,7 +61,7 @@ func anyNodeLeaves(g *reach.Groups) bool {
 
 func anyScriptIsStuck(g *reach.Groups) bool {
 	return slices.ContainsFunc(g.Load.Scripted, func(s model.Scripted) bool {
-		return len(stuck(g, facts.Place{Node: s.Name}, facts.Never)) > 0
+		return len(pinnedPeriods(g, facts.Place{Node: s.Name}, facts.Never)) > 0
 	})
 }
 
@@ -70,22 +71,22 @@ func anySubscriberWaits(g *reach.Groups) bool {
 			return true
 		}
 	}
-	return len(g.Pollers) > 0 && len(g.Periods(func(e *reach.Epoch) bool { return unpushed(g, e) > 0 })) > 0
+	return len(g.Pollers) > 0 && len(g.Periods(func(e *reach.Epoch) bool { return timeWithoutPushes(g, e) > 0 })) > 0
 }
 
 func anySubscriberIsRefused(g *reach.Groups) bool {
 	return slices.ContainsFunc(slices.Collect(maps.Values(g.Pollers)), func(p reach.Poller) bool {
-		return len(p.Refused) > 0
+		return len(p.RefusalTimes) > 0
 	})
 }
 
 // departures returns the periods of FormerMember: while a node that has left the cluster runs, and until the subscriber
 // has had time to notice its end.
 func departures(g *reach.Groups, of facts.Place, _ time.Duration) []facts.Span {
-	if !g.Pollers[of].Polls {
+	if !g.Pollers[of].IsPolling {
 		return nil
 	}
-	all := g.Periods(func(e *reach.Epoch) bool { return e.Members.Union(e.Gone).Size() < len(g.Nodes) })
+	all := g.Periods(func(e *reach.Epoch) bool { return e.Members.Union(e.GoneNodes).Size() < len(g.Nodes) })
 	for _, stall := range g.Times.Stalls { // a node that is removed during a pause runs again before it stops
 		if !g.Epochs[g.At(stall.To)].Members.Contains(g.Epochs[g.At(stall.From)].Members) {
 			all = append(all, facts.Span{From: stall.To, To: g.Latest(stall.To, g.Bounds.Converge)})
@@ -94,34 +95,37 @@ func departures(g *reach.Groups, of facts.Place, _ time.Duration) []facts.Span {
 	return facts.Joined(all)
 }
 
-// stuck returns the periods of PinnedClient.
-func stuck(g *reach.Groups, of facts.Place, _ time.Duration) []facts.Span {
+// pinnedPeriods returns the periods of PinnedClient.
+func pinnedPeriods(g *reach.Groups, of facts.Place, _ time.Duration) []facts.Span {
 	for _, s := range g.Load.Scripted {
 		node, known := g.Numbers[fmt.Sprint("n", s.Node)]
 		asksOneNode := s.Pinned || s.Protocol != model.GRPC
 		if known && s.Name == of.Node && asksOneNode {
 			home := g.Homes[s.Name]
-			return g.Periods(func(e *reach.Epoch) bool { return !e.Running.Has(node) || !e.Served[home].Has(node) })
+			return g.Periods(func(e *reach.Epoch) bool {
+				return !e.Running.Has(node) || !e.ServingNodes[home].Has(node)
+			})
 		}
 	}
 	return nil
 }
 
-// unpushed returns for how long a subscriber gets no pushes if its poll first waits for each member that is down. It is
-// 0 or less if the pushes go on.
+// timeWithoutPushes returns for how long a subscriber gets no pushes if its poll first waits for each member that is
+// down. It is 0 or less if the pushes go on.
 //
 //	poll |<- PushLease ->|<- unpushed ->|
 //	     |<- PollInterval ->| timeout   | answer
-func unpushed(g *reach.Groups, e *reach.Epoch) time.Duration {
+func timeWithoutPushes(g *reach.Groups, e *reach.Epoch) time.Duration {
 	return reach.PollInterval + time.Duration(e.Members.Minus(e.Running).Size())*g.Load.Timeout - g.PushLease
 }
 
 // backoffs returns the periods of CatchingUp that a poll has ended. The new list may differ from a node's as the old
 // one did, because that node has yet to learn of a change. Converged would take both for one long difference.
 func backoffs(g *reach.Groups, of facts.Place) (all []facts.Span) {
-	if p := g.Pollers[of]; p.Polls {
+	if p := g.Pollers[of]; p.IsPolling {
 		for _, period := range g.CatchingUp(of.Node, of.Service) {
-			if next, _ := slices.BinarySearch(p.Lists, period.To); next < len(p.Lists) && p.Lists[next] <= period.To+1 {
+			if next, _ := slices.BinarySearch(p.ListTimes, period.To); next < len(p.ListTimes) &&
+				p.ListTimes[next] <= period.To+1 {
 				all = append(all, period)
 			}
 		}
@@ -131,19 +135,19 @@ func backoffs(g *reach.Groups, of facts.Place) (all []facts.Span) {
 
 // timesOut reports whether a subscriber has given up on a slow link, or while a node was paused.
 func timesOut(g *reach.Groups, p reach.Poller) bool {
-	return len(p.TimedOut) > 0 || slices.ContainsFunc(g.Times.Stalls, func(stall facts.Span) bool {
-		return len(stall.Among(facts.Joined(slices.Clone(p.Unanswered)))) > 0
+	return len(p.Timeouts) > 0 || slices.ContainsFunc(g.Times.Stalls, func(stall facts.Span) bool {
+		return len(stall.Among(facts.Joined(slices.Clone(p.UnansweredPolls)))) > 0
 	})
 }
 
 // afterTimeouts returns the periods of ClientTimeout.
 func afterTimeouts(g *reach.Groups, of facts.Place, until time.Duration) (all []facts.Span) {
 	p := g.Pollers[of]
-	if !p.Polls {
-		for _, period := range g.Pollers[facts.Place{Node: of.Node}].TimedOut {
+	if !p.IsPolling {
+		for _, period := range g.Pollers[facts.Place{Node: of.Node}].Timeouts {
 			period.To += g.Bounds.Converge
-			if next, _ := slices.BinarySearch(p.Lists, period.From); next < len(p.Lists) {
-				period.To = min(period.To, p.Lists[next]-1)
+			if next, _ := slices.BinarySearch(p.ListTimes, period.From); next < len(p.ListTimes) {
+				period.To = min(period.To, p.ListTimes[next]-1)
 			}
 			all = append(all, period)
 		}
@@ -151,16 +155,16 @@ func afterTimeouts(g *reach.Groups, of facts.Place, until time.Duration) (all []
 	}
 	all = backoffs(g, of)
 	if timesOut(g, p) {
-		p.Unanswered = slices.Concat(p.Unanswered, p.TimedOut)
-		failing := facts.Joined(slices.Concat(g.Outages(of.Node), p.Unanswered))
-		all = append(all, g.Forgotten(p, failing, facts.Joined(slices.Clone(g.Times.Stalls)))...)
+		p.UnansweredPolls = slices.Concat(p.UnansweredPolls, p.Timeouts)
+		failing := facts.Joined(slices.Concat(g.Outages(of.Node), p.UnansweredPolls))
+		all = append(all, g.ForgottenPeriods(p, failing, facts.Joined(slices.Clone(g.Times.Stalls)))...)
 	}
 	if _, scripted := g.Scripts[of.Node]; !scripted && until < facts.Never {
 		learns := g.Times.End
-		if next, _ := slices.BinarySearch(p.Lists, until); next < len(p.Lists) {
-			learns = p.Lists[next]
+		if next, _ := slices.BinarySearch(p.ListTimes, until); next < len(p.ListTimes) {
+			learns = p.ListTimes[next]
 		}
-		if gap := unpushed(g, &g.Epochs[g.At(learns)]); gap > 0 {
+		if gap := timeWithoutPushes(g, &g.Epochs[g.At(learns)]); gap > 0 {
 			all = append(all, facts.Span{From: learns - gap, To: learns})
 		}
 	}

@@ -118,17 +118,17 @@ var table = []definition{{
 	statement: "A node that leaves the cluster does not hand over its HTTP subscribers, so their lists may be " +
 		"out of date, or lack what that node has expired, until it has stopped.",
 	rules: []binding{
-		widen(expiringEarly(departed.ofLists), NoLoss, Expiry, AsWritten),
-		bind(departed.ofLists, subscribed...),
-		bind(departed.ofDisagreements, Converged, Pushed),
+		widen(expiringEarly(formerMemberLag.ofLists), NoLoss, Expiry, AsWritten),
+		bind(formerMemberLag.ofLists, subscribed...),
+		bind(formerMemberLag.ofDisagreements, Converged, Pushed),
 	},
 }, {
 	name: verdict.PinnedClient,
 	statement: "A script that asks only one node cannot fail over, so it may have old lists or timeouts while " +
 		"that node is slow or unreachable.",
 	rules: []binding{
-		bind(pinned.ofLists, subscribed...),
-		bind(pinned.ofDisagreements, Converged, Pushed),
+		bind(pinnedClientLag.ofLists, subscribed...),
+		bind(pinnedClientLag.ofDisagreements, Converged, Pushed),
 		bind(scriptedPolls, Available),
 	},
 }, {
@@ -136,8 +136,8 @@ var table = []definition{{
 	statement: "A client notices a dead node or connection only by a timeout, so it may have old lists or failed " +
 		"requests until it has tried again.",
 	rules: []binding{
-		bind(timedOut.ofLists, subscribed...),
-		bind(timedOut.ofDisagreements, Converged, Pushed),
+		bind(clientTimeoutLag.ofLists, subscribed...),
+		bind(clientTimeoutLag.ofDisagreements, Converged, Pushed),
 		bind(brokeInSilence, Available),
 		bind(waitsForLogin, Available, Steady),
 	},
@@ -153,8 +153,8 @@ var table = []definition{{
 	rules: []binding{
 		bind(expiredTokens, Available, Steady),
 		widen(refusedWrites, NoGhost, Expiry, AsWritten),
-		bind(refusedToken.ofLists, NoLoss, NoGhost, Expiry, AsWritten, Services),
-		bind(refusedToken.ofDisagreements, Converged, Pushed),
+		bind(tokenClockLag.ofLists, NoLoss, NoGhost, Expiry, AsWritten, Services),
+		bind(tokenClockLag.ofDisagreements, Converged, Pushed),
 	},
 }, {
 	name: verdict.PeerTimeout,

@@ -24,11 +24,14 @@ import (
 // Under a protect threshold, the revival or write of any instance changes the health too, and so does an instance that
 // only one of the two viewers lists, or of which they list different writes. That difference is judged on its own.
 func unseenHealth(in history.Input) []rule[Disagreement] {
-	m, r, all := allowed.Of(in), in.Record(true), compare.EphemeralDifferences(in)
+	m := allowed.Of(in)
+	r := in.Record(true)
+	all := compare.EphemeralDifferences(in)
 	if !slices.ContainsFunc(compare.Lasting(m, all), func(d compare.Difference) bool { return d.InHealth }) {
 		return nil
 	}
-	asked, allHealthy := map[facts.Place][]facts.Span{}, map[facts.Place][]facts.Span{}
+	asked := map[facts.Place][]facts.Span{}
+	allHealthy := map[facts.Place][]facts.Span{}
 	for _, v := range r.Observed() {
 		at := facts.Place{Service: v.Service, Node: v.Node}
 		asked[at] = append(asked[at], v.During())
@@ -88,7 +91,8 @@ func unseenHealth(in history.Input) []rule[Disagreement] {
 //	client     deregister              register
 //	n1 lists       ↑                        ↑       both times with the values of an earlier update
 func unseenReturns(in history.Input) []rule[Disagreement] {
-	m, r := allowed.Of(in), in.Record(true)
+	m := allowed.Of(in)
+	r := in.Record(true)
 	if len(compare.Lasting(m, compare.EphemeralDifferences(in))) == 0 {
 		return nil
 	}
@@ -156,7 +160,8 @@ func revivalsOf(m *allowed.Model, i *allowed.Instance) (all []facts.Span) {
 //	n3                          starts, and loads from n2, although n4 has a
 func unseenLoads(in history.Input) []rule[facts.View] {
 	g := reach.Of(in)
-	doubtful, began := map[int][]facts.Span{}, make([]time.Duration, len(g.Nodes))
+	doubtful := map[int][]facts.Span{}
+	began := make([]time.Duration, len(g.Nodes))
 	for i := range g.Epochs {
 		e := &g.Epochs[i]
 		for node := range e.Started.All() {

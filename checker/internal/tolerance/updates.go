@@ -59,25 +59,25 @@ func lostUpdate(in history.Input) []Widening {
 	when := "it shows the state from before a registration whose replication a fault prevented, or a node that " +
 		"could not know of the instance has since heard from the same address in another service"
 	return []Widening{{when, func(c *allowed.Check, s *allowed.States) {
-		s.LoseIf(replaced(c) || stillReplaced(c, observed[c.List.Service]))
+		s.LoseIf(mayBeReplaced(c) || isStillReplaced(c, observed[c.List.Service]))
 		if !c.Instance.HasConnection && len(s.Writes) > 0 {
 			s.Add(c.Instance.LossyRegistrations.Possible(c.List.WriteReading))
 		}
 	}}}
 }
 
-// replaceable reports whether the instance may share an HTTP client with an instance of another service.
-func replaceable(c *allowed.Check) bool {
+// isReplaceable reports whether the instance may share an HTTP client with an instance of another service.
+func isReplaceable(c *allowed.Check) bool {
 	return c.Instance.IsEphemeral && !c.Instance.HasConnection && c.Groups.Load.Variety.Shares()
 }
 
-// replaced reports whether the list may lack the instance, or show it as unhealthy, because nodes replicate all
+// mayBeReplaced reports whether the list may lack the instance, or show it as unhealthy, because nodes replicate all
 // instances of one address together:
 //
 //	n1, cut off   register in A   | heal |                  A is gone, until its next heartbeat
 //	n2                            |      | heartbeat in B   this newer copy of the client replaces n1's
-func replaced(c *allowed.Check) bool {
-	if !replaceable(c) || c.Groups.Calm(c.List.During()) {
+func mayBeReplaced(c *allowed.Check) bool {
+	if !isReplaceable(c) || c.Groups.Calm(c.List.During()) {
 		return false
 	}
 	// A node lacks the instance if it has missed the registration, or all signs of life for a whole lease.
@@ -105,18 +105,18 @@ func replaced(c *allowed.Check) bool {
 		})
 	// A new instance counts before its registration is due, because a node that has listed it must keep it.
 	recent := c.States.MayBeRemoved && slices.ContainsFunc(c.SentBy()[due:], func(a facts.Action) bool {
-		return a.Call == model.Register && a.Acknowledged() && a.Returned < c.List.Asked && overwritten(c, a)
+		return a.Call == model.Register && a.Acknowledged() && a.Returned < c.List.Asked && mayBeOverwritten(c, a)
 	})
-	lostRegistration := recent || overwritten(c, registered)
+	lostRegistration := recent || mayBeOverwritten(c, registered)
 	neverArrived := c.Entry == nil && lostRegistration
-	expired := long && overwritten(c, oldest)
+	expired := long && mayBeOverwritten(c, oldest)
 	return neverArrived || expired
 }
 
-// stillReplaced reports whether an observer lacked the instance while it may have been replaced, and no node has listed
-// it or accepted a request for it since. observed are the observers' lists of the service.
-func stillReplaced(c *allowed.Check, observed []facts.View) bool {
-	if !replaceable(c) || c.Entry != nil {
+// isStillReplaced reports whether an observer lacked the instance while it may have been replaced, and no node has
+// listed it or accepted a request for it since. observed are the observers' lists of the service.
+func isStillReplaced(c *allowed.Check, observed []facts.View) bool {
+	if !isReplaceable(c) || c.Entry != nil {
 		return false
 	}
 	silent := reach.LongAgo
@@ -128,21 +128,23 @@ func stillReplaced(c *allowed.Check, observed []facts.View) bool {
 		if _, listed := v.Find(c.Instance.ID.Key); listed || v.Asked < silent {
 			return false
 		}
-		if earlier := c.Model.NewCheck(c.Instance, c.Model.ListOf(v, true)); replaced(&earlier) {
+		if earlier := c.Model.NewCheck(c.Instance, c.Model.ListOf(v, true)); mayBeReplaced(&earlier) {
 			return true
 		}
 	}
 	return false
 }
 
-// overwritten reports whether a node that has been out of touch since a sign of life may have replaced its client.
-func overwritten(c *allowed.Check, sign facts.Action) bool {
+// mayBeOverwritten reports whether a node that has been out of touch since a sign of life may have replaced its client.
+func mayBeOverwritten(c *allowed.Check, sign facts.Action) bool {
 	via, known := c.Groups.Numbers[sign.Node]
 	// The other copy must be able to arrive, over a link that has been new or bad ever since the sign.
 	since := facts.Span{From: min(c.Groups.Due(sign), c.List.Answered), To: c.List.Answered}
 	lately := facts.Span{From: max(c.List.Asked-c.Groups.Bounds.Converge, sign.Invoked), To: c.List.Answered}
-	if !known || !c.Groups.Always(since, func(e *reach.Epoch) bool { return !e.Settled[via].Contains(e.Members) }) ||
-		c.Groups.Always(lately, func(e *reach.Epoch) bool { return e.Settled[via] == e.Reach[via] }) {
+	if !known || !c.Groups.Always(since, func(e *reach.Epoch) bool {
+		return !e.SettledPeers[via].Contains(e.Members)
+	}) ||
+		c.Groups.Always(lately, func(e *reach.Epoch) bool { return e.SettledPeers[via] == e.Reach[via] }) {
 		return false
 	}
 	misses := func(a facts.Action) bool {

@@ -1,0 +1,33 @@
+package reach
+
+// ClientLinks says which nodes the clients reach in an epoch. Each slice has an element per machine of the clients; see
+// Groups.Homes.
+type ClientLinks struct {
+	// ReachedNodes holds the nodes that a machine certainly reaches.
+	ReachedNodes []NodeSet
+	// ServingNodes holds the nodes that it has reached for Bounds.Converge.
+	ServingNodes []NodeSet
+	// Connected is like ReachedNodes for the connections that it has, which need no resolver.
+	Connected []NodeSet
+	// Dropped holds the nodes to which it has lost its connections at the start of the epoch.
+	Dropped []NodeSet
+	// drainedNodes get no new requests or connections through the load balancer.
+	drainedNodes NodeSet
+	// isStranded is set while a machine reaches only drained nodes, and for Bounds.Converge afterwards.
+	isStranded []bool
+	// closedByDrain holds the nodes to which it may have lost its connections during their drain.
+	closedByDrain []NodeSet
+	// hasDatagramFault is set while datagrams are duplicated, reordered or cut, and for Bounds.Converge afterwards.
+	hasDatagramFault bool
+}
+
+func newClientLinks(machines int) ClientLinks {
+	return ClientLinks{
+		ReachedNodes:  make([]NodeSet, machines),
+		ServingNodes:  make([]NodeSet, machines),
+		Connected:     make([]NodeSet, machines),
+		Dropped:       make([]NodeSet, machines),
+		isStranded:    make([]bool, machines),
+		closedByDrain: make([]NodeSet, machines),
+	}
+}
