@@ -135,9 +135,9 @@ func TestGroupsOverTime(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			g := reach.Of(c.sketch.input().indexed())
 			e := g.Epochs[g.At(at(c.at))]
-			require.Equal(t, c.stable, strings.Join(g.Named(e.Stable), " "), "stable")
-			require.Equal(t, c.majority, strings.Join(g.Named(e.Majority), " "), "majority")
-			require.Equal(t, c.calm, e.Calm, "calm")
+			require.Equal(t, c.stable, strings.Join(g.NamesOf(e.StableNodes), " "), "stable")
+			require.Equal(t, c.majority, strings.Join(g.NamesOf(e.Majority), " "), "majority")
+			require.Equal(t, c.calm, e.IsCalm, "calm")
 		})
 	}
 }

@@ -58,8 +58,8 @@ func TestAMajorityIsOneOfTheVoters(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			g := reach.Of(c.sketch.input().indexed())
-			require.Equal(t, c.voters, strings.Join(g.Named(g.Final().Voters()), " "), "voters")
-			require.Equal(t, c.majority, strings.Join(g.Named(g.Final().Majority), " "), "majority")
+			require.Equal(t, c.voters, strings.Join(g.NamesOf(g.Final().Voters()), " "), "voters")
+			require.Equal(t, c.majority, strings.Join(g.NamesOf(g.Final().Majority), " "), "majority")
 		})
 	}
 }

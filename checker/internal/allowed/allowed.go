@@ -147,7 +147,7 @@ func (c *Check) isHeldOutside(a facts.Action) bool {
 		return false
 	}
 	return c.Groups.Always(facts.Span{From: a.Invoked, To: c.List.Answered}, func(e *reach.Epoch) bool {
-		return e.Faulty.Empty() && e.Connected[c.Groups.Homes[a.Client]].Contains(e.Running)
+		return e.FaultyDisks.Empty() && e.ConnectedNodes[c.Groups.Homes[a.Client]].Contains(e.RunningNodes)
 	})
 }
 

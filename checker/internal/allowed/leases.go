@@ -156,9 +156,9 @@ func (l *leaseTracker) connects(e *reach.Epoch, sign *facts.Action) bool {
 		return true
 	}
 	home := l.Homes[sign.Client]
-	via := l.Asked(*sign)
-	unbroken := e.From <= sign.Invoked || e.Dropped[home].Intersection(via).Empty()
-	return e.Connected[home].Contains(via) && unbroken
+	via := l.Recipients(*sign)
+	unbroken := e.From <= sign.Invoked || e.DroppedNodes[home].Intersection(via).Empty()
+	return e.ConnectedNodes[home].Contains(via) && unbroken
 }
 
 // remainsValid reports whether nothing has withdrawn a sign by a moment, and a condition has held since it was sent.
@@ -178,9 +178,9 @@ func (l *leaseTracker) isStale(sign *facts.Action) bool {
 		!l.lastDeregistration.Acknowledged() {
 		return false
 	}
-	via := l.Asked(*sign)
+	via := l.Recipients(*sign)
 	then := facts.View{Node: sign.Node, Client: sign.Client, Asked: sign.Invoked, Answered: sign.Invoked}
-	missedRemoval := !l.Holders(*l.lastDeregistration).Contains(via) && !l.Shows(then, *l.lastDeregistration, true)
+	missedRemoval := !l.Holders(*l.lastDeregistration).Contains(via) && !l.MustShow(then, *l.lastDeregistration, true)
 	missedReturn := l.firstRegistration == nil || !l.Holders(*l.firstRegistration).Contains(via)
 	return missedRemoval && missedReturn
 }
@@ -189,7 +189,7 @@ func (l *leaseTracker) isStale(sign *facts.Action) bool {
 func (l *leaseTracker) reaches(node int, sign *facts.Action, until time.Duration, holds func(*reach.Epoch) bool) bool {
 	involved := l.Holders(*sign).Union(reach.SetOf(node))
 	return l.remainsValid(sign, until, func(e *reach.Epoch) bool {
-		noRestart := e.From <= sign.Invoked || e.Started.Intersection(involved).Empty()
+		noRestart := e.From <= sign.Invoked || e.StartedNodes.Intersection(involved).Empty()
 		return holds(e) && noRestart
 	})
 }
@@ -215,16 +215,16 @@ func (l *leaseTracker) begin(node int, now time.Duration) {
 	// Only the responsible node hears a heartbeat, and a node that returns may replace that one.
 	revives := sign.Call == model.Heartbeat && !l.keepsHealthy(held, now)
 	prompt := func(e *reach.Epoch) bool {
-		sameResponsible := !revives || holders.Contains(e.Reach[node])
-		return e.Prompt[node].Contains(holders) && sameResponsible
+		sameResponsible := !revives || holders.Contains(e.PossiblePeers[node])
+		return e.PromptPeers[node].Contains(holders) && sameResponsible
 	}
-	informed := func(e *reach.Epoch) bool { return l.Informs(e, l.Asked(*sign)).Has(node) }
+	informed := func(e *reach.Epoch) bool { return l.InformedNodes(e, l.Recipients(*sign)).Has(node) }
 	isInformed := informed(e) && l.reaches(node, sign, now, informed)
 	if isInformed || holders.Has(node) && l.reaches(node, sign, now, prompt) {
 		l.grant(l.leases, node, sign, now)
 		return
 	}
-	inStableGroup := e.Stable.Has(node) && e.Reach[node].Contains(l.Asked(*sign))
+	inStableGroup := e.StableNodes.Has(node) && e.PossiblePeers[node].Contains(l.Recipients(*sign))
 	if inStableGroup && l.remainsValid(sign, now, func(*reach.Epoch) bool { return true }) {
 		l.grant(l.leases, node, sign, now)
 	}
@@ -232,8 +232,8 @@ func (l *leaseTracker) begin(node int, now time.Duration) {
 
 // isSeparated reports whether an epoch separates a node from the connection, if any, over which a sign came.
 func (l *leaseTracker) isSeparated(e *reach.Epoch, node int, sign *facts.Action) bool {
-	reached := e.Linked[node].Minus(e.Started.Minus(reach.SetOf(node)))
-	outOfReach := l.HasConnection && !reached.Contains(l.Asked(*sign))
+	reached := e.CertainPeers[node].Minus(e.StartedNodes.Minus(reach.SetOf(node)))
+	outOfReach := l.HasConnection && !reached.Contains(l.Recipients(*sign))
 	return !l.connects(e, sign) || outOfReach
 }
 
@@ -242,7 +242,7 @@ func (l *leaseTracker) isSeparated(e *reach.Epoch, node int, sign *facts.Action)
 // over another connection is a new registration, though.
 func (l *leaseTracker) renew(sign *facts.Action) {
 	holders := l.Holders(*sign)
-	via := l.Asked(*sign)
+	via := l.Recipients(*sign)
 	for node := range holders.All() {
 		held := l.leases.open(node)
 		arrives := l.dueAt(node, sign)
@@ -251,8 +251,8 @@ func (l *leaseTracker) renew(sign *facts.Action) {
 			continue
 		}
 		hears := func(e *reach.Epoch) bool {
-			oneResponsible := l.HasConnection || !e.Noticing(node, holders)
-			return e.Heard[node].Contains(via) && e.Linked[node].Contains(holders) && oneResponsible
+			oneResponsible := l.HasConnection || !e.IsDetectingLoss(node, holders)
+			return e.RecoveredPeers[node].Contains(via) && e.CertainPeers[node].Contains(holders) && oneResponsible
 		}
 		sameConnection := !l.HasConnection || held.sign.Node == sign.Node
 		if sameConnection && l.reaches(node, sign, arrives, hears) {
@@ -265,7 +265,8 @@ func (l *leaseTracker) renew(sign *facts.Action) {
 // of its own. It needs no peer for that, so its links do not matter.
 func (l *leaseTracker) grantOwn(sign *facts.Action) {
 	node, known := l.Numbers[sign.Node]
-	if !known || !l.remainsValid(sign, sign.Returned, func(e *reach.Epoch) bool { return e.Linked[node].Has(node) }) {
+	isUnimpaired := func(e *reach.Epoch) bool { return e.CertainPeers[node].Has(node) }
+	if !known || !l.remainsValid(sign, sign.Returned, isUnimpaired) {
 		return
 	}
 	s := &l.series[node]
@@ -290,26 +291,26 @@ func (l *leaseTracker) applyEpoch(before, e *reach.Epoch) {
 		held := l.leases.open(node)
 		broke := held != nil && !l.connects(e, held.sign)
 		lostTouch := held != nil && l.isSeparated(e, node, held.sign) && !l.isSeparated(before, node, held.sign)
-		if e.Forgetful.Has(node) || broke || lostTouch {
+		if e.ResetNodes.Has(node) || broke || lostTouch {
 			l.leases.end(node, e.From)
 		}
 		last := l.series[node].last
-		hit := !e.Linked[node].Has(node) || e.Forgetful.Has(node)
+		hit := !e.CertainPeers[node].Has(node) || e.ResetNodes.Has(node)
 		lostOwnConnection := last != nil && l.isSeparated(e, node, last)
 		if hit || lostOwnConnection {
 			l.OwnLeases.end(node, e.From)
 			l.series[node] = renewals{}
 		}
 	}
-	for node := range e.Started.All() {
+	for node := range e.StartedNodes.All() {
 		if sign := oldestSign(e.Sources[node], func(source int) *facts.Action {
 			return l.leases.Sign(source, facts.View{Node: l.Nodes[source], Asked: e.From, Answered: facts.Never})
 		}); sign != nil && l.connects(e, sign) {
 			l.grant(l.leases, node, sign, e.From)
 		}
 	}
-	for node := range e.Running.All() {
-		if l.discountsPauses && !before.Running.Has(node) {
+	for node := range e.RunningNodes.All() {
+		if l.discountsPauses && !before.RunningNodes.Has(node) {
 			l.resume(node, before, e)
 		}
 		l.begin(node, e.From)

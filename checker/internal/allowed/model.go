@@ -95,7 +95,7 @@ func newModel(in history.Input) *Model {
 	}
 	m.deaths = clientDeaths(in)
 	m.sightings = sightingsOf(m.Groups, in.Record(true).Observed())
-	m.unsettledPeriods = m.Troubled()
+	m.unsettledPeriods = m.UnsettledPeriods()
 	m.Silences = facts.Silences(in.History, m.Times.End)
 	for _, o := range in.Operations() {
 		took := facts.Span{From: o.Invoked.T, To: max(o.Invoked.T, o.Completed.T)}
@@ -103,12 +103,13 @@ func newModel(in history.Input) *Model {
 		if o.Completed.Phase == model.OK || !m.UsesConnection(client) {
 			continue
 		}
-		if !m.Calm(took) || m.Impatient(o, took) {
+		if !m.Calm(took) || m.TimeoutTooShort(o, took) {
 			m.disconnectTimes[client] = append(m.disconnectTimes[client], took.From)
 		}
 	}
 	for _, script := range m.Load.Scripted {
-		if m.Scripts[script.Name] && slices.ContainsFunc(script.Deeds, func(a model.Action) bool { return a.HangUp }) {
+		if m.ScriptUsesConnection[script.Name] &&
+			slices.ContainsFunc(script.Deeds, func(a model.Action) bool { return a.HangUp }) {
 			for _, silence := range m.Silences[script.Name] {
 				m.disconnectTimes[script.Name] = append(m.disconnectTimes[script.Name], silence.From)
 			}
@@ -209,8 +210,8 @@ func (m *Model) instanceOf(id facts.InstanceID, ephemeral bool, actions []facts.
 	i.Overrides = TimelineOf(m.Groups, overrides, facts.Action.Effective, nil)
 	i.LossyRegistrations = TimelineOf(m.Groups, published, ended, func(a facts.Action) bool {
 		afterwards := facts.View{Node: a.Node, Asked: a.Invoked, Answered: m.Times.End}
-		return ephemeral && !m.Always(facts.Span{From: a.Invoked, To: m.Due(a)}, (*reach.Epoch).Complete) &&
-			!m.Stable(afterwards)
+		return ephemeral && !m.Always(facts.Span{From: a.Invoked, To: m.Due(a)}, (*reach.Epoch).IsComplete) &&
+			!m.IsFromStableGroup(afterwards)
 	})
 	for _, a := range slices.Concat(i.Registrations.answers, i.Overrides.answers) {
 		i.ackTimes = append(i.ackTimes, a.at)
@@ -260,11 +261,14 @@ func (m *Model) lastTraffic(sign facts.Action, arrived time.Duration) time.Durat
 	for _, s := range sent.Among(m.Silences[sign.Client]) {
 		sent.To = min(sent.To, max(s.From, arrived))
 	}
-	if m.Always(sent, func(e *reach.Epoch) bool { return e.Connected[m.Homes[sign.Client]].Contains(m.Asked(sign)) }) {
+	isConnected := func(e *reach.Epoch) bool {
+		return e.ConnectedNodes[m.Homes[sign.Client]].Contains(m.Recipients(sign))
+	}
+	if m.Always(sent, isConnected) {
 		return sent.To
 	}
 	held := facts.Action{Invoked: sent.From, Returned: sent.To}
-	return max(m.Times.HeldUntil(held), m.Times.Retransmitted(held))
+	return max(m.Times.HeldUntil(held), m.Times.RetransmittedBy(held))
 }
 
 // registeredPeriods returns the periods in which the nodes of a calm cluster must have an instance.

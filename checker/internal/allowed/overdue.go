@@ -13,7 +13,7 @@ import (
 type PassedAge struct {
 	// Age was counted from Since, and had to be noticed within watch.
 	Age, Since time.Duration
-	watch      *reach.Watch
+	watch      *reach.ExpiryWatch
 }
 
 // TimerStart returns the latest time from which the nodes may count until an age.
@@ -37,8 +37,8 @@ func (c *Check) findPassedAge(arrival time.Duration) PassedAge {
 	promises := &c.Instance.Promises
 	for _, age := range []time.Duration{promises.RemovedAfter, promises.UnhealthyAfter} {
 		limit := age + promises.ExpirySlack
-		for n := len(g.Watches) - 1; n >= 0 && arrival+limit < g.Watches[n].To; n-- {
-			w := &g.Watches[n]
+		for n := len(g.ExpiryWatches) - 1; n >= 0 && arrival+limit < g.ExpiryWatches[n].To; n-- {
+			w := &g.ExpiryWatches[n]
 			since := g.LastRestart(max(arrival, w.From), limit, w.To)
 			if g.Latest(since, limit) < min(w.To, c.List.Asked) && g.Binds(w, c.List.View) {
 				return PassedAge{Age: age, Since: since, watch: w}
@@ -55,7 +55,7 @@ func (c *Check) ExcuseOverdue(s *States, widen func(*Check, *States)) {
 	if w == nil || c.Entry == nil {
 		return
 	}
-	isExcused := slices.ContainsFunc(c.Groups.Named(w.Nodes), func(node string) bool {
+	isExcused := slices.ContainsFunc(c.Groups.NamesOf(w.Nodes), func(node string) bool {
 		v := facts.View{Service: c.List.Service, Node: node, Sender: node, Asked: w.To - 1, Answered: w.To - 1}
 		then := c.Model.NewCheck(c.Instance, c.Model.ListOf(v, true))
 		then.Entry = c.Entry

@@ -39,7 +39,7 @@ func (m *Model) overridesBefore(i *Instance, read Reading, sent time.Duration) (
 			continue
 		}
 		replaced := !m.Traits.KeepsOverrides && i.writtenSince(max(w.Invoked, confirmed-m.Bounds.Converge), read.To)
-		expired := i.vacancy.mayExpire(confirmed, facts.Span{From: m.Replicated(w.Invoked), To: read.To})
+		expired := i.vacancy.mayExpire(confirmed, facts.Span{From: m.ReplicatedBefore(w.Invoked), To: read.To})
 		none = expired || replaced ||
 			slices.ContainsFunc(settings, func(a facts.Action) bool {
 				return a.Call == model.DeleteService && a.Invoked <= read.To && a.Effective() >= w.Invoked

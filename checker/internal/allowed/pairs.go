@@ -26,17 +26,17 @@ func (m *Model) AgreementPeriods(p Pair) []facts.Span {
 	var all, behind []facts.Span
 	for _, viewer := range p.Viewers {
 		if _, known := m.Numbers[viewer]; !known {
-			behind = facts.Joined(slices.Concat(behind, m.CatchingUp(viewer, p.Service), m.ClientLosses))
+			behind = facts.Joined(slices.Concat(behind, m.CatchUpPeriods(viewer, p.Service), m.ClientLosses))
 		}
 	}
 	for _, period := range m.Periods(func(e *reach.Epoch) bool {
 		if knownA && knownB {
 			canAgree := !p.NeedsCommit || e.Commits(a)
-			return e.Stable.Has(a) && e.Reach[a].Has(b) && canAgree
+			return e.StableNodes.Has(a) && e.PossiblePeers[a].Has(b) && canAgree
 		}
-		runsA := !knownA || e.Running.Has(a)
-		runsB := !knownB || e.Running.Has(b)
-		return e.Calm && runsA && runsB
+		runsA := !knownA || e.RunningNodes.Has(a)
+		runsB := !knownB || e.RunningNodes.Has(b)
+		return e.IsCalm && runsA && runsB
 	}) {
 		all = append(all, period.Without(behind)...)
 	}

@@ -16,7 +16,7 @@ import (
 // It requires that the pause was the only fault, so that no other node has had a reason to expire the instance.
 func (l *leaseTracker) resume(node int, before, e *reach.Epoch) {
 	held := l.leases.open(node)
-	pausedAt := l.Since(before.From, func(e *reach.Epoch) bool { return !e.Running.Has(node) })
+	pausedAt := l.Since(before.From, func(e *reach.Epoch) bool { return !e.RunningNodes.Has(node) })
 	if l.HasConnection || !l.keepsHealthy(held, pausedAt) {
 		return
 	}
@@ -29,7 +29,9 @@ func (l *leaseTracker) resume(node int, before, e *reach.Epoch) {
 		}
 	}
 	others := e.Members.Minus(reach.SetOf(node))
-	othersAreIntact := func(e *reach.Epoch) bool { return e.Started.Empty() && e.LinkedToAll(others).Contains(others) }
+	othersAreIntact := func(e *reach.Epoch) bool {
+		return e.StartedNodes.Empty() && e.LinkedToAll(others).Contains(others)
+	}
 	isAlive := e.From <= l.Soonest(last.Invoked, l.Promises.UnhealthyAfter)
 	if isAlive && l.remainsValid(held.sign, e.From, othersAreIntact) {
 		l.grant(l.leases, node, last, e.From)

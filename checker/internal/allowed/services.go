@@ -141,7 +141,7 @@ func (s *Service) SettingsAt(read Reading) (all []*model.ServiceSettings) {
 // LastDue returns when the last write of a service or of its instances was acknowledged that is due at a moment, or 0.
 func (m *Model) LastDue(service model.Service, at time.Duration) (last time.Duration) {
 	s := cmp.Or(m.Services[service], &Service{})
-	horizon := m.Replicated(at)
+	horizon := m.ReplicatedBefore(at)
 	for _, a := range s.Settings.answers {
 		if a.at < horizon {
 			last = a.at

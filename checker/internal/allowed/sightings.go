@@ -38,14 +38,14 @@ func sightingsOf(g *reach.Groups, observed []facts.View) map[facts.InstanceID][]
 func (l *leaseTracker) grantOnSighting(seen sighting) {
 	e := &l.Epochs[l.At(seen.To)]
 	if l.firstRegistration == nil || seen.From <= l.withdrawnAt || l.leases.open(seen.node) != nil ||
-		!e.Running.Has(seen.node) ||
+		!e.RunningNodes.Has(seen.node) ||
 		l.isSeparated(e, seen.node, l.firstRegistration) ||
 		!l.reaches(seen.node, l.firstRegistration, seen.To, func(*reach.Epoch) bool { return true }) {
 		return
 	}
 	// Unless it must know of the last deregistration, it may have got a copy from before that.
 	then := facts.View{Node: l.Nodes[seen.node], Asked: seen.From, Answered: seen.To}
-	if l.lastDeregistration != nil && !l.Shows(then, *l.lastDeregistration, true) {
+	if l.lastDeregistration != nil && !l.MustShow(then, *l.lastDeregistration, true) {
 		return
 	}
 	l.grant(l.leases, seen.node, l.firstRegistration, seen.To)

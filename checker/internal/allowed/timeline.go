@@ -84,7 +84,7 @@ type Reading struct {
 
 // reading returns a view as a read of ephemeral writes, or of writes that a majority commits.
 func reading(g *reach.Groups, v facts.View, ephemeral bool) Reading {
-	if g.Complete(v) {
+	if g.IsComplete(v) {
 		return Reading{Span: v.During()}
 	}
 	return Reading{Span: v.During(), Shows: g.ShownBy(v, ephemeral)}

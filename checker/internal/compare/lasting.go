@@ -126,7 +126,7 @@ func ConvergedAt(in history.Input, observed []facts.View, t reach.Times) time.Du
 func Comparable(
 	m *allowed.Model, observed []facts.View, actions []facts.Action, coverage *conclude.Counter,
 ) (instances, late, listed int) {
-	changing, survivors := changingTimes(actions, 0), m.Named(m.Survivors())
+	changing, survivors := changingTimes(actions, 0), m.NamesOf(m.Survivors())
 	ofService, services := facts.ByService(observed)
 	for _, service := range services {
 		ofNode, viewers := facts.ByNode(ofService[service])

@@ -118,7 +118,7 @@ func (c *SubscriberComparison) compareInstance(subscriptions []*history.Subscrip
 		}
 		for _, t := range c.terms[s] {
 			if _, known := agreed[t.Nodes]; !known {
-				agreed[t.Nodes] = agreement(c.groups.Named(t.Nodes), i.changes, i.id.Key, a.shows)
+				agreed[t.Nodes] = agreement(c.groups.NamesOf(t.Nodes), i.changes, i.id.Key, a.shows)
 			}
 			c.compareTerm(s, t, i, a, agreed[t.Nodes])
 		}
@@ -136,7 +136,7 @@ func (c *SubscriberComparison) compareTerm(
 	} else if c.Judged[s] {
 		return
 	}
-	nodes := c.groups.Named(t.Nodes)
+	nodes := c.groups.NamesOf(t.Nodes)
 	for _, node := range nodes {
 		outside = append(outside, s.Span.Among(i.unpolled[node])...)
 	}
@@ -226,14 +226,14 @@ func healthInDoubt(m *allowed.Model, s *history.Subscription) (doubts []facts.Sp
 	}
 	for i, push := range s.Pushes {
 		held := facts.Span{From: push.Answered, To: s.Until(i)}
-		senders := m.Epochs[m.At(held.From)].Running // a subscriber that polls does not record the sender
+		senders := m.Epochs[m.At(held.From)].RunningNodes // a subscriber that polls does not record the sender
 		if node, known := m.Numbers[push.Sender]; known {
 			senders = reach.SetOf(node)
 		}
-		read := allowed.Reading{Span: facts.Span{From: m.Replicated(held.From), To: held.To},
+		read := allowed.Reading{Span: facts.Span{From: m.ReplicatedBefore(held.From), To: held.To},
 			Shows: func(write facts.Action) bool {
-				return !slices.ContainsFunc(m.Named(senders), func(node string) bool {
-					return !m.Shows(facts.View{Node: node, Asked: held.From, Answered: held.From}, write, false)
+				return !slices.ContainsFunc(m.NamesOf(senders), func(node string) bool {
+					return !m.MustShow(facts.View{Node: node, Asked: held.From, Answered: held.From}, write, false)
 				})
 			}}
 		if len(writes) > 0 && len(m.Services[s.Service].SettingsAt(read)) > 1 {

@@ -50,13 +50,13 @@ func (d Deadline) OrRecovery(in history.Input, at time.Duration) Deadline {
 
 // recoveriesFrom returns the deadlines that begin with an epoch.
 func recoveriesFrom(in history.Input, before, e *reach.Epoch) (all []Deadline) {
-	links := func(e *reach.Epoch) []reach.NodeSet { return slices.Concat(e.Linked, e.ReachedNodes) }
+	links := func(e *reach.Epoch) []reach.NodeSet { return slices.Concat(e.CertainPeers, e.ReachedNodes) }
 	gained := !slices.EqualFunc(links(before), links(e), reach.NodeSet.Contains)
 	lost := !slices.EqualFunc(links(e), links(before), reach.NodeSet.Contains)
 	switch {
-	case !e.Started.Empty():
+	case !e.StartedNodes.Empty():
 		all = append(all, After(in, "the start of a node", e.From, facts.BoundConverge))
-	case !before.Running.Contains(e.Running):
+	case !before.RunningNodes.Contains(e.RunningNodes):
 		all = append(all, After(in, "the end of the pause", e.From, facts.BoundConverge))
 	case gained:
 		all = append(all, After(in, "the heal", e.From, facts.BoundConverge))

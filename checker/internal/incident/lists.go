@@ -197,7 +197,7 @@ func (t *track) overdue(c *allowed.Check, found allowed.Mismatch) (what string, 
 func (t *track) startBefore(at time.Duration) (started time.Duration, found bool) {
 	node, known := t.model.Numbers[t.viewer]
 	for _, e := range t.model.During(facts.Span{From: at - t.in.Bounds.Converge, To: at}) {
-		if known && e.Started.Has(node) && e.From > at-t.in.Bounds.Converge {
+		if known && e.StartedNodes.Has(node) && e.From > at-t.in.Bounds.Converge {
 			started, found = e.From, true
 		}
 	}

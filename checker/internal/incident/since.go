@@ -153,7 +153,7 @@ func nodesBehind(in history.Input, i verdict.Incident, viewer string) []string {
 func dependsOn(in history.Input, i verdict.Incident, node string, others []string) bool {
 	g := reach.Of(in)
 	return g.Always(facts.Span{From: i.From, To: i.To - in.Bounds.Converge}, func(e *reach.Epoch) bool {
-		rest := e.Linked[g.Numbers[node]].Minus(e.Faulty)
+		rest := e.CertainPeers[g.Numbers[node]].Minus(e.FaultyDisks)
 		for _, other := range others {
 			rest.Set(g.Numbers[other], false)
 		}

@@ -38,7 +38,7 @@ func (t *track) impossible(c *allowed.Check, n int) string {
 	if !t.keptState(facts.Span{From: before.last().Asked, To: p.lists[0].Answered}) {
 		return ""
 	}
-	lately := facts.Span{From: t.model.Replicated(p.lists[0].Asked), To: p.lists[0].Answered}
+	lately := facts.Span{From: t.model.ReplicatedBefore(p.lists[0].Asked), To: p.lists[0].Answered}
 	if c.List.Pushed() && t.anyNodeLists(p.entry, lately) { // that node's own incident says whether it is wrong
 		return ""
 	}
@@ -166,7 +166,7 @@ func (t *track) skipped(c *allowed.Check, n int) bool {
 		}
 		later := t.check(*v)
 		if later.Mismatch(later.States) == 0 ||
-			t.anyNodeLists(later.Entry, facts.Span{From: t.model.Replicated(v.Asked), To: v.Answered}) {
+			t.anyNodeLists(later.Entry, facts.Span{From: t.model.ReplicatedBefore(v.Asked), To: v.Answered}) {
 			continue
 		}
 		if allowed.NewestShown(t.model.ChecksOf(*v, t.ephemeral, nil)) > t.model.Latest(written, t.in.Bounds.Sync) {

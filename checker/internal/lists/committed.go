@@ -121,7 +121,7 @@ func (d dirtyReads) shownOnlyByMinority(c *allowed.Check, state string, sent tim
 	period := facts.Span{From: sent, To: v.Answered}
 	side := d.sideOf(node, period)
 	inMinority := func(e *reach.Epoch) bool {
-		return e.Members.Has(node) && side.Contains(e.Reach[node]) && !e.IsMajority(side)
+		return e.Members.Has(node) && side.Contains(e.PossiblePeers[node]) && !e.IsMajority(side)
 	}
 	shownBeyond := func(other facts.View) bool {
 		return !side.Has(g.Numbers[other.Node]) && facts.Showing(other, c.Instance.ID.Key) == state

@@ -37,8 +37,8 @@ func Converged(_ context.Context, in history.Input) verdict.Verdict {
 	isSubscriber := func(viewer string) bool { return !slices.Contains(m.Nodes, viewer) }
 	for _, d := range compare.OddOneLast(compare.Lasting(m, compare.EphemeralDifferences(in))) {
 		evidence, of := d.Evidence(), tolerance.Case{ID: d.ID}
-		evidence.T = d.Owed                           // until then a correct registry may differ, too
-		d.Owed = max(d.Owed, m.Replicated(d.Span.To)) // an excuse must last as long as the difference
+		evidence.T = d.Owed                                 // until then a correct registry may differ, too
+		d.Owed = max(d.Owed, m.ReplicatedBefore(d.Span.To)) // an excuse must last as long as the difference
 		mayBeOutdated := func(node string) bool {
 			return outdated.Excuse(facts.View{Node: node, Asked: d.Owed, Answered: d.Owed}, of, evidence)
 		}
@@ -69,7 +69,7 @@ func concludeConverged(in history.Input, result verdict.Verdict, coverage *concl
 	ending := cmp.Or(reach.Unobserved(in, observed, times.SettledAt), reach.Unsettled(in, times.SettledAt))
 	switch {
 	case ending.Exists():
-	case !m.Final().Stable.Contains(m.Survivors()):
+	case !m.Final().StableNodes.Contains(m.Survivors()):
 		ending = cmp.Or(reach.NeverSettles(in),
 			conclude.Doubtf(verdict.CauseFaultRemains, "no group of nodes is stable"))
 	case afterFaults == 0 && instances > 0:

@@ -85,7 +85,7 @@ func (a *durableAudit) checkLists(in history.Input) {
 	for _, v := range in.Record(false).Views {
 		checks = m.ChecksOf(v, false, checks)
 		strict, owed := horizons.Next(v, allowed.NewestShown(checks))
-		a.coverage.Count(owed.At >= m.Replicated(v.Asked))
+		a.coverage.Count(owed.At >= m.ReplicatedBefore(v.Asked))
 		for n := range checks {
 			c := &checks[n]
 			if c.Instance.Required(owed.At) != nil {

@@ -23,7 +23,7 @@ func healthDifferences(in history.Input) (all []compare.Difference) {
 	for _, v := range persistent.Observed() {
 		at := facts.Place{Service: v.Service, Node: v.Node}
 		v.Resumes = v.Resumes || interrupted[at]
-		interrupted[at] = !g.IsFromMajority(v) || !g.Stable(v)
+		interrupted[at] = !g.IsFromMajority(v) || !g.IsFromStableGroup(v)
 		if !interrupted[at] {
 			observed = append(observed, v)
 		}

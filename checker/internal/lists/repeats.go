@@ -43,7 +43,7 @@ func NoRepeat(_ context.Context, in history.Input) verdict.Verdict {
 		explained, configured := unseenChanges(m, cmp.Or(m.Services[s.Service], &allowed.Service{}))
 		var stable []facts.Span
 		for _, t := range m.TermsOf(s, func(e *reach.Epoch, nodes reach.NodeSet) bool {
-			return e.Stable.Contains(nodes)
+			return e.StableNodes.Contains(nodes)
 		}) {
 			stable = append(stable, t.ServedPeriods...)
 		}

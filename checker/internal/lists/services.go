@@ -138,7 +138,7 @@ func (a *serviceAudit) addWrong(v facts.View, about model.Service, format string
 // checkRead checks a list or a description of services, if it comes from a stable majority.
 func (a *serviceAudit) checkRead(o *model.Operation) {
 	m, v := a.m, history.ViewOf(o)
-	if !a.coverage.Count(m.IsFromMajority(v) && m.Stable(v) &&
+	if !a.coverage.Count(m.IsFromMajority(v) && m.IsFromStableGroup(v) &&
 		m.Always(v.During(), (*reach.Epoch).IsUndivided)) {
 		return
 	}

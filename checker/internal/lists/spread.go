@@ -66,9 +66,9 @@ func (s situation) spreads() bool {
 	if !known {
 		return false
 	}
-	group := s.Groups.Epochs[s.Groups.At(s.write.Invoked)].Reach[viewer]
+	group := s.Groups.Epochs[s.Groups.At(s.write.Invoked)].PossiblePeers[viewer]
 	since := facts.Span{From: s.write.Invoked, To: s.List.Answered}
-	return group.Contains(s.Groups.Asked(*s.write)) && s.Groups.Always(since, func(e *reach.Epoch) bool {
+	return group.Contains(s.Groups.Recipients(*s.write)) && s.Groups.Always(since, func(e *reach.Epoch) bool {
 		for node := range group.All() {
 			if e.SettledPeers[node] != group || e.ForwardsTo(node) != group {
 				return false

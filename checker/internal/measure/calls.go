@@ -68,7 +68,7 @@ func unfairIn(in history.Input) func(*model.Operation) bool {
 		mayBeInvalid := o.Invoked.Call == model.Send && o.Completed.Status/100 == 4
 		isOwn := isPoll(o) || ofRollCall(o)
 		missesOutsider := isOwn && !account.Succeeded(o) &&
-			!members.Member(facts.View{Node: o.Invoked.Node, Answered: o.Completed.T})
+			!members.IsFromMember(facts.View{Node: o.Invoked.Node, Answered: o.Completed.T})
 		return o.Invoked.T < ready[o.Invoked.Node] || stalled(o) || mayBeInvalid || missesOutsider
 	}
 }

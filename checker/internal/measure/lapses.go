@@ -25,7 +25,7 @@ func followLists(in history.Input) *facts.Lists {
 	if in.HasApplications() {
 		followApplications(all, in)
 	} else {
-		all.Held = heldLists(in.Record(true).Views, reach.Of(in).Member)
+		all.Held = heldLists(in.Record(true).Views, reach.Of(in).IsFromMember)
 		dropListsAhead(all.Held)
 		followEphemeral(all, in)
 		followPersistent(all, in)
@@ -95,7 +95,7 @@ func followEphemeral(all *facts.Lists, in history.Input) {
 }
 
 func followPersistent(all *facts.Lists, in history.Input) {
-	holders := holdersOf(in, heldLists(in.Record(false).Views, reach.Of(in).Member))
+	holders := holdersOf(in, heldLists(in.Record(false).Views, reach.Of(in).IsFromMember))
 	m := allowed.Of(in)
 	for i := range m.Instances(false) {
 		for _, h := range holders[i.ID.Service] {

@@ -42,7 +42,7 @@ func lostOverrides(in history.Input) (all []LostOverride) {
 		return nil
 	}
 	views := slices.Concat(in.Record(true).Views, in.Record(false).Views)
-	held := heldLists(views, reach.Of(in).Member)
+	held := heldLists(views, reach.Of(in).IsFromMember)
 	for _, o := range overrides {
 		if losses := o.lossesIn(held[o.id.Service]); len(losses) > 0 {
 			all = append(all, o.describe(losses))

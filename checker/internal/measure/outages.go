@@ -109,7 +109,7 @@ func (f *outageFinder) showsNothing(o account.Outage) bool {
 	g := reach.Of(f.in)
 	missedServingNodes := !slices.ContainsFunc(o.Troubled, func(call *model.Operation) bool {
 		node, known := g.Numbers[history.NodeOf(call)]
-		isUp := func(e *reach.Epoch) bool { return e.Running.Has(node) || e.Quorum.Empty() }
+		isUp := func(e *reach.Epoch) bool { return e.RunningNodes.Has(node) || e.Quorum.Empty() }
 		during := facts.Span{From: call.Invoked.T, To: max(call.Invoked.T, call.Completed.T)}
 		lackedLeader := history.MayNeedLeader(call) && slices.ContainsFunc(LeaderlessPeriods(f.in),
 			func(v facts.Vacancy) bool { return v.Span.Overlaps(during) })

@@ -143,7 +143,7 @@ func membersDuring(in history.Input, period facts.Span) []string {
 	for _, e := range g.During(facts.Span{From: period.From, To: period.To - 1}) {
 		members = members.Union(e.Members)
 	}
-	return g.Named(members)
+	return g.NamesOf(members)
 }
 
 // placeOf returns a key that two nodes share if some steps treat them in the same way.
@@ -182,15 +182,15 @@ func roleOf(in history.Input, steps []step, nodes []string, period facts.Span) a
 	}
 	g := reach.Of(in)
 	e := &g.Epochs[g.At(period.From+period.Length()/2)]
-	reached := e.Reach[g.Numbers[nodes[0]]]
+	reached := e.PossiblePeers[g.Numbers[nodes[0]]]
 	isMember := e.Members.Has(g.Numbers[nodes[0]])
 	cutsAllPorts := !slices.ContainsFunc(steps, step.Partial)
-	isApart := isMember && cutsAllPorts && slices.Equal(g.Named(reached), nodes)
+	isApart := isMember && cutsAllPorts && slices.Equal(g.NamesOf(reached), nodes)
 	sameMembers := e.Members == g.Epochs[g.At(period.From)].Members // a new member may not have its vote yet
 	switch {
-	case sameMembers && slices.Equal(g.Named(e.Quorum), nodes):
+	case sameMembers && slices.Equal(g.NamesOf(e.Quorum), nodes):
 		return account.Majority
-	case isApart && len(nodes) == 1 && e.Running.Size() > 1:
+	case isApart && len(nodes) == 1 && e.RunningNodes.Size() > 1:
 		return account.CutOff
 	case isApart && 2*len(nodes) <= e.Members.Size():
 		return account.Minority

@@ -97,9 +97,9 @@ func gapsBetweenLooks(
 func runningPeriods(g *reach.Groups, name string, end time.Duration) (all []facts.Span) {
 	node, known := g.Numbers[name]
 	for i, e := range g.Epochs {
-		runs := !e.Running.Empty()
+		runs := !e.RunningNodes.Empty()
 		if known {
-			runs = e.Running.Has(node)
+			runs = e.RunningNodes.Has(node)
 		}
 		period := facts.Span{From: e.From, To: max(e.From, end)}
 		if i+1 < len(g.Epochs) {

@@ -15,19 +15,19 @@ type Epoch struct {
 	ClientLinks // which nodes the clients reach
 	Stability   // which nodes have had time to notice the last change
 	Consensus   // which nodes can commit a persistent write
-	// Calm is set if there is a stable majority that serves all clients, and any other member has been stopped or
+	// IsCalm is set if there is a stable majority that serves all clients, and any other member has been stopped or
 	// paused for Bounds.Detect.
-	Calm bool
+	IsCalm bool
 }
 
 // groupedNodes returns the nodes that are in a group: all that they may reach certainly reach each other, and no other
 // node.
 func (e *Epoch) groupedNodes() (all NodeSet) {
-	for node := range e.Running.All() {
-		group := e.Reach[node]
+	for node := range e.RunningNodes.All() {
+		group := e.PossiblePeers[node]
 		closed := true
 		for peer := range group.All() {
-			closed = closed && e.Linked[peer] == group && e.Reach[peer] == group
+			closed = closed && e.CertainPeers[peer] == group && e.PossiblePeers[peer] == group
 		}
 		all.Set(node, closed)
 	}
@@ -41,25 +41,25 @@ func (e *Epoch) HasStableMajority() bool {
 			return false
 		}
 	}
-	return !e.Majority.Empty() && e.IsUndivided() && e.Stable.Contains(e.Majority) &&
+	return !e.Majority.Empty() && e.IsUndivided() && e.StableNodes.Contains(e.Majority) &&
 		!slices.ContainsFunc(e.ServingNodes, func(served NodeSet) bool { return !served.Contains(e.Majority) })
 }
 
-// Complete reports whether the cluster is calm, and no paused member can hold a write that the others lack.
-func (e *Epoch) Complete() bool { return e.Calm && e.Members.Minus(e.GoneNodes) == e.Running }
+// IsComplete reports whether the cluster is calm, and no paused member can hold a write that the others lack.
+func (e *Epoch) IsComplete() bool { return e.IsCalm && e.Members.Minus(e.GoneNodes) == e.RunningNodes }
 
 // LinkedToAll returns the nodes that each of some nodes certainly reaches.
 func (e *Epoch) LinkedToAll(nodes NodeSet) NodeSet {
 	common := e.Members
 	for node := range nodes.All() {
-		common = common.Intersection(e.Linked[node])
+		common = common.Intersection(e.CertainPeers[node])
 	}
 	return common
 }
 
-// Noticing reports whether a node's group has lost a member and is not yet sure of that. Two of the holders of a
+// IsDetectingLoss reports whether a node's group has lost a member and is not yet sure of that. Two of the holders of a
 // heartbeat may then both think that they are responsible for its instance, and only one of them hears it.
-func (e *Epoch) Noticing(node int, holders NodeSet) bool {
-	return !e.quietNodes.Has(node) && e.Prompt[node].Contains(holders) &&
-		!e.Reach[node].Contains(e.Members)
+func (e *Epoch) IsDetectingLoss(node int, holders NodeSet) bool {
+	return !e.quietNodes.Has(node) && e.PromptPeers[node].Contains(holders) &&
+		!e.PossiblePeers[node].Contains(e.Members)
 }

@@ -147,9 +147,9 @@ func (b *epochBuilder) noteChanges(e *Epoch) {
 		resumed := b.age(x, x).quality == severed && b.quality(x, x) != severed
 		woke[x] = booted[x] || resumed
 		if x < len(b.nodes) {
-			e.Started.Set(x, booted[x] && !m.isStopped)
-			e.returnedNodes.Set(x, e.Started.Has(x) && m.isBackFromOutage)
-			e.Forgetful.Set(x, booted[x] || m.isStopped)
+			e.StartedNodes.Set(x, booted[x] && !m.isStopped)
+			e.returnedNodes.Set(x, e.StartedNodes.Has(x) && m.isBackFromOutage)
+			e.ResetNodes.Set(x, booted[x] || m.isStopped)
 		}
 		b.startCounts[x] = m.starts
 	}
@@ -166,7 +166,7 @@ func (b *epochBuilder) noteChanges(e *Epoch) {
 			}
 			broke := now.resets != age.resets || woke[x] || woke[y]
 			if x < len(b.nodes) && y >= len(b.nodes) {
-				e.Dropped[y-len(b.nodes)].Set(x, broke)
+				e.DroppedNodes[y-len(b.nodes)].Set(x, broke)
 			}
 			wasReset := now.quality != severed && broke
 			beganToLeak := now.isOneWay && !age.isOneWay && !now.isFromBoot
@@ -183,26 +183,26 @@ func (b *epochBuilder) noteChanges(e *Epoch) {
 func (b *epochBuilder) findLinks(e *Epoch) {
 	lasted := func(x, y int, length time.Duration) bool { return b.Latest(b.age(x, y).changedAt, length) <= e.From }
 	for node := range b.nodes {
-		e.Running.Set(node, b.age(node, node).quality != severed)
-		e.abandonedNodes.Set(node, !e.Running.Has(node) && lasted(node, node, b.detectionTime(node)))
+		e.RunningNodes.Set(node, b.age(node, node).quality != severed)
+		e.abandonedNodes.Set(node, !e.RunningNodes.Has(node) && lasted(node, node, b.detectionTime(node)))
 		e.GoneNodes.Set(node, b.states[node].isStopped && e.abandonedNodes.Has(node))
 		for peer := range b.nodes {
 			age := b.age(node, peer)
 			q := age.quality
-			e.Reach[node].Set(peer, q != severed)
-			e.Linked[node].Set(peer, q == good)
+			e.PossiblePeers[node].Set(peer, q != severed)
+			e.CertainPeers[node].Set(peer, q == good)
 			e.SettledPeers[node].Set(peer, q == good && lasted(node, peer, b.bounds.Converge))
 			recovered := peer == node || b.Latest(age.healedAt, b.bounds.Converge) <= e.From
-			e.Heard[node].Set(peer, q == good && recovered)
+			e.RecoveredPeers[node].Set(peer, q == good && recovered)
 			peerStartedLast := q == good && age.isFromBoot && age.changedAt == b.age(peer, peer).changedAt &&
 				b.age(peer, peer).isFromBoot
-			e.Prompt[node].Set(peer, e.SettledPeers[node].Has(peer) || peerStartedLast)
+			e.PromptPeers[node].Set(peer, e.SettledPeers[node].Has(peer) || peerStartedLast)
 		}
 		for home := range e.ReachedNodes {
 			age := b.age(node, len(b.nodes)+home)
 			e.ReachedNodes[home].Set(node, age.quality == good)
 			e.ServingNodes[home].Set(node, age.quality == good && lasted(node, len(b.nodes)+home, b.bounds.Converge))
-			e.Connected[home].Set(node, b.connectionQuality(node, len(b.nodes)+home) == good)
+			e.ConnectedNodes[home].Set(node, b.connectionQuality(node, len(b.nodes)+home) == good)
 		}
 	}
 }
@@ -213,7 +213,7 @@ func (b *epochBuilder) findDrains(e *Epoch) {
 	for home, reached := range e.ReachedNodes {
 		onlyDrained := !reached.Empty() && e.drainedNodes.Contains(reached)
 		e.isStranded[home] = b.strandings[home].update(onlyDrained, e.From, b.convergedAt)
-		unbroken := e.Connected[home].Minus(e.Dropped[home])
+		unbroken := e.ConnectedNodes[home].Minus(e.DroppedNodes[home])
 		e.closedByDrain[home] = b.previous.closedByDrain[home].Union(e.drainedNodes.Minus(unbroken))
 		if !e.isStranded[home] {
 			e.closedByDrain[home] = e.closedByDrain[home].Intersection(e.drainedNodes)
@@ -233,12 +233,12 @@ func (b *epochBuilder) detectionTime(node int) time.Duration {
 // findGroups sets which nodes are quiet, stable and in the majority.
 func (b *epochBuilder) findGroups(e *Epoch) {
 	for node := range b.nodes {
-		e.Faulty.Set(node, b.diskFaults[node].update(b.states[node].diskFaults > 0, e.From, b.convergedAt))
+		e.FaultyDisks.Set(node, b.diskFaults[node].update(b.states[node].diskFaults > 0, e.From, b.convergedAt))
 	}
 	grouped := e.groupedNodes()
 	for node := range grouped.All() {
-		if e.IsMajority(e.Reach[node]) {
-			e.Quorum = e.Reach[node]
+		if e.IsMajority(e.PossiblePeers[node]) {
+			e.Quorum = e.PossiblePeers[node]
 		}
 	}
 	led := b.leader >= 0 && b.Latest(b.electedAt, b.bounds.Elect) <= e.From
@@ -247,19 +247,19 @@ func (b *epochBuilder) findGroups(e *Epoch) {
 	}
 	elected := b.findQuiet(e)
 	for node := range grouped.All() {
-		e.Stable.Set(node, e.quietNodes.Contains(e.Reach[node]))
+		e.StableNodes.Set(node, e.quietNodes.Contains(e.PossiblePeers[node]))
 	}
 	b.findPartial(e)
 	b.findMajority(e, elected, led)
-	e.Calm = e.HasStableMajority() && e.Running == e.Majority && !e.hasDatagramFault &&
-		e.Running.Union(e.abandonedNodes).Size() == len(b.nodes)
+	e.IsCalm = e.HasStableMajority() && e.RunningNodes == e.Majority && !e.hasDatagramFault &&
+		e.RunningNodes.Union(e.abandonedNodes).Size() == len(b.nodes)
 }
 
 // findQuiet sets the quiet nodes. It returns the nodes that have had time for an election, or have needed none.
 func (b *epochBuilder) findQuiet(e *Epoch) (elected NodeSet) {
 	leaderStayed := b.leader >= 0 && e.Quorum.Has(b.leader) && b.previous.Majority.Contains(e.Quorum)
-	for node := range e.Running.All() {
-		quiet := e.SettledPeers[node] == e.Reach[node]
+	for node := range e.RunningNodes.All() {
+		quiet := e.SettledPeers[node] == e.PossiblePeers[node]
 		ready := quiet
 		for peer := range b.nodes {
 			age := b.age(node, peer)
@@ -285,7 +285,7 @@ func (b *epochBuilder) findQuiet(e *Epoch) (elected NodeSet) {
 
 // findMajority sets the majority. led is set if the leader has been in office for Bounds.Elect.
 func (b *epochBuilder) findMajority(e *Epoch, elected NodeSet, led bool) {
-	whole := e.Stable == e.Members && e.Quorum == e.Members // the sides of a lasting cut are stable, too
+	whole := e.StableNodes == e.Members && e.Quorum == e.Members // the sides of a lasting cut are stable, too
 	if whole && b.lastCommitAt > b.reconfiguredAt+b.bounds.Sync {
 		b.voters = e.Voters() // they have committed a write, so the change has succeeded
 	}
@@ -294,7 +294,7 @@ func (b *epochBuilder) findMajority(e *Epoch, elected NodeSet, led bool) {
 		votes = votes.Minus(b.newcomers)
 	}
 	// A leader commits without a follower whose disk is bad. Its own disk holds up all nodes, until it is replaced.
-	working := e.Quorum.Minus(e.Faulty)
+	working := e.Quorum.Minus(e.FaultyDisks)
 	hasWorkingLeader := led && working.Has(b.leader) && e.IsMajority(working)
 	commits := working == e.Quorum || hasWorkingLeader
 	if elected.Contains(e.Quorum) && commits && 2*votes.Intersection(working).Size() > b.voters.Size() {
@@ -302,7 +302,7 @@ func (b *epochBuilder) findMajority(e *Epoch, elected NodeSet, led bool) {
 	}
 	if e.Quorum.Empty() && b.leader >= 0 {
 		// Raft needs only the leader's links. A bad link or a bridge elsewhere takes nothing from its followers.
-		followers := e.SettledPeers[b.leader].Minus(e.Faulty)
+		followers := e.SettledPeers[b.leader].Minus(e.FaultyDisks)
 		if followers.Has(b.leader) && 2*followers.Intersection(b.voters).Minus(b.newcomers).Size() > b.voters.Size() &&
 			e.IsMajority(followers) {
 			e.Majority = followers
@@ -311,7 +311,7 @@ func (b *epochBuilder) findMajority(e *Epoch, elected NodeSet, led bool) {
 			e.Majority = b.keptFollowers(e.Majority, e.From)
 		}
 	}
-	if !e.Majority.Empty() && e.Stable.Contains(e.Majority) {
+	if !e.Majority.Empty() && e.StableNodes.Contains(e.Majority) {
 		b.voters = e.Voters()
 		b.newcomers = b.newcomers.Minus(e.Majority)
 	}

@@ -7,10 +7,10 @@ type ClientLinks struct {
 	ReachedNodes []NodeSet
 	// ServingNodes holds the nodes that it has reached for Bounds.Converge.
 	ServingNodes []NodeSet
-	// Connected is like ReachedNodes for the connections that it has, which need no resolver.
-	Connected []NodeSet
-	// Dropped holds the nodes to which it has lost its connections at the start of the epoch.
-	Dropped []NodeSet
+	// ConnectedNodes is like ReachedNodes for the connections that it has, which need no resolver.
+	ConnectedNodes []NodeSet
+	// DroppedNodes holds the nodes to which it has lost its connections at the start of the epoch.
+	DroppedNodes []NodeSet
 	// drainedNodes get no new requests or connections through the load balancer.
 	drainedNodes NodeSet
 	// isStranded is set while a machine reaches only drained nodes, and for Bounds.Converge afterwards.
@@ -23,11 +23,11 @@ type ClientLinks struct {
 
 func newClientLinks(machines int) ClientLinks {
 	return ClientLinks{
-		ReachedNodes:  make([]NodeSet, machines),
-		ServingNodes:  make([]NodeSet, machines),
-		Connected:     make([]NodeSet, machines),
-		Dropped:       make([]NodeSet, machines),
-		isStranded:    make([]bool, machines),
-		closedByDrain: make([]NodeSet, machines),
+		ReachedNodes:   make([]NodeSet, machines),
+		ServingNodes:   make([]NodeSet, machines),
+		ConnectedNodes: make([]NodeSet, machines),
+		DroppedNodes:   make([]NodeSet, machines),
+		isStranded:     make([]bool, machines),
+		closedByDrain:  make([]NodeSet, machines),
 	}
 }

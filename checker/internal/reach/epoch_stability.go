@@ -5,8 +5,8 @@ package reach
 type Stability struct {
 	// quietNodes are the running nodes that have had time to notice the last change of each of their links.
 	quietNodes NodeSet
-	// Stable are the nodes of the groups in which all are quiet.
-	Stable NodeSet
+	// StableNodes are the nodes of the groups in which all are quiet.
+	StableNodes NodeSet
 	// adaptedNodes are the stable nodes and, under AnyNodeServes, all that are quiet with their peers. See partial.go.
 	adaptedNodes NodeSet
 	// allAcceptWrites is set if all running nodes must accept ephemeral writes, stable or not.

@@ -41,9 +41,9 @@ type Groups struct {
 	Epochs []Epoch
 	// Homes maps clients to their machine's index in Epoch.ReachedNodes. The default is 0.
 	Homes map[string]int
-	// Scripts says of each scripted client whether it uses a connection. The others speak protocol.
-	Scripts  map[string]bool
-	protocol model.Protocol
+	// ScriptUsesConnection says of each scripted client whether it uses a connection. The others speak protocol.
+	ScriptUsesConnection map[string]bool
+	protocol             model.Protocol
 	// usesWatches is set if subscribers keep a watch open at one node.
 	usesWatches bool
 	// writesToLeader and anyNodeServes are those traits.
@@ -65,11 +65,11 @@ type Groups struct {
 	VoterChanges []facts.VoterChange
 	// takeovers is the result of findTakeovers. It is empty unless the leader holds the timers.
 	takeovers []facts.Span
-	// Watches are in the order of time.
-	Watches []Watch
+	// ExpiryWatches are in the order of time.
+	ExpiryWatches []ExpiryWatch
 	// AppliedTolerances holds the tolerances that have changed the epochs.
 	AppliedTolerances []verdict.Tolerance
-	// knowledgeCache caches knowledge, and catchUpCache caches CatchingUp.
+	// knowledgeCache caches knowledge, and catchUpCache caches CatchUpPeriods.
 	knowledgeCache map[delivery][]NodeSet
 	catchUpCache   map[facts.Place][]facts.Span
 }
@@ -86,7 +86,7 @@ func newGroups(in history.Input) *Groups {
 		g.takeMajority(groupsFor(in, raft))
 		g.takeForwarding(groupsFor(in, forwarding))
 	}
-	g.Watches = g.findExpiryWatches(in)
+	g.ExpiryWatches = g.findExpiryWatches(in)
 	g.Times = newTimes(in, g)
 	if slices.ContainsFunc(in.Plan.Strikes, run.Injection.Harms) {
 		g.markGaps(in.Record(true).Views)
@@ -104,7 +104,7 @@ func groupsFor(in history.Input, of protocol) *Groups {
 	c := newCluster(in, of)
 	g := &Groups{
 		Pace: paceOf(in), Bounds: in.Bounds, Nodes: c.nodes, Numbers: map[string]int{}, Homes: map[string]int{},
-		Scripts: map[string]bool{}, protocol: model.Protocol(in.Run.Protocol),
+		ScriptUsesConnection: map[string]bool{}, protocol: model.Protocol(in.Run.Protocol),
 		knowledgeCache: map[delivery][]NodeSet{},
 		catchUpCache:   map[facts.Place][]facts.Span{}, usesWatches: in.Traits().Watches,
 		writesToLeader: in.Traits().WritesToLeader, earliestRemoval: in.EarliestRemoval(),
@@ -128,7 +128,7 @@ func groupsFor(in history.Input, of protocol) *Groups {
 		}
 	}
 	for _, script := range g.Load.Scripted {
-		g.Scripts[script.Name] = script.Protocol == model.GRPC
+		g.ScriptUsesConnection[script.Name] = script.Protocol == model.GRPC
 	}
 	changes := c.changes(in)
 	if c.hadEarlyDiskFault {
@@ -228,23 +228,23 @@ func (g *Groups) Since(moment time.Duration, holds func(*Epoch) bool) time.Durat
 // Calm reports whether the whole cluster must keep all its promises throughout a period. It then has no fault, except
 // for wrong clocks, slow links and a minority of members that are long dead.
 func (g *Groups) Calm(period facts.Span) bool {
-	return g.Always(period, func(e *Epoch) bool { return e.Calm })
+	return g.Always(period, func(e *Epoch) bool { return e.IsCalm })
 }
 
-// Member reports whether the node of a view belonged to the cluster when it answered. A subscriber counts as a
+// IsFromMember reports whether the node of a view belonged to the cluster when it answered. A subscriber counts as a
 // member.
-func (g *Groups) Member(v facts.View) bool {
+func (g *Groups) IsFromMember(v facts.View) bool {
 	node, known := g.Numbers[v.Node]
 	return !known || g.Epochs[g.At(v.Answered)].Members.Has(node)
 }
 
-// Troubled returns the periods that are not calm, in order.
-func (g *Groups) Troubled() []facts.Span {
-	return g.Periods(func(e *Epoch) bool { return !e.Calm })
+// UnsettledPeriods returns the periods that are not calm, in order.
+func (g *Groups) UnsettledPeriods() []facts.Span {
+	return g.Periods(func(e *Epoch) bool { return !e.IsCalm })
 }
 
-// Named returns the names of some nodes.
-func (g *Groups) Named(set NodeSet) []string { return namesOf(g.Nodes, set) }
+// NamesOf returns the names of some nodes.
+func (g *Groups) NamesOf(set NodeSet) []string { return namesOf(g.Nodes, set) }
 
 func namesOf(nodes []string, set NodeSet) (names []string) {
 	for node := range set.All() {
@@ -256,5 +256,5 @@ func namesOf(nodes []string, set NodeSet) (names []string) {
 // Absences returns the periods in which a node is stopped, paused or removed. An unknown name has none.
 func (g *Groups) Absences(name string) []facts.Span {
 	node, known := g.Numbers[name]
-	return g.Periods(func(e *Epoch) bool { return known && !e.Running.Has(node) })
+	return g.Periods(func(e *Epoch) bool { return known && !e.RunningNodes.Has(node) })
 }

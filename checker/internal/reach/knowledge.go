@@ -8,12 +8,12 @@ import (
 
 // This file says which acknowledged writes a node must show.
 
-// Asked returns the node that got a write. Behind a load balancer, that may be any running node.
-func (g *Groups) Asked(write facts.Action) NodeSet {
+// Recipients returns the node that got a write. Behind a load balancer, that may be any running node.
+func (g *Groups) Recipients(write facts.Action) NodeSet {
 	if node, known := g.Numbers[write.Node]; known {
 		return SetOf(node)
 	}
-	return g.Epochs[g.At(write.Invoked)].Running
+	return g.Epochs[g.At(write.Invoked)].RunningNodes
 }
 
 // Holders returns the nodes that may hold an ephemeral write when it is acknowledged: the node that was asked, and any
@@ -21,7 +21,7 @@ func (g *Groups) Asked(write facts.Action) NodeSet {
 func (g *Groups) Holders(write facts.Action) (holders NodeSet) {
 	epochs := g.During(facts.Span{From: write.Invoked, To: write.Returned})
 	for i := range epochs {
-		holders = holders.Union(epochs[i].ForwardedFrom(g.Asked(write)))
+		holders = holders.Union(epochs[i].ForwardedFrom(g.Recipients(write)))
 	}
 	return holders
 }
@@ -54,8 +54,8 @@ func (g *Groups) knowledge(d delivery, last int) []NodeSet {
 		e := &g.Epochs[i]
 		before := known
 		holders := d.holders.Minus(e.GoneNodes)
-		known = known.Minus(e.Forgetful)
-		for node := range e.Running.All() {
+		known = known.Minus(e.ResetNodes)
+		for node := range e.RunningNodes.All() {
 			sources := e.Sources[node]
 			replicated := !holders.Empty() && e.SettledPeers[node].Contains(holders)
 			loaded := !sources.Empty() && before.Contains(sources)
@@ -63,8 +63,8 @@ func (g *Groups) knowledge(d delivery, last int) []NodeSet {
 				known.Set(node, true)
 			}
 		}
-		for node := range e.Stable.Intersection(known).All() {
-			known = known.Union(e.Reach[node])
+		for node := range e.StableNodes.Intersection(known).All() {
+			known = known.Union(e.PossiblePeers[node])
 		}
 		all = append(all, known)
 	}
@@ -72,8 +72,8 @@ func (g *Groups) knowledge(d delivery, last int) []NodeSet {
 	return all[:last-d.dueEpoch+1]
 }
 
-// Shows reports whether a view must show an acknowledged write, or one that followed it.
-func (g *Groups) Shows(v facts.View, write facts.Action, ephemeral bool) bool {
+// MustShow reports whether a view must show an acknowledged write, or one that followed it.
+func (g *Groups) MustShow(v facts.View, write facts.Action, ephemeral bool) bool {
 	if !ephemeral {
 		return g.committedBefore(write, g.Horizon(v), v.Asked)
 	}
@@ -81,7 +81,7 @@ func (g *Groups) Shows(v facts.View, write facts.Action, ephemeral bool) bool {
 	switch {
 	case !write.Acknowledged() || due >= v.Asked:
 		return false
-	case g.Complete(v):
+	case g.IsComplete(v):
 		return true
 	}
 	origins := g.Origins(v)
@@ -97,10 +97,10 @@ func (g *Groups) Shows(v facts.View, write facts.Action, ephemeral bool) bool {
 	return true
 }
 
-// ShownBy returns Shows for one view. It is faster for many writes.
+// ShownBy returns MustShow for one view. It is faster for many writes.
 func (g *Groups) ShownBy(v facts.View, ephemeral bool) func(facts.Action) bool {
 	if ephemeral {
-		return func(write facts.Action) bool { return g.Shows(v, write, true) }
+		return func(write facts.Action) bool { return g.MustShow(v, write, true) }
 	}
 	horizon := g.Horizon(v)
 	return func(write facts.Action) bool { return g.committedBefore(write, horizon, v.Asked) }
@@ -111,14 +111,14 @@ func (g *Groups) committedBefore(write facts.Action, horizon, asked time.Duratio
 	return write.Acknowledged() && write.Returned < horizon && g.Due(write) < asked
 }
 
-// Complete reports whether a view must show every write that is due.
-func (g *Groups) Complete(v facts.View) bool {
-	return g.Always(v.During(), (*Epoch).Complete) && !g.Origins(v).Empty()
+// IsComplete reports whether a view must show every write that is due.
+func (g *Groups) IsComplete(v facts.View) bool {
+	return g.Always(v.During(), (*Epoch).IsComplete) && !g.Origins(v).Empty()
 }
 
 // Horizon returns the time before which a view must show all acknowledged persistent writes; 0 if it need show none.
 func (g *Groups) Horizon(v facts.View) time.Duration {
-	horizon := g.Replicated(v.Asked)
+	horizon := g.ReplicatedBefore(v.Asked)
 	origins := g.Origins(v)
 	if origins.Empty() {
 		return 0
@@ -137,9 +137,9 @@ func (g *Groups) IsFromMajority(v facts.View) bool {
 	return g.From(v, func(e *Epoch) NodeSet { return e.Majority })
 }
 
-// Stable reports whether a view comes from a stable group.
-func (g *Groups) Stable(v facts.View) bool {
-	return g.From(v, func(e *Epoch) NodeSet { return e.Stable })
+// IsFromStableGroup reports whether a view comes from a stable group.
+func (g *Groups) IsFromStableGroup(v facts.View) bool {
+	return g.From(v, func(e *Epoch) NodeSet { return e.StableNodes })
 }
 
 // From reports whether a view comes from nodes that are in a set throughout.
@@ -150,7 +150,7 @@ func (g *Groups) From(v facts.View, set func(*Epoch) NodeSet) bool {
 
 // TimersStart returns the time from which the nodes behind a view have watched for silent clients. Timers restart after
 // each change of a group, because a new leader or responsible node cannot know the last heartbeat. It returns never
-// unless those nodes have adapted to their last change. For what was due before that change, see Watch.
+// unless those nodes have adapted to their last change. For what was due before that change, see ExpiryWatch.
 func (g *Groups) TimersStart(v facts.View) time.Duration {
 	if !g.From(v, func(e *Epoch) NodeSet { return e.adaptedNodes }) {
 		return facts.Never

@@ -174,9 +174,9 @@ func (p Poller) wait(interval time.Duration, failing facts.Span) time.Duration {
 	return min(wait, PollLimit)
 }
 
-// CatchingUp returns the periods in which a subscriber may be behind although its nodes are not. After a fault, a
+// CatchUpPeriods returns the periods in which a subscriber may be behind although its nodes are not. After a fault, a
 // call that began earlier must time out first, and then the next poll must come.
-func (g *Groups) CatchingUp(client string, service model.Service) []facts.Span {
+func (g *Groups) CatchUpPeriods(client string, service model.Service) []facts.Span {
 	at := facts.Place{Service: service, Node: client}
 	home := g.Homes[client]
 	if all, cached := g.catchUpCache[at]; cached {
@@ -204,7 +204,7 @@ func (g *Groups) CatchingUp(client string, service model.Service) []facts.Span {
 			before := &g.Epochs[i-1]
 			e := &g.Epochs[i]
 			paused := before.Members.Intersection(before.abandonedNodes).Minus(before.GoneNodes)
-			if !paused.Intersection(e.Running).Minus(e.Started).Empty() {
+			if !paused.Intersection(e.RunningNodes).Minus(e.StartedNodes).Empty() {
 				add(facts.Span{From: e.From, To: e.From}, PollInterval)
 			}
 		}

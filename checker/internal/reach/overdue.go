@@ -18,8 +18,8 @@ import (
 // Only an old copy can bring the instance back. A node may have one if it was not in that majority, if it starts from
 // an old disk, or once it has reached such a node.
 
-// Watch is a period in which the same stable majority has watched for silent clients, and that a fault has ended.
-type Watch struct {
+// ExpiryWatch is a period in which the same stable majority has watched for silent clients, and that a fault has ended.
+type ExpiryWatch struct {
 	facts.Span
 	Nodes NodeSet
 	// nextEpoch is the index of the first epoch after the period. currentNodes holds, for each epoch from that one on,
@@ -29,7 +29,7 @@ type Watch struct {
 }
 
 // Binds reports whether the nodes behind a view that ends after a watch can show no older state than the watch had.
-func (g *Groups) Binds(w *Watch, v facts.View) bool {
+func (g *Groups) Binds(w *ExpiryWatch, v facts.View) bool {
 	origins := g.Origins(v)
 	if v.Answered < w.To || origins.Empty() {
 		return false
@@ -40,8 +40,8 @@ func (g *Groups) Binds(w *Watch, v facts.View) bool {
 }
 
 // findExpiryWatches returns the watches in order. It needs the sources of the started nodes.
-func (g *Groups) findExpiryWatches(in history.Input) (watches []Watch) {
-	watching := func(e *Epoch) NodeSet { return e.Majority.Intersection(e.Stable) }
+func (g *Groups) findExpiryWatches(in history.Input) (watches []ExpiryWatch) {
+	watching := func(e *Epoch) NodeSet { return e.Majority.Intersection(e.StableNodes) }
 	rolledBack := g.findRollbacks(in)
 	var everMembers NodeSet
 	var since time.Duration
@@ -54,7 +54,7 @@ func (g *Groups) findExpiryWatches(in history.Input) (watches []Watch) {
 			continue
 		}
 		if !nodes.Empty() {
-			watches = append(watches, Watch{
+			watches = append(watches, ExpiryWatch{
 				Span: facts.Span{From: since, To: e.From}, Nodes: nodes, nextEpoch: next,
 				currentNodes: currentNodes(g.Epochs[next:], everMembers.Minus(nodes), rolledBack[next:]),
 			})
@@ -75,7 +75,7 @@ func (g *Groups) findRollbacks(in history.Input) []NodeSet {
 		for _, machine := range s.Machines {
 			node, known := g.Numbers[machine]
 			for i := g.At(s.At); known && i < len(g.Epochs); i++ {
-				if !g.Epochs[i].Started.Has(node) {
+				if !g.Epochs[i].StartedNodes.Has(node) {
 					continue
 				}
 				rolledBack[i].Set(node, true)
@@ -100,14 +100,14 @@ func currentNodes(epochs []Epoch, outdated NodeSet, rolledBack []NodeSet) []Node
 		for before := (NodeSet{}); before != outdated; {
 			before = outdated
 			for node := range before.All() {
-				outdated = outdated.Union(e.Reach[node])
+				outdated = outdated.Union(e.PossiblePeers[node])
 			}
 		}
-		for node := range e.Started.All() {
+		for node := range e.StartedNodes.All() {
 			replaying.Set(node, e.Sources[node].Empty())
 		}
 		replaying = replaying.Minus(e.adaptedNodes)
-		current[i] = e.Running.Minus(outdated).Minus(replaying)
+		current[i] = e.RunningNodes.Minus(outdated).Minus(replaying)
 	}
 	return current
 }

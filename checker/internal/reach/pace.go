@@ -198,8 +198,8 @@ func (p Pace) Soonest(from, limit time.Duration) time.Duration {
 // Sync returns the time in which a change at a moment must be replicated.
 func (g *Groups) Sync(at time.Duration) time.Duration { return g.Latest(at, g.Bounds.Sync) - at }
 
-// Replicated returns the time before which all changes must have been replicated at a moment.
-func (g *Groups) Replicated(at time.Duration) time.Duration {
+// ReplicatedBefore returns the time before which all changes must have been replicated at a moment.
+func (g *Groups) ReplicatedBefore(at time.Duration) time.Duration {
 	return g.Earliest(at, g.Bounds.Sync)
 }
 

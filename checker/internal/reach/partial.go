@@ -24,14 +24,14 @@ type failingLinks struct {
 
 // findPartial sets what the nodes must do outside groups. It needs the quiet nodes.
 func (b *epochBuilder) findPartial(e *Epoch) {
-	e.adaptedNodes = e.Stable
+	e.adaptedNodes = e.StableNodes
 	if !b.anyNodeServes {
 		return
 	}
 	isBroken := false
-	for node := range e.Running.All() {
-		isBroken = isBroken || !e.Linked[node].Contains(e.Running)
-		e.adaptedNodes.Set(node, e.quietNodes.Contains(e.Reach[node]))
+	for node := range e.RunningNodes.All() {
+		isBroken = isBroken || !e.CertainPeers[node].Contains(e.RunningNodes)
+		e.adaptedNodes.Set(node, e.quietNodes.Contains(e.PossiblePeers[node]))
 	}
 	wasTroubled := b.linkFailures.isActive || e.From < b.convergedAt(b.linkFailures.endedAt)
 	isTroubled := b.linkFailures.update(isBroken, e.From, b.convergedAt)
@@ -50,27 +50,27 @@ func (b *epochBuilder) keptFollowers(followers NodeSet, now time.Duration) NodeS
 	return followers.Intersection(b.previous.Majority)
 }
 
-// Informs returns the nodes that must learn of the ephemeral writes which some nodes acknowledge, although they
+// InformedNodes returns the nodes that must learn of the ephemeral writes which some nodes acknowledge, although they
 // may be in no group with those.
-func (g *Groups) Informs(e *Epoch, asked NodeSet) NodeSet {
+func (g *Groups) InformedNodes(e *Epoch, asked NodeSet) NodeSet {
 	if !g.anyNodeServes || asked.Empty() || !e.adaptedNodes.Contains(asked) {
 		return NodeSet{}
 	}
 	return e.LinkedToAll(asked).Intersection(e.adaptedNodes)
 }
 
-// informedOf returns the nodes that Informs names until a write is due.
+// informedOf returns the nodes that are among InformedNodes until a write is due.
 func (g *Groups) informedOf(write facts.Action, due time.Duration) NodeSet {
-	asked := g.Asked(write)
+	asked := g.Recipients(write)
 	epochs := g.During(facts.Span{From: write.Invoked, To: due})
-	informed := g.Informs(&epochs[0], asked)
+	informed := g.InformedNodes(&epochs[0], asked)
 	for i := 1; i < len(epochs); i++ {
-		informed = informed.Intersection(g.Informs(&epochs[i], asked))
+		informed = informed.Intersection(g.InformedNodes(&epochs[i], asked))
 	}
 	return informed
 }
 
 // InNoGroup reports whether a running node is in no group at some time of a period.
 func (g *Groups) InNoGroup(node int, period facts.Span) bool {
-	return !g.Always(period, func(e *Epoch) bool { return !e.Running.Has(node) || e.groupedNodes().Has(node) })
+	return !g.Always(period, func(e *Epoch) bool { return !e.RunningNodes.Has(node) || e.groupedNodes().Has(node) })
 }

@@ -58,15 +58,15 @@ func (c *cluster) portQuality(s run.Injection) quality {
 // takeForwarding adds the links over which requests can be forwarded, from groups with the same epochs.
 func (g *Groups) takeForwarding(of *Groups) {
 	for i := range g.Epochs {
-		g.Epochs[i].forwardTargets = of.Epochs[i].Reach
+		g.Epochs[i].forwardTargets = of.Epochs[i].PossiblePeers
 	}
 }
 
 // ForwardsTo returns the nodes to which a node may forward a write. Until it has noticed a cut of the members' port,
 // that includes nodes outside its group.
 func (e *Epoch) ForwardsTo(node int) NodeSet {
-	if e.forwardTargets == nil || e.Stable.Has(node) {
-		return e.Reach[node]
+	if e.forwardTargets == nil || e.StableNodes.Has(node) {
+		return e.PossiblePeers[node]
 	}
 	return e.forwardTargets[node]
 }
@@ -82,7 +82,7 @@ func (e *Epoch) ForwardedFrom(nodes NodeSet) (all NodeSet) {
 // IsUndivided reports whether the nodes of the majority are also in one group for Distro.
 func (e *Epoch) IsUndivided() bool {
 	for node := range e.Majority.All() {
-		if !e.Reach[node].Contains(e.Majority) {
+		if !e.PossiblePeers[node].Contains(e.Majority) {
 			return false
 		}
 	}
@@ -95,7 +95,7 @@ func (g *Groups) takeMajority(of *Groups) {
 		e := &g.Epochs[i]
 		other := &of.Epochs[i]
 		e.Consensus = other.Consensus
-		e.Calm = e.Calm && other.Calm
+		e.IsCalm = e.IsCalm && other.IsCalm
 	}
 	g.VoterChanges = of.VoterChanges
 }

@@ -9,9 +9,9 @@ import (
 	"muster/model"
 )
 
-// Impatient reports whether an operation failed because its timeout is too short for the delays and losses in
+// TimeoutTooShort reports whether an operation failed because its timeout is too short for the delays and losses in
 // force.
-func (g *Groups) Impatient(o *model.Operation, took facts.Span) bool {
+func (g *Groups) TimeoutTooShort(o *model.Operation, took facts.Span) bool {
 	timeout := g.Load.Timeout
 	if history.PollsOneNode(o) {
 		timeout = min(timeout, g.Load.ObserveInterval)

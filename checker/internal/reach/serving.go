@@ -12,7 +12,7 @@ import (
 
 // UsesConnection reports whether a client keeps one gRPC connection, on which its instances and subscriptions depend.
 func (g *Groups) UsesConnection(client string) bool {
-	if connected, scripted := g.Scripts[client]; scripted {
+	if connected, scripted := g.ScriptUsesConnection[client]; scripted {
 		return connected
 	}
 	if model.IsOperator(client) {
@@ -27,15 +27,15 @@ func (g *Groups) UsesConnection(client string) bool {
 // was not a running member or the subscriber was not served.
 func (g *Groups) Origins(v facts.View) NodeSet {
 	first := &g.Epochs[g.At(v.Asked)]
-	origins := first.Running
-	serves := func(e *Epoch) bool { return e.Calm }
+	origins := first.RunningNodes
+	serves := func(e *Epoch) bool { return e.IsCalm }
 	if node, known := g.Numbers[v.Node]; known {
 		origins = SetOf(node)
-		serves = func(e *Epoch) bool { return e.Running.Has(node) }
+		serves = func(e *Epoch) bool { return e.RunningNodes.Has(node) }
 	} else if v.Pushed() {
 		origins = g.publishers(first, v)
 		serves = func(e *Epoch) bool {
-			return g.publishers(e, v) == origins && len(v.During().Among(g.CatchingUp(v.Client, v.Service))) == 0
+			return g.publishers(e, v) == origins && len(v.During().Among(g.CatchUpPeriods(v.Client, v.Service))) == 0
 		}
 	}
 	if !g.Always(v.During(), serves) {
@@ -52,12 +52,12 @@ func (g *Groups) publishers(e *Epoch, push facts.View) NodeSet {
 		return NodeSet{}
 	}
 	served := e.ServingNodes[g.Homes[push.Client]]
-	if node, known := g.Numbers[push.Sender]; known && g.UsesConnection(push.Client) && !e.Calm {
+	if node, known := g.Numbers[push.Sender]; known && g.UsesConnection(push.Client) && !e.IsCalm {
 		return SetOf(node).Intersection(served)
 	}
 	hearsAll := !e.hasDatagramFault && served.Contains(e.Members.Minus(e.abandonedNodes))
-	if e.Calm || hearsAll {
-		return e.Running
+	if e.IsCalm || hearsAll {
+		return e.RunningNodes
 	}
 	return NodeSet{}
 }
@@ -76,7 +76,7 @@ func (g *Groups) isStranded(e *Epoch, push facts.View) bool {
 
 // isBalanced reports whether a subscriber avoids drained nodes. Scripts go to the nodes directly.
 func (g *Groups) isBalanced(client string) bool {
-	_, scripted := g.Scripts[client]
+	_, scripted := g.ScriptUsesConnection[client]
 	return !scripted
 }
 
@@ -91,7 +91,7 @@ type Term struct {
 
 // TermsOf returns the terms of a subscription in which a condition holds, in the order of their beginnings.
 func (g *Groups) TermsOf(s *history.Subscription, holds func(e *Epoch, publishers NodeSet) bool) (terms []Term) {
-	behind := facts.Joined(slices.Concat(g.CatchingUp(s.Client, s.Service), g.ClientLosses))
+	behind := facts.Joined(slices.Concat(g.CatchUpPeriods(s.Client, s.Service), g.ClientLosses))
 	for i := -1; i < len(s.Pushes); i++ {
 		push := facts.View{Client: s.Client, Node: s.Client, Answered: s.Span.From}
 		if i >= 0 {
@@ -104,7 +104,7 @@ func (g *Groups) TermsOf(s *history.Subscription, holds func(e *Epoch, publisher
 			if j+1 < len(epochs) {
 				period.To = epochs[j+1].From
 			}
-			if i < 0 && e.Running != e.Members { // its first requests may wait for nodes that are down
+			if i < 0 && e.RunningNodes != e.Members { // its first requests may wait for nodes that are down
 				period.From = max(period.From, s.Span.From+g.Bounds.Converge)
 			}
 			nodes := g.publishers(e, push)
@@ -146,15 +146,15 @@ func (g *Groups) MustAnswer(o *model.Operation, period facts.Span) bool {
 		case !e.ServingNodes[g.Homes[o.Invoked.Client]].Has(node):
 			return false
 		case history.WritesSettings(o):
-			return e.Stable.Has(node) && e.Commits(node)
+			return e.StableNodes.Has(node) && e.Commits(node)
 		case writes && agreed && g.writesToLeader && g.anyNodeServes:
 			return e.Majority.Has(node)
 		case writes && agreed && g.writesToLeader:
 			return e.Commits(node)
 		case writes && agreed:
-			return e.Stable.Has(node) && e.Commits(node)
+			return e.StableNodes.Has(node) && e.Commits(node)
 		case writes:
-			return e.Stable.Has(node) || e.allAcceptWrites
+			return e.StableNodes.Has(node) || e.allAcceptWrites
 		case agreed:
 			return e.Majority.Has(node)
 		}

@@ -121,7 +121,7 @@ func DisksBehind(in history.Input, delay time.Duration) []facts.Span {
 			slow.Set(node, own >= delay)
 		}
 		e := &g.Epochs[g.At(from)]
-		return !slow.Empty() && !e.IsMajority(e.Running.Minus(slow))
+		return !slow.Empty() && !e.IsMajority(e.RunningNodes.Minus(slow))
 	})
 }
 

@@ -22,21 +22,21 @@ func (g *Groups) findSources(c *cluster, in history.Input) {
 	canGiveAt := make([]time.Duration, len(g.Nodes)) // like readyAt, or when it has loaded if that is earlier
 	for i := range g.Epochs {
 		e := &g.Epochs[i]
-		for node := range e.Started.All() {
+		for node := range e.StartedNodes.All() {
 			readyAt[node] = c.answersAround(g.Nodes[node], e.From).To
 			canGiveAt[node] = min(readyAt[node], loadedAfter(events, g.Nodes[node], e.From))
 		}
-		for node := range e.Started.All() {
+		for node := range e.StartedNodes.All() {
 			same := func(later *Epoch) bool {
-				noRestart := later == e || later.Started.Intersection(e.Reach[node]).Empty()
-				return later.Linked[node] == e.Reach[node] &&
-					later.Reach[node] == e.Reach[node] && noRestart
+				noRestart := later == e || later.StartedNodes.Intersection(e.PossiblePeers[node]).Empty()
+				return later.CertainPeers[node] == e.PossiblePeers[node] &&
+					later.PossiblePeers[node] == e.PossiblePeers[node] && noRestart
 			}
 			if e.returnedNodes.Has(node) || readyAt[node] == facts.Never ||
 				!g.Always(facts.Span{From: e.From, To: readyAt[node]}, same) {
 				continue
 			}
-			for peer := range e.Reach[node].All() {
+			for peer := range e.PossiblePeers[node].All() {
 				e.Sources[node].Set(peer, canGiveAt[peer] < e.From)
 				if canGiveAt[peer] < e.From && e.From <= readyAt[peer] &&
 					!slices.Contains(g.AppliedTolerances, verdict.UnseenChange) {
@@ -65,11 +65,11 @@ func (g *Groups) findHorizons() {
 		e := &g.Epochs[i]
 		for node := range g.Nodes {
 			joins := !e.Sources[node].Empty() && e.Sources[node] == before.Majority
-			wasCurrent := before.Majority.Has(node) && !e.Forgetful.Has(node)
+			wasCurrent := before.Majority.Has(node) && !e.ResetNodes.Has(node)
 			switch {
 			case joins || wasCurrent:
-				e.horizons[node] = max(g.Replicated(e.From), 0)
-			case !e.Forgetful.Has(node):
+				e.horizons[node] = max(g.ReplicatedBefore(e.From), 0)
+			case !e.ResetNodes.Has(node):
 				e.horizons[node] = before.horizons[node]
 			}
 		}
@@ -78,5 +78,5 @@ func (g *Groups) findHorizons() {
 
 // HasRestarted reports whether a node has started during a period.
 func (g *Groups) HasRestarted(node int, period facts.Span) bool {
-	return !g.Always(period, func(e *Epoch) bool { return e.From <= period.From || !e.Started.Has(node) })
+	return !g.Always(period, func(e *Epoch) bool { return e.From <= period.From || !e.StartedNodes.Has(node) })
 }

@@ -21,11 +21,11 @@ func (g *Groups) Final() *Epoch { return &g.Epochs[len(g.Epochs)-1] }
 // else the nodes whose links are not impaired. It leaves out the nodes that no client reaches.
 func (g *Groups) Survivors() NodeSet {
 	e := g.Final()
-	found := e.Majority.Intersection(e.Stable)
-	for node := range e.Stable.All() {
+	found := e.Majority.Intersection(e.StableNodes)
+	for node := range e.StableNodes.All() {
 		noMajority := e.Majority.Empty() || e.Quorum.Empty()
-		if noMajority && e.Reach[node].Size() > found.Size() {
-			found = e.Reach[node]
+		if noMajority && e.PossiblePeers[node].Size() > found.Size() {
+			found = e.PossiblePeers[node]
 		}
 	}
 	if found.Empty() {
@@ -45,8 +45,8 @@ func (g *Groups) SettledAt() time.Duration {
 	return g.Since(final.From, func(e *Epoch) bool {
 		sameMajority := e.Majority == final.Majority || final.Quorum.Empty()
 		return e.quietNodes.Contains(survivors) && sameMajority &&
-			e.Calm == final.Calm &&
-			e.Stable.Intersection(survivors) == final.Stable.Intersection(survivors) &&
+			e.IsCalm == final.IsCalm &&
+			e.StableNodes.Intersection(survivors) == final.StableNodes.Intersection(survivors) &&
 			slices.EqualFunc(e.ServingNodes, final.ServingNodes, func(now, last NodeSet) bool {
 				return now.Contains(last.Intersection(survivors))
 			})
@@ -57,7 +57,7 @@ func (g *Groups) SettledAt() time.Duration {
 // members.
 func Survivors(in history.Input) []string {
 	if g := Of(in); !g.Survivors().Empty() {
-		return g.Named(g.Survivors())
+		return g.NamesOf(g.Survivors())
 	}
 	return in.LastMembers()
 }
@@ -77,7 +77,7 @@ func NeverSettles(in history.Input) conclude.Doubt {
 		}
 	}
 	members := g.Final().Members.Union(g.Epochs[0].Members)
-	if lost := members.Minus(g.Final().Running); !lost.Empty() {
+	if lost := members.Minus(g.Final().RunningNodes); !lost.Empty() {
 		remedy := "a step in the plan that restarts or resumes enough nodes"
 		if lost.Intersection(g.Final().Members).Empty() {
 			remedy = "removing a node only while a majority runs without it"
@@ -88,7 +88,7 @@ func NeverSettles(in history.Input) conclude.Doubt {
 		}
 		return conclude.Doubtf(verdict.CauseNoMajority,
 			"no majority survives the loss of %s, of %s; a longer run would not help, "+
-				"but %s would", words.ListOf(g.Named(lost)), among, remedy)
+				"but %s would", words.ListOf(g.NamesOf(lost)), among, remedy)
 	}
 	return conclude.Doubt{}
 }
@@ -98,7 +98,7 @@ func Leaderless(in history.Input) conclude.Doubt {
 	g := Of(in)
 	end := in.End()
 	if g.mayDepose(end, g.Bounds) && g.Epochs[g.At(end)].Majority.Empty() &&
-		g.Epochs[g.At(end)].Stable == g.Final().Members {
+		g.Epochs[g.At(end)].StableNodes == g.Final().Members {
 		return conclude.Doubtf(verdict.CauseFaultRemains, "the cluster is so slow that no leader stays in office")
 	}
 	return conclude.Doubt{}
@@ -122,7 +122,7 @@ func Unsettled(in history.Input, from time.Duration) conclude.Doubt {
 	case !lost.Empty():
 		return conclude.Doubtf(verdict.CauseTooShort,
 			"the run ended too early, at %s: the survivors have until %s to notice the loss of %s",
-			words.Seconds(t.End), words.Seconds(recovered), words.ListOf(g.Named(lost)))
+			words.Seconds(t.End), words.Seconds(recovered), words.ListOf(g.NamesOf(lost)))
 	}
 	return conclude.Doubt{}
 }

@@ -20,7 +20,7 @@ func (g *Groups) findTakeovers(leaderships []run.NodeEvent) (takeovers []facts.S
 			continue
 		}
 		replaced := leader.Minus(SetOf(node))
-		faulty := func(e *Epoch) bool { return !replaced.Intersection(e.Faulty).Empty() }
+		faulty := func(e *Epoch) bool { return !replaced.Intersection(e.FaultyDisks).Empty() }
 		if faulty(&g.Epochs[g.At(event.T)]) {
 			takeovers = append(takeovers, facts.Span{From: g.Since(event.T, faulty), To: event.T})
 		}

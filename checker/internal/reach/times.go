@@ -135,15 +135,15 @@ func (t *Times) PeriodOf(s run.Injection) facts.Span {
 // HeldUntil returns the time until which faults may have held up an unanswered request, without the recovery.
 func (t *Times) HeldUntil(a facts.Action) time.Duration {
 	until := t.Groups.Latest(a.Returned, 0)
-	for _, period := range (facts.Span{From: a.Invoked, To: t.Retransmitted(a)}).Among(t.requestDelays) {
+	for _, period := range (facts.Span{From: a.Invoked, To: t.RetransmittedBy(a)}).Among(t.requestDelays) {
 		until = max(until, period.To-t.Groups.Bounds.Converge)
 	}
 	return until
 }
 
-// Retransmitted returns the time by which a request has got past the network faults that delayed it. TCP doubles its
+// RetransmittedBy returns the time by which a request has got past the network faults that delayed it. TCP doubles its
 // backoff, even after the sender has given up. So the next attempt can come as long after a heal as the cut had lasted.
-func (t *Times) Retransmitted(a facts.Action) time.Duration {
+func (t *Times) RetransmittedBy(a facts.Action) time.Duration {
 	by := a.Returned
 	for _, fault := range (facts.Span{From: a.Invoked, To: facts.Never}).Among(t.PacketLosses) {
 		if fault.From > by {
@@ -160,7 +160,7 @@ func (t *Times) LateUntil(a facts.Action) time.Duration {
 	if a.Acknowledged() {
 		return a.Returned
 	}
-	return max(t.HeldUntil(a)+t.Groups.Bounds.Converge, t.Groups.Latest(t.Retransmitted(a), t.Groups.Bounds.Sync))
+	return max(t.HeldUntil(a)+t.Groups.Bounds.Converge, t.Groups.Latest(t.RetransmittedBy(a), t.Groups.Bounds.Sync))
 }
 
 // Arrival returns the time by which a sign of life has arrived. Only registrations allow for retransmission, because a
@@ -170,7 +170,7 @@ func (t *Times) Arrival(sign facts.Action) time.Duration {
 	case sign.Acknowledged():
 		return sign.Returned
 	case sign.Call == model.Register:
-		return max(t.HeldUntil(sign), t.Retransmitted(sign))
+		return max(t.HeldUntil(sign), t.RetransmittedBy(sign))
 	}
 	return t.HeldUntil(sign)
 }

@@ -67,7 +67,7 @@ func (b *epochBuilder) findVoters(e *Epoch) {
 		}
 		// A leader that is shutting down counts as stopped, but it can still remove itself.
 		followers := SetOf(leader)
-		for peer := range e.Running.All() {
+		for peer := range e.RunningNodes.All() {
 			followers.Set(peer, b.link(leader, peer).cuts == 0)
 		}
 		b.commit(e, followers)
@@ -75,7 +75,7 @@ func (b *epochBuilder) findVoters(e *Epoch) {
 	switch leads := b.leader >= 0 && b.electedAt != facts.Never; {
 	case e.proposer.Empty() || !leads:
 	case e.proposer.Has(b.leader):
-		b.commit(e, e.Reach[b.leader])
+		b.commit(e, e.PossiblePeers[b.leader])
 	default:
 		e.votingRights = votingRights{nonVoters: e.nonVoters}
 	}
@@ -102,13 +102,13 @@ func (b *epochBuilder) commit(e *Epoch, reached NodeSet) {
 func (g *Groups) LostVotes(period facts.Span) *facts.LostVotes {
 	for _, e := range g.During(period) {
 		for node := range e.groupedNodes().All() {
-			group := e.Reach[node]
+			group := e.PossiblePeers[node]
 			nonVoters := group.Intersection(e.nonVoters)
 			if nonVoters.Empty() || e.IsMajority(group) || !e.isMajorityWithout(NodeSet{}, group) {
 				continue
 			}
 			lost := &facts.LostVotes{
-				Group: g.Named(group), Nodes: g.Named(nonVoters), Voters: g.Named(e.Voters()),
+				Group: g.NamesOf(group), Nodes: g.NamesOf(nonVoters), Voters: g.NamesOf(e.Voters()),
 			}
 			isLost := func(name string) bool { return slices.Contains(lost.Nodes, name) }
 			for _, change := range g.VoterChanges {

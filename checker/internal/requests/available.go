@@ -244,7 +244,7 @@ func (f *failures) count(o *model.Operation, took facts.Span) bool {
 	switch {
 	case !f.owes(o, took):
 		f.coverage.Count(false)
-	case f.Impatient(o, took):
+	case f.TimeoutTooShort(o, took):
 		f.coverage.Exempt(shortTimeout)
 	case f.handedOver(o, took):
 		f.coverage.Exempt(leaderTransfer)

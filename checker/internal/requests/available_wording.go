@@ -15,7 +15,7 @@ import (
 // series shows that, because the next attempt has another wording. A script may well send an invalid request, and a
 // registration may conflict with the kind of its service. For settings, see mayBeRefused.
 func (f *failures) misread(o *model.Operation, took facts.Span) bool {
-	_, scripted := f.Scripts[o.Invoked.Client]
+	_, scripted := f.ScriptUsesConnection[o.Invoked.Client]
 	return f.Load.Variety.Omissions && o.Completed.Status == http.StatusBadRequest && !scripted &&
 		o.Invoked.Call != model.Register && !history.WritesSettings(o) && f.Calm(took)
 }

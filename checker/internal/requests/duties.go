@@ -80,7 +80,7 @@ func (d *Duties) Standing(o *model.Operation) (account.Standing, verdict.Toleran
 	took := facts.Span{From: o.Invoked.T, To: max(o.Invoked.T, o.Completed.T)}
 	isAnsweredScript := o.Invoked.Call == model.Send && o.Completed.Status != 0
 	mayBeRight := rightlyRefused(d.Groups, o) || d.mayBeRefused(o, took) || d.mayBeInvalid(o) || isAnsweredScript
-	isClientsFault := d.ScriptOutOfTime(o) || d.Impatient(o, took) || d.followsSilence(o)
+	isClientsFault := d.ScriptOutOfTime(o) || d.TimeoutTooShort(o, took) || d.followsSilence(o)
 	like := d.judgedAs(o)
 	switch isOwed := d.owes(like, took); {
 	case account.Succeeded(o):
@@ -143,7 +143,7 @@ func (d *Duties) judgedAs(o *model.Operation) *model.Operation {
 	if history.NodeOf(o) != "" {
 		return &like
 	}
-	for _, like.Completed.Node = range d.Named(d.Epochs[d.At(o.Invoked.T)].Members) {
+	for _, like.Completed.Node = range d.NamesOf(d.Epochs[d.At(o.Invoked.T)].Members) {
 		if !d.MustAnswer(&like, facts.Span{From: o.Invoked.T, To: max(o.Invoked.T, o.Completed.T)}) {
 			break
 		}
@@ -162,7 +162,7 @@ func (d *Duties) isUnpromised(o *model.Operation, took facts.Span) bool {
 		return false
 	}
 	lately := facts.Span{From: d.Earliest(took.From, d.Bounds.Detect), To: took.To}
-	neverStable := d.Always(lately, func(e *reach.Epoch) bool { return !e.Stable.Has(node) })
+	neverStable := d.Always(lately, func(e *reach.Epoch) bool { return !e.StableNodes.Has(node) })
 	outlastsBound := neverStable && !history.MayNeedLeader(o)
 	return outlastsBound || d.InNoGroup(node, took)
 }
@@ -173,7 +173,7 @@ func (d *Duties) isImpossible(o *model.Operation, took facts.Span) bool {
 	node, known := d.Numbers[history.NodeOf(o)]
 	return known && !d.Always(took, func(e *reach.Epoch) bool {
 		hasMajority := e.Quorum.Has(node) || e.Majority.Has(node) || !history.MayNeedLeader(o)
-		return e.Running.Has(node) && e.ReachedNodes[d.Homes[o.Invoked.Client]].Has(node) && hasMajority
+		return e.RunningNodes.Has(node) && e.ReachedNodes[d.Homes[o.Invoked.Client]].Has(node) && hasMajority
 	})
 }
 

@@ -34,7 +34,7 @@ func deniedHeartbeats(in history.Input) map[*model.Operation]bool {
 		client := o.Invoked.Client
 		before := previous[id]
 		previous[id] = o
-		_, scripted := u.Scripts[client]
+		_, scripted := u.ScriptUsesConnection[client]
 		if !facts.FoundNoInstance(o) || scripted || u.UsesConnection(client) || !confirms(before, o) {
 			continue
 		}

@@ -19,7 +19,7 @@ func (d *Duties) mayBeRefused(o *model.Operation, took facts.Span) bool {
 	if !history.WritesSettings(o) || !isRefusal {
 		return false
 	}
-	if _, scripted := d.Scripts[o.Invoked.Client]; scripted {
+	if _, scripted := d.ScriptUsesConnection[o.Invoked.Client]; scripted {
 		return true
 	}
 	return !isDenial && !(d.undisturbed.covers(took, history.NodeOf(o)) && d.mustHaveSubject(o, took))

@@ -66,7 +66,7 @@ func (f *failures) noteOwed(o *model.Operation, took facts.Span, answered bool) 
 // mayBeInvalid reports whether a refusal may be right. A script may send an invalid request on purpose, and a
 // registration may conflict with the kind of its service.
 func (d *Duties) mayBeInvalid(o *model.Operation) bool {
-	_, isScripted := d.Scripts[o.Invoked.Client]
+	_, isScripted := d.ScriptUsesConnection[o.Invoked.Client]
 	mayConflict := o.Invoked.Call == model.Register && o.Completed.Status == http.StatusBadRequest
 	mayBeMeant := isScripted && o.Completed.Status/100 == 4
 	return mayBeMeant || mayConflict

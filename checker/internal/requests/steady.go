@@ -101,16 +101,16 @@ func (u undisturbed) covers(period facts.Span, nodes ...string) bool {
 		return false
 	}
 	return u.Always(facts.Span{From: period.From - u.Bounds.Sync, To: period.To}, func(e *reach.Epoch) bool {
-		return e.Calm && !slices.ContainsFunc(nodes, func(name string) bool {
+		return e.IsCalm && !slices.ContainsFunc(nodes, func(name string) bool {
 			node, known := u.Numbers[name]
-			return !known || !e.Running.Has(node)
+			return !known || !e.RunningNodes.Has(node)
 		})
 	})
 }
 
 // isValid reports whether an operation is a request about instances that the load has not made invalid on purpose.
 func (u undisturbed) isValid(o *model.Operation) bool {
-	_, scripted := u.Scripts[o.Invoked.Client]
+	_, scripted := u.ScriptUsesConnection[o.Invoked.Client]
 	aboutInstances := len(seriesOf(o)) > 0 || o.Invoked.Call == model.Update
 	return !scripted && !rightlyRefused(u.Groups, o) && aboutInstances
 }

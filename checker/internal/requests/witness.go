@@ -97,9 +97,9 @@ func useOf(o *model.Operation) string {
 
 // noteAttempt adds an operation to the witnesses, unless its failure says nothing about the node.
 func (f *failures) noteAttempt(o *model.Operation, took facts.Span, answered bool) {
-	_, scripted := f.Scripts[o.Invoked.Client]
+	_, scripted := f.ScriptUsesConnection[o.Invoked.Client]
 	mayBeInvalid := scripted && o.Completed.Status/100 == 4
-	if mayBeInvalid || f.Impatient(o, took) {
+	if mayBeInvalid || f.TimeoutTooShort(o, took) {
 		return
 	}
 	w, name := &f.witnesses, useOf(o)

@@ -26,8 +26,8 @@ const watchSetup = time.Second
 // client resumes a watch and is still waiting for the same write, the times add up.
 func silentWatchesOf(in history.Input, watches []*watch, writes *writeLog) (found []silentWatch) {
 	times := reach.TimesOf(in)
-	troubled := reach.Of(in).Troubled()      // the history need not say which node serves a watch
-	for _, cut := range times.PacketLosses { // TCP may wait as long again before it retransmits
+	troubled := reach.Of(in).UnsettledPeriods() // the history need not say which node serves a watch
+	for _, cut := range times.PacketLosses {    // TCP may wait as long again before it retransmits
 		troubled = append(troubled, facts.Span{From: cut.From, To: cut.To + min(cut.Length(), reach.LongestBackoff)})
 	}
 	last, waited := map[string]silentWatch{}, map[string]time.Duration{} // by client

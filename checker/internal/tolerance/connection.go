@@ -44,20 +44,20 @@ func addStranded(c *allowed.Check, s *allowed.States) {
 	cutOff, unserved := strandedAt(c.Groups, c.List.View, c.SentBy())
 	stranded := cutOff.Union(unserved)
 	c.AddSent(s, func(a *facts.Action) bool {
-		return a.Call == model.Register && stranded.Contains(c.Groups.Asked(*a))
+		return a.Call == model.Register && stranded.Contains(c.Groups.Recipients(*a))
 	})
 	earlier := c.Instance.Registrations.Writes[:max(facts.Sent(c.Instance.Registrations.Writes, c.List.Answered)-1, 0)]
 	s.MayListTwice = s.MayListTwice || slices.ContainsFunc(earlier, func(a facts.Action) bool {
 		// A closed connection is recorded as a deregistration without an answer. Peers learn of it only with a sync.
 		closing := a.Call == model.Deregister && !a.Acknowledged() &&
 			c.List.Asked <= c.Groups.Latest(a.Returned, c.Groups.Bounds.Sync)
-		return closing || stranded.Contains(c.Groups.Asked(a))
+		return closing || stranded.Contains(c.Groups.Recipients(a))
 	})
 	viewer, known := c.Groups.Numbers[c.List.Node]
 	if known && !c.Groups.HasRestarted(viewer, facts.Span{To: c.List.Answered}) {
 		cutOff.Set(viewer, false) // after a restart it may have loaded a peer's copy of its own connection
 	}
-	whole := c.Groups.Periods(func(e *reach.Epoch) bool { return e.Calm && e.Running == e.Members })
+	whole := c.Groups.Periods(func(e *reach.Epoch) bool { return e.IsCalm && e.RunningNodes == e.Members })
 	isRemovedAfter := func(sign time.Duration) bool {
 		return slices.ContainsFunc(whole, func(p facts.Span) bool {
 			return min(p.To, c.List.Asked) > c.Groups.Latest(max(p.From, sign),
@@ -76,7 +76,7 @@ func addStranded(c *allowed.Check, s *allowed.States) {
 // lastRequestAt returns when the last request for an instance ended that may have reached a node before a list.
 func lastRequestAt(c *allowed.Check, node int) (ended time.Duration) {
 	for _, a := range c.Instance.Actions {
-		if a.Invoked <= c.List.Answered && c.Groups.Asked(a).Has(node) {
+		if a.Invoked <= c.List.Answered && c.Groups.Recipients(a).Has(node) {
 			ended = max(ended, a.Returned)
 		}
 	}
@@ -93,7 +93,7 @@ func strandedAt(g *reach.Groups, v facts.View, actions []facts.Action) (cutOff, 
 	for _, a := range actions {
 		node, known := g.Numbers[a.Node]
 		since, found := registered[node]
-		linked := func(e *reach.Epoch) bool { return e.Linked[node].Contains(origins) }
+		linked := func(e *reach.Epoch) bool { return e.CertainPeers[node].Contains(origins) }
 		switch {
 		case known && a.Call == model.Register && !found:
 			registered[node] = a.Invoked
@@ -106,9 +106,9 @@ func strandedAt(g *reach.Groups, v facts.View, actions []facts.Action) (cutOff, 
 	for node, since := range registered {
 		restarted := g.HasRestarted(node, facts.Span{From: since, To: v.Answered})
 		cutOff.Set(node, !g.Always(v.During(), func(e *reach.Epoch) bool {
-			accountedFor := !restarted || e.Reach[node] == e.Members
+			accountedFor := !restarted || e.PossiblePeers[node] == e.Members
 			return e.SettledPeers[node].Contains(origins.Union(reach.SetOf(node))) &&
-				e.SettledPeers[node] == e.Reach[node] &&
+				e.SettledPeers[node] == e.PossiblePeers[node] &&
 				accountedFor
 		}))
 		unserved.Set(node, !g.Always(v.During(), func(e *reach.Epoch) bool {
@@ -141,4 +141,4 @@ func divergedConnection(in history.Input) []rule[Disagreement] {
 }
 
 // mayMix reports whether some clients may use HTTP and others gRPC. Each script chooses its own protocol.
-func mayMix(g *reach.Groups) bool { return g.Load.Mixed() || len(g.Scripts) > 0 }
+func mayMix(g *reach.Groups) bool { return g.Load.Mixed() || len(g.ScriptUsesConnection) > 0 }

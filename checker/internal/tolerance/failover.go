@@ -26,7 +26,7 @@ func listsWithoutMajority(in history.Input) []rule[facts.View] {
 		isOwnState := v.Sender == v.Node
 		return !g.From(v, func(e *reach.Epoch) reach.NodeSet {
 			switch {
-			case !e.Quorum.Empty() && e.Faulty.Intersection(e.Quorum).Empty():
+			case !e.Quorum.Empty() && e.FaultyDisks.Intersection(e.Quorum).Empty():
 				return e.Quorum
 			case anyReplica && (e.Quorum.Empty() || !isOwnState):
 				return reach.NodeSet{}
@@ -51,7 +51,7 @@ func slowFailover(in history.Input) []rule[facts.View] {
 		follows := !anyReplica && !origins.Empty() && g.Always(lately, func(e *reach.Epoch) bool {
 			return e.Quorum.Empty() && e.Majority.Contains(origins)
 		})
-		return !g.Stable(v) && !follows
+		return !g.IsFromStableGroup(v) && !follows
 	}}}
 }
 
@@ -69,7 +69,7 @@ func strandedEntries(in history.Input) []Widening {
 	}
 	when := "its node's group has not had time to notice the loss or return of a node that registered the instance"
 	return []Widening{{when, func(c *allowed.Check, s *allowed.States) {
-		if !c.Instance.IsEphemeral || m.Stable(c.List.View) {
+		if !c.Instance.IsEphemeral || m.IsFromStableGroup(c.List.View) {
 			return
 		}
 		c.AddSent(s, func(a *facts.Action) bool {
@@ -88,7 +88,7 @@ func strandedEntries(in history.Input) []Widening {
 func isInTouch(g *reach.Groups, name string, period facts.Span) bool {
 	node, known := g.Numbers[name]
 	return known && g.Always(period, func(e *reach.Epoch) bool {
-		return e.Quorum.Has(node) && e.SettledPeers[node].Has(node) && e.Heard[node].Contains(e.Quorum)
+		return e.Quorum.Has(node) && e.SettledPeers[node].Has(node) && e.RecoveredPeers[node].Contains(e.Quorum)
 	})
 }
 
@@ -96,7 +96,7 @@ func isInTouch(g *reach.Groups, name string, period facts.Span) bool {
 func mayRestore(in history.Input, c *allowed.Check, entry *facts.Action) bool {
 	g := c.Groups
 	node, known := g.Numbers[entry.Node]
-	isAway := func(e *reach.Epoch) bool { return !e.IsMajority(e.Reach[node]) }
+	isAway := func(e *reach.Epoch) bool { return !e.IsMajority(e.PossiblePeers[node]) }
 	return !known || !slices.ContainsFunc(c.SentBy(), func(w facts.Action) bool {
 		if w.Call == model.Heartbeat || !w.Acknowledged() || w.Invoked <= entry.Returned {
 			return false
@@ -126,7 +126,7 @@ func withoutMajority(in history.Input) []rule[*model.Operation] {
 	return []rule[*model.Operation]{{when, func(o *model.Operation) bool {
 		v := facts.View{Node: history.NodeOf(o), Asked: o.Invoked.T - g.Bounds.Sync, Answered: max(o.Invoked.T,
 			o.Completed.T)}
-		disksWork := func(e *reach.Epoch) bool { return e.Faulty.Intersection(e.Quorum).Empty() }
+		disksWork := func(e *reach.Epoch) bool { return e.FaultyDisks.Intersection(e.Quorum).Empty() }
 		mayReadBadDisk := anyReplica && isRead(o) && !g.Always(v.During(), disksWork)
 		return !g.IsFromMajority(v) || mayReadBadDisk
 	}}}

@@ -37,20 +37,20 @@ func forwardedHeartbeat(in history.Input) []Widening {
 		}
 		last := signBefore(c, c.List.Asked)
 		then := facts.View{Node: c.List.Node, Client: c.List.Client, Asked: last.Invoked, Answered: last.Invoked}
-		s.LoseIf(facts.Within(closed, then.Asked, then.Asked) && !m.Stable(then))
+		s.LoseIf(facts.Within(closed, then.Asked, then.Asked) && !m.IsFromStableGroup(then))
 		if last.Call != model.Heartbeat {
 			return
 		}
 		holders := m.Holders(*last)
 		for node := range c.List.Origins.All() {
-			if m.Epochs[m.At(last.Invoked)].Noticing(node, holders) { // it may miss one heartbeat, and no more
+			if m.Epochs[m.At(last.Invoked)].IsDetectingLoss(node, holders) { // it may miss one heartbeat, and no more
 				s.TimerStarts.From = min(s.TimerStarts.From, lastSignDespiteLoss(c, last, last.Invoked))
 			}
 			// A node that takes over waits before it reports an instance as unhealthy, so only its removal is early.
 			for _, e := range m.During(facts.Span{From: last.Invoked, To: m.Due(*last)}) {
-				if c.Entry == nil && e.From > last.Invoked && !e.Linked[node].Contains(holders) {
+				if c.Entry == nil && e.From > last.Invoked && !e.CertainPeers[node].Contains(holders) {
 					s.TimerStarts.From = min(s.TimerStarts.From,
-						lastSignDespiteLoss(c, last, m.Replicated(e.From)))
+						lastSignDespiteLoss(c, last, m.ReplicatedBefore(e.From)))
 				}
 			}
 		}
@@ -118,7 +118,7 @@ func renewedOldCopy(c *allowed.Check) bool {
 	if c.Instance.HasConnection || c.Sign == nil {
 		return false
 	}
-	sign := signBefore(c, c.Groups.Replicated(c.List.Asked))
+	sign := signBefore(c, c.Groups.ReplicatedBefore(c.List.Asked))
 	via, known := c.Groups.Numbers[sign.Node]
 	if sign.Call != model.Heartbeat || !known {
 		return false
@@ -130,14 +130,14 @@ func renewedOldCopy(c *allowed.Check) bool {
 			continue
 		}
 		arrives := c.Groups.Always(facts.Span{From: a.Invoked, To: c.Groups.Due(a)}, func(e *reach.Epoch) bool {
-			return e.Prompt[via].Contains(c.Groups.Holders(a))
+			return e.PromptPeers[via].Contains(c.Groups.Holders(a))
 		})
-		if arrives || c.Groups.Shows(then, a, true) {
+		if arrives || c.Groups.MustShow(then, a, true) {
 			return false
 		}
 		if a.Call == model.Deregister { // the node learns of it only from a peer that may have it
 			return !c.Groups.Always(facts.Span{From: sign.Invoked, To: c.List.Answered}, func(e *reach.Epoch) bool {
-				return e.Linked[via].Minus(reach.SetOf(via)).Intersection(c.Groups.Holders(a)).Empty()
+				return e.CertainPeers[via].Minus(reach.SetOf(via)).Intersection(c.Groups.Holders(a)).Empty()
 			})
 		}
 	}
@@ -164,7 +164,7 @@ func renewedByRetransmission(c *allowed.Check, s *allowed.States) {
 	expired := c.Groups.Latest(s.TimerStarts.To, c.Instance.Promises.RemovedAfter+c.Instance.Promises.ExpirySlack)
 	for _, a := range c.SentBy() {
 		if a.Call == model.Heartbeat && !a.Acknowledged() {
-			s.TimerStarts.To = max(s.TimerStarts.To, min(c.Groups.Times.Retransmitted(a), expired))
+			s.TimerStarts.To = max(s.TimerStarts.To, min(c.Groups.Times.RetransmittedBy(a), expired))
 		}
 	}
 }

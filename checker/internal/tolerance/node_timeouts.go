@@ -76,7 +76,7 @@ func findPeerTimeouts(in history.Input) peerTimeouts {
 		// A member that is down or cut off is suspected rightly, whatever the tail does.
 		tails := recovering(reach.LongTails(in, pair, peerLimit))
 		apart := g.Periods(func(e *reach.Epoch) bool {
-			return !e.Reach[g.Numbers[pair[0]]].Has(g.Numbers[pair[1]])
+			return !e.PossiblePeers[g.Numbers[pair[0]]].Has(g.Numbers[pair[1]])
 		})
 		for _, period := range periods {
 			p.suspicions = append(p.suspicions, period.Within(stalls)...)
@@ -107,11 +107,11 @@ func elections(g *reach.Groups, events []run.NodeEvent) (all []facts.Span) {
 		delete(since, node)
 		number := g.Numbers[node]
 		for _, e := range g.During(facts.Span{From: from, To: at})[1:] {
-			if e.Started.Has(number) {
+			if e.StartedNodes.Has(number) {
 				at = min(at, e.From)
 			}
 		}
-		reaches := func(e *reach.Epoch) bool { return e.IsMajority(e.Reach[number]) }
+		reaches := func(e *reach.Epoch) bool { return e.IsMajority(e.PossiblePeers[number]) }
 		for _, period := range (facts.Span{From: from, To: at}).Within(g.Periods(reaches)) {
 			all = append(all, facts.Span{From: period.From, To: g.Latest(period.To, g.Bounds.Sync)})
 		}

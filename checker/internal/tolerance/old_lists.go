@@ -72,7 +72,7 @@ func (o oldLists) sources(v facts.View) (views []facts.View, bounded bool) {
 		views = append(views, earlier)
 	}
 	for node, name := range o.Nodes {
-		running := func(e *reach.Epoch) bool { return e.Running.Has(node) }
+		running := func(e *reach.Epoch) bool { return e.RunningNodes.Has(node) }
 		if isNode && node != own && !o.mayAnswerFor(node, own, v) {
 			continue
 		}
@@ -93,7 +93,7 @@ func (o oldLists) sources(v facts.View) (views []facts.View, bounded bool) {
 // mayAnswerFor reports whether a replica can have answered a read that another node got.
 func (o oldLists) mayAnswerFor(replica, asked int, v facts.View) bool {
 	return o.readsAnyReplica && !o.Always(v.During(), func(e *reach.Epoch) bool {
-		return !e.Reach[asked].Has(replica)
+		return !e.PossiblePeers[asked].Has(replica)
 	})
 }
 
@@ -103,7 +103,7 @@ func (o oldLists) mayReplay(node int, period facts.Span, v facts.View) bool {
 		return false
 	}
 	for _, e := range slices.Backward(o.During(facts.Span{From: period.From, To: v.Asked})) {
-		if e.Started.Has(node) {
+		if e.StartedNodes.Has(node) {
 			break
 		}
 		if e.Majority.Has(node) { // it has caught up

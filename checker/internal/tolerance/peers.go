@@ -25,7 +25,7 @@ func listsWithoutPeers(in history.Input) []rule[facts.View] {
 		lately := facts.Span{From: p.Earliest(v.Asked, p.Bounds.Converge), To: v.Answered}
 		timedOut := len(v.During().Among(p.lostPeriods))+len(v.During().Among(p.suspicions)) > 0
 		return timedOut || slices.ContainsFunc(p.During(lately), func(e reach.Epoch) bool {
-			return e.From >= lately.From && !e.Started.Intersection(p.Origins(v)).Empty() &&
+			return e.From >= lately.From && !e.StartedNodes.Intersection(p.Origins(v)).Empty() &&
 				len(facts.Span{From: e.From, To: e.From}.Among(p.slowPeriods)) > 0
 		})
 	}}}

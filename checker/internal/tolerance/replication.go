@@ -39,7 +39,7 @@ func addUnreplicated(c *allowed.Check, s *allowed.States, observed []facts.View)
 		}
 		since := c.List.View // a viewer that had it before the death, and has run since, has not lost it
 		since.Asked = min(died-1, c.List.Asked)
-		return !c.Groups.Shows(since, a, true)
+		return !c.Groups.MustShow(since, a, true)
 	}
 	c.Undo(s, lost)
 	if c.Sign == nil {
@@ -82,9 +82,9 @@ func reachedAll(c *allowed.Check, removal facts.Action, observed []facts.View, b
 // due at all nodes. A write over a connection is not forwarded, so its only holder is the node that was asked.
 func diedBeforeSpread(t *reach.Times, write facts.Action) (at time.Duration, died bool) {
 	due := t.Groups.Due(write)
-	holders := t.Groups.Named(t.Groups.Holders(write))
+	holders := t.Groups.NamesOf(t.Groups.Holders(write))
 	if t.Groups.UsesConnection(write.Client) {
-		holders = t.Groups.Named(t.Groups.Asked(write))
+		holders = t.Groups.NamesOf(t.Groups.Recipients(write))
 	}
 	for _, delay := range t.ReplicationDelays {
 		if delay.From > due {
@@ -112,7 +112,7 @@ func memoryOnly(history.Input) []Widening {
 		if c.Sign == nil {
 			return
 		}
-		from := signBefore(c, c.Groups.Replicated(c.List.Asked)).Invoked
+		from := signBefore(c, c.Groups.ReplicatedBefore(c.List.Asked)).Invoked
 		to := c.List.Asked
 		s.LoseIf(allDied(c.Groups.Times.MemoryLosses, membersBetween(c.Groups, from, to), from, to))
 	}}}
@@ -125,7 +125,7 @@ func membersBetween(g *reach.Groups, from, to time.Duration) []string {
 	for _, e := range g.During(facts.Span{From: from, To: to}) {
 		members = members.Union(e.Members)
 	}
-	return g.Named(members)
+	return g.NamesOf(members)
 }
 
 // allDied reports whether each of some nodes lost its memory between two moments. A node that was already down counts

@@ -36,8 +36,8 @@ func brokeInSilence(in history.Input) []rule[*model.Operation] {
 		}
 		return !g.Always(facts.Span{From: answered.Invoked.T, To: silence.To}, func(e *reach.Epoch) bool {
 			home := g.Homes[client]
-			unbroken := e.From <= answered.Invoked.T || !e.Dropped[home].Has(node)
-			return e.Connected[home].Has(node) && unbroken
+			unbroken := e.From <= answered.Invoked.T || !e.DroppedNodes[home].Has(node)
+			return e.ConnectedNodes[home].Has(node) && unbroken
 		})
 	}}}
 }

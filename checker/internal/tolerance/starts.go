@@ -36,7 +36,7 @@ func startsOf(in history.Input) nodeStarts {
 
 func (s nodeStarts) runOf(node int, at time.Duration) nodeRun {
 	i := s.At(at)
-	for i > 0 && !s.Epochs[i].Started.Has(node) {
+	for i > 0 && !s.Epochs[i].StartedNodes.Has(node) {
 		i--
 	}
 	return nodeRun{node, i}
@@ -87,7 +87,7 @@ func coldStart(in history.Input) []rule[*model.Operation] {
 		until := at // the end of the period with a peer that includes the epoch
 		others := func(nodes reach.NodeSet) bool { return !nodes.Minus(reach.SetOf(node)).Empty() }
 		for _, e := range slices.Backward(s.Epochs[s.runOf(node, at).epoch : s.At(at)+1]) {
-			if others(e.Members) && !others(e.Linked[node]) {
+			if others(e.Members) && !others(e.CertainPeers[node]) {
 				lacked = true
 				until = e.From
 			} else if until-e.From >= s.Bounds.Converge {
@@ -113,14 +113,14 @@ func coldStart(in history.Input) []rule[*model.Operation] {
 //	n3 starts             ^
 //	requests at n3          x  x  x  x  x  x  x    excused, until one succeeds
 func startsOnFaultyDisks(in history.Input) []rule[*model.Operation] {
-	if !slices.ContainsFunc(reach.Of(in).Epochs, func(e reach.Epoch) bool { return !e.Faulty.Empty() }) {
+	if !slices.ContainsFunc(reach.Of(in).Epochs, func(e reach.Epoch) bool { return !e.FaultyDisks.Empty() }) {
 		return nil
 	}
 	s := startsOf(in)
 	when := "its node has served no request since its start, and its disk is faulty or was lately"
 	return []rule[*model.Operation]{{when, func(o *model.Operation) bool {
 		node, known := s.Numbers[history.NodeOf(o)]
-		return known && s.Epochs[s.At(o.Invoked.T)].Faulty.Has(node) && s.unservedNodes(o).Has(node)
+		return known && s.Epochs[s.At(o.Invoked.T)].FaultyDisks.Has(node) && s.unservedNodes(o).Has(node)
 	}}}
 }
 
@@ -137,17 +137,17 @@ func emptyNode(in history.Input) []rule[*model.Operation] {
 	waits := func(node int, at time.Duration) bool {
 		e := &g.Epochs[g.At(at)]
 		var waiting reach.NodeSet
-		for peer := range e.Reach[node].All() {
+		for peer := range e.PossiblePeers[node].All() {
 			first, ever := joinedAt[g.Nodes[peer]]
 			empty := !ever || first > at
 			waiting.Set(peer, empty && slices.Contains(g.Times.Nodes, g.Nodes[peer]) &&
 				!e.SettledPeers[peer].Contains(e.Members))
 		}
-		lacksMajority := !waiting.Empty() && !e.IsMajority(e.Reach[node].Minus(waiting))
+		lacksMajority := !waiting.Empty() && !e.IsMajority(e.PossiblePeers[node].Minus(waiting))
 		return waiting.Has(node) || lacksMajority
 	}
 	if !slices.ContainsFunc(g.Epochs, func(e reach.Epoch) bool {
-		return slices.ContainsFunc(slices.Collect(e.Running.All()), func(node int) bool {
+		return slices.ContainsFunc(slices.Collect(e.RunningNodes.All()), func(node int) bool {
 			return waits(node, e.From)
 		})
 	}) {

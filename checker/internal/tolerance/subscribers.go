@@ -103,7 +103,7 @@ func pinnedPeriods(g *reach.Groups, of facts.Place, _ time.Duration) []facts.Spa
 		if known && s.Name == of.Node && asksOneNode {
 			home := g.Homes[s.Name]
 			return g.Periods(func(e *reach.Epoch) bool {
-				return !e.Running.Has(node) || !e.ServingNodes[home].Has(node)
+				return !e.RunningNodes.Has(node) || !e.ServingNodes[home].Has(node)
 			})
 		}
 	}
@@ -116,14 +116,14 @@ func pinnedPeriods(g *reach.Groups, of facts.Place, _ time.Duration) []facts.Spa
 //	poll |<- PushLease ->|<- unpushed ->|
 //	     |<- PollInterval ->| timeout   | answer
 func timeWithoutPushes(g *reach.Groups, e *reach.Epoch) time.Duration {
-	return reach.PollInterval + time.Duration(e.Members.Minus(e.Running).Size())*g.Load.Timeout - g.PushLease
+	return reach.PollInterval + time.Duration(e.Members.Minus(e.RunningNodes).Size())*g.Load.Timeout - g.PushLease
 }
 
-// backoffs returns the periods of CatchingUp that a poll has ended. The new list may differ from a node's as the old
+// backoffs returns the CatchUpPeriods that a poll has ended. The new list may differ from a node's as the old
 // one did, because that node has yet to learn of a change. Converged would take both for one long difference.
 func backoffs(g *reach.Groups, of facts.Place) (all []facts.Span) {
 	if p := g.Pollers[of]; p.IsPolling {
-		for _, period := range g.CatchingUp(of.Node, of.Service) {
+		for _, period := range g.CatchUpPeriods(of.Node, of.Service) {
 			if next, _ := slices.BinarySearch(p.ListTimes, period.To); next < len(p.ListTimes) &&
 				p.ListTimes[next] <= period.To+1 {
 				all = append(all, period)
@@ -159,7 +159,7 @@ func afterTimeouts(g *reach.Groups, of facts.Place, until time.Duration) (all []
 		failing := facts.Joined(slices.Concat(g.Outages(of.Node), p.UnansweredPolls))
 		all = append(all, g.ForgottenPeriods(p, failing, facts.Joined(slices.Clone(g.Times.Stalls)))...)
 	}
-	if _, scripted := g.Scripts[of.Node]; !scripted && until < facts.Never {
+	if _, scripted := g.ScriptUsesConnection[of.Node]; !scripted && until < facts.Never {
 		learns := g.Times.End
 		if next, _ := slices.BinarySearch(p.ListTimes, until); next < len(p.ListTimes) {
 			learns = p.ListTimes[next]

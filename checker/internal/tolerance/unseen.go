@@ -164,17 +164,17 @@ func unseenLoads(in history.Input) []rule[facts.View] {
 	began := make([]time.Duration, len(g.Nodes))
 	for i := range g.Epochs {
 		e := &g.Epochs[i]
-		for node := range e.Started.All() {
+		for node := range e.StartedNodes.All() {
 			began[node] = e.From
 		}
-		for node := range e.Started.All() {
+		for node := range e.StartedNodes.All() {
 			sources := e.Sources[node]
-			for peer := range e.Reach[node].Minus(sources).All() {
+			for peer := range e.PossiblePeers[node].Minus(sources).All() {
 				if !sources.Empty() &&
 					!g.Always(facts.Span{From: began[peer], To: e.From}, func(earlier *reach.Epoch) bool {
-						samePeers := earlier.Linked[peer].Contains(sources) &&
-							e.Reach[node].Contains(earlier.Reach[peer])
-						return earlier.Reach[peer].Size() == 1 || samePeers
+						samePeers := earlier.CertainPeers[peer].Contains(sources) &&
+							e.PossiblePeers[node].Contains(earlier.PossiblePeers[peer])
+						return earlier.PossiblePeers[peer].Size() == 1 || samePeers
 					}) {
 					doubtful[node] = append(doubtful[node],
 						facts.Span{From: e.From, To: g.Latest(e.From, g.Bounds.Converge)})

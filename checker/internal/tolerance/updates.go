@@ -25,7 +25,7 @@ func lateUpdate(history.Input) []Widening {
 		}
 		var removed time.Duration
 		for _, a := range c.SentBy() {
-			if a.Call == model.Deregister && c.Groups.Shows(c.List.View, a, true) {
+			if a.Call == model.Deregister && c.Groups.MustShow(c.List.View, a, true) {
 				removed = a.Invoked
 			}
 		}
@@ -97,7 +97,7 @@ func mayBeReplaced(c *allowed.Check) bool {
 	}
 	// The lease began up to a heartbeat before the cut, and runs on until the nodes have replicated after the heal.
 	cuts := c.Groups.Periods(func(e *reach.Epoch) bool {
-		return !e.LinkedToAll(c.Groups.Asked(oldest)).Contains(e.Members)
+		return !e.LinkedToAll(c.Groups.Recipients(oldest)).Contains(e.Members)
 	})
 	long := slices.ContainsFunc(facts.Span{From: oldest.Invoked, To: oldest.Returned}.Among(cuts),
 		func(cut facts.Span) bool {
@@ -144,13 +144,13 @@ func mayBeOverwritten(c *allowed.Check, sign facts.Action) bool {
 	if !known || !c.Groups.Always(since, func(e *reach.Epoch) bool {
 		return !e.SettledPeers[via].Contains(e.Members)
 	}) ||
-		c.Groups.Always(lately, func(e *reach.Epoch) bool { return e.SettledPeers[via] == e.Reach[via] }) {
+		c.Groups.Always(lately, func(e *reach.Epoch) bool { return e.SettledPeers[via] == e.PossiblePeers[via] }) {
 		return false
 	}
 	misses := func(a facts.Action) bool {
 		at := max(a.Invoked, c.Groups.Due(sign)+1)
-		return slices.ContainsFunc(c.Groups.Named(c.Groups.Holders(a)), func(node string) bool {
-			return !c.Groups.Shows(facts.View{Node: node, Asked: at, Answered: at}, sign, true)
+		return slices.ContainsFunc(c.Groups.NamesOf(c.Groups.Holders(a)), func(node string) bool {
+			return !c.Groups.MustShow(facts.View{Node: node, Asked: at, Answered: at}, sign, true)
 		})
 	}
 	for _, s := range c.Model.Services {
