@@ -34,34 +34,37 @@ func (r Result) imitated() string {
 	return release.Name(r.Run.Profile)
 }
 
-// exaggerations names the imitated defects of some runs that show more often than the real ones, or returns "".
-func exaggerations(results ...Result) string {
-	var names []string
+// exaggerated returns the imitated defects of some runs that show more often than the real ones.
+func exaggerated(results ...Result) (names []string) {
 	for _, s := range nacosrelease.Switches() {
 		has := func(r Result) bool { return slices.Contains(r.imitatedRelease().Defects(), s.Name) }
 		if s.Rarer != "" && slices.ContainsFunc(results, has) {
 			names = append(names, s.Name)
 		}
 	}
-	if len(names) == 0 {
-		return ""
-	}
-	return "rarer in real Nacos: " + strings.Join(names, ", ")
+	return names
 }
 
 // imitationNotes returns the caveats of a run that imitated Nacos.
 func imitationNotes(r Result) (notes []brief.Note) {
-	if imitated := r.imitated(); imitated != "" {
-		notes = append(notes, brief.Note{Text: "--as-nacos only imitates " + imitated, Why: imitationPage})
+	if r.imitated() == "" {
+		return nil
 	}
-	if text := exaggerations(r); text != "" {
-		notes = append(notes, brief.Note{Text: text})
+	release := r.imitatedRelease()
+	caveat := brief.Note{Text: "--as-nacos only imitates " + release.Name(r.Run.Profile), Why: imitationPage}
+	if count := len(release.Defects()); count > 0 {
+		caveat.Why = "with " + words.Counted(count, "known defect") + "; " + imitationPage
+	}
+	notes = append(notes, caveat)
+	if names := exaggerated(r); len(names) > 0 {
+		text := words.Plural(len(names), "defect is", "defects are") + " rarer in real Nacos"
+		notes = append(notes, brief.Note{Text: text, Why: strings.Join(names, ", ")})
 	}
 	return notes
 }
 
 // imitationLines is imitationNotes for the table of several runs.
-func imitationLines(results []Result) (text string) {
+func imitationLines(results []Result) string {
 	var all []string
 	for _, r := range results {
 		if imitated := r.imitated(); imitated != "" && !slices.Contains(all, imitated) {
@@ -72,10 +75,9 @@ func imitationLines(results []Result) (text string) {
 		return ""
 	}
 	caveat := "--as-nacos only imitates " + words.ListOf(all) + ", and misses some of its failures; " + imitationPage
-	for _, line := range []string{caveat, exaggerations(results...)} {
-		if line != "" {
-			text += strings.Join(words.Wrapped(line, words.Width), "\n") + "\n"
-		}
+	lines := words.Wrapped(caveat, words.Width)
+	if names := exaggerated(results...); len(names) > 0 {
+		lines = append(lines, words.Wrapped("rarer in real Nacos: "+strings.Join(names, ", "), words.Width)...)
 	}
-	return text
+	return strings.Join(lines, "\n") + "\n"
 }

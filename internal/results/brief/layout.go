@@ -46,7 +46,7 @@ var details = []detail{
 // missLength is the room that a missed objective needs for its figure, its limit and its node. Notes are cut instead.
 const missLength = 200
 
-// lastResort is the detail of a screen that fits with none of details. Its longest paragraphs then lose their middles.
+// lastResort is the detail of a screen that fits with none of details. Its paragraphs are then shortened.
 var lastResort = detail{events: 1, length: 400, items: 1}
 
 // Screen returns the lines for a terminal, with control characters escaped. title names the run. It leaves out details
@@ -73,7 +73,8 @@ func (b Brief) ScreenWithin(room int, title string, rows ...Row) []string {
 			return append(lines, last...)
 		}
 	}
-	return append(linesOf(shortened(b.joined().blocks(title, lastResort), limit-len(last))), last...)
+	blocks := append(b.joined().blocks(title, lastResort), b.joinedNotes()...)
+	return append(linesOf(shortened(blocks, limit-len(last))), last...)
 }
 
 func rowLines(rows []Row) (lines []string) {
@@ -88,13 +89,48 @@ func rowLines(rows []Row) (lines []string) {
 // block is a paragraph of a screen. prefix begins its first line, and the other lines are indented as far.
 type block struct {
 	prefix, text string
-	// maxLines, if not 0, limits its lines. The text then loses its middle.
+	// sentences, if any, are those of the text, the most important first.
+	sentences []string
+	rank      rank
+	// maxLines, if not 0, limits its lines. The text then loses whole sentences, or else its middle.
 	maxLines int
+}
+
+// rank orders the blocks by which gives way first.
+type rank int
+
+const (
+	ofNotes rank = iota
+	// ofGap is the empty line before the notes.
+	ofGap
+	// ofContext is for the results among the notes, and for an item's further paragraphs.
+	ofContext
+	// ofHarm is for the title, and for what an item says went wrong.
+	ofHarm
+)
+
+// fitting returns the text of the sentences that fit maxLines, with a count of the others. The first one always stays.
+func (b block) fitting(width int) string {
+	text := func(kept []string) string {
+		return strings.Join(kept, " ") + " The report has " + words.Counted(len(b.sentences)-len(kept), "more note") + "."
+	}
+	kept := []string{b.sentences[0]}
+	for _, next := range b.sentences[1:] {
+		more := append(slices.Clone(kept), next)
+		if len(more) < len(b.sentences) && len(words.Wrapped(text(more), width)) <= b.maxLines {
+			kept = more
+		}
+	}
+	return text(kept)
 }
 
 func (b block) lines() []string {
 	width := words.Width - len(b.prefix)
 	lines := words.Wrapped(b.text, width)
+	if b.maxLines > 0 && len(lines) > b.maxLines && len(b.sentences) > 1 {
+		b.text = b.fitting(width)
+		lines = words.Wrapped(b.text, width)
+	}
 	for length := b.maxLines * width; b.maxLines > 0 && len(lines) > b.maxLines; length -= length/20 + 1 {
 		lines = words.Wrapped(words.Elided(b.text, length), width)
 	}
@@ -112,28 +148,37 @@ func linesOf(blocks []block) (lines []string) {
 	return lines
 }
 
-// shortened takes lines from the longest blocks, until all fit a limit or each has one line. Of equally long ones, the
-// last loses a line first.
+// shortened takes lines from the blocks, rank by rank, until all fit a limit or each has one line. Within a rank the
+// longest loses a line first, and of equally long ones the last.
 func shortened(blocks []block, limit int) []block {
 	total := 0
 	for n, b := range blocks {
 		blocks[n].maxLines = len(b.lines())
 		total += blocks[n].maxLines
 	}
-	for ; total > max(limit, len(blocks)); total-- {
-		longest := 0
+	for ; total > limit; total-- {
+		next := -1
 		for n, b := range blocks {
-			if b.maxLines >= blocks[longest].maxLines {
-				longest = n
+			switch {
+			case b.maxLines == 1 && b.rank != ofGap:
+			case next < 0, b.rank < blocks[next].rank, b.rank == blocks[next].rank && b.maxLines >= blocks[next].maxLines:
+				next = n
 			}
 		}
-		blocks[longest].maxLines--
+		switch {
+		case next < 0:
+			return blocks
+		case blocks[next].rank == ofGap:
+			blocks = slices.Delete(blocks, next, next+1)
+		default:
+			blocks[next].maxLines--
+		}
 	}
 	return blocks
 }
 
-// joined returns the brief in few paragraphs. Items with the same label become one, except new incidents, and so do
-// all notes but results. Of the missed objectives, all but the first are only named.
+// joined returns the brief in few paragraphs. Items with the same label become one, except new incidents. Of the
+// missed objectives, all but the first are only named. Of the notes, it has only the results; see joinedNotes.
 func (b Brief) joined() Brief {
 	joined := Brief{Outcome: b.Outcome}
 	var missed []string
@@ -167,35 +212,54 @@ func (b Brief) joined() Brief {
 			results = append(results, note)
 		}
 	}
-	b.Notes = slices.DeleteFunc(slices.Clone(b.Notes), func(n Note) bool { return n.IsResult })
-	texts := append([]string{b.Counts()}, b.notes(lastResort)...)
-	texts = slices.DeleteFunc(texts, func(text string) bool { return text == "" })
-	for n, text := range texts {
-		texts[n] = sentence(text)
-	}
-	joined.Notes = append(results, Note{Text: strings.Join(texts, " ")})
+	joined.Notes = results
 	return joined
+}
+
+// joinedNotes returns one block with the counts and all notes but results, or none if there are none.
+func (b Brief) joinedNotes() []block {
+	var sentences []string
+	if counts := strings.TrimSpace(b.Counts()); counts != "" {
+		sentences = append(sentences, counts)
+	}
+	b.Notes = slices.DeleteFunc(slices.Clone(b.Notes), func(n Note) bool { return n.IsResult })
+	texts := slices.Clone(sentences)
+	for _, text := range b.notes(lastResort) {
+		if text != "" {
+			texts = append(texts, sentence(text))
+		}
+	}
+	for _, note := range b.Notes {
+		sentences = append(sentences, sentence(note.Short()))
+	}
+	if len(sentences) == 0 {
+		return nil
+	}
+	return []block{{prefix: "  ", text: strings.Join(texts, " "), sentences: sentences, rank: ofNotes}}
 }
 
 // blocks returns the screen without its rows.
 func (b Brief) blocks(title string, d detail) []block {
-	blocks := []block{{text: title + ": " + b.Result()}, {}}
+	blocks := []block{{text: title + ": " + b.Result(), rank: ofHarm}, {rank: ofHarm}}
 	width := 0
 	for _, item := range b.Items {
 		width = max(width, len(item.Label))
 	}
 	for n, paragraphs := range b.paragraphs(d) {
 		prefix := fmt.Sprintf("  %-*s  ", width, visible.Line(b.Items[n].Label))
+		rank := ofHarm
 		for _, text := range paragraphs {
-			blocks, prefix = append(blocks, block{prefix: prefix, text: text}), strings.Repeat(" ", len(prefix))
+			blocks = append(blocks, block{prefix: prefix, text: text, rank: rank})
+			prefix = strings.Repeat(" ", len(prefix))
+			rank = ofContext
 		}
 	}
 	if len(b.Items) > 0 {
-		blocks = append(blocks, block{})
+		blocks = append(blocks, block{rank: ofGap})
 	}
 	for _, text := range append([]string{b.Counts()}, b.notes(d)...) {
 		if strings.TrimSpace(text) != "" {
-			blocks = append(blocks, block{prefix: "  ", text: text})
+			blocks = append(blocks, block{prefix: "  ", text: text, rank: ofContext})
 		}
 	}
 	return blocks

@@ -59,6 +59,24 @@ func (g generator) withOneIncident(cause string) Brief {
 	return b
 }
 
+func TestNotesGiveWayBeforeWhatWentWrong(t *testing.T) {
+	missed := "Your objective dead_listed: " + strings.Repeat("a word ", 20) + "ends."
+	b := Brief{Holding: "11 other checks hold.", More: 1, Items: []Item{
+		{Label: Missed, Text: missed, Before: checker.Before{Events: []verdict.Event{{Text: "n1 lost power."}}}},
+		{Label: "stuck", Text: strings.Repeat("stuck ", 16), Violates: "Violates no-ghost and expiry."},
+	}}
+	for _, label := range []string{"met", "excused", "phases"} {
+		b.Notes = append(b.Notes, Note{Label: label, Text: "a figure", IsResult: true},
+			Note{Text: "a remark on " + label + strings.Repeat(" and more", 6)})
+	}
+	lines := b.Screen("title", Row{"phases", "p"}, Row{"report", "r"}, Row{"next", "n"})
+	screen := strings.Join(strings.Fields(strings.Join(lines, " ")), " ")
+	require.Len(t, lines, MaxLines)
+	require.Contains(t, screen, missed)
+	require.Contains(t, screen, "11 other checks hold. The report has 3 more notes.")
+	require.NotContains(t, screen, "…")
+}
+
 func TestEveryBriefWithOneIncidentFits(t *testing.T) {
 	for seed := range uint64(100) {
 		g := generator{rand.New(rand.NewPCG(seed, 0))}
