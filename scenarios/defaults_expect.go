@@ -80,10 +80,12 @@ func (s Scenario) isSlowAt(at time.Duration) bool {
 }
 
 // Undecidable returns the properties that a file's default expectations lack only because of its own times, or of the
-// faults that it never undoes. It also says so if the file's faults are too short for a roll call.
+// faults that it never undoes. It also says so if the file's faults are too short for a roll call, or if a step has
+// nothing to undo.
 func (s Scenario) Undecidable() (all []run.Omission) {
+	all = s.idleUndo()
 	if s.IsBuiltIn() || s.Applications.Any() {
-		return nil
+		return all
 	}
 	hasSchedule := s.open.rollCalls || len(s.Load.RollCalls) > 0
 	if why := s.briefFault(); why != "" && hasSchedule && s.expects(checker.Available) {

@@ -180,7 +180,7 @@ func (e *Execution) runUntil(ctx context.Context, until time.Duration) error {
 	}
 	for done := len(e.plan.Strikes); done < len(e.scenario.Plan); done = len(e.plan.Strikes) {
 		step := e.scenario.Plan[done]
-		at := e.draw(done+1, step) + e.postponed() + e.planDelay()
+		at := e.due(e.postponed())
 		if at >= until {
 			break
 		}
@@ -212,6 +212,12 @@ func (e *Execution) runUntil(ctx context.Context, until time.Duration) error {
 // Option names in run.json for a fault's description and its drawn time.
 func faultOption(number int) string     { return fmt.Sprintf("strike-%d", number) }
 func faultTimeOption(number int) string { return fmt.Sprintf("strike-%d-at", number) }
+
+// due returns when the next step is injected, or begins to wait. postponed is the delay that the stage has caused.
+func (e *Execution) due(postponed time.Duration) time.Duration {
+	done := len(e.plan.Strikes)
+	return e.draw(done+1, e.scenario.Plan[done]) + max(postponed+e.planDelay(), e.lateness())
+}
 
 // draw returns when a step is injected, and records the time if it is random.
 func (e *Execution) draw(number int, step Step) time.Duration {

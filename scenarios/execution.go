@@ -99,11 +99,10 @@ func (e *Execution) Injections() []run.Injection { return slices.Clone(e.plan.St
 
 // Next returns when the next fault of the plan is due, or false if there is none left.
 func (e *Execution) Next() (time.Duration, bool) {
-	done := len(e.plan.Strikes)
-	if done >= len(e.scenario.Plan) {
+	if len(e.plan.Strikes) >= len(e.scenario.Plan) {
 		return 0, false
 	}
-	return e.draw(done+1, e.scenario.Plan[done]) + e.planDelay(), true
+	return e.due(0), true
 }
 
 // To advances the run to until, injecting the faults due strictly before it. It returns the error that interrupted the
@@ -122,6 +121,9 @@ func (e *Execution) End(ctx context.Context) (run.Run, error) {
 		interruption = e.runUntilOver(ctx, stage)
 	} else {
 		interruption = e.To(ctx, e.longest())
+	}
+	if interruption == nil && !e.hasApplications() {
+		interruption = e.runLateSteps(ctx)
 	}
 	if stage, may := e.stage.(Delayer); may && interruption == nil && !e.hasApplications() {
 		interruption = e.advance(ctx, e.scenario.Lasts+stage.Delay())

@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 	"time"
@@ -15,7 +16,8 @@ import (
 //	{at: 20s, kind: isolate, on: [n2]}              {at: 20s, kind: isolate, on: [n2]}
 //	                                                {at: 50s, kind: heal, undoes: isolate-1}
 //
-// The fault gets an id only if a plain step could undo more, or would not share its delay.
+// The fault gets an id only if a plain step could undo more, or would not share its delay. It always gets
+// Step.Postpones, so that it keeps its length if it comes late.
 
 // Reverts reports whether this step undoes an earlier fault, on the machines that both have.
 func (f Fault) Reverts(earlier Fault) bool {
@@ -103,6 +105,7 @@ func (p Plan) expanded() (plan Plan) {
 				}
 			}
 			position[m.step] = len(plan)
+			step.Postpones = step.Postpones || step.Fault.For > 0
 			step.Fault.For = 0
 			plan = append(plan, step)
 			continue
@@ -161,7 +164,6 @@ func (p Plan) forProblems(lasts time.Duration, isSet func(step int) bool) (wrong
 			complain(i, "the fault ends at %v, but the run lasts only %v; omit lasts, or shorten for", end, lasts)
 		}
 	}
-	var open []int // the steps whose ends are still to come
 	moments := p.moments()
 	for i, m := range moments {
 		if len(wrong) > maxProblems {
@@ -178,23 +180,55 @@ func (p Plan) forProblems(lasts time.Duration, isSet func(step int) bool) (wrong
 					"steps must be in order, so move one of them by %v", other.step+1, latest-m.at)
 			}
 		}
-		f := p[m.step].Fault
-		undoesAll := f.Kind == run.KindHeal || slices.Contains(f.On, Victims) || slices.Contains(f.On, All)
-		switch {
-		case m.isEnd:
-			open = slices.DeleteFunc(open, func(step int) bool { return step == m.step })
-		case f.For > 0 && f.Kind.Lasts():
-			open = append(open, m.step)
-		case undoesAll:
-			for _, step := range open {
-				if f.Reverts(p[step].Fault) {
-					complain(step, "the %s of step %d already undoes this fault at %v; remove that step, and "+
-						"give each fault its own for", f.Kind, m.step+1, m.at)
-				}
-			}
+	}
+	for fault, undo := range p.undoneTwice() {
+		if len(wrong) > maxProblems {
+			break
+		}
+		kind, end := p[undo].Fault.Kind, p[fault].At+p[fault].Fault.For
+		if p[undo].At < end {
+			complain(fault, "the %s of step %d already undoes this fault at %v; remove that step, and "+
+				"give each fault its own for", kind, undo+1, p[undo].At)
+		} else {
+			complain(fault, "for ends this fault at %v, so the %s of step %d has nothing to undo; remove that step",
+				end, kind, undo+1)
 		}
 	}
 	return wrong
+}
+
+// lateness returns how much later than planned the steps with Step.Postpones have come so far.
+func (e *Execution) lateness() time.Duration { return e.latenessOf(len(e.plan.Strikes)) }
+
+// latenessOf is lateness for a number of first steps.
+func (e *Execution) latenessOf(steps int) (late time.Duration) {
+	for i, record := range e.plan.Strikes[:steps] {
+		step := e.scenario.Plan[i]
+		if !step.Postpones || record.Skipped != "" {
+			continue
+		}
+		planned := step.drawn(seeding{e.seed, e.scenario.Name}, i+1)
+		if step.AfterWrite {
+			planned += e.delayOf(i, step.Within, late)
+		}
+		late = max(late, record.At-planned)
+	}
+	return late
+}
+
+// runLateSteps injects the steps that Step.Postpones has moved beyond the end of the run, and then gives the nodes the
+// planned time after the last one.
+func (e *Execution) runLateSteps(ctx context.Context) error {
+	if _, remain := e.Next(); !remain || e.lateness() == 0 {
+		return nil
+	}
+	for at, remain := e.Next(); remain; at, remain = e.Next() {
+		within := e.scenario.Plan[len(e.plan.Strikes)].Within
+		if err := e.runUntil(ctx, max(at, e.Now())+within+tick); err != nil {
+			return err
+		}
+	}
+	return e.advance(ctx, e.scenario.Lasts+e.lateness())
 }
 
 // sharedDelay returns by how much the fault that a step undoes came after its time, up to the step's Within.
@@ -204,9 +238,16 @@ func (e *Execution) sharedDelay(step Step) time.Duration {
 	if i < 0 {
 		return 0
 	}
-	began := done[i].drawn(seeding{e.seed, e.scenario.Name}, i+1)
-	if record := e.plan.Strikes[i]; done[i].AfterWrite {
-		began = cmp.Or(record.Began, record.At) - e.postponed() - e.planDelay()
+	return e.delayOf(i, step.Within, e.latenessOf(i))
+}
+
+// delayOf returns by how much the step with an index came after its time because of its Within, up to a limit. late
+// is the lateness before it.
+func (e *Execution) delayOf(i int, limit, late time.Duration) time.Duration {
+	step := e.scenario.Plan[i]
+	began := step.drawn(seeding{e.seed, e.scenario.Name}, i+1)
+	if record := e.plan.Strikes[i]; step.AfterWrite {
+		began = cmp.Or(record.Began, record.At) - max(e.postponed()+e.planDelay(), late)
 	}
-	return min(max(began-done[i].At, 0), step.Within)
+	return min(max(began-step.At, 0), limit)
 }

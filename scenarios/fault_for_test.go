@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -39,7 +40,7 @@ func TestForMeansTheStepThatUndoesEachKind(t *testing.T) {
 			filled(t, before+"fault: "+form+"}") // the form that errors show is valid
 			continue
 		}
-		want := filled(t, before+"fault: "+form+"}\n- {at: 65s, fault: "+formOf(remedy)+"}").YAML()
+		want := filled(t, before+"postpones: true, fault: "+form+"}\n- {at: 65s, fault: "+formOf(remedy)+"}").YAML()
 		assert.Equal(t, want, filled(t, beside).YAML())
 		assert.Equal(t, want, filled(t, before+"fault: {for: 50s, "+form[1:]+"}").YAML())
 		assert.Equal(t, want, filled(t, before+"duration: 50s, "+form[1:]).YAML())
@@ -57,6 +58,12 @@ func TestWrongUsesOfFor(t *testing.T) {
 		{"plan: [{at: 1s, for: 1s, fault: {kind: kill, on: [n1], for: 2s}}]", "this field is set twice"},
 		{planOf("15s isolate, on: [n1], for: 40s", "20s slow-link, delay: 1ms", "30s heal"),
 			"step 1: the heal of step 3 already undoes this fault at 30s"},
+		{planOf(kill+"30s", "20s restart, on: [n1]"), "step 1: the restart of step 2 already undoes this fault at 20s"},
+		{planOf("15s kill, on: [leader], for: 30s", "20s restart, on: [n1]"), "the restart of step 2 already undoes"},
+		{planOf("10s isolate, on: [n1], for: 20s", "30s heal"),
+			"step 1: for ends this fault at 30s, so the heal of step 2 has nothing to undo; remove that step"},
+		{planOf(kill+"5s", "25s kill, on: [n2]", "30s restart, on: [n1]"), "the restart of step 3 has nothing to undo"},
+		{planOf("15s unlist-node, on: [n2], for: 5s", "30s relist-node, on: [n2]"), "has nothing to undo"},
 		{"plan: [{at: 15s, for: 10s, kind: kill, on: n1}, {at: 22s, within: 5s, kind: pause, on: n2}]",
 			"step 1: with within, the fault may end before or after step 2"},
 		{planOf("15s unlist-node, on: [leader], for: 1s"), "only its number names a node"},
@@ -99,6 +106,66 @@ func TestForCountsFromTheMomentOfTheFault(t *testing.T) {
 	written := scripted{11 * time.Second, func(s *fakeStage) { s.recorder.roster.writtenAt = s.now }}
 	_, steps := played(t, s, 1, written)
 	assert.Equal(t, []time.Duration{11 * time.Second, 13 * time.Second}, []time.Duration{steps[0].At, steps[0].Until})
+}
+
+func TestAnUndoBesideForMayHaveAnotherUse(t *testing.T) {
+	const kill = "15s kill, on: [n1], for: 20s"
+	for _, plan := range []string{
+		planOf(kill, "20s kill, on: [n2]", "25s restart, on: [n2]"),
+		planOf(kill, "20s kill, on: [leader]", "40s restart, on: [victims]"),
+		planOf(kill, "36s full-disk, on: [n1], for: 5s", "45s restart, on: [n1]"),
+		planOf("15s kill, on: [n1, n2], for: 20s", "20s restart, on: [n1]"),
+		planOf("15s isolate, on: [n1], for: 5s", "25s isolate, on: [n2]", "30s heal"),
+	} {
+		_, err := decodeFile("own.yaml", []byte(plan))
+		assert.NoError(t, err, plan)
+	}
+}
+
+func TestAStepWithNothingToUndoLoadsAndIsNamed(t *testing.T) {
+	for plan, want := range map[string]string{
+		planOf("15s restart, on: [n1]"):                                "step 1, whose restart has nothing to undo",
+		planOf("15s bring-online, on: [e1]"):                           "step 1, whose bring-online has nothing to undo",
+		planOf("15s kill, on: [n1]", "20s heal"):                       "step 2, whose heal has nothing to undo",
+		planOf("15s kill, on: [n1]", "20s restart, on: [n1]"):          "",
+		planOf("15s full-disk, on: [n1]", "20s restart, on: [n1]"):     "",
+		planOf("15s take-offline, on: e1", "20s bring-online, on: e1"): "",
+	} {
+		named := ""
+		for _, o := range filled(t, plan).Undecidable() {
+			if strings.HasPrefix(o.What, "step") {
+				named = o.What
+			}
+		}
+		assert.Equal(t, want, named, plan)
+	}
+}
+
+// The waits for slow restarts make the later faults late, and the last ones later than the end of the run.
+func TestALateFaultKeepsItsLength(t *testing.T) {
+	var rolling []string
+	for i := range 9 {
+		rolling = append(rolling, fmt.Sprintf("%ds terminate, on: [n%d], for: 5s", 10+10*i, 1+i%3))
+	}
+	const first = "10s kill, on: [n1], for: 5s"
+	for _, plan := range []string{
+		planOf(rolling...) + "lasts: 100s",
+		planOf(first, "17s isolate, on: [n3], for: 20s", "30s pause, on: [n2], for: 10s"),
+		"plan: [{at: 10s, for: 5s, kind: kill, on: n1}, {at: 17s, within: 4s, for: 6s, kind: pause, on: n2}]",
+		"plan: [{at: 10s, for: 5s, kind: kill, on: n1}, " +
+			"{at: 17s, within: 4s, after_write: true, for: 6s, kind: pause, on: n2}]",
+	} {
+		s := filled(t, plan)
+		s.Cluster.AsNacos = true
+		written := scripted{26 * time.Second, func(s *fakeStage) { s.recorder.roster.writtenAt = s.now }}
+		_, steps := played(t, s, 1, written)
+		require.Len(t, steps, len(s.Plan), plan)
+		for i, fault := range slices.DeleteFunc(slices.Clone(steps), run.Injection.Ends) {
+			undo := steps[slices.IndexFunc(steps, func(s run.Injection) bool { return s.Ends() && s.At == fault.Until })]
+			assert.Equal(t, s.WrittenPlan()[i].Fault.For, cmp.Or(undo.Began, undo.At)-fault.At, "%d of %s", i+1, plan)
+		}
+		assert.GreaterOrEqual(t, steps[2].At, 25*time.Second, "n1 must serve first")
+	}
 }
 
 func TestForOfOverlappingOperations(t *testing.T) {

@@ -53,8 +53,8 @@ const exampleHint = "`muster scenarios --json leader-isolated` prints an example
 const planHint = `a plan is enough, such as "plan": [{"at": "15s", "fault": {"kind": "kill", "on": ["leader"]}}]`
 
 // forAll reports whether a condition holds for each field.
-func forAll(fields []string, holds func(string) bool) bool {
-	return !slices.ContainsFunc(fields, func(field string) bool { return !holds(field) })
+func forAll[T any](fields []T, holds func(T) bool) bool {
+	return !slices.ContainsFunc(fields, func(field T) bool { return !holds(field) })
 }
 
 // decodeFile decodes and validates the scenarios in a file's text.

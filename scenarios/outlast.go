@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/internal/base/facts"
 	"muster/internal/base/words"
 	"muster/model"
 	"muster/model/run"
@@ -33,7 +34,7 @@ func (s Scenario) OutlastingTimers(
 	timers []run.Timer, restart time.Duration, mayLengthen bool,
 ) (_ Scenario, omitted []run.Omission) {
 	if s.Cluster.AsNacos {
-		restart = max(restart, nacosRestart)
+		restart = max(restart, facts.NacosRestart)
 	}
 	started := s.startedTimers(timers, restart)
 	for _, t := range started {
@@ -48,6 +49,9 @@ func (s Scenario) OutlastingTimers(
 	isQuiet := keepsLength
 	for _, t := range started {
 		o := run.Omission{Kind: run.MayCome, What: t.String(), Why: s.whyUnseen(t), Due: t.due, OfDefault: isQuiet}
+		if t.Shorter != "" {
+			o.Shorter = t.Setting + "=" + t.Shorter
+		}
 		switch {
 		case o.Why != "" && keepsLength: // one reason for all, so that an overview needs one line
 			o.Why = "built-in scenarios and reproducers keep their length; to see that, raise lasts in a copy"

@@ -274,6 +274,9 @@ type Step struct {
 	Within time.Duration `json:"within_ns,omitempty"`
 	// AfterWrite replaces the random delay with a wait for a write; see [AfterWrite].
 	AfterWrite bool `json:"after_write,omitempty"`
+	// Postpones makes all later steps as late as this one is, for example after a wait for slow restarts. Reading sets
+	// it for Fault.For.
+	Postpones bool `json:"postpones,omitempty"`
 	// Episode names the episode of the catalog that begins with this step; see [Scenario.WithoutEpisodes].
 	Episode string `json:"episode,omitempty"`
 	// Fault is the fault to inject.

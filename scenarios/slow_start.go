@@ -10,9 +10,6 @@ import (
 	"muster/model/run"
 )
 
-// nacosRestart is how long a node takes to restart under Cluster.AsNacos (node/restartsLikeJava).
-const nacosRestart = 10 * time.Second
-
 // NacosRestarts is the time that a scenario for Cluster.AsNacos must have to spare for restarts. The run is extended if
 // they take longer.
 const NacosRestarts = 45 * time.Second
@@ -34,7 +31,7 @@ func (e *Execution) awaitRestarts(ctx context.Context, record *run.Injection, un
 		case s.Kind.Lasts() && s.Until == 0 && !slices.Contains(undone, i+1):
 			return nil
 		case boots(s.Kind) && facts.HitsNode(e.run, s):
-			ready = cmp.Or(s.Began, s.At) + nacosRestart
+			ready = cmp.Or(s.Began, s.At) + facts.NacosRestart
 		}
 	}
 	if ready <= record.At {

@@ -27,6 +27,8 @@ type Omission struct {
 	OfDefault bool `json:"of_default,omitempty"`
 	// Due is the earliest time at which the timer of MayCome or Outlasted can have its effect.
 	Due time.Duration `json:"due_ns,omitempty"`
+	// Shorter is a setting that makes that timer much shorter, as "name=value", if one is known.
+	Shorter string `json:"shorter,omitempty"`
 }
 
 // IsTimer reports whether the omission names a timer that a fault starts.

@@ -9,6 +9,8 @@ type Timer struct {
 	Effect string
 	// Setting is the name of the setting that governs it, if there is one.
 	Setting string
+	// Shorter, if not empty, is a value of Setting that makes the timer much shorter.
+	Shorter string
 
 	// StartedBy has the disruptions that start it. OverGRPC has those that do so only if an instance depends on a
 	// gRPC connection.

@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"muster/model/run"
 )
@@ -43,6 +44,9 @@ func Unsupported(s run.Injection) bool {
 
 // NeedsBoot reports whether a kind of fault ends a machine's program.
 func NeedsBoot(kind run.Kind) bool { return slices.Contains(kind.UndoneBy(), run.KindRestart) }
+
+// NacosRestart is how long a node that imitates Nacos takes to restart (node/restartsLikeJava).
+const NacosRestart = 10 * time.Second
 
 // HitsNode reports whether a fault affects a machine other than those of the clients and the applications.
 func HitsNode(r run.Run, s run.Injection) bool {

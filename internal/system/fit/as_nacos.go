@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/internal/base/facts"
 	"muster/internal/system"
 	"muster/model"
 	"muster/model/run"
@@ -20,9 +21,22 @@ func AsNacos(scenario scenarios.Scenario) scenarios.Scenario {
 	scenario = scenario.WithoutEpisodes()
 	fitted := judgedAsNacos(scenario)
 	if !scenario.Cluster.AsNacos {
-		fitted = WithRestarts(fitted, scenario.Lasts, scenarios.NacosRestarts)
+		fitted = WithRestarts(fitted, scenario.Lasts, max(scenarios.NacosRestarts, postponement(scenario.Plan)))
 	}
 	return fitted
+}
+
+// postponement returns by how much the waits for Nacos's restarts can postpone a plan.
+func postponement(plan scenarios.Plan) (total time.Duration) {
+	if !slices.ContainsFunc(plan, func(step scenarios.Step) bool { return step.Postpones }) {
+		return 0
+	}
+	for _, step := range plan {
+		if slices.Contains(step.Fault.Kind.Undoes(), run.KindKill) {
+			total += facts.NacosRestart
+		}
+	}
+	return total
 }
 
 // WithRestarts gives a scenario that may restart nodes extra time, in which its clients keep working. planned is its

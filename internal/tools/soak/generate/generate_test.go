@@ -46,6 +46,7 @@ var neverWritten = map[string]string{
 	"load.etcd":                   "the node's clients have no such options",
 	"load.watch_wait":             "only Consul has long polls",
 	"plan.episode":                "muster writes it",
+	"plan.postpones":              "reading sets it for a fault with for",
 	"plan.fault.for":              "the generator writes the step that reading would add",
 	"plan.fault.id":               "only undoes needs it",
 	"plan.fault.undoes":           "the generator's steps undo all faults of their kind",
