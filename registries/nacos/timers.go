@@ -1,19 +1,24 @@
 package nacos
 
 import (
+	"strconv"
 	"time"
 
 	"muster/model/run"
 	"muster/registries/internal/manual"
 )
 
+// shorter returns Timer.Shorter for a setting in milliseconds. A sixth is too large a change to be taken for noise.
+func shorter(now time.Duration) string { return strconv.FormatInt(max(now.Milliseconds()/6, 1), 10) }
+
 // timersOf returns the timers that faults start in Nacos 2, or in a node that has its settings without its weaknesses.
 func timersOf(r *manual.Reading, likeNacos bool) []run.Timer {
 	const checkInterval = 5 * time.Second
+	expiry := r.Time(clientExpiry, time.Millisecond, 3*time.Minute)
 	copies := run.Timer{
-		Length:  r.Time(clientExpiry, time.Millisecond, 3*time.Minute) + checkInterval,
+		Length:  expiry + checkInterval,
 		Effect:  "a node removes the clients that no other node has confirmed",
-		Setting: clientExpiry, Affects: run.EphemeralCopies,
+		Setting: clientExpiry, Shorter: shorter(expiry), Affects: run.EphemeralCopies,
 	}
 	if !likeNacos {
 		// Such a node hides the copy of a connection whose client has moved, and drops the copies that a peer no
@@ -33,12 +38,13 @@ func timersOf(r *manual.Reading, likeNacos bool) []run.Timer {
 	}
 
 	// An operator's change expires after any connection of its instance has ended (alibaba/nacos#11890).
-	metadata := r.Time(metadataAge, time.Millisecond, time.Minute) +
-		r.Time(metadataChecks, time.Millisecond, checkInterval)
+	age := r.Time(metadataAge, time.Millisecond, time.Minute)
+	metadata := age + r.Time(metadataChecks, time.Millisecond, checkInterval)
 	overrides := func(connectionEnds time.Duration, causes run.Disruptions) run.Timer {
 		return run.Timer{
 			Effect: "a node undoes an operator's change of an instance that has moved",
-			Length: connectionEnds + metadata, Setting: metadataAge, OverGRPC: causes, Affects: run.Overrides,
+			Length: connectionEnds + metadata, Setting: metadataAge, Shorter: shorter(age),
+			OverGRPC: causes, Affects: run.Overrides,
 		}
 	}
 	return []run.Timer{

@@ -18,18 +18,24 @@ type Cause struct {
 	RecursWithoutAll bool `json:"recurs_without_all,omitempty"`
 	// Needs are each enough to remove for the failure to go away.
 	Needs []Need `json:"needs,omitempty"`
+	// Spare holds switches and settings that can all be removed while the failure stays.
+	Spare Need `json:"-"`
 	// Behaviours describe the switches of Needs.
 	Behaviours []Behaviour `json:"behaviours,omitempty"`
-	// Timers describe those that the faults have started, and that last as long as the failure. They are not tested.
+	// Timers describe those that last as long as the failure, but could not be tested.
 	Timers []string `json:"timers,omitempty"`
 	// Incomplete is set if the budget ended the search.
 	Incomplete bool `json:"incomplete,omitempty"`
 }
 
-// Need is a switch or a setting without which a failure goes away. It has several if all of them must be removed.
+// Need is a switch, a setting or a long timer without which a failure goes away. It has several switches or settings if
+// all of them must be removed.
 type Need struct {
 	Switches []string          `json:"switches,omitempty"`
 	Settings map[string]string `json:"settings,omitempty"`
+	// Timer describes a timer, and Shorter is the setting that shortens it, as "name=value".
+	Timer   string `json:"timer,omitempty"`
+	Shorter string `json:"shorter,omitempty"`
 	// Of the seeds that fail with it, Passed pass without it, and Changed violate the property in another way or
 	// by far less.
 	Passed  int `json:"passed"`
@@ -80,6 +86,9 @@ type Row struct{ Label, Text string }
 // Rows returns the sentences on the cause. There are none if nothing was tested. property names what is violated.
 func (c Cause) Rows(property string) (rows []Row) {
 	for _, need := range c.Needs {
+		if need.Timer != "" {
+			rows = append(rows, Row{"Cause", "A timer: " + need.Timer + "."})
+		}
 		rows = append(rows, Row{"Cause", need.text(property)})
 		for _, b := range c.Behaviours {
 			if slices.Contains(need.Switches, b.Name) {
@@ -87,17 +96,18 @@ func (c Cause) Rows(property string) (rows []Row) {
 			}
 		}
 	}
-	tested := words.Plural(c.Switches, "imitated behaviour or defect", "imitated behaviours and defects")
 	switch {
 	case c.Incomplete:
 		rows = append(rows, Row{"Cause", "The budget ran out before all behaviours and settings were tested."})
 	case c.RecursWithoutAll:
-		rows = append(rows, Row{"Cause", "The run fails in the same way without the nodes' " + tested + "."})
+		rows = append(rows, Row{"Cause", "No imitated behaviour or defect is to blame: the run still fails when all " +
+			"are switched off."})
 	case c.Switches > 0 && len(c.Behaviours) == 0:
+		tested := words.Plural(c.Switches, "imitated behaviour or defect", "imitated behaviours and defects")
 		rows = append(rows, Row{"Cause", "Of " + tested + ", none is needed with every failing seed."})
 	}
 	for _, timer := range c.Timers {
-		rows = append(rows, Row{"Setting", "This timer may govern the failure: " + timer + "."})
+		rows = append(rows, Row{"Setting", "Not tested, but this timer lasts as long as the failure: " + timer + "."})
 	}
 	return rows
 }
@@ -111,6 +121,9 @@ func (n Need) text(property string) string {
 	without := "Without " + words.ListOf(names)
 	if len(names) > 1 {
 		without += " together"
+	}
+	if n.Shorter != "" {
+		without = "Tested: with " + n.Shorter
 	}
 	seeds := Share{Count: n.Passed, Of: n.Passed + n.Changed}
 	switch {

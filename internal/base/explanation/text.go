@@ -35,7 +35,7 @@ func (e Explanation) FaultsText() string {
 		}
 	}
 	if len(e.Faults) == 0 {
-		return "No fault is needed."
+		return "None of a node or a link is needed: what the clients do is enough."
 	}
 	if len(needed) > 0 {
 		sentences = append(sentences, "Needed: "+strings.Join(needed, "; ")+".")

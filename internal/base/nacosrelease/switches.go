@@ -123,7 +123,7 @@ var switches = []Switch{
 	{Name: "rpc/neverSuspect", First: "2.2.0", Fixed: "2.3.0",
 		Source:   "alibaba/nacos#10909, from acc8ab46cf until 51903edd82",
 		Settings: []string{"nacos.remote.server.grpc.sdk.keep-alive-time"},
-		Note:     "Its setting exists since 2.2.1, and muster's node does not imitate that."},
+		Note:     "Nacos reads keep-alive-time from 2.2.1 on. muster ignores it, so try it on real Nacos."},
 
 	// Behaviours of Raft.
 	{Name: "consensus/forwardToFormerLeader", Settings: electionTimeout,

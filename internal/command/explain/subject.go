@@ -47,6 +47,8 @@ type subject struct {
 	code diagnose.Code
 	// first is the verdict of the first run.
 	first *checker.Verdict
+	// faults counts those of the reduced case. It is 0 until they are tested.
+	faults int
 }
 
 func (r Request) newSubject(ctx context.Context, f shrinkcmd.Failure, cause shrinkcmd.Cause) (*subject, error) {
@@ -134,7 +136,7 @@ func (s *subject) Shrink(ctx context.Context, observe func(diagnose.Run) bool) (
 		}
 		t := s.failure.Trial(c, r.verdict, *s.first, r.delays)
 		if t.Fails {
-			if t.Fails, _, err = s.cause.KeptIn(ctx, cases.Scenario(c), r.verdict, r.injected); !t.Fails {
+			if t.Fails, _, err = s.cause.KeptIn(ctx, cases.Scenario(c), c.Seed, r.verdict, r.injected); !t.Fails {
 				r.Run = diagnose.Run{} // it neither passes nor has this failure
 			}
 		}
@@ -188,10 +190,33 @@ func (s *subject) Run(ctx context.Context, c candidate, at time.Duration, seed u
 		return diagnose.Run{}, err
 	}
 	r, err := s.conclude(ctx, running)
+	if err != nil || r.Outcome != diagnose.Fails || countFaults(c) >= s.faults {
+		return r.Run, err
+	}
+	// Without one of its faults, the case may fail for another reason. This failure then needs that fault.
+	hasCause, _, err := s.cause.KeptIn(ctx, cases.Scenario(c), seed, r.verdict, r.injected)
+	if !hasCause {
+		r.Outcome = diagnose.Passes
+	}
 	return r.Run, err
 }
 
+func countFaults(c candidate) int {
+	return len(c.Faults()) + len(c.Load.Load.Silences) + len(c.Load.Load.Outages)
+}
+
 func (s *subject) Controls(reduced candidate) (controls []diagnose.Control[cases.Setup]) {
+	s.faults = countFaults(reduced)
+	for i, call := range reduced.Load.Load.RollCalls {
+		if call.Expiry {
+			control := diagnose.Control[cases.Setup]{
+				Case: reduced.Clone(), Text: fmt.Sprintf("the silence of a client in the roll call from %v", call.From),
+			}
+			control.Case.Load.Load.RollCalls = slices.Clone(reduced.Load.Load.RollCalls)
+			control.Case.Load.Load.RollCalls[i].Expiry = false
+			controls = append(controls, control)
+		}
+	}
 	for fewer, what := range reduce.WithoutEachPause(cases.Scenario(reduced)) {
 		controls = append(controls, diagnose.Control[cases.Setup]{Case: cases.Of(fewer, reduced.Seed), Text: what})
 	}

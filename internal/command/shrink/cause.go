@@ -23,8 +23,8 @@ import (
 //
 // A violated guarantee is a bug, so any smaller case with its signature shows one. But a correct cluster misses an
 // objective, and Nacos violates guarantees, for many reasons: a lone node loses its memory at any restart. Such a
-// failure keeps its cluster, and must still need the behaviours and the settings that it needed. It must reach beyond
-// the victims of its faults if it did, and an objective's time must stay at least half as long.
+// failure keeps its cluster. What cured it must still cure it, and it must still fail without what it could spare. It
+// must reach beyond the victims of its faults if it did, and an objective's time must stay at least half as long.
 type Cause struct {
 	explanation.Cause
 	failure Failure
@@ -36,6 +36,8 @@ type Cause struct {
 type observation struct {
 	verdict       checker.Verdict
 	onlyAtVictims bool
+	// isIdle is set if the run could not pass, because its faults had no effect or met no call.
+	isIdle bool
 	// records is the length of its trace.
 	records uint64
 }
@@ -63,6 +65,18 @@ func (f Failure) FindCause(ctx context.Context, jobs int, more func(runCost uint
 	if f.isOfObjective() { // the bounds of a guarantee follow from the settings
 		factors.Settings = slices.Sorted(maps.Keys(cluster.Settings))
 	}
+	timers, err := f.timers(first.verdict)
+	if err != nil {
+		return c, err
+	}
+	var untested []string
+	for _, timer := range timers {
+		if timer.Shorter == "" {
+			untested = append(untested, timer.What)
+		} else {
+			factors.Timers = append(factors.Timers, explanation.Need{Timer: timer.What, Shorter: timer.Shorter})
+		}
+	}
 	rerun := func(ctx context.Context, s scenarios.Scenario, seed uint64) (reduce.Recurrence, error) {
 		if !more(first.records) {
 			return reduce.Unjudged, reduce.ErrBudget
@@ -75,13 +89,13 @@ func (f Failure) FindCause(ctx context.Context, jobs int, more func(runCost uint
 	}
 	c.Behaviours = behaviours(c.Needs, cluster)
 	if len(c.Needs) == 0 {
-		c.Timers, err = f.timers(first.verdict)
+		c.Timers = append(c.Timers, untested...)
 	}
-	return c, err
+	return c, nil
 }
 
-// timers describes those of the failure's run that a violation has outlasted, or that it awaits at the run's end.
-func (f Failure) timers(v checker.Verdict) (descriptions []string, _ error) {
+// timers returns those of the failure's run that a violation has outlasted, or that it awaits at the run's end.
+func (f Failure) timers(v checker.Verdict) (timers []run.Omission, _ error) {
 	const lastRound = 10 * time.Second // clients stop looking just before the end
 	var until time.Duration
 	for _, e := range v.Evidence {
@@ -93,10 +107,10 @@ func (f Failure) timers(v checker.Verdict) (descriptions []string, _ error) {
 	omitted, err := f.Folder.ReadOmissions(run.OmittedFile)
 	for _, o := range omitted {
 		if o.IsTimer() && until >= min(o.Due, f.Run.Lasted-lastRound) {
-			descriptions = append(descriptions, o.What)
+			timers = append(timers, o)
 		}
 	}
-	return descriptions, err
+	return timers, err
 }
 
 // behaviours describes the switches of some needs.
@@ -124,6 +138,8 @@ func (f Failure) observe(ctx context.Context, s scenarios.Scenario, seed uint64)
 		o.verdict, _ = result.Verdict(f.Property)
 	}
 	o.onlyAtVictims = signature.OnlyAtVictims(o.verdict, in.Plan)
+	exercised, isJudged := result.Verdict(checker.Exercised)
+	o.isIdle = isJudged && exercised.Outcome != checker.Holds
 	o.records = result.Run.TraceRecords
 	return o, cmp.Or(ctx.Err(), result.Err)
 }
@@ -152,16 +168,16 @@ func measuredTime(v checker.Verdict) float64 {
 	return v.Objective.Measured.Value
 }
 
-// KeptIn reports whether a scenario has the cause, given that its run has the failure's signature. verdict and injected
-// are those of that run. It also returns the trace records of the control runs that it has made.
+// KeptIn reports whether a scenario has the cause, given that its run has the failure's signature. seed, verdict and
+// injected are those of that run. It also returns the trace records of the control runs that it has made.
 func (c Cause) KeptIn(
-	ctx context.Context, s scenarios.Scenario, verdict checker.Verdict, injected run.Plan,
+	ctx context.Context, s scenarios.Scenario, seed uint64, verdict checker.Verdict, injected run.Plan,
 ) (isKept bool, records uint64, _ error) {
 	if c.first == nil {
 		return true, 0, nil
 	}
 	o := observation{verdict: verdict, onlyAtVictims: signature.OnlyAtVictims(verdict, injected)}
-	return c.keptIn(ctx, s, o)
+	return c.keptIn(ctx, s, seed, o)
 }
 
 // KeptBy is like KeptIn for a scenario that has not run yet.
@@ -173,24 +189,31 @@ func (c Cause) KeptBy(ctx context.Context, s scenarios.Scenario) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	isKept, _, err := c.keptIn(ctx, s, o)
+	isKept, _, err := c.keptIn(ctx, s, c.failure.Run.Seed, o)
 	return isKept, err
 }
 
-func (c Cause) keptIn(ctx context.Context, s scenarios.Scenario, o observation) (isKept bool, records uint64, _ error) {
+func (c Cause) keptIn(
+	ctx context.Context, s scenarios.Scenario, seed uint64, o observation,
+) (isKept bool, records uint64, _ error) {
 	if !c.failure.keepsCluster(s.Cluster) || c.recurrence(o) != reduce.Recurs {
 		return false, 0, nil
 	}
 	for _, need := range c.Needs {
-		control, err := c.failure.observe(ctx, reduce.WithoutNeed(s, need), c.failure.Run.Seed)
+		control, err := c.failure.observe(ctx, reduce.WithoutNeed(s, need), seed)
 		records += control.records
 		result := c.recurrence(control)
 		hasOtherCause := result == reduce.Changed && need.Changed == 0
-		if err != nil || result == reduce.Recurs || hasOtherCause {
+		cannotConfirm := control.isIdle && !c.first.isIdle // the right fix would leave the case undecided
+		if err != nil || result == reduce.Recurs || hasOtherCause || cannotConfirm {
 			return false, records, err
 		}
 	}
-	return true, records, nil
+	if len(c.Spare.Switches)+len(c.Spare.Settings) == 0 {
+		return true, records, nil
+	}
+	control, err := c.failure.observe(ctx, reduce.WithoutNeed(s, c.Spare), seed)
+	return err == nil && c.recurrence(control) == reduce.Recurs, records + control.records, err
 }
 
 // keepsCluster reports whether a cluster is large enough for the failure's cause.

@@ -81,6 +81,7 @@ func (f Failure) first(scenario scenarios.Scenario, injected run.Plan) scenarios
 	scenario = reduce.Settled(scenario, f.Run.Seed, injected)
 	scenario.Source = fmt.Sprintf("%s with seed %d, reduced by muster shrink.", scenario.Name, f.Run.Seed)
 	scenario.Name = strings.TrimSuffix(scenario.Name, words.ShrunkSuffix) + words.ShrunkSuffix
+	scenario.Claim = fmt.Sprintf("The property %s holds.", f.Property)
 	scenario.File = ""
 	scenario.CopyOf = ""
 	scenario.Profiles = scenario.Profiles[:1]

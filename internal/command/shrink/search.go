@@ -63,7 +63,7 @@ func (s *reduction) smallest(
 			t, err := s.trialOf(c, r.verdict, first, w.scratch)
 			var ofControls uint64
 			if t.Fails && err == nil {
-				t.Fails, ofControls, err = s.cause.KeptIn(ctx, cases.Scenario(c), r.verdict, r.injected)
+				t.Fails, ofControls, err = s.cause.KeptIn(ctx, cases.Scenario(c), c.Seed, r.verdict, r.injected)
 			}
 			t.Cost = min(r.made.TraceRecords+ofControls, budget/minRuns)
 			if s.Runs > 0 {

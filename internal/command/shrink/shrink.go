@@ -89,7 +89,6 @@ func (s *reduction) shrink(ctx context.Context, scenario scenarios.Scenario) (er
 		return fmt.Errorf("the failure did not reproduce: %s %s (muster replay shows whether the run has changed)",
 			s.failure.Property, describe(first))
 	}
-	scenario.Claim = fmt.Sprintf("The property %s holds.", first.Property)
 	if err := s.findCause(ctx); err != nil {
 		return err
 	}

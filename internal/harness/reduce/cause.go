@@ -5,7 +5,9 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"path"
 	"slices"
+	"strings"
 
 	"muster/internal/base/explanation"
 	"muster/internal/base/minimize"
@@ -35,6 +37,8 @@ type Rerun func(ctx context.Context, s scenarios.Scenario, seed uint64) (Recurre
 type Factors struct {
 	// Switches are defects and imitated behaviours of Nacos. Settings are keys of the cluster's settings.
 	Switches, Settings []string
+	// Timers are the needs to test, each with its Timer and Shorter.
+	Timers []explanation.Need
 }
 
 // causeSeeds is how many failing seeds a need is tested with, and maxCauseSeeds how many are tried to find those. Any
@@ -59,6 +63,28 @@ func FindCause(
 	cause.Needs, cause.RecursWithoutAll = a.needs(factors.Switches, switches)
 	ofSettings, _ := a.needs(factors.Settings, settings)
 	cause.Needs = append(cause.Needs, ofSettings...)
+	for _, timer := range factors.Timers {
+		if a.run(removal{timer, seed})[0] == Recurs {
+			continue
+		}
+		if need, isNeeded := a.confirm(timer); isNeeded {
+			cause.Needs = append(cause.Needs, need)
+		} else if a.err != nil {
+			cause.Timers = append(cause.Timers, timer.Timer)
+		}
+	}
+	spareSwitches, spareSettings := slices.Clone(factors.Switches), slices.Clone(factors.Settings)
+	for _, need := range cause.Needs {
+		spareSwitches = slices.DeleteFunc(spareSwitches, func(name string) bool {
+			return slices.Contains(need.Switches, name)
+		})
+		spareSettings = slices.DeleteFunc(spareSettings, func(key string) bool {
+			_, isNeeded := need.Settings[key]
+			return isNeeded
+		})
+	}
+	cause.Spare = a.spare(cause.Spare, spareSwitches, switches, spareSplits)
+	cause.Spare = a.spare(cause.Spare, spareSettings, settings, spareSplits)
 	cause.Incomplete = errors.Is(a.err, ErrBudget)
 	if cause.Incomplete {
 		return cause, nil
@@ -66,8 +92,15 @@ func FindCause(
 	return cause, a.err
 }
 
-// WithoutNeed returns the scenario without the switches and the settings of a need.
+// WithoutNeed returns the scenario without the switches and the settings of a need, or with its timer shortened.
 func WithoutNeed(s scenarios.Scenario, need explanation.Need) scenarios.Scenario {
+	if name, value, isTimer := strings.Cut(need.Shorter, "="); isTimer {
+		s = withSettings(s, func(key string) bool { return path.Base(key) != name }) // a node may have its own value
+		settings := map[string]string{name: value}
+		maps.Copy(settings, s.Cluster.Settings)
+		s.Cluster.Settings = settings
+		return s
+	}
 	s.Cluster = s.Cluster.Without(need.Switches...)
 	removed := slices.Collect(maps.Keys(need.Settings))
 	return withSettings(s, func(key string) bool { return !slices.Contains(removed, key) })
@@ -174,6 +207,32 @@ func (a *ablation) suspects(factors []string, of func([]string) explanation.Need
 	}
 	slices.Sort(suspects)
 	return suspects
+}
+
+// spareSplits is how often spare may halve a group. A failure that depends on timing would take two runs per factor.
+const spareSplits = 2
+
+// spare adds factors to those that are known to be spare, as long as the failure recurs without all of them.
+func (a *ablation) spare(
+	known explanation.Need, factors []string, of func([]string) explanation.Need, splits int,
+) explanation.Need {
+	if len(factors) == 0 {
+		return known
+	}
+	more := of(factors)
+	more.Switches = slices.Concat(known.Switches, more.Switches)
+	if more.Settings != nil {
+		maps.Copy(more.Settings, known.Settings)
+	}
+	if a.run(removal{more, a.seeds[0]})[0] == Recurs {
+		return more
+	}
+	if splits > 0 && len(factors) > 1 {
+		for half := range slices.Chunk(factors, (len(factors)+1)/2) {
+			known = a.spare(known, half, of, splits-1)
+		}
+	}
+	return known
 }
 
 // confirm runs the failing seeds without a need. It is needed if some run was judged, and the failure recurs in none.

@@ -67,8 +67,18 @@ func TestFindCause(t *testing.T) {
 		})
 	}
 
+	timed := factors
+	timed.Timers = []explanation.Need{{Timer: "idle", Shorter: "v=1"}, {Timer: "governing", Shorter: "w=1"}}
+	cause, err := FindCause(t.Context(), s, 1, timed, 1,
+		func(_ context.Context, s scenarios.Scenario, _ uint64) (Recurrence, error) {
+			return failsIf(s.Cluster.Settings["w"] == "" && slices.Contains(s.Cluster.Defects(), "g")), nil
+		})
+	require.NoError(t, err)
+	assert.Equal(t, []explanation.Need{needs(3, "g"), {Timer: "governing", Shorter: "w=1", Passed: 3}}, cause.Needs)
+	assert.Equal(t, explanation.Need{Switches: strings.Split("abcdefhijk", ""), Settings: s.Cluster.Settings}, cause.Spare)
+
 	var runs atomic.Int32
-	cause, err := FindCause(t.Context(), s, 1, factors, 1,
+	cause, err = FindCause(t.Context(), s, 1, factors, 1,
 		func(_ context.Context, s scenarios.Scenario, _ uint64) (Recurrence, error) {
 			if runs.Add(1) > 4 {
 				return Unjudged, ErrBudget
