@@ -52,9 +52,9 @@ const exampleHint = "`muster scenarios --json leader-isolated` prints an example
 // planHint shows the least that a scenario needs.
 const planHint = `a plan is enough, such as "plan": [{"at": "15s", "fault": {"kind": "kill", "on": ["leader"]}}]`
 
-// forAll reports whether a condition holds for each field.
-func forAll[T any](fields []T, holds func(T) bool) bool {
-	return !slices.ContainsFunc(fields, func(field T) bool { return !holds(field) })
+// forAll reports whether a condition holds for each item.
+func forAll[T any](items []T, holds func(T) bool) bool {
+	return !slices.ContainsFunc(items, func(item T) bool { return !holds(item) })
 }
 
 // decodeFile decodes and validates the scenarios in a file's text.

@@ -75,7 +75,8 @@ func TestFindCause(t *testing.T) {
 		})
 	require.NoError(t, err)
 	assert.Equal(t, []explanation.Need{needs(3, "g"), {Timer: "governing", Shorter: "w=1", Passed: 3}}, cause.Needs)
-	assert.Equal(t, explanation.Need{Switches: strings.Split("abcdefhijk", ""), Settings: s.Cluster.Settings}, cause.Spare)
+	spare := explanation.Need{Switches: strings.Split("abcdefhijk", ""), Settings: s.Cluster.Settings}
+	assert.Equal(t, spare, cause.Spare)
 
 	var runs atomic.Int32
 	cause, err = FindCause(t.Context(), s, 1, factors, 1,

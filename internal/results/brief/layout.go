@@ -112,7 +112,8 @@ const (
 // fitting returns the text of the sentences that fit maxLines, with a count of the others. The first one always stays.
 func (b block) fitting(width int) string {
 	text := func(kept []string) string {
-		return strings.Join(kept, " ") + " The report has " + words.Counted(len(b.sentences)-len(kept), "more note") + "."
+		others := words.Counted(len(b.sentences)-len(kept), "more note")
+		return strings.Join(kept, " ") + " The report has " + others + "."
 	}
 	kept := []string{b.sentences[0]}
 	for _, next := range b.sentences[1:] {
@@ -161,7 +162,9 @@ func shortened(blocks []block, limit int) []block {
 		for n, b := range blocks {
 			switch {
 			case b.maxLines == 1 && b.rank != ofGap:
-			case next < 0, b.rank < blocks[next].rank, b.rank == blocks[next].rank && b.maxLines >= blocks[next].maxLines:
+			case next < 0, b.rank < blocks[next].rank:
+				next = n
+			case b.rank == blocks[next].rank && b.maxLines >= blocks[next].maxLines:
 				next = n
 			}
 		}
