@@ -23,6 +23,8 @@
 //
 // # Where to change what
 //
+// A path with a folder begins at the root of the repository.
+//
 //	a new guarantee                              the steps in property.go
 //	the rule of a guarantee                      the function that property.go names
 //	linearizability, checked with porcupine      checker/internal/linear/linearizable.go

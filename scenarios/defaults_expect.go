@@ -83,7 +83,7 @@ func (s Scenario) isSlowAt(at time.Duration) bool {
 // faults that it never undoes. It also says so if the file's faults are too short for a roll call, or if a step has
 // nothing to undo.
 func (s Scenario) Undecidable() (all []run.Omission) {
-	all = s.idleUndo()
+	all = append(s.idleUndo(), s.idleParameters()...)
 	if s.IsBuiltIn() || s.Applications.Any() {
 		return all
 	}

@@ -194,7 +194,7 @@ func stepHint(path, key string, object document.Node) (hint, meant string) {
 	ends := []string{"from", "to", "source", "destination"}
 	switch isEnd := slices.Contains(ends, strings.ToLower(key)); {
 	case isEnd && !isDuration(value.Text) && slices.Contains(valid, "sides"):
-		return "write both ends as sides, as in sides: [[leader], [followers]]", ""
+		return "write both ends as sides, the sender first, as in sides: [[leader], [followers]]", ""
 	case strings.EqualFold(key, "to") && isDuration(value.Text):
 		return "write how long the fault lasts, not when it ends, as in for: 40s", ""
 	case isStep && value.IsObject && len(spelling.Near(key, []string{"fault"})) > 0:
@@ -296,4 +296,21 @@ func usualFault(remedy run.Kind) run.Kind {
 		}
 	}
 	return ""
+}
+
+// idleParameters names the parameters in a user's plan that their kinds ignore. Earlier releases have loaded such
+// files, so they cannot be refused.
+func (s Scenario) idleParameters() (idle []run.Omission) {
+	if s.IsBuiltIn() || s.IsReproducer() {
+		return nil
+	}
+	for i, step := range s.WrittenPlan() {
+		for _, key := range step.Fault.idleKeys() {
+			idle = append(idle, run.Omission{
+				Kind: run.NotApplied, What: fmt.Sprintf("%s of step %d", key, i+1),
+				Why: fmt.Sprintf("%s takes no %s", step.Fault.Kind, key),
+			})
+		}
+	}
+	return idle
 }

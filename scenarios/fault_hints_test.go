@@ -7,6 +7,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"muster/model/run"
 )
 
 func TestShortFormsMeanTheFullOnes(t *testing.T) {
@@ -85,7 +87,8 @@ func TestOneMessageHasEachMistakeAndWhatIsRight(t *testing.T) {
 }
 
 func TestParametersThatFilesCouldAlwaysHaveStayValid(t *testing.T) {
-	filled(t, planOf("15s kill, on: [n1], delay: 5s"))
+	require.Contains(t, filled(t, planOf("15s kill, on: [n1], delay: 5s")).Undecidable(),
+		run.Omission{Kind: run.NotApplied, What: "delay of step 1", Why: "kill takes no delay"})
 }
 
 func TestTheReadmesScenario(t *testing.T) {

@@ -25,9 +25,9 @@
 // its first message to each peer, and any message that seems late or early (late.go). Durations from a peer whose clock
 // drifts are converted to the receiver's clock (drift.go).
 //
-// Nacos 1.x syncs whole lists, where this package sends only the changed instances. A list cannot say when an absent
-// instance was last heard from, so it drops live instances after a partition. It also sends n² instances for n
-// registrations.
+// Nacos 1.x syncs whole lists, where this package sends only the clients that have changed. A list cannot say when
+// an absent instance was last heard from, so it drops live instances after a partition. It also sends n² instances for
+// n registrations.
 //
 // The registry reports changes to this package, and package rpc carries its messages. It must not know how clients
 // connect or which are alive.
