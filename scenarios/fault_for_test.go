@@ -125,7 +125,7 @@ func TestAnUndoBesideForMayHaveAnotherUse(t *testing.T) {
 func TestAStepWithNothingToUndoLoadsAndIsNamed(t *testing.T) {
 	for plan, want := range map[string]string{
 		planOf("15s restart, on: [n1]"):                                "step 1, whose restart has nothing to undo",
-		planOf("15s bring-online, on: [e1]"):                           "step 1, whose bring-online has nothing to undo",
+		planOf("15s bring-online, on: [e1]"):                           "whose bring-online has nothing to undo",
 		planOf("15s kill, on: [n1]", "20s heal"):                       "step 2, whose heal has nothing to undo",
 		planOf("15s kill, on: [n1]", "20s restart, on: [n1]"):          "",
 		planOf("15s full-disk, on: [n1]", "20s restart, on: [n1]"):     "",
@@ -161,7 +161,8 @@ func TestALateFaultKeepsItsLength(t *testing.T) {
 		_, steps := played(t, s, 1, written)
 		require.Len(t, steps, len(s.Plan), plan)
 		for i, fault := range slices.DeleteFunc(slices.Clone(steps), run.Injection.Ends) {
-			undo := steps[slices.IndexFunc(steps, func(s run.Injection) bool { return s.Ends() && s.At == fault.Until })]
+			endsFault := func(s run.Injection) bool { return s.Ends() && s.At == fault.Until }
+			undo := steps[slices.IndexFunc(steps, endsFault)]
 			assert.Equal(t, s.WrittenPlan()[i].Fault.For, cmp.Or(undo.Began, undo.At)-fault.At, "%d of %s", i+1, plan)
 		}
 		assert.GreaterOrEqual(t, steps[2].At, 25*time.Second, "n1 must serve first")

@@ -105,7 +105,8 @@ func (s Scenario) idleUndo() []run.Omission {
 		}
 		why := "put the fault before it"
 		if fault := usualFault(f.Kind); fault != "" {
-			why = fmt.Sprintf("write the fault instead, as in {kind: %s, for: 10s}, which ends with a %s", fault, f.Kind)
+			why = fmt.Sprintf("write the fault instead, as in {kind: %s, for: 10s}, which ends with a %s",
+				fault, f.Kind)
 		}
 		what := fmt.Sprintf("step %d, whose %s has nothing to undo", i+1, f.Kind)
 		return []run.Omission{{Kind: run.NotChecked, What: what, Why: why}}

@@ -105,7 +105,8 @@ func inOneParagraph(blocks []block, room int) []string {
 func (b Brief) notesOfPass() (forms [][]block) {
 	isBlank := func(one block) bool { return strings.TrimSpace(one.text) == "" }
 	for _, blocks := range [][]block{
-		b.blocks("", details[0]), b.blocks("", details[1]), b.joined().blocks("", lastResort),
+		b.blocks("", details[0]), b.blocks("", details[1]),
+		append(b.joined().blocks("", lastResort), b.joinedNotes()...),
 	} {
 		forms = append(forms, slices.DeleteFunc(blocks[1:], isBlank))
 	}
