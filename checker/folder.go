@@ -181,7 +181,7 @@ func readLogs(folder run.Folder, r run.Run) (logs map[string][]run.LogLine, err 
 // JudgeFolder judges a run by the bounds, tolerances and expectations in its folder, and writes verdicts.json and
 // figures.json there. It can be repeated at any time.
 func JudgeFolder(ctx context.Context, folder run.Folder) ([]Verdict, Figures, error) {
-	in, expected, err := ReadInput(folder)
+	in, expected, err := readInput(folder, folder.Intact, records.ReadShared)
 	if err != nil {
 		return nil, Figures{}, fmt.Errorf("judging %s: %w", folder, err)
 	}

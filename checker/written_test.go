@@ -186,6 +186,14 @@ func TestScoped(t *testing.T) {
 		{"a cluster leaks", elsewhere().selects(model.Filter{Clusters: "east"}, 20, a), Violated, "another cluster"},
 		{"it is listed before it is written", elsewhere().registers("c1", b, 30, 30.1).observes("n1", 20, 21, b),
 			Violated, "nobody had registered"},
+		{"a leak follows right lists", elsewhere(heavy).observes("n1", 10, 15, a).observes("n1", 20, 21, heavy),
+			Violated, "the weight 7"},
+		{"a filter ignores a right list",
+			elsewhere().observes("n1", 10, 15, a).selects(model.Filter{Clusters: "east"}, 20, a),
+			Violated, "another cluster"},
+		{"an earlier list shows what only a later one may",
+			elsewhere().registers("c1", b, 30, 30.1).observes("n1", 40, 41, b).pushed("s1", 20, b),
+			Violated, "nobody had registered"},
 		{"a service leaks", elsewhere().listsServices(20, "jobs"), Violated, "DEFAULT_GROUP/jobs, to which nobody"},
 	})
 }

@@ -54,8 +54,10 @@ func (i Instance) Lease() (unhealthyAfter, removedAfter time.Duration) {
 
 // Compare orders keys by IP as text, port and cluster.
 func (k InstanceKey) Compare(other InstanceKey) int {
-	return cmp.Or(strings.Compare(k.IP, other.IP), cmp.Compare(k.Port, other.Port),
-		strings.Compare(k.Cluster, other.Cluster))
+	if order := strings.Compare(k.IP, other.IP); order != 0 { // cmp.Or would compare all fields
+		return order
+	}
+	return cmp.Or(cmp.Compare(k.Port, other.Port), strings.Compare(k.Cluster, other.Cluster))
 }
 
 // String returns "ip:port#cluster". A provider of Applications has only a name, in place of the IP address.

@@ -6,6 +6,7 @@ import (
 	"hash/fnv"
 	"io"
 	"slices"
+	"sort"
 	"strconv"
 	"strings"
 )
@@ -80,7 +81,7 @@ func (w Write) String() string {
 
 // After returns the service once the write has taken effect.
 func (s PersistentService) After(w Write) PersistentService {
-	at, found := s.find(w.entry.key)
+	at, found := findEntry(s.entries, w.entry.key)
 	var old entry
 	if found {
 		old = s.entries[at]
@@ -164,12 +165,11 @@ func (s PersistentService) String() string {
 	return strings.Join(texts, ", ")
 }
 
-// find returns the index at which key is, or would be inserted.
-func (s PersistentService) find(key InstanceKey) (at int, found bool) {
-	return slices.BinarySearchFunc(s.entries, key, compareKey)
+// findEntry returns the first index at which key is, or would be inserted. slices.BinarySearchFunc would copy each entry
+// that it compares.
+func findEntry(sorted []entry, key InstanceKey) (at int, found bool) {
+	return sort.Find(len(sorted), func(i int) int { return key.Compare(sorted[i].key) })
 }
-
-func compareKey(e entry, key InstanceKey) int { return e.key.Compare(key) }
 
 // Listing is the result of listing a service, in a form that is fast to compare.
 type Listing struct {
@@ -194,7 +194,7 @@ func NewListing(instances []Instance) Listing {
 
 // Shows returns what the listing shows of an instance: weight and metadata, or "" if it does not list it.
 func (l Listing) Shows(key InstanceKey) string {
-	at, found := slices.BinarySearchFunc(l.entries, key, compareKey)
+	at, found := findEntry(l.entries, key)
 	if !found {
 		return ""
 	}
@@ -221,7 +221,7 @@ func (l Listing) part(key InstanceKey, have bool) (part Listing) {
 
 // Keys returns the keys of the listed instances, sorted.
 func (l Listing) Keys() []InstanceKey {
-	var keys []InstanceKey
+	keys := slices.Grow([]InstanceKey(nil), len(l.entries))
 	for _, e := range l.entries {
 		keys = append(keys, e.key)
 	}

@@ -1,7 +1,6 @@
 package model
 
 import (
-	"cmp"
 	"fmt"
 	"strings"
 )
@@ -28,8 +27,13 @@ func (s Service) GroupedName() string { return s.Group + "@@" + s.Name }
 
 // Compare orders services by namespace, group and name.
 func (s Service) Compare(other Service) int {
-	return cmp.Or(strings.Compare(s.Namespace, other.Namespace), strings.Compare(s.Group, other.Group),
-		strings.Compare(s.Name, other.Name))
+	switch { // cmp.Or would compare all fields, and == is fast for strings that share their memory
+	case s.Namespace != other.Namespace:
+		return strings.Compare(s.Namespace, other.Namespace)
+	case s.Group != other.Group:
+		return strings.Compare(s.Group, other.Group)
+	}
+	return strings.Compare(s.Name, other.Name)
 }
 
 // ParseService reads the "namespace/group/name" form.

@@ -59,7 +59,7 @@ func (s *story) refusals() shownRefusals {
 }
 
 // refusalsOf groups the unsuccessful operations, except the observers' polls.
-func refusalsOf(design account.Design, operations []model.Operation) []refusal {
+func refusalsOf(design account.Design, operations []*model.Operation) []refusal {
 	type refusalKey struct {
 		node  string
 		kind  checker.Kind
@@ -73,8 +73,7 @@ func refusalsOf(design account.Design, operations []model.Operation) []refusal {
 		status        int
 	}
 	reasons := map[cause]string{} // normalizing is expensive, and most errors repeat
-	for i := range operations {
-		o := &operations[i]
+	for _, o := range operations {
 		kind, ok := design.KindOf(&o.Invoked)
 		if !ok || o.Completed.Phase == model.OK {
 			continue

@@ -16,11 +16,11 @@ import (
 )
 
 // refused makes operations at every given second that all end in the same way.
-func refused(invoked model.Record, phase model.Phase, text string, at ...int) []model.Operation {
-	var all []model.Operation
+func refused(invoked model.Record, phase model.Phase, text string, at ...int) []*model.Operation {
+	var all []*model.Operation
 	for _, second := range at {
 		completed := model.Record{Phase: phase, Error: text, T: time.Duration(second) * time.Second}
-		all = append(all, model.Operation{Invoked: invoked, Completed: completed})
+		all = append(all, &model.Operation{Invoked: invoked, Completed: completed})
 	}
 	return all
 }

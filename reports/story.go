@@ -25,7 +25,7 @@ type story struct {
 	plan    run.Plan
 	history model.History
 	joined  []model.Operation                  // see operations
-	counted []model.Operation                  // see measured
+	counted []*model.Operation                 // see measured
 	byRow   map[account.Row][]*model.Operation // see calls
 	// absentFiles names the files that the folder lacks and that a picture or table would need.
 	absentFiles  []string
@@ -118,11 +118,14 @@ func (s *story) calls() map[account.Row][]*model.Operation {
 }
 
 // measured returns the operations that the figures count, which are those outside the roll calls.
-func (s *story) measured() []model.Operation {
+func (s *story) measured() []*model.Operation {
 	if s.counted == nil {
-		s.counted = slices.DeleteFunc(slices.Clone(s.operations()), func(o model.Operation) bool {
-			return model.OfRollCall(o.Invoked.Client, o.Invoked.Service)
-		})
+		operations := s.operations()
+		for i := range operations {
+			if o := &operations[i]; !model.OfRollCall(o.Invoked.Client, o.Invoked.Service) {
+				s.counted = append(s.counted, o)
+			}
+		}
 	}
 	return s.counted
 }

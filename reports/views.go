@@ -67,8 +67,8 @@ func (s *story) views() []plots.NodeViews {
 	}
 	nodes, operations := s.Run.Nodes(), s.measured()
 	var answers []answer
-	for i := range operations {
-		if o := &operations[i]; o.Invoked.Call == model.Observe && o.Invoked.Ephemeral {
+	for _, o := range operations {
+		if o.Invoked.Call == model.Observe && o.Invoked.Ephemeral {
 			if node := slices.Index(nodes, o.Invoked.Node); node >= 0 {
 				answers = append(answers, answer{o, node})
 			}

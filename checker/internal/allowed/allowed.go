@@ -87,7 +87,7 @@ type Check struct {
 func (m *Model) NewCheck(i *Instance, l *List) Check {
 	c := Check{Groups: m.Groups, Model: m, Instance: i, List: l}
 	c.States.Overrides = m.overridesAt(i, l.commitReading)
-	c.States.Add(i.Registrations.Possible(l.WriteReading))
+	c.States.Add(i.Registrations.possible(l.WriteReading))
 	if i.IsEphemeral {
 		c.Sign = oldestSign(l.Origins, func(node int) *facts.Action {
 			sign := i.leases.Sign(node, l.View)
@@ -160,7 +160,7 @@ func (s *States) Add(writes []*facts.Action, unwritten bool) {
 	}
 	s.MayBeRemoved = s.MayBeRemoved || unwritten || slices.ContainsFunc(writes, removes)
 	if slices.ContainsFunc(writes, creates) {
-		s.Writes = append(slices.DeleteFunc(writes, removes), s.Writes...)
+		s.Writes = append(without(writes, removes), s.Writes...)
 	}
 }
 

@@ -22,8 +22,8 @@ func (m *Model) overridesBefore(i *Instance, read Reading, sent time.Duration) (
 	if len(i.Overrides.Writes) == 0 {
 		return noOverride
 	}
-	writes, none := i.Overrides.Possible(read)
-	writes = slices.DeleteFunc(writes, func(w *facts.Action) bool { return w.Invoked >= sent })
+	writes, none := i.Overrides.possible(read)
+	writes = without(writes, func(w *facts.Action) bool { return w.Invoked >= sent })
 	confirmed := m.confirmedAt(i, read.From)
 	settings := m.Services[i.ID.Service].Settings.Writes
 	all = make([]*facts.Action, 0, len(writes)+1)

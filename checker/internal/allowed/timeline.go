@@ -20,6 +20,8 @@ import (
 type Timeline struct {
 	// Writes are in the order of invocation.
 	Writes []facts.Action
+	// latestFirst points to the Writes in reverse order. Most results of possible are parts of it.
+	latestFirst []*facts.Action
 	// finalIndices are the indices of the writes that replace earlier ones. dueTimes[i] is when finalIndices[:i+1] must
 	// all be visible.
 	finalIndices []int
@@ -61,6 +63,9 @@ func TimelineOf(
 		}
 		l.maxEndTimes = append(l.maxEndTimes, returned)
 	}
+	for i := range slices.Backward(writes) {
+		l.latestFirst = append(l.latestFirst, &writes[i])
+	}
 	for _, i := range l.finalIndices {
 		l.answers = append(l.answers, answer{writes[i].Returned, i})
 	}
@@ -91,7 +96,7 @@ func reading(g *reach.Groups, v facts.View, ephemeral bool) Reading {
 }
 
 // required returns the index of the last write that a read must know, or -1.
-func (l Timeline) required(read Reading) int {
+func (l *Timeline) required(read Reading) int {
 	if read.isImmediate {
 		if n := sort.Search(len(l.answers), func(i int) bool { return l.answers[i].at >= read.From }); n > 0 {
 			return l.answers[n-1].maxIndex
@@ -108,14 +113,17 @@ func (l Timeline) required(read Reading) int {
 }
 
 // Possible returns the writes that a read can show, the latest first. unwritten is true if it can also show none.
-func (l Timeline) Possible(read Reading) (writes []*facts.Action, unwritten bool) {
+func (l *Timeline) Possible(read Reading) (writes []*facts.Action, unwritten bool) {
+	writes, unwritten = l.possible(read)
+	return slices.Clone(writes), unwritten
+}
+
+// possible is like Possible, but usually allocates nothing. The caller must not change the elements of writes.
+func (l *Timeline) possible(read Reading) (writes []*facts.Action, unwritten bool) {
 	first := l.required(read)
 	sent := facts.Sent(l.Writes, read.To)
 	if count := sent - max(first, 0); count > 0 {
-		writes = make([]*facts.Action, 0, count)
-	}
-	for i := sent - 1; i >= max(first, 0); i-- {
-		writes = append(writes, &l.Writes[i])
+		writes = slices.Clip(l.latestFirst[len(l.Writes)-sent:][:count])
 	}
 	if first < 0 {
 		return writes, true
@@ -134,9 +142,17 @@ func (l Timeline) Possible(read Reading) (writes []*facts.Action, unwritten bool
 		writes = append(writes, &l.Writes[i])
 	}
 	if read.followsIntent {
-		writes = slices.DeleteFunc(writes, func(w *facts.Action) bool {
+		writes = without(writes, func(w *facts.Action) bool {
 			return !w.Acknowledged() && w.Returned <= final.Invoked
 		})
 	}
 	return writes, false
+}
+
+// without returns the writes for which drop returns false. Unlike slices.DeleteFunc, it leaves its argument unchanged.
+func without(writes []*facts.Action, drop func(*facts.Action) bool) []*facts.Action {
+	if !slices.ContainsFunc(writes, drop) {
+		return writes
+	}
+	return slices.DeleteFunc(slices.Clone(writes), drop)
 }

@@ -25,7 +25,7 @@ func since(horizon, answered time.Duration) Reading {
 
 func (m *Model) statesOf(i *Instance, writes, overrides Reading) States {
 	s := States{Overrides: m.overridesAt(i, overrides)}
-	s.Add(i.Registrations.Possible(writes))
+	s.Add(i.Registrations.possible(writes))
 	return s
 }
 

@@ -3,6 +3,7 @@ package history
 import (
 	"cmp"
 	"fmt"
+	"iter"
 	"maps"
 	"reflect"
 	"slices"
@@ -12,7 +13,8 @@ import (
 	"muster/model"
 )
 
-// SharedList reports whether two lists are one and the same, as are the samples of a push.
+// SharedList reports whether two lists are one and the same, as are the samples of a push, and most lists that
+// repeat the one before.
 func SharedList(a, b []model.Instance) bool {
 	if len(a) != len(b) {
 		return false
@@ -26,15 +28,35 @@ func SameInstance(a, b model.Instance) bool {
 		a.Ephemeral == b.Ephemeral && SameMetadata(a.Metadata, b.Metadata)
 }
 
+// NewEntries yields the entries of a list that an earlier one lacks, or shows differently. It may yield others too if
+// the lists are not sorted.
+func NewEntries(list, earlier []model.Instance) iter.Seq[*model.Instance] {
+	return func(yield func(*model.Instance) bool) {
+		if SharedList(list, earlier) {
+			return
+		}
+		rest := earlier
+		for i := range list {
+			entry := &list[i]
+			for len(rest) > 0 && rest[0].Key().Compare(entry.Key()) < 0 {
+				rest = rest[1:]
+			}
+			if len(rest) > 0 && SameInstance(rest[0], *entry) {
+				rest = rest[1:]
+			} else if !yield(entry) {
+				return
+			}
+		}
+	}
+}
+
 // ListedKeys returns all instances that any of the views lists, in a fixed order.
 func ListedKeys(views []facts.View) []model.InstanceKey {
 	seen := map[model.InstanceKey]bool{}
 	var before []model.Instance
 	for _, v := range views {
-		for at := 0; at < len(v.Listed) && !SharedList(v.Listed, before); at++ {
-			if key := v.Listed[at].Key(); at >= len(before) || before[at].Key() != key {
-				seen[key] = true
-			}
+		for entry := range NewEntries(v.Listed, before) {
+			seen[entry.Key()] = true
 		}
 		before = v.Listed
 	}

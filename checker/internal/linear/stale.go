@@ -33,16 +33,17 @@ type contradiction struct {
 func contradictions(steps []step) []contradiction {
 	writes := writesIn(steps)
 	keys := keysOf(steps)
+	writesOfKeys := make([]*writesOn, len(keys))
+	for i, key := range keys {
+		writesOfKeys[i] = cmp.Or(writes[key], &writesOn{})
+	}
 	var found []contradiction
 	for _, read := range steps {
 		if !read.reads {
 			continue
 		}
-		for _, key := range keys {
-			on := writes[key]
-			if on == nil {
-				on = &writesOn{}
-			}
+		for i, key := range keys {
+			on := writesOfKeys[i]
 			if on.updated {
 				continue
 			}

@@ -8,6 +8,7 @@ import (
 	"sort"
 	"time"
 
+	"muster/checker/internal/history"
 	"muster/internal/base/facts"
 	"muster/model"
 )
@@ -46,10 +47,16 @@ func stepsOf(r facts.Record, service model.Service, judged func(facts.View) bool
 			})
 		}
 	}
+	var listed []model.Instance
+	var listing model.Listing // of listed
 	for _, v := range r.Views {
 		if v.Service == service && v.Call == model.Query && judged(v) {
+			if !history.SharedList(v.Listed, listed) {
+				listed = v.Listed
+				listing = model.NewListing(listed)
+			}
 			steps = append(steps, step{
-				reads: true, listing: model.NewListing(v.Listed), invoked: v.Asked, returned: v.Answered,
+				reads: true, listing: listing, invoked: v.Asked, returned: v.Answered,
 				client: v.Client, op: v.Op, node: v.Node, mode: v.Read,
 			})
 		}
@@ -61,12 +68,15 @@ func stepsOf(r facts.Record, service model.Service, judged func(facts.View) bool
 // keysOf returns the instances that steps write or list, in a fixed order.
 func keysOf(steps []step) []model.InstanceKey {
 	seen := map[model.InstanceKey]bool{}
+	var listed []model.InstanceKey
 	for _, s := range steps {
 		if !s.reads {
 			seen[s.write.Key()] = true
-		}
-		for _, key := range s.listing.Keys() {
-			seen[key] = true
+		} else if keys := s.listing.Keys(); !slices.Equal(keys, listed) {
+			listed = keys
+			for _, key := range keys {
+				seen[key] = true
+			}
 		}
 	}
 	return facts.SortedKeys(seen, model.InstanceKey.Compare)
@@ -144,8 +154,8 @@ func narrow(steps []step) []step {
 // observationsOf returns what lists showed of an instance, in the order in which they began.
 func observationsOf(steps []step, key model.InstanceKey) []observation {
 	var observations []observation
-	for _, s := range steps {
-		if s.reads {
+	for i := range steps {
+		if s := &steps[i]; s.reads {
 			observations = append(observations, observation{s.listing.Shows(key), s.invoked, s.returned})
 		}
 	}

@@ -34,11 +34,17 @@ type dirtyReads struct {
 	// until is the time up to which lists are judged.
 	until time.Duration
 	// shown holds the last state that each node has shown of each instance.
-	shown map[conclude.InstanceAtNode]string
+	shown map[instanceAtNode]string
+}
+
+// instanceAtNode is several times as fast to look up as conclude.InstanceAtNode, with its six strings.
+type instanceAtNode struct {
+	instance *allowed.Instance
+	node     string
 }
 
 func newDirtyReads(in history.Input) dirtyReads {
-	d := dirtyReads{in: in, groups: reach.Of(in), shown: map[conclude.InstanceAtNode]string{}}
+	d := dirtyReads{in: in, groups: reach.Of(in), shown: map[instanceAtNode]string{}}
 	d.observed, _ = facts.ByService(in.Record(false).Observed())
 	if len(history.LeaderEvents(in.Events)) > 0 {
 		d.until = in.ConsensusUntil()
@@ -52,7 +58,7 @@ func (a *durableAudit) checkCommitted(d dirtyReads, c *allowed.Check, horizon ti
 	if v.Pushed() || v.Answered >= d.until {
 		return
 	}
-	at, state := conclude.InstanceAtNode{ID: id, Node: v.Node}, c.Instance.State(c.Entry)
+	at, state := instanceAtNode{c.Instance, v.Node}, c.Instance.State(c.Entry)
 	if d.shown[at] == state {
 		return
 	}

@@ -30,17 +30,28 @@ func Scoped(_ context.Context, in history.Input) verdict.Verdict {
 	lists, leaks := 0, conclude.WrongViews{Verdict: &result}
 	for _, ephemeral := range []bool{true, false} {
 		written := originsOf(in.Record(ephemeral).Actions)
+		lastRight := map[model.Service]facts.View{}
 		for _, v := range in.Lists(ephemeral) {
 			lists += min(len(v.Listed), 1)
 			verb := "lists"
 			if v.Pushed() {
 				verb = "was pushed"
 			}
-			for _, instance := range v.Listed {
+			// What had been written by the time of an earlier list still has, so only the other entries need a look.
+			var known []model.Instance
+			if earlier := lastRight[v.Service]; earlier.Answered <= v.Answered && earlier.Filter == v.Filter {
+				known = earlier.Listed
+			}
+			isRight := true
+			for instance := range history.NewEntries(v.Listed, known) {
 				id := facts.InstanceID{Service: v.Service, Key: instance.Key()}
-				if why := written.foreign(id, instance, v); why != "" {
+				if why := written.foreign(id, *instance, v); why != "" {
+					isRight = false
 					leaks.Add(v, id, "%s %s in %s%s, but %s", verb, id.Key, v.Service, filterText(v.Filter), why)
 				}
+			}
+			if isRight {
+				lastRight[v.Service] = v
 			}
 		}
 	}

@@ -20,12 +20,13 @@ type Parser struct {
 // maxShared limits the values that a Parser remembers, because a run may last for days.
 const maxShared = 1 << 18
 
-// Parse decodes one history line. It returns the same result and error as encoding/json, but instances may share their
-// Metadata.
+// Parse decodes one history line. It returns the same result and error as encoding/json, but records may share their
+// Instances, and instances their Metadata.
 func (p *Parser) Parse(line string) (model.Record, error) {
 	if p.parser.texts == nil || len(p.parser.texts)+len(p.parser.known) > maxShared {
 		p.parser = parser{
 			texts: map[string]string{}, services: map[string]model.Service{}, known: map[string]model.Instance{},
+			lastLists: map[model.Service]*parsedList{},
 		}
 	}
 	p.line = append(p.line[:0], line...)
@@ -44,6 +45,14 @@ type parser struct {
 	texts    map[string]string
 	services map[string]model.Service
 	known    map[string]model.Instance
+	// lastLists holds the last list of each service, which the next one often repeats. It may be nil too.
+	lastLists map[model.Service]*parsedList
+}
+
+// parsedList is a list of instances with its JSON text, from after its opening bracket.
+type parsedList struct {
+	text      []byte
+	instances []model.Instance
 }
 
 func (p *parser) parse(line []byte) (model.Record, error) {
@@ -89,7 +98,7 @@ func (p *parser) record(line []byte) (r model.Record, ok bool) {
 		r.Read = model.ReadMode(p.text())
 	}
 	if p.skip(`,"instances":[`) {
-		r.Instances = p.instances()
+		r.Instances = p.listOf(r.Service)
 	}
 	if p.skip(`,"skipped":[`) {
 		r.Skipped = p.instances()
@@ -118,6 +127,30 @@ func (p *parser) record(line []byte) (r model.Record, ok bool) {
 		r.Took = time.Duration(p.integer())
 	}
 	return r, string(p.rest) == `}`
+}
+
+// listOf is like instances, but returns the service's last list if the text is the same.
+func (p *parser) listOf(service model.Service) []model.Instance {
+	if p.lastLists == nil {
+		return p.instances()
+	}
+	start := p.rest
+	last := p.lastLists[service]
+	if last != nil && bytes.HasPrefix(start, last.text) {
+		p.rest = start[len(last.text):]
+		return last.instances
+	}
+	instances := p.instances()
+	if p.rest == nil {
+		return instances
+	}
+	if last == nil {
+		last = &parsedList{}
+		p.lastLists[service] = last
+	}
+	last.text = append(last.text[:0], start[:len(start)-len(p.rest)]...)
+	last.instances = instances
+	return instances
 }
 
 // instances reads a list after its opening bracket. The result is not nil.

@@ -15,10 +15,12 @@ import (
 // Read is like [run.Folder.ReadHistory]. After the first 20,000 listed instances, instances may share their Metadata.
 func Read(folder run.Folder) (model.History, error) { return read(folder, longHistory) }
 
-// ReadShared is like Read, but all equal instances share their Metadata. That is faster to read and to compare.
+// ReadShared is like Read, but all equal instances share their Metadata, and a list that repeats the last one of its
+// service shares that one's memory. That is faster to read and to judge.
 func ReadShared(folder run.Folder) (model.History, error) { return read(folder, 0) }
 
-// read reads a history, whose instances share their Metadata after shareFrom listed ones.
+// read reads a history, whose instances share their Metadata after shareFrom listed ones. If that is 0, records share
+// their lists too.
 func read(folder run.Folder, shareFrom int) (model.History, error) {
 	if h, err := readIntact(folder, shareFrom); err == nil {
 		return h, nil
@@ -47,6 +49,9 @@ func readIntact(folder run.Folder, shareFrom int) (model.History, error) {
 		return h, err
 	}
 	p, listed := parser{texts: map[string]string{}, services: map[string]model.Service{}}, 0
+	if shareFrom == 0 {
+		p.lastLists = map[model.Service]*parsedList{}
+	}
 	var all List[model.Record]
 	for {
 		line, _, _, err := lines.Next()

@@ -62,6 +62,25 @@ func TestOnlyLongHistoriesShareMetadata(t *testing.T) {
 	require.Equal(t, address(3), address(4))
 }
 
+func TestOnlyReadSharedSharesARepeatedList(t *testing.T) {
+	list := func(service string, ports ...int) model.Record {
+		r := model.Record{Service: model.Service{Namespace: "public", Group: "g", Name: service}}
+		for _, port := range ports {
+			r.Instances = append(r.Instances, model.Instance{IP: "10.0.0.1", Port: port})
+		}
+		return r
+	}
+	written := []model.Record{list("a", 1), list("b", 2), list("a", 1), list("a", 1, 2), list("a", 1), list("a", 11)}
+	folder := folderWith(t, historyOf(t, written))
+	shared, err := ReadShared(folder)
+	require.NoError(t, err)
+	require.Equal(t, written, shared.Records)
+	require.Same(t, &shared.Records[0].Instances[0], &shared.Records[2].Instances[0])
+	own, err := Read(folder)
+	require.NoError(t, err)
+	require.NotSame(t, &own.Records[0].Instances[0], &own.Records[2].Instances[0])
+}
+
 func TestTheLimitIsThatOfReadHistory(t *testing.T) {
 	folder := folderWith(t, "")
 	require.NoError(t, os.Truncate(folder.Path(run.HistoryFile), 1<<36)) // a sparse file
