@@ -1,7 +1,6 @@
 package client
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -144,9 +143,10 @@ func ParseListing(body []byte, service model.Service) (Listing, error) {
 		}
 		instances = append(instances, instance)
 	}
-	slices.SortStableFunc(instances, func(a, b model.Instance) int {
-		return cmp.Or(cmp.Compare(a.IP, b.IP), cmp.Compare(a.Port, b.Port), cmp.Compare(a.Cluster, b.Cluster))
-	})
+	byKey := func(a, b model.Instance) int { return a.Key().Compare(b.Key()) }
+	if !slices.IsSortedFunc(instances, byKey) {
+		slices.SortStableFunc(instances, byKey)
+	}
 	return Listing{
 		Service: service, Clusters: listed.Clusters, Instances: instances, Made: listed.LastRefTime,
 		CacheFor: time.Duration(listed.CacheMillis) * time.Millisecond,

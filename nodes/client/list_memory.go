@@ -1,6 +1,7 @@
 package client
 
 import (
+	"slices"
 	"sync"
 
 	"muster/model"
@@ -17,9 +18,9 @@ type scannedHost struct {
 
 // The limits of lastLists, which keep its text below 4 MiB.
 const (
-	rememberedLists = 64
-	rememberedHosts = 128
-	rememberedBytes = 512 // of one host
+	rememberedLists = 1024
+	rememberedHosts = 8192 // of all lists together
+	rememberedBytes = 512  // of one host
 )
 
 // lastLists holds the first hosts of the last lists of the first services. All clients share it, and it never
@@ -29,6 +30,8 @@ var lastLists = listMemory{hosts: map[model.Service][]scannedHost{}}
 type listMemory struct {
 	mutex sync.Mutex
 	hosts map[model.Service][]scannedHost
+	// count is the number of hosts in all lists.
+	count int
 }
 
 func (m *listMemory) load(service model.Service) []scannedHost {
@@ -41,9 +44,15 @@ func (m *listMemory) store(service model.Service, hosts []scannedHost) {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
 	// Clients poll their services in turn, so a list that replaced another would be gone before its next use.
-	if _, known := m.hosts[service]; known || len(m.hosts) < rememberedLists {
-		m.hosts[service] = hosts
+	old, known := m.hosts[service]
+	if !known && len(m.hosts) == rememberedLists {
+		return
 	}
+	if room := rememberedHosts - m.count + len(old); len(hosts) > room {
+		hosts = slices.Clone(hosts[:room]) // which frees the others
+	}
+	m.hosts[service] = hosts
+	m.count += len(hosts) - len(old)
 }
 
 // scanHosts reads a list of hosts, and takes those that are in before from there. It also returns the hosts to

@@ -42,8 +42,10 @@ func (s ServiceInfo) Append(b []byte, state *registry.Registry, view *registry.V
 	b = appendField(b, `"clusters":`, s.Clusters)
 	b = strconv.AppendInt(append(b, `"cacheMillis":`...), state.Switches().DefaultPushCacheMillis, 10)
 	b = append(b, `,"hosts":`...)
-	if len(hosts) == len(view.Hosts) && !protected {
-		b = append(b, view.Encoded(func() []byte { return AppendHosts(nil, view.Service, view.Hosts) })...)
+	if len(hosts) == countEnabled(view.Hosts) && !protected { // the list of a query without a filter
+		b = append(b, view.Encoded(func() []byte {
+			return AppendHosts(make([]byte, 0, sizeOf(len(hosts))), view.Service, hosts)
+		})...)
 	} else {
 		b = AppendHosts(b, view.Service, hosts)
 	}
@@ -51,6 +53,15 @@ func (s ServiceInfo) Append(b []byte, state *registry.Registry, view *registry.V
 	b = append(b, `,"checksum":"","allIPs":false,"reachProtectionThreshold":`...)
 	b = strconv.AppendBool(b, protected)
 	return append(b, `,"valid":true}`...)
+}
+
+func countEnabled(hosts []*registry.Host) (count int) {
+	for _, h := range hosts {
+		if h.Enabled {
+			count++
+		}
+	}
+	return count
 }
 
 func stampOrNow(stamp int64, state *registry.Registry) int64 {

@@ -56,6 +56,29 @@ func TestServiceInfo(t *testing.T) {
 	}
 }
 
+func TestQueriesOfOneViewGetTheirOwnHosts(t *testing.T) {
+	state := registry.New(registry.Options{})
+	disabled, unhealthy := instance(), instance()
+	disabled.Port, disabled.Enabled = 81, false
+	unhealthy.Port, unhealthy.Healthy = 82, false
+	for _, p := range []registry.Published{instance(), disabled, unhealthy} {
+		require.NoError(t, state.RegisterEphemeral(orders, p))
+	}
+	view := state.View(orders)
+	ports := func(info push.ServiceInfo) (all []int) {
+		var list struct{ Hosts []struct{ Port int } }
+		require.NoError(t, json.Unmarshal(info.JSON(state, view), &list))
+		for _, h := range list.Hosts {
+			all = append(all, h.Port)
+		}
+		return all
+	}
+	for range 2 {
+		require.Equal(t, []int{80}, ports(push.ServiceInfo{HealthyOnly: true}))
+		require.Equal(t, []int{80, 82}, ports(push.ServiceInfo{}))
+	}
+}
+
 // A subscriber that refuses a push is sent the service again, as it is by then.
 func TestPushUntilTaken(t *testing.T) {
 	state := registry.New(registry.Options{})

@@ -100,7 +100,17 @@ func (r *Registry) FreshView(key model.Service) *View {
 	if s == nil {
 		return &View{Service: key}
 	}
-	s.view = r.computeView(s)
+	return s.setView(r.computeView(s))
+}
+
+// setView makes a newly computed view the one that queries get, and returns it. If the cached view shows the same, it
+// stays instead, with its encoding. So no change can go unnoticed.
+func (s *service) setView(computed *View) *View {
+	unchanged := s.view != nil && slices.Equal(s.view.Clusters, computed.Clusters) &&
+		slices.EqualFunc(s.view.Hosts, computed.Hosts, (*Host).isInterchangeable)
+	if !unchanged {
+		s.view = computed
+	}
 	return s.view
 }
 
@@ -138,9 +148,11 @@ func (r *Registry) computeView(s *service) *View {
 
 // compareHosts orders hosts so that equal ones are adjacent. Equal hosts of two clients are listed once.
 func compareHosts(a, b *Host) int {
-	order := cmp.Or(strings.Compare(a.IP, b.IP), cmp.Compare(a.Port, b.Port), strings.Compare(a.Cluster, b.Cluster))
-	if order != 0 {
-		return order // the usual case, without comparing metadata
+	if order := strings.Compare(a.IP, b.IP); order != 0 {
+		return order // the usual case
+	}
+	if order := cmp.Or(cmp.Compare(a.Port, b.Port), strings.Compare(a.Cluster, b.Cluster)); order != 0 {
+		return order // without comparing metadata
 	}
 	return cmp.Or(strings.Compare(a.InstanceID, b.InstanceID), cmp.Compare(a.Weight, b.Weight),
 		compareBools(a.Healthy, b.Healthy), compareBools(a.Enabled, b.Enabled),
@@ -152,6 +164,14 @@ func (h *Host) equal(other *Host) bool {
 	return h.IP == other.IP && h.Port == other.Port && h.Cluster == other.Cluster && h.InstanceID == other.InstanceID &&
 		h.Weight == other.Weight && h.Healthy == other.Healthy && h.Enabled == other.Enabled &&
 		h.Ephemeral == other.Ephemeral && maps.Equal(h.Metadata, other.Metadata)
+}
+
+// isInterchangeable is like equal, but also compares what only some answers show.
+func (h *Host) isInterchangeable(other *Host) bool {
+	if h.Published == other.Published {
+		return h.Ephemeral == other.Ephemeral
+	}
+	return h.equal(other) && h.App == other.App && (h.Metadata == nil) == (other.Metadata == nil)
 }
 
 func compareBools(a, b bool) int {

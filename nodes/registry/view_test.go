@@ -37,6 +37,34 @@ func TestViewsLagByTheDelay(t *testing.T) {
 	})
 }
 
+func TestAFreshViewIsTheOldOneOnlyIfNothingHasChanged(t *testing.T) {
+	for name, test := range map[string]struct {
+		change func(*registry.Published)
+		isKept bool
+	}{
+		"the same again": {func(*registry.Published) {}, true},
+		"port":           {func(p *registry.Published) { p.Port++ }, false},
+		"cluster":        {func(p *registry.Published) { p.Cluster = "other" }, false},
+		"weight":         {func(p *registry.Published) { p.Weight++ }, false},
+		"enabled":        {func(p *registry.Published) { p.Enabled = false }, false},
+		"id":             {func(p *registry.Published) { p.InstanceID = "other" }, false},
+		"application":    {func(p *registry.Published) { p.App = "other" }, false},
+		"metadata":       {func(p *registry.Published) { p.Metadata = map[string]string{"other": "1"} }, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				r := registry.New(registry.Options{Self: nodeA})
+				require.NoError(t, r.RegisterEphemeral(orders, instance()))
+				before := r.FreshView(orders)
+				changed := instance()
+				test.change(&changed)
+				require.NoError(t, r.RegisterEphemeral(orders, changed))
+				require.Equal(t, test.isKept, before == r.FreshView(orders))
+			})
+		})
+	}
+}
+
 func TestNacos1PushesOnlyTheChangesBeforeADeletion(t *testing.T) {
 	for pause, want := range map[time.Duration]int{time.Millisecond: 2, time.Minute: 1} {
 		synctest.Test(t, func(t *testing.T) {
