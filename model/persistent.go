@@ -165,8 +165,8 @@ func (s PersistentService) String() string {
 	return strings.Join(texts, ", ")
 }
 
-// findEntry returns the first index at which key is, or would be inserted. slices.BinarySearchFunc would copy each entry
-// that it compares.
+// findEntry returns the first index at which key is, or would be inserted. slices.BinarySearchFunc would copy each
+// entry that it compares.
 func findEntry(sorted []entry, key InstanceKey) (at int, found bool) {
 	return sort.Find(len(sorted), func(i int) int { return key.Compare(sorted[i].key) })
 }
