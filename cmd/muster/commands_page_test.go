@@ -2,14 +2,16 @@ package main
 
 import (
 	"fmt"
+	"maps"
 	"os"
-	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 	"github.com/stretchr/testify/require"
+
+	"muster/internal/base/markdown"
 )
 
 //go:generate go test -vet=off -run ^TestCommandsPageIsCurrent$ . -update
@@ -25,85 +27,75 @@ func TestCommandsPageIsCurrent(t *testing.T) {
 	require.Equal(t, want, string(got), "run make generate")
 }
 
-// commandsPage returns the reference of the commands in Markdown: an index, and then the help of each.
+const commandsIntroduction = "# Commands\n\n" +
+	"**A command's `--help` is its reference**, with its examples, flags and exit codes. " +
+	"This page is an\nindex, which `make generate` writes. `muster --version` names the build, and " +
+	"`muster completion --help` shows how to\ncomplete commands in your shell.\n"
+
+// pageOfCommand has the page of the manual that says most about a command, relative to docs/reference.
+var pageOfCommand = map[string]string{
+	"scenarios":   "../scenarios.md",
+	"simulate":    "../scenarios.md",
+	"explore":     "explore.md",
+	"sweep":       "sweeps.md",
+	"worker":      "sweeps.md",
+	"live":        "../your-cluster.md",
+	"conformance": "conformance.md",
+	"timings":     "timings.md",
+	"find":        "findings.md",
+	"up":          "registries.md",
+	"registries":  "registries.md",
+	"explain":     "../debugging.md",
+	"replay":      "../debugging.md",
+	"shrink":      "../debugging.md",
+	"report":      "results.md",
+	"compare":     "comparing.md",
+	"test":        "../existing-tests.md",
+	"run":         "machines.md",
+	"build":       "machines.md",
+}
+
+// commandsPage returns an index of the commands in Markdown. It leaves to --help what that says.
 func commandsPage(root *cobra.Command) string {
-	var index, sections strings.Builder
-	common := commonFlags(root)
-	index.WriteString("# Commands and flags\n\n" +
-		"`make generate` writes this page from what each command prints for `--help`. " +
-		"`muster --version` names the build,\nand `muster completion --help` shows how to complete commands in " +
-		"your shell.\n")
+	var page strings.Builder
+	page.WriteString(commandsIntroduction)
 	for _, group := range root.Groups() {
-		fmt.Fprintf(&index, "\n| %s | |\n|---|---|\n", strings.TrimSuffix(group.Title, ":"))
+		fmt.Fprintf(&page, "\n## %s\n", strings.TrimSuffix(group.Title, ":"))
 		for _, c := range root.Commands() {
 			if c.GroupID != group.ID || c.Hidden {
 				continue
 			}
-			fmt.Fprintf(&index, "| [`%s`](#muster-%[1]s) | %s |\n", c.Name(), c.Short)
-			fmt.Fprintf(&sections, "\n## muster %s\n\n```\n%s\n\n%s\n```\n\n%s", c.Name(), c.UseLine(), c.Example,
-				helpAsMarkdown(c.Long))
-			sections.WriteString(flagsSection(c, common))
-		}
-	}
-	fmt.Fprintf(&sections, "\n## Common flags\n\n```text\n%s```\n", common.FlagUsagesWrapped(120))
-	return index.String() + sections.String()
-}
-
-// flagsSection describes a command's own flags, and names the common ones.
-func flagsSection(c *cobra.Command, common *pflag.FlagSet) (section string) {
-	own := pflag.NewFlagSet("", pflag.ContinueOnError)
-	var names []string
-	c.Flags().VisitAll(func(f *pflag.Flag) {
-		if shared := common.Lookup(f.Name); shared != nil && helpOf(shared) == helpOf(f) {
-			names = append(names, "`--"+f.Name+"`")
-		} else {
-			own.AddFlag(f)
-		}
-	})
-	if flags := own.FlagUsagesWrapped(120); flags != "" {
-		section = "\n```text\n" + flags + "```\n"
-	}
-	if len(names) > 0 {
-		section += "\n[Common flags](#common-flags): " + strings.Join(names, ", ") + "\n"
-	}
-	return section
-}
-
-// commonFlags returns the flags for which at least three commands have the same help.
-func commonFlags(root *cobra.Command) *pflag.FlagSet {
-	common, uses := pflag.NewFlagSet("", pflag.ContinueOnError), map[string]int{}
-	for _, c := range root.Commands() {
-		c.Flags().VisitAll(func(f *pflag.Flag) {
-			if uses[helpOf(f)]++; uses[helpOf(f)] == 3 && !f.Hidden && common.Lookup(f.Name) == nil {
-				common.AddFlag(f)
+			summary := c.Short
+			if link, found := pageOfCommand[c.Name()]; found {
+				summary += fmt.Sprintf(" ([more](%s))", link)
 			}
-		})
-	}
-	return common
-}
-
-func helpOf(f *pflag.Flag) string {
-	return fmt.Sprint(f.Name, f.Shorthand, f.Usage, f.DefValue, f.Hidden)
-}
-
-var (
-	indentedLines = regexp.MustCompile(`(?m)(^  .*\n)+`)
-	markup        = regexp.MustCompile("[\\\\`*<\\[]")
-	flagInHelp    = regexp.MustCompile(`\B--[a-z][a-z-]*`)
-	pageInHelp    = regexp.MustCompile(`\bdocs/([\w/-]+\.md)`)
-)
-
-// helpAsMarkdown keeps the layout of indented lines, marks flags as code and links to the manual's pages.
-func helpAsMarkdown(help string) string {
-	var text strings.Builder
-	help += "\n"
-	tables := indentedLines.FindAllString(help, -1)
-	for i, prose := range indentedLines.Split(help, -1) {
-		prose = flagInHelp.ReplaceAllString(markup.ReplaceAllString(prose, `\$0`), "`$0`")
-		text.WriteString(pageInHelp.ReplaceAllString(prose, "[$1](../$1)"))
-		if i < len(tables) {
-			text.WriteString("```text\n" + tables[i] + "```\n")
+			fmt.Fprintf(&page, "\n### muster %s\n\n%s.\n", c.Name(), summary)
 		}
 	}
-	return text.String()
+	return page.String() + "\n## Common flags\n\nThese flags choose the system under test.\n\n" +
+		commonFlagsTable(root)
+}
+
+var commonFlags = []string{
+	"as-nacos", "consumer", "defect", "hunt", "node", "provider", "registry", "settings", "system", "target",
+}
+
+// commonFlagsTable says which commands take each flag that chooses the system under test.
+func commonFlagsTable(root *cobra.Command) string {
+	flagsByCommands := map[string][]string{}
+	for _, flag := range commonFlags {
+		var commands []string
+		for _, c := range root.Commands() {
+			if f := c.Flags().Lookup(flag); f != nil && !f.Hidden { // a hidden one is there to be refused
+				commands = append(commands, c.Name())
+			}
+		}
+		key := strings.Join(commands, ", ")
+		flagsByCommands[key] = append(flagsByCommands[key], "`--"+flag+"`")
+	}
+	table := markdown.Header("flags", "commands")
+	for _, commands := range slices.Sorted(maps.Keys(flagsByCommands)) {
+		table += markdown.Row(strings.Join(flagsByCommands[commands], ", "), commands)
+	}
+	return table
 }
