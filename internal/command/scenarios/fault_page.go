@@ -18,26 +18,24 @@ const faultsIntroduction = `# Faults and defects
 This page lists every fault that a scenario can inject, and every deliberate defect in muster's node.
 [The guide](../scenarios.md) shows how to use them. ` + "`muster scenarios --faults`" + ` prints this page.
 
-Each step of a plan gives a time, the kind of fault, the machines that it targets, and its parameters:
+Each step of a plan gives a time, the kind of fault, its targets and its parameters:
 
-` + "```" + `json
-{"at": "15s", "fault": {"kind": "slow-link", "sides": [["leader"], ["others"]], "delay": "150ms"}}
+` + "```" + `yaml
+- {at: 15s, fault: {kind: slow-link, sides: [[leader], [others]], delay: 150ms}}
 ` + "```" + `
 
 Targets are given in ` + "`on`, a list of [roles](scenarios.md#roles), or in `sides`" + `, a list of such lists.
+A fault that targets *links* takes two sides, or none for all links.
 A lasting fault stays active [for a given time](scenarios.md#how-long-a-fault-lasts), or until a later step undoes it.
-A run whose faults had no effect does not count as passed.
 
 All faults work on simulated machines, and [most on real processes](#on-real-processes).
 `
 
-const cutsNote = `
-Kinds marked ¹ are cuts. A cut drops packets silently. With ` + "`\"rejects\": true`" + ` it answers with a reset, as a
-firewall does (simulated only). With a ` + "`period`" + ` it flaps: it is active for half of each period.
-With a ` + "`port`" + ` it affects only the packets from or to that port (simulated only). muster's node uses 7848 for
-Raft, and 9849 for its other messages to members.
-` + "With `udp: true` it affects only datagrams (simulated only). This fault blocks the pushes to subscribers that\n" +
-	"use HTTP, but not their polls: `{kind: cut, sides: [[all], [clients]], udp: true}`.\n"
+const cutsNote = "\n" +
+	"Kinds marked ¹ are cuts. A cut drops packets silently, unless [its fields](fields.md#planfault) `rejects`, " +
+	"`period`,\n`port` or `udp` change that. muster's node uses port 7848 for Raft, and 9849 for its other messages " +
+	"to members. This\nfault blocks the pushes to subscribers that use HTTP, but not their polls: " +
+	"`{kind: cut, sides: [[all], [clients]], udp: true}`.\n"
 
 const sitesNote = "\n" +
 	"[Preemption](preemption.md) explains these faults. `site` is a line (`store.go:88`), a file (`raft.go`), a\n" +
@@ -92,10 +90,11 @@ const defectsHeading = `
 Defects show that the checkers catch realistic bugs. ` + "`--defect NAME`" + ` switches one on in every node and client
 from the start. The fault ` + "`failpoint`" + ` switches one on during a run.
 ` + "`--as-nacos=RELEASE`" + ` switches on [those of a release](timings.md#releases), except the client's. Each range of
-releases was checked in the source of their tags, unless it says *assumed*. Commits are those of alibaba/nacos.
+releases was checked in the source of their tags, unless it says *assumed*. Commits and plain issue numbers are
+those of alibaba/nacos.
 
-The last column names the scenario and the properties that detect each defect, or else the command or test that does.
-*(varied)* means that the scenario needs different times or a different load than it has in the catalog.
+` + "`muster scenarios --defects`" + ` also says what detects each. There, *(varied)* means that the scenario needs
+other times or another load than it has in the catalog.
 
 `
 
@@ -139,12 +138,17 @@ func WriteFaultPage(w io.Writer) error {
 	}
 	page.WriteString(liveHeading + markdown.Header("kinds", "why"))
 	writeSkipped(&page)
-	page.WriteString(defectsHeading + markdown.Header("defect", "what goes wrong", "modelled on", "detected by"))
+	page.WriteString(defectsHeading + markdown.Header("defect", "what goes wrong", "modelled on"))
 	for _, d := range scenarios.Defects() {
-		page.WriteString(markdown.Row("`"+d.Name+"`", d.Does, d.Source, d.Noticed))
+		page.WriteString(markdown.Row("`"+d.Name+"`", d.Does, withoutRepository(d.Source)))
 	}
 	_, err := io.WriteString(w, page.String())
 	return err
+}
+
+// withoutRepository shortens the issues of Nacos to their numbers.
+func withoutRepository(source string) string {
+	return strings.ReplaceAll(source, "alibaba/nacos#", "#")
 }
 
 // targets describes how a scenario names the targets of a fault.
@@ -159,7 +163,7 @@ func targets(fault run.Fault) string {
 	case run.NamesSides:
 		return "`sides`: two or more"
 	case run.NamesLinks:
-		return "`sides`: two, or none for all links"
+		return "links"
 	case run.NamesDirection:
 		switch {
 		case fault.Cuts:

@@ -62,10 +62,13 @@ func withDefault(says string, value any) note {
 	return note{says: fmt.Sprintf("%s The default is %v.", says, value)}
 }
 
+// objectivePrefix begins the description of each objective.
+const objectivePrefix = "The limit on "
+
 // withObjectives adds the notes of the objectives, which package checker defines.
 func withObjectives(all map[string]note) map[string]note {
 	for _, name := range checker.ImpactNames() {
-		all["objectives."+string(name)] = note{says: "The limit on " + checker.ImpactMeaning(name) + "."}
+		all["objectives."+string(name)] = note{says: objectivePrefix + checker.ImpactMeaning(name) + "."}
 	}
 	return all
 }

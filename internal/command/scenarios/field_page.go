@@ -22,11 +22,12 @@ or empty, unless the table says otherwise. The defaults in italics do not apply 
 
 A duration is text such as ` + "`15s`, `1m30s` or `250ms`, or a number of nanoseconds under the key with `_ns`" + `
 appended. Unless its range is given, it is 0 to 365 days. The times of the load count from the start of the clients,
-which on simulated machines is the start of the run.
-
-See also the [kinds of faults](faults.md), [roles](scenarios.md#roles), [properties](properties.md),
-[tolerances](tolerances.md) and [bounds on input](../limits.md#bounds-on-input).
+which on simulated machines is the start of the run. An *integer* is 0 to 1,000,000,000, unless its range is given.
+There are also [bounds on a whole run](../limits.md#bounds-on-input).
 `
+
+// usualMaximum is the limit of integers that the introduction states for all.
+const usualMaximum = 1_000_000_000
 
 // WriteFieldPage writes the reference of all fields as Markdown.
 func WriteFieldPage(w io.Writer) error {
@@ -39,13 +40,17 @@ func WriteFieldPage(w io.Writer) error {
 
 // writeSection writes the table of an object, and then the tables of the objects in it.
 func writeSection(page *strings.Builder, title string, fields []field) {
-	fmt.Fprintf(page, "\n## %s\n\n%s", title, markdown.Header("field", "value", "meaning"))
+	lastColumn := "meaning"
+	if title == "`objectives`" {
+		lastColumn = "the limit on"
+	}
+	fmt.Fprintf(page, "\n## %s\n\n%s", title, markdown.Header("field", "value", lastColumn))
 	for _, f := range fields {
 		name := "`" + f.key + "`"
 		if f.required {
 			name = "**" + name + "**"
 		}
-		says := f.meaning()
+		says := strings.TrimPrefix(f.meaning(), objectivePrefix)
 		for _, former := range f.former {
 			says += " Its former key, `" + former + "`, works too, and `--json` prints that key."
 		}
@@ -71,17 +76,19 @@ func (f field) describe() string {
 	case element == reflect.TypeFor[scenarios.Role]() && f.typ.Elem() != element:
 		return "list of lists of roles"
 	case element == reflect.TypeFor[scenarios.Role]():
-		return "list of roles"
+		return "list of [roles](scenarios.md#roles)"
 	case element.Kind() == reflect.Map && f.values != nil:
 		return "object whose values are " + choice
 	case element.Kind() == reflect.Map:
 		return "object of strings"
 	case f.path == "tolerances", f.path == "granted.tolerances":
 		return "list of [tolerances](tolerances.md)"
+	case f.path == "granted.except":
+		return "list of [properties](properties.md)"
 	case element == reflect.TypeFor[run.Kind]() && isList:
 		return "list of kinds of faults"
 	case element == reflect.TypeFor[run.Kind]():
-		return "kind of fault"
+		return "[kind of fault](faults.md)"
 	case isList && f.prefix != "":
 		return "list of names such as `" + f.prefix + "1`, or of numbers"
 	case f.prefix != "":
@@ -95,13 +102,13 @@ func (f field) describe() string {
 	case element.Kind() == reflect.String:
 		return "string"
 	case element.Kind() == reflect.Bool:
-		return "`true`, `false`"
+		return "boolean"
 	}
 	return f.describeNumber()
 }
 
 func (f field) describeNumber() string {
-	limit, noun := f.limit(f.typ), "whole number"
+	limit, noun := f.limit(f.typ), "integer"
 	if f.isDuration() {
 		noun = "duration"
 	} else if f.typ.Kind() == reflect.Float64 {
@@ -115,7 +122,11 @@ func (f field) describeNumber() string {
 		minimum = limit.Format(limit.Least, f.typ)
 	case limit.Least > 0:
 		minimum = "0, or " + limit.Format(limit.Least, f.typ)
-	case limit.Most == 0 || f.isDuration() && limit == scenarios.LimitOf("", f.typ):
+	case limit.Most == 0:
+		return "any " + noun
+	case f.isDuration() && limit == scenarios.LimitOf("", f.typ):
+		return noun
+	case noun == "integer" && limit.Most == usualMaximum && !f.positive:
 		return noun
 	case f.positive && f.isDuration():
 		return fmt.Sprintf("%s, up to %s", noun, maximum)

@@ -59,7 +59,7 @@ func TestFirstDifference(t *testing.T) {
 func TestTableKeepsOtherRowsAndShowsFailures(t *testing.T) {
 	chosen, err := choose([]string{"wal", "flock", "bbolt"})
 	require.NoError(t, err)
-	table := "| [gone](../../internal/tools/compatibility/programs/gone/main.go) | v1 | nothing | passes | | |\n"
+	table := "| `gone` | v1 | nothing | passes | | |\n"
 	for _, r := range []result{
 		{program: chosen[0], smoke: errors.New("fixed since")},
 		{program: chosen[1], smoke: errors.New("does not build:\n  a | <b>\nmore")},
@@ -71,7 +71,7 @@ func TestTableKeepsOtherRowsAndShowsFailures(t *testing.T) {
 	} {
 		table = withRow(table, r)
 	}
-	assert.Regexp(t, `(?s)1 of 3 programs pass.*\[bbolt\].*\[wal\].*\[flock\]`, table)
+	assert.Regexp(t, "(?s)1 of 3 programs pass.*`bbolt`.*`wal`.*`flock`", table)
 	assert.Contains(t, table, "| passes | **fails**: loses records |  |\n")
 	assert.Contains(t, table, "| passes | keeps synced writes | that: e.org/f; this: a/b, c.org/d |\n")
 	assert.Contains(t, table, `| **fails**: does not build: a \| &lt;b> |  |  |`+"\n")

@@ -18,10 +18,11 @@ const (
 	failure    = "**fails**"
 )
 
-// link returns the first cell of a program's row.
-func link(p program) string {
-	return fmt.Sprintf("[%s](../../internal/tools/compatibility/programs/%[1]s/main.go)", p.name)
-}
+// firstCell returns the cell that begins a program's row.
+func firstCell(p program) string { return "`" + p.name + "`" }
+
+// shortWays has the page's words for the usual ways in which a package differs. The page explains them.
+var shortWays = map[string]string{"Go code in place of its assembly": "no assembly"}
 
 // row returns the line of the table for a result.
 func (r result) row() string {
@@ -32,7 +33,7 @@ func (r result) row() string {
 	if r.stores {
 		powerCut = outcome(r.powerCut, "keeps synced writes")
 	}
-	return markdown.Row(link(r.program), cmp.Or(strings.Join(r.releases, ", "), "standard library"), r.does,
+	return markdown.Row(firstCell(r.program), cmp.Or(strings.Join(r.releases, ", "), "standard library"), r.does,
 		outcome(r.smoke, passes), powerCut, grouped(r.differences))
 }
 
@@ -46,7 +47,7 @@ func grouped(differences []guest.Obstacle) string {
 	var groups []string
 	for _, what := range slices.Sorted(maps.Keys(packages)) {
 		slices.Sort(packages[what])
-		groups = append(groups, what+": "+strings.Join(packages[what], ", "))
+		groups = append(groups, cmp.Or(shortWays[what], what)+": "+strings.Join(packages[what], ", "))
 	}
 	return strings.Join(groups, "; ")
 }
@@ -73,7 +74,7 @@ func withRow(table string, r result) string {
 	passed := 0
 	for _, p := range catalog {
 		for line := range strings.Lines(r.row() + table) {
-			if strings.HasPrefix(line, "| "+link(p)) {
+			if strings.HasPrefix(line, "| "+firstCell(p)) {
 				rows = append(rows, line)
 				if !strings.Contains(line, failure) {
 					passed++
