@@ -90,6 +90,19 @@ func TestIndexListsEveryPage(t *testing.T) {
 	}
 }
 
+func TestManualStaysShort(t *testing.T) {
+	t.Chdir(root)
+	const maxBytes = 400_000
+	size := 0
+	require.NoError(t, filepath.WalkDir("docs", func(path string, _ os.DirEntry, err error) error {
+		if err == nil && filepath.Ext(path) == ".md" {
+			size += len(readText(t, path))
+		}
+		return err
+	}))
+	require.LessOrEqual(t, size, maxBytes, "the bytes of Markdown in docs; remove what is said twice, or by --help")
+}
+
 func TestPicturesAreDrawnAndShown(t *testing.T) {
 	t.Chdir(root)
 	picture := regexp.MustCompile(`docs/[\w/-]+\.(?:png|svg|jpe?g|gif|webp)`)
