@@ -439,6 +439,7 @@ var notes = withObjectives(map[string]note{
 	"plan.after_write": {says: "Injects the fault as soon as a client has seen a persistent write acknowledged " +
 		"after `at`. `within` is then the longest wait, after which the fault comes anyway."},
 	"plan.episode":    {says: "Written by muster: the episode of a built-in scenario that begins with this step."},
+	"plan.postpones":  {says: "Written by muster for `for`: if this step is late, so are all later ones."},
 	"plan.fault":      {required: true, says: "The fault."},
 	"plan.fault.kind": {required: true, values: spelled(run.Kinds()...), says: "It decides which other fields apply."},
 	"plan.fault.on":   {says: "The roles of the targets, or the clients of an operation, such as `e1`."},
