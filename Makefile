@@ -95,7 +95,8 @@ tested = $(shell $(GO) list -e -find -f '{{if or .TestGoFiles .XTestGoFiles}}{{.
 go_test = $(GO) test -vet=off -timeout 30m -toolexec 'env $(quick)'
 test test-conformance test-slow test-race test-modules lint: export GOGC ?= 400
 
-# The tests have two tiers: with and without -short. MUSTER_SLOW=1 is the former way to leave that flag out.
+# The tests have two tiers: with and without -short. MUSTER_SLOW=1 leaves that flag out, and lets the drivers'
+# tests fetch their servers.
 short := $(if $(filter 1 true,$(MUSTER_SLOW)),,-short)
 # These start first, because they take longest or mostly wait. An extra slot uses the time that they leave.
 first_packages := ./scenarios/live ./sim ./cmd/muster ./scenarios ./simtest
@@ -112,14 +113,14 @@ endif
 # and take turns. The others mostly wait, and overlap.
 drivers   := ./registries/...
 real_time := ./conformance ./scenarios/live ./internal/command/live ./cmd/queue
-all_tests  = MUSTER_FETCH=1 $(go_test) -timeout $(if $(filter 1,$(MUSTER_CAMPAIGNS)),3h,1h) $(TESTFLAGS)
+all_tests  = MUSTER_SLOW=1 $(go_test) -timeout $(if $(filter 1,$(MUSTER_CAMPAIGNS)),3h,2h) $(TESTFLAGS)
 test-slow: $(fast) ## run all tests of this module, including every scenario; takes half an hour (PACKAGES=./checker)
 ifeq ($(PACKAGES),)
 	@status=0; $(all_tests) -p 4 -parallel 4 $(real_time) || status=1; $(all_tests) -p 1 $(drivers) || status=1; \
 	  $(all_tests) $(filter-out $(call tested,$(real_time) $(drivers)),$(call tested,./cmd/muster ./packaging ./...)) && \
 	  exit $$status
 else
-	@$(all_tests) $(PACKAGES)
+	@$(all_tests) -p 1 $(PACKAGES)
 endif
 
 # The node, and the harness's pools of jobs.

@@ -13,7 +13,7 @@ differential bench-node prediction generate releases: export GOFLAGS += $(lean)
 # These targets run their tests in full.
 campaigns conformance generated examples doors releases defects: export MUSTER_CAMPAIGNS := 1
 
-slow_test := MUSTER_FETCH=1 $(GO) test -vet=off -count=1 -timeout 30m -v
+slow_test := MUSTER_SLOW=1 $(GO) test -vet=off -count=1 -timeout 30m -v
 # $(call seeds,N) is SEEDS, or N if SEEDS is 1, its default.
 seeds = $(if $(filter 1,$(SEEDS)),$(1),$(SEEDS))
 
@@ -32,7 +32,7 @@ guests: $(fast)
 
 .PHONY: api baseline conformance differential examples doors mysql releases simulate-releases fuzz
 .PHONY: campaigns generated soak sweep-examples test-modules list-modules build/expect
-.PHONY: ci-checks ci-regress ci-claims ci-standard test-engines
+.PHONY: ci-checks ci-regress ci-claims ci-standard ci-engines
 
 ACTIONLINT := GOFLAGS='$(stock_flags)' $(GO) run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 
@@ -121,7 +121,7 @@ test-modules: ## run the tests of the other modules in this repository (MODULES=
 # jobs, so that its result does not depend on the speed of the computer. Without a stamp, build/muster is not linked
 # again while a test runs it.
 size = $(if $(filter 1,$(MUSTER_CAMPAIGNS)),$(2),$(1))
-ci-checks: lint test-engines ci-regress ci-claims ci-standard
+ci-checks: lint ci-engines ci-regress ci-claims ci-standard
 ci-regress:
 	$(MAKE) regress CASES=$(call size,4,20) JOBS=2 FOR=2h stamp=
 ci-claims:
@@ -129,9 +129,11 @@ ci-claims:
 ci-standard:
 	awk '/^[a-z]/ {keep = $$1 ~ /$(call size,^(os|sync|syscall),.)/} keep' .ci/standard >build/standard.txt
 	$(MAKE) test-standard standard=build/standard.txt
-
-test-engines: simulate-releases ## test the engine of other platforms, and simulate with the other releases of Go
-	$(MAKE) test-slow ENGINE=wazero PACKAGES="./sim/machine ./sim -run 'Unchecked|Checks|Stray|TestSpeedChangesNothing|TestSpin'"
+# The engine of other platforms, and the other releases of Go.
+ci-engines: simulate-releases
+	$(MAKE) -s test-slow ENGINE=wazero TESTFLAGS='-json -count=1' \
+	  PACKAGES="./sim/machine ./sim -run 'Unchecked|Checks|Stray|TestSpeedChangesNothing|TestSpin'" | \
+	  build/expect skips .ci/skips
 
 build/expect:
 	GOFLAGS='$(stock_flags)' $(GO) build -o $@ ./internal/tools/expect

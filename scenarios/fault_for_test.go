@@ -124,9 +124,10 @@ func TestAnUndoBesideForMayHaveAnotherUse(t *testing.T) {
 
 func TestAStepWithNothingToUndoLoadsAndIsNamed(t *testing.T) {
 	for plan, want := range map[string]string{
-		planOf("15s restart, on: [n1]"):                                "step 1, whose restart has nothing to undo",
-		planOf("15s bring-online, on: [e1]"):                           "whose bring-online has nothing to undo",
-		planOf("15s kill, on: [n1]", "20s heal"):                       "step 2, whose heal has nothing to undo",
+		planOf("15s restart, on: [n1]"):          "step 1, whose restart has nothing to undo",
+		planOf("15s bring-online, on: [e1]"):     "step 1, whose bring-online has nothing to undo",
+		planOf("15s kill, on: [n1]", "20s heal"): "step 2, whose heal has nothing to undo",
+
 		planOf("15s kill, on: [n1]", "20s restart, on: [n1]"):          "",
 		planOf("15s full-disk, on: [n1]", "20s restart, on: [n1]"):     "",
 		planOf("15s take-offline, on: e1", "20s bring-online, on: e1"): "",

@@ -22,7 +22,8 @@ undecided. Each regression gets one sentence, worst harm to clients first. The o
 
 To keep false alarms below 1 in 100, muster needs several runs on each side to confirm a change: eight for one or two
 scenarios (muster simulate --seeds 8). A large change that the runs cannot confirm is undecided, and muster prints the
-commands that decide it. "No worse" says what size of change would have been noticed.
+commands that decide it. "No worse" says what size of change would have been noticed. A new failure with a seed that
+passed in the base is worse without such a test, so a flaky base causes more false alarms.
 
 If each side is a single run of the same scenario and seed, muster also shows the two side by side: how their inputs
 differ, where they diverge, and how they end. This also works for a run and one of its forks. --messages decodes the

@@ -9,6 +9,7 @@ import (
 	"net"
 	"os"
 	"os/exec"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -206,12 +207,13 @@ func Holds(t *testing.T, registry registries.Connector, nodes []string, lease ti
 	})
 }
 
-// mayFetch reports whether a test may install a registry, and has the tools for that. make test-slow allows it.
+// mayFetch reports whether a test may install a registry. make test-slow allows that if the tools are there.
 func mayFetch(facts registries.Facts) bool {
 	_, noJava := exec.LookPath("java")
 	_, noMaven := exec.LookPath("mvn")
 	hasTools := !facts.Java || noJava == nil && noMaven == nil
-	return os.Getenv("MUSTER_FETCH") != "" && hasTools
+	isSlowTier, _ := strconv.ParseBool(os.Getenv("MUSTER_SLOW")) // unset means false
+	return os.Getenv("MUSTER_FETCH") != "" || isSlowTier && hasTools
 }
 
 // Cluster starts three nodes of the registry's default version, and returns their client addresses. It skips the test
