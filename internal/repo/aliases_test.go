@@ -18,6 +18,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"golang.org/x/mod/modfile"
 )
 
 //go:generate go test -vet=off -run ^TestAliasesOfCheckerListTheirFields$ . -update
@@ -31,14 +32,15 @@ var aliasWithFields = regexp.MustCompile(`(?m)^(?://\n// Fields, .*\n//\n(?://\t
 // go doc shows no fields for an alias, so its doc comment lists them.
 func TestAliasesOfCheckerListTheirFields(t *testing.T) {
 	t.Chdir(root)
+	module := modfile.ModulePath([]byte(readText(t, "go.mod"))) // make module changes it
 	structs := 0
 	for _, path := range filesWithoutTests(t, "checker") {
 		text := readText(t, path)
 		current := aliasWithFields.ReplaceAllStringFunc(text, func(alias string) string {
 			found := aliasWithFields.FindStringSubmatch(alias)
-			imported := regexp.MustCompile(`"muster/(\S*\b` + found[2] + `)"`).FindStringSubmatch(text)
+			imported := regexp.MustCompile(`"` + module + `/(\S*\b` + found[2] + `)"`).FindStringSubmatch(text)
 			require.NotNil(t, imported, "%s does not import %s", path, found[2])
-			comment := fieldsComment(t, imported[1], found[3])
+			comment := fieldsComment(t, module, imported[1], found[3])
 			if comment != "" {
 				structs++
 			}
@@ -60,7 +62,7 @@ func filesWithoutTests(t *testing.T, folder string) []string {
 }
 
 // fieldsComment returns the comment that lists the exported fields and methods of a type, or "" if it is no struct.
-func fieldsComment(t *testing.T, folder, name string) string {
+func fieldsComment(t *testing.T, module, folder, name string) string {
 	declared := exportedType(t, folder, name)
 	structure, isStruct := declared.Decl.Specs[0].(*ast.TypeSpec).Type.(*ast.StructType)
 	if !isStruct {
@@ -80,7 +82,7 @@ func fieldsComment(t *testing.T, folder, name string) string {
 		fmt.Fprintf(columns, "func %s%s\n", method.Name, strings.TrimPrefix(types.ExprString(method.Decl.Type), "func"))
 	}
 	require.NoError(t, columns.Flush())
-	comment := fmt.Sprintf("//\n// Fields, which go doc muster/%s.%s explains:\n//\n", folder, name)
+	comment := fmt.Sprintf("//\n// Fields, which go doc %s/%s.%s explains:\n//\n", module, folder, name)
 	for line := range strings.Lines(list.String()) {
 		comment += "//\t" + line
 	}
