@@ -100,11 +100,15 @@ test test-conformance test-slow test-race test-modules lint: export GOGC ?= 400
 short := $(if $(filter 1 true,$(MUSTER_SLOW)),,-short)
 # These start first, because they take longest or mostly wait. An extra slot uses the time that they leave.
 first_packages := ./scenarios/live ./sim ./cmd/muster ./scenarios ./simtest
-test: $(fast) ## run the quick tests of every package, as go test -short does (PACKAGES=./sim/...)
+# These decide no verdict and read no user's file, and take long to compile.
+tools         := ./internal/tools/... ./packaging/... ./scenarios/bench ./cmd/queue
+quick_packages = $(filter-out $(call tested,$(tools)),$(call tested,$(first_packages) ./...))
+test: $(fast) ## run the quick tests, as go test -short does (PACKAGES=./sim/...)
 ifeq ($(PACKAGES),)
-	@echo "compiling the tests …" && $(quick) $(GO) list $(parallel) -export -test ./... >/dev/null
-	@$(go_test) $(short) -p $$(($(processors) + 1)) $(one_thread) $(TESTFLAGS) $(call tested,$(first_packages) ./...)
-	@echo "Left out:$(if $(short), the slow tests (make test-slow) and) the other modules (make test-modules)."
+	@echo "compiling the tests …" && $(quick) $(GO) list $(parallel) -export -test $(quick_packages) >/dev/null
+	@$(go_test) $(short) -p $$(($(processors) + 1)) $(one_thread) $(TESTFLAGS) $(quick_packages)
+	@echo "Left out:$(if $(short), the slow tests and) $(tools)."
+	@echo "make test-slow runs those too, and make test-modules tests the other modules."
 else
 	@$(go_test) $(short) $(TESTFLAGS) $(PACKAGES)
 endif

@@ -29,6 +29,7 @@ func played(t *testing.T, s Scenario, seed uint64, script ...scripted) (*fakeSta
 
 // Defaults, roll calls and timers then follow as well.
 func TestForMeansTheStepThatUndoesEachKind(t *testing.T) {
+	slow.Test(t, "it reads several files for each kind")
 	for _, kind := range run.Kinds() {
 		before := "plan:\n- {at: 12s, fault: {kind: back-up-disk, on: [all]}}\n- {at: 15s, "
 		form, remedy := formOf(kind), kind.Remedy()
