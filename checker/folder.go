@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"muster/checker/internal/history"
+	"muster/internal/base/facts"
 	"muster/internal/base/records"
 	"muster/model"
 	"muster/model/run"
@@ -152,7 +153,7 @@ func readInput(
 	if err != nil {
 		return in, nil, err
 	}
-	if r.Options[run.OptionCommands] != "" {
+	if !facts.RecordsEffects(r) {
 		in.Plan = in.indexed().Plan
 	}
 	return in, expected, nil

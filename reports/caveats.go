@@ -61,7 +61,11 @@ func (r Result) assumed() string {
 	if len(named) > maxNamed {
 		named = append(slices.Clone(named[:maxNamed]), words.Counted(len(named)-maxNamed, "other fault"))
 	}
-	return strings.Join(named, "; ") + " (your commands succeeded, but muster cannot see their effect)"
+	reason := "your commands succeeded, but muster cannot see their effect"
+	if r.Run.Ending().Kind == run.Unfinished {
+		reason = "the run has not recorded the effect"
+	}
+	return fmt.Sprintf("%s (%s)", strings.Join(named, "; "), reason)
 }
 
 // unjudged says what went wrong while nothing was promised, or returns "".

@@ -42,6 +42,9 @@ func ReadResult(folder run.Folder) (Result, error) {
 	if err != nil {
 		return Result{}, fmt.Errorf("reading a run: %w", err)
 	}
+	if r.Ending().Kind == run.Unfinished { // its command still lacks the stage's flags, such as --target
+		r.Replay = ""
+	}
 	result := Result{Folder: folder, Run: r}
 	story, verdicts, err := checker.ReadStory(folder)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {

@@ -13,6 +13,7 @@ import (
 
 	"muster/checker"
 	"muster/internal/base/account"
+	"muster/internal/base/facts"
 	"muster/internal/base/records"
 	"muster/model"
 	"muster/model/run"
@@ -51,7 +52,7 @@ func readStory(ctx context.Context, folder run.Folder) (*story, error) {
 	if s.plan, err = folder.ReadPlan(); err != nil {
 		return nil, fmt.Errorf("reading a run's plan: %w", err)
 	}
-	if result.Run.Options[run.OptionCommands] != "" { // only the history shows whether its faults took effect
+	if !facts.RecordsEffects(result.Run) {
 		if in, _, err := checker.ReadInput(folder); err == nil { // otherwise the page says what the folder lacks
 			s.plan = in.Plan
 		}

@@ -3,7 +3,8 @@
 //
 // A fault is refuted only by what it makes impossible, whatever the servers do: a write that crosses a cut, or an
 // answer of a paused node. So no bug can refute one. An isolated node that acknowledges writes may be half of a split
-// brain, and proves nothing until the other side lists them. Faults that muster injects itself are never in doubt.
+// brain, and proves nothing until the other side lists them. Faults that muster injects itself are in doubt only
+// if it was killed before they ended.
 package effect
 
 import (
@@ -19,10 +20,14 @@ import (
 // plan may already be verified.
 func Verified(in history.Input) run.Plan {
 	plan := in.Plan
-	if in.Run.Options[run.OptionCommands] == "" {
+	if facts.RecordsEffects(in.Run) {
 		return plan
 	}
 	plan.Strikes = slices.Clone(plan.Strikes)
+	if in.Run.Ending().Kind == run.Unfinished {
+		assumeUnrecorded(plan.Strikes)
+		return plan
+	}
 	steps := in.Scenario().Plan
 	for i := range plan.Strikes {
 		s := &plan.Strikes[i]
@@ -56,6 +61,17 @@ func Verified(in history.Input) run.Plan {
 		}
 	}
 	return plan
+}
+
+// assumeUnrecorded marks the faults of an unfinished run whose effect it has not recorded as assumed.
+func assumeUnrecorded(steps []run.Injection) {
+	for i, s := range steps {
+		if s.Harms() && s.Skipped == "" && s.Evidence == "" {
+			steps[i].Bit = true
+			steps[i].Assumed = true
+			steps[i].Evidence = "the run has not recorded its effect"
+		}
+	}
 }
 
 // finding says what shows that a fault did not take effect, or that it did. Both may be empty.

@@ -26,6 +26,12 @@ func FaultsByEffect(plan run.Plan) (effective, idle []run.Injection) {
 	return effective, idle
 }
 
+// RecordsEffects reports whether a run's plan.json says for certain which faults took effect. It does not if a user's
+// commands injected them, or if the run is unfinished: a fault's effect is recorded only when it ends.
+func RecordsEffects(r run.Run) bool {
+	return r.Options[run.OptionCommands] == "" && r.Ending().Kind != run.Unfinished
+}
+
 // InForce returns when a fault was in force. One that was never undone ends at Never.
 func InForce(s run.Injection) Span {
 	if s.Until == 0 && s.Kind.Lasts() {

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -19,9 +20,11 @@ import (
 	"muster/internal/harness/runner"
 	"muster/internal/harness/runner/runnertest"
 	"muster/internal/harness/runs"
+	"muster/internal/results/exit"
 	"muster/internal/system"
 	"muster/internal/system/open"
 	"muster/model/run"
+	"muster/reports"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
 )
@@ -107,6 +110,34 @@ func TestTheJUnitFileSaysInterruptedUntilAllRunsAreFinished(t *testing.T) {
 	require.Error(t, again(t.Context(), runner.Runner{System: on}, out, runnertest.Jobs(out, 2)...))
 	require.Equal(t, 2, looks)
 	require.NotContains(t, junitOf(t, out), interruptedCase)
+}
+
+func TestAKilledRunClaimsOnlyWhatItHasRecorded(t *testing.T) {
+	job := runnertest.Jobs(t.TempDir(), 1)[0]
+	job.Scenario = runnertest.Brief()
+	killed := run.Folder(t.TempDir())
+	copyOnce := sync.OnceFunc(func() { require.NoError(t, os.CopyFS(string(killed), os.DirFS(string(job.Folder)))) })
+	stage := &runnertest.Stage{Advanced: func(_ context.Context, _ uint64, now time.Duration) {
+		if now > job.Scenario.Plan[0].At+time.Second {
+			copyOnce()
+		}
+	}}
+	_, err := scenarios.Drive(t.Context(), stage, job.Scenario, job.Seed, job.Folder)
+	require.NoError(t, err)
+
+	for folder, isKilled := range map[run.Folder]bool{killed: true, job.Folder: false} {
+		result, err := Check(t.Context(), folder)
+		require.NoError(t, err)
+		var screen strings.Builder
+		code, err := Table(&screen, []reports.Result{result})
+		require.NoError(t, err)
+		require.Equal(t, exit.Failed, code)
+		require.Equal(t, isKilled, strings.Contains(screen.String(), "assumed: crash of n2"), &screen)
+		for _, text := range []string{screen.String(), contents(t, folder)["report.html"]} {
+			require.Equal(t, !isKilled, strings.Contains(text, "had no effect"), text)
+			require.Equal(t, !isKilled, strings.Contains(text, "muster simulate brief --seed 1"), text)
+		}
+	}
 }
 
 func TestAnInterruptedBuildIsNoPass(t *testing.T) {
