@@ -247,11 +247,11 @@ claims: build/muster ## check that blunt bugs make each scenario fail (ONLY=^spl
 subtle-bugs: build/muster ## count the subtle bugs of the node that fail the catalog (SEED=1 JOBS=2 PATCHES=dir)
 	$(call detect,catalog,2h) $(jobs) -out build/subtle-bugs $(or $(PATCHES),internal/tools/patches/subtle)
 
-bugs: build/muster ## search for each planted bug of the node (LIMIT=2m SEED=1 ONLY=probe)
-	$(call detect,search,2m) -out build/bugs internal/tools/patches/bugs
+bugs: build/muster ## search for each planted bug of the node (LIMIT=2m SEED=1 ONLY=probe JOBS=2)
+	$(call detect,search,2m) $(jobs) -out build/bugs internal/tools/patches/bugs
 
-server-bugs: build/muster ## search for bugs planted in etcd, NATS and Consul (LIMIT=3m SEED=1 ONLY=nats PATCHES=servers-tuned)
-	$(call detect,search,3m) -out build/bench-servers $(or $(PATCHES),servers)
+server-bugs: build/muster ## search for bugs planted in etcd, NATS and Consul (SEED=1 ONLY=nats JOBS=2 PATCHES=servers-tuned)
+	$(call detect,search,3m) $(jobs) -out build/bench-servers $(or $(PATCHES),servers)
 
 defects: build/muster ## search for each built-in defect; without ONLY, also test the rare ones (LIMIT=2m SEED=1 ONLY=distro)
 	$(if $(ONLY),,$(slow_test) -run TestRareDefects ./scenarios)
