@@ -13,7 +13,8 @@ type Impact struct {
 	Value float64  `json:"value"`
 	// Unit is "ms" or "count".
 	Unit string `json:"unit"`
-	// AtLeast is set if the value was still growing when the run or the load ended, or if no call met some fault.
+	// AtLeast is set if Value is a lower bound: it was still growing when the run or the load ended, no call met some
+	// fault, or the impact is about lists and nobody could list for a while.
 	AtLeast bool `json:"at_least,omitempty"`
 	// NeverRecovered is set for an outage that never ended, at nodes that should recover. Value is then a lower bound.
 	NeverRecovered bool `json:"never_recovered,omitempty"`
