@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,6 +9,7 @@ import (
 	"net"
 	"net/url"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -165,13 +167,19 @@ const (
 	longestPause = 2 * time.Second
 )
 
+// shutdownTime is how long a refusal must stand. A server that shuts down refuses requests for all kinds of reasons,
+// until it closes the connection.
+const shutdownTime = 3 * time.Second
+
 // retry calls do until it succeeds, because a queue may restart at any time. It gives up when ctx ends, after
-// retryTimeout, or if the queue is full.
+// giveUpAfter, or at an error that is not known to be temporary.
 func (q *Queue) retry(ctx context.Context, giveUpAfter time.Duration, do func(context.Context) error) error {
 	began := time.Now()
 	for pause := firstPause; ; pause = min(2*pause, longestPause) {
 		// Each attempt has more time than all before it, so that a large file gets through a slow network.
+		link := q.currentLink()
 		err := q.attempt(ctx, 10*time.Second+time.Since(began), do)
+		denial := q.connection.LastError() // the request itself only times out
 		switch {
 		case err == nil:
 			return nil
@@ -181,10 +189,14 @@ func (q *Queue) retry(ctx context.Context, giveUpAfter time.Duration, do func(co
 			return fmt.Errorf("queue %s: %w", q.address, err)
 		case full(err):
 			return fmt.Errorf("queue %s is full: %w", q.address, err)
+		case errors.Is(denial, nats.ErrPermissionViolation) && errors.Is(err, context.DeadlineExceeded):
+			return fmt.Errorf("queue %s refused a request: %w", q.address, denial)
+		case !isTemporary(err) && !endsSoon(ctx, link):
+			return cmp.Or(context.Cause(ctx), fmt.Errorf("queue %s refused a request: %w", q.address, err))
 		case time.Since(began) > giveUpAfter && errors.Is(err, ErrNoSweep):
 			return fmt.Errorf("%w at %s for %v", err, q.address, giveUpAfter)
 		case time.Since(began) > giveUpAfter:
-			return fmt.Errorf("queue %s did not answer for %v: %w", q.address, giveUpAfter, err)
+			return fmt.Errorf("queue %s was unavailable for %v: %w", q.address, giveUpAfter, err)
 		}
 		select {
 		case <-time.After(pause):
@@ -192,6 +204,43 @@ func (q *Queue) retry(ctx context.Context, giveUpAfter time.Duration, do func(co
 		}
 	}
 }
+
+// endsSoon reports whether a connection breaks within shutdownTime, and before ctx ends.
+func endsSoon(ctx, link context.Context) bool {
+	select {
+	case <-link.Done():
+		return true
+	case <-ctx.Done():
+	case <-time.After(shutdownTime):
+	}
+	return false
+}
+
+// temporaryErrors are those that can end without anybody changing the server or the request.
+var temporaryErrors = []error{
+	// The server is slow, or the connection has broken.
+	context.DeadlineExceeded, context.Canceled, nats.ErrTimeout, jetstream.ErrAsyncPublishTimeout,
+	jetstream.ErrTooManyStalledMsgs, nats.ErrSlowConsumer, nats.ErrReconnectBufExceeded, nats.ErrDisconnected,
+	// JetStream is starting, or a cluster of servers is electing a leader.
+	nats.ErrNoResponders, jetstream.ErrNoStreamResponse,
+	&jetstream.APIError{ErrorCode: codeUnavailable}, &jetstream.APIError{ErrorCode: codeNotLeader},
+	&jetstream.APIError{ErrorCode: codeStreamOffline}, &jetstream.APIError{ErrorCode: codeConsumerOffline},
+	// A sweep has yet to create or store it.
+	ErrNoSweep, jetstream.ErrStreamNotFound, jetstream.ErrConsumerNotFound, jetstream.ErrBucketNotFound,
+	jetstream.ErrObjectNotFound, jetstream.ErrDigestMismatch,
+}
+
+func isTemporary(err error) bool {
+	return slices.ContainsFunc(temporaryErrors, func(temporary error) bool { return errors.Is(err, temporary) })
+}
+
+// JetStream's error codes for a cluster that lacks a server.
+const (
+	codeUnavailable     = 10008
+	codeNotLeader       = 10009
+	codeStreamOffline   = 10118
+	codeConsumerOffline = 10119
+)
 
 // JetStream's error codes for exhausted storage. codeNotStored is any failure of the store, also a duplicate.
 const (

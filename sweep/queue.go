@@ -89,11 +89,14 @@ func (q *Queue) put(ctx context.Context, retryTimeout time.Duration, stream, sub
 		if err == nil {
 			return nil
 		}
-		if into, failed := q.stream.Stream(ctx, stream); failed == nil {
-			if is, failed := exists(ctx, into, subject); failed == nil && is {
-				return nil // another worker or an earlier attempt stored it
-			}
+		into, unknown := q.stream.Stream(ctx, stream)
+		if unknown != nil {
+			return errors.Join(err, unknown)
 		}
-		return err
+		isStored, unknown := exists(ctx, into, subject)
+		if isStored {
+			return nil // by another worker or an earlier attempt
+		}
+		return errors.Join(err, unknown)
 	})
 }
