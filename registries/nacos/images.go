@@ -12,6 +12,7 @@ func images() []registries.Image {
 		custom = " --spring.config.name=application,custom"
 		// A later folder overrides an earlier one.
 		customWins  = "--spring.config.location=./,./config/,/home/nacos/conf/,/home/nacos/init.d/" + custom
+		customFirst = "--spring.config.location=/home/nacos/init.d/,/home/nacos/conf/,./,./config/" + custom
 		customLoses = "--spring.config.additional-location=/home/nacos/init.d/,/home/nacos/conf/" + custom
 		noCustom    = "--spring.config.additional-location=/home/nacos/conf/ --spring.config.name=application"
 	)
@@ -34,7 +35,8 @@ func images() []registries.Image {
 		image("2", "2.1.1", customLoses),
 		image("1.4.5", "2", noCustom),
 		image("1.4.1", "1.4.5", customLoses),
-		image("", "1.4.1", customWins),
+		image("1.4.0", "1.4.1", customFirst),
+		image("", "1.4.0", customWins),
 		{Options: []string{"JAVA_OPTS", "JVM_OPTS"}},
 	}
 }
