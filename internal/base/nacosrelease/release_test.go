@@ -59,9 +59,20 @@ func TestEachSwitchHasKnownReleasesAndASource(t *testing.T) {
 	for name, want := range map[string]string{
 		"rpc/neverSuspect": "Nacos 2.2.0 to 2.2.4", "liveness/checkEverybody": "Nacos 2.0.0",
 		"connected/redoUnwanted": "Nacos's client 2.0.3 to 2.2.0",
-		"distro/syncsOnlyOwn":    "Nacos 1.4.0 to 3.0.3 (assumed for 1.4)",
+		"distro/offersNothing":   "Nacos 1.4.0 to 3.0.3 (assumed for 1.4)",
 	} {
 		s, _ := Find(name)
 		assert.Equal(t, want, s.Releases())
+	}
+}
+
+// Nacos 1 changes health in place (HealthCheckCommon), resets counts only for new instances (Cluster.updateIps), and
+// sends every change and replaces every list that differs (DistroConsistencyServiceImpl).
+func TestNacos1LacksTheBehavioursOfClientsInNacos2(t *testing.T) {
+	for _, name := range []string{
+		"registry/healthOverwrites", "probe/countsPerRegistration", "distro/syncsOnlyOwn", "distro/keepsUnlistedCopies",
+	} {
+		assert.True(t, Release("1.4.8").Lacks(name), name)
+		assert.False(t, Release("2.0.0").Lacks(name), name)
 	}
 }
