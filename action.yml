@@ -74,22 +74,27 @@ runs:
           ~/Library/Caches/muster
           ${{ steps.names.outputs.guests }}
         key: ${{ steps.cache.outputs.cache-primary-key }}
+    # The folder itself may be hidden. Hidden files in it, such as a checkout's .git, must stay out.
     - uses: actions/upload-artifact@v7
       id: upload
       if: always() && steps.names.outcome == 'success'
       continue-on-error: true
       with:
         name: ${{ steps.names.outputs.artifact }}
-        path: ${{ steps.names.outputs.out }}
-        if-no-files-found: ignore
+        path: |
+          ${{ steps.names.outputs.out }}
+          !${{ steps.names.outputs.out }}/**/.*
+        include-hidden-files: true
     # Another job of the workflow may have taken the name.
     - uses: actions/upload-artifact@v7
       id: spare
       if: always() && steps.upload.outcome == 'failure'
       with:
         name: ${{ steps.names.outputs.spare }}
-        path: ${{ steps.names.outputs.out }}
-        if-no-files-found: ignore
+        path: |
+          ${{ steps.names.outputs.out }}
+          !${{ steps.names.outputs.out }}/**/.*
+        include-hidden-files: true
     - shell: bash
       if: always() && (steps.upload.outputs.artifact-url || steps.spare.outputs.artifact-url)
       env:

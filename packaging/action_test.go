@@ -140,3 +140,28 @@ func TestTheActionReadsABaselineBeforeItReplacesIt(t *testing.T) {
 	require.Contains(t, shell(t, folder, environment,
 		"mkdir o; echo old >$BASELINE; '"+root(t)+"/packaging/ci'; cat summary $BASELINE"), "compared with old\nnew\n")
 }
+
+func TestTheSummaryOfTheActionFitsIntoOneStep(t *testing.T) {
+	folder := t.TempDir()
+	require.NoError(t, os.WriteFile(filepath.Join(folder, "muster"), []byte(`#!/bin/sh
+		report() { echo "# $1"; yes "| a row |" | head -n 100000; }
+		case "$*" in
+		*--against*) mkdir -p .o/against/a; report base >.o/against/a/comparison.md ;;
+		report*) report runs ;;
+		"compare --write"*) ;;
+		compare*) report baseline ;;
+		*) echo "$1" ;;
+		esac`), 0o777))
+	environment := []string{"MUSTER=./muster", "OUT=.o", "BASELINE=b.json", "AGAINST=.", "GITHUB_STEP_SUMMARY=summary"}
+	summary := shell(t, folder, environment, "'"+root(t)+"/packaging/ci' >/dev/null; cat summary")
+	require.Less(t, len(summary), 1<<20)
+	require.Equal(t, []string{"# base", "# runs", "# baseline"}, regexp.MustCompile(`# \w+`).FindAllString(summary, -1))
+	require.Equal(t, 3, strings.Count(summary, "| a row |\n\n**The rest is left out**"))
+}
+
+func TestTheActionUploadsAHiddenFolder(t *testing.T) {
+	action, err := os.ReadFile("../action.yml")
+	require.NoError(t, err)
+	require.Equal(t, strings.Count(string(action), "uses: actions/upload-artifact"),
+		strings.Count(string(action), "/**/.*\n        include-hidden-files: true\n"))
+}

@@ -21,8 +21,8 @@ func codeSpan(plain string) string { return text.MarkdownCode(plain) }
 func codeCell(plain string) string { return strings.ReplaceAll(codeSpan(plain), "|", `\|`) }
 
 // summaryLimit is the size of the largest Markdown report, in bytes. GitHub drops a step's whole summary above 1 MiB,
-// and a step may write two reports.
-const summaryLimit = 480 << 10
+// and a step may write three reports; see packaging/ci.
+const summaryLimit = 320 << 10
 
 // bounded cuts a report after the last line that fits into summaryLimit, and says where the rest is. Reports put what
 // failed first.
