@@ -195,8 +195,8 @@ func TestNative(t *testing.T) {
 	}
 }
 
-// TestTarget compares any cluster with the recordings and prints the results by topic. It fails only if the cluster
-// cannot be reached.
+// TestTarget compares any cluster with the recordings and prints the results by topic. It fails if a client would
+// notice a difference.
 func TestTarget(t *testing.T) {
 	if *targetFlag == "" {
 		t.Skip("no cluster to judge: name one with -target ip:port,ip:port,ip:port, as make conformance TARGET=… does")
@@ -208,8 +208,10 @@ func TestTarget(t *testing.T) {
 	require.NoError(t, err)
 	for _, r := range results {
 		if r.Outcome == golden.Different {
-			t.Logf("%s: %v", r.Name(), r.Differences)
+			t.Errorf("%s: %v", r.Name(), r.Differences)
 		}
 	}
-	t.Logf("\n%s", golden.MatrixOf(results))
+	matrix := golden.MatrixOf(results)
+	t.Logf("\n%s", matrix)
+	require.Positive(t, matrix.All.Played(), "no case could be compared")
 }

@@ -28,12 +28,14 @@ gRPC on its port plus 1000. Use a disposable cluster, because the cases write to
 settings. If it requires a login, give an administrator's --username. With one or two nodes, the cases that need three
 are skipped.
 
-Exit codes: 0 the cluster passed; 1 fewer cases match than --strict or --compatible requires, or muster's node has a
-difference that is not listed as deliberate; 2 the cases could not be replayed.`
+Exit codes: 0 the cluster passed; 1 a case is not compatible and --compatible does not allow that share, fewer are
+identical than --strict requires, or muster's node has a difference that is not listed as deliberate; 2 no case could be
+compared, or the replay was interrupted.`
 
 func newConformanceCommand() *cobra.Command {
 	var c conformance.Check
 	var login loginFlags
+	var compatible float64
 	command := &cobra.Command{
 		Use:         "conformance",
 		Short:       "Compare a cluster's answers with recordings of real Nacos clusters",
@@ -48,6 +50,9 @@ func newConformanceCommand() *cobra.Command {
 		RunE: func(command *cobra.Command, _ []string) (err error) {
 			if c.Login, err = login.read(c.Target != ""); err != nil {
 				return err
+			}
+			if command.Flags().Changed("compatible") {
+				c.Compatible = &compatible
 			}
 			c.Stdout, c.Stderr = command.OutOrStdout(), command.ErrOrStderr()
 			defer endAtSecondSignal(c.Stderr)()
@@ -65,7 +70,8 @@ func newConformanceCommand() *cobra.Command {
 		"`folder` for "+conformance.TableFile+", "+conformance.JUnitFile+" and "+conformance.ResultsFile)
 	seedFlag(command, &c.Seed, 1, "the seed of the simulation")
 	flags.Float64Var(&c.Strict, "strict", 0, "fail below this `percentage` of identical cases")
-	flags.Float64Var(&c.Compatible, "compatible", 0, "fail below this `percentage` of compatible cases")
+	flags.Float64Var(&compatible, "compatible", 0,
+		"fail only below this `percentage` of compatible cases; by default 100 with --node or --target")
 	countFlag(command, &c.Jobs, "jobs", "j", 2, "how many clusters to simulate in parallel")
 	completeFlag(command, "profile", string(scenarios.Nacos1), string(scenarios.Nacos2), "auth")
 	systemFlags(command, &c.Spec, append(applicationFlagNames,

@@ -40,8 +40,10 @@ type Check struct {
 	// Seed and Jobs apply to simulated clusters.
 	Seed uint64
 	Jobs int
-	// Strict and Compatible are the required percentages of identical and of compatible cases.
-	Strict, Compatible float64
+	// Strict and Compatible are the required percentages of identical and of compatible cases. Without Compatible,
+	// each case must be compatible, or be a deliberate difference of muster's node.
+	Strict     float64
+	Compatible *float64
 	// Out, if not empty, is the folder for TableFile, JUnitFile and ResultsFile.
 	Out            string
 	Stdout, Stderr io.Writer
@@ -54,7 +56,10 @@ type Check struct {
 // muster's node has a difference that is not listed as deliberate.
 func (c Check) Run(ctx context.Context) error {
 	profiles, err := c.profiles()
-	if err := cmp.Or(err, checkPercent("--strict", c.Strict), checkPercent("--compatible", c.Compatible)); err != nil {
+	if c.Compatible != nil {
+		err = cmp.Or(err, checkPercent("--compatible", *c.Compatible))
+	}
+	if err := cmp.Or(err, checkPercent("--strict", c.Strict)); err != nil {
 		return err
 	}
 	if c.system, err = c.resolve(); err != nil {
@@ -72,7 +77,7 @@ func (c Check) Run(ctx context.Context) error {
 	} else if results, err = c.replayTarget(ctx, profiles[0]); err != nil {
 		err = fmt.Errorf("--target: %w", err)
 	}
-	if err != nil {
+	if err := cmp.Or(err, ctx.Err()); err != nil { // the first cases alone must not pass
 		return err
 	}
 	if len(results) == 0 {

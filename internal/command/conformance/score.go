@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"muster/internal/base/visible"
+	"muster/internal/base/words"
 	"muster/internal/results/exit"
 	"muster/internal/system"
 	"muster/nodes/golden"
@@ -62,9 +63,13 @@ func (c Check) score(results []golden.Result, deliberate map[string]string) erro
 		return exit.Failedf("no case was judged: each %s", skipReason)
 	case identical < c.Strict:
 		return exit.Unexpectedf("%.1f %% of the cases are identical, but --strict requires %g %%", identical, c.Strict)
-	case compatible < c.Compatible:
+	case c.Compatible != nil && compatible < *c.Compatible:
 		return exit.Unexpectedf("%.1f %% of the cases are compatible, but --compatible requires %g %%",
-			compatible, c.Compatible)
+			compatible, *c.Compatible)
+	case c.Compatible == nil && compatible < 100 && !excuses:
+		return exit.Unexpectedf("a client would notice a difference in %d of %s; --compatible %d accepts that share",
+			matrix.All.Played()-matrix.All.Strict-matrix.All.Compatible, words.Counted(matrix.All.Played(), "case"),
+			int(compatible))
 	case excuses && len(unlisted) > 0:
 		return exit.Unexpectedf("muster's node differs in %d of the cases that are not listed in %s",
 			len(unlisted), differenceLists)

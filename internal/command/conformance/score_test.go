@@ -34,13 +34,16 @@ func TestScore(t *testing.T) {
 		deliberate map[string]string
 		want       string
 	}{
-		"a target without thresholds": {Check{system: onTarget}, nil, ""},
-		"a target at its thresholds":  {Check{system: onTarget, Strict: 50, Compatible: 75}, nil, ""},
+		"a target without thresholds": {
+			Check{system: onTarget}, nil, "a difference in 1 of 4 cases; --compatible 75 accepts that share",
+		},
+		"a target with only --strict": {Check{system: onTarget, Strict: 50}, nil, "a difference in 1 of 4 cases"},
+		"a target at its thresholds":  {Check{system: onTarget, Strict: 50, Compatible: new(75.0)}, nil, ""},
 		"too few identical": {
 			Check{system: onTarget, Strict: 51}, nil, "50.0 % of the cases are identical, but --strict requires 51 %",
 		},
 		"too few compatible": {
-			Check{system: onTarget, Compatible: 76}, nil,
+			Check{system: onTarget, Compatible: new(76.0)}, nil,
 			"75.0 % of the cases are compatible, but --compatible requires 76 %",
 		},
 		"an unlisted difference":  {onOwnNode, map[string]string{"f/far": "why"}, "muster's node differs in 1 of the"},
@@ -68,7 +71,7 @@ func TestScoreLimitsTheDifferencesItPrints(t *testing.T) {
 	} {
 		var out strings.Builder
 		check := Check{system: onTarget, Out: folder, Stdout: &out}
-		require.NoError(t, check.score(slices.Repeat(mixed[2:3], maxDifferences+1), nil))
+		require.Error(t, check.score(slices.Repeat(mixed[2:3], maxDifferences+1), nil))
 		require.Equal(t, maxDifferences, strings.Count(out.String(), "f/far"))
 		require.Contains(t, out.String(), want)
 	}
@@ -81,7 +84,7 @@ func TestKnownDifferencesOfATargetComeLast(t *testing.T) {
 		Differences: []golden.Difference{{Text: "other"}},
 	})
 	deliberate := map[string]string{"f/far": "why", "f/close": "why"}
-	require.NoError(t, Check{system: onTarget, Stdout: &out}.score(results, deliberate))
+	require.Error(t, Check{system: onTarget, Stdout: &out}.score(results, deliberate))
 	require.True(t, strings.HasPrefix(out.String(), "f/elsewhere: \n    other\n"+
 		"f/far: \n    a known difference of muster's node: why (nodes/golden/recordings/differences-*.md)\n"+
 		"    large\n"), out.String())
