@@ -63,15 +63,18 @@ func TestRunDelaysOneGoroutine(t *testing.T) {
 func TestRunReportsBlockedGoroutines(t *testing.T) {
 	slow.Test(t, "it builds another guest")
 	t.Parallel()
-	code, _, stderr := invoke(t, racy("leak", "-n", "2")...)
+	code, _, stderr := invoke(t, racy("leak")...)
+	require.Equal(t, exit.Unexpected, code, stderr)
+
+	code, _, stderr = invoke(t, racy("leak", "-n", "2", "--blocked", "report")...)
 	require.Equal(t, exit.OK, code, stderr)
 	require.Contains(t, stderr, "n1, n2: 4 goroutines are leaked (chan receive) in main.leak at ")
 
-	code, _, stderr = invoke(t, racy("deadlock", "--blocked", "fail")...)
+	code, _, stderr = invoke(t, racy("deadlock")...)
 	require.Equal(t, exit.OK, code, stderr)
 
 	site := lineOf(t, "inner.Lock()")
-	code, _, stderr = invoke(t, racy("deadlock", "--blocked", "fail", "--at", "1s=delay:1:5ms:"+site)...)
+	code, _, stderr = invoke(t, racy("deadlock", "--at", "1s=delay:1:5ms:"+site)...)
 	require.Equal(t, exit.Unexpected, code, stderr)
 	require.Regexp(t,
 		`failed: n1: \d goroutines? \w+ deadlocked \(sync.Mutex.Lock\) in main.cross at \S+/`+site, stderr)

@@ -69,8 +69,8 @@ A program also fails if one of its assertions does: Always, AlwaysOrUnreachable 
 
 The last line of output is a hash of everything that happened. The same build and seed give the same output.
 
-Exit codes: 0 no program failed; 1 a program failed or, with --blocked fail, has a deadlocked or leaked goroutine;
-2 the programs could not be built or run, or the run was interrupted.`
+Exit codes: 0 no program failed; 1 a program failed, or has a deadlocked or leaked goroutine; 2 the programs could not
+be built or run, the run was interrupted, or a goroutine kept waiting for a lock while a fault was still in force.`
 
 func newRunCommand() *cobra.Command {
 	var s run.Simulation
@@ -82,7 +82,7 @@ func newRunCommand() *cobra.Command {
 		Example: `  muster run ./examples/raft --machines 3 -- -id {n} -peers {ip:1}:7000,{ip:2}:7000,{ip:3}:7000
   muster run ./server --with './client -server {ip:1}:8080' --for 1m --seed 7 -- -listen {ip}:8080
   muster run ./server --machines 3 --at 5s=kill:2 --at 10s=restart:2 --at 20s=isolate:1 --at 30s=heal --for 45s
-  muster run ./server --with ./client --preempt --blocked fail --seed 7`,
+  muster run ./server --with ./client --preempt --seed 7`,
 		Args: needs(1, 0, "a PACKAGE: the folder of a main package, an import path, or PACKAGE@VERSION"),
 		RunE: func(command *cobra.Command, arguments []string) error {
 			s.Package, s.Arguments = arguments[0], arguments[1:]
@@ -107,7 +107,7 @@ func newRunCommand() *cobra.Command {
 	flags.BoolVar(&s.Preempt, "preempt", false, "delay goroutines on all machines, to expose races and deadlocks")
 	flags.BoolVar(&s.Delays, "delays", false, "print each delay of a goroutine among the programs' output")
 	flags.StringVar(&s.Blocked, "blocked", run.BlockedModes[0],
-		"`action` for goroutines that are deadlocked or leaked at the end: report, fail or ignore")
+		"`action` for goroutines that are deadlocked or leaked at the end: fail, report or ignore")
 	completeFlag(command, "blocked", run.BlockedModes...)
 	flags.StringVar(&s.Trace, "trace", "", "write the full trace to this `file`, for muster trace and muster diff")
 	flags.DurationVar(&s.TraceLast, "trace-last", 0,

@@ -3,9 +3,11 @@ package run
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"muster/internal/base/words"
+	"muster/internal/results/exit"
 	"muster/model/run"
 	"muster/scenarios/simulated"
 	"muster/sim"
@@ -19,7 +21,7 @@ const (
 )
 
 // BlockedModes lists the values of Simulation.Blocked, the default first.
-var BlockedModes = []string{reportBlocked, failBlocked, ignoreBlocked}
+var BlockedModes = []string{failBlocked, reportBlocked, ignoreBlocked}
 
 // stacksShown limits the stacks of blocked goroutines that are printed.
 const stacksShown = 20
@@ -91,11 +93,8 @@ func (s Simulation) printGoroutines(m *sim.Machine) {
 	}
 }
 
-// reportBlocked prints the goroutines that are blocked for good, and returns the ones that fail the run.
-//
-// By default no goroutine fails the run. A program may leak by design, and a lock may be held because a fault is still
-// active.
-func (s Simulation) reportBlocked(ctx context.Context, stage *simulated.Stage) (failed []string, err error) {
+// reportBlocked prints the goroutines that are blocked for good, and returns them if they count against the run.
+func (s Simulation) reportBlocked(ctx context.Context, stage *simulated.Stage) ([]run.Blocked, error) {
 	if s.Blocked == ignoreBlocked {
 		return nil, nil
 	}
@@ -117,12 +116,37 @@ func (s Simulation) reportBlocked(ctx context.Context, stage *simulated.Stage) (
 	if more := len(found.Blocked) - stacksShown; more > 0 {
 		fmt.Fprintf(s.Stderr, "stacks of blocked goroutines that are not shown: %d\n", more)
 	}
-	switch {
-	case len(found.Blocked) == 0:
-	case s.Blocked == failBlocked:
-		return []string{found.Blocked[0].String()}, nil
-	default:
-		fmt.Fprintln(s.Stderr, "warning: goroutines are blocked for good; with --blocked fail, that fails the run")
+	if s.Blocked != failBlocked {
+		return nil, nil
 	}
-	return nil, nil
+	return found.Blocked, nil
+}
+
+// remainingFault returns a fault that is in force at the end of the run, and may keep a program from releasing a lock.
+func (s Simulation) remainingFault(faults []fault) (_ fault, found bool) {
+	for i, f := range faults {
+		undoes := func(later fault) bool { return later.at <= s.Limit && slices.Contains(later.kind.Undoes(), f.kind) }
+		obstructs := f.kind.Lasts() && f.kind.Family() != run.SchedulingFamily
+		if obstructs && f.at <= s.Limit && !slices.ContainsFunc(faults[i+1:], undoes) {
+			return f, true
+		}
+	}
+	return fault{}, false
+}
+
+// conclude returns the error for the programs that have failed and the goroutines that are blocked, or nil. As with the
+// property unblocked, waiting for a lock proves nothing while a fault is in force.
+func (s Simulation) conclude(failed []string, blocked []run.Blocked, faults []fault) error {
+	remaining, hasFault := s.remainingFault(faults)
+	if at := slices.IndexFunc(blocked, func(b run.Blocked) bool { return b.Unreachable || !hasFault }); at >= 0 {
+		failed = append(failed, blocked[at].String())
+	}
+	switch {
+	case len(failed) > 0:
+		return exit.Unexpectedf("failed: %s", strings.Join(failed, ", "))
+	case len(blocked) > 0:
+		return exit.Failedf("undecided: goroutines kept waiting for a lock, but %s was still in force; undo it with --at",
+			remaining.text)
+	}
+	return nil
 }

@@ -16,6 +16,7 @@ import (
 	"muster/internal/harness/programs"
 	"muster/internal/host/progress"
 	"muster/internal/results/exit"
+	"muster/model/run"
 	"muster/scenarios/simulated"
 	"muster/sim"
 	"muster/sim/trace"
@@ -122,7 +123,7 @@ func (s Simulation) Run(ctx context.Context) error {
 	began := time.Now()
 	err = s.simulate(ctx, stage, out, faults)
 	took := time.Since(began)
-	var blocked []string
+	var blocked []run.Blocked
 	if err == nil {
 		s.reportDelays(stage, faults)
 		s.reportRunning(world)
@@ -141,10 +142,7 @@ func (s Simulation) Run(ctx context.Context) error {
 	if err := world.Close(); err != nil {
 		return err
 	}
-	if failed := slices.Concat(out.failed, blocked); len(failed) > 0 {
-		return exit.Unexpectedf("failed: %s", strings.Join(failed, ", "))
-	}
-	return nil
+	return s.conclude(out.failed, blocked, faults)
 }
 
 // check validates the flags that need no machines.
