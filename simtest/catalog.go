@@ -13,8 +13,8 @@ import (
 	"muster/scenarios"
 )
 
-// Catalog is the conformance suite. It runs scenarios against a registry, and fails the test if a property is violated.
-// program is one of these:
+// Catalog is the conformance suite. It runs scenarios against a registry, and fails the test unless each run passes: an
+// undecided run fails too. program is one of these:
 //
 //   - "", for muster's own node;
 //   - the name of a released registry, such as "etcd" or "etcd@3.6";
@@ -27,12 +27,11 @@ import (
 // run's table and the path of its report. A scenario that cannot run on the registry is skipped, with the reason. If no
 // run passes or fails, the test fails.
 //
-// By default, runs are simulated and judged exactly as by muster simulate. One with an undecided verdict is skipped; so
-// is one in which no fault had an effect. A scenario keeps its own disk, unless -muster.disk is given.
+// By default, runs are simulated and judged exactly as by muster simulate. A scenario keeps its own disk, unless
+// -muster.disk is given.
 //
 // With -muster.target, the same subtests run on that cluster, one at a time, as with muster live. A scenario with
-// faults then needs -muster.commands and -muster.allow-faults. An undecided run fails. See
-// docs/reference/conformance.md.
+// faults then needs -muster.commands and -muster.allow-faults. See docs/reference/conformance.md.
 //
 // The failures in testdata/simtest/known.yaml, or in the file that -muster.known names, are logged and do not fail the
 // test. Neither do those that a system file names; see docs/reference/known-failures.md.
@@ -100,7 +99,7 @@ func (s *skips) noneRan() bool { return s.skipped.Load() == s.subtests.Load() }
 // skipIfNoneRan skips a scenario if no seed has passed or failed.
 func (s *skips) skipIfNoneRan(t *testing.T) {
 	if s.noneRan() {
-		t.Skip("no run was decided")
+		t.Skip("no seed was run")
 	}
 }
 

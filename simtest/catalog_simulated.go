@@ -10,17 +10,18 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"muster/checker"
 	"muster/internal/base/pool"
-	"muster/internal/base/verdict"
 	"muster/internal/base/visible"
 	"muster/internal/harness/programs"
 	"muster/internal/harness/runner"
 	"muster/internal/harness/runs"
 	"muster/internal/results/brief"
+	"muster/internal/results/exit"
 	"muster/internal/system/fit"
 	"muster/internal/system/open"
 	"muster/model/run"
@@ -140,7 +141,7 @@ func fitTo(t *testing.T, registry *open.System, s scenarios.Scenario) (scenarios
 // maxReportedSeeds limits the seeds whose runs are kept although they pass, unless the user has named a folder.
 const maxReportedSeeds = 10
 
-// judge makes one run. The test fails where muster simulate would exit with 1, and if the run cannot finish.
+// judge makes one run. The test fails unless muster simulate would exit with 0.
 func (suite *simulatedSuite) judge(t *testing.T, job scenarios.Job, a *attempt) {
 	job.Scenario.Known = suite.registry.Spec.Known
 	job.Folder = runs.Folder(suite.out, a.seed, job.Scenario.Name, suite.registry.Spec.Slug())
@@ -155,19 +156,14 @@ func (suite *simulatedSuite) judge(t *testing.T, job scenarios.Job, a *attempt) 
 	}
 	suite.asserted.add(records)
 	suite.known.add(result)
-	var undecided []string
-	var failures []checker.Verdict
-	for _, v := range result.Verdicts {
-		switch {
-		case v.AsExpected():
-		case v.Outcome == checker.Undecided:
-			undecided = append(undecided, fmt.Sprintf("%s: %s", v.Property, v.Reason))
-		default:
-			failures = append(failures, v)
-		}
+	hasPassed := result.ExitCode() == exit.OK
+	failures := slices.DeleteFunc(slices.Clone(result.Verdicts), func(v checker.Verdict) bool {
+		return v.AsExpected() || v.Outcome == checker.Undecided
+	})
+	isNews := !hasPassed
+	if len(failures) > 0 {
+		isNews = a.claim(t, failures)
 	}
-	cutShort := result.Run.Ending().Kind != run.Completed && !verdict.EndedByKnown(result.Run, result.Verdicts)
-	isNews := len(failures) > 0 && a.claim(t, failures) || len(failures) == 0 && cutShort
 	isAmongFirst := a.seed-*firstSeed < maxReportedSeeds || picksSeeds()
 	switch {
 	case isNews:
@@ -176,16 +172,12 @@ func (suite *simulatedSuite) judge(t *testing.T, job scenarios.Job, a *attempt) 
 		if a.chosen && !brief.Explainable(result.Run, result.Verdicts) { // the run's own command lacks the disk
 			a.screen += "\n  again   " + a.command()
 		}
-		return
 	case isAmongFirst || *outFlag != "" || keepsArtifacts():
 		if len(failures) == 0 { // otherwise claim has named the seed that shows them
 			t.Log("\n" + screenOf(t, result))
 		}
 	default:
 		discard(t, job.Folder)
-	}
-	if len(failures) == 0 && len(undecided) > 0 {
-		t.Skip("undecided: " + strings.Join(undecided, "; "))
 	}
 }
 

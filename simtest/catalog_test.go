@@ -49,6 +49,10 @@ func TestTheSuiteSimulatesNamesAndFiles(t *testing.T) {
 	require.NotContains(t, output, "never")
 	requireReports(t, output, 3)
 
+	output = run(test, "SCENARIOS=calm suite/undecided.yaml")
+	require.Equal(t, []string{"PASS calm", "FAIL undecided"}, subtests(output), output)
+	require.Contains(t, output, "undecided  expiry: ")
+
 	output = run(test, "PROGRAM=./node", "SCENARIOS=members-change")
 	require.Contains(t, output, "nothing was tested")
 	require.Contains(t, output, "--- FAIL: TestSuite ")
