@@ -136,6 +136,9 @@ func (e *Execution) End(ctx context.Context) (run.Run, error) {
 	}
 	// Complete the folder even after an error or cancellation.
 	ending, err := e.stage.Finish(context.WithoutCancel(ctx))
+	if interruption == nil {
+		interruption = e.died() // a program may crash while it shuts down
+	}
 	if err != nil && interruption == nil {
 		interruption = fmt.Errorf("ending the run: %w", err)
 	}

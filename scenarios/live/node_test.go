@@ -6,7 +6,9 @@ import (
 	"net"
 	"os"
 	"os/exec"
+	"os/signal"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -43,6 +45,17 @@ func actAsNode() {
 		panic("invalid data")
 	case "fails at start":
 		log.Fatal("open /data/log: no such file or directory")
+	}
+	if ending, is := strings.CutSuffix(does, " at SIGTERM"); is {
+		terminated := make(chan os.Signal, 1)
+		signal.Notify(terminated, syscall.SIGTERM)
+		log.Print("it handles SIGTERM")
+		go func() {
+			if <-terminated; ending == "panics" {
+				panic("closed twice")
+			}
+			log.Fatal("http: Server closed")
+		}()
 	}
 	listener, err := net.Listen("tcp", flags.Lookup("addr").Value.String())
 	for err == nil {
@@ -120,4 +133,34 @@ func TestExitsOfAUsersNode(t *testing.T) {
 			require.Contains(t, ran.Interrupted, c.refusal)
 		})
 	}
+}
+
+func TestOnlyACrashDuringAShutdownFailsTheRun(t *testing.T) {
+	for name, plan := range map[string][]scenarios.Step{
+		"at the end":        nil,
+		"after terminate":   {scenarios.At(0, scenarios.Terminate(scenarios.Node(1)))},
+		"during an upgrade": {scenarios.At(0, scenarios.Upgrade(scenarios.Node(1)))},
+	} {
+		for does, want := range map[string]run.EndKind{"panics": run.Exited, "fails": run.Completed} {
+			t.Run(does+" "+name, func(t *testing.T) {
+				options := Options{Next: "/my/next", Loopback: true}
+				ran, err := driveNode(t, does+" at SIGTERM", options, 100*time.Millisecond, plan...).ReadRun()
+				require.NoError(t, err)
+				require.Equal(t, want, ran.Ending().Kind, ran.Interrupted)
+				require.Equal(t, does == "panics", strings.Contains(ran.End.Reason, "panic: closed twice"))
+			})
+		}
+	}
+}
+
+func TestAScriptDoesNotHideAPanicDuringAShutdown(t *testing.T) {
+	var w witness
+	t.Setenv(nodeDoes, "panics at SIGTERM")
+	p := w.process(t, "node")
+	p.arguments = []string{"sh", "-c", `"$0" --addr 127.0.0.1:0; true`, p.arguments[0]}
+	require.NoError(t, p.start())
+	<-p.spoke
+	require.NoError(t, p.end(time.Minute))
+	require.Len(t, w.ends, 1)
+	require.Contains(t, w.ends[0], "exit status 2, panic: closed twice")
 }

@@ -2,6 +2,7 @@ package live
 
 import (
 	"cmp"
+	"fmt"
 	"os"
 	"strings"
 
@@ -24,7 +25,12 @@ type output struct {
 	panicked, stdout, stderr string
 	// traceback holds the first lines from panicked on.
 	traceback []string
+	// isShuttingDown is set if the program was asked to end before any line of a panic.
+	isShuttingDown bool
 }
+
+// beginShutdown records that the program is asked to end.
+func (o *output) beginShutdown() { o.isShuttingDown = o.isShuttingDown || o.panicked == "" }
 
 func (o *output) add(line run.LogLine) {
 	text := line.Text
@@ -57,12 +63,15 @@ func (o *output) last() string { return cmp.Or(o.stderr, o.stdout) }
 
 // reason describes an exit with its cause, so that exits of different causes have different signatures.
 func (o *output) reason(arguments []string, exit *os.ProcessState) string {
-	switch code := exit.ExitCode(); {
-	case code == panicCode && o.panicked != "":
-		if site := postmortem.PanicSite(o.traceback); site != "" {
-			return exit.String() + ", " + o.panicked + ", in " + site
-		}
-		return exit.String() + ", " + o.panicked
+	code, site := exit.ExitCode(), postmortem.PanicSite(o.traceback)
+	// SIGTERM also ends a script that has started the server, and the status is then the script's.
+	hidesPanic := o.isShuttingDown && site != "" && !exit.Success()
+	hasPanicked := code == panicCode && o.panicked != ""
+	switch panicked := fmt.Sprintf("exit status %d, %s", panicCode, o.panicked); {
+	case hasPanicked && site == "":
+		return panicked
+	case hasPanicked || hidesPanic:
+		return panicked + ", in " + site
 	case code > 0 && o.last() != "":
 		cause := postmortem.Cause([]string{o.last()})
 		return exit.String() + ": " + cmp.Or(postmortem.BeforeUsage(arguments, o.first), cause)

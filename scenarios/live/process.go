@@ -67,9 +67,10 @@ type process struct {
 	// spoke is closed at the first line on standard error, and ready at run.EventNodeReady. See also untilAccepts.
 	spoke, ready         chan struct{}
 	spokeOnce, readyOnce *sync.Once
-	// expected is set when the stage stops the program. That exit is not reported.
-	expected bool
-	used     time.Duration
+	// isKilled is set when the stage kills the program, and isAskedToEnd when it sends SIGTERM. The exit is then not
+	// reported, unless the program crashes while it shuts down.
+	isKilled, isAskedToEnd bool
+	used                   time.Duration
 	// stopThrottling is nil unless the program is throttled.
 	stopThrottling func()
 	// stops counts the SIGSTOPs sent by throttle.
@@ -108,7 +109,9 @@ func (p *process) start() error {
 		return fmt.Errorf("start %s: %w", p.name, err)
 	}
 	p.boot, p.streams = p.boot+1, []io.Closer{stdout, stderr}
-	p.command, p.done, p.expected, p.output = command, make(chan struct{}), false, output{}
+	p.command, p.done, p.output = command, make(chan struct{}), output{}
+	p.isKilled = false
+	p.isAskedToEnd = false
 	p.spoke, p.spokeOnce = make(chan struct{}), new(sync.Once)
 	p.ready, p.readyOnce = make(chan struct{}), new(sync.Once)
 	go func(boot int, done chan struct{}) {
@@ -140,12 +143,14 @@ func (p *process) supervise(command *exec.Cmd, boot int, stdout, stderr io.Reade
 
 	p.mutex.Lock()
 	p.used += command.ProcessState.UserTime() + command.ProcessState.SystemTime()
-	expected, reason := p.expected, p.output.reason(p.arguments, command.ProcessState)
+	reason := p.output.reason(p.arguments, command.ProcessState)
+	complies := p.isAskedToEnd && scenarios.IsCleanShutdown(reason)
+	isExpected := p.isKilled || complies
 	if cause := p.loggedCause(); cause != "" && command.ProcessState.ExitCode() > 0 {
 		reason = command.ProcessState.String() + ": " + cause
 	}
 	p.mutex.Unlock()
-	if !expected {
+	if !isExpected {
 		p.exited(at, reason, err == nil)
 	}
 }
@@ -297,7 +302,7 @@ func (p *process) kill() error {
 		p.mutex.Unlock()
 		return nil
 	}
-	p.expected = true
+	p.isKilled = true
 	done, streams := p.done, p.streams
 	err := p.send(syscall.SIGKILL)
 	p.mutex.Unlock()
@@ -364,7 +369,8 @@ func (p *process) terminate() error {
 	if !p.runningLocked() {
 		return errors.New("the program is not running")
 	}
-	p.expected = !p.isApplication // the run waits for an application's exit
+	p.isAskedToEnd = !p.isApplication // the run waits for an application's exit
+	p.output.beginShutdown()
 	return p.send(syscall.SIGTERM)
 }
 
@@ -444,7 +450,8 @@ func (p *process) end(timeout time.Duration) error {
 		p.mutex.Unlock()
 		return nil
 	}
-	p.expected = true
+	p.isAskedToEnd = true
+	p.output.beginShutdown()
 	done := p.done
 	err := p.send(syscall.SIGTERM)
 	if err == nil {
