@@ -305,7 +305,7 @@ picture: build/muster ## redraw the pictures of the README and the docs; needs c
 	  cat build/picture/what-if/index.html - > build/picture/what-if.html
 	$(screenshot) --window-size=1200,720 --screenshot=docs/lost-host.png 'file://$(CURDIR)/build/picture/what-if.html'
 	build/muster registries muster etcd consul nats --stage simulated --seeds 3 --out build/picture/registries \
-	  --scenario leader-killed,zone-cut-off,silent-clients --page docs/reference/registries.md
+	  --scenario leader-killed,zone-cut-off,silent-clients --page docs/reference/registries.md || [ $$? = 1 ]
 	echo '<style>header, section > :not(figure), .file { display: none }</style>' | \
 	  cat build/picture/registries/registries.html - > build/picture/registries.html
 	$(screenshot) --window-size=1200,560 --screenshot=docs/registries.png 'file://$(CURDIR)/build/picture/registries.html'

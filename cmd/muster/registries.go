@@ -27,9 +27,9 @@ OUT/registries.html links each row to its runs. OUT/conformance.html shows the r
 There is one run for each registry, scenario and seed. A live run takes one to three minutes. Repeat the command to
 resume: it skips the runs in OUT that this build has finished.
 
-A run whose fault was skipped or had no effect is shown as not measured, and the command then exits with 2.
+A run whose fault was skipped or had no effect is shown as not measured, and counts as undecided.
 
-` + registryTable(),
+` + verdictExitCodes + "\n\n" + registryTable(),
 		Example: `  muster registries
   muster registries etcd zookeeper --scenario leader-killed --seeds 3
   muster registries --stage simulated --seeds 5         # fast, and needs neither root nor Java

@@ -35,7 +35,8 @@ matches Nacos, these behaviours explain the difference. --as-nacos switches on:
   ` + strings.Join(scenarios.NacosSwitches(), "\n  ") + `
 
 Exit codes: 0 every timing is in the measured range or has a known reason; 1 a timing is outside it for no known
-reason, or a node exited unexpectedly; 2 an experiment could not be run.`,
+reason, or a node exited unexpectedly; 2 an experiment could not be run. Only muster's unchanged node is held to that
+range: with --node, --as-nacos or --defect, the timings are only measured.`,
 		Example: `  muster timings --seeds 8
   muster timings isolate-follower-60s kill-leader
   muster timings --seeds 8 --no-run

@@ -110,7 +110,7 @@ func (c Comparison) Run(ctx context.Context) error {
 		rows, published = append(rows, measured...), append(published, publishable...)
 		if len(measured) > 0 {
 			tested, incomplete := c.tested(ctx, e)
-			systems, err = append(systems, tested), errors.Join(err, incomplete)
+			systems, err = append(systems, tested), errors.Join(err, incomplete, notPassed(tested.Results))
 		}
 		if err != nil {
 			failed = append(failed, fmt.Errorf("%s: %w", e.name, err))
@@ -132,6 +132,20 @@ func (c Comparison) Run(ctx context.Context) error {
 		}))
 	}
 	return errors.Join(failed...)
+}
+
+// notPassed returns an error with the exit code of the runs, or nil if all have passed.
+func notPassed(results []reports.Result) error {
+	code := exit.OK
+	var names []string
+	for _, r := range results {
+		earned := exit.ForRun(r.Run, r.Judged, r.Verdicts)
+		code = exit.Worse(code, earned)
+		if earned != exit.OK && !slices.Contains(names, r.Run.Scenario) {
+			names = append(names, r.Run.Scenario)
+		}
+	}
+	return exit.With(code, fmt.Errorf("did not pass %s; see %s", strings.Join(names, ", "), reports.ConformanceFile))
 }
 
 // rows makes an entry's missing runs, and measures all of its runs. It also returns the rows that may be published. Its
