@@ -130,7 +130,7 @@ func (s ScenarioSet) title() string {
 
 // WriteBaseline summarizes run folders in a file for ReadSet. It writes atomically.
 func WriteBaseline(path string, folders []run.Folder) error {
-	results, err := ReadResults(folders)
+	results, err := ReadIntactResults(folders)
 	if err != nil {
 		return err
 	}
@@ -206,7 +206,7 @@ func ReadSet(path string) (Set, error) {
 		if err != nil {
 			return Set{}, err
 		}
-		results, err := ReadResults(folders)
+		results, err := ReadIntactResults(folders)
 		return NewSet(results), err
 	}
 	raw, err := text.ReadFile(path)

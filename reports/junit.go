@@ -60,7 +60,7 @@ type (
 // longestMessage limits the message of a result, which CI systems show in one line. Its text has the rest.
 const longestMessage = 160
 
-// anyProperty names the skipped test case of runs that checked no property.
+// anyProperty names the test case of runs that checked no property.
 const anyProperty = "any property"
 
 // WriteJUnit writes a test suite for each scenario and a test case for each property of each run. An unexpected verdict
@@ -89,8 +89,9 @@ func WriteJUnitOf(w io.Writer, folders []run.Folder, outs ...string) error {
 			seeds = append(seeds, r.Run.Seed)
 			wall += r.Run.Cost.Wall
 			if r.AsExpected() && r.Unchecked() {
-				r.Verdicts = append(slices.Clip(r.Verdicts),
-					checker.Verdict{Property: anyProperty, Outcome: checker.Undecided, Reason: nothingChecked})
+				r.Verdicts = append(slices.Clip(r.Verdicts), checker.Verdict{
+					Property: anyProperty, Outcome: checker.Undecided, Expected: checker.Holds, Reason: nothingChecked,
+				})
 			}
 			for _, v := range r.Verdicts {
 				suite.add(r, v, g.label(i))

@@ -14,6 +14,7 @@ import (
 
 	"muster/checker"
 	"muster/internal/base/checkout"
+	"muster/internal/results/exit"
 	"muster/model/run"
 )
 
@@ -78,6 +79,20 @@ func ReadResults(folders []run.Folder) ([]Result, error) {
 	return results, errors.Join(failed...)
 }
 
+// ReadIntactResults is like ReadResults, but also refuses the sealed runs that are damaged or edited.
+func ReadIntactResults(folders []run.Folder) ([]Result, error) {
+	results, err := ReadResults(folders)
+	var intact []Result
+	for _, r := range results {
+		if damage := r.Folder.IntactIfSealed(r.Run); damage != nil {
+			err = errors.Join(err, damage)
+			continue
+		}
+		intact = append(intact, r)
+	}
+	return intact, err
+}
+
 // completed sorts verdicts and adds an Undecided one for every property that was expected but not judged.
 func completed(r run.Run, verdicts []checker.Verdict) []checker.Verdict {
 	byProperty := map[checker.Property]checker.Verdict{}
@@ -140,13 +155,8 @@ func (r Result) Unexpected() []checker.Verdict {
 // AsExpected reports whether the run was judged and every verdict is the one that the scenario expects.
 func (r Result) AsExpected() bool { return r.Judged && len(r.Unexpected()) == 0 }
 
-// Unchecked reports whether the run was judged, but no property of the system was decided. Exercised does not count: it
-// is about the run.
-func (r Result) Unchecked() bool {
-	return r.Judged && !slices.ContainsFunc(r.Verdicts, func(v checker.Verdict) bool {
-		return v.Property != checker.Exercised && v.Outcome != checker.Undecided
-	})
-}
+// Unchecked reports whether the run was judged, but no property of the system was decided.
+func (r Result) Unchecked() bool { return r.Judged && exit.DecidesNothing(r.Verdicts) }
 
 // Speed returns simulated seconds per CPU second, or 0 if unknown. For a fork it covers only the time after the fork,
 // since the rest may have come from a checkpoint.

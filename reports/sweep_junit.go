@@ -45,10 +45,11 @@ func (s *sweptScenario) suite(known run.Known) junitSuite {
 		suite.Skipped++
 	}
 	if s.unchecked > 0 {
-		suite.newCase(anyProperty).Skipped = &junitResult{
+		suite.newCase(anyProperty).Error = &junitResult{
+			Type:    "undecided",
 			Message: fmt.Sprintf("%s in %d of %s", nothingChecked, s.unchecked, words.Counted(s.runs, "run")),
 		}
-		suite.Skipped++
+		suite.Errors++
 	}
 	for _, property := range propertiesIn(s.verdicts) {
 		one, v := suite.newCase(string(property)), s.verdicts[property]

@@ -483,13 +483,10 @@ func (e *Execution) complete(ending Ending, wall time.Duration, interruption err
 	if interruption == nil {
 		err = errors.Join(err, setHistoryEnd(e.folder, e.header, largeHistory))
 	}
-	if err = errors.Join(err, e.writeState()); err != nil || interruption != nil {
+	if err = errors.Join(err, e.writeState()); err != nil {
 		return err
 	}
-	if e.run.Checksums, err = e.folder.Checksums(); err != nil {
-		return err
-	}
-	return e.folder.WriteJSON(run.RunFile, e.run)
+	return e.folder.Seal(&e.run)
 }
 
 // endOf returns how a run ended that was interrupted at a time, as a value and as a sentence.

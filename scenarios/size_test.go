@@ -96,10 +96,10 @@ func TestALargeHistoryIsCompressed(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, history, forked)
 
-	sums, err := folder.Checksums()
-	require.NoError(t, err)
+	var sealed run.Run
+	require.NoError(t, folder.Seal(&sealed))
 	require.NoError(t, os.Truncate(folder.Path(run.CompressedHistoryFile), 30))
-	require.ErrorContains(t, folder.Intact(run.Run{Checksums: sums}), "history.jsonl.gz has changed")
+	require.ErrorContains(t, folder.Intact(sealed), "history.jsonl.gz has changed")
 	_, err = records.Read(folder)
 	require.ErrorContains(t, err, run.CompressedHistoryFile)
 }

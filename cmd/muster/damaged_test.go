@@ -38,6 +38,9 @@ func TestDamagedRunsAreRefused(t *testing.T) {
 		"no plan of older": {run.PlanFile, true, remove, "no plan.json"},
 		"no history":       {run.HistoryFile, false, remove, "no history.jsonl"},
 		"an edited plan":   {run.PlanFile, false, lengthen, "plan.json has changed since the run"},
+		"edited clocks":    {run.ClocksFile, false, lengthen, "clocks.jsonl has changed since the run"},
+		"an added log":     {"logs/n9.jsonl", false, create, "the run did not write logs/n9.jsonl"},
+		"no expectations":  {run.RunFile, false, expectNothing, "run.json has changed since the run"},
 		"another history":  {run.HistoryFile, false, lengthen, "history.jsonl has changed since the run"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -47,11 +50,17 @@ func TestDamagedRunsAreRefused(t *testing.T) {
 				require.NoError(t, folder.WriteJSON(run.RunFile, made))
 			}
 			c.harm(t, folder, c.file)
-			for _, line := range [][]string{
+			lines := [][]string{
 				{"check", string(folder)}, {"report", string(folder)}, {"replay", string(folder)},
 				{"replay", string(folder), "--until", "1s"},
 				{"fork", string(folder), "--at", "1s"}, {"diff", string(folder), string(folder)},
-			} {
+			}
+			if !c.older {
+				lines = append(lines, []string{"report", "--markdown", string(folder)},
+					[]string{"shrink", string(folder)},
+					[]string{"compare", "--write", filepath.Join(t.TempDir(), "baseline.json"), string(folder)})
+			}
+			for _, line := range lines {
 				code, stdout, stderr := invoke(t, line...)
 				require.Equal(t, exit.Failed, code, line)
 				require.Empty(t, stdout, line)
@@ -67,6 +76,17 @@ func remove(t *testing.T, folder run.Folder, file string) {
 	require.NoError(t, os.Remove(folder.Path(file)))
 }
 
+func create(t *testing.T, folder run.Folder, file string) {
+	require.NoError(t, folder.WriteFile(file, nil))
+}
+
+func expectNothing(t *testing.T, folder run.Folder, file string) {
+	r, err := folder.ReadRun()
+	require.NoError(t, err)
+	r.Expect = nil
+	require.NoError(t, folder.WriteJSON(file, r))
+}
+
 func lengthen(t *testing.T, folder run.Folder, file string) {
 	text, err := os.ReadFile(folder.Path(file))
 	require.NoError(t, err)
@@ -76,7 +96,6 @@ func lengthen(t *testing.T, folder run.Folder, file string) {
 // Runs of older builds, without checksums, are judged as they were.
 func TestRunsWithoutChecksumsAreJudged(t *testing.T) {
 	folder, made := wholeRun(t)
-	require.Len(t, made.Checksums, 2, "of plan and history")
 	made.Checksums = nil
 	require.NoError(t, folder.WriteJSON(run.RunFile, made))
 	_, stdout, stderr := invoke(t, "check", string(folder))

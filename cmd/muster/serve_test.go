@@ -98,7 +98,7 @@ func TestServeRunsCommands(t *testing.T) {
 		"every message is decoded, before and after the fork")
 
 	r.TraceHash = "another"
-	require.NoError(t, fork.WriteJSON(run.RunFile, r))
+	require.NoError(t, fork.Seal(&r))
 	require.Contains(t, press(page, "action=messages&at=3s").Output, "this build does not reproduce the run")
 	kept, err = fork.ReadMessages(r)
 	require.NoError(t, err)

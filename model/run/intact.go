@@ -1,37 +1,77 @@
 package run
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"encoding/hex"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
+	"maps"
 	"os"
+	"slices"
 )
 
-// summed lists the files that verdicts and replays depend on. They do not change after the run.
-var summed = []string{
-	PlanFile, HistoryFile, CompressedHistoryFile, DelaysFile, AssertionsFile, TraceFile, FullTraceFile,
+// recordPatterns match what a run records, apart from run.json: its plan, and all JSON lines and traces. What muster
+// derives from them later has other endings. Hidden files are those of editors and file managers.
+var recordPatterns = []string{PlanFile, "[^.]*.jsonl", "[^.]*.jsonl.gz", "[^.]*.zst", LogsFolder + "/[^.]*.jsonl"}
+
+// records returns the names of the recorded files that the folder holds.
+func (f Folder) records() (names []string) {
+	for _, pattern := range recordPatterns {
+		found, _ := fs.Glob(os.DirFS(f.Path(".")), pattern) // the pattern is valid
+		names = append(names, found...)
+	}
+	return names
 }
 
-// Checksums computes Run.Checksums. The files must be complete. Missing ones are left out.
-func (f Folder) Checksums() (map[string]string, error) {
-	sums := map[string]string{}
-	for _, name := range summed {
-		sum, err := f.checksum(name)
-		if errors.Is(err, fs.ErrNotExist) {
-			continue
-		}
-		if err != nil {
-			return nil, fmt.Errorf("checksum: %w", err)
-		}
-		sums[name] = sum
+// Seal sets r.Checksums, and writes r to run.json. The run's other files must be complete.
+func (f Folder) Seal(r *Run) error {
+	text, err := json.Marshal(r)
+	if err != nil {
+		return fmt.Errorf("%s: %w", f.Path(RunFile), err)
 	}
-	return sums, nil
+	sums := map[string]string{}
+	if sums[RunFile], err = runChecksum(text); err != nil {
+		return fmt.Errorf("%s: %w", f.Path(RunFile), err)
+	}
+	for _, name := range f.records() {
+		if sums[name], err = f.checksum(name); err != nil {
+			return fmt.Errorf("checksum: %w", err)
+		}
+	}
+	r.Checksums = sums
+	return f.WriteJSON(RunFile, r)
+}
+
+// IsSealed reports whether every recorded file has a checksum. Older builds summed only some, and a killed run none.
+func (r Run) IsSealed() bool { return r.Checksums[RunFile] != "" }
+
+// runChecksum returns the checksum of the content of run.json, whatever its layout. It leaves out the checksums, and
+// the cost, in which equal runs differ.
+func runChecksum(text []byte) (string, error) {
+	var content map[string]any
+	decoder := json.NewDecoder(bytes.NewReader(text))
+	decoder.UseNumber()
+	if err := decoder.Decode(&content); err != nil {
+		return "", err
+	}
+	delete(content, "checksums")
+	delete(content, "cost")
+	canonical, err := json.Marshal(content)
+	return fmt.Sprintf("%x", sha256.Sum256(canonical)), err
 }
 
 func (f Folder) checksum(name string) (string, error) {
+	if name == RunFile {
+		var text json.RawMessage
+		if err := f.ReadJSON(RunFile, &text); err != nil {
+			return "", err
+		}
+		return runChecksum(text)
+	}
 	file, err := os.Open(f.Path(name))
 	if err != nil {
 		return "", err
@@ -44,22 +84,25 @@ func (f Folder) checksum(name string) (string, error) {
 	return hex.EncodeToString(hash.Sum(nil)), nil
 }
 
-// Intact returns an error that names a file changed or removed since the run. For a run without checksums it only
-// checks that a finished run has a plan.
+// Intact returns an error that names a recorded file that was changed, removed or added since the run. In a run that is
+// not sealed, it only checks the files that have a checksum, and that a finished run has a plan.
 func (f Folder) Intact(r Run) error {
-	for _, name := range summed {
-		want, known := r.Checksums[name]
-		if !known {
-			continue
+	present := append(f.records(), RunFile)
+	for _, name := range slices.Sorted(maps.Keys(r.Checksums)) {
+		if !slices.Contains(present, name) {
+			return f.damaged(r, "no "+name+", although the run wrote one")
 		}
 		have, err := f.checksum(name)
-		switch {
-		case errors.Is(err, fs.ErrNotExist):
-			return f.damaged(r, "no "+name+", although the run wrote one")
-		case err != nil:
+		if err != nil {
 			return err
-		case have != want:
+		}
+		if have != r.Checksums[name] {
 			return f.damaged(r, name+" has changed since the run")
+		}
+	}
+	for _, name := range present {
+		if r.IsSealed() && r.Checksums[name] == "" {
+			return fmt.Errorf("%s is damaged or edited: the run did not write %s; move that file elsewhere", f, name)
 		}
 	}
 	_, err := os.Stat(f.Path(PlanFile))
@@ -67,6 +110,15 @@ func (f Folder) Intact(r Run) error {
 		return f.damaged(r, "no "+PlanFile+", although every run writes one, even without faults")
 	}
 	return nil
+}
+
+// IntactIfSealed is Intact for the readers of stored verdicts and figures. Those accept an older folder without its
+// records.
+func (f Folder) IntactIfSealed(r Run) error {
+	if !r.IsSealed() {
+		return nil
+	}
+	return f.Intact(r)
 }
 
 func (f Folder) damaged(r Run, how string) error {

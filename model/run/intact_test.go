@@ -2,10 +2,14 @@ package run
 
 import (
 	"os"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 )
+
+// emptySum is the SHA-256 of {}.
+const emptySum = "44136fa355b3678a1146ad16f7e8649e94fb4fc21fe77e8310c060f61caaff8a"
 
 func TestDamagedFoldersAreReported(t *testing.T) {
 	remove := func(name string) func(*testing.T, Folder) {
@@ -33,7 +37,20 @@ func TestDamagedFoldersAreReported(t *testing.T) {
 		"a plan that is edited": {
 			summed, true, replace(PlanFile, `{"format":1,"strikes":[]}`), "plan.json has changed since the run",
 		},
-		"a plan that is gone":         {summed, true, remove(PlanFile), "no plan.json, although the run wrote one"},
+		"a plan that is gone":   {summed, true, remove(PlanFile), "no plan.json, although the run wrote one"},
+		"a log that is cut":     {summed, true, replace("logs/n1.jsonl", ""), "logs/n1.jsonl has changed"},
+		"a log that is gone":    {summed, true, remove("logs/n1.jsonl"), "no logs/n1.jsonl"},
+		"another log":           {summed, true, replace("logs/n2.jsonl", ""), "did not write logs/n2.jsonl"},
+		"edited clocks":         {summed, true, replace(ClocksFile, ""), "clocks.jsonl has changed"},
+		"added delays":          {summed, true, replace(DelaysFile, "{}"), "did not write delays.jsonl"},
+		"an edited run.json":    {summed, true, replace(RunFile, `{"format":1}`), "run.json has changed"},
+		"decoded messages":      {summed, true, replace(MessagesFile, ""), ""},
+		"a checkpoint":          {summed, true, replace("checkpoints/4s.zst", ""), ""},
+		"notes":                 {summed, true, replace("notes.txt", ""), ""},
+		"a file manager's file": {summed, true, replace("logs/._n1.jsonl", ""), ""},
+		"an older run's logs": {
+			Run{Checksums: map[string]string{PlanFile: emptySum}}, false, replace("logs/n2.jsonl", ""), "",
+		},
 		"an older run":                {older, false, replace(HistoryFile, "edited"), ""},
 		"an older run's plan is gone": {older, false, remove(PlanFile), "no plan.json, although every run writes one"},
 		"interrupted before a plan":   {interrupted, false, remove(PlanFile), ""},
@@ -41,16 +58,12 @@ func TestDamagedFoldersAreReported(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			folder := Folder(t.TempDir())
 			for file, text := range map[string]string{PlanFile: "{}",
-				HistoryFile: "{}\n{\"t\":1}\n", TraceFile: "{}\n"} {
+				HistoryFile: "{}\n{\"t\":1}\n", TraceFile: "{}\n", ClocksFile: "{}\n", "logs/n1.jsonl": "{}\n"} {
 				require.NoError(t, folder.WriteFile(file, []byte(text)))
 			}
 			if c.sums {
-				var err error
-				c.run.Checksums, err = folder.Checksums()
-				require.NoError(t, err)
-				require.Len(t, c.run.Checksums, 3)
-				require.Equal(t, "44136fa355b3678a1146ad16f7e8649e94fb4fc21fe77e8310c060f61caaff8a",
-					c.run.Checksums[PlanFile], "SHA-256 of {}")
+				require.NoError(t, folder.Seal(&c.run))
+				require.Equal(t, emptySum, c.run.Checksums[PlanFile])
 			}
 			c.harm(t, folder)
 			err := folder.Intact(c.run)
@@ -60,7 +73,7 @@ func TestDamagedFoldersAreReported(t *testing.T) {
 			}
 			require.ErrorContains(t, err, c.want)
 			require.ErrorContains(t, err, string(folder)+" is damaged or edited")
-			if c.sums {
+			if c.sums && !strings.Contains(c.want, "did not write") {
 				require.ErrorContains(t, err, "(muster simulate calm --seed 1)")
 			}
 		})

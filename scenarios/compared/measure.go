@@ -37,6 +37,11 @@ type Outage struct {
 
 // Measure computes the Outage of a judged run from its folder.
 func Measure(folder run.Folder) (Outage, error) {
+	if r, err := folder.ReadRun(); err == nil {
+		if err := folder.IntactIfSealed(r); err != nil {
+			return Outage{}, err
+		}
+	}
 	history, err := records.Read(folder)
 	if err != nil {
 		return Outage{}, err

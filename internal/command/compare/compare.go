@@ -122,7 +122,7 @@ func read(path string) (reports.Set, []reports.Result, error) {
 	if err != nil {
 		return reports.Set{}, nil, err
 	}
-	results, err := reports.ReadResults(folders)
+	results, err := reports.ReadIntactResults(folders)
 	return reports.NewSet(results), results, err
 }
 

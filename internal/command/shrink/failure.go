@@ -135,6 +135,9 @@ func (f Failure) Trial(c candidate, verdict, first checker.Verdict, recorded []r
 func violation(
 	folder run.Folder, before run.Run, wanted checker.Property, verb string,
 ) (none checker.Verdict, _ error) {
+	if err := folder.IntactIfSealed(before); err != nil {
+		return none, err
+	}
 	finding, _, _ := source.Of(before).Bug() // it is zero for any other run
 	wanted = cmp.Or(wanted, finding.Property)
 	result, err := reports.ReadResult(folder)

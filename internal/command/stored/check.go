@@ -65,7 +65,14 @@ func recordKnown(folder run.Folder, known run.Known) error {
 	if err != nil || r.Known.Equal(known) {
 		return err
 	}
-	r.Known, r.Replay = known, withKnown(r.Replay, known)
+	if err := folder.Intact(r); err != nil {
+		return err
+	}
+	r.Known = known
+	r.Replay = withKnown(r.Replay, known)
+	if r.IsSealed() {
+		return folder.Seal(&r)
+	}
 	return folder.WriteJSON(run.RunFile, r)
 }
 

@@ -16,10 +16,12 @@ func TestTheReplayCommandNamesTheNewKnownFailures(t *testing.T) {
 		"muster fork runs/calm --at 1s":                       "muster fork runs/calm --at 1s",
 	} {
 		folder := run.Folder(t.TempDir())
-		require.NoError(t, folder.WriteJSON(run.RunFile, run.Run{Format: run.Format, Scenario: "calm", Replay: replay}))
+		require.NoError(t, folder.WriteJSON(run.PlanFile, run.Plan{Format: run.Format}))
+		require.NoError(t, folder.Seal(&run.Run{Format: run.Format, Scenario: "calm", Replay: replay}))
 		require.NoError(t, recordKnown(folder, run.Known{File: "new $1.yaml"}))
 		r, err := folder.ReadRun()
 		require.NoError(t, err)
 		require.Equal(t, want, r.Replay)
+		require.NoError(t, folder.Intact(r))
 	}
 }

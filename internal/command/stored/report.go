@@ -40,7 +40,7 @@ func RewriteReports(ctx context.Context, paths []string, messagesAround *runs.Mo
 // of the first run. Unreadable runs are left out and named in the error.
 func WriteMarkdown(w io.Writer, paths []string, base string) error {
 	folders, missing := runs.Find(paths)
-	results, unread := reports.ReadResults(folders)
+	results, unread := reports.ReadIntactResults(folders)
 	if len(results) == 0 {
 		return errors.Join(missing, unread)
 	}

@@ -40,12 +40,12 @@ func (r Result) WriteFolder(folder run.Folder, test, replay string) error {
 		err = errors.Join(err, writeLines(folder, run.AssertionsFile, r.Assertions))
 	}
 	if err == nil {
-		in.Run.Checksums, err = folder.Checksums()
+		err = folder.Seal(&in.Run)
 	}
 	if err != nil {
 		return fmt.Errorf("writing the run folder %s: %w", folder, err)
 	}
-	return folder.WriteJSON(run.RunFile, in.Run)
+	return nil
 }
 
 // input returns the execution as checkers and reports see a run. Every machine with a program is a node in it.

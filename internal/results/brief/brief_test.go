@@ -82,7 +82,7 @@ func TestNext(t *testing.T) {
 	folder, failed := run.Folder(t.TempDir()), []checker.Verdict{late()}
 	live := run.Run{Replay: "again"}
 	simulated := run.Run{Replay: "again", TraceHash: "1"}
-	require.Empty(t, Next(folder, simulated, nil))
+	require.Empty(t, Next(folder, simulated, []checker.Verdict{{Property: checker.Running, Outcome: checker.Holds}}))
 	require.Equal(t, "again", Next(folder, live, failed))
 	require.Equal(t, "muster explain "+string(folder), Next(folder, simulated, failed))
 	require.NoError(t, RecordEdits(folder, Edits{Against: "HEAD"}))

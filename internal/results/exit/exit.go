@@ -80,15 +80,15 @@ func Worse(a, b int) int {
 	return max(a, b)
 }
 
-// ForRun returns the exit code for a run and its verdicts. A run that ended early or was not judged never earns OK,
-// unless its scenario expects a server to exit, or that exit is a known failure.
+// ForRun returns the exit code for a run and its verdicts. A run in which nothing was decided never earns OK. Neither
+// does one that ended early, unless its scenario expects a server to exit, or that exit is a known failure.
 func ForRun(r run.Run, judged bool, verdicts []checker.Verdict) int {
 	expectedExit := slices.ContainsFunc(verdicts, func(v checker.Verdict) bool {
 		return v.Property == checker.Running && v.Outcome == checker.Violated && v.Expected == checker.Violated
 	})
 	code := OK
 	endedWell := r.Ending().Kind == run.Completed || expectedExit || verdict.EndedByKnown(r, verdicts)
-	if !judged || !endedWell {
+	if !judged || !endedWell || DecidesNothing(verdicts) {
 		code = Failed
 	}
 	for _, v := range verdicts {
@@ -101,4 +101,11 @@ func ForRun(r run.Run, judged bool, verdicts []checker.Verdict) int {
 		}
 	}
 	return code
+}
+
+// DecidesNothing reports whether no property of the system was decided. Exercised does not count: it is about the run.
+func DecidesNothing(verdicts []checker.Verdict) bool {
+	return !slices.ContainsFunc(verdicts, func(v checker.Verdict) bool {
+		return v.Property != checker.Exercised && v.Outcome != checker.Undecided
+	})
 }

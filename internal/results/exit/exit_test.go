@@ -32,6 +32,8 @@ func TestForRun(t *testing.T) {
 		"undecided":             {verdicts: expecting(holds, undecided, holds), want: Failed},
 		"a violation outranks":  {verdicts: expecting(holds, violated, undecided), want: Unexpected},
 		"whichever comes first": {verdicts: expecting(holds, undecided, violated), want: Unexpected},
+		"nothing decided":       {verdicts: expecting("", undecided), want: Failed},
+		"only exercised":        {run.Run{}, []checker.Verdict{{Property: checker.Exercised, Outcome: holds}}, Failed},
 		"an early end":          {early, expecting(holds, holds), Failed},
 		"a violation before it": {early, expecting(holds, violated), Unexpected},
 	} {

@@ -238,5 +238,5 @@ func (s Search) collect(work string, seed uint64) (Result, error) {
 	if at := slices.IndexFunc(verdicts, func(v checker.Verdict) bool { return !v.AsExpected() }); at >= 0 {
 		r.Failure, r.Found = verdicts[at], verdicts[at].Cause == s.Bug.Cause
 	}
-	return r, errors.Join(err, r.Folder.WriteJSON(run.RunFile, record))
+	return r, errors.Join(err, r.Folder.Seal(&record))
 }
