@@ -11,9 +11,10 @@ import (
 
 // This file joins the verdict on Available with the account of a run, so that the two cannot disagree.
 
-// available judges Available. An outage that never recovered violates it.
+// available judges Available. An outage that never recovered violates it, and a path that has stopped for
+// good leaves it undecided at best.
 func available(_ context.Context, in history.Input) Verdict {
-	v := requests.Available(in, measure.Unrecovered(in))
+	v := requests.Available(in, measure.Unrecovered(in), measure.Stopped(in))
 	if unjudged := measure.Unjudged(in, true); unjudged != nil {
 		v.Unjudged = unjudged.String()
 		v.Reason += "; not judged: " + v.Unjudged
@@ -22,7 +23,9 @@ func available(_ context.Context, in history.Input) Verdict {
 }
 
 // needsAvailable reports whether a run that does not name Available gets a verdict on it nonetheless.
-func needsAvailable(in history.Input) bool { return len(measure.Unrecovered(in)) > 0 }
+func needsAvailable(in history.Input) bool {
+	return len(measure.Unrecovered(in)) > 0 || measure.Stopped(in).Exists()
+}
 
 // onlyAvailable returns the verdict that gives outages their standings, if the run would get one.
 func onlyAvailable(in history.Input) []Verdict {

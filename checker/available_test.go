@@ -174,7 +174,7 @@ func TestAvailable(t *testing.T) {
 		{"one success is no recovery", healed().failsEach("n1", model.Register, 70, 73).
 			registers("c1", instance(1, "1"), 73.5, 73.6).recovers("n1", model.Register, 74, 77), Violated,
 			"failed at n1 from 70.000 s to 76.100 s"},
-		{"heartbeats may be refused", healed().failsEach("n2", model.Heartbeat, 60, 90), Holds, ""},
+		{"heartbeats may be refused", healed().failsEach("n2", model.Heartbeat, 60, 90), Undecided, ""},
 		{"a node never answers again", persistentSketch().fault("kill", 10, 40).observes("n2", 0, 100).
 			observes("n3", 0, 100).failsEach("n1", model.Observe, 10, 99), Violated,
 			"no observe request succeeded at n1"},

@@ -130,7 +130,7 @@ func TestCorruptionsAreNoticed(t *testing.T) {
 func (r *reference) verdict(t *testing.T, property Property) Verdict {
 	in := r.in
 	in.History.Records = r.records
-	return Judge(t.Context(), in, map[Property]Outcome{property: Holds})[0]
+	return verdictOn(t, Judge(t.Context(), in, map[Property]Outcome{property: Holds}), property)
 }
 
 // clone returns a copy to corrupt. It shares the source of random numbers, so each copy gets other draws.

@@ -61,7 +61,7 @@ func TestAvailabilityUnderAPartialPartition(t *testing.T) {
 			"not judged: 11 calls failed at n2"},
 		{"a node lacks the leader", persistent().recovers("n2", write, 50, 60).promising(), Holds,
 			"not judged: 11 Raft writes failed at n2 over 11 s"},
-		{"its updates fail", ephemeral().failsEach("n2", model.Update, 50, 60).promising(), Holds,
+		{"its updates fail", ephemeral().failsEach("n2", model.Update, 50, 60).promising(), Undecided,
 			"not judged: 11 Raft writes failed at n2"},
 		{"a system promises less", ephemeral().recovers("n2", write, 50, 150).recovers("n3", write, 60, 70), Holds,
 			"not judged: 112 Distro writes failed at n2 and n3 over 101 s"},

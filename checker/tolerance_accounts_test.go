@@ -64,7 +64,7 @@ func TestAHandshakeOverASlowLinkTakesTooLong(t *testing.T) {
 	}
 	const accounts, slow = `"accounts": {}`, 800 * time.Millisecond
 	checkExamples(t, Available, []example{
-		{"a write needs the leader", fails(accounts, slow, model.Register), Holds, "excused: peer-timeout"},
+		{"a write needs the leader", fails(accounts, slow, model.Register), Undecided, "excused: peer-timeout"},
 		{"a local read does not", fails(accounts, slow, model.Query), Violated, "at n2"},
 		{"the link is fast enough", fails(accounts, slow/2, model.Register), Violated, "at n2"},
 		{"there is no handshake", fails("", slow, model.Register), Violated, "at n2"},

@@ -59,7 +59,8 @@ func TestNodesThatCannotReachEachOtherInTime(t *testing.T) {
 		{"it had time to load", startsBehind(400*time.Millisecond, 45).tolerating(PeerTimeout), Violated, "n3"},
 		{"it started long ago", startsBehind(900*time.Millisecond, 95).tolerating(PeerTimeout), Violated, "n3"},
 	})
-	// fails has persistent registrations fail at n2 from 65 s on.
+	// fails has persistent registrations fail at n2 from 65 s on. They never succeed again, so a tolerance leaves
+	// the run undecided.
 	fails := func() *sketch {
 		return persistentSketch().allObserve(60, 90).failsEach("n2", model.Register, 65, 85).
 			tolerating(PeerTimeout, EmptyNode)
@@ -85,15 +86,15 @@ func TestNodesThatCannotReachEachOtherInTime(t *testing.T) {
 		return s
 	}
 	checkExamples(t, Available, []example{
-		{"a member is cut off before the first leader", cut(), Holds, "excused: empty-node"},
-		{"one node of the majority is empty", led(cut(), "n1", "n2"), Holds, "excused: empty-node"},
+		{"a member is cut off before the first leader", cut(), Undecided, "excused: empty-node"},
+		{"one node of the majority is empty", led(cut(), "n1", "n2"), Undecided, "excused: empty-node"},
 		{"the majority has had a leader", led(cut(), "n2", "n3"), Violated, "at n2"},
 		{"without the tolerance", cut().tolerating(), Violated, "at n2"},
 		{"all members answer", fails(), Violated, "at n2"},
-		{"votes travel too slowly", elects(slow(600*time.Millisecond, "n1"), 0), Holds, "excused: peer-timeout"},
-		{"a leader loses its lease", elects(slow(300*time.Millisecond, "n1"), 0), Holds, "excused: peer-timeout"},
-		{"the links are fast enough", elects(slow(150*time.Millisecond, "n1"), 0), Violated, "at n2"},
-		{"they are written too slowly", elects(disks(150*time.Millisecond), 0), Holds, "excused: peer-timeout"},
+		{"votes travel too slowly", elects(slow(600*time.Millisecond, "n1"), 0), Undecided, "excused: peer-timeout"},
+		{"a leader loses its lease", elects(slow(400*time.Millisecond, "n1"), 0), Undecided, "excused: peer-timeout"},
+		{"the links are fast enough", elects(slow(350*time.Millisecond, "n1"), 0), Violated, "at n2"},
+		{"they are written too slowly", elects(disks(150*time.Millisecond), 0), Undecided, "excused: peer-timeout"},
 		{"the disks are fast enough", elects(disks(50*time.Millisecond), 0), Violated, "at n2"},
 		{"a majority's are", elects(disks(150*time.Millisecond).on("n1"), 0), Violated, "at n2"},
 		{"the candidate has found its leader", elects(disks(150*time.Millisecond), 0).
@@ -104,14 +105,14 @@ func TestNodesThatCannotReachEachOtherInTime(t *testing.T) {
 		{"the candidate is gone", led(disks(150*time.Millisecond).on("n2", "n3"), "n2", "n3").
 			becomes(20, "n1", "candidate").step(run.KindKill, 22, "n1"), Violated, "at n2"},
 		{"the candidate has its majority again", elects(disks(150*time.Millisecond), 0).
-			fault(run.KindKill, 25, 30).on("n1", "n3"), Holds, "excused: peer-timeout"},
+			fault(run.KindKill, 25, 30).on("n1", "n3"), Undecided, "excused: peer-timeout"},
 		{"it has restarted as a follower", elects(led(disks(150*time.Millisecond), "n1", "n2", "n3"), 0).
 			fault(run.KindKill, 25, 30).on("n2"), Violated, "at n2"},
 		{"only a few packets are late", led(fails(), "n1", "n2", "n3").onLinks(run.KindLongTail, 3, 0, "n1", "n2").
 			with(delayed(time.Second)), Violated, "at n2"},
 		{"the election is over", elects(disks(150*time.Millisecond), 30), Violated, "at n2"},
 		{"they had a leader", led(slow(600*time.Millisecond, "n1"), "n1", "n2", "n3"), Violated, "at n2"},
-		{"they are 1 s apart", led(slow(time.Second, "n1"), "n1", "n2", "n3"), Holds, "excused: peer-timeout"},
+		{"they are 1 s apart", led(slow(time.Second, "n1"), "n1", "n2", "n3"), Undecided, "excused: peer-timeout"},
 		{"only the clients are", led(slow(time.Second, "clients"), "n1", "n2", "n3"), Violated, "at n2"},
 	})
 }
@@ -129,12 +130,12 @@ func TestAForwardedPersistentWriteCrossesASlowLinkTwice(t *testing.T) {
 		return fails(model.HTTP, delay, after).speaking(model.HTTP, "nacos1")
 	}
 	checkExamples(t, Available, []example{
-		{"nacos1 also waits to see the write", nacos1(150*time.Millisecond, 2), Holds, "excused: peer-timeout"},
+		{"nacos1 also waits to see the write", nacos1(150*time.Millisecond, 2), Undecided, "excused: peer-timeout"},
 		{"nacos1 fails before the timeout", nacos1(150*time.Millisecond, 1), Violated, "no register request"},
 		{"nacos1 has a fast link", nacos1(120*time.Millisecond, 2), Violated, "no register request"},
-		{"over HTTP", fails(model.HTTP, 600*time.Millisecond, 1), Holds, "excused: peer-timeout"},
+		{"over HTTP", fails(model.HTTP, 600*time.Millisecond, 1), Undecided, "excused: peer-timeout"},
 		{"it is too early for a timeout", fails(model.HTTP, 400*time.Millisecond, 1), Violated, "no register request"},
-		{"forwarding times out", fails(model.HTTP, 400*time.Millisecond, 2), Holds, "excused: peer-timeout"},
+		{"forwarding times out", fails(model.HTTP, 400*time.Millisecond, 2), Undecided, "excused: peer-timeout"},
 		{"the link is fast enough", fails(model.HTTP, 150*time.Millisecond, 2), Violated, "no register request"},
 		{"gRPC forwards nothing", fails(model.GRPC, 600*time.Millisecond, 2), Violated, "no register request"},
 	})

@@ -67,7 +67,7 @@ func TestConsulRemovesAVoter(t *testing.T) {
 	out := t.TempDir()
 	said := withCode(t, exit.Unexpected, "simulate", "testdata/lost-vote.yaml", "--registry", "consul", "--out", out)
 	said = strings.Join(strings.Fields(said), " ")
-	require.Contains(t, said, "nobody was elected until the end")
+	require.Contains(t, said, "no leader took over until the end")
 	require.Regexp(t, `n3 lost its vote at \d+\.\d s, so n\d and n3 could not elect a leader`, said)
 	require.NotContains(t, said, "Violates", "Consul owes nothing without a majority of its voters")
 }

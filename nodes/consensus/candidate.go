@@ -1,6 +1,59 @@
 package consensus
 
-import "github.com/hashicorp/raft"
+import (
+	"bytes"
+	"cmp"
+
+	"github.com/hashicorp/raft"
+)
+
+// campaign is a round of pre-votes. On slow links two rounds often overlap and both succeed, and the candidates then
+// split the real votes. So the one with the shorter log, or else the greater name, gives way:
+//
+//	n1  asks ──╲─╱── is granted ── stands, and wins
+//	n2   asks ──╳─── is granted, but has heard from n1 meanwhile, and waits
+//
+// If n1 asks so late that n2 does not hear of it in time, n2's request for a vote reaches n1 before n1 can stand.
+type campaign struct {
+	// request is what Raft sends to each peer in this round.
+	request     *raft.RequestPreVoteRequest
+	isOutranked bool
+}
+
+// RequestPreVote asks a peer whether it would grant its vote.
+func (t *transport) RequestPreVote(
+	id raft.ServerID, target raft.ServerAddress,
+	request *raft.RequestPreVoteRequest, response *raft.RequestPreVoteResponse,
+) error {
+	if t.elections.wait(); t.halt.halted() {
+		return errHalted
+	}
+	t.mu.Lock()
+	if t.campaign.request != request {
+		t.campaign = campaign{request: request}
+	}
+	t.mu.Unlock()
+	err := t.Transport.RequestPreVote(id, target, request, response)
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	response.Granted = response.Granted && !t.campaign.isOutranked
+	return err
+}
+
+// noteRival ends this node's campaign if a request is the pre-vote of a better candidate.
+func (t *transport) noteRival(request any) {
+	rival, isPreVote := request.(*raft.RequestPreVoteRequest)
+	if !isPreVote {
+		return
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if own := t.campaign.request; own != nil && rival.Term >= own.Term {
+		rank := cmp.Or(cmp.Compare(rival.LastLogTerm, own.LastLogTerm), cmp.Compare(rival.LastLogIndex, own.LastLogIndex),
+			bytes.Compare(own.ID, rival.ID))
+		t.campaign.isOutranked = t.campaign.isOutranked || rank > 0
+	}
+}
 
 // forgetStaleLeader lets a candidate consider a request for its vote.
 //

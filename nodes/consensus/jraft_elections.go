@@ -50,17 +50,6 @@ func (e *electionTimer) wait() {
 	}
 }
 
-// RequestPreVote asks a peer whether it would grant its vote.
-func (t *transport) RequestPreVote(
-	id raft.ServerID, target raft.ServerAddress,
-	request *raft.RequestPreVoteRequest, response *raft.RequestPreVoteResponse,
-) error {
-	if t.elections.wait(); t.halt.halted() {
-		return errHalted
-	}
-	return t.Transport.RequestPreVote(id, target, request, response)
-}
-
 // noticeSilence makes a follower a candidate as soon as its leader has been silent for the timeout, until ctx ends.
 func (n *Node) noticeSilence(ctx context.Context) {
 	for pause := time.Duration(0); sleep(ctx, pause); {

@@ -43,6 +43,8 @@ type transport struct {
 	followed map[raft.ServerID]message
 	// failures counts each peer's consecutive failed messages.
 	failures map[raft.ServerID]int
+	// campaign is this node's latest round of pre-votes.
+	campaign campaign
 
 	// raft is nil before Raft runs.
 	raft atomic.Pointer[raft.Raft]
@@ -103,6 +105,7 @@ func (t *transport) admit(request any) error {
 	}
 	if err == nil {
 		t.forgetStaleLeader(request)
+		t.noteRival(request)
 	} else if !errors.Is(err, errNotYet) {
 		t.gate.refuse(t.logger, "refused a raft message", "error", err)
 	}

@@ -63,8 +63,9 @@ func (t *tabulator) clockEffect(path account.Path, periods []facts.Span) account
 				if !troubled(o) || !isInside(o.Invoked.T) {
 					return false
 				}
-				standing, _ := requests.DutiesOf(t.in.Whole()).Standing(o)
-				return standing != account.ByDesign // such as the refusal of an invalid request
+				duties := requests.DutiesOf(t.in.Whole())
+				standing, _ := duties.Standing(o)
+				return standing != account.ByDesign && !duties.IsClientsFault(o)
 			}))
 		}
 	}

@@ -59,6 +59,9 @@ func WithStandings(whole history.Input, verdicts []verdict.Verdict) []account.Ou
 		if o.Standing == account.WithinBound && 2*byDesign > o.Calls {
 			o.Standing = account.ByDesign
 		}
+		if isBenign := o.Standing == account.ByDesign || o.Standing == account.WithinBound; isBenign && isStop(whole, *o) {
+			o.Standing = account.NotJudged
+		}
 		if o.NeverRecovered && o.Standing != account.Excused {
 			o.Standing = account.Violated
 		}
@@ -133,6 +136,12 @@ func Unjudged(whole history.Input, isJudged bool) *account.Unjudged {
 		return nil
 	}
 	u.Nodes = slices.DeleteFunc(words.SortedNames(u.Nodes), func(node string) bool { return node == "" })
+	hadTime := func(o *model.Operation) bool {
+		return isPoll(o) || !duties.TimeoutTooShort(o, facts.Span{From: o.Invoked.T, To: o.Completed.T})
+	}
+	if len(u.Failed) > 0 && !slices.ContainsFunc(failed, hadTime) {
+		u.ShortTimeout = duties.Load.Timeout
+	}
 	u.From = periods[0].From
 	u.Length = totalLength(periods)
 	return u

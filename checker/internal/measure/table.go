@@ -230,9 +230,7 @@ func (t *tabulator) leaderDuring(during facts.Span) *account.Leader {
 			l.Whole = min(v.Span.To, t.in.End()) - v.Span.From
 		default:
 			l.Vacant = max(l.Vacant, clipped(v.Span, during).Length())
-			if !v.Resumed {
-				l.Elections++
-			}
+			l.Elections += len(electionsIn(v, t.elections))
 		}
 	}
 	return l

@@ -200,6 +200,7 @@ func (b *epochBuilder) findLinks(e *Epoch) {
 		}
 		for home := range e.ReachedNodes {
 			age := b.age(node, len(b.nodes)+home)
+			e.PossibleNodes[home].Set(node, age.quality != severed)
 			e.ReachedNodes[home].Set(node, age.quality == good)
 			e.ServingNodes[home].Set(node, age.quality == good && lasted(node, len(b.nodes)+home, b.bounds.Converge))
 			e.ConnectedNodes[home].Set(node, b.connectionQuality(node, len(b.nodes)+home) == good)
@@ -234,12 +235,11 @@ func (b *epochBuilder) detectionTime(node int) time.Duration {
 func (b *epochBuilder) findGroups(e *Epoch) {
 	for node := range b.nodes {
 		e.FaultyDisks.Set(node, b.diskFaults[node].update(b.states[node].diskFaults > 0, e.From, b.convergedAt))
+		e.Electable.Set(node, e.IsMajority(e.PossiblePeers[node]))
 	}
 	grouped := e.groupedNodes()
-	for node := range grouped.All() {
-		if e.IsMajority(e.PossiblePeers[node]) {
-			e.Quorum = e.PossiblePeers[node]
-		}
+	for node := range grouped.Intersection(e.Electable).All() {
+		e.Quorum = e.PossiblePeers[node]
 	}
 	led := b.leader >= 0 && b.Latest(b.electedAt, b.bounds.Elect) <= e.From
 	if b.leader >= 0 && !led && b.mayDepose(e.From, b.bounds) {

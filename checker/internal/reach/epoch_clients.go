@@ -3,7 +3,9 @@ package reach
 // ClientLinks says which nodes the clients reach in an epoch. Each slice has an element per machine of the clients; see
 // Groups.Homes.
 type ClientLinks struct {
-	// ReachedNodes holds the nodes that a machine certainly reaches.
+	// PossibleNodes holds the nodes that a machine may reach: their links are not severed.
+	PossibleNodes []NodeSet
+	// ReachedNodes holds the nodes that it certainly reaches.
 	ReachedNodes []NodeSet
 	// ServingNodes holds the nodes that it has reached for Bounds.Converge.
 	ServingNodes []NodeSet
@@ -23,6 +25,7 @@ type ClientLinks struct {
 
 func newClientLinks(machines int) ClientLinks {
 	return ClientLinks{
+		PossibleNodes:  make([]NodeSet, machines),
 		ReachedNodes:   make([]NodeSet, machines),
 		ServingNodes:   make([]NodeSet, machines),
 		ConnectedNodes: make([]NodeSet, machines),

@@ -22,7 +22,13 @@ type Pace struct {
 	recovery time.Duration
 	// trips is how many round trips a change may take.
 	trips int
+	// leaderDelay is the longest delay of links at which the system promises to keep its leader.
+	leaderDelay time.Duration
 }
+
+// LeaderDelay is the longest one-way delay between nodes at which a system with the trait AnyNodeServes keeps its
+// leader, and replaces a lost one.
+const LeaderDelay = 350 * time.Millisecond
 
 // slowdown is what a fault adds to the time that things take, together with the faults that are in force at its start.
 type slowdown struct {
@@ -35,6 +41,8 @@ type slowdown struct {
 	// packets.
 	linkEnds    []string
 	hitsClients bool
+	// isSteady is set if it only adds the same delay to every packet.
+	isSteady bool
 }
 
 const (
@@ -51,7 +59,7 @@ const (
 func paceOf(in history.Input) Pace {
 	var all []slowdown
 	if in.Run.ZoneDelay > 0 {
-		all = append(all, slowdown{Span: facts.Span{To: facts.Never / 2}, delay: in.Run.ZoneDelay})
+		all = append(all, slowdown{Span: facts.Span{To: facts.Never / 2}, delay: in.Run.ZoneDelay, isSteady: true})
 	}
 	stalls := longestStalls(in.Delays)
 	for i, s := range in.Plan.Strikes {
@@ -72,6 +80,7 @@ func paceOf(in history.Input) Pace {
 			own.backoff = stalledSteps * max(stalls[i+1], s.Delay)
 		default:
 			own.delay = s.Delay
+			own.isSteady = s.Kind == run.KindSlowLink
 		}
 		if !touchesClients(in, s) {
 			for from, to := range s.Links {
@@ -86,6 +95,7 @@ func paceOf(in history.Input) Pace {
 				s.delay = s.delay + earlier.delay
 				s.backoff = s.backoff + earlier.backoff
 				s.clockLoss = max(s.clockLoss, earlier.clockLoss)
+				s.isSteady = s.isSteady && earlier.isSteady
 				if earlier.linkEnds == nil {
 					s.linkEnds = nil
 				} else if s.linkEnds != nil {
@@ -94,7 +104,11 @@ func paceOf(in history.Input) Pace {
 			}
 		}
 	}
-	return Pace{all, in.Bounds.Converge, facts.WriteTrips + in.Bounds.ExtraTrips}
+	p := Pace{Slowdowns: all, recovery: in.Bounds.Converge, trips: facts.WriteTrips + in.Bounds.ExtraTrips}
+	if in.Traits().AnyNodeServes {
+		p.leaderDelay = LeaderDelay
+	}
+	return p
 }
 
 // touchesClients reports whether a fault may affect a link of the clients.
@@ -178,9 +192,12 @@ func (p Pace) ExtraTime(period facts.Span, trips int) (longest time.Duration) {
 	return longest
 }
 
-// mayDepose reports whether things are so slow at a moment that a leader may lose its followers. No bound says how
-// patient they are, so that is when the added time alone exceeds half of Bounds.Sync.
+// mayDepose reports whether things are so slow at a moment that a leader may lose its followers. Unless the system
+// promises otherwise, that is when the added time alone exceeds half of Bounds.Sync.
 func (p Pace) mayDepose(at time.Duration, b history.Bounds) bool {
+	p.Slowdowns = slices.DeleteFunc(slices.Clone(p.Slowdowns), func(s slowdown) bool {
+		return s.isSteady && s.delay <= p.leaderDelay
+	})
 	return 2*p.ExtraTime(facts.Span{From: at, To: at}, facts.WriteTrips) > b.Sync
 }
 

@@ -9,14 +9,37 @@ import (
 	"muster/model"
 )
 
+// ownerPatience is how long a system with the trait AnyNodeServes waits for the owner of an instance, before the node
+// that got the request serves it.
+const ownerPatience = time.Second
+
 // TimeoutTooShort reports whether an operation failed because its timeout is too short for the delays and losses in
-// force.
+// force, or for the wait behind a failing link.
 func (g *Groups) TimeoutTooShort(o *model.Operation, took facts.Span) bool {
 	timeout := g.Load.Timeout
 	if history.PollsOneNode(o) {
 		timeout = min(timeout, g.Load.ObserveInterval)
 	}
-	return g.outOfTime(o, took, timeout) || g.cannotConnect(o, took)
+	return g.outOfTime(o, took, timeout) || g.cannotConnect(o, took) || g.cannotAwaitOwner(o, took)
+}
+
+// cannotAwaitOwner reports whether an ephemeral write timed out while its node could still be waiting for an owner that
+// it has just lost.
+func (g *Groups) cannotAwaitOwner(o *model.Operation, took facts.Span) bool {
+	node, known := g.Numbers[history.NodeOf(o)]
+	isForwarded := o.Invoked.Ephemeral && o.Invoked.Instance != nil && !g.UsesConnection(o.Invoked.Client)
+	if !known || !g.anyNodeServes || !isForwarded || !g.timedOut(o, took, g.Load.Timeout) {
+		return false
+	}
+	return g.Load.Timeout <= ownerPatience+g.ExtraTime(took, facts.ReadTrips) && !g.Always(took, func(e *Epoch) bool {
+		return e.adaptedNodes.Has(node)
+	})
+}
+
+// timedOut reports whether an operation got no answer within a timeout.
+func (g *Groups) timedOut(o *model.Operation, took facts.Span, timeout time.Duration) bool {
+	isUnanswered := o.Completed.Phase != model.OK && o.Completed.Status == 0
+	return isUnanswered && 0 < timeout && took.To >= g.Soonest(took.From, timeout)
 }
 
 // cannotConnect reports whether an operation timed out while its client had too little time to set up a connection.
@@ -45,9 +68,7 @@ func (g *Groups) outOfTime(o *model.Operation, took facts.Span, timeout time.Dur
 	if o.Invoked.Instance == nil && !o.Invoked.Read.NeedsLeader() {
 		trips = facts.ReadTrips
 	}
-	return o.Completed.Phase != model.OK && o.Completed.Status == 0 && 0 < timeout &&
-		timeout <= g.ExtraTime(took, trips) &&
-		took.To >= g.Soonest(took.From, timeout)
+	return g.timedOut(o, took, timeout) && timeout <= g.ExtraTime(took, trips)
 }
 
 // ScriptOutOfTime reports whether an operation ran into the timeout of its script, which is too short for the links.

@@ -137,8 +137,9 @@ func Recovers(in history.Input, property verdict.Property) bool {
 	return !g.Survivors().Empty()
 }
 
-// Obstacle returns the first fault that is never undone and keeps a property from being judged, or nil.
-func Obstacle(in history.Input, property verdict.Property) *run.Injection {
+// Obstacle returns the first fault that is never undone and keeps a property from being judged, or nil. For
+// Available, a fault that only slows things down is the last resort.
+func Obstacle(in history.Input, property verdict.Property) (slowing *run.Injection) {
 	for _, s := range in.Plan.Strikes {
 		if s.Skipped != "" || !s.Kind.Lasts() || s.Until != 0 || s.Kind.Observed() {
 			continue
@@ -151,8 +152,11 @@ func Obstacle(in history.Input, property verdict.Property) *run.Injection {
 		if !survived {
 			return &s
 		}
+		if property == verdict.Available && facts.Slows(s, in.Bounds.Sync) {
+			slowing = cmp.Or(slowing, &s)
+		}
 	}
-	return nil
+	return slowing
 }
 
 // Unobserved explains which node was observed too little since from. There is no doubt if every node listed every

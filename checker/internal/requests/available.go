@@ -29,8 +29,8 @@ import (
 //
 // Nor may requests keep failing now and then; see relapses.go. It sees only the requests that clients make; witness.go
 // says what their absence means. unrecovered are the outages of the run's account that never ended. Each violates it,
-// whatever its kind of call.
-func Available(in history.Input, unrecovered []account.Outage) verdict.Verdict {
+// whatever its kind of call. stopped says which paths served at no node in the end, whether or not they had to.
+func Available(in history.Input, unrecovered []account.Outage, stopped conclude.Doubt) verdict.Verdict {
 	result := verdict.Verdict{Property: verdict.Available, Guarantee: fmt.Sprintf(
 		"No node fails all requests of one kind, or all for one ephemeral instance, for %s. Nor does it fail two "+
 			"requests of one kind at least that far apart within a minute, without %d successes in a row or a "+
@@ -68,8 +68,10 @@ func Available(in history.Input, unrecovered []account.Outage) verdict.Verdict {
 		}
 	}
 	f.reportUnrecovered(unrecovered)
-	result.Evidence = f.evidence
-	result.Incidents = append(f.outages.Incidents(), incident.Episodes(verdict.Wrong, "", f.wrongAnswers)...)
+	if isJudged := f.checksAvailable || !stopped.Exists(); isJudged {
+		result.Evidence = f.evidence
+		result.Incidents = append(f.outages.Incidents(), incident.Episodes(verdict.Wrong, "", f.wrongAnswers)...)
+	}
 	idle := slices.DeleteFunc(slices.Clone(members), func(node string) bool { return served[node] })
 	var ending conclude.Doubt
 	if len(idle) > 0 || len(members) == 0 {
@@ -86,12 +88,12 @@ func Available(in history.Input, unrecovered []account.Outage) verdict.Verdict {
 	unconfirmed, untried := f.missingWitnesses()
 	ending = cmp.Or(ending, untried)
 	switch {
-	case len(f.evidence) > 0:
+	case len(result.Evidence) > 0:
 		result = conclude.Violated(result, verdict.CauseRefused,
 			"nodes keep failing requests that they must serve, in %s",
 			words.Counted(len(f.evidence), "case"))
-	case unconfirmed.Exists():
-		result = conclude.UndecidedBy(result, unconfirmed)
+	case unconfirmed.Exists(), stopped.Exists():
+		result = conclude.UndecidedBy(result, cmp.Or(unconfirmed, stopped))
 	case ending.Exists() && f.coverage.Judged == 0:
 		result = conclude.UndecidedBy(result, ending)
 	case f.failedCount > 0:

@@ -78,19 +78,16 @@ func (d *Duties) owesInTheEnd(o model.Operation, node string) bool {
 // that the call had to succeed. The tolerance is set if the call is Excused.
 func (d *Duties) Standing(o *model.Operation) (account.Standing, verdict.Tolerance) {
 	took := facts.Span{From: o.Invoked.T, To: max(o.Invoked.T, o.Completed.T)}
-	isAnsweredScript := o.Invoked.Call == model.Send && o.Completed.Status != 0
-	mayBeRight := rightlyRefused(d.Groups, o) || d.mayBeRefused(o, took) || d.mayBeInvalid(o) || isAnsweredScript
-	isClientsFault := d.ScriptOutOfTime(o) || d.TimeoutTooShort(o, took) || d.followsSilence(o)
 	like := d.judgedAs(o)
 	switch isOwed := d.owes(like, took); {
-	case account.Succeeded(o):
+	case account.Succeeded(o), d.IsClientsFault(o):
 		return account.WithinBound, ""
-	case mayBeRight || isClientsFault:
-		return account.ByDesign, ""
 	case !isOwed && d.isUnpromised(like, took):
 		return account.NotJudged, ""
-	case !isOwed && d.isImpossible(like, took):
+	case !isOwed && d.isImpossible(like, took, history.MayNeedLeader(like)):
 		return account.ByDesign, ""
+	case !isOwed && d.isImpaired(like, took), d.ScriptOutOfTime(o), d.TimeoutTooShort(o, took):
+		return account.NotJudged, ""
 	case !isOwed, history.MayNeedLeader(like) && slices.ContainsFunc(d.handovers, took.Overlaps):
 		return account.WithinBound, ""
 	case !d.judges(o):
@@ -100,6 +97,15 @@ func (d *Duties) Standing(o *model.Operation) (account.Standing, verdict.Toleran
 		return account.Excused, name
 	}
 	return account.Violated, ""
+}
+
+// IsClientsFault reports whether a call has been refused and may have had to be, or was sent on a connection that its
+// client had neglected.
+func (d *Duties) IsClientsFault(o *model.Operation) bool {
+	took := facts.Span{From: o.Invoked.T, To: max(o.Invoked.T, o.Completed.T)}
+	isAnsweredScript := o.Invoked.Call == model.Send && o.Completed.Status != 0
+	return rightlyRefused(d.Groups, o) || d.mayBeRefused(o, took) || d.mayBeInvalid(o) || isAnsweredScript ||
+		d.followsSilence(o)
 }
 
 // checksAvailable reports whether an outage that never ends fails a run. A user's file need not name Available for
@@ -167,14 +173,42 @@ func (d *Duties) isUnpromised(o *model.Operation, took facts.Span) bool {
 	return outlastsBound || d.InNoGroup(node, took)
 }
 
-// isImpossible reports whether no design could serve a call: its node is down or out of reach, or lacks a majority that
-// the call needs.
-func (d *Duties) isImpossible(o *model.Operation, took facts.Span) bool {
+// isImpossible reports whether no design could serve a call throughout a period: its node is down or cut off from the
+// client, or cannot reach a majority that the call needs.
+func (d *Duties) isImpossible(o *model.Operation, period facts.Span, needsMajority bool) bool {
+	node, known := d.Numbers[history.NodeOf(o)]
+	return known && !d.Always(period, func(e *reach.Epoch) bool {
+		lacksMajority := needsMajority && !e.Electable.Has(node) && !e.Majority.Has(node)
+		return e.PossibleNodes[d.Homes[o.Invoked.Client]].Has(node) && !lacksMajority
+	})
+}
+
+// isImpaired reports whether a call had to cross a bad link to its node, or needed a leader that a slow cluster may be
+// unable to keep.
+func (d *Duties) isImpaired(o *model.Operation, took facts.Span) bool {
 	node, known := d.Numbers[history.NodeOf(o)]
 	return known && !d.Always(took, func(e *reach.Epoch) bool {
-		hasMajority := e.Quorum.Has(node) || e.Majority.Has(node) || !history.MayNeedLeader(o)
-		return e.RunningNodes.Has(node) && e.ReachedNodes[d.Homes[o.Invoked.Client]].Has(node) && hasMajority
+		mayLackLeader := history.MayNeedLeader(o) && !e.Quorum.Has(node) && !e.Majority.Has(node)
+		return e.ReachedNodes[d.Homes[o.Invoked.Client]].Has(node) && !mayLackLeader
 	})
+}
+
+// Servable returns the nodes at which a failed call could have been served from its start to the end of the run,
+// whatever the system promises. It returns none if the client is at fault.
+func (d *Duties) Servable(o *model.Operation) (nodes []string) {
+	if d.IsClientsFault(o) {
+		return nil
+	}
+	like := *d.judgedAs(o)
+	needsMajority := history.MayNeedLeader(&like) || d.in.Tolerates(verdict.NeedsMajority)
+	for _, node := range d.Nodes {
+		like.Invoked.Node = node
+		like.Completed.Node = node
+		if !d.isImpossible(&like, facts.Span{From: o.Invoked.T, To: d.in.End()}, needsMajority) {
+			nodes = append(nodes, node)
+		}
+	}
+	return nodes
 }
 
 // Overdue returns the last of the failed calls of one outage, if they had to succeed for Bounds.Sync without a break,

@@ -19,8 +19,7 @@ const slowPeers, lostPeers = 500 * time.Millisecond, time.Second
 const forwardLimit = 2 * time.Second
 
 // farPeers is the delay at which a forwarded persistent write can reach forwardLimit. It takes up to five round trips:
-// one to the responsible node, two to dial and ask the leader, and two to a majority behind an earlier message. At
-// about this delay, a leader that needs a distant node for its majority also begins to lose its lease of 500 ms.
+// one to the responsible node, two to dial and ask the leader, and two to a majority behind an earlier message.
 const farPeers = forwardLimit / (2 * 5)
 
 // farPeersIfWaiting is that delay if the responsible node then waits until the write is visible.
@@ -36,10 +35,10 @@ const slowVotes = 100 * time.Millisecond
 // peerTimeouts holds the periods of PeerTimeout. Each includes the recovery after it.
 type peerTimeouts struct {
 	*reach.Groups
-	// farPeriods are the periods of farPeers, slowPeriods those of slowPeers, lostPeriods those of lostPeers and of
-	// large messages on lossy links, and slowElections those of elections with slow votes. In suspicions, stalled
-	// goroutines or late packets have made a node give up on a peer.
-	farPeriods, slowPeriods, lostPeriods, slowElections, suspicions []facts.Span
+	// slowPeriods are the periods of slowPeers, lostPeriods those of lostPeers and of large messages on lossy links,
+	// and slowElections those of elections with slow votes. In suspicions, stalled goroutines or late packets have made
+	// a node give up on a peer.
+	slowPeriods, lostPeriods, slowElections, suspicions []facts.Span
 	// slowForwarding are the periods in which a forwarded persistent write can reach forwardLimit.
 	slowForwarding []facts.Span
 }
@@ -61,10 +60,9 @@ func findPeerTimeouts(in history.Input) peerTimeouts {
 	if len(g.Slowdowns) == 0 {
 		return p
 	}
-	p.farPeriods = recovering(reach.PeersBehind(in, farPeers))
 	p.slowPeriods = recovering(reach.PeersBehind(in, slowPeers))
 	p.lostPeriods = recovering(reach.PeersBehind(in, lostPeers))
-	p.slowForwarding = p.farPeriods
+	p.slowForwarding = recovering(reach.PeersBehind(in, farPeers))
 	if in.Traits().WaitsUntilVisible {
 		p.slowForwarding = recovering(reach.PeersBehind(in, farPeersIfWaiting))
 	}
@@ -86,8 +84,8 @@ func findPeerTimeouts(in history.Input) peerTimeouts {
 		}
 	}
 	p.suspicions = facts.Joined(p.suspicions)
-	if votes := facts.Joined(slices.Concat(p.farPeriods,
-		recovering(reach.DisksBehind(in, slowVotes)))); len(votes) > 0 {
+	votes := recovering(slices.Concat(reach.PeersBehind(in, reach.LeaderDelay+1), reach.DisksBehind(in, slowVotes)))
+	if len(votes) > 0 {
 		for _, election := range elections(g, in.Events) {
 			p.slowElections = append(p.slowElections, election.Within(votes)...)
 		}

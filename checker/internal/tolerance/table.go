@@ -158,8 +158,8 @@ var table = []definition{{
 	},
 }, {
 	name: verdict.PeerTimeout,
-	statement: "Nodes wait only a few seconds for each other, so elections, writes and replication may fail in a " +
-		"slow cluster, beginning at a link delay of about 200 ms.",
+	statement: "Nodes wait only a few seconds for each other, so in a slow cluster forwarded writes may fail " +
+		"from a link delay of 200 ms on, elections above 350 ms, and replication from 500 ms on.",
 	rules: []binding{
 		widen(uncommittedWrites, losses...),
 		bind(uncommittedOverrides, Converged),

@@ -69,6 +69,8 @@ type Unjudged struct {
 	// From is when that began. Length is the total time in which it went on.
 	From   time.Duration `json:"from_ns"`
 	Length time.Duration `json:"length_ns"`
+	// ShortTimeout is the load's timeout, if that is too short for the fault and all the failed calls ran into it.
+	ShortTimeout time.Duration `json:"short_timeout_ns,omitempty"`
 }
 
 // String describes it in a clause: "53 Raft reads failed at n3 over 68 s".
@@ -87,7 +89,11 @@ func (u *Unjudged) String() string {
 	if len(u.Nodes) > 0 {
 		where = " at " + words.ListOf(u.Nodes)
 	}
-	return fmt.Sprintf("%s%s over %.0f s", strings.Join(clauses, ", and "), where, u.Length.Seconds())
+	text := fmt.Sprintf("%s%s over %.0f s", strings.Join(clauses, ", and "), where, u.Length.Seconds())
+	if u.ShortTimeout > 0 {
+		text += ", with a load.timeout of only " + words.Bound(u.ShortTimeout)
+	}
+	return text
 }
 
 // RowCount counts some calls of a row. The zero Row stands for the calls without one.

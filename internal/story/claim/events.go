@@ -39,7 +39,7 @@ func (c Leaderless) String() string {
 	}
 	switch c.New {
 	case "":
-		return text + ", and nobody was elected until the end."
+		return text + ", and no leader took over until the end."
 	case c.Old:
 		return fmt.Sprintf("%s, and %s was elected again at %s (%s without a leader).",
 			text, c.New, words.Tenths(c.Span.To), words.Tenths(c.Span.Length()))
