@@ -126,7 +126,7 @@ func TestSystemFileWithEachCommand(t *testing.T) {
 	require.Equal(t, exit.OK, code, stdout+stderr)
 
 	compared := t.TempDir()
-	withCode(t, exit.OK, "registries", "--system", right, "--system", wrong, "--stage", "simulated",
+	withCode(t, exit.Unexpected, "registries", "--system", right, "--system", wrong, "--stage", "simulated",
 		"--scenario", "silent-clients", "--out", compared)
 	page, err := os.ReadFile(filepath.Join(compared, reports.ConformanceFile))
 	require.NoError(t, err)
