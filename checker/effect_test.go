@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -69,7 +70,7 @@ var (
 )
 
 func TestEffectOfCommands(t *testing.T) {
-	const effective, assumed, refuted = "effective", "assumed", "refuted"
+	const effective, assumed, refuted, short = "effective", "assumed", "refuted", "short"
 	cut := func(links map[string][]string) *sketch {
 		return commanded(persistentSketch()).command(run.KindCut, 10, 60, links)
 	}
@@ -81,6 +82,21 @@ func TestEffectOfCommands(t *testing.T) {
 		return s.spreads(from, 20, to...).spreads(from, 30, to...).spreads(from, 40, to...)
 	}
 	unseen := func(f *run.Injection) { f.Bit = false }
+	clock := func(s *sketch, t float64, offset time.Duration) *sketch {
+		return s.logs(t, "n1", run.EventClockRead, map[string]any{"offset_ms": float64(offset.Milliseconds())})
+	}
+	ahead := func() *sketch { return clock(clock(fault(run.KindClockOffset), 1, 0), 10.5, time.Hour) }
+	delayed := func(until float64) *sketch {
+		s := fault(run.KindSlowLink).changed(func(f *run.Injection) { f.Delay = 100 * time.Millisecond })
+		for t := 3.0; t < 60; t++ {
+			took := 0.01
+			if 10 < t && t < until {
+				took = 0.11
+			}
+			s.reads("c1", "n1", model.ReadLocal, t, t+took)
+		}
+		return s
+	}
 	a := instance(1, "1")
 	for name, c := range map[string]struct {
 		sketch *sketch
@@ -89,7 +105,7 @@ func TestEffectOfCommands(t *testing.T) {
 		"a write leaves":            {cut(aroundN1).spreads("n1", 20, "n1", "n2"), refuted},
 		"a write enters":            {cut(aroundN1).spreads("n3", 20, "n1"), refuted},
 		"a request is forwarded":    {ephemeral(aroundN1).spreads("n1", 20, "n3"), refuted},
-		"one kind of write crosses": {withheld(cut(aroundN1), "n2", "n2").spreads("n1", 50, "n2"), refuted},
+		"one kind of write crosses": {withheld(cut(aroundN1), "n2", "n2").spreads("n1", 50, "n2"), short},
 		"writes are withheld":       {withheld(cut(aroundN1), "n2", "n2", "n3"), effective},
 		"a split brain":             {withheld(withheld(cut(aroundN1), "n1", "n1"), "n2", "n2"), effective},
 		"a split brain that the polls do not see": {
@@ -127,11 +143,27 @@ func TestEffectOfCommands(t *testing.T) {
 		"a paused node answers":    {fault(run.KindPause).observes("n1", 30, 31), refuted},
 		"a killed node never left": {fault(run.KindKill).observes("n1", 0, 70), refuted},
 		"a supervisor restarts a killed node": {
-			fault(run.KindKill).logs(13, "n1", run.EventNodeReady, nil).observes("n1", 13, 70), effective,
+			fault(run.KindKill).logs(13, "n1", run.EventNodeReady, nil).observes("n1", 13, 70), short,
 		},
-		"a clock": {fault(run.KindClockOffset), assumed},
-		"a delay": {fault(run.KindSlowLink), assumed},
-		"a disk":  {fault(run.KindFullDisk), assumed},
+		"a node returns just before its undo": {fault(run.KindKill).misses("n1", 11).observes("n1", 57, 70), effective},
+		"a node returns halfway":              {fault(run.KindKill).misses("n1", 11).observes("n1", 35, 70), short},
+		"a node leaves halfway":               {fault(run.KindKill).observes("n1", 0, 35).misses("n1", 36), short},
+		"a node shuts down in steps": {
+			fault(run.KindTerminate).misses("n1", 10.5).observes("n1", 11, 12).misses("n1", 13), effective,
+		},
+		"a pause ends halfway": {fault(run.KindPause).misses("n1", 11).observes("n1", 35, 70), short},
+		"a cut ends early":     {withheld(cut(aroundN1), "n2", "n2").spreads("n2", 50, "n1"), short},
+		"a cut ends just before its undo": {
+			withheld(cut(aroundN1), "n2", "n2").spreads("n2", 56, "n1"), effective,
+		},
+		"a cut that flaps deposes a leader": {cut(aroundN1).changed(flaps).led(15, "n2"), effective},
+		"a clock that is not read":          {fault(run.KindClockOffset), assumed},
+		"a clock that stays right":          {clock(fault(run.KindClockOffset), 1, 0), assumed},
+		"a clock moves":                     {ahead(), effective},
+		"a time server corrects a clock":    {clock(ahead(), 20, 0), short},
+		"calls are delayed":                 {delayed(60), effective},
+		"calls are delayed only at first":   {delayed(30), assumed},
+		"a disk":                            {fault(run.KindFullDisk), assumed},
 	} {
 		t.Run(name, func(t *testing.T) {
 			in := c.sketch.input()
@@ -145,7 +177,7 @@ func TestEffectOfCommands(t *testing.T) {
 			require.Equal(t, c.effect == assumed, named)
 
 			verdicts := Judge(t.Context(), in, nil) // the other fault's effect is not enough
-			require.Equal(t, c.effect == refuted, verdicts[0].Outcome == Undecided, verdicts[0].Reason)
+			require.Equal(t, c.effect != effective, verdicts[0].Outcome == Undecided, verdicts[0].Reason)
 			var story strings.Builder
 			for _, sentence := range Tell(in, verdicts) {
 				story.WriteString(sentence.Text)
@@ -154,6 +186,31 @@ func TestEffectOfCommands(t *testing.T) {
 			require.Equal(t, c.effect == assumed, strings.Contains(story.String(), "(assumed)"), &story)
 		})
 	}
+}
+
+// misses adds a list that a node's observer does not get.
+func (s *sketch) misses(node string, t float64) *sketch {
+	return s.does("observer-"+node, model.Observe, node, t, t+0.01, model.Fail, func(_, _ *model.Record) {})
+}
+
+func TestSupervisorEndsAKill(t *testing.T) {
+	s := commanded(persistentSketch()).command(run.KindKill, 10, 60, nil)
+	s.examined().Machines = []string{"n1", "n2", "n3"}
+	s.in.Plan.Strikes[3].Machines = []string{"n1", "n2", "n3"}
+	s.misses("n1", 11).misses("n2", 11).misses("n3", 11).observes("n1", 13, 70).observes("n2", 30, 70)
+	s.in.Objectives.FailedCalls = new(1000)
+	in := s.input()
+	restarts := map[string]time.Duration{}
+	for _, step := range in.indexed().Plan.Strikes[3:] {
+		restarts[strings.Join(step.Machines, " ")] = step.At.Truncate(time.Second)
+	}
+	require.Equal(t, map[string]time.Duration{"n1": at(13), "n2": at(30), "n3": at(60)}, restarts)
+	verdicts := Judge(t.Context(), in, nil)
+	for _, v := range []Verdict{verdicts[0], verdicts[len(verdicts)-1]} {
+		require.Equal(t, Undecided, v.Outcome, v.Property)
+		require.Contains(t, v.Reason, "too early: n1 answered again at 13.")
+	}
+	require.NotNil(t, verdicts[len(verdicts)-1].Objective)
 }
 
 // healsAnother adds a heal that undoes only another fault.

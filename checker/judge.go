@@ -40,8 +40,8 @@ func (g guarantee) Check(ctx context.Context, in Input) Verdict {
 //
 // A run with faults always gets a verdict on Exercised, so that it cannot pass if none of them had an effect or
 // met a call. If Exercised is not among the expected properties, that is all it requires, besides the injection of
-// each step of a scenario file's plan. A fault of a user's commands that is seen not to have taken effect leaves it
-// undecided too, and so are the violations that those commands may have caused.
+// each step of a scenario file's plan. A fault of a user's commands that is not seen to last as planned leaves it
+// undecided too, and so are the met objectives, and the violations that those commands may have caused.
 //
 // A run of a scenario also gets verdicts on Running, OneLeader, WellFormed and Scoped where they apply, unless the
 // scenario ignores them or the system does not promise them. These verdicts follow those on the other properties, and
@@ -150,7 +150,7 @@ func judgeObjectives(ctx context.Context, in history.Input, objectives Objective
 	for _, kind := range measure.ImpactKinds {
 		if limit, set := objectives.Limit(kind.Name); set {
 			check := func(context.Context, history.Input) Verdict { return kind.Judge(in, limit) }
-			v := effect.WithoutBlame(in, checkSafely(ctx, guarantee{kind.Name, check}, in))
+			v := effect.WithoutBlame(in, effect.WithoutCredit(in, checkSafely(ctx, guarantee{kind.Name, check}, in)))
 			v.Expected, v.Objective = Holds, cmp.Or(v.Objective, &Objective{Limit: limit, Unit: kind.Unit})
 			verdicts = append(verdicts, inSingleLines(v))
 		}

@@ -61,11 +61,19 @@ func (r Result) assumed() string {
 	if len(named) > maxNamed {
 		named = append(slices.Clone(named[:maxNamed]), words.Counted(len(named)-maxNamed, "other fault"))
 	}
-	reason := "your commands succeeded, but muster cannot see their effect"
+	reason := "your commands succeeded, but muster cannot see their effect, so the scenario's claim is not tested"
 	if r.Run.Ending().Kind == run.Unfinished {
 		reason = "the run has not recorded the effect"
 	}
 	return fmt.Sprintf("%s (%s)", strings.Join(named, "; "), reason)
+}
+
+// testedClaim returns the scenario's claim, or "" if the run may have lacked one of its faults.
+func (r Result) testedClaim() string {
+	if r.assumed() != "" {
+		return ""
+	}
+	return r.Run.Claim
 }
 
 // unjudged says what went wrong while nothing was promised, or returns "".

@@ -52,7 +52,7 @@ func groups(results []Result) []group {
 			continue
 		}
 		all = append(all, group{
-			r.Run.Scenario, r.Run.Stage, r.Run.Profile, r.Run.Protocol, r.Nodes(), r.Run.Claim, []Result{r},
+			r.Run.Scenario, r.Run.Stage, r.Run.Profile, r.Run.Protocol, r.Nodes(), r.testedClaim(), []Result{r},
 		})
 	}
 	return all

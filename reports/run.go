@@ -79,6 +79,7 @@ func writePictures(ctx context.Context, folder run.Folder, pictures []shownPictu
 type runPage struct {
 	Brief           shownBrief
 	Run             run.Run
+	Claim           string
 	Subject         string
 	Headline, Mood  string
 	Explanation     *shownExplanation
@@ -192,6 +193,7 @@ func (s *story) page() (runPage, error) {
 		return p, fmt.Errorf("%w; remove that file, or run muster explain again", err)
 	}
 	p.Violations, err = s.violations()
+	p.Claim = s.testedClaim()
 	p.Untold, p.Omitted = s.absentFiles, OmissionLines(s.Omitted)
 	if note, command := s.onePhase(); note != "" {
 		p.Omitted = append(p.Omitted, note+"; for all of them, run "+command)

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -64,11 +65,12 @@ plan: [{at: 3s, fault: {kind: isolate, on: ["node:2"]}}, {at: 18s, fault: {kind:
 
 	code, output, folder = cluster.inject(t, `lasts: 15s
 plan: [{at: 3s, fault: {kind: clock-offset, on: ["node:2"], offset: 1h}}]`, nothing)
-	require.Equal(t, exit.OK, code)
-	require.Contains(t, output, "assumed: clock-offset of n2")
+	require.Equal(t, exit.Failed, code)
+	require.Regexp(t, `may\s+have\s+had\s+no\s+effect`, output)
 	page, err = os.ReadFile(folder.Path(run.ReportFile))
 	require.NoError(t, err)
 	require.Contains(t, string(page), "clock-offset of n2 (your commands succeeded")
+	require.NotContains(t, string(page), `class="claim"`)
 }
 
 func TestFirewallCutsTheNodesOfUp(t *testing.T) {
@@ -77,14 +79,9 @@ func TestFirewallCutsTheNodesOfUp(t *testing.T) {
 	if output, err := exec.Command("unshare", "--net", "nft", "add table ip cut").CombinedOutput(); err != nil {
 		t.Skipf("SKIPPED: it needs nftables: %v: %s", err, output)
 	}
-	cluster.run(t, "nft", `add table ip cut; add set ip cut links { type ipv4_addr . ipv4_addr; };
-		add chain ip cut out { type filter hook output priority 0; };
-		add rule ip cut out tcp dport { 7848, 9849 } ip saddr . ip daddr @links drop`)
-	const firewall = `
-  isolate:
-    run: [nft, add, element, ip, cut, links, "{", "{host}", ".", "{peer_host}", "}"]
-    undo: [nft, flush, set, ip, cut, links]
-`
+	example, err := os.ReadFile("../../examples/commands/up.yaml")
+	require.NoError(t, err)
+	_, firewall, _ := strings.Cut(string(example), "\nfaults:\n")
 	// n1 shares its address with the clients, and n3 does not.
 	for _, node := range []int{1, 3} {
 		code, output, folder := cluster.inject(t, fmt.Sprintf(`lasts: 35s
@@ -96,6 +93,12 @@ plan: [{at: 3s, fault: {kind: isolate, on: ["node:%d"]}}, {at: 28s, fault: {kind
 		cut := in.Plan.Strikes[0]
 		require.True(t, cut.Bit && !cut.Assumed, cut.Evidence)
 	}
+	// No write may cross as an answer, or after the undo of the other cut.
+	code, _, _ := cluster.inject(t, `lasts: 35s
+plan:
+  - {at: 3s, for: 26s, fault: {kind: cut, sides: [[followers], [leader]]}}
+  - {at: 4s, for: 12s, fault: {kind: isolate, on: ["node:2"], optional: true}}`, firewall)
+	require.Equal(t, exit.OK, code)
 }
 
 func TestLiveNodesHaveTheirOwnClocks(t *testing.T) {

@@ -23,8 +23,17 @@ func faultsInjected(a Adviser) Advice {
 }
 
 func faultsHaveEffect(a Adviser) Advice {
-	if slices.ContainsFunc(a.Plan.Strikes, func(s run.Injection) bool { return s.Refuted }) {
-		return Advice{instruction: "correct the commands or the nodes' names in " + a.Run.Options[run.OptionCommands]}
+	commands := a.Run.Options[run.OptionCommands]
+	switch at := slices.IndexFunc(a.Plan.Strikes, run.Injection.FallsShort); {
+	case at < 0:
+	case a.Plan.Strikes[at].Refuted:
+		return Advice{instruction: "correct the commands or the nodes' names in " + commands}
+	case a.Plan.Strikes[at].Assumed:
+		return Advice{instruction: "check the commands in " + commands + " and let the fault last longer; if " +
+			"muster cannot see its kind (docs/reference/properties.md), run it without --target"}
+	default:
+		return Advice{instruction: "make the commands in " + commands + " hold the fault until its undo, also " +
+			"against a supervisor"}
 	}
 	return Advice{
 		suspicion:   "either the nodes failed to do what the fault would disturb, or the step misses it",

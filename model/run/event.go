@@ -89,6 +89,13 @@ func ParseNodeEvent(machine string, line LogLine) (event NodeEvent, ok bool) {
 	return NodeEvent{T: line.T, Machine: machine, Name: name, Attributes: attributes}, true
 }
 
+// EventClockRead {offset_ms} is logged by the polls of a target with clock faults: by how much a node's clock is ahead.
+// They read whole seconds, which a server may cache, so they log only changes of at least ClockResolution.
+const (
+	EventClockRead  = "clock.read"
+	ClockResolution = 3 * time.Second
+)
+
 // EventTrial is logged by clients that have only tried each call, as the first check of a system file. Its field
 // "problem" is empty if all calls worked.
 const EventTrial = "workload.trial"

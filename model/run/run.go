@@ -256,6 +256,8 @@ type Plan struct {
 	Strikes []Injection `json:"strikes"` // the injections, skipped ones included
 	// Exits lists the members that exited because of a fault of their disk, and did not run again.
 	Exits []Exit `json:"exits,omitempty"`
+	// IsVerified is set once the injections have their Effect. They then no longer match the scenario's steps by index.
+	IsVerified bool `json:"-"`
 }
 
 // Exit is the end of a node's program.
@@ -307,16 +309,30 @@ type Injection struct {
 	Bit bool `json:"bit"`
 	// Evidence describes the effect: "312 packets dropped".
 	Evidence string `json:"evidence,omitempty"`
-	// Assumed and Refuted describe a fault that a user's commands were to inject: nothing shows whether it took effect,
-	// or something shows that it did not. Package checker derives them from the history; plan.json has neither.
-	Assumed bool `json:"-"`
-	Refuted bool `json:"-"`
+	Effect   `json:"-"`
 	// Losses describes what a crash did to files: "on n1, /data/log vanished (8 bytes)". It is empty if nothing was
 	// lost, and in runs of older builds.
 	Losses string `json:"losses,omitempty"`
 	// AllLosses names every file if Losses names only the first. Older builds wrote none.
 	AllLosses string `json:"all_losses,omitempty"`
 }
+
+// Effect is what the history shows of a fault that a user's commands were to inject. Package checker derives it, so
+// plan.json does not have it.
+type Effect struct {
+	// Assumed is set if nothing shows whether it took effect, and Refuted if something shows that it did not.
+	Assumed, Refuted bool
+	// Shortfall says why it does not count as the planned fault, although it is not refuted. It follows the fault as a
+	// predicate: "ended 57.0 s too early: n1 answered again at 18.0 s".
+	Shortfall string
+	// DoubtedUntil, if not 0, is until when its commands may have done harm that the plan does not show.
+	DoubtedUntil time.Duration
+	// IsOptional is set if the scenario marks the step as optional.
+	IsOptional bool
+}
+
+// FallsShort reports whether the fault keeps its run from being the one that the scenario describes.
+func (s Injection) FallsShort() bool { return s.Refuted || s.Shortfall != "" }
 
 // Partial reports whether a cut affects only one port, or only UDP.
 func (s Injection) Partial() bool { return s.Port != 0 || s.UDP }

@@ -1,6 +1,7 @@
 package effect
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -19,36 +20,67 @@ type cut struct {
 	leader string
 }
 
-// examineCut follows the writes that clients made during a cut. One that a node lists beyond the cut refutes it.
-// Several that a node at the far end of a link never lists confirm it.
-func examineCut(in history.Input, s run.Injection, during facts.Span) finding {
-	if s.Period != 0 || s.Partial() { // some packets are meant to pass
+// examineCut follows the writes that clients made during a cut. Several that a node at the far end of a link does not
+// list confirm it. One that a node lists beyond the cut ends it, or refutes it if nothing has confirmed it by then.
+func examineCut(in history.Input, s run.Injection, during period) finding {
+	sinceStart := facts.Span{From: s.At, To: during.To}
+	switch {
+	case s.Period != 0 && hasElection(in, sinceStart): // writes are meant to pass
+		return finding{confirmation: "a node's role or term changed"}
+	case s.Period != 0 || s.Partial():
 		return finding{}
 	}
 	c := cut{Injection: s, nodes: in.Run.Nodes()}
-	if !in.Traits().ReadsAnyReplica { // otherwise a node may get its lists from a follower
-		c.leader = steadyLeader(in, facts.Span{From: s.At, To: during.To})
+	if !in.Traits().ReadsAnyReplica && !hasElection(in, sinceStart) { // a node may get its lists from a follower
+		c.leader = leaderAt(in, s.At)
 	}
-	all := newVersions(in, during)
+	all := newVersions(in, during.Span)
+	crossed, seen := c.firstCrossing(all)
+	if crossed == nil {
+		return finding{confirmation: c.confirmation(in, all, during.Span)}
+	}
+	origins := words.ListOf(crossed.originsBy(seen.at))
+	// The writes of the grace can show a cut that lasted only seconds.
+	held := facts.Span{From: during.From - during.grace, To: seen.at}
+	confirmation := cmp.Or(c.confirmation(in, all, held), c.confirmation(in, newVersions(in, held), held))
+	if confirmation == "" {
+		return finding{refutation: fmt.Sprintf("a write that was sent only to %s at %s crossed the cut: %s listed it "+
+			"at %s", origins, words.Tenths(crossed.sent), seen.node, words.Tenths(seen.at))}
+	}
+	return finding{
+		confirmation: confirmation, endedAt: seen.at,
+		shortfall: during.shortfall(fmt.Sprintf("a write crossed the cut from %s to %s", origins, seen.node), seen.at),
+		isErratic: true, // other links may still be cut
+	}
+}
+
+// firstCrossing returns the version that a node was first to list beyond the cut, or nil.
+func (c cut) firstCrossing(all []*version) (crossed *version, first contact) {
 	for _, v := range all {
 		for _, seen := range v.sightings {
-			if origins := v.originsBy(seen.at); c.separates(origins, seen.node, v.isPersistent) {
-				return finding{refutation: fmt.Sprintf("a write that was sent only to %s at %s crossed the cut: %s "+
-					"listed it at %s", words.ListOf(origins), words.Tenths(v.sent), seen.node, words.Tenths(seen.at))}
+			isEarlier := crossed == nil || seen.at < first.at
+			if isEarlier && c.separates(v.originsBy(seen.at), seen.node, v.isPersistent) {
+				crossed = v
+				first = seen
 			}
 		}
 	}
-	overdue := during.To - in.Bounds.Sync // a later write may just be on its way
+	return crossed, first
+}
+
+// confirmation names the writes that a link has withheld until the end of a period, or returns "".
+func (c cut) confirmation(in history.Input, all []*version, held facts.Span) string {
+	overdue := facts.Span{From: held.To - in.Bounds.Sync, To: held.To} // a later write may just be on its way
 	for _, from := range c.nodes {
 		for _, to := range c.Links[from] {
 			withheld := max(withheldFrom(all, from, to, overdue, true), withheldFrom(all, from, to, overdue, false))
-			if withheld >= minWithheld && slices.Contains(c.nodes, to) && !isStopped(in, to, during) {
-				const text = "%s listed none of %d writes that were sent to %s and listed there"
-				return finding{confirmation: fmt.Sprintf(text, to, withheld, from)}
+			if withheld >= minWithheld && slices.Contains(c.nodes, to) && !isStopped(in, to, held) {
+				return fmt.Sprintf("%s listed none of %d writes that were sent to %s and listed there", to, withheld,
+					from)
 			}
 		}
 	}
-	return finding{}
+	return ""
 }
 
 // separates reports whether the cut leaves no way for a write from any of its origins to a node.
@@ -81,15 +113,18 @@ func (c cut) reachable(from string) []string {
 	return found
 }
 
-// steadyLeader returns the node that led when a period began, if no node reported another role or term within it.
-func steadyLeader(in history.Input, period facts.Span) string {
+// hasElection reports whether a node reported another role or term within a period.
+func hasElection(in history.Input, within facts.Span) bool {
+	return slices.ContainsFunc(in.Events, func(e run.NodeEvent) bool {
+		return e.Name == run.EventRaftState && within.From <= e.T && e.T <= within.To
+	})
+}
+
+// leaderAt returns the only node that led just before a time, or "".
+func leaderAt(in history.Input, at time.Duration) string {
 	leads := map[string]bool{}
 	for _, e := range in.Events {
-		switch {
-		case e.Name != run.EventRaftState || e.T > period.To:
-		case e.T >= period.From:
-			return ""
-		default:
+		if e.Name == run.EventRaftState && e.T < at {
 			leads[e.Machine] = history.Leads(e)
 		}
 	}
@@ -103,17 +138,17 @@ func steadyLeader(in history.Input, period facts.Span) string {
 // minWithheld is how many writes a node must lack. It may miss one or two that were soon overwritten.
 const minWithheld = 3
 
-// withheldFrom counts the writes of one kind that were sent to a node, and listed there by a time. It returns 0 if
-// the other node has listed any write of that kind and origin.
-func withheldFrom(all []*version, from, to string, by time.Duration, isPersistent bool) (count int) {
+// withheldFrom counts the writes of one kind that were sent to a node, and listed there before a period. It returns 0
+// if the other node has listed any write of that kind and origin before the period's end.
+func withheldFrom(all []*version, from, to string, overdue facts.Span, isPersistent bool) (count int) {
 	for _, v := range all {
 		if v.isPersistent != isPersistent || !slices.Equal(v.originsBy(facts.Never), []string{from}) {
 			continue
 		}
-		if v.wasListed(to, facts.Never) {
+		if v.wasListed(to, overdue.To) {
 			return 0
 		}
-		if v.wasListed(from, by) {
+		if v.wasListed(from, overdue.From) {
 			count++
 		}
 	}
@@ -121,9 +156,9 @@ func withheldFrom(all []*version, from, to string, by time.Duration, isPersisten
 }
 
 // isStopped reports whether another fault has stopped a node at some time of a period.
-func isStopped(in history.Input, node string, period facts.Span) bool {
+func isStopped(in history.Input, node string, within facts.Span) bool {
 	return slices.ContainsFunc(in.Plan.Strikes, func(s run.Injection) bool {
 		stops := s.Kind.Fault().Stops && s.Skipped == "" && slices.Contains(s.Machines, node)
-		return stops && facts.InForce(s).Overlaps(period)
+		return stops && facts.InForce(s).Overlaps(within)
 	})
 }

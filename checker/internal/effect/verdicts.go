@@ -1,11 +1,11 @@
 package effect
 
 import (
+	"cmp"
 	"slices"
 
 	"muster/checker/internal/conclude"
 	"muster/checker/internal/history"
-	"muster/internal/base/facts"
 	"muster/internal/base/verdict"
 	"muster/internal/base/words"
 	"muster/model/run"
@@ -17,7 +17,7 @@ var unconditional = []verdict.Property{
 	verdict.Scoped, verdict.NoRepeat, verdict.Running, verdict.Asserted,
 }
 
-// WithoutBlame makes a violated verdict undecided if refuted faults may explain all its incidents. Their commands may
+// WithoutBlame makes a violated verdict undecided if doubted faults may explain all its incidents. Their commands may
 // have cut other links or stopped other nodes, so nobody knows what each node had to do meanwhile. An incident that
 // began at another time, or that outlasted the recovery, is the system's own.
 func WithoutBlame(in history.Input, v verdict.Verdict) verdict.Verdict {
@@ -47,13 +47,25 @@ func WithoutBlame(in history.Input, v verdict.Verdict) verdict.Verdict {
 		words.Tenths(cause.At), v.Reason)
 }
 
-// mayExplain reports whether a refuted fault's commands may have caused an incident.
+// WithoutCredit makes a met objective undecided if a fault was not shown to be what the plan says.
+func WithoutCredit(in history.Input, v verdict.Verdict) verdict.Verdict {
+	at := slices.IndexFunc(in.Plan.Strikes, run.Injection.FallsShort)
+	if v.Outcome != verdict.Holds || at < 0 {
+		return v
+	}
+	s := in.Plan.Strikes[at]
+	v.Objective = &verdict.Objective{Limit: v.Objective.Limit, Unit: v.Objective.Unit}
+	return conclude.Undecided(v, verdict.CauseFaultIdle, "%s at %s %s", s.Text, words.Tenths(s.At),
+		cmp.Or(s.Shortfall, "did not take effect"))
+}
+
+// mayExplain reports whether a doubted fault's commands may have caused an incident.
 func mayExplain(in history.Input, s run.Injection, p verdict.Property, i verdict.Incident) bool {
 	losesWrite := p == verdict.Durable && i.Kind == verdict.Wrong
 	outlastsFault := i.Kind == verdict.Stuck && s.Until != 0
-	if !s.Refuted || losesWrite || outlastsFault {
+	if s.DoubtedUntil == 0 || losesWrite || outlastsFault {
 		return false
 	}
-	sinceEnd := max(i.From, i.To) - facts.InForce(s).To
+	sinceEnd := max(i.From, i.To) - s.DoubtedUntil
 	return i.From >= s.At && sinceEnd <= in.Bounds.Converge
 }

@@ -44,8 +44,8 @@ func (v *version) originsBy(at time.Duration) (nodes []string) {
 	return nodes
 }
 
-func (v *version) wasListed(node string, by time.Duration) bool {
-	return slices.ContainsFunc(v.sightings, func(c contact) bool { return c.node == node && c.at <= by })
+func (v *version) wasListed(node string, before time.Duration) bool {
+	return slices.ContainsFunc(v.sightings, func(c contact) bool { return c.node == node && c.at < before })
 }
 
 // versionKey identifies a version. muster's clients put a unique value into the metadata of each write.

@@ -14,11 +14,15 @@ import (
 	"muster/model/run"
 )
 
-// noEffect describes a step of the plan that was skipped or changed nothing.
+// noEffect describes a step of the plan that was skipped, changed nothing or fell short.
 func noEffect(s run.Injection) shortfall {
 	if s.Skipped != "" {
 		return shortfallf(verdict.CauseFaultSkipped, string(s.Kind), s.At, "%s at %s was not injected: %s",
 			s.Text, words.Seconds(s.At), s.Skipped)
+	}
+	if s.Shortfall != "" {
+		return shortfallf(verdict.CauseFaultIdle, string(s.Kind), s.At, "%s at %s %s", s.Text, words.Seconds(s.At),
+			s.Shortfall)
 	}
 	return shortfallf(verdict.CauseFaultIdle, string(s.Kind), s.At, "%s at %s had no effect: %s",
 		s.Text, words.Seconds(s.At), s.Evidence)
@@ -33,7 +37,7 @@ func idleSteps(in history.Input) (idle []run.Injection) {
 	}
 	for i, s := range in.Plan.Strikes {
 		switch {
-		case wronglySkipped(in, i), s.Refuted:
+		case wronglySkipped(in, i), s.FallsShort():
 			idle = append(idle, s)
 		case optional(in, i), s.Ends() && anyOptional:
 		case s.Skipped == "" && !s.Bit, s.Skipped != "" && !excused(in.Run, s):
@@ -45,16 +49,19 @@ func idleSteps(in history.Input) (idle []run.Injection) {
 
 // optional reports whether the scenario marks the step with an index as optional.
 func optional(in history.Input, step int) bool {
+	if in.Plan.IsVerified {
+		return in.Plan.Strikes[step].IsOptional
+	}
 	plan := in.Scenario().Plan
 	return step < len(plan) && plan[step].Fault.Optional
 }
 
 // SkippedSteps returns the steps of a user's own plan that had to be injected, and were not, the operations that
-// failed, and the faults that are refuted. The run is then not the one that the user asked about.
+// failed, and the faults that fall short. The run is then not the one that the user asked about.
 func SkippedSteps(in history.Input) (skipped []run.Injection) {
 	for i, s := range in.Plan.Strikes {
 		failed := s.Kind.IsOperation() && s.Skipped == "" && !s.Bit && !optional(in, i)
-		if failed || s.Refuted || wronglySkipped(in, i) {
+		if failed || s.FallsShort() || wronglySkipped(in, i) {
 			skipped = append(skipped, s)
 		}
 	}

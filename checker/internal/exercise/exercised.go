@@ -83,9 +83,9 @@ func Exercised(_ context.Context, in history.Input) verdict.Verdict {
 	}
 	missedFaults := unmet(in, effective)
 	shortfalls = append(shortfalls, noneMet(effective, missedFaults)...)
-	anyRefuted := slices.ContainsFunc(required, func(s run.Injection) bool { return s.Refuted })
+	anyFallsShort := slices.ContainsFunc(required, run.Injection.FallsShort)
 	for _, condition := range in.Sometimes {
-		if why := missed(condition, in); why != "" && !anyRefuted { // the missing fault explains it
+		if why := missed(condition, in); why != "" && !anyFallsShort { // the missing fault explains it
 			report(verdict.CauseConditionMissed, string(condition), end, "%s did not occur: %s", condition, why)
 		}
 	}

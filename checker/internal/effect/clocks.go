@@ -1,0 +1,47 @@
+package effect
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"muster/checker/internal/history"
+	"muster/internal/base/words"
+	"muster/model/run"
+)
+
+// examineClocks follows the clocks that the stage's polls have read. It confirms a fault that has moved all its clocks.
+// A time server ends that fault if it moves one back.
+func examineClocks(in history.Input, s run.Injection, during period) (found finding) {
+	for _, node := range s.Machines {
+		var before, moved, back time.Duration
+		wasRead := false
+		for _, e := range in.Events {
+			if e.Name != run.EventClockRead || e.Machine != node || e.T >= during.To {
+				continue
+			}
+			switch offset := time.Duration(e.Number("offset_ms")) * time.Millisecond; {
+			case e.T <= s.At:
+				before = offset
+				wasRead = true
+			case (offset - before).Abs() >= run.ClockResolution:
+				moved = offset - before
+				back = 0
+			case moved != 0 && s.Period == 0:
+				back = cmp.Or(back, e.T)
+			}
+		}
+		if !wasRead || moved == 0 {
+			return finding{}
+		}
+		found.confirmation = fmt.Sprintf("the clock of %s moved by %s", node,
+			words.Duration(moved.Abs().Round(time.Second)))
+		if back != 0 {
+			found.shortfall = cmp.Or(found.shortfall, during.shortfall("the clock of "+node+" was back", back))
+		}
+		if len(s.Machines) == 1 {
+			found.endedAt = back
+		}
+	}
+	return found
+}
