@@ -42,14 +42,13 @@ func TestDryRunsOfTheExamples(t *testing.T) {
 		commands       int
 		want           string
 	}{
-		{"kubernetes.yaml", "", 2, ": kill n1 (leader)\n" + kubectl +
-			"debug etcd-0 --image=busybox --attach -- killall -KILL etcd\n"},
+		{"kubernetes.yaml", "", 2, "killall -KILL etcd' sh etcd-0\n"},
 		{"kubernetes.yaml", "leader-isolated", 2, ": heal the network\n" + kubectl + "label pod etcd-0 muster-\n"},
-		{"kubernetes.yaml", "rolling-restart", 6, ": restart n3\n" + kubectl + "rollout status"},
+		{"kubernetes.yaml", "rolling-restart", 6, " sh etcd-2 frozen\n"},
 		{"systemd.yaml", "", 8, ssh + "10.0.0.3 set -e -- 10.0.0.1 DROP ';' 'add() "},
 		{"systemd.yaml", "one-way-cut", 2, ": heal the network\n" + ssh + "10.0.0.1 set -e -- 10.0.0."},
 		{"systemd.yaml", "one-way-cut", 2, "sudo iptables -w -D "},
-		{"systemd.yaml", "all-restarted", 6, ssh + "10.0.0.2 sudo systemctl start --no-block etcd\n"},
+		{"systemd.yaml", "leader-killed", 2, "sudo systemctl start --no-block etcd'\n"},
 		{"compose.jsonc", "", 2, ": resume n1\nsh -c 'docker unpause $1 "},
 		{"compose.jsonc", "", 2, "' sh registry-nacos1-1\n"},
 		{"compose.jsonc", "rolling-upgrade", 6, "up --detach --no-deps nacos3\n"},

@@ -13,19 +13,28 @@ nodes:
 timeout: 3m
 
 faults:
-  # Deleting a pod sends SIGTERM first, whatever its grace period, and etcd then hands over its leadership. So this
-  # sends SIGKILL from an ephemeral container. The pod needs shareProcessNamespace: true, because process 1 of a
-  # container cannot be killed from within.
+  # Kubernetes replaces a container that exits and a pod that is deleted. So these commands hold the node down by giving
+  # its container an image that cannot be pulled. The undo restores the image of the StatefulSet.
   #
-  # Kubernetes starts the node again by itself, so the undo only waits. muster then waits until the node serves.
+  # Kubernetes answers a new image with SIGTERM, and etcd then hands over its leadership. So a kill first freezes the
+  # process from an ephemeral container. The pod needs shareProcessNamespace: true, because process 1 of a container
+  # takes no such signal from within.
   kill:
-    run: [kubectl, --context=staging, --namespace=registry, debug, "{node}", --image=busybox, --attach,
-      --, killall, -KILL, etcd]
-    undo: &recreated
-      [kubectl, --context=staging, --namespace=registry, rollout, status, statefulset/etcd, --timeout=2m]
+    run: [sh, -ec, 'k="kubectl --context=staging --namespace=registry";
+      $k debug $1 --image=busybox --attach -- killall -STOP etcd;
+      $k set image pod/$1 etcd=muster.invalid/down;
+      $k debug $1 --image=busybox --attach -- killall -KILL etcd', sh, "{node}"]
+    undo: [sh, -ec, &restore 'k="kubectl --context=staging --namespace=registry";
+      image="spec.containers[?(@.name==\"etcd\")].image";
+      present=$($k get pod/$1 -o "jsonpath={.$image}");
+      usual=$($k get statefulset/etcd -o "jsonpath={.spec.template.$image}");
+      if [ "$present" = muster.invalid/down ]; then $k set image pod/$1 etcd=$usual;
+      elif [ $2 = frozen ]; then $k debug $1 --image=busybox --attach -- killall -CONT etcd; fi', sh, "{node}", frozen]
   terminate:
-    run: [kubectl, --context=staging, --namespace=registry, delete, pod, "{node}"]
-    undo: *recreated
+    run: [sh, -ec, 'k="kubectl --context=staging --namespace=registry";
+      $k set image pod/$1 etcd=muster.invalid/down;
+      $k wait pod/$1 --for=condition=Ready=false --timeout=2m', sh, "{node}"]
+    undo: [sh, -ec, *restore, sh, "{node}", running]
 
   # This needs NetworkPolicies that close the peer port of pods with the label muster=isolated, in both directions, and
   # a network plugin that applies them to open connections.

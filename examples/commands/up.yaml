@@ -8,16 +8,14 @@ nodes:
   - {address: "127.0.0.2:8848"}
   - {address: "127.0.0.3:8848"}
 faults:
-  # The rule names the ports between nodes, because clients connect from the address of n1.
+  # Each directed link has a table, so an undo ends no other cut. The rules name the ports between nodes, because
+  # clients connect from the address of n1. The second stops the answers on the connections that the peer has opened.
   isolate: &cut
-    run:
-      - nft
-      - add table ip muster; add chain ip muster cut { type filter hook output priority 0; }; add rule ip muster cut
-      - tcp dport { 7848, 9849 } ip saddr
-      - "{host}"
-      - ip daddr
-      - "{peer_host}"
-      - drop
-    undo: [nft, add table ip muster; delete table ip muster]
+    run: [nft, table ip, &table "muster-{host}-{peer_host}-{action}",
+      "{ chain DROP { drop; }; chain REJECT { tcp flags & rst == 0 reject with tcp reset; };",
+      "chain cut { type filter hook output priority 0;",
+      ip saddr, "{host}", ip daddr, "{peer_host}", "tcp dport { 7848, 9849 } jump", "{action}", ";",
+      ip saddr, "{host}", ip daddr, "{peer_host}", "tcp sport { 7848, 9849 } jump", "{action}", "; }; }"]
+    undo: [nft, add table ip, *table, ";", delete table ip, *table]
   partition: *cut
   cut: *cut

@@ -12,7 +12,7 @@ import (
 	"muster/model/run"
 )
 
-// standIns replace the programs that the examples run. They keep a node's rules, qdisc or pause in the file state.
+// standIns replace the programs that the examples run. They keep a node's faults in the file state.
 var standIns = map[string]string{
 	"ssh":  `shift 2; exec sh -c "$*"`,
 	"sudo": `[ ! -e refuse ] && exec "$@"`,
@@ -23,10 +23,30 @@ var standIns = map[string]string{
 		-S* | -C*"$rule"*) ;;
 		*) exit 1 ;;
 		esac`,
-	"tc": `case $2 in
-		add) [ -z "$state" ] && echo "qdisc $8 $7 root" >state ;;
-		del) [ -n "$state" ] && echo >state ;;
-		show) echo "$state" ;;
+	"tc": `case $1-$2 in
+		qdisc-add) [ -z "$state" ] && echo "htb $7" >state ;;
+		filter-add) echo "$state pref $8 ${15}" >state ;;
+		filter-del) echo "${state% pref $8 *}" >state ;;
+		qdisc-del) echo >state ;;
+		qdisc-show) echo "$state" ;;
+		filter-show) echo "${state#htb 6d75:}" ;;
+		esac`,
+	"cksum": `echo 41 9`,
+	"grep":  `read -r line; case $line in *"$1"*) ;; *) exit 1 ;; esac`,
+	// The unit has Restart=always, so it stays down only after systemd has read a drop-in.
+	"mkdir": `true`,
+	"tee":   `while read -r line; do [ "$line" != Restart=no ] || echo held >written; done`,
+	"rm":    `echo >written`,
+	"systemctl": `case $1 in
+		daemon-reload) read -r hold <written; echo "$hold" >state ;;
+		kill | stop) [ -z "$state" ] || echo down >state ;;
+		start) [ -z "$state" ] ;;
+		esac`,
+	// A pod runs unless its image is another than that of its StatefulSet.
+	"kubectl": `shift 2; [ ! -e refuse ] && case $1-$2 in
+		set-image) [ "$4" = etcd=usual ] && echo >state || echo "${4#etcd=}" >state ;;
+		get-pod/*) echo "${state:-usual}" ;;
+		get-*) echo usual ;;
 		esac`,
 	"docker": `[ ! -e refuse ] && case $1 in
 		pause) echo true >state ;;
@@ -49,6 +69,9 @@ func TestExamplesUndoOnlyTheirOwnFaults(t *testing.T) {
 	require.NoError(t, err)
 	compose, err := Read(examples+"compose.jsonc", []string{"127.0.0.1:8848", "127.0.0.1:8858", "127.0.0.1:8868"})
 	require.NoError(t, err)
+	kubernetes, err := Read(examples+"kubernetes.yaml",
+		[]string{"etcd-0.etcd.registry:2379", "etcd-1.etcd.registry:2379", "etcd-2.etcd.registry:2379"})
+	require.NoError(t, err)
 
 	for _, c := range []struct {
 		file                   *File
@@ -57,8 +80,13 @@ func TestExamplesUndoOnlyTheirOwnFaults(t *testing.T) {
 	}{
 		{systemd, run.KindCut, "DROP", "-d peer -j DROP;", own + "-j DROP;-d peer -j DROP;"},
 		{systemd, run.KindCut, "REJECT", "", own + "-p tcp -j REJECT --reject-with tcp-reset;" + own + "-j REJECT;"},
-		{systemd, run.KindSlowLink, "", "", "qdisc netem 6d75: root"},
+		{systemd, run.KindSlowLink, "", "", "htb 6d75: pref 42 peer"},
+		{systemd, run.KindSlowLink, "", "htb 6d75: pref 7 other", "htb 6d75: pref 7 other pref 42 peer"},
 		{systemd, run.KindSlowLink, "", "qdisc htb 1: root", "qdisc htb 1: root"},
+		{systemd, run.KindKill, "", "", "down"},
+		{systemd, run.KindTerminate, "", "", "down"},
+		{kubernetes, run.KindKill, "", "", "muster.invalid/down"},
+		{kubernetes, run.KindTerminate, "", "", "muster.invalid/down"},
 		{compose, run.KindPause, "", "", "true"},
 	} {
 		t.Chdir(t.TempDir())

@@ -105,6 +105,13 @@ func (in *Injector) Toggle(ctx context.Context, number int, active bool) error {
 	if active {
 		return in.Inject(ctx, in.injected[number])
 	}
+	lifted := scenarios.Injection{Kind: run.KindHeal, Undone: []int{number}}
+	for _, a := range in.pending {
+		if a.number != number {
+			lifted.Kept = append(lifted.Kept, in.injected[a.number])
+		}
+	}
+	in.handOver(lifted)
 	return in.undo(func(a *action) bool { return a.number == number })
 }
 

@@ -109,6 +109,17 @@ func TestToggle(t *testing.T) {
 	require.Equal(t, []string{"cut two one DROP", "join two one", "cut two one DROP", "join two one"}, b.ran)
 }
 
+func TestACutThatFlapsLiftsNoOther(t *testing.T) {
+	b := newBench(t)
+	cut := scenarios.Injection{Kind: run.KindCut, Ways: []scenarios.Link{{From: "n2", To: "n1"}}}
+	require.NoError(t, b.inject(cut))
+	require.NoError(t, b.inject(cut))
+	require.NoError(t, b.Toggle(t.Context(), 2, false))
+	require.NotContains(t, b.ran, "join two one")
+	require.NoError(t, b.inject(on(run.KindHeal)))
+	require.False(t, b.Pending())
+}
+
 func TestTheUndoIsJournaledBeforeItsFault(t *testing.T) {
 	b := newBench(t)
 	var before []string
