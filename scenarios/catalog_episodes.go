@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"regexp"
 	"slices"
 	"time"
 )
@@ -40,7 +41,8 @@ const (
 )
 
 // withEpisodes returns the scenario with a series of episodes after its plan and a roll call. Their faults are
-// optional, because a slow system may have no leader yet when the next one begins.
+// optional, because a slow system may have no leader yet when the next one begins. The scenario's claim must end with
+// what they test; see claimOfEpisodes.
 func withEpisodes(s Scenario, series ...Episode) Scenario {
 	const pause = 4 * time.Second
 	s = withDefaults(s)
@@ -61,18 +63,69 @@ func withEpisodes(s Scenario, series ...Episode) Scenario {
 	return s
 }
 
-// WithoutEpisodes returns a scenario of the catalog with only its first act, under the full load. It returns any other
-// as it is.
-func (s Scenario) WithoutEpisodes() Scenario {
-	first := slices.IndexFunc(s.Plan, func(step Step) bool { return step.Episode != "" })
+// firstAct returns the steps before the first episode.
+func (s Scenario) firstAct() Plan {
+	first := slices.IndexFunc(s.Plan, beginsEpisode)
 	if first < 0 || !s.IsBuiltIn() {
+		return s.Plan
+	}
+	return s.Plan[:first]
+}
+
+func beginsEpisode(step Step) bool { return step.Episode != "" }
+
+// Episodes returns the steps of each episode of a built-in scenario. Any other scenario has none.
+func (s Scenario) Episodes() (all []Plan) {
+	for _, step := range s.Plan[len(s.firstAct()):] {
+		if beginsEpisode(step) {
+			all = append(all, nil)
+		}
+		all[len(all)-1] = append(all[len(all)-1], step)
+	}
+	return all
+}
+
+// WithoutEpisodes returns a built-in scenario with only its first act; see [Scenario.OnlyEpisodes].
+func (s Scenario) WithoutEpisodes() Scenario {
+	return s.OnlyEpisodes(func(Plan) bool { return false }, 0)
+}
+
+// OnlyEpisodes returns a built-in scenario with the episodes that keeps accepts. Each of their steps that starts nodes
+// gets the further time restart. If an episode is left out, the scenario claims only what its first act tests. Without
+// any, it has the full load.
+func (s Scenario) OnlyEpisodes(keeps func(Plan) bool, restart time.Duration) Scenario {
+	episodes := s.Episodes()
+	plan := slices.Clone(s.firstAct())
+	var shift time.Duration
+	for i, episode := range episodes {
+		if !keeps(episode) {
+			s.Claim = claimOfFirstAct(s.Claim)
+			shift -= episodes[min(i+1, len(episodes)-1)][0].At - episode[0].At
+			continue
+		}
+		for _, step := range episode {
+			step.At += shift
+			plan = append(plan, step)
+			if boots(step.Fault.Kind) {
+				shift += restart
+			}
+		}
+	}
+	if len(plan) == len(s.Plan) && shift == 0 {
 		return s
 	}
-	s.Plan = slices.Clone(s.Plan[:first])
+	s.Plan = plan
 	l := &s.Load
-	if l.OperationsPerSecond == episodeOperationsPerSecond && l.ObserveInterval == episodeObserveInterval {
+	isLighter := l.OperationsPerSecond == episodeOperationsPerSecond && l.ObserveInterval == episodeObserveInterval
+	if isLighter && !slices.ContainsFunc(plan, beginsEpisode) {
 		l.OperationsPerSecond = defaultLoad().OperationsPerSecond
 		l.ObserveInterval = defaultLoad().ObserveInterval
 	}
 	return s.scheduled(allTimes)
 }
+
+// claimOfEpisodes matches the part of a claim that a scenario's episodes test: all from its second sentence, or from
+// ", also".
+var claimOfEpisodes = regexp.MustCompile(`(\. |, also ).*`)
+
+func claimOfFirstAct(claim string) string { return claimOfEpisodes.ReplaceAllString(claim, ".") }

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"reflect"
 	"slices"
+	"strconv"
 	"strings"
 
 	"muster/model/document"
@@ -26,8 +27,11 @@ func (s Scenario) Edited(values map[string]string) (Scenario, error) {
 		edited.File = file
 		return edited, err
 	}
-	if _, resizes := values["cluster.nodes"]; resizes { // episodes name their nodes
-		s = s.WithoutEpisodes()
+	if size, resizes := values["cluster.nodes"]; resizes {
+		s = s.WithoutEpisodes() // they name their nodes
+		if nodes, err := strconv.Atoi(size); err == nil && s.isRolling() && nodes <= MaxNodes {
+			s = s.Enlarged(nodes)
+		}
 	}
 	d, index, err := s.document()
 	if err != nil {

@@ -130,6 +130,8 @@ type Placement struct {
 	Stage string
 	// URLs are the base URLs of the nodes, if muster does not start them.
 	URLs []string
+	// Covers returns why some steps cannot be injected into real processes, or nil. It is nil if that is not known.
+	Covers func(scenarios.Plan) error
 }
 
 // IsSimulated reports whether runs are simulated: they can be forked and measured, and their machines can lose power.
@@ -149,7 +151,6 @@ func (d Description) OnTarget(urls []string) Description {
 	d.Placement.URLs = urls
 	d.Can.StartNodes = false
 	d.Can.InjectFaults = false
-	d.Can.RestoreDefaults = false
 	if !d.Server.Is(AnyRegistry) {
 		d.Server.Kind = KindNacosTarget
 		d.Clients.Library = nacosLibrary()

@@ -94,7 +94,7 @@ func (s Session) check() error {
 func (s Session) Run(ctx context.Context) (err error) {
 	var journal *runbook.Journal
 	if s.isOperated() {
-		s.Spec.Operated = true
+		s.Spec = s.cluster().Operated()
 		if err := s.check(); err != nil {
 			return err
 		}

@@ -28,7 +28,7 @@ func Hosts(urls []string) (hosts []string) {
 	return hosts
 }
 
-// HasFaults reports whether a scenario has steps on real processes.
+// HasFaults reports whether a scenario has steps that it cannot do without.
 func HasFaults(s scenarios.Scenario) bool { return len(s.WithoutEpisodes().Plan) > 0 || s.Draw != nil }
 
 // Cluster is a running cluster that suffers faults.
@@ -39,10 +39,19 @@ type Cluster struct {
 	Commands *runbook.File
 }
 
+// Operated returns the cluster's spec with the faults that it may get.
+func (c Cluster) Operated() source.Spec {
+	c.Spec.Operated = true
+	if c.Commands != nil {
+		c.Spec.Covers = c.Commands.Covers
+	}
+	return c.Spec
+}
+
 // Fit returns a scenario as it will run, or why it cannot run with one of some seeds. It contacts nothing, so it
 // assumes that the cluster offers linearizable reads.
 func (c Cluster) Fit(scenario scenarios.Scenario, seeds ...uint64) (scenarios.Scenario, error) {
-	c.Spec.Operated = true
+	c.Spec = c.Operated()
 	c.Spec.LinearizableReads = true
 	spec, err := c.Spec.Resolve()
 	if err != nil {

@@ -44,7 +44,7 @@ func Adapt(d system.Description, scenario scenarios.Scenario) (_ scenarios.Scena
 		written = scenario.Bounds
 	}
 	original := scenario
-	for _, step := range steps(d) {
+	for _, step := range steps(d, scenario) {
 		fitted, err := step.fit(d, scenario)
 		if err != nil {
 			return fitted, nil, err
@@ -73,7 +73,7 @@ func Adapt(d system.Description, scenario scenarios.Scenario) (_ scenarios.Scena
 	if hasObjectives(scenario) {
 		unseen = slices.Concat([]run.Omission{describeClients(d, scenario)}, unseen, changedOptions(d, scenario))
 	}
-	removed = append(removed, unseen...)
+	removed = slices.Concat(removed, unseen, untestedClaim(d, scenario))
 	if err := scenario.CheckSize(); err != nil && !scenario.IsBuiltIn() {
 		return scenario, nil, fmt.Errorf("%s, with the length that this system and its settings need: %w",
 			scenario.File, err)
@@ -99,7 +99,7 @@ type step struct {
 }
 
 // steps returns the changes that fit a scenario to a system, in order.
-func steps(d system.Description) []step {
+func steps(d system.Description, s scenarios.Scenario) []step {
 	toContract := ToContract
 	isLive := !d.Placement.IsSimulated()
 	if isLive {
@@ -111,6 +111,7 @@ func steps(d system.Description) []step {
 		{true, vary, protocolReasons(d.Clients.Protocol)},
 		{true, toLibrary, libraryReasons()},
 		{true, imitate, imitationReasons()},
+		{isLive, toLiveFaults, liveFaultReasons(d, s)},
 		{isLive, forRealProcesses, processReasons()},
 		{denied != "", withoutPersistent, reasons{"": denied}},
 		{d.Server.Is(system.AnyRegistry), toContract, contractReasons(d)},

@@ -31,7 +31,7 @@ func ToContract(d system.Description, scenario scenarios.Scenario) (scenarios.Sc
 	if !asWritten {
 		scenario = ScaleFor(d, scenario).Scenario(scenario)
 	}
-	if onlyShortensLog(d, scenario) {
+	if onlyShortensLog(d, scenario) && d.Can.StartNodes {
 		scenario.Cluster.Arguments = nil
 		scenario.Cluster.Settings = shortLog(d)
 	}

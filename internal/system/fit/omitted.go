@@ -47,6 +47,9 @@ func omitted(before, after scenarios.Scenario, why reasons) (all []run.Omission)
 			add(run.NotInjected, string(kind), "plan")
 		}
 	}
+	if after.Claim != before.Claim {
+		add(run.NotJudged, lostClaim(before, after), "plan")
+	}
 	lost := lostFields(before, after)
 	for _, field := range lostVariety(before.Load.Variety, after.Load.Variety) {
 		add(run.NotApplied, field, fieldVariety)
@@ -144,7 +147,7 @@ func protocolReasons(protocol model.Protocol) reasons {
 // imitationReasons explains what imitate leaves out.
 func imitationReasons() reasons {
 	why := contractReasons(realNacos())
-	why["plan"] = "like real Nacos, it runs no episodes after the first act"
+	why["plan"] = "--as-nacos runs no episodes"
 	why[fieldAsNacos] = "only muster's own node has that mode"
 	why[fieldNacosRelease] = why[fieldAsNacos]
 	return why
@@ -181,7 +184,6 @@ func processReasons() reasons {
 	return reasons{
 		"":                     "only simulated nodes can be measured",
 		"cluster.disk":         "real processes cannot lose power",
-		"plan":                 "only simulated machines run the episodes after the first act",
 		fieldStartWithin:       "real processes start as fast as their host allows",
 		string(checker.Steady): "a busy host disturbs real processes even without a fault",
 	}

@@ -1,6 +1,7 @@
 package fit
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -18,7 +19,6 @@ var simulatedOnly = []checker.Property{checker.Released, checker.Unblocked}
 
 // forRealProcesses removes what only simulated machines offer.
 func forRealProcesses(_ system.Description, s scenarios.Scenario) (scenarios.Scenario, error) {
-	s = s.WithoutEpisodes() // they need clocks and power, and would restart a real cluster a dozen times
 	for _, property := range simulatedOnly {
 		if len(s.Expect) > 1 {
 			s.Expect = s.Expect.Without(property)
@@ -101,7 +101,9 @@ const quiet = 8 * time.Second
 
 // ToContractInRealTime is like [ToContract], but adds the time that real processes need.
 func ToContractInRealTime(d system.Description, scenario scenarios.Scenario) (scenarios.Scenario, error) {
-	scenario = scenario.WithoutEpisodes()
+	if d.Can.StartNodes { // on a target, a slow restart postpones the later steps
+		scenario = scenario.OnlyEpisodes(func(scenarios.Plan) bool { return true }, d.Timers.Restart)
+	}
 	planned := scenario.Lasts
 	scenario, err := ToContract(d, scenario)
 	if err != nil {
@@ -117,7 +119,15 @@ func toTarget(d system.Description, scenario scenarios.Scenario) (scenarios.Scen
 	if !d.Can.ReadLinearizably {
 		scenario = WithLocalReads(scenario)
 	}
+	described := scenario.Cluster
 	scenario = OnRunningNodes(scenario, len(d.Placement.URLs))
+	c := &scenario.Cluster // these fields tell the checkers how the nodes were started
+	c.Defaults = cmp.Or(described.Defaults, scenarios.ServerDefaults)
+	c.Settings = described.Settings
+	c.SettingsFile = described.SettingsFile
+	if !scenario.IsBuiltIn() {
+		c.Arguments = described.Arguments
+	}
 	if err := ownership.Check(scenario.Load); err != nil {
 		return scenario, fmt.Errorf("%s is refused: %w", scenario.Name, err)
 	}

@@ -26,18 +26,13 @@ func Configure(
 	c := &scenario.Cluster
 	path := cmp.Or(d.Server.Settings.File, c.SettingsFile)
 	c.SettingsFile, scenario.SettingsFlag = "", d.Server.Settings.File
-	if !d.Can.StartNodes && path != "" {
-		summary = append(summary, run.Omission{Kind: run.NotApplied, What: fieldSettingsFile, Why: targetReasons()[""]})
-		path = ""
-	}
 	hasObjectives := scenario.Objectives != (checker.Objectives{})
 	measuresDefaults := hasObjectives && d.Can.RestoreDefaults
 	if path != "" || measuresDefaults {
 		c.Defaults = cmp.Or(c.Defaults, scenarios.ServerDefaults)
 	}
 	if path == "" {
-		scenario, omitted, err := tune(d, scenario, written, false)
-		return scenario, append(summary, omitted...), err
+		return tune(d, scenario, written, false)
 	}
 	file, err := d.Server.Settings.Read(path)
 	if err != nil {
@@ -78,8 +73,14 @@ func Configure(
 		summary = append(summary, run.Omission{Kind: run.Replaced, What: strings.TrimSpace("Nacos " + file.Release),
 			Why: "this is muster's node, which recovers faster; to predict Nacos, add --as-nacos"})
 	}
-	for i := range summary {
+	if !d.Can.StartNodes { // the file describes the nodes, so muster replaces nothing
+		summary = slices.DeleteFunc(summary, func(o run.Omission) bool { return o.Kind == run.Replaced })
+	}
+	for i, o := range summary {
 		summary[i].OfSettings = true
+		if o.Kind == run.Applied && len(taken) > 0 && !d.Can.StartNodes {
+			summary[i].Why += "; the target is judged as if it had that"
+		}
 	}
 	return scenario, summary, err
 }

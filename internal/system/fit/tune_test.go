@@ -271,8 +271,7 @@ func TestWhatHasNoEffectIsNamed(t *testing.T) {
 		{Spec{Registry: "nacos", Live: true}, "cluster: {settings: {nacos.new: 1}}", "nacos.new", run.NotChecked},
 		{Spec{Registry: "nacos", Live: true}, "cluster: {settings: {n2/nacos.new: 1}}", "n2/nacos.new", run.NotChecked},
 		{Spec{}, "cluster: {settings: {n2/server.port: 1}}", "n2/server.port", run.NotApplied},
-		{target, "load: {}\ncluster: {settings: {a.b: 1}}",
-			"cluster.settings", run.NotApplied},
+		{target, "load: {}\ncluster: {settings: {a.b: 1}}", "a.b", run.NotChecked},
 		{target, "load: {}\ncluster: {zones: [{name: a, nodes: [1]}]}",
 			"cluster.zones", run.NotApplied},
 	} {

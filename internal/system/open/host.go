@@ -30,13 +30,9 @@ func Host(ctx context.Context, spec source.Resolved) (fit.Host, error) {
 
 // keepRunnable returns the error of fit.OnHost for the first scenario that cannot run live. If mayDrop is set, it moves
 // such scenarios to NotRun instead. It writes to log which optional faults the others will skip.
-func keepRunnable(ctx context.Context, spec source.Resolved, all *fit.Selection, mayDrop bool, log io.Writer) error {
+func keepRunnable(spec source.Resolved, host fit.Host, all *fit.Selection, mayDrop bool, log io.Writer) error {
 	if !fit.RunsOnHost(spec.Description) {
 		return nil
-	}
-	host, err := Host(ctx, spec)
-	if err != nil {
-		return err
 	}
 	var runnable []scenarios.Scenario
 	for _, s := range all.Scenarios {

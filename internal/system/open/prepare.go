@@ -30,12 +30,16 @@ func Prepare(
 	if err := spec.Check(source.Scenarios); err != nil {
 		return nil, nil, err
 	}
-	d := spec.Description
+	host, err := Host(ctx, spec)
+	if err != nil {
+		return nil, nil, err
+	}
+	d := fit.WithHost(spec.Description, host)
 	fitted, err := fit.All(d, chosen)
 	if err != nil {
 		return nil, nil, err
 	}
-	if err := keepRunnable(ctx, spec, &fitted, len(chosen) == 0, log); err != nil {
+	if err := keepRunnable(spec, host, &fitted, len(chosen) == 0, log); err != nil {
 		return nil, nil, err
 	}
 	printSkipped(d, log, fitted.NotRun)

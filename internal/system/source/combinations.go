@@ -95,8 +95,6 @@ var refusals = []refusal{
 		"--registry; use --as-nacos alone to predict Nacos, or muster live --registry nacos to run the real one"},
 	{option: asNacosFlag, with: options{registryFlag}, message: notAsNacos + "--registry; leave out one of them"},
 
-	{option: settingsFlag, with: options{targetFlag},
-		message: "--target uses the nodes as they are, so it cannot be combined with --settings"},
 	{option: settingsFlag, with: options{huntFlag},
 		message: "--hunt brings its own settings, so it cannot be combined with --settings; use --registry"},
 	{option: settingsFlag, with: options{systemFlag},

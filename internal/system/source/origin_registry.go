@@ -35,6 +35,7 @@ func (s Spec) resolveRegistry() (Spec, error) {
 		s.Registry = facts.Name // its version is unknown
 	default:
 		s.Registry = "" // it speaks Nacos's API, like any other target
+		s.compatible = registry
 	}
 	return s.resolveNextVersion()
 }
@@ -75,8 +76,11 @@ func (s Spec) describeRegistry() (system.Description, error) {
 	if err != nil { // another build of muster has sent it
 		return system.Description{}, err
 	}
+	if !strings.Contains(s.Registry, "@") { // that of a target is unknown
+		version = ""
+	}
 	d := system.Registry(driver, version)
-	d.Server.ID = s.Registry // that of a target has no version
+	d.Server.ID = s.Registry
 	return s.withNextRegistry(d)
 }
 

@@ -19,7 +19,9 @@ import (
 	"muster/internal/system/source/systemfile"
 	"muster/model"
 	"muster/model/run"
+	"muster/registries"
 	"muster/registries/access"
+	"muster/registries/nacos"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
 )
@@ -62,13 +64,17 @@ type Spec struct {
 	// LinearizableReads is set if a Target with Nacos's API has shown that it offers such reads.
 	LinearizableReads bool
 	// Operated allows scenarios with faults on a Target. Package command/live then injects or observes them.
+	// Covers, if not nil, returns why the operator's commands cannot inject some steps.
 	Operated bool
+	Covers   func(scenarios.Plan) error `json:"-"`
 	// Tried is set if the system has run before, and so needs no first check.
 	Tried bool
 
 	// file is the content of System, and next the resolved Next of a registry.
 	file *systemfile.File
 	next *Resolved
+	// compatible is the Registry that was named for a Target with Nacos's API, if any.
+	compatible registries.Registry
 	// settings is the content of Variant.Settings.
 	settings *system.SettingsFile
 	// imitated is the release of Nacos in the names of folders.
@@ -181,8 +187,14 @@ func (s Spec) describe() (Resolved, error) {
 	if err != nil {
 		return Resolved{}, err
 	}
+	d = s.place(d)
+	configured := d.Server
+	if isOtherNacos := s.compatible != nil || !d.Can.ReadLinearizably; isOtherNacos { // than muster's node
+		configured = system.Registry(cmp.Or[registries.Registry](s.compatible, nacos.Registry{}), "").Server
+		d.Server.Settings.Assess = configured.Settings.Assess
+	}
 	if s.Settings != "" && s.settings == nil { // a pipe can be read only once
-		file, err := readSettings(d.Server, s.Settings)
+		file, err := readSettings(configured, s.Settings)
 		if err != nil {
 			return Resolved{}, fmt.Errorf("--settings: %w", err)
 		}
@@ -197,16 +209,24 @@ func (s Spec) describe() (Resolved, error) {
 		if path == s.Settings {
 			return *s.settings, nil
 		}
-		return readSettings(d.Server, path)
+		return readSettings(configured, path)
 	}
 	d.Clients.OnlyStore = s.OnlyStore
 	d.DrawsTriggers = s.KnownTriggers
 	d.Clients.Protocol = model.Protocol(s.Protocol)
 	d.Clients.Applications = s.Applications
+	released, _ := fit.ForRelease(d, scenarios.Scenario{}) // fitting reports the error, unless a scenario avoids it
+	s.imitated = released.Server.NacosRelease
+	return Resolved{s, d}, nil
+}
+
+// place returns the system where the spec runs it.
+func (s Spec) place(d system.Description) system.Description {
 	switch {
 	case len(s.Target) > 0:
 		d = d.OnTarget(s.Target)
 		d.Can.InjectFaults = s.Operated
+		d.Placement.Covers = s.Covers
 		if d.Can.SpeakNacos { // it may be any implementation
 			d.Server.Name = "the target"
 			d.Can.ReadLinearizably = s.LinearizableReads
@@ -214,7 +234,5 @@ func (s Spec) describe() (Resolved, error) {
 	case s.Live:
 		d = d.OnProcesses()
 	}
-	released, _ := fit.ForRelease(d, scenarios.Scenario{}) // fitting reports the error, unless a scenario avoids it
-	s.imitated = released.Server.NacosRelease
-	return Resolved{s, d}, nil
+	return d
 }

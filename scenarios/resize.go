@@ -1,0 +1,47 @@
+package scenarios
+
+import "slices"
+
+// Enlarged returns a built-in scenario for a cluster with more nodes than it was written for. A plan that takes each
+// node in turn then takes the further ones too. It returns any other scenario as it is.
+func (s Scenario) Enlarged(nodes int) Scenario {
+	written := s.Cluster.Nodes
+	if !s.IsBuiltIn() || nodes <= written {
+		return s
+	}
+	if !s.isRolling() {
+		larger := s
+		larger.Cluster.Nodes = nodes
+		return larger.Rescheduled(s)
+	}
+	s.Cluster.Nodes = nodes
+	end := 2 * written
+	turn := s.Plan[end-2 : end]
+	period := turn[0].At - s.Plan[end-4].At
+	plan := slices.Clone(s.Plan[:end])
+	for number := written + 1; number <= nodes; number++ {
+		turn = turn.after(period)
+		turn[0].Fault.On = []Role{Node(number)}
+		plan = append(plan, turn...)
+	}
+	episodes := s.Plan[end:]
+	if len(episodes) > 0 {
+		plan = append(plan, episodes.after(s.heldUntil(turn[1])-episodes[0].At)...)
+	}
+	s.Plan = plan
+	return s.scheduled(allTimes)
+}
+
+// isRolling reports whether the first act stops and starts each of several nodes in turn.
+func (s Scenario) isRolling() bool {
+	plan := s.firstAct()
+	if s.Cluster.Nodes < 2 || len(plan) != 2*s.Cluster.Nodes {
+		return false
+	}
+	for i := range s.Cluster.Nodes {
+		if !slices.Equal(plan[2*i].Fault.On, []Role{Node(i + 1)}) || !boots(plan[2*i+1].Fault.Kind) {
+			return false
+		}
+	}
+	return true
+}
