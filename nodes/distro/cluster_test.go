@@ -148,6 +148,7 @@ func (c *cluster) start(name string) *node {
 	require.NoError(c.t, err)
 	n.registry = registry.New(registry.Options{
 		Profile: c.profile, Self: name, Owner: n.membership.Owner, Disputed: n.membership.Disputed,
+		DisputedAtPeer: n.membership.DisputedAtPeer,
 	})
 	config := Config{
 		Registry: n.registry, Membership: n.membership, Peers: wire{c, name}, Logger: logger, SyncDelay: c.syncDelay,

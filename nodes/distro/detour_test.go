@@ -91,6 +91,64 @@ func TestACleanPartitionIsNoDispute(t *testing.T) {
 	})
 }
 
+// The nodes learn one by one that the link is back. The phase decides who checks in the meantime.
+func TestShortLeasesSurviveAHeal(t *testing.T) {
+	for phase := time.Duration(0); phase < 10*time.Second; phase += 700 * time.Millisecond {
+		t.Run(fmt.Sprint(phase), func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				c := settled(t)
+				time.Sleep(phase * 3)
+				c.checkHeartbeats()
+				c.cutBoth("a:1", "b:2", true)
+				time.Sleep(40*time.Second + phase)
+				var instances []registry.Published
+				for _, name := range names {
+					instance := owned(name, 1)
+					instance.Metadata = map[string]string{registry.DeleteTimeoutKey: "3000"}
+					c.register(name, instance)
+					instances = append(instances, instance)
+				}
+				for second := range 40 {
+					c.cutBoth("a:1", "b:2", second < 10)
+					time.Sleep(time.Second)
+					for i, instance := range instances {
+						id := registry.ClientID(instance.IP, instance.Port, true)
+						require.True(t, c.nodes[names[i]].registry.Beat(orders, id))
+						if second > 1 {
+							c.requireHealthy(instance)
+						}
+					}
+				}
+			})
+		})
+	}
+}
+
+// Only a:1 can open connections between it and the others.
+func TestAHalfOpenLinkCountsAsCutAtBothEnds(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := settled(t)
+		c.checkHeartbeats()
+		instance := owned("b:2", 1)
+		c.register("b:2", instance)
+		time.Sleep(2 * time.Second)
+		c.cut("b:2>a:1", true)
+		c.cut("c:3>a:1", true)
+		time.Sleep(25 * time.Second)
+		for range 30 {
+			require.Equal(t, names[:1], c.nodes["a:1"].membership.Living())
+			require.Equal(t, names[1:], c.nodes["b:2"].membership.Living())
+			time.Sleep(time.Second)
+		}
+		c.requireKnown(instance, "")
+		c.lose("a:1", false)
+		time.Sleep(12 * time.Second)
+		for _, name := range names {
+			require.Equal(t, names, c.nodes[name].membership.Living(), name)
+		}
+	})
+}
+
 // Between a:1 and b:2, each view gives some instances another owner, and some have none at all.
 func TestInstancesLiveAndDieUnderABrokenLink(t *testing.T) {
 	for _, at := range [][]string{{"a:1"}, {"b:2"}, {"c:3"}, {"a:1", "a:1", "c:3", "b:2"}} {

@@ -46,6 +46,9 @@ type DistroDataRequest struct {
 	// Living holds the members by which the sender computes responsibility. It is set for Verify, and for Change with
 	// Lists.
 	Living []string `json:"living,omitempty"`
+	// IsDisputed is set in a Verify if the sender checks all clients, and so needs every heartbeat. Older nodes send
+	// none.
+	IsDisputed bool `json:"disputed,omitempty"`
 	// After (exclusive) and Until (inclusive, optional) bound the client ids of a Snapshot or Verify. With Config.Lists
 	// they bound the list names of a Verify.
 	After string `json:"after,omitempty"`

@@ -148,8 +148,8 @@ type relayed struct {
 	status int
 	media  string
 	body   []byte
-	// clock is the value of clockHeader.
-	clock string
+	// clock and receipt are the values of clockHeader and receiptHeader.
+	clock, receipt string
 }
 
 // relay repeats the request at another node. deadline is the value of deadlineHeader, or empty.
@@ -196,8 +196,10 @@ func (s *Server) fetch(request *http.Request) (*relayed, error) {
 	if err != nil {
 		return nil, err
 	}
-	media := answer.Header.Get("Content-Type")
-	return &relayed{status: answer.StatusCode, media: media, body: body, clock: answer.Header.Get(clockHeader)}, nil
+	return &relayed{
+		status: answer.StatusCode, media: answer.Header.Get("Content-Type"), body: body,
+		clock: answer.Header.Get(clockHeader), receipt: answer.Header.Get(receiptHeader),
+	}, nil
 }
 
 // tag returns the routing key: the instance's address, or the service in Nacos 1.x.

@@ -57,7 +57,7 @@ func (s *Server) publishNacos1(r *request, service model.Service, p registry.Pub
 	}
 	p.InstanceID = s.instanceIDNacos1(service, p, ephemeral)
 	if ephemeral {
-		if err := s.options.Registry.RegisterEphemeral(service, p); err != nil {
+		if err := s.registerEphemeral(r, service, p); err != nil {
 			return exception(err.Error())
 		}
 		return nil
@@ -196,7 +196,7 @@ func (s *Server) beatNacos1(r *request) (answer, *failure) {
 		LightBeats *bool `json:"lightBeatEnabled,omitempty"`
 	}
 	if _, there := s.options.Registry.View(service).Find(key.IP, key.Port, key.Cluster); there {
-		s.options.Liveness.Beat(service, key) // has no effect on a persistent instance
+		s.recordBeat(r, service, key) // has no effect on a persistent instance
 	} else if full == nil {
 		return taken{Interval: switches.ClientBeatInterval, Code: beatUnknown}, nil
 	} else if failed := s.publishNacos1(r, service, full.published(key), full.ephemeral()); failed != nil {

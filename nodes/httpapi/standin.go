@@ -96,6 +96,7 @@ func (s *Server) tryOwner(r *request, owner string) *relayed {
 		}
 		s.owners.noteClock(owner, answer.clock)
 		if answer.status != statusOutOfTime {
+			s.applyReceipt(answer.receipt)
 			return answer
 		}
 	}

@@ -66,6 +66,44 @@ func TestANodeStandsInForAnOwnerThatItCannotReach(t *testing.T) {
 	}
 }
 
+// No sync connects these nodes.
+func TestANodeListsWhatItHasForwarded(t *testing.T) {
+	type request struct{ verb, path string }
+	for name, c := range map[string]struct {
+		// atOwner is sent to the owner first, and forwarded to the other node afterwards.
+		atOwner   []request
+		forwarded request
+		// isKnown is set if the other node has the instance at first, and isListed if it must in the end.
+		isKnown, isListed bool
+	}{
+		"a registration":   {forwarded: request{post, instancePath}, isListed: true},
+		"in version 2":     {forwarded: request{post, instanceTwo}, isListed: true},
+		"a deregistration": {forwarded: request{del, instancePath}, isKnown: true},
+		"a heartbeat": {
+			atOwner: []request{{post, instancePath}}, forwarded: request{put, instancePath + "/beat"}, isListed: true,
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			owner := newNode(t, nil)
+			n := nodeOwnedBy(t, owner.address, registry.Options{})
+			if c.isKnown {
+				owner.ask(t, post, instancePath, oneInstance...)
+				data, _ := owner.Registry.Snapshot(registry.ClientID("10.0.0.1", 80, true))
+				require.NoError(t, n.Registry.ApplySync(data))
+			}
+			for _, r := range c.atOwner {
+				owner.ask(t, r.verb, r.path, oneInstance...)
+			}
+			status, body := n.ask(t, c.forwarded.verb, c.forwarded.path, oneInstance...)
+			require.Equal(t, http.StatusOK, status, body)
+			require.Equal(t, c.isListed, len(owner.Registry.EphemeralClients()) == 1)
+			require.Eventually(t, func() bool { return c.isListed == (len(n.Registry.EphemeralClients()) == 1) },
+				20*time.Second, 50*time.Millisecond)
+		})
+	}
+}
+
 func TestWhoServesWhileTheNodesDisagree(t *testing.T) {
 	disputed := func() bool { return true }
 	refusal := imitation.Set{imitation.RefusesForwarded}

@@ -25,7 +25,7 @@ func (s *Server) registerOrBeat(r *request) (answer, *failure) {
 	if answer, failed := s.toOwner(r, instance.IP, instance.Port); answer != nil || failed != nil {
 		return answer, failed
 	}
-	if !s.options.Liveness.Beat(service, model.InstanceKey{IP: instance.IP, Port: instance.Port}) {
+	if !s.recordBeat(r, service, model.InstanceKey{IP: instance.IP, Port: instance.Port}) {
 		return instanceUnknown, nil
 	}
 	return ok, nil

@@ -6,7 +6,8 @@
 // A node sends a report to one peer in turn every two seconds, and to all peers that are not UP every five (Nacos:
 // MemberInfoReportTask). One failed report makes a peer SUSPICIOUS, and four in a row make it DOWN. Any report or
 // response from it makes it UP. A timeout counts as a failure and resets the connection. Nacos ignores timeouts, so a
-// half-open link keeps a peer UP for a while.
+// silent peer stays UP for a while. If only one of two nodes reaches the other, both mark each other DOWN
+// (half_open.go).
 //
 // Views can differ. In a partition, each side divides all responsibility among itself. After the loss of
 // only some links, nodes that still reach each other disagree (views.go).

@@ -15,6 +15,7 @@ import (
 	"github.com/pingcap/failpoint"
 	"github.com/stretchr/testify/require"
 
+	"muster/nodes/imitation"
 	"muster/nodes/rpc"
 )
 
@@ -276,8 +277,10 @@ func TestTimeOutsCountAndGiveTheConnectionUp(t *testing.T) {
 	})
 }
 
-func TestReportFromAMemberSetsItUp(t *testing.T) {
+func TestReportFromAMemberAlwaysSetsItUpInNacos(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
+		require.NoError(t, failpoint.Enable("muster/nodes/"+string(imitation.TrustsOwnView), "return(true)"))
+		defer failpoint.Disable("muster/nodes/" + string(imitation.TrustsOwnView))
 		n, nodes, _ := cluster(t)
 		n.set(func(from, to string) error {
 			if from == "a:1" && to == "b:2" {

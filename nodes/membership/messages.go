@@ -11,6 +11,8 @@ type MemberReportRequest struct {
 type MemberReportResponse struct {
 	rpc.Result
 	Node ReportedMember `json:"node"`
+	// IsHalfOpen is set if the receiver keeps the sender DOWN, because its own reports fail. Older nodes send none.
+	IsHalfOpen bool `json:"halfOpen,omitempty"`
 }
 
 // ReportedMember is a member as it describes itself (Nacos: Member, as far as peers need it).

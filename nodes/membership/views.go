@@ -14,15 +14,21 @@ import (
 // Owner then differs from node to node. Each node can find that out from its own peers: if all of them see the members
 // that it sees, those members reach each other and nobody else.
 
-// NoteView records what Living returns at a peer.
-func (m *Membership) NoteView(peer string, living []string) {
+// peerView holds what Living and Disputed last returned at a peer.
+type peerView struct {
+	living     []string
+	isDisputed bool
+}
+
+// NoteView records what Living and Disputed return at a peer.
+func (m *Membership) NoteView(peer string, living []string, isDisputed bool) {
 	ignored := len(living) == 0 || m.config.Imitate.Has(imitation.TrustsOwnView)
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if ignored {
 		delete(m.views, peer)
 	} else {
-		m.views[peer] = slices.Clone(living)
+		m.views[peer] = peerView{slices.Clone(living), isDisputed}
 	}
 	m.reassign()
 }
@@ -35,13 +41,26 @@ func (m *Membership) Disputed() bool {
 	return m.disputed
 }
 
+// DisputedAtPeer reports whether Disputed was last known to hold at a peer that is not DOWN.
+func (m *Membership) DisputedAtPeer() bool {
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	for _, view := range m.views {
+		if view.isDisputed {
+			return true
+		}
+	}
+	return false
+}
+
 // Intermediaries returns the sorted addresses of the other peers that are UP and whose views include a member.
 func (m *Membership) Intermediaries(address string) []string {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
 	var peers []string
 	for _, member := range m.members {
-		if member.State == Up && member.Address != address && slices.Contains(m.views[member.Address], address) {
+		seesMember := slices.Contains(m.views[member.Address].living, address)
+		if member.State == Up && member.Address != address && seesMember {
 			peers = append(peers, member.Address)
 		}
 	}
@@ -51,12 +70,12 @@ func (m *Membership) Intermediaries(address string) []string {
 // compareViews drops the views of members that are DOWN or gone, and reports whether any other differs from living. The
 // caller holds mu.
 func (m *Membership) compareViews(living []string) (disputed bool) {
-	maps.DeleteFunc(m.views, func(peer string, _ []string) bool {
+	maps.DeleteFunc(m.views, func(peer string, _ peerView) bool {
 		at := m.find(peer)
 		return at < 0 || m.members[at].State == Down
 	})
 	for _, view := range m.views {
-		if !slices.Equal(view, living) {
+		if !slices.Equal(view.living, living) {
 			return true
 		}
 	}

@@ -24,7 +24,7 @@
 //
 // State changes in three ways:
 //   - From clients: RegisterEphemeral, DeregisterEphemeral and Beat. OnClientChange reports each change to Distro.
-//   - From peers: ApplySync, ApplyRemoval, ApplyDeregistration, ApplySummary, DropUnlisted and Adopt.
+//   - From peers: ApplySync, ApplyRemoval, ApplyDeregistration, ApplySummary, DropUnlisted, Adopt and ApplyReceipt.
 //   - From Raft: ApplyCommand. This state is the same on every node: persistent instances, explicitly created services
 //     and operators' metadata.
 //

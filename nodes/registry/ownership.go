@@ -21,8 +21,12 @@ func (r *Registry) owns(clientID string) bool {
 	return r.options.Owner == nil || r.options.Owner(r.options.Profile.tagOf(clientID)) == r.options.Self
 }
 
-// ownsAlone is like owns, and also requires that the peers agree.
-func (r *Registry) ownsAlone(clientID string) bool { return r.owns(clientID) && !r.Disputed() }
+// checksAlone reports whether only this node checks an HTTP client. The nodes learn one by one that a dispute is over,
+// and each checks all clients until then.
+func (r *Registry) checksAlone(clientID string) bool {
+	peerChecksAll := r.options.DisputedAtPeer != nil && r.options.DisputedAtPeer()
+	return r.owns(clientID) && !r.Disputed() && !peerChecksAll
+}
 
 // Disputed reports whether the nodes disagree on who is responsible. Each node then serves and checks all HTTP clients.
 func (r *Registry) Disputed() bool { return r.options.Disputed != nil && r.options.Disputed() }
