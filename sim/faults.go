@@ -64,6 +64,16 @@ func (w *World) CutDatagrams(from, to *Machine, port uint16, rejects bool) {
 		func(q *queue.Queue, from, to network.Host) { w.network.CutDatagrams(q, from, to, port, rejects) })
 }
 
+// CutDialed is like CutPort, for the TCP connections that from opens or has opened. Port 0 means every port.
+func (w *World) CutDialed(from, to *Machine, port uint16, rejects bool) {
+	what := "outgoing connections"
+	if port != 0 {
+		what += fmt.Sprint(" on port ", port)
+	}
+	w.applyFault(&w.cuts, from, to, cutOf(what, rejects),
+		func(q *queue.Queue, from, to network.Host) { w.network.CutDialed(q, from, to, port, rejects) })
+}
+
 // cutOf returns the record of a cut that affects only some packets.
 func cutOf(what string, rejects bool) trace.Record {
 	if rejects {

@@ -83,6 +83,7 @@ func (n *Network) arriveSyn(q *queue.Queue, p *packet) {
 	s.local, s.remote = p.destinationAddress, p.sourceAddress
 	s.remoteHost, s.peer = p.from, p.source
 	s.listener, s.edge = l.id, p.edge
+	s.isAccepted = true
 	s.keep, s.options, s.abrupt, s.former = l.keep, l.options, l.abrupt, l.former
 	s.sendLimit, s.receiveLimit = l.sendLimit, l.receiveLimit
 	l.half = append(l.half, s.id)

@@ -36,6 +36,12 @@ func (n *Network) CutDatagrams(q *queue.Queue, from, to Host, port uint16, rejec
 	n.closePort(q, from, to, closedPort{port: port, rejects: rejects, udp: true})
 }
 
+// CutDialed is like CutPort, for the TCP connections that from opens or has opened, as behind a stateful firewall.
+// Those that to opens keep working. Port 0 means every port.
+func (n *Network) CutDialed(q *queue.Queue, from, to Host, port uint16, rejects bool) {
+	n.closePort(q, from, to, closedPort{port: port, rejects: rejects, dialed: true})
+}
+
 func (n *Network) closePort(q *queue.Queue, from, to Host, cut closedPort) {
 	if l := n.link(from, to); from != to && !slices.Contains(l.closed, cut) {
 		l.closed = append(slices.Clip(l.closed), cut)

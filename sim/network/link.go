@@ -1,7 +1,6 @@
 package network
 
 import (
-	"net/netip"
 	"slices"
 	"time"
 
@@ -104,21 +103,27 @@ type link struct {
 	bytesSent, bytesDelivered uint64 // of payload
 }
 
-// closedPort is a cut of the packets from or to one port. If udp is set, it affects only datagrams, and port 0 means
-// every port.
+// closedPort is a cut of the packets from or to one port; 0 means every port. If udp is set, it affects only datagrams,
+// and if dialed is set, only the TCP connections that the link's sender has opened.
 type closedPort struct {
-	port         uint16
-	rejects, udp bool
+	port                 uint16
+	rejects, udp, dialed bool
 }
 
-// blocks reports whether the link cuts or rejects a kind of packet between two addresses, given in any order.
-func (l *link) blocks(kind packetKind, a, b netip.AddrPort) (cut, reject bool) {
+// covers reports whether the cut affects a packet.
+func (c closedPort) covers(p *packet) bool {
+	switch {
+	case c.udp && p.kind != datagram, c.dialed && !p.isFromDialer:
+		return false
+	}
+	return c.port == 0 || c.port == p.sourceAddress.Port() || c.port == p.destinationAddress.Port()
+}
+
+// blocks reports whether the link cuts or rejects a packet.
+func (l *link) blocks(p *packet) (cut, reject bool) {
 	cut, reject = l.cut, l.reject
 	for _, c := range l.closed {
-		if c.udp && kind != datagram {
-			continue
-		}
-		if c.port == a.Port() || c.port == b.Port() || c.udp && c.port == 0 {
+		if c.covers(p) {
 			cut, reject = cut || !c.rejects, reject || c.rejects
 		}
 	}
@@ -151,11 +156,12 @@ const (
 	waits
 )
 
-// fate decides what becomes of a packet with size bytes of payload, and counts it.
-func (l *link) fate(kind packetKind, from, to netip.AddrPort, size int) fate {
+// fate decides what becomes of a packet, and counts it.
+func (l *link) fate(p *packet) fate {
+	size := len(p.data)
 	l.counters.Sent++
 	l.bytesSent += uint64(size)
-	switch cut, reject := l.blocks(kind, from, to); {
+	switch cut, reject := l.blocks(p); {
 	case cut:
 		l.counters.Cut++
 		return isCut

@@ -83,6 +83,32 @@ func TestCutDatagrams(t *testing.T) {
 	}
 }
 
+func TestCutDialedBlocksOnlyTheConnectionsOfItsSender(t *testing.T) {
+	w := newWorld(t)
+	client, server := w.pair(a, b)
+	w.CutDialed(&w.q, a, b, 0, false)
+	listener := w.listen(b, "10.0.0.2:81", 1)
+	w.connect(a, "10.0.0.2:81")
+	w.send(client, "blocked")
+
+	otherClient, otherServer := w.pair(b, a)
+	w.send(otherClient, "question")
+	w.send(otherServer, "answer")
+	there, back := w.bind(b, "0.0.0.0:53"), w.bind(a, "0.0.0.0:53")
+	w.sendTo(back, "datagram", "10.0.0.2:53")
+	w.pass(time.Second)
+	require.False(t, w.Readable(listener))
+	w.requireRead(server, "")
+	w.requireRead(otherServer, "question")
+	w.requireRead(otherClient, "answer")
+	require.Equal(t, []string{"datagram"}, w.datagrams(there))
+
+	w.Uncut(&w.q, a, b)
+	w.pass(5 * time.Second)
+	require.True(t, w.Readable(listener))
+	w.requireRead(server, "blocked")
+}
+
 func TestWhatIsUnderWaySurvivesACut(t *testing.T) {
 	w := newWorld(t)
 	client, server := w.pair(a, b)

@@ -25,6 +25,7 @@ const (
 type packet struct {
 	kind                              packetKind
 	tos, ttl                          uint8 // of a datagram
+	isFromDialer                      bool  // its sender has opened its TCP connection
 	from, to                          Host
 	source, destination               Socket // 0 where the sender cannot know it
 	sourceAddress, destinationAddress netip.AddrPort
@@ -37,13 +38,14 @@ type packet struct {
 // packetFrom addresses a packet to the other end of a connection.
 func (s *socket) packetFrom(kind packetKind, now int64) packet {
 	return packet{kind: kind, from: s.host, to: s.remoteHost, source: s.id, destination: s.peer,
-		sourceAddress: s.local, destinationAddress: s.remote, left: now}
+		sourceAddress: s.local, destinationAddress: s.remote, left: now, isFromDialer: !s.isAccepted}
 }
 
 // answer addresses a packet to where p came from.
 func (p *packet) answer(kind packetKind, now int64) packet {
 	return packet{kind: kind, from: p.to, to: p.from, source: p.destination, destination: p.source,
-		sourceAddress: p.destinationAddress, destinationAddress: p.sourceAddress, left: now}
+		sourceAddress: p.destinationAddress, destinationAddress: p.sourceAddress, left: now,
+		isFromDialer: p.kind != datagram && !p.isFromDialer}
 }
 
 // sendFrom sends a connection's packet, keeping its packets in order.
@@ -59,7 +61,7 @@ func (n *Network) sendFrom(q *queue.Queue, s *socket, p packet) {
 // if the packet does not get through.
 func (n *Network) post(q *queue.Queue, p packet, notBefore int64) int64 {
 	l := n.link(p.from, p.to)
-	switch f := l.fate(p.kind, p.sourceAddress, p.destinationAddress, len(p.data)); f {
+	switch f := l.fate(&p); f {
 	case arrives:
 		return n.launch(q, l, p, notBefore)
 	case waits:
@@ -135,7 +137,8 @@ func (n *Network) refuse(q *queue.Queue, p *packet) {
 // reject refuses a packet as a firewall does. The firewall does not reject its own answer.
 func (n *Network) reject(q *queue.Queue, p *packet) {
 	back := n.link(p.to, p.from)
-	if cut, reject := back.blocks(p.kind, p.destinationAddress, p.sourceAddress); !reject || cut {
+	reversed := p.answer(p.kind, q.Now())
+	if cut, reject := back.blocks(&reversed); !reject || cut {
 		n.refuse(q, p)
 	} else if answer, ok := p.refusal(q.Now()); ok {
 		n.launch(q, back, answer, 0)
@@ -279,8 +282,8 @@ func (n *Network) acknowledge(q *queue.Queue, s *socket) {
 		n.sendAck(q, s)
 		return
 	}
-	if f := l.fate(ack, s.local, s.remote, 0); f != arrives {
-		p := s.packetFrom(ack, q.Now())
+	p := s.packetFrom(ack, q.Now())
+	if f := l.fate(&p); f != arrives {
 		n.drop(q, f, &p)
 		return
 	}

@@ -54,6 +54,7 @@ type socket struct {
 
 	// Of a connection.
 	remoteHost Host
+	isAccepted bool   // the peer has opened the connection
 	peer       Socket // 0: not known yet
 	listener   Socket // of a child that nobody accepted yet
 	roundTrip  int64  // as measured while connecting
