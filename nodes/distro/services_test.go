@@ -120,3 +120,25 @@ func TestAnInstanceLeavesWhileItsAddressStaysInAnotherService(t *testing.T) {
 		})
 	}
 }
+
+// The peer's copy is only a moment older, so it counts as the later one.
+func TestAnOlderCopyKeepsANewInstanceWithAShortLease(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		state := registry.New(registry.Options{})
+		instance := owned("a:1", 1)
+		instance.Metadata = map[string]string{registry.DeleteTimeoutKey: "3000"}
+		id := registry.ClientID(instance.IP, instance.Port, true)
+		require.NoError(t, state.RegisterEphemeral(stock, instance))
+		older, _ := state.Snapshot(id)
+		time.Sleep(time.Second)
+		require.NoError(t, state.RegisterEphemeral(orders, instance))
+		newer, _ := state.Snapshot(id)
+
+		peer := registry.New(registry.Options{})
+		older.Silent = time.Second
+		require.NoError(t, peer.ApplySync(newer))
+		require.NoError(t, peer.ApplySync(older))
+		_, known := peer.Published(orders, id)
+		require.True(t, known)
+	})
+}

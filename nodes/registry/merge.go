@@ -113,7 +113,8 @@ func rewrites(p, q ServicePublished, lead time.Duration) bool {
 // false for an instance that never expires: if that was deregistered, a merge would bring it back permanently.
 func (r *Registry) farFromExpiry(p ServicePublished, heartbeatAt time.Time) bool {
 	one := []Publication{r.withHeartbeat(p, heartbeatAt)}
-	return r.canExpire(one) && anyUnexpiredAt(one, time.Now().Add(Untold))
+	margin := min(Untold, one[0].Timeout(DeleteTimeoutKey)/3) // or a short lease would never be far from it
+	return r.canExpire(one) && anyUnexpiredAt(one, time.Now().Add(margin))
 }
 
 // withHeartbeat returns an instance with its last heartbeat, and the operator's metadata that may set its timeouts.
