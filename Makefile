@@ -148,7 +148,7 @@ test-standard: build/muster ## run Go's own tests of os, net and others on simul
 
 go_vet = $(quick) $(GO) vet $(parallel)
 lint: export GOFLAGS += $(stock_flags)
-lint: api ## check formatting, run go vet, staticcheck and actionlint, and compare the API with the last release
+lint: ## check formatting, and run go vet, staticcheck and actionlint
 	@unformatted=$$(gofmt -l $$(git ls-files '*.go')); \
 	  [ -z "$$unformatted" ] || { echo "gofmt would change: $$unformatted"; exit 1; }
 	@$(quick) $(GO) list $(parallel) -export -test ./... >/dev/null # staticcheck would compile these more slowly

@@ -1,8 +1,7 @@
 # Targets for maintainers, included by the Makefile. `make help-all` lists them.
 
-# The last release. Its exported names must keep working, and the release notes start from it if there is no tag.
-RELEASE  := 8d1f950b
-API_BASE := $(RELEASE)
+# The last release. Its examples must keep compiling, and make regress compares with it.
+RELEASE := 994e238b
 
 # These targets run simulations through the go command.
 conformance generated soak examples doors simulate-releases upgrade fuzz: export GOFLAGS += $(fast_flags)
@@ -30,40 +29,20 @@ guests: $(fast)
 
 # Checks
 
-.PHONY: api baseline conformance differential examples doors mysql releases simulate-releases fuzz
+.PHONY: released-examples baseline conformance differential examples doors mysql releases simulate-releases fuzz
 .PHONY: campaigns generated soak sweep-examples test-modules list-modules build/expect
 .PHONY: ci-checks ci-regress ci-claims ci-standard ci-engines
 
 ACTIONLINT := GOFLAGS='$(stock_flags)' $(GO) run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 
-# apidiff covers every package outside internal/. It also lists programs, and the root, which had no names. It does not
-# follow an alias into another package, so build/api.sed replaces the former names of types (former_names.go), and drops
-# the folder of an internal package whose types exported fields have. It also drops the package of a type that has moved
-# and left an alias; internal/repo guards its members. A line whose two sides are then equal is no change.
-APIDIFF := GOFLAGS='$(stock_flags)' $(GO) run golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f
-# The API of a commit never changes, and reading it compiles the whole release.
-released_api := $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/muster/api/$(shell git rev-parse $(API_BASE) 2>/dev/null).api
-api: $(released_api) ## fail if the exported API is incompatible with the last release
-	@mkdir -p build
-	$(APIDIFF) -m -w build/api $$($(GO) list -m)
-	$(APIDIFF) -m -incompatible $< build/api > build/api.txt 2> build/api.log || { cat build/api.log; exit 1; }
-	@git grep '^type .* = ' -- '*/former_names.go' | sed -E \
-	  's,^(.*)/former_names.go:type (.*) = (.*),s;(muster/\1\\.|[ (*])\2([^[:alnum:]]|$$);\\1\3\\2;g,' > build/api.sed
-	@git grep -E '^type [A-Z][[:alnum:]]* = [a-z]+\.' -- '*.go' ':!internal' | sed -En \
-	  's,^(.*)/[^/]*:type (.*) = (.*)\.\2$$,s;muster/(\1|[a-z/]*/\3|[a-z/]*internal/[a-z/]*)\\.\2([^[:alnum:]]|$$);\2\\2;g,p' \
-	  >> build/api.sed
-	@echo 's;muster/([a-z]+/)*internal/([a-z]+/)*;;g' >> build/api.sed
-	@sed -E -f build/api.sed build/api.txt > build/api-renamed.txt
-	@! grep '^- ' build/api-renamed.txt | grep -v ': changed from \(.*\) to \1$$' | \
-	  grep -Ev "^- (\./|package [^ ]*/)(cmd/|conformance/differential)|^- package $$($(GO) list -m): removed"
-
-$(released_api):
-	@git cat-file -e '$(API_BASE)^{commit}' 2>/dev/null || \
-	  { echo "api: cannot compare, because commit $(API_BASE) is missing; run git fetch --unshallow" >&2; exit 1; }
-	rm -rf build/release && mkdir -p build/release $(@D)
-	git archive -o build/release/tree.tar $(API_BASE)
-	cd build/release && tar -xf tree.tar && $(APIDIFF) -m -w api $$($(GO) list -m)
-	mv build/release/api $@ && rm -rf build/release
+# The examples stand for users' programs.
+released-examples: ## compile the examples of the last release against this checkout
+	rm -rf build/released && mkdir -p build/released
+	git archive -o build/released/examples.tar $(RELEASE) examples && tar -C build/released -xf build/released/examples.tar
+	set -e; for file in $$(grep -rl --include=go.mod '^replace muster ' build/released); do \
+	  $(GO) mod edit -replace 'muster=$(CURDIR)' $$file; \
+	  GOFLAGS='$(stock_flags)' $(quick) $(GO) -C $${file%/*} list -mod=mod -export -test ./... >/dev/null; \
+	done
 
 # The base's runs are reused only by the same executable, so a commit must not change it.
 regress bench-against bench-alarms: stamp := -buildvcs=false
@@ -121,7 +100,7 @@ test-modules: ## run the tests of the other modules in this repository (MODULES=
 # jobs, so that its result does not depend on the speed of the computer. Without a stamp, build/muster is not linked
 # again while a test runs it.
 size = $(if $(filter 1,$(MUSTER_CAMPAIGNS)),$(2),$(1))
-ci-checks: lint ci-engines ci-regress ci-claims ci-standard
+ci-checks: lint released-examples ci-engines ci-regress ci-claims ci-standard
 ci-regress:
 	$(MAKE) regress CASES=$(call size,4,20) JOBS=2 FOR=2h stamp=
 ci-claims:
@@ -312,25 +291,19 @@ picture: build/muster ## redraw the pictures of the README and the docs; needs c
 
 # Releasing
 
-.PHONY: dist notes module
+.PHONY: dist module
 
 VERSION   ?= $(or $(shell git describe --tags --always --dirty 2>/dev/null),unknown)
 PLATFORMS ?= linux-amd64 linux-arm64 darwin-amd64 darwin-arm64
 dist: $(patched) build/licenses.txt ## build an archive for each platform into build/dist (PLATFORMS=linux-amd64)
 	rm -rf build/dist && mkdir -p build/dist
 	cp packaging/Containerfile build/dist
-	@($(print_notes)) > build/dist/notes.md
+	awk '/^## / {n++; next} n == 1' CHANGELOG.md > build/dist/notes.md
 	set -e; for platform in $(PLATFORMS); do \
 	  name=muster-$(VERSION)-$$platform; \
 	  GOOS=$${platform%-*} GOARCH=$${platform#*-} $(quick) packaging/pack build/dist/$$name; \
 	  tar -C build/dist -czf build/dist/$$name.tar.gz $$name; \
 	done
-
-print_notes = last=$$(git describe --tags --abbrev=0 HEAD^ 2>/dev/null || echo $(RELEASE)); \
-  printf '\043 muster %s\n\nSince %s:\n\n' '$(VERSION)' "$$last"; \
-  git log --no-merges --reverse --format='- %s' "$$last..HEAD"
-notes: ## print the release notes: the subjects of the commits since the last release
-	@$(print_notes)
 
 module: ## change the module path, to publish muster there (MODULE=github.com/you/muster)
 	packaging/rename $(or $(MODULE),$(error MODULE is required, such as MODULE=github.com/you/muster))

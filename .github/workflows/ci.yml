@@ -23,7 +23,7 @@ jobs:
     steps:
       - uses: actions/checkout@v6
         with:
-          fetch-depth: 0 # make api and make regress need the last release's commit
+          fetch-depth: 0 # make released-examples and make regress need the last release's commit
       - uses: actions/setup-go@v6
         id: go
         with:

@@ -11,8 +11,6 @@ jobs:
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v6
-        with:
-          fetch-depth: 0 # the notes list the commits since the last release
       - uses: actions/setup-go@v6
         with:
           go-version: stable
