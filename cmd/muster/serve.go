@@ -18,8 +18,8 @@ simulated run gains buttons that decode its messages, fork it at the chosen mome
 the state of all machines. Each button runs a muster command that you could also type. The folder of a sweep opens at
 its summary.
 
-The server listens on 127.0.0.1 only, and refuses requests that name another host or come from another site. It has no
-password, so every user of this computer can reach it. To use it from another computer, forward the port with ssh -L.`,
+The server listens on 127.0.0.1 only, and refuses requests that name another host or come from another site. Its address
+has a random part, which keeps out other users. To use it from another computer, forward the port with ssh -L.`,
 		Example: `  muster serve
   muster serve runs/leader-isolated-seed7 --port 8080`,
 		Args: needs(0, 1, "one run folder, or one folder of runs"),

@@ -38,7 +38,7 @@ func TestServeListensOnLoopbackUntilInterrupted(t *testing.T) {
 	go func() { ended <- execute(ctx, arguments, stdout, stdout) }()
 	line, err := bufio.NewReader(printed).ReadString('\n')
 	require.NoError(t, err)
-	answer, err := http.Get(regexp.MustCompile(`http://127\.0\.0\.1:\d+/`).FindString(line))
+	answer, err := http.Get(regexp.MustCompile(`http://127\.0\.0\.1:\d+/\w{26}/`).FindString(line))
 	require.NoError(t, err, line)
 	defer answer.Body.Close()
 	index, err := io.ReadAll(answer.Body)
@@ -52,7 +52,7 @@ func TestServeRunsCommands(t *testing.T) {
 	slow.Test(t, "it replays and forks a run")
 	t.Parallel()
 	folder, forks := brief(t), t.TempDir()
-	site := serve.Handler(string(folder), forks, execute)
+	site := serve.Handler("", string(folder), forks, execute)
 	press := func(page, form string) (answer serve.Result) {
 		request := httptest.NewRequest(http.MethodPost, "http://127.0.0.1:7"+page, strings.NewReader(form))
 		request.Header.Set("Content-Type", "application/x-www-form-urlencoded")

@@ -52,7 +52,7 @@ func (s *site) rerun(w http.ResponseWriter, r *http.Request, folder string) {
 		Output:  stderr.String() + stdout.String(), Failed: code == exit.Failed,
 	}
 	if _, err := run.Folder(filepath.Join(s.forks, fork)).ReadRun(); fork != "" && err == nil {
-		answer.Page = (&url.URL{Path: path.Join(forksPath, filepath.ToSlash(fork), run.ReportFile)}).String()
+		answer.Page = (&url.URL{Path: path.Join(s.root, forksPath, filepath.ToSlash(fork), run.ReportFile)}).String()
 	}
 	w.Header().Set("Content-Type", "application/json")
 	_ = json.NewEncoder(w).Encode(answer) // fails only if the browser has disconnected

@@ -4,6 +4,7 @@ package serve
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"io"
@@ -18,7 +19,7 @@ import (
 	"muster/reports"
 )
 
-// Server serves a folder on 127.0.0.1.
+// Server serves a folder on 127.0.0.1, below a random path.
 type Server struct {
 	// Folder is a run, a folder of runs, or the folder of a sweep.
 	Folder string
@@ -41,8 +42,10 @@ func (s Server) Run(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("--port %d: %w; choose a free port up to 65535, or leave out --port", s.Port, err)
 	}
-	fmt.Fprintf(s.Stdout, "serving %s at http://%s/ until Ctrl-C\n", s.Folder, listener.Addr())
-	return serve(ctx, listener, Handler(s.Folder, s.Forks, executeInChild))
+	// Every user of the computer can connect. A cookie would not do, because browsers send it to all ports of a host.
+	root := "/" + rand.Text()
+	fmt.Fprintf(s.Stdout, "serving %s at http://%s%s/ until Ctrl-C\n", s.Folder, listener.Addr(), root)
+	return serve(ctx, listener, Handler(root, s.Folder, s.Forks, executeInChild))
 }
 
 // serve serves until ctx ends, then waits for the interrupted commands to exit.

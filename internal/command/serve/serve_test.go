@@ -48,7 +48,7 @@ func TestServeRefuses(t *testing.T) {
 	require.NoError(t, runs.WriteFile("../outside.txt", []byte("private")))
 	require.NoError(t, runs.WriteFile("notes.txt", []byte("private")))
 	require.NoError(t, os.Symlink(runs.Path("../outside.txt"), runs.Path("one/link.txt")))
-	site := Handler(string(runs), t.TempDir(), func(_ context.Context, arguments []string, _, _ io.Writer) int {
+	site := Handler("", string(runs), t.TempDir(), func(_ context.Context, arguments []string, _, _ io.Writer) int {
 		t.Errorf("ran %v", arguments)
 		return exit.Failed
 	})
@@ -90,7 +90,7 @@ func TestServeShowsASweep(t *testing.T) {
 		require.NoError(t, (&reports.Sweep{Planned: 9}).Write(t.Context(), out, "", nil))
 		require.NoError(t, Server{Folder: out, Stdout: io.Discard}.Run(interrupted))
 		for _, path := range []string{"/runs/", "/runs/index.html"} {
-			answer := askSite(Handler(out, t.TempDir(), nil), path, "")
+			answer := askSite(Handler("", out, t.TempDir(), nil), path, "")
 			require.Contains(t, answer.Body.String(), "Stopped after 0 of 9 runs.")
 			require.Contains(t, answer.Header().Get("Content-Security-Policy"), "sandbox")
 		}
@@ -102,7 +102,22 @@ func TestServeFollowsNoLinkInARun(t *testing.T) {
 	runs := bareRuns(t)
 	require.NoError(t, runs.WriteFile("../outside.jsonl", []byte(`{"text": "private"}`)))
 	require.NoError(t, os.Symlink(runs.Path("../outside.jsonl"), runs.Path("one", run.ClocksFile)))
-	answer := askSite(Handler(string(runs), t.TempDir(), nil), "/runs/one/report.html", "")
+	answer := askSite(Handler("", string(runs), t.TempDir(), nil), "/runs/one/report.html", "")
 	require.Equal(t, http.StatusUnprocessableEntity, answer.Code)
 	require.Contains(t, answer.Body.String(), "clocks.jsonl is a link")
+}
+
+// Other users of the computer can connect, but do not know the root.
+func TestServeNeedsItsRoot(t *testing.T) {
+	site := Handler("/root7", string(bareRuns(t)), t.TempDir(), nil)
+	for _, path := range []string{"/", "/runs/", "/runs/one/run.json", "/root8/runs/", "//runs/", "/x/../runs/"} {
+		for _, form := range []string{"", "action=world&at=1s"} {
+			answer := askSite(site, path, form)
+			require.Equal(t, http.StatusForbidden, answer.Code, path)
+			require.NotContains(t, answer.Body.String(), "root7")
+		}
+	}
+	require.Equal(t, "/root7/runs/", askSite(site, "/root7/", "").Header().Get("Location"))
+	require.Contains(t, askSite(site, "/root7/runs/one/", "").Body.String(), `<a href="?all">All runs`)
+	require.Equal(t, "/root7/runs/", askSite(site, "/root7/runs/one/?all", "").Header().Get("Location"))
 }

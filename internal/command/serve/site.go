@@ -2,6 +2,7 @@ package serve
 
 import (
 	"context"
+	"crypto/hmac"
 	"io"
 	"io/fs"
 	"net/http"
@@ -24,24 +25,38 @@ const forksPath = "/futures/"
 
 // site holds the state that all requests share.
 type site struct {
+	// root begins every URL's path.
+	root    string
 	forks   string
 	execute Executor
 	// busy holds a token while a command runs. Two at a time could write the same files.
 	busy chan struct{}
 }
 
-// Handler serves the folder runs under /runs/, and the folder forks under /futures/. It passes the commands that a
-// timeline requests to execute, one at a time.
-func Handler(runs, forks string, execute Executor) http.Handler {
-	s := &site{forks: forks, execute: execute, busy: make(chan struct{}, 1)}
+// Handler serves the folder runs under root/runs/, and the folder forks under root/futures/. It passes the commands
+// that a timeline requests to execute, one at a time.
+func Handler(root, runs, forks string, execute Executor) http.Handler {
+	s := &site{root: root, forks: forks, execute: execute, busy: make(chan struct{}, 1)}
 	mux := http.NewServeMux()
-	mux.Handle("GET /{$}", http.RedirectHandler("/runs/", http.StatusFound))
+	mux.Handle("GET /{$}", http.RedirectHandler(root+"/runs/", http.StatusFound))
 	for prefix, folder := range map[string]string{"/runs/": runs, forksPath: forks} {
 		answer := func(w http.ResponseWriter, r *http.Request) { s.answer(w, r, folder) }
 		mux.HandleFunc("GET "+prefix+"{path...}", answer)
 		mux.HandleFunc("POST "+prefix+"{path...}", answer)
 	}
-	return onlyLocal(http.NewCrossOriginProtection().Handler(mux))
+	return onlyLocal(http.NewCrossOriginProtection().Handler(onlyBelow(root, mux)))
+}
+
+// onlyBelow passes on the requests whose path begins with a secret root, without that root.
+func onlyBelow(root string, next http.Handler) http.Handler {
+	next = http.StripPrefix(root, next)
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if given := r.URL.Path[:min(len(r.URL.Path), len(root))]; !hmac.Equal([]byte(given), []byte(root)) {
+			http.Error(w, "open the whole address that muster serve has printed", http.StatusForbidden)
+			return
+		}
+		next.ServeHTTP(w, r)
+	})
 }
 
 // onlyLocal rejects DNS rebinding and cross-origin requests. It accepts any port, so that ssh -L works.
@@ -83,6 +98,8 @@ func (s *site) answer(w http.ResponseWriter, r *http.Request, base string) {
 		http.NotFound(w, r)
 	case r.Method == http.MethodPost:
 		s.rerun(w, r, folder)
+	case r.URL.RawQuery == "all": // a page does not know the root
+		http.Redirect(w, r, s.root+"/runs/", http.StatusFound)
 	case runPage:
 		page, err := reports.ServedRun(r.Context(), run.Folder(folder))
 		sendPage(w, page, err)
