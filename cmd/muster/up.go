@@ -15,6 +15,7 @@ import (
 
 func newUpCommand() *cobra.Command {
 	nodes := 0
+	insecure := false
 	command := &cobra.Command{
 		Use:   "up [REGISTRY[@VERSION]]",
 		Short: "Start a local cluster of muster's registry or another one",
@@ -26,13 +27,14 @@ Each of muster's nodes connects to its peers from its own address, and only to t
 rules can cut single links. A rule must name these ports, because clients connect from 127.0.0.1, as n1 does. The nodes
 of other registries may all connect from 127.0.0.1; to cut their links, use muster live --registry.
 
-The cluster has no logins. Nacos also listens on all interfaces, for gRPC and Raft, so muster warns before it starts.
+The cluster has no logins. Nacos cannot bind its gRPC and Raft ports to loopback, so it starts only with --insecure, or
+in a network namespace that has no other interface.
 
 ` + registryTable(),
 		Example: `  muster up                                        # three of muster's nodes
   muster up etcd
   muster up etcd@3.6 --nodes 1
-  muster up nacos@./nacos                          # an official release that you have unpacked`,
+  muster up nacos@./nacos --insecure               # an official release that you have unpacked`,
 		Args:              needs(0, 1, "at most one REGISTRY"),
 		ValidArgsFunction: cobra.FixedCompletions(source.Registries(), cobra.ShellCompDirectiveNoFileComp),
 		RunE: func(command *cobra.Command, names []string) error {
@@ -40,10 +42,12 @@ The cluster has no logins. Nacos also listens on all interfaces, for gRPC and Ra
 			if len(names) > 0 {
 				name = names[0]
 			}
-			return up.Run(command.Context(), name, nodes, command.OutOrStdout(), command.ErrOrStderr())
+			return up.Run(command.Context(), name, nodes, insecure, command.OutOrStdout(), command.ErrOrStderr())
 		},
 	}
 	countFlag(command, &nodes, "nodes", "n", 3, "how many nodes")
+	command.Flags().BoolVar(&insecure, "insecure", false,
+		"allow a server that listens on all interfaces, without logins")
 	return command
 }
 

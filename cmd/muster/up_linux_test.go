@@ -72,8 +72,8 @@ func TestNoNodeOutlivesAKilledUp(t *testing.T) {
 // isolatedCluster is the cluster of a plain muster up, in a network namespace that has only a loopback interface.
 type isolatedCluster struct {
 	pid int
-	// target is the value for --target, and warnings is what muster printed before the cluster was ready.
-	target, warnings string
+	// target is the value for --target.
+	target string
 }
 
 // upInNamespace starts a registry, or muster's own nodes if that is nil.
@@ -101,10 +101,10 @@ func upInNamespace(t *testing.T, registry registries.Registry) isolatedCluster {
 		fmt.Fprintln(&output, lines.Text())
 	}
 	t.Log(output.String())
-	warnings, members, ready := strings.Cut(output.String(), " is ready after ")
+	_, members, ready := strings.Cut(output.String(), " is ready after ")
 	require.True(t, ready)
 	addresses := regexp.MustCompile(`127[.\d]+:\d+`).FindAllString(members, 3)
-	return isolatedCluster{up.Process.Pid, strings.Join(addresses, ","), warnings}
+	return isolatedCluster{up.Process.Pid, strings.Join(addresses, ",")}
 }
 
 // run runs a command in the cluster's namespace, and returns its output. It must succeed.
@@ -116,8 +116,8 @@ func (c isolatedCluster) run(t *testing.T, arguments ...string) string {
 	return string(output)
 }
 
-// requireNoSilentExposure checks that muster has warned of exactly the TCP ports that are not bound to loopback.
-func (c isolatedCluster) requireNoSilentExposure(t *testing.T) {
+// requireNoSilentExposure checks that only the ports of a registry's Facts.Exposed are not bound to loopback.
+func (c isolatedCluster) requireNoSilentExposure(t *testing.T, declared int) {
 	sockets := c.run(t, "ss", "--listening", "--tcp", "--numeric", "--no-header")
 	require.NotEmpty(t, sockets)
 	var exposed []string
@@ -128,8 +128,7 @@ func (c isolatedCluster) requireNoSilentExposure(t *testing.T) {
 			exposed = append(exposed, fmt.Sprint(local.Port()))
 		}
 	}
-	warning := regexp.MustCompile(`all interfaces.*`).FindString(c.warnings)
-	require.ElementsMatch(t, exposed, regexp.MustCompile(`\d+`).FindAllString(warning, -1))
+	require.Len(t, exposed, 3*declared)
 }
 
 // requireAnswers checks that the cluster serves muster's clients. It judges no timing, since the host may be busy.
@@ -146,7 +145,7 @@ func (c isolatedCluster) requireAnswers(t *testing.T, registry registries.Regist
 func TestUpNacos(t *testing.T) {
 	slow.Test(t, "it fetches and starts three Java servers")
 	cluster := upInNamespace(t, nacos.Registry{})
-	cluster.requireNoSilentExposure(t)
+	cluster.requireNoSilentExposure(t, len(nacos.Registry{}.Facts().Exposed))
 	cluster.requireAnswers(t, nacos.Registry{})
 }
 
@@ -155,8 +154,17 @@ func TestUpEveryRegistry(t *testing.T) {
 	for _, registry := range known.All() {
 		t.Run(registry.Facts().Name, func(t *testing.T) {
 			cluster := upInNamespace(t, registry)
-			cluster.requireNoSilentExposure(t)
+			cluster.requireNoSilentExposure(t, 0)
 			cluster.requireAnswers(t, registry)
 		})
 	}
+}
+
+// The namespace has an interface besides loopback, which leads nowhere.
+func TestUpRefusesToExposeNacos(t *testing.T) {
+	slow.Test(t, "it needs root, unshare and iproute2")
+	const script = `ip link add one type veth peer name other && ip link set one up && exec muster up nacos`
+	output, err := exec.CommandContext(t.Context(), "unshare", "--net", "sh", "-c", script).CombinedOutput()
+	require.ErrorContains(t, err, "exit status 2")
+	require.Contains(t, string(output), "Behind a firewall, add --insecure")
 }

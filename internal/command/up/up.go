@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -22,10 +24,11 @@ import (
 const ownHosts = "127.0.0"
 
 // Run starts a cluster of the registry NAME[@VERSION], or of muster's own if name is empty, and prints its addresses on
-// out. It stops the cluster when ctx ends or a node exits.
-func Run(ctx context.Context, name string, nodes int, out, log io.Writer) error {
+// out. It stops the cluster when ctx ends or a node exits. Unless mayExpose is set, it refuses a server that other
+// computers could reach.
+func Run(ctx context.Context, name string, nodes int, mayExpose bool, out, log io.Writer) error {
 	open.RemoveLeftovers(log)
-	release, err := install(ctx, name, log)
+	release, err := install(ctx, name, mayExpose, log)
 	if err != nil {
 		return err
 	}
@@ -33,7 +36,6 @@ func Run(ctx context.Context, name string, nodes int, out, log io.Writer) error 
 	if err != nil {
 		return err
 	}
-	warnOfExposure(log, release.Facts(), members)
 	starting := progress.IfSlow(log, "starting "+title(release)+" …")
 	began := time.Now()
 	started, err := cluster.Start(ctx, release, release.Fetched, members)
@@ -54,11 +56,14 @@ func Run(ctx context.Context, name string, nodes int, out, log io.Writer) error 
 }
 
 // install fetches or builds the server that Run is to start.
-func install(ctx context.Context, name string, log io.Writer) (*live.Release, error) {
+func install(ctx context.Context, name string, mayExpose bool, log io.Writer) (*live.Release, error) {
 	if name == "" {
 		return buildOwnNode(ctx, log)
 	}
 	registry, version, err := known.Find(name)
+	if err == nil && !mayExpose {
+		err = refuseExposure(registry.Facts()) // before a fetch of minutes
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -87,21 +92,21 @@ func settle(ctx context.Context, registry registries.Registry, started *cluster.
 	}
 }
 
-// warnOfExposure names the ports that other computers may be able to reach, if there are any.
-func warnOfExposure(log io.Writer, facts registries.Facts, members []registries.Member) {
-	var ports []string
-	for _, index := range facts.Exposed {
-		for _, m := range members {
-			ports = append(ports, strconv.Itoa(m.Ports[index]))
-		}
+// refuseExposure returns an error if a server listens on all interfaces, and there is one besides loopback.
+func refuseExposure(facts registries.Facts) error {
+	if len(facts.Exposed) == 0 {
+		return nil
 	}
-	if len(ports) == 0 {
-		return
+	interfaces, err := net.Interfaces()
+	leadsOutside := func(i net.Interface) bool { return i.Flags&net.FlagUp != 0 && i.Flags&net.FlagLoopback == 0 }
+	if err == nil && !slices.ContainsFunc(interfaces, leadsOutside) {
+		return nil
 	}
-	fmt.Fprintf(log, `muster: warning: %s cannot be bound to loopback, and runs without logins.
-  It may listen on all interfaces at the ports %s.
-  Anyone who reaches them can change its data. Use a firewall, or a network namespace (see SECURITY.md).
-`, facts.Name, strings.Join(ports, ", "))
+	return fmt.Errorf(`%s has no logins and cannot be bound to loopback, so other computers could change its data.
+  Behind a firewall, add --insecure. Or on Linux, as root, confine it to a network namespace:
+    muster live calm --registry %[1]s    # downloads it, which the namespace cannot
+    ip netns add %[1]s && ip -n %[1]s link set lo up
+    ip netns exec %[1]s muster up %[1]s    # start its clients with ip netns exec too`, facts.Name)
 }
 
 // printMembers prints a cluster's addresses and a usage example.
