@@ -24,9 +24,9 @@ By default, the cluster is three of muster's nodes on simulated machines, where 
 --node simulates your own implementation instead. Like a target, it is scored, and no difference is excused.
 
 --target tests a running cluster instead. Give the addresses by which its nodes know each other. Each node must serve
-gRPC on its port plus 1000. Use a disposable cluster, because the cases write to its public namespace and change its
-settings. If it requires a login, give an administrator's --username. With one or two nodes, the cases that need three
-are skipped.
+gRPC on its port plus 1000. The cases leave services in its public namespace. Some change its switches or accounts,
+and need --disposable. If it requires a login, give an administrator's --username. With one or two nodes, the cases that
+need three are skipped.
 
 Exit codes: 0 the cluster passed; 1 a case is not compatible and --compatible does not allow that share, fewer are
 identical than --strict requires, or muster's node has a difference that is not listed as deliberate; 2 no case could be
@@ -44,8 +44,8 @@ func newConformanceCommand() *cobra.Command {
 		Example: `  muster conformance                                # muster's node, with all recordings
   muster conformance --only grpc-subscribe          # one file of recordings
   muster conformance --node ../other/registry --compatible 90
-  muster conformance --target 10.0.0.1:8848,10.0.0.2:8848,10.0.0.3:8848 --out build/conformance
-  muster conformance --target 127.0.0.1:8848 --profile nacos1 --compatible 90    # for CI: at least 90 %`,
+  muster conformance --target 10.0.0.1:8848,10.0.0.2:8848,10.0.0.3:8848 --disposable --out build/conformance
+  muster conformance --target 127.0.0.1:8848 --disposable --profile nacos1 --compatible 90    # for CI: at least 90 %`,
 		Args: noArguments,
 		RunE: func(command *cobra.Command, _ []string) (err error) {
 			if c.Login, err = login.read(c.Target != ""); err != nil {
@@ -61,6 +61,8 @@ func newConformanceCommand() *cobra.Command {
 	}
 	flags := command.Flags()
 	flags.StringVar(&c.Target, "target", "", "`addresses` of a running cluster, as ip:port,ip:port,ip:port")
+	flags.BoolVar(&c.IsDisposable, "disposable", false,
+		"allow the cases that change the switches or accounts of --target")
 	login.register(command)
 	flags.StringVar(&c.Profile, "profile", "",
 		"the `recordings` to replay: nacos1 (1.4.8), nacos2 (2.5.1) or auth (2.5.0 with the users in "+

@@ -40,7 +40,7 @@ func (Registry) Facts() registries.Facts {
 		Exposed:  []int{clientsPort, membersPort, raftPort},
 		Scheme:   "http://",
 		Path:     "/nacos",
-		Use:      "muster conformance --target {hosts}",
+		Use:      "muster conformance --target {hosts} --disposable",
 		Fetching: "125 to 200 MB",
 		Starts:   6 * time.Minute,
 		Restarts: 45 * time.Second,

@@ -35,7 +35,7 @@ func (Registry) Facts() registries.Facts {
 		Ports:    []int{8848, 9848},
 		Scheme:   "http://",
 		Path:     "/nacos",
-		Use:      "muster conformance --target {hosts}",
+		Use:      "muster conformance --target {hosts} --disposable",
 		Fetching: "many minutes of CPU time to build",
 		Starts:   2 * time.Minute,
 		Restarts: 5 * time.Second,

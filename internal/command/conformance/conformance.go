@@ -33,6 +33,8 @@ type Check struct {
 	Spec   source.Spec
 	Target string
 	Login  scenarios.Login
+	// IsDisposable allows the cases that change the whole Target.
+	IsDisposable bool
 	// Profile selects one set of recordings. If it is empty, muster's node gets all, and any other nacos2.
 	Profile string
 	// Only selects the cases whose name contains it.
@@ -137,6 +139,9 @@ func (c Check) replayTarget(ctx context.Context, profile string) ([]golden.Resul
 	err := cluster.Reach(ctx)
 	if err == nil && (c.Login.Name != "" || profile != "auth") { // the authentication cases do their own login
 		err = target.CheckLogin(ctx, urls, c.Login)
+	}
+	if err == nil && !c.IsDisposable {
+		err = refuseChanges(profile, c.Only)
 	}
 	if err != nil {
 		return nil, err
