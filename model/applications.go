@@ -5,6 +5,8 @@ import (
 	"errors"
 	"strings"
 	"time"
+
+	"muster/model/secret"
 )
 
 // Applications are a team's own providers and consumers of one service. Each runs on a machine of its own, and knows
@@ -142,7 +144,8 @@ func (a Applications) Validate() error {
 	case a.List != "" && a.Consumer == "":
 		wrong.add("list", "list says where a consumer shows its list, but there is no consumer; give its command")
 	case strings.HasPrefix(a.List, "http://") || strings.HasPrefix(a.List, "https://"):
-		wrong.add("list", "a URL in list must have no scheme and no host, as in :8080/providers; got %q", a.List)
+		wrong.add("list", "a URL in list must have no scheme and no host, as in :8080/providers; got %q",
+			secret.Masked.URL(a.List))
 	}
 	if a.StartsWithin < 0 {
 		wrong.add("starts_within", "starts_within must be above 0, got %v", a.StartsWithin)

@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"muster/model/secret"
 )
 
 // Request is an HTTP request that muster sends to each consumer at a steady rate. To serve it, the consumer calls a
@@ -85,14 +87,15 @@ func isWithoutHost(text string) bool {
 // httpToken matches a method or the name of a header.
 var httpToken = regexp.MustCompile("^[-!#$%&'*+.^_`|~0-9A-Za-z]+$")
 
-// validate adds the invalid fields. Its errors do not quote the values of headers, which may be secret.
+// validate adds the invalid fields. Its errors quote no value that may be secret.
 func (r Request) validate(wrong *fieldErrors) {
+	shown := secret.Masked.URL(r.URL)
 	switch _, err := url.Parse("http://host" + r.URL); {
 	case !isWithoutHost(r.URL) || strings.HasPrefix(r.URL, "//"):
 		wrong.add("request", "request must be a port and a path without a scheme or a host, as in :8080/order, "+
-			"because muster calls each consumer at its own address; got %q", r.URL)
+			"because muster calls each consumer at its own address; got %q", shown)
 	case err != nil || strings.Contains(r.URL, " "):
-		wrong.add("request", "request must be a valid URL, with %%20 for a space and %%25 for %%; got %q", r.URL)
+		wrong.add("request", "request must be a valid URL, with %%20 for a space and %%25 for %%; got %q", shown)
 	}
 	if r.Method != "" && !httpToken.MatchString(r.Method) {
 		wrong.add("request.method", "method must be one word, such as POST; got %q", r.Method)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"muster/model/run"
+	"muster/model/secret"
 	"muster/registries/access"
 	"muster/registries/store"
 )
@@ -101,6 +102,8 @@ type Facts struct {
 	// Flags, if not empty, select the registry in place of --registry. Runs record Options.
 	Flags   []string
 	Options map[string]string
+	// Secrets are the values in the nodes' commands that a run must not show.
+	Secrets []secret.Secret
 }
 
 // Guest is what simulated machines need to run a registry that is written in Go. Its Command must not write files

@@ -85,6 +85,7 @@ func (s Scenario) WithApplications(given model.Applications) Scenario {
 	if !given.Any() {
 		return s
 	}
+	given = applications.Hide(given)
 	hadAny, a := s.Applications.Any(), &s.Applications
 	if given.Provider+given.Consumer != "" { // the commands share a folder, so they are replaced together
 		a.Provider, a.Consumer, a.Folder = given.Provider, given.Consumer, given.Folder
@@ -159,7 +160,8 @@ func (s Scenario) ofApplications() []checker.Property {
 
 // applicationProblems returns what is wrong with the applications, and with the faults that are aimed at them.
 func (s Scenario) applicationProblems() (wrong []problem) {
-	for _, err := range each(s.Applications.Validate()) {
+	revealed, _ := applications.Reveal(s.Applications) // only a run needs all values
+	for _, err := range each(revealed.Validate()) {
 		invalid, _ := errors.AsType[*model.FieldError](err)
 		wrong = append(wrong, problem{"applications." + invalid.Field, err})
 	}
@@ -257,29 +259,21 @@ func (d Deployment) ObserverArguments(machines []run.Machine) []string {
 	// The observers need to know only whether there is a provider. Its command would put paths into the trace.
 	a := d.Applications
 	observed := model.Applications{Service: a.Service}
-	if a.Request != nil {
-		observed.Request = new(*a.Request)
-		observed.Request.Headers = nil // see ObserverEnvironment
-	}
 	if a.Provider != "" {
 		observed.Provider = run.RoleProvider
 	}
-	text, _ := json.Marshal(observed) // Validate has refused a rate that is not a number
+	text, _ := json.Marshal(observed) // it cannot fail for strings
 	arguments := []string{"--applications", string(text)}
-	atConsumers := func(flag string, urlAt func(host string) string) {
-		var urls []string
-		for _, m := range machines {
-			if url := urlAt(m.Address); url != "" && m.Role == run.RoleConsumer {
-				urls = append(urls, m.Name+"="+strings.ReplaceAll(url, ",", "%2C"))
-			}
-		}
-		if len(urls) > 0 {
-			arguments = append(arguments, flag, strings.Join(urls, ","))
+	var consumers []string
+	for _, m := range machines {
+		if m.Role == run.RoleConsumer {
+			consumers = append(consumers, m.Name+"=http://"+m.Address)
 		}
 	}
-	atConsumers("--consumers", a.ListURL)
+	if len(consumers) > 0 && d.callsConsumers() {
+		arguments = append(arguments, "--consumers", strings.Join(consumers, ","))
+	}
 	if a.Request != nil {
-		atConsumers("--requested", func(host string) string { return "http://" + host + a.Request.URL })
 		var providers []string
 		for _, m := range machines {
 			if m.Role == run.RoleProvider {
@@ -293,14 +287,20 @@ func (d Deployment) ObserverArguments(machines []run.Machine) []string {
 	return arguments
 }
 
+func (d Deployment) callsConsumers() bool {
+	return d.Applications.Request != nil || d.Applications.ListURL("") != ""
+}
+
 // ObserverEnvironment returns the variables that belong to ObserverArguments. They hold what may be secret.
 func (d Deployment) ObserverEnvironment() []string {
-	request := d.Applications.Request
-	if request == nil || len(request.Headers) == 0 {
+	if !d.callsConsumers() {
 		return nil
 	}
-	text, _ := json.Marshal(request.Headers) // it cannot fail for strings
-	return []string{model.EnvRequestHeaders + "=" + string(text)}
+	others := d.Applications
+	others.Request = nil // the workload finds those secrets itself, and a variable's size is limited
+	calls := model.Calls{Request: d.Applications.Request, List: others.List, Secrets: applications.Secrets(others)}
+	text, _ := json.Marshal(calls) // Validate has refused a rate that is not a number
+	return []string{model.EnvCalls + "=" + string(text)}
 }
 
 // applicationFlags returns the flags that give the scenario its applications.

@@ -23,7 +23,7 @@ const tick = 500 * time.Millisecond
 
 // Drive runs a scenario on a stage and writes a run folder. It returns what it wrote to run.json.
 //
-// The folder must be new, empty or an earlier run's, which is replaced. It can be read during the run.
+// The folder must be new, empty or an earlier simulated run's, which is replaced. It can be read during the run.
 //
 // The run ends early if ctx ends, a program exits unexpectedly or the stage fails. Drive then completes the folder as
 // far as it got, records the reason under "interrupted" in run.json, and returns it as an error.
@@ -49,16 +49,17 @@ func newExecution(stage Stage, scenario Scenario, seed uint64, folder run.Folder
 		scenario.Expect = scenario.Expect.Without(checker.Steady)
 	}
 	scenario, phase := scenario.withDrawnPlan(seed).inPhase(seed)
-	stored := scenario
-	stored.Applications = applications.HideHeaders(scenario.Applications)
-	details, err := stored.JSON()
+	scenario.Applications = applications.Hide(scenario.Applications) // a Go program may have made the scenario
+	details, err := scenario.JSON()
 	if err != nil {
 		return nil, err
 	}
-	if scenario.Applications, err = applications.RevealHeaders(scenario.Applications); err != nil {
+	revealed, err := applications.Reveal(scenario.Applications)
+	if err != nil {
 		return nil, fmt.Errorf("scenario %s: %w", scenario.Name, err)
 	}
 	e := &Execution{stage: stage, scenario: scenario, seed: seed, folder: folder, began: time.Now(), known: folder}
+	e.revealed = revealed
 	e.header = model.Header{
 		Format: model.HistoryFormat, Scenario: scenario.Name, Seed: seed, Stage: stage.Name(),
 		Profile: string(scenario.Profiles[0]),
@@ -147,14 +148,15 @@ func (e *Execution) deployment() Deployment {
 	return Deployment{
 		Scenario: e.scenario.Name, Profile: e.scenario.Profiles[0], Seed: e.seed, Cluster: e.scenario.Cluster,
 		Load: e.scenario.Load, Faults: e.scenario.Plan.Kinds(), Lasts: e.scenario.Lasts, Folder: e.folder,
-		Applications: e.scenario.Applications,
+		Applications: e.revealed,
 	}
 }
 
 func (e *Execution) boot(ctx context.Context) error {
 	machines, err := e.stage.Boot(ctx, e.deployment(), e.recorder)
 	if err != nil { // a stage that waits for its nodes fails if one of them exits
-		return cmp.Or(e.died(), fmt.Errorf("booting the %s stage: %w", e.stage.Name(), err))
+		return cmp.Or(e.died(), fmt.Errorf("booting the %s stage: %w", e.stage.Name(),
+			hiddenError{err, e.recorder.Secrets()}))
 	}
 	if changing, is := e.stage.(interface{ Changes(Deployment) []run.Change }); is { // Stage is a released interface
 		e.run.Changes = changing.Changes(e.deployment())
@@ -336,7 +338,8 @@ func (e *Execution) inject(ctx context.Context, number int, fault Fault) error {
 		case errors.Is(err, ErrNoBackup):
 			record.At, record.Skipped, record.SkipCause = e.stage.Now(), err.Error(), run.SkipNoTarget
 		case err != nil:
-			return fmt.Errorf("at %v: %w %d, %s: %w", e.stage.Now(), ErrInjection, number, text, err)
+			return fmt.Errorf("at %v: %w %d, %s: %w", e.stage.Now(), ErrInjection, number, text,
+				hiddenError{err, e.recorder.Secrets()})
 		default:
 			record.Sides, record.Links, record.Drift = injection.Sides, linksOf(injection.Ways), injection.Drift
 			record.Delay, record.Share, record.Period = injection.Delay, injection.Share, injection.Period

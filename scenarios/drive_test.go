@@ -279,6 +279,19 @@ func TestDriveReplacesRunsAndNothingElse(t *testing.T) {
 	require.NoFileExists(t, folder.Path(run.LogsFolder, "n1.jsonl"))
 }
 
+func TestDriveNeverReplacesALiveRun(t *testing.T) {
+	folder := run.Folder(t.TempDir())
+	_, err := Drive(t.Context(), &fakeStage{name: StageLive}, small(), 1, folder)
+	require.NoError(t, err)
+	for _, name := range []string{StageLive, StageSimulated} {
+		_, err = Drive(t.Context(), &fakeStage{name: name}, small(), 2, folder)
+		require.ErrorContains(t, err, "holds a live run")
+	}
+	kept, err := folder.ReadRun()
+	require.NoError(t, err)
+	require.EqualValues(t, 1, kept.Seed)
+}
+
 func TestDriveSaysWhatTheStageSaid(t *testing.T) {
 	broken := errors.New("no such cable")
 	stage := &fakeStage{name: StageSimulated, refuse: map[run.Kind]error{run.KindCut: broken}}

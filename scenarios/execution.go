@@ -28,6 +28,8 @@ import (
 type Execution struct {
 	stage    Stage
 	scenario Scenario
+	// revealed are the scenario's applications with their secrets, which only the stage gets.
+	revealed model.Applications
 	seed     uint64
 	folder   run.Folder
 	header   model.Header
@@ -56,11 +58,21 @@ func Begin(ctx context.Context, stage Stage, scenario Scenario, seed uint64, fol
 	if err != nil {
 		return nil, err
 	}
-	if e.recorder, err = newRecorder(folder, e.header); err != nil {
-		return nil, fmt.Errorf("run folder: %w", err)
+	if err := e.startRecorder(); err != nil {
+		return nil, err
 	}
 	e.interruption = e.boot(ctx)
 	return e, nil
+}
+
+// startRecorder gives the execution a new recorder, which hides the secrets of the applications.
+func (e *Execution) startRecorder() (err error) {
+	if e.recorder, err = newRecorder(e.folder, e.header); err != nil {
+		return fmt.Errorf("run folder: %w", err)
+	}
+	e.recorder.knownTexts = loggedTexts(e.scenario.Known)
+	e.recorder.Hide(applications.Secrets(e.revealed))
+	return nil
 }
 
 // prepare makes an execution without a recorder, in an empty folder.
@@ -74,9 +86,6 @@ func prepare(stage Stage, scenario Scenario, seed uint64, folder run.Folder) (*E
 	}
 	if folder == NoFolder {
 		return e, nil
-	}
-	if err := runfiles.RefuseLive(folder); err != nil && stage.Name() == StageSimulated {
-		return nil, fmt.Errorf("run folder: %w", err)
 	}
 	if err := runfiles.Clear(folder); err != nil {
 		return nil, fmt.Errorf("run folder: %w", err)
@@ -252,7 +261,7 @@ func SameBeginning(one, other Scenario) bool {
 	}
 	return one.Profiles[0] == other.Profiles[0] && slices.Equal(one.Plan.needs(), other.Plan.needs()) &&
 		reflect.DeepEqual(one.Cluster, other.Cluster) && reflect.DeepEqual(one.Load, other.Load) &&
-		reflect.DeepEqual(applications.HideHeaders(one.Applications), applications.HideHeaders(other.Applications))
+		reflect.DeepEqual(applications.Hide(one.Applications), applications.Hide(other.Applications))
 }
 
 // samePlan reports whether the first steps of two plans are equal.
@@ -310,7 +319,7 @@ func (e *Execution) Keep(w io.Writer) error {
 		Flapping: e.flapping, Fork: e.run.Fork, Progress: e.progress, Changes: e.run.Changes,
 	}
 	e.recorder.keep(&state)
-	w, err := encrypting(w, e.scenario.Applications.Request)
+	w, err := encrypting(w, e.recorder)
 	if err != nil {
 		return fmt.Errorf("writing a checkpoint: %w", err)
 	}
@@ -328,10 +337,7 @@ func Restore(
 	if folder == NoFolder {
 		return nil, errNoFolder
 	}
-	revealed, err := applications.RevealHeaders(scenario.Applications)
-	if err == nil {
-		r, err = decrypting(r, revealed.Request)
-	}
+	r, err := decrypting(r)
 	if err != nil {
 		return nil, fmt.Errorf("restoring a run: %w", err)
 	}
@@ -351,8 +357,8 @@ func Restore(
 		return nil, fmt.Errorf("restoring a run: %d faults were injected, but %s has only %d",
 			len(state.Strikes), scenario.Name, len(scenario.Plan))
 	}
-	if e.recorder, err = newRecorder(folder, e.header); err != nil {
-		return nil, fmt.Errorf("run folder: %w", err)
+	if err := e.startRecorder(); err != nil {
+		return nil, err
 	}
 	e.run.Machines, e.run.Fork, e.plan.Strikes, e.flapping = state.Machines, state.Fork, state.Strikes, state.Flapping
 	maps.Copy(e.run.Options, state.Options)

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"muster/checker"
+	"muster/internal/base/applications"
 	"muster/internal/base/facts"
 	"muster/internal/base/verdict"
 	"muster/model/document"
@@ -136,6 +137,7 @@ func decodeDocument(path string, d *document.Document, retime func(*Scenario)) (
 			retime(s)
 		}
 		s.locateApplications(path)
+		s.Applications = applications.Hide(s.Applications)
 		s.Cluster.resolveSettings(path)
 		if s.CopyOf != "" && path != "" {
 			if err := s.compareWithOriginal(); err != nil {

@@ -24,11 +24,13 @@ type Recorder struct {
 	clients map[string][]string
 	roster  *roster
 	watched applicationWatch
-	// secrets are those of the applications' request.
-	secrets *secret.Set
-	parser  records.Parser
-	output  output
-	exits   []exit
+	// hidden are the secrets of Hide, and secrets is their set. What occurs in knownTexts is not among them.
+	hidden     []secret.Secret
+	secrets    *secret.Set
+	knownTexts string
+	parser     records.Parser
+	output     output
+	exits      []exit
 	// recorded is how many records the history has.
 	recorded int
 	// failed is the first write error. The execution collects it, because a stage could not act on it.
@@ -87,7 +89,7 @@ func (r *Recorder) fork(folder run.Folder, header model.Header) (*Recorder, erro
 	f := &Recorder{
 		workloads: maps.Clone(r.workloads), clients: map[string][]string{}, output: copied, recorded: r.recorded,
 		roster: r.roster.clone(seeding{header.Seed, header.Scenario}), exits: slices.Clone(r.exits),
-		watched: r.watched.clone(), secrets: r.secrets,
+		watched: r.watched.clone(), hidden: r.hidden, secrets: r.secrets, knownTexts: r.knownTexts,
 	}
 	for machine, names := range r.clients {
 		f.clients[machine] = slices.Clone(names)
@@ -120,7 +122,6 @@ func (r *Recorder) restore(state checkpoint, past run.Folder) error {
 	maps.Copy(r.roster.leaderAt, state.LeaderAt)
 	maps.Copy(r.roster.repaired, state.Repaired)
 	r.roster.tolerable, r.roster.removals, r.watched = state.DataLoss, state.Removals, state.Watch
-	r.secrets = secret.NewSet(state.Watch.Applications.Request.Secrets()...)
 	r.roster.results = state.Operations
 	r.roster.writtenAt = state.WrittenAt
 	r.recorded = state.Taken.History - 1 // the header
@@ -135,6 +136,11 @@ func (r *Recorder) Printed(machine string, line run.LogLine) {
 	if r.workloads[machine] && line.Stream == 1 {
 		if record, ok := r.parseRecord(line.Text); ok {
 			record.T = line.T
+			if record.Call == model.Requested { // the workload knows only the applications' secrets
+				record.Body = r.secrets.Hide(record.Body)
+			} else {
+				record.Error = r.secrets.Hide(record.Error)
+			}
 			r.roster.recorded(record)
 			if at, known := slices.BinarySearch(r.clients[machine], record.Client); !known {
 				r.clients[machine] = slices.Insert(r.clients[machine], at, record.Client)
@@ -145,20 +151,25 @@ func (r *Recorder) Printed(machine string, line run.LogLine) {
 			return
 		}
 	}
-	if r.watched.roleOf(machine) != "" {
-		shown := r.secrets.Hide(line.Text)
-		if record, found := r.watched.printed(machine, line, shown); found {
+	event, isEvent := run.ParseNodeEvent(machine, line)
+	isApplication := r.watched.roleOf(machine) != ""
+	shown := line
+	if isOwn := isEvent && !isApplication && ownEvent.MatchString(event.Name); !isOwn && r.secrets != nil {
+		shown.Text = r.secrets.Hide(line.Text)
+		event, isEvent = run.ParseNodeEvent(machine, shown)
+	}
+	if isApplication {
+		if record, found := r.watched.printed(machine, line, shown.Text); found {
 			r.record(record)
 		}
-		line.Text = shown
 	}
 	var logged *run.NodeEvent
-	if event, ok := run.ParseNodeEvent(machine, line); ok {
+	if isEvent {
 		r.roster.logged(event)
 		r.watched.logged(event)
 		logged = &event
 	}
-	r.note(r.output.log(machine, line, logged))
+	r.note(r.output.log(machine, shown, logged))
 }
 
 // record appends a record to the history. The caller holds the mutex.
@@ -175,7 +186,6 @@ func (r *Recorder) watch(a model.Applications, machines []run.Machine) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	if len(machines) > 0 {
-		r.secrets = secret.NewSet(a.Request.Secrets()...)
 		r.watched = applicationWatch{
 			Applications: a.WithDefaults(), Machines: machines,
 			Output: map[string][]string{}, ListErrors: map[string]string{},
@@ -223,6 +233,7 @@ func (r *Recorder) Delayed(delay run.Delay) {
 func (r *Recorder) Asserted(a run.Assertion) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
+	a.Details = r.secrets.Hide(a.Details)
 	r.note(r.output.assertion(a))
 }
 

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/internal/base/applications"
 	"muster/internal/base/nacosrelease"
 	"muster/model"
 	"muster/model/run"
@@ -310,6 +311,7 @@ func Parse(details json.RawMessage) (Scenario, error) {
 	if err := json.Unmarshal(details, &s); err != nil {
 		return s, fmt.Errorf("scenario: %w", err)
 	}
+	s.Applications = applications.Hide(s.Applications) // earlier releases have stored more
 	return s, s.Validate()
 }
 

@@ -93,7 +93,7 @@ type Deployment struct {
 	Seed     uint64
 	Cluster  Cluster
 	Load     model.Load
-	// Applications run besides the workload; see ApplicationMachines.
+	// Applications run besides the workload; see ApplicationMachines. Their secrets are not hidden.
 	Applications model.Applications
 	// Faults are the kinds that the stage must prepare for.
 	Faults []run.Kind

@@ -131,7 +131,15 @@ const panicCode = 2
 const lastWords = 50
 
 // LastWords returns up to 50 last lines of the current or last program's output.
-func (m *Machine) LastWords() []string { return append([]string(nil), m.words...) }
+func (m *Machine) LastWords() (lines []string) {
+	for _, line := range m.words {
+		if hide := m.world.trace.Hide; hide != nil {
+			line = hide(line)
+		}
+		lines = append(lines, line)
+	}
+	return lines
+}
 
 // seed derives the machine's random streams from streams.
 func (m *Machine) seed(streams random.Streams) {

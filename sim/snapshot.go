@@ -146,6 +146,7 @@ func (w *World) clone() *World {
 	c.options.Output, c.options.Delayed, c.options.Trace, c.ctx = nil, nil, nil, nil
 	c.options.Asserted, c.options.Changed = nil, nil
 	c.queue, c.network, c.trace = w.queue.Clone(), w.network.Clone(), w.trace.Clone(nil)
+	c.trace.Hide = nil
 	c.cuts, c.clogs, c.due = slices.Clone(w.cuts), slices.Clone(w.clogs), nil
 	c.hits = w.hits.clone()
 	c.machines = make([]*Machine, len(w.machines))
@@ -182,6 +183,10 @@ func (w *World) reseed(seed uint64) {
 
 // SetOutput replaces Options.Output.
 func (w *World) SetOutput(output func(Line)) { w.options.Output = output }
+
+// SetHide sets a function that removes secrets from the trace and from Machine.LastWords; see trace.Recorder.Hide.
+// Forks do not inherit it.
+func (w *World) SetHide(hide func(string) string) { w.trace.Hide = hide }
 
 // SetTrace replaces Options.Trace and finishes the previous writer.
 func (w *World) SetTrace(writer *trace.Writer) error {

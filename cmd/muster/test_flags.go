@@ -208,6 +208,7 @@ func completeTest(command *cobra.Command, c *test.Command) error {
 	if c.Profile, c.Covered = covered.profile, covered.packages; c.Profile != nil {
 		c.Profile.Mode = value("covermode")
 	}
+	c.HideEnv()
 	c.Typed = repeatedFlags(command, c)
 	c.List, c.Timeout = value("list") != "", cmp.Or(c.Timeout, 24*time.Hour)
 	c.FullPath = c.FullPath && value("trimpath") != "true"

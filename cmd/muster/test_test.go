@@ -211,7 +211,7 @@ func TestTestOutcomes(t *testing.T) {
 		{"./deadly -failfast -run 'StartsItself|Refused'", 1, "Refused.* 2 tests"},
 		{"./deadly -failfast -run 'Refused|Before'", 1, "Refused.* 1 test "},
 		{"./deadly --env MAIN=needs", 0, `\[not available on simulated machines: starting another program\]`},
-		{"./deadly --env MAIN=fails -run Turn", 1, "exit status 3.*repeat: .* --env MAIN=fails"},
+		{"./deadly --env MAIN=fails -run Turn", 1, "exit status 3.*repeat: .* --env MAIN=hidden:"},
 		{"./deadly --env MAIN=fails -run StartsATool", 1, "exit status 3"},
 		{"./deadly --env MAIN=hangs -run Turn", 1, `still running after 11m0s.*deadly.TestMain`},
 		{"./deadly -args -unknown", 1, "flag provided but not defined: -unknown"},

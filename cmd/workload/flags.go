@@ -17,6 +17,7 @@ import (
 	"muster/cmd/workload/internal/worker"
 	"muster/model"
 	"muster/model/run"
+	"muster/model/secret"
 	"muster/registries/access"
 )
 
@@ -64,8 +65,8 @@ func parse(arguments []string, usage io.Writer) (options, error) {
 	withdraws := flags.Bool("withdraw", false, "with --registry, deregister all ephemeral instances before exiting")
 	patience := flags.Duration("trial", 0, "make each call once, wait this long for its effect, and exit")
 	observed := flags.String("applications", "", "also observe these providers: `JSON` of model.Applications")
-	consumers := flags.String("consumers", "", "with --applications, poll the lists at these addresses: `NAME=URL,…`")
-	requested := flags.String("requested", "", "with --applications, send their request to: `NAME=URL,…`")
+	consumers := flags.String("consumers", "",
+		"with --applications, make the calls of "+model.EnvCalls+" to: `NAME=URL,…`")
 	providers := flags.String("providers", "", "with --applications, try the listed ports at: `NAME=IP,…`")
 	standIn := flags.String("stand-in", "", "with --applications, only be a provider at this `IP`, or a consumer")
 	if err := flags.Parse(arguments); err != nil {
@@ -92,7 +93,7 @@ func parse(arguments []string, usage io.Writer) (options, error) {
 			Operations: *operations, Withdraws: *withdraws, StandIn: *standIn,
 		},
 	}
-	if err := parseApplications(&given.process, *observed, *consumers, *requested); err != nil {
+	if err := parseApplications(&given.process, *observed, *consumers); err != nil {
 		return options{}, err
 	}
 	if given.process.Providers, err = parseProviders(*providers); err != nil {
@@ -144,31 +145,34 @@ func parseCluster(nodes string, spares int, driver string, api access.API) (c pr
 	return c, nil
 }
 
-// parseApplications reads the values of --applications, --consumers and --requested, which may be empty.
-func parseApplications(p *clients.Process, observed, consumers, requested string) (err error) {
+// parseApplications reads the values of --applications and --consumers, which may be empty.
+func parseApplications(p *clients.Process, observed, consumers string) error {
 	if observed != "" {
 		if err := json.Unmarshal([]byte(observed), &p.Applications); err != nil {
 			return fmt.Errorf("--applications: %w", err)
 		}
 	}
-	if consumers != "" {
-		if p.Consumers, err = parseNodes(consumers); err != nil {
-			return fmt.Errorf("--consumers: %w", err)
-		}
-	}
-	if requested == "" {
+	if consumers == "" {
 		return nil
 	}
-	if p.Applications.Request == nil {
-		return errors.New("--requested needs a request in --applications")
+	hosts, err := parseNodes(consumers)
+	if err != nil {
+		return fmt.Errorf("--consumers: %w", err)
 	}
-	if headers := os.Getenv(model.EnvRequestHeaders); headers != "" {
-		if err := json.Unmarshal([]byte(headers), &p.Applications.Request.Headers); err != nil {
-			return fmt.Errorf("%s: %w", model.EnvRequestHeaders, err)
+	var calls model.Calls
+	if err := json.Unmarshal([]byte(os.Getenv(model.EnvCalls)), &calls); err != nil {
+		return fmt.Errorf("%s: %w", model.EnvCalls, err)
+	}
+	p.Applications.Request = calls.Request
+	p.Applications.List = calls.List
+	p.Secrets = secret.NewSet(append(calls.Secrets, calls.Request.Secrets()...)...)
+	for _, host := range hosts {
+		if p.Applications.ListURL("") != "" {
+			p.Consumers = append(p.Consumers, protocol.Node{Name: host.Name, URL: host.URL + calls.List})
 		}
-	}
-	if p.Requested, err = parseNodes(requested); err != nil {
-		return fmt.Errorf("--requested: %w", err)
+		if calls.Request != nil {
+			p.Requested = append(p.Requested, protocol.Node{Name: host.Name, URL: host.URL + calls.Request.URL})
+		}
 	}
 	return nil
 }

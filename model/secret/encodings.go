@@ -17,22 +17,20 @@ import (
 const shortestEncoding = 6
 
 // formsOf returns the texts that reveal a value once their escapes are undone.
-func formsOf(value string) []string {
+func formsOf(value string) (plain, encoded []string) {
 	if value == "" {
-		return nil
+		return nil, nil
+	}
+	for _, r := range readingsOf(value) { // the value may have escapes of its own
+		plain = append(plain, withoutPlus(r.text))
 	}
 	digits := hex.EncodeToString([]byte(value))
-	derived := append(base64Forms(value), digits, strings.ToUpper(digits))
-	for _, r := range readingsOf(value)[1:] { // the value may have escapes of its own
-		derived = append(derived, r.text)
-	}
-	forms := []string{withoutPlus(value)}
-	for _, form := range derived {
-		if form = withoutPlus(form); len(form) >= shortestEncoding && !slices.Contains(forms, form) {
-			forms = append(forms, form)
+	for _, form := range append(base64Forms(value), digits, strings.ToUpper(digits)) {
+		if form = withoutPlus(form); len(form) >= shortestEncoding && !slices.Contains(encoded, form) {
+			encoded = append(encoded, form)
 		}
 	}
-	return forms
+	return plain, encoded
 }
 
 // base64Forms returns the characters that encode a value after any number of other bytes: in the middle of the data,

@@ -1,12 +1,17 @@
-// Package secret hides known secrets in text, also where a program has encoded them.
+// Package secret finds the values that may be secret in URLs, headers and commands. It hides them in text, also where a
+// program has encoded them.
 //
 // It finds a secret as it is, in hexadecimal, and in base64 of both alphabets at any alignment. Each of these may also
 // be escaped, up to three times over: by percent-encoding, with backslashes as in JSON or Go, or with the entities of
 // HTML and XML. It cannot find one that was compressed, hashed or encrypted.
+//
+// Short values are common in ordinary text. So one of fewer than eight bytes is hidden only where it is a whole word,
+// and a single character only after its name.
 package secret
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -15,6 +20,8 @@ import (
 type Secret struct {
 	// Value is ignored if it is empty. Replacement is shown in its place.
 	Value, Replacement string
+	// Name is that of its parameter, header or variable, if it has one.
+	Name string
 	// HidesParts also hides any eight consecutive bytes of the value or of an encoding, as in an excerpt that was cut
 	// off.
 	HidesParts bool
@@ -26,19 +33,54 @@ const partLength = 8
 // Set hides some secrets. A nil Set hides none. It is safe for concurrent use.
 type Set struct {
 	// wholes are the forms that must match entirely. parts maps each part of the others to its replacement.
-	wholes  []Secret
+	wholes  []whole
 	parts   map[string]string
 	longest int
 }
 
-// NewSet returns the set of some secrets. If two have the same value, the first one's replacement is shown.
+// whole is a form of a secret.
+type whole struct {
+	text, name, replacement string
+	isShort                 bool
+}
+
+// isAt reports whether the form's text at an offset stands for the secret, and is not there by chance.
+func (w whole) isAt(text string, from int) bool {
+	if !w.isShort {
+		return true
+	}
+	before, after := text[max(0, from-2):from], text[from+len(w.text):]
+	around := before + "\x00" + after[:min(len(after), 2)]
+	if len(w.text) == 1 {
+		lead := strings.TrimRight(text[:from], `"'=:[ `)
+		isNamed := w.name != "" && strings.EqualFold(lead[max(0, len(lead)-len(w.name)):], w.name)
+		return isNamed && !withinWord.MatchString(around)
+	}
+	isNumber := strings.Trim(w.text, "0123456789") == ""
+	isPartOfNumber := isNumber && withinNumber.MatchString(around)
+	return !isPartOfNumber && !withinWord.MatchString(around)
+}
+
+// These match what is around a zero byte that is part of a longer word, or of an address, a date or a time.
+var (
+	withinWord   = regexp.MustCompile(`[[:alnum:]]\x00|\x00[[:alnum:]]`)
+	withinNumber = regexp.MustCompile(`\d[.:/-]\x00|\x00[.:/-]\d`)
+)
+
+// NewSet returns the set of some secrets, or nil if there are none. If two have the same value, the first one's
+// replacement is shown.
 func NewSet(secrets ...Secret) *Set {
+	if len(secrets) == 0 {
+		return nil
+	}
 	s := &Set{parts: map[string]string{}}
 	for _, secret := range secrets {
-		for _, form := range formsOf(secret.Value) {
+		plain, encoded := formsOf(secret.Value)
+		for i, form := range slices.Concat(plain, encoded) {
 			s.longest = max(s.longest, len(form))
 			if !secret.HidesParts || len(form) < partLength {
-				s.wholes = append(s.wholes, Secret{Value: form, Replacement: secret.Replacement})
+				isShort := i < len(plain) && len(form) < partLength
+				s.wholes = append(s.wholes, whole{form, secret.Name, secret.Replacement, isShort})
 				continue
 			}
 			for end := partLength; end <= len(form); end++ {
@@ -99,12 +141,14 @@ func (s *Set) matchesIn(text string) (found []match) {
 		searched := withoutPlus(r.text)
 		for _, whole := range s.wholes {
 			for from := 0; ; from++ {
-				skipped := strings.Index(searched[from:], whole.Value)
+				skipped := strings.Index(searched[from:], whole.text)
 				if skipped < 0 {
 					break
 				}
 				from += skipped
-				found = append(found, match{r.origin(from), r.origin(from + len(whole.Value)), whole.Replacement})
+				if whole.isAt(searched, from) {
+					found = append(found, match{r.origin(from), r.origin(from + len(whole.text)), whole.replacement})
+				}
 			}
 		}
 		for end := partLength; len(s.parts) > 0 && end <= len(searched); end++ {

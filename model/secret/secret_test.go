@@ -128,11 +128,39 @@ func TestPartsAndOverlaps(t *testing.T) {
 	assert.Equal(t, "text", (*secret.Set)(nil).Hide("text"))
 }
 
+func TestShortValuesAreHiddenAsWords(t *testing.T) {
+	set := secret.NewSet(secret.Collect(func(collect secret.Replacer) {
+		collect.URL("/?pin=10&page=1&to=a%40b&debug=true")
+		collect.Header("X-Signature", "s3c")
+	})...)
+	for text, want := range map[string]string{
+		"refused /?pin=10&page=1 s3c":         "refused /?pin=…&page=… …",
+		`{"page": 1, "to": "a@b"}, pin%3D10.`: `{"page": …, "to": "…"}, pin%3D….`,
+		"10.0.0.1 at 10:01:10, try 1 of 100":  "10.0.0.1 at 10:01:10, try 1 of 100",
+		"provider1 has page 12, as3cd: true":  "provider1 has page 12, as3cd: true",
+	} {
+		assert.Equal(t, want, set.Hide(text))
+	}
+}
+
+func TestValuesAreFoundByTheirPlace(t *testing.T) {
+	for command, want := range map[string]string{
+		"a=1|B=x y|TZ=UTC|C=true|./shop|-f=a.yaml|app=shop": "a=…|B=…|TZ=UTC|C=true|./shop|-f=a.yaml|app=shop",
+		"env|a=1|docker|run|-e|b=2|--env=C=3|D=4":           "env|a=…|docker|run|-e|b=…|--env=C=…|D=…",
+		"shop|-db=pg://me:p@ss@db/x?a=1&b#c|me:pw@tcp(db)":  "shop|-db=pg://…@db/x?a=…&…#…|…@tcp(db)",
+		"curl|-H|X-A: 1|-H|Accept: a/b|-d|{}|-u|me:pw|h/x":  "curl|-H|X-A: …|-H|Accept: a/b|-d|…|-u|…|h/x",
+		`sh|-c|A='x y' B=$B curl -H "X: 1" -d 2 "h/?q=3"`:   `sh|-c|A='…' B=$B curl -H "X: …" -d … "h/?q=…"`,
+		"ssh|root@n1|docker|stop|-d|n1":                     "ssh|root@n1|docker|stop|-d|n1",
+	} {
+		assert.Equal(t, want, strings.Join(secret.Masked.Command(strings.Split(command, "|")), "|"))
+	}
+}
+
 func FuzzHide(f *testing.F) {
 	f.Add(`\ud83d\u%4&#x`, "to%ken&lt;", `;\`)
 	f.Add("&", "amp;amp;amp", "%")
 	f.Fuzz(func(t *testing.T, before, value, after string) {
-		if value == "" || strings.Contains(value, "\x00") {
+		if len(value) < 8 || strings.Contains(value, "\x00") {
 			return
 		}
 		set := secret.NewSet(secret.Secret{Value: value, Replacement: "\x00", HidesParts: len(before)%2 == 0})

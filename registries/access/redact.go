@@ -7,17 +7,12 @@ import (
 	"muster/model/secret"
 )
 
-// shortestSecret is the length below which a secret is not redacted: it would match all over ordinary text.
-const shortestSecret = 4
-
 // Redactor returns a function that replaces the secrets in a text, in each encoding that package secret knows, and the
 // tokens of sessions. Servers and proxies may repeat a request in an error.
 func (a Access) Redactor() func(string) string {
-	var secrets []secret.Secret
-	for _, value := range []string{a.Password, a.Token} {
-		if len(value) >= shortestSecret {
-			secrets = append(secrets, secret.Secret{Value: value, Replacement: redacted})
-		}
+	secrets := []secret.Secret{
+		{Name: "password", Value: a.Password, Replacement: redacted},
+		{Name: "token", Value: a.Token, Replacement: redacted},
 	}
 	if a.Username != "" {
 		login := base64.StdEncoding.EncodeToString([]byte(a.Username + ":" + a.Password))

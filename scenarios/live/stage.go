@@ -16,6 +16,7 @@ import (
 	"muster/internal/system"
 	"muster/model"
 	"muster/model/run"
+	"muster/model/secret"
 	"muster/registries/access"
 	"muster/registries/leftovers"
 	"muster/scenarios"
@@ -144,6 +145,7 @@ func (s *Stage) Boot(
 			"network namespaces", scenarios.ErrUnsupported)
 	}
 	s.recorder, s.began = recorder, time.Now()
+	recorder.Hide(s.secrets(deployment))
 
 	var machines []run.Machine
 	var urls []string
@@ -316,6 +318,22 @@ func (s *Stage) failpointsFile(name string) string {
 func inherited() []string {
 	imitates := func(variable string) bool { return strings.HasPrefix(variable, "MUSTER_IMITATE=") }
 	return slices.DeleteFunc(access.Without(os.Environ()), imitates)
+}
+
+// secrets returns what the user's own programs may repeat, besides the secrets of applications: those of a system file,
+// and the environment that they inherit.
+func (s *Stage) secrets(d scenarios.Deployment) (secrets []secret.Secret) {
+	hasUsersPrograms := d.Applications.Provider+d.Applications.Consumer+s.options.Node+s.options.Next != ""
+	for _, given := range []*Release{s.options.Release, s.options.NextRelease} {
+		if given != nil {
+			secrets = append(secrets, given.Facts().Secrets...)
+			hasUsersPrograms = hasUsersPrograms || given.Facts().Options[run.OptionSystem] != ""
+		}
+	}
+	if hasUsersPrograms {
+		secrets = append(secrets, secret.Except(secret.OfEnvironment(inherited()), d.Applications.Service)...)
+	}
+	return secrets
 }
 
 // newProcess returns a process, not yet started, on one of the host's machines.

@@ -6,6 +6,7 @@ import (
 	"muster/internal/stage/settings"
 	"muster/internal/system"
 	"muster/model/run"
+	"muster/model/secret"
 	"muster/scenarios"
 )
 
@@ -21,6 +22,10 @@ func (s *Stage) Changes(d scenarios.Deployment) []run.Change {
 	nodes := s.nodeMachines(d.Cluster.Nodes)
 	return settings.Changes(len(nodes), func(self int) []run.Change {
 		l, _ := server.launch(self, nodes, d) // Boot reports the error
+		secrets := secret.NewSet(server.secrets...)
+		for i, variable := range l.environment {
+			l.environment[i] = secrets.Hide(variable)
+		}
 		own := d.Cluster.SettingsOf(nodes[self].Name)
 		return append(l.changes, settings.Variables(slices.Concat(l.environment, server.Env), own, forGuests)...)
 	})

@@ -61,6 +61,7 @@ func (s *Stage) take(past *sim.Snapshot, seed uint64, remembered []byte, recorde
 		return err
 	}
 	s.memory, s.world, s.recorder, s.machines = m, world, recorder, world.Machines()
+	s.hideSecrets()
 	world.SetAsserted(s.asserted)
 	world.SetOutput(s.printed)
 	world.SetDelayed(s.recordDelay)
@@ -154,6 +155,7 @@ func (s *Stage) Restore(r io.Reader, deployment scenarios.Deployment, recorder *
 		return err
 	}
 	defer past.Close()
+	recorder.Hide(s.programs.Secrets())
 	if err := s.take(past, past.Seed(), c.Memory, recorder); err != nil {
 		return err
 	}

@@ -87,7 +87,7 @@ func ServerOf(registry registries.Registry, version string) Server {
 	}
 	server := Server{
 		Env: slices.Concat(facts.Guest.Environment, guestEnv), Port: facts.Ports[0], Scheme: "http",
-		launcher: launcher, parseLog: facts.Guest.Hear, Checksummed: facts.Guest.Checksummed,
+		launcher: launcher, parseLog: facts.Guest.Hear, Checksummed: facts.Guest.Checksummed, secrets: facts.Secrets,
 	}
 	server.system.Timers = system.Registry(registry, version).Timers
 	return server

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 
 	"muster/internal/base/applications"
@@ -43,7 +44,6 @@ func (p *Programs) Repeats(ctx context.Context, r run.Run, scenario scenarios.Sc
 	if err != nil {
 		return false
 	}
-	scenario.Applications = applications.HideHeaders(scenario.Applications)
 	is, err := scenario.Drawn(r.Seed).JSON()
 	if err != nil || string(was) != string(is) {
 		return false
@@ -85,6 +85,9 @@ func (p *Programs) Build() (string, error) {
 	text, err := json.Marshal(parts)
 	return fmt.Sprintf("%x", sha256.Sum256(text))[:16], err
 }
+
+// secretsHash matches the part of a systemHash that covers secrets, and so differs between users.
+var secretsHash = regexp.MustCompile(`\+\w+`)
 
 // systemHash identifies how system files start the nodes. It is empty for other systems.
 func (p *Programs) systemHash() string { return New(p, Options{}).optionsGiven()[run.OptionSystemHash] }

@@ -84,7 +84,8 @@ func NewReplayer(programs *Programs, folder run.Folder) (*Replayer, error) {
 				folder, ErrOtherBuild, guest.Name)
 		}
 	}
-	if before.Options[run.OptionSystemHash] != programs.systemHash() {
+	shared := func(hash string) string { return secretsHash.ReplaceAllString(hash, "") }
+	if shared(before.Options[run.OptionSystemHash]) != shared(programs.systemHash()) {
 		return nil, fmt.Errorf("%s: %w: %s now starts it differently; run it again before inspecting it",
 			folder, ErrOtherBuild, before.Options[run.OptionSystem])
 	}

@@ -12,6 +12,7 @@ import (
 	"muster/internal/system"
 	"muster/internal/system/fit"
 	"muster/model/run"
+	"muster/model/secret"
 	"muster/registries"
 	"muster/scenarios"
 	"muster/sim"
@@ -49,6 +50,8 @@ type Server struct {
 	parseLog func(line string) (registries.State, bool)
 	// clientArguments are added to the workload's command line.
 	clientArguments []string
+	// secrets are those of registries.Facts.
+	secrets []secret.Secret
 }
 
 // ownNode is the Server of muster's node.
@@ -56,6 +59,11 @@ var ownNode = Server{Port: nodePort, Scheme: "http", system: system.OwnNode()}
 
 // nodes returns the server that the nodes run.
 func (p *Programs) nodes() *Server { return cmp.Or(p.server, &ownNode) }
+
+// Secrets returns what the nodes of both versions may repeat, and a run must hide.
+func (p *Programs) Secrets() []secret.Secret {
+	return slices.Concat(p.nodes().secrets, cmp.Or(p.next.server, &ownNode).secrets)
+}
 
 // Command returns the arguments of nodes[self], and the initial files on its disk by path.
 func (s Server) Command(self int, nodes []run.Machine) (arguments []string, files map[string]string, err error) {

@@ -7,10 +7,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 
 	"muster/model/run"
-	"muster/model/secret"
 	"muster/scenarios"
 	"muster/sim/trace"
 )
@@ -35,23 +33,13 @@ func (s *Stage) createTrace(deployment scenarios.Deployment) error {
 	default:
 		s.trace = trace.NewWriter(s.traceFile, level, deployment.Seed)
 	}
-	s.trace.Rewrite = hidingSecrets(deployment)
 	return nil
 }
 
-// hidingSecrets returns a trace.Writer.Rewrite that hides the request's secrets in the records of applications, or nil
-// if there are none. The workload hides them itself.
-func hidingSecrets(deployment scenarios.Deployment) func(trace.Record) trace.Record {
-	secrets := deployment.Applications.Request.Secrets()
-	if len(secrets) == 0 {
-		return nil
-	}
-	set, machines := secret.NewSet(secrets...), deployment.ApplicationMachines()
-	return func(r trace.Record) trace.Record {
-		if slices.ContainsFunc(machines, func(m run.Machine) bool { return m.Name == r.Machine }) {
-			r.Text = set.Hide(r.Text)
-		}
-		return r
+// hideSecrets keeps the recorder's secrets out of the world's trace.
+func (s *Stage) hideSecrets() {
+	if secrets := s.recorder.Secrets(); secrets != nil {
+		s.world.SetHide(secrets.Hide)
 	}
 }
 

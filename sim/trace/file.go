@@ -53,10 +53,6 @@ type line struct {
 
 // Writer writes a trace file: a header, the records, and a footer with the hash and count of all records.
 type Writer struct {
-	// Rewrite, if not nil, returns what to write in place of a record, such as one without a secret. The hash still
-	// covers the original.
-	Rewrite func(Record) Record
-
 	level Level
 	out   *bufio.Writer
 	next  uint64 // the index that need not be written
@@ -138,7 +134,7 @@ func (w *Writer) write(b []byte) {
 // the new one before using the new writer. The original writer stays usable.
 func (w *Writer) Continue(file io.Writer) (*Writer, error) {
 	w.flush()
-	c := &Writer{Rewrite: w.Rewrite, level: w.level, next: w.next}
+	c := &Writer{level: w.level, next: w.next}
 	if w.compact == nil {
 		c.out = bufio.NewWriterSize(file, 64<<10)
 		c.encodeTo(c.out)
@@ -163,9 +159,6 @@ func (w *Writer) Level() Level { return w.level }
 
 // Record implements Sink.
 func (w *Writer) Record(index uint64, r Record) {
-	if w.Rewrite != nil {
-		r = w.Rewrite(r)
-	}
 	jump := &index
 	if index == w.next {
 		jump = nil

@@ -25,8 +25,12 @@ type Record struct {
 	Content []byte
 }
 
-// Recorder hashes records and passes them to a sink. Apart from the sink it is plain data.
+// Recorder hashes records and passes them to a sink. Apart from the sink and Hide it is plain data.
 type Recorder struct {
+	// Hide, if not nil, removes secrets from the texts that come from programs. A hash could confirm a guess of a
+	// secret, so the hashes then cover only these texts and the sizes of contents, and records have no Sum.
+	Hide func(string) string
+
 	hash   xxhash.Digest
 	count  uint64
 	marked time.Duration // when the last mark was
@@ -73,6 +77,14 @@ func (r *Recorder) Count() uint64 { return r.count }
 // Add takes a record. A DiskLoss only describes the Crash before it, and has the same index. It is neither hashed,
 // counted nor compared, so a run is identical to that of a build which did not write it.
 func (r *Recorder) Add(record Record) {
+	content := record.Content
+	if r.Hide != nil {
+		record.Content = nil
+		record.Sum = 0
+		if slices.Contains([]Kind{Boot, Exit, Console, Assert, Disk, DiskLoss}, record.Kind) {
+			record.Text = r.Hide(record.Text)
+		}
+	}
 	if record.Kind == DiskLoss {
 		if r.sink != nil && record.Kind.Level() <= r.sink.Level() {
 			r.sink.Record(max(r.count, 1)-1, record)
@@ -93,6 +105,7 @@ func (r *Recorder) Add(record Record) {
 		if len(record.Content) > 0 {
 			record.Sum = xxhash.Sum64(record.Content)
 		}
+		record.Content = content // a Capture needs it
 		r.sink.Record(r.count, record)
 	}
 	r.count++

@@ -41,11 +41,7 @@ func Parse(text string) (c Command, _ error) {
 	if len(words) == 0 || words[0] == "" {
 		return c, errors.New("the program is missing, as in './cmd/shop -servers {servers} -register {ip}'")
 	}
-	known := Place{}.replacements()
-	var names []string
-	for pair := range slices.Chunk(known, 2) {
-		names = append(names, pair[0])
-	}
+	names := placeholderNames()
 	for _, found := range placeholder.FindAllString(quoted.ReplaceAllString(text, " "), -1) {
 		isLikeOurs := found == strings.ToLower(found) || slices.Contains(names, strings.ToLower(found))
 		if isLikeOurs && !strings.HasPrefix(found, "$") && !slices.Contains(names, found) {
@@ -54,6 +50,13 @@ func Parse(text string) (c Command, _ error) {
 	}
 	c.Program, c.Arguments = words[0], words[1:]
 	return c, nil
+}
+
+func placeholderNames() (names []string) {
+	for pair := range slices.Chunk(Place{}.replacements(), 2) {
+		names = append(names, pair[0])
+	}
+	return names
 }
 
 // split divides a command into words.

@@ -170,8 +170,8 @@ func (p Place) FillFile(path, content string) string {
 // HashOfFiles identifies the files that the applications' machines get. It is empty if there are none.
 func HashOfFiles(a model.Applications) string {
 	all := map[string]string{}
+	a, _ = Reveal(a) // a run reports this error and the next ones when it boots
 	for _, text := range []string{a.Provider, a.Consumer} {
-		// A run reports both errors when it boots.
 		command, _ := Parse(text)
 		files, _ := command.Files(a.Folder)
 		maps.Copy(all, files)

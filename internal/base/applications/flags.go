@@ -2,8 +2,10 @@ package applications
 
 import "muster/model"
 
-// Flags returns the flags of muster that give a run some applications. What only a file can set is left out.
+// Flags returns the flags of muster that give a run some applications, without their secrets. What only a file can
+// set is left out.
 func Flags(a model.Applications) (flags []string) {
+	a = Hide(a)
 	add := func(flag, value string) {
 		if value != "" {
 			flags = append(flags, flag, value)

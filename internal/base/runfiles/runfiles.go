@@ -37,8 +37,12 @@ func RefuseLive(folder run.Folder) error {
 	return nil
 }
 
-// Clear creates a run folder or removes an earlier run's files from it. It refuses a folder that holds something else.
+// Clear creates a run folder or removes an earlier run's files from it. It refuses a live run, and a folder that holds
+// something else.
 func Clear(folder run.Folder) error {
+	if err := RefuseLive(folder); err != nil {
+		return err
+	}
 	entries, err := os.ReadDir(string(folder))
 	switch {
 	case errors.Is(err, fs.ErrNotExist):

@@ -14,7 +14,6 @@ import (
 	"github.com/google/renameio/v2"
 
 	"muster/checker"
-	"muster/internal/base/applications"
 	"muster/internal/base/words"
 	"muster/internal/command/simulate"
 	"muster/internal/harness/runs"
@@ -139,7 +138,6 @@ func (c *comparison) saveScenario(of *candidate, seed uint64) (string, error) {
 		return of.scenario.Name, nil
 	}
 	j := c.job(of, seed)
-	j.Scenario.Applications = applications.HideHeaders(j.Scenario.Applications)
 	file := string(j.Folder) + runs.ScenarioExtension
 	return file, renameio.WriteFile(file, []byte(j.Scenario.Text()), 0o666)
 }

@@ -16,6 +16,7 @@ import (
 
 	"muster/checker"
 	"muster/internal/base/explanation"
+	"muster/internal/base/runfiles"
 	"muster/internal/command/replay"
 	"muster/internal/command/shrink"
 	"muster/internal/command/simulate"
@@ -144,6 +145,9 @@ func (r Request) explainTest(ctx context.Context, before run.Run) error {
 	_, notARun := r.Reduced.ReadRun()
 	if entries, _ := os.ReadDir(string(r.Reduced)); notARun != nil && len(entries) > 0 {
 		return fmt.Errorf("%s is needed for the reduced run, but holds other files; move it", r.Reduced)
+	}
+	if err := runfiles.RefuseLive(r.Reduced); err != nil {
+		return err
 	}
 	// An earlier reduced run stays until there is a new one.
 	scratch, err := os.MkdirTemp(filepath.Dir(string(r.Reduced)), ".reducing-")

@@ -89,7 +89,7 @@ func (s *stage) execute(ctx context.Context, c runbook.Command) error {
 	record := func(at time.Duration, text string) {
 		s.recorder.Printed(commandsLog, run.LogLine{T: at, Boot: 1, Stream: 1, Text: c.Machine + ": " + text})
 	}
-	shown, began := "$ "+s.secrets.Hide(c.String()), time.Now()
+	shown, began := "$ "+c.Shown(s.secrets), time.Now()
 	s.say("%s: %s", c.Machine, shown)
 	record(s.Now(), shown)
 	output, err := c.Execute(ctx, s.secrets)

@@ -18,6 +18,7 @@ import (
 	"muster/internal/harness/runs"
 	"muster/internal/system/open"
 	"muster/model/run"
+	"muster/model/secret"
 	"muster/reports"
 	"muster/scenarios"
 	"muster/scenarios/live"
@@ -58,7 +59,7 @@ func (s Session) operate(ctx context.Context, journal *runbook.Journal) error {
 	if err := s.announce(ctx, jobs); err != nil {
 		return err
 	}
-	secrets := runbook.SecretsOf(append(os.Environ(),
+	secrets := secret.OfEnvironment(append(os.Environ(),
 		run.EnvPassword+"="+spec.Access.Password, "MUSTER_TOKEN="+spec.Access.Token))
 	newTarget, interrupted := on.NewStage, ctx.Done()
 	on.NewStage = func(options simulated.Options) scenarios.Stage {

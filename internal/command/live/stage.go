@@ -17,6 +17,7 @@ import (
 	"muster/internal/harness/runbook"
 	"muster/model"
 	"muster/model/run"
+	"muster/model/secret"
 	"muster/registries"
 	"muster/scenarios"
 	"muster/scenarios/foreign"
@@ -31,7 +32,7 @@ type stage struct {
 	jobs     []scenarios.Job
 	scenario scenarios.Scenario
 	log      io.Writer
-	secrets  runbook.Secrets
+	secrets  []secret.Secret
 	// interrupted is closed at the first Ctrl-C.
 	interrupted <-chan struct{}
 

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"muster/internal/harness/runbook"
+	"muster/model/secret"
 	"muster/scenarios"
 )
 
@@ -43,7 +44,7 @@ type UndoOffer struct {
 func (o UndoOffer) Make(ctx context.Context) (found, left int, _ error) {
 	journals, unreadable := runbook.Abandoned()
 	failed := []error{o.unlessUnasked(unreadable)}
-	secrets := runbook.SecretsOf(os.Environ())
+	secrets := secret.OfEnvironment(os.Environ())
 	var answers *bufio.Scanner
 	if o.Answers != nil {
 		answers = bufio.NewScanner(o.Answers)
@@ -53,7 +54,7 @@ func (o UndoOffer) Make(ctx context.Context) (found, left int, _ error) {
 		fmt.Fprintf(o.Output, "The run of %s on %s did not undo its faults. These commands are left:\n",
 			j.Began.Format(time.DateTime), strings.Join(j.Target, ","))
 		for _, c := range j.Undo {
-			fmt.Fprintf(o.Output, "  %s    # in %s\n", secrets.Hide(c.String()), c.Folder)
+			fmt.Fprintf(o.Output, "  %s    # in %s\n", c.Shown(secrets), c.Folder)
 		}
 		choice := o.choose(ctx, j.Target, "Run them now? [y]es, [n]ot now, [d]iscard them: ", answers)
 		failed = append(failed, o.apply(ctx, choice, j, secrets))
@@ -117,14 +118,14 @@ func (o UndoOffer) ask(ctx context.Context, question string, answers *bufio.Scan
 	return UndoList
 }
 
-func (o UndoOffer) apply(ctx context.Context, choice UndoChoice, j *runbook.Journal, secrets runbook.Secrets) error {
+func (o UndoOffer) apply(ctx context.Context, choice UndoChoice, j *runbook.Journal, secrets []secret.Secret) error {
 	switch choice {
 	case UndoDiscard:
 		fmt.Fprintln(o.Output, "Discarded.")
 		return j.Discard()
 	case UndoRun:
 		err := j.Replay(ctx, func(c runbook.Command) error {
-			fmt.Fprintln(o.Output, "$", secrets.Hide(c.String()))
+			fmt.Fprintln(o.Output, "$", c.Shown(secrets))
 			output, err := c.Execute(context.WithoutCancel(ctx), secrets)
 			for line := range strings.Lines(output) {
 				fmt.Fprintln(o.Output, strings.TrimRight(line, "\n"))

@@ -13,7 +13,6 @@ import (
 
 	"github.com/google/renameio/v2"
 
-	"muster/internal/base/applications"
 	"muster/internal/base/explanation"
 	"muster/internal/harness/runner"
 	"muster/internal/harness/runs"
@@ -68,9 +67,7 @@ func RunAndSave(ctx context.Context, on *open.System, j scenarios.Job) runner.Re
 	if len(j.Scenario.Known.Failures) == 0 {
 		j.Scenario.Known = on.Spec.Known
 	}
-	stored := j.Scenario
-	stored.Applications = applications.HideHeaders(stored.Applications)
-	text, hasFile := stored.Text(), !on.Server.Is(system.KindHunt)
+	text, hasFile := j.Scenario.Text(), !on.Server.Is(system.KindHunt)
 	if hasFile && InCatalog(j.Scenario) {
 		hasFile = false
 	} else if hasFile {

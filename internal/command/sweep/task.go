@@ -35,7 +35,6 @@ func (t task) job(seed uint64) scenarios.Job {
 func tasksOf(on *open.System, chosen []scenarios.Scenario, bundle open.Bundle) (map[string]sweep.Task, error) {
 	tasks := map[string]sweep.Task{}
 	for _, s := range chosen {
-		s.Applications = applications.HideHeaders(s.Applications) // only this computer runs applications
 		text, err := json.Marshal(task{
 			s, bundle, on.Omitted(s), on.Spec.KnownFor(s), s.SettingsFlag, applications.HashOfFiles(s.Applications),
 		})

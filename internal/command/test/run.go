@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"muster/internal/base/vault"
 	"muster/internal/harness/programs"
 	"muster/sim/guest"
 )
@@ -109,7 +110,11 @@ func (r *packageRun) build(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	program.Env, program.MemoryLimit = r.Env, memoryLimit
+	program.MemoryLimit = memoryLimit
+	program.Env = slices.Clone(r.Env)
+	for i, variable := range r.Env {
+		program.Env[i], _ = vault.Reveal(variable) // the command has checked that none is missing
+	}
 	r.binary = &Binary{
 		Program: program, Source: r.pack.source(), Timeout: r.Timeout, Flags: r.Flags, Arguments: r.Arguments,
 		FullPath: r.FullPath,

@@ -9,9 +9,11 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/base/vault"
 	"muster/internal/base/words"
 	"muster/internal/inspect/coverage"
 	"muster/internal/results/exit"
+	"muster/model/secret"
 	"muster/sim/guest"
 )
 
@@ -115,6 +117,9 @@ func (c *Command) check() error {
 		if name, _, ok := strings.Cut(variable, "="); !ok || name == "" {
 			return fmt.Errorf("--env must have the form NAME=VALUE; got %q", variable)
 		}
+		if _, missing := vault.Reveal(variable); len(missing) > 0 {
+			return fmt.Errorf("--env %s: that value is not on this computer; give the value itself", variable)
+		}
 	}
 	for _, pattern := range c.Patterns {
 		if info, err := os.Stat(pattern); err == nil && !info.IsDir() && strings.HasSuffix(pattern, ".go") {
@@ -122,4 +127,14 @@ func (c *Command) check() error {
 		}
 	}
 	return nil
+}
+
+// HideEnv replaces the values of Env by references, so that the commands which repeat a run do not show them.
+func (c *Command) HideEnv() {
+	hide := secret.Replacer(func(_, value string) string { return vault.Hide(value) }).Around(vault.Reference)
+	for i, variable := range c.Env {
+		if name, value, isValid := strings.Cut(variable, "="); isValid {
+			c.Env[i] = name + "=" + hide.Variable(name, value)
+		}
+	}
 }

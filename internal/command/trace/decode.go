@@ -53,7 +53,8 @@ func DecodeMessages(ctx context.Context, folder run.Folder, around runs.Moment, 
 		From: max(0, around.Duration-messageWindow), Until: min(before.Lasted, around.Duration+messageWindow),
 	}
 	capture := &trace.Capture{Until: kept.Until}
-	if err := captureMessages(ctx, folder, before, capture, log); err != nil {
+	secrets, err := captureMessages(ctx, folder, before, capture, log)
+	if err != nil {
 		return err
 	}
 	stop := progress.IfSlow(log, "decoding the messages; the first build of the decoder takes a minute …")
@@ -63,26 +64,11 @@ func DecodeMessages(ctx context.Context, folder run.Folder, around runs.Moment, 
 		return err
 	}
 	kept.Messages = slices.DeleteFunc(all, func(m run.Message) bool { return m.Sent < kept.From })
-	if err := hideSecrets(before, kept.Messages); err != nil {
-		return err
+	for i, m := range kept.Messages {
+		kept.Messages[i].Summary = secrets.Hide(m.Summary)
+		kept.Messages[i].Body = secrets.Hide(m.Body)
 	}
 	return folder.WriteMessages(kept)
-}
-
-// hideSecrets hides the secrets of a run's request in its messages.
-func hideSecrets(r run.Run, messages []run.Message) error {
-	var scenario struct{ Applications model.Applications }
-	_ = json.Unmarshal(r.Details, &scenario) // a run without a scenario has no applications
-	revealed, err := applications.RevealHeaders(scenario.Applications)
-	if err != nil {
-		return err
-	}
-	secrets := secret.NewSet(revealed.Request.Secrets()...)
-	for i, m := range messages {
-		messages[i].Summary = secrets.Hide(m.Summary)
-		messages[i].Body = secrets.Hide(m.Body)
-	}
-	return nil
 }
 
 // Messages returns a run's decoded messages. If the run folder lacks messages between from and until, it first decodes
@@ -107,13 +93,14 @@ func Messages(
 	return folder.ReadMessages(before)
 }
 
-// captureMessages repeats a run and records its messages in capture. It fails if the trace hash differs.
+// captureMessages repeats a run and records its messages in capture. It returns the secrets that they may hold.
+// It fails if the trace hash differs.
 func captureMessages(
 	ctx context.Context, folder run.Folder, before run.Run, capture *trace.Capture, log io.Writer,
-) error {
+) (*secret.Set, error) {
 	scratch, err := os.MkdirTemp("", "muster-messages-")
 	if err != nil {
-		return err
+		return nil, err
 	}
 	defer os.RemoveAll(scratch)
 	if simtestcore.Made(before) {
@@ -122,25 +109,28 @@ func captureMessages(
 		if response.Capture != nil {
 			*capture = *response.Capture
 		}
-		return err
+		return nil, err
 	}
 	on, err := open.Again(ctx, before, log)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	options := simulated.Options{Trace: trace.None, Capture: capture}
 	if options.Follow, err = rerun.Followed(folder); err != nil {
-		return err
+		return nil, err
 	}
 	if err := replay.Repeat(ctx, on, before, options, run.Folder(scratch)); err != nil {
-		return err
+		return nil, err
 	}
 	now, err := run.Folder(scratch).ReadRun()
 	if err == nil && now.TraceHash != before.TraceHash {
-		return fmt.Errorf("this build does not reproduce the run, so its messages would differ; "+
+		return nil, fmt.Errorf("this build does not reproduce the run, so its messages would differ; "+
 			"use the build that made the run, or run it again (%s)", before.Replay)
 	}
-	return err
+	var scenario struct{ Applications model.Applications }
+	_ = json.Unmarshal(before.Details, &scenario)             // the run has parsed it
+	revealed, _ := applications.Reveal(scenario.Applications) // and has needed all values
+	return secret.NewSet(append(applications.Secrets(revealed), on.Programs.Secrets()...)...), err
 }
 
 // runDecoder builds cmd/decode and runs it on a capture.

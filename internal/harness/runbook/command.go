@@ -7,11 +7,13 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
 
 	"muster/model/run"
+	"muster/model/secret"
 	"muster/registries/leftovers"
 )
 
@@ -32,15 +34,22 @@ type Command struct {
 	Timeout time.Duration `json:"timeout_ns"`
 }
 
-// String returns the command as it would be typed into a shell.
-func (c Command) String() string { return run.CommandLine(c.Arguments...) }
+// String returns the command as it would be typed into a shell, without the values that may be secret.
+func (c Command) String() string { return run.CommandLine(secret.Masked.Command(c.Arguments)...) }
+
+// Shown is like String, but also hides some secrets.
+func (c Command) Shown(secrets []secret.Secret) string {
+	return secret.NewSet(secrets...).Hide(c.String())
+}
 
 // errNotStarted is wrapped by the error of a command that certainly did nothing.
 var errNotStarted = errors.New("did not start")
 
 // Execute runs the command with muster's environment, and returns the end of its output. It ends the command and its
-// children at the time limit, or when ctx ends. Neither result contains the secrets.
-func (c Command) Execute(ctx context.Context, secrets Secrets) (output string, err error) {
+// children at the time limit, or when ctx ends. Neither result contains the given secrets or the command's own.
+func (c Command) Execute(ctx context.Context, given []secret.Secret) (output string, err error) {
+	own := secret.Collect(func(collect secret.Replacer) { collect.Command(c.Arguments) })
+	secrets := secret.NewSet(slices.Concat(given, own)...)
 	output, err = c.execute(ctx, secrets)
 	if err == nil {
 		return output, nil
@@ -49,10 +58,10 @@ func (c Command) Execute(ctx context.Context, secrets Secrets) (output string, e
 	if text := strings.TrimSpace(output); text != "" {
 		last = fmt.Sprintf("; its last output: %.300q", text[strings.LastIndexByte(text, '\n')+1:])
 	}
-	return output, fmt.Errorf("%s: %w%s", secrets.Hide(c.String()), err, last)
+	return output, fmt.Errorf("%s: %w%s", c.Shown(given), err, last)
 }
 
-func (c Command) execute(ctx context.Context, secrets Secrets) (string, error) {
+func (c Command) execute(ctx context.Context, secrets *secret.Set) (string, error) {
 	// With a pipe, a server that the command leaves running would die of SIGPIPE, as would the command if muster did.
 	printed, err := os.CreateTemp("", "muster-command-")
 	if err != nil {
@@ -85,7 +94,7 @@ func (c Command) execute(ctx context.Context, secrets Secrets) (string, error) {
 }
 
 // tail returns the last outputLimit bytes of a file, without the secrets.
-func tail(file *os.File, secrets Secrets) string {
+func tail(file *os.File, secrets *secret.Set) string {
 	info, err := file.Stat()
 	if err != nil {
 		return "(the output is lost: " + err.Error() + ")"

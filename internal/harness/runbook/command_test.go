@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/model/secret"
 	"muster/registries/leftovers"
 )
 
@@ -70,26 +71,34 @@ func TestACommandMayLeaveAChildRunning(t *testing.T) {
 }
 
 func TestSecrets(t *testing.T) {
-	secrets := SecretsOf([]string{
+	secrets := secret.NewSet(secret.OfEnvironment([]string{
 		"API_TOKEN=abc1", "ETCDCTL_USER=root:hunter2", "DB=postgres://me:opensesame@db/x", "ODD=0123456789",
-		"NEXT=6789abcdef", "PEM=-----BEGIN-----\nAAAABBBBCCCC\n", "HOME=/home/operator", "SHORT=etcd", "EMPTY_KEY=",
-	})
+		"NEXT=6789abcdef", "PEM=-----BEGIN-----\nAAAABBBBCCCC\n", "HOME=/home/operator", "SHORT=x7", "EMPTY_KEY=",
+	})...)
 	for text, want := range map[string]string{
 		"token abc1.":              "token $API_TOKEN.",
 		"root:hunter2, or hunter2": "$ETCDCTL_USER, or $ETCDCTL_USER",
 		"password opensesame":      "password $DB",
 		"0123456789abcdef":         "$ODD$NEXT",
 		"key: AAAABBBBCCCC":        "key: $PEM",
-		"/home/operator/etcd":      "/home/operator/etcd",
+		"/home/operator/x7":        "/home/operator/$SHORT",
 	} {
 		require.Equal(t, want, secrets.Hide(text))
 	}
 }
 
+func TestACommandHidesItsOwnValues(t *testing.T) {
+	c := script(t, `echo "$A $1"; exit 1`, "https://example.invalid/?b=made-up")
+	c.Arguments = append([]string{"env", "A=x7"}, c.Arguments...)
+	output, err := c.Execute(t.Context(), nil)
+	require.Equal(t, "… https://example.invalid/?b=…\n", output)
+	require.NotRegexp(t, "x7|made-up", err.Error()+c.String())
+}
+
 func TestOutputHasNoSecretsAndIsLimited(t *testing.T) {
 	const token = "zyxwvutsrqponm"
 	t.Setenv("SOME_TOKEN", token)
-	secrets := SecretsOf(os.Environ())
+	secrets := secret.OfEnvironment(os.Environ())
 	output, err := script(t, `env; echo "$SOME_TOKEN"; exit 1`, token).Execute(t.Context(), secrets)
 	require.Contains(t, output, "SOME_TOKEN=$SOME_TOKEN")
 	require.NotContains(t, output+err.Error(), token)

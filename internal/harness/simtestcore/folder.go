@@ -11,6 +11,7 @@ import (
 	"slices"
 
 	"muster/checker"
+	"muster/internal/base/runfiles"
 	"muster/internal/harness/history"
 	"muster/internal/results/signature"
 	"muster/model"
@@ -19,9 +20,12 @@ import (
 	"muster/sim/trace"
 )
 
-// WriteFolder writes an execution as a judged run folder, in place of whatever is there. test is the test's name, and
-// replay the command that repeats it.
+// WriteFolder writes an execution as a judged run folder, in place of anything but a live run. test is the test's
+// name, and replay the command that repeats it.
 func (r Result) WriteFolder(folder run.Folder, test, replay string) error {
+	if err := runfiles.RefuseLive(folder); err != nil {
+		return err
+	}
 	in := r.Applications.addedTo(r.input(test, replay))
 	verdicts := r.verdictsByProperty()
 	for _, v := range verdicts {

@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -15,12 +16,14 @@ import (
 	"strconv"
 	"strings"
 
+	"muster/internal/base/vault"
 	"muster/internal/base/words"
 	"muster/internal/system"
 	"muster/internal/system/fit"
 	"muster/internal/system/open"
 	"muster/internal/system/source"
 	"muster/model/run"
+	"muster/model/secret"
 	"muster/scenarios"
 )
 
@@ -137,7 +140,6 @@ func (a Axes) expand(spec source.Resolved, s scenarios.Scenario, log io.Writer) 
 	var fitted []scenarios.Scenario
 	reasons := map[string]string{} // for what the system does not apply
 	for _, values := range combinations(targets) {
-		variation := run.Variation{Study: fmt.Sprintf("%.6x", sha256.Sum256([]byte(study))), Values: values}
 		edits := map[string]string{}
 		for i, t := range targets {
 			edits[t.path] = t.yaml(values[i].Text)
@@ -145,6 +147,10 @@ func (a Axes) expand(spec source.Resolved, s scenarios.Scenario, log io.Writer) 
 		var adapted scenarios.Scenario
 		var omitted []run.Omission
 		edited, err := s.Edited(edits)
+		variation := run.Variation{Study: fmt.Sprintf("%.6x", sha256.Sum256([]byte(study)))}
+		for i, t := range targets {
+			variation.Values = append(variation.Values, t.shown(values[i], edited, err == nil))
+		}
 		edited.Varied = variation
 		if err == nil {
 			adapted, omitted, err = fit.Adapt(spec.Description, edited)
@@ -168,6 +174,21 @@ func (a Axes) expand(spec source.Resolved, s scenarios.Scenario, log io.Writer) 
 		}
 	}
 	return all, nil
+}
+
+// shown returns a value without its secrets, which a valid edit of a scenario has hidden.
+func (t target) shown(value run.Value, edited scenarios.Scenario, isValid bool) run.Value {
+	if !strings.HasPrefix(t.path, "applications") || t.value.CanInt() || t.value.CanFloat() {
+		return value
+	}
+	f, _, err := fieldsOf(edited).find(t.path, false)
+	if !isValid || err != nil {
+		value.Text = secret.Mark
+	} else if text, _ := json.Marshal(f.value.Interface()); vault.Reference.Match(text) { // it is plain data
+		value.Text = string(text)
+		_ = json.Unmarshal(text, &value.Text) // a text needs no quotes
+	}
+	return value
 }
 
 // combinations returns all ways to choose one value of each target.

@@ -84,8 +84,10 @@ func needsOwnClients(scenario scenarios.Scenario) string {
 
 // refusesApplications returns an error if the system cannot run a scenario's applications.
 func refusesApplications(d system.Description, scenario scenarios.Scenario) error {
-	a := scenario.Applications
+	a, err := applications.Reveal(scenario.Applications)
 	switch {
+	case err != nil:
+		return err
 	case !d.Can.StartNodes:
 		return errors.New("applications cannot run on a --target, because they would register in its real services; " +
 			"let muster start the same registry with --registry")

@@ -10,7 +10,6 @@ import (
 	"slices"
 	"sync/atomic"
 
-	"muster/internal/base/applications"
 	"muster/internal/base/checkout"
 	"muster/internal/harness/programs"
 	"muster/internal/host/progress"
@@ -225,7 +224,6 @@ func (s *System) ranAsDeclared(r run.Run, j scenarios.Job) bool {
 	}
 	file := s.File()
 	before, err := scenarios.Parse(r.Details)
-	j.Scenario.Applications = applications.HideHeaders(j.Scenario.Applications)
 	return err == nil && file.Builds() && r.Options[run.OptionSystemHash] == file.StartHash() &&
 		before.Text() == j.Scenario.Drawn(j.Seed).Text()
 }

@@ -77,7 +77,7 @@ func (v Variant) applicationsWord() string {
 	if !v.Applications.Any() {
 		return ""
 	}
-	text, _ := json.Marshal(v.Applications) // flags give only texts and whole numbers
+	text, _ := json.Marshal(applications.Hide(v.Applications)) // flags give only texts and whole numbers
 	sum := sha256.Sum256(text)
 	return fmt.Sprintf("%s-%x", runs.Word(words.Truncated(v.Applications.Scoped().Name, 30)), sum[:3])
 }

@@ -14,6 +14,7 @@ import (
 	"muster/cmd/workload/internal/worker"
 	"muster/model"
 	"muster/model/run"
+	"muster/model/secret"
 )
 
 // Process is the configuration of one workload process. Only Config is required.
@@ -36,6 +37,8 @@ type Process struct {
 	Consumers    []protocol.Node
 	// Requested holds the URL of Applications.Request at each consumer.
 	Requested []protocol.Node
+	// Secrets are those that a consumer may repeat in a response.
+	Secrets *secret.Set
 	// Providers are the machines whose listed ports are probed.
 	Providers []run.Machine
 	// StandIn, if not empty, makes the process one of the applications instead: "consumer", or a provider's IP address.

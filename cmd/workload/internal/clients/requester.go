@@ -22,7 +22,7 @@ import (
 type requester struct {
 	*worker.Worker
 	request model.Request
-	// secrets are those of the request, which an error page may repeat.
+	// secrets are those of the applications, which an error page may repeat.
 	secrets *secret.Set
 	// consumer has the request's whole URL.
 	consumer protocol.Node
@@ -39,8 +39,7 @@ func (r *roster) joinRequesters() {
 		r.join("user-of-"+consumer.Name, 0, func(w *worker.Worker) (actor, error) {
 			return requester{
 				Worker: w, request: r.Applications.Request.WithDefaults(), consumer: consumer,
-				secrets: secret.NewSet(r.Applications.Request.Secrets()...),
-				service: r.Applications.Scoped(), from: r.Load.WarmUp,
+				secrets: r.Secrets, service: r.Applications.Scoped(), from: r.Load.WarmUp,
 				transport: &http.Transport{DialContext: r.Cluster.Dialer(), DisableKeepAlives: true},
 			}, nil
 		})

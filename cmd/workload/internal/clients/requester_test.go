@@ -50,7 +50,7 @@ func TestRequesterSaysWhyARequestFailed(t *testing.T) {
 		{model.Request{URL: "/hangs", Timeout: 20 * time.Millisecond}, "no response within 20ms", ""},
 		{
 			model.Request{URL: "/denied", Headers: map[string]string{"Authorization": "Bearer made-for-tests"}},
-			"status 401", "wrong token Bearer …",
+			"status 401", "wrong token …",
 		},
 	} {
 		record := requester{

@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/internal/base/runfiles"
 	"muster/internal/harness/dependency"
 	"muster/internal/harness/programs"
 	"muster/internal/harness/runs"
@@ -225,6 +226,9 @@ func (s Search) collect(work string, seed uint64) (Result, error) {
 		replay = append(replay, "--release", s.Release)
 	}
 	r := Result{Seed: seed, Folder: runs.Folder(s.Out, seed, s.Bug.Hyphenated(), runs.Word(variant))}
+	if err := runfiles.RefuseLive(r.Folder); err != nil {
+		return r, err
+	}
 	err = errors.Join(os.RemoveAll(string(r.Folder)), os.CopyFS(string(r.Folder), os.DirFS(string(from))))
 	if err != nil {
 		return r, err

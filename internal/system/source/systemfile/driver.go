@@ -55,6 +55,7 @@ func (f *File) Facts() registries.Facts {
 		ParseLog:   f.logParser(), Ranges: f.Ranges, Triggers: f.triggers(), Store: f.storeFeatures(),
 		Flags:   []string{"--system", f.Path},
 		Options: map[string]string{run.OptionSystem: f.Path, run.OptionSystemHash: f.StartHash()},
+		Secrets: f.secrets(),
 	}
 	facts.Traits.ReadsAnyReplica = slices.Contains(f.Tolerances, checker.StaleRoute)
 	if f.Lists != nil {

@@ -14,9 +14,11 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/internal/base/vault"
 	"muster/internal/results/knownfile"
 	"muster/model/document"
 	"muster/model/run"
+	"muster/model/secret"
 	"muster/registries"
 )
 
@@ -149,9 +151,16 @@ func (f *File) Sources() []string {
 // Builds reports whether the nodes run Server, which muster builds, instead of a command.
 func (f *File) Builds() bool { return !f.Live || len(f.Executable) == 0 }
 
-// StartHash identifies the settings that affect a run, apart from its scenario and its programs.
+// StartHash identifies the settings that affect a run, apart from its scenario and its programs. If the file has
+// secrets, a plus sign and their hash with the user's key follow.
 func (f *File) StartHash() string {
-	return hash(f.Executable, f.Ports, f.Arguments, f.Environment, f.Templates, f.StartInterval, f.Log)
+	s := f.replacedStart(secret.Masked)
+	shared := hash(s.executable, f.Ports, s.arguments, s.environment, f.Templates, f.StartInterval, f.Log)
+	if shared == hash(f.Executable, f.Ports, f.Arguments, f.Environment, f.Templates, f.StartInterval, f.Log) {
+		return shared
+	}
+	keyed := vault.Sum(fmt.Sprintf("system %q %q %q", f.Executable, f.Arguments, f.Environment))
+	return fmt.Sprintf("%s+%.4x", shared, keyed)
 }
 
 // PromisesHash identifies the settings that affect scenarios.
