@@ -43,7 +43,7 @@ func TestLinearizable(t *testing.T) {
 		// c3        [r-]
 		{"once seen, a write stays seen",
 			persistentSketch().registers("c1", a("1"), 1, 9).lists("c2", 2, 3, a("1")).lists("c3", 4, 5),
-			Violated, "is missing, but"},
+			Violated, "4.000–5.000 s: no order that explains the earlier lists"},
 		// c1 [ w1 ]
 		// c2 [ w2 ]
 		// c3        [r1] [r2]

@@ -100,10 +100,10 @@ func TestViolationsAroundALongOutage(t *testing.T) {
 		}, Holds, ""},
 		{"an unknown write is undone", func(s *sequel) {
 			s.register("a").write(model.Register, "b", model.Unknown).shows("b").shows("a")
-		}, Violated, "must have taken"},
+		}, Violated, "also explains this one"},
 		{"an unknown write takes effect twice", func(s *sequel) {
 			s.write(model.Register, "a", model.Unknown).shows("a").register("b").shows("b").shows("a")
-		}, Violated, "must have taken"},
+		}, Violated, "also explains this one"},
 		{"two unknown deregistrations take effect three times", func(s *sequel) {
 			s.write(model.Deregister, "", model.Unknown).write(model.Deregister, "", model.Unknown)
 			s.register("a").list().register("b").list().register("c").list()
@@ -203,5 +203,5 @@ func TestEvidenceAfterALongOutage(t *testing.T) {
 	require.Len(t, evidence.Conflict.Operations, 3)
 	page, err := os.ReadFile(s.in.Folder.Path(evidence.File))
 	require.NoError(t, err)
-	require.Contains(t, string(page), `{version: \"repeated\"} (no answer)`)
+	require.Contains(t, string(page), `{version: \"repeated\"} (no answer yet)`)
 }

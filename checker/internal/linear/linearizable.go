@@ -155,41 +155,68 @@ func incidentsOf(in history.Input, found []wrongList) (all []verdict.Incident) {
 func (c serviceOrder) service(
 	ctx context.Context, in history.Input, service model.Service, steps []step,
 ) ([]wrongList, int, linearizability.Result) {
-	deadline := time.Now().Add(in.Bounds.Linearize)
+	var evidence []wrongList
+	// Direct contradictions need no search and make the clearest evidence.
+	found := contradictions(steps)
+	if len(found) > 0 {
+		evidence = c.contradicted(ctx, in, service, steps, found)
+		steps = withoutLists(steps, found) // the others may still contradict each other
+	}
+	unordered, of, result := unorderedPart(ctx, steps, time.Now().Add(in.Bounds.Linearize))
+	switch {
+	case result == linearizability.Unordered:
+		e, prefix := disordered(service, unordered, of, history.SearchBudget(ctx, in.Bounds))
+		if len(found) == 0 && prefix != nil { // a service has one picture
+			e = c.pictured(ctx, in, e, prefix, service)
+		}
+		return append(evidence, wrongList{Evidence: e}), len(found) + 1, result
+	case len(found) > 0:
+		return evidence, len(found), linearizability.Unordered
+	}
+	return nil, 0, result
+}
+
+// withoutLists returns the steps without the lists of some contradictions.
+func withoutLists(steps []step, found []contradiction) []step {
+	isWrong := map[stepID]bool{}
+	for _, f := range found {
+		isWrong[f.read.id()] = true
+	}
+	return slices.DeleteFunc(slices.Clone(steps), func(s step) bool { return isWrong[s.id()] })
+}
+
+// unorderedPart searches for an order of a service's steps. If there is none, it returns the steps of one instance that
+// have none either, or else all steps. of says which.
+func unorderedPart(
+	ctx context.Context, steps []step, deadline time.Time,
+) (part []step, of string, _ linearizability.Result) {
 	budget := func(steps int) *linearizability.Budget { return linearizability.NewBudget(ctx, steps, deadline) }
 	narrowed := narrow(steps)
-	// Direct contradictions need no search and make the clearest evidence.
-	if found := contradictions(narrowed); len(found) > 0 {
-		return c.contradicted(ctx, in, service, steps, found), len(found), linearizability.Unordered
-	}
 	// Most histories linearize at once, which saves a search per instance.
 	brief := budget(min(linearizability.MaxSteps, briefSteps*len(steps)))
 	if searchNarrowed(narrowed, brief) == linearizability.Ordered {
-		return nil, 0, linearizability.Ordered
+		return nil, "", linearizability.Ordered
 	}
 	// Searching each instance separately keeps unknown outcomes from multiplying.
 	exhausted := false
 	for _, key := range keysOf(steps) {
-		of := only(steps, key)
-		switch search(of, budget(linearizability.MaxSteps)) {
+		part := only(steps, key)
+		switch search(part, budget(linearizability.MaxSteps)) {
 		case linearizability.Unordered:
-			return c.disordered(ctx, in, service, of, "of "+key.String()), 1, linearizability.Unordered
+			return part, "of " + key.String(), linearizability.Unordered
 		case linearizability.GaveUp:
 			exhausted = true
 		}
 	}
 	if exhausted {
-		return nil, 0, linearizability.GaveUp
+		return nil, "", linearizability.GaveUp
 	}
 	// A list shows all instances at one moment, so they must fit together too.
 	together := linearizability.Unordered
 	if !refuted(narrowed, budget(linearizability.MaxSteps)) {
 		together = searchNarrowed(narrowed, budget(linearizability.MaxSteps))
 	}
-	if together == linearizability.Unordered {
-		return c.disordered(ctx, in, service, steps, "of all instances together"), 1, together
-	}
-	return nil, 0, together
+	return steps, "of all instances together", together
 }
 
 // contradicted returns evidence of contradictions, the stalest first. The earliest gets a picture.
@@ -226,17 +253,15 @@ func (f contradiction) evidence(service model.Service) verdict.Evidence {
 	return e
 }
 
-// disordered returns evidence for the first list that makes the steps non-linearizable.
-func (c serviceOrder) disordered(
-	ctx context.Context, in history.Input, service model.Service, steps []step, of string,
-) []wrongList {
-	b := history.SearchBudget(ctx, in.Bounds)
+// disordered returns evidence for the first list that makes the steps non-linearizable, and the steps up to its answer.
+// These are nil if the budget runs out.
+func disordered(
+	service model.Service, steps []step, of string, b *linearizability.Budget,
+) (_ verdict.Evidence, prefix []step) {
 	culprit, ok := unexplained(steps, b)
 	if !ok {
-		return []wrongList{
-			{Evidence: verdict.Evidence{Service: &service,
-				Text: fmt.Sprintf("no order explains the %d operations %s", len(steps), of)}},
-		}
+		text := fmt.Sprintf("no order explains the %d operations %s", len(steps), of)
+		return verdict.Evidence{Service: &service, Text: text}, nil
 	}
 	text := fmt.Sprintf("no order that explains the earlier lists %s also explains this one, which %s",
 		of, culprit.showsOrLacks(instanceNames(steps)))
@@ -247,7 +272,7 @@ func (c serviceOrder) disordered(
 	}), b)
 	e.Orders = whyNoOrder(minimal)
 	e.Conflict = conflictOf(minimal)
-	return []wrongList{{Evidence: c.pictured(ctx, in, e, until(steps, culprit.returned), service)}}
+	return e, until(steps, culprit.returned)
 }
 
 // pictured adds a picture to a piece of evidence.

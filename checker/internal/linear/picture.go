@@ -36,10 +36,14 @@ func draw(in history.Input, name string, steps []step, b *linearizability.Budget
 	if in.Folder == "" {
 		return "", nil
 	}
-	ordered, unknown := setAside(narrow(steps))
+	ordered, unknown := setAside(steps)
+	origins := map[stepID]string{} // setAside ends an unanswered Update at once
+	for _, s := range steps {
+		origins[s.id()] = s.origin()
+	}
 	drawn := operations(ordered)
 	for i, s := range ordered {
-		drawn[i].Metadata = html.EscapeString(s.origin())
+		drawn[i].Metadata = html.EscapeString(origins[s.id()])
 	}
 	info := linearizability.PartialOrders(specification(unknown), drawn, b)
 	info.AddAnnotations(unknownAnnotations(unknown))
@@ -56,7 +60,11 @@ func draw(in history.Input, name string, steps []step, b *linearizability.Budget
 
 // origin says who asked which node, and when.
 func (s step) origin() string {
-	return fmt.Sprintf("%s, operation %d at %s, %s", s.client, s.op, s.node, facts.Between(s.invoked, s.returned))
+	when := facts.Between(s.invoked, s.returned)
+	if s.returned == facts.Never {
+		when += " yet" // a picture ends with the wrong list
+	}
+	return fmt.Sprintf("%s, operation %d at %s, %s", s.client, s.op, s.node, when)
 }
 
 // unknownAnnotations marks the moment from which each write of the reserve may take effect, in a row for each instance.
@@ -64,7 +72,7 @@ func unknownAnnotations(unknown reserve) (annotations []porcupine.Annotation) {
 	for _, u := range unknown.instances {
 		for _, w := range u.writes {
 			annotations = append(annotations, porcupine.Annotation{
-				Tag: u.key.String(), Start: int64(w.invoked), Description: w.describe() + " (no answer)",
+				Tag: u.key.String(), Start: int64(w.invoked), Description: w.describe() + " (no answer yet)",
 				Details: w.origin(),
 			})
 		}

@@ -199,7 +199,7 @@ func TestNarrowingChangesNothing(t *testing.T) {
 		}
 		plain := plainSearch(steps, unlimited())
 		require.Equal(t, plain, search(steps, unlimited()), "seed %d", seed)
-		if found := contradictions(narrow(steps)); len(found) > 0 {
+		if found := contradictionsWithin(narrow(steps)); len(found) > 0 {
 			require.Equal(t, linearizability.Unordered, plain, "seed %d: %s", seed, found[0].why)
 		}
 		for _, key := range keysOf(steps) {
@@ -328,7 +328,7 @@ func TestSearchStopsByItsSteps(t *testing.T) {
 	},
 		step{reads: true, invoked: 220, returned: 230})
 	small := linearizability.NewBudget(context.Background(), 1000, time.Now().Add(time.Hour))
-	require.Equal(t, linearizability.GaveUp, search(steps, small))
+	require.Equal(t, linearizability.GaveUp, searchNarrowed(narrow(steps), small))
 	require.False(t, small.Spend(1))
 }
 

@@ -19,7 +19,7 @@ const briefSteps = 20
 // search looks for an order of steps in which a single PersistentService would have shown every list as it was.
 func search(steps []step, b *linearizability.Budget) linearizability.Result {
 	narrowed := narrow(steps)
-	if refuted(narrowed, b) {
+	if len(contradictionsWithin(narrowed)) > 0 || refuted(narrowed, b) {
 		return linearizability.Unordered
 	}
 	return searchNarrowed(narrowed, b)
@@ -61,7 +61,7 @@ func specification(unknown reserve) porcupine.Model {
 				return fmt.Sprintf("%s: %s", s.describe(), s.listing)
 			}
 			if s.returned == facts.Never {
-				return s.describe() + " (no answer)"
+				return s.describe() + " (no answer yet)"
 			}
 			return s.describe()
 		},

@@ -29,8 +29,12 @@ type contradiction struct {
 //	list v1                    [---]   wrong: v2 took effect before the list began
 //
 // Most violations are of this kind: stale reads, lost writes and instances that nobody registered. The check is sound
-// but incomplete; the search finds the rest.
-func contradictions(steps []step) []contradiction {
+// but incomplete; the search finds the rest. It uses the recorded intervals, so no list is blamed for another's fault.
+func contradictions(steps []step) []contradiction { return contradictionsWithin(asRecorded(steps)) }
+
+// contradictionsWithin is like contradictions, but takes the intervals as they are. If they were narrowed, a result
+// shows only that there is no order.
+func contradictionsWithin(steps []step) []contradiction {
 	writes := writesIn(steps)
 	keys := keysOf(steps)
 	writesOfKeys := make([]*writesOn, len(keys))
@@ -65,6 +69,9 @@ func contradict(s observation, on *writesOn) (why string, behind time.Duration) 
 		return "", 0
 	}
 	if s.shows != "" && on.lastShowing(s) == nil {
+		if on.disables() {
+			return fmt.Sprintf("shows %s, which nobody had written as an enabled instance by then", s.shows), 0
+		}
 		return fmt.Sprintf("shows %s, which nobody had written by then", s.shows), 0
 	}
 	why = "is missing"
@@ -74,6 +81,12 @@ func contradict(s observation, on *writesOn) (why string, behind time.Duration) 
 	why += fmt.Sprintf(", but %s by %s must have taken effect by %s",
 		replaced.write, replaced.client, words.Seconds(replaced.returned))
 	return why, s.invoked - replaced.returned
+}
+
+// disables reports whether a write registers the instance as disabled.
+func (of *writesOn) disables() bool {
+	hides := func(w *step) bool { return w.write.Shows() == "" && !deregisters(w.write) }
+	return slices.ContainsFunc(of.all.steps, hides)
 }
 
 // lastShowing returns the last write that matches s and was invoked before s returned, or nil.
@@ -90,21 +103,15 @@ func (of *writesOn) lastShowing(s observation) (last *step) {
 	return last
 }
 
-// smallest returns a minimal set of steps that shows a contradiction. It includes other lists only if they are needed
-// to show when a write took effect.
+// smallest returns a minimal set of steps that shows a contradiction: its list, and some writes.
 func (c contradiction) smallest(steps []step, b *linearizability.Budget) []step {
 	if c.behind == 0 {
 		return only([]step{c.read}, c.key)
 	}
-	steps = only(steps, c.key)
-	alone := slices.DeleteFunc(slices.Clone(steps), func(s step) bool {
+	return smallest(slices.DeleteFunc(only(steps, c.key), func(s step) bool {
 		otherList := s.reads && s.id() != c.read.id()
 		return s.invoked > c.read.returned || otherList
-	})
-	if search(alone, b) == linearizability.Unordered {
-		steps = alone
-	}
-	return smallest(steps, b)
+	}), b)
 }
 
 // pickContradictions returns up to limit contradictions: the stalest, then the earliest ones. drawn is the index of

@@ -22,6 +22,8 @@ type step struct {
 	// The step took effect at one moment between these two. A write of unknown outcome returns never.
 	invoked  time.Duration
 	returned time.Duration
+	// recorded is the step as the history has it, if narrow has made this one.
+	recorded *step
 
 	client string
 	op     int64
@@ -135,8 +137,14 @@ type observation struct {
 //	so               [------------------]
 //
 // Instances with an Update are left alone, because their listed content is unknown.
+//
+// It takes every list to be right, so one wrong list moves writes away from correct ones. Narrowed intervals can show
+// that there is no order, but not which list is to blame.
 func narrow(steps []step) []step {
 	narrowed := slices.Clone(steps)
+	for i := range narrowed {
+		narrowed[i].recorded = cmp.Or(steps[i].recorded, &steps[i])
+	}
 	for key, of := range writesIn(narrowed) {
 		if of.updated {
 			continue
@@ -149,6 +157,17 @@ func narrow(steps []step) []step {
 		}
 	}
 	return narrowed
+}
+
+// asRecorded undoes narrow.
+func asRecorded(steps []step) []step {
+	steps = slices.Clone(steps)
+	for i, s := range steps {
+		if s.recorded != nil {
+			steps[i] = *s.recorded
+		}
+	}
+	return steps
 }
 
 // observationsOf returns what lists showed of an instance, in the order in which they began.

@@ -83,8 +83,9 @@ const (
 // keyOp is an operation on one key. The value of an absent key is "".
 type keyOp struct {
 	*model.Operation
-	key     string
-	from    time.Duration // the earliest time of its effect
+	key string
+	// after, if not nil, is the latest write that a range shows, if that was invoked after the range.
+	after   *storeWrite
 	needs   keyCondition
 	operand string
 	writes  bool
@@ -110,7 +111,7 @@ func keyOpsOf(in history.Input, log *writeLog) (ops map[string][]keyOp, reads in
 	// Without Data.Found, a delete's revision proves a key only in a store that gives other deletes none.
 	discerning := slices.ContainsFunc(log.all, foundNothing)
 	for _, w := range log.all {
-		t := keyOp{Operation: w.Operation, key: w.Key, from: w.Invoked.T, writes: true, value: w.Value}
+		t := keyOp{Operation: w.Operation, key: w.Key, writes: true, value: w.Value}
 		provenByRevision := w.Revision > 0 && discerning
 		foundKey := resultOf(w.Operation).Found || provenByRevision
 		switch call := w.Invoked.Call; {
@@ -134,7 +135,7 @@ func keyOpsOf(in history.Input, log *writeLog) (ops map[string][]keyOp, reads in
 		if asked == nil {
 			continue
 		}
-		t := keyOp{Operation: o, key: asked.Key, from: o.Invoked.T}
+		t := keyOp{Operation: o, key: asked.Key}
 		switch {
 		case failedCompare(o) && log.mayHaveMetDelete(o): // it observes nothing
 		case failedCompare(o):
@@ -179,15 +180,18 @@ func (t *keyOp) compare(needs keyCondition, log *writeLog) {
 // addRange adds a range as a read of every key. A range is one snapshot, so none of these reads can precede a write
 // that it shows.
 func addRange(ops map[string][]keyOp, o *model.Operation, log *writeLog) {
-	from, values := o.Invoked.T, map[string]string{}
+	read := keyOp{Operation: o, needs: equalValue}
+	values := map[string]string{}
 	for _, e := range o.Completed.Data.Entries {
 		values[e.Key] = e.Value
-		if w := log.sourceOf(e, o.Completed.T); w != nil {
-			from = max(from, w.Invoked.T)
+		if w := log.sourceOf(e, o.Completed.T); w != nil && w.Invoked.T > read.from() {
+			read.after = w
 		}
 	}
 	for key, of := range ops {
-		ops[key] = append(of, keyOp{Operation: o, key: key, from: from, needs: equalValue, operand: values[key]})
+		read.key = key
+		read.operand = values[key]
+		ops[key] = append(of, read)
 	}
 }
 
@@ -212,6 +216,14 @@ func countUnseen(ops []keyOp, unseen []*storeWrite, leased bool) {
 			return unseen[j].Invoked.T > ops[i].returned()
 		})]
 	}
+}
+
+// from returns the earliest time of the effect.
+func (t keyOp) from() time.Duration {
+	if t.after != nil {
+		return t.after.Invoked.T
+	}
+	return t.Invoked.T
 }
 
 // returned returns the time of the answer, or never.
@@ -287,7 +299,7 @@ func orderOf(ops []keyOp, b *linearizability.Budget) linearizability.Result {
 			clients[t.Invoked.Client] = len(clients)
 		}
 		operations = append(operations, porcupine.Operation{
-			ClientId: clients[t.Invoked.Client], Input: t, Call: int64(t.from), Return: int64(t.returned()),
+			ClientId: clients[t.Invoked.Client], Input: t, Call: int64(t.from()), Return: int64(t.returned()),
 		})
 	}
 	return linearizability.Search(register, operations, b)
@@ -322,6 +334,9 @@ func knownAt(ops []keyOp, last keyOp) []keyOp {
 			open := *t.Operation
 			open.Completed.Phase = model.Unknown
 			t.Operation = &open
+			if t.Invoked.Call == model.Delete {
+				t.needs = anyValue // only its answer says what it found
+			}
 			until = append(until, t)
 		}
 	}
@@ -333,6 +348,9 @@ func (t keyOp) describe() string {
 	switch call := t.Invoked.Call; {
 	case call == model.Get:
 		return fmt.Sprintf("read %q from %s", t.operand, t.key)
+	case call == model.Range && t.after != nil:
+		return fmt.Sprintf("read %q from %s in a range that also shows the %s, sent at %s", t.operand, t.key,
+			describeWrite(t.after.Invoked), words.Seconds(t.after.Invoked.T))
 	case call == model.Range:
 		return fmt.Sprintf("read %q from %s in a range", t.operand, t.key)
 	case !t.writes && t.Invoked.Data.Old != nil:
@@ -344,5 +362,13 @@ func (t keyOp) describe() string {
 	case call == model.Delete && t.needs == otherValue:
 		return fmt.Sprintf("got the response that its delete of %s found the key", t.key)
 	}
-	return fmt.Sprintf("got an acknowledgement of its %s", describeWrite(t.Invoked))
+	return "got an acknowledgement of its " + t.describeCall()
+}
+
+// describeCall names a write, with the value that it needs if it is a swap.
+func (t keyOp) describeCall() string {
+	if t.Invoked.Call == model.Swap && t.needs == equalValue {
+		return fmt.Sprintf("%s, which expects %q", describeWrite(t.Invoked), t.operand)
+	}
+	return describeWrite(t.Invoked)
 }

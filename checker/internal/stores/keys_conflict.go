@@ -32,7 +32,7 @@ func conflictOf(ops []keyOp, culprit keyOp, b *linearizability.Budget) *verdict.
 		text := t.describe()
 		showsNothing := t.needs == anyValue || t.returned() == facts.Never
 		if t.writes && showsNothing {
-			text = describeWrite(t.Invoked)
+			text = t.describeCall()
 		}
 		when := facts.Between(t.Invoked.T, t.returned())
 		if t.returned() == facts.Never {
@@ -40,7 +40,7 @@ func conflictOf(ops []keyOp, culprit keyOp, b *linearizability.Budget) *verdict.
 		}
 		all = append(all, verdict.ConflictingOperation{
 			Client: t.Invoked.Client, Node: t.Completed.Node, Text: text, When: when,
-			From: int64(t.from), To: int64(t.returned()), Open: t.returned() == facts.Never,
+			From: int64(t.Invoked.T), To: int64(t.returned()), Open: t.returned() == facts.Never,
 			Culprit: t.Operation == culprit.Operation,
 		})
 	}
@@ -66,6 +66,15 @@ func withoutUnobserved(ops []keyOp, from, to int, b *linearizability.Budget) []k
 				kept = append(kept, ops[i])
 			}
 		}
+		// Without any write, a key that was found would look made up.
+		made := func(w keyOp) bool { return w.writes && w.value != "" && w.Invoked.T < observer.Invoked.T }
+		foundKey := observer.needs == otherValue && observer.operand == ""
+		for i := to - 1; i >= from && foundKey && !slices.ContainsFunc(kept, made); i-- {
+			if made(ops[i]) {
+				restored[i] = true
+				kept = append(kept, ops[i])
+			}
+		}
 	}
 	fewer := slices.Clone(ops[:from])
 	for i := from; i < len(ops); i++ {
@@ -79,8 +88,8 @@ func withoutUnobserved(ops []keyOp, from, to int, b *linearizability.Budget) []k
 // overwrittenBefore returns a time such that every write answered before it was overwritten when t began.
 func (t keyOp) overwrittenBefore(ops []keyOp) (latest time.Duration) {
 	for _, w := range ops {
-		if w.writes && w.returned() < t.from {
-			latest = max(latest, w.from)
+		if w.writes && w.returned() < t.from() {
+			latest = max(latest, w.from())
 		}
 	}
 	return latest
