@@ -30,6 +30,9 @@ const (
 	year = 365 * day
 )
 
+// longestRun is the limit of a run's length.
+const longestRun = 30 * day
+
 // interval is the limit of a time after which something repeats.
 var interval = Limit{float64(time.Millisecond), year}
 
@@ -40,7 +43,7 @@ var zoneDelay = Limit{Most: float64(time.Second)}
 // that is missing here is a share, or is bounded by another field.
 var limits = map[string]Limit{
 	"name":                          {Most: 200},
-	"lasts":                         {Most: 30 * day},
+	"lasts":                         {Most: longestRun},
 	"shift":                         {Most: day},
 	"shift_within":                  {float64(time.Millisecond), day},
 	"draw.stretch":                  {Most: 1000},
@@ -146,6 +149,9 @@ func (l Limit) Format(number float64, t reflect.Type) string {
 	return time.Duration(min(number, 9.2e18)).String()
 }
 
+// inDays writes a time as the errors about limits do.
+func inDays(d time.Duration) string { return Limit{}.Format(float64(d), reflect.TypeOf(d)) }
+
 // beyondLimits returns a problem for each part of a value that exceeds its limit. path is the value's path for LimitOf,
 // and field is the same with indexes.
 func beyondLimits(v reflect.Value, path, field string) (wrong []problem) {
@@ -157,9 +163,12 @@ func beyondLimits(v reflect.Value, path, field string) (wrong []problem) {
 		return beyondLimits(v.Elem(), path, field)
 	case v.Kind() == reflect.Struct:
 		for i := range v.NumField() {
+			member := v.Type().Field(i)
 			key := "" // an embedded struct has none
-			if keys := document.Keys(v.Type().Field(i)); keys != nil {
+			if keys := document.Keys(member); keys != nil {
 				key = keys[0]
+			} else if !member.Anonymous {
+				continue // no file has it
 			}
 			if key != "" && path != "" {
 				key = "." + key
@@ -207,6 +216,12 @@ func (s Scenario) limitProblems() []problem {
 	if all := s.Cluster.Nodes + s.Cluster.Spares; all > MaxNodes {
 		return []problem{{"cluster.spares",
 			fmt.Errorf("nodes and spares together must be at most %d, got %d", MaxNodes, all)}}
+	}
+	for i, step := range s.Plan {
+		if end := step.At + step.Within + step.Fault.For; end >= time.Duration(longestRun) {
+			return []problem{{fmt.Sprintf("plan[%d]", i), fmt.Errorf("step %d ends at %s, but the longest run lasts %s",
+				i+1, inDays(end), inDays(time.Duration(longestRun)))}}
+		}
 	}
 	if s.Draw != nil && s.Draw.Until-s.Draw.From > longestDraw {
 		return []problem{{"draw.until",
