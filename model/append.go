@@ -80,6 +80,9 @@ func (r Record) AppendJSON(to []byte) ([]byte, error) {
 	if r.NotRegistered {
 		to = append(to, `,"not_registered":true`...)
 	}
+	if r.Canceled {
+		to = append(to, `,"canceled":true`...)
+	}
 	to = appendSome(to, "body", r.Body)
 	to = appendNumber(to, "took_ns", int64(r.Took))
 	if len(r.Entries) > 0 {

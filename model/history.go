@@ -254,6 +254,8 @@ type Record struct {
 	Malformed bool `json:"malformed,omitempty"`
 	// NotRegistered is set if a Heartbeat failed because its instance is unknown. A driver may not have had to ask.
 	NotRegistered bool `json:"not_registered,omitempty"`
+	// Canceled is set if the client stopped waiting before its timeout, as it does when the run ends.
+	Canceled bool `json:"canceled,omitempty"`
 	// Body is the content of a successful answer to Send, over gRPC or from a route below /ns/, up to 64 KiB.
 	Body string `json:"body,omitempty"`
 	// Took is the duration of a request to a consumer; see Requested.

@@ -118,12 +118,13 @@ func (s *story) calls() map[account.Row][]*model.Operation {
 	return s.byRow
 }
 
-// measured returns the operations that the figures count, which are those outside the roll calls.
+// measured returns the operations that the figures count, without the roll calls and what muster cut short.
 func (s *story) measured() []*model.Operation {
 	if s.counted == nil {
 		operations := s.operations()
 		for i := range operations {
-			if o := &operations[i]; !model.OfRollCall(o.Invoked.Client, o.Invoked.Service) {
+			o := &operations[i]
+			if !model.OfRollCall(o.Invoked.Client, o.Invoked.Service) && !facts.IsCutShort(o, s.Run.Lasted) {
 				s.counted = append(s.counted, o)
 			}
 		}

@@ -148,7 +148,7 @@ func (d *diagnosis) describeCalls() (count []clause, causes []Sentence) {
 	var total, slow int
 	var failed []*model.Operation
 	for _, o := range d.in.Operations {
-		if isOfClient(o) {
+		if isOfClient(o) && !facts.IsCutShort(o, d.in.End) {
 			total++
 			if o.Completed.Phase != model.OK {
 				failed = append(failed, o)

@@ -29,14 +29,14 @@ type counted struct {
 func countedIn(whole history.Input) *counted {
 	type key struct{}
 	return history.Cached(whole, key{}, func(in history.Input) *counted {
-		calls := slices.Concat(slices.DeleteFunc(slices.Clone(in.Operations()), unfairIn(in)), in.Probes())
+		fair := slices.DeleteFunc(slices.Clone(in.Operations()), unfairIn(in))
+		calls := finished(in, append(fair, in.Probes()...))
 		slices.SortStableFunc(calls, func(a, b *model.Operation) int { return cmp.Compare(a.Invoked.T, b.Invoked.T) })
 		c := &counted{byRow: map[account.Row][]*model.Operation{}, answersByRow: map[account.Row][]*model.Operation{}}
 		design := in.Design()
 		for _, o := range calls {
 			row, hasRow := design.RowOf(&o.Invoked)
-			switch wasSent := o.Completed.Error != model.ClosedConnection; {
-			case !wasSent || cutShort(in, o):
+			switch {
 			case facts.FoundNoInstance(o):
 				answered := *o
 				answered.Completed.Phase = model.OK
@@ -73,9 +73,9 @@ func unfairIn(in history.Input) func(*model.Operation) bool {
 	}
 }
 
-// cutShort reports whether a call had just been sent when the run ended.
-func cutShort(in history.Input, o *model.Operation) bool {
-	return o.Completed.Phase == model.Unknown && o.Completed.T >= in.End() && in.End()-o.Invoked.T < facts.Noticeable
+// finished returns some calls without those that muster has cut short.
+func finished(in history.Input, calls []*model.Operation) []*model.Operation {
+	return selected(calls, func(o *model.Operation) bool { return !facts.IsCutShort(o, in.End()) })
 }
 
 // troubled reports whether a call failed or was slow.

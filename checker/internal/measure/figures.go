@@ -182,10 +182,7 @@ func Measure(whole history.Input, verdicts []verdict.Verdict) Figures {
 	if elections := history.LeaderEvents(in.Events); len(elections) > 0 {
 		figures.FirstElection = unlessZero(elections[0].T)
 	}
-	all, _ := facts.Grouped(in.Operations(), func(o *model.Operation) facts.Kind {
-		kind, _ := in.Design().KindOf(&o.Invoked)
-		return kind
-	}, cmp.Compare[facts.Kind])
+	all := callsByKind(in, facts.Kinds)
 	for _, kind := range facts.Kinds {
 		if len(all[kind]) > 0 {
 			figures.Operations = append(figures.Operations, operationFigures(in, kind, all[kind], outages))

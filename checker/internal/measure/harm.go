@@ -42,7 +42,7 @@ func harmOf(in history.Input, outages []account.Outage) *Harm {
 		Missing: seconds(facts.FlawMissing), Unhealthy: seconds(facts.FlawUnhealthy),
 		Dead: seconds(facts.FlawLingering), Stale: seconds(facts.FlawLost), PushDelay: latencyOf(pushDelays(in)),
 	}
-	if probes := in.Probes(); len(probes) > 0 {
+	if probes := finished(in, in.Probes()); len(probes) > 0 {
 		harm.Probe = new(operationFigures(in, account.Probe, probes, outages))
 		harm.Probe.Kind = facts.PersistentWrite
 	}

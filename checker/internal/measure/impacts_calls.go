@@ -20,13 +20,12 @@ import (
 
 // This file measures the impacts that the clients' calls show.
 
-// callsByKind returns the clients' calls of some kinds, by kind. It omits those that had just been sent when the run
-// ended.
-func callsByKind(in history.Input, calls []*model.Operation, kinds []facts.Kind) map[facts.Kind][]*model.Operation {
+// callsByKind returns the clients' calls of some kinds, by kind.
+func callsByKind(in history.Input, kinds []facts.Kind) map[facts.Kind][]*model.Operation {
 	of := map[facts.Kind][]*model.Operation{}
-	for _, o := range calls {
+	for _, o := range finished(in, in.Operations()) {
 		kind, ok := in.Design().KindOf(&o.Invoked)
-		if ok && slices.Contains(kinds, kind) && !cutShort(in, o) {
+		if ok && slices.Contains(kinds, kind) {
 			of[kind] = append(of[kind], o)
 		}
 	}
@@ -95,7 +94,7 @@ func fromMilliseconds(ms float64) time.Duration { return time.Duration(ms * floa
 // slowestOf measures the highest 99th percentile of some kinds of calls.
 func slowestOf(noun string, kinds ...facts.Kind) measureFunc {
 	return func(in history.Input, i *verdict.Impact) conclude.Doubt {
-		series, why := callsByKind(in, in.Operations(), kinds), noCalls(noun)
+		series, why := callsByKind(in, kinds), noCalls(noun)
 		for _, kind := range kinds {
 			calls := slices.DeleteFunc(series[kind], func(o *model.Operation) bool {
 				return o.Completed.Phase != model.OK
@@ -126,7 +125,7 @@ func callEvidence(o *model.Operation, format string, arguments ...any) verdict.E
 // failuresOf counts the calls of some kinds that did not succeed.
 func failuresOf(noun string, kinds ...facts.Kind) measureFunc {
 	return func(in history.Input, i *verdict.Impact) conclude.Doubt {
-		series, why := callsByKind(in, in.Operations(), kinds), noCalls(noun)
+		series, why := callsByKind(in, kinds), noCalls(noun)
 		for _, kind := range kinds {
 			for _, o := range series[kind] {
 				why = (conclude.Doubt{})

@@ -70,7 +70,8 @@ func cutsOf(in history.Input) []CutFigures {
 		}
 		during := facts.Span{From: s.At, To: cmp.Or(s.Until, end)}
 		for i := range sides {
-			sides[i].Calls = callsOf(in, facts.InvokedDuring(in.Operations(), during), func(o *model.Operation) bool {
+			calls := finished(in, facts.InvokedDuring(in.Operations(), during))
+			sides[i].Calls = callsOf(in, calls, func(o *model.Operation) bool {
 				return slices.Contains(sides[i].Nodes, at(o))
 			})
 		}

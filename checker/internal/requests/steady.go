@@ -122,7 +122,7 @@ const hangsAfter = 2 * time.Second
 // have closed the gRPC connection of a client that was silent. denied says whether o is among deniedHeartbeats.
 func (u undisturbed) failed(o *model.Operation, denied bool) bool {
 	switch answer := o.Completed; {
-	case answer.Phase == model.OK:
+	case answer.Phase == model.OK, facts.IsCutShort(o, u.Times.End):
 		return false
 	case answer.Status == 0 && answer.NotRegistered:
 		return denied

@@ -24,6 +24,15 @@ func InvokedDuring(operations []*model.Operation, during Span) []*model.Operatio
 	return operations[:sort.Search(len(operations), func(i int) bool { return operations[i].Invoked.T > during.To })]
 }
 
+// IsCutShort reports whether muster itself left a call without an answer, so that it says nothing about the registry:
+// its client closed the connection or canceled it, or the run ended at a time. A call that was slow by then has failed.
+func IsCutShort(o *model.Operation, end time.Duration) bool {
+	wasOpenAtEnd := o.Completed.Phase == model.Unknown && o.Completed.T >= end
+	wasInterrupted := wasOpenAtEnd || o.Completed.Canceled
+	wasJustSent := wasInterrupted && o.Completed.T-o.Invoked.T < Noticeable
+	return wasJustSent || o.Completed.Error == model.ClosedConnection
+}
+
 // FoundNoInstance reports whether a heartbeat learned that its instance is unknown, as it must after an expiry. That is
 // neither a success nor a sign of an outage. Older histories show it only by the status, and only for Nacos's API.
 func FoundNoInstance(o *model.Operation) bool {

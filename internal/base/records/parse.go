@@ -120,6 +120,7 @@ func (p *parser) record(line []byte) (r model.Record, ok bool) {
 	}
 	r.Malformed = p.skip(`,"malformed":true`)
 	r.NotRegistered = p.skip(`,"not_registered":true`)
+	r.Canceled = p.skip(`,"canceled":true`)
 	if p.skip(`,"body":`) {
 		r.Body = p.text()
 	}

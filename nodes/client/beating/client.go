@@ -50,6 +50,11 @@ type Options struct {
 	// then also ignores pushes from any node but the one that answered its last poll. It polls that node
 	// first, because waiting for a dead one each time would let its subscription expire.
 	Steady time.Duration
+	// Patience is for how long a new subscription waits for its first instance: an empty list does not delay its polls.
+	Patience time.Duration
+	// Lead, from 0 to 1, is the share by which the pause after the first poll that finds an instance is shortened. It
+	// lets clients that have subscribed together poll at different times.
+	Lead float64
 	// OnRefusal, if not nil, is called when a poll fails, with the index of the last node tried. Polling continues.
 	OnRefusal func(node int, service model.Service, err error)
 }

@@ -123,15 +123,25 @@ func (c *Client) keepPolling(ctx context.Context, w subscriptionKey, s *subscrip
 		return
 	}
 	failures := 0
-	for wait := firstPoll; pause(ctx, min(wait<<failures, pollLimit)); {
+	interval := firstPoll
+	lead := c.options.Lead
+	patience := c.options.Patience
+	for wait := firstPoll; pause(ctx, min(wait, pollLimit)); {
 		answer, listing := c.poll(ctx, w, s)
 		if answer.Outcome == model.OK && listing.CacheFor > 0 {
-			wait = listing.CacheFor
+			interval = listing.CacheFor
 		}
-		if answer.Outcome != model.OK || len(listing.Instances) == 0 {
+		switch isAnswered := answer.Outcome == model.OK; {
+		case isAnswered && len(listing.Instances) == 0 && patience > wait:
+			patience -= wait
+		case !isAnswered || len(listing.Instances) == 0:
 			failures = min(failures+1, failureLimit)
-		} else {
+			wait = interval << failures
+		default:
 			failures = 0
+			patience = 0
+			wait = interval - time.Duration(lead*float64(interval))
+			lead = 0
 		}
 	}
 }

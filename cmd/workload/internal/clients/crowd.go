@@ -11,14 +11,14 @@ import (
 
 // This file draws the phases of periodic work, which real clients do not share; see worker.IsCrowd.
 
-// pollingLead returns how long before the end of the warm-up a subscriber begins to poll. Subscribers that poll in
+// pollingPhase returns by which share of their interval the polls of a subscriber are early. Subscribers that poll in
 // phase all miss a short episode or all meet it, so a few of them make a crowd.
-func pollingLead(w *worker.Worker, load model.Load) time.Duration {
-	const several, period = 10, 10 * time.Second
+func pollingPhase(w *worker.Worker, load model.Load) float64 {
+	const several = 10
 	if load.Subscribers < several && !load.RandomPhases {
 		return 0
 	}
-	return time.Duration(w.Random.Float64() * float64(min(period, load.WarmUp*7/8)))
+	return w.Random.Float64()
 }
 
 // firstHeartbeat returns the time from an instance's first registration to its first heartbeat.

@@ -26,6 +26,8 @@ const (
 	awayHeartbeats = 2
 	// instancePort is the port of a client's first instance. Further instances have the next ones.
 	instancePort = 8080
+	// wakeUp is the time that a connection gets after a silence to read what has arrived meanwhile.
+	wakeUp = 100 * time.Millisecond
 )
 
 // leases are what clients draw from, with model.Variety.Leases.
@@ -296,7 +298,11 @@ func (c *ephemeralClient) fallSilent(ctx context.Context) {
 		c.GRPC.Close()
 	case c.GRPC != nil:
 		c.GRPC.Suspend()
-		defer c.GRPC.Resume()
+		defer func() {
+			c.GRPC.Resume()
+			// If the node has closed the connection, a call that did not wait would fail for no fault of the node's.
+			c.Until(ctx, time.Now().Add(wakeUp))
+		}()
 	default:
 		c.HTTP.HangUp()
 	}

@@ -16,8 +16,6 @@ type subscriber struct {
 	*worker.Worker
 	service model.Service
 	first   time.Time
-	// lead is how much earlier it begins if it polls.
-	lead time.Duration
 }
 
 // joinSubscribers adds the subscribers of the ephemeral clients' services.
@@ -32,18 +30,17 @@ func (r *roster) joinSubscribers(services []model.Service) {
 
 // newSubscriber returns a subscriber with its connection or socket.
 func newSubscriber(w *worker.Worker, load model.Load, service model.Service) (actor, error) {
-	s := &subscriber{Worker: w, service: service, first: w.At(load.WarmUp), lead: pollingLead(w, load)}
+	s := &subscriber{Worker: w, service: service, first: w.At(load.WarmUp)}
 	if w.UsesGRPC() || w.Driven != nil {
 		return s, w.Connect(service.Namespace, nil)
 	}
-	return s, w.Poll()
+	phase := pollingPhase(w, load)
+	s.first = s.first.Add(time.Duration(phase*float64(time.Second)))
+	return s, w.PollFromStart(phase)
 }
 
 // work subscribes after the warm-up. The subscription lasts until the run ends.
 func (s *subscriber) work(ctx context.Context) {
-	if s.Poller != nil {
-		s.first = s.first.Add(-s.lead)
-	}
 	if !s.Until(ctx, s.first) {
 		return
 	}

@@ -2,6 +2,7 @@
 package history
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"sync"
@@ -13,6 +14,10 @@ import (
 // Printer prints each record as one line in one write, so that the reader can timestamp it. It is safe for concurrent
 // use.
 type Printer struct {
+	// Lifetime, if not nil, is the context of all calls. Those that fail after its end were canceled, whatever the
+	// error of a driver says.
+	Lifetime context.Context
+
 	mu      sync.Mutex
 	output  io.Writer
 	line    []byte
@@ -48,6 +53,9 @@ func (p *Printer) Print(record model.Record) {
 	}
 	if record.Error != "" {
 		record.Error = p.redact(record.Error)
+		if p.Lifetime != nil && p.Lifetime.Err() != nil {
+			record.Canceled = true
+		}
 	}
 	if p.instead != nil {
 		p.instead(p.output, record)

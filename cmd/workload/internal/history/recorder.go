@@ -1,6 +1,7 @@
 package history
 
 import (
+	"context"
 	"errors"
 	"sync"
 	"sync/atomic"
@@ -48,6 +49,7 @@ func (r *Recorder) Invoke(node int, operation model.Record) (complete func(model
 		if answer.Err != nil {
 			completed.Error = answer.Err.Error()
 			completed.Malformed = answer.Malformed
+			completed.Canceled = errors.Is(answer.Err, context.Canceled)
 			isHeartbeat := operation.Call == model.Heartbeat
 			completed.NotRegistered = isHeartbeat && errors.Is(answer.Err, client.ErrNotRegistered)
 		}

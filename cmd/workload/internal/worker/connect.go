@@ -14,9 +14,11 @@ import (
 const (
 	// crowdFrom is the number of ephemeral instances, persistent clients and subscribers that make a crowd.
 	crowdFrom = 50
-	// connectWithin is how long before the end of the warm-up a crowd begins to connect. It is the period of a
+	// connectWithin is how long before the end of the warm-up clients begin to connect. It is the period of a
 	// connection's redos.
 	connectWithin = 3 * time.Second
+	// firstInstances is the time after the warm-up by which every node lists the clients' first instances.
+	firstInstances = 10 * time.Second
 	// steadyPoll is how often PollFrom renews a UDP subscription. The shortest lease, that of Nacos 1.x, is 10 s.
 	steadyPoll = 9 * time.Second
 )
@@ -43,16 +45,18 @@ func (w *Worker) Connect(namespace string, onRedo func(connected.Redo) func(clie
 	})
 }
 
-// connectDelay returns how long the client waits before it opens a gRPC connection.
+// connectDelay returns how long the client waits before it opens a gRPC connection. Earlier, its node may not have
+// started, and it would move to another.
 func (w *Worker) connectDelay() time.Duration {
-	scripted := func(script model.Scripted) bool { return script.Name == w.Name } // it may act during the warm-up
-	// A connection's retries keep the phase of its start.
-	isSpread := IsCrowd(w.load) || w.load.HeartbeatPhase > 0 || w.load.RandomPhases
-	if !isSpread || slices.ContainsFunc(w.load.Scripted, scripted) {
-		return 0
+	if slices.ContainsFunc(w.load.Scripted, func(script model.Scripted) bool { return script.Name == w.Name }) {
+		return 0 // it connects for its first step
 	}
-	ahead := draw.Stream(w.seed, "start of "+w.Name).Float64() * float64(min(connectWithin, w.load.WarmUp))
-	return max(0, time.Until(w.At(w.load.WarmUp-time.Duration(ahead))))
+	ahead := min(connectWithin, w.load.WarmUp)
+	// A connection's retries keep the phase of its start.
+	if IsCrowd(w.load) || w.load.HeartbeatPhase > 0 || w.load.RandomPhases {
+		ahead = time.Duration(draw.Stream(w.seed, "start of "+w.Name).Float64() * float64(ahead))
+	}
+	return max(0, time.Until(w.At(w.load.WarmUp-ahead)))
 }
 
 // unconnected records that a connection has failed. It ignores the warm-up, when nodes may not be up yet.
@@ -63,9 +67,15 @@ func (w *Worker) unconnected(node int, err error) {
 }
 
 // Poll gives the worker an HTTP subscription client that draws its nodes.
-func (w *Worker) Poll() error {
-	return w.poll(beating.Options{Draw: func(n int) int { return drawNode(w.Random, n, w.Cluster.Spares.Absent) }})
+func (w *Worker) Poll() error { return w.poll(beating.Options{Draw: w.drawStarted}) }
+
+// PollFromStart is Poll for a client that begins together with those that register. It does not back off while their
+// first instances spread. Its later polls are early by a share of their interval.
+func (w *Worker) PollFromStart(lead float64) error {
+	return w.poll(beating.Options{Draw: w.drawStarted, Patience: firstInstances, Lead: lead})
 }
+
+func (w *Worker) drawStarted(n int) int { return drawNode(w.Random, n, w.Cluster.Spares.Absent) }
 
 // PollFrom gives the worker an HTTP subscription client that begins at a node, and renews its subscriptions steadily.
 func (w *Worker) PollFrom(node int) error {
@@ -74,7 +84,7 @@ func (w *Worker) PollFrom(node int) error {
 
 func (w *Worker) poll(options beating.Options) error {
 	options.Absent = w.unavailable
-	// A poll that fails during the warm-up delays the later ones, so the checkers need it too.
+	// A poll that fails delays the later ones, so the checkers need it.
 	options.OnRefusal = func(node int, service model.Service, err error) {
 		w.Unserved(w.Cluster.Nodes[node].Name, service, err)
 	}
