@@ -93,6 +93,13 @@ the run with the outages that it saw. --commands injects a scenario's faults thr
 			if err := cmp.Or(checkRuns(count, s.Seeds), s.Axes.CheckRuns(count*s.Seeds)); err != nil {
 				return err
 			}
+			if s.Addresses != "" && s.Spec.Settings != "" { // a pipe can be read only once
+				resolved, err := s.Spec.Resolve()
+				if err != nil {
+					return err
+				}
+				s.Spec = resolved.Spec
+			}
 			s.Stdout = command.OutOrStdout()
 			s.Stderr = command.ErrOrStderr()
 			s.Verbose = isVerbose(command)

@@ -84,7 +84,7 @@ func firstAfter(answers []facts.Span, from time.Duration) (at time.Duration, exi
 
 // endEarly ends the stop with an index when its nodes returned. It takes them out of the steps that were to start them,
 // and returns steps that do so in time.
-func endEarly(steps []run.Injection, index int, returns []contact) (remedies []run.Injection) {
+func endEarly(steps []run.Injection, index int, returns []contact) []run.Injection {
 	if len(returns) == 0 {
 		return nil
 	}
@@ -97,10 +97,6 @@ func endEarly(steps []run.Injection, index int, returns []contact) (remedies []r
 		switch {
 		case returned >= 0:
 			until = max(until, returns[returned].at)
-			remedies = append(remedies, run.Injection{
-				At: returns[returned].at, Kind: kind, Text: fmt.Sprintf("%s %s", kind, node), Machines: []string{node},
-				Bit: true, Evidence: node + " answered again before muster undid the fault",
-			})
 			if planned >= 0 && steps[planned].Kind == kind { // an upgrade still replaces its program
 				rest := slices.DeleteFunc(slices.Clone(steps[planned].Machines), func(n string) bool { return n == node })
 				steps[planned].Machines = rest
@@ -115,7 +111,24 @@ func endEarly(steps []run.Injection, index int, returns []contact) (remedies []r
 	if until != facts.Never {
 		s.Until = until
 	}
-	return remedies
+	return remediesOf(kind, returns)
+}
+
+// remediesOf returns steps of a kind that start some nodes when they returned. Nodes that return together share one.
+func remediesOf(kind run.Kind, returns []contact) (all []run.Injection) {
+	slices.SortStableFunc(returns, func(a, b contact) int { return cmp.Compare(a.at, b.at) })
+	for _, c := range returns {
+		if len(all) == 0 || c.at-all[len(all)-1].Began > minGrace {
+			all = append(all, run.Injection{
+				Began: c.at, Kind: kind, Bit: true, Evidence: "they answered before muster undid the fault",
+			})
+		}
+		last := &all[len(all)-1]
+		last.At = c.at
+		last.Machines = words.SortedNames(append(last.Machines, c.node))
+		last.Text = fmt.Sprintf("%s %s", kind, strings.Join(last.Machines, ", "))
+	}
+	return all
 }
 
 // withRemedies inserts the steps from endEarly in order of time, and removes those that have no node left to start.
