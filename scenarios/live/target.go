@@ -49,6 +49,8 @@ type Target struct {
 	heard    func(run.LogLine)
 	writes   remains.Writes
 	warnings io.Writer
+	// moreFlags are those of WithFlags.
+	moreFlags []string
 }
 
 // ParseTargets parses a list such as "a:8848,b:8848", as access.ParseAddresses does, and returns base URLs.
@@ -256,7 +258,13 @@ func (t *Target) flags() []string {
 	if t.data.Registry != "" {
 		flags = append(flags, "--registry", t.data.Registry)
 	}
-	return flags
+	return append(flags, t.moreFlags...)
+}
+
+// WithFlags adds flags to the command that repeats a run.
+func (t *Target) WithFlags(flags []string) *Target {
+	t.moreFlags = flags
+	return t
 }
 
 // Close kills the workload if it still runs.

@@ -15,6 +15,7 @@ import (
 	"muster/internal/base/visible"
 	"muster/internal/harness/operated"
 	"muster/internal/harness/runbook"
+	"muster/internal/system/fit"
 	"muster/model"
 	"muster/model/run"
 	"muster/model/secret"
@@ -95,6 +96,9 @@ func (s *stage) Boot(
 	ctx, s.stopPolls = context.WithCancel(context.WithoutCancel(ctx))
 	for _, p := range s.probes {
 		s.polling.Go(func() { s.poll(ctx, p) })
+		if fit.SetsClocks(s.scenario) {
+			s.polling.Go(func() { s.pollClock(ctx, p) })
+		}
 	}
 	return machines, nil
 }

@@ -65,7 +65,8 @@ func openLive(ctx context.Context, spec source.Resolved, planned needs, log io.W
 // newTarget returns the stage for one run on a running cluster.
 func (s *System) newTarget() *live.Target {
 	if s.Can.SpeakNacos {
-		return live.NewTarget(s.workload, s.Placement.URLs, ownership.NewToken(), s.Spec.Login)
+		return live.NewTarget(s.workload, s.Placement.URLs, ownership.NewToken(), s.Spec.Login).
+			WithFlags(s.Spec.Flags())
 	}
 	return live.NewRegistryTarget(s.workload, s.Placement.URLs, ownership.NewToken(), s.Server.Driver)
 }

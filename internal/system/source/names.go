@@ -30,6 +30,9 @@ func (s Spec) Flags() (flags []string) {
 		flags = s.file.Facts().Flags
 		s.Registry = ""
 	}
+	if s.compatible != nil {
+		s.Registry = s.compatible.Facts().Name
+	}
 	for _, given := range [][2]string{
 		{"--registry", s.Registry}, {"--node", s.Node}, {"--node-next", s.Next}, {"--tags", s.TagList()},
 		{"--release", s.Release},
