@@ -248,7 +248,8 @@ func (f Fault) loses(nodes int, sync time.Duration) (lost int, clean bool) {
 		return 0, true
 	case kind.Stops || kind.Fells:
 		return count(f.On), true
-	case !kind.Cuts || f.Period > 0 || f.Port > 0 || f.UDP, f.Kind == run.KindBridge, f.Kind == run.KindMajorityRing:
+	case !kind.Cuts || f.Period > 0 || f.Port > 0 || f.UDP || f.HalfOpen,
+		f.Kind == run.KindBridge, f.Kind == run.KindMajorityRing:
 		return 0, false
 	case len(f.Sides) == 0:
 		return min(count(f.On), nodes-1), true

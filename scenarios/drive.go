@@ -344,6 +344,7 @@ func (e *Execution) inject(ctx context.Context, number int, fault Fault) error {
 			record.Sides, record.Links, record.Drift = injection.Sides, linksOf(injection.Ways), injection.Drift
 			record.Delay, record.Share, record.Period = injection.Delay, injection.Share, injection.Period
 			record.Port, record.UDP = injection.Port, injection.UDP
+			record.HalfOpen = injection.HalfOpen
 			if now := e.stage.Now(); e.stage.Name() != StageSimulated && record.Harms() && now > record.At {
 				record.Completed = now
 			}

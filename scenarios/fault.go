@@ -60,6 +60,8 @@ type Parameters struct {
 	Port int `json:"port,omitempty"`
 	// UDP limits a cut to datagrams.
 	UDP bool `json:"udp,omitempty"`
+	// HalfOpen limits the kind cut to the TCP connections that its source opens or has opened.
+	HalfOpen bool `json:"half_open,omitempty"`
 	// Failpoint names the defect to enable: "liveness/neverExpire". Term is its pingcap/failpoint expression:
 	// "return(true)".
 	Failpoint string `json:"failpoint,omitempty"`
@@ -264,6 +266,12 @@ func (f Fault) validateManner(kind run.Fault) error {
 	}
 	if f.UDP && !kind.Cuts {
 		return fmt.Errorf("%s cannot have \"udp\"; only cuts can", f.Kind)
+	}
+	if f.HalfOpen && f.Kind != run.KindCut {
+		return fmt.Errorf("%s cannot have \"half_open\"; use the kind %s, which has a direction", f.Kind, run.KindCut)
+	}
+	if f.HalfOpen && f.UDP {
+		return fmt.Errorf("%s cannot have both \"half_open\", which limits it to TCP, and \"udp\"", f.Kind)
 	}
 	if f.Rejects && !kind.Cuts {
 		return fmt.Errorf("%s cannot have \"rejects\"; only cuts can", f.Kind)

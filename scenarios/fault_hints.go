@@ -69,6 +69,9 @@ func keysOf(kind run.Fault) (usual, further []string) {
 	if kind.Cuts {
 		further = append(further, "period", "port", "udp", "rejects")
 	}
+	if kind.Kind == run.KindCut {
+		further = append(further, "half_open")
+	}
 	return usual, further
 }
 

@@ -30,6 +30,12 @@ func MajorityRing() Fault { return Fault{Kind: run.KindMajorityRing} }
 // Cut blocks the packets of one direction. The other stays open.
 func Cut(from, to Role) Fault { return Fault{Kind: run.KindCut, Sides: [][]Role{{from}, {to}}} }
 
+// HalfOpen limits a Cut to the TCP connections that its source opens or has opened, as a stateful firewall does.
+func HalfOpen(cut Fault) Fault {
+	cut.HalfOpen = true
+	return cut
+}
+
 // Flapping makes any kind of cut intermittent. It is active for the first half of each period.
 func Flapping(cut Fault, period time.Duration) Fault {
 	cut.Period = period

@@ -144,6 +144,7 @@ func TestEveryGraphOfLinksBetweenThreeNodes(t *testing.T) {
 
 func TestShapesOfPartialPartitions(t *testing.T) {
 	const oneLink = "kind: partition, sides: [[leader], [follower]]"
+	const halfOpen = "kind: cut, half_open: true, sides: "
 	var chain []string // each of five nodes reaches only the next and the previous one
 	for _, far := range []string{"[n1], [n3, n4, n5]", "[n2], [n4, n5]", "[n3], [n5]"} {
 		chain = append(chain, "kind: partition, sides: ["+far+"]")
@@ -162,6 +163,8 @@ func TestShapesOfPartialPartitions(t *testing.T) {
 		{"a link that rejects", 4, model.HTTP, []string{oneLink + ", rejects: true"}, true},
 		{"a node that flaps", 3, model.HTTP, []string{"kind: isolate, on: [follower], period: 9s"}, false},
 		{"only the port of HTTP", 3, model.HTTP, []string{"kind: isolate, on: [all], port: 8848"}, true},
+		{"a half-open leader", 3, model.HTTP, []string{halfOpen + "[[followers], [leader]]"}, false},
+		{"a half-open link", 5, model.GRPC, []string{halfOpen + "[[leader], [follower]]"}, true},
 		{"a chain", 5, model.HTTP, chain, false},
 		{"a bridge", 6, model.GRPC, []string{"kind: bridge, on: [leader]"}, true},
 		{"a ring", 7, model.HTTP, []string{"kind: majority-ring"}, true},

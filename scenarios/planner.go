@@ -99,6 +99,8 @@ type Planner struct {
 	Bursts bool
 	// CutsClients makes a quarter of the one-way cuts and clogged links separate a node from the clients instead.
 	CutsClients bool
+	// HalfOpenCuts makes half of the other one-way cuts half-open, unless they are limited to a port.
+	HalfOpenCuts bool
 	// Ports, if there are any, limit a third of the cuts between nodes to one of them.
 	Ports []int
 	// Plan holds the steps so far. The planner appends to a copy.
@@ -251,6 +253,8 @@ func (p *Planner) inject(at time.Duration, kind run.Kind, role Role) bool {
 		step.Fault.Sides = pick.One(p.Random, Between(Side(role), Side(Clients)), Between(Side(Clients), Side(role)))
 	} else if len(p.Ports) > 0 && kind.Cuts() && len(kind.Fault().Needs) == 0 && p.Random.IntN(3) == 0 {
 		step.Fault = OnPort(step.Fault, pick.One(p.Random, p.Ports...))
+	} else {
+		step.Fault = p.MaybeHalfOpen(step.Fault)
 	}
 	if named && stopped && stops(step) { // its node may be the one that is stopped
 		step.Fault.Optional = true
@@ -367,4 +371,12 @@ func stillInForce(open Plan, step Step) Plan {
 		return append(open, step)
 	}
 	return slices.DeleteFunc(open, func(s Step) bool { return step.Fault.Reverts(s.Fault) })
+}
+
+// MaybeHalfOpen applies HalfOpenCuts to a fault.
+func (p *Planner) MaybeHalfOpen(fault Fault) Fault {
+	if p.HalfOpenCuts && fault.Kind == run.KindCut && p.Random.IntN(2) == 0 {
+		return HalfOpen(fault)
+	}
+	return fault
 }

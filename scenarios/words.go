@@ -71,9 +71,12 @@ func describe(injection Injection, words map[string]string) string {
 	).Replace(injection.Kind.Fault().Words)
 }
 
-// manner describes a cut's protocol, port, flapping and rejecting.
+// manner describes a cut's connections, protocol, port, flapping and rejecting.
 func manner(s Injection) string {
 	text := ""
+	if s.HalfOpen {
+		text += " on the sender's own connections"
+	}
 	if s.UDP {
 		text += " for UDP"
 	}

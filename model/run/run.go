@@ -298,6 +298,8 @@ type Injection struct {
 	Port int `json:"port,omitempty"`
 	// UDP is set if a cut affects only datagrams.
 	UDP bool `json:"udp,omitempty"`
+	// HalfOpen is set if a cut affects only the TCP connections that the senders in Links have opened.
+	HalfOpen bool `json:"half_open,omitempty"`
 	// IsSelective is set for a step that undoes only one fault, and leaves others that its kind undoes.
 	IsSelective bool `json:"selective,omitempty"`
 	// Skipped says why the stage could not inject the fault. It is empty if the fault was injected.
@@ -334,8 +336,8 @@ type Effect struct {
 // FallsShort reports whether the fault keeps its run from being the one that the scenario describes.
 func (s Injection) FallsShort() bool { return s.Refuted || s.Shortfall != "" }
 
-// Partial reports whether a cut affects only one port, or only UDP.
-func (s Injection) Partial() bool { return s.Port != 0 || s.UDP }
+// Partial reports whether a cut affects only one port, only UDP, or only the connections of one side.
+func (s Injection) Partial() bool { return s.Port != 0 || s.UDP || s.HalfOpen }
 
 // SkipCause says why a step was not injected.
 type SkipCause string

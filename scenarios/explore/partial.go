@@ -30,7 +30,7 @@ func (s *Search) drawPartial(random *rand.Rand) (Case, bool) {
 	p := s.planner(c, random)
 	cut, possible := scenarios.DrawPartialPartition(random, p.Nodes, pick.One(random, p.Roles...), c.allows)
 	at := c.from() + time.Duration(2000+random.IntN(8000))*time.Millisecond
-	p.Plan = append(slices.Clip(p.Plan), scenarios.At(at, cut))
+	p.Plan = append(slices.Clip(p.Plan), scenarios.At(at, p.MaybeHalfOpen(cut)))
 	return p.finish(c.Until), possible
 }
 

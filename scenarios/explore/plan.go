@@ -55,6 +55,7 @@ func (s Space) planner(c Case, roles []scenarios.Role, random *rand.Rand) *plann
 		Random: random, Intensity: intensity, Kinds: kinds, Roles: roles,
 		Nodes: c.Scenario.Cluster.Nodes, Until: c.Until, SlowTimers: c.slow(), Ports: ports, Plan: c.foreground(),
 		Bursts: c.slow() && random.IntN(5) < 3, CutsClients: d.Server.Is(system.AnyNode), Stretch: c.Stretch,
+		HalfOpenCuts: c.Hunt == nil,
 	}, preemption, nil}
 }
 

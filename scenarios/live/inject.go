@@ -25,23 +25,30 @@ type translation struct {
 	unseen string
 }
 
-// translate returns the translation of a kind. Cuts, degraded links, membership changes and clock faults each share
+// translate returns the translation of a fault. Cuts, degraded links, membership changes and clock faults each share
 // one.
-func translate(kind run.Kind) (translation, bool) {
+func translate(injection scenarios.Injection) (translation, bool) {
+	kind := injection.Kind
 	t, known := translations[kind]
 	switch {
 	case known:
 		return t, true
+	case needsRelay(injection):
+		return degrading, true
 	case kind.Cuts():
 		return cutting, true
-	case kind.Family() == run.NetworkFamily:
-		return degrading, true
 	case kind.Family() == run.MembershipFamily:
 		return changing, true
 	case kind.Family() == run.ClockFamily:
 		return skewing, true
 	}
 	return translation{}, false
+}
+
+// needsRelay reports whether a fault affects only some of the packets on its links.
+func needsRelay(injection scenarios.Injection) bool {
+	degrades := injection.Kind.Family() == run.NetworkFamily && !injection.Kind.Cuts()
+	return degrades || injection.HalfOpen
 }
 
 // cutting drops packets on the links of Stage.cuts.
@@ -227,7 +234,7 @@ func (s *Stage) Strike(ctx context.Context, injection scenarios.Injection) (time
 	if err := s.do(ctx, now); err != nil {
 		delete(s.injected, injection.Number)
 		s.inForce = before
-		if injection.Kind.Family() == run.NetworkFamily && !injection.Kind.Cuts() {
+		if needsRelay(injection) {
 			// Roll back a partial change.
 			err = errors.Join(err, s.host.shape(ctx, s.shapes()))
 		}
@@ -258,7 +265,7 @@ func (s *Stage) recover(ctx context.Context) error {
 
 // do applies the translation of the fault's kind.
 func (s *Stage) do(ctx context.Context, now *injected) error {
-	t, known := translate(now.injection.Kind)
+	t, known := translate(now.injection)
 	if !known {
 		return fmt.Errorf("%w: %s is unknown to the live stage", scenarios.ErrUnsupported, now.injection.Kind)
 	}
@@ -279,7 +286,7 @@ func (s *Stage) Evidence(number int) scenarios.Evidence {
 	if !known {
 		return scenarios.Evidence{Text: "not injected"}
 	}
-	t, _ := translate(now.injection.Kind)
+	t, _ := translate(now.injection)
 	switch {
 	case now.final != nil:
 		return *now.final
@@ -312,7 +319,7 @@ func (s *Stage) shapes() map[scenarios.Link]shape {
 		shapes[distance.Link] = shape{delay: distance.Delay}
 	}
 	for _, injection := range s.inForce {
-		if injection.Kind.Family() != run.NetworkFamily || injection.Kind.Cuts() {
+		if !needsRelay(injection) || s.injected[injection.Number].lifted {
 			continue
 		}
 		for _, link := range injection.Ways {
@@ -328,7 +335,7 @@ func (s *Stage) shapes() map[scenarios.Link]shape {
 func (s *Stage) cuts() []scenarios.Link {
 	var cuts []scenarios.Link
 	for _, injection := range s.inForce {
-		if injection.Kind.Cuts() && !s.injected[injection.Number].lifted {
+		if injection.Kind.Cuts() && !needsRelay(injection) && !s.injected[injection.Number].lifted {
 			cuts = append(cuts, injection.Ways...)
 		}
 	}
@@ -342,6 +349,9 @@ func (s *Stage) Toggle(ctx context.Context, number int, active bool) error {
 		return fmt.Errorf("cannot toggle fault %d: it is not an active cut", number)
 	}
 	now.lifted = !active
+	if needsRelay(now.injection) {
+		return s.host.shape(ctx, s.shapes())
+	}
 	return s.host.cut(ctx, s.cuts())
 }
 

@@ -30,7 +30,7 @@ const nodePort = "8848"
 // leave the sender without an error, as in a real partition, and the sink's bridge port counts them. The reverse
 // direction is not affected. This needs iproute2, but no packet filter.
 //
-// A slow or lossy link maps the receiver to the relay's MAC address instead.
+// A slow, lossy or half-open link maps the receiver to the relay's MAC address instead.
 type namespaces struct {
 	// token prefixes the names of this run's namespaces and interfaces. It is the name of its leftovers.Mark.
 	token    string

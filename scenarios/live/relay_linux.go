@@ -132,6 +132,10 @@ func (r *relay) take(frame []byte, now time.Time) {
 	copy(frame[hardwareFrom:], relayHardware)
 	due := []time.Time{now} // the link may have been healed in the meantime
 	if link := r.links[[2]address{from, to}]; link != nil {
+		if link.blocks(frame[packetFrom:]) {
+			r.counts.blocked++
+			return
+		}
 		due = link.pass(now, len(frame)-packetFrom, &r.counts)
 	}
 	for _, at := range due {

@@ -2,6 +2,7 @@ package live
 
 import (
 	"bytes"
+	"context"
 	"io"
 	"net"
 	"testing"
@@ -12,6 +13,54 @@ import (
 	"muster/model/run"
 	"muster/scenarios"
 )
+
+func TestAHalfOpenCutBlocksOnlyTheConnectionsOfItsSender(t *testing.T) {
+	n := machinesForTest(t, "n1", "n2")
+	connect := func(from, to string, patience time.Duration) (client, server net.Conn, err error) {
+		var listener net.Listener
+		require.NoError(t, n.within(to, func() (err error) {
+			listener, err = net.Listen("tcp", n.ip(to)+":0")
+			return err
+		}))
+		t.Cleanup(func() { listener.Close() })
+		ctx, cancel := context.WithTimeout(t.Context(), patience)
+		defer cancel()
+		if client, err = n.dial(from)(ctx, "tcp", listener.Addr().String()); err != nil {
+			return nil, nil, err
+		}
+		server, err = listener.Accept()
+		require.NoError(t, err)
+		t.Cleanup(func() { client.Close(); server.Close() })
+		return client, server, nil
+	}
+	delivers := func(from, to net.Conn, patience time.Duration) bool {
+		_, err := from.Write([]byte{1})
+		require.NoError(t, err)
+		require.NoError(t, to.SetReadDeadline(time.Now().Add(patience)))
+		_, err = to.Read(make([]byte, 1))
+		return err == nil
+	}
+	const short, long = 300 * time.Millisecond, 20 * time.Second
+	client, server, err := connect("n1", "n2", long)
+	require.NoError(t, err)
+	earlierClient, earlierServer, err := connect("n2", "n1", long)
+	require.NoError(t, err)
+
+	require.NoError(t, n.shape(t.Context(), map[scenarios.Link]shape{{From: "n1", To: "n2"}: {isHalfOpen: true}}))
+	require.False(t, delivers(client, server, short))
+	_, _, err = connect("n1", "n2", short)
+	require.Error(t, err)
+	laterClient, laterServer, err := connect("n2", "n1", long)
+	require.NoError(t, err)
+	for _, ends := range [][2]net.Conn{{earlierClient, earlierServer}, {laterClient, laterServer}} {
+		require.True(t, delivers(ends[0], ends[1], long))
+		require.True(t, delivers(ends[1], ends[0], long))
+	}
+	require.True(t, n.traffic().evidence(run.KindCut).Bit)
+
+	require.NoError(t, n.shape(t.Context(), nil))
+	require.True(t, delivers(client, server, long))
+}
 
 // Data on a degraded link arrives late but intact, whatever the size of the frames from the kernel.
 func TestRelay(t *testing.T) {

@@ -23,11 +23,16 @@ type shape struct {
 	// loss, duplicate and reorder are shares of packets. rate is in bytes per second; 0 means unlimited.
 	loss, duplicate, reorder float64
 	rate                     int64
+	// isHalfOpen drops the connections that the sender opens. closedPorts are then those on which the receiver listens.
+	isHalfOpen  bool
+	closedPorts []uint16
 }
 
 // degrade applies a fault to the shape.
 func (w *shape) degrade(injection scenarios.Injection) {
 	switch injection.Kind {
+	case run.KindCut:
+		w.isHalfOpen = true
 	case run.KindSlowLink:
 		w.delay += injection.Delay
 	case run.KindLongTail:
@@ -86,6 +91,14 @@ func (n *namespaces) shape(ctx context.Context, links map[scenarios.Link]shape) 
 	if n.relay == nil && len(links) > 0 {
 		if n.relay, err = n.newRelay(); err != nil {
 			return err
+		}
+	}
+	for link, bad := range links {
+		if bad.isHalfOpen {
+			if bad.closedPorts, err = n.listeningPorts(ctx, link.To); err != nil {
+				return err
+			}
+			links[link] = bad
 		}
 	}
 	if n.relay != nil {

@@ -132,6 +132,8 @@ func resolver(mode network.ResolverMode) func(context.Context, *Stage, *injected
 func (s *Stage) cut(injection scenarios.Injection) {
 	for _, link := range injection.Ways {
 		switch from, to := s.ends(link); {
+		case injection.HalfOpen:
+			s.world.CutDialed(from, to, uint16(injection.Port), injection.Rejects)
 		case injection.UDP:
 			s.world.CutDatagrams(from, to, uint16(injection.Port), injection.Rejects)
 		case injection.Port != 0:

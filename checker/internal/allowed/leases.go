@@ -200,7 +200,7 @@ func (l *leaseTracker) dueAt(node int, sign *facts.Action) time.Duration {
 }
 
 // begin grants a node a lease if the last sign that is due must have reached it: the node was in touch with all holders
-// of the sign, or the node that acknowledged it must inform it, or is in a stable group with it.
+// of the sign, or the node that acknowledged it must inform it, is in a stable group with it, or is itself.
 func (l *leaseTracker) begin(node int, now time.Duration) {
 	sign := l.lastDueSigns[node]
 	held := l.leases.open(node)
@@ -225,7 +225,9 @@ func (l *leaseTracker) begin(node int, now time.Duration) {
 		return
 	}
 	inStableGroup := e.StableNodes.Has(node) && e.PossiblePeers[node].Contains(l.Recipients(*sign))
-	if inStableGroup && l.remainsValid(sign, now, func(*reach.Epoch) bool { return true }) {
+	isOwn := now == l.dueAt(node, sign) && l.IsOwnWrite(node, *sign)
+	mustKnow := inStableGroup || isOwn
+	if mustKnow && l.remainsValid(sign, now, func(*reach.Epoch) bool { return true }) {
 		l.grant(l.leases, node, sign, now)
 	}
 }
@@ -276,6 +278,19 @@ func (l *leaseTracker) grantOwn(sign *facts.Action) {
 	s.last = sign
 	if sign.Invoked >= l.Latest(s.first.Returned, l.Bounds.Converge) {
 		l.grant(l.OwnLeases, node, sign, sign.Returned)
+		l.grantShort(sign)
+	}
+}
+
+// grantShort grants the undisturbed nodes a lease that would be over before its sign is due. Their lists may lag, but
+// the instance has been alive throughout.
+func (l *leaseTracker) grantShort(sign *facts.Action) {
+	if l.HasConnection || l.Promises.UnhealthyAfter > 2*l.Bounds.Sync {
+		return
+	}
+	lasts := facts.Span{From: sign.Invoked, To: sign.Invoked + l.Promises.RemovedAfter}
+	for node := range l.UndisturbedNodes(lasts).All() {
+		l.grant(l.leases, node, sign, sign.Returned)
 	}
 }
 

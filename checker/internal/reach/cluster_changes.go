@@ -97,7 +97,7 @@ func (c *cluster) changesOf(s run.Injection, later []run.Injection) []Change {
 	case fault.Stops:
 		return c.stopChanges(s, later)
 	case fault.Family == run.NetworkFamily:
-		return append(c.linkChanges(s), c.sideEffects(s)...)
+		return slices.Concat(c.linkChanges(s), c.halfOpenChanges(s, later), c.sideEffects(s))
 	case fault.Family == run.DiskFamily:
 		return c.diskChanges(s, later)
 	case fault.Family == run.SchedulingFamily && facts.Slows(s, c.bounds.Sync):

@@ -57,6 +57,8 @@ type Groups struct {
 	PushLease time.Duration
 	// ClientLosses are the periods in which clients lose packets, and may not have recovered from that.
 	ClientLosses []facts.Span
+	// halfOpenCuts are the periods in which a half-open cut is in force.
+	halfOpenCuts []facts.Span
 	// slowSetUps are the periods in which the clients' links are too slow for the set-up of a connection.
 	slowSetUps []facts.Span
 	// failedSetUps holds when each client failed to connect in those periods.
@@ -108,7 +110,7 @@ func groupsFor(in history.Input, of protocol) *Groups {
 		knowledgeCache: map[delivery][]NodeSet{},
 		catchUpCache:   map[facts.Place][]facts.Span{}, usesWatches: in.Traits().Watches,
 		writesToLeader: in.Traits().WritesToLeader, earliestRemoval: in.EarliestRemoval(),
-		anyNodeServes: c.anyNodeServes,
+		anyNodeServes: c.anyNodeServes, halfOpenCuts: halfOpenPeriods(in),
 	}
 	for number, name := range c.nodes {
 		g.Numbers[name] = number

@@ -59,7 +59,7 @@ func (g *Groups) InformedNodes(e *Epoch, asked NodeSet) NodeSet {
 	return e.LinkedToAll(asked).Intersection(e.adaptedNodes)
 }
 
-// informedOf returns the nodes that are among InformedNodes until a write is due.
+// informedOf returns the nodes that are among InformedNodes until a write is due, or whose own write it is.
 func (g *Groups) informedOf(write facts.Action, due time.Duration) NodeSet {
 	asked := g.Recipients(write)
 	epochs := g.During(facts.Span{From: write.Invoked, To: due})
@@ -67,10 +67,37 @@ func (g *Groups) informedOf(write facts.Action, due time.Duration) NodeSet {
 	for i := 1; i < len(epochs); i++ {
 		informed = informed.Intersection(g.InformedNodes(&epochs[i], asked))
 	}
+	if node, known := g.Numbers[write.Node]; known && g.IsOwnWrite(node, write) {
+		informed.Set(node, true)
+	}
 	return informed
 }
 
 // InNoGroup reports whether a running node is in no group at some time of a period.
 func (g *Groups) InNoGroup(node int, period facts.Span) bool {
 	return !g.Always(period, func(e *Epoch) bool { return !e.RunningNodes.Has(node) || e.groupedNodes().Has(node) })
+}
+
+// UndisturbedNodes returns the nodes that must not doubt a heartbeat in a period, wherever it was acknowledged, under
+// AnyNodeServes. They reach all members, and all have adapted to the last link that failed. A heal disturbs no node.
+func (g *Groups) UndisturbedNodes(period facts.Span) (nodes NodeSet) {
+	period.From -= g.Bounds.Detect + g.Bounds.Converge
+	isSlowed := g.Latest(period.From, period.To-period.From) > period.To
+	if !g.anyNodeServes || isSlowed {
+		return NodeSet{}
+	}
+	epochs := g.During(period)
+	nodes = epochs[0].LinkedToAll(epochs[0].Members)
+	for i := range epochs {
+		e := &epochs[i]
+		before := &epochs[max(i-1, 0)]
+		for node := range e.Members.All() {
+			isImpaired := e.CertainPeers[node] != e.PossiblePeers[node]
+			hasLostPeer := !e.CertainPeers[node].Contains(before.CertainPeers[node])
+			if isImpaired || hasLostPeer || e.ResetNodes.Has(node) || e.Members != before.Members {
+				return NodeSet{}
+			}
+		}
+	}
+	return nodes
 }

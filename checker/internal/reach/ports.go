@@ -19,7 +19,7 @@ const (
 	forwarding // of clients' requests, over HTTP
 )
 
-// CutsPort reports whether a step is a cut that is limited to a port, or to the ports of UDP.
+// CutsPort reports whether a step is a cut that is limited to a port, to UDP, or to the connections of one side.
 func CutsPort(s run.Injection) bool { return s.Partial() && s.Skipped == "" }
 
 // portsOf returns the protocols of the ports whose use is known.
@@ -49,10 +49,12 @@ func (c *cluster) portQuality(s run.Injection) quality {
 	switch cut, known := c.ports[s.Port]; {
 	case !known || s.UDP:
 		return impaired
-	case cut == c.protocol:
-		return severed
+	case cut != c.protocol:
+		return good
+	case s.HalfOpen:
+		return impaired
 	}
-	return good
+	return severed
 }
 
 // takeForwarding adds the links over which requests can be forwarded, from groups with the same epochs.

@@ -64,12 +64,14 @@ func Vacancies(events []run.NodeEvent, plan run.Plan, votersAt func(time.Duratio
 
 // disables reports whether a step stops a node, or cuts it off from the majority of the voters.
 func disables(s run.Injection, node string, voters []string) bool {
-	if !s.Kind.Cuts() || s.UDP || s.Port != 0 && s.Port != run.RaftPort { // such a cut need not affect Raft
+	isOtherPort := s.Port != 0 && s.Port != run.RaftPort
+	if !s.Kind.Cuts() || s.UDP || isOtherPort { // such a cut need not affect Raft
 		return slices.Contains(s.Machines, node) && s.Kind.Fault().Stops
 	}
 	lost := 0
 	for _, other := range voters {
-		if slices.Contains(s.Links[node], other) || slices.Contains(s.Links[other], node) {
+		isCutInward := slices.Contains(s.Links[other], node) && !s.HalfOpen // a leader opens its own connections
+		if slices.Contains(s.Links[node], other) || isCutInward {
 			lost++
 		}
 	}

@@ -33,8 +33,8 @@ All faults work on simulated machines, and [most on real processes](#on-real-pro
 
 const cutsNote = "\n" +
 	"Kinds marked ¹ are cuts. A cut drops packets silently, unless [its fields](fields.md#planfault) `rejects`, " +
-	"`period`,\n`port` or `udp` change that. muster's node uses port 7848 for Raft, and 9849 for its other messages " +
-	"to members. This\nfault blocks the pushes to subscribers that use HTTP, but not their polls: " +
+	"`period`,\n`port`, `udp` or `half_open` change that. muster's node uses port 7848 for Raft, and 9849 for its " +
+	"other messages to\nmembers. This fault blocks the pushes to subscribers that use HTTP, but not their polls:\n" +
 	"`{kind: cut, sides: [[all], [clients]], udp: true}`.\n"
 
 const sitesNote = "\n" +

@@ -468,6 +468,7 @@ var notes = withObjectives(map[string]note{
 		"half of it, so it must be an even number of nanoseconds."},
 	"plan.fault.port":      {says: "Limits a cut to the packets from or to this port."},
 	"plan.fault.udp":       {says: "Limits a cut to datagrams, such as Nacos's pushes and Consul's gossip."},
+	"plan.fault.half_open": {says: "Limits a `cut` to the TCP connections that its source opens or has opened."},
 	"plan.fault.rejects":   {says: "Makes a cut answer with resets instead of dropping packets."},
 	"plan.fault.failpoint": {says: "The defect that a `failpoint` switches on, such as `liveness/neverExpire`."},
 	"plan.fault.term":      {says: "The failpoint's expression, such as `return(true)`."},

@@ -246,5 +246,7 @@ func faultRules(fields []field) (rules []object) {
 		object{"properties": object{
 			"rejects": object{"const": false}, "port": object{"const": 0}, "udp": object{"const": false},
 		}})
+	rule(func(kind run.Fault) bool { return kind.Kind != run.KindCut },
+		object{"properties": object{"half_open": object{"const": false}}})
 	return rules
 }

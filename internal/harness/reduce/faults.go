@@ -100,6 +100,7 @@ func milder(m scenarios.Parameters) []scenarios.Parameters {
 		}
 	}
 	add(func(m *scenarios.Parameters) { m.Rejects = false })
+	add(func(m *scenarios.Parameters) { m.HalfOpen = false })
 	add(func(m *scenarios.Parameters) { m.Period = 0 }) // valid only for a cut; a clock-strobe needs a period
 	for _, delay := range below(m.Delay, 10*time.Millisecond, 10*time.Millisecond) {
 		add(func(m *scenarios.Parameters) { m.Delay = delay })

@@ -230,6 +230,9 @@ func (f *File) Covers(plan scenarios.Plan) error {
 		case onlyUndoes(fault.Kind):
 		case fault.Port != 0:
 			reason = fmt.Sprintf("commands cannot limit %s to a port; name the port in the commands", fault.Kind)
+		case fault.HalfOpen:
+			reason = fmt.Sprintf("commands cannot make %s half-open; use muster simulate, or muster live without "+
+				"--target", fault.Kind)
 		case fault.UDP:
 			reason = fmt.Sprintf("commands cannot limit %s to UDP; name the protocol in the commands", fault.Kind)
 		case unsupported(fault.Kind) != "":

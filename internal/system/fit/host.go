@@ -125,6 +125,8 @@ func obstacle(d system.Description, fault scenarios.Fault, host Host) string {
 	const simulate = "; use muster simulate"
 	kind := fault.Kind
 	isNetwork := kind.Family() == run.NetworkFamily
+	degradesLinks := isNetwork && !kind.Cuts() && kind != run.KindReset
+	needsRelay := degradesLinks || fault.HalfOpen
 	isOwnNode := d.Server.Is(system.AnyNode)
 	switch why := NeverLive(kind, fault.Measures); {
 	case kind == run.KindCrash || kind == run.KindTornCrash: // why has a remedy of its own
@@ -141,7 +143,7 @@ func obstacle(d system.Description, fault scenarios.Fault, host Host) string {
 		return "it needs " + host.missingNamespaces()
 	case kind == run.KindReset && host.NoReset != "":
 		return host.NoReset + simulate
-	case isNetwork && !kind.Cuts() && kind != run.KindReset && host.NoRelay != "":
+	case needsRelay && host.NoRelay != "":
 		return host.NoRelay + simulate
 	case kind == run.KindFullDisk && host.NoMount != "":
 		return "it needs a tmpfs, which cannot be mounted here (" + host.NoMount + "); run as root on Linux, or use " +

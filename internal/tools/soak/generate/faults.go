@@ -90,8 +90,9 @@ func (t target) cut() (episode, bool) {
 		f.Port = 0
 	}
 	f.UDP = t.chance(0.08)
+	f.HalfOpen = f.Kind == run.KindCut && betweenNodes && !f.UDP && t.chance(0.4)
 	e := undoneBy(f, run.KindHeal)
-	e.mayStay, e.splits, e.mayIdle = minority, overlapping, f.Port != 0 || f.UDP || !betweenNodes
+	e.mayStay, e.splits, e.mayIdle = minority && !f.HalfOpen, overlapping, f.Port != 0 || f.UDP || !betweenNodes
 	e.separates = minority && betweenNodes && f.Period == 0 && f.Port == 0 && !f.UDP && f.Kind != run.KindCut
 	return e, t.members() >= nodes
 }
