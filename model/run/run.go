@@ -136,9 +136,9 @@ type Run struct {
 	TraceRecords uint64 `json:"trace_records,omitempty"`
 	// HistoryRecords is the length of the history, for detecting damage. It is 0 in a killed run.
 	HistoryRecords int `json:"history_records,omitempty"`
-	// Checksums maps the file names of plan, history, delays, assertions and trace to their hexadecimal SHA-256 (see
-	// Folder.Intact). Interrupted runs and runs of older builds have none. Equal traces may compress differently,
-	// because compression restarts at a fork.
+	// Checksums maps the names of the recorded files to their hexadecimal SHA-256; see Folder.Seal. Killed runs have
+	// none, and runs of older builds fewer. Equal traces may compress differently, because compression restarts at a
+	// fork.
 	Checksums map[string]string `json:"checksums,omitempty"`
 	// Drain is set in a simulated run that expects a verdict on the property released.
 	Drain *Drain `json:"drain,omitempty"`
