@@ -36,13 +36,15 @@ func examineCut(in history.Input, s run.Injection, during period) finding {
 	}
 	all := newVersions(in, during.Span)
 	crossed, seen := c.firstCrossing(all)
+	held := facts.Span{From: during.From - during.grace, To: during.To} // a short cut needs the writes of its grace
+	if crossed != nil {
+		held.To = seen.at
+	}
+	confirmation := cmp.Or(c.confirmation(in, all, held), c.confirmation(in, newVersions(in, held), held))
 	if crossed == nil {
-		return finding{confirmation: c.confirmation(in, all, during.Span)}
+		return finding{confirmation: confirmation}
 	}
 	origins := words.ListOf(crossed.originsBy(seen.at))
-	// The writes of the grace can show a cut that lasted only seconds.
-	held := facts.Span{From: during.From - during.grace, To: seen.at}
-	confirmation := cmp.Or(c.confirmation(in, all, held), c.confirmation(in, newVersions(in, held), held))
 	if confirmation == "" {
 		return finding{refutation: fmt.Sprintf("a write that was sent only to %s at %s crossed the cut: %s listed it "+
 			"at %s", origins, words.Tenths(crossed.sent), seen.node, words.Tenths(seen.at))}
