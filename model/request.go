@@ -103,7 +103,7 @@ func (r Request) validate(wrong *fieldErrors) {
 	for _, name := range slices.Sorted(maps.Keys(r.Headers)) {
 		isControl := func(c rune) bool { return c < ' ' && c != '\t' }
 		if !httpToken.MatchString(name) {
-			wrong.add("request.headers", "a header's name must be one word, such as Content-Type; got %q", name)
+			wrong.add("request.headers", "a header's name must be one word, as in {Content-Type: text/plain}")
 		} else if strings.ContainsFunc(r.Headers[name], isControl) {
 			wrong.add("request.headers", "the value of the header %s must be one line of text", name)
 		}

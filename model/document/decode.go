@@ -76,6 +76,8 @@ func (d *Document) decode(from *value, into reflect.Value, path string) {
 			keys = append(keys, f.keys[0]+": …")
 		}
 		d.Errorf(path, "got %s, but the value must be an object: {%s}", d.describe(from), strings.Join(keys, ", "))
+	case from.kind == kindString && holdsTexts(into.Type()): // headers, variables or a command, which may be secret
+		d.Errorf(path, "got a string, but the value must be %s", expected(into.Type()))
 	default:
 		truth, known := truths[strings.ToLower(from.text)]
 		if known && into.Kind() == reflect.Bool && (from.kind == kindBool || from.plain) {
@@ -84,6 +86,12 @@ func (d *Document) decode(from *value, into reflect.Value, path string) {
 		}
 		d.Errorf(path, "got %s, but the value must be %s", d.describe(from), expected(into.Type()))
 	}
+}
+
+// holdsTexts reports whether a type is a list or a map of plain strings.
+func holdsTexts(t reflect.Type) bool {
+	isCollection := t.Kind() == reflect.Map || t.Kind() == reflect.Slice
+	return isCollection && t.Elem() == reflect.TypeFor[string]()
 }
 
 // fewKeys is how many keys of an object an error lists.

@@ -85,20 +85,19 @@ const quotedValue = `(?:'(?P<value>[^']*)'|"(?P<value>[^"]*)"|(?P<value>[^\s;]*)
 
 var (
 	assignment = regexp.MustCompile(`(?s)^([A-Za-z_]\w*)=(.*)`)
-	// The options of curl that take a header, and those that take a body or a login.
-	headerOption = regexp.MustCompile(`^(-H|--header)$`)
-	dataOption   = regexp.MustCompile(`^(-[dub]|--(data[a-z-]*|json|user|cookie))$`)
+	// dataOption matches the options of curl that take a body, a login or cookies.
+	dataOption = regexp.MustCompile(`^(-[dub]|--(data[a-z-]*|json|user|cookie))$`)
 	// These find the same within a word, which may be a script.
 	innerVariable = regexp.MustCompile(`(?:^|[\s;(=])(?P<name>[A-Z_][A-Z0-9_]*)=` + quotedValue)
-	innerHeader   = regexp.MustCompile(`\s(?:-H|--header)\s+["'](?P<name>[\w-]+): *(?P<value>[^"']*)`)
+	innerHeader   = regexp.MustCompile(`\s(?:-H|--header)[\s=]+["'](?P<name>[\w-]+): *(?P<value>[^"']*)`)
 	innerData     = regexp.MustCompile(`\s(?:-[dub]|--(?:data[a-z-]*|json|user|cookie))\s+` + quotedValue)
 	innerURL      = regexp.MustCompile(`(?P<value>[^\s'"]*(?:/[^\s'"]*\?|@)[^\s'"]*)`)
 	// fromShell matches a value that a script takes from a variable or an argument.
 	fromShell = regexp.MustCompile(`(^|\s)\$(\w+|\{\w+\})$`)
 )
 
-// Command replaces, in the words of a command, the values of variables, those of URLs, and the headers and the bodies
-// for curl. A variable comes first, follows a word such as env, or has a name in capitals.
+// Command replaces, in the words of a command, the values of variables, URLs and headers, and the bodies for curl.
+// A variable comes first, follows a word such as env, or has a name in capitals.
 func (replace Replacer) Command(words []string) []string {
 	replaced := words[:0:0]
 	takesVariable := true
@@ -110,9 +109,12 @@ func (replace Replacer) Command(words []string) []string {
 		isCapitalized := variable != nil && variable[1] == strings.ToUpper(variable[1]) && !isScript
 		isAnnounced := variable != nil && takesVariable
 		name, value, isHeader := strings.Cut(word, ":")
+		isHeader = isHeader && !strings.HasPrefix(value, "//") // docker -H takes an address
+		followsHeaderOption := previous == "-H" || previous == "--header" || strings.HasPrefix(word, "--header=")
 		switch {
-		case isCurl && isHeader && headerOption.MatchString(previous):
+		case isHeader && followsHeaderOption:
 			trimmed := strings.TrimLeft(value, " ")
+			name = strings.TrimPrefix(name, "--header=")
 			replaced = append(replaced, strings.TrimSuffix(word, trimmed)+replace.Header(name, trimmed))
 		case isCurl && dataOption.MatchString(previous):
 			replaced = append(replaced, replace.Value(previous, word))
@@ -137,8 +139,9 @@ func (replace Replacer) within(word string) string {
 		return replace(name, value)
 	})
 	word = replaceMatches(innerVariable, word, "", literal.Variable)
+	word = replaceMatches(innerHeader, word, "", literal.Header)
 	if strings.Contains(word, "curl ") {
-		word = replaceMatches(innerData, replaceMatches(innerHeader, word, "", literal.Header), "a body", literal.Value)
+		word = replaceMatches(innerData, word, "a body", literal.Value)
 	}
 	return replaceMatches(innerURL, word, "", func(_, url string) string { return literal.URL(url) })
 }

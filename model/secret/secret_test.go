@@ -150,6 +150,7 @@ func TestValuesAreFoundByTheirPlace(t *testing.T) {
 		"shop|-db=pg://me:p@ss@db/x?a=1&b#c|me:pw@tcp(db)":  "shop|-db=pg://…@db/x?a=…&…#…|…@tcp(db)",
 		"curl|-H|X-A: 1|-H|Accept: a/b|-d|{}|-u|me:pw|h/x":  "curl|-H|X-A: …|-H|Accept: a/b|-d|…|-u|…|h/x",
 		`sh|-c|A='x y' B=$B curl -H "X: 1" -d 2 "h/?q=3"`:   `sh|-c|A='…' B=$B curl -H "X: …" -d … "h/?q=…"`,
+		"wget|--header=X: 1|docker|-H|tcp://h:1":            "wget|--header=X: …|docker|-H|tcp://h:1",
 		"ssh|root@n1|docker|stop|-d|n1":                     "ssh|root@n1|docker|stop|-d|n1",
 	} {
 		assert.Equal(t, want, strings.Join(secret.Masked.Command(strings.Split(command, "|")), "|"))

@@ -14,6 +14,7 @@ import (
 
 	"muster/model/document"
 	"muster/model/run"
+	"muster/model/secret"
 	"muster/model/spelling"
 	"muster/scenarios"
 )
@@ -135,6 +136,8 @@ func (t template) check(d *document.Document, path string, kind run.Kind) {
 		switch {
 		case strings.ContainsRune(argument, 0):
 			d.Errorf(at, "an argument cannot contain a NUL character")
+		case i == 0 && secret.Masked.Command(t[:1])[0] != argument:
+			d.Errorf(at, "the first argument must name only a program; to set a variable, write [env, NAME=value, …]")
 		case i == 0 && (argument == "" || len(names) > 0):
 			d.Errorf(at, "the first argument must name a program, without placeholders; got %q", argument)
 		case doubled >= 0:
