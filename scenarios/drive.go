@@ -45,7 +45,7 @@ func newExecution(stage Stage, scenario Scenario, seed uint64, folder run.Folder
 			"put its settings into Cluster.Settings", scenario.Name)
 	}
 	if stage.Name() == StageLive && scenario.isOfCatalog() { // a program may run the catalog without fitting it
-		scenario = scenario.WithoutEpisodes().WithoutRollCallProbes()
+		scenario = scenario.WithoutRollCallProbes()
 		scenario.Expect = scenario.Expect.Without(checker.Steady)
 	}
 	scenario, phase := scenario.withDrawnPlan(seed).inPhase(seed)
@@ -335,6 +335,10 @@ func (e *Execution) inject(ctx context.Context, number int, fault Fault) error {
 		switch {
 		case errors.Is(err, ErrUnsupported):
 			record.At, record.Skipped, record.SkipCause = e.stage.Now(), err.Error(), run.SkipUnsupported
+			e.run.Claim = claimOfFirstAct(e.run.Claim)
+			if number <= len(e.scenario.firstAct()) { // the run no longer tests that either
+				e.run.Claim = ""
+			}
 		case errors.Is(err, ErrNoBackup):
 			record.At, record.Skipped, record.SkipCause = e.stage.Now(), err.Error(), run.SkipNoTarget
 		case err != nil:

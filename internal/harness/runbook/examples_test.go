@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/model/run"
+	"muster/scenarios"
 )
 
 // standIns replace the programs that the examples run. They keep a node's faults in the file state.
@@ -72,6 +73,10 @@ func TestExamplesUndoOnlyTheirOwnFaults(t *testing.T) {
 	kubernetes, err := Read(examples+"kubernetes.yaml",
 		[]string{"etcd-0.etcd.registry:2379", "etcd-1.etcd.registry:2379", "etcd-2.etcd.registry:2379"})
 	require.NoError(t, err)
+
+	rejecting := scenarios.Plan{{Fault: scenarios.Rejecting(scenarios.Isolate(scenarios.Leader))}}
+	require.NoError(t, systemd.Covers(rejecting))
+	require.ErrorContains(t, kubernetes.Covers(rejecting), "must use {action}")
 
 	for _, c := range []struct {
 		file                   *File

@@ -239,6 +239,8 @@ func (f *File) Covers(plan scenarios.Plan) error {
 			reason = fmt.Sprintf("commands cannot inject %s: %s", fault.Kind, unsupported(fault.Kind))
 		case !listed:
 			reason = fmt.Sprintf("%s has no commands for %s", f.path, fault.Kind)
+		case fault.Rejects && !f.Faults[fault.Kind].Run.uses(map[string]string{"action": ""}):
+			reason = fmt.Sprintf("its %s rejects packets, so the command in %s must use {action}", fault.Kind, f.path)
 		}
 		if reason != "" && !slices.Contains(reasons, reason) {
 			reasons = append(reasons, reason)

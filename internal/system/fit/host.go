@@ -82,7 +82,7 @@ func MaySkip(d system.Description, scenario scenarios.Scenario, host Host) (skip
 // SetsClocks reports whether a scenario may inject a clock fault into real processes.
 func SetsClocks(s scenarios.Scenario) bool {
 	isOfClock := func(f scenarios.Fault) bool { return f.Kind.Family() == run.ClockFamily }
-	return slices.ContainsFunc(faultsOf(s.WithoutEpisodes()), isOfClock)
+	return slices.ContainsFunc(faultsOf(s), isOfClock)
 }
 
 // faultsOf returns the faults of a scenario's plan, and an optional one for each kind that it may draw. The faults of
