@@ -155,7 +155,7 @@ lint: ## check formatting, and run go vet, staticcheck and actionlint
 	$(go_vet) ./...
 	GOOS=linux GOARCH=amd64 $(go_vet) -tags=minimal,starter ./cmd/muster
 	GOOS=wasip1 GOARCH=wasm $(go_vet) ./model/... ./nodes/... ./cmd/registry ./cmd/workload/... \
-	  ./findings/clients ./findings/clients/nats
+	  ./findings/clients/nats
 	$(GO) tool staticcheck ./...
 	$(ACTIONLINT) .github/workflows/*.yml examples/sweep/github.yaml
 

@@ -439,7 +439,8 @@ func TestExcusesDoNotChangeTheKindOfAViolation(t *testing.T) {
 	with, without := s.tolerating(UnreplicatedWrite).judged(t, NoGhost), s.tolerating().judged(t, NoGhost)
 	require.Equal(t, Violated, with.Outcome)
 	require.Len(t, with.Excused, 1)
-	require.True(t, with.SameKind(without))
+	require.Equal(t, without.Outcome, with.Outcome)
+	require.Equal(t, without.Wording, with.Wording)
 }
 
 func TestTolerancesOfSystems(t *testing.T) {

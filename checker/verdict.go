@@ -79,7 +79,6 @@ const (
 //	Exempt     []Exemption
 //	Objective  *Objective
 //	func AsExpected() bool
-//	func SameKind(other Verdict) bool
 //	func String() string
 //	func Word() string
 //	func WordAndExpected() string

@@ -60,11 +60,6 @@ func (f Finding) IsHunt() bool { return f.Property == "" }
 // HasFix reports whether a release or a setting is known to fix the bug. That build is Mended.
 func (f Finding) HasFix() bool { return f.Mended != Build{} }
 
-// IsMended is the former name of HasFix.
-//
-// Deprecated: Use HasFix.
-func (f Finding) IsMended() bool { return f.HasFix() }
-
 // in returns f with the scenario s, whose name, source and expected verdict it fills in.
 func (f Finding) in(s scenarios.Scenario) Finding {
 	s.Name, s.Source, s.Command = strings.ReplaceAll(f.Name, "#", "-"), f.Source, "find"

@@ -28,11 +28,6 @@ func (f Finding) Similar(build Build, s *scenarios.Scenario, v checker.Verdict) 
 	return names
 }
 
-// MayBeFixedIn reports whether a release of the server, such as "v3.6.18", has the bug's fix or may have it.
-//
-// Deprecated: Searches use the triggers in registries.Facts.
-func (f Finding) MayBeFixedIn(version string) bool { return f.mayBeFixed(f.Release(version)) }
-
 // mayBeFixed reports whether a build has the bug's fix, or may have it.
 func (f Finding) mayBeFixed(build Build) bool {
 	sameBranch := func(version string) bool { return semver.MajorMinor(version) == semver.MajorMinor(build.Version) }

@@ -39,10 +39,6 @@ type Launch struct {
 	FormatOption string
 	// Include is the setting with which a file names another one.
 	Include string
-	// Files matches the paths that the server reads without an option.
-	//
-	// Deprecated: muster ignores it, and follows the command that runs. Use DefaultFiles and Images.
-	Files *regexp.Regexp
 	// FileWins is set if a file overrides the other sources. Exclusive is set if sources do not mix: with a file the
 	// server ignores all else, and it does not start with both a flag and its variable.
 	FileWins, Exclusive bool
@@ -90,11 +86,6 @@ type Image struct {
 	Texts map[string]Syntax
 	// TextFile, if set, is the path to which Texts are written instead of File.
 	TextFile string
-
-	// IgnoresArguments is set if the script does not pass its arguments on.
-	//
-	// Deprecated: muster ignores it. Leave $@ out of Script.Runs.
-	IgnoresArguments bool
 }
 
 // Script is one branch of a start script in an image.

@@ -154,10 +154,6 @@ type Promises struct {
 	// Bound is set for node affinity: an instance can be renewed only at the node that registered it. A client that
 	// switches nodes registers again, and the old entry stays until its lease expires.
 	Bound bool
-	// Breaks is set if writes in flight during a failover have unknown outcomes.
-	//
-	// Deprecated: It has no effect.
-	Breaks bool
 	// Persistent is set if instances can be registered without a lease, and such writes are durable.
 	Persistent bool
 	// Linearizable is set if the registry offers linearizable reads.

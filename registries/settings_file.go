@@ -24,11 +24,6 @@ type SettingsFile struct {
 	Interpret func(Given) Taken
 	// Launch describes how deployments start the server.
 	Launch Launch
-	// Normalize, if not nil, returns a setting as Tuning.Settings takes it.
-	//
-	// Deprecated: muster never calls it, and its drivers leave it nil. Use Interpret, which also knows where a setting
-	// is written.
-	Normalize func(name, value string) (string, string)
 	// Members, if not nil, returns the number of voting members that the settings name, or 0.
 	Members func(settings map[string]string) int
 }

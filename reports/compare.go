@@ -19,10 +19,6 @@ type CompareOptions struct {
 	// Relevant is the smallest absolute change that matters, by unit. It filters out noise in figures near zero.
 	// Default: RelevantSteps.
 	Relevant map[string]float64
-	// GrossFactor has no effect: with few runs, even a large change may be chance.
-	//
-	// Deprecated: Use more runs.
-	GrossFactor float64
 }
 
 // RelevantSteps are the smallest changes that matter by default, by the units of checker.Figure.

@@ -66,11 +66,10 @@ const anyProperty = "any property"
 // WriteJUnit writes a test suite for each scenario and a test case for each property of each run. An unexpected verdict
 // is a failure, or an error if it is Undecided. An Undecided verdict without an expectation is skipped. So is a
 // known failure, and whatever the runs left out, in a suite of its own.
-func WriteJUnit(w io.Writer, folders []run.Folder) error { return WriteJUnitOf(w, folders) }
-
-// WriteJUnitOf is like WriteJUnit, but also has what is missing from some folders of runs, which may hold none yet. A
-// scenario that was interrupted there is an error.
-func WriteJUnitOf(w io.Writer, folders []run.Folder, outs ...string) error {
+//
+// It also has what is missing from the folders of runs in outs, which may hold none yet. A scenario that was
+// interrupted there is an error.
+func WriteJUnit(w io.Writer, folders []run.Folder, outs ...string) error {
 	results, err := ReadResults(folders)
 	if err != nil {
 		return err

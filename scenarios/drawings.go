@@ -49,7 +49,7 @@ var drawings = []drawing{
 	{run.KindTornCrash, "power loss", nil},
 
 	{run.KindSlowLink, "bad link", func(a aim) Fault {
-		return Fault{Kind: run.KindSlowLink, Sides: a.sides(), Measures: Parameters{Delay: a.milliseconds(20, 400)}}
+		return Fault{Kind: run.KindSlowLink, Sides: a.sides(), Parameters: Parameters{Delay: a.milliseconds(20, 400)}}
 	}},
 	{run.KindLongTail, "bad link", func(a aim) Fault {
 		return LongTail(Everywhere, a.percent(2, 20), a.milliseconds(50, 1000))

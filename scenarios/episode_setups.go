@@ -64,7 +64,7 @@ func (e Episode) setUp() act {
 	case AbsentNode:
 		return act{steps: Plan{At(0, Isolate(e.lastMember()))}, undo: []Fault{Heal()}}
 	case FailingDisks:
-		failing := Fault{Kind: run.KindDiskErrors, On: e.majority(), Measures: Parameters{Share: 0.1}}
+		failing := Fault{Kind: run.KindDiskErrors, On: e.majority(), Parameters: Parameters{Share: 0.1}}
 		return act{
 			// Nodes may have exited, so the cluster needs time to elect a leader that a trigger can hit.
 			steps:   Plan{At(0, failing), At(3*time.Second, DiskRepair(Victims)), At(3*time.Second, Restart(Victims))},

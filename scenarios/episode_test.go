@@ -53,7 +53,7 @@ func TestAnEpisodeOverlapsItsFaults(t *testing.T) {
 // hasSteps reports whether a plan has the faults of some steps in a row, at any times.
 func hasSteps(plan, steps scenarios.Plan) bool {
 	same := func(a, b scenarios.Step) bool {
-		return a.Fault.Kind == b.Fault.Kind && a.Fault.Measures == b.Fault.Measures &&
+		return a.Fault.Kind == b.Fault.Kind && a.Fault.Parameters == b.Fault.Parameters &&
 			slices.Equal(a.Fault.On, b.Fault.On) && a.AfterWrite == b.AfterWrite
 	}
 	for from := 0; from+len(steps) <= len(plan); from++ {

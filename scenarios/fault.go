@@ -29,9 +29,9 @@ type Fault struct {
 	// and no other.
 	For time.Duration `json:"for_ns,omitempty" also:"duration"`
 	// ID names the fault for a later step. Undoes limits a step such as a heal to the fault with that ID.
-	ID       string `json:"id,omitempty"`
-	Undoes   string `json:"undoes,omitempty"`
-	Measures        // an alias of Parameters
+	ID     string `json:"id,omitempty"`
+	Undoes string `json:"undoes,omitempty"`
+	Parameters
 }
 
 // Parameters are a fault's parameters. The kind decides which apply.
@@ -116,7 +116,7 @@ func (f Fault) mistakes(nodes, spares int, names ...string) (wrong []partError) 
 		add(targetsKey(kind), f.validateNames(kind.Names))
 		add("kind", f.validateManner(kind))
 		optional := slices.DeleteFunc(slices.Clone(kind.Optional), f.omits)
-		for _, parameter := range slices.Concat(kind.Measures, optional) {
+		for _, parameter := range slices.Concat(kind.Required, optional) {
 			if err := f.check(parameter); err != nil {
 				add(string(parameter), fmt.Errorf("%s: %w", f.Kind, err))
 			}
@@ -252,7 +252,7 @@ func (f Fault) validateNames(names run.Naming) error {
 
 // validateManner returns an error if the fault has a parameter that is reserved for other kinds.
 func (f Fault) validateManner(kind run.Fault) error {
-	if f.Period != 0 && !kind.Cuts && !slices.Contains(kind.Measures, run.ParameterPeriod) {
+	if f.Period != 0 && !kind.Cuts && !slices.Contains(kind.Required, run.ParameterPeriod) {
 		return fmt.Errorf("%s cannot have a period; only cuts can be intermittent", f.Kind)
 	}
 	if f.Period < 0 || f.Period%2 != 0 {
@@ -276,13 +276,13 @@ func (f Fault) validateManner(kind run.Fault) error {
 	if f.Rejects && !kind.Cuts {
 		return fmt.Errorf("%s cannot have \"rejects\"; only cuts can", f.Kind)
 	}
-	if f.Site != "" && !slices.Contains(slices.Concat(kind.Measures, kind.Optional), run.ParameterSite) {
+	if f.Site != "" && !slices.Contains(slices.Concat(kind.Required, kind.Optional), run.ParameterSite) {
 		return fmt.Errorf("%s cannot have a site; only %s and %s can", f.Kind, run.KindPreempt, run.KindDelay)
 	}
 	for _, parameter := range []run.Parameter{
 		run.ParameterCall, run.ParameterFiles, run.ParameterWeight, run.ParameterThreshold,
 	} {
-		if !f.omits(parameter) && !slices.Contains(slices.Concat(kind.Measures, kind.Optional), parameter) {
+		if !f.omits(parameter) && !slices.Contains(slices.Concat(kind.Required, kind.Optional), parameter) {
 			return fmt.Errorf("%s cannot have %q; leave it out, or choose a kind that takes it", f.Kind, parameter)
 		}
 	}

@@ -33,7 +33,7 @@ func CrashAfterCall(role Role, call string) Fault {
 }
 
 func atCall(kind run.Kind, role Role, call string, delay time.Duration) Fault {
-	return Fault{Kind: kind, On: Side(role), Measures: Parameters{Call: call, Delay: delay}}
+	return Fault{Kind: kind, On: Side(role), Parameters: Parameters{Call: call, Delay: delay}}
 }
 
 // SendCall is the only kind of call that does not go to the disk.
@@ -45,7 +45,7 @@ var (
 )
 
 // CallSite splits Call into its parts. All are empty if it is malformed.
-func (m Measures) CallSite() (call, function, stack string) {
+func (m Parameters) CallSite() (call, function, stack string) {
 	if parts := callPattern.FindStringSubmatch(m.Call); parts != nil {
 		return parts[1], parts[2], parts[3]
 	}

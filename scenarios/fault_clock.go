@@ -8,17 +8,17 @@ import (
 
 // ClockOffset puts a machine's wall clock ahead of true time.
 func ClockOffset(role Role, offset time.Duration) Fault {
-	return Fault{Kind: run.KindClockOffset, On: []Role{role}, Measures: Parameters{Offset: offset}}
+	return Fault{Kind: run.KindClockOffset, On: []Role{role}, Parameters: Parameters{Offset: offset}}
 }
 
 // ClockDrift makes a machine's clocks run fast by ppm parts per million, or slow if that is negative.
 func ClockDrift(role Role, ppm float64) Fault {
-	return Fault{Kind: run.KindClockDrift, On: []Role{role}, Measures: Parameters{Drift: ppm}}
+	return Fault{Kind: run.KindClockDrift, On: []Role{role}, Parameters: Parameters{Drift: ppm}}
 }
 
 // ClockJump moves a machine's wall clock forward, or back if by is negative.
 func ClockJump(role Role, by time.Duration) Fault {
-	return Fault{Kind: run.KindClockJump, On: []Role{role}, Measures: Parameters{Offset: by}}
+	return Fault{Kind: run.KindClockJump, On: []Role{role}, Parameters: Parameters{Offset: by}}
 }
 
 // ClockFreeze stops machines' wall clocks.
@@ -26,7 +26,7 @@ func ClockFreeze(roles ...Role) Fault { return Fault{Kind: run.KindClockFreeze, 
 
 // ClockStrobe makes a machine's wall clock jump by an offset and back again, once in each period.
 func ClockStrobe(role Role, offset, period time.Duration) Fault {
-	return Fault{Kind: run.KindClockStrobe, On: []Role{role}, Measures: Parameters{Offset: offset, Period: period}}
+	return Fault{Kind: run.KindClockStrobe, On: []Role{role}, Parameters: Parameters{Offset: offset, Period: period}}
 }
 
 // ClockReset undoes all clock faults and resets the clocks to true time.

@@ -28,22 +28,22 @@ func LyingDisk(roles ...Role) Fault { return Fault{Kind: run.KindLyingDisk, On: 
 
 // DiskErrors makes a share of the writes and fsyncs of a machine's disk fail with EIO.
 func DiskErrors(role Role, share float64) Fault {
-	return Fault{Kind: run.KindDiskErrors, On: []Role{role}, Measures: Parameters{Share: share}}
+	return Fault{Kind: run.KindDiskErrors, On: []Role{role}, Parameters: Parameters{Share: share}}
 }
 
 // FullDisk leaves room bytes free on a machine's disk.
 func FullDisk(role Role, room int64) Fault {
-	return Fault{Kind: run.KindFullDisk, On: []Role{role}, Measures: Parameters{Room: room}}
+	return Fault{Kind: run.KindFullDisk, On: []Role{role}, Parameters: Parameters{Room: room}}
 }
 
 // SlowDisk adds a delay to every fsync of a machine.
 func SlowDisk(role Role, delay time.Duration) Fault {
-	return Fault{Kind: run.KindSlowDisk, On: []Role{role}, Measures: Parameters{Delay: delay}}
+	return Fault{Kind: run.KindSlowDisk, On: []Role{role}, Parameters: Parameters{Delay: delay}}
 }
 
 // BitRot permanently flips bits in the files on a machine's disk.
 func BitRot(role Role, bits int) Fault {
-	return Fault{Kind: run.KindBitRot, On: []Role{role}, Measures: Parameters{Bits: bits}}
+	return Fault{Kind: run.KindBitRot, On: []Role{role}, Parameters: Parameters{Bits: bits}}
 }
 
 // DiskRepair undoes all disk faults except BitRot.

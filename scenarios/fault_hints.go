@@ -57,7 +57,7 @@ func keysOf(kind run.Fault) (usual, further []string) {
 	if kind.Names != run.NamesNobody {
 		usual = append(usual, targetsKey(kind))
 	}
-	for _, parameter := range kind.Measures {
+	for _, parameter := range kind.Required {
 		usual = append(usual, string(parameter))
 	}
 	if kind.Kind.Remedy() != "" {

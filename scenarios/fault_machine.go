@@ -45,7 +45,7 @@ func Pause(roles ...Role) Fault { return Fault{Kind: run.KindPause, On: roles} }
 
 // SlowCPU leaves a machine's program a share of the processor.
 func SlowCPU(role Role, share float64) Fault {
-	return Fault{Kind: run.KindSlowCPU, On: []Role{role}, Measures: Parameters{Share: share}}
+	return Fault{Kind: run.KindSlowCPU, On: []Role{role}, Parameters: Parameters{Share: share}}
 }
 
 // Resume undoes Pause and SlowCPU.

@@ -61,7 +61,7 @@ func ResetConnections(one, other []Role) Fault {
 
 // SlowLink adds a delay between two roles, in both directions.
 func SlowLink(one, other Role, delay time.Duration) Fault {
-	return Fault{Kind: run.KindSlowLink, Sides: [][]Role{{one}, {other}}, Measures: Parameters{Delay: delay}}
+	return Fault{Kind: run.KindSlowLink, Sides: [][]Role{{one}, {other}}, Parameters: Parameters{Delay: delay}}
 }
 
 // Everywhere selects all links of a run, including the clients' links.
@@ -72,12 +72,12 @@ func Between(one, other []Role) [][]Role { return [][]Role{one, other} }
 
 // LongTail delays a share of the packets. delay is the mean.
 func LongTail(links [][]Role, share float64, delay time.Duration) Fault {
-	return Fault{Kind: run.KindLongTail, Sides: links, Measures: Parameters{Share: share, Delay: delay}}
+	return Fault{Kind: run.KindLongTail, Sides: links, Parameters: Parameters{Share: share, Delay: delay}}
 }
 
 // NarrowLink limits the bandwidth of links in each direction.
 func NarrowLink(links [][]Role, bytesPerSecond int64) Fault {
-	return Fault{Kind: run.KindNarrowLink, Sides: links, Measures: Parameters{Rate: bytesPerSecond}}
+	return Fault{Kind: run.KindNarrowLink, Sides: links, Parameters: Parameters{Rate: bytesPerSecond}}
 }
 
 // CloggedLink holds all packets and delivers them at the heal.
@@ -85,17 +85,17 @@ func CloggedLink(links [][]Role) Fault { return Fault{Kind: run.KindCloggedLink,
 
 // LossyLink loses a share of the packets.
 func LossyLink(links [][]Role, share float64) Fault {
-	return Fault{Kind: run.KindLossyLink, Sides: links, Measures: Parameters{Share: share}}
+	return Fault{Kind: run.KindLossyLink, Sides: links, Parameters: Parameters{Share: share}}
 }
 
 // DuplicatingLink delivers a share of the datagrams twice. It does not affect TCP.
 func DuplicatingLink(links [][]Role, share float64) Fault {
-	return Fault{Kind: run.KindDuplicatingLink, Sides: links, Measures: Parameters{Share: share}}
+	return Fault{Kind: run.KindDuplicatingLink, Sides: links, Parameters: Parameters{Share: share}}
 }
 
 // ReorderingLink delays a share of the datagrams so that later ones overtake them. It does not affect TCP.
 func ReorderingLink(links [][]Role, share float64) Fault {
-	return Fault{Kind: run.KindReorderingLink, Sides: links, Measures: Parameters{Share: share}}
+	return Fault{Kind: run.KindReorderingLink, Sides: links, Parameters: Parameters{Share: share}}
 }
 
 // SilentResolver leaves the DNS queries of machines unanswered. In scenarios that use it, clients address nodes by

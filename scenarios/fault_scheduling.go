@@ -19,11 +19,11 @@ func PreemptOff(roles ...Role) Fault { return Fault{Kind: run.KindPreemptOff, On
 
 // DelayAt delays the next goroutine that reaches a site, such as "store.go:88", by d.
 func DelayAt(role Role, site string, d time.Duration) Fault {
-	return Fault{Kind: run.KindDelay, On: []Role{role}, Measures: Parameters{Site: site, Delay: d}}
+	return Fault{Kind: run.KindDelay, On: []Role{role}, Parameters: Parameters{Site: site, Delay: d}}
 }
 
 // Sites splits Site at its commas, and trims spaces. It returns nil if Site is empty.
-func (m Measures) Sites() (sites []string) {
+func (m Parameters) Sites() (sites []string) {
 	if m.Site == "" {
 		return nil
 	}

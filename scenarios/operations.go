@@ -26,13 +26,13 @@ func BringOnline(clients ...Role) Fault { return Fault{Kind: run.KindBringOnline
 
 // SetWeight returns the step in which an operator sets the weight of the instances of some clients.
 func SetWeight(weight float64, clients ...Role) Fault {
-	return Fault{Kind: run.KindSetWeight, On: clients, Measures: Parameters{Weight: &weight}}
+	return Fault{Kind: run.KindSetWeight, On: clients, Parameters: Parameters{Weight: &weight}}
 }
 
 // SetThreshold returns the step in which an operator sets the protection threshold, from 0 to 1, of the services of
 // some clients.
 func SetThreshold(threshold float64, clients ...Role) Fault {
-	return Fault{Kind: run.KindSetThreshold, On: clients, Measures: Parameters{Threshold: &threshold}}
+	return Fault{Kind: run.KindSetThreshold, On: clients, Parameters: Parameters{Threshold: &threshold}}
 }
 
 // DrainNode returns the step that takes nodes out of the clients' load balancer.

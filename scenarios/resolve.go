@@ -16,7 +16,7 @@ import (
 // resolve resolves a fault's roles to the machines that have them now. It also returns a description.
 func (c *roster) resolve(number int, fault Fault) (injection Injection, text string, err error) {
 	injection = Injection{
-		Number: number, Kind: fault.Kind, ID: fault.ID, Undoes: fault.Undoes, Measures: fault.Measures,
+		Number: number, Kind: fault.Kind, ID: fault.ID, Undoes: fault.Undoes, Parameters: fault.Parameters,
 	}
 	c.leaderAt[number] = c.leader
 	if fault.Kind.Fault().Names == run.NamesClients {

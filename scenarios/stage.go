@@ -194,8 +194,8 @@ type Injection struct {
 	Operations []run.Operation `json:",omitempty"`
 	// Exited is set only in the execution's record of a node that has exited under a disk fault. It is the time of the
 	// exit.
-	Exited   time.Duration
-	Measures // an alias of Parameters
+	Exited time.Duration
+	Parameters
 }
 
 // KeptOn returns the faults in Kept that a machine has.

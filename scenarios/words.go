@@ -67,7 +67,7 @@ func describe(injection Injection, words map[string]string) string {
 		"{room}", fmt.Sprint(injection.Room),
 		"{bits}", fmt.Sprint(injection.Bits), "{period}", injection.Period.String(), "{failpoint}", injection.Failpoint,
 		"{call}", injection.Call, "{files}", files,
-		"{site}", injection.Site, "{preemption}", preemptionWords(injection.Measures),
+		"{site}", injection.Site, "{preemption}", preemptionWords(injection.Parameters),
 	).Replace(injection.Kind.Fault().Words)
 }
 
@@ -93,7 +93,7 @@ func manner(s Injection) string {
 }
 
 // preemptionWords describes the optional parameters of a preempt.
-func preemptionWords(m Measures) string {
+func preemptionWords(m Parameters) string {
 	text, sites := "", strings.Join(m.Sites(), ", ")
 	switch {
 	case m.Share > 0 && sites != "":
@@ -122,7 +122,7 @@ func offsetWords(offset time.Duration) string {
 // describeUnresolved describes a fault whose roles could not be resolved.
 func describeUnresolved(fault Fault) string {
 	if len(fault.roles()) == 0 {
-		return describe(Injection{Kind: fault.Kind, Everywhere: true, Measures: fault.Measures}, nil)
+		return describe(Injection{Kind: fault.Kind, Everywhere: true, Parameters: fault.Parameters}, nil)
 	}
 	var roles []string
 	for _, role := range fault.roles() {

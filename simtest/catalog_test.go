@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/internal/harness/programs"
+	"muster/internal/stage/nacosapi"
 	"muster/internal/testing/slow"
 	"muster/registries/cluster"
 	"muster/registries/nacos"
@@ -91,7 +92,10 @@ nodes:
 	}
 	urls, err := live.ParseTargets(target)
 	require.NoError(t, err)
-	require.Eventually(t, func() bool { return live.AwaitTarget(t.Context(), urls) == nil }, time.Minute, time.Second)
+	require.Eventually(t, func() bool {
+		_, err := nacosapi.Cluster{URLs: urls}.Detect(t.Context())
+		return err == nil
+	}, time.Minute, time.Second)
 	commands = filepath.Join(t.TempDir(), "commands.yaml")
 	require.NoError(t, os.WriteFile(commands, []byte(text), 0o666))
 	return target, commands

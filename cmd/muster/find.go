@@ -115,7 +115,7 @@ func newFindCommand() *cobra.Command {
 	preemptFlag(command, &f.Spec, "of a hunt")
 	jobsFlag(command, &f.Jobs)
 	flags.StringVarP(&f.Out, "out", "o", "runs", "folder `OUT` for the run folders")
-	renamedFlag(command, &f.Spec.Fixed, "fixed", "mended", "run only the first seed, on the build that fixes the bug")
+	command.Flags().BoolVar(&f.Spec.Fixed, "fixed", false, "run only the first seed, on the build that fixes the bug")
 	flags.StringVar(&f.Spec.Release, "release", "", "test this `version` of the server instead, such as v2.12.1")
 	flags.StringVar(&table, "table", "", "measure BUG, or all bugs, for the table of `page`, such as build/findings.md")
 	countFlag(command, &searches, "searches", "", 5, "with --table: how many searches for each bug")

@@ -51,7 +51,7 @@ func TestExamplesOfFindings(t *testing.T) {
 		{[]string{"shrink", found}, exit.OK, `"name": "nats-7564-shrunk"`},
 		{[]string{"replay", found + "-shrunk"}, exit.OK, "bit for bit"},
 		{[]string{"find", found + "-shrunk", "--out", out}, exit.Unexpected, "seeds 1 to 1, 1 failed"},
-		{[]string{"find", found, "--out", out, "--mended"}, exit.OK, "loses nothing"},
+		{[]string{"find", found, "--out", out, "--fixed"}, exit.OK, "loses nothing"},
 		{[]string{"find", found, "--out", out, "--keep-going", "--seeds", "2"}, exit.Unexpected, "seeds 1 to 2"},
 		{[]string{"find", found, "--out", out, "--keep-going", "--for", "1ns", "-j1"}, exit.Unexpected,
 			"seeds 1 to 1"},

@@ -196,13 +196,6 @@ func hideFlags(command *cobra.Command, names ...string) {
 	}
 }
 
-// renamedFlag adds a boolean flag, and its former name as a hidden alias.
-func renamedFlag(command *cobra.Command, value *bool, name, former, usage string) {
-	command.Flags().BoolVar(value, name, false, usage)
-	command.Flags().BoolVar(value, former, false, "the former name of --"+name)
-	hideFlags(command, former)
-}
-
 // given returns value if the user set the named flag, and otherwise nil.
 func given[T any](command *cobra.Command, name string, value *T) *T {
 	if command.Flags().Changed(name) {

@@ -15,13 +15,13 @@ import (
 	"muster/findings"
 	"muster/internal/harness/runner/runnertest"
 	"muster/internal/results/exit"
+	"muster/internal/stage/nacosapi"
 	"muster/internal/testing/slow"
 	"muster/model/run"
 	"muster/nodes/loopback"
 	"muster/registries/etcd"
 	"muster/reports"
 	"muster/scenarios"
-	"muster/scenarios/live"
 )
 
 // cell is one command with one system. It either works or is refused.
@@ -262,7 +262,8 @@ func startTarget(t *testing.T) string {
 	require.NoError(t, node.Start())
 	t.Cleanup(func() { _ = node.Wait() }) // the context has killed it
 	require.Eventually(t, func() bool {
-		return live.AwaitTarget(t.Context(), []string{"http://" + addresses[0]}) == nil
+		_, err := nacosapi.Cluster{URLs: []string{"http://" + addresses[0]}}.Detect(t.Context())
+		return err == nil
 	}, time.Minute, 20*time.Millisecond)
 	return addresses[0]
 }

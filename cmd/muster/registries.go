@@ -56,7 +56,7 @@ A run whose fault was skipped or had no effect is shown as not measured, and cou
 	flags.BoolVar(&c.Catalog, "catalog", false, "run every applicable scenario, for the conformance report")
 	tagsFlag(command, &c.Tags, "--node")
 	flags.StringVarP(&c.Out, "out", "o", filepath.Join("runs", "registries"), "folder `OUT` for the run folders")
-	renamedFlag(command, &c.NoRun, "no-run", "left", "run nothing, and measure the runs that are already in OUT")
+	command.Flags().BoolVar(&c.NoRun, "no-run", false, "run nothing, and measure the runs that are already in OUT")
 	flags.StringVar(&c.Publish, "page", "", "also put the rows into the table of this `FILE`")
 	hideFlags(command, "page")
 	refuseFlag(command, "registry", "give the registries as arguments, as in muster registries etcd@3.5.7 zookeeper")

@@ -11,9 +11,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"muster/checker"
+	"muster/internal/base/words"
 	shrinkcmd "muster/internal/command/shrink"
 	"muster/model/run"
-	"muster/scenarios/shrink"
 )
 
 const shrinkHelp = `Takes a simulated run that violated a property, from muster simulate, sweep, explore or find. It removes
@@ -49,7 +49,7 @@ func newShrinkCommand() *cobra.Command {
 		RunE: func(command *cobra.Command, arguments []string) error {
 			defer endAtSecondSignal(command.ErrOrStderr())()
 			folder := filepath.Clean(arguments[0])
-			beside, err := besideRun(folder, shrink.Suffix)
+			beside, err := besideRun(folder, words.ShrunkSuffix)
 			if err != nil {
 				return err
 			}

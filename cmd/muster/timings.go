@@ -55,7 +55,7 @@ range: with --node, --as-nacos or --defect, the timings are only measured.`,
 	jobsFlag(command, &m.Jobs)
 	command.Flags().StringVarP(&m.Out, "out", "o", filepath.Join("runs", "timings"),
 		"folder `OUT` for the run folders, the table and the plots")
-	renamedFlag(command, &m.NoRun, "no-run", "left", "run nothing, and measure the runs that are already in OUT")
+	command.Flags().BoolVar(&m.NoRun, "no-run", false, "run nothing, and measure the runs that are already in OUT")
 	systemFlags(command, &m.Spec, append(applicationFlagNames,
 		"registry", "system", "hunt", "node-next", "protocol", "profile", "known", "verbose")...)
 	return command

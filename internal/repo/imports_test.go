@@ -37,10 +37,10 @@ var layers = [][]string{
 	{"internal/system/source"},
 	{"internal/system/open"},
 	{"internal/harness"},
-	{"scenarios/explore", "scenarios/shrink", "scenarios/compared", "scenarios/timings", "scenarios/bench", "simtest"},
+	{"scenarios/explore", "scenarios/compared", "scenarios/timings", "scenarios/bench", "simtest"},
 	{"internal/command"},
 	{"cmd", "packaging", "internal/tools", "internal/repo"},
-	{"findings/clients"}, // programs, and their released names
+	{"findings/clients"}, // programs
 }
 
 // exception is an import of a higher layer that a released name forces.

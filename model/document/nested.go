@@ -5,42 +5,6 @@ import (
 	"strings"
 )
 
-// Leaf is a value that is not an object, with the keys that lead to it.
-//
-// Deprecated: Use [Node], which also has the line.
-type Leaf struct {
-	// Key is the keys, joined with dots.
-	Key string
-	// Text is a scalar as it was written, without quotes. A list is JSON, and null is empty.
-	Text string
-}
-
-// Leaves returns the leaves of a document that is an object, in the order of its text. If the document is a list, as
-// several YAML documents are, it returns those of each element. ok is false if any of these is not an object.
-//
-// Deprecated: Use [Document.Root].
-func (d *Document) Leaves() (each [][]Leaf, ok bool) {
-	objects := []*value{d.root}
-	if d.IsList() {
-		objects = d.root.elements
-	}
-	for _, object := range objects {
-		if object.kind != kindObject {
-			return nil, false
-		}
-		var leaves []Leaf
-		for _, m := range object.flattened().members {
-			leaf := Leaf{Key: m.key}
-			if m.value.kind != kindNull {
-				leaf.Text = m.value.text
-			}
-			leaves = append(leaves, leaf)
-		}
-		each = append(each, leaves)
-	}
-	return each, true
-}
-
 // flattened returns an object whose members are all scalars: a nested key is joined with dots, and a list becomes a
 // string of JSON. It returns any other value unchanged.
 func (v *value) flattened() *value {

@@ -134,17 +134,6 @@ const Criteria = "A figure is \"within\" if the median (p50) of each side lies i
 	"above or below all simulated values. Spreads are widened by 0.2 s and 5 %, and a simulated spread needs at " +
 	"least 5 values. Worst values are shown but not judged, because they grow with the number of runs."
 
-// Rule is an earlier wording of Criteria. The value of a released constant must not change.
-//
-// Deprecated: Use Criteria.
-const Rule = "A figure is within if the median (p50) of each side lies in the spread of the other, " +
-	"from the least value to the worst; below or above if " +
-	"the simulated median lies outside the measured spread; " +
-	"partly below or above if it lies within, but the measured median lies above or below all that " +
-	"was simulated. Spreads count 0.2 s and 5 % wider than they are, and a simulated one from 5 values on. " +
-	"Worst values are shown and not judged: the more " +
-	"runs, the worse the worst of them."
-
 // Standing applies Criteria. It compares medians, not extremes, because the two sides differ widely in sample count.
 func (r Row) Standing() Standing {
 	there, here := r.Measured.Summary(), r.Simulated.Summary()

@@ -55,8 +55,8 @@ func TestBrokenConnectionsAreKept(t *testing.T) {
 // A healed cut is over at once, unless broken connections are kept: then the cluster waits for what the cut swallowed.
 func TestHealedPeerStaysOutOfReachWhileItsConnectionsAreKept(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		require.NoError(t, failpoint.Enable("muster/nodes/"+string(KeepBrokenConnections), "return(true)"))
-		defer failpoint.Disable("muster/nodes/" + string(KeepBrokenConnections))
+		require.NoError(t, failpoint.Enable("muster/nodes/"+string(imitation.KeepBrokenConnections), "return(true)"))
+		defer failpoint.Disable("muster/nodes/" + string(imitation.KeepBrokenConnections))
 		const timeout = 400 * time.Millisecond
 		c := newCluster(t, func(config *Config) { config.MessageTimeout = timeout })
 		leader := c.leader()
@@ -75,8 +75,8 @@ func TestHealedPeerStaysOutOfReachWhileItsConnectionsAreKept(t *testing.T) {
 
 // JRaft's followers look every 5 to 6 s, so one of them stands 5 to 11 s after the leader's last message.
 func TestPatientElections(t *testing.T) {
-	require.NoError(t, failpoint.Enable("muster/nodes/"+string(PatientElections), "return(true)"))
-	defer failpoint.Disable("muster/nodes/" + string(PatientElections))
+	require.NoError(t, failpoint.Enable("muster/nodes/"+string(imitation.PatientElections), "return(true)"))
+	defer failpoint.Disable("muster/nodes/" + string(imitation.PatientElections))
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, nil)
 		var took []time.Duration

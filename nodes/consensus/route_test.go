@@ -7,13 +7,15 @@ import (
 	"testing/synctest"
 	"time"
 
+	"muster/nodes/imitation"
+
 	"github.com/hashicorp/raft"
 	"github.com/pingcap/failpoint"
 	"github.com/stretchr/testify/require"
 )
 
 func TestRouteLagsBehindOnPurpose(t *testing.T) {
-	const name = "muster/nodes/" + string(ForwardToFormerLeader)
+	const name = "muster/nodes/" + string(imitation.ForwardToFormerLeader)
 	require.NoError(t, failpoint.Enable(name, "return(true)"))
 	defer failpoint.Disable(name)
 	synctest.Test(t, func(t *testing.T) {

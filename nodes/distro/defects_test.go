@@ -24,7 +24,7 @@ func TestSymptomsOfDefects(t *testing.T) {
 			synctest.Wait()
 			return strings.Count(c.nodes["a:1"].log.String(), run.EventDistroVerifyFailed) >= 10
 		},
-		OffersNothing: func(c *cluster) bool {
+		defect.Name(imitation.OffersNothing): func(c *cluster) bool {
 			id := registry.ClientID(instance.IP, instance.Port, true)
 			require.NoError(c.t, c.nodes["b:2"].registry.ApplySync(registry.ClientData{
 				ID: id, Revision: 1, Published: []registry.ServicePublished{{Service: orders, Published: instance}},
@@ -60,7 +60,7 @@ func TestSymptomsOfDefects(t *testing.T) {
 				{Service: orders, Published: instance, RegisteredFor: 6 * time.Second},
 			}}) == nil
 		},
-		VerifyRenews: func(c *cluster) bool {
+		defect.Name(imitation.VerifyRenews): func(c *cluster) bool {
 			c.register("a:1", instance)
 			time.Sleep(12 * time.Second)
 			heard := c.nodes["b:2"].registry.LastBeat(orders, registry.ClientID(instance.IP, instance.Port, true))

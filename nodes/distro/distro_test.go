@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/nodes/defect"
+	"muster/nodes/imitation"
 	"muster/nodes/membership"
 	"muster/nodes/registry"
 	"muster/nodes/rpc"
@@ -280,10 +281,10 @@ func TestHealedCutSparesLiveInstances(t *testing.T) {
 		defect defect.Name
 		judge  func(r *registry.Registry, id string) bool
 	}{
-		{"judged dead", DeleteFromAnyone, func(r *registry.Registry, id string) bool {
+		{"judged dead", defect.Name(imitation.DeleteFromAnyone), func(r *registry.Registry, id string) bool {
 			return r.Expire(orders, id, time.Now())
 		}},
-		{"judged unhealthy", ChangeFromAnyone, func(r *registry.Registry, id string) bool {
+		{"judged unhealthy", defect.Name(imitation.ChangeFromAnyone), func(r *registry.Registry, id string) bool {
 			return r.MarkUnhealthy(orders, id, time.Now())
 		}},
 	} {
@@ -379,7 +380,7 @@ func TestSnapshotKeepsNewerClientWrites(t *testing.T) {
 		t.Run(fmt.Sprintf("defect %v", broken), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				if broken {
-					enable(t, SnapshotOverNative)
+					enable(t, defect.Name(imitation.SnapshotOverNative))
 				}
 				c := newCluster(t, "a:1", "b:2")
 				time.Sleep(2 * time.Second)

@@ -58,7 +58,7 @@ func TestVersionTwoWritesAtTheOwner(t *testing.T) {
 }
 
 func TestVersionTwoStaysLocal(t *testing.T) {
-	name := "muster/nodes/" + string(VersionTwoStaysLocal)
+	name := "muster/nodes/" + string(imitation.VersionTwoStaysLocal)
 	require.NoError(t, failpoint.Enable(name, "return(true)"))
 	t.Cleanup(func() { require.NoError(t, failpoint.Disable(name)) })
 	owner := newNode(t, nil)

@@ -410,7 +410,7 @@ func TestNeverExpire(t *testing.T) {
 
 // Virtual time cannot jump, so the script as_nacos of cmd/muster tests that.
 func TestWallClockCountsAPause(t *testing.T) {
-	enable(t, liveness.WallClock)
+	enable(t, defect.Name(imitation.WallClock))
 	inVirtualTime(t, func(t *testing.T, n *node) {
 		n.register(t, 80, nil)
 		synctest.Wait()
@@ -420,7 +420,7 @@ func TestWallClockCountsAPause(t *testing.T) {
 }
 
 func TestTakeOverLastBeats(t *testing.T) {
-	enable(t, liveness.TakeOverLastBeats)
+	enable(t, defect.Name(imitation.TakeOverLastBeats))
 	inVirtualTime(t, func(t *testing.T, n *node) {
 		n.owner.Store("10.0.0.2:8848")
 		n.receiveCopy(t)

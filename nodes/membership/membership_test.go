@@ -379,8 +379,8 @@ func TestOnlyAChangeOfTheLivingIsSignaled(t *testing.T) {
 
 func TestSilentMemberIsSuspectedLaterIfTimeoutsAreIgnored(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		require.NoError(t, failpoint.Enable("muster/nodes/"+string(IgnoresTimeouts), "return(true)"))
-		defer failpoint.Disable("muster/nodes/" + string(IgnoresTimeouts))
+		require.NoError(t, failpoint.Enable("muster/nodes/"+string(imitation.IgnoresTimeouts), "return(true)"))
+		defer failpoint.Disable("muster/nodes/" + string(imitation.IgnoresTimeouts))
 		n, nodes, _ := cluster(t)
 		time.Sleep(10 * time.Second)
 		n.set(isolated("b:2", errors.New("dropped")))

@@ -22,6 +22,7 @@ import (
 
 	"muster/model"
 	"muster/nodes/defect"
+	"muster/nodes/imitation"
 	"muster/nodes/registry"
 )
 
@@ -417,7 +418,7 @@ func withAndWithout(t *testing.T, name defect.Name, test func(t *testing.T, on b
 }
 
 func TestLateChangeOfHealthOverwritesMetadataOnlyAsNacos(t *testing.T) {
-	withAndWithout(t, registry.HealthOverwrites, func(t *testing.T, on bool) {
+	withAndWithout(t, defect.Name(imitation.HealthOverwrites), func(t *testing.T, on bool) {
 		w := newWorld(t)
 		register := func(version string) {
 			w.apply(registry.Command{Kind: registry.RegisterPersistent, Service: orders, Instance: &registry.Published{
@@ -436,7 +437,7 @@ func TestLateChangeOfHealthOverwritesMetadataOnlyAsNacos(t *testing.T) {
 }
 
 func TestRegistrationsRestartTheCountOnlyAsNacos(t *testing.T) {
-	withAndWithout(t, CountsPerRegistration, func(t *testing.T, on bool) {
+	withAndWithout(t, defect.Name(imitation.CountsPerRegistration), func(t *testing.T, on bool) {
 		w := newWorld(t)
 		w.set(func() { w.answer = swallow })
 		for w.dials() < 6 {

@@ -88,7 +88,7 @@ func (e *episodes) stop(meanwhile func(), nodes ...scenarios.Role) {
 	e.wait(1, 20)
 	if e.random.IntN(5) == 0 {
 		back := scenarios.Parameters{Offset: -pick.One(e.random, 10*time.Second, time.Hour)}
-		e.add(scenarios.Fault{Kind: run.KindClockJump, On: scenarios.Side(scenarios.All), Measures: back})
+		e.add(scenarios.Fault{Kind: run.KindClockJump, On: scenarios.Side(scenarios.All), Parameters: back})
 	}
 	e.add(scenarios.Fault{Kind: kind.UndoneBy()[0], On: nodes})
 }

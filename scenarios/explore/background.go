@@ -18,7 +18,7 @@ import (
 // latency slows all links, so that other faults meet messages on their way.
 func latency(c *Case, random *rand.Rand) {
 	delay := pick.One[time.Duration](random, 2, 10, 30) * time.Millisecond
-	slow := scenarios.Fault{Kind: run.KindSlowLink, Measures: scenarios.Parameters{Delay: delay}}
+	slow := scenarios.Fault{Kind: run.KindSlowLink, Parameters: scenarios.Parameters{Delay: delay}}
 	c.Background = append(c.Background, scenarios.At(faultsFrom, slow))
 }
 

@@ -17,13 +17,14 @@ import (
 	"muster/checker"
 	"muster/internal/harness/runner"
 	"muster/internal/harness/search"
+	"muster/internal/system"
+	"muster/internal/system/fit"
 	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/model/run"
 	"muster/registries/consul"
 	"muster/registries/nats"
 	"muster/scenarios"
-	"muster/scenarios/foreign"
 	"muster/scenarios/simulated"
 )
 
@@ -39,7 +40,7 @@ func opened(t *testing.T, folder string) *Search {
 	t.Helper()
 	programs, err := built()
 	require.NoError(t, err)
-	s, err := Open(folder, programs, Options{Seed: 1})
+	s, err := Open(t.Context(), folder, programs, Options{Seed: 1})
 	require.NoError(t, err)
 	t.Cleanup(func() { s.Close() })
 	return s
@@ -145,7 +146,7 @@ func TestCasesAskOnlyWhatARegistryPromises(t *testing.T) {
 		for number := range 100 {
 			c := s.planned(number).trunk
 			require.NoError(t, c.validate())
-			fitted, err := foreign.Fit(c.Scenario, space.Registry)
+			fitted, err := fit.ToContract(system.Registry(space.Registry, ""), c.Scenario)
 			require.NoError(t, err)
 			if c.Scenario.Cluster.Defaults == scenarios.ServerDefaults { // they have moved its times since
 				fitted.Bounds = c.Scenario.Bounds

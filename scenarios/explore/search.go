@@ -41,13 +41,8 @@ type Search struct {
 }
 
 // Open starts a search in a folder, or resumes the one there, which must have the same Space. If that search used other
-// programs, its cases are run again first.
-func Open(folder string, programs *simulated.Programs, options Options) (*Search, error) {
-	return OpenContext(context.Background(), folder, programs, options)
-}
-
-// OpenContext is like Open, but gives up when ctx ends. Opening runs the node, to see which flags it knows.
-func OpenContext(ctx context.Context, folder string, programs *simulated.Programs, options Options) (*Search, error) {
+// programs, its cases are run again first. Opening runs the node, to see which flags it knows.
+func Open(ctx context.Context, folder string, programs *simulated.Programs, options Options) (*Search, error) {
 	if err := options.Space.Validate(); err != nil {
 		return nil, err
 	}

@@ -70,7 +70,7 @@ var skewing = translation{
 			if kept := now.injection.KeptOn(name); len(kept) > 0 {
 				err = s.clocks[name].Keep(kept, s.Now())
 			} else {
-				err = s.clocks[name].Inject(now.injection.Kind, now.injection.Measures)
+				err = s.clocks[name].Inject(now.injection.Kind, now.injection.Parameters)
 			}
 			if err != nil {
 				return err

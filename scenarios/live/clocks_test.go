@@ -35,7 +35,7 @@ func TestClocksOfJavaServersLie(t *testing.T) {
 	} {
 		_, err := stage.Strike(t.Context(), scenarios.Injection{
 			Number: i + 1, Kind: step.kind, Machines: []string{"n1"},
-			Measures: scenarios.Parameters{Offset: step.offset},
+			Parameters: scenarios.Parameters{Offset: step.offset},
 		})
 		require.NoError(t, err)
 		date := exec.Command("date", "+%s")

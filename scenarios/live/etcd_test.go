@@ -10,6 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/system"
+	"muster/internal/system/fit"
 	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/model/run"
@@ -39,7 +41,7 @@ func TestRealRegistry(t *testing.T) {
 	}
 	scenario.Cluster = scenario.Cluster.WithSpares(1)
 	scenario.Expect = scenarios.Expect{checker.Linearizable: checker.Holds, checker.Durable: checker.Holds}
-	scenario, err = ForRegistry(scenario, etcd.Registry{})
+	scenario, err = fit.ToContractInRealTime(system.Registry(etcd.Registry{}, ""), scenario)
 	require.NoError(t, err)
 
 	stage := New(Options{
@@ -75,7 +77,8 @@ func TestRealRegistryAsTarget(t *testing.T) {
 	scenario := brief()
 	scenario.Plan = nil
 	scenario.Expect = scenarios.Expect{checker.NoLoss: checker.Holds, checker.Durable: checker.Holds}
-	scenario, err = ForRegistryTarget(scenario, etcd.Registry{}, len(addresses))
+	scenario, err = fit.ToContractInRealTime(system.Registry(etcd.Registry{}, ""), scenario)
+	scenario = fit.OnRunningNodes(scenario, len(addresses))
 	require.NoError(t, err)
 	stage := NewRegistryTarget(programs.Workload, addresses, "test", etcd.Registry{})
 	defer func() { require.NoError(t, stage.Close()) }()

@@ -17,7 +17,7 @@ func TestFilesOfNodesAreReplacedAtomically(t *testing.T) {
 	s.mark, s.members = &leftovers.Mark{Folder: t.TempDir()}, []string{"127.0.0.1:1"}
 	s.inForce = append(s.inForce, scenarios.Injection{
 		Kind: run.KindFailpoint, Machines: []string{"n1"},
-		Measures: scenarios.Parameters{Failpoint: "a/b", Term: "off"},
+		Parameters: scenarios.Parameters{Failpoint: "a/b", Term: "off"},
 	})
 	for _, c := range []struct {
 		path, want string

@@ -200,7 +200,7 @@ type injected struct {
 // Strike injects a fault and returns the true time at which it took effect. The error wraps scenarios.ErrUnsupported if
 // this host cannot inject it.
 func (s *Stage) Strike(ctx context.Context, injection scenarios.Injection) (time.Duration, error) {
-	if why := fit.NeverLive(injection.Kind, injection.Measures); why != "" {
+	if why := fit.NeverLive(injection.Kind, injection.Parameters); why != "" {
 		return 0, fmt.Errorf("%w: %s", scenarios.ErrUnsupported, why)
 	}
 	if injection.Kind.IsOperation() {

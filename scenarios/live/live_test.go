@@ -18,6 +18,7 @@ import (
 	"golang.org/x/crypto/bcrypt"
 
 	"muster/checker"
+	"muster/internal/system/fit"
 	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/model/run"
@@ -221,7 +222,7 @@ func TestTargetIsLeftAsItWas(t *testing.T) {
 	login := scenarios.Login{Name: accounts.Login.Name, Password: password}
 	addresses := startCluster(t, cluster, "--accounts", file)
 
-	scenario := ForTarget(brief(), len(addresses))
+	scenario := fit.OnRunningNodes(fit.WithLocalReads(brief()), len(addresses))
 	scenario.Lasts, scenario.Load.Stop = 12*time.Second, 10*time.Second
 	stage := NewTarget(programs.Workload, addresses, "leftasitwas", login)
 	defer func() { require.NoError(t, stage.Close()) }()

@@ -13,7 +13,6 @@ import (
 
 	"muster/internal/stage/settings"
 	"muster/internal/system"
-	"muster/internal/system/fit"
 	"muster/registries"
 	"muster/scenarios"
 	"muster/scenarios/foreign"
@@ -169,12 +168,7 @@ func (s *Stage) settle(ctx context.Context, d scenarios.Deployment) error {
 	return wait(ctx, min(longest, maxSettling))
 }
 
-// ForRegistry fits a scenario to a registry (foreign.Fit), and adds the time that its real processes need.
-func ForRegistry(scenario scenarios.Scenario, registry registries.Registry) (scenarios.Scenario, error) {
-	return fit.ToContractInRealTime(system.Registry(registry, ""), scenario)
-}
-
-// allowance returns the time for restarts that a scenario from ForRegistry has to spare. If the registry converges
+// allowance returns the time for restarts that a fitted scenario has to spare. If the registry converges
 // slowly, that time overlaps with the time to converge, and the run is extended by the time that the restarts really
 // take.
 func allowance(timers system.Timers) time.Duration {

@@ -7,6 +7,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/system"
+	"muster/internal/system/fit"
 	"muster/model"
 	"muster/model/run"
 	"muster/registries/consul"
@@ -21,7 +23,7 @@ func TestForRegistry(t *testing.T) {
 	killed, err := scenarios.Find("leader-killed")
 	require.NoError(t, err)
 
-	fitted, err := ForRegistry(killed, etcd.Registry{})
+	fitted, err := fit.ToContractInRealTime(system.Registry(etcd.Registry{}, ""), killed)
 	require.NoError(t, err)
 	require.NoError(t, fitted.Validate())
 	require.Equal(t, killed.Expect.Without(checker.Steady).Without(checker.Probed), fitted.Expect,
@@ -31,7 +33,7 @@ func TestForRegistry(t *testing.T) {
 	require.Equal(t, []checker.Condition{checker.LeaderChanged}, fitted.Sometimes)
 	require.Equal(t, 15*time.Second, fitted.Bounds.RemovedAfter)
 
-	fitted, err = ForRegistry(killed, eureka.Registry{})
+	fitted, err = fit.ToContractInRealTime(system.Registry(eureka.Registry{}, ""), killed)
 	require.NoError(t, err)
 	require.NoError(t, fitted.Validate())
 	require.NotContains(t, fitted.Expect, checker.Linearizable)
@@ -42,7 +44,7 @@ func TestForRegistry(t *testing.T) {
 	require.Equal(t, []scenarios.Role{scenarios.Any}, fitted.Plan[0].Fault.On, "nobody leads")
 	require.Equal(t, []scenarios.Role{scenarios.Leader}, killed.Plan[0].Fault.On, "the scenario itself is as it was")
 
-	fitted, err = ForRegistry(killed, consul.Registry{})
+	fitted, err = fit.ToContractInRealTime(system.Registry(consul.Registry{}, ""), killed)
 	require.NoError(t, err)
 	require.NoError(t, fitted.Validate())
 	require.Equal(t, 50*time.Second, fitted.Bounds.Converge)
@@ -50,12 +52,12 @@ func TestForRegistry(t *testing.T) {
 
 	drawn, err := scenarios.Find("anything-goes")
 	require.NoError(t, err)
-	fitted, err = ForRegistry(drawn, eureka.Registry{})
+	fitted, err = fit.ToContractInRealTime(system.Registry(eureka.Registry{}, ""), drawn)
 	require.NoError(t, err)
 	require.NoError(t, fitted.Validate())
 	require.NotContains(t, fitted.Expect, checker.NoLoss, "faults that the seed draws are faults, too")
 
-	fitted, err = ForRegistry(killed, nacos.Registry{})
+	fitted, err = fit.ToContractInRealTime(system.Registry(nacos.Registry{}, ""), killed)
 	require.NoError(t, err)
 	require.Equal(t, []model.ReadMode{model.ReadLocal}, fitted.Load.ReadModes)
 	require.NotContains(t, fitted.Expect, checker.Linearizable)
@@ -64,7 +66,7 @@ func TestForRegistry(t *testing.T) {
 	for name, why := range map[string]string{"connections-move": "gRPC", "members-change": ""} {
 		scenario, err := scenarios.Find(name)
 		require.NoError(t, err)
-		_, err = ForRegistry(scenario, etcd.Registry{})
+		_, err = fit.ToContractInRealTime(system.Registry(etcd.Registry{}, ""), scenario)
 		if why == "" {
 			require.NoError(t, err, "unsupported faults are skipped with a reason")
 			continue

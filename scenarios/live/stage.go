@@ -369,7 +369,7 @@ func (s *Stage) Advance(ctx context.Context, until time.Duration) error {
 	return wait(ctx, until-s.Now())
 }
 
-// Delay returns by how much the nodes' recovery exceeded the time that ForRegistry allows for it.
+// Delay returns by how much the nodes' recovery exceeded the time that the fitted scenario allows for it.
 func (s *Stage) Delay() time.Duration {
 	if !s.system.Can.AwaitNodes {
 		return 0

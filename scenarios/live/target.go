@@ -16,7 +16,6 @@ import (
 	"muster/internal/stage/ownership"
 	"muster/internal/stage/remains"
 	"muster/internal/system"
-	"muster/internal/system/fit"
 	"muster/model"
 	"muster/model/run"
 	"muster/registries/access"
@@ -59,20 +58,6 @@ func ParseTargets(text string) ([]string, error) {
 	return nodes.URLs(cmp.Or(nodes.Scheme, "http")), err
 }
 
-// ForTarget adapts a scenario to a running cluster that speaks the Nacos protocols, as OnRunningNodes does. Nacos
-// offers only local reads, so linearizability is not judged. Only a scenario file can ask for the linearizability of
-// local reads.
-func ForTarget(scenario scenarios.Scenario, nodes int) scenarios.Scenario {
-	return fit.OnRunningNodes(fit.WithLocalReads(scenario), nodes)
-}
-
-// OnRunningNodes adapts a scenario to any running cluster with the given number of nodes. The plan is kept, although a
-// Target skips all its faults. Conditions that only the nodes' logs show are dropped. So is the property running,
-// because no exit of a node can be seen, unless the scenario would then expect nothing.
-func OnRunningNodes(scenario scenarios.Scenario, nodes int) scenarios.Scenario {
-	return fit.OnRunningNodes(scenario, nodes)
-}
-
 // NewTarget returns a stage for a running cluster. token names the run's namespace: it must be new to the cluster, and
 // consist of lowercase letters and digits. login may be empty. Its password is never written to the run folder.
 func NewTarget(workload string, addresses []string, token string, login scenarios.Login) *Target {
@@ -96,7 +81,7 @@ func (t *Target) Boot(
 	ctx context.Context, deployment scenarios.Deployment, recorder *scenarios.Recorder,
 ) ([]run.Machine, error) {
 	if deployment.Cluster.Nodes != len(t.data.URLs) {
-		return nil, fmt.Errorf("live stage: the scenario has %d nodes, but the target has %d; adapt it with ForTarget",
+		return nil, fmt.Errorf("live stage: the scenario has %d nodes, but the target has %d",
 			deployment.Cluster.Nodes, len(t.data.URLs))
 	}
 	confined, err := t.scope().Confine(deployment.Load)
@@ -109,7 +94,7 @@ func (t *Target) Boot(
 			return nil, fmt.Errorf("live stage: %w", err)
 		}
 	}
-	if modes := confined.ReadModes; t.system.Can.SpeakNacos { // ForTarget has removed the reads that the nodes lack
+	if modes := confined.ReadModes; t.system.Can.SpeakNacos { // fitting has removed the reads that the nodes lack
 		t.system.Traits.OnlyLocalReads = len(modes) > 0 && !slices.Contains(modes, model.ReadLinearizable)
 	}
 	t.announce(deployment.Load)
@@ -134,21 +119,6 @@ func (t *Target) Boot(
 	}
 	t.load.start(&t.stopwatch, deployment.Load.WarmUp, []*process{t.clients})
 	return append(machines, run.Machine{Name: targetClients, Address: "", Role: "workload"}), nil
-}
-
-// AwaitTarget checks that all nodes of a target answer like Nacos within a few seconds. Boot does so too; calling it
-// first avoids an empty run folder.
-func AwaitTarget(ctx context.Context, addresses []string) error {
-	return AwaitTargetWith(ctx, addresses, access.Access{})
-}
-
-// AwaitTargetWith is like AwaitTarget for a cluster that may have TLS. It does not log in.
-func AwaitTargetWith(ctx context.Context, addresses []string, a access.Access) error {
-	_, err := nacosapi.Cluster{URLs: addresses, Access: a}.Detect(ctx)
-	if errors.Is(err, access.ErrDenied) {
-		return nil
-	}
-	return err
 }
 
 func (t *Target) scope() ownership.Scope { return ownership.Of(t.data.Token) }

@@ -66,7 +66,7 @@ var faultCases = []faultCase{
 	{scenarios.SlowCPU(two, 0.01), "# of # programs were running"},
 	{scenarios.Fault{
 		Kind: run.KindPreempt, On: []scenarios.Role{one},
-		Measures: scenarios.Parameters{Share: 1, Delay: time.Microsecond},
+		Parameters: scenarios.Parameters{Share: 1, Delay: time.Microsecond},
 	}, "goroutines were delayed # times, for up to # µs"},
 	{scenarios.Pause(one), "# of # programs were running"},
 	{scenarios.Kill(two), "# of # programs were running"},
@@ -86,7 +86,7 @@ func TestEveryKindIsInjected(t *testing.T) {
 		covered := slices.ContainsFunc(faultCases, func(c faultCase) bool { return c.fault.Kind == kind })
 		covered = covered || kind == run.KindDelay                                        // in TestDelaysAreRecorded
 		covered = covered || kind == run.KindRestoreDisk || kind == run.KindStaleResolver // in TestOldStateComesBack
-		covered = covered || slices.Contains(kind.Fault().Measures, run.ParameterCall)    // in TestFaultsAtCalls
+		covered = covered || slices.Contains(kind.Fault().Required, run.ParameterCall)    // in TestFaultsAtCalls
 		covered = covered || kind == run.KindRelistNode                                   // in the catalog
 		covered = covered || kind.IsOperation()                                           // in operations_test.go
 		require.True(t, covered || kind.Ends(), "%s is never injected", kind)

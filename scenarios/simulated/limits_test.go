@@ -48,7 +48,7 @@ func TestEveryValidParameterIsInjected(t *testing.T) {
 	for _, c := range faultCases {
 		scenario, kind := short(), c.fault.Kind.Fault()
 		scenario.Lasts = 50 * time.Millisecond
-		for _, measure := range slices.Concat(kind.Measures, kind.Optional) {
+		for _, measure := range slices.Concat(kind.Required, kind.Optional) {
 			for _, fault := range extremes(c.fault, measure) {
 				longer := scenario
 				longer.Plan = append(slices.Clip(scenario.Plan), scenarios.At(10*time.Millisecond, fault))

@@ -2,50 +2,23 @@ package simulated
 
 import (
 	"cmp"
-	"context"
 	"fmt"
-	"io"
 	"maps"
 	"net/netip"
 	"slices"
 
-	"muster/internal/stage/clients"
-	"muster/internal/stage/released"
 	"muster/internal/system"
 	"muster/model/run"
 	"muster/registries"
 	"muster/scenarios/foreign"
 	"muster/sim"
-	"muster/sim/guest"
-	"muster/sim/guest/release"
 )
 
-// RegistryOf returns NAME@VERSION for a run of RegistryPrograms, and "" for any other.
+// RegistryOf returns NAME@VERSION for a run of a released registry, and "" for any other.
 func RegistryOf(r run.Run) string { return r.Options[run.OptionRegistry] }
 
-// RegistryPrograms builds a version of a third-party registry, and the workload at root with that registry's client.
-// cache is a guest.Options.Cache. Adapt scenarios for them with foreign.Fit.
-func RegistryPrograms(
-	ctx context.Context, registry registries.Registry, version, root, cache string, notes io.Writer,
-) (*Programs, error) {
-	facts := registry.Facts()
-	if facts.Guest == nil {
-		return nil, fmt.Errorf("%s does not run on simulated machines", facts.Name)
-	}
-	server := RegistryServer(registry, version)
-	var err error
-	if server.Program, err = release.Build(ctx, released.Server(facts, version), cache, notes); err != nil {
-		return nil, err
-	}
-	built, err := clients.Guest(ctx, facts, guest.Options{Dir: root, Cache: cache, Notes: notes, Tags: Tags})
-	if err != nil {
-		return nil, err
-	}
-	return ServerPrograms(ctx, server, built)
-}
-
-// RegistryServer returns the Server of --registry NAME@VERSION, without its Program. It is ServerOf, for the workload
-// of RegistryPrograms.
+// RegistryServer returns the Server of --registry NAME@VERSION, without its Program. It is ServerOf, for a workload
+// with that registry's client.
 func RegistryServer(registry registries.Registry, version string) Server {
 	facts := registry.Facts()
 	server, name := ServerOf(registry, version), facts.Name+"@"+version

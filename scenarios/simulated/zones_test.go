@@ -15,7 +15,7 @@ func TestZonesStayApartThroughFaultsAndHeals(t *testing.T) {
 	const far, near, slow = 100 * time.Millisecond, 10 * time.Millisecond, 40 * time.Millisecond
 	a, b := scenarios.InZone("a"), scenarios.InZone("b")
 	scenario := short(scenarios.At(time.Second, scenarios.Fault{
-		Kind: run.KindSlowLink, Sides: [][]scenarios.Role{{a}, {b}}, Measures: scenarios.Parameters{Delay: slow},
+		Kind: run.KindSlowLink, Sides: [][]scenarios.Role{{a}, {b}}, Parameters: scenarios.Parameters{Delay: slow},
 	}), scenarios.At(2*time.Second, scenarios.Heal()))
 	scenario.Cluster = scenarios.Cluster{
 		Nodes: 3, ZoneDelay: far, ZoneLinks: []scenarios.ZoneLink{{Between: []string{"c", "b"}, Delay: near}},

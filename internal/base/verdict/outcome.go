@@ -78,13 +78,6 @@ type Verdict struct {
 	Objective *Objective `json:"objective,omitempty"`
 }
 
-// SameKind reports whether two verdicts differ only in counts and names.
-//
-// Deprecated: It does not distinguish the exits of servers by their cause. Group runs with reports.Failures.
-func (v Verdict) SameKind(other Verdict) bool {
-	return v.Property == other.Property && v.Outcome == other.Outcome && v.Wording == other.Wording
-}
-
 // AsExpected reports whether the verdict is the one that the scenario expects, or is Known.
 func (v Verdict) AsExpected() bool { return v.Expected == "" || v.Outcome == v.Expected || v.Known }
 

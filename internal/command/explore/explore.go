@@ -104,7 +104,7 @@ func (s Search) Run(ctx context.Context) (err error) {
 		}
 	}
 	folder := s.folder(given)
-	search, err := explore.OpenContext(ctx, folder, s.probed, options)
+	search, err := explore.Open(ctx, folder, s.probed, options)
 	if err != nil {
 		return err
 	}

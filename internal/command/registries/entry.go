@@ -26,7 +26,7 @@ const OwnNode = "muster"
 const PublishedSeeds = 3
 
 // TableBegin is the line in a page that precedes the table.
-const TableBegin = "<!-- table: muster registries --left --page docs/registries.md -->\n"
+const TableBegin = "<!-- table: muster registries --no-run --page docs/registries.md -->\n"
 
 // entry is a system that has one row in each table.
 type entry struct {

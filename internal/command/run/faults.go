@@ -35,7 +35,7 @@ func supported(kind run.Kind) bool {
 		return need == run.NeedsNames
 	})
 	return kind == run.KindDelay ||
-		kind.Known() && len(kind.Fault().Measures)+len(needs) == 0 && kind.Family() != run.DefectFamily &&
+		kind.Known() && len(kind.Fault().Required)+len(needs) == 0 && kind.Family() != run.DefectFamily &&
 			kind.Family() != run.MembershipFamily
 }
 
@@ -179,7 +179,7 @@ func (f fault) inject(ctx context.Context, stage *simulated.Stage, number int, s
 	if err != nil {
 		return err
 	}
-	resolved.Measures = f.measures
+	resolved.Parameters = f.measures
 	_, err = stage.Strike(ctx, resolved)
 	return err
 }

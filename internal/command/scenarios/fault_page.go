@@ -179,7 +179,7 @@ func targets(fault run.Fault) string {
 // faultRow returns the table row of a kind of fault.
 func faultRow(fault run.Fault) string {
 	var parameters, undoing []string
-	for _, parameter := range fault.Measures {
+	for _, parameter := range fault.Required {
 		parameters = append(parameters, "`"+string(parameter)+"`")
 	}
 	for _, parameter := range fault.Optional {

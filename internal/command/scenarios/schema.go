@@ -236,7 +236,7 @@ func faultRules(fields []field) (rules []object) {
 	for _, f := range fields {
 		parameter := run.Parameter(f.key)
 		if parameter != run.ParameterRoom { // its default, 0, is valid
-			rule(func(kind run.Fault) bool { return slices.Contains(kind.Measures, parameter) },
+			rule(func(kind run.Fault) bool { return slices.Contains(kind.Required, parameter) },
 				requiring(f.spellings()))
 		}
 	}

@@ -125,7 +125,7 @@ func WriteOverview(ctx context.Context, out string, folders []run.Folder) error 
 
 func writeJUnit(out string, folders []run.Folder) error {
 	var junit bytes.Buffer
-	err := reports.WriteJUnitOf(&junit, folders, out)
+	err := reports.WriteJUnit(&junit, folders, out)
 	if err == nil {
 		err = renameio.WriteFile(filepath.Join(out, JUnitFile), junit.Bytes(), 0o666)
 	}

@@ -64,9 +64,9 @@ func (s *Shrinker[L, R]) RemoveTargets() {
 // WeakenFaults makes each fault milder: shorter delays, fewer packets lost, clocks that are less wrong.
 func (s *Shrinker[L, R]) WeakenFaults() {
 	s.changeFaults(func(faults []cases.Fault) (variants [][]cases.Fault) {
-		for _, parameters := range milder(faults[0].Measures) {
+		for _, parameters := range milder(faults[0].Parameters) {
 			weaker := slices.Clone(faults)
-			weaker[0].Measures = parameters
+			weaker[0].Parameters = parameters
 			variants = append(variants, weaker)
 		}
 		return variants

@@ -51,7 +51,7 @@ func settledFault(fault scenarios.Fault, actual []string) scenarios.Fault {
 	if fault.Kind == run.KindBridge { // its halves are drawn, too
 		rest := actual[1:]
 		halves := scenarios.Partition(roles(rest[:len(rest)/2]), roles(rest[len(rest)/2:]))
-		halves.Measures = fault.Measures
+		halves.Parameters = fault.Parameters
 		halves.ID = fault.ID
 		return halves
 	}

@@ -203,7 +203,7 @@ func unsupported(kind run.Kind) string {
 	case kind == run.KindUpgrade, kind == run.KindReset:
 		return ""
 	case fault.Family == run.SchedulingFamily || fault.Family == run.DefectFamily ||
-		slices.Contains(fault.Measures, run.ParameterCall):
+		slices.Contains(fault.Required, run.ParameterCall):
 		return "it happens inside the program"
 	case kind.IsOperation():
 		return "muster performs operations only on a cluster that it has started"

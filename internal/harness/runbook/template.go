@@ -79,7 +79,7 @@ func valuesOf(injection scenarios.Injection, node, peer Node) map[string]string 
 	}
 	number := func(value float64) string { return strconv.FormatFloat(value, 'f', -1, 32) }
 	milliseconds := func(d time.Duration) string { return number(float64(d) / float64(time.Millisecond)) }
-	for _, measure := range injection.Kind.Fault().Measures {
+	for _, measure := range injection.Kind.Fault().Required {
 		switch measure {
 		case run.ParameterDelay:
 			values["delay_ms"] = milliseconds(injection.Delay)

@@ -36,7 +36,7 @@ func Gathered(faults []scenarios.Injection, at time.Duration) (time.Duration, er
 		if fault.Kind == run.KindClockStrobe {
 			continue
 		}
-		if err := Apply(&c, fault.At, fault.Kind, fault.Measures); err != nil {
+		if err := Apply(&c, fault.At, fault.Kind, fault.Parameters); err != nil {
 			return 0, err
 		}
 	}

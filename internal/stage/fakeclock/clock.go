@@ -87,7 +87,7 @@ func (c *Clock) Keep(kept []scenarios.Injection, at time.Duration) error {
 	return c.display.change(&c.state, func(now int64) error {
 		failed := []error{c.apply(now, run.KindClockReset, scenarios.Parameters{})}
 		for _, fault := range kept {
-			failed = append(failed, c.apply(now, fault.Kind, fault.Measures))
+			failed = append(failed, c.apply(now, fault.Kind, fault.Parameters))
 		}
 		return errors.Join(append(failed, c.apply(now, run.KindClockOffset, scenarios.Parameters{Offset: skew}))...)
 	})

@@ -74,7 +74,7 @@ func TestGoProgramHasItsOwnClocks(t *testing.T) {
 	c, err := ForGo(filepath.Join(t.TempDir(), "clock"))
 	require.NoError(t, err)
 	defer func() { require.NoError(t, c.Close()) }()
-	inject := func(f scenarios.Fault) { require.NoError(t, c.Inject(f.Kind, f.Measures)) }
+	inject := func(f scenarios.Fault) { require.NoError(t, c.Inject(f.Kind, f.Parameters)) }
 	const node = scenarios.Any
 	reset := scenarios.ClockReset(node)
 

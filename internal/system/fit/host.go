@@ -128,7 +128,7 @@ func obstacle(d system.Description, fault scenarios.Fault, host Host) string {
 	degradesLinks := isNetwork && !kind.Cuts() && kind != run.KindReset
 	needsRelay := degradesLinks || fault.HalfOpen
 	isOwnNode := d.Server.Is(system.AnyNode)
-	switch why := NeverLive(kind, fault.Measures); {
+	switch why := NeverLive(kind, fault.Parameters); {
 	case kind == run.KindCrash || kind == run.KindTornCrash: // why has a remedy of its own
 		return why + ", or muster simulate"
 	case why != "":

@@ -57,7 +57,7 @@ func (w *witness) search(ctx context.Context, programs *simulated.Programs, know
 		return err
 	}
 	defer os.RemoveAll(folder)
-	search, err := explore.OpenContext(ctx, folder, programs, explore.Options{Seed: w.seed, Known: known})
+	search, err := explore.Open(ctx, folder, programs, explore.Options{Seed: w.seed, Known: known})
 	if err != nil {
 		return err
 	}

@@ -83,7 +83,7 @@ func TestKeptRunsAreThoseOfAPlainSearch(t *testing.T) {
 	require.Len(t, folders, s.runs)
 	probed, err := node.Programs.Probed(t.Context())
 	require.NoError(t, err)
-	search, err := explore.Open(t.TempDir(), probed, explore.Options{Seed: searchSeeds})
+	search, err := explore.Open(t.Context(), t.TempDir(), probed, explore.Options{Seed: searchSeeds})
 	require.NoError(t, err)
 	defer search.Close()
 	seen := &hashes{Witness: runner.WitnessOf(t.Context())}

@@ -9,10 +9,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/system"
+	"muster/internal/system/fit"
 	"muster/model/document"
 	"muster/registries"
 	"muster/scenarios"
-	"muster/scenarios/foreign"
 )
 
 const (
@@ -165,8 +166,8 @@ func FuzzDecode(f *testing.F) {
 			return
 		}
 		for _, s := range scenarios.Catalog() {
-			if foreign.Inapplicable(s, file) == "" {
-				fitted, err := foreign.Fit(s, file)
+			if fit.Inapplicable(system.Registry(file, ""), s) == "" {
+				fitted, err := fit.ToContract(system.Registry(file, ""), s)
 				require.NoError(t, err)
 				require.NoError(t, fitted.Drawn(1).Validate())
 			}

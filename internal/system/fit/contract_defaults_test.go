@@ -1,4 +1,4 @@
-package foreign
+package fit_test
 
 import (
 	"os"
@@ -9,6 +9,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/system"
+	"muster/internal/system/fit"
 	"muster/registries/known"
 	"muster/scenarios"
 )
@@ -21,16 +23,16 @@ func TestDefaultsOfAFileFollowTheRegistry(t *testing.T) {
 	for _, name := range []string{"etcd", "zookeeper", "consul", "eureka", "eureka-preserving"} {
 		registry, _, err := known.Find(name)
 		require.NoError(t, err)
-		s, err := Fit(read[0], registry)
+		s, err := fit.ToContract(system.Registry(registry, ""), read[0])
 		require.NoError(t, err)
 		require.NoError(t, s.Validate())
 		for property := range s.Expect {
-			require.True(t, property == checker.Running || Promises(registry, property), "%s: %s", name, property)
+			require.True(t, property == checker.Running || system.Registry(registry, "").Promises(property), "%s: %s", name, property)
 		}
-		require.Equal(t, Promises(registry, checker.Pushed), s.Load.Subscribers > 0, name)
+		require.Equal(t, system.Registry(registry, "").Promises(checker.Pushed), s.Load.Subscribers > 0, name)
 		bounds := s.Bounds.OrDefaults()
 		require.Greater(t, s.Load.Stop, 15*time.Second+max(bounds.Converge, bounds.Detect), name)
-		if !Promises(registry, checker.Expiry) {
+		if !system.Registry(registry, "").Promises(checker.Expiry) {
 			require.Empty(t, s.Load.Silences, name)
 			continue
 		}

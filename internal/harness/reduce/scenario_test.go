@@ -1,6 +1,7 @@
-package shrink_test
+package reduce
 
 import (
+	"context"
 	"errors"
 	"slices"
 	"testing"
@@ -8,10 +9,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/harness/cases"
 	"muster/model"
 	"muster/model/run"
 	"muster/scenarios"
-	"muster/scenarios/shrink"
 )
 
 // has reports whether a scenario has a fault of a kind.
@@ -32,6 +33,24 @@ func rich(t *testing.T) scenarios.Scenario {
 	s.Load.Silences = []model.Silence{{Client: 2, From: 10 * time.Second}, {Client: 5, From: 20 * time.Second}}
 	s.Load.Servers, s.Load.ServersAlsoIn = 2, "staging"
 	return s
+}
+
+// smallestOf reduces a scenario while it fails, and calls adopted with each smaller one that does.
+func smallestOf(
+	t *testing.T, failing scenarios.Scenario, fails func(scenarios.Scenario) (bool, error),
+	adopted func(scenarios.Scenario),
+) (scenarios.Scenario, error) {
+	type trial = Trial[cases.Setup, struct{}]
+	s := Shrinker[cases.Setup, struct{}]{
+		Run: func(_ context.Context, c cases.Case[cases.Setup]) (trial, error) {
+			failed, err := fails(cases.Scenario(c))
+			return trial{Case: c, Fails: failed}, err
+		},
+		Key: ScenarioKey, Adopted: func(t trial) { adopted(cases.Scenario(t.Case)) },
+		Best: trial{Case: cases.Of(failing, 0)},
+	}
+	err := Scenario(t.Context(), &s)
+	return cases.Scenario(s.Best.Case), err
 }
 
 // What a failure needs stays, and all else goes.
@@ -81,11 +100,11 @@ func TestSmallest(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			search := func() (scenarios.Scenario, int) {
 				runs := 0
-				smallest, err := shrink.Smallest(rich(t), shrink.Outcome{Fails: true},
-					func(s scenarios.Scenario) (shrink.Outcome, error) {
+				smallest, err := smallestOf(t, rich(t),
+					func(s scenarios.Scenario) (bool, error) {
 						runs++
 						require.NoError(t, s.Validate())
-						return shrink.Outcome{Fails: c.fails(s)}, nil
+						return c.fails(s), nil
 					}, func(s scenarios.Scenario) { require.True(t, c.fails(s)) })
 				require.NoError(t, err)
 				return smallest, runs
@@ -103,12 +122,12 @@ func TestSmallest(t *testing.T) {
 func TestSmallestIsInterrupted(t *testing.T) {
 	stop, runs := errors.New("stop"), 0
 	var last scenarios.Scenario
-	smallest, err := shrink.Smallest(rich(t), shrink.Outcome{Fails: true},
-		func(scenarios.Scenario) (shrink.Outcome, error) {
+	smallest, err := smallestOf(t, rich(t),
+		func(scenarios.Scenario) (bool, error) {
 			if runs++; runs > 5 {
-				return shrink.Outcome{}, stop
+				return false, stop
 			}
-			return shrink.Outcome{Fails: true}, nil
+			return true, nil
 		}, func(s scenarios.Scenario) { last = s })
 	require.ErrorIs(t, err, stop)
 	require.Equal(t, last, smallest)
@@ -128,7 +147,7 @@ func TestSettled(t *testing.T) {
 		scenarios.At(17*time.Second, scenarios.Kill(scenarios.Leader)),
 		scenarios.At(18*time.Second, scenarios.BlindBalancer(scenarios.Any)), // the run has ended before
 	}
-	settled := shrink.Settled(scenario, 1, run.Plan{Strikes: []run.Injection{
+	settled := Settled(scenario, 1, run.Plan{Strikes: []run.Injection{
 		{At: 10300 * time.Millisecond, Machines: []string{"n3"}},
 		{At: 12 * time.Second},
 		{At: 13 * time.Second, Skipped: "nobody suffers"},

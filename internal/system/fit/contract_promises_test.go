@@ -1,4 +1,4 @@
-package foreign
+package fit_test
 
 import (
 	"maps"
@@ -9,6 +9,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/system"
+	"muster/internal/system/fit"
 	"muster/registries"
 	"muster/registries/known"
 	"muster/scenarios"
@@ -35,7 +37,7 @@ func TestFitJudgesWhatIsPromised(t *testing.T) {
 	} {
 		registry, _, err := known.Find(c.registry)
 		require.NoError(t, err)
-		fitted, err := Fit(killed, registry)
+		fitted, err := fit.ToContract(system.Registry(registry, ""), killed)
 		require.NoError(t, err)
 		require.NoError(t, fitted.Validate())
 		require.Subset(t, slices.Collect(maps.Keys(fitted.Expect)), c.judged, c.registry)
@@ -66,7 +68,7 @@ func TestFileAppliesAsWritten(t *testing.T) {
 	for _, name := range []string{"etcd", "consul", "eureka-preserving"} {
 		registry, _, err := known.Find(name)
 		require.NoError(t, err)
-		fitted, err := Fit(written, registry)
+		fitted, err := fit.ToContract(system.Registry(registry, ""), written)
 		require.NoError(t, err)
 		require.Equal(t, written.Expect, fitted.Expect, name)
 		require.Equal(t, written.Bounds, fitted.Bounds, name)
@@ -82,6 +84,6 @@ func (agreeing) Facts() registries.Facts {
 }
 
 func TestAgreesImpliesKeptAndSpread(t *testing.T) {
-	require.True(t, Promises(agreeing{}, checker.Kept))
-	require.True(t, Promises(agreeing{}, checker.Spread))
+	require.True(t, system.Registry(agreeing{}, "").Promises(checker.Kept))
+	require.True(t, system.Registry(agreeing{}, "").Promises(checker.Spread))
 }

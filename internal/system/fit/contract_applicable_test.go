@@ -1,4 +1,4 @@
-package foreign
+package fit_test
 
 import (
 	"testing"
@@ -7,6 +7,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/system"
+	"muster/internal/system/fit"
 	"muster/registries"
 	"muster/registries/nacos"
 	"muster/scenarios"
@@ -39,7 +41,7 @@ func TestInapplicable(t *testing.T) {
 	} {
 		s, err := scenarios.Find(name)
 		require.NoError(t, err)
-		require.Regexp(t, why, Inapplicable(s, slowRegistry("spread")), name)
+		require.Regexp(t, why, fit.Inapplicable(system.Registry(slowRegistry("spread"), ""), s), name)
 	}
 }
 
@@ -51,16 +53,16 @@ func TestScriptsAndOperationsFitEveryRegistryWithNacossAPI(t *testing.T) {
 			continue
 		}
 		scripted++
-		fitted, err := Fit(s, nacos.Registry{})
+		fitted, err := fit.ToContract(system.Registry(nacos.Registry{}, ""), s)
 		require.NoError(t, err)
 		require.NoError(t, fitted.Validate())
 		require.Equal(t, s.Load.Scripted, fitted.Load.Scripted)
-		_, err = Fit(s, slowRegistry())
+		_, err = fit.ToContract(system.Registry(slowRegistry(), ""), s)
 		require.ErrorContains(t, err, "cannot run on slow")
 
 		speaksNacos := slowRegistry()
 		speaksNacos.facts.Own, speaksNacos.facts.Promises.Persistent = false, true
-		stretched, err := Fit(s, speaksNacos)
+		stretched, err := fit.ToContract(system.Registry(speaksNacos, ""), s)
 		require.NoError(t, err)
 		require.NoError(t, stretched.Validate())
 		require.Greater(t, stretched.Load.Scripted[0].Deeds[0].At, s.Load.Scripted[0].Deeds[0].At, s.Name)
@@ -69,11 +71,11 @@ func TestScriptsAndOperationsFitEveryRegistryWithNacossAPI(t *testing.T) {
 
 	s, err := scenarios.Find("routine-operations")
 	require.NoError(t, err)
-	require.Empty(t, Inapplicable(s, nacos.Registry{}))
+	require.Empty(t, fit.Inapplicable(system.Registry(nacos.Registry{}, ""), s))
 	s.Plan = scenarios.Plan{scenarios.At(20*time.Second, scenarios.DrainNode(scenarios.Any))}
 	disagrees := slowRegistry()
 	disagrees.facts.Promises.Agrees = false
-	fitted, err := Fit(s, disagrees)
+	fitted, err := fit.ToContract(system.Registry(disagrees, ""), s)
 	require.NoError(t, err)
 	require.Contains(t, fitted.Expect, checker.NoLoss, "a drain is no fault")
 }
@@ -81,7 +83,7 @@ func TestScriptsAndOperationsFitEveryRegistryWithNacossAPI(t *testing.T) {
 func TestFitStretchesTheCatalogOnly(t *testing.T) {
 	s, err := scenarios.Find("leader-killed") // from 15 s until after a roll call, after a warm-up of 8 s
 	require.NoError(t, err)
-	fitted, err := Fit(s, slowRegistry("kept"))
+	fitted, err := fit.ToContract(system.Registry(slowRegistry("kept"), ""), s)
 	require.NoError(t, err)
 	require.Equal(t, scenarios.Plan{
 		scenarios.Around(52*time.Second, 12*time.Second, scenarios.Kill(scenarios.Any)),
@@ -93,7 +95,7 @@ func TestFitStretchesTheCatalogOnly(t *testing.T) {
 	require.NotContains(t, fitted.Expect, checker.Kept)
 
 	fitted.File = "saved-by-a-search.yaml"
-	again, err := Fit(fitted, slowRegistry("kept"))
+	again, err := fit.ToContract(system.Registry(slowRegistry("kept"), ""), fitted)
 	require.NoError(t, err)
 	require.Equal(t, fitted, again)
 }
