@@ -113,7 +113,7 @@ func TestUndoRemovesWhatAKilledMusterLeft(t *testing.T) {
 	stranger.Env = append(stranger.Env, "MUSTER_USERNAME=shop", "MUSTER_PASSWORD=of another cluster")
 	output, err := stranger.CombinedOutput()
 	require.Error(t, err)
-	require.Contains(t, string(output), "the run had another login")
+	require.Contains(t, string(output), "the run may have had another login")
 
 	for _, step := range [][2]string{
 		{"list", "did not remove its instances from the namespace muster-"},

@@ -6,7 +6,6 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -17,6 +16,7 @@ import (
 	"syscall"
 	"time"
 
+	"muster/internal/base/vault"
 	"muster/internal/base/visible"
 	"muster/internal/stage/ownership"
 	"muster/model"
@@ -46,13 +46,14 @@ type Data struct {
 // Namespace returns the run's main namespace.
 func (d Data) Namespace() string { return ownership.Of(d.Token).Namespace() }
 
-// HashLogin identifies a login, so that it is not sent to a cluster that has another. It returns "" for none.
+// HashLogin identifies a login, so that it is not sent to a cluster that has another. It returns "" for none. Only
+// with the user's key can it confirm a guess.
 func (d Data) HashLogin(a access.Access) string {
 	secrets := a.Password + a.Token
 	if secrets == "" {
 		return ""
 	}
-	return fmt.Sprintf("%.2x", sha256.Sum256([]byte(d.Token+a.Username+secrets))) // too short to find a password by
+	return fmt.Sprintf("%.8x", vault.Sum("login "+d.Token+a.Username+secrets))
 }
 
 // Nodes returns the nodes as the workload's flag --nodes lists them.
