@@ -103,6 +103,11 @@ func TestExercised(t *testing.T) {
 		s.in.Plan.Strikes[0].SkipCause = cause
 		return s
 	}
+	unsupported := func() *sketch {
+		s := skippedFor(busy(50).fault("clock-jump", 1, 2), "it has no clocks")
+		s.in.Plan.Strikes[0].SkipCause = run.SkipUnsupported
+		return s
+	}
 	const firstOptional = `{"plan": [{"fault": {"optional": true}}, {}]}`
 	interrupted := busy(50)
 	interrupted.in.Run.Interrupted = "n2 ended with status 2"
@@ -135,19 +140,11 @@ func TestExercised(t *testing.T) {
 			Undecided, "none of the scenario's faults had an effect"},
 		{"a condition may fail because of the nodes", under(`{"load": {}}`, busy(50).sometimes(MemberDown)),
 			Undecided, "either the nodes failed to react to the faults, or no fault provokes the condition"},
-		{"a stage could not strike one of two faults",
-			on("live",
-				skippedFor(busy(50).fault("clock-jump", 1, 2),
-					"this stage cannot strike it: all processes of a host share its clock").fault("isolate", 3, 4)),
-			Holds, "1 of 2 faults had an effect"},
 		{"the cause excuses a skipped fault", skippedLive(run.SkipUnsupported, "reworded"), Holds, "1 of 2 faults"},
-		{"its text does not", skippedLive(run.SkipNoTarget, run.Unsupported), Undecided, "was not injected"},
-		{"a stage could strike no fault", on("live", skippedFor(busy(50).fault("clock-jump", 1, 2),
-			"this stage cannot strike it: all processes of a host share its clock")),
-			Undecided, "none of the scenario's faults"},
-		{"the simulated stage can strike any", on("simulated",
-			skippedFor(busy(50).fault("clock-jump", 1, 2), "this stage cannot strike it: it does not know it")),
-			Undecided, "clock-jump n1 at 1.000 s was not injected: this stage cannot strike it"},
+		{"its text does not", skippedLive(run.SkipNoTarget, "unsupported"), Undecided, "was not injected"},
+		{"a stage could strike no fault", on("live", unsupported()), Undecided, "none of the scenario's faults"},
+		{"the simulated stage can strike any", on("simulated", unsupported()),
+			Undecided, "clock-jump n1 at 1.000 s was not injected: it has no clocks"},
 		{"nobody played the role",
 			on("simulated", skippedFor(busy(50).fault("isolate", 1, 2), "no node says that it leads")),
 			Undecided, "isolate n1 at 1.000 s was not injected: no node says that it leads"},

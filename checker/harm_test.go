@@ -71,7 +71,7 @@ func TestStoryOfWhatClientsSuffered(t *testing.T) {
 		"a spare that is never added": {silent("n3").hasSpare(), ""},
 		"a spare whose addition was skipped": {
 			silent("n3").hasSpare(run.Injection{
-				At: at(30), Kind: run.KindAddNode, Machines: []string{"n3"}, Skipped: run.Unsupported,
+				At: at(30), Kind: run.KindAddNode, Machines: []string{"n3"}, Skipped: "unsupported",
 			}), "",
 		},
 		"a spare that does not answer once it is added": {

@@ -18,7 +18,7 @@ import (
 
 // ErrUnsupported is wrapped by a stage's error for a fault that it cannot inject. The execution records the fault as
 // skipped and continues.
-var ErrUnsupported = errors.New(run.Unsupported)
+var ErrUnsupported = errors.New("this stage cannot strike it")
 
 // Stage is where a scenario runs. An execution calls Boot, then Advance, Strike, Toggle, Evidence and Clocks as needed,
 // then Finish. The stage's creator calls Close. All calls come from one goroutine.

@@ -56,6 +56,7 @@ func (f Folder) ReadPlan() (Plan, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return Plan{Format: Format}, nil
 	}
+	p.upgrade()
 	return p, err
 }
 

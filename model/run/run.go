@@ -46,12 +46,7 @@ const (
 // ViolationPicture returns the name of the file that draws the named violation of linearizability.
 func ViolationPicture(name string) string { return "porcupine-" + name + ".html" }
 
-// Unsupported appears in Injection.Skipped if the stage has no means to inject the fault. Checkers look for it in old
-// run folders, which have no Injection.SkipCause, so the text must not change.
-const Unsupported = "this stage cannot strike it"
-
 // ProgramEnded returns the text that precedes the time in Run.Interrupted if a machine's program exited unexpectedly.
-// Like Unsupported, it must not change.
 func ProgramEnded(machine string) string { return "the program on " + machine + " ended at " }
 
 // Keys of Run.Options.
@@ -304,7 +299,7 @@ type Injection struct {
 	IsSelective bool `json:"selective,omitempty"`
 	// Skipped says why the stage could not inject the fault. It is empty if the fault was injected.
 	Skipped string `json:"skipped,omitempty"`
-	// SkipCause classifies Skipped for programs. Older builds wrote none.
+	// SkipCause classifies Skipped for programs.
 	SkipCause SkipCause `json:"skip_cause,omitempty"`
 	// Bit reports whether the fault had an effect. It is false if no packet was dropped or the machine was already
 	// down.

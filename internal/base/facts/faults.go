@@ -3,7 +3,6 @@ package facts
 import (
 	"regexp"
 	"slices"
-	"strings"
 	"time"
 
 	"muster/model/run"
@@ -41,12 +40,7 @@ func InForce(s run.Injection) Span {
 }
 
 // Unsupported reports whether a step was skipped because the stage has no means to inject it.
-func Unsupported(s run.Injection) bool {
-	if s.SkipCause == "" { // an older build recorded only the text
-		return strings.Contains(s.Skipped, run.Unsupported)
-	}
-	return s.SkipCause == run.SkipUnsupported
-}
+func Unsupported(s run.Injection) bool { return s.SkipCause == run.SkipUnsupported }
 
 // NeedsBoot reports whether a kind of fault ends a machine's program.
 func NeedsBoot(kind run.Kind) bool { return slices.Contains(kind.UndoneBy(), run.KindRestart) }

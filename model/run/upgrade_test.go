@@ -22,3 +22,17 @@ func TestEndingOfOlderRuns(t *testing.T) {
 	typed := End{Kind: InjectionFailed}
 	require.Equal(t, typed, Run{Interrupted: ProgramEnded("n1"), End: typed}.Ending(), "the sentence is not parsed")
 }
+
+func TestSkipCauseOfOlderPlans(t *testing.T) {
+	folder := Folder(t.TempDir())
+	require.NoError(t, folder.WriteJSON(PlanFile, Plan{Format: Format, Strikes: []Injection{
+		{Skipped: "this stage cannot strike it: all processes of a host share its clock"},
+		{Skipped: "no node says that it leads"},
+		{Skipped: "this stage cannot strike it", SkipCause: SkipNoTarget},
+	}}))
+	plan, err := folder.ReadPlan()
+	require.NoError(t, err)
+	for i, want := range []SkipCause{SkipUnsupported, "", SkipNoTarget} {
+		require.Equal(t, want, plan.Strikes[i].SkipCause)
+	}
+}
