@@ -5,7 +5,7 @@ import (
 	"muster/internal/base/verdict"
 )
 
-// FiguresFormat is the version of figures.json that this code writes. Older versions stay readable.
+// FiguresFormat is the version of figures.json and of baselines that this code writes.
 const FiguresFormat = measure.FiguresFormat
 
 // Figures are the measurements of one run, stored in figures.json. Times are in milliseconds.

@@ -17,8 +17,8 @@ import (
 	"muster/model/text"
 )
 
-// SetFormat is the version of the baseline file that this code writes. Older versions stay readable.
-const SetFormat = 1
+// SetFormat is the version of the baseline file that this code writes. It says what the figures mean.
+const SetFormat = checker.FiguresFormat
 
 // Set summarizes runs for comparison. As JSON it is a baseline file, small enough to commit.
 type Set struct {
@@ -63,6 +63,9 @@ type FigureSet struct {
 	Values        []float64 `json:"values"`
 	// NeverRecovered counts the runs whose outage never ended. Each has the value 1e12, which is worse than any time.
 	NeverRecovered int `json:"never_recovered,omitempty"`
+
+	// isRedefined is set if some of the values were measured by another definition than today's.
+	isRedefined bool
 }
 
 // NewSet summarizes results.
@@ -86,7 +89,7 @@ func NewSet(results []Result) Set {
 				}
 			}
 			for _, figure := range r.Figures.Values() {
-				one.measure(figure)
+				one.measure(figure, r.Figures.Format)
 			}
 		}
 		set.Scenarios = append(set.Scenarios, one)
@@ -112,13 +115,16 @@ func (v *VerdictSet) count(verdict checker.Verdict, seed uint64) {
 	}
 }
 
-func (s *ScenarioSet) measure(f checker.Figure) {
+func (s *ScenarioSet) measure(f checker.Figure, format int) {
 	at := slices.IndexFunc(s.Figures, func(have FigureSet) bool { return have.Name == f.Name })
 	if at < 0 {
 		at = len(s.Figures)
 		s.Figures = append(s.Figures, FigureSet{Name: f.Name, Unit: f.Unit, LowerIsBetter: f.LowerIsBetter})
 	}
 	s.Figures[at].Values = append(s.Figures[at].Values, f.Value)
+	if checker.IsRedefined(f.Name, format) {
+		s.Figures[at].isRedefined = true
+	}
 	if verdict.IsNever(f.Value) {
 		s.Figures[at].NeverRecovered++
 	}
@@ -144,7 +150,8 @@ func WriteBaseline(path string, folders []run.Folder) error {
 	return run.Folder(filepath.Dir(path)).WriteFile(filepath.Base(path), text)
 }
 
-// text returns the set as JSON with one line per scenario, property and figure, for readable diffs.
+// text returns the set as JSON with one line per scenario, property and figure, for readable diffs. It leaves out
+// the figures that do not have the meaning of its format.
 func (s Set) text() ([]byte, error) {
 	var out bytes.Buffer
 	fmt.Fprintf(&out, "{\n\"format\": %d,\n\"scenarios\": [", s.Format)
@@ -152,7 +159,8 @@ func (s Set) text() ([]byte, error) {
 		if i > 0 {
 			out.WriteByte(',')
 		}
-		verdicts, figures := scenario.Verdicts, scenario.Figures
+		verdicts := scenario.Verdicts
+		figures := slices.DeleteFunc(slices.Clone(scenario.Figures), func(f FigureSet) bool { return f.isRedefined })
 		scenario.Verdicts, scenario.Figures = nil, nil
 		head, err := json.Marshal(scenario)
 		if err != nil {
@@ -227,6 +235,9 @@ func ReadSet(path string) (Set, error) {
 				return Set{}, fmt.Errorf("%s: %s, %s: counts of outcomes cannot be negative",
 					path, scenario.Scenario, v.Property)
 			}
+		}
+		for i, f := range scenario.Figures {
+			scenario.Figures[i].isRedefined = checker.IsRedefined(f.Name, set.Format)
 		}
 	}
 	return set, nil

@@ -66,7 +66,7 @@ func readKept(folder run.Folder) (_ Result, isKept bool) {
 		return Result{}, false
 	}
 	r, err := ReadResult(folder)
-	return r.withPaths(), err == nil
+	return r.upgraded(), err == nil
 }
 
 // worstHarm returns a run's result with the first item of its brief that fails it, and the events before that item.

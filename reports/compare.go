@@ -133,7 +133,6 @@ func Compare(baseline, current Set, options CompareOptions) (Comparison, error) 
 	if len(current.Scenarios) == 0 {
 		return comparison, errors.New("the current set has no runs to compare")
 	}
-	baselineHasUpdates := slices.ContainsFunc(baseline.Scenarios, ScenarioSet.hasMetadataUpdates)
 	for _, before := range baseline.Scenarios {
 		now, ok := current.find(before)
 		if !ok {
@@ -151,7 +150,7 @@ func Compare(baseline, current Set, options CompareOptions) (Comparison, error) 
 		comparison.size.ChangedRuns += len(now.Seeds)
 		comparison.compareSeeds(before, now)
 		comparison.compareVerdicts(before, now)
-		comparison.compareFigures(before, now, now.hasMetadataUpdates() && !baselineHasUpdates)
+		comparison.compareFigures(before, now)
 	}
 	for _, now := range current.Scenarios {
 		before, ok := baseline.find(now)
@@ -238,8 +237,8 @@ func (c *Comparison) compareVerdicts(before, now ScenarioSet) {
 	}
 }
 
-// compareFigures pairs the figures. If updatesAreNew, the baseline may count metadata updates as ephemeral writes.
-func (c *Comparison) compareFigures(before, now ScenarioSet, updatesAreNew bool) {
+// compareFigures pairs the figures.
+func (c *Comparison) compareFigures(before, now ScenarioSet) {
 	for _, b := range before.Figures {
 		change := FigureChange{Scenario: before.title(), Baseline: b, Judgement: Gone, Because: "no run measured it"}
 		change.Current = FigureSet{Name: b.Name, Unit: b.Unit, LowerIsBetter: b.LowerIsBetter}
@@ -249,10 +248,10 @@ func (c *Comparison) compareFigures(before, now ScenarioSet, updatesAreNew bool)
 				change.Judgement = New
 				change.Because = fmt.Sprintf("the unit changed from %q to %q", b.Unit, change.Current.Unit)
 				change.omitted = otherUnit
-			} else if b.ofEphemeralWrites() && updatesAreNew {
+			} else if b.isRedefined || change.Current.isRedefined {
 				change.Judgement = New
-				change.Because = otherKinds
-				change.omitted = otherKinds
+				change.Because = otherMeaning
+				change.omitted = otherMeaning
 			}
 		} else {
 			change.omitted = onlyInBaseline

@@ -16,7 +16,7 @@ const (
 	onlyInCurrent  = "only the current runs have them"
 	probeOnOneSide = "only one side ran with --failover-probe"
 	otherUnit      = "their units differ"
-	otherKinds     = "the baseline has no metadata updates, which older releases count as ephemeral writes"
+	otherMeaning   = "an earlier release measured them differently (write the baseline again)"
 )
 
 // omission is a property or a figure that was not compared in a scenario.
@@ -74,9 +74,7 @@ func (c Comparison) omittedFigures() (all []omission) {
 	return all
 }
 
-func (f FigureSet) ofProbe() bool           { return strings.HasPrefix(f.Name, "probe_") }
-func (f FigureSet) ofEphemeralWrites() bool { return strings.HasPrefix(f.Name, "ephemeral_write_") }
-func (f FigureSet) ofMetadataUpdates() bool { return strings.HasPrefix(f.Name, "metadata_update_") }
+func (f FigureSet) ofProbe() bool { return strings.HasPrefix(f.Name, "probe_") }
 
 // probeDiffers reports whether both sides have figures, and only one has those of the failover probe.
 func (s comparedSets) probeDiffers() bool {
@@ -84,9 +82,4 @@ func (s comparedSets) probeDiffers() bool {
 	is := s.now.Figures
 	return len(was) > 0 && len(is) > 0 &&
 		slices.ContainsFunc(was, FigureSet.ofProbe) != slices.ContainsFunc(is, FigureSet.ofProbe)
-}
-
-// hasMetadataUpdates is false for all scenarios that an older release has measured.
-func (s ScenarioSet) hasMetadataUpdates() bool {
-	return slices.ContainsFunc(s.Figures, FigureSet.ofMetadataUpdates)
 }

@@ -3,6 +3,7 @@ package reports
 import (
 	"fmt"
 	"math"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -418,7 +419,7 @@ func TestReadSetSaysWhatIsWrong(t *testing.T) {
 		"{\n<<<<<<< HEAD": "line 2: invalid character '<'",
 		`{"format"`:       "line 1: unexpected end",
 		`nothing`:         "is not a baseline file",
-		`{}`:              "unsupported baseline format 0; this build reads formats 1 to 1",
+		`{}`:              "unsupported baseline format 0; this build reads formats 1 to 2",
 		`{"format": 7}`:   "baseline format 7",
 		`{"format": 1, "scenarios": [{"scenario": "x", "verdicts": [{"holds": -1}]}]}`: "cannot be negative",
 
@@ -493,25 +494,37 @@ func notCompared(c Comparison) (all []string) {
 	return all
 }
 
-func TestABaselineThatCountsUpdatesAsEphemeralWritesRaisesNoAlarm(t *testing.T) {
-	set := func(figures ...FigureSet) Set {
-		s := setOf(VerdictSet{Expected: checker.Holds, Holds: 8}, from(2000, 1, 8)...)
-		s.Scenarios[0].Figures = append(s.Scenarios[0].Figures, figures...)
+func TestFiguresThatABaselineMeasuredDifferentlyAreNamedAndNotCompared(t *testing.T) {
+	set := func(format int, outage float64) Set {
+		s := setOf(VerdictSet{Expected: checker.Holds, Holds: 8}, from(outage, 1, 8)...)
+		s.Format = format
+		s.Scenarios[0].Figures[0].Name = "failover_ms"
 		return s
 	}
-	succeeded := func(kind string, count float64) FigureSet {
-		return FigureSet{Name: kind + "_ok_count", Unit: "operations", Values: from(count, 1, 8)}
+	compared := func(format int) Comparison {
+		folder := run.Folder(t.TempDir())
+		require.NoError(t, folder.WriteJSON("baseline.json", set(format, 2000)))
+		baseline, err := ReadSet(folder.Path("baseline.json"))
+		require.NoError(t, err)
+		comparison, err := Compare(baseline, set(SetFormat, 9000), CompareOptions{})
+		require.NoError(t, err)
+		return comparison
 	}
-	writes := succeeded("ephemeral_write", 290)
-	updates := succeeded("metadata_update", 274)
-	current := set(succeeded("ephemeral_write", 16), updates)
-	comparison, err := Compare(set(writes), current, CompareOptions{})
-	require.NoError(t, err)
+	comparison := compared(1)
 	require.Equal(t, "no worse; not everything was compared", comparison.Changes(nil, nil).shown().Headline)
-	require.Equal(t, otherKinds+": ephemeral_write_*", notCompared(comparison)[0])
-	require.Equal(t, onlyInCurrent+": metadata_update_*", notCompared(comparison)[1])
+	require.Equal(t, []string{otherMeaning + ": failover_ms"}, notCompared(comparison))
+	require.True(t, compared(SetFormat).Regressed())
+}
 
-	comparison, err = Compare(set(writes, updates), current, CompareOptions{})
+func TestAnOlderRunWithoutItsHistoryKeepsRedefinedFiguresOutOfABaseline(t *testing.T) {
+	folder := asExpected(1).write(t, run.Folder(t.TempDir()))
+	require.NoError(t, os.Remove(folder.Path(run.HistoryFile)))
+	require.NoError(t, checker.WriteFigures(folder, checker.Figures{
+		Format: 1, FirstElection: new(1500.0), Convergence: new(700.0),
+	}))
+	require.NoError(t, WriteBaseline(folder.Path("baseline.json"), []run.Folder{folder}))
+	set, err := ReadSet(folder.Path("baseline.json"))
 	require.NoError(t, err)
-	require.True(t, comparison.Regressed(), "both sides count in the same way")
+	require.Equal(t, []FigureSet{{Name: "first_election_ms", Unit: "ms", LowerIsBetter: true, Values: []float64{1500}}},
+		set.Scenarios[0].Figures)
 }

@@ -8,6 +8,7 @@ import (
 
 	"muster/checker"
 	"muster/internal/base/words"
+	"muster/internal/results/narrative"
 )
 
 // This file has the words of a run's first screen.
@@ -112,9 +113,9 @@ func (r Result) violated() []checker.Verdict {
 
 // opening returns the sentences of the first screen of a run without a brief: the story's summary. That explains only
 // violations with evidence, so the reason for any other result that needs attention precedes it.
-func (r Result) opening(whole []checker.Sentence) (sentences []checker.Sentence) {
-	if len(r.violated()) > 0 { // older builds also summarized what the table now shows
-		sentences = r.summary(whole)
+func (r Result) opening() (sentences []checker.Sentence) {
+	if len(r.violated()) > 0 {
+		sentences = narrative.Summary(r.Story)
 	}
 	if verdicts := r.byUrgency(); len(verdicts) > 0 && urgency(verdicts[0]) < routine {
 		if v := verdicts[0]; len(sentences) == 0 || v.Outcome != checker.Violated || len(v.Evidence) == 0 {

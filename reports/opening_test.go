@@ -62,15 +62,13 @@ func TestPageOpensWithTheSummaryAndTheViolations(t *testing.T) {
 
 	r, err := ReadResult(folder)
 	require.NoError(t, err)
-	whole := r.wholeStory()
-	require.NotEmpty(t, narrative.Summary(whole))
+	r = r.upgraded()
+	require.NotEmpty(t, narrative.Summary(r.Story))
 	require.Contains(t, textOf(byID(t, root, "brief")), "At 55.0 s: n3 lists 8 of 10")
-	require.Contains(t, r.opening(whole)[0].Text, "n3 lists 8 of 10", "the violation that the headline names")
-	r.Story = []checker.Sentence{{Text: "An older build wrote this.", About: checker.AboutClients}}
-	require.Equal(t, r.opening(whole), r.opening(r.Story))
+	require.Contains(t, r.opening()[0].Text, "n3 lists 8 of 10", "the violation that the headline names")
 
 	r.Verdicts = []checker.Verdict{{Property: "a", Outcome: checker.Undecided, Expected: checker.Holds, Reason: "why"}}
-	require.Equal(t, "a: why", r.opening(whole)[0].Text)
+	require.Equal(t, "a: why", r.opening()[0].Text)
 }
 
 func TestAReportReadsFromTheTop(t *testing.T) {

@@ -55,11 +55,12 @@ func TestOverviewAgreesWithTheFigures(t *testing.T) {
 
 	require.NotEmpty(t, o.Blocks[3].WrongLists)
 	older := s.Result
+	older.Figures.Format = 1
 	older.Figures.WrongLists = nil
 	older.Figures.Paths = nil
 	older.Figures.Account = nil
-	require.Equal(t, s.table(), older.withPaths().table(), "the run of an older build is measured again")
-	require.Equal(t, s.Figures.WrongLists, older.withPaths().Figures.WrongLists)
+	require.Equal(t, s.table(), older.upgraded().table(), "the run of an older build is measured again")
+	require.Equal(t, s.Figures.WrongLists, older.upgraded().Figures.WrongLists)
 }
 
 func TestOutcomesAsClientsExperienceThem(t *testing.T) {

@@ -14,23 +14,6 @@ import (
 
 // This file puts the table of paths and sides at the top of a run's results.
 
-// withPaths returns the result with its table. Older builds stored none, so it measures their histories again.
-func (r Result) withPaths() Result {
-	if r.Figures.Paths != nil || r.Folder == "" {
-		return r
-	}
-	in, _, err := checker.ReadInput(r.Folder)
-	if err != nil {
-		return r // the page says what the folder lacks
-	}
-	measured := checker.Measure(in)
-	r.Figures.Paths = measured.Paths
-	// The standings of a new account could contradict the stored verdicts.
-	r.Figures.Account = &account.Account{Uncounted: measured.Account.Uncounted}
-	r.Figures.WrongLists = measured.WrongLists
-	return r
-}
-
 // design returns which path the run's calls take.
 func (r Result) design() account.Design {
 	if r.Figures.Paths == nil {
@@ -43,12 +26,15 @@ func (r Result) table() opening.Table { return opening.Of(r.Run, r.Figures.Paths
 
 // table returns the table of the group's only run, or the medians and the worst of several.
 func (g group) table() opening.Table {
-	if len(g.results) == 1 {
-		return g.results[0].withPaths().table()
-	}
 	var tables []*account.Table
 	for _, r := range g.results {
-		tables = append(tables, r.withPaths().Figures.Paths)
+		if r.Figures.Paths == nil { // any stored table will do for an overview
+			r = r.upgraded()
+		}
+		tables = append(tables, r.Figures.Paths)
+	}
+	if len(tables) == 1 {
+		return opening.Of(g.results[0].Run, tables[0])
 	}
 	return opening.OverSeeds(tables)
 }
@@ -63,7 +49,7 @@ func tableText(title string, t opening.Table) string {
 
 // firstScreen returns all that a terminal shows of a single run.
 func (r Result) firstScreen(colour bool) string {
-	r = r.withPaths()
+	r = r.upgraded()
 	b := r.brief()
 	if len(b.Items) == 0 {
 		b.Holding = r.holding()

@@ -26,7 +26,7 @@ type Result struct {
 	// not judged is Undecided.
 	Verdicts []checker.Verdict
 	Figures  checker.Figures
-	// Story describes what happened. It is empty for runs that older builds judged.
+	// Story describes what happened.
 	Story []checker.Sentence
 	// Judged is false for a run without verdicts.json.
 	Judged bool
@@ -64,6 +64,20 @@ func ReadResult(folder run.Folder) (Result, error) {
 	return result, nil
 }
 
+// upgraded returns the result with the story and the figures of this build. That may need the whole history, so the
+// overviews of many runs do without it.
+func (r Result) upgraded() Result {
+	if r.Folder == "" {
+		return r
+	}
+	var verdicts []checker.Verdict
+	if r.Judged {
+		verdicts = r.Verdicts
+	}
+	r.Story, r.Figures, _ = checker.Upgrade(r.Folder, r.Story, verdicts, r.Figures) // the page says what is missing
+	return r
+}
+
 // ReadResults reads the summaries of many run folders. The error names every folder that cannot be read.
 func ReadResults(folders []run.Folder) ([]Result, error) {
 	var results []Result
@@ -79,7 +93,8 @@ func ReadResults(folders []run.Folder) ([]Result, error) {
 	return results, errors.Join(failed...)
 }
 
-// ReadIntactResults is like ReadResults, but also refuses the sealed runs that are damaged or edited.
+// ReadIntactResults is like ReadResults, but also refuses the sealed runs that are damaged or edited. The figures of
+// judged runs are comparable, whichever release has stored them.
 func ReadIntactResults(folders []run.Folder) ([]Result, error) {
 	results, err := ReadResults(folders)
 	var intact []Result
@@ -87,6 +102,9 @@ func ReadIntactResults(folders []run.Folder) ([]Result, error) {
 		if damage := r.Folder.IntactIfSealed(r.Run); damage != nil {
 			err = errors.Join(err, damage)
 			continue
+		}
+		if r.Judged {
+			r = r.upgraded()
 		}
 		intact = append(intact, r)
 	}

@@ -35,7 +35,7 @@ func WriteRunOf(ctx context.Context, in checker.Input) error {
 	if err != nil {
 		return err
 	}
-	s := &story{Result: result.withPaths(), plan: in.Plan, history: in.History, events: in.Events, delays: in.Delays}
+	s := &story{Result: result.upgraded(), plan: in.Plan, history: in.History, events: in.Events, delays: in.Delays}
 	if err := s.complete(); err != nil {
 		return err
 	}
@@ -176,9 +176,8 @@ func (s *story) page() (runPage, error) {
 	p.Caveats = caveats(s.Result)
 	p.Clocks = s.clockNotes()
 	p.Outages, p.UnlistedOutages = showOutages(s.Figures.Account)
-	whole := s.wholeStory()
-	p.Summary, p.Overviews = s.opening(whole), []shownOverview{s.showOverview(false), s.showOverview(true)}
-	p.Story, p.Shown = clauses(whole)
+	p.Summary, p.Overviews = s.opening(), []shownOverview{s.showOverview(false), s.showOverview(true)}
+	p.Story, p.Shown = clauses(s.Story)
 	for _, picture := range s.pictures() {
 		p.Pictures = append(p.Pictures, shownPicture{Picture: picture})
 	}

@@ -48,7 +48,7 @@ func readStory(ctx context.Context, folder run.Folder) (*story, error) {
 	if err := folder.Intact(result.Run); err != nil {
 		return nil, err
 	}
-	s := &story{Result: result.withPaths()}
+	s := &story{Result: result.upgraded()}
 	if s.plan, err = folder.ReadPlan(); err != nil {
 		return nil, fmt.Errorf("reading a run's plan: %w", err)
 	}

@@ -5,34 +5,7 @@ import (
 	"slices"
 
 	"muster/checker"
-	"muster/internal/results/narrative"
 )
-
-// wholeStory returns the run's story. Older builds did not say what clients suffered, so it derives that part from the
-// history, if the folder still has one.
-func (r Result) wholeStory() []checker.Sentence {
-	aboutClients := func(s checker.Sentence) bool { return s.About == checker.AboutClients }
-	if !r.Judged || len(narrative.Summary(r.Story)) > 0 || slices.ContainsFunc(r.Story, aboutClients) {
-		return r.Story
-	}
-	in, _, err := checker.ReadInput(r.Folder)
-	if err != nil {
-		return r.Story // the page says what the folder lacks
-	}
-	derived := checker.Tell(in, r.Verdicts)
-	summary := narrative.Summary(derived)
-	clients := slices.DeleteFunc(derived, func(s checker.Sentence) bool { return !aboutClients(s) })
-	return slices.Concat(summary, clients, r.Story)
-}
-
-// summary returns the summary of a story with a violation. Older builds wrote none, so it is then derived.
-func (r Result) summary(whole []checker.Sentence) []checker.Sentence {
-	if sentences := narrative.Summary(whole); len(sentences) > 0 {
-		return sentences
-	}
-	r.Story = nil
-	return narrative.Summary(r.wholeStory())
-}
 
 // missing describes the longest absence of live instances at a node or subscriber: "3 at n1 for 12 s".
 func (r Result) missing() string {

@@ -64,10 +64,12 @@ func TestMeasure(t *testing.T) {
 		{Property: checker.Durable, Outcome: checker.Holds},
 	}))
 	removed := 17_000.0
-	require.NoError(t, checker.WriteFigures(folder, checker.Figures{
-		Format: checker.FiguresFormat, Expiries: []checker.ExpiryFigures{{Node: "n1", Removed: &removed}},
-		Missing: []checker.MissingFigures{{Node: "n1", Instances: 2, Longest: 3100}},
-	}))
+	in, _, err := checker.ReadInput(folder)
+	require.NoError(t, err)
+	figures := checker.Measure(in)
+	figures.Expiries = []checker.ExpiryFigures{{Node: "n1", Removed: &removed}}
+	figures.Missing = []checker.MissingFigures{{Node: "n1", Instances: 2, Longest: 3100}}
+	require.NoError(t, checker.WriteFigures(folder, figures))
 	outage, err := Measure(folder)
 	require.NoError(t, err)
 	require.Equal(t, Outage{

@@ -46,12 +46,15 @@ func Measure(folder run.Folder) (Outage, error) {
 	if err != nil {
 		return Outage{}, err
 	}
-	figures, err := readFigures(folder)
+	figures, err := checker.ReadFigures(folder)
 	if err != nil {
 		return Outage{}, err
 	}
-	verdicts, err := checker.ReadVerdicts(folder)
+	story, verdicts, err := checker.ReadStory(folder)
 	if err != nil {
+		return Outage{}, err
+	}
+	if _, figures, err = checker.Upgrade(folder, story, verdicts, figures); err != nil {
 		return Outage{}, err
 	}
 	history.Records = slices.DeleteFunc(history.Records, func(r model.Record) bool {
@@ -91,20 +94,6 @@ func longestWaits(w account.Waits) []time.Duration {
 
 // never is the length of an outage that never ended.
 const never = verdict.Never * time.Millisecond
-
-// readFigures reads the figures of a run. It adds the account, if an older build has stored none.
-func readFigures(folder run.Folder) (checker.Figures, error) {
-	figures, err := checker.ReadFigures(folder)
-	if err != nil || figures.Account != nil {
-		return figures, err
-	}
-	in, _, err := checker.ReadInput(folder)
-	if err != nil {
-		return figures, err
-	}
-	figures.Account = checker.Measure(in).Account
-	return figures, nil
-}
 
 // nonMonotonicReads counts the reads that showed an older version of an instance than the same client had read before.
 func nonMonotonicReads(operations []model.Operation) (back, reads int) {

@@ -21,8 +21,9 @@ import (
 	"muster/model/run"
 )
 
-// FiguresFormat is the version of figures.json that this code writes. Older versions stay readable.
-const FiguresFormat = 1
+// FiguresFormat is the version of figures.json and of baselines that this code writes. A figure that changes its
+// meaning needs a new one, and an entry in checker/upgrade.go.
+const FiguresFormat = 2
 
 // Figures are the measurements of one run, stored in figures.json. Times are in milliseconds.
 type Figures struct {
@@ -32,7 +33,7 @@ type Figures struct {
 	// Failovers has an entry for each fault on the leader after which another node was elected.
 	Failovers []Failover `json:"failovers,omitempty"`
 	// FailedFailovers describes each fault on the leader after which persistent writes never recovered, whether or not
-	// another node was elected. Older builds wrote none.
+	// another node was elected.
 	FailedFailovers []string `json:"failed_failovers,omitempty"`
 	// Convergence is the time from the last fault until all nodes listed the same ephemeral instances. It is nil
 	// without a fault, or if convergence was not observed.
@@ -51,19 +52,19 @@ type Figures struct {
 	MissedRate *MissedRate `json:"missed_rate,omitempty"`
 	// FirstElection is when the first node logged that it is leader. It is nil if none did.
 	FirstElection *float64 `json:"first_election_ms,omitempty"`
-	// Harm is nil in runs without lists of instances, and in those that older builds measured.
+	// Harm is nil in runs without lists of instances.
 	Harm *Harm `json:"harm,omitempty"`
-	// WrongLists are sorted by their start. Older builds wrote none.
+	// WrongLists are sorted by their start.
 	WrongLists []WrongLists `json:"wrong_lists,omitempty"`
-	// LostOverrides are sorted by when they were set. Older builds wrote none.
+	// LostOverrides are sorted by when they were set.
 	LostOverrides []LostOverride `json:"lost_overrides,omitempty"`
 	// Requests is nil unless requests were sent to a team's own consumers.
 	Requests *RequestFigures `json:"requests,omitempty"`
-	// Paths is the table with which results open. Older builds wrote none.
+	// Paths is the table with which results open.
 	Paths *account.Table `json:"paths,omitempty"`
-	// Account holds the outages with their standings, and what was not judged or not observed. Older builds wrote none.
+	// Account holds the outages with their standings, and what was not judged or not observed.
 	Account *account.Account `json:"account,omitempty"`
-	// Impacts has an entry for each impact that the run shows, in the order of ImpactNames. Older builds wrote none.
+	// Impacts has an entry for each impact that the run shows, in the order of ImpactNames.
 	Impacts []verdict.Impact `json:"impacts,omitempty"`
 }
 
@@ -94,7 +95,7 @@ type Unavailability struct {
 	Total   float64 `json:"total_ms"`
 	Longest float64 `json:"longest_ms"`
 	// NeverRecovered is set if the last attempts failed at nodes that should recover. Total and Longest are then lower
-	// bounds. Older builds never set it.
+	// bounds.
 	NeverRecovered bool `json:"never_recovered,omitempty"`
 	// Windows are sorted by time.
 	Windows []Window `json:"windows,omitempty"`
