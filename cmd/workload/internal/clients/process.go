@@ -56,6 +56,7 @@ func (p Process) Run(parent context.Context, output io.Writer) (operations int, 
 	ctx, fail := context.WithCancelCause(parent)
 	defer fail(nil)
 	printer := history.NewPrinter(output, p.Cluster.Redact, fail)
+	printer.Lifetime = ctx
 	if p.listen == nil {
 		p.listen = listenFor
 	}
