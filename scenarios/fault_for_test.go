@@ -238,3 +238,42 @@ func TestFollowers(t *testing.T) {
 		assert.Equal(t, filled(t, five+planOf("15s "+same)).Expect, filled(t, five+planOf("15s "+followers)).Expect)
 	}
 }
+
+func TestForAcceptsTheParametersThatItsTwoStepsAccept(t *testing.T) {
+	for _, parameters := range []string{
+		"clock-offset, on: [n1], offset: 17520h", "clock-offset, on: [n1], offset: -876000h",
+		"clock-offset, on: [n1], offset: 2000000h", "clock-drift, on: [n1], drift_ppm: 2000000",
+		"isolate, on: [n1], period: 1us", "isolate, on: [n1], port: 70000", "slow-link, delay: 1ms",
+	} {
+		kind, _, _ := strings.Cut(parameters, ",")
+		_, withFor := decodeFile("own.yaml", []byte(planOf("15s "+parameters+", for: 40s")))
+		undo := "  - {at: 55s, fault: " + formOf(run.Kind(kind).Remedy()) + "}"
+		_, withSteps := decodeFile("own.yaml", []byte(planOf("15s "+parameters)+undo))
+		assert.Equal(t, fmt.Sprint(withSteps), fmt.Sprint(withFor), parameters)
+	}
+}
+
+func TestOneMistakeGivesOneError(t *testing.T) {
+	const kill = "plan: [{at: 15s, for: 10s, kind: kill, on: n1}]\n"
+	for _, c := range [][2]string{
+		{"plan: [{at: 8760h, for: 1s, kind: kill, on: n1}]", "step 1 ends at 8760h0m1s, but the longest run"},
+		{"plan: [{at: 15s, for: 8760h, kind: kill, on: n1}]", "plan[0]: step 1 ends"},
+		{"plan: [{at: 1000h, kind: kill, on: n1}]", "plan[0]: step 1 ends"},
+		{"plan: [{at: 719h59m59s, kind: kill, on: n1}]", "the file's times and bounds need a run of"},
+		{kill + "load: {stop: 8760h}", "the file's times and bounds need a run of"},
+		{kill + "bounds: {converge: 8760h}", "the file's times and bounds need a run of"},
+		{kill + "lasts: 1000h\nload: {scripted: [{name: a, node: 1}]}", "lasts must be at most 30 days"},
+		{kill + "lasts: -5s", "lasts must be above 0"},
+		{kill + "cluster: {nodes: 0}", "nodes must be at least 1"},
+		{kill + "cluster: {spares: -1}", "spares must be 0 or more"},
+		{kill + "bounds: {sync: -100s}", "sync must be above 0"},
+		{kill + "load: {lease: -1s}", "lease is -1s"},
+		{kill + "load: {ephemeral_clients: -1}", "ephemeral_clients is -1"},
+		{planOf("15s kil, on: [n1], id: a", "30s restart, on: [n1], undoes: a"), "did you mean kill"},
+		{planOf("15s back-up-dsk, on: [n1]", "30s restore-disk, on: [n1]"), "did you mean back-up-disk"},
+	} {
+		_, err := decodeFile("own.yaml", []byte(c[0]))
+		assert.ErrorContains(t, err, c[1], c[0])
+		assert.NotContains(t, fmt.Sprint(err), "\n", c[0])
+	}
+}

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"muster/checker"
 	"muster/internal/base/applications"
@@ -110,15 +111,8 @@ func decodeDocument(path string, d *document.Document, retime func(*Scenario)) (
 		if refused("cluster.zones") { // most other checks depend on them
 			continue
 		}
-		hasFor := slices.ContainsFunc(s.Plan, func(step Step) bool { return step.Fault.For != 0 })
-		if hasFor && len(s.limitProblems()) == 0 {
-			s.writtenPlan = s.Plan
-			s.Plan = s.Plan.expanded()
-		}
-		if !forAll(completing, given) {
-			s.writtenBounds = slices.DeleteFunc(facts.BoundNames(), func(name string) bool {
-				return !given("bounds." + name)
-			})
+		isComplete := forAll(completing, given)
+		if !isComplete {
 			if err == nil && !slices.ContainsFunc([]string{"plan", "draw", "load", "applications"}, given) {
 				d.Errorf(strings.TrimSuffix(within, "."), "the scenario has no plan, draw or load; %s", planHint)
 				errs++
@@ -129,11 +123,14 @@ func decodeDocument(path string, d *document.Document, retime func(*Scenario)) (
 			} else if !given("name") {
 				s.Name = defaultName(path, 0)
 			}
-			if len(s.limitProblems()) == 0 { // sums of times beyond the limits could overflow
-				s.fillDefaults(given)
-			}
 		}
-		if retime != nil && path == "" && !s.Applications.Any() && len(s.limitProblems()) == 0 {
+		if beyond := s.derive(given, isComplete); len(beyond) > 0 { // the other checks need what it derives
+			for _, p := range beyond {
+				report(p.field, p.err)
+			}
+			continue
+		}
+		if retime != nil && path == "" && !s.Applications.Any() {
 			retime(s)
 		}
 		s.locateApplications(path)
@@ -195,15 +192,33 @@ func decodeDocument(path string, d *document.Document, retime func(*Scenario)) (
 	return found, nil
 }
 
+// derive gives a decoded scenario the steps of its Fault.For and, unless it is complete, its defaults. It stops at the
+// first limits that are exceeded, because sums of times beyond them could overflow.
+func (s *Scenario) derive(given func(field string) bool, isComplete bool) []problem {
+	if beyond := s.limitProblems(); len(beyond) > 0 {
+		return beyond
+	}
+	if slices.ContainsFunc(s.Plan, func(step Step) bool { return step.Fault.For != 0 }) {
+		s.writtenPlan = s.Plan
+		s.Plan = s.Plan.expanded()
+	}
+	if beyond := s.limitProblems(); len(beyond) > 0 || isComplete {
+		return beyond
+	}
+	s.writtenBounds = slices.DeleteFunc(facts.BoundNames(), func(name string) bool { return !given("bounds." + name) })
+	s.fillDefaults(given)
+	if longest := time.Duration(longestRun); s.Lasts > longest {
+		return []problem{{"lasts", fmt.Errorf("the file's times and bounds need a run of %s, but the longest run "+
+			"lasts %s; shorten them", inDays(s.Lasts), inDays(longest))}}
+	}
+	return s.limitProblems()
+}
+
 // writtenProblems is like problems, but counts the steps as the scenario's file has them. given reports whether the
 // file sets a field.
 func (s Scenario) writtenProblems(given func(field string) bool) []problem {
 	written := s.WrittenPlan()
 	expanded := s
-	s.Plan = written
-	if wrong := s.limitProblems(); len(wrong) > 0 {
-		return wrong
-	}
 	hasFor := func(step int) bool { return given(fmt.Sprintf("plan[%d].fault.for", step)) }
 	s.Plan = written.withoutFor()
 	wrong := slices.Concat(s.problems(), written.forProblems(s.Lasts, hasFor))
@@ -218,6 +233,13 @@ func (s Scenario) writtenProblems(given func(field string) bool) []problem {
 	}
 	if len(wrong) == 0 && s.writtenPlan != nil {
 		return expanded.problems()
+	}
+	// The defaults of the load follow from the other fields, and so do their mistakes.
+	isOfDefault := func(p problem) bool {
+		return s.HasDefaults() && strings.HasPrefix(p.field, "load.") && !given(p.field)
+	}
+	if !forAll(wrong, isOfDefault) {
+		return slices.DeleteFunc(wrong, isOfDefault)
 	}
 	return wrong
 }

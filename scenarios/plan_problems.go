@@ -43,7 +43,7 @@ func (s Scenario) planProblems() []problem {
 			complain(".at", "step %d: at and within must be 0 or more, got %v and %v", i+1, step.At, step.Within)
 		case step.AfterWrite && step.Within == 0:
 			complain(".after_write", "step %d: after_write needs within, the longest wait for a write, such as 2s", i+1)
-		case step.At+step.Within >= s.Lasts:
+		case step.At+step.Within >= s.Lasts && s.Lasts > 0:
 			complain(".at", "step %d may come as late as %v, but the run lasts only %v", i+1,
 				step.At+step.Within, s.Lasts)
 		case i > 0 && !step.follows(s.Plan[i-1]):
@@ -62,7 +62,8 @@ func (s Scenario) planProblems() []problem {
 				complain(part, "step %d: %w", i+1, mistake)
 			}
 		}
-		if step.Fault.Kind == run.KindRestoreDisk && !slices.Contains(s.Plan[:i].Kinds(), run.KindBackUpDisk) {
+		mayBackUp := func(kind run.Kind) bool { return kind == run.KindBackUpDisk || !kind.Known() }
+		if step.Fault.Kind == run.KindRestoreDisk && !slices.ContainsFunc(s.Plan[:i].Kinds(), mayBackUp) {
 			complain(".fault.kind", "step %d: %s needs an earlier step of kind %s", i+1, run.KindRestoreDisk,
 				run.KindBackUpDisk)
 		}
@@ -77,7 +78,7 @@ func (s Scenario) planProblems() []problem {
 		if id := step.Fault.Undoes; id != "" && step.Fault.Kind.Known() {
 			if earlier, found := named[id]; !found {
 				complain(".fault.undoes", "step %d: no earlier fault has the id %q", i+1, id)
-			} else if !step.Fault.Reverts(earlier) {
+			} else if earlier.Kind.Known() && !step.Fault.Reverts(earlier) {
 				complain(".fault.undoes", "step %d: %s does not undo %s; `muster scenarios --faults` says what does",
 					i+1, step.Fault.Kind, earlier.Kind)
 			}

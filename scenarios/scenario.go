@@ -396,7 +396,7 @@ func (s Scenario) problems() []problem {
 		complain("load.protocol", "load: protocol %s is not supported by the profile %s; use %s",
 			model.GRPC, Nacos1, model.HTTP)
 	}
-	if s.Load.Stop > s.Lasts {
+	if s.Load.Stop > s.Lasts && s.Lasts > 0 {
 		complain("load.stop", "load: stops at %v, but the run lasts only %v", s.Load.Stop, s.Lasts)
 	}
 	if field := s.Load.Variety.NeedsNacos2(); field != "" && slices.Contains(s.Profiles, Nacos1) {
@@ -409,8 +409,11 @@ func (s Scenario) problems() []problem {
 		complain("load.variety.quiet_from", "load: the quiet phase starts at %v, but the run lasts only %v",
 			from, s.Lasts)
 	}
-	wrong = slices.Concat(wrong, s.Cluster.settingProblems(), s.zoneProblems(), s.planProblems(),
-		s.applicationProblems(), s.shiftProblems())
+	wrong = slices.Concat(wrong, s.Cluster.settingProblems(), s.zoneProblems())
+	if s.Cluster.Nodes > 0 && s.Cluster.Spares >= 0 { // otherwise every step would be wrong too
+		wrong = append(wrong, s.planProblems()...)
+	}
+	wrong = slices.Concat(wrong, s.applicationProblems(), s.shiftProblems())
 	if s.Draw != nil {
 		if len(s.Plan) > 0 {
 			complain("draw", "plan and draw cannot both be set")
