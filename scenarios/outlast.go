@@ -19,27 +19,20 @@ import (
 //	timer     |------|<--------- Length --------->|
 //	run     ---------------------------------------|- seen -|- recovery -|
 
-// longestAwaitedTimer is the longest timer for whose end a run is made longer.
-const longestAwaitedTimer = 10 * time.Minute
-
-// Outlasting is [Scenario.OutlastingTimers] for one timer that any outage starts.
-func (s Scenario) Outlasting(timer time.Duration, effect string) (_ Scenario, omitted []run.Omission) {
-	return s.OutlastingTimers([]run.Timer{{Length: timer, Effect: effect, StartedBy: run.AnyOutage}}, 0, true)
-}
+// longestAwaitedTimer is the longest timer for whose end a run is made longer. No system's default is longer.
+const longestAwaitedTimer = 20 * time.Minute
 
 // OutlastingTimers returns the scenario with a length that outlasts the clients' lease and a system's timers, as far as
-// its faults start them. restart is how long a node takes to boot. The length stays if the scenario sets it, or unless
-// mayLengthen is set. The omissions name each timer that is started, and say whether its effect may still come.
-func (s Scenario) OutlastingTimers(
-	timers []run.Timer, restart time.Duration, mayLengthen bool,
-) (_ Scenario, omitted []run.Omission) {
+// its faults start them. restart is how long a node takes to boot. The length stays if the scenario sets it. The
+// omissions name each timer that is started, and say whether its effect may still come.
+func (s Scenario) OutlastingTimers(timers []run.Timer, restart time.Duration) (_ Scenario, omitted []run.Omission) {
 	if s.Cluster.AsNacos {
 		restart = max(restart, facts.NacosRestart)
 	}
 	started := s.startedTimers(timers, restart)
 	for _, t := range started {
 		longer := s.outlasting(t)
-		if mayLengthen && s.open.lasts && t.Length <= longestAwaitedTimer && longer.CheckSize() == nil {
+		if s.open.lasts && t.Length <= longestAwaitedTimer && longer.CheckSize() == nil {
 			s = longer
 		}
 	}

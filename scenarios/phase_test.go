@@ -156,7 +156,8 @@ func TestARunOutlastsTheTimersOfItsFaults(t *testing.T) {
 		},
 	} {
 		before := readText(t, c.text)
-		after, omitted := before.Outlasting(c.timer, effect)
+		timers := []run.Timer{{Length: c.timer, Effect: effect, StartedBy: run.AnyOutage}}
+		after, omitted := before.OutlastingTimers(timers, 0)
 		if c.outlasts == 0 {
 			assert.Equal(t, before.Lasts, after.Lasts, name)
 		} else {

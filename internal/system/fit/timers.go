@@ -72,13 +72,11 @@ func toTimers(d system.Description, scenario scenarios.Scenario) (scenarios.Scen
 		Length: effect.Timer, Effect: "a node " + effect.TimerEffect, Setting: effect.TimerSetting,
 		StartedBy: run.AnyOutage,
 	})
-	// Minutes of real time are spent only on figures that the user has asked for.
-	mayLengthen := d.Placement.IsSimulated() || hasObjectives(scenario)
 	var restart time.Duration
 	if !d.Placement.IsSimulated() {
 		restart = d.Timers.Restart
 	}
-	scenario, unseen := scenario.OutlastingTimers(timers, restart, mayLengthen)
+	scenario, unseen := scenario.OutlastingTimers(timers, restart)
 	return scenario, append(untried, unseen...), nil
 }
 

@@ -140,11 +140,10 @@ func kindsOf(omitted []run.Omission) string {
 	return fmt.Sprint(kinds)
 }
 
-func TestRealProcessesNameATimerInsteadOfWaitingForIt(t *testing.T) {
+func TestRealProcessesWaitForATimerToo(t *testing.T) {
 	fitted, named := timed(t, Spec{Registry: "nacos", Live: true}, readFile(t, overGRPC+restarted))
-	assert.Less(t, fitted.Lasts, 200*time.Second)
-	require.Equal(t, "[may still come]", kindsOf(named))
-	assert.False(t, named[0].OfDefault)
+	assert.Greater(t, fitted.Lasts, 225*time.Second)
+	assert.Equal(t, "[timer]", kindsOf(named))
 }
 
 func TestTimersLeaveTheCatalogAsItIs(t *testing.T) {
