@@ -29,7 +29,7 @@ const stacksShown = 20
 // reportDelays prints the effect of each fault that delays goroutines.
 func (s Simulation) reportDelays(stage *simulated.Stage, faults []fault) {
 	for i, f := range faults {
-		if f.kind != run.KindPreempt && f.kind != run.KindDelay || f.at > s.Limit {
+		if f.kind != run.KindPreempt && f.kind != run.KindDelay {
 			continue
 		}
 		switch evidence := stage.Evidence(i + 1); {
@@ -123,11 +123,11 @@ func (s Simulation) reportBlocked(ctx context.Context, stage *simulated.Stage) (
 }
 
 // remainingFault returns a fault that is in force at the end of the run, and may keep a program from releasing a lock.
-func (s Simulation) remainingFault(faults []fault) (_ fault, found bool) {
+func remainingFault(faults []fault) (_ fault, found bool) {
 	for i, f := range faults {
-		undoes := func(later fault) bool { return later.at <= s.Limit && slices.Contains(later.kind.Undoes(), f.kind) }
+		undoes := func(later fault) bool { return slices.Contains(later.kind.Undoes(), f.kind) }
 		obstructs := f.kind.Lasts() && f.kind.Family() != run.SchedulingFamily
-		if obstructs && f.at <= s.Limit && !slices.ContainsFunc(faults[i+1:], undoes) {
+		if obstructs && !slices.ContainsFunc(faults[i+1:], undoes) {
 			return f, true
 		}
 	}
@@ -137,7 +137,7 @@ func (s Simulation) remainingFault(faults []fault) (_ fault, found bool) {
 // conclude returns the error for the programs that have failed and the goroutines that are blocked, or nil. As with the
 // property unblocked, waiting for a lock proves nothing while a fault is in force.
 func (s Simulation) conclude(failed []string, blocked []run.Blocked, faults []fault) error {
-	remaining, hasFault := s.remainingFault(faults)
+	remaining, hasFault := remainingFault(faults)
 	if at := slices.IndexFunc(blocked, func(b run.Blocked) bool { return b.Unreachable || !hasFault }); at >= 0 {
 		failed = append(failed, blocked[at].String())
 	}

@@ -70,8 +70,7 @@ func (s Simulation) Run(ctx context.Context) error {
 	}
 	for _, f := range faults {
 		if f.at > s.Limit {
-			fmt.Fprintf(s.Stderr, "warning: --at %v=%s comes after the end of the run (--for %v)\n", f.at, f.text,
-				s.Limit)
+			return fmt.Errorf("--at %v=%s comes after the end of the run, at %v; raise --for", f.at, f.text, s.Limit)
 		}
 	}
 	if s.Preempt {
