@@ -52,9 +52,13 @@ func TestSymptoms(t *testing.T) {
 		v := c.sketch.tolerating().judged(t, c.property)
 		require.Len(t, v.Incidents, 1, name)
 		assert.Equal(t, []Symptom{c.want}, v.Incidents[0].Symptoms, name)
-		if c.want == verdict.LostWrite {
-			assert.Contains(t, verdict.ShowLostWrites, c.property, name)
+
+		entry := run.KnownFailure{
+			Name: "any", Kind: string(v.Incidents[0].Kind), Properties: []string{string(c.property)},
 		}
+		c.sketch.in.Run.Known.Failures = []run.KnownFailure{entry}
+		isKnown := Judge(t.Context(), c.sketch.input(), map[Property]Outcome{c.property: Holds})[0].Known
+		assert.Equal(t, c.want != verdict.LostWrite, isKnown, "%s: a lost write must be listed", name)
 	}
 }
 
@@ -98,7 +102,7 @@ func TestAKnownFailureListsEverySymptomOfAnIncident(t *testing.T) {
 		symptoms []string
 		known    bool
 	}{
-		{nil, true},
+		{nil, false},
 		{[]string{"stale-read"}, false},
 		{[]string{"lost-write"}, false},
 		{[]string{"lost-write", "stale-read"}, true},

@@ -25,7 +25,8 @@ type KnownFailure struct {
 	Kind string `json:"kind"`
 	// Properties are those that the incident may violate.
 	Properties []string `json:"properties"`
-	// Symptoms, if not empty, are all that the incident may show, such as stale-read.
+	// Symptoms, if not empty, are all that the incident may show, such as stale-read. Otherwise it may show any but a
+	// lost write.
 	Symptoms []string `json:"symptoms,omitempty"`
 	// Subject names the assertion, the cause of an exit or the blocked code. Most incidents have none. After
 	// some text, a final * stands for any further text.

@@ -83,8 +83,13 @@ func mismatch(in history.Input, f run.KnownFailure, i verdict.Incident) string {
 		logging = in.Run.Nodes()
 	}
 	preceded := func(kind run.Kind) bool { return slices.Contains(i.Before.Faults, kind) }
+	// A subject names the harm itself. Users cannot add symptoms to the entries that an older build has recorded.
+	impliesLostWrite := f.Subject != "" || slices.Contains(in.Run.Known.Released, f.Name)
 	unlisted := slices.IndexFunc(i.Symptoms, func(s verdict.Symptom) bool {
-		return len(f.Symptoms) > 0 && !slices.Contains(f.Symptoms, string(s))
+		if len(f.Symptoms) == 0 {
+			return s == verdict.LostWrite && !impliesLostWrite
+		}
+		return !slices.Contains(f.Symptoms, string(s))
 	})
 	switch unmet := unmetSince(in, f.Since, i); {
 	case f.Kind != string(i.Kind):

@@ -23,10 +23,3 @@ var Symptoms = []Symptom{
 	LostWrite, StaleRead, MissingInstance, DeadInstance, WrongHealth, WrongData, Disagreement, Outage, FailedRequests,
 	OtherSymptom,
 }
-
-// ShowLostWrites lists the properties whose incidents can have the symptom LostWrite. Such an incident is wrong or
-// stuck, is shown by a node, and has no subject.
-var ShowLostWrites = []Property{
-	Linearizable, LocalReads, MonotonicReads, Durable, Converged, NoLoss, Kept, Spread, NoGhost, Expiry, Probed,
-	AsWritten, Services, Stored, KeysLinearizable, Alike,
-}

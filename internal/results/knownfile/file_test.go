@@ -146,28 +146,6 @@ func TestAnOfferNamesTheSymptomAndTheFault(t *testing.T) {
 		"[lost-write]\n  since: {faults: [isolate], on: leader, within: 1s, shown_by: others}")
 }
 
-func TestAnEntryThatCanAcceptALostWriteMustSaySo(t *testing.T) {
-	for keys, warns := range map[string]bool{
-		"kind: wrong, properties: [linearizable, durable], after: [isolate]": true,
-		"kind: stuck, properties: [available, as-written]":                   true,
-		"kind: wrong, properties: [services]":                                true,
-		"kind: wrong, properties: [durable], symptoms: [stale-read]":         false,
-		"kind: wrong, properties: [durable], symptoms: [lost-write]":         false,
-		"kind: wrong, properties: [durable], subject: uncommitted write":     false,
-		"kind: stuck, properties: [durable], max_nodes: 0":                   false,
-		"kind: late, properties: [durable]":                                  false,
-		"kind: stuck, properties: [available]":                               false,
-	} {
-		failures, err := read(t, "- {name: mine, reason: b, "+keys+"}")
-		require.NoError(t, err)
-		var own, released Tally
-		own.Add(run.Known{Failures: failures}, map[string]int{"mine": 1})
-		released.Add(run.Known{}.WithReleased(failures), map[string]int{"mine": 1})
-		assert.Equal(t, warns, strings.Contains(strings.Join(own.Lines(), "\n"), "mine can accept a lost write"), keys)
-		assert.Empty(t, released.Notes(), "users cannot change the entries that an older build has recorded")
-	}
-}
-
 // Whatever a program has put into a subject, the offered entry is valid and has that subject.
 func FuzzOffer(f *testing.F) {
 	for _, subject := range []string{`Always "a: b"`, "x\n- name: y", "# 北 \x1b\u2028 \\"} {
