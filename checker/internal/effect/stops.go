@@ -98,7 +98,8 @@ func endEarly(steps []run.Injection, index int, returns []contact) []run.Injecti
 		case returned >= 0:
 			until = max(until, returns[returned].at)
 			if planned >= 0 && steps[planned].Kind == kind { // an upgrade still replaces its program
-				rest := slices.DeleteFunc(slices.Clone(steps[planned].Machines), func(n string) bool { return n == node })
+				isBack := func(machine string) bool { return machine == node }
+				rest := slices.DeleteFunc(slices.Clone(steps[planned].Machines), isBack)
 				steps[planned].Machines = rest
 				steps[planned].Text = fmt.Sprintf("%s %s", kind, strings.Join(rest, ", "))
 			}

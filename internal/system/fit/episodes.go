@@ -50,8 +50,8 @@ func coversEpisode(d system.Description, episode scenarios.Plan, nodes int) erro
 
 // toLiveFaults keeps the episodes that a live run can inject, and lets a plan reach all nodes of a target.
 func toLiveFaults(d system.Description, s scenarios.Scenario) (scenarios.Scenario, error) {
-	s = s.OnlyEpisodes(func(episode scenarios.Plan) bool { return coversEpisode(d, episode, s.Cluster.Nodes) == nil }, 0)
-	return s.Enlarged(len(d.Placement.URLs)), nil
+	isCovered := func(episode scenarios.Plan) bool { return coversEpisode(d, episode, s.Cluster.Nodes) == nil }
+	return s.OnlyEpisodes(isCovered, 0).Enlarged(len(d.Placement.URLs)), nil
 }
 
 // liveFaultReasons explains what toLiveFaults leaves out of a scenario.
