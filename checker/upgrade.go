@@ -3,7 +3,6 @@ package checker
 import (
 	"cmp"
 	"path"
-	"slices"
 
 	"muster/internal/base/account"
 	"muster/model/run"
@@ -15,25 +14,26 @@ import (
 var redefined = map[int][]string{
 	// Format 1 does not say which release wrote it, so this has every figure that any of them measured differently.
 	2: {
-		"ephemeral_write_*",                                                   // they included metadata updates
-		"*_refused_count",                                                     // they included the calls that muster had cut short
-		"*_unavailable_*", "silent_nodes_ms", "probe_outage_*", "failover_ms", // outages were those of one kind of call
+		// Outages were those of one kind of call, without the roll calls.
+		"*_unavailable_*", "silent_nodes_ms", "probe_outage_*", "failover_ms",
+		// Metadata updates counted as ephemeral writes, and calls that muster had cut short as refused.
+		"ephemeral_write_*", "*_refused_count",
+		// Other rules decided when a list was up to date.
 		"convergence_ms", "push_delay_*", "*_instance_seconds",
 	},
 }
 
-// IsRedefined reports whether a figure of a format, in figures.json or in a baseline, has another meaning today.
-func IsRedefined(figure string, format int) bool {
-	matches := func(pattern string) bool {
-		isMatch, _ := path.Match(pattern, figure) // the pattern is valid
-		return isMatch
-	}
+// Redefined returns the family of a figure, such as "*_unavailable_*", if its meaning has changed since a format of
+// figures.json and baselines. Otherwise it returns "".
+func Redefined(figure string, format int) string {
 	for later := format + 1; later <= FiguresFormat; later++ {
-		if slices.ContainsFunc(redefined[later], matches) {
-			return true
+		for _, pattern := range redefined[later] {
+			if matches, _ := path.Match(pattern, figure); matches { // the pattern is valid
+				return pattern
+			}
 		}
 	}
-	return false
+	return ""
 }
 
 // Upgrade returns the story and the figures of a run as this build derives them, given those that its folder holds. It

@@ -64,8 +64,8 @@ type FigureSet struct {
 	// NeverRecovered counts the runs whose outage never ended. Each has the value 1e12, which is worse than any time.
 	NeverRecovered int `json:"never_recovered,omitempty"`
 
-	// isRedefined is set if some of the values were measured by another definition than today's.
-	isRedefined bool
+	// redefined names its family, if some of the values were measured by another definition than today's.
+	redefined string
 }
 
 // NewSet summarizes results.
@@ -122,13 +122,13 @@ func (s *ScenarioSet) measure(f checker.Figure, format int) {
 		s.Figures = append(s.Figures, FigureSet{Name: f.Name, Unit: f.Unit, LowerIsBetter: f.LowerIsBetter})
 	}
 	s.Figures[at].Values = append(s.Figures[at].Values, f.Value)
-	if checker.IsRedefined(f.Name, format) {
-		s.Figures[at].isRedefined = true
-	}
+	s.Figures[at].redefined = cmp.Or(s.Figures[at].redefined, checker.Redefined(f.Name, format))
 	if verdict.IsNever(f.Value) {
 		s.Figures[at].NeverRecovered++
 	}
 }
+
+func (f FigureSet) isRedefined() bool { return f.redefined != "" }
 
 func (s ScenarioSet) title() string {
 	return setTitle(s.Scenario, s.Stage, s.Profile, s.Protocol, s.Nodes)
@@ -160,7 +160,7 @@ func (s Set) text() ([]byte, error) {
 			out.WriteByte(',')
 		}
 		verdicts := scenario.Verdicts
-		figures := slices.DeleteFunc(slices.Clone(scenario.Figures), func(f FigureSet) bool { return f.isRedefined })
+		figures := slices.DeleteFunc(slices.Clone(scenario.Figures), FigureSet.isRedefined)
 		scenario.Verdicts, scenario.Figures = nil, nil
 		head, err := json.Marshal(scenario)
 		if err != nil {
@@ -237,7 +237,7 @@ func ReadSet(path string) (Set, error) {
 			}
 		}
 		for i, f := range scenario.Figures {
-			scenario.Figures[i].isRedefined = checker.IsRedefined(f.Name, set.Format)
+			scenario.Figures[i].redefined = checker.Redefined(f.Name, set.Format)
 		}
 	}
 	return set, nil

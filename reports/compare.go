@@ -248,7 +248,7 @@ func (c *Comparison) compareFigures(before, now ScenarioSet) {
 				change.Judgement = New
 				change.Because = fmt.Sprintf("the unit changed from %q to %q", b.Unit, change.Current.Unit)
 				change.omitted = otherUnit
-			} else if b.isRedefined || change.Current.isRedefined {
+			} else if b.isRedefined() || change.Current.isRedefined() {
 				change.Judgement = New
 				change.Because = otherMeaning
 				change.omitted = otherMeaning

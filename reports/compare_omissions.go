@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -66,6 +67,9 @@ func (c Comparison) omittedFigures() (all []omission) {
 			continue
 		}
 		o := omission{f.omitted, regression.Family(f.Current.Name, compared[f.Scenario]), f.Scenario}
+		if f.omitted == otherMeaning {
+			o.name = cmp.Or(f.Baseline.redefined, f.Current.redefined)
+		}
 		if f.Current.ofProbe() && c.sides[f.Scenario].probeDiffers() {
 			o.why = probeOnOneSide
 		}

@@ -498,7 +498,7 @@ func TestFiguresThatABaselineMeasuredDifferentlyAreNamedAndNotCompared(t *testin
 	set := func(format int, outage float64) Set {
 		s := setOf(VerdictSet{Expected: checker.Holds, Holds: 8}, from(outage, 1, 8)...)
 		s.Format = format
-		s.Scenarios[0].Figures[0].Name = "failover_ms"
+		s.Scenarios[0].Figures[0].Name = "beat_unavailable_total_ms"
 		return s
 	}
 	compared := func(format int) Comparison {
@@ -512,7 +512,7 @@ func TestFiguresThatABaselineMeasuredDifferentlyAreNamedAndNotCompared(t *testin
 	}
 	comparison := compared(1)
 	require.Equal(t, "no worse; not everything was compared", comparison.Changes(nil, nil).shown().Headline)
-	require.Equal(t, []string{otherMeaning + ": failover_ms"}, notCompared(comparison))
+	require.Equal(t, []string{otherMeaning + ": *_unavailable_*"}, notCompared(comparison))
 	require.True(t, compared(SetFormat).Regressed())
 }
 

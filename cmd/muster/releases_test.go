@@ -112,7 +112,8 @@ func requireWholeReport(t *testing.T, folder run.Folder) {
 	succeeding(t, "report", string(folder))
 	page, err := os.ReadFile(folder.Path(run.ReportFile))
 	require.NoError(t, err)
-	for _, part := range []string{`id="told"`, `id="timeline"`, `id="verdicts"`, "Raft (CP)", "Distro (AP)", "Clients:"} {
+	parts := []string{`id="told"`, `id="timeline"`, `id="verdicts"`, "Raft (CP)", "Distro (AP)", "Clients:"}
+	for _, part := range parts {
 		require.True(t, strings.Contains(string(page), part), "the report of %s lacks %s", folder, part)
 	}
 	require.FileExists(t, folder.Path(run.PlotsFolder, "latency.svg"))
