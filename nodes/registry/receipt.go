@@ -6,6 +6,7 @@ import (
 	"github.com/antithesishq/antithesis-sdk-go/assert"
 
 	"muster/model"
+	"muster/nodes/imitation"
 )
 
 // A node that forwards a request acknowledges it to the client, and so must list its result. The owner's sync may never
@@ -58,7 +59,8 @@ func (r *Registry) Receipt(key model.Service, clientID string) (Receipt, bool) {
 // one.
 func (r *Registry) ApplyReceipt(receipt Receipt) {
 	id := receipt.ClientID
-	if !isEphemeralID(id) || IsConnection(id) {
+	// The imitation has an effect only if a node knows of no heartbeat that it has forwarded.
+	if !isEphemeralID(id) || IsConnection(id) || r.Imitates(imitation.TakeOverLastBeats) {
 		return
 	}
 	key := model.Service{Namespace: receipt.Namespace, Group: receipt.Group, Name: receipt.Name}
