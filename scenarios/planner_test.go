@@ -115,6 +115,23 @@ func TestPlansCutPortsAndSettleUnlistedNodes(t *testing.T) {
 	}, sequels)
 }
 
+func TestCutsAreHalfOpenOnlyOnRequest(t *testing.T) {
+	for _, isAllowed := range []bool{false, true} {
+		drawn := map[bool]bool{}
+		for seed := range uint64(50) {
+			p := Planner{
+				Random: rand.New(rand.NewPCG(seed, 0)), Intensity: Strong, Nodes: 3, Until: time.Minute,
+				Kinds: []run.Kind{run.KindCut, run.KindIsolate}, HalfOpenCuts: isAllowed,
+			}
+			for _, step := range p.Finish(0) {
+				require.NoError(t, step.Fault.validate(p.Nodes, 0))
+				drawn[step.Fault.HalfOpen] = true
+			}
+		}
+		require.Equal(t, isAllowed, drawn[true])
+	}
+}
+
 func TestExtremePlansCanBeCarriedOut(t *testing.T) {
 	const until = 45 * time.Second
 	allowed := func(kind run.Kind) bool {

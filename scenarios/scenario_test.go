@@ -70,6 +70,7 @@ func TestValidateFaults(t *testing.T) {
 		"[leader follower], but must have exactly one":         {Kind: run.KindBridge, On: []Role{Leader, Follower}},
 		"pause cannot have a period; only cuts":                Flapping(Pause(Leader), time.Second),
 		"positive, even number of nanoseconds, got -1s":        Flapping(Cut(Leader, Follower), -time.Second),
+		`isolate cannot have "half_open"; use the kind cut`:    HalfOpen(Isolate(Leader)),
 		`kill cannot have "rejects"; only cuts can`:            Rejecting(Kill(Leader)),
 		"clock-strobe: period must be above 0, got 0s":         ClockStrobe(Leader, time.Second, 0),
 		"share must be above 0 and at most 1, got 0":           SlowCPU(Leader, 0),

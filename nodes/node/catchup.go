@@ -2,7 +2,9 @@ package node
 
 import (
 	"context"
+	"errors"
 	"log/slog"
+	"net"
 	"time"
 
 	"muster/nodes/defect"
@@ -38,7 +40,14 @@ func catchUp(ctx context.Context, from sources, log *slog.Logger) {
 	patient := func() bool { return time.Now().Before(limit) }
 	warn := func() { log.Warn("not serving clients yet: still catching up with peers") }
 	defer time.AfterFunc(2*catchUpTime, warn).Stop()
-	for from.barrier(ctx) != nil && (patient() || from.led()) {
+	for {
+		err := from.barrier(ctx)
+		// Behind a stateful firewall, a node hears from a leader that it cannot ask.
+		reachesLeader := from.led() && !isDialError(err)
+		keepsWaiting := patient() || reachesLeader
+		if err == nil || !keepsWaiting {
+			break
+		}
 		select {
 		case <-ctx.Done():
 			return
@@ -54,6 +63,11 @@ func catchUp(ctx context.Context, from sources, log *slog.Logger) {
 		case <-time.After(pause):
 		}
 	}
+}
+
+func isDialError(err error) bool {
+	failed, isNetwork := errors.AsType[*net.OpError](err)
+	return isNetwork && failed.Op == "dial"
 }
 
 // declineShare leaves this node's share of the clients to its peers if it takes unusually long to start, until serving

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"net"
+	"os"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -52,6 +54,20 @@ func TestClientsAreServedOnceNothingIsMissing(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestANodeDoesNotWaitForALeaderThatItCannotAsk(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		began := time.Now()
+		catchUp(ctx, sources{
+			barrier: func(context.Context) error { return &net.OpError{Op: "dial", Err: os.ErrDeadlineExceeded} },
+			led:     func() bool { return true },
+			loading: func() bool { return false },
+		}, slog.New(slog.DiscardHandler))
+		require.Equal(t, catchUpTime, time.Since(began))
+	})
 }
 
 func TestStoppedNodeDoesNotCatchUp(t *testing.T) {

@@ -127,6 +127,8 @@ func TestCovers(t *testing.T) {
 	datagrams := scenarios.Isolate(scenarios.Leader)
 	datagrams.UDP = true
 	require.ErrorContains(t, f.Covers(scenarios.Plan{{Fault: datagrams}}), "cannot limit isolate to UDP")
+	halfOpen := scenarios.HalfOpen(scenarios.Cut(scenarios.Follower, scenarios.Leader))
+	require.ErrorContains(t, f.Covers(scenarios.Plan{{Fault: halfOpen}}), "cannot make cut half-open")
 }
 
 func TestFindPrograms(t *testing.T) {

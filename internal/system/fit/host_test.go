@@ -40,18 +40,21 @@ func TestOnHost(t *testing.T) {
 		host     Host
 		refusal  string
 	}{
-		"own clocks":           {own, named("clock-storm"), loopback, ""},
-		"a user's clocks":      {users, named("clock-skew"), Host{LacksFakeTime: true}, ""},
-		"a Java server's":      {inJava, jump, loopback, ""},
-		"no libfaketime":       {inJava, jump, Host{LacksFakeTime: true}, "apt-get install libfaketime"},
-		"a Go server's":        {inGo, jump, Host{}, "clock-jump cannot be injected: etcd shares the host's clock"},
-		"the clients' clock":   {own, with(scenarios.ClockFreeze(scenarios.Clients)), Host{}, "aim it at nodes"},
-		"a cut":                {own, named("leader-isolated"), Host{}, ""},
-		"a cut on loopback":    {own, named("leader-isolated"), loopback, "without --loopback"},
-		"a kill on loopback":   {own, named("leader-killed"), loopback, ""},
-		"a rejecting cut":      {own, with(scenarios.Rejecting(scenarios.Isolate(one))), Host{}, "only drop packets"},
-		"a cut of a port":      {own, with(scenarios.OnPort(scenarios.Isolate(one), 7848)), Host{}, "single ports"},
-		"a delay":              {own, with(scenarios.SlowLink(one, two, 1)), Host{NoRelay: "no socket"}, "no socket"},
+		"own clocks":         {own, named("clock-storm"), loopback, ""},
+		"a user's clocks":    {users, named("clock-skew"), Host{LacksFakeTime: true}, ""},
+		"a Java server's":    {inJava, jump, loopback, ""},
+		"no libfaketime":     {inJava, jump, Host{LacksFakeTime: true}, "apt-get install libfaketime"},
+		"a Go server's":      {inGo, jump, Host{}, "clock-jump cannot be injected: etcd shares the host's clock"},
+		"the clients' clock": {own, with(scenarios.ClockFreeze(scenarios.Clients)), Host{}, "aim it at nodes"},
+		"a cut":              {own, named("leader-isolated"), Host{}, ""},
+		"a cut on loopback":  {own, named("leader-isolated"), loopback, "without --loopback"},
+		"a kill on loopback": {own, named("leader-killed"), loopback, ""},
+		"a rejecting cut":    {own, with(scenarios.Rejecting(scenarios.Isolate(one))), Host{}, "only drop packets"},
+		"a cut of a port":    {own, with(scenarios.OnPort(scenarios.Isolate(one), 7848)), Host{}, "single ports"},
+		"a delay":            {own, with(scenarios.SlowLink(one, two, 1)), Host{NoRelay: "no socket"}, "no socket"},
+		"a half-open cut": {
+			own, with(scenarios.HalfOpen(scenarios.Cut(one, two))), Host{NoRelay: "no socket"}, "no socket",
+		},
 		"a cut needs no relay": {own, with(scenarios.Isolate(one)), Host{NoRelay: "no socket", NoReset: "no ss"}, ""},
 		"a reset": {
 			own, with(scenarios.ResetConnections(scenarios.Side(one), scenarios.Side(two))), Host{NoReset: "no ss"},
