@@ -151,23 +151,11 @@ sweep-examples: ## validate examples/sweep; needs kubernetes-validate and shellc
 
 .PHONY: bench bench-alarms bench-edits bench-node bench-size bench-sweep bench-waiting timings timings-table
 
-# The baseline for the cost of preemption points is a guest as built by the last release that had none. A checkout
-# without that commit skips the benchmark. The guest takes minutes to build, so it is left out unless ONLY selects that.
-baseline := $(if $(shell (echo BenchmarkPreemptionOff | grep -Eq -e '$(or $(ONLY),.)' && git cat-file -t d2dfc30) \
-  2>/dev/null),build/raft-without-points.wasm)
-
 # The patched wazero is linked in on every platform, so that the engines can be compared.
-bench: $(patched) $(baseline) ## measure the speed of simulations; writes build/bench.json (ONLY=Speed)
+bench: $(patched) ## measure the speed of simulations; writes build/bench.json (ONLY=Speed)
 	@mkdir -p build
 	$(GO) test $(patched_flags) -timeout 30m -run '^$$' -bench '$(or $(ONLY),.)' -benchtime 1x ./scenarios/bench \
-	  -figures $(CURDIR)/build/bench.json -without-points='$(abspath $(baseline))'
-
-build/raft-without-points.wasm: $(wildcard sim/testdata/raft/*.go)
-	rm -rf build/without-points && mkdir -p build/without-points
-	git archive d2dfc30 go.mod go.sum sim | tar -x -C build/without-points
-	cp sim/testdata/raft/*.go build/without-points/sim/testdata/raft
-	cd build/without-points && GOFLAGS= $(GO) run ./sim/guest/prebuild -cache guests ./sim/testdata/raft
-	rm build/without-points/guests/*.compiled.wasm && mv build/without-points/guests/raft-*.wasm $@ && rm -rf build/without-points
+	  -figures $(CURDIR)/build/bench.json
 
 bench-alarms: build/muster ## count the false alarms of comparisons, on real runs (SEED=1 ONLY=sequential JOBS=2)
 	GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/bench alarms -seed $(SEED) -only '$(ONLY)' -- $(jobs)

@@ -42,8 +42,7 @@
 // Runs can therefore share a slow start, or try many faults at one moment. A fork has its own machines, found by name,
 // whose memory is copy-on-write.
 //
-// A [Timeline] keeps snapshots along a run for quick access to any moment. [Snapshot.Write] and [ReadSnapshot] store a
-// snapshot in a file.
+// [Snapshot.Write] and [ReadSnapshot] store a snapshot in a file.
 //
 // # Fidelity
 //

@@ -167,10 +167,7 @@ func (m *Machine) load(program Program, args []string) (*machine.Process, error)
 
 // start installs a process and queues its start event.
 func (m *Machine) start(process *machine.Process, program Program, args []string) {
-	var wait time.Duration
-	if program.code.Varies() {
-		wait = m.vary(m.boot == 0 || m.status == Crashed)
-	}
+	wait := m.vary(m.boot == 0 || m.status == Crashed)
 	process.SetSlowdown(m.slowdown)
 	m.process, m.program, m.args = process, program, slices.Clone(args)
 	m.boot++

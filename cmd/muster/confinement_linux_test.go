@@ -22,7 +22,7 @@ import (
 // withRealTools returns a sandbox with the installed go command and the user's caches.
 func withRealTools(t *testing.T) sandbox {
 	s := sandbox{T: t, temp: t.TempDir(), cache: t.TempDir(), work: t.TempDir()}
-	s.environment = append(os.Environ(), "TMPDIR="+s.temp, "MUSTER_ENGINE=own")
+	s.environment = append(os.Environ(), "TMPDIR="+s.temp, "MUSTER_ENGINE=no-rebuild")
 	return s
 }
 

@@ -43,7 +43,7 @@ func newSandbox(t *testing.T, bin string) sandbox {
 	s := sandbox{T: t, temp: t.TempDir(), cache: t.TempDir(), work: t.TempDir()}
 	s.started = filepath.Join(s.work, "started")
 	s.environment = append(os.Environ(), "TMPDIR="+s.temp, "XDG_CACHE_HOME="+s.cache, "XDG_STATE_HOME="+s.cache,
-		"STARTED="+s.started, "MUSTER_ENGINE=own", "PATH="+bin+":"+os.Getenv("PATH"))
+		"STARTED="+s.started, "MUSTER_ENGINE=no-rebuild", "PATH="+bin+":"+os.Getenv("PATH"))
 	return s
 }
 
@@ -213,7 +213,7 @@ func onTerminal(t *testing.T, arguments ...string) string {
 	far, err := os.OpenFile(fmt.Sprint("/dev/pts/", number), os.O_RDWR|unix.O_NOCTTY, 0)
 	require.NoError(t, err)
 	command := exec.CommandContext(t.Context(), "muster", arguments...)
-	command.Env, command.Stdout, command.Stderr = append(os.Environ(), "NO_COLOR=", "MUSTER_ENGINE=own"), far, far
+	command.Env, command.Stdout, command.Stderr = append(os.Environ(), "NO_COLOR=", "MUSTER_ENGINE=no-rebuild"), far, far
 	require.NoError(t, command.Start())
 	require.NoError(t, far.Close())
 	shown, _ := io.ReadAll(near) // it ends with EIO

@@ -94,7 +94,7 @@ func TestASignalEndsBusyGuests(t *testing.T) {
 			defer printed.Close()
 			var stderr bytes.Buffer
 			command := exec.CommandContext(t.Context(), "muster", c.arguments...)
-			command.Env = append(os.Environ(), "MUSTER_ENGINE=own")
+			command.Env = append(os.Environ(), "MUSTER_ENGINE=no-rebuild")
 			command.Stdout, command.Stderr = printed, &stderr
 			require.NoError(t, command.Start())
 			require.Eventually(t, func() bool {

@@ -98,7 +98,7 @@ func setUpScript(env *testscript.Env) error {
 		}
 	})
 	env.Setenv("XDG_STATE_HOME", filepath.Join(env.WorkDir, ".state"))
-	env.Setenv(machine.EngineVariable, cmp.Or(os.Getenv(machine.EngineVariable), "own")) // else it may rebuild itself
+	env.Setenv(machine.EngineVariable, cmp.Or(os.Getenv(machine.EngineVariable), "no-rebuild"))
 	var names []string
 	for _, v := range [][2]string{
 		{"WORK", env.WorkDir}, {"TESTDATA", testdata}, {"FREE1", free[0]}, {"FREE2", free[1]}, {"FREE3", free[2]},

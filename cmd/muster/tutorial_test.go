@@ -76,7 +76,7 @@ func (s tutorialStep) check(t *testing.T, checkout string) {
 	const prelude = "set -a -o pipefail; touch .variables; . ./.variables; trap 'export -p > .variables' EXIT\n"
 	shell := exec.CommandContext(t.Context(), "bash", "-c", prelude+s.command)
 	shell.Dir = checkout
-	engine := cmp.Or(os.Getenv(machine.EngineVariable), "own") // else muster may rebuild itself
+	engine := cmp.Or(os.Getenv(machine.EngineVariable), "no-rebuild") // else muster may rebuild itself
 	shell.Env = append(shell.Environ(), machine.EngineVariable+"="+engine, "GITHUB_STEP_SUMMARY=")
 	began := time.Now()
 	output, err := shell.CombinedOutput()

@@ -82,7 +82,6 @@ var aims = []figure{
 	{Name: "penalty-http", What: "net/http, client and server", Unit: times, Aim: 5, Cost: true},
 	{Name: "machines200", What: "resident memory of 200 nodes in one world", Unit: "GB", Aim: 6, Cost: true},
 	{Name: "boot", What: "three nodes, until they serve", Unit: cpuMillis, Aim: 200, Cost: true},
-	{Name: "preempt-off", What: "raft100, against a guest without points", Unit: timesCPU, Aim: 1.03, Cost: true},
 	{Name: "preempt-on", What: "raft100 with short delays, against none", Unit: timesCPU, Aim: 1.25, Cost: true},
 	{Name: "preempt-load50", What: "an operation of load50 with preemption", Unit: timesCPU, Aim: 1.25, Cost: true},
 	{Name: "probes", What: "load50 with probes of coverage, against none", Unit: timesCPU, Aim: 1.05, Cost: true},

@@ -3,10 +3,6 @@
 package bench
 
 import (
-	"crypto/sha256"
-	"encoding/hex"
-	"flag"
-	"os"
 	"testing"
 	"time"
 
@@ -15,7 +11,6 @@ import (
 	"muster/scenarios"
 	"muster/scenarios/simulated"
 	"muster/sim"
-	"muster/sim/guest"
 )
 
 // slowdowns returns how many times as much CPU time one world needs as another, in each of many alternating rounds.
@@ -55,23 +50,5 @@ func BenchmarkPreemptionLoad50(b *testing.B) {
 			ratios = append(ratios, offRate*float64(off.operations)/(onRate*float64(on.operations)))
 		}
 		report(b, "preempt-load50", ratios)
-	}
-}
-
-var withoutPoints = flag.String("without-points", "",
-	"a `FILE` with the guest sim/testdata/raft, built by a muster without preemption points")
-
-func BenchmarkPreemptionOff(b *testing.B) {
-	if *withoutPoints == "" {
-		b.Skip("it needs -without-points: run make bench in a clone with its history")
-	}
-	module, err := os.ReadFile(*withoutPoints)
-	require.NoError(b, err)
-	sum := sha256.Sum256(module)
-	before, err := sim.Load(b.Context(),
-		guest.Program{Name: "raft", Path: *withoutPoints, SHA256: hex.EncodeToString(sum[:])})
-	require.NoError(b, err)
-	for b.Loop() {
-		report(b, "preempt-off", slowdowns(b, raftMembers(b, fast, "10ms"), raftMembersOf(b, before, "10ms", nil)))
 	}
 }

@@ -18,6 +18,9 @@ import (
 // versionBuild is the key in run.json's versions for a prefix of the executable's hash.
 const versionBuild = "build"
 
+// versionMuster is the key for the version of muster, in runs of a build that knew it.
+const versionMuster = "muster"
+
 // versionWazero is the key for the version of wazero, in runs that used it.
 const versionWazero = "wazero"
 

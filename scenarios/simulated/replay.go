@@ -80,8 +80,9 @@ func NewReplayer(programs *Programs, folder run.Folder) (*Replayer, error) {
 	}
 	for i, guest := range programs.guests {
 		if i >= len(before.Guests) || before.Guests[i].SHA256 != guest.SHA256 {
-			return nil, fmt.Errorf("%s: %w %s; run it again before inspecting it, as with muster replay --out FOLDER",
+			err := fmt.Errorf("%s: %w %s; run it again before inspecting it, as with muster replay --out FOLDER",
 				folder, ErrOtherBuild, guest.Name)
+			return nil, NameRelease(err, before)
 		}
 	}
 	shared := func(hash string) string { return secretsHash.ReplaceAllString(hash, "") }

@@ -170,4 +170,10 @@ func TestInvalidVisits(t *testing.T) {
 	_, err = simulated.NewReplayer(programs, original.Folder())
 	require.ErrorIs(t, err, simulated.ErrOtherBuild)
 	require.ErrorContains(t, err, "a different build of the guest workload")
+	require.NotContains(t, err.Error(), "recorded it")
+
+	r.Versions["muster"] = "v0.1.0"
+	require.NoError(t, original.Folder().WriteJSON(run.RunFile, r))
+	_, err = simulated.NewReplayer(programs, original.Folder())
+	require.ErrorContains(t, err, "or use muster v0.1.0, which recorded it")
 }

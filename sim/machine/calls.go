@@ -2,8 +2,11 @@ package machine
 
 import (
 	"encoding/binary"
+	"errors"
 	"fmt"
+	"slices"
 	"strings"
+	"sync"
 
 	"github.com/tetratelabs/wazero/sys"
 
@@ -48,7 +51,7 @@ func (f function) call(p *Process, stack []uint64) {
 	if f.module != scheduleModule {
 		p.spinning.calls++
 		p.spendWork(callWork)
-		if p.revision >= revision1 {
+		if p.watched != 0 { // the calls that precede the runtime's first clock read take no further time
 			p.timed -= callTime
 		}
 		p.takeTime()
@@ -64,41 +67,39 @@ var valueTypes = strings.NewReplacer("i", string(rune(wasm.I32)), "I", string(ru
 
 // functions lists everything that guests import.
 func functions() (all []function) {
-	wasi := exporter{"wasi_snapshot_preview1", &all}
-	exportProcessCalls(wasi)
-	exportFileCalls(wasi)
-	exportPathCalls(wasi)
-	wasi.add("sock_accept", "iii", sockAccept)
-	wasi.add("sock_shutdown", "ii", sockShutdown)
-	// Calls that Go's os and syscall packages do not use return ENOSYS.
-	missing := func(*Process, arguments) errno { return enosys }
-	wasi.add("fd_allocate", "iII", missing)
-	wasi.add("fd_renumber", "ii", missing)
-	wasi.add("poll_oneoff", "iiii", missing)
-	wasi.add("sock_recv", "iiiiii", missing)
-	wasi.add("sock_send", "iiiii", missing)
+	exportRuntimeCalls(exporter{"wasi_snapshot_preview1", &all})
 	sim := exporter{"sim", &all}
 	exportPollCalls(sim)
-	exportSyncTime(sim)
-	exportMappingCalls(sim)
-	exportSocketCalls(sim)
 	exportLinuxCall(sim)
 	exportScheduleCalls(exporter{scheduleModule, &all})
 	exportOverslept(exporter{scheduleModule, &all})
 	return all
 }
 
+var allFunctions = sync.OnceValue(functions)
+
+// ErrUnknownCall means that a program imports a function that machines lack. All programs do that were built by a
+// release of muster whose machines behaved differently.
+var ErrUnknownCall = errors.New("simulated machines lack a call that the program imports")
+
+// checkImports returns an error that wraps ErrUnknownCall, unless machines have all functions that a module imports.
+func checkImports(m *wasm.Module) error {
+	imports, _ := m.Imports() // an invalid module fails when it is compiled
+	for _, i := range imports {
+		isImported := func(f function) bool { return f.module == i.Module && f.name == i.Name }
+		if !slices.ContainsFunc(allFunctions(), isImported) {
+			return fmt.Errorf("%w: %s.%s", ErrUnknownCall, i.Module, i.Name)
+		}
+	}
+	return nil
+}
+
 // scheduleModule holds the calls by which the simulator observes goroutines. They are not system calls, and cost no
 // work.
 const scheduleModule = "schedule"
 
-// Clocks, as WASI numbers them.
-const (
-	wallClock      = 0
-	monotonicClock = 1
-)
-
-func exportProcessCalls(e exporter) {
+// exportRuntimeCalls exports the WASI calls that Go's runtime makes. All other code makes Linux's system calls.
+func exportRuntimeCalls(e exporter) {
 	exportStrings(e, "args", func(p *Process) []string { return p.arguments })
 	exportStrings(e, "environ", func(p *Process) []string { return p.environment })
 	e.add("random_get", "ii", func(p *Process, a arguments) errno {
@@ -111,29 +112,37 @@ func exportProcessCalls(e exporter) {
 	e.export("proc_exit", "i", "", func(p *Process, a arguments) uint64 {
 		panic(sys.NewExitError(uint32(a[0])))
 	})
-	e.add("proc_raise", "i", func(p *Process, a arguments) errno {
-		// Only Go's runtime handles signals here, and it does not know this one.
-		panic(sys.NewExitError(128 + uint32(a[0])))
-	})
-	e.add("sched_yield", "", func(*Process, arguments) errno { return ok })
-	e.add("clock_res_get", "ii", func(p *Process, a arguments) errno {
-		if a[0] > monotonicClock {
-			return einval
-		}
-		p.putUint64(a[1], 1)
-		return ok
-	})
-	e.add("clock_time_get", "iIi", func(p *Process, a arguments) errno {
-		switch a[0] {
-		case wallClock:
-			p.putUint64(a[2], uint64(p.wall()))
-		case monotonicClock:
-			p.putUint64(a[2], uint64(p.kernel.Clock.Mono(p.kernel.Queue.Now())))
+	e.add("fd_write", "iiii", fdWrite)
+}
+
+// fdWrite writes the runtime's own messages, such as a traceback. Its arguments are a descriptor, the address and the
+// number of the buffers, and the address for the number of bytes written.
+func fdWrite(p *Process, a arguments) errno {
+	fd := a.fd(0)
+	d := p.get(fd)
+	if d == nil {
+		return ebadf
+	}
+	total := 0
+	err := p.vectors(a[1], a[2], func(piece []byte) (bool, errno) {
+		n, err := len(piece), ok
+		switch d.kind {
+		case file:
+			n, err = p.writeFile(d, piece, &d.offset, d.flags&flagAppend != 0)
+		case directory:
+			return true, ebadf // it is never open for writing
+		case virtual: // standard error may lead to /dev/null
 		default:
-			return einval
+			n, err = p.sendOnce(fd, d, piece, &envelope{})
 		}
-		return ok
+		total += n
+		return n < len(piece), err
 	})
+	if total > 0 && err == eagain {
+		err = ok // a short write
+	}
+	p.putUint32(a[3], uint32(total))
+	return err
 }
 
 // exportStrings exports the two calls by which a program gets a list of strings.

@@ -100,45 +100,14 @@ func TestNoProgramBreaksTheSimulator(t *testing.T) {
 	}
 }
 
-// TestCallsByName: all that WASI's first preview has is there, so that any program can be loaded; what Go does not use
-// says ENOSYS.
-func TestCallsByName(t *testing.T) {
-	names := map[string]function{}
-	for _, f := range functions() {
-		if f.module == "wasi_snapshot_preview1" {
-			names[f.name] = f
-		}
-	}
-	for _, name := range []string{
-		"args_get", "args_sizes_get", "clock_res_get", "clock_time_get", "environ_get", "environ_sizes_get",
-		"fd_advise", "fd_allocate",
-		"fd_close", "fd_datasync", "fd_fdstat_get", "fd_fdstat_set_flags", "fd_fdstat_set_rights",
-		"fd_filestat_get", "fd_filestat_set_size",
-		"fd_filestat_set_times", "fd_pread", "fd_prestat_dir_name", "fd_prestat_get", "fd_pwrite", "fd_read",
-		"fd_readdir", "fd_renumber", "fd_seek",
-		"fd_sync", "fd_tell", "fd_write", "path_create_directory", "path_filestat_get", "path_filestat_set_times",
-		"path_link", "path_open",
-		"path_readlink", "path_remove_directory", "path_rename", "path_symlink", "path_unlink_file", "poll_oneoff",
-		"proc_exit", "proc_raise",
-		"random_get", "sched_yield", "sock_accept", "sock_recv", "sock_send", "sock_shutdown",
-	} {
-		require.Contains(t, names, name)
-	}
-	require.Len(t, names, 46)
-	p := bareProcess(t)
-	call := func(name string, stack ...uint64) errno {
-		stack = append(stack, make([]uint64, 10)...)
-		names[name].call(p, stack)
-		return errno(stack[0])
-	}
-	require.Equal(t, enosys, call("poll_oneoff", 0, 100, 1, 200))
-	require.Equal(t, ok, call("sched_yield"))
-	require.Equal(t, ok, call("clock_res_get", 1, 64))
-	require.EqualValues(t, 1, p.int64(64))
-	require.Equal(t, ok, call("clock_time_get", 0, 0, 64))
-	require.Equal(t, clock.Epoch.UnixNano(), p.int64(64))
-	require.Equal(t, einval, call("clock_time_get", 9, 0, 64))
-	var exit *sys.ExitError
-	require.ErrorAs(t, try(p, names["proc_raise"], []uint64{6}), &exit)
-	require.EqualValues(t, 128+6, exit.ExitCode())
+// Programs of early releases import such calls. They must not run, because their machines behaved differently.
+func TestAProgramWithAnUnknownCallIsRefused(t *testing.T) {
+	engine, err := NewEngine(t.TempDir())
+	require.NoError(t, err)
+	module := "\x00asm\x01\x00\x00\x00" +
+		"\x01\x04\x01\x60\x00\x00" + // a type: func()
+		"\x02\x10\x01\x08schedule\x03hit\x00\x00" // an import of that type
+	_, err = engine.Load(t.Context(), []byte(module))
+	require.ErrorIs(t, err, ErrUnknownCall)
+	require.ErrorContains(t, err, "schedule.hit")
 }

@@ -18,8 +18,6 @@ const (
 	datagram  kind = 5
 	stream    kind = 6
 
-	symbolicLink kind = 7 // never a descriptor's kind
-
 	virtual  kind = 8 // a device, or a file or directory that is not on the disk
 	notifier kind = 9 // an inotify instance
 
@@ -85,11 +83,9 @@ type descriptor struct {
 
 	// Of a socket.
 	socket     network.Socket
-	ipv6       bool              // its addresses have the form of IPv6
-	connecting bool              // connect has not reported the outcome yet
-	settings   []setting         // the options that the program has set
-	keep       network.KeepAlive // the keep-alive settings of a WASI guest
-	silent     bool              // they are off
+	ipv6       bool      // its addresses have the form of IPv6
+	connecting bool      // connect has not reported the outcome yet
+	settings   []setting // the options that the program has set
 }
 
 const (

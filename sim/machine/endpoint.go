@@ -93,7 +93,7 @@ func (p *Process) closeEndpoint(e *endpoint) {
 	if peer := p.peerOf(e); peer != nil && e.socketType != typeDatagram {
 		peer.readClosed, peer.writeClosed = true, true
 		// Linux overlooks one empty message.
-		if e.inbox.size() > 0 || len(e.inbox.messages) > 1 && p.revision >= revision2 {
+		if e.inbox.size() > 0 || len(e.inbox.messages) > 1 {
 			peer.err = econnreset
 		}
 		p.objectChanged(peer.id, anyEvent)

@@ -1,6 +1,7 @@
 package machine
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -40,8 +41,6 @@ type Code struct {
 	parsed  *wasm.Module
 	initial *image // the initial memory; nil if the module has a form that only wazero knows
 	meter   uint64 // the address of the work counter; 0 if the program is not metered
-	// revision2 is true if the program will announce that revision or a later one.
-	revision2 bool
 
 	translated *jit.Module // nil if only wazero runs it
 	functions  func() (functab.Table, bool)
@@ -199,13 +198,13 @@ func (e *Engine) code(module []byte, key [sha256.Size]byte) (*Code, error) {
 	}
 	parsed, err := wasm.Parse(module)
 	if err == nil {
-		err = checkMemory(parsed)
+		err = cmp.Or(checkMemory(parsed), checkImports(parsed))
 	}
 	if err != nil {
 		return nil, err
 	}
 	code := &Code{
-		engine: e, sum: key, wasm: module, parsed: parsed, meter: findMeter(parsed), revision2: hasRevision2(parsed),
+		engine: e, sum: key, wasm: module, parsed: parsed, meter: findMeter(parsed),
 		modules: map[checking]wazeroModule{},
 	}
 	code.functions = sync.OnceValues(code.findFunctions)

@@ -19,11 +19,11 @@ func wazeroChosen() bool {
 	return chosen == "wazero" || chosen == "checked"
 }
 
-// checkChoice fails if EngineVariable has an unknown value. "no-rebuild", formerly "own", only keeps the muster command
-// from rebuilding itself.
+// checkChoice fails if EngineVariable has an unknown value. "no-rebuild" only keeps the muster command from
+// rebuilding itself.
 func checkChoice() error {
 	chosen := os.Getenv(EngineVariable)
-	if chosen != "" && chosen != "no-rebuild" && chosen != "own" && !wazeroChosen() {
+	if chosen != "" && chosen != "no-rebuild" && !wazeroChosen() {
 		return fmt.Errorf("%s is %q, but must be wazero, checked, no-rebuild or empty", EngineVariable, chosen)
 	}
 	return nil
@@ -73,8 +73,6 @@ func (c *Code) save() {
 		c.engine.store(c.savedPath(), saved)
 	}
 }
-
-var allFunctions = sync.OnceValue(functions)
 
 func resolveImport(module, name string, signature wasm.Signature) jit.Import {
 	for _, f := range allFunctions() {

@@ -85,10 +85,8 @@ func TestUnknownEngineIsRefused(t *testing.T) {
 	t.Setenv(EngineVariable, "wasero")
 	_, err := NewEngine(t.TempDir())
 	require.EqualError(t, err, `MUSTER_ENGINE is "wasero", but must be wazero, checked, no-rebuild or empty`)
-	for _, value := range []string{"no-rebuild", "own"} {
-		t.Setenv(EngineVariable, value)
-		require.NoError(t, checkChoice())
-	}
+	t.Setenv(EngineVariable, "no-rebuild")
+	require.NoError(t, checkChoice())
 }
 
 // TestLittleAddressSpace runs itself under a limit.

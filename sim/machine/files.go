@@ -5,7 +5,7 @@ import (
 	"muster/sim/trace"
 )
 
-// This file holds the operations on the disk that Linux's and WASI's system calls share.
+// This file holds the operations on the disk that several system calls share.
 
 // Flags of a descriptor, as WASI numbers them.
 const (
@@ -91,10 +91,8 @@ func (p *Process) truncate(inode disk.Inode, size int64) errno {
 
 // pendingSync is a sync in progress. The goroutine that called it sleeps meanwhile.
 type pendingSync struct {
-	fd    int32
 	inode disk.Inode
-	due   int64       // by the program's monotonic clock
-	id    disk.SyncID // 0 if it takes no time
+	id    disk.SyncID
 }
 
 // synced traces a sync that ended with err, and returns its result for the descriptor.

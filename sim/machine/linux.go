@@ -99,7 +99,7 @@ func (p *Process) unimplemented(r *request, what string, err errno) (int64, errn
 		return 0, ok
 	}
 	p.callers.reported = append(p.callers.reported, what)
-	caller := p.callerIn(stack)
+	caller := callerIn(stack)
 	p.kernel.Print(stderr, fmt.Appendf(nil, "muster: not implemented on simulated machines: %s, called by %s at %s",
 		what, caller.Function, caller.Site()))
 	return 0, err
@@ -107,13 +107,13 @@ func (p *Process) unimplemented(r *request, what string, err errno) (int64, errn
 
 // callerIn returns the innermost frame of the program's own code. If there is none, it returns the function that the
 // goroutine, or its test, was started with.
-func (p *Process) callerIn(stack []Frame) Frame {
+func callerIn(stack []Frame) Frame {
 	if at := slices.IndexFunc(stack, func(f Frame) bool { return !f.wrapsCalls() }); at >= 0 {
 		return stack[at]
 	}
 	for _, f := range slices.Backward(stack) {
 		pack, _, _ := strings.Cut(f.Function, ".")
-		if pack != "runtime" && pack != "testing" || p.revision < revision1 {
+		if pack != "runtime" && pack != "testing" {
 			return f
 		}
 	}

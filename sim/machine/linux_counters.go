@@ -30,7 +30,7 @@ func defineCounterCalls(t linuxTable) {
 		return int64(p.openObject(descriptor{kind: eventCounter, object: p.objects.newID(), counter: c}, r.int(1))), ok
 	}
 	t["timerfd_create"] = func(p *Process, r *request) (int64, errno) {
-		const bootClock = 7
+		const wallClock, monotonicClock, bootClock = 0, 1, 7
 		clock := r.int(0)
 		switch {
 		case r.int(1)&^createFlags != 0, clock != wallClock && clock != monotonicClock && clock != bootClock:

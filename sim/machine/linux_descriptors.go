@@ -39,7 +39,7 @@ func withAnyDescriptor(call descriptorCall) linuxCall {
 func withDescriptor(call descriptorCall) linuxCall {
 	return func(p *Process, r *request) (int64, errno) {
 		d := p.get(r.int(0))
-		if d == nil || p.onlyPath(d) {
+		if d == nil || d.onlyPath() {
 			return 0, ebadf
 		}
 		return call(p, r, d)
@@ -47,9 +47,7 @@ func withDescriptor(call descriptorCall) linuxCall {
 }
 
 // onlyPath reports whether most calls refuse a descriptor, because it was opened with O_PATH.
-func (p *Process) onlyPath(d *descriptor) bool {
-	return d.entry.opened&openPath != 0 && p.revision >= revision2
-}
+func (d *descriptor) onlyPath() bool { return d.entry.opened&openPath != 0 }
 
 // lingerStep is how often a close that waits because of SO_LINGER looks at its connection.
 const lingerStep = 5 * time.Millisecond
@@ -131,7 +129,7 @@ func linuxFcntl(p *Process, r *request, d *descriptor) (int64, errno) {
 		openChangeable                          = openDirect | openNoAtime
 	)
 	fd, command, value := r.int(0), r.int(1), r.int(2)
-	if p.onlyPath(d) && command > getFlags && command != dupCloseOnExec {
+	if d.onlyPath() && command > getFlags && command != dupCloseOnExec {
 		return 0, ebadf
 	}
 	switch command {

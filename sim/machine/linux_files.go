@@ -39,7 +39,7 @@ func defineFileCalls(t linuxTable) {
 	t["ftruncate"] = func(p *Process, r *request) (int64, errno) {
 		d := p.usable(r.int(0))
 		switch {
-		case d == nil && int64(r.at(1)) < 0 && p.revision >= revision2:
+		case d == nil && int64(r.at(1)) < 0:
 			return 0, einval
 		case d == nil:
 			return 0, ebadf
@@ -74,7 +74,7 @@ func linuxReadPiecesAt(p *Process, r *request) (total int64, err errno) {
 		return 0, err
 	}
 	pieces, err := p.pieces(r.at(1), r.at(2))
-	if err == ok && p.refusesEmptyRead(d, pieces) {
+	if err == ok && d.refusesEmptyRead(pieces) {
 		return 0, ebadf
 	}
 	for _, piece := range pieces {
@@ -91,8 +91,8 @@ func linuxReadPiecesAt(p *Process, r *request) (total int64, err errno) {
 }
 
 // refusesEmptyRead reports whether a read into no buffers fails, because the descriptor is not open for reading.
-func (p *Process) refusesEmptyRead(d *descriptor, pieces [][]byte) bool {
-	return len(pieces) == 0 && !d.readable && p.revision >= revision2
+func (d *descriptor) refusesEmptyRead(pieces [][]byte) bool {
+	return len(pieces) == 0 && !d.readable
 }
 
 func linuxWritePiecesAt(p *Process, r *request) (int64, errno) {

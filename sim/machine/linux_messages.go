@@ -146,7 +146,8 @@ func (p *Process) sendDatagrams(fd int32, d *descriptor, content []byte, e *enve
 	// Linux's order of errors: a size that the UDP header cannot hold, no destination, a size that IPv4 cannot carry,
 	// a pending error.
 	addressed := e.peer.family != familyNone || p.connected(d)
-	if p.revision >= revision2 && (len(content) > math.MaxUint16 || len(content) > largest && addressed) {
+	exceedsIPv4 := addressed && len(content) > largest
+	if len(content) > math.MaxUint16 || exceedsIPv4 {
 		return 0, emsgsize
 	}
 	if e.segment == 0 || len(content) <= e.segment || len(content) > largest {
@@ -192,7 +193,7 @@ func (p *Process) sendMessage(r *request, d *descriptor, at uint64, flags int32)
 			return 0, einval
 		}
 		what := option{int32(binary.LittleEndian.Uint32(control[8:])), int32(binary.LittleEndian.Uint32(control[12:]))}
-		if what == controlCredentials && !d.kind.networked() && p.revision >= revision1 {
+		if what == controlCredentials && !d.kind.networked() {
 			if err := p.checkCredentials(control[controlHeaderSize:size]); err != ok {
 				return 0, err
 			}
@@ -278,9 +279,7 @@ func (p *Process) receiveMessage(r *request, d *descriptor, at uint64, flags int
 	if int64(e.original) > n {
 		w.flags |= messageTruncated
 	}
-	if p.revision >= revision1 {
-		w.flags |= uint32(flags & messageCloseOnExec)
-	}
+	w.flags |= uint32(flags & messageCloseOnExec)
 	p.putUint64(at+headerControlSize, uint64(w.used))
 	p.putUint32(at+headerFlags, w.flags)
 	return e.result(n), p.putAddress(uint64(p.int64(at+headerName)), at+headerNameSize, e.peer)

@@ -96,7 +96,7 @@ func linuxOpen(p *Process, r *request) (int64, errno) {
 		return 0, emfile
 	}
 	follow := followLink
-	switch creates, direct := flags&openCreate != 0 && p.revision >= revision2, exclusive || flags&openNoFollow != 0; {
+	switch creates, direct := flags&openCreate != 0, exclusive || flags&openNoFollow != 0; {
 	case creates && direct:
 		follow = followNever
 	case creates:

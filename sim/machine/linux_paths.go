@@ -168,11 +168,11 @@ func linuxRename(p *Process, r *request) (int64, errno) {
 		return 0, einval
 	}
 	from, fromErr := p.resolveAt(r.int(0), r.at(1), followNever)
-	if fromErr != ok && (!from.parent.exists() || p.revision < revision2) {
+	if fromErr != ok && !from.parent.exists() {
 		return 0, fromErr
 	}
 	to, err := p.resolveAt(r.int(2), r.at(3), followNever)
-	if to.parent.exists() && p.revision >= revision2 {
+	if to.parent.exists() {
 		err = renameError(from, to, fromErr, err, r.int(4) == renameNoReplace)
 		from.slash, to.slash = false, false // they have no further meaning
 	}

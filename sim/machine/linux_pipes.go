@@ -83,7 +83,7 @@ func (p *Process) writePipe(d *descriptor, content []byte) (int, errno) {
 // closePipe closes one end. The writing end takes over the unread bytes, which FIONREAD still counts.
 func (p *Process) closePipe(d *descriptor) {
 	e := p.endpoint(d)
-	if writer := p.peerOf(e); d.readable && writer != nil && p.revision >= revision2 {
+	if writer := p.peerOf(e); d.readable && writer != nil {
 		writer.inbox = e.inbox
 	}
 	p.closeEndpoint(e)

@@ -27,32 +27,28 @@ const (
 
 func definePrivilegeCalls(t linuxTable) {
 	t["prctl"] = func(p *Process, r *request) (int64, errno) {
-		operation, former := r.int(0), []int32{setDeathSignal, setDumpable, setName, setSubreaper, setNoNewPrivileges}
-		if p.revision >= revision1 {
-			if result, err := p.changeTrait(operation, r.at(1)); err != enosys {
-				return result, err
-			}
-		} else if slices.Contains(former, operation) {
-			return 0, ok
+		operation := r.int(0)
+		if result, err := p.changeTrait(operation, r.at(1)); err != enosys {
+			return result, err
 		}
 		return p.unimplemented(r, fmt.Sprint("prctl ", operation), einval)
 	}
 	// The program has no capabilities, and can gain none.
-	t["capget"] = since(revision1, "capget", func(p *Process, r *request) (int64, errno) {
+	t["capget"] = func(p *Process, r *request) (int64, errno) {
 		sets, err := p.capabilitySets(r)
 		if r.at(0) != 0 && r.at(1) == 0 { // it only asks for the version
 			return 0, ok
 		}
 		clear(sets)
 		return 0, err
-	})
-	t["capset"] = since(revision1, "capset", func(p *Process, r *request) (int64, errno) {
+	}
+	t["capset"] = func(p *Process, r *request) (int64, errno) {
 		sets, err := p.capabilitySets(r)
 		if err == esrch || slices.ContainsFunc(sets, func(b byte) bool { return b != 0 }) {
 			return 0, eperm
 		}
 		return 0, err
-	})
+	}
 }
 
 // changeTrait carries out an operation of prctl. It returns ENOSYS for an unknown one.

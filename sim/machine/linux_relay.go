@@ -10,10 +10,8 @@ type relayEnd struct {
 // either.
 func (p *Process) relay(r *request, from, to relayEnd, size uint64, needed kind, nonblocking bool) (int64, errno) {
 	in, out := p.get(from.fd), p.get(to.fd)
-	if p.revision >= revision2 {
-		if ends, err := p.relayEndsEarly(from, to, size, needed == pipeEnd); ends {
-			return 0, err
-		}
+	if ends, err := p.relayEndsEarly(from, to, size, needed == pipeEnd); ends {
+		return 0, err
 	}
 	switch {
 	case in == nil || out == nil:
@@ -46,7 +44,7 @@ func (p *Process) relay(r *request, from, to relayEnd, size uint64, needed kind,
 	switch {
 	case err == eagain:
 		return wait(in)
-	case err == ok && in.kind == pipeEnd && out.kind == pipeEnd && p.pipeReader(out) == nil && p.revision >= revision2:
+	case err == ok && in.kind == pipeEnd && out.kind == pipeEnd && p.pipeReader(out) == nil:
 		p.signalBrokenPipe(out, 0, epipe) // even if the source is at its end
 		return 0, epipe
 	case err != ok || n == 0:

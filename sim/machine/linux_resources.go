@@ -25,12 +25,7 @@ func defaultLimits() (limits [resources]limit) {
 }
 
 // largestFile returns RLIMIT_FSIZE, in bytes.
-func (p *Process) largestFile() uint64 {
-	if p.revision < revision1 {
-		return noLimit
-	}
-	return p.self.limits[resourceFileSize].soft
-}
+func (p *Process) largestFile() uint64 { return p.self.limits[resourceFileSize].soft }
 
 // checkGrowth fails with EFBIG, and raises SIGXFSZ, if RLIMIT_FSIZE keeps a file from growing to size.
 func (p *Process) checkGrowth(inode disk.Inode, size uint64) errno {

@@ -24,8 +24,7 @@ func defineSignalCalls(t linuxTable) {
 	t["tgkill"] = func(p *Process, r *request) (int64, errno) { return p.signalProcess(r, r.int(0), r.int(2)) }
 }
 
-// signalProcess raises a signal that the program sends. Guests before revision2 get it when all their goroutines have
-// blocked, unless their runtime takes that for a deadlock.
+// signalProcess raises a signal that the program sends.
 func (p *Process) signalProcess(r *request, pid, signal int32) (int64, errno) {
 	switch {
 	case signal < 0 || signal > 64:
@@ -38,10 +37,8 @@ func (p *Process) signalProcess(r *request, pid, signal int32) (int64, errno) {
 		panic(sys.NewExitError(128 + killSignal))
 	case signal == stopSignal || signal >= realTimeSignal:
 		return p.unimplemented(r, fmt.Sprint("sending signal ", signal), einval)
-	case signal != 0 && p.revision >= revision2:
-		p.signalCaller(Signal(signal))
 	case signal != 0:
-		p.Signal(Signal(signal))
+		p.signalCaller(Signal(signal))
 	}
 	return 0, ok
 }
@@ -54,9 +51,7 @@ const (
 
 // signalCaller raises a signal that the program gets before its system call returns.
 func (p *Process) signalCaller(s Signal) {
-	if p.revision >= revision1 {
-		p.putUint64(p.words+wordSignal, uint64(p.int64(p.words+wordSignal))|1<<s)
-	}
+	p.putUint64(p.words+wordSignal, uint64(p.int64(p.words+wordSignal))|1<<s)
 }
 
 // signalBrokenPipe raises SIGPIPE if a write to a pipe or a stream has failed with EPIPE.

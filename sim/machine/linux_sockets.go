@@ -95,9 +95,6 @@ func linuxSocket(p *Process, r *request) (int64, errno) {
 		return 0, emfile
 	case inet && socketType == typeStream && (protocol == 0 || protocol == protocolTCP):
 		d.kind, d.socket = stream, p.kernel.Network.OpenTCP(p.kernel.Host)
-		if p.revision < revision1 {
-			p.kernel.Network.UseFormerTCP(d.socket)
-		}
 		p.applyOptions(&d)
 	case inet && socketType == typeDatagram && (protocol == 0 || protocol == protocolUDP):
 		d.kind, d.socket = datagram, p.kernel.Network.OpenUDP(p.kernel.Host)
@@ -255,7 +252,7 @@ func linuxShutdown(p *Process, r *request, d *descriptor) (int64, errno) {
 	case d.kind == datagram && p.connected(d):
 		return p.unimplemented(r, "shutdown of a UDP socket", enotconn)
 	case p.kernel.Network.Status(d.socket).State != network.Listening:
-		if read && p.revision >= revision2 {
+		if read {
 			p.kernel.Network.ShutdownUnconnected(d.socket)
 		}
 		return 0, errno(p.kernel.Network.Shutdown(p.kernel.Queue, d.socket, read, write))

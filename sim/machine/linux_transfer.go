@@ -142,7 +142,7 @@ func (p *Process) readPieces(r *request, d *descriptor, pieces [][]byte) (int64,
 		}
 		return p.receiveAll(r, d, pieces, &envelope{})
 	}
-	if p.refusesEmptyRead(d, pieces) {
+	if d.refusesEmptyRead(pieces) {
 		return 0, ebadf
 	}
 	var total int64
@@ -182,7 +182,7 @@ func (p *Process) receiveAll(r *request, d *descriptor, pieces [][]byte, e *enve
 		} else {
 			into = p.space(min(totalSize(pieces), largestCopy))
 		}
-		if done > 0 && d.kind == stream && p.revision >= revision2 && p.onlyErrorLeft(d) {
+		if done > 0 && d.kind == stream && p.onlyErrorLeft(d) {
 			return int64(done), ok // the next call reports it
 		}
 		n, err := p.receiveOnce(d, into, e)
@@ -220,7 +220,7 @@ func (p *Process) receiveOnce(d *descriptor, into []byte, e *envelope) (int, err
 	peek := e.flags&messagePeek != 0
 	switch d.kind {
 	case stream:
-		if len(into) == 0 && p.revision >= revision2 && !p.kernel.Network.Readable(d.socket) && p.connected(d) {
+		if len(into) == 0 && !p.kernel.Network.Readable(d.socket) && p.connected(d) {
 			return 0, eagain
 		}
 		receive := p.kernel.Network.Receive
@@ -281,7 +281,7 @@ func (p *Process) sendOnce(fd int32, d *descriptor, content []byte, e *envelope)
 	switch d.kind {
 	case stream:
 		n, err := p.send(fd, d, content, network.Header{})
-		if err == enotconn && p.revision >= revision2 { // it listens
+		if err == enotconn { // it listens
 			err = epipe
 		}
 		return n, err

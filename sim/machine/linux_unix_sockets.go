@@ -81,7 +81,7 @@ func (p *Process) bindUnix(e *endpoint, a socketAddress) (err errno) {
 // rebindError returns the result of binding a socket that has an address. Linux tries to create the file first.
 func (p *Process) rebindError(a socketAddress) errno {
 	switch {
-	case p.revision < revision2 || strings.HasPrefix(a.path, "\x00"):
+	case strings.HasPrefix(a.path, "\x00"):
 		return einval
 	case a.path == "":
 		return ok
@@ -144,14 +144,12 @@ func (p *Process) connectUnix(e *endpoint, a socketAddress) errno {
 		return ok
 	case !other.listening || other.readClosed:
 		return econnrefused
-	case len(other.waiting) > other.backlog && p.revision >= revision2:
+	case len(other.waiting) > other.backlog:
 		return eagain
 	case e.peer != 0:
 		return eisconn
 	case e.listening:
 		return einval
-	case len(other.waiting) > other.backlog:
-		return eagain
 	}
 	child := p.newUnixSocket(e.socketType)
 	child.address = other.address
@@ -164,7 +162,7 @@ func (p *Process) connectUnix(e *endpoint, a socketAddress) errno {
 
 // leavePeer disconnects a datagram socket. It drops what it has not read, and a peer that is connected to it is told.
 func (p *Process) leavePeer(e *endpoint) {
-	if peer := p.peerOf(e); e.peer != 0 && len(e.inbox.messages) > 0 && p.revision >= revision2 {
+	if peer := p.peerOf(e); e.peer != 0 && len(e.inbox.messages) > 0 {
 		e.inbox = inbox{}
 		p.wakeSenders(e)
 		if peer != nil && peer != e && peer.peer == e.id {
@@ -229,10 +227,8 @@ func (e *endpoint) sendError(size int, to socketAddress) errno {
 
 // sendUnix sends to the peer, unless to is an address.
 func (p *Process) sendUnix(e *endpoint, content []byte, to socketAddress) (int, errno) {
-	if p.revision >= revision2 {
-		if err := e.sendError(len(content), to); err != ok {
-			return 0, err
-		}
+	if err := e.sendError(len(content), to); err != ok {
+		return 0, err
 	}
 	receiver, err := p.peerOf(e), ok
 	switch {
@@ -249,7 +245,7 @@ func (p *Process) sendUnix(e *endpoint, content []byte, to socketAddress) (int, 
 	switch {
 	case err != ok:
 		return 0, err
-	case e.writeClosed || receiver == nil || receiver.readClosed && p.revision < revision2:
+	case e.writeClosed || receiver == nil:
 		return 0, epipe
 	case receiver.peer != 0 && receiver.peer != e.id:
 		return 0, eperm
@@ -294,7 +290,7 @@ func (p *Process) wakeSenders(e *endpoint) {
 // staysEmpty reports whether d is a Unix socket for datagrams or connections that was shut down for reading and has
 // nothing left. Only a blocking call takes that for the end; any other gets EAGAIN.
 func (p *Process) staysEmpty(d *descriptor) bool {
-	if d.kind != unixSocket || p.revision < revision2 {
+	if d.kind != unixSocket {
 		return false
 	}
 	e := p.endpoint(d)
@@ -311,7 +307,7 @@ func (p *Process) receiveUnix(e *endpoint, into []byte, with *envelope) (int, er
 		return 0, einval
 	case e.socketType == typePackets && e.peer == 0:
 		return 0, enotconn
-	case e.socketType != typeStream && e.err != ok && p.revision >= revision2:
+	case e.socketType != typeStream && e.err != ok:
 		return 0, e.takeError()
 	case len(e.inbox.messages) > 0:
 		size, from = e.inbox.messages[0].size, e.inbox.messages[0].from
@@ -340,7 +336,7 @@ func (p *Process) receiveUnix(e *endpoint, into []byte, with *envelope) (int, er
 func (p *Process) unixEvents(e *endpoint) events {
 	if e.listening {
 		shut := pollPeerClosed.when(e.readClosed) | pollHangup.when(e.readClosed && e.writeClosed)
-		return pollIn.when(len(e.waiting) > 0 || e.readClosed) | shut.when(p.revision >= revision2)
+		return pollIn.when(len(e.waiting) > 0 || e.readClosed) | shut
 	}
 	writable := true
 	if peer := p.peerOf(e); peer != nil && peer.roomFor(e) <= 0 {

@@ -127,7 +127,7 @@ func (p *Process) virtualFile(absolute string) virtualFile {
 		return symbolicLinkTo(p.executable())
 	case key == "/proc/self/cwd":
 		return p.linkToDescriptor(atWorkingDirectory)
-	case key == "/proc/self/task" && ofThread, p.revision < revision1 && strings.HasPrefix(key, "/usr"):
+	case key == "/proc/self/task" && ofThread:
 		return virtualFile{}
 	case path.Dir(key) == "/proc/self/fd":
 		fd, err := strconv.ParseUint(path.Base(key), 10, 31)
@@ -154,8 +154,6 @@ func (p *Process) virtualNames(absolute string) []string {
 				names = append(names, strconv.Itoa(fd))
 			}
 		}
-	case key == "/" && p.revision < revision1:
-		return without(names, "usr")
 	case ofThread:
 		return without(names, "task")
 	}

@@ -55,7 +55,7 @@ func (e outgrownError) Error() string {
 // window would reach other memory.
 func (p *Process) checkWindows(inode disk.Inode, end int64) {
 	for _, m := range p.mappings {
-		if m.inode == inode && m.window && end-m.offset > int64(m.size) && (m.shared || p.revision >= revision1) {
+		if m.inode == inode && m.window && end-m.offset > int64(m.size) {
 			panic(outgrownError{m.size})
 		}
 	}

@@ -11,20 +11,11 @@ func exportPollCalls(e exporter) {
 	e.export("words", "i", "", func(p *Process, a arguments) uint64 {
 		p.words = a[0]
 		p.setWords()
-		if p.revision >= revision2 { // the machine may have waited since Start, and drawn its uptime
-			p.self.started = time.Duration(p.mono())
-		}
+		p.self.started = time.Duration(p.mono()) // the machine may have waited since Start, and drawn its uptime
 		return 0
 	})
 	e.export("register", "i", "i", func(p *Process, a arguments) uint64 {
 		return uint64(linuxErrnos[p.register(a.fd(0))])
-	})
-	// Guests of older builds call this instead of register.
-	e.export("pollable", "i", "i", func(p *Process, a arguments) uint64 {
-		if d := p.get(a.fd(0)); d != nil && d.kind.pollable() {
-			return 1
-		}
-		return 0
 	})
 	e.export("arm", "ii", "", func(p *Process, a arguments) uint64 {
 		p.arm(a.fd(0), direction(a[1]))

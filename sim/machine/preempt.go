@@ -133,9 +133,8 @@ type preempted struct {
 	lines map[uint64]uint64 // how many were hit, by key
 
 	points map[uint64]point // by return address
-	// sites estimates the program's size. From revision2 on it counts the lines in delayed, which a new site does not
-	// change unless it is delayed.
-	sites   int
+	// delayed holds the lines that have been delayed. Their number estimates the program's size, and an edit that adds
+	// a site does not change it unless that site is delayed.
 	delayed map[uint32]bool
 	// visit is the RecordedDelay.Visit of the last delay.
 	visit int
@@ -143,7 +142,7 @@ type preempted struct {
 
 type siteLine struct {
 	key  uint64
-	line uint32 // a hash of the file and line; 0 before revision2
+	line uint32 // a hash of the file and line
 }
 
 // hits counts how often a slow line was reached, and how often the program reported that. seed is that of its draws.
@@ -197,7 +196,7 @@ func (p *Process) beginEpoch() {
 	clear(s.lines)
 	shuffle := uint64(0)
 	if r.on {
-		s.slow = s.slowShare(r.settings, p.revision)
+		s.slow = s.slowShare(r.settings)
 		if !r.settings.exact() {
 			shuffle = mix(s.salt, 1) | 1
 		}
@@ -222,7 +221,7 @@ func (p *Process) reportSites() {
 }
 
 // slowShare returns the share of slow sites for an epoch, as a fraction of allSites.
-func (s *preempted) slowShare(settings Preemption, of revision) uint64 {
+func (s *preempted) slowShare(settings Preemption) uint64 {
 	switch {
 	case settings.Share > 0:
 		return uint64(math.Ceil(settings.Share * allSites))
@@ -231,10 +230,7 @@ func (s *preempted) slowShare(settings Preemption, of revision) uint64 {
 	}
 	// Some races need one slow site in a system at full speed, others need several. So the number of slow sites is
 	// log-uniform, between a handful and all.
-	halvings := max(2, bits.Len(uint(s.sites))-3)
-	if of >= revision2 {
-		halvings = max(2, bits.Len(uint(s.sites))-2)
-	}
+	halvings := max(2, bits.Len(uint(len(s.delayed)))-2)
 	if len(settings.Sites) > 0 {
 		halvings = min(halvings, 4)
 	}
@@ -285,18 +281,16 @@ func (p *Process) hit(v visit) (delay time.Duration, skip int64) {
 // count notes a delayed visit.
 func (s *preempted) count(v visit) {
 	s.visit = v.number
-	if v.line == 0 || s.delayed[v.line] {
+	if v.line == 0 {
 		return
 	}
 	if s.delayed == nil {
 		s.delayed = map[uint32]bool{}
 	}
 	s.delayed[v.line] = true
-	s.sites++
 }
 
-// LastVisit returns the RecordedDelay.Visit of the delay that Kernel.Delayed is receiving. It is 0 for guests of older
-// builds.
+// LastVisit returns the RecordedDelay.Visit of the delay that Kernel.Delayed is receiving.
 func (p *Process) LastVisit() int { return p.preempted.visit }
 
 // chooseDelay applies the orders of the Preempter. Its results are those of hit.
@@ -359,10 +353,8 @@ func logUniform(random uint64, longest time.Duration) time.Duration {
 
 // exportScheduleCalls exports what sim_point.go, sim_frames.go and sim_stacks.go import.
 func exportScheduleCalls(e exporter) {
-	e.export("revision", "i", "", func(p *Process, a arguments) uint64 {
-		p.revision = revision(a[0])
-		return 0
-	})
+	// Guests announce a number here. It is always 2: checkImports refuses the programs that had another.
+	e.export("revision", "i", "", func(*Process, arguments) uint64 { return 0 })
 	e.export("watch", "i", "", func(p *Process, a arguments) uint64 {
 		p.watched = a[0]
 		return 0
@@ -373,24 +365,10 @@ func exportScheduleCalls(e exporter) {
 		}
 		return 0
 	})
-	report := func(p *Process, v visit, skipAt uint64) uint64 {
-		delay, skip := p.hit(v)
-		p.putUint64(skipAt, uint64(skip))
-		return uint64(delay)
-	}
 	e.export("visit", "IIIiiii", "I", func(p *Process, a arguments) uint64 {
-		return report(p, visit{siteLine{a[0], uint32(a[4])}, a[1], int64(a[2]), int(a[5]), a[6] != 0}, a[3])
-	})
-	// Guests before revision2 call these two instead.
-	e.export("origin", "ii", "i", func(p *Process, a arguments) uint64 {
-		origin := originOf(string(p.bytes(a[0], a[1])))
-		if origin == ofProgram {
-			p.preempted.sites++
-		}
-		return uint64(origin)
-	})
-	e.export("hit", "IIIi", "I", func(p *Process, a arguments) uint64 {
-		return report(p, visit{siteLine: siteLine{key: a[0]}, pc: a[1], goroutine: int64(a[2])}, a[3])
+		delay, skip := p.hit(visit{siteLine{a[0], uint32(a[4])}, a[1], int64(a[2]), int(a[5]), a[6] != 0})
+		p.putUint64(a[3], uint64(skip))
+		return uint64(delay)
 	})
 	e.export("overtime", "", "", func(p *Process, _ arguments) uint64 {
 		p.overtime()

@@ -83,7 +83,6 @@ type Process struct {
 
 // tables holds the kernel's state of a process, as plain data.
 type tables struct {
-	revision    revision
 	boot        int
 	workLimit   int64
 	slowdown    float64
@@ -167,7 +166,7 @@ func Start(kernel Kernel, program Program) (*Process, error) {
 		sockets:     map[network.Socket]int32{},
 		self:        newSelf(program.Boot),
 	}
-	if program.Code.revision2 && len(p.arguments) > 0 {
+	if len(p.arguments) > 0 {
 		p.arguments = append([]string{p.executable()}, p.arguments[1:]...)
 	}
 	p.self.started = time.Duration(kernel.Clock.Mono(kernel.Queue.Now()))
@@ -260,25 +259,22 @@ func (p *Process) Run() State {
 
 // The field offsets of machineWords (guest/_library/runtime/sim_machine.go).
 const (
-	wordMono   = 0
-	wordWall   = 8
-	wordUntil  = 32
-	wordReady  = 40
-	wordReads  = 48
-	wordSignal = 56
-	wordReseed = 64
-	wordFrozen = 72
-	wordsSize  = 80
-
-	// Guests of older builds, which replay old runs, lack these. Their tables.watched is 0.
+	wordMono    = 0
+	wordWall    = 8
+	wordUntil   = 32
+	wordReady   = 40
+	wordReads   = 48
+	wordSignal  = 56
+	wordReseed  = 64
+	wordFrozen  = 72
 	wordOverdue = 80
 	wordSalt    = 88
 	wordSlow    = 96
 	wordChanges = 104
 	wordShuffle = 112
 	wordInspect = 120
-
-	wordInstant = 128 // from revision2 on
+	wordInstant = 128
+	wordsSize   = 136
 )
 
 // freeReads is how many consecutive clock reads take no time. Real work needs a few thousand at most, and a busy wait
@@ -303,13 +299,11 @@ func (p *Process) setWords() {
 	}
 	binary.LittleEndian.PutUint64(words[wordFrozen:], frozen)
 	// Each clock read of a test binary takes time, so a log line would move all its later instants.
-	if p.revision >= revision2 && p.probe == nil {
+	if p.probe == nil {
 		p.putUint64(p.words+wordInstant, uint64(now))
 	}
-	if p.watched != 0 {
-		p.beginEpoch()
-		p.setOverdue(0)
-	}
+	p.beginEpoch()
+	p.setOverdue(0)
 }
 
 // spend advances the running program's clocks.
@@ -323,7 +317,7 @@ func (p *Process) spend(d time.Duration) {
 // pass moves the program's clocks beyond a deadline that they have just reached. On Linux, no wait ends in the very
 // nanosecond of its deadline. The runtime's own timers need no help (guest/_library/runtime/sim_timer.go).
 func (p *Process) pass(deadline int64) {
-	if p.mono() == deadline && p.revision >= revision1 {
+	if p.mono() == deadline {
 		p.spend(time.Nanosecond)
 	}
 }

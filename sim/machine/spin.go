@@ -79,7 +79,7 @@ func (p *Process) overtime() {
 	if p.meter == 0 || p.watched == 0 || p.workLeft() >= p.int64(p.meter+meterFloor) {
 		return // the runtime's own call, which only keeps the import
 	}
-	if p.int64(p.words+wordOverdue) != 0 && p.revision >= revision1 {
+	if p.int64(p.words+wordOverdue) != 0 {
 		p.advanceWithoutPoints()
 	}
 	p.spinning.callsBefore = p.spinning.calls

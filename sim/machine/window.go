@@ -33,7 +33,8 @@ func (p *Process) windowFor(m mapping) uint64 {
 		}
 	}
 	first := !slices.ContainsFunc(p.mappings, func(other mapping) bool { return other.size >= largeMapping })
-	if p.revision < revision1 || p.fits(wanted) && (first || wanted <= left/4) {
+	isModest := first || wanted <= left/4
+	if p.fits(wanted) && isModest {
 		return wanted
 	}
 	share := uint64(1) << bits.Len64(left/16) // at most an eighth

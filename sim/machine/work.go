@@ -104,8 +104,5 @@ func (p *Process) spun(trap error) string {
 	if len(where) > 0 {
 		reason += "; it was in " + strings.Join(where, ", called by ")
 	}
-	if p.revision >= revision1 {
-		reason += "; if the loop is intended, call runtime.Gosched in it so that time passes"
-	}
-	return reason
+	return reason + "; if the loop is intended, call runtime.Gosched in it so that time passes"
 }

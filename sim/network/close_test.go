@@ -146,23 +146,19 @@ func TestOrphanIsGivenUp(t *testing.T) {
 
 func TestClosedSocketWaitsAMinuteForItsPeer(t *testing.T) {
 	for _, test := range []struct {
-		name         string
-		from         network.Host
-		half, former bool
-		after        time.Duration
-		want         network.Errno
+		name  string
+		from  network.Host
+		half  bool
+		after time.Duration
+		want  network.Errno
 	}{
 		{name: "in time", from: a, after: 59 * time.Second},
 		{name: "late", from: a, after: 76 * time.Second, want: network.EPIPE},
 		{name: "late on one machine", from: b, after: 76 * time.Second, want: network.EPIPE},
 		{name: "only shut down", from: a, half: true, after: time.Hour},
-		{name: "in a run of an older build", from: a, former: true, after: time.Hour},
 	} {
 		w := newWorld(t)
 		client, server := w.pair(test.from, b)
-		if test.former {
-			w.UseFormerTCP(client)
-		}
 		if test.half {
 			w.Shutdown(&w.q, client, false, true)
 		} else {

@@ -84,7 +84,7 @@ func (n *Network) arriveSyn(q *queue.Queue, p *packet) {
 	s.remoteHost, s.peer = p.from, p.source
 	s.listener, s.edge = l.id, p.edge
 	s.isAccepted = true
-	s.keep, s.options, s.abrupt, s.former = l.keep, l.options, l.abrupt, l.former
+	s.keep, s.options, s.abrupt = l.keep, l.options, l.abrupt
 	s.sendLimit, s.receiveLimit = l.sendLimit, l.receiveLimit
 	l.half = append(l.half, s.id)
 	n.sendSyn(q, s, synAck)
@@ -224,7 +224,7 @@ func (n *Network) retire(q *queue.Queue, s *socket) {
 	switch {
 	case s.over():
 		n.remove(q, s)
-	case s.done() && !s.expiring && !s.former:
+	case s.done() && !s.expiring:
 		s.expiring = true
 		q.Push(finTimeout, queue.Event{Kind: kindFinTimeout, Host: int32(s.host), ID: int32(s.id)})
 	}
@@ -317,7 +317,7 @@ func (n *Network) timeout(q *queue.Queue, s *socket) {
 func (n *Network) sound(s *socket) bool {
 	peer := n.sockets[s.peer]
 	if s.host == s.remoteHost {
-		return peer != nil || s.over() || s.former
+		return peer != nil || s.over()
 	}
 	return peer != nil && peer.peer == s.id && peer.state != dead &&
 		n.link(s.host, s.remoteHost).sound() && n.link(s.remoteHost, s.host).sound()

@@ -88,11 +88,3 @@ func (n *Network) SetSendBuffer(id Socket, size int) Errno {
 	s.sendLimit = min(max(size, smallestBuffer), largestBuffer)
 	return OK
 }
-
-// UseFormerTCP gives a new TCP socket, and the connections that it accepts, the behaviour that runs of older builds
-// need for their replay: a send buffer of 256 KiB, and no limit on the wait for the peer's FIN.
-func (n *Network) UseFormerTCP(id Socket) {
-	if s := n.get(id); s != nil && s.state != udp {
-		s.former, s.sendLimit = true, 256<<10
-	}
-}

@@ -44,7 +44,6 @@ type socket struct {
 	sendLimit     int   // bytes; see SetSendBuffer
 	receiveLimit  int   // bytes; see SetReceiveBuffer
 	abrupt        bool  // SO_LINGER is 0
-	former        bool  // see UseFormerTCP
 	options       Options
 
 	// Of a listening socket.

@@ -10,7 +10,7 @@ import (
 )
 
 func TestVariableKeepsTheEngine(t *testing.T) {
-	for _, value := range []string{"no-rebuild", "own", "checked"} {
+	for _, value := range []string{"no-rebuild", "checked"} {
 		t.Setenv(machine.EngineVariable, value)
 		var log strings.Builder
 		require.Empty(t, Build(t.Context(), &log))

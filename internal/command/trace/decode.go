@@ -124,8 +124,9 @@ func captureMessages(
 	}
 	now, err := run.Folder(scratch).ReadRun()
 	if err == nil && now.TraceHash != before.TraceHash {
-		return nil, fmt.Errorf("this build does not reproduce the run, so its messages would differ; "+
-			"use the build that made the run, or run it again (%s)", before.Replay)
+		err := fmt.Errorf("this build does not reproduce the run, so its messages would differ; run it again (%s)",
+			before.Replay)
+		return nil, simulated.NameRelease(err, before)
 	}
 	var scenario struct{ Applications model.Applications }
 	_ = json.Unmarshal(before.Details, &scenario)             // the run has parsed it

@@ -132,7 +132,8 @@ func repeatInFull(
 	}
 	for i, guest := range on.Programs.Guests() {
 		if i >= len(before.Guests) || before.Guests[i].SHA256 != guest.SHA256 {
-			return fmt.Errorf("the run used a different build of the guest %s", guest.Name)
+			err := fmt.Errorf("%w %s; run it again", simulated.ErrOtherBuild, guest.Name)
+			return simulated.NameRelease(err, before)
 		}
 	}
 	options := simulated.Options{Trace: trace.Full}

@@ -3,6 +3,7 @@ package open
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -16,6 +17,7 @@ import (
 	"muster/scenarios"
 	"muster/scenarios/simulated"
 	"muster/sim/guest"
+	"muster/sim/machine"
 )
 
 // modules are the guests that replace muster's own: a node and its next version, or a server and its clients.
@@ -35,7 +37,7 @@ func Simulated(spec source.Resolved, built *simulated.Programs) *System {
 }
 
 // Again returns the system of a simulated run. It prefers the very guests that the run used, if they are muster's own
-// and still cached. Otherwise it builds the current sources, like New.
+// and still cached, and fails if those can no longer run. Otherwise it builds the current sources, like New.
 func Again(ctx context.Context, r run.Run, log io.Writer) (*System, error) {
 	spec, err := source.Of(r).Resolve() // it may name a file that is gone, or a version that this build does not know
 	if err != nil {
@@ -47,8 +49,12 @@ func Again(ctx context.Context, r run.Run, log io.Writer) (*System, error) {
 		if err != nil {
 			return nil, err
 		}
-		if cached, err := simulated.FindPrograms(ctx, root, r.Guests); err == nil {
+		switch cached, err := simulated.FindPrograms(ctx, root, r.Guests); {
+		case err == nil:
 			return Simulated(spec, cached), nil
+		case errors.Is(err, machine.ErrUnknownCall):
+			err := fmt.Errorf("the run's programs are too old for this muster; run the scenario again (%s)", r.Replay)
+			return nil, simulated.NameRelease(err, r)
 		}
 	}
 	return Build(ctx, spec, log)
