@@ -3,6 +3,7 @@ package checker
 import (
 	"context"
 
+	"muster/checker/internal/conclude"
 	"muster/checker/internal/history"
 	"muster/checker/internal/incident"
 	"muster/checker/internal/measure"
@@ -22,15 +23,21 @@ func available(_ context.Context, in history.Input) Verdict {
 	return v
 }
 
-// needsAvailable reports whether a run that does not name Available gets a verdict on it nonetheless.
-func needsAvailable(in history.Input) bool {
-	return len(measure.Unrecovered(in)) > 0 || measure.Stopped(in).Exists()
+// unnamedAvailable returns the check of Available that a run gets although it does not name that property, if any.
+func unnamedAvailable(in history.Input) (_ guarantee, isNeeded bool) {
+	if len(measure.Unrecovered(in)) > 0 {
+		return guarantee{Available, available}, true
+	}
+	return guarantee{Available, func(context.Context, history.Input) Verdict {
+		v := Verdict{Property: Available, Guarantee: "No path stops for good while enough nodes run and are connected."}
+		return conclude.UndecidedBy(v, measure.Stopped(in))
+	}}, measure.Stopped(in).Exists()
 }
 
 // onlyAvailable returns the verdict that gives outages their standings, if the run would get one.
 func onlyAvailable(in history.Input) []Verdict {
 	expected, isNamed := in.Run.Expect[string(Available)]
-	if !isNamed && !needsAvailable(in) {
+	if !isNamed && len(measure.Unrecovered(in)) == 0 {
 		return nil
 	}
 	verdicts := []Verdict{checkSafely(context.Background(), guarantee{Available, available}, in)}

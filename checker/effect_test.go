@@ -85,7 +85,11 @@ func TestEffectOfCommands(t *testing.T) {
 	clock := func(s *sketch, t float64, offset time.Duration) *sketch {
 		return s.logs(t, "n1", run.EventClockRead, map[string]any{"offset_ms": float64(offset.Milliseconds())})
 	}
-	ahead := func() *sketch { return clock(clock(fault(run.KindClockOffset), 1, 0), 10.5, time.Hour) }
+	moves := func(t float64, by time.Duration) *sketch {
+		planned := fault(run.KindClockOffset).changed(func(f *run.Injection) { f.Offset = time.Hour })
+		return clock(clock(planned, 1, 0), t, by)
+	}
+	ahead := func() *sketch { return moves(10.5, time.Hour) }
 	delayed := func(until float64) *sketch {
 		s := fault(run.KindSlowLink).changed(func(f *run.Injection) { f.Delay = 100 * time.Millisecond })
 		for t := 3.0; t < 60; t++ {
@@ -161,9 +165,16 @@ func TestEffectOfCommands(t *testing.T) {
 		"a clock that stays right":          {clock(fault(run.KindClockOffset), 1, 0), assumed},
 		"a clock moves":                     {ahead(), effective},
 		"a time server corrects a clock":    {clock(ahead(), 20, 0), short},
-		"calls are delayed":                 {delayed(60), effective},
-		"calls are delayed only at first":   {delayed(30), assumed},
-		"a disk":                            {fault(run.KindFullDisk), assumed},
+		"and it moves again":                {clock(clock(ahead(), 20, 0), 50, time.Hour), short},
+		"a clock moves too little":          {moves(10.5, 4*time.Second), assumed},
+		"a clock moves backwards":           {moves(10.5, -time.Hour), assumed},
+		"a clock moves late":                {moves(55, time.Hour), short},
+		"another fault deposes the leader": {
+			cut(aroundN1).changed(flaps).command(run.KindPause, 14, 16, nil).led(15, "n2"), assumed,
+		},
+		"calls are delayed":               {delayed(60), effective},
+		"calls are delayed only at first": {delayed(30), assumed},
+		"a disk":                          {fault(run.KindFullDisk), assumed},
 	} {
 		t.Run(name, func(t *testing.T) {
 			in := c.sketch.input()
@@ -185,6 +196,19 @@ func TestEffectOfCommands(t *testing.T) {
 			require.Equal(t, c.effect == refuted, strings.Contains(story.String(), "did not take effect"), &story)
 			require.Equal(t, c.effect == assumed, strings.Contains(story.String(), "(assumed)"), &story)
 		})
+	}
+}
+
+func TestOnlyAnOptionalFaultMayBeUnseen(t *testing.T) {
+	for _, isOptional := range []bool{false, true} {
+		for _, pollsSawIt := range []bool{false, true} {
+			s := commanded(persistentSketch()).command(run.KindIsolate, 10, 11, aroundN1)
+			s.examined().Bit = pollsSawIt
+			s.in.Run.Details = fmt.Appendf(nil, `{"file": "my.yaml", "plan": [{}, {}, {"fault": {"optional": %t}}, {}]}`,
+				isOptional)
+			v := verdictOn(t, Judge(t.Context(), s.input(), nil), Exercised)
+			require.Equal(t, isOptional, v.Outcome == Holds, v.Reason)
+		}
 	}
 }
 

@@ -48,7 +48,7 @@ func (g guarantee) Check(ctx context.Context, in Input) Verdict {
 // are left out if they are undecided.
 //
 // A run in which a server exited unexpectedly, or after a fault of its disk, always gets a verdict on Running. One in
-// which calls never recovered gets one on Available. A run of programs that use the Antithesis SDK always gets
+// which a path stopped for good gets one on Available. A run of programs that use the Antithesis SDK always gets
 // one on Asserted. The verdicts on the input's Objectives come last. The known failures of the input's Run set
 // Verdict.Known and Incident.Known.
 func Judge(ctx context.Context, in Input, expected map[Property]Outcome) []Verdict {
@@ -60,6 +60,7 @@ func judge(ctx context.Context, in history.Input, expected map[Property]Outcome,
 	known := map[Property]bool{}
 	effective, idle := facts.FaultsByEffect(in.Plan)
 	strict, skipsSteps := stricter(in), len(exercise.SkippedSteps(in)) > 0
+	ofAvailable, needsAvailable := unnamedAvailable(in)
 	for _, checker := range guarantees {
 		known[checker.property] = true
 		outcome, named := expected[checker.property]
@@ -72,7 +73,8 @@ func judge(ctx context.Context, in history.Input, expected map[Property]Outcome,
 			outcome = Holds // no scenario may expect that its faults do nothing
 		case checker.property == Running && outcome == "" && anyExit:
 			outcome = Holds
-		case checker.property == Available && outcome == "" && needsAvailable(in):
+		case checker.property == Available && outcome == "" && needsAvailable:
+			checker = ofAvailable
 			outcome = Holds
 		case checker.property == Asserted && !named && servers.Asserts(in):
 			outcome = servers.AssertedByDefault(in, expected)

@@ -31,6 +31,14 @@ func (s *sketch) losingLeaders(delay time.Duration) *sketch {
 	return s
 }
 
+// electingWithin gives the system the traits of muster's node, and has its nodes log an election timeout.
+func (s *sketch) electingWithin(milliseconds float64) *sketch {
+	for _, e := range s.in.Events {
+		e.Attributes["election_timeout_ms"] = milliseconds
+	}
+	return s.promising()
+}
+
 func TestAPathThatStopsForGoodNeverPasses(t *testing.T) {
 	const ms = time.Millisecond
 	all := func() *sketch { return stopsAt20("n1", "n2", "n3") }
@@ -40,8 +48,9 @@ func TestAPathThatStopsForGoodNeverPasses(t *testing.T) {
 		sketch *sketch
 		want   Outcome
 	}{
-		"a leader is promised":     {all().losingLeaders(350 * ms).promising(), Violated},
-		"the links are too slow":   {all().losingLeaders(400 * ms).promising(), Undecided},
+		"a leader is promised":     {all().losingLeaders(350 * ms).electingWithin(1000), Violated},
+		"the links are too slow":   {all().losingLeaders(400 * ms).electingWithin(1000), Undecided},
+		"the timeout is too short": {all().losingLeaders(300 * ms).electingWithin(500), Undecided},
 		"no leader is promised":    {all().losingLeaders(260 * ms), Undecided},
 		"the links are impaired":   {all().losingLeaders(5000 * ms), Undecided},
 		"one link is cut":          {all().onLinks(run.KindPartition, 20, 0, "n1", "n2"), Undecided},

@@ -346,6 +346,7 @@ func (e *Execution) inject(ctx context.Context, number int, fault Fault) error {
 				hiddenError{err, e.recorder.Secrets()})
 		default:
 			record.Sides, record.Links, record.Drift = injection.Sides, linksOf(injection.Ways), injection.Drift
+			record.Offset = injection.Offset
 			record.Delay, record.Share, record.Period = injection.Delay, injection.Share, injection.Period
 			record.Port, record.UDP = injection.Port, injection.UDP
 			record.HalfOpen = injection.HalfOpen

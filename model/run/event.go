@@ -18,7 +18,8 @@ const (
 	// after a collection, the number of addresses of persistent instances, and the sizes of the tables that are empty
 	// while the node has no clients.
 	EventNodeUsage = "node.usage"
-	// EventRaftState {state: follower|candidate|leader|shutdown, term}: this node's own Raft state changed.
+	// EventRaftState {state: follower|candidate|leader|shutdown, term, election_timeout_ms}: this node's own Raft state
+	// changed.
 	EventRaftState = "raft.state"
 	// EventRaftLeader {leader: "ip:port" or "", term}: this node's view of the leader changed.
 	EventRaftLeader = "raft.leader"

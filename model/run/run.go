@@ -284,8 +284,10 @@ type Injection struct {
 	// sends to over an affected link. Runs of older builds have neither.
 	Sides [][]string          `json:"sides,omitempty"`
 	Links map[string][]string `json:"links,omitempty"`
-	// Delay, Drift and Share are the fault's parameters, if it has them. Period is the cycle of an intermittent fault.
+	// Delay, Offset, Drift and Share are the fault's parameters, if it has them. Period is the cycle of an intermittent
+	// fault.
 	Delay  time.Duration `json:"delay_ns,omitempty"`
+	Offset time.Duration `json:"offset_ns,omitempty"`
 	Drift  float64       `json:"drift_ppm,omitempty"`
 	Share  float64       `json:"share,omitempty"`
 	Period time.Duration `json:"period_ns,omitempty"`

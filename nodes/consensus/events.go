@@ -36,7 +36,8 @@ func (n *Node) watch() {
 }
 
 func (n *Node) logState(state raft.RaftState) {
-	n.config.Logger.Info(run.EventRaftState, "state", stateName(state), "term", n.raft.CurrentTerm())
+	n.config.Logger.Info(run.EventRaftState, "state", stateName(state), "term", n.raft.CurrentTerm(),
+		"election_timeout_ms", n.config.ElectionTimeout.Milliseconds())
 }
 
 func (n *Node) logLeader(leader raft.ServerID) {

@@ -11,7 +11,8 @@ import (
 )
 
 // examineClocks follows the clocks that the stage's polls have read. It confirms a fault that has moved all its clocks.
-// A time server ends that fault if it moves one back.
+// A step counts only if it is on time, and reaches half of the planned offset. A time server ends the fault if it moves a
+// clock back.
 func examineClocks(in history.Input, s run.Injection, during period) (found finding) {
 	for _, node := range s.Machines {
 		var before, moved, back time.Duration
@@ -24,9 +25,12 @@ func examineClocks(in history.Input, s run.Injection, during period) (found find
 			case e.T <= s.At:
 				before = offset
 				wasRead = true
-			case (offset - before).Abs() >= run.ClockResolution:
+			case isAsPlanned(s, offset-before):
+				if moved == 0 && s.Offset != 0 && s.Period == 0 && e.T > during.From+in.Bounds.Sync {
+					late := fmt.Sprintf("began late: the clock of %s moved only at %s", node, words.Tenths(e.T))
+					found.shortfall = cmp.Or(found.shortfall, late)
+				}
 				moved = offset - before
-				back = 0
 			case moved != 0 && s.Period == 0:
 				back = cmp.Or(back, e.T)
 			}
@@ -44,4 +48,10 @@ func examineClocks(in history.Input, s run.Injection, during period) (found find
 		}
 	}
 	return found
+}
+
+// isAsPlanned reports whether a clock has moved as far as a fault should have moved it.
+func isAsPlanned(s run.Injection, moved time.Duration) bool {
+	isStep := s.Offset != 0 && s.Period == 0
+	return moved.Abs() >= run.ClockResolution && (!isStep || float64(moved)/float64(s.Offset) >= 0.5)
 }

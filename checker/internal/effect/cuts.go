@@ -24,14 +24,15 @@ type cut struct {
 // list confirm it. One that a node lists beyond the cut ends it, or refutes it if nothing has confirmed it by then.
 func examineCut(in history.Input, s run.Injection, during period) finding {
 	sinceStart := facts.Span{From: s.At, To: during.To}
+	elects := func(within facts.Span) bool { return hasElection(in, within) }
 	switch {
-	case s.Period != 0 && hasElection(in, sinceStart): // writes are meant to pass
+	case s.Period != 0 && slices.ContainsFunc(sinceStart.Without(otherFaults(in, s)), elects): // writes are meant to pass
 		return finding{confirmation: "a node's role or term changed"}
 	case s.Period != 0 || s.Partial():
 		return finding{}
 	}
 	c := cut{Injection: s, nodes: in.Run.Nodes()}
-	if !in.Traits().ReadsAnyReplica && !hasElection(in, sinceStart) { // a node may get its lists from a follower
+	if !in.Traits().ReadsAnyReplica && !elects(sinceStart) { // a node may get its lists from a follower
 		c.leader = leaderAt(in, s.At)
 	}
 	all := newVersions(in, during.Span)
@@ -113,6 +114,16 @@ func (c cut) reachable(from string) []string {
 		}
 	}
 	return found
+}
+
+// otherFaults returns the periods in which faults other than one, or the elections after them, may change a role.
+func otherFaults(in history.Input, own run.Injection) (all []facts.Span) {
+	for _, s := range in.Plan.Strikes {
+		if isOwn := s.At == own.At && s.Text == own.Text; !isOwn && s.Skipped == "" && s.Harms() {
+			all = append(all, facts.Span{From: s.At, To: min(facts.InForce(s).To, in.End()) + in.Bounds.Sync})
+		}
+	}
+	return facts.Joined(all)
 }
 
 // hasElection reports whether a node reported another role or term within a period.

@@ -55,12 +55,11 @@ func Verified(in history.Input) run.Plan {
 		case found.confirmation != "":
 			s.Bit = true
 			s.Evidence = found.confirmation
-		case !s.Bit: // the polls saw no change; after a cut, that may be a bug of the node
-			s.Refuted = s.Kind.Fault().Stops && !s.IsOptional // it may be too short for the polls
-		case !s.Kind.Fault().Stops: // polls see a stop, and cannot attribute anything else to a fault
-			s.Assumed = true
-			// Like an optional fault without an effect, this one only keeps a run from testing the whole claim.
-			if isOfEpisode := s.IsOptional && !in.Scenario().IsWritten(); !isOfEpisode {
+		case s.Kind.Fault().Stops: // polls see a stop, unless it is too short for them
+			s.Refuted = !s.Bit && !s.IsOptional
+		default: // polls cannot attribute anything else to a fault, and a bug of the node may hide a cut from them
+			s.Assumed = s.Bit
+			if !s.IsOptional {
 				found.shortfall = "may have had no effect: its commands succeeded, but nothing else shows it"
 			}
 		}

@@ -22,13 +22,9 @@ type Pace struct {
 	recovery time.Duration
 	// trips is how many round trips a change may take.
 	trips int
-	// leaderDelay is the longest delay of links at which the system promises to keep its leader.
-	leaderDelay time.Duration
+	// LeaderDelay is the longest delay of links at which the system promises to keep its leader, or to replace it.
+	LeaderDelay time.Duration
 }
-
-// LeaderDelay is the longest one-way delay between nodes at which a system with the trait AnyNodeServes keeps its
-// leader, and replaces a lost one.
-const LeaderDelay = 350 * time.Millisecond
 
 // slowdown is what a fault adds to the time that things take, together with the faults that are in force at its start.
 type slowdown struct {
@@ -104,11 +100,23 @@ func paceOf(in history.Input) Pace {
 			}
 		}
 	}
-	p := Pace{Slowdowns: all, recovery: in.Bounds.Converge, trips: facts.WriteTrips + in.Bounds.ExtraTrips}
-	if in.Traits().AnyNodeServes {
-		p.leaderDelay = LeaderDelay
+	return Pace{all, in.Bounds.Converge, facts.WriteTrips + in.Bounds.ExtraTrips, leaderDelayOf(in)}
+}
+
+// leaderDelayOf returns Pace.LeaderDelay. Only a system with the trait AnyNodeServes promises one: a share of the
+// shortest election timeout that its nodes log. Its other timeouts limit that.
+func leaderDelayOf(in history.Input) time.Duration {
+	const longestMillis, percent = 1000, 35
+	var timeouts []float64
+	for _, e := range in.Events {
+		if e.Name == run.EventRaftState {
+			timeouts = append(timeouts, float64(e.Number("election_timeout_ms")))
+		}
 	}
-	return p
+	if !in.Traits().AnyNodeServes || len(timeouts) == 0 {
+		return 0
+	}
+	return time.Duration(min(slices.Min(timeouts), longestMillis)) * time.Millisecond * percent / 100
 }
 
 // touchesClients reports whether a fault may affect a link of the clients.
@@ -196,7 +204,7 @@ func (p Pace) ExtraTime(period facts.Span, trips int) (longest time.Duration) {
 // promises otherwise, that is when the added time alone exceeds half of Bounds.Sync.
 func (p Pace) mayDepose(at time.Duration, b history.Bounds) bool {
 	p.Slowdowns = slices.DeleteFunc(slices.Clone(p.Slowdowns), func(s slowdown) bool {
-		return s.isSteady && s.delay <= p.leaderDelay
+		return s.isSteady && s.delay <= p.LeaderDelay
 	})
 	return 2*p.ExtraTime(facts.Span{From: at, To: at}, facts.WriteTrips) > b.Sync
 }

@@ -62,16 +62,14 @@ func Available(in history.Input, unrecovered []account.Outage, stopped conclude.
 		if o.Completed.Phase == model.OK && o.Invoked.T >= times.SettledAt {
 			served[history.NodeOf(o)] = true
 		}
-		failedAtNode := o.Completed.Error != model.ClosedConnection && o.Completed.T < times.End
+		failedAtNode := !facts.IsCutShort(o, times.End) && o.Completed.T < times.End
 		if o.Completed.Phase == model.OK || failedAtNode {
 			f.add(o) // otherwise the client ended it
 		}
 	}
 	f.reportUnrecovered(unrecovered)
-	if isJudged := f.checksAvailable || !stopped.Exists(); isJudged {
-		result.Evidence = f.evidence
-		result.Incidents = append(f.outages.Incidents(), incident.Episodes(verdict.Wrong, "", f.wrongAnswers)...)
-	}
+	result.Evidence = f.evidence
+	result.Incidents = append(f.outages.Incidents(), incident.Episodes(verdict.Wrong, "", f.wrongAnswers)...)
 	idle := slices.DeleteFunc(slices.Clone(members), func(node string) bool { return served[node] })
 	var ending conclude.Doubt
 	if len(idle) > 0 || len(members) == 0 {
@@ -88,7 +86,7 @@ func Available(in history.Input, unrecovered []account.Outage, stopped conclude.
 	unconfirmed, untried := f.missingWitnesses()
 	ending = cmp.Or(ending, untried)
 	switch {
-	case len(result.Evidence) > 0:
+	case len(f.evidence) > 0:
 		result = conclude.Violated(result, verdict.CauseRefused,
 			"nodes keep failing requests that they must serve, in %s",
 			words.Counted(len(f.evidence), "case"))

@@ -84,7 +84,8 @@ func findPeerTimeouts(in history.Input) peerTimeouts {
 		}
 	}
 	p.suspicions = facts.Joined(p.suspicions)
-	votes := recovering(slices.Concat(reach.PeersBehind(in, reach.LeaderDelay+1), reach.DisksBehind(in, slowVotes)))
+	farVoters := reach.PeersBehind(in, max(farPeers, g.LeaderDelay+1))
+	votes := recovering(slices.Concat(farVoters, reach.DisksBehind(in, slowVotes)))
 	if len(votes) > 0 {
 		for _, election := range elections(g, in.Events) {
 			p.slowElections = append(p.slowElections, election.Within(votes)...)
