@@ -204,8 +204,8 @@ func TestOnlyAnOptionalFaultMayBeUnseen(t *testing.T) {
 		for _, pollsSawIt := range []bool{false, true} {
 			s := commanded(persistentSketch()).command(run.KindIsolate, 10, 11, aroundN1)
 			s.examined().Bit = pollsSawIt
-			s.in.Run.Details = fmt.Appendf(nil, `{"file": "my.yaml", "plan": [{}, {}, {"fault": {"optional": %t}}, {}]}`,
-				isOptional)
+			s.in.Run.Details = fmt.Appendf(nil,
+				`{"file": "my.yaml", "plan": [{}, {}, {"fault": {"optional": %t}}, {}]}`, isOptional)
 			v := verdictOn(t, Judge(t.Context(), s.input(), nil), Exercised)
 			require.Equal(t, isOptional, v.Outcome == Holds, v.Reason)
 		}

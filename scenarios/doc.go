@@ -22,5 +22,4 @@
 //	the list of the node's deliberate bugs         defects.go
 //	how random faults are drawn                    planner.go, drawings.go
 //	the search for failures                        explore/search.go
-//	how a failure is reduced                       shrink/shrink.go
 package scenarios

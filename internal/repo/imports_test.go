@@ -59,7 +59,7 @@ var exceptions = []exception{
 	},
 	{
 		from: []string{
-			"scenarios", "scenarios/foreign", "internal/system", "internal/system/fit", "internal/system/storecase",
+			"scenarios", "internal/system", "internal/system/fit", "internal/system/storecase",
 		},
 		to: "checker",
 		reason: "released fields of a scenario have the checker's types, a run records its tolerances, and " +

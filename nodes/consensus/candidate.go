@@ -49,8 +49,8 @@ func (t *transport) noteRival(request any) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if own := t.campaign.request; own != nil && rival.Term >= own.Term {
-		rank := cmp.Or(cmp.Compare(rival.LastLogTerm, own.LastLogTerm), cmp.Compare(rival.LastLogIndex, own.LastLogIndex),
-			bytes.Compare(own.ID, rival.ID))
+		rank := cmp.Or(cmp.Compare(rival.LastLogTerm, own.LastLogTerm),
+			cmp.Compare(rival.LastLogIndex, own.LastLogIndex), bytes.Compare(own.ID, rival.ID))
 		t.campaign.isOutranked = t.campaign.isOutranked || rank > 0
 	}
 }

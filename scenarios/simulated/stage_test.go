@@ -86,7 +86,7 @@ func TestUnknownFaultIsRefused(t *testing.T) {
 	defer stage.Close()
 	_, err := stage.Boot(t.Context(), scenarios.Deployment{
 		Cluster: scenarios.Nodes(1), Load: short().Load, Folder: run.Folder(t.TempDir()),
-	}, nil)
+	}, new(scenarios.Recorder))
 	require.NoError(t, err)
 	_, err = stage.Strike(t.Context(), scenarios.Injection{Kind: "flood", Machines: []string{"n1"}})
 	require.ErrorIs(t, err, scenarios.ErrUnsupported)

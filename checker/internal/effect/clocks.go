@@ -11,8 +11,8 @@ import (
 )
 
 // examineClocks follows the clocks that the stage's polls have read. It confirms a fault that has moved all its clocks.
-// A step counts only if it is on time, and reaches half of the planned offset. A time server ends the fault if it moves a
-// clock back.
+// A step counts only if it is on time, and reaches half of the planned offset. A time server ends the fault if it
+// moves a clock back.
 func examineClocks(in history.Input, s run.Injection, during period) (found finding) {
 	for _, node := range s.Machines {
 		var before, moved, back time.Duration

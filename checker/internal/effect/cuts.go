@@ -26,8 +26,8 @@ func examineCut(in history.Input, s run.Injection, during period) finding {
 	sinceStart := facts.Span{From: s.At, To: during.To}
 	elects := func(within facts.Span) bool { return hasElection(in, within) }
 	switch {
-	case s.Period != 0 && slices.ContainsFunc(sinceStart.Without(otherFaults(in, s)), elects): // writes are meant to pass
-		return finding{confirmation: "a node's role or term changed"}
+	case s.Period != 0 && slices.ContainsFunc(sinceStart.Without(otherFaults(in, s)), elects):
+		return finding{confirmation: "a node's role or term changed"} // writes are meant to pass
 	case s.Period != 0 || s.Partial():
 		return finding{}
 	}

@@ -59,7 +59,8 @@ func WithStandings(whole history.Input, verdicts []verdict.Verdict) []account.Ou
 		if o.Standing == account.WithinBound && 2*byDesign > o.Calls {
 			o.Standing = account.ByDesign
 		}
-		if isBenign := o.Standing == account.ByDesign || o.Standing == account.WithinBound; isBenign && isStop(whole, *o) {
+		isBenign := o.Standing == account.ByDesign || o.Standing == account.WithinBound
+		if isBenign && isStop(whole, *o) {
 			o.Standing = account.NotJudged
 		}
 		if o.NeverRecovered && o.Standing != account.Excused {

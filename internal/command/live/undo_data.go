@@ -60,7 +60,8 @@ func (o UndoOffer) remove(ctx context.Context, d remains.Data) error {
 		return err
 	}
 	if login := d.HashLogin(cluster.Access); login != "" && login != d.LoginHash && len(o.Target) == 0 {
-		return fmt.Errorf("the run may have had another login; to send this one to its cluster, add --target %s", addresses)
+		return fmt.Errorf("the run may have had another login; to send this one to its cluster, add --target %s",
+			addresses)
 	}
 	spec := source.Spec{Live: true, Registry: d.Registry, Login: o.Login}
 	spec, err = operated.WithTarget(ctx, spec, addresses)

@@ -27,7 +27,8 @@ func TestDefaultsOfAFileFollowTheRegistry(t *testing.T) {
 		require.NoError(t, err)
 		require.NoError(t, s.Validate())
 		for property := range s.Expect {
-			require.True(t, property == checker.Running || system.Registry(registry, "").Promises(property), "%s: %s", name, property)
+			isPromised := system.Registry(registry, "").Promises(property)
+			require.True(t, property == checker.Running || isPromised, "%s: %s", name, property)
 		}
 		require.Equal(t, system.Registry(registry, "").Promises(checker.Pushed), s.Load.Subscribers > 0, name)
 		bounds := s.Bounds.OrDefaults()
