@@ -160,6 +160,11 @@ func recountCell(t *testing.T, calls []model.Operation, c account.Column, cell a
 		assert.LessOrEqual(t, cell.Outage, longestPause, where)
 	}
 	isDense := len(failures)/2 >= 5 && cell.Failing >= 10*time.Second && cell.Path == account.Raft
+	var triedUntil time.Duration
+	for i := 0; i < len(failures); i += 2 { // an outage does not span a long time in which nobody called
+		isDense = isDense && (i == 0 || failures[i]-triedUntil < facts.LongOutage)
+		triedUntil = max(triedUntil, failures[i+1])
+	}
 	if isDense && len(successes) == 2 {
 		assert.InDelta(t, cell.Failing, cell.Outage, float64(time.Second), "%s: no call succeeded", where)
 	}
