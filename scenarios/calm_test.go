@@ -24,6 +24,7 @@ func TestRunsWithoutHarmfulFaultsShowNoHarm(t *testing.T) {
 	for name, file := range map[string]string{
 		"subscribers":    "lasts: 60s\nload: {ephemeral_clients: 8, subscribers: 6, operations_per_second: 5}",
 		"nacos1":         "lasts: 60s\nprofiles: [nacos1]\nload: {ephemeral_clients: 4, subscribers: 6}",
+		"late-starts":    "lasts: 40s\ncluster: {nodes: 5, start_within: 10s}\nload: {warm_up: 15s, subscribers: 3}",
 		"in-step":        "lasts: 25s\nload: {protocol: grpc, random_phases: false, failover_probe: 250ms}",
 		"reconnections":  "lasts: 40s\nload: {protocol: grpc, variety: {providers: 3, consumers: 2, pace: 300ms}}",
 		"two-roll-calls": "load: {protocol: grpc}\nplan: [{at: 15s, for: 70s, kind: slow-link, delay: 1ms}]",

@@ -68,12 +68,25 @@ func Steady(_ context.Context, in history.Input) verdict.Verdict {
 // undisturbed says when nothing explains a failure.
 type undisturbed struct {
 	*reach.Groups
-	// explained are the periods of delays, and of the elections that an operator has asked for.
+	// explained are the periods of delays, of first starts, and of the elections that an operator has asked for.
 	explained []facts.Span
 }
 
 func undisturbedIn(in history.Input) undisturbed {
-	return undisturbed{reach.Of(in), facts.Joined(slices.Concat(history.Handovers(in, in.Bounds.Elect), delays(in)))}
+	explained := slices.Concat(history.Handovers(in, in.Bounds.Elect), delays(in), firstStarts(in))
+	return undisturbed{reach.Of(in), facts.Joined(explained)}
+}
+
+// firstStarts returns the periods in which a request may fail because it was sent before muster had started its node.
+func firstStarts(in history.Input) (periods []facts.Span) {
+	hasStarted := map[string]bool{}
+	for _, e := range in.Events {
+		if e.Name == run.EventNodeStart && !hasStarted[e.Machine] {
+			hasStarted[e.Machine] = true
+			periods = append(periods, facts.Span{From: e.T, To: e.T + in.Bounds.Sync})
+		}
+	}
+	return periods
 }
 
 // delays returns the periods in which a fault changes the speed of a cluster that may still count as calm, and the time
