@@ -35,7 +35,7 @@ func newSubscriber(w *worker.Worker, load model.Load, service model.Service) (ac
 		return s, w.Connect(service.Namespace, nil)
 	}
 	phase := pollingPhase(w, load)
-	s.first = s.first.Add(time.Duration(phase*float64(time.Second)))
+	s.first = s.first.Add(time.Duration(phase * float64(time.Second)))
 	return s, w.PollFromStart(phase)
 }
 
