@@ -71,7 +71,9 @@ func (r *Registry) ApplyReceipt(receipt Receipt) {
 		})
 		return
 	}
-	p := ServicePublished{Service: key, Published: *receipt.Instance, RegisteredFor: receipt.Age, Serial: receipt.Serial}
+	p := ServicePublished{
+		Service: key, Published: *receipt.Instance, RegisteredFor: receipt.Age, Serial: receipt.Serial,
+	}
 	if !r.renewIfKnown(id, p, heardAt) {
 		time.AfterFunc(receiptDelay, func() {
 			if r.publishIfMissed(id, p, heardAt) {
