@@ -70,7 +70,7 @@ func (e *Execution) startRecorder() (err error) {
 	if e.recorder, err = newRecorder(e.folder, e.header); err != nil {
 		return fmt.Errorf("run folder: %w", err)
 	}
-	e.recorder.knownTexts = loggedTexts(e.scenario.Known)
+	e.recorder.knownTexts = knownTexts(e.scenario.Known)
 	e.recorder.Hide(applications.Secrets(e.revealed))
 	return nil
 }

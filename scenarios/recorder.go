@@ -27,7 +27,7 @@ type Recorder struct {
 	// hidden are the secrets of Hide, and secrets is their set. What occurs in knownTexts is not among them.
 	hidden     []secret.Secret
 	secrets    *secret.Set
-	knownTexts string
+	knownTexts []string
 	parser     records.Parser
 	output     output
 	exits      []exit
@@ -154,8 +154,12 @@ func (r *Recorder) Printed(machine string, line run.LogLine) {
 	event, isEvent := run.ParseNodeEvent(machine, line)
 	isApplication := r.watched.roleOf(machine) != ""
 	shown := line
-	if isOwn := isEvent && !isApplication && ownEvent.MatchString(event.Name); !isOwn && r.secrets != nil {
+	if isEvent && !isApplication && checker.ReadEvents.MatchString(event.Name) {
+		shown.Text = r.secrets.HideFields(line.Text, checker.ReadAttributes)
+	} else {
 		shown.Text = r.secrets.Hide(line.Text)
+	}
+	if shown.Text != line.Text {
 		event, isEvent = run.ParseNodeEvent(machine, shown)
 	}
 	if isApplication {
@@ -233,7 +237,7 @@ func (r *Recorder) Delayed(delay run.Delay) {
 func (r *Recorder) Asserted(a run.Assertion) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	a.Details = r.secrets.Hide(a.Details)
+	a.Details = r.secrets.HideFields(a.Details, checker.ReadDetails)
 	r.note(r.output.assertion(a))
 }
 

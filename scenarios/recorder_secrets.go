@@ -3,17 +3,25 @@ package scenarios
 import (
 	"regexp"
 	"slices"
+	"strings"
 
+	"muster/checker"
+	"muster/internal/stage/postmortem"
 	"muster/model/run"
 	"muster/model/secret"
 )
 
-// Hide adds secrets that the programs may repeat. A stage calls it before they start.
+// Hide adds secrets that the programs may repeat. A stage calls it before they start. The words that
+// checkers read stay, so that hiding changes no verdict.
 func (r *Recorder) Hide(secrets []secret.Secret) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	r.hidden = slices.Concat(r.hidden, secret.Except(secrets, r.knownTexts))
-	r.secrets = secret.NewSet(r.hidden...)
+	r.hidden = slices.Concat(r.hidden, secret.Except(secrets, strings.Join(r.knownTexts, "\n")))
+	spared := checker.ReadWords() + "|" + postmortem.CauseWords()
+	for _, text := range r.knownTexts {
+		spared += "|" + regexp.QuoteMeta(text)
+	}
+	r.secrets = secret.NewSet(r.hidden...).Sparing(regexp.MustCompile(spared))
 }
 
 // Secrets returns those of Hide, or nil if there are none.
@@ -23,16 +31,13 @@ func (r *Recorder) Secrets() *secret.Set {
 	return r.secrets
 }
 
-// loggedTexts returns the texts that checkers look for in the logs, to recognize known failures.
-func loggedTexts(known run.Known) (texts string) {
+// knownTexts returns the texts by which checkers recognize known failures.
+func knownTexts(known run.Known) (texts []string) {
 	for _, failure := range known.Failures {
-		texts += failure.Logged + "\n" + failure.Since.Logged + "\n"
+		texts = append(texts, failure.Logged, failure.Since.Logged, strings.TrimSuffix(failure.Subject, "*"))
 	}
-	return texts
+	return slices.DeleteFunc(texts, func(text string) bool { return text == "" })
 }
-
-// ownEvent matches the names of the events of muster's own programs. Checkers read them, and they hold no secret.
-var ownEvent = regexp.MustCompile(`^(node|raft|member|distro|instance|client|failpoint|workload)\.[a-z.-]+$`)
 
 // hiddenError is an error whose text lacks the secrets.
 type hiddenError struct {

@@ -11,6 +11,8 @@ package secret
 
 import (
 	"cmp"
+	"encoding/json"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -36,6 +38,8 @@ type Set struct {
 	wholes  []whole
 	parts   map[string]string
 	longest int
+	// spared, unless it is nil, matches the texts that are never hidden.
+	spared *regexp.Regexp
 }
 
 // whole is a form of a secret.
@@ -93,6 +97,40 @@ func NewSet(secrets ...Secret) *Set {
 	return s
 }
 
+// Sparing returns a set that leaves the matches of a pattern as they are, even if a secret equals a part of one.
+func (s *Set) Sparing(pattern *regexp.Regexp) *Set {
+	if s == nil {
+		return nil
+	}
+	s = new(*s)
+	s.spared = pattern
+	return s
+}
+
+// HideFields is like Hide, but a JSON object remains one. It keeps the fields whose names match a pattern.
+func (s *Set) HideFields(text string, kept *regexp.Regexp) string {
+	var fields map[string]json.RawMessage
+	if hidden := s.Hide(text); hidden == text || json.Unmarshal([]byte(text), &fields) != nil {
+		return hidden
+	}
+	shown := map[string]any{}
+	for _, name := range slices.Sorted(maps.Keys(fields)) {
+		if kept.MatchString(name) {
+			shown[name] = fields[name]
+			continue
+		}
+		lead := `"` + name + `":` // a single character is hidden only after its name
+		value := s.HideFrom(lead+string(fields[name]), len(lead))
+		name = strings.TrimSuffix(strings.TrimPrefix(s.Hide(lead), `"`), `":`)
+		shown[name] = value
+		if json.Valid([]byte(value)) {
+			shown[name] = json.RawMessage(value)
+		}
+	}
+	encoded, _ := json.Marshal(shown) // each value is valid
+	return string(encoded)
+}
+
 // Hide returns a text with each secret replaced.
 func (s *Set) Hide(text string) string { return s.HideFrom(text, 0) }
 
@@ -102,6 +140,11 @@ func (s *Set) HideFrom(text string, offset int) string {
 	found := s.matchesIn(text)
 	if len(found) == 0 {
 		return text[offset:]
+	}
+	if s.spared != nil {
+		for _, spared := range s.spared.FindAllStringIndex(text, -1) {
+			found = outside(found, spared[0], spared[1])
+		}
 	}
 	slices.SortStableFunc(found, func(a, b match) int { return cmp.Or(a.from-b.from, b.to-a.to) })
 	var hidden strings.Builder
@@ -131,6 +174,19 @@ func (s *Set) Lookbehind() int {
 type match struct {
 	from, to    int
 	replacement string
+}
+
+// outside returns the parts of some matches that are not in a range.
+func outside(matches []match, from, to int) (parts []match) {
+	for _, m := range matches {
+		if m.from < from {
+			parts = append(parts, match{m.from, min(m.to, from), m.replacement})
+		}
+		if m.to > to {
+			parts = append(parts, match{max(m.from, to), m.to, m.replacement})
+		}
+	}
+	return parts
 }
 
 func (s *Set) matchesIn(text string) (found []match) {

@@ -28,6 +28,9 @@ type Exit struct {
 	Reason string `json:"reason"`
 }
 
+// ExitWords is a pattern for all that the methods of Exit read in a reason.
+const ExitWords = `exit status \d+|signal: (terminated)?|panic: (runtime error: )?|fatal error: `
+
 // crashed matches the reasons that the stages give for an end that a program did not choose: a panic or a fatal error
 // of Go's runtime, a signal, or a status from 129 to 159. Shells report signals in that range, and simulated machines
 // report a trap (134) and an endless loop (152).

@@ -183,7 +183,7 @@ func leasesOf(in history.Input) (leases []*storeLease, reads []*model.Operation)
 // renew records an attempt to renew the lease.
 func (l *storeLease) renew(o *model.Operation) {
 	switch ttl := l.grant.Invoked.Data.TTL; {
-	case refusedFor(o, "not found"):
+	case refusedFor(o, NotFound):
 		l.refused = earlierRecord(l.refused, &o.Completed)
 	case o.Completed.Phase == model.OK:
 		if o.Completed.T < l.renewed.Invoked.T+ttl {

@@ -194,9 +194,12 @@ func failedCompare(o *model.Operation) bool {
 		return false
 	}
 	compares := o.Invoked.Data.Expect != nil || o.Invoked.Data.Old != nil
-	differed := resultOf(o).Mismatch || refusedFor(o, "has another revision")
+	differed := resultOf(o).Mismatch || refusedFor(o, OtherRevision)
 	return compares && differed
 }
+
+// The usual reasons for refusing a renewal and a conditional write.
+const NotFound, OtherRevision = "not found", "has another revision"
 
 // refusedFor reports whether an operation was refused for the reason that is usual for its call: its error has that
 // text, or there is none. Other refusals, such as that of a server that is not the leader, say nothing about the data.

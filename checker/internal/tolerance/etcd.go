@@ -61,10 +61,10 @@ func pausesFollowers(in history.Input, pause run.Injection) (spared bool) {
 	return spared
 }
 
-// etcdRefusal is part of the panic by which etcd's Raft library rejects a log that lacks committed entries.
-const etcdRefusal = "Was the raft log corrupted, truncated, or lost?"
+// EtcdRefusal is part of the panic by which etcd's Raft library rejects a log that lacks committed entries.
+const EtcdRefusal = "Was the raft log corrupted, truncated, or lost?"
 
 // refusesData is the rule of ExitAfterDataLoss.
 func refusesData(exit history.Exit) bool {
-	return !exit.Crashed() || strings.Contains(exit.Reason, etcdRefusal)
+	return !exit.Crashed() || strings.Contains(exit.Reason, EtcdRefusal)
 }

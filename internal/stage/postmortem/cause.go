@@ -12,6 +12,11 @@ var (
 	errorLevel = regexp.MustCompile(`\[(ERR|ERROR|FTL|FATAL)\]|(?i:\blevel"?[:=]"?(error|fatal)\b)`)
 )
 
+// CauseWords returns a pattern for the fixed words by which Cause and PanicSite find their lines.
+func CauseWords() string {
+	return infoLevel.String() + "|" + errorLevel.String() + `|"(?i:msg|message|err|error)":|^goroutine |^panic\(|^runtime[./]`
+}
+
 // Cause returns the line that best explains an exit: the last one, or the error before it if that line only informs.
 // Of a line in JSON with a message and an error, it returns only those. The output must not be empty.
 func Cause(output []string) string {
