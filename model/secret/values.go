@@ -19,10 +19,11 @@ const Mark = "…"
 var Masked Replacer = func(_, _ string) string { return Mark }
 
 var (
-	// pieces capture the values of a form, of cookies and of YAML; the texts of XML; the password of a login; and what
-	// follows a scheme such as Bearer.
+	// pieces capture the values of a form, of cookies and of YAML; the strings of JSON that is not valid as a whole; the
+	// texts of XML; the password of a login; and what follows a scheme such as Bearer.
 	pieces = []*regexp.Regexp{
 		regexp.MustCompile(`(?P<name>[\w.-]+)(?:=|: +)["']?(?P<value>[^\s,;&"'=][^\s,;&"']*)`),
+		regexp.MustCompile(`"(?P<name>[\w.-]+)"\s*:\s*"(?P<value>(?:[^"\\]|\\.)+)"`),
 		regexp.MustCompile(`<(?P<name>[\w:.-]+)[^<>]*>(?P<value>[^<]+)`),
 		regexp.MustCompile(`^[^\s:/]+:(?P<value>[^/].*)$|//[^:/@]*:(?P<value>.+)@|//(?P<value>[^:/@]+)@`),
 		regexp.MustCompile(`^[^\s:/]+:(?P<value>[^/].*)@`),
@@ -38,6 +39,24 @@ var (
 func Collect(visit func(Replacer)) (secrets []Secret) {
 	visit(func(name, value string) string {
 		secrets = append(secrets, secretsIn(name, value)...)
+		return value
+	})
+	return secrets
+}
+
+// filler stands for a placeholder while a value is divided. As a number, it is valid in JSON with and without quotes.
+var filler = regexp.MustCompile("70707070707070707")
+
+// CollectAround is like Collect for values with placeholders, which are not secret.
+func CollectAround(placeholder *regexp.Regexp, visit func(Replacer)) (secrets []Secret) {
+	visit(func(name, value string) string {
+		for _, piece := range secretsIn(name, placeholder.ReplaceAllString(value, filler.String())) {
+			if filler.MatchString(piece.Value) {
+				secrets = append(secrets, Collect(func(collect Replacer) { collect.Around(filler)(piece.Name, piece.Value) })...)
+			} else {
+				secrets = append(secrets, piece)
+			}
+		}
 		return value
 	})
 	return secrets

@@ -62,7 +62,7 @@ func Reveal(a model.Applications) (model.Applications, error) {
 
 // Secrets returns what to hide in the output of revealed applications.
 func Secrets(a model.Applications) []secret.Secret {
-	all := secret.Collect(func(collect secret.Replacer) { replaced(a, collect.Around(notSecret)) })
+	all := secret.CollectAround(notSecret, func(collect secret.Replacer) { replaced(a, collect) })
 	return secret.Except(all, strings.Join([]string{a.Service, run.RoleProvider, run.RoleConsumer}, " "))
 }
 

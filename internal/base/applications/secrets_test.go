@@ -11,6 +11,7 @@ import (
 
 	"muster/internal/base/vault"
 	"muster/model"
+	"muster/model/secret"
 )
 
 func TestHiddenValuesAreRevealed(t *testing.T) {
@@ -41,6 +42,18 @@ func TestHiddenValuesAreRevealed(t *testing.T) {
 		got, err := Parse(is)
 		require.NoError(t, err)
 		assert.Equal(t, want, got)
+	}
+}
+
+func TestFieldsAreFoundBesidePlaceholders(t *testing.T) {
+	for _, config := range []string{
+		`{"etcd":"{servers}","password":"hunter2pass"}`,
+		`{"etcd":{servers},"passwords":["hunter2pass"]}`,
+		`{"db":"pg://me:hunter2pass@{ip}:80"}`,
+		`{ {servers} "password":"hunter2pass"}`,
+	} {
+		secrets := secret.NewSet(Secrets(model.Applications{Provider: "CONFIG='" + config + "' ./shop"})...)
+		assert.Equal(t, "login failed for …", secrets.Hide("login failed for hunter2pass"), config)
 	}
 }
 

@@ -154,7 +154,7 @@ func (f *File) Builds() bool { return !f.Live || len(f.Executable) == 0 }
 // StartHash identifies the settings that affect a run, apart from its scenario and its programs. If the file has
 // secrets, a plus sign and their hash with the user's key follow.
 func (f *File) StartHash() string {
-	s := f.replacedStart(secret.Masked)
+	s := f.replacedStart(secret.Masked.Around(action))
 	shared := hash(s.executable, f.Ports, s.arguments, s.environment, f.Templates, f.StartInterval, f.Log)
 	if shared == hash(f.Executable, f.Ports, f.Arguments, f.Environment, f.Templates, f.StartInterval, f.Log) {
 		return shared

@@ -20,7 +20,6 @@ type start struct {
 // replacedStart returns the file's start with other values in its variables and URLs. A variable that names one of the
 // file's own files stays.
 func (f *File) replacedStart(replace secret.Replacer) start {
-	replace = replace.Around(action)
 	s := start{replace.Command(f.Executable), replace.Command(f.Arguments), maps.Clone(f.Environment)}
 	for _, name := range slices.Sorted(maps.Keys(f.Environment)) {
 		if _, isFile := f.Templates[f.Environment[name]]; !isFile {
@@ -32,5 +31,6 @@ func (f *File) replacedStart(replace secret.Replacer) start {
 
 // secrets returns what to hide in the output of the nodes.
 func (f *File) secrets() []secret.Secret {
-	return secret.Except(secret.Collect(func(collect secret.Replacer) { f.replacedStart(collect) }), f.Name)
+	all := secret.CollectAround(action, func(collect secret.Replacer) { f.replacedStart(collect) })
+	return secret.Except(all, f.Name)
 }
