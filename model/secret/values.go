@@ -111,6 +111,17 @@ func (replace Replacer) leaves(name string, decoded any) {
 	}
 }
 
+// Variables replaces the values in NAME=VALUE entries.
+func (replace Replacer) Variables(entries []string) (replaced []string) {
+	for _, entry := range entries {
+		if name, value, isValid := strings.Cut(entry, "="); isValid {
+			entry = name + "=" + replace.Variable(name, value)
+		}
+		replaced = append(replaced, entry)
+	}
+	return replaced
+}
+
 // OfEnvironment returns the secrets in an environment of NAME=VALUE entries. Each is shown as $NAME.
 func OfEnvironment(environment []string) (secrets []Secret) {
 	for _, entry := range environment {

@@ -12,6 +12,7 @@ import (
 
 	"muster/internal/base/visible"
 	"muster/internal/host/terminal"
+	"muster/model/secret"
 	"muster/sim"
 	"muster/sim/trace"
 )
@@ -19,6 +20,7 @@ import (
 // console prints the output and events of a world in time order.
 type console struct {
 	out     io.Writer
+	secrets *secret.Set       // hidden in all that programs say
 	colours map[string]string // by machine; nil for no colours
 	width   int               // length of the longest machine name
 	pending []consoleLine
@@ -43,8 +45,8 @@ const (
 var palette = []string{"\x1b[36m", "\x1b[33m", "\x1b[35m", "\x1b[32m", "\x1b[34m", "\x1b[31m"}
 
 // newConsole returns a console that prints to out. It uses colours on a terminal, unless NO_COLOR is set.
-func newConsole(out io.Writer, machines []machine) *console {
-	c := &console{out: out, ended: map[string]int{}}
+func newConsole(out io.Writer, machines []machine, secrets *secret.Set) *console {
+	c := &console{out: out, secrets: secrets, ended: map[string]int{}}
 	if screen := terminal.Screen(out); screen != nil && os.Getenv("NO_COLOR") == "" {
 		c.out, c.colours = screen, map[string]string{}
 	}
@@ -63,7 +65,7 @@ func (c *console) addOutput(line sim.Line) {
 	if line.Stream == 2 {
 		style = faint
 	}
-	c.add(line.At, line.Machine, style, line.Text)
+	c.add(line.At, line.Machine, style, c.secrets.Hide(line.Text))
 }
 
 // addDelay buffers a line about a delayed goroutine.
@@ -74,7 +76,7 @@ func (c *console) addDelay(d sim.Delay) {
 // addLoss buffers a line if a record says what a crash did to a file.
 func (c *console) addLoss(r trace.Record) {
 	if r.Kind == trace.DiskLoss {
-		c.add(r.At, r.Machine, bold, "— "+r.Text)
+		c.add(r.At, r.Machine, bold, "— "+c.secrets.Hide(r.Text))
 	}
 }
 
@@ -83,6 +85,7 @@ func (c *console) addAssertion(a sim.Assertion) {
 	if !a.Failed() {
 		return
 	}
+	a.Details = c.secrets.Hide(a.Details)
 	c.add(a.At, a.Machine, bold, "— "+strings.TrimPrefix(a.String(), a.Machine+": "))
 	if failure := fmt.Sprintf("%s (%s %q)", a.Machine, a.Kind, a.Message); !slices.Contains(c.failed, failure) {
 		c.failed = append(c.failed, failure)
@@ -103,7 +106,7 @@ func (c *console) addExits(world *sim.World) {
 		exit := m.Exit()
 		text := fmt.Sprintf("ended with exit code %d", exit.Code)
 		if exit.Reason != "" {
-			text += ": " + exit.Reason
+			text += ": " + c.secrets.Hide(exit.Reason)
 		}
 		if exit.Code != 0 || exit.Reason != "" {
 			c.failed = append(c.failed, fmt.Sprintf("%s (%s)", m.Name(), visible.OneLine(text)))

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -82,6 +83,9 @@ func hostName(pack string) string {
 	}
 	return name
 }
+
+// placeholder matches what expand replaces.
+var placeholder = regexp.MustCompile(`\{(n|ip|ip:\d+)\}`)
 
 // expand replaces {n}, {ip} and {ip:N} in texts, for the machine with the given number.
 func expand(texts []string, number, machines int) ([]string, error) {

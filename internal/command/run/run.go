@@ -17,6 +17,7 @@ import (
 	"muster/internal/host/progress"
 	"muster/internal/results/exit"
 	"muster/model/run"
+	"muster/model/secret"
 	"muster/scenarios/simulated"
 	"muster/sim"
 	"muster/sim/trace"
@@ -80,7 +81,8 @@ func (s Simulation) Run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	out := newConsole(s.Stdout, machines)
+	secrets := secret.NewSet(secret.CollectAround(placeholder, func(c secret.Replacer) { c.Variables(s.Env) })...)
+	out := newConsole(s.Stdout, machines, secrets)
 	options := sim.Options{Seed: s.Seed, Output: out.addOutput, Changed: out.addLoss}
 	if s.Trace != "" {
 		file, err := os.Create(s.Trace)
@@ -98,6 +100,9 @@ func (s Simulation) Run(ctx context.Context) error {
 		return err
 	}
 	defer world.Close()
+	if secrets != nil {
+		world.SetHide(secrets.Hide)
+	}
 	world.SetAsserted(out.addAssertion)
 	for i, m := range machines {
 		if err := ctx.Err(); err != nil {

@@ -12,6 +12,7 @@ import (
 	"muster/checker"
 	"muster/internal/harness/search"
 	"muster/internal/results/signature"
+	"muster/model/secret"
 	"muster/sim"
 	"muster/sim/disk"
 	"muster/sim/machine"
@@ -28,6 +29,8 @@ type Binary struct {
 	Flags, Arguments []string
 	// FullPath names the module's files in the tests' logs by their paths on this computer. It needs -test.fullpath.
 	FullPath bool
+	// Secrets are hidden in the output.
+	Secrets *secret.Set
 
 	disk *disk.Disk
 	// observe is that of each transcript.
@@ -132,7 +135,7 @@ func (b *Binary) execute(ctx context.Context, s Selection, c Case, patience time
 	if err != nil {
 		return nil, err
 	}
-	e := &execution{transcript: transcript{observe: b.observe}}
+	e := &execution{transcript: transcript{observe: b.observe, secrets: b.Secrets}}
 	probe, err := m.SetTestbed(machine.Testbed{
 		Dir: b.Source.onMachine(b.Source.Dir), Shuffle: c.Seed%2 == 0, Delays: c.Load, Missing: e.miss,
 	})
@@ -190,7 +193,7 @@ func (b *Binary) execute(ctx context.Context, s Selection, c Case, patience time
 		if exit.Code == 2 && exit.Reason == "" {
 			e.main.missing = "" // package flag has rejected an argument
 		}
-		cause := signature.Of(checker.Verdict{Cause: checker.CauseExited, Subject: exit.Reason}).Kind
+		cause := signature.Of(checker.Verdict{Cause: checker.CauseExited, Subject: b.Secrets.Hide(exit.Reason)}).Kind
 		e.abort(exit.At, cause, append(last, fmt.Sprint("exit status ", exit.Code)))
 	}
 	return e, nil

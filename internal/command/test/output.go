@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"muster/model/secret"
+
 	"muster/sim/machine"
 )
 
@@ -128,6 +130,8 @@ type transcript struct {
 
 	// observe, if not nil, is called when a top-level test starts, resumes or ends.
 	observe func(*Test)
+	// secrets are hidden in the output once it is parsed, so that no value changes a result.
+	secrets *secret.Set
 
 	current *Test // nil outside the tests
 	byName  map[string]*Test
@@ -174,7 +178,7 @@ func (s *transcript) active() *Test { return cmp.Or(s.current, &s.main) }
 const maxOutput, lastLines = 64 << 20, 10_000
 
 func (s *transcript) print(t *Test, line string) {
-	t.Output = append(t.Output, Item{Text: line})
+	t.Output = append(t.Output, Item{Text: s.secrets.Hide(line)})
 	if s.bytes += len(line) + 1; s.bytes > maxOutput && len(t.Output)%lastLines == 0 && len(t.Output) > lastLines {
 		cut := len(t.Output) - lastLines
 		subtests := slices.DeleteFunc(t.Output[:cut], func(i Item) bool { return i.Subtest == nil })
@@ -210,7 +214,7 @@ func (s *transcript) frame(line string, at time.Duration) bool {
 		s.changed(s.current)
 	case action == "ATTR":
 		key, value, _ := strings.Cut(found[3], " ")
-		s.current.Output = append(s.current.Output, Item{Attribute: key, Text: value})
+		s.current.Output = append(s.current.Output, Item{Attribute: key, Text: s.secrets.Hide(value)})
 	}
 	return true
 }
@@ -266,7 +270,7 @@ func (s *transcript) abort(at time.Duration, cause string, last []string) {
 		}
 		latest.cause = cmp.Or(latest.cause, cause)
 		for _, line := range last {
-			t.Output = append(t.Output, Item{Text: line})
+			t.Output = append(t.Output, Item{Text: s.secrets.Hide(line)})
 		}
 	}
 	if len(blamed) == 1 { // among several, some may be bystanders

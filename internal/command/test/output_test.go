@@ -6,6 +6,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"muster/model/secret"
 )
 
 // parse parses output in which ^ stands for the framing mark. A line is an error if it ends in "!".
@@ -44,6 +46,22 @@ var transcripts = []struct{ name, output, want, kind string }{
 		"A:FAIL[last]B:FAIL[b]", "end"},
 	{"an end in a subtest", "^=== RUN   A\n^=== RUN   A/x\n^=== PAUSE A/x\n^=== RUN   A/y",
 		"A:FAIL[A/x:SKIP[],A/y:FAIL[],last]", "end"},
+}
+
+func TestSecretsAreHiddenAfterParsing(t *testing.T) {
+	s := &transcript{secrets: secret.NewSet(secret.Collect(func(collect secret.Replacer) {
+		collect.Variables([]string{"TOKEN=s3cr3tvalue", "ON_ERROR=FAIL"})
+	})...)}
+	for _, line := range []string{
+		"\x16=== RUN   TestA", "got s3cr3tvalue", "\x16=== ATTR  TestA key s3cr3tvalue", "\x16--- FAIL: TestA (0.00s)",
+		"\x16=== RUN   TestB",
+	} {
+		s.add(line, 0, func() bool { return false })
+	}
+	s.abort(0, "panic", []string{"panic: s3cr3tvalue"})
+	assert.Equal(t, Fail, s.tests[0].Status)
+	assert.Equal(t, []Item{{Text: "got …"}, {Attribute: "key", Text: "…"}}, s.tests[0].Output)
+	assert.Contains(t, s.tests[1].Output, Item{Text: "panic: …"})
 }
 
 func TestTranscript(t *testing.T) {

@@ -11,6 +11,7 @@ import (
 
 	"muster/internal/base/vault"
 	"muster/internal/harness/programs"
+	"muster/model/secret"
 	"muster/sim/guest"
 )
 
@@ -118,6 +119,7 @@ func (r *packageRun) build(ctx context.Context) error {
 	r.binary = &Binary{
 		Program: program, Source: r.pack.source(), Timeout: r.Timeout, Flags: r.Flags, Arguments: r.Arguments,
 		FullPath: r.FullPath,
+		Secrets:  secret.NewSet(secret.Collect(func(collect secret.Replacer) { collect.Variables(program.Env) })...),
 	}
 	return r.binary.Install()
 }

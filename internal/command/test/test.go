@@ -132,9 +132,5 @@ func (c *Command) check() error {
 // HideEnv replaces the values of Env by references, so that the commands which repeat a run do not show them.
 func (c *Command) HideEnv() {
 	hide := secret.Replacer(func(_, value string) string { return vault.Hide(value) }).Around(vault.Reference)
-	for i, variable := range c.Env {
-		if name, value, isValid := strings.Cut(variable, "="); isValid {
-			c.Env[i] = name + "=" + hide.Variable(name, value)
-		}
-	}
+	c.Env = hide.Variables(c.Env)
 }
