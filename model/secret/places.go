@@ -80,68 +80,107 @@ func (replace Replacer) URL(url string) string {
 		replaceMatches(parameter, query, "a query", replace.Value)
 }
 
-// quotedValue captures a shell's word without its quotes.
-const quotedValue = `(?:'(?P<value>[^']*)'|"(?P<value>[^"]*)"|(?P<value>[^\s;]*))`
+// Parts of patterns.
+const (
+	// quotedValue captures a shell's word without its quotes.
+	quotedValue = `(?:'(?P<value>[^']*)'|"(?P<value>[^"]*)"|(?P<value>[^\s;|&<>]*))`
+	// dataOption matches an option of an HTTP client whose value is secret whatever it looks like, also after others.
+	dataOption   = `(?:-[a-zA-Z]*?[dubF]|--[a-z2-]*(?:data|json|user|password|bearer|cookie|form)(?:-[a-z]+)?)`
+	headerOption = `(?:-[a-zA-Z]*?H|--[a-z-]*header)`
+)
 
 var (
 	assignment = regexp.MustCompile(`(?s)^([A-Za-z_]\w*)=(.*)`)
-	// dataOption matches the options of curl that take a body, a login or cookies.
-	dataOption = regexp.MustCompile(`^(-[dub]|--(data[a-z-]*|json|user|cookie))$`)
+	httpClient = regexp.MustCompile(`(^|[\s/;|&("'` + "`" + `])(curl|wget)(\s|$)`)
+	scriptFlag = regexp.MustCompile(`^-[a-z]*c$`)
+	// attached divides a word into an option and its value.
+	attached    = regexp.MustCompile(`(?s)^(--[\w-]+=|-[a-zA-Z]*?[dubFH])(.+)`)
+	takesData   = regexp.MustCompile(`^` + dataOption + `=?$`)
+	takesHeader = regexp.MustCompile(`^` + headerOption + `=?$`)
+	// publicArgument matches an option, a method, a number, a path or a URL.
+	publicArgument = regexp.MustCompile(`^(-|[A-Z]+$|[\d.]+$|[/.@~]|\w+://|[^\s=:/"]+(:(\d+|\{\w+\}))?/|[\w.-]+:\d{1,5}$)`)
 	// These find the same within a word, which may be a script.
 	innerVariable = regexp.MustCompile(`(?:^|[\s;(=])(?P<name>[A-Z_][A-Z0-9_]*)=` + quotedValue)
-	innerHeader   = regexp.MustCompile(`\s(?:-H|--header)[\s=]+["'](?P<name>[\w-]+): *(?P<value>[^"']*)`)
-	innerData     = regexp.MustCompile(`\s(?:-[dub]|--(?:data[a-z-]*|json|user|cookie))\s+` + quotedValue)
-	innerURL      = regexp.MustCompile(`(?P<value>[^\s'"]*(?:/[^\s'"]*\?|@)[^\s'"]*)`)
+	// leadingVariables captures the assignments that begin a command of a script, and anyVariable each of them.
+	leadingVariables = regexp.MustCompile(`(?:^|[;|(\n]|&&|\b(?:export|local|env|sudo|then|else|do) )\s*` +
+		`(?P<value>(?:\w+=(?:'[^']*'|"[^"]*"|[^\s;|&<>]*)[ \t]*)+)`)
+	anyVariable = regexp.MustCompile(`(?P<name>\w+)=` + quotedValue)
+	innerHeader = regexp.MustCompile(`\s` + headerOption + `[\s=]*["'](?P<name>[\w-]+): *(?P<value>[^"']*)`)
+	innerData   = regexp.MustCompile(`\s` + dataOption + `[\s=]*` + quotedValue)
+	innerURL    = regexp.MustCompile(`(?P<value>[^\s'"]*(?:/[^\s'"]*\?|@)[^\s'"]*)`)
 	// fromShell matches a value that a script takes from a variable or an argument.
 	fromShell = regexp.MustCompile(`(^|\s)\$(\w+|\{\w+\})$`)
+	// shellCode matches a value from its first command substitution on.
+	shellCode = regexp.MustCompile("(?s)(\\$\\(|`).*")
 )
 
-// Command replaces, in the words of a command, the values of variables, URLs and headers, and the bodies for curl.
-// A variable comes first, follows a word such as env, or has a name in capitals.
+// Command replaces, in the words of a command, the values of variables, URLs and headers. After curl or wget, it
+// replaces the value of every option, unless that is known to be public. A variable comes first, follows a word such as
+// env, or has a name in capitals.
 func (replace Replacer) Command(words []string) []string {
 	replaced := words[:0:0]
 	takesVariable := true
-	isCurl := false
+	isHTTP := false
+	isRemote := false
 	previous := ""
 	for _, word := range words {
 		variable := assignment.FindStringSubmatch(word)
-		isScript := previous == "-c"
+		isRemoteScript := isRemote && strings.ContainsAny(word, " ;")
+		isScript := scriptFlag.MatchString(previous) || isRemoteScript
 		isCapitalized := variable != nil && variable[1] == strings.ToUpper(variable[1]) && !isScript
 		isAnnounced := variable != nil && takesVariable
-		name, value, isHeader := strings.Cut(word, ":")
+		option, argument := previous, word
+		if parts := attached.FindStringSubmatch(word); parts != nil {
+			option, argument = parts[1], parts[2]
+		}
+		lead := strings.TrimSuffix(word, argument)
+		name, value, isHeader := strings.Cut(argument, ":")
 		isHeader = isHeader && !strings.HasPrefix(value, "//") // docker -H takes an address
-		followsHeaderOption := previous == "-H" || previous == "--header" || strings.HasPrefix(word, "--header=")
+		isUnknown := strings.HasPrefix(option, "-") && !takesHeader.MatchString(option) &&
+			!publicArgument.MatchString(argument)
+		isData := takesData.MatchString(option) || isUnknown
 		switch {
-		case isHeader && followsHeaderOption:
+		case isHeader && takesHeader.MatchString(option):
 			trimmed := strings.TrimLeft(value, " ")
-			name = strings.TrimPrefix(name, "--header=")
 			replaced = append(replaced, strings.TrimSuffix(word, trimmed)+replace.Header(name, trimmed))
-		case isCurl && dataOption.MatchString(previous):
-			replaced = append(replaced, replace.Value(previous, word))
+		case isHTTP && isData:
+			replaced = append(replaced, lead+replace.Value(option, argument))
 		case isAnnounced || isCapitalized:
 			replaced = append(replaced, variable[1]+"="+replace.Variable(variable[1], variable[2]))
 		default:
-			replaced = append(replaced, replace.within(word))
+			replaced = append(replaced, replace.within(word, isScript))
 		}
-		takesVariable = isAnnounced || slices.Contains([]string{"env", "sudo", "-e", "--env"}, path.Base(word))
-		isCurl = isCurl || path.Base(word) == "curl"
+		program := path.Base(word)
+		takesVariable = isAnnounced || slices.Contains([]string{"env", "sudo", "-e", "--env"}, program)
+		isHTTP = isHTTP || program == "curl" || program == "wget"
+		isRemote = isRemote || program == "ssh"
 		previous = word
+		if lead != "" { // the option has its value
+			previous = ""
+		}
 	}
 	return replaced
 }
 
-// within is Command for the inside of one word.
-func (replace Replacer) within(word string) string {
+// within is Command for the inside of one word. It leaves the commands that a shell would substitute, so that a reader
+// sees all that runs.
+func (replace Replacer) within(word string, isScript bool) string {
 	literal := Replacer(func(name, value string) string {
 		if fromShell.MatchString(value) {
 			return value
 		}
-		return replace(name, value)
+		code := shellCode.FindString(value)
+		return replace.Value(name, strings.TrimSuffix(value, code)) + code
 	})
+	if isScript {
+		word = replaceMatches(leadingVariables, word, "", func(_, variables string) string {
+			return replaceMatches(anyVariable, variables, "", literal.Variable)
+		})
+	}
 	word = replaceMatches(innerVariable, word, "", literal.Variable)
 	word = replaceMatches(innerHeader, word, "", literal.Header)
-	if strings.Contains(word, "curl ") {
-		word = replaceMatches(innerData, word, "a body", literal.Value)
+	if client := httpClient.FindStringIndex(word); client != nil {
+		word = word[:client[0]] + replaceMatches(innerData, word[client[0]:], "a body", literal.Value)
 	}
 	return replaceMatches(innerURL, word, "", func(_, url string) string { return literal.URL(url) })
 }

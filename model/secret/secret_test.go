@@ -157,6 +157,37 @@ func TestValuesAreFoundByTheirPlace(t *testing.T) {
 	}
 }
 
+func TestSpellingsOfOptions(t *testing.T) {
+	for _, want := range []string{
+		"curl|-sH|Authorization: …|-HX: …|-sd|…|-u…|--data=…|--new-option|…|-F|…|http://h/x",
+		"curl|-fsS|-m|5|-X|POST|-o|/dev/null|--fail|h:80/x|-XPUT|-s|localhost:80",
+		"wget|--post-data=…|--password|…|-qO-|http://h/x",
+		"sh|-c|token=…; a=… b='…' dd if=/dev/zero && export c=…",
+		"bash|-ec|A=…; rm x",
+		"ssh|n1|A=…; rm x",
+		`sh|-c|curl -sH "A: …" -sd "…" -u… --data=… h/x; wget --post-data='…' h/x`,
+	} {
+		for _, value := range []string{"password=x", "admin:1234", "hunter2"} {
+			words := strings.Split(strings.ReplaceAll(want, "…", value), "|")
+			if value == "admin:1234" { // after an unknown option, it is an address
+				words = strings.Split(strings.Replace(strings.Join(words, "|"), "option|"+value, "option|a:b", 1), "|")
+			}
+			assert.Equal(t, want, strings.Join(secret.Masked.Command(words), "|"))
+		}
+	}
+}
+
+func TestShellCodeIsShown(t *testing.T) {
+	for script, want := range map[string]string{
+		`X="$(rm -rf x)"; true`:      `X="$(rm -rf x)"; true`,
+		"x=`rm x` Y=$(rm y)":         "x=`rm x` Y=$(rm y)",
+		"X=a|rm x; Y=b&&rm y":        "X=…|rm x; Y=…&&rm y",
+		`curl -d "pw=x&t=$(date)" h`: `curl -d "…$(date)" h`,
+	} {
+		assert.Equal(t, want, secret.Masked.Command([]string{"sh", "-c", script})[2])
+	}
+}
+
 func FuzzHide(f *testing.F) {
 	f.Add(`\ud83d\u%4&#x`, "to%ken&lt;", `;\`)
 	f.Add("&", "amp;amp;amp", "%")

@@ -29,13 +29,20 @@ type Command struct {
 	// Machine is muster's name for the node that it affects.
 	Machine   string   `json:"machine"`
 	Arguments []string `json:"arguments"`
+	// Masked is Arguments without the values that may be secret. Older journals lack it.
+	Masked []string `json:"masked,omitempty"`
 	// Folder is its working directory.
 	Folder  string        `json:"folder"`
 	Timeout time.Duration `json:"timeout_ns"`
 }
 
 // String returns the command as it would be typed into a shell, without the values that may be secret.
-func (c Command) String() string { return run.CommandLine(secret.Masked.Command(c.Arguments)...) }
+func (c Command) String() string {
+	if c.Masked == nil {
+		c.Masked = secret.Masked.Command(c.Arguments)
+	}
+	return run.CommandLine(c.Masked...)
+}
 
 // Shown is like String, but also hides some secrets.
 func (c Command) Shown(secrets []secret.Secret) string {

@@ -10,7 +10,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/model/run"
 	"muster/model/secret"
+	"muster/scenarios"
 	"muster/registries/leftovers"
 )
 
@@ -85,6 +87,14 @@ func TestSecrets(t *testing.T) {
 	} {
 		require.Equal(t, want, secrets.Hide(text))
 	}
+}
+
+func TestACommandShowsItsPlaceholders(t *testing.T) {
+	f, err := read(t, pausing(`[env, 'NODE={node}', 'KEY=made-up', curl, -s, '{address}/x', -d, 'made-up={port}']`))
+	require.NoError(t, err)
+	actions := (&Injector{File: f}).actions(scenarios.Injection{Kind: run.KindPause, Machines: []string{"n1"}})
+	require.Equal(t, run.CommandLine("env", "NODE=one", "KEY=…", "curl", "-s", "a:1/x", "-d", "…1"),
+		actions[0].run.String())
 }
 
 func TestACommandHidesItsOwnValues(t *testing.T) {

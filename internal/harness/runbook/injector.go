@@ -163,9 +163,10 @@ func (in *Injector) actions(injection scenarios.Injection) (actions []*action) {
 			continue
 		}
 		command := func(t template) Command {
+			values := valuesOf(injection, node, peer)
 			return Command{
-				Machine: link.From, Arguments: t.expand(valuesOf(injection, node, peer)), Folder: in.File.folder,
-				Timeout: cmp.Or(e.Timeout, in.File.Timeout),
+				Machine: link.From, Arguments: t.expand(values), Masked: t.masked().expand(values),
+				Folder: in.File.folder, Timeout: cmp.Or(e.Timeout, in.File.Timeout),
 			}
 		}
 		actions = append(actions, &action{injection.Number, injection.Kind, command(e.Run), command(e.Undo)})

@@ -100,6 +100,9 @@ func valuesOf(injection scenarios.Injection, node, peer Node) map[string]string 
 	return values
 }
 
+// masked returns the template without the values that may be secret. Its placeholders stay.
+func (t template) masked() template { return secret.Masked.Around(braced).Command(t) }
+
 // expand returns the arguments with the placeholders replaced.
 func (t template) expand(values map[string]string) (arguments []string) {
 	for _, argument := range t {
