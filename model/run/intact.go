@@ -14,9 +14,12 @@ import (
 	"slices"
 )
 
-// recordPatterns match what a run records, apart from run.json: its plan, and all JSON lines and traces. What muster
-// derives from them later has other endings. Hidden files are those of editors and file managers.
-var recordPatterns = []string{PlanFile, "[^.]*.jsonl", "[^.]*.jsonl.gz", "[^.]*.zst", LogsFolder + "/[^.]*.jsonl"}
+// recordPatterns match the recorded files that muster reads, apart from run.json. Hidden files are those of editors and
+// file managers.
+var recordPatterns = []string{
+	PlanFile, HistoryFile, CompressedHistoryFile, TraceFile, FullTraceFile, OlderFullTraceFile, ClocksFile, DelaysFile,
+	AssertionsFile, LogsFolder + "/[^.]*.jsonl",
+}
 
 // records returns the names of the recorded files that the folder holds.
 func (f Folder) records() (names []string) {

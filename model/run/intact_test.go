@@ -46,6 +46,7 @@ func TestDamagedFoldersAreReported(t *testing.T) {
 		"an edited run.json":    {summed, true, replace(RunFile, `{"format":1}`), "run.json has changed"},
 		"decoded messages":      {summed, true, replace(MessagesFile, ""), ""},
 		"a checkpoint":          {summed, true, replace("checkpoints/4s.zst", ""), ""},
+		"a stray file":          {summed, true, replace("mine.jsonl", "{}"), ""},
 		"notes":                 {summed, true, replace("notes.txt", ""), ""},
 		"a file manager's file": {summed, true, replace("logs/._n1.jsonl", ""), ""},
 		"an older run's logs": {
