@@ -123,13 +123,14 @@ func (replace Replacer) Command(words []string) []string {
 	isHTTP := false
 	isRemote := false
 	previous := ""
+	pending := "" // the previous word, unless that has a value attached
 	for _, word := range words {
 		variable := assignment.FindStringSubmatch(word)
-		isRemoteScript := isRemote && strings.ContainsAny(word, " ;")
+		isRemoteScript := isRemote && strings.ContainsAny(word, " ;|&$`")
 		isScript := scriptFlag.MatchString(previous) || isRemoteScript
 		isCapitalized := variable != nil && variable[1] == strings.ToUpper(variable[1]) && !isScript
-		isAnnounced := variable != nil && takesVariable
-		option, argument := previous, word
+		isAnnounced := variable != nil && takesVariable && !isScript
+		option, argument := pending, word
 		if parts := attached.FindStringSubmatch(word); parts != nil {
 			option, argument = parts[1], parts[2]
 		}
@@ -155,8 +156,9 @@ func (replace Replacer) Command(words []string) []string {
 		isHTTP = isHTTP || program == "curl" || program == "wget"
 		isRemote = isRemote || program == "ssh"
 		previous = word
-		if lead != "" { // the option has its value
-			previous = ""
+		pending = word
+		if lead != "" {
+			pending = ""
 		}
 	}
 	return replaced

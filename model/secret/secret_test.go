@@ -163,7 +163,7 @@ func TestSpellingsOfOptions(t *testing.T) {
 		"curl|-fsS|-m|5|-X|POST|-o|/dev/null|--fail|h:80/x|-XPUT|-s|localhost:80",
 		"wget|--post-data=…|--password|…|-qO-|http://h/x",
 		"sh|-c|token=…; a=… b='…' dd if=/dev/zero && export c=…",
-		"bash|-ec|A=…; rm x",
+		"bash|-euc|A=…; rm x",
 		"ssh|n1|A=…; rm x",
 		`sh|-c|curl -sH "A: …" -sd "…" -u… --data=… h/x; wget --post-data='…' h/x`,
 	} {

@@ -63,7 +63,7 @@ func TestAnInterruptCutsTheBacklog(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	for _, interrupted := range []bool{false, true} {
 		var printed strings.Builder
-		out := newConsole(&printed, nil)
+		out := newConsole(&printed, nil, nil)
 		for i := range 3 * lastLines {
 			out.add(time.Duration(i), "n1", "", "again")
 		}

@@ -12,8 +12,8 @@ import (
 
 	"muster/model/run"
 	"muster/model/secret"
-	"muster/scenarios"
 	"muster/registries/leftovers"
+	"muster/scenarios"
 )
 
 func script(t *testing.T, text string, arguments ...string) Command {
