@@ -54,8 +54,8 @@ baseline: build/muster ## write a baseline for muster compare (SCENARIO=split BA
 	build/muster simulate $(SCENARIO) --failover-probe --seed 1 --seeds $(BASELINE_SEEDS) --out build/baseline $(jobs)
 	build/muster compare --write $(BASELINE) build/baseline
 
-conformance: $(fast) ## replay the Nacos recordings against the node, simulated and live (or TARGET=ip:port,ip:port,ip:port)
-	$(slow_test) ./conformance $(if $(TARGET),-run TestTarget -target $(TARGET))
+conformance: $(if $(TARGET),build/muster,$(fast)) ## replay the Nacos recordings against the node, simulated and live (or TARGET=ip:port,ip:port,ip:port)
+	$(if $(TARGET),build/muster conformance --target '$(TARGET)',$(slow_test) ./conformance)
 
 differential: build/registry ## send the same random requests to Nacos and the node (SEED=7 FOR=1h TARGET=ip:port)
 	$(GO) run ./internal/tools/differential --seed $(SEED) $(if $(FOR),--for $(FOR)) $(if $(TARGET),--target $(TARGET))

@@ -27,10 +27,8 @@ import (
 var (
 	nativeFlag = flag.Bool("native", false,
 		"play the recordings against nodes that are processes, too, and compare case by case")
-	targetFlag = flag.String("target", "", "the `ip:port,ip:port,ip:port` of a cluster to compare with the recordings")
-	onlyFlag   = flag.String("only", "", "replay only the cases whose name (file/case) contains this `text`")
-	profileOf  = flag.String("profile", "nacos2", "the profile of the target's recordings: nacos1, nacos2 or auth")
-	seedFlag   = flag.Uint64("seed", 1, "the seed of simulated worlds")
+	onlyFlag = flag.String("only", "", "replay only the cases whose name (file/case) contains this `text`")
+	seedFlag = flag.Uint64("seed", 1, "the seed of simulated worlds")
 )
 
 var buildGuests = sync.OnceValues(func() (*conformance.Programs, error) {
@@ -193,25 +191,4 @@ func TestNative(t *testing.T) {
 			t.Logf("%d of %d cases came out natively as they did on simulated machines", compared, len(results))
 		})
 	}
-}
-
-// TestTarget compares any cluster with the recordings and prints the results by topic. It fails if a client would
-// notice a difference.
-func TestTarget(t *testing.T) {
-	if *targetFlag == "" {
-		t.Skip("no cluster to judge: name one with -target ip:port,ip:port,ip:port, as make conformance TARGET=… does")
-	}
-	target := conformance.Target{Nodes: strings.Split(strings.ReplaceAll(*targetFlag, "http://", ""), ",")}
-	require.NoError(t, target.Reach(t.Context()))
-	t.Log(target.Changes(*profileOf))
-	results, err := target.Play(t.Context(), golden.Files(*profileOf), *onlyFlag, func(golden.Result) {})
-	require.NoError(t, err)
-	for _, r := range results {
-		if r.Outcome == golden.Different {
-			t.Errorf("%s: %v", r.Name(), r.Differences)
-		}
-	}
-	matrix := golden.MatrixOf(results)
-	t.Logf("\n%s", matrix)
-	require.Positive(t, matrix.All.Played(), "no case could be compared")
 }

@@ -3,7 +3,7 @@
 //
 //	go test ./conformance                                      # simulated: all recordings, in all profiles
 //	make conformance                                           # natively too, case by case the same
-//	go test ./conformance -v -run Target -target 10.0.0.1:8848,10.0.0.2:8848,10.0.0.3:8848
+//	muster conformance --target 10.0.0.1:8848,10.0.0.2:8848,10.0.0.3:8848
 //
 // Its test TestGuarantees is something else: the conformance suite, which runs scenarios with faults, as
 // make test-conformance does. It takes a running cluster with -muster.target.

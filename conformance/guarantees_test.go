@@ -20,8 +20,5 @@ var (
 // registry under a partition. make test-conformance adds a kill and wrong clocks.
 func TestGuarantees(t *testing.T) {
 	slow.Test(t, "it builds the muster command")
-	if *targetFlag != "" && flag.Lookup("muster.target").Value.String() == "" {
-		t.Skip("-target is for the recordings of TestTarget; to run the suite on that cluster, use -muster.target")
-	}
 	simtest.Catalog(t, *systemFlag, strings.Fields(*scenariosFlag)...)
 }
