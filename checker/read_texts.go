@@ -14,7 +14,8 @@ import (
 // ReadWords returns a pattern for the fixed words that checkers look for in exits, errors and assertions.
 func ReadWords() string {
 	pattern := history.ExitWords + `|"(?i:err)":`
-	for _, text := range []string{model.ClosedConnection, tolerance.EtcdRefusal, stores.NotFound, stores.OtherRevision} {
+	texts := []string{model.ClosedConnection, tolerance.EtcdRefusal, stores.NotFound, stores.OtherRevision}
+	for _, text := range texts {
 		pattern += "|" + regexp.QuoteMeta(text)
 	}
 	return pattern
@@ -23,7 +24,8 @@ func ReadWords() string {
 var (
 	// ReadEvents matches the names of the events that a run is steered and judged by, and ReadAttributes the names of
 	// their attributes that are read.
-	ReadEvents     = regexp.MustCompile(`^(node|raft|member|distro|instance|client|clock|failpoint|workload)\.[a-z.-]+$`)
+	ReadEvents = regexp.MustCompile(
+		`^(node|raft|member|distro|instance|client|clock|failpoint|workload)\.[a-z.-]+$`)
 	ReadAttributes = regexp.MustCompile(`^(msg|level|by|node|state|term|leader|voters|member|change|service|instance|` +
 		`names|target|step|done|outcome|offset_ms|silent_ms)$`)
 	// ReadDetails matches the names of the details of assertions that tolerances read.

@@ -54,8 +54,9 @@ func TestHidingSparesTheWordsOfErrors(t *testing.T) {
 
 func TestEventsKeepOnlyWhatIsRead(t *testing.T) {
 	r, out := hiding(t, "A=s3cr3tvalue B=leader C=4711 D=raft E=err")
-	r.Printed("n1", run.LogLine{Text: `{"msg":"raft.state","state":"leader","term":4711,"token":"s3cr3tvalue","pin":4711}`})
-	assert.JSONEq(t, `{"msg":"raft.state","state":"leader","term":4711,"token":"…","pin":"…"}`, out.logs["n1"][0].Text)
+	const read = `{"msg":"raft.state","state":"leader","term":4711,`
+	r.Printed("n1", run.LogLine{Text: read + `"token":"s3cr3tvalue","pin":4711}`})
+	assert.JSONEq(t, read+`"token":"…","pin":"…"}`, out.logs["n1"][0].Text)
 	require.Len(t, out.events["n1"], 1)
 	assert.Equal(t, "…", out.events["n1"][0].Text("token"))
 

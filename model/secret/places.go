@@ -98,7 +98,8 @@ var (
 	takesData   = regexp.MustCompile(`^` + dataOption + `=?$`)
 	takesHeader = regexp.MustCompile(`^` + headerOption + `=?$`)
 	// publicArgument matches an option, a method, a number, a path or a URL.
-	publicArgument = regexp.MustCompile(`^(-|[A-Z]+$|[\d.]+$|[/.@~]|\w+://|[^\s=:/"]+(:(\d+|\{\w+\}))?/|[\w.-]+:\d{1,5}$)`)
+	publicArgument = regexp.MustCompile(
+		`^(-|[A-Z]+$|[\d.]+$|[/.@~]|\w+://|[^\s=:/"]+(:(\d+|\{\w+\}))?/|[\w.-]+:\d{1,5}$)`)
 	// These find the same within a word, which may be a script.
 	innerVariable = regexp.MustCompile(`(?:^|[\s;(=])(?P<name>[A-Z_][A-Z0-9_]*)=` + quotedValue)
 	// leadingVariables captures the assignments that begin a command of a script, and anyVariable each of them.

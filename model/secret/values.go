@@ -19,8 +19,8 @@ const Mark = "…"
 var Masked Replacer = func(_, _ string) string { return Mark }
 
 var (
-	// pieces capture the values of a form, of cookies and of YAML; the strings of JSON that is not valid as a whole; the
-	// texts of XML; the password of a login; and what follows a scheme such as Bearer.
+	// pieces capture the values of a form, of cookies and of YAML; the strings of JSON that is not valid as a whole;
+	// the texts of XML; the password of a login; and what follows a scheme such as Bearer.
 	pieces = []*regexp.Regexp{
 		regexp.MustCompile(`(?P<name>[\w.-]+)(?:=|: +)["']?(?P<value>[^\s,;&"'=][^\s,;&"']*)`),
 		regexp.MustCompile(`"(?P<name>[\w.-]+)"\s*:\s*"(?P<value>(?:[^"\\]|\\.)+)"`),
@@ -52,7 +52,8 @@ func CollectAround(placeholder *regexp.Regexp, visit func(Replacer)) (secrets []
 	visit(func(name, value string) string {
 		for _, piece := range secretsIn(name, placeholder.ReplaceAllString(value, filler.String())) {
 			if filler.MatchString(piece.Value) {
-				secrets = append(secrets, Collect(func(collect Replacer) { collect.Around(filler)(piece.Name, piece.Value) })...)
+				around := Collect(func(collect Replacer) { collect.Around(filler)(piece.Name, piece.Value) })
+				secrets = append(secrets, around...)
 			} else {
 				secrets = append(secrets, piece)
 			}

@@ -14,7 +14,8 @@ var (
 
 // CauseWords returns a pattern for the fixed words by which Cause and PanicSite find their lines.
 func CauseWords() string {
-	return infoLevel.String() + "|" + errorLevel.String() + `|"(?i:msg|message|err|error)":|^goroutine |^panic\(|^runtime[./]`
+	return infoLevel.String() + "|" + errorLevel.String() +
+		`|"(?i:msg|message|err|error)":|^goroutine |^panic\(|^runtime[./]`
 }
 
 // Cause returns the line that best explains an exit: the last one, or the error before it if that line only informs.
