@@ -213,7 +213,9 @@ func onTerminal(t *testing.T, arguments ...string) string {
 	far, err := os.OpenFile(fmt.Sprint("/dev/pts/", number), os.O_RDWR|unix.O_NOCTTY, 0)
 	require.NoError(t, err)
 	command := exec.CommandContext(t.Context(), "muster", arguments...)
-	command.Env, command.Stdout, command.Stderr = append(os.Environ(), "NO_COLOR=", "MUSTER_ENGINE=no-rebuild"), far, far
+	command.Env = append(os.Environ(), "NO_COLOR=", "MUSTER_ENGINE=no-rebuild")
+	command.Stdout = far
+	command.Stderr = far
 	require.NoError(t, command.Start())
 	require.NoError(t, far.Close())
 	shown, _ := io.ReadAll(near) // it ends with EIO

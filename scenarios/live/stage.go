@@ -331,7 +331,8 @@ func (s *Stage) secrets(d scenarios.Deployment) (secrets []secret.Secret) {
 		}
 	}
 	if hasUsersPrograms {
-		secrets = append(secrets, secret.Except(secret.OfEnvironment(inherited()), d.Applications.Service)...)
+		public := append(s.nodeArguments(scenarios.NodeName(1), d), s.options.Node, d.Applications.Service)
+		secrets = append(secrets, secret.Except(secret.OfEnvironment(inherited()), strings.Join(public, " "))...)
 	}
 	return secrets
 }
