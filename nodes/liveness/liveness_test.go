@@ -322,9 +322,33 @@ func TestAfterAPauseNobodyIsBlamed(t *testing.T) {
 			l.Check(time.Now())
 			require.Equal(t, "healthy", n.state(80))
 		}
+		for range 3 {
+			time.Sleep(5 * time.Second)
+			l.Check(time.Now())
+			require.Equal(t, "unhealthy", n.state(80))
+		}
 		time.Sleep(5 * time.Second)
 		l.Check(time.Now())
 		require.Equal(t, "gone", n.state(80), "now it has been listened for")
+	})
+}
+
+// A node that resumes while it is cut off takes over all clients, and no peer tells it what it has missed.
+func TestATakeoverDoesNotCountAnEarlierPause(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		owner := "10.0.0.2:8848"
+		n := &node{registry: registry.New(registry.Options{Self: self, Owner: func(string) string { return owner }})}
+		l := liveness.New(liveness.Options{Registry: n.registry, Log: slog.New(slog.DiscardHandler)})
+		n.receiveCopy(t)
+		time.Sleep(40 * time.Second) // no checks meanwhile
+		for range removedAfter/liveness.CheckInterval + 1 {
+			l.Check(time.Now())
+			require.NotEqual(t, "gone", n.state(80))
+			owner = self
+			time.Sleep(liveness.CheckInterval)
+		}
+		l.Check(time.Now())
+		require.Equal(t, "gone", n.state(80))
 	})
 }
 
@@ -338,6 +362,11 @@ func TestSilenceCountsOnlyWhileTheNodeIsListed(t *testing.T) {
 		n.register(t, 80, nil)
 		for range 12 {
 			require.Equal(t, "healthy", n.state(80))
+			time.Sleep(5 * time.Second)
+			l.Check(time.Now())
+		}
+		require.Equal(t, "unhealthy", n.state(80))
+		for range 3 {
 			time.Sleep(5 * time.Second)
 			l.Check(time.Now())
 		}
