@@ -76,6 +76,8 @@ func TestAPauseIsNotTheSilenceOfClients(t *testing.T) {
 		{"the heartbeats had a gap", drops(paused(19).heartbeats("c1", subject, 49, 99)), Holds, ""},
 		{"it was deregistered meanwhile", drops(paused(99).deregisters("c1", subject, 30, 30.1).
 			registers("c1", subject, 31, 31.1)), Holds, ""},
+		{"it is cut off too", drops(paused(99).onLinks(run.KindCut, 14.5, 70, "n1", "n3").
+			onLinks(run.KindCut, 14.5, 70, "n2", "n3")), Holds, ""},
 		{"the others had a fault too", drops(paused(99).onLinks(run.KindCut, 20, 50, "n1", "n2")), Holds, ""},
 	})
 }

@@ -33,7 +33,9 @@ func (l *leaseTracker) resume(node int, before, e *reach.Epoch) {
 		return e.StartedNodes.Empty() && e.LinkedToAll(others).Contains(others)
 	}
 	isAlive := e.From <= l.Soonest(last.Invoked, l.Promises.UnhealthyAfter)
-	if isAlive && l.remainsValid(held.sign, e.From, othersAreIntact) {
+	// A node that is cut off would have missed those heartbeats without its pause.
+	isLinked := e.CertainPeers[node].Contains(others)
+	if isAlive && isLinked && l.remainsValid(held.sign, e.From, othersAreIntact) {
 		l.grant(l.leases, node, last, e.From)
 	}
 }
