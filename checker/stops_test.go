@@ -55,6 +55,7 @@ func TestAPathThatStopsForGoodNeverPasses(t *testing.T) {
 		"the links are impaired":   {all().losingLeaders(5000 * ms), Undecided},
 		"one link is cut":          {all().onLinks(run.KindPartition, 20, 0, "n1", "n2"), Undecided},
 		"all disks are full":       {all().fault(run.KindFullDisk, 20, 0).on("n1", "n2", "n3"), Undecided},
+		"the clients are cut off":  {all().onLinks(run.KindIsolate, 20, 0, "clients", "n1", "n2", "n3"), Undecided},
 		"a search leaves it out":   {searched, Undecided},
 		"the node is unknown":      {stopsAt20("").losingLeaders(260 * ms), Undecided},
 		"a tolerance excuses them": {all().losingLeaders(1000 * ms).tolerating(PeerTimeout), Undecided},
@@ -112,4 +113,10 @@ func TestAClientMustOutwaitALostOwner(t *testing.T) {
 		{"it fails before its timeout", timesOut(1, 0.5, 4*time.Second), Violated, "at n2"},
 		{"the node has noticed the cut", timesOut(1, 1, 0), Violated, "at n2"},
 	})
+}
+
+func TestCallsBeforeTheFirstStartAreInNoFigure(t *testing.T) {
+	s := persistentSketch().logs(3, "n1", run.EventNodeReady, nil).failsWrites("n1", 1, 3).acceptsWrites("n1", 3, 20)
+	assert.Equal(t, "0", s.impacts()["failed_calls"])
+	assert.Equal(t, "2", s.failsWrites("n1", 20, 21).impacts()["failed_calls"])
 }

@@ -300,7 +300,11 @@ func (s *Scenario) fillLoad(given func(field string) bool) {
 	}
 	fill(&l.Leaving, given("leaving"), max(0, min(l.EphemeralClients/2, 2, l.EphemeralClients-len(silent)-1)))
 	trip := 2 * (s.Plan.longestLinkDelay() + s.Cluster.longestZoneDelay())
-	fill(&l.Timeout, given("timeout"), max(3*time.Second, (facts.WriteTrips+1)*trip))
+	trips := time.Duration(facts.WriteTrips + 1)
+	if s.Cluster.Accounts != nil {
+		trips += 4 // two connections between nodes may each need a handshake
+	}
+	fill(&l.Timeout, given("timeout"), max(3*time.Second, trips*trip))
 	fill(&l.BeatInterval, given("heartbeat_interval"),
 		min(5*time.Second, cmp.Or(l.UnhealthyAfter, l.Lease, time.Minute)/3).Truncate(time.Millisecond))
 	// Observers list every service at every node, so with many services they would make most of the calls.

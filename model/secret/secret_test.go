@@ -199,3 +199,9 @@ func FuzzHide(f *testing.F) {
 		require.NotContains(t, set.Hide(before+value+after), value)
 	})
 }
+
+func TestNumbersAreHiddenAsGoPrintsThem(t *testing.T) {
+	visit := func(collect secret.Replacer) { collect.Value("body", `{"pin": 918273645}`) }
+	set := secret.NewSet(secret.Collect(visit)...)
+	require.Equal(t, "… map[pin:…]", set.Hide("918273645 map[pin:9.18273645e+08]"))
+}

@@ -107,8 +107,13 @@ func (replace Replacer) leaves(name string, decoded any) {
 		for _, element := range decoded {
 			replace.leaves(name, element)
 		}
-	case string, json.Number:
-		replace.Value(name, fmt.Sprint(decoded))
+	case string:
+		replace.Value(name, decoded)
+	case json.Number:
+		replace.Value(name, decoded.String())
+		if float, err := decoded.Float64(); err == nil && fmt.Sprint(float) != decoded.String() {
+			replace.Value(name, fmt.Sprint(float)) // as a Go program prints what it has decoded
+		}
 	}
 }
 

@@ -53,15 +53,9 @@ func countedIn(whole history.Input) *counted {
 	})
 }
 
-// unfairIn returns a test for the calls that were sent before a node's first start or to a spare that had not joined,
-// the failed polls and roll calls of nodes that were not members, and the calls during which the client was stopped.
+// unfairIn returns a test for the failed polls and roll calls of nodes that were not members, and the calls during which
+// the client was stopped.
 func unfairIn(in history.Input) func(*model.Operation) bool {
-	ready := joinTimes(in)
-	for _, e := range slices.Backward(in.Events) {
-		if e.Name == run.EventNodeReady {
-			ready[e.Machine] = e.T
-		}
-	}
 	members := reach.Of(in)
 	stalled := history.StalledClient(in)
 	return func(o *model.Operation) bool {
@@ -69,13 +63,26 @@ func unfairIn(in history.Input) func(*model.Operation) bool {
 		isOwn := isPoll(o) || ofRollCall(o)
 		missesOutsider := isOwn && !account.Succeeded(o) &&
 			!members.IsFromMember(facts.View{Node: o.Invoked.Node, Answered: o.Completed.T})
-		return o.Invoked.T < ready[o.Invoked.Node] || stalled(o) || mayBeInvalid || missesOutsider
+		return stalled(o) || mayBeInvalid || missesOutsider
 	}
 }
 
-// finished returns some calls without those that muster has cut short.
+// finished returns some calls without those that muster has cut short, or has sent before their node's first start or
+// to a spare that had not joined.
 func finished(in history.Input, calls []*model.Operation) []*model.Operation {
-	return selected(calls, func(o *model.Operation) bool { return !facts.IsCutShort(o, in.End()) })
+	type key struct{}
+	readyAt := history.Cached(in, key{}, func(in history.Input) map[string]time.Duration {
+		times := joinTimes(in)
+		for _, e := range slices.Backward(in.Events) {
+			if e.Name == run.EventNodeReady {
+				times[e.Machine] = e.T
+			}
+		}
+		return times
+	})
+	return selected(calls, func(o *model.Operation) bool {
+		return o.Invoked.T >= readyAt[o.Invoked.Node] && !facts.IsCutShort(o, in.End())
+	})
 }
 
 // troubled reports whether a call failed or was slow.

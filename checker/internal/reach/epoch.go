@@ -34,6 +34,12 @@ func (e *Epoch) groupedNodes() (all NodeSet) {
 	return all
 }
 
+// CanServe reports whether a node runs, and may reach a majority if it needs one.
+func (e *Epoch) CanServe(node int, needsMajority bool) bool {
+	hasMajority := e.Electable.Has(node) || e.Majority.Has(node)
+	return e.RunningNodes.Has(node) && (hasMajority || !needsMajority)
+}
+
 // HasStableMajority reports whether there is a majority that has noticed its last change, and that all clients reach.
 func (e *Epoch) HasStableMajority() bool {
 	for node := range e.Majority.All() {

@@ -84,7 +84,7 @@ func (d *Duties) Standing(o *model.Operation) (account.Standing, verdict.Toleran
 		return account.WithinBound, ""
 	case !isOwed && d.isUnpromised(like, took):
 		return account.NotJudged, ""
-	case !isOwed && d.isImpossible(like, took, history.MayNeedLeader(like)):
+	case !isOwed && d.isImpossible(like, took):
 		return account.ByDesign, ""
 	case !isOwed && d.isImpaired(like, took), d.ScriptOutOfTime(o), d.TimeoutTooShort(o, took):
 		return account.NotJudged, ""
@@ -175,11 +175,10 @@ func (d *Duties) isUnpromised(o *model.Operation, took facts.Span) bool {
 
 // isImpossible reports whether no design could serve a call throughout a period: its node is down or cut off from the
 // client, or cannot reach a majority that the call needs.
-func (d *Duties) isImpossible(o *model.Operation, period facts.Span, needsMajority bool) bool {
+func (d *Duties) isImpossible(o *model.Operation, period facts.Span) bool {
 	node, known := d.Numbers[history.NodeOf(o)]
 	return known && !d.Always(period, func(e *reach.Epoch) bool {
-		lacksMajority := needsMajority && !e.Electable.Has(node) && !e.Majority.Has(node)
-		return e.PossibleNodes[d.Homes[o.Invoked.Client]].Has(node) && !lacksMajority
+		return e.PossibleNodes[d.Homes[o.Invoked.Client]].Has(node) && e.CanServe(node, history.MayNeedLeader(o))
 	})
 }
 
@@ -194,17 +193,15 @@ func (d *Duties) isImpaired(o *model.Operation, took facts.Span) bool {
 }
 
 // Servable returns the nodes at which a failed call could have been served from its start to the end of the run,
-// whatever the system promises. It returns none if the client is at fault.
+// had it arrived, whatever the system promises. It returns none if the client is at fault.
 func (d *Duties) Servable(o *model.Operation) (nodes []string) {
 	if d.IsClientsFault(o) {
 		return nil
 	}
-	like := *d.judgedAs(o)
-	needsMajority := history.MayNeedLeader(&like) || d.in.Tolerates(verdict.NeedsMajority)
-	for _, node := range d.Nodes {
-		like.Invoked.Node = node
-		like.Completed.Node = node
-		if !d.isImpossible(&like, facts.Span{From: o.Invoked.T, To: d.in.End()}, needsMajority) {
+	needsMajority := history.MayNeedLeader(d.judgedAs(o)) || d.in.Tolerates(verdict.NeedsMajority)
+	for number, node := range d.Nodes {
+		isAble := func(e *reach.Epoch) bool { return e.CanServe(number, needsMajority) }
+		if d.Always(facts.Span{From: o.Invoked.T, To: d.in.End()}, isAble) {
 			nodes = append(nodes, node)
 		}
 	}

@@ -310,8 +310,7 @@ var notes = withObjectives(map[string]note{
 	"applications.request.url": {required: true, positive: true,
 		says: "The port and the path, without a host: `:8080/order`."},
 	"applications.request.method": {says: "The method.", usual: "`GET`, or `POST` with a `body`"},
-	"applications.request.headers": {says: "The headers by name. The run folder keeps the scenario, so use only " +
-		"credentials that are made for tests."},
+	"applications.request.headers": {says: "The headers by name. Their values are hidden in the run."},
 	"applications.request.body": {says: "The body. If it is JSON, the default `Content-Type` says so."},
 	"applications.request.rate": {says: "Requests per second to each consumer, however slowly it responds.",
 		usual: fmt.Sprint(model.DefaultRequestRate)},
