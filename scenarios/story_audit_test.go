@@ -516,7 +516,11 @@ func (a *audit) leaderless(c claim.Leaderless) {
 func (a *audit) calls(c claim.Calls) {
 	ok, all := 0, 0
 	for _, o := range a.operations {
-		if _, counts := checker.KindOf(o.Invoked); counts {
+		// A call that muster itself ends has neither succeeded nor failed, unless it was already slow.
+		isOpenAtEnd := o.Completed.Phase == model.Unknown && o.Completed.T == a.Run.Lasted
+		isTooYoung := isOpenAtEnd && a.Run.Lasted-o.Invoked.T < time.Second
+		hasOutcome := !isTooYoung && o.Completed.Error != model.ClosedConnection
+		if _, counts := checker.KindOf(o.Invoked); counts && hasOutcome {
 			if all++; succeeded(o) {
 				ok++
 			}

@@ -37,11 +37,20 @@ func TestShrink(t *testing.T) {
 	}{
 		{
 			"distro/skipSync", 3, checker.Converged,
-			func(s *scenarios.Scenario) { s.Load.EphemeralClients, s.Load.EphemeralServices = 3, 1 },
+			func(s *scenarios.Scenario) { s.Load.EphemeralClients, s.Load.EphemeralServices = 6, 1 },
 			func(t *testing.T, s scenarios.Scenario) {
 				require.Empty(t, s.Plan)
 				require.Equal(t, 2, s.Cluster.Nodes, "one that should sync, and one that gets nothing")
-				require.Equal(t, 1, s.Load.EphemeralClients)
+				// n1 gets no sync, but lists what it owns or has forwarded. So not every client shows the defect.
+				require.Less(t, s.Load.EphemeralClients, 6)
+				s.Lasts += 2 * time.Second
+				for s.Load.EphemeralClients--; s.Load.EphemeralClients > 0; s.Load.EphemeralClients-- {
+					fewer := runner.Runner{System: on}.One(t.Context(),
+						scenarios.Job{Scenario: s, Seed: 1, Folder: run.Folder(t.TempDir())})
+					require.NoError(t, fewer.Err)
+					converged, _ := fewer.Verdict(checker.Converged)
+					require.Equal(t, checker.Holds, converged.Outcome, "%d clients suffice", s.Load.EphemeralClients)
+				}
 			},
 		},
 		{
@@ -110,7 +119,9 @@ func TestShrink(t *testing.T) {
 			require.Equal(t, new(uint64(1)), small[0].Seed)
 			c.want(t, small[0])
 
-			violated, err := violation(s.Out, before.Run, "", "shrink")
+			reduced, err := s.Out.ReadRun()
+			require.NoError(t, err)
+			violated, err := violation(s.Out, reduced, "", "shrink")
 			require.NoError(t, err)
 			require.Equal(t, c.property, violated.Property, "the reduced run is kept and judged")
 			require.FileExists(t, s.Out.Path(run.ReportFile))

@@ -169,3 +169,15 @@ func TestSettled(t *testing.T) {
 	}, settled.Plan)
 	require.Equal(t, scenarios.Follower, scenario.Plan[0].Fault.On[0], "the scenario itself stays as it is")
 }
+
+// A run that was cut to fit the earliest client gets a little longer if one client then suffices.
+func TestOneClientMayTakeLonger(t *testing.T) {
+	smallest, err := smallestOf(t, rich(t), func(s scenarios.Scenario) (bool, error) {
+		if s.Load.EphemeralClients == 1 {
+			return s.Lasts >= 31*time.Second, nil
+		}
+		return s.Load.EphemeralClients > 1 && s.Lasts >= 30*time.Second, nil
+	}, func(scenarios.Scenario) {})
+	require.NoError(t, err)
+	require.Equal(t, 1, smallest.Load.EphemeralClients)
+}
