@@ -3,6 +3,7 @@ package findings_test
 import (
 	"errors"
 	"os"
+	"slices"
 	"testing"
 	"time"
 
@@ -51,14 +52,19 @@ func TestNATSMayAssertAboutAFaultyDisk(t *testing.T) {
 		scenarios.At(20*time.Second, scenarios.DiskRepair(scenarios.Victims)))
 	in, _, err := checker.ReadInput(folder)
 	require.NoError(t, err)
-	verdict := checker.Judge(t.Context(), in, nil)[0]
-	require.Equal(t, checker.Asserted, verdict.Property)
+	asserted := func() checker.Verdict {
+		verdicts := checker.Judge(t.Context(), in, nil)
+		at := slices.IndexFunc(verdicts, func(v checker.Verdict) bool { return v.Property == checker.Asserted })
+		require.GreaterOrEqual(t, at, 0)
+		return verdicts[at]
+	}
+	verdict := asserted()
 	require.Equal(t, checker.Holds, verdict.Outcome, "%v", verdict.Evidence)
 	require.Contains(t, verdict.Reason, "excused: failed-disk-call")
 	t.Log(verdict)
 
 	checker.RecordTolerances(&in.Run, nil)
-	require.Equal(t, checker.Violated, checker.Judge(t.Context(), in, nil)[0].Outcome)
+	require.Equal(t, checker.Violated, asserted().Outcome)
 }
 
 // With ETCD_VERIFY=all, it would wait for the lock of its own database instead.

@@ -28,7 +28,8 @@ func TestRareDefectsAreNoticed(t *testing.T) {
 				_, folder := runOnce(t, s, seed, trace.None)
 				verdicts, _, err := checker.JudgeFolder(t.Context(), folder)
 				require.NoError(t, err)
-				return verdicts[0].Outcome
+				at := slices.IndexFunc(verdicts, func(v checker.Verdict) bool { return s.Expect[v.Property] != "" })
+				return verdicts[at].Outcome
 			}
 			healthy := broken
 			healthy.Cluster.Failpoints = nil

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"muster/checker"
-	"muster/internal/stage/postmortem"
+	"muster/internal/base/serverlog"
 	"muster/model/run"
 	"muster/model/secret"
 )
@@ -17,7 +17,7 @@ func (r *Recorder) Hide(secrets []secret.Secret) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	r.hidden = slices.Concat(r.hidden, secret.Except(secrets, strings.Join(r.knownTexts, "\n")))
-	spared := checker.ReadWords() + "|" + postmortem.CauseWords()
+	spared := checker.ReadWords() + "|" + serverlog.CauseWords()
 	for _, text := range r.knownTexts {
 		spared += "|" + regexp.QuoteMeta(text)
 	}

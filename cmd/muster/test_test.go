@@ -38,7 +38,7 @@ func inFolder(t *testing.T, dir, line string) (string, int) {
 func shell(t *testing.T, dir, line string) *exec.Cmd {
 	command := exec.CommandContext(t.Context(), "sh", "-c", line)
 	command.Dir = dir
-	command.Env = append(os.Environ(), "GOFLAGS=-gcflags=all=-dwarf=false", machine.EngineVariable+"=own")
+	command.Env = append(os.Environ(), "GOFLAGS=-gcflags=all=-dwarf=false", machine.EngineVariable+"=no-rebuild")
 	return command
 }
 

@@ -66,7 +66,7 @@ var exceptions = []exception{
 			"Execution.Input returns the checker's input; but only package runner judges a run",
 		calls: []string{
 			"Conditions", "DefaultBounds", "Property", "Tolerance", "RecordTolerances", "SystemTolerances",
-			"ImpactNames", "NewInput", "ReadInput",
+			"ImpactNames", "NewInput", "ReadInput", "ReadWords",
 		},
 	},
 }
