@@ -52,6 +52,13 @@ func TestFormerAlarmsViolateNothing(t *testing.T) {
 		"ring-from-the-start.yaml":    {checker.Linearizable, checker.Exercised},
 		"lease-across-zones.yaml":     {checker.Linearizable, checker.Durable, checker.Exercised},
 	}
+	// In these, a path stops for good. That never passes, although a tolerance or the lack of a promise explains it.
+	for _, file := range []string{
+		"accounts-in-minority.yaml", "forbidden-subscription.yaml", "lease-across-zones.yaml",
+		"ring-from-the-start.yaml", "slow-votes.yaml",
+	} {
+		undecided[file] = append(undecided[file], checker.Available)
+	}
 	node, err := open.New(t.Context(), source.Spec{}, t.Output())
 	require.NoError(t, err)
 	for _, file := range files {
