@@ -149,7 +149,7 @@ func TestSystemFileOnBothStages(t *testing.T) {
 		"promises: {lease: 15s, leader: true}", "log: {leader: started as chief}",
 	}
 	first := phonebook(t, append(common, `environment: {ROLE: "{{if eq .Number 2}}chief{{end}}"}`)...)
-	next := phonebook(t, append(common, "environment: {ROLE: successor}")...)
+	next := phonebook(t, append(common, "environment: {ROLE: \"true\"}")...) // a value that is not hidden
 	build := exec.CommandContext(t.Context(), "go", "build", "-C", "testdata/phonebook", "-o", server, "./server")
 	build.Env = append(os.Environ(), otherModule)
 	require.NoError(t, build.Run())
@@ -171,7 +171,7 @@ func TestSystemFileOnBothStages(t *testing.T) {
 				roles = append(roles, role)
 			}
 		}
-		require.Equal(t, []string{"chief", "successor"}, roles, command)
+		require.Equal(t, []string{"…", "true"}, roles, command)
 		if command[0] == "simulate" {
 			require.InDelta(t, 0.2, lines[0].T.Seconds(), 0.05)
 		}
