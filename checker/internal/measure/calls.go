@@ -53,8 +53,8 @@ func countedIn(whole history.Input) *counted {
 	})
 }
 
-// unfairIn returns a test for the failed polls and roll calls of nodes that were not members, and the calls during which
-// the client was stopped.
+// unfairIn returns a test for the failed polls and roll calls of nodes that were not members, and the calls during
+// which the client was stopped.
 func unfairIn(in history.Input) func(*model.Operation) bool {
 	members := reach.Of(in)
 	stalled := history.StalledClient(in)
