@@ -56,7 +56,11 @@ func Upgrade(folder run.Folder, story []Sentence, verdicts []Verdict, figures Fi
 	}
 	if isOutdated {
 		stored := cmp.Or(figures.Account, &account.Account{})
+		hadImpacts := len(figures.Impacts) > 0
 		figures = figuresOf(indexed, onlyAvailable(indexed))
+		if indexed.IsGoTest() && !hadImpacts { // they describe the clients of a registry
+			figures.Impacts = nil
+		}
 		// Today's standings could contradict the stored verdicts.
 		figures.Account.Outages = stored.Outages
 		figures.Account.Unjudged = stored.Unjudged
