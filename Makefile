@@ -34,7 +34,7 @@ fast_flags  = $(patched_flags)
 endif
 endif
 build/muster test test-conformance test-slow test-race: export GOFLAGS += $(fast_flags)
-# muster builds these again before it runs them, with its own compiler flags and no tags (scenarios/live/programs.go).
+# muster builds these again before it runs them, with its own compiler flags and no tags (internal/runner/live/programs.go).
 build/registry build/workload: export GOFLAGS += $(lean)
 build/workload: stamp := -buildvcs=false
 install dist: export GOFLAGS += $(patched_flags) $(parallel)
@@ -99,9 +99,9 @@ test test-conformance test-slow test-race test-modules lint: export GOGC ?= 400
 # tests fetch their servers.
 short := $(if $(filter 1 true,$(MUSTER_SLOW)),,-short)
 # These start first, because they take longest or mostly wait. An extra slot uses the time that they leave.
-first_packages := ./scenarios/live ./sim ./cmd/muster ./scenarios ./simtest
+first_packages := ./internal/runner/live ./sim ./cmd/muster ./scenarios ./simtest
 # These decide no verdict and read no user's file, and take long to compile.
-tools         := ./internal/tools/... ./packaging/... ./scenarios/bench ./cmd/queue
+tools         := ./tools/... ./packaging/... ./tools/bench/speed ./cmd/queue
 quick_packages = $(filter-out $(call tested,$(tools)),$(call tested,$(first_packages) ./...))
 test: $(fast) ## run the quick tests, as go test -short does (PACKAGES=./sim/...)
 ifeq ($(PACKAGES),)
@@ -116,7 +116,7 @@ endif
 # Busy processors would disturb the tests that run in real time, so those come first. The drivers' tests build servers,
 # and take turns. The others mostly wait, and overlap.
 drivers   := ./registries/...
-real_time := ./conformance ./scenarios/live ./internal/command/live ./cmd/queue
+real_time := ./conformance ./internal/runner/live ./cmd/muster/live ./cmd/queue
 all_tests  = MUSTER_SLOW=1 $(go_test) -timeout $(if $(filter 1,$(MUSTER_CAMPAIGNS)),3h,2h) $(TESTFLAGS)
 test-slow: $(fast) ## run all tests of this module, including every scenario; takes half an hour (PACKAGES=./checker)
 ifeq ($(PACKAGES),)
@@ -128,9 +128,9 @@ else
 endif
 
 # The node, and the harness's pools of jobs.
-RACE_PACKAGES := ./nodes/... ./cmd/registry ./internal/base/pool ./internal/harness/runner ./internal/harness/reduce
-RACE_PACKAGES += ./internal/harness/diagnose ./internal/harness/simtestcore ./internal/system/open/target
-RACE_PACKAGES += ./internal/command/test
+RACE_PACKAGES := ./nodes/... ./cmd/registry ./model/pool ./internal/runner ./internal/search/reduce
+RACE_PACKAGES += ./internal/search/diagnose ./simtest/simtestcore ./internal/runner/system/open/target
+RACE_PACKAGES += ./cmd/muster/test
 # The race detector needs cgo. The programs that the tests build do not. With several processors, the detector can crash
 # on the timers of testing/synctest (go.dev/issue/78156). It finds races with one too. It makes the tests of huge
 # messages many times slower, so only test-slow runs those.
@@ -144,7 +144,7 @@ standard := .ci/standard
 test-standard: build/muster ## run Go's own tests of os, net and others on simulated machines
 	GOFLAGS='$(lean)' build/muster test -json -short --seeds 1 $(jobs) \
 	  $$(awk '/^[a-z]/ {print $$1}' $(standard)) >build/standard.json || [ $$? = 1 ]
-	GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/expect standard $(standard) <build/standard.json
+	GOFLAGS='$(stock_flags)' $(GO) run ./tools/expect standard $(standard) <build/standard.json
 
 go_vet = $(quick) $(GO) vet $(parallel)
 lint: export GOFLAGS += $(stock_flags)
@@ -155,7 +155,7 @@ lint: ## check formatting, and run go vet, staticcheck and actionlint
 	$(go_vet) ./...
 	GOOS=linux GOARCH=amd64 $(go_vet) -tags=minimal,starter ./cmd/muster
 	GOOS=wasip1 GOARCH=wasm $(go_vet) ./model/... ./nodes/... ./cmd/registry ./cmd/workload/... \
-	  ./findings/clients/nats
+	  ./cmd/hunt/nats
 	$(GO) tool staticcheck ./...
 	$(ACTIONLINT) .github/workflows/*.yml examples/sweep/github.yaml
 

@@ -22,7 +22,7 @@ help-all: help
 
 sim: simulate
 
-# Builds ahead of time what make simulate would. The tags match scenarios/simulated.
+# Builds ahead of time what make simulate would. The tags match internal/runner/simulated.
 first-build: build/muster guests
 guests: $(fast)
 	@$(GO) run ./sim/guest/prebuild -cache build/guests -tags grpcnotrace ./cmd/registry ./cmd/workload
@@ -58,7 +58,7 @@ conformance: $(if $(TARGET),build/muster,$(fast)) ## replay the Nacos recordings
 	$(if $(TARGET),build/muster conformance --target '$(TARGET)',$(slow_test) ./conformance)
 
 differential: build/registry ## send the same random requests to Nacos and the node (SEED=7 FOR=1h TARGET=ip:port)
-	$(GO) run ./internal/tools/differential --seed $(SEED) $(if $(FOR),--for $(FOR)) $(if $(TARGET),--target $(TARGET))
+	$(GO) run ./tools/differential --seed $(SEED) $(if $(FOR),--for $(FOR)) $(if $(TARGET),--target $(TARGET))
 
 generated: $(fast) ## compare simulated machines with this Linux, on generated programs (SEED=1 PROGRAMS=10000)
 	$(slow_test) -timeout 0 -run TestGeneratedPrograms ./sim -first-program $(SEED) -programs $(or $(PROGRAMS),10000)
@@ -68,12 +68,12 @@ campaigns: ## run the slow tests with all their seeds, programs and servers (PAC
 
 soak: $(fast) ## look for false alarms on the undamaged node (SEED=1 SCENARIOS=2000 RUNS=3000 JOBS=2 KEEP=1)
 	rm -rf build/soak
-	$(GO) run ./internal/tools/soak -seed $(SEED) -scenarios $(or $(SCENARIOS),2000) -runs $(or $(RUNS),3000) \
+	$(GO) run ./tools/soak -seed $(SEED) -scenarios $(or $(SCENARIOS),2000) -runs $(or $(RUNS),3000) \
 	  -out build/soak $(jobs) $(if $(KEEP),-keep)
 
 examples: $(fast) ## test the examples, and released servers on simulated machines
 	$(slow_test) -run TestExamples ./cmd/muster
-	$(slow_test) -run 'TestEtcdIsDeterministic|TestSimulated(Etcd|Consul)' ./findings ./cmd/muster
+	$(slow_test) -run 'TestEtcdIsDeterministic|TestSimulated(Etcd|Consul)' ./internal/runner/findings ./cmd/muster
 	$(slow_test) -run 'TestRegistry(Etcd|NATS|Consul)' ./simtest
 	$(MAKE) test-modules MODULES='$(filter examples/%,$(MODULES))' PACKAGES='-count=1 -v .'
 
@@ -115,7 +115,7 @@ ci-engines: simulate-releases
 	  build/expect skips .ci/skips
 
 build/expect:
-	GOFLAGS='$(stock_flags)' $(GO) build -o $@ ./internal/tools/expect
+	GOFLAGS='$(stock_flags)' $(GO) build -o $@ ./tools/expect
 
 # All other tests already use the installed release.
 RELEASES ?= $(filter-out declaration $(shell $(GO) env GOVERSION),$(shell head -1 sim/guest/releases.txt))
@@ -154,23 +154,23 @@ sweep-examples: ## validate examples/sweep; needs kubernetes-validate and shellc
 # The patched wazero is linked in on every platform, so that the engines can be compared.
 bench: $(patched) ## measure the speed of simulations; writes build/bench.json (ONLY=Speed)
 	@mkdir -p build
-	$(GO) test $(patched_flags) -timeout 30m -run '^$$' -bench '$(or $(ONLY),.)' -benchtime 1x ./scenarios/bench \
+	$(GO) test $(patched_flags) -timeout 30m -run '^$$' -bench '$(or $(ONLY),.)' -benchtime 1x ./tools/bench/speed \
 	  -figures $(CURDIR)/build/bench.json
 
 bench-alarms: build/muster ## count the false alarms of comparisons, on real runs (SEED=1 ONLY=sequential JOBS=2)
-	GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/bench alarms -seed $(SEED) -only '$(ONLY)' -- $(jobs)
+	GOFLAGS='$(stock_flags)' $(GO) run ./tools/bench alarms -seed $(SEED) -only '$(ONLY)' -- $(jobs)
 
 bench-edits: build/muster ## count the runs that survive edits which change no logic (SEED=1 SEEDS=2 ONLY=log)
-	GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/bench edits -seed $(SEED) -seeds $(call seeds,2) -only '$(ONLY)'
+	GOFLAGS='$(stock_flags)' $(GO) run ./tools/bench edits -seed $(SEED) -seeds $(call seeds,2) -only '$(ONLY)'
 
 bench-node: build/registry ## measure the node's CPU time and memory; writes build/bench-node.json (ONLY=push)
-	$(GO) run ./internal/tools/benchnode --registry build/registry --figures build/bench-node.json $(if $(ONLY),--only $(ONLY))
+	$(GO) run ./tools/benchnode --registry build/registry --figures build/bench-node.json $(if $(ONLY),--only $(ONLY))
 
 bench-size: build/muster ## measure runs with 10,000 clients and 50,000 instances (SEED=1 ONLY=clients-grpc)
-	GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/bench size -seed $(SEED) -only '$(ONLY)'
+	GOFLAGS='$(stock_flags)' $(GO) run ./tools/bench size -seed $(SEED) -only '$(ONLY)'
 
 bench-waiting: ## measure edits, runs, the catalog and a first build, of HEAD (ONLY=edit ROUNDS=5 AGAINST=main)
-	GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/bench waiting -rounds $(or $(ROUNDS),5) -only '$(ONLY)' $(AGAINST)
+	GOFLAGS='$(stock_flags)' $(GO) run ./tools/bench waiting -rounds $(or $(ROUNDS),5) -only '$(ONLY)' $(AGAINST)
 
 bench-sweep: build/muster ## measure the overhead and scaling of sweeps, on Linux (ONLY=Workers SEEDS=20)
 	$(GO) test -timeout 30m -run '^$$' -bench 'Sweep/$(ONLY)' -benchtime 1x ./cmd/queue -seeds $(call seeds,20)
@@ -181,7 +181,7 @@ timings: build/muster ## compare the node's timing with that of real Nacos (EXPE
 timings-table: timings ## the same, and name the file with the table
 	@echo $(OUT)/timings/timings.md
 
-predicted := internal/tools/bench/prediction
+predicted := tools/bench/prediction
 REAL      ?= $(OUT)/prediction/real
 .PHONY: prediction
 prediction: build/muster ## compare --as-nacos with real Nacos; writes docs/reference/timings.md; reuses real runs (REAL=folder)
@@ -190,32 +190,32 @@ prediction: build/muster ## compare --as-nacos with real Nacos; writes docs/refe
 	  build/muster live $$file --registry nacos --seed $$seed --out $(REAL) || true; done; done
 	-build/muster check $(REAL)
 	-build/muster simulate $(predicted) --as-nacos --seeds 5 --out $(OUT)/prediction/simulated $(jobs)
-	$(GO) run ./internal/tools/bench prediction $(REAL) $(OUT)/prediction/simulated
+	$(GO) run ./tools/bench prediction $(REAL) $(OUT)/prediction/simulated
 
 .PHONY: bench-flaky bench-explain
 bench-flaky: build/muster ## try muster test on public fixes of flaky tests (LIMIT=1m ONLY=TestClose)
-	GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/bench flaky -limit $(or $(LIMIT),1m) -only '$(ONLY)'
+	GOFLAGS='$(stock_flags)' $(GO) run ./tools/bench flaky -limit $(or $(LIMIT),1m) -only '$(ONLY)'
 
 bench-explain: build/muster ## count the bugs that muster explain locates (LIMIT=2m ONLY=etcd)
 	rm -rf build/bench-explain
-	$(GO) run ./internal/tools/bench explain -limit $(or $(LIMIT),2m) -only '$(ONLY)'
+	$(GO) run ./tools/bench explain -limit $(or $(LIMIT),2m) -only '$(ONLY)'
 
-# Detection of changes. internal/tools/detect describes the methods, the sets of changes, and the words of ONLY.
+# Detection of changes. tools/detect describes the methods, the sets of changes, and the words of ONLY.
 
 .PHONY: claims subtle-bugs bugs server-bugs defects mutants bench-explore bench-against
 
 # $(call detect,METHOD,LIMIT) is the command with a default for LIMIT. A target adds its flags and its set.
-detect = GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/detect $(1) -limit $(or $(LIMIT),$(2)) -seed $(SEED) \
+detect = GOFLAGS='$(stock_flags)' $(GO) run ./tools/detect $(1) -limit $(or $(LIMIT),$(2)) -seed $(SEED) \
   -only '$(ONLY)'
 
 claims: build/muster ## check that blunt bugs make each scenario fail (ONLY=^split/ SEED=1 JOBS=2 PATCHES=dir)
-	$(call detect,claims,2h) $(jobs) -out build/claims $(or $(PATCHES),internal/tools/patches/blunt)
+	$(call detect,claims,2h) $(jobs) -out build/claims $(or $(PATCHES),tools/patches/blunt)
 
 subtle-bugs: build/muster ## count the subtle bugs of the node that fail the catalog (SEED=1 JOBS=2 PATCHES=dir)
-	$(call detect,catalog,2h) $(jobs) -out build/subtle-bugs $(or $(PATCHES),internal/tools/patches/subtle)
+	$(call detect,catalog,2h) $(jobs) -out build/subtle-bugs $(or $(PATCHES),tools/patches/subtle)
 
 bugs: build/muster ## search for each planted bug of the node (LIMIT=2m SEED=1 ONLY=probe JOBS=2)
-	$(call detect,search,2m) $(jobs) -out build/bugs internal/tools/patches/bugs
+	$(call detect,search,2m) $(jobs) -out build/bugs tools/patches/bugs
 
 server-bugs: build/muster ## search for bugs planted in etcd, NATS and Consul (SEED=1 ONLY=nats JOBS=2 PATCHES=servers-tuned)
 	$(call detect,search,3m) $(jobs) -out build/bench-servers $(or $(PATCHES),servers)
@@ -252,7 +252,7 @@ registries: build/muster ## compare registries; writes runs/registries (REGISTRY
 	build/muster registries $(REGISTRY) --seed $(SEED) --seeds $(call seeds,3) --out $(OUT)/registries
 
 programs: $(fast) ## compare widely used programs with their native runs; updates docs/reference/programs.md (PROGRAM=pebble)
-	$(GO) run ./internal/tools/compatibility -page docs/reference/programs.md $(PROGRAM)
+	$(GO) run ./tools/compatibility -page docs/reference/programs.md $(PROGRAM)
 
 screenshot = chromium --headless --no-sandbox --disable-gpu --disable-quic --no-first-run --disable-sync \
   --disable-background-networking --disable-component-update --user-data-dir=build/picture/browser \

@@ -9,14 +9,16 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/base/account"
-	"muster/internal/story/opening"
+	"muster/checker/account"
+	"muster/checker/measure"
+	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
+	"muster/reports/opening"
 )
 
 // accounted returns the verdicts and the figures of a sketch that expects some properties to hold.
-func (s *sketch) accounted(t *testing.T, properties ...Property) ([]Verdict, Figures) {
+func (s *sketch) accounted(t *testing.T, properties ...Property) ([]Verdict, measure.Figures) {
 	expected := map[Property]Outcome{}
 	for _, p := range properties {
 		expected[p] = Holds
@@ -61,14 +63,14 @@ func TestWhatIsAnOutageOfTheCluster(t *testing.T) {
 			r.Instance = new(instance(9, "1"))
 		})
 	}
-	window := func(from, to float64) []Window { return []Window{{From: from, To: to}} }
+	window := func(from, to float64) []measure.Window { return []measure.Window{{From: from, To: to}} }
 	rollCall := func(s *sketch, at float64) *sketch {
 		return s.does(model.RollCallPrefix+"-writer-n2", model.Register, "n2", at, at+0.1, model.OK,
 			func(r, _ *model.Record) { r.Instance = new(instance(8, "1")) })
 	}
 	for name, c := range map[string]struct {
 		sketch *sketch
-		want   []Window
+		want   []measure.Window
 	}{
 		"one call to a dead node": {hangs(killed(), "n1", 20, 23).acceptsWrites("n2", 23, 30), nil},
 		"and then a long pause":   {hangs(killed(), "n1", 20, 23).acceptsWrites("n2", 28, 30), nil},

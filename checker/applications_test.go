@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/base/verdict"
+	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -88,19 +88,19 @@ func TestApplicationsAndWhoIsAtFault(t *testing.T) {
 		sketch   *sketch
 		property Property
 		want     Outcome
-		atFault  verdict.Party
-		kind     verdict.IncidentKind
+		atFault  Party
+		kind     IncidentKind
 	}{
 		{"listed at once", listed(), Listed, Holds, "", ""},
-		{"never listed", unlisted().allObserve(1, 400, own), Listed, Violated, verdict.ProviderLibrary, verdict.Stuck},
+		{"never listed", unlisted().allObserve(1, 400, own), Listed, Violated, ProviderLibrary, Stuck},
 		{"muster's clients are not listed either", unlisted().allObserve(1, 400),
-			Listed, Violated, verdict.Registry, verdict.Stuck},
+			Listed, Violated, Registry, Stuck},
 		{"one node lacks it", twoNodes().offers("n3", 101, 400, "", provider1),
-			Listed, Violated, verdict.Registry, verdict.Stuck},
+			Listed, Violated, Registry, Stuck},
 		{"one node does not answer", twoNodes().offers("n3", 101, 400, "timeout"),
-			Listed, Violated, verdict.Registry, verdict.Stuck},
+			Listed, Violated, Registry, Stuck},
 		{"one node keeps a dead provider", twoNodes().offers("n3", 101, 400, "", provider1).
-			program(provider2, model.ProgramStopped, 110), Listed, Violated, verdict.Registry, verdict.Stuck},
+			program(provider2, model.ProgramStopped, 110), Listed, Violated, Registry, Stuck},
 		{"its only node stays down", unlisted().fault(run.KindKill, 50, 0).running("./shop {server}"),
 			Listed, Undecided, "", ""},
 		{"one node is down", twoNodes().program("n3", model.ProgramStopped, 101), Listed, Holds, "", ""},
@@ -108,21 +108,21 @@ func TestApplicationsAndWhoIsAtFault(t *testing.T) {
 		{"a fault in force", unlisted().fault(run.KindIsolate, 50, 0), Listed, Undecided, "", ""},
 		{"too soon after a fault", unlisted().fault(run.KindIsolate, 50, 300), Listed, Undecided, "", ""},
 		{"a dead minority excuses nothing", unlisted().fault(run.KindKill, 50, 0),
-			Listed, Violated, verdict.ProviderLibrary, verdict.Stuck},
+			Listed, Violated, ProviderLibrary, Stuck},
 
 		{"follows in time", shows(listed(), 280, provider1, provider2), Pushed, Holds, "", ""},
 		{"follows late", shows(listed(), 282, provider1, provider2),
-			Pushed, Violated, verdict.ConsumerLibrary, verdict.Late},
-		{"lacks a provider", listed(), Pushed, Violated, verdict.ConsumerLibrary, verdict.Stuck},
+			Pushed, Violated, ConsumerLibrary, Late},
+		{"lacks a provider", listed(), Pushed, Violated, ConsumerLibrary, Stuck},
 		{"muster's subscriber is behind too", listed().receives("s1", 2, own).allObserve(1, 90, own).
-			allObserve(90, 400, newer), Pushed, Violated, verdict.Registry, verdict.Stuck},
+			allObserve(90, 400, newer), Pushed, Violated, Registry, Stuck},
 		{"one poll fails just then", listed().offers("n1", 280.5, 281, "timeout"),
-			Pushed, Violated, verdict.ConsumerLibrary, verdict.Stuck},
+			Pushed, Violated, ConsumerLibrary, Stuck},
 		{"no closing change", shows(listed(), 102, provider1, provider2).running("./shop"), Pushed, Undecided, "", ""},
 		{"drops a dead provider", shows(dies(), 131, provider1).running("./shop"), Pushed, Holds, "", ""},
-		{"keeps a dead provider", dies(), Pushed, Violated, verdict.ConsumerLibrary, verdict.Stuck},
+		{"keeps a dead provider", dies(), Pushed, Violated, ConsumerLibrary, Stuck},
 		{"no list after a restart", shows(dies(), 131, provider1).program(consumer1, model.ConsumerStarted, 140),
-			Pushed, Violated, verdict.ConsumerLibrary, verdict.Stuck},
+			Pushed, Violated, ConsumerLibrary, Stuck},
 		{"the registry's list is wrong", unlisted(), Pushed, Undecided, "", ""},
 		{"the consumer stays down", listed().program(consumer1, model.ProgramStopped, 50), Pushed, Undecided, "", ""},
 	} {

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -135,7 +136,7 @@ func TestALoginMayWaitForADeadNode(t *testing.T) {
 	// slow has all nodes run, behind a link that is fast enough for a read, but not for a login before it.
 	slow := func(cluster string) *sketch {
 		s := waits(cluster, 3, "c1", "c1", "c1", "c1").observes("n3", 80, 90)
-		s.in.Plan.Strikes, s.in.Run.Machines = nil, []run.Machine{{Name: "clients", Role: "workload"}}
+		s.in.Plan.Injections, s.in.Run.Machines = nil, []run.Machine{{Name: "clients", Role: "workload"}}
 		return s.onLinks(run.KindSlowLink, 10, 0, "clients", "n1", "n2", "n3").with(delayed(600 * time.Millisecond))
 	}
 	checkExamples(t, Available, []example{

@@ -8,9 +8,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/slow"
+	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/kv"
+	"muster/model/testing/slow"
 )
 
 // promisedBy lists the properties that the histories of each dialect have.

@@ -8,10 +8,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/base/facts"
-	"muster/internal/testing/slow"
+	"muster/checker/facts"
+	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
+	"muster/model/testing/slow"
 )
 
 // corruption damages a reference run in place.
@@ -79,14 +80,17 @@ var forbidden = map[Property][]corruption{
 			r.in.Run.Interrupted = run.ProgramEnded("n3")
 		}},
 		{"an added node exits", func(_ *testing.T, r *reference) {
-			r.in.Plan.Strikes = append(r.in.Plan.Strikes,
+			r.in.Plan.Injections = append(r.in.Plan.Injections,
 				run.Injection{Kind: run.KindAddNode, Machines: []string{"n4"}})
 			r.in.Run.Interrupted = run.ProgramEnded("n4")
 		}},
 	},
 	Exercised: {
-		{"the fault has no effect", func(_ *testing.T, r *reference) { r.in.Plan.Strikes[0].Bit = false }},
-		{"the fault is skipped", func(_ *testing.T, r *reference) { r.in.Plan.Strikes[0].Skipped = "no node leads" }},
+		{"the fault has no effect", func(_ *testing.T, r *reference) { r.in.Plan.Injections[0].HadEffect = false }},
+		{"the fault is skipped", func(_ *testing.T,
+			r *reference) {
+			r.in.Plan.Injections[0].Skipped = "no node leads"
+		}},
 		{"the leader does not change", func(_ *testing.T, r *reference) { r.in.Events = r.in.Events[:1] }},
 		{"the run is interrupted", func(_ *testing.T, r *reference) { r.in.Run.Interrupted = "out of time" }},
 		{"the history ends early", func(_ *testing.T, r *reference) {
@@ -137,7 +141,7 @@ func (r *reference) verdict(t *testing.T, property Property) Verdict {
 // The copy's records overwrite buffer.
 func (r *reference) clone(buffer []model.Record) *reference {
 	clone, s := *r, *r.sketch
-	s.records, s.in.Plan.Strikes = append(buffer[:0], s.records...), slices.Clone(s.in.Plan.Strikes)
+	s.records, s.in.Plan.Injections = append(buffer[:0], s.records...), slices.Clone(s.in.Plan.Injections)
 	s.in.Events = slices.Clone(s.in.Events)
 	for i, e := range s.in.Events {
 		s.in.Events[i].Attributes = maps.Clone(e.Attributes)

@@ -9,6 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/checker/measure"
+	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -89,7 +91,7 @@ func after(write string, ephemeral, replaces bool) *idealInstance {
 }
 
 // requireFigure ends the history, and requires an impact to be some seconds, up to the times that calls take.
-func (i *idealInstance) requireFigure(t *testing.T, name Property, seconds float64) Figures {
+func (i *idealInstance) requireFigure(t *testing.T, name Property, seconds float64) measure.Figures {
 	t.Helper()
 	i.pass(2, i.list())
 	figures := Measure(i.input())

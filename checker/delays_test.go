@@ -6,8 +6,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/checker/facts"
 	"muster/checker/internal/reach"
-	"muster/internal/base/facts"
+	. "muster/checker/verdict"
 	"muster/model/run"
 )
 
@@ -20,13 +21,13 @@ func TestStoriesOfDelays(t *testing.T) {
 	}
 	n2 := []string{"n2"}
 	in := persistentSketch().input()
-	in.Plan.Strikes = []run.Injection{
+	in.Plan.Injections = []run.Injection{
 		{At: at(5), Until: at(9.05), Kind: run.KindPreempt, Text: "preempt the goroutines of n2",
-			Machines: n2, Bit: true},
-		{At: at(9), Kind: run.KindPreemptOff, Text: "stop preempting n2", Machines: n2, Bit: true},
+			Machines: n2, HadEffect: true},
+		{At: at(9), Kind: run.KindPreemptOff, Text: "stop preempting n2", Machines: n2, HadEffect: true},
 		{At: at(10), Until: at(10), Kind: run.KindDelay, Text: "delay a goroutine of n2 by 1s at x.go", Machines: n2},
-		{At: at(15), Until: at(15.4), Kind: run.KindDelay, Machines: n2, Bit: true},
-		{At: at(30), Until: at(30.4), Kind: run.KindDelay, Machines: n2, Bit: true},
+		{At: at(15), Until: at(15.4), Kind: run.KindDelay, Machines: n2, HadEffect: true},
+		{At: at(30), Until: at(30.4), Kind: run.KindDelay, Machines: n2, HadEffect: true},
 	}
 	for i := range 300 {
 		in.Delays = append(in.Delays, delay(5+float64(i)/100, 1, i%7))

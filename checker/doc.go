@@ -1,17 +1,17 @@
-// Package checker judges runs. Each guarantee is a [Property], and its checker is a pure function of an [Input]: a
-// run's history, faults and node events, and the scenario's bounds. It therefore works on both simulated and live runs,
-// and can judge an old run folder again.
+// Package checker judges runs. Each guarantee is a [verdict.Property], and its checker is a pure function of an
+// [Input]: a run's history, faults and node events, and the scenario's bounds. It therefore works on both simulated and
+// live runs, and can judge an old run folder again.
 //
-// Call [JudgeFolder] or [Judge]. A [Verdict] is Holds, Violated or Undecided, quotes the guarantee in one sentence, and
-// carries evidence. A checker that found nothing to check says Undecided, never Holds. [Measure] returns a run's
-// [Figures], and [Tell] and [Advise] explain verdicts in words.
+// Call [JudgeFolder] or [Judge]. A [verdict.Verdict] is Holds, Violated or Undecided, quotes the guarantee in one
+// sentence, and carries evidence. A checker that found nothing to check says Undecided, never Holds. [Measure] returns
+// a run's [measure.Figures], and [Tell] and [Advise] explain verdicts in words.
 //
 // Start reading at property.go, whose table names the function of each guarantee, and then judge.go.
 //
 // # How lists are judged
 //
 // Faults switch no property off. A subscriber's last push is judged like a node's list. A run goes through these steps,
-// each in a package below checker/internal:
+// each in a package below checker:
 //
 //	history     what the run has recorded, with its bounds, tolerances and traits
 //	reach       who reaches whom at each moment, and so what a node must know
@@ -28,15 +28,14 @@
 //	a new guarantee                              the steps in property.go
 //	the rule of a guarantee                      the function that property.go names
 //	linearizability, checked with porcupine      checker/internal/linear/linearizable.go
-//	a default bound, such as that of converge    checker/internal/history/bounds.go
+//	a default bound, such as that of converge    checker/history/bounds.go
 //	a tolerance                                  checker/internal/tolerance/table.go
-//	what counts as an outage                     checker/internal/measure/outage_spans.go
-//	a figure for objectives                      checker/internal/measure/impacts.go
-//	the key that sets its limit                  checker/internal/measure/objectives.go
-//	the figures in the table of a run            checker/internal/measure/table.go
-//	a new row in that table                      the steps at Rows in internal/base/account/design.go
-//	the story, and the advice when undecided     internal/story/story.go, internal/story/advice.go
+//	what counts as an outage                     checker/measure/outage_spans.go
+//	a figure for objectives                      checker/measure/impacts.go
+//	the key that sets its limit                  checker/measure/objectives.go
+//	the figures in the table of a run            checker/measure/table.go
+//	a new row in that table                      the steps at Rows in checker/account/design.go
+//	the story, and the advice when undecided     checker/story/story.go, checker/story/advice.go
 //
-// Most types here are aliases, because the internal packages need them too. make generate copies their fields into
-// their doc comments. The package must not import the simulator, the node or scenarios.
+// The package must not import the simulator, the node or scenarios.
 package checker

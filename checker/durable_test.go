@@ -3,6 +3,7 @@ package checker
 import (
 	"testing"
 
+	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -170,7 +171,7 @@ func TestUncommittedWrites(t *testing.T) {
 	cut := func() *sketch { return leaderless().leadsTerm("n1", 0.5, 2).leadsTerm("n2", 12, 3) }
 	shows := func(s *sketch, sent float64) *sketch { return s.mayRegister("c2", a2, sent).observes("n1", 20, 36, a2) }
 	bothWays := func(s *sketch) *sketch {
-		s.in.Plan.Strikes[0].Links = map[string][]string{"n1": {"n2", "n3"}, "n2": {"n1"}, "n3": {"n1"}}
+		s.in.Plan.Injections[0].Links = map[string][]string{"n1": {"n2", "n3"}, "n2": {"n1"}, "n3": {"n1"}}
 		return s
 	}
 	checkExamples(t, Durable, []example{

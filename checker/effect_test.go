@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -25,19 +26,20 @@ func commanded(s *sketch) *sketch {
 
 // command adds a fault of n1 whose commands succeed after a second, and the remedy that begins at to.
 func (s *sketch) command(kind run.Kind, from, to float64, links map[string][]string) *sketch {
-	remedy := run.Injection{At: at(to + 0.5), Began: at(to), Kind: kind.UndoneBy()[0], Bit: true}
+	remedy := run.Injection{At: at(to + 0.5), Began: at(to), Kind: kind.UndoneBy()[0], HadEffect: true}
 	if remedy.Kind != run.KindHeal {
 		remedy.Machines = []string{"n1"}
 	}
-	s.in.Plan.Strikes = append(s.in.Plan.Strikes, run.Injection{
-		At: at(from), Began: at(from), Completed: at(from + 1), Until: remedy.At, Kind: kind, Links: links, Bit: true,
-		Text: string(kind) + " n1", Machines: []string{"n1"}, Evidence: "the commands succeeded",
+	s.in.Plan.Injections = append(s.in.Plan.Injections, run.Injection{
+		At: at(from), Began: at(from), Completed: at(from + 1), Until: remedy.At, Kind: kind, Links: links,
+		HadEffect: true,
+		Text:      string(kind) + " n1", Machines: []string{"n1"}, Evidence: "the commands succeeded",
 	}, remedy)
 	return s
 }
 
 // examined returns the fault that a test has added after those of commanded.
-func (s *sketch) examined() *run.Injection { return &s.in.Plan.Strikes[2] }
+func (s *sketch) examined() *run.Injection { return &s.in.Plan.Injections[2] }
 
 func (s *sketch) sends(node string, call model.Call, i model.Instance, t float64, phase model.Phase) *sketch {
 	i.Ephemeral = s.ephemeral
@@ -81,7 +83,7 @@ func TestEffectOfCommands(t *testing.T) {
 	withheld := func(s *sketch, from string, to ...string) *sketch {
 		return s.spreads(from, 20, to...).spreads(from, 30, to...).spreads(from, 40, to...)
 	}
-	unseen := func(f *run.Injection) { f.Bit = false }
+	unseen := func(f *run.Injection) { f.HadEffect = false }
 	clock := func(s *sketch, t float64, offset time.Duration) *sketch {
 		return s.logs(t, "n1", run.EventClockRead, map[string]any{"offset_ms": float64(offset.Milliseconds())})
 	}
@@ -178,12 +180,12 @@ func TestEffectOfCommands(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			in := c.sketch.input()
-			got := in.indexed().Plan.Strikes[2]
+			got := in.indexed().Plan.Injections[2]
 			require.Equal(t, c.effect == refuted, got.Refuted, got.Evidence)
 			require.Equal(t, c.effect == assumed, got.Assumed, got.Evidence)
-			require.Equal(t, c.effect != refuted, got.Bit)
+			require.Equal(t, c.effect != refuted, got.HadEffect)
 			in.Plan = in.indexed().Plan
-			require.Equal(t, got, in.indexed().Plan.Strikes[2], "a verified plan stays as it is")
+			require.Equal(t, got, in.indexed().Plan.Injections[2], "a verified plan stays as it is")
 			named := slices.Contains(Measure(in).Account.Assumed, string(got.Kind)+" of n1")
 			require.Equal(t, c.effect == assumed, named)
 
@@ -203,7 +205,7 @@ func TestOnlyAnOptionalFaultMayBeUnseen(t *testing.T) {
 	for _, isOptional := range []bool{false, true} {
 		for _, pollsSawIt := range []bool{false, true} {
 			s := commanded(persistentSketch()).command(run.KindIsolate, 10, 11, aroundN1)
-			s.examined().Bit = pollsSawIt
+			s.examined().HadEffect = pollsSawIt
 			s.in.Run.Details = fmt.Appendf(nil,
 				`{"file": "my.yaml", "plan": [{}, {}, {"fault": {"optional": %t}}, {}]}`, isOptional)
 			v := verdictOn(t, Judge(t.Context(), s.input(), nil), Exercised)
@@ -220,12 +222,12 @@ func (s *sketch) misses(node string, t float64) *sketch {
 func TestSupervisorEndsAKill(t *testing.T) {
 	s := commanded(persistentSketch()).command(run.KindKill, 10, 60, nil)
 	s.examined().Machines = []string{"n1", "n2", "n3"}
-	s.in.Plan.Strikes[3].Machines = []string{"n1", "n2", "n3"}
+	s.in.Plan.Injections[3].Machines = []string{"n1", "n2", "n3"}
 	s.misses("n1", 11).misses("n2", 11).misses("n3", 11).observes("n1", 13, 70).observes("n2", 30, 70)
 	s.in.Objectives.FailedCalls = new(1000)
 	in := s.input()
 	restarts := map[string]time.Duration{}
-	for _, step := range in.indexed().Plan.Strikes[3:] {
+	for _, step := range in.indexed().Plan.Injections[3:] {
 		restarts[strings.Join(step.Machines, " ")] = step.At.Truncate(time.Second)
 	}
 	require.Equal(t, map[string]time.Duration{"n1": at(13), "n2": at(30), "n3": at(60)}, restarts)
@@ -239,16 +241,16 @@ func TestSupervisorEndsAKill(t *testing.T) {
 
 // healsAnother adds a heal that undoes only another fault.
 func (s *sketch) healsAnother(t float64) *sketch {
-	s.in.Plan.Strikes = append(s.in.Plan.Strikes,
-		run.Injection{At: at(t), Began: at(t), Kind: run.KindHeal, Bit: true, IsSelective: true})
+	s.in.Plan.Injections = append(s.in.Plan.Injections,
+		run.Injection{At: at(t), Began: at(t), Kind: run.KindHeal, HadEffect: true, IsSelective: true})
 	return s
 }
 
 // A leader that keeps its role in a cut changes nothing for the polls.
 func TestABugCannotRefuteACut(t *testing.T) {
 	s := commanded(persistentSketch()).command(run.KindIsolate, 10, 60, aroundN1)
-	s.examined().Bit = false
-	got := s.input().indexed().Plan.Strikes[2]
+	s.examined().HadEffect = false
+	got := s.input().indexed().Plan.Injections[2]
 	require.False(t, got.Refuted, "the nodes stay to blame for what goes wrong")
 	verdicts := Judge(t.Context(), s.input(), map[Property]Outcome{Exercised: Holds})
 	isUndecided := func(v Verdict) bool { return v.Property == Exercised && v.Outcome == Undecided }

@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker/internal/lists"
+	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -138,7 +139,8 @@ func TestConverged(t *testing.T) {
 
 // skippedFor marks the first fault of a sketch as skipped, with a reason.
 func skippedFor(s *sketch, reason string) *sketch {
-	s.in.Plan.Strikes[0].Skipped, s.in.Plan.Strikes[0].Bit, s.in.Plan.Strikes[0].Evidence = reason, false, ""
+	s.in.Plan.Injections[0].Skipped, s.in.Plan.Injections[0].HadEffect, s.in.Plan.Injections[0].Evidence = reason,
+		false, ""
 	return s
 }
 

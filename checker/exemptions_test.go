@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/api"
 	"muster/model/kv"
@@ -104,7 +105,7 @@ func TestASkippedStepOfAUsersPlanLeavesTheRunUndecided(t *testing.T) {
 	// skips has a cut with an effect, another fault, and then a skipped step.
 	skips := func(details string, fault run.Kind, until float64, skipped run.Kind) *sketch {
 		s := busy(50).fault(run.KindIsolate, 1, 2).fault(fault, 3, until).fault(skipped, 9, 0)
-		s.in.Plan.Strikes[2].Skipped = "no target"
+		s.in.Plan.Injections[2].Skipped = "no target"
 		s.in.Run.Details = []byte(details)
 		return s
 	}

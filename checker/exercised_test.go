@@ -5,6 +5,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"muster/checker/history"
+	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -20,7 +22,7 @@ func busy(each int) *sketch {
 	return s
 }
 
-func (s *sketch) sometimes(conditions ...Condition) *sketch {
+func (s *sketch) sometimes(conditions ...history.Condition) *sketch {
 	s.in.Sometimes = conditions
 	return s
 }
@@ -83,7 +85,7 @@ func TestARestartAloneTestsNothing(t *testing.T) {
 		"beside a fault": {busy(50).fault("isolate", 1, 2), Holds, 3}, // with running
 	} {
 		in := under("{}", c.sketch).input()
-		in.Plan.Strikes = append(in.Plan.Strikes, restart)
+		in.Plan.Injections = append(in.Plan.Injections, restart)
 		verdicts := Judge(t.Context(), in, map[Property]Outcome{Linearizable: Holds})
 		assert.Len(t, verdicts, c.count, name)
 		for _, v := range verdicts {
@@ -94,28 +96,28 @@ func TestARestartAloneTestsNothing(t *testing.T) {
 
 func TestExercised(t *testing.T) {
 	a := instance(1, "1")
-	unbitten := func(s *sketch) *sketch {
-		s.in.Plan.Strikes[0].Bit, s.in.Plan.Strikes[0].Evidence = false, "no packet dropped"
+	withoutEffect := func(s *sketch) *sketch {
+		s.in.Plan.Injections[0].HadEffect, s.in.Plan.Injections[0].Evidence = false, "no packet dropped"
 		return s
 	}
 	skippedLive := func(cause run.SkipCause, text string) *sketch {
 		s := on("live", skippedFor(busy(50).fault("clock-jump", 1, 2), text).fault("isolate", 3, 4))
-		s.in.Plan.Strikes[0].SkipCause = cause
+		s.in.Plan.Injections[0].SkipCause = cause
 		return s
 	}
 	unsupported := func() *sketch {
 		s := skippedFor(busy(50).fault("clock-jump", 1, 2), "it has no clocks")
-		s.in.Plan.Strikes[0].SkipCause = run.SkipUnsupported
+		s.in.Plan.Injections[0].SkipCause = run.SkipUnsupported
 		return s
 	}
 	const firstOptional = `{"plan": [{"fault": {"optional": true}}, {}]}`
 	interrupted := busy(50)
 	interrupted.in.Run.Interrupted = "n2 ended with status 2"
-	differing := busy(50).sometimes(ViewsDiffered)
+	differing := busy(50).sometimes(history.ViewsDiffered)
 	differing.ephemeral = true
 	differing.observes("n1", 1, 9, a).observes("n2", 1, 9)
 	differing.observes("n1", 95, 99)
-	identical := busy(50).sometimes(ViewsDiffered)
+	identical := busy(50).sometimes(history.ViewsDiffered)
 	identical.ephemeral = true
 	identical.observes("n1", 1, 9, a).observes("n2", 1, 9, a).observes("n1", 95, 99, a)
 	leaderOf := func(s *sketch, node string, t float64) *sketch {
@@ -128,22 +130,24 @@ func TestExercised(t *testing.T) {
 			"0 operations of kind beat succeeded, fewer than 10"},
 		{"observers are no traffic", busy(49).observes("n1", 0, 99, a), Undecided, "98 operations"},
 		{"beats are counted apart", busy(49).heartbeats("c3", a, 1, 100), Undecided, "98 operations"},
-		{"a fault bit", busy(50).fault("isolate", 1, 2), Holds, "1 fault had an effect"},
+		{"a fault had an effect", busy(50).fault("isolate", 1, 2), Holds, "1 fault had an effect"},
 		{"what heals is no fault", busy(50).fault("isolate", 1, 2).fault("heal", 2, 2), Holds, "1 fault had an effect"},
-		{"a fault did not bite", unbitten(busy(50).fault("isolate", 1, 2)), Undecided,
+		{"a fault had no effect", withoutEffect(busy(50).fault("isolate", 1, 2)), Undecided,
 			"isolate n1 at 1.000 s had no effect: no packet dropped"},
-		{"an optional fault did not bite", under(firstOptional,
-			unbitten(busy(50).fault("isolate", 1, 2).fault("isolate", 3, 4))), Holds, "1 of 2 faults had an effect"},
+		{"an optional fault had no effect", under(firstOptional,
+			withoutEffect(busy(50).fault("isolate", 1, 2).fault("isolate", 3, 4))), Holds,
+			"1 of 2 faults had an effect"},
 		{"another fault is optional", under(`{"plan": [{}, {"fault": {"optional": true}}]}`,
-			unbitten(busy(50).fault("isolate", 1, 2).fault("isolate", 3, 4))), Undecided, "had no effect"},
-		{"only an optional fault, which did not bite", under(firstOptional, unbitten(busy(50).fault("isolate", 1, 2))),
+			withoutEffect(busy(50).fault("isolate", 1, 2).fault("isolate", 3, 4))), Undecided, "had no effect"},
+		{"only an optional fault, which had no effect",
+			under(firstOptional, withoutEffect(busy(50).fault("isolate", 1, 2))),
 			Undecided, "none of the scenario's faults had an effect"},
-		{"a condition may fail because of the nodes", under(`{"load": {}}`, busy(50).sometimes(MemberDown)),
+		{"a condition may fail because of the nodes", under(`{"load": {}}`, busy(50).sometimes(history.MemberDown)),
 			Undecided, "either the nodes failed to react to the faults, or no fault provokes the condition"},
 		{"the cause excuses a skipped fault", skippedLive(run.SkipUnsupported, "reworded"), Holds, "1 of 2 faults"},
 		{"its text does not", skippedLive(run.SkipNoTarget, "unsupported"), Undecided, "was not injected"},
-		{"a stage could strike no fault", on("live", unsupported()), Undecided, "none of the scenario's faults"},
-		{"the simulated stage can strike any", on("simulated", unsupported()),
+		{"a stage could inject no fault", on("live", unsupported()), Undecided, "none of the scenario's faults"},
+		{"the simulated stage can inject any", on("simulated", unsupported()),
 			Undecided, "clock-jump n1 at 1.000 s was not injected: it has no clocks"},
 		{"nobody played the role",
 			on("simulated", skippedFor(busy(50).fault("isolate", 1, 2), "no node says that it leads")),
@@ -156,24 +160,26 @@ func TestExercised(t *testing.T) {
 		{"the workload hung", busy(50).observes("n1", 0, 34, a), Undecided,
 			"fell silent at 33.510 s, although the run continued until 100.000 s"},
 		{"the run was interrupted", interrupted, Undecided, "n2 ended with status 2"},
-		{"the leader changed", leaderOf(leaderOf(busy(50).sometimes(LeaderChanged), "n1", 1), "n2", 2),
+		{"the leader changed", leaderOf(leaderOf(busy(50).sometimes(history.LeaderChanged), "n1", 1), "n2", 2),
 			Holds, "1 condition occurred"},
-		{"the leader was elected again", leaderOf(leaderOf(busy(50).sometimes(LeaderChanged), "n1", 1), "n1", 2),
+		{"the leader was elected again", leaderOf(leaderOf(busy(50).sometimes(history.LeaderChanged), "n1", 1), "n1",
+			2),
 			Undecided, "1 node logged becoming leader"},
 		{"a write was refused",
-			busy(50).sometimes(WriteRefused).writes("c1", model.Register, a, 8, 9, model.Fail), Holds, ""},
-		{"a write was left open", busy(50).sometimes(WriteRefused).mayRegister("c1", a, 8), Holds, ""},
-		{"no write was refused", busy(50).sometimes(WriteRefused), Undecided, "write-refused did not occur"},
-		{"a member was down", busy(50).sometimes(MemberDown).
+			busy(50).sometimes(history.WriteRefused).writes("c1", model.Register, a, 8, 9, model.Fail), Holds, ""},
+		{"a write was left open", busy(50).sometimes(history.WriteRefused).mayRegister("c1", a, 8), Holds, ""},
+		{"no write was refused", busy(50).sometimes(history.WriteRefused), Undecided, "write-refused did not occur"},
+		{"a member was down", busy(50).sometimes(history.MemberDown).
 			logs(1, "n1", run.EventMemberState, map[string]any{"state": "DOWN"}), Holds, ""},
-		{"a member was only suspicious", busy(50).sometimes(MemberDown).
+		{"a member was only suspicious", busy(50).sometimes(history.MemberDown).
 			logs(1, "n1", run.EventMemberState, map[string]any{"state": "SUSPICIOUS"}), Undecided, "DOWN"},
 		{"an instance expired",
-			busy(50).sometimes(InstanceExpired).logs(1, "n1", run.EventInstanceExpired, nil), Holds, ""},
-		{"no instance expired", busy(50).sometimes(InstanceExpired), Undecided, "no node expired a silent instance"},
+			busy(50).sometimes(history.InstanceExpired).logs(1, "n1", run.EventInstanceExpired, nil), Holds, ""},
+		{"no instance expired", busy(50).sometimes(history.InstanceExpired), Undecided,
+			"no node expired a silent instance"},
 		{"a snapshot was loaded",
-			busy(50).sometimes(SnapshotLoaded).logs(1, "n1", run.EventDistroLoaded, nil), Holds, ""},
-		{"no snapshot was loaded", busy(50).sometimes(SnapshotLoaded), Undecided, "snapshot"},
+			busy(50).sometimes(history.SnapshotLoaded).logs(1, "n1", run.EventDistroLoaded, nil), Holds, ""},
+		{"no snapshot was loaded", busy(50).sometimes(history.SnapshotLoaded), Undecided, "snapshot"},
 		{"views differed", differing, Holds, ""},
 		{"views did not differ", identical, Undecided, "views-differed did not occur"},
 		{"an unknown condition", busy(50).sometimes("moon-full"), Undecided, "unknown condition; this build supports"},

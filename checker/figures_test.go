@@ -8,6 +8,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/checker/facts"
+	"muster/checker/measure"
 	"muster/model"
 	"muster/model/run"
 )
@@ -23,9 +25,9 @@ func TestLatencies(t *testing.T) {
 
 	figures := Measure(s.input()).Operations
 	require.Len(t, figures, 1)
-	require.Equal(t, PersistentWrite, figures[0].Kind)
+	require.Equal(t, facts.PersistentWrite, figures[0].Kind)
 	require.Equal(t, [3]int{100, 1, 1}, [3]int{figures[0].OK, figures[0].Failed, figures[0].Unknown})
-	require.Equal(t, &Latency{P50: 50, P95: 95, P99: 99, Max: 100}, figures[0].Latency)
+	require.Equal(t, &measure.Latency{P50: 50, P95: 95, P99: 99, Max: 100}, figures[0].Latency)
 }
 
 func TestUnavailability(t *testing.T) {
@@ -36,7 +38,7 @@ func TestUnavailability(t *testing.T) {
 	tests := []struct {
 		name   string
 		sketch *sketch
-		want   []Window
+		want   []measure.Window
 	}{
 		// ok  [-] [-] [-]
 		{"all is well",
@@ -46,25 +48,26 @@ func TestUnavailability(t *testing.T) {
 		//           [--- given up
 		{"from the first that was given up to the next success",
 			refused(refused(persistentSketch().registers("c1", a, 1, 1.1), 2, 5), 3, 6).registers("c1", a, 8, 8.5),
-			[]Window{{From: 2000, To: 8500}}},
+			[]measure.Window{{From: 2000, To: 8500}}},
 		// ok  [-]   [-]      [-]
 		//         [--- given up
 		{"given up while others succeeded", refused(persistentSketch().registers("c1", a, 1, 1.1), 2, 5).
 			registers("c1", a, 2.5, 2.6).registers("c1", a, 8, 8.5), nil},
 		// ok  [-] [------------]
 		{"a success that took long was waiting", persistentSketch().registers("c1", a, 1, 1.1).registers("c1", a, 2, 8),
-			[]Window{{From: 2000, To: 8000}}},
+			[]measure.Window{{From: 2000, To: 8000}}},
 		// ok  [------------]
 		// ok          [-]
 		{"waiting while others succeeded", persistentSketch().registers("c1", a, 1, 4.9).registers("c2", a, 4, 4.1),
-			[]Window{{From: 1000, To: 4100}}},
+			[]measure.Window{{From: 1000, To: 4100}}},
 		// ok  [-]
 		//         [--- given up (the end)
-		{"to the end", refused(persistentSketch().registers("c1", a, 1, 1.1), 2, 5), []Window{{From: 2000, To: 5000}}},
-		{"never available", refused(persistentSketch(), 2, 5), []Window{{From: 2000, To: 5000}}},
+		{"to the end", refused(persistentSketch().registers("c1", a, 1, 1.1), 2, 5),
+			[]measure.Window{{From: 2000, To: 5000}}},
+		{"never available", refused(persistentSketch(), 2, 5), []measure.Window{{From: 2000, To: 5000}}},
 		{"twice", refused(refused(persistentSketch(), 2, 3).registers("c1", a, 4, 4.1), 5, 6).registers("c1", a, 7,
 			7.1),
-			[]Window{{From: 2000, To: 4100}, {From: 5000, To: 7100}}},
+			[]measure.Window{{From: 2000, To: 4100}, {From: 5000, To: 7100}}},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
@@ -88,10 +91,11 @@ func TestUnavailabilityByNode(t *testing.T) {
 	})
 	figures := Measure(s.input()).Operations[0]
 	require.Empty(t, figures.Unavailable.Windows, "the cluster was available")
-	require.Equal(t, []NodeUnavailability{
+	require.Equal(t, []measure.NodeUnavailability{
 		{Node: "n1"},
 		{Node: "n2",
-			Unavailability: Unavailability{Total: 3000, Longest: 3000, Windows: []Window{{From: 2000, To: 5000}}}},
+			Unavailability: measure.Unavailability{Total: 3000, Longest: 3000,
+				Windows: []measure.Window{{From: 2000, To: 5000}}}},
 	}, figures.NodesUnavailable)
 }
 
@@ -109,7 +113,7 @@ func TestFailovers(t *testing.T) {
 		logs(41, "n1", run.EventRaftState, follows).
 		fault("crash", 50, 60) // n1 leads no more
 	write := 6250.0
-	require.Equal(t, []Failover{{At: 10000, Text: "isolate n1", Elected: 5500, Write: &write}},
+	require.Equal(t, []measure.Failover{{At: 10000, Text: "isolate n1", Elected: 5500, Write: &write}},
 		Measure(s.input()).Failovers)
 
 	none := persistentSketch().logs(1, "n1", run.EventRaftState, leads).fault("isolate", 10, 40).
@@ -141,18 +145,20 @@ func TestConvergenceAndExpiryFigures(t *testing.T) {
 // TestFiguresAreStable holds the names in figures.json, which baselines and reports rely on.
 func TestFiguresAreStable(t *testing.T) {
 	convergence, write := 6500.0, 6250.0
-	figures := Figures{
-		Format: FiguresFormat,
-		Operations: []OperationFigures{{
-			Kind: PersistentWrite, OK: 100, Failed: 1, Unknown: 2, Latency: &Latency{P50: 1, P95: 2, P99: 3, Max: 4.5},
-			Unavailable: Unavailability{
-				Total: 7, Longest: 5, Windows: []Window{{From: 1, To: 6}, {From: 8, To: 10}},
+	figures := measure.Figures{
+		Format: measure.FiguresFormat,
+		Operations: []measure.OperationFigures{{
+			Kind: facts.PersistentWrite, OK: 100, Failed: 1, Unknown: 2,
+			Latency: &measure.Latency{P50: 1, P95: 2, P99: 3, Max: 4.5},
+			Unavailable: measure.Unavailability{
+				Total: 7, Longest: 5, Windows: []measure.Window{{From: 1, To: 6}, {From: 8, To: 10}},
 			},
-			NodesUnavailable: []NodeUnavailability{{Node: "n1", Unavailability: Unavailability{Total: 7, Longest: 5}}},
+			NodesUnavailable: []measure.NodeUnavailability{{Node: "n1",
+				Unavailability: measure.Unavailability{Total: 7, Longest: 5}}},
 		}},
-		Failovers:   []Failover{{At: 10000, Text: "isolate n1 (leader)", Elected: 5500, Write: &write}},
+		Failovers:   []measure.Failover{{At: 10000, Text: "isolate n1 (leader)", Elected: 5500, Write: &write}},
 		Convergence: &convergence,
-		Expiries: []ExpiryFigures{
+		Expiries: []measure.ExpiryFigures{
 			{Node: "n1", Service: "public/DEFAULT_GROUP/a", Instance: "10.0.0.1:80#DEFAULT",
 				Unhealthy: &convergence, Removed: &write},
 		},
@@ -163,7 +169,7 @@ func TestFiguresAreStable(t *testing.T) {
 	require.NoError(t, err)
 	require.JSONEq(t, string(want), string(text))
 
-	require.Equal(t, []Figure{
+	require.Equal(t, []measure.Figure{
 		{Name: "persistent_write_latency_p50_ms", Value: 1, Unit: "ms", LowerIsBetter: true},
 		{Name: "persistent_write_latency_p95_ms", Value: 2, Unit: "ms", LowerIsBetter: true},
 		{Name: "persistent_write_latency_p99_ms", Value: 3, Unit: "ms", LowerIsBetter: true},
@@ -178,21 +184,22 @@ func TestFiguresAreStable(t *testing.T) {
 		{Name: "expiry_unhealthy_max_ms", Value: 6500, Unit: "ms", LowerIsBetter: true},
 		{Name: "expiry_removed_max_ms", Value: 6250, Unit: "ms", LowerIsBetter: true},
 	}, figures.Values())
-	require.Empty(t, Figures{}.Values())
+	require.Empty(t, measure.Figures{}.Values())
 }
 
 func TestFiguresOfThePartitionsSides(t *testing.T) {
 	s := persistentSketch()
-	s.in.Plan.Strikes = []run.Injection{{
-		At: at(1), Kind: run.KindPartition, Text: "partition n3 (leader), n1 | n2, with resets", Bit: true,
+	s.in.Plan.Injections = []run.Injection{{
+		At: at(1), Kind: run.KindPartition, Text: "partition n3 (leader), n1 | n2, with resets", HadEffect: true,
 		Machines: []string{"n3", "n1", "n2"},
 	}}
 	for _, node := range []string{"n1", "n2", "n3"} {
 		s.reads("p1", node, model.ReadLocal, 5, 5.1)
 	}
-	require.Equal(t, []SideFigures{
-		{Nodes: []string{"n1", "n3"}, Calls: []CallCount{{Kind: LocalRead, OK: 2, Total: 2, Unavailable: 0}}},
-		{Nodes: []string{"n2"}, Calls: []CallCount{{Kind: LocalRead, OK: 1, Total: 1, Unavailable: 0}}},
+	require.Equal(t, []measure.SideFigures{
+		{Nodes: []string{"n1", "n3"}, Calls: []measure.CallCount{{Kind: facts.LocalRead, OK: 2, Total: 2,
+			Unavailable: 0}}},
+		{Nodes: []string{"n2"}, Calls: []measure.CallCount{{Kind: facts.LocalRead, OK: 1, Total: 1, Unavailable: 0}}},
 	}, Measure(s.input()).Cuts[0].Sides)
 }
 
@@ -208,9 +215,9 @@ func TestFiguresOfEitherSideOfACut(t *testing.T) {
 	off, rest := figures.Cuts[0].Sides[0], figures.Cuts[0].Sides[1]
 	require.True(t, off.Off)
 	require.Equal(t, []string{"n1"}, off.Nodes)
-	require.Equal(t, []CallCount{{Kind: PersistentWrite, Total: 5, Unavailable: 4500}}, off.Calls)
+	require.Equal(t, []measure.CallCount{{Kind: facts.PersistentWrite, Total: 5, Unavailable: 4500}}, off.Calls)
 	require.Equal(t, []string{"n2", "n3"}, rest.Nodes)
-	require.Equal(t, []CallCount{{Kind: LinearizableRead, OK: 5, Total: 5}}, rest.Calls)
+	require.Equal(t, []measure.CallCount{{Kind: facts.LinearizableRead, OK: 5, Total: 5}}, rest.Calls)
 	require.Equal(t, "n1", figures.Silent[0].Node, "it answered nobody with success")
 	require.Empty(t, Measure(s.logs(30, "n1", run.EventNodeReady, nil).input()).Silent, "it was still starting")
 }
@@ -220,16 +227,17 @@ func TestFiguresOfAZoneFollowItsClients(t *testing.T) {
 		writes("inside", model.Register, instance(1, "1"), 16, 17, model.OK).
 		writes("outside", model.Register, instance(2, "1"), 18, 19, model.Fail). // both ask n1
 		input()
-	in.Plan.Strikes[0].Machines = []string{"n1", "w1"}
+	in.Plan.Injections[0].Machines = []string{"n1", "w1"}
 	in.Run.Machines = []run.Machine{
 		{Name: "w1", Role: "workload", Beside: "n1"}, {Name: "w2", Role: "workload", Beside: "n2"},
 	}
 	in.Run.Clients = map[string][]string{"w1": {"inside"}, "w2": {"outside"}}
-	require.Equal(t, []SideFigures{
-		{Nodes: []string{"n1"}, Off: true, Calls: []CallCount{
-			{Kind: PersistentWrite, OK: 1, Total: 1, Unavailable: 1000},
+	require.Equal(t, []measure.SideFigures{
+		{Nodes: []string{"n1"}, Off: true, Calls: []measure.CallCount{
+			{Kind: facts.PersistentWrite, OK: 1, Total: 1, Unavailable: 1000},
 		}},
-		{Nodes: []string{"n2", "n3"}, Calls: []CallCount{{Kind: PersistentWrite, OK: 0, Total: 1, Unavailable: 1000}}},
+		{Nodes: []string{"n2", "n3"}, Calls: []measure.CallCount{{Kind: facts.PersistentWrite, OK: 0, Total: 1,
+			Unavailable: 1000}}},
 	}, Measure(in).Cuts[0].Sides)
 }
 
@@ -244,5 +252,5 @@ func TestFiguresOfLivingInstancesThatAreMissing(t *testing.T) {
 		observes("n1", 2, 60, one).observes("n2", 2, 60, one).observes("n3", 2, 20, one).observes("n3", 20, 30).
 		observes("n3", 30, 60, one)
 	figures = Measure(lossy.input())
-	require.Equal(t, []MissingFigures{{Node: "n3", Instances: 1, Longest: 10000, From: 20010}}, figures.Missing)
+	require.Equal(t, []measure.MissingFigures{{Node: "n3", Instances: 1, Longest: 10000, From: 20010}}, figures.Missing)
 }

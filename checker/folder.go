@@ -5,10 +5,13 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"muster/checker/internal/history"
-	"muster/internal/base/facts"
-	"muster/internal/base/records"
+	"muster/checker/facts"
+	"muster/checker/history"
+	"muster/checker/measure"
+	"muster/checker/story"
+	"muster/checker/verdict"
 	"muster/model"
+	"muster/model/records"
 	"muster/model/run"
 )
 
@@ -18,39 +21,39 @@ const VerdictsFormat = 1
 // Judgement is the part of a scenario that checkers need. It is read from the details in run.json, so that a run can be
 // judged without the catalog.
 type Judgement struct {
-	Bounds     Bounds      `json:"bounds,omitzero"`
-	Sometimes  []Condition `json:"sometimes,omitempty"`
-	Objectives Objectives  `json:"objectives,omitzero"`
+	Bounds     history.Bounds      `json:"bounds,omitzero"`
+	Sometimes  []history.Condition `json:"sometimes,omitempty"`
+	Objectives measure.Objectives  `json:"objectives,omitzero"`
 }
 
 type verdictsFile struct {
 	Format int `json:"format"`
 	// Story is what happened, in words; verdicts of older builds have none.
-	Story []Sentence `json:"story,omitempty"`
+	Story []story.Sentence `json:"story,omitempty"`
 	// Incidents are those of all verdicts together.
-	Incidents []Incident `json:"incidents,omitempty"`
-	Verdicts  []Verdict  `json:"verdicts"`
+	Incidents []verdict.Incident `json:"incidents,omitempty"`
+	Verdicts  []verdict.Verdict  `json:"verdicts"`
 }
 
 // WriteVerdicts writes verdicts.json.
-func WriteVerdicts(folder run.Folder, verdicts []Verdict) error {
+func WriteVerdicts(folder run.Folder, verdicts []verdict.Verdict) error {
 	return WriteStory(folder, nil, verdicts)
 }
 
 // WriteStory is like WriteVerdicts, but also writes the run's story.
-func WriteStory(folder run.Folder, sketch []Sentence, verdicts []Verdict) error {
+func WriteStory(folder run.Folder, sketch []story.Sentence, verdicts []verdict.Verdict) error {
 	return folder.WriteJSON(run.VerdictsFile,
 		verdictsFile{Format: VerdictsFormat, Story: sketch, Incidents: Incidents(verdicts), Verdicts: verdicts})
 }
 
 // ReadVerdicts reads verdicts.json. Its error wraps fs.ErrNotExist if the run was not judged.
-func ReadVerdicts(folder run.Folder) ([]Verdict, error) {
+func ReadVerdicts(folder run.Folder) ([]verdict.Verdict, error) {
 	_, verdicts, err := ReadStory(folder)
 	return verdicts, err
 }
 
 // ReadStory is like ReadVerdicts, but also returns the run's story.
-func ReadStory(folder run.Folder) ([]Sentence, []Verdict, error) {
+func ReadStory(folder run.Folder) ([]story.Sentence, []verdict.Verdict, error) {
 	var file verdictsFile
 	if err := folder.ReadJSON(run.VerdictsFile, &file); err != nil {
 		return nil, nil, err
@@ -62,24 +65,24 @@ func ReadStory(folder run.Folder) ([]Sentence, []Verdict, error) {
 }
 
 // WriteFigures writes figures.json.
-func WriteFigures(folder run.Folder, figures Figures) error {
+func WriteFigures(folder run.Folder, figures measure.Figures) error {
 	return folder.WriteJSON(run.FiguresFile, figures)
 }
 
 // ReadFigures reads figures.json. Its error wraps fs.ErrNotExist if the run was not judged.
-func ReadFigures(folder run.Folder) (Figures, error) {
-	var figures Figures
+func ReadFigures(folder run.Folder) (measure.Figures, error) {
+	var figures measure.Figures
 	if err := folder.ReadJSON(run.FiguresFile, &figures); err != nil {
-		return Figures{}, err
+		return measure.Figures{}, err
 	}
-	if err := folder.CheckFormat(run.FiguresFile, figures.Format, FiguresFormat); err != nil {
-		return Figures{}, err
+	if err := folder.CheckFormat(run.FiguresFile, figures.Format, measure.FiguresFormat); err != nil {
+		return measure.Figures{}, err
 	}
 	return figures, nil
 }
 
 // NewInput returns the part of the checkers' input that run.json holds, and the expected outcomes.
-func NewInput(r run.Run) (Input, map[Property]Outcome, error) {
+func NewInput(r run.Run) (Input, map[verdict.Property]verdict.Outcome, error) {
 	in := Input{Run: r}
 	if err := history.ValidateTolerances(r); err != nil {
 		return in, nil, err
@@ -91,23 +94,23 @@ func NewInput(r run.Run) (Input, map[Property]Outcome, error) {
 		}
 	}
 	in.Bounds, in.Sometimes, in.Objectives = judgement.Bounds, judgement.Sometimes, judgement.Objectives
-	expected := make(map[Property]Outcome, len(r.Expect))
+	expected := make(map[verdict.Property]verdict.Outcome, len(r.Expect))
 	for property, outcome := range r.Expect {
-		expected[Property(property)] = Outcome(outcome)
+		expected[verdict.Property(property)] = verdict.Outcome(outcome)
 	}
 	return in, expected, nil
 }
 
 // ReadInput reads the checkers' input and the expected outcomes from a run folder. It fails if the folder is damaged.
 // If a user's commands injected the faults, the plan says what the history shows of their effect.
-func ReadInput(folder run.Folder) (Input, map[Property]Outcome, error) {
+func ReadInput(folder run.Folder) (Input, map[verdict.Property]verdict.Outcome, error) {
 	return readInput(folder, folder.Intact, records.Read)
 }
 
 // readInput is like ReadInput, with the functions that look for damage and read the history.
 func readInput(
 	folder run.Folder, intact func(run.Run) error, readHistory func(run.Folder) (model.History, error),
-) (Input, map[Property]Outcome, error) {
+) (Input, map[verdict.Property]verdict.Outcome, error) {
 	r, err := folder.ReadRun()
 	if err != nil {
 		return Input{Folder: folder, Run: r}, nil, err
@@ -124,7 +127,7 @@ func readInput(
 	if err != nil {
 		return in, nil, err
 	}
-	if len(in.Plan.Strikes) > 0 { // otherwise the file may be missing
+	if len(in.Plan.Injections) > 0 { // otherwise the file may be missing
 		if err := folder.ReadJSON(run.PlanFile, &in.DataLoss); err != nil {
 			return in, nil, err
 		}
@@ -181,17 +184,17 @@ func readLogs(folder run.Folder, r run.Run) (logs map[string][]run.LogLine, err 
 
 // JudgeFolder judges a run by the bounds, tolerances and expectations in its folder, and writes verdicts.json and
 // figures.json there. It can be repeated at any time.
-func JudgeFolder(ctx context.Context, folder run.Folder) ([]Verdict, Figures, error) {
+func JudgeFolder(ctx context.Context, folder run.Folder) ([]verdict.Verdict, measure.Figures, error) {
 	in, expected, err := readInput(folder, folder.Intact, records.ReadShared)
 	if err != nil {
-		return nil, Figures{}, fmt.Errorf("judging %s: %w", folder, err)
+		return nil, measure.Figures{}, fmt.Errorf("judging %s: %w", folder, err)
 	}
 	return judgeAndWrite(ctx, in, expected)
 }
 
 // JudgeNewFolder is like JudgeFolder for a run that the caller has just written, and so does not verify its checksums.
 // It returns what it has read instead of the figures. The caller must not change that.
-func JudgeNewFolder(ctx context.Context, folder run.Folder) ([]Verdict, Input, error) {
+func JudgeNewFolder(ctx context.Context, folder run.Folder) ([]verdict.Verdict, Input, error) {
 	in, expected, err := readInput(folder, func(run.Run) error { return nil }, records.ReadShared)
 	if err != nil {
 		return nil, in, fmt.Errorf("judging %s: %w", folder, err)
@@ -201,12 +204,14 @@ func JudgeNewFolder(ctx context.Context, folder run.Folder) ([]Verdict, Input, e
 }
 
 // judgeAndWrite judges an input, and writes the verdicts and figures into its folder.
-func judgeAndWrite(ctx context.Context, in Input, expected map[Property]Outcome) ([]Verdict, Figures, error) {
+func judgeAndWrite(
+	ctx context.Context, in Input, expected map[verdict.Property]verdict.Outcome,
+) ([]verdict.Verdict, measure.Figures, error) {
 	indexed := in.indexed()
 	verdicts := judge(ctx, indexed, expected, in.Objectives)
 	measured := figuresOf(indexed, verdicts)
 	if err := WriteStory(in.Folder, storyOf(indexed, verdicts), verdicts); err != nil {
-		return nil, Figures{}, err
+		return nil, measure.Figures{}, err
 	}
 	return verdicts, measured, WriteFigures(in.Folder, measured)
 }

@@ -8,9 +8,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker/internal/history"
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/reach"
-	"muster/internal/base/facts"
+	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -18,13 +19,13 @@ import (
 // onLinks adds a network fault of the links from one machine to others. It lasts for good if to is 0.
 func (s *sketch) onLinks(kind run.Kind, from, to float64, machine string, others ...string) *sketch {
 	s.fault(kind, from, to).on(append(others, machine)...)
-	s.in.Plan.Strikes[len(s.in.Plan.Strikes)-1].Links = map[string][]string{machine: others}
+	s.in.Plan.Injections[len(s.in.Plan.Injections)-1].Links = map[string][]string{machine: others}
 	return s
 }
 
 // with changes the parameters of the sketch's last fault.
 func (s *sketch) with(change func(*run.Injection)) *sketch {
-	change(&s.in.Plan.Strikes[len(s.in.Plan.Strikes)-1])
+	change(&s.in.Plan.Injections[len(s.in.Plan.Injections)-1])
 	return s
 }
 

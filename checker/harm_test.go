@@ -5,6 +5,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/checker/story"
+	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -19,9 +21,9 @@ func (s *sketch) rejectsPolls(node string, from, to, interval float64) *sketch {
 
 func (s *sketch) pausesClients(from, to float64) *sketch {
 	s.in.Run.Machines = []run.Machine{{Name: "clients", Role: "workload"}}
-	s.in.Plan.Strikes = append(s.in.Plan.Strikes, run.Injection{
+	s.in.Plan.Injections = append(s.in.Plan.Injections, run.Injection{
 		At: at(from), Until: at(to), Kind: run.KindPause, Text: "pause clients", Machines: []string{"clients"},
-		Bit: true,
+		HadEffect: true,
 	})
 	return s
 }
@@ -31,7 +33,7 @@ func (s *sketch) hasSpare(changes ...run.Injection) *sketch {
 	for _, name := range s.in.History.Header.Nodes {
 		s.in.Run.Machines = append(s.in.Run.Machines, run.Machine{Name: name, Role: "node"})
 	}
-	s.in.Run.Details, s.in.Plan.Strikes = []byte(`{"cluster": {"nodes": 2, "spares": 1}}`), changes
+	s.in.Run.Details, s.in.Plan.Injections = []byte(`{"cluster": {"nodes": 2, "spares": 1}}`), changes
 	return s
 }
 
@@ -147,7 +149,7 @@ func TestStoryOfWhatClientsSuffered(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			require.Equal(t, c.want,
-				partOf(c.sketch, OneLeader, func(s Sentence) bool { return s.About == AboutClients }))
+				partOf(c.sketch, OneLeader, func(s story.Sentence) bool { return s.About == story.AboutClients }))
 		})
 	}
 	figures := Measure(paused.input())

@@ -11,8 +11,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker/internal/measure"
-	"muster/internal/base/facts"
+	"muster/checker/facts"
+	"muster/checker/measure"
+	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -173,7 +174,7 @@ func BenchmarkJudgeHour(b *testing.B) {
 	b.ReportAllocs()
 	for b.Loop() {
 		taken := in.indexed()
-		for _, verdict := range judge(context.Background(), taken, expected, Objectives{}) {
+		for _, verdict := range judge(context.Background(), taken, expected, measure.Objectives{}) {
 			require.Equal(b, Holds, verdict.Outcome, verdict)
 		}
 		require.NotEmpty(b, measure.Measure(taken, nil).Expiries)

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"muster/checker"
+	"muster/checker/verdict"
 	"muster/model"
 )
 
@@ -22,14 +23,14 @@ var (
 const enoughSeeds = 126
 
 // judge returns the verdicts on a history of a world, and checks their counts.
-func judge(t *testing.T, w *world, records []model.Record, properties []checker.Property) []checker.Verdict {
+func judge(t *testing.T, w *world, records []model.Record, properties []verdict.Property) []verdict.Verdict {
 	t.Helper()
-	expected := map[checker.Property]checker.Outcome{}
+	expected := map[verdict.Property]verdict.Outcome{}
 	for _, property := range properties {
-		expected[property] = checker.Holds
+		expected[property] = verdict.Holds
 	}
 	verdicts := slices.DeleteFunc(checker.Judge(t.Context(), w.input(records), expected),
-		func(v checker.Verdict) bool { return !slices.Contains(properties, v.Property) })
+		func(v verdict.Verdict) bool { return !slices.Contains(properties, v.Property) })
 	assert.Len(t, verdicts, len(properties))
 	for _, v := range verdicts {
 		checkCounts(t, w, v)
@@ -38,9 +39,9 @@ func judge(t *testing.T, w *world, records []model.Record, properties []checker.
 }
 
 // checkCounts checks that each check of a verdict is in exactly one class, and that the outcome follows from them.
-func checkCounts(t *testing.T, w *world, v checker.Verdict) {
+func checkCounts(t *testing.T, w *world, v verdict.Verdict) {
 	t.Helper()
-	if v.Property == checker.Converged || v.Property == checker.Pushed {
+	if v.Property == verdict.Converged || v.Property == verdict.Pushed {
 		return // these compare lists with each other
 	}
 	c := v.Coverage
@@ -51,9 +52,9 @@ func checkCounts(t *testing.T, w *world, v checker.Verdict) {
 	}
 }
 
-func violated(v checker.Verdict) bool { return v.Outcome == checker.Violated }
+func violated(v verdict.Verdict) bool { return v.Outcome == verdict.Violated }
 
-func describe(verdicts ...checker.Verdict) (text string) {
+func describe(verdicts ...verdict.Verdict) (text string) {
 	for _, v := range verdicts {
 		text += "\n" + v.String()
 		for _, e := range v.Evidence[:min(4, len(v.Evidence))] {
@@ -64,27 +65,27 @@ func describe(verdicts ...checker.Verdict) (text string) {
 }
 
 func TestIdealHistoriesAreAccepted(t *testing.T) {
-	judged, held := map[checker.Property]int{}, map[checker.Property]int{}
+	judged, held := map[verdict.Property]int{}, map[verdict.Property]int{}
 	seeds := *idealSeeds
 	if !*idealAll {
 		seeds = (seeds + 2) / 3 // a whole history costs much more than a mutated one
 	}
 	for i := range seeds {
 		w := simulate(*idealFirst + i)
-		properties := by(checker.NoLoss, checker.NoGhost, checker.Kept, checker.Spread, checker.Expiry,
-			checker.AsWritten, checker.Converged)
+		properties := by(verdict.NoLoss, verdict.NoGhost, verdict.Kept, verdict.Spread, verdict.Expiry,
+			verdict.AsWritten, verdict.Converged)
 		if w.load.Subscribers > 0 {
-			properties = append(properties, checker.Pushed)
+			properties = append(properties, verdict.Pushed)
 		}
 		if w.monotonicUntil == lasts {
-			properties = append(properties, checker.MonotonicReads)
+			properties = append(properties, verdict.MonotonicReads)
 		}
 		for _, v := range judge(t, w, w.records, properties) {
 			if violated(v) {
 				t.Errorf("a right history is rejected; %v%s", w, describe(v))
 			}
 			judged[v.Property]++
-			if v.Outcome == checker.Holds {
+			if v.Outcome == verdict.Holds {
 				held[v.Property]++
 			}
 		}

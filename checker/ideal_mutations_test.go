@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"muster/checker"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -13,7 +13,7 @@ import (
 type mutation struct {
 	name string
 	// rejectedBy lists the properties of which one must be violated.
-	rejectedBy []checker.Property
+	rejectedBy []verdict.Property
 	// ofQueries is set if its sites are in the owners' queries, and not in the observers' lists.
 	ofQueries bool
 	// at returns the change for a site, or nil unless the documentation says that the result is wrong.
@@ -23,35 +23,35 @@ type mutation struct {
 // change edits a copy of a history's records.
 type change func([]model.Record) []model.Record
 
-func by(properties ...checker.Property) []checker.Property { return properties }
+func by(properties ...verdict.Property) []verdict.Property { return properties }
 
 // mutations returns all mutations. Those that break safety come once for each kind of trouble that a node can be in.
 func mutations() []mutation {
 	all := []mutation{
-		{"a live instance is missing", by(checker.NoLoss), false, dropLive},
-		{"a live instance is missing from a query", by(checker.NoLoss), true, dropLive},
-		{"a live instance is unhealthy", by(checker.NoLoss), false, sickenLive},
-		{"a node drops an instance that it renews", by(checker.Kept), false, dropRenewed},
-		{"a write does not reach its group", by(checker.Spread), false, withholdFromGroup},
-		{"a deregistered instance is listed", by(checker.NoGhost), false, listDeregistered},
-		{"a long-silent instance is listed", by(checker.NoGhost), false, listExpired},
-		{"an instance is removed early", by(checker.Expiry), false, removeEarly},
-		{"an instance turns unhealthy early", by(checker.Expiry), false, sickenEarly},
-		{"an instance is removed late", by(checker.Expiry), false, listExpired},
-		{"an instance turns unhealthy late", by(checker.Expiry), false, sickenLate},
-		{"a value is stale", by(checker.AsWritten), false, showStale},
-		{"an instance is listed twice", by(checker.AsWritten), false, duplicate},
-		{"a query steps back", by(checker.MonotonicReads), true, stepBack},
-		{"a node disagrees for good", by(checker.Converged), false, disagree},
-		{"a subscriber gets no more pushes", by(checker.Pushed), false, stopPushes},
-		{"an instance never arrives under a delay", by(checker.NoLoss), false, loseUnder(run.KindSlowLink)},
-		{"an instance never arrives under a loss", by(checker.NoLoss), false, loseUnder(run.KindLossyLink)},
+		{"a live instance is missing", by(verdict.NoLoss), false, dropLive},
+		{"a live instance is missing from a query", by(verdict.NoLoss), true, dropLive},
+		{"a live instance is unhealthy", by(verdict.NoLoss), false, sickenLive},
+		{"a node drops an instance that it renews", by(verdict.Kept), false, dropRenewed},
+		{"a write does not reach its group", by(verdict.Spread), false, withholdFromGroup},
+		{"a deregistered instance is listed", by(verdict.NoGhost), false, listDeregistered},
+		{"a long-silent instance is listed", by(verdict.NoGhost), false, listExpired},
+		{"an instance is removed early", by(verdict.Expiry), false, removeEarly},
+		{"an instance turns unhealthy early", by(verdict.Expiry), false, sickenEarly},
+		{"an instance is removed late", by(verdict.Expiry), false, listExpired},
+		{"an instance turns unhealthy late", by(verdict.Expiry), false, sickenLate},
+		{"a value is stale", by(verdict.AsWritten), false, showStale},
+		{"an instance is listed twice", by(verdict.AsWritten), false, duplicate},
+		{"a query steps back", by(verdict.MonotonicReads), true, stepBack},
+		{"a node disagrees for good", by(verdict.Converged), false, disagree},
+		{"a subscriber gets no more pushes", by(verdict.Pushed), false, stopPushes},
+		{"an instance never arrives under a delay", by(verdict.NoLoss), false, loseUnder(run.KindSlowLink)},
+		{"an instance never arrives under a loss", by(verdict.NoLoss), false, loseUnder(run.KindLossyLink)},
 	}
 	safety := []mutation{
-		{"nobody wrote a value", by(checker.AsWritten), false, inventValue},
-		{"nobody wrote an instance", by(checker.NoGhost, checker.AsWritten), false, inventInstance},
-		{"a lease is cut short", by(checker.Expiry, checker.NoLoss), false, cutLease},
-		{"a client steps back", by(checker.MonotonicReads), false, stepBack},
+		{"nobody wrote a value", by(verdict.AsWritten), false, inventValue},
+		{"nobody wrote an instance", by(verdict.NoGhost, verdict.AsWritten), false, inventInstance},
+		{"a lease is cut short", by(verdict.Expiry, verdict.NoLoss), false, cutLease},
+		{"a client steps back", by(verdict.MonotonicReads), false, stepBack},
 	}
 	for _, trouble := range troubles {
 		for _, m := range safety {

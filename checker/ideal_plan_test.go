@@ -96,7 +96,7 @@ func (all faults) plan() run.Plan {
 	}
 	steps := slices.Clone(all)
 	for _, f := range all {
-		end := run.Injection{At: f.Until, Kind: run.KindHeal, Text: "undo " + f.Text, Bit: true}
+		end := run.Injection{At: f.Until, Kind: run.KindHeal, Text: "undo " + f.Text, HadEffect: true}
 		if f.Links == nil {
 			end.Kind, end.Machines = undoing[f.Kind], f.Machines
 		}
@@ -105,7 +105,7 @@ func (all faults) plan() run.Plan {
 		}
 	}
 	slices.SortStableFunc(steps, func(a, b run.Injection) int { return int(a.At - b.At) })
-	return run.Plan{Format: run.Format, Strikes: steps}
+	return run.Plan{Format: run.Format, Injections: steps}
 }
 
 // A theme is the main fault of a plan. Seeds take the themes in turn, so that a few seeds cover all.
@@ -152,7 +152,8 @@ func drawFaults(d dice, main theme, nodes []string) (all faults) {
 		if d.chance(0.2) {
 			f := run.Injection{
 				At: d.between(time.Second, 40*time.Second), Kind: run.KindClockDrift, Machines: []string{node},
-				Drift: []float64{-1e5, 1e5, float64(1 + d.IntN(1e5)), -float64(1 + d.IntN(1e5))}[d.IntN(4)], Bit: true,
+				Drift:     []float64{-1e5, 1e5, float64(1 + d.IntN(1e5)), -float64(1 + d.IntN(1e5))}[d.IntN(4)],
+				HadEffect: true,
 			}
 			if d.chance(0.3) {
 				f.Until = f.At + d.between(5*time.Second, time.Minute)
@@ -167,7 +168,7 @@ func drawFaults(d dice, main theme, nodes []string) (all faults) {
 func drawFault(d dice, t theme, nodes []string) run.Injection {
 	nodes = slices.Clone(nodes)
 	d.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
-	f := run.Injection{At: d.between(12*time.Second, 45*time.Second), Machines: nodes, Bit: true}
+	f := run.Injection{At: d.between(12*time.Second, 45*time.Second), Machines: nodes, HadEffect: true}
 	f.Until = f.At + d.between(time.Second, 50*time.Second)
 	split := 1 + d.IntN(max(1, len(nodes)-1))
 	f.Sides = [][]string{nodes[:split], nodes[split:]}

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/checker/history"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -23,7 +25,7 @@ type world struct {
 	dice
 	seed uint64
 	// promised are the bounds that the registry keeps, and written those that the scenario states.
-	promised, written checker.Bounds
+	promised, written history.Bounds
 	load              model.Load
 	faults            faults
 	// forgetful nodes lose their memory and their unsent messages when they are killed, which needs tolerances.
@@ -151,11 +153,11 @@ func (w *world) input(records []model.Record) checker.Input {
 		r.Machines = append(r.Machines, run.Machine{Name: name, Role: "node"})
 	}
 	r.Machines = append(r.Machines, run.Machine{Name: clientsMachine, Role: "workload"})
-	var tolerances []checker.Tolerance
+	var tolerances []verdict.Tolerance
 	if w.forgetful {
-		tolerances = []checker.Tolerance{checker.UnreplicatedWrite, checker.MemoryOnly, checker.LostUpdate}
+		tolerances = []verdict.Tolerance{verdict.UnreplicatedWrite, verdict.MemoryOnly, verdict.LostUpdate}
 	}
-	checker.RecordTolerances(&r, tolerances)
+	history.RecordTolerances(&r, tolerances)
 	header := model.Header{Format: model.HistoryFormat, Stage: r.Stage, Profile: r.Profile, Nodes: w.names, End: lasts}
 	return checker.Input{
 		Run: r, Plan: w.faults.plan(), Bounds: w.written, History: model.History{Header: header, Records: records},

@@ -9,7 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/story"
+	"muster/checker/story"
+	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -397,7 +398,7 @@ func TestTheStoryExplainsWhatNobodyExpects(t *testing.T) {
 		"n1 was paused from 20.0 s to 20.1 s.": ephemeralSketch(60).registers("e1", a, 1, 1.1).
 			fault(run.KindPause, 20, 20.1).allObserve(2, 60, a),
 	} {
-		require.Contains(t, partOf(s, OneLeader, func(Sentence) bool { return true }), want)
+		require.Contains(t, partOf(s, OneLeader, func(story.Sentence) bool { return true }), want)
 	}
 }
 
@@ -407,7 +408,7 @@ func TestAViolationHidesNoMissingInstance(t *testing.T) {
 		onLinks(run.KindIsolate, 60, 150, "n3", "n1", "n2").observes("n1", 2, 200, a).
 		observes("n3", 2, 30, a).observes("n3", 30, 35, sick(a)).observes("n3", 35, 95, a).observes("n3", 95, 150).
 		observes("n3", 150, 200, a)
-	summary := partOf(s, NoLoss, func(s Sentence) bool { return s.About == story.AboutSummary })
+	summary := partOf(s, NoLoss, func(s story.Sentence) bool { return s.About == story.AboutSummary })
 	require.Regexp(t, `^From 30.0 s to 35.0 s, .* unhealthy`, summary)
 	require.Contains(t, tableOf(s), "1 missing instance for up to 55 s")
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )

@@ -7,26 +7,26 @@ import (
 	"runtime/debug"
 	"slices"
 
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/conclude"
-	"muster/checker/internal/effect"
 	"muster/checker/internal/exercise"
-	"muster/checker/internal/history"
 	"muster/checker/internal/incident"
-	"muster/checker/internal/measure"
 	"muster/checker/internal/servers"
-	"muster/internal/base/facts"
-	"muster/internal/base/visible"
+	"muster/checker/measure"
+	"muster/checker/verdict"
+	"muster/model/words"
 )
 
 // guarantee is a property with the function that judges it.
 type guarantee struct {
-	property Property
-	check    func(context.Context, history.Input) Verdict
+	property verdict.Property
+	check    func(context.Context, history.Input) verdict.Verdict
 }
 
-func (g guarantee) Property() Property { return g.property }
+func (g guarantee) Property() verdict.Property { return g.property }
 
-func (g guarantee) Check(ctx context.Context, in Input) Verdict {
+func (g guarantee) Check(ctx context.Context, in Input) verdict.Verdict {
 	indexed := in.indexed()
 	v := incident.Complete(g.check(ctx, indexed))
 	measure.SetLengths(indexed, v)
@@ -51,13 +51,15 @@ func (g guarantee) Check(ctx context.Context, in Input) Verdict {
 // which a path stopped for good gets one on Available. A run of programs that use the Antithesis SDK always gets
 // one on Asserted. The verdicts on the input's Objectives come last. The known failures of the input's Run set
 // Verdict.Known and Incident.Known.
-func Judge(ctx context.Context, in Input, expected map[Property]Outcome) []Verdict {
+func Judge(ctx context.Context, in Input, expected map[verdict.Property]verdict.Outcome) []verdict.Verdict {
 	return judge(ctx, in.indexed(), expected, in.Objectives)
 }
 
-func judge(ctx context.Context, in history.Input, expected map[Property]Outcome, objectives Objectives) []Verdict {
-	var verdicts, unnamed []Verdict
-	known := map[Property]bool{}
+func judge(
+	ctx context.Context, in history.Input, expected map[verdict.Property]verdict.Outcome, objectives measure.Objectives,
+) []verdict.Verdict {
+	var verdicts, unnamed []verdict.Verdict
+	known := map[verdict.Property]bool{}
 	effective, idle := facts.FaultsByEffect(in.Plan)
 	strict, skipsSteps := stricter(in), len(exercise.SkippedSteps(in)) > 0
 	ofAvailable, needsAvailable := unnamedAvailable(in)
@@ -67,52 +69,54 @@ func judge(ctx context.Context, in history.Input, expected map[Property]Outcome,
 		isDefault := false
 		anyExit := servers.ExitEndedRun(in) || len(in.DataLoss.All()) > 0
 		switch hasFaults := len(effective)+len(idle) > 0 || skipsSteps; {
-		case checker.property == Exercised && hasFaults && !named:
-			checker, outcome = guarantee{Exercised, exercise.AnyFaultEffective}, Holds
-		case checker.property == Exercised && hasFaults && len(effective) == 0:
-			outcome = Holds // no scenario may expect that its faults do nothing
-		case checker.property == Running && outcome == "" && anyExit:
-			outcome = Holds
-		case checker.property == Available && outcome == "" && needsAvailable:
+		case checker.property == verdict.Exercised && hasFaults && !named:
+			checker, outcome = guarantee{verdict.Exercised, exercise.AnyFaultEffective}, verdict.Holds
+		case checker.property == verdict.Exercised && hasFaults && len(effective) == 0:
+			outcome = verdict.Holds // no scenario may expect that its faults do nothing
+		case checker.property == verdict.Running && outcome == "" && anyExit:
+			outcome = verdict.Holds
+		case checker.property == verdict.Available && outcome == "" && needsAvailable:
 			checker = ofAvailable
-			outcome = Holds
-		case checker.property == Asserted && !named && servers.Asserts(in):
+			outcome = verdict.Holds
+		case checker.property == verdict.Asserted && !named && servers.Asserts(in):
 			outcome = servers.AssertedByDefault(in, expected)
 		case !named:
 			if checker, isDefault = byDefault(in, checker, expected); !isDefault {
 				continue
 			}
-			outcome = Holds
+			outcome = verdict.Holds
 		}
-		verdict := checkCounting(ctx, checker, in, strict)
-		measure.SetLengths(in, verdict)
-		if in.Run.Interrupted != "" && verdict.Outcome == Holds {
-			verdict = conclude.Undecided(verdict, CauseInterrupted, "the run was interrupted; until then, %s",
-				verdict.Reason)
+		v := checkCounting(ctx, checker, in, strict)
+		measure.SetLengths(in, v)
+		if in.Run.Interrupted != "" && v.Outcome == verdict.Holds {
+			v = conclude.Undecided(v, verdict.CauseInterrupted, "the run was interrupted; until then, %s",
+				v.Reason)
 		}
-		if verdict.Property != Exercised && len(in.Run.Details) > 0 { // a Go test has no scenario that promises faults
-			verdict = exercise.WithSkipped(in.Plan, verdict)
+		// A Go test has no scenario that promises faults.
+		if v.Property != verdict.Exercised && len(in.Run.Details) > 0 {
+			v = exercise.WithSkipped(in.Plan, v)
 		}
-		verdict = effect.WithoutBlame(in, exercise.WithStoppedWriters(in, verdict))
-		verdict.Expected = outcome
-		verdict.Reason += adviceOn(in, verdict).String()
+		v = exercise.WithoutBlame(in, exercise.WithStoppedWriters(in, v))
+		v.Expected = outcome
+		v.Reason += adviceOn(in, v).String()
 		if !isDefault {
-			verdicts = append(verdicts, inSingleLines(verdict))
-		} else if verdict.Outcome != Undecided {
-			unnamed = append(unnamed, inSingleLines(verdict))
+			verdicts = append(verdicts, inSingleLines(v))
+		} else if v.Outcome != verdict.Undecided {
+			unnamed = append(unnamed, inSingleLines(v))
 		}
 	}
-	for _, property := range facts.SortedKeys(expected, cmp.Compare[Property]) {
+	for _, property := range facts.SortedKeys(expected, cmp.Compare[verdict.Property]) {
 		if !known[property] {
-			verdict := Verdict{Property: property, Expected: expected[property]}
+			v := verdict.Verdict{Property: property, Expected: expected[property]}
 			verdicts = append(verdicts,
-				conclude.Undecided(verdict, CauseUnsupported, "unknown property; this build supports %v", Properties))
+				conclude.Undecided(v, verdict.CauseUnsupported, "unknown property; this build supports %v",
+					Properties))
 		}
 	}
 	limits := judgeObjectives(ctx, in, objectives)
-	decided := func(v Verdict) bool { return v.Property != Exercised && v.Outcome != Undecided }
+	decided := func(v verdict.Verdict) bool { return v.Property != verdict.Exercised && v.Outcome != verdict.Undecided }
 	if !slices.ContainsFunc(slices.Concat(verdicts, limits), decided) { // the run must still count as unchecked
-		unnamed = slices.DeleteFunc(unnamed, func(v Verdict) bool { return v.Outcome == Holds })
+		unnamed = slices.DeleteFunc(unnamed, func(v verdict.Verdict) bool { return v.Outcome == verdict.Holds })
 	}
 	verdicts = slices.Concat(verdicts, unnamed, limits)
 	addPrecedents(in, verdicts)
@@ -122,25 +126,25 @@ func judge(ctx context.Context, in history.Input, expected map[Property]Outcome,
 
 // inSingleLines escapes the newlines that servers have put into the addresses, metadata and errors that a verdict
 // quotes. Every command prints these sentences within its own lines.
-func inSingleLines(v Verdict) Verdict {
-	v.Reason, v.Unchecked = visible.OneLine(v.Reason), visible.OneLine(v.Unchecked)
-	v.Unjudged = visible.OneLine(v.Unjudged)
+func inSingleLines(v verdict.Verdict) verdict.Verdict {
+	v.Reason, v.Unchecked = words.OneLine(v.Reason), words.OneLine(v.Unchecked)
+	v.Unjudged = words.OneLine(v.Unjudged)
 	for i := range v.Evidence {
-		v.Evidence[i].Text = visible.OneLine(v.Evidence[i].Text)
+		v.Evidence[i].Text = words.OneLine(v.Evidence[i].Text)
 	}
 	for i := range v.Incidents {
-		v.Incidents[i].Evidence.Text = visible.OneLine(v.Incidents[i].Evidence.Text)
+		v.Incidents[i].Evidence.Text = words.OneLine(v.Incidents[i].Evidence.Text)
 	}
 	return v
 }
 
 // checkSafely runs one checker. If it panics, the verdict is Undecided, and the other checkers still run.
-func checkSafely(ctx context.Context, checker guarantee, in history.Input) (verdict Verdict) {
+func checkSafely(ctx context.Context, checker guarantee, in history.Input) (v verdict.Verdict) {
 	defer func() {
 		if reason := recover(); reason != nil {
 			slog.ErrorContext(ctx, "a checker failed", "property", checker.property, "reason", reason,
 				"stack", string(debug.Stack()))
-			verdict = conclude.Undecided(Verdict{Property: checker.property}, CauseCheckerFailed,
+			v = conclude.Undecided(verdict.Verdict{Property: checker.property}, verdict.CauseCheckerFailed,
 				"the checker itself failed: %v", reason)
 		}
 	}()
@@ -148,12 +152,16 @@ func checkSafely(ctx context.Context, checker guarantee, in history.Input) (verd
 }
 
 // judgeObjectives returns a verdict for each objective. A met objective holds, and a missed one is violated.
-func judgeObjectives(ctx context.Context, in history.Input, objectives Objectives) (verdicts []Verdict) {
+func judgeObjectives(
+	ctx context.Context, in history.Input, objectives measure.Objectives,
+) (verdicts []verdict.Verdict) {
 	for _, kind := range measure.ImpactKinds {
 		if limit, set := objectives.Limit(kind.Name); set {
-			check := func(context.Context, history.Input) Verdict { return kind.Judge(in, limit) }
-			v := effect.WithoutBlame(in, effect.WithoutCredit(in, checkSafely(ctx, guarantee{kind.Name, check}, in)))
-			v.Expected, v.Objective = Holds, cmp.Or(v.Objective, &Objective{Limit: limit, Unit: kind.Unit})
+			check := func(context.Context, history.Input) verdict.Verdict { return kind.Judge(in, limit) }
+			v := checkSafely(ctx, guarantee{kind.Name, check}, in)
+			v = exercise.WithoutBlame(in, exercise.WithoutCredit(in, v))
+			v.Expected = verdict.Holds
+			v.Objective = cmp.Or(v.Objective, &verdict.Objective{Limit: limit, Unit: kind.Unit})
 			verdicts = append(verdicts, inSingleLines(v))
 		}
 	}

@@ -11,8 +11,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/checker/history"
 	"muster/checker/internal/conclude"
-	"muster/checker/internal/history"
+	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -42,10 +43,10 @@ func TestJudgeRunsWhatIsExpected(t *testing.T) {
 }
 
 func TestRunWhoseFaultsHadNoEffectNeverPasses(t *testing.T) {
-	hit := run.Injection{Kind: run.KindCrash, Text: "crash n1", Bit: true}
+	hit := run.Injection{Kind: run.KindCrash, Text: "crash n1", HadEffect: true}
 	idle := run.Injection{Kind: run.KindIsolate, Text: "isolate n1", Evidence: "0 packets dropped"}
 	skipped := run.Injection{Kind: run.KindIsolate, Text: "isolate the leader", Skipped: "no node leads"}
-	heal := run.Injection{Kind: run.KindHeal, Text: "heal", Bit: true}
+	heal := run.Injection{Kind: run.KindHeal, Text: "heal", HadEffect: true}
 	for _, c := range []struct {
 		name       string
 		injections []run.Injection
@@ -65,7 +66,7 @@ func TestRunWhoseFaultsHadNoEffectNeverPasses(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s, expected := busy(10), map[Property]Outcome{Linearizable: Holds} // too little traffic, if it counted
-			s.in.Plan.Strikes = c.injections
+			s.in.Plan.Injections = c.injections
 			if c.named != "" {
 				s.in.Bounds.MinOperations, expected[Exercised] = 1, c.named
 			}
@@ -84,7 +85,7 @@ func TestRunWhoseFaultsHadNoEffectNeverPasses(t *testing.T) {
 }
 
 func TestVerdictsNameTheFaultsThatWereSkipped(t *testing.T) {
-	hit := run.Injection{Kind: run.KindIsolate, Text: "isolate n1", Bit: true}
+	hit := run.Injection{Kind: run.KindIsolate, Text: "isolate n1", HadEffect: true}
 	skipped := run.Injection{Kind: run.KindCrash, Text: "crash the leader", Skipped: "no node leads"}
 	restart := run.Injection{Kind: run.KindRestart, Text: "restart the victims", Skipped: "there are none"}
 	for _, c := range []struct {
@@ -99,7 +100,7 @@ func TestVerdictsNameTheFaultsThatWereSkipped(t *testing.T) {
 		{[]run.Injection{hit, skipped, skipped, skipped, skipped, skipped}, Holds, ` and 2 other faults$`},
 	} {
 		s := under(`{}`, busy(10))
-		s.in.Plan.Strikes = c.injections
+		s.in.Plan.Injections = c.injections
 		v := s.judged(t, Linearizable)
 		require.Equal(t, c.want, v.Outcome, v)
 		require.Regexp(t, c.says, v.Reason)
@@ -126,11 +127,11 @@ func TestVerdictsAreTruncated(t *testing.T) {
 }
 
 func TestBoundsDefaults(t *testing.T) {
-	require.Equal(t, DefaultBounds(), Bounds{}.OrDefaults())
-	bounds := Bounds{Converge: time.Second, MinOperations: 3}.OrDefaults()
+	require.Equal(t, history.DefaultBounds(), history.Bounds{}.OrDefaults())
+	bounds := history.Bounds{Converge: time.Second, MinOperations: 3}.OrDefaults()
 	require.Equal(t, time.Second, bounds.Converge)
 	require.Equal(t, 3, bounds.MinOperations)
-	require.Equal(t, DefaultBounds().RemovedAfter, bounds.RemovedAfter)
+	require.Equal(t, history.DefaultBounds().RemovedAfter, bounds.RemovedAfter)
 }
 
 // written puts a sketch into a run folder as a stage leaves it.
@@ -162,8 +163,8 @@ func TestJudgeFolder(t *testing.T) {
 		string(Linearizable): string(Holds), string(LocalReads): string(Violated), string(Exercised): string(Undecided),
 	}
 	folder := written(t, s, map[string]any{
-		"name": "a scenario", "bounds": Bounds{MinOperations: 2}, "sometimes": []Condition{
-			SnapshotLoaded, LeaderChanged,
+		"name": "a scenario", "bounds": history.Bounds{MinOperations: 2}, "sometimes": []history.Condition{
+			history.SnapshotLoaded, history.LeaderChanged,
 		},
 	})
 

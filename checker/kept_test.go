@@ -3,6 +3,7 @@ package checker
 import (
 	"testing"
 
+	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -16,7 +17,7 @@ func TestKept(t *testing.T) {
 	// withFault adds a fault of a node.
 	withFault := func(s *sketch, kind string) *sketch {
 		s.fault("isolate", 40, 50)
-		s.in.Plan.Strikes[0].Kind = run.Kind(kind)
+		s.in.Plan.Injections[0].Kind = run.Kind(kind)
 		return s
 	}
 	checkExamples(t, Kept, []example{

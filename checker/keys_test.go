@@ -4,6 +4,7 @@ import (
 	"strconv"
 	"testing"
 
+	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/kv"
 )

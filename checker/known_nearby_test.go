@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/base/verdict"
+	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/document"
 	"muster/model/kv"
@@ -20,7 +20,7 @@ func TestALateOverwriteDoesNotHideALostWrite(t *testing.T) {
 		allObserve(40, 85, subject).registers("c1", third, 85, 85.1).allObserve(86, 100, third)
 	worst := s.tolerating().readingAnyReplica().judged(t, Durable).Incidents[0]
 	assert.Equal(t, Wrong, worst.Kind)
-	assert.Equal(t, []Symptom{verdict.LostWrite}, worst.Symptoms)
+	assert.Equal(t, []Symptom{LostWrite}, worst.Symptoms)
 }
 
 func TestAServiceCanBeALostWrite(t *testing.T) {
@@ -31,9 +31,9 @@ func TestAServiceCanBeALostWrite(t *testing.T) {
 		kind   IncidentKind
 		want   Symptom
 	}{
-		{created().listsServices(20, name).listsServices(30), Wrong, verdict.LostWrite},
-		{created().listsServices(30), Stuck, verdict.LostWrite},
-		{created().listsServices(20).listsServices(30, name), Late, verdict.StaleRead},
+		{created().listsServices(20, name).listsServices(30), Wrong, LostWrite},
+		{created().listsServices(30), Stuck, LostWrite},
+		{created().listsServices(20).listsServices(30, name), Late, StaleRead},
 	} {
 		i := c.sketch.judged(t, Services).Incidents[0]
 		assert.Equal(t, c.kind, i.Kind)
@@ -67,7 +67,7 @@ func (s *sketch) printing(node string, when float64, text string) *sketch {
 
 // Each entry accepts its bug, and no case that differs from that in the node, the time, the sign or the harm.
 func TestKnownFailuresRejectNearbyCases(t *testing.T) {
-	const recorded, nats = "testdata/recorded-known.yaml", "../internal/results/knownfile/released/nats@2.15.2.yaml"
+	const recorded, nats = "testdata/recorded-known.yaml", "./knownfile/released/nats@2.15.2.yaml"
 	// lags has a node list the first version until 90 s.
 	lags := func(behind string) *sketch {
 		s := rewritten()
@@ -140,7 +140,7 @@ func TestKnownFailuresRejectNearbyCases(t *testing.T) {
 	}
 	const discovery = "../examples/discovery/known.yaml"
 	const stalled = "'$G > KV_muster' stalled"
-	const etcd = "../internal/results/knownfile/released/etcd.yaml"
+	const etcd = "./knownfile/released/etcd.yaml"
 	const cleanup = "not cleaned up, retrying"
 	const catchUp = "Expected first catchup entry to be a snapshot"
 	const raftLog = "on n3, /data/jetstream/$SYS/_js_/S-R3F-a1/msgs/2.blk vanished (9 bytes)"

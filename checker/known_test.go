@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/base/verdict"
+	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -21,33 +21,33 @@ func TestSymptoms(t *testing.T) {
 		sketch   *sketch
 		want     Symptom
 	}{
-		"a replica catches up": {Durable, rejoins(64), verdict.StaleRead},
-		"it never does":        {Durable, rejoins(100), verdict.StaleRead},
-		"no node ever has it":  {Durable, rewritten().allObserve(20, 100, subject), verdict.LostWrite},
+		"a replica catches up": {Durable, rejoins(64), StaleRead},
+		"it never does":        {Durable, rejoins(100), StaleRead},
+		"no node ever has it":  {Durable, rewritten().allObserve(20, 100, subject), LostWrite},
 		"a node steps back": {
 			Durable, rewritten().observes("n2", 21, 22, second).observes("n2", 22, 28, subject).
-				allObserve(28, 30, second), verdict.LostWrite,
+				allObserve(28, 30, second), LostWrite,
 		},
 		"a read of an old state": {
-			Linearizable, skips().lists("c2", 22, 23, subject).allObserve(24, 30, second, later), verdict.StaleRead,
+			Linearizable, skips().lists("c2", 22, 23, subject).allObserve(24, 30, second, later), StaleRead,
 		},
 		"a read with a later write": {
 			Linearizable, skips().lists("c2", 22, 23, subject, later).allObserve(24, 30, second, later),
-			verdict.LostWrite,
+			LostWrite,
 		},
 		"a read of a write that no node has": {
-			Linearizable, rewritten().lists("c2", 21, 22, subject).allObserve(20, 100, subject), verdict.LostWrite,
+			Linearizable, rewritten().lists("c2", 21, 22, subject).allObserve(20, 100, subject), LostWrite,
 		},
-		"nobody wrote it": {AsWritten, rewritten().observes("n1", 30, 31, instance(1, "3")), verdict.WrongData},
+		"nobody wrote it": {AsWritten, rewritten().observes("n1", 30, 31, instance(1, "3")), WrongData},
 		"an early expiry": {
 			NoLoss, alive(60).allObserve(2, 30, subject).observes("n2", 30, 32).allObserve(32, 60, subject),
-			verdict.MissingInstance,
+			MissingInstance,
 		},
 		"a late expiry": {
 			NoGhost, ephemeralSketch(60).registers("c1", subject, 1, 1.1).allObserve(2, 45, subject).allObserve(45, 60),
-			verdict.DeadInstance,
+			DeadInstance,
 		},
-		"an outage": {Available, persistentSketch().failsEach("n2", model.Query, 30, 99), verdict.Outage},
+		"an outage": {Available, persistentSketch().failsEach("n2", model.Query, 30, 99), Outage},
 	} {
 		v := c.sketch.tolerating().judged(t, c.property)
 		require.Len(t, v.Incidents, 1, name)
@@ -58,7 +58,7 @@ func TestSymptoms(t *testing.T) {
 		}
 		c.sketch.in.Run.Known.Failures = []run.KnownFailure{entry}
 		isKnown := Judge(t.Context(), c.sketch.input(), map[Property]Outcome{c.property: Holds})[0].Known
-		assert.Equal(t, c.want != verdict.LostWrite, isKnown, "%s: a lost write must be listed", name)
+		assert.Equal(t, c.want != LostWrite, isKnown, "%s: a lost write must be listed", name)
 	}
 }
 
@@ -82,10 +82,10 @@ func TestAnOldListOfAnyReplicaUndoesNoWrite(t *testing.T) {
 		kind   IncidentKind
 		want   Symptom
 	}{
-		"an old list":          {overwritten(stepsBack(subject)).readingAnyReplica(), Late, verdict.StaleRead},
-		"it has a later write": {overwritten(stepsBack(subject, later)).readingAnyReplica(), Wrong, verdict.LostWrite},
-		"it is the last write": {stepsBack(subject).readingAnyReplica(), Wrong, verdict.LostWrite},
-		"each node answers":    {overwritten(stepsBack(subject)), Wrong, verdict.LostWrite},
+		"an old list":          {overwritten(stepsBack(subject)).readingAnyReplica(), Late, StaleRead},
+		"it has a later write": {overwritten(stepsBack(subject, later)).readingAnyReplica(), Wrong, LostWrite},
+		"it is the last write": {stepsBack(subject).readingAnyReplica(), Wrong, LostWrite},
+		"each node answers":    {overwritten(stepsBack(subject)), Wrong, LostWrite},
 	} {
 		worst := c.sketch.judged(t, AsWritten).Incidents[0]
 		assert.Equal(t, c.kind, worst.Kind, name)
@@ -126,8 +126,8 @@ func (s *sketch) withNodes() *sketch {
 func TestAKnownFailureNamesTheNodeAndTheTimeOfItsFault(t *testing.T) {
 	isolate, kill := []run.Kind{run.KindIsolate}, []run.Kind{run.KindKill}
 	s := rejoins(64).on("n3").leadsTerm("n3", 1, 1).fault(run.KindKill, 3, 5).on("n2").withNodes().tolerating()
-	s.in.Plan.Strikes[1].Losses = "on n2, 5 files changed"
-	s.in.Plan.Strikes[1].AllLosses = "on n2, /data/log vanished (8 bytes)"
+	s.in.Plan.Injections[1].Losses = "on n2, 5 files changed"
+	s.in.Plan.Injections[1].AllLosses = "on n2, /data/log vanished (8 bytes)"
 	s.in.Logs = map[string][]run.LogLine{
 		"n1": {{T: at(50), Text: "elsewhere"}},
 		"n3": {{T: at(13), Text: "early"}, {T: at(50), Text: "will retry"}, {T: at(70), Text: "afterwards"}},

@@ -6,6 +6,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/checker/measure"
+	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -46,10 +48,10 @@ func TestAnObjectiveThatCannotBeMissedIsNotMet(t *testing.T) {
 	plain, byNode := &run.Shows{}, &run.Shows{Duplicates: run.DuplicatesByNode}
 	alone := calm(byNode)
 	alone.in.History.Header.Nodes = []string{"n1"}
-	twice, second := Objectives{ListedTwice: new(time.Duration(0))}, time.Second
+	twice, second := measure.Objectives{ListedTwice: new(time.Duration(0))}, time.Second
 	for name, c := range map[string]struct {
 		sketch     *sketch
-		objectives Objectives
+		objectives measure.Objectives
 		want       string
 	}{
 		"no duplicates":      {calm(plain), twice, "undecided (not measurable: this system keeps one entry"},
@@ -57,17 +59,22 @@ func TestAnObjectiveThatCannotBeMissedIsNotMet(t *testing.T) {
 		"several nodes":      {calm(byNode), twice, "met"},
 		"one node":           {alone, twice, "undecided (not measurable: only an instance that is registered at two"},
 		"seen nevertheless":  {calm(plain).receives("s1", 50, a, a), twice, "missed"},
-		"within the timeout": {calm(plain), Objectives{WriteLatency: new(2 * second)}, "met"},
-		"at the timeout":     {calm(plain), Objectives{WriteLatency: new(3 * second)}, "clients give up after 3 s"},
-		"too few clients":    {calm(plain), Objectives{ClientsAtNode: new(1)}, "ends with 1 registered client, so"},
-		"enough clients":     {calm(plain), Objectives{ClientsAtNode: new(0)}, "missed"},
-		"no leader":          {calm(plain), Objectives{Elections: new(0)}, "not measurable: this system has no leader"},
+		"within the timeout": {calm(plain), measure.Objectives{WriteLatency: new(2 * second)}, "met"},
+		"at the timeout": {calm(plain), measure.Objectives{WriteLatency: new(3 * second)},
+			"clients give up after 3 s"},
+		"too few clients": {calm(plain), measure.Objectives{ClientsAtNode: new(1)},
+			"ends with 1 registered client, so"},
+		"enough clients": {calm(plain), measure.Objectives{ClientsAtNode: new(0)}, "missed"},
+		"no leader": {calm(plain), measure.Objectives{Elections: new(0)},
+			"not measurable: this system has no leader"},
 		"no known leader": {
-			calm(&run.Shows{Elections: true}), Objectives{Leaderless: &second}, "not measurable: no node reported",
+			calm(&run.Shows{Elections: true}), measure.Objectives{Leaderless: &second},
+			"not measurable: no node reported",
 		},
-		"nobody dies":     {calm(plain), Objectives{DeadHealthy: &second}, "undecided (no client of a listed instance"},
-		"nobody looks up": {calm(plain), Objectives{EmptyLists: new(0)}, "undecided (no client looked up"},
-		"nobody reads":    {calm(plain), Objectives{ReadOutage: &second}, "undecided (clients sent no read"},
+		"nobody dies": {calm(plain), measure.Objectives{DeadHealthy: &second},
+			"undecided (no client of a listed instance"},
+		"nobody looks up": {calm(plain), measure.Objectives{EmptyLists: new(0)}, "undecided (no client looked up"},
+		"nobody reads":    {calm(plain), measure.Objectives{ReadOutage: &second}, "undecided (clients sent no read"},
 	} {
 		c.sketch.in.Objectives = c.objectives
 		verdicts := Judge(t.Context(), c.sketch.input(), nil)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	. "muster/checker/verdict"
 	"muster/model"
 )
 

@@ -7,9 +7,10 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"muster/internal/story/opening"
+	"muster/checker/measure"
 	"muster/model"
 	"muster/model/run"
+	"muster/reports/opening"
 )
 
 // tableOf returns the caption of a sketch's table, and a line for its head and each row, and its footer.
@@ -186,10 +187,10 @@ func TestTheTableSaysWhatEachSideDid(t *testing.T) {
 func TestALullMakesNoOutage(t *testing.T) {
 	for name, c := range map[string]struct {
 		failsUntil float64
-		want       []Window
+		want       []measure.Window
 	}{
 		"one call fails":     {30.5, nil},
-		"calls keep failing": {36, []Window{{From: 30_000, To: 40_100}}},
+		"calls keep failing": {36, []measure.Window{{From: 30_000, To: 40_100}}},
 	} {
 		s := persistentSketch().acceptsWrites("n1", 10, 11).failsWrites("n1", 30, c.failsUntil).
 			acceptsWrites("n1", 40, 41)
@@ -201,6 +202,6 @@ func TestALullMakesNoOutage(t *testing.T) {
 func TestAnOutageEndsWithTheNextSuccess(t *testing.T) {
 	s := persistentSketch().allObserve(1, 99).failsWrites("n1", 15, 68).acceptsWrites("n1", 72, 80)
 	assert.Contains(t, fmt.Sprint(Tell(s.input(), nil)), "No persistent write succeeded from 15.0 s to 72.1 s")
-	assert.Equal(t, []Window{{From: 15_000, To: 72_100}}, Measure(s.input()).Operations[0].Unavailable.Windows)
+	assert.Equal(t, []measure.Window{{From: 15_000, To: 72_100}}, Measure(s.input()).Operations[0].Unavailable.Windows)
 	assert.Contains(t, tableOf(s), "stopped for 57 s (only n1 tried)")
 }

@@ -7,7 +7,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker/internal/history"
+	"muster/checker/history"
+	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )

@@ -9,6 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/checker/history"
+	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -52,8 +54,9 @@ func garbage(random *rand.Rand, length int) Input {
 		model.Invoke, model.Invoke, model.OK, model.OK, model.Fail, model.Unknown, model.Event, "", "?",
 	}
 	in := Input{
-		Bounds: Bounds{Converge: time.Duration(random.Int64N(int64(time.Minute)))}, Sometimes: []Condition{
-			LeaderChanged, ViewsDiffered, "?",
+		Bounds: history.Bounds{Converge: time.Duration(random.Int64N(int64(time.Minute)))},
+		Sometimes: []history.Condition{
+			history.LeaderChanged, history.ViewsDiffered, "?",
 		},
 	}
 	in.History.Header.Nodes = []string{"0", "1", "2"}[:random.IntN(4)]
@@ -77,9 +80,9 @@ func garbage(random *rand.Rand, length int) Input {
 		run.KindRemoveNode, run.KindReplaceNode, "",
 	}
 	for range random.IntN(4) {
-		s := newSketch("", true, 1).fault(kinds[random.IntN(len(kinds))], 0, 0).in.Plan.Strikes[0]
+		s := newSketch("", true, 1).fault(kinds[random.IntN(len(kinds))], 0, 0).in.Plan.Injections[0]
 		s.At, s.Until, s.Machines = moment(), moment(), []string{pick(3), pick(3)}[:random.IntN(3)]
-		in.Plan.Strikes = append(in.Plan.Strikes, s)
+		in.Plan.Injections = append(in.Plan.Injections, s)
 	}
 	for range random.IntN(6) {
 		in.Events = append(in.Events, newSketch("", true, 1).

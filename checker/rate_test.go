@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"muster/checker/internal/measure"
+	"muster/checker/measure"
 	"muster/model"
 	"muster/model/run"
 )
@@ -32,7 +32,7 @@ func TestBurstsDoNotReachTheRate(t *testing.T) {
 	burst(1, time.Second, model.Register, "1")
 	burst(2, 30*time.Second, model.Register, "1")
 	burst(4, time.Minute, model.Deregister, "1")
-	assert.Equal(t, &MissedRate{Asked: 2}, measure.MissedRateOf(in.indexed()))
+	assert.Equal(t, &measure.MissedRate{Asked: 2}, measure.MissedRateOf(in.indexed()))
 	burst(3, 40*time.Second, model.Register, "2")
 	assert.Nil(t, measure.MissedRateOf(in.indexed()), "these are updates")
 }
@@ -43,11 +43,11 @@ func TestMissedRate(t *testing.T) {
 		asked float64
 		every time.Duration
 		until time.Duration
-		want  *MissedRate
+		want  *measure.MissedRate
 	}{
 		{"reached", 100, 10 * time.Millisecond, 30 * time.Second, nil},
 		{"reached before an outage", 100, 10 * time.Millisecond, 2 * time.Second, nil},
-		{"never reached", 1000, 10 * time.Millisecond, 30 * time.Second, &MissedRate{Asked: 1000, Peak: 100}},
+		{"never reached", 1000, 10 * time.Millisecond, 30 * time.Second, &measure.MissedRate{Asked: 1000, Peak: 100}},
 		{"too few to tell", 2, 5 * time.Second, 30 * time.Second, nil},
 	} {
 		load := model.Load{PersistentClients: 2, OperationsPerSecond: c.asked, Stop: 30 * time.Second}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )

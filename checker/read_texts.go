@@ -3,7 +3,7 @@ package checker
 import (
 	"regexp"
 
-	"muster/checker/internal/history"
+	"muster/checker/history"
 	"muster/checker/internal/stores"
 	"muster/checker/internal/tolerance"
 	"muster/model"

@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"muster/internal/base/verdict"
+	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -47,7 +47,7 @@ func TestOutagesThatNeverEnd(t *testing.T) {
 			figures := Measure(c.sketch.input())
 			never := map[string]bool{}
 			for _, f := range figures.Values() {
-				never[f.Name] = verdict.IsNever(f.Value)
+				never[f.Name] = IsNever(f.Value)
 			}
 			assert.Equal(t, c.cluster, never["failover_ms"])
 			assert.Equal(t, c.cluster, never["persistent_write_unavailable_total_ms"])

@@ -6,7 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/base/facts"
+	"muster/checker/facts"
+	"muster/checker/history"
+	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -75,14 +77,14 @@ func newReference(seed uint64) *reference {
 		r.readers(c)
 	}
 	n3 := []string{"n3"}
-	r.in.Plan.Strikes = []run.Injection{
-		{At: at(crashAt), Until: at(startAt), Kind: run.KindCrash, Text: "crash n3", Machines: n3, Bit: true},
-		{At: at(startAt), Kind: run.KindRestart, Text: "restart n3", Machines: n3, Bit: true},
+	r.in.Plan.Injections = []run.Injection{
+		{At: at(crashAt), Until: at(startAt), Kind: run.KindCrash, Text: "crash n3", Machines: n3, HadEffect: true},
+		{At: at(startAt), Kind: run.KindRestart, Text: "restart n3", Machines: n3, HadEffect: true},
 	}
 	r.logs(1, "n3", run.EventRaftState, map[string]any{"state": "leader", "term": 2.0})
 	r.logs(r.about(crashAt), r.survivor(), run.EventRaftState, map[string]any{"state": "leader", "term": 3.0})
 	r.records = r.input().History.Records // sorted once for all corruptions
-	r.in.Sometimes = []Condition{LeaderChanged}
+	r.in.Sometimes = []history.Condition{history.LeaderChanged}
 	r.in.Run.Expect = map[string]string{string(Linearizable): string(Holds), string(NoLoss): string(Holds)}
 	return r
 }

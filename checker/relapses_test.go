@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"testing"
 
+	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )

@@ -3,6 +3,7 @@ package checker
 import (
 	"testing"
 
+	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )

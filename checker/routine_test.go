@@ -8,6 +8,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/checker/measure"
+	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -112,7 +114,7 @@ func TestOperationsExcuseNothing(t *testing.T) {
 
 func TestAFailedOperationLeavesTheRunUndecided(t *testing.T) {
 	s := provides(60, subject).allObserve(10, 60, subject).step(run.KindTakeOffline, 20).with(func(s *run.Injection) {
-		s.Bit, s.Evidence = false, "e1 had no instance"
+		s.HadEffect, s.Evidence = false, "e1 had no instance"
 	})
 	verdicts := Judge(t.Context(), s.input(), map[Property]Outcome{NoLoss: Holds})
 	require.True(t, slices.ContainsFunc(verdicts, func(v Verdict) bool {
@@ -121,7 +123,7 @@ func TestAFailedOperationLeavesTheRunUndecided(t *testing.T) {
 }
 
 // objective returns the verdict on a sketch's only objective.
-func (s *sketch) objective(t *testing.T, o Objectives) Verdict {
+func (s *sketch) objective(t *testing.T, o measure.Objectives) Verdict {
 	s.in.Objectives = o
 	verdicts := Judge(t.Context(), s.input(), nil)
 	return verdicts[len(verdicts)-1]
@@ -140,7 +142,7 @@ func TestTheEndOfAnOfflineInstanceMeetsNoObjective(t *testing.T) {
 		return dies().writes(model.OperatorOf("e2"), model.Update, b, 25, 25.1, model.OK).allObserve(26, 47, a, b)
 	}
 	limit := new(5 * time.Second)
-	for _, o := range []Objectives{{DeadListed: limit}, {DeadHealthy: limit}} {
+	for _, o := range []measure.Objectives{{DeadListed: limit}, {DeadHealthy: limit}} {
 		require.Equal(t, Undecided, dies().allObserve(25, 150, a).objective(t, o).Outcome)
 		require.Equal(t, Undecided, offline().deregisters("e2", b, 21, 21.1).objective(t, o).Outcome)
 		require.Equal(t, Violated, returns().allObserve(47, 150, a).objective(t, o).Outcome)
@@ -160,7 +162,7 @@ func TestAThresholdHidesUnhealthyEntries(t *testing.T) {
 			s.fault(run.KindIsolate, 18, 19)
 		}
 		s.in.Run.Traits = &run.Traits{Shows: &run.Shows{Unhealthy: true}}
-		return s.objective(t, Objectives{LiveUnhealthy: new(time.Duration(0))})
+		return s.objective(t, measure.Objectives{LiveUnhealthy: new(time.Duration(0))})
 	}
 	require.Equal(t, CauseNotMeasurable, protected(8, 1).Cause)
 	for _, v := range []Verdict{protected(8, 0.5), protected(40, 1)} {
@@ -178,7 +180,7 @@ func TestAThresholdPrecedesTheIncidentsOfItsService(t *testing.T) {
 	s := provides(100, a).registers("e2", b, 1, 1.1).heartbeats("e2", b, 2, 47).event("e2", model.ClientSilent, 50).
 		asks(8, model.OK, "PUT /nacos/v1/ns/service", "serviceName=ephemeral-1&protectThreshold=1").
 		allObserve(2, 77, a, b).allObserve(77, 100, a)
-	events := s.objective(t, Objectives{DeadHealthy: new(20 * time.Second)}).Before.Events
+	events := s.objective(t, measure.Objectives{DeadHealthy: new(20 * time.Second)}).Before.Events
 	require.Len(t, events, 1)
 	require.Contains(t, events[0].Text, "set the protection threshold of ephemeral-1 to 1 at 8.0 s")
 }

@@ -5,6 +5,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/checker/history"
+	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -12,21 +14,21 @@ import (
 // exitsAfterWipe returns a sketch in which n2 exits for a reason after its disk was wiped.
 func exitsAfterWipe(reason string) *sketch {
 	s := persistentSketch().fault(run.KindWipeDisk, 2, 3).on("n2").tolerating(ExitAfterDataLoss)
-	s.in.DataLoss.Exits = []Exit{{Exit: run.Exit{At: at(4), Machine: "n2"}, Reason: reason}}
+	s.in.DataLoss.Exits = []history.Exit{{Exit: run.Exit{At: at(4), Machine: "n2"}, Reason: reason}}
 	return s
 }
 
 // exitsAfterRepair returns a sketch in which n3 exits for a reason at 11 s, a second after the repair of its disk.
 func exitsAfterRepair(reason string) *sketch {
 	s := ephemeralSketch(100).fault(run.KindDiskErrors, 5, 10).on("n3").step(run.KindDiskRepair, 10, "n3")
-	s.in.DataLoss.AfterRepair = []Exit{{Exit: run.Exit{At: at(11), Machine: "n3"}, Reason: reason}}
+	s.in.DataLoss.AfterRepair = []history.Exit{{Exit: run.Exit{At: at(11), Machine: "n3"}, Reason: reason}}
 	return s
 }
 
 // exitsUnder returns a sketch in which n3 exits for a reason while its disk has a fault.
 func exitsUnder(kind run.Kind, reason string) *sketch {
 	s := ephemeralSketch(100).fault(kind, 5, 10).on("n3").tolerating(ExitOnDiskFault)
-	s.in.DataLoss.DuringFault = []Exit{{Exit: run.Exit{At: at(6), Machine: "n3"}, Reason: reason}}
+	s.in.DataLoss.DuringFault = []history.Exit{{Exit: run.Exit{At: at(6), Machine: "n3"}, Reason: reason}}
 	return s
 }
 
@@ -46,7 +48,7 @@ func missesRestart(restart float64) *sketch {
 	s := exitsAfterRepair("exit status 1").observes("n1", 70, 100).observes("n2", 70, 100).
 		failsEach("n3", model.Query, 70, 76)
 	s.in.Plan.Exits = []run.Exit{s.in.DataLoss.AfterRepair[0].Exit}
-	s.in.Plan.Strikes = append(s.in.Plan.Strikes,
+	s.in.Plan.Injections = append(s.in.Plan.Injections,
 		run.Injection{At: at(restart), Kind: run.KindRestart, Skipped: "no target is down"})
 	return s.tolerating(ExitAfterRepair)
 }

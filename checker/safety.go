@@ -4,32 +4,35 @@ import (
 	"context"
 	"slices"
 
-	"muster/checker/internal/history"
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/servers"
-	"muster/internal/base/facts"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
 
 // byDefault returns the check of a safety property that the scenario does not name, and whether it applies to the run.
 // These checks need nothing of the load, and no promise of a time or of a level of consistency.
-func byDefault(in history.Input, g guarantee, expected map[Property]Outcome) (_ guarantee, applies bool) {
+func byDefault(
+	in history.Input, g guarantee, expected map[verdict.Property]verdict.Outcome,
+) (_ guarantee, applies bool) {
 	hasScenario := len(in.Run.Details) > 0 && !in.IsGoTest()
 	name := string(g.property)
 	if !hasScenario || slices.Contains(in.Scenario().Ignore, name) || slices.Contains(in.Traits().Unpromised, name) {
 		return g, false
 	}
 	switch g.property {
-	case Running:
+	case verdict.Running:
 		return g, in.Run.Options[history.OptionTarget] == "" // muster cannot see the processes of a target
-	case OneLeader:
-		durable, named := expected[Durable]
-		mayLoseVotes := named && durable != Holds
-		return guarantee{OneLeader, oneLeaderWhereCertain}, !mayLoseVotes
-	case WellFormed: // no released registry promises it, and their older runs have not recorded that
+	case verdict.OneLeader:
+		durable, named := expected[verdict.Durable]
+		mayLoseVotes := named && durable != verdict.Holds
+		return guarantee{verdict.OneLeader, oneLeaderWhereCertain}, !mayLoseVotes
+	case verdict.WellFormed: // no released registry promises it, and their older runs have not recorded that
 		options := in.Run.Options
 		return g, options[run.OptionRegistry]+options[run.OptionSystem]+options[history.OptionTarget] == ""
-	case Scoped:
+	case verdict.Scoped:
 		return g, knowsAllWrites(in)
 	}
 	return g, false
@@ -37,7 +40,7 @@ func byDefault(in history.Input, g guarantee, expected map[Property]Outcome) (_ 
 
 // oneLeaderWhereCertain judges the elections before any node may have lost its vote. It leaves out the roles that
 // muster has polled from real processes, because an answer may combine one term's leader with another term's number.
-func oneLeaderWhereCertain(ctx context.Context, in history.Input) Verdict {
+func oneLeaderWhereCertain(ctx context.Context, in history.Input) verdict.Verdict {
 	until := in.ConsensusUntil()
 	mayPoll := in.Run.Stage == "live" && !in.Traits().LogsTerms
 	in.Events = slices.DeleteFunc(history.LeaderEvents(in.Events), func(e run.NodeEvent) bool {

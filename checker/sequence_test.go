@@ -1,6 +1,10 @@
 package checker
 
-import "testing"
+import (
+	"testing"
+
+	. "muster/checker/verdict"
+)
 
 func TestAClientsCallsWithoutAPauseKeepTheirOrder(t *testing.T) {
 	a := instance(1, "a")

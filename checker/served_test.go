@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -99,8 +100,8 @@ func (s *shop) stops(name string, cause run.Kind, t, exited float64) *shop {
 
 // step adds a fault of the plan.
 func (s *shop) step(kind run.Kind, from, to float64, machines ...string) *shop {
-	s.in.Plan.Strikes = append(s.in.Plan.Strikes,
-		run.Injection{At: at(from), Until: at(to), Kind: kind, Text: string(kind), Machines: machines, Bit: true})
+	s.in.Plan.Injections = append(s.in.Plan.Injections,
+		run.Injection{At: at(from), Until: at(to), Kind: kind, Text: string(kind), Machines: machines, HadEffect: true})
 	return s
 }
 
@@ -127,7 +128,7 @@ func (s *shop) outage(from, to float64) *shop {
 
 func (s *shop) cuts(machine string, from, to float64, others ...string) *shop {
 	s.step(run.KindPartition, from, to, machine)
-	s.in.Plan.Strikes[len(s.in.Plan.Strikes)-1].Links = map[string][]string{machine: others}
+	s.in.Plan.Injections[len(s.in.Plan.Injections)-1].Links = map[string][]string{machine: others}
 	return s
 }
 
@@ -138,7 +139,7 @@ func (s *shop) restartsConsumer(cause run.Kind, from, to float64) *shop {
 
 // took says that the stage began to inject the last step at a moment, before it recorded the step's effect.
 func (s *shop) took(began float64) *shop {
-	s.in.Plan.Strikes[len(s.in.Plan.Strikes)-1].Began = at(began)
+	s.in.Plan.Injections[len(s.in.Plan.Injections)-1].Began = at(began)
 	return s
 }
 

@@ -10,10 +10,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/base/words"
-	"muster/internal/testing/slow"
+	"muster/checker/history"
+	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
+	"muster/model/testing/slow"
+	"muster/model/words"
 )
 
 // sketch builds a small history by hand. Times are seconds since the run began.
@@ -30,7 +32,7 @@ func newSketch(name string, ephemeral bool, lasts float64) *sketch {
 	s := &sketch{service: model.Service{Namespace: "public", Group: "DEFAULT_GROUP", Name: name}, ephemeral: ephemeral}
 	s.in.History.Header = model.Header{Format: model.HistoryFormat, Nodes: []string{"n1", "n2", "n3"}, End: at(lasts)}
 	s.in.Run = run.Run{Format: run.Format, Lasted: at(lasts), Expect: map[string]string{}}
-	s.in.Bounds = DefaultBounds()
+	s.in.Bounds = history.DefaultBounds()
 	return s
 }
 
@@ -145,12 +147,12 @@ func (s *sketch) event(client string, call model.Call, t float64) *sketch {
 
 // fault adds a fault of n1 that is in force for a while, or for good if to is 0.
 func (s *sketch) fault(kind run.Kind, from, to float64) *sketch {
-	s.in.Plan.Strikes = append(s.in.Plan.Strikes, run.Injection{
-		At: at(from), Until: at(to), Kind: kind, Text: string(kind) + " n1", Machines: []string{"n1"}, Bit: true,
+	s.in.Plan.Injections = append(s.in.Plan.Injections, run.Injection{
+		At: at(from), Until: at(to), Kind: kind, Text: string(kind) + " n1", Machines: []string{"n1"}, HadEffect: true,
 		Evidence: "12 packets dropped",
 	})
 	if kind == run.KindIsolate {
-		s.in.Plan.Strikes[len(s.in.Plan.Strikes)-1].Links = map[string][]string{"n1": {"n2", "n3"}}
+		s.in.Plan.Injections[len(s.in.Plan.Injections)-1].Links = map[string][]string{"n1": {"n2", "n3"}}
 	}
 	return s
 }

@@ -3,6 +3,7 @@ package checker
 import (
 	"testing"
 
+	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -12,7 +13,7 @@ func TestSpread(t *testing.T) {
 	// registered has n1 acknowledge a registration at 20 s, and a fault hit n3.
 	registered := func(kind run.Kind, from, to float64) *sketch {
 		s := ephemeralSketch(60).fault(kind, from, to).registers("c1", a, 20, 20.1)
-		s.in.Plan.Strikes[0].Machines = []string{"n3"}
+		s.in.Plan.Injections[0].Machines = []string{"n3"}
 		return s
 	}
 	down := func() *sketch { return registered(run.KindCrash, 10, 50) }
@@ -25,7 +26,7 @@ func TestSpread(t *testing.T) {
 		for i := range s.records {
 			s.records[i].Node = "n3"
 		}
-		s.in.Run.Protocol, s.in.Plan.Strikes[0].Machines = string(protocol), []string{"n3"}
+		s.in.Run.Protocol, s.in.Plan.Injections[0].Machines = string(protocol), []string{"n3"}
 		return s.deregisters("c1", a, 20, 20.1).observes("n2", 21, 30, a)
 	}
 	reset := down().observes("n2", 20, 25, a).observes("n2", 25, 27, a).observes("n2", 28, 30).

@@ -8,7 +8,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"muster/internal/base/account"
+	"muster/checker/account"
+	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )

@@ -4,51 +4,18 @@ import (
 	"cmp"
 	"slices"
 
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/exercise"
-	"muster/checker/internal/history"
 	"muster/checker/internal/incident"
-	"muster/checker/internal/measure"
 	"muster/checker/internal/reach"
-	"muster/internal/base/facts"
-	"muster/internal/story"
+	"muster/checker/measure"
+	"muster/checker/story"
+	"muster/checker/verdict"
 	"muster/model"
 )
 
 // This file gathers the input of package story, which writes stories and advice.
-
-// Sentence is one sentence of a run's story, or a few that belong together. It has the time T at which the event began,
-// and a Text that its Clauses make up. Property is the violated property that it explains, if any. About is
-// "summary", AboutClients or "failed calls", or names the nodes that were wrong.
-//
-// Fields, which go doc muster/internal/story.Sentence explains:
-//
-//	T         time.Duration
-//	Text      string
-//	Property  verdict.Property
-//	About     string
-//	Clauses   []Clause
-type Sentence = story.Sentence
-
-// Clause is a part of a sentence: its Text, and in Shown the record of the run folder that backs it.
-//
-// Fields, which go doc muster/internal/story.Clause explains:
-//
-//	Text   string
-//	Shown  string
-type Clause = story.Clause
-
-// AboutClients marks the sentences about what clients experienced.
-const AboutClients = story.AboutClients
-
-// Edit is a change of one field of a scenario file. Field is its path, such as "load.stop", and Value the new value in
-// YAML. An empty Value removes the field, and a Field that ends in [] adds Value to a list.
-//
-// Fields, which go doc muster/internal/story.Edit explains:
-//
-//	Field  string
-//	Value  string
-//	func String() string
-type Edit = story.Edit
 
 // Tell returns the story of a run, in these parts:
 //
@@ -62,12 +29,14 @@ type Edit = story.Edit
 //
 // In a run with applications, the lists are those of the providers and consumers, and a violation says who is at fault.
 // Each sentence about muster's own clients says so. The events end with the start and the end of the last provider.
-func Tell(in Input, verdicts []Verdict) []Sentence { return storyOf(in.indexed(), verdicts) }
+func Tell(in Input, verdicts []verdict.Verdict) []story.Sentence {
+	return storyOf(in.indexed(), verdicts)
+}
 
-func storyOf(in history.Input, verdicts []Verdict) []Sentence {
+func storyOf(in history.Input, verdicts []verdict.Verdict) []story.Sentence {
 	var violations []story.Violation
 	for _, v := range verdicts {
-		if v.Outcome == Violated && len(v.Evidence) > 0 && v.Objective == nil {
+		if v.Outcome == verdict.Violated && len(v.Evidence) > 0 && v.Objective == nil {
 			violations = append(violations, story.Violation{
 				Property: v.Property, Evidence: v.Evidence, Unexpected: !v.AsExpected(), Blamed: blamedIn(v),
 			})
@@ -75,7 +44,7 @@ func storyOf(in history.Input, verdicts []Verdict) []Sentence {
 	}
 	load, _ := in.Load()
 	ofRollCall := func(v story.Violation) bool {
-		return slices.ContainsFunc(v.Evidence, func(e Evidence) bool {
+		return slices.ContainsFunc(v.Evidence, func(e verdict.Evidence) bool {
 			return model.OfRollCall(e.Client, *cmp.Or(e.Service, &model.Service{}))
 		})
 	}
@@ -96,7 +65,7 @@ func storyOf(in history.Input, verdicts []Verdict) []Sentence {
 }
 
 // figuresOf returns the figures of a run, with the story's sentences about the faults of their table.
-func figuresOf(in history.Input, verdicts []Verdict) Figures {
+func figuresOf(in history.Input, verdicts []verdict.Verdict) measure.Figures {
 	f := measure.Measure(in, verdicts)
 	f.Paths.Faults, f.Paths.OtherFaults = story.FaultsDuring(story.Input{
 		Run: in.Run, Plan: in.Plan, Events: in.Events, History: in.History, Bounds: storyBounds(in.Bounds),
@@ -106,7 +75,7 @@ func figuresOf(in history.Input, verdicts []Verdict) Figures {
 }
 
 // blamedIn returns the incident of a verdict's best evidence, if it says who is at fault.
-func blamedIn(v Verdict) *Incident {
+func blamedIn(v verdict.Verdict) *verdict.Incident {
 	best := v.Evidence[0]
 	for _, i := range v.Incidents {
 		if i.AtFault != "" && i.Evidence.T == best.T && i.Evidence.Node == best.Node {
@@ -117,8 +86,8 @@ func blamedIn(v Verdict) *Incident {
 }
 
 // addPrecedents sets the Before of each incident and missed objective.
-func addPrecedents(in history.Input, verdicts []Verdict) {
-	if !slices.ContainsFunc(verdicts, func(v Verdict) bool { return v.Outcome == Violated }) {
+func addPrecedents(in history.Input, verdicts []verdict.Verdict) {
+	if !slices.ContainsFunc(verdicts, func(v verdict.Verdict) bool { return v.Outcome == verdict.Violated }) {
 		return
 	}
 	precedents := story.NewPrecedents(story.Input{
@@ -129,20 +98,21 @@ func addPrecedents(in history.Input, verdicts []Verdict) {
 		for m, i := range v.Incidents {
 			v.Incidents[m].Before = precedents.Of(i)
 		}
-		if v.Objective != nil && v.Outcome == Violated && len(v.Evidence) > 0 {
-			verdicts[n].Before = precedents.Of(incident.Of(Late, v.Evidence[0]))
+		if v.Objective != nil && v.Outcome == verdict.Violated && len(v.Evidence) > 0 {
+			verdicts[n].Before = precedents.Of(incident.Of(verdict.Late, v.Evidence[0]))
 		}
 	}
 }
 
 // Advise returns the change of the run's scenario that is most likely to decide an undecided verdict. It removes one
 // obstacle, so the changed scenario may get further advice. It returns nothing if no change is known to help.
-func Advise(in Input, v Verdict) []Edit {
+func Advise(in Input, v verdict.Verdict) []story.Edit {
 	return adviceOn(in.indexed(), v).Edits
 }
 
-func adviceOn(in history.Input, v Verdict) story.Advice {
-	if v.Outcome != Undecided || in.Run.Interrupted != "" || v.Cause == CauseCheckerFailed || v.Objective != nil {
+func adviceOn(in history.Input, v verdict.Verdict) story.Advice {
+	if v.Outcome != verdict.Undecided || in.Run.Interrupted != "" || v.Cause == verdict.CauseCheckerFailed ||
+		v.Objective != nil {
 		return story.Advice{}
 	}
 	load, ok := in.Load()
@@ -152,17 +122,17 @@ func adviceOn(in history.Input, v Verdict) story.Advice {
 	t, missed := reach.TimesOf(in), measure.MissedRateOf(in)
 	a := story.Adviser{
 		Property: v.Property, Cause: v.Cause, Subject: v.Subject, Run: in.Run, Plan: in.Plan, Load: load,
-		Bounds: storyBounds(in.Bounds), DefaultLinearize: DefaultBounds().Linearize,
+		Bounds: storyBounds(in.Bounds), DefaultLinearize: history.DefaultBounds().Linearize,
 		Nodes: len(t.Nodes), End: t.End, LastStep: history.LastStep(in), Settled: t.SettledAt,
 		Recovers: reach.Recovers(in, v.Property), Obstacle: reach.Obstacle(in, v.Property),
-		Needed: exercise.Needed(in.Bounds, Kind(v.Subject)), Saturated: missed != nil && missed.Peak > 0,
+		Needed: exercise.Needed(in.Bounds, facts.Kind(v.Subject)), Saturated: missed != nil && missed.Peak > 0,
 	}
 	a.Bounds.ProbedDown = in.Bounds.ToNoticeOutage(load.Variety.Probe)
 	a.Invoked, a.Succeeded = exercise.CountOperations(in)
 	return a.Advise()
 }
 
-func storyBounds(b Bounds) story.Bounds {
+func storyBounds(b history.Bounds) story.Bounds {
 	return story.Bounds{
 		Converge: b.Converge, Sync: b.Sync, UnhealthyAfter: b.UnhealthyAfter, RemovedAfter: b.RemovedAfter,
 		ExpirySlack: b.ExpirySlack, ProbedDown: b.ProbedDown, ProbedUp: b.ProbedUp, Linearize: b.Linearize,

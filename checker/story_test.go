@@ -8,18 +8,19 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/story"
+	"muster/checker/story"
+	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
 
 // narrativeOf judges one property of a story and returns the resulting narrative.
 func narrativeOf(s *sketch, property Property) string {
-	return partOf(s, property, func(Sentence) bool { return true })
+	return partOf(s, property, func(story.Sentence) bool { return true })
 }
 
 // partOf is like narrativeOf, but returns only some sentences.
-func partOf(s *sketch, property Property, wanted func(Sentence) bool) string {
+func partOf(s *sketch, property Property, wanted func(story.Sentence) bool) string {
 	in := s.input()
 	var text []string
 	for _, one := range Tell(in, Judge(context.Background(), in, map[Property]Outcome{property: Holds})) {
@@ -30,8 +31,8 @@ func partOf(s *sketch, property Property, wanted func(Sentence) bool) string {
 	return strings.Join(text, " ")
 }
 
-func aboutEvents(s Sentence) bool {
-	return s.About != AboutClients && s.About != story.AboutSummary && s.Property == ""
+func aboutEvents(s story.Sentence) bool {
+	return s.About != story.AboutClients && s.About != story.AboutSummary && s.Property == ""
 }
 
 func TestStoryDescribesTheFailure(t *testing.T) {
@@ -234,7 +235,7 @@ func TestStoryHasTheEvidenceOfEveryViolation(t *testing.T) {
 			{T: at(21), Text: "the second best"},
 		}})
 	}
-	sentences := slices.DeleteFunc(Tell(s.input(), verdicts), func(s Sentence) bool { return s.Property == "" })
+	sentences := slices.DeleteFunc(Tell(s.input(), verdicts), func(s story.Sentence) bool { return s.Property == "" })
 	require.Len(t, sentences, len(Properties))
 	for i, property := range Properties {
 		require.Equal(t, property, sentences[i].Property)
@@ -244,7 +245,7 @@ func TestStoryHasTheEvidenceOfEveryViolation(t *testing.T) {
 
 func TestStoryDescribesSteps(t *testing.T) {
 	step := func(from, to float64, kind run.Kind, text string, machines ...string) run.Injection {
-		return run.Injection{At: at(from), Until: at(to), Kind: kind, Text: text, Machines: machines, Bit: true}
+		return run.Injection{At: at(from), Until: at(to), Kind: kind, Text: text, Machines: machines, HadEffect: true}
 	}
 	for want, steps := range map[string][]run.Injection{
 		"n1 was asked to shut down at 2.0 s and was restarted with another address at 7.0 s.": {
@@ -263,7 +264,7 @@ func TestStoryDescribesSteps(t *testing.T) {
 		"At 2.0 s: flood.": {step(2, 0, "flood", "")},
 	} {
 		s := persistentSketch()
-		s.in.Plan.Strikes = steps
+		s.in.Plan.Injections = steps
 		require.Equal(t, want, narrativeOf(s, OneLeader))
 	}
 }
@@ -275,11 +276,12 @@ func TestStoryHasRestartsThatNobodyPlanned(t *testing.T) {
 
 func TestStoryOmitsUndoStepsThatFaultsImply(t *testing.T) {
 	s := persistentSketch().allObserve(20, 100)
-	s.in.Plan.Strikes = []run.Injection{
-		{At: at(2), Until: at(9), Kind: run.KindPause, Text: "pause n1, n2", Machines: []string{"n1", "n2"}, Bit: true},
-		{At: at(3), Until: at(5), Kind: run.KindPause, Text: "pause n3", Machines: []string{"n3"}, Bit: true},
-		{At: at(5), Kind: run.KindResume, Text: "resume n1, n3", Machines: []string{"n1", "n3"}, Bit: true},
-		{At: at(9), Kind: run.KindResume, Text: "resume n2", Machines: []string{"n2"}, Bit: true},
+	s.in.Plan.Injections = []run.Injection{
+		{At: at(2), Until: at(9), Kind: run.KindPause, Text: "pause n1, n2", Machines: []string{"n1", "n2"},
+			HadEffect: true},
+		{At: at(3), Until: at(5), Kind: run.KindPause, Text: "pause n3", Machines: []string{"n3"}, HadEffect: true},
+		{At: at(5), Kind: run.KindResume, Text: "resume n1, n3", Machines: []string{"n1", "n3"}, HadEffect: true},
+		{At: at(9), Kind: run.KindResume, Text: "resume n2", Machines: []string{"n2"}, HadEffect: true},
 	}
 	require.Equal(t, "n1 and n2 were paused from 2.0 s to 9.0 s. n3 was paused from 3.0 s to 5.0 s. "+
 		"muster resumed n1, n3 at 5.0 s.", partOf(s, Durable, aboutEvents))
@@ -289,19 +291,19 @@ func TestStoryOmitsUndoStepsThatFaultsImply(t *testing.T) {
 func TestEachClauseCitesItsSource(t *testing.T) {
 	s := persistentSketch().registers("c4", instance(7, "1"), 15.3, 15.4).allObserve(15.5, 100).
 		logs(1, "n1", run.EventRaftState, map[string]any{"state": "leader"})
-	s.in.Plan.Strikes = []run.Injection{{
+	s.in.Plan.Injections = []run.Injection{{
 		At: at(2), Until: at(9), Kind: run.KindSlowLink, Text: "slow the links between n1 and n2 by 10ms",
-		Machines: []string{"n1", "n2"}, Bit: true, Evidence: "44 packets delayed",
+		Machines: []string{"n1", "n2"}, HadEffect: true, Evidence: "44 packets delayed",
 	}}
 	in := s.input()
-	var clauses []Clause
+	var clauses []story.Clause
 	for _, sentence := range Tell(in, Judge(context.Background(), in, map[Property]Outcome{Durable: Holds})) {
 		clauses = append(clauses, sentence.Clauses...)
 	}
 	for _, c := range clauses {
 		require.NotEmpty(t, c.Shown, c.Text)
 	}
-	require.Subset(t, clauses, []Clause{
+	require.Subset(t, clauses, []story.Clause{
 		{Text: "n1 became leader at 1.0 s.", Shown: "n1 logged raft.state at 1.000 s: leader"},
 		{
 			Text:  "muster slowed the links between n1 and n2 by 10ms from 2.0 s to 9.0 s.",

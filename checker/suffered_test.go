@@ -5,6 +5,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/checker/measure"
+	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -12,14 +14,14 @@ import (
 func TestHarmCountsDuringFaults(t *testing.T) {
 	a, b := instance(1, "1"), instance(2, "1")
 	// wrongFor lets three nodes list something for ten seconds of a fault.
-	wrongFor := func(s *sketch, listed ...model.Instance) *Harm {
+	wrongFor := func(s *sketch, listed ...model.Instance) *measure.Harm {
 		s.registers("c1", a, 1, 1.1).registers("c2", b, 1, 1.1).deregisters("c2", b, 2, 2.1).fault(run.KindCut, 19, 31)
 		return Measure(s.allObserve(3, 20, a).allObserve(20, 30, listed...).allObserve(30, 60, a).input()).Harm
 	}
-	require.Equal(t, &Harm{}, wrongFor(ephemeralSketch(60), a))
-	require.Equal(t, &Harm{Missing: 30}, wrongFor(ephemeralSketch(60)))
-	require.Equal(t, &Harm{Unhealthy: 30, Dead: 30}, wrongFor(ephemeralSketch(60), sick(a), b))
-	require.Equal(t, &Harm{Stale: 60}, wrongFor(persistentSketch(), b))
+	require.Equal(t, &measure.Harm{}, wrongFor(ephemeralSketch(60), a))
+	require.Equal(t, &measure.Harm{Missing: 30}, wrongFor(ephemeralSketch(60)))
+	require.Equal(t, &measure.Harm{Unhealthy: 30, Dead: 30}, wrongFor(ephemeralSketch(60), sick(a), b))
+	require.Equal(t, &measure.Harm{Stale: 60}, wrongFor(persistentSketch(), b))
 	require.Nil(t, Measure(persistentSketch().input()).Harm, "nobody looked")
 }
 
@@ -67,6 +69,6 @@ func TestFirstElection(t *testing.T) {
 	for i, state := range []string{"candidate", "leader", "leader"} {
 		s.logs(float64(i+1), "n1", run.EventRaftState, map[string]any{"state": state})
 	}
-	require.Equal(t, []Figure{{Name: "first_election_ms", Value: 2000, Unit: "ms", LowerIsBetter: true}},
+	require.Equal(t, []measure.Figure{{Name: "first_election_ms", Value: 2000, Unit: "ms", LowerIsBetter: true}},
 		Measure(s.input()).Values())
 }

@@ -6,17 +6,18 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker/internal/lists"
+	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
 
 // step adds a step on some nodes that no later one ends completely.
 func (s *sketch) step(kind run.Kind, t float64, nodes ...string) *sketch {
-	injection := run.Injection{At: at(t), Kind: kind, Text: string(kind), Machines: nodes, Bit: true}
+	injection := run.Injection{At: at(t), Kind: kind, Text: string(kind), Machines: nodes, HadEffect: true}
 	if !kind.Lasts() && !kind.Ends() {
 		injection.Until = injection.At
 	}
-	s.in.Plan.Strikes = append(s.in.Plan.Strikes, injection)
+	s.in.Plan.Injections = append(s.in.Plan.Injections, injection)
 	return s
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	. "muster/checker/verdict"
 	"muster/model/run"
 )
 

@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"slices"
 
+	"muster/checker/history"
 	"muster/checker/internal/conclude"
-	"muster/checker/internal/history"
 	"muster/checker/internal/reach"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/verdict"
+	"muster/model/words"
 )
 
 // Some tolerances change the groups or the bounds themselves, and with them every property. So what they excuse is
@@ -23,28 +23,28 @@ func stricter(in history.Input) (all []history.Input) {
 	return all
 }
 
-func without(in history.Input, names ...Tolerance) history.Input {
+func without(in history.Input, names ...verdict.Tolerance) history.Input {
 	in = in.Without(names...)
 	reach.Of(in) // marks the gaps in the views before a checker copies them
 	return in
 }
 
 // ignoreGroups are the expensive properties that no fault weakens.
-var ignoreGroups = []Property{Linearizable, LocalReads, KeysLinearizable}
+var ignoreGroups = []verdict.Property{verdict.Linearizable, verdict.LocalReads, verdict.KeysLinearizable}
 
 // checkCounting runs a checker, and counts as excused what it would have found in the stricter inputs.
-func checkCounting(ctx context.Context, checker guarantee, in history.Input, strict []history.Input) Verdict {
+func checkCounting(ctx context.Context, checker guarantee, in history.Input, strict []history.Input) verdict.Verdict {
 	if s := in.Scenario(); slices.Contains(s.Granted.Except, checker.property) {
-		isListed := func(name Tolerance) bool { return slices.Contains(s.Tolerances, name) }
+		isListed := func(name verdict.Tolerance) bool { return slices.Contains(s.Tolerances, name) }
 		in = without(in, slices.DeleteFunc(slices.Clone(s.Granted.Tolerances), isListed)...)
 		strict = stricter(in)
 	}
 	v := checkSafely(ctx, checker, in)
-	if v.Outcome == Violated || slices.Contains(ignoreGroups, v.Property) {
+	if v.Outcome == verdict.Violated || slices.Contains(ignoreGroups, v.Property) {
 		return v
 	}
 	for _, in := range strict {
-		if found := checkSafely(ctx, checker, in); found.Outcome == Violated {
+		if found := checkSafely(ctx, checker, in); found.Outcome == verdict.Violated {
 			v = withExcused(v, in.Withheld[len(in.Withheld)-1], found.Evidence)
 		}
 	}
@@ -52,8 +52,8 @@ func checkCounting(ctx context.Context, checker guarantee, in history.Input, str
 }
 
 // withExcused adds to a verdict the cases that fail without a tolerance, less those that its rules have counted.
-func withExcused(v Verdict, name Tolerance, failed []Evidence) Verdict {
-	at := slices.IndexFunc(v.Excused, func(e Excuse) bool { return e.Tolerance == name })
+func withExcused(v verdict.Verdict, name verdict.Tolerance, failed []verdict.Evidence) verdict.Verdict {
+	at := slices.IndexFunc(v.Excused, func(e verdict.Excuse) bool { return e.Tolerance == name })
 	cases := len(failed)
 	if at >= 0 {
 		cases -= v.Excused[at].Lists
@@ -63,7 +63,7 @@ func withExcused(v Verdict, name Tolerance, failed []Evidence) Verdict {
 	}
 	if at < 0 {
 		at = len(v.Excused)
-		v.Excused = append(v.Excused, Excuse{Tolerance: name, First: failed[0]})
+		v.Excused = append(v.Excused, verdict.Excuse{Tolerance: name, First: failed[0]})
 	}
 	for _, e := range failed {
 		verdict.AddSighting(&v.Excused[at], e)

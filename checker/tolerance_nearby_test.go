@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	. "muster/checker/verdict"
 	"muster/model/run"
 )
 

@@ -8,19 +8,21 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/checker/history"
+	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
 
 // tolerating replaces the sketch's tolerances.
 func (s *sketch) tolerating(tolerances ...Tolerance) *sketch {
-	RecordTolerances(&s.in.Run, tolerances)
+	history.RecordTolerances(&s.in.Run, tolerances)
 	return s
 }
 
 // on moves the sketch's last fault to other machines.
 func (s *sketch) on(machines ...string) *sketch {
-	s.in.Plan.Strikes[len(s.in.Plan.Strikes)-1].Machines = machines
+	s.in.Plan.Injections[len(s.in.Plan.Injections)-1].Machines = machines
 	return s
 }
 
@@ -478,21 +480,22 @@ func TestTolerancesOfSystems(t *testing.T) {
 		"Eureka":      {live("eureka", "1"), []Tolerance{UnreplicatedWrite, MemoryOnly, LateHeartbeat, WallClock}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			require.ElementsMatch(t, c.want, SystemTolerances(c.run))
-			require.Subset(t, TolerancesOf(c.run), c.want, "the run of an older build")
-			RecordTolerances(&c.run, c.want)
-			require.ElementsMatch(t, c.want, TolerancesOf(c.run))
+			require.ElementsMatch(t, c.want, history.SystemTolerances(c.run))
+			require.Subset(t, history.TolerancesOf(c.run), c.want, "the run of an older build")
+			history.RecordTolerances(&c.run, c.want)
+			require.ElementsMatch(t, c.want, history.TolerancesOf(c.run))
 		})
 	}
-	require.Contains(t, TolerancesOf(run.Run{}), LateHeartbeat, "older builds of muster's node")
+	require.Contains(t, history.TolerancesOf(run.Run{}), LateHeartbeat, "older builds of muster's node")
 	require.Equal(t,
 		append(etcd, ExitAfterDataLoss, ExitAfterRepair, ExitOnDiskFault, PinnedClient, RetransmittedHeartbeat,
 			LatePush),
-		TolerancesOf(live("etcd", "3.6.16")))
+		history.TolerancesOf(live("etcd", "3.6.16")))
 	killed := run.Run{Details: []byte(`{"granted": {"tolerances": ["no-expiry"]}}`)}
-	require.Contains(t, TolerancesOf(killed), NoExpiry, "a run whose muster was killed")
+	require.Contains(t, history.TolerancesOf(killed), NoExpiry, "a run whose muster was killed")
 	older := run.Run{Options: options{"registry": "etcd@3.6.16", "tolerances": "none"}}
-	require.Equal(t, []Tolerance{NeedsMajority}, TolerancesOf(older), "a build that did not judge during faults")
+	require.Equal(t, []Tolerance{NeedsMajority}, history.TolerancesOf(older),
+		"a build that did not judge during faults")
 }
 
 func TestARunWithAnUnknownToleranceIsNotJudged(t *testing.T) {

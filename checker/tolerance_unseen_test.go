@@ -1,6 +1,10 @@
 package checker
 
-import "testing"
+import (
+	"testing"
+
+	. "muster/checker/verdict"
+)
 
 func TestAWriteMayRestoreAListBetweenTwoPolls(t *testing.T) {
 	// returns has the instance deregistered at 19 s and registered at 28 s. The polls of n1 pause until 29 s.

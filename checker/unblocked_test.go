@@ -6,6 +6,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/checker/history"
+	. "muster/checker/verdict"
 	"muster/model/run"
 )
 
@@ -80,7 +82,7 @@ func TestOnlyReleasedServersMayLeak(t *testing.T) {
 		return run.Run{Options: map[string]string{option: value}, Blockage: &run.Blockage{}}
 	}
 	require.Equal(t, []Tolerance{NeedsMajority, PausedLeader, GoroutineLeak},
-		SystemTolerances(examined(run.OptionRegistry, "etcd@3.6.2")))
-	require.Contains(t, SystemTolerances(examined("server", "nats-server v2.12.3")), GoroutineLeak)
-	require.NotContains(t, SystemTolerances(examined(run.OptionNode, "./mine")), GoroutineLeak)
+		history.SystemTolerances(examined(run.OptionRegistry, "etcd@3.6.2")))
+	require.Contains(t, history.SystemTolerances(examined("server", "nats-server v2.12.3")), GoroutineLeak)
+	require.NotContains(t, history.SystemTolerances(examined(run.OptionNode, "./mine")), GoroutineLeak)
 }

@@ -4,7 +4,10 @@ import (
 	"cmp"
 	"path"
 
-	"muster/internal/base/account"
+	"muster/checker/account"
+	"muster/checker/measure"
+	"muster/checker/story"
+	"muster/checker/verdict"
 	"muster/model/run"
 )
 
@@ -26,7 +29,7 @@ var redefined = map[int][]string{
 // Redefined returns the family of a figure, such as "*_unavailable_*", if its meaning has changed since a format of
 // figures.json and baselines. Otherwise it returns "".
 func Redefined(figure string, format int) string {
-	for later := format + 1; later <= FiguresFormat; later++ {
+	for later := format + 1; later <= measure.FiguresFormat; later++ {
 		for _, pattern := range redefined[later] {
 			if matches, _ := path.Match(pattern, figure); matches { // the pattern is valid
 				return pattern
@@ -39,8 +42,10 @@ func Redefined(figure string, format int) string {
 // Upgrade returns the story and the figures of a run as this build derives them, given those that its folder holds. It
 // reads the run's records only if those are missing or of an earlier format, and returns them unchanged if it cannot.
 // It neither writes nor judges: stored verdicts stand until the run is checked again.
-func Upgrade(folder run.Folder, story []Sentence, verdicts []Verdict, figures Figures) ([]Sentence, Figures, error) {
-	isOutdated := figures.Format < FiguresFormat
+func Upgrade(
+	folder run.Folder, story []story.Sentence, verdicts []verdict.Verdict, figures measure.Figures,
+) ([]story.Sentence, measure.Figures, error) {
+	isOutdated := figures.Format < measure.FiguresFormat
 	lacksStory := len(story) == 0 && len(verdicts) > 0
 	if !isOutdated && !lacksStory {
 		return story, figures, nil

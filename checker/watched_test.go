@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"muster/checker/internal/stores"
+	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/kv"
 )

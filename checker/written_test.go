@@ -7,6 +7,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/checker/story"
+	. "muster/checker/verdict"
 	"muster/model"
 )
 
@@ -204,5 +206,5 @@ func TestTheStoryOfALeakIsItsEvidence(t *testing.T) {
 	sketch := Tell(s.input(), []Verdict{s.judged(t, Scoped)})
 	require.Equal(t, "At 20.0 s: s1 was pushed 10.0.0.1:80#DEFAULT in public/DEFAULT_GROUP/ephemeral-1, "+
 		"but nobody had given it the weight 7 there.",
-		sketch[slices.IndexFunc(sketch, func(s Sentence) bool { return s.Property == Scoped })].Text)
+		sketch[slices.IndexFunc(sketch, func(s story.Sentence) bool { return s.Property == Scoped })].Text)
 }

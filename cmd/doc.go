@@ -8,14 +8,14 @@
 //	queue     the NATS server of a sweep
 //
 // Start reading at cmd/muster/simulate.go. Like each command's file, it parses the flags, and leaves the work to a
-// package in internal/command.
+// package in cmd/muster.
 //
 // # Where to change what
 //
 //	a new command                                  the steps in cmd/muster/commands.go
 //	the flags or the help of a command             the file of its name, such as cmd/muster/live.go
 //	a flag that selects the system under test      cmd/muster/flags_system.go
-//	an exit code                                   internal/results/exit/exit.go
+//	an exit code                                   checker/exit/exit.go
 //	a flag of the node                             cmd/registry/flags.go
 //	a new kind of client                           the steps in cmd/workload/internal/clients/kinds.go
 //	a new registry for --registry                  the steps in registries/doc.go

@@ -9,10 +9,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/slow"
+	simulation "muster/internal/runner/simulated"
+	"muster/model/testing/slow"
 	"muster/nodes/golden"
 	"muster/scenarios"
-	simulation "muster/scenarios/simulated"
 	"muster/sim"
 	"muster/sim/disk"
 	"muster/sim/guest"

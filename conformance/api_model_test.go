@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/base/apimodel"
+	"muster/checker/apimodel"
 	"muster/model"
 	"muster/nodes/golden"
 )

@@ -18,7 +18,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/conformance"
-	"muster/internal/testing/slow"
+	"muster/model/testing/slow"
 	"muster/nodes/golden"
 	"muster/nodes/golden/goldentest"
 	"muster/scenarios"

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"muster/internal/testing/slow"
+	"muster/model/testing/slow"
 	"muster/simtest"
 )
 

@@ -12,9 +12,9 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/runner/simulated"
 	"muster/nodes/golden"
 	"muster/scenarios"
-	"muster/scenarios/simulated"
 	"muster/sim"
 	"muster/sim/disk"
 	"muster/sim/guest"

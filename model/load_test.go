@@ -16,7 +16,7 @@ func validLoad() Load {
 }
 
 func script(actions ...Action) Scripted {
-	return Scripted{Name: "poll", Node: 1, Service: "web", Ephemeral: true, Protocol: HTTP, Deeds: actions}
+	return Scripted{Name: "poll", Node: 1, Service: "web", Ephemeral: true, Protocol: HTTP, Actions: actions}
 }
 
 func TestLoadValidate(t *testing.T) {

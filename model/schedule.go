@@ -69,7 +69,8 @@ func OfRollCall(client string, service Service) bool {
 // Registers reports whether any of the load's clients registers ephemeral instances, or else persistent ones.
 func (l Load) Registers(ephemeral bool) bool {
 	scripted := slices.ContainsFunc(l.Scripted, func(s Scripted) bool {
-		return s.Ephemeral == ephemeral && slices.ContainsFunc(s.Deeds, func(a Action) bool { return a.Do == Register })
+		return s.Ephemeral == ephemeral && slices.ContainsFunc(s.Actions,
+			func(a Action) bool { return a.Do == Register })
 	})
 	if ephemeral {
 		return scripted || l.EphemeralClients > 0 || l.Variety.Shares()

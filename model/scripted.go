@@ -29,8 +29,8 @@ type Scripted struct {
 	// Owner is the number of the node that must be responsible for its instances while all nodes are up. Their ports
 	// are chosen accordingly. 0 means any node.
 	Owner int `json:"owner,omitempty" prefix:"n"`
-	// Deeds are the actions of its script, in chronological order.
-	Deeds []Action `json:"deeds" key:"actions"`
+	// Actions are the actions of its script, in chronological order.
+	Actions []Action `json:"deeds" key:"actions"`
 }
 
 // pollTimeout is the timeout of a script that only observes. It is short, so that a silent node costs few polls.
@@ -38,7 +38,7 @@ const pollTimeout = 500 * time.Millisecond
 
 // Timeout returns how long the client waits for an answer under a load.
 func (s Scripted) Timeout(l Load) time.Duration {
-	if slices.ContainsFunc(s.Deeds, func(a Action) bool { return a.Do != Observe }) {
+	if slices.ContainsFunc(s.Actions, func(a Action) bool { return a.Do != Observe }) {
 		return l.Timeout
 	}
 	return min(l.Timeout, pollTimeout)
@@ -76,12 +76,12 @@ type Action struct {
 
 // Sends reports whether the script has a Send.
 func (s Scripted) Sends() bool {
-	return slices.ContainsFunc(s.Deeds, func(a Action) bool { return a.Do == Send })
+	return slices.ContainsFunc(s.Actions, func(a Action) bool { return a.Do == Send })
 }
 
 // needsService reports whether the script does more than send given requests and fall silent.
 func (s Scripted) needsService() bool {
-	return slices.ContainsFunc(s.Deeds, func(a Action) bool { return a.Do != Send && a.Do != ClientSilent })
+	return slices.ContainsFunc(s.Actions, func(a Action) bool { return a.Do != Send && a.Do != ClientSilent })
 }
 
 // isRequest reports whether a text is a valid Action.Request for the script's protocol.
@@ -118,7 +118,7 @@ func (s Scripted) problems(path string) (wrong fieldErrors) {
 	if s.Protocol != "" && s.Protocol != HTTP && s.Protocol != GRPC {
 		complain(".protocol", "protocol %q: must be %q or %q", s.Protocol, HTTP, GRPC)
 	}
-	for i, action := range s.Deeds {
+	for i, action := range s.Actions {
 		switch field := fmt.Sprintf(".actions[%d]", i); {
 		case !slices.Contains(scriptable, action.Do):
 			complain(field+".do", "action %d is %q; it must be one of %v", i+1, action.Do, scriptable)
@@ -136,7 +136,7 @@ func (s Scripted) problems(path string) (wrong fieldErrors) {
 				"protocol grpc, and a script with only send and silent", i+1, action.Freeze)
 		case action.Weight < 0:
 			complain(field+".weight", "action %d has the weight %v; it must be 0 or more", i+1, action.Weight)
-		case action.At < 0 || action.Every < 0 || i > 0 && action.At < s.Deeds[i-1].At:
+		case action.At < 0 || action.Every < 0 || i > 0 && action.At < s.Actions[i-1].At:
 			complain(field, "action %d is at %v, every %v: times must be in order and not negative",
 				i+1, action.At, action.Every)
 		case action.Every > 0 && action.Until <= action.At:

@@ -23,7 +23,7 @@ func TestAScriptSendsOnlyWellFormedRequests(t *testing.T) {
 		{HTTP, Action{Do: ClientSilent, Body: "a=b"}, "has a request or a body"},
 		{HTTP, Action{Do: Observe}, "service are required"},
 	} {
-		script := Scripted{Name: "a", Node: 1, Protocol: test.protocol, Deeds: []Action{test.action}}
+		script := Scripted{Name: "a", Node: 1, Protocol: test.protocol, Actions: []Action{test.action}}
 		if err := (Load{Timeout: time.Second, Scripted: []Scripted{script}}).Validate(); test.problem == "" {
 			require.NoError(t, err)
 		} else {

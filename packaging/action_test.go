@@ -9,8 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/host/revision"
-	"muster/internal/testing/slow"
+	"muster/internal/runner/revision"
+	"muster/model/testing/slow"
 )
 
 func TestNamesInTheAction(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/slow"
+	"muster/model/testing/slow"
 )
 
 // shell runs a command in a folder, with additional environment variables, and requires it to succeed.
@@ -165,7 +165,7 @@ func TestToolOfAnotherModule(t *testing.T) {
 	require.NotRegexp(t, "(?m)^muster", shell(t, published, environment,
 		"go list -deps -test ./... | cut -d/ -f1 | sort -u"))
 	// Without moved_test.go, the repository's tests compile none of its packages.
-	shell(t, published, environment, "cd internal/repo && go test -short -vet=off $(ls *_test.go | grep -v moved)")
+	shell(t, published, environment, "cd tools/repo && go test -short -vet=off $(ls *_test.go | grep -v moved)")
 	shell(t, published, environment, "go -C examples/echo list -mod=mod -deps -test . >/dev/null")
 	// With a fixed date, the same sources give the same version, whose packages the go command may have cached.
 	shell(t, published, environment, `date=$(git log -1 --format=%cI)
@@ -191,7 +191,7 @@ func TestOthersCI(t *testing.T) {
 	t.Parallel()
 	project := t.TempDir()
 	summary := filepath.Join(project, "summary.md")
-	known := filepath.Join(root(t), "internal", "tools", "soak", "testdata", "known", "known.yaml")
+	known := filepath.Join(root(t), "tools", "soak", "testdata", "known", "known.yaml")
 	for _, c := range []struct {
 		scenarios, known, want string
 		code                   int

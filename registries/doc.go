@@ -2,9 +2,9 @@
 // clients register and discover instances. Each driver is a subpackage. Start reading at registry.go for the server's
 // side, which stages use, and client.go for the clients' side, which the workload uses.
 //
-// Drivers know nothing about stages, workloads or faults. internal/system/servers.go turns a driver's [Facts] into the
-// description that the harness reads. The steps for a new capability or timer are in internal/system/capabilities.go
-// and internal/system/timers.go.
+// Drivers know nothing about stages, workloads or faults. internal/runner/system/servers.go turns a driver's [Facts]
+// into the description that the harness reads. The steps for a new capability or timer are in
+// internal/runner/system/capabilities.go and internal/runner/system/timers.go.
 //
 // # Adding a registry
 //

@@ -6,16 +6,16 @@ import (
 	"strconv"
 	"strings"
 
-	"muster/internal/base/applications"
-	"muster/internal/base/words"
+	"muster/checker/applications"
 	"muster/model"
 	"muster/model/run"
+	"muster/model/words"
 	"muster/reports/plots"
 	"muster/reports/timeline"
 )
 
 // applicationLanes returns a lane for each provider and consumer. It replays the history as the checkers do.
-func (s *story) applicationLanes() (lanes []plots.Lane) {
+func (s *shownRun) applicationLanes() (lanes []plots.Lane) {
 	machines, end := s.Run.Applications(), s.timeline.Lasted
 	if len(machines) == 0 {
 		return nil
@@ -79,8 +79,8 @@ func continued(stretches []plots.Stretch, next plots.Stretch) []plots.Stretch {
 }
 
 // faultsAt returns the faults that were aimed at a machine.
-func (s *story) faultsAt(machine string) (faults []plots.Window) {
-	for i, injection := range s.plan.Strikes {
+func (s *shownRun) faultsAt(machine string) (faults []plots.Window) {
+	for i, injection := range s.plan.Injections {
 		if isDrawn(injection) && slices.Contains(injection.Machines, machine) {
 			faults = append(faults, windowOf(s.plan, i, s.timeline.Lasted))
 		}

@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"slices"
 
-	"muster/checker"
-	"muster/internal/base/words"
-	"muster/internal/results/brief"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
+	"muster/model/words"
+	"muster/reports/brief"
 	"muster/reports/timeline"
 )
 
@@ -52,7 +52,7 @@ func untestedCalls(results []Result) []brief.Note {
 }
 
 // showApplications returns nil for a run without applications.
-func (s *story) showApplications() *shownApplications {
+func (s *shownRun) showApplications() *shownApplications {
 	machines := s.Run.Applications()
 	if len(machines) == 0 {
 		return nil
@@ -83,16 +83,16 @@ func (s *story) showApplications() *shownApplications {
 }
 
 // figuresOfLists are the impacts that lists show.
-var figuresOfLists = []checker.Property{
+var figuresOfLists = []verdict.Property{
 	"dead_listed", "dead_healthy", "live_missing", "live_unhealthy", "listed_twice", "empty_lists", "change_delay",
 }
 
 // figuresOfApplications are the impacts that describe the applications, if a run has any.
 var figuresOfApplications = slices.Concat(figuresOfLists,
-	[]checker.Property{"failed_calls", "request_outage", "request_latency"})
+	[]verdict.Property{"failed_calls", "request_outage", "request_latency"})
 
 // describedBy returns what an impact describes in a run with applications.
-func describedBy(impact checker.Property) string {
+func describedBy(impact verdict.Property) string {
 	switch {
 	case slices.Contains(figuresOfApplications, impact):
 		return "the applications"
@@ -103,7 +103,7 @@ func describedBy(impact checker.Property) string {
 }
 
 // isShownByApplications reports whether the lanes of applications show a property best.
-func isShownByApplications(property checker.Property) bool {
-	judges := []checker.Property{checker.Listed, checker.Pushed, checker.Served}
+func isShownByApplications(property verdict.Property) bool {
+	judges := []verdict.Property{verdict.Listed, verdict.Pushed, verdict.Served}
 	return slices.Contains(judges, property) || slices.Contains(figuresOfApplications, property)
 }

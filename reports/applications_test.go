@@ -22,8 +22,8 @@ import (
 const markup = `</script><script>alert(1)</script><img src="http://example.test/x">`
 
 // stuckConsumer returns a run in which provider1 is paused, provider2 is killed, and consumer1 keeps it for ever.
-func stuckConsumer() *story {
-	s := &story{timeline: plots.Timeline{Lasted: 300 * time.Second}}
+func stuckConsumer() *shownRun {
+	s := &shownRun{timeline: plots.Timeline{Lasted: 300 * time.Second}}
 	s.Run = run.Run{
 		Format: run.Format, Scenario: "stuck", Stage: "simulated", Lasted: s.timeline.Lasted,
 		Expect: map[string]string{"listed": "holds", "pushed": "holds"},
@@ -32,10 +32,11 @@ func stuckConsumer() *story {
 			{Name: "provider2", Role: run.RoleProvider}, {Name: "consumer1", Role: run.RoleConsumer},
 		},
 	}
-	s.plan = run.Plan{Format: run.Format, Strikes: []run.Injection{
+	s.plan = run.Plan{Format: run.Format, Injections: []run.Injection{
 		{At: 10 * time.Second, Until: 12 * time.Second, Kind: run.KindPause, Text: "pause provider1",
-			Machines: []string{"provider1"}, Bit: true},
-		{At: 20 * time.Second, Kind: run.KindKill, Text: "kill provider2", Machines: []string{"provider2"}, Bit: true},
+			Machines: []string{"provider1"}, HadEffect: true},
+		{At: 20 * time.Second, Kind: run.KindKill, Text: "kill provider2", Machines: []string{"provider2"},
+			HadEffect: true},
 	}}
 	s.history.Header = model.Header{Format: model.HistoryFormat, End: s.timeline.Lasted}
 	add := func(second time.Duration, machine string, call model.Call, names ...string) {
@@ -156,7 +157,7 @@ func TestThePageDescribesApplications(t *testing.T) {
 	requireSelfContained(t, root)
 	assert.Len(t, elements(root, func(n *html.Node) bool { return n.Data == "script" }), 1)
 
-	s, err := readStory(t.Context(), folder)
+	s, err := readShownRun(t.Context(), folder)
 	require.NoError(t, err)
 	lines, err := s.withPlainLines(nil)
 	require.NoError(t, err)

@@ -12,13 +12,14 @@ import (
 	"slices"
 
 	"muster/checker"
-	"muster/internal/base/verdict"
+	"muster/checker/measure"
+	"muster/checker/verdict"
 	"muster/model/run"
 	"muster/model/text"
 )
 
 // SetFormat is the version of the baseline file that this code writes. It says what the figures mean.
-const SetFormat = checker.FiguresFormat
+const SetFormat = measure.FiguresFormat
 
 // Set summarizes runs for comparison. As JSON it is a baseline file, small enough to commit.
 type Set struct {
@@ -43,9 +44,9 @@ type ScenarioSet struct {
 
 // VerdictSet counts a property's outcomes over the seeds.
 type VerdictSet struct {
-	Property checker.Property `json:"property"`
+	Property verdict.Property `json:"property"`
 	// Expected is what the scenario expects; empty where it expects nothing.
-	Expected  checker.Outcome `json:"expected,omitempty"`
+	Expected  verdict.Outcome `json:"expected,omitempty"`
 	Holds     int             `json:"holds"`
 	Violated  int             `json:"violated"`
 	Undecided int             `json:"undecided"`
@@ -97,25 +98,25 @@ func NewSet(results []Result) Set {
 	return set
 }
 
-func (v *VerdictSet) count(verdict checker.Verdict, seed uint64) {
-	v.Expected = verdict.Expected
-	if !verdict.AsExpected() {
+func (v *VerdictSet) count(got verdict.Verdict, seed uint64) {
+	v.Expected = got.Expected
+	if !got.AsExpected() {
 		v.UnexpectedSeeds = append(v.UnexpectedSeeds, seed)
 	}
-	if verdict.Known { // it is no regression, and must not make a new violation look familiar
-		verdict.Outcome = cmp.Or(verdict.Expected, verdict.Outcome)
+	if got.Known { // it is no regression, and must not make a new violation look familiar
+		got.Outcome = cmp.Or(got.Expected, got.Outcome)
 	}
-	switch verdict.Outcome {
-	case checker.Holds:
+	switch got.Outcome {
+	case verdict.Holds:
 		v.Holds++
-	case checker.Violated:
+	case verdict.Violated:
 		v.Violated++
 	default:
 		v.Undecided++
 	}
 }
 
-func (s *ScenarioSet) measure(f checker.Figure, format int) {
+func (s *ScenarioSet) measure(f measure.Figure, format int) {
 	at := slices.IndexFunc(s.Figures, func(have FigureSet) bool { return have.Name == f.Name })
 	if at < 0 {
 		at = len(s.Figures)

@@ -8,13 +8,13 @@ import (
 	"strings"
 
 	"muster/checker"
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
-	"muster/internal/results/brief"
-	"muster/internal/results/knownfile"
-	"muster/internal/results/signature"
+	"muster/checker/facts"
+	"muster/checker/knownfile"
+	"muster/checker/signature"
+	"muster/checker/verdict"
 	"muster/model/run"
+	"muster/model/words"
+	"muster/reports/brief"
 )
 
 // brief returns what went wrong in the run, with what it has left out of the user's request.
@@ -82,13 +82,13 @@ func (r Result) ScreenWithin(room int, title string, notes ...string) string {
 }
 
 // briefOf returns the brief of one verdict.
-func (r Result) briefOf(v checker.Verdict) brief.Brief {
+func (r Result) briefOf(v verdict.Verdict) brief.Brief {
 	r.Run.Interrupted = r.EndedEarly()
 	return brief.OfOne(r.Run, r.Verdicts, v)
 }
 
 // example explains an unexpected verdict and adds the replay command.
-func (r Result) example(v checker.Verdict) string {
+func (r Result) example(v verdict.Verdict) string {
 	happened := r.briefOf(v).String()
 	if r.Run.Replay != "" {
 		happened += " Replay: `" + r.Run.Replay + "`"
@@ -106,7 +106,7 @@ func (r Result) failed() bool { return !r.AsExpected() || r.cutShort() }
 
 // hasKnown reports whether a known failure has decided one of the run's verdicts.
 func (r Result) hasKnown() bool {
-	return slices.ContainsFunc(r.Verdicts, func(v checker.Verdict) bool { return v.Known })
+	return slices.ContainsFunc(r.Verdicts, func(v verdict.Verdict) bool { return v.Known })
 }
 
 // knownOf counts the known failures of some runs.
@@ -158,7 +158,7 @@ type shownBrief struct {
 	// Next is a command, and Offer holds entries for a file of known failures.
 	Next, Offer string
 	// Incidents are all but the Unlisted ones.
-	Incidents []checker.Incident
+	Incidents []verdict.Incident
 	Unlisted  int
 	// Complete is set if the brief replaces the summary of the story. That of a Go test lacks the faults.
 	Complete bool

@@ -21,10 +21,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/testing/slow"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/kv"
 	"muster/model/run"
+	"muster/model/testing/slow"
 )
 
 // browsers are the names under which a browser may be installed.
@@ -289,9 +290,9 @@ func staleRead(t *testing.T) run.Folder {
 		Format: run.Format, Scenario: "TestShop", Lasted: 3 * time.Second,
 		Machines: []run.Machine{{Name: "n1", Role: "node"}}, Options: map[string]string{run.OptionTest: "TestShop"},
 	}))
-	require.NoError(t, checker.WriteVerdicts(folder, []checker.Verdict{{
-		Property: checker.KeysLinearizable, Outcome: checker.Violated, Expected: checker.Holds,
-		Evidence: []checker.Evidence{{T: 2 * time.Second, Text: "a stale read", Client: "c1", Op: 2, Node: "n1"}},
+	require.NoError(t, checker.WriteVerdicts(folder, []verdict.Verdict{{
+		Property: verdict.KeysLinearizable, Outcome: verdict.Violated, Expected: verdict.Holds,
+		Evidence: []verdict.Evidence{{T: 2 * time.Second, Text: "a stale read", Client: "c1", Op: 2, Node: "n1"}},
 	}}))
 	return folder
 }

@@ -7,21 +7,21 @@ import (
 	"strings"
 	"time"
 
-	"muster/checker"
-	"muster/internal/base/account"
-	"muster/internal/base/facts"
-	"muster/internal/base/words"
-	"muster/internal/results/brief"
-	"muster/internal/story/opening"
+	"muster/checker/account"
+	"muster/checker/facts"
+	"muster/checker/verdict"
 	"muster/model/run"
+	"muster/model/words"
+	"muster/reports/brief"
+	"muster/reports/opening"
 )
 
 // This file has the notes without which a result would look better than it is. No screen drops or joins them.
 
 // caveats says what some runs have assumed, have not judged, have excused, and have not observed.
 func caveats(results ...Result) []brief.Note {
-	inPlan := func(e checker.Exemption) int { return e.Count - e.OutsidePlan }
-	outsidePlan := func(e checker.Exemption) int { return e.OutsidePlan }
+	inPlan := func(e verdict.Exemption) int { return e.Count - e.OutsidePlan }
+	outsidePlan := func(e verdict.Exemption) int { return e.OutsidePlan }
 	notes := []brief.Note{
 		{Label: "assumed", Text: ofFirstAffected(results, "faults were assumed", Result.assumed)},
 		{Label: string(run.NotJudged), Text: ofFirstAffected(results, "calls failed", Result.unjudged)},
@@ -78,7 +78,7 @@ func (r Result) testedClaim() string {
 
 // unjudged says what went wrong while nothing was promised, or returns "".
 func (r Result) unjudged() string {
-	v, isJudged := r.verdict(checker.Available)
+	v, isJudged := r.verdict(verdict.Available)
 	switch a := r.Figures.Account; {
 	case v.Unjudged != "":
 		return v.Unjudged + " (not promised under this fault)"
@@ -108,9 +108,9 @@ func excuses(results []Result) string {
 		longest     time.Duration
 		properties  []string
 	}
-	uses := map[checker.Tolerance]use{}
+	uses := map[verdict.Tolerance]use{}
 	for _, r := range results {
-		cases := map[checker.Tolerance]int{}
+		cases := map[verdict.Tolerance]int{}
 		for _, v := range r.Verdicts {
 			for _, e := range v.Excused {
 				u := uses[e.Tolerance]
@@ -128,7 +128,7 @@ func excuses(results []Result) string {
 		}
 	}
 	var texts []string
-	for _, name := range facts.SortedKeys(uses, cmp.Compare[checker.Tolerance]) {
+	for _, name := range facts.SortedKeys(uses, cmp.Compare[verdict.Tolerance]) {
 		u := uses[name]
 		details := words.Counted(u.cases, "case")
 		if len(results) > 1 {
@@ -146,10 +146,10 @@ func excuses(results []Result) string {
 
 // excusedRequests names what has excused failed requests to consumers in a part of some runs, or returns "". count
 // returns the number of requests in that part.
-func excusedRequests(results []Result, part string, count func(checker.Exemption) int) string {
+func excusedRequests(results []Result, part string, count func(verdict.Exemption) int) string {
 	counts, total := map[string]int{}, 0
 	for _, r := range results {
-		served, _ := r.verdict(checker.Served)
+		served, _ := r.verdict(verdict.Served)
 		for _, e := range served.Exempt {
 			if count(e) > 0 {
 				counts[e.Name] += count(e)

@@ -8,10 +8,10 @@ import (
 	"slices"
 	"strings"
 
-	"muster/internal/base/difference"
-	"muster/internal/base/words"
-	"muster/internal/results/regression"
+	"muster/checker/regression"
+	"muster/model/difference"
 	"muster/model/run"
+	"muster/model/words"
 	"muster/reports/plots"
 )
 

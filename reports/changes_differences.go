@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
-	"muster/internal/base/words"
-	"muster/internal/results/regression"
+	"muster/checker/regression"
+	"muster/model/words"
 )
 
 // maxDifferences is the number of differences that a terminal and the page show in full.

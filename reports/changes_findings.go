@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"strings"
 
-	"muster/internal/base/difference"
-	"muster/internal/base/words"
-	"muster/internal/results/regression"
+	"muster/checker/regression"
+	"muster/model/difference"
+	"muster/model/words"
 	"muster/reports/plots"
 )
 

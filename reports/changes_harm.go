@@ -6,13 +6,13 @@ import (
 	"strings"
 	"time"
 
-	"muster/checker"
-	"muster/internal/base/account"
-	"muster/internal/base/words"
-	"muster/internal/results/brief"
-	"muster/internal/results/regression"
-	"muster/internal/story/opening"
+	"muster/checker/account"
+	"muster/checker/regression"
+	"muster/checker/verdict"
 	"muster/model/run"
+	"muster/model/words"
+	"muster/reports/brief"
+	"muster/reports/opening"
 )
 
 // beforeAndAfter sets the first screens of one case and seed on both builds side by side. It only selects from what
@@ -77,7 +77,7 @@ func worstHarm(r Result, f regression.Finding) (text string, events []string) {
 		if s.Failure == nil {
 			continue
 		}
-		if v, isJudged := r.verdict(s.Failure.Property); isJudged && v.Outcome == checker.Violated && !v.AsExpected() {
+		if v, isJudged := r.verdict(s.Failure.Property); isJudged && v.Outcome == verdict.Violated && !v.AsExpected() {
 			b = r.briefOf(v)
 		}
 	}

@@ -9,11 +9,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker"
-	"muster/internal/base/difference"
-	"muster/internal/results/regression"
-	"muster/internal/story/opening"
+	"muster/checker/regression"
+	"muster/checker/verdict"
+	"muster/model/difference"
 	"muster/model/run"
+	"muster/reports/opening"
 )
 
 // slowerFailover returns a run that passes, and one with a longer failover that fails.
@@ -93,9 +93,9 @@ func TestOnlyWhatWasKeptIsContrasted(t *testing.T) {
 
 func TestTheHarmIsThatOfTheRegressedProperty(t *testing.T) {
 	f := newFixture(1)
-	f.verdicts[0].Outcome = checker.Violated
+	f.verdicts[0].Outcome = verdict.Violated
 	folder := f.write(t, run.Folder(t.TempDir()))
-	for _, property := range []checker.Property{checker.Linearizable, checker.Converged} {
+	for _, property := range []verdict.Property{verdict.Linearizable, verdict.Converged} {
 		series := []regression.Series{{Failure: &regression.Failure{Property: property}}}
 		harm := readBeforeAndAfter(regression.Finding{Folder: folder, Series: series})
 		require.Contains(t, harm.After, "Violates "+string(property))

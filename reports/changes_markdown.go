@@ -8,9 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"muster/internal/base/visible"
-	"muster/internal/base/words"
-	"muster/internal/results/regression"
+	"muster/checker/regression"
+	"muster/model/words"
 )
 
 // WriteMarkdown writes the comparison for a pull request or a job's summary.
@@ -139,7 +138,7 @@ func (s shownChanges) restTitle() string {
 // writeCode writes an indented block, in which no text is markup. It must follow a paragraph.
 func writeCode(to *strings.Builder, lines ...string) {
 	for _, line := range lines {
-		fmt.Fprintf(to, "    %s\n", visible.OneLine(line))
+		fmt.Fprintf(to, "    %s\n", words.OneLine(line))
 	}
 	to.WriteString("\n")
 }

@@ -10,9 +10,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker"
-	"muster/internal/base/difference"
-	"muster/internal/results/regression"
+	"muster/checker/measure"
+	"muster/checker/regression"
+	"muster/checker/verdict"
+	"muster/model/difference"
 )
 
 func TestEveryFormatHasTheOutcomeAndKeepsTextAsText(t *testing.T) {
@@ -31,7 +32,7 @@ func TestEveryFormatHasTheOutcomeAndKeepsTextAsText(t *testing.T) {
 		for seed := range c.pairs {
 			sample := func(ms float64) regression.Sample {
 				return regression.Sample{Seed: seed, Replay: "muster replay",
-					Figures: []checker.Figure{{Name: "election_ms", Value: ms, Unit: "ms", LowerIsBetter: true}}}
+					Figures: []measure.Figure{{Name: "election_ms", Value: ms, Unit: "ms", LowerIsBetter: true}}}
 			}
 			test.Add(markup, sample(2100), sample(c.election))
 		}
@@ -118,9 +119,9 @@ func TestTheSummaryOfAPullRequestFitsOneScreen(t *testing.T) {
 }
 
 func TestAFailureOfSeveralRunsHasOneScreen(t *testing.T) {
-	r := Result{Folder: "out/run", Judged: true, Verdicts: []checker.Verdict{{
-		Property: checker.Durable, Outcome: checker.Violated, Expected: checker.Holds, Reason: "a write was lost",
-		Evidence: []checker.Evidence{{T: time.Second, Text: "n2 lacked the instance"}},
+	r := Result{Folder: "out/run", Judged: true, Verdicts: []verdict.Verdict{{
+		Property: verdict.Durable, Outcome: verdict.Violated, Expected: verdict.Holds, Reason: "a write was lost",
+		Evidence: []verdict.Evidence{{T: time.Second, Text: "n2 lacked the instance"}},
 	}}}
 	var text strings.Builder
 	require.NoError(t, Table(&text, []Result{r, r, r}, false))

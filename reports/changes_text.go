@@ -5,9 +5,8 @@ import (
 	"io"
 	"strings"
 
-	"muster/internal/base/difference"
-	"muster/internal/base/visible"
-	"muster/internal/base/words"
+	"muster/model/difference"
+	"muster/model/words"
 )
 
 // WriteText writes the comparison for a terminal.
@@ -65,7 +64,7 @@ func rowLabel(row difference.Row) string { return fmt.Sprintf("  %-7s  ", row.La
 // rows writes lines that are never wrapped, so that they can be copied.
 func (out *changesText) rows(rows ...difference.Row) {
 	for _, row := range rows {
-		fmt.Fprintf(out, "%s%s\n", rowLabel(row), visible.OneLine(row.Text))
+		fmt.Fprintf(out, "%s%s\n", rowLabel(row), words.OneLine(row.Text))
 	}
 }
 

@@ -1,19 +1,19 @@
 package reports
 
 import (
-	"muster/checker"
-	"muster/internal/results/narrative"
+	"muster/checker/story"
+	"muster/reports/narrative"
 )
 
 // shownClause is a clause of the story. Its number links it to its source.
 type shownClause struct {
-	checker.Clause
+	story.Clause
 	Number int
 }
 
 // shownSentence is a sentence with numbered clauses. Sentences written by older builds have no clauses.
 type shownSentence struct {
-	checker.Sentence
+	story.Sentence
 	Clauses []shownClause
 }
 
@@ -24,7 +24,7 @@ type shownParagraph struct {
 }
 
 // clauses numbers the story's clauses and returns them by paragraph and as one list.
-func clauses(story []checker.Sentence) (paragraphs []shownParagraph, all []shownClause) {
+func clauses(story []story.Sentence) (paragraphs []shownParagraph, all []shownClause) {
 	for _, p := range narrative.Paragraphs(story) {
 		shown := shownParagraph{Paragraph: p}
 		for _, s := range p.Sentences {

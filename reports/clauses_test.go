@@ -8,6 +8,8 @@ import (
 	"golang.org/x/net/html"
 
 	"muster/checker"
+	"muster/checker/story"
+	"muster/checker/verdict"
 	"muster/model/run"
 )
 
@@ -18,13 +20,13 @@ func TestClausesLinkToTheirEvidence(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, folder.WriteJSON(run.VerdictsFile, map[string]any{
 		"format": checker.VerdictsFormat, "verdicts": verdicts,
-		"story": []checker.Sentence{
-			{Text: "All was well.", About: checker.AboutClients},
-			{Text: "n1 led.", Clauses: []checker.Clause{{Text: "n1 led.", Shown: "n1 said so"}}},
+		"story": []story.Sentence{
+			{Text: "All was well.", About: story.AboutClients},
+			{Text: "n1 led.", Clauses: []story.Clause{{Text: "n1 led.", Shown: "n1 said so"}}},
 			{Text: "It fell."}, // as older builds write it
 			{
-				Text: "c4 wrote; it is gone.", Property: checker.Durable,
-				Clauses: []checker.Clause{
+				Text: "c4 wrote; it is gone.", Property: verdict.Durable,
+				Clauses: []story.Clause{
 					{Text: "c4 wrote;", Shown: "operation 3"}, {Text: "it is gone.", Shown: "0 of 9 lists"},
 				},
 			},

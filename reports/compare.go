@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"slices"
 
-	"muster/checker"
-	"muster/internal/results/regression"
+	"muster/checker/regression"
+	"muster/checker/verdict"
 )
 
 // CompareOptions set the thresholds of a comparison. Zero values mean the defaults.
@@ -21,7 +21,7 @@ type CompareOptions struct {
 	Relevant map[string]float64
 }
 
-// RelevantSteps are the smallest changes that matter by default, by the units of checker.Figure.
+// RelevantSteps are the smallest changes that matter by default, by the units of measure.Figure.
 var RelevantSteps = map[string]float64{"ms": 0.1, "operations": 5, "instance-seconds": 0.5}
 
 func (o CompareOptions) withDefaults() CompareOptions {
@@ -269,8 +269,8 @@ func (c *Comparison) compareFigures(before, now ScenarioSet) {
 }
 
 // badness grades each run's outcome: 0 as expected, 1 Undecided, 2 the opposite.
-func (v VerdictSet) badness(expected checker.Outcome) []float64 {
-	grades := map[checker.Outcome]float64{checker.Holds: 2, checker.Violated: 2, checker.Undecided: 1}
+func (v VerdictSet) badness(expected verdict.Outcome) []float64 {
+	grades := map[verdict.Outcome]float64{verdict.Holds: 2, verdict.Violated: 2, verdict.Undecided: 1}
 	grades[expected] = 0
 	var values []float64
 	for _, one := range v.outcomes() {
@@ -280,12 +280,12 @@ func (v VerdictSet) badness(expected checker.Outcome) []float64 {
 }
 
 type outcomeCount struct {
-	outcome checker.Outcome
+	outcome verdict.Outcome
 	count   int
 }
 
 func (v VerdictSet) outcomes() []outcomeCount {
-	return []outcomeCount{{checker.Holds, v.Holds}, {checker.Violated, v.Violated}, {checker.Undecided, v.Undecided}}
+	return []outcomeCount{{verdict.Holds, v.Holds}, {verdict.Violated, v.Violated}, {verdict.Undecided, v.Undecided}}
 }
 
 // unexpected counts the runs whose outcome is not the one that the scenario expects.
@@ -300,18 +300,18 @@ func (v VerdictSet) unexpected() int {
 }
 
 // worst describes the worst outcome: "violated 2 times".
-func (v VerdictSet) worst(expected checker.Outcome) string {
+func (v VerdictSet) worst(expected verdict.Outcome) string {
 	one := v.worstOutcome(expected)
 	return fmt.Sprintf("%s %s", one.outcome, times(one.count))
 }
 
 // worstOutcome returns the worst unexpected outcome, or the zero value.
-func (v VerdictSet) worstOutcome(expected checker.Outcome) outcomeCount {
-	opposite := checker.Violated
-	if expected == checker.Violated {
-		opposite = checker.Holds
+func (v VerdictSet) worstOutcome(expected verdict.Outcome) outcomeCount {
+	opposite := verdict.Violated
+	if expected == verdict.Violated {
+		opposite = verdict.Holds
 	}
-	for _, look := range []checker.Outcome{opposite, checker.Undecided, checker.Holds} {
+	for _, look := range []verdict.Outcome{opposite, verdict.Undecided, verdict.Holds} {
 		for _, one := range v.outcomes() {
 			if one.outcome == look && look != expected && one.count > 0 {
 				return one

@@ -7,10 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"muster/checker"
-	"muster/internal/base/words"
-	"muster/internal/results/regression"
+	"muster/checker/regression"
+	"muster/checker/verdict"
 	"muster/model/run"
+	"muster/model/words"
 )
 
 // Changes summarizes the comparison. The runs of both sides supply the commands; a baseline file has none.
@@ -161,7 +161,7 @@ func (c Comparison) uncheckedScenarios() (n int) {
 	checked := map[string]bool{}
 	for _, v := range c.Verdicts {
 		checked[v.Scenario] = checked[v.Scenario] ||
-			v.Current.Property != checker.Exercised && v.Current.Holds+v.Current.Violated > 0
+			v.Current.Property != verdict.Exercised && v.Current.Holds+v.Current.Violated > 0
 	}
 	for _, ok := range checked {
 		if !ok {

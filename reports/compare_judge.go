@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"muster/checker"
-	"muster/internal/results/regression"
+	"muster/checker/regression"
+	"muster/checker/verdict"
 )
 
 // judge gives a judgement to every change that has none. Package regression decides all that need statistics.
@@ -92,7 +92,7 @@ func onePerSeed[T any](of ScenarioSet, values []T) (kept []T) {
 
 func (c *Comparison) judgeVerdict(batch *regression.Batch, v *VerdictChange) {
 	expected, both := v.Current.Expected, c.sides[v.Scenario]
-	best := cmp.Or(expected, checker.Holds)
+	best := cmp.Or(expected, verdict.Holds)
 	before, now := v.Baseline.badness(best), v.Current.badness(best)
 	worst := v.Current.worst(expected) + v.Current.where()
 	switch {

@@ -7,10 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"muster/internal/base/markdown"
-	"muster/internal/base/stats"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/verdict"
+	"muster/model/markdown"
+	"muster/model/stats"
+	"muster/model/words"
 )
 
 // WriteMarkdown writes the comparison for a pull request: its Changes, and then the details.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker"
+	"muster/checker/verdict"
 )
 
 func TestAVerdictThatTheBaselineLacksHasNoFormerExpectation(t *testing.T) {
@@ -17,8 +17,8 @@ func TestAVerdictThatTheBaselineLacksHasNoFormerExpectation(t *testing.T) {
 		require.NoError(t, comparison.WriteMarkdown(&text))
 		return text.String()
 	}
-	current := setOf(VerdictSet{Expected: checker.Holds, Violated: 1})
-	unrelated := setOf(VerdictSet{Expected: checker.Holds, Holds: 1})
+	current := setOf(VerdictSet{Expected: verdict.Holds, Violated: 1})
+	unrelated := setOf(VerdictSet{Expected: verdict.Holds, Holds: 1})
 	unrelated.Scenarios[0].Scenario = "calm"
 	require.Contains(t, written(unrelated, current), "| linearizable | holds | – | 1 violated |")
 	require.Contains(t, written(setOf(VerdictSet{Holds: 1}), current), "| holds (was: –) |")

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"muster/internal/base/facts"
-	"muster/internal/base/words"
-	"muster/internal/results/regression"
+	"muster/checker/facts"
+	"muster/checker/regression"
+	"muster/model/words"
 )
 
 // The reasons for which finished runs are not compared. Each continues "Not compared, because".

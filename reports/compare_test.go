@@ -12,15 +12,17 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/results/regression"
+	"muster/checker/measure"
+	"muster/checker/regression"
+	"muster/checker/verdict"
 	"muster/model/run"
 )
 
 // setOf one scenario with the figure failover_ms and the verdict on linearizability.
-func setOf(verdict VerdictSet, failovers ...float64) Set {
-	verdict.Property = checker.Linearizable
+func setOf(v VerdictSet, failovers ...float64) Set {
+	v.Property = verdict.Linearizable
 	one := ScenarioSet{
-		Scenario: "leader-isolated", Stage: "simulated", Profile: "nacos2", Verdicts: []VerdictSet{verdict},
+		Scenario: "leader-isolated", Stage: "simulated", Profile: "nacos2", Verdicts: []VerdictSet{v},
 	}
 	for i := range failovers {
 		one.Seeds = append(one.Seeds, uint64(i+1))
@@ -41,7 +43,7 @@ func from(first, step float64, count int) []float64 {
 }
 
 func TestCompareJudgesFigures(t *testing.T) {
-	holds := VerdictSet{Expected: checker.Holds, Holds: 20}
+	holds := VerdictSet{Expected: verdict.Holds, Holds: 20}
 	for name, c := range map[string]struct {
 		baseline, current []float64
 		want              Judgement
@@ -83,7 +85,7 @@ func TestCompareJudgesFigures(t *testing.T) {
 
 func TestCompareKnowsFiguresThatShouldBeHigh(t *testing.T) {
 	set := func(values []float64) Set {
-		s := setOf(VerdictSet{Expected: checker.Holds, Holds: 5}, values...)
+		s := setOf(VerdictSet{Expected: verdict.Holds, Holds: 5}, values...)
 		s.Scenarios[0].Figures[0] = FigureSet{Name: "persistent_write_ok_count", Unit: "operations", Values: values}
 		return s
 	}
@@ -107,7 +109,7 @@ func TestFewRunsSayHowManyMoreItTakes(t *testing.T) {
 		"as few on each":      {4, 4, "add 1 more to the current set", 0, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
-			holds := VerdictSet{Expected: checker.Holds, Holds: 1}
+			holds := VerdictSet{Expected: verdict.Holds, Holds: 1}
 			comparison, err := Compare(setOf(holds, from(2000, 1, c.baseline)...),
 				setOf(holds, from(9000, 1, c.current)...), CompareOptions{})
 			require.NoError(t, err)
@@ -128,8 +130,8 @@ func TestFewRunsSayHowManyMoreItTakes(t *testing.T) {
 }
 
 func TestAFailingVerdictNeverPassesSilently(t *testing.T) {
-	failing := VerdictSet{Expected: checker.Holds, Holds: 2, Violated: 1, UnexpectedSeeds: []uint64{3}}
-	baseline := setOf(VerdictSet{Expected: checker.Holds, Holds: 20})
+	failing := VerdictSet{Expected: verdict.Holds, Holds: 2, Violated: 1, UnexpectedSeeds: []uint64{3}}
+	baseline := setOf(VerdictSet{Expected: verdict.Holds, Holds: 20})
 	for name, c := range map[string]struct {
 		baseline, current Set
 		worse             bool
@@ -166,8 +168,8 @@ func TestAFailingVerdictNeverPassesSilently(t *testing.T) {
 
 func TestManyFiguresDoNotCryWolf(t *testing.T) {
 	// A hundred figures, one of which differs as one in a hundred does by chance.
-	baseline, current := setOf(VerdictSet{Expected: checker.Holds, Holds: 5}), setOf(VerdictSet{
-		Expected: checker.Holds, Holds: 5,
+	baseline, current := setOf(VerdictSet{Expected: verdict.Holds, Holds: 5}), setOf(VerdictSet{
+		Expected: verdict.Holds, Holds: 5,
 	})
 	for i := range 100 {
 		before, now := from(1000, 100, 5), from(1010, 100, 5)
@@ -188,7 +190,7 @@ func TestManyFiguresDoNotCryWolf(t *testing.T) {
 }
 
 func TestCompareJudgesVerdicts(t *testing.T) {
-	holds, violated := checker.Holds, checker.Violated
+	holds, violated := verdict.Holds, verdict.Violated
 	for name, c := range map[string]struct {
 		baseline, current VerdictSet
 		want              Judgement
@@ -238,10 +240,10 @@ func TestCompareJudgesVerdicts(t *testing.T) {
 
 func TestANewFailureIsWorseAtOnceOnlyIfTheBaselinePassesItsSeed(t *testing.T) {
 	// runs returns a scenario with the seeds from first to last, some of which have an unexpected outcome.
-	runs := func(first, last uint64, outcome checker.Outcome, failing ...uint64) ScenarioSet {
-		s := ScenarioSet{Scenario: "split", Stage: "simulated", Verdicts: []VerdictSet{{Property: checker.Durable}}}
+	runs := func(first, last uint64, outcome verdict.Outcome, failing ...uint64) ScenarioSet {
+		s := ScenarioSet{Scenario: "split", Stage: "simulated", Verdicts: []VerdictSet{{Property: verdict.Durable}}}
 		for seed := first; seed <= last; seed++ {
-			verdict := checker.Verdict{Outcome: checker.Holds, Expected: checker.Holds}
+			verdict := verdict.Verdict{Outcome: verdict.Holds, Expected: verdict.Holds}
 			if s.Seeds = append(s.Seeds, seed); slices.Contains(failing, seed) {
 				verdict.Outcome = outcome
 			}
@@ -249,7 +251,7 @@ func TestANewFailureIsWorseAtOnceOnlyIfTheBaselinePassesItsSeed(t *testing.T) {
 		}
 		return s
 	}
-	const violated, undecided = checker.Violated, checker.Undecided
+	const violated, undecided = verdict.Violated, verdict.Undecided
 	passing, elsewhere, live := runs(1, 20, ""), runs(1, 20, violated, 9), runs(1, 6, violated, 3)
 	elsewhere.Scenario, live.Stage = "calm", "live"
 	livePassing, older := passing, runs(1, 6, violated, 3)
@@ -336,12 +338,12 @@ func TestScenariosAndFiguresThatLackSomeSeedsAreTested(t *testing.T) {
 }
 
 func TestCompareReportsWhatCannotBeCompared(t *testing.T) {
-	baseline := setOf(VerdictSet{Expected: checker.Holds, Holds: 2}, 2000, 2100)
-	current := setOf(VerdictSet{Expected: checker.Holds, Holds: 1}, 2000)
+	baseline := setOf(VerdictSet{Expected: verdict.Holds, Holds: 2}, 2000, 2100)
+	current := setOf(VerdictSet{Expected: verdict.Holds, Holds: 1}, 2000)
 	baseline.Scenarios = append(baseline.Scenarios, ScenarioSet{Scenario: "old", Stage: "simulated"})
 	current.Scenarios = append(current.Scenarios, ScenarioSet{Scenario: "new", Stage: "live"})
 	current.Scenarios[0].Verdicts = append(current.Scenarios[0].Verdicts, VerdictSet{
-		Property: checker.Durable, Expected: checker.Holds, Holds: 1,
+		Property: verdict.Durable, Expected: verdict.Holds, Holds: 1,
 	})
 	current.Scenarios[0].Figures = nil
 	comparison, err := Compare(baseline, current, CompareOptions{})
@@ -363,8 +365,8 @@ func TestCompareReportsWhatCannotBeCompared(t *testing.T) {
 }
 
 func TestMarkdownIsATable(t *testing.T) {
-	baseline := setOf(VerdictSet{Expected: checker.Holds, Holds: 20}, from(2000, 50, 20)...)
-	current := setOf(VerdictSet{Expected: checker.Holds, Holds: 19, Violated: 1, UnexpectedSeeds: []uint64{7}},
+	baseline := setOf(VerdictSet{Expected: verdict.Holds, Holds: 20}, from(2000, 50, 20)...)
+	current := setOf(VerdictSet{Expected: verdict.Holds, Holds: 19, Violated: 1, UnexpectedSeeds: []uint64{7}},
 		from(3200, 50, 20)...)
 	comparison, err := Compare(baseline, current, CompareOptions{})
 	require.NoError(t, err)
@@ -402,7 +404,7 @@ func TestABaselineFileIsTheSetItWasMadeOf(t *testing.T) {
 
 	one := fromFile.Scenarios[0]
 	require.Equal(t, []uint64{1, 2, 3}, one.Seeds)
-	require.Equal(t, VerdictSet{Property: checker.LocalReads, Expected: checker.Violated, Violated: 3}, one.Verdicts[1])
+	require.Equal(t, VerdictSet{Property: verdict.LocalReads, Expected: verdict.Violated, Violated: 3}, one.Verdicts[1])
 	require.NotEmpty(t, one.Figures)
 
 	comparison, err := Compare(fromFile, fromFolders, CompareOptions{})
@@ -453,7 +455,7 @@ func TestSeedList(t *testing.T) {
 
 func TestHarmInAMinorityOfRunsIsConfirmed(t *testing.T) {
 	set := func(values []float64) Set {
-		s := setOf(VerdictSet{Expected: checker.Holds, Holds: len(values)}, values...)
+		s := setOf(VerdictSet{Expected: verdict.Holds, Holds: len(values)}, values...)
 		f := &s.Scenarios[0].Figures[0]
 		f.Name, f.Unit = "missing_instance_seconds", "instance-seconds"
 		return s
@@ -465,7 +467,7 @@ func TestHarmInAMinorityOfRunsIsConfirmed(t *testing.T) {
 
 func TestFiguresThatOneSideLacksAreNamed(t *testing.T) {
 	set := func(names string) Set {
-		s := setOf(VerdictSet{Expected: checker.Holds, Holds: 1}, 2000)
+		s := setOf(VerdictSet{Expected: verdict.Holds, Holds: 1}, 2000)
 		for name := range strings.FieldsSeq(names) {
 			s.Scenarios[0].Figures = append(s.Scenarios[0].Figures, FigureSet{Name: name, Values: []float64{1}})
 		}
@@ -496,7 +498,7 @@ func notCompared(c Comparison) (all []string) {
 
 func TestFiguresThatABaselineMeasuredDifferentlyAreNamedAndNotCompared(t *testing.T) {
 	set := func(format int, outage float64) Set {
-		s := setOf(VerdictSet{Expected: checker.Holds, Holds: 8}, from(outage, 1, 8)...)
+		s := setOf(VerdictSet{Expected: verdict.Holds, Holds: 8}, from(outage, 1, 8)...)
 		s.Format = format
 		s.Scenarios[0].Figures[0].Name = "beat_unavailable_total_ms"
 		return s
@@ -519,7 +521,7 @@ func TestFiguresThatABaselineMeasuredDifferentlyAreNamedAndNotCompared(t *testin
 func TestAnOlderRunWithoutItsHistoryKeepsRedefinedFiguresOutOfABaseline(t *testing.T) {
 	folder := asExpected(1).write(t, run.Folder(t.TempDir()))
 	require.NoError(t, os.Remove(folder.Path(run.HistoryFile)))
-	require.NoError(t, checker.WriteFigures(folder, checker.Figures{
+	require.NoError(t, checker.WriteFigures(folder, measure.Figures{
 		Format: 1, FirstElection: new(1500.0), Convergence: new(700.0),
 	}))
 	require.NoError(t, WriteBaseline(folder.Path("baseline.json"), []run.Folder{folder}))

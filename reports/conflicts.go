@@ -5,8 +5,7 @@ import (
 	"html/template"
 	"slices"
 
-	"muster/checker"
-	"muster/internal/base/verdict"
+	"muster/checker/verdict"
 )
 
 // shownConflict is a diagram with a row for each operation of a conflict. Its axis keeps only the order of events,
@@ -24,7 +23,7 @@ type conflictRow struct {
 }
 
 // showConflict needs evidence that has a conflict.
-func showConflict(e checker.Evidence) shownConflict {
+func showConflict(e verdict.Evidence) shownConflict {
 	shown := shownConflict{Omitted: e.Conflict.Omitted}
 	if e.Service != nil {
 		shown.Service = e.Service.String()

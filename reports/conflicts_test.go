@@ -7,8 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker"
-	"muster/internal/base/verdict"
+	"muster/checker/verdict"
 	"muster/model/run"
 )
 
@@ -19,9 +18,9 @@ func TestAConflictIsShownAndItsPictureLinked(t *testing.T) {
 			Text: fmt.Sprint("write ", i), From: 2*i + 1, To: 2*i + 2, Open: i == 9,
 		})
 	}
-	s := &story{Result: Result{Folder: run.Folder(t.TempDir()), Verdicts: []checker.Verdict{{
-		Property: checker.Linearizable, Outcome: checker.Violated,
-		Evidence: []checker.Evidence{{File: "porcupine.html"}, {Conflict: verdict.NewConflict(operations)}},
+	s := &shownRun{Result: Result{Folder: run.Folder(t.TempDir()), Verdicts: []verdict.Verdict{{
+		Property: verdict.Linearizable, Outcome: verdict.Violated,
+		Evidence: []verdict.Evidence{{File: "porcupine.html"}, {Conflict: verdict.NewConflict(operations)}},
 	}}}}
 	require.NoError(t, s.Folder.WriteFile("porcupine.html", []byte("picture")))
 	violations, err := s.violations()

@@ -8,8 +8,9 @@ import (
 	"strings"
 
 	"muster/checker"
-	"muster/internal/base/words"
+	"muster/checker/verdict"
 	"muster/model/run"
+	"muster/model/words"
 )
 
 // ConformanceFile is the page that WriteConformance writes.
@@ -57,14 +58,14 @@ type conformance struct {
 	// Violations lists the failing runs, and Unexercised the runs that count only if they fail.
 	Violations, Unexercised []linkedRun
 	// Excused counts what each tolerance has excused. NotRun lists scenarios by the reason.
-	Excused map[checker.Tolerance]int
+	Excused map[verdict.Tolerance]int
 	NotRun  map[string][]string
 }
 
 type linkedRun struct{ Name, Link, Text string }
 
 type guaranteeRow struct {
-	Property  checker.Property
+	Property  verdict.Property
 	Guarantee string
 	// Unpromised is set if runs left the property out, and none judged it.
 	Unpromised bool
@@ -74,15 +75,15 @@ type guaranteeRow struct {
 // guaranteeCell holds the verdicts on one property under one family of faults.
 type guaranteeCell struct {
 	// Outcome is the worst one, and Link leads to the first run that has it. Count of the Runs have it.
-	Outcome     checker.Outcome
+	Outcome     verdict.Outcome
 	Link        string
 	Count, Runs int
 }
 
 // worstLast orders the outcomes of a cell. An undecided run counts only if no run is decided.
-var worstLast = []checker.Outcome{checker.Undecided, checker.Holds, checker.Violated}
+var worstLast = []verdict.Outcome{verdict.Undecided, verdict.Holds, verdict.Violated}
 
-func (c *guaranteeCell) add(outcome checker.Outcome, link string) {
+func (c *guaranteeCell) add(outcome verdict.Outcome, link string) {
 	c.Runs++
 	if slices.Index(worstLast, outcome) > slices.Index(worstLast, c.Outcome) {
 		c.Outcome, c.Link, c.Count = outcome, link, 0
@@ -94,7 +95,7 @@ func (c *guaranteeCell) add(outcome checker.Outcome, link string) {
 
 // Mood returns the cell's CSS class.
 func (c guaranteeCell) Mood() string {
-	return mood(checker.Verdict{Outcome: c.Outcome, Expected: checker.Holds})
+	return mood(verdict.Verdict{Outcome: c.Outcome, Expected: verdict.Holds})
 }
 
 // The columns for runs without faults, and with faults of several families.
@@ -112,7 +113,7 @@ var familyColumns = []run.Family{
 // show only after a restart.
 func familyOf(plan run.Plan) run.Family {
 	var families []run.Family
-	for _, s := range plan.Strikes {
+	for _, s := range plan.Injections {
 		if family := s.Kind.Family(); s.Harms() && !slices.Contains(families, family) {
 			families = append(families, family)
 		}
@@ -130,38 +131,38 @@ func familyOf(plan run.Plan) run.Family {
 }
 
 // promised returns a run's verdict on a property, if that must hold.
-func promised(r Result, property checker.Property) (checker.Verdict, bool) {
+func promised(r Result, property verdict.Property) (verdict.Verdict, bool) {
 	for _, v := range r.Verdicts {
-		if v.Property == property && v.Expected == checker.Holds {
+		if v.Property == property && v.Expected == verdict.Holds {
 			return v, true
 		}
 	}
 	// Every run tests that nodes keep running, but older builds gave that verdict only after an exit.
-	return checker.Verdict{Property: property, Outcome: checker.Holds, Guarantee: "No node exits without a fault."},
-		property == checker.Running && r.Judged && r.Run.Ending().Kind == run.Completed
+	return verdict.Verdict{Property: property, Outcome: verdict.Holds, Guarantee: "No node exits without a fault."},
+		property == verdict.Running && r.Judged && r.Run.Ending().Kind == run.Completed
 }
 
 // unpromised reports whether a run left a property out because of its system. Two properties depend on the stage
 // instead, and the catalog expects linearizable local reads of no system.
-func unpromised(r Result, property checker.Property) bool {
-	return property != checker.Released && property != checker.Unblocked && property != checker.LocalReads &&
+func unpromised(r Result, property verdict.Property) bool {
+	return property != verdict.Released && property != verdict.Unblocked && property != verdict.LocalReads &&
 		slices.ContainsFunc(r.Omitted, func(o run.Omission) bool {
 			return o.Kind == run.NotJudged && o.What == string(property)
 		})
 }
 
 // guaranteesOf returns the properties that runs have judged or left out.
-func guaranteesOf(results []Result) []checker.Property {
-	return slices.DeleteFunc(slices.Clone(checker.Properties), func(p checker.Property) bool {
-		return p == checker.Exercised || !slices.ContainsFunc(results, func(r Result) bool {
+func guaranteesOf(results []Result) []verdict.Property {
+	return slices.DeleteFunc(slices.Clone(checker.Properties), func(p verdict.Property) bool {
+		return p == verdict.Exercised || !slices.ContainsFunc(results, func(r Result) bool {
 			_, judged := promised(r, p)
 			return judged || unpromised(r, p)
 		})
 	})
 }
 
-func conformanceOf(out string, system Tested, guarantees []checker.Property) (conformance, error) {
-	c := conformance{Name: system.Name, Excused: map[checker.Tolerance]int{}, NotRun: map[string][]string{}}
+func conformanceOf(out string, system Tested, guarantees []verdict.Property) (conformance, error) {
+	c := conformance{Name: system.Name, Excused: map[verdict.Tolerance]int{}, NotRun: map[string][]string{}}
 	var families []run.Family
 	for _, r := range system.Results {
 		plan, err := r.Folder.ReadPlan()
@@ -193,8 +194,8 @@ func conformanceOf(out string, system Tested, guarantees []checker.Property) (co
 // add counts the verdicts of a run in a column.
 func (c *conformance) add(r Result, column int, link string) {
 	name := fmt.Sprintf("%s, seed %d", r.Run.Scenario, r.Run.Seed)
-	exercised, judged := promised(r, checker.Exercised)
-	idle := judged && exercised.Outcome != checker.Holds
+	exercised, judged := promised(r, verdict.Exercised)
+	idle := judged && exercised.Outcome != verdict.Holds
 	if idle {
 		c.Unexercised = append(c.Unexercised, linkedRun{name, link, exercised.Reason})
 	}
@@ -206,12 +207,12 @@ func (c *conformance) add(r Result, column int, link string) {
 		switch {
 		case !judged:
 			continue
-		case v.Outcome == checker.Violated && v.Known:
+		case v.Outcome == verdict.Violated && v.Known:
 			violated = append(violated, string(v.Property)+" (known)")
-		case v.Outcome == checker.Violated:
+		case v.Outcome == verdict.Violated:
 			violated = append(violated, string(v.Property))
 		case idle:
-			v.Outcome = checker.Undecided
+			v.Outcome = verdict.Undecided
 		}
 		row.Cells[column].add(v.Outcome, link)
 		if row.Guarantee == "" || c.Families[column] != noFaults {
@@ -228,7 +229,7 @@ func (c *conformance) add(r Result, column int, link string) {
 
 // conclude sets the headline.
 func (c *conformance) conclude(runs int) {
-	rows := map[checker.Outcome]int{}
+	rows := map[verdict.Outcome]int{}
 	for i, row := range c.Rows {
 		var whole guaranteeCell
 		for _, cell := range row.Cells {
@@ -239,12 +240,12 @@ func (c *conformance) conclude(runs int) {
 	}
 	judged := words.Counted(len(c.Rows)-rows[""], "guarantee")
 	switch of := words.Counted(runs, "run"); {
-	case rows[checker.Violated] > 0:
+	case rows[verdict.Violated] > 0:
 		c.Headline = fmt.Sprintf("%d of %s violated, in %d of %s",
-			rows[checker.Violated], judged, len(c.Violations), of)
+			rows[verdict.Violated], judged, len(c.Violations), of)
 		c.Mood = "bad"
-	case rows[checker.Undecided] > 0 || rows[checker.Holds] == 0:
-		c.Headline, c.Mood = fmt.Sprintf("%d of %s undecided in %s", rows[checker.Undecided], judged, of), "unsure"
+	case rows[verdict.Undecided] > 0 || rows[verdict.Holds] == 0:
+		c.Headline, c.Mood = fmt.Sprintf("%d of %s undecided in %s", rows[verdict.Undecided], judged, of), "unsure"
 	default:
 		c.Headline, c.Mood = fmt.Sprintf("%s judged in %s, none violated", judged, of), "good"
 	}

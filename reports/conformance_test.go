@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker"
+	"muster/checker/verdict"
 	"muster/model/run"
 )
 
@@ -16,26 +16,26 @@ func TestConformance(t *testing.T) {
 	for _, r := range []struct {
 		name              string
 		faults            []run.Kind
-		noLoss, exercised checker.Outcome
+		noLoss, exercised verdict.Outcome
 	}{
-		{"calm", nil, checker.Holds, checker.Holds},
-		{"cut", []run.Kind{run.KindCut, run.KindHeal}, checker.Holds, checker.Holds},
-		{"isolated", []run.Kind{run.KindIsolate}, checker.Violated, checker.Undecided},
-		{"idle", []run.Kind{run.KindLyingDisk, run.KindCrash}, checker.Holds, checker.Undecided},
-		{"storm", []run.Kind{run.KindCut, run.KindClockJump}, checker.Holds, checker.Holds},
+		{"calm", nil, verdict.Holds, verdict.Holds},
+		{"cut", []run.Kind{run.KindCut, run.KindHeal}, verdict.Holds, verdict.Holds},
+		{"isolated", []run.Kind{run.KindIsolate}, verdict.Violated, verdict.Undecided},
+		{"idle", []run.Kind{run.KindLyingDisk, run.KindCrash}, verdict.Holds, verdict.Undecided},
+		{"storm", []run.Kind{run.KindCut, run.KindClockJump}, verdict.Holds, verdict.Holds},
 	} {
 		folder, plan := run.Folder(filepath.Join(out, r.name)), run.Plan{Format: run.Format}
 		for _, kind := range r.faults {
-			plan.Strikes = append(plan.Strikes, run.Injection{Kind: kind})
+			plan.Injections = append(plan.Injections, run.Injection{Kind: kind})
 		}
 		require.NoError(t, os.Mkdir(string(folder), 0o777))
 		require.NoError(t, folder.WriteJSON(run.PlanFile, plan))
 		system.Results = append(system.Results, Result{
-			Folder: folder, Omitted: []run.Omission{{Kind: run.NotJudged, What: string(checker.Durable)}},
-			Verdicts: []checker.Verdict{
-				{Property: checker.NoLoss, Outcome: r.noLoss, Expected: checker.Holds},
-				{Property: checker.Linearizable, Outcome: checker.Violated}, // informational
-				{Property: checker.Exercised, Outcome: r.exercised, Expected: checker.Holds},
+			Folder: folder, Omitted: []run.Omission{{Kind: run.NotJudged, What: string(verdict.Durable)}},
+			Verdicts: []verdict.Verdict{
+				{Property: verdict.NoLoss, Outcome: r.noLoss, Expected: verdict.Holds},
+				{Property: verdict.Linearizable, Outcome: verdict.Violated}, // informational
+				{Property: verdict.Exercised, Outcome: r.exercised, Expected: verdict.Holds},
 			},
 		})
 	}
@@ -43,16 +43,16 @@ func TestConformance(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, []run.Family{noFaults, run.NetworkFamily, run.DiskFamily, mixedFaults}, c.Families)
 	require.Equal(t, []guaranteeRow{
-		{Property: checker.Durable, Unpromised: true, Cells: make([]guaranteeCell, 4)},
-		{Property: checker.NoLoss, Cells: []guaranteeCell{
-			{checker.Holds, "calm/report.html", 1, 1}, {checker.Violated, "isolated/report.html", 1, 2},
-			{checker.Undecided, "idle/report.html", 1, 1}, {checker.Holds, "storm/report.html", 1, 1},
+		{Property: verdict.Durable, Unpromised: true, Cells: make([]guaranteeCell, 4)},
+		{Property: verdict.NoLoss, Cells: []guaranteeCell{
+			{verdict.Holds, "calm/report.html", 1, 1}, {verdict.Violated, "isolated/report.html", 1, 2},
+			{verdict.Undecided, "idle/report.html", 1, 1}, {verdict.Holds, "storm/report.html", 1, 1},
 		}},
 	}, c.Rows)
 	require.Equal(t, "1 of 1 guarantee violated, in 1 of 5 runs", c.Headline)
 
 	system.Results[0].Judged = true
-	require.Contains(t, guaranteesOf(system.Results), checker.Running)
+	require.Contains(t, guaranteesOf(system.Results), verdict.Running)
 
 	require.NoError(t, WriteConformance(out, []Tested{system}, TablesPage{}))
 	text, err := os.ReadFile(filepath.Join(out, ConformanceFile))

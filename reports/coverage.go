@@ -6,7 +6,8 @@ import (
 	"strings"
 
 	"muster/checker"
-	"muster/internal/results/brief"
+	"muster/checker/verdict"
+	"muster/reports/brief"
 )
 
 // coverageNote says what share of their checks the verdicts of some runs have judged. It leaves out the properties that
@@ -19,7 +20,7 @@ func coverageNote(results []Result) string {
 			v, _ := r.verdict(property)
 			judged, total = judged+v.Coverage.Judged, total+v.Coverage.Total
 		}
-		if judged < total && property != checker.Answers { // it has other causes, which partlyChecked gives
+		if judged < total && property != verdict.Answers { // it has other causes, which partlyChecked gives
 			shares = append(shares, fmt.Sprintf("%s %d%%", property, 100*judged/total))
 		}
 	}
@@ -37,7 +38,7 @@ func partlyChecked(results []Result) (notes []brief.Note) {
 	for _, r := range results {
 		partly := false
 		for _, v := range r.Verdicts {
-			if v.Unchecked == "" || v.Outcome != checker.Holds {
+			if v.Unchecked == "" || v.Outcome != verdict.Holds {
 				continue
 			}
 			partly = true

@@ -5,14 +5,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker"
+	"muster/checker/verdict"
 )
 
 func TestCoverageAddsUpOverRuns(t *testing.T) {
 	result := func(judged int) Result {
-		return Result{Verdicts: []checker.Verdict{
-			{Property: checker.Durable, Coverage: checker.Coverage{Judged: 10, Total: 10}},
-			{Property: checker.NoLoss, Coverage: checker.Coverage{Judged: judged, Total: 1000}},
+		return Result{Verdicts: []verdict.Verdict{
+			{Property: verdict.Durable, Coverage: verdict.Coverage{Judged: 10, Total: 10}},
+			{Property: verdict.NoLoss, Coverage: verdict.Coverage{Judged: judged, Total: 1000}},
 		}}
 	}
 	const prefix = "share of the checks that no fault or recent write left open: "
@@ -22,11 +22,11 @@ func TestCoverageAddsUpOverRuns(t *testing.T) {
 }
 
 func TestVerdictsThatAreCheckedInPartAreNamed(t *testing.T) {
-	whole := Result{Verdicts: []checker.Verdict{{Property: checker.NoLoss, Outcome: checker.Holds}}}
-	brief := Result{Verdicts: []checker.Verdict{
-		{Property: checker.Durable, Outcome: checker.Holds, Unchecked: "it is too short"},
-		{Property: checker.NoLoss, Outcome: checker.Holds, Unchecked: "it is too short"},
-		{Property: checker.Expiry, Outcome: checker.Holds, Unchecked: "no removal was due"},
+	whole := Result{Verdicts: []verdict.Verdict{{Property: verdict.NoLoss, Outcome: verdict.Holds}}}
+	brief := Result{Verdicts: []verdict.Verdict{
+		{Property: verdict.Durable, Outcome: verdict.Holds, Unchecked: "it is too short"},
+		{Property: verdict.NoLoss, Outcome: verdict.Holds, Unchecked: "it is too short"},
+		{Property: verdict.Expiry, Outcome: verdict.Holds, Unchecked: "no removal was due"},
 	}}
 	require.Empty(t, commonNotes([]Result{whole, whole}))
 	require.Equal(t, "checked only in part: durable, no-loss (it is too short)\n"+
@@ -37,8 +37,8 @@ func TestVerdictsThatAreCheckedInPartAreNamed(t *testing.T) {
 
 func TestFailuresThatWereNotJudgedAreNamed(t *testing.T) {
 	const failed = "466 heartbeats failed at n1 and n2 over 180 s"
-	whole := Result{Verdicts: []checker.Verdict{{Property: checker.Available, Outcome: checker.Holds}}}
-	cut := Result{Verdicts: []checker.Verdict{{Property: checker.Available, Outcome: checker.Holds, Unjudged: failed}}}
+	whole := Result{Verdicts: []verdict.Verdict{{Property: verdict.Available, Outcome: verdict.Holds}}}
+	cut := Result{Verdicts: []verdict.Verdict{{Property: verdict.Available, Outcome: verdict.Holds, Unjudged: failed}}}
 	require.Empty(t, commonNotes([]Result{whole, whole}))
 	require.Contains(t, commonNotes([]Result{cut}), "not judged: "+failed)
 	require.Contains(t, commonNotes([]Result{whole, cut}), "not judged: calls failed in 1 of 2 runs; in ")

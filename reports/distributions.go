@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"muster/checker"
-	"muster/internal/base/stats"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/facts"
+	"muster/checker/verdict"
+	"muster/model/stats"
+	"muster/model/words"
 	"muster/reports/plots"
 )
 
@@ -29,7 +29,7 @@ func distributions(samplesOf func(figure string) []plots.Sample, oneRun string) 
 		show(plots.Cumulative("failover", failover,
 			counted+"Each curve is a cumulative distribution over the runs."+never, "seconds", samples))
 	}
-	for _, kind := range checker.Kinds {
+	for _, kind := range facts.Kinds {
 		samples, never := recovered(samplesOf(string(kind) + "_unavailable_total_ms"))
 		samples = slices.DeleteFunc(samples, func(s plots.Sample) bool { return slices.Max(s.Values) == 0 })
 		if len(samples) > 0 {

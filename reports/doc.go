@@ -8,16 +8,16 @@
 //
 // # Where to change what
 //
-//	a new row in the table of a run                the steps at Rows in internal/base/account/design.go
-//	the words in that table's cells                internal/story/opening/cell.go
-//	the rest of a run's screen in a terminal       internal/results/brief/brief.go
+//	a new row in the table of a run                the steps at Rows in checker/account/design.go
+//	the words in that table's cells                reports/opening/cell.go
+//	the rest of a run's screen in a terminal       reports/brief/brief.go
 //	the list of many runs in a terminal            table.go
 //	a section of a run's page                      run.go, templates/run.html
 //	the picture at the top of that page            overview.go, plots/overview.go
 //	another plot, drawn with gonum/plot            pictures.go, and a file in reports/plots
 //	the interactive timeline                       timeline.go, reports/timeline
-//	a sentence of a run's story                    internal/story/story.go
-//	the regression report                          changes.go; internal/results/regression decides
+//	a sentence of a run's story                    checker/story/story.go
+//	the regression report                          changes.go; checker/regression decides
 //	JUnit and Markdown                             junit.go, markdown.go
 //
 // The package reads only run folders, so it works on old ones. It must not import a stage, the simulator, the node or

@@ -25,7 +25,7 @@ type shownEvent struct {
 
 // tables returns the member state changes and the nodes' other events. Consecutive identical events of a node share a
 // row. leftOut counts the rows beyond eventsShown.
-func (s *story) tables() (members, events []shownEvent, leftOut int) {
+func (s *shownRun) tables() (members, events []shownEvent, leftOut int) {
 	latest := map[string]int{} // node: index of its latest row
 	for _, e := range s.events {
 		switch {
@@ -68,7 +68,7 @@ func memberMood(state string) string {
 
 // attributes formats an event's attributes, sorted by name. It omits the empty attributes, the standard attributes, and
 // the attributes that the parameter but names. Node addresses get the node's name.
-func (s *story) attributes(e run.NodeEvent, but ...string) string {
+func (s *shownRun) attributes(e run.NodeEvent, but ...string) string {
 	var parts []string
 	for _, name := range slices.Sorted(maps.Keys(e.Attributes)) {
 		if name == "time" || name == "level" || name == "node" || slices.Contains(but, name) {

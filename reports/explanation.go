@@ -5,7 +5,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"muster/internal/base/explanation"
+	"muster/model/explanation"
 	"muster/model/run"
 )
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/base/explanation"
-	"muster/internal/base/words"
+	"muster/model/explanation"
+	"muster/model/words"
 )
 
 // diagram is a space-time diagram. Machines are vertical lines, and time runs down, one event in each row.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/base/explanation"
+	"muster/model/explanation"
 	"muster/model/run"
 )
 

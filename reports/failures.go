@@ -6,19 +6,20 @@ import (
 	"time"
 
 	"muster/checker"
-	"muster/internal/base/visible"
-	"muster/internal/results/signature"
+	"muster/checker/signature"
+	"muster/checker/verdict"
+	"muster/model/words"
 )
 
 // Failure groups the runs that failed in the same way: same property, outcome and kind.
 type Failure struct {
 	// Property is empty for runs that were never judged, or ended early although no server exited.
-	Property checker.Property
-	Outcome  checker.Outcome
+	Property verdict.Property
+	Outcome  verdict.Outcome
 	// Kind describes the failure without what differs from run to run: counts, times, addresses and names.
 	Kind string
 	// Incident is the worst kind of incident in each of the runs. It is empty if they have none.
-	Incident checker.IncidentKind
+	Incident verdict.IncidentKind
 	// Runs counts the runs.
 	Runs int
 	// Shortest are up to three runs that show it soonest.
@@ -79,7 +80,7 @@ func (f *Failures) groupOf(s signature.Signature) signature.Signature {
 }
 
 // firstEvidence returns the first evidence of a verdict.
-func (r Result) firstEvidence(v checker.Verdict) Sighting {
+func (r Result) firstEvidence(v verdict.Verdict) Sighting {
 	at, text := signature.FirstEvidence(r.Run, v)
 	return Sighting{at, text, r}
 }
@@ -127,24 +128,24 @@ func (f *Failures) List() []Failure {
 func (f Failure) String() string {
 	says := f.Kind
 	if len(f.Shortest) > 0 {
-		says = visible.OneLine(f.Shortest[0].Says)
+		says = words.OneLine(f.Shortest[0].Says)
 	}
 	if f.Property == "" {
 		return "ended early: " + says
 	}
-	if f.Incident == checker.Late || f.Incident == checker.Stuck {
+	if f.Incident == verdict.Late || f.Incident == verdict.Stuck {
 		says += " (" + string(f.Incident) + ")"
 	}
 	return string(f.Property) + " " + string(f.Outcome) + ": " + says
 }
 
 // incident returns the incident of the shortest run to which the failure belongs.
-func (f Failure) incident() (_ checker.Incident, found bool) {
+func (f Failure) incident() (_ verdict.Incident, found bool) {
 	for _, i := range checker.Incidents(f.Shortest[0].Run.Unexpected()) {
 		isDescribed := i.Evidence.Text != "" && i.Known == ""
 		if isDescribed && i.Kind == f.Incident && slices.Contains(i.Properties, f.Property) {
 			return i, true
 		}
 	}
-	return checker.Incident{}, false
+	return verdict.Incident{}, false
 }

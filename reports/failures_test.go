@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker"
+	"muster/checker/verdict"
 	"muster/model/run"
 	"muster/reports"
 )
@@ -17,11 +17,11 @@ func TestFailuresAreMerged(t *testing.T) {
 	lost := func(seed uint64, at time.Duration, text string) reports.Result {
 		return reports.Result{
 			Run: run.Run{Scenario: "calm", Seed: seed, Lasted: time.Minute}, Judged: true,
-			Verdicts: []checker.Verdict{
-				{Property: checker.Durable, Outcome: checker.Holds, Expected: checker.Holds},
+			Verdicts: []verdict.Verdict{
+				{Property: verdict.Durable, Outcome: verdict.Holds, Expected: verdict.Holds},
 				{
-					Property: checker.NoLoss, Outcome: checker.Violated, Expected: checker.Holds,
-					Evidence: []checker.Evidence{{T: at, Text: text}},
+					Property: verdict.NoLoss, Outcome: verdict.Violated, Expected: verdict.Holds,
+					Evidence: []verdict.Evidence{{T: at, Text: text}},
 				},
 			},
 		}
@@ -52,11 +52,11 @@ func TestFailuresAreMerged(t *testing.T) {
 }
 
 // failedBy returns a run that violates no-loss. An older build gave no cause.
-func failedBy(seed uint64, cause checker.Cause, subject, wording string) reports.Result {
+func failedBy(seed uint64, cause verdict.Cause, subject, wording string) reports.Result {
 	return reports.Result{
 		Run: run.Run{Scenario: "calm", Seed: seed}, Judged: true,
-		Verdicts: []checker.Verdict{{
-			Property: checker.NoLoss, Outcome: checker.Violated, Expected: checker.Holds,
+		Verdicts: []verdict.Verdict{{
+			Property: verdict.NoLoss, Outcome: verdict.Violated, Expected: verdict.Holds,
 			Cause: cause, Subject: subject, Wording: wording,
 		}},
 	}
@@ -64,8 +64,8 @@ func failedBy(seed uint64, cause checker.Cause, subject, wording string) reports
 
 func TestFailuresOfOlderBuildsJoinTheirCause(t *testing.T) {
 	runs := []reports.Result{
-		failedBy(1, "", "", "lost"), failedBy(2, checker.CauseMissing, "", "lost"),
-		failedBy(3, checker.CauseMissing, "", "reworded"), failedBy(4, "", "", "lost"),
+		failedBy(1, "", "", "lost"), failedBy(2, verdict.CauseMissing, "", "lost"),
+		failedBy(3, verdict.CauseMissing, "", "reworded"), failedBy(4, "", "", "lost"),
 	}
 	list := func(runs []reports.Result) (_ []reports.Failure, announced int) {
 		var failures reports.Failures
@@ -87,6 +87,6 @@ func TestFailuresOfOlderBuildsJoinTheirCause(t *testing.T) {
 	require.Equal(t, forwards, others, "the order of the runs changes nothing")
 	require.Equal(t, 1, announced)
 
-	ambiguous, _ := list(append(runs, failedBy(5, checker.CauseStale, "", "lost")))
+	ambiguous, _ := list(append(runs, failedBy(5, verdict.CauseStale, "", "lost")))
 	require.Len(t, ambiguous, 3, "a text that two causes share belongs to neither")
 }

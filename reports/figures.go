@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"strings"
 
-	"muster/checker"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/measure"
+	"muster/checker/verdict"
+	"muster/model/words"
 )
 
 // shownOperations is a row of the table of operations.
@@ -28,13 +28,13 @@ func impactsOf(r Result) (rows []shownImpact) {
 			if value == nil {
 				return ""
 			}
-			return checker.FormatImpact(*value, impact.Unit)
+			return verdict.FormatImpact(*value, impact.Unit)
 		}
 		row := shownImpact{
 			Name: string(impact.Name), Value: impact.String(), AtNodes: optional(impact.AtNodes),
 			AtSubscribers: optional(impact.AtSubscribers), Describes: describedBy(impact.Name),
 		}
-		if meaning := checker.ImpactMeaning(impact.Name); meaning != "" {
+		if meaning := measure.ImpactMeaning(impact.Name); meaning != "" {
 			row.Meaning = words.Capitalized(meaning)
 		}
 		if impact.Worst != nil {
@@ -49,7 +49,7 @@ func impactsOf(r Result) (rows []shownImpact) {
 }
 
 // keyFigures returns the figures that a reader looks for first.
-func keyFigures(f checker.Figures) []pair {
+func keyFigures(f measure.Figures) []pair {
 	var key []pair
 	for _, failover := range f.Failovers {
 		key = append(key, pair{"new leader after " + failover.Text, asInTable(failover.Elected)})
@@ -75,7 +75,7 @@ func keyFigures(f checker.Figures) []pair {
 }
 
 // harmFigures returns the harm that occurred.
-func harmFigures(h checker.Harm) (key []pair) {
+func harmFigures(h measure.Harm) (key []pair) {
 	if h.Probe != nil {
 		key = append(key, pair{"longest outage of the failover probe", longestOutage(h.Probe.Unavailable)})
 	}
@@ -95,7 +95,7 @@ func harmFigures(h checker.Harm) (key []pair) {
 }
 
 // operationsOf returns the rows of the table of operations.
-func operationsOf(f checker.Figures) []shownOperations {
+func operationsOf(f measure.Figures) []shownOperations {
 	var rows []shownOperations
 	for _, o := range f.Operations {
 		row := shownOperations{Kind: kindName(o.Kind), OK: o.OK, Failed: o.Failed, Unknown: o.Unknown}
@@ -120,11 +120,11 @@ func operationsOf(f checker.Figures) []shownOperations {
 	return rows
 }
 
-func totalOutage(u checker.Unavailability) string {
+func totalOutage(u measure.Unavailability) string {
 	return asInTable(verdict.OrNever(u.Total, u.NeverRecovered))
 }
 
-func longestOutage(u checker.Unavailability) string {
+func longestOutage(u measure.Unavailability) string {
 	return asInTable(verdict.OrNever(u.Longest, u.NeverRecovered))
 }
 

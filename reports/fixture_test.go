@@ -15,6 +15,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/checker/measure"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -28,7 +30,7 @@ type fixture struct {
 	failover time.Duration
 	// converge is how long the views differ after the heal.
 	converge time.Duration
-	verdicts []checker.Verdict
+	verdicts []verdict.Verdict
 	// change is applied to run.json last.
 	change func(*run.Run)
 }
@@ -53,28 +55,28 @@ func newFixture(seed uint64) fixture {
 	f.failover = 1500*time.Millisecond + time.Duration(random.IntN(2500))*time.Millisecond
 	f.converge = 2*time.Second + time.Duration(random.IntN(6000))*time.Millisecond
 	service := model.Service{Namespace: "public", Group: "DEFAULT_GROUP", Name: "orders"}
-	f.verdicts = []checker.Verdict{
-		{Property: checker.Linearizable, Outcome: checker.Holds, Expected: checker.Holds,
+	f.verdicts = []verdict.Verdict{
+		{Property: verdict.Linearizable, Outcome: verdict.Holds, Expected: verdict.Holds,
 			Guarantee: "Persistent writes and linearizable reads of a service behave as on one machine.",
 			Reason:    "912 operations on 5 services."},
-		{Property: checker.LocalReads, Outcome: checker.Violated, Expected: checker.Violated,
+		{Property: verdict.LocalReads, Outcome: verdict.Violated, Expected: verdict.Violated,
 			Guarantee: "Local reads, too, see the latest write.",
 			Reason:    "A read on n1 missed a write that n2 had acknowledged 4.2 s before.",
-			Evidence: []checker.Evidence{
+			Evidence: []verdict.Evidence{
 				{T: 14200 * time.Millisecond, Text: "write acknowledged", Client: "p2", Op: 31,
 					Node: "n2", Service: &service},
 				{T: 18400 * time.Millisecond, Text: "read <b>without</b> it", Client: "p4", Op: 77, Node: "n1",
 					Service: &service, File: "porcupine-orders.html"},
 			}},
-		{Property: checker.Durable, Outcome: checker.Holds, Expected: checker.Holds,
+		{Property: verdict.Durable, Outcome: verdict.Holds, Expected: verdict.Holds,
 			Guarantee: "No acknowledged persistent write is missing in the end.", Reason: "288 acknowledged writes."},
-		{Property: checker.Converged, Outcome: checker.Violated, Expected: checker.Holds,
+		{Property: verdict.Converged, Outcome: verdict.Violated, Expected: verdict.Holds,
 			Guarantee: "All nodes list the same ephemeral instances 10 s after the last fault.",
 			Reason:    "n3 lacked 2 instances until the end.",
-			Evidence:  []checker.Evidence{{T: 55 * time.Second, Text: "n3 lists 8 of 10", Node: "n3"}}},
-		{Property: checker.NoLoss, Outcome: checker.Undecided, Expected: checker.Holds,
+			Evidence:  []verdict.Evidence{{T: 55 * time.Second, Text: "n3 lists 8 of 10", Node: "n3"}}},
+		{Property: verdict.NoLoss, Outcome: verdict.Undecided, Expected: verdict.Holds,
 			Guarantee: "What a live client registered is listed.", Reason: "No registration outlived the run."},
-		{Property: checker.Expiry, Outcome: checker.Undecided, Guarantee: "Silent instances go within bounds.",
+		{Property: verdict.Expiry, Outcome: verdict.Undecided, Guarantee: "Silent instances go within bounds.",
 			Reason: "No client fell silent."},
 	}
 	return f
@@ -97,7 +99,7 @@ func (f fixture) write(t testing.TB, folder run.Folder) run.Folder {
 	writeJSONLines(t, folder, run.ClocksFile, f.clocks())
 	require.NoError(t, checker.WriteVerdicts(folder, f.verdicts))
 	require.NoError(t, checker.WriteFigures(folder, once(t, &measured, []any{f.historyKey(), f.run()},
-		func() checker.Figures {
+		func() measure.Figures {
 			in, _, err := checker.ReadInput(folder)
 			require.NoError(t, err)
 			in.Bounds.Converge = 5 * time.Second // the last fault ends 15 s before the run does
@@ -170,20 +172,22 @@ func (f fixture) run() run.Run {
 }
 
 func (f fixture) plan() run.Plan {
-	return run.Plan{Format: run.Format, Strikes: []run.Injection{
-		{At: isolated, Until: healed, Kind: "isolate", Text: "isolate n1 (leader)", Machines: []string{"n1"}, Bit: true,
-			Evidence: "312 packets dropped"},
+	return run.Plan{Format: run.Format, Injections: []run.Injection{
+		{At: isolated, Until: healed, Kind: "isolate", Text: "isolate n1 (leader)", Machines: []string{"n1"},
+			HadEffect: true,
+			Evidence:  "312 packets dropped"},
 		{At: 15 * time.Second, Until: 35 * time.Second, Kind: "clock-offset", Text: "n3's clock 30 s ahead",
-			Machines: []string{"n3"}, Bit: true, Evidence: "offset measured"},
+			Machines: []string{"n3"}, HadEffect: true, Evidence: "offset measured"},
 		{At: 20 * time.Second, Until: 22 * time.Second, Kind: "slow-link", Text: "slow n2 to n3",
 			Machines: []string{"n2", "n3"}},
-		{At: healed, Kind: "heal", Text: "heal", Bit: true},
-		{At: 35 * time.Second, Kind: "clock-reset", Text: "n3's clock set right", Machines: []string{"n3"}, Bit: true},
+		{At: healed, Kind: "heal", Text: "heal", HadEffect: true},
+		{At: 35 * time.Second, Kind: "clock-reset", Text: "n3's clock set right", Machines: []string{"n3"},
+			HadEffect: true},
 		{At: 36 * time.Second, Kind: "cut", Text: "cut n1 to n2", Machines: []string{"n1"},
 			Skipped: "this stage cannot cut one way"},
-		{At: crashed, Until: rebooted, Kind: "crash", Text: "crash n3", Machines: []string{"n3"}, Bit: true,
+		{At: crashed, Until: rebooted, Kind: "crash", Text: "crash n3", Machines: []string{"n3"}, HadEffect: true,
 			Evidence: "memory dropped"},
-		{At: rebooted, Kind: "restart", Text: "restart n3", Machines: []string{"n3"}, Bit: true},
+		{At: rebooted, Kind: "restart", Text: "restart n3", Machines: []string{"n3"}, HadEffect: true},
 	}}
 }
 

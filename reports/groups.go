@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"muster/checker"
+	"muster/checker/verdict"
 )
 
 // group holds the runs that share scenario, stage, profile, protocol and nodes, sorted by seed.
@@ -76,8 +76,8 @@ func (g group) has(r Result) bool {
 }
 
 // properties returns the properties judged in any run of the group.
-func (g group) properties() []checker.Property {
-	seen := map[checker.Property]bool{}
+func (g group) properties() []verdict.Property {
+	seen := map[verdict.Property]bool{}
 	for _, r := range g.results {
 		for _, v := range r.Verdicts {
 			seen[v.Property] = true
@@ -86,11 +86,11 @@ func (g group) properties() []checker.Property {
 	return propertiesIn(seen)
 }
 
-func (r Result) verdict(property checker.Property) (checker.Verdict, bool) {
+func (r Result) verdict(property verdict.Property) (verdict.Verdict, bool) {
 	for _, v := range r.Verdicts {
 		if v.Property == property {
 			return v, true
 		}
 	}
-	return checker.Verdict{}, false
+	return verdict.Verdict{}, false
 }

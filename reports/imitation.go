@@ -4,10 +4,10 @@ import (
 	"slices"
 	"strings"
 
-	"muster/internal/base/nacosrelease"
-	"muster/internal/base/words"
-	"muster/internal/results/brief"
+	"muster/model/nacosrelease"
 	"muster/model/run"
+	"muster/model/words"
+	"muster/reports/brief"
 )
 
 // imitationPage says how well the imitation of Nacos agrees with the real one.

@@ -8,12 +8,12 @@ import (
 	"slices"
 	"strings"
 
-	"muster/checker"
-	"muster/internal/base/stats"
-	"muster/internal/base/words"
-	"muster/internal/results/brief"
-	"muster/internal/story/opening"
+	"muster/checker/verdict"
 	"muster/model/run"
+	"muster/model/stats"
+	"muster/model/words"
+	"muster/reports/brief"
+	"muster/reports/opening"
 )
 
 // IndexFile is the name of the index page of a set of runs.
@@ -87,7 +87,7 @@ type indexRun struct{ Seed, Link, Interrupted string }
 
 // indexRow is one property over the seeds.
 type indexRow struct {
-	Property checker.Property
+	Property verdict.Property
 	Cells    []indexCell
 }
 
@@ -199,7 +199,7 @@ func relative(from, to string) (string, error) {
 	return filepath.ToSlash(way), err
 }
 
-func indexCellOf(r Result, property checker.Property, link string) indexCell {
+func indexCellOf(r Result, property verdict.Property, link string) indexCell {
 	v, ok := r.verdict(property)
 	if !ok {
 		return indexCell{Mood: "quiet", Symbol: "–", Link: link, Title: "not judged"}

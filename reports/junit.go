@@ -10,9 +10,9 @@ import (
 	"strings"
 	"time"
 
-	"muster/checker"
-	"muster/internal/base/words"
+	"muster/checker/verdict"
 	"muster/model/run"
+	"muster/model/words"
 )
 
 // The elements of a JUnit file, as in junit-10.xsd of Jenkins's xUnit plug-in, which refuses anything else.
@@ -88,8 +88,8 @@ func WriteJUnit(w io.Writer, folders []run.Folder, outs ...string) error {
 			seeds = append(seeds, r.Run.Seed)
 			wall += r.Run.Cost.Wall
 			if r.AsExpected() && r.Unchecked() {
-				r.Verdicts = append(slices.Clip(r.Verdicts), checker.Verdict{
-					Property: anyProperty, Outcome: checker.Undecided, Expected: checker.Holds, Reason: nothingChecked,
+				r.Verdicts = append(slices.Clip(r.Verdicts), verdict.Verdict{
+					Property: anyProperty, Outcome: verdict.Undecided, Expected: verdict.Holds, Reason: nothingChecked,
 				})
 			}
 			for _, v := range r.Verdicts {
@@ -120,7 +120,7 @@ func (s *junitSuites) add(suite junitSuite) {
 }
 
 // add appends the case of a verdict. label tells its run from the others of the suite.
-func (s *junitSuite) add(r Result, v checker.Verdict, label string) {
+func (s *junitSuite) add(r Result, v verdict.Verdict, label string) {
 	one := junitCase{
 		Name:      fmt.Sprintf("%s (seed %s)", v.Property, label),
 		Classname: "muster." + strings.ReplaceAll(r.Run.Scenario, ".", "-"),
@@ -153,7 +153,7 @@ func (s *junitSuite) add(r Result, v checker.Verdict, label string) {
 	}
 	s.Tests++
 	switch {
-	case v.Outcome == checker.Undecided && v.Expected == "":
+	case v.Outcome == verdict.Undecided && v.Expected == "":
 		one.Skipped = &junitResult{Message: message, Text: v.Reason}
 		s.Skipped++
 	case v.Known:
@@ -161,7 +161,7 @@ func (s *junitSuite) add(r Result, v checker.Verdict, label string) {
 		one.Skipped = &junitResult{Message: words.Elided(text, longestMessage), Text: text}
 		s.Skipped++
 	case v.AsExpected():
-	case v.Outcome == checker.Undecided:
+	case v.Outcome == verdict.Undecided:
 		one.Error = &junitResult{Message: message, Type: "undecided", Text: explain(r, v)}
 		s.Errors++
 	default:
@@ -172,7 +172,7 @@ func (s *junitSuite) add(r Result, v checker.Verdict, label string) {
 }
 
 // explain returns the details of a verdict for a reader who sees only the CI page.
-func explain(r Result, v checker.Verdict) string {
+func explain(r Result, v verdict.Verdict) string {
 	text := r.screen(math.MaxInt, r.title(), r.briefOf(v))
 	for _, e := range v.Evidence {
 		if e.Stack != "" {

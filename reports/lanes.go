@@ -14,7 +14,7 @@ import (
 const settling = time.Second
 
 // lanes returns the lanes of all nodes.
-func (s *story) lanes() []plots.Lane {
+func (s *shownRun) lanes() []plots.Lane {
 	nodes := s.Run.Nodes()
 	lanes := make([]plots.Lane, len(nodes))
 	for i, node := range nodes {
@@ -24,7 +24,7 @@ func (s *story) lanes() []plots.Lane {
 }
 
 // lane derives a node's Raft states, its view of the leader and its downtime from its log and the plan.
-func (s *story) lane(node string, nodes []string) plots.Lane {
+func (s *shownRun) lane(node string, nodes []string) plots.Lane {
 	end := s.timeline.Lasted
 	lane := plots.Lane{Node: node}
 	var starts []time.Duration
@@ -85,7 +85,7 @@ func (s *story) lane(node string, nodes []string) plots.Lane {
 }
 
 // eventsOf returns a node's events. Third-party servers log no starts, so their starts are derived from the plan.
-func (s *story) eventsOf(node string) (events []run.NodeEvent) {
+func (s *shownRun) eventsOf(node string) (events []run.NodeEvent) {
 	for _, e := range s.events {
 		if e.Machine == node {
 			events = append(events, e)
@@ -95,7 +95,7 @@ func (s *story) eventsOf(node string) (events []run.NodeEvent) {
 		return events
 	}
 	starts := []run.NodeEvent{{Name: run.EventNodeStart}}
-	for i, injection := range s.plan.Strikes {
+	for i, injection := range s.plan.Injections {
 		if stops(injection, node) && injection.Kind != run.KindPause {
 			starts = append(starts, run.NodeEvent{T: endOf(s.plan, i, s.timeline.Lasted), Name: run.EventNodeStart})
 		}
@@ -138,9 +138,9 @@ type absence struct {
 }
 
 // absencesOf returns the faults that stopped a node.
-func (s *story) absencesOf(node string) []absence {
+func (s *shownRun) absencesOf(node string) []absence {
 	var all []absence
-	for i, injection := range s.plan.Strikes {
+	for i, injection := range s.plan.Injections {
 		if !stops(injection, node) {
 			continue
 		}

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"slices"
 
-	"muster/checker"
-	"muster/internal/base/words"
-	"muster/internal/results/brief"
+	"muster/checker/measure"
+	"muster/model/words"
+	"muster/reports/brief"
 )
 
 // This file words the values that an operator has set and the registry has lost. No verdict need show them.
@@ -24,9 +24,9 @@ func (r Result) lostOverrideNotes() (notes []brief.Note) {
 }
 
 // lostOverridesByKind groups a run's lost overrides, in the order of the first of each kind.
-func (r Result) lostOverridesByKind() (kinds [][]checker.LostOverride) {
+func (r Result) lostOverridesByKind() (kinds [][]measure.LostOverride) {
 	for _, lost := range r.Figures.LostOverrides {
-		at := slices.IndexFunc(kinds, func(known []checker.LostOverride) bool { return known[0].Kind == lost.Kind })
+		at := slices.IndexFunc(kinds, func(known []measure.LostOverride) bool { return known[0].Kind == lost.Kind })
 		if at < 0 {
 			at = len(kinds)
 			kinds = append(kinds, nil)
@@ -37,7 +37,7 @@ func (r Result) lostOverridesByKind() (kinds [][]checker.LostOverride) {
 }
 
 // lostLabel names a kind of loss: "weight lost".
-func lostLabel(lost checker.LostOverride) string { return lost.Kind + " lost" }
+func lostLabel(lost measure.LostOverride) string { return lost.Kind + " lost" }
 
 // lostOverrideLines returns a line for each kind of override that some runs have lost, with the first as an example.
 func lostOverrideLines(results []Result) (lines []string) {

@@ -7,14 +7,14 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"muster/checker"
+	"muster/checker/measure"
 )
 
 func TestALostOverrideIsInEverySummary(t *testing.T) {
 	const text = "10.1.0.1:8080 of e1, taken offline at 20.0 s, was online again"
 	kept := runsWith("for=60s", 10)
 	lost := runsWith("for=120s", 10)
-	lost[0].Figures.LostOverrides = []checker.LostOverride{{Kind: "offline state", Text: text}}
+	lost[0].Figures.LostOverrides = []measure.LostOverride{{Kind: "offline state", Text: text}}
 	oneLine := func(text string) string { return strings.Join(strings.Fields(text), " ") }
 
 	table, answer := whatIf(t, kept, lost)

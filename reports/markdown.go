@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"muster/internal/base/markdown"
-	"muster/internal/results/brief"
+	"muster/model/markdown"
 	"muster/model/run"
+	"muster/reports/brief"
 )
 
 // WriteMarkdown writes the summary of runs for a CI job: each scenario's table of paths and sides, and a row with the

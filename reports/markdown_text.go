@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
-	"muster/internal/base/words"
 	"muster/model/text"
+	"muster/model/words"
 )
 
 // longestCell is the number of characters at which a text in Markdown is cut. A program's line may have any length.

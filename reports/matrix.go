@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"muster/checker"
-	"muster/internal/base/words"
+	"muster/checker/verdict"
+	"muster/model/words"
 )
 
 // matrix shows many runs at a glance, with a row for each scenario and a column for each property. Failures gather in
@@ -18,7 +18,7 @@ type matrix struct {
 }
 
 type matrixColumn struct {
-	Property checker.Property
+	Property verdict.Property
 	Mood     string
 }
 
@@ -32,7 +32,7 @@ type matrixRow struct {
 	// Cells has an entry for each column. It is zero if no run judged the property.
 	Cells []indexCell
 
-	tallies map[checker.Property]*tally
+	tallies map[verdict.Property]*tally
 }
 
 // tally counts the verdicts on one property in the runs of one scenario.
@@ -45,16 +45,16 @@ type tally struct {
 }
 
 // add counts a verdict that n runs had. link leads to one of them.
-func (t *tally) add(v checker.Verdict, n int, link string) {
+func (t *tally) add(v verdict.Verdict, n int, link string) {
 	before := severity(t.cell("").Mood)
 	switch t.runs += n; {
-	case !v.AsExpected() && v.Outcome == checker.Undecided:
+	case !v.AsExpected() && v.Outcome == verdict.Undecided:
 		t.undecided += n
 	case !v.AsExpected():
 		t.failed += n
-	case v.Outcome == checker.Violated:
+	case v.Outcome == verdict.Violated:
 		t.violated += n
-	case v.Outcome == checker.Holds:
+	case v.Outcome == verdict.Holds:
 		t.holds += n
 	}
 	if t.link == "" || severity(t.cell("").Mood) > before {
@@ -62,7 +62,7 @@ func (t *tally) add(v checker.Verdict, n int, link string) {
 	}
 }
 
-func (t *tally) cell(property checker.Property) indexCell {
+func (t *tally) cell(property verdict.Property) indexCell {
 	cell := func(mood, symbol, what string, n int) indexCell {
 		return indexCell{
 			Mood: mood, Symbol: symbol, Link: t.link,
@@ -75,11 +75,11 @@ func (t *tally) cell(property checker.Property) indexCell {
 	case t.undecided > 0:
 		return cell("unsure", fmt.Sprint(t.undecided, "?"), "is undecided", t.undecided)
 	case t.violated > 0:
-		return cell("quiet", symbol(checker.Violated), "is violated, as the scenario allows,", t.violated)
+		return cell("quiet", symbol(verdict.Violated), "is violated, as the scenario allows,", t.violated)
 	case t.holds > 0:
-		return cell("good", symbol(checker.Holds), "holds", t.holds)
+		return cell("good", symbol(verdict.Holds), "holds", t.holds)
 	}
-	return cell("", symbol(checker.Undecided), "is not required, and undecided", t.runs)
+	return cell("", symbol(verdict.Undecided), "is not required, and undecided", t.runs)
 }
 
 // severity orders CSS classes from harmless to alarming.
@@ -95,7 +95,7 @@ func newMatrixRow(title string, count runCount) matrixRow {
 
 // newMatrix sorts rows and columns by their worst result, and fills in the cells.
 func newMatrix(rows []matrixRow) (m matrix) {
-	worst := map[checker.Property]string{}
+	worst := map[verdict.Property]string{}
 	for _, row := range rows {
 		for property, t := range row.tallies {
 			worst[property] = cmp.Or(worst[property], "quiet")
@@ -157,10 +157,10 @@ func (g group) matrixRow(runs []indexRun) matrixRow {
 func (s *sweptScenario) matrixRow() matrixRow {
 	row := newMatrixRow(s.title, s.runCount)
 	for property, v := range s.verdicts {
-		for outcome, n := range map[checker.Outcome]int{
-			checker.Holds: v.Holds, checker.Violated: v.Violated, checker.Undecided: v.Undecided,
+		for outcome, n := range map[verdict.Outcome]int{
+			verdict.Holds: v.Holds, verdict.Violated: v.Violated, verdict.Undecided: v.Undecided,
 		} {
-			entryOf(&row.tallies, property).add(checker.Verdict{Outcome: outcome, Expected: v.Expected}, n, row.Link)
+			entryOf(&row.tallies, property).add(verdict.Verdict{Outcome: outcome, Expected: v.Expected}, n, row.Link)
 		}
 	}
 	return row

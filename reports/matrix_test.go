@@ -6,19 +6,19 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker"
+	"muster/checker/verdict"
 	"muster/model/run"
 )
 
 func TestMatrixPutsFailuresFirst(t *testing.T) {
 	var results []Result
 	var sweep Sweep
-	add := func(scenario string, property checker.Property, expected checker.Outcome, outcomes ...checker.Outcome) {
+	add := func(scenario string, property verdict.Property, expected verdict.Outcome, outcomes ...verdict.Outcome) {
 		for i, outcome := range outcomes {
 			r := Result{
 				Folder: run.Folder(fmt.Sprint(scenario, i+1)), Run: run.Run{Scenario: scenario, Seed: uint64(i + 1)},
-				Judged: true, Verdicts: []checker.Verdict{
-					{Property: checker.Linearizable, Outcome: checker.Holds, Expected: checker.Holds},
+				Judged: true, Verdicts: []verdict.Verdict{
+					{Property: verdict.Linearizable, Outcome: verdict.Holds, Expected: verdict.Holds},
 					{Property: property, Outcome: outcome, Expected: expected},
 				},
 			}
@@ -26,10 +26,10 @@ func TestMatrixPutsFailuresFirst(t *testing.T) {
 			sweep.Add(r.Digest())
 		}
 	}
-	const holds, violated, undecided = checker.Holds, checker.Violated, checker.Undecided
-	add("a", checker.Durable, violated, violated)
-	add("b", checker.Kept, holds, holds, undecided)
-	add("c", checker.Expiry, holds, holds, undecided, holds, holds, holds, violated, violated)
+	const holds, violated, undecided = verdict.Holds, verdict.Violated, verdict.Undecided
+	add("a", verdict.Durable, violated, violated)
+	add("b", verdict.Kept, holds, holds, undecided)
+	add("c", verdict.Expiry, holds, holds, undecided, holds, holds, holds, violated, violated)
 
 	index, err := indexOf(".", results)
 	require.NoError(t, err)

@@ -11,6 +11,7 @@ import (
 	"sync"
 
 	"muster/checker"
+	"muster/checker/verdict"
 	"muster/model/run"
 )
 
@@ -18,7 +19,7 @@ import (
 func readOmitted(folder run.Folder) ([]run.Omission, error) {
 	omitted, err := folder.ReadOmissions(run.OmittedFile)
 	plan, _ := folder.ReadPlan() // judging the run and writing its page report a damaged plan
-	for _, fault := range plan.Strikes {
+	for _, fault := range plan.Injections {
 		skipped := run.Omission{Kind: run.NotInjected, What: string(fault.Kind), Why: fault.Skipped}
 		if fault.Skipped != "" && !slices.Contains(omitted, skipped) {
 			omitted = append(omitted, skipped)
@@ -30,13 +31,13 @@ func readOmitted(folder run.Folder) ([]run.Omission, error) {
 // withRelevantTimers puts the timers that may explain an incident of a run on its first screen. It removes the others
 // that the run has outlasted.
 func withRelevantTimers(folder run.Folder, omitted []run.Omission) (kept []run.Omission) {
-	verdicts := sync.OnceValue(func() []checker.Verdict {
+	verdicts := sync.OnceValue(func() []verdict.Verdict {
 		_, verdicts, _ := checker.ReadStory(folder) // ReadResult reports a damaged file
 		return verdicts
 	})
 	for _, o := range omitted {
 		switch {
-		case o.IsTimer() && slices.ContainsFunc(verdicts(), func(v checker.Verdict) bool { return mayExplain(o, v) }):
+		case o.IsTimer() && slices.ContainsFunc(verdicts(), func(v verdict.Verdict) bool { return mayExplain(o, v) }):
 			o.OfDefault = false
 		case o.Kind == run.Outlasted:
 			continue
@@ -47,18 +48,18 @@ func withRelevantTimers(folder run.Folder, omitted []run.Omission) (kept []run.O
 }
 
 // timedProperties are those on the state that timers remove.
-var timedProperties = []checker.Property{
-	checker.Converged, checker.NoLoss, checker.NoGhost, checker.Expiry, checker.Kept, checker.Spread, checker.AsWritten,
-	checker.Pushed, checker.Listed,
+var timedProperties = []verdict.Property{
+	verdict.Converged, verdict.NoLoss, verdict.NoGhost, verdict.Expiry, verdict.Kept, verdict.Spread, verdict.AsWritten,
+	verdict.Pushed, verdict.Listed,
 }
 
 // mayExplain reports whether a verdict has an incident that waits for a timer, or that lasts until it is due.
-func mayExplain(timer run.Omission, v checker.Verdict) bool {
-	if v.Outcome != checker.Violated || !slices.Contains(timedProperties, v.Property) {
+func mayExplain(timer run.Omission, v verdict.Verdict) bool {
+	if v.Outcome != verdict.Violated || !slices.Contains(timedProperties, v.Property) {
 		return false
 	}
-	return slices.ContainsFunc(v.Incidents, func(i checker.Incident) bool {
-		waits := i.Kind == checker.Stuck && timer.Kind == run.MayCome
+	return slices.ContainsFunc(v.Incidents, func(i verdict.Incident) bool {
+		waits := i.Kind == verdict.Stuck && timer.Kind == run.MayCome
 		return waits || i.To >= timer.Due
 	})
 }

@@ -6,16 +6,17 @@ import (
 	"slices"
 	"strings"
 
-	"muster/checker"
-	"muster/internal/base/words"
-	"muster/internal/results/narrative"
+	"muster/checker/story"
+	"muster/checker/verdict"
+	"muster/model/words"
+	"muster/reports/narrative"
 )
 
 // This file has the words of a run's first screen.
 
 // headline names the result of one run, and returns its CSS class.
 func headline(r Result) (text, mood string) {
-	named := func(verdicts []checker.Verdict, outcome checker.Outcome, one, many string) string {
+	named := func(verdicts []verdict.Verdict, outcome verdict.Outcome, one, many string) string {
 		var names []string
 		for _, v := range verdicts {
 			if v.Outcome == outcome {
@@ -36,9 +37,9 @@ func headline(r Result) (text, mood string) {
 	unexpected := r.Unexpected()
 	properties, objectives := splitObjectives(unexpected)
 	failed := strings.Join(slices.DeleteFunc([]string{
-		cmp.Or(named(properties, checker.Violated, "is violated", "are violated"),
-			named(properties, checker.Holds, "holds, but should be violated", "hold, but should be violated")),
-		named(objectives, checker.Violated, "is over its limit", "are over their limits"),
+		cmp.Or(named(properties, verdict.Violated, "is violated", "are violated"),
+			named(properties, verdict.Holds, "holds, but should be violated", "hold, but should be violated")),
+		named(objectives, verdict.Violated, "is over its limit", "are over their limits"),
 	}, func(part string) bool { return part == "" }), "; ")
 	violated := r.violated()
 	switch {
@@ -47,18 +48,18 @@ func headline(r Result) (text, mood string) {
 	case !r.Judged:
 		return "Not judged", "unsure"
 	case len(unexpected) > 0:
-		return "Undecided: " + named(unexpected, checker.Undecided, "has no verdict", "have no verdict"), "unsure"
+		return "Undecided: " + named(unexpected, verdict.Undecided, "has no verdict", "have no verdict"), "unsure"
 	case r.hasKnown() && !r.cutShort():
 		return "Passed, with known failures", "quiet"
 	case r.Unchecked():
 		return "Undecided: " + nothingChecked, "unsure"
 	case len(violated) > 0 && violated[0].Expected == "":
-		return "Passed, but " + named(violated, checker.Violated, "is violated", "are violated"), "quiet"
+		return "Passed, but " + named(violated, verdict.Violated, "is violated", "are violated"), "quiet"
 	case len(violated) > 0:
-		return "As expected: " + named(violated, checker.Violated, "is violated", "are violated"), "bad"
+		return "As expected: " + named(violated, verdict.Violated, "is violated", "are violated"), "bad"
 	}
-	holding := slices.DeleteFunc(slices.Clone(r.Verdicts), func(v checker.Verdict) bool {
-		return v.Outcome != checker.Holds
+	holding := slices.DeleteFunc(slices.Clone(r.Verdicts), func(v verdict.Verdict) bool {
+		return v.Outcome != verdict.Holds
 	})
 	properties, objectives = splitObjectives(holding)
 	hold := words.Plural(len(properties), "property holds", "properties hold")
@@ -75,7 +76,7 @@ func headline(r Result) (text, mood string) {
 }
 
 // splitObjectives separates the verdicts on properties from those on objectives.
-func splitObjectives(verdicts []checker.Verdict) (properties, objectives []checker.Verdict) {
+func splitObjectives(verdicts []verdict.Verdict) (properties, objectives []verdict.Verdict) {
 	for _, v := range verdicts {
 		if v.Objective == nil {
 			properties = append(properties, v)
@@ -87,12 +88,12 @@ func splitObjectives(verdicts []checker.Verdict) (properties, objectives []check
 }
 
 // urgency orders verdicts for a reader. Those below routine need attention.
-func urgency(v checker.Verdict) int {
+func urgency(v verdict.Verdict) int {
 	return slices.Index([]bool{
-		v.Outcome == checker.Violated && !v.AsExpected(),
+		v.Outcome == verdict.Violated && !v.AsExpected(),
 		!v.AsExpected(),
-		v.Outcome == checker.Violated && v.Expected != "",
-		v.Outcome == checker.Violated,
+		v.Outcome == verdict.Violated && v.Expected != "",
+		v.Outcome == verdict.Violated,
 		routine: true,
 	}, true)
 }
@@ -100,26 +101,26 @@ func urgency(v checker.Verdict) int {
 const routine = 4
 
 // byUrgency returns the run's verdicts: the unexpected ones, then other violations, then the rest.
-func (r Result) byUrgency() []checker.Verdict {
-	return slices.SortedStableFunc(slices.Values(r.Verdicts), func(a, b checker.Verdict) int {
+func (r Result) byUrgency() []verdict.Verdict {
+	return slices.SortedStableFunc(slices.Values(r.Verdicts), func(a, b verdict.Verdict) int {
 		return cmp.Compare(urgency(a), urgency(b))
 	})
 }
 
 // violated returns the violated verdicts, the unexpected ones first.
-func (r Result) violated() []checker.Verdict {
-	return slices.DeleteFunc(r.byUrgency(), func(v checker.Verdict) bool { return v.Outcome != checker.Violated })
+func (r Result) violated() []verdict.Verdict {
+	return slices.DeleteFunc(r.byUrgency(), func(v verdict.Verdict) bool { return v.Outcome != verdict.Violated })
 }
 
 // opening returns the sentences of the first screen of a run without a brief: the story's summary. That explains only
 // violations with evidence, so the reason for any other result that needs attention precedes it.
-func (r Result) opening() (sentences []checker.Sentence) {
+func (r Result) opening() (sentences []story.Sentence) {
 	if len(r.violated()) > 0 {
 		sentences = narrative.Summary(r.Story)
 	}
 	if verdicts := r.byUrgency(); len(verdicts) > 0 && urgency(verdicts[0]) < routine {
-		if v := verdicts[0]; len(sentences) == 0 || v.Outcome != checker.Violated || len(v.Evidence) == 0 {
-			sentences = slices.Insert(sentences, 0, checker.Sentence{Text: string(v.Property) + ": " + v.Reason})
+		if v := verdicts[0]; len(sentences) == 0 || v.Outcome != verdict.Violated || len(v.Evidence) == 0 {
+			sentences = slices.Insert(sentences, 0, story.Sentence{Text: string(v.Property) + ": " + v.Reason})
 		}
 	}
 	return sentences

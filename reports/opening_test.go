@@ -8,19 +8,19 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/net/html"
 
-	"muster/checker"
-	"muster/internal/results/narrative"
+	"muster/checker/verdict"
 	"muster/model/run"
+	"muster/reports/narrative"
 )
 
 func TestHeadline(t *testing.T) {
-	const holds, violated, undecided = checker.Holds, checker.Violated, checker.Undecided
+	const holds, violated, undecided = verdict.Holds, verdict.Violated, verdict.Undecided
 	// judged takes pairs of outcome and expectation, for the properties a, b, c and so on.
-	judged := func(outcomes ...checker.Outcome) Result {
+	judged := func(outcomes ...verdict.Outcome) Result {
 		r := Result{Judged: true}
 		for i := 0; i < len(outcomes); i += 2 {
-			r.Verdicts = append(r.Verdicts, checker.Verdict{
-				Property: checker.Property(rune('a' + i/2)), Outcome: outcomes[i], Expected: outcomes[i+1],
+			r.Verdicts = append(r.Verdicts, verdict.Verdict{
+				Property: verdict.Property(rune('a' + i/2)), Outcome: outcomes[i], Expected: outcomes[i+1],
 			})
 		}
 		return r
@@ -67,7 +67,7 @@ func TestPageOpensWithTheSummaryAndTheViolations(t *testing.T) {
 	require.Contains(t, textOf(byID(t, root, "brief")), "At 55.0 s: n3 lists 8 of 10")
 	require.Contains(t, r.opening()[0].Text, "n3 lists 8 of 10", "the violation that the headline names")
 
-	r.Verdicts = []checker.Verdict{{Property: "a", Outcome: checker.Undecided, Expected: checker.Holds, Reason: "why"}}
+	r.Verdicts = []verdict.Verdict{{Property: "a", Outcome: verdict.Undecided, Expected: verdict.Holds, Reason: "why"}}
 	require.Equal(t, "a: why", r.opening()[0].Text)
 }
 

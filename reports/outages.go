@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"slices"
 
-	"muster/internal/base/account"
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/account"
+	"muster/checker/facts"
+	"muster/checker/verdict"
+	"muster/model/words"
 )
 
 // shownOutage is a row of the table of outages.

@@ -8,12 +8,12 @@ import (
 	"strings"
 	"time"
 
-	"muster/checker"
-	"muster/internal/base/account"
-	"muster/internal/base/facts"
-	"muster/internal/base/words"
+	"muster/checker/account"
+	"muster/checker/facts"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
+	"muster/model/words"
 	"muster/reports/plots"
 )
 
@@ -31,7 +31,7 @@ func place(a plots.Area) template.CSS {
 		100*a.Left, 100*a.Top, 100*a.Width, 100*a.Height))
 }
 
-func (s *story) showOverview(narrow bool) shownOverview {
+func (s *shownRun) showOverview(narrow bool) shownOverview {
 	shown := shownOverview{Narrow: narrow}
 	shown.Picture, shown.Axis, shown.Areas = s.overview(narrow).Draw()
 	return shown
@@ -44,11 +44,11 @@ const maxBlocks = 7
 const anyNode, subscribers = "any node", "subscribers"
 
 // overview gathers the data of the run's overview.
-func (s *story) overview(narrow bool) plots.Overview {
+func (s *shownRun) overview(narrow bool) plots.Overview {
 	o := plots.Overview{Timeline: s.timeline, Narrow: narrow, Clocks: s.offsets()}
 	for _, v := range s.violated() {
 		mark := plots.Violation{At: s.timeline.Lasted, Property: string(v.Property)}
-		if at := slices.IndexFunc(v.Evidence, func(e checker.Evidence) bool { return e.T > 0 }); at >= 0 {
+		if at := slices.IndexFunc(v.Evidence, func(e verdict.Evidence) bool { return e.T > 0 }); at >= 0 {
 			mark.At, mark.Node = v.Evidence[at].T, v.Evidence[at].Node
 		}
 		o.Violations = append(o.Violations, mark)
@@ -87,7 +87,7 @@ func (s *story) overview(narrow bool) plots.Overview {
 }
 
 // withSilences adds the period in which clients fell silent to the faults. The load causes that, so no plan has it.
-func (s *story) withSilences(faults []plots.Window) []plots.Window {
+func (s *shownRun) withSilences(faults []plots.Window) []plots.Window {
 	w, clients := plots.Window{Family: run.MachineFamily}, map[string]bool{}
 	for i := range s.history.Records {
 		if r := &s.history.Records[i]; r.Call == model.ClientSilent && !model.OfRollCall(r.Client, r.Service) {
@@ -106,7 +106,7 @@ func (s *story) withSilences(faults []plots.Window) []plots.Window {
 func hasData(b plots.Block) bool { return len(b.Operations)+len(b.WrongLists) > 0 }
 
 // blocks returns a path's block for each node, and then those for unknown nodes and for subscribers, if they have data.
-func (s *story) blocks(path account.Path, lanes []plots.Lane) (all []plots.Block) {
+func (s *shownRun) blocks(path account.Path, lanes []plots.Lane) (all []plots.Block) {
 	index := map[string]int{}
 	for _, lane := range lanes {
 		index[lane.Node], all = len(all), append(all, plots.Block{Lane: lane, Address: s.addresses()[lane.Node]})
@@ -145,7 +145,7 @@ func (s *story) blocks(path account.Path, lanes []plots.Lane) (all []plots.Block
 }
 
 // applicationBlocks returns a block for each provider and consumer.
-func (s *story) applicationBlocks() (all []plots.Block) {
+func (s *shownRun) applicationBlocks() (all []plots.Block) {
 	for _, lane := range s.applications {
 		wrong := s.episodes(func(e account.Episode) bool { return e.Holder == lane.Node })
 		all = append(all, plots.Block{Lane: lane, Application: true, WrongLists: wrongPeriods(wrong)})
@@ -164,7 +164,7 @@ func experienced(o *model.Operation) plots.Outcome {
 
 // episodes returns some of the episodes of flawed lists that the run's table was made from. An instance that expires on
 // time is no flaw.
-func (s *story) episodes(selects func(account.Episode) bool) []account.Episode {
+func (s *shownRun) episodes(selects func(account.Episode) bool) []account.Episode {
 	if s.Figures.Paths == nil {
 		return nil
 	}

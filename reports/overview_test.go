@@ -8,8 +8,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker"
-	"muster/internal/base/account"
+	"muster/checker/account"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/kv"
 	"muster/model/run"
@@ -17,7 +17,7 @@ import (
 )
 
 func TestOverviewAgreesWithTheFigures(t *testing.T) {
-	s, err := readStory(t.Context(), newFixture(1).write(t, run.Folder(t.TempDir())))
+	s, err := readShownRun(t.Context(), newFixture(1).write(t, run.Folder(t.TempDir())))
 	require.NoError(t, err)
 	o := s.overview(false)
 	require.Equal(t, []plots.Violation{
@@ -78,12 +78,12 @@ func TestOutcomesAsClientsExperienceThem(t *testing.T) {
 }
 
 func TestOverviewOfALargeClusterShowsTheAffectedNodes(t *testing.T) {
-	s := &story{timeline: plots.Timeline{Lasted: time.Minute}}
+	s := &shownRun{timeline: plots.Timeline{Lasted: time.Minute}}
 	for i := range 30 {
 		s.Run.Machines = append(s.Run.Machines, run.Machine{Name: fmt.Sprint("n", i+1), Role: "node"})
 	}
-	s.Verdicts = []checker.Verdict{{Outcome: checker.Violated, Evidence: []checker.Evidence{{T: 1, Node: "n30"}}}}
-	s.plan.Strikes = []run.Injection{{At: time.Second, Kind: run.KindCrash, Machines: []string{"n12"}}}
+	s.Verdicts = []verdict.Verdict{{Outcome: verdict.Violated, Evidence: []verdict.Evidence{{T: 1, Node: "n30"}}}}
+	s.plan.Injections = []run.Injection{{At: time.Second, Kind: run.KindCrash, Machines: []string{"n12"}}}
 	s.Figures.Paths = &account.Table{}
 	s.Figures.Paths.Episodes = []account.Episode{
 		{From: time.Second, To: 3 * time.Second, Holder: "n20", Flaw: "missing", Instances: 2},
@@ -102,7 +102,7 @@ func TestOverviewOfALargeClusterShowsTheAffectedNodes(t *testing.T) {
 }
 
 func TestOverviewShowsSilentClientsAmongTheFaults(t *testing.T) {
-	s, err := readStory(t.Context(), droppedInstance(t))
+	s, err := readShownRun(t.Context(), droppedInstance(t))
 	require.NoError(t, err)
 	require.Equal(t, plots.Window{
 		From: 6 * time.Second, Until: 6 * time.Second, Label: "1 client falls silent", Family: run.MachineFamily,

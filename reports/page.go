@@ -8,8 +8,8 @@ import (
 	"regexp"
 	"strings"
 
-	"muster/checker"
-	"muster/internal/base/words"
+	"muster/checker/verdict"
+	"muster/model/words"
 	"muster/reports/plots"
 	"muster/reports/timeline"
 )
@@ -62,13 +62,13 @@ func script() (template.JS, error) {
 }
 
 // mood returns the CSS class that colours a verdict.
-func mood(v checker.Verdict) string {
+func mood(v verdict.Verdict) string {
 	switch {
 	case v.Expected == "", v.Known:
 		return "quiet"
 	case v.AsExpected():
 		return "good"
-	case v.Outcome == checker.Undecided:
+	case v.Outcome == verdict.Undecided:
 		return "unsure"
 	default:
 		return "bad"
@@ -76,8 +76,8 @@ func mood(v checker.Verdict) string {
 }
 
 // runMood is mood for a run's own page. That page is about what clients saw, so even an expected violation is red.
-func runMood(v checker.Verdict) string {
-	if v.Outcome == checker.Violated && v.Expected == checker.Violated {
+func runMood(v verdict.Verdict) string {
+	if v.Outcome == verdict.Violated && v.Expected == verdict.Violated {
 		return "bad"
 	}
 	return mood(v)

@@ -12,11 +12,11 @@ import (
 	"slices"
 	"strings"
 
-	"muster/checker"
-	"muster/internal/base/markdown"
-	"muster/internal/base/words"
+	"muster/checker/verdict"
 	"muster/model"
+	"muster/model/markdown"
 	"muster/model/run"
+	"muster/model/words"
 )
 
 // Limits on the characters and on the instance names in a table cell.
@@ -28,11 +28,11 @@ const (
 // WritePair compares two runs of one seed in Markdown: what was changed, where their behaviour diverged, and the
 // results. partings are further divergences that the caller found, such as that of the traces.
 func WritePair(ctx context.Context, w io.Writer, one, other run.Folder, partings ...Parting) error {
-	a, err := readStory(ctx, one)
+	a, err := readShownRun(ctx, one)
 	if err != nil {
 		return err
 	}
-	b, err := readStory(ctx, other)
+	b, err := readShownRun(ctx, other)
 	if err != nil {
 		return err
 	}
@@ -57,9 +57,9 @@ func WritePair(ctx context.Context, w io.Writer, one, other run.Folder, partings
 }
 
 // writeViolations describes each violation, once if both runs have it, and how to replay a run that has one.
-func writeViolations(text *strings.Builder, a, b *story) {
+func writeViolations(text *strings.Builder, a, b *shownRun) {
 	described := [2][]string{a.violationsInWords(), b.violationsInWords()}
-	for side, s := range []*story{a, b} {
+	for side, s := range []*shownRun{a, b} {
 		for _, words := range described[side] {
 			if !slices.Contains(described[1-side], words) {
 				fmt.Fprintf(text, "\nIn %c, %s\n", 'A'+side, cell(words))
@@ -73,10 +73,10 @@ func writeViolations(text *strings.Builder, a, b *story) {
 	}
 }
 
-func (s *story) violationsInWords() (all []string) {
+func (s *shownRun) violationsInWords() (all []string) {
 	for _, v := range s.Verdicts {
-		if v.Outcome == checker.Violated {
-			v.Expected = checker.Holds // even an expected violation is described
+		if v.Outcome == verdict.Violated {
+			v.Expected = verdict.Holds // even an expected violation is described
 			b := s.briefOf(v)
 			text := fmt.Sprintf("%s. %s", v.Reason, b)
 			if len(v.Incidents) == 0 { // its one item has the reason
@@ -88,7 +88,7 @@ func (s *story) violationsInWords() (all []string) {
 	return all
 }
 
-func writePartings(text *strings.Builder, a, b *story, partings []Parting) error {
+func writePartings(text *strings.Builder, a, b *shownRun, partings []Parting) error {
 	partings = append(unsharedEvents(a, b), partings...)
 	var identical []string
 	for _, respect := range respects {
@@ -116,7 +116,7 @@ func writePartings(text *strings.Builder, a, b *story, partings []Parting) error
 		"diverged, their random choices differ too.\n")
 	for _, p := range partings {
 		fmt.Fprintf(text, "\n- **%s**, %s\n", words.Seconds(p.At), cell(p.Respect))
-		for side, s := range []*story{a, b} {
+		for side, s := range []*shownRun{a, b} {
 			page := url.URL{Path: filepath.ToSlash(s.Folder.Path(run.ReportFile))}
 			fmt.Fprintf(text, "  - %c: %s [timeline](%s#timeline?at=%.6f)\n",
 				'A'+side, codeSpan([]string{p.A, p.B}[side]), &page, p.At.Seconds())
@@ -175,7 +175,7 @@ func writeDiffering(text *strings.Builder, title string, a, b map[string]string)
 }
 
 // inputs returns what went into a run, by name.
-func (s *story) inputs() map[string]string {
+func (s *shownRun) inputs() map[string]string {
 	r := s.Run
 	all := map[string]string{"seed": s.Seed(), "stage": r.Stage, "profile": r.Profile, "protocol": r.Protocol}
 	all["node"] = "the default" // unless an option names another
@@ -195,7 +195,7 @@ func (s *story) inputs() map[string]string {
 }
 
 // outcomes returns a run's verdicts and key figures, by name.
-func (s *story) outcomes() map[string]string {
+func (s *shownRun) outcomes() map[string]string {
 	all := map[string]string{}
 	for _, v := range s.Verdicts {
 		all[emphasized+string(v.Property)] = string(v.Outcome)
@@ -206,7 +206,7 @@ func (s *story) outcomes() map[string]string {
 	return all
 }
 
-func (s *story) eventCounts() map[string]string {
+func (s *shownRun) eventCounts() map[string]string {
 	counts, texts := map[string]int{}, map[string]string{}
 	for _, e := range s.events {
 		if notable(e.Name) {
@@ -218,7 +218,7 @@ func (s *story) eventCounts() map[string]string {
 }
 
 // lastLists returns each node's last whole list of each service or store.
-func (s *story) lastLists() map[string]model.Record {
+func (s *shownRun) lastLists() map[string]model.Record {
 	last := map[string]model.Record{}
 	for _, o := range s.measured() {
 		call := o.Invoked.Call

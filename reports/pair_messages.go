@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/base/words"
 	"muster/model/run"
+	"muster/model/words"
 )
 
 const (
@@ -112,7 +112,7 @@ func (t transcript) counterpart(u sentMessage, own transcript) (found sentMessag
 
 // compareMessages returns where the decoded messages of two runs diverge, and describes the period that both cover.
 // covered is "" if there is no such period.
-func compareMessages(a, b *story) (partings []Parting, covered string, err error) {
+func compareMessages(a, b *shownRun) (partings []Parting, covered string, err error) {
 	keptA, errA := a.Folder.ReadMessages(a.Run)
 	keptB, errB := b.Folder.ReadMessages(b.Run)
 	from, until := max(keptA.From, keptB.From), min(keptA.Until, keptB.Until)

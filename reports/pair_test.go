@@ -7,13 +7,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker"
+	"muster/checker/verdict"
 	"muster/model/run"
 )
 
 func TestTwoRunsSideBySide(t *testing.T) {
 	before, after := newFixture(1), newFixture(1)
-	before.converge, before.verdicts[3].Outcome = 2*time.Second, checker.Holds
+	before.converge, before.verdicts[3].Outcome = 2*time.Second, verdict.Holds
 	after.converge = time.Hour
 	long := strings.Repeat("é", 500)
 	before.change = func(r *run.Run) { r.Options = map[string]string{"long": long + "before"} }

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/base/words"
 	"muster/model"
 	"muster/model/run"
+	"muster/model/words"
 )
 
 // Parting is a divergence: the first difference between two runs in one respect.
@@ -33,13 +33,13 @@ type act struct {
 // respects lists the aspects in which two runs are compared.
 var respects = []struct {
 	name string
-	acts func(*story) []act
+	acts func(*shownRun) []act
 }{
-	{"faults", (*story).faultActs},
-	{"leadership", (*story).leaderActs},
-	{"node logs", (*story).logActs},
-	{"client requests and responses", (*story).clientActs},
-	{"failed operations", (*story).failureActs},
+	{"faults", (*shownRun).faultActs},
+	{"leadership", (*shownRun).leaderActs},
+	{"node logs", (*shownRun).logActs},
+	{"client requests and responses", (*shownRun).clientActs},
+	{"failed operations", (*shownRun).failureActs},
 }
 
 // firstParting returns the earliest act that differs or is missing in the other run.
@@ -73,8 +73,8 @@ func firstParting(a, b []act) (first Parting, parted bool) {
 }
 
 // unsharedEvents returns the first of each kind of event that one run logs and the other never does.
-func unsharedEvents(a, b *story) (partings []Parting) {
-	for side, both := range [][2]*story{{a, b}, {b, a}} {
+func unsharedEvents(a, b *shownRun) (partings []Parting) {
+	for side, both := range [][2]*shownRun{{a, b}, {b, a}} {
 		known := map[string]bool{run.EventFailpointEnabled: true}
 		for _, e := range both[1].events {
 			known[e.Name] = true
@@ -90,14 +90,14 @@ func unsharedEvents(a, b *story) (partings []Parting) {
 	return partings
 }
 
-func (s *story) faultActs() (acts []act) {
-	for _, injection := range s.plan.Strikes {
+func (s *shownRun) faultActs() (acts []act) {
+	for _, injection := range s.plan.Injections {
 		acts = append(acts, act{at: injection.At, gist: injection.Text})
 	}
 	return acts
 }
 
-func (s *story) leaderActs() (acts []act) {
+func (s *shownRun) leaderActs() (acts []act) {
 	for _, e := range s.events {
 		if e.Name == run.EventRaftState && e.Text("state") == "leader" {
 			acts = append(acts, act{at: e.T, gist: e.Machine + " leads " + termOf(e)})
@@ -107,7 +107,7 @@ func (s *story) leaderActs() (acts []act) {
 }
 
 // logActs omits the enabling of defects, which is the change itself and not its effect.
-func (s *story) logActs() (acts []act) {
+func (s *shownRun) logActs() (acts []act) {
 	for _, e := range s.events {
 		if notable(e.Name) && e.Name != run.EventFailpointEnabled {
 			gist := strings.TrimSpace(e.Machine + " " + e.Name + " " + cmp.Or(e.Text("state"), e.Text("instance")))
@@ -117,14 +117,14 @@ func (s *story) logActs() (acts []act) {
 	return acts
 }
 
-func (s *story) clientActs() (acts []act) {
+func (s *shownRun) clientActs() (acts []act) {
 	for _, o := range s.operations() {
 		acts = append(acts, actOf(o))
 	}
 	return acts
 }
 
-func (s *story) failureActs() (acts []act) {
+func (s *shownRun) failureActs() (acts []act) {
 	for _, o := range s.operations() {
 		if o.Completed.Phase != model.OK {
 			acts = append(acts, actOf(o))

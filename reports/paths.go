@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strings"
 
-	"muster/checker"
-	"muster/internal/base/account"
-	"muster/internal/base/words"
-	"muster/internal/results/brief"
-	"muster/internal/story/opening"
+	"muster/checker/account"
+	"muster/checker/verdict"
+	"muster/model/words"
+	"muster/reports/brief"
+	"muster/reports/opening"
 )
 
 // This file puts the table of paths and sides at the top of a run's results.
@@ -56,7 +56,7 @@ func (r Result) firstScreen(colour bool) string {
 	}
 	var notable []brief.Note
 	for _, v := range r.Verdicts {
-		isMet := v.Objective != nil && v.Outcome == checker.Holds
+		isMet := v.Objective != nil && v.Outcome == verdict.Holds
 		yieldsToFailure := len(b.Items) > 0 && !isMet
 		if yieldsToFailure || isRoutine(v) {
 			continue
@@ -85,7 +85,7 @@ func (r Result) firstScreen(colour bool) string {
 	}
 	lines := b.ScreenWithTable(r.title(), r.table(), rows...)
 	if colour && slices.ContainsFunc(b.Items, brief.Item.Fails) {
-		red := coloured(b.Result(), checker.Verdict{Outcome: checker.Violated, Expected: checker.Holds}, colour)
+		red := coloured(b.Result(), verdict.Verdict{Outcome: verdict.Violated, Expected: verdict.Holds}, colour)
 		lines[0] = strings.Replace(lines[0], ": "+b.Result(), ": "+red, 1)
 	}
 	return strings.Join(lines, "\n") + "\n"
@@ -96,9 +96,9 @@ func (r Result) holding() string {
 	if !r.Judged || r.Unchecked() {
 		return ""
 	}
-	routine := slices.DeleteFunc(slices.Clone(r.Verdicts), func(v checker.Verdict) bool { return !isRoutine(v) })
+	routine := slices.DeleteFunc(slices.Clone(r.Verdicts), func(v verdict.Verdict) bool { return !isRoutine(v) })
 	text := words.Plural(len(routine), "check holds", "checks hold")
-	if v, judged := r.verdict(checker.Linearizable); judged && isRoutine(v) {
+	if v, judged := r.verdict(verdict.Linearizable); judged && isRoutine(v) {
 		text += "; the history is linearizable"
 	}
 	if n := r.unpromised(); n > 0 {

@@ -9,13 +9,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker"
-	"muster/internal/base/account"
+	"muster/checker/account"
+	"muster/checker/measure"
+	"muster/checker/verdict"
 )
 
 func resultWith(table *account.Table) Result {
-	holds := checker.Verdict{Property: checker.Durable, Outcome: checker.Holds, Expected: checker.Holds}
-	return Result{Judged: true, Verdicts: []checker.Verdict{holds}, Figures: checker.Figures{Paths: table}}
+	holds := verdict.Verdict{Property: verdict.Durable, Outcome: verdict.Holds, Expected: verdict.Holds}
+	return Result{Judged: true, Verdicts: []verdict.Verdict{holds}, Figures: measure.Figures{Paths: table}}
 }
 
 func TestSeedsShowTheMedianAndTheWorst(t *testing.T) {

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"muster/internal/base/words"
 	"muster/model/run"
+	"muster/model/words"
 )
 
 // untriedPhases returns how many phases none of the runs has had. It is 0 if their seeds do not choose the phase.

@@ -6,15 +6,15 @@ import (
 	"slices"
 	"time"
 
-	"muster/checker"
-	"muster/internal/base/account"
+	"muster/checker/account"
+	"muster/checker/facts"
 	"muster/model"
 	"muster/model/run"
 	"muster/reports/plots"
 )
 
 // kindName returns a kind's display name: "persistent writes".
-func kindName(kind checker.Kind) string { return kind.Noun() + "s" }
+func kindName(kind facts.Kind) string { return kind.Noun() + "s" }
 
 // outcomeOf returns how an operation ended. A swap that found another value is no sign of trouble.
 func outcomeOf(o *model.Operation) plots.Outcome {
@@ -28,7 +28,7 @@ func outcomeOf(o *model.Operation) plots.Outcome {
 }
 
 // pictures draws every plot for which the folder has data.
-func (s *story) pictures() []plots.Picture {
+func (s *shownRun) pictures() []plots.Picture {
 	var all []plots.Picture
 	if len(s.applications) > 0 {
 		all = append(all, plots.Applications(s.timeline, s.applications))
@@ -67,7 +67,7 @@ func (s *story) pictures() []plots.Picture {
 }
 
 // availability counts the calls of a row per second, and adds the row's outages in the whole cluster.
-func (s *story) availability(row account.Row) plots.Available {
+func (s *shownRun) availability(row account.Row) plots.Available {
 	byStart := map[time.Duration]plots.Second{}
 	for _, o := range s.calls()[row] {
 		start := o.Invoked.T.Truncate(time.Second)
@@ -97,7 +97,7 @@ func (s *story) availability(row account.Row) plots.Available {
 }
 
 // offsets groups the clock samples by machine, in the order of run.json.
-func (s *story) offsets() []plots.Clock {
+func (s *shownRun) offsets() []plots.Clock {
 	var clocks []plots.Clock
 	at := map[string]int{}
 	for _, m := range s.Run.Machines {

@@ -7,9 +7,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker"
-	"muster/internal/base/verdict"
-	"muster/internal/results/regression"
+	"muster/checker/regression"
+	"muster/checker/verdict"
 )
 
 func TestNeverRecoveredIsWorseThanAnyTime(t *testing.T) {
@@ -26,7 +25,7 @@ func TestNeverRecoveredIsWorseThanAnyTime(t *testing.T) {
 		"no longer":     {never, from(900_000, 1, 8), regression.NoWorse, "never recovered (8)"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			holds := VerdictSet{Expected: checker.Holds, Holds: 8}
+			holds := VerdictSet{Expected: verdict.Holds, Holds: 8}
 			comparison, err := Compare(setOf(holds, c.baseline...), setOf(holds, c.current...), CompareOptions{})
 			require.NoError(t, err)
 			require.Equal(t, c.want, comparison.Changes(nil, nil).Outcome)

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"muster/checker"
-	"muster/internal/base/account"
-	stories "muster/internal/story"
+	"muster/checker/account"
+	"muster/checker/facts"
+	stories "muster/checker/story"
 	"muster/model"
 	"muster/model/run"
 )
@@ -42,7 +42,7 @@ type shownRefusals struct {
 }
 
 // refusals returns the refused operations, the most frequent first.
-func (s *story) refusals() shownRefusals {
+func (s *shownRun) refusals() shownRefusals {
 	shown := shownRefusals{Rows: refusalsOf(s.design(), s.measured()), ClientsStay: cutsSpareClients(s.Run, s.plan)}
 	shown.BesideApplications = len(s.applications) > 0
 	for i, row := range shown.Rows {
@@ -62,7 +62,7 @@ func (s *story) refusals() shownRefusals {
 func refusalsOf(design account.Design, operations []*model.Operation) []refusal {
 	type refusalKey struct {
 		node  string
-		kind  checker.Kind
+		kind  facts.Kind
 		phase model.Phase
 		text  string
 	}
@@ -111,7 +111,7 @@ func refusalsOf(design account.Design, operations []*model.Operation) []refusal 
 // of every cut.
 func cutsSpareClients(r run.Run, plan run.Plan) bool {
 	cut := false
-	for _, injection := range plan.Strikes {
+	for _, injection := range plan.Injections {
 		if !injection.Kind.Cuts() || injection.Skipped != "" || injection.Refuted {
 			continue
 		}

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/net/html"
 
-	"muster/internal/base/account"
+	"muster/checker/account"
 	"muster/model"
 	"muster/model/run"
 )
@@ -67,13 +67,13 @@ func TestCutsSpareClients(t *testing.T) {
 		"a cut that was not made": {[]run.Injection{skipped}, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			require.Equal(t, test.want, cutsSpareClients(newFixture(1).run(), run.Plan{Strikes: test.injections}))
+			require.Equal(t, test.want, cutsSpareClients(newFixture(1).run(), run.Plan{Injections: test.injections}))
 		})
 	}
 }
 
 // refusing changes every record of a fixture's history that says how an operation failed, and rewrites the page.
-func refusing(t *testing.T, change func(number int, completed *model.Record)) (*story, *html.Node) {
+func refusing(t *testing.T, change func(number int, completed *model.Record)) (*shownRun, *html.Node) {
 	t.Helper()
 	folder := newFixture(1).write(t, run.Folder(t.TempDir()))
 	history, err := folder.ReadHistory()
@@ -90,7 +90,7 @@ func refusing(t *testing.T, change func(number int, completed *model.Record)) (*
 	require.NoError(t, folder.WriteFile(run.HistoryFile, text.Bytes()))
 	require.NoError(t, WriteRun(t.Context(), folder))
 	_, root := parsePage(t, folder.Path(run.ReportFile))
-	s, err := readStory(t.Context(), folder)
+	s, err := readShownRun(t.Context(), folder)
 	require.NoError(t, err)
 	return s, root
 }

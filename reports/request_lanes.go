@@ -5,15 +5,15 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/base/applications"
-	"muster/internal/base/facts"
+	"muster/checker/applications"
+	"muster/checker/facts"
 	"muster/model"
 	"muster/model/run"
 	"muster/reports/plots"
 )
 
 // withRequestLanes adds a lane after each consumer that got requests. That of consumer1 is named requests1.
-func (s *story) withRequestLanes(lanes []plots.Lane) (all []plots.Lane) {
+func (s *shownRun) withRequestLanes(lanes []plots.Lane) (all []plots.Lane) {
 	request := applicationsOf(s.Run).Request
 	if request == nil {
 		return lanes

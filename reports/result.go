@@ -13,9 +13,12 @@ import (
 	"time"
 
 	"muster/checker"
-	"muster/internal/base/checkout"
-	"muster/internal/results/exit"
+	"muster/checker/exit"
+	"muster/checker/measure"
+	"muster/checker/story"
+	"muster/checker/verdict"
 	"muster/model/run"
+	"muster/registries/checkout"
 )
 
 // Result is the summary of one run.
@@ -24,10 +27,10 @@ type Result struct {
 	Run    run.Run
 	// Verdicts has those on objectives first, and then the order of checker.Properties. An expected property that was
 	// not judged is Undecided.
-	Verdicts []checker.Verdict
-	Figures  checker.Figures
+	Verdicts []verdict.Verdict
+	Figures  measure.Figures
 	// Story describes what happened.
-	Story []checker.Sentence
+	Story []story.Sentence
 	// Judged is false for a run without verdicts.json.
 	Judged bool
 	// Omitted is what the scenario asked for and the run left out, including the faults that were skipped.
@@ -70,7 +73,7 @@ func (r Result) upgraded() Result {
 	if r.Folder == "" {
 		return r
 	}
-	var verdicts []checker.Verdict
+	var verdicts []verdict.Verdict
 	if r.Judged {
 		verdicts = r.Verdicts
 	}
@@ -112,13 +115,13 @@ func ReadIntactResults(folders []run.Folder) ([]Result, error) {
 }
 
 // completed sorts verdicts and adds an Undecided one for every property that was expected but not judged.
-func completed(r run.Run, verdicts []checker.Verdict) []checker.Verdict {
-	byProperty := map[checker.Property]checker.Verdict{}
+func completed(r run.Run, verdicts []verdict.Verdict) []verdict.Verdict {
+	byProperty := map[verdict.Property]verdict.Verdict{}
 	for _, v := range verdicts {
 		byProperty[v.Property] = v
 	}
 	for name, expected := range r.Expect {
-		property := checker.Property(name)
+		property := verdict.Property(name)
 		if _, judged := byProperty[property]; judged {
 			continue
 		}
@@ -129,12 +132,12 @@ func completed(r run.Run, verdicts []checker.Verdict) []checker.Verdict {
 		if r.Interrupted != "" {
 			reason = "the run was interrupted: " + r.Interrupted
 		}
-		byProperty[property] = checker.Verdict{
-			Property: property, Outcome: checker.Undecided, Expected: checker.Outcome(expected), Reason: reason,
+		byProperty[property] = verdict.Verdict{
+			Property: property, Outcome: verdict.Undecided, Expected: verdict.Outcome(expected), Reason: reason,
 			Guarantee: "Not judged.",
 		}
 	}
-	var ordered []checker.Verdict
+	var ordered []verdict.Verdict
 	for _, property := range propertiesIn(byProperty) {
 		ordered = append(ordered, byProperty[property])
 	}
@@ -142,17 +145,17 @@ func completed(r run.Run, verdicts []checker.Verdict) []checker.Verdict {
 }
 
 // propertiesIn returns the properties of a map: the known ones in their order, then others by name.
-func propertiesIn[V any](byProperty map[checker.Property]V) []checker.Property {
+func propertiesIn[V any](byProperty map[verdict.Property]V) []verdict.Property {
 	properties := slices.Sorted(maps.Keys(byProperty))
-	slices.SortStableFunc(properties, func(a, b checker.Property) int { return cmp.Compare(placeOf(a), placeOf(b)) })
+	slices.SortStableFunc(properties, func(a, b verdict.Property) int { return cmp.Compare(placeOf(a), placeOf(b)) })
 	return properties
 }
 
 // verdictOrder has the objectives first, since they are the user's own question.
-var verdictOrder = slices.Concat(checker.ImpactNames(), checker.Properties)
+var verdictOrder = slices.Concat(measure.ImpactNames(), checker.Properties)
 
 // placeOf returns the index of a property or objective in verdictOrder. An unknown one sorts last.
-func placeOf(property checker.Property) int {
+func placeOf(property verdict.Property) int {
 	if at := slices.Index(verdictOrder, property); at >= 0 {
 		return at
 	}
@@ -160,8 +163,8 @@ func placeOf(property checker.Property) int {
 }
 
 // Unexpected returns the verdicts that are not what the scenario expects.
-func (r Result) Unexpected() []checker.Verdict {
-	var unexpected []checker.Verdict
+func (r Result) Unexpected() []verdict.Verdict {
+	var unexpected []verdict.Verdict
 	for _, v := range r.Verdicts {
 		if !v.AsExpected() {
 			unexpected = append(unexpected, v)

@@ -11,18 +11,21 @@ import (
 	"time"
 
 	"muster/checker"
-	"muster/internal/base/words"
-	"muster/internal/results/brief"
-	"muster/internal/story/opening"
+	"muster/checker/measure"
+	"muster/checker/story"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
+	"muster/model/words"
+	"muster/reports/brief"
+	"muster/reports/opening"
 	"muster/reports/plots"
 )
 
 // WriteRun writes report.html and plots/*.svg into a run folder. The page names missing optional files. It fails if the
 // folder is damaged, or if an evidence file is a link that leads out of it.
 func WriteRun(ctx context.Context, folder run.Folder) error {
-	s, err := readStory(ctx, folder)
+	s, err := readShownRun(ctx, folder)
 	if err != nil {
 		return err
 	}
@@ -35,7 +38,7 @@ func WriteRunOf(ctx context.Context, in checker.Input) error {
 	if err != nil {
 		return err
 	}
-	s := &story{Result: result.upgraded(), plan: in.Plan, history: in.History, events: in.Events, delays: in.Delays}
+	s := &shownRun{Result: result.upgraded(), plan: in.Plan, history: in.History, events: in.Events, delays: in.Delays}
 	if err := s.complete(); err != nil {
 		return err
 	}
@@ -43,7 +46,7 @@ func WriteRunOf(ctx context.Context, in checker.Input) error {
 }
 
 // write writes the report and its pictures into the run's folder.
-func (s *story) write(ctx context.Context) error {
+func (s *shownRun) write(ctx context.Context) error {
 	shown, err := s.page()
 	if err != nil {
 		return err
@@ -83,13 +86,13 @@ type runPage struct {
 	Subject         string
 	Headline, Mood  string
 	Explanation     *shownExplanation
-	Summary         []checker.Sentence
+	Summary         []story.Sentence
 	Overviews       []shownOverview // wide, then narrow
 	Addresses       map[string]string
 	Story           []shownParagraph
 	Shown           []shownClause
 	Table           opening.Table
-	MissedRate      *checker.MissedRate
+	MissedRate      *measure.MissedRate
 	Verdicts        []shownVerdict
 	HasObjectives   bool
 	Impacts         []shownImpact
@@ -98,7 +101,7 @@ type runPage struct {
 	Refusals        shownRefusals
 	Pictures        []shownPicture
 	Violations      []violation
-	Strikes         []shownInjection
+	Injections      []shownInjection
 	Delays          shownDelays
 	Members, Events []shownEvent
 	EventsLeftOut   int
@@ -123,18 +126,18 @@ type runPage struct {
 type pair struct{ Name, Value string }
 
 type shownVerdict struct {
-	checker.Verdict
+	verdict.Verdict
 	Evidence []shownEvidence
 	// Stacks is the evidence about the blocked goroutines of applications. It is not in Evidence.
-	Stacks []checker.Evidence
+	Stacks []verdict.Evidence
 	// Routine is set if one line is enough.
 	Routine bool
 }
 
 // shownEvidence is a piece of evidence, and the mark in a picture that it links to; Mark is 0 where it has none.
 type shownEvidence struct {
-	checker.Evidence
-	Property checker.Property
+	verdict.Evidence
+	Property verdict.Property
 	Clock    string
 	Mark     int
 	// Where names operation, node and service, as far as they are known.
@@ -161,7 +164,7 @@ type shownInjection struct {
 	Until string
 }
 
-func (s *story) page() (runPage, error) {
+func (s *shownRun) page() (runPage, error) {
 	p := runPage{
 		Run: s.Run, Figures: keyFigures(s.Figures), Operations: operationsOf(s.Figures), Refusals: s.refusals(),
 		Table: s.table(), Length: s.timeline.Lasted, Identity: s.identity(),
@@ -182,8 +185,8 @@ func (s *story) page() (runPage, error) {
 		p.Pictures = append(p.Pictures, shownPicture{Picture: picture})
 	}
 	s.showVerdicts(&p)
-	for i, injection := range s.plan.Strikes {
-		p.Strikes = append(p.Strikes, shownInjection{injection, s.untilOf(i)})
+	for i, injection := range s.plan.Injections {
+		p.Injections = append(p.Injections, shownInjection{injection, s.untilOf(i)})
 	}
 	p.Delays = showDelays(s.delays)
 	p.Members, p.Events, p.EventsLeftOut = s.tables()
@@ -201,7 +204,7 @@ func (s *story) page() (runPage, error) {
 }
 
 // showVerdicts adds the verdicts to the page and marks each timed piece of evidence in a picture.
-func (s *story) showVerdicts(p *runPage) {
+func (s *shownRun) showVerdicts(p *runPage) {
 	number := 0
 	for _, v := range s.byUrgency() {
 		shown := shownVerdict{Verdict: v, Routine: urgency(v) == routine}
@@ -233,7 +236,7 @@ func (s *story) showVerdicts(p *runPage) {
 }
 
 // pictureOf returns the name of the picture that best shows a property.
-func (s *story) pictureOf(property checker.Property) string {
+func (s *shownRun) pictureOf(property verdict.Property) string {
 	if len(s.applications) > 0 && isShownByApplications(property) {
 		return "applications"
 	}
@@ -241,8 +244,8 @@ func (s *story) pictureOf(property checker.Property) string {
 		return "views"
 	}
 	switch property {
-	case checker.Converged, checker.NoLoss, checker.Kept, checker.Spread, checker.NoGhost, checker.Expiry,
-		checker.Probed:
+	case verdict.Converged, verdict.NoLoss, verdict.Kept, verdict.Spread, verdict.NoGhost, verdict.Expiry,
+		verdict.Probed:
 		return "views"
 	}
 	return "latency"
@@ -261,7 +264,7 @@ func (p *runPage) picture(name string) *shownPicture {
 	return nil
 }
 
-func (s *story) where(e checker.Evidence) string {
+func (s *shownRun) where(e verdict.Evidence) string {
 	var parts []string
 	if e.Client != "" {
 		operation := "client " + e.Client
@@ -282,8 +285,8 @@ func (s *story) where(e checker.Evidence) string {
 }
 
 // untilOf returns when the i-th injected fault ended.
-func (s *story) untilOf(i int) string {
-	injection := s.plan.Strikes[i]
+func (s *shownRun) untilOf(i int) string {
+	injection := s.plan.Injections[i]
 	if injection.Ends() || injection.Skipped != "" {
 		return ""
 	}
@@ -295,7 +298,7 @@ func (s *story) untilOf(i int) string {
 }
 
 // identity returns the rows that identify the run.
-func (s *story) identity() []pair {
+func (s *shownRun) identity() []pair {
 	r := s.Run
 	all := []pair{{"scenario", r.Scenario}, {"seed", fmt.Sprint(r.Seed)}, {"stage", r.Stage}, s.subject()}
 	if r.Protocol != "" {

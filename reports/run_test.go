@@ -120,7 +120,7 @@ func TestRunPageShowsEverything(t *testing.T) {
 		}
 	}
 	faults := textOf(byID(t, root, "faults"))
-	for _, injection := range f.plan().Strikes {
+	for _, injection := range f.plan().Injections {
 		require.Contains(t, faults, injection.Text)
 		require.Contains(t, faults, injection.Evidence)
 		require.Contains(t, faults, injection.Skipped)
@@ -154,7 +154,7 @@ func TestRunPageShowsEverything(t *testing.T) {
 func TestRepeatedEventsShareARow(t *testing.T) {
 	_, _, root := reportOf(t, newFixture(1))
 	rows := elements(byID(t, root, "event-rows"), func(n *html.Node) bool { return n.Data == "tr" })
-	s, err := readStory(t.Context(), newFixture(1).write(t, run.Folder(t.TempDir())))
+	s, err := readShownRun(t.Context(), newFixture(1).write(t, run.Folder(t.TempDir())))
 	require.NoError(t, err)
 	members, events, leftOut := s.tables()
 	require.Zero(t, leftOut)
@@ -189,7 +189,7 @@ func TestPageOfAGoTestSuggestsNoReplayByMuster(t *testing.T) {
 }
 
 func TestPicturesDrawEverySeries(t *testing.T) {
-	s, err := readStory(t.Context(), newFixture(1).write(t, run.Folder(t.TempDir())))
+	s, err := readShownRun(t.Context(), newFixture(1).write(t, run.Folder(t.TempDir())))
 	require.NoError(t, err)
 	series := map[string][]string{}
 	for _, picture := range s.pictures() {
@@ -207,7 +207,7 @@ func TestPicturesDrawEverySeries(t *testing.T) {
 
 func TestViewsCountWhatANodeLacks(t *testing.T) {
 	f := newFixture(1)
-	s, err := readStory(t.Context(), f.write(t, run.Folder(t.TempDir())))
+	s, err := readShownRun(t.Context(), f.write(t, run.Folder(t.TempDir())))
 	require.NoError(t, err)
 	views := s.views()
 	require.Len(t, views, 3)

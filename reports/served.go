@@ -12,7 +12,7 @@ import (
 // ServedRun returns a run's page for muster serve, and writes nothing. Its timeline has buttons that post to the page's
 // own address.
 func ServedRun(ctx context.Context, folder run.Folder) ([]byte, error) {
-	s, err := readStory(ctx, folder)
+	s, err := readShownRun(ctx, folder)
 	if err != nil {
 		return nil, err
 	}

@@ -12,16 +12,16 @@ import (
 	"time"
 
 	"muster/checker"
-	"muster/internal/base/account"
-	"muster/internal/base/facts"
-	"muster/internal/base/records"
+	"muster/checker/account"
+	"muster/checker/facts"
 	"muster/model"
+	"muster/model/records"
 	"muster/model/run"
 	"muster/reports/plots"
 )
 
-// story holds the contents of a run folder.
-type story struct {
+// shownRun holds the contents of a run folder.
+type shownRun struct {
 	Result
 	plan    run.Plan
 	history model.History
@@ -38,9 +38,9 @@ type story struct {
 	names        map[string]string // node names by address
 }
 
-// readStory reads a run folder. It requires run.json, a finished run's plan.json and every file with a checksum. Other
-// files may be missing, but not damaged.
-func readStory(ctx context.Context, folder run.Folder) (*story, error) {
+// readShownRun reads a run folder. It requires run.json, a finished run's plan.json and every file with a checksum.
+// Other files may be missing, but not damaged.
+func readShownRun(ctx context.Context, folder run.Folder) (*shownRun, error) {
 	result, err := ReadResult(folder)
 	if err != nil {
 		return nil, err
@@ -48,7 +48,7 @@ func readStory(ctx context.Context, folder run.Folder) (*story, error) {
 	if err := folder.Intact(result.Run); err != nil {
 		return nil, err
 	}
-	s := &story{Result: result.upgraded()}
+	s := &shownRun{Result: result.upgraded()}
 	if s.plan, err = folder.ReadPlan(); err != nil {
 		return nil, fmt.Errorf("reading a run's plan: %w", err)
 	}
@@ -77,7 +77,7 @@ func readStory(ctx context.Context, folder run.Folder) (*story, error) {
 }
 
 // complete adds what the checkers do not read to a story with its plan, history, events and delays.
-func (s *story) complete() (err error) {
+func (s *shownRun) complete() (err error) {
 	if s.clocks, err = s.Folder.ReadClocks(); err != nil {
 		return fmt.Errorf("reading a run's clocks: %w", err)
 	}
@@ -94,7 +94,7 @@ func (s *story) complete() (err error) {
 }
 
 // operations returns the history's operations, cached.
-func (s *story) operations() []model.Operation {
+func (s *shownRun) operations() []model.Operation {
 	if s.joined == nil {
 		s.joined = s.history.Operations()
 	}
@@ -102,7 +102,7 @@ func (s *story) operations() []model.Operation {
 }
 
 // calls returns the operations that the table counts, by row.
-func (s *story) calls() map[account.Row][]*model.Operation {
+func (s *shownRun) calls() map[account.Row][]*model.Operation {
 	if s.byRow != nil {
 		return s.byRow
 	}
@@ -119,7 +119,7 @@ func (s *story) calls() map[account.Row][]*model.Operation {
 }
 
 // measured returns the operations that the figures count, without the roll calls and what muster cut short.
-func (s *story) measured() []*model.Operation {
+func (s *shownRun) measured() []*model.Operation {
 	if s.counted == nil {
 		operations := s.operations()
 		for i := range operations {
@@ -133,7 +133,7 @@ func (s *story) measured() []*model.Operation {
 }
 
 // keyValue reports whether the run's clients used keys and values, and no services.
-func (s *story) keyValue() bool {
+func (s *shownRun) keyValue() bool {
 	if len(s.applications) > 0 {
 		return false
 	}
@@ -142,7 +142,7 @@ func (s *story) keyValue() bool {
 }
 
 // lasted returns the run's length. For a killed run it is the time of the last record.
-func (s *story) lasted() time.Duration {
+func (s *shownRun) lasted() time.Duration {
 	last := max(s.Run.Lasted, s.history.Header.End)
 	if last > 0 {
 		return last
@@ -157,7 +157,7 @@ func (s *story) lasted() time.Duration {
 }
 
 // nodeNames maps addresses to node names, from run.json and the nodes' logs.
-func (s *story) nodeNames() map[string]string {
+func (s *shownRun) nodeNames() map[string]string {
 	names := map[string]string{}
 	hosts := map[string]int{}
 	for _, m := range s.Run.Machines {
@@ -181,7 +181,7 @@ func (s *story) nodeNames() map[string]string {
 }
 
 // nodeName returns the name of the node at an address, or the address if it is unknown.
-func (s *story) nodeName(address string) string {
+func (s *shownRun) nodeName(address string) string {
 	return cmp.Or(s.names[address], s.names[hostOf(address)], address)
 }
 
@@ -196,7 +196,7 @@ func hostOf(address string) string {
 // windows returns the times in which faults were in force.
 func windows(plan run.Plan, lasted time.Duration) []plots.Window {
 	var all []plots.Window
-	for i, injection := range plan.Strikes {
+	for i, injection := range plan.Injections {
 		if isDrawn(injection) {
 			all = append(all, windowOf(plan, i, lasted))
 		}
@@ -209,12 +209,12 @@ func isDrawn(injection run.Injection) bool { return !injection.Ends() && injecti
 
 // windowOf returns the time in which the i-th injected fault was in force.
 func windowOf(plan run.Plan, i int, lasted time.Duration) plots.Window {
-	injection := plan.Strikes[i]
+	injection := plan.Injections[i]
 	w := plots.Window{
 		From: injection.At, Until: endOf(plan, i, lasted), Label: cmp.Or(injection.Text, string(injection.Kind)),
 		Family: injection.Kind.Family(),
 	}
-	if !injection.Bit {
+	if !injection.HadEffect {
 		w.Label += " (no effect)"
 	} else if injection.Assumed {
 		w.Label += " (assumed)"
@@ -225,11 +225,11 @@ func windowOf(plan run.Plan, i int, lasted time.Duration) plots.Window {
 // endOf returns when the i-th injected fault ended. Without an Until, that is the next fault that undoes it, or the end
 // of the run.
 func endOf(plan run.Plan, i int, lasted time.Duration) time.Duration {
-	injection := plan.Strikes[i]
+	injection := plan.Injections[i]
 	if injection.Until > 0 {
 		return injection.Until
 	}
-	for _, later := range plan.Strikes[i+1:] {
+	for _, later := range plan.Injections[i+1:] {
 		if later.Skipped == "" && undoes(later, injection) {
 			return later.At
 		}

@@ -49,7 +49,7 @@ func TestWindowsEndWhenTheyAreUndone(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			var got [][2]time.Duration
-			for _, w := range windows(run.Plan{Strikes: c.injections}, 9*s) {
+			for _, w := range windows(run.Plan{Injections: c.injections}, 9*s) {
 				got = append(got, [2]time.Duration{w.From, w.Until})
 			}
 			require.Equal(t, c.want, got)
@@ -58,7 +58,7 @@ func TestWindowsEndWhenTheyAreUndone(t *testing.T) {
 }
 
 func TestANodeThatLogsNoStartIsDownUntilItsRestart(t *testing.T) {
-	s := &story{plan: fixture{}.plan(), timeline: plots.Timeline{Lasted: lasted}}
+	s := &shownRun{plan: fixture{}.plan(), timeline: plots.Timeline{Lasted: lasted}}
 	require.ElementsMatch(t, []plots.Stretch{
 		{Until: crashed}, {From: crashed, Until: rebooted, State: plots.Down, Text: "down"},
 		{From: rebooted, Until: lasted},
@@ -67,7 +67,7 @@ func TestANodeThatLogsNoStartIsDownUntilItsRestart(t *testing.T) {
 
 func TestLanesShowANodesHistory(t *testing.T) {
 	f := newFixture(1)
-	s, err := readStory(t.Context(), f.write(t, run.Folder(t.TempDir())))
+	s, err := readShownRun(t.Context(), f.write(t, run.Folder(t.TempDir())))
 	require.NoError(t, err)
 	lanes := s.lanes()
 	at := func(node int, moment time.Duration) plots.Stretch {
@@ -103,14 +103,14 @@ func TestLanesShowANodesHistory(t *testing.T) {
 }
 
 func TestNodesAreKnownByWhateverAddressTheyLog(t *testing.T) {
-	live := &story{Result: Result{Run: run.Run{Machines: []run.Machine{
+	live := &shownRun{Result: Result{Run: run.Run{Machines: []run.Machine{
 		{Name: "n1", Address: "127.0.0.1:8848", Role: "node"}, {Name: "n2", Address: "127.0.0.1:8858", Role: "node"},
 	}}}}
 	live.names = live.nodeNames()
 	require.Equal(t, "n2", live.nodeName("127.0.0.1:8858"))
 	require.Equal(t, "127.0.0.1:9999", live.nodeName("127.0.0.1:9999"), "a host that two nodes share names neither")
 
-	simulated := &story{
+	simulated := &shownRun{
 		Result: Result{
 			Run: run.Run{
 				Machines: []run.Machine{
@@ -124,7 +124,7 @@ func TestNodesAreKnownByWhateverAddressTheyLog(t *testing.T) {
 }
 
 func TestAFollowerIsKnownByItsBelief(t *testing.T) {
-	s := &story{
+	s := &shownRun{
 		Result: Result{Run: run.Run{Machines: []run.Machine{{Name: "n1", Role: "node"}, {Name: "n2", Role: "node"}}}},
 	}
 	s.timeline.Lasted = 10 * time.Second

@@ -9,10 +9,10 @@ import (
 	"strconv"
 	"time"
 
-	"muster/checker"
-	"muster/internal/base/stats"
-	"muster/internal/base/verdict"
+	"muster/checker/measure"
+	"muster/checker/verdict"
 	"muster/model/run"
+	"muster/model/stats"
 )
 
 // study holds runs that differ only in their seeds and in the values of --vary. Without --vary it has no fields, and
@@ -22,7 +22,7 @@ type study struct {
 	fields []string
 	// combinations are sorted by their values.
 	combinations []combination
-	objectives   []checker.Property
+	objectives   []verdict.Property
 }
 
 // combination holds the runs that have the same values, sorted by seed.
@@ -85,7 +85,7 @@ func newStudy(all []group) (s study) {
 		s.fields = append(s.fields, value.Field)
 	}
 	results := s.results()
-	s.objectives = slices.DeleteFunc(checker.ImpactNames(), func(name checker.Property) bool {
+	s.objectives = slices.DeleteFunc(measure.ImpactNames(), func(name verdict.Property) bool {
 		return !slices.ContainsFunc(results, func(r Result) bool {
 			v, _ := r.verdict(name)
 			return v.Objective != nil
@@ -115,13 +115,13 @@ func (s study) varies() bool { return len(s.combinations) > 1 }
 func (s study) severalSeeds() bool { return len(s.results()) > len(s.combinations) }
 
 // mainFigures take the place of the objectives in a scenario that has none.
-var mainFigures = []checker.Property{
+var mainFigures = []verdict.Property{
 	"dead_listed", "live_missing", "change_delay", "write_outage", "read_outage", "failed_calls", "elections",
 }
 
 // columns returns the objectives. If there are none, it returns the main figures that some run measured, and apart
 // from them those that are always 0.
-func (s study) columns() (shown, zero []checker.Property) {
+func (s study) columns() (shown, zero []verdict.Property) {
 	if len(s.objectives) > 0 {
 		return s.objectives, nil
 	}
@@ -168,11 +168,11 @@ func magnitude(text string) (float64, bool) {
 // overSeeds sums up one figure in the runs of a combination.
 type overSeeds struct {
 	// measured is sorted by rank. It lacks the runs that could not measure the figure.
-	measured []checker.Impact
+	measured []verdict.Impact
 	// worstRun has the greatest value, or else is the first run.
 	worstRun Result
 	// objective is nil if the figure has no limit.
-	objective *checker.Objective
+	objective *verdict.Objective
 	// met and missed count runs. In the others, the objective is undecided.
 	runs, met, missed int
 	// unmeasurable is set if the objective is not measurable in some run.
@@ -180,20 +180,20 @@ type overSeeds struct {
 }
 
 // overSeeds sums up the figure with a name.
-func (c combination) overSeeds(name checker.Property) overSeeds {
+func (c combination) overSeeds(name verdict.Property) overSeeds {
 	o := overSeeds{runs: len(c.results), worstRun: c.results[0]}
 	for _, r := range c.results {
-		var measured *checker.Impact
-		if at := slices.IndexFunc(r.Figures.Impacts, func(i checker.Impact) bool { return i.Name == name }); at >= 0 {
+		var measured *verdict.Impact
+		if at := slices.IndexFunc(r.Figures.Impacts, func(i verdict.Impact) bool { return i.Name == name }); at >= 0 {
 			measured = &r.Figures.Impacts[at]
 		}
 		if v, _ := r.verdict(name); v.Objective != nil {
 			o.objective, measured = cmp.Or(o.objective, v.Objective), v.Objective.Measured
-			o.unmeasurable = o.unmeasurable || v.Cause == checker.CauseNotMeasurable
+			o.unmeasurable = o.unmeasurable || v.Cause == verdict.CauseNotMeasurable
 			switch v.Outcome {
-			case checker.Holds:
+			case verdict.Holds:
 				o.met++
-			case checker.Violated:
+			case verdict.Violated:
 				o.missed++
 			}
 		}
@@ -201,7 +201,7 @@ func (c combination) overSeeds(name checker.Property) overSeeds {
 			continue
 		}
 		at, _ := slices.BinarySearchFunc(o.measured, verdict.Rank(*measured),
-			func(i checker.Impact, value float64) int { return cmp.Compare(verdict.Rank(i), value) })
+			func(i verdict.Impact, value float64) int { return cmp.Compare(verdict.Rank(i), value) })
 		if at == len(o.measured) {
 			o.worstRun = r
 		}
@@ -211,14 +211,14 @@ func (c combination) overSeeds(name checker.Property) overSeeds {
 }
 
 // outcome is Holds only if every run met the objective.
-func (o overSeeds) outcome() checker.Outcome {
+func (o overSeeds) outcome() verdict.Outcome {
 	switch {
 	case o.missed > 0:
-		return checker.Violated
+		return verdict.Violated
 	case o.met < o.runs:
-		return checker.Undecided
+		return verdict.Undecided
 	}
-	return checker.Holds
+	return verdict.Holds
 }
 
 // mood returns the CSS class of the outcome, or "" without an objective.
@@ -226,13 +226,13 @@ func (o overSeeds) mood() string {
 	if o.objective == nil {
 		return ""
 	}
-	return mood(checker.Verdict{Outcome: o.outcome(), Expected: checker.Holds})
+	return mood(verdict.Verdict{Outcome: o.outcome(), Expected: verdict.Holds})
 }
 
-func stillGrowing(i checker.Impact) bool { return i.AtLeast }
+func stillGrowing(i verdict.Impact) bool { return i.AtLeast }
 
 // median needs a measured run. It is a lower bound if a value up to the middle is one.
-func (o overSeeds) median() checker.Impact {
+func (o overSeeds) median() verdict.Impact {
 	var values []float64
 	for _, i := range o.measured {
 		values = append(values, verdict.Rank(i))
@@ -244,16 +244,16 @@ func (o overSeeds) median() checker.Impact {
 }
 
 // worst needs a measured run. It is a lower bound if any value is one.
-func (o overSeeds) worst() checker.Impact {
+func (o overSeeds) worst() verdict.Impact {
 	worst := o.measured[len(o.measured)-1]
 	worst.AtLeast = slices.ContainsFunc(o.measured, stillGrowing)
 	return worst
 }
 
 // impactCell formats an impact for a table: "181.0 s", or "≥45.0 s" for a lower bound.
-func impactCell(i checker.Impact) string {
+func impactCell(i verdict.Impact) string {
 	if i.AtLeast && !i.NeverRecovered {
-		return "≥" + checker.FormatImpact(i.Value, i.Unit)
+		return "≥" + verdict.FormatImpact(i.Value, i.Unit)
 	}
 	return i.String()
 }
@@ -293,12 +293,12 @@ func (s study) legend() string {
 }
 
 // limit returns an objective's limit for the head of its column.
-func (s study) limit(name checker.Property) string {
+func (s study) limit(name verdict.Property) string {
 	limits := map[float64]bool{}
 	text := ""
 	for _, c := range s.combinations {
 		if o := c.overSeeds(name).objective; o != nil {
-			limits[o.Limit], text = true, "limit "+checker.FormatImpact(o.Limit, o.Unit)
+			limits[o.Limit], text = true, "limit "+verdict.FormatImpact(o.Limit, o.Unit)
 		}
 	}
 	if len(limits) > 1 {

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"muster/checker"
-	"muster/internal/base/words"
+	"muster/checker/verdict"
 	"muster/model/run"
+	"muster/model/words"
 )
 
 // remark is something other than an objective that speaks against a combination.
@@ -34,14 +34,14 @@ func (c combination) remarks() (all []remark) {
 		for _, v := range r.Verdicts {
 			name, clause := string(v.Property), fmt.Sprintf("%s is %s", v.Property, v.Outcome)
 			switch {
-			case v.Objective != nil, early && v.Outcome == checker.Undecided:
-			case !v.AsExpected() && v.Outcome == checker.Holds:
+			case v.Objective != nil, early && v.Outcome == verdict.Undecided:
+			case !v.AsExpected() && v.Outcome == verdict.Holds:
 				add(symbol(v.Outcome)+"! "+name, name+" holds unexpectedly", mood(v))
 			case !v.AsExpected():
 				add(symbol(v.Outcome)+"! "+name, clause, mood(v))
 			case v.Known:
 				add(symbol(v.Outcome)+" "+name, clause+" (a known failure)", mood(v))
-			case v.Outcome != checker.Holds:
+			case v.Outcome != verdict.Holds:
 				add(symbol(v.Outcome)+" "+name, clause+" (as the scenario allows)", mood(v))
 			}
 		}
@@ -86,10 +86,10 @@ func (c combination) caveat() string {
 }
 
 // unmet returns the objectives that some run of a combination did not meet.
-func (s study) unmet(c combination) []checker.Property {
-	return slices.DeleteFunc(slices.Clone(s.objectives), func(name checker.Property) bool {
+func (s study) unmet(c combination) []verdict.Property {
+	return slices.DeleteFunc(slices.Clone(s.objectives), func(name verdict.Property) bool {
 		o := c.overSeeds(name)
-		return o.outcome() == checker.Holds || o.objective == nil && !c.endedEarly()
+		return o.outcome() == verdict.Holds || o.objective == nil && !c.endedEarly()
 	})
 }
 
@@ -184,7 +184,7 @@ func (s study) valuesOf(field int, some []combination) string {
 // closest says that no combination meets all objectives, and names those with the fewest unmet objectives. Among them
 // it prefers the smallest excess over the limits.
 func (s study) closest() string {
-	worst := map[checker.Property]float64{}
+	worst := map[verdict.Property]float64{}
 	for _, c := range s.combinations {
 		for _, name := range s.objectives {
 			if o := c.overSeeds(name); len(o.measured) > 0 {
@@ -229,7 +229,7 @@ func (s study) shortfall(c combination) string {
 			clauses = append(clauses, fmt.Sprintf("%s %s", name, o.worst()))
 		} else if o.missed > 0 && len(o.measured) > 0 {
 			clauses = append(clauses, fmt.Sprintf("%s reaches %s (limit %s)", name, o.worst(),
-				checker.FormatImpact(o.objective.Limit, o.worst().Unit)))
+				verdict.FormatImpact(o.objective.Limit, o.worst().Unit)))
 		} else {
 			clauses = append(clauses, string(name)+" is undecided")
 		}

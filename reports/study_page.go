@@ -8,9 +8,10 @@ import (
 	"strings"
 	"time"
 
-	"muster/checker"
-	"muster/internal/base/words"
+	"muster/checker/measure"
+	"muster/checker/verdict"
 	"muster/model/run"
+	"muster/model/words"
 	"muster/reports/plots"
 )
 
@@ -99,7 +100,7 @@ func (s study) show(linkOf func(Result) string) shownStudy {
 			row.Remarks = append(row.Remarks, studyCell{r.text(c), r.mood, linkOf(r.first)})
 		}
 		if len(row.Remarks) == 0 {
-			row.Remarks = []studyCell{{symbol(checker.Holds), "good", linkOf(c.results[0])}}
+			row.Remarks = []studyCell{{symbol(verdict.Holds), "good", linkOf(c.results[0])}}
 		}
 		shown.Rows = append(shown.Rows, row)
 	}
@@ -108,7 +109,7 @@ func (s study) show(linkOf func(Result) string) shownStudy {
 
 // picture plots a figure against the first field, with a curve for each value of the second. It returns false if the
 // study has only one combination, or no run measured the figure.
-func (s study) picture(name checker.Property) (_ plots.Picture, drawn bool) {
+func (s study) picture(name verdict.Property) (_ plots.Picture, drawn bool) {
 	measured := combination{results: s.results()}.overSeeds(name).measured
 	if !s.varies() || len(measured) == 0 {
 		return plots.Picture{}, false
@@ -150,6 +151,6 @@ func (s study) picture(name checker.Property) (_ plots.Picture, drawn bool) {
 	}
 	file := anchor(fmt.Sprintf("what-if-%s-%s", studyOf(s.combinations[0].results[0]), name))
 	picture := response.Picture(file, fmt.Sprintf("%s by %s", name, response.Field))
-	picture.Caption = words.Capitalized(checker.ImpactMeaning(name)) + ". " + picture.Caption
+	picture.Caption = words.Capitalized(measure.ImpactMeaning(name)) + ". " + picture.Caption
 	return picture, true
 }

@@ -10,9 +10,8 @@ import (
 	"github.com/jedib0t/go-pretty/v6/table"
 	"github.com/jedib0t/go-pretty/v6/text"
 
-	"muster/checker"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/verdict"
+	"muster/model/words"
 )
 
 // Varies reports whether the results have several values of --vary for one scenario.
@@ -64,9 +63,9 @@ func (s study) table(colour bool) string {
 	if text.LongestLineLen(rows) > tableWidth {
 		rows = s.rows(columns, true, colour)
 	}
-	var hidden []checker.Property
+	var hidden []verdict.Property
 	for at := len(columns) - 1; at >= 0 && text.LongestLineLen(rows) > tableWidth; at-- {
-		if (combination{results: s.results()}).overSeeds(columns[at]).outcome() == checker.Holds {
+		if (combination{results: s.results()}).overSeeds(columns[at]).outcome() == verdict.Holds {
 			hidden, columns = slices.Insert(hidden, 0, columns[at]), slices.Concat(columns[:at], columns[at+1:])
 			rows = s.rows(columns, true, colour)
 		}
@@ -80,7 +79,7 @@ const symbolsLegend = "✓ holds   ✗ violated   ? undecided   ! not what the s
 // valueWidth limits the columns of the varied fields.
 const valueWidth = 22
 
-func (s study) rows(columns []checker.Property, stacked, colour bool) string {
+func (s study) rows(columns []verdict.Property, stacked, colour bool) string {
 	paint := func(cell, mood string) string {
 		if !colour || mood == "" {
 			return cell
@@ -120,7 +119,7 @@ func (s study) rows(columns []checker.Property, stacked, colour bool) string {
 				row = append(row, strings.Join(parts, "\n"))
 			}
 		}
-		remarks := []string{paint(symbol(checker.Holds), "good")}
+		remarks := []string{paint(symbol(verdict.Holds), "good")}
 		for i, r := range c.remarks() {
 			remarks = append(remarks[:i], paint(escaped(r.text(c)), r.mood))
 		}
@@ -143,13 +142,13 @@ func wrapValue(value string) string {
 func (s study) notes() (legend string) {
 	results := slices.Clone(s.results())
 	for i, r := range results {
-		if slices.ContainsFunc(r.Verdicts, func(v checker.Verdict) bool {
-			return v.Objective == nil && (v.Outcome != checker.Holds || !v.AsExpected())
+		if slices.ContainsFunc(r.Verdicts, func(v verdict.Verdict) bool {
+			return v.Objective == nil && (v.Outcome != verdict.Holds || !v.AsExpected())
 		}) {
 			legend = symbolsLegend
 		}
-		results[i].Verdicts = slices.DeleteFunc(slices.Clone(r.Verdicts), func(v checker.Verdict) bool {
-			return v.Objective != nil && v.Outcome == checker.Violated
+		results[i].Verdicts = slices.DeleteFunc(slices.Clone(r.Verdicts), func(v verdict.Verdict) bool {
+			return v.Objective != nil && v.Outcome == verdict.Violated
 		})
 	}
 	return legend + screens(results)
@@ -162,7 +161,7 @@ func (s study) worstMiss() string {
 		highest := -1.0
 		for _, r := range s.results() {
 			for _, v := range r.Verdicts {
-				if v.Property == name && v.Outcome == checker.Violated && v.Objective.Measured != nil &&
+				if v.Property == name && v.Outcome == verdict.Violated && v.Objective.Measured != nil &&
 					verdict.Rank(*v.Objective.Measured) > highest {
 					worst = r
 					highest = verdict.Rank(*v.Objective.Measured)
@@ -181,7 +180,7 @@ func (s study) worstMiss() string {
 const alwaysZero = "hidden because they are 0 in all runs that measure them"
 
 // noteOn names the figures that a table leaves out for a reason. It returns "" if there are none.
-func noteOn(figures []checker.Property, reason string) (note string) {
+func noteOn(figures []verdict.Property, reason string) (note string) {
 	for _, name := range figures {
 		note = cmp.Or(note, reason+":") + " " + string(name) + ","
 	}

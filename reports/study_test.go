@@ -11,8 +11,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"muster/checker"
-	"muster/internal/base/account"
+	"muster/checker/account"
+	"muster/checker/measure"
+	"muster/checker/verdict"
 	"muster/model/run"
 )
 
@@ -30,31 +31,31 @@ func runsWith(values string, deadListed ...float64) (results []Result) {
 		varied.Study, varied.Values = "one", append(varied.Values, run.Value{Field: field, Text: text})
 	}
 	for i, seconds := range deadListed {
-		impact := checker.Impact{Name: "dead_listed", Value: seconds * 1000, Unit: "ms", AtLeast: seconds == growing}
-		v := checker.Verdict{
-			Property: impact.Name, Expected: checker.Holds, Outcome: checker.Undecided, Reason: "raise lasts",
-			Objective: &checker.Objective{Limit: 60_000, Unit: "ms"},
+		impact := verdict.Impact{Name: "dead_listed", Value: seconds * 1000, Unit: "ms", AtLeast: seconds == growing}
+		v := verdict.Verdict{
+			Property: impact.Name, Expected: verdict.Holds, Outcome: verdict.Undecided, Reason: "raise lasts",
+			Objective: &verdict.Objective{Limit: 60_000, Unit: "ms"},
 		}
 		r := Result{
 			Folder: run.Folder(fmt.Sprintf("out/%s-seed%d", values, i+1)), Judged: true,
 			Run: run.Run{Scenario: "lost", Stage: "simulated", Seed: uint64(i + 1), Varied: varied},
 		}
 		if seconds != unmeasured {
-			v.Objective.Measured, r.Figures.Impacts = &impact, []checker.Impact{impact}
+			v.Objective.Measured, r.Figures.Impacts = &impact, []verdict.Impact{impact}
 		}
 		if seconds > 60 {
-			v.Outcome = checker.Violated
+			v.Outcome = verdict.Violated
 		} else if seconds != unmeasured && !impact.AtLeast {
-			v.Outcome = checker.Holds
+			v.Outcome = verdict.Holds
 		}
-		r.Verdicts = []checker.Verdict{{Property: checker.NoLoss, Expected: checker.Holds, Outcome: checker.Holds}, v}
+		r.Verdicts = []verdict.Verdict{{Property: verdict.NoLoss, Expected: verdict.Holds, Outcome: verdict.Holds}, v}
 		results = append(results, r)
 	}
 	return results
 }
 
 // withNoLoss gives the last run another outcome of no-loss.
-func withNoLoss(outcome checker.Outcome, results []Result) []Result {
+func withNoLoss(outcome verdict.Outcome, results []Result) []Result {
 	v := &results[len(results)-1].Verdicts[0]
 	v.Outcome, v.Reason = outcome, "n2 lacked e1"
 	return results
@@ -69,7 +70,7 @@ func whatIf(t *testing.T, results ...[]Result) (table, answer string) {
 
 func TestWhatIfHasARowForEachValue(t *testing.T) {
 	table, _ := whatIf(t, runsWith("lease=2m", 121, 125, 122), runsWith("lease=30s", 31, 33, 32),
-		withNoLoss(checker.Violated, runsWith("lease=5s", 6, 7, 8)), runsWith("lease=1m", 59, 61, unmeasured),
+		withNoLoss(verdict.Violated, runsWith("lease=5s", 6, 7, 8)), runsWith("lease=1m", 59, 61, unmeasured),
 		runsWith("lease=45s", 40, 41, growing))
 	assert.Equal(t, `lost, 15 runs: median / worst value / runs that met the objective
 lease  dead_listed                   properties
@@ -111,11 +112,11 @@ func TestWhatIfSaysWhichValuesMeetAllObjectives(t *testing.T) {
 			runsWith("n=7 p=a", 61), runsWith("n=7 p=b", 1),
 		},
 		met + "n=5; also with n=3, but no-loss is violated": {
-			withNoLoss(checker.Violated, runsWith("n=3", 1, 1)), runsWith("n=5", 1, 1),
+			withNoLoss(verdict.Violated, runsWith("n=3", 1, 1)), runsWith("n=5", 1, 1),
 		},
-		met + "n=3, but no-loss is undecided": {withNoLoss(checker.Undecided, runsWith("n=3", 1)), runsWith("n=5", 61)},
+		met + "n=3, but no-loss is undecided": {withNoLoss(verdict.Undecided, runsWith("n=3", 1)), runsWith("n=5", 61)},
 		none + "the closest is n=5, where dead_listed reaches 70.0 s (limit 60.0 s) and no-loss is violated": {
-			runsWith("n=3", 1, 90), withNoLoss(checker.Violated, runsWith("n=5", 65, 70)), runsWith("n=7", 1, growing),
+			runsWith("n=3", 1, 90), withNoLoss(verdict.Violated, runsWith("n=5", 65, 70)), runsWith("n=7", 1, growing),
 		},
 		none + "with each of them, dead_listed is undecided": {runsWith("n=3", unmeasured), runsWith("n=5", growing)},
 	} {
@@ -129,22 +130,22 @@ func TestWhatIfShowsTheMainFiguresWithoutObjectives(t *testing.T) {
 	for i := range results {
 		r := &results[i]
 		r.Verdicts = r.Verdicts[:1]
-		r.Figures.Impacts = append(r.Figures.Impacts, checker.Impact{Name: "elections", Unit: "count"})
+		r.Figures.Impacts = append(r.Figures.Impacts, verdict.Impact{Name: "elections", Unit: "count"})
 	}
 	table, answer := whatIf(t, results)
 	assert.Regexp(t, `n +dead_listed +properties\n─+\n3 +20.0 s +✓\n5 +70.0 s +✓\nhidden .*: elections\n`, table)
 	assert.Contains(t, answer, "no objectives")
-	assert.Subset(t, checker.ImpactNames(), mainFigures)
+	assert.Subset(t, measure.ImpactNames(), mainFigures)
 }
 
 func TestWhatIfFitsATerminal(t *testing.T) {
 	const field = "nacos.naming.client.expired.time="
 	results := slices.Concat(runsWith(field+"1", 20, 21), runsWith(field+strings.Repeat("9", 300), 70, 71))
 	for i := range results {
-		for _, name := range checker.ImpactNames()[1:] {
-			met := checker.Objective{Limit: 5, Unit: "count", Measured: &checker.Impact{Name: name, Unit: "count"}}
+		for _, name := range measure.ImpactNames()[1:] {
+			met := verdict.Objective{Limit: 5, Unit: "count", Measured: &verdict.Impact{Name: name, Unit: "count"}}
 			results[i].Verdicts = append(results[i].Verdicts,
-				checker.Verdict{Property: name, Expected: checker.Holds, Outcome: checker.Holds, Objective: &met})
+				verdict.Verdict{Property: name, Expected: verdict.Holds, Outcome: verdict.Holds, Objective: &met})
 		}
 	}
 	table, _ := whatIf(t, results)
@@ -247,7 +248,7 @@ func TestManyNotesDoNotCutAMissedObjective(t *testing.T) {
 	r.Verdicts[1].Reason = reason
 	met := r.Verdicts[1]
 	met.Property = "live_missing"
-	met.Outcome = checker.Holds
+	met.Outcome = verdict.Holds
 	r.Verdicts = append(r.Verdicts, met)
 	for i := range 16 {
 		what := fmt.Sprintf("option%d=one value instead of another", i)

@@ -15,7 +15,8 @@ import (
 	"golang.org/x/net/html"
 
 	"muster/checker"
-	"muster/internal/base/account"
+	"muster/checker/account"
+	"muster/checker/verdict"
 	"muster/model/run"
 )
 
@@ -40,11 +41,11 @@ func asExpected(seed uint64) fixture {
 }
 
 func TestTheWidestTablesFitATerminal(t *testing.T) {
-	for _, outcome := range []checker.Outcome{checker.Holds, checker.Violated, checker.Undecided} {
+	for _, outcome := range []verdict.Outcome{verdict.Holds, verdict.Violated, verdict.Undecided} {
 		f := newFixture(999999)
 		f.scenario, f.verdicts = "connections-rolling-restarts", nil
 		for _, property := range checker.Properties {
-			f.verdicts = append(f.verdicts, checker.Verdict{Property: property, Outcome: outcome})
+			f.verdicts = append(f.verdicts, verdict.Verdict{Property: property, Outcome: outcome})
 		}
 		results := resultsOf(t, f, asExpected(1))
 		results[0].Folder = "" // paths are never wrapped
@@ -80,12 +81,12 @@ func TestAPassShowsOnlyWhatTheUserAskedFor(t *testing.T) {
 
 func TestTheIndexListsAnIncidentOnce(t *testing.T) {
 	r := Result{Judged: true}
-	for _, property := range []checker.Property{checker.Durable, checker.AsWritten} {
-		evidence := checker.Evidence{T: time.Second, Node: "n3", Text: "n3 breaks " + string(property)}
-		r.Verdicts = append(r.Verdicts, checker.Verdict{
-			Property: property, Outcome: checker.Violated, Expected: checker.Holds, Cause: checker.CauseStale,
-			Evidence: []checker.Evidence{evidence}, Incidents: []checker.Incident{{
-				Kind: checker.Stuck, Properties: []checker.Property{property}, Viewers: []string{"n3"},
+	for _, property := range []verdict.Property{verdict.Durable, verdict.AsWritten} {
+		evidence := verdict.Evidence{T: time.Second, Node: "n3", Text: "n3 breaks " + string(property)}
+		r.Verdicts = append(r.Verdicts, verdict.Verdict{
+			Property: property, Outcome: verdict.Violated, Expected: verdict.Holds, Cause: verdict.CauseStale,
+			Evidence: []verdict.Evidence{evidence}, Incidents: []verdict.Incident{{
+				Kind: verdict.Stuck, Properties: []verdict.Property{property}, Viewers: []string{"n3"},
 				From: time.Second, To: time.Minute, What: "served old persistent instances", Evidence: evidence,
 			}},
 		})
@@ -99,13 +100,13 @@ func TestTheIndexListsAnIncidentOnce(t *testing.T) {
 }
 
 func TestAnObjectiveIsListedWithItsLimitAndFigure(t *testing.T) {
-	for want, figure := range map[string]*checker.Impact{
+	for want, figure := range map[string]*verdict.Impact{
 		"(limit 2.0 s)":                           nil,
 		"3.0 s (limit 2.0 s)":                     {Value: 3000, Unit: "ms", AtSubscribers: new(2990.0)},
 		"3.0 s (limit 2.0 s; 0 s at subscribers)": {Value: 3000, Unit: "ms", AtSubscribers: new(0.0)},
 	} {
-		objective := &checker.Objective{Limit: 2000, Unit: "ms", Measured: figure}
-		require.Equal(t, want, againstLimit(checker.Verdict{Objective: objective}))
+		objective := &verdict.Objective{Limit: 2000, Unit: "ms", Measured: figure}
+		require.Equal(t, want, againstLimit(verdict.Verdict{Objective: objective}))
 	}
 }
 
@@ -128,7 +129,7 @@ leader-isolated     7    60 s  ✗ local-reads-linearizable: violated, as expect
                                ? expiry: undecided, not required
                                ✓ 2 hold
                    12    60 s  ✗ local-reads`)
-	require.Contains(t, text.String(), "\nconverged: "+meanings[checker.Converged]+"\n")
+	require.Contains(t, text.String(), "\nconverged: "+meanings[verdict.Converged]+"\n")
 	require.Contains(t, text.String(), "\nproperties that hold wherever they were judged: linearizable, durable\n")
 	require.Contains(t, text.String(),
 		"leader-isolated seed 7: FAILED\n\n  violated  n3 lacked 2 instances until the end. At 55.0 s: n3 lists 8 of "+
@@ -405,9 +406,9 @@ func TestRunsThatWereBrokenOnPurposeStandApart(t *testing.T) {
 // Verdicts that are undecided because a run ended early share one reason, which is printed once, with the full path of
 // the log that it names.
 func TestTableOfARunThatEndedEarly(t *testing.T) {
-	verdict := func(property checker.Property, outcome checker.Outcome) checker.Verdict {
-		return checker.Verdict{
-			Property: property, Outcome: outcome, Expected: checker.Holds, Reason: "of " + string(property),
+	v := func(property verdict.Property, outcome verdict.Outcome) verdict.Verdict {
+		return verdict.Verdict{
+			Property: property, Outcome: outcome, Expected: verdict.Holds, Reason: "of " + string(property),
 		}
 	}
 	result := Result{Folder: "out/calm-seed1", Judged: true, Run: run.Run{
@@ -417,20 +418,20 @@ func TestTableOfARunThatEndedEarly(t *testing.T) {
 	const early = "The run ended early: the program on n1 ended: exit status 3 " +
 		"(what it said is in out/calm-seed1/logs/n1.jsonl)."
 	for name, test := range map[string]struct {
-		verdicts []checker.Verdict
+		verdicts []verdict.Verdict
 		want     []string
 		never    string
 	}{
 		"all undecided": {
-			[]checker.Verdict{verdict(checker.Durable, checker.Undecided), verdict(checker.NoLoss, checker.Undecided)},
+			[]verdict.Verdict{v(verdict.Durable, verdict.Undecided), v(verdict.NoLoss, verdict.Undecided)},
 			[]string{early, "calm seed 1: UNDECIDED", "undecided: durable, no-loss (the run ended early)"},
 			"of durable",
 		},
 		"one violated": {
-			[]checker.Verdict{verdict(checker.Durable, checker.Violated), verdict(checker.NoLoss, checker.Undecided)},
+			[]verdict.Verdict{v(verdict.Durable, verdict.Violated), v(verdict.NoLoss, verdict.Undecided)},
 			[]string{early, "calm seed 1: FAILED", "of durable. Violates durable.", "undecided: no-loss"}, "UNDECIDED",
 		},
-		"none undecided": {[]checker.Verdict{verdict(checker.Durable, checker.Holds)}, []string{early}, "undecided: "},
+		"none undecided": {[]verdict.Verdict{v(verdict.Durable, verdict.Holds)}, []string{early}, "undecided: "},
 	} {
 		result.Verdicts = test.verdicts
 		var text strings.Builder
@@ -445,7 +446,7 @@ func TestTableOfARunThatEndedEarly(t *testing.T) {
 
 func TestAFullScreenKeepsItsCaveats(t *testing.T) {
 	r := resultsOf(t, asExpected(7))[0]
-	r.Verdicts[0].Excused = []checker.Excuse{{Tolerance: checker.MemoryOnly, Count: 2, Length: 12 * time.Second}}
+	r.Verdicts[0].Excused = []verdict.Excuse{{Tolerance: verdict.MemoryOnly, Count: 2, Length: 12 * time.Second}}
 	r.Figures.Account.Unobserved = []account.Unobserved{{Nodes: []string{"n3"}, From: time.Second, To: time.Minute}}
 	for i := range 40 {
 		r.Omitted = append(r.Omitted, run.Omission{Kind: run.NotApplied, What: fmt.Sprint("field", i), Why: "no means"})
@@ -458,8 +459,8 @@ func TestAFullScreenKeepsItsCaveats(t *testing.T) {
 
 func TestExcusedRequestsAreNamed(t *testing.T) {
 	r := resultsOf(t, asExpected(7))[0]
-	r.Verdicts = append(r.Verdicts, checker.Verdict{
-		Property: checker.Served, Outcome: checker.Holds, Exempt: []checker.Exemption{
+	r.Verdicts = append(r.Verdicts, verdict.Verdict{
+		Property: verdict.Served, Outcome: verdict.Holds, Exempt: []verdict.Exemption{
 			{Name: "provider-killed", Count: 33, OutsidePlan: 3}, {Name: "consumer-starts", Count: 1, OutsidePlan: 1},
 		},
 	})
@@ -481,8 +482,8 @@ func TestACrowdedScreenLeavesOutTheRowsWithoutTrouble(t *testing.T) {
 		}
 		c.Cells[0].Failed = 2
 	}
-	for _, name := range checker.Tolerances()[:10] {
-		r.Verdicts[0].Excused = append(r.Verdicts[0].Excused, checker.Excuse{Tolerance: name, Length: time.Minute})
+	for _, name := range verdict.Tolerances()[:10] {
+		r.Verdicts[0].Excused = append(r.Verdicts[0].Excused, verdict.Excuse{Tolerance: name, Length: time.Minute})
 	}
 	screen := r.firstScreen(false)
 	require.LessOrEqual(t, strings.Count(screen, "\n"), 15)

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"muster/checker"
+	"muster/checker/measure"
 )
 
 // missing describes the longest absence of live instances at a node or subscriber: "3 at n1 for 12 s".
@@ -18,7 +18,7 @@ func (r Result) missing() string {
 			if impact.Name != "live_missing" || impact.Worst == nil {
 				continue
 			}
-			at := slices.IndexFunc(all, func(m checker.MissingFigures) bool { return m.Node == impact.Worst.Node })
+			at := slices.IndexFunc(all, func(m measure.MissingFigures) bool { return m.Node == impact.Worst.Node })
 			worst = all[max(at, 0)]
 			worst.Longest = impact.Value
 		}

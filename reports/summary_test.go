@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/checker/measure"
 	"muster/model/run"
 )
 
@@ -45,7 +46,7 @@ func TestReportsNameTheRegistryThatRan(t *testing.T) {
 // folder is like those of older builds: it has no table, and its story says nothing about clients.
 func TestTerminalAndPageSayWhatClientsSaw(t *testing.T) {
 	folder := asExpected(1).write(t, run.Folder(t.TempDir()))
-	require.NoError(t, checker.WriteFigures(folder, checker.Figures{Format: 1}))
+	require.NoError(t, checker.WriteFigures(folder, measure.Figures{Format: 1}))
 	result, err := ReadResult(folder)
 	require.NoError(t, err)
 	var terminal strings.Builder

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strconv"
 
-	"muster/checker"
-	"muster/internal/results/knownfile"
+	"muster/checker/knownfile"
+	"muster/checker/verdict"
 	"muster/model/run"
 )
 
@@ -35,14 +35,14 @@ type sweptScenario struct {
 	endedEarly occurrences
 	// endedByKnown counts the other runs that ended early.
 	endedByKnown acceptances
-	verdicts     map[checker.Property]*sweptVerdict
+	verdicts     map[verdict.Property]*sweptVerdict
 	times        map[string]*histogram
 }
 
 // sweptVerdict counts the outcomes of a property.
 type sweptVerdict struct {
-	Property                   checker.Property
-	Expected                   checker.Outcome
+	Property                   verdict.Property
+	Expected                   verdict.Outcome
 	Holds, Violated, Undecided int
 	unexpected                 occurrences
 	// refuted is set if an unexpected outcome was other than Undecided.
@@ -58,11 +58,11 @@ type acceptances struct {
 }
 
 // add counts a run. Its digest has one incident of each known verdict.
-func (a *acceptances) add(r Result, property checker.Property) {
+func (a *acceptances) add(r Result, property verdict.Property) {
 	a.runs++
 	for _, v := range r.Verdicts {
 		if v.Property == property {
-			a.names = slices.AppendSeq(a.names, maps.Keys(knownfile.Count([]checker.Verdict{v})))
+			a.names = slices.AppendSeq(a.names, maps.Keys(knownfile.Count([]verdict.Verdict{v})))
 		}
 	}
 	slices.Sort(a.names)
@@ -93,7 +93,7 @@ func (s *Sweep) Add(d Digest) (fresh []Failure) {
 	if !d.Judged || r.cutShort() {
 		scenario.endedEarly.add(Sighting{d.Lasted, d.Interrupted, r})
 	} else if d.Interrupted != "" {
-		scenario.endedByKnown.add(r, checker.Running)
+		scenario.endedByKnown.add(r, verdict.Running)
 	}
 	for _, v := range r.Verdicts {
 		entryOf(&scenario.verdicts, v.Property).add(r, v)
@@ -105,24 +105,24 @@ func (s *Sweep) Add(d Digest) (fresh []Failure) {
 	return fresh
 }
 
-func (s *sweptVerdict) add(r Result, v checker.Verdict) {
+func (s *sweptVerdict) add(r Result, v verdict.Verdict) {
 	s.Property, s.Expected = v.Property, max(s.Expected, v.Expected) // with some seeds nothing may be expected
 	switch v.Outcome {
-	case checker.Holds:
+	case verdict.Holds:
 		s.Holds++
-	case checker.Violated:
+	case verdict.Violated:
 		s.Violated++
 	default:
 		s.Undecided++
 	}
 	switch {
-	case v.Known && v.Outcome == checker.Undecided:
-		s.known.add(r, checker.Running)
+	case v.Known && v.Outcome == verdict.Undecided:
+		s.known.add(r, verdict.Running)
 	case v.Known:
 		s.known.add(r, v.Property)
 	case !v.AsExpected():
 		s.unexpected.add(r.firstEvidence(v))
-		s.refuted = s.refuted || v.Outcome != checker.Undecided
+		s.refuted = s.refuted || v.Outcome != verdict.Undecided
 	}
 }
 

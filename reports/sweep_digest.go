@@ -4,9 +4,10 @@ import (
 	"slices"
 	"time"
 
-	"muster/checker"
-	"muster/internal/results/knownfile"
-	"muster/internal/results/signature"
+	"muster/checker/facts"
+	"muster/checker/knownfile"
+	"muster/checker/signature"
+	"muster/checker/verdict"
 	"muster/model/run"
 )
 
@@ -32,18 +33,18 @@ type Digest struct {
 // DigestVerdict is a verdict in a Digest. An unexpected one has the time and text of its first evidence, and what
 // its signature needs. The digests of older builds have no Cause or Subject.
 type DigestVerdict struct {
-	Property checker.Property `json:"property"`
-	Outcome  checker.Outcome  `json:"outcome"`
-	Expected checker.Outcome  `json:"expected,omitempty"`
+	Property verdict.Property `json:"property"`
+	Outcome  verdict.Outcome  `json:"outcome"`
+	Expected verdict.Outcome  `json:"expected,omitempty"`
 	T        time.Duration    `json:"t,omitempty"`
 	Says     string           `json:"says,omitempty"`
 	Wording  string           `json:"wording,omitempty"`
-	Cause    checker.Cause    `json:"cause,omitempty"`
+	Cause    verdict.Cause    `json:"cause,omitempty"`
 	Subject  string           `json:"subject,omitempty"`
 	// Incident is the worst kind of incident. Older builds wrote none.
-	Incident checker.IncidentKind `json:"incident,omitempty"`
+	Incident verdict.IncidentKind `json:"incident,omitempty"`
 	// Example is that incident, or the last one of a Known verdict. Older builds wrote neither.
-	Example *checker.Incident `json:"example,omitempty"`
+	Example *verdict.Incident `json:"example,omitempty"`
 	Known   bool              `json:"known,omitempty"`
 }
 
@@ -51,7 +52,7 @@ type DigestVerdict struct {
 var sweptTimes = func() []string {
 	names := []string{"election_ms", "failover_ms", "convergence_ms", "expiry_removed_max_ms"}
 	for _, figure := range []string{"_unavailable_total_ms", "_latency_p99_ms"} {
-		for _, kind := range checker.Kinds {
+		for _, kind := range facts.Kinds {
 			names = append(names, string(kind)+figure)
 		}
 	}
@@ -94,20 +95,20 @@ func (d Digest) Result() Result {
 		Scenario: d.Scenario, Seed: d.Seed, Replay: d.Replay, Lasted: d.Lasted, Interrupted: d.Interrupted, End: d.End,
 	}}
 	for _, short := range d.Verdicts {
-		v := checker.Verdict{
+		v := verdict.Verdict{
 			Property: short.Property, Outcome: short.Outcome, Expected: short.Expected, Known: short.Known,
 		}
 		if !v.AsExpected() {
-			v.Evidence, v.Wording = []checker.Evidence{{T: short.T, Text: short.Says}}, short.Wording
+			v.Evidence, v.Wording = []verdict.Evidence{{T: short.T, Text: short.Says}}, short.Wording
 			v.Cause, v.Subject = short.Cause, short.Subject
 			if short.Incident != "" {
-				v.Incidents = []checker.Incident{
-					{Kind: short.Incident, Properties: []checker.Property{v.Property}, Evidence: v.Evidence[0]},
+				v.Incidents = []verdict.Incident{
+					{Kind: short.Incident, Properties: []verdict.Property{v.Property}, Evidence: v.Evidence[0]},
 				}
 			}
 		}
 		if short.Example != nil {
-			v.Incidents = []checker.Incident{*short.Example}
+			v.Incidents = []verdict.Incident{*short.Example}
 		}
 		r.Verdicts = append(r.Verdicts, v)
 	}

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strconv"
 
-	"muster/internal/base/words"
 	"muster/model/run"
+	"muster/model/words"
 )
 
 // junit returns a suite for each scenario, with a case for each property over all seeds and the distributions as its

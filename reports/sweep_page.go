@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/base/markdown"
-	"muster/internal/base/verdict"
+	"muster/checker/verdict"
+	"muster/model/markdown"
 	"muster/model/run"
 	"muster/reports/plots"
 )

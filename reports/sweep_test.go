@@ -12,7 +12,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker"
+	"muster/checker/measure"
+	"muster/checker/verdict"
 	"muster/model/run"
 	"muster/reports"
 )
@@ -22,16 +23,16 @@ import (
 func sweptFiles(t *testing.T, runs int, order uint64) map[string]string {
 	sum := reports.Sweep{Planned: 1000}
 	for _, seed := range rand.New(rand.NewPCG(order, 0)).Perm(runs) {
-		v := checker.Verdict{Property: checker.Durable, Outcome: checker.Holds, Expected: checker.Holds}
+		v := verdict.Verdict{Property: verdict.Durable, Outcome: verdict.Holds, Expected: verdict.Holds}
 		if seed%100 == 7 {
-			v.Outcome = checker.Violated
+			v.Outcome = verdict.Violated
 			text := fmt.Sprint("lost <write> ", seed)
-			v.Evidence = []checker.Evidence{{T: time.Hour - time.Duration(seed), Text: text}}
+			v.Evidence = []verdict.Evidence{{T: time.Hour - time.Duration(seed), Text: text}}
 		}
 		sum.Add(reports.Result{
 			Run:    run.Run{Scenario: "calm", Protocol: "grpc", Seed: uint64(seed), Replay: fmt.Sprint("again ", seed)},
-			Judged: true, Verdicts: []checker.Verdict{v},
-			Figures: checker.Figures{Failovers: []checker.Failover{{Write: new(float64(seed + 1))}}},
+			Judged: true, Verdicts: []verdict.Verdict{v},
+			Figures: measure.Figures{Failovers: []measure.Failover{{Write: new(float64(seed + 1))}}},
 		}.Digest())
 	}
 	out := t.TempDir()
@@ -88,8 +89,8 @@ func TestASweepGroupsFailuresByCause(t *testing.T) {
 		sum.Add(d)
 	}
 	for _, r := range []reports.Result{
-		failedBy(1, checker.CauseMissing, "a", "lost"), failedBy(2, checker.CauseMissing, "a", "reworded"),
-		failedBy(3, checker.CauseMissing, "b", "lost"),
+		failedBy(1, verdict.CauseMissing, "a", "lost"), failedBy(2, verdict.CauseMissing, "a", "reworded"),
+		failedBy(3, verdict.CauseMissing, "b", "lost"),
 	} {
 		stored, err := json.Marshal(r.Digest())
 		require.NoError(t, err)

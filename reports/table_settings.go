@@ -5,9 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"muster/internal/base/visible"
-	"muster/internal/base/words"
 	"muster/model/run"
+	"muster/model/words"
 )
 
 // takeSettings returns the summary of the runs' settings files for a terminal, and the results without the omissions
@@ -51,7 +50,7 @@ func (o omissions) table() string {
 			label = ""
 		}
 		previous = key.kind
-		text := visible.Line(fmt.Sprintf("%s%s (%s)", names, runs, key.why))
+		text := words.VisibleLine(fmt.Sprintf("%s%s (%s)", names, runs, key.why))
 		for _, line := range words.Wrapped(text, words.Width-margin) {
 			lines, label = append(lines, fmt.Sprintf("%-*s%s", margin, "  "+label, line)), ""
 		}

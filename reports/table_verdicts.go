@@ -10,21 +10,21 @@ import (
 	"github.com/jedib0t/go-pretty/v6/table"
 	"github.com/jedib0t/go-pretty/v6/text"
 
-	"muster/checker"
+	"muster/checker/verdict"
 )
 
 // missingHeading names the figure of Result.missing.
 const missingHeading = "live instances missing"
 
 // againstLimit returns the figure of an objective with its limit: "1.5 s (limit 3.0 s)".
-func againstLimit(v checker.Verdict) string {
-	limit := "limit " + checker.FormatImpact(v.Objective.Limit, v.Objective.Unit)
+func againstLimit(v verdict.Verdict) string {
+	limit := "limit " + verdict.FormatImpact(v.Objective.Limit, v.Objective.Unit)
 	figure := v.Objective.Measured
 	if figure == nil {
 		return "(" + limit + ")"
 	}
 	if at := figure.AtSubscribers; at != nil {
-		if text := checker.FormatImpact(*at, figure.Unit); text != checker.FormatImpact(figure.Value, figure.Unit) {
+		if text := verdict.FormatImpact(*at, figure.Unit); text != verdict.FormatImpact(figure.Value, figure.Unit) {
 			limit += "; " + text + " at subscribers"
 		}
 	}
@@ -32,12 +32,12 @@ func againstLimit(v checker.Verdict) string {
 }
 
 // outcomeText returns a verdict's symbol and word, and says if they are not the bad or good news that they seem.
-func outcomeText(v checker.Verdict) string {
+func outcomeText(v verdict.Verdict) string {
 	word := symbol(v.Outcome) + " " + escaped(v.Word())
 	switch {
-	case v.Outcome == checker.Holds && !v.AsExpected():
+	case v.Outcome == verdict.Holds && !v.AsExpected():
 		return word + ", unexpectedly"
-	case v.Outcome == checker.Holds:
+	case v.Outcome == verdict.Holds:
 		return word
 	case v.Known:
 		return word + ", known"
@@ -50,7 +50,7 @@ func outcomeText(v checker.Verdict) string {
 }
 
 // measuredText returns the figure of an objective, or "".
-func measuredText(v checker.Verdict) string {
+func measuredText(v verdict.Verdict) string {
 	if v.Objective == nil || v.Objective.Measured == nil {
 		return ""
 	}
@@ -61,8 +61,8 @@ func measuredText(v checker.Verdict) string {
 }
 
 // isRoutine reports whether a verdict is counted in a run's row, and not named.
-func isRoutine(v checker.Verdict) bool {
-	return v.Outcome == checker.Holds && v.AsExpected() && v.Objective == nil
+func isRoutine(v verdict.Verdict) bool {
+	return v.Outcome == verdict.Holds && v.AsExpected() && v.Objective == nil
 }
 
 // tabulateVerdicts returns a row for each run, followed by what the named properties guarantee.
@@ -119,7 +119,7 @@ func verdictsCell(r Result, colour bool) string {
 	case len(lines) == 0:
 		count = "all " + count
 	}
-	count = coloured(symbol(checker.Holds)+" "+count, r.Verdicts[slices.IndexFunc(r.Verdicts, isRoutine)], colour)
+	count = coloured(symbol(verdict.Holds)+" "+count, r.Verdicts[slices.IndexFunc(r.Verdicts, isRoutine)], colour)
 	return strings.Join(append(lines, count), "\n")
 }
 

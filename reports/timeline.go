@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"slices"
 
-	"muster/internal/base/words"
 	"muster/model/run"
+	"muster/model/words"
 	"muster/reports/timeline"
 )
 
@@ -19,7 +19,7 @@ const (
 )
 
 // render returns a run's page with the data of its timeline.
-func (s *story) render(shown runPage) ([]byte, error) {
+func (s *shownRun) render(shown runPage) ([]byte, error) {
 	text, err := page("run.html", shown)
 	if err != nil {
 		return nil, err
@@ -53,7 +53,7 @@ const maxOutput = 2000
 
 // withPlainLines adds the output of applications, in order of time. For a Go test, whose programs rarely log events, it
 // also adds the nodes' output that is not an event.
-func (s *story) withPlainLines(log []timeline.Line) ([]timeline.Line, error) {
+func (s *shownRun) withPlainLines(log []timeline.Line) ([]timeline.Line, error) {
 	for _, m := range s.Run.Machines {
 		isNodeOfTest := s.fromTest() && slices.Contains(s.Run.Nodes(), m.Name)
 		if !isNodeOfTest && !m.IsApplication() {

@@ -87,8 +87,8 @@ func TestTimelineInABrowser(t *testing.T) {
 }
 
 // busyStory returns a run of the given number of operations on 200 instances. Half are writes, all different.
-func busyStory(t *testing.T, operations int) *story {
-	s, err := readStory(t.Context(), newFixture(1).write(t, run.Folder(t.TempDir())))
+func busyStory(t *testing.T, operations int) *shownRun {
+	s, err := readShownRun(t.Context(), newFixture(1).write(t, run.Folder(t.TempDir())))
 	require.NoError(t, err)
 	s.history.Records, s.timeline.Lasted = nil, time.Duration(operations)*20*time.Millisecond
 	random := rand.New(rand.NewPCG(1, 1))

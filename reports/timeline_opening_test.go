@@ -13,7 +13,7 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/stretchr/testify/require"
 
-	"muster/checker"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/kv"
 	"muster/model/run"
@@ -26,8 +26,8 @@ func keptInstance(t *testing.T) run.Folder {
 	const ms = time.Millisecond
 	nodes := []string{"n1", "n2", "n3", "n4", "n5", "n6", "n7"}
 	f := newFixture(1)
-	f.verdicts = []checker.Verdict{{Property: checker.Converged, Outcome: checker.Violated}}
-	f.verdicts[0].Evidence = []checker.Evidence{
+	f.verdicts = []verdict.Verdict{{Property: verdict.Converged, Outcome: verdict.Violated}}
+	f.verdicts[0].Evidence = []verdict.Evidence{
 		{T: 27 * time.Second, Text: "n7 lists it", Node: "n7", Service: &orders, Instance: "10.1.0.7:89#DEFAULT"},
 	}
 	f.change = func(r *run.Run) {
@@ -37,9 +37,9 @@ func keptInstance(t *testing.T) run.Folder {
 		}
 	}
 	folder := f.write(t, run.Folder(t.TempDir()))
-	require.NoError(t, folder.WriteJSON(run.PlanFile, run.Plan{Format: run.Format, Strikes: []run.Injection{
-		{At: 2000 * ms, Until: 2000 * ms, Kind: "add-node", Text: "add n7 to the cluster", Bit: true},
-		{At: 59000 * ms, Until: 59100 * ms, Kind: "pause", Text: "pause n2 briefly", Bit: true},
+	require.NoError(t, folder.WriteJSON(run.PlanFile, run.Plan{Format: run.Format, Injections: []run.Injection{
+		{At: 2000 * ms, Until: 2000 * ms, Kind: "add-node", Text: "add n7 to the cluster", HadEffect: true},
+		{At: 59000 * ms, Until: 59100 * ms, Kind: "pause", Text: "pause n2 briefly", HadEffect: true},
 	}}))
 	instance := func(port int) model.Instance {
 		return model.Instance{

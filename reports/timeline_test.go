@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/kv"
 	"muster/model/run"
@@ -26,7 +26,7 @@ func answered(asked, answer model.Record, took time.Duration) []model.Record {
 // on a message from n3. n3 never lists it. In the end c2 writes a key and reads it.
 func droppedInstance(t *testing.T) run.Folder {
 	f := newFixture(1)
-	f.verdicts = []checker.Verdict{{Property: checker.NoLoss, Outcome: checker.Violated, Evidence: []checker.Evidence{
+	f.verdicts = []verdict.Verdict{{Property: verdict.NoLoss, Outcome: verdict.Violated, Evidence: []verdict.Evidence{
 		{T: 30 * time.Second, Text: "n2 lacks it", Service: &orders, Instance: "10.1.0.7:80#DEFAULT"},
 	}}}
 	folder := f.write(t, run.Folder(t.TempDir()))

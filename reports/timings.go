@@ -10,9 +10,9 @@ import (
 
 	"github.com/jedib0t/go-pretty/v6/table"
 
-	"muster/internal/base/words"
 	"muster/model/run"
 	"muster/model/timing"
+	"muster/model/words"
 	"muster/reports/plots"
 )
 

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"strings"
 
-	"muster/internal/base/markdown"
-	"muster/internal/base/words"
+	"muster/model/markdown"
 	"muster/model/timing"
+	"muster/model/words"
 )
 
 // markdown returns the page as text: the summary, a table for each experiment, and the reasons.

@@ -9,16 +9,17 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/checker/verdict"
 	"muster/model/run"
 )
 
 func TestEveryReportSaysThatNoPropertyWasChecked(t *testing.T) {
 	out := t.TempDir()
 	onlyExercised := asExpected(1)
-	onlyExercised.change = func(r *run.Run) { r.Expect = map[string]string{string(checker.Exercised): "holds"} }
+	onlyExercised.change = func(r *run.Run) { r.Expect = map[string]string{string(verdict.Exercised): "holds"} }
 	folders := writeFolders(t, out, onlyExercised, asExpected(2))
 	require.NoError(t, checker.WriteVerdicts(folders[0],
-		[]checker.Verdict{{Property: checker.Exercised, Outcome: checker.Holds, Expected: checker.Holds}}))
+		[]verdict.Verdict{{Property: verdict.Exercised, Outcome: verdict.Holds, Expected: verdict.Holds}}))
 	results, err := ReadResults(folders)
 	require.NoError(t, err)
 	require.True(t, results[0].Unchecked())

@@ -60,7 +60,7 @@ func (l *nodeLists) forget(node int) {
 
 // views replays the observers' lists of ephemeral services. After each answer it counts what every node lists and what
 // it lacks of the union. A node is left out while it does not answer.
-func (s *story) views() []plots.NodeViews {
+func (s *shownRun) views() []plots.NodeViews {
 	type answer struct {
 		*model.Operation
 		node int

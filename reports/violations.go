@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"muster/checker"
+	"muster/checker/verdict"
 )
 
 // embedLimit caps the total bytes of porcupine's pictures in a page. Pictures beyond it are linked.
@@ -17,7 +17,7 @@ const embedLimit = 1_200_000
 
 // violation shows why a history has no valid order.
 type violation struct {
-	Property  checker.Property
+	Property  verdict.Property
 	Conflicts []shownConflict
 	// Pictures are embedded only if there are no Conflicts, as in the folders of older builds.
 	Pictures []porcupinePicture
@@ -32,7 +32,7 @@ type porcupinePicture struct {
 
 // violations returns the conflicts and pictures of the evidence. It follows no link out of the run folder: the folder
 // may come from somebody else, and the page may be passed on.
-func (s *story) violations() ([]violation, error) {
+func (s *shownRun) violations() ([]violation, error) {
 	root, err := os.OpenRoot(string(s.Folder))
 	if err != nil {
 		return nil, err

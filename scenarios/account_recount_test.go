@@ -9,8 +9,9 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"muster/checker"
-	"muster/internal/base/account"
-	"muster/internal/story/claim"
+	"muster/checker/account"
+	"muster/checker/story/claim"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/reports"
 )
@@ -19,8 +20,8 @@ import (
 // objectives, the figures and the story give an outage the same times.
 func (r *records) recountAccount(t *testing.T, result reports.Result) {
 	all := result.Figures.Account.Outages
-	isViolated := slices.ContainsFunc(result.Verdicts, func(v checker.Verdict) bool {
-		return v.Outcome == checker.Violated
+	isViolated := slices.ContainsFunc(result.Verdicts, func(v verdict.Verdict) bool {
+		return v.Outcome == verdict.Violated
 	})
 	for _, o := range all {
 		r.recountOutage(t, o)
@@ -98,7 +99,7 @@ func (r *records) findOmittedOutages(t *testing.T, row account.Row, all []accoun
 
 // isStopped reports whether a fault stopped a machine of the clients during a call.
 func (r *records) isStopped(call model.Operation) bool {
-	for _, s := range r.Plan.Strikes {
+	for _, s := range r.Plan.Injections {
 		ofClients := slices.ContainsFunc(s.Machines, func(name string) bool { return len(r.Run.Clients[name]) > 0 })
 		overlaps := s.At <= call.Completed.T && call.Invoked.T < cmp.Or(s.Until, r.Run.Lasted)
 		if s.Kind.Fault().Stops && ofClients && overlaps {

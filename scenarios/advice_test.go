@@ -15,7 +15,9 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"muster/checker"
-	"muster/internal/testing/slow"
+	"muster/checker/story"
+	"muster/checker/verdict"
+	"muster/model/testing/slow"
 	"muster/scenarios"
 	"muster/sim/trace"
 )
@@ -33,7 +35,7 @@ expect: {}
 `
 
 // edited applies an edit to a scenario file's content.
-func edited(t *testing.T, scenario map[string]any, e checker.Edit) {
+func edited(t *testing.T, scenario map[string]any, e story.Edit) {
 	t.Helper()
 	field, appends := strings.CutSuffix(e.Field, "[]")
 	path := strings.Split(field, ".")
@@ -62,7 +64,7 @@ func edited(t *testing.T, scenario map[string]any, e checker.Edit) {
 
 // adviceCase is a scenario in which a property is undecided.
 type adviceCase struct {
-	property checker.Property
+	property verdict.Property
 	// changes turn decidesLittle into the scenario: "lasts=9s; plan[]={…}".
 	changes string
 	// fields are those that the advice must change, among others. Without any, the property must hold at once.
@@ -70,7 +72,7 @@ type adviceCase struct {
 }
 
 // requireProgress fails if an edit gives a field the value that a file has, or makes a run or its load shorter.
-func requireProgress(t *testing.T, file map[string]any, e checker.Edit) {
+func requireProgress(t *testing.T, file map[string]any, e story.Edit) {
 	t.Helper()
 	var value any = file
 	for key := range strings.SplitSeq(e.Field, ".") {
@@ -93,7 +95,7 @@ func (c adviceCase) follow(t *testing.T, scenario string) (changed []string) {
 	require.NoError(t, yaml.Unmarshal([]byte(scenario), &file))
 	for change := range strings.SplitSeq("expect."+string(c.property)+"=holds; "+c.changes, ";") {
 		if field, value, ok := strings.Cut(strings.TrimSpace(change), "="); ok {
-			edited(t, file, checker.Edit{Field: field, Value: value})
+			edited(t, file, story.Edit{Field: field, Value: value})
 		}
 	}
 	const maxEdits = 10
@@ -108,9 +110,9 @@ func (c adviceCase) follow(t *testing.T, scenario string) (changed []string) {
 		in, expected, err := checker.ReadInput(folder)
 		require.NoError(t, err)
 		verdicts := checker.Judge(t.Context(), in, expected)
-		v := verdicts[slices.IndexFunc(verdicts, func(v checker.Verdict) bool { return v.Property == c.property })]
-		if t.Log(v); v.Outcome != checker.Undecided {
-			require.Equal(t, checker.Holds, v.Outcome)
+		v := verdicts[slices.IndexFunc(verdicts, func(v verdict.Verdict) bool { return v.Property == c.property })]
+		if t.Log(v); v.Outcome != verdict.Undecided {
+			require.Equal(t, verdict.Holds, v.Outcome)
 			return changed
 		}
 		edits := checker.Advise(in, v)
@@ -151,48 +153,48 @@ func followAll(t *testing.T, cases []adviceCase) {
 func TestFollowingAdviceDecidesTheVerdict(t *testing.T) {
 	followAll(t, []adviceCase{
 		// In the other profile, a local read may be half a second old even on one node.
-		{checker.LocalReads, nacos1, "operations_per_second read_share read_modes"},
-		{checker.Converged, "", "ephemeral_clients observe_interval"},
-		{checker.Durable, calling + observed + paused, ""},
-		{checker.Durable, calling + observed + `plan[]={at: 3.001s, fault: {kind: pause, on: [any]}}; lasts=7s`,
+		{verdict.LocalReads, nacos1, "operations_per_second read_share read_modes"},
+		{verdict.Converged, "", "ephemeral_clients observe_interval"},
+		{verdict.Durable, calling + observed + paused, ""},
+		{verdict.Durable, calling + observed + `plan[]={at: 3.001s, fault: {kind: pause, on: [any]}}; lasts=7s`,
 			"plan lasts"},
-		{checker.NoLoss, provider + observed + "lasts=12s", ""},
-		{checker.Exercised, calling + resumed + "load.stop=4s; bounds.min_operations=1", "stop"},
+		{verdict.NoLoss, provider + observed + "lasts=12s", ""},
+		{verdict.Exercised, calling + resumed + "load.stop=4s; bounds.min_operations=1", "stop"},
 	})
 }
 
 func TestFollowingRareAdviceDecidesTheVerdict(t *testing.T) {
 	slow.Test(t, "it makes about seventy short runs")
 	followAll(t, []adviceCase{
-		{checker.Linearizable, calling + ephemeral + "load.persistent_clients=0", "persistent_clients"},
-		{checker.Linearizable, calling + "load.read_share=1; load.read_modes=[local]", "read_share read_modes"},
-		{checker.Linearizable, calling + "load.operations_per_second=0.01", ""},
-		{checker.Durable, calling + observed + "cluster.nodes=3; load.warm_up=1s; lasts=7s; " +
+		{verdict.Linearizable, calling + ephemeral + "load.persistent_clients=0", "persistent_clients"},
+		{verdict.Linearizable, calling + "load.read_share=1; load.read_modes=[local]", "read_share read_modes"},
+		{verdict.Linearizable, calling + "load.operations_per_second=0.01", ""},
+		{verdict.Durable, calling + observed + "cluster.nodes=3; load.warm_up=1s; lasts=7s; " +
 			"plan[]={at: 1.001s, fault: {kind: kill, on: [n1, n2]}}", "plan"},
-		{checker.MonotonicReads, calling + "load.warm_up=20s; lasts=12s", "warm_up"},
-		{checker.Durable, calling + "load.read_share=0; load.observe_interval=1m; lasts=9s", "observe_interval"},
-		{checker.Durable, calling + observed + resumed, ""},
-		{checker.Durable, calling + observed + `plan[]={at: 3.001s, fault: {kind: kill, on: [any]}}; lasts=7s`, "plan"},
-		{checker.Converged, calling + ephemeral + observed + "load.operations_per_second=40; lasts=8s", "stop"},
-		{checker.NoLoss, provider, "observe_interval lasts"},
-		{checker.Kept, ephemeral + observed + "load.protocol=grpc", "protocol"},
-		{checker.Spread, calling + ephemeral + observed, "cluster.nodes plan"},
-		{checker.NoGhost, ephemeral + observed, "leaving stop"},
-		{checker.Expiry, ephemeral + observed, "silences lasts"},
-		{checker.Probed, observed, "servers outages lasts"},
-		{checker.AsWritten, "", "observe_interval"},
-		{checker.Scoped, "", "observe_interval"},
-		{checker.Services, "", "variety.operators"},
-		{checker.Pushed, "", "subscribers"},
-		{checker.NoRepeat, "", "subscribers"},
-		{checker.Available, "", "observe_interval"},
-		{checker.OneLeader, "cluster.nodes=3; lasts=200ms; load.warm_up=100ms", "lasts"},
-		{checker.Released, calling + paused, "plan"},
-		{checker.Exercised, calling + "bounds.min_operations=100", "operations_per_second"},
-		{checker.Exercised, calling + "expect.converged=holds", "ephemeral_clients"},
-		{checker.Exercised, provider, "bounds.min_operations"},
-		{checker.Exercised, calling + "sometimes=[member-down]", "sometimes.member-down"},
-		{checker.Exercised, calling + resumed + "load.warm_up=8s; lasts=12s", "warm_up"},
+		{verdict.MonotonicReads, calling + "load.warm_up=20s; lasts=12s", "warm_up"},
+		{verdict.Durable, calling + "load.read_share=0; load.observe_interval=1m; lasts=9s", "observe_interval"},
+		{verdict.Durable, calling + observed + resumed, ""},
+		{verdict.Durable, calling + observed + `plan[]={at: 3.001s, fault: {kind: kill, on: [any]}}; lasts=7s`, "plan"},
+		{verdict.Converged, calling + ephemeral + observed + "load.operations_per_second=40; lasts=8s", "stop"},
+		{verdict.NoLoss, provider, "observe_interval lasts"},
+		{verdict.Kept, ephemeral + observed + "load.protocol=grpc", "protocol"},
+		{verdict.Spread, calling + ephemeral + observed, "cluster.nodes plan"},
+		{verdict.NoGhost, ephemeral + observed, "leaving stop"},
+		{verdict.Expiry, ephemeral + observed, "silences lasts"},
+		{verdict.Probed, observed, "servers outages lasts"},
+		{verdict.AsWritten, "", "observe_interval"},
+		{verdict.Scoped, "", "observe_interval"},
+		{verdict.Services, "", "variety.operators"},
+		{verdict.Pushed, "", "subscribers"},
+		{verdict.NoRepeat, "", "subscribers"},
+		{verdict.Available, "", "observe_interval"},
+		{verdict.OneLeader, "cluster.nodes=3; lasts=200ms; load.warm_up=100ms", "lasts"},
+		{verdict.Released, calling + paused, "plan"},
+		{verdict.Exercised, calling + "bounds.min_operations=100", "operations_per_second"},
+		{verdict.Exercised, calling + "expect.converged=holds", "ephemeral_clients"},
+		{verdict.Exercised, provider, "bounds.min_operations"},
+		{verdict.Exercised, calling + "sometimes=[member-down]", "sometimes.member-down"},
+		{verdict.Exercised, calling + resumed + "load.warm_up=8s; lasts=12s", "warm_up"},
 	})
 }
 
@@ -240,7 +242,7 @@ func TestFollowingAdviceDecidesARecoveryThatNobodyTried(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			fields := adviceCase{property: checker.Available, changes: changes}.follow(t, failsOver)
+			fields := adviceCase{property: verdict.Available, changes: changes}.follow(t, failsOver)
 			mutex.Lock()
 			defer mutex.Unlock()
 			changed = append(changed, fields...)

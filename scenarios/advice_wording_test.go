@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -19,12 +20,12 @@ func ofLoad(t *testing.T, load model.Load, faults ...run.Injection) checker.Inpu
 	require.NoError(t, err)
 	return checker.Input{
 		Run:     run.Run{Details: details, Lasted: time.Minute, Machines: []run.Machine{{Name: "n1", Role: "node"}}},
-		History: model.History{Header: model.Header{Nodes: []string{"n1"}}}, Plan: run.Plan{Strikes: faults},
+		History: model.History{Header: model.Header{Nodes: []string{"n1"}}}, Plan: run.Plan{Injections: faults},
 	}
 }
 
-func verdictOf(t *testing.T, in checker.Input, property checker.Property) checker.Verdict {
-	return checker.Judge(t.Context(), in, map[checker.Property]checker.Outcome{property: checker.Holds})[0]
+func verdictOf(t *testing.T, in checker.Input, property verdict.Property) verdict.Verdict {
+	return checker.Judge(t.Context(), in, map[verdict.Property]verdict.Outcome{property: verdict.Holds})[0]
 }
 
 func usualLoad() model.Load {
@@ -37,8 +38,8 @@ func usualLoad() model.Load {
 func TestEveryUndecidedVerdictNamesAField(t *testing.T) {
 	for _, property := range checker.Properties {
 		v := verdictOf(t, ofLoad(t, usualLoad()), property)
-		if property == checker.Running {
-			require.NotEqual(t, checker.Undecided, v.Outcome)
+		if property == verdict.Running {
+			require.NotEqual(t, verdict.Undecided, v.Outcome)
 			continue
 		}
 		assert.Regexp(t, `; (to decide it, .*(load\.|lasts|plan|expect|bounds\.)|no change of load, plan or)`,
@@ -52,36 +53,36 @@ func TestEveryUndecidedVerdictNamesAField(t *testing.T) {
 func TestAdviceNamesWhatIsMissing(t *testing.T) {
 	cut := func(until time.Duration) []run.Injection {
 		return []run.Injection{
-			{Kind: run.KindIsolate, At: time.Second, Until: until, Bit: true, Machines: []string{"n1"}},
+			{Kind: run.KindIsolate, At: time.Second, Until: until, HadEffect: true, Machines: []string{"n1"}},
 		}
 	}
 	for _, c := range []struct {
-		property checker.Property
+		property verdict.Property
 		change   func(*model.Load)
 		faults   []run.Injection
 		want     string
 	}{
-		{checker.Linearizable, func(l *model.Load) { l.PersistentClients = 0 }, nil, "set load.persistent_clients"},
-		{checker.Linearizable, func(l *model.Load) { l.ReadShare = 0 }, nil, "set load.read_share to 0.5"},
-		{checker.Durable, func(l *model.Load) { l.ReadShare = 1 }, nil, "set load.read_share to 0.5"},
-		{checker.Durable, func(l *model.Load) { l.OperationsPerSecond = 0 }, nil,
+		{verdict.Linearizable, func(l *model.Load) { l.PersistentClients = 0 }, nil, "set load.persistent_clients"},
+		{verdict.Linearizable, func(l *model.Load) { l.ReadShare = 0 }, nil, "set load.read_share to 0.5"},
+		{verdict.Durable, func(l *model.Load) { l.ReadShare = 1 }, nil, "set load.read_share to 0.5"},
+		{verdict.Durable, func(l *model.Load) { l.OperationsPerSecond = 0 }, nil,
 			"set load.operations_per_second to 10"},
-		{checker.Durable, func(l *model.Load) { l.WarmUp = 40 * time.Second }, nil, "set load.warm_up to 8s"},
-		{checker.Converged, func(l *model.Load) { l.ObserveInterval = 0 }, nil, "set load.observe_interval"},
-		{checker.Converged, func(l *model.Load) { l.ObserveInterval = time.Minute }, nil,
+		{verdict.Durable, func(l *model.Load) { l.WarmUp = 40 * time.Second }, nil, "set load.warm_up to 8s"},
+		{verdict.Converged, func(l *model.Load) { l.ObserveInterval = 0 }, nil, "set load.observe_interval"},
+		{verdict.Converged, func(l *model.Load) { l.ObserveInterval = time.Minute }, nil,
 			"set load.observe_interval to 500ms"},
-		{checker.Converged, func(l *model.Load) { l.Stop = 0 }, nil, "set load.stop"},
-		{checker.Converged, nil, cut(50 * time.Second), "set lasts to 80s"},
-		{checker.Converged, nil, cut(0), "add {at: 6s, fault: {kind: heal}} to plan"},
-		{checker.Kept, func(l *model.Load) { l.Protocol = model.GRPC }, nil, "set load.protocol to http"},
-		{checker.Kept, nil, cut(50 * time.Second), "set lasts to 80s"},
-		{checker.LocalReads, nil, nil, "set load.read_modes to [linearizable, local]"},
-		{checker.Pushed, nil, nil, "set load.subscribers to 1"},
-		{checker.Expiry, nil, nil, "add {client: 1, from: 5s} to load.silences"},
-		{checker.NoGhost, nil, nil, "set load.leaving to 1"},
-		{checker.Probed, nil, nil, "set load.servers to 2"},
-		{checker.Services, nil, nil, "set load.variety.operators"},
-		{checker.Exercised, nil, nil, "set load.operations_per_second to 20"},
+		{verdict.Converged, func(l *model.Load) { l.Stop = 0 }, nil, "set load.stop"},
+		{verdict.Converged, nil, cut(50 * time.Second), "set lasts to 80s"},
+		{verdict.Converged, nil, cut(0), "add {at: 6s, fault: {kind: heal}} to plan"},
+		{verdict.Kept, func(l *model.Load) { l.Protocol = model.GRPC }, nil, "set load.protocol to http"},
+		{verdict.Kept, nil, cut(50 * time.Second), "set lasts to 80s"},
+		{verdict.LocalReads, nil, nil, "set load.read_modes to [linearizable, local]"},
+		{verdict.Pushed, nil, nil, "set load.subscribers to 1"},
+		{verdict.Expiry, nil, nil, "add {client: 1, from: 5s} to load.silences"},
+		{verdict.NoGhost, nil, nil, "set load.leaving to 1"},
+		{verdict.Probed, nil, nil, "set load.servers to 2"},
+		{verdict.Services, nil, nil, "set load.variety.operators"},
+		{verdict.Exercised, nil, nil, "set load.operations_per_second to 20"},
 	} {
 		load := usualLoad()
 		if c.change != nil {
@@ -94,7 +95,7 @@ func TestAdviceNamesWhatIsMissing(t *testing.T) {
 
 // A long run that meets all preconditions, or in which a fault never ends, gains nothing from being longer.
 func TestAdviceAsksForNoLongerRunInVain(t *testing.T) {
-	cut := run.Injection{Kind: run.KindIsolate, At: time.Second, Bit: true, Machines: []string{"n1"}}
+	cut := run.Injection{Kind: run.KindIsolate, At: time.Second, HadEffect: true, Machines: []string{"n1"}}
 	for _, faults := range [][]run.Injection{nil, {cut}} {
 		for _, property := range checker.Properties {
 			in := ofLoad(t, usualLoad(), faults...)

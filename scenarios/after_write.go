@@ -44,7 +44,7 @@ func (e *Execution) awaitWrite(ctx context.Context, from, to, until time.Duratio
 // isWaiting reports whether the next step may still be waiting for a write.
 func (e *Execution) isWaiting(now time.Duration) bool {
 	at, _ := e.Next()
-	step := e.scenario.Plan[len(e.plan.Strikes)]
+	step := e.scenario.Plan[len(e.plan.Injections)]
 	return step.AfterWrite && now <= at+step.Within
 }
 

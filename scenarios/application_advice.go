@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"muster/internal/base/applications"
-	"muster/internal/base/words"
+	"muster/checker/applications"
 	"muster/model/run"
+	"muster/model/words"
 )
 
 // ErrNotStarted is wrapped by the error of a run whose applications never became ready. That is a mistake in their

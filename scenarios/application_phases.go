@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/base/applications"
-	"muster/internal/base/facts"
+	"muster/checker/applications"
+	"muster/checker/facts"
 	"muster/model"
 	"muster/model/run"
 )
@@ -245,14 +245,14 @@ func (e *Execution) phaseIsOver(watch applicationWatch) bool {
 	// By then each node has been polled, or its poll has timed out.
 	staysSettled := now-p.Unsettled >= load.ObserveInterval+load.Timeout
 	hasRecovered := isSettled && watch.hasServed(p.Unsettled, watch.recoveryTime())
-	leasesAreOver := now >= applications.LastChange(e.plan.Strikes)+e.lease()
+	leasesAreOver := now >= applications.LastChange(e.plan.Injections)+e.lease()
 	hasRequest := watch.Applications.Request != nil
 	switch p.Phase {
 	case awaitsRegistry, awaitsProviders, awaitsConsumers:
 		isRight := len(watch.State.Open) == 0 && len(watch.State.Nodes) >= e.scenario.Cluster.Nodes
 		return isRight && watch.allRun() && watch.hasServed(0, watch.streakTime(atStart))
 	case runsPlan: // a longer scenario may be forked at Lasts, so this one must not have moved on by then
-		return len(e.plan.Strikes) == len(e.scenario.Plan) && now > e.scenario.Lasts+e.planDelay()
+		return len(e.plan.Injections) == len(e.scenario.Plan) && now > e.scenario.Lasts+e.planDelay()
 	case awaitsRecovery:
 		hasOutlastedProviders := !hasRequest || leasesAreOver // the handover ends them
 		return staysSettled && hasRecovered && hasOutlastedProviders
@@ -291,7 +291,7 @@ func (e *Execution) isHopeless(watch applicationWatch) bool {
 	if now-e.progress.Since >= 3*bound+e.lease()+watch.Applications.GracePeriod {
 		return true
 	}
-	changed := applications.LastChange(e.plan.Strikes)
+	changed := applications.LastChange(e.plan.Injections)
 	listsAreOverdue := watch.State.Overdue(now, changed, bound)
 	if watch.hasServed(0, watch.recoveryTime()) {
 		return listsAreOverdue

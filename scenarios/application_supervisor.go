@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"muster/checker"
-	"muster/internal/base/applications"
-	"muster/internal/base/facts"
+	"muster/checker/applications"
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/model"
 	"muster/model/run"
 )
@@ -94,7 +94,7 @@ func (p process) stoppedBy(r model.Record) process {
 }
 
 // exited returns the events of an application's exit, and reports whether the run continues.
-func (w *applicationWatch) exited(exit checker.Exit) (events []model.Record, continues bool) {
+func (w *applicationWatch) exited(exit history.Exit) (events []model.Record, continues bool) {
 	at := max(exit.At, w.Latest) // a stage may notice an exit after later records
 	event := w.event(at, exit.Machine, model.ProgramExited)
 	event.Body = exit.Reason
@@ -138,7 +138,7 @@ func (e *Execution) supervise(ctx context.Context) error {
 
 // hasOutlastedRecovery reports whether something that began at a moment has had the time to recover from the plan.
 func (e *Execution) hasOutlastedRecovery(began time.Duration) bool {
-	return e.Now()-max(began, applications.LastChange(e.plan.Strikes)) >= e.scenario.Bounds.OrDefaults().Recover
+	return e.Now()-max(began, applications.LastChange(e.plan.Injections)) >= e.scenario.Bounds.OrDefaults().Recover
 }
 
 // ownStep is the number of each injection that is no step of the plan. Those of the plan are positive.
@@ -147,7 +147,7 @@ const ownStep = -1
 // killOverdue kills the program of a ProgramKilled, and records that event.
 func (e *Execution) killOverdue(ctx context.Context, event model.Record) error {
 	injection := Injection{Number: ownStep, Kind: run.KindKill, Machines: []string{event.Client}}
-	if _, err := e.stage.Strike(ctx, injection); err != nil {
+	if _, err := e.stage.Inject(ctx, injection); err != nil {
 		return fmt.Errorf("at %v: %w", e.Now(), err)
 	}
 	event.T = e.Now()
@@ -180,7 +180,7 @@ func (e *Execution) injectOnStage(ctx context.Context, injection Injection) (at 
 	if recordsFirst {
 		e.recorder.affected(injection, e.Now())
 	}
-	if at, err = e.stage.Strike(ctx, injection); err == nil && !recordsFirst {
+	if at, err = e.stage.Inject(ctx, injection); err == nil && !recordsFirst {
 		e.recorder.affected(injection, e.Now())
 	}
 	return at, err
@@ -221,6 +221,6 @@ func (e *Execution) isReady(watch applicationWatch, provider string) bool {
 
 // isCalm reports whether no fault in force may keep a provider from being listed.
 func (e *Execution) isCalm() bool {
-	calm := applications.Calm(e.run, e.scenario.Applications, e.plan.Strikes)
+	calm := applications.Calm(e.run, e.scenario.Applications, e.plan.Injections)
 	return len(calm) > 0 && calm[len(calm)-1].To == facts.Never
 }

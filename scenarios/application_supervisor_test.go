@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/base/applications"
+	"muster/checker/applications"
 	"muster/model"
 	"muster/model/run"
 )
@@ -21,13 +21,13 @@ func (s *slowKiller) Boot(ctx context.Context, d Deployment, r *Recorder) ([]run
 	return append(machines, d.ApplicationMachines()...), err
 }
 
-func (s *slowKiller) Strike(ctx context.Context, injection Injection) (time.Duration, error) {
+func (s *slowKiller) Inject(ctx context.Context, injection Injection) (time.Duration, error) {
 	if injection.Kind == run.KindKill {
 		prints(s.now+time.Millisecond, "w1", 1,
 			`{"client": "consumer1", "phase": "event", "call": "requested", "error": "EOF"}`).do(&s.fakeStage)
 		s.now += time.Second
 	}
-	return s.fakeStage.Strike(ctx, injection)
+	return s.fakeStage.Inject(ctx, injection)
 }
 
 func TestAKillIsRecordedBeforeARequestMeetsIt(t *testing.T) {

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/base/applications"
-	"muster/internal/base/words"
+	"muster/checker/applications"
 	"muster/model"
 	"muster/model/run"
+	"muster/model/words"
 )
 
 // applicationWatch turns what applications and their observers print into records of the history. It is plain data,

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
-	"muster/checker"
-	"muster/internal/base/applications"
+	"muster/checker/applications"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -121,7 +121,7 @@ func mergedRequest(written, given *model.Request) *model.Request {
 }
 
 // HeartbeatProperties are the properties whose checkers must see the heartbeats of the instances' clients.
-var HeartbeatProperties = []checker.Property{checker.NoLoss, checker.Kept, checker.NoGhost, checker.Expiry}
+var HeartbeatProperties = []verdict.Property{verdict.NoLoss, verdict.Kept, verdict.NoGhost, verdict.Expiry}
 
 // JudgingApplications returns a scenario that has applications with the expectations and the length that suit them.
 // What its file expects of muster's own clients stays, except for HeartbeatProperties.
@@ -131,7 +131,7 @@ func (s Scenario) JudgingApplications() Scenario {
 	}
 	expect := Expect{}
 	for _, property := range s.ofApplications() {
-		expect[property] = checker.Holds
+		expect[property] = verdict.Holds
 	}
 	if !s.IsDefault("expect") {
 		expect = expect.With(s.Expect)
@@ -147,13 +147,13 @@ func (s Scenario) JudgingApplications() Scenario {
 }
 
 // ofApplications returns the properties that judge the scenario's applications.
-func (s Scenario) ofApplications() []checker.Property {
-	a, properties := s.Applications.WithDefaults(), []checker.Property{checker.Listed}
+func (s Scenario) ofApplications() []verdict.Property {
+	a, properties := s.Applications.WithDefaults(), []verdict.Property{verdict.Listed}
 	if a.Consumers > 0 && a.ShowsList() {
-		properties = append(properties, checker.Pushed)
+		properties = append(properties, verdict.Pushed)
 	}
 	if a.Request != nil {
-		properties = append(properties, checker.Served)
+		properties = append(properties, verdict.Served)
 	}
 	return properties
 }

@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"muster/checker"
+	"muster/checker/verdict"
 	"muster/scenarios"
 )
 
@@ -16,8 +16,8 @@ func TestOwnClientPassesTheScenariosForApplications(t *testing.T) {
 			t.Parallel()
 			require.NoError(t, scenario.Validate())
 			verdicts := judged(t, scenario, 1)
-			for _, property := range []checker.Property{checker.Listed, checker.Pushed} {
-				assert.Equal(t, checker.Holds, verdicts[property].Outcome, verdicts[property].String())
+			for _, property := range []verdict.Property{verdict.Listed, verdict.Pushed} {
+				assert.Equal(t, verdict.Holds, verdicts[property].Outcome, verdicts[property].String())
 			}
 		})
 	}

@@ -11,8 +11,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/testing/slow"
+	"muster/checker/verdict"
 	"muster/model"
+	"muster/model/testing/slow"
 	"muster/scenarios"
 	"muster/sim/trace"
 )
@@ -49,7 +50,7 @@ func requireNoHarm(t *testing.T, scenario scenarios.Scenario, seed uint64) {
 	verdicts, figures, err := checker.JudgeFolder(t.Context(), folder)
 	require.NoError(t, err)
 	for _, v := range verdicts {
-		assert.NotEqual(t, checker.Violated, v.Outcome, "%s %v", v, v.Evidence)
+		assert.NotEqual(t, verdict.Violated, v.Outcome, "%s %v", v, v.Evidence)
 	}
 	for _, o := range figures.Operations {
 		assert.Zero(t, o.Failed+o.Unknown, o.Kind)

@@ -5,7 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"muster/checker"
+	"muster/checker/history"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 	"muster/model/spelling"
@@ -42,32 +43,32 @@ func defaultLoad() model.Load {
 
 // expectCorrect holds the verdicts of a correct registry that has a majority in the end.
 var expectCorrect = Expect{
-	checker.Linearizable: checker.Holds,
-	checker.Durable:      checker.Holds,
-	checker.Converged:    checker.Holds,
-	checker.NoLoss:       checker.Holds,
-	checker.NoGhost:      checker.Holds,
-	checker.Expiry:       checker.Holds,
-	checker.Pushed:       checker.Holds,
-	checker.AsWritten:    checker.Holds,
-	checker.Scoped:       checker.Holds,
-	checker.Available:    checker.Holds,
-	checker.Steady:       checker.Holds,
-	checker.Exercised:    checker.Holds,
+	verdict.Linearizable: verdict.Holds,
+	verdict.Durable:      verdict.Holds,
+	verdict.Converged:    verdict.Holds,
+	verdict.NoLoss:       verdict.Holds,
+	verdict.NoGhost:      verdict.Holds,
+	verdict.Expiry:       verdict.Holds,
+	verdict.Pushed:       verdict.Holds,
+	verdict.AsWritten:    verdict.Holds,
+	verdict.Scoped:       verdict.Holds,
+	verdict.Available:    verdict.Holds,
+	verdict.Steady:       verdict.Holds,
+	verdict.Exercised:    verdict.Holds,
 }
 
 // expectKept also demands that live instances stay listed during the faults.
-var expectKept = expectCorrect.With(Expect{checker.Kept: checker.Holds})
+var expectKept = expectCorrect.With(Expect{verdict.Kept: verdict.Holds})
 
 // tightBounds is tighter than the default bounds, so that more of a run's end is judged. Lists of a Nacos 2.5.1 cluster
 // converged 5.6 to 11.2 s after a heal, and were complete 6.2 to 14.8 s after a restart.
-var tightBounds = checker.Bounds{Converge: 15 * time.Second}
+var tightBounds = history.Bounds{Converge: 15 * time.Second}
 
 // Catalog returns all scenarios, in the order in which they are listed and run.
 //
 // To add a scenario, append it to the list of its family, with a Name, a Claim and a Source, and try it with eight
 // seeds. Omitted fields default to three nodes, the usual load and the verdicts of a correct registry. Each part of
-// the claim needs a row in internal/tools/patches/blunt/claims.txt.
+// the claim needs a row in tools/patches/blunt/claims.txt.
 func Catalog() []Scenario {
 	all := slices.Concat(everydayScenarios(), networkScenarios(), clockScenarios(), machineScenarios(), diskScenarios(),
 		clientScenarios(), varietyScenarios(), replicationScenarios(), recoveryScenarios(), incidentScenarios(),
@@ -101,7 +102,7 @@ func withDefaults(s Scenario) Scenario {
 		}
 	}
 	if s = s.scheduled(allTimes); !s.becomesCalm() {
-		s.Expect = s.Expect.Without(checker.Steady)
+		s.Expect = s.Expect.Without(verdict.Steady)
 	}
 	return s.expectingProbes()
 }
@@ -124,7 +125,7 @@ func everydayScenarios() []Scenario {
 			Load:      withManyWriters(defaultLoad()),
 			Plan:      heldFault(Isolate(Leader), Heal()),
 			Bounds:    tightBounds,
-			Sometimes: []checker.Condition{checker.LeaderChanged, checker.WriteRefused, checker.MemberDown},
+			Sometimes: []history.Condition{history.LeaderChanged, history.WriteRefused, history.MemberDown},
 		},
 		{
 			Name: "split",
@@ -137,8 +138,8 @@ func everydayScenarios() []Scenario {
 			Plan:     heldFault(Partition(Side(Leader, Follower), Side(Others)), Heal()),
 			Bounds:   tightBounds,
 			Expect:   expectKept,
-			Sometimes: []checker.Condition{
-				checker.LeaderChanged, checker.WriteRefused, checker.MemberDown, checker.ViewsDiffered,
+			Sometimes: []history.Condition{
+				history.LeaderChanged, history.WriteRefused, history.MemberDown, history.ViewsDiffered,
 			},
 		},
 		{
@@ -151,7 +152,7 @@ func everydayScenarios() []Scenario {
 			Plan:      heldFault(Cut(Leader, Follower), Heal()),
 			Bounds:    tightBounds,
 			Expect:    expectKept,
-			Sometimes: []checker.Condition{checker.MemberDown, checker.WriteRefused},
+			Sometimes: []history.Condition{history.MemberDown, history.WriteRefused},
 		},
 		{
 			Name: "long-isolation",
@@ -162,7 +163,7 @@ func everydayScenarios() []Scenario {
 			Profiles:  bothProfiles,
 			Plan:      heldFault(Isolate(Follower), Heal()),
 			Expect:    expectKept,
-			Sometimes: []checker.Condition{checker.WriteRefused, checker.MemberDown, checker.ViewsDiffered},
+			Sometimes: []history.Condition{history.WriteRefused, history.MemberDown, history.ViewsDiffered},
 		},
 		{
 			Name: "clock-skew",
@@ -180,7 +181,7 @@ func everydayScenarios() []Scenario {
 				At(afterRollCall, ClockReset(Victims)),
 			},
 			Bounds:    tightBounds,
-			Sometimes: []checker.Condition{checker.InstanceExpired},
+			Sometimes: []history.Condition{history.InstanceExpired},
 		},
 		{
 			Name:  "crash-restart",
@@ -190,7 +191,7 @@ func everydayScenarios() []Scenario {
 			Profiles:  bothProfiles,
 			Plan:      oneFault(Crash(Follower), 27*time.Second, Restart(Victims)),
 			Bounds:    tightBounds,
-			Sometimes: []checker.Condition{checker.SnapshotLoaded},
+			Sometimes: []history.Condition{history.SnapshotLoaded},
 		},
 		{
 			Name:      "rolling-restart",
@@ -199,7 +200,7 @@ func everydayScenarios() []Scenario {
 			Profiles:  bothProfiles,
 			Plan:      rolling(run.KindKill, run.KindRestart, 15*time.Second, 3*time.Second),
 			Bounds:    tightBounds,
-			Sometimes: []checker.Condition{checker.LeaderChanged, checker.SnapshotLoaded},
+			Sometimes: []history.Condition{history.LeaderChanged, history.SnapshotLoaded},
 		},
 		{
 			Name: "leader-killed",
@@ -212,7 +213,7 @@ func everydayScenarios() []Scenario {
 			Plan:      heldFault(Kill(Leader), Restart(Victims)),
 			Bounds:    tightBounds,
 			Expect:    expectKept,
-			Sometimes: []checker.Condition{checker.LeaderChanged, checker.MemberDown, checker.SnapshotLoaded},
+			Sometimes: []history.Condition{history.LeaderChanged, history.MemberDown, history.SnapshotLoaded},
 		},
 		{
 			Name: "node-paused",
@@ -226,7 +227,7 @@ func everydayScenarios() []Scenario {
 				Around(28*time.Second, injectWithin, Resume(Victims)),
 			},
 			Bounds:    tightBounds,
-			Sometimes: []checker.Condition{checker.LeaderChanged},
+			Sometimes: []history.Condition{history.LeaderChanged},
 		},
 		{
 			Name: "stale-local-reads",
@@ -238,8 +239,8 @@ func everydayScenarios() []Scenario {
 			Load:      withLocalReads(defaultLoad()),
 			Plan:      oneFault(Isolate(Follower), 36*time.Second, Heal()),
 			Bounds:    tightBounds,
-			Expect:    expectCorrect.With(Expect{checker.LocalReads: checker.Violated}),
-			Sometimes: []checker.Condition{checker.WriteRefused, checker.MemberDown},
+			Expect:    expectCorrect.With(Expect{verdict.LocalReads: verdict.Violated}),
+			Sometimes: []history.Condition{history.WriteRefused, history.MemberDown},
 		},
 		{
 			Name: "silent-clients",
@@ -252,7 +253,7 @@ func everydayScenarios() []Scenario {
 				model.Silence{Client: 1, From: 14 * time.Second},
 				model.Silence{Client: 2, From: 16 * time.Second},
 				model.Silence{Client: 3, From: 15 * time.Second, For: 21 * time.Second}),
-			Sometimes: []checker.Condition{checker.InstanceExpired},
+			Sometimes: []history.Condition{history.InstanceExpired},
 		},
 	}
 }

@@ -3,7 +3,7 @@ package scenarios
 import (
 	"time"
 
-	"muster/checker"
+	"muster/checker/verdict"
 	"muster/model"
 )
 
@@ -87,7 +87,7 @@ func ApplicationCatalog() []Scenario {
 			scenario.Load = witnessLoad()
 		}
 		scenario.Profiles, scenario.Applications = bothProfiles, model.Applications{Service: standInService}
-		scenario.Expect = Expect{checker.Listed: checker.Holds}
+		scenario.Expect = Expect{verdict.Listed: verdict.Holds}
 		all[i] = withDefaults(scenario).JudgingApplications()
 	}
 	return all

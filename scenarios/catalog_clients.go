@@ -3,7 +3,8 @@ package scenarios
 import (
 	"time"
 
-	"muster/checker"
+	"muster/checker/history"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -28,7 +29,7 @@ func clientScenarios() []Scenario {
 			Load:      public,
 			Plan:      heldFault(Kill(Leader), Restart(Victims)),
 			Bounds:    tightBounds,
-			Sometimes: []checker.Condition{checker.LeaderChanged, checker.MemberDown},
+			Sometimes: []history.Condition{history.LeaderChanged, history.MemberDown},
 		},
 		over(Scenario{
 			Name: "connections-silent",
@@ -47,7 +48,7 @@ func clientScenarios() []Scenario {
 				model.Silence{Client: 5, From: 36 * time.Second},
 				model.Silence{Client: 6, From: 10 * time.Second, For: 22500 * time.Millisecond},
 				model.Silence{Client: 6, From: 36 * time.Second}),
-			Sometimes: []checker.Condition{checker.InstanceExpired},
+			Sometimes: []history.Condition{history.InstanceExpired},
 		}),
 		over(withEpisodes(Scenario{
 			Name: "connections-move",
@@ -57,7 +58,7 @@ func clientScenarios() []Scenario {
 				"some were never registered again.",
 			Plan:      heldFault(Kill(Follower), Restart(Victims)),
 			Bounds:    tightBounds,
-			Sometimes: []checker.Condition{checker.MemberDown, checker.SnapshotLoaded},
+			Sometimes: []history.Condition{history.MemberDown, history.SnapshotLoaded},
 		}, Episode{SetUp: ClockFrozen, Trigger: LeaderCutOff, Lasts: 70 * time.Second})),
 		over(withEpisodes(Scenario{
 			Name: "connections-rolling-restart",
@@ -67,7 +68,7 @@ func clientScenarios() []Scenario {
 				"services; #6384, #7219: clients that did not reconnect.",
 			Plan:      rolling(run.KindKill, run.KindRestart, 15*time.Second, 3*time.Second),
 			Bounds:    tightBounds,
-			Sometimes: []checker.Condition{checker.LeaderChanged, checker.SnapshotLoaded},
+			Sometimes: []history.Condition{history.LeaderChanged, history.SnapshotLoaded},
 		}, cross([]SetUp{AbsentNode}, MajorityRestarted)...)),
 		over(Scenario{
 			Name: "clients-cut-off",
@@ -77,9 +78,9 @@ func clientScenarios() []Scenario {
 				"reconnects but registers nothing.",
 			Plan: oneFault(Isolate(Clients), 50*time.Second, Heal()),
 			// TCP may deliver a sign of life as long after the heal as the cut has lasted, so no later expiry is due.
-			Expect:    expectCorrect.Without(checker.Expiry),
+			Expect:    expectCorrect.Without(verdict.Expiry),
 			Bounds:    tightBounds,
-			Sometimes: []checker.Condition{checker.InstanceExpired},
+			Sometimes: []history.Condition{history.InstanceExpired},
 		}),
 		{
 			Name: "servers-die",
@@ -92,7 +93,7 @@ func clientScenarios() []Scenario {
 				model.Outage{Server: 1, From: 14 * time.Second, For: 14 * time.Second},
 				model.Outage{Server: 2, From: 30 * time.Second, For: 14 * time.Second},
 				model.Outage{Server: 3, From: 50 * time.Second}),
-			Expect: expectCorrect.With(Expect{checker.Probed: checker.Holds}),
+			Expect: expectCorrect.With(Expect{verdict.Probed: verdict.Holds}),
 		},
 		{
 			Name:   "pushes-over-udp",

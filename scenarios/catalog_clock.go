@@ -3,7 +3,7 @@ package scenarios
 import (
 	"time"
 
-	"muster/checker"
+	"muster/checker/history"
 	"muster/model"
 )
 
@@ -29,7 +29,7 @@ func clockScenarios() []Scenario {
 				At(afterRollCall, ClockReset(Victims)),
 			},
 			Bounds:    tightBounds,
-			Sometimes: []checker.Condition{checker.InstanceExpired},
+			Sometimes: []history.Condition{history.InstanceExpired},
 		}, cross(wrongClocks, LeaderCutOff, LeaderKilled)...),
 		{
 			Name:  "drift-then-partition",
@@ -43,7 +43,7 @@ func clockScenarios() []Scenario {
 				Around(LongQuiet, injectWithin, Isolate(Leader)),
 				At(afterRollCall, Heal()),
 			},
-			Sometimes: []checker.Condition{checker.LeaderChanged, checker.MemberDown},
+			Sometimes: []history.Condition{history.LeaderChanged, history.MemberDown},
 		},
 	}
 }

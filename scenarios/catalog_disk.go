@@ -3,7 +3,7 @@ package scenarios
 import (
 	"time"
 
-	"muster/checker"
+	"muster/checker/verdict"
 	"muster/model"
 )
 
@@ -92,8 +92,8 @@ func diskScenarios() []Scenario {
 			},
 			Bounds: tightBounds,
 			Expect: expectCorrect.
-				With(Expect{checker.Linearizable: checker.Violated, checker.Durable: checker.Violated}).
-				Without(checker.AsWritten),
+				With(Expect{verdict.Linearizable: verdict.Violated, verdict.Durable: verdict.Violated}).
+				Without(verdict.AsWritten),
 		},
 		{
 			Name:  "bit-rot",

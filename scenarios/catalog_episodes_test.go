@@ -25,6 +25,6 @@ func TestALiveRunClaimsOnlyWhatItInjects(t *testing.T) {
 		require.Equal(t, claim, ran.Claim, refused)
 		plan, err := folder.ReadPlan()
 		require.NoError(t, err)
-		require.Len(t, plan.Strikes, len(storm.Plan))
+		require.Len(t, plan.Injections, len(storm.Plan))
 	}
 }

@@ -3,7 +3,8 @@ package scenarios
 import (
 	"time"
 
-	"muster/checker"
+	"muster/checker/history"
+	"muster/checker/verdict"
 )
 
 // incidentScenarios returns the scenarios of mistakes and losses in operation.
@@ -11,7 +12,7 @@ func incidentScenarios() []Scenario {
 	// A light load keeps these runs cheap. They depend on the order of the faults, not on races with requests.
 	load := defaultLoad()
 	load.OperationsPerSecond, load.ObserveInterval = 12, time.Second
-	lost := Expect{checker.Linearizable: checker.Violated, checker.Durable: checker.Violated}
+	lost := Expect{verdict.Linearizable: verdict.Violated, verdict.Durable: verdict.Violated}
 	return []Scenario{
 		{
 			Name:  "two-survivors",
@@ -20,7 +21,7 @@ func incidentScenarios() []Scenario {
 				"Distro hands the dead node's clients to the others.",
 			Load:      load,
 			Plan:      Plan{Around(injectFrom, injectWithin, Crash(Leader))},
-			Sometimes: []checker.Condition{checker.LeaderChanged, checker.MemberDown},
+			Sometimes: []history.Condition{history.LeaderChanged, history.MemberDown},
 		},
 		{
 			Name: "rejoin-after-wipe",
@@ -31,7 +32,7 @@ func incidentScenarios() []Scenario {
 			Load:      load,
 			Plan:      oneFault(WipeDisk(Leader), 22*time.Second, Restart(Victims)),
 			Bounds:    tightBounds,
-			Sometimes: []checker.Condition{checker.LeaderChanged, checker.SnapshotLoaded},
+			Sometimes: []history.Condition{history.LeaderChanged, history.SnapshotLoaded},
 		},
 		{
 			Name: "follower-from-backup",
@@ -62,7 +63,7 @@ func incidentScenarios() []Scenario {
 				At(27*time.Second, Restart(Node(2))),
 			},
 			Bounds: tightBounds,
-			Expect: lost.With(Expect{checker.Exercised: checker.Holds}),
+			Expect: lost.With(Expect{verdict.Exercised: verdict.Holds}),
 		},
 		{
 			Name: "list-of-one",
@@ -87,7 +88,7 @@ func incidentScenarios() []Scenario {
 				At(28*time.Second, RightMembers(Victims)),
 			},
 			Bounds: tightBounds,
-			Expect: lost.With(Expect{checker.Converged: checker.Holds, checker.Exercised: checker.Holds}),
+			Expect: lost.With(Expect{verdict.Converged: verdict.Holds, verdict.Exercised: verdict.Holds}),
 		},
 		{
 			Name: "move-behind-stale-dns",
@@ -112,8 +113,8 @@ func incidentScenarios() []Scenario {
 			Load:      withLocalReads(load),
 			Plan:      oneFault(BlindBalancer(Follower), 30*time.Second, Heal()),
 			Bounds:    tightBounds,
-			Expect:    expectCorrect.With(Expect{checker.LocalReads: checker.Violated}),
-			Sometimes: []checker.Condition{checker.WriteRefused},
+			Expect:    expectCorrect.With(Expect{verdict.LocalReads: verdict.Violated}),
+			Sometimes: []history.Condition{history.WriteRefused},
 		},
 	}
 }

@@ -4,7 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"muster/checker"
+	"muster/checker/history"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -36,7 +37,7 @@ func machineScenarios() []Scenario {
 				"services when several nodes restart.",
 			Plan:      rolling(run.KindTerminate, run.KindUpgrade, 14*time.Second, 4*time.Second),
 			Bounds:    tightBounds,
-			Sometimes: []checker.Condition{checker.LeaderChanged, checker.SnapshotLoaded},
+			Sometimes: []history.Condition{history.LeaderChanged, history.SnapshotLoaded},
 		},
 		{
 			Name: "moved-node",
@@ -46,7 +47,7 @@ func machineScenarios() []Scenario {
 				"a node whose address changed needs its protocol folder deleted before it finds its group again.",
 			Plan:      oneFault(Kill(Follower), 22*time.Second, Move(Victims)),
 			Bounds:    tightBounds,
-			Sometimes: []checker.Condition{checker.SnapshotLoaded},
+			Sometimes: []history.Condition{history.SnapshotLoaded},
 		},
 		{
 			Name: "members-change",
@@ -60,7 +61,7 @@ func machineScenarios() []Scenario {
 				Around(30*time.Second, injectWithin, RemoveNode(Leader)),
 			},
 			Bounds:    tightBounds,
-			Sometimes: []checker.Condition{checker.LeaderChanged, checker.SnapshotLoaded},
+			Sometimes: []history.Condition{history.LeaderChanged, history.SnapshotLoaded},
 		},
 		{
 			Name: "unlisted-node",
@@ -90,7 +91,7 @@ func machineScenarios() []Scenario {
 				At(71*time.Second, Restart(Victims)),
 			},
 			Bounds:    tightBounds,
-			Sometimes: []checker.Condition{checker.LeaderChanged, checker.SnapshotLoaded},
+			Sometimes: []history.Condition{history.LeaderChanged, history.SnapshotLoaded},
 		},
 		{
 			Name:  "starved-leader",
@@ -115,7 +116,7 @@ func machineScenarios() []Scenario {
 				At(32*time.Second, PreemptOff(Victims)),
 			},
 			Bounds: tightBounds,
-			Expect: expectCorrect.With(Expect{checker.Unblocked: checker.Holds}),
+			Expect: expectCorrect.With(Expect{verdict.Unblocked: verdict.Holds}),
 		},
 		withEpisodes(Scenario{
 			Name: "power-cut",
@@ -128,7 +129,7 @@ func machineScenarios() []Scenario {
 				At(22*time.Second, Restart(Victims)),
 			},
 			Bounds:    tightBounds,
-			Sometimes: []checker.Condition{checker.WriteRefused},
+			Sometimes: []history.Condition{history.WriteRefused},
 		}, cross(beforeRestarts, PowerFailure)...),
 		withEpisodes(Scenario{
 			Name: "all-restarted",
@@ -139,7 +140,7 @@ func machineScenarios() []Scenario {
 				"or an operator who restarts a cluster that is stuck.",
 			Plan:      oneFault(Kill(Leader, Others), 22*time.Second, Restart(Victims)),
 			Bounds:    tightBounds,
-			Sometimes: []checker.Condition{checker.WriteRefused},
+			Sometimes: []history.Condition{history.WriteRefused},
 		}, restarts...),
 		{
 			Name:    "minority-down",
@@ -152,8 +153,8 @@ func machineScenarios() []Scenario {
 			},
 			Plan: Plan{Around(injectFrom, injectWithin, Pause(Follower, Follower))},
 			// A Nacos 2.5.1 cluster listed a change everywhere within 2 s.
-			Bounds: checker.Bounds{Sync: 3 * time.Second},
-			Expect: Expect{checker.Spread: checker.Holds, checker.Exercised: checker.Holds},
+			Bounds: history.Bounds{Sync: 3 * time.Second},
+			Expect: Expect{verdict.Spread: verdict.Holds, verdict.Exercised: verdict.Holds},
 		},
 		{
 			Name: "torn-write",

@@ -3,13 +3,14 @@ package scenarios
 import (
 	"time"
 
-	"muster/checker"
+	"muster/checker/history"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
 
 // expectUnderLightLoad holds the verdicts of a correct registry under lightLoad.
-var expectUnderLightLoad = expectCorrect.With(Expect{checker.OneLeader: checker.Holds})
+var expectUnderLightLoad = expectCorrect.With(Expect{verdict.OneLeader: verdict.Holds})
 
 // lightLoad returns a load of three persistent clients, and one unchanging ephemeral instance for each of three nodes.
 // The instances' clients use only the first node.
@@ -27,7 +28,7 @@ func lightLoad(more ...model.Scripted) model.Load {
 // recoveryScenarios returns the scenarios of nodes that start, or catch up, in unusual circumstances.
 func recoveryScenarios() []Scenario {
 	snapshotting := []string{"--snapshot-every", "16"}
-	bounds := checker.Bounds{Converge: tightBounds.Converge, MinOperations: 10}
+	bounds := history.Bounds{Converge: tightBounds.Converge, MinOperations: 10}
 	batches := lightLoad()
 	batches.PersistentClients, batches.PersistentServices = 8, 2
 	batches.OperationsPerSecond, batches.ReadShare = 20, 0.2
@@ -43,8 +44,8 @@ func recoveryScenarios() []Scenario {
 			Source:  "Nacos's standalone mode. With three nodes, work that one leaves undone may be done by another.",
 			Cluster: Nodes(1),
 			Load:    alone,
-			Bounds:  checker.Bounds{MinOperations: 10},
-			Expect:  expectCorrect.With(Expect{checker.Probed: checker.Holds}),
+			Bounds:  history.Bounds{MinOperations: 10},
+			Expect:  expectCorrect.With(Expect{verdict.Probed: verdict.Holds}),
 		},
 		{
 			Name:  "prompt-restart",
@@ -57,9 +58,9 @@ func recoveryScenarios() []Scenario {
 				Around(12*time.Second, time.Second/2, Kill(Node(3))),
 				At(25500*time.Millisecond, Restart(Victims)),
 			},
-			Bounds:    checker.Bounds{Converge: 2 * time.Second, Sync: promptSync, MinOperations: 10},
+			Bounds:    history.Bounds{Converge: 2 * time.Second, Sync: promptSync, MinOperations: 10},
 			Expect:    expectUnderLightLoad,
-			Sometimes: []checker.Condition{checker.SnapshotLoaded},
+			Sometimes: []history.Condition{history.SnapshotLoaded},
 		},
 		{
 			Name:  "first-answers",
@@ -75,7 +76,7 @@ func recoveryScenarios() []Scenario {
 			},
 			Bounds:    bounds,
 			Expect:    expectUnderLightLoad,
-			Sometimes: []checker.Condition{checker.SnapshotLoaded},
+			Sometimes: []history.Condition{history.SnapshotLoaded},
 		},
 		{
 			Name:      "cut-from-the-start",
@@ -86,7 +87,7 @@ func recoveryScenarios() []Scenario {
 			Plan:      Plan{At(0, Rejecting(Isolate(Node(3)))), Around(12*time.Second, injectWithin, Heal())},
 			Bounds:    bounds,
 			Expect:    expectUnderLightLoad,
-			Sometimes: []checker.Condition{checker.WriteRefused},
+			Sometimes: []history.Condition{history.WriteRefused},
 		},
 		{
 			Name: "spares-cut-off",
@@ -125,7 +126,7 @@ func recoveryScenarios() []Scenario {
 			Load:     lightLoad(namespaceClients(16*time.Second, 45*time.Second)...),
 			Plan:     Plan{At(11*time.Second, Rejecting(Isolate(Node(3)))), At(24*time.Second, Heal())},
 			Bounds:   bounds,
-			Expect:   expectUnderLightLoad.With(Expect{checker.Services: checker.Holds}),
+			Expect:   expectUnderLightLoad.With(Expect{verdict.Services: verdict.Holds}),
 		}, cross([]SetUp{LaggingNode, AbsentNode, FailingDisks}, PowerFailure)...),
 		{
 			Name: "torn-batches",
@@ -147,7 +148,7 @@ func recoveryScenarios() []Scenario {
 func namespaceClients(at, end time.Duration) []model.Scripted {
 	created := does(warmUp, model.CreateNamespace)
 	operator := func(namespace string, actions ...model.Action) model.Scripted {
-		return model.Scripted{Name: "operator-" + namespace, Node: 1, Service: namespace, Deeds: actions}
+		return model.Scripted{Name: "operator-" + namespace, Node: 1, Service: namespace, Actions: actions}
 	}
 	return append(
 		atEachNode("auditor", 4,

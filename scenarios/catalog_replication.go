@@ -4,12 +4,13 @@ import (
 	"slices"
 	"time"
 
-	"muster/checker"
+	"muster/checker/history"
+	"muster/checker/verdict"
 	"muster/model"
 )
 
 // expectEphemeral holds the verdicts of a correct registry whose clients have only ephemeral instances.
-var expectEphemeral = expectCorrect.Without(checker.Linearizable).Without(checker.Durable)
+var expectEphemeral = expectCorrect.Without(verdict.Linearizable).Without(verdict.Durable)
 
 // promptSync is a tight Bounds.Sync. It is below the interval of verifications, which therefore cannot make up for a
 // sync that was not sent. A Nacos 2.5.1 cluster listed a change everywhere within 2 s.
@@ -25,8 +26,8 @@ func replicationScenarios() []Scenario {
 		Claim:  "With no faults, every kind of change reaches all nodes and subscribers within 3 s.",
 		Source: "Verification repairs a change that was never sent within 5 s, which hides it from looser bounds.",
 		Load:   variedLoad(),
-		Bounds: checker.Bounds{Sync: promptSync, MinOperations: 20},
-		Expect: expectUnderVariedLoad.Without(checker.Released),
+		Bounds: history.Bounds{Sync: promptSync, MinOperations: 20},
+		Expect: expectUnderVariedLoad.Without(verdict.Released),
 	}
 	prompt.Load.Variety.Pace = time.Second / 2
 	promptConnections := withDefaults(prompt).Over(model.GRPC)
@@ -61,9 +62,9 @@ func lostChanges(protocol model.Protocol) Scenario {
 			At(at-time.Second, Failpoint(skipSync, Node(1), Node(2), Node(3))),
 			At(at+3*time.Second, FailpointOff(Victims)),
 		},
-		Bounds:    checker.Bounds{Converge: 13 * time.Second, MinOperations: fewOperations},
+		Bounds:    history.Bounds{Converge: 13 * time.Second, MinOperations: fewOperations},
 		Expect:    expectEphemeral,
-		Sometimes: []checker.Condition{checker.ViewsDiffered},
+		Sometimes: []history.Condition{history.ViewsDiffered},
 	}
 	if protocol == model.GRPC {
 		clients = append(clients, atEachNode("dies", 16, registers, hangsUp(at))...)
@@ -114,9 +115,9 @@ func writesOnBothSides() Scenario {
 			At(at+3*time.Second, FailpointOff(Victims)),
 			At(at+3*time.Second, Heal()),
 		},
-		Bounds:    checker.Bounds{MinOperations: fewOperations},
+		Bounds:    history.Bounds{MinOperations: fewOperations},
 		Expect:    expectEphemeral,
-		Sometimes: []checker.Condition{checker.MemberDown, checker.ViewsDiffered},
+		Sometimes: []history.Condition{history.MemberDown, history.ViewsDiffered},
 	}
 }
 
@@ -140,7 +141,7 @@ func connectionsClose() Scenario {
 			"another connection publishes it.",
 		Source: "alibaba/nacos#11602: a client's old and new connection publish the same instance for a while.",
 		Load:   scriptedLoad(overConnections(clients...)),
-		Bounds: checker.Bounds{Sync: promptSync, MinOperations: fewOperations},
+		Bounds: history.Bounds{Sync: promptSync, MinOperations: fewOperations},
 		Expect: expectEphemeral,
 	}
 	s.Load.Protocol, s.Load.ObserveInterval = model.GRPC, time.Second/2
@@ -157,8 +158,8 @@ func pushedOnce() Scenario {
 			atEachNode("steady", 1, registers),
 			atEachNode("dies", 4, registers, does(warmUp+time.Second, model.ClientSilent)),
 			overConnections(atEachNode("subscriber", 7, does(warmUp+time.Second, model.Pushed))...)),
-		Bounds: checker.Bounds{MinOperations: fewOperations},
-		Expect: expectEphemeral.With(Expect{checker.NoRepeat: checker.Holds}),
+		Bounds: history.Bounds{MinOperations: fewOperations},
+		Expect: expectEphemeral.With(Expect{verdict.NoRepeat: verdict.Holds}),
 	}
 }
 
@@ -188,7 +189,7 @@ func serviceRecreated() Scenario {
 		Source:   "A deployment that removes its service and starts again. Nacos 1.x does not push the deletion.",
 		Profiles: bothProfiles,
 		Load:     scriptedLoad(clients),
-		Bounds:   checker.Bounds{MinOperations: fewOperations},
+		Bounds:   history.Bounds{MinOperations: fewOperations},
 		Expect:   expectEphemeral,
 	}
 }

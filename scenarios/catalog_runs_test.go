@@ -10,10 +10,10 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"muster/checker"
+	"muster/checker/verdict"
+	"muster/internal/runner/simulated"
 	"muster/model/run"
 	"muster/scenarios"
-	"muster/scenarios/simulated"
 	"muster/sim/trace"
 )
 
@@ -65,7 +65,7 @@ func jobsOfCatalog(t *testing.T) (jobs []scenarios.Job) {
 // TestCatalog ends before the parallel tests begin, which use its runs as controls.
 func TestCatalog(t *testing.T) {
 	jobs := jobsOfCatalog(t)
-	verdicts := make([]map[checker.Property]checker.Verdict, len(jobs))
+	verdicts := make([]map[verdict.Property]verdict.Verdict, len(jobs))
 	programs, err := guests()
 	require.NoError(t, err)
 	newStage := func() scenarios.Stage { return simulated.New(programs, simulated.Options{Trace: trace.None}) }
@@ -93,7 +93,7 @@ func TestCatalog(t *testing.T) {
 				require.Empty(t, plan.Exits)
 			}
 			if job.Scenario.Name == "alone-then-refused" {
-				require.Contains(t, verdicts[i][checker.Running].Reason, "1 exit excused: exit-after-data-loss")
+				require.Contains(t, verdicts[i][verdict.Running].Reason, "1 exit excused: exit-after-data-loss")
 			}
 		})
 	}
@@ -107,22 +107,22 @@ func TestCatalog(t *testing.T) {
 // requireJudgedShare requires that no-loss has judged a share of the listed instances, in the runs with episodes or in
 // those without.
 func requireJudgedShare(
-	t *testing.T, jobs []scenarios.Job, verdicts []map[checker.Property]checker.Verdict, withEpisodes bool,
+	t *testing.T, jobs []scenarios.Job, verdicts []map[verdict.Property]verdict.Verdict, withEpisodes bool,
 	share float64,
 ) {
 	var judged, total int
 	for i, job := range jobs {
 		hasEpisodes := len(job.Scenario.WithoutEpisodes().Plan) < len(job.Scenario.Plan)
 		if hasEpisodes == withEpisodes {
-			judged += verdicts[i][checker.NoLoss].Coverage.Judged
-			total += verdicts[i][checker.NoLoss].Coverage.Total
+			judged += verdicts[i][verdict.NoLoss].Coverage.Judged
+			total += verdicts[i][verdict.NoLoss].Coverage.Total
 		}
 	}
 	t.Logf("no-loss has judged %d of %d listed instances (episodes: %v)", judged, total, withEpisodes)
 	require.Greater(t, float64(judged), share*float64(total), "faults excuse too many listed instances")
 }
 
-func asExpected(t *testing.T, job scenarios.Job, verdicts map[checker.Property]checker.Verdict) {
+func asExpected(t *testing.T, job scenarios.Job, verdicts map[verdict.Property]verdict.Verdict) {
 	for property, expected := range job.Scenario.Expect {
 		verdict := verdicts[property]
 		if verdict.Outcome == expected {

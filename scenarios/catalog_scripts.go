@@ -33,7 +33,7 @@ const fewOperations = 3
 func script(name string, node, service, number int, actions ...model.Action) model.Scripted {
 	return model.Scripted{
 		Name: fmt.Sprintf("%s-%d", name, node), Node: node, Service: fmt.Sprintf("ephemeral-%d", service),
-		Ephemeral: true, Number: number, Deeds: actions,
+		Ephemeral: true, Number: number, Actions: actions,
 	}
 }
 
@@ -55,10 +55,10 @@ func overConnections(clients ...model.Scripted) []model.Scripted {
 		c := &clients[i]
 		c.Protocol, c.Pinned = model.GRPC, true
 		var actions []model.Action
-		for j, action := range c.Deeds {
+		for j, action := range c.Actions {
 			until := time.Hour // beyond the end of the run
-			if j+1 < len(c.Deeds) {
-				until = c.Deeds[j+1].At
+			if j+1 < len(c.Actions) {
+				until = c.Actions[j+1].At
 			}
 			actions = append(actions, action)
 			if first := action.At + heartbeatEvery; action.Do == model.Register && first < until {
@@ -67,7 +67,7 @@ func overConnections(clients ...model.Scripted) []model.Scripted {
 				})
 			}
 		}
-		c.Deeds = actions
+		c.Actions = actions
 	}
 	return clients
 }

@@ -3,7 +3,7 @@ package scenarios
 import (
 	"time"
 
-	"muster/checker"
+	"muster/checker/history"
 	"muster/model/run"
 )
 
@@ -39,7 +39,7 @@ func standingScenarios() []Scenario {
 			Load:     load,
 			Plan: Plan{Around(injectFrom, injectWithin,
 				Fault{Kind: run.KindCut, Sides: Between(Side(Follower), Side(Others))})},
-			Sometimes: []checker.Condition{checker.MemberDown},
+			Sometimes: []history.Condition{history.MemberDown},
 		},
 	}
 }

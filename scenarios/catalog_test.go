@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker"
+	"muster/checker/verdict"
 	"muster/model"
 )
 
@@ -19,7 +19,7 @@ func TestCatalogIsValid(t *testing.T) {
 		names[s.Name] = true
 		require.Truef(t, strings.HasSuffix(s.Claim, "."), "%s: the claim is a sentence", s.Name)
 		require.NotEmptyf(t, s.Source, "%s: say why it is here", s.Name)
-		require.Equalf(t, checker.Holds, s.Expect[checker.Exercised],
+		require.Equalf(t, verdict.Holds, s.Expect[verdict.Exercised],
 			"%s: a run that tested too little must not pass", s.Name)
 		require.GreaterOrEqualf(t, s.Lasts-s.Load.Stop, s.quiet(), "%s: the end is left to the nodes", s.Name)
 	}

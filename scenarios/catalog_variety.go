@@ -3,7 +3,8 @@ package scenarios
 import (
 	"time"
 
-	"muster/checker"
+	"muster/checker/history"
+	"muster/checker/verdict"
 	"muster/model"
 )
 
@@ -32,9 +33,9 @@ func quietLoad() model.Load {
 // expectUnderVariedLoad holds the verdicts of a correct registry under a varied load, which has no linearizable reads.
 // NoLoss skips instances that were ever disabled, as most are here; AsWritten demands that they are listed.
 var expectUnderVariedLoad = expectCorrect.With(Expect{
-	checker.Services: checker.Holds, checker.Released: checker.Holds,
+	verdict.Services: verdict.Holds, verdict.Released: verdict.Holds,
 }).
-	Without(checker.Linearizable).Without(checker.NoLoss)
+	Without(verdict.Linearizable).Without(verdict.NoLoss)
 
 // varietyScenarios returns the scenarios whose clients use all features of the registry, each over HTTP and over gRPC.
 func varietyScenarios() []Scenario {
@@ -53,7 +54,7 @@ func varietyScenarios() []Scenario {
 				At(38*time.Second, Kill(Node(2))), At(40*time.Second, Restart(Victims)),
 				At(46*time.Second, Kill(Node(3))), At(48*time.Second, Restart(Victims)),
 			},
-			Sometimes: []checker.Condition{checker.SnapshotLoaded},
+			Sometimes: []history.Condition{history.SnapshotLoaded},
 		},
 		{
 			Name: "long-quiet",

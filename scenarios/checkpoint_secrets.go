@@ -8,7 +8,7 @@ import (
 	"errors"
 	"io"
 
-	"muster/internal/base/vault"
+	"muster/model/vault"
 )
 
 // A checkpoint holds the memory of the programs, which must return exactly. So secrets cannot be replaced in it.

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"muster/checker"
+	"muster/checker/verdict"
 )
 
 // IsBuiltIn reports whether a scenario is from the catalog, or is an unchanged copy of one. muster may then adapt all
@@ -84,7 +84,7 @@ func (s Scenario) asFormerlyPrinted() Scenario {
 		s.Cluster.Disk = ""
 	}
 	s = s.withPartsOf(nil)
-	s.Expect = s.Expect.Without(checker.Steady)
+	s.Expect = s.Expect.Without(verdict.Steady)
 	s.Cluster.StartWithin = 0
 	s.Load.RandomPhases = false
 	return s
@@ -105,11 +105,11 @@ func (s Scenario) possibleOriginals() ([]Scenario, error) {
 }
 
 // expectsOfInstances returns the expected properties that the clients of a store cannot show, in order.
-func (s Scenario) expectsOfInstances() []checker.Property {
-	shown := []checker.Property{
-		checker.Stored, checker.KeysLinearizable, checker.Fresh, checker.Watched, checker.Leased, checker.Alike,
-		checker.Running, checker.Unblocked, checker.Asserted, checker.Exercised, checker.OneLeader,
+func (s Scenario) expectsOfInstances() []verdict.Property {
+	shown := []verdict.Property{
+		verdict.Stored, verdict.KeysLinearizable, verdict.Fresh, verdict.Watched, verdict.Leased, verdict.Alike,
+		verdict.Running, verdict.Unblocked, verdict.Asserted, verdict.Exercised, verdict.OneLeader,
 	}
-	isShown := func(property checker.Property) bool { return slices.Contains(shown, property) }
+	isShown := func(property verdict.Property) bool { return slices.Contains(shown, property) }
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(s.Expect)), isShown)
 }

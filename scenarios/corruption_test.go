@@ -11,8 +11,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/testing/slow"
+	"muster/checker/verdict"
 	"muster/model"
+	"muster/model/testing/slow"
 	"muster/scenarios"
 	"muster/sim/trace"
 )
@@ -20,7 +21,7 @@ import (
 // corruption damages a passing history of a varied load in one way that a property forbids.
 type corruption struct {
 	name     string
-	property checker.Property
+	property verdict.Property
 	// suits selects the records that can be damaged. Only those are offered that come after all writes have settled.
 	suits  func(r model.Record) bool
 	damage func(r *model.Record, random *rand.Rand)
@@ -64,33 +65,33 @@ func keysOf(m map[string]string) []string { return slices.Collect(maps.Keys(m)) 
 
 func corruptions() []corruption {
 	all := []corruption{
-		{"change kind", checker.AsWritten, answers(model.Observe),
+		{"change kind", verdict.AsWritten, answers(model.Observe),
 			ofInstance(func(i *model.Instance) { i.Ephemeral = !i.Ephemeral })},
-		{"leak a service", checker.Scoped, answers(model.ListServices),
+		{"leak a service", verdict.Scoped, answers(model.ListServices),
 			func(r *model.Record, _ *rand.Rand) { r.Names = append(r.Names, "theirs") }},
-		{"drop all", checker.Services, func(r model.Record) bool {
+		{"drop all", verdict.Services, func(r model.Record) bool {
 			created := func(name string) bool { return strings.HasPrefix(name, "jobs") } // others may have expired
 			return answers(model.ListServices)(r) && slices.ContainsFunc(r.Names, created)
 		}, func(r *model.Record, _ *rand.Rand) { r.Names = nil }},
-		{"duplicate", checker.Services, answers(model.ListServices),
+		{"duplicate", verdict.Services, answers(model.ListServices),
 			func(r *model.Record, _ *rand.Rand) { r.Names = append(r.Names, r.Names[0]) }},
-		{"change threshold", checker.Services, answers(model.DescribeService), func(r *model.Record, _ *rand.Rand) {
+		{"change threshold", verdict.Services, answers(model.DescribeService), func(r *model.Record, _ *rand.Rand) {
 			r.Settings = &model.ServiceSettings{
 				ProtectThreshold: r.Settings.ProtectThreshold + 0.25, Metadata: r.Settings.Metadata,
 			}
 		}},
-		{"lose metadata", checker.Services, func(r model.Record) bool {
+		{"lose metadata", verdict.Services, func(r model.Record) bool {
 			return answers(model.DescribeService)(r) && len(r.Settings.Metadata) > 0
 		}, func(r *model.Record, _ *rand.Rand) {
 			r.Settings = &model.ServiceSettings{ProtectThreshold: r.Settings.ProtectThreshold}
 		}},
 	}
 	for _, name := range slices.Sorted(maps.Keys(listDamages)) {
-		all = append(all, corruption{name, checker.AsWritten, answers(model.Observe), listDamages[name]})
+		all = append(all, corruption{name, verdict.AsWritten, answers(model.Observe), listDamages[name]})
 	}
 	for _, name := range slices.Sorted(maps.Keys(leaks)) {
-		all = append(all, corruption{name, checker.Scoped, answers(model.Observe), leaks[name]},
-			corruption{name + " through a filter", checker.Scoped, answers(model.Select), leaks[name]})
+		all = append(all, corruption{name, verdict.Scoped, answers(model.Observe), leaks[name]},
+			corruption{name + " through a filter", verdict.Scoped, answers(model.Select), leaks[name]})
 	}
 	return all
 }
@@ -114,20 +115,20 @@ func TestCorruptedVarietyIsViolated(t *testing.T) {
 			scenario, err = scenario.As(variant.profile)
 			require.NoError(t, err)
 			scenario.Plan, scenario.Load.Stop, scenario.Lasts = nil, stop, settled+5*time.Second
-			scenario.Expect = scenario.Expect.Without(checker.Released)
+			scenario.Expect = scenario.Expect.Without(verdict.Released)
 			_, folder := runOnce(t, scenario, 1, trace.None)
 			passing, _, err := checker.ReadInput(folder)
 			require.NoError(t, err)
-			judge := func(property checker.Property, records []model.Record) checker.Verdict {
+			judge := func(property verdict.Property, records []model.Record) verdict.Verdict {
 				in := passing
 				in.History.Records = records
-				return checker.Judge(t.Context(), in, scenarios.Expect{property: checker.Holds})[0]
+				return checker.Judge(t.Context(), in, scenarios.Expect{property: verdict.Holds})[0]
 			}
 			records := passing.History.Records
-			for _, property := range []checker.Property{
-				checker.AsWritten, checker.Scoped, checker.Services, checker.Pushed, checker.Available,
+			for _, property := range []verdict.Property{
+				verdict.AsWritten, verdict.Scoped, verdict.Services, verdict.Pushed, verdict.Available,
 			} {
-				require.Equal(t, checker.Holds, judge(property, records).Outcome, property)
+				require.Equal(t, verdict.Holds, judge(property, records).Outcome, property)
 			}
 			random := rand.New(rand.NewPCG(1, 2))
 			damaged := func(at int, damage func(*model.Record, *rand.Rand)) []model.Record {
@@ -148,7 +149,7 @@ func TestCorruptedVarietyIsViolated(t *testing.T) {
 				require.NotEmpty(t, suitable, "%s: %s", c.property, c.name)
 				for range times {
 					at := suitable[random.IntN(len(suitable))]
-					require.Equal(t, checker.Violated, judge(c.property, damaged(at, c.damage)).Outcome,
+					require.Equal(t, verdict.Violated, judge(c.property, damaged(at, c.damage)).Outcome,
 						"%s: %s in %+v", c.property, c.name, records[at])
 				}
 			}
@@ -160,7 +161,7 @@ func TestCorruptedVarietyIsViolated(t *testing.T) {
 					if name == "change cluster" || len(records[at].Instances) == 0 {
 						continue // a cluster outside the filter is for Scoped
 					}
-					require.Equal(t, checker.Violated, judge(checker.Pushed, damaged(at, listDamages[name])).Outcome,
+					require.Equal(t, verdict.Violated, judge(verdict.Pushed, damaged(at, listDamages[name])).Outcome,
 						"pushed: %s in %+v", name, records[at])
 				}
 			}
@@ -172,7 +173,7 @@ func TestCorruptedVarietyIsViolated(t *testing.T) {
 						down[i].Phase = model.Fail
 					}
 				}
-				require.Equal(t, checker.Violated, judge(checker.Available, down).Outcome, node)
+				require.Equal(t, verdict.Violated, judge(verdict.Available, down).Outcome, node)
 			}
 		})
 	}
@@ -196,17 +197,17 @@ func TestCorruptedScriptsAreViolated(t *testing.T) {
 		}
 	}
 	for name, c := range map[string]struct {
-		property checker.Property
+		property verdict.Property
 		damages  []func([]model.Record) []model.Record
 	}{
-		"pushed-once": {checker.NoRepeat, []func([]model.Record) []model.Record{
+		"pushed-once": {verdict.NoRepeat, []func([]model.Record) []model.Record{
 			func(records []model.Record) []model.Record {
 				again := *last(records, model.Pushed)
 				again.T = records[len(records)-1].T
 				return append(records, again, again)
 			},
 		}},
-		"snapshot-installed": {checker.Services, []func([]model.Record) []model.Record{
+		"snapshot-installed": {verdict.Services, []func([]model.Record) []model.Record{
 			listing("created", "deleted", "kept"), listing("created"), listing("kept"),
 		}},
 	} {
@@ -217,11 +218,11 @@ func TestCorruptedScriptsAreViolated(t *testing.T) {
 			_, folder := runOnce(t, scenario, 1, trace.None)
 			in, _, err := checker.ReadInput(folder)
 			require.NoError(t, err)
-			expect, records := scenarios.Expect{c.property: checker.Holds}, in.History.Records
-			require.Equal(t, checker.Holds, checker.Judge(t.Context(), in, expect)[0].Outcome)
+			expect, records := scenarios.Expect{c.property: verdict.Holds}, in.History.Records
+			require.Equal(t, verdict.Holds, checker.Judge(t.Context(), in, expect)[0].Outcome)
 			for i, damage := range c.damages {
 				in.History.Records = damage(slices.Clone(records))
-				require.Equal(t, checker.Violated, checker.Judge(t.Context(), in, expect)[0].Outcome, "damage %d", i+1)
+				require.Equal(t, verdict.Violated, checker.Judge(t.Context(), in, expect)[0].Outcome, "damage %d", i+1)
 			}
 		})
 	}

@@ -10,8 +10,10 @@ import (
 	"strings"
 	"time"
 
-	"muster/checker"
-	"muster/internal/base/facts"
+	"muster/checker/facts"
+	"muster/checker/history"
+	"muster/checker/measure"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -58,22 +60,22 @@ func (s Scenario) IsDefault(field string) bool {
 // WithDefaultsFor returns the scenario with its default times, silence, subscribers and expectations computed again,
 // for its present bounds and load, and for a system that promises the given properties. A nil promised stands for
 // muster's node. Only [ReadFile] returns scenarios with such defaults; what their file sets stays as it is.
-func (s Scenario) WithDefaultsFor(promised func(checker.Property) bool) Scenario {
+func (s Scenario) WithDefaultsFor(promised func(verdict.Property) bool) Scenario {
 	if promised == nil {
-		promised = func(p checker.Property) bool { return p != checker.MonotonicReads }
+		promised = func(p verdict.Property) bool { return p != verdict.MonotonicReads }
 	}
-	if s.open.subscribers && !promised(checker.Pushed) {
+	if s.open.subscribers && !promised(verdict.Pushed) {
 		s.Load.Subscribers = 0 // their lists would still be compared with the nodes'
 	}
 	s.fillTimes(promised)
-	if s.open.expect && s.open.rollCalls && !slices.Contains(s.decidable(), checker.Probed) {
+	if s.open.expect && s.open.rollCalls && !slices.Contains(s.decidable(), verdict.Probed) {
 		s = s.WithoutRollCallProbes()
 	}
 	if s.open.expect {
 		s.Expect = Expect{}
 		for _, property := range s.decidable() {
 			if promised(property) && !slices.Contains(s.Ignore, property) {
-				s.Expect[property] = checker.Holds
+				s.Expect[property] = verdict.Holds
 			}
 		}
 	}
@@ -82,7 +84,7 @@ func (s Scenario) WithDefaultsFor(promised func(checker.Property) bool) Scenario
 
 // WithBounds returns the scenario with other bounds. The times that its file leaves open move with them, and so does
 // the end of a scenario from the catalog. A default expectation that can no longer be decided is dropped.
-func (s Scenario) WithBounds(bounds checker.Bounds) Scenario {
+func (s Scenario) WithBounds(bounds history.Bounds) Scenario {
 	before, after := s, s
 	after.Bounds = bounds
 	if s.followsSchedule() {
@@ -99,11 +101,11 @@ func (s Scenario) WithBounds(bounds checker.Bounds) Scenario {
 		after.Load.WarmUp = max(s.Load.WarmUp, after.defaultWarmUp())
 	}
 	push, expiry := s.hasRollCall()
-	witnessed := map[checker.Property]bool{
-		checker.Pushed: push, checker.Expiry: expiry || len(s.Load.Silences) > 0,
-		checker.Probed: s.Load.ProbesInRollCall(),
+	witnessed := map[verdict.Property]bool{
+		verdict.Pushed: push, verdict.Expiry: expiry || len(s.Load.Silences) > 0,
+		verdict.Probed: s.Load.ProbesInRollCall(),
 	}
-	promised := func(p checker.Property) bool { return witnessed[p] }
+	promised := func(p verdict.Property) bool { return witnessed[p] }
 	before.fillTimes(promised)
 	after.fillTimes(promised)
 	// Fitting may have added to the default times, so they move by the difference.
@@ -154,7 +156,7 @@ func (s *Scenario) fillDefaults(given func(path string) bool) {
 	s.open.rollCalls = !given("load.roll_calls") && !s.Load.OnlyScripted()
 	// Objectives count calls, and need exact times.
 	ownPace := given("load.operations_per_second") || given("load.observe_interval")
-	s.open.lulls = !given("load.lulls") && !ownPace && s.Objectives == checker.Objectives{}
+	s.open.lulls = !given("load.lulls") && !ownPace && s.Objectives == measure.Objectives{}
 	*s = s.WithDefaultsFor(nil)
 }
 
@@ -319,7 +321,7 @@ func (s *Scenario) fillLoad(given func(field string) bool) {
 // longestLinkDelay returns the longest delay of a slow link that still works with the default bounds.
 func (p Plan) longestLinkDelay() (longest time.Duration) {
 	for _, step := range p {
-		if f := step.Fault; f.Kind == run.KindSlowLink && f.Delay <= facts.MaxDelay(checker.DefaultBounds().Sync) {
+		if f := step.Fault; f.Kind == run.KindSlowLink && f.Delay <= facts.MaxDelay(history.DefaultBounds().Sync) {
 			longest = max(longest, f.Delay)
 		}
 	}

@@ -6,13 +6,14 @@ import (
 	"time"
 
 	"muster/checker"
-	"muster/internal/base/facts"
+	"muster/checker/facts"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
 
 // decidable returns the properties for which the scenario's load and plan can give a verdict.
-func (s Scenario) decidable() (properties []checker.Property) {
+func (s Scenario) decidable() (properties []verdict.Property) {
 	if s.Applications.Any() {
 		return s.ofApplications()
 	}
@@ -32,25 +33,25 @@ func (s Scenario) decidable() (properties []checker.Property) {
 		serverDies = l.Servers > 1 && len(l.Outages) > 0 || l.ProbesInRollCall() && l.Registers(false)
 		departs    = l.Leaving > 0 && l.Stop > 0 || s.showsExpiry()
 	)
-	for property, decides := range map[checker.Property]bool{
-		checker.Running:        true,
-		checker.Exercised:      operates && s.exercises(persistent && strong && l.ReadShare > 0),
-		checker.Linearizable:   persistent && strong && l.ReadShare > 0,
-		checker.MonotonicReads: operates && l.ReadShare > 0,
-		checker.Durable:        persistent && settles && end.majority && !end.failing && !facts.MixesKinds(l.Scripted),
-		checker.Probed:         settles && end.majority && serverDies,
-		checker.Converged:      ephemeral && settles,
-		checker.NoLoss:         ephemeral && end.survivors,
-		checker.NoGhost:        ephemeral && end.survivors && departs,
-		checker.Expiry:         ephemeral && settles && end.majority && !end.zoned && s.showsExpiry(),
-		checker.Kept:           observed && heartbeats && end.survivors && s.firstOnline() > 0,
-		checker.Spread:         ephemeral && settles && end.reduced && operates && l.EphemeralClients >= 4,
-		checker.AsWritten:      observed && end.survivors && (ephemeral || persistent),
-		checker.Scoped:         observed && (l.Variety.Scopes || l.Variety.Shares()),
-		checker.Services:       settles && end.majority && l.Variety.Operators > 0,
-		checker.Pushed:         ephemeral && settles && subscribed && !end.zoned && !end.datagrams,
-		checker.Available:      observed && end.survivors,
-		checker.Steady:         observed && s.becomesCalm(),
+	for property, decides := range map[verdict.Property]bool{
+		verdict.Running:        true,
+		verdict.Exercised:      operates && s.exercises(persistent && strong && l.ReadShare > 0),
+		verdict.Linearizable:   persistent && strong && l.ReadShare > 0,
+		verdict.MonotonicReads: operates && l.ReadShare > 0,
+		verdict.Durable:        persistent && settles && end.majority && !end.failing && !facts.MixesKinds(l.Scripted),
+		verdict.Probed:         settles && end.majority && serverDies,
+		verdict.Converged:      ephemeral && settles,
+		verdict.NoLoss:         ephemeral && end.survivors,
+		verdict.NoGhost:        ephemeral && end.survivors && departs,
+		verdict.Expiry:         ephemeral && settles && end.majority && !end.zoned && s.showsExpiry(),
+		verdict.Kept:           observed && heartbeats && end.survivors && s.firstOnline() > 0,
+		verdict.Spread:         ephemeral && settles && end.reduced && operates && l.EphemeralClients >= 4,
+		verdict.AsWritten:      observed && end.survivors && (ephemeral || persistent),
+		verdict.Scoped:         observed && (l.Variety.Scopes || l.Variety.Shares()),
+		verdict.Services:       settles && end.majority && l.Variety.Operators > 0,
+		verdict.Pushed:         ephemeral && settles && subscribed && !end.zoned && !end.datagrams,
+		verdict.Available:      observed && end.survivors,
+		verdict.Steady:         observed && s.becomesCalm(),
 	} {
 		if decides && (!ambiguous || !slices.Contains(ofInstances, property)) {
 			properties = append(properties, property)
@@ -63,7 +64,7 @@ func (s Scenario) decidable() (properties []checker.Property) {
 func (s Scenario) becomesCalm() bool {
 	for i, step := range s.Plan {
 		kind := step.Fault.Kind.Fault()
-		if _, stays := s.undoneAt(i); stays && (len(kind.UndoneBy) > 0 || kind.Fells) {
+		if _, stays := s.undoneAt(i); stays && (len(kind.UndoneBy) > 0 || kind.MayCauseExit) {
 			return false
 		}
 	}
@@ -88,7 +89,7 @@ func (s Scenario) Undecidable() (all []run.Omission) {
 		return all
 	}
 	hasSchedule := s.open.rollCalls || len(s.Load.RollCalls) > 0
-	if why := s.briefFault(); why != "" && hasSchedule && s.expects(checker.Available) {
+	if why := s.briefFault(); why != "" && hasSchedule && s.expects(verdict.Available) {
 		all = append(all, run.Omission{Kind: run.NotChecked, What: "the takeover during a fault", Why: why})
 	}
 	if slices.ContainsFunc(s.Plan, s.waitsInVain) {
@@ -111,13 +112,13 @@ func (s Scenario) Undecidable() (all []run.Omission) {
 	for _, property := range checker.Properties {
 		omission := run.Omission{Kind: run.NotJudged, What: string(property)}
 		switch {
-		case s.expects(property) || property == checker.Exercised:
+		case s.expects(property) || property == verdict.Exercised:
 			continue
-		case property == checker.Steady: // it says nothing about a cluster that is never calm
+		case property == verdict.Steady: // it says nothing about a cluster that is never calm
 			continue
 		case long.expects(property):
 			omission.Why = "the file's own lasts or load.stop leaves too little time"
-		case property == checker.Probed && calm.expects(property) && long.outlook().majority:
+		case property == verdict.Probed && calm.expects(property) && long.outlook().majority:
 			omission.Why = "no roll call is long enough for the death of a server to be noticed"
 		case calm.expects(property):
 			omission.Why = "a fault that the plan never undoes keeps the cluster or its clients from settling"
@@ -130,7 +131,7 @@ func (s Scenario) Undecidable() (all []run.Omission) {
 }
 
 // scattersHeartbeats reports whether a load balancer spreads so few clients over the nodes that no node is likely to
-// get a series of heartbeats from one of them, as checker.Kept needs.
+// get a series of heartbeats from one of them, as verdict.Kept needs.
 func (s Scenario) scattersHeartbeats() bool {
 	balanced := func(kind run.Kind) bool { return kind.Needs(run.NeedsBalancer) }
 	return s.Load.EphemeralClients <= s.Cluster.Nodes && slices.ContainsFunc(s.Plan.Kinds(), balanced)
@@ -158,7 +159,7 @@ func (s Scenario) firstOnline() int {
 }
 
 // exercises reports whether the load attempts enough operations, heartbeats and, if they are needed, linearizable reads
-// for checker.Exercised, although faults make some of them fail.
+// for verdict.Exercised, although faults make some of them fail.
 func (s Scenario) exercises(reads bool) bool {
 	l, needed := s.Load, float64(s.Bounds.OrDefaults().MinOperations)
 	operations := l.OperationsPerSecond * (cmp.Or(l.Stop, s.Lasts) - l.WarmUp).Seconds()
@@ -193,12 +194,12 @@ func (s Scenario) outlook() (o outlook) {
 	var reducedBy time.Duration // when the first loss of a minority has lasted long enough
 	for i, step := range s.Plan {
 		kind := step.Fault.Kind.Fault()
-		if len(kind.UndoneBy) == 0 && !kind.Fells {
+		if len(kind.UndoneBy) == 0 && !kind.MayCauseExit {
 			continue
 		}
 		until, stays := s.undoneAt(i)
 		out, clean := s.Cluster.byNodes(step.Fault).loses(nodes, s.Bounds.OrDefaults().Sync)
-		minority := clean && !kind.Fells && out > 0 && 2*out < nodes
+		minority := clean && !kind.MayCauseExit && out > 0 && 2*out < nodes
 		if !o.reduced && minority && nodes-lost-out > 1 && until-step.At >= longEnough {
 			o.reduced, reducedBy = true, step.At+longEnough
 		}
@@ -211,7 +212,7 @@ func (s Scenario) outlook() (o outlook) {
 			o.datagrams = o.datagrams || kind.Kind == run.KindDuplicatingLink || kind.Kind == run.KindReorderingLink ||
 				step.Fault.UDP || kind.Kind == run.KindLossyLink &&
 				(len(step.Fault.Sides) == 0 || o.zoned || betweenZones)
-			o.failing = o.failing || kind.Fells && !kind.Stops
+			o.failing = o.failing || kind.MayCauseExit && !kind.Stops
 		}
 	}
 	o.lost = lost > 0
@@ -246,7 +247,7 @@ func (f Fault) loses(nodes int, sync time.Duration) (lost int, clean bool) {
 	case f.Kind == run.KindDuplicatingLink, f.Kind == run.KindReorderingLink,
 		f.UDP && f.namesWorkload():
 		return 0, true
-	case kind.Stops || kind.Fells:
+	case kind.Stops || kind.MayCauseExit:
 		return count(f.On), true
 	case !kind.Cuts || f.Period > 0 || f.Port > 0 || f.UDP || f.HalfOpen,
 		f.Kind == run.KindBridge, f.Kind == run.KindMajorityRing:
@@ -284,6 +285,6 @@ func (f Fault) withSingleFollowers(nodes int) Fault {
 }
 
 // ofInstances are the properties that follow each instance from its writes to the lists.
-var ofInstances = []checker.Property{
-	checker.NoLoss, checker.NoGhost, checker.Expiry, checker.Kept, checker.Spread, checker.AsWritten,
+var ofInstances = []verdict.Property{
+	verdict.NoLoss, verdict.NoGhost, verdict.Expiry, verdict.Kept, verdict.Spread, verdict.AsWritten,
 }

@@ -8,7 +8,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"muster/checker"
+	"muster/checker/history"
+	"muster/checker/verdict"
 	"muster/model"
 )
 
@@ -173,10 +174,10 @@ func TestDefaultExpectations(t *testing.T) {
 	} {
 		expect := filled(t, c.text).Expect
 		for _, property := range strings.Fields(c.with) {
-			assert.Contains(t, expect, checker.Property(property), c.text)
+			assert.Contains(t, expect, verdict.Property(property), c.text)
 		}
 		for _, property := range strings.Fields(c.without) {
-			assert.NotContains(t, expect, checker.Property(property), c.text)
+			assert.NotContains(t, expect, verdict.Property(property), c.text)
 		}
 	}
 }
@@ -185,7 +186,7 @@ func TestCompleteFilesGetNoDefaults(t *testing.T) {
 	s := filled(t, `{name: own, claim: It works., profiles: [nacos2], cluster: {nodes: 3}, lasts: 1m,
   expect: {durable: holds}, load: {persistent_clients: 1, persistent_services: 1, timeout: 1s}}`)
 	require.Equal(t, model.Load{PersistentClients: 1, PersistentServices: 1, Timeout: time.Second}, s.Load)
-	require.Equal(t, s, s.WithDefaultsFor(func(checker.Property) bool { return false }))
+	require.Equal(t, s, s.WithDefaultsFor(func(verdict.Property) bool { return false }))
 }
 
 func TestMistakesInShortFiles(t *testing.T) {
@@ -221,6 +222,6 @@ func TestDefaultLengthsOutlastOrphanedInstances(t *testing.T) {
 		file("grpc", "90s", crash):                               false,
 		file("grpc", "30s", crash, "40s restart, on: [victims]"): false,
 	} {
-		assert.Equal(t, outlasts, filled(t, text).Lasts > 30*time.Second+checker.DefaultBounds().Orphaned, text)
+		assert.Equal(t, outlasts, filled(t, text).Lasts > 30*time.Second+history.DefaultBounds().Orphaned, text)
 	}
 }

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"muster/checker"
-	"muster/internal/base/facts"
+	"muster/checker/facts"
+	"muster/checker/verdict"
 	"muster/model"
 )
 
@@ -49,7 +49,7 @@ func (s Scenario) defaultWarmUp() time.Duration {
 func (s Scenario) travel() time.Duration { return 2 * facts.WriteTrips * s.Cluster.longestZoneDelay() }
 
 // fillTimes computes the times that are open, for a system that promises some properties.
-func (s *Scenario) fillTimes(promised func(checker.Property) bool) {
+func (s *Scenario) fillTimes(promised func(verdict.Property) bool) {
 	if l := &s.Load; s.Applications.Any() { // the run waits for them
 		fill(&l.RollCalls, !s.open.rollCalls, nil)
 		fill(&l.Lulls, !s.open.lulls, nil)
@@ -57,9 +57,9 @@ func (s *Scenario) fillTimes(promised func(checker.Property) bool) {
 		fill(&s.Lasts, !s.open.lasts, max(s.lastEvent(), l.Stop)+time.Second)
 		return
 	}
-	s.fillEnd(promised(checker.Expiry))
+	s.fillEnd(promised(verdict.Expiry))
 	if s.open.rollCalls {
-		s.fillRollCalls(func(p checker.Property) bool { return promised(p) && (s.open.expect || s.expects(p)) })
+		s.fillRollCalls(func(p verdict.Property) bool { return promised(p) && (s.open.expect || s.expects(p)) })
 	}
 	if s.open.lulls {
 		s.fillLulls()
@@ -148,7 +148,7 @@ func (s Scenario) lastEvent() time.Duration {
 	variety := s.Load.Variety
 	last := max(s.lastFault(), variety.CanaryAt, variety.QuietFrom+variety.QuietFor)
 	for _, client := range s.Load.Scripted {
-		for _, action := range client.Deeds {
+		for _, action := range client.Actions {
 			last = max(last, action.At)
 			if action.Do != model.Heartbeat || s.open.any { // those of the catalog never end
 				last = max(last, action.Until)

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"muster/internal/base/nacosrelease"
+	"muster/model/nacosrelease"
 	"muster/model/spelling"
 )
 

@@ -5,7 +5,7 @@ const (
 	byExploring = "muster explore"
 	// byRareScenario marks the defects that a short search misses.
 	byRareScenario = "a scenario in scenarios/testdata/defects.json; a one-minute search misses it"
-	byLeakTest     = "a scenario in scenarios/simulated/drain_test.go: released"
+	byLeakTest     = "a scenario in internal/runner/simulated/drain_test.go: released"
 )
 
 // exploredDefects are left to muster explore. Most of them break one rule of Raft.

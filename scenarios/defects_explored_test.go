@@ -7,12 +7,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/harness/runner"
-	"muster/internal/harness/runner/runnertest"
-	"muster/internal/testing/slow"
+	"muster/checker/verdict"
+	"muster/internal/runner"
+	"muster/internal/runner/runnertest"
+	"muster/internal/runner/simulated"
 	"muster/model/run"
+	"muster/model/testing/slow"
 	"muster/scenarios"
-	"muster/scenarios/simulated"
 	"muster/sim/trace"
 )
 
@@ -24,17 +25,17 @@ func TestRareDefectsAreNoticed(t *testing.T) {
 	for _, broken := range all {
 		t.Run(broken.Name, func(t *testing.T) {
 			t.Parallel()
-			outcome := func(s scenarios.Scenario, seed uint64) checker.Outcome {
+			outcome := func(s scenarios.Scenario, seed uint64) verdict.Outcome {
 				_, folder := runOnce(t, s, seed, trace.None)
 				verdicts, _, err := checker.JudgeFolder(t.Context(), folder)
 				require.NoError(t, err)
-				at := slices.IndexFunc(verdicts, func(v checker.Verdict) bool { return s.Expect[v.Property] != "" })
+				at := slices.IndexFunc(verdicts, func(v verdict.Verdict) bool { return s.Expect[v.Property] != "" })
 				return verdicts[at].Outcome
 			}
 			healthy := broken
 			healthy.Cluster.Failpoints = nil
-			seed := firstSeed(t, func(seed uint64) bool { return outcome(broken, seed) == checker.Violated })
-			require.Equal(t, checker.Holds, outcome(healthy, seed), "without the defect")
+			seed := firstSeed(t, func(seed uint64) bool { return outcome(broken, seed) == verdict.Violated })
+			require.Equal(t, verdict.Holds, outcome(healthy, seed), "without the defect")
 		})
 	}
 }
@@ -53,8 +54,8 @@ func TestRareDefectsThatAreRaces(t *testing.T) {
 				result := untraced.One(t.Context(),
 					scenarios.Job{Scenario: s, Seed: seed, Folder: run.Folder(t.TempDir())})
 				require.NoError(t, result.Err)
-				return slices.ContainsFunc(result.Verdicts, func(v checker.Verdict) bool {
-					return v.Outcome == checker.Violated
+				return slices.ContainsFunc(result.Verdicts, func(v verdict.Verdict) bool {
+					return v.Outcome == verdict.Violated
 				})
 			}
 			healthy, calm := racy, racy

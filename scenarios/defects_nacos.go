@@ -3,7 +3,7 @@ package scenarios
 import (
 	"slices"
 
-	"muster/internal/base/nacosrelease"
+	"muster/model/nacosrelease"
 )
 
 // NacosSwitches returns the behaviours of Nacos 2.5 that Cluster.AsNacos makes muster's node imitate. Each is also a

@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"muster/internal/base/nacosrelease"
+	"muster/model/nacosrelease"
 	"muster/scenarios"
 )
 

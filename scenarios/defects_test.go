@@ -11,9 +11,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker"
-	"muster/internal/testing/slow"
+	"muster/checker/verdict"
 	"muster/model"
+	"muster/model/testing/slow"
 	"muster/scenarios"
 )
 
@@ -23,45 +23,45 @@ var defective = []struct {
 	scenario string
 	// change adapts the scenario so that the defect shows; nil if it shows anyway.
 	change  func(*scenarios.Scenario)
-	noticed []checker.Property
+	noticed []verdict.Property
 }{
-	{"consensus/ackBeforeCommit", "leader-isolated", manyWrites, []checker.Property{checker.Linearizable}},
-	{"consensus/ackBeforeCommit", "leader-isolated", lastWrites, []checker.Property{checker.Durable}},
-	{"consensus/leaseReads", "leader-isolated", nil, []checker.Property{checker.Linearizable}},
-	{"consensus/wallClockLease", "clock-storm", nil, []checker.Property{checker.Linearizable}},
-	{"storage/neverSync", "power-cut", nil, []checker.Property{checker.Durable}},
-	{"distro/skipSync", "calm", nil, []checker.Property{checker.Converged, checker.NoLoss}},
-	{"liveness/neverExpire", "silent-clients", nil, []checker.Property{checker.Expiry, checker.NoGhost}},
-	{"distro/removalIgnored", "silent-clients", nil, []checker.Property{checker.Converged, checker.NoGhost}},
-	{"probe/neverProbe", "servers-die", nil, []checker.Property{checker.Probed}},
-	{"liveness/beatWrongInstance", "silent-clients", nil, []checker.Property{checker.Expiry, checker.NoLoss}},
-	{"liveness/takeOverLastBeats", "leader-killed", lateInNacos1, []checker.Property{checker.Kept}},
-	{"distro/deleteFromAnyone", "long-isolation", nil, []checker.Property{checker.Kept}},
-	{"distro/changeFromAnyone", "long-isolation", healedWhileUnhealthy, []checker.Property{checker.Kept}},
-	{"distro/snapshotOverNative", "long-isolation", restartedInTheCut, []checker.Property{checker.NoGhost}},
-	{"distro/ageByWallClock", "standing-skew", nil, []checker.Property{checker.Converged, checker.NoGhost}},
-	{"membership/silentPeerNeverDown", "two-survivors", nil, []checker.Property{checker.Expiry}},
-	{"openapi/refusesForwarded", "one-way-cut", nil, []checker.Property{checker.Available}},
-	{"openapi/refusesForwarded", "bridge", nil, []checker.Property{checker.Available}},
-	{"openapi/refusesForwarded", "majority-ring", nil, []checker.Property{checker.Available}},
-	{"node/servesBeforeCatchUp", "first-answers", nil, []checker.Property{checker.NoLoss, checker.Durable}},
-	{"distro/oneQueue", "minority-down", nil, []checker.Property{checker.Spread}},
-	{"rpc/neverSuspect", "connections-silent", nil, []checker.Property{checker.Expiry, checker.NoGhost}},
-	{"liveness/checkEverybody", "calm", quietInNacos1, []checker.Property{checker.NoLoss}},
-	{"connected/neverRedo", "connections-move", nil, []checker.Property{checker.Converged}},
-	{"registry/keepsOldConnections", "connections-move", nil, []checker.Property{checker.AsWritten}},
-	{"connected/redoUnwanted", "connections-reset", resetAfterLeaving, []checker.Property{checker.NoGhost}},
-	{"probe/acrossNamespaces", "servers-die", inTwoNamespaces, []checker.Property{checker.Probed}},
-	{"registry/forgetLate", "calm", nil, []checker.Property{checker.Linearizable}},
-	{"registry/staleRevision", "defect-for-a-while", lastChangesUntold, []checker.Property{checker.Converged}},
-	{"registry/copiesAsNative", "connections-move", leavingWhileDown, []checker.Property{checker.NoGhost}},
-	{"connected/newestByClock", "clock-skew", movedFromTheFuture, []checker.Property{checker.NoGhost}},
-	{"registry/pushAcrossNamespaces", "whole-registry", withoutFaults, []checker.Property{checker.Scoped}},
-	{"registry/changeDuringPush", "connections-whole-registry", withoutFaults, []checker.Property{checker.Pushed}},
-	{"registry/unsubscribeAll", "connections-whole-registry", withoutFaults, []checker.Property{checker.Pushed}},
-	{"registry/leaseNotRenewed", "whole-registry", withoutFaults, []checker.Property{checker.Pushed}},
-	{"registry/snapshotEnables", "whole-registry", restartedAtRest, []checker.Property{checker.AsWritten}},
-	{"registry/snapshotWithoutThreshold", "whole-registry", restartedAtRest, []checker.Property{checker.Services}},
+	{"consensus/ackBeforeCommit", "leader-isolated", manyWrites, []verdict.Property{verdict.Linearizable}},
+	{"consensus/ackBeforeCommit", "leader-isolated", lastWrites, []verdict.Property{verdict.Durable}},
+	{"consensus/leaseReads", "leader-isolated", nil, []verdict.Property{verdict.Linearizable}},
+	{"consensus/wallClockLease", "clock-storm", nil, []verdict.Property{verdict.Linearizable}},
+	{"storage/neverSync", "power-cut", nil, []verdict.Property{verdict.Durable}},
+	{"distro/skipSync", "calm", nil, []verdict.Property{verdict.Converged, verdict.NoLoss}},
+	{"liveness/neverExpire", "silent-clients", nil, []verdict.Property{verdict.Expiry, verdict.NoGhost}},
+	{"distro/removalIgnored", "silent-clients", nil, []verdict.Property{verdict.Converged, verdict.NoGhost}},
+	{"probe/neverProbe", "servers-die", nil, []verdict.Property{verdict.Probed}},
+	{"liveness/beatWrongInstance", "silent-clients", nil, []verdict.Property{verdict.Expiry, verdict.NoLoss}},
+	{"liveness/takeOverLastBeats", "leader-killed", lateInNacos1, []verdict.Property{verdict.Kept}},
+	{"distro/deleteFromAnyone", "long-isolation", nil, []verdict.Property{verdict.Kept}},
+	{"distro/changeFromAnyone", "long-isolation", healedWhileUnhealthy, []verdict.Property{verdict.Kept}},
+	{"distro/snapshotOverNative", "long-isolation", restartedInTheCut, []verdict.Property{verdict.NoGhost}},
+	{"distro/ageByWallClock", "standing-skew", nil, []verdict.Property{verdict.Converged, verdict.NoGhost}},
+	{"membership/silentPeerNeverDown", "two-survivors", nil, []verdict.Property{verdict.Expiry}},
+	{"openapi/refusesForwarded", "one-way-cut", nil, []verdict.Property{verdict.Available}},
+	{"openapi/refusesForwarded", "bridge", nil, []verdict.Property{verdict.Available}},
+	{"openapi/refusesForwarded", "majority-ring", nil, []verdict.Property{verdict.Available}},
+	{"node/servesBeforeCatchUp", "first-answers", nil, []verdict.Property{verdict.NoLoss, verdict.Durable}},
+	{"distro/oneQueue", "minority-down", nil, []verdict.Property{verdict.Spread}},
+	{"rpc/neverSuspect", "connections-silent", nil, []verdict.Property{verdict.Expiry, verdict.NoGhost}},
+	{"liveness/checkEverybody", "calm", quietInNacos1, []verdict.Property{verdict.NoLoss}},
+	{"connected/neverRedo", "connections-move", nil, []verdict.Property{verdict.Converged}},
+	{"registry/keepsOldConnections", "connections-move", nil, []verdict.Property{verdict.AsWritten}},
+	{"connected/redoUnwanted", "connections-reset", resetAfterLeaving, []verdict.Property{verdict.NoGhost}},
+	{"probe/acrossNamespaces", "servers-die", inTwoNamespaces, []verdict.Property{verdict.Probed}},
+	{"registry/forgetLate", "calm", nil, []verdict.Property{verdict.Linearizable}},
+	{"registry/staleRevision", "defect-for-a-while", lastChangesUntold, []verdict.Property{verdict.Converged}},
+	{"registry/copiesAsNative", "connections-move", leavingWhileDown, []verdict.Property{verdict.NoGhost}},
+	{"connected/newestByClock", "clock-skew", movedFromTheFuture, []verdict.Property{verdict.NoGhost}},
+	{"registry/pushAcrossNamespaces", "whole-registry", withoutFaults, []verdict.Property{verdict.Scoped}},
+	{"registry/changeDuringPush", "connections-whole-registry", withoutFaults, []verdict.Property{verdict.Pushed}},
+	{"registry/unsubscribeAll", "connections-whole-registry", withoutFaults, []verdict.Property{verdict.Pushed}},
+	{"registry/leaseNotRenewed", "whole-registry", withoutFaults, []verdict.Property{verdict.Pushed}},
+	{"registry/snapshotEnables", "whole-registry", restartedAtRest, []verdict.Property{verdict.AsWritten}},
+	{"registry/snapshotWithoutThreshold", "whole-registry", restartedAtRest, []verdict.Property{verdict.Services}},
 }
 
 // Each defect violates its properties with some seed. Without the defect they hold with that seed, so a false alarm
@@ -90,7 +90,7 @@ func TestDefectsAreNoticed(t *testing.T) {
 			})
 			control := judged(t, healthy, seed)
 			for _, property := range c.noticed {
-				require.Equal(t, checker.Holds, control[property].Outcome, "without the defect: %s", control[property])
+				require.Equal(t, verdict.Holds, control[property].Outcome, "without the defect: %s", control[property])
 			}
 		})
 	}
@@ -113,11 +113,11 @@ func withoutAndWith(t *testing.T, row int) (healthy, broken scenarios.Scenario) 
 }
 
 // unnoticed lists the properties that are not violated, or do not say where to look.
-func unnoticed(verdicts map[checker.Property]checker.Verdict, noticed []checker.Property) []string {
+func unnoticed(verdicts map[verdict.Property]verdict.Verdict, noticed []verdict.Property) []string {
 	var missed []string
 	for _, property := range noticed {
-		if verdict := verdicts[property]; verdict.Outcome != checker.Violated || len(verdict.Evidence) == 0 {
-			missed = append(missed, verdict.String())
+		if v := verdicts[property]; v.Outcome != verdict.Violated || len(v.Evidence) == 0 {
+			missed = append(missed, v.String())
 		}
 	}
 	return missed
@@ -125,13 +125,13 @@ func unnoticed(verdicts map[checker.Property]checker.Verdict, noticed []checker.
 
 // withoutFaults leaves out the faults.
 func withoutFaults(s *scenarios.Scenario) {
-	s.Plan, s.Load.Stop, s.Lasts, s.Expect = nil, 55*time.Second, 62*time.Second, s.Expect.Without(checker.Released)
+	s.Plan, s.Load.Stop, s.Lasts, s.Expect = nil, 55*time.Second, 62*time.Second, s.Expect.Without(verdict.Released)
 }
 
 // restartedAtRest stops the clients before the first restart, so that nobody overwrites what a snapshot has lost.
 func restartedAtRest(s *scenarios.Scenario) {
 	s.Plan, s.Load.Stop, s.Lasts = s.Plan[:2], s.Plan[0].At, 58*time.Second
-	s.Expect = s.Expect.Without(checker.Released)
+	s.Expect = s.Expect.Without(verdict.Released)
 }
 
 // lateInNacos1 has a node die when its instances have long been registered: in Nacos 1.x nodes replicate heartbeats
@@ -219,7 +219,7 @@ func restartedInTheCut(s *scenarios.Scenario) {
 		scenarios.At(6*second, scenarios.Zone(node)), scenarios.At(6*second, scenarios.Kill(node)),
 		scenarios.At(6*second+second/10, scenarios.Restart(node)), scenarios.At(20*second, scenarios.Heal()),
 	}
-	s.Lasts, s.Expect, s.Sometimes = 54*second, scenarios.Expect{checker.NoGhost: checker.Holds}, nil
+	s.Lasts, s.Expect, s.Sometimes = 54*second, scenarios.Expect{verdict.NoGhost: verdict.Holds}, nil
 }
 
 // manyWrites has a leader that is cut off meet some writes before it notices and steps down, which takes it half a

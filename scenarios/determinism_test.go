@@ -9,9 +9,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/runner/simulated"
 	"muster/model/run"
 	"muster/scenarios"
-	"muster/scenarios/simulated"
 	"muster/sim/trace"
 )
 

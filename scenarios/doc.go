@@ -6,20 +6,20 @@
 // [Stage] and writes a run folder, which package checker judges. A run in progress is an [Execution], which some stages
 // can fork or checkpoint. [Together] uses forks to simulate a shared beginning only once.
 //
-// There are two stages: scenarios/simulated on simulated machines, and scenarios/live on real processes. This package
-// must not import a stage, the simulator, the node or reports.
+// There are two stages: internal/runner/simulated on simulated machines, and internal/runner/live on real processes.
+// This package must not import a stage, the simulator, the node or reports.
 //
 // # Where to change what
 //
 //	a new scenario of the catalog                  the steps in catalog.go
 //	a new kind of fault                            the steps in model/run/fault.go
-//	what a fault does to simulated machines        simulated/inject_*.go
-//	what a fault does to real processes            live/inject.go
+//	what a fault does to simulated machines        internal/runner/simulated/inject_*.go
+//	what a fault does to real processes            internal/runner/live/inject.go
 //	a new role, such as leader                     role.go, resolve.go
 //	how a scenario file is read and checked        file.go, limits.go, plan_problems.go
-//	a new field of scenario files                  scenario.go, limits.go, internal/command/scenarios/field_notes.go
+//	a new field of scenario files                  scenario.go, limits.go, cmd/muster/scenarios/field_notes.go
 //	the defaults of omitted fields                 defaults.go, defaults_times.go, defaults_expect.go
 //	the list of the node's deliberate bugs         defects.go
 //	how random faults are drawn                    planner.go, drawings.go
-//	the search for failures                        explore/search.go
+//	the search for failures                        internal/search/explore/search.go
 package scenarios

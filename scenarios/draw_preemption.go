@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/base/pick"
 	"muster/model/run"
+	"muster/model/seeded"
 )
 
 // Preempting says which runs of a search or a hunt have preemption.
@@ -35,7 +35,7 @@ func (p Preempting) Draw(random *rand.Rand, nodes int, from, until time.Duration
 		return nil
 	}
 	fault := Preempt(Others)
-	if count := pick.One(random, 1, nodes/2+1, nodes, nodes, nodes); count < nodes {
+	if count := seeded.Pick(random, 1, nodes/2+1, nodes, nodes, nodes); count < nodes {
 		// Nodes are named by number, because another role fails if no node is running.
 		fault.On = nil
 		for _, index := range slices.Sorted(slices.Values(random.Perm(nodes)[:count])) {
@@ -43,7 +43,7 @@ func (p Preempting) Draw(random *rand.Rand, nodes int, from, until time.Duration
 		}
 	}
 	// Short delays leave the timing almost normal. Long delays outlast timeouts.
-	fault.Delay = pick.One(random, 0, 0, 0, 0, 10*time.Millisecond, time.Second)
+	fault.Delay = seeded.Pick(random, 0, 0, 0, 0, 10*time.Millisecond, time.Second)
 	if third := (until - from) / 3; third > 0 && random.IntN(4) == 0 {
 		from += time.Duration(random.Int64N(int64(third))).Truncate(time.Millisecond)
 		until -= time.Duration(random.Int64N(int64(third))).Truncate(time.Millisecond)

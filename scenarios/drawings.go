@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/base/pick"
 	"muster/model/run"
+	"muster/model/seeded"
 )
 
 // drawing is how a Planner draws the faults of one kind. The kind's row in run.Faults says how they are undone.
@@ -31,7 +31,7 @@ var drawings = []drawing{
 	}},
 	{run.KindPartition, "cut", func(a aim) Fault {
 		if a.intensity == Strong {
-			return Partition(a.some(a.nodes/2), Side(pick.One(a.Rand, Others, Any)))
+			return Partition(a.some(a.nodes/2), Side(seeded.Pick(a.Rand, Others, Any)))
 		}
 		return Partition(a.sides()...)
 	}},
@@ -58,7 +58,7 @@ var drawings = []drawing{
 
 	{run.KindReset, "reset", func(a aim) Fault {
 		if a.intensity == Strong {
-			return ResetConnections(Side(a.role), Side(pick.One(a.Rand, Others, Clients)))
+			return ResetConnections(Side(a.role), Side(seeded.Pick(a.Rand, Others, Clients)))
 		}
 		return Fault{Kind: run.KindReset, Sides: a.sides()}
 	}},
@@ -67,7 +67,7 @@ var drawings = []drawing{
 	{run.KindTerminate, "stop", func(a aim) Fault { return Terminate(a.several(Extreme)...) }},
 
 	{run.KindPause, "stall", func(a aim) Fault { return Pause(a.several(Extreme)...) }},
-	{run.KindSlowCPU, "stall", func(a aim) Fault { return SlowCPU(a.role, pick.One(a.Rand, 0.005, 0.05)) }},
+	{run.KindSlowCPU, "stall", func(a aim) Fault { return SlowCPU(a.role, seeded.Pick(a.Rand, 0.005, 0.05)) }},
 
 	{run.KindClockOffset, "wrong clock", func(a aim) Fault { return ClockOffset(a.role, a.milliseconds(100, 60_000)) }},
 	{run.KindClockDrift, "wrong clock", func(a aim) Fault { return ClockDrift(a.role, float64(100+a.IntN(9_900))) }},
@@ -79,15 +79,15 @@ var drawings = []drawing{
 
 	{run.KindSlowDisk, "bad disk", func(a aim) Fault {
 		if a.intensity == Extreme {
-			return SlowDisk(a.role, pick.One[time.Duration](a.Rand, 200, 2_000, 5_000, 10_000)*time.Millisecond)
+			return SlowDisk(a.role, seeded.Pick[time.Duration](a.Rand, 200, 2_000, 5_000, 10_000)*time.Millisecond)
 		}
 		return SlowDisk(a.role, a.milliseconds(5, 300))
 	}},
 	{run.KindDiskErrors, "bad disk", func(a aim) Fault {
 		if a.intensity == Extreme { // a server survives rare errors, and has to deal with them
-			return DiskErrors(a.role, pick.One(a.Rand, 0.02, 0.2))
+			return DiskErrors(a.role, seeded.Pick(a.Rand, 0.02, 0.2))
 		}
-		return DiskErrors(a.role, pick.One(a.Rand, 0.05, 0.3, 1))
+		return DiskErrors(a.role, seeded.Pick(a.Rand, 0.05, 0.3, 1))
 	}},
 	{run.KindFullDisk, "bad disk", func(a aim) Fault { return FullDisk(a.role, a.Int64N(2000)) }},
 
@@ -102,7 +102,7 @@ var drawings = []drawing{
 	{run.KindUnlistNode, incident, func(a aim) Fault { return UnlistNode(a.numbered()) }},
 
 	// Only for hunts that list it: a server may take a damaged last record for a torn one, and so lose it silently.
-	{run.KindBitRot, corruption, func(a aim) Fault { return BitRot(a.numbered(), pick.One(a.Rand, 1, 4, 32)) }},
+	{run.KindBitRot, corruption, func(a aim) Fault { return BitRot(a.numbered(), seeded.Pick(a.Rand, 1, 4, 32)) }},
 
 	{run.KindBridge, "", nil},
 	{run.KindMajorityRing, "", func(aim) Fault { return MajorityRing() }},
@@ -165,7 +165,7 @@ func Swarm(random *rand.Rand, allowed func(run.Kind) bool) (swarm []run.Kind) {
 		classes = append(classes, classes[:2]...)
 	}
 	for size := 1 + random.IntN(4); len(swarm) < size; {
-		if kind := pick.One(random, pick.One(random, classes...)...); allowed(kind) {
+		if kind := seeded.Pick(random, seeded.Pick(random, classes...)...); allowed(kind) {
 			swarm = append(swarm, kind)
 		}
 	}
@@ -180,7 +180,7 @@ func Swarm(random *rand.Rand, allowed func(run.Kind) bool) (swarm []run.Kind) {
 func DrawPartialPartition(random *rand.Rand, nodes int, role Role, allowed func(run.Kind) bool) (Fault, bool) {
 	shapes := slices.DeleteFunc([]Fault{
 		Partition(Side(role), Side(Any)),
-		pick.One(random, Cut(role, Any), Cut(Any, role)),
+		seeded.Pick(random, Cut(role, Any), Cut(Any, role)),
 		Bridge(role),
 		MajorityRing(),
 	}, func(f Fault) bool { return !allowed(f.Kind) || nodes < max(3, f.Kind.Fault().Nodes) })
@@ -188,7 +188,7 @@ func DrawPartialPartition(random *rand.Rand, nodes int, role Role, allowed func(
 		return Fault{}, false
 	}
 	// With the longer periods, nodes declare a peer down before its link returns.
-	return inAnyManner(random, pick.One(random, shapes...), 20*time.Second), true
+	return inAnyManner(random, seeded.Pick(random, shapes...), 20*time.Second), true
 }
 
 // inAnyManner makes a third of the cuts reject, and independently a third flap, with a period of whole seconds.
@@ -230,7 +230,7 @@ func (a aim) several(from Intensity) []Role {
 	if a.intensity < from {
 		return a.some(1)
 	}
-	return a.some(pick.One(a.Rand, 1, 1, a.nodes/2+1, a.nodes))
+	return a.some(seeded.Pick(a.Rand, 1, 1, a.nodes/2+1, a.nodes))
 }
 
 // sides returns the target and all other nodes. An extreme fault may have any split, and may leave nodes out.

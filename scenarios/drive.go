@@ -12,8 +12,9 @@ import (
 	"strings"
 	"time"
 
-	"muster/checker"
-	"muster/internal/base/applications"
+	"muster/checker/applications"
+	"muster/checker/history"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -46,7 +47,7 @@ func newExecution(stage Stage, scenario Scenario, seed uint64, folder run.Folder
 	}
 	if stage.Name() == StageLive && scenario.isOfCatalog() { // a program may run the catalog without fitting it
 		scenario = scenario.WithoutRollCallProbes()
-		scenario.Expect = scenario.Expect.Without(checker.Steady)
+		scenario.Expect = scenario.Expect.Without(verdict.Steady)
 	}
 	scenario, phase := scenario.withDrawnPlan(seed).inPhase(seed)
 	scenario.Applications = applications.Hide(scenario.Applications) // a Go program may have made the scenario
@@ -94,9 +95,9 @@ func newExecution(stage Stage, scenario Scenario, seed uint64, folder run.Folder
 		e.run.Options[run.OptionNacosRelease] = string(release)
 	}
 	if scenario.Tolerances != nil {
-		checker.RecordTolerances(&e.run, withImplied(scenario))
+		history.RecordTolerances(&e.run, withImplied(scenario))
 	}
-	e.plan = run.Plan{Format: run.Format, Strikes: []run.Injection{}}
+	e.plan = run.Plan{Format: run.Format, Injections: []run.Injection{}}
 	return e, nil
 }
 
@@ -180,7 +181,7 @@ func (e *Execution) runUntil(ctx context.Context, until time.Duration) error {
 	if err != nil || isStarting {
 		return err
 	}
-	for done := len(e.plan.Strikes); done < len(e.scenario.Plan); done = len(e.plan.Strikes) {
+	for done := len(e.plan.Injections); done < len(e.scenario.Plan); done = len(e.plan.Injections) {
 		step := e.scenario.Plan[done]
 		at := e.due(e.postponed())
 		if at >= until {
@@ -217,7 +218,7 @@ func faultTimeOption(number int) string { return fmt.Sprintf("strike-%d-at", num
 
 // due returns when the next step is injected, or begins to wait. postponed is the delay that the stage has caused.
 func (e *Execution) due(postponed time.Duration) time.Duration {
-	done := len(e.plan.Strikes)
+	done := len(e.plan.Injections)
 	return e.draw(done+1, e.scenario.Plan[done]) + max(postponed+e.planDelay(), e.lateness())
 }
 
@@ -345,7 +346,7 @@ func (e *Execution) inject(ctx context.Context, number int, fault Fault) error {
 			return fmt.Errorf("at %v: %w %d, %s: %w", e.stage.Now(), ErrInjection, number, text,
 				hiddenError{err, e.recorder.Secrets()})
 		default:
-			record.Sides, record.Links, record.Drift = injection.Sides, linksOf(injection.Ways), injection.Drift
+			record.Sides, record.Links, record.Drift = injection.Sides, linksOf(injection.Links), injection.Drift
 			record.Offset = injection.Offset
 			record.Delay, record.Share, record.Period = injection.Delay, injection.Share, injection.Period
 			record.Port, record.UDP = injection.Port, injection.UDP
@@ -367,15 +368,15 @@ func (e *Execution) inject(ctx context.Context, number int, fault Fault) error {
 		}
 	}
 	e.run.Options[faultOption(number)] = record.Text
-	e.plan.Strikes = append(e.plan.Strikes, record)
+	e.plan.Injections = append(e.plan.Injections, record)
 	return interruption
 }
 
 // failedDisks returns the numbers of the disk faults that have taken effect, and are not undone yet.
 func (e *Execution) failedDisks() (numbers []int) {
-	for i, fault := range e.plan.Strikes {
-		open := fault.Skipped == "" && fault.Until == 0 && fault.Kind.Fault().Fells
-		if open && (fault.Bit || e.stage.Evidence(i+1).Bit) {
+	for i, fault := range e.plan.Injections {
+		open := fault.Skipped == "" && fault.Until == 0 && fault.Kind.Fault().MayCauseExit
+		if open && (fault.HadEffect || e.stage.Evidence(i+1).HadEffect) {
 			numbers = append(numbers, i+1)
 		}
 	}
@@ -395,11 +396,11 @@ func (e *Execution) undo(record *run.Injection, injection Injection) {
 	}
 	var undone []string
 	for _, number := range injection.Undone {
-		earlier := &e.plan.Strikes[number-1]
+		earlier := &e.plan.Injections[number-1]
 		earlier.Until = max(earlier.Until, record.At)
 		undone = append(undone, earlier.Text)
 	}
-	record.Bit, record.Evidence = true, "ended the fault on some machines; it continues on others"
+	record.HadEffect, record.Evidence = true, "ended the fault on some machines; it continues on others"
 	if len(undone) > 0 {
 		record.Evidence = "ended: " + strings.Join(undone, "; ")
 	}
@@ -408,12 +409,12 @@ func (e *Execution) undo(record *run.Injection, injection Injection) {
 // gather records the stage's evidence for the numbered faults. undone says whether they are about to be undone.
 func (e *Execution) gather(numbers []int, undone bool) {
 	for _, number := range numbers {
-		record, evidenceOf := &e.plan.Strikes[number-1], e.stage.Evidence
+		record, evidenceOf := &e.plan.Injections[number-1], e.stage.Evidence
 		if record.Kind.IsOperation() {
 			evidenceOf = e.recorder.evidenceOf
 		}
 		evidence := evidenceOf(number)
-		record.Bit, record.Evidence, record.Losses = evidence.Bit, evidence.Text, evidence.Losses
+		record.HadEffect, record.Evidence, record.Losses = evidence.HadEffect, evidence.Text, evidence.Losses
 		record.AllLosses = evidence.AllLosses
 		if undone || !record.Kind.Lasts() {
 			record.Until = max(record.Until, evidence.Until)
@@ -428,7 +429,7 @@ func (e *Execution) writeState() error {
 	}
 	plan := struct {
 		run.Plan
-		checker.DataLoss
+		history.DataLoss
 	}{e.wholePlan(), e.recorder.dataLoss()}
 	if err := e.folder.WriteJSON(run.PlanFile, plan); err != nil {
 		return err
@@ -439,7 +440,7 @@ func (e *Execution) writeState() error {
 // gatherOpen records the evidence of the faults that have not been undone.
 func (e *Execution) gatherOpen() {
 	var open []int
-	for i, record := range e.plan.Strikes {
+	for i, record := range e.plan.Injections {
 		if record.Skipped == "" && !record.Ends() && (record.Until == 0 || !record.Kind.Lasts()) {
 			open = append(open, i+1)
 		}
@@ -451,8 +452,8 @@ func (e *Execution) gatherOpen() {
 func (e *Execution) complete(ending Ending, wall time.Duration, interruption error) error {
 	e.gatherOpen()
 	e.run.Lasted, e.plan.Exits = e.stage.Now(), e.recorder.stillDown()
-	for i := range e.plan.Strikes { // a delay may outlast the run
-		e.plan.Strikes[i].Until = min(e.plan.Strikes[i].Until, e.run.Lasted)
+	for i := range e.plan.Injections { // a delay may outlast the run
+		e.plan.Injections[i].Until = min(e.plan.Injections[i].Until, e.run.Lasted)
 	}
 	e.run.End, e.run.Interrupted = endOf(interruption, e.run.Lasted)
 	if e.run.Fork == nil { // a fork inherits its parent's flags
@@ -477,7 +478,7 @@ func (e *Execution) complete(ending Ending, wall time.Duration, interruption err
 	}
 	if e.scenario.Tolerances == nil { // only now has the stage named the system
 		tolerances := tolerancesOf(e.run, e.scenario.Load, ending.Weaknesses)
-		checker.RecordTolerances(&e.run, slices.Concat(tolerances, e.commonTolerances(), e.scenario.Granted.Tolerances))
+		history.RecordTolerances(&e.run, slices.Concat(tolerances, e.commonTolerances(), e.scenario.Granted.Tolerances))
 	}
 	e.run.TraceHash, e.run.TraceRecords = ending.TraceHash, ending.TraceRecords
 	e.run.Cost = run.Cost{Wall: wall, CPU: ending.CPU, Shared: ending.Shared}

@@ -11,17 +11,18 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker"
+	"muster/checker/history"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
 
 func TestDriveRecordsTolerances(t *testing.T) {
-	for want, named := range map[string][]checker.Tolerance{
+	for want, named := range map[string][]verdict.Tolerance{
 		"unreplicated-write, memory-only, late-update, lost-update, former-member, forwarded-heartbeat, " +
 			"protect-threshold, renewing-update": nil,
 		"none": {},
-		"wall-clock, exit-on-disk-fault, late-push": {checker.WallClock},
+		"wall-clock, exit-on-disk-fault, late-push": {verdict.WallClock},
 	} {
 		scenario, folder := small(), run.Folder(t.TempDir())
 		scenario.Tolerances = named
@@ -63,7 +64,7 @@ func TestDriveLeavesARunFolder(t *testing.T) {
 	}}
 	scenario := small(At(2*time.Second, Isolate(Leader)), At(4*time.Second, Heal()), At(6*time.Second, Crash(Node(3))))
 	scenario.Bounds.Converge = 7 * time.Second
-	scenario.Sometimes = []checker.Condition{checker.LeaderChanged}
+	scenario.Sometimes = []history.Condition{history.LeaderChanged}
 
 	result, err := Drive(t.Context(), stage, scenario, 7, folder)
 	require.NoError(t, err)
@@ -91,13 +92,13 @@ func TestDriveLeavesARunFolder(t *testing.T) {
 	require.Equal(t, []run.Injection{
 		{At: 2 * time.Second, Until: 4 * time.Second, Kind: "isolate", Text: "isolate n2 (leader)",
 			Machines: []string{"n2"}, Sides: [][]string{{"n2"}, {"n1", "n3"}},
-			Links: map[string][]string{"n1": {"n2"}, "n2": {"n1", "n3"}, "n3": {"n2"}},
-			Bit:   true, Evidence: "bit 1 by 4s"},
-		{At: 4 * time.Second, Kind: "heal", Text: "heal the network", Bit: true,
+			Links:     map[string][]string{"n1": {"n2"}, "n2": {"n1", "n3"}, "n3": {"n2"}},
+			HadEffect: true, Evidence: "effect 1 by 4s"},
+		{At: 4 * time.Second, Kind: "heal", Text: "heal the network", HadEffect: true,
 			Evidence: "ended: isolate n2 (leader)"},
-		{At: 6 * time.Second, Kind: "crash", Text: "crash n3", Machines: []string{"n3"}, Bit: true,
-			Evidence: "bit 3 by 10s"},
-	}, plan.Strikes)
+		{At: 6 * time.Second, Kind: "crash", Text: "crash n3", Machines: []string{"n3"}, HadEffect: true,
+			Evidence: "effect 3 by 10s"},
+	}, plan.Injections)
 	require.Equal(t, []int{1, 3}, stage.asked, "each fault's evidence is asked for once, and a heal's never")
 	require.Equal(t, [][]string{{"n2"}, {"n1", "n3"}}, stage.injections[0].Sides)
 
@@ -124,9 +125,9 @@ func TestDriveLeavesARunFolder(t *testing.T) {
 // slowStage takes longer for a fault than any scenario of these tests lasts.
 type slowStage struct{ *fakeStage }
 
-func (s slowStage) Strike(ctx context.Context, injection Injection) (time.Duration, error) {
+func (s slowStage) Inject(ctx context.Context, injection Injection) (time.Duration, error) {
 	s.now += s.Delay()
-	return s.fakeStage.Strike(ctx, injection)
+	return s.fakeStage.Inject(ctx, injection)
 }
 
 func (slowStage) Delay() time.Duration { return time.Minute }
@@ -154,14 +155,14 @@ func TestDriveSkipsUnsupportedFaults(t *testing.T) {
 	require.NoError(t, err)
 	plan, err := folder.ReadPlan()
 	require.NoError(t, err)
-	require.Equal(t, "no node reports being the leader", plan.Strikes[0].Skipped)
-	require.Equal(t, "isolate leader", plan.Strikes[0].Text)
-	require.Equal(t, "there is no network fault to heal", plan.Strikes[1].Skipped)
-	require.Equal(t, "heal the network", plan.Strikes[1].Text)
-	require.Contains(t, plan.Strikes[2].Skipped, "it cannot set clocks")
-	require.Equal(t, run.SkipNoTarget, plan.Strikes[0].SkipCause)
-	require.Equal(t, run.SkipUnsupported, plan.Strikes[2].SkipCause)
-	require.Equal(t, "no node has a fault that this step undoes", plan.Strikes[3].Skipped)
+	require.Equal(t, "no node reports being the leader", plan.Injections[0].Skipped)
+	require.Equal(t, "isolate leader", plan.Injections[0].Text)
+	require.Equal(t, "there is no network fault to heal", plan.Injections[1].Skipped)
+	require.Equal(t, "heal the network", plan.Injections[1].Text)
+	require.Contains(t, plan.Injections[2].Skipped, "it cannot set clocks")
+	require.Equal(t, run.SkipNoTarget, plan.Injections[0].SkipCause)
+	require.Equal(t, run.SkipUnsupported, plan.Injections[2].SkipCause)
+	require.Equal(t, "no node has a fault that this step undoes", plan.Injections[3].Skipped)
 	require.Empty(t, stage.injections)
 	require.Empty(t, stage.asked, "skipped faults need no evidence")
 }
@@ -230,7 +231,7 @@ func TestDriveKeepsPartialResultsWhenInterrupted(t *testing.T) {
 	require.Len(t, history.Records, 1)
 	plan, err := folder.ReadPlan()
 	require.NoError(t, err)
-	require.True(t, plan.Strikes[0].Bit)
+	require.True(t, plan.Injections[0].HadEffect)
 }
 
 func TestDriveDrawsTimesFromTheSeed(t *testing.T) {
@@ -253,8 +254,8 @@ func injectedAt(t *testing.T, seed uint64) time.Duration {
 	require.NoError(t, err)
 	plan, err := folder.ReadPlan()
 	require.NoError(t, err)
-	require.Equal(t, plan.Strikes[0].At.String(), result.Options["strike-1-at"], "what was drawn is recorded")
-	return plan.Strikes[0].At
+	require.Equal(t, plan.Injections[0].At.String(), result.Options["strike-1-at"], "what was drawn is recorded")
+	return plan.Injections[0].At
 }
 
 func TestDriveReplacesRunsAndNothingElse(t *testing.T) {

@@ -8,9 +8,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/testing/slow"
+	"muster/checker/facts"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
+	"muster/model/testing/slow"
 	"muster/scenarios"
 	"muster/sim/trace"
 )
@@ -43,13 +45,13 @@ func TestDurableSeesALossThatIsOverwritten(t *testing.T) {
 				in.Folder = ""
 				const restart, recovered = 22 * time.Second, 42 * time.Second
 				require.True(t, slices.ContainsFunc(in.History.Operations(), func(o model.Operation) bool {
-					kind, _ := checker.KindOf(o.Invoked)
-					return kind == checker.PersistentWrite && o.Invoked.T > restart && o.Completed.Phase == model.OK
+					kind, _ := facts.KindOf(o.Invoked)
+					return kind == facts.PersistentWrite && o.Invoked.T > restart && o.Completed.Phase == model.OK
 				}), "seed %d: no write succeeded after the restart", seed)
 
 				for _, reads := range []string{"linearizable", "local"} {
-					v := checker.Judge(t.Context(), in, map[checker.Property]checker.Outcome{checker.Durable: ""})[0]
-					require.Equal(t, checker.Violated, v.Outcome, "seed %d, %s reads: %s", seed, reads, v)
+					v := checker.Judge(t.Context(), in, map[verdict.Property]verdict.Outcome{verdict.Durable: ""})[0]
+					require.Equal(t, verdict.Violated, v.Outcome, "seed %d, %s reads: %s", seed, reads, v)
 					first := v.Evidence[0]
 					require.True(t, restart < first.T && first.T < recovered, "seed %d: %s", seed, first.Text)
 					for i := range in.History.Records {
@@ -69,7 +71,7 @@ func TestAFormerLeaderAppendsNothingInItsSuccessorsTerm(t *testing.T) {
 	for seed := uint64(1); seed <= slow.Size[uint64](1, 4); seed++ {
 		verdicts := judged(t, read[0], seed)
 		for property := range read[0].Expect {
-			require.Equal(t, checker.Holds, verdicts[property].Outcome, "seed %d: %s", seed, verdicts[property])
+			require.Equal(t, verdict.Holds, verdicts[property].Outcome, "seed %d: %s", seed, verdicts[property])
 		}
 	}
 }

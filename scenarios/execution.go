@@ -13,12 +13,13 @@ import (
 	"strconv"
 	"time"
 
-	"muster/checker"
-	"muster/internal/base/applications"
-	"muster/internal/base/facts"
-	"muster/internal/base/runfiles"
+	"muster/checker/applications"
+	"muster/checker/facts"
+	"muster/checker/history"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
+	"muster/model/runfiles"
 )
 
 // Execution is a run in progress. It can be advanced (To), forked (Fork) and checkpointed (Keep, Restore). End
@@ -104,11 +105,11 @@ func (e *Execution) Now() time.Duration { return e.stage.Now() }
 func (e *Execution) Folder() run.Folder { return e.folder }
 
 // Injections returns the faults that have been injected or skipped so far.
-func (e *Execution) Injections() []run.Injection { return slices.Clone(e.plan.Strikes) }
+func (e *Execution) Injections() []run.Injection { return slices.Clone(e.plan.Injections) }
 
 // Next returns when the next fault of the plan is due, or false if there is none left.
 func (e *Execution) Next() (time.Duration, bool) {
-	if len(e.plan.Strikes) >= len(e.scenario.Plan) {
+	if len(e.plan.Injections) >= len(e.scenario.Plan) {
 		return 0, false
 	}
 	return e.due(0), true
@@ -157,7 +158,7 @@ func (e *Execution) End(ctx context.Context) (run.Run, error) {
 	return e.run, interruption
 }
 
-// examine records what checker.Unblocked and checker.Released need, if the scenario expects verdicts on them and the
+// examine records what verdict.Unblocked and verdict.Released need, if the scenario expects verdicts on them and the
 // stage can see it.
 func (e *Execution) examine(ctx context.Context) (err error) {
 	stage, can := e.stage.(examiner)
@@ -165,14 +166,14 @@ func (e *Execution) examine(ctx context.Context) (err error) {
 		return nil
 	}
 	var drained func(*run.Drain) bool
-	if _, expected := e.scenario.Expect[checker.Released]; expected {
+	if _, expected := e.scenario.Expect[verdict.Released]; expected {
 		drained = func(sample *run.Drain) bool {
 			// Waiting longer is pointless while a fault remains.
-			return len(sample.Left) == 0 || slices.ContainsFunc(e.plan.Strikes, facts.OutlastsRun) ||
+			return len(sample.Left) == 0 || slices.ContainsFunc(e.plan.Injections, facts.OutlastsRun) ||
 				len(sample.Exited) == 0 && len(facts.Leaks(sample, nil)) == 0
 		}
 	}
-	if _, blockage := e.scenario.Expect[checker.Unblocked]; blockage || drained != nil {
+	if _, blockage := e.scenario.Expect[verdict.Unblocked]; blockage || drained != nil {
 		e.run.Blockage, e.run.Drain, err = stage.Examine(ctx, e.deployment(), blockage, drained)
 	}
 	return err
@@ -203,7 +204,7 @@ func (e *Execution) fork(scenario Scenario, seed uint64, folder run.Folder) (*Ex
 	if (folder == NoFolder) != (e.folder == NoFolder) {
 		return nil, errors.New("a fork must have a folder if and only if the original run has one")
 	}
-	done := len(e.plan.Strikes)
+	done := len(e.plan.Injections)
 	if !SameBeginning(e.scenario, scenario) || !samePlan(e.scenario.Plan, scenario.Plan, done) {
 		return nil, fmt.Errorf(
 			"%s must have the same cluster, load, profile and past faults as the original run",
@@ -214,10 +215,10 @@ func (e *Execution) fork(scenario Scenario, seed uint64, folder run.Folder) (*Ex
 		return nil, err
 	}
 	f.run.Machines, f.seen, f.flapping = slices.Clone(e.run.Machines), e.seen, slices.Clone(e.flapping)
-	f.plan.Strikes, f.progress = slices.Clone(e.plan.Strikes), e.progress
+	f.plan.Injections, f.progress = slices.Clone(e.plan.Injections), e.progress
 	f.run.ApplicationBlockage, f.run.Changes = e.run.ApplicationBlockage, e.run.Changes
-	for i := range f.plan.Strikes {
-		f.plan.Strikes[i].Machines = slices.Clone(f.plan.Strikes[i].Machines)
+	for i := range f.plan.Injections {
+		f.plan.Injections[i].Machines = slices.Clone(f.plan.Injections[i].Machines)
 		for _, option := range []string{faultOption(i + 1), faultTimeOption(i + 1)} {
 			if value, there := e.run.Options[option]; there {
 				f.run.Options[option] = value
@@ -271,8 +272,8 @@ func samePlan(one, other Plan, steps int) bool {
 
 // checkpoint is an execution's state apart from its stage.
 type checkpoint struct {
-	Machines []run.Machine   `json:"machines"`
-	Strikes  []run.Injection `json:"strikes"`
+	Machines   []run.Machine   `json:"machines"`
+	Injections []run.Injection `json:"strikes"`
 	// Options holds the faults' drawn times and descriptions.
 	Options   map[string]string `json:"options"`
 	Names     map[string]string `json:"names"`
@@ -299,7 +300,7 @@ type checkpoint struct {
 	Watch    applicationWatch `json:"watch,omitzero"`
 	// Changes is run.Run.Changes.
 	Changes []run.Change `json:"changes,omitempty"`
-	checker.DataLoss
+	history.DataLoss
 }
 
 // Keep writes a checkpoint for Restore. It fails if the stage is not a Keeper or the run was interrupted.
@@ -315,7 +316,7 @@ func (e *Execution) Keep(w io.Writer) error {
 		return errNoFolder
 	}
 	state := checkpoint{
-		Machines: e.run.Machines, Strikes: e.plan.Strikes, Options: e.run.Options,
+		Machines: e.run.Machines, Injections: e.plan.Injections, Options: e.run.Options,
 		Flapping: e.flapping, Fork: e.run.Fork, Progress: e.progress, Changes: e.run.Changes,
 	}
 	e.recorder.keep(&state)
@@ -353,14 +354,17 @@ func Restore(
 	if err != nil {
 		return nil, err
 	}
-	if len(state.Strikes) > len(scenario.Plan) {
+	if len(state.Injections) > len(scenario.Plan) {
 		return nil, fmt.Errorf("restoring a run: %d faults were injected, but %s has only %d",
-			len(state.Strikes), scenario.Name, len(scenario.Plan))
+			len(state.Injections), scenario.Name, len(scenario.Plan))
 	}
 	if err := e.startRecorder(); err != nil {
 		return nil, err
 	}
-	e.run.Machines, e.run.Fork, e.plan.Strikes, e.flapping = state.Machines, state.Fork, state.Strikes, state.Flapping
+	e.run.Machines = state.Machines
+	e.run.Fork = state.Fork
+	e.plan.Injections = state.Injections
+	e.flapping = state.Flapping
 	maps.Copy(e.run.Options, state.Options)
 	e.progress, e.run.Changes = state.Progress, state.Changes
 	deployment := e.deployment()

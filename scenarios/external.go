@@ -33,7 +33,7 @@ func (e *Execution) postponed() time.Duration {
 func (e *Execution) runUntilOver(ctx context.Context, stage externalStage) error {
 	var written []run.Injection
 	same := func(a, b run.Injection) bool { return a.At == b.At && a.Until == b.Until && a.Kind == b.Kind }
-	for e.interruption == nil && (len(e.plan.Strikes) < len(e.scenario.Plan) || !stage.Over()) {
+	for e.interruption == nil && (len(e.plan.Injections) < len(e.scenario.Plan) || !stage.Over()) {
 		e.interruption = e.runUntil(ctx, (e.Now()/tick+1)*tick)
 		if now := stage.Unplanned(); e.interruption == nil && !slices.EqualFunc(now, written, same) {
 			written, e.interruption = now, e.writeState()
@@ -49,7 +49,7 @@ func (e *Execution) wholePlan() run.Plan {
 		return e.plan
 	}
 	whole := e.plan
-	whole.Strikes = append(slices.Clone(whole.Strikes), stage.Unplanned()...)
-	slices.SortStableFunc(whole.Strikes, func(a, b run.Injection) int { return cmp.Compare(a.At, b.At) })
+	whole.Injections = append(slices.Clone(whole.Injections), stage.Unplanned()...)
+	slices.SortStableFunc(whole.Injections, func(a, b run.Injection) int { return cmp.Compare(a.At, b.At) })
 	return whole
 }

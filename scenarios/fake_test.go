@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"muster/checker"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -59,7 +59,7 @@ func (s *fakeStage) Advance(ctx context.Context, until time.Duration) error {
 
 func (s *fakeStage) Now() time.Duration { return s.now }
 
-func (s *fakeStage) Strike(_ context.Context, injection Injection) (time.Duration, error) {
+func (s *fakeStage) Inject(_ context.Context, injection Injection) (time.Duration, error) {
 	if err := s.refuse[injection.Kind]; err != nil {
 		return 0, err
 	}
@@ -74,7 +74,7 @@ func (s *fakeStage) Toggle(_ context.Context, number int, there bool) error {
 
 func (s *fakeStage) Evidence(number int) Evidence {
 	s.asked = append(s.asked, number)
-	return Evidence{Bit: true, Text: fmt.Sprintf("bit %d by %v", number, s.now)}
+	return Evidence{HadEffect: true, Text: fmt.Sprintf("effect %d by %v", number, s.now)}
 }
 
 func (s *fakeStage) Clocks() []run.ClockSample {
@@ -117,6 +117,6 @@ func small(plan ...Step) Scenario {
 			BeatInterval: 5 * time.Second,
 			Stop:         5 * time.Second,
 		},
-		Plan: plan, Lasts: 10 * time.Second, Expect: Expect{checker.Converged: checker.Holds},
+		Plan: plan, Lasts: 10 * time.Second, Expect: Expect{verdict.Converged: verdict.Holds},
 	}
 }

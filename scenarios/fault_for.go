@@ -96,7 +96,7 @@ func (p Plan) expanded() (plan Plan) {
 		switch {
 		case !m.isEnd:
 			open[remedy.Fault.Kind]++
-			if f := kind.Fault(); f.Fells && !f.Stops { // the node may exit, which a restart undoes
+			if f := kind.Fault(); f.MayCauseExit && !f.Stops { // the node may exit, which a restart undoes
 				open[run.KindRestart]++
 			}
 			for _, role := range step.Fault.On {
@@ -198,11 +198,11 @@ func (p Plan) forProblems(lasts time.Duration, isSet func(step int) bool) (wrong
 }
 
 // lateness returns how much later than planned the steps with Step.Postpones have come so far.
-func (e *Execution) lateness() time.Duration { return e.latenessOf(len(e.plan.Strikes)) }
+func (e *Execution) lateness() time.Duration { return e.latenessOf(len(e.plan.Injections)) }
 
 // latenessOf is lateness for a number of first steps.
 func (e *Execution) latenessOf(steps int) (late time.Duration) {
-	for i, record := range e.plan.Strikes[:steps] {
+	for i, record := range e.plan.Injections[:steps] {
 		step := e.scenario.Plan[i]
 		if !step.Postpones || record.Skipped != "" {
 			continue
@@ -223,7 +223,7 @@ func (e *Execution) runLateSteps(ctx context.Context) error {
 		return nil
 	}
 	for at, remain := e.Next(); remain; at, remain = e.Next() {
-		within := e.scenario.Plan[len(e.plan.Strikes)].Within
+		within := e.scenario.Plan[len(e.plan.Injections)].Within
 		if err := e.runUntil(ctx, max(at, e.Now())+within+tick); err != nil {
 			return err
 		}
@@ -233,7 +233,7 @@ func (e *Execution) runLateSteps(ctx context.Context) error {
 
 // sharedDelay returns by how much the fault that a step undoes came after its time, up to the step's Within.
 func (e *Execution) sharedDelay(step Step) time.Duration {
-	done := e.scenario.Plan[:len(e.plan.Strikes)]
+	done := e.scenario.Plan[:len(e.plan.Injections)]
 	i := slices.IndexFunc(done, func(earlier Step) bool { return earlier.Fault.ID == step.Fault.Undoes })
 	if i < 0 {
 		return 0
@@ -246,7 +246,7 @@ func (e *Execution) sharedDelay(step Step) time.Duration {
 func (e *Execution) delayOf(i int, limit, late time.Duration) time.Duration {
 	step := e.scenario.Plan[i]
 	began := step.drawn(seeding{e.seed, e.scenario.Name}, i+1)
-	if record := e.plan.Strikes[i]; step.AfterWrite {
+	if record := e.plan.Injections[i]; step.AfterWrite {
 		began = cmp.Or(record.Began, record.At) - max(e.postponed()+e.planDelay(), late)
 	}
 	return min(max(began-step.At, 0), limit)

@@ -12,8 +12,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/slow"
 	"muster/model/run"
+	"muster/model/testing/slow"
 )
 
 // played runs a scenario without machines, and returns the stage and the records of its steps.
@@ -24,7 +24,7 @@ func played(t *testing.T, s Scenario, seed uint64, script ...scripted) (*fakeSta
 	require.NoError(t, err)
 	plan, err := folder.ReadPlan()
 	require.NoError(t, err)
-	return stage, plan.Strikes
+	return stage, plan.Injections
 }
 
 // Defaults, roll calls and timers then follow as well.

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/base/words"
 	"muster/model/document"
 	"muster/model/run"
 	"muster/model/spelling"
+	"muster/model/words"
 )
 
 // This file tells the author of a wrong step what would be right. It suggests only what the step's own kind takes.

@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"muster/checker"
-	"muster/internal/base/applications"
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
+	"muster/checker/applications"
+	"muster/checker/facts"
+	"muster/checker/verdict"
 	"muster/model/document"
 	"muster/model/spelling"
 	"muster/model/text"

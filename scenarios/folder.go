@@ -13,9 +13,9 @@ import (
 	"github.com/google/renameio/v2"
 	"github.com/klauspost/compress/gzip"
 
-	"muster/internal/base/runfiles"
 	"muster/model"
 	"muster/model/run"
+	"muster/model/runfiles"
 )
 
 // lineWriter appends JSON lines to a file. Flushed lines stay readable if the run is killed.

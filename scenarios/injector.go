@@ -28,10 +28,10 @@ func (in *Injector) Inject(ctx context.Context, fault Fault, nodes, clients []st
 	if err := fault.validate(len(nodes), 0, c.named...); err != nil {
 		return run.Injection{}, err
 	}
-	if err := e.inject(ctx, len(e.plan.Strikes)+1, fault); err != nil {
+	if err := e.inject(ctx, len(e.plan.Injections)+1, fault); err != nil {
 		return run.Injection{}, err
 	}
-	record := e.plan.Strikes[len(e.plan.Strikes)-1]
+	record := e.plan.Injections[len(e.plan.Injections)-1]
 	if record.Skipped != "" {
 		return record, errors.New(record.Text + ": " + record.Skipped)
 	}
@@ -41,8 +41,8 @@ func (in *Injector) Inject(ctx context.Context, fault Fault, nodes, clients []st
 // Note adds the record of an instantaneous fault that the caller injects itself. It returns the number under which the
 // stage is asked for its evidence.
 func (in *Injector) Note(record run.Injection) int {
-	in.execution.plan.Strikes = append(in.execution.plan.Strikes, record)
-	return len(in.execution.plan.Strikes)
+	in.execution.plan.Injections = append(in.execution.plan.Injections, record)
+	return len(in.execution.plan.Injections)
 }
 
 // Toggle switches the intermittent cuts that are due. It returns when to call it again, or false if there is no such

@@ -12,10 +12,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/base/facts"
-	"muster/internal/testing/slow"
+	"muster/checker/facts"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
+	"muster/model/testing/slow"
 	"muster/scenarios"
 	"muster/sim/trace"
 )
@@ -79,7 +80,7 @@ func requireAvailable(t *testing.T, s scenarios.Scenario, seed uint64, isTight b
 	for _, v := range verdicts {
 		require.True(t, v.AsExpected(), "%s", v)
 	}
-	require.Equal(t, checker.Holds, verdicts[checker.Available].Outcome)
+	require.Equal(t, verdict.Holds, verdicts[verdict.Available].Outcome)
 
 	in, _, err := checker.ReadInput(folder)
 	require.NoError(t, err)

@@ -29,7 +29,7 @@ func (c *roster) resolveLinks(injection *Injection) error {
 		if rest := without(c.members(), injection.Machines); len(rest) > 0 {
 			injection.Sides = append(injection.Sides, rest)
 		}
-		injection.Ways = linksBetween(injection.Sides...)
+		injection.Links = linksBetween(injection.Sides...)
 	case run.KindBridge:
 		rest := c.shuffled(injection.Number, without(c.members(), injection.Machines))
 		if len(rest) < 2 {
@@ -37,14 +37,14 @@ func (c *roster) resolveLinks(injection *Injection) error {
 		}
 		injection.Sides = [][]string{rest[:len(rest)/2], rest[len(rest)/2:]}
 		injection.Machines = append(injection.Machines, rest...)
-		injection.Ways = linksBetween(injection.Sides...)
+		injection.Links = linksBetween(injection.Sides...)
 	case run.KindMajorityRing:
 		injection.Machines = c.shuffled(injection.Number, c.members())
-		injection.Ways = linksAcross(injection.Machines)
+		injection.Links = linksAcross(injection.Machines)
 	case run.KindCut:
 		for _, from := range injection.Sides[0] {
 			for _, to := range injection.Sides[1] {
-				injection.Ways = append(injection.Ways, Link{from, to})
+				injection.Links = append(injection.Links, Link{from, to})
 			}
 		}
 	case run.KindZone:
@@ -60,7 +60,7 @@ func (c *roster) resolveLinks(injection *Injection) error {
 			return errors.New("the clients on this stage are not assigned to zones")
 		}
 		injection.Machines, injection.Sides = zone, [][]string{zone, rest}
-		injection.Ways = linksBetween(injection.Sides...)
+		injection.Links = linksBetween(injection.Sides...)
 	default:
 		return c.resolveLinksBetween(injection)
 	}
@@ -79,7 +79,7 @@ func (c *roster) resolveLinksBetween(injection *Injection) error {
 			injection.Sides = append(injection.Sides, []string{machine})
 		}
 	}
-	injection.Ways = linksBetween(injection.Sides...)
+	injection.Links = linksBetween(injection.Sides...)
 	return nil
 }
 

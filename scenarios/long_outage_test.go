@@ -10,8 +10,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/testing/slow"
+	"muster/checker/facts"
+	"muster/checker/verdict"
 	"muster/model"
+	"muster/model/testing/slow"
 	"muster/scenarios"
 	"muster/sim/trace"
 )
@@ -63,15 +65,15 @@ plan:
 			in, _, err := checker.ReadInput(folder)
 			require.NoError(t, err)
 			in.Folder = ""
-			judge := func() checker.Verdict {
-				return checker.Judge(t.Context(), in, map[checker.Property]checker.Outcome{checker.Linearizable: ""})[0]
+			judge := func() verdict.Verdict {
+				return checker.Judge(t.Context(), in, map[verdict.Property]verdict.Outcome{verdict.Linearizable: ""})[0]
 			}
 
 			unknownWrites := 0
 			var lists []model.Operation
 			for _, o := range in.History.Operations() {
-				kind, _ := checker.KindOf(o.Invoked)
-				if kind == checker.PersistentWrite && o.Completed.Phase == model.Unknown {
+				kind, _ := facts.KindOf(o.Invoked)
+				if kind == facts.PersistentWrite && o.Completed.Phase == model.Unknown {
 					unknownWrites++
 				}
 				isAnswered := o.Invoked.Read == model.ReadLinearizable && o.Completed.Phase == model.OK
@@ -81,7 +83,7 @@ plan:
 			}
 			require.Greater(t, unknownWrites, 100)
 			v := judge()
-			require.Equal(t, checker.Holds, v.Outcome, v.String())
+			require.Equal(t, verdict.Holds, v.Outcome, v.String())
 
 			first := lists[0].Completed
 			last := lists[len(lists)-1].Completed
@@ -91,7 +93,7 @@ plan:
 			})
 			in.History.Records[at].Instances = first.Instances
 			v = judge()
-			require.Equal(t, checker.Violated, v.Outcome, "the last list is from before the outage: %s", v)
+			require.Equal(t, verdict.Violated, v.Outcome, "the last list is from before the outage: %s", v)
 		})
 	}
 }

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"muster/internal/base/facts"
+	"muster/checker/facts"
 	"muster/model"
 	"muster/model/run"
 )
@@ -31,7 +31,7 @@ func (s *Scenario) fillLulls() {
 		busy = append(busy, span)
 	}
 	for _, client := range l.Scripted {
-		for _, action := range client.Deeds {
+		for _, action := range client.Actions {
 			busy = append(busy, facts.Span{From: action.At, To: action.At})
 		}
 	}
@@ -53,6 +53,6 @@ func (s *Scenario) fillLulls() {
 
 // keepsChanging reports whether a fault may have a new effect at any time, as a flapping link or a failing disk does.
 func (f Fault) keepsChanging() bool {
-	failing := f.Kind.Fault().Fells && !f.Kind.Fault().Stops
+	failing := f.Kind.Fault().MayCauseExit && !f.Kind.Fault().Stops
 	return f.Period > 0 || f.Share > 0 || failing || f.Kind.Family() == run.SchedulingFamily
 }

@@ -24,7 +24,7 @@ func requireMembersAsAsked(t *testing.T, scenario scenarios.Scenario, plan run.P
 	for name := range asked {
 		voters[name] = true
 	}
-	for _, injection := range plan.Strikes {
+	for _, injection := range plan.Injections {
 		if injection.Kind.Family() != run.MembershipFamily {
 			continue
 		}

@@ -12,7 +12,7 @@ import (
 	"slices"
 	"strings"
 
-	"muster/internal/host/gocommand"
+	"muster/model/gocommand"
 )
 
 // ModuleRoot returns the tree that holds muster's programs. It looks for this module's go.mod in from and its parents.

@@ -9,9 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/host/gocommand"
-
-	"muster/internal/testing/slow"
+	"muster/model/gocommand"
+	"muster/model/testing/slow"
 )
 
 func TestModuleRoot(t *testing.T) {

@@ -11,10 +11,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/base/verdict"
-	"muster/internal/results/knownfile"
-	"muster/internal/testing/slow"
+	"muster/checker/knownfile"
+	"muster/checker/verdict"
 	"muster/model/run"
+	"muster/model/testing/slow"
 	"muster/sim/trace"
 )
 
@@ -22,27 +22,27 @@ import (
 type harm struct {
 	// symptoms are those of the incidents that show it. A subscriber's missed change has none of its own, because a
 	// node passes its defects on to its subscribers.
-	symptoms []checker.Symptom
+	symptoms []verdict.Symptom
 	defects  []string
 }
 
 // harms groups the defects of the table defective. It follows from their descriptions, and not from the symptoms of
 // their runs. A defect may do several kinds of harm.
 var harms = map[string]harm{
-	"a write is lost": {[]checker.Symptom{verdict.LostWrite}, []string{
+	"a write is lost": {[]verdict.Symptom{verdict.LostWrite}, []string{
 		"consensus/ackBeforeCommit", "storage/neverSync", "registry/forgetLate", "registry/snapshotEnables",
 		"registry/snapshotWithoutThreshold",
 	}},
-	"a list is old": {[]checker.Symptom{verdict.StaleRead}, []string{
+	"a list is old": {[]verdict.Symptom{verdict.StaleRead}, []string{
 		"consensus/leaseReads", "consensus/wallClockLease", "node/servesBeforeCatchUp", "registry/staleRevision",
 		"consensus/ackBeforeCommit", // a read may come between the acknowledgement and the commit
 	}},
-	"a live instance is missing or unhealthy": {[]checker.Symptom{verdict.MissingInstance}, []string{
+	"a live instance is missing or unhealthy": {[]verdict.Symptom{verdict.MissingInstance}, []string{
 		"distro/skipSync", "distro/oneQueue", "liveness/beatWrongInstance",
 		"liveness/takeOverLastBeats", "liveness/checkEverybody", "distro/deleteFromAnyone", "distro/changeFromAnyone",
 		"node/servesBeforeCatchUp", "connected/neverRedo",
 	}},
-	"a dead instance is listed or healthy": {[]checker.Symptom{verdict.DeadInstance}, []string{
+	"a dead instance is listed or healthy": {[]verdict.Symptom{verdict.DeadInstance}, []string{
 		"liveness/neverExpire", "liveness/beatWrongInstance", "distro/removalIgnored", "distro/snapshotOverNative",
 		"distro/skipSync", "distro/ageByWallClock", "rpc/neverSuspect", "connected/redoUnwanted",
 		"registry/copiesAsNative", "registry/keepsOldConnections", "probe/neverProbe", "probe/acrossNamespaces",
@@ -53,9 +53,9 @@ var harms = map[string]harm{
 		"registry/leaseNotRenewed", "registry/pushAcrossNamespaces",
 	}},
 	"a list has foreign instances": {
-		[]checker.Symptom{verdict.WrongData, verdict.OtherSymptom}, []string{"registry/pushAcrossNamespaces"},
+		[]verdict.Symptom{verdict.WrongData, verdict.OtherSymptom}, []string{"registry/pushAcrossNamespaces"},
 	},
-	"requests fail": {[]checker.Symptom{verdict.Outage}, []string{"openapi/refusesForwarded"}},
+	"requests fail": {[]verdict.Symptom{verdict.Outage}, []string{"openapi/refusesForwarded"}},
 }
 
 // otherHarms returns the harms that a defect does and a known one does not.
@@ -68,15 +68,15 @@ func otherHarms(defect, known string) (others []harm) {
 	return others
 }
 
-func (h harm) isShownBy(i checker.Incident) bool {
-	return slices.ContainsFunc(i.Symptoms, func(s checker.Symptom) bool { return slices.Contains(h.symptoms, s) })
+func (h harm) isShownBy(i verdict.Incident) bool {
+	return slices.ContainsFunc(i.Symptoms, func(s verdict.Symptom) bool { return slices.Contains(h.symptoms, s) })
 }
 
 // failure is a run that a defect has made fail, with the entries that its report offers.
 type failure struct {
 	name, defect string
 	folder       run.Folder
-	violated     []checker.Verdict
+	violated     []verdict.Verdict
 	offered      []run.KnownFailure
 }
 
@@ -91,7 +91,7 @@ func failureOf(t *testing.T, row int) failure {
 		byProperty := verdictsOn(t, broken, seed, f.folder)
 		f.violated = nil
 		for _, property := range checker.Properties {
-			if v := byProperty[property]; v.Outcome == checker.Violated && !v.AsExpected() {
+			if v := byProperty[property]; v.Outcome == verdict.Violated && !v.AsExpected() {
 				f.violated = append(f.violated, v)
 			}
 		}
@@ -107,8 +107,8 @@ func failureOf(t *testing.T, row int) failure {
 }
 
 // judgedWith returns the incidents of the run's violations, given some known failures.
-func (f failure) judgedWith(t *testing.T, entries []run.KnownFailure) (all []checker.Incident) {
-	isNamed := func(v checker.Verdict) bool {
+func (f failure) judgedWith(t *testing.T, entries []run.KnownFailure) (all []verdict.Incident) {
+	isNamed := func(v verdict.Verdict) bool {
 		return slices.ContainsFunc(entries, func(e run.KnownFailure) bool {
 			return slices.Contains(e.Properties, string(v.Property))
 		})
@@ -136,12 +136,12 @@ func TestOfferedEntriesAcceptNoOtherHarm(t *testing.T) {
 	var failures []failure
 	for row, c := range defective {
 		require.NotEmpty(t, otherHarms(c.defect, ""), "add %s to harms", c.defect)
-		inSample := c.scenario == "leader-isolated" && c.noticed[0] == checker.Linearizable
+		inSample := c.scenario == "leader-isolated" && c.noticed[0] == verdict.Linearizable
 		if slow.Size(inSample, true) {
 			failures = append(failures, failureOf(t, row))
 		}
 	}
-	isNew := func(i checker.Incident) bool { return i.Known == "" }
+	isNew := func(i verdict.Incident) bool { return i.Known == "" }
 	compared := 0
 	for _, known := range failures {
 		assert.False(t, slices.ContainsFunc(known.judgedWith(t, known.offered), isNew),

@@ -170,5 +170,5 @@ func (c *roster) evidenceOf(step int) Evidence {
 			done, outcomes = done && r.Done, append(outcomes, r.Outcome)
 		}
 	}
-	return Evidence{Bit: done, Text: strings.Join(outcomes, "; ")}
+	return Evidence{HadEffect: done, Text: strings.Join(outcomes, "; ")}
 }

@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker"
+	"muster/checker/verdict"
 )
 
 // withStep reads a file that has one step at 20 s, and further fields.
@@ -46,11 +46,11 @@ func TestDefaultsFollowOperations(t *testing.T) {
 	s := read[0]
 	require.Equal(t, []int{3, 12, 6}, []int{s.Cluster.Nodes, s.Load.EphemeralClients, s.Load.PersistentClients})
 	require.Contains(t, s.YAML(), "weight: 0}")
-	require.Contains(t, s.Expect, checker.Kept)
+	require.Contains(t, s.Expect, verdict.Kept)
 
 	read, err = withStep(t, "kind: take-offline, on: [e1]", "load: {ephemeral_clients: 1}")
 	require.NoError(t, err)
-	require.NotContains(t, read[0].Expect, checker.Kept, "no list has an instance for long enough")
+	require.NotContains(t, read[0].Expect, verdict.Kept, "no list has an instance for long enough")
 
 	for offline, silent := range map[string]int{"e2": 1, "e1, e2": 3, "e1, e2, e3, e4, e5, e6, e7": 8} {
 		read, err = withStep(t, "kind: take-offline, on: ["+offline+"]", "")

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"time"
 
-	"muster/checker"
-	"muster/internal/base/facts"
-	"muster/internal/base/words"
+	"muster/checker/facts"
+	"muster/checker/measure"
 	"muster/model"
 	"muster/model/run"
+	"muster/model/words"
 )
 
 // A fault may start a timer whose effect comes long after the recovery. timer_starts.go says which faults do.
@@ -157,7 +157,7 @@ func (s Scenario) whyUnseen(t startedTimer) string {
 	return why + "; to see that, set " + words.ListOf(edits)
 }
 
-func (s Scenario) hasObjectives() bool { return s.Objectives != checker.Objectives{} }
+func (s Scenario) hasObjectives() bool { return s.Objectives != measure.Objectives{} }
 
 // objectivesNeedCalls reports whether an objective can be missed only while muster's clients call.
 func (s Scenario) objectivesNeedCalls() bool {

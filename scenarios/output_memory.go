@@ -6,8 +6,9 @@ import (
 	"slices"
 
 	"muster/checker"
-	"muster/internal/base/records"
+	"muster/checker/verdict"
 	"muster/model"
+	"muster/model/records"
 	"muster/model/run"
 )
 
@@ -72,7 +73,7 @@ func (*memoryOutput) close() error { return nil }
 
 // Input is like [checker.ReadInput] for a run that has ended, with or without a folder. The caller must not change the
 // result's slices and maps.
-func (e *Execution) Input() (checker.Input, map[checker.Property]checker.Outcome, error) {
+func (e *Execution) Input() (checker.Input, map[verdict.Property]verdict.Outcome, error) {
 	o, inMemory := e.recorder.output.(*memoryOutput)
 	if !inMemory {
 		return checker.ReadInput(e.folder)

@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -46,7 +46,7 @@ func TestOver(t *testing.T) {
 	silent, err := Find("connections-silent")
 	require.NoError(t, err)
 	require.Equal(t, silent, silent.Over(model.GRPC), "it is so already")
-	require.Equal(t, checker.Holds, silent.Expect[checker.Expiry])
+	require.Equal(t, verdict.Holds, silent.Expect[verdict.Expiry])
 
 	udp, err := Find("datagrams")
 	require.NoError(t, err)
@@ -55,8 +55,8 @@ func TestOver(t *testing.T) {
 	for _, name := range []string{"power-cut", "lying-disks"} {
 		all, err := Find(name)
 		require.NoError(t, err)
-		require.Contains(t, all.Over(model.GRPC).Expect, checker.NoGhost, "the roll call deregisters")
-		require.NotContains(t, all.WithoutRollCalls().Over(model.GRPC).Expect, checker.NoGhost)
+		require.Contains(t, all.Over(model.GRPC).Expect, verdict.NoGhost, "the roll call deregisters")
+		require.NotContains(t, all.WithoutRollCalls().Over(model.GRPC).Expect, verdict.NoGhost)
 	}
-	require.Contains(t, killed.Over(model.GRPC).Expect, checker.NoGhost)
+	require.Contains(t, killed.Over(model.GRPC).Expect, verdict.NoGhost)
 }

@@ -176,8 +176,8 @@ func (s *Scenario) loadEvents() []*time.Duration {
 	}
 	l.Scripted = slices.Clone(l.Scripted)
 	for i := range l.Scripted {
-		actions := slices.Clone(l.Scripted[i].Deeds)
-		l.Scripted[i].Deeds = actions
+		actions := slices.Clone(l.Scripted[i].Actions)
+		l.Scripted[i].Actions = actions
 		for j := range actions {
 			times = append(times, &actions[j].At, &actions[j].Until)
 		}

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/base/pick"
 	"muster/model/run"
+	"muster/model/seeded"
 )
 
 // Intensity is how hard a Planner's faults are on a cluster.
@@ -56,16 +56,16 @@ var intensities = [...]parameters{
 	Strong: {
 		overlap: 3, grace: 8 * time.Second,
 		pauses: func(p *Planner) (time.Duration, func() time.Duration) {
-			shortest := pick.One(p.Random, 50*time.Millisecond, 500*time.Millisecond)
+			shortest := seeded.Pick(p.Random, 50*time.Millisecond, 500*time.Millisecond)
 			if !p.SlowTimers {
 				return p.logarithmic(shortest, 4*time.Second)
 			}
-			first, slow := p.logarithmic(pick.One(p.Random, time.Second, 5*time.Second), 45*time.Second)
+			first, slow := p.logarithmic(seeded.Pick(p.Random, time.Second, 5*time.Second), 45*time.Second)
 			if !p.Bursts {
 				return first, slow
 			}
 			_, quick := p.logarithmic(shortest, 4*time.Second)
-			return first, func() time.Duration { return pick.One(p.Random, quick, quick, quick, slow)() }
+			return first, func() time.Duration { return seeded.Pick(p.Random, quick, quick, quick, slow)() }
 		},
 	},
 	Extreme: {
@@ -73,7 +73,8 @@ var intensities = [...]parameters{
 		syncTimes: []time.Duration{0, 2 * time.Millisecond, 10 * time.Millisecond, 40 * time.Millisecond},
 		pauses: func(p *Planner) (time.Duration, func() time.Duration) {
 			unit := max(1, p.Until/time.Minute) * time.Second // longer runs have longer faults, not more
-			return p.logarithmic(pick.One(p.Random, unit/20, unit/2), pick.One[time.Duration](p.Random, 3, 6, 12)*unit)
+			return p.logarithmic(seeded.Pick(p.Random, unit/20, unit/2),
+				seeded.Pick[time.Duration](p.Random, 3, 6, 12)*unit)
 		},
 	},
 }
@@ -121,7 +122,7 @@ func (p *Planner) Inject(at time.Duration, kind run.Kind, role Role) bool {
 func (p *Planner) Finish(from time.Duration) Plan {
 	p.Plan, p.open = slices.Clip(p.Plan), p.Plan.InForce()
 	if times := p.parameters().syncTimes; len(times) > 0 && len(p.Plan) == 0 {
-		p.slowSyncs(from, pick.One(p.Random, times...))
+		p.slowSyncs(from, seeded.Pick(p.Random, times...))
 	}
 	first, pause := p.parameters().pauses(p)
 	for at := from + p.stretched(first); at < p.Until; at += p.stretched(pause()) {
@@ -134,7 +135,7 @@ func (p *Planner) Finish(from time.Duration) Plan {
 		case len(p.Roles) == 0:
 			p.inject(at, kind, Any)
 		default:
-			p.inject(at, kind, pick.One(p.Random, p.Roles...))
+			p.inject(at, kind, seeded.Pick(p.Random, p.Roles...))
 		}
 	}
 	p.repairHungDisks(p.Until)
@@ -170,7 +171,7 @@ func (p *Planner) settleUnlisted(at time.Duration) bool {
 	if node == "" || slices.ContainsFunc(p.open, mayExit) {
 		return false
 	}
-	p.add(At(at, pick.One(p.Random, RelistNode(node), RemoveNode(node))))
+	p.add(At(at, seeded.Pick(p.Random, RelistNode(node), RemoveNode(node))))
 	return true
 }
 
@@ -195,11 +196,11 @@ func (p *Planner) choose() (kind run.Kind, inForce bool) {
 	if overlap := p.parameters().overlap; overlap > 0 {
 		open := slices.DeleteFunc(slices.Clone(p.open), slowsAllSyncs)
 		if p.Random.IntN(overlap) < len(open) || len(open) > 0 && p.running() == 0 {
-			return pick.One(p.Random, open...).Fault.Kind, true
+			return seeded.Pick(p.Random, open...).Fault.Kind, true
 		}
-		return pick.One(p.Random, p.Kinds...), false
+		return seeded.Pick(p.Random, p.Kinds...), false
 	}
-	kind = pick.One(p.Random, p.Kinds...)
+	kind = seeded.Pick(p.Random, p.Kinds...)
 	for _, step := range p.open {
 		if step.Fault.Kind.Family() == kind.Family() {
 			return step.Fault.Kind, true
@@ -250,9 +251,9 @@ func (p *Planner) inject(at time.Duration, kind run.Kind, role Role) bool {
 	step = At(at, row.fault(aim{p.Random, p.Intensity, role, p.Nodes, p.running()}))
 	step.Fault.Offset = p.stretched(step.Fault.Offset)
 	if p.CutsClients && (kind == run.KindCut || kind == run.KindCloggedLink) && p.Random.IntN(4) == 0 {
-		step.Fault.Sides = pick.One(p.Random, Between(Side(role), Side(Clients)), Between(Side(Clients), Side(role)))
+		step.Fault.Sides = seeded.Pick(p.Random, Between(Side(role), Side(Clients)), Between(Side(Clients), Side(role)))
 	} else if len(p.Ports) > 0 && kind.Cuts() && len(kind.Fault().Needs) == 0 && p.Random.IntN(3) == 0 {
-		step.Fault = OnPort(step.Fault, pick.One(p.Random, p.Ports...))
+		step.Fault = OnPort(step.Fault, seeded.Pick(p.Random, p.Ports...))
 	} else {
 		step.Fault = p.MaybeHalfOpen(step.Fault)
 	}
@@ -354,7 +355,7 @@ func (p *Planner) repairHungDisks(now time.Duration) {
 }
 
 // mayExit reports whether a step is a disk fault under which its node may exit.
-func mayExit(s Step) bool { return s.Fault.Kind.Fault().Fells }
+func mayExit(s Step) bool { return s.Fault.Kind.Fault().MayCauseExit }
 
 // InForce returns the faults of a generated plan that no later step undoes. In such a plan, a step undoes its kinds on
 // all nodes.

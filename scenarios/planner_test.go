@@ -11,8 +11,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/salt"
 	"muster/model/run"
+	"muster/model/seeded"
 )
 
 // planned returns a plan from 5 s to 45 s with a swarm of the allowed kinds.
@@ -27,7 +27,7 @@ func planned(intensity Intensity, nodes int, seed uint64, allowed func(run.Kind)
 
 // Scenario files, saved seeds and measured figures depend on what a seed draws.
 func TestSeedsKeepTheirPlans(t *testing.T) {
-	t.Setenv(salt.Variable, "") // the hashes are pinned
+	t.Setenv(seeded.SaltVariable, "") // the hashes are pinned
 	anything, err := Find("anything-goes")
 	require.NoError(t, err)
 	for want, plan := range map[string]func(uint64) Plan{

@@ -9,9 +9,10 @@ import (
 	"time"
 
 	"muster/checker"
-	"muster/internal/base/applications"
-	"muster/internal/base/records"
+	"muster/checker/applications"
+	"muster/checker/history"
 	"muster/model"
+	"muster/model/records"
 	"muster/model/run"
 	"muster/model/secret"
 )
@@ -250,7 +251,7 @@ func (r *Recorder) Exited(machine string, t time.Duration, reason string, orderl
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	reason = r.secrets.Hide(reason) // it may quote the last output
-	ended, continues := checker.Exit{Exit: run.Exit{At: t, Machine: machine}, Reason: reason}, false
+	ended, continues := history.Exit{Exit: run.Exit{At: t, Machine: machine}, Reason: reason}, false
 	if r.watched.roleOf(machine) == "" {
 		continues = r.roster.outlasts(ended)
 	} else {
@@ -350,7 +351,7 @@ func (r *Recorder) stillDown() []run.Exit {
 }
 
 // dataLoss returns the exits under or after disk faults so far.
-func (r *Recorder) dataLoss() checker.DataLoss {
+func (r *Recorder) dataLoss() history.DataLoss {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	return r.roster.tolerable

@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"muster/checker"
-	"muster/internal/base/serverlog"
 	"muster/model/run"
 	"muster/model/secret"
+	"muster/model/serverlog"
 )
 
 // Hide adds secrets that the programs may repeat. A stage calls it before they start. The words that

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"muster/checker"
+	"muster/checker/verdict"
 	"muster/model"
 )
 
@@ -18,7 +18,7 @@ func (s Scenario) scheduled(times open) Scenario {
 	s.open = times
 	s.fillTimes(s.expects)
 	if hadProbes && !s.Load.ProbesInRollCall() && s.Load.Servers == 0 { // no roll call has the time any more
-		s.Expect = s.Expect.Without(checker.Probed)
+		s.Expect = s.Expect.Without(verdict.Probed)
 	}
 	s.open = own
 	return s
@@ -88,13 +88,13 @@ func (s Scenario) heldLike(before Scenario) Plan {
 
 // withoutLostWitnesses removes from the roll calls what serves only the expectations that were dropped since before.
 func (s Scenario) withoutLostWitnesses(before Scenario) Scenario {
-	dropped := func(p checker.Property) bool { return before.expects(p) && !s.expects(p) }
+	dropped := func(p verdict.Property) bool { return before.expects(p) && !s.expects(p) }
 	s.Load.RollCalls = slices.Clone(s.Load.RollCalls)
 	for i := range s.Load.RollCalls {
 		call := &s.Load.RollCalls[i]
-		call.Push = call.Push && !dropped(checker.Pushed)
-		call.Expiry = call.Expiry && !dropped(checker.Expiry)
-		call.Probe = call.Probe && !dropped(checker.Probed)
+		call.Push = call.Push && !dropped(verdict.Pushed)
+		call.Expiry = call.Expiry && !dropped(verdict.Expiry)
+		call.Probe = call.Probe && !dropped(verdict.Probed)
 	}
 	return s
 }

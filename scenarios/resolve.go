@@ -9,8 +9,8 @@ import (
 	"strconv"
 	"strings"
 
-	"muster/internal/base/pick"
 	"muster/model/run"
+	"muster/model/seeded"
 )
 
 // resolve resolves a fault's roles to the machines that have them now. It also returns a description.
@@ -445,7 +445,7 @@ func (r *resolution) draw(role Role, from []string) ([]string, error) {
 		return nil, fmt.Errorf("no running node is left for the role %s", role)
 	}
 	random := r.roster.seeding.stream(fmt.Sprintf("strike %d: %s %d", r.number, role, len(r.found)+1))
-	return []string{pick.One(random, from...)}, nil
+	return []string{seeded.Pick(random, from...)}, nil
 }
 
 func appendNew[T comparable](to []T, more ...T) []T {

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"muster/internal/base/words"
+	"muster/model/words"
 )
 
 // This file relates roles to the names that reports give machines.

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"muster/checker"
-	"muster/internal/base/facts"
+	"muster/checker/facts"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -53,13 +53,13 @@ func (s Scenario) WithoutRollCalls() Scenario {
 	return s
 }
 
-func (s Scenario) expects(property checker.Property) bool {
+func (s Scenario) expects(property verdict.Property) bool {
 	_, expected := s.Expect[property]
 	return expected
 }
 
 // addRollCall is WithRollCall for the properties that judged accepts.
-func (s *Scenario) addRollCall(from, until time.Duration, judged func(checker.Property) bool) {
+func (s *Scenario) addRollCall(from, until time.Duration, judged func(verdict.Property) bool) {
 	call := model.RollCall{From: from, Wait: s.rollCallWait()}
 	if until == 0 {
 		// Deregistrations that hang violate a bound only once several have timed out.
@@ -71,14 +71,14 @@ func (s *Scenario) addRollCall(from, until time.Duration, judged func(checker.Pr
 		call.For = until - from
 	}
 	if s.Load.Registers(true) && s.Load.ObserveInterval > 0 {
-		call.Push = judged(checker.Pushed)
-		call.Expiry = judged(checker.Expiry) && from+s.rollCallLength(true) <= until
+		call.Push = judged(verdict.Pushed)
+		call.Expiry = judged(verdict.Expiry) && from+s.rollCallLength(true) <= until
 	}
 	if s.Load.ObserveInterval > 0 {
 		call.Change = true
 		call.Update = true
 		call.SeveralServices = s.Load.Registers(true)
-		call.Probe = judged(checker.Probed) && from+s.probeLength() <= until && s.canProbe(from)
+		call.Probe = judged(verdict.Probed) && from+s.probeLength() <= until && s.canProbe(from)
 	}
 	if from+s.rollCallLength(false) <= until {
 		s.Load.RollCalls = append(slices.Clip(s.Load.RollCalls), call)
@@ -86,13 +86,13 @@ func (s *Scenario) addRollCall(from, until time.Duration, judged func(checker.Pr
 }
 
 // awaitsExpiry reports whether a roll call gets the time for an expiry.
-func (s Scenario) awaitsExpiry(judged func(checker.Property) bool) bool {
-	return judged(checker.Expiry) && s.Load.Registers(true) && s.lease() <= longestAwaitedLease
+func (s Scenario) awaitsExpiry(judged func(verdict.Property) bool) bool {
+	return judged(verdict.Expiry) && s.Load.Registers(true) && s.lease() <= longestAwaitedLease
 }
 
 // fillRollCalls gives the scenario a roll call after each step that leaves time for one. It keeps a stop and a length
 // that the file has set.
-func (s *Scenario) fillRollCalls(judged func(checker.Property) bool) {
+func (s *Scenario) fillRollCalls(judged func(verdict.Property) bool) {
 	s.Load.RollCalls = nil
 	add := func(from, until time.Duration) {
 		stopsBefore := !s.open.stop && s.Load.Stop > 0 && s.Load.Stop < from
@@ -149,7 +149,7 @@ func (s Scenario) lastRollCall() time.Duration {
 // mayLoseNode reports whether some node may be missing in the end, so that the others have to notice that.
 func (s Scenario) mayLoseNode() bool {
 	return s.outlook().lost || slices.ContainsFunc(s.Plan.Kinds(), func(kind run.Kind) bool {
-		return kind.Fault().Fells || kind == run.KindWipeDisk || kind == run.KindRestoreDisk
+		return kind.Fault().MayCauseExit || kind == run.KindWipeDisk || kind == run.KindRestoreDisk
 	})
 }
 

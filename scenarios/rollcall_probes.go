@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"muster/checker"
+	"muster/checker/verdict"
 )
 
 // canProbe reports whether a roll call that begins at a time may have servers. A load with servers decides their
@@ -28,10 +28,10 @@ func (s Scenario) probeLength() time.Duration {
 // that verdict, if it can be decided. No run becomes longer for it.
 func (s Scenario) expectingProbes() Scenario {
 	probing := s
-	probing.Expect = s.Expect.With(Expect{checker.Probed: checker.Holds})
+	probing.Expect = s.Expect.With(Expect{verdict.Probed: verdict.Holds})
 	probing = probing.scheduled(allTimes)
-	if s.Expect[checker.Durable] == checker.Holds && probing.Load.ProbesInRollCall() &&
-		slices.Contains(probing.decidable(), checker.Probed) {
+	if s.Expect[verdict.Durable] == verdict.Holds && probing.Load.ProbesInRollCall() &&
+		slices.Contains(probing.decidable(), verdict.Probed) {
 		return probing
 	}
 	return s
@@ -48,7 +48,7 @@ func (s Scenario) WithoutRollCallProbes() Scenario {
 		s.Load.RollCalls[i].Probe = false
 	}
 	if s.Load.Servers == 0 {
-		s.Expect = s.Expect.Without(checker.Probed)
+		s.Expect = s.Expect.Without(verdict.Probed)
 	}
 	return s
 }

@@ -10,7 +10,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"muster/checker"
+	"muster/checker/history"
+	"muster/checker/verdict"
 	"muster/model/run"
 )
 
@@ -100,7 +101,7 @@ func TestARollCallHasThePartsThatCanBeJudged(t *testing.T) {
 	} {
 		s := filled(t, c.file)
 		assert.Equal(t, c.want, partsOf(s), c.file)
-		assert.Equal(t, strings.HasSuffix(c.want, "probe"), s.expects(checker.Probed), c.file)
+		assert.Equal(t, strings.HasSuffix(c.want, "probe"), s.expects(verdict.Probed), c.file)
 	}
 }
 
@@ -113,10 +114,10 @@ func TestACopyFromAnEarlierReleaseKeepsItsRollCalls(t *testing.T) {
 	}
 	read := copies[0]
 
-	slower := read.WithBounds(checker.Bounds{Detect: 55 * time.Second})
+	slower := read.WithBounds(history.Bounds{Detect: 55 * time.Second})
 	require.Equal(t, "73 with expiry, 136 with expiry", rollCallsOf(slower))
 	require.Equal(t, ", ", partsOf(slower))
-	require.False(t, slower.expects(checker.Probed))
+	require.False(t, slower.expects(verdict.Probed))
 }
 
 func TestTheCatalogFollowsItsBounds(t *testing.T) {
@@ -130,7 +131,7 @@ func TestTheCatalogFollowsItsBounds(t *testing.T) {
 
 	varied, err := killed.Edited(map[string]string{"bounds.detect": "55s"})
 	require.NoError(t, err)
-	tuned := killed.WithBounds(checker.Bounds{Converge: killed.Bounds.Converge, Detect: 55 * time.Second})
+	tuned := killed.WithBounds(history.Bounds{Converge: killed.Bounds.Converge, Detect: 55 * time.Second})
 	for _, slower := range []Scenario{varied, tuned} {
 		require.NoError(t, slower.Validate())
 		require.Equal(t, killed.Plan[1].At+30*time.Second, slower.Plan[1].At)

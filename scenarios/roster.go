@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"muster/checker"
-	"muster/internal/base/facts"
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/model"
 	"muster/model/run"
 )
@@ -50,7 +50,7 @@ type roster struct {
 	// results has an element for each routine operation so far. Clones share it.
 	results []operationResult
 	// tolerable are the exits that the checkers have to judge. Clones share its slices.
-	tolerable checker.DataLoss
+	tolerable history.DataLoss
 }
 
 func newRoster(nodes []string, seeding seeding) *roster {
@@ -183,10 +183,10 @@ func (c *roster) clients() []string {
 
 // exitsOnDisk reports whether a node has exited under a disk fault, or soon after one, so that the run continues.
 // If so, it lists the exit for the checkers, which decide whether a tolerance excuses it.
-func (c *roster) exitsOnDisk(exit checker.Exit) bool {
+func (c *roster) exitsOnDisk(exit history.Exit) bool {
 	node := exit.Machine
 	faults := slices.DeleteFunc(slices.Clone(c.inForce), func(s Injection) bool {
-		return !s.Kind.Fault().Fells || !slices.Contains(s.Machines, node)
+		return !s.Kind.Fault().MayCauseExit || !slices.Contains(s.Machines, node)
 	})
 	// A wipe or a restore stays in force as bit rot without a number; see injected.
 	damages := func(s Injection) bool { return s.Number != 0 && s.Kind.Family() == run.DiskFamily }
@@ -209,7 +209,7 @@ func (c *roster) exitsOnDisk(exit checker.Exit) bool {
 // have met an error just before the repair. effective holds the numbers of the faults that have taken effect.
 func (c *roster) repairs(injection Injection, effective []int, until time.Duration) {
 	for _, s := range c.inForce {
-		if fault := s.Kind.Fault(); !fault.Fells || fault.Stops || !injection.reverts(s) ||
+		if fault := s.Kind.Fault(); !fault.MayCauseExit || fault.Stops || !injection.reverts(s) ||
 			!slices.Contains(effective, s.Number) {
 			continue
 		}
@@ -223,7 +223,7 @@ func (c *roster) repairs(injection Injection, effective []int, until time.Durati
 
 // outlasts reports whether the run continues after an exit: muster has asked for it, or a disk fault may explain it.
 // A member then counts as killed, so that a later restart starts it.
-func (c *roster) outlasts(exit checker.Exit) bool {
+func (c *roster) outlasts(exit history.Exit) bool {
 	node := exit.Machine
 	if c.mayEnd(node) && exit.Complies() {
 		return true

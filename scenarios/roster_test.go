@@ -110,7 +110,7 @@ func TestLinksOfCuts(t *testing.T) {
 	reached := func(injection Injection, from string) []string {
 		var others []string
 		for _, to := range []string{"n1", "n2", "n3", "n4", "n5"} {
-			if to != from && !slices.Contains(injection.Ways, Link{from, to}) {
+			if to != from && !slices.Contains(injection.Links, Link{from, to}) {
 				others = append(others, to)
 			}
 		}
@@ -119,11 +119,11 @@ func TestLinksOfCuts(t *testing.T) {
 	c := troupe(1)
 	cut, _, err := c.resolve(1, Cut(Node(1), Node(2)))
 	require.NoError(t, err)
-	require.Equal(t, []Link{{"n1", "n2"}}, cut.Ways)
+	require.Equal(t, []Link{{"n1", "n2"}}, cut.Links)
 
 	split, _, err := c.resolve(1, Partition(Side(Node(1)), Side(Node(2), Clients)))
 	require.NoError(t, err)
-	require.ElementsMatch(t, []Link{{"n1", "n2"}, {"n1", "w1"}, {"n2", "n1"}, {"w1", "n1"}}, split.Ways)
+	require.ElementsMatch(t, []Link{{"n1", "n2"}, {"n1", "w1"}, {"n2", "n1"}, {"w1", "n1"}}, split.Links)
 
 	bridge, text, err := c.resolve(1, Bridge(Node(3)))
 	require.NoError(t, err)
@@ -146,7 +146,7 @@ func TestLinksOfCuts(t *testing.T) {
 
 	everywhere, text, err := c.resolve(1, LossyLink(Everywhere, 0.1))
 	require.NoError(t, err)
-	require.Len(t, everywhere.Ways, 6*5)
+	require.Len(t, everywhere.Links, 6*5)
 	require.Equal(t, "lose 10 % of the packets everywhere", text)
 }
 
@@ -250,7 +250,7 @@ func TestRoleAll(t *testing.T) {
 	everyone := []string{"n1", "n2", "n3", "n4", "n5"}
 	require.Equal(t, everyone, resolve(Crash(All)).Machines)
 	require.ElementsMatch(t, everyone, resolve(Fault{Kind: run.KindPause, On: []Role{All, Follower}}).Machines)
-	require.Len(t, resolve(Isolate(All)).Ways, 20)
+	require.Len(t, resolve(Isolate(All)).Links, 20)
 	require.Equal(t, [][]string{{"n1", "n3", "n4", "n5"}, {"n2"}}, resolve(Partition(Side(All), Side(Leader))).Sides)
 
 	_, _, err := c.resolve(9, Restart(All))

@@ -10,9 +10,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/checker/verdict"
+	"muster/internal/runner/simulated"
 	"muster/model/run"
 	"muster/scenarios"
-	"muster/scenarios/simulated"
 	"muster/sim/trace"
 )
 
@@ -51,13 +52,13 @@ func runKey(t *testing.T, scenario scenarios.Scenario, seed uint64) string {
 }
 
 // judged returns the verdicts of a run by property. It executes the run unless an earlier test has.
-func judged(t *testing.T, scenario scenarios.Scenario, seed uint64) map[checker.Property]checker.Verdict {
+func judged(t *testing.T, scenario scenarios.Scenario, seed uint64) map[verdict.Property]verdict.Verdict {
 	t.Helper()
 	lock, _ := running.LoadOrStore(runKey(t, scenario, seed), new(sync.Mutex))
 	lock.(*sync.Mutex).Lock()
 	defer lock.(*sync.Mutex).Unlock()
 	if verdicts, ok := knownVerdicts.Load(runKey(t, scenario, seed)); ok {
-		return verdicts.(map[checker.Property]checker.Verdict)
+		return verdicts.(map[verdict.Property]verdict.Verdict)
 	}
 	_, folder := runOnce(t, scenario, seed, trace.None)
 	return verdictsOn(t, scenario, seed, folder)
@@ -66,14 +67,14 @@ func judged(t *testing.T, scenario scenarios.Scenario, seed uint64) map[checker.
 // verdictsOn judges a finished run, and requires that every fault was injected.
 func verdictsOn(
 	t *testing.T, scenario scenarios.Scenario, seed uint64, folder run.Folder,
-) map[checker.Property]checker.Verdict {
+) map[verdict.Property]verdict.Verdict {
 	t.Helper()
 	verdicts, _, err := checker.JudgeFolder(t.Context(), folder)
 	require.NoError(t, err)
 	plan, err := folder.ReadPlan()
 	require.NoError(t, err)
-	require.Len(t, plan.Strikes, len(scenario.Drawn(seed).Plan))
-	for _, injection := range plan.Strikes {
+	require.Len(t, plan.Injections, len(scenario.Drawn(seed).Plan))
+	for _, injection := range plan.Injections {
 		// A defect can leave a cluster without the leader that a later episode aims at.
 		lacksTarget := injection.SkipCause == run.SkipNoTarget && len(scenario.Cluster.Defects()) > 0
 		require.Truef(t, injection.Skipped == "" || injection.Ends() || lacksTarget,
@@ -82,7 +83,7 @@ func verdictsOn(
 	events, err := folder.NodeEvents()
 	require.NoError(t, err)
 	requireMembersAsAsked(t, scenario, plan, events)
-	byProperty := map[checker.Property]checker.Verdict{}
+	byProperty := map[verdict.Property]verdict.Verdict{}
 	for _, verdict := range verdicts {
 		byProperty[verdict.Property] = verdict
 	}

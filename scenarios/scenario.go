@@ -12,9 +12,12 @@ import (
 	"time"
 
 	"muster/checker"
-	"muster/internal/base/applications"
-	"muster/internal/base/nacosrelease"
+	"muster/checker/applications"
+	"muster/checker/history"
+	"muster/checker/measure"
+	"muster/checker/verdict"
 	"muster/model"
+	"muster/model/nacosrelease"
 	"muster/model/run"
 	"muster/model/spelling"
 )
@@ -61,19 +64,19 @@ type Scenario struct {
 	// Expect holds the expected verdicts. Of the other properties, only the safety checks that apply are judged.
 	Expect Expect `json:"expect" example:"{linearizable: holds}"`
 	// Ignore switches off safety checks that are judged by default: scoped, well-formed or one-leader.
-	Ignore []checker.Property `json:"ignore,omitempty"`
+	Ignore []verdict.Property `json:"ignore,omitempty"`
 	// Objectives are limits on what clients experience. A run that exceeds one fails.
-	Objectives checker.Objectives `json:"objectives,omitzero" example:"{write_outage: 5s}"`
+	Objectives measure.Objectives `json:"objectives,omitzero" example:"{write_outage: 5s}"`
 	// Bounds are the checkers' limits. Zero values mean the defaults.
-	Bounds checker.Bounds `json:"bounds,omitzero"`
+	Bounds history.Bounds `json:"bounds,omitzero"`
 	// Sometimes lists conditions that must occur at least once, or the run has tested too little.
-	Sometimes []checker.Condition `json:"sometimes,omitempty"`
+	Sometimes []history.Condition `json:"sometimes,omitempty"`
 	// Tolerances are the weaknesses that checkers excuse. Nil means the tolerances of the system under test, and an
 	// empty list means none.
-	Tolerances []checker.Tolerance `json:"tolerances,omitzero"`
+	Tolerances []verdict.Tolerance `json:"tolerances,omitzero"`
 	// Granted holds the tolerances that fitting has derived from the settings. It has no effect if Tolerances is an
 	// empty list.
-	Granted checker.Granted `json:"granted,omitzero"`
+	Granted verdict.Granted `json:"granted,omitzero"`
 	// Varied holds the values that --vary has given to the scenario, for the titles and commands of its runs.
 	Varied run.Variation `json:"-"`
 	// Known holds the failures that its runs may have without failing. It does not affect what happens in a run.
@@ -228,7 +231,7 @@ func (c Cluster) WithSpares(count int) Cluster {
 func NodeName(number int) string { return fmt.Sprintf("n%d", number) }
 
 // Expect maps properties to their expected outcomes.
-type Expect map[checker.Property]checker.Outcome
+type Expect map[verdict.Property]verdict.Outcome
 
 // With returns a copy in which some properties have another outcome.
 func (e Expect) With(changes Expect) Expect {
@@ -239,7 +242,7 @@ func (e Expect) With(changes Expect) Expect {
 }
 
 // Without returns a copy that expects nothing of a property.
-func (e Expect) Without(property checker.Property) Expect {
+func (e Expect) Without(property verdict.Property) Expect {
 	rest := e.With(nil)
 	delete(rest, property)
 	return rest
@@ -428,7 +431,7 @@ func (s Scenario) problems() []problem {
 			complain("bounds."+key, "%s must be above 0, or 0 for the default, got %v", key, bound.value)
 		}
 	}
-	checkTolerances := func(path string, all []checker.Tolerance) {
+	checkTolerances := func(path string, all []verdict.Tolerance) {
 		for i, tolerance := range all {
 			if len(wrong) > maxProblems {
 				break
@@ -451,7 +454,7 @@ func (s Scenario) problems() []problem {
 			complain("objectives."+key, "%s must be 0 or more, got %v", key, limit)
 		}
 	}
-	if len(s.Expect) == 0 && s.Objectives == (checker.Objectives{}) {
+	if len(s.Expect) == 0 && s.Objectives == (measure.Objectives{}) {
 		complain("expect", "expect is empty; name at least one property and its outcome, or set objectives")
 	}
 	for _, property := range slices.Sorted(maps.Keys(s.Expect)) {
@@ -459,7 +462,7 @@ func (s Scenario) problems() []problem {
 			break
 		}
 		field := "expect." + string(property)
-		if slices.Contains(checker.ImpactNames(), property) {
+		if slices.Contains(measure.ImpactNames(), property) {
 			complain(field, "%s is a figure, not a property; give it a limit under objectives", property)
 			continue
 		}
@@ -468,11 +471,11 @@ func (s Scenario) problems() []problem {
 				spelling.Hint(property, checker.Properties))
 		}
 		outcome := s.Expect[property]
-		isVerdict := outcome == checker.Holds || outcome == checker.Violated || outcome == checker.Undecided
+		isVerdict := outcome == verdict.Holds || outcome == verdict.Violated || outcome == verdict.Undecided
 		isOnlyShown := outcome == "" && s.ExpectsAsBuiltIn() // fitting sets this, and a file cannot
 		if !isVerdict && !isOnlyShown {
-			complain(field, "invalid outcome %q for %s; must be %s, %s or %s", outcome, property, checker.Holds,
-				checker.Violated, checker.Undecided)
+			complain(field, "invalid outcome %q for %s; must be %s, %s or %s", outcome, property, verdict.Holds,
+				verdict.Violated, verdict.Undecided)
 		}
 	}
 	return wrong

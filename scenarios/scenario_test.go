@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -27,8 +27,8 @@ func TestValidate(t *testing.T) {
 			s.Load.Silences = []model.Silence{{Client: 9}}
 		},
 		"expect is empty":                      func(s *Scenario) { s.Expect = nil },
-		`unknown property "speed"`:             func(s *Scenario) { s.Expect = Expect{"speed": checker.Holds} },
-		`invalid outcome "fine" for converged`: func(s *Scenario) { s.Expect = Expect{checker.Converged: "fine"} },
+		`unknown property "speed"`:             func(s *Scenario) { s.Expect = Expect{"speed": verdict.Holds} },
+		`invalid outcome "fine" for converged`: func(s *Scenario) { s.Expect = Expect{verdict.Converged: "fine"} },
 		"step 1 may come as late as 12s, but the run lasts only 10s": func(s *Scenario) {
 			s.Plan = Plan{Around(8*time.Second, 4*time.Second, Heal())}
 		},
@@ -116,7 +116,7 @@ func TestStreamsDoNotTouchEachOther(t *testing.T) {
 // An empty outcome lets any verdict pass, so in a file it is more likely a mistake.
 func TestAFileCannotExpectAnEmptyOutcome(t *testing.T) {
 	s := Catalog()[0]
-	s.Expect = Expect{checker.Durable: ""}
+	s.Expect = Expect{verdict.Durable: ""}
 	require.NoError(t, s.Validate())
 	s.File = "mine.json"
 	require.ErrorContains(t, s.Validate(), `invalid outcome ""`)

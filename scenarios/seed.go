@@ -5,7 +5,7 @@ import (
 	"encoding/binary"
 	"math/rand/v2"
 
-	"muster/internal/testing/salt"
+	"muster/model/seeded"
 )
 
 // seeding is the source of a run's random choices. It includes the scenario's name, so that one seed gives different
@@ -18,7 +18,7 @@ type seeding struct {
 // stream returns an independent random source for one purpose. Adding a fault to a plan does not change what the other
 // faults draw.
 func (s seeding) stream(purpose string) *rand.Rand {
-	text := binary.LittleEndian.AppendUint64(nil, salt.Mix(s.seed))
+	text := binary.LittleEndian.AppendUint64(nil, seeded.Salted(s.seed))
 	sum := sha256.Sum256(append(text, s.scenario+"/"+purpose...))
 	return rand.New(rand.NewPCG(binary.LittleEndian.Uint64(sum[:8]), binary.LittleEndian.Uint64(sum[8:16])))
 }

@@ -1,7 +1,7 @@
 package scenarios
 
-import "muster/checker"
+import "muster/checker/history"
 
 // IsCleanShutdown reports whether a program that was asked to end has done so without crashing. reason is as for
 // [Recorder.Exited].
-func IsCleanShutdown(reason string) bool { return checker.Exit{Reason: reason}.Complies() }
+func IsCleanShutdown(reason string) bool { return history.Exit{Reason: reason}.Complies() }

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"time"
 
-	"muster/internal/base/size"
 	"muster/model"
 	"muster/model/run"
+	"muster/scenarios/size"
 )
 
 // clientsPerMachine is the maximum number of clients on one machine. It keeps their connections well within the

@@ -9,8 +9,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/base/records"
 	"muster/model"
+	"muster/model/records"
 	"muster/model/run"
 )
 

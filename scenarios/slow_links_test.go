@@ -8,8 +8,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker"
-	"muster/internal/testing/slow"
+	"muster/checker/verdict"
+	"muster/model/testing/slow"
 	"muster/scenarios"
 	"muster/sim/trace"
 )
@@ -26,12 +26,12 @@ func TestLeadersOnSlowLinks(t *testing.T) {
 	for _, c := range []struct {
 		name, text string
 		seeds      int
-		want       checker.Outcome
+		want       verdict.Outcome
 	}{
-		{"the leader stays", load + "objectives: {elections: 0}\n" + at350, 2, checker.Holds},
+		{"the leader stays", load + "objectives: {elections: 0}\n" + at350, 2, verdict.Holds},
 		// The bound is 5 s and six round trips. Without the rule for rivals, about one seed in eight splits the votes.
-		{"it is replaced", load + "objectives: {leaderless: 9200ms}\n" + at350 + crash, 16, checker.Holds},
-		{"no leader stays", "expect: {linearizable: holds}\n" + fmt.Sprintf(slowLinks, "900ms"), 1, checker.Undecided},
+		{"it is replaced", load + "objectives: {leaderless: 9200ms}\n" + at350 + crash, 16, verdict.Holds},
+		{"no leader stays", "expect: {linearizable: holds}\n" + fmt.Sprintf(slowLinks, "900ms"), 1, verdict.Undecided},
 	} {
 		for seed := range uint64(c.seeds) {
 			t.Run(fmt.Sprint(c.name, " ", seed+1), func(t *testing.T) {
@@ -42,7 +42,7 @@ func TestLeadersOnSlowLinks(t *testing.T) {
 				require.NoError(t, err)
 				_, folder := runOnce(t, read[0], seed+1, trace.None)
 				verdicts := verdictsOn(t, read[0], seed+1, folder)
-				require.Equal(t, c.want, verdicts[checker.Available].Outcome, "%s", verdicts[checker.Available])
+				require.Equal(t, c.want, verdicts[verdict.Available].Outcome, "%s", verdicts[verdict.Available])
 				for _, v := range verdicts {
 					require.True(t, v.Objective == nil || v.AsExpected(), "%s", v)
 				}

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/base/facts"
+	"muster/checker/facts"
 	"muster/model/run"
 )
 
@@ -24,7 +24,7 @@ func (e *Execution) awaitRestarts(ctx context.Context, record *run.Injection, un
 		return nil
 	}
 	var ready time.Duration
-	for i, s := range append(slices.Clone(e.plan.Strikes), *record) {
+	for i, s := range append(slices.Clone(e.plan.Injections), *record) {
 		switch {
 		case s.Skipped != "", s.Kind.IsOperation():
 		case s.Kind.Fault().Stops && e.hasApplications() && !facts.HitsNode(e.run, s):
@@ -48,7 +48,7 @@ func (e *Execution) restartOverrun() time.Duration {
 		return 0
 	}
 	waited := -NacosRestarts
-	for _, s := range e.plan.Strikes {
+	for _, s := range e.plan.Injections {
 		if s.Kind.Ends() && s.Began != 0 {
 			waited += s.At - s.Began
 		}

@@ -11,16 +11,16 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/testing/salt"
 	"muster/model"
 	"muster/model/run"
+	"muster/model/seeded"
 )
 
 // ErrUnsupported is wrapped by a stage's error for a fault that it cannot inject. The execution records the fault as
 // skipped and continues.
 var ErrUnsupported = errors.New("this stage cannot strike it")
 
-// Stage is where a scenario runs. An execution calls Boot, then Advance, Strike, Toggle, Evidence and Clocks as needed,
+// Stage is where a scenario runs. An execution calls Boot, then Advance, Inject, Toggle, Evidence and Clocks as needed,
 // then Finish. The stage's creator calls Close. All calls come from one goroutine.
 //
 // A stage reports every line of output and every program exit to the Recorder. It stamps them with true time: virtual
@@ -35,9 +35,9 @@ type Stage interface {
 	Advance(ctx context.Context, until time.Duration) error
 	// Now returns the true time.
 	Now() time.Duration
-	// Strike injects a fault and returns the true time at which it did. The error wraps ErrUnsupported if the stage
+	// Inject injects a fault and returns the true time at which it did. The error wraps ErrUnsupported if the stage
 	// cannot inject it.
-	Strike(ctx context.Context, injection Injection) (at time.Duration, err error)
+	Inject(ctx context.Context, injection Injection) (at time.Duration, err error)
 	// Toggle switches an intermittent cut (Parameters.Period) on or off.
 	Toggle(ctx context.Context, number int, active bool) error
 	// Evidence reports a fault's effect so far. The execution asks once per fault: just before it is undone, or at the
@@ -142,7 +142,7 @@ func (d Deployment) WorkloadArguments(clients run.Machine, nodes []string) ([]st
 	}
 	arguments := []string{
 		"--nodes", strings.Join(nodes, ","), "--load", string(load),
-		"--seed", strconv.FormatUint(salt.Mix(d.Seed), 10),
+		"--seed", strconv.FormatUint(seeded.Salted(d.Seed), 10),
 	}
 	if clients.Beside != "" {
 		arguments = append(arguments, "--beside", clients.Beside)
@@ -175,9 +175,9 @@ type Injection struct {
 	// Sides are the groups that are separated. Machines on no side reach everyone. An isolation has a side for each
 	// target, and a last one for all other nodes.
 	Sides [][]string
-	// Ways are the directed links that a network fault affects.
-	Ways []Link
-	// Everywhere is true if Ways holds all links.
+	// Links are the directed links that a network fault affects.
+	Links []Link `json:"Ways"`
+	// Everywhere is true if Links holds all links.
 	Everywhere bool
 	// Undone holds the numbers of the faults that this one undoes.
 	Undone []int
@@ -220,9 +220,9 @@ func (s Injection) Change() (comes, goes []string) {
 // Link is a directed link between two machines.
 type Link struct{ From, To string }
 
-// Evidence records whether a fault had an effect. Bit is true if it did.
+// Evidence records whether a fault had an effect. HadEffect is true if it did.
 type Evidence struct {
-	Bit bool
+	HadEffect bool
 	// Text describes the effect: "312 packets dropped".
 	Text string
 	// Until is the true time at which the effect ends, if it can outlast the fault. Otherwise it is 0.

@@ -24,7 +24,7 @@ func (s Scenario) defaultStartWithin() time.Duration {
 		busyFrom = min(busyFrom, s.Draw.From)
 	}
 	for _, client := range s.Load.Scripted {
-		for _, action := range client.Deeds {
+		for _, action := range client.Actions {
 			busyFrom = min(busyFrom, action.At)
 		}
 	}

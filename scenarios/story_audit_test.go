@@ -12,13 +12,14 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/base/facts"
-	"muster/internal/base/words"
-	"muster/internal/results/narrative"
-	"muster/internal/story"
-	"muster/internal/story/claim"
+	"muster/checker/facts"
+	"muster/checker/story"
+	"muster/checker/story/claim"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
+	"muster/model/words"
+	"muster/reports/narrative"
 )
 
 // audit compares the claims of a story with the records of its run.
@@ -35,7 +36,7 @@ type audit struct {
 }
 
 // auditStory checks each claim of a run's story, and that the story omits no wrong list. It returns the sentences.
-func auditStory(t *testing.T, folder run.Folder) []checker.Sentence {
+func auditStory(t *testing.T, folder run.Folder) []story.Sentence {
 	verdicts, _, err := checker.JudgeFolder(t.Context(), folder)
 	require.NoError(t, err)
 	a := &audit{records: readRecords(t, folder), t: t}
@@ -44,8 +45,8 @@ func auditStory(t *testing.T, folder run.Folder) []checker.Sentence {
 	sentences := checker.Tell(a.Input, verdicts)
 	summary := narrative.Summary(sentences)
 	require.LessOrEqual(t, len(summary), 3)
-	isViolated := slices.ContainsFunc(verdicts, func(v checker.Verdict) bool {
-		return v.Outcome == checker.Violated && len(v.Evidence) > 0 && v.Objective == nil
+	isViolated := slices.ContainsFunc(verdicts, func(v verdict.Verdict) bool {
+		return v.Outcome == verdict.Violated && len(v.Evidence) > 0 && v.Objective == nil
 	})
 	require.Equal(t, isViolated, len(summary) > 0, "exactly the runs with a violation have a summary")
 	a.all = claimsOf[claim.Claim](sentences[len(summary):])
@@ -61,9 +62,9 @@ func auditStory(t *testing.T, folder run.Folder) []checker.Sentence {
 		t.Errorf("the story omits that %s had flaw %d at %s from %v to %v", s.id.key, s.how, s.holder, s.from, s.to)
 	}
 	for _, v := range verdicts {
-		if v.Outcome == checker.Violated && len(v.Evidence) > 0 {
+		if v.Outcome == verdict.Violated && len(v.Evidence) > 0 {
 			best := cmp.Or(v.Evidence[0].Orders, v.Evidence[0].Text)
-			assert.True(t, slices.ContainsFunc(sentences, func(s checker.Sentence) bool {
+			assert.True(t, slices.ContainsFunc(sentences, func(s story.Sentence) bool {
 				return s.Property == v.Property && strings.Contains(s.Text, best)
 			}), "the story lacks the evidence of %s", v.Property)
 		}
@@ -72,7 +73,7 @@ func auditStory(t *testing.T, folder run.Folder) []checker.Sentence {
 }
 
 // claimsOf returns the claims of one type.
-func claimsOf[C claim.Claim](sentences []checker.Sentence) (found []C) {
+func claimsOf[C claim.Claim](sentences []story.Sentence) (found []C) {
 	for _, s := range sentences {
 		for _, c := range story.Claims(s) {
 			if c, ok := c.(C); ok {
@@ -144,7 +145,7 @@ func (a *audit) check(c claim.Claim) {
 	case claim.Fault:
 		a.step(c.Step)
 	case claim.Losses:
-		assert.Contains(a.t, a.Plan.Strikes, c.Step)
+		assert.Contains(a.t, a.Plan.Injections, c.Step)
 	case claim.Reboot:
 		a.step(c.Step)
 		a.step(c.Boot)
@@ -152,8 +153,8 @@ func (a *audit) check(c claim.Claim) {
 	case claim.Logged:
 		a.logged(c.Event, facts.Span{From: c.At, To: c.At}, []string{c.Node})
 	case claim.Preceded:
-		a.says(c.Faults, len(slices.DeleteFunc(slices.Clone(a.Plan.Strikes), func(s run.Injection) bool {
-			return s.Ends() || !s.Bit || s.At > c.At
+		a.says(c.Faults, len(slices.DeleteFunc(slices.Clone(a.Plan.Injections), func(s run.Injection) bool {
+			return s.Ends() || !s.HadEffect || s.At > c.At
 		})))
 	case claim.Omitted:
 		a.omitted(c)
@@ -168,8 +169,8 @@ func (a *audit) check(c claim.Claim) {
 
 // step checks that the plan has a step. A slow remedy may be dated by its start.
 func (a *audit) step(stated run.Injection) {
-	assert.True(a.t, slices.ContainsFunc(a.Plan.Strikes, func(s run.Injection) bool {
-		for _, remedy := range a.Plan.Strikes {
+	assert.True(a.t, slices.ContainsFunc(a.Plan.Injections, func(s run.Injection) bool {
+		for _, remedy := range a.Plan.Injections {
 			isSlow := remedy.Ends() && remedy.Began > 0
 			if isSlow && s.Until == remedy.At && stated.Until == remedy.Began {
 				s.Until = remedy.Began
@@ -400,7 +401,7 @@ func (a *audit) cause(c claim.Cause, calls []model.Operation) {
 		return
 	}
 	for _, node := range impaired {
-		assert.True(a.t, slices.ContainsFunc(a.Plan.Strikes, func(s run.Injection) bool {
+		assert.True(a.t, slices.ContainsFunc(a.Plan.Injections, func(s run.Injection) bool {
 			return slices.Contains(s.Machines, node) && s.Kind.Cuts() == cuts && !s.Ends() &&
 				(s.Kind == run.KindPause) == (c.State == claim.Paused) &&
 				c.During.Overlaps(facts.Span{From: s.At, To: cmp.Or(s.Until, a.Run.Lasted)})
@@ -509,7 +510,7 @@ func (a *audit) leaderless(c claim.Leaderless) {
 		leaders = append(leaders, "")
 	}
 	a.says([]string{c.Old, c.New}, leaders[len(leaders)-2:])
-	a.says(c.Forced, slices.ContainsFunc(a.Plan.Strikes, func(s run.Injection) bool { return s.At == c.Span.From }))
+	a.says(c.Forced, slices.ContainsFunc(a.Plan.Injections, func(s run.Injection) bool { return s.At == c.Span.From }))
 }
 
 // calls checks the totals, and that each failed call has one cause.
@@ -520,7 +521,7 @@ func (a *audit) calls(c claim.Calls) {
 		isOpenAtEnd := o.Completed.Phase == model.Unknown && o.Completed.T == a.Run.Lasted
 		isTooYoung := isOpenAtEnd && a.Run.Lasted-o.Invoked.T < time.Second
 		hasOutcome := !isTooYoung && o.Completed.Error != model.ClosedConnection
-		if _, counts := checker.KindOf(o.Invoked); counts && hasOutcome {
+		if _, counts := facts.KindOf(o.Invoked); counts && hasOutcome {
 			if all++; succeeded(o) {
 				ok++
 			}
@@ -542,7 +543,7 @@ func (a *audit) calls(c claim.Calls) {
 // omitted checks that the story either describes or counts each fault.
 func (a *audit) omitted(c claim.Omitted) {
 	left, counted := map[run.Kind]int{}, map[string]int{}
-	for _, s := range a.Plan.Strikes {
+	for _, s := range a.Plan.Injections {
 		if !s.Ends() && s.Skipped == "" {
 			left[s.Kind]++
 		}

@@ -10,12 +10,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/base/facts"
+	"muster/checker/facts"
 	"muster/model"
 	"muster/model/run"
 )
 
-// records holds a run's records for auditStory. It applies the terms of package internal/story to each list,
+// records holds a run's records for auditStory. It applies the terms of package checker/story to each list,
 // and shares no code with the checkers. It knows neither changes of membership nor updates of persistent instances.
 type records struct {
 	checker.Input

@@ -12,11 +12,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/base/account"
-	"muster/internal/base/facts"
-	"muster/internal/testing/slow"
+	"muster/checker/account"
+	"muster/checker/facts"
+	"muster/checker/measure"
 	"muster/model"
 	"muster/model/run"
+	"muster/model/testing/slow"
 	"muster/reports"
 	"muster/scenarios"
 	"muster/sim/trace"
@@ -70,17 +71,17 @@ func recountTable(t *testing.T, folder run.Folder) {
 	}
 }
 
-func (r *records) kindOf(o model.Operation) checker.Kind {
+func (r *records) kindOf(o model.Operation) facts.Kind {
 	if o.Invoked.Call == model.Update && o.Invoked.Ephemeral && r.Run.Profile != "nacos1" {
-		return checker.MetadataUpdate
+		return facts.MetadataUpdate
 	}
-	kind, _ := checker.KindOf(o.Invoked)
+	kind, _ := facts.KindOf(o.Invoked)
 	return kind
 }
 
 func (r *records) rowOf(o model.Operation) account.Row {
 	row := account.Row{Path: account.Raft}
-	if o.Invoked.Ephemeral && r.kindOf(o) != checker.MetadataUpdate {
+	if o.Invoked.Ephemeral && r.kindOf(o) != facts.MetadataUpdate {
 		row.Path = account.Distro
 	}
 	switch o.Invoked.Call {
@@ -90,7 +91,7 @@ func (r *records) rowOf(o model.Operation) account.Row {
 		row.Use = account.Heartbeats
 	case model.Query, model.Observe:
 		row.Use = account.Lists
-		if r.kindOf(o) == checker.LinearizableRead {
+		if r.kindOf(o) == facts.LinearizableRead {
 			row.Use = account.Reads
 		}
 	}
@@ -188,7 +189,7 @@ func recountIdle(t *testing.T, calls []model.Operation, c account.Column, back *
 
 // compareWithPicture checks that a cell reports a flaw exactly if the picture's episodes have one there. They also
 // have the leases of clients that died after the fault.
-func compareWithPicture(t *testing.T, f checker.Figures, c account.Column, cell account.Cell, where string) {
+func compareWithPicture(t *testing.T, f measure.Figures, c account.Column, cell account.Cell, where string) {
 	drawn := slices.ContainsFunc(f.Paths.Episodes, func(e account.Episode) bool {
 		isThere := slices.Contains(c.Nodes, e.Holder) && e.Path == cell.Path
 		followsFault := c.From >= f.Paths.Sides[0].To && c.Role == account.AllNodes
@@ -201,7 +202,7 @@ func compareWithPicture(t *testing.T, f checker.Figures, c account.Column, cell 
 }
 
 // compareWithHarm checks that the picture draws each flaw that comparisons count.
-func compareWithHarm(t *testing.T, f checker.Figures) {
+func compareWithHarm(t *testing.T, f measure.Figures) {
 	for _, w := range f.WrongLists {
 		middle := time.Duration((w.From + w.To) / 2 * 1e6)
 		assert.True(t, slices.ContainsFunc(f.Paths.Episodes, func(e account.Episode) bool {
@@ -234,8 +235,8 @@ func (r *records) recountLeader(t *testing.T, c account.Column) {
 // recountFaults checks that the table names each fault that was in force.
 func (r *records) recountFaults(t *testing.T, table *account.Table) {
 	period := table.Sides[0]
-	for _, s := range r.Plan.Strikes {
-		if s.Harms() && s.Bit && s.At < period.To && cmp.Or(s.Until, facts.Never) > period.From {
+	for _, s := range r.Plan.Injections {
+		if s.Harms() && s.HadEffect && s.At < period.To && cmp.Or(s.Until, facts.Never) > period.From {
 			assert.True(t, slices.ContainsFunc(table.Faults, func(f account.Fault) bool {
 				return f.Kind == s.Kind && slices.Equal(f.Machines, s.Machines)
 			}), "%s: the table omits %s", r.Folder, s.Text)

@@ -141,7 +141,7 @@ func inline(value reflect.Value) string {
 		for i := range value.Len() {
 			parts = append(parts, inline(value.Index(i)))
 		}
-		if actions, is := value.Interface().([]model.Action); is && (model.Scripted{Deeds: actions}).Sends() {
+		if actions, is := value.Interface().([]model.Action); is && (model.Scripted{Actions: actions}).Sends() {
 			return "[\n      " + strings.Join(parts, ",\n      ") + "\n    ]"
 		}
 		return "[" + strings.Join(parts, ", ") + "]"

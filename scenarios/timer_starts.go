@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/base/facts"
+	"muster/checker/facts"
 	"muster/model"
 	"muster/model/run"
 )
@@ -127,8 +127,8 @@ func (s Scenario) disruptionsOf(f Fault) (all run.Disruptions) {
 	}
 	hitsNode := hasNode(f.roles())
 	switch {
-	case kind.Stops || kind.Fells:
-		closes := f.Kind == run.KindKill || f.Kind == run.KindTerminate || kind.Fells
+	case kind.Stops || kind.MayCauseExit:
+		closes := f.Kind == run.KindKill || f.Kind == run.KindTerminate || kind.MayCauseExit
 		addIf(hitsNode && f.Kind != run.KindPause, run.NodeEnds)
 		addIf(hitsNode && f.Kind == run.KindPause, run.NodePauses)
 		addIf(hitsNode && !closes, run.NodeFallsSilent)

@@ -7,18 +7,19 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker"
-	"muster/findings"
+	"muster/checker/history"
+	"muster/checker/verdict"
+	"muster/internal/runner/findings"
+	"muster/internal/runner/simulated"
 	"muster/model"
 	"muster/model/run"
 	"muster/registries/known"
 	"muster/registries/nacos"
 	"muster/scenarios"
-	"muster/scenarios/simulated"
 )
 
 // A run must get the same verdicts whether or not it has recorded its tolerances. If a driver's declaration changes,
-// list the difference here: checker.SystemTolerances is frozen.
+// list the difference here: history.SystemTolerances is frozen.
 func TestDeclaredTolerancesAgreeWithTheFallback(t *testing.T) {
 	type options = map[string]string
 	type system struct {
@@ -44,10 +45,10 @@ func TestDeclaredTolerancesAgreeWithTheFallback(t *testing.T) {
 		server := finding.Server(finding.Has)
 		systems = append(systems, system{server.Options, server.Weaknesses, true})
 	}
-	newer := []checker.Tolerance{
-		checker.ClientTimeout, checker.ProbeTimeout, checker.PeerTimeout, checker.EmptyNode, checker.AccountsNeedLeader,
-		checker.UnseenChange, checker.ForcedDelete, checker.LateDeregistration, checker.TokenClock,
-		checker.DriftedTimer, checker.StartNeedsDisk, checker.EndedGoroutines, checker.StalledWork,
+	newer := []verdict.Tolerance{
+		verdict.ClientTimeout, verdict.ProbeTimeout, verdict.PeerTimeout, verdict.EmptyNode, verdict.AccountsNeedLeader,
+		verdict.UnseenChange, verdict.ForcedDelete, verdict.LateDeregistration, verdict.TokenClock,
+		verdict.DriftedTimer, verdict.StartNeedsDisk, verdict.EndedGoroutines, verdict.StalledWork,
 	}
 	loads := []model.Load{
 		{Protocol: model.HTTP}, {Protocol: model.GRPC}, {Protocol: model.HTTP, Variety: model.Variety{GRPCShare: 0.5}},
@@ -63,11 +64,11 @@ func TestDeclaredTolerancesAgreeWithTheFallback(t *testing.T) {
 				}
 				agree := func() {
 					declared := scenarios.TolerancesOf(r, load, s.declared)
-					declared = slices.DeleteFunc(declared, func(t checker.Tolerance) bool {
+					declared = slices.DeleteFunc(declared, func(t verdict.Tolerance) bool {
 						return slices.Contains(newer, t)
 					})
 					slices.Sort(declared)
-					require.ElementsMatch(t, checker.SystemTolerances(r), slices.Compact(declared),
+					require.ElementsMatch(t, history.SystemTolerances(r), slices.Compact(declared),
 						"%v, %s, %s", s.options, profile, details)
 				}
 				agree()
@@ -84,12 +85,12 @@ func TestAScriptHasTheTolerancesOfItsOwnProtocol(t *testing.T) {
 	declared := &run.Weaknesses{HTTP: []string{"lost-update"}, GRPC: []string{"stale-connection"}}
 	for _, test := range []struct {
 		load, script model.Protocol
-		want         []checker.Tolerance
+		want         []verdict.Tolerance
 	}{
-		{model.HTTP, model.HTTP, []checker.Tolerance{checker.LostUpdate}},
-		{model.GRPC, model.GRPC, []checker.Tolerance{checker.StaleConnection}},
-		{model.HTTP, model.GRPC, []checker.Tolerance{checker.LostUpdate, checker.StaleConnection}},
-		{model.GRPC, model.HTTP, []checker.Tolerance{checker.LostUpdate, checker.StaleConnection}},
+		{model.HTTP, model.HTTP, []verdict.Tolerance{verdict.LostUpdate}},
+		{model.GRPC, model.GRPC, []verdict.Tolerance{verdict.StaleConnection}},
+		{model.HTTP, model.GRPC, []verdict.Tolerance{verdict.LostUpdate, verdict.StaleConnection}},
+		{model.GRPC, model.HTTP, []verdict.Tolerance{verdict.LostUpdate, verdict.StaleConnection}},
 	} {
 		load := model.Load{Protocol: test.load, Scripted: []model.Scripted{{Protocol: test.script}}}
 		require.Equal(t, test.want, scenarios.TolerancesOf(run.Run{}, load, declared), test)

@@ -8,7 +8,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/testing/slow"
+	"muster/checker/history"
+	"muster/checker/verdict"
+	"muster/model/testing/slow"
 	"muster/scenarios"
 	"muster/sim/trace"
 )
@@ -22,8 +24,8 @@ func TestALateHeartbeatUndoesNoDeregistration(t *testing.T) {
 		t.Run(s.Name, func(t *testing.T) {
 			t.Parallel()
 			for i := range slow.Size[uint64](1, 9) {
-				verdict := judged(t, s, *s.Seed+i)[checker.NoGhost]
-				require.Equal(t, checker.Holds, verdict.Outcome, "seed %d: %s", *s.Seed+i, verdict.Reason)
+				v := judged(t, s, *s.Seed+i)[verdict.NoGhost]
+				require.Equal(t, verdict.Holds, v.Outcome, "seed %d: %s", *s.Seed+i, v.Reason)
 			}
 		})
 	}
@@ -35,9 +37,9 @@ func TestTheNodeNeedsItsTolerances(t *testing.T) {
 	t.Parallel()
 	all, err := scenarios.ReadFile("testdata/tolerances.json")
 	require.NoError(t, err)
-	for _, tolerance := range []checker.Tolerance{
-		checker.UnreplicatedWrite, checker.MemoryOnly, checker.LateUpdate, checker.StaleConnection,
-		checker.ProtectThreshold,
+	for _, tolerance := range []verdict.Tolerance{
+		verdict.UnreplicatedWrite, verdict.MemoryOnly, verdict.LateUpdate, verdict.StaleConnection,
+		verdict.ProtectThreshold,
 	} {
 		t.Run(string(tolerance), func(t *testing.T) {
 			t.Parallel()
@@ -55,17 +57,17 @@ func TestTheNodeNeedsItsTolerances(t *testing.T) {
 }
 
 // excusedBy makes a run and returns how many cases a tolerance excuses in it.
-func excusedBy(t *testing.T, tolerance checker.Tolerance, s scenarios.Scenario, seed uint64) (count int) {
+func excusedBy(t *testing.T, tolerance verdict.Tolerance, s scenarios.Scenario, seed uint64) (count int) {
 	_, folder := runOnce(t, s, seed, trace.None)
 	in, expected, err := checker.ReadInput(folder)
 	require.NoError(t, err)
 	with := checker.Judge(t.Context(), in, expected)
-	others := slices.DeleteFunc(checker.TolerancesOf(in.Run), func(o checker.Tolerance) bool { return o == tolerance })
-	checker.RecordTolerances(&in.Run, others)
+	others := slices.DeleteFunc(history.TolerancesOf(in.Run), func(o verdict.Tolerance) bool { return o == tolerance })
+	history.RecordTolerances(&in.Run, others)
 	for i, without := range checker.Judge(t.Context(), in, expected) {
-		require.NotEqual(t, checker.Violated, with[i].Outcome, "%s, seed %d: %s", s.Name, seed, with[i])
-		at := slices.IndexFunc(with[i].Excused, func(e checker.Excuse) bool { return e.Tolerance == tolerance })
-		require.Equal(t, at >= 0, without.Outcome == checker.Violated, "%s, seed %d: %s", s.Name, seed, without)
+		require.NotEqual(t, verdict.Violated, with[i].Outcome, "%s, seed %d: %s", s.Name, seed, with[i])
+		at := slices.IndexFunc(with[i].Excused, func(e verdict.Excuse) bool { return e.Tolerance == tolerance })
+		require.Equal(t, at >= 0, without.Outcome == verdict.Violated, "%s, seed %d: %s", s.Name, seed, without)
 		if at >= 0 {
 			t.Logf("%s, seed %d: %s", s.Name, seed, with[i])
 			count += with[i].Excused[at].Count

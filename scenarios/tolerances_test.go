@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker"
+	"muster/checker/verdict"
 )
 
 func TestAFileNamesTolerances(t *testing.T) {
@@ -15,10 +15,10 @@ func TestAFileNamesTolerances(t *testing.T) {
 		calm.Name = "mine"
 		return []byte("{" + member + calm.Text()[1:])
 	}
-	for member, want := range map[string][]checker.Tolerance{
+	for member, want := range map[string][]verdict.Tolerance{
 		``:                              nil,
 		`"tolerances": [],`:             {},
-		`"tolerances": ["wall-clock"],`: {checker.WallClock},
+		`"tolerances": ["wall-clock"],`: {verdict.WallClock},
 	} {
 		found, err := decodeFile("own.json", file(member))
 		require.NoError(t, err)

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"muster/checker"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -28,7 +28,7 @@ func (s Scenario) Over(protocol model.Protocol) Scenario {
 	}
 	s.Load.Protocol = protocol
 	if protocol == model.GRPC {
-		s.Expect = s.Expect.Without(checker.Kept) // gRPC clients send no heartbeats
+		s.Expect = s.Expect.Without(verdict.Kept) // gRPC clients send no heartbeats
 		// gRPC clients receive no datagrams.
 		s.Plan = slices.DeleteFunc(slices.Clone(s.Plan), func(step Step) bool {
 			return step.Fault.Kind == run.KindDuplicatingLink || step.Fault.Kind == run.KindReorderingLink
@@ -36,7 +36,7 @@ func (s Scenario) Over(protocol model.Protocol) Scenario {
 		if slices.ContainsFunc(s.Plan, s.crashesAll) && len(s.Load.RollCalls) == 0 {
 			// After such a crash, a client with a redo of unknown outcome does not deregister in the end. If no client
 			// does, no-ghost has nothing to judge.
-			s.Expect = s.Expect.Without(checker.NoGhost)
+			s.Expect = s.Expect.Without(verdict.NoGhost)
 		}
 	}
 	if protocol == model.GRPC && s.Load.Subscribers == 0 && s.Load.EphemeralServices > 0 {

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"muster/internal/testing/salt"
-	"muster/internal/testing/slow"
+	"muster/model/seeded"
+	"muster/model/testing/slow"
 	"muster/sim"
 )
 
@@ -50,7 +50,7 @@ func TestGeneratedPrograms(t *testing.T) {
 }
 
 func compareGenerated(binary, folder string, program sim.Program, seed uint64) error {
-	argument := fmt.Sprint("-seed=", salt.Mix(seed))
+	argument := fmt.Sprint("-seed=", seeded.Salted(seed))
 	// The simulated runs come first, because they cannot hang.
 	idle, err := simulateGenerated(program, seed, nil, argument, "-idle")
 	if err != nil {

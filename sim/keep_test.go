@@ -10,7 +10,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/slow"
+	"muster/model/testing/slow"
 	"muster/sim"
 )
 

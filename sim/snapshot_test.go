@@ -11,7 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/slow"
+	"muster/model/testing/slow"
 	"muster/sim"
 	"muster/sim/random"
 	"muster/sim/trace"

@@ -5,7 +5,7 @@ import (
 	"sync"
 	"testing"
 
-	"muster/internal/inspect/assertions"
+	"muster/internal/runner/inspect/assertions"
 	"muster/model/run"
 )
 

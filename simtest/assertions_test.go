@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/slow"
+	"muster/model/testing/slow"
 )
 
 // requireAssertions runs a test of the project on a program that fails an assertion after two seconds.

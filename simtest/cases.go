@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"muster/internal/harness/simtestcore"
 	"muster/model/text"
+	"muster/simtest/simtestcore"
 )
 
 // savedCase is a case from testdata.

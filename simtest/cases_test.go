@@ -9,13 +9,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/harness/cases"
-	"muster/internal/harness/simtestcore"
-	"muster/internal/stage/rerun"
+	"muster/internal/runner/stage/rerun"
+	"muster/internal/search/cases"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim/guest"
 	"muster/sim/trace"
+	"muster/simtest/simtestcore"
 )
 
 // failureWith returns the result of a long run. Its times are random, so they compress badly.

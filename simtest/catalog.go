@@ -6,8 +6,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"muster/internal/harness/choose"
-	"muster/internal/system/source"
+	"muster/internal/runner/system/source"
 	"muster/model/document"
 	"muster/registries/known"
 	"muster/scenarios"
@@ -120,5 +119,5 @@ func chooseScenarios(names []string, short bool) ([]scenarios.Scenario, error) {
 		}
 		located = append(located, name)
 	}
-	return choose.Scenarios(located)
+	return source.FindScenarios(located)
 }

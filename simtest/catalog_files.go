@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"muster/internal/harness/programs"
-	"muster/internal/harness/runs"
+	"muster/internal/runner/programs"
+	"muster/internal/runner/runs"
 	"muster/scenarios"
 )
 

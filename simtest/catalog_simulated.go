@@ -14,17 +14,17 @@ import (
 	"strings"
 	"testing"
 
-	"muster/checker"
-	"muster/internal/base/pool"
-	"muster/internal/base/visible"
-	"muster/internal/harness/programs"
-	"muster/internal/harness/runner"
-	"muster/internal/harness/runs"
-	"muster/internal/results/brief"
-	"muster/internal/results/exit"
-	"muster/internal/system/fit"
-	"muster/internal/system/open"
+	"muster/checker/exit"
+	"muster/checker/verdict"
+	"muster/internal/runner"
+	"muster/internal/runner/programs"
+	"muster/internal/runner/runs"
+	"muster/internal/runner/system/fit"
+	"muster/internal/runner/system/open"
+	"muster/model/pool"
 	"muster/model/run"
+	"muster/model/words"
+	"muster/reports/brief"
 	"muster/scenarios"
 )
 
@@ -64,7 +64,7 @@ func simulateSuite(t *testing.T, program string, chosen []scenarios.Scenario, ou
 		})
 	})
 	for _, line := range suite.known.tally.Lines() {
-		t.Log(visible.Line(line))
+		t.Log(words.VisibleLine(line))
 	}
 	suite.writeUnreached(t)
 }
@@ -157,8 +157,8 @@ func (suite *simulatedSuite) judge(t *testing.T, job scenarios.Job, a *attempt) 
 	suite.asserted.add(records)
 	suite.known.add(result)
 	hasPassed := result.ExitCode() == exit.OK
-	failures := slices.DeleteFunc(slices.Clone(result.Verdicts), func(v checker.Verdict) bool {
-		return v.AsExpected() || v.Outcome == checker.Undecided
+	failures := slices.DeleteFunc(slices.Clone(result.Verdicts), func(v verdict.Verdict) bool {
+		return v.AsExpected() || v.Outcome == verdict.Undecided
 	})
 	isNews := !hasPassed
 	if len(failures) > 0 {
@@ -195,7 +195,7 @@ func screenOf(t *testing.T, result runner.Result) string {
 		}
 		err = fmt.Errorf("muster check: %v: %s", err, bytes.TrimSpace(stderr.Bytes()))
 	}
-	rows := []brief.Row{{Label: "report", Text: "not written: " + visible.OneLine(err.Error())}}
+	rows := []brief.Row{{Label: "report", Text: "not written: " + words.OneLine(err.Error())}}
 	if next := brief.Next(result.Job.Folder, result.Run, result.Verdicts); next != "" {
 		rows = append(rows, brief.Row{Label: "next", Text: next})
 	}

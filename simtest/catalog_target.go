@@ -16,15 +16,15 @@ import (
 	"testing"
 	"time"
 
-	"muster/internal/harness/operated"
-	"muster/internal/harness/programs"
-	"muster/internal/harness/runbook"
-	"muster/internal/harness/runs"
-	"muster/internal/system/fit"
-	"muster/internal/system/source"
+	"muster/internal/runner/live"
+	"muster/internal/runner/operated"
+	"muster/internal/runner/programs"
+	"muster/internal/runner/runbook"
+	"muster/internal/runner/runs"
+	"muster/internal/runner/system/fit"
+	"muster/internal/runner/system/source"
 	"muster/model/run"
 	"muster/scenarios"
-	"muster/scenarios/live"
 )
 
 var (

@@ -12,12 +12,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/harness/programs"
-	"muster/internal/stage/nacosapi"
-	"muster/internal/testing/slow"
+	"muster/internal/runner/live"
+	"muster/internal/runner/programs"
+	"muster/internal/runner/stage/nacosapi"
+	"muster/model/testing/slow"
 	"muster/registries/cluster"
 	"muster/registries/nacos"
-	"muster/scenarios/live"
 )
 
 // subtests finds what go test -v says of the scenarios of TestSuite.

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/harness/cases"
-	"muster/internal/harness/chaos"
+	"muster/internal/search/cases"
 	"muster/model/run"
+	"muster/simtest/simtestcore"
 )
 
 // ChaosOption is an argument of [World.Chaos]: a *Cluster, a *Machine, or the result of [Only], [Except], [Minority] or
@@ -94,7 +94,7 @@ func (w *World) beginPhase(lasts time.Duration, draw func(number int) []cases.Fa
 }
 
 // space returns what the options of Chaos allow.
-func (w *World) space(d time.Duration, options []ChaosOption) (chaos.Space, error) {
+func (w *World) space(d time.Duration, options []ChaosOption) (simtestcore.Space, error) {
 	var s chaosSettings
 	for _, option := range options {
 		option.configure(&s)
@@ -105,10 +105,10 @@ func (w *World) space(d time.Duration, options []ChaosOption) (chaos.Space, erro
 			return slices.ContainsFunc(w.clusters, func(c *Cluster) bool { return slices.Contains(c.machines, m) })
 		})
 	}
-	space := chaos.Space{Lasts: d, Programs: namesOf(w.machines), Clients: w.callers(), Long: s.long}
-	kinds, targets := chaos.Kinds(), len(s.singles)
+	space := simtestcore.Space{Lasts: d, Programs: namesOf(w.machines), Clients: w.callers(), Long: s.long}
+	kinds, targets := simtestcore.Kinds(), len(s.singles)
 	for _, c := range s.clusters {
-		group := chaos.Group{Machines: c.Names(), MaxAffected: len(c.machines), SparesDisks: c.isDependency}
+		group := simtestcore.Group{Machines: c.Names(), MaxAffected: len(c.machines), SparesDisks: c.isDependency}
 		if s.minority {
 			group.MaxAffected = (len(c.machines) - 1) / 2
 		}
@@ -119,13 +119,14 @@ func (w *World) space(d time.Duration, options []ChaosOption) (chaos.Space, erro
 		targets += group.MaxAffected
 	}
 	if len(s.singles) > 0 {
-		space.Groups = append(space.Groups, chaos.Group{Machines: namesOf(s.singles), MaxAffected: len(s.singles)})
+		space.Groups = append(space.Groups, simtestcore.Group{Machines: namesOf(s.singles),
+			MaxAffected: len(s.singles)})
 	}
 	if w.preempting { // the end of a drawn preemption would end that too
 		s.except = append(s.except, run.KindPreempt)
 	}
-	only, onlyErr := chaos.Select(kinds, s.only)
-	except, exceptErr := chaos.Select(kinds, s.except)
+	only, onlyErr := simtestcore.Select(kinds, s.only)
+	except, exceptErr := simtestcore.Select(kinds, s.except)
 	space.Kinds = slices.DeleteFunc(kinds, func(kind run.Kind) bool {
 		return len(only) > 0 && !slices.Contains(only, kind) || slices.Contains(except, kind)
 	})

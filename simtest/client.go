@@ -13,7 +13,7 @@ import (
 	"strconv"
 	"strings"
 
-	"muster/internal/base/pick"
+	"muster/model/seeded"
 	"muster/sim"
 )
 
@@ -64,7 +64,7 @@ func (c *Client) Pick(choices ...string) string {
 	if len(choices) == 0 {
 		c.world.Fatal("Pick needs at least one choice")
 	}
-	return pick.One(c.random, choices...)
+	return seeded.Pick(c.random, choices...)
 }
 
 // Dial connects to "name:port" of a machine, like net.Dial. Networks are "tcp" and "udp".

@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"muster/internal/harness/simtestcore"
+	"muster/simtest/simtestcore"
 )
 
 // pollEvery is the interval at which Always and Sometimes call their conditions.

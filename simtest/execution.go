@@ -11,10 +11,10 @@ import (
 	"testing"
 	"time"
 
-	"muster/checker"
-	"muster/internal/harness/simtestcore"
+	"muster/checker/verdict"
 	"muster/sim"
 	"muster/sim/clock"
+	"muster/simtest/simtestcore"
 )
 
 // execution is one call of a test's function. It receives that call's messages, and keeps its failures as verdicts.
@@ -36,7 +36,7 @@ type execution struct {
 	response  simtestcore.Response
 
 	mutex    sync.Mutex
-	verdicts []checker.Verdict
+	verdicts []verdict.Verdict
 	recorded simtestcore.Result // set when the world is closed
 }
 
@@ -67,16 +67,16 @@ func (e *execution) execute(outer *testing.T, a *attempt, f func(*World)) simtes
 }
 
 // violation is an argument of Error that brings its own verdict.
-type violation checker.Verdict
+type violation verdict.Verdict
 
-func (v violation) String() string { return simtestcore.Describe(checker.Verdict(v)) }
+func (v violation) String() string { return simtestcore.Describe(verdict.Verdict(v)) }
 
 // violated returns the violation of a property at a time. subject identifies it among others of that property.
-func violated(property checker.Property, guarantee, subject string, at time.Duration, reason string) violation {
+func violated(property verdict.Property, guarantee, subject string, at time.Duration, reason string) violation {
 	return violation{
-		Property: property, Outcome: checker.Violated, Expected: checker.Holds, Guarantee: guarantee, Reason: reason,
-		Cause: checker.CauseAssertion, Subject: subject, Wording: subject,
-		Evidence: []checker.Evidence{{T: at, Text: reason}},
+		Property: property, Outcome: verdict.Violated, Expected: verdict.Holds, Guarantee: guarantee, Reason: reason,
+		Cause: verdict.CauseAssertion, Subject: subject, Wording: subject,
+		Evidence: []verdict.Evidence{{T: at, Text: reason}},
 	}
 }
 
@@ -109,11 +109,11 @@ func (e *execution) add(args ...any) {
 			v = own
 		}
 	}
-	e.keep(checker.Verdict(v))
+	e.keep(verdict.Verdict(v))
 }
 
 // keep adds a verdict without reporting it.
-func (e *execution) keep(v checker.Verdict) {
+func (e *execution) keep(v verdict.Verdict) {
 	e.mutex.Lock()
 	defer e.mutex.Unlock()
 	e.verdicts = append(e.verdicts, v)
@@ -139,7 +139,7 @@ func testLine() string {
 func (e *execution) Failed() bool {
 	e.mutex.Lock()
 	defer e.mutex.Unlock()
-	return slices.ContainsFunc(e.verdicts, func(v checker.Verdict) bool { return !v.AsExpected() })
+	return slices.ContainsFunc(e.verdicts, func(v verdict.Verdict) bool { return !v.AsExpected() })
 }
 
 func (e *execution) Log(args ...any) {

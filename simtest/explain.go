@@ -8,10 +8,10 @@ import (
 	"strings"
 	"testing"
 
-	"muster/internal/base/explanation"
-	"muster/internal/harness/simtestcore"
-	code "muster/internal/inspect/coverage"
+	code "muster/internal/runner/inspect/coverage"
+	"muster/model/explanation"
 	"muster/model/run"
+	"muster/simtest/simtestcore"
 )
 
 var (

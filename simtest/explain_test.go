@@ -10,9 +10,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/base/explanation"
-	"muster/internal/testing/slow"
+	"muster/model/explanation"
 	"muster/model/run"
+	"muster/model/testing/slow"
 )
 
 // The flags apply to a whole process, so this test starts itself.

@@ -13,12 +13,12 @@ import (
 	"testing"
 	"time"
 
-	"muster/checker"
-	"muster/internal/harness/runs"
-	"muster/internal/harness/simtestcore"
-	"muster/internal/results/brief"
-	"muster/internal/results/signature"
+	"muster/checker/signature"
+	"muster/checker/verdict"
+	"muster/internal/runner/runs"
 	"muster/model/run"
+	"muster/reports/brief"
+	"muster/simtest/simtestcore"
 )
 
 // lastRun is the real time that is left for the execution in progress when go test's timeout is near.
@@ -32,7 +32,7 @@ type failureKinds struct {
 
 // claim reports whether the seed is the first with one of its kinds of failure. If it is not, claim fails the seed with
 // a short message.
-func (a *attempt) claim(t *testing.T, failures []checker.Verdict) bool {
+func (a *attempt) claim(t *testing.T, failures []verdict.Verdict) bool {
 	t.Helper()
 	a.kinds.mutex.Lock()
 	defer a.kinds.mutex.Unlock()

@@ -7,10 +7,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker"
-	"muster/internal/harness/simtestcore"
+	"muster/checker/verdict"
 	"muster/model/run"
 	"muster/sim/disk"
+	"muster/simtest/simtestcore"
 )
 
 func TestAFailingSeedEndsWithOneCommand(t *testing.T) {
@@ -22,10 +22,10 @@ func TestAFailingSeedEndsWithOneCommand(t *testing.T) {
 	require.Equal(t, testing.Short(), strings.Contains(a.ending(), " -short"))
 
 	failed := simtestcore.Result{
-		Verdicts: []checker.Verdict{checker.Verdict(violated(simtestcore.Test, "", "", 3*time.Second, "it is lost"))},
-		Strikes: []run.Injection{
-			{At: time.Second, Text: "crash n1", Bit: true}, {At: 2 * time.Second, Text: "pause n2"},
-			{At: 4 * time.Second, Text: "kill n3", Bit: true},
+		Verdicts: []verdict.Verdict{verdict.Verdict(violated(simtestcore.Test, "", "", 3*time.Second, "it is lost"))},
+		Injections: []run.Injection{
+			{At: time.Second, Text: "crash n1", HadEffect: true}, {At: 2 * time.Second, Text: "pause n2"},
+			{At: 4 * time.Second, Text: "kill n3", HadEffect: true},
 		},
 	}
 	a.failure, a.next = &screen{"T seed 2", failed.Brief()}, "muster explain f"

@@ -9,13 +9,13 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/harness/cases"
-	"muster/internal/harness/chaos"
+	"muster/internal/runner/simulated"
+	"muster/internal/search/cases"
 	"muster/model/run"
 	"muster/scenarios"
-	"muster/scenarios/simulated"
 	"muster/sim"
 	"muster/sim/machine"
+	"muster/simtest/simtestcore"
 )
 
 // Inject injects a fault of package scenarios, or undoes one. Its roles are the names of machines:
@@ -44,7 +44,7 @@ func (w *World) Cut(a, b string) {
 	w.Helper()
 	w.Sim()
 	if w.find(a) != w.find(b) {
-		w.must(scenarios.Partition(chaos.Roles(a), chaos.Roles(b)), "cut "+a+" "+b, nil)
+		w.must(scenarios.Partition(simtestcore.Roles(a), simtestcore.Roles(b)), "cut "+a+" "+b, nil)
 	}
 }
 
@@ -143,7 +143,7 @@ func (w *World) crashAtCall(fault scenarios.Fault) error {
 	m.Calls().Cancel(id)
 	evidence, crash := scenarios.Evidence{Text: "there was no " + fault.Call}, m.Crash
 	if hit, found := m.Calls().Hit(id); found {
-		evidence = scenarios.Evidence{Bit: true, Text: "hit the " + hit.Site.String()}
+		evidence = scenarios.Evidence{HadEffect: true, Text: "hit the " + hit.Site.String()}
 		crash = func() error { return nil }
 	}
 	if err := w.inject(fault, "", crash); err != nil {
@@ -243,7 +243,7 @@ type stage struct {
 	single map[int]bool
 }
 
-func (s *stage) Strike(ctx context.Context, injection scenarios.Injection) (time.Duration, error) {
+func (s *stage) Inject(ctx context.Context, injection scenarios.Injection) (time.Duration, error) {
 	targets := slices.DeleteFunc(slices.Clone(s.world.machines), func(m *Machine) bool {
 		return injection.Kind.Family() != run.MachineFamily || !slices.Contains(injection.Machines, m.Name())
 	})
@@ -256,7 +256,7 @@ func (s *stage) Strike(ctx context.Context, injection scenarios.Injection) (time
 	if s.instead != nil {
 		s.err = s.instead()
 	} else {
-		_, s.err = s.Stage.Strike(ctx, injection)
+		_, s.err = s.Stage.Inject(ctx, injection)
 	}
 	for _, m := range targets {
 		if injection.Kind == run.KindTerminate {

@@ -18,12 +18,12 @@ import (
 	"github.com/anishathalye/porcupine"
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/harness/simtestcore"
-	"muster/internal/testing/slow"
 	"muster/model/run"
+	"muster/model/testing/slow"
 	"muster/scenarios"
 	"muster/sim"
 	"muster/sim/disk"
+	"muster/simtest/simtestcore"
 )
 
 // logged collects the log of an execution, and keeps its failures from the test.
@@ -111,7 +111,7 @@ func TestCorrectProgramPassesAndRepeats(t *testing.T) {
 		require.NoError(t, err)
 		again, _ = execute(t, saved, f)
 		require.Equal(t, first.TraceHash, again.TraceHash, "explicit faults give the same run")
-		for _, s := range first.Strikes {
+		for _, s := range first.Injections {
 			require.False(t, s.Kind.Lasts() && s.Until == 0, "%s was not undone", s.Text)
 		}
 	}
@@ -201,7 +201,7 @@ func TestEveryKindCanBeInjected(t *testing.T) {
 	})
 	require.Empty(t, r.Failures(), log)
 	for _, kind := range run.Kinds() {
-		if slices.ContainsFunc(r.Strikes, func(s run.Injection) bool { return s.Kind == kind }) {
+		if slices.ContainsFunc(r.Injections, func(s run.Injection) bool { return s.Kind == kind }) {
 			continue
 		}
 		r, _ := execute(t, simtestcore.Case{Seed: 1}, func(w *World) { w.Inject(scenarios.Fault{Kind: kind}) })

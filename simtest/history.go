@@ -8,7 +8,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
-	"muster/internal/harness/history"
+	"muster/checker/consistency"
 	"muster/model"
 )
 
@@ -39,9 +39,9 @@ const (
 	Leases
 )
 
-var checks = map[Check]history.Check{
-	Registers: history.Registers, Sets: history.Sets, Logs: history.Logs, Queues: history.Queues,
-	Counters: history.Counters, Leases: history.Leases,
+var checks = map[Check]consistency.Check{
+	Registers: consistency.Registers, Sets: consistency.Sets, Logs: consistency.Logs, Queues: consistency.Queues,
+	Counters: consistency.Counters, Leases: consistency.Leases,
 }
 
 // History records what concurrent clients did and saw, and is judged when the test ends.
@@ -56,18 +56,18 @@ var checks = map[Check]history.Check{
 // more keys or fewer clients.
 type History struct {
 	world   *World
-	history *history.History
+	history *consistency.History
 }
 
 // NewHistory returns a history that is judged by a ready-made [Check], or by a model for the operations of
 // [History.Do].
 func NewHistory[R Check | porcupine.Model](w *World, rule R) *History {
 	w.Helper()
-	h := &History{world: w, history: &history.History{}}
+	h := &History{world: w, history: &consistency.History{}}
 	var err error
 	switch rule := any(rule).(type) {
 	case porcupine.Model:
-		h.history.Check, err = history.Linearizable(rule)
+		h.history.Check, err = consistency.Linearizable(rule)
 	case Check:
 		h.history.Check = checks[rule]
 		if h.history.Calls == nil {
@@ -99,14 +99,14 @@ func Rejected(err error) error {
 // Write sets a register.
 func (h *History) Write(c *Client, key string, write func(value string) error) error {
 	h.world.Helper()
-	o := history.Op{Call: history.Write, Key: key}
+	o := consistency.Op{Call: consistency.Write, Key: key}
 	return h.record(c, &o, func() error { return write(o.Value) })
 }
 
 // Read reads a register. read must return "" if there is no such key.
 func (h *History) Read(c *Client, key string, read func() (string, error)) (string, error) {
 	h.world.Helper()
-	o := history.Op{Call: history.Read, Key: key}
+	o := consistency.Op{Call: consistency.Read, Key: key}
 	err := h.record(c, &o, func() (err error) { o.Value, err = read(); return err })
 	return o.Value, err
 }
@@ -114,7 +114,7 @@ func (h *History) Read(c *Client, key string, read func() (string, error)) (stri
 // Swap sets a register if it has the value old (compare-and-swap). swap reports whether it had.
 func (h *History) Swap(c *Client, key, old string, swap func(value string) (bool, error)) (bool, error) {
 	h.world.Helper()
-	o := history.Op{Call: history.Swap, Key: key, Old: old}
+	o := consistency.Op{Call: consistency.Swap, Key: key, Old: old}
 	err := h.record(c, &o, func() error {
 		swapped, err := swap(o.Value)
 		o.Refused = !swapped && err == nil
@@ -126,14 +126,14 @@ func (h *History) Swap(c *Client, key, old string, swap func(value string) (bool
 // Add adds a value to a set, or appends it to a log or queue.
 func (h *History) Add(c *Client, key string, add func(value string) error) error {
 	h.world.Helper()
-	o := history.Op{Call: history.Add, Key: key}
+	o := consistency.Op{Call: consistency.Add, Key: key}
 	return h.record(c, &o, func() error { return add(o.Value) })
 }
 
 // List reads a whole set or log.
 func (h *History) List(c *Client, key string, list func() ([]string, error)) ([]string, error) {
 	h.world.Helper()
-	o := history.Op{Call: history.List, Key: key}
+	o := consistency.Op{Call: consistency.List, Key: key}
 	err := h.record(c, &o, func() error {
 		values, err := list()
 		o.Values = slices.Clone(values)
@@ -145,7 +145,7 @@ func (h *History) List(c *Client, key string, list func() ([]string, error)) ([]
 // Take removes the oldest value of a queue. take must return "" if the queue is empty.
 func (h *History) Take(c *Client, key string, take func() (string, error)) (string, error) {
 	h.world.Helper()
-	o := history.Op{Call: history.Take, Key: key}
+	o := consistency.Op{Call: consistency.Take, Key: key}
 	err := h.record(c, &o, func() (err error) { o.Value, err = take(); return err })
 	return o.Value, err
 }
@@ -153,13 +153,13 @@ func (h *History) Take(c *Client, key string, take func() (string, error)) (stri
 // Increment adds 1 to a counter, which is 0 at first.
 func (h *History) Increment(c *Client, key string, increment func() error) error {
 	h.world.Helper()
-	return h.record(c, &history.Op{Call: history.Increment, Key: key}, increment)
+	return h.record(c, &consistency.Op{Call: consistency.Increment, Key: key}, increment)
 }
 
 // Count reads a counter.
 func (h *History) Count(c *Client, key string, count func() (int64, error)) (int64, error) {
 	h.world.Helper()
-	o := history.Op{Call: history.Count, Key: key}
+	o := consistency.Op{Call: consistency.Count, Key: key}
 	err := h.record(c, &o, func() (err error) { o.Count, err = count(); return err })
 	return o.Count, err
 }
@@ -170,7 +170,7 @@ func (h *History) Acquire(c *Client, key string, ttl time.Duration, acquire func
 	if ttl <= 0 {
 		h.world.Fatalf("the TTL of a lease must be positive, got %v; for a lock, give one longer than the test", ttl)
 	}
-	o := history.Op{Call: history.Acquire, Key: key, TTL: ttl}
+	o := consistency.Op{Call: consistency.Acquire, Key: key, TTL: ttl}
 	err := h.record(c, &o, func() error {
 		granted, err := acquire()
 		o.Refused = !granted && err == nil
@@ -182,20 +182,20 @@ func (h *History) Acquire(c *Client, key string, ttl time.Duration, acquire func
 // Release gives up a lease.
 func (h *History) Release(c *Client, key string, release func() error) error {
 	h.world.Helper()
-	return h.record(c, &history.Op{Call: history.Release, Key: key}, release)
+	return h.record(c, &consistency.Op{Call: consistency.Release, Key: key}, release)
 }
 
 // Do makes an operation of a porcupine.Model, which gets input and the result of do as its output. If the outcome is
 // unknown, the model's output is an error instead, and its Step should accept whatever the operation may have done.
 func (h *History) Do(c *Client, input any, do func() (any, error)) (any, error) {
 	h.world.Helper()
-	o := history.Op{Call: history.Do, Input: input}
+	o := consistency.Op{Call: consistency.Do, Input: input}
 	err := h.record(c, &o, func() (err error) { o.Output, err = do(); return err })
 	return o.Output, err
 }
 
 // record makes an operation. do puts its results into o. Both ends take a turn, which orders them among all others.
-func (h *History) record(c *Client, o *history.Op, do func() error) error {
+func (h *History) record(c *Client, o *consistency.Op, do func() error) error {
 	w, name := h.world, c.machine.Name()
 	w.Helper()
 	if !slices.Contains(h.history.Calls, o.Call) {
@@ -208,7 +208,7 @@ func (h *History) record(c *Client, o *history.Op, do func() error) error {
 	w.events++
 	o.Client, o.Number, o.Round, o.Phase = name, c.operations, c.round, model.Unknown
 	o.Invoked, o.From, c.asked = w.Now(), w.events, ""
-	if o.Call == history.Write || o.Call == history.Swap || o.Call == history.Add {
+	if o.Call == consistency.Write || o.Call == consistency.Swap || o.Call == consistency.Add {
 		o.Value = c.newValue()
 	}
 	recorded := *o // the test may end while do is still changing o

@@ -7,9 +7,9 @@ import (
 	"os"
 	"sync"
 
-	"muster/internal/harness/programs"
-	"muster/internal/harness/runner"
-	"muster/internal/results/knownfile"
+	"muster/checker/knownfile"
+	"muster/internal/runner"
+	"muster/internal/runner/programs"
 )
 
 var knownFile = flag.String("muster.known", "",

@@ -7,9 +7,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"muster/internal/harness/history"
-	"muster/internal/harness/simtestcore"
+	"muster/checker/consistency"
 	"muster/sim/random"
+	"muster/simtest/simtestcore"
 )
 
 const (
@@ -132,7 +132,7 @@ func (w *World) finish() {
 	if len(w.loads)+len(w.record.Actual.Phases) > 0 {
 		w.Run(minRecovery)
 	}
-	lacking := func(h *history.History) bool {
+	lacking := func(h *consistency.History) bool {
 		h.Calm = w.calm()
 		return h.Lacks(w.record.LeastSuccesses()) != ""
 	}

@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/harness/simtestcore"
+	"muster/simtest/simtestcore"
 )
 
 func TestTheLogAndTheStorySayWhatACrashLost(t *testing.T) {

@@ -7,10 +7,11 @@ import (
 	"strings"
 	"time"
 
-	"muster/checker"
+	"muster/checker/history"
+	"muster/checker/verdict"
+	"muster/internal/runner/simulated"
 	"muster/model/run"
 	"muster/scenarios"
-	"muster/scenarios/simulated"
 	"muster/sim"
 	"muster/sim/disk"
 )
@@ -90,8 +91,8 @@ func (m *Machine) reportFailure() {
 	output := fmt.Sprintf("exit status %d\n%s", exit.Code, strings.Join(m.machine.LastWords(), "\n"))
 	reason := fmt.Sprintf("%s exited unexpectedly at %v: %s\n(if the test expects this, call Exit)",
 		m.Name(), exit.At.Round(time.Microsecond), cmp.Or(exit.Reason, output))
-	v := violated(checker.Running, "No program exits unexpectedly.", "", exit.At, reason)
-	v.Cause, v.Subject = checker.CauseExited, simulated.ExitReason(m.machine)
+	v := violated(verdict.Running, "No program exits unexpectedly.", "", exit.At, reason)
+	v.Cause, v.Subject = verdict.CauseExited, simulated.ExitReason(m.machine)
 	v.Evidence[0].Node, v.Evidence[0].Text = m.Name(), "a program exited with "+v.Subject
 	m.world.Error(v)
 }
@@ -106,7 +107,7 @@ func (m *Machine) hasFailed() bool { return m.hasExited() && m.machine.Exit().Co
 
 // isExcused reports whether a tolerance covers the program's exit, and then records the exit so that it is counted.
 func (m *Machine) isExcused() bool {
-	exit := checker.Exit{
+	exit := history.Exit{
 		Exit: run.Exit{At: m.machine.Exit().At, Machine: m.Name()}, Reason: simulated.ExitReason(m.machine),
 	}
 	return m.world.record.AddExit(context.Background(), exit, m.world.injector.Injections())

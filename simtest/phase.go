@@ -7,11 +7,11 @@ import (
 	"sync"
 	"time"
 
-	"muster/internal/harness/cases"
-	"muster/internal/harness/chaos"
+	"muster/internal/search/cases"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim"
+	"muster/simtest/simtestcore"
 )
 
 // runPhase injects and undoes the faults of a phase, each at its time. It returns false if the test ends first.
@@ -84,7 +84,7 @@ func (w *World) undo(faults []cases.Fault) {
 			if m == nil || slices.Contains(stopped, m) {
 				continue
 			}
-			exitedOnDisk := f.Kind.Fault().Fells && m.hasExited() && (m.hasFailed() || m.isExcused())
+			exitedOnDisk := f.Kind.Fault().MayCauseExit && m.hasExited() && (m.hasFailed() || m.isExcused())
 			if (remedy == run.KindRestart || exitedOnDisk) && m.makeWay(f.Kind) {
 				stopped = append(stopped, m)
 			}
@@ -101,7 +101,7 @@ func (w *World) undo(faults []cases.Fault) {
 	}
 	steps = slices.DeleteFunc(steps, func(step scenarios.Fault) bool { return step.Kind == run.KindRestart })
 	if len(stopped) > 0 {
-		steps = append(steps, scenarios.Restart(chaos.Roles(namesOf(stopped)...)...))
+		steps = append(steps, scenarios.Restart(simtestcore.Roles(namesOf(stopped)...)...))
 	}
 	for _, step := range steps {
 		w.must(step, "", nil)
@@ -141,7 +141,7 @@ func (w *World) injectOwn(f cases.Fault, running *sync.WaitGroup) error {
 		if w.scheduler.wait(turn{what: what}) != nil {
 			return
 		}
-		evidence := scenarios.Evidence{Bit: true, Text: "its function has succeeded"}
+		evidence := scenarios.Evidence{HadEffect: true, Text: "its function has succeeded"}
 		if err := inject(); err != nil {
 			evidence = scenarios.Evidence{Text: err.Error()}
 		}

@@ -5,12 +5,12 @@ import (
 	"slices"
 
 	"muster/checker"
-	"muster/internal/harness/cases"
-	"muster/internal/harness/chaos"
-	"muster/internal/harness/simtestcore"
+	"muster/checker/verdict"
+	"muster/internal/runner/simulated"
+	"muster/internal/search/cases"
 	"muster/model/run"
 	"muster/scenarios"
-	"muster/scenarios/simulated"
+	"muster/simtest/simtestcore"
 )
 
 // Preempt switches preemption on until the test ends, for the given machines or else all that were booted so far. Their
@@ -24,7 +24,7 @@ func (w *World) Preempt(machines ...*Machine) {
 	names := w.namesOrAll("Preempt", machines)
 	w.preempting = true
 	phase := w.beginPhase(0, func(int) []cases.Fault {
-		return []cases.Fault{{Fault: scenarios.Preempt(chaos.Roles(names...)...)}}
+		return []cases.Fault{{Fault: scenarios.Preempt(simtestcore.Roles(names...)...)}}
 	})
 	w.Go(func() { w.runPhase(phase) })
 }
@@ -46,10 +46,10 @@ func (w *World) CheckBlocked(machines ...*Machine) {
 		return !slices.ContainsFunc(b.Machines, chosen)
 	})
 	in := checker.Input{Run: run.Run{Blockage: found, Lasted: w.Now()}}
-	in.Plan.Strikes = slices.DeleteFunc(w.injector.Injections(), func(s run.Injection) bool {
+	in.Plan.Injections = slices.DeleteFunc(w.injector.Injections(), func(s run.Injection) bool {
 		return w.preempting && s.Kind.Family() == run.SchedulingFamily // it never ends, and its delays are short
 	})
-	if v := simtestcore.JudgeOne(context.Background(), in, checker.Unblocked); !v.AsExpected() {
+	if v := simtestcore.JudgeOne(context.Background(), in, verdict.Unblocked); !v.AsExpected() {
 		w.Error(violation(v))
 	}
 }

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"sync"
 
-	"muster/internal/harness/programs"
-	"muster/internal/inspect/assertions"
+	"muster/internal/runner/inspect/assertions"
+	"muster/internal/runner/programs"
 	"muster/model/run"
 	"muster/sim"
 )

@@ -11,8 +11,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/harness/programs"
-	"muster/internal/testing/slow"
+	"muster/internal/runner/programs"
+	"muster/model/testing/slow"
 	"muster/simtest"
 )
 

@@ -6,13 +6,13 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/harness/simtestcore"
-	"muster/internal/inspect/assertions"
-	"muster/internal/inspect/worldview"
+	"muster/internal/runner/inspect/assertions"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim"
 	"muster/sim/trace"
+	"muster/sim/worldview"
+	"muster/simtest/simtestcore"
 )
 
 // print puts a line of a program into the test's log. It leaves out registries, whose lines would bury the others.
@@ -80,7 +80,8 @@ func (w *World) changed(r trace.Record) {
 		At: r.At, Until: r.At, Kind: "sim", Text: "use Sim: " + text, Machines: strings.Fields(
 			r.Machine + " " + r.Peer),
 	})
-	w.stage.evidence[number] = scenarios.Evidence{Bit: true, Text: "assumed; only World.Inject measures the effect"}
+	w.stage.evidence[number] = scenarios.Evidence{HadEffect: true,
+		Text: "assumed; only World.Inject measures the effect"}
 }
 
 // lost logs what a crash did to a file. If the stage did not inject the crash, it adds that to the crash's record.
@@ -119,7 +120,7 @@ func (w *World) close() {
 	w.noteIneffective(true)
 	w.execution.viewBefore(world, w.Now()+1)
 	r := w.record
-	r.Closed, r.Lasted, r.Strikes = true, w.Now(), w.injector.Injections()
+	r.Closed, r.Lasted, r.Injections = true, w.Now(), w.injector.Injections()
 	r.TraceHash, r.TraceRecords, r.Fingerprint = world.TraceHash(), world.TraceRecords(), world.Fingerprint()
 	r.Machines, r.Applications.Events = w.runMachines(), w.applicationEvents()
 	for _, h := range r.Histories {
@@ -151,7 +152,7 @@ func (w *World) runMachines() (all []run.Machine) {
 func (w *World) noteIneffective(all bool) {
 	for i, s := range w.injector.Injections() {
 		over := s.Kind.Lasts() && s.Until > 0
-		if !s.Bit && s.Skipped == "" && (all || over) && !w.ineffective[i] {
+		if !s.HadEffect && s.Skipped == "" && (all || over) && !w.ineffective[i] {
 			w.ineffective[i] = true
 			w.note(simtestcore.DescribeInjection(s))
 		}

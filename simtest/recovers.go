@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/base/applications"
+	"muster/checker/applications"
 	"muster/model"
 	"muster/scenarios"
 )

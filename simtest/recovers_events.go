@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/base/applications"
+	"muster/checker/applications"
 	"muster/model"
 	"muster/model/run"
 	"muster/sim/trace"

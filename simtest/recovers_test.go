@@ -7,12 +7,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker"
-	"muster/internal/harness/simtestcore"
-	"muster/internal/testing/slow"
+	"muster/checker/measure"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
+	"muster/model/testing/slow"
 	"muster/scenarios"
+	"muster/simtest/simtestcore"
 )
 
 // shop is a registry with two providers and a consumer.
@@ -33,7 +34,7 @@ func bootShop(w *World, provider string, consumer ...string) shop {
 }
 
 // folderOf writes an execution's run folder, and reads its run, its history and its impacts.
-func folderOf(t *testing.T, r simtestcore.Result) (run.Run, []model.Record, map[checker.Property]float64) {
+func folderOf(t *testing.T, r simtestcore.Result) (run.Run, []model.Record, map[verdict.Property]float64) {
 	folder := run.Folder(t.TempDir())
 	require.NoError(t, r.WriteFolder(folder, t.Name(), "go test"))
 	record, err := folder.ReadRun()
@@ -41,14 +42,14 @@ func folderOf(t *testing.T, r simtestcore.Result) (run.Run, []model.Record, map[
 	history, err := folder.ReadHistory()
 	require.NoError(t, err)
 	require.True(t, slices.IsSortedFunc(history.Records, func(a, b model.Record) int { return int(a.T - b.T) }))
-	var figures checker.Figures
+	var figures measure.Figures
 	require.NoError(t, folder.ReadJSON(run.FiguresFile, &figures))
-	seconds := map[checker.Property]float64{}
+	seconds := map[verdict.Property]float64{}
 	for _, i := range figures.Impacts {
 		seconds[i.Name] = i.Value / 1000
 	}
-	require.Contains(t, seconds, checker.Property("dead_listed"))
-	require.Contains(t, seconds, checker.Property("live_missing"))
+	require.Contains(t, seconds, verdict.Property("dead_listed"))
+	require.Contains(t, seconds, verdict.Property("live_missing"))
 	return record, history.Records, seconds
 }
 
@@ -83,7 +84,7 @@ func TestRecoversBlamesAStuckConsumer(t *testing.T) {
 	})
 	require.Len(t, r.Failures(), 1, log)
 	v := r.Failures()[0]
-	require.Equal(t, []any{checker.Pushed, checker.CauseStale, checker.Stuck, checker.ConsumerLibrary},
+	require.Equal(t, []any{verdict.Pushed, verdict.CauseStale, verdict.Stuck, verdict.ConsumerLibrary},
 		[]any{v.Property, v.Cause, v.Incidents[0].Kind, v.Incidents[0].AtFault})
 	require.Contains(t, v.Incidents[0].Blocked, "Blocked for good: 1 goroutine in sync.Mutex.Lock at ")
 	require.Contains(t, log, "main.lockTwice")

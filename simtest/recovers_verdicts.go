@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"slices"
 
-	"muster/checker"
-	"muster/internal/base/applications"
-	"muster/internal/harness/simtestcore"
+	"muster/checker/applications"
+	"muster/checker/verdict"
+	"muster/internal/runner/simulated"
 	"muster/model/run"
-	"muster/scenarios/simulated"
+	"muster/simtest/simtestcore"
 )
 
 // conclude has the events judged, and ends the test unless the lists have recovered.
@@ -21,17 +21,17 @@ func (c *recovery) conclude() {
 	blockage := c.blockage()
 	w.record.Applications.Blockage = cmp.Or(w.record.Applications.Blockage, blockage)
 	verdicts := simtestcore.Result{
-		Lasted: w.Now(), Machines: w.runMachines(), Strikes: w.injector.Injections(),
+		Lasted: w.Now(), Machines: w.runMachines(), Injections: w.injector.Injections(),
 		Applications: simtestcore.Applications{Events: c.events, Blockage: blockage},
 	}.JudgeRecovery(context.Background(), w.Name(), c.limit)
-	isViolated := slices.ContainsFunc(verdicts, func(v checker.Verdict) bool { return v.Outcome == checker.Violated })
+	isViolated := slices.ContainsFunc(verdicts, func(v verdict.Verdict) bool { return v.Outcome == verdict.Violated })
 	failed := false
 	for _, v := range verdicts {
 		switch {
 		case v.AsExpected():
 			w.execution.keep(v)
-		case v.Cause == checker.CauseNothingToJudge: // no consumer, or a provider without a lease
-		case v.Outcome == checker.Violated || !isViolated:
+		case v.Cause == verdict.CauseNothingToJudge: // no consumer, or a provider without a lease
+		case v.Outcome == verdict.Violated || !isViolated:
 			w.Error(c.explained(v))
 			failed = true
 		}
@@ -61,7 +61,7 @@ func (c *recovery) blockage() *run.Blockage {
 }
 
 // explained adds to a failure what only the test knows: the phase, and a hint.
-func (c *recovery) explained(v checker.Verdict) violation {
+func (c *recovery) explained(v verdict.Verdict) violation {
 	hint := c.hint(v)
 	v.Reason = c.when + ", " + v.Reason + hint
 	if len(v.Incidents) > 0 {
@@ -71,15 +71,15 @@ func (c *recovery) explained(v checker.Verdict) violation {
 }
 
 // hint returns a remark in parentheses that helps to find the cause of a failure, or "".
-func (c *recovery) hint(v checker.Verdict) string {
-	compacted := func(s run.Injection) bool { return s.Kind == compaction && s.Bit }
+func (c *recovery) hint(v verdict.Verdict) string {
+	compacted := func(s run.Injection) bool { return s.Kind == compaction && s.HadEffect }
 	showsNoList := func(m applications.Mismatch) bool { return m.Kind == applications.NoList }
 	switch {
-	case v.Cause == checker.CauseStale && slices.ContainsFunc(c.registry.world.injector.Injections(), compacted):
+	case v.Cause == verdict.CauseStale && slices.ContainsFunc(c.registry.world.injector.Injections(), compacted):
 		return " (etcd's client does not resume a compacted watch: its caller must read the list again)"
-	case v.Cause == checker.CauseMissing:
+	case v.Cause == verdict.CauseMissing:
 		return fmt.Sprintf(" (the entries of %q are %q)", c.service.Name, c.entries)
-	case v.Property == checker.Pushed && c.service.Log != "" && slices.ContainsFunc(c.state.Open, showsNoList):
+	case v.Property == verdict.Pushed && c.service.Log != "" && slices.ContainsFunc(c.state.Open, showsNoList):
 		return fmt.Sprintf(" (it has printed no line with %q since its start)", c.service.Log)
 	}
 	return ""

@@ -10,12 +10,12 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/base/applications"
-	"muster/internal/harness/dependency"
+	"muster/checker/applications"
 	"muster/model/run"
 	"muster/registries/entries"
 	"muster/sim"
 	"muster/sim/disk"
+	"muster/simtest/dependency"
 )
 
 // Registry is a cluster of a service registry that the programs under test depend on. [World.Chaos] takes it as a

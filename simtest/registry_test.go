@@ -10,12 +10,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker"
-	"muster/internal/harness/simtestcore"
-	"muster/internal/testing/slow"
+	"muster/checker/verdict"
 	"muster/model/run"
+	"muster/model/testing/slow"
 	"muster/scenarios"
 	"muster/sim"
+	"muster/simtest/simtestcore"
 )
 
 // listed provides or consumes "shop" in Nacos.
@@ -159,9 +159,9 @@ func TestRegistryEtcd(t *testing.T) {
 	require.Len(t, first.Failures(), 1, log)
 	require.Contains(t, simtestcore.Describe(first.Failures()[0]),
 		"etcd1 failed to list the service for more than 1 s; at fault: the registry:\n  etcd1 failed: ")
-	require.Equal(t, checker.CauseRefused, first.Failures()[0].Cause)
-	require.True(t, slices.ContainsFunc(first.Strikes,
-		func(s run.Injection) bool { return s.Kind == "compact" && s.Bit }))
+	require.Equal(t, verdict.CauseRefused, first.Failures()[0].Cause)
+	require.True(t, slices.ContainsFunc(first.Injections,
+		func(s run.Injection) bool { return s.Kind == "compact" && s.HadEffect }))
 
 	saved, err := simtestcore.Decode(simtestcore.Encode(first.Case()), 1)
 	require.NoError(t, err)

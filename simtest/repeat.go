@@ -8,12 +8,12 @@ import (
 	"testing"
 	"time"
 
-	"muster/internal/harness/simtestcore"
-	"muster/internal/inspect/worldview"
-	"muster/internal/stage/rerun"
+	"muster/internal/runner/stage/rerun"
 	"muster/model/run"
 	"muster/sim"
 	"muster/sim/trace"
+	"muster/sim/worldview"
+	"muster/simtest/simtestcore"
 )
 
 var repeatFolder = flag.String(simtestcore.RepeatFlag, "", "set by muster replay: the `folder` with its request")

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"muster/internal/harness/simtestcore"
-	"muster/internal/stage/rerun"
+	"muster/internal/runner/stage/rerun"
 	"muster/sim/guest"
+	"muster/simtest/simtestcore"
 )
 
 // recordFile returns where the record of a saved seed or case is: 7.rerun for the seed 7, and 7.json.rerun for 7.json.

@@ -13,9 +13,9 @@ import (
 	"testing"
 	"time"
 
-	"muster/internal/harness/simtestcore"
 	"muster/model/run"
 	"muster/sim"
+	"muster/simtest/simtestcore"
 )
 
 var (

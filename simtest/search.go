@@ -8,10 +8,10 @@ import (
 	"testing"
 	"time"
 
-	"muster/internal/harness/runs"
-	"muster/internal/harness/search"
-	"muster/internal/harness/simtestcore"
-	"muster/internal/host/self"
+	"muster/internal/runner/runs"
+	"muster/internal/search"
+	"muster/model/host"
+	"muster/simtest/simtestcore"
 )
 
 var corpusFolder = flag.String("muster.corpus", "",
@@ -68,7 +68,7 @@ func (s *session) openCorpus() (*search.Search[simtestcore.Draw, simtestcore.Ent
 	if folder == "off" {
 		return corpus, nil
 	}
-	binary, err := self.BuildHash()
+	binary, err := host.BuildHash()
 	if folder == "" && err == nil {
 		folder, err = cacheFolder("corpus")
 	}

@@ -13,11 +13,11 @@ import (
 	"sync"
 	"testing"
 
-	"muster/internal/base/pool"
-	"muster/internal/harness/simtestcore"
+	"muster/model/pool"
 	"muster/model/run"
 	"muster/model/text"
 	"muster/sim/disk"
+	"muster/simtest/simtestcore"
 )
 
 var (

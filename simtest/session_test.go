@@ -12,8 +12,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/harness/simtestcore"
 	"muster/model/run"
+	"muster/simtest/simtestcore"
 )
 
 // subjects are the tests that TestSession runs in a process of their own, because they fail.

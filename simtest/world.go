@@ -10,13 +10,13 @@ import (
 	"testing"
 	"time"
 
-	"muster/internal/harness/simtestcore"
-	"muster/internal/testing/salt"
+	"muster/internal/runner/simulated"
+	"muster/model/seeded"
 	"muster/scenarios"
-	"muster/scenarios/simulated"
 	"muster/sim"
 	"muster/sim/disk"
 	"muster/sim/trace"
+	"muster/simtest/simtestcore"
 )
 
 // World is a simulated world together with its test. It implements testing.TB, so require.Equal(w, …) works. time.Now
@@ -85,7 +85,7 @@ func newWorld(t *bubble, a *attempt, e *execution) *World {
 	w.scheduler = newScheduler(world, t, e, w.sampleClocks)
 	t.Cleanup(w.close)
 	w.Client = w.From("test")
-	w.random = rand.New(rand.NewPCG(salt.Mix(a.seed), 0))
+	w.random = rand.New(rand.NewPCG(seeded.Salted(a.seed), 0))
 	return w
 }
 

@@ -18,10 +18,10 @@ import (
 	"github.com/nats-io/nkeys"
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/system/open"
-	"muster/internal/system/open/target"
-	"muster/internal/testing/tlstest"
+	"muster/internal/runner/system/open"
+	"muster/internal/runner/system/open/target"
 	"muster/model"
+	"muster/model/testing/tlstest"
 	"muster/registries"
 	"muster/registries/access"
 	"muster/registries/cluster"

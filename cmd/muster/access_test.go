@@ -23,18 +23,18 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/crypto/bcrypt"
 
-	"muster/checker"
-	"muster/internal/harness/programs"
-	"muster/internal/results/exit"
-	"muster/internal/system/open/target"
-	"muster/internal/testing/slow"
-	"muster/internal/testing/tlstest"
+	"muster/checker/exit"
+	"muster/checker/verdict"
+	"muster/internal/runner/live"
+	"muster/internal/runner/programs"
+	"muster/internal/runner/system/open/target"
 	"muster/model"
 	"muster/model/run"
+	"muster/model/testing/slow"
+	"muster/model/testing/tlstest"
 	"muster/nodes/loopback"
 	"muster/nodes/rpc"
 	"muster/scenarios"
-	"muster/scenarios/live"
 )
 
 // The secrets of the clusters in these tests. No other text contains them.
@@ -118,7 +118,7 @@ func (s secured) refuses(t *testing.T, workload string, mistakes map[string]mist
 func (s secured) run(t *testing.T, scheme string) (_ model.History, stderr string) {
 	scenario, out := short(), t.TempDir()
 	scenario.Lasts, scenario.Load.Stop, scenario.Load.Subscribers = 2500*time.Millisecond, 2*time.Second, 1
-	scenario.Load.ObserveInterval, scenario.Expect = time.Second, scenarios.Expect{checker.Scoped: checker.Holds}
+	scenario.Load.ObserveInterval, scenario.Expect = time.Second, scenarios.Expect{verdict.Scoped: verdict.Holds}
 	scenario.Load.Protocol, scenario.Load.Timeout = s.protocol, 3*time.Second+s.patience
 	scenario.Lasts, scenario.Load.Stop = scenario.Lasts+s.patience, scenario.Load.Stop+s.patience
 	arguments := []string{"live", scenarioFile(t, scenario), "--target", scheme + s.address, "--out", out}

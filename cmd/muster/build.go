@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/internal/harness/programs"
+	"muster/internal/runner/programs"
 )
 
 func newBuildCommand() *cobra.Command {

@@ -5,7 +5,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"muster/internal/command/stored"
+	"muster/cmd/muster/stored"
 )
 
 func newCheckCommand() *cobra.Command {

@@ -15,8 +15,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/results/exit"
-	"muster/internal/stage/ownership"
+	"muster/checker/exit"
+	"muster/internal/runner/stage/ownership"
 	"muster/model"
 	"muster/model/run"
 	"muster/nodes/loopback"

@@ -10,7 +10,7 @@ import (
 
 // addCommands adds every command to root. Before you add one, check whether a flag of an existing command would do.
 //
-//  1. Put its logic in internal/command/NAME. Call open.Prepare, make jobs with System.Job, and pass them to
+//  1. Put its logic in cmd/muster/NAME. Call open.Prepare, make jobs with System.Job, and pass them to
 //     Runner.All or Runner.Stream.
 //  2. Parse its flags in a file like sweep.go, with the same build constraint. If it simulates, set Annotations to
 //     simulating.

@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/base/markdown"
+	"muster/model/markdown"
 )
 
 //go:generate go test -vet=off -run ^TestCommandsPageIsCurrent$ . -update

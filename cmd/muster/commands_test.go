@@ -19,7 +19,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/results/exit"
+	"muster/checker/exit"
 	"muster/model/run"
 )
 

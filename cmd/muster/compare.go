@@ -7,8 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/internal/command/compare"
-	"muster/internal/host/terminal"
+	"muster/cmd/muster/compare"
+	"muster/reports/terminal"
 )
 
 func newCompareCommand() *cobra.Command {

@@ -7,21 +7,22 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/command/simulate"
-	"muster/internal/results/exit"
-	"muster/internal/testing/slow"
+	"muster/checker/exit"
+	"muster/checker/verdict"
+	"muster/cmd/muster/simulate"
 	"muster/model/run"
+	"muster/model/testing/slow"
 )
 
 func TestCompareOfAPairDoesNotRepeatItself(t *testing.T) {
 	slow.Test(t, "it writes several reports")
 	t.Parallel()
 	good, bad := brief(t), brief(t)
-	for outcome, folder := range map[checker.Outcome]run.Folder{checker.Holds: good, checker.Violated: bad} {
+	for outcome, folder := range map[verdict.Outcome]run.Folder{verdict.Holds: good, verdict.Violated: bad} {
 		_, err := simulate.Check(t.Context(), folder)
 		require.NoError(t, err)
-		require.NoError(t, checker.WriteVerdicts(folder, []checker.Verdict{
-			{Property: checker.Durable, Outcome: outcome, Expected: checker.Holds, Reason: "a write was lost"},
+		require.NoError(t, checker.WriteVerdicts(folder, []verdict.Verdict{
+			{Property: verdict.Durable, Outcome: outcome, Expected: verdict.Holds, Reason: "a write was lost"},
 		}))
 	}
 	code, out, stderr := invoke(t, "compare", string(good), string(bad))

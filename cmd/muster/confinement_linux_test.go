@@ -15,8 +15,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
-	"muster/internal/testing/slow"
 	"muster/model/run"
+	"muster/model/testing/slow"
 )
 
 // withRealTools returns a sandbox with the installed go command and the user's caches.

@@ -5,7 +5,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"muster/internal/command/conformance"
+	"muster/cmd/muster/conformance"
 	"muster/scenarios"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/internal/inspect/coverage"
+	"muster/internal/runner/inspect/coverage"
 )
 
 // covering holds the values of --coverprofile and --coverpkg. The profile is nil without the former.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/internal/inspect/cpuprofile"
+	"muster/sim/cpuprofile"
 )
 
 // addCPUProfile adds --cpuprofile to a command that runs guests.

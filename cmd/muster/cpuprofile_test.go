@@ -8,8 +8,8 @@ import (
 	"github.com/google/pprof/profile"
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/results/exit"
-	"muster/internal/testing/slow"
+	"muster/checker/exit"
+	"muster/model/testing/slow"
 	"muster/sim/machine"
 )
 

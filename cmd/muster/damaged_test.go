@@ -9,8 +9,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/harness/runner/runnertest"
-	"muster/internal/results/exit"
+	"muster/checker/exit"
+	"muster/checker/verdict"
+	"muster/internal/runner/runnertest"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -112,16 +113,16 @@ func TestCompareNamesWhatItCannotRead(t *testing.T) {
 		require.NoError(t, folder.WriteJSON(run.RunFile, run.Run{
 			Format: run.Format, Scenario: "calm", Stage: scenarios.StageSimulated, Lasted: time.Second,
 		}))
-		require.NoError(t, checker.WriteVerdicts(folder, []checker.Verdict{
-			{Property: checker.Durable, Outcome: checker.Holds, Expected: checker.Holds},
+		require.NoError(t, checker.WriteVerdicts(folder, []verdict.Verdict{
+			{Property: verdict.Durable, Outcome: verdict.Holds, Expected: verdict.Holds},
 		}))
 	}
 	baseline := filepath.Join(t.TempDir(), "baseline.json")
 	code, _, stderr := invoke(t, "compare", "--write", baseline, out)
 	require.Equal(t, exit.OK, code, stderr)
 
-	require.NoError(t, checker.WriteVerdicts(run.Folder(filepath.Join(out, "b")), []checker.Verdict{
-		{Property: checker.Durable, Outcome: checker.Violated, Expected: checker.Holds},
+	require.NoError(t, checker.WriteVerdicts(run.Folder(filepath.Join(out, "b")), []verdict.Verdict{
+		{Property: verdict.Durable, Outcome: verdict.Violated, Expected: verdict.Holds},
 	}))
 	_, stdout, _ := invoke(t, "compare", baseline, out)
 	require.Regexp(t, `failing runs: \[calm, seed \d\]\(\S+/b/report.html\)\n`, stdout)

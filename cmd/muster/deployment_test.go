@@ -12,8 +12,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/slow"
 	"muster/model"
+	"muster/model/testing/slow"
 )
 
 // simulateOrders runs testdata/orders with further arguments for both roles. It returns the history of the first run.

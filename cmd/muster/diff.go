@@ -5,7 +5,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"muster/internal/command/trace"
+	"muster/cmd/muster/trace"
 )
 
 func newDiffCommand() *cobra.Command {

@@ -16,8 +16,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
-	"muster/internal/results/exit"
-	"muster/internal/testing/slow"
+	"muster/checker/exit"
+	"muster/model/testing/slow"
 )
 
 // untidyGo stands in for the go command. It leaves a temporary folder and an orphaned process, prints control

@@ -9,9 +9,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/checker"
-	"muster/internal/base/explanation"
-	"muster/internal/command/explain"
+	"muster/checker/verdict"
+	"muster/cmd/muster/explain"
+	"muster/model/explanation"
 	"muster/model/run"
 )
 
@@ -68,7 +68,7 @@ func newExplainCommand() *cobra.Command {
 			}
 			covered, _ := command.Context().Value(coveringKey{}).(covering)
 			err = explain.Request{
-				Folder: run.Folder(folder), Reduced: run.Folder(reduced), Property: checker.Property(property),
+				Folder: run.Folder(folder), Reduced: run.Folder(reduced), Property: verdict.Property(property),
 				Against: against, Budget: budget, Jobs: jobs, Packages: covered.packages,
 				Guess:  guess || len(covered.packages) > 0,
 				Stdout: command.OutOrStdout(), Stderr: command.ErrOrStderr(),

@@ -7,9 +7,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/internal/command/against"
-	"muster/internal/command/explore"
-	"muster/internal/command/sweep"
+	"muster/cmd/muster/against"
+	"muster/cmd/muster/explore"
+	"muster/cmd/muster/sweep"
 )
 
 const exploreHelp = `Searches for a run in which the system violates a property. It needs no scenario: it generates the cluster,

@@ -11,11 +11,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/command/simulate"
-	"muster/internal/harness/runs"
-	"muster/internal/results/exit"
-	"muster/internal/testing/slow"
-	"muster/scenarios/explore"
+	"muster/checker/exit"
+	"muster/cmd/muster/simulate"
+	"muster/internal/runner/runs"
+	"muster/internal/search/explore"
+	"muster/model/testing/slow"
 )
 
 // foundIn returns the folder that a search offers to explain, and checks that it replays.

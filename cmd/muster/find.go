@@ -9,9 +9,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/findings"
-	"muster/internal/command/find"
-	"muster/internal/command/find/discovery"
+	"muster/cmd/muster/find"
+	"muster/cmd/muster/find/discovery"
+	"muster/internal/runner/findings"
 )
 
 const findHelp = `Without an argument, lists the known bugs, and the servers in which muster can hunt for new ones.

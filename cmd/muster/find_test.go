@@ -8,12 +8,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/findings"
-	"muster/internal/base/markdown"
-	"muster/internal/command/find"
-	"muster/internal/command/find/discovery"
-	"muster/internal/results/exit"
-	"muster/internal/testing/slow"
+	"muster/checker/exit"
+	"muster/cmd/muster/find"
+	"muster/cmd/muster/find/discovery"
+	"muster/internal/runner/findings"
+	"muster/model/markdown"
+	"muster/model/testing/slow"
 )
 
 func TestFindingsAreListed(t *testing.T) {
@@ -86,7 +86,7 @@ func TestExamplesOfEtcdAndRaft(t *testing.T) {
 			require.NoError(t, err)
 			code, stdout, stderr := invoke(t, "find", name, "--seed", "1", "--seeds", "100", "--out", t.TempDir())
 			require.Equal(t, exit.OK, code, "%s%s", stdout, stderr)
-			search, control, _ := strings.Cut(stdout, "\n"+bug.Mended.String()+"\n")
+			search, control, _ := strings.Cut(stdout, "\n"+bug.Fixed.String()+"\n")
 			search, unpreempted, race := strings.Cut(search, " without preemption\n")
 			require.Equal(t, name == "raft#695", race, stdout)
 			require.NotContains(t, unpreempted, "violated")

@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/internal/command/against"
+	"muster/cmd/muster/against"
 	"muster/scenarios"
 )
 

@@ -3,7 +3,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"muster/internal/harness/runs"
+	"muster/internal/runner/runs"
 )
 
 // momentFlag adds a flag that takes a time since the run began.

@@ -12,12 +12,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	livecmd "muster/internal/command/live"
-	"muster/internal/harness/choose"
-	"muster/internal/harness/operated"
-	"muster/internal/harness/runbook"
-	"muster/internal/host/terminal"
-	"muster/internal/system/source"
+	livecmd "muster/cmd/muster/live"
+	"muster/internal/runner/operated"
+	"muster/internal/runner/runbook"
+	"muster/internal/runner/system/source"
+	"muster/reports/terminal"
 	"muster/scenarios"
 )
 
@@ -100,7 +99,7 @@ func (f *operatorFlags) scenarios(names []string) ([]scenarios.Scenario, error) 
 	if watch := livecmd.WatchScenario(); f.watch && (len(names) == 0 || slices.Equal(names, []string{watch.Name})) {
 		return []scenarios.Scenario{watch}, nil
 	}
-	return choose.Scenarios(names)
+	return source.FindScenarios(names)
 }
 
 // run completes a session from the flags, and runs it.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/internal/command/sweep"
+	"muster/cmd/muster/sweep"
 )
 
 // queueFlags adds the flags for the address and credentials of a queue.

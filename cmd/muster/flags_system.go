@@ -9,12 +9,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/findings"
-	"muster/internal/base/nacosrelease"
-	"muster/internal/command/simulate"
-	"muster/internal/harness/runner"
-	"muster/internal/system/source"
+	"muster/cmd/muster/simulate"
+	"muster/internal/runner"
+	"muster/internal/runner/findings"
+	"muster/internal/runner/system/source"
 	"muster/model"
+	"muster/model/nacosrelease"
 	"muster/scenarios"
 )
 

@@ -3,7 +3,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"muster/internal/harness/programs"
+	"muster/internal/runner/programs"
 )
 
 // tagsFlag adds --tags, the build tags of the programs that what names. As for go build, the last one counts.

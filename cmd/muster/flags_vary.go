@@ -3,7 +3,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"muster/internal/harness/variation"
+	"muster/internal/runner/variation"
 )
 
 const varyHelp = `--vary runs the scenario with each value of a field, such as cluster.nodes or plan[1].at, or of a server's setting.

@@ -8,9 +8,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/internal/command/replay"
-	"muster/internal/harness/runner"
-	"muster/internal/harness/runs"
+	"muster/cmd/muster/replay"
+	"muster/internal/runner"
+	"muster/internal/runner/runs"
 	"muster/model/run"
 )
 

@@ -15,15 +15,15 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/command/serve"
-	"muster/internal/harness/history"
-	"muster/internal/harness/simtestcore"
-	"muster/internal/results/exit"
-	"muster/internal/testing/slow"
+	"muster/checker/consistency"
+	"muster/checker/exit"
+	"muster/cmd/muster/serve"
 	"muster/model"
 	"muster/model/run"
+	"muster/model/testing/slow"
 	"muster/sim"
 	"muster/sim/trace"
+	"muster/simtest/simtestcore"
 )
 
 func TestCommandsOpenTheRunOfAGoTest(t *testing.T) {
@@ -34,9 +34,9 @@ func TestCommandsOpenTheRunOfAGoTest(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, n1.Crash())
 	require.NoError(t, world.Close())
-	op := func(number int64, call history.Call, value string) *history.Op {
+	op := func(number int64, call consistency.Call, value string) *consistency.Op {
 		at := time.Duration(number) * time.Second
-		return &history.Op{
+		return &consistency.Op{
 			Client: "c1", Number: number, Node: "n1", Call: call, Key: "a", Value: value, Phase: model.OK,
 			From: 2 * number, To: 2*number + 1, Invoked: at, Returned: at + time.Millisecond,
 		}
@@ -44,11 +44,12 @@ func TestCommandsOpenTheRunOfAGoTest(t *testing.T) {
 	r := simtestcore.Result{
 		Lasted: 3 * time.Second, Trace: traced.Bytes(), Machines: []run.Machine{{Name: "n1", Role: "node"}},
 		Lines: []sim.Line{{Machine: "n1", Text: "ready"}},
-		Strikes: []run.Injection{
-			{At: 1500 * time.Millisecond, Kind: run.KindCrash, Machines: []string{"n1"}, Bit: true},
+		Injections: []run.Injection{
+			{At: 1500 * time.Millisecond, Kind: run.KindCrash, Machines: []string{"n1"}, HadEffect: true},
 		},
-		Histories: []*history.History{
-			{Check: history.Registers, Ops: []*history.Op{op(1, history.Write, "x"), op(2, history.Read, "")}},
+		Histories: []*consistency.History{
+			{Check: consistency.Registers, Ops: []*consistency.Op{op(1, consistency.Write, "x"),
+				op(2, consistency.Read, "")}},
 		},
 	}
 	r.Verdicts = r.Judge(t.Context())

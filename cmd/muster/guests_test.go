@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/results/exit"
+	"muster/checker/exit"
 )
 
 func TestBuildingNeedsGo(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"syscall"
 	"time"
 
-	"muster/internal/results/exit"
+	"muster/checker/exit"
 )
 
 // endAtSecondSignal makes a second Ctrl-C or SIGTERM exit the process, until stop is called. The first signal

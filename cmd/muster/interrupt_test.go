@@ -13,10 +13,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/harness/runner/runnertest"
-	"muster/internal/results/exit"
-	"muster/internal/testing/slow"
+	"muster/checker/exit"
+	"muster/internal/runner/runnertest"
 	"muster/model/run"
+	"muster/model/testing/slow"
 )
 
 func TestTheSecondSignalEndsTheProcess(t *testing.T) {

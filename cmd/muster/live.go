@@ -8,10 +8,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	livecmd "muster/internal/command/live"
-	"muster/internal/harness/choose"
-	"muster/internal/system/source"
-	"muster/scenarios/live"
+	livecmd "muster/cmd/muster/live"
+	"muster/internal/runner/live"
+	"muster/internal/runner/system/source"
 )
 
 func newLiveCommand() *cobra.Command {
@@ -86,7 +85,7 @@ the run with the outages that it saw. --commands injects a scenario's faults thr
 			if s.Scenarios, err = operator.scenarios(names); err != nil {
 				return err
 			}
-			if s.Scenarios, err = choose.Only(s.Scenarios, only); err != nil {
+			if s.Scenarios, err = source.OnlyScenarios(s.Scenarios, only); err != nil {
 				return fmt.Errorf("--only: %w", err)
 			}
 			count := len(s.Scenarios)

@@ -11,9 +11,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/results/exit"
-	"muster/internal/testing/slow"
+	"muster/checker/exit"
 	"muster/model/run"
+	"muster/model/testing/slow"
 	"muster/scenarios"
 )
 

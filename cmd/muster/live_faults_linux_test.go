@@ -14,10 +14,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/results/exit"
-	"muster/internal/testing/slow"
+	"muster/checker/exit"
+	"muster/checker/verdict"
+	"muster/internal/runner/live"
 	"muster/model/run"
-	"muster/scenarios/live"
+	"muster/model/testing/slow"
 )
 
 // writtenFile writes a temporary file, and returns its path.
@@ -90,8 +91,8 @@ plan: [{at: 3s, fault: {kind: isolate, on: ["node:%d"]}}, {at: 28s, fault: {kind
 		require.Contains(t, output, "was cut off")
 		in, _, err := checker.ReadInput(folder)
 		require.NoError(t, err)
-		cut := in.Plan.Strikes[0]
-		require.True(t, cut.Bit && !cut.Assumed, cut.Evidence)
+		cut := in.Plan.Injections[0]
+		require.True(t, cut.HadEffect && !cut.Assumed, cut.Evidence)
 	}
 	// No write may cross as an answer, or after the undo of the other cut.
 	code, _, _ := cluster.inject(t, `lasts: 35s
@@ -149,6 +150,6 @@ plan:
 	withCode(t, exit.Unexpected, "live", scenario, "--defect", "consensus/wallClockLease", "--out", out)
 	verdicts, err := checker.ReadVerdicts(onlyRunIn(t, out))
 	require.NoError(t, err)
-	require.Equal(t, checker.Linearizable, verdicts[0].Property)
-	require.Equal(t, checker.Violated, verdicts[0].Outcome)
+	require.Equal(t, verdict.Linearizable, verdicts[0].Property)
+	require.Equal(t, verdict.Violated, verdicts[0].Outcome)
 }

@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/results/exit"
+	"muster/checker/exit"
 )
 
 // A missing login is reported at the first answer, before any load is sent.

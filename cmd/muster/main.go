@@ -15,11 +15,11 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"muster/internal/command/fastengine"
-	"muster/internal/host/progress"
-	"muster/internal/host/terminal"
-	"muster/internal/results/exit"
+	"muster/checker/exit"
+	"muster/cmd/muster/fastengine"
+	"muster/model/progress"
 	"muster/model/spelling"
+	"muster/reports/terminal"
 	"muster/scenarios"
 )
 

@@ -9,10 +9,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/harness/choose"
-	"muster/internal/harness/runner"
-	"muster/internal/harness/runner/runnertest"
-	"muster/internal/results/exit"
+	"muster/checker/exit"
+	"muster/internal/runner"
+	"muster/internal/runner/runnertest"
+	"muster/internal/runner/system/source"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -45,7 +45,7 @@ func ownScenario(t *testing.T, names ...string) string {
 }
 
 func TestScenariosOfFilesAreChosen(t *testing.T) {
-	chosen, err := choose.Scenarios([]string{"split", ownScenario(t, "mine", "yours"), "split"})
+	chosen, err := source.FindScenarios([]string{"split", ownScenario(t, "mine", "yours"), "split"})
 	require.NoError(t, err)
 	var names []string
 	for _, s := range chosen {

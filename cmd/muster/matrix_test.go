@@ -11,13 +11,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker"
-	"muster/findings"
-	"muster/internal/harness/runner/runnertest"
-	"muster/internal/results/exit"
-	"muster/internal/stage/nacosapi"
-	"muster/internal/testing/slow"
+	"muster/checker/exit"
+	"muster/checker/verdict"
+	"muster/internal/runner/findings"
+	"muster/internal/runner/runnertest"
+	"muster/internal/runner/stage/nacosapi"
 	"muster/model/run"
+	"muster/model/testing/slow"
 	"muster/nodes/loopback"
 	"muster/registries/etcd"
 	"muster/reports"
@@ -239,7 +239,7 @@ func plainSeed(t *testing.T, name string) string {
 // short returns a scenario without faults whose verdict does not depend on the speed of the host.
 func short() scenarios.Scenario {
 	s := runnertest.Brief()
-	s.Name, s.Plan, s.Lasts, s.Expect = "short", nil, 3*time.Second, scenarios.Expect{checker.Running: checker.Holds}
+	s.Name, s.Plan, s.Lasts, s.Expect = "short", nil, 3*time.Second, scenarios.Expect{verdict.Running: verdict.Holds}
 	s.Load.WarmUp = 0
 	return s
 }

@@ -10,12 +10,14 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/results/exit"
-	"muster/internal/system"
-	"muster/internal/system/source/systemfile"
-	"muster/internal/testing/slow"
+	"muster/checker/exit"
+	"muster/checker/measure"
+	"muster/checker/verdict"
+	"muster/internal/runner/system"
+	"muster/internal/runner/system/source/systemfile"
 	"muster/model"
 	"muster/model/run"
+	"muster/model/testing/slow"
 	"muster/registries"
 	"muster/registries/known"
 )
@@ -32,7 +34,7 @@ type measuredSystem struct {
 	// file holds lines of the phonebook's system file, for a system that has no built-in driver.
 	file []string
 	// only is an objective that is missed in a second run, with the further flags onlyWith.
-	only     checker.Property
+	only     verdict.Property
 	onlyWith string
 }
 
@@ -69,8 +71,8 @@ var measuredSystems = []measuredSystem{
 }
 
 // impactsOfRegistries omits the impacts that need applications. The script requests.txtar misses those.
-func impactsOfRegistries() []checker.Property {
-	return slices.DeleteFunc(checker.ImpactNames(), func(name checker.Property) bool {
+func impactsOfRegistries() []verdict.Property {
+	return slices.DeleteFunc(measure.ImpactNames(), func(name verdict.Property) bool {
 		return name == "request_outage" || name == "request_latency"
 	})
 }
@@ -124,8 +126,8 @@ func (s measuredSystem) simulate(t *testing.T, flags string) run.Folder {
 	return soleRun(t, out)
 }
 
-func verdictOn(t *testing.T, verdicts []checker.Verdict, name checker.Property) *checker.Verdict {
-	at := slices.IndexFunc(verdicts, func(v checker.Verdict) bool { return v.Property == name })
+func verdictOn(t *testing.T, verdicts []verdict.Verdict, name verdict.Property) *verdict.Verdict {
+	at := slices.IndexFunc(verdicts, func(v verdict.Verdict) bool { return v.Property == name })
 	require.GreaterOrEqual(t, at, 0, "no verdict on %s", name)
 	return &verdicts[at]
 }
@@ -160,14 +162,14 @@ func asRunOf(facts registries.Facts, in checker.Input) checker.Input {
 }
 
 // check compares the row with the results of a run.
-func (s measuredSystem) check(t *testing.T, verdicts []checker.Verdict, figures checker.Figures) {
+func (s measuredSystem) check(t *testing.T, verdicts []verdict.Verdict, figures measure.Figures) {
 	for _, name := range impactsOfRegistries() {
-		v, want := verdictOn(t, verdicts, name), checker.CauseOverLimit
+		v, want := verdictOn(t, verdicts, name), verdict.CauseOverLimit
 		if slices.Contains(strings.Fields(s.notMeasurable), string(name)) {
-			want = checker.CauseNotMeasurable
+			want = verdict.CauseNotMeasurable
 		}
 		assert.Equal(t, want, v.Cause, "%s: %s", s.name, v)
-		hasFigure := slices.ContainsFunc(figures.Impacts, func(i checker.Impact) bool { return i.Name == name })
-		assert.Equal(t, want == checker.CauseOverLimit, hasFigure, "%s: a figure for %s", s.name, name)
+		hasFigure := slices.ContainsFunc(figures.Impacts, func(i verdict.Impact) bool { return i.Name == name })
+		assert.Equal(t, want == verdict.CauseOverLimit, hasFigure, "%s: a figure for %s", s.name, name)
 	}
 }

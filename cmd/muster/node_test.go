@@ -8,13 +8,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/harness/runner/runnertest"
-	"muster/internal/results/exit"
-	"muster/internal/testing/slow"
+	"muster/checker/exit"
+	"muster/internal/runner/runnertest"
+	"muster/internal/runner/simulated"
 	"muster/model/run"
+	"muster/model/testing/slow"
 	"muster/reports"
 	"muster/scenarios"
-	"muster/scenarios/simulated"
 )
 
 // onlyFolder returns the only run folder below parent. Its name must match pattern.

@@ -10,9 +10,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/results/exit"
-	"muster/internal/testing/slow"
+	"muster/checker/exit"
+	"muster/checker/verdict"
 	"muster/model/run"
+	"muster/model/testing/slow"
 )
 
 // requirePanic checks that the stored verdicts of a run blame a panic whose message begins with text.
@@ -20,9 +21,9 @@ func requirePanic(t *testing.T, folder run.Folder, text string) {
 	t.Helper()
 	verdicts, err := checker.ReadVerdicts(folder)
 	require.NoError(t, err)
-	at := slices.IndexFunc(verdicts, func(v checker.Verdict) bool { return v.Property == checker.Running })
+	at := slices.IndexFunc(verdicts, func(v verdict.Verdict) bool { return v.Property == verdict.Running })
 	require.GreaterOrEqual(t, at, 0, "%s has no verdict on running", folder)
-	require.Equal(t, checker.Violated, verdicts[at].Outcome)
+	require.Equal(t, verdict.Violated, verdicts[at].Outcome)
 	require.Contains(t, verdicts[at].Reason, "exit status 2, panic: "+text)
 }
 

@@ -12,9 +12,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/results/exit"
-	"muster/internal/testing/slow"
+	"muster/checker/exit"
 	"muster/model/run"
+	"muster/model/testing/slow"
 )
 
 // phasedCases have one objective, which every system misses at some moment. BEGIN and END are times, 11 s apart.

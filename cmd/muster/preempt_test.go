@@ -10,11 +10,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/harness/runner/runnertest"
-	"muster/internal/results/exit"
-	"muster/internal/results/signature"
-	"muster/internal/testing/slow"
+	"muster/checker/exit"
+	"muster/checker/signature"
+	"muster/checker/verdict"
+	"muster/internal/runner/runnertest"
 	"muster/model/run"
+	"muster/model/testing/slow"
 	"muster/scenarios"
 )
 
@@ -87,7 +88,7 @@ func TestADeadlockViolatesUnblocked(t *testing.T) {
 	site := lineOf(t, "inner.Lock()")
 	s := runnertest.Brief()
 	s.Cluster.Arguments, s.Lasts = []string{"--bug", "deadlock"}, 3*time.Second
-	s.Load.OperationsPerSecond, s.Expect = 1, scenarios.Expect{checker.Unblocked: checker.Holds}
+	s.Load.OperationsPerSecond, s.Expect = 1, scenarios.Expect{verdict.Unblocked: verdict.Holds}
 	all, once := s, s
 	all.Name, once.Name = "all", "once"
 	preempt := scenarios.Preempt(scenarios.Others)
@@ -109,7 +110,7 @@ func TestADeadlockViolatesUnblocked(t *testing.T) {
 	for _, folder := range folders {
 		verdicts, err := checker.ReadVerdicts(folder)
 		require.NoError(t, err)
-		require.Equal(t, checker.Violated, verdicts[0].Outcome)
+		require.Equal(t, verdict.Violated, verdicts[0].Outcome)
 		signatures[signature.Of(verdicts[0])]++
 	}
 	require.Len(t, folders, 2)

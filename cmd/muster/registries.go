@@ -7,8 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/internal/command/registries"
-	"muster/internal/system/source"
+	"muster/cmd/muster/registries"
+	"muster/internal/runner/system/source"
 	"muster/scenarios"
 )
 

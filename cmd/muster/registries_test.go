@@ -8,10 +8,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/results/exit"
-	"muster/internal/results/narrative"
-	"muster/internal/testing/slow"
+	"muster/checker/exit"
 	"muster/model/run"
+	"muster/model/testing/slow"
+	"muster/reports/narrative"
 )
 
 // Real etcd loses its leader under virtual time. The matrix replays and explores it.

@@ -11,7 +11,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/results/exit"
+	"muster/checker/exit"
+	"muster/checker/measure"
+	"muster/checker/verdict"
 	"muster/model/run"
 	"muster/reports"
 )
@@ -68,7 +70,7 @@ func TestWhatEachReleaseStoredOpensWhole(t *testing.T) {
 // A baseline is only comparable if this build measures a history as the baseline's build did.
 func TestAFigureKeepsItsMeaningWithinAFormat(t *testing.T) {
 	runs := unzipped(t, filepath.Join(storedByReleases, "994e238b.zip")).Path("runs")
-	baseline := filepath.Join(storedByReleases, fmt.Sprintf("format-%d.json", checker.FiguresFormat))
+	baseline := filepath.Join(storedByReleases, fmt.Sprintf("format-%d.json", measure.FiguresFormat))
 	if _, err := os.Stat(baseline); err != nil && *update { // an existing one must not follow the code
 		succeeding(t, "compare", "--write", baseline, runs)
 	}
@@ -132,10 +134,10 @@ func requireWholeTrace(t *testing.T, folder run.Folder) {
 // requireSameVerdicts checks a run again, and requires an exit code and the outcomes that the folder had.
 func requireSameVerdicts(t *testing.T, folder run.Folder, wantCode int) {
 	t.Helper()
-	outcomes := func() map[checker.Property]checker.Outcome {
+	outcomes := func() map[verdict.Property]verdict.Outcome {
 		verdicts, err := checker.ReadVerdicts(folder)
 		require.NoError(t, err)
-		byProperty := map[checker.Property]checker.Outcome{}
+		byProperty := map[verdict.Property]verdict.Outcome{}
 		for _, v := range verdicts {
 			byProperty[v.Property] = v.Outcome
 		}

@@ -9,9 +9,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/internal/command/replay"
-	tracecmd "muster/internal/command/trace"
-	"muster/internal/harness/runs"
+	"muster/cmd/muster/replay"
+	tracecmd "muster/cmd/muster/trace"
+	"muster/internal/runner/runs"
 	"muster/model/run"
 	"muster/sim/trace"
 )

@@ -5,8 +5,8 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"muster/internal/command/stored"
-	"muster/internal/harness/runs"
+	"muster/cmd/muster/stored"
+	"muster/internal/runner/runs"
 )
 
 func newReportCommand() *cobra.Command {

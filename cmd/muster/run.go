@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/internal/command/run"
+	"muster/cmd/muster/run"
 )
 
 const runHelp = `Builds a main package, boots it on simulated machines, and prints their output with the simulated time

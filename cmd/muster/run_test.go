@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/command/run"
+	"muster/cmd/muster/run"
 )
 
 func TestRunHelpListsEveryFault(t *testing.T) {

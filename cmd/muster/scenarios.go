@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	scenarioscmd "muster/internal/command/scenarios"
-	"muster/internal/harness/choose"
+	scenarioscmd "muster/cmd/muster/scenarios"
+	"muster/internal/runner/system/source"
 	"muster/model/document"
 	"muster/scenarios"
 )
@@ -69,7 +69,7 @@ Pass the file, or a folder of such files, to muster simulate in place of a name.
 					return err
 				}
 			}
-			chosen, err := choose.Scenarios(names)
+			chosen, err := source.FindScenarios(names)
 			if len(names) == 0 {
 				chosen = scenarios.Catalog()
 			}

@@ -17,8 +17,8 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"muster/internal/harness/runner/runnertest"
-	"muster/internal/testing/salt"
+	"muster/internal/runner/runnertest"
+	"muster/model/seeded"
 	"muster/nodes/loopback"
 	"muster/sim/machine"
 )
@@ -124,7 +124,7 @@ func exits(ts *testscript.TestScript, negated bool, args []string) {
 // progressLines appear only if a step takes long, if the suite runs with a salt, or if another test has just killed a
 // muster process.
 var progressLines = regexp.MustCompile(
-	`(?m)^(.* …|… .*|muster: ` + salt.Variable + `=.*|muster: cleaned up after a killed muster: .*)\n`)
+	`(?m)^(.* …|… .*|muster: ` + seeded.SaltVariable + `=.*|muster: cleaned up after a killed muster: .*)\n`)
 
 // runInScript runs a program, checks its exit code, and returns its output without progressLines.
 func runInScript(ts *testscript.TestScript, want string, words []string) (stdout, stderr string) {

@@ -5,7 +5,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"muster/internal/command/serve"
+	"muster/cmd/muster/serve"
 )
 
 func newServeCommand() *cobra.Command {

@@ -15,10 +15,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/command/serve"
-	"muster/internal/results/exit"
-	"muster/internal/testing/slow"
+	"muster/checker/exit"
+	"muster/cmd/muster/serve"
 	"muster/model/run"
+	"muster/model/testing/slow"
 )
 
 // bareRuns returns a folder with one empty run.

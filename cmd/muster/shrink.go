@@ -11,9 +11,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"muster/checker"
-	"muster/internal/base/words"
-	shrinkcmd "muster/internal/command/shrink"
+	"muster/checker/measure"
+	"muster/checker/verdict"
+	shrinkcmd "muster/cmd/muster/shrink"
 	"muster/model/run"
+	"muster/model/words"
 )
 
 const shrinkHelp = `Takes a simulated run that violated a property, from muster simulate, sweep, explore or find. It removes
@@ -55,7 +57,7 @@ func newShrinkCommand() *cobra.Command {
 			}
 			err = shrinkcmd.Request{
 				Folder: run.Folder(folder), Out: run.Folder(filepath.Clean(cmp.Or(out, beside))),
-				Property: checker.Property(property), Jobs: jobs, Runs: runs,
+				Property: verdict.Property(property), Jobs: jobs, Runs: runs,
 				Stdout: command.OutOrStdout(), Stderr: command.ErrOrStderr(),
 			}.Run(command.Context())
 			if err != nil {
@@ -81,7 +83,7 @@ func besideRun(folder, suffix string) (string, error) {
 
 func completeProperty(command *cobra.Command) {
 	var names []string
-	for _, known := range slices.Concat(checker.Properties, checker.ImpactNames()) {
+	for _, known := range slices.Concat(checker.Properties, measure.ImpactNames()) {
 		names = append(names, string(known))
 	}
 	completeFlag(command, "property", names...)

@@ -6,11 +6,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/internal/command/simulate"
-	"muster/internal/harness/choose"
-	"muster/internal/harness/runner"
-	"muster/internal/harness/variation"
-	"muster/internal/system/source"
+	"muster/cmd/muster/simulate"
+	"muster/internal/runner"
+	"muster/internal/runner/system/source"
+	"muster/internal/runner/variation"
 	"muster/scenarios"
 	"muster/sim/trace"
 )
@@ -105,7 +104,7 @@ func newSimulateCommand() *cobra.Command {
   muster simulate calm --node ../other/registry    # your own implementation of Nacos's API`,
 		ValidArgsFunction: completeScenarios,
 		RunE: func(command *cobra.Command, names []string) error {
-			chosen, err := choose.Scenarios(names)
+			chosen, err := source.FindScenarios(names)
 			if err != nil {
 				return err
 			}

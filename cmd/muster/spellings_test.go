@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/results/exit"
+	"muster/checker/exit"
 )
 
 func TestSpellingsOfVersionAndHelp(t *testing.T) {

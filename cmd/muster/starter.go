@@ -14,7 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/internal/results/exit"
+	"muster/checker/exit"
 	"muster/scenarios"
 	"muster/sim/machine"
 )

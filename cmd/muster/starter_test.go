@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/slow"
+	"muster/model/testing/slow"
 	"muster/sim/machine"
 )
 

@@ -12,10 +12,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/command/sweep"
-	"muster/internal/harness/runner/runnertest"
-	"muster/internal/testing/slow"
+	"muster/cmd/muster/sweep"
+	"muster/internal/runner/runnertest"
 	"muster/model/run"
+	"muster/model/testing/slow"
 	"muster/nodes/loopback"
 )
 

@@ -12,11 +12,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker"
-	"muster/internal/results/exit"
-	"muster/internal/testing/slow"
+	"muster/checker/exit"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
+	"muster/model/testing/slow"
 	"muster/reports"
 	"muster/scenarios"
 )
@@ -89,7 +89,7 @@ func TestAnAdapterReportsRevisions(t *testing.T) {
 			Store: model.Keys, PersistentClients: 2, PersistentServices: 3, OperationsPerSecond: 20, Subscribers: 2,
 			Timeout: time.Second, WarmUp: time.Second, Stop: 10 * time.Second, ObserveInterval: 2 * time.Second,
 		},
-		Expect: scenarios.Expect{checker.Stored: checker.Holds, checker.Watched: checker.Holds},
+		Expect: scenarios.Expect{verdict.Stored: verdict.Holds, verdict.Watched: verdict.Holds},
 	}
 	require.NoError(t, os.WriteFile(file, []byte(watched.Text()), 0o666))
 	simulate := func(code int, lines ...string) string {
@@ -159,7 +159,7 @@ func TestSystemFileOnBothStages(t *testing.T) {
 		scenarios.At(time.Second, scenarios.Kill(scenarios.Leader)),
 		scenarios.At(2*time.Second, scenarios.Fault{Kind: run.KindUpgrade, On: scenarios.Side(scenarios.Victims)}),
 	}
-	s.Expect = scenarios.Expect{checker.Running: checker.Holds}
+	s.Expect = scenarios.Expect{verdict.Running: verdict.Holds}
 	for _, command := range [][]string{{"simulate"}, {"live", "--loopback"}} {
 		out := t.TempDir()
 		withCode(t, exit.OK, append(command, scenarioFile(t, s), "--system", first, "--node-next", next, "-o", out)...)
@@ -206,7 +206,7 @@ func TestDiscoveryStaysSplit(t *testing.T) {
 			"--seed", strconv.Itoa(seed), "--out", out)
 		result, err := reports.ReadResult(soleRun(t, out))
 		require.NoError(t, err)
-		if failed := result.Unexpected(); len(failed) > 0 && failed[0].Cause == checker.CauseDiverged {
+		if failed := result.Unexpected(); len(failed) > 0 && failed[0].Cause == verdict.CauseDiverged {
 			require.Equal(t, exit.Unexpected, code, stdout+stderr)
 			return
 		}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/internal/command/test"
+	"muster/cmd/muster/test"
 )
 
 func newTestCommand() *cobra.Command {

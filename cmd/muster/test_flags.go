@@ -17,7 +17,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"muster/internal/command/test"
+	"muster/cmd/muster/test"
 	"muster/model/spelling"
 )
 

@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/slow"
+	"muster/model/testing/slow"
 )
 
 // Each command would run for much longer than the test's timeout. It is interrupted once it has printed a text.

@@ -12,8 +12,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/results/exit"
-	"muster/internal/testing/slow"
+	"muster/checker/exit"
+	"muster/model/testing/slow"
 	"muster/sim/machine"
 )
 

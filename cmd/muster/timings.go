@@ -9,9 +9,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	timingscmd "muster/internal/command/timings"
+	timingscmd "muster/cmd/muster/timings"
+	"muster/internal/runner/timings"
 	"muster/scenarios"
-	"muster/scenarios/timings"
 )
 
 func newTimingsCommand() *cobra.Command {

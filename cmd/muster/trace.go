@@ -5,7 +5,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	tracecmd "muster/internal/command/trace"
+	tracecmd "muster/cmd/muster/trace"
 )
 
 func newTraceCommand() *cobra.Command {

@@ -8,8 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/internal/command/up"
-	"muster/internal/system/source"
+	"muster/cmd/muster/up"
+	"muster/internal/runner/system/source"
 	"muster/registries/known"
 )
 

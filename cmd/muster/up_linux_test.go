@@ -17,8 +17,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
-	"muster/internal/testing/slow"
 	"muster/model"
+	"muster/model/testing/slow"
 	"muster/registries"
 	"muster/registries/fetch"
 	"muster/registries/known"

@@ -12,9 +12,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/results/exit"
-	"muster/internal/testing/slow"
+	"muster/checker/exit"
 	"muster/model/run"
+	"muster/model/testing/slow"
 )
 
 // A cluster is there when muster up says so, and gone with all it left when it is interrupted. The command that it

@@ -11,7 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/results/exit"
+	"muster/checker/exit"
 	"muster/model/run"
 )
 
@@ -63,18 +63,16 @@ func TestListedValuesStayText(t *testing.T) {
 // Only the writers that execute gives to a command escape control characters.
 func TestCommandsPrintOnlyToTheirWriters(t *testing.T) {
 	direct := regexp.MustCompile(`\bos\.Std(out|err)\b|\bfmt\.Print`)
-	for _, top := range []string{".", "../../internal/command"} {
-		require.NoError(t, filepath.WalkDir(top, func(path string, entry fs.DirEntry, err error) error {
-			switch name := entry.Name(); {
-			case name == "testdata" || strings.HasPrefix(name, "_"):
-				return fs.SkipDir
-			case path == "main.go", path == "process.go", strings.HasSuffix(name, "_test.go"):
-			case strings.HasSuffix(name, ".go"):
-				source, err := os.ReadFile(path)
-				require.Empty(t, string(direct.Find(source)), path)
-				return err
-			}
+	require.NoError(t, filepath.WalkDir(".", func(path string, entry fs.DirEntry, err error) error {
+		switch name := entry.Name(); {
+		case name == "testdata" || strings.HasPrefix(name, "_"):
+			return fs.SkipDir
+		case path == "main.go", path == "process.go", strings.HasSuffix(name, "_test.go"):
+		case strings.HasSuffix(name, ".go"):
+			source, err := os.ReadFile(path)
+			require.Empty(t, string(direct.Find(source)), path)
 			return err
-		}))
-	}
+		}
+		return err
+	}))
 }

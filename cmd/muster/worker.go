@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/internal/command/sweep"
+	"muster/cmd/muster/sweep"
 )
 
 const workerHelp = `Takes work from the queue of a muster sweep until that sweep is over. The worker must be the same

@@ -9,10 +9,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/harness/programs"
-	"muster/internal/results/exit"
-	"muster/internal/testing/slow"
-	"muster/sweep"
+	"muster/checker/exit"
+	"muster/internal/runner/programs"
+	"muster/internal/search/sweep"
+	"muster/model/testing/slow"
 )
 
 func TestWorkerThatCannotConnectSaysWhy(t *testing.T) {

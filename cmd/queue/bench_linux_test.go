@@ -21,9 +21,9 @@ import (
 	"github.com/prometheus/procfs"
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/search/sweep"
 	"muster/model/run"
 	"muster/reports"
-	"muster/sweep"
 )
 
 var benchSeeds = flag.Int("seeds", 20, "how many seeds BenchmarkSweep sweeps at the pace of real runs")

@@ -7,7 +7,7 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/stretchr/testify/require"
 
-	"muster/sweep"
+	"muster/internal/search/sweep"
 )
 
 func TestBoardsAreSharedWithinABuildAndTask(t *testing.T) {

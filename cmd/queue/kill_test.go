@@ -19,8 +19,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/search/sweep"
 	"muster/nodes/loopback"
-	"muster/sweep"
 )
 
 var kills = flag.Int("kills", 100, "how often TestNothingIsLostNorCountedTwice kills somebody")

@@ -17,7 +17,7 @@ import (
 	"github.com/nats-io/nkeys"
 	"github.com/stretchr/testify/require"
 
-	"muster/sweep"
+	"muster/internal/search/sweep"
 )
 
 // must returns a value that a test cannot do without.

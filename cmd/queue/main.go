@@ -26,7 +26,7 @@ import (
 	"github.com/gofrs/flock"
 	"github.com/nats-io/nats-server/v2/server"
 
-	"muster/sweep"
+	"muster/internal/search/sweep"
 )
 
 func main() {

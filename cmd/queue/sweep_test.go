@@ -15,7 +15,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/require"
 
-	"muster/sweep"
+	"muster/internal/search/sweep"
 )
 
 // connect starts a queue and connects to it.

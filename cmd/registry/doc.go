@@ -14,7 +14,7 @@
 // Suppose that a registration and a deregistration are less than a second apart, and no heartbeat follows for 7 s.
 // Nodes then order the two by their estimated times. A slow link or a drifting clock can reverse that order, and so
 // keep or remove the instance wrongly. If the writes are only milliseconds apart, any link can reverse it; see
-// internal/tools/soak/testdata/known/writes-in-one-instant.yaml.
+// tools/soak/testdata/known/writes-in-one-instant.yaml.
 //
 // Suppose that an address is in the services orders and stock. After a partition, a request for orders can undo a write
 // in stock. That needs an instance that never expires, a member of an older release, or a node whose list of recent

@@ -17,7 +17,7 @@ import (
 	"os"
 
 	"muster/cmd/settings/internal/reader"
-	"muster/internal/system/source/settingsfile"
+	"muster/internal/runner/system/source/settingsfile"
 	"muster/registries/known"
 )
 

@@ -9,8 +9,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-
-	"muster/internal/base/apiroute"
 )
 
 // defaults holds what an optional parameter means if it is absent, as clients write it.
@@ -21,12 +19,12 @@ var defaults = map[string][]string{
 }
 
 // defaultOf returns what it means if a request omits a parameter, or nil if it must not.
-func defaultOf(r apiroute.Route, name string) []string {
+func defaultOf(r Route, name string) []string {
 	// The mark on the namespace only keeps sequences apart.
-	isolates := name == "namespaceId" && strings.Contains(r.Path, "/ns/") && r.Parameters.Has(name, apiroute.Required)
+	isolates := name == "namespaceId" && strings.Contains(r.Path, "/ns/") && r.Parameters.Has(name, Required)
 	patches := r.Method == http.MethodPatch || strings.HasSuffix(r.Path, "/partial")
 	switch {
-	case !isolates && !r.Parameters.Has(name, apiroute.Rare, apiroute.Optional):
+	case !isolates && !r.Parameters.Has(name, Rare, Optional):
 		return nil
 	case patches && slices.Contains([]string{"weight", "enabled", "metadata"}, name): // an absent value stays as it is
 		return nil
@@ -39,10 +37,10 @@ func defaultOf(r apiroute.Route, name string) []string {
 }
 
 // routesByName holds the routes by their Name.
-var routesByName = sync.OnceValue(func() map[string]apiroute.Route {
-	all := map[string]apiroute.Route{}
+var routesByName = sync.OnceValue(func() map[string]Route {
+	all := map[string]Route{}
 	for _, line := range slices.Backward(Routes) { // the first line of a route has all its parameters
-		r := apiroute.Parse(line)
+		r := ParseRoutes(line)
 		all[r.Name()] = r
 	}
 	return all
@@ -53,7 +51,7 @@ var routesByName = sync.OnceValue(func() map[string]apiroute.Route {
 // metadata as pairs. It never changes a slice of values in place.
 func Reword(method, path string, parameters url.Values, toss func() bool) {
 	r := routesByName()[method+" "+path]
-	splits := r.Parameters.Has("serviceName", apiroute.Required) && r.Parameters.Has("groupName", apiroute.Optional)
+	splits := r.Parameters.Has("serviceName", Required) && r.Parameters.Has("groupName", Optional)
 	if group, name, grouped := strings.Cut(parameters.Get("serviceName"), "@@"); grouped && splits {
 		if toss() {
 			parameters.Set("groupName", group)

@@ -9,8 +9,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-
-	"muster/internal/base/apiroute"
 )
 
 // Nacos2Routes lists weight, method, path and parameters. A parameter marked ! is nearly always given, ? sometimes,
@@ -148,7 +146,7 @@ func IsMetrics(route string) bool { return strings.Contains(route, "/metrics") }
 // shared returns the routes that a later version has in common with version 2, below its prefix and with less weight.
 func shared(prefix string) (list []string) {
 	for _, line := range Nacos2Routes {
-		r := apiroute.Parse(line)
+		r := ParseRoutes(line)
 		switch path := strings.TrimPrefix(r.Path, "/v2"); {
 		case path == "/ns/instance" && r.Method != "GET" && r.Method != "PATCH", path == "/ns/instance/metadata/batch",
 			path == "/ns/service", strings.HasPrefix(path, "/ns/client"), strings.HasPrefix(path, "/core/cluster/"):

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"muster/model/internal/synonym"
+	"muster/model/spelling"
 )
 
 // owner is an object that has a field.
@@ -82,7 +82,7 @@ func (d *Document) misplaced(path, key string) string {
 
 // misplacedSynonym is like misplaced for a key that is another word for a field.
 func (d *Document) misplacedSynonym(path, key string) string {
-	for _, name := range synonym.Meanings(key) {
+	for _, name := range spelling.Meanings(key) {
 		if place := d.misplaced(path, name); place != "" {
 			return "the field is named " + strconv.Quote(name) + ", and " + place
 		}

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"muster/model/internal/synonym"
 	"muster/model/spelling"
 )
 
@@ -46,7 +45,7 @@ func (d *Document) hint(object *value, fields []field, path string, m member) (h
 		keys = append(keys, f.keys[0])
 	}
 	key := shortened(m.key, 100)
-	switch advice := synonym.Advice(key, keys); {
+	switch advice := spelling.Advice(key, keys); {
 	case advice != "":
 		return advice, ""
 	case strings.HasPrefix(key, "\u00a0"):
@@ -60,7 +59,7 @@ func (d *Document) hint(object *value, fields []field, path string, m member) (h
 		}
 	}
 	hint = spelling.Hint(key, keys)
-	closest, synonyms := spelling.Closest(key, keys), synonym.Among(key, keys)
+	closest, synonyms := spelling.Closest(key, keys), spelling.Among(key, keys)
 	meantHere := closest != "" || len(synonyms) > 0
 	abbreviated := slices.ContainsFunc(keys, func(valid string) bool { return strings.Contains(valid, key) })
 	switch place := d.misplaced(path, key); {

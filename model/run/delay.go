@@ -24,7 +24,7 @@ type Delay struct {
 	Line     int    `json:"line"`
 	// Visit counts the preemption points of that line at that time, from 1. Older builds did not record it.
 	Visit int `json:"visit,omitempty"`
-	// Fault is the position of the cause in Plan.Strikes, from 1.
+	// Fault is the position of the cause in Plan.Injections, from 1.
 	Fault int `json:"fault"`
 }
 

@@ -7,8 +7,8 @@ import "slices"
 // To add a kind:
 //
 //  1. Declare it here, and add its row to faults.go.
-//  2. Inject it in scenarios/simulated/inject_*.go, and report whether it had an effect.
-//  3. Do the same for real processes in scenarios/live/inject.go, or give a reason in fit.NeverLive.
+//  2. Inject it in internal/runner/simulated/inject_*.go, and report whether it had an effect.
+//  3. Do the same for real processes in internal/runner/live/inject.go, or give a reason in fit.NeverLive.
 //  4. If it does less than impair its targets, say so in checker/internal/reach/cluster_changes.go.
 //  5. Add a constructor to scenarios/fault_*.go, and use it in a scenario of the catalog.
 //  6. To let searches draw it, add a row to scenarios/drawings.go. This changes what each seed draws.

@@ -247,8 +247,8 @@ func (r Run) Nodes() []string {
 
 // Plan is plan.json: the faults as they were injected.
 type Plan struct {
-	Format  int         `json:"format"`
-	Strikes []Injection `json:"strikes"` // the injections, skipped ones included
+	Format     int         `json:"format"`
+	Injections []Injection `json:"strikes"` // the injections, skipped ones included
 	// Exits lists the members that exited because of a fault of their disk, and did not run again.
 	Exits []Exit `json:"exits,omitempty"`
 	// IsVerified is set once the injections have their Effect. They then no longer match the scenario's steps by index.
@@ -303,9 +303,9 @@ type Injection struct {
 	Skipped string `json:"skipped,omitempty"`
 	// SkipCause classifies Skipped for programs.
 	SkipCause SkipCause `json:"skip_cause,omitempty"`
-	// Bit reports whether the fault had an effect. It is false if no packet was dropped or the machine was already
-	// down.
-	Bit bool `json:"bit"`
+	// HadEffect reports whether the fault had an effect. It is false if no packet was dropped or the machine was
+	// already down.
+	HadEffect bool `json:"bit"`
 	// Evidence describes the effect: "312 packets dropped".
 	Evidence string `json:"evidence,omitempty"`
 	Effect   `json:"-"`
@@ -357,7 +357,7 @@ func (s Injection) Harms() bool { return !s.Ends() && !s.Kind.Fault().Harmless }
 // lasted.
 func (p Plan) LastFaultEnds(lasted time.Duration) time.Duration {
 	var end time.Duration
-	for _, s := range p.Strikes {
+	for _, s := range p.Injections {
 		switch {
 		case s.Skipped != "" || !s.Harms():
 		case s.Until > 0:

@@ -9,9 +9,9 @@ import (
 
 // upgrade completes a plan that has just been read.
 func (p Plan) upgrade() {
-	for i, s := range p.Strikes {
+	for i, s := range p.Injections {
 		if s.SkipCause == "" && strings.Contains(s.Skipped, "this stage cannot strike it") {
-			p.Strikes[i].SkipCause = SkipUnsupported
+			p.Injections[i].SkipCause = SkipUnsupported
 		}
 	}
 }

@@ -25,7 +25,7 @@ func TestEndingOfOlderRuns(t *testing.T) {
 
 func TestSkipCauseOfOlderPlans(t *testing.T) {
 	folder := Folder(t.TempDir())
-	require.NoError(t, folder.WriteJSON(PlanFile, Plan{Format: Format, Strikes: []Injection{
+	require.NoError(t, folder.WriteJSON(PlanFile, Plan{Format: Format, Injections: []Injection{
 		{Skipped: "this stage cannot strike it: all processes of a host share its clock"},
 		{Skipped: "no node says that it leads"},
 		{Skipped: "this stage cannot strike it", SkipCause: SkipNoTarget},
@@ -33,6 +33,6 @@ func TestSkipCauseOfOlderPlans(t *testing.T) {
 	plan, err := folder.ReadPlan()
 	require.NoError(t, err)
 	for i, want := range []SkipCause{SkipUnsupported, "", SkipNoTarget} {
-		require.Equal(t, want, plan.Strikes[i].SkipCause)
+		require.Equal(t, want, plan.Injections[i].SkipCause)
 	}
 }

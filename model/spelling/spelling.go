@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strings"
 	"unicode"
-
-	"muster/model/internal/synonym"
 )
 
 // Hint returns a hint for an unknown word: the similar valid words, or else all of them.
@@ -50,7 +48,7 @@ func Near(typed string, names []string) []string {
 			return !resembles(strings.ToLower(typed), strings.ToLower(name))
 		})
 	}
-	if found := synonym.Among(typed, names); len(found) > 0 {
+	if found := Among(typed, names); len(found) > 0 {
 		return found
 	}
 	if found := matching(isSlip); len(found) > 0 {
@@ -73,7 +71,7 @@ func byWords(compound string, names []string) []string {
 	scores := map[string]int{}
 	highest := whole
 	for _, word := range words {
-		meanings := append(synonym.Meanings(word), word)
+		meanings := append(Meanings(word), word)
 		isMeant := func(name string) bool { return slices.Contains(meanings, name) }
 		for _, name := range names {
 			if isMeant(name) {

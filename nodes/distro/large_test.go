@@ -11,8 +11,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/slow"
 	"muster/model"
+	"muster/model/testing/slow"
 	"muster/nodes/registry"
 	"muster/nodes/rpc"
 )

@@ -8,7 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/anypb"
 
-	"muster/internal/testing/slow"
+	"muster/model/testing/slow"
 )
 
 func TestCodecWritesWhatProtobufWrites(t *testing.T) {

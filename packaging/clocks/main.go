@@ -9,7 +9,7 @@ import (
 	"log"
 	"os"
 
-	"muster/internal/stage/fakeclock"
+	"muster/internal/runner/stage/fakeclock"
 )
 
 func main() {

@@ -13,7 +13,7 @@ import (
 	"slices"
 	"strings"
 
-	"muster/scenarios/simulated"
+	"muster/internal/runner/simulated"
 	"muster/sim"
 	"muster/sim/guest"
 	"muster/sim/machine"

@@ -19,7 +19,7 @@ import (
 	"slices"
 	"strings"
 
-	"muster/internal/host/gocommand"
+	"muster/model/gocommand"
 )
 
 func main() {

@@ -16,8 +16,8 @@ import (
 	"syscall"
 	"time"
 
-	"muster/internal/base/serverlog"
-	"muster/internal/host/guard"
+	"muster/model/host"
+	"muster/model/serverlog"
 	"muster/registries"
 	"muster/registries/access"
 	"muster/registries/leftovers"
@@ -95,7 +95,7 @@ func (c *Cluster) start(registry registries.Registry, fetched string, self int) 
 	command.Stdout, command.Stderr = printed, printed
 	// Keep the terminal's Ctrl-C from the nodes: muster stops them itself.
 	command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	release, err := guard.Start(command)
+	release, err := host.StartGuarded(command)
 	if err != nil {
 		return fmt.Errorf("start %s: %w", name, err)
 	}

@@ -13,9 +13,9 @@ import (
 
 	"golang.org/x/mod/semver"
 
-	"muster/internal/base/checkout"
 	"muster/model/run"
 	"muster/registries"
+	"muster/registries/checkout"
 	"muster/registries/fetch"
 	"muster/registries/store"
 )

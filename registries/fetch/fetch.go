@@ -15,9 +15,9 @@ import (
 	"slices"
 	"strings"
 
-	"muster/internal/base/checkout"
-	"muster/internal/base/filelock"
+	"muster/model/filelock"
 	"muster/registries"
+	"muster/registries/checkout"
 )
 
 // Registry returns the folder in which a version is installed. It installs it if necessary, and reports progress.

@@ -8,8 +8,8 @@ import (
 	"golang.org/x/mod/module"
 	"golang.org/x/mod/semver"
 
-	"muster/internal/base/checkout"
 	"muster/registries"
+	"muster/registries/checkout"
 	"muster/registries/consul"
 	"muster/registries/etcd"
 	"muster/registries/eureka"

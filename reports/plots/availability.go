@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/base/words"
+	"muster/model/words"
 )
 
 // Second counts the outcomes of the operations invoked in one second.

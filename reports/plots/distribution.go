@@ -9,8 +9,8 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
-	"muster/internal/base/stats"
-	"muster/internal/base/verdict"
+	"muster/checker/verdict"
+	"muster/model/stats"
 )
 
 // Sample holds the values of one figure over several runs.

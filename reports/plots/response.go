@@ -8,8 +8,8 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
-	"muster/internal/base/stats"
-	"muster/internal/base/words"
+	"muster/model/stats"
+	"muster/model/words"
 )
 
 // Response holds what a figure measured at each value of a field.

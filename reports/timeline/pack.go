@@ -12,7 +12,8 @@ import (
 
 	"github.com/klauspost/compress/gzip"
 
-	"muster/checker"
+	"muster/checker/measure"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 	"muster/reports/plots"
@@ -28,10 +29,10 @@ type Run struct {
 	// Operations are what History.Operations returns.
 	Operations []model.Operation
 	Log        []Line
-	Verdicts   []checker.Verdict
+	Verdicts   []verdict.Verdict
 	Messages   run.Messages
 	// WrongLists decide which instances come first, after those in the evidence of Verdicts.
-	WrongLists []checker.WrongLists
+	WrongLists []measure.WrongLists
 	// Addresses maps nodes to the addresses that are shown below their names.
 	Addresses map[string]string
 }
@@ -186,10 +187,10 @@ func (t *tables) addRoles(lane plots.Lane) {
 }
 
 // addEvidence adds the evidence of violations, and returns the time of the first piece.
-func (t *tables) addEvidence(verdicts []checker.Verdict) (first time.Duration) {
+func (t *tables) addEvidence(verdicts []verdict.Verdict) (first time.Duration) {
 	for _, v := range verdicts {
 		for _, e := range v.Evidence {
-			if v.Outcome != checker.Violated || e.T == 0 {
+			if v.Outcome != verdict.Violated || e.T == 0 {
 				continue
 			}
 			first = cmp.Or(first, e.T)

@@ -12,7 +12,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker"
+	"muster/checker/measure"
+	"muster/checker/verdict"
 	"muster/model"
 )
 
@@ -41,12 +42,12 @@ func TestARunWithManyInstancesKeepsTheServicesInTrouble(t *testing.T) {
 		{maxInstances + 1, []string{"s4"}},
 	} {
 		r := Run{
-			Verdicts: []checker.Verdict{
-				{Outcome: checker.Violated, Evidence: []checker.Evidence{{Service: new(service(4))}}},
+			Verdicts: []verdict.Verdict{
+				{Outcome: verdict.Violated, Evidence: []verdict.Evidence{{Service: new(service(4))}}},
 			},
-			WrongLists: []checker.WrongLists{
-				{Window: checker.Window{To: 10}, Service: service(2)},
-				{Window: checker.Window{To: 20}, Service: service(3)},
+			WrongLists: []measure.WrongLists{
+				{Window: measure.Window{To: 10}, Service: service(2)},
+				{Window: measure.Window{To: 20}, Service: service(3)},
 			},
 		}
 		for i := range 5 * test.each {
@@ -69,7 +70,7 @@ func TestARunWithManyInstancesKeepsTheServicesInTrouble(t *testing.T) {
 
 func TestARunTooLargeKeepsWhatIsNearItsViolation(t *testing.T) {
 	const violation, room = 4000 * time.Second, 10_000
-	r := Run{Verdicts: []checker.Verdict{{Outcome: checker.Violated, Evidence: []checker.Evidence{{T: violation}}}}}
+	r := Run{Verdicts: []verdict.Verdict{{Outcome: verdict.Violated, Evidence: []verdict.Evidence{{T: violation}}}}}
 	for i := range 6000 {
 		r.History.Records = append(r.History.Records,
 			model.Record{T: time.Duration(i) * time.Second, Phase: model.Event, Error: fmt.Sprint(i * i)})

@@ -4,7 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"muster/checker"
+	"muster/checker/measure"
+	"muster/checker/verdict"
 	"muster/model"
 )
 
@@ -55,12 +56,12 @@ func (r Run) fewerServices(operations []operation) (rest []operation, kept, all 
 func (r Run) troubled() (services []model.Service) {
 	for _, v := range r.Verdicts {
 		for _, e := range v.Evidence {
-			if v.Outcome == checker.Violated && e.Service != nil {
+			if v.Outcome == verdict.Violated && e.Service != nil {
 				services = append(services, *e.Service)
 			}
 		}
 	}
-	longer := func(a, b checker.WrongLists) int { return cmp.Compare(b.To-b.From, a.To-a.From) }
+	longer := func(a, b measure.WrongLists) int { return cmp.Compare(b.To-b.From, a.To-a.From) }
 	for _, w := range slices.SortedStableFunc(slices.Values(r.WrongLists), longer) {
 		services = append(services, w.Service)
 	}

@@ -18,9 +18,9 @@ import (
 
 	"github.com/google/renameio/v2"
 
-	"muster/internal/base/filelock"
-	"muster/internal/host/gocommand"
-	"muster/internal/host/progress"
+	"muster/model/filelock"
+	"muster/model/gocommand"
+	"muster/model/progress"
 	"muster/sim/guest/restructure"
 	"muster/sim/prune"
 )

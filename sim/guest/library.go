@@ -25,7 +25,7 @@ import (
 	"github.com/google/renameio/v2"
 	"golang.org/x/mod/semver"
 
-	"muster/internal/host/gocommand"
+	"muster/model/gocommand"
 	"muster/sim/graft"
 	"muster/sim/internal/port"
 )

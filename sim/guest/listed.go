@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"muster/internal/host/gocommand"
+	"muster/model/gocommand"
 	"muster/sim/internal/port"
 )
 

@@ -8,7 +8,7 @@ import (
 	"os/exec"
 	"strings"
 
-	"muster/internal/host/gocommand"
+	"muster/model/gocommand"
 )
 
 // CheckPackage returns an error if Options.Package does not exist or is not a main package. It builds nothing and

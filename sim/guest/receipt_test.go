@@ -14,8 +14,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/base/filelock"
-	"muster/internal/testing/slow"
+	"muster/model/filelock"
+	"muster/model/testing/slow"
 	"muster/sim/guest"
 )
 

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"muster/internal/host/gocommand"
+	"muster/model/gocommand"
 	"muster/sim/internal/port"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/slow"
+	"muster/model/testing/slow"
 	"muster/sim/guest"
 	"muster/sim/guest/restructure"
 	"muster/sim/internal/wasm"

@@ -8,7 +8,6 @@ import (
 	"strconv"
 	"time"
 
-	"muster/sim/names"
 	"muster/sim/queue"
 	"muster/sim/random"
 )
@@ -40,7 +39,7 @@ type Network struct {
 	sockets map[Socket]*socket
 	last    Socket // the last number given out
 	ports   map[port][]Socket
-	names   names.Table
+	names   Names
 
 	packets []packet // in flight, with unused slots
 	holes   []int32  // the unused slots of packets
@@ -62,7 +61,7 @@ type host struct {
 	since     int64     // when it last went down or up
 	ephemeral [2]uint16 // the ephemeral port given out last, of TCP and UDP
 	resolver  ResolverMode
-	cached    names.Table // the records of ResolverStale; never modified
+	cached    Names // the records of ResolverStale; never modified
 	questions ResolverCounters
 }
 

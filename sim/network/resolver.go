@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"net/netip"
 
-	"muster/sim/names"
 	"muster/sim/queue"
 )
 
@@ -41,7 +40,7 @@ type ResolverCounters struct {
 	Stale uint64 `json:"stale,omitempty"`
 }
 
-// SetName replaces a name's addresses; see names.Table.Set.
+// SetName replaces a name's addresses; see Names.Set.
 func (n *Network) SetName(name string, addresses ...netip.Addr) error {
 	return n.names.Set(name, addresses...)
 }
@@ -53,7 +52,7 @@ func (n *Network) NameAddresses(name string) []netip.Addr { return n.names.Addre
 func (n *Network) SetResolver(h Host, mode ResolverMode) {
 	if owner := n.hosts[h]; owner != nil {
 		if owner.resolver != mode {
-			owner.cached = names.Table{}
+			owner.cached = Names{}
 			if mode == ResolverStale {
 				owner.cached = n.names.Clone()
 			}

@@ -6,7 +6,7 @@ import (
 	"math/bits"
 	"time"
 
-	"muster/internal/testing/salt"
+	"muster/model/seeded"
 )
 
 // Streams derives named streams from a seed. It is a value and draws nothing itself.
@@ -23,7 +23,7 @@ func (s Streams) Seed() uint64 { return s.seed }
 // Stream returns the start of the named stream. Different names and seeds give independent streams.
 func (s Streams) Stream(name string) Stream {
 	var seed [8]byte
-	binary.LittleEndian.PutUint64(seed[:], salt.Mix(s.seed))
+	binary.LittleEndian.PutUint64(seed[:], seeded.Salted(s.seed))
 	hash := sha256.New()
 	hash.Write(seed[:])
 	hash.Write([]byte(name))

@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/salt"
+	"muster/model/seeded"
 	"muster/sim/random"
 )
 
@@ -26,7 +26,7 @@ func TestStreamsDependOnSeedAndNameOnly(t *testing.T) {
 }
 
 func TestSequenceStaysTheSame(t *testing.T) {
-	t.Setenv(salt.Variable, "")
+	t.Setenv(seeded.SaltVariable, "")
 	s := random.New(7).Stream("network/n1>n2")
 	recorded := []uint64{0x12157ba3bed22b94, 0x83636e1c55f96335, 0x5ddda3247dccdbe0}
 	require.Equal(t, recorded, []uint64{s.Uint64(), s.Uint64(), s.Uint64()}, "old seeds would mean other runs")

@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/salt"
+	"muster/model/seeded"
 	"muster/sim/trace"
 )
 
@@ -35,7 +35,7 @@ func TestFingerprintCoversDisks(t *testing.T) {
 }
 
 func TestFingerprintShowsWhenRunsDiffer(t *testing.T) {
-	random := rand.New(rand.NewPCG(salt.Mix(1), 0))
+	random := rand.New(rand.NewPCG(seeded.Salted(1), 0))
 	for range 300 {
 		var records []trace.Record
 		gap := int64(time.Microsecond) << random.IntN(24)

@@ -6,9 +6,9 @@ import (
 	"sort"
 	"time"
 
-	"muster/checker/internal/history"
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/reach"
-	"muster/internal/base/facts"
 	"muster/model"
 )
 

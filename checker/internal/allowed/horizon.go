@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
-	"muster/checker/internal/history"
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/reach"
-	"muster/internal/base/facts"
 	"muster/model/run"
 )
 
@@ -49,7 +49,7 @@ type shownWrite struct{ answeredAt, invokedAt time.Duration }
 // NewHorizons returns the horizons of a run, before its first list.
 func NewHorizons(in history.Input) Horizons {
 	h := Horizons{Groups: reach.Of(in), faultTimes: map[string][]time.Duration{}, progress: map[facts.Place]*progress{}}
-	for _, s := range in.Plan.Strikes {
+	for _, s := range in.Plan.Injections {
 		fault := s.Kind.Fault()
 		if s.Skipped != "" || s.Kind.Family() == run.NetworkFamily || fault.Harmless {
 			continue

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"muster/checker/internal/history"
-	"muster/internal/base/facts"
+	"muster/checker/facts"
+	"muster/checker/history"
 )
 
 // A fault may cost an instance its override, and in some systems so may a new registration. That happens then, or not

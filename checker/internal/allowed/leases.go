@@ -6,8 +6,8 @@ import (
 	"sort"
 	"time"
 
+	"muster/checker/facts"
 	"muster/checker/internal/reach"
-	"muster/internal/base/facts"
 	"muster/model"
 )
 

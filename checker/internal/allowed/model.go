@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"muster/checker/internal/history"
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/reach"
-	"muster/internal/base/facts"
 	"muster/model"
 	"muster/model/run"
 )
@@ -109,7 +109,7 @@ func newModel(in history.Input) *Model {
 	}
 	for _, script := range m.Load.Scripted {
 		if m.ScriptUsesConnection[script.Name] &&
-			slices.ContainsFunc(script.Deeds, func(a model.Action) bool { return a.HangUp }) {
+			slices.ContainsFunc(script.Actions, func(a model.Action) bool { return a.HangUp }) {
 			for _, silence := range m.Silences[script.Name] {
 				m.disconnectTimes[script.Name] = append(m.disconnectTimes[script.Name], silence.From)
 			}

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"muster/checker/facts"
 	"muster/checker/internal/reach"
-	"muster/internal/base/facts"
 )
 
 // PassedAge is an age that an ephemeral instance had certainly reached before a fault restarted its timers. The zero

@@ -3,8 +3,8 @@ package allowed
 import (
 	"slices"
 
+	"muster/checker/facts"
 	"muster/checker/internal/reach"
-	"muster/internal/base/facts"
 	"muster/model"
 )
 

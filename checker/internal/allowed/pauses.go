@@ -1,8 +1,8 @@
 package allowed
 
 import (
+	"muster/checker/facts"
 	"muster/checker/internal/reach"
-	"muster/internal/base/facts"
 	"muster/model"
 )
 

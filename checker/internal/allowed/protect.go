@@ -1,6 +1,6 @@
 package allowed
 
-import "muster/internal/base/facts"
+import "muster/checker/facts"
 
 // protect applies a service's protect threshold to the checks of a list. Nacos lists all instances as healthy if the
 // share of the healthy ones is at most the threshold.

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/base/facts"
-	"muster/internal/base/words"
+	"muster/checker/facts"
 	"muster/model"
+	"muster/model/words"
 )
 
 // CreatedTwice returns two acknowledged creations between which the service cannot have been deleted or expired; nil if

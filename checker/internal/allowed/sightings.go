@@ -3,8 +3,8 @@ package allowed
 import (
 	"cmp"
 
+	"muster/checker/facts"
 	"muster/checker/internal/reach"
-	"muster/internal/base/facts"
 )
 
 // sighting is a period in which a node began to list an instance: from a list without it to the next, which has it.

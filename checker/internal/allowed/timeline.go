@@ -6,8 +6,8 @@ import (
 	"sort"
 	"time"
 
+	"muster/checker/facts"
 	"muster/checker/internal/reach"
-	"muster/internal/base/facts"
 )
 
 // Timeline holds the writes of one value, and determines which of them a lagging read can show:

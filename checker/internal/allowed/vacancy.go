@@ -5,8 +5,8 @@ import (
 	"sort"
 	"time"
 
+	"muster/checker/facts"
 	"muster/checker/internal/reach"
-	"muster/internal/base/facts"
 )
 
 // minRetention is Bounds.Retained for nodes that count from different moments.

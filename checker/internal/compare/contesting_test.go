@@ -9,8 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker/internal/history"
-	"muster/internal/base/facts"
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/model"
 )
 

@@ -7,13 +7,13 @@ import (
 	"slices"
 	"time"
 
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/allowed"
 	"muster/checker/internal/conclude"
-	"muster/checker/internal/history"
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/verdict"
 	"muster/model"
+	"muster/model/words"
 )
 
 // Difference is a period in which two nodes listed an instance differently.

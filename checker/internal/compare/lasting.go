@@ -5,11 +5,11 @@ import (
 	"sort"
 	"time"
 
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/allowed"
 	"muster/checker/internal/conclude"
-	"muster/checker/internal/history"
 	"muster/checker/internal/reach"
-	"muster/internal/base/facts"
 	"muster/model"
 )
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"regexp"
 
-	"muster/internal/base/verdict"
+	"muster/checker/verdict"
 )
 
 // About sets the Subject of a verdict.

@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"fmt"
 
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/facts"
+	"muster/checker/verdict"
+	"muster/model/words"
 )
 
 // Counter is a Coverage that is being counted.

@@ -3,7 +3,7 @@ package conclude
 import (
 	"fmt"
 
-	"muster/internal/base/verdict"
+	"muster/checker/verdict"
 )
 
 // Doubt is why a verdict cannot be decided. The zero value means that nothing stands in the way.

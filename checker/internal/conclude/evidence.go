@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
+	"muster/checker/facts"
+	"muster/checker/verdict"
 	"muster/model"
 )
 

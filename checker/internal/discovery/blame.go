@@ -5,11 +5,11 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/base/applications"
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/applications"
+	"muster/checker/facts"
+	"muster/checker/verdict"
 	"muster/model"
+	"muster/model/words"
 )
 
 // This file says who is at fault for requests that were required to succeed. It looks at the first failure of an

@@ -6,12 +6,12 @@ import (
 	"maps"
 	"slices"
 
+	"muster/checker/applications"
+	"muster/checker/history"
 	"muster/checker/internal/conclude"
-	"muster/checker/internal/history"
-	"muster/internal/base/applications"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/verdict"
 	"muster/model/run"
+	"muster/model/words"
 )
 
 // Listed judges whether the registry lists the running providers.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/base/applications"
-	"muster/internal/base/facts"
+	"muster/checker/applications"
+	"muster/checker/facts"
 	"muster/model/run"
 )
 
@@ -26,7 +26,7 @@ const noticeWithin = 30 * time.Second
 
 // faults returns the steps of the plan that did harm.
 func (t *traffic) faults() []run.Injection {
-	return slices.DeleteFunc(slices.Clone(t.in.Plan.Strikes), func(s run.Injection) bool {
+	return slices.DeleteFunc(slices.Clone(t.in.Plan.Injections), func(s run.Injection) bool {
 		return s.Skipped != "" || !s.Harms()
 	})
 }
@@ -66,7 +66,7 @@ func (t *traffic) findDisturbances() (all []disturbance) {
 // findCalm sets the periods in which requests must recover. Unlike a list, they must do so while a provider is still
 // down, provided that another runs.
 func (t *traffic) findCalm() {
-	steps := slices.DeleteFunc(slices.Clone(t.in.Plan.Strikes), func(s run.Injection) bool {
+	steps := slices.DeleteFunc(slices.Clone(t.in.Plan.Injections), func(s run.Injection) bool {
 		return facts.NeedsBoot(s.Kind) && !slices.ContainsFunc(s.Machines, t.isNoProvider)
 	})
 	calm := applications.Calm(t.in.Run, t.in.Scenario().Applications, steps)

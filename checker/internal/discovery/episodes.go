@@ -4,10 +4,10 @@ import (
 	"slices"
 	"time"
 
-	"muster/checker/internal/history"
-	"muster/internal/base/applications"
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
+	"muster/checker/applications"
+	"muster/checker/facts"
+	"muster/checker/history"
+	"muster/checker/verdict"
 	"muster/model"
 )
 
@@ -46,7 +46,7 @@ func courseOf(in history.Input) *course {
 }
 
 func follow(in history.Input) *course {
-	c := &course{calm: applications.Calm(in.Run, in.Scenario().Applications, in.Plan.Strikes)}
+	c := &course{calm: applications.Calm(in.Run, in.Scenario().Applications, in.Plan.Injections)}
 	if in.IsGoTest() { // it polls only once it has declared that its faults are over
 		c.calm = []facts.Span{{To: facts.Never}}
 	}

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"muster/checker/applications"
+	"muster/checker/facts"
 	"muster/checker/internal/conclude"
-	"muster/internal/base/applications"
-	"muster/internal/base/facts"
 	"muster/model"
 	"muster/model/run"
 )

@@ -6,13 +6,13 @@ import (
 	"maps"
 	"slices"
 
-	"muster/checker/internal/history"
+	"muster/checker/applications"
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/incident"
-	"muster/internal/base/applications"
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/verdict"
 	"muster/model/run"
+	"muster/model/words"
 )
 
 // words returns the machine that shows the episode, and what it did.

@@ -8,11 +8,10 @@ import (
 	"strings"
 	"time"
 
-	"muster/checker/internal/history"
-	"muster/internal/base/facts"
-	"muster/internal/base/visible"
-	"muster/internal/base/words"
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/model/run"
+	"muster/model/words"
 )
 
 // The limits of a quotation: its lines, the characters of each, and how long before a failure it may begin.
@@ -57,7 +56,7 @@ func quoteOutput(in history.Input, machine string, during facts.Span) (quoted []
 	}
 	slices.SortStableFunc(chosen, func(a, b run.LogLine) int { return cmp.Compare(a.T, b.T) })
 	for _, line := range chosen {
-		text := visible.OneLine(words.Elided(strings.ToValidUTF8(line.Text, "\uFFFD"), quotedLength))
+		text := words.OneLine(words.Elided(strings.ToValidUTF8(line.Text, "\uFFFD"), quotedLength))
 		quoted = append(quoted, fmt.Sprintf("%s printed at %s: %s", machine, words.Tenths(line.T), text))
 	}
 	return quoted

@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"slices"
 
+	"muster/checker/applications"
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/conclude"
-	"muster/checker/internal/history"
 	"muster/checker/internal/incident"
-	"muster/internal/base/applications"
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/verdict"
+	"muster/model/words"
 )
 
 // Served judges the requests that muster has sent to the consumers.

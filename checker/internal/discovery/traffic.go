@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"muster/checker/internal/history"
-	"muster/internal/base/applications"
-	"muster/internal/base/facts"
+	"muster/checker/applications"
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/model"
 	"muster/model/run"
 )

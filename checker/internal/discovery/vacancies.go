@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/base/applications"
-	"muster/internal/base/facts"
-	"muster/internal/base/words"
+	"muster/checker/applications"
+	"muster/checker/facts"
+	"muster/model/words"
 )
 
 // This file is about vacancies: the periods in which the registry lists no running provider. A consumer that keeps its

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"time"
 
+	"muster/checker/applications"
+	"muster/checker/facts"
 	"muster/checker/internal/conclude"
-	"muster/internal/base/applications"
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/verdict"
+	"muster/model/words"
 )
 
 // This file says what a run without a forbidden failure must show before Served holds.

@@ -6,12 +6,12 @@ import (
 	"slices"
 	"time"
 
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/compare"
-	"muster/checker/internal/history"
-	"muster/internal/base/facts"
-	"muster/internal/base/words"
 	"muster/model"
 	"muster/model/run"
+	"muster/model/words"
 )
 
 // conditions holds a check for each condition. It returns why the condition was not met, or "".

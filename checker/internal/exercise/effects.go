@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"slices"
 
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/conclude"
-	"muster/checker/internal/history"
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
+	"muster/model/words"
 )
 
 // noEffect describes a step of the plan that was skipped, changed nothing or fell short.
@@ -32,15 +32,15 @@ func noEffect(s run.Injection) shortfall {
 // has one, an undo may find nothing to undo.
 func idleSteps(in history.Input) (idle []run.Injection) {
 	anyOptional := false
-	for i := range in.Plan.Strikes {
+	for i := range in.Plan.Injections {
 		anyOptional = anyOptional || optional(in, i)
 	}
-	for i, s := range in.Plan.Strikes {
+	for i, s := range in.Plan.Injections {
 		switch {
 		case wronglySkipped(in, i), s.FallsShort():
 			idle = append(idle, s)
 		case optional(in, i), s.Ends() && anyOptional:
-		case s.Skipped == "" && !s.Bit, s.Skipped != "" && !excused(in.Run, s):
+		case s.Skipped == "" && !s.HadEffect, s.Skipped != "" && !excused(in.Run, s):
 			idle = append(idle, s)
 		}
 	}
@@ -50,7 +50,7 @@ func idleSteps(in history.Input) (idle []run.Injection) {
 // optional reports whether the scenario marks the step with an index as optional.
 func optional(in history.Input, step int) bool {
 	if in.Plan.IsVerified {
-		return in.Plan.Strikes[step].IsOptional
+		return in.Plan.Injections[step].IsOptional
 	}
 	plan := in.Scenario().Plan
 	return step < len(plan) && plan[step].Fault.Optional
@@ -59,8 +59,8 @@ func optional(in history.Input, step int) bool {
 // SkippedSteps returns the steps of a user's own plan that had to be injected, and were not, the operations that
 // failed, and the faults that fall short. The run is then not the one that the user asked about.
 func SkippedSteps(in history.Input) (skipped []run.Injection) {
-	for i, s := range in.Plan.Strikes {
-		failed := s.Kind.IsOperation() && s.Skipped == "" && !s.Bit && !optional(in, i)
+	for i, s := range in.Plan.Injections {
+		failed := s.Kind.IsOperation() && s.Skipped == "" && !s.HadEffect && !optional(in, i)
 		if failed || s.FallsShort() || wronglySkipped(in, i) {
 			skipped = append(skipped, s)
 		}
@@ -72,18 +72,18 @@ func SkippedSteps(in history.Input) (skipped []run.Injection) {
 // fault happens, or whether a node exits on a faulty disk. So their undo may be skipped, unless it leaves a fault in
 // force that the plan never undoes.
 func wronglySkipped(in history.Input, step int) bool {
-	s := in.Plan.Strikes[step]
+	s := in.Plan.Injections[step]
 	written := in.Scenario().IsWritten() && in.Run.Scenario != facts.SearchedScenario
 	if s.Skipped == "" || !written || optional(in, step) {
 		return false
 	}
 	precaution := false
-	for i, earlier := range in.Plan.Strikes[:step] {
+	for i, earlier := range in.Plan.Injections[:step] {
 		undoes := slices.Contains(s.Kind.Undoes(), earlier.Kind)
 		switch {
 		case undoes && earlier.Skipped == "" && earlier.Until == 0:
 			return true
-		case undoes && optional(in, i), s.Kind == run.KindRestart && earlier.Kind.Fault().Fells:
+		case undoes && optional(in, i), s.Kind == run.KindRestart && earlier.Kind.Fault().MayCauseExit:
 			precaution = true
 		}
 	}

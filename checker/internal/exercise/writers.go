@@ -3,12 +3,12 @@ package exercise
 import (
 	"slices"
 
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/conclude"
-	"muster/checker/internal/history"
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/verdict"
 	"muster/model"
+	"muster/model/words"
 )
 
 // WithStoppedWriters marks a property of persistent writes as checked only in part, if it holds although the plan's

@@ -4,10 +4,10 @@ import (
 	"slices"
 	"time"
 
-	"muster/checker/internal/history"
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/reach"
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
+	"muster/checker/verdict"
 )
 
 // Deadline is a bound that counts from an event.

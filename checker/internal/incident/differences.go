@@ -5,10 +5,10 @@ import (
 	"sort"
 	"time"
 
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/compare"
-	"muster/checker/internal/history"
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
+	"muster/checker/verdict"
 )
 
 // OfDifference returns the incident of two viewers that disagreed for longer than one of facts.BoundNames. If the model

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"muster/checker/internal/conclude"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/verdict"
+	"muster/model/words"
 )
 
 // severity orders the kinds, from 0 for the worst.

@@ -8,8 +8,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker/internal/incident"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/verdict"
+	"muster/model/words"
 )
 
 func TestAJoinedIncidentSaysOnlyWhatEachOfItsViewersDid(t *testing.T) {

@@ -7,11 +7,11 @@ import (
 	"slices"
 	"strings"
 
-	"muster/checker/internal/history"
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/facts"
+	"muster/checker/history"
+	"muster/checker/verdict"
 	"muster/model/run"
+	"muster/model/words"
 )
 
 // MarkKnown applies a run's known failures to its unexpected violations, whose incidents must have their Before.

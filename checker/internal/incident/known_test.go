@@ -8,9 +8,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"muster/checker/internal/history"
+	"muster/checker/history"
 	"muster/checker/internal/incident"
-	"muster/internal/base/verdict"
+	"muster/checker/verdict"
 	"muster/model/run"
 )
 
@@ -94,7 +94,7 @@ func TestOnlyAKnownExitExcusesAnEarlyEnd(t *testing.T) {
 
 func TestAKnownFailureCanNeedADiskAndAnEarlierFault(t *testing.T) {
 	r := run.Run{Details: []byte(`{"cluster": {"disk": "strict"}}`)}
-	plan := run.Plan{Strikes: []run.Injection{
+	plan := run.Plan{Injections: []run.Injection{
 		{Kind: run.KindIsolate, At: time.Second, Until: 31 * time.Second}, {Kind: run.KindCrash, At: 2 * time.Hour},
 	}}
 	for _, test := range []struct {

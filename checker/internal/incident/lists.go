@@ -5,12 +5,12 @@ import (
 	"slices"
 	"time"
 
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/allowed"
-	"muster/checker/internal/history"
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/verdict"
 	"muster/model"
+	"muster/model/words"
 )
 
 // Mismatch is one instance in one list that violates a property.

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
-	"muster/checker/internal/history"
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/reach"
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
+	"muster/checker/verdict"
 	"muster/model/run"
 )
 
@@ -32,7 +32,7 @@ type earlierFault struct {
 // earlierFaults returns the faults that began before an incident, in the order of time.
 func earlierFaults(in history.Input, i verdict.Incident) (all []earlierFault) {
 	leaderships := history.Leaderships(in.Events)
-	for _, s := range in.Plan.Strikes {
+	for _, s := range in.Plan.Injections {
 		if s.Skipped != "" || !s.Harms() || s.At > i.From {
 			continue
 		}

@@ -1,10 +1,10 @@
 package incident
 
 import (
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/allowed"
-	"muster/checker/internal/history"
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
+	"muster/checker/verdict"
 )
 
 // symptom names the harm of a check in phase n.

@@ -3,7 +3,7 @@ package incident
 import (
 	"time"
 
-	"muster/internal/base/verdict"
+	"muster/checker/verdict"
 )
 
 // Tracker finds the incidents in answers other than lists of instances. A key of type K identifies a series of answers,

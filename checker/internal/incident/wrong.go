@@ -5,9 +5,9 @@ import (
 	"sort"
 	"time"
 
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/allowed"
-	"muster/checker/internal/history"
-	"muster/internal/base/facts"
 	"muster/model"
 )
 

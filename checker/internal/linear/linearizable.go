@@ -8,14 +8,14 @@ import (
 	"strings"
 	"time"
 
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/conclude"
-	"muster/checker/internal/history"
 	"muster/checker/internal/incident"
-	"muster/internal/base/facts"
-	"muster/internal/base/linearizability"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/linearizability"
+	"muster/checker/verdict"
 	"muster/model"
+	"muster/model/words"
 )
 
 // serviceOrder judges whether persistent services behave as if one machine executed their operations one at a time,

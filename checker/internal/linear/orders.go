@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strings"
 
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/facts"
+	"muster/checker/verdict"
 	"muster/model"
+	"muster/model/words"
 )
 
 // maxOrdered limits the operations in an explanation. maxPerReason limits the orders listed per reason.

@@ -9,10 +9,10 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
-	"muster/checker/internal/history"
-	"muster/internal/base/facts"
-	"muster/internal/base/linearizability"
-	"muster/internal/base/verdict"
+	"muster/checker/facts"
+	"muster/checker/history"
+	"muster/checker/linearizability"
+	"muster/checker/verdict"
 	"muster/model/run"
 )
 
@@ -93,7 +93,7 @@ func faultAnnotations(in history.Input, steps []step) []porcupine.Annotation {
 		}
 	}
 	var annotations []porcupine.Annotation
-	for _, s := range in.Plan.Strikes {
+	for _, s := range in.Plan.Injections {
 		ends := s.Until
 		if ends == 0 && !s.Ends() {
 			ends = drawn.To

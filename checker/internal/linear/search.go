@@ -9,8 +9,8 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
-	"muster/internal/base/facts"
-	"muster/internal/base/linearizability"
+	"muster/checker/facts"
+	"muster/checker/linearizability"
 )
 
 // briefSteps is the budget per operation of the first, quick search.

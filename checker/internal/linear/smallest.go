@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"slices"
 
-	"muster/internal/base/facts"
-	"muster/internal/base/linearizability"
-	"muster/internal/base/minimize"
+	"muster/checker/facts"
+	"muster/checker/linearizability"
 	"muster/model"
+	"muster/model/minimize"
 )
 
 // smallest reduces non-linearizable steps to a minimal non-linearizable subset, as far as the budget allows.

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/base/linearizability"
-	"muster/internal/base/words"
+	"muster/checker/linearizability"
 	"muster/model"
+	"muster/model/words"
 )
 
 // contradiction is a list that shows an instance in a state that no order of operations allows.

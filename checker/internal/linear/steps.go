@@ -8,8 +8,8 @@ import (
 	"sort"
 	"time"
 
-	"muster/checker/internal/history"
-	"muster/internal/base/facts"
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/model"
 )
 

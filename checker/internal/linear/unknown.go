@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/base/facts"
+	"muster/checker/facts"
 	"muster/model"
 )
 

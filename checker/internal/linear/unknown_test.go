@@ -10,11 +10,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker/internal/history"
-	"muster/internal/base/facts"
-	"muster/internal/base/linearizability"
-	"muster/internal/testing/slow"
+	"muster/checker/facts"
+	"muster/checker/history"
+	"muster/checker/linearizability"
 	"muster/model"
+	"muster/model/testing/slow"
 )
 
 // tangledSteps returns a few steps with repeated values, disabled instances, updates and equal times. Half of the

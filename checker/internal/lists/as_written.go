@@ -4,12 +4,12 @@ import (
 	"context"
 	"fmt"
 
+	"muster/checker/history"
 	"muster/checker/internal/allowed"
 	"muster/checker/internal/conclude"
-	"muster/checker/internal/history"
 	"muster/checker/internal/tolerance"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/verdict"
+	"muster/model/words"
 )
 
 // AsWritten judges whether lists show the values that were written. A missing live instance and a deregistered one

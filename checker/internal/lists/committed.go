@@ -6,17 +6,17 @@ import (
 	"sort"
 	"time"
 
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/allowed"
 	"muster/checker/internal/conclude"
-	"muster/checker/internal/history"
 	"muster/checker/internal/incident"
 	"muster/checker/internal/reach"
 	"muster/checker/internal/tolerance"
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
+	"muster/model/words"
 )
 
 // A write without an answer may take effect at any time. But in a cluster with a leader, a node may show it only once
@@ -139,7 +139,7 @@ func (d dirtyReads) shownOnlyByMinority(c *allowed.Check, state string, sent tim
 // counts only cuts of all ports in both directions, and no stops: a node that is shutting down may still commit.
 func (d dirtyReads) sideOf(node int, period facts.Span) reach.NodeSet {
 	cut := func(from, to string) bool {
-		return slices.ContainsFunc(d.in.Plan.Strikes, func(s run.Injection) bool {
+		return slices.ContainsFunc(d.in.Plan.Injections, func(s run.Injection) bool {
 			total := s.Kind.Cuts() && s.Skipped == "" && !s.Refuted && !s.Partial() && s.Period == 0
 			lasts := s.Until == 0 || s.Until > period.To
 			return total && s.At < period.From && lasts && slices.Contains(s.Links[from], to)

@@ -6,16 +6,16 @@ import (
 	"fmt"
 	"slices"
 
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/allowed"
 	"muster/checker/internal/compare"
 	"muster/checker/internal/conclude"
-	"muster/checker/internal/history"
 	"muster/checker/internal/incident"
 	"muster/checker/internal/reach"
 	"muster/checker/internal/tolerance"
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/verdict"
+	"muster/model/words"
 )
 
 // Converged judges whether the nodes of each stable group list the same ephemeral instances. Views may still differ

@@ -4,10 +4,10 @@ import (
 	"slices"
 	"time"
 
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/compare"
-	"muster/checker/internal/history"
 	"muster/checker/internal/reach"
-	"muster/internal/base/facts"
 )
 
 // healthDifferences returns the periods in which nodes of a stable majority listed a persistent instance with the same

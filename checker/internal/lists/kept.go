@@ -4,13 +4,13 @@ import (
 	"context"
 	"fmt"
 
+	"muster/checker/history"
 	"muster/checker/internal/allowed"
 	"muster/checker/internal/conclude"
-	"muster/checker/internal/history"
 	"muster/checker/internal/reach"
 	"muster/checker/internal/tolerance"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/verdict"
+	"muster/model/words"
 )
 
 // Kept judges whether a node keeps the instances whose heartbeats it acknowledges, whatever its peers do:

@@ -6,11 +6,11 @@ import (
 	"strings"
 	"time"
 
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/allowed"
-	"muster/checker/internal/history"
-	"muster/internal/base/facts"
-	"muster/internal/base/words"
 	"muster/model"
+	"muster/model/words"
 )
 
 // This file describes mismatches, as the evidence of verdicts. Each text follows the name of the viewer.

@@ -4,11 +4,11 @@ import (
 	"slices"
 	"strings"
 
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/allowed"
-	"muster/checker/internal/history"
-	"muster/internal/base/facts"
-	"muster/internal/base/words"
 	"muster/model"
+	"muster/model/words"
 )
 
 // checkNamespaces compares the lists of namespaces in the majority with the writes that they can reflect. It returns

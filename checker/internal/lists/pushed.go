@@ -6,16 +6,16 @@ import (
 	"fmt"
 	"slices"
 
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/allowed"
 	"muster/checker/internal/compare"
 	"muster/checker/internal/conclude"
-	"muster/checker/internal/history"
 	"muster/checker/internal/incident"
 	"muster/checker/internal/reach"
 	"muster/checker/internal/tolerance"
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/verdict"
+	"muster/model/words"
 )
 
 // Pushed judges whether subscribers hold the right list. The right list is the one on which the nodes that serve a

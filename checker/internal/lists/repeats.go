@@ -7,14 +7,14 @@ import (
 	"slices"
 	"time"
 
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/allowed"
 	"muster/checker/internal/conclude"
-	"muster/checker/internal/history"
 	"muster/checker/internal/reach"
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/verdict"
 	"muster/model"
+	"muster/model/words"
 )
 
 // NoRepeat judges whether nodes keep pushing a list that has not changed. One repetition is allowed, because the end of

@@ -4,11 +4,11 @@ import (
 	"maps"
 	"slices"
 
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/allowed"
-	"muster/checker/internal/history"
-	"muster/internal/base/facts"
-	"muster/internal/base/words"
 	"muster/model"
+	"muster/model/words"
 )
 
 // checkSwitch compares the reads of a switch in the majority with the writes that they can reflect. The clients of a

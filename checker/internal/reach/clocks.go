@@ -1,17 +1,17 @@
 package reach
 
 import (
-	"muster/checker/internal/history"
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/facts"
+	"muster/checker/history"
+	"muster/checker/verdict"
 	"muster/model/run"
+	"muster/model/words"
 )
 
 // WrongClocks returns the periods of the chosen faults of the nodes' clocks, each with the time to recover, and a
 // description of those periods.
 func WrongClocks(in history.Input, g *Groups, chosen func(run.Kind) bool) (wrong []facts.Span, when string) {
-	for _, s := range in.Plan.Strikes {
+	for _, s := range in.Plan.Injections {
 		if s.Skipped == "" && !s.Ends() && s.Kind.Family() == run.ClockFamily && chosen(s.Kind) &&
 			facts.HitsNode(in.Run, s) {
 			wrong = append(wrong, g.Times.PeriodOf(s))

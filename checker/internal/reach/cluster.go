@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
-	"muster/checker/internal/history"
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
+	"muster/checker/facts"
+	"muster/checker/history"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -98,13 +98,13 @@ func newCluster(in history.Input, of protocol) *cluster {
 		protocol: of, ports: portsOf(in.Traits()), allowsEarlyDiskFault: in.Tolerates(verdict.EarlyDiskFault),
 		anyNodeServes: in.Traits().AnyNodeServes,
 	}
-	if len(in.Plan.Strikes) > 0 {
+	if len(in.Plan.Injections) > 0 {
 		c.noteAnswers(in.History)
 	}
 	first := in.FirstMembers()
 	names := slices.Concat(first, in.Run.Nodes())
 	spare := map[string]bool{} // by the first change of the members that names a node
-	for _, s := range slices.Backward(in.Plan.Strikes) {
+	for _, s := range slices.Backward(in.Plan.Injections) {
 		if s.Kind.Family() == run.MembershipFamily && s.Kind.Fault().Stays && s.Skipped == "" {
 			for i, name := range s.Machines {
 				names = append(names, name)

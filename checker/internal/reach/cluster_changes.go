@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"muster/checker/internal/history"
-	"muster/internal/base/facts"
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/model"
 	"muster/model/run"
 )
@@ -24,7 +24,7 @@ func (c *cluster) changes(in history.Input) []Change {
 	plan := in.Plan
 	all := c.removals(in)
 	var steps []run.Injection
-	for _, s := range plan.Strikes {
+	for _, s := range plan.Injections {
 		if s, remains := withoutApplications(in, s); remains && s.Skipped == "" {
 			steps = append(steps, s)
 		}
@@ -235,7 +235,7 @@ func (c *cluster) stopChanges(s run.Injection, later []run.Injection) []Change {
 	if s.Until > 0 && endsWithoutStep {
 		changes = append(changes, c.atEachTarget(max(s.At, s.Until), s, undo))
 	}
-	if s.Kind.Fault().Fells { // it has replaced the node's data
+	if s.Kind.Fault().MayCauseExit { // it has replaced the node's data
 		changes = append(append(changes, c.atEachTarget(s.At, s, c.markNewcomer)), c.unnoticedExits(s, later)...)
 	}
 	return changes
@@ -251,7 +251,7 @@ func (c *cluster) diskChanges(s run.Injection, later []run.Injection) []Change {
 		m.diskFaults += n
 		m.isStuckOnDisk = m.isStuckOnDisk && m.diskFaults > 0
 	})
-	if s.Kind.Fault().Fells {
+	if s.Kind.Fault().MayCauseExit {
 		changes = append(changes, c.unnoticedExits(s, later)...)
 	}
 	return changes

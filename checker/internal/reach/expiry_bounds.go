@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"time"
 
-	"muster/checker/internal/history"
-	"muster/internal/base/facts"
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/model"
 )
 

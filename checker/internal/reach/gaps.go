@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/base/facts"
+	"muster/checker/facts"
 	"muster/model"
 )
 

@@ -6,9 +6,9 @@ import (
 	"sort"
 	"time"
 
-	"muster/checker/internal/history"
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
+	"muster/checker/facts"
+	"muster/checker/history"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -84,13 +84,13 @@ func Of(in history.Input) *Groups {
 
 func newGroups(in history.Input) *Groups {
 	g := groupsFor(in, distro)
-	if slices.ContainsFunc(in.Plan.Strikes, CutsPort) {
+	if slices.ContainsFunc(in.Plan.Injections, CutsPort) {
 		g.takeMajority(groupsFor(in, raft))
 		g.takeForwarding(groupsFor(in, forwarding))
 	}
 	g.ExpiryWatches = g.findExpiryWatches(in)
 	g.Times = newTimes(in, g)
-	if slices.ContainsFunc(in.Plan.Strikes, run.Injection.Harms) {
+	if slices.ContainsFunc(in.Plan.Injections, run.Injection.Harms) {
 		g.markGaps(in.Record(true).Views)
 		g.markGaps(in.Record(false).Views)
 	}

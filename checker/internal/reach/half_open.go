@@ -3,8 +3,8 @@ package reach
 import (
 	"slices"
 
-	"muster/checker/internal/history"
-	"muster/internal/base/facts"
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/model/run"
 )
 
@@ -45,7 +45,7 @@ func (c *cluster) halfOpenChanges(s run.Injection, later []run.Injection) []Chan
 
 // halfOpenPeriods returns when half-open cuts were in force.
 func halfOpenPeriods(in history.Input) (periods []facts.Span) {
-	for _, s := range in.Plan.Strikes {
+	for _, s := range in.Plan.Injections {
 		if s.HalfOpen && s.Skipped == "" {
 			periods = append(periods, facts.InForce(s))
 		}

@@ -3,7 +3,7 @@ package reach
 import (
 	"time"
 
-	"muster/internal/base/facts"
+	"muster/checker/facts"
 )
 
 // This file says which acknowledged writes a node must show.

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"muster/checker/internal/history"
-	"muster/internal/base/facts"
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/model/run"
 )
 
@@ -67,8 +67,8 @@ func (g *Groups) findExpiryWatches(in history.Input) (watches []ExpiryWatch) {
 // findRollbacks returns, for each epoch, the nodes that start from a disk that may have lost what they had synced.
 func (g *Groups) findRollbacks(in history.Input) []NodeSet {
 	rolledBack := make([]NodeSet, len(g.Epochs))
-	for _, s := range in.Plan.Strikes {
-		losesData := s.Kind.Fault().Fells || s.Kind == run.KindLyingDisk
+	for _, s := range in.Plan.Injections {
+		losesData := s.Kind.Fault().MayCauseExit || s.Kind == run.KindLyingDisk
 		if s.Skipped != "" || !losesData {
 			continue
 		}

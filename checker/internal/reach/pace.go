@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"muster/checker/internal/history"
-	"muster/internal/base/facts"
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/model/run"
 )
 
@@ -58,7 +58,7 @@ func paceOf(in history.Input) Pace {
 		all = append(all, slowdown{Span: facts.Span{To: facts.Never / 2}, delay: in.Run.ZoneDelay, isSteady: true})
 	}
 	stalls := longestStalls(in.Delays)
-	for i, s := range in.Plan.Strikes {
+	for i, s := range in.Plan.Injections {
 		own := slowdown{Span: facts.Span{From: s.At, To: cmp.Or(s.Until, facts.Never/2)}}
 		switch {
 		case s.Skipped != "" || s.Ends():

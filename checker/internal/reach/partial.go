@@ -3,7 +3,7 @@ package reach
 import (
 	"time"
 
-	"muster/internal/base/facts"
+	"muster/checker/facts"
 )
 
 // A partial partition leaves nodes in no group. Most systems then promise little. One with the trait AnyNodeServes

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"muster/checker/internal/history"
-	"muster/internal/base/facts"
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/model/run"
 )
 
@@ -17,11 +17,11 @@ import (
 // whileSlowed returns the periods in which a condition holds for the faults in force that only slow things down.
 func whileSlowed(in history.Input, holds func(from time.Duration, inForce []run.Injection) bool) (all []facts.Span) {
 	sync := in.Bounds.Sync
-	faults := slices.DeleteFunc(slices.Clone(in.Plan.Strikes), func(s run.Injection) bool {
+	faults := slices.DeleteFunc(slices.Clone(in.Plan.Injections), func(s run.Injection) bool {
 		return s.Skipped != "" || !facts.Slows(s, sync)
 	})
 	moments := []time.Duration{0, facts.Never / 2}
-	for _, s := range in.Plan.Strikes {
+	for _, s := range in.Plan.Injections {
 		moments = append(moments, s.At, s.Until)
 	}
 	slices.Sort(moments)
@@ -128,7 +128,7 @@ func DisksBehind(in history.Input, delay time.Duration) []facts.Span {
 // LongStalls returns the periods in which the recorded stalls of goroutines can hold up one change for at least a time.
 func LongStalls(in history.Input, limit time.Duration) (all []facts.Span) {
 	stalls := longestStalls(in.Delays)
-	for i, s := range in.Plan.Strikes {
+	for i, s := range in.Plan.Injections {
 		if stalledSteps*stalls[i+1] >= limit {
 			all = append(all, facts.Span{From: s.At, To: cmp.Or(s.Until, facts.Never/2)})
 		}

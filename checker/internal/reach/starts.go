@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
-	"muster/checker/internal/history"
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
+	"muster/checker/facts"
+	"muster/checker/history"
+	"muster/checker/verdict"
 	"muster/model/run"
 )
 

@@ -5,13 +5,13 @@ import (
 	"slices"
 	"time"
 
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/conclude"
-	"muster/checker/internal/history"
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
+	"muster/model/words"
 )
 
 // Final returns the state in which the cluster stays after its last fault, once all time limits have ended.
@@ -64,11 +64,11 @@ func Survivors(in history.Input) []string {
 
 // NeverSettles explains why no length of the run would show a majority that has recovered.
 func NeverSettles(in history.Input) conclude.Doubt {
-	if slices.ContainsFunc(in.Plan.Strikes, func(s run.Injection) bool { return s.Kind.Observed() }) {
+	if slices.ContainsFunc(in.Plan.Injections, func(s run.Injection) bool { return s.Kind.Observed() }) {
 		return conclude.Doubt{} // the run has no plan to change, and what was observed may yet end
 	}
 	g := Of(in)
-	for i, s := range in.Plan.Strikes {
+	for i, s := range in.Plan.Injections {
 		stopsNodes := s.Kind.Fault().Stops && !history.HitsWorkload(in.Run, s)
 		if s.Skipped == "" && s.Kind.Lasts() && s.Until == 0 && !stopsNodes && !ExcusesNothing(s, g.Bounds) {
 			return conclude.Doubtf(verdict.CauseFaultRemains,
@@ -140,7 +140,7 @@ func Recovers(in history.Input, property verdict.Property) bool {
 // Obstacle returns the first fault that is never undone and keeps a property from being judged, or nil. For
 // Available, a fault that only slows things down is the last resort.
 func Obstacle(in history.Input, property verdict.Property) (slowing *run.Injection) {
-	for _, s := range in.Plan.Strikes {
+	for _, s := range in.Plan.Injections {
 		if s.Skipped != "" || !s.Kind.Lasts() || s.Until != 0 || s.Kind.Observed() {
 			continue
 		}

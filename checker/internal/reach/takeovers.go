@@ -3,8 +3,8 @@ package reach
 import (
 	"time"
 
-	"muster/checker/internal/history"
-	"muster/internal/base/facts"
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/model/run"
 )
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"muster/checker/internal/history"
-	"muster/internal/base/facts"
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/model"
 	"muster/model/run"
 )
@@ -46,7 +46,7 @@ func TimesOf(in history.Input) Times { return Of(in).Times }
 
 func newTimes(in history.Input, g *Groups) Times {
 	t := Times{Groups: g, End: in.End(), Nodes: in.FirstMembers()}
-	faults := slices.Clone(in.Plan.Strikes)
+	faults := slices.Clone(in.Plan.Injections)
 	for _, exit := range in.Plan.Exits {
 		faults = append(faults, run.Injection{At: exit.At, Kind: run.KindKill, Machines: []string{exit.Machine}})
 	}

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"muster/internal/base/facts"
+	"muster/checker/facts"
 	"muster/model/run"
 )
 

@@ -9,15 +9,15 @@ import (
 	"strings"
 	"time"
 
+	"muster/checker/apimodel"
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/conclude"
-	"muster/checker/internal/history"
 	"muster/checker/internal/incident"
-	"muster/internal/base/apimodel"
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
+	"muster/model/words"
 )
 
 // Answers judges the requests that scripts send, with the model of package apimodel.
@@ -144,8 +144,8 @@ func (u undisturbed) exchanges(in history.Input, sent []*model.Operation) (all [
 // keepsConnection reports whether a script keeps its connection working until its last action.
 func (u undisturbed) keepsConnection(client string) bool {
 	return !slices.ContainsFunc(u.Load.Scripted, func(s model.Scripted) bool {
-		return s.Name == client && slices.ContainsFunc(s.Deeds, func(a model.Action) bool {
-			endsScript := a.HangUp && a == s.Deeds[len(s.Deeds)-1]
+		return s.Name == client && slices.ContainsFunc(s.Actions, func(a model.Action) bool {
+			endsScript := a.HangUp && a == s.Actions[len(s.Actions)-1]
 			pauses := a.Do == model.ClientSilent && !endsScript
 			return a.Freeze > 0 || pauses
 		})
@@ -154,7 +154,7 @@ func (u undisturbed) keepsConnection(client string) bool {
 
 // firstRiskToData returns the time of the first fault that may lose persistent data. Durable judges what must survive.
 func firstRiskToData(in history.Input) time.Duration {
-	for _, s := range in.Plan.Strikes {
+	for _, s := range in.Plan.Injections {
 		family, replacesDisk := s.Kind.Family(), s.Kind == run.KindWipeDisk || s.Kind == run.KindRestoreDisk
 		risksData := replacesDisk || family == run.DiskFamily || family == run.MembershipFamily
 		if s.Skipped == "" && risksData {

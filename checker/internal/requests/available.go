@@ -6,17 +6,17 @@ import (
 	"slices"
 	"time"
 
+	"muster/checker/account"
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/conclude"
-	"muster/checker/internal/history"
 	"muster/checker/internal/incident"
 	"muster/checker/internal/reach"
 	"muster/checker/internal/tolerance"
-	"muster/internal/base/account"
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/api"
+	"muster/model/words"
 )
 
 // Available judges whether the nodes serve the requests that they have to; see Groups.MustAnswer. Without it, a

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"net/http"
 
-	"muster/checker/internal/history"
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/tolerance"
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
+	"muster/checker/verdict"
 	"muster/model"
 )
 

@@ -3,12 +3,12 @@ package requests
 import (
 	"slices"
 
-	"muster/checker/internal/history"
+	"muster/checker/account"
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/reach"
 	"muster/checker/internal/tolerance"
-	"muster/internal/base/account"
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -41,7 +41,8 @@ func DutiesOf(in history.Input) *Duties {
 			handovers: history.Handovers(in, in.Bounds.Sync/3),
 		}
 		for _, exit := range in.Plan.Exits { // unlike a node that the plan has stopped, it is meant to serve
-			isCrippled := slices.ContainsFunc(in.Plan.Strikes, func(s run.Injection) bool { return cripples(s, exit) })
+			isCrippled := slices.ContainsFunc(in.Plan.Injections,
+				func(s run.Injection) bool { return cripples(s, exit) })
 			lostData := slices.ContainsFunc(in.DataLoss.Exits, func(e history.Exit) bool { return e.Exit == exit })
 			if !isCrippled && !lostData {
 				d.exited = append(d.exited, exit.Machine)
@@ -56,7 +57,7 @@ func DutiesOf(in history.Input) *Duties {
 func cripples(s run.Injection, exit run.Exit) bool {
 	fault := s.Kind.Fault()
 	permanent := fault.Stays || fault.Stops || s.Until == 0
-	return s.Skipped == "" && fault.Fells && s.At <= exit.At && slices.Contains(s.Machines, exit.Machine) &&
+	return s.Skipped == "" && fault.MayCauseExit && s.At <= exit.At && slices.Contains(s.Machines, exit.Machine) &&
 		permanent
 }
 

@@ -3,9 +3,9 @@ package requests
 import (
 	"net/http"
 
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/allowed"
-	"muster/checker/internal/history"
-	"muster/internal/base/facts"
 	"muster/model"
 )
 

@@ -6,13 +6,13 @@ import (
 	"slices"
 	"time"
 
-	"muster/checker/internal/history"
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/tolerance"
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
+	"muster/model/words"
 )
 
 // A node that fails a call now and then never fails a series for long. It has not recovered either:
@@ -119,7 +119,7 @@ func (f *failures) noteRelapse(key relapseKey, o *model.Operation, took facts.Sp
 func (f *failures) continues(r *relapses, o *model.Operation, took facts.Span) bool {
 	period := facts.Span{From: r.since, To: took.To}
 	isInPeriod := func(t time.Duration) bool { return period.From < t && t <= period.To }
-	hasChanged := slices.ContainsFunc(f.in.Plan.Strikes, func(s run.Injection) bool {
+	hasChanged := slices.ContainsFunc(f.in.Plan.Injections, func(s run.Injection) bool {
 		return s.Skipped == "" && s.Harms() && (isInPeriod(s.At) || isInPeriod(s.Until))
 	})
 	hasRecovered := r.successes >= successesToRecover || took.From-r.lastLapse > lapseMemory

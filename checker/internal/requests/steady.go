@@ -8,15 +8,15 @@ import (
 	"slices"
 	"time"
 
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/conclude"
-	"muster/checker/internal/history"
 	"muster/checker/internal/reach"
 	"muster/checker/internal/tolerance"
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
+	"muster/model/words"
 )
 
 // Steady judges whether anything fails without a cause. A cluster recovers from a needless election or a single error
@@ -92,7 +92,7 @@ func firstStarts(in history.Input) (periods []facts.Span) {
 // delays returns the periods in which a fault changes the speed of a cluster that may still count as calm, and the time
 // to recover from that. Even short delays can add up to a timeout.
 func delays(in history.Input) (periods []facts.Span) {
-	for _, s := range in.Plan.Strikes {
+	for _, s := range in.Plan.Injections {
 		slows := slices.Contains([]run.Family{run.NetworkFamily, run.DiskFamily, run.SchedulingFamily}, s.Kind.Family())
 		changesSpeed := slows || s.Kind == run.KindSlowCPU || s.Kind == run.KindClockDrift
 		if s.Skipped == "" && !s.Ends() && changesSpeed {

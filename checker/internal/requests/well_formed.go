@@ -4,11 +4,11 @@ import (
 	"context"
 	"fmt"
 
+	"muster/checker/history"
 	"muster/checker/internal/conclude"
-	"muster/checker/internal/history"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/verdict"
 	"muster/model"
+	"muster/model/words"
 )
 
 // WellFormed judges whether every answer that reports a success has the form of the API. muster's clients count any

@@ -7,14 +7,14 @@ import (
 	"strings"
 	"time"
 
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/conclude"
-	"muster/checker/internal/history"
 	"muster/checker/internal/reach"
 	"muster/checker/internal/tolerance"
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/verdict"
 	"muster/model"
+	"muster/model/words"
 )
 
 // Only a call that succeeds shows that a node has recovered. For each kind of call at each node that must serve it in
@@ -54,7 +54,7 @@ type attempts struct {
 }
 
 func newWitnesses(in history.Input) (w witnesses) {
-	for _, s := range in.Plan.Strikes {
+	for _, s := range in.Plan.Injections {
 		if s.Skipped == "" && s.Harms() && !reach.ExcusesNothing(s, in.Bounds) {
 			w.changed = max(w.changed, s.At, s.Until)
 		}

@@ -7,13 +7,13 @@ import (
 	"maps"
 	"slices"
 
+	"muster/checker/history"
 	"muster/checker/internal/conclude"
-	"muster/checker/internal/history"
 	"muster/checker/internal/incident"
 	"muster/checker/internal/tolerance"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/verdict"
 	"muster/model/run"
+	"muster/model/words"
 )
 
 // Asserted judges the assertions that programs make with the Antithesis SDK. It cannot see one that was never reached:

@@ -4,11 +4,11 @@ import (
 	"context"
 	"fmt"
 
+	"muster/checker/history"
 	"muster/checker/internal/conclude"
-	"muster/checker/internal/history"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/verdict"
 	"muster/model/run"
+	"muster/model/words"
 )
 
 // OneLeader judges Raft's election safety from the nodes' logs. Two leaders of one term can commit different entries

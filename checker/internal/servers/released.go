@@ -7,13 +7,13 @@ import (
 	"slices"
 	"strings"
 
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/conclude"
-	"muster/checker/internal/history"
 	"muster/checker/internal/tolerance"
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/verdict"
 	"muster/model/run"
+	"muster/model/words"
 )
 
 // Released judges whether nodes release what they used for clients and during faults.
@@ -38,9 +38,9 @@ func Released(_ context.Context, in history.Input) verdict.Verdict {
 		return conclude.Undecided(result, verdict.CauseUnsupported,
 			"no node was sampled; sampling needs a simulated run that reaches its end")
 	}
-	if i := slices.IndexFunc(in.Plan.Strikes, facts.OutlastsRun); i >= 0 {
+	if i := slices.IndexFunc(in.Plan.Injections, facts.OutlastsRun); i >= 0 {
 		return conclude.Undecided(result, verdict.CauseFaultRemains, "a fault was still active at the end: %s",
-			in.Plan.Strikes[i].Text)
+			in.Plan.Injections[i].Text)
 	}
 	for _, node := range slices.Sorted(maps.Keys(drain.Exited)) {
 		result.Evidence = append(result.Evidence, verdict.Evidence{T: in.End(), Node: node, Text: drain.Exited[node]})

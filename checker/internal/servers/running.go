@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"slices"
 
+	"muster/checker/history"
 	"muster/checker/internal/conclude"
-	"muster/checker/internal/history"
 	"muster/checker/internal/incident"
 	"muster/checker/internal/tolerance"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/verdict"
 	"muster/model/run"
+	"muster/model/words"
 )
 
 // Running judges whether the servers kept running. The first unexpected exit ends the run, unless it is one of those in

@@ -8,14 +8,14 @@ import (
 	"slices"
 	"strings"
 
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/conclude"
-	"muster/checker/internal/history"
 	"muster/checker/internal/incident"
 	"muster/checker/internal/tolerance"
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/verdict"
 	"muster/model/run"
+	"muster/model/words"
 )
 
 // Unblocked judges whether goroutines of the nodes are blocked for good at the end of a run.
@@ -38,8 +38,8 @@ func Unblocked(_ context.Context, in history.Input) verdict.Verdict {
 	rules := tolerance.Unblocked.For(in, "goroutine")
 	rules.Subject = "It"
 	result = rules.AddTo(result)
-	active := slices.IndexFunc(in.Plan.Strikes, func(s run.Injection) bool {
-		stallsAtEnd := s.Kind.Family() == run.SchedulingFamily && s.Bit && s.Until >= in.End()
+	active := slices.IndexFunc(in.Plan.Injections, func(s run.Injection) bool {
+		stallsAtEnd := s.Kind.Family() == run.SchedulingFamily && s.HadEffect && s.Until >= in.End()
 		return facts.OutlastsRun(s) || stallsAtEnd
 	})
 	var deadlocked, leaked, excused, doubtful []run.Blocked
@@ -79,7 +79,7 @@ func Unblocked(_ context.Context, in history.Input) verdict.Verdict {
 	case len(doubtful) > 0:
 		result = conclude.Undecided(result, verdict.CauseFaultRemains,
 			"%s kept waiting for a lock, but a fault was still active at the end: %s",
-			goroutines(doubtful), in.Plan.Strikes[active].Text)
+			goroutines(doubtful), in.Plan.Injections[active].Text)
 	case len(excused) > 0:
 		result = conclude.Holds(result, "no goroutine of %s is deadlocked", words.ListOf(found.Machines))
 	default:

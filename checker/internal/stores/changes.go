@@ -3,7 +3,7 @@ package stores
 import (
 	"slices"
 
-	"muster/checker/internal/history"
+	"muster/checker/history"
 	"muster/model"
 	"muster/model/kv"
 )

@@ -11,13 +11,13 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/conclude"
-	"muster/checker/internal/history"
-	"muster/internal/base/facts"
-	"muster/internal/base/linearizability"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/linearizability"
+	"muster/checker/verdict"
 	"muster/model"
+	"muster/model/words"
 )
 
 // Linearizable judges whether each key of a store is a linearizable register with compare-and-swap. An operation takes

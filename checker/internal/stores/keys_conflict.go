@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/base/facts"
-	"muster/internal/base/linearizability"
-	"muster/internal/base/verdict"
+	"muster/checker/facts"
+	"muster/checker/linearizability"
+	"muster/checker/verdict"
 )
 
 // conflictOf reduces the operations on a key, which have no order because of the culprit's answer.

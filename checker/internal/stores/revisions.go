@@ -8,12 +8,12 @@ import (
 	"strings"
 	"time"
 
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/conclude"
-	"muster/checker/internal/history"
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/verdict"
 	"muster/model"
+	"muster/model/words"
 )
 
 // horizon lists the answers that showed a higher revision of the store than any before, in the order of time.

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"time"
 
-	"muster/checker/internal/history"
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/incident"
 	"muster/checker/internal/reach"
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
+	"muster/checker/verdict"
 )
 
 // silentWatch is a watch that failed to deliver an acknowledged write for too long.

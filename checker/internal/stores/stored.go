@@ -8,15 +8,15 @@ import (
 	"strings"
 	"time"
 
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/conclude"
-	"muster/checker/internal/history"
 	"muster/checker/internal/incident"
 	"muster/checker/internal/reach"
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/kv"
+	"muster/model/words"
 )
 
 // Stored judges whether acknowledged writes survive: every message of a stream, and the last write of every key. It

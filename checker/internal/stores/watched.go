@@ -9,14 +9,14 @@ import (
 	"strings"
 	"time"
 
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/conclude"
-	"muster/checker/internal/history"
 	"muster/checker/internal/incident"
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/kv"
+	"muster/model/words"
 )
 
 // Watched judges watches by the nine rules of etcd's robustness tests. These examples violate them for a watch from

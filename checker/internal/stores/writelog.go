@@ -7,9 +7,9 @@ import (
 	"sort"
 	"time"
 
-	"muster/checker/internal/history"
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
+	"muster/checker/facts"
+	"muster/checker/history"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/kv"
 )

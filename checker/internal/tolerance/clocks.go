@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
-	"muster/checker/internal/history"
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/reach"
-	"muster/internal/base/facts"
 	"muster/model/run"
 )
 
@@ -24,7 +24,7 @@ const maxAgeDifference = 2 * time.Second
 func driftedTimers(in history.Input) []rule[Disagreement] {
 	m := reach.Of(in)
 	var drifts []run.Injection
-	for _, s := range in.Plan.Strikes {
+	for _, s := range in.Plan.Injections {
 		if s.Kind == run.KindClockDrift && s.Skipped == "" && facts.HitsNode(in.Run, s) {
 			drifts = append(drifts, s)
 		}

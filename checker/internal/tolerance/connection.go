@@ -4,10 +4,10 @@ import (
 	"slices"
 	"time"
 
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/allowed"
-	"muster/checker/internal/history"
 	"muster/checker/internal/reach"
-	"muster/internal/base/facts"
 	"muster/model"
 )
 

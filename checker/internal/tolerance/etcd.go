@@ -6,12 +6,12 @@ import (
 	"slices"
 	"strings"
 
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/allowed"
-	"muster/checker/internal/history"
 	"muster/checker/internal/reach"
-	"muster/internal/base/facts"
-	"muster/internal/base/words"
 	"muster/model/run"
+	"muster/model/words"
 )
 
 // pausedLeader returns the rule of PausedLeader, or none if no node that may have led resumes from a pause. It covers
@@ -22,7 +22,7 @@ import (
 //	n2             | elected   heartbeat   heartbeat  |            the instance is gone
 func pausedLeader(in history.Input) []Widening {
 	m := reach.Of(in)
-	pauses := slices.DeleteFunc(slices.Clone(in.Plan.Strikes), func(s run.Injection) bool {
+	pauses := slices.DeleteFunc(slices.Clone(in.Plan.Injections), func(s run.Injection) bool {
 		return s.Kind != run.KindPause || s.Skipped != "" || s.Until == 0 || !facts.HitsNode(in.Run, s) ||
 			pausesFollowers(in, s)
 	})

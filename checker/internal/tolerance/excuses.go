@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"muster/checker/internal/history"
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
-	"muster/internal/base/words"
+	"muster/checker/facts"
+	"muster/checker/history"
+	"muster/checker/verdict"
+	"muster/model/words"
 )
 
 // Excuses applies the rules of a checker whose tolerances the run has, and counts what they excuse.

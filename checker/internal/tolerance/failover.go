@@ -3,10 +3,10 @@ package tolerance
 import (
 	"slices"
 
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/allowed"
-	"muster/checker/internal/history"
 	"muster/checker/internal/reach"
-	"muster/internal/base/facts"
 	"muster/model"
 	"muster/model/run"
 )
@@ -106,8 +106,8 @@ func mayRestore(in history.Input, c *allowed.Check, entry *facts.Action) bool {
 			spreading.To = g.Latest(w.Returned, c.Instance.MinRemovalAge+c.Instance.Promises.ExpirySlack)
 		}
 		since := facts.Span{From: w.Invoked, To: c.List.Answered}
-		forgot := slices.ContainsFunc(in.Plan.Strikes, func(s run.Injection) bool {
-			losesWrites := facts.CutsPower(s.Kind) || s.Kind.Fault().Fells
+		forgot := slices.ContainsFunc(in.Plan.Injections, func(s run.Injection) bool {
+			losesWrites := facts.CutsPower(s.Kind) || s.Kind.Fault().MayCauseExit
 			return losesWrites && slices.Contains(s.Machines, entry.Node) && since.Overlaps(g.Times.PeriodOf(s))
 		})
 		missed := forgot || !isInTouch(g, entry.Node, spreading)

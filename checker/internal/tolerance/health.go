@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"slices"
 
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/allowed"
-	"muster/checker/internal/history"
 	"muster/checker/internal/reach"
-	"muster/internal/base/facts"
 )
 
 // protectThreshold lets a list show all instances as healthy when none is.

@@ -5,10 +5,10 @@ import (
 	"slices"
 	"time"
 
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/allowed"
-	"muster/checker/internal/history"
 	"muster/checker/internal/reach"
-	"muster/internal/base/facts"
 	"muster/model"
 	"muster/model/run"
 )
@@ -23,7 +23,7 @@ import (
 func forwardedHeartbeat(in history.Input) []Widening {
 	m := reach.Of(in)
 	var cuts []facts.Span
-	for _, s := range in.Plan.Strikes {
+	for _, s := range in.Plan.Injections {
 		if reach.CutsPort(s) && s.Port == run.MembersPort && !s.UDP {
 			cuts = append(cuts, m.Times.PeriodOf(s))
 		}

@@ -6,12 +6,12 @@ import (
 	"slices"
 	"time"
 
-	"muster/checker/internal/history"
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/reach"
-	"muster/internal/base/facts"
-	"muster/internal/base/words"
 	"muster/model"
 	"muster/model/run"
+	"muster/model/words"
 )
 
 // failedDiskCall is the rule of FailedDiskCall.
@@ -49,20 +49,20 @@ func (d natsDetails) reportsDiskError(file string) bool {
 
 // hadFault reports whether a machine has had a fault of one of some kinds by a time.
 func hadFault(plan run.Plan, machine string, at time.Duration, kinds ...run.Kind) bool {
-	return slices.ContainsFunc(plan.Strikes, func(s run.Injection) bool {
+	return slices.ContainsFunc(plan.Injections, func(s run.Injection) bool {
 		return slices.Contains(kinds, s.Kind) && s.Skipped == "" && s.At <= at && slices.Contains(s.Machines, machine)
 	})
 }
 
 // diskFails reports whether a fault that makes disk calls fail is in force on a machine at a time.
 func diskFails(plan run.Plan, machine string, at time.Duration) (fails bool) {
-	for _, s := range plan.Strikes {
+	for _, s := range plan.Injections {
 		if s.Skipped != "" || s.At > at || !slices.Contains(s.Machines, machine) {
 			continue
 		}
 		inForce := s.Until == 0 || at <= s.Until
 		switch fault := s.Kind.Fault(); {
-		case fault.Fells && !fault.Stays && inForce:
+		case fault.MayCauseExit && !fault.Stays && inForce:
 			fails = true
 		case s.Kind == run.KindDiskRepair && s.At < at: // the fault may continue on other machines
 			fails = false
@@ -81,7 +81,7 @@ const routeTimeout = 90 * time.Second
 func staleRoute(in history.Input) []rule[*model.Operation] {
 	t := reach.TimesOf(in)
 	var stale []facts.Span
-	for _, s := range in.Plan.Strikes {
+	for _, s := range in.Plan.Injections {
 		cutsTCP := s.Kind.Cuts() && !s.UDP
 		silent := cutsTCP || s.Kind == run.KindCloggedLink || s.Kind == run.KindPause || facts.CutsPower(s.Kind)
 		hitsRoute := facts.HitsNode(in.Run, s) && !reach.SparesPeers(in, s)

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"time"
 
-	"muster/checker/internal/history"
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/reach"
-	"muster/internal/base/facts"
 	"muster/model/run"
 )
 

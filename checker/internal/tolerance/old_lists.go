@@ -5,10 +5,10 @@ import (
 	"sort"
 	"time"
 
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/allowed"
-	"muster/checker/internal/history"
 	"muster/checker/internal/reach"
-	"muster/internal/base/facts"
 )
 
 // This file says what a list may show while it may be out of date: a state that existed after its viewer was last up

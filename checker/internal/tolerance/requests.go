@@ -3,9 +3,9 @@ package tolerance
 import (
 	"slices"
 
-	"muster/checker/internal/history"
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/reach"
-	"muster/internal/base/facts"
 	"muster/model"
 )
 

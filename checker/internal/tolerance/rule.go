@@ -3,9 +3,9 @@ package tolerance
 import (
 	"slices"
 
+	"muster/checker/facts"
 	"muster/checker/internal/allowed"
 	"muster/checker/internal/compare"
-	"muster/internal/base/facts"
 )
 
 // rule says which mismatches of type M a tolerance explains.

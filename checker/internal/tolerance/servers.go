@@ -4,11 +4,11 @@ import (
 	"fmt"
 	"slices"
 
-	"muster/checker/internal/history"
-	"muster/internal/base/facts"
-	"muster/internal/base/words"
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/model"
 	"muster/model/run"
+	"muster/model/words"
 )
 
 // exitOnDiskFault lets a node exit while its disk is faulty. If its data are intact, a runtime error shows a bug in its
@@ -71,14 +71,14 @@ func missedRestart(in history.Input) []rule[*model.Operation] {
 	var missed []run.Exit
 	for _, exit := range in.DataLoss.AfterRepair {
 		repaired := facts.Never
-		for _, s := range in.Plan.Strikes {
+		for _, s := range in.Plan.Injections {
 			if s.Skipped == "" && s.Kind == run.KindDiskRepair && s.At <= exit.At &&
 				slices.Contains(s.Machines, exit.Machine) {
 				repaired = s.At
 			}
 		}
 		early := func(s run.Injection) bool { return s.Kind == run.KindRestart && repaired <= s.At && s.At <= exit.At }
-		if slices.Contains(in.Plan.Exits, exit.Exit) && slices.ContainsFunc(in.Plan.Strikes, early) {
+		if slices.Contains(in.Plan.Exits, exit.Exit) && slices.ContainsFunc(in.Plan.Injections, early) {
 			missed = append(missed, exit.Exit)
 		}
 	}

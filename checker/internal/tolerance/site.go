@@ -3,10 +3,10 @@ package tolerance
 import (
 	"slices"
 
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/allowed"
-	"muster/checker/internal/history"
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )

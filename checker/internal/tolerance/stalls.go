@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"muster/checker/internal/history"
+	"muster/checker/history"
 	"muster/checker/internal/reach"
 	"muster/model/run"
 )
@@ -24,7 +24,7 @@ func stalledWork(in history.Input) []rule[run.Assertion] {
 			return false
 		}
 		since := a.T - time.Duration(details.WaitedMillis)*time.Millisecond
-		return slices.ContainsFunc(in.Plan.Strikes, func(s run.Injection) bool {
+		return slices.ContainsFunc(in.Plan.Injections, func(s run.Injection) bool {
 			feltSince := s.Until == 0 || s.Until+s.Delay >= since
 			return s.Skipped == "" && stallsWork(s, in.Bounds) && slices.Contains(s.Machines, a.Machine) &&
 				s.At <= a.T && feltSince
@@ -40,5 +40,5 @@ func stallsWork(s run.Injection, bounds history.Bounds) bool {
 	stallsGoroutines := s.Kind.Family() == run.SchedulingFamily && s.Delay > briefDelay
 	stallsDisk := s.Kind.Family() == run.DiskFamily && !reach.ExcusesNothing(s, bounds)
 	stalls := stallsGoroutines || s.Kind == run.KindSlowCPU || stallsDisk
-	return s.Bit && !s.Ends() && stalls
+	return s.HadEffect && !s.Ends() && stalls
 }

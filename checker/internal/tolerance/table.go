@@ -1,8 +1,8 @@
 package tolerance
 
 import (
-	"muster/internal/base/facts"
-	"muster/internal/base/verdict"
+	"muster/checker/facts"
+	"muster/checker/verdict"
 )
 
 // definition defines a tolerance.

@@ -8,8 +8,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/base/markdown"
-	"muster/internal/base/verdict"
+	"muster/checker/verdict"
+	"muster/model/markdown"
 )
 
 //go:generate go test . -run TestThePageHasTheTable -update

@@ -16,7 +16,6 @@ import (
 
 	"muster/model"
 	"muster/nodes/client"
-	"muster/nodes/client/cache"
 	"muster/nodes/client/login"
 )
 
@@ -29,7 +28,7 @@ type Options struct {
 	// Timeout limits one request to one node.
 	Timeout time.Duration
 	// Cache is the folder of the failover cache. Empty means no cache.
-	Cache cache.Folder
+	Cache client.CacheFolder
 	// Log receives background errors. It may be nil.
 	Log *slog.Logger
 	// Dial opens connections. The default is plain TCP.

@@ -19,8 +19,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/model"
+	"muster/nodes/client"
 	"muster/nodes/client/beating"
-	"muster/nodes/client/cache"
 	"muster/nodes/client/clienttest"
 )
 
@@ -145,7 +145,7 @@ func TestPollsAndBacksOff(t *testing.T) {
 		network, node := clienttest.New(t), newFake()
 		network.Serve(one, node)
 		node.hosts = someHosts
-		folder := cache.Folder(filepath.Join(t.TempDir(), "cache"))
+		folder := client.CacheFolder(filepath.Join(t.TempDir(), "cache"))
 		c := newClient(t, network, func(o *beating.Options) { o.Cache = folder })
 		var sizes []int
 		require.Equal(t, model.OK, c.Subscribe(t.Context(), orders, "",

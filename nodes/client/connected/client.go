@@ -14,7 +14,6 @@ import (
 
 	"muster/model"
 	"muster/nodes/client"
-	"muster/nodes/client/cache"
 	"muster/nodes/client/login"
 	"muster/nodes/rpc"
 )
@@ -60,7 +59,7 @@ type Options struct {
 	// Session authenticates the client. It may be nil.
 	Session *login.Session
 	// Cache is the folder of the failover cache. Empty means no cache.
-	Cache cache.Folder
+	Cache client.CacheFolder
 	// QuerySubscribed makes the client query each subscribed service periodically, which repairs a list whose push was
 	// lost (Java: namingAsyncQuerySubscribeService). The first query comes after a second. The pause is then six times
 	// the list's cacheMillis, at most a minute, and a query is skipped if a push has arrived during it. After a failure

@@ -14,7 +14,6 @@ import (
 	"muster/model"
 	"muster/nodes/auth"
 	"muster/nodes/client"
-	"muster/nodes/client/cache"
 	"muster/nodes/client/clienttest"
 	"muster/nodes/client/connected"
 	"muster/nodes/grpcapi"
@@ -337,7 +336,7 @@ func TestSuspendedClientIsEvicted(t *testing.T) {
 func TestFindsInTheCache(t *testing.T) {
 	bubble(t, func(t *testing.T) {
 		cluster := newCluster(t, one)
-		folder := cache.Folder(t.TempDir())
+		folder := client.CacheFolder(t.TempDir())
 		c := cluster.client(func(o *connected.Options) { o.Cache = folder })
 		require.NoError(t, c.Register(t.Context(), orders, first).Err)
 		time.Sleep(time.Second)

@@ -13,9 +13,9 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/peer"
 
-	"muster/internal/sdkclient"
 	"muster/nodes/jsonscan"
 	"muster/nodes/rpc"
+	"muster/nodes/sdkclient"
 )
 
 // Reasons for which a connection ends.

@@ -13,7 +13,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/native"
 	"muster/nodes/golden/replay"
 	"muster/nodes/loopback"
 )
@@ -28,9 +27,9 @@ func StartCluster(t *testing.T, arguments ...string) []string {
 	output, err := exec.Command("go", "build", "-o", binary, "muster/cmd/registry").CombinedOutput()
 	require.NoError(t, err, "%s", output)
 	nodes := freeAddresses(t)
-	var servers []*native.Server
+	var servers []*loopback.Server
 	for _, address := range nodes {
-		server, err := native.StartNode(binary, t.TempDir(), address, nodes, arguments...)
+		server, err := loopback.StartNode(binary, t.TempDir(), address, nodes, arguments...)
 		require.NoError(t, err)
 		servers = append(servers, server)
 		t.Cleanup(func() {
@@ -39,7 +38,7 @@ func StartCluster(t *testing.T, arguments ...string) []string {
 		})
 	}
 	hasLeader := func(ctx context.Context) error { return createServices(ctx, nodes) }
-	require.NoError(t, native.Await(t.Context(), patience, 100*time.Millisecond, hasLeader, servers...))
+	require.NoError(t, loopback.Await(t.Context(), patience, 100*time.Millisecond, hasLeader, servers...))
 	return nodes
 }
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"muster/internal/base/apistep"
+	"muster/model/api"
 	"muster/nodes/golden"
 )
 
@@ -37,10 +37,10 @@ func allMinor(found []golden.Difference) bool {
 // json compares JSON with the recording. Differences outside acted are minor.
 func (c comparing) json(want, got []byte, acted fields) []golden.Difference {
 	var wanted, found any
-	if err := apistep.Decode(want, &wanted); err != nil {
+	if err := api.DecodeSteps(want, &wanted); err != nil {
 		return failed(err)
 	}
-	if err := apistep.Decode(got, &found); err != nil {
+	if err := api.DecodeSteps(got, &found); err != nil {
 		return differ("JSON recorded, got %.200q", got)
 	}
 	both := comparison{comparing: c, acted: acted}

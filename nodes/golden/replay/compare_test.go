@@ -8,7 +8,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/protobuf/proto"
 
-	"muster/internal/base/apistep"
+	"muster/model/api"
 	"muster/nodes/golden"
 )
 
@@ -95,7 +95,7 @@ func TestCompareHTTP(t *testing.T) {
 		{"what a tool may read", "/nacos/v1/ns/operator/switches", answer{Status: 200, JSON: []byte(`{"x":1}`)}, 200,
 			`{"x":2}`, golden.Different},
 	} {
-		s := step{Step: apistep.Step{Request: &apistep.Request{Path: test.path}}, Response: test.want}
+		s := step{Step: api.Step{Request: &api.Request{Path: test.path}}, Response: test.want}
 		found := s.compareHTTP(&http.Response{StatusCode: test.status}, []byte(test.body))
 		switch test.outcome {
 		case golden.Strict:

@@ -20,9 +20,9 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/anypb"
 
-	"muster/internal/sdkclient"
 	"muster/nodes/golden"
 	"muster/nodes/rpc"
+	"muster/nodes/sdkclient"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"strings"
 
-	"muster/internal/base/apistep"
+	"muster/model/api"
 	"muster/nodes/golden"
 )
 
@@ -44,7 +44,7 @@ func (p *attempt) fetch(s step) (*http.Response, []byte, error) {
 	return response, body, err
 }
 
-func httpRequest(r *apistep.Request, node string) (*http.Request, error) {
+func httpRequest(r *api.Request, node string) (*http.Request, error) {
 	var body io.Reader
 	kind := ""
 	if r.Form != nil {

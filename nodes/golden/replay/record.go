@@ -11,7 +11,7 @@ import (
 
 	"google.golang.org/grpc/status"
 
-	"muster/internal/base/apistep"
+	"muster/model/api"
 	"muster/nodes/rpc"
 )
 
@@ -45,7 +45,7 @@ func (p *Player) Record(steps []json.RawMessage) ([]json.RawMessage, error) {
 // record runs one step and returns its recorded form.
 func (p *attempt) record(s step, raw json.RawMessage) ([]json.RawMessage, error) {
 	var written map[string]any
-	if err := apistep.Decode(raw, &written); err != nil {
+	if err := api.DecodeSteps(raw, &written); err != nil {
 		return nil, err
 	}
 	if s.Connection != "" && s.Open == nil && p.connections[s.Connection] == nil {
@@ -151,7 +151,7 @@ func (p *attempt) gather(s step) ([]json.RawMessage, error) {
 func (p *attempt) value(body []byte, into, step map[string]any) bool {
 	var value any
 	text := bytes.TrimSpace([]byte(p.withPlaceholders(string(body))))
-	if len(text) == 0 || text[0] != '{' && text[0] != '[' || apistep.Decode(text, &value) != nil {
+	if len(text) == 0 || text[0] != '{' && text[0] != '[' || api.DecodeSteps(text, &value) != nil {
 		return false
 	}
 	into["json"] = value

@@ -7,12 +7,12 @@ import (
 	"math/rand/v2"
 	"strings"
 
-	"muster/internal/base/apistep"
+	"muster/model/api"
 )
 
 // step adds to a client's step what only recordings have, above all the expected answer.
 type step struct {
-	apistep.Step
+	api.Step
 	// Datagrams is set for a step on a UDP socket, which uses no other fields but UDP and comparing.
 	Datagrams *datagrams `json:"-"`
 	// These fields are for a gRPC connection. Close may also be "half" or "abort".
@@ -39,7 +39,7 @@ type comparing struct {
 const usualSetup = `{"clientVersion":"Nacos-Java-Client:v2.5.1","tenant":"","labels":{"source":"sdk",` +
 	`"module":"naming"},"abilityTable":{}}`
 
-type message = apistep.Message
+type message = api.Message
 
 type ending struct {
 	Code string `json:"code"`
@@ -80,7 +80,7 @@ func (n names) read(raw json.RawMessage) (step, error) {
 		comparing
 	}
 	err := json.Unmarshal([]byte(text), &kind)
-	s := step{Step: apistep.Step{UDP: kind.UDP}, comparing: kind.comparing}
+	s := step{Step: api.Step{UDP: kind.UDP}, comparing: kind.comparing}
 	var into any = &s
 	if s.UDP != "" {
 		s.Datagrams = new(datagrams)

@@ -13,7 +13,7 @@ import (
 
 	"muster/model"
 	"muster/registries"
-	"muster/registries/internal/librarytest"
+	"muster/registries/registrytest"
 )
 
 // firstRequest returns the first request that a call of a new client sends.
@@ -52,7 +52,7 @@ func TestEveryChangedOptionOfAWatchIsDeclared(t *testing.T) {
 		request := firstRequest(t, load, func(ctx context.Context, c registries.Client) {
 			_ = c.Watch(ctx, 0, model.Service{Name: "orders"}, func([]model.Instance) {})
 		})
-		declared := librarytest.Declared(Registry{}, load)
+		declared := registrytest.Declared(Registry{}, load)
 		query := request.URL.Query()
 		wait, err := time.ParseDuration(query.Get("wait"))
 		require.NoError(t, err)

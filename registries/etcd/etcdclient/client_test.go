@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"muster/internal/testing/slow"
+	"muster/model/testing/slow"
 	"muster/registries/etcd/etcdclient"
 	"muster/registries/registrytest"
 )

@@ -11,7 +11,7 @@ import (
 
 	"muster/model"
 	"muster/registries"
-	"muster/registries/internal/librarytest"
+	"muster/registries/registrytest"
 )
 
 func TestEveryChangedOptionIsDeclared(t *testing.T) {
@@ -25,8 +25,8 @@ func TestEveryChangedOptionIsDeclared(t *testing.T) {
 		options := registries.Options{Nodes: []string{"a:1", "b:1"}, Timeout: load.Timeout, Etcd: load.Etcd}
 		config := (&client{options: options, login: &login{}}).config(0)
 		config.Logger = nil // it decides nothing
-		declared := librarytest.Declared(Registry{}, load)
-		for _, field := range librarytest.ChangedFields(clientv3.Config{}, config) {
+		declared := registrytest.Declared(Registry{}, load)
+		for _, field := range registrytest.ChangedFields(clientv3.Config{}, config) {
 			option := declared[declaredAs[field]]
 			assert.NotEqual(t, option.Default, option.Value, "%s is changed, but not declared", field)
 		}

@@ -10,8 +10,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/slow"
 	"muster/model"
+	"muster/model/testing/slow"
 	"muster/registries"
 	"muster/registries/eureka/eurekaclient"
 	"muster/registries/registrytest"

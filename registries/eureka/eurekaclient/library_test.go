@@ -7,10 +7,10 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"muster/model"
-	"muster/registries/internal/librarytest"
+	"muster/registries/registrytest"
 )
 
 func TestThePollingIntervalIsDeclared(t *testing.T) {
-	declared := librarytest.Declared(Registry{}, model.Load{})
+	declared := registrytest.Declared(Registry{}, model.Load{})
 	assert.Equal(t, fmt.Sprint(fetchEvery.Seconds()), declared["registry-fetch-interval-seconds"].Value)
 }

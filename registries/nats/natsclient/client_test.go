@@ -8,8 +8,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/slow"
 	"muster/model"
+	"muster/model/testing/slow"
 	"muster/registries"
 	"muster/registries/nats/natsclient"
 	"muster/registries/registrytest"

@@ -14,8 +14,8 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/slow"
 	"muster/model"
+	"muster/model/testing/slow"
 	"muster/registries"
 	"muster/registries/nats"
 	"muster/registries/nats/natsclient"

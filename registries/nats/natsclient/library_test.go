@@ -12,7 +12,7 @@ import (
 
 	"muster/model"
 	"muster/registries"
-	"muster/registries/internal/librarytest"
+	"muster/registries/registrytest"
 )
 
 func TestEveryChangedOptionIsDeclared(t *testing.T) {
@@ -23,8 +23,8 @@ func TestEveryChangedOptionIsDeclared(t *testing.T) {
 		require.NoError(t, option(&used))
 	}
 	used.SubChanLen = defaults.SubChanLen // it only saves memory
-	declared := librarytest.Declared(Registry{}, load)
-	changed := librarytest.ChangedFields(defaults, used)
+	declared := registrytest.Declared(Registry{}, load)
+	changed := registrytest.ChangedFields(defaults, used)
 	require.NotEmpty(t, changed)
 	for _, field := range changed {
 		assert.Equal(t, fmt.Sprint(reflect.ValueOf(used).FieldByName(field)), declared[field].Value, field)

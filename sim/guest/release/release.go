@@ -17,7 +17,7 @@ import (
 
 	"golang.org/x/mod/module"
 
-	"muster/internal/host/gocommand"
+	"muster/model/gocommand"
 	"muster/sim/guest"
 )
 

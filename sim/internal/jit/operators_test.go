@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/tetratelabs/wazero"
 
-	"muster/internal/testing/slow"
+	"muster/model/testing/slow"
 	"muster/sim/internal/wasm"
 )
 

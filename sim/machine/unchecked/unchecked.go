@@ -14,7 +14,7 @@ import (
 	"github.com/google/renameio/v2"
 	"golang.org/x/mod/modfile"
 
-	"muster/internal/host/gocommand"
+	"muster/model/gocommand"
 	"muster/sim/graft"
 )
 

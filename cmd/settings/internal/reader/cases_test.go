@@ -15,8 +15,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/salt"
-	"muster/internal/testing/slow"
+	"muster/model/seeded"
+	"muster/model/testing/slow"
 	"muster/registries"
 )
 
@@ -103,7 +103,7 @@ func withProductionFiles(t testing.TB) []sample {
 
 // A slip of the hand may join or cut any lines, and a secret may look like a name. No piece of one may be revealed.
 func TestDamagedFilesKeepTheirSecrets(t *testing.T) {
-	random := rand.New(rand.NewPCG(salt.Mix(1), 0))
+	random := rand.New(rand.NewPCG(seeded.Salted(1), 0))
 	const piece = "qzq" // each part of a secret has it, and no message does
 	shapes := []string{
 		"qzqa", "qzqaQzqb==", "qzq.qzq.qzq", "QZQ_QZQ=1", "qzq-qzq=true", "qzq7", "qzq\nqzq=qzq", "qzq qzq",
@@ -128,7 +128,7 @@ func TestDamagedFilesKeepTheirSecrets(t *testing.T) {
 
 // Whatever surrounds a timing setting, the result must name it, unless the file is refused.
 func TestNoTimingSettingIsDroppedInSilence(t *testing.T) {
-	random := rand.New(rand.NewPCG(salt.Mix(2), 0))
+	random := rand.New(rand.NewPCG(seeded.Salted(2), 0))
 	spellings := []string{"ETCD_CORRUPT_CHECK_TIME=9s", "--corrupt-check-time=9s", "-corrupt-check-time 9s"}
 	places := regexp.MustCompile(`(?m)(--name |^ETCD_|^export |^Environment=|exec etcd )`)
 	for _, s := range samples(t) {

@@ -16,9 +16,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/salt"
-	"muster/internal/testing/slow"
+	"muster/model/seeded"
 	"muster/model/spelling"
+	"muster/model/testing/slow"
 	"muster/registries"
 	"muster/registries/fetch"
 )
@@ -144,7 +144,7 @@ func TestReaderAgreesWithEtcdsLoaders(t *testing.T) {
 	}
 	names := strings.Fields(`election-timeout heartbeat-interval pre-vote snapshot-count grpc-keepalive-interval
 		raft-read-timeout auto-compaction-retention experimental-snapshot-catchup-entries`)
-	d := dice{rand.New(rand.NewPCG(salt.Mix(3), 0))}
+	d := dice{rand.New(rand.NewPCG(seeded.Salted(3), 0))}
 	valueOf := func(name string, inFile bool) string {
 		switch {
 		case name == "pre-vote":
@@ -290,7 +290,7 @@ func TestReaderAgreesWithSpringsLoader(t *testing.T) {
 			eureka.server.enable-self-preservation eureka.server.registry-sync-retries`},
 	} {
 		t.Run(c.registry, func(t *testing.T) {
-			d, names := dice{rand.New(rand.NewPCG(salt.Mix(4), 0))}, strings.Fields(c.names)
+			d, names := dice{rand.New(rand.NewPCG(seeded.Salted(4), 0))}, strings.Fields(c.names)
 			var starts []start
 			var all []sample
 			for len(starts) < 300 {

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/text/encoding/unicode"
 
-	"muster/internal/system/source/settingsfile"
+	"muster/internal/runner/system/source/settingsfile"
 	"muster/registries"
 	"muster/registries/known"
 )

@@ -17,7 +17,7 @@ import (
 
 	"muster/cmd/settings/internal/deployment"
 	"muster/cmd/settings/internal/value"
-	"muster/internal/system/source/settingsfile"
+	"muster/internal/runner/system/source/settingsfile"
 	"muster/model/text"
 	"muster/registries"
 	"muster/registries/known"

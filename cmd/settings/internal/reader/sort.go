@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"muster/cmd/settings/internal/deployment"
-	"muster/internal/system/source/settingsfile"
+	"muster/internal/runner/system/source/settingsfile"
 	"muster/model/spelling"
 	"muster/registries"
 )

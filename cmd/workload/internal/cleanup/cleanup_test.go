@@ -17,7 +17,6 @@ import (
 	"muster/cmd/workload/internal/clients"
 	"muster/cmd/workload/internal/protocol"
 	"muster/cmd/workload/internal/worker"
-	"muster/internal/testing/fakenacos"
 	"muster/model"
 	"muster/nodes/client/clienttest"
 )
@@ -25,7 +24,7 @@ import (
 // stage is three nodes in memory.
 type stage struct {
 	*clienttest.Network
-	registry *fakenacos.Registry
+	registry *clienttest.Registry
 }
 
 func nodeAddress(number int) string { return fmt.Sprintf("10.0.0.%d:8848", number+1) }
@@ -34,7 +33,7 @@ var noLog = slog.New(slog.DiscardHandler)
 
 // leftovers returns a stage on which a run has left something, and the job that is to clean it up.
 func leftovers(t *testing.T) (stage, cleanup.Job) {
-	s := stage{clienttest.New(t), fakenacos.New()}
+	s := stage{clienttest.New(t), clienttest.NewRegistry()}
 	cluster := protocol.Cluster{Dial: s.Dial}
 	for number := range 3 {
 		s.Serve(nodeAddress(number), s.registry.Node(number))
@@ -57,11 +56,11 @@ func TestClean(t *testing.T) {
 		s, job := leftovers(t)
 		s.Stop(nodeAddress(0))
 		failures := 5
-		s.registry.Disturb(func(_ int, r *http.Request) fakenacos.Disturbance {
+		s.registry.Disturb(func(_ int, r *http.Request) clienttest.Disturbance {
 			if failures--; failures >= 0 {
-				return fakenacos.NotDone
+				return clienttest.NotDone
 			}
-			return fakenacos.Nothing
+			return clienttest.Nothing
 		})
 		var log bytes.Buffer
 		job.Log = slog.New(slog.NewJSONHandler(&log, nil))
@@ -74,11 +73,11 @@ func TestClean(t *testing.T) {
 func TestCleanSaysWhatIsLeft(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, job := leftovers(t)
-		s.registry.Disturb(func(_ int, r *http.Request) fakenacos.Disturbance {
+		s.registry.Disturb(func(_ int, r *http.Request) clienttest.Disturbance {
 			if r.Method == http.MethodDelete {
-				return fakenacos.Refused
+				return clienttest.Refused
 			}
-			return fakenacos.Nothing
+			return clienttest.Nothing
 		})
 		err := job.Run(t.Context(), "a-run-of-its-own")
 		require.ErrorContains(t, err, "4 services are left in a-run-of-its-own")

@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/cmd/workload/internal/cleanup"
-	"muster/internal/testing/fakenacos"
+	"muster/nodes/client/clienttest"
 )
 
 func TestCleanNamesTheWritesThatItCannotRevert(t *testing.T) {
@@ -20,11 +20,11 @@ func TestCleanNamesTheWritesThatItCannotRevert(t *testing.T) {
 			{"call": "register", "service": "mine/DEFAULT_GROUP/s", "instance": {"ip": "10.3.0.1", "port": 1}}
 			{"call": "register", "service": "mine/DEFAULT_GROUP/s", "instance": {"ip": "10.3.0.2", "port": 1}}`))
 		require.NoError(t, err)
-		s.registry.Disturb(func(_ int, r *http.Request) fakenacos.Disturbance {
+		s.registry.Disturb(func(_ int, r *http.Request) clienttest.Disturbance {
 			if r.FormValue("ip") == "10.3.0.1" {
-				return fakenacos.Refused
+				return clienttest.Refused
 			}
-			return fakenacos.Nothing
+			return clienttest.Nothing
 		})
 		err = job.Run(t.Context(), "mine")
 		require.ErrorContains(t, err, "could not remove 10.3.0.1:1 of mine/DEFAULT_GROUP/s: ")
@@ -44,11 +44,11 @@ func TestCleanRevertsNothingOutsideItsNamespaces(t *testing.T) {
 			{"call": "register", "service": "theirs/DEFAULT_GROUP/s", "instance": {"ip": "10.3.0.4", "port": 1}}`))
 		require.NoError(t, err)
 		removed := map[string]bool{}
-		s.registry.Disturb(func(_ int, r *http.Request) fakenacos.Disturbance {
+		s.registry.Disturb(func(_ int, r *http.Request) clienttest.Disturbance {
 			if ip := r.FormValue("ip"); r.Method == http.MethodDelete && strings.HasPrefix(ip, "10.3.") {
 				removed[ip] = true
 			}
-			return fakenacos.Nothing
+			return clienttest.Nothing
 		})
 		err = job.Run(t.Context(), "mine")
 		require.Equal(t, map[string]bool{"10.3.0.1": true, "10.3.0.2": true}, removed)

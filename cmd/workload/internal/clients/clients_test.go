@@ -10,8 +10,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/fakenacos"
 	"muster/model"
+	"muster/nodes/client/clienttest"
 )
 
 func isWrite(o model.Operation) bool {
@@ -28,11 +28,11 @@ func TestUnknownPersistentWrites(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStage(t)
 		random := rand.New(rand.NewPCG(1, 1))
-		s.registry.Disturb(func(_ int, r *http.Request) fakenacos.Disturbance {
+		s.registry.Disturb(func(_ int, r *http.Request) clienttest.Disturbance {
 			if r.Method == http.MethodGet {
-				return fakenacos.Nothing
+				return clienttest.Nothing
 			}
-			return fakenacos.Disturbance(random.IntN(10)) // half of the writes go wrong, in one way or another
+			return clienttest.Disturbance(random.IntN(10)) // half of the writes go wrong, in one way or another
 		})
 		load := standard()
 		load.EphemeralClients, load.PersistentClients, load.ObserveInterval, load.OperationsPerSecond, load.Stop = 0, 3,
@@ -96,11 +96,11 @@ func TestUnknownPersistentWrites(t *testing.T) {
 func TestRefusedPersistentWrites(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStage(t)
-		s.registry.Disturb(func(number int, r *http.Request) fakenacos.Disturbance {
+		s.registry.Disturb(func(number int, r *http.Request) clienttest.Disturbance {
 			if r.Method != http.MethodGet && number == 0 {
-				return fakenacos.Refused
+				return clienttest.Refused
 			}
-			return fakenacos.Nothing
+			return clienttest.Nothing
 		})
 		load := standard()
 		load.EphemeralClients = 0
@@ -143,11 +143,11 @@ func TestRewriteAllKeepsToAFewAddresses(t *testing.T) {
 func TestReadsAvoidWhereTheyFail(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStage(t)
-		s.registry.Disturb(func(number int, r *http.Request) fakenacos.Disturbance {
+		s.registry.Disturb(func(number int, r *http.Request) clienttest.Disturbance {
 			if number == 2 && r.FormValue("read") == string(model.ReadLinearizable) {
-				return fakenacos.NotDone
+				return clienttest.NotDone
 			}
-			return fakenacos.Nothing
+			return clienttest.Nothing
 		})
 		load := standard()
 		load.EphemeralClients, load.ObserveInterval = 0, 0
@@ -225,12 +225,12 @@ func TestLeaving(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStage(t)
 		began := time.Now()
-		s.registry.Disturb(func(_ int, r *http.Request) fakenacos.Disturbance {
+		s.registry.Disturb(func(_ int, r *http.Request) clienttest.Disturbance {
 			since := time.Since(began)
 			if r.Method == http.MethodDelete && since >= 40*time.Second && since < 42*time.Second {
-				return fakenacos.NotDone
+				return clienttest.NotDone
 			}
-			return fakenacos.Nothing
+			return clienttest.Nothing
 		})
 		load := standard()
 		load.Leaving, load.Stop = 1, 40*time.Second
@@ -262,13 +262,13 @@ func TestHeartbeatsFailOver(t *testing.T) {
 		"killed": func(s *stage) { s.Stop(nodeAddress(0)) },
 		"silent": func(s *stage) { s.Silence(nodeAddress(0)) },
 		"500s": func(s *stage) {
-			s.registry.Disturb(func(n int, _ *http.Request) fakenacos.Disturbance {
-				return map[int]fakenacos.Disturbance{0: fakenacos.NotDone}[n]
+			s.registry.Disturb(func(n int, _ *http.Request) clienttest.Disturbance {
+				return map[int]clienttest.Disturbance{0: clienttest.NotDone}[n]
 			})
 		},
 		"hanging": func(s *stage) {
-			s.registry.Disturb(func(n int, _ *http.Request) fakenacos.Disturbance {
-				return map[int]fakenacos.Disturbance{0: fakenacos.DoneAndHung}[n]
+			s.registry.Disturb(func(n int, _ *http.Request) clienttest.Disturbance {
+				return map[int]clienttest.Disturbance{0: clienttest.DoneAndHung}[n]
 			})
 		},
 	} {
@@ -309,13 +309,13 @@ func TestUnknownEphemeralWrites(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStage(t)
 		random := rand.New(rand.NewPCG(1, 1))
-		s.registry.Disturb(func(_ int, r *http.Request) fakenacos.Disturbance {
+		s.registry.Disturb(func(_ int, r *http.Request) clienttest.Disturbance {
 			if r.Method == http.MethodGet || strings.HasSuffix(r.URL.Path, "/beat") {
-				return fakenacos.Nothing
+				return clienttest.Nothing
 			}
-			return []fakenacos.Disturbance{
-				fakenacos.Nothing, fakenacos.Nothing, fakenacos.Nothing, fakenacos.Nothing, fakenacos.Nothing,
-				fakenacos.NotDone, fakenacos.DoneAnd500, fakenacos.DoneAndHung, fakenacos.Refused}[random.IntN(9)]
+			return []clienttest.Disturbance{
+				clienttest.Nothing, clienttest.Nothing, clienttest.Nothing, clienttest.Nothing, clienttest.Nothing,
+				clienttest.NotDone, clienttest.DoneAnd500, clienttest.DoneAndHung, clienttest.Refused}[random.IntN(9)]
 		})
 		load := standard()
 		load.PersistentClients, load.ObserveInterval, load.OperationsPerSecond, load.Stop = 0, 0, 5, 40*time.Minute

@@ -13,8 +13,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/cmd/workload/internal/history"
-	"muster/internal/testing/fakenacos"
 	"muster/model"
+	"muster/nodes/client/clienttest"
 	"muster/nodes/grpcapi"
 	"muster/nodes/push"
 	"muster/nodes/registry"
@@ -147,7 +147,7 @@ func TestSubscribersReportWhenNobodyAnswers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStage(t)
 		s.injections[20*time.Second] = func() {
-			s.registry.Disturb(func(int, *http.Request) fakenacos.Disturbance { return fakenacos.NotDone })
+			s.registry.Disturb(func(int, *http.Request) clienttest.Disturbance { return clienttest.NotDone })
 		}
 		load := standard()
 		load.Subscribers = 1

@@ -9,8 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/fakenacos"
 	"muster/model"
+	"muster/nodes/client/clienttest"
 )
 
 func TestEveryLoadWritesAndDeregisters(t *testing.T) {
@@ -115,11 +115,11 @@ func TestTheStopMakesUpForWhatChanceLeftOut(t *testing.T) {
 func TestOpeningWritesOutlastAnElection(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, began := newStage(t), time.Now()
-		s.registry.Disturb(func(node int, _ *http.Request) fakenacos.Disturbance {
+		s.registry.Disturb(func(node int, _ *http.Request) clienttest.Disturbance {
 			if time.Since(began) < 15*time.Second {
-				return []fakenacos.Disturbance{fakenacos.Refused, fakenacos.NotDone, fakenacos.DoneAndHung}[node]
+				return []clienttest.Disturbance{clienttest.Refused, clienttest.NotDone, clienttest.DoneAndHung}[node]
 			}
-			return fakenacos.Nothing
+			return clienttest.Nothing
 		})
 		load := standard()
 		load.EphemeralClients, load.ObserveInterval, load.ReadShare = 0, 0, 1

@@ -8,8 +8,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/fakenacos"
 	"muster/model"
+	"muster/nodes/client/clienttest"
 )
 
 func TestFailoverProbeDoesNotWaitForAnswers(t *testing.T) {
@@ -18,7 +18,7 @@ func TestFailoverProbeDoesNotWaitForAnswers(t *testing.T) {
 		load.FailoverProbe, load.Stop = 250*time.Millisecond, 30*time.Second
 		load.Variety.QuietFrom, load.Variety.QuietFor = 20*time.Second, 5*time.Second
 		s.injections[10*time.Second] = func() {
-			s.registry.Disturb(func(int, *http.Request) fakenacos.Disturbance { return fakenacos.DoneAndHung })
+			s.registry.Disturb(func(int, *http.Request) clienttest.Disturbance { return clienttest.DoneAndHung })
 		}
 		var want, sent []time.Duration
 		for at := load.WarmUp; at < load.Stop; at += load.FailoverProbe {

@@ -9,8 +9,8 @@
 //     how many there are.
 //  3. Call the join function in joinAll, below. Pass new services on to the watchers and the observers, since checkers
 //     know a service only from their lists.
-//  4. Keep the field in fitVariety of internal/system/fit if other registries can serve the kind, and scale its times
-//     there in timescale.go. Let internal/harness/reduce/load.go remove it.
+//  4. Keep the field in fitVariety of internal/runner/system/fit if other registries can serve the kind, and scale its
+//     times there in timescale.go. Let internal/search/reduce/load.go remove it.
 package clients
 
 import (

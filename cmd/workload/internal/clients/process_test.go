@@ -15,7 +15,6 @@ import (
 
 	"muster/cmd/workload/internal/history"
 	"muster/cmd/workload/internal/naming"
-	"muster/internal/testing/fakenacos"
 	"muster/model"
 	"muster/nodes/client/clienttest"
 )
@@ -227,11 +226,11 @@ func TestIdleLoadOnlySendsHeartbeats(t *testing.T) {
 func TestEndsInTheMiddle(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStage(t)
-		s.registry.Disturb(func(_ int, r *http.Request) fakenacos.Disturbance {
+		s.registry.Disturb(func(_ int, r *http.Request) clienttest.Disturbance {
 			if r.Method == http.MethodGet {
-				return fakenacos.Nothing
+				return clienttest.Nothing
 			}
-			return fakenacos.DoneAndHung
+			return clienttest.DoneAndHung
 		})
 		const end = 6900 * time.Millisecond
 		history := s.run(t, standard(), 7, end)

@@ -14,8 +14,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/fakenacos"
 	"muster/model"
+	"muster/nodes/client/clienttest"
 )
 
 func TestARollCallInsistsOnEachNode(t *testing.T) {
@@ -27,11 +27,11 @@ func TestARollCallInsistsOnEachNode(t *testing.T) {
 		}
 		s.injections[39*time.Second] = func() {
 			repaired := time.Now().Add(10 * time.Second)
-			s.registry.Disturb(func(node int, r *http.Request) fakenacos.Disturbance {
+			s.registry.Disturb(func(node int, r *http.Request) clienttest.Disturbance {
 				if node == 1 && r.Method != http.MethodGet && time.Now().Before(repaired) {
-					return fakenacos.NotDone
+					return clienttest.NotDone
 				}
-				return fakenacos.Nothing
+				return clienttest.Nothing
 			})
 		}
 		served := map[string][]string{}

@@ -104,7 +104,7 @@ func (r *roster) newScripted(script model.Scripted) (*scriptedClient, error) {
 
 // does reports whether a script has a step of a kind.
 func does(script model.Scripted, call model.Call) bool {
-	return slices.ContainsFunc(script.Deeds, func(d model.Action) bool { return d.Do == call })
+	return slices.ContainsFunc(script.Actions, func(d model.Action) bool { return d.Do == call })
 }
 
 // portsOf returns enough ports for a script's instances, chosen so that script.Owner is responsible for each.
@@ -119,7 +119,7 @@ func (r *roster) portsOf(script model.Scripted) ([]int, error) {
 	}
 	slices.Sort(members)
 	wanted := 1
-	for _, action := range script.Deeds {
+	for _, action := range script.Actions {
 		if action.Do == model.Register && action.Every > 0 {
 			wanted += int((action.Until-action.At)/action.Every) + 1
 		}
@@ -141,8 +141,8 @@ func (r *roster) portsOf(script model.Scripted) ([]int, error) {
 // work performs the steps and then waits for ctx to end.
 func (c *scriptedClient) work(ctx context.Context) {
 	defer c.working.Wait()
-	if c.connect != nil && len(c.script.Deeds) > 0 {
-		if !c.Until(ctx, c.At(c.script.Deeds[0].At-connectBefore)) {
+	if c.connect != nil && len(c.script.Actions) > 0 {
+		if !c.Until(ctx, c.At(c.script.Actions[0].At-connectBefore)) {
 			return
 		}
 		if err := c.connect(); err != nil {
@@ -150,7 +150,7 @@ func (c *scriptedClient) work(ctx context.Context) {
 			return
 		}
 	}
-	for _, action := range c.script.Deeds {
+	for _, action := range c.script.Actions {
 		for moment := c.At(action.At); c.Until(ctx, moment); {
 			c.do(ctx, action)
 			if action.Every == 0 {

@@ -10,8 +10,8 @@ import (
 
 	"muster/cmd/workload/internal/history"
 	"muster/cmd/workload/internal/naming"
-	"muster/internal/testing/fakenacos"
 	"muster/model"
+	"muster/nodes/client/clienttest"
 	"muster/nodes/membership"
 )
 
@@ -27,13 +27,13 @@ func byClient(history model.History, client string, call model.Call) (all []mode
 func TestScript(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		load := model.Load{Timeout: 3 * time.Second, BeatInterval: 5 * time.Second, Scripted: []model.Scripted{
-			{Name: "web", Node: 2, Owner: 3, Number: 1, Service: "web", Ephemeral: true, Deeds: []model.Action{
+			{Name: "web", Node: 2, Owner: 3, Number: 1, Service: "web", Ephemeral: true, Actions: []model.Action{
 				{At: 2 * time.Second, Do: model.Register}, {At: 20 * time.Second, Do: model.ClientSilent}}},
-			{Name: "brief", Node: 1, Number: 2, Service: "web", Ephemeral: true, Deeds: []model.Action{
+			{Name: "brief", Node: 1, Number: 2, Service: "web", Ephemeral: true, Actions: []model.Action{
 				{At: 3 * time.Second, Do: model.Register}, {At: 9 * time.Second, Do: model.Deregister}}},
-			{Name: "writer", Node: 3, Owner: 1, Number: 3, Service: "durable", Deeds: []model.Action{
+			{Name: "writer", Node: 3, Owner: 1, Number: 3, Service: "durable", Actions: []model.Action{
 				{At: time.Second, Do: model.Register, Every: time.Second, Until: 6 * time.Second}}},
-			{Name: "poll", Node: 1, Service: "web", Ephemeral: true, Deeds: []model.Action{
+			{Name: "poll", Node: 1, Service: "web", Ephemeral: true, Actions: []model.Action{
 				{At: 1500 * time.Millisecond, Do: model.Observe, Every: time.Second, Until: 30 * time.Second}}},
 		}}
 		require.NoError(t, load.Validate())
@@ -70,14 +70,14 @@ func TestScript(t *testing.T) {
 func TestScriptedWritesDoNotWait(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStage(t)
-		s.registry.Disturb(func(_ int, r *http.Request) fakenacos.Disturbance {
+		s.registry.Disturb(func(_ int, r *http.Request) clienttest.Disturbance {
 			if r.Method == http.MethodPost {
-				return fakenacos.DoneAndHung
+				return clienttest.DoneAndHung
 			}
-			return fakenacos.Nothing
+			return clienttest.Nothing
 		})
 		load := model.Load{Timeout: 3 * time.Second,
-			Scripted: []model.Scripted{{Name: "writer", Node: 1, Number: 1, Service: "durable", Deeds: []model.Action{
+			Scripted: []model.Scripted{{Name: "writer", Node: 1, Number: 1, Service: "durable", Actions: []model.Action{
 				{At: time.Second, Do: model.Register, Every: time.Second, Until: 6 * time.Second}}}}}
 		writes := byClient(s.run(t, load, 7, 20*time.Second), "writer", model.Register)
 		require.Len(t, writes, 5)
@@ -92,12 +92,12 @@ func TestScriptedWritesDoNotWait(t *testing.T) {
 func TestOnlyAScriptThatOnlyObservesHasAShortTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStage(t)
-		s.registry.Disturb(func(int, *http.Request) fakenacos.Disturbance { return fakenacos.DoneAndHung })
+		s.registry.Disturb(func(int, *http.Request) clienttest.Disturbance { return clienttest.DoneAndHung })
 		observe := model.Action{At: 5 * time.Second, Do: model.Observe}
 		history := s.run(t, model.Load{Timeout: 3 * time.Second, Scripted: []model.Scripted{
-			{Name: "poll", Node: 1, Service: "durable", Deeds: []model.Action{observe}},
+			{Name: "poll", Node: 1, Service: "durable", Actions: []model.Action{observe}},
 			{Name: "writer", Node: 1, Number: 1, Service: "durable",
-				Deeds: []model.Action{{At: time.Second, Do: model.Register}, observe}},
+				Actions: []model.Action{{At: time.Second, Do: model.Register}, observe}},
 		}}, 7, 20*time.Second)
 		poll, write := byClient(history, "poll", model.Observe)[0], byClient(history, "writer", model.Register)[0]
 		require.Equal(t, 500*time.Millisecond, poll.Completed.T-poll.Invoked.T)
@@ -111,15 +111,15 @@ func TestScriptedClientComesBack(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStage(t)
 		began := time.Now()
-		s.registry.Disturb(func(_ int, r *http.Request) fakenacos.Disturbance {
+		s.registry.Disturb(func(_ int, r *http.Request) clienttest.Disturbance {
 			if r.Method == http.MethodPost && time.Since(began) < 9*time.Second {
-				return fakenacos.NotDone
+				return clienttest.NotDone
 			}
-			return fakenacos.Nothing
+			return clienttest.Nothing
 		})
 		load := model.Load{Timeout: 3 * time.Second, BeatInterval: 5 * time.Second, Scripted: []model.Scripted{{
 			Name: "web", Node: 1, Number: 1, Service: "web", Ephemeral: true,
-			Deeds: []model.Action{{At: time.Second, Do: model.Register}}}}}
+			Actions: []model.Action{{At: time.Second, Do: model.Register}}}}}
 		var came []time.Duration
 		for _, o := range byClient(s.run(t, load, 7, 20*time.Second), "web", model.Register) {
 			came = append(came, o.Invoked.T)
@@ -132,7 +132,7 @@ func TestScriptedClientComesBack(t *testing.T) {
 func TestScriptedChange(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		load := model.Load{Timeout: 3 * time.Second, BeatInterval: 5 * time.Second, Scripted: []model.Scripted{{
-			Name: "web", Node: 1, Number: 1, Service: "web", Ephemeral: true, Deeds: []model.Action{
+			Name: "web", Node: 1, Number: 1, Service: "web", Ephemeral: true, Actions: []model.Action{
 				{At: time.Second, Do: model.Register},
 				{At: 3 * time.Second, Do: model.Register, Weight: 2, Version: "new", Disabled: true},
 				{At: 4 * time.Second, Do: model.Heartbeat},
@@ -154,7 +154,7 @@ func TestScriptsThatCannotRun(t *testing.T) {
 	for want, script := range map[string]model.Scripted{
 		"the cluster has only 3 nodes": {Name: "far", Node: 4, Service: "web"},
 		"owner 9":                      {Name: "far", Node: 1, Owner: 9, Service: "web"},
-		"found": {Name: "busy", Node: 1, Owner: 1, Number: 1, Service: "web", Deeds: []model.Action{
+		"found": {Name: "busy", Node: 1, Owner: 1, Number: 1, Service: "web", Actions: []model.Action{
 			{Do: model.Register, Every: time.Millisecond, Until: 100 * time.Second}}},
 	} {
 		load := model.Load{Timeout: time.Second, Scripted: []model.Scripted{script}}
@@ -167,7 +167,7 @@ func TestAPinnedScriptAdministersAtItsNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		load := model.Load{Timeout: time.Second, Scripted: []model.Scripted{{
 			Name: "operator", Node: 2, Protocol: model.GRPC, Pinned: true, Service: "web", Ephemeral: true,
-			Deeds: []model.Action{{At: 2 * time.Second, Do: model.ListNamespaces}},
+			Actions: []model.Action{{At: 2 * time.Second, Do: model.ListNamespaces}},
 		}}}
 		s := newStage(t)
 		s.Stop(nodeAddress(0))

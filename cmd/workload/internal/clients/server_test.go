@@ -14,8 +14,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/fakenacos"
 	"muster/model"
+	"muster/nodes/client/clienttest"
 )
 
 // port is a listener that nobody connects to.
@@ -38,12 +38,12 @@ func (p *port) Close() error {
 func TestServersListenRegisterAndAreGone(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStage(t)
-		s.registry.Disturb(func(node int, r *http.Request) fakenacos.Disturbance {
+		s.registry.Disturb(func(node int, r *http.Request) clienttest.Disturbance {
 			if r.Method == "POST" && r.FormValue("serviceName") == "DEFAULT_GROUP@@probed-1" &&
 				r.FormValue("port") == "7001" && node == 0 {
-				return fakenacos.NotDone
+				return clienttest.NotDone
 			}
-			return fakenacos.Nothing
+			return clienttest.Nothing
 		})
 		load := standard()
 		load.Servers, load.Outages = 2, []model.Outage{

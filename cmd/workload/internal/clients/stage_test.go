@@ -15,7 +15,6 @@ import (
 
 	"muster/cmd/workload/internal/protocol"
 	"muster/cmd/workload/internal/worker"
-	"muster/internal/testing/fakenacos"
 	"muster/model"
 	"muster/nodes/client/clienttest"
 )
@@ -24,7 +23,7 @@ import (
 // bubble.
 type stage struct {
 	*clienttest.Network
-	registry *fakenacos.Registry
+	registry *clienttest.Registry
 	// injection is called at its time with the network, to break it.
 	injections map[time.Duration]func()
 	// listen is that of the process.
@@ -37,7 +36,7 @@ type stage struct {
 
 func newStage(t *testing.T) *stage {
 	s := &stage{
-		Network: clienttest.New(t), registry: fakenacos.New(),
+		Network: clienttest.New(t), registry: clienttest.NewRegistry(),
 		injections: map[time.Duration]func(){},
 	}
 	for number := range 3 {

@@ -8,8 +8,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/testing/fakenacos"
 	"muster/model"
+	"muster/nodes/client/clienttest"
 )
 
 // A stop on request is like Load.Stop: operations end, heartbeats and observers continue, and leaving clients leave.
@@ -47,12 +47,12 @@ func TestStopOnRequest(t *testing.T) {
 func TestAClientLeavesAlthoughARegistrationWentUnanswered(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, first := newStage(t), true
-		s.registry.Disturb(func(_ int, r *http.Request) fakenacos.Disturbance {
+		s.registry.Disturb(func(_ int, r *http.Request) clienttest.Disturbance {
 			if r.Method == http.MethodPost && first {
 				first = false
-				return fakenacos.DoneAnd500
+				return clienttest.DoneAnd500
 			}
-			return fakenacos.Nothing
+			return clienttest.Nothing
 		})
 		load := standard()
 		load.EphemeralClients, load.PersistentClients, load.OperationsPerSecond = 1, 0, 0

@@ -127,7 +127,7 @@ func (s Services) WithScripted(services []model.Service, ephemeral bool) []model
 	services = slices.Clone(services)
 	for _, script := range s.Load.Scripted {
 		service := s.Named(script.Service)
-		registers := slices.ContainsFunc(script.Deeds, func(a model.Action) bool { return a.Do == model.Register })
+		registers := slices.ContainsFunc(script.Actions, func(a model.Action) bool { return a.Do == model.Register })
 		if script.Ephemeral == ephemeral && registers && !slices.Contains(services, service) {
 			services = append(services, service)
 		}

@@ -1,0 +1,52 @@
+package history
+
+import (
+	"muster/checker/facts"
+	"muster/model"
+)
+
+// Server is a persistent instance with its server's up and down periods.
+type Server struct {
+	ID       facts.InstanceID
+	Up, Down []facts.Span
+	// registered is set if a registration was acknowledged.
+	registered bool
+}
+
+// ServersOf returns the servers whose registration was acknowledged, sorted by instance.
+func ServersOf(in Input, persistent facts.Record) []Server {
+	byID := map[facts.InstanceID]*Server{}
+	end := in.End()
+	for _, r := range in.History.Records {
+		otherEvent := r.Call != model.ServerListens && r.Call != model.ServerGone
+		if r.Phase != model.Event || r.Instance == nil || otherEvent {
+			continue
+		}
+		id := facts.InstanceID{Service: r.Service, Key: InCluster(*r.Instance).Key()}
+		s := byID[id]
+		if s == nil {
+			s = &Server{ID: id}
+			byID[id] = s
+		}
+		began, ended := &s.Up, &s.Down
+		if r.Call == model.ServerGone {
+			began, ended = &s.Down, &s.Up
+		}
+		if n := len(*ended); n > 0 {
+			(*ended)[n-1].To = r.T
+		}
+		*began = append(*began, facts.Span{From: r.T, To: end})
+	}
+	for _, a := range persistent.Actions {
+		if s := byID[a.ID]; s != nil && a.Call == model.Register && a.Acknowledged() {
+			s.registered = true
+		}
+	}
+	var servers []Server
+	for _, id := range facts.SortedKeys(byID, facts.CompareIDs) {
+		if byID[id].registered {
+			servers = append(servers, *byID[id])
+		}
+	}
+	return servers
+}

@@ -1,0 +1,200 @@
+package measure
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"muster/checker/account"
+	"muster/checker/facts"
+	"muster/checker/history"
+	"muster/checker/internal/allowed"
+	"muster/checker/internal/conclude"
+	"muster/checker/verdict"
+	"muster/model"
+	"muster/model/words"
+)
+
+// This file measures the impacts that the clients' calls show.
+
+// callsByKind returns the clients' calls of some kinds, by kind.
+func callsByKind(in history.Input, kinds []facts.Kind) map[facts.Kind][]*model.Operation {
+	of := map[facts.Kind][]*model.Operation{}
+	for _, o := range finished(in, in.Operations()) {
+		kind, ok := in.Design().KindOf(&o.Invoked)
+		if ok && slices.Contains(kinds, kind) {
+			of[kind] = append(of[kind], o)
+		}
+	}
+	return of
+}
+
+func noCalls(noun string) conclude.Doubt {
+	advice := "set load.operations_per_second above 0, and load.read_share between 0 and 1"
+	if noun == "heartbeat" {
+		advice = "set load.ephemeral_clients"
+	}
+	return conclude.Doubtf(verdict.CauseNothingToJudge, "clients sent no %s that shows it; to decide it, %s", noun,
+		advice)
+}
+
+// outageOf measures the longest outage of the cluster in the rows of some kinds of calls.
+func outageOf(noun string, kinds ...facts.Kind) measureFunc {
+	return func(in history.Input, i *verdict.Impact) conclude.Doubt {
+		design := in.Design()
+		isMeant := func(row account.Row) bool {
+			return slices.ContainsFunc(kinds, func(kind facts.Kind) bool { return design.RowOfKind(kind) == row })
+		}
+		ofClients := selected(countedIn(in.Whole()).all, func(o *model.Operation) bool {
+			row, hasRow := design.RowOf(&o.Invoked)
+			return hasRow && isMeant(row) && o.Invoked.Call != model.Observe && !ofRollCall(o)
+		})
+		if len(ofClients) == 0 {
+			return noCalls(noun)
+		}
+		outages := outagesWhere(in.Whole(), func(o account.Outage) bool { return ofCluster(o) && isMeant(o.Row) })
+		for _, o := range outages {
+			hasNoEnd := o.IsOngoing || o.EndsUnseen
+			mayBeLonger := hasNoEnd && o.Length() >= facts.Noticeable
+			i.AtLeast = i.AtLeast || mayBeLonger
+			raise(i, o.Length(), func() verdict.Evidence { return outageEvidence(o) })
+		}
+		// An outage that never ended is the worst case, even if an earlier one was longer.
+		if at := slices.IndexFunc(outages, func(o account.Outage) bool { return o.NeverRecovered }); at >= 0 {
+			i.NeverRecovered = true
+			i.Worst = new(outageEvidence(outages[at]))
+		}
+		faults, _ := facts.FaultsByEffect(in.Plan)
+		for _, fault := range faults { // an outage shows only if somebody calls
+			soon := facts.Span{From: fault.At, To: fault.At + facts.LongOutage}
+			isUnmet := facts.HitsNode(in.Run, fault) && len(facts.InvokedDuring(ofClients, soon)) == 0
+			i.AtLeast = i.AtLeast || isUnmet
+		}
+		return conclude.Doubt{}
+	}
+}
+
+func outageEvidence(o account.Outage) verdict.Evidence {
+	noun := strings.TrimSuffix(o.Title(), "s") // as in the table
+	if o.IsPartial {
+		noun += " outside the roll calls"
+	}
+	text := fmt.Sprintf("no %s succeeded from %s to %s", noun, words.Tenths(o.From), words.Tenths(o.To))
+	if nodes := words.SomeOf(o.TriedAt); o.IsNarrow() && nodes != "" {
+		text += fmt.Sprintf(" (%s, to %s)", words.Counted(o.Calls, "call"), nodes)
+	}
+	return verdict.Evidence{T: o.From, Text: text}
+}
+
+func fromMilliseconds(ms float64) time.Duration { return time.Duration(ms * float64(time.Millisecond)) }
+
+// slowestOf measures the highest 99th percentile of some kinds of calls.
+func slowestOf(noun string, kinds ...facts.Kind) measureFunc {
+	return func(in history.Input, i *verdict.Impact) conclude.Doubt {
+		series, why := callsByKind(in, kinds), noCalls(noun)
+		for _, kind := range kinds {
+			calls := slices.DeleteFunc(series[kind], func(o *model.Operation) bool {
+				return o.Completed.Phase != model.OK
+			})
+			if len(calls) == 0 {
+				continue
+			}
+			took := func(o *model.Operation) time.Duration { return o.Completed.T - o.Invoked.T }
+			slices.SortStableFunc(calls, func(a, b *model.Operation) int { return cmp.Compare(took(a), took(b)) })
+			o := facts.Percentile(calls, 99)
+			raise(i, took(o), func() verdict.Evidence {
+				return callEvidence(o, "that is the latency of the %s of %s at %s, among %d",
+					kind.Noun(), o.Invoked.Client, words.Tenths(o.Invoked.T), len(calls))
+			})
+			why = conclude.Doubt{}
+		}
+		return why
+	}
+}
+
+func callEvidence(o *model.Operation, format string, arguments ...any) verdict.Evidence {
+	return verdict.Evidence{
+		T: o.Invoked.T, Client: o.Invoked.Client, Op: o.Invoked.Op, Node: history.NodeOf(o),
+		Text: fmt.Sprintf(format, arguments...),
+	}
+}
+
+// failuresOf counts the calls of some kinds that did not succeed.
+func failuresOf(noun string, kinds ...facts.Kind) measureFunc {
+	return func(in history.Input, i *verdict.Impact) conclude.Doubt {
+		series, why := callsByKind(in, kinds), noCalls(noun)
+		for _, kind := range kinds {
+			for _, o := range series[kind] {
+				why = (conclude.Doubt{})
+				if o.Completed.Phase == model.OK {
+					continue
+				}
+				i.Value++
+				if i.Worst == nil || o.Invoked.T < i.Worst.T {
+					i.Worst = new(callEvidence(o, "the first was the %s of %s at %s",
+						kind.Noun(), o.Invoked.Client, words.Tenths(o.Invoked.T)))
+				}
+			}
+		}
+		return why
+	}
+}
+
+// clientsByNode counts each client at the node that acknowledged its last heartbeat, unless it is dead or has
+// deregistered all the instances for which it sent any. It returns nil if no heartbeat was acknowledged.
+func clientsByNode(in history.Input) map[string]int {
+	type instance struct {
+		service model.Service
+		key     model.InstanceKey
+	}
+	at, kept := map[string]string{}, map[string]map[instance]bool{}
+	for j := range in.History.Records {
+		r := &in.History.Records[j]
+		var own instance
+		if r.Instance != nil {
+			own = instance{r.Service, history.InCluster(*r.Instance).Key()}
+		}
+		switch {
+		case model.OfRollCall(r.Client, r.Service):
+		case r.Call == model.Heartbeat && r.Phase == model.Invoke:
+			if kept[r.Client] == nil {
+				kept[r.Client] = map[instance]bool{}
+			}
+			kept[r.Client][own] = true
+		case r.Call == model.Heartbeat && r.Phase == model.OK && r.Node != "":
+			at[r.Client] = r.Node
+		case r.Call == model.Deregister && r.Phase == model.Invoke:
+			delete(kept[r.Client], own)
+		}
+	}
+	if len(at) == 0 {
+		return nil
+	}
+	counts := map[string]int{}
+	for _, node := range in.LastMembers() {
+		counts[node] = 0
+	}
+	end := in.End()
+	for client, node := range at {
+		if len(kept[client]) > 0 && allowed.Of(in).IsAlive(client, facts.Span{From: end, To: end}) {
+			counts[node]++
+		}
+	}
+	return counts
+}
+
+func clientsAtNode(in history.Input, i *verdict.Impact) conclude.Doubt {
+	counts := clientsByNode(in)
+	if counts == nil {
+		return noCalls("heartbeat")
+	}
+	var shares []string
+	for _, node := range words.SortedNames(slices.Collect(maps.Keys(counts))) {
+		i.Value, shares = max(i.Value, float64(counts[node])), append(shares, fmt.Sprint(counts[node], " at ", node))
+	}
+	i.Worst = &verdict.Evidence{T: in.End(), Text: "the run ended with " + words.ListOf(shares)}
+	return conclude.Doubt{}
+}

@@ -1,0 +1,338 @@
+package story
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"muster/checker/facts"
+	"muster/checker/verdict"
+	"muster/model"
+	"muster/model/run"
+	"muster/model/words"
+)
+
+// Advice is what a user can do about an undecided verdict. The zero value is no advice.
+type Advice struct {
+	// suspicion says how the system under test, rather than the scenario, may be to blame.
+	suspicion string
+	// instruction is a remedy that cannot be given as edits. If there are Edits too, they are the alternative.
+	instruction string
+	Edits       []Edit
+}
+
+func (a Advice) exists() bool { return a.suspicion != "" || a.instruction != "" || len(a.Edits) > 0 }
+
+// String returns the advice as the end of a reason.
+func (a Advice) String() string {
+	var text string
+	if a.suspicion != "" {
+		text = "; " + a.suspicion
+	}
+	var remedies, edits []string
+	if a.instruction != "" {
+		remedies = append(remedies, a.instruction)
+	}
+	for _, e := range a.Edits {
+		edits = append(edits, e.String())
+	}
+	if len(edits) > 0 {
+		remedies = append(remedies, words.ListOf(edits))
+	}
+	if len(remedies) > 0 {
+		text += "; to decide it, " + strings.Join(remedies, ", or ")
+	}
+	return text
+}
+
+// unless returns advice to make edits, or none if met is true.
+func unless(met bool, edits ...Edit) Advice {
+	if met {
+		return Advice{}
+	}
+	return Advice{Edits: edits}
+}
+
+// Adviser holds an undecided verdict of a scenario's run, and what advice on it depends on.
+type Adviser struct {
+	Property verdict.Property
+	Cause    verdict.Cause
+	Subject  string
+
+	Run    run.Run
+	Plan   run.Plan
+	Load   model.Load
+	Bounds Bounds
+	// DefaultLinearize is the default of Bounds.Linearize.
+	DefaultLinearize time.Duration
+	// Nodes is the size of the cluster at the start.
+	Nodes int
+	// End is the length of the run. LastStep is the latest time at which a step of the plan may come, and Settled is
+	// when the nodes that survive must have recovered from all faults.
+	End, LastStep, Settled time.Duration
+	// Recovers is set if a long enough run would end in a state in which the property can be judged.
+	Recovers bool
+	// Obstacle is the first fault that is never undone and keeps the property from being judged, or nil.
+	Obstacle *run.Injection
+	// Invoked and Succeeded count the operations of each kind; the empty kind has the total. Needed is how many of the
+	// kind that Subject names must succeed.
+	Invoked, Succeeded map[facts.Kind]int
+	Needed             int
+	// Saturated is set if the clients made calls, but never came close to the load's rate.
+	Saturated bool
+}
+
+// Advise returns the advice of the first precondition that the scenario does not meet.
+func (a Adviser) Advise() Advice {
+	if a.judgesApplications() {
+		return a.onApplications()
+	}
+	return a.first(slices.Concat(byCause[a.Cause], preconditions[a.Property], []precondition{nodesAnswer})...)
+}
+
+// precondition is something that a scenario needs for a verdict to be decided. The function returns the advice that
+// would provide it, or no advice if the scenario has it.
+type precondition func(Adviser) Advice
+
+// first returns the advice of the first precondition that is not met.
+func (a Adviser) first(preconditions ...precondition) Advice {
+	for _, check := range preconditions {
+		if found := check(a); found.exists() {
+			return found
+		}
+	}
+	return Advice{}
+}
+
+// byCause lists the preconditions that a cause points at, whatever the property. They come first.
+var byCause = map[verdict.Cause][]precondition{
+	verdict.CauseFaultRemains:    {faultsEnd},
+	verdict.CauseNoMajority:      {faultsEnd},
+	verdict.CauseLoadStopped:     {loadOutlastsRecovery, hasLastRollCall},
+	verdict.CauseTooManyOrders:   {searchable},
+	verdict.CauseFaultSkipped:    {faultsInjected},
+	verdict.CauseFaultIdle:       {faultsHaveEffect},
+	verdict.CauseFaultUnmet:      {hasOperations, callsMeetFaults},
+	verdict.CauseConditionMissed: {conditionsOccur},
+}
+
+// preconditions lists the preconditions of each property, the most basic first.
+var preconditions = map[verdict.Property][]precondition{
+	verdict.Linearizable: {
+		offersLinearizableReads, hasPersistent, hasOperations, hasWrites, hasReads, hasReadMode(model.ReadLinearizable),
+		callsOften,
+	},
+	verdict.LocalReads: {hasPersistent, hasOperations, hasWrites, hasReads, hasReadMode(model.ReadLocal),
+		callsOften},
+	verdict.MonotonicReads: {hasPersistent, hasOperations, hasWrites, hasReads, callsOften},
+	verdict.Durable: {
+		hasPersistent, hasOperations, hasWrites, hasObservers, faultsEnd, outlastsRecovery, observedOften, loadStops,
+		callsOften,
+	},
+	verdict.Converged: {hasEphemeral, hasObservers, faultsEnd, outlastsRecovery, observedOften, loadStops},
+	verdict.NoLoss: {hasEphemeral, hasObservers, faultsEnd, outlastsRecovery, observedOften, loadStops,
+		outlastsHeartbeats},
+	verdict.Kept: {hasEphemeral, hasHeartbeats, hasObservers, outlastsRenewals, observedOften},
+	verdict.Spread: {hasEphemeral, hasOperations, hasWrites, hasObservers, observedOften, faultsEnd, losesNode,
+		loadStops},
+	verdict.NoGhost:    {hasEphemeral, hasObservers, faultsEnd, outlastsRecovery, observedOften, hasDepartures},
+	verdict.Expiry:     {hasEphemeral, hasObservers, faultsEnd, hasSilence, observedOften, outlastsExpiry},
+	verdict.Probed:     {hasObservers, faultsEnd, hasOutage, observedOften},
+	verdict.AsWritten:  {hasObservers, hasOperations, hasWrites, faultsEnd, outlastsRecovery, observedOften},
+	verdict.Scoped:     {hasObservers, hasOperations, hasWrites, observedOften},
+	verdict.Services:   {hasOperators, hasObservers, faultsEnd, outlastsRecovery, loadStops},
+	verdict.Listed:     {otherwiseRemove("add applications with a provider")},
+	verdict.Served:     {otherwiseRemove("add applications with a request")},
+	verdict.Pushed:     {hasSubscribers, hasObservers, faultsEnd, outlastsRecovery, observedOften, loadStops},
+	verdict.NoRepeat:   {hasSubscribers, faultsEnd, outlastsRecovery, loadStops},
+	verdict.Available:  {faultsEnd, outlastsRecovery, hasObservers, observedOften},
+	verdict.Steady:     {faultsEnd, outlastsRecovery, hasObservers, observedOften},
+	verdict.WellFormed: {hasObservers, observedOften, otherwiseRemove("use a node with Nacos's API")},
+	verdict.Answers:    {otherwiseRemove("let a script send judged requests (see docs/reference/properties.md)")},
+	verdict.OneLeader:  {outlastsElection, otherwiseRemove("use a node that logs its elections")},
+	verdict.Released:   {otherwiseRemove("use muster simulate")},
+	verdict.Unblocked:  {otherwiseRemove("use muster simulate")},
+	verdict.Asserted:   {otherwiseRemove("use a node that has such assertions")},
+	verdict.Exercised:  {hasTraffic, observedOften},
+
+	verdict.Stored: ofStores, verdict.KeysLinearizable: ofStores, verdict.Fresh: ofStores,
+	verdict.Watched: ofStores, verdict.Leased: ofStores, verdict.Alike: ofStores,
+}
+
+var ofStores = []precondition{otherwiseRemove("use muster find, whose clients use a key-value store")}
+
+// otherwiseRemove returns a precondition that no scenario can meet. It advises following the instruction, or else no
+// longer expecting the property.
+func otherwiseRemove(instruction string) precondition {
+	return func(a Adviser) Advice {
+		return Advice{instruction: instruction, Edits: []Edit{{Field: "expect." + string(a.Property)}}}
+	}
+}
+
+// nodesAnswer is the last resort, if the scenario meets all preconditions.
+func nodesAnswer(Adviser) Advice {
+	return Advice{suspicion: "no change of load, plan or lasts is known to decide it, so check in the report whether " +
+		"the nodes answered"}
+}
+
+// faultsEnd asks for a step that undoes a fault that keeps the run from settling, since no length of the run would
+// help.
+func faultsEnd(a Adviser) Advice {
+	blamed := a.Cause == verdict.CauseFaultRemains || a.Cause == verdict.CauseNoMajority
+	if a.Obstacle == nil || !blamed && a.Recovers {
+		return Advice{}
+	}
+	at, undo := a.afterPlan(), a.Obstacle.Kind.UndoneBy()[0]
+	step := addTo("plan", "{at: %s, fault: {kind: %s%s}}", wholeSeconds(at), undo, a.targets(undo, *a.Obstacle))
+	return Advice{Edits: append([]Edit{step}, a.lasts(at+a.Bounds.Converge+2*a.Bounds.Sync).Edits...)}
+}
+
+// targets returns the field "on" for a step of kind undo that ends the fault s. It is empty if that kind has no
+// targets.
+func (a Adviser) targets(undo run.Kind, s run.Injection) string {
+	if undo.Fault().Names == run.NamesNobody {
+		return ""
+	}
+	var roles []string
+	for _, machine := range s.Machines {
+		role := "clients"
+		if facts.HitsNode(a.Run, run.Injection{Machines: []string{machine}}) {
+			role = `"node:` + strings.TrimPrefix(machine, "n") + `"`
+		}
+		for _, m := range a.Run.Applications() {
+			if m.Name == machine {
+				role = `"` + m.Role + ":" + strings.TrimPrefix(machine, m.Role) + `"`
+			}
+		}
+		roles = append(roles, role)
+	}
+	return ", on: [" + strings.Join(slices.Compact(roles), ", ") + "]"
+}
+
+// afterPlan returns a time for a further step of the plan, by which the clients have started.
+func (a Adviser) afterPlan() time.Duration {
+	return (max(a.Load.WarmUp, a.LastStep) + a.Bounds.Sync).Round(time.Second)
+}
+
+// losesNode asks for a node that is down while a client registers at another. Only a scripted client is certain
+// to register then, and released registries have no scripted clients.
+func losesNode(a Adviser) Advice {
+	if slices.ContainsFunc(a.Plan.Injections, func(s run.Injection) bool { return facts.NeedsBoot(s.Kind) }) {
+		return Advice{}
+	}
+	at, nodes := max(a.afterPlan(), a.Settled), max(a.Nodes, 3)
+	edits := unless(a.Nodes == nodes, setTo("cluster.nodes", nodes)).Edits
+	edits = append(edits, addTo("plan", `{at: %s, fault: {kind: kill, on: ["node:%d"]}}`, wholeSeconds(at), nodes))
+	if a.Run.Registry() == "" {
+		edits = append(append(edits, a.withHeartbeats()...), addTo("load.scripted",
+			"{name: late, node: 1, service: late, ephemeral: true, number: %d, actions: [{at: %s, do: register}]}",
+			model.MaxClients, wholeSeconds(at+time.Second)))
+	}
+	return Advice{Edits: append(edits, a.lasts(at+a.quiet()).Edits...)}
+}
+
+// lasts asks for a longer run, unless the run is long enough. All advice on the length comes from here, so none asks
+// for a longer run without knowing how long is enough.
+func (a Adviser) lasts(enough time.Duration) Advice {
+	return unless(a.End >= enough, setTo("lasts", enough))
+}
+
+// outlastsRecovery asks for a run that continues after the cluster has recovered. It gives no advice if the cluster
+// never recovers, since no length would be enough.
+func outlastsRecovery(a Adviser) Advice {
+	if !a.Recovers {
+		return Advice{}
+	}
+	return a.lasts(max(a.Settled, a.Load.WarmUp) + 2*a.Bounds.Sync)
+}
+
+// loadOutlastsRecovery asks for clients that still call after the cluster has recovered.
+func loadOutlastsRecovery(a Adviser) Advice {
+	stop := a.Settled + 2*a.Bounds.Sync
+	switch {
+	case !a.Recovers:
+		return Advice{}
+	case a.Load.Stop == 0 || a.Load.Stop >= stop:
+		return a.lasts(stop + a.quiet())
+	}
+	return a.within(stop+a.quiet(), setTo("load.stop", stop))
+}
+
+// hasLastRollCall asks for a roll call after the recovery. Other clients stay with the node that last served them, so
+// they may never try again where they have failed, however long they call.
+func hasLastRollCall(a Adviser) Advice {
+	registers := a.Load.Registers(true) || a.Load.Registers(false)
+	if !a.Recovers || !registers {
+		return Advice{}
+	}
+	from, wait := a.calmFrom()+time.Second, a.Bounds.Sync+2*time.Second
+	var last model.RollCall
+	if calls := a.Load.RollCalls; len(calls) > 0 {
+		last = calls[len(calls)-1]
+	}
+	hasNoEnd := last.From > 0 && last.For == 0
+	switch {
+	case last.From >= a.LastStep && last.From > 0:
+		if longer := a.lasts(last.From + last.Wait + a.quiet()); longer.exists() {
+			return longer
+		}
+		return Advice{suspicion: "no value of load.stop or lasts helps, because even the last roll call did not make " +
+			"that call there"}
+	case hasNoEnd:
+		return Advice{instruction: "move the last of load.roll_calls to " + wholeSeconds(from)}
+	}
+	from = max(from, last.From+last.For)
+	return a.within(from+wait+a.quiet(), addTo("load.roll_calls", "{from: %s, wait: %s, update: true}",
+		wholeSeconds(from), wholeSeconds(wait)))
+}
+
+// within asks for an edit that names a time, and for a run that lasts until end. A file is checked against its own
+// lasts, so the advice has that field too if muster has made the run longer than the file says.
+func (a Adviser) within(end time.Duration, edit Edit) Advice {
+	restarts := slices.ContainsFunc(a.Plan.Injections, func(s run.Injection) bool {
+		return s.Kind == run.KindRestart || s.Kind == run.KindUpgrade
+	})
+	isLiveRegistry := a.Run.Stage == "live" && a.Run.Registry() != ""
+	restartsLikeNacos := restarts && a.Run.Options[run.OptionAsNacos] != ""
+	if isLiveRegistry || restartsLikeNacos {
+		return Advice{Edits: []Edit{edit, setTo("lasts", max(end, a.End))}}
+	}
+	return Advice{Edits: append([]Edit{edit}, a.lasts(end).Edits...)}
+}
+
+func outlastsElection(a Adviser) Advice { return a.lasts(a.Bounds.Converge) }
+
+func outlastsHeartbeats(a Adviser) Advice {
+	return a.lasts(a.Load.WarmUp + 2*a.Load.BeatInterval + 2*a.Bounds.Sync)
+}
+
+// outlastsRenewals asks for a run in which a node can acknowledge heartbeats for Bounds.Converge after the last fault.
+func outlastsRenewals(a Adviser) Advice {
+	renewed := a.Load.WarmUp + a.Bounds.Converge
+	if a.Recovers {
+		renewed = max(renewed, a.Settled)
+	}
+	return a.lasts(renewed + 2*a.Load.BeatInterval + 2*a.Bounds.Sync)
+}
+
+// outlastsExpiry asks for a run in which the last silence leads to a removal.
+func outlastsExpiry(a Adviser) Advice {
+	from := a.Load.WarmUp
+	for _, s := range a.Load.Silences {
+		from = max(from, s.From)
+	}
+	for _, s := range a.Load.Scripted {
+		for _, d := range s.Actions {
+			if d.Do == model.ClientSilent {
+				from = max(from, d.At)
+			}
+		}
+	}
+	if a.Recovers {
+		from = max(from, a.Settled)
+	}
+	return a.lasts(from + a.expiry() + 2*a.Bounds.Sync)
+}
+
+// expiry returns how long after its last heartbeat an instance must be gone.
+func (a Adviser) expiry() time.Duration { return a.Bounds.RemovedAfter + a.Bounds.ExpirySlack }

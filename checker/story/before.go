@@ -1,0 +1,262 @@
+package story
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"muster/checker/account"
+	"muster/checker/facts"
+	"muster/checker/story/claim"
+	"muster/checker/verdict"
+	"muster/model"
+	"muster/model/run"
+	"muster/model/words"
+)
+
+// Precedents finds the faults and operators' actions that preceded the incidents of one run.
+type Precedents struct {
+	in      Input
+	faults  []event
+	actions []*model.Operation
+	leaders *diagnosis
+}
+
+// NewPrecedents indexes a run. It needs neither the input's history nor its lists.
+func NewPrecedents(in Input) Precedents {
+	p := Precedents{in: in, leaders: newDiagnosis(in)}
+	p.faults = slices.DeleteFunc(faultEvents(in), func(h event) bool { return h.role != disturbance })
+	for _, o := range in.Operations {
+		if o.Completed.Phase != model.Fail && operatorAction(o.Invoked) != "" {
+			p.actions = append(p.actions, o)
+		}
+	}
+	return p
+}
+
+// maxPrecedents is how many faults are described for an incident.
+const maxPrecedents = 3
+
+// Of returns what preceded an incident.
+func (p Precedents) Of(i verdict.Incident) (before verdict.Before) {
+	// A fault is recent if the cluster was still allowed to recover from it when the incident or its delay began.
+	recent := span{From: min(i.From, i.To-i.Duration) - p.in.Bounds.Converge, To: i.From}
+	if i.Evidence.T == 0 { // it is about the whole run
+		recent.To = p.in.End
+	}
+	faults := slices.DeleteFunc(slices.Clone(p.faults), func(h event) bool { return h.T > recent.To })
+	relevance := func(h event) (score int) {
+		for _, met := range []bool{disrupts(h.kind), h.during.Overlaps(recent), shareName(h.machines, i.Viewers)} {
+			score *= 2
+			if met {
+				score++
+			}
+		}
+		return score
+	}
+	slices.SortStableFunc(faults, func(a, b event) int {
+		return cmp.Or(relevance(b)-relevance(a), cmp.Compare(b.T, a.T))
+	})
+	faults = kindsFirst(faults)
+	for n, h := range faults {
+		if n < maxPrecedents && disrupts(h.kind) == disrupts(faults[0].kind) {
+			before.Events = append(before.Events, verdict.Event{T: h.T, Text: p.describe(h)})
+		}
+		if h.during.Overlaps(recent) && !slices.Contains(before.Faults, h.kind) {
+			before.Faults = append(before.Faults, h.kind)
+		}
+	}
+	for _, s := range p.leaders.faults { // a story merges some steps, such as a crash and a wipe
+		if facts.InForce(s).Overlaps(recent) && !slices.Contains(before.Faults, s.Kind) {
+			before.Faults = append(before.Faults, s.Kind)
+		}
+	}
+	before.Others, before.Calm = len(faults)-len(before.Events), len(faults) == 0
+	if actions, others := p.lastActions(i.Evidence, recent); len(actions) > 0 {
+		before.Events = slices.Insert(before.Events, min(1, len(before.Events)), actions...)
+		before.Others += others
+	}
+	for _, v := range p.in.Vacancies {
+		// A call that meets the loss of a leader may have been sent just before it.
+		if v.LostVotes != nil && v.Span.Overlaps(span{From: i.From, To: max(i.From, i.To) + p.in.Bounds.Sync}) {
+			cause := verdict.Event{T: v.LostVotes.At, Text: claim.NoElection(*v.LostVotes).String()}
+			before.Events = slices.Insert(before.Events, 0, cause)
+			break
+		}
+	}
+	return before
+}
+
+// kindsFirst moves the first disruptive fault of each kind to the front, so that one frequent kind hides no other.
+func kindsFirst(faults []event) []event {
+	var first, rest []event
+	for _, h := range faults {
+		if disrupts(h.kind) && !slices.ContainsFunc(first, func(f event) bool { return f.kind == h.kind }) {
+			first = append(first, h)
+		} else {
+			rest = append(rest, h)
+		}
+	}
+	return append(first, rest...)
+}
+
+// disrupts is false for the kinds of fault that mostly change timing. A search adds them to many runs.
+func disrupts(kind run.Kind) bool {
+	return !slices.Contains([]run.Kind{
+		run.KindPreempt, run.KindSlowDisk, run.KindSlowLink, run.KindSlowCPU, run.KindDuplicatingLink,
+		run.KindReorderingLink, run.KindReset,
+	}, kind)
+}
+
+// hitsLeader reports whether a fault's only target was the leader.
+func (p Precedents) hitsLeader(h event) bool {
+	term := p.leaders.termDuring(span{From: h.T, To: h.T})
+	return term >= 0 && slices.Equal(h.machines, []string{p.leaders.terms[term].leader})
+}
+
+// describe returns the sentence about a fault, and says if its only target was the leader.
+func (p Precedents) describe(h event) string {
+	text := h.Clauses[0].Text
+	if !p.hitsLeader(h) {
+		return text
+	}
+	before, after, isNamed := strings.Cut(text, h.machines[0]+" ")
+	isInSubject := before == "" || h.kind.Family() == run.ClockFamily
+	if isNamed && isInSubject {
+		return before + h.machines[0] + ", the leader, " + after
+	}
+	return text
+}
+
+// FaultsDuring describes the faults and the routine operations that were in force at some time in a period, and the
+// clients that fell silent in it. others has the rest of the run's faults. It needs neither the input's operations nor
+// its lists.
+func FaultsDuring(in Input, period span) (inForce, others []account.Fault) {
+	p := Precedents{in: in, leaders: newDiagnosis(in)}
+	for _, h := range append(faultEvents(in), requestEvents(in)...) {
+		begins := period.From <= h.T && h.T < period.To
+		continues := h.T < period.From && h.during.To > period.From
+		fault := account.Fault{
+			Kind: cmp.Or(h.kind, requestClass), Machines: h.machines, OfLeader: p.hitsLeader(h),
+			Sentence: p.describe(h),
+		}
+		switch {
+		case h.kind.Ends():
+		case begins || continues:
+			inForce = append(inForce, fault)
+		case h.role == disturbance || h.kind.IsOperation():
+			others = append(others, fault)
+		}
+	}
+	for _, exit := range in.Plan.Exits {
+		text := fmt.Sprintf("%s exited at %s.", exit.Machine, words.Tenths(exit.At))
+		fault := account.Fault{Kind: account.Exit, Machines: []string{exit.Machine}, Sentence: text}
+		if exit.At >= period.From {
+			inForce = append(inForce, fault)
+		} else {
+			others = append(others, fault)
+		}
+	}
+	for _, h := range silences(in) {
+		if h.span.Overlaps(period) {
+			inForce = append(inForce, account.Fault{Kind: account.Silence, Sentence: h.clauses[0].text})
+		}
+	}
+	return append(inForce, serverDeaths(in, period)...), others
+}
+
+// serverDeaths describes the servers of persistent instances that stopped listening in a period, if any did.
+func serverDeaths(in Input, period span) []account.Fault {
+	isDeath := func(r *model.Record) bool {
+		return r.Call == model.ServerGone && !model.OfRollCall(r.Client, r.Service)
+	}
+	var times []time.Duration
+	for i := range in.History.Records {
+		if r := &in.History.Records[i]; isDeath(r) && period.Holds(r.T) {
+			times = append(times, r.T)
+		}
+	}
+	if len(times) == 0 {
+		return nil
+	}
+	text := fmt.Sprintf("Servers of persistent instances stopped %s, first at %s.",
+		words.Counted(len(times), "time"), words.Tenths(times[0]))
+	return []account.Fault{{Kind: account.Death, Sentence: text}}
+}
+
+// lastAction describes the last action in a period that may concern some evidence, and counts the earlier ones. It
+// prefers a routine operation on the evidence's instance, and then an action on its service, to one on the cluster.
+func (p Precedents) lastAction(e verdict.Evidence, during span) (last verdict.Event, others int) {
+	if routine, found := lastRoutine(p.in.Routine, e); found {
+		return routine, 0
+	}
+	var general, own []model.Record
+	for _, o := range p.actions {
+		r := o.Invoked
+		ofService := e.Service != nil && r.Service == *e.Service
+		ofInstance := r.Instance == nil || r.Instance.Key().String() == e.Instance
+		switch {
+		case !during.Holds(r.T):
+		case r.Service.Name == "" || r.Call == model.Send:
+			general = append(general, r)
+		case ofService && ofInstance:
+			own = append(own, r)
+		}
+	}
+	all := append(general, own...)
+	if len(all) == 0 {
+		return last, 0
+	}
+	r := all[len(all)-1]
+	text := fmt.Sprintf("%s %s at %s.", r.Client, operatorAction(r), words.Tenths(r.T))
+	return verdict.Event{T: r.T, Text: words.OneLine(text)}, len(all) - 1
+}
+
+// operatorAction describes a call with which an operator changes a cluster or a service. It returns "" for others.
+func operatorAction(r model.Record) string {
+	switch {
+	case r.Call == model.Send && len(r.Names) > 0 && mayWrite(r.Names[0]):
+		return "sent " + words.Elided(strings.Join(r.Names, " "), maxRequest)
+	case r.Call == model.SetSwitch && r.Settings != nil:
+		var values []string
+		for _, name := range slices.Sorted(maps.Keys(r.Settings.Metadata)) {
+			values = append(values, name+"="+r.Settings.Metadata[name])
+		}
+		return "asked to set the switch " + words.ListOf(values)
+	case r.Call == model.Update && r.Instance != nil && !r.Instance.Enabled:
+		return "asked to take " + r.Instance.Address() + " offline"
+	case operatorRequests[r.Call] == "":
+		return ""
+	}
+	object := cmp.Or(words.ListOf(r.Names), r.Service.Name, r.Service.Namespace, r.Node)
+	if r.Call == model.Compact && r.Data != nil {
+		object = fmt.Sprint("revision ", r.Data.Revision)
+	}
+	return "asked to " + operatorRequests[r.Call] + " " + object
+}
+
+// mayWrite reports whether a script's request can change something. It is given as "METHOD PATH" or as a type of gRPC.
+func mayWrite(request string) bool {
+	if method, _, overHTTP := strings.Cut(request, " "); overHTTP {
+		return method != http.MethodGet
+	}
+	return strings.HasSuffix(request, "InstanceRequest")
+}
+
+// operatorRequests holds the words that precede the name of a node, a service or a namespace.
+var operatorRequests = map[model.Call]string{
+	model.UpdateService:   "change the settings of the service",
+	model.DeleteService:   "delete the service",
+	model.DeleteNamespace: "delete the namespace",
+	model.SetProbe:        "change the health check of",
+	model.SetHealth:       "set the health of an instance of",
+	model.TransferLeader:  "hand the leadership to",
+	model.TakeSnapshot:    "take a snapshot on",
+	model.Compact:         "compact the history at",
+	model.Defragment:      "defragment",
+	model.RemoveMember:    "remove a member at",
+}

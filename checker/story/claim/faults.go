@@ -1,0 +1,173 @@
+package claim
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"muster/checker/facts"
+	"muster/model/run"
+	"muster/model/words"
+)
+
+// Fault states one step of a plan: "n1 was cut off from the other nodes from 15.0 s to 36.0 s."
+type Fault struct {
+	Run  *run.Run
+	Step run.Injection
+	// Booted is set if other sentences describe when the step's machines came back.
+	Booted bool
+}
+
+func (c Fault) String() string {
+	r, s := *c.Run, c.Step
+	if s.Refuted {
+		const text = "The commands to %s ran at %s, but the fault did not take effect."
+		return fmt.Sprintf(text, s.Text, words.Tenths(s.At))
+	}
+	when := "at " + words.Tenths(s.At)
+	switch phrased := s.Kind.Fault().Passive != "" && facts.NeedsBoot(s.Kind) && !s.Kind.Observed(); {
+	case phrased && (c.Booted || !s.HadEffect):
+	case phrased && s.Until > s.At:
+		when += " and stayed down until " + words.Tenths(s.Until)
+	case phrased && s.Until == 0:
+		when += " and stayed down"
+	case s.Until > s.At && words.Tenths(s.At) == words.Tenths(s.Until):
+		when += " for " + words.Bound(max((s.Until-s.At).Round(time.Millisecond), time.Millisecond))
+	case s.Until > s.At:
+		when = fmt.Sprintf("from %s to %s", words.Tenths(s.At), words.Tenths(s.Until))
+	case s.Kind.Lasts() && s.Until == 0:
+		when = fmt.Sprintf("from %s until the end", words.Tenths(s.At))
+	}
+	effect := ""
+	if !s.HadEffect {
+		effect = ", which had no effect"
+	} else if s.Assumed {
+		effect = " (assumed)"
+	}
+	if text, ok := inPassive(r, s); ok {
+		if manner := afterTargets(s); strings.HasPrefix(manner, ", ") {
+			when += manner
+		}
+		return fmt.Sprintf("%s %s%s.", text, when, effect)
+	}
+	if !beginsWithVerb(s) {
+		return fmt.Sprintf("%s: %s%s.", words.Capitalized(when), cmp.Or(s.Text, string(s.Kind)), effect)
+	}
+	_, object, _ := strings.Cut(s.Text, " ")
+	if one, other, _ := strings.Cut(object, " | "); s.Kind == run.KindPartition && len(s.Sides) == 2 {
+		return fmt.Sprintf("A partition separated %s from %s, %s%s.", one, other, when, effect)
+	}
+	if text, ok := ofClocks(s); ok {
+		return fmt.Sprintf("%s %s%s.", text, when, effect)
+	}
+	return fmt.Sprintf("muster %s %s %s%s.", s.Kind.Fault().Past, object, when, effect)
+}
+
+// ofClocks words a step on clocks with the clocks as its subject: "The clock of n2 was set 1 h behind". ok is false for
+// other steps.
+func ofClocks(s run.Injection) (text string, ok bool) {
+	number := len(s.Machines)
+	if s.Kind.Family() != run.ClockFamily || number == 0 {
+		return "", false
+	}
+	subject := "The clock of " + s.Machines[0]
+	if number > 1 {
+		subject = "The clocks of " + words.ListOf(s.Machines)
+	}
+	if s.Kind == run.KindClockDrift {
+		pace := "fast"
+		if s.Drift < 0 {
+			pace = "slow"
+		}
+		return fmt.Sprintf("%s ran %.4g %% %s", subject, math.Abs(s.Drift)/1e4, pace), true
+	}
+	amount := goDuration.ReplaceAllStringFunc(afterTargets(s), func(text string) string {
+		d, _ := time.ParseDuration(text)
+		return words.Duration(d)
+	})
+	return fmt.Sprintf("%s %s %s%s", subject, words.Were(number), s.Kind.Fault().Past, amount), true
+}
+
+// goDuration matches what time.Duration.String returns, from a millisecond on.
+var goDuration = regexp.MustCompile(`\b(\d+h)?(\d+m)?[\d.]+m?s\b`)
+
+// beginsWithVerb reports whether a step's text begins with the verb of its kind's template, so that it can be
+// rephrased. Another build may have had another template, and that of an observed outage has no verb.
+func beginsWithVerb(s run.Injection) bool {
+	verb, _, _ := strings.Cut(s.Kind.Fault().Words, " ")
+	return s.Kind.Fault().Past != "" && strings.HasPrefix(s.Text, verb+" ")
+}
+
+// Reboot states a fault that took machines down, and the step that booted the same machines: "n1 was killed at 15.0 s
+// and was restarted with another address at 20.0 s."
+type Reboot struct {
+	Run        *run.Run
+	Step, Boot run.Injection
+}
+
+// Fits reports whether the two steps fit into one sentence.
+func (c Reboot) Fits() bool {
+	_, phrased := inPassive(*c.Run, c.Step)
+	return phrased && c.Step.HadEffect && c.Boot.HadEffect && beginsWithVerb(c.Boot) &&
+		slices.Equal(words.SortedNames(c.Step.Machines), words.SortedNames(c.Boot.Machines))
+}
+
+func (c Reboot) String() string {
+	text, _ := inPassive(*c.Run, c.Step)
+	_, number := targetsOf(*c.Run, c.Step)
+	return fmt.Sprintf("%s at %s and %s restarted%s at %s.",
+		text, words.Tenths(c.Step.At), words.Were(number), afterTargets(c.Boot), words.Tenths(c.Boot.At))
+}
+
+// Losses states what a crash did to files.
+type Losses struct{ Step run.Injection }
+
+func (c Losses) String() string { return words.Capitalized(c.Step.Losses) + "." }
+
+// inPassive puts a fault's targets before the passive phrase of its kind. ok is false if either is empty.
+func inPassive(r run.Run, s run.Injection) (text string, ok bool) {
+	phrase := s.Kind.Fault().Passive
+	subject, number := targetsOf(r, s)
+	if !facts.HitsNode(r, s) {
+		phrase = strings.Replace(phrase, "the other nodes", "the nodes", 1)
+	}
+	if s.Partial() {
+		return "", false // only the fault's own text says which packets it affects
+	}
+	return subject + " " + strings.Replace(phrase, "was ", words.Were(number)+" ", 1), phrase != "" && subject != ""
+}
+
+// targetsOf names a fault's targets as the subject of a sentence, and returns its grammatical number.
+func targetsOf(r run.Run, s run.Injection) (subject string, number int) {
+	workloads := slices.DeleteFunc(slices.Clone(s.Machines), r.HasApplication)
+	switch {
+	case len(workloads) == 0 || facts.HitsNode(r, s):
+		return words.ListOf(s.Machines), len(s.Machines)
+	case len(r.Applications()) > 0:
+		own := "muster's own clients"
+		if len(r.Clients) > 0 {
+			own += " on " + words.ListOf(workloads)
+		}
+		isWorkload := func(machine string) bool { return !r.HasApplication(machine) }
+		return words.ListOf(append(slices.DeleteFunc(slices.Clone(s.Machines), isWorkload), own)), 2
+	case len(r.Clients) == 0:
+		return "The clients", 2
+	}
+	return "The clients on " + words.ListOf(s.Machines), 2
+}
+
+// afterTargets returns what follows the last target in a step's text: " with another address".
+func afterTargets(s run.Injection) string {
+	if len(s.Machines) == 0 {
+		return ""
+	}
+	last := regexp.QuoteMeta(s.Machines[len(s.Machines)-1])
+	if found := regexp.MustCompile(` ` + last + `\b(?: \([^)]*\))?(.*)`).FindStringSubmatch(s.Text); found != nil {
+		return found[1]
+	}
+	return ""
+}

@@ -1,0 +1,50 @@
+package story
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/model/run"
+)
+
+func TestALeaderThatAPollFoundWasNotElectedThen(t *testing.T) {
+	polled := map[string]any{"state": "leader", "by": "muster"}
+	var texts []string
+	for _, e := range elections(Input{Run: run.Run{Stage: "live"}, Events: []run.NodeEvent{
+		{Machine: "n1", Name: run.EventRaftState, Attributes: polled},
+		{T: 9 * time.Second, Machine: "n2", Name: run.EventRaftState, Attributes: polled},
+	}}) {
+		texts = append(texts, e.Text)
+	}
+	require.Equal(t, []string{"n1 was the leader at 0.0 s.", "n2 was elected at 9.0 s."}, texts)
+}
+
+func TestANodeThatLeftRaftIsNamedEvenIfItIsNoSuspect(t *testing.T) {
+	in := Input{Events: []run.NodeEvent{{T: 15 * time.Second, Machine: "n2", Name: run.EventRaftHalt}}}
+	events := nodeEvents(in, func(string) bool { return false })
+	require.Len(t, events, 1)
+	require.Equal(t, "n2 left Raft after a failed append at 15.0 s.", events[0].Text)
+}
+
+func TestASlowRestartIsDatedByItsStart(t *testing.T) {
+	const s = time.Second
+	n3 := []string{"n3"}
+	kill := run.Injection{Kind: run.KindKill, Text: "kill n3", At: 20 * s, Until: 50 * s, Machines: n3, HadEffect: true}
+	cut := run.Injection{Kind: run.KindIsolate, Text: "isolate n3", At: 30 * s, Until: 50 * s, Machines: n3,
+		HadEffect: true}
+	restart := run.Injection{
+		Kind: run.KindRestart, Text: "restart n3", Began: 40 * s, At: 50 * s, Machines: n3, HadEffect: true,
+	}
+	heal := run.Injection{Kind: run.KindHeal, Began: 45 * s, At: 50 * s, HadEffect: true}
+	for want, steps := range map[string][]run.Injection{
+		"n3 was killed at 20.0 s and was restarted at 40.0 s.":       {kill, restart},
+		"n3 was cut off from the other nodes from 30.0 s to 45.0 s.": {cut, heal},
+	} {
+		nodes := run.Run{Machines: []run.Machine{{Name: "n3", Role: "node"}}}
+		events := faultEvents(Input{Run: nodes, Plan: run.Plan{Injections: steps}})
+		require.Len(t, events, 1)
+		require.Equal(t, want, events[0].Text)
+	}
+}

@@ -1,0 +1,117 @@
+package story
+
+import (
+	"fmt"
+	"slices"
+
+	"muster/checker/facts"
+	"muster/checker/verdict"
+	"muster/model"
+	"muster/model/words"
+)
+
+// maxRequest limits the length of a script's request in a sentence.
+const maxRequest = 140
+
+// requestClass is the class of requestEvents.
+const requestClass = "request"
+
+// requestEvents describes the routine operations of scripts. Those of the plan are described as its steps.
+func requestEvents(in Input) (all []event) {
+	for n, r := range in.Routine {
+		if r.Request == "" {
+			continue
+		}
+		during := span{From: r.Invoked.T, To: facts.Never}
+		if next := slices.IndexFunc(in.Routine[n+1:], sameSubject(r)); next >= 0 {
+			during.To = in.Routine[n+1+next].Invoked.T
+		}
+		shown := fmt.Sprintf("operation %d of %s at %s, %s: %s", r.Invoked.Op, r.Invoked.Client, r.Invoked.Node,
+			facts.Between(r.Invoked.T, r.Completed.T), r.Completed.Phase)
+		text := plain(describeRoutine(in.Routine[:n+1]), shown)
+		all = append(all, event{Sentence: sentence(r.Invoked.T, "", text), class: requestClass, during: during})
+	}
+	return all
+}
+
+// sameSubject returns a function that reports whether an operation is about the same instance or service as r.
+func sameSubject(r facts.Routine) func(facts.Routine) bool {
+	return func(other facts.Routine) bool {
+		return other.Invoked.Service == r.Invoked.Service && instanceOf(other) == instanceOf(r)
+	}
+}
+
+// instanceOf returns the key of an operation's instance, or "" if it is about a whole service.
+func instanceOf(r facts.Routine) string {
+	if r.Invoked.Instance == nil {
+		return ""
+	}
+	return r.Invoked.Instance.Key().String()
+}
+
+// describeRoutine returns the sentence about the last of some operations.
+func describeRoutine(operations []facts.Routine) string {
+	r, wasOffline := operations[len(operations)-1], false
+	for _, earlier := range operations[:len(operations)-1] {
+		if sameSubject(r)(earlier) && earlier.Completed.Phase == model.OK && sets(earlier, model.KeepsEnabled) {
+			wasOffline = !earlier.Invoked.Instance.Enabled
+		}
+	}
+	var change string
+	switch instance := r.Invoked.Instance; {
+	case instance == nil:
+		change = fmt.Sprintf("set the protection threshold of %s to %g", r.Invoked.Service.Name,
+			r.Invoked.Settings.ProtectThreshold)
+	case sets(r, model.KeepsEnabled) && !instance.Enabled && !wasOffline:
+		change = "take " + instance.Address() + " offline"
+	case sets(r, model.KeepsEnabled) && instance.Enabled && wasOffline:
+		change = "bring " + instance.Address() + " back online"
+	case sets(r, model.KeepsWeight):
+		change = fmt.Sprintf("set the weight of %s to %g", instance.Address(), instance.Weight)
+	default:
+		change = "update " + instance.Address()
+	}
+	text := fmt.Sprintf("%s asked to %s at %s", r.Invoked.Client, change, words.Tenths(r.Invoked.T))
+	if r.Request != "" {
+		text += " (" + words.Elided(r.Request, maxRequest) + ")"
+	}
+	switch r.Completed.Phase {
+	case model.Fail:
+		text += ", which failed"
+	case model.Unknown:
+		text += ", which was not acknowledged"
+	}
+	return words.OneLine(text + ".")
+}
+
+// sets reports whether an operation sets a part of an instance, such as model.KeepsWeight.
+func sets(r facts.Routine, part string) bool {
+	return r.Invoked.Instance != nil && !slices.Contains(r.Invoked.Names, part)
+}
+
+// lastActions is like lastAction, but adds the last routine operation on the evidence's service, such as a threshold.
+// That stays in force, and concerns all instances of the service.
+func (p Precedents) lastActions(e verdict.Evidence, during span) (actions []verdict.Event, others int) {
+	last, others := p.lastAction(e, during)
+	e.Instance = ""
+	ofService, found := lastRoutine(p.in.Routine, e)
+	if isSame := found && last.T == ofService.T; last.Text != "" && !isSame {
+		actions = append(actions, last)
+	}
+	if found {
+		actions = append(actions, ofService)
+	}
+	return actions, others
+}
+
+// lastRoutine describes the last routine operation on the instance of some evidence, however long ago it was. For
+// evidence without an instance, it describes the last one on the whole service.
+func lastRoutine(operations []facts.Routine, e verdict.Evidence) (_ verdict.Event, found bool) {
+	for n, r := range slices.Backward(operations) {
+		concerns := e.Service != nil && r.Invoked.Service == *e.Service && instanceOf(r) == e.Instance
+		if concerns && r.Invoked.T <= e.T && r.Completed.Phase != model.Fail {
+			return verdict.Event{T: r.Invoked.T, Text: describeRoutine(operations[:n+1])}, true
+		}
+	}
+	return verdict.Event{}, false
+}

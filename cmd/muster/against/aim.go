@@ -1,0 +1,145 @@
+package against
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sort"
+	"time"
+
+	"muster/internal/runner/inspect/coverage"
+	"muster/internal/search/changes"
+	"muster/model/progress"
+	"muster/sim"
+)
+
+// aim holds the changed code, and which cases reach it. With the zero value, all cases are equally relevant.
+type aim struct {
+	changes.Targets
+	// blocks are all blocks of the new build.
+	blocks coverage.Blocks
+	// reached is the union of all runs.
+	reached coverage.Set
+	// cases counts the cases that have run, and reaching counts them for each block of Targets.
+	cases    int
+	reaching map[*coverage.Block]int
+	// unlocated is set if the changed lines were not found.
+	unlocated bool
+}
+
+// visit says when a run first reached a block of Targets.
+type visit struct {
+	block *coverage.Block
+	at    time.Duration
+	// changed is false for a block that is only near a change.
+	changed bool
+}
+
+// locateChanges sets the aim. If the changed lines cannot be found, the comparison continues without, and says so.
+func (c *comparison) locateChanges(ctx context.Context) {
+	defer progress.IfSlow(c.Stderr, "locating the changed lines …")()
+	err := ctx.Err() // with warm caches, locate may never look at ctx
+	if err == nil {
+		err = c.builds.Locate(ctx)
+	}
+	c.aim = aim{Targets: c.builds.Targets, blocks: c.builds.Blocks, reaching: map[*coverage.Block]int{}}
+	if c.aim.unlocated = err != nil; c.aim.unlocated {
+		if ctx.Err() != nil {
+			err = errors.New(outOfTime)
+		}
+		c.notes = append(c.notes, fmt.Sprintf("The cases were not aimed at the changed lines: %v.", err))
+	}
+}
+
+// add counts the first run of a case. It returns the run's visits, and the sorted names of all its functions.
+func (a *aim) add(hits []sim.Hit) (visits []visit, functions []string) {
+	// A block's time is that of the first snapshot which includes it.
+	var snapshots []coverage.Set // snapshots[i] holds what the run has reached by times[i]
+	var times []time.Duration
+	var reached coverage.Set
+	slices.SortFunc(hits, func(a, b sim.Hit) int { return cmp.Compare(a.At, b.At) })
+	for i, hit := range hits {
+		reached.Add(hit.Probe)
+		if lastAtItsTime := i+1 == len(hits) || hits[i+1].At > hit.At; lastAtItsTime {
+			snapshots, times = append(snapshots, slices.Clone(reached)), append(times, hit.At)
+		}
+	}
+	a.cases++
+	for i, b := range slices.Concat(a.Changed, a.Near) {
+		first := sort.Search(len(snapshots), func(i int) bool { return b.In(snapshots[i]) })
+		if first < len(snapshots) {
+			a.reaching[b]++
+			visits = append(visits, visit{block: b, at: times[first], changed: i < len(a.Changed)})
+		}
+	}
+	for _, b := range a.blocks {
+		if b.In(reached) {
+			functions = append(functions, changes.FunctionOf(b))
+		}
+	}
+	slices.Sort(functions)
+	return visits, slices.Compact(functions)
+}
+
+// relevant reports whether the change may have affected a run. It is enough that a changed function ran, because a
+// change can also keep a block from running.
+func (a *aim) relevant(functions []string) bool {
+	return len(a.Changed) == 0 || a.Unmeasured > 0 || slices.ContainsFunc(a.Changed, func(b *coverage.Block) bool {
+		_, ran := slices.BinarySearch(functions, changes.FunctionOf(b))
+		return ran
+	})
+}
+
+// nearWeight is the weight of a block near a change, relative to a changed one.
+const nearWeight = 0.1
+
+// rarity scores a visit from 0, for a block that every case reaches, to almost 1.
+func (a *aim) rarity(v visit) float64 {
+	rarity := 1/float64(a.reaching[v.block]) - 1/float64(a.cases)
+	if !v.changed {
+		rarity *= nearWeight
+	}
+	return rarity
+}
+
+// order sorts cases by the functions that they ran in earlier comparisons. A case scores 1/n for each changed function
+// that it ran, if n cases did. Cases that have never run score 0, and so precede those that ran no changed function.
+func (a *aim) order(cases []*candidate, ran func(*candidate) (functions []string, known bool)) {
+	changed := map[string]bool{}
+	for _, b := range a.Changed {
+		changed[changes.FunctionOf(b)] = true
+	}
+	changedIn, casesOf := map[*candidate][]string{}, map[string]int{}
+	for _, c := range cases {
+		if functions, known := ran(c); known {
+			changedIn[c] = slices.DeleteFunc(functions, func(name string) bool { return !changed[name] })
+		}
+		for _, name := range changedIn[c] {
+			casesOf[name]++
+		}
+	}
+	score := map[*candidate]float64{}
+	for c, functions := range changedIn {
+		if len(functions) == 0 && len(casesOf) > 0 {
+			score[c] = -1
+		}
+		for _, name := range functions {
+			score[c] += 1 / float64(casesOf[name])
+		}
+	}
+	slices.SortStableFunc(cases, func(a, b *candidate) int { return cmp.Compare(score[b], score[a]) })
+}
+
+// functionsKey is the key under which the cache has the functions that a case ran. They only decide the order of
+// cases, so the key names no build.
+func (c *comparison) functionsKey(of *candidate) any {
+	return []any{"functions", c.Spec.Flags(), of.scenario}
+}
+
+// earlierFunctions returns the functions that a case ran in an earlier comparison.
+func (c *comparison) earlierFunctions(of *candidate) (functions []string, known bool) {
+	known = c.builds.cache.read(c.functionsKey(of), &functions)
+	return functions, known
+}

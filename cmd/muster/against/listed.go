@@ -1,0 +1,65 @@
+package against
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"math/rand/v2"
+
+	"muster/checker/facts"
+	"muster/internal/runner/system/open"
+	"muster/scenarios"
+)
+
+// listed is the source of muster simulate: each scenario once.
+type listed struct{ waiting []*candidate }
+
+// list returns the source for fitted scenarios. named is false for the catalog.
+func (c *comparison) list(fitted []scenarios.Scenario, named bool) *listed {
+	l := &listed{}
+	for _, s := range fitted {
+		s = c.builds.WithoutDefects(s)
+		if !facts.IsSearched(s.Name) { // further clients would make it another run than the one that was saved
+			s = s.WithFailoverProbe()
+		}
+		l.waiting = append(l.waiting, &candidate{
+			scenario: s, seed: *cmp.Or(c.Seed, s.Seed, new(uint64(1))), named: named,
+			minimum: cmp.Or(c.seeds, (minPairs+len(fitted)-1)/len(fitted)),
+		})
+	}
+	for _, each := range l.waiting {
+		each.labelAmong(l.waiting)
+	}
+	if !named { // the catalog is sorted by topic, and the time may not suffice for all of it
+		rand.New(rand.NewPCG(1, 1)).Shuffle(len(l.waiting), func(i, j int) {
+			l.waiting[i], l.waiting[j] = l.waiting[j], l.waiting[i]
+		})
+	}
+	c.aim.order(l.waiting, c.earlierFunctions)
+	c.listed = l.waiting
+	return l
+}
+
+// lostScenarios returns the names of the scenarios with a flag that the new build refuses, if the base accepts them.
+func (c *comparison) lostScenarios(ctx context.Context) (names []string, _ error) {
+	var refused []scenarios.Scenario
+	for _, s := range c.builds.changed.Refused {
+		refused = append(refused, c.builds.WithoutDefects(s))
+	}
+	accepted, _, err := c.builds.base.Supported(ctx, refused, io.Discard)
+	if err != nil && !errors.Is(err, open.ErrUnknownFlag) {
+		return nil, err
+	}
+	for _, s := range accepted {
+		names = append(names, s.Name)
+	}
+	return names, nil
+}
+
+func (l *listed) next(_, _ []*candidate) (first *candidate) {
+	if len(l.waiting) > 0 {
+		first, l.waiting = l.waiting[0], l.waiting[1:]
+	}
+	return first
+}

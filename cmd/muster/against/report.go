@@ -1,0 +1,282 @@
+package against
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"path"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/google/renameio/v2"
+
+	"muster/checker"
+	"muster/checker/exit"
+	"muster/checker/regression"
+	"muster/checker/verdict"
+	"muster/cmd/muster/simulate"
+	"muster/internal/runner/runs"
+	"muster/internal/runner/system"
+	"muster/internal/runner/system/source"
+	"muster/internal/search/explore"
+	"muster/model/run"
+	"muster/model/words"
+	"muster/reports"
+	"muster/scenarios"
+)
+
+const (
+	// maxReruns limits the runs of the new build that are repeated for the report, after the time of --for.
+	maxReruns = 4
+	outOfTime = "the time ran out (--for)"
+)
+
+// report presents what is known, even if the loop has ended with an error. Its own error carries the exit code.
+func (c *comparison) report(ctx context.Context, ended error) error {
+	r, took := c.test.Report(), time.Since(c.began)
+	if ctx.Err() != nil {
+		ended = exit.Failedf("interrupted; the runs of the base are cached")
+	}
+	unsaved := c.describeDifferences(ctx, &r)
+	c.locateFindings(ctx, &r)
+	ctx = context.WithoutCancel(ctx)
+	unsaved = cmp.Or(unsaved, c.keepFindings(ctx, &r), c.keepOtherFailures(ctx, &r))
+	why := outOfTime
+	if ended != nil {
+		why = "the comparison ended early"
+		r.Caveats = append(r.Caveats, why)
+	} else if c.confirmedEnough() {
+		why = "the comparison stopped at a regression (--stop-after)"
+	}
+	unanswered := slices.DeleteFunc(slices.Clone(c.started), func(s *candidate) bool { return s.unanswered == nil })
+	if len(unanswered) > 0 && r.Outcome != regression.Worse {
+		r.Caveats = append(r.Caveats, "the base has not run "+words.Counted(len(unanswered), "failing case"))
+	}
+	if len(c.lost) > 0 {
+		r.Caveats = append(r.Caveats, "only the new build refuses "+words.ListOf(c.lost))
+	}
+	unfinished, missing := c.describeOmissions(&r, why)
+	if r.Outcome == regression.NoWorse && (ended != nil || missing || len(unanswered)+len(c.lost) > 0) {
+		r.Outcome, r.Noticed = regression.Undecided, nil
+	}
+	if r.Outcome == regression.Undecided {
+		var err error
+		r.Decide, err = c.decide(r, unanswered, unfinished)
+		unsaved = cmp.Or(unsaved, err)
+	}
+	c.describeReach(&r)
+	for _, property := range c.unjudged() {
+		r.Omit("no run has judged them", "property "+property)
+	}
+	for _, feature := range c.baseLacks {
+		r.Omit("no case can use what the base lacks", feature)
+	}
+	r.Repeat = c.repeat()
+	for _, line := range c.known.Lines() {
+		r.Notes = append(r.Notes, words.Capitalized(line))
+	}
+	r.Notes = append(r.Notes, fmt.Sprintf("%s of %s took %v; %d came from the cache.",
+		words.Counted(c.runs, "run"), words.Counted(c.aim.cases, "case"), took.Round(time.Second), c.cached))
+	return c.write(r, errors.Join(ended, unsaved))
+}
+
+// unjudged returns the promises of a registry that none of the drawn cases has decided.
+func (c *comparison) unjudged() (names []string) {
+	d := c.builds.changed.Description
+	if !d.Server.Is(system.AnyRegistry) || c.listed != nil {
+		return nil
+	}
+	for _, property := range checker.Properties {
+		promised := property != verdict.Exercised && d.Promises(property)
+		notDrawn := d.Clients.OnlyStore && slices.Contains(explore.Properties, property)
+		if promised && !notDrawn && !slices.Contains(c.decided, property) {
+			names = append(names, string(property))
+		}
+	}
+	return names
+}
+
+// reportIdentical reports on two builds that need no run.
+func (c *comparison) reportIdentical() error {
+	return c.write(regression.Report{Outcome: regression.NoWorse, Caveats: []string{"both are the same program"}}, nil)
+}
+
+// write prints and saves a report. Its error carries the exit code, and includes an earlier one.
+func (c *comparison) write(r regression.Report, earlier error) error {
+	r.Base, r.Changed = c.named.Name, cmp.Or(c.builds.changed.Server.ID, "the work tree")
+	if len(c.Spec.Defects) > 0 {
+		r.Changed += " with " + words.ListOf(c.Spec.Defects)
+	}
+	r.Warnings, r.Notes = c.named.Notes, append(r.Notes, c.notes...)
+	err := cmp.Or(reports.Changes(r).WriteText(c.Stdout), reports.Changes(r).WriteFiles(c.folder))
+	if err == nil {
+		fmt.Fprintln(c.Stdout, filepath.Join(c.folder, reports.ComparisonFile))
+	}
+	err = errors.Join(earlier, err)
+	codes := map[regression.Outcome]int{regression.Worse: exit.Unexpected, regression.Undecided: exit.Failed}
+	code := codes[r.Outcome]
+	if r.Exact.Fails() {
+		code = exit.Unexpected
+	}
+	return exit.With(exit.Worse(code, exit.Code(err)), err)
+}
+
+// job returns a run of the new build, in the comparison's folder.
+func (c *comparison) job(of *candidate, seed uint64) scenarios.Job {
+	j := scenarios.Job{
+		Scenario: c.builds.WithDefects(of.scenario), Seed: seed, Folder: runs.Folder(c.folder, seed, of.name()),
+	}
+	j.Scenario.Seed, j.Scenario.Known = &seed, c.Spec.KnownFor(of.scenario)
+	return j
+}
+
+// saveScenario writes the scenario file of a run, and returns its path. For the catalog, it returns the name.
+func (c *comparison) saveScenario(of *candidate, seed uint64) (string, error) {
+	if simulate.InCatalog(of.scenario) {
+		return of.scenario.Name, nil
+	}
+	j := c.job(of, seed)
+	file := string(j.Folder) + runs.ScenarioExtension
+	return file, renameio.WriteFile(file, []byte(j.Scenario.Text()), 0o666)
+}
+
+// specOfFiles returns the spec without the options that saved scenario files contain. The catalog needs them.
+func (c *comparison) specOfFiles() source.Spec {
+	spec := c.Spec
+	if slices.ContainsFunc(c.listed, func(s *candidate) bool { return simulate.InCatalog(s.scenario) }) {
+		return spec
+	}
+	spec.Preempting, spec.Protocol, spec.Profile = scenarios.PreemptSome, "", ""
+	return spec
+}
+
+// keep repeats a run of the new build into a run folder, with a scenario file beside it. It returns the run's replay
+// command and its folder. After maxReruns it writes only the file, and there is no folder.
+func (c *comparison) keep(ctx context.Context, of *candidate, seed uint64) (replay string, _ run.Folder, _ error) {
+	if c.reruns >= maxReruns {
+		file, err := c.saveScenario(of, seed)
+		command := []string{"muster", "simulate", file, "--seed", fmt.Sprint(seed)}
+		if of.scenario.Load.FailoverProbe != 0 {
+			command = append(command, "--failover-probe")
+		}
+		spec := c.specOfFiles()
+		return run.CommandLine(slices.Concat(command, spec.Flags(), spec.Variant.Flags(), spec.Known.Flags())...), "",
+			err
+	}
+	c.reruns++
+	j := c.job(of, seed)
+	result := c.rerun(ctx, c.builds.changed, j)
+	return result.Run.Replay, j.Folder, result.Err
+}
+
+// keepFindings saves the worst run of each finding.
+func (c *comparison) keepFindings(ctx context.Context, r *regression.Report) (err error) {
+	for _, findings := range [][]regression.Finding{r.Regressions, r.Suspicions} {
+		for i := range findings {
+			err = cmp.Or(err, c.keepFinding(ctx, &findings[i]))
+		}
+	}
+	return err
+}
+
+// baseFolder holds the runs of the base, within the comparison's folder.
+const baseFolder = "base"
+
+// keepFinding saves the worst run of a finding, and the base's run with the same seed.
+func (c *comparison) keepFinding(ctx context.Context, f *regression.Finding) error {
+	of := c.find(f.Case)
+	f.Replay = ""
+	replay, folder, err := c.keep(ctx, of, f.Seed)
+	if err != nil {
+		return err
+	}
+	f.Replay = replay
+	if f.Repeat, err = c.repeatPair(of, f.Seed); err != nil || folder == "" {
+		return err
+	}
+	f.Folder = folder
+	f.Page = path.Join(filepath.Base(string(folder)), run.ReportFile)
+
+	j := c.job(of, f.Seed)
+	j.Scenario.Cluster = of.scenario.Cluster // without the defects of the new build
+	j.Folder = runs.Folder(filepath.Join(c.folder, baseFolder), f.Seed, of.name())
+	if err := c.rerun(ctx, c.builds.base, j).Err; err != nil {
+		return err
+	}
+	f.BaseFolder = j.Folder
+	f.BasePage = path.Join(baseFolder, f.Page)
+	return nil
+}
+
+// keepOtherFailures saves a run for each kind of failure of the new build that no regression explains. Such a run
+// shows a bug, even if the base has it too.
+func (c *comparison) keepOtherFailures(ctx context.Context, r *regression.Report) error {
+	for _, kind := range slices.Sorted(maps.Keys(c.failing)) {
+		t := c.failing[kind]
+		if r.Outcome == regression.Worse && !c.test.BaseHas(kind) ||
+			slices.ContainsFunc(r.Suspicions, func(f regression.Finding) bool { return f.Case == t.name() }) {
+			continue
+		}
+		replay, _, err := c.keep(ctx, t.candidate, t.seed)
+		if err != nil {
+			return err
+		}
+		r.Others = append(r.Others, regression.OtherFailure{Kind: kind, Replay: replay})
+	}
+	return nil
+}
+
+// describeOmissions adds the cases that were not compared as asked. ended says why the loop has ended. It returns the
+// cases that it had not finished by then, and reports whether the user has named any of them.
+func (c *comparison) describeOmissions(r *regression.Report, ended string) (unfinished []*candidate, named bool) {
+	all := c.listed
+	if all == nil {
+		all = c.started
+	}
+	uncompared := c.test.Uncompared()
+	for _, s := range all {
+		name := s.name()
+		regressed := slices.ContainsFunc(r.Regressions, func(f regression.Finding) bool {
+			return f.Case == name || slices.Contains(f.Also, name)
+		})
+		switch {
+		case s.dropped != "":
+			r.Omit(s.dropped, name)
+		case regressed, slices.Contains(uncompared, name): // the report names it already
+		case s.finished < s.minimum:
+			unfinished = append(unfinished, s)
+			named = named || s.named
+			if s.finished > 0 {
+				name += fmt.Sprintf(" (%d of its %d seeds)", s.minimum-s.finished, s.minimum)
+			}
+			r.Omit(ended, name)
+		case s.finished == 0 && c.listed != nil:
+			r.Omit("they did not reach the changed code", name)
+		}
+	}
+	for _, o := range c.builds.changed.NotRun {
+		r.Omit(o.Why, o.What)
+	}
+	return unfinished, named
+}
+
+// describeReach adds how much of the change the runs have reached.
+func (c *comparison) describeReach(r *regression.Report) {
+	if len(c.aim.reached) == 0 { // nothing has run
+		return
+	}
+	missed, unreached := c.aim.Unreached(c.aim.reached)
+	r.Exact.Lines = c.aim.Lines()
+	r.Exact.Reached = c.aim.Lines() - missed
+	for _, place := range unreached {
+		r.Unreached = append(r.Unreached, c.withLocalFile(place))
+	}
+	r.Exact.Unmeasured = c.aim.Unmeasured
+	if c.aim.Unmeasured > 0 {
+		r.Notes = append(r.Notes, fmt.Sprintf("Coverage cannot show whether %d of the changed lines ran.",
+			c.aim.Unmeasured))
+	}
+}

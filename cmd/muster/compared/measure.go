@@ -1,0 +1,146 @@
+package compared
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"muster/checker"
+	"muster/checker/account"
+	"muster/checker/facts"
+	"muster/checker/verdict"
+	"muster/model"
+	"muster/model/records"
+	"muster/model/run"
+)
+
+// Outage summarizes what the clients of one run experienced.
+type Outage struct {
+	// Registering and Reading hold each client's longest period of unsuccessful attempts, in ascending order. A client
+	// without such a period has 0. A period that never ended is 1e12 ms, as in measure.Figure.
+	Registering, Reading []time.Duration
+	// Dead holds the times from a dead client's last sign of life to the removal of its instance, in ascending order.
+	// It has an entry for each node that was seen to remove it.
+	Dead []time.Duration
+	// Lingered is the longest time from a client's death to a node's final list that still had its instance, or 0.
+	Lingered time.Duration
+	// Returned counts the dead clients' instances that a node dropped and then listed again.
+	Returned int
+	// Missing is the largest number of live instances that one node failed to list, and MissingTime the longest such
+	// gap.
+	Missing     int
+	MissingTime time.Duration
+	// Lost is the outcome of verdict.Durable; empty if it was not judged.
+	Lost verdict.Outcome
+	// Back counts the stale Reads, which showed an older version of an instance than the same client had read before.
+	Back, Reads int
+}
+
+// Measure computes the Outage of a judged run from its folder.
+func Measure(folder run.Folder) (Outage, error) {
+	if r, err := folder.ReadRun(); err == nil {
+		if err := folder.IntactIfSealed(r); err != nil {
+			return Outage{}, err
+		}
+	}
+	history, err := records.Read(folder)
+	if err != nil {
+		return Outage{}, err
+	}
+	figures, err := checker.ReadFigures(folder)
+	if err != nil {
+		return Outage{}, err
+	}
+	story, verdicts, err := checker.ReadStory(folder)
+	if err != nil {
+		return Outage{}, err
+	}
+	if _, figures, err = checker.Upgrade(folder, story, verdicts, figures); err != nil {
+		return Outage{}, err
+	}
+	history.Records = slices.DeleteFunc(history.Records, func(r model.Record) bool {
+		return model.OfRollCall(r.Client, r.Service)
+	})
+	operations := history.Operations()
+	outage := Outage{
+		Registering: longestWaits(figures.Account.WaitsOf(facts.EphemeralWrite)),
+		Reading:     longestWaits(figures.Account.WaitsOf(facts.EphemeralRead)),
+	}
+	outage.Lingered, outage.Returned = afterDeath(history, operations)
+	outage.Back, outage.Reads = nonMonotonicReads(operations)
+	for _, expiry := range figures.Expiries {
+		if expiry.Removed != nil {
+			outage.Dead = append(outage.Dead, milliseconds(*expiry.Removed))
+		}
+	}
+	slices.Sort(outage.Dead)
+	for _, node := range figures.Missing {
+		outage.Missing = max(outage.Missing, node.Instances)
+		outage.MissingTime = max(outage.MissingTime, milliseconds(node.Longest))
+	}
+	for _, v := range verdicts {
+		if v.Property == verdict.Durable {
+			outage.Lost = v.Outcome
+		}
+	}
+	return outage, nil
+}
+
+func milliseconds(ms float64) time.Duration { return time.Duration(ms * float64(time.Millisecond)) }
+
+// longestWaits returns each client's longest outage, in ascending order.
+func longestWaits(w account.Waits) []time.Duration {
+	return slices.Concat(make([]time.Duration, w.Spared), w.Longest, slices.Repeat([]time.Duration{never}, w.Stuck))
+}
+
+// never is the length of an outage that never ended.
+const never = verdict.Never * time.Millisecond
+
+// nonMonotonicReads counts the reads that showed an older version of an instance than the same client had read before.
+func nonMonotonicReads(operations []model.Operation) (back, reads int) {
+	type seen struct{ client, service, address string }
+	newest := map[seen]int64{}
+	written := writes(operations)
+	byEnd := slices.Clone(operations)
+	slices.SortStableFunc(byEnd, func(a, b model.Operation) int { return cmp.Compare(a.Completed.T, b.Completed.T) })
+	for _, o := range byEnd {
+		if o.Invoked.Call != model.Query || o.Completed.Phase != model.OK {
+			continue
+		}
+		reads++
+		older := false
+		for _, instance := range o.Completed.Instances {
+			at := seen{o.Invoked.Client, o.Invoked.Service.String(), instance.Address()}
+			number, known := written[version{at.service, at.address, instance.Metadata[versionKey]}]
+			if !known {
+				continue
+			}
+			older = older || number < newest[at]
+			newest[at] = max(newest[at], number)
+		}
+		if older {
+			back++
+		}
+	}
+	return back, reads
+}
+
+// versionKey is the metadata key whose value identifies each write of an instance.
+const versionKey = "v"
+
+// version identifies one write of an instance.
+type version struct{ service, address, text string }
+
+// writes numbers the versions of each instance, in the order in which its only writer sent them.
+func writes(operations []model.Operation) map[version]int64 {
+	numbers := map[version]int64{}
+	for _, o := range operations {
+		if i := o.Invoked.Instance; i != nil && (o.Invoked.Call == model.Register || o.Invoked.Call == model.Update) {
+			at := version{o.Invoked.Service.String(), i.Address(), i.Metadata[versionKey]}
+			if _, again := numbers[at]; !again {
+				numbers[at] = o.Invoked.Op
+			}
+		}
+	}
+	return numbers
+}

@@ -1,0 +1,63 @@
+package scenarios
+
+import (
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/jedib0t/go-pretty/v6/text"
+
+	"muster/internal/runner/system/fit"
+	"muster/internal/runner/system/source"
+	"muster/internal/runner/system/source/systemfile"
+	"muster/model/run"
+	"muster/scenarios"
+)
+
+// CheckSystems checks the system files among some names, without building or starting anything, and prints the
+// scenarios that apply to each. It returns the other names.
+func CheckSystems(w io.Writer, names []string) (others []string, _ error) {
+	for _, name := range names {
+		if !systemfile.Is(name) {
+			others = append(others, name)
+			continue
+		}
+		file, err := systemfile.Read(name, "", false)
+		if err == nil && len(file.Executable) > 0 {
+			_, err = systemfile.Read(name, "", true) // only real processes expand the command
+		}
+		if err != nil {
+			return nil, err
+		}
+		command := "simulate"
+		if file.Server == "" {
+			command = "live"
+		}
+		fmt.Fprintf(w, "%s is a valid system file. To start %s, run: %s\n", name, file.Name,
+			run.CommandLine("muster", command, "calm", "--system", name))
+		if err := printApplicable(w, source.Spec{System: name, Live: file.Server == ""}); err != nil {
+			return nil, err
+		}
+	}
+	return others, nil
+}
+
+// printApplicable names the scenarios of the catalog that apply to a system.
+func printApplicable(w io.Writer, spec source.Spec) error {
+	resolved, err := spec.Resolve()
+	if err != nil {
+		return err
+	}
+	var names []string
+	for _, s := range scenarios.Catalog() {
+		if fit.Skips(resolved.Description, s) == "" {
+			names = append(names, s.Name)
+		}
+	}
+	const width = 120
+	list := text.WrapSoft("These scenarios of the catalog apply to it: "+strings.Join(names, ", "), width)
+	for line := range strings.SplitSeq(list, "\n") {
+		fmt.Fprintln(w, strings.TrimSpace(line))
+	}
+	return nil
+}

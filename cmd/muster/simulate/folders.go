@@ -1,0 +1,211 @@
+package simulate
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/google/renameio/v2"
+
+	"muster/checker/exit"
+	"muster/internal/runner"
+	"muster/internal/runner/runs"
+	"muster/internal/runner/simulated"
+	"muster/internal/runner/system"
+	"muster/internal/runner/system/open"
+	"muster/model/explanation"
+	"muster/model/run"
+	"muster/reports"
+	"muster/scenarios"
+	"muster/sim/trace"
+)
+
+// JUnitFile is written next to the index page.
+const JUnitFile = "junit.xml"
+
+// writeReport writes the page of a judged run, even if ctx has ended.
+func writeReport(ctx context.Context, result *runner.Result) {
+	if !result.Judged {
+		return
+	}
+	ctx = context.WithoutCancel(ctx)
+	var err error
+	if result.Input != nil {
+		err = reports.WriteRunOf(ctx, *result.Input)
+	} else {
+		err = reports.WriteRun(ctx, result.Job.Folder)
+	}
+	if err != nil {
+		result.Err = errors.Join(result.Err, fmt.Errorf("writing the report of %s: %w", result.Job.Folder, err))
+	}
+}
+
+// Check judges an existing run again and rewrites its report.
+func Check(ctx context.Context, folder run.Folder) (reports.Result, error) {
+	if r, err := folder.ReadRun(); err == nil && runs.NotFromTest(r) != nil {
+		return reports.Result{}, fmt.Errorf("cannot check %s: %w", folder, runs.NotFromTest(r))
+	}
+	result := runner.Judge(ctx, scenarios.Job{Folder: folder}, nil)
+	writeReport(ctx, &result)
+	if result.Err != nil {
+		return reports.Result{}, result.Err
+	}
+	return reports.ReadResult(folder)
+}
+
+// RunAndSave runs a scenario from a search, and leaves an ordinary run folder with its report. The scenario goes
+// into a file beside the folder, for muster simulate. A finding's scenario needs no file, since muster find takes the
+// folder.
+// A scenario of the catalog gets no file; its replay command names it.
+func RunAndSave(ctx context.Context, on *open.System, j scenarios.Job) runner.Result {
+	if len(j.Scenario.Known.Failures) == 0 {
+		j.Scenario.Known = on.Spec.Known
+	}
+	text, hasFile := j.Scenario.Text(), !on.Server.Is(system.KindHunt)
+	if hasFile && InCatalog(j.Scenario) {
+		hasFile = false
+	} else if hasFile {
+		j.Scenario.File, j.Scenario.Command = string(j.Folder)+runs.ScenarioExtension, "simulate"
+	} else {
+		j.Scenario.File = string(j.Folder)
+	}
+	result := runner.Runner{System: on, Options: simulated.Options{Trace: trace.Normal}, Done: writeReport}.One(ctx, j)
+	if result.Err == nil && hasFile {
+		result.Err = renameio.WriteFile(j.Scenario.File, []byte(text), 0o666)
+	}
+	return result
+}
+
+// InCatalog reports whether a scenario comes from the catalog. A file cannot hold it: a file must have another name,
+// and the name decides a run's random choices.
+func InCatalog(s scenarios.Scenario) bool {
+	_, err := scenarios.Find(s.Name)
+	return err == nil && s.File == ""
+}
+
+// EachRun calls do for each run at or below paths. If the only path is a folder of runs, it then rewrites that folder's
+// overview. It continues past missing and failing runs, and returns their errors. It stops when ctx ends.
+func EachRun(ctx context.Context, paths []string, do func(run.Folder) error) error {
+	folders, err := runs.Find(paths)
+	failed := []error{err}
+	if len(folders) > 0 {
+		failed = append(failed, runs.Incomplete(paths))
+	}
+	var done []run.Folder
+	for i, folder := range folders {
+		if ctx.Err() != nil {
+			return errors.Join(append(failed, exit.Failedf("interrupted after %d of %d runs", i, len(folders)))...)
+		}
+		if err := do(folder); err != nil {
+			failed = append(failed, err)
+			continue
+		}
+		done = append(done, folder)
+	}
+	if len(paths) == 1 && len(done) > 0 && folders[0] != run.Folder(filepath.Clean(paths[0])) {
+		failed = append(failed, WriteOverview(ctx, paths[0], done))
+	}
+	return errors.Join(failed...)
+}
+
+// WriteOverview writes the index page and the JUnit file for folders and all other judged runs in out.
+func WriteOverview(ctx context.Context, out string, folders []run.Folder) error {
+	folders = withEarlier(out, folders)
+	if err := reports.WriteIndex(ctx, out, folders); err != nil {
+		return fmt.Errorf("writing the index page: %w", err)
+	}
+	return writeJUnit(out, folders)
+}
+
+func writeJUnit(out string, folders []run.Folder) error {
+	var junit bytes.Buffer
+	err := reports.WriteJUnit(&junit, folders, out)
+	if err == nil {
+		err = renameio.WriteFile(filepath.Join(out, JUnitFile), junit.Bytes(), 0o666)
+	}
+	if err != nil {
+		return fmt.Errorf("writing the JUnit file: %w", err)
+	}
+	return nil
+}
+
+// preparation stands for the scenarios of a command that has not got as far as choosing its runs.
+const preparation = "the build"
+
+// MarkInterrupted makes the JUnit file in out say that a command was interrupted before its first run, if ctx has
+// ended. It leaves a folder that another command is writing to. It returns err.
+func MarkInterrupted(ctx context.Context, out string, err error) error {
+	if ctx.Err() == nil {
+		return err
+	}
+	release, unclaimed := runs.Claim(ctx, out, io.Discard) // it does not wait, since ctx has ended
+	if unclaimed != nil {
+		return err
+	}
+	defer release()
+	unstarted := []scenarios.Job{{Scenario: scenarios.Scenario{Name: preparation}}}
+	_ = Batch{}.markUnfinished(out, unstarted, nil) // err says more
+	return err
+}
+
+// markUnfinished makes the JUnit file say that the jobs without a finished run were interrupted. If it cannot, it
+// removes that file, which would stand for a pass, and uses its space for one without the earlier runs.
+func (b Batch) markUnfinished(out string, jobs []scenarios.Job, finished map[string]run.Folder) error {
+	err := b.recordNotRun(out, jobs, finished)
+	if err == nil {
+		err = writeJUnit(out, withEarlier(out, nil))
+	}
+	if err != nil && os.Remove(filepath.Join(out, JUnitFile)) == nil && b.recordNotRun(out, jobs, finished) == nil {
+		_ = writeJUnit(out, nil) // the first error says more
+	}
+	return err
+}
+
+// recordNotRun lists in out the scenarios that were skipped or lack a finished run, for the overview. Like the
+// overview, it keeps what earlier commands left about other scenarios.
+func (b Batch) recordNotRun(out string, jobs []scenarios.Job, finished map[string]run.Folder) error {
+	var notRun []run.Omission
+	if b.Runner.System != nil {
+		notRun = slices.Clone(b.Runner.System.NotRun)
+	}
+	asked := map[string]bool{preparation: true}
+	for _, o := range notRun {
+		asked[o.What] = true
+	}
+	for _, j := range jobs {
+		missing := run.Omission{Kind: run.Interrupted, What: j.Scenario.Name, Why: "muster did not finish all runs"}
+		asked[missing.What] = true
+		if _, isFinished := finished[j.String()]; !isFinished && !slices.Contains(notRun, missing) {
+			notRun = append(notRun, missing)
+		}
+	}
+	earlier, _ := run.Folder(out).ReadOmissions(run.NotRunFile) // a damaged file is replaced
+	earlier = slices.DeleteFunc(earlier, func(o run.Omission) bool { return asked[o.What] })
+	return run.Folder(out).WriteOmissions(run.NotRunFile, append(earlier, notRun...))
+}
+
+// withEarlier adds the judged runs that earlier commands left in out, so that the index and the JUnit file lose no
+// failure. It skips unreadable runs, since this command was not asked about them.
+func withEarlier(out string, folders []run.Folder) []run.Folder {
+	all := slices.Clone(folders)
+	found, err := run.Find(out)
+	if err != nil {
+		return all
+	}
+	for _, folder := range found {
+		explains := strings.HasSuffix(string(folder), explanation.ReducedSuffix) // its run's report links to it
+		if explains || slices.Contains(folders, folder) {
+			continue
+		}
+		if earlier, err := reports.ReadResult(folder); err == nil && earlier.Judged {
+			all = append(all, folder)
+		}
+	}
+	return all
+}

@@ -1,0 +1,80 @@
+package sweep
+
+import (
+	"encoding/json"
+	"fmt"
+
+	"muster/checker/applications"
+	"muster/internal/runner/system/open"
+	"muster/internal/search/sweep"
+	"muster/model/run"
+	"muster/scenarios"
+)
+
+// task describes the work for each seed. It is self-contained, so workers need no scenario files or sources.
+type task struct {
+	Scenario scenarios.Scenario `json:"scenario"`
+	System   open.Bundle        `json:"nodes,omitzero"`
+	Omitted  []run.Omission     `json:"omitted,omitempty"`
+	Known    run.Known          `json:"known,omitzero"`
+	// SettingsFlag is only for the commands that repeat a run.
+	SettingsFlag string `json:"settings_flag,omitempty"`
+	// ApplicationFiles is a hash, so that a sweep starts over if these files change.
+	ApplicationFiles string `json:"application_files,omitempty"`
+}
+
+// job returns the task's run with a seed, without a folder.
+func (t task) job(seed uint64) scenarios.Job {
+	j := t.System.Spec().Job("", t.Scenario, seed)
+	j.Folder, j.Omitted, j.Scenario.Known = "", t.Omitted, t.Known
+	j.Scenario.SettingsFlag = t.SettingsFlag
+	return j
+}
+
+// tasksOf returns a task for each scenario, by scenario name.
+func tasksOf(on *open.System, chosen []scenarios.Scenario, bundle open.Bundle) (map[string]sweep.Task, error) {
+	tasks := map[string]sweep.Task{}
+	for _, s := range chosen {
+		text, err := json.Marshal(task{
+			s, bundle, on.Omitted(s), on.Spec.KnownFor(s), s.SettingsFlag, applications.HashOfFiles(s.Applications),
+		})
+		if err != nil {
+			return nil, fmt.Errorf("scenario %s: %w", s.Name, err)
+		}
+		tasks[s.Name] = sweep.Task(text)
+	}
+	return tasks, nil
+}
+
+// readTask decodes and validates a task from tasksOf.
+func readTask(text sweep.Task) (t task, err error) {
+	if err := json.Unmarshal([]byte(text), &t); err != nil {
+		return t, fmt.Errorf("this build cannot read a task in the queue: %w", err)
+	}
+	if finding, _, ok := t.System.Spec().Bug(); ok {
+		t.Scenario = finding.Scenario // each seed completes it
+		return t, nil
+	}
+	return t, t.Scenario.Validate()
+}
+
+// maxTogether is the maximum number of scenarios in a piece of work. It is small so that one catalog keeps many
+// workers busy.
+const maxTogether = 8
+
+// together groups the tasks of scenarios that share a prefix.
+func together(chosen []scenarios.Scenario, tasks map[string]sweep.Task) [][]sweep.Task {
+	var jobs []scenarios.Job
+	for _, s := range chosen {
+		jobs = append(jobs, scenarios.Job{Scenario: s})
+	}
+	var groups [][]sweep.Task
+	for _, family := range scenarios.Families(jobs, maxTogether) {
+		var group []sweep.Task
+		for _, i := range family {
+			group = append(group, tasks[chosen[i].Name])
+		}
+		groups = append(groups, group)
+	}
+	return groups
+}

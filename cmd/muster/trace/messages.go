@@ -1,0 +1,78 @@
+package trace
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"strings"
+
+	"muster/internal/runner/runs"
+	"muster/model/run"
+	"muster/model/words"
+	"muster/sim/trace"
+)
+
+// printMessages prints the messages that filter selects. It decodes them first if the run folder lacks them.
+func (t Trace) printMessages(ctx context.Context, filter trace.Filter) error {
+	folder := run.Folder(t.Path)
+	before, err := runs.Read(folder)
+	if err != nil {
+		return err
+	}
+	if t.From.Duration < 0 {
+		return t.From.Within("--from", before.Lasted)
+	}
+	until := min(cmp.Or(filter.To, before.Lasted), before.Lasted)
+	kept, err := Messages(ctx, folder, t.From, min(until, filter.From+messageWindow), t.Stderr)
+	if err != nil {
+		return err
+	}
+	known := newMachineNames(filter.Machines, string(folder))
+	out := bufio.NewWriter(t.Stdout)
+	var selected []run.Message
+	for _, m := range kept.Messages {
+		record := &trace.Record{At: m.Sent, Machine: m.From, Peer: m.To}
+		known.add(record)
+		if filter.Wants(record) {
+			selected = append(selected, m)
+		}
+	}
+	if err := known.check(); err != nil {
+		return err
+	}
+	for _, m := range selected {
+		if !t.JSON {
+			printMessage(out, m, t.Bodies)
+		} else if err := json.NewEncoder(out).Encode(m); err != nil {
+			return err
+		}
+	}
+	if err := out.Flush(); err != nil {
+		return err
+	}
+	if len(selected) == 0 {
+		fmt.Fprintf(t.Stderr, "none of the %d messages matches\n", len(kept.Messages))
+	}
+	if kept.Until < until {
+		fmt.Fprintf(t.Stderr, "messages are decoded only up to %s; use --from %[1]s to see later ones\n",
+			runs.Seconds(kept.Until))
+	}
+	return nil
+}
+
+func printMessage(out io.Writer, m run.Message, body bool) {
+	fmt.Fprintf(out, "%14.9fs  %-7s > %-7s  %-6s  %s", m.Sent.Seconds(), m.From, m.To, m.Protocol,
+		words.OneLine(m.Summary))
+	if m.Arrived == 0 {
+		fmt.Fprint(out, " (never arrived)")
+	}
+	fmt.Fprintln(out)
+	if body && m.Body != "" {
+		for line := range strings.SplitSeq(m.Body, "\n") {
+			fmt.Fprintf(out, "%17s%s\n", "", line)
+		}
+	}
+}

@@ -1,0 +1,192 @@
+package findings_test
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/checker/verdict"
+	"muster/internal/runner/findings"
+	"muster/model/run"
+	"muster/scenarios"
+)
+
+// Every finding can be run, under both spellings of its name, and expects a violation only with the bug.
+func TestFindings(t *testing.T) {
+	require.NotEmpty(t, findings.All())
+	for _, f := range findings.All() {
+		t.Run(f.Name, func(t *testing.T) {
+			require.NoError(t, f.Scenario.Validate())
+			require.NotEmpty(t, f.Symptom)
+			require.NotEqual(t, f.Has, f.Fixed)
+			require.DirExists(t, "../../../"+f.Has.Kind.Clients())
+			require.Equal(t, verdict.Violated, f.On(f.Has, 1).Expect[f.Property])
+			require.Equal(t, verdict.Holds, f.On(f.Fixed, 1).Expect[f.Property])
+			for _, name := range []string{f.Name, f.Scenario.Name} {
+				found, err := findings.Find(name)
+				require.NoError(t, err)
+				require.Equal(t, f.Name, found.Name)
+			}
+			for _, build := range []findings.Build{f.Has, f.Fixed, f.Release("v99.0.0")} {
+				if build.Kind == nil {
+					continue
+				}
+				options := map[string]string{"server": build.String(), "server-version": build.Version}
+				_, found, ok := findings.Of(run.Run{Scenario: f.Scenario.Name + "-shrunk", Options: options})
+				require.True(t, ok)
+				require.Equal(t, build, found)
+			}
+		})
+	}
+	_, err := findings.Find("nats#1")
+	require.ErrorContains(t, err, "choose one of nats#7564")
+}
+
+// No finding depends on a checker's words. An exit has the server's words, and a deadlock has its functions.
+func TestFindingsIgnoreTheWordsOfCheckers(t *testing.T) {
+	for _, f := range findings.All() {
+		if f.Property == verdict.Running || f.Property == verdict.Unblocked {
+			continue
+		}
+		worded := verdict.Verdict{Property: f.Property, Outcome: verdict.Violated, Cause: "other", Reason: f.Symptom}
+		require.False(t, f.Shows(worded), f.Name)
+	}
+}
+
+// A bug is shown only by its own symptom; a hunt takes any violation.
+func TestShows(t *testing.T) {
+	violated := func(property verdict.Property, reason, evidence string) verdict.Verdict {
+		return verdict.Verdict{
+			Property: property, Outcome: verdict.Violated, Reason: reason,
+			Evidence: []verdict.Evidence{{Text: evidence}},
+		}
+	}
+	deadlock := func(function string) verdict.Verdict {
+		v := violated(verdict.Unblocked, "a deadlock", "a goroutine waits for a lock")
+		v.Evidence[0].Stack = "server.(*stream)." + function + "()"
+		return v
+	}
+	caused := func(property verdict.Property, cause verdict.Cause, subject, reason string) verdict.Verdict {
+		v := violated(property, reason, "")
+		v.Cause, v.Subject = cause, subject
+		return v
+	}
+	for _, test := range []struct {
+		finding string
+		verdict verdict.Verdict
+		want    bool
+	}{
+		{"etcd#15271", violated(verdict.Watched, "a change comes twice (unique)", ""), true},
+		{"etcd#15220", violated(verdict.Watched, "a change comes twice (unique)", ""), false},
+		{"etcd#15271", caused(verdict.Watched, verdict.CauseWrongData, "ordered, unique", "reworded"), true},
+		{"etcd#15220", caused(verdict.Watched, verdict.CauseWrongData, "unique", "(bookmarkable)"), false},
+		{"etcd#18089", caused(verdict.Watched, verdict.CauseWrongData, "resumable/missed-deletion", "reworded"), true},
+		{"etcd#18089", caused(verdict.Watched, verdict.CauseWrongData, "resumable/missed-write", ""), false},
+		{"etcd#18089", violated(verdict.Watched, "a watch misses a deletion at its start (resumable)", ""), true},
+		{"etcd#20221", caused(verdict.Watched, verdict.CauseWrongData, "resumable/too-old", "reworded"), true},
+		{"etcd#17529", caused(verdict.Watched, verdict.CauseWrongData, "live, reliable/skipped", "reworded"), true},
+		{"etcd#17529", caused(verdict.Watched, verdict.CauseWrongData, "reliable/altered", ""), false},
+		{"raft#612", caused(verdict.Alike, verdict.CauseStale, "", "reworded"), true},
+		{"raft#612", caused(verdict.Alike, verdict.CauseDiverged, "", "has not caught up"), false},
+		{"raft#612", violated(verdict.Alike, "a replica has not caught up", ""), true},
+		{"raft#429", caused(verdict.Running, verdict.CauseExited, "", "panic: log not found"), true},
+		{"raft#429", violated(verdict.Running, "", "panic: log not found"), true},
+		{"raft#429", violated(verdict.Running, "", "panic: failed to save current term"), false},
+		{"raft", violated(verdict.Running, "", "panic: failed to save current term"), true},
+		{"nats#7458", deadlock("getDirectRequest"), true},
+		{"nats#7458", deadlock("purge"), false},
+		{"raft", verdict.Verdict{Property: verdict.Alike, Outcome: verdict.Undecided}, false},
+	} {
+		f, err := findings.Find(test.finding)
+		require.NoError(t, err)
+		require.Equal(t, test.want, f.Shows(test.verdict), "%s by %v", test.finding, test.verdict)
+	}
+}
+
+// A hunt draws valid scenarios, undoes every fault in time, and expects every guarantee to hold.
+func TestHunts(t *testing.T) {
+	const seeds = 200
+	for _, hunt := range findings.Hunts() {
+		kinds, runsWith := map[run.Kind]bool{}, map[string]int{}
+		for seed := range uint64(seeds) {
+			s, undrawn := hunt.On(hunt.Has, seed), hunt.Undrawn(seed)
+			require.NoError(t, s.Validate(), "seed %d", seed)
+			require.NoError(t, undrawn.Validate(), "seed %d", seed)
+			require.Equal(t, s, hunt.On(hunt.Release("v1.0.0"), seed), "the seed alone decides")
+			require.Equal(t, s, hunt.With(s).On(hunt.Has, seed+1), "a fixed scenario is not drawn again")
+			for property, outcome := range s.Expect {
+				require.Equal(t, verdict.Holds, outcome, property)
+			}
+			require.Empty(t, s.Plan.InForce())
+			for _, step := range s.Plan {
+				kinds[step.Fault.Kind] = true
+				require.Equal(t, !step.Fault.Kind.Ends(), step.Fault.Optional, step)
+				require.True(t, step.Fault.Kind.Ends() || slices.Contains(undrawn.Draw.Kinds, step.Fault.Kind))
+				require.Less(t, step.At+s.Bounds.Converge, s.Lasts)
+			}
+			for trait, has := range traitsOf(s) {
+				if has {
+					runsWith[trait]++
+				}
+			}
+			undrawn.Plan, undrawn.Draw = s.Plan, nil
+			require.Equal(t, s, undrawn)
+		}
+		require.Greater(t, len(kinds), 15)
+		for trait, percent := range map[string]int{"overlap": 70, "majority down": 40, "slow syncs": 60} {
+			require.Greater(t, 100*runsWith[trait]/seeds, percent, "%s: %s", hunt.Name, trait)
+		}
+		require.Equal(t, hunt.Name != "serf", runsWith["leader"] > 0, hunt.Name)
+		options := map[string]string{"server-version": hunt.Has.Version}
+		_, build, _ := findings.Of(run.Run{Scenario: hunt.Scenario.Name, Options: options})
+		require.Equal(t, hunt.Has, build)
+	}
+}
+
+// traitsOf returns what makes a hunt's plan hard on a server.
+func traitsOf(s scenarios.Scenario) map[string]bool {
+	has := map[string]bool{}
+	for i, step := range s.Plan {
+		faults, down := 0, 0
+		for _, open := range s.Plan[:i+1].InForce() {
+			if open.Fault.Kind == run.KindPreempt {
+				continue
+			}
+			if slices.Contains(open.Fault.On, scenarios.Others) {
+				has["slow syncs"] = true
+			} else if faults++; open.Fault.Kind.Fault().Stops {
+				down += len(open.Fault.On)
+			}
+		}
+		has["overlap"] = has["overlap"] || faults > 1
+		has["majority down"] = has["majority down"] || 2*down > s.Cluster.Nodes
+		has["leader"] = has["leader"] || slices.Contains(step.Fault.On, scenarios.Leader)
+	}
+	return has
+}
+
+// Preemption comes on top of what a seed draws, and the command that repeats a run says so.
+func TestHuntsPreempt(t *testing.T) {
+	for _, hunt := range findings.Hunts() {
+		all, none, some := hunt.Preempting(scenarios.PreemptAll), hunt.Preempting(scenarios.PreemptNone), 0
+		for seed := range uint64(90) {
+			plain := none.On(hunt.Has, seed)
+			for _, f := range []findings.Finding{all, hunt} {
+				s := f.On(hunt.Has, seed)
+				require.NoError(t, s.Validate())
+				_, s.Plan = s.Plan.SplitPreemption()
+				require.Equal(t, plain, s)
+			}
+			require.Contains(t, all.On(hunt.Has, seed).Plan.Kinds(), run.KindPreempt)
+		}
+		for seed := range uint64(900) {
+			if slices.Contains(hunt.On(hunt.Has, seed).Plan.Kinds(), run.KindPreempt) {
+				some++
+			}
+		}
+		require.InDelta(t, 300, some, 70, hunt.Name) // five standard deviations
+		require.Equal(t, []string{"--preempt"}, all.Server(hunt.Has).Flags)
+		require.Equal(t, []string{"--preempt=false"}, none.Server(hunt.Has).Flags)
+	}
+}

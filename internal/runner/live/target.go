@@ -1,0 +1,247 @@
+package live
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+
+	"muster/internal/runner/stage/nacosapi"
+	"muster/internal/runner/stage/ownership"
+	"muster/internal/runner/stage/remains"
+	"muster/internal/runner/system"
+	"muster/model"
+	"muster/model/run"
+	"muster/registries/access"
+	"muster/registries/leftovers"
+	"muster/registries/nacos"
+	"muster/scenarios"
+)
+
+// targetClients is the name of the machine that the clients of a target run on.
+const targetClients = "clients"
+
+// Target is the stage for a running cluster. It starts only the workload and injects no faults. The clients write to
+// namespaces of their own, which are emptied at the end. Boot refuses a load that could change anything else.
+type Target struct {
+	workload string
+	// data says where the clients write. entry is its note in the journal, or nil.
+	data        remains.Data
+	isJournaled bool
+	entry       *remains.Entry
+	login       scenarios.Login
+	access      access.Access
+	recorder    *scenarios.Recorder
+	stopwatch
+	clients *process
+	news    news
+	load    meter
+	// system describes the registry that the cluster runs.
+	system system.Description
+	// heard is the function given to Listen, or nil.
+	heard    func(run.LogLine)
+	writes   remains.Writes
+	warnings io.Writer
+	// moreFlags are those of WithFlags.
+	moreFlags []string
+}
+
+// ParseTargets parses a list such as "a:8848,b:8848", as access.ParseAddresses does, and returns base URLs.
+func ParseTargets(text string) ([]string, error) {
+	nodes, err := access.ParseAddresses(text)
+	return nodes.URLs(cmp.Or(nodes.Scheme, "http")), err
+}
+
+// NewTarget returns a stage for a running cluster. token names the run's namespace: it must be new to the cluster, and
+// consist of lowercase letters and digits. login may be empty. Its password is never written to the run folder.
+func NewTarget(workload string, addresses []string, token string, login scenarios.Login) *Target {
+	return &Target{
+		workload: workload, data: remains.Data{URLs: addresses, Token: token}, login: login, warnings: io.Discard,
+		system: system.Registry(nacos.Registry{}, ""),
+	}
+}
+
+// Secure sets the TLS and the login of the clients. Call it before Boot. No secret is written to the run folder.
+func (t *Target) Secure(a access.Access) *Target {
+	t.access = a
+	return t
+}
+
+// Name returns "live".
+func (t *Target) Name() string { return scenarios.StageLive }
+
+// Boot starts the workload.
+func (t *Target) Boot(
+	ctx context.Context, deployment scenarios.Deployment, recorder *scenarios.Recorder,
+) ([]run.Machine, error) {
+	if deployment.Cluster.Nodes != len(t.data.URLs) {
+		return nil, fmt.Errorf("live stage: the scenario has %d nodes, but the target has %d",
+			deployment.Cluster.Nodes, len(t.data.URLs))
+	}
+	confined, err := t.scope().Confine(deployment.Load)
+	if err != nil {
+		return nil, fmt.Errorf("live stage: %w", err)
+	}
+	if t.system.Can.SpeakNacos && t.access.API == "" {
+		t.access.API, err = nacosapi.Cluster{URLs: t.data.URLs, Access: t.access}.Detect(ctx)
+		if err != nil && !errors.Is(err, access.ErrDenied) { // the clients log in by themselves
+			return nil, fmt.Errorf("live stage: %w", err)
+		}
+	}
+	if modes := confined.ReadModes; t.system.Can.SpeakNacos { // fitting has removed the reads that the nodes lack
+		t.system.Traits.OnlyLocalReads = len(modes) > 0 && !slices.Contains(modes, model.ReadLinearizable)
+	}
+	t.announce(deployment.Load)
+	deployment.Load = confined
+	var machines []run.Machine
+	for i, address := range t.data.URLs {
+		_, host, _ := strings.Cut(address, "://")
+		machines = append(machines, run.Machine{Name: scenarios.NodeName(i + 1), Address: host, Role: "node"})
+	}
+	t.recorder, t.began = recorder, time.Now()
+	arguments, err := deployment.WorkloadArguments(run.Machine{}, t.data.Nodes())
+	if err != nil {
+		return nil, fmt.Errorf("live stage: %w", err)
+	}
+	if !t.system.Can.SpeakNacos {
+		arguments = append(arguments, "--withdraw")
+	}
+	t.noteData(confined, deployment.Folder)
+	t.clients = t.newProcess(slices.Concat([]string{t.workload}, arguments, t.data.WorkloadFlags()))
+	if err := t.clients.start(); err != nil {
+		return nil, err
+	}
+	t.load.start(&t.stopwatch, deployment.Load.WarmUp, []*process{t.clients})
+	return append(machines, run.Machine{Name: targetClients, Address: "", Role: "workload"}), nil
+}
+
+func (t *Target) scope() ownership.Scope { return ownership.Of(t.data.Token) }
+
+func (t *Target) newProcess(arguments []string) *process {
+	return &process{
+		name:        targetClients,
+		arguments:   arguments,
+		environment: slices.Concat(environment(t.login), t.access.Environment(), []string{leftovers.Owned}),
+		since:       t.began,
+		printed: func(line run.LogLine) {
+			if line.Stream == 1 {
+				t.writes.Add(line.Text)
+			}
+			if t.heard != nil {
+				t.heard(line)
+			}
+			t.news.post(func() { t.recorder.Printed(targetClients, line) })
+		},
+		exited: func(at time.Duration, reason string, orderly bool) {
+			t.news.post(func() { t.recorder.Exited(targetClients, at, reason, orderly) })
+		},
+	}
+}
+
+// Listen makes the stage pass each line that the clients print to heard, from other goroutines. Call it before Boot.
+func (t *Target) Listen(heard func(run.LogLine)) { t.heard = heard }
+
+// StopLoad makes the clients stop as they do at Load.Stop, each within one heartbeat interval.
+func (t *Target) StopLoad() error { return t.clients.notify(syscall.SIGUSR1, "stop their operations") }
+
+// CallRoll makes the clients begin the next of Load.RollCalls now.
+func (t *Target) CallRoll() error { return t.clients.notify(syscall.SIGUSR2, "begin a roll call") }
+
+// Namespace returns the namespace that the clients write to.
+func (t *Target) Namespace() string { return t.data.Namespace() }
+
+// Advance sleeps until the given true time.
+func (t *Target) Advance(ctx context.Context, until time.Duration) error {
+	t.news.release()
+	return wait(ctx, until-t.Now())
+}
+
+// Inject returns scenarios.ErrUnsupported: a target must not be harmed.
+func (t *Target) Inject(context.Context, scenarios.Injection) (time.Duration, error) {
+	return 0, fmt.Errorf("%w: faults are never injected into an existing cluster", scenarios.ErrUnsupported)
+}
+
+// Toggle does nothing, since no fault is injected.
+func (t *Target) Toggle(context.Context, int, bool) error { return nil }
+
+// Evidence reports that nothing was injected.
+func (t *Target) Evidence(int) scenarios.Evidence { return scenarios.Evidence{Text: "not injected"} }
+
+// Clocks returns nil: the clocks of a target cannot be read.
+func (t *Target) Clocks() []run.ClockSample { return nil }
+
+// EndClients ends the workload, and with it the run's time. Finish does so too.
+func (t *Target) EndClients() error {
+	t.load.end()
+	err := t.clients.end(orderlyEnd)
+	t.ended.Store(int64(t.Now()))
+	return err
+}
+
+// Finish ends the workload and empties the run's namespace.
+func (t *Target) Finish(ctx context.Context) (scenarios.Ending, error) {
+	t.news.release()
+	if t.clients == nil {
+		return scenarios.Ending{}, nil
+	}
+	failed := []error{t.EndClients()}
+	host, spent := t.load.end(), t.clients.spent()
+	if err := t.clean(ctx); err != nil {
+		failed = append(failed, err)
+	}
+	guests, err := Programs{Workload: t.workload}.identify()
+	options := map[string]string{
+		"target": strings.Join(t.data.URLs, ","), "target-registry": t.system.Server.Name, "namespace": t.Namespace(),
+	}
+	if t.access.API != "" {
+		options[optionAPI] = string(t.access.API)
+	}
+	return scenarios.Ending{
+		Guests:     guests,
+		Versions:   versions(),
+		Options:    options,
+		Flags:      t.flags(),
+		CPU:        spent,
+		Host:       host,
+		Weaknesses: t.system.Weaknesses,
+		Traits:     t.system.Traits,
+	}, errors.Join(append(failed, err)...)
+}
+
+// environment returns a workload's environment. It has the given login instead of any login in the user's environment.
+func environment(login scenarios.Login) []string {
+	return append(access.Without(os.Environ()), run.EnvUsername+"="+login.Name, run.EnvPassword+"="+login.Password)
+}
+
+// flags returns the flags of muster live that select this target.
+func (t *Target) flags() []string {
+	flags := []string{"--target", strings.Join(t.data.URLs, ",")}
+	if t.login.Name != "" {
+		flags = append(flags, "--username", t.login.Name)
+	}
+	if t.data.Registry != "" {
+		flags = append(flags, "--registry", t.data.Registry)
+	}
+	return append(flags, t.moreFlags...)
+}
+
+// WithFlags adds flags to the command that repeats a run.
+func (t *Target) WithFlags(flags []string) *Target {
+	t.moreFlags = flags
+	return t
+}
+
+// Close kills the workload if it still runs.
+func (t *Target) Close() error {
+	t.load.end()
+	if t.clients == nil {
+		return nil
+	}
+	return t.clients.kill()
+}

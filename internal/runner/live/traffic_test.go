@@ -1,0 +1,67 @@
+package live
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/model/run"
+	"muster/scenarios"
+)
+
+func TestTrafficOnBadLinksIsEvidence(t *testing.T) {
+	counted := traffic{sent: 17, waited: 20, lost: 3}
+	require.Equal(t, traffic{sent: 2, waited: 1}, counted.since(traffic{sent: 15, waited: 19, lost: 3}))
+	for kind, want := range map[run.Kind]scenarios.Evidence{
+		run.KindNarrowLink: {HadEffect: true, Text: "packets had to wait 20 times, 17 went through"},
+		run.KindLossyLink:  {HadEffect: true, Text: "3 packets lost, 17 went through"},
+		run.KindSlowLink:   {HadEffect: true, Text: "17 packets sent over degraded links"},
+	} {
+		require.Equal(t, want, counted.evidence(kind))
+		require.False(t, traffic{}.evidence(kind).HadEffect)
+	}
+	require.False(t, traffic{sent: 17}.evidence(run.KindLossyLink).HadEffect, "what only passes proves no loss")
+}
+
+func TestPacketsOnDegradedLinks(t *testing.T) {
+	now := time.Unix(1, 0)
+	after := func(delays ...time.Duration) (due []time.Time) {
+		for _, delay := range delays {
+			due = append(due, now.Add(delay))
+		}
+		return due
+	}
+	for _, c := range []struct {
+		text string
+		bad  shape
+		want []time.Time
+	}{
+		{"good", shape{}, after(0)},
+		{"slow", shape{delay: time.Second}, after(time.Second)},
+		{"with a tail", shape{delay: time.Second, tail: 1, tailTime: time.Minute}, after(time.Second + time.Minute)},
+		{"lossy", shape{loss: 1}, nil},
+		{"doubled", shape{duplicate: 1}, after(0, 0)},
+		{"overtaken", shape{reorder: 1}, after(reorderDelay)},
+		{"narrow", shape{rate: 1000}, after(500 * time.Millisecond)},
+	} {
+		var counted traffic
+		require.Equal(t, c.want, (&shapedLink{shape: c.bad}).pass(now, 500, &counted), c.text)
+	}
+	var counted traffic
+	narrow := shapedLink{shape: shape{rate: 1000}}
+	narrow.pass(now, 500, &counted)
+	require.Equal(t, after(time.Second), narrow.pass(now, 500, &counted), "it waits for the one before")
+	require.Equal(t, traffic{waited: 1}, counted)
+}
+
+func TestParseProcStat(t *testing.T) {
+	found, err := parseProcStat(
+		"4711 (a (very) odd) name) T 1 4711 4711 0 -1 4194304 100 0 0 0 12 3 0 0 20 0 9 0 100 1 2")
+	require.NoError(t, err)
+	require.Equal(t, procStat{stopped: true, used: 150 * time.Millisecond}, found)
+	for _, wrong := range []string{"", "1 (x) S 1 2", "1 (x) S 1 1 1 0 -1 0 0 0 0 0 x 3 0"} {
+		_, err := parseProcStat(wrong)
+		require.ErrorContains(t, err, "/proc/PID/stat")
+	}
+}

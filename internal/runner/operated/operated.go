@@ -1,0 +1,138 @@
+// Package operated decides what may run on a cluster that muster did not start, and contacts that cluster. muster live
+// and the conformance suite share it, so that they accept the same.
+package operated
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"muster/internal/runner/runbook"
+	"muster/internal/runner/runs"
+	"muster/internal/runner/system/fit"
+	"muster/internal/runner/system/source"
+	"muster/model/filelock"
+	"muster/model/host"
+	"muster/scenarios"
+)
+
+// Hosts returns the host:port of each base URL.
+func Hosts(urls []string) (hosts []string) {
+	for _, url := range urls {
+		_, host, _ := strings.Cut(url, "://")
+		hosts = append(hosts, host)
+	}
+	return hosts
+}
+
+// HasFaults reports whether a scenario has steps that it cannot do without.
+func HasFaults(s scenarios.Scenario) bool { return len(s.WithoutEpisodes().Plan) > 0 || s.Draw != nil }
+
+// Cluster is a running cluster that suffers faults.
+type Cluster struct {
+	// Spec has the cluster in its Target.
+	Spec source.Spec
+	// Commands injects the faults. If it is nil, the operator causes them by hand, and muster watches.
+	Commands *runbook.File
+}
+
+// Operated returns the cluster's spec with the faults that it may get.
+func (c Cluster) Operated() source.Spec {
+	c.Spec.Operated = true
+	if c.Commands != nil {
+		c.Spec.Covers = c.Commands.Covers
+	}
+	return c.Spec
+}
+
+// Fit returns a scenario as it will run, or why it cannot run with one of some seeds. It contacts nothing, so it
+// assumes that the cluster offers linearizable reads.
+func (c Cluster) Fit(scenario scenarios.Scenario, seeds ...uint64) (scenarios.Scenario, error) {
+	c.Spec = c.Operated()
+	c.Spec.LinearizableReads = true
+	spec, err := c.Spec.Resolve()
+	if err != nil {
+		return scenario, err
+	}
+	if why := c.misfit(scenario); why != "" {
+		return scenario, fmt.Errorf("%s %s", scenario.Name, why)
+	}
+	if scenario, err = fit.Scenario(spec.Description, c.Expecting(scenario)); err != nil || c.Commands == nil {
+		scenario.Plan = nil
+		return scenario, err
+	}
+	if err := scenario.Validate(); err != nil {
+		return scenario, err
+	}
+	for _, seed := range seeds {
+		if err := c.Commands.Covers(scenario.Drawn(seed).Plan); err != nil {
+			return scenario, fmt.Errorf("%s cannot run: %w", scenario.Name, err)
+		}
+	}
+	return scenario, nil
+}
+
+// Expecting returns a scenario as it must be fitted to the cluster. A registry promises less under faults, and a watch
+// expects faults. Package fit recognizes them only by the plan, so a watch gets a placeholder plan, which the caller
+// must remove again.
+func (c Cluster) Expecting(scenario scenarios.Scenario) scenarios.Scenario {
+	if c.Commands == nil {
+		scenario = scenario.WithoutRollCalls() // it has no bounds to wait for
+		scenario.Plan = scenarios.Plan{scenarios.At(0, scenarios.Kill(scenarios.Any))}
+	}
+	return scenario
+}
+
+// misfit says why a scenario does not suit the cluster whatever the registry, or returns "".
+func (c Cluster) misfit(s scenarios.Scenario) string {
+	switch cluster, load := s.Cluster, s.Load; {
+	case c.Commands == nil && (len(s.Plan) > 0 || s.Draw != nil):
+		return "injects faults, but --watch injects none; leave out the scenario, or use --commands instead"
+	case len(cluster.Arguments) > 0 && s.IsBuiltIn() || len(cluster.Failpoints) > 0:
+		return "starts its nodes with flags or defects of its own, so it cannot run on a cluster that already runs"
+	case load.Variety.AddsClients() || load.Servers > 0 || len(load.Scripted) > 0:
+		return "has servers, scripts or a varied load, which muster cannot combine with --commands or --watch"
+	case HasFaults(s) && cluster.Nodes > len(c.Spec.Target):
+		return fmt.Sprintf("is written for %d nodes, but --target has %d", cluster.Nodes, len(c.Spec.Target))
+	}
+	return ""
+}
+
+// Queue is a kind of work of which a cluster gets one at a time.
+type Queue string
+
+// The queues. A suite makes each of its runs with muster live, so they need a queue of their own.
+const (
+	Runs   Queue = "run"
+	Suites Queue = "suite"
+)
+
+// Await waits until no other work of this user's on this computer has a turn on the cluster with these base URLs, and
+// says so on log. Without a state folder it does not wait.
+func (q Queue) Await(ctx context.Context, urls []string, log io.Writer) (release func(), _ error) {
+	var unlocks []func()
+	release = func() {
+		for _, unlock := range unlocks {
+			unlock()
+		}
+	}
+	// One order of the locks prevents deadlocks.
+	for _, hostname := range slices.Compact(slices.Sorted(slices.Values(Hosts(urls)))) {
+		folder, err := host.CreateStateFolder("targets")
+		if err != nil {
+			break
+		}
+		unlock, err := filelock.Lock(ctx, filepath.Join(folder, runs.Name(string(q), runs.Word(hostname))), func() {
+			fmt.Fprintf(log, "waiting for another %s on %s to end\n", q, hostname)
+		})
+		if err != nil {
+			release()
+			return nil, err
+		}
+		unlocks = append(unlocks, unlock)
+	}
+	return release, nil
+}

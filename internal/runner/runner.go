@@ -1,0 +1,261 @@
+// Package runner runs jobs on a system and judges them. Every command that runs scenarios is a source of jobs, a rule
+// for stopping and a presentation around this package.
+package runner
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"iter"
+	"os"
+	"slices"
+	"sync"
+
+	"muster/checker"
+	"muster/internal/runner/runs"
+	"muster/internal/runner/simulated"
+	"muster/internal/runner/system/open"
+	"muster/model/pool"
+	"muster/model/run"
+	"muster/model/runfiles"
+	"muster/reports/brief"
+	"muster/scenarios"
+)
+
+// Runner runs jobs and judges each run. Its methods are safe for concurrent use.
+type Runner struct {
+	System *open.System
+	// Options configure simulated stages.
+	Options simulated.Options
+	// Jobs is the number of concurrent runs; 0 means 1.
+	Jobs int
+	// Share simulates the common prefix of several runs only once. The results are the same.
+	Share bool
+	// Verify makes each run twice and compares the traces.
+	Verify bool
+	// Checkpoints saves checkpoints in each run folder. It excludes Share.
+	Checkpoints bool
+	// Parent, if not nil, is the run from which all jobs are forked. System is then unused.
+	Parent *Parent
+	// Done, if not nil, is called as soon as a run is judged, on the goroutine that made it. It may set Result.Err.
+	Done func(context.Context, *Result)
+}
+
+// One runs and judges one job. A finished run in its folder is replaced only by another finished run. A live run cannot
+// be repeated, so it replaces nothing: if the folder is in use, the result's job has another one.
+func (r Runner) One(ctx context.Context, j scenarios.Job) Result {
+	if r.Stage() == scenarios.StageLive {
+		j.Folder = runs.Unused(j.Folder)
+	}
+	earlier, err := runfiles.SetAside(j.Folder)
+	switch {
+	case err != nil:
+		err = notStarted{err}
+	case r.Parent != nil:
+		err = r.Parent.fork(ctx, j)
+	case r.Checkpoints:
+		err = driveWithCheckpoints(ctx, r.System.NewStage(r.Options), j)
+	default:
+		err = r.drive(ctx, r.Options, j)
+	}
+	return replace(earlier, r.conclude(ctx, j, err))
+}
+
+// Stage returns the name of the stage of the runs.
+func (r Runner) Stage() string {
+	if r.System == nil { // only simulated runs have forks
+		return scenarios.StageSimulated
+	}
+	return cmp.Or(r.System.Placement.Stage, scenarios.StageSimulated)
+}
+
+// replace discards an earlier run if the new one is whole, and otherwise restores it.
+func replace(earlier runfiles.Earlier, result Result) Result {
+	isWhole := result.Judged && DiskFull(result.Err) == nil
+	if earlier.Exists() && !isWhole {
+		return Result{Job: result.Job, Err: errors.Join(result.Err, earlier.Restore())}
+	}
+	if err := earlier.Discard(); err != nil {
+		result.Err = errors.Join(result.Err, err)
+	}
+	return result
+}
+
+// All runs jobs until all are done, ctx ends or the disk is full. It returns the results of the started jobs, in the
+// order of jobs. The error is a full disk.
+func (r Runner) All(ctx context.Context, jobs []scenarios.Job) ([]Result, error) {
+	ctx, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	results := make([]Result, len(jobs))
+	pool.Each(r.Jobs, r.Families(jobs), func(family scenarios.Family) {
+		if ctx.Err() != nil {
+			return
+		}
+		r.Family(ctx, jobs, family, func(i int, result Result) {
+			results[i] = result
+			if DiskFull(result.Err) != nil {
+				stop(result.Err)
+			}
+		})
+	})
+	return slices.DeleteFunc(results, func(r Result) bool { return r.Job.Folder == "" }), DiskFull(context.Cause(ctx))
+}
+
+// streamAhead is how many runs each further worker may start while Stream waits for a slow one.
+const streamAhead = 16
+
+// Stream runs jobs as they are needed, and yields the results in the order of jobs. Runs that it started but did not
+// yield leave no folder. If such a run replaces an earlier one, it is completed and kept instead.
+func (r Runner) Stream(ctx context.Context, jobs iter.Seq[scenarios.Job]) iter.Seq[Result] {
+	return func(yield func(Result) bool) {
+		var unclaimed sync.Map
+		defer unclaimed.Range(func(folder, _ any) bool {
+			_ = os.RemoveAll(string(folder.(run.Folder))) // a leftover folder does no harm
+			return true
+		})
+		one := func(needed context.Context, j scenarios.Job) Result {
+			if err := needed.Err(); err != nil {
+				return Result{Job: j, Err: err}
+			}
+			if _, err := j.Folder.ReadRun(); err == nil {
+				return r.One(ctx, j)
+			}
+			result := r.One(needed, j)
+			if result.Run.Scenario != "" { // otherwise the folder may be somebody else's
+				unclaimed.Store(j.Folder, nil)
+			}
+			return result
+		}
+		for result := range pool.Ordered(ctx, r.Jobs, streamAhead, jobs, one) {
+			unclaimed.Delete(result.Job.Folder)
+			if !yield(result) {
+				return
+			}
+		}
+	}
+}
+
+// Families groups the jobs that share a prefix, if Share is set. The groups are small enough to keep all workers busy.
+func (r Runner) Families(jobs []scenarios.Job) []scenarios.Family {
+	largest := 1
+	workers := max(r.Jobs, 1)
+	if r.Share && !r.Checkpoints {
+		largest = (len(jobs) + workers - 1) / workers
+	}
+	return scenarios.Families(jobs, largest)
+}
+
+// Family runs the jobs of one family on this goroutine, and calls done with the index and result of each.
+func (r Runner) Family(ctx context.Context, jobs []scenarios.Job, f scenarios.Family, done func(int, Result)) {
+	if len(f) == 1 {
+		done(f[0], r.One(ctx, jobs[f[0]]))
+		return
+	}
+	var ready scenarios.Family
+	earlier := map[int]runfiles.Earlier{}
+	for _, i := range f {
+		var err error
+		if earlier[i], err = runfiles.SetAside(jobs[i].Folder); err != nil {
+			done(i, r.conclude(ctx, jobs[i], notStarted{err}))
+			continue
+		}
+		ready = append(ready, i)
+	}
+	if len(ready) == 0 {
+		return
+	}
+	newStage := func() scenarios.Stage { return r.System.NewStage(r.Options) }
+	scenarios.Together(ctx, newStage, jobs, ready, func(i int, err error) {
+		done(i, replace(earlier[i], r.conclude(ctx, jobs[i], err)))
+		delete(earlier, i)
+	})
+	for _, i := range ready { // ctx has ended before these began
+		if err := earlier[i].Restore(); err != nil {
+			done(i, Result{Job: jobs[i], Err: err})
+		}
+	}
+}
+
+// Finished reports whether a job's folder already holds its run: complete, judged, undamaged and made by this build.
+func (r Runner) Finished(ctx context.Context, j scenarios.Job) bool {
+	made, err := j.Folder.ReadRun()
+	if err != nil || made.Seed != j.Seed || made.Ending().Kind != run.Completed || r.System.Made == nil ||
+		!made.Varied.Equal(j.Scenario.Varied) || !made.Known.Equal(j.Scenario.Known) {
+		return false
+	}
+	_, unjudged := checker.ReadVerdicts(j.Folder)
+	return unjudged == nil && r.System.Made(ctx, made, j, r.Options) && j.Folder.Intact(made) == nil
+}
+
+// conclude judges and verifies a run that ended with err.
+func (r Runner) conclude(ctx context.Context, j scenarios.Job, err error) Result {
+	result := judgeNew(ctx, j, err)
+	if result.Run.Scenario != "" { // otherwise the folder may be somebody else's
+		result.Err = errors.Join(result.Err, j.Folder.WriteOmissions(run.OmittedFile, j.Omitted), runs.RecordOrigin(j))
+	}
+	if r.System != nil && brief.Explainable(result.Run, result.Verdicts) && r.System.Edited(ctx) {
+		result.Err = errors.Join(result.Err, brief.RecordEdits(j.Folder, r.System.Edits()))
+	}
+	if r.Verify && result.Err == nil {
+		result.Err = r.verify(ctx, result)
+	}
+	if r.Done != nil {
+		r.Done(ctx, &result)
+	}
+	result.Input = nil
+	return result
+}
+
+// drive runs a job on a new stage.
+func (r Runner) drive(ctx context.Context, options simulated.Options, j scenarios.Job) error {
+	stage := r.System.NewStage(options)
+	made, err := scenarios.Drive(ctx, stage, j.Scenario, j.Seed, j.Folder)
+	if err != nil && made.Scenario == "" {
+		err = notStarted{err}
+	}
+	return errors.Join(err, closeStage(stage))
+}
+
+// driveWithCheckpoints is like drive, but saves checkpoints in the run folder. The stage must be a simulated one.
+func driveWithCheckpoints(ctx context.Context, stage scenarios.Stage, j scenarios.Job) error {
+	execution, err := scenarios.Begin(ctx, stage, j.Scenario, j.Seed, j.Folder)
+	if err != nil {
+		return errors.Join(notStarted{err}, closeStage(stage))
+	}
+	unsaved := simulated.LeaveCheckpoints(ctx, execution, j.Scenario.Lasts)
+	if _, err = execution.End(ctx); err == nil {
+		err = unsaved // otherwise End has reported the cause
+	}
+	return errors.Join(err, closeStage(stage))
+}
+
+// Finish runs an execution to its end and closes its stage. Pass the error to Judge or Evaluate.
+func Finish(ctx context.Context, execution *scenarios.Execution) error {
+	_, err := execution.End(ctx)
+	return errors.Join(err, closeStage(execution.Stage()))
+}
+
+func closeStage(stage scenarios.Stage) error {
+	if err := stage.Close(); err != nil {
+		return fmt.Errorf("closing the stage: %w", err)
+	}
+	return nil
+}
+
+// Parent is a paused run that several workers fork.
+type Parent struct {
+	Execution *scenarios.Execution
+	mutex     sync.Mutex
+}
+
+// fork forks the run for a job, and runs the fork to its end.
+func (p *Parent) fork(ctx context.Context, j scenarios.Job) error {
+	p.mutex.Lock()
+	execution, err := p.Execution.Fork(j.Scenario, j.Seed, j.Folder)
+	p.mutex.Unlock()
+	if err != nil {
+		return notStarted{err}
+	}
+	return Finish(ctx, execution)
+}

@@ -1,0 +1,91 @@
+package simulated
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"muster/internal/runner/system"
+	"muster/model/serverlog"
+	"muster/scenarios"
+	"muster/sim"
+)
+
+// A node that listens at its address has accepted its command line. That is checked every listenCheck, for at most
+// startsWithin, which is also how long a real process may take to start.
+const (
+	listenCheck  = 200 * time.Millisecond
+	startsWithin = 30 * time.Second
+)
+
+// RefusedFlag boots one node with a scenario's flags, and returns the first that the node does not know, or "". It
+// detects no other problems.
+func (p *Programs) RefusedFlag(scenario scenarios.Scenario) (flag string, err error) {
+	return p.RefusedFlagContext(context.Background(), scenario)
+}
+
+// RefusedFlagContext is like RefusedFlag, but gives up when ctx ends.
+func (p *Programs) RefusedFlagContext(ctx context.Context, scenario scenarios.Scenario) (flag string, err error) {
+	flag, _, err = p.Refusal(ctx, scenario)
+	return flag, err
+}
+
+// Refusal is like RefusedFlagContext, and also returns the line in which the node rejects the flag.
+func (p *Programs) Refusal(ctx context.Context, scenario scenarios.Scenario) (flag, line string, err error) {
+	scenario.Cluster.Nodes, scenario.Cluster.Spares = 1, 0
+	failed, err := p.failedStart(ctx, scenario)
+	flag, line = serverlog.RefusedFlag(failed.arguments, failed.said)
+	return flag, line, err
+}
+
+// Starts boots a scenario's nodes. It returns an error with a node's own words if that exits before it listens.
+func (p *Programs) Starts(ctx context.Context, scenario scenarios.Scenario) error {
+	c := &scenario.Cluster
+	if p.nodes().system.Server.Is(system.AnyNode) { // the spares of other servers never start
+		c.Nodes, c.Spares = c.Nodes+c.Spares, 0
+	}
+	failed, err := p.failedStart(ctx, scenario)
+	if failed.node == "" {
+		return err
+	}
+	return serverlog.RefusedSettings(failed.node, scenario.Cluster.NodeArguments(failed.node), failed.said)
+}
+
+// failedNode is a node that exited before it listened, with its arguments and output.
+type failedNode struct {
+	node            string
+	arguments, said []string
+}
+
+// failedStart boots a scenario's nodes, and returns the first that fails, if any. Of nodes with the same settings, it
+// watches only one.
+func (p *Programs) failedStart(ctx context.Context, scenario scenarios.Scenario) (_ failedNode, err error) {
+	s := New(p, Options{})
+	defer func() { err = errors.Join(err, s.Close()) }()
+	said := map[string][]string{}
+	s.world, err = sim.New(sim.Options{Output: func(line sim.Line) {
+		said[line.Machine] = append(said[line.Machine], line.Text)
+	}})
+	if err != nil {
+		return failedNode{}, err
+	}
+	s.world.SetContext(ctx)
+	deployment := scenarios.Deployment{
+		Profile: scenario.Profiles[0], Cluster: scenario.Cluster, Faults: scenario.Drawn(1).Plan.Kinds(),
+	}
+	if _, err := s.bootNodes(deployment); err != nil {
+		return failedNode{}, err
+	}
+	for _, name := range scenario.Cluster.DistinctNodes() {
+		node := s.world.Machine(name)
+		for node.Status() == sim.Running && !node.Listens(p.nodes().Port) && s.world.Now() < startsWithin {
+			if err := s.world.Run(listenCheck); err != nil {
+				return failedNode{}, err
+			}
+		}
+		if node.Status() == sim.Exited && node.Exit().Code != 0 {
+			return failedNode{name, node.Arguments(), said[name]}, nil
+		}
+	}
+	return failedNode{}, nil
+}

@@ -1,0 +1,148 @@
+// Package fit adapts scenarios to a system: their clients, settings, expectations, bounds and times. It knows
+// the system only by its description. [Adapt] names everything that it leaves out.
+//
+// applicable.go refuses scenarios. contract.go fits clients and expectations to the promises, timers.go bounds to the
+// timers, and effects.go bounds to the settings. A search draws its own clients and times, and then calls [Unplanned].
+package fit
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"muster/checker/history"
+	"muster/checker/verdict"
+	"muster/internal/runner/system"
+	"muster/model/run"
+	"muster/scenarios"
+)
+
+// Scenario is like Adapt, but does not return what it removes.
+func Scenario(d system.Description, scenario scenarios.Scenario) (scenarios.Scenario, error) {
+	scenario, _, err := Adapt(d, scenario)
+	return scenario, err
+}
+
+// Adapt fits a scenario to a system: its variant, its clients' timing, and the properties that it promises. It
+// also returns everything that it has removed. It returns an error, with the reason, if the system cannot run the
+// scenario.
+func Adapt(d system.Description, scenario scenarios.Scenario) (_ scenarios.Scenario, removed []run.Omission, _ error) {
+	if err := refusesSteps(d, scenario.WithoutEpisodes()); err != nil {
+		return scenario, nil, err
+	}
+	d, err := ForRelease(d, scenario)
+	if err != nil {
+		return scenario, nil, err
+	}
+	removed = replacedRelease(d, scenario)
+	if d.Clients.Protocol != "" && scenario.Load.OnlyScripted() {
+		removed = append(removed,
+			run.Omission{Kind: run.NotApplied, What: "--protocol", Why: "scripted clients keep their own protocol"})
+	}
+	var written history.Bounds
+	if !scenario.IsBuiltIn() {
+		written = scenario.Bounds
+	}
+	original := scenario
+	for _, step := range steps(d, scenario) {
+		fitted, err := step.fit(d, scenario)
+		if err != nil {
+			return fitted, nil, err
+		}
+		scenario, removed = fitted, append(removed, omitted(scenario, fitted, step.why)...)
+	}
+	scenario, ignored, err := Configure(d, scenario, written)
+	if err != nil {
+		return scenario, nil, err
+	}
+	removed = append(removed, ignored...)
+	for _, o := range slices.Concat(scenario.Undecidable(), unusedReads(d, original, scenario.Load)) {
+		if !slices.ContainsFunc(removed, func(named run.Omission) bool { return named.What == o.What }) {
+			removed = append(removed, o)
+		}
+	}
+	if scenario.Applications.Any() {
+		judged := judgeApplications(d, scenario)
+		scenario, removed = judged, append(removed, omitted(scenario, judged, applicationReasons())...)
+		removed = withHeartbeatOmission(removed)
+	}
+	scenario, unseen, err := toTimers(d, scenario)
+	if err != nil {
+		return scenario, nil, err
+	}
+	if hasObjectives(scenario) {
+		unseen = slices.Concat([]run.Omission{describeClients(d, scenario)}, unseen, changedOptions(d, scenario))
+	}
+	removed = slices.Concat(removed, unseen, untestedClaim(d, scenario))
+	if err := scenario.CheckSize(); err != nil && !scenario.IsBuiltIn() {
+		return scenario, nil, fmt.Errorf("%s, with the length that this system and its settings need: %w",
+			scenario.File, err)
+	}
+	mayDoBetter := !d.Server.Is(system.KindOwnNode) || scenario.Cluster.AsNacos
+	if mayDoBetter && scenario.ExpectsAsBuiltIn() {
+		// The catalog expects these violations of muster's node. Another system is free to do better.
+		scenario.Expect = maps.Clone(scenario.Expect)
+		for property, outcome := range scenario.Expect {
+			if outcome == verdict.Violated {
+				scenario.Expect[property] = ""
+			}
+		}
+	}
+	return scenario, removed, nil
+}
+
+// step is one change that fits a scenario to a system.
+type step struct {
+	needed bool
+	fit    func(system.Description, scenarios.Scenario) (scenarios.Scenario, error)
+	why    reasons
+}
+
+// steps returns the changes that fit a scenario to a system, in order.
+func steps(d system.Description, s scenarios.Scenario) []step {
+	toContract := ToContract
+	isLive := !d.Placement.IsSimulated()
+	if isLive {
+		toContract = ToContractInRealTime
+	}
+	denied := d.Clients.PersistentDenied
+	return slices.DeleteFunc([]step{
+		{true, useApplications, applicationReasons()},
+		{true, vary, protocolReasons(d.Clients.Protocol)},
+		{true, toLibrary, libraryReasons()},
+		{true, imitate, imitationReasons()},
+		{isLive, toLiveFaults, liveFaultReasons(d, s)},
+		{isLive, forRealProcesses, processReasons()},
+		{denied != "", withoutPersistent, reasons{"": denied}},
+		{d.Server.Is(system.AnyRegistry), toContract, contractReasons(d)},
+		{!d.Can.StartNodes, toTarget, targetReasons()},
+		// It comes last, because the other steps may compute the defaults again.
+		{isLive, withoutDefaultProbes, reasons{"": "real nodes may run without health checks"}},
+		{!d.Can.ProbeInRollCalls, withoutDefaultProbes, reasons{"": "only the scenarios about probes require them"}},
+	}, func(s step) bool { return !s.needed })
+}
+
+// vary gives a scenario the system's defects, protocol and profile. Without a profile there, the scenario's first one
+// applies. Nodes start as nacos2, so they must be given nacos1 even then, unless the scenario's own arguments choose
+// the profile.
+func vary(d system.Description, s scenarios.Scenario) (scenarios.Scenario, error) {
+	profile := d.Server.Profile
+	choosesProfile := func(argument string) bool { return strings.HasPrefix(argument, "--profile") }
+	if d.Server.Is(system.AnyNode) && profile == "" && slices.Index(s.Profiles, scenarios.Nacos1) == 0 &&
+		!slices.ContainsFunc(s.Cluster.Arguments, choosesProfile) {
+		profile = scenarios.Nacos1
+	}
+	s.Cluster = s.Cluster.With(d.Server.Defects...)
+	if d.Clients.Protocol != "" {
+		s = s.Over(d.Clients.Protocol)
+	}
+	if profile == "" {
+		return s, nil
+	}
+	s, err := s.As(profile)
+	if err != nil {
+		return s, fmt.Errorf("--profile: %w", err)
+	}
+	return s, nil
+}

@@ -1,0 +1,118 @@
+package fit
+
+import (
+	"fmt"
+	"slices"
+
+	"muster/checker/verdict"
+	"muster/internal/runner/system"
+	"muster/model"
+	"muster/model/run"
+	"muster/scenarios"
+)
+
+// Inapplicable returns why a scenario of the catalog says nothing about a registry, or "". It assumes that nodes can be
+// upgraded.
+func Inapplicable(d system.Description, scenario scenarios.Scenario) string {
+	if slices.ContainsFunc(scenario.Plan.Kinds(), func(k run.Kind) bool { return k.Family() == run.DefectFamily }) {
+		return "it switches on a defect of muster's own node"
+	}
+	if why := onlyOurs(d, scenario); why != "" {
+		return why
+	}
+	for _, step := range scenario.Plan {
+		if why := ineffective(d, step.Fault); why != "" {
+			return why
+		}
+	}
+	for property := range scenario.Expect {
+		promised := property != verdict.Exercised && d.Promises(property)
+		if promised || property == verdict.Listed {
+			return ""
+		}
+	}
+	return "it judges only what " + d.Server.Name + " does not promise"
+}
+
+// ineffective returns why a fault cannot be injected into a registry or cannot affect it, or "".
+func ineffective(d system.Description, fault scenarios.Fault) string {
+	pushesOverUDP := d.Can.SpeakNacos && !d.Design.NoWatch
+	switch kind := fault.Kind; {
+	case kind != run.KindUpgrade && Takes(kind) != nil:
+		return "it changes the members or their addresses, which muster can do only for its own node"
+	case fault.Port != 0 && !d.Can.SpeakNacos && !slices.Contains(d.Server.Ports, fault.Port):
+		return "it closes one of Nacos's ports"
+	case (kind == run.KindReorderingLink || kind == run.KindDuplicatingLink) && !pushesOverUDP:
+		return "it disturbs Nacos's pushes over UDP"
+	case d.Design.Persistent || d.Design.Disk:
+	case kind.Family() == run.DiskFamily || kind == run.KindTornCrash || kind == run.KindWipeDisk ||
+		kind == run.KindRestoreDisk:
+		return "it injects disk faults, and " + d.Server.Name + " promises no persistence"
+	}
+	return ""
+}
+
+// onlyOurs returns why a scenario does not fit a registry, or "" if it does.
+func onlyOurs(d system.Description, scenario scenarios.Scenario) string {
+	ownFlags := len(scenario.Cluster.Arguments) > 0 && scenario.IsBuiltIn() && !onlyShortensLog(d, scenario)
+	switch load := scenario.Load; {
+	case scenario.Cluster.Accounts != nil:
+		return "its clients log in with Nacos accounts"
+	case ownFlags || len(scenario.Cluster.Failpoints) > 0:
+		return "it starts its nodes with flags or defects that only muster's own node has"
+	case load.Protocol == model.GRPC && !d.Can.SpeakNacos:
+		return "its clients use Nacos's gRPC protocol"
+	case load.Servers > 0:
+		return "it needs the registry to probe its instances"
+	case len(load.Scripted) > 0 && !d.Can.SpeakNacos:
+		return "its scripts use Nacos's API"
+	case slices.ContainsFunc(load.Scripted, registersPersistent) && !d.Design.Persistent:
+		return "its scripts register persistent instances, and " + d.Server.Name + " promises no persistence"
+	}
+	for _, kind := range scenario.Plan.Kinds() {
+		if kind.Fault().Names == run.NamesClients && !d.Can.SpeakNacos {
+			return fmt.Sprintf("its step %s uses Nacos's API; of the operations, only %s works with every registry",
+				kind, run.KindDrainNode)
+		}
+	}
+	return unfitVariety(d, scenario)
+}
+
+func registersPersistent(script model.Scripted) bool {
+	registers := slices.ContainsFunc(script.Actions, func(a model.Action) bool { return a.Do == model.Register })
+	return registers && !script.Ephemeral
+}
+
+// Takes returns an error that wraps scenarios.ErrUnsupported for a fault that only muster's own node supports, and
+// for an upgrade, which needs a second version.
+func Takes(kind run.Kind) error {
+	if kind == run.KindUpgrade {
+		return fmt.Errorf("%w: name the version to upgrade to with --node-next", scenarios.ErrUnsupported)
+	}
+	if family := kind.Family(); family == run.MembershipFamily || family == run.DefectFamily || kind == run.KindMove {
+		return fmt.Errorf("%w: this fault requires muster's own node", scenarios.ErrUnsupported)
+	}
+	return nil
+}
+
+// Skips returns why a run of the whole catalog leaves out a scenario, or "".
+func Skips(d system.Description, scenario scenarios.Scenario) string {
+	if profile := d.Server.Profile; profile != "" && !slices.Contains(scenario.Profiles, profile) {
+		return "they do not support the profile " + string(profile)
+	}
+	if a := d.Clients.Applications; a.Provider != "" && a.Consumer == "" && scenario.Plan.NamesConsumers() {
+		return "they need a --consumer"
+	}
+	if d.Server.Is(system.AnyRegistry) {
+		if why := Inapplicable(d, scenario); why != "" {
+			return why
+		}
+	}
+	if Upgrades(scenario) && !d.Can.Upgrade {
+		return "it needs a version to upgrade to, from --node-next"
+	}
+	return ""
+}
+
+// Upgrades reports whether a scenario upgrades nodes to another build.
+func Upgrades(s scenarios.Scenario) bool { return slices.Contains(s.Plan.Kinds(), run.KindUpgrade) }

@@ -1,0 +1,40 @@
+package fit
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"muster/checker/verdict"
+	"muster/internal/runner/system"
+	"muster/model/run"
+	"muster/scenarios"
+)
+
+func TestOnlySimulatedNodesAreProbedInRollCalls(t *testing.T) {
+	calm, err := scenarios.Find("calm")
+	require.NoError(t, err)
+	imitation := system.OwnNode()
+	imitation.Server.ImitatesNacos = true
+	for _, c := range []struct {
+		name     string
+		system   system.Description
+		isProbed bool
+	}{
+		{"simulated", system.OwnNode(), true},
+		{"processes", system.OwnNode().OnProcesses(), false},
+		{"target", system.OwnNode().OnTarget([]string{"http://127.0.0.1:8848"}), false},
+		{"imitation", imitation, false},
+		{"registry", realNacos(), false},
+	} {
+		fitted, omitted, err := Adapt(c.system, calm)
+		require.NoError(t, err, c.name)
+		assert.Equal(t, c.isProbed, fitted.Load.ProbesInRollCall(), c.name)
+		assert.Equal(t, c.isProbed, judges(fitted, verdict.Probed), c.name)
+		isNamed := slices.ContainsFunc(omitted, func(o run.Omission) bool { return o.What == string(verdict.Probed) })
+		assert.Equal(t, !c.isProbed, isNamed, c.name)
+		assert.True(t, fitted.Load.RollCalls[0].Change, c.name)
+	}
+}

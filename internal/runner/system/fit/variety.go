@@ -1,0 +1,43 @@
+package fit
+
+import (
+	"muster/internal/runner/system"
+	"muster/model"
+	"muster/scenarios"
+)
+
+// fitVariety returns the part of a variety that needs only what a registry declares.
+func fitVariety(v model.Variety, design system.Design) model.Variety {
+	kept := model.Variety{
+		Providers: v.Providers, Pace: v.Pace, QuietFrom: v.QuietFrom, QuietFor: v.QuietFor, Retries: v.Retries,
+		SmallChanges: v.SmallChanges,
+	}
+	kept.Lapses = v.Lapses && !design.Preserves // otherwise each node decides when it removes a silent instance
+	if !design.NoWatch {
+		kept.Consumers, kept.Watchers = v.Consumers, v.Watchers
+	}
+	if design.Persistent {
+		kept.Rivals, kept.RivalPace, kept.Sparse, kept.CanaryAt = v.Rivals, v.RivalPace, v.Sparse, v.CanaryAt
+	}
+	kept.Ballast = v.Ballast && v.Batchers == 0 && (design.Persistent || kept.Shares())
+	if !design.Bound && !design.Sessions { // otherwise a client stays at its node
+		kept.Roaming, kept.Repeats = v.Roaming, v.Repeats
+	}
+	kept.Basic = v.Basic || kept.AddsClients() || kept.Ballast || kept.CanaryAt > 0
+	kept.EphemeralOnly = kept.Shares() && (v.EphemeralOnly || !design.Persistent)
+	return kept
+}
+
+// unfitVariety returns why a registry cannot serve the clients of a scenario's variety, or "". The catalog's operators
+// are left out instead, because its scenarios do not depend on them.
+func unfitVariety(d system.Description, scenario scenarios.Scenario) string {
+	v := scenario.Load.Variety
+	writtenOperators := v.Operators > 0 && !scenario.IsBuiltIn()
+	switch {
+	case writtenOperators || v.Batchers > 0 || v.Maintenance > 0 || v.Administration:
+		return "the operators, batchers, maintenance and administration of load.variety need muster's own node"
+	case v.Rivals > 0 && !d.Design.Persistent:
+		return "its rivals write persistent instances, and " + d.Server.Name + " promises no persistence"
+	}
+	return ""
+}

@@ -1,0 +1,258 @@
+package open
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"maps"
+	"path/filepath"
+	"slices"
+	"sync/atomic"
+
+	"muster/internal/runner/live"
+	"muster/internal/runner/programs"
+	"muster/internal/runner/simulated"
+	"muster/internal/runner/stage/fakeclock"
+	"muster/internal/runner/stage/ownership"
+	"muster/internal/runner/system"
+	"muster/internal/runner/system/open/target"
+	"muster/internal/runner/system/source"
+	"muster/model/progress"
+	"muster/model/run"
+	"muster/registries"
+	"muster/registries/checkout"
+	"muster/registries/fetch"
+	"muster/registries/leftovers"
+	"muster/registries/nacos"
+	"muster/scenarios"
+)
+
+func openLive(ctx context.Context, spec source.Resolved, planned needs, log io.Writer) (_ *System, err error) {
+	RemoveLeftovers(log)
+	options := live.Options{Loopback: spec.Loopback, Node: spec.Node, Next: spec.Next, Tags: spec.TagList()}
+	if spec.Can.StartNodes && spec.Server.Is(system.AnyRegistry) {
+		if err := installServers(ctx, spec.Server, &options, log); err != nil {
+			return nil, err
+		}
+	}
+	if options.Programs, err = buildLive(ctx, spec, planned, log); err != nil {
+		return nil, err
+	}
+	if spec.Server.Is(system.KindFile) {
+		options.Programs.Registry = options.Release.Fetched // so that runs record its hash
+	}
+	if options.Applications, err = buildApplications(ctx, spec); err != nil {
+		return nil, err
+	}
+	s := &System{Resolved: spec, workload: options.Programs.Workload}
+	if !spec.Can.StartNodes {
+		s.NewStage = func(simulated.Options) scenarios.Stage {
+			return s.newTarget().Secure(spec.Access).WarnTo(log).Journaled()
+		}
+		return s, nil
+	}
+	s.NewStage = func(simulated.Options) scenarios.Stage { return live.NewOf(spec.Description, options) }
+	s.Made = func(_ context.Context, r run.Run, j scenarios.Job, _ simulated.Options) bool {
+		nextIsCheckout := spec.Server.Next != nil && checkout.Is(spec.Server.Next.Version)
+		mayHaveChanged := spec.Checkout() != "" || nextIsCheckout
+		hasCommands := j.Scenario.Applications.Provider+j.Scenario.Applications.Consumer != ""
+		return !mayHaveChanged && !hasCommands && options.Programs.Made(r) && s.ranAsDeclared(r, j)
+	}
+	return s, nil
+}
+
+// newTarget returns the stage for one run on a running cluster.
+func (s *System) newTarget() *live.Target {
+	if s.Can.SpeakNacos {
+		return live.NewTarget(s.workload, s.Placement.URLs, ownership.NewToken(), s.Spec.Login).
+			WithFlags(s.Spec.Flags())
+	}
+	return live.NewRegistryTarget(s.workload, s.Placement.URLs, ownership.NewToken(), s.Server.Driver)
+}
+
+// tryTarget checks that a running cluster lets the clients of a scenario in. If it denies only their persistent writes,
+// tryTarget returns the denial as a reason to run without persistent clients.
+func (s *System) tryTarget(ctx context.Context, scenario scenarios.Scenario, log io.Writer) (denied string, err error) {
+	cluster := target.Cluster{Registry: s.Server.ID, URLs: s.Placement.URLs, Access: s.Spec.Access}
+	registry := cmp.Or[registries.Registry](s.Server.Driver, nacos.Registry{})
+	if remains := registry.Facts().Remains; remains != "" { // the trial writes too
+		fmt.Fprintln(log, "after the run, the cluster may keep", remains)
+	}
+	err = cluster.TryClients(ctx, s.workload, scenario.Load.Protocol, log)
+	if err == nil && !s.Can.SpeakNacos && scenario.Load.PersistentClients > 0 {
+		denied, err = cluster.DeniesPersistent(ctx, s.workload, log)
+	}
+	if err != nil {
+		return "", fmt.Errorf("--target: %w", err)
+	}
+	return denied, nil
+}
+
+// buildLive builds the clients, and also the nodes unless a third-party registry or a target provides them.
+func buildLive(
+	ctx context.Context, spec source.Resolved, planned needs, log io.Writer,
+) (built live.Programs, err error) {
+	root, into, err := programs.SourceTree()
+	if err != nil {
+		return built, err
+	}
+	defer progress.IfSlow(log, "building the programs …")()
+	switch {
+	case spec.Clients.Adapter != "":
+		built.Workload, err = buildAdapter(ctx, spec)
+		return built, inAdapter(spec, err)
+	case !spec.Server.Is(system.AnyNode):
+		return live.BuildWorkload(ctx, root, into)
+	}
+	// The user's packages come first: they are more likely to fail.
+	native := programs.Native
+	if planned.setsClocks {
+		native = programs.NativeWithClock
+	}
+	node, err := buildWith(ctx, native, spec.Server.Program)
+	if err != nil {
+		return built, err
+	}
+	next, err := buildWith(ctx, native, nextProgram(spec.Server))
+	if err != nil {
+		return built, err
+	}
+	if node != "" {
+		built, err = live.BuildWorkload(ctx, root, into)
+		built.Registry = node
+		built.Next = cmp.Or(next, node)
+		return built, err
+	}
+	planned.upgrades = planned.upgrades && next == ""
+	built, err = buildOwnPrograms(ctx, root, into, planned)
+	built.Next = cmp.Or(next, built.Next)
+	return built, err
+}
+
+// buildOwnPrograms builds muster's node and clients from the source tree at root, into a folder.
+func buildOwnPrograms(ctx context.Context, root, into string, planned needs) (built live.Programs, err error) {
+	if !planned.setsClocks {
+		if built, err = live.BuildPrograms(ctx, root, into); err != nil || !planned.upgrades {
+			return built, err
+		}
+		return built.BuildNext(ctx, root, into)
+	}
+	if built, err = live.BuildWorkload(ctx, root, into); err != nil {
+		return built, err
+	}
+	if built.Registry, err = fakeclock.BuildNode(ctx, root, into, false); err != nil || !planned.upgrades {
+		return built, err
+	}
+	built.Next, err = fakeclock.BuildNode(ctx, root, into, true)
+	return built, err
+}
+
+// buildNative builds a user's program for this host, and returns the executable. It returns "" for none.
+func buildNative(ctx context.Context, p system.Program) (string, error) {
+	return buildWith(ctx, programs.Native, p)
+}
+
+// buildWith is like buildNative, with a function like programs.Native.
+func buildWith(
+	ctx context.Context, native func(context.Context, string, string, ...string) (string, error), p system.Program,
+) (string, error) {
+	if p.Package == "" {
+		return "", nil
+	}
+	name := filepath.Join(source.Spec{Node: p.Package, Tags: p.Tags}.Slug(), filepath.Base(p.Package))
+	executable, err := native(ctx, p.Package, name, p.Tags...)
+	if err != nil {
+		return "", fmt.Errorf("%s: %w", p.Origin, err)
+	}
+	return executable, nil
+}
+
+// buildAdapter builds the clients of a system file for this host, and returns the executable.
+func buildAdapter(ctx context.Context, spec source.Resolved) (string, error) {
+	generated, err := spec.GenerateClients(ctx)
+	if err != nil {
+		return "", err
+	}
+	name := filepath.Join(spec.Slug(), "workload")
+	executable, err := programs.Native(ctx, generated.Folder, name, spec.Server.Program.Tags...)
+	return executable, generated.Explain(err)
+}
+
+// buildApplications builds the applications' packages for this host, and returns their executables.
+func buildApplications(ctx context.Context, spec source.Resolved) (_ *live.Executables, err error) {
+	executables := live.Executables{}
+	for _, pack := range slices.Sorted(maps.Keys(spec.Packages())) {
+		program := system.Program{Package: pack, Origin: "the application"}
+		if executables[pack], err = buildNative(ctx, program); err != nil {
+			return nil, err
+		}
+	}
+	return &executables, nil
+}
+
+// installServers gives a stage's options the server of a registry and its next version.
+func installServers(ctx context.Context, server system.Server, options *live.Options, log io.Writer) (err error) {
+	wanted := &live.Release{Registry: server.Driver, Version: server.Version}
+	if err := live.Refuses(ctx, wanted, options.Loopback); err != nil { // before a fetch of minutes
+		return fmt.Errorf("%s: %w", wanted, err)
+	}
+	if options.Release, err = install(ctx, server, log); err != nil || server.Next == nil {
+		return err
+	}
+	if options.NextRelease, err = install(ctx, *server.Next, log); err != nil {
+		return fmt.Errorf("--node-next: %w", err)
+	}
+	return nil
+}
+
+// install fetches or builds the server of a registry for this host.
+func install(ctx context.Context, server system.Server, log io.Writer) (_ *live.Release, err error) {
+	if server.Is(system.KindBuiltIn) {
+		return Fetch(ctx, server.Driver, server.Version, log)
+	}
+	defer progress.IfSlow(log, "building the server …")()
+	release := &live.Release{Registry: server.Driver, Version: server.Version}
+	release.Fetched, err = buildNative(ctx, server.Program)
+	return release, err
+}
+
+// ranAsDeclared reports whether a live run of a job had the system file, if any, as it is now. A command may have
+// changed unnoticed.
+func (s *System) ranAsDeclared(r run.Run, j scenarios.Job) bool {
+	if !s.Server.Is(system.KindFile) {
+		return true
+	}
+	file := s.File()
+	before, err := scenarios.Parse(r.Details)
+	return err == nil && file.Builds() && r.Options[run.OptionSystemHash] == file.StartHash() &&
+		before.Text() == j.Scenario.Drawn(j.Seed).Text()
+}
+
+// Fetch downloads or builds a registry's server for this host, unless it is cached.
+func Fetch(ctx context.Context, registry registries.Registry, version string, log io.Writer) (*live.Release, error) {
+	release := &live.Release{Registry: registry, Version: version}
+	verb := "fetching"
+	if checkout.Is(version) {
+		verb = "building"
+	}
+	var step atomic.Value
+	step.Store("")
+	defer progress.IfSlow(log,
+		fmt.Sprintf("%s %s; the first time takes %s …", verb, release, registry.Facts().Fetching),
+		func() string { return step.Load().(string) })()
+	var err error
+	release.Fetched, err = fetch.Registry(ctx, registry, version, func(now string) { step.Store(now) })
+	return release, err
+}
+
+// RemoveLeftovers removes the processes and networks of any killed muster on this host, and lists them on log.
+func RemoveLeftovers(log io.Writer) {
+	removed, err := leftovers.Remove()
+	for _, what := range removed {
+		fmt.Fprintln(log, "muster: cleaned up after a killed muster:", what)
+	}
+	if err != nil {
+		fmt.Fprintln(log, "muster:", err)
+	}
+}

@@ -1,0 +1,87 @@
+package explore
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"muster/checker/signature"
+	"muster/internal/search"
+)
+
+// JournalFile holds the corpus in a search's folder: a header, then the entries of each round on a line.
+const JournalFile = search.JournalFile
+
+// domain implements search.Domain.
+type domain struct{}
+
+func (domain) Summarize(e Entry) search.Summary[Case] {
+	s := search.Summary[Case]{
+		Case: e.Case, Features: e.Features, Failed: e.Failure != nil,
+		Variable: len(e.Moments)+len(e.Calls) > 0, Imported: e.Taken,
+	}
+	if !e.Survey { // surveys are many, and would make their few kinds of faults look well tried
+		s.Traits = traitsOf(e.Case)
+	}
+	return s
+}
+
+// SameFailure compares two failures by their causes if both have one, and otherwise by their text.
+func (domain) SameFailure(a, b Entry) bool {
+	f, other := a.Failure, b.Failure
+	if f.Cause != "" && other.Cause != "" {
+		return f.signature().Matches(other.signature())
+	}
+	return f.Property == other.Property && f.Wording == other.Wording
+}
+
+func (f *Failure) signature() signature.Signature {
+	return signature.Signature{Property: f.Property, Kind: f.Cause, Incident: f.Incident}
+}
+
+func (domain) CheckCase(c Case) error { return c.validate() }
+
+func (domain) CheckEntry(e Entry) error {
+	if err := e.validate(); err != nil {
+		return err
+	}
+	for _, m := range slices.Concat(e.Moments, e.Delays) {
+		if m.At < 0 || m.For < 0 || m.At > e.Until-search.JustAfter-m.For || m.Node < 1 ||
+			m.Node > e.Scenario.Cluster.Nodes+e.Scenario.Cluster.Spares {
+			return fmt.Errorf("invalid moment of node %d at %v; the node must be in the cluster and the time before %v",
+				m.Node, m.At, e.Until)
+		}
+	}
+	for _, m := range e.Calls {
+		if !e.callable(m.At) || m.Node < 1 || m.Node > e.Scenario.Cluster.Nodes || m.Label == "" {
+			return fmt.Errorf("invalid call of node %d at %v; it needs a site, a node of a survey and a time before %v",
+				m.Node, m.At, e.load().Stop)
+		}
+	}
+	return nil
+}
+
+// validate returns an error for a case that a search could not vary.
+func (c *Case) validate() error {
+	s := c.Scenario
+	if c.Special == applicationCase { // it is never varied
+		return s.Validate()
+	}
+	if c.Hunt != nil {
+		if err := c.validateHunt(); err != nil {
+			return err
+		}
+	}
+	latest := c.startup() + c.stretched(10*time.Minute)
+	switch {
+	case c.Until <= c.from() || c.Until >= min(s.Lasts, latest):
+		return fmt.Errorf("faults end at %v, but must end after %v, within the run and before %v",
+			c.Until, c.from(), latest)
+	case s.Cluster.Nodes < 1 || s.Cluster.Nodes > maxNodes:
+		return fmt.Errorf("nodes must be 1 to %d, got %d", maxNodes, s.Cluster.Nodes)
+	case s.Load.ObserveInterval <= 0 && !c.Fuzz || s.Load.Stop <= s.Load.WarmUp:
+		return errors.New("the load must have observers and a stop time")
+	}
+	return s.Validate()
+}

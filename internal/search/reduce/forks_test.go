@@ -1,0 +1,71 @@
+package reduce_test
+
+import (
+	"os"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/internal/runner/simulated"
+	"muster/internal/search/reduce"
+	"muster/model/run"
+	"muster/scenarios"
+	"muster/sim/trace"
+)
+
+func TestForkedRunsAreThoseMadeFromTheStart(t *testing.T) {
+	root, err := scenarios.ModuleRoot(".")
+	require.NoError(t, err)
+	programs, err := simulated.BuildPrograms(t.Context(), root)
+	require.NoError(t, err)
+	s, err := scenarios.Find("calm")
+	require.NoError(t, err)
+	const second = time.Second
+	s.Load.WarmUp, s.Load.Stop, s.Load.OperationsPerSecond = 2*second, 0, 10
+	folder, scratch := run.Folder(t.TempDir()), t.TempDir()
+	t.Setenv("TMPDIR", scratch)
+	forks := reduce.Forks{Seed: 7, NewStage: func() scenarios.Stage {
+		return simulated.New(programs, simulated.Options{Trace: trace.None})
+	}}
+	at, leader := scenarios.At, scenarios.Leader
+	torn := at(3*second, scenarios.TornCrash(leader))
+	for _, c := range []struct {
+		name   string
+		plan   scenarios.Plan
+		lasts  time.Duration
+		nodes  int
+		forked bool
+	}{
+		{"the first", scenarios.Plan{torn, at(5*second, scenarios.Restart(scenarios.Victims))}, 8 * second, 3, false},
+		{"the first to part", scenarios.Plan{torn}, 8 * second, 3, false},
+		{"another ending", scenarios.Plan{torn, at(5*second, scenarios.Kill(scenarios.Any))}, 7 * second, 3, true},
+		{"only shorter", scenarios.Plan{torn}, 5 * second, 3, true},
+		{"another beginning", scenarios.Plan{at(4*second, scenarios.Kill(leader))}, 6 * second, 3, false},
+		{"no faults", nil, 6 * second, 3, true},
+		{"another cluster", nil, 6 * second, 1, false},
+	} {
+		s.Plan, s.Lasts, s.Cluster.Nodes = c.plan, c.lasts, c.nodes
+		stage := forks.NewStage()
+		want, err := scenarios.Drive(t.Context(), stage, s, forks.Seed, folder)
+		require.NoError(t, err, c.name)
+		require.NoError(t, stage.Close())
+		got, err := forks.Drive(t.Context(), s, folder)
+		require.NoError(t, err, c.name)
+		require.Equal(t, want.TraceHash, got.TraceHash, c.name)
+		require.Equal(t, want.Checksums, got.Checksums, c.name)
+		require.Equal(t, c.forked, got.Cost.Shared > 0, c.name)
+	}
+	for range 6 {
+		s.Lasts += second / 10
+		_, err := forks.Drive(t.Context(), s, folder)
+		require.NoError(t, err)
+	}
+	left, err := os.ReadDir(scratch)
+	require.NoError(t, err)
+	require.Len(t, left, 4, "the latest paused runs")
+	require.NoError(t, forks.Close())
+	left, err = os.ReadDir(scratch)
+	require.NoError(t, err)
+	require.Empty(t, left)
+}

@@ -1,0 +1,72 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"muster/checker/exit"
+)
+
+// outputFile is in the folder of a change. It has every command that ran, with its output.
+const outputFile = "output.txt"
+
+// grace is how long a command may exceed the budget, for builds, controls and reports. A changed server can hang.
+const grace = 30 * time.Minute
+
+// run runs muster on one system of a change. It is an error if the command does not end, or ends without one of
+// muster's exit codes, as when it is killed.
+func (d *detector) run(
+	ctx context.Context, c change, on system, environment []string, arguments ...string,
+) (*os.ProcessState, error) {
+	if err := os.MkdirAll(d.folder(c), 0o777); err != nil {
+		return nil, err
+	}
+	output, err := os.OpenFile(filepath.Join(d.folder(c), outputFile), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o666)
+	if err != nil {
+		return nil, err
+	}
+	defer output.Close()
+	ctx, cancel := context.WithTimeout(ctx, d.limit+grace)
+	defer cancel()
+	command := exec.CommandContext(ctx, d.muster, slices.Concat(arguments, on.flags)...)
+	command.Dir, command.Env = on.tree, append(os.Environ(), environment...)
+	command.Stdout, command.Stderr = output, output
+	fmt.Fprintln(output, "$", command)
+	err = command.Run()
+	ended := command.ProcessState
+	switch {
+	case ended == nil:
+		return nil, err
+	case ctx.Err() != nil:
+		return nil, ctx.Err()
+	case !slices.Contains([]int{exit.OK, exit.Unexpected, exit.Failed}, ended.ExitCode()):
+		return nil, fmt.Errorf("muster %s ended with %v; %s has its output", arguments[0], ended, output.Name())
+	}
+	return ended, nil
+}
+
+// explore runs muster explore on the changed system, for some time of one core. The garbage collector gets no core of
+// its own, so a search uses at most that CPU time, and less on a busy machine.
+func (d *detector) explore(
+	ctx context.Context, c change, seed uint64, budget time.Duration, flags ...string,
+) (*os.ProcessState, error) {
+	command := []string{
+		"explore", "--seed", fmt.Sprint(seed), "--jobs", fmt.Sprint(d.jobs), "--out", d.folder(c),
+		"--for", max(budget/time.Duration(d.jobs), 1).String(),
+	}
+	return d.run(ctx, c, c.changed, []string{fmt.Sprint("GOMAXPROCS=", d.jobs)}, append(command, flags...)...)
+}
+
+// seeOutput returns an error that points to muster's output for a change.
+func (d *detector) seeOutput(c change, problem string) error {
+	return fmt.Errorf("%s; %s says why", problem, filepath.Join(d.folder(c), outputFile))
+}
+
+func cpuTime(ended *os.ProcessState) time.Duration { return ended.UserTime() + ended.SystemTime() }
+
+func wholeSeconds(d time.Duration) string { return fmt.Sprintf("%.0f", d.Seconds()) }
