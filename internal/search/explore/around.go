@@ -70,12 +70,8 @@ func (g *Generator) Next(number int, random *rand.Rand) Case {
 		return g.space.drawApplications(number, random)
 	}
 	s := g.search()
-	turn, special := s.turnOf(number)
-	if special {
-		return s.special(turn, random)
-	}
-	if kind := s.kindOfOrdinary(turn); kind != "" {
-		return s.specialNamed(kind, random)
+	if c, isSpecial := s.specialIn(s.turnOf(number), random); isSpecial {
+		return c
 	}
 	return g.Draw(random)
 }

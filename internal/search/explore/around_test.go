@@ -47,7 +47,7 @@ func TestAGeneratorDrawsEachSpecialCase(t *testing.T) {
 		}
 	}
 	for number, kind := range kinds {
-		if between := g.Next(number*2, random); number%varyEvery == partialRound {
+		if between := g.Next(number*2, random); usualCycle[number%len(usualCycle)].kind == partialRound {
 			require.Equal(t, partialCase, between.Special)
 		} else {
 			require.Empty(t, between.Special)

@@ -4,7 +4,6 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"math/rand/v2"
-	"slices"
 
 	"muster/internal/runner/inspect/coverage"
 	"muster/internal/runner/simulated"
@@ -93,15 +92,6 @@ func probesID(probes *sim.Probes) string {
 		fmt.Fprintln(hash, lines[0].File, lines[0].Number)
 	}
 	return fmt.Sprintf("-%x", hash.Sum(nil)[:4])
-}
-
-// calmRounds are the rounds without faults, which show what the load alone reaches. They find few bugs, so most
-// come late.
-var calmRounds = []int{10, 94, 142, 190, 286, 382}
-
-// isCalm reports whether a round has no faults.
-func (s *Search) isCalm(number int) bool {
-	return slices.Contains(calmRounds, number) && s.options.Space.Preempting != scenarios.PreemptAll
 }
 
 // calm returns a case without faults, with many usages that few such cases have had.

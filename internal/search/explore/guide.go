@@ -4,8 +4,8 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"muster/internal/runner/system"
 	"muster/internal/search"
+	"muster/model/run"
 	"muster/scenarios"
 )
 
@@ -24,103 +24,94 @@ type branch struct {
 	at time.Duration
 }
 
-const (
-	// candidates is how many plans are drawn in each of two ways for one that is run. Drawing is very cheap.
-	candidates = 48
-	// Of each varyEvery ordinary rounds, one varies the corpus, one is a survey, and two aim at the calls of surveys.
-	// Their numbers are even, because races may take all odd ones.
-	varyEvery                          = 12
-	varyRound, surveyRound, callsRound = 6, 4, 2
-	// Another has a partial partition. It comes early, so that a short search has one.
-	partialRound = 3
-	// A search without special rounds gives another to a tour.
-	tourRound = 9
-)
+// candidates is how many plans are drawn in each of two ways for one that is run. Drawing is very cheap.
+const candidates = 48
 
 // next plans the round with the given number. The result depends only on the options and the corpus.
 func (s *Search) next(number int, random *rand.Rand) round {
-	if space := s.options.Space; space.Applications != nil {
+	space := s.options.Space
+	if space.Applications != nil {
 		return round{trunk: space.drawApplications(number, random)}
 	}
-	turn, special := s.turnOf(number)
-	if special {
-		return round{trunk: s.special(turn, random)}
+	t := s.turnOf(number)
+	if c, isSpecial := s.specialIn(t, random); isSpecial {
+		return round{trunk: c}
 	}
-	if kind := s.kindOfOrdinary(turn); kind != "" {
-		return round{trunk: s.specialNamed(kind, random)}
-	}
-	return s.ordinary(turn, random)
-}
-
-// turnOf reports whether a round is special, and returns its number among those that are, or among the others.
-// Other registries get more special rounds, and few forks. In a small sample, with seven bugs planted in etcd, special
-// cases failed 9 times a minute, ordinary cases and aimed faults 4 times, and surveys with their forks once.
-func (s *Search) turnOf(number int) (turn int, special bool) {
-	following := 1 // the special rounds after each ordinary one
-	switch {
-	case !s.hasSpecials():
-		following = 0
-	case s.options.Space.system().Server.Is(system.AnyRegistry):
-		following = 2
-	}
-	cycle, within := number/(following+1), number%(following+1)
-	if within == 0 {
-		return cycle, false
-	}
-	return cycle*following + within - 1, true
-}
-
-// kindOfOrdinary returns the special kind of case to which an ordinary round is given, by its number, or "". These
-// kinds need no audits, so most searches without special rounds have them too.
-func (s *Search) kindOfOrdinary(number int) string {
-	switch space := s.options.Space; {
-	case s.options.Unguided || space.onlyStore() || space.Preempting == scenarios.PreemptAll:
-	case number%varyEvery == partialRound:
-		return partialCase
-	case number%varyEvery == tourRound && !s.hasSpecials():
-		return tourCase
-	}
-	return ""
-}
-
-// ordinary plans a round by its number among those that are not special.
-func (s *Search) ordinary(number int, random *rand.Rand) round {
-	space := s.options.Space
 	c := s.fresh(random)
-	if space.racesInStore(number) {
+	if t.inStore {
 		if stored, valid := space.drawStore(random); valid {
 			c = s.planner(stored, random).finish(stored.from())
 		}
 	}
-	switch {
-	case space.racesAlone(number, c):
+	if t.kind == raceRound && c.allows(run.KindPreempt) {
+		return round{trunk: s.race(c, random)}
+	}
+	if s.options.Unguided {
+		return round{trunk: space.preempt(c, random)}
+	}
+	return s.guided(t, c, random)
+}
+
+// specialIn returns the special case of a turn, or false if the turn has an ordinary one.
+func (s *Search) specialIn(t turn, random *rand.Rand) (Case, bool) {
+	switch t.kind {
+	case specialRound:
+		return s.special(t.number, random), true
+	case partialRound:
+		return s.specialNamed(partialCase, random), true
+	case tourRound:
+		return s.specialNamed(tourCase, random), true
+	}
+	return Case{}, false
+}
+
+// race returns a case with preemption as its only fault, beginning with the one that was drawn.
+func (s *Search) race(c Case, random *rand.Rand) Case {
+	for range attempts {
 		// Preemption makes each second expensive, and a race needs no long timer.
-		for i := 0; i < attempts && !s.options.Unguided && c.Hunt == nil && (c.slow() || c.outlastsTimers()); i++ {
-			c = s.fresh(random)
+		isLong := c.slow() || c.outlastsTimers()
+		if s.options.Unguided || c.Hunt != nil || !isLong {
+			break
 		}
-		return round{trunk: preemptAlone(c, random)}
-	case s.options.Unguided:
-	case s.isCalm(number):
+		c = s.fresh(random)
+	}
+	return preemptAlone(c, random)
+}
+
+// guided plans a turn with the help of the corpus. It runs the drawn case if the corpus has nothing to vary, or the
+// system has no surveys.
+func (s *Search) guided(t turn, drawn Case, random *rand.Rand) round {
+	space := s.options.Space
+	switch t.kind {
+	case calmRound:
 		return round{trunk: s.calm(random)}
-	case number%varyEvery == varyRound:
-		if varied := s.vary(1+number/varyEvery, random, atEvents, atDelays); len(varied.branches) > 0 {
-			return varied
-		}
-	case number%varyEvery == surveyRound:
+	case surveyRound:
 		if survey, possible := space.drawSurvey(random); possible {
 			return round{trunk: s.improve(survey, random)}
 		}
-	case number%(varyEvery/2) == callsRound:
+	case callsRound:
 		if varied := s.vary(0, random, space.callAiming()); len(varied.branches) > 0 {
 			return varied
 		}
-	case random.IntN(3) > 0: // the rest stay as drawn, because some bugs need few faults and a long calm after them
-		if other := s.fresh(random); other.replaces(c) {
-			c = other
+	case momentsRound:
+		if varied := s.vary(t.number, random, atDelays, atEvents); len(varied.branches) > 0 {
+			return varied
 		}
-		c = s.improve(c, random)
+	default:
+		// One case in three stays as drawn, because some bugs need few faults and a long calm after them.
+		if random.IntN(3) > 0 {
+			drawn = s.improve(s.cheaper(drawn, random), random)
+		}
 	}
-	return round{trunk: space.preempt(c, random)}
+	return round{trunk: space.preempt(drawn, random)}
+}
+
+// cheaper draws a second case, and returns the one that is preferred for its cost.
+func (s *Search) cheaper(c Case, random *rand.Rand) Case {
+	if other := s.fresh(random); other.replaces(c) {
+		return other
+	}
+	return c
 }
 
 // improve returns the case with the highest-scoring faults that it finds. It first draws whole plans, then new endings

@@ -35,10 +35,11 @@ func TestGuidanceTriesMoreForTheSameWork(t *testing.T) {
 
 func TestASearchForRacesVariesItsCorpus(t *testing.T) {
 	s := dry(Options{Space: Space{Preempting: scenarios.PreemptAll}})
-	for number := range varyRound {
+	first := slices.IndexFunc(racesCycle, func(t turn) bool { return t.kind == momentsRound })
+	for number := range first {
 		require.NoError(t, s.corpus.Record([]Entry{pretend(s.planned(number).trunk, "a")}))
 	}
-	require.NotEmpty(t, s.planned(varyRound).branches)
+	require.NotEmpty(t, s.planned(first).branches)
 }
 
 // Both plans of a load are compared with the same corpus. The traits are finite, so two corpora converge.

@@ -25,20 +25,6 @@ func (s Space) preempt(c Case, random *rand.Rand) Case {
 	return c
 }
 
-// racesAlone reports whether a round has preemption as its only fault. Other faults keep a cluster from working for
-// much of a run, and many races need one that works. Such rounds come regularly and bypass the guidance, because they
-// reach few new features.
-func (s Space) racesAlone(number int, c Case) bool {
-	every := map[scenarios.Preempting]int{scenarios.PreemptSome: 6, scenarios.PreemptAll: 2}[s.Preempting]
-	return every > 0 && number%every == every-1 && c.allows(run.KindPreempt)
-}
-
-// racesInStore reports whether an ordinary round of a search for races uses the registry's store. Such a search has no
-// special rounds that would.
-func (s Space) racesInStore(number int) bool {
-	return s.Preempting == scenarios.PreemptAll && number%4 >= 2
-}
-
 // preemptAlone returns the case with preemption of all nodes in place of its faults. A short case gets more time,
 // because a site is slow only in some seconds.
 func preemptAlone(c Case, random *rand.Rand) Case {

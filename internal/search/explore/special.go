@@ -10,7 +10,7 @@ import (
 )
 
 // Some bugs need a case that independent choices hardly ever give, or that would be too expensive with an ordinary
-// load. Search.turnOf says which rounds are such cases.
+// load. schedule.go says which rounds are such cases.
 
 // specialKind is a kind of special case. draw returns false if the space does not have it.
 type specialKind struct {
