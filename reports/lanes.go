@@ -96,7 +96,7 @@ func (s *shownRun) eventsOf(node string) (events []run.NodeEvent) {
 	}
 	starts := []run.NodeEvent{{Name: run.EventNodeStart}}
 	for i, injection := range s.plan.Injections {
-		if stops(injection, node) && injection.Kind != run.KindPause {
+		if stops(injection, node) && injection.Kind.NeedsBoot() {
 			starts = append(starts, run.NodeEvent{T: endOf(s.plan, i, s.timeline.Lasted), Name: run.EventNodeStart})
 		}
 	}
@@ -107,7 +107,7 @@ func (s *shownRun) eventsOf(node string) (events []run.NodeEvent) {
 
 func stops(injection run.Injection, node string) bool {
 	happened := injection.Skipped == "" && !injection.Refuted
-	return happened && injection.Kind.Fault().Stops && slices.Contains(injection.Machines, node)
+	return happened && injection.Kind.Stops() && slices.Contains(injection.Machines, node)
 }
 
 // termOf returns "term N", or "" if the event has no term.
@@ -145,7 +145,7 @@ func (s *shownRun) absencesOf(node string) []absence {
 			continue
 		}
 		stopped := absence{from: injection.At, state: plots.Down}
-		if injection.Kind == run.KindPause { // its end leaves no start in the node's log
+		if injection.Kind.Has(run.Pauses) { // its end leaves no start in the node's log
 			stopped.until, stopped.state = endOf(s.plan, i, s.timeline.Lasted), plots.Paused
 		}
 		all = append(all, stopped)

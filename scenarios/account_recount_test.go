@@ -102,7 +102,7 @@ func (r *records) isStopped(call model.Operation) bool {
 	for _, s := range r.Plan.Injections {
 		ofClients := slices.ContainsFunc(s.Machines, func(name string) bool { return len(r.Run.Clients[name]) > 0 })
 		overlaps := s.At <= call.Completed.T && call.Invoked.T < cmp.Or(s.Until, r.Run.Lasted)
-		if s.Kind.Fault().Stops && ofClients && overlaps {
+		if s.Kind.Stops() && ofClients && overlaps {
 			return true
 		}
 	}

@@ -146,15 +146,15 @@ func (w *applicationWatch) eventsOf(injection Injection, at time.Duration) (even
 	for _, machine := range injection.Machines {
 		switch role := w.roleOf(machine); {
 		case role == "":
-		case boots(injection.Kind) && role == run.RoleProvider:
+		case injection.Kind.Has(run.Boots) && role == run.RoleProvider:
 			events = append(events, w.event(at, machine, model.ProviderStarted))
-		case boots(injection.Kind):
+		case injection.Kind.Has(run.Boots):
 			events = append(events, w.event(at, machine, model.ConsumerStarted))
-		case injection.Kind == run.KindPause:
+		case injection.Kind.Has(run.Pauses):
 			events = append(events, w.event(at, machine, model.ProgramPaused))
-		case injection.Kind == run.KindResume:
+		case injection.Kind.Has(run.Resumes):
 			events = append(events, w.event(at, machine, model.ProgramResumed))
-		case injection.Kind.Fault().Stops:
+		case injection.Kind.Stops():
 			events = append(events, w.stopped(at, machine, string(injection.Kind)))
 		}
 	}

@@ -204,11 +204,11 @@ func (r Role) validateApplication(kind run.Kind, a model.Applications) error {
 
 // suitsApplications reports whether a kind of fault can be aimed at an application.
 func suitsApplications(kind run.Kind) bool {
-	switch kind {
-	case run.KindCrash, run.KindKill, run.KindTerminate, run.KindRestart, run.KindPause, run.KindSlowCPU,
-		run.KindResume:
+	const ofProcess = run.CutsPower | run.Kills | run.Terminates | run.Boots | run.Pauses | run.SlowsCPU | run.Resumes
+	switch split := kind.Fault().Split; {
+	case kind.HasOnly(ofProcess):
 		return true
-	case run.KindZone, run.KindBridge, run.KindBlindBalancer, run.KindFailSend:
+	case split == run.SplitZone, split == run.SplitBridge, kind.Needs(run.NeedsBalancer), kind.Has(run.FailsSends):
 		return false
 	}
 	return slices.Contains([]run.Family{run.NetworkFamily, run.ClockFamily, run.SchedulingFamily}, kind.Family())

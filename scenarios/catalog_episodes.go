@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"slices"
 	"time"
+
+	"muster/model/run"
 )
 
 // The catalog crosses the set-ups with the triggers. Each pair is a second act of the scenario whose claim it tests.
@@ -106,7 +108,7 @@ func (s Scenario) OnlyEpisodes(keeps func(Plan) bool, restart time.Duration) Sce
 		for _, step := range episode {
 			step.At += shift
 			plan = append(plan, step)
-			if boots(step.Fault.Kind) {
+			if step.Fault.Kind.Has(run.Boots) {
 				shift += restart
 			}
 		}

@@ -62,7 +62,7 @@ func (p Plan) With(more Plan) Plan {
 // SplitPreemption separates the steps that switch preemption on and off from the other steps.
 func (p Plan) SplitPreemption() (preemption, others Plan) {
 	for _, step := range p {
-		if kind := step.Fault.Kind; kind == run.KindPreempt || kind == run.KindPreemptOff {
+		if step.Fault.Kind.Has(run.Preempts | run.StopsPreempting) {
 			preemption = append(preemption, step)
 		} else {
 			others = append(others, step)

@@ -19,64 +19,45 @@ func InjectionOn(kind run.Kind, sides [][]string, all []string, number int, seed
 	return injection, errors.Join(c.overlap(injection), c.resolveLinks(&injection))
 }
 
-// resolveLinks fills in the sides and directed links that a network fault affects.
+// resolveLinks fills in the sides and directed links that a fault of links affects.
 func (c *roster) resolveLinks(injection *Injection) error {
-	switch injection.Kind {
-	case run.KindIsolate, run.KindBlindBalancer:
-		for _, machine := range injection.Machines {
-			injection.Sides = append(injection.Sides, []string{machine})
-		}
-		if rest := without(c.members(), injection.Machines); len(rest) > 0 {
-			injection.Sides = append(injection.Sides, rest)
-		}
-		injection.Links = linksBetween(injection.Sides...)
-	case run.KindBridge:
-		rest := c.shuffled(injection.Number, without(c.members(), injection.Machines))
-		if len(rest) < 2 {
-			return fmt.Errorf("a bridge at %s needs at least two other nodes", injection.Machines[0])
-		}
-		injection.Sides = [][]string{rest[:len(rest)/2], rest[len(rest)/2:]}
-		injection.Machines = append(injection.Machines, rest...)
-		injection.Links = linksBetween(injection.Sides...)
-	case run.KindMajorityRing:
-		injection.Machines = c.shuffled(injection.Number, c.members())
-		injection.Links = linksAcross(injection.Machines)
-	case run.KindCut:
+	rest := without(c.members(), injection.Machines)
+	switch kind := injection.Kind.Fault(); {
+	case !kind.Has(run.AffectsLinks):
+		return nil
+	case kind.IsOneWay():
 		for _, from := range injection.Sides[0] {
 			for _, to := range injection.Sides[1] {
 				injection.Links = append(injection.Links, Link{from, to})
 			}
 		}
-	case run.KindZone:
-		zone, rest := injection.Machines, without(c.members(), injection.Machines)
-		for _, workload := range c.workloads {
-			if slices.Contains(injection.Machines, c.beside[workload]) {
-				zone = append(zone, workload)
-			} else {
-				rest = append(rest, workload)
-			}
+		return nil
+	case kind.Split == run.SplitRing:
+		injection.Machines = c.shuffled(injection.Number, c.members())
+		injection.Links = linksAcross(injection.Machines)
+		return nil
+	case kind.Split == run.SplitBridge:
+		if len(rest) < 2 {
+			return fmt.Errorf("a bridge at %s needs at least two other nodes", injection.Machines[0])
 		}
+		rest = c.shuffled(injection.Number, rest)
+		injection.Sides = [][]string{rest[:len(rest)/2], rest[len(rest)/2:]}
+		injection.Machines = append(injection.Machines, rest...)
+	case kind.Split == run.SplitZone:
 		if len(c.beside) == 0 {
 			return errors.New("the clients on this stage are not assigned to zones")
 		}
-		injection.Machines, injection.Sides = zone, [][]string{zone, rest}
-		injection.Links = linksBetween(injection.Sides...)
-	default:
-		return c.resolveLinksBetween(injection)
-	}
-	return nil
-}
-
-// resolveLinksBetween selects the links between a fault's sides, or all links if it has none.
-func (c *roster) resolveLinksBetween(injection *Injection) error {
-	switch names := injection.Kind.Fault().Names; {
-	case injection.Kind.Family() != run.NetworkFamily, names == "", names == run.NamesOne, names == run.NamesNobody:
-		return nil // it targets machines, or is a heal
-	case len(injection.Sides) == 0:
+		injection.Machines = append(injection.Machines, c.clientsBeside(injection.Machines)...)
+		injection.Sides = [][]string{injection.Machines, append(rest, without(c.workloads, injection.Machines)...)}
+	case len(injection.Sides) > 0:
+	case len(injection.Machines) == 0:
 		injection.Everywhere = true
 		injection.Machines = slices.Concat(c.members(), c.clients())
-		for _, machine := range injection.Machines {
-			injection.Sides = append(injection.Sides, []string{machine})
+		injection.Sides = slices.Collect(slices.Chunk(slices.Clone(injection.Machines), 1))
+	default:
+		injection.Sides = slices.Collect(slices.Chunk(slices.Clone(injection.Machines), 1))
+		if len(rest) > 0 {
+			injection.Sides = append(injection.Sides, rest)
 		}
 	}
 	injection.Links = linksBetween(injection.Sides...)

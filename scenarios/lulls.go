@@ -53,6 +53,6 @@ func (s *Scenario) fillLulls() {
 
 // keepsChanging reports whether a fault may have a new effect at any time, as a flapping link or a failing disk does.
 func (f Fault) keepsChanging() bool {
-	failing := f.Kind.Fault().MayCauseExit && !f.Kind.Fault().Stops
+	failing := f.Kind.MayCauseExit() && !f.Kind.Stops()
 	return f.Period > 0 || f.Share > 0 || failing || f.Kind.Family() == run.SchedulingFamily
 }

@@ -1,6 +1,10 @@
 package scenarios
 
-import "slices"
+import (
+	"slices"
+
+	"muster/model/run"
+)
 
 // Enlarged returns a built-in scenario for a cluster with more nodes than it was written for. A plan that takes each
 // node in turn then takes the further ones too. It returns any other scenario as it is.
@@ -39,7 +43,7 @@ func (s Scenario) isRolling() bool {
 		return false
 	}
 	for i := range s.Cluster.Nodes {
-		if !slices.Equal(plan[2*i].Fault.On, []Role{Node(i + 1)}) || !boots(plan[2*i+1].Fault.Kind) {
+		if !slices.Equal(plan[2*i].Fault.On, []Role{Node(i + 1)}) || !plan[2*i+1].Fault.Kind.Has(run.Boots) {
 			return false
 		}
 	}

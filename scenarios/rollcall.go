@@ -148,9 +148,7 @@ func (s Scenario) lastRollCall() time.Duration {
 
 // mayLoseNode reports whether some node may be missing in the end, so that the others have to notice that.
 func (s Scenario) mayLoseNode() bool {
-	return s.outlook().lost || slices.ContainsFunc(s.Plan.Kinds(), func(kind run.Kind) bool {
-		return kind.Fault().MayCauseExit || kind == run.KindWipeDisk || kind == run.KindRestoreDisk
-	})
+	return s.outlook().lost || slices.ContainsFunc(s.Plan.Kinds(), run.Kind.MayCauseExit)
 }
 
 // rollCallAfter returns when a bound has passed since a change.

@@ -31,7 +31,7 @@ func (s Scenario) Over(protocol model.Protocol) Scenario {
 		s.Expect = s.Expect.Without(verdict.Kept) // gRPC clients send no heartbeats
 		// gRPC clients receive no datagrams.
 		s.Plan = slices.DeleteFunc(slices.Clone(s.Plan), func(step Step) bool {
-			return step.Fault.Kind == run.KindDuplicatingLink || step.Fault.Kind == run.KindReorderingLink
+			return step.Fault.Kind.HasOnly(run.AffectsDatagrams)
 		})
 		if slices.ContainsFunc(s.Plan, s.crashesAll) && len(s.Load.RollCalls) == 0 {
 			// After such a crash, a client with a redo of unknown outcome does not deregister in the end. If no client

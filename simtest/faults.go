@@ -84,9 +84,9 @@ func (w *World) injectAny(fault scenarios.Fault, latest time.Duration) error {
 		}
 	}
 	switch kind := fault.Kind; {
-	case kind == run.KindTornCrash || kind == run.KindMove:
+	case kind.Has(run.DuringWrite | run.ChangesAddress):
 		return w.injectOnEach(fault, latest)
-	case kind == run.KindCrashBeforeCall || kind == run.KindCrashAfterCall:
+	case kind.Has(run.CutsPower) && kind.Has(run.AtCall):
 		return w.crashAtCall(fault)
 	case kind == run.KindUpgrade:
 		return errors.New("upgrade needs a program: call Machine.RestartWith")

@@ -58,7 +58,7 @@ func (w *World) runPhase(phase cases.Phase) bool {
 
 // spareStopped removes the machines that are not running from a fault that would stop them.
 func (w *World) spareStopped(f *cases.Fault) error {
-	if !f.Kind.Fault().Stops {
+	if !f.Kind.Stops() {
 		return nil
 	}
 	running := slices.DeleteFunc(slices.Clone(f.On), func(role scenarios.Role) bool {
@@ -84,7 +84,7 @@ func (w *World) undo(faults []cases.Fault) {
 			if m == nil || slices.Contains(stopped, m) {
 				continue
 			}
-			exitedOnDisk := f.Kind.Fault().MayCauseExit && m.hasExited() && (m.hasFailed() || m.isExcused())
+			exitedOnDisk := f.Kind.MayCauseExit() && m.hasExited() && (m.hasFailed() || m.isExcused())
 			if (remedy == run.KindRestart || exitedOnDisk) && m.makeWay(f.Kind) {
 				stopped = append(stopped, m)
 			}

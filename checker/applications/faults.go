@@ -29,10 +29,10 @@ func Calm(r run.Run, a model.Applications, steps []run.Injection) []facts.Span {
 		if s.Began > 0 {
 			period.From = s.Began
 		}
-		if facts.OutlastsRun(s) && facts.NeedsBoot(s.Kind) {
+		if facts.OutlastsRun(s) && s.Kind.NeedsBoot() {
 			stopped = append(stopped, slices.DeleteFunc(slices.Clone(s.Machines), r.HasApplication)...)
 		}
-		isSurvivable := facts.NeedsBoot(s.Kind) && len(stopped) <= spare
+		isSurvivable := s.Kind.NeedsBoot() && len(stopped) <= spare
 		if facts.OutlastsRun(s) && !isSurvivable {
 			period.To = facts.Never
 		}

@@ -33,8 +33,8 @@ func Vacancies(events []run.NodeEvent, plan run.Plan, votersAt func(time.Duratio
 				continue
 			}
 			// A fault that ended well before the leadership did was not its cause, unless it ended the program.
-			stops := s.Kind.Fault().Stops
-			if NeedsBoot(s.Kind) || s.Until == 0 && stops ||
+			stops := s.Kind.Stops()
+			if s.Kind.NeedsBoot() || s.Until == 0 && stops ||
 				v.Span.From != Never && (s.Until == 0 || s.Until+LongOutage >= v.Span.From) {
 				v.Span.From, v.Forced = s.At, true
 				break
@@ -66,7 +66,7 @@ func Vacancies(events []run.NodeEvent, plan run.Plan, votersAt func(time.Duratio
 func disables(s run.Injection, node string, voters []string) bool {
 	isOtherPort := s.Port != 0 && s.Port != run.RaftPort
 	if !s.Kind.Cuts() || s.UDP || isOtherPort { // such a cut need not affect Raft
-		return slices.Contains(s.Machines, node) && s.Kind.Fault().Stops
+		return slices.Contains(s.Machines, node) && s.Kind.Stops()
 	}
 	lost := 0
 	for _, other := range voters {

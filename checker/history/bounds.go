@@ -105,7 +105,7 @@ func boundsOf(in Input) Bounds {
 		b.ExpirySlack = cmp.Or(in.Bounds.ExpirySlack, of.ExpirySlack)
 	}
 	dies := len(in.Plan.Exits) > 0 || slices.ContainsFunc(in.Plan.Injections, func(s run.Injection) bool {
-		return s.Skipped == "" && s.Kind.Fault().Stops && s.Until == 0
+		return s.Skipped == "" && s.Kind.Stops() && s.Until == 0
 	})
 	if dies {
 		b.Detect = cmp.Or(in.Bounds.Detect, min(b.Detect, 2*b.Converge))

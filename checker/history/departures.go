@@ -106,7 +106,7 @@ func presencesOf(in Input, x *index) presences {
 	slices.SortStableFunc(stops, func(a, b run.Injection) int { return cmp.Compare(a.At, b.At) })
 	for _, needsBoot := range []bool{true, false} { // a death ends a pause
 		for _, s := range stops {
-			if facts.NeedsBoot(s.Kind) == needsBoot {
+			if s.Kind.NeedsBoot() == needsBoot {
 				all.addStop(s, clientsOn(in, s.Machines))
 			}
 		}
@@ -150,7 +150,7 @@ func (all presences) addStop(s run.Injection, clients []string) {
 	stopped := facts.Span{From: s.At, To: cmp.Or(s.Until, facts.Never)}
 	for _, client := range clients {
 		switch p := all.edit(client); {
-		case facts.NeedsBoot(s.Kind):
+		case s.Kind.NeedsBoot():
 			p.deaths = append(p.deaths, stopped)
 			p.departures = append(p.departures, departure{Span: stopped})
 		case s.Until > 0:

@@ -27,7 +27,7 @@ func StalledClient(in Input) func(*model.Operation) bool {
 // WorkloadStops returns the faults that stopped a machine of the clients.
 func WorkloadStops(in Input) []run.Injection {
 	return slices.DeleteFunc(slices.Clone(in.Plan.Injections), func(s run.Injection) bool {
-		return s.Skipped != "" || !s.Kind.Fault().Stops || !HitsWorkload(in.Run, s)
+		return s.Skipped != "" || !s.Kind.Stops() || !HitsWorkload(in.Run, s)
 	})
 }
 

@@ -162,8 +162,7 @@ func joinTimes(in history.Input) map[string]time.Duration {
 		}
 		joined[node] = facts.Never
 		for _, s := range in.Plan.Injections {
-			adds := s.Kind == run.KindAddNode || s.Kind == run.KindReplaceNode
-			if adds && s.Skipped == "" && slices.Contains(s.Machines, node) {
+			if s.Kind.Has(run.StartsSpares) && s.Skipped == "" && slices.Contains(s.Machines, node) {
 				joined[node] = min(joined[node], s.At)
 			}
 		}

@@ -30,7 +30,7 @@ type step struct {
 }
 
 // stops reports whether a step keeps its machines from running for some time.
-func (s step) stops() bool { return s.Kind.Fault().Stops && !s.isInstant }
+func (s step) stops() bool { return s.Kind.Stops() && !s.isInstant }
 
 // divides reports whether a step stops machines or cuts links for some time.
 func (s step) divides() bool {
@@ -166,7 +166,7 @@ func stateOf(steps []step, node string) (state account.Role) {
 	for _, s := range steps {
 		switch {
 		case !s.stops() || !slices.Contains(s.Machines, node):
-		case s.Kind != run.KindPause:
+		case !s.Kind.Has(run.Pauses):
 			return account.Down
 		default:
 			state = account.Paused

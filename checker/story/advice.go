@@ -217,7 +217,7 @@ func (a Adviser) afterPlan() time.Duration {
 // losesNode asks for a node that is down while a client registers at another. Only a scripted client is certain
 // to register then, and released registries have no scripted clients.
 func losesNode(a Adviser) Advice {
-	if slices.ContainsFunc(a.Plan.Injections, func(s run.Injection) bool { return facts.NeedsBoot(s.Kind) }) {
+	if slices.ContainsFunc(a.Plan.Injections, func(s run.Injection) bool { return s.Kind.NeedsBoot() }) {
 		return Advice{}
 	}
 	at, nodes := max(a.afterPlan(), a.Settled), max(a.Nodes, 3)
@@ -290,7 +290,7 @@ func hasLastRollCall(a Adviser) Advice {
 // lasts, so the advice has that field too if muster has made the run longer than the file says.
 func (a Adviser) within(end time.Duration, edit Edit) Advice {
 	restarts := slices.ContainsFunc(a.Plan.Injections, func(s run.Injection) bool {
-		return s.Kind == run.KindRestart || s.Kind == run.KindUpgrade
+		return s.Kind == run.KindRestart || s.Kind.Has(run.ChangesBuild)
 	})
 	isLiveRegistry := a.Run.Stage == "live" && a.Run.Registry() != ""
 	restartsLikeNacos := restarts && a.Run.Options[run.OptionAsNacos] != ""

@@ -22,7 +22,7 @@ func (a Adviser) onApplications() Advice {
 	case verdict.CauseFaultSkipped:
 		return faultsInjected(a)
 	case verdict.CauseFaultRemains:
-		return a.undoing(func(s run.Injection) bool { return !facts.NeedsBoot(s.Kind) }, a.stopsNode)
+		return a.undoing(func(s run.Injection) bool { return !s.Kind.NeedsBoot() }, a.stopsNode)
 	case verdict.CauseTooShort:
 		return Advice{suspicion: "muster stops waiting once any mismatch is a violation, or if new ones keep " +
 			"appearing, so check in the report's lanes which happened"}
@@ -52,7 +52,7 @@ func (a Adviser) undoing(tests ...func(run.Injection) bool) Advice {
 func (a Adviser) stopsNode(s run.Injection) bool { return facts.HitsNode(a.Run, s) }
 
 func (a Adviser) stopsConsumer(s run.Injection) bool {
-	return s.Kind.Fault().Stops && slices.ContainsFunc(a.Run.Machines, func(m run.Machine) bool {
+	return s.Kind.Stops() && slices.ContainsFunc(a.Run.Machines, func(m run.Machine) bool {
 		return m.Role == run.RoleConsumer && slices.Contains(s.Machines, m.Name)
 	})
 }

@@ -106,10 +106,8 @@ func kindsFirst(faults []event) []event {
 
 // disrupts is false for the kinds of fault that mostly change timing. A search adds them to many runs.
 func disrupts(kind run.Kind) bool {
-	return !slices.Contains([]run.Kind{
-		run.KindPreempt, run.KindSlowDisk, run.KindSlowLink, run.KindSlowCPU, run.KindDuplicatingLink,
-		run.KindReorderingLink, run.KindReset,
-	}, kind)
+	const slows = run.Preempts | run.SlowsSyncs | run.SlowsCPU | run.DelaysPackets
+	return !kind.HasOnly(slows | run.AffectsDatagrams | run.ResetsConnections)
 }
 
 // hitsLeader reports whether a fault's only target was the leader.

@@ -158,9 +158,9 @@ func (d *diagnosis) stopped(node string, during span) claim.State {
 		case !slices.Contains(s.Machines, node) || !facts.InForce(s).Overlaps(during):
 		case s.Kind == run.KindOutage:
 			return claim.OutOfService
-		case s.Kind == run.KindPause:
+		case s.Kind.Has(run.Pauses):
 			return claim.Paused
-		case facts.NeedsBoot(s.Kind):
+		case s.Kind.NeedsBoot():
 			return claim.Down
 		}
 	}

@@ -111,7 +111,7 @@ func voterEvents(in Input) (all []event) {
 // wentDown reports whether a fault ended a node's program, or started it again, between two moments.
 func wentDown(in Input, node string, from, to time.Duration) bool {
 	return slices.ContainsFunc(in.Plan.Injections, func(s run.Injection) bool {
-		return s.HadEffect && from < s.At && s.At <= to && (facts.NeedsBoot(s.Kind) || s.Kind == run.KindRestart) &&
+		return s.HadEffect && from < s.At && s.At <= to && (s.Kind.NeedsBoot() || s.Kind == run.KindRestart) &&
 			slices.Contains(s.Machines, node)
 	})
 }
@@ -127,7 +127,7 @@ func nodeEvents(in Input, watched func(node string) bool) (all []event) {
 			planned := func(s run.Injection) bool {
 				began := cmp.Or(s.Began, s.At) // a step may wait until the node serves
 				return s.Skipped == "" && last < began && began <= e.T && slices.Contains(s.Machines, e.Machine) &&
-					slices.ContainsFunc(s.Kind.Undoes(), facts.NeedsBoot)
+					slices.ContainsFunc(s.Kind.Undoes(), run.Kind.NeedsBoot)
 			}
 			started[e.Machine] = e.T
 			if again && !slices.ContainsFunc(in.Plan.Injections, planned) {
@@ -211,7 +211,7 @@ func citeFault(s run.Injection) string {
 // bootsAfter returns the indices of the steps that booted the machines which the i-th step took down.
 func bootsAfter(plan run.Plan, i int) (boots []int) {
 	s := plan.Injections[i]
-	if !facts.NeedsBoot(s.Kind) {
+	if !s.Kind.NeedsBoot() {
 		return nil
 	}
 	down := slices.Clone(s.Machines)
@@ -235,12 +235,12 @@ func impliedByFaults(plan run.Plan, s run.Injection) bool {
 	if s.IsSelective && len(s.Machines) == 0 { // other faults hold them
 		return true
 	}
-	if !s.Ends() || s.Kind == run.KindHeal || slices.ContainsFunc(s.Kind.Undoes(), facts.NeedsBoot) {
-		return s.Kind == run.KindHeal
+	if !s.Ends() || s.Kind.Has(run.HealsNetwork) || slices.ContainsFunc(s.Kind.Undoes(), run.Kind.NeedsBoot) {
+		return s.Kind.Has(run.HealsNetwork)
 	}
 	var freed []string
 	for _, fault := range plan.Injections {
-		lingers := fault.Kind == run.KindPreempt && fault.At <= s.At && s.At < fault.Until &&
+		lingers := fault.Kind.Has(run.Preempts) && fault.At <= s.At && s.At < fault.Until &&
 			fault.Until <= s.At+delaysAfter
 		if (fault.Until == s.At || lingers) && slices.Index(fault.Kind.UndoneBy(), s.Kind) == 0 {
 			freed = append(freed, fault.Machines...)

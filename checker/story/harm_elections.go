@@ -41,7 +41,7 @@ func electionHarms(in Input) []harm {
 func returnedBefore(in Input, v facts.Vacancy) (nodes []string, at time.Duration) {
 	faults, _ := facts.FaultsByEffect(in.Plan)
 	for _, s := range faults {
-		away := s.Kind.Fault().Stops || s.Kind == run.KindIsolate
+		away := s.Kind.Stops() || s.Kind == run.KindIsolate
 		recent := span{From: max(at+1, v.Span.From-in.Bounds.Sync), To: v.Span.From}
 		if away && recent.Holds(s.Until) && facts.HitsNode(in.Run, s) && !slices.Contains(s.Machines, v.Old) {
 			nodes, at = s.Machines, s.Until

@@ -6,14 +6,14 @@ import "slices"
 //
 // To add a kind:
 //
-//  1. Declare it here, and add its row to faults.go.
-//  2. Inject it in internal/runner/simulated/inject_*.go, and report whether it had an effect.
-//  3. Do the same for real processes in internal/runner/live/inject.go, or give a reason in fit.NeverLive.
-//  4. If it does less than impair its targets, say so in checker/internal/reach/cluster_changes.go.
-//  5. Add a constructor to scenarios/fault_*.go, and use it in a scenario of the catalog.
-//  6. To let searches draw it, add a row to scenarios/drawings.go. This changes what each seed draws.
-//  7. If simtest's Chaos draws it, document that. If it has no parameters, add it to the help of muster run.
-//  8. Add an example to the tests that require every kind, in scenarios, both stages and simtest. Run make generate.
+//  1. Name it here, and declare it by a row in faults.go: its [Effects], the form of its targets, and its words.
+//  2. Add a constructor to scenarios/fault_*.go, and use it in a scenario of the catalog.
+//  3. Add an example to the tests that require every kind, and run make generate.
+//
+// That is all if another kind has the same set of effects. Both stages refuse a new set until their method apply has a
+// case for it, and the checkers take a new effect to impair its targets. If real processes cannot have it, give the
+// reason in fit.NeverLive. To let searches draw a kind, add a row to scenarios/drawings.go; that changes what each seed
+// draws.
 type Kind string
 
 // Kinds of faults of the network.
@@ -136,13 +136,27 @@ const (
 	NamesMachines Naming = "machines"
 	NamesOne      Naming = "one machine"
 	NamesNobody   Naming = "nobody"
-	// NamesSides is two sides or more. NamesDirection is a source and a destination.
+	// NamesSides is two sides or more. NamesDirection is a source and a destination; see [Kind.IsOneWay].
 	NamesSides     Naming = "sides"
 	NamesDirection Naming = "from, to"
 	// NamesLinks is two sides, or none for all links.
 	NamesLinks Naming = "two sides, or none"
 	// NamesClients is one or more clients that register instances, such as e1.
 	NamesClients Naming = "clients"
+)
+
+// Split is a way to divide the machines into sides. Without one, a fault of links affects those between its sides, and
+// all links if it may have sides but has none. If it names machines, it affects their links to all other nodes.
+type Split string
+
+// The splits.
+const (
+	// SplitZone separates the targets and the clients beside them from all other machines.
+	SplitZone Split = "zone"
+	// SplitBridge divides the nodes other than the target into two random halves.
+	SplitBridge Split = "bridge"
+	// SplitRing separates each node from those that are not its neighbours on a random ring.
+	SplitRing Split = "ring"
 )
 
 // Parameter is a parameter of a fault. Its value is the key in a scenario file.
@@ -199,13 +213,6 @@ func (k Kind) Ends() bool { return len(k.Undoes()) > 0 }
 
 // Lasts reports whether the kind stays in force until it is undone. A connection reset or a heal does not.
 func (k Kind) Lasts() bool { return len(k.Fault().UndoneBy) > 0 }
-
-// Cuts reports whether the kind blocks all packets on some links. Such a fault can flap, and can reject packets instead
-// of dropping them.
-func (k Kind) Cuts() bool { return k.Fault().Cuts }
-
-// OnlyLists reports whether the kind edits the member list without starting or stopping a node.
-func (k Kind) OnlyLists() bool { return k == KindUnlistNode || k == KindRelistNode }
 
 // Needs reports whether the kind requires need.
 func (k Kind) Needs(need Need) bool { return slices.Contains(k.Fault().Needs, need) }

@@ -13,8 +13,8 @@ const (
 // a node that does not answer may have been killed, paused or cut off.
 var outages = []Fault{
 	{
-		Kind: KindOutage, Family: MachineFamily, Words: "outage of {machines}", Passive: "was out of service",
-		UndoneBy: []Kind{KindRestart, KindResume, KindHeal}, Stops: true,
+		Kind: KindOutage, Family: MachineFamily, Effects: StopsAnswering, Words: "outage of {machines}",
+		Passive: "was out of service", UndoneBy: []Kind{KindRestart, KindResume, KindHeal}, Stops: true,
 	},
 	{
 		Kind: KindNoLeader, Family: NetworkFamily, Words: "no leader at {machines}",

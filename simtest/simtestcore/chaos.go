@@ -53,7 +53,7 @@ type Space struct {
 func Kinds() []run.Kind {
 	return slices.DeleteFunc(run.Kinds(), func(kind run.Kind) bool {
 		return scenarios.ClassOf(kind) == "" && kind != run.KindPreempt || len(kind.Fault().Needs) > 0 ||
-			kind.Fault().Stays
+			kind.Stays()
 	})
 }
 

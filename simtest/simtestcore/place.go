@@ -65,7 +65,7 @@ func (d *drawing) targets(f cases.Fault, roles []scenarios.Role) (chosen []strin
 	}
 	groups := slices.DeleteFunc(slices.Clone(d.Groups), func(g Group) bool {
 		left := candidates(g)
-		spared := g.SparesDisks && f.Kind.Fault().MayCauseExit
+		spared := g.SparesDisks && f.Kind.MayCauseExit()
 		lacksNamed := roles[0] != scenarios.Any && !slices.Contains(left, string(roles[0]))
 		return len(left) == 0 || spared || lacksNamed
 	})
@@ -96,7 +96,7 @@ func (d *drawing) affected(f cases.Fault) (faulty, stopped map[string]bool) {
 			continue
 		}
 		for _, name := range other.Targets {
-			faulty[name], stopped[name] = true, stopped[name] || other.Kind.Fault().Stops
+			faulty[name], stopped[name] = true, stopped[name] || other.Kind.Stops()
 		}
 	}
 	return faulty, stopped

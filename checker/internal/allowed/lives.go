@@ -118,7 +118,7 @@ func clientDeaths(in history.Input) map[string][]facts.Span {
 	end := in.End()
 	absent := facts.Silences(in.History, end)
 	stops := slices.DeleteFunc(history.WorkloadStops(in), func(s run.Injection) bool {
-		return !facts.NeedsBoot(s.Kind)
+		return !s.Kind.NeedsBoot()
 	})
 	if len(stops) == 0 {
 		return absent

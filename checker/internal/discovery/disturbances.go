@@ -44,11 +44,11 @@ func inForce(s run.Injection) facts.Span {
 func (t *traffic) findDisturbances() (all []disturbance) {
 	for _, s := range t.faults() {
 		ofRegistry := t.hitsRegistry(s)
-		if facts.NeedsBoot(s.Kind) && !ofRegistry {
+		if s.Kind.NeedsBoot() && !ofRegistry {
 			continue
 		}
 		during := inForce(s)
-		isSurvived := facts.NeedsBoot(s.Kind) && t.endsCalm
+		isSurvived := s.Kind.NeedsBoot() && t.endsCalm
 		if during.To == facts.Never && isSurvived {
 			during.To = s.At
 		}
@@ -67,7 +67,7 @@ func (t *traffic) findDisturbances() (all []disturbance) {
 // down, provided that another runs.
 func (t *traffic) findCalm() {
 	steps := slices.DeleteFunc(slices.Clone(t.in.Plan.Injections), func(s run.Injection) bool {
-		return facts.NeedsBoot(s.Kind) && !slices.ContainsFunc(s.Machines, t.isNoProvider)
+		return s.Kind.NeedsBoot() && !slices.ContainsFunc(s.Machines, t.isNoProvider)
 	})
 	calm := applications.Calm(t.in.Run, t.in.Scenario().Applications, steps)
 	t.endsCalm = len(calm) > 0 && calm[len(calm)-1].To == facts.Never
@@ -103,7 +103,7 @@ func (t *traffic) hindersRequests(s run.Injection, consumer string) bool {
 		return affects(s, isConsumer, t.isProvider) || affects(s, isConsumer, t.isWorkload)
 	}
 	hitsApplication := slices.Contains(s.Machines, consumer) || slices.ContainsFunc(s.Machines, t.isProvider)
-	if hitsApplication && !facts.NeedsBoot(s.Kind) {
+	if hitsApplication && !s.Kind.NeedsBoot() {
 		return true
 	}
 	return slices.ContainsFunc(s.Machines, t.isWorkload)

@@ -265,7 +265,7 @@ func (t *traffic) forgotten(provider string, exited time.Duration) time.Duration
 // them.
 func (t *traffic) impairment(s run.Injection) facts.Span {
 	during := inForce(s)
-	if s.Kind != run.KindPause || s.Period > 0 || slices.ContainsFunc(s.Machines, t.isNoProvider) {
+	if !s.Kind.Has(run.Pauses) || s.Period > 0 || slices.ContainsFunc(s.Machines, t.isNoProvider) {
 		return during
 	}
 	dropped := during.From

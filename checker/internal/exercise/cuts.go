@@ -171,7 +171,7 @@ func withheldFrom(all []*version, from, to string, overdue facts.Span, isPersist
 // isStopped reports whether another fault has stopped a node at some time of a period.
 func isStopped(in history.Input, node string, within facts.Span) bool {
 	return slices.ContainsFunc(in.Plan.Injections, func(s run.Injection) bool {
-		stops := s.Kind.Fault().Stops && s.Skipped == "" && slices.Contains(s.Machines, node)
+		stops := s.Kind.Stops() && s.Skipped == "" && slices.Contains(s.Machines, node)
 		return stops && facts.InForce(s).Overlaps(within)
 	})
 }

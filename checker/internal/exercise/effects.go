@@ -83,7 +83,7 @@ func wronglySkipped(in history.Input, step int) bool {
 		switch {
 		case undoes && earlier.Skipped == "" && earlier.Until == 0:
 			return true
-		case undoes && optional(in, i), s.Kind == run.KindRestart && earlier.Kind.Fault().MayCauseExit:
+		case undoes && optional(in, i), s.Kind == run.KindRestart && earlier.Kind.MayCauseExit():
 			precaution = true
 		}
 	}
@@ -103,9 +103,9 @@ func excused(r run.Run, s run.Injection) bool {
 func exposure(in history.Input, s run.Injection) facts.Span {
 	during := facts.Span{From: s.At, To: cmp.Or(s.Until, facts.Never)}
 	switch {
-	case s.Until == 0 || s.Kind.Fault().Stays:
+	case s.Until == 0 || s.Kind.Stays():
 		during.To = facts.Never
-	case !s.Kind.Lasts() || facts.NeedsBoot(s.Kind):
+	case !s.Kind.Lasts() || s.Kind.NeedsBoot():
 		during.To += in.Bounds.Converge
 	}
 	return during

@@ -38,7 +38,7 @@ func examineStop(in history.Input, s run.Injection) (found finding) {
 			found.returns = append(found.returns, contact{node, back})
 			found.shortfall = cmp.Or(found.shortfall, during.shortfall(node+" answered again", back))
 			leftAgain := slices.Max(failures) > back
-			mayHaveRestarted := !facts.NeedsBoot(s.Kind) // a supervisor ends a pause in that way
+			mayHaveRestarted := !s.Kind.NeedsBoot() // a supervisor ends a pause in that way
 			found.isErratic = found.isErratic || leftAgain || mayHaveRestarted
 		}
 	}

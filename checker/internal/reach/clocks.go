@@ -8,11 +8,11 @@ import (
 	"muster/model/words"
 )
 
-// WrongClocks returns the periods of the chosen faults of the nodes' clocks, each with the time to recover, and a
-// description of those periods.
-func WrongClocks(in history.Input, g *Groups, chosen func(run.Kind) bool) (wrong []facts.Span, when string) {
+// WrongClocks returns the periods of the faults of the nodes' clocks, each with the time to recover, and a description
+// of those periods. It leaves out the faults that have only the ignored effects.
+func WrongClocks(in history.Input, g *Groups, ignored run.Effects) (wrong []facts.Span, when string) {
 	for _, s := range in.Plan.Injections {
-		if s.Skipped == "" && !s.Ends() && s.Kind.Family() == run.ClockFamily && chosen(s.Kind) &&
+		if s.Skipped == "" && !s.Ends() && s.Kind.Family() == run.ClockFamily && !s.Kind.HasOnly(ignored) &&
 			facts.HitsNode(in.Run, s) {
 			wrong = append(wrong, g.Times.PeriodOf(s))
 		}
@@ -26,5 +26,5 @@ func (g *Groups) TokenClocks(in history.Input) ([]facts.Span, string) {
 	if !g.HasAccounts || !in.Tolerates(verdict.TokenClock) {
 		return nil, ""
 	}
-	return WrongClocks(in, g, func(run.Kind) bool { return true })
+	return WrongClocks(in, g, 0)
 }

@@ -68,7 +68,7 @@ func (g *Groups) findExpiryWatches(in history.Input) (watches []ExpiryWatch) {
 func (g *Groups) findRollbacks(in history.Input) []NodeSet {
 	rolledBack := make([]NodeSet, len(g.Epochs))
 	for _, s := range in.Plan.Injections {
-		losesData := s.Kind.Fault().MayCauseExit || s.Kind == run.KindLyingDisk
+		losesData := s.Kind.MayCauseExit() || s.Kind.Has(run.IgnoresSyncs)
 		if s.Skipped != "" || !losesData {
 			continue
 		}
@@ -79,7 +79,7 @@ func (g *Groups) findRollbacks(in history.Input) []NodeSet {
 					continue
 				}
 				rolledBack[i].Set(node, true)
-				isOver := s.Kind.Fault().Stops || s.Until != 0 && s.Until <= g.Epochs[i].From
+				isOver := s.Kind.Stops() || s.Until != 0 && s.Until <= g.Epochs[i].From
 				if isOver {
 					break
 				}

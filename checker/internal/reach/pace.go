@@ -63,12 +63,12 @@ func paceOf(in history.Input) Pace {
 		switch {
 		case s.Skipped != "" || s.Ends():
 			continue
-		case s.Kind == run.KindClockDrift && facts.HitsNode(in.Run, s):
+		case s.Kind.Has(run.DriftsClock) && facts.HitsNode(in.Run, s):
 			own.clockGain = max(s.Drift, 0) / 1e6
 			own.clockLoss = max(-s.Drift, 0) / 1e6
 		case !facts.Slows(s, in.Bounds.Sync):
 			continue
-		case s.Kind == run.KindLossyLink: // each pause is twice the last, and only one of them outlasts the fault
+		case s.Kind.Has(run.LosesPackets): // each pause is twice the last, and only one of them outlasts the fault
 			losses := math.Ceil(math.Log(lossRisk) / math.Log(s.Share))
 			own.backoff = min(firstBackoff*time.Duration(math.Exp2(losses)-1), 2*min(own.Length(), LongestBackoff))
 			own.hitsClients = touchesClients(in, s)
@@ -76,7 +76,7 @@ func paceOf(in history.Input) Pace {
 			own.backoff = stalledSteps * max(stalls[i+1], s.Delay)
 		default:
 			own.delay = s.Delay
-			own.isSteady = s.Kind == run.KindSlowLink
+			own.isSteady = s.Kind.HasOnly(run.DelaysPackets)
 		}
 		if !touchesClients(in, s) {
 			for from, to := range s.Links {

@@ -72,7 +72,7 @@ func longestDelay(in history.Input, inForce []run.Injection, amongNodes bool) (l
 // PeersBehind returns the periods in which a link between nodes has at least a delay for every packet.
 func PeersBehind(in history.Input, delay time.Duration) []facts.Span {
 	return whileSlowed(in, func(_ time.Duration, inForce []run.Injection) bool {
-		steady := slices.DeleteFunc(inForce, func(s run.Injection) bool { return s.Kind != run.KindSlowLink })
+		steady := slices.DeleteFunc(inForce, func(s run.Injection) bool { return !s.Kind.Has(run.DelaysPackets) })
 		return longestDelay(in, steady, true) >= delay
 	})
 }
@@ -81,7 +81,7 @@ func PeersBehind(in history.Input, delay time.Duration) []facts.Span {
 func PeersLosing(in history.Input) []facts.Span {
 	return whileSlowed(in, func(_ time.Duration, inForce []run.Injection) bool {
 		return slices.ContainsFunc(inForce, func(s run.Injection) bool {
-			return s.Kind == run.KindLossyLink && len(linksOf(in, s, true)) > 0
+			return s.Kind.Has(run.LosesPackets) && len(linksOf(in, s, true)) > 0
 		})
 	})
 }
@@ -92,7 +92,7 @@ func LongTails(in history.Input, nodes [2]string, limit time.Duration) []facts.S
 	return whileSlowed(in, func(_ time.Duration, inForce []run.Injection) bool {
 		return slices.ContainsFunc(inForce, func(s run.Injection) bool {
 			between := slices.Contains(s.Links[nodes[0]], nodes[1]) || slices.Contains(s.Links[nodes[1]], nodes[0])
-			return s.Kind == run.KindLongTail && between &&
+			return s.Kind.Has(run.DelaysSomePackets) && between &&
 				s.Share*math.Exp(-float64(limit)/float64(s.Delay)) >= lossRisk
 		})
 	})
@@ -114,7 +114,7 @@ func DisksBehind(in history.Input, delay time.Duration) []facts.Span {
 		for node, name := range g.Nodes {
 			var own time.Duration
 			for _, s := range inForce {
-				if s.Kind == run.KindSlowDisk && slices.Contains(s.Machines, name) {
+				if s.Kind.Has(run.SlowsSyncs) && slices.Contains(s.Machines, name) {
 					own += s.Delay
 				}
 			}

@@ -69,7 +69,7 @@ func NeverSettles(in history.Input) conclude.Doubt {
 	}
 	g := Of(in)
 	for i, s := range in.Plan.Injections {
-		stopsNodes := s.Kind.Fault().Stops && !history.HitsWorkload(in.Run, s)
+		stopsNodes := s.Kind.Stops() && !history.HitsWorkload(in.Run, s)
 		if s.Skipped == "" && s.Kind.Lasts() && s.Until == 0 && !stopsNodes && !ExcusesNothing(s, g.Bounds) {
 			return conclude.Doubtf(verdict.CauseFaultRemains,
 				"the fault of step %d (%s) is never undone and leaves no stable majority; a longer run would "+
@@ -144,7 +144,7 @@ func Obstacle(in history.Input, property verdict.Property) (slowing *run.Injecti
 		if s.Skipped != "" || !s.Kind.Lasts() || s.Until != 0 || s.Kind.Observed() {
 			continue
 		}
-		stopsMinority := s.Kind.Fault().Stops && Of(in).Final().HasStableMajority()
+		stopsMinority := s.Kind.Stops() && Of(in).Final().HasStableMajority()
 		survived := ExcusesNothing(s, in.Bounds) || stopsMinority
 		if property == verdict.Released || property == verdict.Unblocked {
 			survived = !facts.OutlastsRun(s) && s.Kind.Family() != run.SchedulingFamily

@@ -35,12 +35,6 @@ type Times struct {
 	SettledAt, AgreedAt time.Duration
 }
 
-// harmlessToTCP are the network's faults that cause no retransmission.
-var harmlessToTCP = []run.Kind{
-	run.KindDuplicatingLink, run.KindReorderingLink, run.KindSilentResolver, run.KindFailingResolver,
-	run.KindStaleResolver,
-}
-
 // TimesOf returns the fault periods of a run.
 func TimesOf(in history.Input) Times { return Of(in).Times }
 
@@ -51,7 +45,7 @@ func newTimes(in history.Input, g *Groups) Times {
 		faults = append(faults, run.Injection{At: exit.At, Kind: run.KindKill, Machines: []string{exit.Machine}})
 	}
 	for i, s := range faults {
-		if s.Kind == run.KindUnlistNode {
+		if s.Kind.HasOnly(run.UnlistsNodes) {
 			s = asIsolation(s, faults[i+1:])
 		}
 		if s.Skipped == "" && losesMemory(s.Kind) && facts.HitsNode(in.Run, s) {
@@ -82,7 +76,7 @@ func asIsolation(s run.Injection, later []run.Injection) run.Injection {
 	s.Until = 0
 	left := slices.Clone(s.Machines)
 	for _, step := range later {
-		if step.Skipped != "" || step.Kind.Family() != run.MembershipFamily || !step.Kind.Fault().Stays {
+		if step.Skipped != "" || !step.Kind.Has(run.ChangesMembers) {
 			continue
 		}
 		left = slices.DeleteFunc(left, func(name string) bool { return slices.Contains(step.Machines, name) })
@@ -105,26 +99,26 @@ func (t *Times) add(in history.Input, s run.Injection) {
 	if ExcusesNothing(s, in.Bounds) {
 		return
 	}
-	blocks := s.Kind.Cuts() || s.Kind.Fault().Stops
+	blocks := s.Kind.Cuts() || s.Kind.Stops()
 	if s.Until == 0 && s.Period == 0 && blocks {
 		fault.To = s.At + in.Bounds.Detect // what it holds back never arrives
 	}
 	recovery := facts.Span{From: fault.From, To: fault.To + in.Bounds.Converge}
 	t.requestDelays = append(t.requestDelays, recovery)
 	// A node that is down holds up no other node, but a node that has just returned may miss a write.
-	if facts.NeedsBoot(s.Kind) {
+	if s.Kind.NeedsBoot() {
 		recovery.From = fault.To
 	}
 	t.ReplicationDelays = append(t.ReplicationDelays, recovery)
-	if slices.Contains(s.Kind.UndoneBy(), run.KindHeal) && !slices.Contains(harmlessToTCP, s.Kind) && !s.UDP {
+	sparesTCP := s.UDP || s.Kind.HasOnly(run.AffectsDatagrams|run.AffectsQueries)
+	if slices.Contains(s.Kind.UndoneBy(), run.KindHeal) && !sparesTCP {
 		t.PacketLosses = append(t.PacketLosses, fault)
 	}
 }
 
 // losesMemory reports whether a kind of step ends a program, so that its memory is lost.
 func losesMemory(kind run.Kind) bool {
-	removes := kind.Family() == run.MembershipFamily && kind != run.KindAddNode && !kind.OnlyLists()
-	return slices.Contains(kind.UndoneBy(), run.KindRestart) || removes
+	return kind.NeedsBoot() || kind.Has(run.RetiresNodes|run.FalsifiesMembers|run.CorrectsMembers)
 }
 
 // PeriodOf returns when a fault was in force.

@@ -155,8 +155,8 @@ func (u undisturbed) keepsConnection(client string) bool {
 // firstRiskToData returns the time of the first fault that may lose persistent data. Durable judges what must survive.
 func firstRiskToData(in history.Input) time.Duration {
 	for _, s := range in.Plan.Injections {
-		family, replacesDisk := s.Kind.Family(), s.Kind == run.KindWipeDisk || s.Kind == run.KindRestoreDisk
-		risksData := replacesDisk || family == run.DiskFamily || family == run.MembershipFamily
+		family := s.Kind.Family()
+		risksData := s.Kind.Has(run.ReplacesData) || family == run.DiskFamily || family == run.MembershipFamily
 		if s.Skipped == "" && risksData {
 			return s.At
 		}

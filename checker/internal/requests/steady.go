@@ -94,10 +94,10 @@ func firstStarts(in history.Input) (periods []facts.Span) {
 func delays(in history.Input) (periods []facts.Span) {
 	for _, s := range in.Plan.Injections {
 		slows := slices.Contains([]run.Family{run.NetworkFamily, run.DiskFamily, run.SchedulingFamily}, s.Kind.Family())
-		changesSpeed := slows || s.Kind == run.KindSlowCPU || s.Kind == run.KindClockDrift
+		changesSpeed := slows || s.Kind.Has(run.SlowsCPU|run.DriftsClock)
 		if s.Skipped == "" && !s.Ends() && changesSpeed {
 			period := facts.Span{From: s.At, To: max(s.At, s.Until) + s.Delay + in.Bounds.Converge}
-			if s.Until == 0 && s.Kind != run.KindReset {
+			if s.Until == 0 && !s.Kind.Has(run.ResetsConnections) {
 				period.To = facts.Never
 			}
 			periods = append(periods, period)

@@ -25,7 +25,7 @@ func driftedTimers(in history.Input) []rule[Disagreement] {
 	m := reach.Of(in)
 	var drifts []run.Injection
 	for _, s := range in.Plan.Injections {
-		if s.Kind == run.KindClockDrift && s.Skipped == "" && facts.HitsNode(in.Run, s) {
+		if s.Kind.Has(run.DriftsClock) && s.Skipped == "" && facts.HitsNode(in.Run, s) {
 			drifts = append(drifts, s)
 		}
 	}
@@ -59,6 +59,6 @@ func driftedTimers(in history.Input) []rule[Disagreement] {
 //	n2's clock is wrong  |=========|<- Converge ->|
 //	may be out of date   |========================|
 func wallClock(in history.Input) []rule[facts.View] {
-	wrong, when := reach.WrongClocks(in, reach.Of(in), func(kind run.Kind) bool { return kind != run.KindClockDrift })
+	wrong, when := reach.WrongClocks(in, reach.Of(in), run.DriftsClock)
 	return []rule[facts.View]{{when, func(v facts.View) bool { return len(v.During().Among(wrong)) > 0 }}}
 }

@@ -23,7 +23,7 @@ import (
 func pausedLeader(in history.Input) []Widening {
 	m := reach.Of(in)
 	pauses := slices.DeleteFunc(slices.Clone(in.Plan.Injections), func(s run.Injection) bool {
-		return s.Kind != run.KindPause || s.Skipped != "" || s.Until == 0 || !facts.HitsNode(in.Run, s) ||
+		return !s.Kind.Has(run.Pauses) || s.Skipped != "" || s.Until == 0 || !facts.HitsNode(in.Run, s) ||
 			pausesFollowers(in, s)
 	})
 	if len(pauses) == 0 {

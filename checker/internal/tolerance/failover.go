@@ -107,7 +107,7 @@ func mayRestore(in history.Input, c *allowed.Check, entry *facts.Action) bool {
 		}
 		since := facts.Span{From: w.Invoked, To: c.List.Answered}
 		forgot := slices.ContainsFunc(in.Plan.Injections, func(s run.Injection) bool {
-			losesWrites := facts.CutsPower(s.Kind) || s.Kind.Fault().MayCauseExit
+			losesWrites := s.Kind.Has(run.CutsPower) || s.Kind.MayCauseExit()
 			return losesWrites && slices.Contains(s.Machines, entry.Node) && since.Overlaps(g.Times.PeriodOf(s))
 		})
 		missed := forgot || !isInTouch(g, entry.Node, spreading)

@@ -39,6 +39,6 @@ const briefDelay = 100 * time.Millisecond
 func stallsWork(s run.Injection, bounds history.Bounds) bool {
 	stallsGoroutines := s.Kind.Family() == run.SchedulingFamily && s.Delay > briefDelay
 	stallsDisk := s.Kind.Family() == run.DiskFamily && !reach.ExcusesNothing(s, bounds)
-	stalls := stallsGoroutines || s.Kind == run.KindSlowCPU || stallsDisk
+	stalls := stallsGoroutines || s.Kind.Has(run.SlowsCPU) || stallsDisk
 	return s.HadEffect && !s.Ends() && stalls
 }

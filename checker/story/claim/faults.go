@@ -29,7 +29,7 @@ func (c Fault) String() string {
 		return fmt.Sprintf(text, s.Text, words.Tenths(s.At))
 	}
 	when := "at " + words.Tenths(s.At)
-	switch phrased := s.Kind.Fault().Passive != "" && facts.NeedsBoot(s.Kind) && !s.Kind.Observed(); {
+	switch phrased := s.Kind.Fault().Passive != "" && s.Kind.NeedsBoot() && !s.Kind.Observed(); {
 	case phrased && (c.Booted || !s.HadEffect):
 	case phrased && s.Until > s.At:
 		when += " and stayed down until " + words.Tenths(s.Until)
@@ -78,7 +78,7 @@ func ofClocks(s run.Injection) (text string, ok bool) {
 	if number > 1 {
 		subject = "The clocks of " + words.ListOf(s.Machines)
 	}
-	if s.Kind == run.KindClockDrift {
+	if s.Kind.Has(run.DriftsClock) {
 		pace := "fast"
 		if s.Drift < 0 {
 			pace = "slow"

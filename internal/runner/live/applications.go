@@ -131,5 +131,5 @@ func (s *Stage) isNode(name string) bool {
 // hindersNodes reports whether a fault in force may keep the nodes from serving. A dead application does not.
 func (s *Stage) hindersNodes(fault scenarios.Injection) bool {
 	isOther := func(name string) bool { return !slices.Contains(s.applications, name) }
-	return !fault.Kind.Fault().Stops || len(fault.Machines) == 0 || slices.ContainsFunc(fault.Machines, isOther)
+	return !fault.Kind.Stops() || len(fault.Machines) == 0 || slices.ContainsFunc(fault.Machines, isOther)
 }

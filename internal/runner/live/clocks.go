@@ -1,7 +1,6 @@
 package live
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -57,39 +56,35 @@ func (s *Stage) refreshClocks() (err error) {
 	return err
 }
 
-// skewing implements the clock faults.
-var skewing = translation{
-	whole: func(_ context.Context, s *Stage, now *injected) error {
-		for _, name := range now.injection.Machines {
-			if s.clocks[name] == nil || !s.hasClocks() {
-				return fmt.Errorf("%w: %s: %s", scenarios.ErrUnsupported, name, sharedClock)
-			}
+// changeClocks applies a clock fault to its targets.
+func (s *Stage) changeClocks(fault scenarios.Injection) (err error) {
+	for _, name := range fault.Machines {
+		if s.clocks[name] == nil || !s.hasClocks() {
+			return fmt.Errorf("%w: %s: %s", scenarios.ErrUnsupported, name, sharedClock)
 		}
-		for _, name := range now.injection.Machines {
-			var err error
-			if kept := now.injection.KeptOn(name); len(kept) > 0 {
-				err = s.clocks[name].Keep(kept, s.Now())
-			} else {
-				err = s.clocks[name].Inject(now.injection.Kind, now.injection.Parameters)
-			}
-			if err != nil {
-				return err
-			}
+	}
+	for _, name := range fault.Machines {
+		if kept := fault.KeptOn(name); len(kept) > 0 {
+			err = errors.Join(err, s.clocks[name].Keep(kept, s.Now()))
+		} else {
+			err = errors.Join(err, s.clocks[name].Inject(fault.Kind, fault.Parameters))
 		}
-		return nil
-	},
-	evidence: func(s *Stage, now *injected) (evidence scenarios.Evidence) {
-		var texts []string
-		for _, name := range now.injection.Machines {
-			c := s.clocks[name]
-			wasSeen := now.ran || s.processes[name].running()
-			evidence.HadEffect = evidence.HadEffect || wasSeen && c.WasWrong()
-			texts = append(texts,
-				fmt.Sprintf("the wall clock of %s was off by %v", name, c.Skew().Round(time.Millisecond)))
-		}
-		evidence.Text = strings.Join(texts, ", ")
-		return evidence
-	},
+	}
+	return err
+}
+
+// skewEvidence reports the skew of each target's clock.
+func (s *Stage) skewEvidence(now *injected) (evidence scenarios.Evidence) {
+	var texts []string
+	for _, name := range now.injection.Machines {
+		c := s.clocks[name]
+		wasSeen := now.ran || s.processes[name].running()
+		wasSeenWrong := wasSeen && c.WasWrong()
+		evidence.HadEffect = evidence.HadEffect || wasSeenWrong
+		texts = append(texts, fmt.Sprintf("the wall clock of %s was off by %v", name, c.Skew().Round(time.Millisecond)))
+	}
+	evidence.Text = strings.Join(texts, ", ")
+	return evidence
 }
 
 // Clocks returns the wall clock skew of each node that has a clock of its own. Other processes share the host's clock.

@@ -25,7 +25,7 @@ func (s *Stage) copyFolder(node, name string) string { return s.dataFolder(node)
 
 // keepInstalled copies the data folders of nodes that have not started yet, if a disk will be wiped.
 func (s *Stage) keepInstalled(nodes []string, faults []run.Kind) error {
-	if !slices.Contains(faults, run.KindWipeDisk) {
+	if !run.AnyHas(faults, run.ErasesData) {
 		return nil
 	}
 	for _, node := range nodes {
@@ -40,7 +40,7 @@ func (s *Stage) keepInstalled(nodes []string, faults []run.Kind) error {
 const stopsWithin = 200 * time.Millisecond
 
 // backUp copies a node's data folder. The node is paused meanwhile, so that the copy is of one moment.
-func backUp(s *Stage, now *injected, p *process) (err error) {
+func (s *Stage) backUp(now *injected, p *process) (err error) {
 	if !slices.Contains(now.injection.Down, p.name) && p.running() {
 		if p.stopThrottling != nil {
 			return fmt.Errorf("%w: a throttled process cannot be paused for a backup", scenarios.ErrUnsupported)
@@ -63,21 +63,19 @@ func backUp(s *Stage, now *injected, p *process) (err error) {
 	return err
 }
 
-// replaceData returns a translation that kills nodes and replaces their data folders by a copy.
-func replaceData(name, evidence string) translation {
-	return translation{evidence: done(evidence), each: func(s *Stage, now *injected, p *process) error {
-		for _, node := range now.injection.Machines { // before the first is touched
-			if _, err := os.Stat(s.copyFolder(node, name)); err != nil && name == backup {
-				return fmt.Errorf("%w %s", scenarios.ErrNoBackup, node)
-			}
+// replaceData kills a node, and replaces its data folder by the copy with a name.
+func (s *Stage) replaceData(now *injected, p *process, name string) error {
+	for _, node := range now.injection.Machines { // before the first is touched
+		if _, err := os.Stat(s.copyFolder(node, name)); err != nil && name == backup {
+			return fmt.Errorf("%w %s", scenarios.ErrNoBackup, node)
 		}
-		if err := errors.Join(p.kill(), s.keepServerLogs(p)); err != nil {
-			return err
-		}
-		lost, err := replaceFiles(s.dataFolder(p.name), s.copyFolder(p.name, name))
-		now.done += lost
+	}
+	if err := errors.Join(p.kill(), s.keepServerLogs(p)); err != nil {
 		return err
-	}}
+	}
+	lost, err := replaceFiles(s.dataFolder(p.name), s.copyFolder(p.name, name))
+	now.done += lost
+	return err
 }
 
 // filesBelow returns the paths of the regular files below a folder, relative to it. The folder need not exist.

@@ -24,7 +24,9 @@ func TestFilesOfNodesAreReplacedAtomically(t *testing.T) {
 		write      func() error
 	}{
 		{s.membersFile("n1"), "127.0.0.1:1\n", func() error { return s.writeMembers("n1") }},
-		{s.failpointsFile("n1"), "a/b=off\n", func() error { return switchFailpoints(s, nil, &process{name: "n1"}) }},
+		{s.failpointsFile("n1"), "a/b=off\n", func() error {
+			return s.applyToProcess(&injected{injection: s.inForce[0]}, &process{name: "n1"})
+		}},
 	} {
 		require.NoError(t, os.WriteFile(c.path, []byte("old"), 0o666))
 		opened, err := os.Open(c.path)

@@ -8,173 +8,13 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/runner/stage"
 	"muster/internal/runner/system"
 	"muster/internal/runner/system/fit"
 	"muster/model/run"
 	"muster/scenarios"
+	"muster/sim/network"
 )
-
-// translation implements one kind of fault on processes and their network.
-type translation struct {
-	// Exactly one of each and whole is set. each is called for every target program, and whole once.
-	each  func(s *Stage, now *injected, p *process) error
-	whole func(ctx context.Context, s *Stage, now *injected) error
-	// evidence reports the fault's effect. If it is nil, the evidence is whether the programs were running.
-	evidence func(s *Stage, now *injected) scenarios.Evidence
-	// unseen is appended to that default evidence, and states what could not be observed.
-	unseen string
-}
-
-// translate returns the translation of a fault. Cuts, degraded links, membership changes and clock faults each share
-// one.
-func translate(injection scenarios.Injection) (translation, bool) {
-	kind := injection.Kind
-	t, known := translations[kind]
-	switch {
-	case known:
-		return t, true
-	case needsRelay(injection):
-		return degrading, true
-	case kind.Cuts():
-		return cutting, true
-	case kind.Family() == run.MembershipFamily:
-		return changing, true
-	case kind.Family() == run.ClockFamily:
-		return skewing, true
-	}
-	return translation{}, false
-}
-
-// needsRelay reports whether a fault affects only some of the packets on its links.
-func needsRelay(injection scenarios.Injection) bool {
-	degrades := injection.Kind.Family() == run.NetworkFamily && !injection.Kind.Cuts()
-	return degrades || injection.HalfOpen
-}
-
-// cutting drops packets on the links of Stage.cuts.
-var cutting = translation{
-	whole: func(ctx context.Context, s *Stage, _ *injected) error { return s.host.cut(ctx, s.cuts()) },
-	evidence: func(s *Stage, now *injected) scenarios.Evidence {
-		dropped, err := s.host.dropped(context.Background())
-		if err != nil {
-			return scenarios.Evidence{Text: "packets were not counted: " + err.Error()}
-		}
-		lost := dropped - now.lostBefore
-		return scenarios.Evidence{HadEffect: lost > 0, Text: fmt.Sprintf("%d packets dropped", lost)}
-	},
-}
-
-// degrading degrades links according to Stage.shapes.
-var degrading = translation{
-	whole: func(ctx context.Context, s *Stage, now *injected) error {
-		err := s.host.shape(ctx, s.shapes())
-		now.trafficBefore = s.host.traffic()
-		return err
-	},
-	evidence: func(s *Stage, now *injected) scenarios.Evidence {
-		return s.host.traffic().since(now.trafficBefore).evidence(now.injection.Kind)
-	},
-}
-
-// changing adds, removes and replaces nodes.
-var changing = translation{whole: changeMembers, evidence: done("%d nodes in the new member list")}
-
-// translations holds the kinds that have a translation of their own.
-var translations = map[run.Kind]translation{
-	run.KindReset: {
-		whole: func(ctx context.Context, s *Stage, now *injected) (err error) {
-			now.done, err = s.host.reset(ctx, now.injection.Links)
-			return err
-		},
-		evidence: done("%d sockets were destroyed"),
-	},
-	run.KindHeal: {whole: func(ctx context.Context, s *Stage, _ *injected) error {
-		if err := s.host.cut(ctx, s.cuts()); err != nil {
-			return err
-		}
-		return s.host.shape(ctx, s.shapes())
-	}},
-	run.KindKill:      {each: simply((*process).kill)},
-	run.KindTerminate: {each: simply((*process).terminate)},
-	run.KindRestart:   {each: simply((*process).restart)},
-	run.KindUpgrade: {each: func(s *Stage, _ *injected, p *process) error {
-		if p.upgrade != nil {
-			if err := p.upgrade(); err != nil {
-				return err
-			}
-			return p.restart()
-		}
-		next := s.options.Programs.Next
-		if next == "" {
-			return fmt.Errorf("%w: there is no next build to upgrade to", scenarios.ErrUnsupported)
-		}
-		if at := slices.Index(p.arguments, s.options.Programs.Registry); at >= 0 {
-			p.arguments[at] = next
-		}
-		return p.restart()
-	}},
-	run.KindPause: {
-		each: func(_ *Stage, _ *injected, p *process) error {
-			p.unthrottle() // its next SIGCONT would end the pause
-			return p.pause()
-		},
-		unseen: ", and was sent SIGSTOP; this host does not report its state",
-	},
-	run.KindSlowCPU: {
-		each: func(s *Stage, now *injected, p *process) error {
-			pauses := func(other scenarios.Injection) bool {
-				return other.Kind == run.KindPause && slices.Contains(other.Machines, p.name)
-			}
-			isPaused := slices.Contains(now.injection.Down, p.name) && slices.ContainsFunc(s.inForce, pauses)
-			if !isPaused {
-				p.throttle(now.injection.Share)
-			}
-			return nil
-		},
-		unseen: ", and was throttled from then on; this host does not report how much CPU time it lost",
-	},
-	run.KindResume: {each: func(_ *Stage, now *injected, p *process) error {
-		p.unthrottle()
-		kept := now.injection.KeptOn(p.name)
-		if slices.ContainsFunc(kept, func(k scenarios.Injection) bool { return k.Kind == run.KindPause }) {
-			return nil
-		}
-		if len(kept) > 0 {
-			p.throttle(kept[len(kept)-1].Share)
-			return nil
-		}
-		return p.resume()
-	}},
-	run.KindFullDisk: {
-		each:   func(s *Stage, now *injected, p *process) error { return s.disks[p.name].fill(now.injection.Room) },
-		unseen: ", and its disk was filled; it is unknown whether a write failed",
-	},
-	run.KindDiskRepair: {each: func(s *Stage, now *injected, p *process) error {
-		if len(now.injection.KeptOn(p.name)) > 0 { // another full-disk
-			return nil
-		}
-		return s.disks[p.name].empty()
-	}},
-	run.KindBitRot: {
-		each: func(s *Stage, now *injected, p *process) error {
-			turned, err := rot(s.dataFolder(p.name), now.injection.Files, now.injection.Bits,
-				uint64(now.injection.Number))
-			now.done += turned
-			return err
-		},
-		evidence: done("%d bits flipped"),
-	},
-	run.KindBackUpDisk:   {each: backUp, evidence: done("%d files copied")},
-	run.KindWipeDisk:     replaceData(installed, "%d files deleted"),
-	run.KindRestoreDisk:  replaceData(backup, "%d files changed"),
-	run.KindWrongMembers: {each: mislead, evidence: done("%d nodes got the list")},
-	run.KindRightMembers: {each: mislead},
-	run.KindFailpoint: {
-		each:   switchFailpoints,
-		unseen: ", and was asked to enable the defect; it is unknown whether the defect was triggered",
-	},
-	run.KindFailpointOff: {each: switchFailpoints},
-}
 
 // Cannot returns why the live stage never supports a kind, or "" if it does on a suitable host.
 func Cannot(kind run.Kind) string { return fit.NeverLive(kind, scenarios.Parameters{}) }
@@ -206,7 +46,7 @@ func (s *Stage) Inject(ctx context.Context, injection scenarios.Injection) (time
 	if injection.Kind.IsOperation() {
 		return s.Now(), s.operate(injection)
 	}
-	upgrades := injection.Kind == run.KindUpgrade && s.options.NextRelease != nil
+	upgrades := injection.Kind.Has(run.ChangesBuild) && s.options.NextRelease != nil
 	if err := fit.Takes(injection.Kind); err != nil && !s.system.Server.Is(system.AnyNode) && !upgrades {
 		return 0, err
 	}
@@ -231,12 +71,11 @@ func (s *Stage) Inject(ctx context.Context, injection scenarios.Injection) (time
 	if injection.Kind.Lasts() {
 		s.inForce = append(s.inForce, injection)
 	}
-	if err := s.do(ctx, now); err != nil {
+	if err := s.apply(ctx, now); err != nil {
 		delete(s.injected, injection.Number)
 		s.inForce = before
-		if needsRelay(injection) {
-			// Roll back a partial change.
-			err = errors.Join(err, s.host.shape(ctx, s.shapes()))
+		if fit.NeedsRelay(injection.Kind, injection.Parameters) {
+			err = errors.Join(err, s.reshape(ctx)) // roll back a partial change
 		}
 		return 0, err
 	}
@@ -263,21 +102,116 @@ func (s *Stage) recover(ctx context.Context) error {
 	return nil
 }
 
-// do applies the translation of the fault's kind.
-func (s *Stage) do(ctx context.Context, now *injected) error {
-	t, known := translate(now.injection)
-	if !known {
-		return fmt.Errorf("%w: %s is unknown to the live stage", scenarios.ErrUnsupported, now.injection.Kind)
-	}
-	if t.whole != nil {
-		return t.whole(ctx, s, now)
-	}
-	for _, name := range now.injection.Machines {
-		if err := t.each(s, now, s.processes[name]); err != nil {
-			return fmt.Errorf("%s %s: %w", now.injection.Kind, name, err)
+// apply does to the processes and their network what a fault declares. It refuses a set of effects that has no case
+// here or in applyToProcess.
+func (s *Stage) apply(ctx context.Context, now *injected) (err error) {
+	switch fault := now.injection; {
+	case fit.NeedsRelay(fault.Kind, fault.Parameters):
+		err = s.reshape(ctx)
+		now.trafficBefore = s.host.traffic()
+	case fault.Kind.HasOnly(run.BlocksPackets):
+		return s.host.cut(ctx, s.cuts())
+	case fault.Kind.HasOnly(run.ResetsConnections):
+		now.done, err = s.host.reset(ctx, fault.Links)
+	case fault.Kind.HasOnly(run.HealsNetwork):
+		return errors.Join(s.host.cut(ctx, s.cuts()), s.reshape(ctx))
+	case fault.Kind.HasOnly(run.ChangesMembers):
+		return s.changeMembers(now)
+	case fault.Kind.Family() == run.ClockFamily:
+		return s.changeClocks(fault)
+	case fault.Kind.Fault().Names == run.NamesNobody:
+		return scenarios.Refusal(fault.Kind)
+	default:
+		for _, name := range fault.Machines {
+			if err := s.applyToProcess(now, s.processes[name]); err != nil {
+				return fmt.Errorf("%s %s: %w", fault.Kind, name, err)
+			}
 		}
 	}
+	return err
+}
+
+// applyToProcess does to one target what a fault declares.
+func (s *Stage) applyToProcess(now *injected, p *process) error {
+	fault := now.injection
+	kept := fault.KeptOn(p.name)
+	switch fault.Kind.Effects() {
+	case run.Kills:
+		return p.kill()
+	case run.Terminates:
+		return p.terminate()
+	case run.Boots:
+		return p.restart()
+	case run.Boots | run.ChangesBuild:
+		return s.upgrade(p)
+	case run.Pauses:
+		p.unthrottle() // its next SIGCONT would end the pause
+		return p.pause()
+	case run.SlowsCPU:
+		isPaused := slices.Contains(fault.Down, p.name) && len(s.inForceOn(p, run.Pauses)) > 0
+		if !isPaused {
+			p.throttle(fault.Share)
+		}
+	case run.Resumes:
+		p.unthrottle()
+		if len(kept) == 0 {
+			return p.resume()
+		}
+		if len(scenarios.Having(kept, run.Pauses)) == 0 {
+			p.throttle(kept[len(kept)-1].Share)
+		}
+	case run.EnablesDefect, run.DisablesDefects:
+		text := scenarios.FailpointsFile(s.inForceOn(p, run.EnablesDefect)...)
+		if err := replaceFile(s.failpointsFile(p.name), text); err != nil {
+			return err
+		}
+		return p.reread()
+	case run.FillsDisk:
+		return s.disks[p.name].fill(fault.Room)
+	case run.RepairsDisk:
+		if len(kept) == 0 { // otherwise another fault keeps it full
+			return s.disks[p.name].empty()
+		}
+	case run.FlipsBits:
+		flipped, err := rot(s.dataFolder(p.name), fault.Files, fault.Bits, uint64(fault.Number))
+		now.done += flipped
+		return err
+	case run.CopiesData:
+		return s.backUp(now, p)
+	case run.Kills | run.ErasesData:
+		return s.replaceData(now, p, installed)
+	case run.Kills | run.RestoresData:
+		return s.replaceData(now, p, backup)
+	case run.FalsifiesMembers, run.CorrectsMembers:
+		return s.switchMembers(now, p)
+	default:
+		return scenarios.Refusal(fault.Kind)
+	}
 	return nil
+}
+
+// inForceOn returns the faults in force on a process that have any of some effects.
+func (s *Stage) inForceOn(p *process, effects run.Effects) []scenarios.Injection {
+	isElsewhere := func(fault scenarios.Injection) bool { return !slices.Contains(fault.Machines, p.name) }
+	return slices.DeleteFunc(scenarios.Having(s.inForce, effects), isElsewhere)
+}
+
+// upgrade starts a process again with the next build.
+func (s *Stage) upgrade(p *process) error {
+	if p.upgrade != nil {
+		if err := p.upgrade(); err != nil {
+			return err
+		}
+		return p.restart()
+	}
+	next := s.options.Programs.Next
+	if next == "" {
+		return fmt.Errorf("%w: there is no next build to upgrade to", scenarios.ErrUnsupported)
+	}
+	if at := slices.Index(p.arguments, s.options.Programs.Registry); at >= 0 {
+		p.arguments[at] = next
+	}
+	return p.restart()
 }
 
 // Evidence returns the effect of a fault so far.
@@ -286,57 +220,82 @@ func (s *Stage) Evidence(number int) scenarios.Evidence {
 	if !known {
 		return scenarios.Evidence{Text: "not injected"}
 	}
-	t, _ := translate(now.injection)
-	switch {
+	counted := func(count uint64, what string) scenarios.Evidence {
+		return scenarios.Evidence{HadEffect: count > 0, Text: fmt.Sprintf("%d %s", count, what)}
+	}
+	switch kind := now.injection.Kind; {
 	case now.final != nil:
 		return *now.final
-	case t.evidence != nil:
-		return t.evidence(s, now)
+	case fit.NeedsRelay(kind, now.injection.Parameters):
+		return s.host.traffic().since(now.trafficBefore).evidence(kind)
+	case kind.Cuts():
+		dropped, err := s.host.dropped(context.Background())
+		if err != nil {
+			return scenarios.Evidence{Text: "packets were not counted: " + err.Error()}
+		}
+		return counted(dropped-now.lostBefore, "packets dropped")
+	case kind.Has(run.ChangesMembers):
+		return counted(uint64(now.done), "nodes in the new member list")
+	case doneTexts[kind.Effects()] != "":
+		return counted(uint64(now.done), doneTexts[kind.Effects()])
+	case kind.Family() == run.ClockFamily:
+		return s.skewEvidence(now)
 	case !now.ran:
 		return scenarios.Evidence{Text: "a program was not running when the fault was injected"}
 	case len(now.holds) > 0:
 		return s.holdEvidence(now)
 	}
-	return scenarios.Evidence{HadEffect: true, Text: "the program was running when the fault was injected" + t.unseen}
+	unseen := unseenTexts[now.injection.Kind.Effects()]
+	return scenarios.Evidence{HadEffect: true, Text: "the program was running when the fault was injected" + unseen}
 }
 
-// done returns an evidence function that formats injected.done with text.
-func done(text string) func(*Stage, *injected) scenarios.Evidence {
-	return func(_ *Stage, now *injected) scenarios.Evidence {
-		return scenarios.Evidence{HadEffect: now.done > 0, Text: fmt.Sprintf(text, now.done)}
-	}
+// doneTexts says what injected.done counts.
+var doneTexts = map[run.Effects]string{
+	run.ResetsConnections:        "sockets were destroyed",
+	run.FlipsBits:                "bits flipped",
+	run.CopiesData:               "files copied",
+	run.Kills | run.ErasesData:   "files deleted",
+	run.Kills | run.RestoresData: "files changed",
+	run.FalsifiesMembers:         "nodes got the list",
 }
 
-// simply adapts a method of process to translation.each.
-func simply(do func(*process) error) func(*Stage, *injected, *process) error {
-	return func(_ *Stage, _ *injected, p *process) error { return do(p) }
+// unseenTexts says what the stage cannot observe of some effects.
+var unseenTexts = map[run.Effects]string{
+	run.Pauses:        ", and was sent SIGSTOP; this host does not report its state",
+	run.SlowsCPU:      ", and was throttled from then on; this host does not report how much CPU time it lost",
+	run.FillsDisk:     ", and its disk was filled; it is unknown whether a write failed",
+	run.EnablesDefect: ", and was asked to enable the defect; it is unknown whether the defect was triggered",
 }
 
-// shapes returns the combined shape of each directed link, from its zones and the faults in force.
-func (s *Stage) shapes() map[scenarios.Link]shape {
+// reshape gives each directed link the combined shape of its zones and the faults in force.
+func (s *Stage) reshape(ctx context.Context) error {
 	shapes := map[scenarios.Link]shape{}
 	for _, distance := range s.distances {
-		shapes[distance.Link] = shape{delay: distance.Delay}
+		shapes[distance.Link] = shape{Link: network.Link{Latency: network.Latency{Min: distance.Delay}}}
 	}
-	for _, injection := range s.inForce {
-		if !needsRelay(injection) || s.injected[injection.Number].lifted {
+	for _, fault := range s.inForce {
+		if !fit.NeedsRelay(fault.Kind, fault.Parameters) || s.injected[fault.Number].lifted {
 			continue
 		}
-		for _, link := range injection.Links {
-			bad := shapes[link]
-			bad.degrade(injection)
-			shapes[link] = bad
+		for _, link := range fault.Links {
+			degraded := shapes[link]
+			if fault.HalfOpen {
+				degraded.isHalfOpen = true
+			} else if err := stage.DegradeLink(&degraded.Link, fault); err != nil {
+				return err
+			}
+			shapes[link] = degraded
 		}
 	}
-	return shapes
+	return s.host.shape(ctx, shapes)
 }
 
 // cuts returns the directed links that are cut now. It omits flapping cuts that are lifted.
 func (s *Stage) cuts() []scenarios.Link {
 	var cuts []scenarios.Link
-	for _, injection := range s.inForce {
-		if injection.Kind.Cuts() && !needsRelay(injection) && !s.injected[injection.Number].lifted {
-			cuts = append(cuts, injection.Links...)
+	for _, fault := range scenarios.Having(s.inForce, run.BlocksPackets) {
+		if !fault.HalfOpen && !s.injected[fault.Number].lifted {
+			cuts = append(cuts, fault.Links...)
 		}
 	}
 	return cuts
@@ -349,36 +308,16 @@ func (s *Stage) Toggle(ctx context.Context, number int, active bool) error {
 		return fmt.Errorf("cannot toggle fault %d: it is not an active cut", number)
 	}
 	now.lifted = !active
-	if needsRelay(now.injection) {
-		return s.host.shape(ctx, s.shapes())
+	if now.injection.HalfOpen {
+		return s.reshape(ctx)
 	}
 	return s.host.cut(ctx, s.cuts())
 }
 
-// switchFailpoints writes the failpoints in force to a node's file and makes the node reload it.
-func switchFailpoints(s *Stage, _ *injected, p *process) error {
-	text := ""
-	for _, injection := range s.inForce {
-		if injection.Kind == run.KindFailpoint && slices.Contains(injection.Machines, p.name) {
-			text += injection.Failpoint + "=" + injection.Term + "\n"
-		}
-	}
-	if err := replaceFile(s.failpointsFile(p.name), text); err != nil {
-		return err
-	}
-	return p.reread()
-}
-
 // changeMembers updates the member list, terminates the leaving nodes and starts the joining ones.
-func changeMembers(_ context.Context, s *Stage, now *injected) error {
+func (s *Stage) changeMembers(now *injected) error {
 	comes, goes := now.injection.Change()
-	members := slices.Clone(s.members)
-	for _, name := range goes {
-		members = slices.DeleteFunc(members, func(member string) bool { return member == s.host.address(name) })
-	}
-	for _, name := range comes {
-		members = append(members, s.host.address(name))
-	}
+	members := now.injection.Members(s.members, s.host.address)
 	if err := s.list(members); err != nil {
 		return err
 	}
@@ -401,8 +340,8 @@ func changeMembers(_ context.Context, s *Stage, now *injected) error {
 	return nil
 }
 
-// mislead gives a node a wrong member list, or the right one again.
-func mislead(s *Stage, now *injected, p *process) error {
+// switchMembers gives a node a wrong member list, or the right one again.
+func (s *Stage) switchMembers(now *injected, p *process) error {
 	now.done++
 	restarts := p.running() && !slices.Contains(now.injection.Down, p.name)
 	if restarts {
@@ -411,7 +350,7 @@ func mislead(s *Stage, now *injected, p *process) error {
 		}
 	}
 	delete(s.misled, p.name)
-	if now.injection.Kind == run.KindWrongMembers {
+	if now.injection.Kind.Has(run.FalsifiesMembers) {
 		for _, name := range now.injection.Machines {
 			s.misled[p.name] = append(s.misled[p.name], s.host.address(name))
 		}

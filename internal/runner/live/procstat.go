@@ -77,7 +77,7 @@ type hold struct {
 
 // note returns the baselines of the programs that a fault pauses or throttles.
 func (s *Stage) note(injection scenarios.Injection) map[string]hold {
-	if injection.Kind != run.KindPause && injection.Kind != run.KindSlowCPU {
+	if !injection.Kind.Has(run.Pauses | run.SlowsCPU) {
 		return nil
 	}
 	holds := map[string]hold{}
@@ -106,7 +106,7 @@ func (s *Stage) holdEvidence(now *injected) scenarios.Evidence {
 		}
 		got := fmt.Sprintf("%v of CPU time in %v",
 			stat.used-before.used, (s.Now() - before.at).Round(time.Millisecond))
-		if now.injection.Kind == run.KindSlowCPU {
+		if now.injection.Kind.Has(run.SlowsCPU) {
 			stops := s.processes[name].stops.Load() - before.stops
 			evidence.HadEffect = evidence.HadEffect || stops > 0
 			said = append(said, fmt.Sprintf("%s was stopped %d times and got %s", name, stops, got))

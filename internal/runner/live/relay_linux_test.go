@@ -12,6 +12,7 @@ import (
 
 	"muster/model/run"
 	"muster/scenarios"
+	"muster/sim/network"
 )
 
 func TestAHalfOpenCutBlocksOnlyTheConnectionsOfItsSender(t *testing.T) {
@@ -98,7 +99,9 @@ func TestRelay(t *testing.T) {
 	echo(1 << 20)
 	link := scenarios.Link{From: "n1", To: "n2"}
 	const delay = 40 * time.Millisecond
-	require.NoError(t, n.shape(t.Context(), map[scenarios.Link]shape{link: {delay: delay, duplicate: 0.1}}))
+	require.NoError(t, n.shape(t.Context(), map[scenarios.Link]shape{
+		link: {Link: network.Link{Latency: network.Latency{Min: delay}, Duplicate: 0.1}},
+	}))
 	require.GreaterOrEqual(t, echo(1<<20), 2*delay, "it connects, and sends")
 	counted := n.traffic()
 	require.True(t, counted.evidence(run.KindSlowLink).HadEffect)

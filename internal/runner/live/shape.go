@@ -10,42 +10,17 @@ import (
 	"strings"
 	"time"
 
-	"muster/model/run"
 	"muster/scenarios"
+	"muster/sim/network"
 )
 
 // shape describes how one direction of a link is degraded. The zero value is a healthy link.
 type shape struct {
-	delay time.Duration
-	// tail is the share of packets that are delayed by a further tailTime.
-	tail     float64
-	tailTime time.Duration
-	// loss, duplicate and reorder are shares of packets. rate is in bytes per second; 0 means unlimited.
-	loss, duplicate, reorder float64
-	rate                     int64
+	// Link is read as exact: each packet takes Latency.Min, and one in the tail a further Latency.Tail.
+	network.Link
 	// isHalfOpen drops the connections that the sender opens. closedPorts are then those on which the receiver listens.
 	isHalfOpen  bool
 	closedPorts []uint16
-}
-
-// degrade applies a fault to the shape.
-func (w *shape) degrade(injection scenarios.Injection) {
-	switch injection.Kind {
-	case run.KindCut:
-		w.isHalfOpen = true
-	case run.KindSlowLink:
-		w.delay += injection.Delay
-	case run.KindLongTail:
-		w.tail, w.tailTime = injection.Share, injection.Delay
-	case run.KindLossyLink:
-		w.loss = injection.Share
-	case run.KindDuplicatingLink:
-		w.duplicate = injection.Share
-	case run.KindReorderingLink:
-		w.reorder = injection.Share
-	case run.KindNarrowLink:
-		w.rate = injection.Rate
-	}
 }
 
 // reorderDelay is the extra delay of a reordered packet.
@@ -60,27 +35,27 @@ type shapedLink struct {
 
 // pass returns the arrival times of a packet sent now: none, one or two.
 func (w *shapedLink) pass(now time.Time, bytes int, counts *traffic) []time.Time {
-	if rand.Float64() < w.loss {
+	if rand.Float64() < w.Loss {
 		counts.lost++
 		return nil
 	}
 	at := now
-	if w.rate > 0 {
+	if w.Bandwidth > 0 {
 		if w.free.After(now) {
 			counts.waited++
 			at = w.free
 		}
-		at = at.Add(time.Duration(bytes) * time.Second / time.Duration(w.rate))
+		at = at.Add(time.Duration(bytes) * time.Second / time.Duration(w.Bandwidth))
 		w.free = at
 	}
-	at = at.Add(w.delay)
-	if rand.Float64() < w.tail {
-		at = at.Add(w.tailTime)
+	at = at.Add(w.Latency.Min)
+	if rand.Float64() < w.Latency.TailShare {
+		at = at.Add(w.Latency.Tail)
 	}
-	if rand.Float64() < w.reorder {
+	if rand.Float64() < w.Reorder {
 		at = at.Add(reorderDelay)
 	}
-	if rand.Float64() < w.duplicate {
+	if rand.Float64() < w.Duplicate {
 		return []time.Time{at, at}
 	}
 	return []time.Time{at}

@@ -162,7 +162,7 @@ func (s *Stage) Boot(
 			return nil, fmt.Errorf("live stage: the delays between cluster.zones need network namespaces, but the "+
 				"nodes are on the loopback interface (%s); use muster simulate instead", l.reason)
 		}
-		if err := s.host.shape(ctx, s.shapes()); err != nil {
+		if err := s.reshape(ctx); err != nil {
 			return nil, fmt.Errorf("live stage: the delays between cluster.zones: %w", err)
 		}
 	}
@@ -201,7 +201,7 @@ func (s *Stage) startNodes(ctx context.Context, deployment scenarios.Deployment,
 			return err
 		}
 	}
-	if slices.Contains(deployment.Faults, run.KindFullDisk) {
+	if run.AnyHas(deployment.Faults, run.FillsDisk) {
 		s.disks = mountDisks(s.mark.Folder, names)
 	}
 	if accounts := deployment.Cluster.Accounts; accounts != nil {

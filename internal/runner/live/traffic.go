@@ -22,17 +22,17 @@ func (t traffic) since(before traffic) traffic {
 
 // evidence describes the counters that matter for a kind of link fault.
 func (t traffic) evidence(kind run.Kind) scenarios.Evidence {
-	switch kind {
-	case run.KindCut:
+	switch kind.Effects() {
+	case run.BlocksPackets:
 		return scenarios.Evidence{
 			HadEffect: t.blocked > 0, Text: fmt.Sprintf("%d packets dropped, %d went through", t.blocked, t.sent),
 		}
-	case run.KindNarrowLink:
+	case run.LimitsBandwidth:
 		return scenarios.Evidence{
 			HadEffect: t.waited > 0,
 			Text:      fmt.Sprintf("packets had to wait %d times, %d went through", t.waited, t.sent),
 		}
-	case run.KindLossyLink:
+	case run.LosesPackets:
 		return scenarios.Evidence{
 			HadEffect: t.lost > 0, Text: fmt.Sprintf("%d packets lost, %d went through", t.lost, t.sent),
 		}

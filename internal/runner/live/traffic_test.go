@@ -6,8 +6,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/runner/stage"
 	"muster/model/run"
 	"muster/scenarios"
+	"muster/sim/network"
 )
 
 func TestTrafficOnBadLinksIsEvidence(t *testing.T) {
@@ -32,24 +34,23 @@ func TestPacketsOnDegradedLinks(t *testing.T) {
 		}
 		return due
 	}
-	for _, c := range []struct {
-		text string
-		bad  shape
-		want []time.Time
-	}{
-		{"good", shape{}, after(0)},
-		{"slow", shape{delay: time.Second}, after(time.Second)},
-		{"with a tail", shape{delay: time.Second, tail: 1, tailTime: time.Minute}, after(time.Second + time.Minute)},
-		{"lossy", shape{loss: 1}, nil},
-		{"doubled", shape{duplicate: 1}, after(0, 0)},
-		{"overtaken", shape{reorder: 1}, after(reorderDelay)},
-		{"narrow", shape{rate: 1000}, after(500 * time.Millisecond)},
-	} {
-		var counted traffic
-		require.Equal(t, c.want, (&shapedLink{shape: c.bad}).pass(now, 500, &counted), c.text)
+	// Each kind is given the same parameters, so one whose effects the relay ignores passes packets like a good link.
+	parameters := scenarios.Parameters{Share: 1, Delay: time.Second, Rate: 1000}
+	arrivals := map[run.Effects][]time.Time{
+		run.LosesPackets: nil, run.DelaysPackets: after(time.Second), run.DelaysSomePackets: after(time.Second),
+		run.LimitsBandwidth: after(500 * time.Millisecond), run.DuplicatesDatagrams: after(0, 0),
+		run.ReordersDatagrams: after(reorderDelay),
 	}
 	var counted traffic
-	narrow := shapedLink{shape: shape{rate: 1000}}
+	require.Equal(t, after(0), new(shapedLink).pass(now, 500, &counted))
+	for _, kind := range run.Kinds() {
+		if kind.Has(run.DegradesLinks) && Cannot(kind) == "" {
+			var link shapedLink
+			require.NoError(t, stage.DegradeLink(&link.Link, scenarios.Injection{Kind: kind, Parameters: parameters}))
+			require.Equal(t, arrivals[kind.Effects()], link.pass(now, 500, new(traffic)), kind)
+		}
+	}
+	narrow := shapedLink{shape: shape{Link: network.Link{Bandwidth: 1000}}}
 	narrow.pass(now, 500, &counted)
 	require.Equal(t, after(time.Second), narrow.pass(now, 500, &counted), "it waits for the one before")
 	require.Equal(t, traffic{waited: 1}, counted)

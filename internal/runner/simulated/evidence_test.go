@@ -16,9 +16,10 @@ func TestEarlierFailpointsAreNoEvidence(t *testing.T) {
 	later := &injected{
 		injection: scenarios.Injection{Kind: run.KindFailpoint, Machines: []string{"n1", "n2"}}, enabled: []int{1, 0},
 	}
-	require.Equal(t, scenarios.Evidence{Text: "0 of 2 nodes enabled the defect"}, switchedOn(s, later))
+	require.Equal(t, scenarios.Evidence{Text: "0 of 2 nodes enabled the defect"}, s.defectEvidence(later))
 	s.enabled["n2"]++
-	require.Equal(t, scenarios.Evidence{HadEffect: true, Text: "1 of 2 nodes enabled the defect"}, switchedOn(s, later))
+	require.Equal(t, scenarios.Evidence{HadEffect: true, Text: "1 of 2 nodes enabled the defect"},
+		s.defectEvidence(later))
 }
 
 func TestTheCommandNamesOtherPrograms(t *testing.T) {

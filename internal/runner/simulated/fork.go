@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 
 	"muster/model/host"
 	"muster/model/run"
@@ -143,7 +142,7 @@ func (s *Stage) Restore(r io.Reader, deployment scenarios.Deployment, recorder *
 			c.Build, build)
 	}
 	programs := append([]sim.Program{s.programs.registry, s.programs.workload}, s.programs.Applications()...)
-	if slices.Contains(deployment.Faults, run.KindUpgrade) {
+	if run.AnyHas(deployment.Faults, run.ChangesBuild) {
 		next, _, err := s.programs.next.get(context.Background())
 		if err != nil {
 			return err

@@ -2,7 +2,6 @@ package simulated
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"time"
 
@@ -12,15 +11,6 @@ import (
 	"muster/sim/machine"
 )
 
-// callFaults implements the faults of single system calls. Each has one target.
-var callFaults = map[run.Kind]translation{
-	run.KindFailCall:        atCall(machine.FailCall),
-	run.KindFailSend:        atCall(machine.FailCall),
-	run.KindStallCall:       atCall(machine.StallCall),
-	run.KindCrashBeforeCall: atCall(machine.CrashBeforeCall),
-	run.KindCrashAfterCall:  atCall(machine.CrashAfterCall),
-}
-
 // CallSites returns the call sites that a node has reached, also after Finish. It needs Options.CallSites.
 func (s *Stage) CallSites(node string) []machine.ReachedSite {
 	if s.world == nil || s.world.Machine(node) == nil {
@@ -29,30 +19,29 @@ func (s *Stage) CallSites(node string) []machine.ReachedSite {
 	return s.world.Machine(node).Calls().Sites()
 }
 
-func atCall(action machine.CallAction) translation {
-	return translation{evidence: called, each: func(_ context.Context, s *Stage, now *injected, m *sim.Machine) error {
-		fault := machine.CallFault{Action: action, Stall: now.injection.Delay}
-		fault.Site.Call, fault.Site.Function, fault.Site.Stack = now.injection.CallSite()
-		m.Calls().Order(now.injection.Number, fault)
-		if now.injection.Kind.Fault().Stops {
-			return s.awaitCrash(now, m)
-		}
-		return nil
-	}}
+// atCall orders an action at the next system call of a machine that matches the fault.
+func (s *Stage) atCall(action machine.CallAction, fault scenarios.Injection, m *sim.Machine) error {
+	order := machine.CallFault{Action: action, Stall: fault.Delay}
+	order.Site.Call, order.Site.Function, order.Site.Stack = fault.CallSite()
+	m.Calls().Order(fault.Number, order)
+	if fault.Kind.Has(run.CutsPower) {
+		return s.awaitCrash(fault, m)
+	}
+	return nil
 }
 
 // awaitCrash runs the world until a machine loses power at a call. If the call does not come in time, it cuts the power
 // anyway, so that the rest of the plan still applies.
-func (s *Stage) awaitCrash(now *injected, m *sim.Machine) error {
-	defer m.Calls().Cancel(now.injection.Number)
-	end := s.world.Now() + cmp.Or(now.injection.Delay, awaitsWrites)
+func (s *Stage) awaitCrash(fault scenarios.Injection, m *sim.Machine) error {
+	defer m.Calls().Cancel(fault.Number)
+	end := s.world.Now() + cmp.Or(fault.Delay, awaitsWrites)
 	for s.world.Now() < end && m.Status() == sim.Running {
 		if err := s.world.Run(min(time.Millisecond, end-s.world.Now())); err != nil {
 			return err
 		}
 		s.reportExits()
 	}
-	if _, crashed := m.Calls().Hit(now.injection.Number); crashed {
+	if _, crashed := m.Calls().Hit(fault.Number); crashed {
 		return nil
 	}
 	return m.Crash()
@@ -75,16 +64,16 @@ func (s *Stage) cancelCallFaults(numbers []int) {
 	}
 }
 
-// called reports which call a fault has hit.
-func called(s *Stage, now *injected) scenarios.Evidence {
-	hit, found := s.callHit(now.injection)
+// callEvidence reports which call a fault has hit.
+func (s *Stage) callEvidence(fault scenarios.Injection) scenarios.Evidence {
+	hit, found := s.callHit(fault)
 	if !found {
-		return scenarios.Evidence{Text: "there was no " + now.injection.Call}
+		return scenarios.Evidence{Text: "there was no " + fault.Call}
 	}
 	evidence := scenarios.Evidence{HadEffect: true,
 		Text: fmt.Sprintf("hit the %s at %.3f s", hit.Site, hit.At.Seconds())}
-	if now.injection.Kind == run.KindStallCall {
-		evidence.Until = hit.At + now.injection.Delay
+	if fault.Kind.Has(run.DelaysGoroutine) {
+		evidence.Until = hit.At + fault.Delay
 	}
 	return evidence
 }

@@ -1,7 +1,6 @@
 package simulated
 
 import (
-	"context"
 	"fmt"
 	"maps"
 	"path"
@@ -13,24 +12,6 @@ import (
 	"muster/sim"
 	"muster/sim/disk"
 )
-
-// dataFaults implements the faults that copy or replace a node's data folder.
-var dataFaults = map[run.Kind]translation{
-	run.KindBackUpDisk: {evidence: hits("%d files copied"),
-		each: func(_ context.Context, s *Stage, now *injected, m *sim.Machine) error {
-			saved, err := readData(m)
-			s.backups[m.Name()], now.hits = saved, now.hits+countFiles(saved)
-			return err
-		}},
-	run.KindWipeDisk: {evidence: hits("%d files deleted"),
-		each: func(_ context.Context, s *Stage, now *injected, m *sim.Machine) error {
-			return replaceData(now, m, s.installed[m.Name()])
-		}},
-	run.KindRestoreDisk: {evidence: hits("%d files changed"),
-		each: func(_ context.Context, s *Stage, now *injected, m *sim.Machine) error {
-			return replaceData(now, m, s.backups[m.Name()])
-		}},
-}
 
 // folderCopy holds the contents of files by path. The path of a directory ends in a slash. It is never modified.
 type folderCopy = map[string]string
@@ -47,7 +28,7 @@ func countFiles(c folderCopy) (files int) {
 // requireBackups returns an error unless each machine that a fault restores has a backup.
 func (s *Stage) requireBackups(injection scenarios.Injection) error {
 	for _, name := range injection.Machines {
-		if _, saved := s.backups[name]; !saved && injection.Kind == run.KindRestoreDisk {
+		if _, saved := s.backups[name]; !saved && injection.Kind.Has(run.RestoresData) {
 			return fmt.Errorf("%w %s", scenarios.ErrNoBackup, name)
 		}
 	}

@@ -1,7 +1,6 @@
 package simulated
 
 import (
-	"context"
 	"net/netip"
 	"slices"
 	"strings"
@@ -42,44 +41,32 @@ func (s *Stage) writeMembers(m *sim.Machine) error {
 	return writeFile(m, membersFile, strings.Join(members, "\n")+"\n")
 }
 
-// misleading gives nodes a wrong member list, or the right one again.
-var misleading = translation{evidence: hits("%d nodes got the list"),
-	each: func(_ context.Context, s *Stage, now *injected, m *sim.Machine) error {
-		now.hits++
-		delete(s.misled, m.Name())
-		if now.injection.Kind == run.KindWrongMembers {
-			s.misled[m.Name()] = now.injection.Machines
-		}
-		if err := s.writeMembers(m); err != nil {
-			return err
-		}
-		if m.Status() != sim.Running || slices.Contains(now.injection.Down, m.Name()) {
-			return nil
-		}
-		if err := m.Kill(); err != nil {
-			return err
-		}
-		return m.Restart()
-	}}
+// switchMembers gives a node a wrong member list, or the right one again.
+func (s *Stage) switchMembers(now *injected, m *sim.Machine) error {
+	now.hits++
+	delete(s.misled, m.Name())
+	if now.injection.Kind.Has(run.FalsifiesMembers) {
+		s.misled[m.Name()] = now.injection.Machines
+	}
+	if err := s.writeMembers(m); err != nil {
+		return err
+	}
+	if m.Status() != sim.Running || slices.Contains(now.injection.Down, m.Name()) {
+		return nil
+	}
+	if err := m.Kill(); err != nil {
+		return err
+	}
+	return m.Restart()
+}
 
 // hasProgram reports whether a machine's program has not ended. A paused one receives its signals when it resumes.
 func hasProgram(m *sim.Machine) bool { return m.Status() == sim.Running || m.Status() == sim.Paused }
 
-// changing adds, removes and replaces nodes.
-var changing = translation{whole: changeMembers, evidence: hits("%d nodes in the new member list")}
-
 // changeMembers updates the member list, terminates the leaving nodes and starts the joining ones.
-func changeMembers(s *Stage, now *injected) error {
+func (s *Stage) changeMembers(now *injected) error {
 	comes, goes := now.injection.Change()
-	members := slices.Clone(s.members)
-	for _, name := range goes {
-		members = slices.DeleteFunc(members, func(member string) bool {
-			return member == addressOf(s.world.Machine(name))
-		})
-	}
-	for _, name := range comes {
-		members = append(members, addressOf(s.world.Machine(name)))
-	}
+	members := now.injection.Members(s.members, func(name string) string { return addressOf(s.world.Machine(name)) })
 	if err := s.list(members); err != nil {
 		return err
 	}

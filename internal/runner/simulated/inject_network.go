@@ -2,97 +2,39 @@ package simulated
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
-	"time"
 
+	"muster/internal/runner/stage"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim"
 	"muster/sim/network"
 )
 
-// cut implements all kinds that stop packets.
-var cut = translation{
-	whole: func(s *Stage, now *injected) error {
-		s.cut(now.injection)
-		s.cutting = append(s.cutting, now.injection.Number)
-		return nil
-	},
-	evidence: func(s *Stage, now *injected) scenarios.Evidence {
-		if now.injection.Rejects {
-			return onLinks("%d packets answered with a reset", func(c network.Counters) uint64 {
-				return c.Rejected
-			})(s, now)
-		}
-		return onLinks("%d packets dropped", func(c network.Counters) uint64 { return c.Cut })(s, now)
-	},
+func (s *Stage) ends(link scenarios.Link) (from, to *sim.Machine) {
+	return s.world.Machine(link.From), s.world.Machine(link.To)
 }
 
-// networkFaults implements the other network faults, and heal.
-var networkFaults = map[run.Kind]translation{
-	run.KindReset: {
-		link:     func(s *Stage, now *injected, link scenarios.Link) { now.hits += s.world.Reset(s.ends(link)) },
-		evidence: hits("%d sockets reset"),
-	},
-	run.KindCloggedLink: {
-		link:     func(s *Stage, _ *injected, link scenarios.Link) { s.world.Clog(s.ends(link)) },
-		evidence: onLinks("%d packets held back", func(c network.Counters) uint64 { return c.Clogged }),
-	},
-	run.KindSlowLink: {
-		link: changeLink(func(l *network.Link, s scenarios.Injection) {
-			l.Latency.Min += s.Delay
-			l.Latency.Mean += s.Delay
-		}),
-		evidence: delaying("%d packets sent over slow links", func(c network.Counters) uint64 { return c.Sent }),
-	},
-	run.KindLongTail: {
-		link: changeLink(func(l *network.Link, s scenarios.Injection) {
-			l.Latency.TailShare, l.Latency.Tail = s.Share, s.Delay
-		}),
-		evidence: delaying("%d packets delayed", func(c network.Counters) uint64 { return c.Delayed }),
-	},
-	run.KindNarrowLink: {
-		link:     changeLink(func(l *network.Link, s scenarios.Injection) { l.Bandwidth = s.Rate }),
-		evidence: delaying("%d packets queued", func(c network.Counters) uint64 { return c.Queued }),
-	},
-	run.KindLossyLink: {
-		link:     changeLink(func(l *network.Link, s scenarios.Injection) { l.Loss = s.Share }),
-		evidence: onLinks("%d packets lost", func(c network.Counters) uint64 { return c.Lost }),
-	},
-	run.KindDuplicatingLink: {
-		link:     changeLink(func(l *network.Link, s scenarios.Injection) { l.Duplicate = s.Share }),
-		evidence: onLinks("%d datagrams delivered twice", func(c network.Counters) uint64 { return c.Duplicated }),
-	},
-	run.KindReorderingLink: {
-		link: changeLink(func(l *network.Link, s scenarios.Injection) { l.Reorder = s.Share }),
-		evidence: onLinks("%d datagrams reordered", func(c network.Counters) uint64 {
-			return c.Reordered
-		}),
-	},
-	run.KindSilentResolver:  {each: resolver(network.ResolverSilent), evidence: unresolved},
-	run.KindFailingResolver: {each: resolver(network.ResolverFails), evidence: unresolved},
-	run.KindStaleResolver: {each: resolver(network.ResolverStale),
-		evidence: onResolvers("%d DNS queries got a stale answer",
-			func(c network.ResolverCounters) uint64 { return c.Stale })},
-	run.KindHeal: {whole: func(s *Stage, _ *injected) error {
-		s.world.Heal()
-		for _, m := range s.machines {
-			if m.Resolver() != network.ResolverAnswers {
-				m.SetResolver(network.ResolverAnswers)
-			}
+// applyToLink does to one directed link what a fault other than a cut declares. Changes accumulate until a heal.
+func (s *Stage) applyToLink(now *injected, link scenarios.Link) error {
+	switch from, to := s.ends(link); now.injection.Kind.Effects() {
+	case run.ResetsConnections:
+		now.hits += s.world.Reset(from, to)
+	case run.HoldsPackets:
+		s.world.Clog(from, to)
+	default:
+		settings := s.world.Link(from, to)
+		if err := stage.DegradeLink(&settings, now.injection); err != nil {
+			return err
 		}
-		for _, link := range s.changed {
-			s.world.UnsetLink(s.ends(link))
+		s.world.SetLink(from, to, settings)
+		if !slices.Contains(s.changed, link) {
+			s.changed = append(s.changed, link)
 		}
-		for _, distance := range s.distances {
-			if slices.Contains(s.changed, distance.Link) {
-				s.separate(distance)
-			}
-		}
-		s.cutting, s.changed = nil, nil
-		return nil
-	}},
+	}
+	return nil
 }
 
 // separate gives a link without faults the delay between its zones.
@@ -104,28 +46,12 @@ func (s *Stage) separate(distance scenarios.Distance) {
 	s.world.SetLink(from, to, link)
 }
 
-// changeLink returns a translation.link that modifies a link. Changes accumulate until a heal.
-func changeLink(change func(*network.Link, scenarios.Injection)) func(*Stage, *injected, scenarios.Link) {
-	return func(s *Stage, now *injected, link scenarios.Link) {
-		from, to := s.ends(link)
-		settings := s.world.Link(from, to)
-		change(&settings, now.injection)
-		s.world.SetLink(from, to, settings)
-		if !slices.Contains(s.changed, link) {
-			s.changed = append(s.changed, link)
-		}
+// setResolver sets how a machine's DNS queries are answered.
+func (s *Stage) setResolver(m *sim.Machine, mode network.ResolverMode) {
+	if !slices.Contains(s.machines, m) { // it was booted after On, and the heal must find it
+		s.machines = append(s.machines, m)
 	}
-}
-
-// resolver returns a translation.each that sets how a machine's DNS queries are answered.
-func resolver(mode network.ResolverMode) func(context.Context, *Stage, *injected, *sim.Machine) error {
-	return func(_ context.Context, s *Stage, _ *injected, m *sim.Machine) error {
-		if !slices.Contains(s.machines, m) { // it was booted after On, and the heal must find it
-			s.machines = append(s.machines, m)
-		}
-		m.SetResolver(mode)
-		return nil
-	}
+	m.SetResolver(mode)
 }
 
 // cut stops packets on the links of a fault.
@@ -174,39 +100,81 @@ func (s *Stage) uncut(injection scenarios.Injection) {
 	}
 }
 
-// delaying is like onLinks, for a fault that lasts until the packets that it has delayed arrive.
-func delaying(text string, what func(network.Counters) uint64) func(*Stage, *injected) scenarios.Evidence {
-	return func(s *Stage, now *injected) scenarios.Evidence {
-		var until time.Duration
-		for _, link := range now.injection.Links {
-			until = max(until, s.world.DelayedUntil(s.ends(link)))
+// heal undoes all faults of the network, unless the step keeps some.
+func (s *Stage) heal(ctx context.Context, step scenarios.Injection) error {
+	if len(step.Kept) > 0 {
+		return s.healOnly(ctx, step)
+	}
+	s.world.Heal()
+	for _, m := range s.machines {
+		if m.Resolver() != network.ResolverAnswers {
+			m.SetResolver(network.ResolverAnswers)
 		}
-		return s.outlasting(onLinks(text, what)(s, now), until)
+	}
+	s.resetLinks(s.changed...)
+	s.cutting, s.changed = nil, nil
+	return nil
+}
+
+// resetLinks leaves links no other delay or loss than that between their zones.
+func (s *Stage) resetLinks(links ...scenarios.Link) {
+	for _, link := range links {
+		s.world.UnsetLink(s.ends(link))
+	}
+	for _, distance := range s.distances {
+		if slices.Contains(links, distance.Link) {
+			s.separate(distance)
+		}
 	}
 }
 
-// onLinks returns an evidence function that sums the growth of one counter over the affected links.
-func onLinks(text string, what func(network.Counters) uint64) func(*Stage, *injected) scenarios.Evidence {
-	return func(s *Stage, now *injected) scenarios.Evidence {
-		var sum uint64
-		for i, link := range now.injection.Links {
-			sum += what(s.world.Counters(s.ends(link))) - what(now.before[i])
+// healOnly undoes the network faults that a heal names. What they share with a kept fault gets that fault again.
+func (s *Stage) healOnly(ctx context.Context, heal scenarios.Injection) (err error) {
+	for _, number := range heal.Undone {
+		switch fault := s.injected[number].injection; {
+		case fault.Kind.Cuts():
+			s.cutting = slices.DeleteFunc(s.cutting, func(other int) bool { return other == number })
+			s.uncut(fault)
+		case fault.Kind.Has(run.AffectsLinks):
+			for _, link := range fault.Links {
+				err = errors.Join(err, s.restoreLink(link, fault.Kind, heal.Kept))
+			}
+		case fault.Kind.Has(run.AffectsQueries):
+			for _, name := range fault.Machines {
+				err = errors.Join(err, s.restoreResolver(ctx, s.world.Machine(name), heal.KeptOn(name)))
+			}
 		}
-		return scenarios.Evidence{HadEffect: sum > 0, Text: fmt.Sprintf(text, sum)}
 	}
+	return err
 }
 
-// unresolved reports how many DNS queries failed or went unanswered since the injection.
-var unresolved = onResolvers("%d DNS queries failed or went unanswered",
-	func(c network.ResolverCounters) uint64 { return c.Unanswered + c.Failed })
-
-// onResolvers returns an evidence function that sums the growth of one counter over the targets' resolvers.
-func onResolvers(text string, what func(network.ResolverCounters) uint64) func(*Stage, *injected) scenarios.Evidence {
-	return func(s *Stage, now *injected) scenarios.Evidence {
-		var sum uint64
-		for i, name := range now.injection.Machines {
-			sum += what(s.world.Machine(name).ResolverCounters()) - what(now.questions[i])
+// restoreLink ends a fault of a kind on a link, and leaves those that are kept.
+func (s *Stage) restoreLink(link scenarios.Link, kind run.Kind, kept []scenarios.Injection) (err error) {
+	isElsewhere := func(k scenarios.Injection) bool { return !slices.Contains(k.Links, link) }
+	kept = slices.DeleteFunc(slices.Clone(kept), isElsewhere)
+	if kind.Has(run.HoldsPackets) {
+		if len(scenarios.Having(kept, run.HoldsPackets)) == 0 {
+			s.world.Unclog(s.ends(link))
 		}
-		return scenarios.Evidence{HadEffect: sum > 0, Text: fmt.Sprintf(text, sum)}
+		return nil
 	}
+	s.resetLinks(link)
+	for _, fault := range scenarios.Having(kept, run.DegradesLinks) {
+		err = errors.Join(err, s.applyToLink(&injected{injection: fault}, link))
+	}
+	return err
+}
+
+// restoreResolver leaves a machine's DNS queries only to the kept faults.
+func (s *Stage) restoreResolver(ctx context.Context, m *sim.Machine, kept []scenarios.Injection) error {
+	kept = scenarios.Having(kept, run.AffectsQueries)
+	if len(kept) == 0 {
+		m.SetResolver(network.ResolverAnswers)
+		return nil
+	}
+	last := kept[len(kept)-1]
+	if last.Kind.Has(run.FreezesRecords) && m.Resolver() == network.ResolverStale {
+		return nil // it must keep its old records
+	}
+	return s.applyToMachine(ctx, &injected{injection: last}, m)
 }

@@ -11,10 +11,10 @@ import (
 // operationsFile is where the clients find the routine operations so far.
 const operationsFile = "/operations"
 
-// operating passes routine operations to the clients, which report their effect.
-var operating = translation{whole: func(s *Stage, now *injected) error {
+// operate passes a routine operation to the clients, which report its effect.
+func (s *Stage) operate(step scenarios.Injection) error {
 	if len(s.operators) == 0 {
-		return fmt.Errorf("%w: %s needs %s", scenarios.ErrUnsupported, now.injection.Kind, run.NeedsOperator)
+		return fmt.Errorf("%w: %s needs %s", scenarios.ErrUnsupported, step.Kind, run.NeedsOperator)
 	}
 	var all []scenarios.Injection
 	for _, other := range s.injected {
@@ -33,4 +33,4 @@ var operating = translation{whole: func(s *Stage, now *injected) error {
 		}
 	}
 	return nil
-}}
+}

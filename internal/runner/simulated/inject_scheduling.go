@@ -1,7 +1,6 @@
 package simulated
 
 import (
-	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,26 +9,6 @@ import (
 	"muster/scenarios"
 	"muster/sim"
 )
-
-// schedulingFaults implements the faults that delay goroutines.
-var schedulingFaults = map[run.Kind]translation{
-	run.KindPreempt: {evidence: preempted,
-		each: func(_ context.Context, s *Stage, now *injected, m *sim.Machine) error {
-			s.armed[m.Name()] = append(s.armed[m.Name()], now.injection.Number)
-			return m.Preempt(sim.Preemption{
-				Share: now.injection.Share, Longest: now.injection.Delay, Sites: now.injection.Sites(),
-			})
-		}},
-	run.KindDelay: {evidence: delayedOnce,
-		each: func(_ context.Context, s *Stage, now *injected, m *sim.Machine) error {
-			s.armed[m.Name()] = append(s.armed[m.Name()], now.injection.Number)
-			return m.DelayAt(strings.TrimSpace(now.injection.Site), now.injection.Delay)
-		}},
-	run.KindPreemptOff: {each: func(_ context.Context, s *Stage, _ *injected, m *sim.Machine) error {
-		delete(s.armed, m.Name())
-		return m.StopPreempting()
-	}},
-}
 
 // Delayed counts a delay as evidence of the fault that caused it, and returns its record. The owner of a world that was
 // given to On calls it from sim.Options.Delayed.
@@ -57,7 +36,7 @@ func (s *Stage) recordDelay(d sim.Delay) { s.recorder.Delayed(s.Delayed(d)) }
 func (s *Stage) causeOf(d sim.Delay) (cause int) {
 	for i, number := range s.armed[d.Machine] {
 		switch fault := s.injected[number].injection; {
-		case fault.Kind == run.KindPreempt:
+		case fault.Kind.Has(run.Preempts):
 			cause = number
 		case fault.Delay == d.For && d.Matches(strings.TrimSpace(fault.Site)):
 			s.armed[d.Machine] = slices.Delete(s.armed[d.Machine], i, i+1)
@@ -67,8 +46,8 @@ func (s *Stage) causeOf(d sim.Delay) (cause int) {
 	return cause
 }
 
-// preempted reports how often a preempt has delayed a goroutine.
-func preempted(_ *Stage, now *injected) scenarios.Evidence {
+// delayEvidence reports how often a fault has delayed a goroutine.
+func delayEvidence(now *injected) scenarios.Evidence {
 	switch {
 	case now.hits > 1:
 		return scenarios.Evidence{
@@ -77,16 +56,10 @@ func preempted(_ *Stage, now *injected) scenarios.Evidence {
 		}
 	case now.hits == 1:
 		return scenarios.Evidence{HadEffect: true, Until: now.until, Text: now.longest.String()}
+	case now.injection.Kind.Has(run.DelaysGoroutine):
+		return scenarios.Evidence{Text: "no goroutine reached " + now.injection.Site}
 	case now.injection.Site != "":
 		return scenarios.Evidence{Text: "no goroutine was delayed at " + now.injection.Site}
 	}
 	return scenarios.Evidence{Text: "no goroutine was delayed"}
-}
-
-// delayedOnce reports whether a goroutine has reached the site of a delay.
-func delayedOnce(s *Stage, now *injected) scenarios.Evidence {
-	if now.hits == 0 {
-		return scenarios.Evidence{Text: "no goroutine reached " + now.injection.Site}
-	}
-	return preempted(s, now)
 }

@@ -146,7 +146,7 @@ func (p *Programs) ServerModules() (server, clients guest.Program) {
 
 // takes returns an error for a kind of fault that the nodes do not support.
 func (p *Programs) takes(kind run.Kind) error {
-	hasNext := kind == run.KindUpgrade && p.next.name != ""
+	hasNext := kind.Has(run.ChangesBuild) && p.next.name != ""
 	if p.nodes().system.Server.Is(system.AnyNode) || hasNext {
 		return nil
 	}

@@ -90,9 +90,9 @@ type memory struct {
 	misled map[string][]string
 	// installed holds each node's data folder as it was before the first start, and backups its latest backup.
 	installed, backups map[string]folderCopy
-	// failpoints holds the lines of each machine's failpoints file. enabled counts its run.EventFailpointEnabled
+	// failpoints holds the text of each machine's failpoints file. enabled counts its run.EventFailpointEnabled
 	// events.
-	failpoints map[string][]string
+	failpoints map[string]string
 	enabled    map[string]int
 	// defects is the environment that switches on the cluster's defects. Nodes keep it through upgrades.
 	defects []string
@@ -122,7 +122,7 @@ func New(programs *Programs, options Options) *Stage {
 	return &Stage{
 		programs: programs, options: options,
 		memory: memory{
-			reported: map[string]int{}, failpoints: map[string][]string{}, enabled: map[string]int{},
+			reported: map[string]int{}, failpoints: map[string]string{}, enabled: map[string]int{},
 			armed: map[string][]int{}, injected: map[int]*injected{}, misled: map[string][]string{},
 			installed: map[string]folderCopy{}, backups: map[string]folderCopy{},
 			upgrades: map[string]launch{}, upgraded: map[string]bool{}, delayed: map[string]bool{},
@@ -406,7 +406,7 @@ func (s *Stage) Clocks() []run.ClockSample {
 // guests returns the programs that have run.
 func (s *Stage) guests() []run.Guest {
 	for _, now := range s.injected {
-		if now.injection.Kind == run.KindUpgrade {
+		if now.injection.Kind.Has(run.ChangesBuild) {
 			return append(s.programs.Guests(), s.programs.next.guest)
 		}
 	}

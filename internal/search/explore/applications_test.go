@@ -39,7 +39,7 @@ func TestCasesForApplicationsAreValidAndVaried(t *testing.T) {
 					require.False(t, kind == run.KindRestart && nodesDown, "case %d starts one too early", number)
 				case kind == run.KindRestart || kind == run.KindResume:
 					nodesDown = false
-				case kind.Fault().Stops || kind == run.KindPause:
+				case kind.Stops() || kind == run.KindPause:
 					nodesDown = true
 				}
 			}

@@ -80,7 +80,7 @@ func (s Space) withoutTriggers(c Case) Case {
 	}
 	plan := c.Scenario.Plan
 	if d.Avoids(registries.BitRot) {
-		rots := func(step scenarios.Step) bool { return step.Fault.Kind == run.KindBitRot }
+		rots := func(step scenarios.Step) bool { return step.Fault.Kind.Has(run.FlipsBits) }
 		plan = slices.DeleteFunc(slices.Clone(plan), rots)
 	}
 	c.Scenario.Plan = s.spare(&c, plan)
@@ -114,7 +114,7 @@ func (s Space) spare(c *Case, plan scenarios.Plan) scenarios.Plan {
 func withoutPowerLoss(plan scenarios.Plan) scenarios.Plan {
 	plan = slices.Clone(plan)
 	for i, step := range plan {
-		if step.Fault.Kind == run.KindCrash || step.Fault.Kind == run.KindTornCrash {
+		if step.Fault.Kind.HasOnly(run.CutsPower | run.DuringWrite) {
 			plan[i].Fault = scenarios.Fault{Kind: run.KindKill, On: step.Fault.On, Optional: step.Fault.Optional}
 		}
 	}
@@ -130,7 +130,7 @@ func (c *Case) withResetsAfterLongCuts(plan scenarios.Plan) (with scenarios.Plan
 		isLong := func(s scenarios.Step) bool {
 			return classOf(s.Fault.Kind) == "cut" && step.At-s.At >= longCut
 		}
-		endsLongCut := step.Fault.Kind == run.KindHeal && slices.ContainsFunc(plan[:i].InForce(), isLong)
+		endsLongCut := step.Fault.Kind.Has(run.HealsNetwork) && slices.ContainsFunc(plan[:i].InForce(), isLong)
 		if endsLongCut && !followsReset(plan, i) {
 			with = append(with, c.resets(step.At)...)
 		}

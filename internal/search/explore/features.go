@@ -70,8 +70,8 @@ func (e *Entry) observe(ended *scenarios.Execution, in checker.Input) error {
 // leaving reports whether a node has been asked to shut down.
 func leaving(plan run.Plan, node string, at time.Duration) bool {
 	return slices.ContainsFunc(plan.Injections, func(s run.Injection) bool {
-		ends := s.Kind == run.KindRemoveNode || s.Kind == run.KindReplaceNode ||
-			s.Kind == run.KindTerminate && at < s.Until
+		isTerminated := s.Kind.Has(run.Terminates) && at < s.Until
+		ends := isTerminated || s.Kind.Has(run.RetiresNodes)
 		return ends && s.Skipped == "" && s.At <= at && s.Machines[0] == node
 	})
 }

@@ -34,7 +34,7 @@ func withLoneRestarts(plan scenarios.Plan) (kept scenarios.Plan) {
 			continue
 		case kind.Ends() && !slices.ContainsFunc(open, isUndone):
 			continue // its fault was dropped
-		case slices.Contains(kind.Undoes(), run.KindKill):
+		case kind.Has(run.Boots):
 			step.Fault.On = scenarios.Side(scenarios.Victims) // it may name a node that was spared
 			started = step.At + bootPeriod
 		}
@@ -44,16 +44,14 @@ func withLoneRestarts(plan scenarios.Plan) (kept scenarios.Plan) {
 }
 
 // needsBoot reports whether a step stops nodes until they are booted again.
-func needsBoot(s scenarios.Step) bool {
-	return s.Fault.Kind.Fault().Stops && slices.Contains(s.Fault.Kind.UndoneBy(), run.KindRestart)
-}
+func needsBoot(s scenarios.Step) bool { return s.Fault.Kind.NeedsBoot() }
 
 // hindersPeers reports whether a step can keep a starting node and a running one from reaching each other.
 func hindersPeers(s scenarios.Step) bool {
-	switch kind := s.Fault.Kind; kind {
-	case run.KindPause, run.KindSlowCPU:
+	switch kind := s.Fault.Kind; kind.Effects() {
+	case run.Pauses, run.SlowsCPU:
 		return true
-	case run.KindSlowLink:
+	case run.DelaysPackets:
 		return s.Fault.Delay > harmlessDelay
 	default:
 		return kind.Family() == run.NetworkFamily && !kind.Ends()

@@ -59,7 +59,7 @@ func (c *Case) withStanding(plan scenarios.Plan) scenarios.Plan {
 
 // mayChangeMembers reports whether a step has a permanent effect or edits a list of members.
 func mayChangeMembers(s scenarios.Step) bool {
-	return s.Fault.Kind.Fault().Stays || s.Fault.Kind.Needs(run.NeedsMembersFile)
+	return s.Fault.Kind.Stays() || s.Fault.Kind.Needs(run.NeedsMembersFile)
 }
 
 // completesSingleChange reports whether the case's only fault adds, removes or replaces a node, early enough for all

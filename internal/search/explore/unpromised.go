@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"muster/checker/facts"
 	"muster/checker/verdict"
 	"muster/model/run"
 	"muster/scenarios"
@@ -96,19 +95,19 @@ func (c *Case) sizeOf(plan scenarios.Plan) (size faultSize) {
 		fault := step.Fault
 		length := c.undoneAt(plan[i:]) - step.At
 		switch kind := fault.Kind; {
-		case kind == run.KindClockOffset, kind == run.KindClockJump, kind == run.KindClockStrobe:
+		case kind.Has(run.SetsClock | run.MovesClock | run.StrobesClock):
 			size.early += fault.Offset.Abs()
 			size.offset += fault.Offset.Abs()
-		case kind == run.KindClockFreeze:
+		case kind.Has(run.FreezesClock):
 			size.early += length
-		case kind == run.KindClockDrift:
+		case kind.Has(run.DriftsClock):
 			if fault.Drift > 0 { // the checkers allow for what a clock gains within one lease
 				length = max(0, length-c.Scenario.Bounds.OrDefaults().RemovedAfter)
 			}
 			size.early += time.Duration(math.Abs(fault.Drift) / 1e6 * float64(length))
 		case classOf(kind) == "cut":
 			size.cut += length
-		case kind == run.KindSlowDisk && fault.Delay > slowestDisk:
+		case kind.Has(run.SlowsSyncs) && fault.Delay > slowestDisk:
 			size.hang = max(size.hang, length+fault.Delay)
 		}
 	}
@@ -132,13 +131,11 @@ func (c *Case) undoneAt(plan scenarios.Plan) time.Duration {
 // The machine of a process that exits resets its connections, and a cut between nodes does not affect them.
 func silencesConnections(step scenarios.Step) bool {
 	fault := step.Fault
-	switch fault.Kind {
-	case run.KindPause, run.KindWipeDisk, run.KindMove, run.KindRemoveNode, run.KindReplaceNode, run.KindZone,
-		run.KindBlindBalancer:
+	const silences = run.CutsPower | run.Pauses | run.ErasesData | run.ChangesAddress | run.RetiresNodes
+	if fault.Kind.Has(silences) || fault.Kind.Needs(run.NeedsZones) || fault.Kind.Needs(run.NeedsBalancer) {
 		return true
 	}
 	roles := slices.Concat(fault.On, slices.Concat(fault.Sides...))
 	affectsClients := len(roles) == 0 || slices.Contains(roles, scenarios.Clients)
-	cutsClients := scenarios.ClassOf(fault.Kind) == "cut" && affectsClients
-	return cutsClients || facts.CutsPower(fault.Kind)
+	return scenarios.ClassOf(fault.Kind) == "cut" && affectsClients
 }

@@ -41,7 +41,8 @@ func failovers(c Case) (count int) {
 	}
 	disrupts := func(s scenarios.Step) bool {
 		kind := s.Fault.Kind
-		return silences(kind) || kind.Fault().Stops || kind == run.KindReset && c.Scenario.Load.Protocol == model.GRPC
+		endsSessions := kind.Has(run.ResetsConnections) && c.Scenario.Load.Protocol == model.GRPC
+		return silences(kind) || kind.Stops() || endsSessions
 	}
 	for i, step := range plan {
 		if !disrupts(step) {
@@ -65,7 +66,7 @@ func failovers(c Case) (count int) {
 }
 
 // silences reports whether a kind of fault makes a running node unreachable.
-func silences(kind run.Kind) bool { return classOf(kind) == "cut" || kind == run.KindPause }
+func silences(kind run.Kind) bool { return classOf(kind) == "cut" || kind.Has(run.Pauses) }
 
 func targetsLeader(fault scenarios.Fault) bool {
 	return slices.Contains(slices.Concat(fault.On, slices.Concat(fault.Sides...)), scenarios.Leader)

@@ -117,5 +117,5 @@ func (d *draft) rarestShare() float64 {
 }
 
 func changesNodes(kind run.Kind) bool {
-	return kind.Fault().Stops || kind.Family() == run.MembershipFamily
+	return kind.Stops() || kind.Family() == run.MembershipFamily
 }

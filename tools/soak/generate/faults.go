@@ -97,33 +97,42 @@ func (t target) cut() (episode, bool) {
 	return e, t.members() >= nodes
 }
 
+// kindWith draws one of the kinds that have exactly some effects.
+func (t target) kindWith(effects run.Effects) run.Kind {
+	kinds := slices.DeleteFunc(run.Kinds(), func(kind run.Kind) bool { return kind.Effects() != effects })
+	if len(kinds) == 1 {
+		return kinds[0]
+	}
+	return pick(t.dice, kinds...)
+}
+
 func (t target) link() (episode, bool) {
-	f := fault{Kind: pick(t.dice, run.KindSlowLink, run.KindSlowLink, run.KindSlowLink, run.KindLossyLink,
-		run.KindLossyLink, run.KindLossyLink, run.KindLongTail, run.KindNarrowLink, run.KindCloggedLink,
-		run.KindDuplicatingLink, run.KindReorderingLink)}
+	f := fault{Kind: t.kindWith(pick(t.dice, run.DelaysPackets, run.DelaysPackets, run.DelaysPackets, run.LosesPackets,
+		run.LosesPackets, run.LosesPackets, run.DelaysSomePackets, run.LimitsBandwidth, run.HoldsPackets,
+		run.DuplicatesDatagrams, run.ReordersDatagrams))}
 	minority := false
-	if t.chance(0.75) {
+	if t.chance(0.75) || f.Kind.IsOneWay() {
 		f.Sides, minority = t.links()
 	}
 	// A mild fault leaves the links usable, so it may stay on all of them.
 	mild, datagrams := false, false
-	switch f.Kind {
-	case run.KindSlowLink:
+	switch f.Kind.Effects() {
+	case run.DelaysPackets:
 		f.Delay = t.scaledDuration(time.Millisecond, 2*time.Second)
 		mild = f.Delay <= 100*time.Millisecond
-	case run.KindLossyLink:
+	case run.LosesPackets:
 		f.Share = t.scaled(0.01, 0.5)
 		mild = f.Share <= 0.05
-	case run.KindLongTail:
+	case run.DelaysSomePackets:
 		f.Share, f.Delay = t.scaled(0.01, 0.5), t.scaledDuration(50*time.Millisecond, 2*time.Second)
-	case run.KindNarrowLink:
+	case run.LimitsBandwidth:
 		f.Rate = int64(t.count(1_000, 100_000))
-	case run.KindDuplicatingLink, run.KindReorderingLink:
+	case run.DuplicatesDatagrams, run.ReordersDatagrams:
 		f.Sides, f.Share, mild, datagrams = nil, t.scaled(0.05, 1), true, true
 	}
 	e := undoneBy(f, run.KindHeal)
 	e.mayStay = minority || mild
-	e.mayIdle = datagrams || f.Kind == run.KindNarrowLink || f.Share > 0 && f.Share < 0.05 ||
+	e.mayIdle = datagrams || f.Kind.Has(run.LimitsBandwidth) || f.Share > 0 && f.Share < 0.05 ||
 		slices.Contains(slices.Concat(f.Sides...), scenarios.Clients)
 	// Only pushes to HTTP subscribers are datagrams.
 	return e, !datagrams || t.Load.Subscribers > 0 && t.Load.Protocol != model.GRPC && t.writes()

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"muster/checker/facts"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -132,8 +131,7 @@ func (d *draft) note(e episode, lasts time.Duration) {
 	if e.spare {
 		d.Cluster.Spares = d.between(1, 2)
 	}
-	kinds := d.Plan.Kinds()
-	if slices.Contains(kinds, run.KindLyingDisk) && slices.ContainsFunc(kinds, facts.CutsPower) {
+	if kinds := d.Plan.Kinds(); run.AnyHas(kinds, run.IgnoresSyncs) && run.AnyHas(kinds, run.CutsPower) {
 		d.forgets, d.stays = true, true
 	}
 }
@@ -155,7 +153,7 @@ func (d *draft) order(began map[time.Duration]time.Duration) {
 		}
 		// A boot during the episode has already restarted its node, so a move would hit another fault's victims.
 		booted := slices.ContainsFunc(plan, func(s scenarios.Step) bool {
-			return s.At >= began[step.At] && slices.Contains(run.KindCrash.UndoneBy(), s.Fault.Kind)
+			return s.At >= began[step.At] && s.Fault.Kind.Has(run.Boots)
 		})
 		if step.Fault.Kind == run.KindMove && (booted || slices.ContainsFunc(without(active, undone), mayStop)) {
 			step.Fault.Kind = run.KindRestart // the victims could be a majority
@@ -193,7 +191,7 @@ func (d *draft) drawDraw(from time.Duration) {
 	var kinds []run.Kind
 	for _, kind := range run.Kinds() {
 		_, drawable := scenarios.DrawFault(kind, d.random)
-		if drawable && kind.Fault().Nodes <= d.Cluster.Nodes && !slices.Contains(destructive, kind) {
+		if drawable && kind.Fault().Nodes <= d.Cluster.Nodes && !kind.Has(destructive) {
 			kinds = append(kinds, kind)
 		}
 	}
@@ -203,5 +201,5 @@ func (d *draft) drawDraw(from time.Duration) {
 	d.lastFault, d.lastStep = d.Draw.Until, d.Draw.Until
 }
 
-// destructive lists the kinds that can destroy acknowledged data if the seed may combine them freely.
-var destructive = []run.Kind{run.KindLyingDisk, run.KindBitRot, run.KindWipeDisk, run.KindRestoreDisk}
+// destructive are the effects that can destroy acknowledged data if the seed may combine them freely.
+const destructive = run.IgnoresSyncs | run.FlipsBits | run.ReplacesData

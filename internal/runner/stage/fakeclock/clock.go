@@ -72,7 +72,7 @@ func (c *Clock) IsRead() bool { return c.display.isRead() }
 
 // Inject applies a clock fault, or a reset.
 func (c *Clock) Inject(kind run.Kind, p scenarios.Parameters) error {
-	c.wasWrong = c.WasWrong() && kind != run.KindClockReset
+	c.wasWrong = c.WasWrong() && !kind.Has(run.ResetsClock)
 	err := c.display.change(&c.state, func(now int64) error { return c.apply(now, kind, p) })
 	c.wasWrong = c.WasWrong() || c.strobe.amplitude != 0
 	return err
@@ -97,10 +97,10 @@ func (s *state) apply(hostNow int64, kind run.Kind, p scenarios.Parameters) erro
 	if err := stage.ApplyClockFault(&s.model, time.Duration(hostNow-s.origin), kind, p); err != nil {
 		return err
 	}
-	switch kind {
-	case run.KindClockStrobe:
+	switch kind.Effects() {
+	case run.StrobesClock:
 		s.strobe = strobe{begin: hostNow, interval: p.Period / 2, amplitude: p.Offset}
-	case run.KindClockReset:
+	case run.ResetsClock:
 		s.strobe = strobe{}
 	}
 	return nil

@@ -38,15 +38,14 @@ func Inapplicable(d system.Description, scenario scenarios.Scenario) string {
 func ineffective(d system.Description, fault scenarios.Fault) string {
 	pushesOverUDP := d.Can.SpeakNacos && !d.Design.NoWatch
 	switch kind := fault.Kind; {
-	case kind != run.KindUpgrade && Takes(kind) != nil:
+	case !kind.Has(run.ChangesBuild) && Takes(kind) != nil:
 		return "it changes the members or their addresses, which muster can do only for its own node"
 	case fault.Port != 0 && !d.Can.SpeakNacos && !slices.Contains(d.Server.Ports, fault.Port):
 		return "it closes one of Nacos's ports"
-	case (kind == run.KindReorderingLink || kind == run.KindDuplicatingLink) && !pushesOverUDP:
+	case kind.HasOnly(run.AffectsDatagrams) && !pushesOverUDP:
 		return "it disturbs Nacos's pushes over UDP"
 	case d.Design.Persistent || d.Design.Disk:
-	case kind.Family() == run.DiskFamily || kind == run.KindTornCrash || kind == run.KindWipeDisk ||
-		kind == run.KindRestoreDisk:
+	case kind.Family() == run.DiskFamily || kind.Has(run.DuringWrite|run.ReplacesData):
 		return "it injects disk faults, and " + d.Server.Name + " promises no persistence"
 	}
 	return ""
@@ -86,10 +85,10 @@ func registersPersistent(script model.Scripted) bool {
 // Takes returns an error that wraps scenarios.ErrUnsupported for a fault that only muster's own node supports, and
 // for an upgrade, which needs a second version.
 func Takes(kind run.Kind) error {
-	if kind == run.KindUpgrade {
+	if kind.Has(run.ChangesBuild) {
 		return fmt.Errorf("%w: name the version to upgrade to with --node-next", scenarios.ErrUnsupported)
 	}
-	if family := kind.Family(); family == run.MembershipFamily || family == run.DefectFamily || kind == run.KindMove {
+	if kind.Family() == run.MembershipFamily || kind.Family() == run.DefectFamily || kind.Has(run.ChangesAddress) {
 		return fmt.Errorf("%w: this fault requires muster's own node", scenarios.ErrUnsupported)
 	}
 	return nil

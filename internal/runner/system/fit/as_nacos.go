@@ -32,7 +32,7 @@ func postponement(plan scenarios.Plan) (total time.Duration) {
 		return 0
 	}
 	for _, step := range plan {
-		if slices.Contains(step.Fault.Kind.Undoes(), run.KindKill) {
+		if step.Fault.Kind.Has(run.Boots) {
 			total += facts.NacosRestart
 		}
 	}

@@ -124,28 +124,25 @@ func (h Host) missingNamespaces() string {
 func obstacle(d system.Description, fault scenarios.Fault, host Host) string {
 	const simulate = "; use muster simulate"
 	kind := fault.Kind
-	isNetwork := kind.Family() == run.NetworkFamily
-	degradesLinks := isNetwork && !kind.Cuts() && kind != run.KindReset
-	needsRelay := degradesLinks || fault.HalfOpen
 	isOwnNode := d.Server.Is(system.AnyNode)
 	switch why := NeverLive(kind, fault.Parameters); {
-	case kind == run.KindCrash || kind == run.KindTornCrash: // why has a remedy of its own
+	case kind.Has(run.CutsPower) && !kind.Has(run.AtCall): // why has a remedy of its own
 		return why + ", or muster simulate"
 	case why != "":
 		return why + simulate
-	case kind == run.KindUpgrade && !isOwnNode && !d.Can.Upgrade:
+	case kind.Has(run.ChangesBuild) && !isOwnNode && !d.Can.Upgrade:
 		return "name the version to upgrade to with --node-next"
-	case kind == run.KindUpgrade, kind.IsOperation():
+	case kind.Has(run.ChangesBuild | run.Operates):
 	case Takes(kind) != nil && !isOwnNode:
 		return "it needs muster's own node; choose another scenario"
 	case kind.Ends(): // it is skipped only together with its fault
-	case isNetwork && host.NoNamespaces != "":
+	case kind.Has(run.AffectsLinks) && host.NoNamespaces != "":
 		return "it needs " + host.missingNamespaces()
-	case kind == run.KindReset && host.NoReset != "":
+	case kind.Has(run.ResetsConnections) && host.NoReset != "":
 		return host.NoReset + simulate
-	case needsRelay && host.NoRelay != "":
+	case NeedsRelay(kind, fault.Parameters) && host.NoRelay != "":
 		return host.NoRelay + simulate
-	case kind == run.KindFullDisk && host.NoMount != "":
+	case kind.Has(run.FillsDisk) && host.NoMount != "":
 		return "it needs a tmpfs, which cannot be mounted here (" + host.NoMount + "); run as root on Linux, or use " +
 			"muster simulate"
 	case kind.Family() != run.ClockFamily:
@@ -171,27 +168,30 @@ func namesClients(role scenarios.Role) bool {
 	return !slices.Contains(ofNodes, role) && !slices.ContainsFunc(prefixes, hasPrefix)
 }
 
+// NeedsRelay reports whether a fault affects only some of the packets on its links, so that a live stage must see each.
+func NeedsRelay(kind run.Kind, p scenarios.Parameters) bool {
+	return kind.Has(run.DegradesLinks) || p.HalfOpen
+}
+
 // NeverLive returns why no host can inject a fault into real processes, or "".
 func NeverLive(kind run.Kind, p scenarios.Parameters) string {
-	switch kind {
-	case run.KindCrash, run.KindTornCrash:
-		return "a process cannot lose power, because the kernel keeps what it wrote; use kill instead"
-	case run.KindMove, run.KindSilentResolver, run.KindFailingResolver, run.KindStaleResolver:
-		return "clients of real processes connect to fixed IP addresses"
-	case run.KindFailCall, run.KindFailSend, run.KindStallCall, run.KindCrashBeforeCall, run.KindCrashAfterCall:
-		return "muster does not intercept the system calls of a real process"
-	case run.KindLyingDisk:
-		return "the kernel cannot be made to ignore fsync"
-	case run.KindDiskErrors:
-		return "processes use the host's disk, which cannot be made to fail"
-	case run.KindSlowDisk:
-		return "processes use the host's disk, which cannot be slowed down"
-	case run.KindCloggedLink:
-		return "packets cannot be held back and delivered at the heal"
-	case run.KindPreempt, run.KindDelay, run.KindPreemptOff:
-		return "muster does not control the scheduler of a real process"
-	}
 	switch {
+	case kind.Has(run.AtCall):
+		return "muster does not intercept the system calls of a real process"
+	case kind.Has(run.CutsPower):
+		return "a process cannot lose power, because the kernel keeps what it wrote; use kill instead"
+	case kind.Has(run.ChangesAddress | run.AffectsQueries):
+		return "clients of real processes connect to fixed IP addresses"
+	case kind.Has(run.IgnoresSyncs):
+		return "the kernel cannot be made to ignore fsync"
+	case kind.Has(run.FailsWrites):
+		return "processes use the host's disk, which cannot be made to fail"
+	case kind.Has(run.SlowsSyncs):
+		return "processes use the host's disk, which cannot be slowed down"
+	case kind.Has(run.HoldsPackets):
+		return "packets cannot be held back and delivered at the heal"
+	case kind.Family() == run.SchedulingFamily:
+		return "muster does not control the scheduler of a real process"
 	case p.Port != 0 || p.UDP:
 		return "live cuts redirect whole addresses, not single ports or protocols"
 	case p.Rejects:

@@ -39,14 +39,13 @@ func mayStartWithoutPeer(scenario scenarios.Scenario) bool {
 		if step.At > loaded {
 			starting = 0
 		}
-		boots := slices.Contains(kind.Undoes(), run.KindKill)
 		switch {
-		case kind.Fault().Stops:
+		case kind.Stops():
 			stopped = append(stopped, on...)
-		case kind == run.KindAddNode, kind == run.KindReplaceNode:
+		case kind.Has(run.StartsSpares):
 			starting++
 			loaded = step.At + step.Within + warmupLoad
-		case boots, kind == run.KindResume:
+		case kind.Has(run.Boots | run.Resumes):
 			before := count(stopped)
 			endsAll := slices.Contains(on, scenarios.Victims) || slices.Contains(on, scenarios.All)
 			if step.Fault.Undoes != "" {
@@ -55,7 +54,7 @@ func mayStartWithoutPeer(scenario scenarios.Scenario) bool {
 			}
 			ends := func(role scenarios.Role) bool { return endsAll || slices.Contains(on, role) }
 			stopped = slices.DeleteFunc(stopped, ends)
-			if boots {
+			if kind.Has(run.Boots) {
 				starting += max(before-count(stopped), 1)
 				loaded = step.At + step.Within + warmupLoad
 			}
