@@ -149,7 +149,7 @@ sweep-examples: ## validate examples/sweep; needs kubernetes-validate and shellc
 
 # Measurements
 
-.PHONY: bench bench-alarms bench-edits bench-node bench-size bench-sweep bench-waiting timings timings-table
+.PHONY: bench bench-alarms bench-edits bench-node bench-size bench-sweep bench-waiting
 
 # The patched wazero is linked in on every platform, so that the engines can be compared.
 bench: $(patched) ## measure the speed of simulations; writes build/bench.json (ONLY=Speed)
@@ -175,16 +175,11 @@ bench-waiting: ## measure edits, runs, the catalog and a first build, of HEAD (O
 bench-sweep: build/muster ## measure the overhead and scaling of sweeps, on Linux (ONLY=Workers SEEDS=20)
 	$(GO) test -timeout 30m -run '^$$' -bench 'Sweep/$(ONLY)' -benchtime 1x ./cmd/queue -seeds $(call seeds,20)
 
-timings: build/muster ## compare the node's timing with that of real Nacos (EXPERIMENT=kill-leader SEEDS=8)
-	build/muster timings $(EXPERIMENT) --seed $(SEED) --seeds $(call seeds,8) --out $(OUT)/timings $(jobs)
-
-timings-table: timings ## the same, and name the file with the table
-	@echo $(OUT)/timings/timings.md
-
 predicted := tools/bench/prediction
 REAL      ?= $(OUT)/prediction/real
 .PHONY: prediction
 prediction: build/muster ## compare --as-nacos with real Nacos; writes docs/reference/timings.md; reuses real runs (REAL=folder)
+	$(slow_test) -run TestMeasured ./tools/bench
 	for file in $(predicted)/*.yaml; do for seed in 1 2; do \
 	  ls -d $(REAL)/$$(basename $$file .yaml)-live-nacos-*-seed$$seed 2>/dev/null || \
 	  build/muster live $$file --registry nacos --seed $$seed --out $(REAL) || true; done; done

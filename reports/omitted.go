@@ -176,8 +176,8 @@ func (o omissions) has(kind run.OmissionKind) bool {
 
 // omissionOrder has the most important kind of omission first.
 var omissionOrder = []run.OmissionKind{
-	run.Interrupted, run.NotRun, run.NotMeasured, run.NotJudged, run.NotInjected, run.NotRequired, run.Imitated,
-	run.Applied, run.Replaced, run.Changed, run.NotApplied,
+	run.Interrupted, run.NotRun, run.NotJudged, run.NotInjected, run.NotRequired, run.Imitated, run.Applied,
+	run.Replaced, run.Changed, run.NotApplied,
 }
 
 // each calls do for each line. runs is " in 2 of 5 runs" if only some runs are affected, and otherwise "".

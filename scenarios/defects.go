@@ -89,19 +89,19 @@ func listedDefects() []Defect {
 			"consensus/keepBrokenConnections",
 			"connections between members survive a cut, and stay unusable until TCP retransmits",
 			ofNacos,
-			"muster timings: Raft recovers as slowly as in a real cluster, which is late but not wrong",
+			"the tests of tools/bench: Raft recovers as slowly as in a real cluster, which is late but not wrong",
 		},
 		{
 			"consensus/forwardToFormerLeader",
 			"a follower forwards writes to the leader that it last saw, and keeps doing so during a cut",
 			ofNacos,
-			"muster timings: it shows only with keepBrokenConnections, and status 500 means an unknown outcome",
+			"the tests of tools/bench: it needs keepBrokenConnections, and status 500 means an unknown outcome",
 		},
 		{
 			patientElections,
 			"followers look for their leader every 5 to 6 s, and start an election after 5 s of silence",
 			ofNacos,
-			"muster timings: an election takes as long as in a real cluster, which is late but not wrong",
+			"the tests of tools/bench: an election takes as long as in a real cluster, which is late but not wrong",
 		},
 		{
 			"distro/skipSync", "a node does not replicate its clients to one of its peers",

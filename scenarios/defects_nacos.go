@@ -91,7 +91,7 @@ var nacosDefects = []Defect{
 	{
 		"membership/ignoresTimeouts", "a member report that times out does not count as failed",
 		ofNacos,
-		"muster timings: a silent member is down as late as in a real cluster, which is late but not wrong",
+		"the tests of tools/bench: a silent member is down as late as in a real cluster, which is late but not wrong",
 	},
 	{
 		"consensus/stopsAfterFailedAppend",

@@ -25,8 +25,7 @@ func addCommands(root *cobra.Command) {
 	}{
 		{"Test a registry:", []*cobra.Command{
 			newScenariosCommand(), newSimulateCommand(), newExploreCommand(), newSweepCommand(), newWorkerCommand(),
-			newLiveCommand(), newConformanceCommand(),
-			newTimingsCommand(), newFindCommand(), newUpCommand(), newRegistriesCommand(),
+			newLiveCommand(), newConformanceCommand(), newFindCommand(), newUpCommand(), newRegistriesCommand(),
 		}},
 		{"Inspect runs:", []*cobra.Command{
 			newExplainCommand(), newServeCommand(),

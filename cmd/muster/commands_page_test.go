@@ -41,7 +41,6 @@ var pageOfCommand = map[string]string{
 	"worker":      "sweeps.md",
 	"live":        "../your-cluster.md",
 	"conformance": "conformance.md",
-	"timings":     "timings.md",
 	"find":        "findings.md",
 	"up":          "registries.md",
 	"registries":  "registries.md",

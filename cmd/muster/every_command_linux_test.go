@@ -120,7 +120,6 @@ func TestEveryCommandLeavesNoTraceAndPrintsOnlyText(t *testing.T) {
 		"simulate":    {"calm --node ./testdata/panics --out OUT", true},
 		"sweep":       {"calm --node ./testdata/panics --seeds 1 --out OUT", true},
 		"test":        {"./testdata/failing", true},
-		"timings":     {"pause --node ./testdata/panics --out OUT", true},
 		"trace":       {hostile, false},
 		"up":          {hostile, false},
 		"worker":      {hostile, false},

@@ -69,9 +69,7 @@ func TestMatrixOfSystemsAndCommands(t *testing.T) {
 	const (
 		oneSweep   = "sweep SHORT --seeds 1 -j1"
 		oneSearch  = "explore --runs 1 -j1"
-		oneTiming  = "timings pause --seeds 1"
 		oneTable   = "registries --scenario leader-killed"
-		onlyNacos  = "the experiments repeat fixed requests that were measured on Nacos"
 		onlyLive   = "zookeeper cannot run on simulated machines; use muster live --registry zookeeper"
 		unreached  = "does not support --target: simulated machines cannot reach a running cluster"
 		noFaults   = "does not support --target: it injects faults"
@@ -89,7 +87,6 @@ func TestMatrixOfSystemsAndCommands(t *testing.T) {
 			{line: "live SHORT", quick: true, then: notExact},
 			{line: oneSweep},
 			{line: oneSearch},
-			{line: oneTiming},
 			{line: oneTable + " muster"},
 			{line: "find muster", refused: `unknown finding "muster"; choose one of`},
 		}},
@@ -100,7 +97,6 @@ func TestMatrixOfSystemsAndCommands(t *testing.T) {
 			{line: "live SHORT", then: append(notExact, followUp{"check", exit.Unexpected, "panic: out of tea"})},
 			{line: oneSweep},
 			{line: oneSearch},
-			{line: oneTiming},
 			{line: oneTable},
 			{line: "find", refused: "does not support --node: it has clients only for released servers"},
 		}},
@@ -109,7 +105,6 @@ func TestMatrixOfSystemsAndCommands(t *testing.T) {
 			{line: "live SHORT", then: notExact},
 			{line: oneSweep},
 			{line: oneSearch},
-			{line: oneTiming, refused: onlyNacos},
 			{line: oneTable + " etcd@" + matrixEtcd + " --stage simulated", bare: true},
 			{line: oneTable, refused: "give the registries as arguments"},
 			{line: "find etcd@" + matrixEtcd + " --seed SEED:etcd --seeds 1", bare: true},
@@ -120,7 +115,6 @@ func TestMatrixOfSystemsAndCommands(t *testing.T) {
 			{line: "live SHORT", then: notExact},
 			{line: oneSweep, refused: onlyLive},
 			{line: oneSearch, refused: onlyLive},
-			{line: oneTiming, refused: onlyNacos},
 			{line: "conformance", refused: "start your cluster and use --target"},
 			{line: oneTable + " zookeeper", bare: true},
 			{line: oneTable + " zookeeper --stage simulated", bare: true, refused: "the others only live"},
@@ -134,7 +128,6 @@ func TestMatrixOfSystemsAndCommands(t *testing.T) {
 			{line: "live SHORT", refused: "--hunt cannot run live"},
 			{line: "sweep --seed SEED:raft --seeds 1 -j1"},
 			{line: oneSearch},
-			{line: oneTiming, refused: onlyNacos},
 			{line: oneTable, refused: "does not support --hunt: a hunt's clients do not register instances"},
 			{line: "find raft --seed SEED:raft --seeds 1", bare: true},
 			{line: "find", refused: asArgument},
@@ -144,7 +137,6 @@ func TestMatrixOfSystemsAndCommands(t *testing.T) {
 			{line: "live SHORT", then: notExact},
 			{line: oneSweep, refused: unreached},
 			{line: oneSearch, refused: unreached},
-			{line: oneTiming, refused: unreached},
 			{line: oneTable, refused: noFaults},
 			{line: "find", refused: noFaults},
 		}},

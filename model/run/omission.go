@@ -54,8 +54,6 @@ const (
 	NotRun OmissionKind = "not run"
 	// Interrupted is a scenario with a run that a command has not finished.
 	Interrupted OmissionKind = "interrupted"
-	// NotMeasured is an experiment.
-	NotMeasured OmissionKind = "not measured"
 	// NotTried are the phases of a plan that keeps its written times.
 	NotTried OmissionKind = "not tried"
 	// MayCome is the effect of a timer that a run does not outlast.

@@ -8,6 +8,7 @@ import (
 	"muster/internal/runner/live"
 	"muster/model/markdown"
 	"muster/model/run"
+	"muster/model/words"
 	"muster/scenarios"
 )
 
@@ -142,6 +143,8 @@ func WriteFaultPage(w io.Writer) error {
 	for _, d := range scenarios.Defects() {
 		page.WriteString(markdown.Row("`"+d.Name+"`", d.Does, withoutRepository(d.Source)))
 	}
+	imitated := "`--as-nacos` switches on `" + strings.Join(scenarios.NacosSwitches(), "`, `") + "`."
+	page.WriteString("\n" + strings.Join(words.Wrapped(imitated, words.Width), "\n") + "\n")
 	_, err := io.WriteString(w, page.String())
 	return err
 }

@@ -15,7 +15,6 @@ type Option int
 const (
 	Scenarios  Option = iota // running scenarios
 	Search                   // muster explore
-	Timings                  // muster timings
 	Recordings               // muster conformance
 	Sharing                  // sharing runs with other computers
 	Against                  // --against
@@ -64,10 +63,6 @@ var refusals = []refusal{
 		message: "--preempt needs --hunt; to preempt in a scenario, add a step of the kind preempt"},
 	{option: Search, with: options{nextFlag},
 		message: "--node-next has no effect on a search, which never upgrades nodes; use muster sweep rolling-upgrade"},
-	{option: Timings,
-		with: options{registryFlag, systemFlag, huntFlag, nextFlag, protocolFlag, profileFlag, applicationFlags},
-		message: "the experiments repeat fixed requests that were measured on Nacos, so they cannot be combined " +
-			"with --registry, --system, --hunt, --node-next, --protocol, --profile, --provider, --consumer or --service"},
 	{option: Recordings, with: options{registryFlag, systemFlag, huntFlag},
 		message: "the recordings start their nodes as muster's own node starts, so they cannot be combined with " +
 			"--registry, --system or --hunt; start your cluster and use --target"},

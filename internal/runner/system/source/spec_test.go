@@ -89,7 +89,6 @@ func TestARefusedUseNamesItsCause(t *testing.T) {
 	var provider Spec
 	provider.Applications.Provider = "example.com/shop {servers} {ip}"
 	require.ErrorContains(t, Spec{Finding: "raft"}.Check(Vary), "--hunt draws a scenario from each seed")
-	require.ErrorContains(t, service.Check(Timings), "--service")
 	require.ErrorContains(t, service.Check(Recordings), "--service")
 	require.ErrorContains(t, provider.Check(Sharing), "MUSTER_QUEUE")
 }
