@@ -26,6 +26,7 @@ func (c *cluster) checkHeartbeats() {
 	for _, n := range c.nodes {
 		checks := liveness.New(liveness.Options{
 			Registry: n.registry, Log: slog.New(slog.DiscardHandler), Reassigned: n.membership.Reassigned(),
+			ConfirmSilence: n.distro.ConfirmSilence,
 		})
 		go checks.Run(c.t.Context())
 	}
@@ -117,6 +118,36 @@ func TestShortLeasesSurviveAHeal(t *testing.T) {
 						if second > 1 {
 							c.requireHealthy(instance)
 						}
+					}
+				}
+			})
+		})
+	}
+}
+
+// b:2 takes the heartbeats that it cannot forward to their owner, and the cut ends before anyone has noticed it.
+func TestShortLeasesSurviveAShortCut(t *testing.T) {
+	for phase := time.Duration(0); phase < 5*time.Second; phase += 300 * time.Millisecond {
+		t.Run(fmt.Sprint(phase), func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				c := settled(t)
+				c.checkHeartbeats()
+				time.Sleep(phase)
+				instance := owned("a:1", 1)
+				instance.Metadata = map[string]string{registry.DeleteTimeoutKey: "3000"}
+				id := registry.ClientID(instance.IP, instance.Port, true)
+				c.register("a:1", instance)
+				for second := range 40 {
+					isCut := 15 <= second && second < 19
+					c.cutBoth("a:1", "b:2", isCut)
+					time.Sleep(time.Second)
+					receiver := "a:1"
+					if isCut {
+						receiver = "b:2"
+					}
+					require.True(t, c.nodes[receiver].registry.Beat(orders, id))
+					if second > 1 {
+						c.requireHealthy(instance)
 					}
 				}
 			})

@@ -14,6 +14,7 @@
 //   - Load. A starting node fetches a snapshot from its peers, page by page. If none answers, it tries again
 //     after ever longer pauses, or as soon as a peer verifies.
 //   - Kind. Before the first registration in a service, a node asks its peers for instances of the other kind.
+//   - Confirm. Before a short lease ends, a node asks its peers whether they have taken a later heartbeat.
 //   - Size. No message exceeds rpc.MaxMessage. A large client is sent in parts and reassembled.
 //
 // Start reading at target.go, which sends the syncs and verifications to one peer. receive.go handles them there,

@@ -27,6 +27,9 @@ func (l *Liveness) Auditor(changes func() int64) func() {
 				}
 				for _, p := range state.Publications(id) {
 					if limit, expires := nextTimeout(p, state.KeepsSilent()); expires {
+						if limit < certainSilence { // checkDoubtful may wait for one more check
+							limit += CheckInterval
+						}
 						// A takeover is noticed at one check, and the timeout at another.
 						tasks = append(tasks, checks.Task{
 							Name: id + " in " + p.Service.String(), Step: step + int64(p.Beat.Sub(began)/time.Second),
