@@ -22,6 +22,22 @@ func TestWhatLastsIsUndoneByItsOwnFamily(t *testing.T) {
 	require.Empty(t, Kind("flood").Family())
 }
 
+// Stages and checkers tell kinds apart only by their effects, so they need the rest of such declarations to agree.
+func TestKindsWithTheSameEffectsAgree(t *testing.T) {
+	first := map[Effects]Fault{}
+	for _, f := range Faults() {
+		require.NotZero(t, f.Effects, "set Effects in the row of %s", f.Kind)
+		other, found := first[f.Effects]
+		if !found || f.IsOperation() {
+			first[f.Effects] = f
+			continue
+		}
+		require.Equal(t, other.Family, f.Family, f.Kind)
+		require.Equal(t, other.Required, f.Required, f.Kind)
+		require.Equal(t, other.UndoneBy, f.UndoneBy, f.Kind)
+	}
+}
+
 func TestEveryKindHasItsPhrases(t *testing.T) {
 	for _, f := range Faults() {
 		const place = "set %s in the row of %s in model/run/faults.go"

@@ -9,5 +9,5 @@
 // namespace of its own, which it empties at the end.
 //
 // Both implement scenarios.Stage, and know programs only by their command lines and output. The package must not import
-// the node or the simulator.
+// the node, and takes only the models of a link and a clock from the simulator.
 package live

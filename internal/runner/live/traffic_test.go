@@ -56,6 +56,15 @@ func TestPacketsOnDegradedLinks(t *testing.T) {
 	require.Equal(t, traffic{waited: 1}, counted)
 }
 
+// An outage is declared, but no stage implements its effect.
+func TestEffectsWithoutAnImplementationAreRefused(t *testing.T) {
+	s := New(Options{})
+	s.host = &loopback{}
+	s.processes["n1"] = &process{name: "n1"}
+	_, err := s.Inject(t.Context(), scenarios.Injection{Kind: run.KindOutage, Machines: []string{"n1"}})
+	require.ErrorIs(t, err, scenarios.ErrUnsupported)
+}
+
 func TestParseProcStat(t *testing.T) {
 	found, err := parseProcStat(
 		"4711 (a (very) odd) name) T 1 4711 4711 0 -1 4194304 100 0 0 0 12 3 0 0 20 0 9 0 100 1 2")
