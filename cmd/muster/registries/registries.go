@@ -21,6 +21,7 @@ import (
 	"muster/model/markdown"
 	"muster/model/run"
 	"muster/reports"
+	"muster/reports/brief"
 	"muster/reports/plots"
 	"muster/scenarios"
 )
@@ -134,18 +135,24 @@ func (c Comparison) Run(ctx context.Context) error {
 	return errors.Join(failed...)
 }
 
-// notPassed returns an error with the exit code of the runs, or nil if all have passed.
+// notPassed returns an error with the exit code of the runs, or nil if all have passed. It gives one reason for each
+// scenario.
 func notPassed(results []reports.Result) error {
 	code := exit.OK
 	var names []string
+	var reasons strings.Builder
 	for _, r := range results {
 		earned := exit.ForRun(r.Run, r.Judged, r.Verdicts)
 		code = exit.Worse(code, earned)
 		if earned != exit.OK && !slices.Contains(names, r.Run.Scenario) {
 			names = append(names, r.Run.Scenario)
+			if items := brief.Of(r.Run, r.Verdicts).Items; len(items) > 0 {
+				fmt.Fprintf(&reasons, "\n    %s seed %d, %s: %s", r.Run.Scenario, r.Run.Seed, items[0].Label, items[0].Text)
+			}
 		}
 	}
-	return exit.With(code, fmt.Errorf("did not pass %s; see %s", strings.Join(names, ", "), reports.ConformanceFile))
+	return exit.With(code,
+		fmt.Errorf("did not pass %s; see %s%s", strings.Join(names, ", "), reports.ConformanceFile, &reasons))
 }
 
 // rows makes an entry's missing runs, and measures all of its runs. It also returns the rows that may be published. Its
