@@ -27,6 +27,13 @@ type Horizon struct {
 // Consul and NATS do. A node that is cut off or replays its log shows an old state, but none with holes. The list
 // itself must show the later write, because NATS answers from any replica. So must an earlier list of the same process,
 // because a ZooKeeper list takes several reads, and a node may load its snapshot piece by piece.
+//
+// So a hole counts from the second list:
+//
+//	register a   [--]
+//	register b         [--]
+//	list at n3               [-] only b
+//	list at n3                  |<- ApplyGrace ->|[-] only b: wrong, even if n3 is cut off
 type Horizons struct {
 	Groups *reach.Groups
 	// faultTimes holds the sorted times of each machine's own faults.

@@ -172,7 +172,11 @@ func (l *leaseTracker) remainsValid(sign *facts.Action, until time.Duration, hol
 }
 
 // isStale reports whether a heartbeat may have renewed a copy from before the last deregistration, at a node that has
-// yet to learn of that.
+// yet to learn of that:
+//
+//	n3 is cut off      |====================
+//	deregister at n1      [--]
+//	heartbeat at n3              [--]  acknowledged, but it grants no lease
 func (l *leaseTracker) isStale(sign *facts.Action) bool {
 	if sign.Call != model.Heartbeat || l.HasConnection || l.lastDeregistration == nil ||
 		!l.lastDeregistration.Acknowledged() {

@@ -2,9 +2,11 @@ package allowed
 
 import (
 	"cmp"
+	"time"
 
 	"muster/checker/facts"
 	"muster/checker/internal/reach"
+	"muster/model"
 )
 
 // sighting is a period in which a node began to list an instance: from a list without it to the next, which has it.
@@ -16,38 +18,70 @@ type sighting struct {
 // sightingsOf returns the sightings of each instance in the observers' lists. A run begins with empty lists.
 func sightingsOf(g *reach.Groups, observed []facts.View) map[facts.InstanceID][]sighting {
 	all := map[facts.InstanceID][]sighting{}
-	before := map[facts.Place]*facts.View{}
+	previousViews := map[facts.Place]*facts.View{}
 	for n := range observed {
 		v := &observed[n]
-		last := cmp.Or(before[facts.Place{Service: v.Service, Node: v.Node}], &facts.View{})
-		node, known := g.Numbers[v.Node]
-		for at := 0; known && at < len(v.Listed); at++ {
-			// Lists usually keep their order, so the search is short.
-			if key := v.Listed[at].Key(); last.Next(key, min(at, len(last.Listed))) == len(last.Listed) &&
-				last.Next(key, 0) == len(last.Listed) {
+		node, isNode := g.Numbers[v.Node]
+		if !isNode {
+			continue
+		}
+		place := facts.Place{Service: v.Service, Node: v.Node}
+		previous := cmp.Or(previousViews[place], &facts.View{})
+		for at := range v.Listed {
+			if key := v.Listed[at].Key(); !listsNear(previous, key, at) {
 				id := facts.InstanceID{Service: v.Service, Key: key}
-				all[id] = append(all[id], sighting{facts.Span{From: last.Asked, To: v.Answered}, node})
+				all[id] = append(all[id], sighting{facts.Span{From: previous.Asked, To: v.Answered}, node})
 			}
 		}
-		before[facts.Place{Service: v.Service, Node: v.Node}] = v
+		previousViews[place] = v
 	}
 	return all
 }
 
-// grantOnSighting grants a lease to a node that has shown a new registration, whatever its links are.
+// listsNear reports whether a view lists an instance. It looks from an index on first, because lists usually keep their
+// order.
+func listsNear(v *facts.View, key model.InstanceKey, index int) bool {
+	end := len(v.Listed)
+	return v.Next(key, min(index, end)) < end || v.Next(key, 0) < end
+}
+
+// grantOnSighting grants a lease to a node that has shown a new registration. Whatever its links are, the node has
+// proved that it knows the registration, so it must not drop the instance early:
+//
+//	register at n1       [--]
+//	its timeout          |<--------------------------->|
+//	n3 is cut off           |=============================
+//	lists at n3      absent      listed      absent: wrong
 func (l *leaseTracker) grantOnSighting(seen sighting) {
-	e := &l.Epochs[l.At(seen.To)]
-	if l.firstRegistration == nil || seen.From <= l.withdrawnAt || l.leases.open(seen.node) != nil ||
-		!e.RunningNodes.Has(seen.node) ||
-		l.isSeparated(e, seen.node, l.firstRegistration) ||
-		!l.reaches(seen.node, l.firstRegistration, seen.To, func(*reach.Epoch) bool { return true }) {
-		return
-	}
-	// Unless it must know of the last deregistration, it may have got a copy from before that.
-	then := facts.View{Node: l.Nodes[seen.node], Asked: seen.From, Answered: seen.To}
-	if l.lastDeregistration != nil && !l.MustShow(then, *l.lastDeregistration, true) {
+	hasLease := l.leases.open(seen.node) != nil
+	if hasLease || !l.showsRegistration(seen) || !l.canHoldRegistration(seen.node, seen.To) {
 		return
 	}
 	l.grant(l.leases, seen.node, l.firstRegistration, seen.To)
 	l.leases.open(seen.node).pushedAt = l.Latest(seen.To, l.Bounds.Sync)
+}
+
+// showsRegistration reports whether a sighting can only be of firstRegistration, and not of a copy from before the last
+// deregistration:
+//
+//	deregister at n1     [--]
+//	register at n1                    [--]
+//	n3 is cut off      |=====================
+//	lists at n3                absent       listed: n3 need not know of either write
+func (l *leaseTracker) showsRegistration(seen sighting) bool {
+	followsWithdrawal := seen.From > l.withdrawnAt
+	if l.firstRegistration == nil || !followsWithdrawal {
+		return false
+	}
+	lists := facts.View{Node: l.Nodes[seen.node], Asked: seen.From, Answered: seen.To}
+	return l.lastDeregistration == nil || l.MustShow(lists, *l.lastDeregistration, true)
+}
+
+// canHoldRegistration reports whether no fault until a moment has given a node a reason to drop firstRegistration.
+func (l *leaseTracker) canHoldRegistration(node int, at time.Duration) bool {
+	e := &l.Epochs[l.At(at)]
+	isRunning := e.RunningNodes.Has(node)
+	reachesConnection := !l.isSeparated(e, node, l.firstRegistration)
+	overAnyLinks := func(*reach.Epoch) bool { return true }
+	return isRunning && reachesConnection && l.reaches(node, l.firstRegistration, at, overAnyLinks)
 }

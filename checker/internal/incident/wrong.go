@@ -130,7 +130,11 @@ func (t *track) movedBehind(p *phase) bool {
 
 // overwrittenUnseen reports whether the writes that a check misses are lost: one of them stayed the latest for longer
 // than Bounds.Sync, and no node has listed any. The mismatch then ended at until only because a further write replaced
-// them.
+// them:
+//
+//	register v2      [--]<- Sync ->|
+//	register v3                          [--]
+//	all list      v1    v1    v1    v1         v3    v2 is lost, not late
 func (t *track) overwrittenUnseen(c *allowed.Check, until time.Duration) bool {
 	written, missed := t.model.FirstMissed(t.instance, c.Entry, c.List.Answered)
 	due := t.model.Latest(written, t.in.Bounds.Sync)
@@ -154,7 +158,12 @@ func (t *track) overwrittenUnseen(c *allowed.Check, until time.Duration) bool {
 }
 
 // skipped reports whether a subscriber has lost an event. It then misses a write that all nodes show, and has received
-// one that was sent after that write was due.
+// one that was sent after that write was due:
+//
+//	register a   [--]<- Sync ->|
+//	register b                   [--]
+//	all nodes          a     a         a, b
+//	subscriber                         only b: wrong, not late
 func (t *track) skipped(c *allowed.Check, n int) bool {
 	written, missed := t.model.FirstMissed(t.instance, c.Entry, c.List.Answered)
 	if !c.List.Pushed() || !missed || n < 0 {

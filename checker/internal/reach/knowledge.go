@@ -44,6 +44,13 @@ type delivery struct {
 //
 // In a group, all nodes reach all holders. Where n2 is a bridge between n1 and n3, n2 must show all writes, but n1 only
 // the writes that it acknowledged itself: n2 may have forwarded any other to n3. For the exception, see partial.go.
+//
+// With that bridge:
+//
+//	n1 and n3 are cut   |==================================
+//	register at n2         [--]<- Converge ->|
+//	list at n2                                 [-]  must show it
+//	list at n1                                 [-]  need not
 func (g *Groups) knowledge(d delivery, last int) []NodeSet {
 	all := g.knowledgeCache[d]
 	known := d.informedNodes

@@ -30,7 +30,11 @@ func (g *Groups) findTakeovers(leaderships []run.NodeEvent) (takeovers []facts.S
 }
 
 // LastRestart returns when an instance's timer last began, as of a moment. It first began at start, and the instance
-// must be gone after limit. A takeover restarts it, unless the instance had to be gone before the disk's fault.
+// must be gone after limit. A takeover restarts it, unless the instance had to be gone before the disk's fault:
+//
+//	last heartbeat    |<--- limit --->|
+//	leader's disk           |== faulty =======| another node is elected
+//	the timer                                 |<--- limit --->|
 func (g *Groups) LastRestart(start, limit, moment time.Duration) time.Duration {
 	for _, takeover := range g.takeovers {
 		happened := takeover.To <= moment

@@ -181,6 +181,12 @@ func leasesOf(in history.Input) (leases []*storeLease, reads []*model.Operation)
 }
 
 // renew records an attempt to renew the lease.
+//
+// A late acknowledgement promises nothing, and the next timely one does:
+//
+//	renew     [-]                 [-]     [-]
+//	TTL       |-------------|     |-------------|
+//	promised  |=============|             |=============|
 func (l *storeLease) renew(o *model.Operation) {
 	switch ttl := l.grant.Invoked.Data.TTL; {
 	case refusedFor(o, NotFound):

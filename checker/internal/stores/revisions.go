@@ -58,7 +58,11 @@ func (s revisionSeen) String() string {
 }
 
 // misnumbered returns evidence for each write whose revision duplicates another write's, or is not above every revision
-// returned before it began.
+// returned before it began:
+//
+//	put a   [--]  revision 7
+//	crash         |====|
+//	put b                [--]  revision 7: wrong, the store has lost a
 func (l *writeLog) misnumbered(h horizon) (evidence []verdict.Evidence) {
 	for _, w := range l.all {
 		if w.Revision == 0 {
@@ -79,7 +83,11 @@ func (l *writeLog) misnumbered(h horizon) (evidence []verdict.Evidence) {
 }
 
 // lostUpdates returns evidence for each swap that replaced an acknowledged write which it did not expect. That needs
-// no linearizable reads.
+// no linearizable reads:
+//
+//	put k           [--]  revision 4
+//	put k                 [--]  revision 5
+//	swap k from 4               [--]  revision 6: wrong, it has replaced revision 5
 func (l *writeLog) lostUpdates() (evidence []verdict.Evidence) {
 	for _, swap := range l.all {
 		expected := swap.Invoked.Data.Expect

@@ -23,7 +23,11 @@ type silentWatch struct {
 const watchSetup = time.Second
 
 // silentWatchesOf returns the watches that failed to deliver a write for longer than Bounds.Sync outside faults. If a
-// client resumes a watch and is still waiting for the same write, the times add up.
+// client resumes a watch and is still waiting for the same write, the times add up:
+//
+//	put               [-]
+//	first watch    |------------|                 silent for less than Sync
+//	second watch                  |----------|    the same, but wrong: the sum is more
 func silentWatchesOf(in history.Input, watches []*watch, writes *writeLog) (found []silentWatch) {
 	times := reach.TimesOf(in)
 	troubled := reach.Of(in).UnsettledPeriods() // the history need not say which node serves a watch
