@@ -1,5 +1,5 @@
-// Package text reads text files as people save them: in UTF-8 or UTF-16, with or without a byte-order mark, with any
-// line ending. Every file that a user may edit is read through it. It does not interpret the text.
+// Package text reads text files as people save them: in UTF-8, or in UTF-16 with a byte-order mark, with any line
+// ending. Every file that a user may edit is read through it. It does not interpret the text.
 package text
 
 import (
@@ -12,9 +12,8 @@ import (
 	"slices"
 	"unicode/utf8"
 
-	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/encoding/unicode/utf32"
+	"golang.org/x/text/transform"
 )
 
 // Limits in bytes.
@@ -65,18 +64,13 @@ func ReadAtMost(path string, limit int64) ([]byte, error) {
 	return decoded, nil
 }
 
-// Decode returns raw as UTF-8 without a byte-order mark and with "\n" line endings. It detects UTF-16 and UTF-32 by
-// their mark, or by the zero bytes around a leading ASCII character. Other encodings are ambiguous and yield an error
-// that names the line.
+// Decode returns raw as UTF-8 without a byte-order mark and with "\n" line endings. It detects UTF-16 by its mark.
+// Other encodings are ambiguous and yield an error that names the line.
 func Decode(raw []byte) ([]byte, error) {
-	if wide := wideEncoding(raw); wide != nil {
-		decoded, err := wide.NewDecoder().Bytes(raw)
-		if err != nil {
-			return nil, fmt.Errorf("truncated UTF-16 or UTF-32: %w", err)
-		}
-		raw = decoded
+	raw, _, err := transform.Bytes(unicode.BOMOverride(transform.Nop), raw)
+	if err != nil {
+		return nil, err
 	}
-	raw = bytes.TrimPrefix(raw, mark)
 	valid := utf8.Valid(raw) && bytes.IndexByte(raw, 0) < 0
 	for number, line := 1, raw; !valid && len(line) > 0; number++ {
 		var rest []byte
@@ -88,39 +82,13 @@ func Decode(raw []byte) ([]byte, error) {
 				return nil, fmt.Errorf("line %d: byte 0x%02X is not valid UTF-8; save the file as UTF-8",
 					number, line[at])
 			case r == 0:
-				return nil, fmt.Errorf("line %d contains a zero byte; this must be a text file", number)
+				return nil, fmt.Errorf("line %d contains a zero byte; save the file as text in UTF-8", number)
 			}
 			at += size
 		}
 		line = rest
 	}
 	return bytes.ReplaceAll(bytes.ReplaceAll(raw, []byte("\r\n"), []byte("\n")), []byte("\r"), []byte("\n")), nil
-}
-
-// mark is the byte-order mark in UTF-8.
-var mark = []byte("\uFEFF")
-
-// wideEncoding detects UTF-16 and UTF-32. It returns nil for anything else.
-func wideEncoding(raw []byte) encoding.Encoding {
-	zero := func(places ...int) bool {
-		for at := range 4 {
-			if isZero := at < len(raw) && raw[at] == 0; isZero != slices.Contains(places, at) {
-				return false
-			}
-		}
-		return len(raw) > 1
-	}
-	switch {
-	case bytes.HasPrefix(raw, []byte{0xFF, 0xFE, 0, 0}), zero(1, 2, 3):
-		return utf32.UTF32(utf32.LittleEndian, utf32.UseBOM)
-	case bytes.HasPrefix(raw, []byte{0, 0, 0xFE, 0xFF}), zero(0, 1, 2):
-		return utf32.UTF32(utf32.BigEndian, utf32.UseBOM)
-	case bytes.HasPrefix(raw, []byte{0xFF, 0xFE}), zero(1, 3), zero(1):
-		return unicode.UTF16(unicode.LittleEndian, unicode.UseBOM)
-	case bytes.HasPrefix(raw, []byte{0xFE, 0xFF}), zero(0, 2), zero(0):
-		return unicode.UTF16(unicode.BigEndian, unicode.UseBOM)
-	}
-	return nil
 }
 
 // Lines reads text line by line, up to MaxLine bytes each. Create one with NewLines.
@@ -133,13 +101,7 @@ type Lines struct {
 // NewLines returns the lines of a text in any encoding that Decode detects.
 func NewLines(r io.Reader) *Lines {
 	const size = 1 << 16
-	reader := bufio.NewReaderSize(r, size)
-	if first, _ := reader.Peek(4); wideEncoding(first) != nil {
-		reader = bufio.NewReaderSize(wideEncoding(first).NewDecoder().Reader(reader), size)
-	}
-	if first, _ := reader.Peek(len(mark)); bytes.Equal(first, mark) {
-		_, _ = reader.Discard(len(mark)) // cannot fail after Peek
-	}
+	reader := bufio.NewReaderSize(transform.NewReader(r, unicode.BOMOverride(transform.Nop)), size)
 	if first, _ := reader.Peek(size); bytes.ContainsRune(first, '\r') && !bytes.ContainsRune(first, '\n') {
 		return &Lines{reader: reader, end: '\r'}
 	}

@@ -10,26 +10,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/encoding/unicode/utf32"
 )
 
-// encoded returns a text in UTF-16 or UTF-32.
-func encoded(t *testing.T, text string, wide, big, marked bool) string {
-	bom16, bom32 := unicode.IgnoreBOM, utf32.IgnoreBOM
-	if marked {
-		bom16, bom32 = unicode.UseBOM, utf32.UseBOM
-	}
-	endian16, endian32 := unicode.LittleEndian, utf32.LittleEndian
-	if big {
-		endian16, endian32 = unicode.BigEndian, utf32.BigEndian
-	}
-	var written string
-	var err error
-	if wide {
-		written, err = utf32.UTF32(endian32, bom32).NewEncoder().String(text)
-	} else {
-		written, err = unicode.UTF16(endian16, bom16).NewEncoder().String(text)
-	}
+// encoded returns a text in UTF-16, with a byte-order mark.
+func encoded(t *testing.T, text string, order unicode.Endianness) string {
+	written, err := unicode.UTF16(order, unicode.UseBOM).NewEncoder().String(text)
 	require.NoError(t, err)
 	return written
 }
@@ -40,16 +25,8 @@ func TestHoweverItIsSaved(t *testing.T) {
 		"as it is": want, "a byte-order mark": "\uFEFF" + want, "Windows": strings.ReplaceAll(want, "\n", "\r\n"),
 		"an old Macintosh": strings.ReplaceAll(want, "\n", "\r"),
 		"Notepad":          "\uFEFF" + strings.ReplaceAll(want, "\n", "\r\n"),
-	}
-	for _, wide := range []bool{false, true} {
-		for _, big := range []bool{false, true} {
-			for _, marked := range []bool{false, true} {
-				name := map[bool]string{false: "UTF-16",
-					true: "UTF-32"}[wide] + map[bool]string{false: " little", true: " big"}[big] +
-					map[bool]string{false: "", true: " marked"}[marked]
-				saved[name] = encoded(t, want, wide, big, marked)
-			}
-		}
+		"UTF-16":           encoded(t, want, unicode.LittleEndian),
+		"UTF-16BE":         encoded(t, want, unicode.BigEndian),
 	}
 	for name, raw := range saved {
 		t.Run(name, func(t *testing.T) {
@@ -70,7 +47,8 @@ func TestHoweverItIsSaved(t *testing.T) {
 func TestInvalidText(t *testing.T) {
 	for raw, want := range map[string]string{
 		"one\ngr\xF6\xDFer\n":     "line 2: byte 0xF6 is not valid UTF-8; save the file as UTF-8",
-		"one\ntwo\nthree\x00four": "line 3 contains a zero byte; this must be a text file",
+		"one\ntwo\nthree\x00four": "line 3 contains a zero byte; save the file as text in UTF-8",
+		"o\x00n\x00e\x00":         "line 1 contains a zero byte; save the file as text in UTF-8",
 	} {
 		_, err := Decode([]byte(raw))
 		require.EqualError(t, err, want)
@@ -80,8 +58,7 @@ func TestInvalidText(t *testing.T) {
 func TestLines(t *testing.T) {
 	for name, raw := range map[string]string{
 		"plain": "one\n\ntwo\nthr", "marked": "\uFEFFone\n\ntwo\nthr", "Windows": "one\r\n  \r\ntwo\r\nthr",
-		"old Mac": "one\r\rtwo\rthr", "unmarked UTF-16": encoded(t, "one\n\ntwo\nthr", false, false, false),
-		"UTF-16": encoded(t, "one\r\n\r\ntwo\r\nthr", false, false, true),
+		"old Mac": "one\r\rtwo\rthr", "UTF-16": encoded(t, "one\r\n\r\ntwo\r\nthr", unicode.LittleEndian),
 	} {
 		t.Run(name, func(t *testing.T) {
 			lines := NewLines(strings.NewReader(raw))

@@ -11,6 +11,8 @@ import (
 	"net/url"
 	"strings"
 
+	"golang.org/x/text/encoding/charmap"
+
 	"muster/nodes/jackson"
 )
 
@@ -103,11 +105,8 @@ func utf8Text(text string) string { return strings.ToValidUTF8(text, "\ufffd") }
 
 // latinText decodes ISO-8859-1.
 func latinText(text string) string {
-	characters := make([]rune, len(text))
-	for i := range len(text) {
-		characters[i] = rune(text[i])
-	}
-	return string(characters)
+	decoded, _ := charmap.ISO8859_1.NewDecoder().String(text) // every byte is valid
+	return decoded
 }
 
 func isMultipart(contentType string) bool {

@@ -13,6 +13,8 @@ import (
 	"regexp"
 	"strings"
 
+	"golang.org/x/text/encoding/charmap"
+
 	"muster/registries/access"
 )
 
@@ -152,12 +154,9 @@ func answerDigest(challenge, name, password, own, uri string) (response, proof s
 
 // latin1 encodes text in ISO 8859-1 if it can, and otherwise in UTF-8, as DIGEST-MD5 requires.
 func latin1(text string) []byte {
-	var encoded []byte
-	for _, r := range text {
-		if r > 0xff {
-			return []byte(text)
-		}
-		encoded = append(encoded, byte(r))
+	encoded, err := charmap.ISO8859_1.NewEncoder().Bytes([]byte(text))
+	if err != nil {
+		return []byte(text)
 	}
 	return encoded
 }

@@ -112,8 +112,6 @@ func TestProductionFilesYieldOnlyTheirSafeSettings(t *testing.T) {
 			for form, saved := range map[string][]byte{
 				"UTF-16": wide, "a byte-order mark": append([]byte("\uFEFF"), content...),
 				"CRLF":             bytes.ReplaceAll(content, []byte("\n"), []byte("\r\n")),
-				"Latin-1":          bytes.Replace(content, []byte("production"), []byte("pr\xf6duction"), 1),
-				"GBK":              bytes.Replace(content, []byte("production"), []byte("\xc9\xfa\xb2\xfa"), 1),
 				"no last line end": bytes.TrimSpace(content),
 			} {
 				again, err := readText(t, c.registry, c.file, saved)
@@ -125,6 +123,11 @@ func TestProductionFilesYieldOnlyTheirSafeSettings(t *testing.T) {
 			assert.Equal(t, c.safe, unnamed.Safe, "without an extension")
 		})
 	}
+}
+
+func TestAFileInLatin1IsRefusedWithItsLine(t *testing.T) {
+	_, err := readText(t, "nacos", "application.properties", []byte("server.port=8848\n# pr\xf6duction\n"))
+	require.ErrorContains(t, err, "line 2: byte 0xF6 is not valid UTF-8; save the file as UTF-8")
 }
 
 func TestAnIncludeIsNotOpened(t *testing.T) {

@@ -8,7 +8,6 @@
 package reader
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
 	"path/filepath"
@@ -27,9 +26,6 @@ import (
 // It fails if the file seems to be that of another registry.
 func Read(path string, content []byte, registry registries.Registry) (none settingsfile.File, _ error) {
 	decoded, err := text.Decode(content)
-	if err != nil { // comments are often in Latin-1 or GBK, and all that is passed on is ASCII
-		decoded, err = text.Decode(bytes.ToValidUTF8(content, []byte("?")))
-	}
 	if err != nil {
 		return none, fmt.Errorf("%s: %w", path, err)
 	}
