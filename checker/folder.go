@@ -3,7 +3,9 @@ package checker
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"io/fs"
 
 	"muster/checker/facts"
 	"muster/checker/history"
@@ -15,7 +17,7 @@ import (
 	"muster/model/run"
 )
 
-// VerdictsFormat is the version of verdicts.json that this code writes. Older versions stay readable.
+// VerdictsFormat is the version of verdicts.json that this code writes.
 const VerdictsFormat = 1
 
 // Judgement is the part of a scenario that checkers need. It is read from the details in run.json, so that a run can be
@@ -28,7 +30,7 @@ type Judgement struct {
 
 type verdictsFile struct {
 	Format int `json:"format"`
-	// Story is what happened, in words; verdicts of older builds have none.
+	// Story is what happened, in words.
 	Story []story.Sentence `json:"story,omitempty"`
 	// Incidents are those of all verdicts together.
 	Incidents []verdict.Incident `json:"incidents,omitempty"`
@@ -46,13 +48,37 @@ func WriteStory(folder run.Folder, sketch []story.Sentence, verdicts []verdict.V
 		verdictsFile{Format: VerdictsFormat, Story: sketch, Incidents: Incidents(verdicts), Verdicts: verdicts})
 }
 
-// ReadVerdicts reads verdicts.json. Its error wraps fs.ErrNotExist if the run was not judged.
-func ReadVerdicts(folder run.Folder) ([]verdict.Verdict, error) {
-	_, verdicts, err := ReadStory(folder)
-	return verdicts, err
+// Judged is all that the checkers derive from a run.
+type Judged struct {
+	Story    []story.Sentence
+	Verdicts []verdict.Verdict
+	// Figures are zero if the folder has none.
+	Figures measure.Figures
 }
 
-// ReadStory is like ReadVerdicts, but also returns the run's story.
+// ReadJudged reads verdicts.json and figures.json, or judges the run again if they are outdated. Its error wraps
+// fs.ErrNotExist if the run was not judged.
+func ReadJudged(folder run.Folder) (j Judged, err error) {
+	if j.Story, j.Verdicts, err = ReadStory(folder); err != nil {
+		return Judged{}, fmt.Errorf("reading a run's verdicts: %w", err)
+	}
+	switch j.Figures, err = ReadFigures(folder); {
+	case errors.Is(err, fs.ErrNotExist):
+	case err != nil:
+		return Judged{}, fmt.Errorf("reading a run's figures: %w", err)
+	case j.Figures.Format < measure.FiguresFormat:
+		j = j.upgraded(folder)
+	}
+	return j, nil
+}
+
+// ReadVerdicts is like ReadJudged, but returns only the verdicts.
+func ReadVerdicts(folder run.Folder) ([]verdict.Verdict, error) {
+	j, err := ReadJudged(folder)
+	return j.Verdicts, err
+}
+
+// ReadStory reads verdicts.json as it is stored. Use ReadJudged unless this build has judged the run.
 func ReadStory(folder run.Folder) ([]story.Sentence, []verdict.Verdict, error) {
 	var file verdictsFile
 	if err := folder.ReadJSON(run.VerdictsFile, &file); err != nil {
@@ -69,7 +95,7 @@ func WriteFigures(folder run.Folder, figures measure.Figures) error {
 	return folder.WriteJSON(run.FiguresFile, figures)
 }
 
-// ReadFigures reads figures.json. Its error wraps fs.ErrNotExist if the run was not judged.
+// ReadFigures reads figures.json as it is stored. Use ReadJudged unless this build has judged the run.
 func ReadFigures(folder run.Folder) (measure.Figures, error) {
 	var figures measure.Figures
 	if err := folder.ReadJSON(run.FiguresFile, &figures); err != nil {
@@ -136,6 +162,7 @@ func readInput(
 	if err != nil {
 		return in, nil, err
 	}
+	in.Run = in.Run.Upgraded(in.History)
 	if want, have := in.Run.HistoryRecords, len(in.History.Records); want != 0 && have != want {
 		return in, nil, fmt.Errorf("%s is damaged: it contains %d of the run's %d records",
 			folder.Path(folder.HistoryName()), have, want)
@@ -207,11 +234,16 @@ func JudgeNewFolder(ctx context.Context, folder run.Folder) ([]verdict.Verdict, 
 func judgeAndWrite(
 	ctx context.Context, in Input, expected map[verdict.Property]verdict.Outcome,
 ) ([]verdict.Verdict, measure.Figures, error) {
-	indexed := in.indexed()
-	verdicts := judge(ctx, indexed, expected, in.Objectives)
-	measured := figuresOf(indexed, verdicts)
-	if err := WriteStory(in.Folder, storyOf(indexed, verdicts), verdicts); err != nil {
+	j := derive(ctx, in, expected)
+	if err := WriteStory(in.Folder, j.Story, j.Verdicts); err != nil {
 		return nil, measure.Figures{}, err
 	}
-	return verdicts, measured, WriteFigures(in.Folder, measured)
+	return j.Verdicts, j.Figures, WriteFigures(in.Folder, j.Figures)
+}
+
+// derive judges and measures a run, and tells its story.
+func derive(ctx context.Context, in Input, expected map[verdict.Property]verdict.Outcome) Judged {
+	indexed := in.indexed()
+	verdicts := judge(ctx, indexed, expected, in.Objectives)
+	return Judged{Verdicts: verdicts, Figures: figuresOf(indexed, verdicts), Story: storyOf(indexed, verdicts)}
 }

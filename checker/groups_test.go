@@ -9,7 +9,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker/facts"
-	"muster/checker/history"
 	"muster/checker/internal/reach"
 	. "muster/checker/verdict"
 	"muster/model"
@@ -260,7 +259,7 @@ func TestWritesAreOwedDuringFaults(t *testing.T) {
 func TestAnswersAreOwedDuringFaults(t *testing.T) {
 	cut := func(s *sketch) *sketch { return s.onLinks(run.KindCut, 10, 0, "n3", "n1", "n2").allObserve(90, 100) }
 	operated := func(s *sketch) *sketch {
-		s.in.Run.Options = map[string]string{history.OptionTarget: "n1,n2,n3"}
+		s.in.Run.Options = map[string]string{run.OptionTarget: "n1,n2,n3"}
 		return s
 	}
 	// forwarded has each heartbeat of one instance fail, at one node after the other, while others succeed.

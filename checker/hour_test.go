@@ -77,6 +77,7 @@ func hour(random *rand.Rand) Input {
 	}
 	slices.SortStableFunc(h.records, func(a, b model.Record) int { return cmp.Compare(a.T, b.T) })
 	s.in.History.Records = h.records
+	s.in.Run = s.in.Run.Upgraded(s.in.History)
 	return s.in
 }
 

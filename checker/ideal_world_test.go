@@ -159,9 +159,8 @@ func (w *world) input(records []model.Record) checker.Input {
 	}
 	history.RecordTolerances(&r, tolerances)
 	header := model.Header{Format: model.HistoryFormat, Stage: r.Stage, Profile: r.Profile, Nodes: w.names, End: lasts}
-	return checker.Input{
-		Run: r, Plan: w.faults.plan(), Bounds: w.written, History: model.History{Header: header, Records: records},
-	}
+	h := model.History{Header: header, Records: records}
+	return checker.Input{Run: r.Upgraded(h), Plan: w.faults.plan(), Bounds: w.written, History: h}
 }
 
 // String describes the world for the message of a failure.

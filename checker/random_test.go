@@ -88,5 +88,6 @@ func garbage(random *rand.Rand, length int) Input {
 		in.Events = append(in.Events, newSketch("", true, 1).
 			logs(float64(random.IntN(100)), pick(3), "raft.state", map[string]any{"state": "leader"}).in.Events...)
 	}
+	in.Run = in.Run.Upgraded(in.History)
 	return in
 }

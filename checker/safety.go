@@ -24,14 +24,14 @@ func byDefault(
 	}
 	switch g.property {
 	case verdict.Running:
-		return g, in.Run.Options[history.OptionTarget] == "" // muster cannot see the processes of a target
+		return g, in.Run.Options[run.OptionTarget] == "" // muster cannot see the processes of a target
 	case verdict.OneLeader:
 		durable, named := expected[verdict.Durable]
 		mayLoseVotes := named && durable != verdict.Holds
 		return guarantee{verdict.OneLeader, oneLeaderWhereCertain}, !mayLoseVotes
-	case verdict.WellFormed: // no released registry promises it, and their older runs have not recorded that
+	case verdict.WellFormed: // no released registry promises it
 		options := in.Run.Options
-		return g, options[run.OptionRegistry]+options[run.OptionSystem]+options[history.OptionTarget] == ""
+		return g, options[run.OptionRegistry]+options[run.OptionSystem]+options[run.OptionTarget] == ""
 	case verdict.Scoped:
 		return g, knowsAllWrites(in)
 	}

@@ -384,6 +384,7 @@ func TestRequestsThatNeverBeginToSucceed(t *testing.T) {
 
 func TestAPassOfRequestsNeedsWitnesses(t *testing.T) {
 	noHandover := newShop()
+	noHandover.in.Run = noHandover.in.Run.Upgraded(model.History{}) // so that nothing derives the field again
 	noHandover.in.Run.ClosingBegan = 0
 	needsNoProvider := newShop()
 	needsNoProvider.failing = nil

@@ -167,6 +167,7 @@ func (s *sketch) input() Input {
 	in := s.in
 	in.History.Records = slices.Clone(s.records)
 	slices.SortStableFunc(in.History.Records, func(a, b model.Record) int { return cmp.Compare(a.T, b.T) })
+	in.Run = in.Run.Upgraded(in.History) // most sketches name no tolerances and no traits
 	return in
 }
 

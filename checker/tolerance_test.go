@@ -445,7 +445,15 @@ func TestExcusesDoNotChangeTheKindOfAViolation(t *testing.T) {
 	require.Equal(t, without.Wording, with.Wording)
 }
 
+func presumedTolerances(r run.Run) (tolerances []Tolerance) {
+	for _, name := range r.PresumedTolerances() {
+		tolerances = append(tolerances, Tolerance(name))
+	}
+	return tolerances
+}
+
 func TestTolerancesOfSystems(t *testing.T) {
+	upgraded := func(r run.Run) []Tolerance { return history.TolerancesOf(r.Upgraded(model.History{})) }
 	type options = map[string]string
 	distro := []Tolerance{UnreplicatedWrite, MemoryOnly, ProtectThreshold}
 	own := slices.Clip(append(distro, LostUpdate, FormerMember, ForwardedHeartbeat))
@@ -480,22 +488,21 @@ func TestTolerancesOfSystems(t *testing.T) {
 		"Eureka":      {live("eureka", "1"), []Tolerance{UnreplicatedWrite, MemoryOnly, LateHeartbeat, WallClock}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			require.ElementsMatch(t, c.want, history.SystemTolerances(c.run))
-			require.Subset(t, history.TolerancesOf(c.run), c.want, "the run of an older build")
+			require.ElementsMatch(t, c.want, presumedTolerances(c.run))
+			require.Subset(t, upgraded(c.run), c.want, "the run of an older build")
 			history.RecordTolerances(&c.run, c.want)
 			require.ElementsMatch(t, c.want, history.TolerancesOf(c.run))
 		})
 	}
-	require.Contains(t, history.TolerancesOf(run.Run{}), LateHeartbeat, "older builds of muster's node")
+	require.Contains(t, upgraded(run.Run{}), LateHeartbeat, "older builds of muster's node")
 	require.Equal(t,
 		append(etcd, ExitAfterDataLoss, ExitAfterRepair, ExitOnDiskFault, PinnedClient, RetransmittedHeartbeat,
 			LatePush),
-		history.TolerancesOf(live("etcd", "3.6.16")))
+		upgraded(live("etcd", "3.6.16")))
 	killed := run.Run{Details: []byte(`{"granted": {"tolerances": ["no-expiry"]}}`)}
-	require.Contains(t, history.TolerancesOf(killed), NoExpiry, "a run whose muster was killed")
+	require.Contains(t, upgraded(killed), NoExpiry, "a run whose muster was killed")
 	older := run.Run{Options: options{"registry": "etcd@3.6.16", "tolerances": "none"}}
-	require.Equal(t, []Tolerance{NeedsMajority}, history.TolerancesOf(older),
-		"a build that did not judge during faults")
+	require.Equal(t, []Tolerance{NeedsMajority}, upgraded(older), "a build that did not judge during faults")
 }
 
 func TestARunWithAnUnknownToleranceIsNotJudged(t *testing.T) {

@@ -6,7 +6,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker/history"
 	. "muster/checker/verdict"
 	"muster/model/run"
 )
@@ -82,7 +81,7 @@ func TestOnlyReleasedServersMayLeak(t *testing.T) {
 		return run.Run{Options: map[string]string{option: value}, Blockage: &run.Blockage{}}
 	}
 	require.Equal(t, []Tolerance{NeedsMajority, PausedLeader, GoroutineLeak},
-		history.SystemTolerances(examined(run.OptionRegistry, "etcd@3.6.2")))
-	require.Contains(t, history.SystemTolerances(examined("server", "nats-server v2.12.3")), GoroutineLeak)
-	require.NotContains(t, history.SystemTolerances(examined(run.OptionNode, "./mine")), GoroutineLeak)
+		presumedTolerances(examined(run.OptionRegistry, "etcd@3.6.2")))
+	require.Contains(t, presumedTolerances(examined("server", "nats-server v2.12.3")), GoroutineLeak)
+	require.NotContains(t, presumedTolerances(examined(run.OptionNode, "./mine")), GoroutineLeak)
 }

@@ -1,17 +1,16 @@
 package checker
 
 import (
-	"cmp"
+	"context"
 	"path"
 
-	"muster/checker/account"
 	"muster/checker/measure"
-	"muster/checker/story"
-	"muster/checker/verdict"
 	"muster/model/run"
 )
 
-// This file has all that muster knows about the figures and stories of earlier releases.
+// This file has all that muster knows about the verdicts and figures of earlier releases. Both are derived from the
+// recording, so they are a cache: if figures.json has an earlier format, the run is judged again. A change of either
+// file that old ones cannot satisfy therefore needs a new measure.FiguresFormat, and no fallback.
 
 // redefined maps each format to the figures whose meaning it has changed, as patterns of path.Match.
 var redefined = map[int][]string{
@@ -39,36 +38,33 @@ func Redefined(figure string, format int) string {
 	return ""
 }
 
-// Upgrade returns the story and the figures of a run as this build derives them, given those that its folder holds. It
-// reads the run's records only if those are missing or of an earlier format, and returns them unchanged if it cannot.
-// It neither writes nor judges: stored verdicts stand until the run is checked again.
-func Upgrade(
-	folder run.Folder, story []story.Sentence, verdicts []verdict.Verdict, figures measure.Figures,
-) ([]story.Sentence, measure.Figures, error) {
-	isOutdated := figures.Format < measure.FiguresFormat
-	lacksStory := len(story) == 0 && len(verdicts) > 0
-	if !isOutdated && !lacksStory {
-		return story, figures, nil
+// IsOutdated reports whether a folder's verdicts and figures are of an earlier format. Each reading then judges the run
+// again, until [JudgeFolder] replaces them.
+func IsOutdated(folder run.Folder) bool {
+	figures, err := ReadFigures(folder)
+	return err == nil && figures.Format < measure.FiguresFormat
+}
+
+// upgraded returns what this build derives from a run, in place of an outdated j. It writes nothing.
+func (j Judged) upgraded(folder run.Folder) Judged {
+	in, expected, err := ReadInput(folder)
+	if err != nil { // the page says what the folder lacks
+		j.Figures.Paths = nil // the table has changed its fields
+		return j
 	}
-	in, _, err := ReadInput(folder)
-	if err != nil {
-		return story, figures, err
-	}
+	in.Folder = "" // no pictures
 	indexed := in.indexed()
-	canRetell := len(verdicts) > 0 && !indexed.IsGoTest() // only the test knows all of its failures
-	if lacksStory || canRetell {
-		story = storyOf(indexed, verdicts)
+	if !indexed.IsGoTest() {
+		return derive(context.Background(), in, expected)
 	}
-	if isOutdated {
-		stored := cmp.Or(figures.Account, &account.Account{})
-		hadImpacts := len(figures.Impacts) > 0
-		figures = figuresOf(indexed, onlyAvailable(indexed))
-		if indexed.IsGoTest() && !hadImpacts { // they describe the clients of a registry
-			figures.Impacts = nil
-		}
-		// Today's standings could contradict the stored verdicts.
-		figures.Account.Outages = stored.Outages
-		figures.Account.Unjudged = stored.Unjudged
+	// Only the test can judge its run, so its verdicts stand.
+	if len(j.Story) == 0 {
+		j.Story = storyOf(indexed, j.Verdicts)
 	}
-	return story, figures, nil
+	hadImpacts := len(j.Figures.Impacts) > 0
+	j.Figures = figuresOf(indexed, onlyAvailable(indexed))
+	if !hadImpacts { // they describe the clients of a registry
+		j.Figures.Impacts = nil
+	}
+	return j
 }

@@ -260,7 +260,7 @@ type Record struct {
 	Body string `json:"body,omitempty"`
 	// Took is the duration of a request to a consumer; see Requested.
 	Took time.Duration `json:"took_ns,omitempty"`
-	// Entries add the ports to the Names of NodeListed and ConsumerListed. Older builds and Go tests record none.
+	// Entries add the ports to the Names of NodeListed and ConsumerListed. Go tests record none.
 	Entries []Entry `json:"entries,omitempty"`
 }
 

@@ -93,13 +93,10 @@ var figuresOfApplications = slices.Concat(figuresOfLists,
 
 // describedBy returns what an impact describes in a run with applications.
 func describedBy(impact verdict.Property) string {
-	switch {
-	case slices.Contains(figuresOfApplications, impact):
+	if slices.Contains(figuresOfApplications, impact) {
 		return "the applications"
-	case impact == "elections" || impact == "leaderless":
-		return "the nodes"
 	}
-	return "muster's own load" // only older builds measured these
+	return "the nodes"
 }
 
 // isShownByApplications reports whether the lanes of applications show a property best.

@@ -6,13 +6,11 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
-	"github.com/anishathalye/porcupine"
 	"github.com/chromedp/cdproto/cdp"
 	"github.com/chromedp/cdproto/log"
 	"github.com/chromedp/cdproto/network"
@@ -198,7 +196,6 @@ func TestRunPageInABrowser(t *testing.T) {
 		require.NoError(t, chromedp.Do(ctx, chromedp.Click(chromedp.CSS("#evidence-1 a.at"))))
 		require.NoError(t, chromedp.Do(ctx, chromedp.WaitReady(chromedp.CSS("#mark-1.bad:target"))),
 			"evidence leads to its mark in a picture")
-		require.Equal(t, 1, evaluate[int](t, ctx, `document.querySelectorAll("iframe[srcdoc]").length`))
 	})
 	require.Equal(t, []string{"file://" + path}, requests, "the page loads nothing but itself")
 	require.Empty(t, complaints)
@@ -295,41 +292,4 @@ func staleRead(t *testing.T) run.Folder {
 		Evidence: []verdict.Evidence{{T: 2 * time.Second, Text: "a stale read", Client: "c1", Op: 2, Node: "n1"}},
 	}}))
 	return folder
-}
-
-func TestAFramedPictureShowsTheFailingOperationInABrowser(t *testing.T) {
-	register := porcupine.Model{
-		Init: func() any { return 0 },
-		Step: func(state, _, output any) (bool, any) { return output == state, state },
-		DescribeOperation: func(_, output any) string {
-			return fmt.Sprint(strings.Repeat("a long list ", 5), output)
-		},
-	}
-	var operations []porcupine.Operation
-	for i := range 14 { // the last but one fails
-		operations = append(operations, porcupine.Operation{
-			ClientId: i, Call: int64(2 * i), Return: int64(2*i + 1), Output: max(0, i-11),
-		})
-	}
-	_, info := porcupine.CheckOperationsVerbose(register, operations, 0)
-	var picture bytes.Buffer
-	require.NoError(t, porcupine.Visualize(register, info, &picture))
-	path := filepath.Join(t.TempDir(), "frame.html")
-	// The legend has room for Helvetica only, which many computers replace with a wider font.
-	wide := strings.Replace(picture.String(), "</style>", "#legend { font-family: monospace }</style>", 1)
-	require.NoError(t, os.WriteFile(path, fmt.Appendf(nil, `<iframe width=900 height=350 %s>`, framed(wide)), 0o600))
-	_, complaints := inBrowser(t, "file://"+path, func(ctx context.Context) {
-		visitor{t, ctx}.soon(`frames[0].scrollX > 0`)
-		box := func(selector string, index int) string {
-			return fmt.Sprintf(`frames[0].document.querySelectorAll(%q)[%d].getBoundingClientRect()`, selector, index)
-		}
-		t.Run("operation", func(t *testing.T) {
-			require.True(t, evaluate[bool](t, ctx, `(b => b.left > 0 && b.right < 900 && b.top > 0 && b.bottom < 350)(`+
-				box("#canvas .history-text", 12)+")"))
-		})
-		t.Run("link", func(t *testing.T) {
-			require.True(t, evaluate[bool](t, ctx, box("#jump-link", 0)+".right <= "+box("#legend svg", 0)+".right"))
-		})
-	})
-	require.Empty(t, complaints)
 }

@@ -11,7 +11,7 @@ type shownClause struct {
 	Number int
 }
 
-// shownSentence is a sentence with numbered clauses. Sentences written by older builds have no clauses.
+// shownSentence is a sentence with numbered clauses.
 type shownSentence struct {
 	story.Sentence
 	Clauses []shownClause

@@ -34,5 +34,4 @@ func TestAConflictIsShownAndItsPictureLinked(t *testing.T) {
 		require.Contains(t, string(section), want)
 	}
 	require.Equal(t, 8, strings.Count(string(section), "<li"))
-	require.NotContains(t, string(section), "<iframe")
 }

@@ -137,9 +137,7 @@ func promised(r Result, property verdict.Property) (verdict.Verdict, bool) {
 			return v, true
 		}
 	}
-	// Every run tests that nodes keep running, but older builds gave that verdict only after an exit.
-	return verdict.Verdict{Property: property, Outcome: verdict.Holds, Guarantee: "No node exits without a fault."},
-		property == verdict.Running && r.Judged && r.Run.Ending().Kind == run.Completed
+	return verdict.Verdict{}, false
 }
 
 // unpromised reports whether a run left a property out because of its system. Two properties depend on the stage

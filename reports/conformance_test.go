@@ -51,9 +51,6 @@ func TestConformance(t *testing.T) {
 	}, c.Rows)
 	require.Equal(t, "1 of 1 guarantee violated, in 1 of 5 runs", c.Headline)
 
-	system.Results[0].Judged = true
-	require.Contains(t, guaranteesOf(system.Results), verdict.Running)
-
 	require.NoError(t, WriteConformance(out, []Tested{system}, TablesPage{}))
 	text, err := os.ReadFile(filepath.Join(out, ConformanceFile))
 	require.NoError(t, err)

@@ -37,46 +37,24 @@ type Sighting struct {
 // maxSightings limits Failure.Shortest.
 const maxSightings = 3
 
-// Failures groups the failures of many runs. A failure of an older build may lack its cause or its incidents. It joins
-// the one that is otherwise the same, unless several do. The zero value is ready to use.
+// Failures groups the failures of many runs. The zero value is ready to use.
 type Failures struct {
 	all map[signature.Signature]*Failure
-	// causes maps a signature of an older build to the more exact signatures that were seen for it.
-	causes map[signature.Signature]*[]signature.Signature
 }
 
 // Add records a run. It returns the failures not seen before, and whether the run is now in any Failure.Shortest.
 func (f *Failures) Add(r Result) (fresh []Failure, shortest bool) {
 	for _, failure := range signature.Failures(r.Run, r.Judged, r.Verdicts) {
-		s, byCause := failure.Signature, failure.Signature
-		byCause.Incident = ""
-		known := f.all[f.groupOf(s)] != nil
-		for _, older := range []signature.Signature{failure.ByText, byCause} {
-			causes := entryOf(&f.causes, older)
-			if len(*causes) == 0 && f.all[older] != nil {
-				known = true
-			}
-			if s != older && !slices.Contains(*causes, s) {
-				*causes = append(*causes, s)
-			}
-		}
+		s := failure.Signature
 		have := entryOf(&f.all, s)
 		have.Property, have.Outcome, have.Kind, have.Incident = s.Property, s.Outcome, s.Kind, s.Incident
 		have.Runs++
 		shortest = have.keep(Sighting{failure.T, failure.Text, r}) || shortest
-		if !known {
+		if have.Runs == 1 {
 			fresh = append(fresh, *have)
 		}
 	}
 	return fresh, shortest
-}
-
-// groupOf returns the signature under which List shows a failure.
-func (f *Failures) groupOf(s signature.Signature) signature.Signature {
-	if causes := f.causes[s]; causes != nil && len(*causes) == 1 {
-		return (*causes)[0]
-	}
-	return s
 }
 
 // firstEvidence returns the first evidence of a verdict.
@@ -103,18 +81,8 @@ func compareSightings(a, b Sighting) int {
 
 // List returns the failures, the most frequent first.
 func (f *Failures) List() []Failure {
-	var groups map[signature.Signature]*Failure
-	for s, one := range f.all {
-		s = f.groupOf(s)
-		group := entryOf(&groups, s)
-		group.Property, group.Outcome, group.Kind, group.Incident = s.Property, s.Outcome, s.Kind, s.Incident
-		group.Runs += one.Runs
-		for _, seen := range one.Shortest {
-			group.keep(seen)
-		}
-	}
 	var list []Failure
-	for _, one := range groups {
+	for _, one := range f.all {
 		list = append(list, *one)
 	}
 	slices.SortFunc(list, func(a, b Failure) int {

@@ -51,7 +51,7 @@ func TestFailuresAreMerged(t *testing.T) {
 	require.Equal(t, "ended early: n3 trapped at 17 s", list[1].String())
 }
 
-// failedBy returns a run that violates no-loss. An older build gave no cause.
+// failedBy returns a run that violates no-loss.
 func failedBy(seed uint64, cause verdict.Cause, subject, wording string) reports.Result {
 	return reports.Result{
 		Run: run.Run{Scenario: "calm", Seed: seed}, Judged: true,
@@ -60,33 +60,4 @@ func failedBy(seed uint64, cause verdict.Cause, subject, wording string) reports
 			Cause: cause, Subject: subject, Wording: wording,
 		}},
 	}
-}
-
-func TestFailuresOfOlderBuildsJoinTheirCause(t *testing.T) {
-	runs := []reports.Result{
-		failedBy(1, "", "", "lost"), failedBy(2, verdict.CauseMissing, "", "lost"),
-		failedBy(3, verdict.CauseMissing, "", "reworded"), failedBy(4, "", "", "lost"),
-	}
-	list := func(runs []reports.Result) (_ []reports.Failure, announced int) {
-		var failures reports.Failures
-		for _, r := range runs {
-			fresh, _ := failures.Add(r)
-			announced += len(fresh)
-		}
-		require.Equal(t, failures.List(), failures.List())
-		return failures.List(), announced
-	}
-	forwards, announced := list(runs)
-	require.Len(t, forwards, 1)
-	require.Equal(t, 1, announced)
-	require.Equal(t, 4, forwards[0].Runs)
-	require.Len(t, forwards[0].Shortest, 3)
-	require.Equal(t, uint64(1), forwards[0].Shortest[0].Run.Run.Seed)
-
-	others, announced := list([]reports.Result{runs[1], runs[3], runs[2], runs[0]})
-	require.Equal(t, forwards, others, "the order of the runs changes nothing")
-	require.Equal(t, 1, announced)
-
-	ambiguous, _ := list(append(runs, failedBy(5, verdict.CauseStale, "", "lost")))
-	require.Len(t, ambiguous, 3, "a text that two causes share belongs to neither")
 }

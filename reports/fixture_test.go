@@ -16,6 +16,7 @@ import (
 
 	"muster/checker"
 	"muster/checker/measure"
+	"muster/checker/story"
 	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
@@ -44,10 +45,6 @@ const (
 )
 
 var fixtureNodes = []string{"n1", "n2", "n3"}
-
-// aViolation is a page with everything that could break the attribute which it is embedded in.
-const aViolation = `<!DOCTYPE html><html><body><p id='x'>it's "here" &amp; there</p>` +
-	`<script>document.title = 'seen'</script></body></html>`
 
 func newFixture(seed uint64) fixture {
 	f := fixture{scenario: "leader-isolated", seed: seed}
@@ -97,7 +94,12 @@ func (f fixture) write(t testing.TB, folder run.Folder) run.Folder {
 		writeJSONLines(t, folder, filepath.Join(run.LogsFolder, node+".jsonl"), f.log(i))
 	}
 	writeJSONLines(t, folder, run.ClocksFile, f.clocks())
-	require.NoError(t, checker.WriteVerdicts(folder, f.verdicts))
+	sentences := once(t, &told, []any{f.historyKey(), f.run(), f.verdicts}, func() []story.Sentence {
+		in, _, err := checker.ReadInput(folder)
+		require.NoError(t, err)
+		return checker.Tell(in, f.verdicts)
+	})
+	require.NoError(t, checker.WriteStory(folder, sentences, f.verdicts))
 	require.NoError(t, checker.WriteFigures(folder, once(t, &measured, []any{f.historyKey(), f.run()},
 		func() measure.Figures {
 			in, _, err := checker.ReadInput(folder)
@@ -105,15 +107,15 @@ func (f fixture) write(t testing.TB, folder run.Folder) run.Folder {
 			in.Bounds.Converge = 5 * time.Second // the last fault ends 15 s before the run does
 			return checker.Measure(in)
 		})))
-	require.NoError(t, folder.WriteFile("porcupine-orders.html", []byte(aViolation)))
+	require.NoError(t, folder.WriteFile("porcupine-orders.html", []byte("<p>a picture")))
 	return folder
 }
 
 // historyKey returns the fields that the history and the logs depend on.
 func (f fixture) historyKey() []any { return []any{f.scenario, f.seed, f.failover, f.converge} }
 
-// histories and measured cache the expensive parts of fixtures, because most tests use the same few.
-var histories, measured sync.Map
+// histories, told and measured cache the expensive parts of fixtures, because most tests use the same few.
+var histories, told, measured sync.Map
 
 // once returns what compute returned for an equal key, and calls it only if the cache has no such key.
 func once[T any](t testing.TB, cache *sync.Map, key any, compute func() T) T {

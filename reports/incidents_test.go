@@ -45,7 +45,6 @@ func TestFailuresDifferByTheirWorstIncident(t *testing.T) {
 	}
 	require.Equal(t, 2, groups(violatedBy(verdict.Late), violatedBy(verdict.Wrong, verdict.Late)))
 	require.Equal(t, 1, groups(violatedBy(verdict.Wrong), violatedBy(verdict.Wrong, verdict.Late)))
-	require.Equal(t, 1, groups(violatedBy(), violatedBy(verdict.Late)), "an older build wrote no incidents")
 }
 
 func TestAJUnitCaseIsTrueOfItsWholeRun(t *testing.T) {

@@ -62,7 +62,6 @@ func TestPageOpensWithTheSummaryAndTheViolations(t *testing.T) {
 
 	r, err := ReadResult(folder)
 	require.NoError(t, err)
-	r = r.upgraded()
 	require.NotEmpty(t, narrative.Summary(r.Story))
 	require.Contains(t, textOf(byID(t, root, "brief")), "At 55.0 s: n3 lists 8 of 10")
 	require.Contains(t, r.opening()[0].Text, "n3 lists 8 of 10", "the violation that the headline names")

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker/account"
+	"muster/checker/measure"
 	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/kv"
@@ -54,13 +55,10 @@ func TestOverviewAgreesWithTheFigures(t *testing.T) {
 	require.Len(t, o.Clocks, 3)
 
 	require.NotEmpty(t, o.Blocks[3].WrongLists)
-	older := s.Result
-	older.Figures.Format = 1
-	older.Figures.WrongLists = nil
-	older.Figures.Paths = nil
-	older.Figures.Account = nil
-	require.Equal(t, s.table(), older.upgraded().table(), "the run of an older build is measured again")
-	require.Equal(t, s.Figures.WrongLists, older.upgraded().Figures.WrongLists)
+	unjudged := s.Result
+	unjudged.Figures = measure.Figures{}
+	require.Equal(t, s.table(), unjudged.upgraded().table(), "a run without figures is measured")
+	require.Equal(t, s.Figures.WrongLists, unjudged.upgraded().Figures.WrongLists)
 }
 
 func TestOutcomesAsClientsExperienceThem(t *testing.T) {

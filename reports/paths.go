@@ -28,10 +28,7 @@ func (r Result) table() opening.Table { return opening.Of(r.Run, r.Figures.Paths
 func (g group) table() opening.Table {
 	var tables []*account.Table
 	for _, r := range g.results {
-		if r.Figures.Paths == nil { // any stored table will do for an overview
-			r = r.upgraded()
-		}
-		tables = append(tables, r.Figures.Paths)
+		tables = append(tables, r.upgraded().Figures.Paths)
 	}
 	if len(tables) == 1 {
 		return opening.Of(g.results[0].Run, tables[0])

@@ -49,16 +49,13 @@ func ReadResult(folder run.Folder) (Result, error) {
 	if r.Ending().Kind == run.Unfinished { // its command still lacks the stage's flags, such as --target
 		r.Replay = ""
 	}
-	result := Result{Folder: folder, Run: r}
-	story, verdicts, err := checker.ReadStory(folder)
+	judged, err := checker.ReadJudged(folder)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return Result{}, fmt.Errorf("reading a run's verdicts: %w", err)
+		return Result{}, err
 	}
-	result.Judged, result.Story = err == nil, story
-	result.Verdicts = completed(r, verdicts)
-	result.Figures, err = checker.ReadFigures(folder)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return Result{}, fmt.Errorf("reading a run's figures: %w", err)
+	result := Result{
+		Folder: folder, Run: r, Judged: err == nil,
+		Verdicts: completed(r, judged.Verdicts), Figures: judged.Figures, Story: judged.Story,
 	}
 	if result.Omitted, err = readOmitted(folder); err != nil {
 		return Result{}, fmt.Errorf("reading what a run left out: %w", err)
@@ -67,17 +64,14 @@ func ReadResult(folder run.Folder) (Result, error) {
 	return result, nil
 }
 
-// upgraded returns the result with the story and the figures of this build. That may need the whole history, so the
-// overviews of many runs do without it.
+// upgraded returns the result with figures, even if nobody has judged the run. That needs the whole history.
 func (r Result) upgraded() Result {
-	if r.Folder == "" {
+	if r.Folder == "" || r.Figures.Format != 0 {
 		return r
 	}
-	var verdicts []verdict.Verdict
-	if r.Judged {
-		verdicts = r.Verdicts
+	if in, _, err := checker.ReadInput(r.Folder); err == nil { // otherwise the page says what is missing
+		r.Figures = checker.Measure(in)
 	}
-	r.Story, r.Figures, _ = checker.Upgrade(r.Folder, r.Story, verdicts, r.Figures) // the page says what is missing
 	return r
 }
 
@@ -96,8 +90,7 @@ func ReadResults(folders []run.Folder) ([]Result, error) {
 	return results, errors.Join(failed...)
 }
 
-// ReadIntactResults is like ReadResults, but also refuses the sealed runs that are damaged or edited. The figures of
-// judged runs are comparable, whichever release has stored them.
+// ReadIntactResults is like ReadResults, but also refuses the sealed runs that are damaged or edited.
 func ReadIntactResults(folders []run.Folder) ([]Result, error) {
 	results, err := ReadResults(folders)
 	var intact []Result
@@ -105,9 +98,6 @@ func ReadIntactResults(folders []run.Folder) ([]Result, error) {
 		if damage := r.Folder.IntactIfSealed(r.Run); damage != nil {
 			err = errors.Join(err, damage)
 			continue
-		}
-		if r.Judged {
-			r = r.upgraded()
 		}
 		intact = append(intact, r)
 	}

@@ -38,7 +38,7 @@ func WriteRunOf(ctx context.Context, in checker.Input) error {
 	if err != nil {
 		return err
 	}
-	s := &shownRun{Result: result.upgraded(), plan: in.Plan, history: in.History, events: in.Events, delays: in.Delays}
+	s := &shownRun{Result: result, plan: in.Plan, history: in.History, events: in.Events, delays: in.Delays}
 	if err := s.complete(); err != nil {
 		return err
 	}

@@ -136,9 +136,9 @@ func TestRunPageShowsEverything(t *testing.T) {
 	}
 	require.Contains(t, textOf(byID(t, root, "figures")), "first write after isolate n1 (leader)")
 
-	frames := elements(root, func(n *html.Node) bool { return n.Data == "iframe" })
-	require.Len(t, frames, 1)
-	require.Equal(t, aViolation, attribute(frames[0], "srcdoc"), "the violation's picture survives its embedding")
+	require.Len(t, elements(byID(t, root, "violations"), func(n *html.Node) bool {
+		return attribute(n, "href") == "porcupine-orders.html"
+	}), 1)
 
 	marks := elements(root, func(n *html.Node) bool { return strings.HasPrefix(attribute(n, "id"), "mark-") })
 	require.Len(t, marks, 3, "one for each piece of evidence")
@@ -331,17 +331,8 @@ func TestWhatCameFromARunCannotTakeOverThePage(t *testing.T) {
 	require.Len(t, elements(root, func(n *html.Node) bool { return n.Data == "script" }), 1)
 	require.Contains(t, textOf(byID(t, root, "verdict-linearizable")), "alert(1)")
 	require.Empty(t, elements(root, func(n *html.Node) bool {
-		return n.Data == "iframe"
-	}), "a file outside the folder is not shown")
-}
-
-func TestALargeViolationIsLinked(t *testing.T) {
-	folder := newFixture(1).write(t, run.Folder(t.TempDir()))
-	require.NoError(t, folder.WriteFile("porcupine-orders.html", make([]byte, embedLimit+1)))
-	require.NoError(t, WriteRun(t.Context(), folder))
-	_, root := parsePage(t, folder.Path(run.ReportFile))
-	require.Empty(t, elements(root, func(n *html.Node) bool { return n.Data == "iframe" }))
-	require.Contains(t, textOf(byID(t, root, "violations")), "too large to embed")
+		return strings.Contains(attribute(n, "href"), "passwd")
+	}), "a file outside the folder is not linked")
 }
 
 func TestWriteRunCanBeCancelled(t *testing.T) {

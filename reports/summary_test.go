@@ -6,8 +6,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker"
-	"muster/checker/measure"
 	"muster/model/run"
 )
 
@@ -42,11 +40,9 @@ func TestReportsNameTheRegistryThatRan(t *testing.T) {
 	}
 }
 
-// Passing verdicts must not hide what clients went through, in the terminal or on the page's first screen. The
-// folder is like those of older builds: it has no table, and its story says nothing about clients.
+// Passing verdicts must not hide what clients went through, in the terminal or on the page's first screen.
 func TestTerminalAndPageSayWhatClientsSaw(t *testing.T) {
 	folder := asExpected(1).write(t, run.Folder(t.TempDir()))
-	require.NoError(t, checker.WriteFigures(folder, measure.Figures{Format: 1}))
 	result, err := ReadResult(folder)
 	require.NoError(t, err)
 	var terminal strings.Builder

@@ -31,7 +31,7 @@ type Digest struct {
 }
 
 // DigestVerdict is a verdict in a Digest. An unexpected one has the time and text of its first evidence, and what
-// its signature needs. The digests of older builds have no Cause or Subject.
+// its signature needs.
 type DigestVerdict struct {
 	Property verdict.Property `json:"property"`
 	Outcome  verdict.Outcome  `json:"outcome"`
@@ -41,9 +41,9 @@ type DigestVerdict struct {
 	Wording  string           `json:"wording,omitempty"`
 	Cause    verdict.Cause    `json:"cause,omitempty"`
 	Subject  string           `json:"subject,omitempty"`
-	// Incident is the worst kind of incident. Older builds wrote none.
+	// Incident is the worst kind of incident.
 	Incident verdict.IncidentKind `json:"incident,omitempty"`
-	// Example is that incident, or the last one of a Known verdict. Older builds wrote neither.
+	// Example is that incident, or the last one of a Known verdict.
 	Example *verdict.Incident `json:"example,omitempty"`
 	Known   bool              `json:"known,omitempty"`
 }

@@ -241,7 +241,7 @@ type Ending struct {
 	Options map[string]string
 	// Flags are the replay command's arguments beyond scenario, seed and defects, such as "--node", "./registry".
 	Flags []string
-	// Weaknesses are what the system under test declares. If they are nil, checker.SystemTolerances applies.
+	// Weaknesses are what the system under test declares. If they are nil, run.Run.PresumedTolerances apply.
 	Weaknesses *run.Weaknesses
 	// Traits are those of the system, without those of the profile. If they are nil, the run records none.
 	Traits *run.Traits

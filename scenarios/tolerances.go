@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"muster/checker/history"
 	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
@@ -32,7 +31,7 @@ func NodeWeaknesses(replaced bool) *run.Weaknesses {
 // tolerancesOf returns the declared tolerances that apply to a run with the given load.
 func tolerancesOf(r run.Run, load model.Load, declared *run.Weaknesses) []verdict.Tolerance {
 	if declared == nil {
-		return history.SystemTolerances(r)
+		declared = &run.Weaknesses{Always: r.PresumedTolerances()}
 	}
 	names := slices.Clone(declared.Always)
 	connects := func(s model.Scripted) bool { return s.Protocol == model.GRPC }

@@ -7,7 +7,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker/history"
 	"muster/checker/verdict"
 	"muster/internal/runner/findings"
 	"muster/internal/runner/simulated"
@@ -19,7 +18,7 @@ import (
 )
 
 // A run must get the same verdicts whether or not it has recorded its tolerances. If a driver's declaration changes,
-// list the difference here: history.SystemTolerances is frozen.
+// list the difference here: run.Run.PresumedTolerances is frozen.
 func TestDeclaredTolerancesAgreeWithTheFallback(t *testing.T) {
 	type options = map[string]string
 	type system struct {
@@ -68,7 +67,7 @@ func TestDeclaredTolerancesAgreeWithTheFallback(t *testing.T) {
 						return slices.Contains(newer, t)
 					})
 					slices.Sort(declared)
-					require.ElementsMatch(t, history.SystemTolerances(r), slices.Compact(declared),
+					require.ElementsMatch(t, scenarios.TolerancesOf(r, load, nil), slices.Compact(declared),
 						"%v, %s, %s", s.options, profile, details)
 				}
 				agree()

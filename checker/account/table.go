@@ -118,7 +118,7 @@ type Leader struct {
 	Elections int    `json:"elections_count,omitempty"`
 	// Vacant is the longest time without a leader, or the last such time if Node is empty.
 	Vacant time.Duration `json:"vacant_ns,omitempty"`
-	// Whole is that last time with its parts outside the column. Older builds wrote none.
+	// Whole is that last time with its parts outside the column. It is 0 unless the time reaches its end.
 	Whole time.Duration `json:"whole_ns,omitempty"`
 }
 
@@ -141,7 +141,7 @@ type Cell struct {
 	// OutageFrom is when the Outage began, and OutageAt are the nodes that were tried in it.
 	OutageFrom time.Duration `json:"outage_from_ns,omitempty"`
 	OutageAt   []string      `json:"outage_at,omitempty"`
-	// Whole is the account's outage of which Outage is the part that the column has tried. Older builds wrote none.
+	// Whole is the account's outage of which Outage is the part that the column has tried.
 	Whole *Outage `json:"whole_outage,omitempty"`
 	// Stopped are the nodes that were tried for several seconds, and at which no call succeeded.
 	Stopped []string `json:"stopped,omitempty"`
@@ -196,7 +196,7 @@ type Flawed struct {
 	Instances int      `json:"instances_count"`
 	Holders   []string `json:"holders"`
 	// Longest is the longest time for which one holder had one instance flawed. Whole is the same with the times
-	// outside the column, as objectives count it. Older builds wrote no Whole.
+	// outside the column, as objectives count it.
 	Longest time.Duration `json:"longest_ns"`
 	Whole   time.Duration `json:"whole_ns,omitempty"`
 	// OfRollCall is set if the instances are a roll call's, which objectives leave out.

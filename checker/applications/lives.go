@@ -13,7 +13,7 @@ import (
 // facts.Never.
 type Life struct {
 	facts.Span
-	// Cause is the kind of fault that stopped it, or model.StoppedByExit. Older builds recorded none.
+	// Cause is the kind of fault that stopped it, or model.StoppedByExit. It is empty if that is not known.
 	Cause string
 	// Exited is when its process was gone, or facts.Never.
 	Exited time.Duration
@@ -69,28 +69,4 @@ func LifeAt(lives []Life, at time.Duration) int {
 // PlanPeriod returns the time from when the applications had started until muster began its closing steps.
 func PlanPeriod(r run.Run) facts.Span {
 	return facts.Span{From: r.ApplicationsReady, To: cmp.Or(r.ClosingBegan, facts.Never)}
-}
-
-// ClosingBegan returns when muster began its own closing steps, or facts.Never. Older builds did not record it, but
-// those steps begin with the start of the last provider, after others were listed.
-func ClosingBegan(r run.Run, a model.Applications, h model.History) time.Duration {
-	if r.ClosingBegan > 0 {
-		return r.ClosingBegan
-	}
-	last := ""
-	for _, m := range r.Machines {
-		if m.Role == run.RoleProvider {
-			last = m.Name
-		}
-	}
-	othersListed := false
-	for _, record := range h.Records {
-		if record.Call == model.NodeListed && len(record.Names) > 0 {
-			othersListed = true
-		}
-		if a.Any() && othersListed && record.Call == model.ProviderStarted && record.Client == last {
-			return record.T
-		}
-	}
-	return facts.Never
 }

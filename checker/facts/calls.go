@@ -34,7 +34,7 @@ func IsCutShort(o *model.Operation, end time.Duration) bool {
 }
 
 // FoundNoInstance reports whether a heartbeat learned that its instance is unknown, as it must after an expiry. That is
-// neither a success nor a sign of an outage. Older histories show it only by the status, and only for Nacos's API.
+// neither a success nor a sign of an outage. Nacos's API says so in an answer with a status of success.
 func FoundNoInstance(o *model.Operation) bool {
 	isAnswered := o.Completed.Phase == model.Fail && o.Completed.Status/100 == 2
 	isUnknown := o.Completed.NotRegistered || isAnswered

@@ -21,7 +21,7 @@ const (
 // which a system promises to replicate.
 func MaxDelay(sync time.Duration) time.Duration { return sync / (2*ReadTrips + 1) }
 
-// Slows reports whether a step only makes things take longer. The plans of older builds lack the parameters.
+// Slows reports whether a step only makes things take longer. A step without its parameters may do more.
 func Slows(s run.Injection, sync time.Duration) bool {
 	switch {
 	case s.Kind == run.KindLossyLink:

@@ -1,6 +1,9 @@
 package history
 
-import "muster/checker/account"
+import (
+	"muster/checker/account"
+	"muster/model/run"
+)
 
 // Design returns which path the calls of the run take. A system that speaks Nacos's protocols has both of its paths.
 func (in Input) Design() account.Design {
@@ -8,11 +11,11 @@ func (in Input) Design() account.Design {
 	return Cached(in, key{}, func(in Input) account.Design {
 		traits := in.Traits()
 		usesDistro := !traits.Watches
-		if in.Run.Traits == nil { // older builds recorded none
+		if traits.IsPresumed {
 			usesDistro = traits.RaftPort != 0
 		}
 		d := account.Design{GoTest: in.IsGoTest()}
-		d.TwoPaths = usesDistro && !d.GoTest && in.Run.Options[optionServer] == ""
+		d.TwoPaths = usesDistro && !d.GoTest && in.Run.Options[run.OptionServer] == ""
 		d.UpdatesNeedRaft = d.TwoPaths && !traits.UpdateReplaces
 		return d
 	})

@@ -7,8 +7,7 @@ import (
 	"muster/model/run"
 )
 
-// DataLoss is the part of plan.json about exits that only a tolerance can excuse. They do not end the run. Older builds
-// wrote none.
+// DataLoss is the part of plan.json about exits that only a tolerance can excuse. They do not end the run.
 type DataLoss struct {
 	// Exits lists every exit of a node whose disk was wiped or restored, or lost synced data, while it had no other
 	// fault.

@@ -58,7 +58,7 @@ func (in Input) Indexed() Input {
 	x := &index{
 		end:      cmp.Or(in.Run.Lasted, in.History.Header.End),
 		scenario: scenarioOf(in.Run), tolerances: TolerancesOf(in.Run), derived: map[any]any{},
-		traits: traitsOf(in.Run, in.History), declared: in.Bounds,
+		traits: *cmp.Or(in.Run.Traits, &run.Traits{}), declared: in.Bounds,
 	}
 	isWithheld := func(name verdict.Tolerance) bool { return slices.Contains(in.Withheld, name) }
 	x.tolerances = slices.DeleteFunc(x.tolerances, isWithheld)

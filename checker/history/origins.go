@@ -34,8 +34,8 @@ func (in Input) Bound(name string) verdict.Bound {
 	if name == facts.BoundPush {
 		b.Limit = cmp.Or(b.Limit, in.Bounds.Sync/2)
 	}
-	// A file that takes no defaults sets every bound that it declares. The same is presumed of older runs and of those
-	// made from another run, which do not record what the file sets.
+	// A file that takes no defaults sets every bound that it declares. The same is presumed of a run that has not
+	// recorded what its file sets, such as one that was made from another run.
 	presumed := in.Run.WrittenBounds == nil && in.Scenario().IsWritten() && in.index.declared.named(name) > 0
 	switch {
 	case slices.Contains(in.Run.WrittenBounds, name):

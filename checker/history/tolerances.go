@@ -3,24 +3,10 @@ package history
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"muster/checker/verdict"
 	"muster/model/run"
-)
-
-// optionTolerances is the key in run.Run.Options that lists a run's tolerances, or says noTolerances.
-const (
-	optionTolerances = "tolerances"
-	noTolerances     = "none"
-)
-
-// optionRule is the key in run.Run.Options that says for which checkers the tolerances were recorded. It is missing for
-// those that did not judge during faults, and says ruleTable for those that excuse nothing without a tolerance.
-const (
-	optionRule = "judged-by"
-	ruleTable  = "table"
 )
 
 // RecordTolerances stores in r the tolerances by which it is to be judged.
@@ -31,14 +17,15 @@ func RecordTolerances(r *run.Run, tolerances []verdict.Tolerance) {
 			names = append(names, string(tolerance))
 		}
 	}
-	if len(names) == 0 {
-		names = []string{noTolerances}
+	r.SetTolerances(names)
+}
+
+// TolerancesOf returns the tolerances by which a run is judged.
+func TolerancesOf(r run.Run) (tolerances []verdict.Tolerance) {
+	for _, name := range r.Tolerances() {
+		tolerances = append(tolerances, verdict.Tolerance(name))
 	}
-	if r.Options == nil {
-		r.Options = map[string]string{}
-	}
-	r.Options[optionTolerances] = strings.Join(names, ", ")
-	r.Options[optionRule] = ruleTable
+	return tolerances
 }
 
 // ValidateTolerances returns an error if a run has recorded a tolerance that this build does not know.

@@ -41,7 +41,7 @@ func groupIncidents(verdicts []verdict.Verdict) (groups [][]verdict.Incident) {
 				continue
 			}
 			i.Properties = []verdict.Property{v.Property}
-			if len(i.Since.Faults) == 0 { // an older build wrote none, or the incident is about the whole run
+			if len(i.Since.Faults) == 0 { // the incident is about the whole run
 				i.Before.Faults = i.Before.Faults[:min(len(i.Before.Faults), 1)] // the most disruptive
 			} else {
 				i.Before.Faults = nil

@@ -55,7 +55,7 @@ func applicationsOf(in history.Input) (all []*applicationRecord) {
 		if at < 0 && introduces {
 			at, all = len(all), append(all, &applicationRecord{
 				service: r.Service, providers: map[string][]life{}, consumers: map[string][]life{},
-				closing:  applications.ClosingBegan(in.Run, in.Scenario().Applications, in.History),
+				closing:  cmp.Or(in.Run.ClosingBegan, facts.Never),
 				isGoTest: in.IsGoTest(),
 			})
 		}

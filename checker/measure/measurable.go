@@ -118,7 +118,7 @@ func unmeasuredPart(in history.Input, name verdict.Property) conclude.Doubt {
 
 // beyondReach says why the load cannot exceed a limit on an impact, which is in the impact's unit.
 func beyondReach(in history.Input, name verdict.Property, limit float64) conclude.Doubt {
-	if in.Traits().Shows == nil { // such a run keeps its verdicts
+	if in.Traits().Shows == nil { // nothing is known of the system
 		return conclude.Doubt{}
 	}
 	switch name {

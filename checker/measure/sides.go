@@ -85,13 +85,7 @@ func cutsOf(in history.Input) []CutFigures {
 func sidesOf(s run.Injection, nodes []string) (sides []SideFigures) {
 	nodes = slices.Clone(nodes)
 	if s.Kind == run.KindPartition {
-		recorded := s.Sides
-		if recorded == nil { // older builds had them only in the text
-			for side := range strings.SplitSeq(s.Text, " | ") {
-				recorded = append(recorded, strings.Fields(strings.ReplaceAll(side, ",", " ")))
-			}
-		}
-		for _, side := range recorded {
+		for _, side := range s.Sides {
 			named := func(node string) bool { return slices.Contains(side, node) }
 			on := slices.DeleteFunc(slices.Clone(nodes), func(node string) bool { return !named(node) })
 			sides, nodes = append(sides, SideFigures{Nodes: on}), slices.DeleteFunc(nodes, named)

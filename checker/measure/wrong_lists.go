@@ -14,7 +14,6 @@ import (
 // a fault or a tolerance excuses.
 type WrongLists struct {
 	// Window begins after the time that the registry may take to follow a write or a death. Since includes that time.
-	// Older builds wrote no Since.
 	Window
 	Since float64 `json:"since_ms,omitempty"`
 	// Holder is the node or the subscriber. It is empty if clients do not know which node answered.

@@ -13,23 +13,15 @@ import (
 	"muster/model/words"
 )
 
-// Signature identifies a kind of failure. Compare those of one build with ==, and stored ones with Matches.
+// Signature identifies a kind of failure. Compare them with ==.
 type Signature struct {
 	// Property is empty for a run that ended early although no server exited.
 	Property verdict.Property
 	Outcome  verdict.Outcome
 	// Kind tells failures of one property apart. It omits counts, times, addresses and names.
 	Kind string
-	// Incident is the worst kind among the verdict's incidents. It is empty if there are none, as in older builds.
+	// Incident is the worst kind among the verdict's incidents. It is empty if there are none.
 	Incident verdict.IncidentKind `json:",omitempty"`
-}
-
-// Matches is like == for signatures that an older build may have stored: one without an Incident matches any.
-func (s Signature) Matches(other Signature) bool {
-	if s.Incident == "" || other.Incident == "" {
-		s.Incident = other.Incident
-	}
-	return s == other
 }
 
 // Of returns a verdict's signature. Its Kind is the verdict's cause and subject, so it does not depend on the words of
@@ -51,8 +43,8 @@ func Of(v verdict.Verdict) Signature {
 	return s
 }
 
-// OfText returns the signature that builds without causes gave a verdict. Its Kind is the checker's wording where that
-// identifies the failure, and otherwise comes from the first evidence.
+// OfText returns the signature of a verdict without a cause, such as a Go test's own. Its Kind is the checker's wording
+// where that identifies the failure, and otherwise comes from the first evidence.
 func OfText(v verdict.Verdict) Signature {
 	kind := v.Wording
 	if v.Property == verdict.Running || !strings.ContainsFunc(kind, unicode.IsLetter) {
@@ -73,8 +65,6 @@ type Failure struct {
 	// T and Text are the true time and the full text of its first evidence.
 	T    time.Duration
 	Text string
-	// ByText is the signature that a build without causes gave it.
-	ByText Signature
 }
 
 // Failures returns what went wrong in a run: its unexpected verdicts, and an early end that no verdict explains.
@@ -91,11 +81,11 @@ func Failures(r run.Run, judged bool, verdicts []verdict.Verdict) []Failure {
 			continue
 		}
 		at, text := FirstEvidence(r, v)
-		failures = append(failures, Failure{Of(v), at, text, OfText(v)})
+		failures = append(failures, Failure{Of(v), at, text})
 	}
 	if (early || !judged) && !explained {
 		s := OfEarlyEnd(r)
-		return append([]Failure{{s, r.Lasted, r.Interrupted, s}}, failures...)
+		return append([]Failure{{s, r.Lasted, r.Interrupted}}, failures...)
 	}
 	return failures
 }

@@ -94,9 +94,9 @@ type Sentence struct {
 	// Property is the violated property that the sentence explains, if any.
 	Property verdict.Property `json:"property,omitempty"`
 	// About is a topic, such as AboutClients, or names the nodes that were wrong if the sentence is about one of them:
-	// "n1 and n3". It is empty for violations and other events. Older builds wrote none.
+	// "n1 and n3". It is empty for violations and other events.
 	About string `json:"about,omitempty"`
-	// Clauses, joined by spaces, make up Text. Older builds wrote none.
+	// Clauses, joined by spaces, make up Text.
 	Clauses []Clause `json:"clauses,omitempty"`
 
 	claims []claim.Claim
@@ -108,7 +108,6 @@ func Claims(s Sentence) []claim.Claim { return s.claims }
 // The topics of sentences.
 const (
 	// AboutSummary marks the first sentences of a story with a violation: what was wrong, and what preceded it.
-	// Older builds also summarized the other stories.
 	AboutSummary = "summary"
 	// AboutClients marks the sentences about what clients experienced.
 	AboutClients = "clients"

@@ -36,7 +36,7 @@ type Incident struct {
 	To   time.Duration `json:"to_ns"`
 	// What follows the viewers in a sentence: "served old persistent instances". It is empty if Evidence says all.
 	What string `json:"what,omitempty"`
-	// Symptoms are those of all its mismatches. Older builds wrote none.
+	// Symptoms are those of all its mismatches.
 	Symptoms []Symptom `json:"symptoms,omitempty"`
 	// Duration is how long the worst case took if the incident is late, and how long muster waited if it is stuck. It
 	// counts from the event that After names, such as "the heal".
@@ -60,10 +60,9 @@ type Incident struct {
 	Output []string `json:"output,omitempty"`
 	// Blocked is a sentence about the goroutines that were blocked for good in a stuck application, if there were any.
 	Blocked string `json:"blocked,omitempty"`
-	// Before holds what preceded it. Older builds wrote none.
+	// Before holds what preceded it.
 	Before Before `json:"before,omitzero"`
-	// Since describes the fault that preceded an unexpected incident, as narrowly as a known failure can. Older builds
-	// wrote none.
+	// Since describes the fault that preceded an unexpected incident, as narrowly as a known failure can.
 	Since run.EarlierFault `json:"since,omitzero"`
 	// Known is the name of the known failure that accepts it, if any.
 	Known string `json:"known,omitempty"`

@@ -12,14 +12,14 @@ type Coverage struct {
 	// Total counts the checks that concern the property. Judged is the part in which the nodes owed something.
 	Judged int `json:"judged"`
 	Total  int `json:"total"`
-	// Unconstrained is the rest of Total. Older builds wrote none.
+	// Unconstrained is the rest of Total.
 	Unconstrained int `json:"unconstrained,omitempty"`
 	// Excused and Wrong are parts of Judged, whose other checks are right. Only the properties that compare lists with
 	// the allowed states count them: NoLoss, NoGhost, Kept, Spread, Expiry, AsWritten and MonotonicReads.
 	Excused int `json:"excused,omitempty"`
 	Wrong   int `json:"wrong,omitempty"`
 	// AnyHealth is the part of Judged in which an instance had to be listed but could be unhealthy, although its client
-	// had just sent a heartbeat. Only NoLoss, Kept, Expiry and AsWritten judge health. Older builds wrote none.
+	// had just sent a heartbeat. Only NoLoss, Kept, Expiry and AsWritten judge health.
 	AnyHealth int `json:"any_health,omitempty"`
 	// Unit names what is counted, in the singular: "list".
 	Unit string `json:"unit"`
@@ -47,13 +47,12 @@ type Verdict struct {
 	Guarantee string `json:"guarantee"`
 	// Reason says in one sentence why the outcome is what it is: "312 operations on 5 services".
 	Reason string `json:"reason"`
-	// Cause says the same for programs. It is empty if the verdict holds. Older builds wrote none.
+	// Cause says the same for programs. It is empty if the verdict holds.
 	Cause Cause `json:"cause,omitempty"`
 	// Subject distinguishes violations with one cause: the assertion that failed, the function that leaks, or the rules
 	// that a watch broke. Most causes need none.
 	Subject string `json:"subject,omitempty"`
-	// Incidents group the mismatches of a violated property, the worst kind first and the known ones last. Older
-	// builds wrote none.
+	// Incidents group the mismatches of a violated property, the worst kind first and the known ones last.
 	Incidents []Incident `json:"incidents,omitempty"`
 	// Known is set if known failures accept all its incidents, or if it is undecided because a known exit ended the
 	// run.

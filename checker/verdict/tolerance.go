@@ -96,7 +96,7 @@ type Excuse struct {
 	// First is the earliest excused list, or the first excused goroutine.
 	First Evidence `json:"first"`
 	// Length is how long the longest excused outage or wrong list lasted, as the run's account has it. It is 0 for what
-	// has no length, such as an exit. Older builds wrote none.
+	// has no length, such as an exit.
 	Length time.Duration `json:"length_ns,omitempty"`
 
 	// sightings is a pointer, so that excuses stay comparable.

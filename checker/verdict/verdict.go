@@ -23,7 +23,7 @@ type Evidence struct {
 	Subject string `json:"subject,omitempty"`
 	// Orders explains, for a violation of linearizability, why each order of a minimal set of operations fails.
 	Orders string `json:"orders,omitempty"`
-	// Conflict holds the operations that contradict each other. Older builds wrote none.
+	// Conflict holds the operations that contradict each other.
 	Conflict *Conflict `json:"conflict,omitempty"`
 	// Stack is the traceback of a blocked goroutine.
 	Stack string `json:"stack,omitempty"`

@@ -26,7 +26,7 @@ type Explanation struct {
 	Property  string `json:"property"`
 	// Change is nil unless the run passes on a base. Its times are those of the run that it has compared.
 	Change *Change `json:"change,omitempty"`
-	// Cause is zero unless the nodes imitate Nacos, or the failure is a missed objective. Older builds wrote none.
+	// Cause is zero unless the nodes imitate Nacos, or the failure is a missed objective.
 	Cause Cause `json:"cause,omitzero"`
 	// Reduced is the name of the reduced run's folder, beside this one. It is empty if this is the reduced run.
 	Reduced string `json:"reduced,omitempty"`

@@ -22,7 +22,7 @@ type Delay struct {
 	Function string `json:"function"`
 	File     string `json:"file"`
 	Line     int    `json:"line"`
-	// Visit counts the preemption points of that line at that time, from 1. Older builds did not record it.
+	// Visit counts the preemption points of that line at that time, from 1. It is 0 if that is not known.
 	Visit int `json:"visit,omitempty"`
 	// Fault is the position of the cause in Plan.Injections, from 1.
 	Fault int `json:"fault"`

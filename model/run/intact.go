@@ -49,7 +49,7 @@ func (f Folder) Seal(r *Run) error {
 	return f.WriteJSON(RunFile, r)
 }
 
-// IsSealed reports whether every recorded file has a checksum. Older builds summed only some, and a killed run none.
+// IsSealed reports whether every recorded file has a checksum. A killed run is not sealed.
 func (r Run) IsSealed() bool { return r.Checksums[RunFile] != "" }
 
 // runChecksum returns the checksum of the content of run.json, whatever its layout. It leaves out the checksums, and
@@ -115,8 +115,8 @@ func (f Folder) Intact(r Run) error {
 	return nil
 }
 
-// IntactIfSealed is Intact for the readers of stored verdicts and figures. Those accept an older folder without its
-// records.
+// IntactIfSealed is Intact for the readers of stored verdicts and figures. Those accept a folder that is not sealed
+// without its records.
 func (f Folder) IntactIfSealed(r Run) error {
 	if !r.IsSealed() {
 		return nil

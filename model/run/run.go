@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Format is the version of run.json and plan.json that this code writes. Older versions stay readable.
+// Format is the version of run.json and plan.json that this code writes. upgrade.go completes older ones.
 const Format = 1
 
 // EnvUsername and EnvPassword are the environment variables that hold the clients' credentials. A command line would be
@@ -26,7 +26,7 @@ const (
 	TraceFile             = "trace.jsonl"
 	// FullTraceFile takes the place of TraceFile if the whole trace was written, or if the load is large.
 	FullTraceFile = "trace.zst"
-	// OlderFullTraceFile is the full trace of older builds, in JSON lines.
+	// OlderFullTraceFile is a full trace in JSON lines, which muster reads but does not write.
 	OlderFullTraceFile = "trace.jsonl.gz"
 	ClocksFile         = "clocks.jsonl"
 	DelaysFile         = "delays.jsonl"
@@ -62,6 +62,10 @@ const (
 	OptionNext = "node-next"
 	// OptionTags lists the build tags of the packages in OptionNode and OptionNext, separated by commas.
 	OptionTags = "tags"
+	// OptionTarget lists the nodes of a cluster that muster did not start.
+	OptionTarget = "target"
+	// OptionServer describes the build of the server in a hunt or a finding.
+	OptionServer = "server"
 	// OptionServerVersion is the version of the server in a hunt or a finding, or the folder of its checkout.
 	OptionServerVersion = "server-version"
 	// OptionShims lists the shims of the user's with which the nodes' program was built.
@@ -109,9 +113,9 @@ type Run struct {
 	Versions map[string]string   `json:"versions"`
 	// Options holds every option drawn from the seed or given by hand.
 	Options map[string]string `json:"options,omitempty"`
-	// Traits describe the system under test. They are nil in runs of older builds, and in killed runs.
+	// Traits describe the system under test. A killed run has none; see Upgraded.
 	Traits *Traits `json:"traits,omitempty"`
-	// Changes are what muster gave the nodes besides the scenario's settings. Runs of older builds have none.
+	// Changes are what muster gave the nodes besides the scenario's settings.
 	Changes []Change `json:"changes,omitempty"`
 	// WrittenBounds names the bounds that the scenario's file sets. It is nil if that is not known.
 	WrittenBounds []string `json:"written_bounds,omitzero"`
@@ -132,8 +136,7 @@ type Run struct {
 	// HistoryRecords is the length of the history, for detecting damage. It is 0 in a killed run.
 	HistoryRecords int `json:"history_records,omitempty"`
 	// Checksums maps the names of the recorded files to their hexadecimal SHA-256; see Folder.Seal. Killed runs have
-	// none, and runs of older builds fewer. Equal traces may compress differently, because compression restarts at a
-	// fork.
+	// none. Equal traces may compress differently, because compression restarts at a fork.
 	Checksums map[string]string `json:"checksums,omitempty"`
 	// Drain is set in a simulated run that expects a verdict on the property released.
 	Drain *Drain `json:"drain,omitempty"`
@@ -143,13 +146,12 @@ type Run struct {
 	ApplicationBlockage *Blockage `json:"application_blockage,omitempty"`
 	// ApplicationsReady is when the applications had started, so that the plan could begin. ClosingBegan is when the
 	// plan and the recovery from it were over, and muster began to start and stop providers itself. Each is 0 if the
-	// run did not get that far, and in runs of older builds.
+	// run did not get that far.
 	ApplicationsReady time.Duration `json:"applications_ready_ns,omitempty"`
 	ClosingBegan      time.Duration `json:"closing_began_ns,omitempty"`
 	// Cost is the host time that the run took. It differs from run to run.
 	Cost Cost `json:"cost,omitzero"`
-	// Host is how busy the host was during a live run. It is nil in simulated runs, in runs of older builds, and on
-	// systems without /proc.
+	// Host is how busy the host was during a live run. It is nil in simulated runs, and on systems without /proc.
 	Host *HostLoad `json:"host,omitempty"`
 	// Expect maps properties to their expected verdicts. Only these properties are judged.
 	Expect map[string]string `json:"expect"`
@@ -218,7 +220,7 @@ type Fork struct {
 	// Seed is the parent's seed.
 	Seed uint64        `json:"seed"`
 	At   time.Duration `json:"at_ns"`
-	// Folder is the parent's folder, as the user named it. It is empty in runs of older builds.
+	// Folder is the parent's folder, as the user named it. It is empty if that is not known.
 	Folder string `json:"folder,omitempty"`
 	// Of is set if the parent is itself a fork.
 	Of *Fork `json:"of,omitempty"`
@@ -270,10 +272,10 @@ type Injection struct {
 	Until time.Duration `json:"until_ns,omitempty"`
 	// Began is when a live stage began to inject the step. That may take long: a user's command may be slow, and a
 	// restart waits until the node is ready. A simulated step has it only if it waited for several targets in turn, as
-	// torn-crash does. It is 0 in runs of older builds.
+	// torn-crash does.
 	Began time.Duration `json:"began_ns,omitempty"`
 	// Completed is when a live stage had finished injecting a fault, if that was after At: a user's command may take
-	// effect at any time until then. It is 0 in runs of older builds.
+	// effect at any time until then.
 	Completed time.Duration `json:"completed_ns,omitempty"`
 	Kind      Kind          `json:"kind"`
 	// Text describes it with roles resolved: "isolate n2 (leader)".
@@ -281,7 +283,7 @@ type Injection struct {
 	// Machines are the resolved targets.
 	Machines []string `json:"machines,omitempty"`
 	// Sides are the sets of machines that a network fault separates. Links maps each machine to the machines that it
-	// sends to over an affected link. Runs of older builds have neither.
+	// sends to over an affected link.
 	Sides [][]string          `json:"sides,omitempty"`
 	Links map[string][]string `json:"links,omitempty"`
 	// Delay, Offset, Drift and Share are the fault's parameters, if it has them. Period is the cycle of an intermittent
@@ -310,9 +312,9 @@ type Injection struct {
 	Evidence string `json:"evidence,omitempty"`
 	Effect   `json:"-"`
 	// Losses describes what a crash did to files: "on n1, /data/log vanished (8 bytes)". It is empty if nothing was
-	// lost, and in runs of older builds.
+	// lost.
 	Losses string `json:"losses,omitempty"`
-	// AllLosses names every file if Losses names only the first. Older builds wrote none.
+	// AllLosses names every file if Losses names only the first.
 	AllLosses string `json:"all_losses,omitempty"`
 }
 

@@ -5,6 +5,8 @@ import "time"
 // Traits are the facts about a system's design that checkers need. The system declares them and a run records them, so
 // that no rule depends on a system's name.
 type Traits struct {
+	// IsPresumed is set if the run has recorded no traits, as after a kill. Most of them are then unknown.
+	IsPresumed bool `json:"-"`
 	// UpdateReplaces is set if an update registers the instance again. Otherwise it overrides the registered values.
 	UpdateReplaces bool `json:"update_replaces,omitempty"`
 	// KeepsOverrides is set if an override must survive later registrations. Otherwise either may be listed.
@@ -43,7 +45,7 @@ type Traits struct {
 	LogsTerms bool `json:"logs_terms,omitempty"`
 	// Unpromised names properties that the system does not promise. None of them is judged by default.
 	Unpromised []string `json:"unpromised,omitempty"`
-	// Shows is nil in runs of older builds. All their figures count as measurable.
+	// Shows is nil if it is not known, as in a killed run. All figures then count as measurable.
 	Shows *Shows `json:"shows,omitempty"`
 	// Promised holds the bounds that the system promises, by their keys in a scenario file, such as "converge".
 	Promised map[string]time.Duration `json:"promised_ns,omitempty"`

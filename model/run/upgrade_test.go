@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"muster/model"
 )
 
 // The sentences are spelled out as older builds stored them.
@@ -35,4 +37,29 @@ func TestSkipCauseOfOlderPlans(t *testing.T) {
 	for i, want := range []SkipCause{SkipUnsupported, "", SkipNoTarget} {
 		require.Equal(t, want, plan.Injections[i].SkipCause)
 	}
+}
+
+func TestSidesOfOlderPlans(t *testing.T) {
+	folder := Folder(t.TempDir())
+	require.NoError(t, folder.WriteJSON(PlanFile, Plan{Format: Format, Injections: []Injection{
+		{Kind: KindPartition, Text: "partition n1 (leader), n2 | n3", Machines: []string{"n1", "n2", "n3"}},
+	}}))
+	plan, err := folder.ReadPlan()
+	require.NoError(t, err)
+	require.Equal(t, [][]string{{"n1", "n2"}, {"n3"}}, plan.Injections[0].Sides)
+}
+
+func TestClosingOfOlderRuns(t *testing.T) {
+	r := Run{
+		Machines: []Machine{{Name: "p1", Role: RoleProvider}, {Name: "p2", Role: RoleProvider}},
+		Details:  []byte(`{"applications": {"provider": "./provider"}}`),
+	}
+	h := model.History{Records: []model.Record{
+		{T: 1, Call: model.ProviderStarted, Client: "p1"},
+		{T: 2, Call: model.NodeListed, Names: []string{"p1"}},
+		{T: 3, Call: model.ProviderStarted, Client: "p2"},
+	}}
+	upgraded := r.Upgraded(h)
+	require.EqualValues(t, 3, upgraded.ClosingBegan)
+	require.Equal(t, upgraded, upgraded.Upgraded(model.History{}), "a complete run stays as it is")
 }

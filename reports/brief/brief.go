@@ -155,7 +155,7 @@ func (i Item) Fails() bool { return i.Label != Known && i.Label != Undecided }
 // isIncident reports whether the item is a violation of a property, known or not.
 func (i Item) isIncident() bool { return i.Label != Missed && i.Label != Undecided && i.Label != Holds }
 
-// ofVerdict describes an unexpected verdict without incidents. Older builds and Go tests write such violations.
+// ofVerdict describes an unexpected verdict without incidents, such as a violation in a Go test.
 func ofVerdict(v verdict.Verdict) Item {
 	at, evidence := signature.FirstEvidence(run.Run{}, v)
 	switch {

@@ -12,7 +12,7 @@ import (
 type Edits struct {
 	// Against is the revision that lacks the edits.
 	Against string `json:"against"`
-	// Commit is the hash of that revision, in the repository that contains Folder. Older builds wrote neither.
+	// Commit is the hash of that revision, in the repository that contains Folder.
 	Commit string `json:"commit,omitempty"`
 	Folder string `json:"folder,omitempty"`
 }

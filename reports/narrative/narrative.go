@@ -41,7 +41,7 @@ var headings = map[string]string{
 }
 
 // Summary returns the one to three sentences with which a story begins: what was wrong, and what preceded it. A
-// story without a violation has none, unless an older build wrote it.
+// story without a violation has none.
 func Summary(sentences []story.Sentence) []story.Sentence {
 	return slices.DeleteFunc(slices.Clone(sentences), func(s story.Sentence) bool {
 		return s.About != story.AboutSummary

@@ -219,7 +219,7 @@ func countedCell(cell account.Cell, c account.Column) Cell {
 // outageCell gives the whole length of a cell's outage, with its times if it reaches beyond the column. It names the
 // nodes of the outage, if nobody tried the column's others meanwhile.
 func outageCell(s state, cell account.Cell, c account.Column) Cell {
-	whole := cmp.Or(cell.Whole, &account.Outage{From: cell.OutageFrom, To: cell.OutageFrom + cell.Outage})
+	whole := cmp.Or(cell.Whole, &account.Outage{}) // figures.json may be damaged
 	gist := "stopped for"
 	if whole.IsPartial && cell.Use != account.Heartbeats {
 		gist = whole.Title() + " " + gist
@@ -239,7 +239,7 @@ func outageCell(s state, cell account.Cell, c account.Column) Cell {
 
 func listsCell(f account.Flawed, c account.Column) Cell {
 	instances := flawedInstances(f)
-	longest := cmp.Or(f.Whole, f.Longest)
+	longest := f.Whole
 	switch {
 	case f.WithinLease: // the system works as it should
 		return timed(worked, "dead ones expired in", longest).

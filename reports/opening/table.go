@@ -3,7 +3,6 @@
 package opening
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -247,7 +246,7 @@ func ofSubscribers(r run.Run, f *account.Flawed) string {
 	if len(r.Applications()) > 0 {
 		who = "Consumers"
 	}
-	longest := Length(cmp.Or(f.Whole, f.Longest))
+	longest := Length(f.Whole)
 	if f.WithinLease {
 		return fmt.Sprintf("%s: %s expired on time, after %s.", who, flawedInstances(*f), longest)
 	}

@@ -174,7 +174,7 @@ func (domain) Summarize(e Entry) search.Summary[Draw] {
 	return s
 }
 
-func (domain) SameFailure(a, b Entry) bool { return a.Failure.Matches(*b.Failure) }
+func (domain) SameFailure(a, b Entry) bool { return *a.Failure == *b.Failure }
 
 func (domain) CheckCase(d Draw) error {
 	if slices.ContainsFunc(d.Aims, func(a Aim) bool { return a.At < 0 || a.At > longest }) {

@@ -70,8 +70,8 @@ func (c *Check) AddEarlier(s *States, earlier *Check, then States) {
 	s.MayListTwice = s.MayListTwice || c.Instance.HasConnection || c.Model.MayBelongToNodes() || c.List.mustProtect
 }
 
-// MayBelongToNodes reports whether each node that registers an instance may have its own entry of it. The runs of older
-// builds do not say.
+// MayBelongToNodes reports whether each node that registers an instance may have its own entry of it. That is so if
+// the run does not say.
 func (m *Model) MayBelongToNodes() bool {
 	shows := m.Traits.Shows
 	return shows == nil || shows.Duplicates == run.DuplicatesByNode || shows.Duplicates == run.DuplicatesAnyhow

@@ -147,7 +147,7 @@ func certainlyInForce(in history.Input, s run.Injection) period {
 		until = min(until, in.Plan.Injections[at].Began)
 	}
 	from := s.Completed
-	if from == 0 { // an older build has not recorded how long the commands took
+	if from == 0 { // the plan does not say how long the commands took
 		from = (s.At + until) / 2
 	}
 	grace := min(max((until-from)/3, minGrace), maxGrace)

@@ -83,7 +83,7 @@ func mismatch(in history.Input, f run.KnownFailure, i verdict.Incident) string {
 		logging = in.Run.Nodes()
 	}
 	preceded := func(kind run.Kind) bool { return slices.Contains(i.Before.Faults, kind) }
-	// A subject names the harm itself. Users cannot add symptoms to the entries that an older build has recorded.
+	// A subject names the harm itself. Users cannot add symptoms to the entries of released bugs.
 	impliesLostWrite := f.Subject != "" || slices.Contains(in.Run.Known.Released, f.Name)
 	unlisted := slices.IndexFunc(i.Symptoms, func(s verdict.Symptom) bool {
 		if len(f.Symptoms) == 0 {

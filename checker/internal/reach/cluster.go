@@ -94,7 +94,7 @@ type linkState struct {
 func newCluster(in history.Input, of protocol) *cluster {
 	c := &cluster{
 		numbers: map[string]int{}, directedCuts: map[[2]int]int{},
-		bounds: in.Bounds, hasExternalFaults: in.Run.Options[history.OptionTarget] != "",
+		bounds: in.Bounds, hasExternalFaults: in.Run.Options[run.OptionTarget] != "",
 		protocol: of, ports: portsOf(in.Traits()), allowsEarlyDiskFault: in.Tolerates(verdict.EarlyDiskFault),
 		anyNodeServes: in.Traits().AnyNodeServes,
 	}

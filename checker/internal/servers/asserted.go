@@ -1,6 +1,7 @@
 package servers
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -97,8 +98,15 @@ func Asserts(in history.Input) bool {
 // AssertedByDefault returns what is expected of Asserted if the scenario does not say. A run that provokes a known bug
 // of a released server or of muster's node expects nothing, because the program may notice that bug itself.
 func AssertedByDefault(in history.Input, expected map[verdict.Property]verdict.Outcome) verdict.Outcome {
-	if history.HasKnownBugs(in.Run) && slices.Contains(slices.Collect(maps.Values(expected)), verdict.Violated) {
+	if hasKnownBugs(in.Run) && slices.Contains(slices.Collect(maps.Values(expected)), verdict.Violated) {
 		return ""
 	}
 	return verdict.Holds
+}
+
+// hasKnownBugs reports whether a run tests muster's own node, or the server of a hunt or a finding.
+func hasKnownBugs(r run.Run) bool {
+	otherSystem := cmp.Or(r.Options[run.OptionNode], r.Options[run.OptionRegistry], r.Options[run.OptionSystem],
+		r.Options[run.OptionTarget], r.Options[run.OptionTest])
+	return otherSystem == "" || r.Options[run.OptionServer] != ""
 }

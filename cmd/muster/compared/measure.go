@@ -2,6 +2,7 @@ package compared
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
@@ -47,16 +48,14 @@ func Measure(folder run.Folder) (Outage, error) {
 	if err != nil {
 		return Outage{}, err
 	}
-	figures, err := checker.ReadFigures(folder)
+	judged, err := checker.ReadJudged(folder)
 	if err != nil {
 		return Outage{}, err
 	}
-	story, verdicts, err := checker.ReadStory(folder)
-	if err != nil {
-		return Outage{}, err
-	}
-	if _, figures, err = checker.Upgrade(folder, story, verdicts, figures); err != nil {
-		return Outage{}, err
+	figures, verdicts := judged.Figures, judged.Verdicts
+	if figures.Account == nil {
+		return Outage{}, fmt.Errorf("%s has no figures; run %s", folder,
+			run.CommandLine("muster", "check", string(folder)))
 	}
 	history.Records = slices.DeleteFunc(history.Records, func(r model.Record) bool {
 		return model.OfRollCall(r.Client, r.Service)

@@ -147,7 +147,7 @@ func (s *reduction) progress(what string) {
 
 // sameFailure reports whether two verdicts have the same signature.
 func sameFailure(a, b verdict.Verdict) bool {
-	return a.Known == b.Known && signature.Of(a).Matches(signature.Of(b))
+	return a.Known == b.Known && signature.Of(a) == signature.Of(b)
 }
 
 // sizeOf describes a scenario's size.

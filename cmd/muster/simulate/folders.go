@@ -13,6 +13,7 @@ import (
 
 	"github.com/google/renameio/v2"
 
+	"muster/checker"
 	"muster/checker/exit"
 	"muster/internal/runner"
 	"muster/internal/runner/runs"
@@ -116,6 +117,7 @@ func EachRun(ctx context.Context, paths []string, do func(run.Folder) error) err
 
 // WriteOverview writes the index page and the JUnit file for folders and all other judged runs in out.
 func WriteOverview(ctx context.Context, out string, folders []run.Folder) error {
+	refreshOutdated(ctx, out)
 	folders = withEarlier(out, folders)
 	if err := reports.WriteIndex(ctx, out, folders); err != nil {
 		return fmt.Errorf("writing the index page: %w", err)
@@ -188,6 +190,17 @@ func (b Batch) recordNotRun(out string, jobs []scenarios.Job, finished map[strin
 	earlier, _ := run.Folder(out).ReadOmissions(run.NotRunFile) // a damaged file is replaced
 	earlier = slices.DeleteFunc(earlier, func(o run.Omission) bool { return asked[o.What] })
 	return run.Folder(out).WriteOmissions(run.NotRunFile, append(earlier, notRun...))
+}
+
+// refreshOutdated checks the runs in out whose verdicts are outdated. Every later overview would judge them again.
+func refreshOutdated(ctx context.Context, out string) {
+	found, _ := run.Find(out) // there may be none
+	for _, folder := range found {
+		if ctx.Err() == nil && checker.IsOutdated(folder) {
+			// A canceled check would store undecided verdicts. A run that cannot be checked keeps its files.
+			_, _ = Check(context.WithoutCancel(ctx), folder)
+		}
+	}
 }
 
 // withEarlier adds the judged runs that earlier commands left in out, so that the index and the JUnit file lose no

@@ -57,6 +57,6 @@ func (t *tally) printFailures(ctx context.Context, to io.Writer) {
 func has(r reports.Result, f reports.Failure) bool {
 	kind := signature.Signature{Property: f.Property, Outcome: f.Outcome, Kind: f.Kind, Incident: f.Incident}
 	return slices.ContainsFunc(signature.Failures(r.Run, r.Judged, r.Verdicts), func(own signature.Failure) bool {
-		return own.Matches(kind)
+		return own.Signature == kind
 	})
 }

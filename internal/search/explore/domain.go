@@ -31,7 +31,7 @@ func (domain) Summarize(e Entry) search.Summary[Case] {
 func (domain) SameFailure(a, b Entry) bool {
 	f, other := a.Failure, b.Failure
 	if f.Cause != "" && other.Cause != "" {
-		return f.signature().Matches(other.signature())
+		return f.signature() == other.signature()
 	}
 	return f.Property == other.Property && f.Wording == other.Wording
 }
