@@ -301,8 +301,8 @@ func usualFault(remedy run.Kind) run.Kind {
 	return ""
 }
 
-// idleParameters names the parameters in a user's plan that their kinds ignore. Earlier releases have loaded such
-// files, so they cannot be refused.
+// idleParameters names the parameters in a user's plan that their kinds ignore. Users have stored such files,
+// so they cannot be refused.
 func (s Scenario) idleParameters() (idle []run.Omission) {
 	if s.IsBuiltIn() || s.IsReproducer() {
 		return nil

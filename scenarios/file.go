@@ -224,7 +224,7 @@ func (s Scenario) writtenProblems(given func(field string) bool) []problem {
 	wrong := slices.Concat(s.problems(), written.forProblems(s.Lasts, hasFor))
 	for i, step := range written {
 		for _, key := range step.Fault.idleKeys() {
-			// Earlier releases have ignored such a key, so only a step in a newer form can be refused.
+			// Stored files may have such a key, so only a step in a newer form can be refused.
 			if hasFor(i) || given(fmt.Sprintf("plan[%d].%s", i, key)) {
 				wrong = append(wrong, problem{fmt.Sprintf("plan[%d].fault.%s", i, key), fmt.Errorf(
 					"step %d: %s takes no %s; the form is %s", i+1, step.Fault.Kind, key, formOf(step.Fault.Kind))})

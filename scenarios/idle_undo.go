@@ -91,7 +91,7 @@ func (p Plan) undoneTwice() iter.Seq2[int, int] {
 }
 
 // idleUndo names the first step of a user's plan that only undoes, although no earlier step is of a kind that it
-// undoes. Earlier releases have loaded such files, so they cannot be refused.
+// undoes. Users have stored such files, so they cannot be refused.
 func (s Scenario) idleUndo() []run.Omission {
 	if s.IsBuiltIn() || s.IsReproducer() {
 		return nil

@@ -314,7 +314,7 @@ func Parse(details json.RawMessage) (Scenario, error) {
 	if err := json.Unmarshal(details, &s); err != nil {
 		return s, fmt.Errorf("scenario: %w", err)
 	}
-	s.Applications = applications.Hide(s.Applications) // earlier releases have stored more
+	s.Applications = applications.Hide(s.Applications) // the stored details may hold secrets
 	return s, s.Validate()
 }
 

@@ -58,7 +58,7 @@ var importPath = regexp.MustCompile(`^\w[\w~+-]*(?:[./][\w~+-]+)*$`)
 func readOrigin(folder run.Folder, before run.Run) (o Origin, err error) {
 	switch err := folder.ReadJSON(OriginFile, &o); {
 	case errors.Is(err, fs.ErrNotExist):
-		return o, fmt.Errorf("%s lacks %s, which older builds did not write; run the test again in its module: %s",
+		return o, fmt.Errorf("%s lacks %s, which says where its test is; run the test again in its module: %s",
 			folder, OriginFile, before.Replay)
 	case err != nil:
 		return o, err

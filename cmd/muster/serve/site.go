@@ -78,8 +78,7 @@ func onlyLocal(next http.Handler) http.Handler {
 	})
 }
 
-// answer serves a path inside the folder base. It renders pages on request, so runs of older builds get a timeline,
-// too.
+// answer serves a path inside the folder base. It renders pages on request, so they need not exist or be up to date.
 func (s *site) answer(w http.ResponseWriter, r *http.Request, base string) {
 	root, err := os.OpenRoot(base)
 	if err != nil {

@@ -29,7 +29,7 @@ type Command struct {
 	// Machine is muster's name for the node that it affects.
 	Machine   string   `json:"machine"`
 	Arguments []string `json:"arguments"`
-	// Masked is Arguments without the values that may be secret. Older journals lack it.
+	// Masked is Arguments without the values that may be secret. If it is nil, String derives it.
 	Masked []string `json:"masked,omitempty"`
 	// Folder is its working directory.
 	Folder  string        `json:"folder"`

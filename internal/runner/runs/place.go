@@ -133,7 +133,7 @@ func Place(j scenarios.Job, stage string) run.Folder {
 		if at.ReadJSON(runfiles.OriginFile, &recorded) == nil {
 			return recorded == own
 		}
-		// A run that was killed, or made by an older release, names its file only in its command.
+		// Without that record, as after a kill, a run names its file only in its command.
 		return j.Scenario.File == "" || strings.Contains(r.Replay, " "+run.CommandLine(j.Scenario.File)+" ")
 	})
 }

@@ -170,7 +170,7 @@ func decodePlain(encoded []byte) (r Record, err error) {
 	return r, nil
 }
 
-// ReadFolder returns the record of a run folder with its delays, or nil if an older build has written the folder.
+// ReadFolder returns the record of a run folder with its delays, or nil if the folder has none.
 func ReadFolder(folder run.Folder) (*Record, error) {
 	r, err := Read(folder.Path(run.RerunFile))
 	if r == nil {
