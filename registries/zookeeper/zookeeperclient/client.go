@@ -258,8 +258,20 @@ func (s *session) list(folder string, watched bool) ([]model.Instance, error) {
 func instancesIn(folder string, names []string, get func(string) ([]byte, *zk.Stat, error)) ([]model.Instance, error) {
 	instances := []model.Instance{}
 	slices.Sort(names)
-	for _, name := range names {
-		data, stat, err := get(path.Join(folder, name))
+	// The reads are pipelined. With a round trip for each, a long list would time out on a slow link or a busy host.
+	type znode struct {
+		data []byte
+		stat *zk.Stat
+		err  error
+	}
+	znodes := make([]znode, len(names))
+	var reading sync.WaitGroup
+	for i, name := range names {
+		reading.Go(func() { znodes[i].data, znodes[i].stat, znodes[i].err = get(path.Join(folder, name)) })
+	}
+	reading.Wait()
+	for i, name := range names {
+		data, stat, err := znodes[i].data, znodes[i].stat, znodes[i].err
 		if errors.Is(err, zk.ErrNoNode) {
 			continue // deleted meanwhile
 		}
