@@ -7,7 +7,7 @@ RELEASE := 994e238b
 conformance generated soak examples doors simulate-releases upgrade fuzz: export GOFLAGS += $(fast_flags)
 bench bench-explain bench-sweep defects programs guests: export GOFLAGS += $(fast_flags)
 # These run other tools, which should not compile the same packages again either.
-differential bench-node prediction generate releases: export GOFLAGS += $(lean)
+prediction generate releases: export GOFLAGS += $(lean)
 
 # These targets run their tests in full.
 campaigns conformance generated examples doors releases defects: export MUSTER_CAMPAIGNS := 1
@@ -29,7 +29,7 @@ guests: $(fast)
 
 # Checks
 
-.PHONY: released-examples baseline conformance differential examples doors mysql releases simulate-releases fuzz
+.PHONY: released-examples baseline conformance examples doors mysql releases simulate-releases fuzz
 .PHONY: campaigns generated soak sweep-examples test-modules list-modules build/expect
 .PHONY: ci-checks ci-regress ci-claims ci-standard ci-engines
 
@@ -56,9 +56,6 @@ baseline: build/muster ## write a baseline for muster compare (SCENARIO=split BA
 
 conformance: $(if $(TARGET),build/muster,$(fast)) ## replay the Nacos recordings against the node, simulated and live (or TARGET=ip:port,ip:port,ip:port)
 	$(if $(TARGET),build/muster conformance --target '$(TARGET)',$(slow_test) ./conformance)
-
-differential: build/registry ## send the same random requests to Nacos and the node (SEED=7 FOR=1h TARGET=ip:port)
-	$(GO) run ./tools/differential --seed $(SEED) $(if $(FOR),--for $(FOR)) $(if $(TARGET),--target $(TARGET))
 
 generated: $(fast) ## compare simulated machines with this Linux, on generated programs (SEED=1 PROGRAMS=10000)
 	$(slow_test) -timeout 0 -run TestGeneratedPrograms ./sim -first-program $(SEED) -programs $(or $(PROGRAMS),10000)
@@ -149,7 +146,7 @@ sweep-examples: ## validate examples/sweep; needs kubernetes-validate and shellc
 
 # Measurements
 
-.PHONY: bench bench-alarms bench-edits bench-node bench-size bench-sweep bench-waiting
+.PHONY: bench bench-alarms bench-edits bench-size bench-sweep bench-waiting
 
 # The patched wazero is linked in on every platform, so that the engines can be compared.
 bench: $(patched) ## measure the speed of simulations; writes build/bench.json (ONLY=Speed)
@@ -162,9 +159,6 @@ bench-alarms: build/muster ## count the false alarms of comparisons, on real run
 
 bench-edits: build/muster ## count the runs that survive edits which change no logic (SEED=1 SEEDS=2 ONLY=log)
 	GOFLAGS='$(stock_flags)' $(GO) run ./tools/bench edits -seed $(SEED) -seeds $(call seeds,2) -only '$(ONLY)'
-
-bench-node: build/registry ## measure the node's CPU time and memory; writes build/bench-node.json (ONLY=push)
-	$(GO) run ./tools/benchnode --registry build/registry --figures build/bench-node.json $(if $(ONLY),--only $(ONLY))
 
 bench-size: build/muster ## measure runs with 10,000 clients and 50,000 instances (SEED=1 ONLY=clients-grpc)
 	GOFLAGS='$(stock_flags)' $(GO) run ./tools/bench size -seed $(SEED) -only '$(ONLY)'
