@@ -242,7 +242,7 @@ func undoes(later, earlier run.Injection) bool {
 	if later.IsSelective || !slices.Contains(earlier.Kind.UndoneBy(), later.Kind) {
 		return false
 	}
-	return later.Kind == run.KindHeal || share(later.Machines, earlier.Machines)
+	return later.Kind.Has(run.HealsNetwork) || share(later.Machines, earlier.Machines)
 }
 
 // share reports whether two lists of machines have one in common. An empty list means all machines.

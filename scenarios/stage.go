@@ -18,7 +18,7 @@ import (
 
 // ErrUnsupported is wrapped by a stage's error for a fault that it cannot inject. The execution records the fault as
 // skipped and continues.
-var ErrUnsupported = errors.New("this stage cannot strike it")
+var ErrUnsupported = errors.New("this stage cannot inject it")
 
 // Stage is where a scenario runs. An execution calls Boot, then Advance, Inject, Toggle, Evidence and Clocks as needed,
 // then Finish. The stage's creator calls Close. All calls come from one goroutine.
@@ -206,13 +206,13 @@ func (s Injection) KeptOn(machine string) []Injection {
 
 // Change returns the nodes that a membership change adds and removes. Both are nil for other kinds.
 func (s Injection) Change() (comes, goes []string) {
-	switch s.Kind {
-	case run.KindAddNode, run.KindRelistNode:
-		return s.Machines, nil
-	case run.KindRemoveNode, run.KindUnlistNode:
-		return nil, s.Machines
-	case run.KindReplaceNode:
+	switch lists, unlists := s.Kind.Has(run.ListsNodes), s.Kind.Has(run.UnlistsNodes); {
+	case lists && unlists:
 		return s.Sides[1], s.Sides[0]
+	case lists:
+		return s.Machines, nil
+	case unlists:
+		return nil, s.Machines
 	}
 	return nil, nil
 }

@@ -56,7 +56,7 @@ func Verified(in history.Input) run.Plan {
 		case found.confirmation != "":
 			s.HadEffect = true
 			s.Evidence = found.confirmation
-		case s.Kind.Fault().Stops: // polls see a stop, unless it is too short for them
+		case s.Kind.Stops(): // polls see a stop, unless it is too short for them
 			s.Refuted = !s.HadEffect && !s.IsOptional
 		default: // polls cannot attribute anything else to a fault, and a bug of the node may hide a cut from them
 			s.Assumed = s.HadEffect
@@ -103,7 +103,7 @@ type finding struct {
 
 func examine(in history.Input, s run.Injection) finding {
 	switch {
-	case s.Kind.Fault().Stops:
+	case s.Kind.Stops():
 		return examineStop(in, s)
 	case s.Kind.Cuts():
 		return examineCut(in, s, certainlyInForce(in, s))
@@ -163,8 +163,8 @@ func remedyOf(steps []run.Injection, s run.Injection) int {
 	return slices.IndexFunc(steps, func(remedy run.Injection) bool {
 		undoes := slices.Contains(remedy.Kind.Undoes(), s.Kind) && remedy.Skipped == "" && remedy.At >= s.At
 		// A selective step lists only the machines that it starts again.
-		isForAnother := remedy.IsSelective && remedy.At != s.Until && !s.Kind.Fault().Stops
-		reaches := remedy.Kind == run.KindHeal || slices.ContainsFunc(remedy.Machines, hits)
+		isForAnother := remedy.IsSelective && remedy.At != s.Until && !s.Kind.Stops()
+		reaches := remedy.Kind.Has(run.HealsNetwork) || slices.ContainsFunc(remedy.Machines, hits)
 		return undoes && reaches && !isForAnother
 	})
 }
