@@ -4,10 +4,9 @@
 RELEASE := 994e238b
 
 # These targets run simulations through the go command.
-conformance generated soak examples doors simulate-releases upgrade fuzz: export GOFLAGS += $(fast_flags)
-bench bench-explain bench-sweep defects programs guests: export GOFLAGS += $(fast_flags)
-# These run other tools, which should not compile the same packages again either.
-prediction generate releases: export GOFLAGS += $(lean)
+test-race conformance generated soak doors simulate-releases upgrade fuzz: export GOFLAGS += $(fast_flags)
+bench-explain bench-sweep defects programs: export GOFLAGS += $(fast_flags)
+test-race test-modules lint: export GOGC ?= 400
 
 # These targets run their tests in full.
 campaigns conformance generated examples doors releases defects: export MUSTER_CAMPAIGNS := 1
@@ -16,24 +15,62 @@ slow_test := MUSTER_SLOW=1 $(GO) test -vet=off -count=1 -timeout 30m -v
 # $(call seeds,N) is SEEDS, or N if SEEDS is 1, its default.
 seeds = $(if $(filter 1,$(SEEDS)),$(1),$(SEEDS))
 
-.PHONY: help-all sim guests first-build
+.PHONY: help-all
 help-all: help
 	@echo; echo "For maintainers:"; $(list_targets) tools.mk
 
-sim: simulate
-
-# Builds ahead of time what make simulate would. The tags match internal/runner/simulated.
-first-build: build/muster guests
-guests: $(fast)
-	@$(GO) run ./sim/guest/prebuild -cache build/guests -tags grpcnotrace ./cmd/registry ./cmd/workload
-
 # Checks
 
+.PHONY: test-slow test-race test-standard lint
 .PHONY: released-examples baseline conformance examples doors mysql releases simulate-releases fuzz
 .PHONY: campaigns generated soak sweep-examples test-modules list-modules build/expect
 .PHONY: ci-checks ci-regress ci-claims ci-standard ci-engines
 
-ACTIONLINT := GOFLAGS='$(stock_flags)' $(GO) run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
+ACTIONLINT := $(GO) run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
+
+# Busy processors would disturb the tests that run in real time, so those come first. The drivers' tests build servers,
+# and take turns. The others mostly wait, and overlap.
+drivers   := ./registries/...
+real_time := ./conformance ./internal/runner/live ./cmd/muster/live ./cmd/muster/registries ./cmd/queue
+all_tests  = MUSTER_SLOW=1 $(go_test) -timeout $(if $(filter 1,$(MUSTER_CAMPAIGNS)),3h,2h) $(TESTFLAGS)
+test-slow: $(fast) ## run all tests of this module, including every scenario; takes most of an hour (PACKAGES=./checker)
+ifeq ($(PACKAGES),)
+	@status=0; $(all_tests) -p 5 -parallel 4 $(real_time) || status=1; $(all_tests) -p 1 $(drivers) || status=1; \
+	  $(all_tests) $(filter-out $(call tested,$(real_time) $(drivers)),$(call tested,./cmd/muster ./packaging ./...)) && \
+	  exit $$status
+else
+	@$(all_tests) -p 1 $(PACKAGES)
+endif
+
+# The node, and the harness's pools of jobs.
+RACE_PACKAGES := ./nodes/... ./cmd/registry ./model/pool ./internal/runner ./internal/search/reduce
+RACE_PACKAGES += ./internal/search/diagnose ./simtest/simtestcore ./internal/runner/system/open/target
+RACE_PACKAGES += ./cmd/muster/test
+# The race detector needs cgo. The programs that the tests build do not. With several processors, the detector can crash
+# on the timers of testing/synctest (go.dev/issue/78156). It finds races with one too. It makes the tests of huge
+# messages many times slower, so only test-slow runs those.
+test-race: PACKAGES = $(RACE_PACKAGES)
+test-race: $(fast) ## run the tests of the node and the harness with the race detector; needs a C compiler
+	@CGO_ENABLED=1 $(all_tests) -race -parallel 2 -exec 'env CGO_ENABLED=0 GOMAXPROCS=1' \
+	  -skip '^Test(ClientsBeyondAMessageComeInParts|ListsBeyondAMessage)' $(PACKAGES)
+
+# muster test exits with 1 for the expected failures too, so the list decides.
+standard := .ci/standard
+test-standard: build/muster ## run Go's own tests of os, net and others on simulated machines
+	build/muster test -json -short --seeds 1 $(jobs) \
+	  $$(awk '/^[a-z]/ {print $$1}' $(standard)) >build/standard.json || [ $$? = 1 ]
+	$(GO) run ./tools/expect standard $(standard) <build/standard.json
+
+go_vet = $(quick) $(GO) vet $(parallel)
+lint: ## check formatting, and run go vet, staticcheck and actionlint
+	@unformatted=$$(gofmt -l $$(git ls-files '*.go')); \
+	  [ -z "$$unformatted" ] || { echo "gofmt would change: $$unformatted"; exit 1; }
+	@$(quick) $(GO) list $(parallel) -export -test ./... >/dev/null # staticcheck would compile these more slowly
+	$(go_vet) ./...
+	GOOS=wasip1 GOARCH=wasm $(go_vet) ./model/... ./nodes/... ./cmd/registry ./cmd/workload/... \
+	  ./cmd/hunt/nats
+	$(GO) tool staticcheck ./...
+	$(ACTIONLINT) .github/workflows/*.yml examples/sweep/github.yaml
 
 # The examples stand for users' programs.
 released-examples: ## compile the examples of the last release against this checkout
@@ -41,7 +78,7 @@ released-examples: ## compile the examples of the last release against this chec
 	git archive -o build/released/examples.tar $(RELEASE) examples && tar -C build/released -xf build/released/examples.tar
 	set -e; for file in $$(grep -rl --include=go.mod '^replace muster ' build/released); do \
 	  $(GO) mod edit -replace 'muster=$(CURDIR)' $$file; \
-	  GOFLAGS='$(stock_flags)' $(quick) $(GO) -C $${file%/*} list -mod=mod -export -test ./... >/dev/null; \
+	  $(quick) $(GO) -C $${file%/*} list -mod=mod -export -test ./... >/dev/null; \
 	done
 
 # The base's runs are reused only by the same executable, so a commit must not change it.
@@ -68,7 +105,7 @@ soak: $(fast) ## look for false alarms on the undamaged node (SEED=1 SCENARIOS=2
 	$(GO) run ./tools/soak -seed $(SEED) -scenarios $(or $(SCENARIOS),2000) -runs $(or $(RUNS),3000) \
 	  -out build/soak $(jobs) $(if $(KEEP),-keep)
 
-examples: $(fast) ## test the examples, and released servers on simulated machines
+examples: ## test the examples, and released servers on simulated machines
 	$(slow_test) -run TestExamples ./cmd/muster
 	$(slow_test) -run 'TestEtcdIsDeterministic|TestSimulated(Etcd|Consul)' ./internal/runner/findings ./cmd/muster
 	$(slow_test) -run 'TestRegistry(Etcd|NATS|Consul)' ./simtest
@@ -89,7 +126,7 @@ list-modules:
 test-modules: PACKAGES = .
 test-modules: ## run the tests of the other modules in this repository (MODULES=examples/echo)
 	status=0; for module in $(MODULES); do \
-	  GOFLAGS='$(stock_flags)' $(GO) -C $$module test -timeout 1h -toolexec 'env $(quick)' $(TESTFLAGS) $(PACKAGES) || \
+	  $(GO) -C $$module test -timeout 1h -toolexec 'env $(quick)' $(TESTFLAGS) $(PACKAGES) || \
 	    status=1; \
 	done; exit $$status
 
@@ -112,7 +149,7 @@ ci-engines: simulate-releases
 	  build/expect skips .ci/skips
 
 build/expect:
-	GOFLAGS='$(stock_flags)' $(GO) build -o $@ ./tools/expect
+	$(GO) build -o $@ ./tools/expect
 
 # All other tests already use the installed release.
 RELEASES ?= $(filter-out declaration $(shell $(GO) env GOVERSION),$(shell head -1 sim/guest/releases.txt))
@@ -149,22 +186,22 @@ sweep-examples: ## validate examples/sweep; needs kubernetes-validate and shellc
 .PHONY: bench bench-alarms bench-edits bench-size bench-sweep bench-waiting
 
 # The patched wazero is linked in on every platform, so that the engines can be compared.
-bench: $(patched) ## measure the speed of simulations; writes build/bench.json (ONLY=Speed)
+bench: build/fast.mod ## measure the speed of simulations; writes build/bench.json (ONLY=Speed)
 	@mkdir -p build
 	$(GO) test $(patched_flags) -timeout 30m -run '^$$' -bench '$(or $(ONLY),.)' -benchtime 1x ./tools/bench/speed \
 	  -figures $(CURDIR)/build/bench.json
 
 bench-alarms: build/muster ## count the false alarms of comparisons, on real runs (SEED=1 ONLY=sequential JOBS=2)
-	GOFLAGS='$(stock_flags)' $(GO) run ./tools/bench alarms -seed $(SEED) -only '$(ONLY)' -- $(jobs)
+	$(GO) run ./tools/bench alarms -seed $(SEED) -only '$(ONLY)' -- $(jobs)
 
 bench-edits: build/muster ## count the runs that survive edits which change no logic (SEED=1 SEEDS=2 ONLY=log)
-	GOFLAGS='$(stock_flags)' $(GO) run ./tools/bench edits -seed $(SEED) -seeds $(call seeds,2) -only '$(ONLY)'
+	$(GO) run ./tools/bench edits -seed $(SEED) -seeds $(call seeds,2) -only '$(ONLY)'
 
 bench-size: build/muster ## measure runs with 10,000 clients and 50,000 instances (SEED=1 ONLY=clients-grpc)
-	GOFLAGS='$(stock_flags)' $(GO) run ./tools/bench size -seed $(SEED) -only '$(ONLY)'
+	$(GO) run ./tools/bench size -seed $(SEED) -only '$(ONLY)'
 
 bench-waiting: ## measure edits, runs, the catalog and a first build, of HEAD (ONLY=edit ROUNDS=5 AGAINST=main)
-	GOFLAGS='$(stock_flags)' $(GO) run ./tools/bench waiting -rounds $(or $(ROUNDS),5) -only '$(ONLY)' $(AGAINST)
+	$(GO) run ./tools/bench waiting -rounds $(or $(ROUNDS),5) -only '$(ONLY)' $(AGAINST)
 
 bench-sweep: build/muster ## measure the overhead and scaling of sweeps, on Linux (ONLY=Workers SEEDS=20)
 	$(GO) test -timeout 30m -run '^$$' -bench 'Sweep/$(ONLY)' -benchtime 1x ./cmd/queue -seeds $(call seeds,20)
@@ -183,7 +220,7 @@ prediction: build/muster ## compare --as-nacos with real Nacos; writes docs/refe
 
 .PHONY: bench-flaky bench-explain
 bench-flaky: build/muster ## try muster test on public fixes of flaky tests (LIMIT=1m ONLY=TestClose)
-	GOFLAGS='$(stock_flags)' $(GO) run ./tools/bench flaky -limit $(or $(LIMIT),1m) -only '$(ONLY)'
+	$(GO) run ./tools/bench flaky -limit $(or $(LIMIT),1m) -only '$(ONLY)'
 
 bench-explain: build/muster ## count the bugs that muster explain locates (LIMIT=2m ONLY=etcd)
 	rm -rf build/bench-explain
@@ -194,7 +231,7 @@ bench-explain: build/muster ## count the bugs that muster explain locates (LIMIT
 .PHONY: claims subtle-bugs bugs server-bugs defects mutants bench-explore bench-against
 
 # $(call detect,METHOD,LIMIT) is the command with a default for LIMIT. A target adds its flags and its set.
-detect = GOFLAGS='$(stock_flags)' $(GO) run ./tools/detect $(1) -limit $(or $(LIMIT),$(2)) -seed $(SEED) \
+detect = $(GO) run ./tools/detect $(1) -limit $(or $(LIMIT),$(2)) -seed $(SEED) \
   -only '$(ONLY)'
 
 claims: build/muster ## check that blunt bugs make each scenario fail (ONLY=^split/ SEED=1 JOBS=2 PATCHES=dir)
@@ -272,7 +309,7 @@ picture: build/muster ## redraw the pictures of the README and the docs; needs c
 
 VERSION   ?= $(or $(shell git describe --tags --always --dirty 2>/dev/null),unknown)
 PLATFORMS ?= linux-amd64 linux-arm64 darwin-amd64 darwin-arm64
-dist: $(patched) build/licenses.txt ## build an archive for each platform into build/dist (PLATFORMS=linux-amd64)
+dist: build/fast.mod build/licenses.txt ## build an archive for each platform into build/dist (PLATFORMS=linux-amd64)
 	rm -rf build/dist && mkdir -p build/dist
 	cp packaging/Containerfile build/dist
 	awk '/^## / {n++; next} n == 1' CHANGELOG.md > build/dist/notes.md
@@ -288,5 +325,5 @@ module: ## change the module path, to publish muster there (MODULE=github.com/yo
 # The licences of everything that is linked into the installed programs.
 build/licenses.txt: go.mod packaging/licenses/main.go
 	@mkdir -p build
-	GOFLAGS='$(lean)' GOOS= GOARCH= $(GO) run ./packaging/licenses ./cmd/muster ./cmd/registry ./cmd/workload \
+	GOOS= GOARCH= $(GO) run ./packaging/licenses ./cmd/muster ./cmd/registry ./cmd/workload \
 	  ./cmd/queue ./cmd/decode ./cmd/settings ./conformance/player > $@.new && mv $@.new $@

@@ -147,7 +147,7 @@ func TestToolOfAnotherModule(t *testing.T) {
 	server := t.TempDir()
 	published := filepath.Join(server, "muster")
 	environment := []string{
-		// As in the Makefile, these only make builds faster.
+		// As in CI, these only make builds faster.
 		"GOFLAGS=-gcflags=all=-dwarf=false -ldflags=-w '-toolexec=env GOGC=off GOMEMLIMIT=512MiB GOMAXPROCS=1'",
 		"GOPRIVATE=github.com/example", "HOME=" + t.TempDir(), "XDG_CACHE_HOME=",
 		goSetting(t, "GOMODCACHE"), goSetting(t, "GOCACHE"), goSetting(t, "GOENV"),

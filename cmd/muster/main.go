@@ -35,7 +35,6 @@ func main() {
 			os.Exit(exit.Failed)
 		}
 	}
-	completeIfNeeded(os.Stderr)
 	ending := []os.Signal{os.Interrupt, syscall.SIGTERM}
 	if !signal.Ignored(syscall.SIGHUP) { // nohup ignores it
 		ending = append(ending, syscall.SIGHUP) // the nodes do not get the terminal's hangup themselves

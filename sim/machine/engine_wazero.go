@@ -1,5 +1,3 @@
-//go:build !starter
-
 package machine
 
 import (
