@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"muster/model/markdown"
-	"muster/model/run"
 	"muster/reports"
 	"muster/scenarios"
 	"muster/tools/patches"
@@ -141,15 +140,7 @@ func (t catalogTrial) simulate(
 	if err := os.RemoveAll(out); err != nil {
 		return nil, err
 	}
-	flags := []string{
-		"simulate", "--seed", fmt.Sprint(seed), "--jobs", fmt.Sprint(t.jobs), "--trace", "none", "--out", out,
-	}
-	if _, err := t.run(ctx, t.bug, system{tree: tree}, nil, append(flags, names...)...); err != nil {
-		return nil, err
-	}
-	folders, _ := run.Find(out) // muster's output has the better error
-	if len(folders) != len(names) {
-		return nil, t.seeOutput(t.bug, "some scenarios do not run")
-	}
-	return reports.ReadResults(folders)
+	arguments := append([]string{fmt.Sprint("--seed=", seed)}, names...)
+	results, _, err := t.detector.simulate(ctx, t.bug, system{tree: tree}, out, len(names), arguments...)
+	return results, err
 }

@@ -14,7 +14,6 @@ import (
 	"muster/checker/exit"
 	"muster/checker/verdict"
 	"muster/model/markdown"
-	"muster/model/run"
 	"muster/reports"
 	"muster/tools/patches"
 )
@@ -97,17 +96,9 @@ func (runs *claimRuns) simulate(ctx context.Context, name string, rows []row) er
 		written[s.Name] = true
 	}
 	log.Printf("running the %d scenarios in %s", len(written), files)
-	ended, err := runs.run(ctx, build, system{tree: runs.tree}, nil, "simulate", files, "--seed", fmt.Sprint(runs.seed),
-		"--jobs", fmt.Sprint(runs.jobs), "--trace", "none", "--out", out)
-	if err != nil {
-		return err
-	}
-	runs.cpu += cpuTime(ended)
-	folders, _ := run.Find(out) // muster's output has the better error
-	if len(folders) != len(written) {
-		return runs.seeOutput(build, "some scenarios do not run")
-	}
-	results, err := reports.ReadResults(folders)
+	results, cpu, err := runs.detector.simulate(ctx, build, system{tree: runs.tree}, out, len(written), files,
+		fmt.Sprint("--seed=", runs.seed))
+	runs.cpu += cpu
 	for _, result := range results {
 		runs.results[result.Run.Scenario] = result
 	}

@@ -58,16 +58,9 @@ func (d *detector) runControls(ctx context.Context, c change, saved string) ([]r
 	if err := os.WriteFile(out+".json", []byte(withoutChange(read[0], c).Text()), 0o666); err != nil {
 		return nil, err
 	}
-	_, err = d.run(ctx, c, c.control, nil, "simulate", out+".json", "--seeds", fmt.Sprint(controlSeeds),
-		"--jobs", fmt.Sprint(d.jobs), "--trace", "none", "--out", out)
-	if err != nil {
-		return nil, err
-	}
-	folders, _ := run.Find(out) // muster's output has the better error
-	if len(folders) != controlSeeds {
-		return nil, d.seeOutput(c, "the control does not run")
-	}
-	return reports.ReadResults(folders)
+	seeds := fmt.Sprint("--seeds=", controlSeeds)
+	results, _, err := d.simulate(ctx, c, c.control, out, controlSeeds, out+".json", seeds)
+	return results, err
 }
 
 // withoutChange returns a failing case as the control runs it.

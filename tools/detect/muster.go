@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"muster/checker/exit"
+	"muster/model/run"
+	"muster/reports"
 )
 
 // outputFile is in the folder of a change. It has every command that ran, with its output.
@@ -60,6 +62,24 @@ func (d *detector) explore(
 		"--for", max(budget/time.Duration(d.jobs), 1).String(),
 	}
 	return d.run(ctx, c, c.changed, []string{fmt.Sprint("GOMAXPROCS=", d.jobs)}, append(command, flags...)...)
+}
+
+// simulate runs muster simulate on one system of a change, and returns the results in out and the CPU time. It fails
+// unless there are count runs.
+func (d *detector) simulate(
+	ctx context.Context, c change, on system, out string, count int, arguments ...string,
+) ([]reports.Result, time.Duration, error) {
+	command := []string{"simulate", "--jobs", fmt.Sprint(d.jobs), "--trace", "none", "--out", out}
+	ended, err := d.run(ctx, c, on, nil, append(command, arguments...)...)
+	if err != nil {
+		return nil, 0, err
+	}
+	folders, _ := run.Find(out) // muster's output has the better error
+	if len(folders) != count {
+		return nil, 0, d.seeOutput(c, fmt.Sprintf("%s has %d of %d runs", out, len(folders), count))
+	}
+	results, err := reports.ReadResults(folders)
+	return results, cpuTime(ended), err
 }
 
 // seeOutput returns an error that points to muster's output for a change.

@@ -8,11 +8,12 @@ import (
 	"os"
 	"path/filepath"
 
+	"golang.org/x/sync/errgroup"
+
 	"muster/internal/runner"
 	"muster/internal/runner/simulated"
 	"muster/internal/runner/system/fit"
 	"muster/internal/runner/system/open"
-	"muster/model/pool"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim/trace"
@@ -60,19 +61,15 @@ func simulate(ctx context.Context, node *open.System, file string, folder run.Fo
 
 // each calls do with 0 to count-1, up to jobs at a time. It stops at the first error, and returns it.
 func each(ctx context.Context, jobs, count int, do func(context.Context, int) error) error {
-	ctx, stop := context.WithCancelCause(ctx)
-	defer stop(nil)
-	numbers := make([]int, count)
-	for i := range numbers {
-		numbers[i] = i
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(jobs)
+	for i := range count {
+		group.Go(func() error {
+			if err := ctx.Err(); err != nil {
+				return err
+			}
+			return do(ctx, i)
+		})
 	}
-	pool.Each(jobs, numbers, func(i int) {
-		if ctx.Err() != nil {
-			return
-		}
-		if err := do(ctx, i); err != nil {
-			stop(err)
-		}
-	})
-	return context.Cause(ctx)
+	return group.Wait()
 }
