@@ -6,8 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 
@@ -40,6 +38,23 @@ type ScenarioSet struct {
 	Seeds    []uint64     `json:"seeds"`
 	Verdicts []VerdictSet `json:"verdicts"`
 	Figures  []FigureSet  `json:"figures,omitempty"`
+
+	// results are its runs. A baseline file has none.
+	results []Result
+}
+
+func (s ScenarioSet) verdict(property verdict.Property) (VerdictSet, bool) {
+	if at := slices.IndexFunc(s.Verdicts, func(v VerdictSet) bool { return v.Property == property }); at >= 0 {
+		return s.Verdicts[at], true
+	}
+	return VerdictSet{}, false
+}
+
+func (s ScenarioSet) figure(name string) (FigureSet, bool) {
+	if at := slices.IndexFunc(s.Figures, func(f FigureSet) bool { return f.Name == name }); at >= 0 {
+		return s.Figures[at], true
+	}
+	return FigureSet{}, false
 }
 
 // VerdictSet counts a property's outcomes over the seeds.
@@ -75,6 +90,7 @@ func NewSet(results []Result) Set {
 	for _, g := range groups(results) {
 		one := ScenarioSet{
 			Scenario: g.scenario, Stage: g.stage, Profile: g.profile, Protocol: g.protocol, Nodes: g.nodes,
+			results: g.results,
 		}
 		for _, property := range g.properties() {
 			one.Verdicts = append(one.Verdicts, VerdictSet{Property: property})
@@ -135,7 +151,7 @@ func (s ScenarioSet) title() string {
 	return setTitle(s.Scenario, s.Stage, s.Profile, s.Protocol, s.Nodes)
 }
 
-// WriteBaseline summarizes run folders in a file for ReadSet. It writes atomically.
+// WriteBaseline summarizes run folders in a file for ReadBaseline. It writes atomically.
 func WriteBaseline(path string, folders []run.Folder) error {
 	results, err := ReadIntactResults(folders)
 	if err != nil {
@@ -200,24 +216,8 @@ func writeLines[T any](out *bytes.Buffer, name string, items []T) error {
 	return nil
 }
 
-// ReadSet reads a baseline file or a folder of run folders. If some runs cannot be read, it returns the set of the
-// others and an error that names them.
-func ReadSet(path string) (Set, error) {
-	info, err := os.Stat(path)
-	if errors.Is(err, fs.ErrNotExist) {
-		return Set{}, fmt.Errorf("%s: no such baseline file or folder of runs", path)
-	}
-	if err != nil {
-		return Set{}, err
-	}
-	if info.IsDir() {
-		folders, err := run.Find(path)
-		if err != nil {
-			return Set{}, err
-		}
-		results, err := ReadIntactResults(folders)
-		return NewSet(results), err
-	}
+// ReadBaseline reads a baseline file.
+func ReadBaseline(path string) (Set, error) {
 	raw, err := text.ReadFile(path)
 	if err != nil {
 		return Set{}, err

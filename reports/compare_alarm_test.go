@@ -65,9 +65,8 @@ func TestRealRunsOfOneBuildAreNoWorseWithOtherSeeds(t *testing.T) {
 	all, random, alarms := realRuns(t, "shared-seeds"), rand.New(rand.NewPCG(3, 0)), 0
 	for i := range 20 {
 		order, n := random.Perm(16), []int{3, 5, 6, 8}[i%4]
-		comparison, err := Compare(withSeeds(all, order[:n]), withSeeds(all, order[n:2*n]), CompareOptions{})
-		require.NoError(t, err)
-		if comparison.Regressed() {
+		comparison := Compare(withSeeds(all, order[:n]), withSeeds(all, order[n:2*n]))
+		if isWorse(comparison) {
 			alarms++
 		}
 	}
@@ -80,9 +79,8 @@ func TestRealSlowElectionsAreFoundWithEightSeeds(t *testing.T) {
 		"the same seeds": {0, 1, 2, 3, 4, 5, 6, 7}, "other seeds": {8, 9, 10, 11, 12, 13, 14, 15},
 		"overlapping seeds": {4, 5, 6, 7, 8, 9, 10, 11}, "more seeds": {0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13},
 	} {
-		comparison, err := Compare(withSeeds(all, indexes), slow, CompareOptions{})
-		require.NoError(t, err)
-		found := comparison.Changes(nil, nil).Regressions
+		comparison := Compare(withSeeds(all, indexes), slow)
+		found := comparison.Regressions
 		require.NotEmpty(t, found, name)
 		require.Contains(t, found[0].Sentence(), "lections take", name)
 	}
@@ -139,10 +137,8 @@ func TestUnchangedCodeRaisesNoAlarm(t *testing.T) {
 		of := 0
 		for range size.times * thoroughness {
 			some := w.some(size.scenarios)
-			comparison, err := Compare(w.set(some, size.baseline), w.set(some, size.current), CompareOptions{})
-			require.NoError(t, err)
-			require.Equal(t, comparison.Regressed(), len(comparison.Changes(nil, nil).Regressions) > 0)
-			if comparison.Regressed() {
+			comparison := Compare(w.set(some, size.baseline), w.set(some, size.current))
+			if isWorse(comparison) {
 				of++
 			}
 		}
@@ -198,10 +194,8 @@ func TestRealRegressionsAreFound(t *testing.T) {
 						}
 					}
 				}
-				comparison, err := Compare(baseline, current, CompareOptions{})
-				require.NoError(t, err)
-				require.Equal(t, comparison.Regressed(), len(comparison.Changes(nil, nil).Regressions) > 0)
-				if comparison.Regressed() {
+				comparison := Compare(baseline, current)
+				if isWorse(comparison) {
 					found++
 				}
 			}

@@ -42,43 +42,58 @@ func from(first, step float64, count int) []float64 {
 	return values
 }
 
+func isWorse(c Comparison) bool { return c.Outcome == regression.Worse }
+
+// The results of a series, and that of a whole comparison.
+const unchanged, unclear, better, regressed, tooFew = "", "no clear change", "better", "worse", "too few"
+
+// resultsIn joins the results of all changes.
+func resultsIn(c Comparison) (all string) {
+	for _, s := range c.Changes {
+		all += s.Result()
+	}
+	return all
+}
+
 func TestCompareJudgesFigures(t *testing.T) {
 	holds := VerdictSet{Expected: verdict.Holds, Holds: 20}
 	for name, c := range map[string]struct {
 		baseline, current []float64
-		want              Judgement
+		want              string
 	}{
-		"equal seeds and unchanged code": {from(2000, 50, 20), from(2000, 50, 20), Same},
-		"one of one, twice as slow":      {[]float64{2000}, []float64{4000}, TooFew},
-		"two of two, all worse":          {from(2000, 100, 2), from(2900, 100, 2), TooFew},
-		"three of three, grossly worse":  {from(2000, 100, 3), from(9000, 100, 3), TooFew},
+		"equal seeds and unchanged code": {from(2000, 50, 20), from(2000, 50, 20), unchanged},
+		"one of one, twice as slow":      {[]float64{2000}, []float64{4000}, tooFew},
+		"two of two, all worse":          {from(2000, 100, 2), from(2900, 100, 2), tooFew},
+		"three of three, grossly worse":  {from(2000, 100, 3), from(9000, 100, 3), tooFew},
 		"five of five, all somewhat worse, and nothing else compared": {
-			from(2000, 100, 5), from(2600, 100, 5), Regressed,
+			from(2000, 100, 5), from(2600, 100, 5), regressed,
 		},
 		"three against twenty, all worse": {
-			from(2000, 10, 20), from(2400, 10, 3), Regressed,
+			from(2000, 10, 20), from(2400, 10, 3), regressed,
 		},
 		"twenty of twenty, shifted by a third": {
-			from(2000, 50, 20), from(2800, 50, 20), Regressed,
+			from(2000, 50, 20), from(2800, 50, 20), regressed,
 		},
 		"twenty of twenty, better by a third": {
-			from(2800, 50, 20), from(1900, 50, 20), Improved,
+			from(2800, 50, 20), from(1900, 50, 20), better,
 		},
 		"twenty of twenty, another draw of the same": {
-			from(2000, 50, 20), from(2020, 50, 20), Unclear,
+			from(2000, 50, 20), from(2020, 50, 20), unchanged,
 		},
-		"all worse, but by less than anybody would care about": {from(2000, 1, 20), from(2030, 1, 20), Unclear},
+		"all worse, but by less than anybody would care about": {from(2000, 1, 20), from(2030, 1, 20), unchanged},
 		"one wild value among twenty": {
-			from(2000, 50, 20), append(from(2000, 50, 19), 60000), Unclear,
+			from(2000, 50, 20), append(from(2000, 50, 19), 60000), unchanged,
 		},
-		"from nothing to something": {from(0, 0, 5), from(500, 1, 5), Regressed},
+		"from nothing to something": {from(0, 0, 5), from(500, 1, 5), regressed},
 	} {
 		t.Run(name, func(t *testing.T) {
-			comparison, err := Compare(setOf(holds, c.baseline...), setOf(holds, c.current...), CompareOptions{})
-			require.NoError(t, err)
-			require.Len(t, comparison.Figures, 1)
-			require.Equalf(t, c.want, comparison.Figures[0].Judgement, "%s", comparison.Figures[0].Because)
-			require.Equal(t, c.want == Regressed, comparison.Regressed())
+			comparison := Compare(setOf(holds, c.baseline...), setOf(holds, c.current...))
+			if c.want == tooFew {
+				require.Contains(t, comparison.shown().Headline, tooFew)
+			} else {
+				require.Equal(t, c.want, resultsIn(comparison))
+			}
+			require.Equal(t, c.want == regressed, isWorse(comparison))
 		})
 	}
 }
@@ -89,42 +104,38 @@ func TestCompareKnowsFiguresThatShouldBeHigh(t *testing.T) {
 		s.Scenarios[0].Figures[0] = FigureSet{Name: "persistent_write_ok_count", Unit: "operations", Values: values}
 		return s
 	}
-	comparison, err := Compare(set(from(1000, 10, 8)), set(from(500, 10, 8)), CompareOptions{})
-	require.NoError(t, err)
-	require.Equal(t, Regressed, comparison.Figures[0].Judgement)
-	comparison, err = Compare(set(from(500, 10, 8)), set(from(1000, 10, 8)), CompareOptions{})
-	require.NoError(t, err)
-	require.Equal(t, Improved, comparison.Figures[0].Judgement)
+	comparison := Compare(set(from(1000, 10, 8)), set(from(500, 10, 8)))
+	require.Equal(t, regressed, resultsIn(comparison))
+	comparison = Compare(set(from(500, 10, 8)), set(from(1000, 10, 8)))
+	require.Equal(t, better, resultsIn(comparison))
 }
 
 func TestFewRunsSayHowManyMoreItTakes(t *testing.T) {
 	for name, c := range map[string]struct {
 		baseline, current int
-		want              string
 		before, now       int
 	}{
-		"few on both sides":   {3, 3, "add 1 more to the baseline and 2 more to the current set", 1, 2},
-		"few now":             {20, 1, "add 1 more to the current set", 0, 1},
-		"few in the baseline": {1, 20, "add 1 more to the baseline", 1, 0},
-		"as few on each":      {4, 4, "add 1 more to the current set", 0, 1},
+		"few on both sides":   {3, 3, 1, 2},
+		"few now":             {20, 1, 0, 1},
+		"few in the baseline": {1, 20, 1, 0},
+		"as few on each":      {4, 4, 0, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			holds := VerdictSet{Expected: verdict.Holds, Holds: 1}
-			comparison, err := Compare(setOf(holds, from(2000, 1, c.baseline)...),
-				setOf(holds, from(9000, 1, c.current)...), CompareOptions{})
-			require.NoError(t, err)
-			require.False(t, comparison.Regressed())
-			require.Contains(t, comparison.Figures[0].Because, c.want)
-			require.Equal(t, []int{c.before, c.now}, []int{comparison.BaselineWants, comparison.CurrentWants})
+			comparison := Compare(setOf(holds, from(2000, 1, c.baseline)...),
+				setOf(holds, from(9000, 1, c.current)...))
+			require.False(t, isWorse(comparison))
+			slightly := Compare(setOf(holds, from(2000, 1, c.baseline)...), setOf(holds, from(2400, 1, c.current)...))
+			require.Contains(t, slightly.shown().Headline,
+				fmt.Sprintf("the base needs %d more, the changed build %d", c.before, c.now))
 			var text strings.Builder
 			require.NoError(t, comparison.WriteMarkdown(&text))
 			require.Contains(t, text.String(), "## muster: undecided, too few runs to confirm 1 large change\n")
 			require.Contains(t, text.String(), "muster simulate leader-isolated --seed ")
 
-			comparison, err = Compare(setOf(holds, from(2000, 1, c.baseline+c.before)...),
-				setOf(holds, from(9000, 1, c.current+c.now)...), CompareOptions{})
-			require.NoError(t, err)
-			require.True(t, comparison.Regressed(), "the suggested runs must be enough")
+			comparison = Compare(setOf(holds, from(2000, 1, c.baseline+c.before)...),
+				setOf(holds, from(9000, 1, c.current+c.now)...))
+			require.True(t, isWorse(comparison), "the suggested runs must be enough")
 		})
 	}
 }
@@ -149,21 +160,26 @@ func TestAFailingVerdictNeverPassesSilently(t *testing.T) {
 			"## muster: undecided, nothing was compared",
 		},
 		"what fails in the baseline, too": {
-			setOf(failing), setOf(failing), false, "## muster: no worse; 1 verdict fails as in the baseline\n",
+			setOf(failing), setOf(failing), false, "## muster: no worse; 1 verdict fails on both builds;",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			comparison, err := Compare(c.baseline, c.current, CompareOptions{})
-			require.NoError(t, err)
-			require.Equal(t, c.worse, comparison.Regressed())
+			comparison := Compare(c.baseline, c.current)
+			require.Equal(t, c.worse, isWorse(comparison))
 			var text strings.Builder
 			require.NoError(t, comparison.WriteMarkdown(&text))
 			require.Contains(t, text.String(), c.headline)
 			if c.worse {
-				require.Contains(t, text.String(), "violated once (seed 3), and not in the baseline")
+				require.Contains(t, text.String(), "is violated in 1 of 3 runs (base: not checked)")
 			}
 		})
 	}
+}
+
+func TestAnotherExpectationIsNoted(t *testing.T) {
+	current := setOf(VerdictSet{Expected: verdict.Holds, Violated: 1})
+	require.Equal(t, []string{"The expected outcomes of linearizable differ; base: any; changed: holds."},
+		Compare(setOf(VerdictSet{Holds: 1}), current).Notes)
 }
 
 func TestManyFiguresDoNotCryWolf(t *testing.T) {
@@ -184,56 +200,53 @@ func TestManyFiguresDoNotCryWolf(t *testing.T) {
 			Name: name, Unit: "ms", LowerIsBetter: true, Values: now,
 		})
 	}
-	comparison, err := Compare(baseline, current, CompareOptions{})
-	require.NoError(t, err)
-	require.False(t, comparison.Regressed())
+	comparison := Compare(baseline, current)
+	require.False(t, isWorse(comparison))
 }
 
 func TestCompareJudgesVerdicts(t *testing.T) {
 	holds, violated := verdict.Holds, verdict.Violated
 	for name, c := range map[string]struct {
 		baseline, current VerdictSet
-		want              Judgement
+		want              string
 	}{
 		"still holds": {
-			VerdictSet{Expected: holds, Holds: 20}, VerdictSet{Expected: holds, Holds: 5}, Same,
+			VerdictSet{Expected: holds, Holds: 20}, VerdictSet{Expected: holds, Holds: 5}, unchanged,
 		},
 		"a violation that never was": {
-			VerdictSet{Expected: holds, Holds: 20}, VerdictSet{Expected: holds, Holds: 4, Violated: 1}, Regressed,
+			VerdictSet{Expected: holds, Holds: 20}, VerdictSet{Expected: holds, Holds: 4, Violated: 1}, regressed,
 		},
 		"undecided that never was": {
-			VerdictSet{Expected: holds, Holds: 20}, VerdictSet{Expected: holds, Holds: 4, Undecided: 1}, Regressed,
+			VerdictSet{Expected: holds, Holds: 20}, VerdictSet{Expected: holds, Holds: 4, Undecided: 1}, regressed,
 		},
 		"undecided turned into violated": {
-			VerdictSet{Expected: holds, Undecided: 1}, VerdictSet{Expected: holds, Violated: 1}, Regressed,
+			VerdictSet{Expected: holds, Undecided: 1}, VerdictSet{Expected: holds, Violated: 1}, regressed,
 		},
 		"an expected violation that does not come": {
 			VerdictSet{Expected: violated, Violated: 20},
-			VerdictSet{Expected: violated, Violated: 19, Holds: 1}, Regressed,
+			VerdictSet{Expected: violated, Violated: 19, Holds: 1}, regressed,
 		},
 		"now and then violated, now too": {
 			VerdictSet{Expected: holds, Holds: 18, Violated: 2},
-			VerdictSet{Expected: holds, Holds: 4, Violated: 1}, Unclear,
+			VerdictSet{Expected: holds, Holds: 4, Violated: 1}, unclear,
 		},
 		"now and then violated, now always": {
-			VerdictSet{Expected: holds, Holds: 18, Violated: 2}, VerdictSet{Expected: holds, Violated: 10}, Regressed,
+			VerdictSet{Expected: holds, Holds: 18, Violated: 2}, VerdictSet{Expected: holds, Violated: 10}, regressed,
 		},
 		"always violated, now never": {
-			VerdictSet{Expected: holds, Violated: 20}, VerdictSet{Expected: holds, Holds: 20}, Improved,
+			VerdictSet{Expected: holds, Violated: 20}, VerdictSet{Expected: holds, Holds: 20}, better,
 		},
-		"nothing expected": {VerdictSet{Holds: 20}, VerdictSet{Violated: 20}, Unclear},
+		"nothing expected": {VerdictSet{Holds: 20}, VerdictSet{Violated: 20}, unchanged},
 		"expectation turned round, and met": {
-			VerdictSet{Expected: violated, Violated: 20}, VerdictSet{Expected: holds, Holds: 20}, Improved,
+			VerdictSet{Expected: violated, Violated: 20}, VerdictSet{Expected: holds, Holds: 20}, better,
 		},
 		"expectation turned round, and not met yet": {
-			VerdictSet{Expected: violated, Violated: 20}, VerdictSet{Expected: holds, Violated: 20}, Unclear,
+			VerdictSet{Expected: violated, Violated: 20}, VerdictSet{Expected: holds, Violated: 20}, unclear,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			comparison, err := Compare(setOf(c.baseline), setOf(c.current), CompareOptions{})
-			require.NoError(t, err)
-			require.Len(t, comparison.Verdicts, 1)
-			require.Equalf(t, c.want, comparison.Verdicts[0].Judgement, "%s", comparison.Verdicts[0].Because)
+			comparison := Compare(setOf(c.baseline), setOf(c.current))
+			require.Equal(t, c.want, resultsIn(comparison))
 		})
 	}
 }
@@ -276,10 +289,8 @@ func TestANewFailureIsWorseAtOnceOnlyIfTheBaselinePassesItsSeed(t *testing.T) {
 			sets{runs(1, 200, violated, 9)}, sets{runs(1, 8, violated, 3, 4, 5)}, regression.Worse,
 		},
 	} {
-		comparison, err := Compare(Set{Scenarios: c.baseline}, Set{Scenarios: c.current}, CompareOptions{})
-		require.NoError(t, err)
-		require.Equal(t, c.want, comparison.Changes(nil, nil).Outcome, name)
-		require.Equal(t, c.want == regression.Worse, comparison.Regressed(), name)
+		comparison := Compare(Set{Scenarios: c.baseline}, Set{Scenarios: c.current})
+		require.Equal(t, c.want, comparison.Outcome, name)
 	}
 }
 
@@ -305,11 +316,10 @@ func TestASeedCountsOnce(t *testing.T) {
 		"in copies of its run": {1, 5, "simulated", false},
 		"unless it runs live":  {1, 5, "live", true},
 	} {
-		comparison, err := Compare(set(c.scenarios, c.copies, c.stage, 2000, 2100, 2200),
-			set(c.scenarios, c.copies, c.stage, 2700, 2800, 2900), CompareOptions{})
-		require.NoError(t, err)
-		require.Equal(t, c.worse, comparison.Regressed(), name)
-		require.Equal(t, !c.worse, comparison.TooFewSeeds, name)
+		comparison := Compare(set(c.scenarios, c.copies, c.stage, 2000, 2100, 2200),
+			set(c.scenarios, c.copies, c.stage, 2700, 2800, 2900))
+		require.Equal(t, c.worse, isWorse(comparison), name)
+		require.Equal(t, !c.worse, strings.Contains(comparison.shown().Headline, "too few"), name)
 	}
 }
 
@@ -331,9 +341,8 @@ func TestScenariosAndFiguresThatLackSomeSeedsAreTested(t *testing.T) {
 				Name: "election_ms", Unit: "ms", LowerIsBetter: true, Values: from(float64(2000+7000*i), 100, runs),
 			})
 		}
-		comparison, err := Compare(baseline, current, CompareOptions{})
-		require.NoError(t, err)
-		require.True(t, comparison.Regressed(), name)
+		comparison := Compare(baseline, current)
+		require.True(t, isWorse(comparison), name)
 	}
 }
 
@@ -346,38 +355,27 @@ func TestCompareReportsWhatCannotBeCompared(t *testing.T) {
 		Property: verdict.Durable, Expected: verdict.Holds, Holds: 1,
 	})
 	current.Scenarios[0].Figures = nil
-	comparison, err := Compare(baseline, current, CompareOptions{})
-	require.NoError(t, err)
-	require.False(t, comparison.Regressed())
-	require.Equal(t, New, comparison.Verdicts[1].Judgement)
-	require.Equal(t, Gone, comparison.Figures[0].Judgement)
+	comparison := Compare(baseline, current)
+	require.False(t, isWorse(comparison))
 
 	var text strings.Builder
 	require.NoError(t, comparison.WriteMarkdown(&text))
-	require.Contains(t, text.String(), "- leader-isolated: the seeds differ: 1, 2 in the baseline, 1 now\n")
-	require.Contains(t, text.String(), "only the baseline has them: failover_ms, scenario old.\n")
-	require.Contains(t, text.String(), "only the current runs have them: property durable, scenario new (live).\n")
-
-	_, err = Compare(Set{}, current, CompareOptions{})
-	require.ErrorContains(t, err, "the baseline has no runs")
-	_, err = Compare(baseline, Set{}, CompareOptions{})
-	require.ErrorContains(t, err, "the current set has no runs")
+	require.Contains(t, text.String(), "The seeds differ; base: 1, 2; changed: 1.\n")
+	require.Contains(t, text.String(), "only the base's runs have them: failover_ms, scenario old.\n")
+	require.Contains(t, text.String(), "runs have them: property durable, scenario new (live).\n")
 }
 
 func TestMarkdownIsATable(t *testing.T) {
 	baseline := setOf(VerdictSet{Expected: verdict.Holds, Holds: 20}, from(2000, 50, 20)...)
 	current := setOf(VerdictSet{Expected: verdict.Holds, Holds: 19, Violated: 1, UnexpectedSeeds: []uint64{7}},
 		from(3200, 50, 20)...)
-	comparison, err := Compare(baseline, current, CompareOptions{})
-	require.NoError(t, err)
+	comparison := Compare(baseline, current)
 	var text strings.Builder
 	require.NoError(t, comparison.WriteMarkdown(&text))
 	require.True(t, strings.HasPrefix(text.String(), "## muster: worse, 1 regression\n"))
 	require.Contains(t, text.String(),
-		"| ❌ | leader-isolated | linearizable | holds | 20 holds | 19 holds, 1 violated | REGRESSED: "+
-			"violated once (seed 7), which never happened in the baseline |")
-	require.Contains(t, text.String(), "2475 ms (2000 to 2950; 20) | 3675 ms (3200 to 4150; 20)")
-	require.Contains(t, text.String(), "Wilcoxon-Mann-Whitney")
+		"| leader-isolated | worse | property linearizable is violated in 1 of 20 runs (base: 0 of 20) |")
+	require.Contains(t, text.String(), "| worse | clients write again 3.7 s after losing the leader (base: 2.5 s) |")
 	columns := 0
 	for line := range strings.Lines(text.String()) {
 		if !strings.HasPrefix(line, "|") {
@@ -396,26 +394,33 @@ func TestABaselineFileIsTheSetItWasMadeOf(t *testing.T) {
 	folders := writeFolders(t, below, newFixture(2), newFixture(1), newFixture(3))
 	path := filepath.Join(t.TempDir(), "baseline.json")
 	require.NoError(t, WriteBaseline(path, folders))
-	fromFile, err := ReadSet(path)
+	fromFile, err := ReadBaseline(path)
 	require.NoError(t, err)
-	fromFolders, err := ReadSet(below)
+	results, err := ReadIntactResults(folders)
 	require.NoError(t, err)
-	require.Equal(t, fromFolders, fromFile)
+	fromFolders := NewSet(results)
+	require.Equal(t, withoutRuns(fromFolders), fromFile)
 
 	one := fromFile.Scenarios[0]
 	require.Equal(t, []uint64{1, 2, 3}, one.Seeds)
 	require.Equal(t, VerdictSet{Property: verdict.LocalReads, Expected: verdict.Violated, Violated: 3}, one.Verdicts[1])
 	require.NotEmpty(t, one.Figures)
 
-	comparison, err := Compare(fromFile, fromFolders, CompareOptions{})
-	require.NoError(t, err)
-	require.False(t, comparison.Regressed())
-	for _, figure := range comparison.Figures {
-		require.Equal(t, Same, figure.Judgement, figure.Baseline.Name)
-	}
+	comparison := Compare(fromFile, fromFolders)
+	require.False(t, isWorse(comparison))
+	require.Equal(t, unclear+unclear, resultsIn(comparison), "two verdicts fail on both sides")
+	require.Empty(t, comparison.Omissions)
 }
 
-func TestReadSetSaysWhatIsWrong(t *testing.T) {
+func withoutRuns(s Set) Set {
+	s.Scenarios = slices.Clone(s.Scenarios)
+	for i := range s.Scenarios {
+		s.Scenarios[i].results = nil
+	}
+	return s
+}
+
+func TestReadBaselineSaysWhatIsWrong(t *testing.T) {
 	folder := run.Folder(t.TempDir())
 	for text, want := range map[string]string{
 		"{\n<<<<<<< HEAD": "line 2: invalid character '<'",
@@ -430,16 +435,12 @@ func TestReadSetSaysWhatIsWrong(t *testing.T) {
 		`{"format": 1, "scenarios": [{"figures": [{"values": [1, null]}]}]}`: "line 1: got null",
 	} {
 		require.NoError(t, folder.WriteFile("baseline.json", []byte(text)))
-		_, err := ReadSet(folder.Path("baseline.json"))
+		_, err := ReadBaseline(folder.Path("baseline.json"))
 		require.ErrorContains(t, err, want)
 	}
 	require.NoError(t, folder.WriteFile("baseline.json", []byte("\ufeff{\"format\": 1,\r\n \"scenarios\": []}\r\n")))
-	_, err := ReadSet(folder.Path("baseline.json"))
+	_, err := ReadBaseline(folder.Path("baseline.json"))
 	require.NoError(t, err, "as editors save it")
-	_, err = ReadSet(folder.Path("nowhere"))
-	require.ErrorContains(t, err, "no such baseline file or folder of runs")
-	_, err = ReadSet(t.TempDir())
-	require.ErrorContains(t, err, "no run folder here")
 	require.ErrorContains(t, WriteBaseline(folder.Path("b.json"), nil), "an empty baseline")
 }
 
@@ -460,9 +461,8 @@ func TestHarmInAMinorityOfRunsIsConfirmed(t *testing.T) {
 		f.Name, f.Unit = "missing_instance_seconds", "instance-seconds"
 		return s
 	}
-	comparison, err := Compare(set(from(0, 0, 40)), set(append(from(0, 0, 25), from(20, 1, 15)...)), CompareOptions{})
-	require.NoError(t, err)
-	require.Equal(t, Regressed, comparison.Figures[0].Judgement, comparison.Figures[0].Because)
+	comparison := Compare(set(from(0, 0, 40)), set(append(from(0, 0, 25), from(20, 1, 15)...)))
+	require.Equal(t, regressed, resultsIn(comparison))
 }
 
 func TestFiguresThatOneSideLacksAreNamed(t *testing.T) {
@@ -476,21 +476,20 @@ func TestFiguresThatOneSideLacksAreNamed(t *testing.T) {
 	const probe = "probe_outage_longest_ms"
 	for _, c := range []struct{ baseline, current, want string }{
 		{probe, probe, ""},
-		{probe, probe + " election_ms", onlyInCurrent + ": election_ms"},
-		{"election_ms", "", onlyInBaseline + ": election_ms"},
-		{"beat_ok_count beat_latency_p50_ms", "", onlyInBaseline + ": beat_*"},
-		{"beat_ok_count beat_latency_p50_ms", "beat_ok_count", onlyInBaseline + ": beat_latency_*"},
+		{probe, probe + " election_ms", regression.OnlyInChanged + ": election_ms"},
+		{"election_ms", "", regression.OnlyInBase + ": election_ms"},
+		{"beat_ok_count beat_latency_p50_ms", "", regression.OnlyInBase + ": beat_*"},
+		{"beat_ok_count beat_latency_p50_ms", "beat_ok_count", regression.OnlyInBase + ": beat_latency_*"},
 		{probe, "", probeOnOneSide + ": " + probe},
 		{"", probe, probeOnOneSide + ": " + probe},
 	} {
-		comparison, err := Compare(set(c.baseline), set(c.current), CompareOptions{})
-		require.NoError(t, err)
+		comparison := Compare(set(c.baseline), set(c.current))
 		require.Equal(t, c.want, strings.Join(notCompared(comparison), "; "))
 	}
 }
 
 func notCompared(c Comparison) (all []string) {
-	for _, o := range c.Changes(nil, nil).Omissions {
+	for _, o := range c.Omissions {
 		all = append(all, o.Why+": "+strings.Join(o.Names, ", "))
 	}
 	return all
@@ -506,16 +505,15 @@ func TestFiguresThatABaselineMeasuredDifferentlyAreNamedAndNotCompared(t *testin
 	compared := func(format int) Comparison {
 		folder := run.Folder(t.TempDir())
 		require.NoError(t, folder.WriteJSON("baseline.json", set(format, 2000)))
-		baseline, err := ReadSet(folder.Path("baseline.json"))
+		baseline, err := ReadBaseline(folder.Path("baseline.json"))
 		require.NoError(t, err)
-		comparison, err := Compare(baseline, set(SetFormat, 9000), CompareOptions{})
-		require.NoError(t, err)
+		comparison := Compare(baseline, set(SetFormat, 9000))
 		return comparison
 	}
 	comparison := compared(1)
-	require.Equal(t, "no worse; not everything was compared", comparison.Changes(nil, nil).shown().Headline)
+	require.Equal(t, "no worse; not everything was compared", comparison.shown().Headline)
 	require.Equal(t, []string{otherMeaning + ": *_unavailable_*"}, notCompared(comparison))
-	require.True(t, compared(SetFormat).Regressed())
+	require.True(t, isWorse(compared(SetFormat)))
 }
 
 func TestAnOlderRunWithoutItsHistoryKeepsRedefinedFiguresOutOfABaseline(t *testing.T) {
@@ -525,7 +523,7 @@ func TestAnOlderRunWithoutItsHistoryKeepsRedefinedFiguresOutOfABaseline(t *testi
 		Format: 1, FirstElection: new(1500.0), Convergence: new(700.0),
 	}))
 	require.NoError(t, WriteBaseline(folder.Path("baseline.json"), []run.Folder{folder}))
-	set, err := ReadSet(folder.Path("baseline.json"))
+	set, err := ReadBaseline(folder.Path("baseline.json"))
 	require.NoError(t, err)
 	require.Equal(t, []FigureSet{{Name: "first_election_ms", Unit: "ms", LowerIsBetter: true, Values: []float64{1500}}},
 		set.Scenarios[0].Figures)

@@ -3,8 +3,8 @@
 //
 // Start reading at result.go, whose [Result] is what was read of one run, and then run.go. [WriteRun] writes one run's
 // page, and [WriteIndex] a matrix of many. [Table] prints runs in a terminal, and [WriteJUnit] writes them for CI.
-// [Compare] says whether one set of runs is worse than another, which [WriteBaseline] may have stored. [WritePair]
-// shows where two runs of one seed diverged.
+// [Compare] says whether one set of runs is worse than another, which [WriteBaseline] may have stored. A [Comparison]
+// shows that, or the result of --against, or where two single runs diverged.
 //
 // # Where to change what
 //
@@ -17,7 +17,7 @@
 //	another plot, drawn with gonum/plot            pictures.go, and a file in reports/plots
 //	the interactive timeline                       timeline.go, reports/timeline
 //	a sentence of a run's story                    checker/story/story.go
-//	the regression report                          changes.go; checker/regression decides
+//	the report of a comparison                     comparison.go; checker/regression decides
 //	JUnit and Markdown                             junit.go, markdown.go
 //
 // The package reads only run folders, so it works on old ones. It must not import a stage, the simulator, the node or

@@ -33,7 +33,7 @@ func bounded(report, rest string) string {
 	const room = 1 << 10 // for the note
 	kept := report[:strings.LastIndexByte(report[:summaryLimit-room], '\n')+1]
 	omitted := strings.Count(strings.TrimSpace(report[len(kept):]), "\n") + 1
-	if strings.Count(kept, "<details>") > strings.Count(kept, "</details>") {
+	if strings.Count(kept, "<details") > strings.Count(kept, "</details>") {
 		kept += "\n</details>\n"
 	}
 	return fmt.Sprintf("%s\n**%s left out**, to fit a job summary. %s\n\n", kept,

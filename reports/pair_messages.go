@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"muster/checker/regression"
 	"muster/model/run"
 	"muster/model/words"
 )
@@ -112,7 +113,7 @@ func (t transcript) counterpart(u sentMessage, own transcript) (found sentMessag
 
 // compareMessages returns where the decoded messages of two runs diverge, and describes the period that both cover.
 // covered is "" if there is no such period.
-func compareMessages(a, b *shownRun) (partings []Parting, covered string, err error) {
+func compareMessages(a, b *shownRun) (_ []regression.Difference, covered string, err error) {
 	keptA, errA := a.Folder.ReadMessages(a.Run)
 	keptB, errB := b.Folder.ReadMessages(b.Run)
 	from, until := max(keptA.From, keptB.From), min(keptA.Until, keptB.Until)
@@ -128,13 +129,13 @@ func compareMessages(a, b *shownRun) (partings []Parting, covered string, err er
 		until -= messageSlack
 	}
 	transcripts := [2]transcript{transcriptOf(keptA.Messages), transcriptOf(keptB.Messages)}
-	return messagePartings(transcripts, from, until), covered, nil
+	return messageDivergences(transcripts, from, until), covered, nil
 }
 
-// messagePartings returns each channel's first message with a statement that the other run lacks, for the channels of
-// each kind of traffic that diverge first. It omits echoes: the same difference on another channel, and the answer to a
-// request that differs.
-func messagePartings(transcripts [2]transcript, from, until time.Duration) (partings []Parting) {
+// messageDivergences returns each channel's first message with a statement that the other run lacks, for the channels
+// of each kind of traffic that diverge first. It omits echoes: the same difference on another channel, and the answer
+// to a request that differs.
+func messageDivergences(transcripts [2]transcript, from, until time.Duration) (found []regression.Difference) {
 	type unshared struct {
 		sentMessage
 		side int
@@ -159,28 +160,30 @@ func messagePartings(transcripts [2]transcript, from, until time.Duration) (part
 		parted[u.channel.traffic] = append(others, u.channel)
 		if news := fmt.Sprint(u.side, transcripts[1-u.side].lacks(u.sentMessage), u.kind); !described[news] {
 			described[news] = true
-			partings = append(partings, partingAt(u.sentMessage, u.side, transcripts))
+			found = append(found, divergenceAt(u.sentMessage, u.side, transcripts))
 		}
 	}
-	return partings
+	return found
 }
 
-// partingAt shows a message of one side and its counterpart, with the statements in which they differ.
-func partingAt(u sentMessage, side int, transcripts [2]transcript) Parting {
+// divergenceAt shows a message of one side and its counterpart, with the statements in which they differ.
+func divergenceAt(u sentMessage, side int, transcripts [2]transcript) regression.Difference {
 	other := transcripts[1-side]
 	line := func(u sentMessage, body string) string {
 		return strings.TrimSuffix(words.Seconds(u.Sent)+": "+u.Summary+": "+body, ": ")
 	}
 	own := strings.Join(other.lacks(u), " ")
-	said := [2]string{line(u, clipped(own)), "no such message"}
+	did := [2]string{"no such message", "no such message"}
+	did[side] = line(u, own)
 	if instead, ok := other.counterpart(u, transcripts[side]); ok {
 		shared := func(text string) bool { return slices.Contains(u.statements, text) }
 		theirs := strings.Join(slices.DeleteFunc(slices.Clone(instead.statements), shared), " ")
 		if theirs == "" && instead.kind == u.kind {
 			theirs = "the same message without this part"
 		}
-		bodies := clippedApart(own, theirs)
-		said = [2]string{line(u, bodies[0]), line(instead, bodies[1])}
+		own, theirs = clipped(own, theirs)
+		did[side] = line(u, own)
+		did[1-side] = line(instead, theirs)
 	}
-	return Parting{u.Sent, fmt.Sprintf("%s from %s to %s", u.Protocol, u.From, u.To), said[side], said[1-side]}
+	return divergence(u.Sent, fmt.Sprintf("the %s messages from %s to %s differ", u.Protocol, u.From, u.To), did)
 }

@@ -11,7 +11,7 @@ import (
 	"muster/model/run"
 )
 
-// pairThatSent returns what WritePair says of two runs with these messages. nil stands for none that are decoded.
+// pairThatSent returns what a comparison says of two runs with these messages. nil stands for none that are decoded.
 func pairThatSent(t *testing.T, sent ...[]run.Message) string {
 	var folders []run.Folder
 	for side, messages := range sent {
@@ -26,9 +26,8 @@ func pairThatSent(t *testing.T, sent ...[]run.Message) string {
 			require.NoError(t, folders[side].WriteMessages(kept))
 		}
 	}
-	var text strings.Builder
-	require.NoError(t, WritePair(t.Context(), &text, folders[0], folders[1]))
-	return text.String()
+	_, text := sideBySide(t, folders[0], folders[1])
+	return text
 }
 
 func sentAt(millis time.Duration, protocol, summary, body string) run.Message {
@@ -43,19 +42,19 @@ func TestAPairDivergesAtAMessage(t *testing.T) {
 	removed := sentAt(14004, "Distro", change+", 1 removed",
 		`{"changed":[{"clientId":"c"}],"removed":[{"clientId":"d"}]}`)
 	text := pairThatSent(t, []run.Message{removed}, []run.Message{changed})
-	require.Contains(t, text, "- **14.004 s**, Distro from n1 to n2\n"+
-		"  - A: `14.004 s: "+change+`, 1 removed: removed {"clientId":"d"}`+"` [timeline](")
-	require.Contains(t, text, "  - B: `14.005 s: "+change+": the same message without this part` [timeline](")
+	require.Contains(t, text, "The Distro messages from n1 to n2 differ, at 14.004 s.\n\n"+
+		"    base     14.004 s: "+change+`, 1 removed: removed {"clientId":"d"}`+"\n"+
+		"    changed  14.005 s: "+change+": the same message without this part\n")
 
 	again := changed
 	again.Sent += 20 * time.Second
 	text = pairThatSent(t, []run.Message{changed}, []run.Message{changed, again})
-	require.Contains(t, text, "- **34.005 s**, Distro from n1 to n2\n  - A: `no such message`")
+	require.Contains(t, text, "from n1 to n2 differ, at 34.005 s.\n\n    base     no such message\n")
 
 	long := `{"about":"` + strings.Repeat("x", 500) + `","weight":`
 	text = pairThatSent(t, []run.Message{sentAt(1000, "HTTP", "POST /instance", long+"1}")},
 		[]run.Message{sentAt(1200, "HTTP", "POST /instance", long+"2}")})
-	require.Regexp(t, `A: .1.000 s: POST.*"weight":1}.*\n.*B: .1.200 s: POST.*"weight":2}`, text)
+	require.Regexp(t, `base +1.000 s: POST.*"weight":1}.*\n.*changed +1.200 s: POST.*"weight":2}`, text)
 }
 
 func TestEchoesOfAMessageAreLeftOut(t *testing.T) {
@@ -64,7 +63,7 @@ func TestEchoesOfAMessageAreLeftOut(t *testing.T) {
 	toAnother.To = "n3"
 	answer.From, answer.To, answer.Exchange = "n2", "n1", 1
 	text := pairThatSent(t, []run.Message{request, toAnother, answer}, []run.Message{})
-	require.Equal(t, 1, strings.Count(text, "Distro from"), text)
+	require.Equal(t, 1, strings.Count(text, "Distro messages from"), text)
 }
 
 func TestSchedulingIsNotADivergence(t *testing.T) {
@@ -86,16 +85,16 @@ func TestSchedulingIsNotADivergence(t *testing.T) {
 		sentAt(4100, "HTTP", "500 Internal Server Error", `{"timestamp":"5","message":"read 10.0.0.1:32775: reset"}`),
 		sentAt(5000, "HTTP", "PUT /nacos/v1/ns/instance/beat", `{"ip":"10.1.0.1"}`),
 	})
-	require.Contains(t, text, "failed operations; messages from 0.000 s to 60.000 s.")
-	require.NotContains(t, text, "compare --messages")
+	require.Contains(t, text, "except for timing: messages from 0.000 s to 60.000 s;")
+	require.NotContains(t, text, "--messages")
 }
 
 func TestAPairSaysHowToGetMessages(t *testing.T) {
-	require.Contains(t, pairThatSent(t, []run.Message{}, nil), "`muster compare --messages`")
+	require.Contains(t, pairThatSent(t, []run.Message{}, nil), "add --messages")
 }
 
 func TestAPairReportsASharedViolationOnce(t *testing.T) {
 	text := pairThatSent(t, nil, nil)
-	require.Contains(t, text, "In both, converged is violated")
+	require.Contains(t, text, "In both runs, converged is violated")
 	require.Equal(t, 1, strings.Count(text, "converged is violated"))
 }

@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"os"
 	"strings"
 	"testing"
 	"time"
@@ -10,6 +11,16 @@ import (
 	"muster/checker/verdict"
 	"muster/model/run"
 )
+
+// sideBySide compares two runs, and returns that in Markdown.
+func sideBySide(t *testing.T, base, changed run.Folder) (Comparison, string) {
+	results, err := ReadResults([]run.Folder{base, changed})
+	require.NoError(t, err)
+	c := Compare(NewSet(results[:1]), NewSet(results[1:]))
+	c.Pair = &Pair{}
+	require.NoError(t, c.AddRuns(t.Context(), base, changed))
+	return c, c.shown().markdown()
+}
 
 func TestTwoRunsSideBySide(t *testing.T) {
 	before, after := newFixture(1), newFixture(1)
@@ -25,25 +36,32 @@ func TestTwoRunsSideBySide(t *testing.T) {
 	writeJSONLines(t, b, "logs/n1.jsonl",
 		append(after.log(0), run.LogLine{T: 59 * time.Second, Text: `{"msg":"cache.dropped","entries":4}`}))
 
+	require.NoError(t, b.WriteFile(run.ReportFile, nil))
+	c, markdown := sideBySide(t, a, b)
 	var text strings.Builder
-	require.NoError(t, WritePair(t.Context(), &text, a, b))
+	require.NoError(t, c.WriteText(&text))
+	out := run.Folder(b.Path("out"))
+	require.NoError(t, c.WriteFiles(string(out)))
+	html, err := os.ReadFile(out.Path(ComparisonFile))
+	require.NoError(t, err)
+	for _, output := range []string{markdown, text.String(), string(html)} {
+		for _, want := range []string{
+			"0123456789ab", "before", "A list lacks an ephemeral instance", "at 32.002 s", "Only one run logs an event",
+			"cache.dropped", "Identical to the end, except for timing: faults; leaders; failed operations.",
+			"n3 lacked 2 instances", "192.168.1.1:9006",
+		} {
+			require.Contains(t, output, want)
+		}
+	}
+	require.Contains(t, string(html), `href="../report.html#timeline?at=32.002000"`)
 	for _, want := range []string{
-		"| build of registry | 9f86d081884c | 0123456789ab |",
-		"ébefore | é", "éafter |",
-		"- **32.002 s**, client requests and responses",
-		"A: `32.002 s: observer-n1 observe service-0 at n1: ok, lists 10",
-		"B: `32.002 s: observer-n1 observe service-0 at n1: ok, lists 6",
-		"report.html#timeline?at=32.002000",
-		"- **59.000 s**, an event in only one run\n  - A: `never`",
-		"Identical to the end, except for timing: faults; leadership; failed operations.",
-		"| **converged** | holds | violated |",
-		"In B, converged is violated: n3 lacked 2 instances",
+		"| build of registry | 9f86d081884c | 0123456789ab |", "ébefore | …é", "éafter |",
+		"report.html#timeline?at=32.002000", "| converged | holds | violated |",
 		"| service-1 at n1 | 192.168.1.1:9006, 192.168.1.1:9007, 192.168.1.1:9008, 192.168.1.1:9009 | none |",
 	} {
-		require.Contains(t, text.String(), want)
+		require.Contains(t, markdown, want)
 	}
-	text.Reset()
-	require.NoError(t, WritePair(t.Context(), &text, a, a))
-	require.Contains(t, text.String(), "The two runs are identical, bit for bit")
-	require.NotContains(t, text.String(), "###")
+	c, markdown = sideBySide(t, a, a)
+	require.Contains(t, markdown, "## muster: the same, bit for bit")
+	require.Empty(t, c.Pair.Tables)
 }

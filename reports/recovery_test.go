@@ -22,13 +22,12 @@ func TestNeverRecoveredIsWorseThanAnyTime(t *testing.T) {
 			"Persistent writes never recovered in 8 of 8 runs (base: an outage of 2.5 s)"},
 		"in one run":    {from(2500, 1, 8), append(from(2500, 1, 7), verdict.Never), regression.Undecided, "in 1 of 8"},
 		"on both sides": {never, never, regression.NoWorse, ""},
-		"no longer":     {never, from(900_000, 1, 8), regression.NoWorse, "never recovered (8)"},
+		"no longer":     {never, from(900_000, 1, 8), regression.NoWorse, "never recovered in 0 of 8"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			holds := VerdictSet{Expected: verdict.Holds, Holds: 8}
-			comparison, err := Compare(setOf(holds, c.baseline...), setOf(holds, c.current...), CompareOptions{})
-			require.NoError(t, err)
-			require.Equal(t, c.want, comparison.Changes(nil, nil).Outcome)
+			comparison := Compare(setOf(holds, c.baseline...), setOf(holds, c.current...))
+			require.Equal(t, c.want, comparison.Outcome)
 			var text strings.Builder
 			require.NoError(t, comparison.WriteMarkdown(&text))
 			require.Contains(t, text.String(), c.says)

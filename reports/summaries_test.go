@@ -16,6 +16,7 @@ import (
 
 	"muster/checker"
 	"muster/checker/account"
+	"muster/checker/regression"
 	"muster/checker/verdict"
 	"muster/model/run"
 )
@@ -318,17 +319,17 @@ func TestRunsOverDifferentProtocolsStandApart(t *testing.T) {
 	require.NoError(t, err)
 	require.NotContains(t, string(plain), "protocol",
 		"a set over HTTP is written as it was before there were protocols")
-	baseline, err := ReadSet(file)
+	baseline, err := ReadBaseline(file)
 	require.NoError(t, err)
-	comparison, err := Compare(baseline, NewSet(results[1:]), CompareOptions{})
-	require.NoError(t, err)
-	require.False(t, slices.ContainsFunc(comparison.Verdicts, func(v VerdictChange) bool { return v.Judgement != New }))
-	require.Equal(t, []string{onlyInBaseline + ": scenario calm", onlyInCurrent + ": scenario calm [grpc]"},
-		notCompared(comparison))
+	comparison := Compare(baseline, NewSet(results[1:]))
+	require.Zero(t, comparison.Cases)
+	require.Equal(t, []string{
+		regression.OnlyInBase + ": scenario calm", regression.OnlyInChanged + ": scenario calm [grpc]",
+	}, notCompared(comparison))
 	require.NoError(t, WriteBaseline(file, folders))
-	both, err := ReadSet(file)
+	both, err := ReadBaseline(file)
 	require.NoError(t, err)
-	require.Equal(t, NewSet(results), both)
+	require.Equal(t, withoutRuns(NewSet(results)), both)
 }
 
 func TestRunPageNamesTheProtocol(t *testing.T) {
@@ -388,18 +389,17 @@ func TestRunsThatWereBrokenOnPurposeStandApart(t *testing.T) {
 		{healthy, healthy, nil},
 		{sick, sick, nil},
 		{healthy, sick,
-			[]string{"calm: the nodes differ: muster's own without defects in the baseline, " +
-				"broken on purpose: distro/skipSync now"}},
+			[]string{"The nodes differ; base: muster's own without defects; " +
+				"changed: broken on purpose: distro/skipSync."}},
 		{sick, healthy,
-			[]string{"calm: the nodes differ: broken on purpose: distro/skipSync in the baseline, " +
-				"muster's own without defects now"}},
+			[]string{"The nodes differ; base: broken on purpose: distro/skipSync; " +
+				"changed: muster's own without defects."}},
 		{healthy, NewSet(results),
-			[]string{onlyInCurrent + ": scenario calm [broken on purpose: distro/skipSync]"}},
+			[]string{regression.OnlyInChanged + ": scenario calm [broken on purpose: distro/skipSync]"}},
 	} {
-		comparison, err := Compare(c.baseline, c.current, CompareOptions{})
-		require.NoError(t, err)
+		comparison := Compare(c.baseline, c.current)
 		require.Equal(t, c.want, append(comparison.Notes, notCompared(comparison)...))
-		require.NotEmpty(t, comparison.Verdicts)
+		require.Equal(t, 1, comparison.Cases)
 	}
 }
 

@@ -59,7 +59,6 @@ func TestEveryReportSaysThatNoPropertyWasChecked(t *testing.T) {
 		}
 	}
 
-	comparison, err := Compare(NewSet(results[:1]), NewSet(results[:1]), CompareOptions{})
-	require.NoError(t, err)
-	require.Equal(t, "no worse; no property was checked in 1 scenario", comparison.Changes(nil, nil).shown().Headline)
+	comparison := Compare(NewSet(results[:1]), NewSet(results[:1]))
+	require.Equal(t, "no worse; no property was checked in 1 scenario", comparison.shown().Headline)
 }

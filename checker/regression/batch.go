@@ -7,46 +7,24 @@ import (
 	"muster/model/stats"
 )
 
-// Batch compares two builds whose runs are all finished. It collects tests, and Decide then answers them together, as
-// the correction for multiple tests requires.
+// Batch compares two builds whose runs are all finished. It collects tests, and Decide then marks their series
+// together, as the correction for multiple tests requires.
 //
 // The unit of chance is a seed on one build, with its runs of all cases. Figures of the same seeds form a family, which
 // gets one permutation test. The families divide FalseAlarm, so they may depend on each other in any way. A seed that
 // both builds have is two units. That errs on the safe side, as long as a common seed makes their runs more similar.
 type Batch struct {
-	// FalseAlarm limits the probability that any test answers Worsened by chance.
+	// FalseAlarm limits the probability that any series is Confirmed by chance.
 	FalseAlarm float64
-	// A change of a median is relevant if it reaches RelevantShare of the base's median, and the step of its unit.
-	RelevantShare float64
-	RelevantSteps map[string]float64
 
 	families []*family
 }
 
-// Change is what a test has shown.
-type Change int
+// A change of a median is relevant if it reaches relevantShare of the base's median, and the step of its unit. The
+// steps filter out noise in figures near zero.
+const relevantShare = 0.1
 
-// The changes.
-const (
-	// TooSmall: the change does not matter, whether or not it is chance.
-	TooSmall Change = iota
-	// Chance: the change would matter, but may be chance.
-	Chance
-	// TooFewRuns: with so few runs, no change could be significant.
-	TooFewRuns
-	Improved
-	Worsened
-)
-
-// Answer is the result of one test of a Batch.
-type Answer struct {
-	Change Change
-	// P is the p-value of the change. For a figure, it allows for the other figures of the same seeds.
-	P float64
-	// With TooFewRuns, Base and Changed count the runs of each build, and MoreBase and MoreChanged the additional ones
-	// that it needs.
-	Base, Changed, MoreBase, MoreChanged int
-}
+var relevantSteps = map[string]float64{"ms": 0.1, "operations": 5, "instance-seconds": 0.5}
 
 // kind is a kind of test. Each kind gets an equal part of the rate of false alarms, so that the many figures do not
 // crowd out the others. If the runs do not suffice for all kinds, the earlier ones have priority.
@@ -69,18 +47,22 @@ type family struct {
 	smallest float64
 }
 
-// test awaits its answer. It has scores for a figure, and otherwise its p-values.
+// test has scores for a figure, and otherwise its p-values.
 type test struct {
 	scores scores
 	pValues
 	// relevant: the median has changed enough to matter. large: enough runs are far worse, even if the median is not.
 	relevant, large bool
-	answer          func(Answer)
+	// confirms and improves are the series to mark if the changed build is worse, and if it is better.
+	confirms, improves []*Series
 }
 
 // TestGrades tests the grades of a verdict's outcomes, exactly. Higher grades are worse, and any change is relevant.
-func (b *Batch) TestGrades(base, changed []float64, answer func(Answer)) {
-	t := test{pValues: pValues{rankTest(base, changed), rankTest(changed, base)}, relevant: true, answer: answer}
+func (b *Batch) TestGrades(of *Series, base, changed []float64) {
+	t := test{
+		pValues: pValues{rankTest(base, changed), rankTest(changed, base)}, relevant: true,
+		confirms: []*Series{of}, improves: []*Series{of},
+	}
 	sorted, n, m := slices.Sorted(slices.Values(slices.Concat(base, changed))), len(base), len(changed)
 	b.families = append(b.families, &family{
 		kind: ofVerdict, base: n, changed: m, tests: []test{t},
@@ -94,28 +76,31 @@ type Seeded struct {
 	// Seeds is equal for two series only if their values belong to the same seeds, in the same order. It is empty if
 	// the seeds are unknown.
 	Seeds string
+	// Of is the series with all values, which the test marks.
+	Of *Series
 }
 
 // TestFigure tests a figure of one case.
-func (b *Batch) TestFigure(s Seeded, answer func(Answer)) {
-	scores := b.scores(s.Series)
+func (b *Batch) TestFigure(s Seeded) {
+	scores := s.scores()
 	if !scores.vary() {
-		answer(Answer{Change: TooSmall})
 		return
 	}
 	was, is := stats.Median(s.Base), stats.Median(s.Changed)
-	b.add(ofFigure, s,
-		test{scores: scores, relevant: math.Abs(is-was) >= b.relevant(was, s.Unit), large: s.Large(), answer: answer})
+	b.add(ofFigure, s, test{
+		scores: scores, relevant: math.Abs(is-was) >= s.relevant(was), large: s.Large(),
+		confirms: []*Series{s.Of}, improves: []*Series{s.Of},
+	})
 }
 
 // relevant returns the smallest change of a value that matters.
-func (b *Batch) relevant(value float64, unit string) float64 {
-	return max(b.RelevantShare*math.Abs(value), b.RelevantSteps[unit])
+func (s Series) relevant(value float64) float64 {
+	return max(relevantShare*math.Abs(value), relevantSteps[s.Unit])
 }
 
 // scores rates the runs of a figure. Values tie unless they differ by half of a relevant change.
-func (b *Batch) scores(s Series) scores {
-	return newScores(slices.Concat(s.signed()), func(value float64) float64 { return b.relevant(value, s.Unit) / 2 })
+func (s Series) scores() scores {
+	return newScores(slices.Concat(s.signed()), func(value float64) float64 { return s.relevant(value) / 2 })
 }
 
 // add adds a test to the family of its kind and seeds.
@@ -129,25 +114,24 @@ func (b *Batch) add(k kind, of Seeded, t test) {
 	b.families[at].tests = append(b.families[at].tests, t)
 }
 
-// Trend summarizes one figure across cases.
-type Trend struct {
-	// Cases counts the cases in which the figure varied, and Worse those in which its median got worse.
-	Cases, Worse int
-	// Change is the median, over the cases, of the relative change of the figure's median. Positive is worse.
-	Change float64
-}
-
 // minCases is the minimum for a test across cases. With fewer, it would take more power from the others than it adds.
 const minCases = 5
 
 // TestAcross tests a figure in several cases together, where a change may be significant that is not in any one case.
-// It takes the largest set of cases that have the same seeds. If that is too small, it tests nothing and returns false.
-func (b *Batch) TestAcross(cases []Seeded, answer func(Answer)) (t Trend, tested bool) {
+// It takes the largest set of cases that have the same seeds. If that is too small, it tests nothing. Its result
+// marks each case whose median has changed in the same direction.
+func (b *Batch) TestAcross(cases []Seeded) {
+	var t test
 	var largest []Seeded
 	bySeeds := map[string][]Seeded{}
 	for _, s := range cases {
 		if bySeeds[s.Seeds] = append(bySeeds[s.Seeds], s); s.Seeds != "" && len(bySeeds[s.Seeds]) > len(largest) {
 			largest = bySeeds[s.Seeds]
+		}
+		if low, high := s.Of.sides(); stats.Median(high) > stats.Median(low) {
+			t.confirms = append(t.confirms, s.Of)
+		} else if stats.Median(high) < stats.Median(low) {
+			t.improves = append(t.improves, s.Of)
 		}
 	}
 	var all []scores
@@ -155,60 +139,61 @@ func (b *Batch) TestAcross(cases []Seeded, answer func(Answer)) (t Trend, tested
 	for _, s := range largest {
 		base, changed := s.signed()
 		if pooled := slices.Concat(base, changed); slices.Min(pooled) < slices.Max(pooled) {
-			all = append(all, b.scores(s.Series))
-		}
-		if s.MedianWorse() {
-			t.Worse++
+			all = append(all, s.scores())
 		}
 		if was, is := stats.Median(base), stats.Median(changed); was != 0 {
 			changes = append(changes, (is-was)/math.Abs(was))
 		}
 	}
 	if len(all) < minCases {
-		return t, false
+		return
 	}
-	scores := combined(all)
-	if !scores.vary() {
-		return t, false
+	t.scores = combined(all)
+	t.relevant = len(changes) > 0 && math.Abs(stats.Median(changes)) >= relevantShare
+	if t.scores.vary() {
+		b.add(acrossCases, largest[0], t)
 	}
-	t.Cases = len(all)
-	if len(changes) > 0 {
-		t.Change = stats.Median(changes)
-	}
-	relevant := math.Abs(t.Change) >= b.RelevantShare
-	b.add(acrossCases, largest[0], test{scores: scores, relevant: relevant, answer: answer})
-	return t, true
 }
 
-// Decide answers all tests. It reports whether the runs were enough for any of them to be significant.
-func (b *Batch) Decide() (enough bool) {
+// Decide marks the series of all tests. If the runs are too few for any test to be significant, it returns how many
+// more each build needs to decide the changes that matter.
+func (b *Batch) Decide() (moreBase, moreChanged int) {
 	slices.SortStableFunc(b.families, func(f, g *family) int { return int(f.kind - g.kind) })
 	testable, ofAll := b.testable(), b.levels(b.families)
 	for _, f := range b.families {
-		level, unconfirmed := testable[f], Answer{Change: Chance}
-		if level == 0 {
-			if n, m := moreRuns(f.base, f.changed, ofAll[f]); n+m > 0 {
-				unconfirmed = Answer{Change: TooFewRuns, Base: f.base, Changed: f.changed, MoreBase: n, MoreChanged: m}
-			}
+		if len(testable) == 0 && slices.ContainsFunc(f.tests, test.matters) {
+			n, m := moreRuns(f.base, f.changed, ofAll[f])
+			moreBase = max(moreBase, n)
+			moreChanged = max(moreChanged, m)
 		}
-		if level > 0 && f.kind != ofVerdict {
+		level := testable[f]
+		if level == 0 {
+			continue
+		}
+		if f.kind != ofVerdict {
 			f.permute(level)
 		}
 		for _, t := range f.tests {
-			switch {
-			case !t.relevant && !t.large:
-				t.answer(Answer{Change: TooSmall})
-			case level > 0 && t.worse <= level:
-				t.answer(Answer{Change: Worsened, P: t.worse})
-			case level > 0 && t.better <= level && t.relevant:
-				t.answer(Answer{Change: Improved, P: t.better})
-			default:
-				unconfirmed.P = min(t.worse, t.better)
-				t.answer(unconfirmed)
-			}
+			t.mark(level)
 		}
 	}
-	return len(testable) > 0
+	return moreBase, moreChanged
+}
+
+func (t test) matters() bool { return t.relevant || t.large }
+
+// mark marks the test's series if its change matters, and is significant at a level.
+func (t test) mark(level float64) {
+	switch {
+	case t.matters() && t.worse <= level:
+		for _, s := range t.confirms {
+			s.Confirmed = true
+		}
+	case t.relevant && t.better <= level:
+		for _, s := range t.improves {
+			s.Improved = true
+		}
+	}
 }
 
 // permute sets the p-values of a family of figures.

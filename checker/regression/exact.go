@@ -1,6 +1,10 @@
 package regression
 
-import "muster/model/difference"
+import (
+	"time"
+
+	"muster/model/difference"
+)
 
 // Exact is the result of comparing what clients saw, answer by answer.
 type Exact struct {
@@ -28,6 +32,9 @@ type Difference struct {
 	Runs int
 	// Repeat is a command that shows it again, or "".
 	Repeat string
+	// At is its time, if two single runs are compared. Records are the lines that show a difference of their traces.
+	At      time.Duration
+	Records []string
 }
 
 // Untested reports whether none of the changed lines is known to have run, and nothing has shown their effect.

@@ -8,6 +8,12 @@ import (
 	"muster/checker/facts"
 )
 
+// The reasons for which one build's scenarios, properties or figures are not compared.
+const (
+	OnlyInBase    = "only the base's runs have them"
+	OnlyInChanged = "only the changed build's runs have them"
+)
+
 // Omission names the cases, properties or figures that were not compared for one reason.
 type Omission struct {
 	Why   string

@@ -45,8 +45,7 @@ func TestFewSplitsOfTheSeedsAreWorse(t *testing.T) {
 	for name, known := range map[string]int{"the seeds are known": 12, "some are": 9, "none are": 0} {
 		worse, all := 0, 0
 		for _, split := range allSplits(seeds, changed) {
-			batch, alarm := Batch{FalseAlarm: rate, RelevantShare: 0.1}, false
-			answer := func(a Answer) { alarm = alarm || a.Change == Worsened }
+			batch := Batch{FalseAlarm: rate}
 			var cases []Seeded
 			for i, values := range figures {
 				var s Seeded
@@ -60,12 +59,14 @@ func TestFewSplitsOfTheSeedsAreWorse(t *testing.T) {
 						s.Base = append(s.Base, value)
 					}
 				}
+				s.Of = new(s.Series)
 				cases = append(cases, s)
-				batch.TestFigure(s, answer)
+				batch.TestFigure(s)
 			}
-			batch.TestAcross(cases, answer)
-			require.True(t, batch.Decide())
-			if all++; alarm {
+			batch.TestAcross(cases)
+			moreBase, moreChanged := batch.Decide()
+			require.Zero(t, moreBase+moreChanged)
+			if all++; slices.ContainsFunc(cases, func(s Seeded) bool { return s.Of.Confirmed }) {
 				worse++
 			}
 		}

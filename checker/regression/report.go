@@ -44,6 +44,8 @@ type Report struct {
 	// Regressions are confirmed. Suspicions are large changes in other cases that are not. Both begin with the worst
 	// harm to clients.
 	Regressions, Suspicions []Finding
+	// Changes are the series that have a Result, by case.
+	Changes []Series
 	// Noticed lists the smallest changes that would not have passed as NoWorse.
 	Noticed []string
 	// Caveats are short limits of the outcome, for the heading.
@@ -69,6 +71,24 @@ type Report struct {
 	Warnings, Notes []string
 }
 
+// Findings returns the regressions and the suspicions.
+func (r Report) Findings() (all []*Finding) {
+	for _, findings := range [][]Finding{r.Regressions, r.Suspicions} {
+		for i := range findings {
+			all = append(all, &findings[i])
+		}
+	}
+	return all
+}
+
+// Doubt turns the outcome NoWorse into Undecided, because runs are missing.
+func (r *Report) Doubt() {
+	if r.Outcome == NoWorse {
+		r.Outcome = Undecided
+		r.Noticed = nil
+	}
+}
+
 // OtherFailure is a kind of failure, as Failure.String names it, with the command that repeats a run which has it.
 type OtherFailure struct{ Kind, Replay string }
 
@@ -90,10 +110,8 @@ type Finding struct {
 
 	// The caller sets the remaining fields, as far as it knows them.
 
-	// Folder holds that run, and BaseFolder the base's run with the same seed. Page and BasePage are the URLs of their
-	// reports.
+	// Folder holds that run, and BaseFolder the base's run with the same seed.
 	Folder, BaseFolder run.Folder
-	Page, BasePage     string
 	// Lines are the changed lines that may be at fault, the likeliest first.
 	Lines []difference.Lines
 	// Repeat is the command that compares the builds in only this case.
@@ -105,6 +123,11 @@ func NewReport(all []Series, size Size, changed func(name string) []Sample) Repo
 	r := Report{Outcome: outcomeOf(all), Size: size}
 	byCase, names := facts.Grouped(all, func(s Series) string { return s.Case }, strings.Compare)
 	for _, name := range names {
+		for _, s := range byCase[name] {
+			if s.Result() != "" {
+				r.Changes = append(r.Changes, s)
+			}
+		}
 		if f, ok := newFinding(byCase[name], func(s Series) bool { return s.Confirmed }); ok {
 			r.Regressions = append(r.Regressions, f.withRuns(changed(name)))
 		} else if f, ok := newFinding(byCase[name], Series.Large); ok {

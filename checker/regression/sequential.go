@@ -299,8 +299,8 @@ func (t *Sequential) omitFigures(r *Report) {
 			}
 		}
 	}
-	omit("only the base's runs have them", inBase, inChanged)
-	omit("only the changed build's runs have them", inChanged, inBase)
+	omit(OnlyInBase, inBase, inChanged)
+	omit(OnlyInChanged, inChanged, inBase)
 }
 
 // figures returns the names of one build's figures in the compared cases.

@@ -22,8 +22,8 @@ type Series struct {
 	// Failure, if not nil, is what the series counts: the value of a run that has it is 1, and otherwise 0.
 	Failure       *Failure
 	Base, Changed []float64
-	// Confirmed is set if a test found the changed build worse.
-	Confirmed bool
+	// Confirmed is set if a test found the changed build worse, and Improved if one found it better.
+	Confirmed, Improved bool
 
 	// familiar is set if the base has shown the failure in any case.
 	familiar bool
@@ -69,12 +69,6 @@ func (s Series) signed() (base, changed []float64) {
 		return all
 	}
 	return negated(s.Base), negated(s.Changed)
-}
-
-// MedianWorse reports whether the changed build's median is worse, by any amount.
-func (s Series) MedianWorse() bool {
-	low, high := s.sides()
-	return stats.Median(high) > stats.Median(low)
 }
 
 // newlyBroken reports whether the series counts a bug that only the changed build has shown.
@@ -181,10 +175,25 @@ func (s Series) strength() float64 {
 
 // typical returns the medians of both builds. If only a part of the runs differ, it returns the means.
 func (s Series) typical() (base, changed float64) {
-	if low, high := s.sides(); stats.Median(high) > 1.05*stats.Median(low) {
+	if low, high := s.sides(); s.Improved || stats.Median(high) > 1.05*stats.Median(low) {
 		return stats.Median(s.Base), stats.Median(s.Changed)
 	}
 	return mean(s.Base), mean(s.Changed)
+}
+
+// Result says what the runs have shown. It is empty if they show neither a change nor a failure.
+func (s Series) Result() string {
+	switch {
+	case s.Confirmed:
+		return string(Worse)
+	case s.Large():
+		return "suspected"
+	case s.Improved:
+		return "better"
+	case s.Failure != nil && sum(s.Base)+sum(s.Changed) > 0:
+		return "no clear change"
+	}
+	return ""
 }
 
 // Subject names what the series measures, without its values: "property durable is violated", "pushes take …".

@@ -54,7 +54,8 @@ func TestDamagedRunsAreRefused(t *testing.T) {
 			lines := [][]string{
 				{"check", string(folder)}, {"report", string(folder)}, {"replay", string(folder)},
 				{"replay", string(folder), "--until", "1s"},
-				{"fork", string(folder), "--at", "1s"}, {"diff", string(folder), string(folder)},
+				{"fork", string(folder), "--at", "1s"},
+				{"compare", "--fail-on-difference", string(folder), string(folder)},
 			}
 			if !c.older {
 				lines = append(lines, []string{"report", "--markdown", string(folder)},

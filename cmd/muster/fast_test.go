@@ -12,7 +12,7 @@ func TestFastEngineOnlyWhereItHelps(t *testing.T) {
 	} {
 		require.False(t, simulates(arguments), arguments)
 	}
-	for _, arguments := range [][]string{{"simulate"}, {"find", "etcd"}, {"diff", "a", "b"}} {
+	for _, arguments := range [][]string{{"simulate"}, {"find", "etcd"}, {"replay", "a"}} {
 		require.True(t, simulates(arguments), arguments)
 	}
 }

@@ -3,8 +3,10 @@ package main
 import (
 	"archive/zip"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -86,24 +88,35 @@ func TestAFigureKeepsItsMeaningWithinAFormat(t *testing.T) {
 // to be redefined. It returns the names of those that are, or that only one side has.
 func requireSameFigures(t *testing.T, baseline, runs string) (omitted []string) {
 	t.Helper()
-	before, err := reports.ReadSet(baseline)
+	before, err := reports.ReadBaseline(baseline)
 	require.NoError(t, err)
-	now, err := reports.ReadSet(runs)
+	folders, err := run.Find(runs)
 	require.NoError(t, err)
-	comparison, err := reports.Compare(before, now, reports.CompareOptions{})
+	results, err := reports.ReadIntactResults(folders)
 	require.NoError(t, err)
-	require.Zero(t, comparison.OnlyBaseline+comparison.OnlyCurrent)
+	now := reports.NewSet(results)
+	require.Len(t, before.Scenarios, len(now.Scenarios))
 	compared := 0
-	for _, f := range comparison.Figures {
-		if f.Judgement == reports.New || f.Judgement == reports.Gone {
-			omitted = append(omitted, f.Current.Name)
-			continue
+	for i, scenario := range before.Scenarios {
+		require.Equal(t, scenario.Scenario, now.Scenarios[i].Scenario)
+		today := map[string][]float64{}
+		for _, f := range now.Scenarios[i].Figures {
+			today[f.Name] = f.Values
 		}
-		compared++
-		require.Equal(t, f.Baseline.Values, f.Current.Values,
-			"%s has changed its meaning since %s. Raise FiguresFormat, and name the figure in checker/upgrade.go. "+
-				"If no release has today's format yet, keep the number, delete its format-N.json, and use -update.",
-			f.Current.Name, baseline)
+		for _, f := range scenario.Figures {
+			values, isMeasured := today[f.Name]
+			delete(today, f.Name)
+			if !isMeasured || checker.Redefined(f.Name, before.Format) != "" {
+				omitted = append(omitted, f.Name)
+				continue
+			}
+			compared++
+			require.Equal(t, f.Values, values,
+				"%s has changed its meaning since %s. Raise FiguresFormat, and name the figure in checker/upgrade.go. "+
+					"If no release has today's format yet, keep the number, delete its format-N.json, and use -update.",
+				f.Name, baseline)
+		}
+		omitted = slices.AppendSeq(omitted, maps.Keys(today))
 	}
 	require.NotZero(t, compared)
 	return omitted

@@ -109,7 +109,7 @@ func newRunCommand() *cobra.Command {
 	flags.StringVar(&s.Blocked, "blocked", run.BlockedModes[0],
 		"`action` for goroutines that are deadlocked or leaked at the end: fail, report or ignore")
 	completeFlag(command, "blocked", run.BlockedModes...)
-	flags.StringVar(&s.Trace, "trace", "", "write the full trace to this `file`, for muster trace and muster diff")
+	flags.StringVar(&s.Trace, "trace", "", "write the full trace to this `file`, for muster trace and compare")
 	flags.DurationVar(&s.TraceLast, "trace-last", 0,
 		"with --trace: keep only the end of the trace, such as its last 10s; the hash still covers the whole run")
 	return command

@@ -75,7 +75,7 @@ func TestServeRunsCommands(t *testing.T) {
 	fork := run.Folder(filepath.Join(forks, "at-2.5s", "brief-seed5-seed9"))
 	_, compared, stderr := invoke(t, "compare", string(folder), string(fork))
 	require.Contains(t, compared, "| seed | 5 | 5→9 |", stderr)
-	require.Regexp(t, `\*\*[2-5]\.\d+ s\*\*, the trace`, compared)
+	require.Regexp(t, `The traces differ, at [2-5]\.\d+ s`, compared)
 
 	decoded := press(page, "action=messages&at=3s")
 	require.False(t, decoded.Failed, decoded.Output)

@@ -26,6 +26,12 @@ type Answer struct {
 	contents [2]string
 }
 
+// Difference describes the answer. where, which may be empty, precedes its time: "in split with seed 3, ".
+func (a Answer) Difference(where string) Difference {
+	where += "at " + words.Seconds(a.At)
+	return Difference{Kind: a.Kind, Where: where, Requests: []string{a.Request}, Base: a.Base, Changed: a.Changed}
+}
+
 // Recurs reports whether another pair of runs has the same two answers, at about the same time. The same kind would
 // not do: once two runs have drifted apart, most answers differ somehow.
 func (a Answer) Recurs(in []Answer) bool {

@@ -54,7 +54,7 @@ func (d Difference) Rows() (rows []Row) {
 		}
 	}
 	add("request", "then", d.Requests...)
-	if len(d.Requests) > 0 {
+	if len(d.Requests) > 0 || d.Base != "" {
 		rows = append(rows, Row{"base", d.Base}, Row{"changed", d.Changed})
 	}
 	var lines []string

@@ -6,6 +6,8 @@ import (
 	"io"
 	"strings"
 	"time"
+
+	"muster/model/words"
 )
 
 // Difference describes where two traces diverge.
@@ -203,11 +205,6 @@ func (d *Difference) Explain(left, right string) string {
 		s.WriteString("Both:\n")
 		lines(&s, d.Before)
 	}
-	if d.CommandsOnly {
-		s.WriteString(
-			"All written records are identical, except for the arguments that programs were started with.\n")
-		return s.String()
-	}
 	if d.Left == nil && d.Right == nil {
 		fmt.Fprintf(&s,
 			"All written records are identical, but the hashes over all records differ: %s and %s.\n%s",
@@ -226,23 +223,23 @@ func (d *Difference) Explain(left, right string) string {
 			s.WriteString("  has ended\n")
 			continue
 		}
-		s.WriteString("  " + each.record.table(highlight(each.record, each.other)) + "\n")
+		s.WriteString("  " + words.OneLine(each.record.table(highlight(each.record, each.other))) + "\n")
 		lines(&s, each.after)
 	}
 	if d.Left != nil && d.Right != nil && d.LeftIndex != d.RightIndex {
-		fmt.Fprintf(&s, "These are record %d on the left and %d on the right, so something else happened before.\n%s",
-			d.LeftIndex, d.RightIndex, writeFull)
+		fmt.Fprintf(&s, "These are record %d of %s and %d of %s, so something else happened before.\n%s",
+			d.LeftIndex, left, d.RightIndex, right, writeFull)
 	} else if fields := d.Fields(); len(fields) > 0 {
 		fmt.Fprintf(&s, "The two records differ in: %s.\n", strings.Join(fields, ", "))
 	}
 	return s.String()
 }
 
-const writeFull = "To see the difference, repeat both runs with --trace full.\n"
+const writeFull = "To see the first difference, add --full-trace.\n"
 
 func lines(s *strings.Builder, records []Record) {
 	for _, r := range records {
-		s.WriteString("  " + r.table(clipped(r.Describe())) + "\n")
+		s.WriteString("  " + words.OneLine(r.table(clipped(r.Describe()))) + "\n")
 	}
 }
 

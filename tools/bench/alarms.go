@@ -259,7 +259,7 @@ func (d drawing) finished(ctx context.Context, base, changed []reports.Result) (
 		}
 		paths = append(paths, filepath.Join(d.folder, name))
 	}
-	err := compare.Comparison{Baseline: paths[0], Current: paths[1], Stdout: io.Discard, Stderr: os.Stderr}.Run(ctx)
+	err := compare.Comparison{Base: paths[0], Changed: paths[1], Stdout: io.Discard, Stderr: os.Stderr}.Run(ctx)
 	if err == nil {
 		return regression.NoWorse, nil
 	}

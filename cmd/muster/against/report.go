@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"path"
 	"path/filepath"
 	"slices"
 	"time"
@@ -59,8 +58,8 @@ func (c *comparison) report(ctx context.Context, ended error) error {
 		r.Caveats = append(r.Caveats, "only the new build refuses "+words.ListOf(c.lost))
 	}
 	unfinished, missing := c.describeOmissions(&r, why)
-	if r.Outcome == regression.NoWorse && (ended != nil || missing || len(unanswered)+len(c.lost) > 0) {
-		r.Outcome, r.Noticed = regression.Undecided, nil
+	if ended != nil || missing || len(unanswered)+len(c.lost) > 0 {
+		r.Doubt()
 	}
 	if r.Outcome == regression.Undecided {
 		var err error
@@ -111,17 +110,13 @@ func (c *comparison) write(r regression.Report, earlier error) error {
 		r.Changed += " with " + words.ListOf(c.Spec.Defects)
 	}
 	r.Warnings, r.Notes = c.named.Notes, append(r.Notes, c.notes...)
-	err := cmp.Or(reports.Changes(r).WriteText(c.Stdout), reports.Changes(r).WriteFiles(c.folder))
+	result := reports.Comparison{Report: r}
+	err := cmp.Or(result.WriteText(c.Stdout), result.WriteFiles(c.folder))
 	if err == nil {
 		fmt.Fprintln(c.Stdout, filepath.Join(c.folder, reports.ComparisonFile))
 	}
 	err = errors.Join(earlier, err)
-	codes := map[regression.Outcome]int{regression.Worse: exit.Unexpected, regression.Undecided: exit.Failed}
-	code := codes[r.Outcome]
-	if r.Exact.Fails() {
-		code = exit.Unexpected
-	}
-	return exit.With(exit.Worse(code, exit.Code(err)), err)
+	return exit.With(exit.Worse(result.ExitCode(), exit.Code(err)), err)
 }
 
 // job returns a run of the new build, in the comparison's folder.
@@ -174,10 +169,8 @@ func (c *comparison) keep(ctx context.Context, of *candidate, seed uint64) (repl
 
 // keepFindings saves the worst run of each finding.
 func (c *comparison) keepFindings(ctx context.Context, r *regression.Report) (err error) {
-	for _, findings := range [][]regression.Finding{r.Regressions, r.Suspicions} {
-		for i := range findings {
-			err = cmp.Or(err, c.keepFinding(ctx, &findings[i]))
-		}
+	for _, f := range r.Findings() {
+		err = cmp.Or(err, c.keepFinding(ctx, f))
 	}
 	return err
 }
@@ -198,7 +191,6 @@ func (c *comparison) keepFinding(ctx context.Context, f *regression.Finding) err
 		return err
 	}
 	f.Folder = folder
-	f.Page = path.Join(filepath.Base(string(folder)), run.ReportFile)
 
 	j := c.job(of, f.Seed)
 	j.Scenario.Cluster = of.scenario.Cluster // without the defects of the new build
@@ -207,7 +199,6 @@ func (c *comparison) keepFinding(ctx context.Context, f *regression.Finding) err
 		return err
 	}
 	f.BaseFolder = j.Folder
-	f.BasePage = path.Join(baseFolder, f.Page)
 	return nil
 }
 

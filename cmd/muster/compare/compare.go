@@ -1,12 +1,14 @@
-// Package compare implements muster compare. It checks whether a set of runs is worse than a baseline, and shows where
-// two runs of one seed diverge.
+// Package compare implements muster compare. It checks whether a set of runs is worse than a base, and shows where two
+// single runs or traces diverge.
 package compare
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -14,19 +16,20 @@ import (
 	"strings"
 
 	"muster/checker/exit"
-	"muster/checker/regression"
 	"muster/cmd/muster/against"
 	"muster/internal/runner/runs"
 	"muster/model/run"
+	"muster/model/words"
 	"muster/reports"
 )
 
-// Comparison compares two sets of runs.
+// Comparison compares two sets of runs, or two traces.
 type Comparison struct {
-	// Baseline and Current are folders of runs, or baseline files.
-	Baseline, Current string
-	// Messages also compares what machines sent. Each set must then be a single run of the same scenario and seed.
-	Messages bool
+	// Base and Changed are folders of runs, baseline files or trace files.
+	Base, Changed string
+	// Messages also compares what machines sent, and FullTrace repeats the runs to compare their full traces.
+	// FailOnDifference gives a difference the exit code of a regression. Each needs a single run on each side.
+	Messages, FullTrace, FailOnDifference bool
 	// Out, if not empty, is a folder for the comparison's page, Markdown and JUnit file.
 	Out string
 	// Text prints plain text for a terminal, and not Markdown.
@@ -34,88 +37,68 @@ type Comparison struct {
 	Stdout, Stderr io.Writer
 }
 
-// Run prints the comparison. The error has the code exit.Unexpected if something got worse, and exit.Failed if that is
-// undecided. Runs that cannot be read are left out, and named in the error.
+// Run prints the comparison. The error carries the exit code. Runs that cannot be read are left out, and named in it.
 func (c Comparison) Run(ctx context.Context) error {
-	baseline, baselineRuns, baselineErr := read(c.Baseline)
-	current, currentRuns, currentErr := read(c.Current)
-	unread := errors.Join(baselineErr, currentErr)
-	if unread != nil && (len(baseline.Scenarios) == 0 || len(current.Scenarios) == 0) {
-		return unread
+	if isTraceFile(c.Base) || isTraceFile(c.Changed) {
+		return c.compareTraceFiles(ctx)
 	}
-	comparison, err := reports.Compare(baseline, current, reports.CompareOptions{})
-	if err != nil {
-		return err
+	base, _, baseErr := read(c.Base)
+	changed, changedRuns, changedErr := read(c.Changed)
+	unread := errors.Join(baseErr, changedErr)
+	if len(base.Scenarios) == 0 || len(changed.Scenarios) == 0 {
+		return cmp.Or(unread, errors.New("the baseline has no runs"))
 	}
-	changes := comparison.Changes(baselineRuns, currentRuns)
-	changes.Base, changes.Changed = c.Baseline, c.Current
-	if comparison.TooFewSeeds && changes.Outcome == regression.NoWorse { // an undecided outcome says so itself
-		changes.Caveats = append(changes.Caveats, fmt.Sprintf(
-			"too few seeds to confirm any change (the baseline needs %d more, the current runs %d)",
-			comparison.BaselineWants, comparison.CurrentWants))
+	result := reports.Compare(base, changed)
+	if err := c.addPair(ctx, &result); err != nil {
+		return errors.Join(err, unread)
 	}
 	if unread != nil {
-		changes.Caveats = append(changes.Caveats, "some runs cannot be read")
-		if changes.Outcome == regression.NoWorse {
-			changes.Outcome, changes.Noticed = regression.Undecided, nil
-		}
+		result.Caveats = append(result.Caveats, "some runs cannot be read")
+		result.Doubt()
 	}
-	if c.Out != "" {
-		linkPages(changes, currentRuns, c.Out)
-		if err := changes.WriteFiles(c.Out); err != nil {
-			return fmt.Errorf("--out %s: %w", c.Out, err)
-		}
-		changes.Notes = append(changes.Notes, "Report: "+filepath.Join(c.Out, reports.ComparisonFile))
-	}
-	var sideBySide string
-	if pair, ok := findPair(c.Baseline, c.Current); ok && unread == nil {
-		if c.Messages {
-			if err := decodePair(ctx, pair, c.Stderr); err != nil {
-				return err
-			}
-		}
-		if sideBySide, err = describePair(ctx, pair); err != nil {
-			fmt.Fprintf(c.Stderr, "the runs cannot be shown side by side: %v\n", err)
-		} else {
-			for i := range changes.Regressions { // the side-by-side view describes both runs
-				changes.Regressions[i].Evidence = ""
-				changes.Regressions[i].Folder = ""
-			}
-		}
-	} else if c.Messages {
-		return errors.Join(errNoPair, unread)
-	}
-	if c.Text {
-		err = changes.WriteText(c.Stdout)
-	} else {
-		err = comparison.WriteMarkdownWith(c.Stdout, changes)
-		linkFailures(c.Stdout, currentRuns)
-	}
-	if err != nil {
+	if err := c.write(&result); err != nil {
 		return err
 	}
-	if unread != nil {
+	if !c.Text {
+		linkFailures(c.Stdout, changedRuns)
+	}
+	switch {
+	case unread != nil:
 		return fmt.Errorf("compared without the runs that cannot be read:\n%w", unread)
-	}
-	fmt.Fprint(c.Stdout, sideBySide)
-	if comparison.Regressed() {
-		return &exit.Error{Code: exit.Unexpected}
-	}
-	if comparison.Disjoint {
+	case result.Cases == 0 && result.ExitCode() == exit.Failed:
 		return exit.Failedf(
 			"nothing was compared: %s and %s have no scenario with the same stage, profile and protocol",
-			c.Baseline, c.Current)
+			c.Base, c.Changed)
 	}
-	if changes.Outcome == regression.Undecided {
-		return &exit.Error{Code: exit.Failed}
-	}
-	return nil
+	return exit.With(result.ExitCode(), nil)
 }
 
-// read is like reports.ReadSet, but also returns the runs of a folder.
+// write completes a result with the options, prints it, and saves it in Out.
+func (c Comparison) write(result *reports.Comparison) error {
+	result.Base = c.Base
+	result.Changed = c.Changed
+	result.Exact.Forbidden = c.FailOnDifference
+	if c.Out != "" {
+		if err := result.WriteFiles(c.Out); err != nil {
+			return fmt.Errorf("--out %s: %w", c.Out, err)
+		}
+		result.Notes = append(result.Notes, "Report: "+filepath.Join(c.Out, reports.ComparisonFile))
+	}
+	if c.Text {
+		return result.WriteText(c.Stdout)
+	}
+	return result.WriteMarkdown(c.Stdout)
+}
+
+// read returns the set in a baseline file, or the set in a folder with its runs. If some runs cannot be read, it
+// returns the others, and an error that names them.
 func read(path string) (reports.Set, []reports.Result, error) {
-	if info, err := os.Stat(path); err != nil || !info.IsDir() {
-		set, err := reports.ReadSet(path)
+	info, err := os.Stat(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return reports.Set{}, nil, fmt.Errorf("%s: no such folder of runs, baseline file or trace file", path)
+	}
+	if err != nil || !info.IsDir() {
+		set, err := reports.ReadBaseline(path)
 		return set, nil, err
 	}
 	folders, err := find(path)
@@ -140,24 +123,6 @@ func find(path string) ([]run.Folder, error) {
 		return nil, fmt.Errorf("%s has only runs that --against has saved; to use them, name their folder", path)
 	}
 	return folders, nil
-}
-
-// linkPages links each finding to the report of its run, if that exists, from a page in the folder out.
-func linkPages(changes reports.Changes, results []reports.Result, out string) {
-	for _, findings := range [][]regression.Finding{changes.Regressions, changes.Suspicions} {
-		for i, f := range findings {
-			at := slices.IndexFunc(results, func(r reports.Result) bool { return r.Run.Replay == f.Replay })
-			if at < 0 {
-				continue
-			}
-			from, fromErr := filepath.Abs(out)
-			to, toErr := filepath.Abs(results[at].Folder.Path(run.ReportFile))
-			page, err := filepath.Rel(from, to)
-			if _, absent := os.Stat(to); errors.Join(fromErr, toErr, err, absent) == nil {
-				findings[i].Page = (&url.URL{Path: filepath.ToSlash(page)}).String()
-			}
-		}
-	}
 }
 
 // linkFailures writes Markdown links to the reports of runs: for each scenario, its first unexpected run.
@@ -185,10 +150,6 @@ func WriteBaseline(out io.Writer, file, path string) error {
 	if err := reports.WriteBaseline(file, folders); err != nil {
 		return err
 	}
-	count := "1 run"
-	if len(folders) != 1 {
-		count = fmt.Sprintf("%d runs", len(folders))
-	}
-	_, err = fmt.Fprintf(out, "%s: baseline of %s\n", file, count)
+	_, err = fmt.Fprintf(out, "%s: baseline of %s\n", file, words.Counted(len(folders), "run"))
 	return err
 }

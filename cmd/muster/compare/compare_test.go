@@ -44,12 +44,12 @@ func TestWhatWasNotComparedIsInTheHeadline(t *testing.T) {
 		{runs{"calm": both, "split": both}, exit.OK, "no worse"},
 		{runs{"other": both}, exit.Failed, "undecided, nothing was compared; the two sides have no scenario in common"},
 		{runs{"calm": both[:1], "other": both}, exit.OK, "no worse; not everything was compared\n\n" +
-			"Not compared, because only the current runs have them: scenario other (live).\n\n" +
-			"Not compared, because only the baseline has them: property kept, scenario split (live)."},
+			"Not compared, because only the base's runs have them: property kept, scenario split (live).\n\n" +
+			"Not compared, because only the changed build's runs have them: scenario other (live)."},
 	} {
 		var stdout strings.Builder
 		current := passingRuns(t, c.current)
-		comparison := Comparison{Baseline: baseline, Current: current, Stdout: &stdout, Stderr: io.Discard}
+		comparison := Comparison{Base: baseline, Changed: current, Stdout: &stdout, Stderr: io.Discard}
 		require.Equal(t, c.code, exit.Code(comparison.Run(t.Context())), c.headline)
 		require.Contains(t, stdout.String(), "## muster: "+c.headline+"\n")
 	}
@@ -64,6 +64,7 @@ func elections(t *testing.T, runs uint64, ms float64, flags string) string {
 			Format: run.Format, Scenario: "split", Seed: seed,
 			Replay: fmt.Sprintf("muster simulate split --seed %d%s", seed, flags),
 		}))
+		require.NoError(t, checker.WriteVerdicts(folder, nil))
 		require.NoError(t, checker.WriteFigures(folder, measure.Figures{
 			Format: measure.FiguresFormat, Failovers: []measure.Failover{{Elected: ms + float64(seed)}},
 		}))
@@ -80,7 +81,7 @@ func TestThreeOutcomes(t *testing.T) {
 	}{
 		{4, 2400, exit.OK, "would have been noticed: elections longer by"},
 		{3, 2400, exit.OK,
-			"no worse; too few seeds to confirm any change (the baseline needs 1 more, the current runs 2)"},
+			"no worse; too few seeds to confirm any change (the base needs 1 more, the changed build 2)"},
 		{4, 9800, exit.Failed, "muster simulate split --node new --seed 5 --seeds 12 --out decide/changed\n"},
 		{12, 9800, exit.Unexpected,
 			"Regression 1: Elections take 9.8 s (base: 2.1 s)\n  case     split, seed 12.\n"},
@@ -88,7 +89,7 @@ func TestThreeOutcomes(t *testing.T) {
 	} {
 		var stdout strings.Builder
 		comparison := Comparison{
-			Baseline: elections(t, c.runs, 2100, ""), Current: elections(t, c.runs, c.ms, " --node new"),
+			Base: elections(t, c.runs, 2100, ""), Changed: elections(t, c.runs, c.ms, " --node new"),
 			Out: t.TempDir(), Text: true, Stdout: &stdout, Stderr: io.Discard,
 		}
 		require.Equal(t, c.code, exit.Code(comparison.Run(t.Context())))

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/checker/exit"
 	"muster/checker/verdict"
 	"muster/model/run"
 )
@@ -31,14 +32,24 @@ func tracedRun(t *testing.T, hash, level string, index int) run.Folder {
 
 func TestTracesThatDifferOnlyInUnstoredEvents(t *testing.T) {
 	one := tracedRun(t, "a", "normal", 3)
-	for want, other := range map[string]run.Folder{
-		"- **8.000 s**, the trace, at or before this time":      tracedRun(t, "b", "normal", 4),
-		"The traces differ only in events that were not stored": tracedRun(t, "b", "normal", 3),
-		"The traces cannot be compared":                         tracedRun(t, "b", "full", 3),
+	for _, c := range []struct {
+		other run.Folder
+		want  string
+		// code is that of --fail-on-difference.
+		code int
+	}{
+		{one, "the same, bit for bit", exit.OK},
+		{tracedRun(t, "b", "normal", 4), "The traces differ, at 8.000 s", exit.Unexpected},
+		{tracedRun(t, "b", "normal", 3), "The traces differ, in events that were not stored", exit.Unexpected},
+		{tracedRun(t, "b", "full", 3), "The traces cannot be compared", exit.Failed},
 	} {
 		var out strings.Builder
-		c := Comparison{Baseline: string(one), Current: string(other), Stdout: &out, Stderr: &out}
-		require.NoError(t, c.Run(t.Context()))
-		require.Contains(t, out.String(), want)
+		comparison := Comparison{Base: string(one), Changed: string(c.other), Stdout: &out, Stderr: &out}
+		require.NoError(t, comparison.Run(t.Context()))
+		require.Contains(t, out.String(), c.want)
+		comparison.FailOnDifference = true
+		require.Equal(t, c.code, exit.Code(comparison.Run(t.Context())), c.want)
+		comparison.Base = one.Path("trace.jsonl")
+		require.Equal(t, c.code, exit.Code(comparison.Run(t.Context())), "a file and a folder: %s", c.want)
 	}
 }

@@ -44,7 +44,7 @@ func (t Trace) Run(ctx context.Context) error {
 		}
 		return nil
 	}
-	file, err := openTrace(t.Path)
+	file, err := Open(t.Path)
 	if err != nil {
 		return err
 	}
@@ -55,8 +55,8 @@ func (t Trace) Run(ctx context.Context) error {
 	return nil
 }
 
-// openTrace opens the trace of a run folder, or a trace file.
-func openTrace(path string) (io.ReadCloser, error) {
+// Open opens the trace of a run folder, or a trace file.
+func Open(path string) (io.ReadCloser, error) {
 	if info, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("no run folder or trace file at %s", path)
 	} else if err != nil {

@@ -113,6 +113,12 @@ func (r *Replayer) ReplayTo(
 	return r.goTo(ctx, at, options, into, "")
 }
 
+// Restart returns the run paused at its start, even if it is a fork. The caller closes Execution.Stage.
+func (r *Replayer) Restart(ctx context.Context, options Options, into run.Folder) (*scenarios.Execution, error) {
+	options.Follow = r.followed
+	return Replay(ctx, r.programs, r.before, options, into)
+}
+
 // ReplayForFork is like ReplayTo, but into receives the whole run up to that moment, so that the result can be forked.
 func (r *Replayer) ReplayForFork(
 	ctx context.Context, at time.Duration, into run.Folder,

@@ -58,11 +58,7 @@ func (p Pair) Difference(where string) difference.Difference {
 		where += "at " + words.Seconds(p.Machines.To)
 		return difference.Difference{Kind: "a node sends or stores something else", Where: where}
 	}
-	a := p.Answers[0]
-	where += "at " + words.Seconds(a.At)
-	return difference.Difference{
-		Kind: a.Kind, Where: where, Requests: []string{a.Request}, Base: a.Base, Changed: a.Changed,
-	}
+	return p.Answers[0].Difference(where)
 }
 
 // maxAnswers limits Pair.Answers. Later ones are consequences.

@@ -36,7 +36,7 @@ func TestEveryFormatHasTheOutcomeAndKeepsTextAsText(t *testing.T) {
 			}
 			test.Add(markup, sample(2100), sample(c.election))
 		}
-		changes, folder := Changes(test.Report()), t.TempDir()
+		changes, folder := Comparison{Report: test.Report()}, t.TempDir()
 		changes.Base, changes.Decide, changes.Unreached = markup, "muster decide", []string{"node.go:7-9"}
 		require.NoError(t, changes.WriteFiles(folder))
 		files := map[string]string{}
@@ -62,7 +62,8 @@ func TestEveryFormatHasTheOutcomeAndKeepsTextAsText(t *testing.T) {
 
 func TestTheSummaryOfAPullRequestFitsOneScreen(t *testing.T) {
 	const markup = "<img src=x>\n# `heading"
-	changes := Changes{Outcome: regression.Worse, Size: regression.Size{Cases: 40}, Repeat: "muster explore"}
+	changes := Comparison{Report: regression.Report{Outcome: regression.Worse, Size: regression.Size{Cases: 40}}}
+	changes.Repeat = "muster explore"
 	for i := range 20 {
 		changes.Regressions = append(changes.Regressions, regression.Finding{
 			Lines: []difference.Lines{{File: "raft.go", First: 3, Declaration: "vote"}},
@@ -134,13 +135,13 @@ func TestAFailureOfSeveralRunsHasOneScreen(t *testing.T) {
 }
 
 func TestUndecidedAlwaysHasAReason(t *testing.T) {
-	changes := Changes{Outcome: regression.Undecided, Size: regression.Size{Cases: 1}}
+	changes := Comparison{Report: regression.Report{Outcome: regression.Undecided, Size: regression.Size{Cases: 1}}}
 	require.Equal(t, "undecided, the builds have no measure in common", changes.shown().Headline)
 }
 
 func TestAChangeThatNeverRanIsNotTheSame(t *testing.T) {
-	c := Changes{Outcome: regression.NoWorse, Size: regression.Size{Cases: 8}, Exact: regression.Exact{
-		Identical: 8, Lines: 3,
+	c := Comparison{Report: regression.Report{
+		Outcome: regression.NoWorse, Size: regression.Size{Cases: 8}, Exact: regression.Exact{Identical: 8, Lines: 3},
 	}}
 	var text strings.Builder
 	require.NoError(t, c.WriteText(&text))
@@ -163,7 +164,8 @@ func TestAChangeThatCannotBeMeasuredIsNotTheSame(t *testing.T) {
 		"only comments":   {regression.Exact{}, "the same: no client saw a difference in 8 cases", "the same"},
 	} {
 		c.exact.Identical = 8
-		changes := Changes{Outcome: regression.NoWorse, Size: regression.Size{Cases: 8}, Exact: c.exact}
+		changes := Comparison{Report: regression.Report{Outcome: regression.NoWorse, Size: regression.Size{Cases: 8}}}
+		changes.Exact = c.exact
 		require.Equal(t, c.headline, changes.shown().Headline, name)
 		require.Equal(t, c.result, changes.result(), name)
 		require.Zero(t, changes.junit().Failures+changes.junit().Errors, name)

@@ -28,7 +28,7 @@ func slowerFailover(t *testing.T) (base, changed run.Folder) {
 
 func TestARegressionSaysItsHarmItsLineAndItsCommandInEveryFormat(t *testing.T) {
 	base, changed := slowerFailover(t)
-	changes := Changes{Outcome: regression.Worse, Size: regression.Size{Cases: 1}}
+	changes := Comparison{Report: regression.Report{Outcome: regression.Worse, Size: regression.Size{Cases: 1}}}
 	changes.Regressions = []regression.Finding{{
 		Case: "isolate", Folder: changed, BaseFolder: base, Repeat: "muster simulate isolate-seed1.json",
 		Lines:  []difference.Lines{{File: "raft/vote.go", First: 3, Declaration: "vote"}},

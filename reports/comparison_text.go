@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"strings"
@@ -10,8 +11,8 @@ import (
 )
 
 // WriteText writes the comparison for a terminal.
-func (c Changes) WriteText(w io.Writer) error {
-	var out changesText
+func (c Comparison) WriteText(w io.Writer) error {
+	var out comparisonText
 	s := c.shown()
 	out.paragraph("", "Result: "+s.Headline)
 	for _, warning := range c.Warnings {
@@ -20,10 +21,15 @@ func (c Changes) WriteText(w io.Writer) error {
 	for _, f := range s.Findings {
 		out.finding(f)
 	}
+	if n := len(c.Exact.Differences); n > 0 && len(s.Regressions) > 0 && c.Pair == nil {
+		s.Differences = nil
+		s.Further = "The page also lists " + words.Plural(n, "kind", "kinds") + " of differing answers."
+	}
 	for _, d := range s.Differences {
-		if len(s.Regressions) == 0 {
-			out.difference(d)
-		}
+		out.difference(d)
+	}
+	for _, t := range cmp.Or(c.Pair, &Pair{}).Tables {
+		fmt.Fprintf(&out, "\n%s:\n%s\n", t.Caption(), strings.Join(t.Lines(), "\n"))
 	}
 	if s.Decide != "" {
 		fmt.Fprintf(&out, "\nTo decide:\n   %s\n", strings.ReplaceAll(s.Decide, "\n", "\n   "))
@@ -32,11 +38,12 @@ func (c Changes) WriteText(w io.Writer) error {
 		fmt.Fprintf(&out, "\n%s\n   %s\n", f.Sentence(), f.Replay)
 	}
 	out.WriteString("\n")
-	if n := len(c.Exact.Differences); n > 0 && len(s.Regressions) > 0 {
-		s.Further = "The page also lists " + words.Plural(n, "kind", "kinds") + " of differing answers."
+	bullet := ""
+	if c.Pair != nil { // its notes are many, and long
+		bullet = "- "
 	}
 	for _, text := range append(s.Limits(false), s.paragraphs()...) {
-		out.paragraph("", text)
+		out.paragraph(bullet, text)
 	}
 	if n := len(c.Unreached); n > 0 {
 		fmt.Fprintf(&out, "%s:\n   %s\n", s.UnreachedTitle, strings.Join(c.Unreached[:min(n, maxUnreached)], "\n   "))
@@ -48,11 +55,11 @@ func (c Changes) WriteText(w io.Writer) error {
 	return err
 }
 
-// changesText lays out the parts of a comparison.
-type changesText struct{ strings.Builder }
+// comparisonText lays out the parts of a comparison.
+type comparisonText struct{ strings.Builder }
 
 // paragraph wraps a text. first begins its first line, and the other lines are indented as far.
-func (out *changesText) paragraph(first, text string) {
+func (out *comparisonText) paragraph(first, text string) {
 	for _, line := range words.Wrapped(text, 116-len(first)) {
 		fmt.Fprintf(out, "%s%s\n", first, line)
 		first = strings.Repeat(" ", len(first))
@@ -62,13 +69,13 @@ func (out *changesText) paragraph(first, text string) {
 func rowLabel(row difference.Row) string { return fmt.Sprintf("  %-7s  ", row.Label) }
 
 // rows writes lines that are never wrapped, so that they can be copied.
-func (out *changesText) rows(rows ...difference.Row) {
+func (out *comparisonText) rows(rows ...difference.Row) {
 	for _, row := range rows {
 		fmt.Fprintf(out, "%s%s\n", rowLabel(row), words.OneLine(row.Text))
 	}
 }
 
-func (out *changesText) finding(f shownFinding) {
+func (out *comparisonText) finding(f shownFinding) {
 	out.WriteString("\n")
 	out.paragraph(f.Label()+": ", f.Lead())
 	for _, row := range f.Story() {
@@ -81,10 +88,13 @@ func (out *changesText) finding(f shownFinding) {
 	out.rows(f.commands()...)
 }
 
-func (out *changesText) difference(d shownDifference) {
+func (out *comparisonText) difference(d shownDifference) {
 	out.WriteString("\n")
 	out.paragraph("Difference: ", d.Title()+d.Place())
 	out.rows(d.Rows()...)
+	for _, line := range d.Records {
+		fmt.Fprintf(out, "  %s\n", line)
+	}
 	if d.Repeat != "" {
 		out.rows(difference.Row{Label: "repeat", Text: d.Repeat})
 	}

@@ -5,48 +5,83 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"net/url"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
+	"muster/checker/exit"
 	"muster/checker/regression"
 	"muster/model/difference"
 	"muster/model/run"
 	"muster/model/words"
+	"muster/reports/opening"
 	"muster/reports/plots"
 )
 
-// Changes presents a comparison of two builds: its outcome, each regression, and what clients saw differently.
-type Changes regression.Report
+// Comparison presents a comparison of two builds: its outcome, each regression, and what clients saw differently.
+type Comparison struct {
+	regression.Report
+	// Pair is nil unless each side is a single run or trace.
+	Pair *Pair
+}
 
-// ComparisonFile is the page that Changes.WriteFiles writes.
+// ExitCode returns that of the command which has made the comparison.
+func (c Comparison) ExitCode() int {
+	switch {
+	case c.Outcome == regression.Worse || c.Exact.Fails():
+		return exit.Unexpected
+	case c.Outcome == regression.Undecided:
+		return exit.Failed
+	}
+	return exit.OK
+}
+
+// ComparisonFile is the page that Comparison.WriteFiles writes.
 const ComparisonFile = "comparison.html"
 
 // The most suspicions and unreached lines that are shown without a click.
 const maxSuspicions, maxUnreached = 3, 5
 
-// shownChanges has the parts that all formats share.
-type shownChanges struct {
-	Changes
+// shownComparison has the parts that all formats share.
+type shownComparison struct {
+	Comparison
 	Headline, Mood, Scope, Sensitivity, UnreachedTitle string
 	Findings                                           []shownFinding
 	// Differences are the first few, and Further names the others.
 	Differences []shownDifference
 	Further     string
+	// Tables are those of the Pair, or else list the changes of all measures.
+	Tables []opening.Table
 	// laterCaveats are those that Headline lacks.
 	laterCaveats []string
+	// dir is the folder at which links start. If it is empty, they are the paths of the runs.
+	dir string
+}
+
+// Link returns the URL of a run's report, or "" if there is none.
+func (s shownComparison) Link(folder run.Folder) string {
+	page := folder.Path(run.ReportFile)
+	_, err := os.Stat(page)
+	if err == nil && s.dir != "" {
+		page, err = relative(s.dir, page)
+	}
+	if err != nil || folder == "" {
+		return ""
+	}
+	return (&url.URL{Path: filepath.ToSlash(page)}).String()
 }
 
 // withPortablePaths returns a copy whose commands work in another checkout.
-func (c Changes) withPortablePaths() Changes {
+func (c Comparison) withPortablePaths() Comparison {
 	c.Regressions = slices.Clone(c.Regressions)
 	c.Suspicions = slices.Clone(c.Suspicions)
 	c.Others = slices.Clone(c.Others)
 	c.Exact.Differences = slices.Clone(c.Exact.Differences)
 	texts := []*string{&c.Base, &c.Changed, &c.Repeat, &c.Decide}
-	for _, findings := range [][]regression.Finding{c.Regressions, c.Suspicions} {
-		for i := range findings {
-			texts = append(texts, &findings[i].Replay, &findings[i].Repeat)
-		}
+	for _, f := range c.Findings() {
+		texts = append(texts, &f.Replay, &f.Repeat)
 	}
 	for i := range c.Others {
 		texts = append(texts, &c.Others[i].Replay)
@@ -60,9 +95,9 @@ func (c Changes) withPortablePaths() Changes {
 	return c
 }
 
-func (c Changes) shown() shownChanges {
+func (c Comparison) shown() shownComparison {
 	c = c.withPortablePaths()
-	s := shownChanges{Changes: c, Headline: string(c.Outcome), Mood: "unsure"}
+	s := shownComparison{Comparison: c, Headline: string(c.Outcome), Mood: "unsure"}
 	findings, hidden := c.Regressions, c.Suspicions
 	switch {
 	case c.Outcome == regression.Worse:
@@ -71,6 +106,8 @@ func (c Changes) shown() shownChanges {
 		s.Headline, s.Noticed = untested(c.Exact)+", so these runs may say nothing about the change", nil
 	case c.Outcome == regression.NoWorse && c.Exact.Untested():
 		s.Headline, s.Noticed = untested(c.Exact)+", so these runs say nothing about the change", nil
+	case c.Outcome == regression.NoWorse && c.Pair != nil && c.Pair.SameTrace:
+		s.Headline, s.Mood, s.Noticed = "the same, bit for bit", "good", nil
 	case c.Outcome == regression.NoWorse && c.Exact.Same():
 		s.Headline, s.Mood, s.Noticed = c.sameness(), "good", nil
 	case c.Outcome == regression.NoWorse && c.Cases == 0 && len(c.Exact.Differences) == 0:
@@ -78,7 +115,7 @@ func (c Changes) shown() shownChanges {
 	case c.Outcome == regression.NoWorse:
 		s.Mood = "good"
 		if len(c.Exact.Differences) > 0 {
-			s.Headline, s.Mood = differentIn(c.Exact), "unsure"
+			s.Headline, s.Mood = c.differentIn(), "unsure"
 		}
 		if len(c.Noticed) > 0 {
 			s.Sensitivity = "With these runs, any of the following would have been noticed: " +
@@ -97,6 +134,8 @@ func (c Changes) shown() shownChanges {
 		s.Decide = ""
 	} else if c.Exact.Untested() {
 		s.Headline = untested(c.Exact) + "; " + s.Headline
+	} else if len(c.Exact.Differences) > 0 && c.Pair != nil {
+		s.Headline += "; the runs differ"
 	} else if len(c.Exact.Differences) > 0 {
 		s.Headline += "; some answers differ"
 	}
@@ -104,6 +143,12 @@ func (c Changes) shown() shownChanges {
 		s.Mood = "bad"
 	}
 	n := min(len(c.Exact.Differences), maxDifferences)
+	if c.Pair != nil {
+		n = len(c.Exact.Differences)
+		s.Tables = c.Pair.Tables
+	} else if len(c.Changes) > 0 {
+		s.Tables = []opening.Table{c.changesTable()}
+	}
 	for _, d := range c.Exact.Differences[:n] {
 		s.Differences = append(s.Differences, shownDifference{d})
 	}
@@ -116,7 +161,7 @@ func (c Changes) shown() shownChanges {
 	if len(c.Omissions) > 0 && c.Outcome != regression.Worse && c.Cases > 0 {
 		s.Headline += "; not everything was compared"
 	}
-	if regression.Report(c).WorseSuspicion() {
+	if c.WorseSuspicion() {
 		lead := hidden[0]
 		lead.Series = lead.Series[:1] // with so few runs, its lesser changes may be chance
 		if lead.Series[0].Failure == nil {
@@ -135,7 +180,9 @@ func (c Changes) shown() shownChanges {
 	base, changed := cmp.Or(c.Base, "the base"), cmp.Or(c.Changed, "the changed build")
 	s.Scope = fmt.Sprintf("Compared %s of %s with %d of %s, in %s.", words.Counted(c.ChangedRuns, "run"), changed,
 		c.BaseRuns, base, words.Counted(c.Cases, "case"))
-	if c.Cases == 0 && c.Outcome == regression.NoWorse {
+	if c.Cases == 0 && c.Pair != nil {
+		s.Scope = fmt.Sprintf("Compared the trace of %s with that of %s.", changed, base)
+	} else if c.Cases == 0 && c.Outcome == regression.NoWorse {
 		s.Scope = fmt.Sprintf("No run was needed to compare %s with %s.", changed, base)
 	} else if c.Cases == 0 {
 		s.Scope = fmt.Sprintf("No case has runs of both %s and %s.", base, changed)
@@ -161,8 +208,18 @@ func (c Changes) shown() shownChanges {
 	return s
 }
 
+// changesTable has a row for each measure that has changed, for better or worse, and for each failure.
+func (c Comparison) changesTable() opening.Table {
+	t := opening.Table{Captions: []string{"All changes and failures"}, Head: []string{"result", "measure"}}
+	for _, s := range c.Changes {
+		cells := []opening.Cell{{Text: s.Result()}, {Text: s.Clause()}}
+		t.Rows = append(t.Rows, opening.Row{Name: s.Case, Cells: cells})
+	}
+	return t
+}
+
 // result returns the outcome in a word or two, for programs.
-func (c Changes) result() string {
+func (c Comparison) result() string {
 	switch {
 	case c.Outcome == regression.Worse:
 	case len(c.Exact.Differences) > 0:
@@ -176,7 +233,7 @@ func (c Changes) result() string {
 }
 
 // Limits returns the sentences on what the comparison does not cover. Unless allNames is set, long lists are shortened.
-func (s shownChanges) Limits(allNames bool) (sentences []string) {
+func (s shownComparison) Limits(allNames bool) (sentences []string) {
 	for _, o := range s.Omissions {
 		maxNames := 20
 		if allNames {
@@ -191,13 +248,13 @@ func (s shownChanges) Limits(allNames bool) (sentences []string) {
 }
 
 // paragraphs returns the texts that follow the findings.
-func (s shownChanges) paragraphs() []string {
+func (s shownComparison) paragraphs() []string {
 	all := append([]string{s.Further, s.Sensitivity, s.Scope}, s.Notes...)
 	return slices.DeleteFunc(all, func(text string) bool { return text == "" })
 }
 
 // firstLines returns the changed lines of the first regression, or else of the first difference.
-func (s shownChanges) firstLines() []difference.Lines {
+func (s shownComparison) firstLines() []difference.Lines {
 	switch {
 	case len(s.Regressions) > 0 && len(s.Regressions[0].Lines) > 0:
 		return s.Regressions[0].Lines
@@ -209,7 +266,7 @@ func (s shownChanges) firstLines() []difference.Lines {
 
 // junit returns a failure for each regression, one error if the comparison is undecided, or else one passing case. A
 // forbidden difference is a further failure.
-func (c Changes) junit() junitSuites {
+func (c Comparison) junit() junitSuites {
 	s := c.shown()
 	suite := junitSuite{Name: "comparison", Time: junitTime(0), Properties: []junitProperty{
 		{"outcome", s.Headline}, {"result", c.result()},
@@ -253,20 +310,21 @@ func (c Changes) junit() junitSuites {
 }
 
 // WriteFiles writes ComparisonFile with its plots, comparison.md and the JUnit file comparison.xml into a folder.
-func (c Changes) WriteFiles(dir string) error {
+func (c Comparison) WriteFiles(dir string) error {
 	s := c.shown()
 	for i, f := range s.Findings {
 		for _, series := range f.Series {
 			s.Findings[i].Pictures = append(s.Findings[i].Pictures, plotSeries(series))
 		}
 	}
+	s.dir = dir
 	html, err := page(ComparisonFile, s)
-	var summary, junit bytes.Buffer
-	if err := errors.Join(err, c.WriteMarkdown(&summary), writeJUnit(&junit, c.junit())); err != nil {
+	var junit bytes.Buffer
+	if err := errors.Join(err, writeJUnit(&junit, c.junit())); err != nil {
 		return err
 	}
 	folder := run.Folder(dir)
-	return cmp.Or(folder.WriteFile(ComparisonFile, html), folder.WriteFile("comparison.md", summary.Bytes()),
+	return cmp.Or(folder.WriteFile(ComparisonFile, html), folder.WriteFile("comparison.md", []byte(s.markdown())),
 		folder.WriteFile("comparison.xml", junit.Bytes()))
 }
 
@@ -285,13 +343,14 @@ func asFailures(s regression.Series) (_ regression.Series, ok bool) {
 	if regression.Unrecovered(s.Base)+regression.Unrecovered(s.Changed) == 0 {
 		return s, s.Failure != nil
 	}
-	marks := func(values []float64) []float64 {
-		failed := regression.Unrecovered(values)
-		return append(slices.Repeat([]float64{1}, failed), make([]float64, len(values)-failed)...)
-	}
-	s.Base = marks(s.Base)
-	s.Changed = marks(s.Changed)
+	s.Base = marks(regression.Unrecovered(s.Base), len(s.Base))
+	s.Changed = marks(regression.Unrecovered(s.Changed), len(s.Changed))
 	return s, true
+}
+
+// marks returns the values of some runs: 1 for each that has failed, and 0 for the others.
+func marks(failed, runs int) []float64 {
+	return append(slices.Repeat([]float64{1}, failed), make([]float64, runs-failed)...)
 }
 
 // inReadableUnit returns the values of a figure, in seconds if they are many milliseconds.

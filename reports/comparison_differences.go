@@ -8,7 +8,7 @@ import (
 	"muster/model/words"
 )
 
-// maxDifferences is the number of differences that a terminal and the page show in full.
+// maxDifferences is the number of differences that a terminal and the page show in full, except for a Pair.
 const maxDifferences = 3
 
 // shownDifference is a difference with the texts that all formats share.
@@ -30,11 +30,24 @@ func (d shownDifference) block() (lines []string) {
 	for _, row := range d.Rows() {
 		lines = append(lines, fmt.Sprintf("%-8s %s", row.Label, row.Text))
 	}
-	return lines
+	return append(lines, d.Records...)
+}
+
+// Timelines returns links to the moment of a difference in the runs of a Pair.
+func (s shownComparison) Timelines(d shownDifference) (links []runLink) {
+	if s.Pair == nil || d.At == 0 {
+		return nil
+	}
+	for _, l := range []runLink{{"base", s.Link(s.Pair.BaseFolder)}, {"changed", s.Link(s.Pair.Folder)}} {
+		if l.Link != "" {
+			links = append(links, runLink{l.Name, fmt.Sprintf("%s#timeline?at=%.6f", l.Link, d.At.Seconds())})
+		}
+	}
+	return links
 }
 
 // sameness is the headline of builds that no client could tell apart.
-func (c Changes) sameness() string {
+func (c Comparison) sameness() string {
 	e, noun := c.Exact, "case"
 	if c.ChangedRuns > c.Cases {
 		noun = "run"
@@ -58,10 +71,13 @@ func untested(e regression.Exact) string {
 }
 
 // differentIn is the headline of builds that differ and are no worse.
-func differentIn(e regression.Exact) string {
-	ways := "different in " + words.Counted(len(e.Differences), "way")
-	if e.Forbidden {
+func (c Comparison) differentIn() string {
+	ways := "different in " + words.Counted(len(c.Exact.Differences), "way")
+	switch {
+	case c.Exact.Forbidden:
 		return ways + ", which --fail-on-difference forbids"
+	case c.Cases == 0: // traces have no verdicts
+		return "different"
 	}
 	return ways + ", but no worse"
 }

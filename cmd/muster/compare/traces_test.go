@@ -1,9 +1,7 @@
-package trace
+package compare
 
 import (
-	"bytes"
 	"io"
-	"strings"
 	"testing"
 	"time"
 
@@ -14,27 +12,10 @@ import (
 	"muster/internal/runner"
 	"muster/internal/runner/runnertest"
 	"muster/internal/runner/runs"
-	"muster/model/run"
 	"muster/scenarios"
 )
 
-func TestDiffNamesDifferentInputs(t *testing.T) {
-	var out bytes.Buffer
-	folders := make([]run.Folder, 2)
-	for i := range folders {
-		folders[i] = run.Folder(t.TempDir())
-		require.NoError(t,
-			folders[i].WriteJSON(run.RunFile, run.Run{Format: run.Format, Scenario: "calm", Seed: uint64(i),
-				Guests: []run.Guest{{Name: "registry", SHA256: strings.Repeat(string("ab"[i]), 64)},
-					{Name: "workload", SHA256: "c"}}}))
-	}
-	printInputs(&out, folders[0], folders[1])
-	require.Equal(t,
-		"The seeds differ: 0 and 1.\n"+
-			"The programs differ: registry (build aaaaaaaaaaaa) and registry (build bbbbbbbbbbbb).\n", out.String())
-}
-
-// Even if the full traces diverge at the very record that was already known, the diff shows what both runs do next.
+// Even if the full traces diverge at the very record that was already known, they show what both runs do next.
 func TestCompareInFullLooksPastTheDivergence(t *testing.T) {
 	job := scenarios.Job{Scenario: runnertest.Brief(), Seed: 5, Folder: runs.Folder(t.TempDir(), 5, "brief")}
 	require.NoError(t, runner.Runner{System: runnertest.Own(t)}.One(t.Context(), job).Err)
@@ -42,7 +23,7 @@ func TestCompareInFullLooksPastTheDivergence(t *testing.T) {
 	forking := replay.Fork{Folder: job.Folder, At: 4 * time.Second, Seeds: 1, Out: out}
 	_ = forking.Run(t.Context(), simulate.Batch{Stdout: io.Discard, Stderr: io.Discard}) // the verdicts do not matter
 	fork := runs.Folder(out, 6, "brief-seed5")
-	written, err := FirstDifference(string(job.Folder), string(fork))
+	written, err := firstDifference(string(job.Folder), string(fork))
 	require.NoError(t, err)
 	far, err := compareInFull(t.Context(), job.Folder, fork, written, io.Discard)
 	require.NoError(t, err)

@@ -13,18 +13,17 @@ import (
 )
 
 // WriteMarkdown writes the comparison for a pull request or a job's summary.
-func (c Changes) WriteMarkdown(w io.Writer) error {
-	_, err := io.WriteString(w, bounded(c.markdown(""), codeSpan(ComparisonFile)+" has them."))
+func (c Comparison) WriteMarkdown(w io.Writer) error {
+	_, err := io.WriteString(w, c.shown().markdown())
 	return err
 }
 
 // markdown returns one screen: the outcome, the first regression or else the first difference, one command, and the
-// lines that no run reached. A click shows the rest, followed by more Markdown.
-func (c Changes) markdown(more string) string {
+// lines that no run reached. A click shows the rest, which for a Pair is open.
+func (s shownComparison) markdown() string {
 	var out, rest strings.Builder
-	s := c.shown()
 	fmt.Fprintf(&out, "## muster: %s\n\n", cell(s.Headline))
-	for _, warning := range c.Warnings {
+	for _, warning := range s.Warnings {
 		fmt.Fprintf(&out, "%s\n\n", cell(warning))
 	}
 	label, command := s.firstCommand()
@@ -52,6 +51,13 @@ func (c Changes) markdown(more string) string {
 			d.Requests = append([]string{earlier}, d.Requests[skipped:]...)
 		}
 		writeCode(to, d.block()...)
+		var links []string
+		for _, l := range s.Timelines(d) {
+			links = append(links, fmt.Sprintf("[%s](%s)", l.Name, l.Link))
+		}
+		if len(links) > 0 {
+			fmt.Fprintf(to, "Timelines: %s\n\n", strings.Join(links, ", "))
+		}
 		if d.Repeat != "" && d.Repeat != command {
 			fmt.Fprintf(to, "To repeat it: %s\n\n", codeSpan(d.Repeat))
 		}
@@ -60,12 +66,12 @@ func (c Changes) markdown(more string) string {
 		fmt.Fprintf(&out, "%s:\n\n", label)
 		writeCode(&out, strings.Split(command, "\n")...)
 	}
-	if n := len(c.Unreached); n > 0 {
+	if n := len(s.Unreached); n > 0 {
 		fmt.Fprintf(&out, "%s:\n\n", s.UnreachedTitle)
-		writeList(&out, c.Unreached[:min(n, maxUnreached)])
+		writeList(&out, s.Unreached[:min(n, maxUnreached)])
 		if n > maxUnreached {
 			rest.WriteString("Further changed lines that no run reached:\n\n")
-			writeList(&rest, c.Unreached[maxUnreached:])
+			writeList(&rest, s.Unreached[maxUnreached:])
 		}
 	}
 	for _, text := range s.Limits(false) {
@@ -74,11 +80,18 @@ func (c Changes) markdown(more string) string {
 	for _, f := range s.Others {
 		fmt.Fprintf(&rest, "%s %s\n\n", cell(f.Sentence()), codeSpan(f.Replay))
 	}
+	for _, t := range s.Tables {
+		fmt.Fprintln(&rest, t.Markdown(cell))
+	}
 	for _, text := range s.paragraphs() {
 		fmt.Fprintf(&rest, "%s\n\n", cell(text))
 	}
-	fmt.Fprintf(&out, "<details><summary>%s</summary>\n\n%s%s</details>\n\n", s.restTitle(), rest.String(), more)
-	return out.String()
+	tag := "<details>"
+	if s.Pair != nil {
+		tag = "<details open>"
+	}
+	fmt.Fprintf(&out, "%s<summary>%s</summary>\n\n%s</details>\n\n", tag, s.restTitle(), rest.String())
+	return bounded(out.String(), codeSpan(ComparisonFile)+" has them.")
 }
 
 // writeFinding writes a finding without its commands. If its runs were not kept, a plot takes the place of their table.
@@ -103,7 +116,7 @@ func writeFinding(to *strings.Builder, f shownFinding) {
 }
 
 // firstCommand returns the command that the reader needs next, or "".
-func (s shownChanges) firstCommand() (label, command string) {
+func (s shownComparison) firstCommand() (label, command string) {
 	switch {
 	case s.Decide != "":
 		return "To decide", s.Decide
@@ -118,14 +131,14 @@ func (s shownChanges) firstCommand() (label, command string) {
 }
 
 // restTitle says what a click shows.
-func (s shownChanges) restTitle() string {
+func (s shownComparison) restTitle() string {
 	parts := []string{"Details"}
 	if n := len(s.Findings) - 1; n > 0 {
 		parts = append(parts, words.Counted(n, "more finding"))
 	}
 	switch n := len(s.Exact.Differences); {
 	case n > 0 && len(s.Findings) > 0:
-		parts = append(parts, words.Counted(n, "difference")+" in answers")
+		parts = append(parts, words.Counted(n, "difference"))
 	case n > 1:
 		parts = append(parts, words.Counted(n-1, "more difference"))
 	}
