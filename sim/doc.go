@@ -61,7 +61,7 @@
 //	a new kind of fault for scenarios         the steps in model/run/fault.go
 //	the methods that inject faults            faults.go, machine_faults.go, clock.go, names.go, preempt.go
 //	what happens to packets                   network/link.go, network/fault.go, network/tcp.go
-//	how DNS queries are answered              names/answer.go
+//	how DNS queries are answered              network/names_answer.go
 //	what survives a crash, and disk errors    disk/crash.go, disk/fault.go
 //	what time a machine sees                  clock/clock.go
 //	a system call                             machine/linux_*.go

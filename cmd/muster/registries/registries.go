@@ -147,7 +147,8 @@ func notPassed(results []reports.Result) error {
 		if earned != exit.OK && !slices.Contains(names, r.Run.Scenario) {
 			names = append(names, r.Run.Scenario)
 			if items := brief.Of(r.Run, r.Verdicts).Items; len(items) > 0 {
-				fmt.Fprintf(&reasons, "\n    %s seed %d, %s: %s", r.Run.Scenario, r.Run.Seed, items[0].Label, items[0].Text)
+				first := items[0]
+				fmt.Fprintf(&reasons, "\n    %s seed %d, %s: %s", r.Run.Scenario, r.Run.Seed, first.Label, first.Text)
 			}
 		}
 	}
