@@ -339,13 +339,6 @@ func pausesInvalid(pauses []pause, what, whose string, maximum int) (wrong field
 	return wrong
 }
 
-// SilencesInOrder returns the silences sorted by when they begin.
-func (l Load) SilencesInOrder() []Silence {
-	silences := slices.Clone(l.Silences)
-	slices.SortStableFunc(silences, func(a, b Silence) int { return cmp.Compare(a.From, b.From) })
-	return silences
-}
-
 // OutagesInOrder returns the outages sorted by when they begin.
 func (l Load) OutagesInOrder() []Outage {
 	outages := slices.Clone(l.Outages)
