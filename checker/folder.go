@@ -57,16 +57,18 @@ type Judged struct {
 }
 
 // ReadJudged reads verdicts.json and figures.json, or judges the run again if they are outdated. Its error wraps
-// fs.ErrNotExist if the run was not judged.
-func ReadJudged(folder run.Folder) (j Judged, err error) {
-	if j.Story, j.Verdicts, err = ReadStory(folder); err != nil {
-		return Judged{}, fmt.Errorf("reading a run's verdicts: %w", err)
-	}
-	switch j.Figures, err = ReadFigures(folder); {
-	case errors.Is(err, fs.ErrNotExist):
-	case err != nil:
-		return Judged{}, fmt.Errorf("reading a run's figures: %w", err)
-	case j.Figures.Format < measure.FiguresFormat:
+// fs.ErrNotExist if the run has no verdicts; any figures are then returned too.
+func ReadJudged(folder run.Folder) (Judged, error) {
+	sentences, verdicts, verdictsErr := ReadStory(folder)
+	figures, figuresErr := ReadFigures(folder)
+	j := Judged{Story: sentences, Verdicts: verdicts, Figures: figures}
+	switch {
+	case verdictsErr != nil:
+		return j, fmt.Errorf("reading a run's verdicts: %w", verdictsErr)
+	case errors.Is(figuresErr, fs.ErrNotExist):
+	case figuresErr != nil:
+		return j, fmt.Errorf("reading a run's figures: %w", figuresErr)
+	case figures.Format < measure.FiguresFormat:
 		j = j.upgraded(folder)
 	}
 	return j, nil

@@ -19,6 +19,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/checker/measure"
 	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/kv"
@@ -287,6 +288,7 @@ func staleRead(t *testing.T) run.Folder {
 		Format: run.Format, Scenario: "TestShop", Lasted: 3 * time.Second,
 		Machines: []run.Machine{{Name: "n1", Role: "node"}}, Options: map[string]string{run.OptionTest: "TestShop"},
 	}))
+	require.NoError(t, checker.WriteFigures(folder, measure.Figures{Format: 1})) // so that reading derives them
 	require.NoError(t, checker.WriteVerdicts(folder, []verdict.Verdict{{
 		Property: verdict.KeysLinearizable, Outcome: verdict.Violated, Expected: verdict.Holds,
 		Evidence: []verdict.Evidence{{T: 2 * time.Second, Text: "a stale read", Client: "c1", Op: 2, Node: "n1"}},
