@@ -60,10 +60,7 @@ type comparisonText struct{ strings.Builder }
 
 // paragraph wraps a text. first begins its first line, and the other lines are indented as far.
 func (out *comparisonText) paragraph(first, text string) {
-	for _, line := range words.Wrapped(text, 116-len(first)) {
-		fmt.Fprintf(out, "%s%s\n", first, line)
-		first = strings.Repeat(" ", len(first))
-	}
+	fmt.Fprintln(out, strings.Join(words.Hanging(first, text, 116), "\n"))
 }
 
 func rowLabel(row difference.Row) string { return fmt.Sprintf("  %-7s  ", row.Label) }

@@ -75,9 +75,9 @@ func imitationLines(results []Result) string {
 		return ""
 	}
 	caveat := "--as-nacos only imitates " + words.ListOf(all) + ", and misses some of its failures; " + imitationPage
-	lines := words.Wrapped(caveat, words.Width)
+	text := words.Paragraph(caveat)
 	if names := exaggerated(results...); len(names) > 0 {
-		lines = append(lines, words.Wrapped("rarer in real Nacos: "+strings.Join(names, ", "), words.Width)...)
+		text += words.Paragraph("rarer in real Nacos: " + strings.Join(names, ", "))
 	}
-	return strings.Join(lines, "\n") + "\n"
+	return text
 }

@@ -41,7 +41,7 @@ func tableText(title string, t opening.Table) string {
 	if len(t.Rows) == 0 {
 		return ""
 	}
-	return wrapped(escaped(title+": "+t.Caption())) + "\n" + strings.Join(t.Lines(), "\n") + "\n\n"
+	return words.Paragraph(escaped(title+": "+t.Caption())) + "\n" + strings.Join(t.Lines(), "\n") + "\n\n"
 }
 
 // firstScreen returns all that a terminal shows of a single run.

@@ -12,6 +12,7 @@ import (
 	"muster/checker/account"
 	"muster/checker/measure"
 	"muster/checker/verdict"
+	"muster/model/words"
 )
 
 func resultWith(table *account.Table) Result {
@@ -65,7 +66,7 @@ func TestAnyTableFitsATerminal(t *testing.T) {
 		r := resultWith(table)
 		text := r.firstScreen(false) + tableText("", group{results: []Result{r, r}}.table())
 		for line := range strings.SplitSeq(text, "\n") {
-			require.LessOrEqual(t, utf8.RuneCountInString(line), tableWidth, line)
+			require.LessOrEqual(t, utf8.RuneCountInString(line), words.Width, line)
 			require.NotContains(t, line, "\x1b")
 		}
 	}

@@ -46,7 +46,7 @@ func objectiveTables(results []Result, colour bool) (tables string) {
 		}
 	}
 	for _, note := range phaseNotes(results) {
-		tables += wrapped(note)
+		tables += words.Paragraph(note)
 	}
 	return tables
 }
@@ -60,18 +60,18 @@ func (s study) table(colour bool) string {
 	}
 	columns, zero := s.columns()
 	rows := s.rows(columns, false, colour)
-	if text.LongestLineLen(rows) > tableWidth {
+	if text.LongestLineLen(rows) > words.Width {
 		rows = s.rows(columns, true, colour)
 	}
 	var hidden []verdict.Property
-	for at := len(columns) - 1; at >= 0 && text.LongestLineLen(rows) > tableWidth; at-- {
+	for at := len(columns) - 1; at >= 0 && text.LongestLineLen(rows) > words.Width; at-- {
 		if (combination{results: s.results()}).overSeeds(columns[at]).outcome() == verdict.Holds {
 			hidden, columns = slices.Insert(hidden, 0, columns[at]), slices.Concat(columns[:at], columns[at+1:])
 			rows = s.rows(columns, true, colour)
 		}
 	}
-	return wrapped(escaped(heading)) + rows + wrapped(noteOn(hidden, "hidden because all runs meet them")) +
-		wrapped(noteOn(zero, alwaysZero))
+	return words.Paragraph(escaped(heading)) + rows + words.Paragraph(noteOn(hidden, "hidden because all runs meet them")) +
+		words.Paragraph(noteOn(zero, alwaysZero))
 }
 
 const symbolsLegend = "✓ holds   ✗ violated   ? undecided   ! not what the scenario expects\n"
@@ -132,9 +132,9 @@ func (s study) rows(columns []verdict.Property, stacked, colour bool) string {
 	return rows.String()
 }
 
-// wrapValue returns a field's name or value as visible text that fits its column. It prefers to break after a dot.
+// wrapValue returns a field's name or value as visible text that fits its column.
 func wrapValue(value string) string {
-	return wrapParts(strings.SplitAfter(escaped(words.Truncated(value, 4*valueWidth)), "."), valueWidth)
+	return wrapCell(escaped(words.Truncated(value, 4*valueWidth)), valueWidth)
 }
 
 // notes returns the lines below a study's table. They explain the first run with each unexpected verdict, except a

@@ -15,6 +15,7 @@ import (
 	"muster/checker/measure"
 	"muster/checker/verdict"
 	"muster/model/run"
+	"muster/model/words"
 )
 
 // Special values of dead_listed for runsWith.
@@ -149,7 +150,7 @@ func TestWhatIfFitsATerminal(t *testing.T) {
 		}
 	}
 	table, _ := whatIf(t, results)
-	assert.LessOrEqual(t, text.LongestLineLen(table), tableWidth, table)
+	assert.LessOrEqual(t, text.LongestLineLen(table), words.Width, table)
 	assert.Contains(t, table, "✗ 70.5 s")
 	assert.Contains(t, table, "hidden because all runs meet them: ")
 }

@@ -19,6 +19,7 @@ import (
 	"muster/checker/regression"
 	"muster/checker/verdict"
 	"muster/model/run"
+	"muster/model/words"
 )
 
 func resultsOf(t *testing.T, fixtures ...fixture) []Result {
@@ -52,7 +53,7 @@ func TestTheWidestTablesFitATerminal(t *testing.T) {
 		results[0].Folder = "" // paths are never wrapped
 		shown := tabulateVerdicts(groups(results), results, false) + results[0].firstScreen(false)
 		for line := range strings.SplitSeq(shown, "\n") {
-			require.LessOrEqual(t, utf8.RuneCountInString(line), tableWidth, line)
+			require.LessOrEqual(t, utf8.RuneCountInString(line), words.Width, line)
 		}
 	}
 }

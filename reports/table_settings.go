@@ -51,9 +51,7 @@ func (o omissions) table() string {
 		}
 		previous = key.kind
 		text := words.VisibleLine(fmt.Sprintf("%s%s (%s)", names, runs, key.why))
-		for _, line := range words.Wrapped(text, words.Width-margin) {
-			lines, label = append(lines, fmt.Sprintf("%-*s%s", margin, "  "+label, line)), ""
-		}
+		lines = append(lines, words.Hanging(fmt.Sprintf("%-*s", margin, "  "+label), text, words.Width)...)
 	})
 	if len(lines) == 0 {
 		return ""

@@ -3,7 +3,6 @@ package reports
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -11,6 +10,7 @@ import (
 	"github.com/jedib0t/go-pretty/v6/text"
 
 	"muster/checker/verdict"
+	"muster/model/words"
 )
 
 // missingHeading names the figure of Result.missing.
@@ -72,7 +72,7 @@ func tabulateVerdicts(all []group, results []Result, colour bool) string {
 	writer.SuppressTrailingSpaces()
 	writer.AppendHeader(table.Row{"scenario", "seed", "lasted", "verdicts", missingHeading})
 	writer.SetColumnConfigs([]table.ColumnConfig{
-		{Number: 1, WidthMax: 24, WidthMaxEnforcer: wrapTitle},
+		{Number: 1, WidthMax: 24, WidthMaxEnforcer: wrapCell},
 		{Number: 2, Align: text.AlignRight, AlignHeader: text.AlignRight},
 		{Number: 3, Align: text.AlignRight, AlignHeader: text.AlignRight},
 	})
@@ -105,8 +105,8 @@ func verdictsCell(r Result, colour bool) string {
 		if figure := measuredText(v); figure != "" {
 			line += ", " + figure
 		}
-		for part := range strings.SplitSeq(text.WrapSoft(line, verdictsWidth), "\n") {
-			lines = append(lines, coloured(strings.TrimRight(part, " "), v, colour))
+		for _, part := range words.Wrapped(line, verdictsWidth) {
+			lines = append(lines, coloured(part, v, colour))
 		}
 	}
 	if routine == 0 {
@@ -138,7 +138,7 @@ func legendOf(results []Result) (legend string) {
 		}
 	}
 	if len(counted) > 0 {
-		legend += wrapped("properties that hold wherever they were judged: " + strings.Join(counted, ", "))
+		legend += words.Paragraph("properties that hold wherever they were judged: " + strings.Join(counted, ", "))
 	}
 	if slices.ContainsFunc(results, func(r Result) bool { return len(r.Figures.Missing) > 0 }) {
 		legend += missingHeading +
@@ -147,25 +147,5 @@ func legendOf(results []Result) (legend string) {
 	return legend
 }
 
-// titlePart matches up to the next place where a title may be broken.
-var titlePart = regexp.MustCompile(`[^ /-]*[ /-]?`)
-
-// wrapTitle breaks a title after spaces, hyphens and slashes.
-func wrapTitle(title string, width int) string {
-	return wrapParts(titlePart.FindAllString(title, -1), width)
-}
-
-// wrapParts fills lines with parts. Only a part that is wider than a line is broken inside.
-func wrapParts(parts []string, width int) string {
-	lines := []string{""}
-	for _, part := range parts {
-		if last := lines[len(lines)-1]; last != "" && text.StringWidth(strings.TrimSpace(last+part)) > width {
-			lines = append(lines, "")
-		}
-		lines[len(lines)-1] += part
-	}
-	for i, line := range lines {
-		lines[i] = text.WrapHard(strings.TrimSpace(line), width)
-	}
-	return strings.Join(lines, "\n")
-}
+// wrapCell returns the text of a table's cell in lines of a width.
+func wrapCell(text string, width int) string { return strings.Join(words.Wrapped(text, width), "\n") }

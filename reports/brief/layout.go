@@ -124,18 +124,15 @@ func (b block) fitting(width int) string {
 }
 
 func (b block) lines() []string {
-	width := words.Width - len(b.prefix)
-	lines := words.Wrapped(b.text, width)
+	wrapped := func(text string) []string { return words.Hanging(b.prefix, text, words.Width) }
+	width := words.Width - words.Columns(b.prefix)
+	lines := wrapped(b.text)
 	if b.maxLines > 0 && len(lines) > b.maxLines && len(b.sentences) > 1 {
 		b.text = b.fitting(width)
-		lines = words.Wrapped(b.text, width)
+		lines = wrapped(b.text)
 	}
 	for length := b.maxLines * width; b.maxLines > 0 && len(lines) > b.maxLines; length -= length/20 + 1 {
-		lines = words.Wrapped(words.Elided(b.text, length), width)
-	}
-	prefix := b.prefix
-	for n, line := range lines {
-		lines[n], prefix = prefix+line, strings.Repeat(" ", len(prefix))
+		lines = wrapped(words.Elided(b.text, length))
 	}
 	return lines
 }

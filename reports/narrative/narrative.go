@@ -123,21 +123,15 @@ func Lines(sentences []story.Sentence) (lines []string) {
 	return lines
 }
 
-// Indent precedes the lines below a heading.
-const Indent = "    "
-
 // Section returns a heading and its wrapped text, indented. Several texts make a list.
 func Section(heading string, texts ...string) []string {
 	lines := []string{"  " + words.VisibleLine(heading) + ":"}
-	first, others := Indent, Indent
+	label := "    "
 	if len(texts) > 1 {
-		first, others = Indent+"- ", Indent+"  "
+		label += "- "
 	}
 	for _, one := range texts {
-		prefix := first
-		for _, line := range words.Wrapped(one, words.Width-len(first)) {
-			lines, prefix = append(lines, prefix+line), others
-		}
+		lines = append(lines, words.Hanging(label, one, words.Width)...)
 	}
 	return lines
 }

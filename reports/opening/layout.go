@@ -1,10 +1,8 @@
 package opening
 
 import (
-	"fmt"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"muster/model/markdown"
 	"muster/model/words"
@@ -34,7 +32,7 @@ func (t Table) lines(shorter func(Cell) string) (lines []string) {
 		}
 	}
 	shrink(widths, widthsOf(grid, shorter))
-	shrink(widths, slices.Repeat([]int{widths[0]}, len(widths)))
+	shrink(widths, slices.Repeat([]int{min(widths[0], words.Width/len(widths)-gap)}, len(widths)))
 	spacing := gap + min(gap, spare(widths)/len(widths))
 	for _, row := range grid {
 		var cells [][]string
@@ -44,9 +42,7 @@ func (t Table) lines(shorter func(Cell) string) (lines []string) {
 		lines = append(lines, sideBySide(cells, widths, spacing)...)
 	}
 	if t.Footer != "" {
-		for _, line := range words.Wrapped(t.Footer, words.Width-gap) {
-			lines = append(lines, "  "+line)
-		}
+		lines = append(lines, words.Hanging("  ", t.Footer, words.Width)...)
 	}
 	return lines
 }
@@ -69,7 +65,7 @@ func (t Table) grid() [][]Cell {
 	return grid
 }
 
-func widthOf(text string) int { return utf8.RuneCountInString(words.VisibleLine(text)) }
+func widthOf(text string) int { return words.Columns(words.VisibleLine(text)) }
 
 func widthsOf(grid [][]Cell, text func(Cell) string) []int {
 	widths := make([]int, len(grid[0]))
@@ -125,7 +121,8 @@ func sideBySide(cells [][]string, widths []int, spacing int) (lines []string) {
 			if n == len(lines) {
 				lines = append(lines, "")
 			}
-			lines[n] = strings.TrimRight(fmt.Sprintf("%-*s%s", start, lines[n], part), " ")
+			padding := strings.Repeat(" ", max(0, start-words.Columns(lines[n])))
+			lines[n] = strings.TrimRight(lines[n]+padding+part, " ")
 		}
 		start += widths[i] + spacing
 	}

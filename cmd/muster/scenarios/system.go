@@ -5,12 +5,11 @@ import (
 	"io"
 	"strings"
 
-	"github.com/jedib0t/go-pretty/v6/text"
-
 	"muster/internal/runner/system/fit"
 	"muster/internal/runner/system/source"
 	"muster/internal/runner/system/source/systemfile"
 	"muster/model/run"
+	"muster/model/words"
 	"muster/scenarios"
 )
 
@@ -54,10 +53,6 @@ func printApplicable(w io.Writer, spec source.Spec) error {
 			names = append(names, s.Name)
 		}
 	}
-	const width = 120
-	list := text.WrapSoft("These scenarios of the catalog apply to it: "+strings.Join(names, ", "), width)
-	for line := range strings.SplitSeq(list, "\n") {
-		fmt.Fprintln(w, strings.TrimSpace(line))
-	}
+	fmt.Fprint(w, words.Paragraph("These scenarios of the catalog apply to it: "+strings.Join(names, ", ")))
 	return nil
 }

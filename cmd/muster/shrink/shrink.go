@@ -7,11 +7,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"strings"
 	"sync/atomic"
 	"time"
-
-	"github.com/jedib0t/go-pretty/v6/text"
 
 	"muster/checker/exit"
 	"muster/checker/signature"
@@ -114,8 +111,8 @@ func (s *reduction) shrink(ctx context.Context, scenario scenarios.Scenario) (er
 		comments = append(comments, "The budget was used up. More runs (--runs) may find a smaller scenario.")
 	}
 	for _, line := range comments {
-		for wrapped := range strings.Lines(text.WrapSoft(line, 116)) {
-			fmt.Fprintln(s.Stdout, "// "+strings.TrimRight(wrapped, " \n"))
+		for _, part := range words.Wrapped(line, 116) {
+			fmt.Fprintln(s.Stdout, "//", part)
 		}
 	}
 	if _, err := fmt.Fprint(s.Stdout, smallest.Text()); err != nil {

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
-	"strings"
 	"sync"
 	"time"
 
@@ -173,7 +172,7 @@ func (t *tally) end(interrupt context.Context, to io.Writer, swept error) error 
 		unwritten := t.write(context.WithoutCancel(interrupt), "")
 		t.printFailures(context.WithoutCancel(interrupt), to)
 		for _, line := range t.sum.Omissions() {
-			fmt.Fprintln(to, strings.Join(words.Wrapped(line, words.Width), "\n"))
+			fmt.Fprint(to, words.Paragraph(line))
 		}
 		fmt.Fprintln(to, t.sum.Headline())
 		if unwritten != nil {
