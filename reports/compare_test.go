@@ -2,7 +2,6 @@ package reports
 
 import (
 	"fmt"
-	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -442,12 +441,6 @@ func TestReadBaselineSaysWhatIsWrong(t *testing.T) {
 	_, err := ReadBaseline(folder.Path("baseline.json"))
 	require.NoError(t, err, "as editors save it")
 	require.ErrorContains(t, WriteBaseline(folder.Path("b.json"), nil), "an empty baseline")
-}
-
-func TestSpread(t *testing.T) {
-	require.Equal(t, spread{1, 2, 9}, spreadOf([]float64{9, 1, 2}))
-	require.Equal(t, spread{1, 2.5, 9}, spreadOf([]float64{9, 1, 2, 3}))
-	require.True(t, math.IsNaN(spreadOf(nil).median))
 }
 
 func TestSeedList(t *testing.T) {

@@ -274,16 +274,11 @@ func (c Comparison) junit() junitSuites {
 	for _, l := range s.firstLines() {
 		suite.Properties = append(suite.Properties, junitProperty{"line", l.String()})
 	}
-	add := func(one junitCase) {
-		one.Classname, one.Time = "muster.comparison", junitTime(0)
-		suite.Tests, suite.Cases = suite.Tests+1, append(suite.Cases, one)
-	}
 	for _, f := range s.Regressions {
-		suite.Failures++
-		add(junitCase{Name: f.Case, Failure: &junitResult{
+		suite.newCase(f.Case).Failure = &junitResult{
 			Message: words.Elided(f.Lead(), longestMessage), Type: string(c.Outcome),
 			Text: fmt.Sprintf("%s\n%s\nreplay: %s\n", f.Sentence(), f.Evidence, f.Replay),
-		}})
+		}
 	}
 	for _, text := range s.Limits(true) {
 		suite.Properties = append(suite.Properties, junitProperty{"limit", text})
@@ -291,18 +286,16 @@ func (c Comparison) junit() junitSuites {
 	var text strings.Builder
 	_ = c.WriteText(&text) // a Builder returns no error
 	if c.Exact.Fails() {
-		suite.Failures++
 		message := words.Elided(s.Differences[0].Title(), longestMessage)
-		add(junitCase{Name: "the same as the base", Failure: &junitResult{message, "different", text.String()}})
+		suite.newCase("the same as the base").Failure = &junitResult{message, "different", text.String()}
 	}
 	const name = "no worse than the base"
 	switch c.Outcome {
 	case regression.Undecided:
-		suite.Errors++
 		message := words.Elided(s.Headline, longestMessage)
-		add(junitCase{Name: name, Error: &junitResult{message, "undecided", text.String()}})
+		suite.newCase(name).Error = &junitResult{message, "undecided", text.String()}
 	case regression.NoWorse:
-		add(junitCase{Name: name, Output: text.String()})
+		suite.newCase(name).Output = text.String()
 	}
 	all := junitSuites{Name: "muster", Time: junitTime(0)}
 	all.add(suite)
@@ -356,7 +349,7 @@ func marks(failed, runs int) []float64 {
 // inReadableUnit returns the values of a figure, in seconds if they are many milliseconds.
 func inReadableUnit(s regression.Series) (unit string, base, changed []float64) {
 	unit, divisor := s.Unit, 1.0
-	if unit == "ms" && spreadOf(s.Changed).maximum >= 1000 {
+	if unit == "ms" && slices.ContainsFunc(s.Changed, func(ms float64) bool { return ms >= 1000 }) {
 		unit, divisor = "seconds", 1000
 	}
 	scaled := func(values []float64) (all []float64) {

@@ -132,12 +132,8 @@ func familyOf(plan run.Plan) run.Family {
 
 // promised returns a run's verdict on a property, if that must hold.
 func promised(r Result, property verdict.Property) (verdict.Verdict, bool) {
-	for _, v := range r.Verdicts {
-		if v.Property == property && v.Expected == verdict.Holds {
-			return v, true
-		}
-	}
-	return verdict.Verdict{}, false
+	v, isJudged := r.verdict(property)
+	return v, isJudged && v.Expected == verdict.Holds
 }
 
 // unpromised reports whether a run left a property out because of its system. Two properties depend on the stage

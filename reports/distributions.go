@@ -2,13 +2,11 @@ package reports
 
 import (
 	"cmp"
-	"math"
 	"slices"
 	"strings"
 
 	"muster/checker/facts"
 	"muster/checker/verdict"
-	"muster/model/stats"
 	"muster/model/words"
 	"muster/reports/plots"
 )
@@ -90,26 +88,14 @@ func longest(samples []plots.Sample) (shown []plots.Sample, note string) {
 func (set Set) samplesOf(name string) []plots.Sample {
 	var samples []plots.Sample
 	for _, scenario := range set.Scenarios {
-		for _, f := range scenario.Figures {
-			if f.Name != name || len(f.Values) == 0 {
-				continue
-			}
-			sample := plots.Sample{Name: scenario.title()}
-			for _, v := range f.Values {
-				sample.Values = append(sample.Values, v/1000)
-			}
+		f, _ := scenario.figure(name)
+		sample := plots.Sample{Name: scenario.title()}
+		for _, v := range f.Values {
+			sample.Values = append(sample.Values, v/1000)
+		}
+		if len(sample.Values) > 0 {
 			samples = append(samples, sample)
 		}
 	}
 	return samples
-}
-
-// spread is a sample's minimum, median and maximum.
-type spread struct{ minimum, median, maximum float64 }
-
-func spreadOf(values []float64) spread {
-	if len(values) == 0 {
-		return spread{math.NaN(), math.NaN(), math.NaN()}
-	}
-	return spread{slices.Min(values), stats.Median(values), slices.Max(values)}
 }

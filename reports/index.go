@@ -135,10 +135,10 @@ func indexOf(out string, results []Result) (indexPage, error) {
 		set := NewSet(g.results)
 		one.Medians = medians(set.Scenarios[0])
 		for _, f := range set.Scenarios[0].Figures {
-			s := spreadOf(f.Values)
 			one.Figures = append(one.Figures, indexFigure{
-				Name: figureName(f.Name), Median: quantity(s.median, f.Unit), Least: quantity(s.minimum, f.Unit),
-				Greatest: quantity(s.maximum, f.Unit), Runs: fmt.Sprint(len(f.Values)),
+				Name: figureName(f.Name), Median: quantity(stats.Median(f.Values), f.Unit),
+				Least: quantity(slices.Min(f.Values), f.Unit), Greatest: quantity(slices.Max(f.Values), f.Unit),
+				Runs: fmt.Sprint(len(f.Values)),
 			})
 		}
 		p.Scenarios = append(p.Scenarios, one)
@@ -176,10 +176,8 @@ func medians(s ScenarioSet) []string {
 	var all []string
 	for _, column := range overview {
 		text := ""
-		for _, f := range s.Figures {
-			if f.Name == column.figure && len(f.Values) > 0 {
-				text = milliseconds(stats.Median(f.Values))
-			}
+		if f, _ := s.figure(column.figure); len(f.Values) > 0 {
+			text = milliseconds(stats.Median(f.Values))
 		}
 		all = append(all, text)
 	}

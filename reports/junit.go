@@ -111,8 +111,19 @@ func WriteJUnit(w io.Writer, folders []run.Folder, outs ...string) error {
 	return writeJUnit(w, all)
 }
 
-// add appends a suite and updates the totals.
+// add appends a suite, and counts its cases in it and in the totals.
 func (s *junitSuites) add(suite junitSuite) {
+	suite.Tests = len(suite.Cases)
+	for _, c := range suite.Cases {
+		switch {
+		case c.Failure != nil:
+			suite.Failures++
+		case c.Error != nil:
+			suite.Errors++
+		case c.Skipped != nil:
+			suite.Skipped++
+		}
+	}
 	s.Tests += suite.Tests
 	s.Failures += suite.Failures
 	s.Errors += suite.Errors
@@ -151,22 +162,17 @@ func (s *junitSuite) add(r Result, v verdict.Verdict, label string) {
 	if len(v.Incidents) > 0 {
 		message = words.Elided(fmt.Sprintf("%s: %s", v.Incidents[0].Kind, v.Incidents[0].Harm()), longestMessage)
 	}
-	s.Tests++
 	switch {
 	case v.Outcome == verdict.Undecided && v.Expected == "":
 		one.Skipped = &junitResult{Message: message, Text: v.Reason}
-		s.Skipped++
 	case v.Known:
 		text := r.briefOf(v).String()
 		one.Skipped = &junitResult{Message: words.Elided(text, longestMessage), Text: text}
-		s.Skipped++
 	case v.AsExpected():
 	case v.Outcome == verdict.Undecided:
 		one.Error = &junitResult{Message: message, Type: "undecided", Text: explain(r, v)}
-		s.Errors++
 	default:
 		one.Failure = &junitResult{Message: message, Type: v.Word(), Text: explain(r, v)}
-		s.Failures++
 	}
 	s.Cases = append(s.Cases, one)
 }

@@ -215,13 +215,11 @@ func (o omissions) addTo(all *junitSuites) {
 		if key.kind == run.Interrupted {
 			result.Type = string(key.kind)
 			one.Error = result
-			suite.Errors++
 			return
 		}
 		one.Skipped = result
-		suite.Skipped++
 	})
-	if suite.Tests > 0 {
+	if len(suite.Cases) > 0 {
 		all.add(suite)
 	}
 }

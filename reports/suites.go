@@ -23,16 +23,14 @@ type SuiteCase struct {
 func WriteSuites(w io.Writer, suites []Suite) error {
 	all := junitSuites{Name: "muster", Time: junitTime(0)}
 	for _, s := range suites {
-		suite := junitSuite{Name: s.Name, Tests: len(s.Cases), Time: junitTime(0)}
+		suite := junitSuite{Name: s.Name, Time: junitTime(0)}
 		for _, c := range s.Cases {
 			one := junitCase{Name: c.Name, Classname: "muster." + s.Name, Time: junitTime(0)}
 			switch {
 			case c.Failure != "":
 				one.Failure = &junitResult{Message: c.Failure, Text: c.Text}
-				suite.Failures++
 			case c.Skipped != "":
 				one.Skipped = &junitResult{Message: c.Skipped}
-				suite.Skipped++
 			}
 			suite.Cases = append(suite.Cases, one)
 		}

@@ -149,13 +149,13 @@ leader-isolated     7    60 s  ✗ local-reads-linearizable: violated, as expect
 func TestTableBreaksLongNamesBetweenWords(t *testing.T) {
 	for name, want := range map[string][]string{
 		"connections-rolling-restart":  {"connections-rolling-", "restart"},
-		"calm consensus/ackBeforeRead": {"calm consensus/", "ackBeforeRead"},
+		"calm consensus/ackBeforeRead": {"calm", "consensus/ackBeforeRead"},
 		"abcdefghijklmnopqrstuvwxyz":   {"abcdefghijklmnopqrstuvwx", "yz"},
 	} {
 		var text strings.Builder
 		require.NoError(t, Table(&text, slices.Repeat([]Result{{Run: run.Run{Scenario: name}}}, 2), false))
 		for i, line := range strings.Split(text.String(), "\n")[2:4] {
-			require.Equal(t, want[i], strings.TrimSpace(line[:min(len(line), len(want[0])+1)]), name)
+			require.Equal(t, want[i], strings.TrimSpace(line[:min(len(line), 24)]), name)
 		}
 	}
 }

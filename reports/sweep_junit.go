@@ -19,7 +19,7 @@ func (s *Sweep) junit(unfinished string) junitSuites {
 	}
 	s.omitted.addTo(&all)
 	if unfinished != "" {
-		suite := junitSuite{Name: "sweep", Time: junitTime(0), Skipped: 1}
+		suite := junitSuite{Name: "sweep", Time: junitTime(0)}
 		suite.newCase("all planned runs are done").Skipped = &junitResult{Message: unfinished}
 		all.add(suite)
 	}
@@ -39,17 +39,14 @@ func (s *sweptScenario) suite(known run.Known) junitSuite {
 	whole := suite.newCase("no run ends early")
 	if s.endedEarly.runs > 0 {
 		whole.Error = s.endedEarly.result(s.runs, "ended early")
-		suite.Errors++
 	} else if s.endedByKnown.runs > 0 {
 		whole.Skipped = s.endedByKnown.result(s.runs, known)
-		suite.Skipped++
 	}
 	if s.unchecked > 0 {
 		suite.newCase(anyProperty).Error = &junitResult{
 			Type:    "undecided",
 			Message: fmt.Sprintf("%s in %d of %s", nothingChecked, s.unchecked, words.Counted(s.runs, "run")),
 		}
-		suite.Errors++
 	}
 	for _, property := range propertiesIn(s.verdicts) {
 		one, v := suite.newCase(string(property)), s.verdicts[property]
@@ -59,13 +56,10 @@ func (s *sweptScenario) suite(known run.Known) junitSuite {
 		switch {
 		case v.refuted:
 			one.Failure = v.unexpected.result(s.runs, outcomes)
-			suite.Failures++
 		case v.unexpected.runs > 0:
 			one.Error = v.unexpected.result(s.runs, outcomes)
-			suite.Errors++
 		case v.known.runs > 0:
 			one.Skipped = v.known.result(s.runs, known)
-			suite.Skipped++
 		}
 	}
 	return suite
@@ -73,7 +67,6 @@ func (s *sweptScenario) suite(known run.Known) junitSuite {
 
 // newCase adds a case that has passed, and returns it.
 func (s *junitSuite) newCase(name string) *junitCase {
-	s.Tests++
 	s.Cases = append(s.Cases, junitCase{Name: name, Classname: "muster." + anchor(s.Name), Time: junitTime(0)})
 	return &s.Cases[len(s.Cases)-1]
 }

@@ -67,28 +67,12 @@ func (d *Difference) Fields() []string {
 	return fields
 }
 
-// String returns the record in one line.
+// String is like Line, but escapes newlines. r may be nil.
 func (r *Record) String() string {
 	if r == nil {
 		return "(nothing: this run has ended)"
 	}
-	s := fmt.Sprintf("%v %s %s", r.At, r.Machine, r.Kind)
-	if r.Peer != "" {
-		s += " " + r.Peer
-	}
-	if r.Source.IsValid() || r.Destination.IsValid() {
-		s += fmt.Sprintf(" %s>%s", r.Source, r.Destination)
-	}
-	if r.Number != 0 {
-		s += fmt.Sprintf(" number=%d", r.Number)
-	}
-	if r.Size != 0 || r.Sum != 0 {
-		s += fmt.Sprintf(" size=%d sum=%s", r.Size, FormatHash(r.Sum))
-	}
-	if r.Text != "" {
-		s += fmt.Sprintf(" %q", r.Text)
-	}
-	return s
+	return words.OneLine(r.Line())
 }
 
 // side is one of two traces that are compared.

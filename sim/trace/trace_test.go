@@ -139,11 +139,11 @@ func TestCompare(t *testing.T) {
 		{"content", trace.Full, changed(func(r []trace.Record) []trace.Record {
 			r[3].Content[0] = 'x'
 			return r
-		}), true, 3, "n1 write"},
+		}), true, 3, "n1        writes"},
 		{"later", trace.Full, changed(func(r []trace.Record) []trace.Record {
 			r[1].At++
 			return r
-		}), true, 1, "4ns n1 wake"},
+		}), true, 1, "0.000000004s  n1        wakes up"},
 		{"one more", trace.Full,
 			append(some(), trace.Record{At: 9 * time.Second, Kind: trace.Crash, Machine: "n1"}), true, 5, "has ended"},
 		{"one less", trace.Full, some()[:4], true, 4, "has ended"},
