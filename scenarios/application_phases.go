@@ -222,7 +222,7 @@ func (e *Execution) isSettled(watch applicationWatch) bool {
 		return len(listing) > 0
 	}
 	isStarting := func(name string) bool { return watch.State.Providers[name].Runs() && !e.isReady(watch, name) }
-	mayHaveNoLease := now-p.Since >= e.lease()+e.scenario.Bounds.OrDefaults().Recover
+	mayHaveNoLease := now-p.Since >= e.lease()+e.bounds.Recover
 	switch p.Phase {
 	case awaitsReturn:
 		return !slices.ContainsFunc(providers, isStarting)
@@ -234,7 +234,7 @@ func (e *Execution) isSettled(watch applicationWatch) bool {
 
 // lease returns the longest time for which the registry lists a provider without heartbeats.
 func (e *Execution) lease() time.Duration {
-	bounds := e.scenario.Bounds.OrDefaults()
+	bounds := e.bounds
 	return bounds.RemovedAfter + bounds.ExpirySlack
 }
 
@@ -287,7 +287,7 @@ func (w *applicationWatch) allRun() bool {
 // isHopeless reports whether waiting longer would not change the verdict: each mismatch and each failure of requests is
 // a violation by now, or new ones keep appearing.
 func (e *Execution) isHopeless(watch applicationWatch) bool {
-	now, bound := e.Now(), e.scenario.Bounds.OrDefaults().Recover
+	now, bound := e.Now(), e.bounds.Recover
 	if now-e.progress.Since >= 3*bound+e.lease()+watch.Applications.GracePeriod {
 		return true
 	}
@@ -334,5 +334,5 @@ func (e *Execution) expectedEnd() time.Duration {
 	if soonest := e.scenario.Lasts + e.planDelay() + e.lease(); e.Now() < soonest {
 		return soonest
 	}
-	return max(e.Now(), e.progress.Since+e.scenario.Bounds.OrDefaults().Recover)
+	return max(e.Now(), e.progress.Since+e.bounds.Recover)
 }

@@ -138,7 +138,7 @@ func (e *Execution) supervise(ctx context.Context) error {
 
 // hasOutlastedRecovery reports whether something that began at a moment has had the time to recover from the plan.
 func (e *Execution) hasOutlastedRecovery(began time.Duration) bool {
-	return e.Now()-max(began, applications.LastChange(e.plan.Injections)) >= e.scenario.Bounds.OrDefaults().Recover
+	return e.Now()-max(began, applications.LastChange(e.plan.Injections)) >= e.bounds.Recover
 }
 
 // ownStep is the number of each injection that is no step of the plan. Those of the plan are positive.

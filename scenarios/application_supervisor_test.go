@@ -36,7 +36,7 @@ func TestAKillIsRecordedBeforeARequestMeetsIt(t *testing.T) {
 	scenario.Applications = model.Applications{
 		Service: "shop", Provider: "p", Consumer: "c", Request: &model.Request{URL: ":8080/"},
 	}
-	e, err := Begin(t.Context(), &slowKiller{fakeStage{name: StageSimulated}}, scenario, 1, NoFolder)
+	e, err := Begin(t.Context(), &slowKiller{fakeStage{name: StageSimulated}}, resolved(t, scenario, 1), NoFolder)
 	require.NoError(t, err)
 	require.NoError(t, e.operate(t.Context(), run.KindRestart, []string{"provider1", "consumer1"}))
 	require.NoError(t, e.operate(t.Context(), run.KindKill, []string{"provider1"}))

@@ -20,7 +20,7 @@ func TestALiveRunClaimsOnlyWhatItInjects(t *testing.T) {
 			name: StageLive, script: []scripted{leads(0, "n1", 1)}, refuse: map[run.Kind]error{refused: ErrUnsupported},
 		}
 		folder := run.Folder(t.TempDir())
-		ran, err := Drive(t.Context(), stage, storm, 1, folder)
+		ran, err := Drive(t.Context(), stage, resolved(t, storm, 1), folder)
 		require.NoError(t, err)
 		require.Equal(t, claim, ran.Claim, refused)
 		plan, err := folder.ReadPlan()

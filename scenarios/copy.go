@@ -12,15 +12,6 @@ import (
 // of it to the system under test. What any other file sets applies as written.
 func (s Scenario) IsBuiltIn() bool { return s.File == "" || s.CopyOf != "" }
 
-// isOfCatalog is like IsBuiltIn, but false for a scenario that a Go program has made under a name of its own.
-func (s Scenario) isOfCatalog() bool {
-	if !s.IsBuiltIn() {
-		return false
-	}
-	_, err := Find(cmp.Or(s.CopyOf, s.Name))
-	return err == nil
-}
-
 // ExpectsAsBuiltIn reports whether the expectations are those of the catalog, and so apply only if the system under
 // test promises them. That is also true of an edited copy whose expectations are unchanged.
 func (s Scenario) ExpectsAsBuiltIn() bool { return s.IsBuiltIn() || s.open.expectsAs != "" }

@@ -2,9 +2,10 @@
 // a plan of faults and the expected verdicts. A [Fault] names its targets by [Role], such as the current leader. An
 // [Injection] is a fault with its roles resolved to machines.
 //
-// Start reading at scenario.go, with catalog_network.go for examples, and then drive.go. [Drive] runs a scenario on a
-// [Stage] and writes a run folder, which package checker judges. A run in progress is an [Execution], which some stages
-// can fork or checkpoint. [Together] uses forks to simulate a shared beginning only once.
+// Start reading at scenario.go, with catalog_network.go for examples, and then resolved.go and drive.go. [Resolve]
+// turns a scenario and a seed into a [Resolved]. [Drive] runs that on a [Stage] and writes a run folder, which package
+// checker judges. A run in progress is an [Execution], which some stages can fork or checkpoint. [Together] uses
+// forks to simulate a shared beginning only once.
 //
 // There are two stages: internal/runner/simulated on simulated machines, and internal/runner/live on real processes.
 // This package must not import a stage, the simulator, the node or reports.

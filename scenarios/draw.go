@@ -67,12 +67,6 @@ func (d Draw) validate(lasts time.Duration) error {
 	return nil
 }
 
-// Drawn returns the scenario that runs with a seed. Its Draw, if any, is replaced by a plan, and its times are shifted.
-func (s Scenario) Drawn(seed uint64) Scenario {
-	s, _ = s.withDrawnPlan(seed).inPhase(seed)
-	return s
-}
-
 // withDrawnPlan returns the scenario with its Draw, if any, replaced by the plan for a seed.
 func (s Scenario) withDrawnPlan(seed uint64) Scenario {
 	if s.Draw == nil {

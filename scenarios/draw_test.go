@@ -23,10 +23,10 @@ func withDraw(kinds ...run.Kind) Scenario {
 func TestDrawnPlansAreSoundAndEndQuietly(t *testing.T) {
 	seen := map[run.Kind]bool{}
 	for seed := range uint64(60) {
-		s := withDraw(drawKinds()...).Drawn(seed)
+		s := drawn(withDraw(drawKinds()...), seed)
 		require.Nil(t, s.Draw, "what was drawn is not drawn again")
 		require.NoError(t, s.Validate())
-		require.Equal(t, s, withDraw(drawKinds()...).Drawn(seed), "one seed, one plan")
+		require.Equal(t, s, drawn(withDraw(drawKinds()...), seed), "one seed, one plan")
 		inForce := map[run.Kind]bool{}
 		families := map[run.Family]int{}
 		for _, step := range s.Plan {
@@ -50,9 +50,9 @@ func TestDrawnPlansAreSoundAndEndQuietly(t *testing.T) {
 	for _, kind := range drawKinds() {
 		require.True(t, seen[kind], "%s is never drawn", kind)
 	}
-	require.Equal(t, 10*time.Second, FirstInjection(withDraw(run.KindKill), 1), "before anything is drawn")
-	require.NotEqual(t, withDraw(run.KindKill, run.KindPause).Drawn(1).Plan,
-		withDraw(run.KindKill, run.KindPause).Drawn(2).Plan)
+	require.Equal(t, 10*time.Second, resolved(t, withDraw(run.KindKill), 1).firstFault())
+	require.NotEqual(t, drawn(withDraw(run.KindKill, run.KindPause), 1).Plan,
+		drawn(withDraw(run.KindKill, run.KindPause), 2).Plan)
 }
 
 func TestDrawsHoldEveryShapeOfPartialPartition(t *testing.T) {
@@ -66,7 +66,7 @@ func TestDrawsHoldEveryShapeOfPartialPartition(t *testing.T) {
 			s.Load.ObserveInterval = time.Second
 			manners := map[string]bool{}
 			for seed := range uint64(800) {
-				plan := s.Drawn(seed).Plan
+				plan := drawn(s, seed).Plan
 				last := plan[len(plan)-2]
 				isPartial := last.Fault.Kind == kind && !slices.Contains(last.Fault.roles(), Others)
 				if isPartial && s.Draw.Until-last.At >= held {
@@ -84,7 +84,7 @@ func TestDrawsKeepToTheirKindsTimesAndCluster(t *testing.T) {
 	s.Cluster = Nodes(3)
 	s.Draw.Until = s.Draw.From + 10*time.Second
 	for seed := range uint64(100) {
-		for _, step := range s.Drawn(seed).Plan {
+		for _, step := range drawn(s, seed).Plan {
 			require.Contains(t, []run.Kind{run.KindBridge, run.KindHeal}, step.Fault.Kind)
 			require.GreaterOrEqual(t, step.At, s.Draw.From)
 			require.LessOrEqual(t, step.At, s.Draw.Until)
@@ -111,7 +111,7 @@ func TestDrawSaysWhatIsWrong(t *testing.T) {
 func TestIntermittentCuts(t *testing.T) {
 	stage := &fakeStage{name: StageSimulated}
 	scenario := small(At(2*time.Second, Flapping(Isolate(Node(1)), 1600*time.Millisecond)), At(5*time.Second, Heal()))
-	_, err := Drive(t.Context(), stage, scenario, 1, run.Folder(t.TempDir()))
+	_, err := Drive(t.Context(), stage, resolved(t, scenario, 1), run.Folder(t.TempDir()))
 	require.NoError(t, err)
 	require.Equal(t, []string{"2.8s: 1 false", "3.6s: 1 true", "4.4s: 1 false"}, stage.toggled)
 }
@@ -131,7 +131,7 @@ func TestCatalogUsesEveryKind(t *testing.T) {
 
 func TestDrawnFaultsAreOptional(t *testing.T) {
 	s := Scenario{Cluster: Nodes(3), Draw: &Draw{Until: time.Minute, Kinds: []run.Kind{run.KindIsolate, run.KindKill}}}
-	plan := s.Drawn(1).Plan
+	plan := drawn(s, 1).Plan
 	require.NotEmpty(t, plan)
 	for _, step := range plan {
 		require.Equal(t, !step.Fault.Kind.Ends(), step.Fault.Optional, step)

@@ -12,9 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"muster/checker/applications"
 	"muster/checker/history"
-	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -22,14 +20,14 @@ import (
 // tick is how often an execution samples clocks and checks for programs that exited.
 const tick = 500 * time.Millisecond
 
-// Drive runs a scenario on a stage and writes a run folder. It returns what it wrote to run.json.
+// Drive runs a resolved scenario on a stage and writes a run folder. It returns what it wrote to run.json.
 //
 // The folder must be new, empty or an earlier simulated run's, which is replaced. It can be read during the run.
 //
 // The run ends early if ctx ends, a program exits unexpectedly or the stage fails. Drive then completes the folder as
 // far as it got, records the reason under "interrupted" in run.json, and returns it as an error.
-func Drive(ctx context.Context, stage Stage, scenario Scenario, seed uint64, folder run.Folder) (run.Run, error) {
-	execution, err := Begin(ctx, stage, scenario, seed, folder)
+func Drive(ctx context.Context, stage Stage, resolved Resolved, folder run.Folder) (run.Run, error) {
+	execution, err := Begin(ctx, stage, resolved, folder)
 	if err != nil {
 		return run.Run{}, err
 	}
@@ -37,30 +35,15 @@ func Drive(ctx context.Context, stage Stage, scenario Scenario, seed uint64, fol
 }
 
 // newExecution makes an execution without a recorder.
-func newExecution(stage Stage, scenario Scenario, seed uint64, folder run.Folder) (*Execution, error) {
-	if err := scenario.Validate(); err != nil {
-		return nil, err
-	}
-	if scenario.Cluster.SettingsFile != "" {
-		return nil, fmt.Errorf("%s has cluster.settings_file, which only the commands and package simtest read; "+
-			"put its settings into Cluster.Settings", scenario.Name)
-	}
-	if stage.Name() == StageLive && scenario.isOfCatalog() { // a program may run the catalog without fitting it
-		scenario = scenario.WithoutRollCallProbes()
-		scenario.Expect = scenario.Expect.Without(verdict.Steady)
-	}
-	scenario, phase := scenario.withDrawnPlan(seed).inPhase(seed)
-	scenario.Applications = applications.Hide(scenario.Applications) // a Go program may have made the scenario
-	details, err := scenario.JSON()
+func newExecution(stage Stage, resolved Resolved, folder run.Folder) (*Execution, error) {
+	deployment, err := resolved.deploy(folder)
 	if err != nil {
 		return nil, err
 	}
-	revealed, err := applications.Reveal(scenario.Applications)
-	if err != nil {
-		return nil, fmt.Errorf("scenario %s: %w", scenario.Name, err)
+	e := &Execution{
+		Resolved: resolved, deployment: deployment, stage: stage, folder: folder, began: time.Now(), known: folder,
 	}
-	e := &Execution{stage: stage, scenario: scenario, seed: seed, folder: folder, began: time.Now(), known: folder}
-	e.revealed = revealed
+	scenario, seed := resolved.scenario, resolved.seed
 	e.header = model.Header{
 		Format: model.HistoryFormat, Scenario: scenario.Name, Seed: seed, Stage: stage.Name(),
 		Profile: string(scenario.Profiles[0]),
@@ -72,10 +55,10 @@ func newExecution(stage Stage, scenario Scenario, seed uint64, folder run.Folder
 		Format: run.Format, Scenario: scenario.Name, Claim: scenario.Claim, Seed: seed, Stage: stage.Name(),
 		Profile: e.header.Profile, Options: map[string]string{}, Varied: scenario.Varied, Known: scenario.Known,
 		Interrupted: "unfinished: the run is in progress or was killed", End: run.End{Kind: run.Unfinished},
-		Replay: ReplayCommand(stage.Name(), scenario, seed), Expect: map[string]string{}, Details: details,
+		Replay: ReplayCommand(stage.Name(), scenario, seed), Expect: map[string]string{}, Details: e.details,
 	}
 	e.run.ZoneDelay, e.run.WrittenBounds = scenario.Cluster.longestZoneDelay(), scenario.writtenBounds
-	e.run.Phase = phase
+	e.run.Phase = e.phase
 	if stage.Name() != StageSimulated {
 		e.run.Began = time.Now()
 	}
@@ -144,23 +127,14 @@ func ReplayCommand(stage string, scenario Scenario, seed uint64) string {
 	return run.CommandLine(slices.Concat(words, scenario.applicationFlags(), scenario.Known.Flags())...)
 }
 
-// deployment returns what the stage is to start.
-func (e *Execution) deployment() Deployment {
-	return Deployment{
-		Scenario: e.scenario.Name, Profile: e.scenario.Profiles[0], Seed: e.seed, Cluster: e.scenario.Cluster,
-		Load: e.scenario.Load, Faults: e.scenario.Plan.Kinds(), Lasts: e.scenario.Lasts, Folder: e.folder,
-		Applications: e.revealed,
-	}
-}
-
 func (e *Execution) boot(ctx context.Context) error {
-	machines, err := e.stage.Boot(ctx, e.deployment(), e.recorder)
+	machines, err := e.stage.Boot(ctx, e.deployment, e.recorder)
 	if err != nil { // a stage that waits for its nodes fails if one of them exits
 		return cmp.Or(e.died(), fmt.Errorf("booting the %s stage: %w", e.stage.Name(),
 			hiddenError{err, e.recorder.Secrets()}))
 	}
-	if changing, is := e.stage.(interface{ Changes(Deployment) []run.Change }); is { // Stage is a released interface
-		e.run.Changes = changing.Changes(e.deployment())
+	if changing, is := e.stage.(interface{ Changes(Deployment) []run.Change }); is {
+		e.run.Changes = changing.Changes(e.deployment)
 	}
 	if !e.run.Began.IsZero() { // a stage may start true time only when its nodes are ready
 		e.run.Began = time.Now().Add(-e.stage.Now())
@@ -355,7 +329,7 @@ func (e *Execution) inject(ctx context.Context, number int, fault Fault) error {
 				record.Completed = now
 			}
 			if injection.Kind == run.KindDiskRepair {
-				e.recorder.repairs(injection, e.failedDisks(), record.At+e.scenario.Bounds.OrDefaults().Sync)
+				e.recorder.repairs(injection, e.failedDisks(), record.At+e.bounds.Sync)
 			}
 			injection.At = record.At
 			e.recorder.injected(injection)

@@ -26,7 +26,7 @@ func TestDriveRecordsTolerances(t *testing.T) {
 	} {
 		scenario, folder := small(), run.Folder(t.TempDir())
 		scenario.Tolerances = named
-		_, err := Drive(t.Context(), &fakeStage{name: StageSimulated}, scenario, 7, folder)
+		_, err := Drive(t.Context(), &fakeStage{name: StageSimulated}, resolved(t, scenario, 7), folder)
 		require.NoError(t, err)
 		written, err := folder.ReadRun()
 		require.NoError(t, err)
@@ -45,7 +45,8 @@ func (s slowBoot) Boot(ctx context.Context, d Deployment, r *Recorder) ([]run.Ma
 func TestALiveRunBeginsAtTrueTimeZero(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ready := time.Now().Add(time.Minute)
-		r, err := Drive(t.Context(), slowBoot{&fakeStage{name: StageLive}}, small(), 7, run.Folder(t.TempDir()))
+		r, err := Drive(t.Context(), slowBoot{&fakeStage{name: StageLive}},
+			resolved(t, small(), 7), run.Folder(t.TempDir()))
 		require.NoError(t, err)
 		require.WithinDuration(t, ready, r.Began, 0)
 	})
@@ -66,7 +67,7 @@ func TestDriveLeavesARunFolder(t *testing.T) {
 	scenario.Bounds.Converge = 7 * time.Second
 	scenario.Sometimes = []history.Condition{history.LeaderChanged}
 
-	result, err := Drive(t.Context(), stage, scenario, 7, folder)
+	result, err := Drive(t.Context(), stage, resolved(t, scenario, 7), folder)
 	require.NoError(t, err)
 
 	written, err := folder.ReadRun()
@@ -134,7 +135,8 @@ func (slowStage) Delay() time.Duration { return time.Minute }
 
 func TestDriveEndsLaterWhereAFaultTookLonger(t *testing.T) {
 	scenario := small(At(4*time.Second, Crash(Node(3))))
-	result, err := Drive(t.Context(), slowStage{&fakeStage{name: StageLive}}, scenario, 1, run.Folder(t.TempDir()))
+	result, err := Drive(t.Context(), slowStage{&fakeStage{name: StageLive}},
+		resolved(t, scenario, 1), run.Folder(t.TempDir()))
 	require.NoError(t, err)
 	require.Equal(t, scenario.Lasts+time.Minute, result.Lasted)
 }
@@ -146,12 +148,12 @@ func TestDriveSkipsUnsupportedFaults(t *testing.T) {
 			run.KindClockJump: fmt.Errorf("it cannot set clocks: %w", ErrUnsupported),
 		},
 	}
-	_, err := Drive(t.Context(), stage, small(
+	_, err := Drive(t.Context(), stage, resolved(t, small(
 		At(time.Second, Isolate(Leader)),
 		At(2*time.Second, Heal()),
 		At(3*time.Second, ClockJump(Node(1), time.Second)),
 		At(4*time.Second, Resume(Victims)),
-	), 1, folder)
+	), 1), folder)
 	require.NoError(t, err)
 	plan, err := folder.ReadPlan()
 	require.NoError(t, err)
@@ -187,7 +189,8 @@ func TestDriveEndsWhenAProgramDies(t *testing.T) {
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
 			folder := run.Folder(t.TempDir())
-			_, err := Drive(t.Context(), &fakeStage{name: StageSimulated, script: c.script}, small(), 1, folder)
+			_, err := Drive(t.Context(), &fakeStage{name: StageSimulated, script: c.script},
+				resolved(t, small(), 1), folder)
 			written, readErr := folder.ReadRun()
 			require.NoError(t, readErr)
 			if c.want == "" {
@@ -218,7 +221,7 @@ func TestDriveKeepsPartialResultsWhenInterrupted(t *testing.T) {
 			cancel()
 		}},
 	}}
-	_, err := Drive(ctx, stage, small(At(2500*time.Millisecond, Isolate(Leader))), 1, folder)
+	_, err := Drive(ctx, stage, resolved(t, small(At(2500*time.Millisecond, Isolate(Leader))), 1), folder)
 	require.ErrorIs(t, err, context.Canceled)
 	require.True(t, stage.finished)
 	written, err := folder.ReadRun()
@@ -250,7 +253,8 @@ func TestDriveDrawsTimesFromTheSeed(t *testing.T) {
 func injectedAt(t *testing.T, seed uint64) time.Duration {
 	stage := &fakeStage{name: StageSimulated}
 	folder := run.Folder(t.TempDir())
-	result, err := Drive(t.Context(), stage, small(Around(2*time.Second, 2*time.Second, Pause(Any))), seed, folder)
+	result, err := Drive(t.Context(), stage,
+		resolved(t, small(Around(2*time.Second, 2*time.Second, Pause(Any))), seed), folder)
 	require.NoError(t, err)
 	plan, err := folder.ReadPlan()
 	require.NoError(t, err)
@@ -261,18 +265,18 @@ func injectedAt(t *testing.T, seed uint64) time.Duration {
 func TestDriveReplacesRunsAndNothingElse(t *testing.T) {
 	folder := run.Folder(t.TempDir())
 	require.NoError(t, os.WriteFile(folder.Path("letter.txt"), []byte("dear"), 0o666))
-	_, err := Drive(t.Context(), &fakeStage{name: StageSimulated}, small(), 1, folder)
+	_, err := Drive(t.Context(), &fakeStage{name: StageSimulated}, resolved(t, small(), 1), folder)
 	require.ErrorContains(t, err, "is not empty and is not a run folder")
 
 	folder = run.Folder(t.TempDir())
 	_, err = Drive(t.Context(),
-		&fakeStage{name: StageSimulated, script: []scripted{leads(0, "n1", 1)}}, small(), 1, folder)
+		&fakeStage{name: StageSimulated, script: []scripted{leads(0, "n1", 1)}}, resolved(t, small(), 1), folder)
 	require.NoError(t, err)
 	require.NoError(t, folder.WriteFile(run.VerdictsFile, []byte("{}")))
 	picture := run.ViolationPicture("linearizable-orders")
 	require.NoError(t, folder.WriteFile(picture, nil))
 	require.NoError(t, folder.WriteFile("notes.html", nil))
-	_, err = Drive(t.Context(), &fakeStage{name: StageSimulated}, small(), 1, folder)
+	_, err = Drive(t.Context(), &fakeStage{name: StageSimulated}, resolved(t, small(), 1), folder)
 	require.NoError(t, err)
 	require.NoFileExists(t, folder.Path(picture))
 	require.FileExists(t, folder.Path("notes.html"))
@@ -282,10 +286,10 @@ func TestDriveReplacesRunsAndNothingElse(t *testing.T) {
 
 func TestDriveNeverReplacesALiveRun(t *testing.T) {
 	folder := run.Folder(t.TempDir())
-	_, err := Drive(t.Context(), &fakeStage{name: StageLive}, small(), 1, folder)
+	_, err := Drive(t.Context(), &fakeStage{name: StageLive}, resolved(t, small(), 1), folder)
 	require.NoError(t, err)
 	for _, name := range []string{StageLive, StageSimulated} {
-		_, err = Drive(t.Context(), &fakeStage{name: name}, small(), 2, folder)
+		_, err = Drive(t.Context(), &fakeStage{name: name}, resolved(t, small(), 2), folder)
 		require.ErrorContains(t, err, "holds a live run")
 	}
 	kept, err := folder.ReadRun()
@@ -296,7 +300,8 @@ func TestDriveNeverReplacesALiveRun(t *testing.T) {
 func TestDriveSaysWhatTheStageSaid(t *testing.T) {
 	broken := errors.New("no such cable")
 	stage := &fakeStage{name: StageSimulated, refuse: map[run.Kind]error{run.KindCut: broken}}
-	_, err := Drive(t.Context(), stage, small(At(time.Second, Cut(Node(1), Node(2)))), 1, run.Folder(t.TempDir()))
+	_, err := Drive(t.Context(), stage,
+		resolved(t, small(At(time.Second, Cut(Node(1), Node(2)))), 1), run.Folder(t.TempDir()))
 	require.ErrorIs(t, err, broken)
 	require.ErrorContains(t, err, "injecting fault 1, cut what n1 sends to n2")
 }
@@ -308,7 +313,7 @@ func TestRunsReportTheirProgress(t *testing.T) {
 		require.Equal(t, 10*time.Second, lasts)
 		reached = append(reached, now)
 	})
-	_, err := Drive(ctx, &fakeStage{name: StageSimulated}, small(), 7, run.Folder(t.TempDir()))
+	_, err := Drive(ctx, &fakeStage{name: StageSimulated}, resolved(t, small(), 7), run.Folder(t.TempDir()))
 	require.NoError(t, err)
 	require.Len(t, reached, 21)
 	require.Equal(t, []time.Duration{0, 10 * time.Second}, []time.Duration{reached[0], reached[20]})

@@ -27,15 +27,13 @@ import (
 //
 // An Execution is not safe for concurrent use, but forks are independent of each other.
 type Execution struct {
-	stage    Stage
-	scenario Scenario
-	// revealed are the scenario's applications with their secrets, which only the stage gets.
-	revealed model.Applications
-	seed     uint64
-	folder   run.Folder
-	header   model.Header
-	recorder *Recorder
-	run      run.Run
+	Resolved
+	deployment Deployment
+	stage      Stage
+	folder     run.Folder
+	header     model.Header
+	recorder   *Recorder
+	run        run.Run
 	// plan has a record for each step done so far. Step n is at index n-1.
 	plan run.Plan
 	// seen counts the program exits already checked.
@@ -52,10 +50,10 @@ type Execution struct {
 	known run.Folder
 }
 
-// Begin starts a run and boots its machines. It fails if the scenario is invalid or the folder is unusable. A failure
-// to boot interrupts the run instead, and To and End return it. See Drive.
-func Begin(ctx context.Context, stage Stage, scenario Scenario, seed uint64, folder run.Folder) (*Execution, error) {
-	e, err := prepare(stage, scenario, seed, folder)
+// Begin starts a run and boots its machines. It fails if the folder is unusable or a secret is missing. A failure to
+// boot interrupts the run instead, and To and End return it. See Drive.
+func Begin(ctx context.Context, stage Stage, resolved Resolved, folder run.Folder) (*Execution, error) {
+	e, err := prepare(stage, resolved, folder)
 	if err != nil {
 		return nil, err
 	}
@@ -72,13 +70,13 @@ func (e *Execution) startRecorder() (err error) {
 		return fmt.Errorf("run folder: %w", err)
 	}
 	e.recorder.knownTexts = knownTexts(e.scenario.Known)
-	e.recorder.Hide(applications.Secrets(e.revealed))
+	e.recorder.Hide(applications.Secrets(e.deployment.Applications))
 	return nil
 }
 
 // prepare makes an execution without a recorder, in an empty folder.
-func prepare(stage Stage, scenario Scenario, seed uint64, folder run.Folder) (*Execution, error) {
-	e, err := newExecution(stage, scenario, seed, folder)
+func prepare(stage Stage, resolved Resolved, folder run.Folder) (*Execution, error) {
+	e, err := newExecution(stage, resolved, folder)
 	if err != nil {
 		return nil, err
 	}
@@ -158,6 +156,15 @@ func (e *Execution) End(ctx context.Context) (run.Run, error) {
 	return e.run, interruption
 }
 
+// Finish is like End, but also closes the stage.
+func (e *Execution) Finish(ctx context.Context) (run.Run, error) {
+	made, err := e.End(ctx)
+	if unclosed := e.stage.Close(); unclosed != nil {
+		err = errors.Join(err, fmt.Errorf("closing the stage: %w", unclosed))
+	}
+	return made, err
+}
+
 // examine records what verdict.Unblocked and verdict.Released need, if the scenario expects verdicts on them and the
 // stage can see it.
 func (e *Execution) examine(ctx context.Context) (err error) {
@@ -174,7 +181,7 @@ func (e *Execution) examine(ctx context.Context) (err error) {
 		}
 	}
 	if _, blockage := e.scenario.Expect[verdict.Unblocked]; blockage || drained != nil {
-		e.run.Blockage, e.run.Drain, err = stage.Examine(ctx, e.deployment(), blockage, drained)
+		e.run.Blockage, e.run.Drain, err = stage.Examine(ctx, e.deployment, blockage, drained)
 	}
 	return err
 }
@@ -185,15 +192,15 @@ func (e *Execution) Abandon() error { return e.recorder.close() }
 // Fork returns a copy of the run with its own folder and stage. The caller must close that stage (see
 // [Execution.Stage]). The scenario may differ only in what is still to come. Another seed changes all later random
 // choices, including the times and targets of faults.
-func (e *Execution) Fork(scenario Scenario, seed uint64, folder run.Folder) (*Execution, error) {
-	f, err := e.fork(scenario, seed, folder)
+func (e *Execution) Fork(resolved Resolved, folder run.Folder) (*Execution, error) {
+	f, err := e.fork(resolved, folder)
 	if err != nil {
 		return nil, fmt.Errorf("forking %s with seed %d at %v: %w", e.scenario.Name, e.seed, e.Now(), err)
 	}
 	return f, nil
 }
 
-func (e *Execution) fork(scenario Scenario, seed uint64, folder run.Folder) (*Execution, error) {
+func (e *Execution) fork(resolved Resolved, folder run.Folder) (*Execution, error) {
 	forker, can := e.stage.(Forker)
 	if !can {
 		return nil, fmt.Errorf("runs on the %s stage cannot be forked", e.stage.Name())
@@ -204,13 +211,14 @@ func (e *Execution) fork(scenario Scenario, seed uint64, folder run.Folder) (*Ex
 	if (folder == NoFolder) != (e.folder == NoFolder) {
 		return nil, errors.New("a fork must have a folder if and only if the original run has one")
 	}
+	scenario, seed := resolved.scenario, resolved.seed
 	done := len(e.plan.Injections)
 	if !SameBeginning(e.scenario, scenario) || !samePlan(e.scenario.Plan, scenario.Plan, done) {
 		return nil, fmt.Errorf(
 			"%s must have the same cluster, load, profile and past faults as the original run",
 			scenario.Name)
 	}
-	f, err := prepare(e.stage, scenario, seed, folder)
+	f, err := prepare(e.stage, resolved, folder)
 	if err != nil {
 		return nil, err
 	}
@@ -246,23 +254,12 @@ func (e *Execution) fork(scenario Scenario, seed uint64, folder run.Folder) (*Ex
 // Stage returns the execution's stage.
 func (e *Execution) Stage() Stage { return e.stage }
 
-// FirstInjection returns the time of a run's first fault, or its length if it has none.
-func FirstInjection(scenario Scenario, seed uint64) time.Duration {
-	scenario = scenario.Drawn(seed)
-	if len(scenario.Plan) == 0 {
-		return scenario.Lasts
-	}
-	return scenario.Plan[0].drawn(seeding{seed, scenario.Name}, 1)
-}
-
-// SameBeginning reports whether two scenarios, run with one seed, are identical until the first fault.
+// SameBeginning reports whether two scenarios, run with one seed, are identical until the first fault. Both must be
+// without a Draw and a pending shift, as those of [Resolved.Scenario] and of a search are.
 func SameBeginning(one, other Scenario) bool {
-	if one.awaitsShift() || other.awaitsShift() {
-		return false
-	}
 	return one.Profiles[0] == other.Profiles[0] && slices.Equal(one.Plan.needs(), other.Plan.needs()) &&
 		reflect.DeepEqual(one.Cluster, other.Cluster) && reflect.DeepEqual(one.Load, other.Load) &&
-		reflect.DeepEqual(applications.Hide(one.Applications), applications.Hide(other.Applications))
+		reflect.DeepEqual(one.Applications, other.Applications)
 }
 
 // samePlan reports whether the first steps of two plans are equal.
@@ -332,9 +329,7 @@ func (e *Execution) Keep(w io.Writer) error {
 
 // Restore resumes a run from a checkpoint and records into folder. It copies the earlier records from past, the
 // original run folder, unless that is "". If it fails, it leaves no files of the new run.
-func Restore(
-	r *bufio.Reader, stage Keeper, scenario Scenario, seed uint64, folder, past run.Folder,
-) (*Execution, error) {
+func Restore(r *bufio.Reader, stage Keeper, resolved Resolved, folder, past run.Folder) (*Execution, error) {
 	if folder == NoFolder {
 		return nil, errNoFolder
 	}
@@ -350,13 +345,13 @@ func Restore(
 	if err := json.Unmarshal(line, &state); err != nil {
 		return nil, fmt.Errorf("restoring a run: %w", err)
 	}
-	e, err := prepare(stage, scenario, seed, folder)
+	e, err := prepare(stage, resolved, folder)
 	if err != nil {
 		return nil, err
 	}
-	if len(state.Injections) > len(scenario.Plan) {
+	if len(state.Injections) > len(e.scenario.Plan) {
 		return nil, fmt.Errorf("restoring a run: %d faults were injected, but %s has only %d",
-			len(state.Injections), scenario.Name, len(scenario.Plan))
+			len(state.Injections), e.scenario.Name, len(e.scenario.Plan))
 	}
 	if err := e.startRecorder(); err != nil {
 		return nil, err
@@ -367,11 +362,10 @@ func Restore(
 	e.flapping = state.Flapping
 	maps.Copy(e.run.Options, state.Options)
 	e.progress, e.run.Changes = state.Progress, state.Changes
-	deployment := e.deployment()
-	deployment.Past = past
+	e.deployment.Past = past
 	err = e.recorder.restore(state, past)
 	if err == nil {
-		err = stage.Restore(r, deployment, e.recorder)
+		err = stage.Restore(r, e.deployment, e.recorder)
 	}
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("restoring a run: %w", err), e.recorder.close(), emptyFolder(folder))

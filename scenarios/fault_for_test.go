@@ -20,7 +20,7 @@ import (
 func played(t *testing.T, s Scenario, seed uint64, script ...scripted) (*fakeStage, []run.Injection) {
 	t.Helper()
 	stage, folder := &fakeStage{name: StageSimulated, script: script}, run.Folder(t.TempDir())
-	_, err := Drive(t.Context(), stage, s, seed, folder)
+	_, err := Drive(t.Context(), stage, resolved(t, s, seed), folder)
 	require.NoError(t, err)
 	plan, err := folder.ReadPlan()
 	require.NoError(t, err)

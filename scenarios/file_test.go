@@ -252,7 +252,8 @@ func TestTheManualsScenario(t *testing.T) {
 func TestRunsOfFilesNameThemToRunAgain(t *testing.T) {
 	scenario := small(At(time.Second, Isolate(Leader)))
 	scenario.File = "my own/zone.json"
-	written, err := Drive(t.Context(), &fakeStage{name: StageSimulated}, scenario, 7, run.Folder(t.TempDir()))
+	written, err := Drive(t.Context(), &fakeStage{name: StageSimulated},
+		resolved(t, scenario, 7), run.Folder(t.TempDir()))
 	require.NoError(t, err)
 	require.Equal(t, "muster simulate 'my own/zone.json' --seed 7 --profile nacos1", written.Replay)
 }

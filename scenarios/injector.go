@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/checker/history"
 	"muster/model/run"
 )
 
@@ -17,7 +18,10 @@ type Injector struct{ execution Execution }
 // NewInjector returns an injector whose random choices depend on seed.
 func NewInjector(stage Stage, seed uint64) *Injector {
 	recorder := &Recorder{roster: newRoster(nil, seeding{seed: seed})}
-	return &Injector{Execution{stage: stage, recorder: recorder, run: run.Run{Options: map[string]string{}}}}
+	return &Injector{Execution{
+		Resolved: Resolved{bounds: history.Bounds{}.OrDefaults()},
+		stage:    stage, recorder: recorder, run: run.Run{Options: map[string]string{}},
+	}}
 }
 
 // Inject injects a fault now and returns its record. nodes and clients name all machines. It returns an error if the

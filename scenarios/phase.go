@@ -51,15 +51,6 @@ func (s Scenario) WithPhases(period time.Duration) (_ Scenario, omitted []run.Om
 	return s, []run.Omission{{Kind: run.NotTried, What: "other moments for the plan", Why: why}}
 }
 
-// shifts reports whether the scenario says how its plan moves.
-func (s Scenario) shifts() bool { return s.Shift != nil || s.ShiftWithin > 0 }
-
-// awaitsShift reports whether inPhase may still change the scenario.
-func (s Scenario) awaitsShift() bool {
-	moved, _ := s.inPhase(1)
-	return s.ShiftWithin > 0 || moved.Lasts != s.Lasts || moved.Load.HeartbeatPhase != s.Load.HeartbeatPhase
-}
-
 // shiftProblems returns what is wrong with Shift and ShiftWithin.
 func (s Scenario) shiftProblems() []problem {
 	switch {
@@ -75,9 +66,10 @@ func (s Scenario) shiftProblems() []problem {
 }
 
 // inPhase returns the scenario with its times moved and its heartbeats spread, as for a seed. The plan must have been
-// drawn. A second call changes nothing. The phase is nil unless the seed has chosen one.
+// drawn. The result has a Shift of 0, so a file that is saved from it stays in place. The phase is nil unless the seed
+// has chosen one.
 func (s Scenario) inPhase(seed uint64) (_ Scenario, phase *run.Phase) {
-	if !s.shifts() {
+	if s.Shift == nil && s.ShiftWithin == 0 {
 		return s, nil
 	}
 	position := positionOf(seed)

@@ -62,7 +62,7 @@ func TestEightSeedsCoverEveryPeriod(t *testing.T) {
 			s := phased(blip(t, 31*time.Second, ""), period)
 			var faults, heartbeats, againstFault []time.Duration
 			for seed := first; seed < first+run.Phases; seed++ {
-				drawn := s.Drawn(seed)
+				drawn := resolved(t, s, seed).Scenario()
 				faults = append(faults, drawn.Plan[0].At)
 				heartbeats = append(heartbeats, drawn.Load.HeartbeatPhase)
 				againstFault = append(againstFault, drawn.Load.HeartbeatPhase-drawn.Plan[0].At)
@@ -80,10 +80,10 @@ func TestEightSeedsCoverEveryPeriod(t *testing.T) {
 func TestThePhaseDoesNotDependOnTheWrittenTime(t *testing.T) {
 	const period = 10 * time.Second
 	for seed := range uint64(12) {
-		usual := phased(blip(t, 30*time.Second, ""), period).Drawn(seed)
+		usual := resolved(t, phased(blip(t, 30*time.Second, ""), period), seed).Scenario()
 		for _, at := range []time.Duration{30500 * time.Millisecond, 33 * time.Second, 127 * time.Second} {
 			written := phased(blip(t, at, ""), period)
-			drawn := written.Drawn(seed)
+			drawn := resolved(t, written, seed).Scenario()
 			shift := drawn.Plan[0].At - at
 			assert.Equal(t, usual.Plan[0].At%period, drawn.Plan[0].At%period)
 			assert.Equal(t, usual.Load.HeartbeatPhase, drawn.Load.HeartbeatPhase)
@@ -94,7 +94,8 @@ func TestThePhaseDoesNotDependOnTheWrittenTime(t *testing.T) {
 			assert.Equal(t, written.Load.Stop+shift, drawn.Load.Stop)
 			assert.Equal(t, written.Lasts+shift, drawn.Lasts)
 			assert.Equal(t, at, written.Plan[0].At, "the original must not change")
-			assert.Equal(t, drawn, phased(drawn, period).Drawn(seed+1), "a replay or a fork must not move it again")
+			assert.Equal(t, drawn,
+				resolved(t, phased(drawn, period), seed+1).Scenario(), "a replay or a fork must not move it again")
 		}
 	}
 }
@@ -124,7 +125,7 @@ func TestWhichPlansMove(t *testing.T) {
 		staysFixed := s.ShiftWithin == 0 && name != "without objectives"
 		assert.Equal(t, staysFixed, len(untried) == 1, "whether %s says that its plan stays", name)
 		var times []float64
-		for _, step := range s.Drawn(seed).Plan {
+		for _, step := range resolved(t, s, seed).Scenario().Plan {
 			times = append(times, step.At.Seconds())
 		}
 		assert.Equal(t, c.want, times, name)

@@ -32,7 +32,7 @@ func TestSeedsKeepTheirPlans(t *testing.T) {
 	require.NoError(t, err)
 	for want, plan := range map[string]func(uint64) Plan{
 		"2668c45113252871": func(seed uint64) Plan {
-			plan := anything.Drawn(seed).Plan
+			plan := drawn(anything, seed).Plan
 			for i := range plan {
 				plan[i].Fault.Optional = false // not drawn, and it does not change the run
 			}

@@ -24,7 +24,8 @@ func TestAnExitAfterARepairIsCounted(t *testing.T) {
 		scenario, folder := small(), run.Folder(t.TempDir())
 		scenario.Plan = Plan{At(2*time.Second, DiskErrors(Node(1), 1)), At(3*time.Second, DiskRepair(Node(1)))}
 		scenario.Lasts, scenario.Expect = 20*time.Second, Expect{verdict.Running: verdict.Holds}
-		_, _ = Drive(t.Context(), &fakeStage{name: StageSimulated, script: []scripted{c.exit}}, scenario, 7, folder)
+		_, _ = Drive(t.Context(), &fakeStage{name: StageSimulated, script: []scripted{c.exit}},
+			resolved(t, scenario, 7), folder)
 		verdicts, _, err := checker.JudgeFolder(t.Context(), folder)
 		require.NoError(t, err)
 		at := slices.IndexFunc(verdicts, func(v verdict.Verdict) bool { return v.Property == verdict.Running })

@@ -34,7 +34,7 @@ func runOnce(t *testing.T, scenario scenarios.Scenario, seed uint64, level trace
 	folder := run.Folder(filepath.Join(t.TempDir(), "run"))
 	stage := simulated.New(programs, simulated.Options{Trace: level})
 	defer func() { require.NoError(t, stage.Close()) }()
-	result, err := scenarios.Drive(t.Context(), stage, scenario, seed, folder)
+	result, err := scenarios.Drive(t.Context(), stage, resolved(t, scenario, seed), folder)
 	require.NoErrorf(t, err, "%s with seed %d", scenario.Name, seed)
 	return result, folder
 }
@@ -73,7 +73,7 @@ func verdictsOn(
 	require.NoError(t, err)
 	plan, err := folder.ReadPlan()
 	require.NoError(t, err)
-	require.Len(t, plan.Injections, len(scenario.Drawn(seed).Plan))
+	require.Len(t, plan.Injections, len(resolved(t, scenario, seed).Scenario().Plan))
 	for _, injection := range plan.Injections {
 		// A defect can leave a cluster without the leader that a later episode aims at.
 		lacksTarget := injection.SkipCause == run.SkipNoTarget && len(scenario.Cluster.Defects()) > 0

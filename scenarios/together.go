@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"muster/model/run"
@@ -24,18 +25,47 @@ func (j Job) String() string {
 	return fmt.Sprintf("%s seed %d", j.Scenario.Varied.Title(j.Scenario.Name), j.Seed)
 }
 
-func (j Job) firstFault() time.Duration { return FirstInjection(j.Scenario, j.Seed) }
+// Begin resolves the job's scenario, and starts its run on a stage. It closes the stage if it fails.
+func (j Job) Begin(ctx context.Context, stage Stage) (*Execution, error) {
+	resolved, err := Resolve(j.Scenario, j.Seed)
+	if err != nil {
+		return nil, errors.Join(err, stage.Close())
+	}
+	execution, err := Begin(ctx, stage, resolved, j.Folder)
+	if err != nil {
+		return nil, errors.Join(err, stage.Close())
+	}
+	return execution, nil
+}
+
+// Fork resolves the job's scenario, and forks its run from another; see [Execution.Fork].
+func (j Job) Fork(from *Execution) (*Execution, error) {
+	resolved, err := Resolve(j.Scenario, j.Seed)
+	if err != nil {
+		return nil, err
+	}
+	return from.Fork(resolved, j.Folder)
+}
 
 // Family holds the indexes of jobs whose runs are identical until their first fault, sorted by the time of that fault.
 type Family []int
 
-// Families groups jobs into families of at most largest.
+// Families groups jobs into families of at most largest. A job with an invalid scenario stays alone.
 func Families(jobs []Job, largest int) []Family {
+	resolve := make([]func() (Resolved, error), len(jobs)) // only jobs that are compared need it
+	for i := range jobs {
+		resolve[i] = sync.OnceValues(func() (Resolved, error) { return Resolve(jobs[i].Scenario, jobs[i].Seed) })
+	}
+	shareBeginning := func(i, j int) bool {
+		one, err := resolve[i]()
+		other, otherErr := resolve[j]()
+		return err == nil && otherErr == nil && SameBeginning(one.scenario, other.scenario)
+	}
 	var found []Family
 	ofSeed := map[uint64][]int{} // indexes into found
 	for i, j := range jobs {
 		at := slices.IndexFunc(ofSeed[j.Seed], func(f int) bool {
-			return len(found[f]) < largest && SameBeginning(jobs[found[f][0]].Scenario, j.Scenario)
+			return len(found[f]) < largest && shareBeginning(found[f][0], i)
 		})
 		if at < 0 {
 			found, ofSeed[j.Seed] = append(found, Family{i}), append(ofSeed[j.Seed], len(found))
@@ -44,10 +74,12 @@ func Families(jobs []Job, largest int) []Family {
 			found[f] = append(found[f], i)
 		}
 	}
+	firstFault := func(i int) time.Duration {
+		resolved, _ := resolve[i]() // only valid jobs share a family
+		return resolved.firstFault()
+	}
 	for _, f := range found {
-		slices.SortStableFunc(f, func(a, b int) int {
-			return cmp.Compare(jobs[a].firstFault(), jobs[b].firstFault())
-		})
+		slices.SortStableFunc(f, func(a, b int) int { return cmp.Compare(firstFault(a), firstFault(b)) })
 	}
 	return found
 }
@@ -57,45 +89,36 @@ func Families(jobs []Job, largest int) []Family {
 // if the fork fails.
 func Together(ctx context.Context, newStage func() Stage, jobs []Job, family Family, done func(i int, err error)) {
 	last := family[len(family)-1]
-	stage := newStage()
-	trunk, err := Begin(ctx, stage, jobs[last].Scenario, jobs[last].Seed, jobs[last].Folder)
+	trunk, err := jobs[last].Begin(ctx, newStage())
 	if err != nil {
-		done(last, errors.Join(err, closed(stage)))
+		done(last, err)
 	}
 	for _, i := range family[:len(family)-1] {
 		if ctx.Err() != nil {
 			break
 		}
-		if branch := branch(ctx, trunk, jobs[i]); branch != nil {
-			_, err := branch.End(ctx)
-			done(i, errors.Join(err, closed(branch.Stage())))
-			continue
+		running, err := branch(ctx, trunk, newStage, jobs[i])
+		if err == nil {
+			_, err = running.Finish(ctx)
 		}
-		alone := newStage()
-		_, err := Drive(ctx, alone, jobs[i].Scenario, jobs[i].Seed, jobs[i].Folder)
-		done(i, errors.Join(err, closed(alone)))
+		done(i, err)
 	}
 	if trunk != nil {
-		_, err := trunk.End(ctx)
-		done(last, errors.Join(err, closed(stage)))
+		_, err := trunk.Finish(ctx)
+		done(last, err)
 	}
 }
 
-// branch forks a job's run from the trunk. It returns nil if it cannot.
-func branch(ctx context.Context, trunk *Execution, j Job) *Execution {
-	if trunk == nil || trunk.To(ctx, min(j.firstFault(), j.Scenario.Lasts)) != nil {
-		return nil
-	}
-	branch, err := trunk.Fork(j.Scenario, j.Seed, j.Folder)
+// branch forks a job's run from the trunk, which may be nil. If it cannot, it starts the run on a new stage.
+func branch(ctx context.Context, trunk *Execution, newStage func() Stage, j Job) (*Execution, error) {
+	resolved, err := Resolve(j.Scenario, j.Seed)
 	if err != nil {
-		return nil
+		return nil, err
 	}
-	return branch
-}
-
-func closed(stage Stage) error {
-	if err := stage.Close(); err != nil {
-		return fmt.Errorf("closing the stage: %w", err)
+	if trunk != nil && trunk.To(ctx, min(resolved.firstFault(), resolved.scenario.Lasts)) == nil {
+		if forked, err := trunk.Fork(resolved, j.Folder); err == nil {
+			return forked, nil
+		}
 	}
-	return nil
+	return j.Begin(ctx, newStage())
 }

@@ -21,7 +21,8 @@ import (
 func wholeRun(t *testing.T) (run.Folder, run.Run) {
 	t.Helper()
 	folder := run.Folder(filepath.Join(t.TempDir(), "calm-seed1"))
-	made, err := scenarios.Drive(t.Context(), &runnertest.Stage{Hash: "aa"}, runnertest.Brief(), 1, folder)
+	made, err := scenarios.Drive(t.Context(), &runnertest.Stage{Hash: "aa"},
+		runnertest.Resolved(t, runnertest.Brief(), 1), folder)
 	require.NoError(t, err)
 	return folder, made
 }

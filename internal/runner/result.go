@@ -87,10 +87,11 @@ func Evaluate(ctx context.Context, j scenarios.Job, ended error) (Result, checke
 	return evaluate(ctx, result, func() (checker.Input, expectations, error) { return checker.ReadInput(j.Folder) })
 }
 
-// Conclude is like Finish followed by Evaluate, but the execution need not have a folder. The result has no Job.
+// Conclude is like Execution.Finish followed by Evaluate, but the execution need not have a folder. The result has no
+// Job.
 func Conclude(ctx context.Context, execution *scenarios.Execution) (Result, checker.Input) {
-	made, ended := execution.End(ctx)
-	result, judgeable := resultOf(ctx, scenarios.Job{}, made, errors.Join(ended, closeStage(execution.Stage())))
+	made, ended := execution.Finish(ctx)
+	result, judgeable := resultOf(ctx, scenarios.Job{}, made, ended)
 	if !judgeable {
 		return result, checker.Input{}
 	}

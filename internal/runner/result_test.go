@@ -25,11 +25,11 @@ func TestRunInMemoryEqualsRunInFolder(t *testing.T) {
 	}
 	results := func(folder, forkFolder run.Folder) string {
 		stage := runnertest.Own(t).NewStage(simulated.Options{})
-		parent, err := scenarios.Begin(t.Context(), stage, scenario, 1, folder)
+		parent, err := scenarios.Begin(t.Context(), stage, runnertest.Resolved(t, scenario, 1), folder)
 		require.NoError(t, err)
 		require.NoError(t, parent.To(t.Context(), 4*time.Second))
 		parent.KnownAs("parent")
-		fork, err := parent.Fork(scenario, 2, forkFolder)
+		fork, err := parent.Fork(runnertest.Resolved(t, scenario, 2), forkFolder)
 		require.NoError(t, err)
 		var all []any
 		for _, e := range []*scenarios.Execution{fork, parent} {
@@ -54,9 +54,9 @@ func TestRunInMemoryEqualsRunInFolder(t *testing.T) {
 func TestRunInMemoryRefusesWhatNeedsFiles(t *testing.T) {
 	stage := runnertest.Own(t).NewStage(simulated.Options{})
 	defer stage.Close()
-	e, err := scenarios.Begin(t.Context(), stage, runnertest.Brief(), 1, scenarios.NoFolder)
+	e, err := scenarios.Begin(t.Context(), stage, runnertest.Resolved(t, runnertest.Brief(), 1), scenarios.NoFolder)
 	require.NoError(t, err)
 	require.ErrorContains(t, e.Keep(io.Discard), "has no checkpoints")
-	_, err = e.Fork(runnertest.Brief(), 1, run.Folder(t.TempDir()))
+	_, err = e.Fork(runnertest.Resolved(t, runnertest.Brief(), 1), run.Folder(t.TempDir()))
 	require.ErrorContains(t, err, "must have a folder if and only if")
 }

@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"iter"
 	"os"
 	"slices"
@@ -49,15 +48,10 @@ func (r Runner) One(ctx context.Context, j scenarios.Job) Result {
 		j.Folder = runs.Unused(j.Folder)
 	}
 	earlier, err := runfiles.SetAside(j.Folder)
-	switch {
-	case err != nil:
+	if err != nil {
 		err = notStarted{err}
-	case r.Parent != nil:
-		err = r.Parent.fork(ctx, j)
-	case r.Checkpoints:
-		err = driveWithCheckpoints(ctx, r.System.NewStage(r.Options), j)
-	default:
-		err = r.drive(ctx, r.Options, j)
+	} else {
+		err = r.drive(ctx, j)
 	}
 	return replace(earlier, r.conclude(ctx, j, err))
 }
@@ -207,55 +201,32 @@ func (r Runner) conclude(ctx context.Context, j scenarios.Job, err error) Result
 	return result
 }
 
-// drive runs a job on a new stage.
-func (r Runner) drive(ctx context.Context, options simulated.Options, j scenarios.Job) error {
-	stage := r.System.NewStage(options)
-	made, err := scenarios.Drive(ctx, stage, j.Scenario, j.Seed, j.Folder)
-	if err != nil && made.Scenario == "" {
-		err = notStarted{err}
-	}
-	return errors.Join(err, closeStage(stage))
-}
-
-// driveWithCheckpoints is like drive, but saves checkpoints in the run folder. The stage must be a simulated one.
-func driveWithCheckpoints(ctx context.Context, stage scenarios.Stage, j scenarios.Job) error {
-	execution, err := scenarios.Begin(ctx, stage, j.Scenario, j.Seed, j.Folder)
+// drive runs a job to its end.
+func (r Runner) drive(ctx context.Context, j scenarios.Job) error {
+	execution, err := r.begin(ctx, j)
 	if err != nil {
-		return errors.Join(notStarted{err}, closeStage(stage))
+		return notStarted{err}
 	}
-	unsaved := simulated.LeaveCheckpoints(ctx, execution, j.Scenario.Lasts)
-	if _, err = execution.End(ctx); err == nil {
-		err = unsaved // otherwise End has reported the cause
+	var unsaved error
+	if r.Checkpoints {
+		unsaved = simulated.LeaveCheckpoints(ctx, execution, j.Scenario.Lasts)
 	}
-	return errors.Join(err, closeStage(stage))
+	_, err = execution.Finish(ctx)
+	return cmp.Or(err, unsaved) // if the run has ended early, Finish reports the cause
 }
 
-// Finish runs an execution to its end and closes its stage. Pass the error to Judge or Evaluate.
-func Finish(ctx context.Context, execution *scenarios.Execution) error {
-	_, err := execution.End(ctx)
-	return errors.Join(err, closeStage(execution.Stage()))
-}
-
-func closeStage(stage scenarios.Stage) error {
-	if err := stage.Close(); err != nil {
-		return fmt.Errorf("closing the stage: %w", err)
+// begin starts a job's run on a new stage, or forks it from the parent.
+func (r Runner) begin(ctx context.Context, j scenarios.Job) (*scenarios.Execution, error) {
+	if r.Parent == nil {
+		return j.Begin(ctx, r.System.NewStage(r.Options))
 	}
-	return nil
+	r.Parent.mutex.Lock()
+	defer r.Parent.mutex.Unlock()
+	return j.Fork(r.Parent.Execution)
 }
 
 // Parent is a paused run that several workers fork.
 type Parent struct {
 	Execution *scenarios.Execution
 	mutex     sync.Mutex
-}
-
-// fork forks the run for a job, and runs the fork to its end.
-func (p *Parent) fork(ctx context.Context, j scenarios.Job) error {
-	p.mutex.Lock()
-	execution, err := p.Execution.Fork(j.Scenario, j.Seed, j.Folder)
-	p.mutex.Unlock()
-	if err != nil {
-		return notStarted{err}
-	}
-	return Finish(ctx, execution)
 }

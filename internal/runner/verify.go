@@ -22,7 +22,7 @@ func (r Runner) verify(ctx context.Context, first Result) error {
 	// A run that ended early is expected to do so again, and the comparison shows whether it did.
 	repeat := func(options simulated.Options, suffix run.Folder) (run.Folder, error) {
 		again := scenarios.Job{Scenario: j.Scenario, Seed: j.Seed, Folder: j.Folder + suffix}
-		result, _ := read(ctx, again, r.drive(ctx, options, again))
+		result, _ := read(ctx, again, Runner{System: r.System, Options: options}.drive(ctx, again))
 		if result.Err != nil {
 			return "", fmt.Errorf("repeating the run: %w", result.Err)
 		}

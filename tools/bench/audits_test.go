@@ -11,6 +11,7 @@ import (
 	"muster/checker"
 	"muster/checker/verdict"
 	"muster/internal/runner"
+	"muster/internal/runner/runnertest"
 	"muster/internal/runner/simulated"
 	"muster/model/testing/slow"
 	"muster/scenarios"
@@ -35,7 +36,8 @@ func copyOfNode(t *testing.T) string {
 func judge(t *testing.T, tree string, s scenarios.Scenario) (runner.Result, checker.Input) {
 	programs, err := simulated.BuildPrograms(t.Context(), tree)
 	require.NoError(t, err)
-	running, err := scenarios.Begin(t.Context(), simulated.New(programs, simulated.Options{}), s, 1, scenarios.NoFolder)
+	running, err := scenarios.Begin(t.Context(), simulated.New(programs, simulated.Options{}),
+		runnertest.Resolved(t, s, 1), scenarios.NoFolder)
 	require.NoError(t, err)
 	result, in := runner.Conclude(t.Context(), running)
 	require.NoError(t, result.Err)

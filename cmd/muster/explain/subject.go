@@ -229,10 +229,10 @@ func (s *subject) Checks(reduced candidate) []diagnose.Check {
 		scenario.Expect, scenario.Sometimes = s.failure.Scenario.Expect, nil
 		scenario.Objectives = s.failure.Scenario.Objectives
 		return diagnose.Check{Case: name, Run: func(ctx context.Context, seed uint64) (diagnose.Run, error) {
-			stage := s.newStage()
-			running, err := scenarios.Begin(ctx, stage, scenario, seed, scenarios.NoFolder)
+			job := scenarios.Job{Scenario: scenario, Seed: seed, Folder: scenarios.NoFolder}
+			running, err := job.Begin(ctx, s.newStage())
 			if err != nil {
-				return diagnose.Run{}, errors.Join(err, stage.Close())
+				return diagnose.Run{}, err
 			}
 			r, err := s.conclude(ctx, running)
 			return r.Run, err

@@ -62,7 +62,7 @@ func (s Session) printCommands(ctx context.Context, scenario scenarios.Scenario,
 	if _, err := fmt.Fprint(s.Stdout, text.String()); err != nil {
 		return err
 	}
-	if err := s.Commands.FindPrograms(scenario.Drawn(seed).Plan.Kinds()); err != nil {
+	if err := s.Commands.FindPrograms(r.kinds); err != nil {
 		fmt.Fprintf(s.Stderr, "muster: a real run would be refused: %v\n", err)
 	}
 	return nil
@@ -77,7 +77,11 @@ func (s Session) rehearse(ctx context.Context, scenario scenarios.Scenario, seed
 	defer os.RemoveAll(scratch)
 	r := &rehearsal{addresses: operated.Hosts(s.Spec.Target), commands: map[int][]string{}}
 	r.injector = &runbook.Injector{File: s.Commands, Run: r.note, InOrder: true}
-	if _, err := scenarios.Drive(ctx, r, scenario, seed, run.Folder(scratch)); err != nil {
+	resolved, err := scenarios.Resolve(scenario, seed)
+	if err != nil {
+		return nil, err
+	}
+	if _, err := scenarios.Drive(ctx, r, resolved, run.Folder(scratch)); err != nil {
 		return nil, err
 	}
 	plan, err := run.Folder(scratch).ReadPlan()
@@ -104,6 +108,7 @@ type rehearsal struct {
 	injector  *runbook.Injector
 	recorder  *scenarios.Recorder
 	load      model.Load
+	kinds     []run.Kind
 	now       time.Duration
 	// stopped holds the nodes that a fault has stopped. leader is the node that leads in term.
 	stopped []string
@@ -123,7 +128,9 @@ func (r *rehearsal) note(_ context.Context, c runbook.Command) error {
 }
 
 func (r *rehearsal) Boot(_ context.Context, d scenarios.Deployment, to *scenarios.Recorder) ([]run.Machine, error) {
-	r.recorder, r.load = to, d.Load
+	r.recorder = to
+	r.load = d.Load
+	r.kinds = d.Faults
 	var machines []run.Machine
 	for i, address := range r.addresses {
 		machines = append(machines, run.Machine{Name: scenarios.NodeName(i + 1), Address: address, Role: "node"})

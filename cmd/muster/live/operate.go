@@ -88,8 +88,9 @@ func (s Session) operate(ctx context.Context, journal *runbook.Journal) error {
 func (s Session) plans() (plans []scenarios.Scenario) {
 	for _, scenario := range s.Scenarios {
 		for _, seed := range s.seeds() {
-			if fitted, err := s.cluster().Fit(scenario); err == nil && !s.Watches { // check has reported the error
-				plans = append(plans, fitted.Drawn(seed))
+			fitted, _ := s.cluster().Fit(scenario) // check has reported the error
+			if resolved, err := scenarios.Resolve(fitted, seed); err == nil && !s.Watches {
+				plans = append(plans, resolved.Scenario())
 			}
 		}
 	}

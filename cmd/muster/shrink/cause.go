@@ -3,7 +3,6 @@ package shrink
 import (
 	"cmp"
 	"context"
-	"errors"
 	"maps"
 	"slices"
 	"time"
@@ -128,11 +127,11 @@ func behaviours(needs []explanation.Need, cluster scenarios.Cluster) (all []expl
 // observe runs a scenario from its start. The verdict is zero if the run ends earlier than the failure's did.
 func (f Failure) observe(ctx context.Context, s scenarios.Scenario, seed uint64) (o observation, _ error) {
 	stage := f.System.NewStage(simulated.Options{Trace: trace.None})
-	running, err := scenarios.Begin(ctx, stage, s, seed, scenarios.NoFolder)
+	running, err := scenarios.Job{Scenario: s, Seed: seed, Folder: scenarios.NoFolder}.Begin(ctx, stage)
 	if err != nil && ctx.Err() == nil && !runner.IsHostError(err) { // the nodes do not start without a setting
-		return o, stage.Close()
+		return o, nil
 	} else if err != nil {
-		return o, errors.Join(err, stage.Close())
+		return o, err
 	}
 	result, in := runner.Conclude(ctx, running)
 	if end := result.Run.Ending().Kind; end == run.Completed || end == f.Run.Ending().Kind {

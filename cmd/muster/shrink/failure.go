@@ -78,7 +78,7 @@ func OpenFailure(
 
 // first returns the first scenario of the search: the run's own, renamed, with the faults as they were injected.
 func (f Failure) first(scenario scenarios.Scenario, injected run.Plan) scenarios.Scenario {
-	scenario = reduce.Settled(scenario, f.Run.Seed, injected)
+	scenario = reduce.Settled(scenario, injected)
 	scenario.Source = fmt.Sprintf("%s with seed %d, reduced by muster shrink.", scenario.Name, f.Run.Seed)
 	scenario.Name = strings.TrimSuffix(scenario.Name, words.ShrunkSuffix) + words.ShrunkSuffix
 	scenario.Claim = fmt.Sprintf("The property %s holds.", f.Property)

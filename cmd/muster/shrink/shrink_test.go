@@ -143,7 +143,7 @@ func TestTheFirstScenarioRepeatsTheRun(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, run.SkipNoTarget, injected.Injections[0].SkipCause)
 
-	first := reduce.Settled(scenario, 1, injected)
+	first := reduce.Settled(scenario, injected)
 	again := runner.Runner{System: on}.One(t.Context(), scenarios.Job{Scenario: first, Seed: 1, Folder: folder})
 	require.NoError(t, again.Err)
 	require.Equal(t, before.Run.TraceHash, again.Run.TraceHash)

@@ -122,7 +122,7 @@ func TestAKilledRunClaimsOnlyWhatItHasRecorded(t *testing.T) {
 			copyOnce()
 		}
 	}}
-	_, err := scenarios.Drive(t.Context(), stage, job.Scenario, job.Seed, job.Folder)
+	_, err := scenarios.Drive(t.Context(), stage, runnertest.Resolved(t, job.Scenario, job.Seed), job.Folder)
 	require.NoError(t, err)
 
 	for folder, isKilled := range map[run.Folder]bool{killed: true, job.Folder: false} {
@@ -191,7 +191,7 @@ func TestALiveRunIsNeverReplaced(t *testing.T) {
 	require.Equal(t, first, contents(t, job.Folder), "nor does a simulated run with that folder's name replace it")
 	result := runner.Runner{System: runnertest.Quiet()}.One(t.Context(), job)
 	require.ErrorContains(t, result.Err, "holds a live run", "nor one whose folder the user has named")
-	_, err := scenarios.Drive(t.Context(), new(runnertest.Stage), job.Scenario, 1, job.Folder)
+	_, err := scenarios.Drive(t.Context(), new(runnertest.Stage), runnertest.Resolved(t, job.Scenario, 1), job.Folder)
 	require.ErrorContains(t, err, "holds a live run")
 	require.Equal(t, first, contents(t, job.Folder))
 }

@@ -14,6 +14,7 @@ import (
 	"muster/checker/verdict"
 	"muster/internal/runner/findings"
 	"muster/internal/runner/programs"
+	"muster/internal/runner/runnertest"
 	"muster/internal/runner/simulated"
 	"muster/model/run"
 	"muster/model/testing/slow"
@@ -28,7 +29,7 @@ func drive(t *testing.T, f findings.Finding, build findings.Build, s scenarios.S
 	built, err := f.Programs(t.Context(), build, "../../..", cache, os.Stderr)
 	require.NoError(t, err)
 	folder, stage := run.Folder(t.TempDir()), simulated.New(built, simulated.Options{})
-	made, err := scenarios.Drive(t.Context(), stage, s, 1, folder)
+	made, err := scenarios.Drive(t.Context(), stage, runnertest.Resolved(t, s, 1), folder)
 	require.NoError(t, errors.Join(err, stage.Close()))
 	return folder, made
 }

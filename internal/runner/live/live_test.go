@@ -131,7 +131,7 @@ func TestEveryKindIsInjectedOrSkipped(t *testing.T) {
 	folder := run.Folder(t.TempDir())
 	stage := &patient{Stage: New(Options{Programs: programs})}
 	t.Cleanup(func() { require.NoError(t, stage.Close()) })
-	ran, err := scenarios.Drive(t.Context(), stage, scenario, 1, folder)
+	ran, err := scenarios.Drive(t.Context(), stage, resolved(t, scenario, 1), folder)
 	require.NoError(t, err)
 	require.Empty(t, ran.Interrupted)
 	require.Len(t, ran.Guests, 3)
@@ -200,7 +200,7 @@ func TestNobodyIsProbedOnTheHostsNetwork(t *testing.T) {
 	t.Cleanup(func() { require.NoError(t, stage.Close()) })
 	scenario, err := scenarios.Find("servers-die")
 	require.NoError(t, err)
-	_, err = scenarios.Drive(t.Context(), stage, scenario, 1, run.Folder(t.TempDir()))
+	_, err = scenarios.Drive(t.Context(), stage, resolved(t, scenario, 1), run.Folder(t.TempDir()))
 	require.ErrorContains(t, err,
 		"nodes that probe instances need their own network namespaces (the loopback interface was requested)")
 }
@@ -228,7 +228,7 @@ func TestTargetIsLeftAsItWas(t *testing.T) {
 	stage := NewTarget(programs.Workload, addresses, "leftasitwas", login)
 	defer func() { require.NoError(t, stage.Close()) }()
 	folder := run.Folder(t.TempDir())
-	ran, err := scenarios.Drive(t.Context(), stage, scenario, 1, folder)
+	ran, err := scenarios.Drive(t.Context(), stage, resolved(t, scenario, 1), folder)
 	require.NoError(t, err)
 	require.Equal(t, "muster-leftasitwas", ran.Options["namespace"])
 	history, err := folder.ReadHistory()

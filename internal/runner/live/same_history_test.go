@@ -82,7 +82,7 @@ var addresses = regexp.MustCompile(`(127\.\d+\.\d+\.\d+|10\.0\.0\.\d+)(:\d+)?`)
 // historyOn runs the script on a stage and returns its history without times and addresses.
 func historyOn(t testing.TB, stage scenarios.Stage, scenario scenarios.Scenario) []model.Record {
 	folder := run.Folder(t.TempDir())
-	_, err := scenarios.Drive(t.Context(), stage, scenario, 1, folder)
+	_, err := scenarios.Drive(t.Context(), stage, resolved(t, scenario, 1), folder)
 	require.NoError(t, errors.Join(err, stage.Close()))
 	history, err := folder.ReadHistory()
 	require.NoError(t, err)

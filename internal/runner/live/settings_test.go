@@ -23,7 +23,7 @@ func TestRunsThatTheirClusterCannotHaveDoNotStart(t *testing.T) {
 	} {
 		stage, scenario := New(Options{Programs: programsForTest(t), Loopback: true}), brief()
 		scenario.Cluster = cluster
-		_, err := scenarios.Drive(t.Context(), stage, scenario, 1, run.Folder(t.TempDir()))
+		_, err := scenarios.Drive(t.Context(), stage, resolved(t, scenario, 1), run.Folder(t.TempDir()))
 		require.NoError(t, stage.Close())
 		require.Error(t, err)
 		require.Regexp(t, says, err.Error())

@@ -58,7 +58,7 @@ func TestPacketsOnDegradedLinks(t *testing.T) {
 
 // An outage is declared, but no stage implements its effect.
 func TestEffectsWithoutAnImplementationAreRefused(t *testing.T) {
-	s := New(Options{})
+	s := newStage(Options{})
 	s.host = &loopback{}
 	s.processes["n1"] = &process{name: "n1"}
 	_, err := s.Inject(t.Context(), scenarios.Injection{Kind: run.KindOutage, Machines: []string{"n1"}})

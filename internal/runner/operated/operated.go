@@ -68,7 +68,11 @@ func (c Cluster) Fit(scenario scenarios.Scenario, seeds ...uint64) (scenarios.Sc
 		return scenario, err
 	}
 	for _, seed := range seeds {
-		if err := c.Commands.Covers(scenario.Drawn(seed).Plan); err != nil {
+		resolved, err := scenarios.Resolve(scenario, seed)
+		if err == nil {
+			err = c.Commands.Covers(resolved.Scenario().Plan)
+		}
+		if err != nil {
 			return scenario, fmt.Errorf("%s cannot run: %w", scenario.Name, err)
 		}
 	}

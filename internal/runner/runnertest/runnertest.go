@@ -124,6 +124,16 @@ func Brief() scenarios.Scenario {
 	}
 }
 
+// Resolved returns a valid scenario with a seed.
+func Resolved(t testing.TB, s scenarios.Scenario, seed uint64) scenarios.Resolved {
+	t.Helper()
+	resolved, err := scenarios.Resolve(s, seed)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return resolved
+}
+
 // Jobs returns runs of the scenario calm with the seeds 1 to n, in folders below out.
 func Jobs(out string, n uint64) (jobs []scenarios.Job) {
 	for seed := uint64(1); seed <= n; seed++ {

@@ -74,7 +74,7 @@ func TestDrainIsNotPartOfTheRun(t *testing.T) {
 	sampled.Expect = scenarios.Expect{verdict.Released: verdict.Holds}
 	trunk := begin(t, plain, 1, trace.None)
 	require.NoError(t, trunk.To(t.Context(), 6*time.Second))
-	fork, err := trunk.Fork(sampled, 1, run.Folder(t.TempDir()))
+	fork, err := trunk.Fork(resolved(t, sampled, 1), run.Folder(t.TempDir()))
 	require.NoError(t, err)
 	without, forked, whole := end(t, trunk), end(t, fork), end(t, begin(t, sampled, 1, trace.None))
 	require.Nil(t, without.Drain)

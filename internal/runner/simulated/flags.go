@@ -71,7 +71,7 @@ func (p *Programs) failedStart(ctx context.Context, scenario scenarios.Scenario)
 	}
 	s.world.SetContext(ctx)
 	deployment := scenarios.Deployment{
-		Profile: scenario.Profiles[0], Cluster: scenario.Cluster, Faults: scenario.Drawn(1).Plan.Kinds(),
+		Profile: scenario.Profiles[0], Cluster: scenario.Cluster, Faults: scenario.Plan.Kinds(),
 	}
 	if _, err := s.bootNodes(deployment); err != nil {
 		return failedNode{}, err

@@ -45,7 +45,7 @@ func begin(t *testing.T, scenario scenarios.Scenario, seed uint64, level trace.L
 	programs := guests(t)
 	stage := simulated.New(programs, simulated.Options{Trace: level})
 	t.Cleanup(func() { require.NoError(t, stage.Close()) })
-	execution, err := scenarios.Begin(t.Context(), stage, scenario, seed, run.Folder(t.TempDir()))
+	execution, err := scenarios.Begin(t.Context(), stage, resolved(t, scenario, seed), run.Folder(t.TempDir()))
 	require.NoError(t, err)
 	return execution
 }
@@ -117,7 +117,7 @@ func TestSharedBeginnings(t *testing.T) {
 			}
 			require.NoError(t, shared.To(t.Context(), until))
 			forkFolder := run.Folder(t.TempDir())
-			fork, err := shared.Fork(all[i], seed, forkFolder)
+			fork, err := shared.Fork(resolved(t, all[i], seed), forkFolder)
 			require.NoError(t, err)
 			forked := end(t, fork)
 
@@ -150,7 +150,7 @@ func TestForksDiffer(t *testing.T) {
 	hashes := map[string]uint64{}
 	var last run.Run
 	for _, seed := range []uint64{1, 2, 3} {
-		fork, err := trunk.Fork(scenario, seed, run.Folder(t.TempDir()))
+		fork, err := trunk.Fork(resolved(t, scenario, seed), run.Folder(t.TempDir()))
 		require.NoError(t, err)
 		last = end(t, fork)
 		require.NotContains(t, hashes, last.TraceHash)
@@ -171,11 +171,11 @@ func TestInvalidForks(t *testing.T) {
 	all := relatedScenarios()
 	trunk := begin(t, all[0], 1, trace.Normal)
 	require.NoError(t, trunk.To(t.Context(), 5*time.Second))
-	_, err := trunk.Fork(all[2], 1, run.Folder(t.TempDir()))
+	_, err := trunk.Fork(resolved(t, all[2], 1), run.Folder(t.TempDir()))
 	require.ErrorContains(t, err, "crashed has an earlier fault, at 4.25s")
 	other := all[3]
 	other.Load.OperationsPerSecond++
-	_, err = trunk.Fork(other, 1, run.Folder(t.TempDir()))
+	_, err = trunk.Fork(resolved(t, other, 1), run.Folder(t.TempDir()))
 	require.ErrorContains(t, err, "slowed must have the same cluster")
 }
 
@@ -193,7 +193,7 @@ func TestCheckpointsResumeExactly(t *testing.T) {
 			var kept bytes.Buffer
 			require.NoError(t, execution.Keep(&kept))
 			stage := simulated.New(programs, simulated.Options{Trace: trace.Full})
-			restored, err := scenarios.Restore(bufio.NewReader(&kept), stage, scenario, seed,
+			restored, err := scenarios.Restore(bufio.NewReader(&kept), stage, resolved(t, scenario, seed),
 				run.Folder(t.TempDir()), "")
 			require.NoError(t, err)
 			require.Equal(t, at, restored.Now())
@@ -219,7 +219,7 @@ func TestKeptRunsOfAnotherBuildAreRefused(t *testing.T) {
 		kept.String()[:kept.Len()/2]: "restoring a run",
 	} {
 		stage := simulated.New(programs, simulated.Options{})
-		_, err := scenarios.Restore(bufio.NewReader(strings.NewReader(text)), stage, short(), 1,
+		_, err := scenarios.Restore(bufio.NewReader(strings.NewReader(text)), stage, resolved(t, short(), 1),
 			run.Folder(t.TempDir()), "")
 		require.ErrorContains(t, err, want)
 		require.NoError(t, stage.Close())

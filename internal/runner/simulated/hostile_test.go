@@ -64,7 +64,7 @@ func TestNodesServeOthersUnderAttack(t *testing.T) {
 		holds[property] = verdict.Holds
 	}
 	stage, folder := besieged{New(programs, Options{}), hostile}, run.Folder(t.TempDir())
-	_, err = scenarios.Drive(ctx, stage, scenarios.Scenario{
+	_, err = scenarios.Drive(ctx, stage, resolved(t, scenarios.Scenario{
 		Name: "besieged", Claim: "A client that means harm changes nothing for the others.",
 		Profiles: []scenarios.Profile{scenarios.Nacos2},
 		Cluster:  scenarios.Cluster{Nodes: 3, Arguments: []string{"--connections-per-address", "100"}},
@@ -75,7 +75,7 @@ func TestNodesServeOthersUnderAttack(t *testing.T) {
 			ObserveInterval: 2 * time.Second, WarmUp: 2 * time.Second,
 		},
 		Lasts: 30 * time.Second, Expect: holds,
-	}, 1, folder)
+	}, 1), folder)
 	require.NoError(t, err)
 	require.NoError(t, stage.Close())
 

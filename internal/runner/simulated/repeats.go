@@ -39,16 +39,7 @@ func (p *Programs) Repeats(ctx context.Context, r run.Run, scenario scenarios.Sc
 	if r.Options[optionApplicationFiles] != applications.HashOfFiles(scenario.Applications) {
 		return false
 	}
-	before, err := scenarios.Parse(r.Details)
-	if err != nil {
-		return false
-	}
-	was, err := before.JSON()
-	if err != nil {
-		return false
-	}
-	is, err := scenario.Drawn(r.Seed).JSON()
-	if err != nil || string(was) != string(is) {
+	if !scenario.WasRun(r) {
 		return false
 	}
 	guests := p.Guests()

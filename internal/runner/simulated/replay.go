@@ -24,13 +24,12 @@ import (
 func Replay(
 	ctx context.Context, programs *Programs, before run.Run, options Options, folder run.Folder,
 ) (*scenarios.Execution, error) {
-	scenario, err := scenarios.Parse(before.Details)
+	resolved, err := scenarios.ResolveRun(before)
 	if err != nil {
 		return nil, err
 	}
-	scenario.Varied, scenario.Known = before.Varied, before.Known
 	if before.Fork == nil {
-		return scenarios.Begin(ctx, New(programs, options), scenario, before.Seed, folder)
+		return scenarios.Begin(ctx, New(programs, options), resolved, folder)
 	}
 	scratch, err := os.MkdirTemp("", "muster-past-")
 	if err != nil {
@@ -48,7 +47,7 @@ func Replay(
 	}
 	var forkedRun *scenarios.Execution
 	if err = past.To(ctx, before.Fork.At); err == nil {
-		forkedRun, err = past.Fork(scenario, before.Seed, folder)
+		forkedRun, err = past.Fork(resolved, folder)
 	}
 	return forkedRun, errors.Join(err, past.Abandon(), past.Stage().Close())
 }
@@ -245,7 +244,7 @@ func checkpointFile(folder run.Folder, at time.Duration) string {
 }
 
 func (r *Replayer) restore(at time.Duration, options Options, into, past run.Folder) (*scenarios.Execution, error) {
-	scenario, err := scenarios.Parse(r.before.Details)
+	resolved, err := scenarios.ResolveRun(r.before)
 	if err != nil {
 		return nil, err
 	}
@@ -255,7 +254,7 @@ func (r *Replayer) restore(at time.Duration, options Options, into, past run.Fol
 	}
 	defer file.Close()
 	stage := New(r.programs, options)
-	execution, err := scenarios.Restore(bufio.NewReaderSize(file, 1<<16), stage, scenario, r.before.Seed, into, past)
+	execution, err := scenarios.Restore(bufio.NewReaderSize(file, 1<<16), stage, resolved, into, past)
 	if err != nil {
 		return nil, errors.Join(err, stage.Close())
 	}

@@ -80,7 +80,7 @@ func TestForksFromCheckpoints(t *testing.T) {
 			require.NoError(t, err)
 			require.NoError(t, start.Refused)
 			require.Equal(t, from, start.From)
-			fork, err := trunk.Fork(scenario, uint64(4+i), next)
+			fork, err := trunk.Fork(resolved(t, scenario, uint64(4+i)), next)
 			require.NoError(t, err)
 			forkedRun = end(t, fork)
 			require.NoError(t, trunk.Stage().Close())

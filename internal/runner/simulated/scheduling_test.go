@@ -45,7 +45,7 @@ func TestDelaysAreRecorded(t *testing.T) {
 	require.NoError(t, trunk.To(t.Context(), 3200*time.Millisecond))
 	var checkpoint bytes.Buffer
 	require.NoError(t, trunk.Keep(&checkpoint))
-	fork, err := trunk.Fork(scenario, 1, run.Folder(t.TempDir()))
+	fork, err := trunk.Fork(resolved(t, scenario, 1), run.Folder(t.TempDir()))
 	require.NoError(t, err)
 	end(t, trunk)
 
@@ -89,7 +89,7 @@ func TestDelaysAreRecorded(t *testing.T) {
 	programs := guests(t)
 	stage := simulated.New(programs, simulated.Options{Trace: trace.Normal})
 	restored, err := scenarios.Restore(
-		bufio.NewReader(&checkpoint), stage, scenario, 1, run.Folder(t.TempDir()), trunk.Folder())
+		bufio.NewReader(&checkpoint), stage, resolved(t, scenario, 1), run.Folder(t.TempDir()), trunk.Folder())
 	require.NoError(t, err)
 	end(t, restored)
 	require.Equal(t, left(t, trunk.Folder()), left(t, restored.Folder()))

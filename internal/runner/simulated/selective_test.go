@@ -49,7 +49,8 @@ func worldAfter(t *testing.T, steps string) (state []string) {
 	require.NoError(t, err)
 	stage := simulated.New(guests(t), simulated.Options{})
 	defer stage.Close()
-	execution, err := scenarios.Begin(t.Context(), stage, short(read[0].Plan...), 1, run.Folder(t.TempDir()))
+	execution, err := scenarios.Begin(t.Context(), stage,
+		resolved(t, short(read[0].Plan...), 1), run.Folder(t.TempDir()))
 	require.NoError(t, err)
 	require.NoError(t, execution.To(t.Context(), 500*time.Millisecond))
 	world := stage.World()

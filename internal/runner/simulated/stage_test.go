@@ -51,7 +51,7 @@ func drive(ctx context.Context, t *testing.T, scenario scenarios.Scenario) (run.
 	programs := guests(t)
 	folder := run.Folder(t.TempDir())
 	stage := simulated.New(programs, simulated.Options{})
-	_, err := scenarios.Drive(ctx, stage, scenario, 1, folder)
+	_, err := scenarios.Drive(ctx, stage, resolved(t, scenario, 1), folder)
 	require.NoError(t, stage.Close())
 	require.NoError(t, stage.Close(), "closing twice does no harm")
 	return folder, err
@@ -104,7 +104,7 @@ func TestFlappingCutsKeepTheirOwnPeriods(t *testing.T) {
 	)
 	stage := simulated.New(programs, simulated.Options{})
 	defer stage.Close()
-	execution, err := scenarios.Begin(t.Context(), stage, scenario, 1, run.Folder(t.TempDir()))
+	execution, err := scenarios.Begin(t.Context(), stage, resolved(t, scenario, 1), run.Folder(t.TempDir()))
 	require.NoError(t, err)
 	for i, cuts := range []int{0, 1, 2, 1, 0, 1, 2} {
 		at := time.Duration(50+100*i) * ms

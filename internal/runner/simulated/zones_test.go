@@ -24,7 +24,7 @@ func TestZonesStayApartThroughFaultsAndHeals(t *testing.T) {
 	}
 	stage := simulated.New(guests(t), simulated.Options{})
 	defer stage.Close()
-	execution, err := scenarios.Begin(t.Context(), stage, scenario, 1, scenarios.NoFolder)
+	execution, err := scenarios.Begin(t.Context(), stage, resolved(t, scenario, 1), scenarios.NoFolder)
 	require.NoError(t, err)
 	world := stage.World()
 	delay := func(from, to string) time.Duration {

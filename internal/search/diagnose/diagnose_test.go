@@ -11,6 +11,7 @@ import (
 
 	"muster/checker"
 	"muster/checker/verdict"
+	"muster/internal/runner/runnertest"
 	"muster/internal/search"
 	"muster/internal/search/cases"
 	"muster/model"
@@ -150,7 +151,7 @@ func TestWeakEvidence(t *testing.T) {
 // A variation must share the run's past, and be valid.
 func TestVariationsOfTheCatalog(t *testing.T) {
 	for i, s := range scenarios.Catalog() {
-		s, random := s.Drawn(1), search.Random(1, i)
+		s, random := runnertest.Resolved(t, s, 1).Scenario(), search.Random(1, i)
 		c := cases.Of(s, 1)
 		at := time.Duration(random.Int64N(int64(s.Lasts)))
 		past := func(c scenarioCase) (plan scenarios.Plan) {

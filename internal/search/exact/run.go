@@ -37,9 +37,9 @@ type Made struct {
 // Make makes a run and judges it. An error means a problem on the host, not a failed run.
 func Make(ctx context.Context, programs *simulated.Programs, s scenarios.Scenario, seed uint64) (m Made, _ error) {
 	stage := simulated.New(programs, simulated.Options{Trace: trace.None})
-	running, err := scenarios.Begin(ctx, stage, s, seed, scenarios.NoFolder)
+	running, err := scenarios.Job{Scenario: s, Seed: seed, Folder: scenarios.NoFolder}.Begin(ctx, stage)
 	if err != nil {
-		return m, errors.Join(err, stage.Close())
+		return m, err
 	}
 	m.Result, m.Input = runner.Conclude(ctx, running)
 	if err := cmp.Or(ctx.Err(), m.Err); err != nil {
@@ -61,7 +61,7 @@ func partly(
 	drive func(*scenarios.Execution, *sim.World) error,
 ) error {
 	stage := simulated.New(programs, simulated.Options{Trace: trace.None})
-	running, err := scenarios.Begin(ctx, stage, s, seed, scenarios.NoFolder)
+	running, err := scenarios.Job{Scenario: s, Seed: seed, Folder: scenarios.NoFolder}.Begin(ctx, stage)
 	if err == nil {
 		err = errors.Join(drive(running, stage.World()), running.Abandon())
 	}

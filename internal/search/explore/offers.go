@@ -127,7 +127,7 @@ func serves(ctx context.Context, programs *simulated.Programs, c Case) (bool, er
 		return false, err
 	}
 	stage := simulated.New(programs, simulated.Options{Trace: trace.None})
-	running, err := scenarios.Begin(ctx, stage, c.Scenario, c.Seed, scenarios.NoFolder)
+	running, err := scenarios.Job{Scenario: c.Scenario, Seed: c.Seed, Folder: scenarios.NoFolder}.Begin(ctx, stage)
 	if err != nil {
 		return false, err
 	}

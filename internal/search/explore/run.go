@@ -70,7 +70,7 @@ func (s *Search) run(ctx context.Context, r round) ([]Entry, error) {
 func (s *Search) begin(ctx context.Context, c Case, folder run.Folder) (*scenarios.Execution, error) {
 	stage := simulated.New(s.programs, simulated.Options{Trace: trace.None, CallSites: c.Survey})
 	c.Scenario.Known = s.options.Known
-	return scenarios.Begin(ctx, stage, c.Scenario, c.Seed, folder)
+	return scenarios.Job{Scenario: c.Scenario, Seed: c.Seed, Folder: folder}.Begin(ctx, stage)
 }
 
 // fork advances the trunk to the branch's fork point, and returns the branch's run.
@@ -84,7 +84,7 @@ func (s *Search) fork(
 		return s.begin(ctx, b.Case, to)
 	}
 	b.Scenario.Known = s.options.Known
-	return trunk.Fork(b.Scenario, b.Seed, to)
+	return scenarios.Job{Scenario: b.Scenario, Seed: b.Seed, Folder: to}.Fork(trunk)
 }
 
 // conclude completes a run and judges it. An error means a problem on the host, not a failed run.

@@ -39,8 +39,7 @@ func (f *Forks) Drive(ctx context.Context, s scenarios.Scenario, folder run.Fold
 	if err != nil {
 		return run.Run{}, err
 	}
-	made, ended := running.End(ctx)
-	return made, errors.Join(ended, running.Stage().Close())
+	return running.Finish(ctx)
 }
 
 // Begin is like scenarios.Begin, but the run may have advanced. Either all runs have scenarios.NoFolder, or none.
@@ -71,7 +70,7 @@ func (f *Forks) Branch(
 	}
 	defer running.Stage().Close()
 	defer running.Abandon()
-	return running.Fork(s, seed, scenarios.NoFolder)
+	return scenarios.Job{Scenario: s, Seed: seed, Folder: scenarios.NoFolder}.Fork(running)
 }
 
 // advance runs until a time, unless that has passed, and keeps a copy. End repeats an error of the run.
@@ -91,15 +90,11 @@ func (f *Forks) resume(
 			latest = t.Execution
 		}
 	}
+	job := scenarios.Job{Scenario: s, Seed: f.Seed, Folder: folder}
 	if latest != nil {
-		return latest.Fork(s, f.Seed, folder)
+		return job.Fork(latest)
 	}
-	stage := f.NewStage()
-	running, err := scenarios.Begin(ctx, stage, s, f.Seed, folder)
-	if err != nil {
-		return nil, errors.Join(err, stage.Close())
-	}
-	return running, nil
+	return job.Begin(ctx, f.NewStage())
 }
 
 // keep adds a copy of a run to the trunks, in place of the oldest if there are too many.
@@ -112,7 +107,7 @@ func (f *Forks) keep(running *scenarios.Execution, s scenarios.Scenario) error {
 		}
 		folder = run.Folder(path)
 	}
-	paused, err := running.Fork(s, f.Seed, folder)
+	paused, err := running.Fork(running.Resolved, folder)
 	if err != nil {
 		return errors.Join(err, remove(folder))
 	}

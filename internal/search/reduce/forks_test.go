@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/runner/runnertest"
 	"muster/internal/runner/simulated"
 	"muster/internal/search/reduce"
 	"muster/model/run"
@@ -47,7 +48,7 @@ func TestForkedRunsAreThoseMadeFromTheStart(t *testing.T) {
 	} {
 		s.Plan, s.Lasts, s.Cluster.Nodes = c.plan, c.lasts, c.nodes
 		stage := forks.NewStage()
-		want, err := scenarios.Drive(t.Context(), stage, s, forks.Seed, folder)
+		want, err := scenarios.Drive(t.Context(), stage, runnertest.Resolved(t, s, forks.Seed), folder)
 		require.NoError(t, err, c.name)
 		require.NoError(t, stage.Close())
 		got, err := forks.Drive(t.Context(), s, folder)

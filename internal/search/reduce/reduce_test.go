@@ -122,7 +122,7 @@ func TestASettledCrashBeginsBeforeWhatItWaitsFor(t *testing.T) {
 	} {
 		s := scenarios.Scenario{Plan: scenarios.Plan{{At: planned, Within: c.within, Fault: c.fault}}}
 		actual := run.Plan{Injections: []run.Injection{{At: recorded, HadEffect: c.hit, Machines: []string{"n1"}}}}
-		require.Equal(t, c.want, Settled(s, 1, actual).Plan[0].At, "%+v", c)
+		require.Equal(t, c.want, Settled(s, actual).Plan[0].At, "%+v", c)
 	}
 }
 
@@ -130,5 +130,5 @@ func TestASettledRestartBeginsBeforeItsNodeServes(t *testing.T) {
 	const began, served = 20 * time.Second, 30 * time.Second
 	s := scenarios.Scenario{Plan: scenarios.Plan{scenarios.At(began, scenarios.Restart(scenarios.Node(1)))}}
 	actual := run.Plan{Injections: []run.Injection{{Began: began, At: served, Machines: []string{"n1"}}}}
-	require.Equal(t, began, Settled(s, 1, actual).Plan[0].At)
+	require.Equal(t, began, Settled(s, actual).Plan[0].At)
 }

@@ -147,7 +147,7 @@ func TestSettled(t *testing.T) {
 		scenarios.At(17*time.Second, scenarios.Kill(scenarios.Leader)),
 		scenarios.At(18*time.Second, scenarios.BlindBalancer(scenarios.Any)), // the run has ended before
 	}
-	settled := Settled(scenario, 1, run.Plan{Injections: []run.Injection{
+	settled := Settled(scenario, run.Plan{Injections: []run.Injection{
 		{At: 10300 * time.Millisecond, Machines: []string{"n3"}},
 		{At: 12 * time.Second},
 		{At: 13 * time.Second, Skipped: "nobody suffers"},

@@ -9,11 +9,10 @@ import (
 	"muster/scenarios"
 )
 
-// Settled returns a run's scenario with the times and victims that its faults really had. They then stay the same when
-// other faults are removed. A step that was skipped or never reached stays, because it may change the whole run: a
-// blind-balancer puts a balancer in front of the nodes from the start.
-func Settled(s scenarios.Scenario, seed uint64, actual run.Plan) scenarios.Scenario {
-	s = s.Drawn(seed)
+// Settled returns the scenario that a run has recorded with the times and victims that its faults really had. They then
+// stay the same when other faults are removed. A step that was skipped or never reached stays, because it may change
+// the whole run: a blind-balancer puts a balancer in front of the nodes from the start.
+func Settled(s scenarios.Scenario, actual run.Plan) scenarios.Scenario {
 	var plan scenarios.Plan
 	var at time.Duration
 	for i, step := range s.Plan {

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/internal/runner/live"
+	"muster/internal/runner/runnertest"
 	"muster/internal/runner/simulated"
 	"muster/model/run"
 	"muster/model/stats"
@@ -128,7 +129,7 @@ func nativeLoad50(b *testing.B) {
 	begin := func(stage scenarios.Stage) *scenarios.Execution {
 		folder := run.Folder(b.TempDir())
 		b.Cleanup(func() { require.NoError(b, stage.Close()) })
-		execution, err := scenarios.Begin(b.Context(), stage, endless, 1, folder)
+		execution, err := scenarios.Begin(b.Context(), stage, runnertest.Resolved(b, endless, 1), folder)
 		require.NoError(b, err)
 		require.NoError(b, execution.To(b.Context(), execution.Now()+settle))
 		return execution

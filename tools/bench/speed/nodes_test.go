@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker/verdict"
+	"muster/internal/runner/runnertest"
 	"muster/internal/runner/simulated"
 	"muster/model"
 	"muster/model/run"
@@ -131,7 +132,7 @@ func drive(b *testing.B, programs *simulated.Programs, scenario scenarios.Scenar
 	var ran run.Run
 	took := cost(b, func() {
 		var err error
-		ran, err = scenarios.Drive(b.Context(), stage, scenario, 1, folder)
+		ran, err = scenarios.Drive(b.Context(), stage, runnertest.Resolved(b, scenario, 1), folder)
 		require.NoError(b, err)
 	})
 	require.NoError(b, stage.Close())

@@ -224,9 +224,7 @@ func (s *System) ranAsDeclared(r run.Run, j scenarios.Job) bool {
 		return true
 	}
 	file := s.File()
-	before, err := scenarios.Parse(r.Details)
-	return err == nil && file.Builds() && r.Options[run.OptionSystemHash] == file.StartHash() &&
-		before.Text() == j.Scenario.Drawn(j.Seed).Text()
+	return file.Builds() && r.Options[run.OptionSystemHash] == file.StartHash() && j.Scenario.WasRun(r)
 }
 
 // Fetch downloads or builds a registry's server for this host, unless it is cached.

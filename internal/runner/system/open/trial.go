@@ -37,13 +37,17 @@ func (s *System) try(ctx context.Context, log io.Writer) error {
 	patience := min(2*bounds.Sync, (bounds.Sync+bounds.UnhealthyAfter)/2) // an instance must not expire meanwhile
 
 	calm.Lasts += 10 * patience // the clients exit when they are done
+	resolved, err := scenarios.Resolve(calm, 1)
+	if err != nil {
+		return err
+	}
 	scratch, err := os.MkdirTemp("", "muster-check-")
 	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(scratch)
 	folder, stage := run.Folder(scratch), s.NewStage(simulated.Options{})
-	ran, err := scenarios.Drive(ctx, trialStage{stage, patience}, calm, 1, folder)
+	ran, err := scenarios.Drive(ctx, trialStage{stage, patience}, resolved, folder)
 	unclosed := stage.Close()
 	if err = s.diagnose(folder, ran, err); err == nil || ctx.Err() != nil {
 		return cmp.Or(ctx.Err(), unclosed)

@@ -169,7 +169,9 @@ func FuzzDecode(f *testing.F) {
 			if fit.Inapplicable(system.Registry(file, ""), s) == "" {
 				fitted, err := fit.ToContract(system.Registry(file, ""), s)
 				require.NoError(t, err)
-				require.NoError(t, fitted.Drawn(1).Validate())
+				resolved, err := scenarios.Resolve(fitted, 1)
+				require.NoError(t, err)
+				require.NoError(t, resolved.Scenario().Validate())
 			}
 		}
 	})
