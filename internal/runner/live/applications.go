@@ -16,16 +16,6 @@ import (
 	"muster/scenarios"
 )
 
-// Executables holds the executable of each provider or consumer that is a Go package, by that package.
-type Executables map[string]string
-
-func (e *Executables) of(pack string) (path string, found bool) {
-	if e != nil {
-		path, found = (*e)[pack]
-	}
-	return path, found
-}
-
 // prepareApplications creates the processes of the providers and consumers, and returns their machines. It starts none.
 // urls lists the nodes as NAME=URL.
 func (s *Stage) prepareApplications(d scenarios.Deployment, nodes []run.Machine, urls []string) ([]run.Machine, error) {
@@ -95,7 +85,7 @@ func (s *Stage) newApplication(d scenarios.Deployment, m run.Machine, place appl
 		return nil, err
 	}
 	folder := d.Applications.Folder
-	if built, isPackage := s.options.Applications.of(command.Package(folder)); isPackage {
+	if built, isPackage := s.options.Applications[command.Package(folder)]; isPackage {
 		command.Program = built
 		folder, err = command.Install(folder, place.Data, place)
 	} else {

@@ -21,7 +21,7 @@ func TestClocksOfJavaServersLie(t *testing.T) {
 	if fakeclock.FakeTimeLibrary() == "" {
 		t.Skip("SKIPPED: libfaketime is missing: apt-get install libfaketime")
 	}
-	stage := New(Options{Release: &Release{Registry: zookeeper.Registry{}}})
+	stage := newStage(Options{Release: &Release{Registry: zookeeper.Registry{}}})
 	stage.host, stage.began, stage.mark = &loopback{}, time.Now(), &leftovers.Mark{Folder: t.TempDir()}
 	stage.processes["n1"], stage.processes["clients"] = &process{}, &process{}
 	require.NoError(t, stage.fakeClocks([]string{"n1"}, []run.Kind{run.KindClockJump}))

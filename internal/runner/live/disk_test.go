@@ -14,7 +14,7 @@ import (
 func TestRepairWithoutADiskDeletesNothing(t *testing.T) {
 	t.Chdir(t.TempDir())
 	require.NoError(t, os.WriteFile("filler", nil, 0o666))
-	stage := New(Options{})
+	stage := newStage(Options{})
 	stage.host, stage.processes["n1"] = &loopback{}, &process{name: "n1"}
 	_, err := stage.Inject(t.Context(),
 		scenarios.Injection{Number: 1, Kind: run.KindDiskRepair, Machines: []string{"n1"}})

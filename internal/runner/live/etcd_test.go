@@ -1,6 +1,7 @@
 package live
 
 import (
+	"io"
 	"maps"
 	"slices"
 	"strings"
@@ -45,7 +46,7 @@ func TestRealRegistry(t *testing.T) {
 	scenario, err = fit.ToContractInRealTime(system.Registry(etcd.Registry{}, ""), scenario)
 	require.NoError(t, err)
 
-	stage := New(Options{
+	stage := newStage(Options{
 		Programs: programs, Release: &Release{Registry: etcd.Registry{}, Version: version, Fetched: fetched},
 	})
 	defer func() { require.NoError(t, stage.Close()) }()
@@ -81,7 +82,9 @@ func TestRealRegistryAsTarget(t *testing.T) {
 	scenario, err = fit.ToContractInRealTime(system.Registry(etcd.Registry{}, ""), scenario)
 	scenario = fit.OnRunningNodes(scenario, len(addresses))
 	require.NoError(t, err)
-	stage := NewRegistryTarget(programs.Workload, addresses, "test", etcd.Registry{})
+	stage := NewTarget(TargetOptions{
+		Workload: programs.Workload, URLs: addresses, Token: "test", Registry: etcd.Registry{}, Log: io.Discard,
+	})
 	defer func() { require.NoError(t, stage.Close()) }()
 	folder := run.Folder(t.TempDir())
 	ran, err := scenarios.Drive(t.Context(), stage, resolved(t, scenario, 1), folder)

@@ -13,7 +13,7 @@ import (
 )
 
 func TestFilesOfNodesAreReplacedAtomically(t *testing.T) {
-	s := New(Options{})
+	s := newStage(Options{})
 	s.mark, s.members = &leftovers.Mark{Folder: t.TempDir()}, []string{"127.0.0.1:1"}
 	s.inForce = append(s.inForce, scenarios.Injection{
 		Kind: run.KindFailpoint, Machines: []string{"n1"},

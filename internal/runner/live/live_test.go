@@ -3,6 +3,7 @@ package live
 import (
 	"context"
 	"encoding/json"
+	"io"
 	"io/fs"
 	"net/http"
 	"os"
@@ -19,6 +20,7 @@ import (
 
 	"muster/checker/history"
 	"muster/checker/verdict"
+	"muster/internal/runner/system"
 	"muster/internal/runner/system/fit"
 	"muster/model"
 	"muster/model/run"
@@ -57,6 +59,17 @@ func brief() scenarios.Scenario {
 		Expect: scenarios.Expect{verdict.Durable: verdict.Holds},
 		Bounds: history.Bounds{Converge: 3 * time.Second},
 	}
+}
+
+// newStage returns a stage with the description that muster's commands would give to some options.
+func newStage(options Options) *Stage {
+	d := system.OwnNode()
+	if options.Release != nil {
+		d = system.Registry(options.Release.Registry, options.Release.Version)
+	} else if options.Node != "" {
+		d = system.Node(system.Program{Package: options.Node})
+	}
+	return New(d.OnProcesses(), options)
 }
 
 // harms has a step of each kind that undoes no other, to inject into real processes.
@@ -129,7 +142,7 @@ func TestEveryKindIsInjectedOrSkipped(t *testing.T) {
 	scenario.Plan = append(scenario.Plan, scenarios.At(at, scenarios.Pause(scenarios.Node(1))))
 	scenario.Lasts, scenario.Load.Stop = at+2*time.Second, 0
 	folder := run.Folder(t.TempDir())
-	stage := &patient{Stage: New(Options{Programs: programs})}
+	stage := &patient{Stage: newStage(Options{Programs: programs})}
 	t.Cleanup(func() { require.NoError(t, stage.Close()) })
 	ran, err := scenarios.Drive(t.Context(), stage, resolved(t, scenario, 1), folder)
 	require.NoError(t, err)
@@ -196,7 +209,7 @@ func TestWorkloadsUseOnlyTheGivenLogin(t *testing.T) {
 
 func TestNobodyIsProbedOnTheHostsNetwork(t *testing.T) {
 	t.Parallel()
-	stage := New(Options{Loopback: true})
+	stage := newStage(Options{Loopback: true})
 	t.Cleanup(func() { require.NoError(t, stage.Close()) })
 	scenario, err := scenarios.Find("servers-die")
 	require.NoError(t, err)
@@ -208,7 +221,7 @@ func TestNobodyIsProbedOnTheHostsNetwork(t *testing.T) {
 func TestTargetIsLeftAsItWas(t *testing.T) {
 	t.Parallel()
 	programs := programsForTest(t)
-	cluster := New(Options{Programs: programs, Loopback: true})
+	cluster := newStage(Options{Programs: programs, Loopback: true})
 	t.Cleanup(func() { require.NoError(t, cluster.Close()) })
 	accounts := scenarios.Nodes(3).WithAccounts().Accounts
 	file := filepath.Join(t.TempDir(), "accounts")
@@ -225,7 +238,9 @@ func TestTargetIsLeftAsItWas(t *testing.T) {
 
 	scenario := fit.OnRunningNodes(fit.WithLocalReads(brief()), len(addresses))
 	scenario.Lasts, scenario.Load.Stop = 12*time.Second, 10*time.Second
-	stage := NewTarget(programs.Workload, addresses, "leftasitwas", login)
+	stage := NewTarget(TargetOptions{
+		Workload: programs.Workload, URLs: addresses, Token: "leftasitwas", Login: login, Log: io.Discard,
+	})
 	defer func() { require.NoError(t, stage.Close()) }()
 	folder := run.Folder(t.TempDir())
 	ran, err := scenarios.Drive(t.Context(), stage, resolved(t, scenario, 1), folder)
@@ -262,7 +277,7 @@ func TestTargetIsLeftAsItWas(t *testing.T) {
 func TestInterruptedBoot(t *testing.T) {
 	ctx, interrupt := context.WithCancel(t.Context())
 	interrupt()
-	stage := New(Options{})
+	stage := newStage(Options{})
 	_, err := stage.Boot(ctx, scenarios.Deployment{Cluster: scenarios.Cluster{Nodes: 1}}, nil)
 	require.Error(t, err)
 	require.NoError(t, stage.Close())

@@ -79,7 +79,7 @@ func driveNode(t *testing.T, does string, options Options, lasts time.Duration, 
 	options.Node, options.Programs.Registry, options.Programs.Next = "/my/node", self, self
 	scenario := brief()
 	scenario.Cluster, scenario.Plan, scenario.Lasts, scenario.Load.Stop = scenarios.Nodes(1), plan, lasts, 0
-	stage, folder := New(options), run.Folder(t.TempDir())
+	stage, folder := newStage(options), run.Folder(t.TempDir())
 	_, _ = scenarios.Drive(t.Context(), stage, resolved(t, scenario, 1), folder) // the folder says how it ended
 	require.NoError(t, stage.Close())
 	return folder

@@ -78,7 +78,7 @@ func TestForRegistry(t *testing.T) {
 
 // A fault lasts until the nodes serve again that it took away, and the end of the run is put off by what that takes.
 func TestAFaultLastsUntilNodesServeAgain(t *testing.T) {
-	stage := New(Options{Release: &Release{Registry: etcd.Registry{}}})
+	stage := newStage(Options{Release: &Release{Registry: etcd.Registry{}}})
 	stage.host, stage.began = &loopback{}, time.Now()
 	var w witness
 	node := w.process(t, "ready-then-sleep")

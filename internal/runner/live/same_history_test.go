@@ -49,7 +49,7 @@ func TestStagesLeaveTheSameHistory(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, guests.UseWorkload(ctx, script))
 	want := lines(t, historyOn(t, simulated.New(guests, simulated.Options{}), scripted()))
-	real := historyOn(t, awaitsClients{New(Options{Programs: binaries, Loopback: true})}, scripted())
+	real := historyOn(t, awaitsClients{newStage(Options{Programs: binaries, Loopback: true})}, scripted())
 	require.Equal(t, want, lines(t, real))
 
 	calls := map[string]int{}

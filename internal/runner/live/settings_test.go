@@ -21,7 +21,7 @@ func TestRunsThatTheirClusterCannotHaveDoNotStart(t *testing.T) {
 			Nodes: 1, Settings: map[string]string{"nacos.naming.expireInstance": "often"},
 		},
 	} {
-		stage, scenario := New(Options{Programs: programsForTest(t), Loopback: true}), brief()
+		stage, scenario := newStage(Options{Programs: programsForTest(t), Loopback: true}), brief()
 		scenario.Cluster = cluster
 		_, err := scenarios.Drive(t.Context(), stage, resolved(t, scenario, 1), run.Folder(t.TempDir()))
 		require.NoError(t, stage.Close())

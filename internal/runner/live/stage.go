@@ -39,21 +39,10 @@ type Options struct {
 	Node, Next string
 	// Tags are their comma-separated build tags, which are recorded too.
 	Tags string
-	// Applications may be nil if no provider or consumer is a Go package. As a pointer, it keeps Options comparable.
-	Applications *Executables
+	// Applications holds the executable of each provider or consumer that is a Go package, by that package.
+	Applications map[string]string
 	// Loopback keeps all processes on the loopback interface even where network namespaces could be made.
 	Loopback bool
-}
-
-// system describes what the options start, for a caller that has no description.
-func (options Options) system() system.Description {
-	switch {
-	case options.Release != nil:
-		return system.Registry(options.Release.Registry, options.Release.Version).OnProcesses()
-	case options.Node != "":
-		return system.Node(system.Program{Package: options.Node}).OnProcesses()
-	}
-	return system.OwnNode().OnProcesses()
 }
 
 // Stage runs a scenario on processes of this host. Make one with New for each run.
@@ -97,11 +86,8 @@ type Stage struct {
 	closed  bool
 }
 
-// New returns a stage for one run.
-func New(options Options) *Stage { return NewOf(options.system(), options) }
-
-// NewOf is New for muster's commands, which have a description of what the options start.
-func NewOf(d system.Description, options Options) *Stage {
+// New returns a stage for one run. d describes what the options start.
+func New(d system.Description, options Options) *Stage {
 	return &Stage{
 		options:   options,
 		system:    d,

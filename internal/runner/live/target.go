@@ -18,6 +18,7 @@ import (
 	"muster/internal/runner/system"
 	"muster/model"
 	"muster/model/run"
+	"muster/registries"
 	"muster/registries/access"
 	"muster/registries/leftovers"
 	"muster/registries/nacos"
@@ -27,17 +28,37 @@ import (
 // targetClients is the name of the machine that the clients of a target run on.
 const targetClients = "clients"
 
+// TargetOptions configure a Target. The password and the secrets of Access are never written to the run folder.
+type TargetOptions struct {
+	// Workload is the path of the program that runs the clients.
+	Workload string
+	// URLs are the base URLs of the nodes.
+	URLs []string
+	// Token names the run's namespace. It must be new to the cluster, and consist of lowercase letters and digits.
+	Token string
+	// Registry is the cluster's driver. It is nil if the cluster speaks Nacos's protocols.
+	Registry registries.Registry
+	// Login and Access let the clients in. Both may be zero.
+	Login  scenarios.Login
+	Access access.Access
+	// Flags are added to the command that repeats a run.
+	Flags []string
+	// Log is told where the clients write, and what the clean-up could not remove. An error would not do, because a
+	// run that ends early reports only the first cause.
+	Log io.Writer
+	// Journaled makes the stage note in the user's state folder where its clients write, until it has removed that
+	// data. muster live --undo can then remove it if the program is killed.
+	Journaled bool
+}
+
 // Target is the stage for a running cluster. It starts only the workload and injects no faults. The clients write to
 // namespaces of their own, which are emptied at the end. Boot refuses a load that could change anything else.
 type Target struct {
-	workload string
+	options TargetOptions
 	// data says where the clients write. entry is its note in the journal, or nil.
-	data        remains.Data
-	isJournaled bool
-	entry       *remains.Entry
-	login       scenarios.Login
-	access      access.Access
-	recorder    *scenarios.Recorder
+	data     remains.Data
+	entry    *remains.Entry
+	recorder *scenarios.Recorder
 	stopwatch
 	clients *process
 	news    news
@@ -45,11 +66,8 @@ type Target struct {
 	// system describes the registry that the cluster runs.
 	system system.Description
 	// heard is the function given to Listen, or nil.
-	heard    func(run.LogLine)
-	writes   remains.Writes
-	warnings io.Writer
-	// moreFlags are those of WithFlags.
-	moreFlags []string
+	heard  func(run.LogLine)
+	writes remains.Writes
 }
 
 // ParseTargets parses a list such as "a:8848,b:8848", as access.ParseAddresses does, and returns base URLs.
@@ -58,18 +76,15 @@ func ParseTargets(text string) ([]string, error) {
 	return nodes.URLs(cmp.Or(nodes.Scheme, "http")), err
 }
 
-// NewTarget returns a stage for a running cluster. token names the run's namespace: it must be new to the cluster, and
-// consist of lowercase letters and digits. login may be empty. Its password is never written to the run folder.
-func NewTarget(workload string, addresses []string, token string, login scenarios.Login) *Target {
-	return &Target{
-		workload: workload, data: remains.Data{URLs: addresses, Token: token}, login: login, warnings: io.Discard,
-		system: system.Registry(nacos.Registry{}, ""),
+// NewTarget returns the stage for one run on a running cluster.
+func NewTarget(options TargetOptions) *Target {
+	t := &Target{
+		options: options, data: remains.Data{URLs: options.URLs, Token: options.Token},
+		system: system.Registry(cmp.Or[registries.Registry](options.Registry, nacos.Registry{}), ""),
 	}
-}
-
-// Secure sets the TLS and the login of the clients. Call it before Boot. No secret is written to the run folder.
-func (t *Target) Secure(a access.Access) *Target {
-	t.access = a
+	if options.Registry != nil {
+		t.data.Registry = t.system.Server.Name
+	}
 	return t
 }
 
@@ -88,8 +103,8 @@ func (t *Target) Boot(
 	if err != nil {
 		return nil, fmt.Errorf("live stage: %w", err)
 	}
-	if t.system.Can.SpeakNacos && t.access.API == "" {
-		t.access.API, err = nacosapi.Cluster{URLs: t.data.URLs, Access: t.access}.Detect(ctx)
+	if t.system.Can.SpeakNacos && t.options.Access.API == "" {
+		t.options.Access.API, err = nacosapi.Cluster{URLs: t.data.URLs, Access: t.options.Access}.Detect(ctx)
 		if err != nil && !errors.Is(err, access.ErrDenied) { // the clients log in by themselves
 			return nil, fmt.Errorf("live stage: %w", err)
 		}
@@ -113,7 +128,7 @@ func (t *Target) Boot(
 		arguments = append(arguments, "--withdraw")
 	}
 	t.noteData(confined, deployment.Folder)
-	t.clients = t.newProcess(slices.Concat([]string{t.workload}, arguments, t.data.WorkloadFlags()))
+	t.clients = t.newProcess(slices.Concat([]string{t.options.Workload}, arguments, t.data.WorkloadFlags()))
 	if err := t.clients.start(); err != nil {
 		return nil, err
 	}
@@ -123,11 +138,16 @@ func (t *Target) Boot(
 
 func (t *Target) scope() ownership.Scope { return ownership.Of(t.data.Token) }
 
+// environment returns the variables of the clients.
+func (t *Target) environment() []string {
+	return append(environment(t.options.Login), t.options.Access.Environment()...)
+}
+
 func (t *Target) newProcess(arguments []string) *process {
 	return &process{
 		name:        targetClients,
 		arguments:   arguments,
-		environment: slices.Concat(environment(t.login), t.access.Environment(), []string{leftovers.Owned}),
+		environment: append(t.environment(), leftovers.Owned),
 		since:       t.began,
 		printed: func(line run.LogLine) {
 			if line.Stream == 1 {
@@ -195,12 +215,12 @@ func (t *Target) Finish(ctx context.Context) (scenarios.Ending, error) {
 	if err := t.clean(ctx); err != nil {
 		failed = append(failed, err)
 	}
-	guests, err := Programs{Workload: t.workload}.identify()
+	guests, err := Programs{Workload: t.options.Workload}.identify()
 	options := map[string]string{
 		"target": strings.Join(t.data.URLs, ","), "target-registry": t.system.Server.Name, "namespace": t.Namespace(),
 	}
-	if t.access.API != "" {
-		options[optionAPI] = string(t.access.API)
+	if t.options.Access.API != "" {
+		options[optionAPI] = string(t.options.Access.API)
 	}
 	return scenarios.Ending{
 		Guests:     guests,
@@ -222,19 +242,13 @@ func environment(login scenarios.Login) []string {
 // flags returns the flags of muster live that select this target.
 func (t *Target) flags() []string {
 	flags := []string{"--target", strings.Join(t.data.URLs, ",")}
-	if t.login.Name != "" {
-		flags = append(flags, "--username", t.login.Name)
+	if t.options.Login.Name != "" {
+		flags = append(flags, "--username", t.options.Login.Name)
 	}
 	if t.data.Registry != "" {
 		flags = append(flags, "--registry", t.data.Registry)
 	}
-	return append(flags, t.moreFlags...)
-}
-
-// WithFlags adds flags to the command that repeats a run.
-func (t *Target) WithFlags(flags []string) *Target {
-	t.moreFlags = flags
-	return t
+	return append(flags, t.options.Flags...)
 }
 
 // Close kills the workload if it still runs.

@@ -15,6 +15,7 @@ import (
 	"muster/internal/runner/live"
 	"muster/internal/runner/runnertest"
 	"muster/internal/runner/simulated"
+	"muster/internal/runner/system"
 	"muster/model/run"
 	"muster/model/stats"
 	"muster/scenarios"
@@ -137,7 +138,7 @@ func nativeLoad50(b *testing.B) {
 	simulation := begin(simulated.New(guests, simulated.Options{}))
 	likeGuests(b)
 	b.Setenv("GOGC", "200") // as the simulated stage does
-	native := begin(live.New(live.Options{Programs: programs, Loopback: true}))
+	native := begin(live.New(system.OwnNode().OnProcesses(), live.Options{Programs: programs, Loopback: true}))
 	againstNative(b, "native-load50", endless.Cluster.Nodes+1, 10*time.Second, func(d time.Duration) error {
 		return simulation.To(b.Context(), simulation.Now()+d)
 	})

@@ -47,12 +47,10 @@ func openLive(ctx context.Context, spec source.Resolved, planned needs, log io.W
 	}
 	s := &System{Resolved: spec, workload: options.Programs.Workload}
 	if !spec.Can.StartNodes {
-		s.NewStage = func(simulated.Options) scenarios.Stage {
-			return s.newTarget().Secure(spec.Access).WarnTo(log).Journaled()
-		}
+		s.NewStage = func(simulated.Options) scenarios.Stage { return s.newTarget(log) }
 		return s, nil
 	}
-	s.NewStage = func(simulated.Options) scenarios.Stage { return live.NewOf(spec.Description, options) }
+	s.NewStage = func(simulated.Options) scenarios.Stage { return live.New(spec.Description, options) }
 	s.Made = func(_ context.Context, r run.Run, j scenarios.Job, _ simulated.Options) bool {
 		nextIsCheckout := spec.Server.Next != nil && checkout.Is(spec.Server.Next.Version)
 		mayHaveChanged := spec.Checkout() != "" || nextIsCheckout
@@ -63,12 +61,18 @@ func openLive(ctx context.Context, spec source.Resolved, planned needs, log io.W
 }
 
 // newTarget returns the stage for one run on a running cluster.
-func (s *System) newTarget() *live.Target {
-	if s.Can.SpeakNacos {
-		return live.NewTarget(s.workload, s.Placement.URLs, ownership.NewToken(), s.Spec.Login).
-			WithFlags(s.Spec.Flags())
+func (s *System) newTarget(log io.Writer) *live.Target {
+	options := live.TargetOptions{
+		Workload: s.workload, URLs: s.Placement.URLs, Token: ownership.NewToken(), Access: s.Spec.Access, Log: log,
+		Journaled: true,
 	}
-	return live.NewRegistryTarget(s.workload, s.Placement.URLs, ownership.NewToken(), s.Server.Driver)
+	if s.Can.SpeakNacos {
+		options.Login = s.Spec.Login
+		options.Flags = s.Spec.Flags()
+	} else {
+		options.Registry = s.Server.Driver
+	}
+	return live.NewTarget(options)
 }
 
 // tryTarget checks that a running cluster lets the clients of a scenario in. If it denies only their persistent writes,
@@ -110,11 +114,11 @@ func buildLive(
 	if planned.setsClocks {
 		native = programs.NativeWithClock
 	}
-	node, err := buildWith(ctx, native, spec.Server.Program)
+	node, err := buildNative(ctx, native, spec.Server.Program)
 	if err != nil {
 		return built, err
 	}
-	next, err := buildWith(ctx, native, nextProgram(spec.Server))
+	next, err := buildNative(ctx, native, nextProgram(spec.Server))
 	if err != nil {
 		return built, err
 	}
@@ -148,13 +152,9 @@ func buildOwnPrograms(ctx context.Context, root, into string, planned needs) (bu
 	return built, err
 }
 
-// buildNative builds a user's program for this host, and returns the executable. It returns "" for none.
-func buildNative(ctx context.Context, p system.Program) (string, error) {
-	return buildWith(ctx, programs.Native, p)
-}
-
-// buildWith is like buildNative, with a function like programs.Native.
-func buildWith(
+// buildNative builds a user's program for this host with a function like programs.Native, and returns the executable.
+// It returns "" for none.
+func buildNative(
 	ctx context.Context, native func(context.Context, string, string, ...string) (string, error), p system.Program,
 ) (string, error) {
 	if p.Package == "" {
@@ -180,15 +180,15 @@ func buildAdapter(ctx context.Context, spec source.Resolved) (string, error) {
 }
 
 // buildApplications builds the applications' packages for this host, and returns their executables.
-func buildApplications(ctx context.Context, spec source.Resolved) (_ *live.Executables, err error) {
-	executables := live.Executables{}
+func buildApplications(ctx context.Context, spec source.Resolved) (_ map[string]string, err error) {
+	executables := map[string]string{}
 	for _, pack := range slices.Sorted(maps.Keys(spec.Packages())) {
 		program := system.Program{Package: pack, Origin: "the application"}
-		if executables[pack], err = buildNative(ctx, program); err != nil {
+		if executables[pack], err = buildNative(ctx, programs.Native, program); err != nil {
 			return nil, err
 		}
 	}
-	return &executables, nil
+	return executables, nil
 }
 
 // installServers gives a stage's options the server of a registry and its next version.
@@ -213,7 +213,7 @@ func install(ctx context.Context, server system.Server, log io.Writer) (_ *live.
 	}
 	defer progress.IfSlow(log, "building the server …")()
 	release := &live.Release{Registry: server.Driver, Version: server.Version}
-	release.Fetched, err = buildNative(ctx, server.Program)
+	release.Fetched, err = buildNative(ctx, programs.Native, server.Program)
 	return release, err
 }
 
