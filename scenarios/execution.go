@@ -281,7 +281,8 @@ type checkpoint struct {
 	Suffering []Injection       `json:"suffering"`
 	Flapping  []flapping        `json:"flapping"`
 	Fork      *run.Fork         `json:"fork,omitempty"`
-	Taken     lineCounts        `json:"taken"`
+	// Lines is fileOutput.lineCounts.
+	Lines map[string]int `json:"lines"`
 	// Clients are the names of each workload's clients.
 	Clients map[string][]string `json:"clients"`
 	// Repaired is roster.repaired.

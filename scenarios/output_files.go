@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"cmp"
 	"errors"
 	"maps"
 	"path/filepath"
@@ -12,55 +13,53 @@ import (
 
 // fileOutput writes the files of JSON lines in a run folder.
 type fileOutput struct {
-	folder  run.Folder
-	history *lineWriter
-	clocks  *lineWriter
-	logs    map[string]*lineWriter
-	// optional holds, by name, the files that exist only if they have a line.
-	optional map[string]*lineWriter
+	folder run.Folder
+	// files holds the open files by their paths in the folder. Except for the history and the clock samples, a file
+	// exists only if it has a line.
+	files map[string]*lineWriter
 }
 
 // newFileOutput creates the history, with its header, and the file of clock samples.
-func newFileOutput(folder run.Folder, header model.Header) (o *fileOutput, err error) {
-	o = &fileOutput{folder: folder, logs: map[string]*lineWriter{}, optional: map[string]*lineWriter{}}
-	if o.history, err = newLineWriter(folder.Path(run.HistoryFile)); err != nil {
-		return nil, err
-	}
-	if o.clocks, err = newLineWriter(folder.Path(run.ClocksFile)); err != nil {
-		return nil, errors.Join(err, o.history.close())
-	}
-	if err := o.history.write(header); err != nil {
+func newFileOutput(folder run.Folder, header model.Header) (*fileOutput, error) {
+	o := &fileOutput{folder: folder, files: map[string]*lineWriter{}}
+	_, err := o.file(run.ClocksFile)
+	if err = cmp.Or(err, o.write(run.HistoryFile, header)); err != nil {
 		return nil, errors.Join(err, o.close())
 	}
 	return o, nil
 }
 
-func (o *fileOutput) record(r model.Record) error { return o.history.writeRecord(r) }
+func (o *fileOutput) record(r model.Record) error { return o.files[run.HistoryFile].writeRecord(r) }
 
-func (o *fileOutput) delay(d run.Delay) error { return o.writeOptional(run.DelaysFile, d) }
+func (o *fileOutput) delay(d run.Delay) error { return o.write(run.DelaysFile, d) }
 
-func (o *fileOutput) assertion(a run.Assertion) error { return o.writeOptional(run.AssertionsFile, a) }
+func (o *fileOutput) assertion(a run.Assertion) error { return o.write(run.AssertionsFile, a) }
 
-func (o *fileOutput) clock(sample run.ClockSample) error { return o.clocks.write(sample) }
+func (o *fileOutput) clock(sample run.ClockSample) error { return o.write(run.ClocksFile, sample) }
 
 func (o *fileOutput) log(machine string, line run.LogLine, _ *run.NodeEvent) error {
-	if o.logs[machine] == nil {
-		log, err := newLineWriter(o.folder.Path(run.LogsFolder, machine+".jsonl"))
-		if err != nil {
-			return err
-		}
-		o.logs[machine] = log
-	}
-	return o.logs[machine].write(line)
+	return o.write(filepath.Join(run.LogsFolder, machine+".jsonl"), line)
 }
 
-// writeOptional adds a line to an optional file.
-func (o *fileOutput) writeOptional(name string, value any) error {
-	file, err := o.optionalFile(name)
+// write adds a line to a file.
+func (o *fileOutput) write(name string, value any) error {
+	file, err := o.file(name)
 	if err != nil {
 		return err
 	}
 	return file.write(value)
+}
+
+// file returns a file, and creates it if necessary.
+func (o *fileOutput) file(name string) (*lineWriter, error) {
+	if o.files[name] == nil {
+		file, err := newLineWriter(o.folder.Path(name))
+		if err != nil {
+			return nil, err
+		}
+		o.files[name] = file
+	}
+	return o.files[name], nil
 }
 
 func (o *fileOutput) fork(folder run.Folder, header model.Header) (output, error) {
@@ -74,88 +73,40 @@ func (o *fileOutput) fork(folder run.Folder, header model.Header) (output, error
 	return f, nil
 }
 
-// lineCounts holds the lengths of a recorder's files. The history's length includes its header.
-type lineCounts struct {
-	History  int            `json:"history"`
-	Clocks   int            `json:"clocks"`
-	Logs     map[string]int `json:"logs"`
-	Optional map[string]int `json:"optional"`
-}
-
-// lineCounts returns the current lengths.
-func (o *fileOutput) lineCounts() lineCounts {
-	t := lineCounts{History: o.history.lines, Clocks: o.clocks.lines, Logs: map[string]int{},
-		Optional: map[string]int{}}
-	for name, file := range o.optional {
-		t.Optional[name] = file.lines
+// lineCounts returns the current length of each file. That of the history includes its header.
+func (o *fileOutput) lineCounts() map[string]int {
+	counts := map[string]int{}
+	for name, file := range o.files {
+		counts[name] = file.lines
 	}
-	for machine, log := range o.logs {
-		t.Logs[machine] = log.lines
-	}
-	return t
+	return counts
 }
 
 // resume makes a new output continue after the given line counts. It copies the earlier lines from past, except the
 // header. If past is "", it only adopts the counts.
-func (o *fileOutput) resume(before lineCounts, past run.Folder) error {
-	err := errors.Join(o.history.follow(past, run.HistoryFile, before.History),
-		o.clocks.follow(past, run.ClocksFile, before.Clocks))
-	for _, machine := range slices.Sorted(maps.Keys(before.Logs)) {
-		name := filepath.Join(run.LogsFolder, machine+".jsonl")
-		log, logErr := newLineWriter(o.folder.Path(name))
-		if logErr != nil {
-			return errors.Join(err, logErr)
+func (o *fileOutput) resume(before map[string]int, past run.Folder) error {
+	for _, name := range slices.Sorted(maps.Keys(before)) {
+		file, err := o.file(name)
+		if err == nil {
+			err = file.follow(past, name, before[name])
 		}
-		o.logs[machine] = log
-		err = errors.Join(err, log.follow(past, name, before.Logs[machine]))
-	}
-	for _, name := range slices.Sorted(maps.Keys(before.Optional)) {
-		file, fileErr := o.optionalFile(name)
-		if fileErr != nil {
-			return errors.Join(err, fileErr)
-		}
-		err = errors.Join(err, file.follow(past, name, before.Optional[name]))
-	}
-	return err
-}
-
-// optionalFile returns an optional file, and creates it if necessary.
-func (o *fileOutput) optionalFile(name string) (*lineWriter, error) {
-	if o.optional[name] == nil {
-		file, err := newLineWriter(o.folder.Path(name))
 		if err != nil {
-			return nil, err
+			return err
 		}
-		o.optional[name] = file
 	}
-	return o.optional[name], nil
-}
-
-// writers returns the open files.
-func (o *fileOutput) writers() []*lineWriter {
-	all := []*lineWriter{o.history, o.clocks}
-	for _, machine := range slices.Sorted(maps.Keys(o.logs)) {
-		all = append(all, o.logs[machine])
-	}
-	for _, name := range slices.Sorted(maps.Keys(o.optional)) {
-		all = append(all, o.optional[name])
-	}
-	return all
+	return nil
 }
 
 func (o *fileOutput) flush() (first error) {
-	for _, w := range o.writers() {
-		err := w.flush()
-		if first == nil {
-			first = err
-		}
+	for _, name := range slices.Sorted(maps.Keys(o.files)) {
+		first = cmp.Or(first, o.files[name].flush())
 	}
 	return first
 }
 
 func (o *fileOutput) close() (err error) {
-	for _, w := range o.writers() {
-		err = errors.Join(err, w.close())
+	for _, name := range slices.Sorted(maps.Keys(o.files)) {
+		err = errors.Join(err, o.files[name].close())
 	}
 	return err
 }

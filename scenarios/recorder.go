@@ -106,7 +106,7 @@ func (r *Recorder) keep(state *checkpoint) {
 	state.Leader, state.Term, state.Suffering = r.roster.leader, r.roster.term, r.roster.inForce
 	state.LeaderAt, state.Watch, state.Operations = r.roster.leaderAt, r.watched, r.roster.results
 	state.WrittenAt = r.roster.writtenAt
-	state.Taken = r.output.(*fileOutput).lineCounts()
+	state.Lines = r.output.(*fileOutput).lineCounts()
 	state.Clients, state.DataLoss, state.Repaired = r.clients, r.roster.tolerable, r.roster.repaired
 }
 
@@ -125,8 +125,8 @@ func (r *Recorder) restore(state checkpoint, past run.Folder) error {
 	r.roster.tolerable, r.roster.removals, r.watched = state.DataLoss, state.Removals, state.Watch
 	r.roster.results = state.Operations
 	r.roster.writtenAt = state.WrittenAt
-	r.recorded = state.Taken.History - 1 // the header
-	return r.output.(*fileOutput).resume(state.Taken, past)
+	r.recorded = state.Lines[run.HistoryFile] - 1 // the header
+	return r.output.(*fileOutput).resume(state.Lines, past)
 }
 
 // Printed records a line of a program's output. History records on a workload's standard output go into the history,

@@ -9,7 +9,6 @@ import (
 
 	"muster/checker"
 	"muster/checker/exit"
-	"muster/checker/signature"
 	"muster/checker/verdict"
 	"muster/model/run"
 	"muster/scenarios"
@@ -33,11 +32,6 @@ type Result struct {
 // ExitCode returns the exit code for this result alone.
 func (r Result) ExitCode() int {
 	return exit.Worse(exit.Code(r.Err), exit.ForRun(r.Run, r.Judged, r.Verdicts))
-}
-
-// Failures returns what went wrong in the run, with the signatures.
-func (r Result) Failures() []signature.Failure {
-	return signature.Failures(r.Run, r.Judged, r.Verdicts)
 }
 
 // Verdict returns the verdict on a property, and whether there is one.

@@ -81,7 +81,7 @@ func (b *builds) runBase(ctx context.Context, s scenarios.Scenario, seed uint64)
 		return nil, err
 	}
 	if o.exited {
-		flag, err := b.base.Programs.RefusedFlagContext(ctx, s)
+		flag, _, err := b.base.Programs.Refusal(ctx, s)
 		if err != nil {
 			return nil, err
 		}

@@ -10,8 +10,8 @@ import (
 	"sync"
 
 	"muster/internal/runner"
-	"muster/internal/runner/live"
 	"muster/internal/runner/simulated"
+	"muster/internal/runner/stage"
 	"muster/internal/runner/system/open"
 	"muster/internal/runner/system/source"
 	"muster/registries/known"
@@ -122,7 +122,7 @@ func (c Comparison) newRunner(ctx context.Context, spec source.Resolved) (runner
 	chosen := slices.DeleteFunc(scenarios.Catalog(), func(s scenarios.Scenario) bool {
 		return !c.Catalog && !slices.Contains(c.Scenarios, s.Name)
 	})
-	on, err := open.Build(ctx, spec, c.Stderr, chosen...)
+	on, err := open.BuildFor(ctx, spec, chosen, c.Stderr)
 	r := runner.Runner{System: on, Options: simulated.Options{Trace: trace.Normal}, Jobs: c.Jobs}
 	if spec.Placement.IsSimulated() {
 		r.Jobs = runtime.NumCPU()
@@ -157,7 +157,7 @@ func (e entry) unpublishable(ctx context.Context, j scenarios.Job) error {
 	}
 	var current bool
 	if e.runner == nil { // only muster's own build can be compared
-		current = live.OfThisBuild(made) && j.Folder.Intact(made) == nil
+		current = stage.OfThisBuild(made) && j.Folder.Intact(made) == nil
 	} else {
 		r, err := e.runner()
 		if err != nil {

@@ -16,6 +16,7 @@ import (
 	"syscall"
 	"time"
 
+	"muster/checker/history"
 	"muster/model/host"
 	"muster/model/run"
 	"muster/model/serverlog"
@@ -143,7 +144,7 @@ func (p *process) supervise(command *exec.Cmd, boot int, stdout, stderr io.Reade
 	p.mutex.Lock()
 	p.used += command.ProcessState.UserTime() + command.ProcessState.SystemTime()
 	reason := p.output.reason(p.arguments, command.ProcessState)
-	complies := p.isAskedToEnd && scenarios.IsCleanShutdown(reason)
+	complies := p.isAskedToEnd && history.Exit{Reason: reason}.Complies()
 	isExpected := p.isKilled || complies
 	if cause := p.loggedCause(); cause != "" && command.ProcessState.ExitCode() > 0 {
 		reason = command.ProcessState.String() + ": " + cause

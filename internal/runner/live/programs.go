@@ -8,7 +8,9 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 
+	"muster/internal/runner/stage"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -44,6 +46,12 @@ func BuildWorkload(ctx context.Context, root, into string) (Programs, error) {
 	programs := Programs{Workload: filepath.Join(into, "workload")}
 	// Without version control data, the program's hash depends on its sources only (see Made).
 	return programs, scenarios.BuildProgram(ctx, root, "./cmd/workload", programs.Workload, "-buildvcs=false")
+}
+
+// Made reports whether a live run was made by this build of muster, with these programs.
+func (p Programs) Made(r run.Run) bool {
+	programs, err := p.identify()
+	return err == nil && r.Stage == scenarios.StageLive && stage.OfThisBuild(r) && slices.Equal(r.Guests, programs)
 }
 
 // identify returns the name, hash and size of each program, for run.json.

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"muster/internal/runner/stage"
 	"muster/internal/runner/stage/fakeclock"
 	"muster/internal/runner/system"
 	"muster/model"
@@ -272,24 +273,15 @@ func namesOf(machines []run.Machine) []string {
 
 // nodeArguments returns a node's command line, including the flags that the planned faults need.
 func (s *Stage) nodeArguments(name string, deployment scenarios.Deployment) []string {
-	arguments := []string{
-		s.options.Programs.Registry, "--addr", s.host.address(name), "--data", s.dataFolder(name), "--insecure",
+	node := stage.Node{
+		Name: name, Address: s.host.address(name), Members: s.members, Data: s.dataFolder(name),
+		MembersFile: s.membersFile(name), FailpointsFile: s.failpointsFile(name), AccountsFile: s.accountsFile(),
 	}
-	if deployment.Needs(run.NeedsMembersFile) {
-		arguments = append(arguments, "--members-file", s.membersFile(name))
-	} else {
-		arguments = append(arguments, "--members", strings.Join(s.members, ","))
-	}
-	if deployment.Needs(run.NeedsFailpointsFile) {
-		arguments = append(arguments, "--failpoints", s.failpointsFile(name))
-	}
-	if deployment.Cluster.Accounts != nil {
-		arguments = append(arguments, "--accounts", s.accountsFile())
-	}
+	var more []string
 	if _, shared := s.host.(*loopback); shared {
-		arguments = append(arguments, healthChecksFlag+"=false")
+		more = []string{healthChecksFlag + "=false"}
 	}
-	return append(arguments, deployment.Cluster.NodeArguments(name)...)
+	return append([]string{s.options.Programs.Registry}, node.Arguments(deployment, more...)...)
 }
 
 func (s *Stage) dataFolder(name string) string  { return filepath.Join(s.mark.Folder, name) }
@@ -403,9 +395,8 @@ func (s *Stage) Finish(ctx context.Context) (scenarios.Ending, error) {
 	}
 	said := scenarios.Ending{
 		Guests:   guests,
-		Versions: versions(),
+		Versions: stage.Versions(),
 		Options:  map[string]string{"network": s.host.describe()},
-		Flags:    s.flags(),
 		CPU:      spent,
 		Host:     host,
 	}
@@ -414,43 +405,21 @@ func (s *Stage) Finish(ctx context.Context) (scenarios.Ending, error) {
 		said.Options[OptionLoad] = load
 	}
 	if release := s.options.Release; release != nil {
+		said.Flags = slices.Clone(release.flags())
 		said.Versions[release.Facts().Name] = release.Version
 		maps.Copy(said.Options, release.Facts().Options)
 	}
 	if s.api != "" {
 		said.Options[optionAPI] = string(s.api)
 	}
+	stage.Packages{Node: s.options.Node, Next: s.options.Next, Tags: s.options.Tags}.Record(&said)
 	if id := s.system.Server.ID; id != "" {
 		said.Options[run.OptionNode] = id
 	}
-	if s.options.Next != "" {
-		said.Options[run.OptionNext] = s.options.Next
-	}
-	if s.options.Tags != "" {
-		said.Options[run.OptionTags] = s.options.Tags
+	if s.options.Loopback {
+		said.Flags = append(said.Flags, "--loopback")
 	}
 	return said, errors.Join(append(failed, ctx.Err())...)
-}
-
-// flags returns the flags of muster live that recreate this stage.
-func (s *Stage) flags() []string {
-	var flags []string
-	if s.options.Release != nil {
-		flags = s.options.Release.flags()
-	}
-	if s.options.Node != "" {
-		flags = append(flags, "--node", s.options.Node)
-	}
-	if s.options.Next != "" {
-		flags = append(flags, "--node-next", s.options.Next)
-	}
-	if s.options.Tags != "" {
-		flags = append(flags, "--tags", s.options.Tags)
-	}
-	if s.options.Loopback {
-		flags = append(flags, "--loopback")
-	}
-	return flags
 }
 
 // Close kills what still runs and removes the machines and their data.

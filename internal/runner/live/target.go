@@ -12,6 +12,7 @@ import (
 	"syscall"
 	"time"
 
+	"muster/internal/runner/stage"
 	"muster/internal/runner/stage/nacosapi"
 	"muster/internal/runner/stage/ownership"
 	"muster/internal/runner/stage/remains"
@@ -224,7 +225,7 @@ func (t *Target) Finish(ctx context.Context) (scenarios.Ending, error) {
 	}
 	return scenarios.Ending{
 		Guests:     guests,
-		Versions:   versions(),
+		Versions:   stage.Versions(),
 		Options:    options,
 		Flags:      t.flags(),
 		CPU:        spent,

@@ -25,26 +25,8 @@ const (
 	answerWithin = 100 * time.Millisecond
 )
 
-// Drain kills the clients in a fork of the world, and samples the members until enough returns true or all timeouts are
-// over. It returns the last sample.
-func (s *Stage) Drain(
-	ctx context.Context, deployment scenarios.Deployment, enough func(*run.Drain) bool,
-) (drain *run.Drain, err error) {
-	s.resume(ctx)
-	end, err := s.world.Snapshot()
-	if err != nil {
-		return nil, err
-	}
-	defer end.Close()
-	world, err := end.Fork(end.Seed())
-	if err != nil {
-		return nil, err
-	}
-	defer func() { err = errors.Join(err, world.Close()) }()
-	return s.drain(ctx, world, deployment, enough)
-}
-
-// drain is like Drain in a given continuation of the stage's world.
+// drain kills the clients in a continuation of the stage's world, and samples the members until enough returns true or
+// all timeouts are over. It returns the last sample.
 func (s *Stage) drain(
 	ctx context.Context, world *sim.World, deployment scenarios.Deployment, enough func(*run.Drain) bool,
 ) (drain *run.Drain, err error) {

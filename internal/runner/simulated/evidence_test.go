@@ -24,7 +24,7 @@ func TestEarlierFailpointsAreNoEvidence(t *testing.T) {
 
 func TestTheCommandNamesOtherPrograms(t *testing.T) {
 	s := New(&Programs{}, Options{})
-	require.Empty(t, s.flagsGiven())
+	require.Empty(t, s.programs.given(Options{}).Flags)
 	s.programs.node, s.programs.next.name = "/their/registry", "/their/next"
-	require.Equal(t, []string{"--node", "/their/registry", "--node-next", "/their/next"}, s.flagsGiven())
+	require.Equal(t, []string{"--node", "/their/registry", "--node-next", "/their/next"}, s.programs.given(Options{}).Flags)
 }

@@ -9,7 +9,7 @@ import (
 	"muster/scenarios"
 )
 
-// Examine returns the Blockage if blockage is set, and the Drain if drained is not nil. It uses up the run's processes
+// Examine returns the blockage if blockage is set, and the drain if drained is not nil. It uses up the run's processes
 // instead of copying them, so the stage cannot advance afterwards. The run's time, trace and evidence do not change.
 func (s *Stage) Examine(
 	ctx context.Context, deployment scenarios.Deployment, blockage bool, drained func(*run.Drain) bool,

@@ -18,19 +18,8 @@ const (
 	startsWithin = 30 * time.Second
 )
 
-// RefusedFlag boots one node with a scenario's flags, and returns the first that the node does not know, or "". It
-// detects no other problems.
-func (p *Programs) RefusedFlag(scenario scenarios.Scenario) (flag string, err error) {
-	return p.RefusedFlagContext(context.Background(), scenario)
-}
-
-// RefusedFlagContext is like RefusedFlag, but gives up when ctx ends.
-func (p *Programs) RefusedFlagContext(ctx context.Context, scenario scenarios.Scenario) (flag string, err error) {
-	flag, _, err = p.Refusal(ctx, scenario)
-	return flag, err
-}
-
-// Refusal is like RefusedFlagContext, and also returns the line in which the node rejects the flag.
+// Refusal boots one node with a scenario's flags. It returns the first that the node does not know, or "", and the line
+// in which the node rejects it. It detects no other problems.
 func (p *Programs) Refusal(ctx context.Context, scenario scenarios.Scenario) (flag, line string, err error) {
 	scenario.Cluster.Nodes, scenario.Cluster.Spares = 1, 0
 	failed, err := p.failedStart(ctx, scenario)
@@ -70,9 +59,7 @@ func (p *Programs) failedStart(ctx context.Context, scenario scenarios.Scenario)
 		return failedNode{}, err
 	}
 	s.world.SetContext(ctx)
-	deployment := scenarios.Deployment{
-		Profile: scenario.Profiles[0], Cluster: scenario.Cluster, Faults: scenario.Plan.Kinds(),
-	}
+	deployment := scenarios.Deployment{Cluster: scenario.Cluster, Faults: scenario.Plan.Kinds()}
 	if _, err := s.bootNodes(deployment); err != nil {
 		return failedNode{}, err
 	}

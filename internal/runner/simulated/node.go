@@ -1,6 +1,7 @@
 package simulated
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -8,8 +9,10 @@ import (
 	"strings"
 	"sync"
 
+	"muster/internal/runner/stage"
 	"muster/internal/runner/system"
 	"muster/model/run"
+	"muster/scenarios"
 	"muster/sim"
 	"muster/sim/guest"
 	"muster/sim/trace"
@@ -128,43 +131,22 @@ func NodeOf(r run.Run) string { return r.Options[run.OptionNode] }
 // NextOf returns the name that a run's UseNext was given, or "" for muster's node.
 func NextOf(r run.Run) string { return r.Options[run.OptionNext] }
 
-// flagsGiven returns the flags that the replay command needs to recreate this stage.
-func (s *Stage) flagsGiven() []string {
-	flags := slices.Clone(s.programs.nodes().Flags)
-	if s.programs.node != "" {
-		flags = append(flags, "--node", s.programs.node)
+// given returns the options and flags that a run records of its stage.
+func (p *Programs) given(options Options) scenarios.Ending {
+	given := map[string]string{optionTrace: options.Trace.String()}
+	maps.Copy(given, p.nodes().Options)
+	next := cmp.Or(p.next.server, &Server{})
+	if hash := next.Options[run.OptionSystemHash]; hash != "" {
+		given[run.OptionSystemHash] += "," + hash
 	}
-	if s.programs.next.name != "" {
-		flags = append(flags, "--node-next", s.programs.next.name)
-	}
-	if s.programs.tags != "" {
-		flags = append(flags, "--tags", s.programs.tags)
-	}
-	return flags
-}
-
-// optionsGiven returns the stage's settings for run.json.
-func (s *Stage) optionsGiven() map[string]string {
-	given := map[string]string{optionTrace: s.options.Trace.String()}
-	maps.Copy(given, s.programs.nodes().Options)
-	if next := s.programs.next.server; next != nil && next.Options[run.OptionSystemHash] != "" {
-		given[run.OptionSystemHash] += "," + next.Options[run.OptionSystemHash]
-	}
-	if s.programs.node != "" {
-		given[run.OptionNode] = s.programs.node
-	}
-	if s.programs.next.name != "" {
-		given[run.OptionNext] = s.programs.next.name
-	}
-	shims := s.programs.registry.Guest().Shims
-	if next := s.programs.next.server; next != nil && next.Program.Shims != "" && next.Program.Shims != shims {
+	shims := p.registry.Guest().Shims
+	if next.Program.Shims != "" && next.Program.Shims != shims {
 		shims = strings.TrimPrefix(shims+"; after an upgrade "+next.Program.Shims, "; ")
 	}
-	if shims != "" && !s.programs.OwnNode() {
+	if shims != "" && !p.OwnNode() {
 		given[run.OptionShims] = shims
 	}
-	if s.programs.tags != "" {
-		given[run.OptionTags] = s.programs.tags
-	}
-	return given
+	ending := scenarios.Ending{Options: given, Flags: slices.Clone(p.nodes().Flags)}
+	stage.Packages{Node: p.node, Next: p.next.name, Tags: p.tags}.Record(&ending)
+	return ending
 }

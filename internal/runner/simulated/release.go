@@ -3,16 +3,17 @@ package simulated
 import (
 	"fmt"
 
+	"muster/internal/runner/stage"
 	"muster/model/run"
 )
 
 // NameRelease completes an error which says that a run cannot be repeated exactly. If another muster has recorded the
 // run, it names that one as a remedy.
 func NameRelease(err error, r run.Run) error {
-	release, build := r.Versions[versionMuster], r.Versions[versionBuild]
-	own := versions()
+	release, build := r.Versions[stage.VersionMuster], r.Versions[stage.VersionBuild]
+	own := stage.Versions()
 	switch {
-	case release == own[versionMuster] && build == own[versionBuild]:
+	case release == own[stage.VersionMuster] && build == own[stage.VersionBuild]:
 		return err
 	case release != "":
 		return fmt.Errorf("%w, or use muster %s, which recorded it", err, release)

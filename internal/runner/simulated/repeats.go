@@ -10,16 +10,11 @@ import (
 	"slices"
 
 	"muster/checker/applications"
+	"muster/internal/runner/stage"
 	"muster/model/host"
 	"muster/model/run"
 	"muster/scenarios"
 )
-
-// versionBuild is the key in run.json's versions for a prefix of the executable's hash.
-const versionBuild = "build"
-
-// versionMuster is the key for the version of muster, in runs of a build that knew it.
-const versionMuster = "muster"
 
 // versionWazero is the key for the version of wazero, in runs that used it.
 const versionWazero = "wazero"
@@ -28,12 +23,12 @@ const versionWazero = "wazero"
 // requires the same guests and the same build of muster.
 func (p *Programs) Repeats(ctx context.Context, r run.Run, scenario scenarios.Scenario, options Options) bool {
 	if r.Stage != scenarios.StageSimulated || r.Interrupted != "" || r.Fork != nil ||
-		r.Versions[versionBuild] == "" || options.Last != 0 {
+		!stage.OfThisBuild(r) || options.Last != 0 {
 		return false
 	}
-	given, recorded := New(p, options).optionsGiven(), maps.Clone(r.Versions)
+	given, recorded := p.given(options).Options, maps.Clone(r.Versions)
 	delete(recorded, versionWazero) // both engines give the same trace
-	if !maps.Equal(recorded, versions()) || !maps.Equal(optionsOf(r, given), given) {
+	if !maps.Equal(recorded, stage.Versions()) || !maps.Equal(optionsOf(r, given), given) {
 		return false
 	}
 	if r.Options[optionApplicationFiles] != applications.HashOfFiles(scenario.Applications) {
@@ -72,7 +67,7 @@ func (p *Programs) Build() (string, error) {
 	if _, err := host.BuildHash(); err != nil {
 		return "", fmt.Errorf("hashing this executable: %w", err)
 	}
-	parts := []any{versions(), p.Guests()}
+	parts := []any{stage.Versions(), p.Guests()}
 	if hash := p.systemHash(); hash != "" {
 		parts = append(parts, hash)
 	}
@@ -84,4 +79,4 @@ func (p *Programs) Build() (string, error) {
 var secretsHash = regexp.MustCompile(`\+\w+`)
 
 // systemHash identifies how system files start the nodes. It is empty for other systems.
-func (p *Programs) systemHash() string { return New(p, Options{}).optionsGiven()[run.OptionSystemHash] }
+func (p *Programs) systemHash() string { return p.given(Options{}).Options[run.OptionSystemHash] }

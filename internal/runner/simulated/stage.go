@@ -8,7 +8,6 @@ import (
 	"maps"
 	"net"
 	"os"
-	"runtime"
 	"runtime/debug"
 	"slices"
 	"strconv"
@@ -16,8 +15,8 @@ import (
 	"time"
 
 	"muster/internal/runner/inspect/assertions"
+	"muster/internal/runner/stage"
 	"muster/internal/runner/system"
-	"muster/model/host"
 	"muster/model/run"
 	"muster/model/serverlog"
 	"muster/scenarios"
@@ -272,19 +271,15 @@ func (s *Stage) start(
 		}
 		return server.launch(self, all[:d.Cluster.Nodes], d)
 	}
-	membership := []string{"--members", strings.Join(members, ",")}
-	if d.Needs(run.NeedsMembersFile) {
-		membership = []string{"--members-file", membersFile}
+	own := stage.Node{
+		Name: node.Name, Address: node.Address, Members: members, Data: dataFolder,
+		MembersFile: membersFile, FailpointsFile: failpointsFile, AccountsFile: accountsFile,
 	}
-	arguments := []string{"--addr", node.Address, membership[0], membership[1], "--data", dataFolder, "--insecure"}
 	files := map[string]string{}
-	if d.Needs(run.NeedsFailpointsFile) {
-		arguments = append(arguments, "--failpoints", failpointsFile)
-	}
 	if accounts := d.Cluster.Accounts; accounts != nil {
-		arguments, files[accountsFile] = append(arguments, "--accounts", accountsFile), accounts.File
+		files[accountsFile] = accounts.File
 	}
-	return launch{arguments: append(arguments, d.Cluster.NodeArguments(node.Name)...), files: files}, nil
+	return launch{arguments: own.Arguments(d), files: files}, nil
 }
 
 // writeFile writes a file to a machine's disk.
@@ -415,12 +410,9 @@ func (s *Stage) guests() []run.Guest {
 
 // Finish closes the world and its trace, and returns the run's hash and cost.
 func (s *Stage) Finish(ctx context.Context) (scenarios.Ending, error) {
-	ending := scenarios.Ending{
-		Guests:   s.guests(),
-		Versions: withEngine(versions()),
-		Options:  s.optionsGiven(),
-		Flags:    s.flagsGiven(),
-	}
+	ending := s.programs.given(s.options)
+	ending.Guests = s.guests()
+	ending.Versions = withEngine(stage.Versions())
 	if s.applicationFiles != "" {
 		ending.Options[optionApplicationFiles] = s.applicationFiles
 	}
@@ -455,20 +447,6 @@ func (s *Stage) Close() error {
 	}
 	s.meter.stop()
 	return err
-}
-
-// versions returns the versions that a simulated run depends on, apart from its guests.
-func versions() map[string]string {
-	found := map[string]string{"go": runtime.Version()}
-	if hash, err := host.BuildHash(); err == nil {
-		found[versionBuild] = hash[:12]
-	}
-	if build, ok := debug.ReadBuildInfo(); ok {
-		if own := build.Main.Version; own != "" && own != "(devel)" { // set only by builds with version control data
-			found[versionMuster] = own
-		}
-	}
-	return found
 }
 
 // withEngine adds the version of wazero, unless guests run on muster's own engine.

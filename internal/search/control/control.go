@@ -90,7 +90,8 @@ func RefusedFlag(ctx context.Context, on *open.System, s scenarios.Scenario, mad
 	if made.Ending().Kind != run.Exited {
 		return "", nil
 	}
-	return on.Programs.RefusedFlagContext(ctx, s)
+	flag, _, err := on.Programs.Refusal(ctx, s)
+	return flag, err
 }
 
 // Adapt returns a scenario as the control runs it. folder holds the failing run from which the scenario derives.

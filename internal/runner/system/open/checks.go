@@ -35,7 +35,7 @@ func (s *System) Supported(
 		flag, tried := refused[key]
 		if !tried {
 			var err error
-			if flag, err = s.Programs.RefusedFlagContext(ctx, scenario); err != nil {
+			if flag, _, err = s.Programs.Refusal(ctx, scenario); err != nil {
 				return nil, nil, fmt.Errorf("--node %s: %w", s.Server.ID, err)
 			}
 			refused[key] = flag
