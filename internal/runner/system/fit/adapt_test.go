@@ -72,3 +72,16 @@ func TestNodesStartWithTheFirstProfileOfAScenario(t *testing.T) {
 		require.Equal(t, []string{"--profile", "nacos1"}, scenario.Cluster.Arguments)
 	}
 }
+
+// A run takes a scenario as it is, so fitting alone keeps real nodes from probing made-up addresses.
+func TestLiveRunsOfTheCatalogHaveNoDefaultProbes(t *testing.T) {
+	for _, spec := range []Spec{{}, {Registry: "nacos"}, {Registry: "etcd"}, {Variant: Variant{AsNacos: true}}} {
+		spec.Live = true
+		all, err := fit.All(describe(t, spec), nil)
+		require.NoError(t, err)
+		for _, s := range all.Scenarios {
+			require.False(t, s.Load.ProbesInRollCall(), s.Name)
+			require.NotContains(t, s.Expect, verdict.Steady, s.Name)
+		}
+	}
+}
