@@ -68,7 +68,7 @@ lint: ## check formatting, and run go vet, staticcheck and actionlint
 	@$(quick) $(GO) list $(parallel) -export -test ./... >/dev/null # staticcheck would compile these more slowly
 	$(go_vet) ./...
 	GOOS=wasip1 GOARCH=wasm $(go_vet) ./model/... ./nodes/... ./cmd/registry ./cmd/workload/... \
-	  ./cmd/hunt/nats
+	  ./cmd/storeclients/nats
 	$(GO) tool staticcheck ./...
 	$(ACTIONLINT) .github/workflows/*.yml examples/sweep/github.yaml
 
@@ -268,9 +268,8 @@ bench-against: build/muster ## try --against on known regressions and harmless c
 generate: ## regenerate the generated files; the node's protobuf code only if protoc is installed
 	$(GO) generate $(if $(shell command -v protoc),,-skip protoc) ./...
 
-findings: build/muster ## reproduce the known bugs; writes build/findings.md (BUG=raft-612 SEARCHES=20 JOBS=2)
-	build/muster find $(BUG) --table build/findings.md --searches $(or $(SEARCHES),20) --seed $(SEED) \
-	  --out build/findings $(jobs)
+findings: build/muster ## count the seeds that each known bug needs, and run its controls (ONLY=raft#612 SEARCHES=20)
+	$(GO) run ./tools/bench findings -only '$(ONLY)' -rounds $(or $(SEARCHES),20) -seed $(SEED) -limit 10m
 
 # Runs are reused only by the same executable, so a commit must not change it.
 registries: stamp := -buildvcs=false

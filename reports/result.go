@@ -204,7 +204,7 @@ func (r Result) subject() pair {
 		return pair{"system", "Go test"}
 	case r.Run.Registry() != "":
 		return pair{"registry", r.Run.Registry()}
-	case options["server"] != "": // a run of muster find
+	case options["server"] != "": // a run of a store or a known bug
 		return pair{"system", options["server"]}
 	case options["target"] != "":
 		return pair{"system", "a running cluster"}

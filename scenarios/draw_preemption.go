@@ -10,7 +10,7 @@ import (
 	"muster/model/seeded"
 )
 
-// Preempting says which runs of a search or a hunt have preemption.
+// Preempting says which runs of a search or a store have preemption.
 type Preempting string
 
 // The choices.

@@ -101,12 +101,12 @@ var drawings = []drawing{
 	{run.KindBlindBalancer, incident, nil},
 	{run.KindUnlistNode, incident, func(a aim) Fault { return UnlistNode(a.numbered()) }},
 
-	// Only for hunts that list it: a server may take a damaged last record for a torn one, and so lose it silently.
+	// Only for stores that list it: a server may take a damaged last record for a torn one, and so lose it silently.
 	{run.KindBitRot, corruption, func(a aim) Fault { return BitRot(a.numbered(), seeded.Pick(a.Rand, 1, 4, 32)) }},
 
 	{run.KindBridge, "", nil},
 	{run.KindMajorityRing, "", func(aim) Fault { return MajorityRing() }},
-	{run.KindPreempt, "", nil}, // searches and hunts use Preempting instead
+	{run.KindPreempt, "", nil}, // searches and stores use Preempting instead
 }
 
 // incident is the class of mistakes and losses in operation. Not every system promises anything under them, so only

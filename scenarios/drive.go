@@ -99,7 +99,12 @@ func ReplayCommand(stage string, scenario Scenario, seed uint64) string {
 	if scenario.Command != "" {
 		command = scenario.Command
 	}
-	words := []string{"muster", command, cmp.Or(scenario.File, scenario.Name), "--seed", strconv.FormatUint(seed, 10)}
+	words := []string{"muster", command}
+	isSystemsOwn := scenario.File == "" && scenario.Load.Store != "" // the catalog has no scenario for a store
+	if !isSystemsOwn {
+		words = append(words, cmp.Or(scenario.File, scenario.Name))
+	}
+	words = append(words, "--seed", strconv.FormatUint(seed, 10))
 	for _, value := range scenario.Varied.Values {
 		words = append(words, "--vary", value.String())
 	}

@@ -21,7 +21,7 @@ const (
 	// Strong faults overlap, follow each other within milliseconds, and kill majorities. muster explore uses them.
 	Strong
 	// Extreme faults also pause and terminate majorities, split the cluster in any way, and hang disks. Syncs often
-	// take time on all nodes. Hunts use them.
+	// take time on all nodes. The cases of stores use them.
 	Extreme
 )
 

@@ -40,7 +40,7 @@ func TestDeclaredTolerancesAgreeWithTheFallback(t *testing.T) {
 			systems = append(systems, system{server.Options, server.Weaknesses, true})
 		}
 	}
-	for _, finding := range slices.Concat(findings.All(), findings.Hunts()) {
+	for _, finding := range slices.Concat(findings.All(), findings.Stores()) {
 		server := finding.Server(finding.Has)
 		systems = append(systems, system{server.Options, server.Weaknesses, true})
 	}

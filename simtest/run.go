@@ -136,7 +136,7 @@ func (s *session) executeSeed(
 	}
 	s.explain()
 	if !a.claim(t, r.Failures()) {
-		if keepsArtifacts() { // muster find reads the folder of every failing seed
+		if keepsArtifacts() { // muster explore reads the folder of every failing seed
 			s.show(t, a, r, "")
 		}
 		return r, false

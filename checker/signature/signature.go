@@ -1,4 +1,4 @@
-// Package signature defines when two failures are the same. Sweeps, searches and hunts group runs by it, and shrinking
+// Package signature defines when two failures are the same. Sweeps and searches group runs by it, and shrinking
 // preserves it.
 package signature
 

@@ -159,7 +159,7 @@ var preconditions = map[verdict.Property][]precondition{
 	verdict.Watched: ofStores, verdict.Leased: ofStores, verdict.Alike: ofStores,
 }
 
-var ofStores = []precondition{otherwiseRemove("use muster find, whose clients use a key-value store")}
+var ofStores = []precondition{otherwiseRemove("use a store, such as --registry etcd-store")}
 
 // otherwiseRemove returns a precondition that no scenario can meet. It advises following the instruction, or else no
 // longer expecting the property.

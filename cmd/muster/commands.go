@@ -25,7 +25,7 @@ func addCommands(root *cobra.Command) {
 	}{
 		{"Test a registry:", []*cobra.Command{
 			newScenariosCommand(), newSimulateCommand(), newExploreCommand(), newSweepCommand(), newWorkerCommand(),
-			newLiveCommand(), newConformanceCommand(), newFindCommand(), newUpCommand(), newRegistriesCommand(),
+			newLiveCommand(), newConformanceCommand(), newUpCommand(), newRegistriesCommand(),
 		}},
 		{"Inspect runs:", []*cobra.Command{
 			newExplainCommand(), newServeCommand(),

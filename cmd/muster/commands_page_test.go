@@ -41,7 +41,6 @@ var pageOfCommand = map[string]string{
 	"worker":      "sweeps.md",
 	"live":        "../your-cluster.md",
 	"conformance": "conformance.md",
-	"find":        "findings.md",
 	"up":          "registries.md",
 	"registries":  "registries.md",
 	"explain":     "../debugging.md",
@@ -76,7 +75,7 @@ func commandsPage(root *cobra.Command) string {
 }
 
 var commonFlags = []string{
-	"as-nacos", "consumer", "defect", "hunt", "node", "provider", "registry", "settings", "system", "target",
+	"as-nacos", "consumer", "defect", "node", "provider", "registry", "settings", "system", "target",
 }
 
 // commonFlagsTable says which commands take each flag that chooses the system under test.

@@ -77,6 +77,6 @@ func newConformanceCommand() *cobra.Command {
 	countFlag(command, &c.Jobs, "jobs", "j", 2, "how many clusters to simulate in parallel")
 	completeFlag(command, "profile", string(scenarios.Nacos1), string(scenarios.Nacos2), "auth")
 	systemFlags(command, &c.Spec, append(applicationFlagNames,
-		"registry", "system", "hunt", "node-next", "as-nacos", "settings", "protocol", "known", "verbose")...)
+		"registry", "system", "node-next", "as-nacos", "settings", "protocol", "known", "verbose")...)
 	return command
 }

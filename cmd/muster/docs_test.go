@@ -38,9 +38,9 @@ func documentedCommands(page string) (commands [][]string) {
 func TestDocumentedCommands(t *testing.T) {
 	page := "Run `muster replay\nRUN --until 3s`, as muster says.\n```\n" +
 		"A=b build/muster run . --with 'x --y' \\\n --for 1s -- --z # muster no\n" +
-		"$ muster up etcd && go tool muster find\n```\n"
+		"$ muster up etcd && go tool muster prune\n```\n"
 	require.Equal(t, [][]string{
-		{"replay", "RUN", "--until", "3s"}, {"run", ".", "--with", "--for", "1s"}, {"up", "etcd"}, {"find"},
+		{"replay", "RUN", "--until", "3s"}, {"run", ".", "--with", "--for", "1s"}, {"up", "etcd"}, {"prune"},
 	}, documentedCommands(page))
 }
 

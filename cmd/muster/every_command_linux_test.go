@@ -105,7 +105,6 @@ func TestEveryCommandLeavesNoTraceAndPrintsOnlyText(t *testing.T) {
 		"diff":        {"RUN " + hostile, false},
 		"explain":     {hostile, false},
 		"explore":     {"--node ./testdata/panics --out OUT", true},
-		"find":        {hostile, false},
 		"fork":        {"RUN --at 1s --out OUT", true},
 		"help":        {hostile, false},
 		"live":        {"calm --loopback --node ./testdata/panics --out OUT", true},

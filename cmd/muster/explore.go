@@ -3,12 +3,17 @@
 package main
 
 import (
+	"cmp"
+	"fmt"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"muster/cmd/muster/against"
 	"muster/cmd/muster/explore"
+	"muster/cmd/muster/explore/discovery"
 	"muster/cmd/muster/sweep"
 )
 
@@ -19,6 +24,11 @@ Some also preempt goroutines. A variation of such a run may stop a node while on
 Many short runs fail, stall or interrupt a single system call, and some send generated requests to any route.
 A --registry is also used as a store with revisions, and gets faults that end near its timers. The triggers of its
 known bugs are left out.
+
+--registry also names a store, such as raft, or a known bug; muster scenarios --bugs lists both. For a bug, muster
+builds the release that has it, and runs the bug's scenario with one seed after another until its symptom shows. The
+same seeds then run on the build that fixes it, BUG@fixed, and for a race also without preemption. A bug of a client
+library runs in a Go test instead, with at most 500 seeds unless you give --runs.
 
 The search ends at the first failure, at the time limit, or when runs stop showing new behaviour. Each kind of failure
 leaves a scenario file and an ordinary run folder, for muster replay and muster shrink. An index page and a JUnit file
@@ -54,20 +64,27 @@ func newExploreCommand() *cobra.Command {
   muster explore --defect consensus/snapshotTwice    # watch it find a deliberate defect
   muster explore --node ../other/registry --protocol http --ignore probed
   muster explore --registry etcd                     # real etcd servers under virtual time
-  muster explore --hunt etcd@../etcd                 # only the cases that use your checkout as a store
-  muster explore --hunt raft                         # hashicorp/raft, with the clients of muster find
+  muster explore --registry etcd@../etcd             # your checkout
+  muster explore --registry raft                     # hashicorp/raft, inside a small store
+  muster explore --registry nats#7564                # reproduce a known bug, and check its fix
+  muster explore --registry nats#7564@v2.12.1        # does another release have it?
   muster explore --against main --for 3m             # search for a regression
   muster explore --preempt                           # look for races in every run
   muster explore --for 8h --stop-after 5             # up to five kinds of failure`,
 		Args: noArguments,
 		RunE: func(command *cobra.Command, _ []string) error {
 			s.Seed, s.Queue, s.Login = given(command, "seed", &seed), queue.Address, queue.Login
-			s.Spec = s.Spec.ForSearch()
 			s.Stdout, s.Stderr = command.OutOrStdout(), command.ErrOrStderr()
 			s.Verbose = isVerbose(command) || s.ListReached
 			covered, _ := command.Context().Value(coveringKey{}).(covering)
 			s.Packages, s.Profile = covered.packages, covered.profile
 			defer endAtSecondSignal(s.Stderr)()
+			if bug, release, ok := discovery.Find(cmp.Or(s.Spec.Finding, s.Spec.Registry)); ok {
+				if err := checkFlagsOfClientBug(command); err != nil {
+					return err
+				}
+				return s.RunInClient(command.Context(), bug, release)
+			}
 			if command.Flags().Changed("against") {
 				compare.Spec, compare.Seed, compare.Jobs, compare.Out = s.Spec, s.Seed, s.Jobs, s.Out
 				compare.Limit, compare.StopAfter = s.Limit, s.StopAfter
@@ -101,4 +118,15 @@ func newExploreCommand() *cobra.Command {
 	flags.Lookup("protocol").Usage = "the clients' `protocol`: http or grpc (default: both)"
 	flags.Lookup("profile").Usage = "the Nacos `version` that nodes imitate: nacos1 or nacos2 (default: both)"
 	return command
+}
+
+// checkFlagsOfClientBug refuses the flags that the test of a client library would ignore.
+func checkFlagsOfClientBug(command *cobra.Command) (err error) {
+	command.Flags().Visit(func(flag *pflag.Flag) {
+		if !slices.Contains([]string{"registry", "seed", "runs", "for", "jobs", "out"}, flag.Name) {
+			err = fmt.Errorf("a bug of a client library takes only --seed, --runs, --for, --jobs and --out; got --%s",
+				flag.Name)
+		}
+	})
+	return err
 }

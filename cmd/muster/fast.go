@@ -11,7 +11,6 @@ var simulating = map[string]string{"simulates": "true"}
 // simulates reports whether a command line is worth building the faster engine for.
 func simulates(arguments []string) bool {
 	help := slices.Contains(arguments, "--help") || slices.Contains(arguments, "-h")
-	onlyLists := slices.Equal(arguments, []string{"find"})
 	command, _, err := newRoot().Find(arguments)
-	return err == nil && maps.Equal(command.Annotations, simulating) && !help && !onlyLists
+	return err == nil && maps.Equal(command.Annotations, simulating) && !help
 }

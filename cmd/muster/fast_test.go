@@ -8,11 +8,11 @@ import (
 
 func TestFastEngineOnlyWhereItHelps(t *testing.T) {
 	for _, arguments := range [][]string{
-		nil, {"run", "-h"}, {"scenarios"}, {"help", "simulate"}, {"simulate", "--help"}, {"find"},
+		nil, {"run", "-h"}, {"scenarios"}, {"help", "simulate"}, {"simulate", "--help"},
 	} {
 		require.False(t, simulates(arguments), arguments)
 	}
-	for _, arguments := range [][]string{{"simulate"}, {"find", "etcd"}, {"replay", "a"}} {
+	for _, arguments := range [][]string{{"simulate"}, {"explore"}, {"replay", "a"}} {
 		require.True(t, simulates(arguments), arguments)
 	}
 }

@@ -24,7 +24,7 @@ const (
 var largestNumbers = map[string]uint64{
 	"--seed": 1<<64 - 1, "--jobs": 4096, "--nodes": scenarios.MaxNodes, "--machines": 1000, "--port": 65535,
 	"--seeds": 10_000, "simulate --seeds": maxRuns, "fork --seeds": maxRuns,
-	"sweep --seeds": maxCount, "find --seeds": maxCount, "--searches": 10_000,
+	"sweep --seeds": maxCount,
 }
 
 // limitFlags gives each number and duration among a command's flags an upper limit.

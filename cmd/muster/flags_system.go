@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"muster/cmd/muster/explore/discovery"
 	"muster/cmd/muster/simulate"
 	"muster/internal/runner"
 	"muster/internal/runner/findings"
@@ -19,35 +20,31 @@ import (
 )
 
 // systemFlags adds the flags that select what is under test. A command that tests one system has all of them, so that
-// it can say why one cannot work; registries and find take their systems as arguments instead. The flags named in
+// it can say why one cannot work; registries takes its systems as arguments instead. The flags named in
 // unsupported are hidden from the help. If the command has its own --profile or --target, that flag stays.
 func systemFlags(command *cobra.Command, spec *source.Spec, unsupported ...string) {
 	flags := command.Flags()
-	registries, unpacked := source.SimulatedRegistries(), ""
+	registries := source.SimulatedRegistries()
+	others := "or a store or a known bug, such as raft or etcd#14370 (muster scenarios --bugs lists them)"
 	if spec.Live {
-		registries, unpacked = source.Registries(), "; nacos@FOLDER runs an unpacked release"
+		registries = source.Registries()
+		others = "nacos@FOLDER runs an unpacked release"
 	}
-	flags.StringVar(&spec.Registry, "registry", "",
-		"test this registry (`NAME`, NAME@VERSION or NAME@FOLDER) instead of muster's node: "+
-			strings.Join(registries, ", ")+unpacked)
+	usage := "test this registry (`NAME`, NAME@VERSION or NAME@FOLDER) instead of muster's node: " +
+		strings.Join(registries, ", ") + "; " + others
+	flags.Func("registry", usage, func(text string) error {
+		if _, _, isClient := discovery.Find(text); isClient && command.Name() != "explore" {
+			return errors.New("only muster explore reproduces a bug of a client library")
+		}
+		spec.Select(text)
+		return nil
+	})
 	flags.StringVar(&spec.System, "system", "", "test the registry that this system `FILE` describes")
 	flags.StringVar(&spec.Node, "node", "",
 		"test this main `package` instead of muster's node, or of the server of --system")
 	flags.StringVar(&spec.Next, "node-next", "",
 		"main `package` or registry version that nodes are upgraded to (default for a node: a copy of it)")
 	tagsFlag(command, &spec.Tags, "--node and --node-next")
-	var hunts []string
-	for _, hunt := range findings.Hunts() {
-		hunts = append(hunts, hunt.Name)
-	}
-	flags.Func("hunt", "test this server (`NAME`, NAME@VERSION or NAME@FOLDER) as a store, under random faults: "+
-		strings.Join(hunts, ", "), func(text string) error {
-		if name, _, _ := strings.Cut(text, "@"); !slices.Contains(hunts, name) {
-			return fmt.Errorf("choose one of %s", strings.Join(hunts, ", "))
-		}
-		spec.Finding = text
-		return nil
-	})
 	flags.StringArrayVar(&spec.Defects, "defect", nil,
 		"switch on this deliberate `DEFECT` (repeatable; muster scenarios --defects lists them)")
 	asNacosFlag(command, &spec.Variant)
@@ -65,8 +62,12 @@ func systemFlags(command *cobra.Command, spec *source.Spec, unsupported ...strin
 	for _, defect := range scenarios.Defects() {
 		defects = append(defects, defect.Name)
 	}
+	if !spec.Live {
+		for _, f := range slices.Concat(findings.Stores(), findings.All()) {
+			registries = append(registries, f.Name)
+		}
+	}
 	completeFlag(command, "registry", registries...)
-	completeFlag(command, "hunt", hunts...)
 	completeFlag(command, "defect", defects...)
 	completeFlag(command, "protocol", string(model.HTTP), string(model.GRPC))
 	completeFlag(command, "profile", string(scenarios.Nacos1), string(scenarios.Nacos2))

@@ -57,7 +57,7 @@ the run with the outages that it saw. --commands injects a scenario's faults thr
   muster live --undo run                                        # after muster was killed
   MUSTER_PASSWORD=… muster live calm --target 10.0.0.1:8848 --username shop    # a cluster that needs a login`,
 		Args: func(command *cobra.Command, names []string) error {
-			if err := s.Spec.Check(); err != nil && len(names) == 0 { // --hunt takes no scenario, and cannot run live
+			if err := s.Spec.Check(); err != nil && len(names) == 0 { // a store needs no scenario, and cannot run live
 				return err
 			}
 			if len(names) == 0 && (operator.watch || operator.undo != "" && operator.commands == "") {
@@ -114,7 +114,7 @@ the run with the outages that it saw. --commands injects a scenario's faults thr
 	command.Flags().StringVar(&only, "only", "", "of a file with several scenarios, run only the one with this `name`")
 	login.register(command)
 	operator.register(command)
-	systemFlags(command, &s.Spec, "hunt")
+	systemFlags(command, &s.Spec)
 	varyFlag(command, &s.Axes)
 	command.Flags().BoolVar(&s.Again, "again", false, "with --vary: repeat runs that are already finished")
 	command.Flags().BoolVar(&s.Spec.Loopback, "loopback", false,

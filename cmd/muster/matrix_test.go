@@ -27,7 +27,7 @@ import (
 // cell is one command with one system. It either works or is refused.
 type cell struct {
 	// line is the command line without the system's flags. SHORT stands for a scenario of three seconds, and
-	// SEED:NAME for the plain seed of a hunt.
+	// SEED:NAME for the plain seed of a store.
 	line string
 	// refused is part of the reason why the combination cannot work.
 	refused string
@@ -67,13 +67,12 @@ func TestMatrixOfSystemsAndCommands(t *testing.T) {
 		}
 	)
 	const (
-		oneSweep   = "sweep SHORT --seeds 1 -j1"
-		oneSearch  = "explore --runs 1 -j1"
-		oneTable   = "registries --scenario leader-killed"
-		onlyLive   = "zookeeper cannot run on simulated machines; use muster live --registry zookeeper"
-		unreached  = "does not support --target: simulated machines cannot reach a running cluster"
-		noFaults   = "does not support --target: it injects faults"
-		asArgument = "give the server as the argument"
+		oneSweep  = "sweep SHORT --seeds 1 -j1"
+		oneSearch = "explore --runs 1 -j1"
+		oneTable  = "registries --scenario leader-killed"
+		onlyLive  = "zookeeper cannot run on simulated machines; use muster live --registry zookeeper"
+		unreached = "does not support --target: simulated machines cannot reach a running cluster"
+		noFaults  = "does not support --target: it injects faults"
 	)
 	for _, row := range []struct {
 		name, flags string
@@ -88,7 +87,6 @@ func TestMatrixOfSystemsAndCommands(t *testing.T) {
 			{line: oneSweep},
 			{line: oneSearch},
 			{line: oneTable + " muster"},
-			{line: "find muster", refused: `unknown finding "muster"; choose one of`},
 		}},
 		{"node", "--node " + panickingNode, exit.Unexpected, "/testdata/panics", []cell{
 			{line: "simulate SHORT", then: []followUp{
@@ -98,7 +96,6 @@ func TestMatrixOfSystemsAndCommands(t *testing.T) {
 			{line: oneSweep},
 			{line: oneSearch},
 			{line: oneTable},
-			{line: "find", refused: "does not support --node: it has clients only for released servers"},
 		}},
 		{"etcd", "--registry etcd@" + matrixEtcd, exit.OK, matrixEtcd, []cell{
 			{line: "simulate SHORT", then: simulated},
@@ -107,8 +104,6 @@ func TestMatrixOfSystemsAndCommands(t *testing.T) {
 			{line: oneSearch},
 			{line: oneTable + " etcd@" + matrixEtcd + " --stage simulated", bare: true},
 			{line: oneTable, refused: "give the registries as arguments"},
-			{line: "find etcd@" + matrixEtcd + " --seed SEED:etcd --seeds 1", bare: true},
-			{line: "find", refused: asArgument},
 		}},
 		{"zookeeper", "--registry zookeeper", exit.OK, "--registry zookeeper@", []cell{
 			{line: "simulate SHORT", refused: onlyLive},
@@ -118,19 +113,16 @@ func TestMatrixOfSystemsAndCommands(t *testing.T) {
 			{line: "conformance", refused: "start your cluster and use --target"},
 			{line: oneTable + " zookeeper", bare: true},
 			{line: oneTable + " zookeeper --stage simulated", bare: true, refused: "the others only live"},
-			{line: "find zookeeper", bare: true, refused: `unknown finding "zookeeper"; choose one of`},
 		}},
-		{"hunt", "--hunt raft", exit.OK, "muster find", []cell{
+		{"store", "--registry raft", exit.OK, "--registry raft", []cell{
 			{line: "simulate --seed SEED:raft", then: []followUp{ // the fork is after the last fault
 				replays, {"fork --at 70s", exit.OK, ": passed"}, passed,
 			}},
-			{line: "simulate SHORT", refused: "--hunt draws a scenario from each seed"},
-			{line: "live SHORT", refused: "--hunt cannot run live"},
+			{line: "simulate SHORT", refused: "is only a store, but short has no load.store"},
+			{line: "live SHORT", refused: "a store or a known bug cannot run live"},
 			{line: "sweep --seed SEED:raft --seeds 1 -j1"},
 			{line: oneSearch},
-			{line: oneTable, refused: "does not support --hunt: a hunt's clients do not register instances"},
-			{line: "find raft --seed SEED:raft --seeds 1", bare: true},
-			{line: "find", refused: asArgument},
+			{line: oneTable, refused: "give the registries as arguments"},
 		}},
 		{"target", "--target TARGET", exit.OK, "--target", []cell{
 			{line: "simulate SHORT", refused: unreached},
@@ -138,7 +130,6 @@ func TestMatrixOfSystemsAndCommands(t *testing.T) {
 			{line: oneSweep, refused: unreached},
 			{line: oneSearch, refused: unreached},
 			{line: oneTable, refused: noFaults},
-			{line: "find", refused: noFaults},
 		}},
 	} {
 		for _, c := range row.cells {
@@ -164,7 +155,7 @@ func TestMatrixOfSystemsAndCommands(t *testing.T) {
 				if len(folders) == 0 { // sweeps and searches keep only the runs that fail
 					require.Equal(t, exit.OK, code)
 					require.Regexp(t,
-						`: passed|1 run, every verdict as expected|runs +1: |, 0 failed, 1 passed`, stdout)
+						`: passed|1 run, every verdict as expected|runs +1: `, stdout)
 				}
 				for _, folder := range folders {
 					result, err := reports.ReadResult(folder)
@@ -213,18 +204,18 @@ func (c cell) arguments(t *testing.T, flags, out string) []string {
 	return append(arguments, "--out", out)
 }
 
-// plainSeed returns a seed for which a hunt only kills and restarts servers. That always has an effect, and
+// plainSeed returns a seed for which a store only kills and restarts servers. That always has an effect, and
 // avoids the known bugs of the released servers, which need watches, preemption or a power cut.
 func plainSeed(t *testing.T, name string) string {
-	hunt, err := findings.Find(name)
+	store, err := findings.Find(name)
 	require.NoError(t, err)
 	for seed := uint64(1); seed <= 100_000; seed++ {
-		s := hunt.On(hunt.Has, seed)
+		s := store.Drawn(seed)
 		if slices.Equal(s.Plan.Kinds(), []run.Kind{run.KindKill, run.KindRestart}) && s.Load.Subscribers == 0 {
 			return strconv.FormatUint(seed, 10)
 		}
 	}
-	t.Fatalf("no seed of the hunt %s is plain", name)
+	t.Fatalf("no seed of the store %s is plain", name)
 	return ""
 }
 
@@ -265,7 +256,7 @@ func TestMatrixOfServersOnWorkers(t *testing.T) {
 	slow.Test(t, "it builds released servers")
 	for name, arguments := range map[string][]string{
 		"registry": {scenarioFile(t, short()), "--registry", "etcd@" + matrixEtcd},
-		"hunt":     {"--hunt", "raft", "--seed", plainSeed(t, "raft")},
+		"store":    {"--registry", "raft", "--seed", plainSeed(t, "raft")},
 	} {
 		t.Run(name, func(t *testing.T) {
 			code, stdout, stderr := sweepWithAWorker(t, t.TempDir(), arguments...)

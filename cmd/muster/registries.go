@@ -60,7 +60,6 @@ A run whose fault was skipped or had no effect is shown as not measured, and cou
 	flags.StringVar(&c.Publish, "page", "", "also put the rows into the table of this `FILE`")
 	hideFlags(command, "page")
 	refuseFlag(command, "registry", "give the registries as arguments, as in muster registries etcd@3.5.7 zookeeper")
-	refuseFlag(command, "hunt", "a hunt's clients do not register instances, so there is nothing to compare")
 	refuseFlag(command, "target", "it injects faults, which a running cluster must not get; use muster live --target")
 	return command
 }

@@ -16,10 +16,10 @@ import (
 )
 
 func newScenariosCommand() *cobra.Command {
-	var asJSON, asYAML, listDefects, listFaults, listFields, printSchema bool
+	var asJSON, asYAML, listBugs, listDefects, listFaults, listFields, printSchema bool
 	command := &cobra.Command{
 		Use:   "scenarios [SCENARIO...]",
-		Short: "List the built-in scenarios, faults or defects",
+		Short: "List the built-in scenarios, faults, defects or known bugs",
 		Long: `Lists the named scenarios, or the whole catalog, with the claim that each one tests. Given a system
 file, it checks that file without starting anything, and lists the scenarios that apply.
 
@@ -36,7 +36,8 @@ Pass the file, or a folder of such files, to muster simulate in place of a name.
   muster scenarios ours.yaml system.yaml            # check a scenario file and a system file
   muster scenarios --schema > scenario.schema.json  # for your editor
   muster scenarios --faults                         # all faults, and how to write them in a file
-  muster scenarios --defects                        # the node's deliberate defects, and what detects each`,
+  muster scenarios --defects                        # the node's deliberate defects, and what detects each
+  muster scenarios --bugs                           # the known bugs of released software, for muster explore`,
 		ValidArgsFunction: completeScenarios,
 		RunE: func(command *cobra.Command, names []string) error {
 			if listDefects && len(names) > 0 {
@@ -48,6 +49,7 @@ Pass the file, or a folder of such files, to muster simulate in place of a name.
 				what  string
 				write func(io.Writer) error
 			}{
+				{listBugs, "--bugs lists all known bugs", scenarioscmd.ListBugs},
 				{listFaults, "--faults lists all faults", scenarioscmd.WriteFaultPage},
 				{listFields, "--fields lists all fields", scenarioscmd.WriteFieldPage},
 				{printSchema, "--schema prints the schema of all scenarios", scenarioscmd.WriteSchema},
@@ -100,6 +102,7 @@ Pass the file, or a folder of such files, to muster simulate in place of a name.
 	command.Flags().BoolVar(&listFields, "fields", false, "print the reference of all fields of a file, as Markdown")
 	command.Flags().BoolVar(&printSchema, "schema", false, "print the JSON Schema of scenario files")
 	command.Flags().BoolVar(&listDefects, "defects", false, "list the defects that --defect can switch on")
+	command.Flags().BoolVar(&listBugs, "bugs", false, "list the known bugs and the stores that --registry can name")
 	command.Flags().BoolVar(&listFaults, "faults", false, "print the reference of all faults and defects, as Markdown")
 	return command
 }

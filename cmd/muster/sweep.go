@@ -37,7 +37,7 @@ func newSweepCommand() *cobra.Command {
   muster sweep far-leader --seeds 1000 --defect consensus/ackBeforeCommit
   muster sweep calm --seeds 1000 --node ../other/registry
   muster sweep leader-killed --registry etcd@3.5.7
-  muster sweep --hunt raft --seeds 5000            # random faults on hashicorp/raft, as in muster find raft
+  muster sweep --registry raft --seeds 5000        # random faults on hashicorp/raft
   muster sweep --seeds 100000 --listen 10.0.0.1:4222    # prints the command for other computers`,
 		ValidArgsFunction: completeScenarios,
 		RunE: func(command *cobra.Command, names []string) (err error) {
@@ -58,7 +58,7 @@ func newSweepCommand() *cobra.Command {
 	command.Flags().Lookup("jobs").DefValue = onePerCPU
 	command.Flags().StringVarP(&s.Out, "out", "o", "sweep", "folder `OUT` for the results and the queue")
 	systemFlags(command, &s.Spec)
-	preemptFlag(command, &s.Spec, "of --hunt")
+	preemptFlag(command, &s.Spec, "of a store")
 	countFlag(command, &s.StopAfter, "stop-after", "", 0,
 		"stop after this many unexpected results; those of earlier commands do not count")
 	command.Flags().StringVar(&s.Listen, "listen", "", "accept workers from other computers at `IP:PORT`")

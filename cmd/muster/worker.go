@@ -13,7 +13,7 @@ import (
 
 const workerHelp = `Takes work from the queue of a muster sweep until that sweep is over. The worker must be the same
 build of muster as the sweep, so that its runs are identical. A different build exits with an error.
-The programs for --node, --registry or --hunt arrive through the queue, so a worker needs neither their sources nor Go.
+The programs for --node or --registry arrive through the queue, so a worker needs neither their sources nor Go.
 
 Workers may join and leave at any time. The work of a killed worker is reassigned after 30 seconds. On Ctrl-C a worker
 hands its unfinished work back at once.

@@ -64,9 +64,9 @@ const (
 	OptionTags = "tags"
 	// OptionTarget lists the nodes of a cluster that muster did not start.
 	OptionTarget = "target"
-	// OptionServer describes the build of the server in a hunt or a finding.
+	// OptionServer describes the build of the server of a store or a known bug.
 	OptionServer = "server"
-	// OptionServerVersion is the version of the server in a hunt or a finding, or the folder of its checkout.
+	// OptionServerVersion is the version of the server of a store or a known bug, or the folder of its checkout.
 	OptionServerVersion = "server-version"
 	// OptionShims lists the shims of the user's with which the nodes' program was built.
 	OptionShims = "shims"

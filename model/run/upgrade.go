@@ -125,7 +125,7 @@ func (r Run) PresumedTolerances() []string {
 	if r.Blockage != nil && name != ownNode {
 		tolerances = append(tolerances, "goroutine-leak")
 	}
-	if name == "nats" || strings.HasPrefix(name, "nats-server ") { // as --registry and a hunt name it
+	if name == "nats" || strings.HasPrefix(name, "nats-server ") { // as the registry and the store are named
 		tolerances = append(tolerances, "failed-disk-call")
 	}
 	return tolerances

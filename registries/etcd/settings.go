@@ -136,7 +136,7 @@ func (registry Registry) TunedCommand(
 	command, err := registry.Command(fetched, members, self, data)
 	level := settings.Read(tuning).Values[settings.Folded(verify)]
 	if tooLargeToVerify(tuning) {
-		level = "none" // also in a hunt, which switches the checks on
+		level = "none" // also in etcd-store, which switches the checks on
 	}
 	if level != "" {
 		command.Environment = append(command.Environment, verify+"="+level)

@@ -118,8 +118,8 @@ func (b bug) provoke(ctx context.Context, spec source.Spec, folder run.Folder) e
 	for seed := uint64(1); seed <= maxSeeds; seed++ {
 		job := scenarios.Job{Seed: seed, Folder: folder}
 		shows := func(v verdict.Verdict) bool { return v.Outcome == verdict.Violated && !v.AsExpected() }
-		if finding, build, ok := spec.Bug(); ok {
-			job.Scenario, shows = finding.On(build, seed), finding.Shows
+		if finding, _, ok := spec.Bug(); ok {
+			job.Scenario, shows = finding.Drawn(seed), finding.Shows
 		} else if job.Scenario, err = b.defective(); err != nil {
 			return err
 		}

@@ -4,6 +4,7 @@
 //	bench alarms   [flags] [-- FLAG...] how often a build is worse than itself; the FLAGs are for muster simulate
 //	bench edits    [flags]              how many runs survive edits that change no logic
 //	bench explain  [flags]              how often muster explain ranks the function with a bug among its first five
+//	bench findings [flags]              how many seeds muster explore needs for each known bug of released software
 //	bench flaky    [flags]              muster test, on public fixes of flaky tests
 //	bench size     [flags]              the CPU time, memory and disk space of runs of production size
 //	bench waiting  [flags] [REVISION]   the CPU time of an edit, a run and a first build, also that of a revision
@@ -40,8 +41,8 @@ type bench struct {
 type measurement func(*bench, context.Context) error
 
 var measurements = map[string]measurement{
-	"alarms": (*bench).alarms, "edits": (*bench).edits, "explain": (*bench).explain, "flaky": (*bench).flaky,
-	"size": (*bench).size, "waiting": (*bench).waiting, "prediction": (*bench).prediction,
+	"alarms": (*bench).alarms, "edits": (*bench).edits, "explain": (*bench).explain, "findings": (*bench).findings,
+	"flaky": (*bench).flaky, "size": (*bench).size, "waiting": (*bench).waiting, "prediction": (*bench).prediction,
 }
 
 func main() {
@@ -66,7 +67,7 @@ func parse(name string, arguments []string) (*bench, error) {
 	only := flags.String("only", "", "measure only the changes, bugs or tests whose names match this `regexp`")
 	flags.Uint64Var(&b.seed, "seed", 1, "the first seed")
 	flags.Uint64Var(&b.seeds, "seeds", 2, "the number of seeds for each scenario (edits only)")
-	flags.IntVar(&b.rounds, "rounds", 5, "how often each build is measured (waiting only)")
+	flags.IntVar(&b.rounds, "rounds", 5, "how often each build or bug is measured (waiting and findings only)")
 	flags.DurationVar(&b.limit, "limit", 2*time.Minute,
 		"the `time` for each search or explanation; with 0, flaky only downloads and builds")
 	_ = flags.Parse(arguments) // it exits on an error

@@ -59,7 +59,7 @@ func predictionTable(all map[string]sides) string {
 			continue
 		}
 		c.add(s)
-		cells := []any{name, len(s.real), findings(s.real), findings(s.simulated)}
+		cells := []any{name, len(s.real), unmet(s.real), unmet(s.simulated)}
 		for _, outage := range outages {
 			cells = append(cells, pair(medianOutage(s.real, outage), medianOutage(s.simulated, outage)))
 		}
@@ -117,8 +117,8 @@ func countOutcome(results []judged, property verdict.Property, outcome verdict.O
 	return n
 }
 
-// findings names the properties that some runs violate or leave undecided, with the count unless all do.
-func findings(results []judged) string {
+// unmet names the properties that some runs violate or leave undecided, with the count unless all do.
+func unmet(results []judged) string {
 	var found []string
 	for _, property := range checker.Properties {
 		for _, outcome := range []verdict.Outcome{verdict.Violated, verdict.Undecided} {

@@ -42,7 +42,7 @@ var only = map[string][]string{
 	"cmd/registry":       {"model", "nodes"},
 	"cmd/workload":       {"model", "nodes", "registries"},
 	"conformance/player": {"model", "nodes"},
-	"cmd/hunt":           {"model", "registries", "cmd/workload/standalone"},
+	"cmd/storeclients":   {"model", "registries", "cmd/workload/standalone"},
 }
 
 // knowNode lists the folders that may import muster's node. To all others it is one registry among many.

@@ -22,10 +22,10 @@ var asksForKind = regexp.MustCompile(strings.Join([]string{
 	`len\([\w.]*\b(s|spec|Spec)\.Target\) [>=]=? 0`,
 	`(if |case |return |&& |\|\| |!)([\w.]*\.)?(s|spec|Spec|space|Server)\.(Live|AsNacos|ImitatesNacos)\b`,
 	// It tests a value that only one kind has.
-	`(\b(registry|[dD]river|File\(\)|server|Hunt|Programs|Release)|if release|\.file) [!=]= nil|\.Release; release`,
+	`(\b(registry|[dD]river|File\(\)|server|OwnCase|Programs|Release)|if release|\.file) [!=]= nil|\.Release; release`,
 	`Clients\.(Scenario|Case)\b.* [!=]= nil|(Server\.ID|[pP]rogram\.Package)\b.* [!=]= ""`,
 	`programs\.node [!=]= ""|facts\.Name [!=]= "`,
-	`(ok|hunts|err) :?= .*\.(Bug|builtIn)\(\)`,
+	`(ok|err) :?= .*\.(Bug|builtIn)\(\)`,
 	// It uses another name for one of these tests.
 	`([pP]rograms\.OwnNode|\.speaksNacos)\(\)|\bs\.otherNode\b|Can\.(AwaitNodes|RestoreDefaults)\b[^=]*$`,
 }, "|"))

@@ -110,7 +110,7 @@ func (d *Duties) IsClientsFault(o *model.Operation) bool {
 }
 
 // checksAvailable reports whether an outage that never ends fails a run. A user's file need not name Available for
-// that. But a search or a hunt leaves it out on purpose, and nodes that have lost their data may never serve again.
+// that. But a search leaves it out on purpose, and nodes that have lost their data may never serve again.
 func checksAvailable(in history.Input) bool {
 	name := string(verdict.Available)
 	switch {

@@ -104,7 +104,7 @@ func AssertedByDefault(in history.Input, expected map[verdict.Property]verdict.O
 	return verdict.Holds
 }
 
-// hasKnownBugs reports whether a run tests muster's own node, or the server of a hunt or a finding.
+// hasKnownBugs reports whether a run tests muster's own node, or a store or a known bug.
 func hasKnownBugs(r run.Run) bool {
 	otherSystem := cmp.Or(r.Options[run.OptionNode], r.Options[run.OptionRegistry], r.Options[run.OptionSystem],
 		r.Options[run.OptionTarget], r.Options[run.OptionTest])

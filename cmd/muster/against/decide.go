@@ -110,11 +110,8 @@ func (c *comparison) command(name string, spec source.Spec, arguments ...[]strin
 
 // commandFor returns the command line of a comparison with the same base. A limit of 0 is the default.
 func (c *comparison) commandFor(limit time.Duration, name string, spec source.Spec, arguments ...[]string) string {
-	if name == "explore" {
-		arguments = append(arguments, spec.SearchFlags())
-		if spec.OnlyStore {
-			spec.Registry = ""
-		}
+	if name == "explore" && spec.KnownTriggers {
+		arguments = append(arguments, []string{"--known-triggers"})
 	}
 	command := slices.Concat([]string{"muster", name}, slices.Concat(arguments...), spec.Flags(), spec.Variant.Flags(),
 		applications.Flags(spec.Applications), spec.Known.Flags(), []string{"--against", c.named.Argument})

@@ -20,7 +20,6 @@ import (
 	"muster/internal/runner/runs"
 	"muster/internal/runner/system"
 	"muster/internal/runner/system/source"
-	"muster/internal/search/explore"
 	"muster/model/run"
 	"muster/model/words"
 	"muster/reports"
@@ -90,8 +89,7 @@ func (c *comparison) unjudged() (names []string) {
 	}
 	for _, property := range checker.Properties {
 		promised := property != verdict.Exercised && d.Promises(property)
-		notDrawn := d.Clients.OnlyStore && slices.Contains(explore.Properties, property)
-		if promised && !notDrawn && !slices.Contains(c.decided, property) {
+		if promised && !slices.Contains(c.decided, property) {
 			names = append(names, string(property))
 		}
 	}

@@ -19,7 +19,6 @@ import (
 	"muster/internal/runner"
 	"muster/internal/runner/runs"
 	"muster/internal/runner/simulated"
-	"muster/internal/runner/system"
 	"muster/internal/search/cases"
 	"muster/internal/search/diagnose"
 	"muster/internal/search/reduce"
@@ -239,9 +238,9 @@ func (s *subject) Checks(reduced candidate) []diagnose.Check {
 		}}
 	}
 	original, spec := check("the original scenario", s.failure.Original), s.failure.System.Spec
-	// A fix moves the lines that a fault names, and the scenario of a finding has no file.
+	// A fix moves the lines that a fault names.
 	namesLines := slices.ContainsFunc(reduced.Faults(), func(f cases.Fault) bool { return len(f.Sites()) > 0 })
-	if namesLines || s.failure.System.Server.Is(system.KindHunt) {
+	if namesLines {
 		return []diagnose.Check{original}
 	}
 	small := check("the reduced scenario", cases.Scenario(reduced))

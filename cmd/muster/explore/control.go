@@ -24,11 +24,13 @@ const (
 // control. found is the result of the failing run.
 func (r *report) controlNote(ctx context.Context, finding explore.Finding, found runner.Result) (note string) {
 	var err error
-	if len(r.saved) == 0 && len(r.Spec.Defects) == 0 { // a defect would fail on the control too
-		log := io.Discard // a long build would fill the lines that the find needs
-		if r.status.Overwrites() || r.Verbose {
-			log = r.Stderr
-		}
+	log := io.Discard // a long build would fill the lines that the find needs
+	if r.Verbose || r.status.Overwrites() {
+		log = r.Stderr
+	}
+	if finding.Failure.ShowsBug && r.Spec.Release == "" {
+		note, err = r.compareWithFix(ctx, finding, log)
+	} else if len(r.saved) == 0 && len(r.Spec.Defects) == 0 { // a defect would fail on the control too
 		r.control, err = control.Open(ctx, r.on, log)
 	}
 	if r.control != nil {

@@ -28,7 +28,7 @@ func (s *Search) probe(ctx context.Context, programs *simulated.Programs) (err e
 	case s.Spec.Applications.Any() && asks:
 		return errors.New("a search with applications measures no coverage; leave out --reach, --coverpkg and " +
 			"--coverprofile")
-	case s.Spec.Applications.Any():
+	case s.Spec.Applications.Any(), s.bug.IsBug() && !asks: // coverage does not guide such a search
 		s.probed = programs
 		return nil
 	}

@@ -18,6 +18,7 @@ import (
 
 	"muster/checker/exit"
 	"muster/checker/verdict"
+	"muster/internal/runner/findings"
 	"muster/internal/runner/inspect/coverage"
 	"muster/internal/runner/runs"
 	"muster/internal/runner/simulated"
@@ -59,7 +60,8 @@ type Search struct {
 	// Reach, if not empty, is a FILE:LINE. The search ends at the first run that reaches it, and saves that run.
 	Reach string
 
-	// settings is set by Run.
+	// Run sets these. bug is zero unless the system is a known bug or a store.
+	bug      findings.Finding
 	settings open.SearchSettings
 	// These are set by probe.
 	probed *simulated.Programs
@@ -76,9 +78,9 @@ func (s Search) Run(ctx context.Context) (err error) {
 	if err := s.Spec.CheckTriggers(resolved.Description); err != nil {
 		return err
 	}
-	given := s.Spec
 	resolved.Known = resolved.KnownInSearches()
 	s.Spec = resolved.Spec
+	s.bug, _, _ = s.Spec.Bug()
 	options, err := s.options(resolved.Description)
 	if err != nil {
 		return err
@@ -103,7 +105,7 @@ func (s Search) Run(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	folder := s.folder(given)
+	folder := s.folder()
 	search, err := explore.Open(ctx, folder, s.probed, options)
 	if err != nil {
 		return err
@@ -120,33 +122,33 @@ func (s Search) options(d system.Description) (explore.Options, error) {
 	if err != nil {
 		return explore.Options{}, err
 	}
-	options := explore.Options{Space: space, Seed: 1, Jobs: s.Jobs, Known: s.Spec.Known, Unguided: s.Unguided}
-	if s.Seed != nil {
-		options.Seed = *s.Seed
-	}
+	options := explore.Options{Space: space, Seed: s.seed(), Jobs: s.Jobs, Known: s.Spec.Known, Unguided: s.Unguided}
 	if err := s.Spec.Check(source.Search); err != nil {
 		return options, err
 	}
-	if s.Limit <= 0 {
-		return options, fmt.Errorf("--for must be positive, such as 10m; got %v", s.Limit)
-	}
-	return options, space.Validate()
+	return options, cmp.Or(s.checkLimit(), space.Validate())
 }
 
-// folder returns the search's folder. given is its spec before that was resolved. An earlier release named the folder
-// of a registry's hunt like those of other hunts, and a corpus there stays in use.
-func (s Search) folder(given source.Spec) string {
+func (s Search) seed() uint64 {
+	if s.Seed == nil {
+		return 1
+	}
+	return *s.Seed
+}
+
+func (s Search) checkLimit() error {
+	if s.Limit <= 0 {
+		return fmt.Errorf("--for must be positive, such as 10m; got %v", s.Limit)
+	}
+	return nil
+}
+
+// folder returns the search's folder. Earlier releases had another name for a search of a store, and a corpus there
+// stays in use.
+func (s Search) folder() string {
 	folder := filepath.Join(s.Out, s.name())
-	if !given.OnlyStore || hasCorpus(folder) {
-		return folder
-	}
-	hunt, err := source.Spec{Finding: given.Registry, Preempting: given.Preempting}.Resolve()
-	hasNewerFlags := given.KnownTriggers || given.Settings != ""
-	if err != nil || hasNewerFlags {
-		return folder
-	}
-	s.Spec = hunt.Spec
-	if former := filepath.Join(s.Out, s.name()); hasCorpus(former) {
+	former := filepath.Join(s.Out, strings.NewReplacer("explore-", "explore-hunt-", "-store", "").Replace(s.name()))
+	if !hasCorpus(folder) && hasCorpus(former) {
 		return former
 	}
 	return folder
@@ -159,13 +161,7 @@ func hasCorpus(folder string) bool {
 
 // name returns the name of the search's folder. Searches with one name draw from the same cases.
 func (s Search) name() string {
-	words := []string{"explore", s.Spec.Slug()}
-	if s.Spec.Finding != "" {
-		words = []string{"explore", "hunt", s.Spec.Finding, s.Spec.Slug()}
-	}
-	if s.Spec.OnlyStore {
-		words = []string{"explore", "hunt", s.Spec.Slug()}
-	}
+	words := []string{"explore", runs.Word(s.Spec.Finding), s.Spec.Slug()}
 	if s.Spec.KnownTriggers {
 		words = append(words, "known-triggers")
 	}
@@ -218,7 +214,7 @@ func (s Search) untilEnough(ctx context.Context, search *explore.Search, r *repo
 	case ctx.Err() != nil:
 		why, err = "it was interrupted", exit.Failedf("interrupted: repeat the command to resume")
 	case limited.Err() != nil && errors.Is(err, limited.Err()):
-		why, err = fmt.Sprintf("the time limit of %v was reached (--for)", s.Limit), nil
+		why, err = s.timeIsUp(), nil
 	case err != nil:
 		r.showFailures()
 		return err
@@ -234,22 +230,33 @@ func (s Search) untilEnough(ctx context.Context, search *explore.Search, r *repo
 		err = r.saveReach(ctx, p)
 	}
 	r.showFailures()
+	hasJudged := judgedClients(p) || p.Held[s.bug.Property] > 0
 	switch {
 	case slices.ContainsFunc(p.Findings, func(f explore.Finding) bool { return f.Failure.Property != "" }):
 		return exit.With(exit.Unexpected, err)
 	case len(p.Findings) > 0:
 		return exit.With(exit.Failed, err)
-	case err == nil && s.goal == nil && !judgedClients(p):
+	case err == nil && s.goal == nil && !hasJudged:
 		return errors.New("no run could judge what clients saw; allow more time, or see why with muster simulate calm")
 	}
 	return err
 }
 
+func (s Search) timeIsUp() string {
+	return fmt.Sprintf("the time limit of %v was reached (--for)", s.Limit)
+}
+
 // enough returns why the search should end, or "" if it should continue.
 func (s Search) enough(p explore.Progress) string {
+	sought := 0
+	for _, f := range p.Findings {
+		if !s.bug.IsBug() || f.Failure.ShowsBug { // an old release has other bugs too
+			sought++
+		}
+	}
 	switch {
-	case len(p.Findings) >= s.StopAfter:
-		return fmt.Sprintf("a run failed (--stop-after %d looks for another kind of failure)", len(p.Findings)+1)
+	case sought >= s.StopAfter:
+		return fmt.Sprintf("a run failed (--stop-after %d looks for another kind of failure)", sought+1)
 	case s.goal != nil && s.goal.In(p.Coverage.Reached):
 		return "a run reached the line (--reach)"
 	case p.Quiet >= s.Patience:

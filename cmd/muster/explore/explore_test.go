@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker/verdict"
+	"muster/internal/runner/findings"
 	"muster/internal/runner/system/source"
 	"muster/internal/search/control"
 	"muster/internal/search/explore"
@@ -67,18 +68,29 @@ func TestASearchNamesWhatItHasNotJudged(t *testing.T) {
 	require.NotContains(t, why, "durable")
 }
 
-func TestAHuntKeepsTheCorpusOfAnEarlierRelease(t *testing.T) {
-	for hunt, former := range map[string]string{
-		"etcd": "explore-hunt-etcd", "etcd@v3.7.4": "explore-hunt-etcd", "etcd@3.6.16": "explore-hunt-etcd-v3.6.16",
+func TestOnlyItsSymptomEndsTheSearchForABug(t *testing.T) {
+	s := Search{Patience: 10, StopAfter: 1, bug: findings.All()[0]}
+	failure := &explore.Failure{}
+	p := explore.Progress{Findings: []explore.Finding{{Entry: explore.Entry{Failure: failure}}}}
+	require.Empty(t, s.enough(p))
+	failure.ShowsBug = true
+	require.Contains(t, s.enough(p), "a run failed")
+}
+
+func TestASearchKeepsTheCorpusOfAnEarlierRelease(t *testing.T) {
+	for registry, former := range map[string]string{
+		"etcd@3.6.16": "explore-hunt-etcd-3.6.16", "etcd-store@3.6.16": "explore-hunt-etcd-v3.6.16",
+		"etcd-store": "explore-hunt-etcd", "raft": "explore-hunt-raft",
 	} {
-		given := source.Spec{Finding: hunt}.ForSearch()
+		var given source.Spec
+		given.Select(registry)
 		resolved, err := given.Resolve()
 		require.NoError(t, err)
 		s := Search{Spec: resolved.Spec, Out: t.TempDir()}
-		for _, folder := range []string{filepath.Join(s.Out, former), s.folder(given)} {
+		for _, folder := range []string{filepath.Join(s.Out, former), s.folder()} {
 			require.NoError(t, os.Mkdir(folder, 0o755))
 			require.NoError(t, os.WriteFile(filepath.Join(folder, explore.JournalFile), nil, 0o644))
-			require.Equal(t, folder, s.folder(given), hunt)
+			require.Equal(t, folder, s.folder(), registry)
 		}
 	}
 }

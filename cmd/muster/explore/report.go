@@ -54,8 +54,8 @@ type report struct {
 // savedFailure is a failing run in its folder.
 type savedFailure struct {
 	reports.Result
-	// details precede its screen, and note ends it. Both may be empty.
-	details, title, note string
+	// details precede its screen, and bugs and note end it. All three may be empty.
+	details, title, bugs, note string
 }
 
 // maxLines limits the output of a search that ends with one find within ten minutes.
@@ -181,7 +181,7 @@ func (r *report) save(ctx context.Context, finding explore.Finding, folder run.F
 		r.violated[v.Property] = r.violated[v.Property] || v.Outcome == verdict.Violated
 	}
 	title := fmt.Sprintf("Run %d of the search", finding.Run)
-	if finding.Special != "" && !r.Spec.Applications.Any() {
+	if finding.Special != "" && !r.Spec.Applications.Any() && !r.bug.IsBug() {
 		title += fmt.Sprintf(" (a %s case)", finding.Special)
 	}
 	if nodes := saved.Nodes(); nodes != "" {
@@ -194,7 +194,9 @@ func (r *report) save(ctx context.Context, finding explore.Finding, folder run.F
 			fmt.Fprintf(&text, "The search tried %s.\n", finding.Aim)
 		}
 	}
-	r.saved = append(r.saved, savedFailure{saved, text.String(), title, r.controlNote(ctx, finding, result)})
+	r.saved = append(r.saved, savedFailure{
+		saved, text.String(), title, r.knownBugsNote(finding, result), r.controlNote(ctx, finding, result),
+	})
 	return nil
 }
 
@@ -206,7 +208,7 @@ func (r *report) showFailures() {
 		if len(r.saved) == 1 && !r.Verbose {
 			room = maxLines - int(r.lines.Load())
 		}
-		fmt.Fprint(r.Stdout, failure.ScreenWithin(room, failure.title, failure.note))
+		fmt.Fprint(r.Stdout, failure.ScreenWithin(room, failure.title, failure.bugs, failure.note))
 	}
 }
 
@@ -291,7 +293,7 @@ func (r *report) showCounts(p explore.Progress) {
 	}
 	printRow(w, "reached", countsOf(explore.Sorts, ofSort))
 	judged := slices.DeleteFunc(slices.Clone(checker.Properties), func(property verdict.Property) bool {
-		usualClients := !r.on.Server.Is(system.KindHunt) && !r.Spec.Applications.Any() && !r.Spec.OnlyStore
+		usualClients := !r.on.Server.Is(system.KindFinding) && !r.Spec.Applications.Any()
 		isUsual := usualClients && slices.Contains(explore.Properties, property)
 		return p.Held[property] == 0 && !isUsual
 	})
@@ -339,11 +341,9 @@ func (s Search) unjudged(
 			continue
 		case slices.Contains(s.Ignored, string(property)):
 			why = "--ignore"
-		case d.Clients.OnlyStore && slices.Contains(explore.Properties, property):
-			continue
 		case promised:
 			why = d.Server.Name + " promises it, but it held in no run so far"
-		case d.Server.Is(system.KindHunt) || !slices.Contains(explore.Properties, property):
+		case d.Server.Is(system.KindFinding) || !slices.Contains(explore.Properties, property):
 			continue
 		case !d.Promises(property):
 			why = d.WhyUnpromised()

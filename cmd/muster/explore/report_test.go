@@ -2,6 +2,7 @@ package explore
 
 import (
 	"errors"
+	"io"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -20,6 +21,7 @@ import (
 	"muster/model/run"
 	"muster/model/words"
 	"muster/reports"
+	"muster/reports/terminal"
 )
 
 func TestTenMinutesAndAFindFitOneScreen(t *testing.T) {
@@ -76,7 +78,9 @@ func TestTheCountsFitTheWidthOfATerminal(t *testing.T) {
 
 func TestAnErrorOfTheControlIsANote(t *testing.T) {
 	broken := runnertest.System(func() *runnertest.Stage { return &runnertest.Stage{CloseFails: errors.New("no tea")} })
-	r := &report{saved: make([]savedFailure, 1), control: &control.Control{System: broken, Name: "the base"}}
+	r := &report{status: terminal.NewStatus(io.Discard)}
+	r.saved = make([]savedFailure, 1)
+	r.control = &control.Control{System: broken, Name: "the base"}
 	finding := explore.Finding{Entry: explore.Entry{Failure: &explore.Failure{}}}
 	note := r.controlNote(t.Context(), finding, runner.Result{Job: runnertest.Jobs(t.TempDir(), 1)[0]})
 	require.Regexp(t, "^There is no control: repeating the run on the base: .*no tea$", note)

@@ -85,9 +85,8 @@ func (f Failure) first(scenario scenarios.Scenario, injected run.Plan) scenarios
 	scenario.File = ""
 	scenario.CopyOf = ""
 	scenario.Profiles = scenario.Profiles[:1]
-	if !f.System.Server.Is(system.KindHunt) {
-		scenario.Command, scenario.Seed = "", &f.Run.Seed
-	}
+	scenario.Command = ""
+	scenario.Seed = &f.Run.Seed
 	scenario.Sometimes, scenario.Expect = nil, scenarios.Expect{f.Property: verdict.Holds}
 	if scenario.Objectives = scenario.Objectives.Only(f.Property); scenario.Objectives != (measure.Objectives{}) {
 		scenario.Expect = scenarios.Expect{verdict.Running: verdict.Holds} // a file without any gets the defaults

@@ -10,7 +10,6 @@ import (
 
 	"muster/checker/verdict"
 	"muster/internal/runner"
-	"muster/internal/runner/system"
 	"muster/internal/search/control"
 	"muster/internal/search/reduce"
 	"muster/model/run"
@@ -127,9 +126,6 @@ func (s *reduction) blameEdits(
 
 // again returns the command that repeats the reduced run.
 func (s *reduction) again() string {
-	if s.failure.System.Server.Is(system.KindHunt) {
-		return run.CommandLine("muster", "replay", string(s.Out))
-	}
 	words := []string{"muster", "simulate", "THIS_FILE", "--seed", strconv.FormatUint(s.failure.Run.Seed, 10)}
 	return run.CommandLine(slices.Concat(words, s.failure.System.Spec.Flags(), s.failure.Scenario.Known.Flags())...)
 }

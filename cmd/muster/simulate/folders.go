@@ -18,7 +18,6 @@ import (
 	"muster/internal/runner"
 	"muster/internal/runner/runs"
 	"muster/internal/runner/simulated"
-	"muster/internal/runner/system"
 	"muster/internal/runner/system/open"
 	"muster/model/explanation"
 	"muster/model/run"
@@ -61,20 +60,17 @@ func Check(ctx context.Context, folder run.Folder) (reports.Result, error) {
 }
 
 // RunAndSave runs a scenario from a search, and leaves an ordinary run folder with its report. The scenario goes
-// into a file beside the folder, for muster simulate. A finding's scenario needs no file, since muster find takes the
-// folder.
-// A scenario of the catalog gets no file; its replay command names it.
+// into a file beside the folder, for muster simulate. A scenario of the catalog gets no file; its replay command names
+// it.
 func RunAndSave(ctx context.Context, on *open.System, j scenarios.Job) runner.Result {
 	if len(j.Scenario.Known.Failures) == 0 {
 		j.Scenario.Known = on.Spec.Known
 	}
-	text, hasFile := j.Scenario.Text(), !on.Server.Is(system.KindHunt)
-	if hasFile && InCatalog(j.Scenario) {
-		hasFile = false
-	} else if hasFile {
-		j.Scenario.File, j.Scenario.Command = string(j.Folder)+runs.ScenarioExtension, "simulate"
-	} else {
-		j.Scenario.File = string(j.Folder)
+	text := j.Scenario.Text()
+	hasFile := !InCatalog(j.Scenario)
+	if hasFile {
+		j.Scenario.File = string(j.Folder) + runs.ScenarioExtension
+		j.Scenario.Command = "simulate"
 	}
 	result := runner.Runner{System: on, Options: simulated.Options{Trace: trace.Normal}, Done: writeReport}.One(ctx, j)
 	if result.Err == nil && hasFile {

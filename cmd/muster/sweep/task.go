@@ -51,7 +51,7 @@ func readTask(text sweep.Task) (t task, err error) {
 	if err := json.Unmarshal([]byte(text), &t); err != nil {
 		return t, fmt.Errorf("this build cannot read a task in the queue: %w", err)
 	}
-	if finding, _, ok := t.System.Spec().Bug(); ok {
+	if finding, _, ok := t.System.Spec().Bug(); ok && t.Scenario.File == "" {
 		t.Scenario = finding.Scenario // each seed completes it
 		return t, nil
 	}

@@ -37,12 +37,12 @@ func TestTasksKeepTheirText(t *testing.T) {
 	}
 }
 
-func TestWorkerDrawsTheScenarioOfAHunt(t *testing.T) {
-	hunt, err := findings.Find("raft")
+func TestWorkerDrawsTheScenarioOfAStore(t *testing.T) {
+	store, err := findings.Find("raft")
 	require.NoError(t, err)
-	tasks, err := tasksOf(&open.System{}, []scenarios.Scenario{hunt.Scenario}, open.Bundle{Finding: hunt.Name})
+	tasks, err := tasksOf(&open.System{}, []scenarios.Scenario{store.Scenario}, open.Bundle{Finding: store.Name})
 	require.NoError(t, err)
-	read, err := readTask(tasks[hunt.Scenario.Name])
+	read, err := readTask(tasks[store.Scenario.Name])
 	require.NoError(t, err)
-	require.Equal(t, scenarios.Job{Scenario: hunt.On(hunt.Has, 7), Seed: 7}, read.job(7))
+	require.Equal(t, scenarios.Job{Scenario: store.Drawn(7), Seed: 7}, read.job(7))
 }

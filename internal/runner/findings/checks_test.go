@@ -18,7 +18,6 @@ import (
 	"muster/internal/runner/simulated"
 	"muster/model/run"
 	"muster/model/testing/slow"
-	"muster/registries/etcd"
 	"muster/scenarios"
 )
 
@@ -34,23 +33,19 @@ func drive(t *testing.T, f findings.Finding, build findings.Build, s scenarios.S
 	return folder, made
 }
 
-// runHunt runs three servers of a hunt for 30 s with the given faults. An empty version is the hunt's own.
-func runHunt(t *testing.T, name, version string, plan ...scenarios.Step) run.Folder {
-	hunt, err := findings.Find(name)
+// runStore runs three servers of a store for 30 s with the given faults.
+func runStore(t *testing.T, name string, plan ...scenarios.Step) run.Folder {
+	store, err := findings.Find(name)
 	require.NoError(t, err)
-	build := hunt.Has
-	if version != "" {
-		build = hunt.Release(version)
-	}
-	s := hunt.Scenario
+	s := store.Scenario
 	s.Plan, s.Load.Stop, s.Lasts = plan, 25*time.Second, 30*time.Second
-	folder, _ := drive(t, hunt, build, s)
+	folder, _ := drive(t, store, store.Has, s)
 	return folder
 }
 
 func TestNATSMayAssertAboutAFaultyDisk(t *testing.T) {
 	slow.Test(t, "it builds nats-server")
-	folder := runHunt(t, "nats", "",
+	folder := runStore(t, "nats-store",
 		scenarios.At(15*time.Second, scenarios.DiskErrors(scenarios.Node(1), 0.5)),
 		scenarios.At(20*time.Second, scenarios.DiskRepair(scenarios.Victims)))
 	in, _, err := checker.ReadInput(folder)
@@ -74,7 +69,7 @@ func TestNATSMayAssertAboutAFaultyDisk(t *testing.T) {
 func TestEtcdExitsAfterAFailedStart(t *testing.T) {
 	slow.Test(t, "it builds etcd")
 	node := scenarios.Node(1)
-	folder := runHunt(t, "etcd", "v"+etcd.Registry{}.Facts().Versions[0],
+	folder := runStore(t, "etcd-store",
 		scenarios.At(10*time.Second, scenarios.Kill(node)), scenarios.At(11*time.Second, scenarios.Restart(node)),
 		scenarios.At(11*time.Second, scenarios.FailCall(node, "write in fileutil.IsDirWriteable")))
 	lines, err := folder.ReadLogs("n1")

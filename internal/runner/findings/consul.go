@@ -14,7 +14,7 @@ func (consul) Release(version string) release.Release {
 	return programs.ReleasedServer(consulserver.Registry{}.Facts(), version)
 }
 
-func (consul) Clients() string { return "cmd/hunt/consul" }
+func (consul) Clients() string { return "cmd/storeclients/consul" }
 
 func (consul) Server(settings string) simulated.Server {
 	server := simulated.ServerOf(consulserver.Registry{}, "")

@@ -23,7 +23,7 @@ func (etcd) Release(version string) release.Release {
 	return programs.ReleasedServer(etcdserver.Registry{}.Facts(), version)
 }
 
-func (etcd) Clients() string { return "cmd/hunt/etcd" }
+func (etcd) Clients() string { return "cmd/storeclients/etcd" }
 
 // Server names no version, so an affected and a fixed release get the same command line.
 func (etcd) Server(settings string) simulated.Server {

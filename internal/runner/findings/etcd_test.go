@@ -39,8 +39,8 @@ func TestEtcdIsDeterministic(t *testing.T) {
 	require.Len(t, hashes, 1)
 }
 
-func TestEtcdVerifiesItselfOnlyInHunts(t *testing.T) {
-	for name, want := range map[string]bool{"etcd": true, "etcd#20221": false} {
+func TestEtcdVerifiesItselfOnlyAsAStore(t *testing.T) {
+	for name, want := range map[string]bool{"etcd-store": true, "etcd#20221": false} {
 		finding, err := findings.Find(name)
 		require.NoError(t, err)
 		require.Equal(t, want, slices.Contains(finding.Server(finding.Has).Env, "ETCD_VERIFY=assert"), name)

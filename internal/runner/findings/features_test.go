@@ -17,7 +17,7 @@ import (
 )
 
 // Any two features of a server occur together, alone and not at all.
-func TestHuntsDrawFeaturesIndependently(t *testing.T) {
+func TestStoresDrawFeaturesIndependently(t *testing.T) {
 	slow.Test(t, "it draws 15,000 scenarios")
 	for name, features := range map[string][]string{
 		"etcd": {"transactions", "defragmentation", "transfers", "removal", "logins", "rot"},
@@ -27,11 +27,11 @@ func TestHuntsDrawFeaturesIndependently(t *testing.T) {
 
 		"consul": {"transactions", "removal"},
 	} {
-		hunt, err := findings.Find(name)
+		store, err := findings.Find(name)
 		require.NoError(t, err)
 		seen := map[[4]any]bool{}
 		for seed := range uint64(3000) {
-			s := hunt.On(hunt.Has, seed)
+			s := store.Drawn(seed)
 			uses := s.Load.StoreFeatures
 			has := map[string]bool{
 				"transactions": uses.Transactions, "defragmentation": uses.DefragmentInterval > 0,
@@ -66,19 +66,19 @@ func TestFeaturesOfReleasedServers(t *testing.T) {
 		"consul": {calls: []model.Call{model.Transact, model.Swap, model.Delete}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			hunt, err := findings.Find(name)
+			store, err := findings.Find(name)
 			require.NoError(t, err)
-			s := hunt.Scenario
+			s := store.Scenario
 			s.Cluster, s.Lasts = scenarios.Cluster{Nodes: 4, Arguments: test.arguments}, 2*time.Minute
 			s.Load.OperationsPerSecond, s.Load.ReadShare, s.Load.Stop = 10, 0.1, 30*time.Second
-			if name == "nats" { // the hunt draws its kind of store, and a bucket takes no batches
+			if name == "nats" { // the seed draws its kind of store, and a bucket takes no batches
 				s.Load.Store = model.Streams
 			}
 			s.Load.StoreFeatures = model.StoreFeatures{
 				Transactions: name != "raft", DefragmentInterval: 2 * time.Second, TransferInterval: 4 * time.Second,
 				LoginsAt: 10 * time.Second, RemoveAt: 15 * time.Second,
 			}
-			folder, _ := drive(t, hunt, hunt.Has, s)
+			folder, _ := drive(t, store, store.Has, s)
 			in, expected, err := checker.ReadInput(folder)
 			require.NoError(t, err)
 			for _, v := range checker.Judge(t.Context(), in, expected) {

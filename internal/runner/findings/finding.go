@@ -20,7 +20,7 @@ import (
 	"muster/sim/guest/release"
 )
 
-// Finding is a known bug of a released server, or a search for unknown ones (see Hunts).
+// Finding is a known bug of a released server, or a store in which to search for unknown ones (see Stores).
 type Finding struct {
 	// Name is the bug's number in the server's issue tracker: "nats#7564". A bug without a report has a word instead.
 	Name string
@@ -30,7 +30,7 @@ type Finding struct {
 	Source string
 	// Has is the affected build of the server, and Fixed the fixed one. Fixed is zero if no fix is known.
 	Has, Fixed Build
-	// Scenario provokes the bug. Its name is the finding's with a hyphen in place of the #.
+	// Scenario provokes the bug. Its name is the finding's, with a hyphen for a # and without -store.
 	Scenario scenarios.Scenario
 	// Property is the property that the bug violates.
 	Property verdict.Property
@@ -44,28 +44,29 @@ type Finding struct {
 	fixedIn []string
 	// needs reports whether a scenario has what the bug cannot occur without. It is nil if any may show the bug.
 	needs func(scenarios.Scenario) bool
-	// draw returns a hunt's cluster and load, with a Draw.
+	// draw returns a store's cluster and load, with a Draw.
 	draw func(*rand.Rand) scenarios.Scenario
-	// ownsStorage is set if the server's own code writes to disk. The hunt's seed then chooses the disk model.
+	// ownsStorage is set if the server's own code writes to disk. A store's seed then chooses the disk model.
 	ownsStorage bool
-	// leaderless is set if the server has no leader for a hunt to aim at.
+	// leaderless is set if the server has no leader to aim faults at.
 	leaderless bool
-	// preempting says which runs of a hunt have preemption.
+	// preempting says which runs have preemption.
 	preempting scenarios.Preempting
 }
 
-// IsHunt reports whether f is a search for unknown bugs rather than a known bug.
-func (f Finding) IsHunt() bool { return f.Property == "" }
+// IsBug reports whether f is a known bug rather than a store.
+func (f Finding) IsBug() bool { return f.Property != "" }
 
 // HasFix reports whether a release or a setting is known to fix the bug. That build is Fixed.
 func (f Finding) HasFix() bool { return f.Fixed != Build{} }
 
 // in returns f with the scenario s, whose name, source and expected verdict it fills in.
 func (f Finding) in(s scenarios.Scenario) Finding {
-	s.Name, s.Source, s.Command = strings.ReplaceAll(f.Name, "#", "-"), f.Source, "find"
+	s.Name = strings.ReplaceAll(strings.TrimSuffix(f.Name, storeSuffix), "#", "-")
+	s.Source = f.Source
 	server, _, _ := strings.Cut(f.Has.String(), " ")
 	s.Profiles = []scenarios.Profile{scenarios.Profile(server)}
-	if !f.IsHunt() {
+	if f.IsBug() {
 		s.Expect = holding(f.Property)
 	}
 	f.Scenario = s
@@ -114,53 +115,38 @@ func (b Build) String() string {
 // All returns the known bugs, server by server.
 func All() []Finding { return slices.Concat(ofNATS(), ofEtcd(), ofRaft(), ofSerf()) }
 
-// Find returns the finding with the given name, written with # or a hyphen: "nats#7564", "nats-7564".
+// Find returns the finding with the given name, or with that of its scenario: "nats#7564", "nats-7564".
 func Find(name string) (Finding, error) {
-	var names []string
-	for _, f := range slices.Concat(All(), Hunts()) {
+	for _, f := range slices.Concat(All(), Stores()) {
 		if f.Name == name || f.Scenario.Name == name {
 			return f, nil
 		}
-		names = append(names, f.Name)
 	}
-	return Finding{}, unknownError{name, strings.Join(names, ", ")}
+	return Finding{}, fmt.Errorf("unknown bug %q; muster scenarios --bugs lists the known ones", name)
 }
 
-// unknownError is the error of Find. The errors for one name are equal, so errors.Is recognizes them.
-type unknownError struct{ name, choices string }
-
-func (e unknownError) Error() string {
-	return fmt.Sprintf("unknown finding %q; choose one of %s", e.name, e.choices)
-}
-
-// With returns the finding with its scenario replaced by s, such as a shrunk one. A hunt no longer varies it.
-func (f Finding) With(s scenarios.Scenario) Finding {
-	f.Scenario = s
-	f.draw = nil
-	return f
-}
-
-// Preempting returns the hunt with another choice of the runs that have preemption. Its other faults stay the same.
+// Preempting returns the finding with another choice of the runs that have preemption. Its other faults stay the same.
 func (f Finding) Preempting(runs scenarios.Preempting) Finding {
 	f.preempting = runs
+	if runs == scenarios.PreemptNone {
+		_, f.Scenario.Plan = f.Scenario.Plan.SplitPreemption()
+	}
 	return f
 }
 
-// On returns the scenario for a build and a seed. It expects a violation only on the build known to have the bug.
-func (f Finding) On(build Build, seed uint64) scenarios.Scenario {
+// Drawn returns the scenario of a seed. It expects every property to hold.
+func (f Finding) Drawn(seed uint64) scenarios.Scenario {
 	random := rand.New(rand.NewPCG(seeded.Salted(seed), 0))
 	s := f.undrawn(seed, random)
 	if f.draw != nil {
-		s.Plan, s.Draw = f.plan(s, random), nil
-	}
-	if build == f.Has && !f.IsHunt() {
-		s.Expect[f.Property] = verdict.Violated
+		s.Plan = f.plan(s, random)
+		s.Draw = nil
 	}
 	return s
 }
 
-// Undrawn returns a hunt's cluster, load and expectations for a seed. The scenario has no plan; its Draw says when
-// faults may occur, and of which kinds.
+// Undrawn is like Drawn, but the scenario of a store has no plan. Its Draw says when faults may occur, and of which
+// kinds.
 func (f Finding) Undrawn(seed uint64) scenarios.Scenario {
 	return f.undrawn(seed, rand.New(rand.NewPCG(seeded.Salted(seed), 0)))
 }
@@ -177,26 +163,40 @@ func (f Finding) undrawn(seed uint64, random *rand.Rand) scenarios.Scenario {
 	return s
 }
 
-// Release returns the build Has with its version replaced.
+// FixedRelease stands for the build that fixes a bug, in place of a version.
+const FixedRelease = "fixed"
+
+// Release returns the build Has with another version. For "" it is Has itself, and for FixedRelease it is Fixed.
 func (f Finding) Release(version string) Build {
+	if version == FixedRelease {
+		return f.Fixed
+	}
 	build := f.Has
-	build.Version = version
+	build.Version = cmp.Or(version, build.Version)
 	return build
 }
 
-// flags returns the flags of muster find that choose a build.
-func (f Finding) flags(build Build) []string {
+// ReleaseOf is the inverse of Release.
+func (f Finding) ReleaseOf(build Build) string {
 	switch build {
 	case f.Has:
-		return nil
+		return ""
 	case f.Fixed:
-		return []string{"--fixed"}
+		return FixedRelease
 	}
-	return []string{"--release", build.Version}
+	return build.Version
 }
 
-// optionServer describes the build in run.json.
-const optionServer = "server"
+// Flags returns the flags of muster that select a build.
+func (f Finding) Flags(build Build) []string {
+	return []string{"--registry", strings.TrimSuffix(f.Name+"@"+f.ReleaseOf(build), "@")}
+}
+
+// The keys in run.json for the finding's name, and for the description of its build.
+const (
+	optionFinding = "finding"
+	optionServer  = "server"
+)
 
 // Programs builds the server and its clients for simulated machines, from muster's source tree at root. The results are
 // cached (guest.Options.Cache).
@@ -221,12 +221,14 @@ func (f Finding) Programs(
 func (f Finding) Server(build Build) simulated.Server {
 	server := build.Kind.Server(build.Settings)
 	// A known bug is shown as users met it. etcd's own checks would turn some into panics.
-	if _, isEtcd := build.Kind.(etcd); isEtcd && f.IsHunt() {
+	if _, isEtcd := build.Kind.(etcd); isEtcd && !f.IsBug() {
 		server.Env = append(server.Env, etcdVerifies)
 	}
-	server.Flags = append(f.flags(build), f.preempting.Flags()...)
-	server.Options = map[string]string{optionServer: build.String(), run.OptionServerVersion: build.Version}
-	// One harmless leak would fail every run of a hunt. The weaknesses of a server as a registry do not apply, since
+	server.Flags = append(f.Flags(build), f.preempting.Flags()...)
+	server.Options = map[string]string{
+		optionFinding: f.Name, optionServer: build.String(), run.OptionServerVersion: build.Version,
+	}
+	// One harmless leak would fail every run of a store. The weaknesses of a server as a registry do not apply, since
 	// they would excuse the bugs that are to be found.
 	weaknesses := *cmp.Or(server.Weaknesses, &run.Weaknesses{})
 	weaknesses.Always = append(slices.Clip(weaknesses.Always), string(verdict.GoroutineLeak))
@@ -236,7 +238,8 @@ func (f Finding) Server(build Build) simulated.Server {
 
 // Of returns the finding that a run belongs to, and the build that its nodes ran; ok is false for other runs.
 func Of(r run.Run) (f Finding, build Build, ok bool) {
-	f, err := Find(strings.TrimSuffix(r.Scenario, words.ShrunkSuffix))
+	// Runs of earlier releases name their finding only by their scenario.
+	f, err := Find(cmp.Or(r.Options[optionFinding], strings.TrimSuffix(r.Scenario, words.ShrunkSuffix)))
 	version := r.Options[run.OptionServerVersion]
 	switch {
 	case err != nil || version == "":

@@ -12,7 +12,7 @@ import (
 	"muster/scenarios"
 )
 
-// Every finding can be run, under both spellings of its name, and expects a violation only with the bug.
+// Every finding can be run, under both spellings of its name.
 func TestFindings(t *testing.T) {
 	require.NotEmpty(t, findings.All())
 	for _, f := range findings.All() {
@@ -21,8 +21,7 @@ func TestFindings(t *testing.T) {
 			require.NotEmpty(t, f.Symptom)
 			require.NotEqual(t, f.Has, f.Fixed)
 			require.DirExists(t, "../../../"+f.Has.Kind.Clients())
-			require.Equal(t, verdict.Violated, f.On(f.Has, 1).Expect[f.Property])
-			require.Equal(t, verdict.Holds, f.On(f.Fixed, 1).Expect[f.Property])
+			require.Equal(t, verdict.Holds, f.Drawn(1).Expect[f.Property])
 			for _, name := range []string{f.Name, f.Scenario.Name} {
 				found, err := findings.Find(name)
 				require.NoError(t, err)
@@ -40,7 +39,7 @@ func TestFindings(t *testing.T) {
 		})
 	}
 	_, err := findings.Find("nats#1")
-	require.ErrorContains(t, err, "choose one of nats#7564")
+	require.ErrorContains(t, err, "muster scenarios --bugs")
 }
 
 // No finding depends on a checker's words. An exit has the server's words, and a deadlock has its functions.
@@ -54,7 +53,7 @@ func TestFindingsIgnoreTheWordsOfCheckers(t *testing.T) {
 	}
 }
 
-// A bug is shown only by its own symptom; a hunt takes any violation.
+// A bug is shown only by its own symptom.
 func TestShows(t *testing.T) {
 	violated := func(property verdict.Property, reason, evidence string) verdict.Verdict {
 		return verdict.Verdict{
@@ -93,7 +92,7 @@ func TestShows(t *testing.T) {
 		{"raft#429", caused(verdict.Running, verdict.CauseExited, "", "panic: log not found"), true},
 		{"raft#429", violated(verdict.Running, "", "panic: log not found"), true},
 		{"raft#429", violated(verdict.Running, "", "panic: failed to save current term"), false},
-		{"raft", violated(verdict.Running, "", "panic: failed to save current term"), true},
+		{"raft", violated(verdict.Running, "", "panic: failed to save current term"), false},
 		{"nats#7458", deadlock("getDirectRequest"), true},
 		{"nats#7458", deadlock("purge"), false},
 		{"raft", verdict.Verdict{Property: verdict.Alike, Outcome: verdict.Undecided}, false},
@@ -104,17 +103,16 @@ func TestShows(t *testing.T) {
 	}
 }
 
-// A hunt draws valid scenarios, undoes every fault in time, and expects every guarantee to hold.
-func TestHunts(t *testing.T) {
+// A store draws valid scenarios, undoes every fault in time, and expects every guarantee to hold.
+func TestStores(t *testing.T) {
 	const seeds = 200
-	for _, hunt := range findings.Hunts() {
+	for _, store := range findings.Stores() {
 		kinds, runsWith := map[run.Kind]bool{}, map[string]int{}
 		for seed := range uint64(seeds) {
-			s, undrawn := hunt.On(hunt.Has, seed), hunt.Undrawn(seed)
+			s, undrawn := store.Drawn(seed), store.Undrawn(seed)
 			require.NoError(t, s.Validate(), "seed %d", seed)
 			require.NoError(t, undrawn.Validate(), "seed %d", seed)
-			require.Equal(t, s, hunt.On(hunt.Release("v1.0.0"), seed), "the seed alone decides")
-			require.Equal(t, s, hunt.With(s).On(hunt.Has, seed+1), "a fixed scenario is not drawn again")
+			require.Equal(t, s, store.Drawn(seed), "the seed alone decides")
 			for property, outcome := range s.Expect {
 				require.Equal(t, verdict.Holds, outcome, property)
 			}
@@ -135,16 +133,16 @@ func TestHunts(t *testing.T) {
 		}
 		require.Greater(t, len(kinds), 15)
 		for trait, percent := range map[string]int{"overlap": 70, "majority down": 40, "slow syncs": 60} {
-			require.Greater(t, 100*runsWith[trait]/seeds, percent, "%s: %s", hunt.Name, trait)
+			require.Greater(t, 100*runsWith[trait]/seeds, percent, "%s: %s", store.Name, trait)
 		}
-		require.Equal(t, hunt.Name != "serf", runsWith["leader"] > 0, hunt.Name)
-		options := map[string]string{"server-version": hunt.Has.Version}
-		_, build, _ := findings.Of(run.Run{Scenario: hunt.Scenario.Name, Options: options})
-		require.Equal(t, hunt.Has, build)
+		require.Equal(t, store.Name != "serf", runsWith["leader"] > 0, store.Name)
+		options := map[string]string{"server-version": store.Has.Version}
+		_, build, _ := findings.Of(run.Run{Scenario: store.Scenario.Name, Options: options})
+		require.Equal(t, store.Has, build)
 	}
 }
 
-// traitsOf returns what makes a hunt's plan hard on a server.
+// traitsOf returns what makes a store's plan hard on a server.
 func traitsOf(s scenarios.Scenario) map[string]bool {
 	has := map[string]bool{}
 	for i, step := range s.Plan {
@@ -167,26 +165,34 @@ func traitsOf(s scenarios.Scenario) map[string]bool {
 }
 
 // Preemption comes on top of what a seed draws, and the command that repeats a run says so.
-func TestHuntsPreempt(t *testing.T) {
-	for _, hunt := range findings.Hunts() {
-		all, none, some := hunt.Preempting(scenarios.PreemptAll), hunt.Preempting(scenarios.PreemptNone), 0
+func TestStoresPreempt(t *testing.T) {
+	for _, store := range findings.Stores() {
+		all, none, some := store.Preempting(scenarios.PreemptAll), store.Preempting(scenarios.PreemptNone), 0
 		for seed := range uint64(90) {
-			plain := none.On(hunt.Has, seed)
-			for _, f := range []findings.Finding{all, hunt} {
-				s := f.On(hunt.Has, seed)
+			plain := none.Drawn(seed)
+			for _, f := range []findings.Finding{all, store} {
+				s := f.Drawn(seed)
 				require.NoError(t, s.Validate())
 				_, s.Plan = s.Plan.SplitPreemption()
 				require.Equal(t, plain, s)
 			}
-			require.Contains(t, all.On(hunt.Has, seed).Plan.Kinds(), run.KindPreempt)
+			require.Contains(t, all.Drawn(seed).Plan.Kinds(), run.KindPreempt)
 		}
 		for seed := range uint64(900) {
-			if slices.Contains(hunt.On(hunt.Has, seed).Plan.Kinds(), run.KindPreempt) {
+			if slices.Contains(store.Drawn(seed).Plan.Kinds(), run.KindPreempt) {
 				some++
 			}
 		}
-		require.InDelta(t, 300, some, 70, hunt.Name) // five standard deviations
-		require.Equal(t, []string{"--preempt"}, all.Server(hunt.Has).Flags)
-		require.Equal(t, []string{"--preempt=false"}, none.Server(hunt.Has).Flags)
+		require.InDelta(t, 300, some, 70, store.Name) // five standard deviations
+		require.Equal(t, []string{"--registry", store.Name, "--preempt"}, all.Server(store.Has).Flags)
+		require.Equal(t, []string{"--registry", store.Name, "--preempt=false"}, none.Server(store.Has).Flags)
 	}
+}
+
+func TestARaceCanRunWithoutPreemption(t *testing.T) {
+	race, err := findings.Find("raft#695")
+	require.NoError(t, err)
+	require.Contains(t, race.Drawn(1).Plan.Kinds(), run.KindPreempt)
+	kinds := race.Preempting(scenarios.PreemptNone).Drawn(1).Plan.Kinds()
+	require.ElementsMatch(t, []run.Kind{run.KindCloggedLink, run.KindHeal}, kinds)
 }

@@ -21,7 +21,7 @@ func (nats) Release(version string) release.Release {
 	return release.Release{Module: natsserver.Registry{}.Facts().Guest.Module, Version: version}
 }
 
-func (nats) Clients() string { return "cmd/hunt/nats" }
+func (nats) Clients() string { return "cmd/storeclients/nats" }
 
 func (nats) Server(settings string) simulated.Server {
 	server := simulated.ServerOf(natsserver.With(settings), "")

@@ -25,7 +25,7 @@ func (raft) Release(version string) release.Release {
 	}
 }
 
-func (raft) Clients() string { return "cmd/hunt/raft" }
+func (raft) Clients() string { return "cmd/storeclients/raft" }
 
 func (raft) Server(settings string) simulated.Server {
 	return simulated.Server{

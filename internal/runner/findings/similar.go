@@ -12,14 +12,11 @@ import (
 	"muster/scenarios"
 )
 
-// Resembles is like Similar for the build Has, and any scenario.
-func (f Finding) Resembles(v verdict.Verdict) []string { return f.Similar(f.Has, nil, v) }
-
 // Similar returns the other known bugs of the server that have a verdict's symptom. Their cause may differ. It leaves
-// out the bugs that are fixed in the build and, unless s is nil, those that this scenario cannot provoke.
-func (f Finding) Similar(build Build, s *scenarios.Scenario, v verdict.Verdict) (names []string) {
+// out the bugs that are fixed in the build and those that this scenario cannot provoke.
+func (f Finding) Similar(build Build, s scenarios.Scenario, v verdict.Verdict) (names []string) {
 	for _, known := range All() {
-		provoked := s == nil || known.needs == nil || known.needs(*s)
+		provoked := known.needs == nil || known.needs(s)
 		if known.Name != f.Name && known.Has.Kind == build.Kind && !known.mayBeFixed(build) && provoked &&
 			known.Shows(v) {
 			names = append(names, known.Name)

@@ -13,7 +13,7 @@ import (
 // suggested reports whether a known bug is named for its own symptom and scenario, on a build.
 func suggested(bug findings.Finding, build findings.Build) bool {
 	symptom := verdict.Verdict{Property: bug.Property, Outcome: verdict.Violated, Reason: bug.Symptom}
-	return slices.Contains(findings.Finding{}.Similar(build, &bug.Scenario, symptom), bug.Name)
+	return slices.Contains(findings.Finding{}.Similar(build, bug.Scenario, symptom), bug.Name)
 }
 
 func TestFixedBugsAreNotSuggested(t *testing.T) {

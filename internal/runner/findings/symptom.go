@@ -7,10 +7,10 @@ import (
 	"muster/checker/verdict"
 )
 
-// Shows reports whether a verdict is what the finding looks for.
+// Shows reports whether a verdict is a violation with the bug's symptom.
 func (f Finding) Shows(v verdict.Verdict) bool {
 	switch {
-	case v.Outcome != verdict.Violated || !f.IsHunt() && v.Property != f.Property:
+	case v.Outcome != verdict.Violated || v.Property != f.Property:
 		return false
 	case f.matches != nil && v.Cause != "":
 		return f.matches(v)

@@ -8,6 +8,7 @@
 package system
 
 import (
+	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/nacosrelease"
 	"muster/model/run"
@@ -113,13 +114,14 @@ type Clients struct {
 	Adapter string
 	// Library compares muster's clients with the registry's usual library. It is nil if muster knows of none.
 	Library *registries.Library
-	// Store, if not nil, says that they can use the server as a store. OnlyStore limits a search to such cases.
-	Store     *store.Features
-	OnlyStore bool
-	// Scenario, if not nil, is the only one that the clients can run. Each seed completes it.
+	// Store, if not nil, says that they can use the server as a store.
+	Store *store.Features
+	// Scenario, if not nil, is the clients' own, in place of the catalog. Each seed completes it.
 	Scenario *scenarios.Scenario
-	// Case returns that scenario for a seed, but without its faults, for a search.
+	// Case returns that scenario for a seed, for a search. It leaves out the faults that are to be drawn.
 	Case func(seed uint64) scenarios.Scenario
+	// ShowsBug, if not nil, recognizes the known bug that this scenario provokes.
+	ShowsBug func(verdict.Verdict) bool
 	// PersistentDenied, if not empty, says why the clients may not write persistent instances.
 	PersistentDenied string
 }

@@ -18,8 +18,8 @@ const (
 	KindBuiltIn
 	// KindFile is a registry that a system file declares.
 	KindFile
-	// KindHunt is the server of a hunt or of a known bug. It brings its own clients and scenario.
-	KindHunt
+	// KindFinding is a known bug or a store of package findings. It brings its own clients and scenario.
+	KindFinding
 
 	// AnyNode starts with the command line of muster's node.
 	AnyNode = KindOwnNode | KindUsersNode

@@ -88,10 +88,10 @@ func isOwnNode(folder string) bool {
 	return isOwn
 }
 
-// Hunt describes the server of a hunt or of a known bug. Its scenario has its own expectations and bounds.
-func Hunt() Description {
+// Finding describes a known bug or a store of package findings. Its scenario has its own expectations and bounds.
+func Finding() Description {
 	d := OwnNode()
-	d.Server.Kind = KindHunt
+	d.Server.Kind = KindFinding
 	d.Properties = checker.Properties
 	return d
 }

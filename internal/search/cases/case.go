@@ -1,6 +1,6 @@
 // Package cases defines the case: what a search varies and what shrinking reduces.
 //
-// A case is timed faults, a length and a load, with a seed for everything else. A scenario, a hunt's draw and an
+// A case is timed faults, a length and a load, with a seed for everything else. A scenario, a search's draw and an
 // execution of a Go test are all cases. They differ in their load, and in the function that runs them.
 package cases
 

@@ -105,7 +105,7 @@ func (g *Generator) Around(parent Case, at time.Duration, random *rand.Rand) Cas
 	c.Scenario.Expect = maps.Clone(c.Scenario.Expect)
 	for _, u := range usages {
 		isSpared := slices.Contains(u.needs, subscriptions) && g.space.mustNotSubscribe(&c)
-		if u.witness && c.Hunt == nil && g.space.has(u.needs...) && !isSpared {
+		if u.witness && c.Allowed == nil && g.space.has(u.needs...) && !isSpared {
 			u.add(&c, random)
 		}
 	}

@@ -23,9 +23,11 @@ import (
 type Space struct {
 	// Registry is the third-party registry that the nodes run, or nil for a node with muster's flags.
 	Registry registries.Registry
-	// Hunt, if not nil, returns the case of a seed in place of a registry's: a cluster, a load and expectations. Its
+	// OwnCase, if not nil, returns the case of a seed in place of a registry's: a cluster, a load and expectations. Its
 	// Draw says when faults may occur, and of which kinds.
-	Hunt func(seed uint64) scenarios.Scenario
+	OwnCase func(seed uint64) scenarios.Scenario
+	// ShowsBug, if not nil, recognizes a known bug. OwnCase then has the faults that provoke it, and none are drawn.
+	ShowsBug func(verdict.Verdict) bool
 	// Applications, if not nil, is the scenario of every case, without its plan: [ApplicationScenario] with a team's
 	// own providers and consumers. It has its defects and its variant already.
 	Applications *scenarios.Scenario
@@ -40,7 +42,7 @@ type Space struct {
 	Profile  scenarios.Profile
 	// Ignored properties are not judged.
 	Ignored []verdict.Property
-	// Preempting says which cases have preemption. A hunt has none unless its Draw lists that kind.
+	// Preempting says which cases have preemption. An OwnCase has none unless its Draw lists that kind.
 	Preempting scenarios.Preempting
 	// described is the system of SpaceOf, or nil.
 	described *system.Description
@@ -61,7 +63,8 @@ func SpaceOf(d system.Description, preempting scenarios.Preempting, ignored []st
 		return Space{}, err
 	}
 	s := Space{
-		Registry: d.Server.Driver, Hunt: d.Clients.Case, Defects: d.Server.Defects, AsNacos: d.Server.ImitatesNacos,
+		Registry: d.Server.Driver, Defects: d.Server.Defects, AsNacos: d.Server.ImitatesNacos,
+		OwnCase: d.Clients.Case, ShowsBug: d.Clients.ShowsBug,
 		Protocol: d.Clients.Protocol, Profile: d.Server.Profile, Preempting: preempting, described: &d,
 	}
 	for _, name := range ignored {
@@ -87,8 +90,8 @@ func (s Space) system() system.Description {
 	switch {
 	case s.described != nil:
 		return *s.described
-	case s.Hunt != nil:
-		d = system.Hunt()
+	case s.OwnCase != nil:
+		d = system.Finding()
 	case s.Registry != nil:
 		d = system.Registry(s.Registry, "")
 	default:
@@ -210,8 +213,8 @@ type Case struct {
 	Runbook bool `json:"runbook,omitempty"`
 	// Special names the kind of special case that this is, or is varied from. It is empty for an ordinary case.
 	Special string `json:"special,omitempty"`
-	// Hunt says when faults may occur and of which kinds, for a case of a store. It is nil for other cases.
-	Hunt *scenarios.Draw `json:"hunt,omitempty"`
+	// Allowed says when faults may occur and of which kinds, for a case of a store. It is nil for other cases.
+	Allowed *scenarios.Draw `json:"hunt,omitempty"`
 	// Aim describes which fault was aimed at which moment, and Target is that moment's label. Both are empty if no
 	// fault was aimed.
 	Aim    string `json:"aim,omitempty"`

@@ -53,6 +53,8 @@ type Failure struct {
 	// Wording is the signature by the text. It identifies a failure that has no Cause.
 	Wording string `json:"wording,omitempty"`
 	Reason  string `json:"reason"`
+	// ShowsBug is set if the failure has the symptom of the known bug that the search is for.
+	ShowsBug bool `json:"shows_bug,omitempty"`
 	// TraceHash identifies the run.
 	TraceHash string `json:"trace_hash"`
 }

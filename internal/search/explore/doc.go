@@ -1,7 +1,7 @@
 // Package explore searches for runs in which a registry breaks a guarantee.
 //
-// It plans and runs the rounds of package search, for scenarios. A round either runs a new case or varies
-// one from the corpus (guide.go, run.go). A new case has a drawn load (case.go, usage.go, choices.go, store.go), drawn
+// It plans and runs the rounds of package search, for scenarios (schedule.go, guide.go, run.go). A round runs a new
+// case or varies one from the corpus. A new case has a drawn load (case.go, usage.go, choices.go, store.go), drawn
 // settings (settings.go), and faults (plan.go, background.go, preemption.go) that are chosen for what they have not
 // tried (worth.go). Some cases are tours (tour.go) or otherwise special (special.go), and none has the trigger of a
 // known bug (avoid.go). A variation replays a case up to a moment, forks the world, and injects a fault there

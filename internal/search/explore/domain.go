@@ -30,6 +30,9 @@ func (domain) Summarize(e Entry) search.Summary[Case] {
 // SameFailure compares two failures by their causes if both have one, and otherwise by their text.
 func (domain) SameFailure(a, b Entry) bool {
 	f, other := a.Failure, b.Failure
+	if f.ShowsBug != other.ShowsBug {
+		return false
+	}
 	if f.Cause != "" && other.Cause != "" {
 		return f.signature() == other.signature()
 	}
@@ -65,11 +68,11 @@ func (domain) CheckEntry(e Entry) error {
 // validate returns an error for a case that a search could not vary.
 func (c *Case) validate() error {
 	s := c.Scenario
-	if c.Special == applicationCase { // it is never varied
+	if c.Special == applicationCase || c.Special == bugCase { // it is never varied
 		return s.Validate()
 	}
-	if c.Hunt != nil {
-		if err := c.validateHunt(); err != nil {
+	if c.Allowed != nil {
+		if err := c.validateAllowed(); err != nil {
 			return err
 		}
 	}

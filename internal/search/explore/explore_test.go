@@ -102,7 +102,7 @@ func TestDrawnCasesAreValidAndEndHealed(t *testing.T) {
 	for _, kind := range run.Kinds() {
 		require.True(t, kinds[kind] || scenarios.ClassOf(kind) == "" || kind == run.KindBitRot, kind)
 	}
-	require.False(t, kinds[run.KindBitRot], "only hunts draw it")
+	require.False(t, kinds[run.KindBitRot], "only stores draw it")
 }
 
 func TestACaseHasASpareOnlyIfItsPlanStartsOne(t *testing.T) {

@@ -33,6 +33,9 @@ func (s *Search) next(number int, random *rand.Rand) round {
 	if space.Applications != nil {
 		return round{trunk: space.drawApplications(number, random)}
 	}
+	if space.ShowsBug != nil {
+		return round{trunk: space.provoke(s.options.Seed + uint64(number))}
+	}
 	t := s.turnOf(number)
 	if c, isSpecial := s.specialIn(t, random); isSpecial {
 		return round{trunk: c}
@@ -70,7 +73,7 @@ func (s *Search) race(c Case, random *rand.Rand) Case {
 	for range attempts {
 		// Preemption makes each second expensive, and a race needs no long timer.
 		isLong := c.slow() || c.outlastsTimers()
-		if s.options.Unguided || c.Hunt != nil || !isLong {
+		if s.options.Unguided || c.Allowed != nil || !isLong {
 			break
 		}
 		c = s.fresh(random)

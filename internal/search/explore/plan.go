@@ -35,7 +35,7 @@ func (s Space) planner(c Case, roles []scenarios.Role, random *rand.Rand) *plann
 		upsetsTour := c.Special == tourCase && (changesMembers || kind == run.KindStaleResolver)
 		return s.suits(&c, kind) && !upsetsTour
 	}
-	if c.Hunt != nil {
+	if c.Allowed != nil {
 		intensity, suits, ports = scenarios.Extreme, c.allows, nil
 	}
 	kinds := c.withCuts(scenarios.Swarm(random, suits))
@@ -55,7 +55,7 @@ func (s Space) planner(c Case, roles []scenarios.Role, random *rand.Rand) *plann
 		Random: random, Intensity: intensity, Kinds: kinds, Roles: roles,
 		Nodes: c.Scenario.Cluster.Nodes, Until: c.Until, SlowTimers: c.slow(), Ports: ports, Plan: c.foreground(),
 		Bursts: c.slow() && random.IntN(5) < 3, CutsClients: d.Server.Is(system.AnyNode), Stretch: c.Stretch,
-		HalfOpenCuts: c.Hunt == nil,
+		HalfOpenCuts: c.Allowed == nil,
 	}, preemption, nil}
 }
 

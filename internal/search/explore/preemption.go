@@ -30,7 +30,7 @@ func (s Space) preempt(c Case, random *rand.Rand) Case {
 func preemptAlone(c Case, random *rand.Rand) Case {
 	c.forgetPlan()
 	s := &c.Scenario
-	if c.Hunt == nil && !c.slow() {
+	if c.Allowed == nil && !c.slow() {
 		const more = 20 * time.Second
 		c.Until, s.Load.Stop, s.Lasts = c.Until+more, s.Load.Stop+more, s.Lasts+more
 		c.callRoll()
@@ -47,7 +47,7 @@ func preemptAlone(c Case, random *rand.Rand) Case {
 // during it.
 func (c *Case) contend(random *rand.Rand) {
 	switch load := &c.Scenario.Load; {
-	case c.Hunt != nil: // its load is busy already
+	case c.Allowed != nil: // its load is busy already
 	case c.Fuzz:
 		load.Lockstep = time.Second / 2
 	case c.shares():

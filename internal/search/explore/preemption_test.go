@@ -45,11 +45,11 @@ func TestPreemptionChangesNoOtherDraw(t *testing.T) {
 
 func TestVariationsKeepTheirPreemption(t *testing.T) {
 	killing := func(seed uint64) scenarios.Scenario {
-		s := hunt(seed)
+		s := ownCase(seed)
 		s.Draw.Kinds = append(s.Draw.Kinds, run.KindPreempt)
 		return s
 	}
-	for _, space := range []Space{{}, {Hunt: killing}} {
+	for _, space := range []Space{{}, {OwnCase: killing}} {
 		space.Preempting = scenarios.PreemptAll
 		s, atDelays := dry(Options{Unguided: true, Space: space}), 0
 		for number := range 10 {
@@ -69,7 +69,7 @@ func TestVariationsKeepTheirPreemption(t *testing.T) {
 				if b.at > 9*time.Second {
 					atDelays++
 					require.Regexp(t, `^a (crash|kill) while a goroutine was delayed at store.go:88$`, b.Aim)
-					require.False(t, b.Hunt != nil && slices.Contains(b.Scenario.Plan.Kinds(), run.KindCrash))
+					require.False(t, b.Allowed != nil && slices.Contains(b.Scenario.Plan.Kinds(), run.KindCrash))
 				}
 			}
 		}

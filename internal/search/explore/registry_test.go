@@ -96,12 +96,13 @@ func TestSomeBurstsResetConnectionsRepeatedly(t *testing.T) {
 	require.Greater(t, most, 2)
 }
 
-func TestAHuntSelectsTheCasesOfTheStore(t *testing.T) {
+func TestARegistryIsAlsoUsedAsAStore(t *testing.T) {
 	d := system.Registry(etcd.Registry{}, "")
-	d.Clients.OnlyStore = true
 	var stalls, resumes bool
-	for _, c := range casesOf(t, d, 60) {
-		require.NotEmpty(t, c.load().Store)
+	for _, c := range casesOf(t, d, 180) {
+		if c.load().Store == "" {
+			continue
+		}
 		require.NotContains(t, c.Scenario.Cluster.Settings, "auto-compaction-retention")
 		stalls = stalls || c.load().StoreFeatures.WatchStall > 0
 		resumes = resumes || c.load().WatchFor > 0

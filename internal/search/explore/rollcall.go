@@ -12,7 +12,7 @@ const rollCallMargin = time.Second / 10
 // callRoll gives a case its roll calls: one during a single long fault, and one after the recovery. Their times do not
 // depend on the plan, because the variations of a case must share its load.
 func (c *Case) callRoll() {
-	if c.Fuzz || c.Hunt != nil || c.Scenario.Applications.Any() {
+	if c.Fuzz || c.Allowed != nil || c.Scenario.Applications.Any() {
 		return
 	}
 	s := c.Scenario

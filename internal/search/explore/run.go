@@ -39,7 +39,7 @@ func (s *Search) run(ctx context.Context, r round) ([]Entry, error) {
 		return nil, err
 	}
 	if len(r.branches) == 0 {
-		entry, err := conclude(ctx, trunk, folder, r.trunk, r.known)
+		entry, err := s.conclude(ctx, trunk, folder, r.trunk, r.known)
 		if wider := r.trunk.withoutStacks(); err == nil && entry.missed && entry.Failure == nil &&
 			!reflect.DeepEqual(wider, r.trunk) { // the case is from another build, whose lines have moved
 			return s.run(ctx, round{trunk: wider, known: r.known})
@@ -55,7 +55,7 @@ func (s *Search) run(ctx context.Context, r round) ([]Entry, error) {
 		if err != nil {
 			return nil, err
 		}
-		entry, err := conclude(ctx, running, folder, b.Case, r.known)
+		entry, err := s.conclude(ctx, running, folder, b.Case, r.known)
 		if err != nil {
 			return nil, err
 		}
@@ -88,7 +88,7 @@ func (s *Search) fork(
 }
 
 // conclude completes a run and judges it. An error means a problem on the host, not a failed run.
-func conclude(
+func (s *Search) conclude(
 	ctx context.Context, running *scenarios.Execution, folder run.Folder, c Case, known Coverage,
 ) (Entry, error) {
 	result, in := runner.Conclude(ctx, running)
@@ -98,6 +98,12 @@ func conclude(
 	entry, err := entryOf(running, c, known, result, in)
 	if err := cmp.Or(err, ctx.Err()); err != nil {
 		return entry, err
+	}
+	if shows := s.options.Space.ShowsBug; shows != nil {
+		if at := slices.IndexFunc(result.Verdicts, shows); at >= 0 && !result.Verdicts[at].Known {
+			entry.Failure = failureOf(result.Verdicts[at], result.Run) // it need not be the first violation
+			entry.Failure.ShowsBug = true
+		}
 	}
 	return entry, runner.WitnessOf(ctx).Judged(folder, result)
 }
@@ -109,19 +115,13 @@ func entryOf(
 	entry := Entry{Case: c, Known: knownfile.Count(result.Verdicts), missed: c.missedCall(in.Plan)}
 	entry.Coverage = coverageOf(running).without(known)
 	entry.Assertions.Add(in.Assertions...)
-	failure := func(v verdict.Verdict) *Failure {
-		return &Failure{
-			Property: v.Property, Cause: signature.Of(v).Kind, Wording: signature.OfText(v).Kind, Reason: v.Reason,
-			Incident: signature.Of(v).Incident, TraceHash: result.Run.TraceHash,
-		}
-	}
 	switch v, judged := result.Verdict(verdict.Running); result.Run.Ending().Kind {
 	case run.Completed:
 	case run.Exited:
 		if verdict.EndedByKnown(result.Run, result.Verdicts) {
 			isNew := func(v verdict.Verdict) bool { return v.Outcome == verdict.Violated && !v.Known }
 			if at := slices.IndexFunc(result.Verdicts, isNew); at >= 0 {
-				entry.Failure = failure(result.Verdicts[at])
+				entry.Failure = failureOf(result.Verdicts[at], result.Run)
 			}
 			return entry, nil
 		}
@@ -130,7 +130,7 @@ func entryOf(
 			TraceHash: result.Run.TraceHash,
 		}
 		if judged && v.Outcome == verdict.Violated && !v.Known {
-			entry.Failure = failure(v)
+			entry.Failure = failureOf(v, result.Run)
 		}
 		return entry, nil
 	case run.InjectionFailed:
@@ -165,8 +165,16 @@ func entryOf(
 		case v.Outcome == verdict.Undecided:
 			entry.Undecided = append(entry.Undecided, v.Property)
 		case entry.Failure == nil && !v.Known:
-			entry.Failure = failure(v)
+			entry.Failure = failureOf(v, result.Run)
 		}
 	}
 	return entry, nil
+}
+
+// failureOf returns a violation of a run as its failure.
+func failureOf(v verdict.Verdict, made run.Run) *Failure {
+	return &Failure{
+		Property: v.Property, Cause: signature.Of(v).Kind, Wording: signature.OfText(v).Kind, Reason: v.Reason,
+		Incident: signature.Of(v).Incident, TraceHash: made.TraceHash,
+	}
 }

@@ -155,8 +155,8 @@ func (s *Search) Run(ctx context.Context, more func(Progress) bool) error {
 		Seed: s.options.Seed, Jobs: s.options.Jobs, Ahead: planAhead,
 		Next: func(number int, random *rand.Rand) search.Round[Entry] { return running(s.next(number, random)) },
 		Repeat: func(c Case) search.Round[Entry] {
-			space := s.options.Space
-			return running(round{trunk: space.withoutTriggers(space.adopt(c))})
+			c.Scenario.Command = "" // an earlier release has stored a command that no longer exists
+			return running(round{trunk: s.options.Space.withoutTriggers(c)})
 		},
 		More: func() (bool, error) {
 			err := s.share(ctx)

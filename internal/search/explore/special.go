@@ -63,9 +63,6 @@ var registrySpecials = []string{
 	"crash loop", "lease timer", "contest",
 }
 
-// storeSpecials are those of a search that uses its registry only as a store. Its ordinary cases have random faults.
-var storeSpecials = []string{"store burst", "store timer", "store catch-up"}
-
 const crowdEvery = 60
 
 // A tour takes one of this many special turns. It costs as much as two or three other cases, and a registry has more
@@ -81,16 +78,13 @@ func ofSpace(draw func(Space, *rand.Rand) (Case, bool)) func(*Search, *rand.Rand
 // which a defect switches off.
 func (s *Search) hasSpecials() bool {
 	space := s.options.Space
-	return !s.options.Unguided && space.Hunt == nil && !space.AsNacos && len(space.Defects) == 0 &&
+	return !s.options.Unguided && !space.onlyStore() && !space.AsNacos && len(space.Defects) == 0 &&
 		space.Preempting != scenarios.PreemptAll
 }
 
 // special returns the special case with a number, from 0.
 func (s *Search) special(number int, random *rand.Rand) Case {
 	space := s.options.Space
-	if space.onlyStore() {
-		return s.specialNamed(storeSpecials[number%len(storeSpecials)], random)
-	}
 	isRegistry := space.system().Server.Is(system.AnyRegistry)
 	every := nodeTourEvery
 	if isRegistry {

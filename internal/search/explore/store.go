@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"muster/checker"
-	"muster/checker/facts"
 	"muster/checker/verdict"
 	"muster/internal/runner/system/fit"
 	"muster/internal/runner/system/storecase"
@@ -20,14 +19,13 @@ import (
 )
 
 // onlyStore reports whether all cases use the server as a store.
-func (s Space) onlyStore() bool { return s.Hunt != nil || s.system().Clients.OnlyStore }
+func (s Space) onlyStore() bool { return s.OwnCase != nil }
 
-// drawStore returns a case of a store without faults, or false if the space has none. A case of Space.Hunt keeps the
-// hunt's name and command, which identify the server in a run folder.
+// drawStore returns a case of a store without faults, or false if the space has none.
 func (s Space) drawStore(random *rand.Rand) (Case, bool) {
-	if s.Hunt != nil {
+	if s.onlyStore() {
 		seed := 1 + random.Uint64N(999_999)
-		return s.caseOf(s.Hunt(seed), seed), true
+		return s.caseOf(s.OwnCase(seed), seed), true
 	}
 	features := s.storeFeatures()
 	if features == nil {
@@ -53,7 +51,7 @@ func (s Space) storeFeatures() *store.Features {
 
 // caseOf returns the case of a store's scenario, whose Draw allows its faults.
 func (s Space) caseOf(scenario scenarios.Scenario, seed uint64) Case {
-	c := Case{Scenario: scenario, Seed: seed, Hunt: scenario.Draw, Until: scenario.Draw.Until}
+	c := Case{Scenario: scenario, Seed: seed, Allowed: scenario.Draw, Until: scenario.Draw.Until}
 	c.Scenario.Draw = nil
 	// As in all other cases, it is enough that some of the faults have an effect.
 	c.Scenario.Expect = c.Scenario.Expect.Without(verdict.Exercised)
@@ -85,15 +83,13 @@ func (s Space) storeCase(random *rand.Rand, draw func(*rand.Rand) scenarios.Scen
 	return c, true
 }
 
-// adopt returns a stored case of a hunt as a case of the registry's store, so that its run folder names the registry.
-// It does not change other cases.
-func (s Space) adopt(c Case) Case {
-	if !s.system().Clients.OnlyStore {
-		return c
-	}
-	c.Scenario.Name = facts.SearchedScenario
-	c.Scenario.Command = ""
-	c.Scenario.Profiles = []scenarios.Profile{scenarios.Nacos2}
+// bugCase is the Case.Special of a case that provokes a known bug.
+const bugCase = "known bug"
+
+// provoke returns the case of the space's known bug with a seed.
+func (s Space) provoke(seed uint64) Case {
+	c := Case{Scenario: s.OwnCase(seed), Seed: seed, Special: bugCase}
+	s.ignore(&c)
 	return c
 }
 
@@ -113,23 +109,21 @@ func (s Space) ignorable() []verdict.Property {
 	}
 	features := s.storeFeatures()
 	switch {
-	case s.Hunt != nil:
-		return s.huntedProperties()
+	case s.onlyStore():
+		return s.ownProperties()
 	case features == nil:
 		return Properties
-	case s.onlyStore():
-		return append(storecase.Properties(*features), verdict.OneLeader, verdict.Unblocked)
 	}
 	return slices.Concat(Properties, storecase.Properties(*features))
 }
 
-// huntedProperties returns those that the cases of Space.Hunt may expect.
-func (s Space) huntedProperties() []verdict.Property {
-	const samples = 64 // what a hunt expects depends on the load that it draws
+// ownProperties returns those that the cases of Space.OwnCase may expect.
+func (s Space) ownProperties() []verdict.Property {
+	const samples = 64 // what a case expects depends on the load that it draws
 	// OneLeader is judged by default.
 	expected := scenarios.Expect{verdict.OneLeader: verdict.Holds}
 	for seed := range uint64(samples) {
-		expected = expected.With(s.Hunt(seed + 1).Expect)
+		expected = expected.With(s.OwnCase(seed + 1).Expect)
 	}
 	return slices.DeleteFunc(slices.Clone(checker.Properties), func(p verdict.Property) bool {
 		_, judged := expected[p]
@@ -139,29 +133,29 @@ func (s Space) huntedProperties() []verdict.Property {
 
 // from returns the earliest time of a fault.
 func (c *Case) from() time.Duration {
-	if c.Hunt != nil {
-		return c.Hunt.From
+	if c.Allowed != nil {
+		return c.Allowed.From
 	}
 	return faultsFrom + c.startup()
 }
 
-// allows reports whether the case's hunt lists a kind of fault. Other cases allow all.
+// allows reports whether a kind of fault may be drawn. Only the case of a store limits them.
 func (c *Case) allows(kind run.Kind) bool {
-	return c.Hunt == nil || slices.Contains(c.Hunt.Kinds, kind)
+	return c.Allowed == nil || slices.Contains(c.Allowed.Kinds, kind)
 }
 
-// huntedUsage names the store and the size of the cluster of a hunt's case.
-func (c *Case) huntedUsage() string {
+// storeUsage names the store and the size of the cluster of a store's case.
+func (c *Case) storeUsage() string {
 	return fmt.Sprintf("%s on %d nodes", c.Scenario.Load.Store, c.Scenario.Cluster.Nodes)
 }
 
-// validateHunt returns an error if no faults can be drawn for a hunt's case.
-func (c *Case) validateHunt() error {
-	if !slices.ContainsFunc(c.Hunt.Kinds, func(kind run.Kind) bool { return scenarios.ClassOf(kind) != "" }) {
-		return errors.New("the hunt must have a kind of fault that a search can draw, such as kill")
+// validateAllowed returns an error if no faults can be drawn for a store's case.
+func (c *Case) validateAllowed() error {
+	if !slices.ContainsFunc(c.Allowed.Kinds, func(kind run.Kind) bool { return scenarios.ClassOf(kind) != "" }) {
+		return errors.New("the case must allow a kind of fault that a search can draw, such as kill")
 	}
 	undrawn := c.Scenario
 	undrawn.Plan = nil
-	undrawn.Draw = c.Hunt
+	undrawn.Draw = c.Allowed
 	return undrawn.Validate()
 }

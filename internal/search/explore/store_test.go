@@ -10,17 +10,15 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker/verdict"
-	"muster/internal/runner/system"
 	"muster/model"
 	"muster/model/run"
-	"muster/registries/etcd"
 	"muster/scenarios"
 )
 
-// hunt is a Space.Hunt. Odd seeds have one node, no network faults, and runs of over ten minutes.
-func hunt(seed uint64) scenarios.Scenario {
+// ownCase is a Space.OwnCase. Odd seeds have one node, no network faults, and runs of over ten minutes.
+func ownCase(seed uint64) scenarios.Scenario {
 	s := scenarios.Scenario{
-		Name: "store", Claim: "It keeps its keys.", Command: "find", Profiles: []scenarios.Profile{"store"},
+		Name: "store", Claim: "It keeps its keys.", Profiles: []scenarios.Profile{"store"},
 		Cluster: scenarios.Nodes(1), Lasts: 11 * time.Minute,
 		Load: model.Load{
 			Store: model.Keys, PersistentClients: 4, PersistentServices: 4, OperationsPerSecond: 8,
@@ -38,8 +36,8 @@ func hunt(seed uint64) scenarios.Scenario {
 	return s
 }
 
-func TestHuntedCasesStayWithinTheirHunt(t *testing.T) {
-	s := dry(Options{Space: Space{Hunt: hunt, Ignored: []verdict.Property{verdict.Alike}}})
+func TestTheCasesOfAStoreHaveOnlyItsFaults(t *testing.T) {
+	s := dry(Options{Space: Space{OwnCase: ownCase, Ignored: []verdict.Property{verdict.Alike}}})
 	random := rand.New(rand.NewPCG(1, 1))
 	for _, nodes := range []int{1, 3, 1, 3} {
 		var first Case
@@ -54,7 +52,7 @@ func TestHuntedCasesStayWithinTheirHunt(t *testing.T) {
 		}
 		require.Len(t, cases, 2, "one variation for the one moment")
 		for _, c := range cases {
-			want := hunt(c.Seed)
+			want := ownCase(c.Seed)
 			for _, step := range c.Scenario.Plan {
 				require.GreaterOrEqual(t, step.At, want.Draw.From)
 				require.LessOrEqual(t, step.At, want.Draw.Until)
@@ -77,27 +75,35 @@ func TestHuntedCasesStayWithinTheirHunt(t *testing.T) {
 	}
 }
 
-func TestHuntsIgnoreOnlyTheirOwnProperties(t *testing.T) {
+func TestStoresIgnoreOnlyTheirOwnProperties(t *testing.T) {
 	for want, ignored := range map[string][]verdict.Property{
 		`cannot ignore "durable"; choose one of `: {verdict.Durable},
 		`cannot ignore "running"`:                 {verdict.Running},
 		"all properties are ignored":              {verdict.Stored, verdict.Alike, verdict.OneLeader},
 	} {
-		require.ErrorContains(t, Space{Hunt: hunt, Ignored: ignored}.Validate(), want)
+		require.ErrorContains(t, Space{OwnCase: ownCase, Ignored: ignored}.Validate(), want)
 	}
-	require.NoError(t, Space{Hunt: hunt, Ignored: []verdict.Property{verdict.Alike}}.Validate())
+	require.NoError(t, Space{OwnCase: ownCase, Ignored: []verdict.Property{verdict.Alike}}.Validate())
 }
 
-func TestARegistryAdoptsTheStoredCasesOfItsHunt(t *testing.T) {
-	random := rand.New(rand.NewPCG(1, 1))
-	hunting := Space{Hunt: hunt}
-	stored := hunting.draw(random)
-	require.Equal(t, stored, hunting.adopt(stored))
+func TestASearchForABugRunsItsScenarioWithOneSeedAfterAnother(t *testing.T) {
+	scenario := ownCase(2)
+	s := dry(Options{Seed: 7, Space: Space{
+		OwnCase:  func(uint64) scenarios.Scenario { return scenario },
+		ShowsBug: func(verdict.Verdict) bool { return false },
+	}})
+	for number := range 2 * len(usualCycle) {
+		r := s.planned(number)
+		require.Equal(t, round{trunk: Case{Scenario: scenario, Seed: 7 + uint64(number), Special: bugCase}}, r)
+		require.NoError(t, r.trunk.validate())
+	}
+}
 
-	d := system.Registry(etcd.Registry{}, "")
-	d.Clients.OnlyStore = true
-	registry := Space{described: &d}
-	drawn, _ := registry.drawStore(random)
-	identity := func(c Case) []any { return []any{c.Scenario.Name, c.Scenario.Command, c.Scenario.Profiles} }
-	require.Equal(t, identity(drawn), identity(registry.adopt(stored)))
+func TestAnotherFailureDoesNotHideTheBug(t *testing.T) {
+	c := newCorpus()
+	for _, showsBug := range []bool{false, true} {
+		failure := &Failure{Property: verdict.Watched, Cause: "wrong-data", ShowsBug: showsBug}
+		require.NoError(t, c.Record([]Entry{{Case: small(nil, writers), Failure: failure}}))
+	}
+	require.Len(t, c.progress().Findings, 2)
 }

@@ -161,7 +161,7 @@ func TestOnlyCasesWithSilentClientsExpectExpiry(t *testing.T) {
 			if number%2 == 0 {
 				c = s.fresh(random)
 			}
-			if c.heartbeats() && c.Hunt == nil && !c.Fuzz {
+			if c.heartbeats() && c.Allowed == nil && !c.Fuzz {
 				require.Equal(t, c.fallsSilent() || c.hasVisitors(), c.Scenario.Expect[verdict.Expiry] != "", c.Special)
 			}
 		}

@@ -243,7 +243,7 @@ func probe(kind model.Probe, percent int, fits func(*Case) bool, needs ...string
 // uses returns the names of the case's usages, in a fixed order. That of a store has one, for its kind and its cluster.
 func (c *Case) uses() (names []string) {
 	if c.load().Store != "" {
-		return []string{c.huntedUsage()}
+		return []string{c.storeUsage()}
 	}
 	for _, u := range slices.Concat(usages, choices) {
 		if u.in(c) {

@@ -32,7 +32,7 @@ func ParsePackages(list string) (packages Packages, _ error) {
 
 // clients are muster's programs that only drive a system.
 var clients = []string{
-	"muster/cmd/workload", "musterclients/cmd/workload", "muster/cmd/hunt", "muster/conformance/player",
+	"muster/cmd/workload", "musterclients/cmd/workload", "muster/cmd/storeclients", "muster/conformance/player",
 }
 
 // Probe returns the program with probes in the selected code. It does not change muster's clients, or a program that

@@ -1,7 +1,7 @@
 package fit
 
 import (
-	"errors"
+	"fmt"
 
 	"muster/internal/runner/system"
 	"muster/model/run"
@@ -22,11 +22,10 @@ func All(d system.Description, chosen []scenarios.Scenario) (Selection, error) {
 	all := Selection{Omitted: map[string][]run.Omission{}}
 	wholeCatalog := len(chosen) == 0
 	switch own := d.Clients.Scenario; {
-	case own != nil && !wholeCatalog:
-		return all, errors.New("--hunt draws a scenario from each seed, so it takes no SCENARIO; " +
-			"run a case that muster explore saved with --registry")
-	case own != nil:
+	case own != nil && wholeCatalog:
 		return Selection{Scenarios: []scenarios.Scenario{*own}}, nil
+	case own != nil:
+		return Selection{Scenarios: chosen}, checkUseOfStore(d, chosen)
 	case wholeCatalog && d.Clients.Applications.Any():
 		chosen = scenarios.ApplicationCatalog()
 	case wholeCatalog:
@@ -55,4 +54,15 @@ func All(d system.Description, chosen []scenarios.Scenario) (Selection, error) {
 		all.Omitted[fitted.Varied.Title(fitted.Name)] = omitted
 	}
 	return all, nil
+}
+
+// checkUseOfStore returns an error for a scenario whose clients need more than a store.
+func checkUseOfStore(d system.Description, chosen []scenarios.Scenario) error {
+	for _, s := range chosen {
+		if s.Load.Store == "" {
+			return fmt.Errorf("%s is only a store, but %s has no load.store; give a scenario that muster explore or "+
+				"muster shrink has saved, or give none", d.Server.Source, s.Name)
+		}
+	}
+	return nil
 }

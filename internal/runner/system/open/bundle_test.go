@@ -71,5 +71,5 @@ func TestBundleRoundTrip(t *testing.T) {
 	_, err = Bundle{Registry: "zookeeper"}.Open(t.Context(), own, nil, t.TempDir())
 	require.EqualError(t, err, "this build of muster cannot simulate zookeeper")
 	_, err = Bundle{Finding: "nats#1"}.Open(t.Context(), own, nil, t.TempDir())
-	require.EqualError(t, err, "this build of muster cannot simulate the system: unknown bug or hunt nats#1")
+	require.EqualError(t, err, "this build of muster cannot simulate the system: unknown bug or store nats#1")
 }

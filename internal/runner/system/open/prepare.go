@@ -17,7 +17,7 @@ import (
 )
 
 // Prepare resolves a spec, fits scenarios to it, and builds it. Whatever can be refused without a build is refused
-// first. If chosen is empty, Prepare returns the catalog's scenarios that the system supports, or a hunt's own
+// first. If chosen is empty, Prepare returns the catalog's scenarios that the system supports, or its clients' own
 // scenario. It writes what it skips, and the progress of slow builds, to log. System.Job makes the jobs of these
 // scenarios.
 func Prepare(

@@ -30,7 +30,7 @@ func openServer(ctx context.Context, spec source.Resolved, root string, log io.W
 	case !ok:
 		return openRegistry(ctx, spec, root, cache, log)
 	case scenarios.Packed(root):
-		return nil, errors.New("the clients of hunts and known bugs are built from muster's sources, which this " +
+		return nil, errors.New("the clients of stores and known bugs are built from muster's sources, which this " +
 			"installation lacks; run muster in a checkout, or as a tool of your module")
 	}
 	built, err := finding.Programs(ctx, build, root, cache, log)

@@ -36,7 +36,7 @@ func TestBase(t *testing.T) {
 		{spec: node, against: "./nowhere", fails: "no such file"},
 		{spec: node, against: "main", fails: "cannot read the git repository"},
 		{spec: node, against: "", fails: "must name a git revision"},
-		{spec: Spec{Finding: "raft"}, against: "main", fails: "--hunt"},
+		{spec: Spec{Finding: "raft"}, against: "main", fails: "a store or a known bug"},
 	} {
 		base, err := baseOf(t, c.spec, c.against)
 		if c.fails != "" {

@@ -8,7 +8,7 @@ import (
 	"muster/registries/checkout"
 )
 
-// Checkout returns the folder from which a resolved spec builds a built-in registry or the server of a hunt, or "".
+// Checkout returns the folder from which a resolved spec builds a built-in registry or the server of a finding, or "".
 func (s Spec) Checkout() string {
 	version := s.Release
 	if driver, number, err := s.builtIn(); err == nil && driver.Facts().Guest != nil {

@@ -38,9 +38,9 @@ func TestACheckoutStandsInForAVersion(t *testing.T) {
 	require.NoError(t, err)
 	assert.Equal(t, []string{"--registry", "etcd@" + server}, spec.Flags())
 	assert.Regexp(t, `^etcd-checkout-\w{6}$`, spec.Slug())
-	hunt, err := Spec{Finding: "etcd@" + root}.Resolve()
+	store, err := Spec{Finding: "etcd-store@" + root}.Resolve()
 	require.NoError(t, err)
-	assert.Equal(t, server, hunt.Checkout())
+	assert.Equal(t, server, store.Checkout())
 	_, err = Spec{Finding: "raft@" + root}.Resolve()
 	require.ErrorContains(t, err, "takes a version and no folder")
 	for _, next := range []string{root, "etcd@" + root} {
@@ -123,15 +123,15 @@ func TestOnlyVersionsWithABugAvoidItsTrigger(t *testing.T) {
 	}
 }
 
-func TestTheHuntOfARegistryIsASelectionOfItsSearch(t *testing.T) {
-	for hunt, want := range map[string]Spec{
-		"etcd":         {Registry: "etcd", OnlyStore: true},
-		"etcd@v3.7.4":  {Registry: "etcd@v3.7.4", OnlyStore: true},
-		"nats@2.10.22": {Finding: "nats@2.10.22"}, // it is too old for the registry's clients
-		"raft":         {Finding: "raft"},
+func TestRegistryAlsoNamesStoresAndKnownBugs(t *testing.T) {
+	for given, resolved := range map[string]string{
+		"etcd@3.5.7": "etcd@3.5.7", "etcd-store@3.5.7": "etcd-store@v3.5.7", "raft": "raft",
+		"nats-7564": "nats#7564", "nats#7564@fixed": "nats#7564@fixed", "etcd#14370@v3.5.7": "etcd#14370@fixed",
 	} {
-		assert.Equal(t, want, Spec{Finding: hunt}.ForSearch())
+		var flags Spec
+		flags.Select(given)
+		spec, err := flags.Resolve()
+		require.NoError(t, err)
+		assert.Equal(t, []string{"--registry", resolved}, spec.Flags())
 	}
-	imitating := Spec{Finding: "etcd", Variant: Variant{AsNacos: true}}
-	assert.ErrorContains(t, imitating.ForSearch().Check(Search), "with --hunt")
 }

@@ -24,7 +24,7 @@ const (
 	registryFlag
 	registryNacos
 	systemFlag
-	huntFlag
+	findingFlag // --registry names a store or a known bug
 	nodeFlag
 	nextFlag
 	targetFlag
@@ -59,13 +59,13 @@ const (
 
 // refusals says what cannot be combined. Everything else can. The first row that applies gives the error.
 var refusals = []refusal{
-	{option: Scenarios, with: options{preemptFlag}, unless: options{huntFlag},
-		message: "--preempt needs --hunt; to preempt in a scenario, add a step of the kind preempt"},
+	{option: Scenarios, with: options{preemptFlag}, unless: options{findingFlag},
+		message: "--preempt needs a store, such as --registry raft; in a scenario, add a step of the kind preempt"},
 	{option: Search, with: options{nextFlag},
 		message: "--node-next has no effect on a search, which never upgrades nodes; use muster sweep rolling-upgrade"},
-	{option: Recordings, with: options{registryFlag, systemFlag, huntFlag},
+	{option: Recordings, with: options{registryFlag, systemFlag},
 		message: "the recordings start their nodes as muster's own node starts, so they cannot be combined with " +
-			"--registry, --system or --hunt; start your cluster and use --target"},
+			"--registry or --system; start your cluster and use --target"},
 	{option: Recordings,
 		with: options{nextFlag, asNacosFlag, settingsFlag, protocolFlag, applicationFlags, knownFlag},
 		message: "the recordings bring their own settings, clients and answers, so they cannot be combined with " +
@@ -73,25 +73,18 @@ var refusals = []refusal{
 	{option: Sharing, with: options{applicationPackages},
 		message: "other computers cannot run your providers and consumers; leave out --listen and --queue, " +
 			"and unset MUSTER_QUEUE"},
-	{option: Against, with: options{huntFlag},
-		message: "cannot be combined with this --hunt; use muster explore --hunt with etcd, nats or consul, " +
-			"or muster find --release"},
-	{option: Vary, with: options{huntFlag},
-		message: "--hunt draws a scenario from each seed, so it cannot be combined with --vary"},
-
-	{option: applicationFlags, with: options{huntFlag},
-		message: "--hunt brings its own clients, so it cannot be combined with --provider, --consumer or --service"},
+	{option: Against, with: options{findingFlag},
+		message: "cannot be combined with a store or a known bug; run the command once with each NAME@VERSION"},
+	{option: Vary, with: options{findingFlag},
+		message: "a store or a known bug brings its own scenario, so it cannot be combined with --vary"},
 
 	{option: asNacosFlag, with: options{targetFlag},
 		message: notAsNacos + "--target; leave it out, since a target is judged as Nacos unless --registry is given"},
 	{option: asNacosFlag, with: options{systemFlag}, message: notAsNacos + "--system; leave out one of them"},
-	{option: asNacosFlag, with: options{huntFlag}, message: notAsNacos + "--hunt; leave out one of them"},
 	{option: asNacosFlag, with: options{registryNacos}, message: notAsNacos +
 		"--registry; use --as-nacos alone to predict Nacos, or muster live --registry nacos to run the real one"},
 	{option: asNacosFlag, with: options{registryFlag}, message: notAsNacos + "--registry; leave out one of them"},
 
-	{option: settingsFlag, with: options{huntFlag},
-		message: "--hunt brings its own settings, so it cannot be combined with --settings; use --registry"},
 	{option: settingsFlag, with: options{systemFlag},
 		message: "--settings cannot read the files of a --system; write its settings in cluster.settings"},
 
@@ -99,18 +92,18 @@ var refusals = []refusal{
 		message: "--system starts its own nodes, so it cannot be combined with --target"},
 	{option: systemFlag, with: options{tagsFlag},
 		message: "--tags cannot be combined with --system; list them under tags in the system file"},
-	{option: systemFlag, with: options{registryFlag, huntFlag, profileFlag, defectFlag},
+	{option: systemFlag, with: options{registryFlag, profileFlag, defectFlag},
 		message: "--system describes the whole registry, so it cannot be combined with " +
-			"--registry, --hunt, --defect or --profile"},
+			"--registry, --defect or --profile"},
 
 	{option: tagsFlag, unless: options{nodeFlag, nextFlag}, message: needsNode},
 	{option: tagsFlag, with: options{registryFlag}, message: needsNode},
 
-	{option: huntFlag, with: options{onProcesses},
-		message: "--hunt cannot run live: its clients are written for simulated machines"},
-	{option: huntFlag, with: options{registryFlag, nodeFlag, nextFlag, defectFlag, protocolFlag, profileFlag},
-		message: "--hunt brings its own server and clients, so it cannot be combined with " +
-			"--registry, --node, --node-next, --defect, --protocol or --profile"},
+	{option: findingFlag, with: options{onProcesses},
+		message: "a store or a known bug cannot run live: its clients are written for simulated machines"},
+	{option: findingFlag, with: options{nextFlag, protocolFlag, settingsFlag, applicationFlags},
+		message: "a store or a known bug brings its own settings and clients, so it cannot be combined with " +
+			"--node-next, --protocol, --settings, --provider, --consumer or --service"},
 	{option: targetFlag, with: options{nodeFlag, nextFlag, defectFlag},
 		message: "--target uses nodes that already run, so it cannot be combined with --node, --node-next or --defect"},
 	{option: registryFlag, with: options{nodeFlag, defectFlag, profileFlag},
@@ -120,9 +113,10 @@ var refusals = []refusal{
 // given returns the flags that a spec has.
 func (s Spec) given() map[Option]bool {
 	name, _, _ := strings.Cut(s.Registry, "@")
+	namesRegistry := s.Registry != "" && s.file == nil
 	return map[Option]bool{
-		registryFlag: s.Registry != "" && s.file == nil, registryNacos: name == "nacos", systemFlag: s.System != "",
-		huntFlag: s.Finding != "", nodeFlag: s.Node != "", targetFlag: len(s.Target) > 0, onProcesses: s.Live,
+		registryFlag: namesRegistry || s.Finding != "", registryNacos: name == "nacos", systemFlag: s.System != "",
+		findingFlag: s.Finding != "", nodeFlag: s.Node != "", targetFlag: len(s.Target) > 0, onProcesses: s.Live,
 		asNacosFlag: s.AsNacos, nextFlag: s.Next != "", tagsFlag: len(s.Tags) > 0, settingsFlag: s.Settings != "",
 		defectFlag: len(s.Defects) > 0, protocolFlag: s.Protocol != "", profileFlag: s.Profile != "",
 		preemptFlag: s.Preempting != scenarios.PreemptSome, knownFlag: s.Known.File != "",

@@ -35,27 +35,15 @@ func (s Spec) Flags() (flags []string) {
 	}
 	for _, given := range [][2]string{
 		{"--registry", s.Registry}, {"--node", s.Node}, {"--node-next", s.Next}, {"--tags", s.TagList()},
-		{"--release", s.Release},
 	} {
 		if given[1] != "" {
 			flags = append(flags, given[:]...)
 		}
 	}
-	if s.Fixed {
-		flags = append(flags, "--fixed")
+	if finding, build, ok := s.Bug(); ok {
+		flags = finding.Flags(build)
 	}
 	return append(flags, s.Preempting.Flags()...)
-}
-
-// SearchFlags returns the flags of muster explore that select the cases. With OnlyStore, they replace --registry.
-func (s Spec) SearchFlags() (flags []string) {
-	if s.OnlyStore {
-		flags = []string{"--hunt", s.Registry}
-	}
-	if s.KnownTriggers {
-		flags = append(flags, "--known-triggers")
-	}
-	return flags
 }
 
 // Slug returns the part of a run folder's name that identifies the system. It is empty for the zero Spec.
@@ -76,8 +64,7 @@ func (s Spec) Slug() string {
 	words := []string{
 		word(s.Live, "live"), runs.Word(s.Registry), s.Protocol, s.Profile,
 		word(s.AsNacos || s.imitated != "", "as-nacos"), string(s.imitated),
-		s.defectsWord(), packageWord("node", s.Node), packageWord("next", s.Next), word(s.Fixed, "mended"),
-		runs.Word(s.Release),
+		s.defectsWord(), packageWord("node", s.Node), packageWord("next", s.Next), runs.Word(s.Release),
 		word(len(s.Tags) > 0, "tags"), runs.Word(s.TagList()), word(s.Loopback, "loopback"), string(s.Preempting),
 		s.applicationsWord(), packageWord("settings", programs.Absolute(s.Settings)),
 	}
@@ -103,14 +90,13 @@ func packageWord(role, pack string) string {
 	return fmt.Sprintf("%s-%s-%x", role, runs.Word(filepath.Base(pack)), sum[:3])
 }
 
-// Job returns the run of a fitted scenario with a seed, in its folder below out. A hunt draws its scenario here.
+// Job returns the run of a fitted scenario with a seed, in its folder below out. A finding draws its scenario here.
 func (s Spec) Job(out string, scenario scenarios.Scenario, seed uint64) scenarios.Job {
 	name := scenario.Name
-	if bug, build, ok := s.Bug(); ok {
-		if scenario.File != "" { // it is from a run folder, which must not be overwritten
-			bug, name = bug.With(scenario), filepath.Base(scenario.File)
-		}
-		scenario = bug.On(build, seed)
+	if finding, _, ok := s.Bug(); ok && scenario.File == "" {
+		scenario = finding.Drawn(seed)
+	} else if ok && !strings.HasPrefix(name, finding.Scenario.Name) {
+		name = runs.Name(name, runs.Word(s.Finding))
 	}
 	scenario.Known = s.KnownFor(scenario)
 	folder := runs.Folder(out, seed, name, s.SlugAs(scenario.Cluster.NacosRelease), runs.VariationWord(scenario.Varied))

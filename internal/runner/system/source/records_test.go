@@ -39,8 +39,8 @@ func everySystem() map[string]recorded {
 	target := []string{"http://127.0.0.1:1", "http://127.0.0.1:2", "http://127.0.0.1:3"}
 	servers := map[string]Spec{
 		"own": {}, "node": {Node: "example.com/node", Tags: []string{"a"}}, "next": {Next: "example.com/next"},
-		"etcd-next": {Registry: "etcd@3.5.7", Next: "3.6.1"}, "hunt": {Finding: "raft"},
-		"bug":       {Finding: "nats#7564", Fixed: true},
+		"etcd-next": {Registry: "etcd@3.5.7", Next: "3.6.1"}, "store": {Finding: "raft"},
+		"bug":       {Finding: "nats#7564", Release: "fixed"},
 		"phonebook": {System: "cmd/muster/testdata/phonebook/system.yaml"},
 		"kine":      {System: "examples/kine/system.yaml"},
 		"discovery": {System: "examples/discovery/system.yaml", Node: "example.com/node"},

@@ -39,15 +39,12 @@ type Spec struct {
 	// System is the path of a system file. Node replaces its server. Resolve moves Node into the file, and sets
 	// Registry.
 	System string
-	// Finding names a known bug or a hunt, which brings its own server, clients and scenario. Resolve also accepts
-	// NAME@VERSION. Release is another version of that server, and Fixed selects the build that fixes the bug.
+	// Finding names a known bug or a store, which brings its own server, clients and scenario. Resolve also accepts
+	// NAME@RELEASE. Release is as for findings.Finding.Release.
 	Finding, Release string
-	Fixed            bool
-	// Preempting says which runs of a search or a hunt have preemption.
+	// Preempting says which runs of a search or a finding have preemption.
 	Preempting scenarios.Preempting
 
-	// OnlyStore limits a search of a Registry to the cases of its hunt; see ForSearch.
-	OnlyStore bool
 	// KnownTriggers lets a search draw the triggers of the server's known bugs too.
 	KnownTriggers bool
 
@@ -98,7 +95,7 @@ func Of(r run.Run) Spec {
 
 func programsOf(r run.Run) Spec {
 	if finding, build, ok := findings.Of(r); ok {
-		return OfFinding(finding, build)
+		return Spec{Finding: finding.Name, Release: finding.ReleaseOf(build)}
 	}
 	if path := r.Options[run.OptionSystem]; path != "" {
 		return Spec{System: path, Node: r.Options[run.OptionSystemServer], Next: simulated.NextOf(r), Tried: true}
@@ -211,7 +208,6 @@ func (s Spec) describe() (Resolved, error) {
 		}
 		return readSettings(configured, path)
 	}
-	d.Clients.OnlyStore = s.OnlyStore
 	d.DrawsTriggers = s.KnownTriggers
 	d.Clients.Protocol = model.Protocol(s.Protocol)
 	d.Clients.Applications = s.Applications

@@ -40,7 +40,7 @@ func TestFolderNames(t *testing.T) {
 		{Spec{Live: true, Target: target, Registry: "etcd"}, "calm-live-etcd-target-10.0.0.1-8848"},
 
 		{Spec{Finding: "nats#7564"}, "nats-7564"},
-		{Spec{Finding: "nats#7564", Fixed: true}, "nats-7564-mended"},
+		{Spec{Finding: "nats#7564", Release: "fixed"}, "nats-7564-fixed"},
 		{Spec{Finding: "nats#7564", Release: "v2.9.1"}, "nats-7564-v2.9.1"},
 		{Spec{Finding: "etcd@3.5.7"}, "etcd-v3.5.7"},
 	} {
@@ -74,7 +74,7 @@ func TestAsNacosNeedsMustersNode(t *testing.T) {
 		"muster live --registry nacos": {Registry: "nacos@2.5.0"},
 		"--registry; leave out":        {Registry: "etcd"},
 		"--system; leave out":          {System: "system.yaml"},
-		"--hunt; leave out":            {Finding: "etcd"},
+		"--registry; leave out one":    {Finding: "etcd"},
 		"a target is judged as Nacos":  {Live: true, Target: []string{"http://127.0.0.1:8848"}},
 	} {
 		spec.AsNacos = true
@@ -88,7 +88,7 @@ func TestARefusedUseNamesItsCause(t *testing.T) {
 	service.Applications.Service = "shop"
 	var provider Spec
 	provider.Applications.Provider = "example.com/shop {servers} {ip}"
-	require.ErrorContains(t, Spec{Finding: "raft"}.Check(Vary), "--hunt draws a scenario from each seed")
+	require.ErrorContains(t, Spec{Finding: "raft"}.Check(Vary), "brings its own scenario")
 	require.ErrorContains(t, service.Check(Recordings), "--service")
 	require.ErrorContains(t, provider.Check(Sharing), "MUSTER_QUEUE")
 }

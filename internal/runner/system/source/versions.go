@@ -13,7 +13,7 @@ import (
 // withoutServer returns what another version of a registry keeps of a spec.
 func (s Spec) withoutServer() Spec {
 	return Spec{
-		Variant: s.Variant, Preempting: s.Preempting, OnlyStore: s.OnlyStore, KnownTriggers: s.KnownTriggers,
+		Variant: s.Variant, Preempting: s.Preempting, KnownTriggers: s.KnownTriggers,
 		Live: s.Live, Loopback: s.Loopback, settings: s.settings,
 	}
 }

@@ -1,5 +1,5 @@
 // Package storecase draws the cases in which clients use a server as a key-value store or a stream, and the rules for
-// stores judge it. Searches of registries and hunts share them.
+// stores judge it. Searches of registries and package findings share them.
 package storecase
 
 import (

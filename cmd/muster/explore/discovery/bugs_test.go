@@ -6,12 +6,12 @@ import (
 	"testing"
 	"time"
 
-	"muster/cmd/muster/find/discovery"
+	"muster/cmd/muster/explore/discovery"
 	"muster/scenarios"
 	"muster/simtest"
 )
 
-// muster find sets these.
+// muster explore sets these.
 var (
 	name    = flag.String("bug", "", "the `name` of the bug")
 	program = flag.String("program", "", "the `file` with the program of the bug's library")
@@ -20,9 +20,9 @@ var (
 
 // TestBug runs two providers and a consumer beside a registry, under faults.
 func TestBug(t *testing.T) {
-	bug, ok := discovery.Find(*name)
+	bug, _, ok := discovery.Find(*name)
 	if !ok {
-		t.Skip("SKIPPED: run it with muster find BUG")
+		t.Skip("SKIPPED: run it with muster explore --registry BUG")
 	}
 	environment, faults := bug.Env, []simtest.ChaosOption{simtest.LongOutages()}
 	if *control && bug.Workaround != "" {

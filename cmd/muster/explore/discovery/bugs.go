@@ -1,4 +1,4 @@
-// Package discovery lists known bugs of the clients of registries, for muster find. Its test provokes them through
+// Package discovery lists known bugs of the clients of registries, for muster explore. Its test provokes them through
 // package simtest, as a user's test would.
 package discovery
 
@@ -6,12 +6,12 @@ import (
 	"context"
 	"embed"
 	"io"
-	"slices"
 	"strings"
 	"time"
 
 	"muster/checker/verdict"
 	"muster/internal/runner/programs"
+	"muster/internal/runner/runs"
 	"muster/model/run"
 	"muster/sim/guest"
 	"muster/sim/guest/release"
@@ -84,17 +84,19 @@ func (l Library) Build(ctx context.Context, version string, notes io.Writer) (gu
 	return release.Build(ctx, r, cache, notes)
 }
 
-// Find returns the bug with a name, written with # or a hyphen.
-func Find(name string) (Bug, bool) {
-	at := slices.IndexFunc(All(), func(b Bug) bool { return name == b.Name || name == b.Hyphenated() })
-	if at < 0 {
-		return Bug{}, false
+// Find returns the bug and the release that NAME or NAME@RELEASE stands for. A hyphen may replace the # of a name.
+func Find(text string) (_ Bug, release string, ok bool) {
+	name, release, _ := strings.Cut(text, "@")
+	for _, b := range All() {
+		if name == b.Name || name == runs.Word(b.Name) {
+			return b, release, true
+		}
 	}
-	return All()[at], true
+	return Bug{}, "", false
 }
 
-// Hyphenated returns the bug's name for use in paths.
-func (b Bug) Hyphenated() string { return strings.ReplaceAll(b.Name, "#", "-") }
+// Shows reports whether a verdict is a violation with the bug's symptom.
+func (b Bug) Shows(v verdict.Verdict) bool { return v.Outcome == verdict.Violated && v.Cause == b.Cause }
 
 // Control describes the bug's control: "v1.6.1", "v3.6.16 without the fault compact".
 func (b Bug) Control() string {

@@ -1,0 +1,99 @@
+package explore
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"muster/checker/exit"
+	"muster/cmd/muster/explore/discovery"
+	"muster/internal/runner/findings"
+	"muster/internal/runner/runs"
+	"muster/internal/search/control"
+	"muster/model/words"
+	"muster/reports"
+)
+
+const (
+	// clientSeeds is how many seeds a search for a client's bug tries, unless Runs is set.
+	clientSeeds = 500
+	// shrinkLimit limits the time for shrinking its failure.
+	shrinkLimit = time.Minute
+)
+
+// RunInClient is Run for a known bug of a client library, whose runs are those of a Go test. release is as for
+// discovery.Test.
+func (s Search) RunInClient(ctx context.Context, bug discovery.Bug, release string) error {
+	test := discovery.Test{Bug: bug, Release: release, Jobs: s.Jobs}
+	test.Out = filepath.Join(s.Out, runs.Name("explore", runs.Word(bug.Name), runs.Word(release)))
+	if err := s.checkLimit(); err != nil {
+		return err
+	}
+	if err := test.Build(ctx, s.Stderr); err != nil {
+		return err
+	}
+	limited, cancel := context.WithTimeout(ctx, s.Limit)
+	defer cancel()
+	seeds := cmp.Or(s.Runs, clientSeeds)
+	why := "the number of runs was reached (--runs)"
+	var failures []string
+	for done := 0; done < seeds; {
+		failed, err := test.FirstFailure(limited, s.seed()+uint64(done), seeds-done)
+		if ctx.Err() == nil && limited.Err() != nil {
+			why = s.timeIsUp()
+		} else if err != nil {
+			return err
+		}
+		if failed == nil {
+			break
+		}
+		done = int(failed.Run.Seed-s.seed()) + 1
+		showsBug := slices.ContainsFunc(failed.Verdicts, bug.Shows)
+		notes := []string{symptomNote(bug.Name, bug.Source, showsBug)}
+		if showsBug {
+			if failed, err = test.Shrunk(ctx, failed.Run.Seed, shrinkLimit); err != nil {
+				return err
+			}
+		}
+		if showsBug && release == "" {
+			notes = append(notes, s.clientControlNote(ctx, test, done))
+		}
+		if err := reports.WriteRun(ctx, failed.Folder); err != nil {
+			return err
+		}
+		failed.Run.TraceHash = "" // the screen must not advise muster explain, which lacks the flags of this test
+		failures = append(failures, failed.Screen(fmt.Sprintf("Run %d of the search [%s]", done, test), notes...))
+		if showsBug {
+			why = "a run failed"
+			break
+		}
+	}
+	fmt.Fprintf(s.Stdout, "The search of %s ended: %s.\n", test, why)
+	for _, screen := range failures {
+		fmt.Fprint(s.Stdout, "\n", screen)
+	}
+	if len(failures) > 0 {
+		return exit.With(exit.Unexpected, nil)
+	}
+	return nil
+}
+
+// clientControlNote repeats the first seeds of a search in the bug's control, and describes the result.
+func (s Search) clientControlNote(ctx context.Context, test discovery.Test, seeds int) string {
+	test.Release = findings.FixedRelease
+	var failed *reports.Result
+	err := test.Build(ctx, s.Stderr)
+	if err == nil {
+		failed, err = test.FirstFailure(ctx, s.seed(), seeds)
+	}
+	switch {
+	case err != nil:
+		return "There is no control: " + words.Elided(err.Error(), maxControlError)
+	case failed != nil:
+		return fmt.Sprintf("On %s, seed %d fails too: %s", test, failed.Run.Seed, failed.Folder)
+	}
+	return fmt.Sprintf("On %s, %s", test, describeSeeds(control.Tally{Passed: seeds}))
+}
