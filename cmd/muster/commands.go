@@ -29,7 +29,7 @@ func addCommands(root *cobra.Command) {
 		}},
 		{"Inspect runs:", []*cobra.Command{
 			newExplainCommand(), newServeCommand(),
-			newReplayCommand(), newForkCommand(), newShrinkCommand(), newTraceCommand(), newDiffCommand(),
+			newReplayCommand(), newForkCommand(), newShrinkCommand(), newTraceCommand(),
 		}},
 		{"Judge, compare and keep runs:", []*cobra.Command{
 			newCheckCommand(), newReportCommand(), newCompareCommand(), newPruneCommand(),

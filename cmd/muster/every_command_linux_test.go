@@ -102,7 +102,6 @@ func TestEveryCommandLeavesNoTraceAndPrintsOnlyText(t *testing.T) {
 		"compare":     {"RUN " + hostile, false},
 		"completion":  {hostile, false},
 		"conformance": {"--out OUT", true},
-		"diff":        {"RUN " + hostile, false},
 		"explain":     {hostile, false},
 		"explore":     {"--node ./testdata/panics --out OUT", true},
 		"fork":        {"RUN --at 1s --out OUT", true},

@@ -105,21 +105,14 @@ func (r *report) begin(inherited int, lacked []string) {
 			words.Counted(inherited, "case"))
 	}
 	if len(lacked) > 0 {
-		printWrapped(r.Stderr, "skipped: the cases that need what the node refuses: "+strings.Join(lacked, ", "))
+		fmt.Fprint(r.Stderr,
+			words.Paragraph("skipped: the cases that need what the node refuses: "+strings.Join(lacked, ", ")))
 	}
-}
-
-func printWrapped(to io.Writer, text string) {
-	fmt.Fprintln(to, strings.Join(words.Wrapped(text, words.Width), "\n"))
 }
 
 // printRow prints a label of the summary, and beside it a text that may need several lines.
 func printRow(to io.Writer, label, text string) {
-	const margin = len("  reached  ")
-	for _, line := range words.Wrapped(text, words.Width-margin) {
-		fmt.Fprintf(to, "%-*s%s\n", margin, "  "+label, line)
-		label = ""
-	}
+	fmt.Fprintln(to, strings.Join(words.Hanging(fmt.Sprintf("  %-9s", label), text, words.Width), "\n"))
 }
 
 // progressIn schedules the next line of progress. On a terminal it comes sooner, because it takes no room.
@@ -245,7 +238,7 @@ func (r *report) conclude(p explore.Progress, why string) {
 		lines = append(lines, note)
 	}
 	for _, line := range append(lines, r.knownLines(p)...) {
-		printWrapped(r.Stdout, line)
+		fmt.Fprint(r.Stdout, words.Paragraph(line))
 	}
 	if !r.terse(p) {
 		r.showCounts(p)
