@@ -65,7 +65,7 @@ type VerdictSet struct {
 	Holds     int             `json:"holds"`
 	Violated  int             `json:"violated"`
 	Undecided int             `json:"undecided"`
-	// UnexpectedSeeds are the seeds with an unexpected outcome. Older baselines lack them.
+	// UnexpectedSeeds are the seeds with an unexpected outcome. It is empty if they are not known.
 	UnexpectedSeeds []uint64 `json:"unexpected_seeds,omitempty"`
 	// Example describes the first such run and gives its replay command.
 	Example string `json:"example,omitempty"`

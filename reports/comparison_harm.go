@@ -66,7 +66,7 @@ func readKept(folder run.Folder) (_ Result, isKept bool) {
 		return Result{}, false
 	}
 	r, err := ReadResult(folder)
-	return r.upgraded(), err == nil
+	return r, err == nil
 }
 
 // worstHarm returns a run's result with the first item of its brief that fails it, and the events before that item.
@@ -160,7 +160,7 @@ func longestIn(c account.Cell) time.Duration {
 		longest = max(longest, c.Back.After)
 	}
 	if c.Flawed != nil {
-		longest = max(longest, c.Flawed.Longest, c.Flawed.Whole)
+		longest = max(longest, c.Flawed.Whole)
 	}
 	if c.Whole != nil {
 		longest = max(longest, c.Whole.Length())

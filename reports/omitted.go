@@ -8,15 +8,13 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 
-	"muster/checker"
 	"muster/checker/verdict"
 	"muster/model/run"
 )
 
 // readOmitted returns what a run left out: what its system does not allow, and the faults that were skipped.
-func readOmitted(folder run.Folder) ([]run.Omission, error) {
+func readOmitted(folder run.Folder, verdicts []verdict.Verdict) ([]run.Omission, error) {
 	omitted, err := folder.ReadOmissions(run.OmittedFile)
 	plan, _ := folder.ReadPlan() // judging the run and writing its page report a damaged plan
 	for _, fault := range plan.Injections {
@@ -25,19 +23,15 @@ func readOmitted(folder run.Folder) ([]run.Omission, error) {
 			omitted = append(omitted, skipped)
 		}
 	}
-	return withRelevantTimers(folder, omitted), err
+	return withRelevantTimers(omitted, verdicts), err
 }
 
 // withRelevantTimers puts the timers that may explain an incident of a run on its first screen. It removes the others
 // that the run has outlasted.
-func withRelevantTimers(folder run.Folder, omitted []run.Omission) (kept []run.Omission) {
-	verdicts := sync.OnceValue(func() []verdict.Verdict {
-		_, verdicts, _ := checker.ReadStory(folder) // ReadResult reports a damaged file
-		return verdicts
-	})
+func withRelevantTimers(omitted []run.Omission, verdicts []verdict.Verdict) (kept []run.Omission) {
 	for _, o := range omitted {
 		switch {
-		case o.IsTimer() && slices.ContainsFunc(verdicts(), func(v verdict.Verdict) bool { return mayExplain(o, v) }):
+		case o.IsTimer() && slices.ContainsFunc(verdicts, func(v verdict.Verdict) bool { return mayExplain(o, v) }):
 			o.OfDefault = false
 		case o.Kind == run.Outlasted:
 			continue

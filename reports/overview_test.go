@@ -57,8 +57,8 @@ func TestOverviewAgreesWithTheFigures(t *testing.T) {
 	require.NotEmpty(t, o.Blocks[3].WrongLists)
 	unjudged := s.Result
 	unjudged.Figures = measure.Figures{}
-	require.Equal(t, s.table(), unjudged.upgraded().table(), "a run without figures is measured")
-	require.Equal(t, s.Figures.WrongLists, unjudged.upgraded().Figures.WrongLists)
+	require.Equal(t, s.table(), unjudged.withFigures().table(), "a run without figures is measured")
+	require.Equal(t, s.Figures.WrongLists, unjudged.withFigures().Figures.WrongLists)
 }
 
 func TestOutcomesAsClientsExperienceThem(t *testing.T) {

@@ -28,7 +28,7 @@ func (r Result) table() opening.Table { return opening.Of(r.Run, r.Figures.Paths
 func (g group) table() opening.Table {
 	var tables []*account.Table
 	for _, r := range g.results {
-		tables = append(tables, r.upgraded().Figures.Paths)
+		tables = append(tables, r.withFigures().Figures.Paths)
 	}
 	if len(tables) == 1 {
 		return opening.Of(g.results[0].Run, tables[0])
@@ -46,7 +46,7 @@ func tableText(title string, t opening.Table) string {
 
 // firstScreen returns all that a terminal shows of a single run.
 func (r Result) firstScreen(colour bool) string {
-	r = r.upgraded()
+	r = r.withFigures()
 	b := r.brief()
 	if len(b.Items) == 0 {
 		b.Holding = r.holding()

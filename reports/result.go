@@ -57,15 +57,15 @@ func ReadResult(folder run.Folder) (Result, error) {
 		Folder: folder, Run: r, Judged: err == nil,
 		Verdicts: completed(r, judged.Verdicts), Figures: judged.Figures, Story: judged.Story,
 	}
-	if result.Omitted, err = readOmitted(folder); err != nil {
+	if result.Omitted, err = readOmitted(folder, judged.Verdicts); err != nil {
 		return Result{}, fmt.Errorf("reading what a run left out: %w", err)
 	}
 	result.Omitted = append(result.Omitted, notableChanges(r.Changes)...)
 	return result, nil
 }
 
-// upgraded returns the result with figures, even if nobody has judged the run. That needs the whole history.
-func (r Result) upgraded() Result {
+// withFigures returns the result with figures, even if nobody has judged the run. That needs the whole history.
+func (r Result) withFigures() Result {
 	if r.Folder == "" || r.Figures.Format != 0 {
 		return r
 	}

@@ -48,7 +48,7 @@ func readShownRun(ctx context.Context, folder run.Folder) (*shownRun, error) {
 	if err := folder.Intact(result.Run); err != nil {
 		return nil, err
 	}
-	s := &shownRun{Result: result.upgraded()}
+	s := &shownRun{Result: result.withFigures()}
 	if s.plan, err = folder.ReadPlan(); err != nil {
 		return nil, fmt.Errorf("reading a run's plan: %w", err)
 	}

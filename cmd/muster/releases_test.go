@@ -148,7 +148,7 @@ func requireWholeTrace(t *testing.T, folder run.Folder) {
 func requireSameVerdicts(t *testing.T, folder run.Folder, wantCode int) {
 	t.Helper()
 	outcomes := func() map[verdict.Property]verdict.Outcome {
-		verdicts, err := checker.ReadVerdicts(folder)
+		_, verdicts, err := checker.ReadStory(folder) // as they are stored
 		require.NoError(t, err)
 		byProperty := map[verdict.Property]verdict.Outcome{}
 		for _, v := range verdicts {

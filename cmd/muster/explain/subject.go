@@ -56,7 +56,7 @@ func (r Request) newSubject(ctx context.Context, f shrinkcmd.Failure, cause shri
 		cause: cause, file: string(r.Reduced) + runs.ScenarioExtension, idle: make(chan *reduce.Forks, max(r.Jobs, 1)),
 	}
 	if s.failure, s.shrunk = f.Shrunk(); s.failure.Folder != f.Folder {
-		hasCause, err := cause.KeptBy(ctx, s.failure.Scenario) // an older build may have lost it
+		hasCause, err := cause.KeptBy(ctx, s.failure.Scenario) // shrinking may have lost it
 		if err != nil {
 			return nil, err
 		}

@@ -10,8 +10,6 @@ import (
 	"fmt"
 	"io"
 	"math/rand/v2"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -141,22 +139,6 @@ func (s Search) checkLimit() error {
 		return fmt.Errorf("--for must be positive, such as 10m; got %v", s.Limit)
 	}
 	return nil
-}
-
-// folder returns the search's folder. Earlier releases had another name for a search of a store, and a corpus there
-// stays in use.
-func (s Search) folder() string {
-	folder := filepath.Join(s.Out, s.name())
-	former := filepath.Join(s.Out, strings.NewReplacer("explore-", "explore-hunt-", "-store", "").Replace(s.name()))
-	if !hasCorpus(folder) && hasCorpus(former) {
-		return former
-	}
-	return folder
-}
-
-func hasCorpus(folder string) bool {
-	_, err := os.Stat(filepath.Join(folder, explore.JournalFile))
-	return err == nil
 }
 
 // name returns the name of the search's folder. Searches with one name draw from the same cases.

@@ -140,7 +140,7 @@ func violation(
 	finding, _, _ := source.Of(before).Bug() // it is zero for any other run
 	wanted = cmp.Or(wanted, finding.Property)
 	result, err := reports.ReadResult(folder)
-	// Older builds stored no verdict for an exit.
+	// An exit comes before other violations, and needs no stored verdict.
 	exited := slices.Contains(before.Nodes(), before.Ending().Machine) && !verdict.EndedByKnown(before, result.Verdicts)
 	if exited && (wanted == "" || wanted == verdict.Running) {
 		return verdict.Verdict{Property: verdict.Running}, nil
@@ -172,7 +172,7 @@ func violation(
 	return none, fmt.Errorf("the run did not violate %s; choose one of %s", wanted, strings.Join(violated, ", "))
 }
 
-// parentFile holds the parent of a shrunk run, in that run's folder. Older builds wrote none.
+// parentFile holds the parent of a shrunk run, in that run's folder.
 const parentFile = "parent.json"
 
 // parent identifies the run from which a run was shrunk.

@@ -43,12 +43,12 @@ type Entry struct {
 
 // Failure is a violated property. A server's unexpected exit violates verdict.Running.
 type Failure struct {
-	// Property is empty if the clients exited, or in the corpus of an older build, any program.
+	// Property is empty if the clients exited.
 	Property verdict.Property `json:"property,omitempty"`
-	// Cause is the failure's signature. It is the same for all failures of one kind. It is empty in the corpus of an
-	// older build, and if the clients exited.
+	// Cause is the failure's signature. It is the same for all failures of one kind. It is empty if the
+	// clients exited.
 	Cause string `json:"cause,omitempty"`
-	// Incident is the worst kind of incident. Older builds wrote none.
+	// Incident is the worst kind of incident.
 	Incident verdict.IncidentKind `json:"incident,omitempty"`
 	// Wording is the signature by the text. It identifies a failure that has no Cause.
 	Wording string `json:"wording,omitempty"`

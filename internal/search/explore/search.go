@@ -155,7 +155,7 @@ func (s *Search) Run(ctx context.Context, more func(Progress) bool) error {
 		Seed: s.options.Seed, Jobs: s.options.Jobs, Ahead: planAhead,
 		Next: func(number int, random *rand.Rand) search.Round[Entry] { return running(s.next(number, random)) },
 		Repeat: func(c Case) search.Round[Entry] {
-			c.Scenario.Command = "" // an earlier release has stored a command that no longer exists
+			c.Scenario.Command = "" // the stored command may no longer exist
 			return running(round{trunk: s.options.Space.withoutTriggers(c)})
 		},
 		More: func() (bool, error) {
