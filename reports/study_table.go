@@ -70,8 +70,8 @@ func (s study) table(colour bool) string {
 			rows = s.rows(columns, true, colour)
 		}
 	}
-	return words.Paragraph(escaped(heading)) + rows + words.Paragraph(noteOn(hidden, "hidden because all runs meet them")) +
-		words.Paragraph(noteOn(zero, alwaysZero))
+	return words.Paragraph(escaped(heading)) + rows +
+		words.Paragraph(noteOn(hidden, "hidden because all runs meet them")) + words.Paragraph(noteOn(zero, alwaysZero))
 }
 
 const symbolsLegend = "✓ holds   ✗ violated   ? undecided   ! not what the scenario expects\n"
