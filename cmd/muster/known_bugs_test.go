@@ -31,7 +31,7 @@ func TestExamplesOfFindings(t *testing.T) {
 	out := t.TempDir()
 	output, found := reproduce(t, "nats#7564", out)
 	require.Contains(t, output, "acknowledged writes are gone")
-	require.Regexp(t, `with sync_interval: always, the same \d+ seeds? passed`, output)
+	require.Regexp(t, `with sync_interval: always, the same (seed|\d+ seeds) passed`, output)
 	saved := found + "-shrunk.json"
 	for _, step := range []struct {
 		arguments []string
@@ -71,6 +71,7 @@ func TestExamplesOfEtcdAndRaft(t *testing.T) {
 func TestExamplesOfClientBugs(t *testing.T) {
 	slow.Test(t, "it builds etcd and two releases of go-zero")
 	output, found := reproduce(t, "go-zero#3774", t.TempDir())
-	require.Regexp(t, `had an old list.*the consumer's library.*On go-zero v1.6.1, the same \d+ seeds? passed`, output)
+	require.Regexp(t, `had an old list.*the consumer's library`, output)
+	require.Regexp(t, `On go-zero v1.6.1, the same (seed|\d+ seeds) passed`, output)
 	require.FileExists(t, filepath.Join(found, run.ReportFile))
 }

@@ -33,14 +33,18 @@ func (r *report) knownBugsNote(finding explore.Finding, found runner.Result) str
 	if !ok {
 		return ""
 	}
+	if failure := finding.Failure; failure.ShowsBug { // its incident may name only a write, and not the loss of it
+		return fmt.Sprintf("In short, %s. %s", words.Elided(failure.Reason, maxQuote),
+			symptomNote(r.bug.Name, r.bug.Source, true))
+	}
 	var notes, similar []string
 	if r.bug.IsBug() {
-		notes = append(notes, symptomNote(r.bug.Name, r.bug.Source, finding.Failure.ShowsBug))
+		notes = append(notes, symptomNote(r.bug.Name, r.bug.Source, false))
 	}
 	for _, v := range found.Verdicts {
 		similar = append(similar, r.bug.Similar(build, found.Job.Scenario, v)...)
 	}
-	if len(similar) > 0 && !finding.Failure.ShowsBug {
+	if len(similar) > 0 {
 		notes = append(notes, "Known bugs with a similar symptom: "+strings.Join(similar, ", ")+".")
 	}
 	return strings.Join(notes, " ")
@@ -89,8 +93,12 @@ func repeatSeeds(ctx context.Context, trial control.Trial, finding explore.Findi
 
 // describeSeeds ends a sentence about a control of a known bug.
 func describeSeeds(t control.Tally) string {
-	if t.Passed == t.Runs() {
-		return fmt.Sprintf("the same %s passed.", words.Counted(t.Runs(), "seed"))
+	seeds := "the same seed"
+	if t.Runs() > 1 {
+		seeds = fmt.Sprintf("the same %d seeds", t.Runs())
 	}
-	return fmt.Sprintf("of the same %s, %s.", words.Counted(t.Runs(), "seed"), t)
+	if t.Passed == t.Runs() {
+		return seeds + " passed."
+	}
+	return fmt.Sprintf("with %s: %s.", seeds, t)
 }

@@ -91,7 +91,7 @@ func (s Search) clientControlNote(ctx context.Context, test discovery.Test, seed
 	}
 	switch {
 	case err != nil:
-		return "There is no control: " + words.Elided(err.Error(), maxControlError)
+		return "There is no control: " + words.Elided(err.Error(), maxQuote)
 	case failed != nil:
 		return fmt.Sprintf("On %s, seed %d fails too: %s", test, failed.Run.Seed, failed.Folder)
 	}

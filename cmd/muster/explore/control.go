@@ -42,11 +42,11 @@ func (r *report) controlNote(ctx context.Context, finding explore.Finding, found
 	case ctx.Err() != nil:
 		return ""
 	}
-	return "There is no control: " + words.Elided(err.Error(), maxControlError)
+	return "There is no control: " + words.Elided(err.Error(), maxQuote)
 }
 
-// maxControlError limits the characters of an error in a note, so that it does not displace the failure.
-const maxControlError = 200
+// maxQuote limits the characters of an error or a reason in a note, so that it does not displace the failure.
+const maxQuote = 200
 
 // compareWithControl repeats a failing case on the control, and describes the result.
 func (r *report) compareWithControl(ctx context.Context, finding explore.Finding, found runner.Result) (string, error) {
