@@ -16,7 +16,7 @@
 //	a new kind of fault                            the steps in model/run/fault.go
 //	what a fault does to simulated machines        internal/runner/simulated/inject_*.go
 //	what a fault does to real processes            internal/runner/live/inject.go
-//	a new role, such as leader                     role.go, resolve.go
+//	a new role, such as leader                     role.go, role_targets.go
 //	how a scenario file is read and checked        file.go, limits.go, plan_problems.go
 //	a new field of scenario files                  scenario.go, limits.go, cmd/muster/scenarios/field_notes.go
 //	the defaults of omitted fields                 defaults.go, defaults_times.go, defaults_expect.go

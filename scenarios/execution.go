@@ -15,7 +15,6 @@ import (
 
 	"muster/checker/applications"
 	"muster/checker/facts"
-	"muster/checker/history"
 	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
@@ -272,33 +271,19 @@ type checkpoint struct {
 	Machines   []run.Machine   `json:"machines"`
 	Injections []run.Injection `json:"strikes"`
 	// Options holds the faults' drawn times and descriptions.
-	Options   map[string]string `json:"options"`
-	Names     map[string]string `json:"names"`
-	Serving   map[string]string `json:"serving"`
-	Leader    string            `json:"leader"`
-	Removals  []string          `json:"removals,omitempty"`
-	Term      float64           `json:"term"`
-	Suffering []Injection       `json:"suffering"`
-	Flapping  []flapping        `json:"flapping"`
-	Fork      *run.Fork         `json:"fork,omitempty"`
+	Options  map[string]string `json:"options"`
+	Roster   rosterState       `json:"roster"`
+	Flapping []flapping        `json:"flapping"`
+	Fork     *run.Fork         `json:"fork,omitempty"`
 	// Lines is fileOutput.lineCounts.
 	Lines map[string]int `json:"lines"`
 	// Clients are the names of each workload's clients.
 	Clients map[string][]string `json:"clients"`
-	// Repaired is roster.repaired.
-	Repaired map[string]time.Duration `json:"repaired,omitempty"`
-	// LeaderAt is roster.leaderAt.
-	LeaderAt map[int]string `json:"leader_at,omitempty"`
-	// WrittenAt is roster.writtenAt.
-	WrittenAt time.Duration `json:"written_at_ns,omitempty"`
-	// Operations is roster.results.
-	Operations []operationResult `json:"operations,omitempty"`
 	// Progress and Watch are set in a run with applications.
 	Progress progress         `json:"progress,omitzero"`
 	Watch    applicationWatch `json:"watch,omitzero"`
 	// Changes is run.Run.Changes.
 	Changes []run.Change `json:"changes,omitempty"`
-	history.DataLoss
 }
 
 // Keep writes a checkpoint for Restore. It fails if the stage is not a Keeper or the run was interrupted.

@@ -104,7 +104,7 @@ func TestForCountsFromTheMomentOfTheFault(t *testing.T) {
 	assert.Greater(t, len(starts), 1)
 
 	s = filled(t, "plan: [{at: 10s, within: 5s, after_write: true, for: 2s, kind: kill, on: n1}]")
-	written := scripted{11 * time.Second, func(s *fakeStage) { s.recorder.roster.writtenAt = s.now }}
+	written := scripted{11 * time.Second, func(s *fakeStage) { s.recorder.roster.WrittenAt = s.now }}
 	_, steps := played(t, s, 1, written)
 	assert.Equal(t, []time.Duration{11 * time.Second, 13 * time.Second}, []time.Duration{steps[0].At, steps[0].Until})
 }
@@ -159,7 +159,7 @@ func TestALateFaultKeepsItsLength(t *testing.T) {
 	} {
 		s := filled(t, plan)
 		s.Cluster.AsNacos = true
-		written := scripted{26 * time.Second, func(s *fakeStage) { s.recorder.roster.writtenAt = s.now }}
+		written := scripted{26 * time.Second, func(s *fakeStage) { s.recorder.roster.WrittenAt = s.now }}
 		_, steps := played(t, s, 1, written)
 		require.Len(t, steps, len(s.Plan), plan)
 		for i, fault := range slices.DeleteFunc(slices.Clone(steps), run.Injection.Ends) {

@@ -134,7 +134,7 @@ func (c *roster) resolveOperations(injection *Injection, fault Fault) error {
 	for _, target := range targets {
 		operation := run.Operation{Step: injection.Number, Kind: fault.Kind, Target: target, Value: fault.value()}
 		injection.Operations = append(injection.Operations, operation)
-		c.results = append(slices.Clip(c.results),
+		c.Results = append(slices.Clip(c.Results),
 			operationResult{Operation: operation, Outcome: "the operation on " + target + " was never completed"})
 	}
 	return nil
@@ -143,7 +143,7 @@ func (c *roster) resolveOperations(injection *Injection, fault Fault) error {
 // balanced returns the members that are not drained.
 func (c *roster) balanced() []string {
 	nodes := c.members()
-	for _, injection := range c.inForce {
+	for _, injection := range c.InForce {
 		if injection.Kind == run.KindDrainNode {
 			nodes = without(nodes, injection.Machines)
 		}
@@ -153,10 +153,10 @@ func (c *roster) balanced() []string {
 
 // operated records a run.EventOperation.
 func (c *roster) operated(event run.NodeEvent) {
-	c.results = slices.Clone(c.results)
-	for i, r := range c.results {
+	c.Results = slices.Clone(c.Results)
+	for i, r := range c.Results {
 		if r.Step == int(event.Number("step")) && r.Target == event.Text("target") {
-			c.results[i].Done, c.results[i].Outcome = event.Attributes["done"] == true, event.Text("outcome")
+			c.Results[i].Done, c.Results[i].Outcome = event.Attributes["done"] == true, event.Text("outcome")
 		}
 	}
 }
@@ -165,7 +165,7 @@ func (c *roster) operated(event run.NodeEvent) {
 func (c *roster) evidenceOf(step int) Evidence {
 	done := true
 	var outcomes []string
-	for _, r := range c.results {
+	for _, r := range c.Results {
 		if r.Step == step {
 			done, outcomes = done && r.Done, append(outcomes, r.Outcome)
 		}

@@ -102,12 +102,10 @@ func (r *Recorder) fork(folder run.Folder, header model.Header) (*Recorder, erro
 func (r *Recorder) keep(state *checkpoint) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	state.Names, state.Serving, state.Removals = r.roster.names, r.roster.serving, r.roster.removals
-	state.Leader, state.Term, state.Suffering = r.roster.leader, r.roster.term, r.roster.inForce
-	state.LeaderAt, state.Watch, state.Operations = r.roster.leaderAt, r.watched, r.roster.results
-	state.WrittenAt = r.roster.writtenAt
+	state.Roster = r.roster.rosterState
+	state.Watch = r.watched
+	state.Clients = r.clients
 	state.Lines = r.output.(*fileOutput).lineCounts()
-	state.Clients, state.DataLoss, state.Repaired = r.clients, r.roster.tolerable, r.roster.repaired
 }
 
 // restore loads a checkpoint into a new recorder that has a folder; see fileOutput.resume.
@@ -115,16 +113,9 @@ func (r *Recorder) restore(state checkpoint, past run.Folder) error {
 	r.machines(state.Machines)
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	clear(r.roster.names)
-	maps.Copy(r.roster.names, state.Names)
-	maps.Copy(r.roster.serving, state.Serving)
+	r.roster.rosterState = state.Roster
+	r.watched = state.Watch
 	maps.Copy(r.clients, state.Clients)
-	r.roster.leader, r.roster.term, r.roster.inForce = state.Leader, state.Term, state.Suffering
-	maps.Copy(r.roster.leaderAt, state.LeaderAt)
-	maps.Copy(r.roster.repaired, state.Repaired)
-	r.roster.tolerable, r.roster.removals, r.watched = state.DataLoss, state.Removals, state.Watch
-	r.roster.results = state.Operations
-	r.roster.writtenAt = state.WrittenAt
 	r.recorded = state.Lines[run.HistoryFile] - 1 // the header
 	return r.output.(*fileOutput).resume(state.Lines, past)
 }
@@ -354,14 +345,14 @@ func (r *Recorder) stillDown() []run.Exit {
 func (r *Recorder) dataLoss() history.DataLoss {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	return r.roster.tolerable
+	return r.roster.Tolerable
 }
 
 // lastWrite returns when a persistent write was last acknowledged, or 0.
 func (r *Recorder) lastWrite() time.Duration {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	return r.roster.writtenAt
+	return r.roster.WrittenAt
 }
 
 // records returns how many records the history has so far.

@@ -98,7 +98,7 @@ func (r Resolved) deploy(folder run.Folder) (Deployment, error) {
 		return Deployment{}, fmt.Errorf("scenario %s: %w", own.Name, err)
 	}
 	return Deployment{
-		Scenario: own.Name, Profile: own.Profiles[0], Seed: r.seed, Cluster: own.Cluster, Load: own.Load,
+		Scenario: own.Name, Seed: r.seed, Cluster: own.Cluster, Load: own.Load,
 		Faults: own.Plan.Kinds(), Lasts: own.Lasts, Folder: folder, Applications: revealed,
 	}, nil
 }

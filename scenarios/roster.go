@@ -30,44 +30,51 @@ type roster struct {
 	beside map[string]string
 	// zones holds the nodes of each of the cluster's zones, by its role. Clones share it.
 	zones map[Role][]string
-	// names maps current addresses to node names.
-	names map[string]string
-	// serving maps each client to the node that last acknowledged it (see NodeOf).
-	serving map[string]string
-	// leader is the leader of the highest term seen, or "".
-	leader string
-	term   float64
-	// writtenAt is when a persistent write was last acknowledged.
-	writtenAt time.Duration
-	// leaderAt holds the leader just before each step, by its number.
-	leaderAt map[int]string
-	// inForce holds the faults not yet undone, oldest first.
-	inForce []Injection
-	// removals holds the node of each request for a removal that was not refused. Clones share it.
-	removals []string
-	// repaired holds, for each node whose disk was repaired since its start, until when the fault can still end it.
-	repaired map[string]time.Duration
-	// results has an element for each routine operation so far. Clones share it.
-	results []operationResult
-	// tolerable are the exits that the checkers have to judge. Clones share its slices.
-	tolerable history.DataLoss
+	rosterState
+}
+
+// rosterState is the part of a roster that changes during a run. Checkpoints store it.
+type rosterState struct {
+	// Names maps current addresses to node names.
+	Names map[string]string
+	// Serving maps each client to the node that last acknowledged it (see NodeOf).
+	Serving map[string]string
+	// Leader is the leader of the highest term seen, or "".
+	Leader string
+	Term   float64
+	// WrittenAt is when a persistent write was last acknowledged.
+	WrittenAt time.Duration
+	// LeaderAt holds the leader just before each step, by its number.
+	LeaderAt map[int]string
+	// InForce holds the faults not yet undone, oldest first.
+	InForce []Injection
+	// Removals holds the node of each request for a removal that was not refused. Clones share it.
+	Removals []string
+	// Repaired holds, for each node whose disk was repaired since its start, until when the fault can still end it.
+	Repaired map[string]time.Duration
+	// Results has an element for each routine operation so far. Clones share it.
+	Results []operationResult
+	// Tolerable are the exits that the checkers have to judge. Clones share its slices.
+	Tolerable history.DataLoss
 }
 
 func newRoster(nodes []string, seeding seeding) *roster {
 	return &roster{
-		seeding: seeding, nodes: slices.Clone(nodes),
-		names: map[string]string{}, beside: map[string]string{}, serving: map[string]string{},
-		repaired: map[string]time.Duration{}, leaderAt: map[int]string{},
+		seeding: seeding, nodes: slices.Clone(nodes), beside: map[string]string{},
+		rosterState: rosterState{
+			Names: map[string]string{}, Serving: map[string]string{},
+			Repaired: map[string]time.Duration{}, LeaderAt: map[int]string{},
+		},
 	}
 }
 
 // clone returns a copy that draws from another seeding.
 func (c *roster) clone(seeding seeding) *roster {
 	other := *c
-	other.seeding, other.serving = seeding, maps.Clone(c.serving)
+	other.seeding, other.Serving = seeding, maps.Clone(c.Serving)
 	other.nodes, other.workloads = slices.Clone(c.nodes), slices.Clone(c.workloads)
-	other.names, other.inForce, other.beside = maps.Clone(c.names), slices.Clone(c.inForce), maps.Clone(c.beside)
-	other.repaired, other.leaderAt = maps.Clone(c.repaired), maps.Clone(c.leaderAt)
+	other.Names, other.InForce, other.beside = maps.Clone(c.Names), slices.Clone(c.InForce), maps.Clone(c.beside)
+	other.Repaired, other.LeaderAt = maps.Clone(c.Repaired), maps.Clone(c.LeaderAt)
 	return &other
 }
 
@@ -77,7 +84,7 @@ func (c *roster) machines(machines []run.Machine) {
 	for _, machine := range machines {
 		switch machine.Role {
 		case roleNode:
-			c.names[machine.Address] = machine.Name
+			c.Names[machine.Address] = machine.Name
 			zone := InZone(machine.Zone)
 			if machine.Zone != "" {
 				c.zones[zone] = append(c.zones[zone], machine.Name)
@@ -96,7 +103,7 @@ func (c *roster) machines(machines []run.Machine) {
 // members returns the cluster's current members.
 func (c *roster) members() []string {
 	members := c.nodes
-	for _, injection := range c.inForce {
+	for _, injection := range c.InForce {
 		comes, goes := injection.Change()
 		members = appendNew(without(members, goes), comes...)
 	}
@@ -105,7 +112,7 @@ func (c *roster) members() []string {
 
 // unlisted reports whether a node has left the member list without being asked to stop.
 func (c *roster) unlisted(node string) bool {
-	for _, s := range slices.Backward(c.inForce) {
+	for _, s := range slices.Backward(c.InForce) {
 		if comes, goes := s.Change(); slices.Contains(comes, node) || slices.Contains(goes, node) {
 			return s.Kind == run.KindUnlistNode
 		}
@@ -123,20 +130,20 @@ func (c *roster) logged(event run.NodeEvent) {
 		c.operated(event)
 	}
 	term := event.Number("term")
-	if term < c.term {
+	if term < c.Term {
 		return
 	}
 	switch event.Name {
 	case run.EventRaftState:
 		switch {
 		case event.Text("state") == "leader":
-			c.leader, c.term = event.Machine, term
-		case c.leader == event.Machine:
-			c.leader, c.term = "", term
+			c.Leader, c.Term = event.Machine, term
+		case c.Leader == event.Machine:
+			c.Leader, c.Term = "", term
 		}
 	case run.EventRaftLeader:
-		if leader, known := c.names[event.Text("leader")]; known {
-			c.leader, c.term = leader, term
+		if leader, known := c.Names[event.Text("leader")]; known {
+			c.Leader, c.Term = leader, term
 		}
 	}
 }
@@ -144,31 +151,31 @@ func (c *roster) logged(event run.NodeEvent) {
 // recorded updates the roster from a record of the history.
 func (c *roster) recorded(r model.Record) {
 	if r.Phase == model.Invoke && r.Call == model.RemoveMember {
-		c.removals = append(slices.Clip(c.removals), r.Node)
+		c.Removals = append(slices.Clip(c.Removals), r.Node)
 	}
-	if r.Phase == model.Fail && r.Call == model.RemoveMember && len(c.removals) > 0 {
-		c.removals = c.removals[:len(c.removals)-1] // there is one such request at a time
+	if r.Phase == model.Fail && r.Call == model.RemoveMember && len(c.Removals) > 0 {
+		c.Removals = c.Removals[:len(c.Removals)-1] // there is one such request at a time
 	}
 	if r.Phase == model.OK && (r.Call == model.Register || r.Call == model.Heartbeat) && r.Node != "" {
-		c.serving[r.Client] = r.Node
+		c.Serving[r.Client] = r.Node
 	}
 	if acknowledgesWrite(r) {
-		c.writtenAt = r.T
+		c.WrittenAt = r.T
 	}
 }
 
 // moved records the address that a node reports for itself.
 func (c *roster) moved(node, address string) {
-	if address == "" || c.names[address] == node {
+	if address == "" || c.Names[address] == node {
 		return
 	}
-	maps.DeleteFunc(c.names, func(_, name string) bool { return name == node })
-	c.names[address] = node
+	maps.DeleteFunc(c.Names, func(_, name string) bool { return name == node })
+	c.Names[address] = node
 }
 
 // down reports whether a fault has stopped a node.
 func (c *roster) down(node string) bool {
-	return slices.ContainsFunc(c.inForce, func(s Injection) bool {
+	return slices.ContainsFunc(c.InForce, func(s Injection) bool {
 		return s.Kind.Fault().Stops && slices.Contains(s.Machines, node)
 	})
 }
@@ -185,22 +192,22 @@ func (c *roster) clients() []string {
 // If so, it lists the exit for the checkers, which decide whether a tolerance excuses it.
 func (c *roster) exitsOnDisk(exit history.Exit) bool {
 	node := exit.Machine
-	faults := slices.DeleteFunc(slices.Clone(c.inForce), func(s Injection) bool {
+	faults := slices.DeleteFunc(slices.Clone(c.InForce), func(s Injection) bool {
 		return !s.Kind.Fault().MayCauseExit || !slices.Contains(s.Machines, node)
 	})
 	// A wipe or a restore stays in force as bit rot without a number; see injected.
 	damages := func(s Injection) bool { return s.Number != 0 && s.Kind.Family() == run.DiskFamily }
 	switch {
-	case len(faults) == 0 && exit.At >= c.repaired[node]:
+	case len(faults) == 0 && exit.At >= c.Repaired[node]:
 		return false
 	case slices.Contains(c.workloads, node): // no checker judges muster's clients, so their bugs must end the run
 		return !exit.RuntimeError()
 	case slices.ContainsFunc(faults, damages):
-		c.tolerable.DuringFault = append(slices.Clip(c.tolerable.DuringFault), exit)
+		c.Tolerable.DuringFault = append(slices.Clip(c.Tolerable.DuringFault), exit)
 	case len(faults) == 0:
-		c.tolerable.AfterRepair = append(slices.Clip(c.tolerable.AfterRepair), exit)
+		c.Tolerable.AfterRepair = append(slices.Clip(c.Tolerable.AfterRepair), exit)
 	default:
-		c.tolerable.Exits = append(slices.Clip(c.tolerable.Exits), exit)
+		c.Tolerable.Exits = append(slices.Clip(c.Tolerable.Exits), exit)
 	}
 	return true
 }
@@ -208,14 +215,14 @@ func (c *roster) exitsOnDisk(exit history.Exit) bool {
 // repairs lets the disk faults that an injection undoes explain an exit until a later time: a node that is delayed may
 // have met an error just before the repair. effective holds the numbers of the faults that have taken effect.
 func (c *roster) repairs(injection Injection, effective []int, until time.Duration) {
-	for _, s := range c.inForce {
+	for _, s := range c.InForce {
 		if fault := s.Kind.Fault(); !fault.MayCauseExit || fault.Stops || !injection.reverts(s) ||
 			!slices.Contains(effective, s.Number) {
 			continue
 		}
 		for _, node := range s.Machines {
 			if slices.Contains(injection.Machines, node) && !c.down(node) && !slices.Contains(c.workloads, node) {
-				c.repaired[node] = until
+				c.Repaired[node] = until
 			}
 		}
 	}
@@ -228,18 +235,18 @@ func (c *roster) outlasts(exit history.Exit) bool {
 	if c.mayEnd(node) && exit.Complies() {
 		return true
 	}
-	obeysRemoval := slices.Contains(c.removals, node) && exit.Complies()
+	obeysRemoval := slices.Contains(c.Removals, node) && exit.Complies()
 	if !obeysRemoval && !c.exitsOnDisk(exit) {
 		return false
 	}
-	delete(c.repaired, node)
-	c.inForce = append(c.inForce, Injection{Kind: run.KindKill, Machines: []string{node}, Exited: exit.At})
+	delete(c.Repaired, node)
+	c.InForce = append(c.InForce, Injection{Kind: run.KindKill, Machines: []string{node}, Exited: exit.At})
 	return true
 }
 
 // exits returns the exits that have not ended the run, of the members that have not been restarted since.
 func (c *roster) exits() (exits []run.Exit) {
-	for _, s := range c.inForce {
+	for _, s := range c.InForce {
 		if s.Number == 0 && s.Kind == run.KindKill && slices.Contains(c.members(), s.Machines[0]) {
 			exits = append(exits, run.Exit{At: s.Exited, Machine: s.Machines[0]})
 		}
@@ -255,7 +262,7 @@ func (c *roster) exited(node string) bool {
 // mayEnd reports whether a machine's program was terminated, or its node removed from the cluster.
 func (c *roster) mayEnd(node string) bool {
 	wasRemoved := !slices.Contains(c.clients(), node) && !slices.Contains(c.members(), node) && !c.unlisted(node)
-	return wasRemoved || slices.ContainsFunc(c.inForce, func(s Injection) bool {
+	return wasRemoved || slices.ContainsFunc(c.InForce, func(s Injection) bool {
 		return s.Kind == run.KindTerminate && slices.Contains(s.Machines, node)
 	})
 }
@@ -264,33 +271,33 @@ func (c *roster) mayEnd(node string) bool {
 func (c *roster) injected(injection Injection) {
 	// Bit rot and membership changes are instantaneous, but their effect stays.
 	if injection.Kind.Lasts() || injection.Kind.Fault().Stays {
-		c.inForce = append(c.inForce, injection)
+		c.InForce = append(c.InForce, injection)
 	}
 	// The restart ends the outage, but the files stay changed.
 	if injection.Kind.Lasts() && injection.Kind.Fault().Stays {
-		c.inForce = append(c.inForce, Injection{Kind: run.KindBitRot, Machines: injection.Machines})
+		c.InForce = append(c.InForce, Injection{Kind: run.KindBitRot, Machines: injection.Machines})
 	}
 	// So do those of a disk that has lied about what it had synced.
-	for _, s := range c.inForce {
+	for _, s := range c.InForce {
 		if s.Kind != run.KindLyingDisk || !facts.CutsPower(injection.Kind) {
 			continue
 		}
 		if lost := without(s.Machines, without(s.Machines, injection.Machines)); len(lost) > 0 {
-			c.inForce = append(c.inForce, Injection{Kind: run.KindBitRot, Machines: lost})
+			c.InForce = append(c.InForce, Injection{Kind: run.KindBitRot, Machines: lost})
 		}
 	}
 	if injection.Kind.Fault().Stops {
 		for _, node := range injection.Machines {
-			delete(c.repaired, node)
+			delete(c.Repaired, node)
 		}
 	}
-	for i, s := range c.inForce {
+	for i, s := range c.InForce {
 		endsExit := s.Number == 0 && s.Kind == run.KindKill && boots(injection.Kind)
 		if injection.reverts(s) || endsExit {
-			c.inForce[i].Machines = without(s.Machines, injection.Machines)
+			c.InForce[i].Machines = without(s.Machines, injection.Machines)
 		}
 	}
-	c.inForce = slices.DeleteFunc(c.inForce, func(s Injection) bool {
+	c.InForce = slices.DeleteFunc(c.InForce, func(s Injection) bool {
 		return slices.Contains(injection.Undone, s.Number) || s.Number == 0 && len(s.Machines) == 0
 	})
 }

@@ -59,7 +59,7 @@ func TestLeaderResolution(t *testing.T) {
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
-			require.Equal(t, c.want, troupe(1, c.events...).leader)
+			require.Equal(t, c.want, troupe(1, c.events...).Leader)
 		})
 	}
 }
@@ -70,8 +70,8 @@ func TestLeaderResolutionAfterAMove(t *testing.T) {
 		Machine: "n3", Name: run.EventNodeStart, Attributes: map[string]any{"node": "10.0.200.4:8848"},
 	}
 	c := troupe(1, state("n1", "leader", 2), starts, believes("n1", "10.0.200.4:8848", 3))
-	require.Equal(t, "n3", c.leader)
-	require.Len(t, c.names, 5, "its old address is nobody's")
+	require.Equal(t, "n3", c.Leader)
+	require.Len(t, c.Names, 5, "its old address is nobody's")
 }
 
 func TestResolve(t *testing.T) {
@@ -255,7 +255,7 @@ func TestRoleAll(t *testing.T) {
 
 	_, _, err := c.resolve(9, Restart(All))
 	require.EqualError(t, err, "no node has a fault that this step undoes")
-	c.inForce = append(c.inForce, resolve(Kill(Node(1))), resolve(Pause(Node(3))))
+	c.InForce = append(c.InForce, resolve(Kill(Node(1))), resolve(Pause(Node(3))))
 	require.Equal(t, []string{"n1"}, resolve(Restart(All)).Machines)
 	require.Equal(t, []string{"n3"}, resolve(Resume(All)).Machines)
 	require.Equal(t, everyone[1:], resolve(Kill(All)).Machines)

@@ -89,7 +89,6 @@ type examiner interface {
 type Deployment struct {
 	// Scenario is the scenario's name.
 	Scenario string
-	Profile  Profile
 	Seed     uint64
 	Cluster  Cluster
 	Load     model.Load

@@ -209,7 +209,7 @@ func (r Runner) drive(ctx context.Context, j scenarios.Job) error {
 	}
 	var unsaved error
 	if r.Checkpoints {
-		unsaved = simulated.LeaveCheckpoints(ctx, execution, j.Scenario.Lasts)
+		unsaved = simulated.LeaveCheckpoints(ctx, execution, j.Scenario.Lasts, j.Folder)
 	}
 	_, err = execution.Finish(ctx)
 	return cmp.Or(err, unsaved) // if the run has ended early, Finish reports the cause

@@ -11,7 +11,6 @@ import (
 
 	"muster/registries"
 	"muster/registries/cluster"
-	"muster/registries/leftovers"
 	"muster/scenarios"
 )
 
@@ -42,15 +41,13 @@ type hostNetwork interface {
 // node. The names of all that it creates begin with token.
 func newHost(ctx context.Context, token string, nodes, workloads []string, release *Release,
 	loopbackOnly bool) (hostNetwork, error) {
-	newLoopback, port := newLoopback, nodePort
+	port, facts := nodePort, ownNodeOnLoopback
 	if release != nil {
-		port = strconv.Itoa(release.Facts().Ports[0])
-		newLoopback = func(nodes []string, reason string) (*loopback, error) {
-			return newLoopbackPlaces(nodes, release.Facts(), reason)
-		}
+		facts = release.Facts()
+		port = strconv.Itoa(facts.Ports[0])
 	}
 	if reason := whyLoopback(loopbackOnly); reason != "" {
-		return newLoopback(nodes, reason)
+		return newLoopback(nodes, facts, reason)
 	}
 	made, err := newNamespaces(ctx, token, nodes, workloads, port)
 	switch {
@@ -59,7 +56,7 @@ func newHost(ctx context.Context, token string, nodes, workloads []string, relea
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
 	}
-	return newLoopback(nodes, "network namespaces are not permitted here: "+err.Error())
+	return newLoopback(nodes, facts, "network namespaces are not permitted here: "+err.Error())
 }
 
 // whyLoopback returns the reason why namespaces cannot be used, or "" if they are worth trying.
@@ -82,23 +79,11 @@ func Refuses(ctx context.Context, registry registries.Registry, loopbackOnly boo
 	if !registry.Facts().Probes {
 		return nil
 	}
-	reason := whyLoopback(loopbackOnly)
-	if reason == "" {
-		mark, err := leftovers.New()
-		if err != nil {
-			return err
-		}
-		defer mark.Close()
-		made, err := newNamespaces(ctx, mark.Name, nil, nil, nodePort)
-		switch {
-		case err == nil:
-			return made.close()
-		case ctx.Err() != nil:
-			return ctx.Err()
-		}
-		reason = err.Error()
+	found, err := InspectHost(ctx, loopbackOnly)
+	if err != nil || found.NoNamespaces == "" {
+		return err
 	}
-	return probing(reason)
+	return probing(found.NoNamespaces)
 }
 
 // probing returns the error for nodes with health checks that have no private network.
@@ -106,9 +91,8 @@ func probing(reason string) error {
 	return fmt.Errorf("nodes that probe instances need their own network namespaces (%s)", reason)
 }
 
-// loopback is one address of the loopback interface that all processes share. Its network cannot be cut.
+// loopback is the loopback interface, which all processes share. Its network cannot be cut.
 type loopback struct {
-	host      string
 	addresses map[string]string
 	// applications is the subnet of the providers and consumers.
 	applications string
@@ -116,72 +100,32 @@ type loopback struct {
 	reason string
 }
 
-// portOffsets are the ports of a Nacos node relative to its main one: HTTP, SDK gRPC, cluster gRPC and Raft.
-var portOffsets = []int{0, 1000, 1001, -1000}
+// ownNodeOnLoopback has the ports of muster's node: HTTP, SDK gRPC, cluster gRPC and Raft. They are not the usual ones,
+// which a Nacos on this host may hold at all addresses.
+var ownNodeOnLoopback = registries.Facts{Name: "nacos", Ports: []int{18848, 19848, 19849, 17848}}
 
-// newLoopback finds free ports for the nodes.
-func newLoopback(nodes []string, reason string) (*loopback, error) {
-	l := &loopback{host: ownLoopback(), addresses: map[string]string{}, applications: ownNetwork(), reason: reason}
-	port := 18848
-	for _, name := range nodes {
-		for ; !l.portsFree(port); port += 10 {
-			if port > 28000 {
-				return nil, fmt.Errorf(
-					"found no free ports p, p+1000, p+1001 and p-1000 for a node, with p from 18848 to 28000, on %s",
-					l.host)
-			}
-		}
-		l.addresses[name] = net.JoinHostPort(l.host, strconv.Itoa(port))
-		port += 10
-	}
-	return l, nil
-}
-
-// ownLoopback returns a random loopback address, so that no other program takes a node's ports while it restarts. It
-// returns 127.0.0.1 on systems that have no other loopback address, such as macOS.
-func ownLoopback() string {
-	host := fmt.Sprintf("127.%d.%d.%d", 1+rand.IntN(254), rand.IntN(256), 1+rand.IntN(254))
-	listener, err := net.Listen("tcp", net.JoinHostPort(host, "0"))
-	if err != nil {
-		return "127.0.0.1"
-	}
-	listener.Close()
-	return host
-}
-
-// ownNetwork returns the first three octets of a random loopback subnet.
+// ownNetwork returns the first three octets of a random loopback subnet, so that no other program takes a node's ports
+// while it restarts.
 func ownNetwork() string { return fmt.Sprintf("127.%d.%d", 1+rand.IntN(254), rand.IntN(256)) }
 
-// newLoopbackPlaces finds free addresses for the nodes of another registry.
-func newLoopbackPlaces(nodes []string, facts registries.Facts, reason string) (*loopback, error) {
+// newLoopback finds free addresses for the nodes.
+func newLoopback(nodes []string, facts registries.Facts, reason string) (*loopback, error) {
 	places, err := cluster.Place(facts, len(nodes), ownNetwork())
 	if err != nil {
 		return nil, err
 	}
-	l := &loopback{host: "127.0.0.1", addresses: map[string]string{}, applications: ownNetwork(), reason: reason}
+	l := &loopback{addresses: map[string]string{}, applications: ownNetwork(), reason: reason}
 	for i, name := range nodes {
 		l.addresses[name] = places[i].Address(0)
 	}
 	return l, nil
 }
 
-// portsFree reports whether all ports of a node at this port can be listened on.
-func (l *loopback) portsFree(port int) bool {
-	for _, offset := range portOffsets {
-		listener, err := net.Listen("tcp", net.JoinHostPort(l.host, strconv.Itoa(port+offset)))
-		if err != nil {
-			return false
-		}
-		listener.Close()
-	}
-	return true
-}
-
 func (l *loopback) address(machine string) string {
 	if address, ok := l.addresses[machine]; ok {
 		return address
 	}
-	return l.host
+	return "127.0.0.1"
 }
 
 // another returns an IP address of the loopback interface for the application with an index. A provider is known by

@@ -113,7 +113,7 @@ func TestEveryKindIsInjectedOrSkipped(t *testing.T) {
 	programs := programsForTest(t)
 	root, err := scenarios.ModuleRoot(".")
 	require.NoError(t, err)
-	programs, err = programs.BuildNext(t.Context(), root, t.TempDir())
+	programs.Next, err = BuildNode(t.Context(), root, t.TempDir(), true)
 	require.NoError(t, err)
 	scenario := brief()
 	scenario.Cluster = scenarios.Nodes(4).WithSpares(2)
@@ -290,7 +290,7 @@ func startCluster(t *testing.T, stage *Stage, arguments ...string) []string {
 	require.NoError(t, err)
 	stage.began = time.Now()
 	names := []string{"n1", "n2", "n3"}
-	stage.host, err = newLoopback(names, "a test")
+	stage.host, err = newLoopback(names, ownNodeOnLoopback, "a test")
 	require.NoError(t, err)
 	var members, urls []string
 	for _, name := range names {
@@ -313,12 +313,12 @@ func startCluster(t *testing.T, stage *Stage, arguments ...string) []string {
 }
 
 func TestLoopbackNamesWhyTheNetworkCannotBeCut(t *testing.T) {
-	l, err := newLoopback([]string{"n1", "n2"}, "network namespaces need root")
+	l, err := newLoopback([]string{"n1", "n2"}, ownNodeOnLoopback, "network namespaces need root")
 	require.NoError(t, err)
 	require.NotEqual(t, l.address("n1"), l.address("n2"))
-	other, err := newLoopback([]string{"n1"}, "another run")
+	other, err := newLoopback([]string{"n1"}, ownNodeOnLoopback, "another run")
 	require.NoError(t, err)
-	if l.host != "127.0.0.1" { // what systems with one loopback host have to share
+	if !strings.HasPrefix(l.address("n1"), "127.0.0.1:") { // what systems with one loopback host have to share
 		require.NotEqual(t, l.address("n1"), other.address("n1"), "runs beside each other share no address")
 	}
 	require.NoError(t, l.cut(t.Context(), nil))

@@ -25,20 +25,23 @@ type Programs struct {
 	Next string
 }
 
-// BuildNext builds the upgrade target from the module at root, and returns p with Next set.
-func (p Programs) BuildNext(ctx context.Context, root, into string) (Programs, error) {
-	p.Next = filepath.Join(into, "registry-next")
-	return p, scenarios.BuildProgram(ctx, root, "./cmd/registry", p.Next, "-tags", "nextbuild")
+// BuildNode builds muster's node, or else its upgrade target, from the module at root. It returns the executable.
+func BuildNode(ctx context.Context, root, into string, isNext bool) (string, error) {
+	if isNext {
+		executable := filepath.Join(into, "registry-next")
+		return executable, scenarios.BuildProgram(ctx, root, "./cmd/registry", executable, "-tags", "nextbuild")
+	}
+	executable := filepath.Join(into, "registry")
+	return executable, scenarios.BuildProgram(ctx, root, "./cmd/registry", executable)
 }
 
 // BuildPrograms builds the node and the workload from the module at root, into a folder.
 func BuildPrograms(ctx context.Context, root, into string) (Programs, error) {
 	programs, err := BuildWorkload(ctx, root, into)
-	if err != nil {
-		return Programs{}, err
+	if err == nil {
+		programs.Registry, err = BuildNode(ctx, root, into, false)
 	}
-	programs.Registry = filepath.Join(into, "registry")
-	return programs, scenarios.BuildProgram(ctx, root, "./cmd/registry", programs.Registry)
+	return programs, err
 }
 
 // BuildWorkload builds the workload alone, for nodes of another registry.

@@ -26,5 +26,6 @@ func TestTheCommandNamesOtherPrograms(t *testing.T) {
 	s := New(&Programs{}, Options{})
 	require.Empty(t, s.programs.given(Options{}).Flags)
 	s.programs.node, s.programs.next.name = "/their/registry", "/their/next"
-	require.Equal(t, []string{"--node", "/their/registry", "--node-next", "/their/next"}, s.programs.given(Options{}).Flags)
+	require.Equal(t, []string{"--node", "/their/registry", "--node-next", "/their/next"},
+		s.programs.given(Options{}).Flags)
 }

@@ -160,7 +160,7 @@ func (r *Replayer) goTo(
 		}
 	}
 	execution.KnownAs(r.folder)
-	err = leaveCheckpoints(ctx, execution, at, r.folder)
+	err = LeaveCheckpoints(ctx, execution, at, r.folder)
 	if errors.Is(err, errNotSaved) {
 		// The folder is read-only or the disk is full. Continue without checkpoints.
 		err = execution.To(ctx, at)
@@ -171,15 +171,11 @@ func (r *Replayer) goTo(
 	return execution, start, nil
 }
 
-// LeaveCheckpoints advances an execution to until, and saves checkpoints in its run folder on the way.
-func LeaveCheckpoints(ctx context.Context, execution *scenarios.Execution, until time.Duration) error {
-	return leaveCheckpoints(ctx, execution, until, execution.Folder())
-}
-
 // errNotSaved means that a checkpoint could not be written.
 var errNotSaved = errors.New("could not write a checkpoint")
 
-func leaveCheckpoints(
+// LeaveCheckpoints advances an execution to until, and saves checkpoints in a run folder on the way.
+func LeaveCheckpoints(
 	ctx context.Context, execution *scenarios.Execution, until time.Duration, folder run.Folder,
 ) error {
 	for next := (execution.Now()/interval + 1) * interval; next <= until; next += interval {

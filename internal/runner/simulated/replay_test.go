@@ -109,7 +109,7 @@ func TestForksFromCheckpoints(t *testing.T) {
 // checkpoints stay.
 func TestCheckpointsBesideTheEndOfATrace(t *testing.T) {
 	original := begin(t, short(), 1, trace.Full)
-	require.NoError(t, simulated.LeaveCheckpoints(t.Context(), original, 4*time.Second))
+	require.NoError(t, simulated.LeaveCheckpoints(t.Context(), original, 4*time.Second, original.Folder()))
 	end(t, original)
 	file, err := os.Create(original.Folder().Path(run.FullTraceFile))
 	require.NoError(t, err)

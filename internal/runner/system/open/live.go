@@ -110,9 +110,10 @@ func buildLive(
 		return live.BuildWorkload(ctx, root, into)
 	}
 	// The user's packages come first: they are more likely to fail.
-	native := programs.Native
+	native, buildOwn := programs.Native, live.BuildNode
 	if planned.setsClocks {
 		native = programs.NativeWithClock
+		buildOwn = fakeclock.BuildNode
 	}
 	node, err := buildNative(ctx, native, spec.Server.Program)
 	if err != nil {
@@ -122,33 +123,17 @@ func buildLive(
 	if err != nil {
 		return built, err
 	}
-	if node != "" {
-		built, err = live.BuildWorkload(ctx, root, into)
-		built.Registry = node
-		built.Next = cmp.Or(next, node)
-		return built, err
-	}
-	planned.upgrades = planned.upgrades && next == ""
-	built, err = buildOwnPrograms(ctx, root, into, planned)
-	built.Next = cmp.Or(next, built.Next)
-	return built, err
-}
-
-// buildOwnPrograms builds muster's node and clients from the source tree at root, into a folder.
-func buildOwnPrograms(ctx context.Context, root, into string, planned needs) (built live.Programs, err error) {
-	if !planned.setsClocks {
-		if built, err = live.BuildPrograms(ctx, root, into); err != nil || !planned.upgrades {
-			return built, err
-		}
-		return built.BuildNext(ctx, root, into)
-	}
 	if built, err = live.BuildWorkload(ctx, root, into); err != nil {
 		return built, err
 	}
-	if built.Registry, err = fakeclock.BuildNode(ctx, root, into, false); err != nil || !planned.upgrades {
-		return built, err
+	built.Registry = node
+	built.Next = cmp.Or(next, node)
+	if node == "" {
+		built.Registry, err = buildOwn(ctx, root, into, false)
 	}
-	built.Next, err = fakeclock.BuildNode(ctx, root, into, true)
+	if err == nil && built.Next == "" && planned.upgrades {
+		built.Next, err = buildOwn(ctx, root, into, true)
+	}
 	return built, err
 }
 

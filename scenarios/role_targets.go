@@ -18,7 +18,7 @@ func (c *roster) resolve(number int, fault Fault) (injection Injection, text str
 	injection = Injection{
 		Number: number, Kind: fault.Kind, ID: fault.ID, Undoes: fault.Undoes, Parameters: fault.Parameters,
 	}
-	c.leaderAt[number] = c.leader
+	c.LeaderAt[number] = c.Leader
 	if fault.Kind.Fault().Names == run.NamesClients {
 		err = c.resolveOperations(&injection, fault)
 		return injection, describe(injection, nil), err
@@ -78,14 +78,14 @@ func (c *roster) resolve(number int, fault Fault) (injection Injection, text str
 
 // revertedBy returns the faults in force that a step undoes on its machines.
 func (c *roster) revertedBy(step Injection) []Injection {
-	return slices.DeleteFunc(slices.Clone(c.inForce), func(s Injection) bool { return !step.reverts(s) })
+	return slices.DeleteFunc(slices.Clone(c.InForce), func(s Injection) bool { return !step.reverts(s) })
 }
 
 // keepOthers completes a step that undoes only one fault with the other faults that its kind would undo. A node cannot
 // be half started, listed or drained, so such a step leaves out the machines that another fault holds.
 func (c *roster) keepOthers(step *Injection) {
 	isWhole := boots(step.Kind) || step.Kind == run.KindRightMembers || step.Kind.IsOperation()
-	for _, s := range c.inForce {
+	for _, s := range c.InForce {
 		isExit := s.Number == 0
 		if isExit || step.reverts(s) || !slices.Contains(s.Kind.UndoneBy(), step.Kind) {
 			continue
@@ -237,15 +237,15 @@ func (r *resolution) find(role Role) ([]string, error) {
 	}
 	switch role {
 	case Leader:
-		if c.leader == "" || c.down(c.leader) {
+		if c.Leader == "" || c.down(c.Leader) {
 			return nil, errors.New("no node reports being the leader")
 		}
-		return []string{c.leader}, nil
+		return []string{c.Leader}, nil
 	case Follower:
-		if c.leader == "" {
+		if c.Leader == "" {
 			return nil, errors.New("no node reports being the leader, so the followers are unknown")
 		}
-		return r.draw(role, without(r.running(), []string{c.leader}))
+		return r.draw(role, without(r.running(), []string{c.Leader}))
 	case Followers:
 		return r.followers()
 	case Any:
@@ -281,7 +281,7 @@ func (r *resolution) find(role Role) ([]string, error) {
 	}
 	if text, ok := strings.CutPrefix(string(role), nodePrefix); ok {
 		number, err := strconv.Atoi(text)
-		if all := max(len(c.nodes), len(c.names)); err != nil || number < 1 || number > all {
+		if all := max(len(c.nodes), len(c.Names)); err != nil || number < 1 || number > all {
 			return nil, fmt.Errorf("there is no %s among the %d nodes", role, all)
 		}
 		return []string{NodeName(number)}, nil
@@ -290,7 +290,7 @@ func (r *resolution) find(role Role) ([]string, error) {
 		return r.responsible(address)
 	}
 	if client, ok := strings.CutPrefix(string(role), nodeOfPrefix); ok {
-		if node, known := c.serving[client]; known {
+		if node, known := c.Serving[client]; known {
 			return []string{node}, nil
 		}
 		return nil, fmt.Errorf("no node has acknowledged a registration of client %s", client)
@@ -356,7 +356,7 @@ func (r *resolution) formerHolders(role Role) (nodes []string) {
 	}
 	for _, injection := range r.reverted {
 		for _, node := range without(injection.Machines, slices.Concat(r.taken, r.roster.clients())) {
-			leader := r.roster.leaderAt[injection.Number]
+			leader := r.roster.LeaderAt[injection.Number]
 			held := map[Role]bool{Any: true, Leader: node == leader, Follower: leader != "" && node != leader}
 			if held[role] {
 				nodes = appendNew(nodes, node)
@@ -371,11 +371,11 @@ func (r *resolution) followers() ([]string, error) {
 	if former := r.formerHolders(Follower); len(former) > 0 {
 		return former, nil
 	}
-	if r.roster.leader == "" {
+	if r.roster.Leader == "" {
 		return nil, errors.New("no node reports being the leader, so the followers are unknown")
 	}
 	all, _ := r.all() // it has no nodes if it fails
-	if followers := without(all, []string{r.roster.leader}); len(followers) > 0 {
+	if followers := without(all, []string{r.roster.Leader}); len(followers) > 0 {
 		return followers, nil
 	}
 	return nil, fmt.Errorf("%s applies to none of the %s", r.kind, Followers)
@@ -401,7 +401,7 @@ func (r *resolution) all() ([]string, error) {
 // off reports whether a node is already stopped in a way that this fault cannot add to. A paused node can still be
 // killed.
 func (r *resolution) off(node string) bool {
-	return slices.ContainsFunc(r.roster.inForce, func(s Injection) bool {
+	return slices.ContainsFunc(r.roster.InForce, func(s Injection) bool {
 		return s.Kind.Fault().Stops && slices.Contains(s.Machines, node) &&
 			(s.Kind != run.KindPause || r.kind == run.KindPause)
 	})
@@ -411,13 +411,13 @@ func (r *resolution) off(node string) bool {
 // modulo the number of healthy members, sorted by address as text (DistroMapper.mapSrv).
 func (r *resolution) responsible(instance string) ([]string, error) {
 	members := r.roster.members()
-	addresses := slices.DeleteFunc(slices.Sorted(maps.Keys(r.roster.names)), func(address string) bool {
-		return !slices.Contains(members, r.roster.names[address])
+	addresses := slices.DeleteFunc(slices.Sorted(maps.Keys(r.roster.Names)), func(address string) bool {
+		return !slices.Contains(members, r.roster.Names[address])
 	})
 	if len(addresses) == 0 {
 		return nil, errors.New("the nodes' addresses are not known")
 	}
-	return []string{r.roster.names[addresses[Responsible(instance, len(addresses))]]}, nil
+	return []string{r.roster.Names[addresses[Responsible(instance, len(addresses))]]}, nil
 }
 
 // Responsible returns the index of the member that Nacos's hash picks for a tag, among members sorted by address as
