@@ -42,7 +42,7 @@ func Replay(
 	if err != nil {
 		return nil, err
 	}
-	if before.Fork.Folder != "" { // older builds did not record it
+	if before.Fork.Folder != "" {
 		past.KnownAs(run.Folder(before.Fork.Folder))
 	}
 	var forkedRun *scenarios.Execution
