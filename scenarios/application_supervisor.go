@@ -168,7 +168,7 @@ func (e *Execution) operate(ctx context.Context, kind run.Kind, machines []strin
 
 // injectOnStage injects a fault, and records what it does to applications.
 func (e *Execution) injectOnStage(ctx context.Context, injection Injection) (at time.Duration, err error) {
-	if watch := e.recorder.applications(); injection.Kind.Fault().Stops {
+	if watch := e.recorder.applications(); injection.Kind.Stops() {
 		// A plan cannot know which programs have exited.
 		if err := e.operate(ctx, run.KindRestart, watch.inState(processBackingOff, injection.Machines)); err != nil {
 			return 0, err
@@ -176,7 +176,7 @@ func (e *Execution) injectOnStage(ctx context.Context, injection Injection) (at 
 		injection.Machines = without(injection.Machines, watch.inState(processStopped, injection.Machines))
 	}
 	// A real process may print its list, exit, or fail requests before the stage returns.
-	recordsFirst := boots(injection.Kind) || injection.Kind == run.KindTerminate || injection.Kind == run.KindKill
+	recordsFirst := injection.Kind.HasOnly(run.Terminates|run.Kills) || injection.Kind.Has(run.Boots)
 	if recordsFirst {
 		e.recorder.affected(injection, e.Now())
 	}
@@ -189,7 +189,7 @@ func (e *Execution) injectOnStage(ctx context.Context, injection Injection) (at 
 // mustWait reports whether a step of the plan has to wait, as a rollout does. A program starts only when the old one
 // has exited, and a provider is terminated only when the new ones are ready.
 func (e *Execution) mustWait(number int, fault Fault) bool {
-	isOfRollout := boots(fault.Kind) || fault.Kind == run.KindTerminate
+	isOfRollout := fault.Kind.Has(run.Boots | run.Terminates)
 	if !e.hasApplications() || !isOfRollout {
 		return false
 	}
@@ -198,7 +198,7 @@ func (e *Execution) mustWait(number int, fault Fault) bool {
 		return false
 	}
 	watch := e.recorder.applications()
-	if boots(fault.Kind) {
+	if fault.Kind.Has(run.Boots) {
 		return len(watch.inState(processDraining, injection.Machines)) > 0
 	}
 	providers := watch.machines(run.RoleProvider)

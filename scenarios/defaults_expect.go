@@ -64,7 +64,7 @@ func (s Scenario) decidable() (properties []verdict.Property) {
 func (s Scenario) becomesCalm() bool {
 	for i, step := range s.Plan {
 		kind := step.Fault.Kind.Fault()
-		if _, stays := s.undoneAt(i); stays && (len(kind.UndoneBy) > 0 || kind.MayCauseExit) {
+		if _, stays := s.undoneAt(i); stays && (len(kind.UndoneBy) > 0 || kind.MayCauseExit()) {
 			return false
 		}
 	}
@@ -194,25 +194,25 @@ func (s Scenario) outlook() (o outlook) {
 	var reducedBy time.Duration // when the first loss of a minority has lasted long enough
 	for i, step := range s.Plan {
 		kind := step.Fault.Kind.Fault()
-		if len(kind.UndoneBy) == 0 && !kind.MayCauseExit {
+		if len(kind.UndoneBy) == 0 && !kind.MayCauseExit() {
 			continue
 		}
 		until, stays := s.undoneAt(i)
 		out, clean := s.Cluster.byNodes(step.Fault).loses(nodes, s.Bounds.OrDefaults().Sync)
-		minority := clean && !kind.MayCauseExit && out > 0 && 2*out < nodes
+		minority := clean && !kind.MayCauseExit() && out > 0 && 2*out < nodes
 		if !o.reduced && minority && nodes-lost-out > 1 && until-step.At >= longEnough {
 			o.reduced, reducedBy = true, step.At+longEnough
 		}
-		if stays || kind.Stays {
+		if stays || kind.Stays() {
 			lost, impaired = lost+out, impaired || !clean
 			o.reduced = o.reduced && (nodes-lost > 1 || step.At >= reducedBy) // a lone node has no peer to tell
 			betweenZones := slices.ContainsFunc(slices.Concat(step.Fault.Sides...), Role.isZone)
-			o.zoned = o.zoned || kind.Kind == run.KindZone || kind.Cuts && betweenZones ||
+			o.zoned = o.zoned || kind.Split == run.SplitZone || kind.Cuts() && betweenZones ||
 				step.Fault.namesWorkload() && kind.Family != run.ClockFamily
-			o.datagrams = o.datagrams || kind.Kind == run.KindDuplicatingLink || kind.Kind == run.KindReorderingLink ||
-				step.Fault.UDP || kind.Kind == run.KindLossyLink &&
-				(len(step.Fault.Sides) == 0 || o.zoned || betweenZones)
-			o.failing = o.failing || kind.MayCauseExit && !kind.Stops
+			reachesClients := len(step.Fault.Sides) == 0 || o.zoned || betweenZones
+			losesPushes := kind.Has(run.LosesPackets) && reachesClients
+			o.datagrams = o.datagrams || kind.Has(run.AffectsDatagrams) || step.Fault.UDP || losesPushes
+			o.failing = o.failing || kind.MayCauseExit() && !kind.Stops()
 		}
 	}
 	o.lost = lost > 0
@@ -244,13 +244,12 @@ func (f Fault) loses(nodes int, sync time.Duration) (lost int, clean bool) {
 	switch kind := f.Kind.Fault(); {
 	case facts.LeavesRunning(step) || facts.Slows(step, sync) || kind.Family == run.DefectFamily:
 		return 0, true
-	case f.Kind == run.KindDuplicatingLink, f.Kind == run.KindReorderingLink,
-		f.UDP && f.namesWorkload():
+	case kind.HasOnly(run.AffectsDatagrams), f.UDP && f.namesWorkload():
 		return 0, true
-	case kind.Stops || kind.MayCauseExit:
+	case kind.Stops() || kind.MayCauseExit():
 		return count(f.On), true
-	case !kind.Cuts || f.Period > 0 || f.Port > 0 || f.UDP || f.HalfOpen,
-		f.Kind == run.KindBridge, f.Kind == run.KindMajorityRing:
+	case !kind.Cuts() || f.Period > 0 || f.Port > 0 || f.UDP || f.HalfOpen,
+		kind.Split == run.SplitBridge, kind.Split == run.SplitRing:
 		return 0, false
 	case len(f.Sides) == 0:
 		return min(count(f.On), nodes-1), true

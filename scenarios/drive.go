@@ -354,7 +354,7 @@ func (e *Execution) inject(ctx context.Context, number int, fault Fault) error {
 // failedDisks returns the numbers of the disk faults that have taken effect, and are not undone yet.
 func (e *Execution) failedDisks() (numbers []int) {
 	for i, fault := range e.plan.Injections {
-		open := fault.Skipped == "" && fault.Until == 0 && fault.Kind.Fault().MayCauseExit
+		open := fault.Skipped == "" && fault.Until == 0 && fault.Kind.MayCauseExit()
 		if open && (fault.HadEffect || e.stage.Evidence(i+1).HadEffect) {
 			numbers = append(numbers, i+1)
 		}
@@ -369,7 +369,7 @@ func (e *Execution) undo(record *run.Injection, injection Injection) {
 	}
 	record.IsSelective = injection.Undoes != ""
 	for _, kept := range injection.Kept {
-		if kept.Kind.Fault().Stops { // the checkers take the machines of a resume to run again
+		if kept.Kind.Stops() { // the checkers take the machines of a resume to run again
 			record.Machines = without(record.Machines, kept.Machines)
 		}
 	}

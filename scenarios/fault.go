@@ -79,6 +79,14 @@ type Parameters struct {
 	Threshold *float64 `json:"threshold,omitempty"`
 }
 
+// Undo returns the usual step that undoes all faults of a kind.
+func Undo(kind run.Kind) Fault {
+	if kind.Remedy() == run.KindHeal {
+		return Heal()
+	}
+	return Fault{Kind: kind.Remedy(), On: Side(Victims)}
+}
+
 // roles returns all roles that a fault names.
 func (f Fault) roles() []Role { return slices.Concat(f.On, slices.Concat(f.Sides...)) }
 
@@ -252,19 +260,19 @@ func (f Fault) validateNames(names run.Naming) error {
 
 // validateManner returns an error if the fault has a parameter that is reserved for other kinds.
 func (f Fault) validateManner(kind run.Fault) error {
-	if f.Period != 0 && !kind.Cuts && !slices.Contains(kind.Required, run.ParameterPeriod) {
+	if f.Period != 0 && !kind.Cuts() && !slices.Contains(kind.Required, run.ParameterPeriod) {
 		return fmt.Errorf("%s cannot have a period; only cuts can be intermittent", f.Kind)
 	}
 	if f.Period < 0 || f.Period%2 != 0 {
 		return fmt.Errorf("%s: period must be a positive, even number of nanoseconds, got %v", f.Kind, f.Period)
 	}
-	if f.Port != 0 && !kind.Cuts {
+	if f.Port != 0 && !kind.Cuts() {
 		return fmt.Errorf("%s cannot have a port; only cuts can", f.Kind)
 	}
 	if f.Port < 0 {
 		return fmt.Errorf("%s: port must be between 1 and 65535, got %d", f.Kind, f.Port)
 	}
-	if f.UDP && !kind.Cuts {
+	if f.UDP && !kind.Cuts() {
 		return fmt.Errorf("%s cannot have \"udp\"; only cuts can", f.Kind)
 	}
 	if f.HalfOpen && f.Kind != run.KindCut {
@@ -273,7 +281,7 @@ func (f Fault) validateManner(kind run.Fault) error {
 	if f.HalfOpen && f.UDP {
 		return fmt.Errorf("%s cannot have both \"half_open\", which limits it to TCP, and \"udp\"", f.Kind)
 	}
-	if f.Rejects && !kind.Cuts {
+	if f.Rejects && !kind.Cuts() {
 		return fmt.Errorf("%s cannot have \"rejects\"; only cuts can", f.Kind)
 	}
 	if f.Site != "" && !slices.Contains(slices.Concat(kind.Required, kind.Optional), run.ParameterSite) {

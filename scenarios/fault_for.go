@@ -96,7 +96,7 @@ func (p Plan) expanded() (plan Plan) {
 		switch {
 		case !m.isEnd:
 			open[remedy.Fault.Kind]++
-			if f := kind.Fault(); f.MayCauseExit && !f.Stops { // the node may exit, which a restart undoes
+			if f := kind.Fault(); f.MayCauseExit() && !f.Stops() { // the node may exit, which a restart undoes
 				open[run.KindRestart]++
 			}
 			for _, role := range step.Fault.On {

@@ -66,7 +66,7 @@ func keysOf(kind run.Fault) (usual, further []string) {
 	for _, parameter := range kind.Optional {
 		further = append(further, string(parameter))
 	}
-	if kind.Cuts {
+	if kind.Cuts() {
 		further = append(further, "period", "port", "udp", "rejects")
 	}
 	if kind.Kind == run.KindCut {

@@ -23,7 +23,7 @@ func (f Fault) takesBack(earlier Fault) bool {
 // bootsAfterExit reports whether a step boots a node that an earlier fault may have made exit.
 func (f Fault) bootsAfterExit(earlier Fault) bool {
 	kind := earlier.Kind.Fault()
-	return boots(f.Kind) && kind.MayCauseExit && !kind.Stops
+	return f.Kind.Has(run.Boots) && kind.MayCauseExit() && !kind.Stops()
 }
 
 // isFixed reports whether a role names the same target at all times.

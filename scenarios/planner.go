@@ -213,7 +213,7 @@ func (p *Planner) choose() (kind run.Kind, inForce bool) {
 func (p *Planner) running() int {
 	running := p.Nodes
 	for _, step := range p.open {
-		if p.parameters().dense && step.Fault.Kind.Fault().Stops {
+		if p.parameters().dense && step.Fault.Kind.Stops() {
 			running -= len(step.Fault.On)
 		}
 	}
@@ -275,10 +275,10 @@ func (p *Planner) inject(at time.Duration, kind run.Kind, role Role) bool {
 }
 
 func removes(s Step) bool {
-	return slices.Contains([]run.Kind{run.KindRemoveNode, run.KindReplaceNode, run.KindUnlistNode}, s.Fault.Kind)
+	return s.Fault.Kind.Has(run.UnlistsNodes)
 }
 
-func stops(s Step) bool { return s.Fault.Kind.Fault().Stops }
+func stops(s Step) bool { return s.Fault.Kind.Stops() }
 
 // mayEndRemoved reports whether a step could end a node that the plan has removed. Its remedy would start that node.
 func (p *Planner) mayEndRemoved(step Step) bool {
@@ -288,16 +288,13 @@ func (p *Planner) mayEndRemoved(step Step) bool {
 // changes reports whether a step changes who votes, at once or in consequence.
 func changes(s Step) bool {
 	kind := s.Fault.Kind
-	return kind.Family() == run.MembershipFamily || kind.Fault().Stays || kind == run.KindStaleResolver
+	return kind.Family() == run.MembershipFamily || kind.Stays() || kind == run.KindStaleResolver
 }
 
 // undo ends the faults of a kind, and all faults that have the same remedy. It may do nothing while a node is shutting
 // down.
 func (p *Planner) undo(at time.Duration, kind run.Kind) {
-	remedy := Fault{Kind: kind.Remedy()}
-	if remedy.Kind != run.KindHeal {
-		remedy.On = Side(Victims)
-	}
+	remedy := Undo(kind)
 	repairs := remedy.Kind == run.KindDiskRepair
 	restartsToo := repairs && slices.ContainsFunc(p.open, mayExit)
 	waits := restartsToo || remedy.Kind == run.KindRestart || !p.parameters().dense
@@ -355,7 +352,7 @@ func (p *Planner) repairHungDisks(now time.Duration) {
 }
 
 // mayExit reports whether a step is a disk fault under which its node may exit.
-func mayExit(s Step) bool { return s.Fault.Kind.Fault().MayCauseExit }
+func mayExit(s Step) bool { return s.Fault.Kind.MayCauseExit() }
 
 // InForce returns the faults of a generated plan that no later step undoes. In such a plan, a step undoes its kinds on
 // all nodes.

@@ -78,7 +78,7 @@ func TestPlansLoseOneVoterAtMost(t *testing.T) {
 			switch step.Fault.Kind {
 			case run.KindMove:
 				require.Len(t, slices.DeleteFunc(plan[:i].InForce(), func(s Step) bool {
-					return !s.Fault.Kind.Fault().Stops
+					return !s.Fault.Kind.Stops()
 				}), 1, "seed %d", seed)
 				fallthrough
 			case run.KindWipeDisk, run.KindWrongMembers, run.KindRemoveNode:
@@ -149,7 +149,7 @@ func TestExtremePlansCanBeCarriedOut(t *testing.T) {
 			before := s.Plan[:i].InForce()
 			for _, open := range before {
 				kind := open.Fault.Kind
-				if kind.Fault().Stops {
+				if kind.Stops() {
 					named += len(open.Fault.On)
 				}
 				if kind == run.KindTerminate && step.Fault.Kind == run.KindRestart {

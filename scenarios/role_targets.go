@@ -42,7 +42,7 @@ func (c *roster) resolve(number int, fault Fault) (injection Injection, text str
 		injection.Sides = append(injection.Sides, side)
 		injection.Machines = appendNew(injection.Machines, side...)
 	}
-	if kind := fault.Kind.Fault(); kind.Stops && !kind.Stays {
+	if kind := fault.Kind.Fault(); kind.Stops() && !kind.Stays() {
 		// A plan cannot know whether a node has exited after a disk fault, so that is no mistake of the plan.
 		spared := func(node string) bool { return c.exited(node) || fault.Optional && named.off(node) }
 		if injection.Machines = slices.DeleteFunc(injection.Machines, spared); len(injection.Machines) == 0 {
@@ -84,7 +84,7 @@ func (c *roster) revertedBy(step Injection) []Injection {
 // keepOthers completes a step that undoes only one fault with the other faults that its kind would undo. A node cannot
 // be half started, listed or drained, so such a step leaves out the machines that another fault holds.
 func (c *roster) keepOthers(step *Injection) {
-	isWhole := boots(step.Kind) || step.Kind == run.KindRightMembers || step.Kind.IsOperation()
+	isWhole := step.Kind.Has(run.Boots) || step.Kind == run.KindRightMembers || step.Kind.IsOperation()
 	for _, s := range c.InForce {
 		isExit := s.Number == 0
 		if isExit || step.reverts(s) || !slices.Contains(s.Kind.UndoneBy(), step.Kind) {
@@ -312,7 +312,7 @@ func (r *resolution) applications(role Role) ([]string, error) {
 		machines = nil
 	case len(r.kind.Undoes()) > 0:
 		machines = without(machines, without(machines, r.victims()))
-	case r.kind.Fault().Stops:
+	case r.kind.Stops():
 		machines = slices.DeleteFunc(machines, r.off)
 	}
 	if len(machines) == 0 {
@@ -328,10 +328,10 @@ func (r *resolution) inZone(role Role, nodes []string) ([]string, error) {
 		switch member := slices.Contains(r.roster.members(), node); {
 		case len(r.kind.Undoes()) > 0:
 			return !slices.Contains(r.victims(), node)
-		case r.kind == run.KindAddNode || r.kind == run.KindRelistNode:
+		case r.kind.HasOnly(run.ListsNodes | run.StartsSpares):
 			return member
 		default:
-			return !member || r.kind.Fault().Stops && r.off(node)
+			return !member || r.kind.Stops() && r.off(node)
 		}
 	})
 	if len(nodes) == 0 {
@@ -388,7 +388,7 @@ func (r *resolution) all() ([]string, error) {
 	switch {
 	case len(r.kind.Undoes()) > 0:
 		rest, problem = without(rest, without(rest, r.victims())), "no node has a fault that this step undoes"
-	case fault.Stops:
+	case fault.Stops():
 		rest, problem = slices.DeleteFunc(rest, r.off), "no node is running"
 	}
 	hasSides := fault.Names != "" && fault.Names != run.NamesMachines
@@ -402,8 +402,9 @@ func (r *resolution) all() ([]string, error) {
 // killed.
 func (r *resolution) off(node string) bool {
 	return slices.ContainsFunc(r.roster.InForce, func(s Injection) bool {
-		return s.Kind.Fault().Stops && slices.Contains(s.Machines, node) &&
-			(s.Kind != run.KindPause || r.kind == run.KindPause)
+		isPausedAgain := s.Kind.Has(run.Pauses) && r.kind.Has(run.Pauses)
+		isOff := s.Kind.NeedsBoot() || isPausedAgain
+		return isOff && slices.Contains(s.Machines, node)
 	})
 }
 

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"muster/checker/facts"
 	"muster/checker/history"
 	"muster/model"
 	"muster/model/run"
@@ -176,7 +175,7 @@ func (c *roster) moved(node, address string) {
 // down reports whether a fault has stopped a node.
 func (c *roster) down(node string) bool {
 	return slices.ContainsFunc(c.InForce, func(s Injection) bool {
-		return s.Kind.Fault().Stops && slices.Contains(s.Machines, node)
+		return s.Kind.Stops() && slices.Contains(s.Machines, node)
 	})
 }
 
@@ -193,7 +192,7 @@ func (c *roster) clients() []string {
 func (c *roster) exitsOnDisk(exit history.Exit) bool {
 	node := exit.Machine
 	faults := slices.DeleteFunc(slices.Clone(c.InForce), func(s Injection) bool {
-		return !s.Kind.Fault().MayCauseExit || !slices.Contains(s.Machines, node)
+		return !s.Kind.MayCauseExit() || !slices.Contains(s.Machines, node)
 	})
 	// A wipe or a restore stays in force as bit rot without a number; see injected.
 	damages := func(s Injection) bool { return s.Number != 0 && s.Kind.Family() == run.DiskFamily }
@@ -216,7 +215,7 @@ func (c *roster) exitsOnDisk(exit history.Exit) bool {
 // have met an error just before the repair. effective holds the numbers of the faults that have taken effect.
 func (c *roster) repairs(injection Injection, effective []int, until time.Duration) {
 	for _, s := range c.InForce {
-		if fault := s.Kind.Fault(); !fault.MayCauseExit || fault.Stops || !injection.reverts(s) ||
+		if fault := s.Kind.Fault(); !fault.MayCauseExit() || fault.Stops() || !injection.reverts(s) ||
 			!slices.Contains(effective, s.Number) {
 			continue
 		}
@@ -263,36 +262,36 @@ func (c *roster) exited(node string) bool {
 func (c *roster) mayEnd(node string) bool {
 	wasRemoved := !slices.Contains(c.clients(), node) && !slices.Contains(c.members(), node) && !c.unlisted(node)
 	return wasRemoved || slices.ContainsFunc(c.InForce, func(s Injection) bool {
-		return s.Kind == run.KindTerminate && slices.Contains(s.Machines, node)
+		return s.Kind.Has(run.Terminates) && slices.Contains(s.Machines, node)
 	})
 }
 
 // injected records a fault that was injected.
 func (c *roster) injected(injection Injection) {
 	// Bit rot and membership changes are instantaneous, but their effect stays.
-	if injection.Kind.Lasts() || injection.Kind.Fault().Stays {
+	if injection.Kind.Lasts() || injection.Kind.Stays() {
 		c.InForce = append(c.InForce, injection)
 	}
 	// The restart ends the outage, but the files stay changed.
-	if injection.Kind.Lasts() && injection.Kind.Fault().Stays {
+	if injection.Kind.Lasts() && injection.Kind.Stays() {
 		c.InForce = append(c.InForce, Injection{Kind: run.KindBitRot, Machines: injection.Machines})
 	}
 	// So do those of a disk that has lied about what it had synced.
 	for _, s := range c.InForce {
-		if s.Kind != run.KindLyingDisk || !facts.CutsPower(injection.Kind) {
+		if !s.Kind.Has(run.IgnoresSyncs) || !injection.Kind.Has(run.CutsPower) {
 			continue
 		}
 		if lost := without(s.Machines, without(s.Machines, injection.Machines)); len(lost) > 0 {
 			c.InForce = append(c.InForce, Injection{Kind: run.KindBitRot, Machines: lost})
 		}
 	}
-	if injection.Kind.Fault().Stops {
+	if injection.Kind.Stops() {
 		for _, node := range injection.Machines {
 			delete(c.Repaired, node)
 		}
 	}
 	for i, s := range c.InForce {
-		endsExit := s.Number == 0 && s.Kind == run.KindKill && boots(injection.Kind)
+		endsExit := s.Number == 0 && s.Kind == run.KindKill && injection.Kind.Has(run.Boots)
 		if injection.reverts(s) || endsExit {
 			c.InForce[i].Machines = without(s.Machines, injection.Machines)
 		}

@@ -94,7 +94,7 @@ func (s Scenario) retrying() (total time.Duration) {
 	const ofSomeNodes = 4 * time.Second
 	for i, step := range s.Plan {
 		kind := step.Fault.Kind.Fault()
-		if !kind.Stops && !kind.Cuts {
+		if !kind.Stops() && !kind.Cuts() {
 			continue
 		}
 		until, _ := s.undoneAt(i)

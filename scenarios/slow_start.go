@@ -14,9 +14,6 @@ import (
 // they take longer.
 const NacosRestarts = 45 * time.Second
 
-// boots reports whether a kind of fault starts a node's program again.
-func boots(kind run.Kind) bool { return slices.Contains(kind.Undoes(), run.KindKill) }
-
 // awaitRestarts completes the injection that ends the last fault of a cluster that behaves as Nacos. As with real Nacos
 // on the live stage, that fault is over only when all nodes serve again, and later steps wait for that.
 func (e *Execution) awaitRestarts(ctx context.Context, record *run.Injection, undone []int) error {
@@ -27,10 +24,10 @@ func (e *Execution) awaitRestarts(ctx context.Context, record *run.Injection, un
 	for i, s := range append(slices.Clone(e.plan.Injections), *record) {
 		switch {
 		case s.Skipped != "", s.Kind.IsOperation():
-		case s.Kind.Fault().Stops && e.hasApplications() && !facts.HitsNode(e.run, s):
+		case s.Kind.Stops() && e.hasApplications() && !facts.HitsNode(e.run, s):
 		case s.Kind.Lasts() && s.Until == 0 && !slices.Contains(undone, i+1):
 			return nil
-		case boots(s.Kind) && facts.HitsNode(e.run, s):
+		case s.Kind.Has(run.Boots) && facts.HitsNode(e.run, s):
 			ready = cmp.Or(s.Began, s.At) + facts.NacosRestart
 		}
 	}

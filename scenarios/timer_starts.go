@@ -90,7 +90,7 @@ func (p Plan) doneTimes(restart time.Duration) []time.Duration {
 	var ready time.Duration
 	for i, step := range p {
 		times[i] = max(step.end(), ready)
-		if boots(step.Fault.Kind) && restart > 0 {
+		if step.Fault.Kind.Has(run.Boots) && restart > 0 {
 			times[i] += restart
 			ready = times[i]
 		}
@@ -127,19 +127,19 @@ func (s Scenario) disruptionsOf(f Fault) (all run.Disruptions) {
 	}
 	hitsNode := hasNode(f.roles())
 	switch {
-	case kind.Stops || kind.MayCauseExit:
-		closes := f.Kind == run.KindKill || f.Kind == run.KindTerminate || kind.MayCauseExit
-		addIf(hitsNode && f.Kind != run.KindPause, run.NodeEnds)
-		addIf(hitsNode && f.Kind == run.KindPause, run.NodePauses)
+	case kind.Stops() || kind.MayCauseExit():
+		closes := kind.Has(run.Kills|run.Terminates) || kind.MayCauseExit()
+		addIf(hitsNode && !f.Kind.Has(run.Pauses), run.NodeEnds)
+		addIf(hitsNode && f.Kind.Has(run.Pauses), run.NodePauses)
 		addIf(hitsNode && !closes, run.NodeFallsSilent)
-		addIf(hasClient(f.roles()) && kind.Stops, run.ClientsCut)
-	case f.Kind == run.KindRemoveNode, f.Kind == run.KindReplaceNode:
+		addIf(hasClient(f.roles()) && kind.Stops(), run.ClientsCut)
+	case kind.Has(run.RetiresNodes):
 		all = run.NodeEnds
-	case f.Kind == run.KindUnlistNode, f.Kind == run.KindWrongMembers:
+	case kind.Has(run.UnlistsNodes | run.FalsifiesMembers):
 		all = run.NodesCut
-	case f.Kind == run.KindReset:
+	case f.Kind.Has(run.ResetsConnections):
 		addIf(hasClient(f.roles()), run.ClientsReset)
-	case kind.Cuts || f.Kind == run.KindCloggedLink:
+	case kind.Has(run.SeversLinks):
 		// No timer waits for datagrams or for Raft's messages alone.
 		isPartial := f.UDP || f.Port == run.RaftPort
 		addIf(isPartial, run.LinksImpaired)
@@ -169,7 +169,7 @@ func (f Fault) separatesNodes() bool {
 // separatesClients reports whether a fault of links affects one between a client and a node.
 func (f Fault) separatesClients() bool {
 	hitsAllLinks := f.Kind.Fault().Names == run.NamesLinks && len(f.Sides) == 0
-	return hitsAllLinks || f.Kind == run.KindZone || hasClient(f.roles())
+	return hitsAllLinks || f.Kind.Fault().Split == run.SplitZone || hasClient(f.roles())
 }
 
 func hasNode(roles []Role) bool {

@@ -42,9 +42,6 @@ func InForce(s run.Injection) Span {
 // Unsupported reports whether a step was skipped because the stage has no means to inject it.
 func Unsupported(s run.Injection) bool { return s.SkipCause == run.SkipUnsupported }
 
-// NeedsBoot reports whether a kind of fault ends a machine's program.
-func NeedsBoot(kind run.Kind) bool { return slices.Contains(kind.UndoneBy(), run.KindRestart) }
-
 // NacosRestart is how long a node that imitates Nacos takes to restart (node/restartsLikeJava).
 const NacosRestart = 10 * time.Second
 

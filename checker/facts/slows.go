@@ -24,26 +24,20 @@ func MaxDelay(sync time.Duration) time.Duration { return sync / (2*ReadTrips + 1
 // Slows reports whether a step only makes things take longer. A step without its parameters may do more.
 func Slows(s run.Injection, sync time.Duration) bool {
 	switch {
-	case s.Kind == run.KindLossyLink:
+	case s.Kind.HasOnly(run.LosesPackets):
 		return 0 < s.Share && s.Share <= maxLoss
-	case s.Kind == run.KindSlowDisk: // each step of a write may have to wait for another write
+	case s.Kind.HasOnly(run.SlowsSyncs): // each step of a write may have to wait for another write
 		return 0 < s.Delay && s.Delay <= sync/(2*2*WriteTrips)
-	case s.Kind == run.KindSlowLink, s.Kind == run.KindLongTail:
+	case s.Kind.HasOnly(run.DelaysPackets | run.DelaysSomePackets):
 		return 0 < s.Delay && s.Delay <= MaxDelay(sync)
 	case s.Kind.Family() == run.SchedulingFamily: // the default of preempt is shorter
-		return (0 < s.Delay || s.Kind == run.KindPreempt) && s.Delay <= MaxDelay(sync)
+		return (0 < s.Delay || s.Kind.Has(run.Preempts)) && s.Delay <= MaxDelay(sync)
 	}
 	return false
 }
 
 // LeavesRunning reports whether a step neither stops anything, nor delays it by more than a clock's drift.
 func LeavesRunning(s run.Injection) bool {
-	return s.Kind.Fault().Harmless || s.Kind == run.KindLyingDisk ||
-		s.Kind.Family() == run.ClockFamily && math.Abs(s.Drift) <= maxDrift
-}
-
-// CutsPower reports whether a kind of step ends a machine at once, so that it loses what its disk has not synced.
-func CutsPower(kind run.Kind) bool {
-	return kind == run.KindCrash || kind == run.KindTornCrash || kind == run.KindCrashBeforeCall ||
-		kind == run.KindCrashAfterCall
+	isMildClockFault := s.Kind.Family() == run.ClockFamily && math.Abs(s.Drift) <= maxDrift
+	return s.Kind.Harmless() || s.Kind.HasOnly(run.IgnoresSyncs) || isMildClockFault
 }

@@ -17,18 +17,15 @@ func (in Input) FirstMembers() []string {
 // LastMembers returns the cluster's members at the end of the run.
 func (in Input) LastMembers() []string {
 	names := in.FirstMembers()
-	for _, injection := range in.Plan.Injections {
-		if injection.Skipped != "" {
-			continue
-		}
-		switch injection.Kind {
-		case run.KindAddNode, run.KindRelistNode:
-			names = append(slices.Clone(names), injection.Machines...)
-		case run.KindRemoveNode, run.KindUnlistNode:
-			names = without(names, injection.Machines)
-		case run.KindReplaceNode: // it names the old node, and then the new one
-			old := injection.Machines[:min(1, len(injection.Machines))]
-			names = append(without(names, old), injection.Machines[len(old):]...)
+	for _, s := range in.Plan.Injections {
+		for i, node := range s.Machines {
+			switch {
+			case s.Skipped != "" || !s.Kind.Has(run.ChangesMembers):
+			case s.Lists(i):
+				names = append(slices.Clip(names), node)
+			default:
+				names = without(names, []string{node})
+			}
 		}
 	}
 	return names

@@ -14,7 +14,7 @@ const (
 var outages = []Fault{
 	{
 		Kind: KindOutage, Family: MachineFamily, Effects: StopsAnswering, Words: "outage of {machines}",
-		Passive: "was out of service", UndoneBy: []Kind{KindRestart, KindResume, KindHeal}, Stops: true,
+		Passive: "was out of service", UndoneBy: []Kind{KindRestart, KindResume, KindHeal},
 	},
 	{
 		Kind: KindNoLeader, Family: NetworkFamily, Words: "no leader at {machines}",

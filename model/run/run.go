@@ -352,8 +352,15 @@ const (
 // Ends reports whether this step undoes faults rather than doing harm: a heal, a restart, a resume.
 func (s Injection) Ends() bool { return s.Kind.Ends() }
 
+// Lists reports whether a change of the members puts its target with an index on the member list. A replacement names
+// the old node first.
+func (s Injection) Lists(target int) bool {
+	leaves := s.Kind.Has(UnlistsNodes) && target == 0
+	return s.Kind.Has(ListsNodes) && !leaves
+}
+
 // Harms reports whether this step is a fault, rather than the end or the preparation of one, or an operation.
-func (s Injection) Harms() bool { return !s.Ends() && !s.Kind.Fault().Harmless }
+func (s Injection) Harms() bool { return !s.Ends() && !s.Kind.Harmless() }
 
 // LastFaultEnds returns when the last fault ended, or zero if there was none. A fault that is never undone ends at
 // lasted.

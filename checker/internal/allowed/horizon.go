@@ -58,7 +58,7 @@ func NewHorizons(in history.Input) Horizons {
 	h := Horizons{Groups: reach.Of(in), faultTimes: map[string][]time.Duration{}, progress: map[facts.Place]*progress{}}
 	for _, s := range in.Plan.Injections {
 		fault := s.Kind.Fault()
-		if s.Skipped != "" || s.Kind.Family() == run.NetworkFamily || fault.Harmless {
+		if s.Skipped != "" || s.Kind.Family() == run.NetworkFamily || fault.Harmless() {
 			continue
 		}
 		for _, machine := range s.Machines {

@@ -105,10 +105,10 @@ func newCluster(in history.Input, of protocol) *cluster {
 	names := slices.Concat(first, in.Run.Nodes())
 	spare := map[string]bool{} // by the first change of the members that names a node
 	for _, s := range slices.Backward(in.Plan.Injections) {
-		if s.Kind.Family() == run.MembershipFamily && s.Kind.Fault().Stays && s.Skipped == "" {
+		if s.Kind.Has(run.ChangesMembers) && s.Skipped == "" {
 			for i, name := range s.Machines {
 				names = append(names, name)
-				spare[name] = joins(s, i)
+				spare[name] = s.Lists(i)
 			}
 		}
 	}

@@ -11,7 +11,7 @@ import (
 	"muster/model/run"
 )
 
-// This file is the one place that says what each kind of fault does to a cluster.
+// This file is the one place that says what the effects of a fault mean for a cluster.
 
 // Change is a change of the cluster at one moment.
 type Change struct {
@@ -65,36 +65,35 @@ func (c *cluster) transition(s run.Injection) []Change {
 		return nil
 	}
 	meanwhile := run.Injection{At: s.Began, Until: s.At, Machines: s.Machines}
-	if s.Kind == run.KindHeal {
+	if s.Kind.Has(run.HealsNetwork) {
 		return whileInForce(meanwhile, func(n int) { c.healsInProgress += n })
 	}
 	return c.whileInForceAtTargets(meanwhile, func(machine, n int) { c.states[machine].stepsInProgress += n })
 }
 
-// changesOf returns the changes that one step makes. A kind that it does not know impairs its targets.
+// changesOf returns the changes that one step makes. An effect that it does not know impairs its targets.
 func (c *cluster) changesOf(s run.Injection, later []run.Injection) []Change {
-	fault := s.Kind.Fault()
-	switch {
+	switch fault := s.Kind.Fault(); {
 	case s.Kind == run.KindDrainNode, s.Kind == run.KindUndrainNode:
 		return []Change{c.atEachTarget(s.At, s,
 			func(node int) { c.drainedNodes.Set(node, s.Kind == run.KindDrainNode) })}
 	case facts.LeavesRunning(s):
 		return nil
-	case s.Kind == run.KindWrongMembers:
+	case s.Kind.Has(run.FalsifiesMembers):
 		return append(c.whileInForceAtTargets(s, c.impair), c.atEachTarget(s.At, s, c.restartRunning))
-	case s.Kind == run.KindRightMembers:
+	case s.Kind.Has(run.CorrectsMembers):
 		return []Change{c.atEachTarget(s.At, s, c.restartRunning)}
 	case fault.Family == run.MembershipFamily:
 		return []Change{{s.At, func() { c.changeMembers(s) }}}
-	case s.Kind == run.KindMove:
+	case s.Kind.Has(run.ChangesAddress):
 		return []Change{c.atEachTarget(s.At, s, c.start), c.atEachTarget(s.At, s, c.markNewcomer)}
-	case slices.Contains(s.Kind.Undoes(), run.KindKill):
+	case s.Kind.Has(run.Boots):
 		return append([]Change{c.atEachTarget(s.At, s, c.start)}, c.faultsDuringStart(s, later)...)
-	case s.Kind == run.KindResume:
+	case s.Kind.Has(run.Resumes):
 		return []Change{c.atEachTarget(s.At, s, c.resume)}
 	case s.Ends():
 		return nil // the faults that it undoes record that
-	case fault.Stops:
+	case fault.Stops():
 		return c.stopChanges(s, later)
 	case fault.Family == run.NetworkFamily:
 		return slices.Concat(c.linkChanges(s), c.halfOpenChanges(s, later), c.sideEffects(s))
@@ -180,12 +179,6 @@ func (c *cluster) markNewcomer(machine int) {
 	}
 }
 
-// joins reports whether a change of the members adds its target with an index, as opposed to removing it.
-func joins(s run.Injection, target int) bool {
-	isReplacement := s.Kind == run.KindReplaceNode && target > 0
-	return s.Kind == run.KindAddNode || s.Kind == run.KindRelistNode || isReplacement
-}
-
 func (c *cluster) changeMembers(s run.Injection) {
 	c.reconfiguredAt = s.At
 	for i, name := range s.Machines {
@@ -193,15 +186,15 @@ func (c *cluster) changeMembers(s run.Injection) {
 		if node >= len(c.nodes) {
 			continue
 		}
-		c.members.Set(node, joins(s, i))
-		c.states[node].isUnlisted = s.Kind == run.KindUnlistNode
+		c.members.Set(node, s.Lists(i))
+		c.states[node].isUnlisted = s.Kind.HasOnly(run.UnlistsNodes)
+		if s.Lists(i) {
+			c.markNewcomer(node)
+		}
 		switch {
-		case s.Kind == run.KindUnlistNode:
-		case s.Kind == run.KindRelistNode:
-			c.markNewcomer(node)
-		case joins(s, i):
+		case s.Kind.OnlyLists():
+		case s.Lists(i):
 			c.start(node)
-			c.markNewcomer(node)
 		default:
 			c.states[node].isStopped = true
 		}
@@ -213,11 +206,11 @@ func (c *cluster) changeMembers(s run.Injection) {
 func (c *cluster) stopChanges(s run.Injection, later []run.Injection) []Change {
 	stop := func(machine int) {
 		m := &c.states[machine]
-		m.isShuttingDown = s.Kind == run.KindTerminate && !m.isStopped && m.impairments+m.slowdowns > 0
+		m.isShuttingDown = s.Kind.Has(run.Terminates) && !m.isStopped && m.impairments+m.slowdowns > 0
 		m.isStopped = true
 	}
 	undo := c.start
-	if s.Kind == run.KindPause {
+	if s.Kind.Has(run.Pauses) {
 		stop = func(machine int) { c.states[machine].isPaused = true }
 		undo = c.resume
 	}
@@ -235,7 +228,7 @@ func (c *cluster) stopChanges(s run.Injection, later []run.Injection) []Change {
 	if s.Until > 0 && endsWithoutStep {
 		changes = append(changes, c.atEachTarget(max(s.At, s.Until), s, undo))
 	}
-	if s.Kind.Fault().MayCauseExit { // it has replaced the node's data
+	if s.Kind.Has(run.ReplacesData) {
 		changes = append(append(changes, c.atEachTarget(s.At, s, c.markNewcomer)), c.unnoticedExits(s, later)...)
 	}
 	return changes
@@ -251,7 +244,7 @@ func (c *cluster) diskChanges(s run.Injection, later []run.Injection) []Change {
 		m.diskFaults += n
 		m.isStuckOnDisk = m.isStuckOnDisk && m.diskFaults > 0
 	})
-	if s.Kind.Fault().MayCauseExit {
+	if s.Kind.MayCauseExit() {
 		changes = append(changes, c.unnoticedExits(s, later)...)
 	}
 	return changes
@@ -282,17 +275,17 @@ func (c *cluster) faultsDuringStart(start run.Injection, later []run.Injection) 
 // node although no step stopped it, or stops or removes it.
 func (c *cluster) unnoticedExits(s run.Injection, later []run.Injection) (changes []Change) {
 	exitsBy := cmp.Or(s.Until, facts.Never)
-	if s.Kind.Fault().Stays {
+	if s.Kind.Stays() {
 		exitsBy = facts.Never
 	}
 	for _, name := range s.Machines {
-		stopped := s.Kind.Fault().Stops
+		stopped := s.Kind.Stops()
 		for _, step := range later {
 			if !slices.Contains(step.Machines, name) {
 				continue
 			}
 			last := c.answersAround(name, step.At).From
-			starts := slices.Contains(step.Kind.Undoes(), run.KindKill)
+			starts := step.Kind.Has(run.Boots)
 			if last > exitsBy {
 				break
 			}
@@ -302,7 +295,7 @@ func (c *cluster) unnoticedExits(s run.Injection, later []run.Injection) (change
 				changes = append(changes, c.whileInForceAtTargets(suspect, c.impair)...)
 			}
 			staysStopped := stopped && !starts
-			stopped = facts.NeedsBoot(step.Kind) || staysStopped
+			stopped = step.Kind.NeedsBoot() || staysStopped
 		}
 	}
 	return changes
@@ -318,20 +311,19 @@ func (c *cluster) linkChanges(s run.Injection) []Change {
 			}
 		})
 	}
-	severs := s.Kind.Cuts() || s.Kind == run.KindCloggedLink
 	switch {
 	case s.UDP && c.onlyPushes() && !c.reachesClients(s):
 		return whileInForce(s, func(int) {})
-	case s.Kind == run.KindDuplicatingLink, s.Kind == run.KindReorderingLink, s.UDP && c.onlyPushes():
+	case s.Kind.HasOnly(run.AffectsDatagrams), s.UDP && c.onlyPushes():
 		return whileInForce(s, func(n int) { c.datagramFaultCount += n })
-	case s.Kind == run.KindSilentResolver, s.Kind == run.KindFailingResolver, s.Kind == run.KindStaleResolver:
+	case s.Kind.HasOnly(run.AffectsQueries):
 		return onLinks(func(link *linkState, n int) { link.resolverFaults += n })
-	case s.Kind == run.KindReset:
+	case s.Kind.Has(run.ResetsConnections):
 		return onLinks(func(link *linkState, _ int) { link.resets++ })[:1]
 	case CutsPort(s) && c.portQuality(s) == good:
 		return whileInForce(s, func(int) {}) // all protocols need the same epochs
 	case CutsPort(s) && c.portQuality(s) == impaired:
-	case exact && s.Period == 0 && severs:
+	case exact && s.Period == 0 && s.Kind.Has(run.SeversLinks):
 		return append(onLinks(func(link *linkState, n int) { link.cuts += n }), whileInForce(s, func(n int) {
 			for from, all := range s.Links {
 				for _, to := range all {
@@ -339,7 +331,7 @@ func (c *cluster) linkChanges(s run.Injection) []Change {
 				}
 			}
 		})...)
-	case exact && s.Kind == run.KindSlowLink:
+	case exact && s.Kind.HasOnly(run.DelaysPackets):
 		return onLinks(func(link *linkState, n int) { link.delay += time.Duration(n) * s.Delay })
 	case facts.Slows(s, c.bounds.Sync):
 		return whileInForce(s, func(int) {}) // the pace changes, so an epoch begins
@@ -375,7 +367,7 @@ func (c *cluster) linksOf(s run.Injection) (links []*linkState, exact bool) {
 	for _, name := range s.Machines {
 		targets[c.number(name)] = true
 	}
-	onlyTargets := s.Kind.Fault().Names == "" || s.Kind == run.KindFailSend // sides may have left machines out
+	onlyTargets := s.Kind.Fault().Names == "" || s.Kind.Has(run.FailsSends) // sides may have left machines out
 	for a := range c.machineCount {
 		for b := a + 1; b < c.machineCount; b++ {
 			inScope := targets[a] || targets[b] || !onlyTargets

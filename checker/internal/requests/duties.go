@@ -56,8 +56,8 @@ func DutiesOf(in history.Input) *Duties {
 // that was never undone.
 func cripples(s run.Injection, exit run.Exit) bool {
 	fault := s.Kind.Fault()
-	permanent := fault.Stays || fault.Stops || s.Until == 0
-	return s.Skipped == "" && fault.MayCauseExit && s.At <= exit.At && slices.Contains(s.Machines, exit.Machine) &&
+	permanent := fault.Stays() || fault.Stops() || s.Until == 0
+	return s.Skipped == "" && fault.MayCauseExit() && s.At <= exit.At && slices.Contains(s.Machines, exit.Machine) &&
 		permanent
 }
 

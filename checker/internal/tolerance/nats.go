@@ -27,7 +27,7 @@ func failedDiskCall(in history.Input) []rule[run.Assertion] {
 			return false
 		}
 		callFailed := details.reportsDiskError(a.File) && diskFails(plan, a.Machine, a.T)
-		discardedLog := details.Index < details.Commit && hadFault(plan, a.Machine, a.T, run.KindBitRot)
+		discardedLog := details.Index < details.Commit && hadFault(plan, a.Machine, a.T, run.FlipsBits)
 		return callFailed || discardedLog
 	}}}
 }
@@ -47,10 +47,10 @@ func (d natsDetails) reportsDiskError(file string) bool {
 	return d.Err != nil && !resets
 }
 
-// hadFault reports whether a machine has had a fault of one of some kinds by a time.
-func hadFault(plan run.Plan, machine string, at time.Duration, kinds ...run.Kind) bool {
+// hadFault reports whether a machine has had a fault with any of some effects by a time.
+func hadFault(plan run.Plan, machine string, at time.Duration, effects run.Effects) bool {
 	return slices.ContainsFunc(plan.Injections, func(s run.Injection) bool {
-		return slices.Contains(kinds, s.Kind) && s.Skipped == "" && s.At <= at && slices.Contains(s.Machines, machine)
+		return s.Kind.Has(effects) && s.Skipped == "" && s.At <= at && slices.Contains(s.Machines, machine)
 	})
 }
 
@@ -62,13 +62,13 @@ func diskFails(plan run.Plan, machine string, at time.Duration) (fails bool) {
 		}
 		inForce := s.Until == 0 || at <= s.Until
 		switch fault := s.Kind.Fault(); {
-		case fault.MayCauseExit && !fault.Stays && inForce:
+		case fault.MayCauseExit() && !fault.Stays() && inForce:
 			fails = true
-		case s.Kind == run.KindDiskRepair && s.At < at: // the fault may continue on other machines
+		case s.Kind.Has(run.RepairsDisk) && s.At < at: // the fault may continue on other machines
 			fails = false
 		}
 	}
-	return fails || hadFault(plan, machine, at, run.KindBitRot)
+	return fails || hadFault(plan, machine, at, run.FlipsBits)
 }
 
 // routeTimeout is how long nats-server keeps a silent route: it pings every 30 s, and allows two without an answer.
@@ -83,7 +83,7 @@ func staleRoute(in history.Input) []rule[*model.Operation] {
 	var stale []facts.Span
 	for _, s := range in.Plan.Injections {
 		cutsTCP := s.Kind.Cuts() && !s.UDP
-		silent := cutsTCP || s.Kind == run.KindCloggedLink || s.Kind == run.KindPause || facts.CutsPower(s.Kind)
+		silent := cutsTCP || s.Kind.Has(run.HoldsPackets|run.Pauses|run.CutsPower)
 		hitsRoute := facts.HitsNode(in.Run, s) && !reach.SparesPeers(in, s)
 		if silent && s.Skipped == "" && hitsRoute { // TCP may wait as long again before it retransmits
 			stale = append(stale, facts.Span{From: s.At, To: s.At + min(2*t.PeriodOf(s).Length(), routeTimeout)})

@@ -19,7 +19,7 @@ func exitOnDiskFault(in history.Input) []rule[history.Exit] {
 	}
 	when := "the server's disk had bit rot, or was failing or full and the exit was no runtime error"
 	return []rule[history.Exit]{{when, func(exit history.Exit) bool {
-		mishandled := exit.RuntimeError() && !hadFault(in.Plan, exit.Machine, exit.At, run.KindBitRot)
+		mishandled := exit.RuntimeError() && !hadFault(in.Plan, exit.Machine, exit.At, run.FlipsBits)
 		return diskFails(in.Plan, exit.Machine, exit.At) && !mishandled
 	}}}
 }
@@ -28,7 +28,7 @@ func exitOnDiskFault(in history.Input) []rule[history.Exit] {
 func exitAfterDataLoss(in history.Input) []rule[history.Exit] {
 	return []rule[history.Exit]{{"the server had lost data that it had synced, and did not crash",
 		func(exit history.Exit) bool {
-			lost := hadFault(in.Plan, exit.Machine, exit.At, run.KindWipeDisk, run.KindRestoreDisk)
+			lost := hadFault(in.Plan, exit.Machine, exit.At, run.ReplacesData)
 			return (lost || slices.Contains(in.DataLoss.Exits, exit)) && refusesData(exit)
 		}}}
 }
@@ -72,7 +72,7 @@ func missedRestart(in history.Input) []rule[*model.Operation] {
 	for _, exit := range in.DataLoss.AfterRepair {
 		repaired := facts.Never
 		for _, s := range in.Plan.Injections {
-			if s.Skipped == "" && s.Kind == run.KindDiskRepair && s.At <= exit.At &&
+			if s.Skipped == "" && s.Kind.Has(run.RepairsDisk) && s.At <= exit.At &&
 				slices.Contains(s.Machines, exit.Machine) {
 				repaired = s.At
 			}

@@ -162,7 +162,7 @@ func (r *rehearsal) Advance(ctx context.Context, until time.Duration) error {
 
 func (r *rehearsal) Inject(ctx context.Context, injection scenarios.Injection) (time.Duration, error) {
 	r.step = injection.Number
-	if injection.Kind.Fault().Stops {
+	if injection.Kind.Stops() {
 		r.stopped = append(r.stopped, injection.Machines...)
 	} else if injection.Kind.Ends() {
 		r.stopped = slices.DeleteFunc(r.stopped,

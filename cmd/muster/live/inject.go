@@ -63,7 +63,7 @@ func (s *targetStage) Toggle(ctx context.Context, number int, active bool) error
 func (s *targetStage) awaitServing(ctx context.Context, since time.Duration) error {
 	for _, f := range s.faults {
 		kind := f.Kind.Fault()
-		if !f.undone && (kind.Stops || kind.Cuts || kind.MayCauseExit || f.Kind == run.KindCloggedLink) {
+		if !f.undone && (kind.Stops() || kind.MayCauseExit() || kind.Has(run.SeversLinks)) {
 			return nil
 		}
 	}
@@ -112,7 +112,7 @@ func (s *targetStage) Evidence(number int) scenarios.Evidence {
 	if f == nil {
 		return scenarios.Evidence{Text: "not injected"}
 	}
-	stops := f.Kind.Fault().Stops
+	stops := f.Kind.Stops()
 	var seen []string
 	unseen := slices.Clone(f.Machines)
 	for _, o := range s.tracker.all() {

@@ -169,7 +169,7 @@ func targets(fault run.Fault) string {
 		return "links"
 	case run.NamesDirection:
 		switch {
-		case fault.Cuts:
+		case fault.IsOneWay():
 			return "`sides`: sender, then receiver"
 		case fault.Family == run.MembershipFamily:
 			return "`sides`: old node, then spare"
@@ -192,7 +192,7 @@ func faultRow(fault run.Fault) string {
 		undoing = append(undoing, "`"+string(kind)+"`")
 	}
 	footnote := ""
-	if fault.Cuts {
+	if fault.Cuts() {
 		footnote = "¹"
 	}
 	return markdown.Row("`"+string(fault.Kind)+"`"+footnote, fault.Does, targets(fault),

@@ -242,7 +242,7 @@ func faultRules(fields []field) (rules []object) {
 	}
 	rule(func(kind run.Fault) bool { return kind.Kind.Remedy() == "" },
 		object{"not": requiring([]string{"for", "for" + nanoseconds})})
-	rule(func(kind run.Fault) bool { return !kind.Cuts },
+	rule(func(kind run.Fault) bool { return !kind.Cuts() },
 		object{"properties": object{
 			"rejects": object{"const": false}, "port": object{"const": 0}, "udp": object{"const": false},
 		}})

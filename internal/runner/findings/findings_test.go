@@ -153,7 +153,7 @@ func traitsOf(s scenarios.Scenario) map[string]bool {
 			}
 			if slices.Contains(open.Fault.On, scenarios.Others) {
 				has["slow syncs"] = true
-			} else if faults++; open.Fault.Kind.Fault().Stops {
+			} else if faults++; open.Fault.Kind.Stops() {
 				down += len(open.Fault.On)
 			}
 		}

@@ -194,22 +194,24 @@ func supportedKinds() []run.Kind {
 // onlyUndoes reports whether a step of the kind does nothing but run undo commands.
 func onlyUndoes(kind run.Kind) bool { return kind.Ends() && len(kind.Fault().Needs) == 0 }
 
-// needsPeer reports whether a kind cuts some of a node's links and leaves others.
-func needsPeer(kind run.Kind) bool { return kind.Cuts() && kind != run.KindIsolate }
+// needsPeer reports whether a kind affects some of a node's links and must leave others.
+func needsPeer(kind run.Kind) bool {
+	cutsSome := kind.Cuts() && kind != run.KindIsolate
+	return cutsSome || kind.IsOneWay()
+}
 
 // unsupported returns why commands cannot inject a kind, or "".
 func unsupported(kind run.Kind) string {
 	switch fault := kind.Fault(); {
 	case kind == run.KindUpgrade, kind == run.KindReset:
 		return ""
-	case fault.Family == run.SchedulingFamily || fault.Family == run.DefectFamily ||
-		slices.Contains(fault.Required, run.ParameterCall):
+	case fault.Family == run.SchedulingFamily || fault.Family == run.DefectFamily || kind.Has(run.AtCall):
 		return "it happens inside the program"
 	case kind.IsOperation():
 		return "muster performs operations only on a cluster that it has started"
 	case fault.Family == run.MembershipFamily || kind == run.KindMove:
 		return "the clients know only the addresses in --target"
-	case fault.Stays || !kind.Lasts() && !kind.Ends():
+	case fault.Stays() || !kind.Lasts() && !kind.Ends():
 		return "it cannot be undone"
 	case len(fault.Needs) > 0:
 		return "it needs a cluster that muster has set up"

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"muster/model"
-	"muster/model/run"
 	"muster/scenarios"
 )
 
@@ -29,10 +28,7 @@ func Scenario(c Case[Setup]) scenarios.Scenario {
 	for _, f := range c.Faults() {
 		s.Plan = append(s.Plan, scenarios.At(f.At, f.Fault))
 		if f.Until > 0 {
-			remedy := scenarios.Fault{Kind: f.Kind.UndoneBy()[0]}
-			if remedy.Kind != run.KindHeal {
-				remedy.On = scenarios.Side(scenarios.Victims)
-			}
+			remedy := scenarios.Undo(f.Kind)
 			remedies = append(remedies, scenarios.At(f.Until, remedy))
 		}
 	}

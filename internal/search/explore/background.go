@@ -55,10 +55,7 @@ func hasBackground(kind run.Kind) func(*Case) bool {
 func (c *Case) withBackground(plan scenarios.Plan) scenarios.Plan {
 	var added, undone scenarios.Plan
 	for _, step := range c.Background {
-		remedy := scenarios.Fault{Kind: step.Fault.Kind.UndoneBy()[0]}
-		if remedy.Kind != run.KindHeal {
-			remedy.On = scenarios.Side(scenarios.Victims)
-		}
+		remedy := scenarios.Undo(step.Fault.Kind)
 		added = append(added, step)
 		if step.Fault.Kind == run.KindClockJump {
 			remedy.On, remedy.Optional = step.Fault.On, true

@@ -2,7 +2,6 @@ package explore
 
 import (
 	"math/rand/v2"
-	"slices"
 	"time"
 
 	"muster/internal/runner/system"
@@ -85,7 +84,7 @@ func (s Space) suits(c *Case, kind run.Kind) bool {
 		return false // tokens expire by the wall clock
 	case kind.Family() == run.ClockFamily && c.reliesOnMarkers():
 		return false // so do markers
-	case kind.Family() == run.DiskFamily && kind.Fault().MayCauseExit && !s.has(diskErrors):
+	case kind.Family() == run.DiskFamily && kind.MayCauseExit() && !s.has(diskErrors):
 		return false
 	case kind == run.KindWipeDisk && s.otherNode:
 		return false // Raft itself promises nothing; muster's node votes again only as a new member
@@ -93,14 +92,14 @@ func (s Space) suits(c *Case, kind run.Kind) bool {
 		kind == run.KindBlindBalancer && (c.provides() || c.Fuzz):
 		return false // nodes that disagree on who is responsible promise nothing for ephemeral instances
 	}
-	ofDisk := kind.Family() == run.DiskFamily || kind == run.KindTornCrash || kind == run.KindWipeDisk
+	ofDisk := kind.Family() == run.DiskFamily || kind.Has(run.DuringWrite|run.ErasesData)
 	listed := kind.Needs(run.NeedsMembersFile) || kind == run.KindStaleResolver // it comes with a move
 	return (stores || !ofDisk) && (s.has(membersFlag) || !listed)
 }
 
 // needsPeers reports whether a kind of fault is drawn only between nodes.
 func needsPeers(kind run.Kind) bool {
-	return classOf(kind) == "cut" || kind == run.KindSlowLink || kind == run.KindReset
+	return classOf(kind) == "cut" || kind.Has(run.DelaysPackets|run.ResetsConnections)
 }
 
 // finish completes the plan starting at from, and returns the case. It has a spare node only if the plan starts one.
@@ -113,9 +112,7 @@ func (p *planner) finish(from time.Duration) Case {
 	plan := append(p.Finish(from), p.later...)
 	plan = p.space.spare(&c, c.withStanding(c.withBackground(c.withResets(plan))))
 	c.Scenario.Plan, c.Scenario.Cluster.Spares = plan.With(p.preemption), 0
-	if slices.ContainsFunc(c.Scenario.Plan, func(s scenarios.Step) bool {
-		return s.Fault.Kind == run.KindAddNode || s.Fault.Kind == run.KindReplaceNode
-	}) {
+	if run.AnyHas(c.Scenario.Plan.Kinds(), run.StartsSpares) {
 		c.Scenario.Cluster.Spares = 1
 	}
 	return c

@@ -194,10 +194,7 @@ func (s *Search) oneFault(c *Case, from, to time.Duration, random *rand.Rand) sc
 	}
 	fault := seeded.Pick(random, faults...)
 	fault.Optional = true
-	remedy := scenarios.Fault{Kind: fault.Kind.UndoneBy()[0]}
-	if remedy.Kind != run.KindHeal {
-		remedy.On = scenarios.Side(scenarios.Victims)
-	}
+	remedy := scenarios.Undo(fault.Kind)
 	if fault.Kind == run.KindSlowDisk {
 		to = from
 		from = max(c.from(), from-window)

@@ -33,7 +33,7 @@ func Settled(s scenarios.Scenario, actual run.Plan) scenarios.Scenario {
 // is recorded at the end of its wait. Injected only then, it would miss its call, or wait once more. A step
 // that ends a fault may be recorded only when its nodes serve again.
 func beginning(step scenarios.Step, earliest time.Duration, actual run.Injection) time.Duration {
-	atCall := step.Fault.Call != "" && step.Fault.Kind.Fault().Stops
+	atCall := step.Fault.Call != "" && step.Fault.Kind.Stops()
 	switch {
 	case step.Within == 0 && (atCall || step.Fault.Kind == run.KindTornCrash && !actual.HadEffect):
 		return earliest
