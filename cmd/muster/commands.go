@@ -1,22 +1,15 @@
-//go:build !starter
-
 package main
 
-import (
-	"io"
-
-	"github.com/spf13/cobra"
-)
+import "github.com/spf13/cobra"
 
 // addCommands adds every command to root. Before you add one, check whether a flag of an existing command would do.
 //
 //  1. Put its logic in cmd/muster/NAME. Call open.Prepare, make jobs with System.Job, and pass them to
 //     Runner.All or Runner.Stream.
-//  2. Parse its flags in a file like sweep.go, with the same build constraint. If it simulates, set Annotations to
-//     simulating.
+//  2. Parse its flags in a file like sweep.go. If it simulates, set Annotations to simulating.
 //  3. Print only to the command's own writers, which escape control characters. Pass a server's value that stands
-//     within a line through visible.OneLine.
-//  4. List it here, in docs/reference/architecture.md and in every_command_linux_test.go. Run make generate.
+//     within a line through words.OneLine.
+//  4. List it here and in every_command_linux_test.go. Run make generate.
 func addCommands(root *cobra.Command) {
 	cobra.EnableCommandSorting = false // each group lists its commands in the order of use
 	for _, group := range []struct {
@@ -46,6 +39,3 @@ func addCommands(root *cobra.Command) {
 		}
 	}
 }
-
-// completeIfNeeded does nothing, because this build is complete. See starter.go.
-func completeIfNeeded(io.Writer) {}

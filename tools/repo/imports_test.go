@@ -167,25 +167,18 @@ func TestOnlyMainParsesFlags(t *testing.T) {
 }
 
 // TestMusterLinksLittle keeps the first build short. Large libraries belong in the programs that muster starts:
-// registry clients in cmd/workload, and the queue server in cmd/queue. The starter has only what muster simulate needs.
+// registry clients in cmd/workload, and the queue server in cmd/queue.
 func TestMusterLinksLittle(t *testing.T) {
 	t.Chdir(root)
-	for tags, libraries := range map[string][]string{
-		"": {"go.etcd.io/", "go.uber.org/", "github.com/hashicorp/", "github.com/nats-io/nats-server",
-			"github.com/magiconair/"},
-		"minimal,starter": {
-			"google.golang.org/", "github.com/nats-io/", "github.com/google/pprof", "go/types", "encoding/gob",
-			"github.com/tetratelabs/wazero/internal/engine",
-			"muster/internal/search/explore", "muster/internal/search/reduce", "muster/cmd/muster/trace",
-		},
+	output, err := exec.Command("go", "list", "-deps", "./cmd/muster").Output()
+	require.NoError(t, err, "go list")
+	require.Contains(t, strings.Fields(string(output)), "muster/registries/etcd")
+	for _, library := range []string{
+		"go.etcd.io/", "go.uber.org/", "github.com/hashicorp/", "github.com/nats-io/nats-server",
+		"github.com/magiconair/",
 	} {
-		output, err := exec.Command("go", "list", "-deps", "-tags="+tags, "./cmd/muster").Output()
-		require.NoError(t, err, "go list")
-		require.Contains(t, strings.Fields(string(output)), "muster/registries/etcd")
-		for _, library := range libraries {
-			assert.False(t, strings.Contains(string(output), "\n"+library), "muster with the tags %q links %s; move "+
-				"the code that needs it to a program that muster starts, or keep it out of the starter", tags, library)
-		}
+		assert.False(t, strings.Contains(string(output), "\n"+library),
+			"muster links %s; move the code that needs it to a program that muster starts", library)
 	}
 }
 
