@@ -160,7 +160,8 @@ func (on *target) fit(s scenarios.Scenario, seeds []uint64) (scenarios.Scenario,
 		if err != nil {
 			return s, err
 		}
-		return fit.Scenario(spec.Description, s)
+		fitted, _, err := fit.Adapt(spec.Description, s)
+		return fitted, err
 	}
 	if on.Commands == nil {
 		return s, fmt.Errorf("%s injects faults, which the target gets only with -muster.commands and "+

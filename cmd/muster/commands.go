@@ -5,7 +5,7 @@ import "github.com/spf13/cobra"
 // addCommands adds every command to root. Before you add one, check whether a flag of an existing command would do.
 //
 //  1. Put its logic in cmd/muster/NAME. Call open.Prepare, make jobs with System.Job, and pass them to
-//     Runner.All or Runner.Stream.
+//     Runner.All.
 //  2. Parse its flags in a file like sweep.go. If it simulates, set Annotations to simulating.
 //  3. Print only to the command's own writers, which escape control characters. Pass a server's value that stands
 //     within a line through words.OneLine.

@@ -10,7 +10,6 @@ import (
 
 	"muster/checker/exit"
 	"muster/internal/runner/runnertest"
-	"muster/internal/runner/simulated"
 	"muster/model/run"
 	"muster/model/testing/slow"
 	"muster/reports"
@@ -46,7 +45,7 @@ func TestNodeFlagReplacesTheNode(t *testing.T) {
 	require.Equal(t, "workload", written.Guests[1].Name)
 	here, err := filepath.Abs("testdata/idle")
 	require.NoError(t, err)
-	require.Equal(t, here, simulated.NodeOf(written), "a replay finds it")
+	require.Equal(t, here, written.Options[run.OptionNode], "a replay finds it")
 	require.Equal(t, "node: idle", reports.Result{Run: written}.Nodes())
 }
 
@@ -80,7 +79,7 @@ func TestNodesAreUpgradedToNodeNext(t *testing.T) {
 	require.Equal(t, written.Guests[0].SHA256, written.Guests[2].SHA256, "the same sources give the same module")
 	here, err := filepath.Abs("../registry")
 	require.NoError(t, err)
-	require.Equal(t, here, simulated.NextOf(written))
+	require.Equal(t, here, written.Options[run.OptionNext])
 	require.Regexp(t, `^node-next: [^/]+/cmd/registry$`, reports.Result{Run: written}.Nodes())
 
 	code, out, stderr = invoke(t, "replay", folder, "--until", "1s")

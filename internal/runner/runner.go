@@ -6,8 +6,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"iter"
-	"os"
 	"slices"
 	"sync"
 
@@ -94,40 +92,6 @@ func (r Runner) All(ctx context.Context, jobs []scenarios.Job) ([]Result, error)
 		})
 	})
 	return slices.DeleteFunc(results, func(r Result) bool { return r.Job.Folder == "" }), DiskFull(context.Cause(ctx))
-}
-
-// streamAhead is how many runs each further worker may start while Stream waits for a slow one.
-const streamAhead = 16
-
-// Stream runs jobs as they are needed, and yields the results in the order of jobs. Runs that it started but did not
-// yield leave no folder. If such a run replaces an earlier one, it is completed and kept instead.
-func (r Runner) Stream(ctx context.Context, jobs iter.Seq[scenarios.Job]) iter.Seq[Result] {
-	return func(yield func(Result) bool) {
-		var unclaimed sync.Map
-		defer unclaimed.Range(func(folder, _ any) bool {
-			_ = os.RemoveAll(string(folder.(run.Folder))) // a leftover folder does no harm
-			return true
-		})
-		one := func(needed context.Context, j scenarios.Job) Result {
-			if err := needed.Err(); err != nil {
-				return Result{Job: j, Err: err}
-			}
-			if _, err := j.Folder.ReadRun(); err == nil {
-				return r.One(ctx, j)
-			}
-			result := r.One(needed, j)
-			if result.Run.Scenario != "" { // otherwise the folder may be somebody else's
-				unclaimed.Store(j.Folder, nil)
-			}
-			return result
-		}
-		for result := range pool.Ordered(ctx, r.Jobs, streamAhead, jobs, one) {
-			unclaimed.Delete(result.Job.Folder)
-			if !yield(result) {
-				return
-			}
-		}
-	}
 }
 
 // Families groups the jobs that share a prefix, if Share is set. The groups are small enough to keep all workers busy.

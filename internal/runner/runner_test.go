@@ -1,14 +1,10 @@
 package runner
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
-	"slices"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -74,56 +70,6 @@ func TestExitCodeOfAnError(t *testing.T) {
 	require.Equal(t, exit.Failed, Result{Judged: true, Err: errors.New("no such guest")}.ExitCode())
 }
 
-func TestStreamKeepsWorkersBusyBehindASlowSeed(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		on := runnertest.System(func() *runnertest.Stage {
-			return &runnertest.Stage{Advanced: func(_ context.Context, seed uint64, now time.Duration) {
-				switch {
-				case now != time.Second:
-				case seed == 1:
-					time.Sleep(time.Hour)
-				default:
-					time.Sleep(time.Minute)
-				}
-			}}
-		})
-		began := time.Now()
-		var seeds []uint64
-		jobs := runnertest.Jobs(t.TempDir(), 6)
-		for result := range (Runner{System: on, Jobs: 2}).Stream(t.Context(), slices.Values(jobs)) {
-			require.NoError(t, result.Err)
-			require.FileExists(t, result.Job.Folder.Path(run.VerdictsFile))
-			seeds = append(seeds, result.Job.Seed)
-		}
-		require.Equal(t, []uint64{1, 2, 3, 4, 5, 6}, seeds)
-		require.Equal(t, time.Hour, time.Since(began), "the other five ran during the first")
-	})
-}
-
-// When the loop ends, seed 2 is finished, seeds 3 and 4 are running, and seed 5 has not started.
-func TestStreamRemovesTheRunsThatItDidNotYield(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		on := runnertest.System(func() *runnertest.Stage {
-			return &runnertest.Stage{Advanced: func(ctx context.Context, seed uint64, _ time.Duration) {
-				if seed > 2 {
-					<-ctx.Done()
-				}
-			}}
-		})
-		out := t.TempDir()
-		jobs := runnertest.Jobs(out, 5)
-		require.NoError(t, jobs[4].Folder.WriteJSON(run.RunFile, run.Run{Format: run.Format, Scenario: "earlier"}))
-		for range (Runner{System: on, Jobs: 2}).Stream(t.Context(), slices.Values(jobs)) {
-			synctest.Wait()
-			require.DirExists(t, string(jobs[3].Folder))
-			break
-		}
-		left, err := filepath.Glob(filepath.Join(out, "*"))
-		require.NoError(t, err)
-		require.Equal(t, []string{string(jobs[0].Folder), string(jobs[4].Folder)}, left)
-	})
-}
-
 func TestFinished(t *testing.T) {
 	for name, c := range map[string]struct {
 		change func(*Runner, *scenarios.Job) error
@@ -147,20 +93,4 @@ func TestFinished(t *testing.T) {
 		require.NoError(t, c.change(&r, &j))
 		require.Equal(t, c.want, r.Finished(t.Context(), j), name)
 	}
-}
-
-func TestStreamLosesNoEarlierRun(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		on := runnertest.System(func() *runnertest.Stage {
-			return &runnertest.Stage{Advanced: func(_ context.Context, seed uint64, _ time.Duration) {
-				time.Sleep(time.Duration(seed) * time.Second)
-			}}
-		})
-		jobs := runnertest.Jobs(t.TempDir(), 2)
-		require.NoError(t, jobs[1].Folder.WriteJSON(run.RunFile, run.Run{Format: run.Format, Scenario: "earlier"}))
-		for range (Runner{System: on, Jobs: 2}).Stream(t.Context(), slices.Values(jobs)) {
-			break
-		}
-		require.FileExists(t, jobs[1].Folder.Path(run.VerdictsFile))
-	})
 }

@@ -152,7 +152,7 @@ func simulateTimed(t *testing.T, node *open.System, name string, seeds uint64, d
 	at := slices.IndexFunc(file, func(s scenarios.Scenario) bool { return s.Name == name })
 	require.GreaterOrEqual(t, at, 0, "timings.yaml has no scenario %s", name)
 	file[at].Cluster = file[at].Cluster.With(defects...)
-	scenario, err := fit.Scenario(node.Description, file[at])
+	scenario, _, err := fit.Adapt(node.Description, file[at])
 	require.NoError(t, err)
 	r := runner.Runner{System: node, Options: simulated.Options{Trace: trace.None}}
 	for i := range seeds {

@@ -49,7 +49,7 @@ func simulate(ctx context.Context, node *open.System, file string, folder run.Fo
 	if err != nil {
 		return runner.Result{}, err
 	}
-	scenario, err := fit.Scenario(node.Description, read[0])
+	scenario, _, err := fit.Adapt(node.Description, read[0])
 	if err != nil {
 		return runner.Result{}, err
 	}

@@ -122,7 +122,7 @@ func (c Comparison) newRunner(ctx context.Context, spec source.Resolved) (runner
 	chosen := slices.DeleteFunc(scenarios.Catalog(), func(s scenarios.Scenario) bool {
 		return !c.Catalog && !slices.Contains(c.Scenarios, s.Name)
 	})
-	on, err := open.BuildFor(ctx, spec, chosen, c.Stderr)
+	on, err := open.Build(ctx, spec, c.Stderr, chosen...)
 	r := runner.Runner{System: on, Options: simulated.Options{Trace: trace.Normal}, Jobs: c.Jobs}
 	if spec.Placement.IsSimulated() {
 		r.Jobs = runtime.NumCPU()

@@ -24,7 +24,7 @@ func WithTarget(
 	}
 	resolved, err := spec.Resolve()
 	for i := 0; i < len(chosen) && err == nil; i++ {
-		_, err = fit.Scenario(resolved.Description, chosen[i])
+		_, _, err = fit.Adapt(resolved.Description, chosen[i])
 	}
 	if err != nil {
 		return spec, err

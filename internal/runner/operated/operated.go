@@ -60,7 +60,7 @@ func (c Cluster) Fit(scenario scenarios.Scenario, seeds ...uint64) (scenarios.Sc
 	if why := c.misfit(scenario); why != "" {
 		return scenario, fmt.Errorf("%s %s", scenario.Name, why)
 	}
-	if scenario, err = fit.Scenario(spec.Description, c.Expecting(scenario)); err != nil || c.Commands == nil {
+	if scenario, _, err = fit.Adapt(spec.Description, c.Expecting(scenario)); err != nil || c.Commands == nil {
 		scenario.Plan = nil
 		return scenario, err
 	}

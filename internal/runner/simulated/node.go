@@ -125,12 +125,6 @@ func TraceLevelOf(r run.Run) trace.Level {
 	return level
 }
 
-// NodeOf returns the name that a run's UseNode was given, or "" for muster's node.
-func NodeOf(r run.Run) string { return r.Options[run.OptionNode] }
-
-// NextOf returns the name that a run's UseNext was given, or "" for muster's node.
-func NextOf(r run.Run) string { return r.Options[run.OptionNext] }
-
 // given returns the options and flags that a run records of its stage.
 func (p *Programs) given(options Options) scenarios.Ending {
 	given := map[string]string{optionTrace: options.Trace.String()}

@@ -14,9 +14,6 @@ import (
 	"muster/sim"
 )
 
-// RegistryOf returns NAME@VERSION for a run of a released registry, and "" for any other.
-func RegistryOf(r run.Run) string { return r.Options[run.OptionRegistry] }
-
 // RegistryServer returns the Server of --registry NAME@VERSION, without its Program. It is ServerOf, for a workload
 // with that registry's client.
 func RegistryServer(registry registries.Registry, version string) Server {

@@ -12,7 +12,7 @@ package system
 //
 // To add a capability or a part of the design:
 //
-//  1. Give it a field here or in [Design], and in the driver's structure. Copy it in [Registry] or in designOf.
+//  1. Give it a field in the driver's structure. Give a capability one here too, and copy it in [Registry].
 //  2. Set it in [OwnNode] (servers.go) if muster's node has it. Clear it in description.go for the placements that
 //     lack it.
 //  3. For system files, add a key to source/systemfile/file.go and copy it in driver.go. Both steps of a promise are

@@ -17,7 +17,8 @@ import (
 type Contract struct {
 	Can    Capabilities
 	Timers Timers
-	Design Design
+	// Design says what the system guarantees. Read its times from Timers.
+	Design registries.Promises
 	// Properties are those by which the system is judged under faults.
 	Properties []verdict.Property
 	// Unpromised names the properties by which it is never judged, unless a scenario file expects them.
@@ -67,23 +68,6 @@ func triggersOf(facts registries.Facts, version string) []registries.Trigger {
 	return slices.DeleteFunc(slices.Clone(facts.Triggers), func(t registries.Trigger) bool {
 		return t.Fixed != nil && t.Fixed(version)
 	})
-}
-
-// Design holds the parts of [registries.Promises] that fitting and searches read. The times are in [Timers].
-type Design struct {
-	Leads, Persistent, Disk, HaltsOnDiskErrors, Linearizable, Agrees bool
-	Preserves, Bound, Sessions, NoWatch, ReplacesLeases              bool
-	TakesLeases, KeepsMarkers, LongPolls                             bool
-}
-
-// designOf returns the design that a registry declares.
-func designOf(p registries.Promises) Design {
-	return Design{
-		Leads: p.Leads, Persistent: p.Persistent, Disk: p.Disk, HaltsOnDiskErrors: p.HaltsOnDiskErrors,
-		Linearizable: p.Linearizable, Agrees: p.Agrees, Preserves: p.Preserves, Bound: p.Bound, Sessions: p.Sessions,
-		NoWatch: p.NoWatch, ReplacesLeases: p.ReplacesLeases, TakesLeases: p.TakesLeases, KeepsMarkers: p.KeepsMarkers,
-		LongPolls: p.LongPolls,
-	}
 }
 
 // Promises reports whether the system is judged by a property under faults.

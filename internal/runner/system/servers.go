@@ -32,7 +32,7 @@ const OwnElection = 5 * time.Second
 func OwnNode() Description {
 	settings := Settings{Ranges: nacos.NodeRanges(), Assess: nacos.AssessNode, AssessDrawn: nacos.AssessNode}
 	d := usual(Server{Kind: KindOwnNode, Name: "muster's node", Settings: settings})
-	d.Design = Design{Leads: true, Persistent: true, Linearizable: true, Agrees: true}
+	d.Design = registries.Promises{Leads: true, Persistent: true, Linearizable: true, Agrees: true}
 	d.Timers = Timers{Renewal: UsualRenewal}
 	d.Properties = slices.DeleteFunc(slices.Clone(checker.Properties), func(p verdict.Property) bool {
 		return p == verdict.MonotonicReads
@@ -126,7 +126,7 @@ func Registry(driver registries.Registry, version string) Description {
 	}
 	d.Clients.Store = facts.Store
 	d.Triggers = triggersOf(facts, version)
-	d.Design = designOf(facts.Promises)
+	d.Design = facts.Promises
 	d.Timers = timersOf(facts)
 	d.Properties = promisedBy(facts)
 	d.Unpromised = facts.Unpromised

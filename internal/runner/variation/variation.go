@@ -131,7 +131,7 @@ func (a Axes) expand(spec source.Resolved, s scenarios.Scenario, log io.Writer) 
 	}
 	study := s.Text() + spec.Slug()
 	if spec.Settings != "" || s.Cluster.SettingsFile != "" {
-		configured, _ := fit.Scenario(spec.Description, s) // each combination reports the error
+		configured, _, _ := fit.Adapt(spec.Description, s) // each combination reports the error
 		study += fmt.Sprint(configured.Cluster.Settings)
 	}
 	for _, t := range targets {

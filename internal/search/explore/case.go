@@ -79,7 +79,7 @@ func SpaceOf(d system.Description, preempting scenarios.Preempting, ignored []st
 	if !d.Clients.Applications.Any() {
 		return s, nil
 	}
-	fitted, err := fit.Scenario(d, ApplicationScenario())
+	fitted, _, err := fit.Adapt(d, ApplicationScenario())
 	s.Applications = &fitted
 	return s, err
 }

@@ -18,12 +18,6 @@ import (
 	"muster/scenarios"
 )
 
-// Scenario is like Adapt, but does not return what it removes.
-func Scenario(d system.Description, scenario scenarios.Scenario) (scenarios.Scenario, error) {
-	scenario, _, err := Adapt(d, scenario)
-	return scenario, err
-}
-
 // Adapt fits a scenario to a system: its variant, its clients' timing, and the properties that it promises. It
 // also returns everything that it has removed. It returns an error, with the reason, if the system cannot run the
 // scenario.

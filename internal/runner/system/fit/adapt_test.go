@@ -44,7 +44,7 @@ func TestAnotherNodeMayDoBetterThanAnExpectedViolation(t *testing.T) {
 		{Spec{}, listed, exit.Unexpected, exit.OK},
 		{Spec{Node: "/my/node"}, fromFile, exit.Unexpected, exit.OK},
 	} {
-		fitted, err := fit.Scenario(describe(t, c.spec), c.scenario)
+		fitted, _, err := fit.Adapt(describe(t, c.spec), c.scenario)
 		require.NoError(t, err)
 		require.NoError(t, fitted.Validate())
 		require.Equal(t, verdict.Holds, fitted.Expect[verdict.Linearizable])
@@ -61,13 +61,13 @@ func TestAnotherNodeMayDoBetterThanAnExpectedViolation(t *testing.T) {
 func TestNodesStartWithTheFirstProfileOfAScenario(t *testing.T) {
 	scenario, err := scenarios.Find("calm")
 	require.NoError(t, err)
-	fitted, err := fit.Scenario(describe(t, Spec{}), scenario)
+	fitted, _, err := fit.Adapt(describe(t, Spec{}), scenario)
 	require.NoError(t, err)
 	require.Empty(t, fitted.Cluster.Arguments)
 
 	scenario.Profiles = []scenarios.Profile{scenarios.Nacos1, scenarios.Nacos2}
 	for range 2 { // a stored scenario is fitted again
-		scenario, err = fit.Scenario(describe(t, Spec{}), scenario)
+		scenario, _, err = fit.Adapt(describe(t, Spec{}), scenario)
 		require.NoError(t, err)
 		require.Equal(t, []string{"--profile", "nacos1"}, scenario.Cluster.Arguments)
 	}

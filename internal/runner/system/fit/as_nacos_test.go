@@ -17,7 +17,7 @@ func TestAsNacosIsJudgedLikeRealNacos(t *testing.T) {
 	require.NoError(t, err)
 	compared := 0
 	for _, scenario := range scenarios.Catalog() {
-		imitated, err := fit.Scenario(describe(t, Spec{Variant: asNacos}), scenario)
+		imitated, _, err := fit.Adapt(describe(t, Spec{Variant: asNacos}), scenario)
 		require.NoError(t, err, scenario.Name)
 		require.NoError(t, imitated.Validate())
 		require.True(t, imitated.Cluster.AsNacos)
@@ -25,7 +25,7 @@ func TestAsNacosIsJudgedLikeRealNacos(t *testing.T) {
 		if fit.Skips(released.Description, scenario) != "" {
 			continue
 		}
-		real, err := fit.Scenario(released.Description, scenario.WithoutEpisodes())
+		real, _, err := fit.Adapt(released.Description, scenario.WithoutEpisodes())
 		require.NoError(t, err)
 		if real.Load.Variety.Basic { // the node gets more clients, and keeps their checks, reads and bounds
 			require.Subset(t, imitated.Expect, real.Expect, scenario.Name)
@@ -45,7 +45,7 @@ func TestScenarioThatAsksForNacosNeedsNoFlag(t *testing.T) {
 	scenario, err := scenarios.Find("leader-isolated")
 	require.NoError(t, err)
 	scenario.Cluster.AsNacos = true
-	fitted, err := fit.Scenario(describe(t, Spec{}), scenario)
+	fitted, _, err := fit.Adapt(describe(t, Spec{}), scenario)
 	require.NoError(t, err)
 	require.NotContains(t, fitted.Expect, verdict.Linearizable)
 	for _, name := range scenarios.NacosSwitches() {
@@ -56,7 +56,7 @@ func TestScenarioThatAsksForNacosNeedsNoFlag(t *testing.T) {
 
 	released, err := Spec{Registry: "nacos", Live: true}.Resolve()
 	require.NoError(t, err)
-	fitted, err = fit.Scenario(released.Description, scenario)
+	fitted, _, err = fit.Adapt(released.Description, scenario)
 	require.NoError(t, err)
 	require.False(t, fitted.Cluster.AsNacos)
 }

@@ -98,7 +98,7 @@ func TestConsulsDefaultReadsAreNotJudgedAsLinearizable(t *testing.T) {
 func TestAStoredScenarioKeepsItsReadModes(t *testing.T) {
 	for _, registry := range []string{"etcd", "consul"} {
 		spec := Spec{Registry: registry}
-		builtIn, err := fit.Scenario(describe(t, spec), scenarios.Catalog()[0])
+		builtIn, _, err := fit.Adapt(describe(t, spec), scenarios.Catalog()[0])
 		require.NoError(t, err)
 		assert.Equal(t, "ephemeral [local], persistent [linearizable]", readModes(builtIn))
 		measured, _ := tuned(t, spec, withObjectives)
@@ -109,7 +109,7 @@ func TestAStoredScenarioKeepsItsReadModes(t *testing.T) {
 			require.NoError(t, os.WriteFile(path, []byte(s.Text()), 0o666))
 			read, err := scenarios.ReadFile(path)
 			require.NoError(t, err)
-			again, err := fit.Scenario(describe(t, spec), read[0])
+			again, _, err := fit.Adapt(describe(t, spec), read[0])
 			require.NoError(t, err)
 			assert.Equal(t, readModes(s), readModes(again), registry)
 		}

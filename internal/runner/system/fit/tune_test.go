@@ -241,7 +241,7 @@ func TestTheCatalogGetsTimeForALongerLease(t *testing.T) {
 			continue
 		}
 		scenario.Load.Lease = 90 * time.Second
-		fitted, err := fit.Scenario(describe(t, Spec{}), scenario)
+		fitted, _, err := fit.Adapt(describe(t, Spec{}), scenario)
 		require.NoError(t, err)
 		assert.Equal(t, scenario.Lasts+time.Minute, fitted.Lasts, scenario.Name)
 		return

@@ -3,11 +3,12 @@ package fit
 import (
 	"muster/internal/runner/system"
 	"muster/model"
+	"muster/registries"
 	"muster/scenarios"
 )
 
 // fitVariety returns the part of a variety that needs only what a registry declares.
-func fitVariety(v model.Variety, design system.Design) model.Variety {
+func fitVariety(v model.Variety, design registries.Promises) model.Variety {
 	kept := model.Variety{
 		Providers: v.Providers, Pace: v.Pace, QuietFrom: v.QuietFrom, QuietFor: v.QuietFor, Retries: v.Retries,
 		SmallChanges: v.SmallChanges,

@@ -8,6 +8,7 @@ import (
 
 	"muster/internal/runner/system"
 	"muster/model"
+	"muster/registries"
 	"muster/registries/etcd"
 	"muster/scenarios"
 )
@@ -18,14 +19,14 @@ func TestAVarietyKeepsWhatARegistryDeclares(t *testing.T) {
 		Lapses: true, Operators: 2, Scopes: true, Patches: true,
 	}
 	for name, test := range map[string]struct {
-		design system.Design
+		design registries.Promises
 		want   model.Variety
 	}{
-		"all basic calls": {system.Design{Persistent: true}, model.Variety{
+		"all basic calls": {registries.Promises{Persistent: true}, model.Variety{
 			Basic: true, Providers: 4, Consumers: 3, Watchers: true, Rivals: 2, Sparse: true, Ballast: true,
 			Roaming: true, Lapses: true,
 		}},
-		"the least": {system.Design{NoWatch: true, Bound: true, Preserves: true}, model.Variety{
+		"the least": {registries.Promises{NoWatch: true, Bound: true, Preserves: true}, model.Variety{
 			Basic: true, EphemeralOnly: true, Providers: 4, Ballast: true,
 		}},
 	} {

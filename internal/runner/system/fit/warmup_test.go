@@ -35,7 +35,7 @@ func TestWarmupExcusesOnlyAStartWithoutAPeer(t *testing.T) {
 		require.NoError(t, os.WriteFile(path, []byte(text), 0o666))
 		read, err := scenarios.ReadFile(path)
 		require.NoError(t, err)
-		fitted, err := fit.Scenario(describe(t, Spec{}), read[0])
+		fitted, _, err := fit.Adapt(describe(t, Spec{}), read[0])
 		require.NoError(t, err)
 		assert.Equal(t, excused, slices.Contains(fitted.Granted.Tolerances, verdict.ColdStart), plan)
 		assert.Equal(t, verdict.Holds, fitted.Expect[verdict.Available], plan)

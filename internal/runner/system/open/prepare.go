@@ -50,7 +50,7 @@ func Prepare(
 	for _, scenario := range fitted.Scenarios {
 		spec.Spec = spec.WithPackagesOf(scenario)
 	}
-	on, err := BuildFor(ctx, spec, fitted.Scenarios, log)
+	on, err := Build(ctx, spec, log, fitted.Scenarios...)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -62,17 +62,12 @@ func New(ctx context.Context, spec source.Spec, log io.Writer) (*System, error) 
 	return Build(ctx, resolved, log)
 }
 
-// Build is New for a resolved spec.
-func Build(ctx context.Context, spec source.Resolved, log io.Writer) (*System, error) {
-	return BuildFor(ctx, spec, nil, log)
-}
-
 // needs says what scenarios do that a live system must be built for.
 type needs struct{ upgrades, setsClocks bool }
 
-// BuildFor is Build for certain scenarios. Real nodes can take the upgrades and the clock faults of those.
-func BuildFor(
-	ctx context.Context, spec source.Resolved, chosen []scenarios.Scenario, log io.Writer,
+// Build is New for a resolved spec. Real nodes can take the upgrades and the clock faults of the chosen scenarios.
+func Build(
+	ctx context.Context, spec source.Resolved, log io.Writer, chosen ...scenarios.Scenario,
 ) (s *System, err error) {
 	if !spec.Placement.IsSimulated() {
 		planned := needs{

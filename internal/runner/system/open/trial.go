@@ -30,7 +30,7 @@ func (s *System) try(ctx context.Context, log io.Writer) error {
 		return err
 	}
 	calm.Load.Subscribers = 1
-	if calm, err = fit.Scenario(s.Description, calm); err != nil {
+	if calm, _, err = fit.Adapt(s.Description, calm); err != nil {
 		return err
 	}
 	bounds := calm.Bounds.OrDefaults()

@@ -70,7 +70,7 @@ func TestAnEditedCopyKeepsTheExpectationsThatItsUserWrote(t *testing.T) {
 		"other expectations": {func(s *scenarios.Scenario) { s.Expect = s.Expect.Without(verdict.Durable) }, true},
 		"no copy_of":         {func(s *scenarios.Scenario) { s.CopyOf = "" }, true},
 	} {
-		fitted, err := fit.Scenario(consul, printedCopy(t, original, c.edit))
+		fitted, _, err := fit.Adapt(consul, printedCopy(t, original, c.edit))
 		require.NoError(t, err, name)
 		require.Equal(t, c.judged, fitted.Expect[verdict.Kept] == verdict.Holds, name)
 	}
@@ -84,7 +84,7 @@ func TestAnEditedCopyRequiresNoViolationOfAnotherSystem(t *testing.T) {
 	for _, s := range []scenarios.Scenario{edited, printedAgain} {
 		asNacos, err := Spec{Variant: Variant{AsNacos: true}}.Resolve()
 		require.NoError(t, err)
-		fitted, err := fit.Scenario(asNacos.Description, s)
+		fitted, _, err := fit.Adapt(asNacos.Description, s)
 		require.NoError(t, err)
 		require.Empty(t, fitted.Expect[verdict.LocalReads], s.Name)
 

@@ -13,7 +13,6 @@ import (
 
 	"muster/internal/runner/findings"
 	"muster/internal/runner/programs"
-	"muster/internal/runner/simulated"
 	"muster/internal/runner/system"
 	"muster/internal/runner/system/fit"
 	"muster/internal/runner/system/source/systemfile"
@@ -98,11 +97,13 @@ func programsOf(r run.Run) Spec {
 		return Spec{Finding: finding.Name, Release: finding.ReleaseOf(build)}
 	}
 	if path := r.Options[run.OptionSystem]; path != "" {
-		return Spec{System: path, Node: r.Options[run.OptionSystemServer], Next: simulated.NextOf(r), Tried: true}
+		return Spec{
+			System: path, Node: r.Options[run.OptionSystemServer], Next: r.Options[run.OptionNext], Tried: true,
+		}
 	}
 	return Spec{
-		Registry: simulated.RegistryOf(r), Node: simulated.NodeOf(r), Next: simulated.NextOf(r),
-		Tags: SplitTags(r.Options[run.OptionTags]),
+		Registry: r.Options[run.OptionRegistry], Node: r.Options[run.OptionNode],
+		Next: r.Options[run.OptionNext], Tags: SplitTags(r.Options[run.OptionTags]),
 	}
 }
 
